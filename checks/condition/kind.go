@@ -92,6 +92,7 @@ const (
 	QuorumLost         Kind = "quorum-lost"
 	EtcdNoLeader       Kind = "etcd-no-leader"
 	LeaderChanges      Kind = "leader-changes"
+	RecoveryUnfinished Kind = "recovery-unfinished" // a member replacement or a restore stopped halfway
 )
 
 // Stored data.
