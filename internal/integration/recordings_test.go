@@ -119,12 +119,26 @@ func judgeRecording(t *testing.T, file string, into any) {
 	}
 }
 
-// reports are what was judged, by file: two tests want them, and it takes a while.
-var reports sync.Map // of func() ([]byte, error)
+// A replay is the result of doctor on a capture.
+type replay struct {
+	report []byte // JSON
+	exit   int
+}
 
-// judged reads the report of a run on a recording.
+// replays holds one replay per file, which all tests share.
+var replays sync.Map // of func() (replay, error)
+
+// judged decodes the report of doctor on a capture.
 func judged(file string, into any) error {
-	once, _ := reports.LoadOrStore(file, sync.OnceValues(func() ([]byte, error) {
+	r, err := replayed(file)
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(r.report, into)
+}
+
+func replayed(file string) (replay, error) {
+	once, _ := replays.LoadOrStore(file, sync.OnceValues(func() (replay, error) {
 		var out, errs bytes.Buffer
 		exit := cli.Main(cli.Invocation{
 			Args:   []string{"ktriage", "doctor", "--from", file, "-o", "json"},
@@ -134,22 +148,18 @@ func judged(file string, into any) error {
 			Now:    time.Now,
 		})
 		if !json.Valid(out.Bytes()) {
-			return nil, fmt.Errorf("%s: exit code %d, no report:\n%s", file, exit, errs.String())
+			return replay{}, fmt.Errorf("%s: exit code %d, no report:\n%s", file, exit, errs.String())
 		}
 		schema, err := os.ReadFile("../../docs/report.schema.json")
 		if err != nil {
-			return nil, err
+			return replay{}, err
 		}
 		if err := reporttest.Validate(schema, out.Bytes()); err != nil {
-			return nil, fmt.Errorf("%s: the report is not as its schema says: %w", file, err)
+			return replay{}, fmt.Errorf("%s: the report is not as its schema says: %w", file, err)
 		}
-		return out.Bytes(), nil
+		return replay{out.Bytes(), exit}, nil
 	}))
-	report, err := once.(func() ([]byte, error))()
-	if err != nil {
-		return err
-	}
-	return json.Unmarshal(report, into)
+	return once.(func() (replay, error))()
 }
 
 // TestCommandsNameWhatTheFindingIsAbout holds that nobody has to look up, at night, the

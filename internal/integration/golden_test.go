@@ -1,0 +1,118 @@
+package integration
+
+import (
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/ktriage/ktriage/internal/report"
+)
+
+const (
+	recordingsDir = "testdata/recordings/"
+	goldenDir     = "testdata/golden/"
+)
+
+// TestGolden freezes the diagnosis of every capture. A golden file records what ktriage says, right or
+// wrong, so that no change goes unseen; TestRecordings holds what it must say.
+func TestGolden(t *testing.T) {
+	captures := namesBelow(t, recordingsDir, ".tar.gz")
+	if len(captures) == 0 {
+		t.Fatal("no captures in " + recordingsDir)
+	}
+	for _, name := range captures {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			capture, golden := recordingsDir+name+".tar.gz", goldenDir+name+".txt"
+			var r report.Report
+			judgeRecording(t, capture, &r)
+			run, err := replayed(capture)
+			if err != nil {
+				t.Fatal(err)
+			}
+			got := goldenText(r, run.exit)
+			if *update {
+				if err := os.MkdirAll(filepath.Dir(golden), 0o755); err != nil {
+					t.Fatal(err)
+				}
+				if err := os.WriteFile(golden, []byte(got), 0o644); err != nil {
+					t.Fatal(err)
+				}
+			}
+			want, err := os.ReadFile(golden)
+			if err != nil {
+				t.Fatalf("%v; run with -update and read the new file", err)
+			}
+			if d := cmp.Diff(strings.Split(string(want), "\n"), strings.Split(got, "\n")); d != "" {
+				t.Errorf("%s (-want +got); if this is an improvement, run with -update:\n%s", golden, d)
+			}
+		})
+	}
+	for _, name := range namesBelow(t, goldenDir, ".txt") {
+		if slices.Contains(captures, name) {
+			continue
+		}
+		if !*update {
+			t.Errorf("%s%s.txt has no capture; run with -update to remove it", goldenDir, name)
+		} else if err := os.Remove(goldenDir + name + ".txt"); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
+// namesBelow lists the files in a directory tree that have the suffix, without the directory and the suffix.
+func namesBelow(t *testing.T, dir, suffix string) []string {
+	t.Helper()
+	var names []string
+	err := fs.WalkDir(os.DirFS(dir), ".", func(path string, _ fs.DirEntry, err error) error {
+		if name, ok := strings.CutSuffix(path, suffix); ok {
+			names = append(names, name)
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatalf("list %s: %v", dir, err)
+	}
+	return names
+}
+
+// goldenText prints each problem with its origins, its other targets, its symptoms indented below their direct
+// causes, and the other findings that could explain them.
+func goldenText(r report.Report, exit int) string {
+	var b strings.Builder
+	line := func(depth int, label string, f report.Also) {
+		fmt.Fprintf(&b, "%s%s %s %s %s: %s\n", strings.Repeat("  ", depth), label, f.Status, f.Check, f.Target, f.Summary)
+	}
+	fmt.Fprintf(&b, "exit code: %d\nunknown: %d\n", exit, r.Totals.Unknown)
+	for _, p := range r.Problems {
+		b.WriteString("\n")
+		line(0, "problem", report.Also{Check: p.Check, Target: p.Target, Status: p.Status, Summary: p.Summary})
+		fmt.Fprintf(&b, "  confidence: %s\n", p.Confidence)
+		for _, o := range p.Origins {
+			fmt.Fprintf(&b, "  origin: %s\n", o.Summary)
+		}
+		for _, f := range p.Also {
+			line(1, "also", f)
+		}
+		var symptomsOf func(cause, depth int)
+		symptomsOf = func(cause, depth int) {
+			for i, s := range p.Symptoms {
+				if s.Of == cause {
+					line(depth, "symptom", report.Also{Check: s.Check, Target: s.Target, Status: s.Status, Summary: s.Summary})
+					symptomsOf(i+1, depth+1)
+				}
+			}
+		}
+		symptomsOf(0, 1)
+		for _, f := range p.AlsoPossible {
+			line(1, "also possible", f)
+		}
+	}
+	return b.String()
+}
