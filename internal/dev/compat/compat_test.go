@@ -1,6 +1,6 @@
-// Package compat tests that the interface of the released commit 8ed5b38 still
-// exists and that the files it wrote still open. Everything in testdata/8ed5b38
-// was produced or accepted by that commit and must never be regenerated.
+// Package compat tests that the interface of each release still exists and that
+// the files it wrote still open. Everything in testdata/COMMIT was produced or
+// accepted by that commit and must never be regenerated.
 // "make compat" compares the exported Go API.
 package compat
 
@@ -17,7 +17,25 @@ import (
 	"github.com/ktriage/ktriage/internal/cli"
 )
 
-const released = "testdata/8ed5b38/"
+// A release describes the fixtures of a released commit.
+type release struct {
+	commit    string
+	run       string // the name of the run in reports.zip
+	stoppedAt int    // the step after whose action the journal ends, or 0 if the plan was finished
+}
+
+var releases = []release{
+	{commit: "8ed5b38", run: "20261130T180902.932Z"},                // etcd-defrag
+	{commit: "8816147b", run: "20261225T054959.765Z", stoppedAt: 4}, // etcd-member-replace
+}
+
+func (r release) file(name string) string { return "testdata/" + r.commit + "/" + name }
+
+func eachRelease(t *testing.T, test func(*testing.T, release)) {
+	for _, r := range releases {
+		t.Run(r.commit, func(t *testing.T) { test(t, r) })
+	}
+}
 
 // ktriage runs the program, requires the exit code and returns standard output.
 func ktriage(t *testing.T, want int, args ...string) string {

@@ -10,71 +10,81 @@ import (
 )
 
 func TestCommandsAndFlags(t *testing.T) {
-	for line := range strings.Lines(read(t, released+"flags.txt")) {
-		command, flags, _ := strings.Cut(line, ":")
-		got := "\n" + ktriage(t, 0, strings.Fields("__complete "+command+" -")...)
-		for flag := range strings.FieldsSeq(flags) {
-			if !strings.Contains(got, "\n"+flag+"\t") {
-				t.Errorf("ktriage %s lost %s", command, flag)
+	eachRelease(t, func(t *testing.T, r release) {
+		for line := range strings.Lines(read(t, r.file("flags.txt"))) {
+			command, flags, _ := strings.Cut(line, ":")
+			got := "\n" + ktriage(t, 0, strings.Fields("__complete "+command+" -")...)
+			for flag := range strings.FieldsSeq(flags) {
+				if !strings.Contains(got, "\n"+flag+"\t") {
+					t.Errorf("ktriage %s lost %s", command, flag)
+				}
 			}
 		}
-	}
+	})
 }
 
 func TestCheckIDsAndThresholds(t *testing.T) {
-	have := map[string]bool{}
-	for _, c := range suite.All() {
-		have[string(c.ID)] = true
-		for _, x := range c.Thresholds {
-			have[string(c.ID)+" "+x.Name] = true
+	eachRelease(t, func(t *testing.T, r release) {
+		have := map[string]bool{}
+		for _, c := range suite.All() {
+			have[string(c.ID)] = true
+			for _, x := range c.Thresholds {
+				have[string(c.ID)+" "+x.Name] = true
+			}
 		}
-	}
-	for line := range strings.Lines(read(t, released+"checks.txt") + read(t, released+"thresholds.txt")) {
-		if name := strings.TrimSpace(line); !have[name] {
-			t.Errorf("%s is gone", name)
+		for line := range strings.Lines(read(t, r.file("checks.txt")) + read(t, r.file("thresholds.txt"))) {
+			if name := strings.TrimSpace(line); !have[name] {
+				t.Errorf("%s is gone", name)
+			}
 		}
-	}
+	})
 }
 
 func TestReportFields(t *testing.T) {
-	index := regexp.MustCompile(`/\d+`) // enumerations may grow anywhere
-	rules := func(file string) map[string]bool {
-		out := map[string]bool{}
-		for path, v := range leaves(t, read(t, file)) {
-			if !strings.HasSuffix(path, "/description") && !strings.HasSuffix(path, "/title") {
-				out[fmt.Sprint(index.ReplaceAllString(path, ""), " = ", v)] = true
+	eachRelease(t, func(t *testing.T, r release) {
+		index := regexp.MustCompile(`/\d+`) // enumerations may grow anywhere
+		rules := func(file string) map[string]bool {
+			out := map[string]bool{}
+			for path, v := range leaves(t, read(t, file)) {
+				if !strings.HasSuffix(path, "/description") && !strings.HasSuffix(path, "/title") {
+					out[fmt.Sprint(index.ReplaceAllString(path, ""), " = ", v)] = true
+				}
+			}
+			return out
+		}
+		have := rules("../../../docs/report.schema.json")
+		for rule := range rules(r.file("report.schema.json")) {
+			if !have[rule] {
+				t.Errorf("the report schema lost %s", rule)
 			}
 		}
-		return out
-	}
-	have := rules("../../../docs/report.schema.json")
-	for rule := range rules(released + "report.schema.json") {
-		if !have[rule] {
-			t.Errorf("the report schema lost %s", rule)
-		}
-	}
+	})
 }
 
 func TestMetricNames(t *testing.T) {
-	got := ktriage(t, 2, "doctor", "--from", released+"capture.tar.gz", "-o", "prometheus")
-	for line := range strings.Lines(read(t, reportDirectory(t)+"/latest.prom")) {
-		if strings.HasPrefix(line, "# TYPE ") && !strings.Contains(got, line) {
-			t.Errorf("missing: %s", line)
+	eachRelease(t, func(t *testing.T, r release) {
+		got := ktriage(t, 2, "doctor", "--from", r.file("capture.tar.gz"), "-o", "prometheus")
+		for line := range strings.Lines(read(t, r.reportDirectory(t)+"/latest.prom")) {
+			if strings.HasPrefix(line, "# TYPE ") && !strings.Contains(got, line) {
+				t.Errorf("missing: %s", line)
+			}
 		}
-	}
+	})
 }
 
 func TestChartValues(t *testing.T) {
-	var compare func(path string, old, now any)
-	compare = func(path string, old, now any) {
-		want, _ := old.(map[string]any)
-		got, _ := now.(map[string]any)
-		for key := range want {
-			if _, ok := got[key]; !ok {
-				t.Errorf("the chart lost the value %s%s", path, key)
+	eachRelease(t, func(t *testing.T, r release) {
+		var compare func(path string, old, now any)
+		compare = func(path string, old, now any) {
+			want, _ := old.(map[string]any)
+			got, _ := now.(map[string]any)
+			for key := range want {
+				if _, ok := got[key]; !ok {
+					t.Errorf("the chart lost the value %s%s", path, key)
+				}
+				compare(path+key+".", want[key], got[key])
 			}
-			compare(path+key+".", want[key], got[key])
 		}
-	}
-	compare("", decode[any](t, read(t, released+"values.yaml")), decode[any](t, read(t, "../../../deploy/helm/ktriage/values.yaml")))
+		compare("", decode[any](t, read(t, r.file("values.yaml"))), decode[any](t, read(t, "../../../deploy/helm/ktriage/values.yaml")))
+	})
 }

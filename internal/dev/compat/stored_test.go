@@ -4,6 +4,7 @@ import (
 	"archive/zip"
 	"encoding/json"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -13,9 +14,9 @@ import (
 )
 
 // reportDirectory unpacks what "report --from capture.tar.gz --dir" wrote.
-func reportDirectory(t *testing.T) string {
+func (r release) reportDirectory(t *testing.T) string {
 	t.Helper()
-	z, err := zip.OpenReader(released + "reports.zip")
+	z, err := zip.OpenReader(r.file("reports.zip"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -43,48 +44,54 @@ func (d document) statuses() map[string]checks.Status {
 }
 
 func TestCapture(t *testing.T) {
-	want := decode[document](t, read(t, reportDirectory(t)+"/latest.json"))
-	got := decode[document](t, ktriage(t, 2, "doctor", "--from", released+"capture.tar.gz", "-o", "json"))
-	if got.Problems[0] != want.Problems[0] {
-		t.Errorf("got first problem %v, want %v", got.Problems[0], want.Problems[0])
-	}
-	statuses := got.statuses()
-	for name, was := range want.statuses() {
-		if (was == checks.OK || was.Bad()) && statuses[name] == checks.Unknown {
-			t.Errorf("%s was %s and is now unknown or missing", name, was)
+	eachRelease(t, func(t *testing.T, r release) {
+		want := decode[document](t, read(t, r.reportDirectory(t)+"/latest.json"))
+		got := decode[document](t, ktriage(t, 2, "doctor", "--from", r.file("capture.tar.gz"), "-o", "json"))
+		if got.Problems[0] != want.Problems[0] {
+			t.Errorf("got first problem %v, want %v", got.Problems[0], want.Problems[0])
 		}
-	}
+		statuses := got.statuses()
+		for name, was := range want.statuses() {
+			if (was == checks.OK || was.Bad()) && statuses[name] == checks.Unknown {
+				t.Errorf("%s was %s and is now unknown or missing", name, was)
+			}
+		}
+	})
 }
 
 func TestReport(t *testing.T) {
-	file := reportDirectory(t) + "/latest.json"
-	old := read(t, file)
-	wantWhole(t, old, ktriage(t, 0, "render", file, "-o", "json"))
-	if err := reporttest.Validate([]byte(read(t, "../../../docs/report.schema.json")), []byte(old)); err != nil {
-		t.Errorf("the current schema rejects it: %v", err)
-	}
-	first := decode[document](t, old).Problems[0].Check
-	for _, format := range []string{"text", "yaml", "markdown", "html", "junit", "sarif", "prometheus", "github"} {
-		if !strings.Contains(ktriage(t, 0, "render", file, "-o", format), first) {
-			t.Errorf("-o %s does not show %s", format, first)
+	eachRelease(t, func(t *testing.T, r release) {
+		file := r.reportDirectory(t) + "/latest.json"
+		old := read(t, file)
+		wantWhole(t, old, ktriage(t, 0, "render", file, "-o", "json"))
+		if err := reporttest.Validate([]byte(read(t, "../../../docs/report.schema.json")), []byte(old)); err != nil {
+			t.Errorf("the current schema rejects it: %v", err)
 		}
-	}
+		first := decode[document](t, old).Problems[0].Check
+		for _, format := range []string{"text", "yaml", "markdown", "html", "junit", "sarif", "prometheus", "github"} {
+			if !strings.Contains(ktriage(t, 0, "render", file, "-o", format), first) {
+				t.Errorf("-o %s does not show %s", format, first)
+			}
+		}
+	})
 }
 
 func TestReportDirectory(t *testing.T) {
-	const oldRun = "20261130T180902.932Z"
-	dir := reportDirectory(t)
-	old := read(t, dir+"/latest.json")
-	ktriage(t, 0, "report", "--from", "demo", "--dir", dir)
-	if read(t, dir+"/runs/"+oldRun+".json") != old {
-		t.Error("the earlier run was changed")
-	}
-	if !strings.Contains(read(t, dir+"/index.html"), oldRun) {
-		t.Error("the index does not list the earlier run")
-	}
-	if read(t, dir+"/latest.json") == old {
-		t.Error("the new run is not the latest")
-	}
+	eachRelease(t, func(t *testing.T, r release) {
+		dir := r.reportDirectory(t)
+		old := read(t, dir+"/latest.json")
+		const later = "../../integration/testdata/recordings/etcd-peer-partition-and-scheduler-down.tar.gz"
+		ktriage(t, 0, "report", "--from", later, "--dir", dir)
+		if read(t, dir+"/runs/"+r.run+".json") != old {
+			t.Error("the earlier run was changed")
+		}
+		if !strings.Contains(read(t, dir+"/index.html"), r.run) {
+			t.Error("the index does not list the earlier run")
+		}
+		if read(t, dir+"/latest.json") == old {
+			t.Error("the new run is not the latest")
+		}
+	})
 }
 
 func encode(t *testing.T, v any) string {
@@ -97,38 +104,64 @@ func encode(t *testing.T, v any) string {
 }
 
 func TestPlanAndJournal(t *testing.T) {
-	text := read(t, released+"plan.json")
-	plan, err := remediate.Read(strings.NewReader(text)) // verifies the digest
-	if err != nil {
-		t.Fatal(err)
-	}
-	wantWhole(t, text, encode(t, plan))
+	eachRelease(t, func(t *testing.T, r release) {
+		text := read(t, r.file("plan.json"))
+		plan, err := remediate.Read(strings.NewReader(text)) // verifies the digest
+		if err != nil {
+			t.Fatal(err)
+		}
+		wantWhole(t, text, encode(t, plan))
 
-	text = read(t, released+"journal.jsonl")
-	records, _, err := remediate.ReadJournal(strings.NewReader(text), plan.Digest)
-	if err != nil {
-		t.Fatal(err)
-	}
-	wantWhole(t, "["+strings.ReplaceAll(strings.TrimSpace(text), "\n", ",")+"]", encode(t, records))
-	if got := remediate.Stands(records); !got.Ended || len(got.Done) != len(plan.Steps) {
-		t.Errorf("got %+v, want all %d steps done", got, len(plan.Steps))
-	}
+		text = read(t, r.file("journal.jsonl"))
+		records, _, err := remediate.ReadJournal(strings.NewReader(text), plan.Digest)
+		if err != nil {
+			t.Fatal(err)
+		}
+		wantWhole(t, "["+strings.ReplaceAll(strings.TrimSpace(text), "\n", ",")+"]", encode(t, records))
+		got := remediate.Stands(records)
+		if got.Ended != (r.stoppedAt == 0) {
+			t.Errorf("got ended %v for a run that stopped at step %d", got.Ended, r.stoppedAt)
+		}
+		for step := 1; step <= len(plan.Steps); step++ {
+			done := r.stoppedAt == 0 || step < r.stoppedAt
+			acted := done || step == r.stoppedAt
+			if got.Done[step] != done || got.Acted[step] != acted {
+				t.Errorf("step %d: got done %v and acted %v, want %v and %v", step, got.Done[step], got.Acted[step], done, acted)
+			}
+		}
+	})
 }
 
 func TestConfiguration(t *testing.T) {
-	// The context's fail-on makes the exit code 0.
-	got := decode[document](t, ktriage(t, 0, "doctor", "--config", released+"ktriage.yaml", "--context", "staging-1",
-		"--from", released+"capture.tar.gz", "-o", "json")).statuses()
-	for name, want := range map[string]checks.Status{
-		"own-etcd-size etcd/cp-1":       checks.Suppressed,
-		"own-etcd-size etcd/cp-2":       checks.Warning,
-		"etcd-db-quota-usage etcd/cp-1": checks.Warning,
-	} {
-		if got[name] != want {
-			t.Errorf("%s: got %s, want %s", name, got[name], want)
+	eachRelease(t, func(t *testing.T, r release) {
+		// The context's fail-on makes the exit code 0.
+		got := decode[document](t, ktriage(t, 0, "doctor", "--config", r.file("ktriage.yaml"), "--context", "staging-1",
+			"--from", r.file("capture.tar.gz"), "-o", "json")).statuses()
+		for name, want := range map[string]checks.Status{
+			"own-etcd-size etcd/cp-1":       checks.Suppressed,
+			"own-etcd-size etcd/cp-2":       checks.Warning,
+			"etcd-db-quota-usage etcd/cp-1": checks.Warning,
+		} {
+			if got[name] != want {
+				t.Errorf("%s: got %s, want %s", name, got[name], want)
+			}
 		}
-	}
-	if _, ran := got["etcd-db-large etcd/cp-1"]; ran {
-		t.Error("a disabled check ran")
+		if _, ran := got["etcd-db-large etcd/cp-1"]; ran {
+			t.Error("a disabled check ran")
+		}
+	})
+}
+
+// TestSettings compares the value and source of each setting with what "config view" of 8816147b printed.
+// That release accepts every setting of the one before.
+func TestSettings(t *testing.T) {
+	type setting struct{ Name, Value, From string }
+	type view struct{ Settings []setting }
+	const dir = "testdata/8816147b/"
+	got := decode[view](t, ktriage(t, 0, "config", "view", "--config", dir+"ktriage.yaml", "--context", "production-1", "-o", "json"))
+	for _, want := range decode[view](t, read(t, dir+"settings.json")).Settings {
+		if !slices.Contains(got.Settings, want) {
+			t.Errorf("got %v, want %v among them", got.Settings, want)
+		}
 	}
 }
