@@ -59,6 +59,7 @@ e2e-kubeadm e2e-kubeadm-faults e2e-kubeadm-recovery: build
 # package at a time: what is measured must not be another test.
 e2e: build
 	cd lab && $(GO) run ./cmd/lab build -k3s
+	cd lab && $(GO) run ./cmd/lab build -etcd
 	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) test $(TESTFLAGS) ./... -p 1 -count=1 -timeout 60m -v
 	cd lab/pending && $(GO) test $(TESTFLAGS) . -count=1 -timeout 10m -v -probes 60 -cases 1000
 

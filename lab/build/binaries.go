@@ -48,7 +48,7 @@ func Paths(cache string, v Versions) Binaries {
 		APIServer:         filepath.Join(kubernetes, "kube-apiserver"),
 		ControllerManager: filepath.Join(kubernetes, "kube-controller-manager"),
 		Scheduler:         filepath.Join(kubernetes, "kube-scheduler"),
-		Kwok:              filepath.Join(cache, "kwok-"+v.Kwok, "kwok"),
+		Kwok:              filepath.Join(cache, "kwok-"+v.Kwok, "kwok-kubelet"),
 		OldEtcd:           filepath.Join(cache, "etcd-"+v.OldEtcd, "etcd"),
 		Kine:              filepath.Join(cache, "kine-"+v.Kine, "kine"),
 		OneBinary:         filepath.Join(kubernetes, "onebinary"),

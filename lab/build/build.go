@@ -1,4 +1,4 @@
-// Package build makes the control plane's programs from their Go modules and
+// Package build compiles or downloads the control plane's programs and
 // keeps them in a cache folder keyed by version.
 package build
 
@@ -32,56 +32,71 @@ func Ensure(ctx context.Context, lab string, v Versions, k3s bool, progress io.W
 		return Binaries{}, err
 	}
 	bins := Paths(cache, v)
-	for _, t := range targets(bins, v, k3s) {
+	if v == Prebuilt {
+		if _, err := EnsurePrebuilt(ctx, progress); err != nil {
+			return bins, err
+		}
+	}
+	return bins, buildMissing(ctx, lab, targets(bins, v, k3s), progress)
+}
+
+// EnsureEtcd builds only the etcd servers, of every version that remediations are tested on.
+func EnsureEtcd(ctx context.Context, lab string, progress io.Writer) error {
+	cache, err := CacheDir()
+	if err != nil {
+		return err
+	}
+	var all []target
+	for _, version := range []string{Default.Etcd, Prebuilt.Etcd, Prebuilt.OldEtcd} {
+		all = append(all, target{Paths(cache, Versions{Etcd: version}).Etcd, "go.etcd.io/etcd/server/v3", etcdModule(version), strip})
+	}
+	return buildMissing(ctx, lab, all, progress)
+}
+
+func buildMissing(ctx context.Context, lab string, all []target, progress io.Writer) error {
+	for _, t := range all {
 		if _, err := os.Stat(t.out); err == nil {
 			continue
 		}
 		start := time.Now()
-		fmt.Fprintf(progress, "building %s\n", filepath.Base(t.out))
+		fmt.Fprintf(progress, "building %s\n", t.out)
 		if err := t.build(ctx, lab, progress); err != nil {
-			return bins, fmt.Errorf("build %s: %w", filepath.Base(t.out), err)
+			return fmt.Errorf("build %s: %w", t.out, err)
 		}
 		fmt.Fprintf(progress, "built %s in %s\n", filepath.Base(t.out), time.Since(start).Round(time.Second))
 	}
-	return bins, nil
+	return nil
 }
 
+const strip = "-s -w"
+
 func targets(b Binaries, v Versions, k3s bool) []target {
-	const strip = "-s -w"
-	kubernetes := strip + stampKubernetes(v.Kubernetes)
 	all := []target{
 		{b.Etcd, "go.etcd.io/etcd/server/v3", etcdModule(v.Etcd), strip},
 		{b.Etcdctl, "go.etcd.io/etcd/etcdctl/v3", etcdModule(v.Etcd), strip},
-		{b.APIServer, "k8s.io/kubernetes/cmd/kube-apiserver", kubernetesModule(v.Kubernetes), kubernetes},
-		{b.ControllerManager, "k8s.io/kubernetes/cmd/kube-controller-manager", kubernetesModule(v.Kubernetes), kubernetes},
-		{b.Scheduler, "k8s.io/kubernetes/cmd/kube-scheduler", kubernetesModule(v.Kubernetes), kubernetes},
-		{b.Kwok, "sigs.k8s.io/kwok/cmd/kwok", "kwok", strip},
+		{b.Kwok, ".", "kwok", strip},
 		{b.OldEtcd, "go.etcd.io/etcd/server/v3", etcdModule(v.OldEtcd), strip},
 	}
-	if v == Default { // remediations are tested on the oldest supported etcd too
-		oldest := Sets()[1].OldEtcd
-		out := Paths(filepath.Dir(filepath.Dir(b.Etcd)), Versions{Etcd: oldest}).Etcd
-		all = append(all, target{out, "go.etcd.io/etcd/server/v3", etcdModule(oldest), strip})
+	if v != Default { // the lab's own module requires the only Kubernetes that is compiled
+		return all
 	}
+	kubernetes := strip + stampKubernetes(v.Kubernetes)
+	all = append(all,
+		target{b.APIServer, "k8s.io/kubernetes/cmd/kube-apiserver", ".", kubernetes},
+		target{b.ControllerManager, "k8s.io/kubernetes/cmd/kube-controller-manager", ".", kubernetes},
+		target{b.Scheduler, "k8s.io/kubernetes/cmd/kube-scheduler", ".", kubernetes},
+	)
 	if k3s {
-		all = append(all, target{b.Kine, "github.com/k3s-io/kine", "kine", strip})
-		if v.Kubernetes == Default.Kubernetes { // its source is the lab's, which requires that version
-			all = append(all, target{b.OneBinary, "./cmd/onebinary", ".", kubernetes})
-		}
+		all = append(all,
+			target{b.Kine, "github.com/k3s-io/kine", "kine", strip},
+			target{b.OneBinary, "cmd/onebinary/main.go", ".", kubernetes}, // naming the file overrides its build constraint
+		)
 	}
 	return all
 }
 
-// kubernetesModule is the folder of the module that requires that version. The
-// lab's own is the default's; a module can require one version only.
-func kubernetesModule(version string) string {
-	if version == Default.Kubernetes {
-		return "."
-	}
-	return "kubernetes-" + minor(version)
-}
-
-// etcdModule is kubernetesModule for etcd.
+// etcdModule is the folder of the module that requires that version. The lab's
+// own is the default's; a module can require one version only.
 func etcdModule(version string) string {
 	if version == Default.Etcd {
 		return "."

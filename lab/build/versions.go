@@ -25,15 +25,20 @@ var Default = Versions{
 	OldEtcd:    "v3.6.16",
 }
 
-// Sets lists the sets of versions that can be built, the default first: each
-// line of Kubernetes with the etcd of its time. The go.mod files below lab/
-// require them; a test holds them together.
-func Sets() []Versions {
-	return []Versions{
-		Default,
-		{Kubernetes: "v1.34.4", Etcd: "v3.6.16", Kwok: Default.Kwok, Kine: Default.Kine, OldEtcd: "v3.5.35"},
-	}
+// Prebuilt is the set whose Kubernetes is downloaded from conda-forge instead of compiled.
+// Its etcd is still built from modules, as conda-forge's is too old.
+var Prebuilt = Versions{
+	Kubernetes: "v1.34.3",
+	Etcd:       "v3.6.16",
+	Kwok:       Default.Kwok,
+	Kine:       Default.Kine,
+	OldEtcd:    "v3.5.35",
 }
+
+// Sets lists the sets of versions, the default first: each line of Kubernetes
+// with the etcd of its time. The go.mod files below lab/ require what is built;
+// a test holds them together.
+func Sets() []Versions { return []Versions{Default, Prebuilt} }
 
 // Find is the set of a line of Kubernetes, such as 1.34; the default of none.
 func Find(line string) (Versions, error) {
@@ -53,7 +58,7 @@ func Find(line string) (Versions, error) {
 // Line is the minor version of Kubernetes, such as 1.34.
 func (v Versions) Line() string { return minor(v.Kubernetes) }
 
-// minor is 1.34 of v1.34.4.
+// minor is 1.34 of v1.34.3.
 func minor(version string) string {
 	parts := strings.SplitN(strings.TrimPrefix(version, "v"), ".", 3)
 	return strings.Join(parts[:min(2, len(parts))], ".")

@@ -11,7 +11,7 @@ import (
 func TestVersionsAreThoseOfGoMod(t *testing.T) {
 	for _, v := range Sets() {
 		for _, tt := range []struct{ module, want string }{
-			{kubernetesModule(v.Kubernetes), "k8s.io/kubernetes " + v.Kubernetes},
+			{".", "k8s.io/kubernetes " + Default.Kubernetes},
 			{etcdModule(v.Etcd), "go.etcd.io/etcd/server/v3 " + v.Etcd},
 			{etcdModule(v.Etcd), "go.etcd.io/etcd/etcdctl/v3 " + v.Etcd},
 			{etcdModule(v.OldEtcd), "go.etcd.io/etcd/server/v3 " + v.OldEtcd},
@@ -32,7 +32,7 @@ func TestVersionsAreThoseOfGoMod(t *testing.T) {
 
 func TestFind(t *testing.T) {
 	for line, want := range map[string]string{
-		"": Default.Kubernetes, "1.34": "v1.34.4", "v1.34.4": "v1.34.4", "v1.34": "v1.34.4", "1.37": Default.Kubernetes,
+		"": Default.Kubernetes, "1.34": "v1.34.3", "v1.34.3": "v1.34.3", "v1.34": "v1.34.3", "1.37": Default.Kubernetes,
 		"1.3": "", "2": "", "nonsense": "",
 	} {
 		v, err := Find(line)

@@ -1,11 +1,13 @@
 // Package e2e tries ktriage on a real control plane, well and broken.
 //
 // The program under test is named by KTRIAGE_BIN. The lab is the one that runs
-// in KTRIAGE_LAB_DIR, or a new one.
+// in KTRIAGE_LAB_DIR, or a new one. With -short, fewer tests run, on prebuilt
+// servers; without it all run, on the newest Kubernetes.
 package e2e
 
 import (
 	"context"
+	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -17,6 +19,16 @@ import (
 	"github.com/ktriage/ktriage/lab/cluster"
 	"github.com/ktriage/ktriage/lab/faults"
 )
+
+var line = flag.String("kubernetes", "", "line of Kubernetes, such as 1.34, in place of the one that -short selects")
+
+// long skips a test in the short form.
+func long(t *testing.T) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("run with make test-long")
+	}
+}
 
 func TestMain(m *testing.M) {
 	if len(os.Args) == 3 && os.Args[1] == superviseCommand {
@@ -141,6 +153,9 @@ func (s *shared) stop() error {
 
 // up starts a lab, building it first if need be.
 func up(ctx context.Context, opts cluster.Options) (*cluster.Lab, error) {
+	if opts.Kubernetes = *line; opts.Kubernetes == "" && testing.Short() {
+		opts.Kubernetes = build.Prebuilt.Line()
+	}
 	module, err := filepath.Abs("..")
 	if err != nil {
 		return nil, err

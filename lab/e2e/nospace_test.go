@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ktriage/ktriage/lab/build"
 	"github.com/ktriage/ktriage/lab/cluster"
 )
 
@@ -19,8 +18,6 @@ func TestNoSpaceFromLiveEvents(t *testing.T) {
 	opts.SetArg(cluster.Etcd, "quota-backend-bytes", fmt.Sprint(12<<20))
 	lab, err := up(t.Context(), opts)
 	t.Cleanup(func() { cluster.Down(context.Background(), opts.Dir) })
-	must(t, err)
-	cache, err := build.CacheDir()
 	must(t, err)
 	run := func(stdin, program string, args ...string) (string, int) {
 		cmd := exec.CommandContext(t.Context(), program, args...)
@@ -34,7 +31,7 @@ func TestNoSpaceFromLiveEvents(t *testing.T) {
 	// They go straight into etcd, since the API server would give them today's date.
 	const event = `{"apiVersion":"v1","kind":"Event","message":%q,"reason":"Flood",
 		"metadata":{"namespace":"default","name":%[2]q,"uid":%[2]q,"creationTimestamp":"2020-01-01T00:00:00Z"}}`
-	etcdctl, n := build.Paths(cache, build.Default).Etcdctl, 0
+	etcdctl, n := lab.Binaries.Etcdctl, 0
 	for _, size := range []int{512 << 10, 64 << 10, 32 << 10} { // later rounds use up the free pages
 		run("", etcdctl, "defrag")
 		run("", etcdctl, "alarm", "disarm")

@@ -15,6 +15,8 @@ import (
 	"syscall"
 	"text/template"
 	"time"
+
+	"github.com/ktriage/ktriage/lab/build"
 )
 
 //go:embed boot.sh
@@ -76,7 +78,7 @@ func (l *Lab) render(m Machine, tree string) error {
 	}
 	data := map[string]any{
 		"Name": m.Name, "PodCIDR": m.PodCIDR, "Nodes": l.Nodes, "Gateway": l.Workstation.IP,
-		"Kubernetes": Kubernetes, "EtcdTag": etcdTag(), "PauseImage": pauseImage, "MaxOpenFiles": files.Max,
+		"Kubernetes": build.Prebuilt.Kubernetes, "EtcdTag": etcdTag(), "PauseImage": pauseImage, "MaxOpenFiles": files.Max,
 	}
 	root := "rootfs/" + tree
 	return fs.WalkDir(rootfs, root, func(name string, entry fs.DirEntry, err error) error {

@@ -27,7 +27,7 @@ func etcdTag() string { return strings.TrimPrefix(build.Default.OldEtcd, "v") + 
 func (s Software) images() []image {
 	component := func(name string) image {
 		return image{
-			name:  "registry.k8s.io/" + name + ":v" + Kubernetes,
+			name:  "registry.k8s.io/" + name + ":" + build.Prebuilt.Kubernetes,
 			files: map[string]string{"/usr/local/bin/" + name: s.conda(name)},
 		}
 	}

@@ -13,11 +13,7 @@ import (
 	"github.com/ktriage/ktriage/lab/build"
 )
 
-// Kubernetes is the version that the lab installs from conda-forge.
-const Kubernetes = "1.34.3"
-
 const (
-	condaPackages = "kubernetes-server=" + Kubernetes + " kubernetes-client=" + Kubernetes + " coredns"
 	// The second line is what an operator has on a node, for the commands that ktriage suggests.
 	debianPackages = "systemd libsystemd-shared containerd runc containernetworking-plugins iptables busybox-static " +
 		"haproxy curl openssl jq procps sysstat iputils-ping"
@@ -42,23 +38,12 @@ type Software struct {
 	built                         build.NodeBinaries
 }
 
-func (s Software) conda(program string) string { return filepath.Join(s.condaDir, "bin", program) }
+func (s Software) conda(program string) string { return filepath.Join(s.condaDir, program) }
 func (s Software) debian(path string) string   { return filepath.Join(s.debianDir, path) }
 
 // Install downloads, builds and assembles whatever the lab cache lacks.
 func Install(ctx context.Context, progress io.Writer) (s Software, err error) {
-	s.condaDir, err = cached("conda", condaPackages, progress, func(dir string) error {
-		if _, err := exec.LookPath("micromamba"); err != nil {
-			return fmt.Errorf("micromamba is needed to download Kubernetes from conda-forge: %w", err)
-		}
-		args := []string{"create", "-qy", "--prefix", filepath.Join(dir, "env"), "--override-channels", "-c", "conda-forge"}
-		cmd := exec.CommandContext(ctx, "micromamba", append(args, strings.Fields(condaPackages)...)...)
-		if _, err := output(cmd); err != nil {
-			return err
-		}
-		return os.Rename(filepath.Join(dir, "env", "bin"), filepath.Join(dir, "bin"))
-	})
-	if err != nil {
+	if s.condaDir, err = build.EnsurePrebuilt(ctx, progress); err != nil {
 		return s, err
 	}
 	s.debianDir, err = cached("debian", debianPackages, progress, func(dir string) error {

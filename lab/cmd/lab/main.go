@@ -12,7 +12,7 @@ import (
 
 const usage = `usage: lab build [OPTION...] | up [OPTION...] | status | env | fault [NAME] | heal | matrix [OPTION...] | down
 
-  build   build the programs of the control plane, once (-kubernetes 1.34: an older line)
+  build   build the programs of the control plane, once (-kubernetes 1.34: a prebuilt line; -etcd: only etcd)
   up      start a lab and wait until it is healthy (up -h lists its options)
   status  show its processes
   env     print what a shell needs to use it: eval "$(lab env)"

@@ -17,6 +17,7 @@ func buildCommand(ctx context.Context, args []string) error {
 	var line string
 	kubernetesVar(flags, &line)
 	k3s := flags.Bool("k3s", false, "also what up -distribution k3s needs")
+	etcd := flags.Bool("etcd", false, "only the etcd servers, of every version that lab/chaos runs")
 	if err := flags.Parse(args); err != nil {
 		return fmt.Errorf("%w: %w", errUsage, err)
 	}
@@ -27,6 +28,9 @@ func buildCommand(ctx context.Context, args []string) error {
 	dir, err := build.ModuleDir(ctx)
 	if err != nil {
 		return err
+	}
+	if *etcd {
+		return build.EnsureEtcd(ctx, dir, os.Stderr)
 	}
 	bins, err := build.Ensure(ctx, dir, versions, *k3s, os.Stderr)
 	if err != nil {

@@ -1,6 +1,10 @@
+//go:build k3s
+
 // Onebinary runs API server, controller manager and scheduler as one process with
 // one set of metrics, as k3s does. Its arguments are those of each component,
 // behind the component's name.
+//
+// The build constraint keeps "go vet ./..." and "go test ./..." from compiling all of Kubernetes.
 package main
 
 import (

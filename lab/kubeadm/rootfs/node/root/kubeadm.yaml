@@ -1,6 +1,6 @@
 apiVersion: kubeadm.k8s.io/v1beta4
 kind: ClusterConfiguration
-kubernetesVersion: v{{.Kubernetes}}
+kubernetesVersion: {{.Kubernetes}}
 {{- if gt (len .Nodes) 1}}
 controlPlaneEndpoint: {{.Gateway}}:6443
 {{- end}}
