@@ -42,7 +42,7 @@ func (w Workload) String() string { return w.Kind + " " + w.Ref.String() }
 func SystemManager(name string) bool {
 	return slices.Contains([]string{
 		"kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "cloud-controller-manager",
-		"k3s", "kubelite", "kwok",
+		"k3s", "kubelite",
 	}, name)
 }
 
