@@ -1,7 +1,6 @@
 package remediate
 
 import (
-	"fmt"
 	"path"
 	"path/filepath"
 	"slices"
@@ -27,18 +26,21 @@ const kubeadmPKI = "/etc/kubernetes/pki/etcd/"
 func (p *planner) etcdctl(member string) etcdctl {
 	m, _ := p.State.Member(member)
 	access, _ := etcd.HowReached.One(p.snap)
-	endpoint := "--endpoints=https://" + m.Client
+	endpoint := "https://" + m.Client
 	if len(access.Endpoints) > 0 && strings.HasPrefix(access.Endpoints[0], "http://") {
-		endpoint = "--endpoints=http://" + m.Client
+		endpoint = "http://" + m.Client
 	}
-	if pod, ok := p.podOf(member); ok && access.Origin != etcd.Named && access.User == "" && etcd.PodTLSFlags(pod) != nil {
-		return etcdctl{
-			exec:    fmt.Sprintf("kubectl -n %s exec %s -- ", command.Quote(pod.Namespace), command.Quote(pod.Pod)),
-			flags:   append([]string{endpoint}, etcd.PodTLSFlags(pod)...),
-			dataDir: pod.Flag("data-dir", "/var/lib/etcd"),
+	if pod, ok := p.podOf(member); ok && access.Origin != etcd.Named && access.User == "" {
+		if wrapper, flags, ok := etcd.PodEtcdctl(pod, endpoint); ok {
+			exec := []string{"kubectl", "-n", command.Quote(pod.Namespace), "exec", command.Quote(pod.Pod), "--"}
+			return etcdctl{
+				exec:    strings.Join(append(exec, wrapper...), " ") + " ",
+				flags:   flags,
+				dataDir: pod.Flag("data-dir", "/var/lib/etcd"),
+			}
 		}
 	}
-	c := etcdctl{flags: append([]string{endpoint}, access.Etcdctl...)}
+	c := etcdctl{flags: append([]string{"--endpoints=" + endpoint}, access.Etcdctl...)}
 	mounted := slices.ContainsFunc(c.flags, func(f string) bool { return strings.HasPrefix(f, "--key="+kubeadmPKI) })
 	if (access.Origin == etcd.FromNode || p.Recipe == replaceID) && mounted && access.User == "" {
 		c.exec, c.dataDir = "crictl exec $(crictl ps -q --name '^etcd$') ", "/var/lib/etcd"

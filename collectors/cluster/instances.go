@@ -69,6 +69,10 @@ type Instance struct {
 
 	FlagsFromEnv bool // Flags includes settings from etcd's ETCD_* variables
 	IndirectEnv  bool // etcd takes variables from a ConfigMap or Secret, so Flags may be incomplete
+
+	// EtcdctlEnv holds the ETCDCTL_* variables of etcd's container that set etcdctl's endpoints, TLS files, output
+	// format or timeout. The value of one that comes from a ConfigMap or Secret is empty.
+	EtcdctlEnv map[string]string
 }
 
 // LooseLabel marks the pods that a Source of loose evidence hands out: those
@@ -249,6 +253,14 @@ func newInstance(p *corev1.Pod) (Instance, bool) {
 
 func (i *Instance) addEtcdEnv(c corev1.Container) {
 	i.IndirectEnv = len(c.EnvFrom) > 0
+	for _, v := range c.Env {
+		if etcdconf.IsCtlVariable(v.Name) {
+			if i.EtcdctlEnv == nil {
+				i.EtcdctlEnv = map[string]string{}
+			}
+			i.EtcdctlEnv[v.Name] = v.Value
+		}
+	}
 	for _, v := range slices.Backward(c.Env) { // the last definition wins
 		switch name, ok := etcdconf.FlagOf(v.Name); {
 		case !ok:

@@ -52,12 +52,12 @@ func (s *Source) EtcdExec(ctx context.Context, addr string) (grpc.ClientConnInte
 		if p.Role != cluster.RoleEtcd || etcd.PodAddress(p) != addr {
 			continue
 		}
-		flags := etcd.PodTLSFlags(p)
-		if flags == nil {
+		wrapper, flags, ok := etcd.PodEtcdctl(p, "https://"+addr)
+		if !ok {
 			return nil, collectors.Gapf(collectors.NotAsked, "pod %s has no certificate flags, which --etcd-via exec needs", p.Pod)
 		}
 		run := etcdexec.InPod(k.config, k.base, p.Namespace, p.Pod)
-		return &etcdexec.Conn{Run: run, Flags: append(flags, "--endpoints=https://"+addr)}, nil
+		return &etcdexec.Conn{Run: run, Wrapper: wrapper, Flags: flags}, nil
 	}
 	return nil, collectors.Gapf(collectors.NotAsked, "no etcd pod advertises %s", addr)
 }

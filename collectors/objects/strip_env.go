@@ -6,8 +6,8 @@ import (
 	"github.com/ktriage/ktriage/internal/etcdconf"
 )
 
-// stripEnv removes a container's environment, except for the known settings of the control plane's etcd. Of a
-// reference to a ConfigMap or Secret, only its presence is kept.
+// stripEnv removes a container's environment, except for the known settings of the control plane's etcd and of
+// its etcdctl. Of a reference to a ConfigMap or Secret, only its presence is kept.
 func stripEnv(c *corev1.Container, isEtcd bool) {
 	env, indirect := c.Env, len(c.EnvFrom) > 0
 	c.Env, c.EnvFrom = nil, nil
@@ -18,7 +18,7 @@ func stripEnv(c *corev1.Container, isEtcd bool) {
 		c.EnvFrom = []corev1.EnvFromSource{{}}
 	}
 	for _, v := range env {
-		if _, known := etcdconf.FlagOf(v.Name); !known {
+		if _, known := etcdconf.FlagOf(v.Name); !known && !etcdconf.IsCtlVariable(v.Name) {
 			continue
 		}
 		if v.ValueFrom != nil {

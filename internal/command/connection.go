@@ -101,6 +101,9 @@ var mention = lazyregexp.New("(?:^|[\\s(`])(ktriage [a-z]|kubectl (?:-|(?:ktriag
 	`certificate|cordon|create|delete|describe|drain|edit|events|exec|get|label|logs|patch|port-forward|replace|` +
 	`rollout|scale|set|taint|top|uncordon|version)\b)|etcdctl (?:alarm|compact|defrag|endpoint|member|snapshot)\b)`)
 
+// elsewhere matches the words before a command that runs in a container or on a node.
+var elsewhere = lazyregexp.New(`(?: -- (?:env (?:-u \S+ )+)?|sudo |crictl exec \$\([^)]*\) )$`)
+
 // Text adds the flags to the commands that a hint mentions.
 func (c Connection) Text(prose string) string {
 	if c.Empty() {
@@ -113,7 +116,7 @@ func (c Connection) Text(prose string) string {
 		if end := strings.IndexAny(rest, "|;&`)\n"); end >= 0 {
 			rest = rest[:end]
 		}
-		if strings.HasSuffix(prose[:start], " -- ") || strings.HasSuffix(prose[:start], "sudo ") {
+		if elsewhere().MatchString(prose[:start]) {
 			continue // runs in a pod or on a node, where this machine's paths mean nothing
 		}
 		args := strings.Split(rest, " ")

@@ -1,6 +1,7 @@
 package etcdexec
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -51,6 +52,8 @@ func (c *Conn) Invoke(ctx context.Context, method string, request, reply any, _ 
 		return run("lease", "grant", fmt.Sprint(r.TTL))
 	case *pb.LeaseRevokeRequest:
 		return run("lease", "revoke", fmt.Sprintf("%x", r.ID))
+	case *pb.LeaseTimeToLiveRequest:
+		return run("lease", "timetolive", fmt.Sprintf("%x", r.ID))
 	case *pb.MoveLeaderRequest:
 		return run("move-leader", fmt.Sprintf("%x", r.TargetID))
 	case *pb.CompactionRequest:
@@ -113,6 +116,7 @@ func (c *Conn) createKey(ctx context.Context, r *pb.TxnRequest, reply *pb.TxnRes
 		Responses [1]struct {
 			Response struct {
 				Range *pb.RangeResponse `json:"response_range"`
+				Old   *pb.RangeResponse `json:"ResponseRange"` // of etcdctl 3.4
 			}
 		}
 	}
@@ -120,7 +124,8 @@ func (c *Conn) createKey(ctx context.Context, r *pb.TxnRequest, reply *pb.TxnRes
 		return err
 	}
 	reply.Succeeded = out.Succeeded
-	reply.Responses = []*pb.ResponseOp{{Response: &pb.ResponseOp_ResponseRange{ResponseRange: out.Responses[0].Response.Range}}}
+	got := cmp.Or(out.Responses[0].Response.Range, out.Responses[0].Response.Old)
+	reply.Responses = []*pb.ResponseOp{{Response: &pb.ResponseOp_ResponseRange{ResponseRange: got}}}
 	return nil
 }
 

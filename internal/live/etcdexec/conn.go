@@ -3,6 +3,7 @@
 package etcdexec
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -20,8 +21,9 @@ type Runner func(ctx context.Context, argv []string, stdin string) (stdout, stde
 
 // A Conn is a grpc.ClientConnInterface to one member. It never repeats a call.
 type Conn struct {
-	Run   Runner
-	Flags []string // etcdctl's endpoint and TLS flags
+	Run     Runner
+	Wrapper []string // runs etcdctl without conflicting variables; usually empty
+	Flags   []string // etcdctl's endpoint and TLS flags
 }
 
 // A StreamError says that the exec stream failed. The command may have run, or
@@ -46,7 +48,7 @@ func (c *Conn) etcdctl(ctx context.Context, stdin string, args ...string) (strin
 		// etcdctl gives up first, which tells a slow member from a slow stream.
 		timeout = (time.Until(deadline) / 2).Round(time.Millisecond)
 	}
-	argv := slices.Concat([]string{"etcdctl", "--write-out=json", "--command-timeout=" + timeout.String()}, c.Flags, args)
+	argv := slices.Concat(c.Wrapper, []string{"etcdctl", "--write-out=json", "--command-timeout=" + timeout.String()}, c.Flags, args)
 	stdout, stderr, err := c.Run(ctx, argv, stdin)
 	var exit exec.ExitError
 	switch {
@@ -65,14 +67,27 @@ func (c *Conn) etcdctl(ctx context.Context, stdin string, args ...string) (strin
 	return "", status.Error(codes.Unknown, message)
 }
 
-// errorLine finds the error among the client's JSON log.
+// errorLine finds the reason for an exit among the client's JSON log: etcdctl's own
+// error, a fatal log entry, or else the first text, which may be the runtime's or a panic.
 func errorLine(stderr string, exit error) string {
+	text := ""
 	for line := range strings.Lines(stderr) {
-		if strings.HasPrefix(line, "Error: ") || strings.HasPrefix(line, "Failed to ") {
-			return strings.TrimSpace(strings.TrimPrefix(line, "Error: "))
+		var entry struct {
+			Level, Msg string
+			Variable   string `json:"environment-variable"`
+		}
+		switch line = strings.TrimSpace(line); {
+		case strings.HasPrefix(line, "Error: "), strings.HasPrefix(line, "Failed to "):
+			return strings.TrimPrefix(line, "Error: ")
+		case json.Unmarshal([]byte(line), &entry) != nil:
+			if !strings.HasPrefix(line, "Deprecated: ") {
+				text = cmp.Or(text, line)
+			}
+		case entry.Level == "fatal" || entry.Level == "panic":
+			return strings.TrimSuffix(entry.Msg+": "+entry.Variable, ": ")
 		}
 	}
-	return exit.Error()
+	return cmp.Or(text, exit.Error())
 }
 
 // decode runs a subcommand that prints JSON.

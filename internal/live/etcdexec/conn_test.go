@@ -74,3 +74,47 @@ func TestValuesAreNotScanned(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+func TestTheReasonForAnExitIsKept(t *testing.T) {
+	const warning = `{"level":"warn","msg":"unrecognized environment variable","environment-variable":"ETCDCTL_API=3"}` + "\n"
+	for stderr, want := range map[string]string{
+		warning + `{"level":"fatal","msg":"conflicting environment variable","environment-variable":"ETCDCTL_KEY"}`: "conflicting environment variable: ETCDCTL_KEY",
+		"env: 'etcdctl': No such file or directory\n":                                                               "env: 'etcdctl': No such file or directory",
+		"Deprecated: Use etcdutl.\n\npanic: bad page\n":                                                             "panic: bad page",
+		warning: "EOF",
+	} {
+		_, err := pb.NewKVClient(printing(t, "", stderr, exec.CodeExitError{Err: io.EOF, Code: 1})).Put(t.Context(), &pb.PutRequest{})
+		if got := status.Convert(err).Message(); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestWrapperRunsEtcdctl(t *testing.T) {
+	var got string
+	c := &Conn{Wrapper: []string{"env", "-u", "X"}, Run: func(_ context.Context, argv []string, _ string) (string, string, error) {
+		got = strings.Join(argv, " ")
+		return `{"cluster_id":1,"id":255,"ttl":-3,"granted-ttl":60,"keys":null}`, "", nil
+	}}
+	left, err := pb.NewLeaseClient(c).LeaseTimeToLive(t.Context(), &pb.LeaseTimeToLiveRequest{ID: 255})
+	if err != nil || left.TTL != -3 || !strings.HasPrefix(got, "env -u X etcdctl ") || !strings.HasSuffix(got, " lease timetolive ff") {
+		t.Errorf("ran %q and got %v, %v", got, left, err)
+	}
+}
+
+func TestFailedTransactionNamesTheHolder(t *testing.T) {
+	request := &pb.TxnRequest{
+		Compare: []*pb.Compare{{Target: pb.Compare_CREATE}},
+		Success: []*pb.RequestOp{{Request: &pb.RequestOp_RequestPut{RequestPut: &pb.PutRequest{}}}},
+	}
+	for _, field := range []string{"response_range", "ResponseRange"} {
+		c := printing(t, `{"responses":[{"Response":{"`+field+`":{"kvs":[{"value":"eW91","lease":9}]}}}]}`, "", nil)
+		txn, err := pb.NewKVClient(c).Txn(t.Context(), request)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if kvs := txn.Responses[0].GetResponseRange().GetKvs(); txn.Succeeded || len(kvs) != 1 || string(kvs[0].Value) != "you" {
+			t.Errorf("%s: got %v", field, txn)
+		}
+	}
+}
