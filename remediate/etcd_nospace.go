@@ -29,6 +29,9 @@ func planNoSpace(p *planner) error {
 		p.note("NOSPACE is not raised: there is nothing to recover from")
 		return p.checkOverrides()
 	}
+	if err := p.refuseJoining(); err != nil {
+		return err
+	}
 	if len(p.State.Down) > 0 {
 		p.note("%s is down: reads may pause while a member is defragmented", checks.List(p.State.Down, 4))
 		p.note("a member that returns with a full database raises NOSPACE again: then repeat this recipe")
@@ -79,6 +82,45 @@ func planNoSpace(p *planner) error {
 		Undo:   "the key is deleted at once",
 	})
 	return nil
+}
+
+// offlineUpgradeHint is the way off a faulty version while kubeadm upgrade, which writes, cannot run.
+const offlineUpgradeHint = "move to the newest patch release, which needs no write: " +
+	"change etcd's image or binary on one node at a time"
+
+// refuseJoining refuses while a member is being added, and says how to end that under
+// NOSPACE. A learner rejects the Defragment call, so its full database would raise the alarm again.
+func (p *planner) refuseJoining() error {
+	members, _ := etcd.Members.One(p.snap)
+	i := slices.IndexFunc(members.Members, func(m etcd.Member) bool { return m.Learner || !m.Started })
+	if i < 0 || slices.Contains(p.State.Alarms, etcd.Corrupt) { // cure-alarms has the advice for CORRUPT
+		return nil
+	}
+	m := members.Members[i]
+	const (
+		unfinished = "if " + replaceID + " added it, finish that on its node, then repeat this recipe; otherwise "
+		first      = " first, which works under NOSPACE: "
+	)
+	if p.status(m.Name).MemberID == m.ID {
+		return refusef(unfinished+"promote it"+first+p.etcdctl(p.State.Leader).command("member", "promote", hex64(m.ID)),
+			"%s is a learner, and etcd does not defragment a learner", m.Name)
+	}
+	remove := "ktriage fix " + removeID + " --members " + hex64(m.ID)
+	if slices.ContainsFunc(p.State.Down, func(name string) bool { return name != m.Name }) {
+		remove += " --allow-down"
+	}
+	// Only the leader's metrics would show that it is down. It has no vote to lose if it is not.
+	if _, gap := etcd.HistoryMetrics.Of(p.snap, target(p.State.Leader)); gap != nil && m.Started {
+		remove += " --assume-down"
+	}
+	if p.Options.NoSnapshot {
+		remove += " --no-snapshot"
+	}
+	what := "is a learner that does not respond"
+	if !m.Started {
+		what = "was added and has not started"
+	}
+	return refusef(unfinished+"remove it"+first+remove, "%s %s", m.Name, what)
 }
 
 // checkOverrides points to a separate etcd that is, or may be, the full one.

@@ -1,8 +1,10 @@
 package remediate
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
@@ -30,8 +32,14 @@ var badVersions = []bad{
 
 // versions demands that all members run one version, which is none that is
 // known to be hurt by what is to be done, and that none is on its way to another.
+// A recovery from NOSPACE accepts the versions of its plan, since an upgrade cannot
+// finish while writes are rejected.
 func (g *gate) versions(kind Kind) *checks.Check {
-	return guard("cure-version", "all members run the same version, and it is safe for this operation", func(p *checks.Pass) {
+	title, mixed := "all members run the same version, and it is safe for this operation", g.plan.Recipe == noSpaceID
+	if mixed {
+		title = "each member runs the version that it ran at planning, and it is safe for this operation"
+	}
+	return guard("cure-version", title, func(p *checks.Pass) {
 		as, gap := checks.All(p, etcd.Status)
 		if gap != nil {
 			p.Unknown(etcd.Cluster, gap)
@@ -49,15 +57,18 @@ func (g *gate) versions(kind Kind) *checks.Check {
 			}
 			r := a.Value
 			v, err := cluster.ParseRelease(r.Version)
+			planned, _ := g.plan.State.Member(a.Target.Name)
 			switch b, isBad := badFor(v, kind); {
 			case err != nil:
 				p.Unknown(a.Target, collectors.Gapf(collectors.Malformed, "%v", err))
-			case r.Downgrade != "":
+			case !mixed && r.Downgrade != "":
 				p.Warn(a.Target, "a downgrade to %s is in progress", r.Downgrade)
-			case first != "" && r.Version != first:
+			case !mixed && first != "" && r.Version != first:
 				p.Warn(a.Target, "runs %s, another %s: an upgrade is in progress", r.Version, first)
 			case isBad:
 				p.Warn(a.Target, "runs %s: %s (%s)", r.Version, b.what, b.source)
+			case mixed && planned.Version != "" && r.Version != planned.Version:
+				p.Warn(a.Target, "runs %s, and ran %s at planning: pause the upgrade and make a new plan", r.Version, planned.Version)
 			default:
 				p.OK(a.Target, "runs %s", r.Version)
 			}
@@ -71,6 +82,10 @@ func (g *gate) versions(kind Kind) *checks.Check {
 // metrics tell. Steps are not held up for them: from the plan on, no member may change
 // its version.
 func (p *planner) upgraded() error {
+	if p.Recipe == noSpaceID {
+		p.noteVersions()
+		return nil
+	}
 	as, _ := etcd.Versions.Answers(p.snap) // each step's guards say why a member's version is not known
 	for _, a := range as {
 		v, err := cluster.ParseRelease(a.Value.Version)
@@ -80,6 +95,24 @@ func (p *planner) upgraded() error {
 		}
 	}
 	return nil
+}
+
+// noteVersions tells of an unfinished upgrade or downgrade.
+func (p *planner) noteVersions() {
+	var versions []string
+	downgrade := ""
+	for _, m := range p.State.Members {
+		if m.Version != "" && !slices.Contains(versions, m.Version) {
+			versions = append(versions, m.Version)
+		}
+		downgrade = cmp.Or(downgrade, p.status(m.Name).Downgrade)
+	}
+	switch {
+	case downgrade != "":
+		p.note("a downgrade to %s is in progress: pause it until this recovery is done", downgrade)
+	case len(versions) > 1:
+		p.note("the members run different versions (%s): pause the upgrade until this recovery is done", strings.Join(versions, ", "))
+	}
 }
 
 func badFor(v cluster.Release, kind Kind) (bad, bool) {

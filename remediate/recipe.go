@@ -192,6 +192,9 @@ func (p *planner) foresee(i int, guards []*checks.Check) error {
 		if d.Finding.Check == "cure-whole" && len(p.State.Members) >= 3 {
 			hint = "restore the members' health first: ktriage etcd status"
 		}
+		if d.Finding.Check == "cure-version" && p.Recipe == noSpaceID {
+			hint = offlineUpgradeHint
+		}
 		if d.Finding.Gap != nil && d.Finding.Gap.Remedy != "" {
 			hint = d.Finding.Gap.Remedy
 		}

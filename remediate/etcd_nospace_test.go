@@ -1,0 +1,76 @@
+package remediate
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/checktest"
+)
+
+func TestNoSpaceDuringAnUpgrade(t *testing.T) {
+	third := func(field, value string) replies { return noSpace(replies{status3: status(3, replies{field: value})}) }
+	for _, tt := range []struct {
+		name          string
+		change        replies
+		note, refusal string
+	}{
+		{name: "mixed versions", change: third("version", `"3.5.35"`), note: "different versions (3.6.8, 3.5.35)"},
+		{name: "a downgrade", change: third("downgradeInfo", `{"enabled":true,"targetVersion":"3.5.0"}`), note: "downgrade to 3.5"},
+		{name: "an old cluster version", change: noSpace(replies{
+			scrape2f: metrics(2, replies{"wide": "3.5"}), scrape2l: metrics(2, replies{"wide": "3.5"}),
+		})},
+		{name: "one version loses data", change: third("version", `"3.5.4"`), refusal: "may diverge"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			p, err := make3(t, &NoSpace, Options{NoSnapshot: true}, tt.change)
+			var refusal *Refusal
+			switch {
+			case tt.refusal != "":
+				if !errors.As(err, &refusal) || !strings.Contains(err.Error(), tt.refusal) || refusal.Hint != offlineUpgradeHint {
+					t.Errorf("got %v, want %q and a way to upgrade without writes", err, tt.refusal)
+				}
+			case err != nil:
+				t.Fatal(err)
+			case len(p.Steps) == 0 || !strings.Contains(strings.Join(p.Notes, "\n"), tt.note):
+				t.Errorf("got %d steps and notes %q, want %q", len(p.Steps), p.Notes, tt.note)
+			}
+		})
+	}
+	t.Run("a member is upgraded during the run", func(t *testing.T) {
+		p, err := make3(t, &NoSpace, Options{NoSnapshot: true}, third("version", `"3.5.35"`))
+		if err != nil {
+			t.Fatal(err)
+		}
+		guards := []*checks.Check{newGate(p).versions(Defragment)}
+		err = demand(guards, checks.Run(snapshot(t, nil, checks.Facts(guards)...), guards))
+		if err == nil || !strings.Contains(err.Error(), "ran 3.5.35 at planning") {
+			t.Errorf("got %v", err)
+		}
+	})
+}
+
+func TestNoSpaceHintRemovesADeadLearner(t *testing.T) {
+	const leaderMetrics = "scrape pod+http://cp-1@kube-system/etcd-cp-1:2381/metrics #"
+	dead := merged(membersAre(1, 2, 3, 4), leaderReceives(0), replies{"call etcd://10.0.0.14:2379/maintenance/status": hangs})
+	dead[list1] = strings.Replace(dead[list1], `"ID":4,`, `"ID":4,"isLearner":true,`, 1)
+	for flags, change := range map[string]replies{
+		"":               nil,
+		" --allow-down":  {status3: hangs},
+		" --assume-down": {leaderMetrics + "first": hangs, leaderMetrics + "last": hangs},
+	} {
+		state := noSpace(merged(dead, change))
+		o := Options{AllowDown: flags == " --allow-down", File: "/a.db", SettleLimit: DefaultSettleLimit}
+		_, err := make3(t, &NoSpace, o, state)
+		var refusal *Refusal
+		if want := "ktriage fix etcd-member-remove --members 4" + flags; !errors.As(err, &refusal) || !strings.HasSuffix(refusal.Hint, want) {
+			t.Fatalf("got %#v, want a hint that ends with %q", err, want)
+		}
+		o.Members, o.AssumeDown = []string{"4"}, flags == " --assume-down"
+		snap := snapshotOver(t, peerWindow, state, MemberRemove.Facts(o, checktest.Now)...)
+		if _, err := MemberRemove.Make(snap, o, "test"); err != nil {
+			t.Errorf("the hinted command with %q is refused: %v", flags, err)
+		}
+	}
+}
