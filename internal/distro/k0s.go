@@ -5,7 +5,8 @@ const k0sDir = "/var/lib/k0s/"
 var k0s = &Profile{
 	Name: "k0s",
 	Sources: github("k0sproject/k0s", "dff90cee9a",
-		"pkg/component/controller/etcd.go", "pkg/constant/constant.go", "pkg/constant/constant_unix.go"),
+		"pkg/component/controller/etcd.go", "pkg/constant/constant.go", "pkg/constant/constant_unix.go",
+		"pkg/backup/manager_unix.go"),
 	Signs: Signs{
 		Versions: []string{"+k0s", "-k0s"}, NodeLabels: []string{"node.k0sproject.io/role"}, Text: []string{k0sDir},
 	},
@@ -14,6 +15,7 @@ var k0s = &Profile{
 	Etcd: Etcd{
 		Datastore: EtcdOnHost, Port: "2379",
 		Clients: []KeyPair{{"pki/etcd/ca.crt", "pki/apiserver-etcd-client.crt", "pki/apiserver-etcd-client.key"}},
+		Backup:  &Backup{Restorer: "k0s restore", Input: "a k0s_backup_*.tar.gz archive", Command: "k0s backup --save-path=BACKUP_DIR"},
 	},
 	Node: Node{
 		Home: "/var/lib/k0s", Marks: []string{"pki/server.crt"},
@@ -28,7 +30,7 @@ var k0s = &Profile{
 		"etc pki":      k0sDir + "pki",
 		"etc pki/etcd": k0sDir + "pki/etcd",
 		"etcd-data":    k0sDir + "etcd",
-		"restore-etcd": "k0s restore {snapshot}",
+		"restore-etcd": "k0s restore {backup-archive} # an archive written by k0s backup",
 		"args":         onNode["args"],
 		"restart":      "systemctl restart k0scontroller",
 		"process":      Vocabulary["process"],

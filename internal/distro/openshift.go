@@ -4,7 +4,8 @@ package distro
 var OpenShift = &Profile{
 	Name: "openshift",
 	Sources: github("openshift/cluster-etcd-operator", "b4786ae33", "bindata/etcd/pod.gotpl.yaml",
-		"pkg/etcdenvvar/etcd_env.go", "pkg/operator/defragcontroller/defragcontroller.go"),
+		"pkg/etcdenvvar/etcd_env.go", "pkg/operator/defragcontroller/defragcontroller.go",
+		"bindata/etcd/cluster-backup.sh", "bindata/etcd/cluster-restore.sh"),
 	Signs: Signs{APIGroup: "config.openshift.io", Text: []string{"/etc/kubernetes/static-pod-certs/"}},
 	Pods: []Selector{
 		{"openshift-etcd", "app=etcd"},
@@ -12,7 +13,14 @@ var OpenShift = &Profile{
 		{"openshift-kube-scheduler", "app=openshift-kube-scheduler"},
 		{"openshift-kube-controller-manager", "app=kube-controller-manager"},
 	},
-	Etcd: Etcd{EnvInPod: true, DefragSwitch: "openshift-etcd-operator/etcd-disable-defrag"},
+	Etcd: Etcd{
+		EnvInPod: true, DefragSwitch: "openshift-etcd-operator/etcd-disable-defrag",
+		Backup: &Backup{
+			Restorer: "cluster-restore.sh",
+			Input:    "a backup directory with snapshot*.db and static_kuberesources*.tar.gz",
+			Command:  "/usr/local/bin/cluster-backup.sh BACKUP_DIR",
+		},
+	},
 	Commands: over(Words{
 		"of":                           "-n openshift-{1} -l app=openshift-{1}",
 		"of kube-controller-manager":   "-n openshift-{1} -l app={1}",
@@ -25,7 +33,7 @@ var OpenShift = &Profile{
 		"ended":                        "kubectl logs {of {1}} -c {1} --prefix --previous --ignore-errors --tail=50",
 		"log kube-scheduler":           "kubectl -n openshift-{1} logs openshift-{1}-{node} -c {1} --tail={2}",
 		"etcdctl":                      "kubectl -n openshift-etcd exec {etcd} -c etcdctl -- etcdctl",
-		"restore-etcd":                 "/usr/local/bin/cluster-restore.sh {snapshot}",
+		"restore-etcd":                 "/usr/local/bin/cluster-restore.sh {backup-dir} # a directory written by cluster-backup.sh",
 		// Operators keep files, flags and certificates.
 	}, without("args", "flags", "flag-files", "etc", "kubeadm", "kubeadm-config", "renew-certs", "etcd-metrics")),
 	NodeCommands: over(nodeLogs, Words{"etcdctl": "crictl exec $(crictl ps -q --name '^etcdctl$') etcdctl"}),

@@ -96,6 +96,15 @@ type Etcd struct {
 
 	// DefragSwitch is the ConfigMap, as namespace/name, without which an operator defragments on its own timer.
 	DefragSwitch string
+
+	Backup *Backup // nil if a plain snapshot can be restored
+}
+
+// A Backup is what a distribution's restore command takes instead of a plain snapshot.
+type Backup struct {
+	Restorer string // the restore command's name
+	Input    string // what it takes
+	Command  string // makes one
 }
 
 // A KeyPair names the files of an etcd client. A * in Cert and Key stands for the node's name.
