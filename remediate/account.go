@@ -50,7 +50,7 @@ func Account(p *Plan, rs []Record) []string {
 				out = append(out, fmt.Sprintf("%s of %s raised → disarmed", a.Args[ArgAlarm], a.Target.Name))
 			}
 		case Snapshot:
-			out = append(out, "snapshot "+a.Args[ArgFile])
+			out = append(out, "snapshot "+cmp.Or(a.Args[ArgFile], o[OutFile]))
 		case StopMember, RemoveMember, DisarmCorrupt, MoveData, AddLearner, StartMember, PromoteLearner:
 			out = append(out, describeMembership(a))
 		case OpenHook:

@@ -5,7 +5,9 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/distro"
 )
 
 // SaveSnapshot saves the whole store to a file.
@@ -49,8 +51,10 @@ func (p *planner) snapshot(why string) error {
 		if access, _ := etcd.HowReached.One(p.snap); access.Origin == etcd.InPods {
 			args = map[string]string{ArgNodeFile: p.etcdctl(m.Name).nodeFile(p.Options.File)}
 			p.note("the snapshot takes %s on the data disk of %s, whose free space is not checked", checks.Bytes(size), m.Name)
-			p.note("it is verified there with etcdutl snapshot status; move it off the node afterwards")
+			p.note("its SHA-256 is verified only if ktriage runs on that node, or the etcd image has a shell and sha256sum, which kubeadm's lacks")
+			p.note("move it out of the data directory and off the node afterwards")
 		}
+		p.noteOwnBackup()
 		p.add(Step{
 			Action: Action{Kind: Snapshot, Target: target(m.Name), Args: args},
 			Why:    why,
@@ -61,4 +65,16 @@ func (p *planner) snapshot(why string) error {
 		return nil
 	}
 	return refusef("", "no member answers")
+}
+
+// noteOwnBackup warns if the distribution's restore command would reject the snapshot.
+func (p *planner) noteOwnBackup() {
+	kind, _ := cluster.WhatKind.One(p.snap)
+	access, _ := etcd.HowReached.One(p.snap)
+	for _, name := range []cluster.Distribution{kind.Distribution, access.Layout} { // the layout is known without an API server
+		if b := distro.Named(string(name)).Etcd.Backup; b != nil {
+			p.note("%s does not accept this file alone: it needs %s; to make one, on a control-plane node: %s", b.Restorer, b.Input, b.Command)
+			return
+		}
+	}
 }

@@ -493,9 +493,14 @@ func TestSnapshotAndMoveLeader(t *testing.T) {
 	p.fragment(4)
 	file := filepath.Join(p.home, "a.db")
 	p.stdin = "yes\n"
-	p.mustRun(0, "fix", "etcd-snapshot", "--file", file)
+	_, stderr := p.mustRun(0, "fix", "etcd-snapshot", "--file", file)
 	isSnapshot(t, file)
-	_, stderr := p.mustRun(cli.ExitRefused, "fix", "etcd-snapshot", "--file", file)
+	content, _ := os.ReadFile(file)
+	trailer := fmt.Sprintf("%x", content[len(content)-sha256.Size:])
+	if want := fmt.Sprintf("'%x  %s' | sha256sum -c", sha256.Sum256(content), file); !strings.Contains(stderr, want) || strings.Contains(stderr, trailer) {
+		t.Errorf("want %s and no other hash, got %s", want, stderr)
+	}
+	_, stderr = p.mustRun(cli.ExitRefused, "fix", "etcd-snapshot", "--file", file)
 	if !strings.Contains(stderr, "already exists") {
 		t.Errorf("got %s", stderr)
 	}

@@ -81,11 +81,16 @@ func (s *Session) progress(r remediate.Record) {
 	}
 	var out []string
 	for k, v := range r.Outcome {
-		out = append(out, k+" "+v)
+		if k != remediate.OutFileSHA256 && k != remediate.OutDatabaseSHA256 { // SnapshotCheck has the one that sha256sum prints
+			out = append(out, k+" "+v)
+		}
 	}
 	slices.Sort(out)
 	if len(out) > 0 {
 		line += " (" + strings.Join(out, ", ") + ")"
 	}
 	s.Note("%s", line)
+	if check := r.SnapshotCheck(); check != "" {
+		s.Note("%s", check)
+	}
 }

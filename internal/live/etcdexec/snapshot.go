@@ -2,6 +2,7 @@ package etcdexec
 
 import (
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 )
 
 // A Snapshot is what "snapshot status" reports of a file whose pages and keys it could all read.
+// That does not show that the values are intact: see Hashes.
 type Snapshot struct {
 	Revision int64 `json:"revision"`
 	Keys     int64 `json:"totalKey"`
@@ -20,7 +22,7 @@ type Snapshot struct {
 
 var errNoVerifier = errors.New("neither etcdutl nor etcdctl in the container can verify a snapshot")
 
-// SaveSnapshot saves a snapshot to a path in the container and verifies it there:
+// SaveSnapshot saves a snapshot to a path in the container and checks its pages there:
 // without a shell or tar, it cannot be copied out. The result is nil if the image has
 // no program for that. A sound file at the path, which an interrupted call left, is kept.
 func (c *Conn) SaveSnapshot(ctx context.Context, path string) (*Snapshot, error) {
@@ -41,6 +43,31 @@ func (c *Conn) SaveSnapshot(ctx context.Context, path string) (*Snapshot, error)
 		return nil, err
 	}
 	return c.verify(ctx, path)
+}
+
+// hashScript prints the SHA-256 of the file $1, that of all but its last 32 bytes, and those bytes.
+const hashScript = `sha256sum <"$1"; head -c -32 "$1" | sha256sum; tail -c 32 "$1" | od -An -v -tx1`
+
+// ErrCannotHash says that the container did not compute a file's hashes.
+var ErrCannotHash = errors.New("sh, sha256sum, head, tail and od could not be run in the etcd container")
+
+// Hashes returns the SHA-256 of a snapshot in the container, and that of its database, if
+// the latter matches the one that the member appended.
+//
+// In etcd 3.5 to 3.7, "snapshot save" checks only that the length leaves room for that hash,
+// and "snapshot status" ignores it. "snapshot restore" compares it, but leaves a copy of the
+// database, which an image without a shell has no program to delete.
+func (c *Conn) Hashes(ctx context.Context, path string) (file, database string, err error) {
+	stdout, _, err := c.Run(ctx, []string{"sh", "-c", hashScript, "sh", path}, "")
+	words := strings.Fields(stdout) // hash - hash - and 32 bytes
+	// The hash of no input is that of a head(1) that failed.
+	if err != nil || len(words) != 4+sha256.Size || words[2] == fmt.Sprintf("%x", sha256.Sum256(nil)) {
+		return "", "", ErrCannotHash
+	}
+	if words[2] != strings.Join(words[4:], "") {
+		return "", "", fmt.Errorf("%s does not match the member's hash", path)
+	}
+	return words[0], words[2], nil
 }
 
 // verify runs "snapshot status", which etcdutl has from 3.5 and etcdctl up to 3.5.

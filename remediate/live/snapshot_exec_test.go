@@ -1,0 +1,92 @@
+package live
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+
+	"google.golang.org/grpc"
+	kubeexec "k8s.io/client-go/util/exec"
+
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/live/etcdexec"
+	"github.com/ktriage/ktriage/remediate"
+)
+
+// etcdContainer saves content as a snapshot below root. Like etcdutl, it does not look at the hash.
+func etcdContainer(root string, content []byte, shell bool) etcdexec.Runner {
+	return func(ctx context.Context, argv []string, _ string) (string, string, error) {
+		path := argv[len(argv)-1]
+		_, missing := os.Stat(root + path)
+		switch {
+		case argv[0] == "sh" && shell:
+			out, err := exec.CommandContext(ctx, "sh", append(argv[1:len(argv)-1], root+path)...).Output()
+			return string(out), "", err
+		case argv[0] == "sh":
+			return "", "", errors.New(`exec: "sh": executable file not found in $PATH`)
+		case slices.Contains(argv, "endpoint"):
+			return `[{"Status":{"header":{"cluster_id":7,"member_id":2}}}]`, "", nil
+		case slices.Contains(argv, "save"):
+			return "Snapshot saved at " + path, "", os.WriteFile(root+path, content, 0o600)
+		case missing != nil:
+			return "", "Error: stat " + path + ": no such file or directory", kubeexec.CodeExitError{Err: missing, Code: 1}
+		}
+		return `{"revision":7,"totalKey":3,"totalSize":4096}`, "", nil
+	}
+}
+
+func TestExecSnapshotIsVerifiedOnlyByItsHash(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("the container's tools are those of Linux")
+	}
+	const here, elsewhere = "127.0.0.1:2379", "192.0.2.1:2379" // neither is dialed
+	sound, flipped := soundSnapshot(), soundSnapshot()
+	flipped[100] ^= 1
+	for name, tt := range map[string]struct {
+		member  string
+		shell   bool
+		content []byte
+		want    string
+	}{
+		"on this node":                       {here, false, sound, "yes"},
+		"on this node, a flipped bit":        {here, false, flipped, "does not match the member's hash"},
+		"with a shell":                       {elsewhere, true, sound, "yes"},
+		"with a shell, a flipped bit":        {elsewhere, true, flipped, "does not match the member's hash"},
+		"a local file is not another node's": {elsewhere, false, sound, "no: its pages and keys are readable"},
+	} {
+		root := t.TempDir()
+		a := New(Config{
+			State:    remediate.State{ClusterID: "7", Members: []remediate.MemberState{{Name: "cp-2", ID: "2", Client: tt.member}}},
+			HostRoot: root,
+			Exec: func(context.Context, string) (grpc.ClientConnInterface, error) {
+				return &etcdexec.Conn{Run: etcdContainer(root, tt.content, tt.shell)}, nil
+			},
+		})
+		for range 2 { // a resumed step finds the file
+			out, err := a.Do(t.Context(), remediate.Action{
+				Kind: remediate.Snapshot, Target: collectors.Target{Name: "cp-2"}, Args: map[string]string{remediate.ArgNodeFile: "/a b.db"},
+			})
+			got, wantHash := out[remediate.OutVerified], ""
+			if err != nil {
+				got = err.Error()
+			}
+			if tt.want == "yes" {
+				wantHash = fmt.Sprintf("%x", sha256.Sum256(sound))
+			}
+			if !strings.Contains(got, tt.want) || out[remediate.OutFileSHA256] != wantHash {
+				t.Errorf("%s: got %v, %v, want %q", name, out, err, tt.want)
+			}
+		}
+		if _, err := os.Stat(filepath.Join(root, "a b.db")); err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
