@@ -291,11 +291,13 @@ func refused(t *testing.T, r matrix.Report) {
 // openReportsDefinition is the file that comes with the API's module.
 func openReportsDefinition(t *testing.T) string {
 	t.Helper()
-	cmd := exec.Command("go", "list", "-m", "-f", "{{.Dir}}", "github.com/openreports/reports-api")
+	cmd := exec.Command("go", "mod", "download", "-json", "github.com/openreports/reports-api")
 	cmd.Dir = "../.."
 	out, err := cmd.Output()
 	must(t, err)
-	return filepath.Join(strings.TrimSpace(string(out)), "config", "crd", "openreports.io_clusterreports.yaml")
+	var module struct{ Dir string }
+	must(t, json.Unmarshal(out, &module))
+	return filepath.Join(module.Dir, "config", "crd", "openreports.io_clusterreports.yaml")
 }
 
 // A pod is run without a container runtime.
