@@ -1,4 +1,4 @@
-# Every target works on a machine with Go; e2e also needs root, strace and iproute2.
+# CONTRIBUTING.md lists what each test target needs besides Go.
 
 SHELL      := bash
 GO         ?= go
@@ -16,28 +16,34 @@ MAXSIZE := 60000000
 size: build
 	@size=$$(wc -c < $(BIN)); echo "$(BIN): $$size bytes of at most $(MAXSIZE)"; test $$size -le $(MAXSIZE)
 
-# The tests that need only Go. TESTFLAGS is passed to every go test.
+# The tests that need only Go or, with ALL_TIERS=1, those of every tier. TESTFLAGS is passed to every go test.
 TESTFLAGS ?=
+ALL_TIERS ?=
 test:
-	$(GO) test $(TESTFLAGS) -short ./...
+	$(GO) test $(TESTFLAGS) $(if $(ALL_TIERS),-timeout 30m,-short) ./...
 
-# One tier each of the tests that make test leaves out (see internal/dev/tier), or all four.
-.PHONY: test-etcd test-large test-browser test-corpus test-integration test-race compat
+# Everything that CI leaves out for time. One suite at a time, and a failure does not stop the next.
+.PHONY: test-long
+test-long:
+	$(MAKE) -j1 --keep-going lint-long test-race-long e2e-long e2e-kubeadm-long
+
+# One tier each (see internal/dev/tier), or the four that make test leaves out.
+.PHONY: test-replay test-etcd test-large test-browser test-corpus test-integration test-race test-race-long compat
 using = $$(grep -rliE --include='*_test.go' 'tier\.($(1))' cmd checks collectors remediate internal | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
-test-etcd test-large test-browser test-corpus: test-%:
+test-replay test-etcd test-large test-browser test-corpus: test-%:
 	KTRIAGE_TEST_TIER=$* $(GO) test $(TESTFLAGS) -short -timeout 30m $(call using,$*)
 test-integration:
-	$(GO) test $(TESTFLAGS) -timeout 30m $(call using,etcd|large|browser|corpus)
+	KTRIAGE_TEST_TIER=etcd,large,browser,corpus $(GO) test $(TESTFLAGS) -timeout 30m $(call using,etcd|large|browser|corpus)
 
-# The packages that start goroutines, under the race detector, which needs a C compiler.
-CONCURRENT := ./collectors ./collectors/capture ./collectors/evidence ./collectors/live/... ./collectors/rounds \
-	./remediate/... ./internal/cli ./internal/integration ./internal/maintain ./internal/publish/... ./internal/run ./internal/scheduling/pending
-# These repeat one code path for every capture; internal/run covers it under the detector.
-REPLAYS := TestRecordings|TestValidationTable|TestReportedCommands|TestARecordingJudges
-test-race:
-	CGO_ENABLED=1 KTRIAGE_TEST_TIER=etcd $(GO) test $(TESTFLAGS) -race -short -timeout 30m -skip '$(REPLAYS)' $(CONCURRENT)
+# The packages that start goroutines, under the race detector, which needs a C compiler. The long
+# form is the whole program on real etcd. Neither replays the captures: internal/run covers that path.
+test-race: CONCURRENT := ./collectors ./collectors/capture ./collectors/evidence ./collectors/live/... ./collectors/rounds \
+	./remediate/... ./internal/cli ./internal/maintain ./internal/publish/... ./internal/run ./internal/scheduling/pending
+test-race-long: CONCURRENT := ./internal/integration
+test-race test-race-long:
+	CGO_ENABLED=1 KTRIAGE_TEST_TIER=etcd $(GO) test $(TESTFLAGS) -race -short -timeout 30m $(CONCURRENT)
 
-# Compares the exported Go API with the release. Needs the git history.
+# Compares the exported Go API with each release. Needs the git history.
 compat:
 	.ci/apidiff
 
@@ -46,22 +52,28 @@ compat:
 test-install:
 	.ci/install-test
 
-# Tests the built ktriage on clusters made by the real kubeadm: the short form, and every fault.
-.PHONY: e2e-kubeadm e2e-kubeadm-faults e2e-kubeadm-recovery
-e2e-kubeadm: SELECT := -skip TestFaults -timeout 30m
+# Tests the built ktriage on clusters made by the real kubeadm: the short form, the long one, and two parts of that.
+.PHONY: e2e-kubeadm e2e-kubeadm-long e2e-kubeadm-faults e2e-kubeadm-recovery
+e2e-kubeadm: SELECT := -short -timeout 30m
+e2e-kubeadm-long: SELECT := -timeout 2h
 e2e-kubeadm-faults: SELECT := -run TestFaults -timeout 90m
-e2e-kubeadm-recovery: SELECT := -run TestThreeNodes/recovery -timeout 30m -recovery
-e2e-kubeadm e2e-kubeadm-faults e2e-kubeadm-recovery: build
+e2e-kubeadm-recovery: SELECT := -run TestThreeNodes/recovery -timeout 30m
+e2e-kubeadm e2e-kubeadm-long e2e-kubeadm-faults e2e-kubeadm-recovery: build
 	cd lab && $(GO) run ./cmd/lab kubeadm install
 	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) test $(TESTFLAGS) -tags grpcnotrace,kubeadm ./kubeadm/e2e -count=1 -v $(SELECT)
 
-# Builds the lab, starts it, and tries the built ktriage on it as a user would. One
-# package at a time: what is measured must not be another test.
-e2e: build
-	cd lab && $(GO) run ./cmd/lab build -k3s
+# Tests the built ktriage on the process lab. The short form runs on prebuilt servers; the long one
+# compiles the newest Kubernetes. One package at a time: what is measured must not be another test.
+.PHONY: e2e-long
+e2e: SERVERS := -kubernetes 1.34
+e2e: SELECT := -short -timeout 30m
+e2e-long: SERVERS := -k3s
+e2e-long: SELECT := -timeout 2h
+e2e e2e-long: build
 	cd lab && $(GO) run ./cmd/lab build -etcd
-	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) test $(TESTFLAGS) ./... -p 1 -count=1 -timeout 60m -v
-	cd lab/pending && $(GO) test $(TESTFLAGS) . -count=1 -timeout 10m -v -probes 60 -cases 1000
+	cd lab && $(GO) run ./cmd/lab build $(SERVERS)
+	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) test $(TESTFLAGS) ./... -p 1 -count=1 -v $(SELECT)
+	cd lab/pending && $(GO) test $(TESTFLAGS) . -count=1 -v $(SELECT) -probes 60 -cases 1000
 
 # Tries the built ktriage on all faults and healthy shapes there are, and writes
 # what came of it. RUN picks some by a regular expression; RECORD is a folder for
@@ -94,12 +106,12 @@ differential:
 # times, and writes what came of it. A hundred runs take an hour.
 RUNS ?= 100
 chaos: build
-	cd lab && $(GO) run ./cmd/lab build
+	cd lab && $(GO) run ./cmd/lab build -etcd
 	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) test ./chaos -run TestChaos -count=1 -parallel 4 -timeout 5h -v -runs $(RUNS) -report $(CURDIR)/docs/validation/chaos.md
 
 # Interrupts every step of the membership recipes and of --etcd-via exec.
 chaos-steps: build
-	cd lab && $(GO) run ./cmd/lab build
+	cd lab && $(GO) run ./cmd/lab build -etcd
 	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) test ./chaos -run TestInterruptedSteps -count=1 -parallel 6 -timeout 1h -v -every-step -report $(CURDIR)/docs/validation/chaos.md
 
 # Compares what clients notice of a defragmentation with the same by PEER, a build
@@ -109,7 +121,7 @@ SIZES ?= 1,2
 BASE  ?= /var/tmp
 .PHONY: sidebyside
 sidebyside: build
-	cd lab && $(GO) run ./cmd/lab build
+	cd lab && $(GO) run ./cmd/lab build -etcd
 	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) test ./chaos -run TestSideBySide -count=1 -timeout 2h -v -peer $(PEER) -sizes $(SIZES) -base $(BASE)
 
 # Time and memory of what reads large bodies and lists.
@@ -140,6 +152,11 @@ lint:
 	cd lab/pending && $(GO) vet ./...
 	$(GO) run $(STATICCHECK) ./...
 	cd lab && $(GO) run $(STATICCHECK) -tags grpcnotrace,kubeadm ./kubeadm/... ./matrix ./faults ./cmd/lab ./e2e ./chaos
+
+# The one package that imports all of Kubernetes.
+.PHONY: lint-long
+lint-long:
+	cd lab && $(GO) vet -tags grpcnotrace,k3s ./cmd/onebinary
 
 # Writes what is generated from the code: the list of checks and its pages.
 docs:

@@ -29,7 +29,9 @@ func TestOlderServers(t *testing.T) {
 		t.Fatalf("%s is not there", history)
 	}
 	var newest struct{ Totals map[string]int }
-	judgeRecording(t, "testdata/recordings/single-node.tar.gz", &newest)
+	if err := judged("testdata/recordings/single-node.tar.gz", &newest); err != nil {
+		t.Fatal(err)
+	}
 	for _, v := range []struct{ minor, etcd int }{{24, 4}, {25, 4}, {26, 5}, {27, 5}, {28, 5}, {29, 5}, {30, 5}, {31, 5}, {32, 5}, {33, 5}, {34, 6}, {35, 6}, {36, 6}} {
 		t.Run(fmt.Sprintf("1.%d with etcd 3.%d", v.minor, v.etcd), func(t *testing.T) {
 			t.Parallel()
@@ -66,7 +68,9 @@ func TestOlderServers(t *testing.T) {
 					Gap *struct{ Reason, Detail string }
 				}
 			}
-			judgeRecording(t, file, &got)
+			if err := judged(file, &got); err != nil {
+				t.Fatal(err)
+			}
 			for _, p := range got.Problems {
 				t.Errorf("%s of %s: %s", p.Check, p.Target, p.Summary)
 			}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/internal/cli"
+	"github.com/ktriage/ktriage/internal/dev/tier"
 	"github.com/ktriage/ktriage/internal/report/reporttest"
 )
 
@@ -114,6 +115,7 @@ func TestRecordings(t *testing.T) {
 
 func judgeRecording(t *testing.T, file string, into any) {
 	t.Helper()
+	tier.Need(t, tier.Replay)
 	if err := judged(file, into); err != nil {
 		t.Fatal(err)
 	}

@@ -10,11 +10,13 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/ktriage/ktriage/internal/cli"
+	"github.com/ktriage/ktriage/internal/dev/tier"
 )
 
 // TestARecordingJudgesTheSameWhenItIsRedacted writes some of the recordings anew,
 // with all that can be replaced replaced, and judges them both ways.
 func TestARecordingJudgesTheSameWhenItIsRedacted(t *testing.T) {
+	tier.Need(t, tier.Replay)
 	files, err := filepath.Glob("testdata/recordings/*.tar.gz")
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no recordings: %v", err)

@@ -20,6 +20,7 @@ func TestFaults(t *testing.T) {
 	ktriage(t)
 	for _, f := range faults.Quick() {
 		t.Run(f.Name, func(t *testing.T) {
+			longUnless(t, f, "etcd-member-down", "slow-fsync-follower")
 			lab := theLab.get(t)
 			// The test's own context has ended when this is called.
 			t.Cleanup(func() {

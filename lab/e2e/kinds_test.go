@@ -16,6 +16,7 @@ import (
 // for all that is tried on it. When well nothing may be found there, nor unknown,
 // and the faults that it can have must be named.
 func TestKinds(t *testing.T) {
+	long(t)
 	ktriage(t)
 	for _, kind := range []struct {
 		distribution cluster.Distribution

@@ -17,6 +17,7 @@ import (
 // TestNothingSurvivesItsSupervisor starts the smallest lab beside the shared
 // one, and ends it both ways.
 func TestNothingSurvivesItsSupervisor(t *testing.T) {
+	long(t)
 	if os.Geteuid() != 0 {
 		t.Skip("needs root: a lab makes network namespaces")
 	}

@@ -19,6 +19,7 @@ import (
 // TestSuggestedFlowSchema pastes the remedy for a relist storm into a shell. The
 // client must then queue in a priority level of its own, with a fraction of its seats.
 func TestSuggestedFlowSchema(t *testing.T) {
+	long(t)
 	bin, lab := ktriage(t), theLab.get(t)
 	shell := func(command string) {
 		cmd := exec.Command("bash", "-c", command)

@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -27,6 +28,14 @@ func long(t *testing.T) {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("run with make test-long")
+	}
+}
+
+// longUnless skips a fault's subtest in the short form, unless the fault is one of those named.
+func longUnless(t *testing.T, f faults.Fault, short ...string) {
+	t.Helper()
+	if !slices.Contains(short, f.Name) {
+		long(t)
 	}
 }
 

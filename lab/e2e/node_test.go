@@ -46,6 +46,7 @@ func TestOnTheNode(t *testing.T) {
 	})
 	for _, f := range list {
 		ok := t.Run(f.Name, func(t *testing.T) {
+			longUnless(t, f, "node-healthy", "node-etcd-down")
 			if err := faults.Inject(t.Context(), lab, f); err != nil {
 				t.Fatal(err)
 			}
@@ -63,6 +64,9 @@ func TestOnTheNode(t *testing.T) {
 				choosesTheNode(t, bin, lab)
 			}
 		})
+		if lab.Fault() == "" { // skipped
+			continue
+		}
 		if err := faults.Heal(t.Context(), lab); err != nil {
 			t.Fatalf("after %s (passed: %v): %v", f.Name, ok, err)
 		}

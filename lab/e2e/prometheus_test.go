@@ -37,9 +37,10 @@ const (
 // TestPrometheus scrapes two API servers as kube-prometheus-stack does. The
 // schedulers listen on localhost, as with kubeadm, so Prometheus reaches only cp-1's.
 func TestPrometheus(t *testing.T) {
+	long(t)
 	ktriage(t)
 	if _, err := exec.LookPath("prometheus"); err != nil {
-		t.Skip("there is no prometheus: run apt-get install prometheus")
+		t.Fatal("there is no prometheus: run apt-get install prometheus")
 	}
 	opts := cluster.Options{Dir: t.TempDir(), APIServers: 2}
 	opts.SetArg(cluster.Etcd, "listen-metrics-urls", "http://0.0.0.0:2381")

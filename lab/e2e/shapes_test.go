@@ -14,7 +14,7 @@ import (
 )
 
 var (
-	whichShapes  = flag.String("shapes", "rke2", "regular expression for the shapes that TestShapes starts")
+	whichShapes  = flag.String("shapes", ".", "regular expression for the shapes that TestShapes starts")
 	recordShapes = flag.String("record-shapes", "", "directory for the captures of TestShapes")
 )
 
@@ -70,6 +70,7 @@ var shapes = []shape{
 // In each shape a healthy cluster exits 0, NOSPACE is fixed or refused before the first change, and a dead member is
 // named.
 func TestShapes(t *testing.T) {
+	long(t)
 	ktriage(t)
 	for _, s := range shapes {
 		if !regexp.MustCompile(*whichShapes).MatchString(s.name) {

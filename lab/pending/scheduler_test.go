@@ -58,6 +58,9 @@ func (s *State) save(path string) error {
 // TestScheduler holds the model against the lab's scheduler, and lets it place pods
 // by the smallest changes that ktriage proposes.
 func TestScheduler(t *testing.T) {
+	if testing.Short() { // the model is of the newest scheduler, which has to be compiled
+		t.Skip("run with make test-long")
+	}
 	ctx := t.Context()
 	dir := os.Getenv("PENDING_DIR") // logs are kept there
 	if dir == "" {

@@ -1,10 +1,12 @@
-// Package tier marks the tests that "make test" leaves out because they are
-// slow or need more than Go. Each tier has a make target, test-NAME.
+// Package tier groups the tests that are slow or need more than Go. Each tier
+// has a make target, test-NAME; "make test" runs only Replay.
 package tier
 
 import (
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
 )
 
@@ -13,17 +15,26 @@ type Tier string
 
 // The tiers.
 const (
+	Replay  Tier = "replay"  // runs doctor on the lab's captures
 	Etcd    Tier = "etcd"    // starts real etcd members
-	Large   Tier = "large"   // streams gigabytes, or replays every capture many times
+	Large   Tier = "large"   // streams gigabytes
 	Browser Tier = "browser" // reads reports with Chromium or xmllint
 	corpus  Tier = "corpus"  // reads public evidence; see Corpus
 )
 
-// Need skips the test under -short, unless KTRIAGE_TEST_TIER selects its tier.
+// Need skips the test unless its tier is selected. KTRIAGE_TEST_TIER selects tiers,
+// separated by commas; without it, -short selects Replay, and otherwise all run.
 func Need(t interface{ Skip(...any) }, tier Tier) {
-	if testing.Short() && Tier(os.Getenv("KTRIAGE_TEST_TIER")) != tier {
+	if !tier.selected(os.Getenv("KTRIAGE_TEST_TIER"), testing.Short()) {
 		t.Skip("run with make test-" + string(tier))
 	}
+}
+
+func (tier Tier) selected(list string, short bool) bool {
+	if list == "" {
+		return !short || tier == Replay
+	}
+	return slices.Contains(strings.Split(list, ","), string(tier))
 }
 
 // Corpus returns a path below KTRIAGE_TEST_DATA, a directory of public evidence

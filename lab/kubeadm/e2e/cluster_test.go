@@ -30,9 +30,10 @@ func TestThreeNodes(t *testing.T) {
 	t.Run("defrag", func(t *testing.T) { testDefrag(t, lab, "direct") })
 	t.Run("defrag from the workstation", func(t *testing.T) { testDefrag(t, lab, "exec") })
 	t.Run("exec", func(t *testing.T) { testExec(t, lab) })
-	if *recovery {
-		t.Run("recovery", func(t *testing.T) { testRecovery(t, lab) })
-	}
+	t.Run("recovery", func(t *testing.T) {
+		long(t)
+		testRecovery(t, lab)
+	})
 }
 
 // testHealthy wants exit code 0 from every view. A run that found the host overloaded is repeated, for a while;

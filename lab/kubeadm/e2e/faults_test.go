@@ -14,6 +14,7 @@ import (
 
 // TestFaults is the long form: every fault, each on a new cluster.
 func TestFaults(t *testing.T) {
+	long(t)
 	for _, f := range kubeadm.Faults() {
 		t.Run(f.Name, func(t *testing.T) { testFault(t, up(t, kubeadm.Options{Nodes: 1, NoCNI: f.NoCNI}), f) })
 	}

@@ -33,6 +33,14 @@ var (
 	workstation = view{"workstation", false, nil}
 )
 
+// long skips a test in the short form.
+func long(t *testing.T) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("run with make test-long")
+	}
+}
+
 func must(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {

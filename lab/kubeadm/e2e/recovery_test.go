@@ -3,7 +3,6 @@
 package e2e
 
 import (
-	"flag"
 	"fmt"
 	"regexp"
 	"strings"
@@ -12,8 +11,6 @@ import (
 
 	"github.com/ktriage/ktriage/lab/kubeadm"
 )
-
-var recovery = flag.Bool("recovery", false, "also replace, restore and remove etcd members in TestThreeNodes")
 
 // testRecovery leaves the cluster with two nodes.
 func testRecovery(t *testing.T, lab *kubeadm.Lab) {
