@@ -15,6 +15,7 @@ func TestVersionsAreThoseOfGoMod(t *testing.T) {
 			{etcdModule(v.Etcd), "go.etcd.io/etcd/server/v3 " + v.Etcd},
 			{etcdModule(v.Etcd), "go.etcd.io/etcd/etcdctl/v3 " + v.Etcd},
 			{etcdModule(v.OldEtcd), "go.etcd.io/etcd/server/v3 " + v.OldEtcd},
+			{"etcd-" + EarlyEtcd[1:], "go.etcd.io/etcd/server/v3 " + EarlyEtcd},
 			{"kwok", "sigs.k8s.io/kwok " + v.Kwok},
 			{"kine", "github.com/k3s-io/kine " + v.Kine},
 		} {
