@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/ktriage/ktriage/internal/nodetaint"
 )
 
 // A Reason is why a number of nodes do not take a pod.
@@ -12,6 +14,21 @@ type Reason struct {
 	Nodes int    // how many; 0 if the reason lies with the pod, not with nodes
 	Text  string // in the words of the newest scheduler, shortened: "insufficient cpu", "untolerated taint {dedicated: gpu}"
 	Kind  Kind
+}
+
+// conditionTaints are the taints behind the node conditions that schedulers up to 1.17 named.
+var conditionTaints = map[string]string{
+	"disk pressure": nodetaint.DiskPressure, "memory pressure": nodetaint.MemoryPressure,
+	"pid pressure": nodetaint.PIDPressure, "unavailable network": nodetaint.NetworkUnavailable,
+}
+
+// TaintKey returns the key of the taint that the reason names, or "".
+func (r Reason) TaintKey() string {
+	rest, ok := strings.CutPrefix(r.Text, "untolerated taint {")
+	if end := strings.IndexAny(rest, ":}"); ok && end >= 0 {
+		return rest[:end]
+	}
+	return conditionTaints[r.Text]
 }
 
 // A Kind sorts reasons by what would help.

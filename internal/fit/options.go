@@ -11,6 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	resourcehelper "k8s.io/component-helpers/resource"
+
+	"github.com/ktriage/ktriage/internal/nodetaint"
 )
 
 // options are the edits that may cure one failure on a node.
@@ -83,19 +85,14 @@ func ofKubernetes(key string) bool {
 	return ok && (prefix == "kubernetes.io" || strings.HasSuffix(prefix, ".kubernetes.io") && prefix != "node-role.kubernetes.io" && prefix != "node-restriction.kubernetes.io")
 }
 
-// broken are taints of nodes on which no pod would run, tolerated or not: it is the
-// node that has to be mended.
-var broken = map[string]bool{v1.TaintNodeNotReady: true, v1.TaintNodeUnreachable: true, v1.TaintNodeNetworkUnavailable: true, v1.TaintNodeOutOfService: true,
-	"node.cloudprovider.kubernetes.io/uninitialized": true, "node.cloudprovider.kubernetes.io/shutdown": true}
-
-// guarded are taints that are there for a good reason: a node under pressure, or
+// guarded are taints that are there for a good reason: one of Kubernetes' own, or
 // one for the control plane.
 func guarded(key string) bool {
 	return strings.HasPrefix(key, "node-role.kubernetes.io/") || strings.HasPrefix(key, "node.kubernetes.io/") && key != v1.TaintNodeUnschedulable
 }
 
 func taintOptions(pod *v1.Pod, node string, t *Taint) []edit {
-	if broken[t.Key] {
+	if nodetaint.Managed(t.Key) {
 		return []edit{mend(node, t)}
 	}
 	var extra float64
@@ -105,9 +102,6 @@ func taintOptions(pod *v1.Pod, node string, t *Taint) []edit {
 	e := tolerate(pod, t)
 	e.cost += extra
 	out := []edit{e}
-	if ill(t.Key) {
-		out = append(out, mend(node, t))
-	}
 	if t.Key == v1.TaintNodeUnschedulable {
 		out = append(out, uncordon(node))
 	} else if !ofKubernetes(t.Key) {

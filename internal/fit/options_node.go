@@ -10,31 +10,15 @@ import (
 	v1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/ktriage/ktriage/internal/nodetaint"
 )
-
-// ill tells of taints by which a node says that it lacks something.
-func ill(key string) bool {
-	return key == v1.TaintNodeMemoryPressure || key == v1.TaintNodeDiskPressure || key == v1.TaintNodePIDPressure
-}
-
-// mendings are what is to be done about nodes that say that they are not in order.
-var mendings = map[string]string{
-	v1.TaintNodeNotReady:                             "get node %s ready again",
-	v1.TaintNodeUnreachable:                          "get the kubelet of node %s to be heard of again",
-	v1.TaintNodeNetworkUnavailable:                   "get the network of node %s going",
-	v1.TaintNodeOutOfService:                         "bring node %s back into service",
-	"node.cloudprovider.kubernetes.io/uninitialized": "get the cloud controller manager to initialize node %s",
-	"node.cloudprovider.kubernetes.io/shutdown":      "start the machine of node %s",
-	v1.TaintNodeMemoryPressure:                       "relieve node %s of its memory pressure",
-	v1.TaintNodeDiskPressure:                         "relieve node %s of its disk pressure",
-	v1.TaintNodePIDPressure:                          "relieve node %s of its PID pressure",
-}
 
 // mend gets a node in order, upon which the taint goes by itself. A node that is
 // out of order often has several taints of it.
 func mend(node string, t *Taint) edit {
 	return edit{Edit: Edit{Kind: MendNode, Object: Ref{Kind: Nodes, Name: node}, Taint: t}, cost: 3, harm: NoHarm,
-		text: fmt.Sprintf(mendings[t.Key], node), waits: fmt.Sprintf("taint %s is removed automatically", t),
+		text: nodetaint.Fix(t.Key, "node "+node), waits: fmt.Sprintf("taint %s is removed automatically", t),
 		do: onNode(node, func(n *v1.Node) {
 			n.Spec.Taints = slices.DeleteFunc(n.Spec.Taints, func(x v1.Taint) bool { return x.Key == t.Key })
 		})}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/internal/fit"
+	"github.com/ktriage/ktriage/internal/nodetaint"
 )
 
 // maxChanges is how many ways a group is given. What comes behind them helps less
@@ -46,7 +47,7 @@ func (g *grouper) changes(x *Group) {
 // proved takes the changes that an operator would think of, those that bring a pod
 // to nodes which are not for it last.
 func (s subject) proved(cs []fit.Change) []Change {
-	cs = slices.DeleteFunc(slices.Clone(cs), func(c fit.Change) bool { return slices.ContainsFunc(c.Edits, futile) })
+	cs = slices.Clone(cs)
 	slices.SortStableFunc(cs, func(a, b fit.Change) int {
 		return cmp.Compare(trespass(a), trespass(b))
 	})
@@ -75,17 +76,8 @@ func (s subject) proved(cs []fit.Change) []Change {
 
 const notForIt = "these nodes are meant for the control plane"
 
-// ownTaints keep pods off nodes that are for others; those of nodes that are ill
-// tell of the illness, and a pod that bears with it does not run there either.
-var (
-	ownTaints = []string{"node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master", "node-role.kubernetes.io/etcd"}
-	illTaints = []string{corev1.TaintNodeNotReady, corev1.TaintNodeUnreachable, corev1.TaintNodeMemoryPressure, corev1.TaintNodeDiskPressure,
-		corev1.TaintNodePIDPressure, corev1.TaintNodeNetworkUnavailable, "node.cloudprovider.kubernetes.io/uninitialized"}
-)
-
-func futile(e fit.Edit) bool {
-	return e.Taint != nil && e.Kind != fit.MendNode && slices.Contains(illTaints, e.Taint.Key)
-}
+// ownTaints keep pods off nodes that are for others.
+var ownTaints = []string{"node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master", "node-role.kubernetes.io/etcd"}
 
 // trespass is 1 for what would bring pods to nodes that are for others.
 func trespass(c fit.Change) int {
@@ -147,6 +139,9 @@ func (s subject) advice(x Group) []Change {
 			return stuck(x.victims)
 		}
 		for _, k := range x.Reasons {
+			if k == pods.Taint {
+				return one(taintAdvice(x.taints), "kubectl get nodes -o custom-columns=NODE:.metadata.name,TAINTS:.spec.taints")
+			}
 			if a, ok := byKind[k]; ok {
 				return one(a.summary, a.command(s))
 			}
@@ -154,6 +149,20 @@ func (s subject) advice(x Group) []Change {
 		return one("read the scheduler's account", "kubectl describe "+pod)
 	}
 	return nil
+}
+
+// taintAdvice says what to do about untolerated taints. A scheduler's message may not name them.
+func taintAdvice(keys []string) string {
+	if i := slices.IndexFunc(keys, nodetaint.Managed); i >= 0 {
+		return nodetaint.Fix(keys[i], "each tainted node") + "; " + keys[i] + " then clears by itself"
+	}
+	switch {
+	case len(keys) == 0:
+		return "see which taints the nodes have: if a node condition set one (node.kubernetes.io/*), fix that condition"
+	case !slices.ContainsFunc(keys, func(k string) bool { return !slices.Contains(ownTaints, k) }):
+		return "add a worker node, or tolerate " + keys[0] + " if the pod is meant for the control plane"
+	}
+	return "tolerate the taint, or remove it from a node"
 }
 
 // stuck is what to do about pods that do not go though they were told to.
@@ -180,7 +189,6 @@ func inNamespace(c string) func(subject) string {
 // byKind is what to look at when nothing but the scheduler's words is known.
 var byKind = map[pods.Kind]advice{
 	pods.Resources:   {"lower the requests or free capacity: check node allocation", fixed("kubectl describe nodes | grep -A8 'Allocated resources'")},
-	pods.Taint:       {"tolerate the taint, or remove it from a node", fixed("kubectl get nodes -o custom-columns=NODE:.metadata.name,TAINTS:.spec.taints")},
 	pods.NodeDown:    {"get the nodes ready again", fixed("kubectl get nodes")},
 	pods.Cordoned:    {"uncordon a node that may take pods again", fixed("kubectl get nodes --field-selector spec.unschedulable=true")},
 	pods.Placement:   {"compare the pod's node selector and affinity with node labels", fixed("kubectl get nodes --show-labels")},

@@ -84,13 +84,13 @@ func TestTheCommandForEachChange(t *testing.T) {
 	}
 }
 
-func TestAdviceThatDoesNotHelpIsNotGiven(t *testing.T) {
+func TestControlPlaneTaintsComeLast(t *testing.T) {
 	s := subject{ns: "shop", name: "web-1", owner: pods.Owner{Kind: "Deployment", Name: "web"}}
 	tolerate := func(key string) fit.Change {
 		return fit.Change{Summary: key, Edits: []fit.Edit{{Kind: fit.Tolerate, Taint: &fit.Taint{Key: key, Effect: "NoSchedule"}}}}
 	}
 	got := s.proved([]fit.Change{
-		tolerate("node-role.kubernetes.io/control-plane"), tolerate("node.kubernetes.io/not-ready"), tolerate("dedicated"),
+		tolerate("node-role.kubernetes.io/control-plane"), tolerate("dedicated"),
 		{Summary: "uncordon", Edits: []fit.Edit{{Kind: fit.Uncordon, Object: fit.Ref{Name: "n"}}}},
 	})
 	var names []string
@@ -99,6 +99,28 @@ func TestAdviceThatDoesNotHelpIsNotGiven(t *testing.T) {
 	}
 	if diff := cmp.Diff([]string{"dedicated", "uncordon", "node-role.kubernetes.io/control-plane"}, names); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+func TestTaintAdviceFromAMessage(t *testing.T) {
+	const controlPlane = "1 node(s) had untolerated taint {node-role.kubernetes.io/control-plane: }"
+	for reasons, want := range map[string]string{
+		"3 node(s) had untolerated taint {node.kubernetes.io/disk-pressure: }":                        "relieve each tainted node of its disk pressure",
+		"3 node(s) had taint {node.kubernetes.io/memory-pressure: }, that the pod didn't tolerate":    "relieve each tainted node of its memory pressure",
+		controlPlane + ", 1 node(s) had untolerated taint {node.kubernetes.io/network-unavailable: }": "repair the network",
+		"3 node(s) had pid pressure": "relieve each tainted node of its PID pressure",
+		"3 node(s) had untolerated taint {node.cilium.io/agent-not-ready: true}":       "get the agent",
+		"3 node(s) had untolerated taint {ToBeDeletedByClusterAutoscaler: 1700000000}": "wait for the autoscaler",
+		"3 node(s) had untolerated taint(s)":                                           "see which taints the nodes have",
+		controlPlane:                                                                   "add a worker node",
+		"3 node(s) had untolerated taint {dedicated: gpu}":                             "tolerate the taint",
+	} {
+		var x Group
+		x.pod.Name = "web-1"
+		new(grouper).byMessage(&x, pods.Waiter{Said: pods.ParseMessage("0/3 nodes are available: " + reasons + ".")})
+		if got := (subject{ns: "shop", name: "web-1"}).advice(x)[0].Summary; !strings.HasPrefix(got, want) {
+			t.Errorf("%s: got %q, want %q", reasons, got, want)
+		}
 	}
 }
 

@@ -304,7 +304,7 @@ func (g *grouper) judge(x *Group, w pods.Waiter) bool {
 	case fit.Unschedulable, fit.Failing:
 		x.Turn = Unschedulable
 		x.Cause, x.key = because(v)
-		x.Reasons = kinds(v)
+		x.Reasons, x.taints = kinds(v), taintKeys(v)
 	default:
 		x.Verdict = nil
 		if v.GaveUp != "" {
@@ -424,6 +424,18 @@ func kinds(v fit.Verdict) []pods.Kind {
 	return out
 }
 
+// taintKeys returns the keys of the taints that the pod does not tolerate.
+func taintKeys(v fit.Verdict) (keys []string) {
+	for _, g := range v.Groups {
+		for _, f := range g.Failures {
+			if f.Taint != nil {
+				keys = append(keys, f.Taint.Key)
+			}
+		}
+	}
+	return keys
+}
+
 // byMessage explains a pod by what the scheduler last wrote of it, which need not
 // be so any more.
 func (g *grouper) byMessage(x *Group, w pods.Waiter) {
@@ -437,6 +449,9 @@ func (g *grouper) byMessage(x *Group, w pods.Waiter) {
 	for i, r := range m.Reasons {
 		keys = append(keys, alike(r.Text))
 		x.Reasons = append(x.Reasons, r.Kind)
+		if key := r.TaintKey(); key != "" {
+			x.taints = append(x.taints, key)
+		}
 		switch {
 		case r.Nodes == 0:
 			said = append(said, r.Text)

@@ -98,6 +98,7 @@ type Group struct {
 	owners  map[Workload]int
 	samples []Group       // one unschedulable pod each, of the first few workloads
 	victims []*corev1.Pod // that it preempts and that do not go
+	taints  []string      // the keys of the untolerated taints, as far as they are known
 	claim   string        // whose volume is being made for it
 }
 

@@ -1,0 +1,54 @@
+// Package nodetaint recognizes the taints that a controller sets to mirror a node's state. Such a taint comes back when
+// it is removed, and a pod that tolerates it lands on a node that cannot run it, so the only remedy is to fix the node.
+package nodetaint
+
+import (
+	"fmt"
+	"strings"
+)
+
+// The keys of the kubelet's pressure conditions, and of a node without a network.
+const (
+	DiskPressure       = "node.kubernetes.io/disk-pressure"
+	MemoryPressure     = "node.kubernetes.io/memory-pressure"
+	PIDPressure        = "node.kubernetes.io/pid-pressure"
+	NetworkUnavailable = "node.kubernetes.io/network-unavailable"
+)
+
+const (
+	startAgent = "get the agent that removes this startup taint running on %s"
+	replace    = "wait for the autoscaler to replace or release %s"
+)
+
+// fixes says, by taint key, what makes the taint's owner remove it.
+var fixes = map[string]string{
+	"node.kubernetes.io/not-ready":                   "get %s ready again",
+	"node.kubernetes.io/unreachable":                 "get the kubelet of %s to report again",
+	"node.kubernetes.io/out-of-service":              "bring %s back into service",
+	NetworkUnavailable:                               "repair the network of %s",
+	MemoryPressure:                                   "relieve %s of its memory pressure",
+	DiskPressure:                                     "relieve %s of its disk pressure",
+	PIDPressure:                                      "relieve %s of its PID pressure",
+	"node.cloudprovider.kubernetes.io/uninitialized": "get the cloud controller manager to initialize %s",
+	"node.cloudprovider.kubernetes.io/shutdown":      "start the machine of %s",
+	"node.cluster.x-k8s.io/uninitialized":            "get Cluster API to initialize %s",
+	"karpenter.sh/unregistered":                      "get Karpenter to register %s",
+	"karpenter.sh/disrupted":                         replace,
+	"karpenter.sh/disruption":                        replace, // before Karpenter 1.0
+	"ToBeDeletedByClusterAutoscaler":                 replace,
+	"cni.istio.io/not-ready":                         startAgent,
+}
+
+// Managed reports whether a controller sets and removes the taint with that key.
+func Managed(key string) bool { return fix(key) != "" }
+
+// Fix returns what to do about a managed taint, as an imperative. node is a noun phrase: "node cp-1".
+func Fix(key, node string) string { return fmt.Sprintf(fix(key), node) }
+
+func fix(key string) string {
+	// Cilium and the EBS and EFS CSI drivers share the suffix.
+	if strings.HasSuffix(key, "/agent-not-ready") || strings.HasPrefix(key, "startup-taint.cluster-autoscaler.kubernetes.io/") {
+		return startAgent
+	}
+	return fixes[key]
+}
