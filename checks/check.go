@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 )
 
@@ -102,6 +103,9 @@ type Remedy struct {
 	Command string
 	Risk    Risk
 	Recipe  string // the ktriage recipe that does it with guards, if there is one
+	// Effect is what following it does to the control plane, unless a word of
+	// Command implies that. A dangerous remedy needs one.
+	Effect effect.Kind
 }
 
 // ReadLogs is the way on where only the logs can tell. A report leaves it out if

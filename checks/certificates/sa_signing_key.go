@@ -1,11 +1,14 @@
 package certificates
 
 import (
+	"cmp"
 	_ "embed"
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/checks/internal/majority"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/inventory"
 )
@@ -21,19 +24,8 @@ var SASigningKey = &checks.Check{
 	Doc:       sASigningKeyDoc,
 	Observes:  condition.Hazard,
 	Needs:     []collectors.Any{inventory.SigningKeys},
-	Remedies: []checks.Remedy{
-		{
-			Title:   "compare the keys on each control-plane node",
-			Command: `sha256sum {etc pki/sa.pub} {etc pki/sa.key}`,
-			Risk:    checks.ReadOnly,
-		},
-		{
-			Title:   "copy the original pair to each node that differs; restart its API server and controller manager",
-			Command: `scp {etc pki/sa.pub} {etc pki/sa.key} {other-node}:{etc pki}`,
-			Risk:    checks.Dangerous,
-		},
-	},
-	Run: sASigningKey,
+	Remedies:  []checks.Remedy{compareKeys},
+	Run:       sASigningKey,
 }
 
 func sASigningKey(p *checks.Pass) {
@@ -59,34 +51,106 @@ func sASigningKey(p *checks.Pass) {
 		p.Unknown(t, why)
 		return
 	}
-	first, s, other := seen[0], checks.OK, ""
-	for _, a := range seen[1:] {
-		if slices.Equal(a.Value, first.Value) {
-			continue
-		}
-		if s < checks.Warning {
-			s, other = checks.Warning, a.Target.Name
-		}
-		if !slices.ContainsFunc(a.Value, func(k string) bool { return slices.Contains(first.Value, k) }) {
-			s, other = checks.Critical, a.Target.Name
+	s := checks.OK
+	for i, a := range seen {
+		for _, b := range seen[:i] {
+			switch {
+			case slices.Equal(a.Value, b.Value):
+			case !slices.ContainsFunc(a.Value, func(k string) bool { return slices.Contains(b.Value, k) }):
+				s = checks.Critical
+			default:
+				s = max(s, checks.Warning)
+			}
 		}
 	}
 	if s == checks.OK && why != nil {
 		p.Unknown(t, why)
 		return
 	}
+	most, odd := majority.Of(seen, len(all), func(a serverKeys) string { return a.Value.String() })
+	who, want := "those of "+servers(odd)+" differ, with no majority", ""
+	if len(most) > 0 {
+		who, want = "those of "+servers(odd)+" differ from "+servers(most), most[0].Value.String()
+	}
 	var v *checks.Verdict
 	switch s {
 	case checks.Critical:
-		v = p.Critical(t, "%s and %s share no service account signing key and reject each other's tokens",
-			first.Target.Name, other).Observes(condition.SigningKeyChanged)
+		v = p.Critical(t, "API servers share no service account signing key and reject each other's tokens: %s", who)
 	case checks.Warning:
-		v = p.Warn(t, "%s and %s have different service account signing keys; some tokens work on only one",
-			first.Target.Name, other).Observes(condition.SigningKeyChanged)
+		v = p.Warn(t, "API servers have different service account signing keys, so some tokens fail on some of them: %s", who)
 	default:
-		v = p.OK(t, "%s with the same %s", checks.Count(len(seen), "API server"), checks.Count(len(first.Value), "key"))
+		v = p.OK(t, "%s with the same %s", checks.Count(len(seen), "API server"), checks.Count(len(seen[0].Value), "key"))
+	}
+	if s.Bad() {
+		v.Observes(condition.SigningKeyChanged).OnlyRemedy(compareKeys, trustAllKeys(seen))
+	}
+	if s == checks.Critical && len(most) > 0 {
+		from, to := nodeOf(most[0]), nodeOf(odd[0])
+		r := copyKeyPair
+		if len(odd) > 1 {
+			r.Title += "; repeat for " + servers(odd[1:])
+		}
+		v.With(sourceNode, from).With(otherNode, to).Remedy(r)
 	}
 	for _, a := range seen {
-		v.Saw(inventory.SigningKeys, a.Target.Name, a.Value.String(), first.Value.String(), "")
+		v.Saw(inventory.SigningKeys, a.Target.Name, a.Value.String(), want, "")
 	}
+}
+
+type serverKeys = collectors.Answer[inventory.Keys]
+
+// The values of copyKeyPair.
+const (
+	sourceNode condition.Key = "source-node"
+	otherNode  condition.Key = "other-node"
+)
+
+var (
+	compareKeys = checks.Remedy{
+		Title:   "compare the keys on each control-plane node",
+		Command: `sha256sum {etc pki/sa.pub} {etc pki/sa.key}`,
+		Risk:    checks.ReadOnly,
+	}
+	// copyKeyPair names both ends, so it does the same on whichever machine it is pasted.
+	copyKeyPair = checks.Remedy{
+		Title: "then back up the pair on {other-node}, copy the majority's from {source-node} to {other-node}, and restart the " +
+			"API server and controller manager there",
+		Command: `ssh {other-node} cp -p --backup=numbered {etc pki/sa.key} {etc pki/sa.pub} /root/ && ` +
+			`scp -3 -p {source-node}:{etc pki/sa.key} {source-node}:{etc pki/sa.pub} {other-node}:{etc pki}`,
+		Risk:   checks.Dangerous,
+		Effect: effect.Unrelated,
+	}
+)
+
+// trustAllKeys invalidates no token, so it needs no majority.
+func trustAllKeys(seen []serverKeys) checks.Remedy {
+	trustedBy := map[string][]serverKeys{}
+	for _, a := range seen {
+		for _, k := range a.Value {
+			trustedBy[k] = append(trustedBy[k], a)
+		}
+	}
+	lacking := slices.DeleteFunc(slices.Clone(seen), func(a serverKeys) bool { return len(a.Value) == len(trustedBy) })
+	var sources []serverKeys
+	for _, a := range seen {
+		if slices.ContainsFunc(a.Value, func(k string) bool { return len(trustedBy[k]) < len(seen) && trustedBy[k][0].Target.Is(a.Target) }) {
+			sources = append(sources, a)
+		}
+	}
+	return checks.Remedy{
+		Title: "keep every issued token valid: on " + servers(lacking) + ", one node at a time, add a copy of the public keys of " +
+			servers(sources) + " as another --service-account-key-file",
+		Command: "{flags kube-apiserver --service-account-key-file}",
+		Risk:    checks.Disruptive,
+	}
+}
+
+func nodeOf(a serverKeys) string { return cmp.Or(a.Target.Node, a.Target.Name) }
+
+func servers(as []serverKeys) string {
+	var names []string
+	for _, a := range as {
+		names = append(names, a.Target.Name)
+	}
+	return checks.List(names, 5)
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/inventory"
 )
@@ -36,7 +37,8 @@ var SANMismatch = &checks.Check{
 			Command: `{kubeadm} config validate --config {kubeadm-file} && ` +
 				`mv --backup=numbered {etc pki/apiserver.crt} {etc pki/apiserver.key} /root/ && ` +
 				`{kubeadm} init phase certs apiserver --config {kubeadm-file}`,
-			Risk: checks.Dangerous,
+			Risk:   checks.Dangerous,
+			Effect: effect.Unrelated,
 		},
 	},
 	Run: sANMismatch,

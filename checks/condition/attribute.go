@@ -16,6 +16,7 @@ const (
 	Holder       Key = "holder"       // the node that holds a lease
 	Peer         Key = "peer"         // the etcd member at the other end
 	Address      Key = "address"      // host:port
+	Port         Key = "port"         // a TCP port that a process cannot listen on
 	Path         Key = "path"         // a file or directory
 	FlagName     Key = "flag"         // a command-line flag, without dashes
 	Image        Key = "image"        // a container image
@@ -53,6 +54,7 @@ const (
 	Serial     Flag = "serial"      // its delay adds to that of other entities in the same condition
 	Ongoing    Flag = "ongoing"     // the message keeps recurring
 	Ceased     Flag = "ceased"      // the message recurred steadily, and then stopped
+	Split      Flag = "split"       // the etcd members form more than one cluster
 	Inferred   Flag = "inferred"    // deduced and not measured: at best a likely cause
 )
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/etcd"
@@ -38,6 +39,7 @@ var CompactionStalled = &checks.Check{
 			Title:   "compact manually until it is fixed; this deletes old revisions",
 			Command: "ktriage fix etcd-compact",
 			Risk:    checks.Disruptive,
+			Effect:  effect.MaintainStore,
 			Recipe:  "etcd-compact",
 		},
 	},

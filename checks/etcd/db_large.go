@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 )
@@ -30,6 +31,7 @@ var DBLarge = &checks.Check{
 			Title:   "if fragmented, defragment one member at a time, followers first",
 			Command: "ktriage fix etcd-defrag",
 			Risk:    checks.Disruptive,
+			Effect:  effect.MaintainStore,
 			Recipe:  "etcd-defrag",
 		},
 	},

@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 )
@@ -27,6 +28,7 @@ var DBQuotaUsage = &checks.Check{
 			Title:   "defragment one member at a time, followers first; each blocks requests meanwhile",
 			Command: "ktriage fix etcd-defrag",
 			Risk:    checks.Disruptive,
+			Effect:  effect.MaintainStore,
 			Recipe:  "etcd-defrag",
 		},
 		{

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 )
@@ -32,6 +33,7 @@ var DBSizeDivergence = &checks.Check{
 			Title:   "if only free space differs, defragment; each member blocks requests meanwhile",
 			Command: "ktriage fix etcd-defrag",
 			Risk:    checks.Disruptive,
+			Effect:  effect.MaintainStore,
 			Recipe:  "etcd-defrag",
 		},
 	},

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 )
@@ -27,6 +28,7 @@ var LearnerStuck = &checks.Check{
 			Title:   "promote the learner to a voting member",
 			Command: "{etcdctl} member promote {member}",
 			Risk:    checks.Disruptive,
+			Effect:  effect.ChangeMembership,
 		},
 	},
 	Thresholds: []*checks.Threshold{learnerTimeAt},

@@ -50,6 +50,7 @@ func noLeader(p *checks.Pass) {
 	q, _ := checks.One(p, etcd.Votes)
 	answers, _ := checks.All(p, etcd.Roles)
 	led, judged, leader := 0, 0, ""
+	var leaders []string
 	for _, a := range answers {
 		if a.Gap == nil {
 			judged++
@@ -57,9 +58,12 @@ func noLeader(p *checks.Pass) {
 				led++
 			}
 			if a.Value.IsLeader {
-				leader = a.Target.Name
+				leaders = append(leaders, a.Target.Name)
 			}
 		}
+	}
+	if len(leaders) == 1 { // of several, it is not known which a follower has
+		leader = leaders[0]
 	}
 	for m, r := range checks.Each(p, etcd.Roles) {
 		var v *checks.Verdict
@@ -71,7 +75,9 @@ func noLeader(p *checks.Pass) {
 		case r.HasLeader:
 			v = p.OK(m, "has a leader")
 		case led > 0:
-			v = p.Warn(m, "has no leader, while %d of %d members have one: it is partitioned or still starting", led, judged)
+			v = p.Warn(m, "is isolated or still starting: it has no leader, while %d of %d members have one", led, judged)
+		case q.Witness != "":
+			v = p.Warn(m, "is isolated or still starting: it has no leader, although %s", q.Witness)
 		case r.HadLeader && r.Looks > 1:
 			// An election takes a second or two: look longer before it is more.
 			v = p.Warn(m, "lost its leader during the window, and no member has one").TooFew()

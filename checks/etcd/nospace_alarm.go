@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 )
@@ -26,6 +27,7 @@ var NoSpaceAlarm = &checks.Check{
 			Title:   "save a snapshot, compact, defragment and disarm the alarm",
 			Command: "ktriage fix etcd-nospace",
 			Risk:    checks.Disruptive,
+			Effect:  effect.MaintainStore,
 			Recipe:  "etcd-nospace",
 		},
 		{Title: "show each member's alarms and quota usage", Command: "ktriage etcd status", Risk: checks.ReadOnly},

@@ -63,8 +63,8 @@ func quorumLost(p *checks.Pass) {
 		v = p.OK(etcd.Cluster, "%s", q)
 	case q.Leader != "":
 		v = p.OK(etcd.Cluster, "%s; %s has a leader, which proves quorum", q, q.Leader)
-	case q.Proof != "":
-		v = p.OK(etcd.Cluster, "has quorum: %s", q.Proof)
+	case q.Witness != "":
+		v = p.OK(etcd.Cluster, "has quorum: %s", q.Witness)
 	case down:
 		v = p.Critical(etcd.Cluster, "quorum lost: %s; writes and linearizable reads fail; down: %s", q, checks.List(q.Down, 4))
 	case q.Reader != "":

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
@@ -31,6 +32,7 @@ var VersionSkew = &checks.Check{
 			Title:   "if a downgrade was started by mistake, cancel it",
 			Command: "{etcdctl} downgrade cancel",
 			Risk:    checks.Disruptive,
+			Effect:  effect.MaintainStore,
 		},
 	},
 	Run: versionSkew,

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 )
@@ -31,6 +32,7 @@ var EndpointWrong = &checks.Check{
 			Title:   "correct the address and restart the component, or start the local proxy that belongs there",
 			Command: `vi {file}`,
 			Risk:    checks.Disruptive,
+			Effect:  effect.EditManifest,
 		},
 	},
 	Run: endpointWrong,

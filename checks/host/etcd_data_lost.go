@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 )
@@ -58,6 +59,7 @@ func etcdDataLost(p *checks.Pass) {
 				Title:   "make --data-dir match the mountPath of the data volume",
 				Command: "vi {manifest}",
 				Risk:    checks.Dangerous,
+				Effect:  effect.EditManifest,
 			})
 		return
 	}

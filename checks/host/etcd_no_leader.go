@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 )
@@ -24,7 +25,7 @@ var EtcdNoLeader = &checks.Check{
 	Needs:     []collectors.Any{host.Nodes, host.Health, host.Peers},
 	Remedies: []checks.Remedy{
 		{
-			Title:   "on each unreachable node, find out why etcd is down",
+			Title:   "on each unreachable node, see whether etcd is down; if it has a leader there, this member is isolated",
 			Command: `ktriage doctor --node`,
 			Risk:    checks.ReadOnly,
 		},
@@ -32,6 +33,7 @@ var EtcdNoLeader = &checks.Check{
 			Title:   "if a majority is permanently lost, read the recovery procedure",
 			Command: `ktriage explain etcd-quorum-lost`,
 			Risk:    checks.ReadOnly,
+			Effect:  effect.Restore,
 		},
 		{
 			Title:   "if a majority is permanently lost, verify a snapshot and print its restore runbook",
@@ -70,6 +72,12 @@ func etcdNoLeader(p *checks.Pass) {
 				Saw(host.Health, "answer", oneLine(e.Body), "", "etcd's /health").With(condition.Role, string(host.Etcd))
 			if lost {
 				v.Blames(condition.QuorumLost)
+				peers, _ := checks.One(p, host.Peers)
+				for _, x := range peers {
+					if x.Failed != "" {
+						v.With(condition.Address, x.Addr)
+					}
+				}
 			}
 		case e.Status != 200:
 			p.Unknown(t, collectors.Gapf(collectors.ServerError, "%s returned %d: %s",

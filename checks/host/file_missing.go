@@ -10,6 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/lastwords"
@@ -28,7 +29,7 @@ var FileMissing = &checks.Check{
 	Needs:     []collectors.Any{host.Nodes, host.Named, host.Ends},
 	Remedies: []checks.Remedy{
 		{Title: "list the directory on the node", Command: `ls -la "$(dirname {file})"`, Risk: checks.ReadOnly},
-		{Title: "correct the flag or the volumes in the manifest", Command: `vi {manifest}`, Risk: checks.Disruptive},
+		{Title: "correct the flag or the volumes in the manifest", Command: `vi {manifest}`, Risk: checks.Disruptive, Effect: effect.EditManifest},
 	},
 	Run: fileMissing,
 }
@@ -128,5 +129,6 @@ func recreate(f host.File) []checks.Remedy {
 		Title:   "move away any empty file or half of a key pair, then regenerate it with the cluster's configuration",
 		Command: "{kubeadm} init phase " + phase + " --config {kubeadm-file}",
 		Risk:    checks.Dangerous,
+		Effect:  effect.Unrelated,
 	}}
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/lastwords"
@@ -24,7 +25,7 @@ var FlagRefused = &checks.Check{
 	Observes:  condition.ConfigInvalid,
 	Needs:     []collectors.Any{host.Nodes, host.Ends},
 	Remedies: []checks.Remedy{
-		{Title: "correct the flag; the kubelet restarts the pod", Command: `vi {manifest}`, Risk: checks.Disruptive},
+		{Title: "correct the flag; the kubelet restarts the pod", Command: `vi {manifest}`, Risk: checks.Disruptive, Effect: effect.EditManifest},
 		{
 			Title:   "list the manifests by modification time",
 			Command: `ls -lt --time-style=full-iso {etc manifests}`,

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 )
@@ -27,6 +28,7 @@ var ManifestBroken = &checks.Check{
 			Title:   "correct the manifest; the kubelet then starts the pod",
 			Command: `vi {manifest}`,
 			Risk:    checks.Disruptive,
+			Effect:  effect.EditManifest,
 		},
 		{Title: "read the kubelet's error", Command: `{kubelet-log 1d} | grep -i manifest | tail`, Risk: checks.ReadOnly},
 		{

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 )
@@ -31,6 +32,7 @@ var ManifestDuplicate = &checks.Check{
 			Title:   "move the copy out of the directory; the pod may restart",
 			Command: `mv --backup=numbered {file} /root/`,
 			Risk:    checks.Disruptive,
+			Effect:  effect.EditManifest,
 		},
 	},
 	Run: manifestDuplicate,

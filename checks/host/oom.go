@@ -9,6 +9,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/lazyregexp"
@@ -30,6 +31,7 @@ var OOM = &checks.Check{
 			Title:   "raise or remove resources.limits.memory; kubeadm sets no limit",
 			Command: `vi {manifest}`,
 			Risk:    checks.Disruptive,
+			Effect:  effect.EditManifest,
 		},
 		{
 			Title:   "read the kernel's OOM report",

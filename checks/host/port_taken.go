@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/lastwords"
@@ -29,6 +30,7 @@ var PortTaken = &checks.Check{
 			Title:   "find its service, then stop it or move it to another port",
 			Command: `systemctl status {process-id} --no-pager`,
 			Risk:    checks.ReadOnly,
+			Effect:  effect.StopListener,
 		},
 	},
 	Run: portTaken,
@@ -75,7 +77,7 @@ func portTaken(p *checks.Pass) {
 				v := p.Critical(t, "%s cannot listen on port %d: already in use by %s", r, port, who).
 					Saw(host.Nodes, "listener", fmt.Sprintf("%s:%d", l.Addr, l.Port), "", "").
 					With(condition.Role, string(r))
-				if v.With(portKey, fmt.Sprint(port)); l.PID != 0 {
+				if v.With(condition.Port, fmt.Sprint(port)); l.PID != 0 {
 					v.With(pidKey, fmt.Sprint(l.PID))
 				}
 				if says {

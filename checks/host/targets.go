@@ -12,7 +12,6 @@ const (
 	fileKey     condition.Key = "file"
 	manifestKey condition.Key = "manifest"
 	pidKey      condition.Key = "process-id"
-	portKey     condition.Key = "port"
 	unitKey     condition.Key = "unit"
 	urlKey      condition.Key = "url"
 )

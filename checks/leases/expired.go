@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/leases"
@@ -40,6 +41,7 @@ var Expired = &checks.Check{
 			Title:   "only if the holder is no longer running, delete the lease; otherwise two replicas may lead",
 			Command: "kubectl -n {ns} delete lease {obj}",
 			Risk:    checks.Dangerous,
+			Effect:  effect.Unrelated,
 		},
 	},
 	Run: expired,

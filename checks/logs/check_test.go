@@ -183,7 +183,7 @@ func TestEveryRemedyOfTheCatalogueCanBePasted(t *testing.T) {
 			}
 			for _, m := range append(ms, interpret.Match{Entry: e}) {
 				for _, r := range remedies(m.Describe(&l).Match) {
-					if !seen[r] && r.Command != "" {
+					if !seen[r] {
 						seen[r] = true
 						if err := commandtest.LintEverywhere(r); err != nil {
 							t.Errorf("%s: %v", e.ID, err)

@@ -69,7 +69,7 @@ var attributes = []struct {
 	key    condition.Key
 }{
 	{"peer", condition.Address}, {"path", condition.Path}, {"image", condition.Image}, {"webhook", condition.Webhook},
-	{"api", condition.GroupVersion},
+	{"api", condition.GroupVersion}, {"port", condition.Port},
 }
 
 // observe tells the diagnosis engine what the finding shows.
@@ -86,6 +86,9 @@ func observe(v *checks.Verdict, l *logs.Log, a assessment) {
 		v.Flag(condition.Ongoing)
 	case a.currency == ceased:
 		v.Flag(condition.Ceased)
+	}
+	if a.result.Entry.Has(interpret.Split) {
+		v.Flag(condition.Split)
 	}
 	if a.hit.Worst > 0 {
 		v.Measure(condition.Latency, a.hit.Worst.Seconds())
@@ -139,7 +142,7 @@ func conditionOf(c *interpret.Check) condition.Kind {
 
 func remedies(m interpret.Match) (out []checks.Remedy) {
 	for _, r := range m.Remedies() {
-		out = append(out, checks.Remedy{Title: r.Title, Command: r.Command, Risk: checks.Risk(r.Risk)})
+		out = append(out, checks.Remedy{Title: r.Title, Command: r.Command, Risk: checks.Risk(r.Risk), Effect: r.Effect})
 	}
 	return out
 }

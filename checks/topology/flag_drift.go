@@ -24,23 +24,20 @@ var FlagDrift = &checks.Check{
 	Doc:       flagDriftDoc,
 	Observes:  condition.ConfigDrift,
 	Needs:     []collectors.Any{cluster.Instances},
-	Remedies: []checks.Remedy{
-		{Title: "compare the replicas' flags", Command: "{args {component}}", Risk: checks.ReadOnly},
-		{
-			Title:   "one node at a time, regenerate the manifests from kubeadm-config; this discards manual edits",
-			Command: "{kubeadm} upgrade node phase control-plane --certificate-renewal=false --etcd-upgrade=false",
-			Risk:    checks.Dangerous,
-		},
-	},
-	Run: flagDrift,
+	Remedies:  []checks.Remedy{compareFlags},
+	Run:       flagDrift,
 }
 
-// weighty are flags by which instances answer differently: who is let in, what
-// is read and written. Others are tuning.
-var weighty = []string{
-	"encryption-provider-config", "service-account-issuer", "service-account-key-file", "service-account-signing-key-file",
-	"enable-admission-plugins", "disable-admission-plugins", "authorization-mode", "authorization-config", "authentication-config", "feature-gates", "runtime-config",
-	"client-ca-file", "requestheader-client-ca-file", "oidc-issuer-url", "etcd-prefix", "service-cluster-ip-range", "cluster-cidr", "cluster-signing-cert-file",
+var compareFlags = checks.Remedy{Title: "compare the replicas' flags", Command: "{args {component}}", Risk: checks.ReadOnly}
+
+// behavioural are the flags, besides the stateful ones, by which instances answer differently. Others are tuning.
+var behavioural = []string{
+	"enable-admission-plugins", "disable-admission-plugins", "authorization-mode", "authorization-config", "feature-gates", "runtime-config",
+}
+
+func weighty(flag string) bool {
+	_, stateful := statefulFlag(flag)
+	return stateful || slices.Contains(behavioural, flag)
 }
 
 // own flags are each instance's.
@@ -58,7 +55,7 @@ func flagDrift(p *checks.Pass) {
 			continue
 		}
 		differ := drift(is)
-		heavy := slices.DeleteFunc(slices.Clone(differ), func(f string) bool { return !slices.Contains(weighty, f) })
+		heavy := slices.DeleteFunc(slices.Clone(differ), func(f string) bool { return !weighty(f) })
 		images := map[string]bool{}
 		for _, i := range is {
 			images[i.Image] = true
@@ -66,16 +63,17 @@ func flagDrift(p *checks.Pass) {
 		var v *checks.Verdict
 		switch {
 		case len(heavy) > 0:
-			v = p.Warn(t, "%s differ in --%s, so they handle the same request differently", checks.Count(len(is), "instance"), strings.Join(heavy, ", --"))
+			v = p.Warn(t, "%s handle the same request differently: %s", checks.Count(len(is), "instance"), describe(is, heavy)).
+				OnlyRemedy(compareFlags)
 		case len(differ) > 0:
-			v = p.Info(t, "%s differ in --%s", checks.Count(len(is), "instance"), strings.Join(differ, ", --"))
+			v = p.Info(t, "%s differ: %s", checks.Count(len(is), "instance"), describe(is, differ))
 		case len(images) > 1:
-			v = p.Info(t, "%s run %s: an upgrade is in progress or unfinished", checks.Count(len(is), "instance"), checks.List(slices.Sorted(maps.Keys(images)), 3))
+			v = p.Info(t, "%s run %s: an upgrade is in progress or unfinished", checks.Count(len(is), "instance"), describeImages(is))
 		default:
 			v = p.OK(t, "%s with the same image and flags", checks.Count(len(is), "instance"))
 		}
 		for _, f := range heavy {
-			v.With(condition.FlagName, f)
+			v.With(condition.FlagName, f).Remedy(compare(is, f).remedy())
 		}
 		for _, f := range differ {
 			for _, i := range is {
@@ -83,6 +81,19 @@ func flagDrift(p *checks.Pass) {
 			}
 		}
 	}
+}
+
+// describeImages names each image and the instances that run it.
+func describeImages(is []cluster.Instance) string {
+	by := map[string][]cluster.Instance{}
+	for _, i := range is {
+		by[i.Image] = append(by[i.Image], i)
+	}
+	var parts []string
+	for _, image := range slices.Sorted(maps.Keys(by)) {
+		parts = append(parts, image+" on "+names(by[image]))
+	}
+	return strings.Join(parts, " and ")
 }
 
 // drift lists the flags in which instances differ, where what is each one's own

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 )
@@ -33,6 +34,7 @@ var StaticPodQoS = &checks.Check{
 			Title:   "on {node}, set a CPU request, no limits and priorityClassName: system-node-critical",
 			Command: "vi {etc manifests/{component}.yaml}",
 			Risk:    checks.Disruptive,
+			Effect:  effect.EditManifest,
 		},
 	},
 	Run: staticPodQoS,

@@ -3,6 +3,7 @@ package webhooks
 import (
 	_ "embed"
 	"fmt"
+	"slices"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -22,11 +23,7 @@ var BackendMissing = &checks.Check{
 	Observes:  condition.WebhookBackendMissing,
 	Needs:     append([]collectors.Any{webhooks.Backends}, configNeeds...),
 	Remedies: []checks.Remedy{
-		{
-			Title:   "show the webhook's Service and rules",
-			Command: "kubectl get {kind} {obj} -o yaml",
-			Risk:    checks.ReadOnly,
-		},
+		showWebhook,
 		{
 			Title:   "if the backend cannot be restored now, set failurePolicy=Ignore; the original is saved",
 			Command: "ktriage fix webhook-open --objects {name}",
@@ -36,6 +33,20 @@ var BackendMissing = &checks.Check{
 	},
 	Run: backendMissing,
 }
+
+var (
+	showWebhook = checks.Remedy{
+		Title:   "show the webhook's Service and rules",
+		Command: "kubectl get {kind} {obj} -o yaml",
+		Risk:    checks.ReadOnly,
+	}
+	// restoreBackend is all that helps a webhook that already fails open.
+	restoreBackend = checks.Remedy{
+		Title:   "find out why its backend is not running; objects admitted meanwhile were not checked",
+		Command: "kubectl -n {service-ns} get services,endpointslices,pods",
+		Risk:    checks.ReadOnly,
+	}
+)
 
 func backendMissing(p *checks.Pass) {
 	backends, gap := checks.One(p, webhooks.Backends)
@@ -69,6 +80,9 @@ func backendMissing(p *checks.Pass) {
 		switch {
 		case len(bad) > 0:
 			v := p.Judge(t, worst.status, "%s", said)
+			if !slices.ContainsFunc(bad, func(h hook) bool { return h.Closed }) {
+				v.OnlyRemedy(showWebhook, restoreBackend)
+			}
 			for _, h := range bad {
 				v.Saw(webhooks.Backends, h.Service.ID(), backends[h.Service.ID()].Trouble(h.Service), "a ready endpoint", "").
 					Saw(webhooks.Configured, h.Name+" failurePolicy", h.failurePolicy(), "", "")

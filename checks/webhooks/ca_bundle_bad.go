@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/webhooks"
@@ -40,6 +41,7 @@ var CABundleBad = &checks.Check{
 			Title:   "if it cannot be fixed now, back up and delete the configuration; its policy is no longer enforced",
 			Command: "kubectl get {kind} {obj} -o yaml > {obj}.yaml && kubectl delete {kind} {obj}",
 			Risk:    checks.Dangerous,
+			Effect:  effect.Unrelated,
 		},
 	},
 	Thresholds: []*checks.Threshold{bundleSoonAt, bundleWarnAt},

@@ -29,25 +29,30 @@ var VAPErrors = &checks.Check{
 	Observes:  condition.AdmissionDenied,
 	Needs:     []collectors.Any{webhooks.Policies, apiserver.PolicyErrors, apiserver.FailedValidations, controllers.Refused},
 	Remedies: []checks.Remedy{
-		{
-			Title:   "show the policy and its type-checking warnings",
-			Command: "kubectl get {kind} {obj} -o yaml",
-			Risk:    checks.ReadOnly,
-		},
+		showPolicy,
 		{
 			Title:   "if valid requests are denied, set failurePolicy=Ignore until the policy is fixed",
 			Command: `kubectl patch {kind} {obj} --type=merge -p '{"spec":{"failurePolicy":"Ignore"}}'`,
 			Risk:    checks.Disruptive,
 		},
-		{
-			Title: "count CEL evaluation errors by policy and webhook",
-			Command: "kubectl get --raw /metrics | grep -E " +
-				"'^apiserver_.*(admission_policy_check|match_condition_evaluation_errors)_total'",
-			Risk: checks.ReadOnly,
-		},
+		countPolicyErrors,
 	},
 	Run: vapErrors,
 }
+
+var (
+	showPolicy = checks.Remedy{
+		Title:   "show the policy and its type-checking warnings",
+		Command: "kubectl get {kind} {obj} -o yaml",
+		Risk:    checks.ReadOnly,
+	}
+	countPolicyErrors = checks.Remedy{
+		Title: "count CEL evaluation errors by policy and webhook",
+		Command: "kubectl get --raw /metrics | grep -E " +
+			"'^apiserver_.*(admission_policy_check|match_condition_evaluation_errors)_total'",
+		Risk: checks.ReadOnly,
+	}
+)
 
 const policyKind = "validatingadmissionpolicy"
 
@@ -78,10 +83,13 @@ func vapErrors(p *checks.Pass) {
 				checks.Count(g.Window, "validation"), checks.Span(elapsed)).
 				Saw(apiserver.FailedValidations, "failed validations", fmt.Sprintf("%.0f", g.Window), "", "")
 		case g.Window > 0:
-			p.Warn(t, "CEL validation failed or could not be evaluated %.0f times in %s: %s", g.Window, checks.Span(elapsed), effect).
+			v := p.Warn(t, "CEL validation failed or could not be evaluated %.0f times in %s: %s", g.Window, checks.Span(elapsed), effect).
 				Saw(apiserver.PolicyErrors, "errors", fmt.Sprintf("%.0f", g.Window), "0", "").
 				Saw(webhooks.Policies, "type checker", strings.Join(x.Warnings, "; "), "", "").
 				With(condition.Policy, x.Name)
+			if !x.Closed {
+				v.OnlyRemedy(showPolicy, countPolicyErrors)
+			}
 		case len(x.Warnings) > 0:
 			p.Info(t, "type checking warns about %s: %s", checks.Count(len(x.Warnings), "expression"), effect).
 				Saw(webhooks.Policies, "type checker", strings.Join(x.Warnings, "; "), "", "")

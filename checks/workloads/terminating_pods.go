@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
 )
@@ -26,6 +27,7 @@ var TerminatingPods = &checks.Check{
 			Title:   "only if the node is powered off, force-delete its pods and detach their volumes",
 			Command: "kubectl taint node {dead-node} node.kubernetes.io/out-of-service=nodeshutdown:NoExecute",
 			Risk:    checks.Dangerous,
+			Effect:  effect.Unrelated,
 		},
 	},
 	Run: func(p *checks.Pass) {

@@ -34,7 +34,7 @@ type Contact struct {
 var Reached = &collectors.Fact[Contact]{
 	ID:      "etcd.contact",
 	Doc:     "whether each member responds, and any evidence that it is down",
-	Needs:   []collectors.Any{Members, memberContact, quorumProof},
+	Needs:   []collectors.Any{Members, memberContact, quorumWitness},
 	Targets: MemberTargets,
 	Derive: func(s *collectors.Snapshot, t collectors.Target) (Contact, error) {
 		c, gap := memberContact.Of(s, t)
@@ -44,7 +44,7 @@ var Reached = &collectors.Fact[Contact]{
 		if c.Down == "" {
 			return c, nil
 		}
-		if proof, _ := quorumProof.One(s); proof != "" && majorityLooksDown(s) {
+		if proof, _ := quorumWitness.One(s); proof != "" && majorityLooksDown(s) {
 			return Contact{Gap: also(c.Gap, "a majority cannot be down: "+proof)}, nil
 		}
 		c.Gap = nil

@@ -19,6 +19,8 @@ type Quorum struct {
 	Leader, Reader string
 	// Proof is evidence of a quorum from the Kubernetes API; empty if there is none.
 	Proof string
+	// Witness is Proof, or such evidence from a part of the cluster that a member without a leader is cut off from.
+	Witness string
 	// Leaderless names the voters that answer and have no leader.
 	Leaderless []string
 	// Gap is the first of those of Unsure; nil if there are none.
@@ -75,7 +77,7 @@ func votersNoun(n int) string {
 var Votes = &collectors.Fact[Quorum]{
 	ID:      "etcd.votes",
 	Doc:     "how many voting members respond, and how many are down",
-	Needs:   []collectors.Any{Members, Reached, Roles, TimedReads, WhoIsWho, PeerMetrics, ServerMetrics, quorumProof},
+	Needs:   []collectors.Any{Members, Reached, Roles, TimedReads, WhoIsWho, PeerMetrics, ServerMetrics, quorumProof, quorumWitness, Factions},
 	Targets: collectors.Single(Cluster),
 	Derive: func(s *collectors.Snapshot, _ collectors.Target) (Quorum, error) {
 		m, gap := Members.One(s)
@@ -87,7 +89,16 @@ var Votes = &collectors.Fact[Quorum]{
 		}
 		var q Quorum
 		q.Proof, _ = quorumProof.One(s)
+		q.Witness, _ = quorumWitness.One(s)
+		foreign := outsiders(s, m)
 		for _, x := range m.Members {
+			if seat, ok := foreign[x.Name]; ok {
+				if seat && !x.Learner {
+					q.Voters++
+					q.Down = append(q.Down, x.Name)
+				}
+				continue
+			}
 			role, roleGap := Roles.Of(s, x.Target())
 			if roleGap == nil && role.HasLeader {
 				q.Leader = x.Name

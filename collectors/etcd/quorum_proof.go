@@ -30,7 +30,30 @@ const recentWrite = 5 * time.Second
 var quorumProof = &collectors.Fact[string]{
 	ID:      "etcd.quorum-proof",
 	Doc:     "a write or linearizable read through the API server that shows that etcd has quorum",
-	Needs:   []collectors.Any{Members, Roles, ServerMetrics, apiServerReads, leases.Leases},
+	Needs:   []collectors.Any{Members, Roles, ServerMetrics, quorumWitness},
+	Targets: collectors.Single(Cluster),
+	Derive: func(s *collectors.Snapshot, _ collectors.Target) (string, error) {
+		m, gap := Members.One(s)
+		if gap != nil {
+			return "", gap
+		}
+		for _, x := range m.Members {
+			role, gap := Roles.Of(s, x.Target())
+			if sv, _ := ServerMetrics.Of(s, x.Target()); gap == nil && !role.HasLeader || sv.Lost.TargetFailed() {
+				return "", nil
+			}
+		}
+		proof, _ := quorumWitness.One(s)
+		return proof, nil
+	},
+}
+
+// quorumWitness is quorumProof whatever a single member says. It is empty if
+// the quorum may have ended during the window.
+var quorumWitness = &collectors.Fact[string]{
+	ID:      "etcd.quorum-witness",
+	Doc:     "a write or linearizable read through the API server, even if a member has no leader",
+	Needs:   []collectors.Any{Members, ServerMetrics, apiServerReads, leases.Leases},
 	Targets: collectors.Single(Cluster),
 	Derive: func(s *collectors.Snapshot, _ collectors.Target) (string, error) {
 		m, gap := Members.One(s)
@@ -42,8 +65,7 @@ var quorumProof = &collectors.Fact[string]{
 			return "", nil
 		}
 		for _, x := range m.Members {
-			role, gap := Roles.Of(s, x.Target())
-			if sv, _ := ServerMetrics.Of(s, x.Target()); gap == nil && !role.HasLeader || sv.Lost.TargetFailed() {
+			if sv, _ := ServerMetrics.Of(s, x.Target()); sv.HadLeader && !sv.HasLeader || sv.Lost.TargetFailed() {
 				return "", nil
 			}
 		}

@@ -23,7 +23,7 @@ func TestStatus(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := State{
-		MemberID: 15037885980601823000, Version: "3.6.8", Storage: "3.6.0", Downgrade: "3.5.0", Leader: 3587062029378754000, Learner: true,
+		ClusterID: 7, MemberID: 15037885980601823000, Version: "3.6.8", Storage: "3.6.0", Downgrade: "3.5.0", Leader: 3587062029378754000, Learner: true,
 		Term: 37, RaftIndex: 560998036, AppliedIndex: 560998030, Revision: 540057523, DBSize: 401489920, DBSizeInUse: 1, Quota: -1,
 		Errors: []string{"etcdserver: no leader"},
 	}

@@ -15,6 +15,7 @@ type Server struct {
 	HasLeader   bool
 	HadLeader   bool // at the first look; as HasLeader where there was only one
 	IsLeader    bool
+	WasLeader   bool // at the first look; false where there was only one
 	Learner     bool
 	Uptime      time.Duration // 0 if it does not say
 	Restarted   bool          // between the looks
@@ -72,6 +73,8 @@ func readServer(w metrics.Window) (Server, error) {
 		if had, ok := w.First.Sum("etcd_server_has_leader"); ok {
 			sv.HadLeader = had > 0
 		}
+		was, _ := w.First.Sum("etcd_server_is_leader")
+		sv.WasLeader = was > 0
 		a, okA := w.First.Sum(metrics.StartTime)
 		b, okB := w.Last.Sum(metrics.StartTime)
 		sv.Restarted = okA && okB && a != b

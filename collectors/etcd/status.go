@@ -11,6 +11,7 @@ import (
 // A State is a member's own account of itself.
 type State struct {
 	MemberID     uint64
+	ClusterID    uint64 // 0 if the input does not say
 	Version      string
 	Storage      string // version of the storage schema; 3.6+
 	Downgrade    string // the version that a downgrade under way aims at; 3.6+
@@ -74,6 +75,7 @@ func readStatus(rs []collectors.Answered) (State, error) {
 		Term: uint64(v.RaftTerm), RaftIndex: uint64(v.RaftIndex), AppliedIndex: uint64(v.RaftAppliedIndex), Revision: v.Header.Revision.signed(),
 		DBSize: v.DBSize.signed(), DBSizeInUse: v.DBSizeInUse.signed(), Quota: v.DBSizeQuota.signed(), Errors: v.Errors, Took: rs[0].Elapsed,
 	}
+	st.ClusterID = uint64(v.Header.ClusterID)
 	if v.DowngradeInfo.Enabled {
 		st.Downgrade = cmp.Or(v.DowngradeInfo.TargetVersion, "an older version")
 	}

@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/distro"
@@ -43,6 +44,8 @@ type Line struct {
 	Text string
 	// Blanks are the capitalized words in Text that the operator must replace.
 	Blanks []string
+	// Effect is that of the first word that has one.
+	Effect effect.Kind
 }
 
 // placeholder matches a value, or a word whose arguments may contain values.
@@ -63,7 +66,7 @@ func (p Place) Render(template string) (Line, bool) {
 	if r.failed {
 		return Line{}, false
 	}
-	return Line{p.Connection.Command(text), r.blanks}, true
+	return Line{p.Connection.Command(text), r.blanks, r.effect}, true
 }
 
 // Write is Render for callers that need only the text.
@@ -87,6 +90,7 @@ func (p Place) Title(template string) string {
 type renderer struct {
 	Place
 	blanks []string
+	effect effect.Kind
 	failed bool
 }
 
@@ -138,6 +142,7 @@ func (r *renderer) word(w string, args []string) string {
 		first, rest = args[0], strings.Join(args[1:], " ")
 	}
 	template := r.lookup(w, first)
+	r.effect = cmp.Or(r.effect, effectOf(w, first))
 	switch {
 	case w == "etcdctl" && r.Connection.namesEtcd():
 		return "etcdctl" // Connection.Command adds the endpoints and certificates.

@@ -1,6 +1,7 @@
 package command_test
 
 import (
+	"cmp"
 	"go/ast"
 	"go/constant"
 	"go/parser"
@@ -11,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/checks/suite"
 	"github.com/ktriage/ktriage/internal/command/commandtest"
 )
@@ -19,7 +21,7 @@ func TestEveryRemedyCanBePasted(t *testing.T) {
 	all := remedyLiterals(t)
 	for _, c := range suite.All() {
 		for _, r := range c.Remedies {
-			all[checks.Remedy{Command: r.Command, Risk: r.Risk}] = string(c.ID)
+			all[r] = string(c.ID)
 		}
 	}
 	for r, where := range all {
@@ -37,7 +39,8 @@ func remedyLiterals(t *testing.T) map[checks.Remedy]string {
 	}
 	out, fset := map[checks.Remedy]string{}, token.NewFileSet()
 	files, _ := filepath.Glob("../../checks/*/*.go")
-	for _, name := range files {
+	shared, _ := filepath.Glob("../../checks/internal/*/*.go")
+	for _, name := range append(files, shared...) {
 		if strings.HasSuffix(name, "_test.go") {
 			continue
 		}
@@ -56,10 +59,25 @@ func remedyLiterals(t *testing.T) map[checks.Remedy]string {
 					fields[types.ExprString(kv.Key)] = types.ExprString(kv.Value)
 				}
 			}
-			if risk, ok := risks[fields["Risk"]]; ok {
-				if v, err := types.Eval(fset, nil, token.NoPos, fields["Command"]); err == nil && v.Value != nil {
-					out[checks.Remedy{Command: constant.StringVal(v.Value), Risk: risk}] = name
+			text := func(field string) (string, bool) {
+				v, err := types.Eval(fset, nil, token.NoPos, cmp.Or(fields[field], `""`))
+				if err != nil || v.Value == nil {
+					return "", false
 				}
+				return constant.StringVal(v.Value), true
+			}
+			risk, isRemedy := risks[fields["Risk"]]
+			r := checks.Remedy{Risk: risk}
+			for _, k := range effect.All() {
+				if strings.EqualFold(fields["Effect"], "effect."+strings.ReplaceAll(string(k), "-", "")) {
+					r.Effect = k
+				}
+			}
+			r.Title, _ = text("Title")
+			if r.Command, ok = text("Command"); ok && isRemedy {
+				out[r] = name
+			} else if risk == checks.Dangerous && r.Effect == "" {
+				t.Errorf("%s: a dangerous remedy with a computed command declares no effect", fset.Position(lit.Pos()))
 			}
 		}
 	}

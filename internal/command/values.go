@@ -29,7 +29,8 @@ var values = map[string]string{
 	"webhook": required, "service-ns": required, "service-name": required, "service-port": required,
 	"audit-log": required, "audit-dir": required, "encryption-config": required,
 	"file": required, "manifest": required, "device": required, "unit": required, "process-id": required,
-	"port": required, "url": required, "san": required,
+	"source-node": required, // has the right copy of a file
+	"port":        required, "url": required, "san": required,
 	"etcd":   "ETCD_POD",
 	"member": "MEMBER_ID", "peer": "PEER", "peer-endpoint": "PEER:2380",
 	etcdStore: required,

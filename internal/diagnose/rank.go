@@ -53,6 +53,12 @@ func (p Problem) explains() bool {
 // from messages, the most specific comes first, whatever its severity.
 func (p Problem) urgent() bool { return p.Status() == checks.Critical && p.current() }
 
+// split reports whether a problem shows more than one etcd cluster. No other finding can be taken at face value then.
+func (p Problem) split() bool {
+	shows := func(f checks.Finding) bool { return f.Status.Bad() && f.Has(c.Split) && !f.Has(c.Ceased) }
+	return shows(p.Root) || slices.ContainsFunc(p.Symptoms, func(s Symptom) bool { return shows(s.Finding) })
+}
+
 // over reports whether all of a problem's messages ended well before the evidence does.
 func (t *topology) over(p Problem) bool {
 	recent := func(f checks.Finding) bool {
@@ -78,6 +84,7 @@ func (t *topology) rank(a, b Problem) int {
 	}
 	return cmp.Or(
 		prefer(open(a), open(b)),
+		prefer(a.split(), b.split()),
 		prefer(a.urgent(), b.urgent()),
 		prefer(a.explains(), b.explains()),
 		prefer(leads(a), leads(b)),

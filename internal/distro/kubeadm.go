@@ -73,9 +73,10 @@ var Vocabulary = Words{
 	"crictl":      "crictl",
 	"journalctl":  "journalctl",
 	// kubeadm-config prints the ClusterConfiguration; kubeadm-manifest writes one static pod manifest.
-	"kubeadm-config":        "kubectl -n kube-system get configmap kubeadm-config -o jsonpath='{.data.ClusterConfiguration}'",
-	"kubeadm-manifest":      "{kubeadm} init phase control-plane {short}",
-	"kubeadm-manifest etcd": "{kubeadm} init phase etcd local",
+	"kubeadm-config":   "kubectl -n kube-system get configmap kubeadm-config -o jsonpath='{.data.ClusterConfiguration}'",
+	"kubeadm-manifest": "{kubeadm} init phase control-plane {short}",
+	// That manifest lists only its own member: without data, etcd would start a new, empty cluster.
+	"kubeadm-manifest etcd": "ls -d {etcd-data}/member/wal && {kubeadm} init phase etcd local",
 	"start-kubelet":         "systemctl start kubelet",
 	"kubelet-cert":          kubeletCert,
 	// load and disk-io show what keeps a control-plane node busy.

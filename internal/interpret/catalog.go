@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 )
 
 // A Kind says what part an entry plays in explaining a message.
@@ -44,10 +45,11 @@ const (
 	Broad       Flag = "broad"    // a loose pattern, for failures that no other entry matches
 	Fallback    Flag = "fallback" // assigned by log level, without a pattern
 	Typed       Flag = "typed"    // assigned to a state or a measurement by state.go, without a pattern
+	Split       Flag = "split"    // shows that the etcd members form more than one cluster
 	Relayed     Flag = "relayed"  // ignored in the status of a Node, which the node checks report
 )
 
-var flags = []Flag{Critical, Startup, ExcerptOnly, Frequent, Exited, Routine, Broad, Fallback, Typed, Relayed}
+var flags = []Flag{Critical, Startup, ExcerptOnly, Frequent, Exited, Routine, Broad, Fallback, Typed, Split, Relayed}
 
 // A Risk says what a remedy can do. The values are those of checks.Risk.
 type Risk string
@@ -64,6 +66,7 @@ const (
 type Remedy struct {
 	Title, Command string
 	Risk           Risk
+	Effect         effect.Kind
 }
 
 // The checks that report what belongs to no other.

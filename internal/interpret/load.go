@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 )
 
 func load(fsys fs.FS) (*catalog, error) {
@@ -141,12 +142,16 @@ func (e *Entry) set(key, value string) (err error) {
 var risks = map[string]Risk{"look": ReadOnly, "safe": Safe, "fix": Disruptive, "danger": Dangerous}
 
 func appendRemedy(to []Remedy, key, value string) ([]Remedy, error) {
-	risk, ok := risks[key]
+	name, declared, _ := strings.Cut(key, " ")
+	risk, ok := risks[name]
 	if !ok {
 		return nil, fmt.Errorf("unknown key %q", key)
 	}
+	if declared != "" && !slices.Contains(effect.All(), effect.Kind(declared)) {
+		return nil, fmt.Errorf("unknown effect %q", declared)
+	}
 	title, command, _ := strings.Cut(value, " | ")
-	return append(to, Remedy{title, command, risk}), nil
+	return append(to, Remedy{title, command, risk, effect.Kind(declared)}), nil
 }
 
 func wordsOf[T ~string](value string, allowed []T) ([]T, error) {

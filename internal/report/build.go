@@ -15,6 +15,7 @@ import (
 	"github.com/ktriage/ktriage/internal/diagnose"
 	"github.com/ktriage/ktriage/internal/offline"
 	"github.com/ktriage/ktriage/internal/origin"
+	"github.com/ktriage/ktriage/internal/recovery"
 	"github.com/ktriage/ktriage/internal/report/vitals"
 )
 
@@ -46,7 +47,8 @@ var Facts = []collectors.Any{cluster.HowReached, cluster.Version, cluster.NodeSu
 
 // New makes the document of a run.
 func New(r Run) *Report {
-	findings, by, told := suppress(r.Findings, r.Suppressions, r.Snapshot.At)
+	observed := isolate(r.Snapshot, r.Findings)
+	findings, by, told := suppress(observed, r.Suppressions, r.Snapshot.At)
 	r.Findings = findings
 	d := diagnose.Diagnose(seen(findings))
 	rep := &Report{
@@ -69,10 +71,15 @@ func New(r Run) *Report {
 	_, unread := logs.Seen.One(r.Snapshot)
 	for _, p := range d.Problems {
 		problem := newProblem(p, byID[p.Root.Check])
+		at := place(r, p.Root)
+		var vetoes []recovery.Veto
 		if c := byID[p.Root.Check]; c != nil {
-			problem.Remedies = remedies(place(r, p.Root), unread == nil, c.RemediesFor(p.Root))
+			var allowed []checks.Remedy
+			allowed, vetoes = gate(p.Root, c.RemediesFor(p.Root), at, runEvidence(r.Snapshot, observed, p.Root, at.Known["component"]))
+			problem.Remedies = remedies(at, unread == nil, allowed)
 		}
-		problem.assess(p, place(r, p.Root), unread == nil)
+		problem.assess(p, at, unread == nil)
+		problem.Because += withheld(vetoes)
 		problem.Origins = r.Origins[diagnose.Hop{Check: p.Root.Check, Target: p.Root.Target}]
 		rep.Problems = append(rep.Problems, problem)
 		for _, s := range p.Symptoms {

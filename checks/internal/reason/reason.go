@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/internal/interpret"
 )
 
@@ -17,6 +18,7 @@ type Reason struct {
 	Path  string         // the file that it names, if any
 	Image string         // likewise
 
+	port     string
 	remedies []interpret.Remedy
 }
 
@@ -53,7 +55,7 @@ func from(result interpret.Result, ok bool) Reason {
 	}
 	observed, blames := result.Condition()
 	r := Reason{Text: result.Headline(), Kind: observed, remedies: result.Remedies()}
-	r.Path, r.Image = result.Entities["path"], result.Entities["image"]
+	r.Path, r.Image, r.port = result.Entities["path"], result.Entities["image"], result.Entities["port"]
 	if blames != "" && observed != condition.ImageUnavailable {
 		r.Kind = blames // the innermost error, unless it is the registry's
 	}
@@ -73,9 +75,9 @@ func (r Reason) Explain(v *checks.Verdict) *checks.Verdict {
 	switch {
 	case r.IsSpecific():
 		for _, x := range r.remedies {
-			v.Remedy(checks.Remedy{Title: x.Title, Command: x.Command, Risk: checks.Risk(x.Risk)})
+			v.Remedy(checks.Remedy{Title: x.Title, Command: x.Command, Risk: checks.Risk(x.Risk), Effect: x.Effect})
 		}
-		return v.Blames(r.Kind)
+		return v.Blames(r.Kind).With(condition.Port, r.port)
 	case r.Kind == condition.EtcdUnreachable, r.Kind == condition.APIUnreachable:
 		return v.Blames(r.Kind)
 	}
@@ -101,5 +103,6 @@ var ImageRemedies = []checks.Remedy{
 		Title:   "on {node}, correct the image, or restore access to the registry",
 		Command: "vi {etc manifests/{component}.yaml}",
 		Risk:    checks.Disruptive,
+		Effect:  effect.EditManifest,
 	},
 }

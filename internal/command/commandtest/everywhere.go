@@ -1,6 +1,7 @@
 package commandtest
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -52,12 +53,13 @@ var places = sync.OnceValue(func() []command.Place {
 func LintEverywhere(r checks.Remedy) error {
 	seen := map[string]bool{}
 	for _, p := range places() {
-		line, ok := p.Write(r.Command)
+		rendered, ok := p.Render(r.Command)
+		line := rendered.Text
 		if !ok || seen[line] {
 			continue
 		}
 		seen[line] = true
-		if err := Lint(line, r.Risk); err != nil {
+		if err := errors.Join(Lint(line, r.Risk), lintEffect(r, line, cmp.Or(r.Effect, rendered.Effect))); err != nil {
 			return fmt.Errorf("on %s: %s: %w", p.Kind.Distribution, line, err)
 		}
 	}

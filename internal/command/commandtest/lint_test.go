@@ -28,6 +28,10 @@ func TestLintRejects(t *testing.T) {
 		{"journalctl --vacuum-size=1M", checks.Safe, "at least disruptive"},
 		{"unreviewed-tool", checks.ReadOnly, "at least disruptive"},
 		{"{etcdctl} member remove {member}", checks.Disruptive, "at least dangerous"},
+		{"{etcdctl} member remove {member}", checks.Dangerous, "declares no effect"},
+		{"ktriage fix etcd-member-remove --dry-run", checks.Safe, "looks like remove-member"},
+		{"{kubeadm} upgrade node phase control-plane", checks.Disruptive, "looks like regenerate-manifest"},
+		{"kubectl taint node {node} node.kubernetes.io/disk-pressure:NoSchedule-", checks.Disruptive, "a node condition sets"},
 	} {
 		err := LintEverywhere(checks.Remedy{Command: tc.template, Risk: tc.risk})
 		if err == nil || !strings.Contains(err.Error(), tc.want) {

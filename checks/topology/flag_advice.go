@@ -1,0 +1,98 @@
+package topology
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/internal/majority"
+	"github.com/ktriage/ktriage/collectors/cluster"
+)
+
+// A difference is how instances disagree on one flag.
+type difference struct {
+	flag       string
+	has, lacks []cluster.Instance
+	most, odd  []cluster.Instance // by value; most is empty without a majority
+}
+
+func compare(is []cluster.Instance, flag string) difference {
+	d := difference{flag: flag}
+	d.most, d.odd = majority.Of(is, len(is), func(i cluster.Instance) string { return common(i, flag) })
+	for _, i := range is {
+		if _, set := i.Flags[flag]; set {
+			d.has = append(d.has, i)
+		} else {
+			d.lacks = append(d.lacks, i)
+		}
+	}
+	return d
+}
+
+// String names the flag and the instances that differ.
+func (d difference) String() string {
+	switch {
+	case len(d.lacks) > 0:
+		return fmt.Sprintf("--%s is set on %s but not on %s", d.flag, names(d.has), names(d.lacks))
+	case len(d.most) > 0:
+		return fmt.Sprintf("--%s on %s differs from %s", d.flag, names(d.odd), names(d.most))
+	}
+	return fmt.Sprintf("--%s differs between %s, with no majority", d.flag, names(d.odd))
+}
+
+// remedy says where to change the flag and where to take its value from. It never drops a stateful flag.
+func (d difference) remedy() checks.Remedy {
+	edit := func(format string, a ...any) checks.Remedy {
+		return checks.Remedy{Title: fmt.Sprintf(format, a...), Command: "{flags {component} --" + d.flag + "}", Risk: checks.Disruptive}
+	}
+	decide := func(format string, a ...any) checks.Remedy {
+		return checks.Remedy{Title: fmt.Sprintf(format, a...), Risk: checks.ReadOnly}
+	}
+	state, stateful := statefulFlag(d.flag)
+	_, disputed := majority.Of(d.has, len(d.has), func(i cluster.Instance) string { return common(i, d.flag) })
+	switch {
+	case state.Additive && len(disputed) == 0:
+		return edit("on %s, one node at a time, add --%s as on %s, with a copy of any file that it names and its volume; "+
+			"keep it on %[3]s, as %s depend on it", names(d.lacks), d.flag, names(d.has), state.Dependents)
+	case state.Additive:
+		return edit("on %s, one node at a time, extend --%s or its file to hold the entries of all of them; "+
+			"remove none, as %s depend on them", names(slices.Concat(d.has, d.lacks)), d.flag, state.Dependents)
+	case stateful:
+		return decide("%s depend on --%s: find out which value they were created with, keep that value and give it to the "+
+			"other instances; a majority does not prove it right", state.Dependents, d.flag)
+	case len(d.most) > 0:
+		return edit("unless a change is being rolled out, on %s, make --%s match %s", names(d.odd), d.flag, names(d.most))
+	}
+	return decide("no value of --%s has a majority: decide which is intended before you change an instance", d.flag)
+}
+
+func statefulFlag(name string) (cluster.StatefulFlag, bool) {
+	for _, f := range cluster.StatefulFlags() {
+		if f.Name == name {
+			return f, true
+		}
+	}
+	return cluster.StatefulFlag{}, false
+}
+
+// describe joins the first differences, and lists the flags of the others.
+func describe(is []cluster.Instance, flags []string) string {
+	const most = 2
+	var parts []string
+	for _, f := range flags[:min(len(flags), most)] {
+		parts = append(parts, compare(is, f).String())
+	}
+	if len(flags) > most {
+		parts = append(parts, "they also differ in --"+strings.Join(flags[most:], ", --"))
+	}
+	return strings.Join(parts, "; ")
+}
+
+func names(is []cluster.Instance) string {
+	var out []string
+	for _, i := range is {
+		out = append(out, i.Name())
+	}
+	return checks.List(out, 5)
+}

@@ -1,0 +1,177 @@
+package report_test
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"golang.org/x/tools/txtar"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/checks/suite"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/capture"
+	"github.com/ktriage/ktriage/internal/report"
+)
+
+// A scene is a report on the cases of several checks, read as one cluster.
+type scene struct {
+	name   string
+	cases  []string // scripts below checks/; a later one overrides an earlier one
+	edit   *strings.Replacer
+	run    []checks.ID
+	extra  *checks.Check
+	about  checks.ID // the problem to read
+	want   []string
+	forbid []string
+}
+
+const bases = "checktest/testdata/"
+
+// observed is a check that reports one condition of etcd on cp-1.
+func observed(k condition.Kind, marks []string, rs ...checks.Remedy) *checks.Check {
+	return &checks.Check{ID: "observed", Component: collectors.Etcd, Observes: k, Remedies: rs, Run: func(p *checks.Pass) {
+		p.Critical(collectors.Target{Component: collectors.Etcd, Name: "cp-1", Node: "cp-1"}, "%s", k).Mark(marks...)
+	}}
+}
+
+func TestAdviceFollowsTheEvidence(t *testing.T) {
+	const (
+		lost   = "host/testdata/host-etcd-no-leader/lost"
+		drift  = "topology/testdata/ha-flag-drift/weighty"
+		keys   = "certificates/testdata/sa-signing-key-mismatch/"
+		plugin = "--enable-admission-plugins=NodeRestriction,PodSecurity"
+	)
+	oddFlag := func(flag string) *strings.Replacer { return strings.NewReplacer(plugin, flag) }
+	regenerate := checks.Remedy{Title: "regenerate", Command: "{kubeadm-manifest {component}}", Risk: checks.Dangerous}
+	stop := checks.Remedy{Title: "stop the holder", Risk: checks.Disruptive, Effect: effect.StopListener}
+	for _, s := range []scene{
+		{
+			name: "a member that sees no majority may restore", cases: []string{bases + "node", lost},
+			run: []checks.ID{"host-etcd-no-leader"}, want: []string{"only 1 reachable", "restore-runbook"},
+		},
+		{
+			name: "unless the others have a leader", cases: []string{bases + "kubeadm3", bases + "node", lost},
+			run:  []checks.ID{"host-etcd-no-leader", "etcd-quorum-lost"},
+			want: []string{"is isolated", "has a leader", "-connect 10.0.0.2:2380"}, forbid: []string{"restore", "only 1 reachable"},
+		},
+		{
+			name:  "encryption on one server is added to the others",
+			cases: []string{bases + "kubeadm3", drift}, edit: oddFlag("--encryption-provider-config=/etc/enc.yaml"),
+			run: []checks.ID{"ha-flag-drift"}, forbid: []string{"kubeadm", "match"},
+			want: []string{"on cp-1, cp-3, one node at a time, add --encryption-provider-config as on cp-2", "keep it on cp-2"},
+		},
+		{
+			name: "an etcd prefix is neither dropped nor spread", cases: []string{bases + "kubeadm3", drift}, edit: oddFlag("--etcd-prefix=/old"),
+			run: []checks.ID{"ha-flag-drift"}, want: []string{"set on cp-2 but not on cp-1, cp-3", "find out which value"}, forbid: []string{"vi "},
+		},
+		{
+			name: "another flag follows the majority", cases: []string{bases + "kubeadm3", drift},
+			run: []checks.ID{"ha-flag-drift"}, want: []string{"on cp-2, make --enable-admission-plugins match cp-1, cp-3"},
+		},
+		{
+			name: "without a majority nothing is guessed", cases: []string{bases + "kubeadm3", drift},
+			edit: strings.NewReplacer("--advertise-address=10.0.0.13", "--enable-admission-plugins=AlwaysPullImages"),
+			run:  []checks.ID{"ha-flag-drift"}, want: []string{"has a majority: decide"}, forbid: []string{"vi "},
+		},
+		{
+			name: "a key pair goes from the majority to the odd node", cases: []string{bases + "kubeadm3", keys + "none"},
+			run:  []checks.ID{"sa-signing-key-mismatch"},
+			want: []string{"those of cp-3 differ", "scp -3 -p cp-1:/etc/kubernetes/pki/sa.key cp-1:/etc/kubernetes/pki/sa.pub cp-3:/etc/kubernetes/pki"},
+		},
+		{
+			name: "a key that one server trusts besides is not overwritten", cases: []string{bases + "kubeadm3", keys + "some"},
+			run: []checks.ID{"sa-signing-key-mismatch"}, want: []string{"on cp-1, cp-3,", "public keys of cp-2"}, forbid: []string{"scp"},
+		},
+		{
+			name: "three keys have no original", cases: []string{bases + "kubeadm3", keys + "no_majority"},
+			run: []checks.ID{"sa-signing-key-mismatch"}, want: []string{"no majority"}, forbid: []string{"scp"},
+		},
+		{
+			name:  "a manifest is not regenerated without the encryption that others have",
+			cases: []string{bases + "kubeadm3", drift}, edit: oddFlag("--encryption-provider-config=/etc/enc.yaml"),
+			extra: observed(condition.ManifestInvalid, []string{"component=kube-apiserver"}, regenerate),
+			want:  []string{"cp-2 has --encryption-provider-config", "copy the manifest"}, forbid: []string{"init phase"},
+		},
+		{
+			name:  "the scheduler's manifest does not depend on it",
+			cases: []string{bases + "kubeadm3", drift}, edit: oddFlag("--encryption-provider-config=/etc/enc.yaml"),
+			extra: observed(condition.ManifestInvalid, []string{"component=kube-scheduler"}, regenerate),
+			want:  []string{"init phase control-plane scheduler"},
+		},
+		{
+			name: "etcd is not bootstrapped beside other members", cases: []string{bases + "kubeadm3"},
+			extra: observed(condition.ManifestInvalid, nil, regenerate),
+			want:  []string{"--initial-cluster-state=existing"}, forbid: []string{"init phase"},
+		},
+		{
+			name: "the API server that holds a port is left running", cases: []string{bases + "node"}, run: []checks.ID{"host-port-taken"},
+			extra: observed(condition.PortInUse, []string{"port=6443"}, stop),
+			want:  []string{"its holder kube-apiserver", "leave the listener running"}, forbid: []string{stop.Title},
+		},
+		{
+			name: "another holder may be stopped", cases: []string{bases + "node"}, run: []checks.ID{"host-port-taken"},
+			extra: observed(condition.PortInUse, []string{"port=8080"}, stop), want: []string{stop.Title},
+		},
+		{
+			name: "an unfinished recovery freezes the manifests", cases: []string{bases + "kubeadm3", drift}, run: []checks.ID{"ha-flag-drift"},
+			extra: observed(condition.RecoveryUnfinished, nil), about: "ha-flag-drift",
+			want: []string{"an etcd recovery is unfinished"}, forbid: []string{"vi "},
+		},
+		{
+			name:  "two leaders come first, and their members are counted apart",
+			cases: []string{bases + "kubeadm3", bases + "etcdmetrics3", bases + "etcdnocert", "etcd/testdata/etcd-split-brain/two_leaders"},
+			run:   []checks.ID{"etcd-member-unreachable", "etcd-quorum-fragile", "etcd-split-brain"},
+			want:  []string{"rejoin cp-3 to it", "2 of 3 voters"}, forbid: []string{"remove"},
+		},
+	} {
+		t.Run(s.name, func(t *testing.T) {
+			got := s.problem(t)
+			for _, want := range s.want {
+				if !strings.Contains(got, want) {
+					t.Errorf("no %q in:\n%s", want, got)
+				}
+			}
+			for _, forbidden := range s.forbid {
+				if strings.Contains(got, forbidden) {
+					t.Errorf("%q in:\n%s", forbidden, got)
+				}
+			}
+		})
+	}
+}
+
+// problem returns the text of the problem that the scene is about, by default the first.
+func (s scene) problem(t *testing.T) string {
+	var archives []*txtar.Archive
+	for _, name := range s.cases {
+		a, err := txtar.ParseFile(filepath.Join("../../checks", name+".txtar"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if s.edit != nil {
+			a = txtar.Parse([]byte(s.edit.Replace(string(txtar.Format(a)))))
+		}
+		archives = append(archives, a)
+	}
+	cs := slices.DeleteFunc(suite.All(), func(c *checks.Check) bool { return !slices.Contains(s.run, c.ID) })
+	if s.extra != nil {
+		cs = append(cs, s.extra)
+	}
+	now, window := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), 10*time.Second // as the cases assume
+	source := capture.NewScript(now, window, archives...)
+	snap := collectors.Collect(t.Context(), source, now, window, collectors.Options{},
+		append(checks.Facts(cs), report.Facts...)...).Snapshot
+	for _, p := range report.New(report.Run{Snapshot: snap, Checks: cs, Findings: checks.Run(snap, cs)}).Problems {
+		if s.about == "" || p.Check == s.about {
+			return fmt.Sprintln(p.Summary, p.Because, p.Steps(), p.Symptoms)
+		}
+	}
+	t.Fatal("no such problem")
+	return ""
+}

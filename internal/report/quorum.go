@@ -1,0 +1,83 @@
+package report
+
+import (
+	"slices"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/apiserver"
+	"github.com/ktriage/ktriage/collectors/etcd"
+)
+
+// quorumSeen returns evidence from any source that a majority of an etcd's members works, or "". store names a
+// separate etcd, or is empty for the main one.
+func quorumSeen(s *collectors.Snapshot, all []checks.Finding, store string) string {
+	if proof := leaderSeen(s); proof != "" && store == "" {
+		return proof
+	}
+	for _, f := range all {
+		if o := f.Observation; o.State == condition.Absent && etcd.MarkedStore(f.Marks) == store {
+			switch o.Kind {
+			case condition.EtcdNoLeader:
+				return f.Target.String() + " has a leader"
+			case condition.QuorumLost:
+				return "a majority of the members responds"
+			}
+		}
+	}
+	return ""
+}
+
+// leaderSeen returns evidence that the main etcd has a leader, from a member or through an API server, or "".
+func leaderSeen(s *collectors.Snapshot) string {
+	q, _ := etcd.Votes.One(s)
+	switch {
+	case q.Leader != "":
+		return q.Leader + " has a leader"
+	case q.Witness != "":
+		return q.Witness
+	}
+	if m, _ := etcd.Members.One(s); m.Loose || m.Listed && m.Match != etcd.SameStore {
+		return "" // the API servers may be of another time, or use another etcd
+	}
+	ready, _ := apiserver.Readyz.Answers(s)
+	for _, a := range ready {
+		if a.Gap == nil && slices.Contains(a.Value.Passed, "etcd") {
+			return "the etcd check of " + a.Target.String() + " passes"
+		}
+	}
+	return ""
+}
+
+// isolate corrects a member's own view: if it finds no majority while the cluster has a leader, it is the one that is
+// cut off. The check that reports that view sees only its node.
+func isolate(s *collectors.Snapshot, findings []checks.Finding) []checks.Finding {
+	proof := leaderSeen(s)
+	if proof == "" {
+		return findings
+	}
+	findings = slices.Clone(findings)
+	for i, f := range findings {
+		if o := f.Observation; o.Kind == condition.EtcdNoLeader && o.Blames == condition.QuorumLost && !o.Logged {
+			f.Summary = "this etcd member is isolated: it has no leader, although " + proof + "; it cannot reach " +
+				checks.List(f.Values(condition.Address), 4)
+			f.Observation.Blames = ""
+			f.Remedies, f.OwnRemediesOnly = isolatedRemedies, true
+			findings[i] = f
+		}
+	}
+	return findings
+}
+
+var isolatedRemedies = []checks.Remedy{
+	{
+		Title:   "on this node, test the connection to a peer",
+		Command: "timeout 5 openssl s_client -connect {address} </dev/null",
+		Risk:    checks.ReadOnly,
+	},
+	{
+		Title: "open the peer port in both directions, or repair the route; the member then catches up by itself",
+		Risk:  checks.Disruptive,
+	},
+}
