@@ -68,7 +68,7 @@ func oddSide(factions []etcd.Faction, members int) []checks.Remedy {
 	if len(factions) == 0 {
 		return nil
 	}
-	title := "no side has a majority: save a snapshot of each, and compare their data before you choose one"
+	title := "no side is known to have a majority: save a snapshot of each, and compare their data before you choose one"
 	if most := factions[0].Members; 2*len(most) > members {
 		var odd []string
 		for _, f := range factions[1:] {

@@ -144,17 +144,25 @@ const someLeader = 1
 
 // addLines makes statuses of rows. Sizes are what the row rounds them to.
 func (e *Evidence) addLines(in *input, rows []line) error {
-	leader := uint64(someLeader)
+	followed := uint64(someLeader)
+	leaders := map[uint64]bool{}
 	for _, r := range rows {
-		if r.leader == "true" {
-			leader, _ = strconv.ParseUint(r.id, 16, 64)
+		if id, _ := strconv.ParseUint(r.id, 16, 64); r.leader == "true" {
+			leaders[id], followed = true, id
 		}
+	}
+	if len(leaders) > 1 { // the rows do not say which of them a member follows
+		followed = someLeader
 	}
 	read := 0
 	for _, r := range rows {
 		id, err := strconv.ParseUint(r.id, 16, 64)
 		if err != nil || id == 0 {
 			continue
+		}
+		leader := followed
+		if r.leader == "true" {
+			leader = id
 		}
 		number := func(s string) uint64 {
 			n, _ := strconv.ParseUint(s, 10, 64)

@@ -119,6 +119,16 @@ func TestAdviceFollowsTheEvidence(t *testing.T) {
 			extra: observed(condition.PortInUse, []string{"port=8080"}, stop), want: []string{stop.Title},
 		},
 		{
+			name: "a member is not rebuilt on a full disk", cases: []string{bases + "kubeadm3"},
+			extra: observed(condition.DiskFull, nil, checks.Remedy{Title: "rebuild", Command: "{replace-member}", Risk: checks.Disruptive}),
+			want:  []string{"its replacement cannot start"}, forbid: []string{"etcd-member-replace"},
+		},
+		{
+			name: "but it is if only its data is corrupt", cases: []string{bases + "kubeadm3"},
+			extra: observed(condition.DataCorrupt, nil, checks.Remedy{Title: "rebuild", Command: "{replace-member}", Risk: checks.Disruptive}),
+			want:  []string{"etcd-member-replace"},
+		},
+		{
 			name: "an unfinished recovery freezes the manifests", cases: []string{bases + "kubeadm3", drift}, run: []checks.ID{"ha-flag-drift"},
 			extra: observed(condition.RecoveryUnfinished, nil), about: "ha-flag-drift",
 			want: []string{"an etcd recovery is unfinished"}, forbid: []string{"vi "},
