@@ -1,6 +1,7 @@
 package live
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -8,6 +9,7 @@ import (
 	"maps"
 	"net"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -135,10 +137,11 @@ func (m *member) connect(ctx context.Context, within time.Duration) error {
 		case connectivity.Idle:
 			m.conn().Connect()
 		case connectivity.TransientFailure, connectivity.Shutdown:
-			if err := m.link.last(); err != nil {
-				return err
+			err := m.link.last()
+			if !m.link.heard.Load() && (err == nil || errors.Is(err, net.ErrClosed)) {
+				return &lateError{within} // gRPC gave up first: an etcd that started without quorum accepts and sends nothing
 			}
-			return errNotGRPC
+			return cmp.Or(err, errNotGRPC)
 		}
 		if !m.conn().WaitForStateChange(ctx, st) {
 			return context.Cause(ctx)
@@ -185,6 +188,8 @@ type link struct {
 	mu  sync.Mutex
 	at  stage
 	err error
+
+	heard atomic.Bool // the server has sent something
 }
 
 func (l *link) set(at stage, err error) {
@@ -256,6 +261,9 @@ type linkedConn struct {
 
 func (c *linkedConn) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
+	if n > 0 {
+		c.link.heard.Store(true)
+	}
 	if err != nil {
 		c.first.Do(func() { c.link.set(stageWaiting, err) })
 	}
