@@ -269,6 +269,10 @@ func (r *Run) action(n int) Action {
 		a.Args = maps.Clone(a.Args)
 		a.Args[ArgKeepSince] = r.Plan.Created.Format(time.RFC3339Nano)
 	}
+	if a.Kind == StartMember {
+		a.Args = maps.Clone(a.Args)
+		a.Args[ArgStartupTime] = (2 * r.Plan.Options.SettleLimit).String() // to copy, then to be promoted
+	}
 	return a
 }
 
@@ -319,22 +323,34 @@ func (r *Run) wait(ctx context.Context, n int, s Step) error {
 // poll is how often is looked whether the cluster is whole.
 const poll = 2 * time.Second
 
+// remind is how often a step that waits says what for.
+const remind = 15 * time.Second
+
 // settle waits, for as long as the operator wants to at least, until all that
 // the step must bring about is seen.
 func (r *Run) settle(ctx context.Context, n int, s Step, clears []*checks.Check) ([]checks.Finding, error) {
 	began := r.Clock.Now()
 	if k := s.Action.Kind; k == Defragment || k == StopMember || k == MoveLeader && r.Plan.Subject == nil {
 		if n < len(r.Plan.Steps) && r.Plan.Options.Settle > 0 {
+			what := "the cluster to settle"
+			if k == StopMember {
+				what = "the kubelet to stop etcd"
+			}
+			r.say("step %d waits %s for %s", n, r.Plan.Options.Settle, what)
 			if err := r.Clock.Sleep(ctx, time.Duration(r.Plan.Options.Settle)); err != nil {
 				return nil, err
 			}
 		}
 	}
-	for {
+	for due := r.Clock.Now().Add(poll); ; {
 		fs := r.look(ctx, clears)
 		err := demand(clears, fs)
 		if err == nil {
 			return fs, nil
+		}
+		if now := r.Clock.Now(); !now.Before(due) && ctx.Err() == nil {
+			r.say("step %d is waiting: %v", n, err)
+			due = now.Add(remind)
 		}
 		if r.Clock.Now().Sub(began) > time.Duration(r.Plan.Options.SettleLimit+r.Plan.Options.Settle) {
 			return nil, fmt.Errorf("the cluster is not healthy after %s: %w", checks.Span(r.Clock.Now().Sub(began)), err)

@@ -10,7 +10,9 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/command"
+	"github.com/ktriage/ktriage/internal/recovery"
 	"github.com/ktriage/ktriage/internal/staticetcd"
+	"github.com/ktriage/ktriage/internal/staticetcd/unfinished"
 )
 
 const replaceID = "etcd-member-replace"
@@ -22,7 +24,8 @@ var MemberReplace = Recipe{
 	Doc: `Run it as root on the kubeadm node of the member, while the others have quorum. It saves
 a snapshot, stops and removes the member, moves its data aside, adds it as a learner
 and promotes it once it has caught up. It deletes nothing and needs no API server.
-After an interruption, run it again.`,
+It refuses to join a cluster that lacks writes of the local database, unless
+--discard-local-writes is given. After an interruption, run it again.`,
 	Window: peerWindow,
 	facts: func(o Options, at time.Time) []collectors.Any {
 		return append(membershipFacts(o, at), staticetcd.LocalNode)
@@ -52,7 +55,7 @@ func planReplacement(p *planner) error {
 	why := "it is down"
 	if responds && !old.Learner {
 		data, _ := dataConsistency.One(p.snap)
-		if why, gap = data.corruption(old); gap != nil && len(p.State.Down) == 0 {
+		if why, gap = data.corruption(old); gap != nil && len(p.State.Down) == 0 && len(p.cutOff()) == 0 {
 			return refusef("try again", "%s responds, and its data could not be compared: %w", old.Name, gap)
 		} else if why == "" {
 			return p.leaveAlone(old, data)
@@ -85,6 +88,12 @@ func planReplacement(p *planner) error {
 	p.removeSubject("a member that loses its Raft log must not keep its ID", "none: the next steps add it under a new ID")
 	p.rejoin(node, staticetcd.InitialCluster(peers))
 	p.promote("LEARNER_ID")
+	if store := p.survey().Files.Store; p.Options.DiscardLocalWrites && store.Keys > 0 {
+		p.note("writes that only %s has are given up", store.Name)
+	}
+	if node.Unfinished.Kind == unfinished.Restore {
+		p.note("afterwards finish the restore on this node: %s", recovery.ReprintCommand(node.Unfinished))
+	}
 	if users := p.apiServersOf(old); len(users) > 0 {
 		p.note("--etcd-servers of %s name this member; its URL does not change", checks.List(users, 5))
 	}
@@ -97,7 +106,7 @@ func planReplacement(p *planner) error {
 // peersAfter returns the members after the replacement, if this node is the right one for it.
 func (p *planner) peersAfter(node staticetcd.Node, s Subject, members etcd.Membership) ([]staticetcd.Peer, error) {
 	for _, name := range p.Options.Members {
-		if name != s.Name && name != s.ID {
+		if name != s.Name && name != s.ID && !s.Is([]string{name}) {
 			return nil, refusef("run it on that member's node", "this node's member is %s, not %q", s.Name, name)
 		}
 	}
@@ -112,38 +121,46 @@ func (p *planner) peersAfter(node staticetcd.Node, s Subject, members etcd.Membe
 		case s.Is(m.PeerURLs):
 			continue
 		case m.Learner || !m.Started:
-			return nil, refusef(remove, "%s is being added to the cluster", m.Name)
+			return nil, refusef(p.repairHint(m, recovery.Option{Why: remove}), "%s is being added to the cluster", m.Name)
 		}
 		if err := peer.Validate(); err != nil {
 			return nil, &Refusal{Err: err}
 		}
 		peers = append(peers, peer)
 	}
-	if s.ID == "" && !node.Stopped && len(p.Options.Members) == 0 {
-		return nil, refusef("if it was removed and should rejoin, add --members "+s.Name,
-			"%s is not a member of this cluster, which has %s", s.Name, staticetcd.InitialCluster(peers[1:]))
-	}
 	return peers, nil
 }
 
 // leaveAlone handles a member that responds and is not shown to be corrupt.
 func (p *planner) leaveAlone(m etcd.Member, data consistency) error {
-	reads, gap := etcd.TimedReads.Of(p.snap, m.Target())
 	members, _ := etcd.Members.One(p.snap)
 	switch agree, _ := data.agrees(); {
 	case members.Voters() == 1:
-		return refusef("if this node should have peers, see ktriage explain etcd-split-brain",
-			"%s is the only voting member: there is no other to copy from", m.Name)
-	case gap != nil || reads.LinearizableGap != nil:
-		return refusef("check the peer network, or "+restoreHint, "%s is running but has no quorum, which new data would not fix", m.Name)
+		peers := recovery.Option{Why: "if this node should have other peers, run it on one of them, and see ktriage explain etcd-split-brain"}
+		return refusef(recovery.Hint(append(p.survey().Elsewhere(), peers)...), "%s is the only voting member: there is no other to copy from", m.Name)
+	case len(p.cutOff()) > 0:
+		isolated := p.cutOff()[0]
+		return refusef(recovery.Hint(recovery.Reconnect(staticetcd.Peer{Name: isolated.Name, URLs: isolated.PeerURLs})),
+			"%s is running but cut off from its peers, which new data would not fix", isolated.Name)
 	case len(p.State.Down) > 0:
-		return refusef("run it on that node", "this node's member %s responds; it is %s that does not", m.Name, checks.List(p.State.Down, 4))
+		down, _ := p.firstDown()
+		return refusef(p.repairHint(down), "this node's member %s responds; it is %s that does not", m.Name, checks.List(p.State.Down, 4))
 	case slices.Contains(p.State.Alarms, etcd.Corrupt) || !agree:
 		return refusef("ktriage doctor --deep shows which member differs; run it on that node",
 			"the cluster has a CORRUPT alarm or unequal data, but %s does not differ from a majority", m.Name)
 	}
 	p.note("%s is a voting member and its KV hash equals the others'", m.Name)
 	return nil
+}
+
+// cutOff lists the voters that respond but serve no linearizable reads.
+func (p *planner) cutOff() (members []etcd.Member) {
+	for _, v := range respondingVoters(p.snap) {
+		if reads, gap := etcd.TimedReads.Of(p.snap, v.Target()); gap != nil || reads.LinearizableGap != nil {
+			members = append(members, v.Member)
+		}
+	}
+	return members
 }
 
 // rejoin adds the steps that bring the removed member back as an empty learner.

@@ -3,10 +3,12 @@ package remediate
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/staticetcd"
 )
 
 // The guards of a membership change that depend on its earlier steps.
@@ -22,7 +24,7 @@ const (
 // Only steps up to the removal heed --window: past it, finishing is safer than stopping.
 func (g *gate) membershipGuards(a Action) (guards, clears []*checks.Check) {
 	clears = []*checks.Check{g.survivors()}
-	guards = join(clears, g.halt())
+	guards = join(clears, g.invariants(a.Kind), g.halt())
 	if g.plan.Recipe == replaceID && a.Kind != PromoteLearner {
 		guards = join(guards, g.node())
 	}
@@ -177,7 +179,14 @@ func (g *gate) added() *checks.Check {
 
 func (g *gate) caughtUp() *checks.Check {
 	return g.subjectGuard(caughtUpID, "the new member runs and has caught up", func(p *checks.Pass, s subjectState) {
-		switch {
+		switch node, gap := checks.One(p, staticetcd.LocalNode); {
+		case !s.responds && gap == nil && len(node.Obstacles) > 0:
+			p.Warn(s.target, "cannot start: %s", strings.Join(node.Obstacles, "; "))
+		case !s.responds && gap == nil && !node.Running && !node.HasState:
+			// A kubelet that started while its API server was down keeps the old pod's sandbox.
+			p.Warn(s.target, "has not been started by the kubelet; if that lasts 30 seconds, run in another terminal: systemctl restart kubelet")
+		case !s.responds && gap == nil && !node.Running:
+			p.Warn(s.target, "has exited: ktriage doctor --node shows why")
 		case !s.responds || s.status.Leader == 0:
 			p.Warn(s.target, "has not joined: it is still receiving the database, or ktriage doctor --node shows why")
 		case s.survivor.RaftIndex > s.status.AppliedIndex+maxLag:
@@ -185,7 +194,7 @@ func (g *gate) caughtUp() *checks.Check {
 		default:
 			p.OK(s.target, "has caught up")
 		}
-	})
+	}, staticetcd.LocalNode)
 }
 
 func (g *gate) votes() *checks.Check {

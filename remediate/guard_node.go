@@ -24,14 +24,12 @@ func (g *gate) nodeGuard(id checks.ID, title string, fault func(*checks.Pass, st
 }
 
 func (g *gate) node() *checks.Check {
-	return g.nodeGuard("cure-node", "this is the member's node, and etcd can start on it", func(_ *checks.Pass, n staticetcd.Node) string {
+	return g.nodeGuard("cure-node", "this is the member's node, with the manifest of the plan", func(_ *checks.Pass, n staticetcd.Node) string {
 		switch s := g.plan.Subject; {
 		case !s.Is(n.URLs):
 			return "is not this node's member, which is " + n.Name
 		case n.Digest != s.Manifest && n.Stamp != s.Stamp:
 			return "has another manifest than when the plan was made"
-		case len(n.Obstacles) > 0:
-			return "would not start with new data either: " + strings.Join(n.Obstacles, "; ")
 		}
 		return ""
 	})

@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/recovery"
 	"github.com/ktriage/ktriage/internal/staticetcd"
 )
 
@@ -25,8 +26,11 @@ const (
 	PromoteLearner Kind = "etcd.promote-learner"
 )
 
-// ArgInitialCluster is the --initial-cluster of StartMember.
-const ArgInitialCluster = "initialCluster"
+// The arguments of StartMember.
+const (
+	ArgInitialCluster = "initialCluster"
+	ArgStartupTime    = "startupTime" // how long the kubelet must let the learner run; set when the step begins
+)
 
 // A Subject is the member that a plan removes or replaces. The others are the survivors.
 type Subject struct {
@@ -71,12 +75,24 @@ const peerWindow = 3 * time.Second
 const kubeletDelay = Duration(10 * time.Second)
 
 func membershipFacts(Options, time.Time) []collectors.Any {
-	return append(stateFacts(), etcd.TimedReads, etcd.UpkeepKeys, etcd.PeerMetrics, cluster.Instances, dataConsistency)
+	return append(stateFacts(), etcd.TimedReads, etcd.UpkeepKeys, etcd.PeerMetrics, cluster.Instances, dataConsistency, recovery.Surveyed)
 }
 
-// restoreHint is the way on when a membership change is impossible.
-const restoreHint = "bring the other members back (ktriage doctor --node shows why one is down); " +
-	"if they are lost for good: ktriage etcd restore-runbook SNAPSHOT"
+// repairHint is the way on when another member must be dealt with first.
+func (p *planner) repairHint(m etcd.Member, more ...recovery.Option) string {
+	return recovery.Hint(append(p.survey().Repair(staticetcd.Peer{Name: m.Name, URLs: m.PeerURLs}), more...)...)
+}
+
+// firstDown returns a voter that does not answer, other than the subject.
+func (p *planner) firstDown() (etcd.Member, bool) {
+	members, _ := etcd.Members.One(p.snap)
+	for _, m := range members.Members {
+		if slices.Contains(p.State.Down, m.Name) && (p.Subject == nil || !p.Subject.Is(m.PeerURLs)) {
+			return m, true
+		}
+	}
+	return etcd.Member{}, false
+}
 
 // takeSubject starts a plan about one member, if the others can do without it.
 func (p *planner) takeSubject(s Subject) error {
@@ -84,7 +100,11 @@ func (p *planner) takeSubject(s Subject) error {
 	members, _ := etcd.Members.One(p.snap)
 	voters := slices.DeleteFunc(p.Survivors(), func(m MemberState) bool { return p.status(m.Name).Learner })
 	if len(voters) < members.Quorum() {
-		return refusef(restoreHint, "no quorum without %s: %d of %d voting members are needed, and %d would answer",
+		hint := "add another voting member first"
+		if down, ok := p.firstDown(); ok {
+			hint = p.repairHint(down)
+		}
+		return refusef(hint, "no quorum without %s: %d of %d voting members are needed, and %d would answer",
 			s.Name, members.Quorum(), members.Voters(), len(voters))
 	}
 	if p.Recipe == replaceID || slices.Contains(p.State.Alarms, etcd.Corrupt) {

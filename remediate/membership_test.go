@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks/checktest"
+	"github.com/ktriage/ktriage/internal/recovery"
 	"github.com/ktriage/ktriage/internal/staticetcd"
 )
 
@@ -25,12 +26,13 @@ func merged(all ...replies) replies {
 // onSecond is the node of cp-2.
 func onSecond(change func(*staticetcd.Node)) replies {
 	n := staticetcd.Node{HasState: true, FreeBytes: 8 << 30}
+	n.Flags = map[string]string{"advertise-client-urls": "https://10.0.0.12:2379"}
 	n.Name, n.URLs, n.DataDir = "cp-2", []string{"https://10.0.0.12:2380"}, "/var/lib/etcd"
 	if change != nil {
 		change(&n)
 	}
 	b, _ := json.Marshal(n)
-	return replies{"get " + staticetcd.NodeURL: string(b)}
+	return replies{"get " + staticetcd.NodeURL: string(b), "get " + recovery.FilesURL: "{}", "get " + recovery.FilesURL + recovery.InClusterQuery: "{}"}
 }
 
 func deadSecond(change func(*staticetcd.Node)) replies {
@@ -101,7 +103,7 @@ func TestMembershipPlans(t *testing.T) {
 		{"two of five down", &MemberReplace, Options{AllowDown: true}, merged(dead, thirdDown, membersAre(1, 2, 3, 4, 5)), "", "either"},
 		{"not a member", &MemberReplace, Options{}, merged(dead, membersAre(1, 3)), "", "is not a member"},
 		{"rejoins a single member", &MemberReplace, second, merged(dead, membersAre(1)), "snapshot stop-member " + rejoin, ""},
-		{"in another cluster", &MemberReplace, second, merged(running, hashes(5, 0, 5), membersAre(1, 3)), "", "outside this cluster"},
+		{"in another cluster", &MemberReplace, second, merged(running, hashes(5, 0, 5), membersAre(1, 3)), "", "cp-2 runs a separate etcd cluster"},
 		{"new address", &MemberReplace, Options{}, deadSecond(func(n *staticetcd.Node) { n.URLs[0] += "1" }), "", "manifest has"},
 		{"full disk", &MemberReplace, Options{}, deadSecond(func(n *staticetcd.Node) { n.FreeBytes = 1 << 30 }), "", "cure-disk"},
 		{"node fault", &MemberReplace, Options{}, deadSecond(func(n *staticetcd.Node) { n.Obstacles = []string{"x"} }), "", "either: x"},

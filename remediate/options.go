@@ -42,6 +42,8 @@ type Options struct {
 	AllowDown         bool `json:"allowDown,omitempty"`         // a voter is down, and the margin is there all the same
 	WithoutKubernetes bool `json:"withoutKubernetes,omitempty"`
 	AssumeDown        bool `json:"assumeDown,omitempty"` // the leader's metrics need not confirm that a member is down
+	// DiscardLocalWrites lets a replacement join a cluster that lacks writes of the local database.
+	DiscardLocalWrites bool `json:"discardLocalWrites,omitempty"`
 }
 
 // The defaults.

@@ -185,11 +185,16 @@ func Read(r io.Reader) (*Plan, error) {
 	g := newGate(&p)
 	for i, s := range p.Steps {
 		guards, clears := g.of(i)
-		if len(guards) == 0 || !slices.Equal(ids(guards), s.Guards) || !slices.Equal(ids(clears), s.Clears) {
+		if len(guards) == 0 || !sameGuards(ids(guards), s.Guards) || !slices.Equal(ids(clears), s.Clears) {
 			return nil, fmt.Errorf("read plan: step %d has other guards than this ktriage gives it: make a new plan", i+1)
 		}
 	}
 	return &p, nil
+}
+
+// sameGuards compares a step's guards with those that a plan lists. Earlier releases lack the invariants.
+func sameGuards(now, listed []checks.ID) bool {
+	return slices.Equal(now, listed) || slices.Equal(slices.DeleteFunc(now, func(id checks.ID) bool { return id == invariantsID }), listed)
 }
 
 // Differences tells what of the state changed between making a plan and now.

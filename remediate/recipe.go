@@ -126,6 +126,9 @@ func (r *Recipe) build(s *collectors.Snapshot, o Options, tool string, preview b
 	if err := o.Check(); err != nil {
 		return nil, err
 	}
+	if err := r.checkInvariants(s, o, ""); err != nil && !preview {
+		return nil, err
+	}
 	st, err := r.ReadState(s)
 	if err != nil {
 		hint := ""
@@ -148,6 +151,9 @@ func (r *Recipe) build(s *collectors.Snapshot, o Options, tool string, preview b
 		pl.note("this etcd's data could not be compared with the API server's: check the members named above")
 	}
 	for i := range p.Steps {
+		if err := r.checkInvariants(s, o, p.Steps[i].Action.Kind); err != nil && !preview {
+			return nil, err
+		}
 		guards, clears := pl.gate.of(i)
 		p.Steps[i].Guards, p.Steps[i].Clears = ids(guards), ids(clears)
 		if err := pl.foresee(i, guards); err != nil {
@@ -211,7 +217,6 @@ var hints = map[checks.ID]string{
 	"cure-whole": "with fewer than three voters, use --allow-single-member: clients block for the duration",
 	"cure-alarms": "CORRUPT means that members hold different data: see ktriage explain " +
 		"etcd-corrupt-alarm; for NOSPACE run ktriage fix etcd-nospace",
-	"cure-node":            "fix that first: the member may then start with the data that it has",
 	downID:                 "fix the network path from here; to retire the member, stop its etcd first",
 	"cure-consistent":      "save a snapshot of each member, then see ktriage explain etcd-hash-divergence",
 	"cure-stall":           "allow more with --max-stall",

@@ -18,7 +18,8 @@ func (a *app) etcdRestoreRunbook() *cobra.Command {
 		Short: "Verify a snapshot and print the commands that restore it",
 		Long: `Verify a snapshot's checksum, its pages and that it belongs to this cluster,
 then print the commands that restore it on each node, as Markdown. ktriage runs
-none of them.
+none of them. The commands stop on a node whose data is newer than the snapshot.
+It is safe to print the runbook again at any step.
 
 Run it as root on a kubeadm control-plane node. It needs neither quorum nor an
 API server. While etcd has quorum, use ktriage fix etcd-member-replace instead.
@@ -49,7 +50,7 @@ Exit codes: 0 printed, 4 refused, 64 usage error.`,
 	fs := cmd.Flags()
 	f.addReach(fs)
 	fs.StringVar(&f.HostRoot, "host-root", "", "`directory` where the node's root is mounted; SNAPSHOT is a path on the node")
-	fs.StringSliceVar(&o.Members, "members", nil, "restore these `members`, as NAME or NAME=PEER_URL (default: every voting member)")
+	fs.StringSliceVar(&o.Members, "members", nil, "restore these `members`, as NAME or NAME=PEER_URL (default: every member, learners included)")
 	fs.BoolVar(&o.SkipIdentity, "skip-identity-check", false, "accept a snapshot that is not shown to belong to this cluster")
 	return cmd
 }

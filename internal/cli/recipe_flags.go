@@ -62,6 +62,7 @@ func (f *recipeFlags) addOptions(fs *pflag.FlagSet) {
 	fs.BoolVar(&o.AllowSmall, "allow-single-member", false, "proceed with fewer than three voting members; all clients pause")
 	fs.BoolVar(&o.AllowDown, "allow-down", false, "proceed with a member down, if quorum survives pausing another (etcd-nospace: if there is quorum)")
 	fs.BoolVar(&o.AssumeDown, "assume-down", false, "remove a member even if the leader's metrics are unavailable to confirm that it is down")
+	fs.BoolVar(&o.DiscardLocalWrites, "discard-local-writes", false, "etcd-member-replace: join the cluster even if it lacks writes that this node's database has")
 	fs.BoolVar(&o.WithoutKubernetes, "without-kubernetes", false, "proceed even if the API server is down")
 }
 

@@ -102,7 +102,7 @@ var mention = lazyregexp.New("(?:^|[\\s(`])(ktriage [a-z]|kubectl (?:-|(?:ktriag
 	`rollout|scale|set|taint|top|uncordon|version)\b)|etcdctl (?:alarm|compact|defrag|endpoint|member|snapshot)\b)`)
 
 // elsewhere matches the words before a command that runs in a container or on a node.
-var elsewhere = lazyregexp.New(`(?: -- (?:env (?:-u \S+ )+)?|sudo |crictl exec \$\([^)]*\) )$`)
+var elsewhere = lazyregexp.New(`(?: -- (?:env (?:-u \S+ )+)?|sudo |\n +on \S+: [^\n]*|crictl exec \$\([^)]*\) )$`)
 
 // Text adds the flags to the commands that a hint mentions.
 func (c Connection) Text(prose string) string {

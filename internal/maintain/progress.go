@@ -25,8 +25,19 @@ func (s *Session) describeState(ctx context.Context, id string) string {
 		return "the cluster now: the API server answers"
 	}
 	away := "every member answers"
-	if len(st.Down) > 0 {
-		away = checks.List(st.Down, 5) + " does not answer"
+	var silent []string
+	for _, m := range st.Members {
+		if slices.Contains(st.Down, m.Name) {
+			silent = append(silent, m.Name)
+		} else if m.Version == "" {
+			silent = append(silent, "the learner "+m.Name)
+		}
+	}
+	if len(silent) > 0 {
+		away = "no answer from " + checks.List(silent, 5)
+	}
+	if node, err := s.inspectNode(); err == nil && r == &remediate.MemberReplace && node.Stopped {
+		away = "this node's etcd is stopped, " + strings.Replace(away, "every member", "every listed member", 1)
 	}
 	alarms := "no alarm is raised"
 	if len(st.Alarms) > 0 {

@@ -14,29 +14,31 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/live/etcdnode"
+	"github.com/ktriage/ktriage/internal/recovery"
 	"github.com/ktriage/ktriage/internal/staticetcd"
 	"github.com/ktriage/ktriage/remediate"
 	writer "github.com/ktriage/ktriage/remediate/live"
 )
 
-// A recovery adapts a session's sources to a membership change. A nil one changes nothing.
-type recovery struct {
+// A recoverySource adapts a session's sources to a membership change. A nil one changes nothing.
+type recoverySource struct {
 	collectors.Source
 	window  time.Duration
-	root    etcdnode.Root
+	session *Session
 	subject string // client address of the member that is removed, once there is a plan
 	noAPI   bool   // the API server is presumed down, so nothing waits for it
+	offNode bool   // the change is not about this machine, whose files may be those of another cluster
 }
 
 // timeLimit bounds one collection. In a recovery, timeouts of the dead node add up, and KV hashes follow.
-func (r *recovery) timeLimit() time.Duration {
+func (r *recoverySource) timeLimit() time.Duration {
 	if r == nil {
 		return remediate.LookFor
 	}
 	return 2 * time.Minute
 }
 
-func (r *recovery) over(src collectors.Source, window time.Duration) collectors.Source {
+func (r *recoverySource) over(src collectors.Source, window time.Duration) collectors.Source {
 	if r == nil {
 		return src
 	}
@@ -45,15 +47,10 @@ func (r *recovery) over(src collectors.Source, window time.Duration) collectors.
 	return &adapted
 }
 
-func (r *recovery) Fetch(ctx context.Context, req collectors.Request) (*collectors.Reply, error) {
+func (r *recoverySource) Fetch(ctx context.Context, req collectors.Request) (*collectors.Reply, error) {
 	switch {
-	case req.URL == staticetcd.NodeURL:
-		node, err := r.root.Inspect()
-		if err != nil {
-			return nil, collectors.Gapf(collectors.Absent, "%v", err).With(nodeHint)
-		}
-		body, err := json.Marshal(node)
-		return &collectors.Reply{At: time.Now(), From: req.URL, Body: io.NopCloser(bytes.NewReader(body))}, err
+	case req.URL == staticetcd.NodeURL || strings.HasPrefix(req.URL, recovery.FilesURL):
+		return r.session.answerAboutNode(ctx, req.URL, r.offNode)
 	case r.noAPI && strings.HasPrefix(req.URL, "kube:"):
 		return nil, collectors.Gapf(collectors.Unreachable, "the API server is not used during this recovery")
 	case req.URL == "etcd://"+r.subject+"/member/list": // its list is stale, or takes two timeouts
@@ -67,6 +64,22 @@ func (r *recovery) Fetch(ctx context.Context, req collectors.Request) (*collecto
 		}
 	}
 	return r.Source.Fetch(ctx, req)
+}
+
+func (s *Session) answerAboutNode(ctx context.Context, url string, offNode bool) (*collectors.Reply, error) {
+	if offNode {
+		return nil, collectors.Gapf(collectors.NotAsked, "this node's files are not used")
+	}
+	node, err := s.observeNode()
+	if err != nil {
+		return nil, collectors.Gapf(collectors.Absent, "%v", err).With(nodeHint)
+	}
+	var answer any = node
+	if url != staticetcd.NodeURL {
+		answer = s.localFiles(ctx, node, strings.HasSuffix(url, recovery.InClusterQuery))
+	}
+	body, err := json.Marshal(answer)
+	return &collectors.Reply{At: time.Now(), From: url, Body: io.NopCloser(bytes.NewReader(body))}, err
 }
 
 const (
@@ -94,26 +107,59 @@ func (s *Session) prepareRecovery(ctx context.Context, r *remediate.Recipe) erro
 	if !r.ChangesMembership() {
 		return nil
 	}
-	s.recovery = &recovery{root: etcdnode.Root(s.HostRoot)}
-	if r != &remediate.MemberReplace {
+	s.recovery = &recoverySource{session: s, offNode: r != &remediate.MemberReplace}
+	if s.recovery.offNode {
 		return nil
 	}
 	node, err := s.inspectNode()
 	if err != nil {
 		return err
 	}
-	snap, err := s.findPeers(ctx, node)
+	survey, err := s.survey(ctx, node, recovery.Surveyed)
 	if err != nil {
 		return err
 	}
-	if m, gap := etcd.Members.One(snap); !m.Listed {
-		why := cmp.Or(gap, m.Why)
-		if why.TargetFailed() {
-			why = why.With(endpointsHint + "; if there is none: ktriage etcd restore-runbook SNAPSHOT")
-		}
-		return why.Prefix("no etcd member returned the member list: ")
-	}
+	s.fallback = survey.Endpoints()
 	return nil
+}
+
+// survey asks every known member, on a node whose own etcd and API server may be down.
+func (s *Session) survey(ctx context.Context, node staticetcd.Node, fact *collectors.Fact[recovery.Survey]) (recovery.Survey, error) {
+	s.fallback = []string{node.ClientURL()} // tells the source whether the members use TLS
+	snap, err := s.collect(ctx, s.Now(), 0, []collectors.Any{fact})
+	if err != nil {
+		return recovery.Survey{}, err
+	}
+	survey, gap := fact.One(snap)
+	if err := context.Cause(ctx); err != nil {
+		return survey, err
+	}
+	if gap != nil {
+		return survey, gap
+	}
+	return survey, nil
+}
+
+// explainNoSnapshot adds the way to save the local data when no member answers. An etcd that started
+// without quorum holds its database but serves no client.
+func (s *Session) explainNoSnapshot(snap *collectors.Snapshot, err error) error {
+	members, gap := etcd.Members.One(snap)
+	node, nodeErr := s.inspectNode()
+	if members.Listed || nodeErr != nil || !etcdnode.Root(s.HostRoot).Exists(node.Database()) {
+		return err
+	}
+	otherwise := "if a member answers elsewhere, name it: --etcd-endpoints https://HOST:2379"
+	if why := cmp.Or(gap, members.Why); !why.TargetFailed() && why.Remedy != "" {
+		otherwise = "if a member is serving, " + why.Remedy
+	}
+	local := recovery.Survey{At: s.Now(), OnNode: true, Node: node}
+	return &remediate.Refusal{Err: err, Hint: recovery.Hint(
+		recovery.Option{
+			Why:      "an etcd that is stopped, or that started without quorum, serves no snapshot; copy its database instead",
+			Commands: local.RestoreFrom(node.Peer)[:1],
+		},
+		recovery.Option{Why: otherwise},
+	)}
 }
 
 // resumeRecovery points the session at the survivors of a plan. By now the files that
@@ -123,7 +169,9 @@ func (s *Session) resumeRecovery(p *remediate.Plan) {
 		return
 	}
 	subject, _ := p.State.Member(p.Subject.Name)
-	s.recovery = &recovery{root: etcdnode.Root(s.HostRoot), subject: subject.Client, noAPI: !p.State.Kubernetes && !s.ViaExec}
+	s.recovery = &recoverySource{
+		session: s, subject: subject.Client, noAPI: !p.State.Kubernetes && !s.ViaExec, offNode: p.Recipe != remediate.MemberReplace.ID,
+	}
 	s.fallback = nil
 	for _, m := range p.Survivors() {
 		s.fallback = append(s.fallback, m.Client)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/ktriage/ktriage/internal/live/boltfile"
 	"github.com/ktriage/ktriage/internal/live/etcdnode"
+	"github.com/ktriage/ktriage/internal/recovery"
 	"github.com/ktriage/ktriage/internal/restore"
 	"github.com/ktriage/ktriage/internal/staticetcd"
 )
@@ -19,10 +20,12 @@ import (
 // It changes nothing, and needs neither quorum nor an API server.
 func (s *Session) Runbook(ctx context.Context, snapshot string, o restore.Options) (_ *restore.Runbook, err error) {
 	root := etcdnode.Root(s.HostRoot)
-	e := restore.Evidence{Now: s.Now(), Runtime: restore.DetectRuntime(root.Exists)}
+	e := restore.Evidence{Runtime: restore.DetectRuntime(root.Exists)}
 	if e.Node, err = s.inspectNode(); err != nil {
 		return nil, err
 	}
+	e.HasAPIServer = root.Exists(staticetcd.ManifestDir+"/kube-apiserver.yaml") || root.Exists(staticetcd.ConfigDir+"/pki/apiserver.crt") ||
+		e.Node.Unfinished.Holds("kube-apiserver.yaml") != ""
 	if e.Path, err = filepath.Abs(snapshot); err != nil {
 		return nil, err
 	}
@@ -38,16 +41,8 @@ func (s *Session) Runbook(ctx context.Context, snapshot string, o restore.Option
 	e.ClusterCA, _ = root.ReadFile(staticetcd.ConfigDir + "/pki/ca.crt") // without it, the UID must match
 
 	// The node's files say which cluster is meant; a kubeconfig may select another.
-	s.recovery = &recovery{root: root, noAPI: true}
-	current := restore.FromMembers(e.Snapshot.Identity)
-	snap, err := s.findPeers(ctx, e.Node, current)
-	if err != nil {
-		return nil, err
-	}
-	if e.Current, _ = current.One(snap); !e.Current.Live {
-		e.Current = restore.FromDatabase(localDatabase(ctx, root, e.Node), e.Snapshot.Identity)
-	}
-	if err := context.Cause(ctx); err != nil {
+	s.recovery = &recoverySource{session: s, noAPI: true}
+	if e.Survey, err = s.survey(ctx, e.Node, recovery.SurveyedFor(e.Snapshot)); err != nil {
 		return nil, err
 	}
 	return restore.New(e, o)

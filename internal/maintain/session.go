@@ -31,7 +31,9 @@ type Session struct {
 	last     *collectors.Collection // the latest collection; nil if it had a window
 	started  time.Time              // when that began
 	fallback []string               // members found through the API server, in case it goes down
-	recovery *recovery              // set for a membership change
+	recovery *recoverySource        // set for a membership change
+
+	databases databaseCache
 }
 
 // Close releases the session's connections.
@@ -124,5 +126,9 @@ func (s *Session) Plan(ctx context.Context, r *remediate.Recipe, o remediate.Opt
 			o.Seen = seen
 		}
 	}
-	return r.Make(snap, o, "ktriage "+s.Version)
+	p, err := r.Make(snap, o, "ktriage "+s.Version)
+	if err != nil && r == &remediate.SaveSnapshot {
+		err = s.explainNoSnapshot(snap, err)
+	}
+	return p, err
 }

@@ -7,9 +7,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/collectors/etcd"
-	"github.com/ktriage/ktriage/internal/staticetcd"
+	"github.com/ktriage/ktriage/internal/etcdfile"
+	"github.com/ktriage/ktriage/internal/recovery"
 )
 
 // identity returns what shows that the snapshot is of this node's cluster. Neither a CA nor
@@ -18,22 +20,32 @@ func (e Evidence) identity() (string, error) {
 	own, trusted := publicKeys(e.ClusterCA), publicKeys(e.Snapshot.CA)
 	comparable := len(own) > 0 && len(trusted) > 0
 	sameCA := comparable && slices.ContainsFunc(trusted, func(k []byte) bool { return bytes.Equal(k, own[0]) })
+	same, foreign, listed := false, false, false
+	note := func(match etcd.Match, members []etcdfile.Member) {
+		same, foreign = same || match == etcd.SameStore, foreign || match == etcd.OtherStore
+		listed = listed || match == etcd.SameStore && recovery.Lists(members, e.Node.Peer)
+	}
+	if e.Snapshot.UID != "" {
+		note(recovery.MatchOf(e.Files.Store.Identity, e.Snapshot.Identity), e.Files.Store.Members)
+		for _, v := range e.Views {
+			note(v.Match, v.Members)
+		}
+	}
 	switch {
-	case e.Current.Match == etcd.SameStore && (sameCA || e.includesNode(e.Current.Voters)):
+	case same && (sameCA || listed):
 		return "its kube-system UID equals that of the current data", nil
-	case sameCA && e.includesNode(voters(e.Snapshot.Summary)):
+	case sameCA && recovery.Lists(e.Snapshot.Members, e.Node.Peer):
 		return "it holds this node's cluster CA and peer URL", nil
 	case comparable && !sameCA:
 		return "", errors.New("the snapshot is of another cluster: its kube-root-ca.crt does not hold this node's cluster CA")
-	case e.Current.foreign():
+	case foreign:
 		return "", errors.New("the snapshot is of another cluster: its kube-system UID differs from that of the current data")
 	}
-	return "", fmt.Errorf("nothing shows that the snapshot is of this cluster; its members are %q",
-		staticetcd.InitialCluster(voters(e.Snapshot.Summary)))
-}
-
-func (e Evidence) includesNode(peers []staticetcd.Peer) bool {
-	return slices.ContainsFunc(peers, func(p staticetcd.Peer) bool { return p.HasURL(e.Node.URLs) })
+	var members []string
+	for _, m := range e.Snapshot.Members {
+		members = append(members, m.PeerURLs...)
+	}
+	return "", fmt.Errorf("nothing shows that the snapshot is of this cluster; its members are %q", strings.Join(members, ","))
 }
 
 // publicKeys identifies the certificates of a bundle across renewals.

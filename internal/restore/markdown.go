@@ -25,31 +25,46 @@ func (r *Runbook) Markdown() string {
 	line("- Revision: %d, bumped by %d and marked compacted, so that every watcher relists", r.Snapshot.Revision, r.Bump)
 	line("- Members, from %s: %s", r.MembersFrom, staticetcd.InitialCluster(r.Members))
 	line("- Old data is kept in %s", r.oldData())
+	if r.Continues {
+		line("- Progress: %s", r.Node.Unfinished.Describe())
+	}
 	for _, w := range r.Warnings {
 		line("- WARNING: %s", w)
 	}
 	b.WriteString(`
 A restore discards every write made after the snapshot. ktriage has run none of this.
 Paste each block into bash as root on the named nodes. Finish a step on all of them before
-you start the next; a block ends with "done" and can be repeated if it does not.
-Use this one runbook on every node: each printout has its own cluster token.
-If a node is gone for good, print it again with --members and the remaining names.
+you start the next; a block ends with "done" and can be repeated at any time.
+Use one printout on every node. If you print it again, as with --members when a node is
+gone for good, start again at step 1 everywhere: what is done already is skipped.
 If the nodes cannot use scp, first copy the snapshot to the same path on each.
 `)
 	for i, s := range steps {
+		if s.script == "" && len(r.LeftOut) == 0 {
+			continue
+		}
 		fmt.Fprintf(&b, "\n## %d. %s\n\n%s\n", i+1, s.title, s.why)
 		members := r.Members
 		if s.once {
 			members = members[:1]
 		}
-		var nodes []string // that share a script
-		for j, m := range members {
-			script := r.script(s, m)
-			if nodes = append(nodes, m.Name); j+1 == len(members) || r.script(s, members[j+1]) != script {
-				fmt.Fprintf(&b, "\nOn %s:\n\n```bash\n(\nset -eu\n%s\necho 'step %d done'\n)\n```\n", strings.Join(nodes, ", "), script, i+1)
-				nodes = nil
-			}
-		}
+		r.writeBlocks(&b, i+1, s.script, members)
+		r.writeBlocks(&b, i+1, s.leftOut, r.LeftOut)
 	}
 	return b.String()
+}
+
+// writeBlocks writes a script once for all the nodes on which it is the same.
+func (r *Runbook) writeBlocks(b *strings.Builder, step int, script string, members []staticetcd.Peer) {
+	if script == "" {
+		return
+	}
+	var nodes []string
+	for i, m := range members {
+		text := r.script(script, m)
+		if nodes = append(nodes, m.Label()); i+1 == len(members) || r.script(script, members[i+1]) != text {
+			fmt.Fprintf(b, "\nOn %s:\n\n```bash\n(\nset -eu\n%s\necho 'step %d done'\n)\n```\n", strings.Join(nodes, ", "), text, step)
+			nodes = nil
+		}
+	}
 }

@@ -6,75 +6,110 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/command"
 	"github.com/ktriage/ktriage/internal/etcdfile"
+	"github.com/ktriage/ktriage/internal/recovery"
 	"github.com/ktriage/ktriage/internal/staticetcd"
 	"github.com/ktriage/ktriage/internal/usererr"
 )
 
-func voters(db etcdfile.Summary) (peers []staticetcd.Peer) {
-	for _, m := range db.Members {
-		if m.Name != "" && !m.Learner {
-			peers = append(peers, staticetcd.Peer{Name: m.Name, URLs: m.PeerURLs})
-		}
-	}
-	return peers
-}
-
-// chooseMembers sets the members of the restored cluster. The current list is used only if
-// it is the snapshot's future: a member that restarted empty knows only itself.
+// chooseMembers divides every member that any source names into those that are restored and those that are left out.
 func (r *Runbook) chooseMembers(chosen []string) error {
-	likely, other := voters(r.Snapshot.Summary), r.Current.Voters
-	r.MembersFrom = "the snapshot"
-	if r.Current.Match == etcd.SameStore && r.Current.Revision >= r.Snapshot.Revision {
-		likely, other, r.MembersFrom = other, likely, cmp.Or(r.Current.File, "the running members")
+	known := r.Named(r.Snapshot.Members...)
+	var err error
+	if len(chosen) > 0 {
+		r.MembersFrom = "--members"
+		r.Members, err = pickMembers(known, chosen)
+	} else if record := r.Node.Unfinished.Record; record.SHA256 == r.SHA256 && record.Members != "" {
+		r.MembersFrom, r.Members = "the unfinished restore", staticetcd.ParseInitialCluster(record.Members)
+	} else {
+		r.Members, err = r.currentMembers(known)
 	}
-	local := []staticetcd.Peer{r.Node.Peer} // its manifest overrides every list
-	known := distinct(slices.Concat(local, likely, other))
-	if r.Members = distinct(slices.Concat(local, likely)); len(chosen) > 0 {
-		r.Members, r.MembersFrom = nil, "--members"
-	}
-	for _, entry := range chosen {
-		name, u, hasURL := strings.Cut(entry, "=")
-		switch i := slices.IndexFunc(known, named(name)); {
-		case hasURL:
-			r.Members = append(r.Members, staticetcd.Peer{Name: name, URLs: []string{u}})
-		case i < 0:
-			return usererr.Usagef("--members: %q is not among %q; give another as NAME=PEER_URL", name, staticetcd.InitialCluster(known))
-		default:
-			r.Members = append(r.Members, known[i])
-		}
-	}
-	if len(distinct(r.Members)) != len(r.Members) {
-		return usererr.Usagef("--members repeats a name or a peer URL")
+	if err != nil {
+		return err
 	}
 	for _, m := range r.Members {
 		if err := m.Validate(); err != nil {
 			return usererr.Hint(fmt.Errorf("%s: %w", r.MembersFrom, err), "list the members with --members NAME=PEER_URL,...")
 		}
 	}
-	slices.SortFunc(r.Members, func(a, b staticetcd.Peer) int { return cmp.Compare(a.Name, b.Name) })
-	for _, m := range known {
-		if !slices.ContainsFunc(r.Members, named(m.Name)) {
-			r.warn("Member %q is not restored. If its node still exists, run `mv %s %s` there and stop its "+
-				"kube-apiserver before step 3, or it serves the old data. "+
-				"It can rejoin later with `ktriage fix etcd-member-replace`.",
-				m.Name, staticetcd.Manifest, staticetcd.StoppedManifest)
+	byLabel := func(a, b staticetcd.Peer) int { return cmp.Compare(a.Label(), b.Label()) }
+	r.LeftOut = slices.DeleteFunc(known, func(p staticetcd.Peer) bool { return hasPeer(r.Members, p) })
+	slices.SortFunc(r.Members, byLabel)
+	slices.SortFunc(r.LeftOut, byLabel)
+	for _, m := range r.LeftOut {
+		if err := (staticetcd.Peer{Name: "any", URLs: m.URLs}).Validate(); err != nil {
+			return fmt.Errorf("a member that is left out cannot be accounted for: %w", err)
 		}
 	}
 	return nil
 }
 
-func named(name string) func(staticetcd.Peer) bool {
-	return func(p staticetcd.Peer) bool { return p.Name == name }
-}
-
-// distinct keeps the first peer of each name and URL.
-func distinct(peers []staticetcd.Peer) (kept []staticetcd.Peer) {
-	for _, p := range peers {
-		if !slices.ContainsFunc(kept, func(k staticetcd.Peer) bool { return k.Name == p.Name || k.HasURL(p.URLs) }) {
-			kept = append(kept, p)
+// currentMembers returns the latest member list of the snapshot's cluster, with learners and nameless records.
+// A list of one counts only if no source has a longer one: a member that started alone knows only itself.
+func (r *Runbook) currentMembers(known []staticetcd.Peer) ([]staticetcd.Peer, error) {
+	var latest []etcdfile.Member
+	var revision int64
+	consider := func(from string, members []etcdfile.Member, at int64, foreign bool) {
+		if len(members) > 1 && !foreign && at >= revision {
+			r.MembersFrom, latest, revision = from, members, at
 		}
 	}
-	return kept
+	consider("the snapshot", r.Snapshot.Members, r.Snapshot.Revision, false)
+	consider(r.Files.Store.Name, r.Files.Store.Members, r.Files.Store.Revision, r.Files.Store.UID != r.Snapshot.UID)
+	for _, v := range r.Views {
+		consider("the running members", v.Members, v.Revision, r.Snapshot.UID != "" && v.Match != etcd.SameStore)
+	}
+	if latest == nil {
+		r.MembersFrom = "the snapshot and this node's files"
+	}
+	members := slices.DeleteFunc(slices.Clone(known), func(p staticetcd.Peer) bool {
+		return latest != nil && !recovery.Lists(latest, p) && !r.Node.HasURL(p.URLs)
+	})
+	var nameless, entries []string
+	for _, m := range members {
+		if m.Name == "" {
+			nameless = append(nameless, m.URLs[0])
+			entries = append(entries, strings.Trim(strings.ReplaceAll(m.Host(), ":", "-"), "-")+"="+m.URLs[0])
+		} else {
+			entries = append(entries, m.Name)
+		}
+	}
+	if nameless == nil {
+		return members, nil
+	}
+	// etcd takes its name from its own flags at the first start, so any unique one will do.
+	return nil, usererr.Hint(
+		fmt.Errorf("no source has a name for %s: a member that never started has none, and etcd before 3.5.20 does not store it", checks.List(nameless, 7)),
+		recovery.Hint(recovery.Option{
+			Why: "list every node that still exists; its address will do as its name",
+			Commands: []recovery.Command{{
+				Node: r.Node.Label(),
+				Line: "ktriage etcd restore-runbook " + command.Quote(r.Path) + " --members " + command.Quote(strings.Join(entries, ",")),
+			}},
+		}))
+}
+
+func pickMembers(known []staticetcd.Peer, chosen []string) (members []staticetcd.Peer, _ error) {
+	for _, entry := range chosen {
+		name, u, hasURL := strings.Cut(entry, "=")
+		m := staticetcd.Peer{Name: name, URLs: []string{u}}
+		i := slices.IndexFunc(known, func(p staticetcd.Peer) bool { return hasURL && p.HasURL(m.URLs) || !hasURL && p.Name == name })
+		if i >= 0 {
+			m.URLs = known[i].URLs
+		} else if !hasURL {
+			return nil, usererr.Usagef("--members: %q is not among %q; give it as NAME=PEER_URL", name, staticetcd.InitialCluster(known))
+		}
+		if hasPeer(members, m) || slices.ContainsFunc(members, func(p staticetcd.Peer) bool { return p.Name == name }) {
+			return nil, usererr.Usagef("--members repeats a name or a peer URL")
+		}
+		members = append(members, m)
+	}
+	return members, nil
+}
+
+func hasPeer(peers []staticetcd.Peer, p staticetcd.Peer) bool {
+	return slices.ContainsFunc(peers, func(x staticetcd.Peer) bool { return x.HasURL(p.URLs) })
 }

@@ -4,13 +4,16 @@ package restore
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/command"
 	"github.com/ktriage/ktriage/internal/etcdfile"
+	"github.com/ktriage/ktriage/internal/recovery"
 	"github.com/ktriage/ktriage/internal/staticetcd"
+	"github.com/ktriage/ktriage/internal/staticetcd/unfinished"
 	"github.com/ktriage/ktriage/internal/usererr"
 )
 
@@ -22,15 +25,15 @@ type Options struct {
 
 // Evidence is what was observed on the node.
 type Evidence struct {
-	Now      time.Time
+	recovery.Survey // made for the snapshot
+
 	Path     string // of the snapshot, on the node
 	SHA256   string // of the whole file
 	Snapshot etcdfile.Identified
 
-	Node      staticetcd.Node
-	Runtime   Runtime
-	ClusterCA []byte // the node's pki/ca.crt
-	Current   Current
+	Runtime      Runtime
+	ClusterCA    []byte // the node's pki/ca.crt
+	HasAPIServer bool   // false on a dedicated etcd node
 }
 
 // A Runbook is a verified snapshot and the way to restore it.
@@ -39,7 +42,10 @@ type Runbook struct {
 	Identity    string // what shows that the snapshot is this cluster's
 	Members     []staticetcd.Peer
 	MembersFrom string
+	LeftOut     []staticetcd.Peer // every other member that a source names
+	Stamp       string            // makes the cluster token, and names the backups
 	Bump        int64
+	Continues   bool // it is the runbook of the node's unfinished restore
 	Warnings    []string
 }
 
@@ -51,7 +57,12 @@ func New(e Evidence, o Options) (*Runbook, error) {
 	if err := e.CheckFile(); err != nil {
 		return nil, err
 	}
-	r := &Runbook{Evidence: e, Bump: revisionMargin + max(0, e.Current.Revision-e.Snapshot.Revision)}
+	r := &Runbook{Evidence: e, Stamp: e.At.UTC().Format(staticetcd.StampLayout)}
+	highest := e.Files.Store.Revision
+	for _, v := range e.Views {
+		highest = max(highest, v.Revision)
+	}
+	r.Bump = revisionMargin + max(0, highest-e.Snapshot.Revision)
 	var err error
 	if r.Identity, err = e.identity(); err != nil && !o.SkipIdentity {
 		return nil, usererr.Hint(err, "if you are certain that it is the right snapshot, add --skip-identity-check")
@@ -60,6 +71,11 @@ func New(e Evidence, o Options) (*Runbook, error) {
 	}
 	if err := r.chooseMembers(o.Members); err != nil {
 		return nil, err
+	}
+	record := e.Node.Unfinished.Record
+	if _, err := time.Parse(staticetcd.StampLayout, record.Stamp); err == nil && record.Bump > 0 &&
+		record.SHA256 == e.SHA256 && record.Members == staticetcd.InitialCluster(r.Members) {
+		r.Continues, r.Stamp, r.Bump = true, record.Stamp, record.Bump
 	}
 	r.addWarnings()
 	return r, nil
@@ -86,19 +102,21 @@ func (r *Runbook) warn(format string, a ...any) {
 }
 
 func (r *Runbook) addWarnings() {
-	if r.Current.Quorum && !r.Current.foreign() && r.Current.Revision >= r.Snapshot.Revision {
+	switch working := r.Working(); {
+	case r.Continues:
+	case r.Node.Unfinished.Kind == unfinished.Restore:
+		r.warn("Another restore is unfinished on this node. This runbook replaces it: start at step 1 on every node.")
+	case len(working) > 0 && (!working[0].Alone() || len(r.Members) == 1) && recovery.Compare(working[0], r.Snapshot) == recovery.Holds:
 		r.warn("etcd HAS QUORUM, so a restore is needed only to roll data back. " +
 			"For a single dead member, run `ktriage fix etcd-member-replace` on its node.")
 	}
-	switch newer := r.Current.Revision - r.Snapshot.Revision; {
-	case r.Current.foreign():
-		r.warn("The current data has another kube-system UID, as after a start with an empty data directory. It is replaced.")
-	case newer > 0 && r.Current.Live:
-		r.warn("A running member is %d revisions ahead of the snapshot. To keep those writes, "+
-			"run `ktriage fix etcd-snapshot` on its node, which needs no quorum, and restore that file.", newer)
-	case newer > 0:
-		r.warn("This node's database is %d revisions ahead of the snapshot. To keep those writes, restore a copy of %s.",
-			newer, r.Current.File)
+	if !r.Continues || r.Node.Unfinished.Record.Done == unfinished.Prepared || r.Node.Unfinished.Record.Done == unfinished.Stopped {
+		r.warnOfLosses()
+	}
+	for _, m := range r.LeftOut {
+		r.warn("Member %q (%s) is not restored. If its node exists, steps 2 and 7 stop and rejoin it. If it is only switched off, "+
+			"run its block of step 2 before it reaches the network again, or it may form a second cluster with the old data.",
+			m.Label(), m.URLs[0])
 	}
 	if !r.Snapshot.Checksum {
 		r.warn("The file is a copied database: it has no checksum, and lacks writes that were only in the WAL.")
@@ -117,5 +135,23 @@ func (r *Runbook) addWarnings() {
 	}
 	for _, obstacle := range r.Node.Obstacles {
 		r.warn("Fix this on %s first; it may make the restore unnecessary: %s.", r.Node.Name, obstacle)
+	}
+}
+
+// warnOfLosses announces the nodes on which step 1 is already known to stop.
+func (r *Runbook) warnOfLosses() {
+	if r.Files.Unread != "" {
+		r.warn("This node's database could not be compared with the snapshot: %s. Steps 1 and 2 compare it.", r.Files.Unread)
+	}
+	for _, m := range slices.Concat(r.Members, r.LeftOut) {
+		switch bound := r.BoundFor(m, r.Snapshot, true); {
+		case bound.Loss == "":
+		case bound.Separate:
+			r.warn("%s. The steps stop on %s if it has newer writes, until you accept their loss.", bound.Loss, m.Label())
+		default:
+			keep := r.RestoreFrom(m)
+			r.warn("%s. The steps stop on %s until you accept the loss. To keep its data, run there: `%s && %s`.",
+				bound.Loss, m.Label(), keep[0].Line, keep[1].Line)
+		}
 	}
 }

@@ -17,15 +17,15 @@ import (
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/command"
 	"github.com/ktriage/ktriage/internal/lazyregexp"
+	"github.com/ktriage/ktriage/internal/staticetcd/unfinished"
 )
 
-// Paths on the node. The kubelet reads every file in ManifestDir, whatever its
-// extension, so a manifest that must not run is kept in ConfigDir.
+// Paths on the node.
 const (
-	ConfigDir       = "/etc/kubernetes"
-	ManifestDir     = ConfigDir + "/manifests"
-	Manifest        = ManifestDir + "/etcd.yaml"
-	StoppedManifest = ConfigDir + "/ktriage-stopped-etcd.yaml"
+	ConfigDir       = unfinished.ConfigDir
+	ManifestDir     = unfinished.ManifestDir
+	Manifest        = ManifestDir + "/" + unfinished.EtcdManifest
+	StoppedManifest = unfinished.StoppedManifest
 )
 
 // StampLayout formats the time that names the backups of one recovery.
@@ -46,6 +46,26 @@ type Peer struct {
 // HasURL reports whether one of urls is a peer URL of p.
 func (p Peer) HasURL(urls []string) bool {
 	return slices.ContainsFunc(urls, func(u string) bool { return slices.Contains(p.URLs, u) })
+}
+
+// Host is the host of the first peer URL.
+func (p Peer) Host() string {
+	if len(p.URLs) == 0 {
+		return ""
+	}
+	u, err := url.Parse(p.URLs[0])
+	if err != nil {
+		return ""
+	}
+	return u.Hostname()
+}
+
+// Label names the member's node: by the member's name, or else by its host.
+func (p Peer) Label() string {
+	if peerName().MatchString(p.Name) {
+		return p.Name
+	}
+	return p.Host()
 }
 
 var (
@@ -78,6 +98,19 @@ func InitialCluster(peers []Peer) string {
 	return strings.Join(entries, ",")
 }
 
+// ParseInitialCluster is the inverse of InitialCluster.
+func ParseInitialCluster(value string) (peers []Peer) {
+	for entry := range strings.SplitSeq(value, ",") {
+		name, u, ok := strings.Cut(entry, "=")
+		if i := slices.IndexFunc(peers, func(p Peer) bool { return p.Name == name }); ok && i >= 0 {
+			peers[i].URLs = append(peers[i].URLs, u)
+		} else if ok {
+			peers = append(peers, Peer{name, []string{u}})
+		}
+	}
+	return peers
+}
+
 // A Member is what a manifest says about its etcd.
 type Member struct {
 	Peer
@@ -87,6 +120,9 @@ type Member struct {
 	DataDir string            // on the node
 	WALDir  string            // on the node; empty unless --wal-dir is outside member/
 	Files   []string          // certificates and keys, on the node
+	// Mounted lists the container's state directories that are a volume's mountPath.
+	// etcd creates its WAL directory by a rename, which fails on a mount point.
+	Mounted []string
 }
 
 // Parse reads a manifest. It rejects one whose identity or storage is not fully given by flags.
@@ -95,7 +131,7 @@ func Parse(manifest []byte) (Member, error) {
 	if pod.Broken != "" {
 		return Member{}, errors.New(pod.Broken)
 	}
-	if _, err := Rejoin(manifest, "", ""); err != nil {
+	if _, err := Rejoin(manifest, "", "", 0); err != nil {
 		return Member{}, err
 	}
 	flags := maps.Collect(host.EachFlag(pod.Args)) // as in etcd, the last occurrence wins
@@ -116,6 +152,12 @@ func Parse(manifest []byte) (Member, error) {
 	if wal := flags["wal-dir"]; wal != "" && path.Clean(wal) != path.Join(flags["data-dir"], "member/wal") {
 		if m.WALDir, err = onNode(pod, "wal-dir", wal); err != nil {
 			return Member{}, err
+		}
+	}
+	member := path.Join(flags["data-dir"], "member")
+	for _, mount := range pod.MountPaths {
+		if mount = path.Clean(mount); mount == path.Clean(flags["wal-dir"]) || strings.HasPrefix(mount+"/", member+"/") {
+			m.Mounted = append(m.Mounted, mount)
 		}
 	}
 	for flag, value := range host.EachFlag(pod.Args) {
@@ -153,25 +195,30 @@ func (m Member) ClientURL() string {
 	return first
 }
 
-// OtherPeerURLs lists the other members that existed when the manifest was written.
+// OtherPeers lists the other members that existed when the manifest was written.
 // On the node of kubeadm init there are none.
-func (m Member) OtherPeerURLs() (urls []string) {
-	for entry := range strings.SplitSeq(m.Flags["initial-cluster"], ",") {
-		if name, u, ok := strings.Cut(entry, "="); ok && name != m.Name {
-			urls = append(urls, u)
-		}
-	}
-	return urls
+func (m Member) OtherPeers() []Peer {
+	return slices.DeleteFunc(ParseInitialCluster(m.Flags["initial-cluster"]), func(p Peer) bool { return p.Name == m.Name })
 }
 
 // ClientURLsOf derives client URLs from peer URLs: kubeadm gives all members the same ports.
-func (m Member) ClientURLsOf(peerURLs []string) (urls []string) {
-	own, err := url.Parse(m.ClientURL())
+func (m Member) ClientURLsOf(peerURLs []string) []string { return withPortOf(m.ClientURL(), peerURLs) }
+
+// PeerURLsOf is the inverse of ClientURLsOf.
+func (m Member) PeerURLsOf(clientURLs []string) []string {
+	if len(m.URLs) == 0 {
+		return nil
+	}
+	return withPortOf(m.URLs[0], clientURLs)
+}
+
+func withPortOf(model string, others []string) (urls []string) {
+	own, err := url.Parse(model)
 	if err != nil || own.Port() == "" {
 		return nil
 	}
-	for _, p := range peerURLs {
-		if u, err := url.Parse(p); err == nil {
+	for _, other := range others {
+		if u, err := url.Parse(other); err == nil {
 			urls = append(urls, own.Scheme+"://"+net.JoinHostPort(u.Hostname(), own.Port()))
 		}
 	}

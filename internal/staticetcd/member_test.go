@@ -23,12 +23,12 @@ spec:
 `
 
 func TestRejoin(t *testing.T) {
-	out, err := Rejoin([]byte(manifest), "cp-1=https://[fd00::1]:2380,cp-2=https://[fd00::2]:2380", "now")
+	out, err := Rejoin([]byte(manifest), "cp-1=https://[fd00::1]:2380,cp-2=https://[fd00::2]:2380", "now", 0)
 	if err != nil {
 		t.Fatal(err)
 	}
 	m, err := Parse(out)
-	got := fmt.Sprintln(err, StampOf(out), m.Flags["initial-cluster-state"], m.StateDirs(), m.ClientURLsOf(m.OtherPeerURLs()))
+	got := fmt.Sprintln(err, StampOf(out), m.Flags["initial-cluster-state"], m.StateDirs(), m.ClientURLsOf(m.OtherPeers()[0].URLs))
 	if want := "<nil> now existing [/mnt/etcd/wal /mnt/etcd/member] [https://[fd00::2]:2379]\n"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

@@ -4,17 +4,20 @@ import (
 	"encoding/json"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/staticetcd/unfinished"
 )
 
 // A Node is the observed state of a member's node.
 type Node struct {
 	Member
-	Stopped   bool     // the manifest is at StoppedManifest
+	Stopped   bool     // the manifest is not in ManifestDir
 	Stamp     string   // of the replacement that wrote the manifest, if any
 	Running   bool     // a process holds the database or the peer port
 	HasState  bool     // one of StateDirs exists
 	FreeBytes int64    // on the data disk
 	Obstacles []string // why etcd would not start even with good data
+
+	Unfinished unfinished.State
 }
 
 // NodeURL is the request of LocalNode. Only maintenance sessions answer it.

@@ -1,19 +1,19 @@
 package staticetcd
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
-)
 
-// stampAnnotation marks a manifest that Rejoin wrote. It also changes the pod's
-// UID, so that the new member does not inherit the old one's CrashLoopBackOff.
-const stampAnnotation = "ktriage/replaced-at"
+	"github.com/ktriage/ktriage/internal/staticetcd/unfinished"
+)
 
 // StampOf returns the stamp that Rejoin gave a manifest, or "".
 func StampOf(manifest []byte) string {
@@ -21,12 +21,14 @@ func StampOf(manifest []byte) string {
 	if yaml.Unmarshal(manifest, &pod.Object) != nil {
 		return ""
 	}
-	return pod.GetAnnotations()[stampAnnotation]
+	return pod.GetAnnotations()[unfinished.StampAnnotation]
 }
 
 // Rejoin returns the manifest with the flags by which an empty member joins a
 // running cluster. It keeps every other field, including ones it does not know.
-func Rejoin(manifest []byte, initialCluster, stamp string) ([]byte, error) {
+// The stamp changes the pod's UID, so the new member does not inherit the old one's
+// CrashLoopBackOff. The startup probe is extended to allow at least copyTime.
+func Rejoin(manifest []byte, initialCluster, stamp string, copyTime time.Duration) ([]byte, error) {
 	var pod map[string]any
 	if err := yaml.Unmarshal(manifest, &pod); err != nil {
 		return nil, err
@@ -40,14 +42,29 @@ func Rejoin(manifest []byte, initialCluster, stamp string) ([]byte, error) {
 	delete(container, "args")
 	container["command"] = append(withoutFlags(slices.Concat(program, args), "initial-cluster", "initial-cluster-state"),
 		"--initial-cluster="+initialCluster, "--initial-cluster-state=existing")
+	extendStartup(container, copyTime)
 	object := unstructured.Unstructured{Object: pod}
 	annotations := object.GetAnnotations()
 	if annotations == nil {
 		annotations = map[string]string{}
 	}
-	annotations[stampAnnotation] = stamp
+	annotations[unfinished.StampAnnotation] = stamp
 	object.SetAnnotations(annotations)
 	return yaml.Marshal(pod)
+}
+
+// extendStartup keeps the kubelet from killing a learner, which fails /readyz until it is promoted.
+func extendStartup(container map[string]any, atLeast time.Duration) {
+	const defaultPeriod, defaultThreshold = 10, 3 // of a Kubernetes probe
+	probe, ok := container["startupProbe"].(map[string]any)
+	if !ok {
+		return
+	}
+	period, _ := probe["periodSeconds"].(float64)
+	threshold, _ := probe["failureThreshold"].(float64)
+	if need := int64(atLeast.Seconds()/cmp.Or(period, defaultPeriod)) + 1; need > int64(cmp.Or(threshold, defaultThreshold)) {
+		probe["failureThreshold"] = need
+	}
 }
 
 // bootstrapVariables would conflict with the rewritten flags, or hide state.

@@ -39,7 +39,8 @@ func (a *Actuator) changeStaticPod(x remediate.Action) (remediate.Outcome, error
 	case remediate.MoveData:
 		return pod.moveData()
 	default:
-		return nil, pod.start(x.Args[remediate.ArgInitialCluster])
+		startup, _ := time.ParseDuration(x.Args[remediate.ArgStartupTime]) // without it, the probe stays as it is
+		return nil, pod.start(x.Args[remediate.ArgInitialCluster], startup)
 	}
 }
 
@@ -74,13 +75,13 @@ func (p staticPod) moveData() (remediate.Outcome, error) {
 	return remediate.Outcome{"backup": strings.Join(kept, " ")}, nil
 }
 
-func (p staticPod) start(initialCluster string) error {
+func (p staticPod) start(initialCluster string, startup time.Duration) error {
 	if p.node.Stopped {
 		original, err := p.root.ReadFile(staticetcd.StoppedManifest)
 		if err != nil {
 			return err
 		}
-		manifest, err := staticetcd.Rejoin(original, initialCluster, p.stamp)
+		manifest, err := staticetcd.Rejoin(original, initialCluster, p.stamp, startup)
 		if err != nil {
 			return err
 		}

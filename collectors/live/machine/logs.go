@@ -148,6 +148,21 @@ func (s *Source) end(path string, most int64) ([]byte, error) {
 	return b, err
 }
 
+// LastLines returns the end of the log of a static pod's latest run; it is empty if there is none.
+func LastLines(c Config, r host.Role) lastwords.Tail {
+	s := newSource(c, nil)
+	files, _ := s.logFiles()
+	for _, f := range slices.Backward(files) {
+		if f.role != r {
+			continue
+		}
+		if b, err := s.end(f.path, tailBytes); err == nil && len(b) > 0 {
+			return lastwords.Read(f.path, b)
+		}
+	}
+	return lastwords.Tail{}
+}
+
 // tails reads the last lines of each component. The latest run may have begun
 // only now: then the end of the one before is part of it.
 func (s *Source) tails() host.Tails {

@@ -3,7 +3,10 @@ package boltfile
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
+	"io"
+	"math"
 	"os"
 
 	"github.com/ktriage/ktriage/collectors/keyspace"
@@ -11,6 +14,7 @@ import (
 )
 
 // Identify is Read for a path, and also finds out which cluster the database belongs to.
+// It returns ErrLocked while etcd runs; see IdentifyCopy.
 func Identify(ctx context.Context, path string) (db etcdfile.Identified, err error) {
 	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
 		return db, fmt.Errorf("%s is not a regular file", path)
@@ -19,10 +23,53 @@ func Identify(ctx context.Context, path string) (db etcdfile.Identified, err err
 	if err != nil {
 		return db, err
 	}
+	return identifyFile(ctx, f)
+}
+
+func identifyFile(ctx context.Context, f *os.File) (db etcdfile.Identified, err error) {
 	s := newScan(keyspace.Options{Depth: 1})
-	s.identity = &db.Identity
-	db.Summary, _, err = s.run(ctx, f)
+	s.identity = &db
+	summary, _, err := s.run(ctx, f)
+	db.Summary = summary
 	return db, err
+}
+
+// IdentifyCopy is Identify for the database of a running etcd that takes few writes or none,
+// as without quorum. It reads a temporary copy, which has no name from the start.
+func IdentifyCopy(ctx context.Context, path string) (db etcdfile.Identified, err error) {
+	from, err := os.Open(path)
+	if err != nil {
+		return db, err
+	}
+	defer from.Close()
+	to, err := os.CreateTemp("", "ktriage-*.db")
+	if err != nil {
+		return db, err
+	}
+	defer to.Close()
+	if err := os.Remove(to.Name()); err != nil {
+		return db, err
+	}
+	// Every commit rewrites one of the two meta pages, and no page that they lead to
+	// changes before then. If the head is the same afterwards, the copy is consistent.
+	head := func(f *os.File) []byte {
+		b := make([]byte, 2*os.Getpagesize())
+		n, _ := f.ReadAt(b, 0)
+		return b[:n]
+	}
+	const attempts = 3
+	for range attempts {
+		if _, err := io.Copy(io.NewOffsetWriter(to, 0), io.NewSectionReader(from, 0, math.MaxInt64)); err != nil {
+			return db, fmt.Errorf("copy the locked database: %w", err)
+		}
+		if bytes.Equal(head(from), head(to)) {
+			return identifyFile(ctx, to)
+		}
+		if err := context.Cause(ctx); err != nil {
+			return db, err
+		}
+	}
+	return db, errors.New("a running etcd keeps writing to it")
 }
 
 // identify matches keys by suffix, since --etcd-prefix may be anything.

@@ -22,12 +22,13 @@ const (
 	revisionSize = 17       // main, '_', sub; a tombstone has one more byte
 	namedHistory = 64 << 10 // bytes of history from which a key's name is kept
 	maxListed    = 10
+	latestWrites = 16 // too many for two diverged stores to share by chance
 )
 
 // A scan summarises etcd's buckets. It knows keys by a 64-bit hash, so that millions fit in memory.
 type scan struct {
 	etcdfile.Summary
-	identity *etcdfile.Identity // nil unless it is wanted
+	identity *etcdfile.Identified // nil unless it is wanted
 	prefix   []byte
 	tally    *keyspace.Tally
 	seed     maphash.Seed
@@ -126,12 +127,18 @@ func (s *scan) revisions(ctx context.Context, c *bolt.Cursor) error {
 		revision, tombstone := binary.BigEndian.Uint64(k), len(k) > revisionSize
 		s.Revision = max(s.Revision, int64(revision))
 		if len(v) == 0 { // the marker of etcdutl snapshot restore --bump-revision
+			if s.identity != nil && len(s.identity.Latest) == 0 {
+				s.identity.Bumped = true
+			}
 			continue
 		}
 		kv, ok := parseMessage(v) // mvccpb.KeyValue
 		key, modified, version, value := kv[1].bytes, kv[3].varint, kv[4].varint, kv[5].bytes
 		if !ok || len(key) == 0 || !tombstone && modified != revision {
 			return damagef("the record of revision %d cannot be decoded", revision)
+		}
+		if s.identity != nil && len(s.identity.Latest) < latestWrites {
+			s.identity.Latest = append(s.identity.Latest, etcdfile.Write{Key: string(key), Revision: int64(revision), Deleted: tombstone})
 		}
 		if !bytes.HasPrefix(key, s.prefix) {
 			continue
@@ -144,7 +151,7 @@ func (s *scan) revisions(ctx context.Context, c *bolt.Cursor) error {
 		s.seen[hash] = history{}
 		s.addCurrent(key, value, int64(version))
 		if s.identity != nil {
-			identify(s.identity, key, value, int64(revision))
+			identify(&s.identity.Identity, key, value, int64(revision))
 		}
 	}
 	return nil

@@ -2,6 +2,7 @@
 package etcdnode
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -13,6 +14,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/internal/staticetcd"
+	"github.com/ktriage/ktriage/internal/staticetcd/unfinished"
 )
 
 // A Root is where the node's root directory is mounted; empty on the node itself.
@@ -30,11 +32,15 @@ func (r Root) Exists(path string) bool {
 // ErrNoManifest says that this machine has no etcd static pod.
 var ErrNoManifest = errors.New("there is no " + staticetcd.Manifest + " on this machine")
 
+// Unfinished returns the recovery that was begun on the node and not completed, if any.
+func (r Root) Unfinished() unfinished.State { return unfinished.Read(os.DirFS(r.Path("/"))) }
+
 // Inspect returns the current state of the node.
 func (r Root) Inspect() (n staticetcd.Node, err error) {
+	n.Unfinished = r.Unfinished()
 	file := staticetcd.Manifest
 	if n.Stopped = !r.Exists(file); n.Stopped {
-		file = staticetcd.StoppedManifest
+		file = cmp.Or(n.Unfinished.Holds(unfinished.EtcdManifest), staticetcd.StoppedManifest)
 	}
 	manifest, err := r.ReadFile(file)
 	if errors.Is(err, fs.ErrNotExist) {

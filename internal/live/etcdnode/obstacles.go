@@ -47,6 +47,9 @@ func (r Root) obstacles(m staticetcd.Member) (found []string) {
 			found = append(found, dir+" is a mount point or a symbolic link, and cannot be moved aside")
 		}
 	}
+	for _, dir := range m.Mounted {
+		found = append(found, "a volume is mounted at "+dir+", where etcd cannot create a new WAL: mount its parent directory instead")
+	}
 	return found
 }
 

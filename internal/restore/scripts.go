@@ -1,0 +1,156 @@
+package restore
+
+// The scripts can be repeated, and delete only their own temporary files. A node's progress is
+// in its record, so that the steps of two printouts cannot be mixed on it.
+const (
+	nodeCheckScript = `flag() { grep -qsE "^[^#]*--$1"'($|[^-_=./[:alnum:]])' @MANIFEST@ @STOPPED@ @HELD@*/etcd.yaml; }
+flag @PEER_FLAG@ || fail "the etcd manifest here is not that of" @LABEL@
+flag @DATA_FLAG@ && @SAME_WAL@ || fail "this node has another --data-dir or --wal-dir"
+! flag 'force-new-cluster(=true)?' || fail "remove --force-new-cluster from the etcd manifest"
+`
+
+	toolScript = `mkdir -p -m 700 @DATA@
+work=$(mktemp -d @DATA@/ktriage-work.XXXXXX)
+trap 'rm -f "$work/copy.db"; rmdir "$work"' EXIT
+@RUN@
+tool=etcdutl
+run etcdutl version || { tool=etcdctl; run etcdctl version; } # older images have only etcdctl
+`
+
+	// compareScript reads the member's database, or else the newest one that a replacement moved aside.
+	compareScript = `discard=${@DISCARD@:-}
+! at '[12L]' || ! grep -qx discard=yes @RECORD@ || discard=yes
+for db in @DATA@/member/snap/db $(cd @DATA@ && ls -r member.ktriage-*/snap/db 2>/dev/null); do
+  [ "$discard" != yes ] || break
+  [ "${db#/}" != "$db" ] || db=@DATA@/$db
+  [ -s "$db" ] || continue
+  cp --reflink=auto "$db" "$work/copy.db" || fail "cannot compare $db; if it is lost, export @DISCARD@=yes"
+  revision=$(run $tool snapshot status -w json "$work/copy.db" 2>/dev/null | sed -n 's/.*"revision":\([0-9]*\).*/\1/p')
+  [ -n "$revision" ] || { echo "$db is not readable, so it is not compared"; break; }
+  [ "$revision" -gt 1 ] || continue
+  [ "$revision" -le @UP_TO@ ] || [ "$revision" = @ALSO@ ] || fail "$db has writes that the snapshot may lack (revision $revision)
+@OPTIONS@"
+  break
+done
+`
+
+	keepOption = `hint: to keep them, restore this node's data instead:
+    on "@LABEL@": cp $(printf '%q %q' "$db" @DATA@/etcd-@LABEL@-$revision.db)
+    on "@LABEL@": ktriage etcd restore-runbook $(printf %q @DATA@/etcd-@LABEL@-$revision.db)
+  to give them up, run this and paste the block again (the database is kept as a backup):
+    on "@LABEL@": export @DISCARD@=yes`
+
+	discardOption = `hint: they are those of a separate cluster; to give them up, run this and paste the block again (the database is kept as a backup):
+    on "@LABEL@": export @DISCARD@=yes`
+
+	recordScript = `mkdir -p @HELD@
+printf '%s\n' @RECORD_LINES@ "discard=$discard" >@RECORD@
+`
+
+	prepareScript = nodeCheckScript + `! at '[235]' || { echo 'step 1 done'; exit; }
+` + toolScript + compareScript + `if [ ! -d @STAGED@/member ]; then
+@FETCH@  cp @SNAPSHOT@ "$work/copy.db"
+  echo "@SHA256@  $work/copy.db" | sha256sum -c
+  run $tool snapshot restore "$work/copy.db" --data-dir "$work/data" @SKIP_HASH@\
+    --name @NAME@ --initial-advertise-peer-urls @PEER_URLS@ \
+    --initial-cluster @CLUSTER@ \
+    --initial-cluster-token @TOKEN@ --bump-revision @BUMP@ --mark-compacted
+  chown -R --reference=@DATA@ "$work/data"
+  mv -T "$work/data" @STAGED@
+fi
+` + recordScript + `mark 1`
+
+	fetchScript = `  [ -e @SNAPSHOT@ ] || { mkdir -p @SNAPSHOT_DIR@; scp @ORIGIN@ @SNAPSHOT@; }
+`
+
+	// holdScript also takes over the manifests that a runbook of an earlier release holds.
+	holdScript = `for f in kube-apiserver.yaml kube-controller-manager.yaml kube-scheduler.yaml etcd.yaml; do
+  [ ! -e @MANIFESTS@/$f ] || mv -b @MANIFESTS@/$f @HELD@/
+  for earlier in $(ls -r @HELD@-*/$f 2>/dev/null); do
+    [ -e @HELD@/$f ] || mv "$earlier" @HELD@/
+  done
+done
+stopped() { ids=$(@RUNNING@) && [ -z "$ids" ]; }
+retry "etcd and kube-apiserver to stop" stopped
+`
+
+	stopScript = `! at '[35]' || { echo 'step 2 done'; exit; }
+at '[12]' || fail "step 1 of this printout is not done here"
+[ -d @STAGED@/member ] || fail "step 3 was interrupted here: paste it again"
+mark 1
+` + holdScript + toolScript + compareScript + `mark 2`
+
+	leaveOutScript = nodeCheckScript + `! at 5 || { echo 'step 2 done'; exit; }
+mkdir -p @HELD@
+` + holdScript + `[ ! -e @HELD@/etcd.yaml ] || mv -b @HELD@/etcd.yaml @STOPPED@
+` + toolScript + compareScript + recordScript + `mark L`
+
+	swapScript = `! at 5 || { echo 'step 3 done'; exit; }
+at '[23]' || fail "step 2 of this printout is not done here"
+@PROBE@if [ -d @STAGED@/member ]; then
+  running=$(@RUNNING@)
+  [ ! -e @MANIFEST@ ] && [ -z "$running" ] || fail "etcd was started again: repeat step 2 here"
+@SWAP_WAL@  [ ! -e @DATA@/member ] || mv -T --backup=numbered @DATA@/member @OLD_DATA@
+  mv -T @STAGED@/member @DATA@/member
+  rmdir @STAGED@
+fi
+[ -d @DATA@/member ] || fail "the restored data is gone: print the runbook again"
+for f in @HELD@/etcd.yaml @STOPPED@; do
+  [ -e @MANIFEST@ ] || [ ! -e $f ] || mv $f @MANIFEST@
+done
+mark 3
+systemctl restart kubelet`
+
+	probeScript = `for peer in @LEFT_OUT@; do
+  ! timeout 3 bash -c ": </dev/tcp/$peer" 2>/dev/null ||
+    fail "etcd still listens on $peer and would be a second cluster: paste its block of step 2"
+done
+`
+
+	swapWALScript = `  if [ -d @STAGED@/member/wal ]; then
+    [ ! -e @WAL@ ] || mv -T --backup=numbered @WAL@ @OLD_WAL@
+    mv -T @STAGED@/member/wal @WAL@
+  fi
+`
+
+	healthScript = `at '[35]' || fail "step 3 of this printout is not done here"
+ctl() {
+  crictl exec "$(crictl ps -q --label io.kubernetes.pod.namespace=kube-system --name '^etcd$')" \
+    etcdctl @ETCDCTL_FLAGS@ "$@"
+}
+@DISARM@healthy() { ctl endpoint health --cluster && [ "$(ctl member list | grep -c ', started,')" -ge @COUNT@ ]; }
+retry "all @COUNT@ members to be healthy" healthy
+ctl member list -w table`
+
+	releaseScript = `for f in kube-apiserver.yaml kube-controller-manager.yaml kube-scheduler.yaml; do
+  [ -e @MANIFESTS@/$f ] || [ ! -e @HELD@/$f ] || mv @HELD@/$f @MANIFESTS@/
+done
+@DEMAND_API@mark 5`
+
+	demandAPIScript = `[ -e @MANIFESTS@/kube-apiserver.yaml ] || fail "kube-apiserver.yaml is in neither @MANIFESTS@ nor @HELD@"
+`
+
+	startScript = `at '[35]' || fail "step 3 of this printout is not done here"
+` + releaseScript
+
+	verifyScript = `export KUBECONFIG=/etc/kubernetes/admin.conf
+retry "the API server to be ready" kubectl --request-timeout=5s get --raw /readyz
+retry "the list of nodes" kubectl --request-timeout=5s get nodes`
+
+	// rejoinScript may discard: step 2 has compared this node's data with the snapshot.
+	rejoinScript = `at '[L5]' || fail "step 2 of this printout is not done here"
+at 5 || ktriage fix etcd-member-replace --yes --discard-local-writes --kubeconfig /dev/null \
+  --members @PEER_URL@ --etcd-endpoints @ENDPOINT@
+` + releaseScript
+)
+
+// functions are defined at the top of each block that calls them.
+var functions = [][2]string{
+	{"fail ", `fail() { echo "$*" >&2; exit 1; }`},
+	{"at ", `at() { grep -qsx stamp=@STAMP@ @RECORD@ && grep -qx "step=$1" @RECORD@; }`},
+	{"mark ", `mark() { sed -i "s/^step=.*/step=$1/" @RECORD@; sync @RECORD@ @HELD@; }`},
+	{"retry ", `retry() {
+  echo "waiting for $1"; shift
+  for _ in $(seq 90); do out=$("$@" 2>&1) && echo "$out" && return; sleep 2; done; fail "$*: $out"
+}`},
+}
