@@ -29,6 +29,7 @@ var All = []*checks.Check{
 	CPUGovernor,
 	BackupContention,
 	DiskErrors,
+	RecoveryUnfinished,
 	ManifestBroken,
 	ManifestMissing,
 	ComponentDown,

@@ -1,7 +1,9 @@
 package host
 
 import (
+	"cmp"
 	_ "embed"
+	"slices"
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
@@ -9,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/distro"
+	"github.com/ktriage/ktriage/internal/staticetcd/unfinished"
 )
 
 //go:embed manifest_missing.md
@@ -22,7 +25,12 @@ var ManifestMissing = &checks.Check{
 	Doc:       manifestMissingDoc,
 	Observes:  condition.ManifestInvalid,
 	Needs:     []collectors.Any{host.Nodes},
-	Remedies: []checks.Remedy{
+	Remedies:  slices.Concat(findManifest, []checks.Remedy{regenerateManifest}),
+	Run:       manifestMissing,
+}
+
+var (
+	findManifest = []checks.Remedy{
 		{
 			Title:   "list the manifests by modification time",
 			Command: `ls -lt --time-style=full-iso {etc manifests}`,
@@ -30,17 +38,16 @@ var ManifestMissing = &checks.Check{
 		},
 		{
 			Title:   "look for a moved copy or kubeadm's upgrade backup",
-			Command: `find /etc /root /home /tmp /var/tmp -xdev -name {name}'*.y*ml*'`,
+			Command: `find /etc /root /home /tmp /var/tmp -xdev -name '*'{name}'*.y*ml*'`,
 			Risk:    checks.ReadOnly,
 		},
-		{
-			Title:   "if there is none, regenerate it from the cluster's kubeadm configuration",
-			Command: `{kubeadm-manifest {component}} --config {kubeadm-file}`,
-			Risk:    checks.Dangerous,
-		},
-	},
-	Run: manifestMissing,
-}
+	}
+	regenerateManifest = checks.Remedy{
+		Title:   "if there is none, regenerate it from the cluster's kubeadm configuration",
+		Command: `{kubeadm-manifest {component}} --config {kubeadm-file}`,
+		Risk:    checks.Dangerous,
+	}
+)
 
 func manifestMissing(p *checks.Pass) {
 	n, ok := controlPlane(p)
@@ -51,16 +58,25 @@ func manifestMissing(p *checks.Pass) {
 		p.Unknown(self(p), g)
 		return
 	}
-	if len(n.Manifests) == 0 {
+	recovery := cmp.Or(n.Recovery, &unfinished.State{})
+	if len(n.Manifests) == 0 && len(recovery.Held) == 0 {
 		p.Nothing(self(p), "no manifests in %s: the components are not static pods", n.Folder)
 		return
 	}
 	for _, r := range host.Components {
 		t := roleTarget(p, r)
 		m, there := n.Manifest(r)
-		switch {
+		status := checks.Warning
+		if r == host.Etcd || r == host.APIServer {
+			status = checks.Critical
+		}
+		switch held := recovery.Holds(string(r) + ".yaml"); {
 		case there:
 			p.OK(t, "defined in %s", m.Path).Saw(host.Nodes, "manifest", m.Path, "", "")
+		case held != "":
+			v := p.Judge(t, status, "%s is stopped: an unfinished %s holds its manifest in %s", r, recovery.Kind, held).
+				With(condition.Role, string(r))
+			continueRecovery(v, recovery)
 		case r == host.Etcd && !n.UsesLocalEtcd():
 			p.Nothing(t, "the API server uses an external etcd")
 		case r == host.Etcd && distro.Named(string(n.Distribution)).Etcd.Datastore == distro.EtcdOnHost:
@@ -70,12 +86,12 @@ func manifestMissing(p *checks.Pass) {
 		case len(n.Of(r)) > 0:
 			p.Warn(t, "%s is running without a manifest in %s; the kubelet will not restart it", r, n.Folder).
 				Saw(host.Nodes, "manifest", "", "", "")
-		case r == host.Etcd || r == host.APIServer:
-			p.Critical(t, "the %s manifest is missing from %s", r, n.Folder).Saw(host.Nodes, "manifest", "", "", "").
-				With(condition.Role, string(r))
 		default:
-			p.Warn(t, "the %s manifest is missing from %s", r, n.Folder).Saw(host.Nodes, "manifest", "", "", "").
+			v := p.Judge(t, status, "the %s manifest is missing from %s", r, n.Folder).Saw(host.Nodes, "manifest", "", "", "").
 				With(condition.Role, string(r))
+			if r == host.Etcd && !recovery.DefaultData {
+				v.OnlyRemedy(findManifest...) // kubeadm's manifest would start an empty cluster of one
+			}
 		}
 	}
 }

@@ -12,6 +12,7 @@ const (
 	fileKey     condition.Key = "file"
 	manifestKey condition.Key = "manifest"
 	pidKey      condition.Key = "process-id"
+	snapshotKey condition.Key = "snapshot"
 	unitKey     condition.Key = "unit"
 	urlKey      condition.Key = "url"
 )

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/staticetcd/unfinished"
 )
 
 // A Role is a part of a control-plane node, by the name of its program.
@@ -56,6 +57,7 @@ type Node struct {
 
 	Distribution cluster.Distribution `json:"distribution,omitempty"` // by the node's files
 	EtcdUnit     *EtcdUnit            `json:"etcdUnit,omitempty"`
+	Recovery     *unfinished.State    `json:"recovery,omitempty"` // nil in captures of earlier releases
 }
 
 // An EtcdUnit is an etcd that systemd is configured to run.
@@ -154,7 +156,7 @@ func (n Node) IsControlPlane() bool {
 			return true
 		}
 	}
-	return len(n.Manifests) > 0 || n.Service != nil || n.EtcdUnit != nil
+	return len(n.Manifests) > 0 || n.Service != nil || n.EtcdUnit != nil || n.Recovery != nil && n.Recovery.Kind != unfinished.None
 }
 
 // InItsNetwork reports whether ktriage runs in the network of the node's static

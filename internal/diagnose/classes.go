@@ -25,6 +25,7 @@ var (
 		c.FrontProxyUntrusted, c.APIRemoved, c.ElectionMisconfigured, c.ControllerDisabled, c.FinalizerStuck,
 		c.RuntimeMisconfigured, c.CNINotReady, c.PodIPsExhausted, c.ObjectMissing, c.StorageClassMissing,
 		c.CSIDriverMissing, c.CloudDenied, c.CloudCapacity, c.RunawayWriter, c.ListStorm, c.WatchLeak,
+		c.RecoveryUnfinished,
 	})
 	locatedKinds = kinds{
 		c.DiskRemote, c.CPUStarved, c.CPUHigh, c.MemoryLow, c.NetworkBlocked, c.DNSFailing, c.FatalError, c.ProcessDown,

@@ -83,6 +83,7 @@ func (t *topology) rank(a, b Problem) int {
 		return p.root.number(c.Rank)
 	}
 	return cmp.Or(
+		prefer(a.Condition == c.RecoveryUnfinished, b.Condition == c.RecoveryUnfinished), // other repairs could now lose data
 		prefer(open(a), open(b)),
 		prefer(a.split(), b.split()),
 		prefer(a.urgent(), b.urgent()),

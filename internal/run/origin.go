@@ -10,6 +10,8 @@ import (
 	"github.com/ktriage/ktriage/collectors/live"
 	"github.com/ktriage/ktriage/collectors/live/machine"
 	"github.com/ktriage/ktriage/collectors/live/prometheus"
+	"github.com/ktriage/ktriage/internal/live/etcdnode"
+	"github.com/ktriage/ktriage/internal/staticetcd/unfinished"
 	"github.com/ktriage/ktriage/internal/usererr"
 )
 
@@ -50,6 +52,9 @@ func (env *Env) Open(ctx context.Context, opts Options) (*Origin, error) {
 
 // Login is Connect, and waits for the credential plugin. Call it before starting a deadline.
 func (env *Env) Login(ctx context.Context, opts Options) (*Origin, error) {
+	if state := etcdnode.Root(opts.HostRoot).Unfinished(); state.Kind != unfinished.None {
+		env.Note("an etcd %s is unfinished on this node; ktriage doctor --node shows how to continue", state.Kind)
+	}
 	o, err := env.Connect(opts)
 	if err == nil {
 		o.Live.Login(ctx, func(plugin string) { env.Note("waiting for the kubeconfig's credential plugin %s", plugin) })

@@ -16,6 +16,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/certificates"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/staticetcd/unfinished"
 )
 
 // defaultManifests is where kubeadm puts manifests.
@@ -29,6 +30,8 @@ func (s *Source) readNode() host.Node {
 	if p := s.profile(); p != nil {
 		n.Distribution = cluster.Distribution(p.Name)
 	}
+	recovery := unfinished.Read(os.DirFS(s.at("/")))
+	n.Recovery = &recovery
 	s.processes(&n)
 	s.manifests(&n)
 	s.configureEtcd(&n)

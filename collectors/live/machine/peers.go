@@ -89,21 +89,30 @@ func (s *Source) members(ctx context.Context, n host.Node) map[string]string {
 }
 
 func (s *Source) askMembers(ctx context.Context, n host.Node) (map[string]string, error) {
-	m, _ := n.Manifest(host.Etcd)
-	file := func(flag string) string { return s.at(m.OnHost(n.Flag(host.Etcd, flag, ""))) }
-	pair, err := tls.LoadX509KeyPair(file("peer-cert-file"), file("peer-key-file"))
+	own, _, _ := strings.Cut(n.Flag(host.Etcd, "listen-peer-urls", ""), ",")
+	b, err := s.getMembers(ctx, n, own)
 	if err != nil {
 		return nil, err
 	}
-	own, _, _ := strings.Cut(n.Flag(host.Etcd, "listen-peer-urls", ""), ",")
+	return host.ParseMembers(b)
+}
+
+// getMembers reads the member list from a peer URL, with the node's peer certificate.
+func (s *Source) getMembers(ctx context.Context, n host.Node, peerURL string) ([]byte, error) {
+	m, _ := n.Manifest(host.Etcd)
+	file := func(flag string) string { return s.at(m.OnHost(n.Flag(host.Etcd, flag, ""))) }
+	pair, err := tls.LoadX509KeyPair(file("peer-cert-file"), file("peer-key-file"))
+	if err != nil && !strings.HasPrefix(peerURL, "http://") {
+		return nil, err
+	}
 	ctx, cancel := context.WithTimeout(ctx, peerWithin)
 	defer cancel()
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, own+"/members", nil)
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, peerURL+"/members", nil)
 	if err != nil {
 		return nil, err
 	}
 	t := &http.Transport{
-		TLSClientConfig:   &tls.Config{InsecureSkipVerify: true, Certificates: []tls.Certificate{pair}}, //nolint:gosec // it is the node itself that is asked, and nothing is sent that is secret
+		TLSClientConfig:   &tls.Config{InsecureSkipVerify: true, Certificates: []tls.Certificate{pair}}, //nolint:gosec // nothing is sent that is secret
 		DisableKeepAlives: true,
 	}
 	defer t.CloseIdleConnections()
@@ -119,7 +128,7 @@ func (s *Source) askMembers(ctx context.Context, n host.Node) (map[string]string
 	if resp.StatusCode != http.StatusOK {
 		return nil, fmt.Errorf("%s answers %s", req.URL, resp.Status)
 	}
-	return host.ParseMembers(b)
+	return b, nil
 }
 
 // advertised connects to the API server's advertised address if no interface has it.

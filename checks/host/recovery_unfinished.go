@@ -1,0 +1,89 @@
+package host
+
+import (
+	_ "embed"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/staticetcd/unfinished"
+)
+
+//go:embed recovery_unfinished.md
+var recoveryUnfinishedDoc string
+
+// RecoveryUnfinished checks that no etcd recovery has stopped halfway on the node.
+var RecoveryUnfinished = &checks.Check{
+	ID:        "host-recovery-unfinished",
+	Component: collectors.Host,
+	Title:     "no etcd recovery is unfinished on the node",
+	Doc:       recoveryUnfinishedDoc,
+	Observes:  condition.RecoveryUnfinished,
+	Needs:     []collectors.Any{host.Nodes, host.RejoinedRole},
+	Remedies: []checks.Remedy{
+		{Title: "continue a replacement", Command: "{replace-member}", Risk: checks.Disruptive},
+		{Title: "print the runbook of a restore again", Command: "{restore-runbook}", Risk: checks.Safe},
+	},
+	Run: recoveryUnfinished,
+}
+
+// These apply whatever the distribution seems to be: the node's files show that the recovery was begun.
+var (
+	continueReplacement = checks.Remedy{
+		Title:   "on {node}, continue the replacement; it checks the data again and repeats no finished step",
+		Command: "ktriage fix etcd-member-replace",
+		Risk:    checks.Disruptive,
+		Effect:  effect.RebuildMember,
+	}
+	continueRestore = checks.Remedy{
+		Title:   "on {node}, continue with the runbook; this prints it again, and finished steps can be pasted again",
+		Command: "ktriage etcd restore-runbook {snapshot}",
+		Risk:    checks.Safe,
+		Effect:  effect.Restore,
+	}
+)
+
+func recoveryUnfinished(p *checks.Pass) {
+	n, ok := controlPlane(p)
+	if !ok {
+		return
+	}
+	t := self(p)
+	switch state := n.Recovery; {
+	case state == nil:
+		p.Nothing(t, "the capture does not record ktriage's recovery files")
+	case state.Kind != unfinished.None:
+		status := checks.Critical
+		if len(state.Held) == 0 {
+			status = checks.Warning // nothing is stopped yet
+		}
+		v := p.Judge(t, status, "%s", state.Describe())
+		if len(state.Held) > 0 {
+			v.Saw(host.Nodes, "held manifests", checks.List(state.Held, 4), "", "")
+		}
+		continueRecovery(v, state)
+	case state.Rejoined:
+		switch role, gap := checks.One(p, host.RejoinedRole); {
+		case gap != nil:
+			p.Unknown(t, gap.Prefix("this node's etcd member was replaced; whether it was promoted is not known: "))
+		case role.Learner:
+			p.Critical(t, "an etcd member replacement is unfinished: the new member is still a learner").OnlyRemedy(continueReplacement)
+		default:
+			p.OK(t, "the replaced etcd member votes")
+		}
+	default:
+		p.OK(t, "no manifest is held by a replacement or a restore")
+	}
+}
+
+// continueRecovery makes continuing the only remedy of a finding.
+func continueRecovery(v *checks.Verdict, state *unfinished.State) {
+	remedy := continueReplacement
+	if state.Kind == unfinished.Restore {
+		remedy = continueRestore
+		v.With(snapshotKey, state.Record.Snapshot)
+	}
+	v.OnlyRemedy(remedy)
+}

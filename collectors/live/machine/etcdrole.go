@@ -1,0 +1,44 @@
+package machine
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/host"
+)
+
+// etcdRole finds the node's member in the first member list that it can get. A learner that
+// failed to start answers nothing, so the peers are asked too.
+func (s *Source) etcdRole(ctx context.Context) (host.EtcdRole, *collectors.Gap) {
+	n := s.node()
+	own := strings.Split(n.Flag(host.Etcd, "initial-advertise-peer-urls", ""), ",")
+	urls := []string{own[0]}
+	for entry := range strings.SplitSeq(n.Flag(host.Etcd, "initial-cluster", ""), ",") {
+		if _, u, ok := strings.Cut(entry, "="); ok && !slices.Contains(own, u) && len(urls) < maxPeers {
+			urls = append(urls, u)
+		}
+	}
+	gap := collectors.Gapf(collectors.Absent, "no member list has this node's peer URL")
+	for _, u := range urls {
+		body, err := s.getMembers(ctx, n, u)
+		var members []struct {
+			PeerURLs  []string
+			IsLearner bool
+		}
+		if err == nil {
+			err = json.Unmarshal(body, &members)
+		}
+		if err != nil {
+			gap = collectors.Gapf(collectors.Unreachable, "no member returned the member list: %v", err)
+		}
+		for _, m := range members {
+			if slices.Contains(m.PeerURLs, own[0]) {
+				return host.EtcdRole{Learner: m.IsLearner}, nil
+			}
+		}
+	}
+	return host.EtcdRole{}, gap
+}
