@@ -2,9 +2,7 @@ package build
 
 import (
 	"context"
-	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"strings"
 )
@@ -25,15 +23,9 @@ func EnsureEtcdTools(ctx context.Context, lab, version string, progress io.Write
 		module = "etcd-" + strings.TrimPrefix(version, "v")
 	}
 	dir := filepath.Join(cache, "etcd-"+version)
+	var all []target
 	for name, pkg := range map[string]string{"etcd": "server", "etcdctl": "etcdctl", "etcdutl": "etcdutl"} {
-		t := target{out: filepath.Join(dir, name), pkg: "go.etcd.io/etcd/" + pkg + "/v3", module: module, ldflags: "-s -w"}
-		if _, err := os.Stat(t.out); err == nil {
-			continue
-		}
-		fmt.Fprintf(progress, "building %s %s\n", name, version)
-		if err := t.build(ctx, lab, progress); err != nil {
-			return "", fmt.Errorf("build %s %s: %w", name, version, err)
-		}
+		all = append(all, target{filepath.Join(dir, name), "go.etcd.io/etcd/" + pkg + "/v3", module, strip})
 	}
-	return dir, nil
+	return dir, buildMissing(ctx, lab, all, progress)
 }

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -95,9 +96,9 @@ func (c *cluster) boot() {
 	})
 }
 
-// node finds a node by name or address.
+// node finds a node by its name, its address or a made-up name that ends in its address.
 func (c *cluster) node(name string) *node {
-	i := slices.IndexFunc(c.nodes, func(n *node) bool { return n.name == name || n.ip == name })
+	i := slices.IndexFunc(c.nodes, func(n *node) bool { return n.name == name || strings.HasSuffix(name, n.ip) })
 	if i < 0 {
 		c.t.Fatalf("%q is not a node", name)
 	}
