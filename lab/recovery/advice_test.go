@@ -15,29 +15,36 @@ const discardVariable = "KTRIAGE_DISCARD_LOCAL_WRITES"
 type command struct{ node, text string }
 
 // An option is one of the ways forward that a hint offers.
-type option []command
-
-func (o option) mentions(word string) bool {
-	return slices.ContainsFunc(o, func(c command) bool { return strings.Contains(c.text, word) })
+type option struct {
+	why      string
+	commands []command
 }
 
+func (o option) mentions(word string) bool {
+	return slices.ContainsFunc(o.commands, func(c command) bool { return strings.Contains(c.text, word) })
+}
+
+// discards is also true of an option that asks the operator to prefer one store's data to another's.
 func (o option) discards() bool {
-	return o.mentions(discardVariable) || o.mentions("--discard-local-writes")
+	return o.mentions(discardVariable) || o.mentions("--discard-local-writes") || strings.Contains(o.why, "is to be kept")
 }
 
 var commandLine = regexp.MustCompile(`^\s+on (\S+): (.+)$`)
 
 // parseHint returns each run of command lines as an option.
 func parseHint(text string) (options []option) {
-	open := false
+	open, prose := false, ""
 	for line := range strings.SplitSeq(text, "\n") {
 		m := commandLine.FindStringSubmatch(line)
-		if m != nil && !open {
-			options = append(options, nil)
+		if m == nil {
+			open, prose = false, strings.TrimSpace(line)
+			continue
 		}
-		if open = m != nil; open {
-			options[len(options)-1] = append(options[len(options)-1], command{m[1], m[2]})
+		if !open {
+			open, options = true, append(options, option{why: prose})
 		}
+		last := &options[len(options)-1]
+		last.commands = append(last.commands, command{m[1], m[2]})
 	}
 	return options
 }
@@ -73,8 +80,8 @@ ktriage: hint: bring them back:
     on cp-1: ktriage etcd restore-runbook b
 `)
 	want := []option{
-		{{"cp-2", "ktriage doctor --node"}},
-		{{"10.0.0.1", "cp a b && cmp a b"}, {"cp-1", "ktriage etcd restore-runbook b"}},
+		{"ktriage: hint: bring them back:", []command{{"cp-2", "ktriage doctor --node"}}},
+		{"if they cannot return, restore:", []command{{"10.0.0.1", "cp a b && cmp a b"}, {"cp-1", "ktriage etcd restore-runbook b"}}},
 	}
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("got %q, want %q", got, want)

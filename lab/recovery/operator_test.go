@@ -70,7 +70,7 @@ func (o *operator) waiting(first *node) []*node {
 // round asks for a replacement on each waiting node, until something changes.
 func (o *operator) round(first *node) bool {
 	o.tried = map[command]bool{}
-	return slices.ContainsFunc(o.waiting(first), func(n *node) bool { return o.take(option{{n.name, replaceCommand}}) })
+	return slices.ContainsFunc(o.waiting(first), func(n *node) bool { return o.take(option{commands: []command{{n.name, replaceCommand}}}) })
 }
 
 // follow takes the first option that makes progress.
@@ -94,11 +94,11 @@ func (o *operator) take(opt option) bool {
 		return false
 	}
 	before := o.fingerprint()
-	for i, c := range opt {
+	for i, c := range opt.commands {
 		if !o.run(c) {
 			break
 		}
-		if i+1 < len(opt) && strings.Contains(opt[i+1].text, "ktriage fix") && o.fingerprint() != before {
+		if i+1 < len(opt.commands) && strings.Contains(opt.commands[i+1].text, "ktriage fix") && o.fingerprint() != before {
 			o.settle()
 		}
 	}
