@@ -97,8 +97,10 @@ func TestRestoreBegunByRelease(t *testing.T) {
 				}
 			}
 			o := &operator{cluster: c}
-			for _, n := range c.nodes {
-				o.wantUnfinished(n, true)
+			for i, n := range c.nodes {
+				if tt.steps[i] > 1 { // the release's step 1 stops nothing and holds no manifest
+					o.wantUnfinished(n, true)
+				}
 			}
 			t.Log(o.recoverAndJudge(c.nodes[0]))
 		})

@@ -1,7 +1,6 @@
 package recovery
 
 import (
-	"encoding/json"
 	"fmt"
 	"os"
 	"regexp"
@@ -11,8 +10,7 @@ import (
 )
 
 const (
-	replaceCommand  = "ktriage fix etcd-member-replace"
-	unfinishedCheck = "host-recovery-unfinished"
+	replaceCommand = "ktriage fix etcd-member-replace"
 
 	// maxMoves bounds the ktriage commands and repairs of a run; hints that go in circles reach it.
 	maxMoves = 60
@@ -155,6 +153,8 @@ func (o *operator) run(c command) bool {
 		return o.restore(c, parseRunbook(out.stdout))
 	case strings.Contains(out.stdout+out.stderr, "done: etcd-member-"):
 		o.finished++
+	case strings.Contains(out.stderr, "doctor --node shows how to continue"):
+		o.follow(o.doctorAdvice(n))
 	}
 	return true
 }
@@ -252,21 +252,4 @@ func (o *operator) paste(b block, discarding map[*node]bool) bool {
 	discarding[n] = true
 	o.move(n, "discard", 0)
 	return o.paste(b, discarding)
-}
-
-// wantUnfinished checks that doctor names an unfinished recovery first, or not at all.
-func (o *operator) wantUnfinished(n *node, want bool) {
-	o.t.Helper()
-	type problem struct{ Check, Summary string }
-	var report struct{ Problems []problem }
-	out := n.bash("ktriage doctor --node -o json")
-	if err := json.Unmarshal([]byte(out.stdout), &report); err != nil {
-		o.t.Fatalf("doctor on %s: %v\n%s", n.name, err, out.stderr)
-	}
-	i := slices.IndexFunc(report.Problems, func(p problem) bool { return p.Check == unfinishedCheck })
-	if want && i != 0 {
-		o.t.Errorf("doctor on %s does not name %s first: %q", n.name, unfinishedCheck, report.Problems)
-	} else if !want && i >= 0 {
-		o.t.Errorf("doctor on %s names a recovery that has finished: %q", n.name, report.Problems[i])
-	}
 }

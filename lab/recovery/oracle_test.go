@@ -44,7 +44,7 @@ func newOracle(c *cluster) *oracle {
 			c.t.Cleanup(func() { f.Close() })
 			o.databases = append(o.databases, f)
 			found := readDatabase(c.t, file)
-			maps.DeleteFunc(found, func(key, value string) bool { return c.acked[key] != value })
+			maps.DeleteFunc(found, func(key, value string) bool { return value == "" || c.acked[key] != value })
 			maps.Copy(o.required, found)
 			holds = append(holds, fmt.Sprintf("%d in %s", len(found), strings.TrimPrefix(file, n.root)))
 		}
