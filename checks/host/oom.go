@@ -70,7 +70,7 @@ func oom(p *checks.Pass) {
 		}
 		t, uids := roleTarget(p, r), podUIDs(p, n, r)
 		kills := slices.DeleteFunc(slices.Clone(kernel.Kills), func(k host.Kill) bool {
-			return k.Role() != r || p.Now().Sub(k.At) >= oomRecent || !isLocalKill(k, n.Of(r), uids)
+			return k.Role() != r || p.Now().Sub(k.At) >= oomRecent || !isLocalKill(k, n.Of(r), uids) && !inOwnUnit(n, r, k.Task)
 		})
 		var inCgroup int64
 		for _, x := range n.Of(r) {
@@ -124,6 +124,40 @@ func isLocalKill(k host.Kill, running []host.Process, uids []string) bool {
 	}
 	// Without a UID to compare, a pod below another cgroup may be any nested node's.
 	return strings.HasPrefix(k.Task, "/kubepods") || k.Machine && k.Task == ""
+}
+
+// inOwnUnit reports whether a cgroup is that of the unit which runs a component, even
+// while that is down: the distribution's, or one named after it, such as etcd-member.
+func inOwnUnit(n host.Node, r host.Role, cgroup string) bool {
+	_, static := n.Manifest(r)
+	another := func(x host.Process) bool { return x.Cgroup == cgroup && (x.Separate || x.Away) }
+	if static || slices.ContainsFunc(n.Processes, another) {
+		return false
+	}
+	unit := unitOf(cgroup)
+	if n.Service != nil {
+		if l, _ := host.LayoutOf(n.Service.Role); unit == l.Unit {
+			return true
+		}
+	}
+	return strings.Contains(unit, string(r))
+}
+
+// unitOf returns the systemd or OpenRC service of a cgroup, or "". Only slices may lie
+// above it: below a scope or a pod, it is a service of a nested node.
+func unitOf(cgroup string) string {
+	for part := range strings.SplitSeq(strings.Trim(cgroup, "/"), "/") {
+		if name, ok := strings.CutSuffix(part, ".service"); ok {
+			return name
+		}
+		if name, ok := strings.CutPrefix(part, "openrc."); ok {
+			return name
+		}
+		if !strings.HasSuffix(part, ".slice") {
+			break
+		}
+	}
+	return ""
 }
 
 // podUIDs returns the UIDs of the component's pod, from its log path and its cgroup.
