@@ -39,6 +39,7 @@ const (
 // The scheme of a URL says by whom it is answered:
 //
 //	kube:/api/v1/pods                                the Kubernetes API, at the kubeconfig's address
+//	kube://2/metrics                                 the same over connection 2, which a load balancer may send elsewhere
 //	apiserver://10.0.0.1:6443/metrics                one API server, past any load balancer
 //	pod+https://kube-system/kube-scheduler-a:10259/  a port of a pod, by port-forward or, on its node, directly
 //	pod+http://kube-system/etcd-a:2381/metrics

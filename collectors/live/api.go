@@ -50,7 +50,11 @@ func (s *Source) askKube(ctx context.Context, a attempt, u *url.URL) (*collector
 	}
 	target.RawQuery = u.RawQuery
 	a.proxy = k.proxyAddr(&target)
-	return s.askAPI(ctx, a, fmt.Sprintf("%s at %s", a.way, k.addr), k.breakerKey(), k.rt, &target)
+	rt, err := s.connection(k, u.Host)
+	if err != nil {
+		return nil, collectors.Gapf(collectors.NotAsked, "%s: %v", a.way, err)
+	}
+	return s.askAPI(ctx, a, fmt.Sprintf("%s at %s", a.way, k.addr), k.breakerKey(), rt, &target)
 }
 
 // askAPI asks an API server, page by page if it is a list.

@@ -1,6 +1,7 @@
 package live
 
 import (
+	"io"
 	"net/http"
 	"testing"
 
@@ -80,4 +81,24 @@ func TestUnverifiedAPIServerThatRefusesNamesTheCA(t *testing.T) {
 	s := newSource(t, Config{Kubeconfig: kubeconfigFor("https://api.example.com", nil, func(c *clientcmdapi.Cluster, _ *clientcmdapi.AuthInfo) { c.InsecureSkipTLSVerify = true })})
 	_, _, gap := fetch(t, s, collectors.Request{Verb: collectors.Scrape, URL: "apiserver://" + srv.addr() + "/metrics"})
 	wantGap(t, gap, collectors.Unauthorized, "put the cluster's CA into the kubeconfig")
+}
+
+func TestNumberedConnectionsAreSeparateAndKept(t *testing.T) {
+	ca := newAuthority(t, "cluster")
+	srv := newServer(t, ca.issue(t, "127.0.0.1").pair(t), func(w http.ResponseWriter, r *http.Request) { io.WriteString(w, r.RemoteAddr) })
+	s := newSource(t, Config{Kubeconfig: kubeconfigFor(srv.URL, ca)})
+	ports := map[string]string{}
+	for _, addr := range []string{"kube:", "kube://1", "kube://2", "kube://1", "kube:"} {
+		_, body, gap := fetch(t, s, collectors.Request{Verb: collectors.Get, URL: addr + "/version"})
+		if gap != nil {
+			t.Fatal(gap)
+		}
+		if by, ok := ports[body]; ok && by != addr {
+			t.Errorf("%s shares a connection with %s", addr, by)
+		}
+		ports[body] = addr
+	}
+	if len(ports) != 3 || srv.tokens.Load() != 5 {
+		t.Errorf("got connections %v and %d tokens, want 3 and 5", ports, srv.tokens.Load())
+	}
 }

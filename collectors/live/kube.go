@@ -140,17 +140,21 @@ func (s *Source) newKube(config *rest.Config) (*kube, error) {
 	if k.tls == nil {
 		k.tls = &tls.Config{MinVersion: tls.VersionTLS12}
 	}
-	k.rt, err = s.transports.get(k.breakerKey(), func() (http.RoundTripper, error) {
-		t := s.newTransport(k.tls, k.proxy())
-		t.DisableCompression = config.DisableCompression
-		return k.over(t)
-	})
-	if err != nil {
+	if k.rt, err = s.connection(k, ""); err != nil {
 		return nil, err
 	}
 	k.given.Server, k.given.User = host.String(), knownBy(config)
 	k.given.tell(config)
 	return k, nil
+}
+
+// connection returns a transport to the kubeconfig's address. Those of different names share no connection.
+func (s *Source) connection(k *kube, name string) (http.RoundTripper, error) {
+	return s.transports.get(k.breakerKey()+"#"+name, func() (http.RoundTripper, error) {
+		t := s.newTransport(k.tls, k.proxy())
+		t.DisableCompression = k.config.DisableCompression
+		return k.over(t)
+	})
 }
 
 // over adds the kubeconfig's credentials to what is sent over rt.

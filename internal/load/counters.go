@@ -44,15 +44,17 @@ func families() []metrics.Select {
 type scrapes struct{ metrics.Window }
 
 var counters = apiserver.WindowFact("load.counters", "request, byte and watch counters of each API server, by resource",
-	func(w metrics.Window) (scrapes, error) {
-		switch {
-		case !w.Has(responseBytes):
-			return scrapes{}, collectors.Gapf(collectors.NotAsked, "the metrics lack %s, as those of an older capture do", responseBytes)
-		case !w.OK():
-			return scrapes{}, collectors.Gapf(collectors.Malformed, "a rate needs two comparable samples: %s", w.Broken)
-		}
-		return scrapes{w}, nil
-	}, families()...)
+	readCounters, families()...)
+
+func readCounters(w metrics.Window) (scrapes, error) {
+	switch {
+	case !w.Has(responseBytes):
+		return scrapes{}, collectors.Gapf(collectors.NotAsked, "the metrics lack %s, as those of an older capture do", responseBytes)
+	case !w.OK():
+		return scrapes{}, collectors.Gapf(collectors.Malformed, "a rate needs two comparable samples: %s", w.Broken)
+	}
+	return scrapes{w}, nil
+}
 
 // Traffic is the load on one resource. Rates are per second.
 type Traffic struct {

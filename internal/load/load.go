@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/internal/load/sample"
 )
 
@@ -125,7 +126,7 @@ type surveyed struct{ *Survey }
 var Attribution = &collectors.Fact[surveyed]{
 	ID:      "load.attribution",
 	Doc:     "the load on each resource and, after a follow-up, its clients and objects",
-	Needs:   []collectors.Any{counters},
+	Needs:   []collectors.Any{counters, apiserver.Instances},
 	Targets: collectors.Single(collectors.Target{Component: collectors.APIServer}),
 	Derive: func(snap *collectors.Snapshot, _ collectors.Target) (surveyed, error) {
 		s, servers := fromMetrics(snap)
@@ -151,6 +152,7 @@ func fromMetrics(snap *collectors.Snapshot) (*Survey, []collectors.Answer[scrape
 	if gap != nil {
 		s.Gaps = append(s.Gaps, Gap{What: "request rates", Gap: gap})
 	}
+	all = withBalanced(snap, all)
 	var window interval
 	var servers []collectors.Answer[scrapes]
 	for _, a := range all {
@@ -161,6 +163,9 @@ func fromMetrics(snap *collectors.Snapshot) (*Survey, []collectors.Answer[scrape
 		}
 		window.add(a.Value.Window)
 		servers = append(servers, a)
+	}
+	if len(servers) > 0 {
+		s.noteUnreached(snap, len(all))
 	}
 	for _, name := range slices.Sorted(maps.Keys(window.resources)) {
 		s.Resources = append(s.Resources, &Resource{

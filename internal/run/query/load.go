@@ -35,7 +35,7 @@ func Load(ctx context.Context, env *run.Env, src run.Options, opts LoadOptions) 
 	if rec != nil {
 		spec.Recorder = rec
 	}
-	snap := env.Collect(ctx, o, rec, slices.Concat(checks.Facts(patterns.All), load.DatabaseFacts)...)
+	snap := env.Collect(ctx, o, rec, slices.Concat(checks.Facts(patterns.All), load.DatabaseFacts, load.BalancerFacts())...)
 	survey := spec.Investigate(ctx, snap, load.Options{Span: o.Window, Everything: true, Include: opts.Resources})
 	findings := checks.RunWith(load.With(snap, survey), patterns.All, env.Config.Tuning)
 	return loadview.New(o.Name, survey, findings, opts.Limit, env.Connection), keep()
