@@ -156,6 +156,8 @@ type Finding struct {
 	// check, or replace them if OwnRemediesOnly is set.
 	Remedies        []Remedy
 	OwnRemediesOnly bool
+	// Formerly lists what earlier releases called the target. Suppressions match these too.
+	Formerly []collectors.Target
 }
 
 // Marked reports whether the finding carries a mark.

@@ -35,6 +35,7 @@ const (
 	Owner        Key = "owner"        // a workload that lacks pods: "Deployment shop/web"
 	Taint        Key = "taint"        // the key of a taint that pods do not tolerate
 	Follows      Key = "follows"      // the check that found the inner error of the same message
+	Log          Key = "read"         // the process or file whose log has the message
 	ExitCode     Key = "exitcode"     // of the last run of a process
 )
 
@@ -55,6 +56,7 @@ const (
 	Ongoing    Flag = "ongoing"     // the message keeps recurring
 	Ceased     Flag = "ceased"      // the message recurred steadily, and then stopped
 	Split      Flag = "split"       // the etcd members form more than one cluster
+	Previous   Flag = "previous"    // the message is from before the last restart
 	Inferred   Flag = "inferred"    // deduced and not measured: at best a likely cause
 )
 

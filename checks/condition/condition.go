@@ -5,7 +5,11 @@
 // diagnosis relates conditions and never reads a check's ID or summary.
 package condition
 
-import "time"
+import (
+	"time"
+
+	"github.com/ktriage/ktriage/collectors"
+)
 
 // An Observation is what a finding says in terms of this vocabulary.
 type Observation struct {
@@ -19,6 +23,8 @@ type Observation struct {
 	// Logged is set if the evidence is a message about the past, such as a log
 	// line or an event, and not the present state.
 	Logged bool
+	// Topic is the component that a message is about, where its target is the process that wrote it.
+	Topic collectors.Component
 }
 
 // State says whether a condition holds.

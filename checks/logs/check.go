@@ -32,13 +32,35 @@ func run(p *checks.Pass, c *interpret.Check) {
 		return
 	}
 	worst := checks.OK
+	// A process has one finding, however many of its logs were read.
+	var targets []collectors.Target
+	byTarget := map[string][]assessment{}
+	var silent []*logs.Log
 	for i := range t.Logs {
-		l := &t.Logs[i]
-		if all := assess(p, c, l); len(all) > 0 {
-			report(p, c, l, all)
-			worst = max(worst, all[0].status)
-		} else if c.ID == interpret.UnclassifiedCheck && reportRepeated(p, l) {
-			worst = max(worst, checks.Info)
+		found := assess(p, c, &t.Logs[i])
+		if len(found) == 0 {
+			silent = append(silent, &t.Logs[i])
+		}
+		for _, a := range found {
+			of := target(collectors.Component(c.Component), a.log, a.hit.Emitter)
+			if byTarget[of.String()] == nil {
+				targets = append(targets, of)
+			}
+			byTarget[of.String()] = append(byTarget[of.String()], a)
+		}
+	}
+	for _, of := range targets {
+		all := byTarget[of.String()]
+		slices.SortStableFunc(all, byImportance)
+		report(p, c, of, all)
+		worst = max(worst, all[0].status)
+	}
+	for _, l := range silent {
+		if c.ID != interpret.UnclassifiedCheck {
+			break
+		}
+		if of := target(collectors.Cluster, l, ""); !slices.ContainsFunc(targets, of.Is) && reportRepeated(p, of, l) {
+			targets, worst = append(targets, of), max(worst, checks.Info)
 		}
 	}
 	if !worst.Bad() {

@@ -1,7 +1,6 @@
 package logs
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -42,7 +41,7 @@ func Episodes(t logs.Tally) (out []Episode) {
 					continue
 				}
 				out = append(out, Episode{
-					Check: h.ID, Component: collectors.Component(r.Entry.Check.Component), Log: cmp.Or(l.Of, l.Name),
+					Check: h.ID, Component: collectors.Component(r.Entry.Check.Component), Log: l.Source(h.Emitter),
 					Summary: r.Diagnosis, First: s.First, Last: s.Last, Count: s.Count, Ended: !current, NoYear: l.NoYear,
 				})
 			}

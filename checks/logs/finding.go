@@ -20,26 +20,27 @@ const (
 	minRepeated = 3 // unclassified errors of one template worth listing from a full log
 )
 
-// report makes one finding of a check's hits in a log. The first is the headline.
-func report(p *checks.Pass, c *interpret.Check, l *logs.Log, all []assessment) {
-	a, h := all[0], all[0].hit
-	summary := a.result.Headline() + " (" + extent(h) + ")"
+// report makes one finding of a check's hits in the logs of one process. The first is the headline.
+func report(p *checks.Pass, c *interpret.Check, t collectors.Target, all []assessment) {
+	a, h, l := all[0], all[0].hit, all[0].log
+	_, identified := l.Writer(h.Emitter)
+	summary := a.result.Headline() + " (" + extent(l, h) + ")"
 	switch by := interpret.Emitter(h.Emitter); {
 	case h.Object != "":
 		summary = h.Object + ": " + summary
 	case h.Fatal && by.Daemon() && by != interpret.K3s && !strings.Contains(a.result.Diagnosis, h.Emitter+" "):
 		summary = h.Emitter + " exits: " + summary
-	case l.Of != "" && l.Of != h.Emitter && by.Daemon() && !strings.Contains(a.result.Diagnosis, h.Emitter+" "):
-		summary = h.Emitter + ": " + summary // the target names only the node
+	case identified && by != interpret.K3s && l.Of != h.Emitter && by.Daemon() && !strings.Contains(a.result.Diagnosis, h.Emitter+" "):
+		summary = h.Emitter + ": " + summary
 	}
 	if a.why != "" && !a.suspect() {
 		summary += "; " + a.why
 	}
-	v := p.Judge(target(collectors.Component(c.Component), l), a.status, "%s", summary).
+	v := p.Judge(t, a.status, "%s", summary).
 		Saw(logs.Seen, "line", h.Sample, "", "").
 		Number("lines", float64(h.Count)).Number("longest", h.Worst.Seconds()).
-		Mark("log", "read="+l.Of).
 		OnlyRemedy(remedies(a.result.Match)...)
+	attribute(v, collectors.Component(c.Component), l, h.Emitter)
 	if h.Line > 0 {
 		v.Saw(logs.Seen, "at", fmt.Sprintf("%s:%d", l.Name, h.Line), "", "")
 	}
@@ -59,8 +60,22 @@ func report(p *checks.Pass, c *interpret.Check, l *logs.Log, all []assessment) {
 	observe(v, l, a)
 }
 
-func target(c collectors.Component, l *logs.Log) collectors.Target {
-	return collectors.Target{Component: c, Name: cmp.Or(l.Of, l.Name)}
+// target returns the process that wrote a message, or else its file under the component that it is about.
+func target(topic collectors.Component, l *logs.Log, emitter string) collectors.Target {
+	if t, ok := l.Writer(emitter); ok {
+		return t
+	}
+	return collectors.Target{Component: topic, Name: l.Name}
+}
+
+// attribute records which log a finding comes from.
+func attribute(v *checks.Verdict, topic collectors.Component, l *logs.Log, emitter string) {
+	v.Mark("log").With(condition.Log, l.Source(emitter))
+	v.Observation.Topic = topic
+	v.Formerly = []collectors.Target{{Component: topic, Name: l.FormerName()}}
+	if l.Previous {
+		v.Flag(condition.Previous)
+	}
 }
 
 // attributes are the entities that the diagnosis engine compares between findings.
@@ -148,7 +163,7 @@ func remedies(m interpret.Match) (out []checks.Remedy) {
 }
 
 // reportRepeated lists a log's unclassified errors as advice, if it has any.
-func reportRepeated(p *checks.Pass, l *logs.Log) bool {
+func reportRepeated(p *checks.Pass, t collectors.Target, l *logs.Log) bool {
 	groups := slices.DeleteFunc(slices.Clone(l.Repeated), func(g logs.Repeated) bool {
 		return g.Count < minRepeated && !l.Excerpt
 	})
@@ -159,8 +174,9 @@ func reportRepeated(p *checks.Pass, l *logs.Log) bool {
 		return currencyOf(interpret.Match{}, l, logs.Hit{Count: g.Count, First: g.First, Last: g.Last}) == ongoing
 	})
 	g := groups[max(0, recurring)]
-	v := p.Info(target(collectors.Cluster, l), "unclassified error (%s): %s",
-		checks.Count(g.Count, "line"), logline.Parse(g.Sample).Message()).Mark("log", "read="+l.Of)
+	v := p.Info(t, "unclassified error (%s): %s",
+		checks.Count(g.Count, "line"), logline.Parse(g.Sample).Message())
+	attribute(v, collectors.Cluster, l, "")
 	if recurring >= 0 {
 		v.Observes(condition.Anomaly).On(condition.Program(l.Role), l.Node).Flag(condition.Ongoing)
 	}
@@ -175,10 +191,13 @@ func listRepeated(v *checks.Verdict, groups []logs.Repeated) {
 }
 
 // extent says how many lines there were, and the longest duration in them.
-func extent(h logs.Hit) string {
+func extent(l *logs.Log, h logs.Hit) string {
 	s := checks.Count(h.Count, "line")
 	if interpret.Emitter(h.Emitter) == interpret.Events {
 		s = checks.Count(h.Count, "time")
+	}
+	if l.Previous {
+		s += " before its restart"
 	}
 	if h.Worst > 0 {
 		s += ", up to " + checks.Seconds(h.Worst.Seconds())

@@ -2,7 +2,9 @@ package logs
 
 import (
 	"flag"
+	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -11,6 +13,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/checktest"
+	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/internal/interpret"
@@ -99,5 +102,31 @@ func TestPages(t *testing.T) {
 		if b, err := os.ReadFile(file); err != nil || string(b) != c.Doc {
 			t.Errorf("%s is not the page of its check (%v): go test ./checks/logs -update", file, err)
 		}
+	}
+}
+
+func TestAProcessHasOneFindingForAllOfItsLogs(t *testing.T) {
+	const hit = `"lines":100,"first":"2026-01-02T01:00:00Z","last":"2026-01-02T03:04:00Z","at":"2026-01-02T03:04:05Z","hits":[` +
+		`{"id":"etcd-log-slow-fsync","count":%d,"first":"2026-01-02T03:04:00Z","last":"2026-01-02T03:04:00Z","sample":"x"}]`
+	log := func(fields string, count int) string { return "{" + fields + "," + fmt.Sprintf(hit, count) + "}" }
+	script := "-- get log:/signatures --\n" + `{"logs":[` + strings.Join([]string{
+		log(`"name":"etcd-a, before its restart","role":"etcd","of":"a","node":"a","previous":true`, 9),
+		log(`"name":"etcd","role":"etcd","of":"a","node":"a","local":true`, 3),
+		log(`"name":"etcd-b, before its restart","role":"etcd","of":"b","node":"b","previous":true`, 4),
+		log(`"name":"k3s","of":"c","node":"c","local":true`, 5),
+	}, ",") + "]}\n"
+	src := capture.NewScript(checktest.Now, checktest.Window, txtar.Parse([]byte(script)))
+	c := All()[slices.IndexFunc(All(), func(c *checks.Check) bool { return c.ID == "etcd-log-slow-fsync" })]
+	var got []string
+	for _, f := range checks.Run(collectors.Collect(t.Context(), src, checktest.Now, 0, collectors.Options{}, c.Needs...).Snapshot, []*checks.Check{c}) {
+		got = append(got, fmt.Sprint(f.Target, " ", f.Summary[strings.LastIndex(f.Summary, "("):], " ", f.Formerly))
+	}
+	want := []string{
+		"etcd/a (3 lines) [etcd/etcd]",
+		"etcd/b (4 lines before its restart) [etcd/b, before its restart]",
+		"host/k3s (5 lines) [etcd/k3s]",
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -38,6 +38,7 @@ const (
 
 // An assessment is a hit with its verdict.
 type assessment struct {
+	log      *logs.Log
 	hit      logs.Hit
 	result   interpret.Result
 	status   checks.Status
@@ -68,7 +69,7 @@ func (a assessment) tier() int {
 	return 4
 }
 
-// assess weighs the hits of one check in a log, the most important first.
+// assess weighs the hits of one check in a log.
 func assess(p *checks.Pass, c *interpret.Check, l *logs.Log) (out []assessment) {
 	for _, h := range l.Hits {
 		if h.ID != c.ID {
@@ -82,14 +83,22 @@ func assess(p *checks.Pass, c *interpret.Check, l *logs.Log) (out []assessment) 
 					status, why, now = checks.Info, refuted, undecided
 				}
 			}
-			out = append(out, assessment{h, r, status, why, now})
+			out = append(out, assessment{l, h, r, status, why, now})
 		}
 	}
-	slices.SortStableFunc(out, func(a, b assessment) int {
-		return cmp.Or(a.tier()-b.tier(),
-			b.result.Rank()-a.result.Rank(), cmp.Compare(b.status, a.status), b.hit.Count-a.hit.Count)
-	})
 	return out
+}
+
+// byImportance orders the hits of one process. What it logs now comes before what it logged before a restart.
+func byImportance(a, b assessment) int {
+	age := func(x assessment) int {
+		if x.log.Previous {
+			return 1
+		}
+		return 0
+	}
+	return cmp.Or(a.tier()-b.tier(),
+		b.result.Rank()-a.result.Rank(), cmp.Compare(b.status, a.status), age(a)-age(b), b.hit.Count-a.hit.Count)
 }
 
 // weigh returns the status of a hit and, if it is only advice, the reason.

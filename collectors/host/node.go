@@ -148,6 +148,14 @@ func (n Node) Flag(r Role, name, otherwise string) string {
 	return otherwise
 }
 
+// ProcessName is the name of the node's instance of a role, for [cluster.Process].
+func (n Node) ProcessName(r Role) string {
+	if r == Etcd {
+		return n.Flag(Etcd, "name", n.Name)
+	}
+	return n.Name
+}
+
 // IsControlPlane reports whether the node is to run a part of a control plane:
 // there is a manifest or a process of one.
 func (n Node) IsControlPlane() bool {

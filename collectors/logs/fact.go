@@ -2,6 +2,7 @@ package logs
 
 import (
 	"encoding/json"
+	"path"
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors"
@@ -71,7 +72,7 @@ var Seen = &collectors.Fact[Tally]{
 		for _, a := range as {
 			switch {
 			case a.Gap == nil:
-				a.Value.Of, a.Value.Node = a.Target.Name, a.Target.Node
+				a.Value.Of, a.Value.Node = path.Base(strings.TrimSuffix(a.Target.Name, before)), a.Target.Node
 				t.Logs = append(t.Logs, a.Value)
 			case !strings.HasSuffix(a.Target.Name, before): // those of before are gone when the node says so
 				t.Missed = append(t.Missed, Missed{a.Target.Name, roleOf(a.Target), a.Gap})

@@ -71,7 +71,8 @@ var ofPods = &collectors.Fact[Log]{
 				"sinceSeconds": {strconv.Itoa(b.SinceSeconds)}, "limitBytes": {strconv.Itoa(b.Bytes)},
 			}
 			path := "kube:/api/v1/namespaces/" + url.PathEscape(i.Namespace) + "/pods/" + url.PathEscape(i.Pod) + "/log?"
-			t := collectors.Target{Component: components[i.Role], Name: name(i), Node: i.Node, Addr: path + q.Encode()}
+			t := i.Process()
+			t.Addr = path + q.Encode()
 			out = append(out, t)
 			if i.Restarts > 0 {
 				q.Set("previous", "true")
@@ -99,10 +100,7 @@ var ofPods = &collectors.Fact[Log]{
 		if previous {
 			l.Name, l.Previous = l.Name+before, true
 		}
-		if l.Role == "" {
-			l.Role = cluster.Role(container)
-		}
-		l.At = a.At
+		l.Role, l.At = cluster.Role(container), a.At
 		if !a.Date.IsZero() {
 			l.At = a.Date
 		}
@@ -122,24 +120,10 @@ func reachedLimit(request string, size int) bool {
 	return err == nil && limit > 0 && size >= limit
 }
 
-// components are whose findings a log's are.
-var components = map[cluster.Role]collectors.Component{
-	cluster.RoleEtcd: collectors.Etcd, cluster.RoleAPIServer: collectors.APIServer, cluster.RoleScheduler: collectors.Scheduler,
-	cluster.RoleControllers: collectors.Controllers, cluster.RoleCloudController: collectors.Controllers,
-}
-
 // roleOf is whose log a target is.
 func roleOf(t collectors.Target) cluster.Role {
 	_, container, _ := logOf(t.Addr)
 	return cluster.Role(container)
-}
-
-// name is what other facts call the instance.
-func name(i cluster.Instance) string {
-	if n := i.Flag("name", ""); i.Role == cluster.RoleEtcd && n != "" && !strings.ContainsAny(n, "$(){}") {
-		return n
-	}
-	return i.Name()
 }
 
 // logOf takes apart the URL of a log.

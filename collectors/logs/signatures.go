@@ -61,7 +61,7 @@ func patternOf(id string) *regexp.Regexp {
 
 // roleOfEmitter returns the control-plane role of an emitter, if it has one.
 func roleOfEmitter(e interpret.Emitter) cluster.Role {
-	if _, ok := components[cluster.Role(e)]; ok {
+	if cluster.Role(e).Component() != "" || e == interpret.CloudController {
 		return cluster.Role(e)
 	}
 	return ""

@@ -26,6 +26,7 @@ type Log struct {
 	Excerpt   bool `json:"excerpt,omitempty"`   // somebody chose these lines
 	Period    bool `json:"period,omitempty"`    // only the lines of a chosen period were read
 	Previous  bool `json:"previous,omitempty"`  // of a container that has been restarted since
+	Local     bool `json:"local,omitempty"`     // read on its node, and named after its program
 	Started   bool `json:"started,omitempty"`   // it includes the start of a process
 	Exited    bool `json:"exited,omitempty"`    // a fatal line follows the last start
 

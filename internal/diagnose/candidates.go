@@ -153,7 +153,7 @@ func (p Problem) Concerns(program c.Program, node string) bool {
 // isAbout reports whether the root is a condition of a process, or of its work.
 func (p Problem) isAbout(program c.Program, node string) bool {
 	switch {
-	case p.Root.Target.Component == collectors.Webhooks:
+	case topic(&p.Root) == collectors.Webhooks:
 		return program == c.APIServer
 	case p.root.Kind == c.PodsNotScheduled && len(p.root.programs) == 0:
 		return program == c.Scheduler

@@ -54,7 +54,7 @@ func (t *topology) assess(problems []Problem) {
 // message is about rules out its condition.
 func (t *topology) contradicted(p *prediction) bool {
 	for _, o := range t.byKind[p.kind] {
-		if o.State == c.Absent && o.Target.Component == p.source.Target.Component && t.covers(p, o) {
+		if o.State == c.Absent && topic(o.Finding) == topic(p.source.Finding) && t.covers(p, o) {
 			return !p.has(c.Fatal)
 		}
 	}

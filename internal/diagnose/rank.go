@@ -71,7 +71,7 @@ func (t *topology) over(p Problem) bool {
 
 // rank orders problems, the most important first.
 func (t *topology) rank(a, b Problem) int {
-	place := func(p Problem) int { return slices.Index(collectors.Components, p.Root.Target.Component) }
+	place := func(p Problem) int { return slices.Index(collectors.Components, topic(&p.Root)) }
 	// A process that exited logs nothing more, so its last message does not age.
 	open := func(p Problem) bool { return !t.over(p) || p.explains() && p.Root.Has(c.Fatal) }
 	// Most clusters have some unschedulable pod. It must not hide a cause in a log.

@@ -110,6 +110,11 @@ func locate(f *checks.Finding) scope {
 	return s
 }
 
+// topic returns the component that a finding is about.
+func topic(f *checks.Finding) collectors.Component {
+	return cmp.Or(f.Observation.Topic, f.Target.Component)
+}
+
 func scopeOf(t collectors.Target) scope {
 	s := scope{node: t.Node}
 	prefix, name, qualified := strings.Cut(t.Name, "/")

@@ -2,18 +2,15 @@ package report
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
-	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/internal/command"
 	"github.com/ktriage/ktriage/internal/diagnose"
-	"github.com/ktriage/ktriage/internal/offline"
 	"github.com/ktriage/ktriage/internal/origin"
 	"github.com/ktriage/ktriage/internal/recovery"
 	"github.com/ktriage/ktriage/internal/report/vitals"
@@ -49,6 +46,7 @@ var Facts = []collectors.Any{cluster.HowReached, cluster.Version, cluster.NodeSu
 func New(r Run) *Report {
 	observed := isolate(r.Snapshot, r.Findings)
 	findings, by, told := suppress(observed, r.Suppressions, r.Snapshot.At)
+	instances := rollCall(r.Snapshot, r.Findings) // a suppression does not bring a process back
 	r.Findings = findings
 	d := diagnose.Diagnose(seen(findings))
 	rep := &Report{
@@ -57,7 +55,7 @@ func New(r Run) *Report {
 		Vitals: append([]vitals.Vital{}, r.Vitals...), Waiting: r.Waiting, Cost: r.Cost,
 		Problems: []Problem{}, Findings: []Finding{}, Suppressions: told, Off: r.Off,
 	}
-	rep.Cluster, rep.Timeline = newCluster(r), timeline(r)
+	rep.Cluster, rep.Timeline = newCluster(r, instances), timeline(r)
 	rep.setWindows(r.Snapshot.Samplings())
 	byID := map[checks.ID]*checks.Check{}
 	for _, c := range r.Checks {
@@ -93,8 +91,10 @@ func New(r Run) *Report {
 			Suppressed: by[i],
 			Origins:    r.Origins[diagnose.Hop{Check: f.Check, Target: f.Target}],
 		})
+		instances.attribute(&rep.Findings[i], f)
 		rep.Totals.add(f.Status)
 	}
+	rep.Components = summarize(rep.Findings, instances)
 	rep.connect(r.Connection)
 	return rep
 }
@@ -160,7 +160,7 @@ func newProblem(p diagnose.Problem, c *checks.Check) Problem {
 
 func also(f checks.Finding) Also { return Also{f.Check, f.Target, f.Status, f.Summary} }
 
-func newCluster(r Run) Cluster {
+func newCluster(r Run, instances roster) Cluster {
 	s := r.Snapshot
 	version, versionGap := cluster.Version.One(s)
 	if n, gap := host.Nodes.One(s); gap == nil && versionGap != nil {
@@ -169,7 +169,7 @@ func newCluster(r Run) Cluster {
 	access, _ := cluster.HowReached.One(s)
 	nodes, _ := cluster.NodeSummary.One(s)
 	kind, kindGap := cluster.WhatKind.One(s)
-	c := Cluster{Name: access.Name, Server: access.Server, Version: version.Git, Nodes: nodes.Count, Reached: reached(r)}
+	c := Cluster{Name: access.Name, Server: access.Server, Version: version.Git, Nodes: nodes.Count, Reached: instances.reached()}
 	if kindGap == nil {
 		c.Distribution, c.Evidence, c.Means = string(kind.Distribution), kind.Evidence, kind.Means()
 	}
@@ -187,58 +187,4 @@ func newCluster(r Run) Cluster {
 		c.Mode = "api-only"
 	}
 	return c
-}
-
-// roleOf maps the components whose instances are named after their pods.
-var roleOf = map[collectors.Component]cluster.Role{
-	collectors.Scheduler: cluster.RoleScheduler, collectors.Controllers: cluster.RoleControllers,
-}
-
-// reached counts the targets of the main components, and those that answered
-// something: that gave a number, or a verdict other than that they are down.
-func reached(r Run) []Reached {
-	out := []Reached{}
-	kind, _ := cluster.WhatKind.One(r.Snapshot)
-	pods, _ := cluster.Instances.One(r.Snapshot)
-	// What controllers look after may have a name without a namespace, as a process has.
-	process := func(t collectors.Target) bool {
-		return t.Component != collectors.Controllers || t.Name == string(kind.Distribution) ||
-			slices.ContainsFunc(pods, func(i cluster.Instance) bool { return i.Role == cluster.RoleControllers && i.Name() == t.Name })
-	}
-	for _, c := range []collectors.Component{collectors.APIServer, collectors.Etcd, collectors.Scheduler, collectors.Controllers} {
-		known, answered, dead := map[string]bool{}, map[string]bool{}, map[string]bool{}
-		see := func(t collectors.Target, answers bool) {
-			if t.Component != c || t.Name == "" || strings.Contains(t.Name, "/") || !process(t) { // an object is no instance
-				return
-			}
-			known[t.Name] = true
-			if answers {
-				answered[t.Name] = true
-			}
-		}
-		for _, f := range r.Findings {
-			down := f.Status.Bad() && (strings.HasSuffix(string(f.Check), "-down") || strings.HasSuffix(string(f.Check), "-unreachable") || f.Check == "etcd-unstarted-member")
-			if f.Status != checks.OutOfScope && etcd.MarkedStore(f.Marks) == "" && !f.Target.Is(offline.AuditTarget) {
-				see(f.Target, f.Status != checks.Unknown && !down)
-			}
-			if down && f.Target.Component == c {
-				dead[f.Target.Name] = true
-			}
-		}
-		for _, v := range r.Vitals {
-			see(v.Target, true)
-		}
-		for _, i := range pods {
-			if i.Role == roleOf[c] && i.Waiting != "" { // its container is not running
-				known[i.Name()], dead[i.Name()] = true, true
-			}
-		}
-		for name := range dead { // what is told of it by others is no answer of its own
-			delete(answered, name)
-		}
-		if len(known) > 0 {
-			out = append(out, Reached{c, len(answered), len(known)})
-		}
-	}
-	return out
 }

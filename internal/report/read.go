@@ -73,6 +73,9 @@ func (r *Report) mend() error {
 			f.Suppressed = &SuppressedBy{Status: checks.Unknown, Reason: "the report does not say why"}
 		}
 	}
+	if r.Components == nil {
+		r.addComponents()
+	}
 	for _, p := range r.Problems {
 		for i, s := range p.Symptoms {
 			if s.Of < 0 || s.Of > len(p.Symptoms) {

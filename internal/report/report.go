@@ -27,6 +27,8 @@ type Report struct {
 	Windows         []Window       `json:"windows,omitempty"`    // per instance, with Prometheus; windowSeconds is the longest
 	Status          checks.Status  `json:"status"`
 	Vitals          []vitals.Vital `json:"vitals"`
+	// Components has the status of each control-plane component that was observed. Older reports have none.
+	Components []ComponentStatus `json:"components,omitempty"`
 	// Waiting are the pods that wait, and those that are not created, by what for.
 	Waiting  []Waiting       `json:"waiting,omitempty"`
 	Problems []Problem       `json:"problems"`
@@ -87,7 +89,7 @@ type Cluster struct {
 	Reached      []Reached `json:"reached"`
 }
 
-// Reached says how much of a component answered.
+// Reached counts the instances of a component, and those that answered. It is left out where their number is unknown.
 type Reached struct {
 	Component collectors.Component `json:"component"`
 	Answered  int                  `json:"answered"`
@@ -169,6 +171,12 @@ type Finding struct {
 	Summary   string               `json:"summary"`
 	Gap       *collectors.Gap      `json:"gap,omitempty"`
 	Evidence  []checks.Evidence    `json:"evidence,omitempty"`
+	// Instance is the control-plane process that the finding is about, whichever source observed it.
+	Instance collectors.Target `json:"instance,omitzero"`
+	// Affects lists the control-plane components, other than its own, whose status the finding counts for.
+	Affects []collectors.Component `json:"affects,omitempty"`
+	// Logged is set if it rests on log lines or events, and not on the present state.
+	Logged bool `json:"logged,omitempty"`
 	// Origins are those of the problem that this finding is the cause of.
 	Origins []origin.Origin `json:"origins,omitempty"`
 	// Explained is set for a finding that is a symptom of a problem.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/diagnose"
 )
 
@@ -113,7 +114,8 @@ func (s Suppression) covers(f checks.Finding) bool {
 	default:
 		return false
 	}
-	return Glob(s.Check, string(f.Check)) && (s.Target == "" || Glob(s.Target, f.Target.String()))
+	names := func(t collectors.Target) bool { return Glob(s.Target, t.String()) }
+	return Glob(s.Check, string(f.Check)) && (s.Target == "" || names(f.Target) || slices.ContainsFunc(f.Formerly, names))
 }
 
 // Glob reports whether a pattern, in which * stands for any text, is all of s.

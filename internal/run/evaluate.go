@@ -91,7 +91,7 @@ func Evaluate(ctx context.Context, s Spec) Result {
 	if r.Companion = s.Companion != nil; r.Companion {
 		r = r.merge(companion)
 	}
-	r = s.auditLog(ctx, s.attribute(ctx, r))
+	r = s.auditLog(ctx, s.attribute(ctx, nameLocalLogs(r)))
 	return s.origins(ctx, s.resolved(s.followUp(ctx, r)))
 }
 

@@ -6,7 +6,9 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/apiserver"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/objects"
 )
 
@@ -85,6 +87,9 @@ func (r Result) merge(other Result) Result {
 	r.Snapshot, r.Checks, r.Findings = r.Snapshot.With(other.Snapshot), slices.Clone(r.Checks), slices.Clone(r.Findings)
 	added := map[checks.ID][]checks.Finding{}
 	for _, f := range other.Findings {
+		for i := range r.Findings {
+			shareNames(&r.Findings[i], &f)
+		}
 		known := slices.ContainsFunc(r.Findings, func(have checks.Finding) bool {
 			return have.Check == f.Check && have.Target.Is(f.Target) && have.Gap == nil &&
 				have.Status.Severity() >= f.Status.Severity()
@@ -102,6 +107,31 @@ func (r Result) merge(other Result) Result {
 		r.Findings = append(r.Findings, added[c.ID]...)
 		if len(added[c.ID]) > 0 && !slices.Contains(r.Checks, c) {
 			r.Checks = append(r.Checks, c)
+		}
+	}
+	return r
+}
+
+// shareNames gives two readings of one log each other's former targets, since only one is kept.
+func shareNames(a, b *checks.Finding) {
+	if a.Check == b.Check && a.Target.Is(b.Target) && a.Has(condition.Previous) == b.Has(condition.Previous) {
+		a.Formerly = slices.Concat(a.Formerly, b.Formerly)
+		b.Formerly = a.Formerly
+	}
+}
+
+// nameLocalLogs adds the node's name to the findings from logs that were captured without it.
+func nameLocalLogs(r Result) Result {
+	n, gap := host.Nodes.One(r.Snapshot)
+	if gap != nil {
+		return r
+	}
+	for i := range r.Findings {
+		if f := &r.Findings[i]; f.Target.Name == "" && f.Observation.Topic != "" {
+			f.Target.Name = n.Name
+			if f.Target.Component == collectors.Etcd {
+				f.Target.Name = n.ProcessName(host.Etcd)
+			}
 		}
 	}
 	return r

@@ -238,6 +238,7 @@ func (s *Source) signatures() logs.Tally {
 		}
 		l := in.Log()
 		l.Name, l.Node, l.Role, l.At = name, n.Name, role, time.Now().UTC()
+		l.Of, l.Local = n.ProcessName(host.Role(role)), true
 		l.Date(l.At)
 		t.Logs = append(t.Logs, l)
 	}

@@ -55,6 +55,7 @@ func WriteServed(w io.Writer, r *report.Report, past []Past, age, wrong string) 
 	// middle looks as if there were no more trouble.
 	_, err = io.WriteString(w, string(document(r.Status.String()+": "+named(r.Cluster), header(r, age), el("main", nl, lines(
 		gone(r, wrong),
+		when(wrong == "", func() markup { return statusTable(r) }),
 		quiet(r),
 		overview(r.Problems),
 		problems(r),
@@ -93,13 +94,8 @@ type tally struct {
 
 func groups(r *report.Report) []group {
 	var out []group
-	for _, f := range r.Findings {
-		i := slices.IndexFunc(out, func(g group) bool { return g.Component == string(f.Component) })
-		if i < 0 {
-			i = len(out)
-			out = append(out, group{Component: string(f.Component)})
-		}
-		out[i].Findings = append(out[i].Findings, f)
+	for _, g := range r.ByComponent() {
+		out = append(out, group{Component: string(g.Component), Findings: g.Findings})
 	}
 	worst := func(g group) int {
 		return slices.MaxFunc(g.Findings, func(a, b report.Finding) int { return a.Status.Severity() - b.Status.Severity() }).Status.Severity()

@@ -68,7 +68,7 @@ func header(r *report.Report, age string) markup {
 	})
 	if r.FromFiles() {
 		reached = span(checks.Count(len(r.Input.Read), "file"))
-	} else if reached == "" {
+	} else if reached == "" && !r.Responded() {
 		reached = span("nothing reached")
 	}
 	if of = strings.TrimSpace(of); of != "" {
@@ -81,6 +81,16 @@ func header(r *report.Report, age string) markup {
 			span(r.Source), " ", span("ktriage "+r.Tool.Version)),
 		when(age != "", func() markup { return el("p", class("meta"), age) }),
 		totals(len(r.Problems), r.Totals)))
+}
+
+// statusTable shows the status of each control-plane component.
+func statusTable(r *report.Report) markup {
+	rows := each(r.Components, func(s report.ComponentStatus) markup {
+		return el("tr", el("td", badge(s.Status)), el("td", el("b", string(s.Component))), el("td", r.Responding(s)), el("td", s.Totals.Counts())) + nl
+	})
+	return when(rows != "", func() markup {
+		return el("div", class("wide"), el("table", class("components"), el("tbody", nl, rows)))
+	})
 }
 
 // gone is said before all else of a report that does not tell how the cluster is

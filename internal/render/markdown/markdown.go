@@ -37,6 +37,7 @@ func Write(w io.Writer, r *report.Report) error {
 		fmt.Fprintf(b, " · %d suppressed", n.Suppressed)
 	}
 	b.WriteString("\n")
+	components(b, r)
 	for _, p := range r.Problems {
 		problem(b, p)
 	}
@@ -49,6 +50,15 @@ func Write(w io.Writer, r *report.Report) error {
 	return b.Flush()
 }
 
+func components(b *bufio.Writer, r *report.Report) {
+	if len(r.Components) > 0 {
+		b.WriteString("\n| Component | Status | Instances | Findings |\n|---|---|---|---|\n")
+	}
+	for _, s := range r.Components {
+		fmt.Fprintf(b, "| %s | %s | %s | %s |\n", escape(string(s.Component)), mark(s.Status), escape(r.Responding(s)), s.Totals.Counts())
+	}
+}
+
 func mark(s checks.Status) string {
 	sign := map[checks.Status]string{checks.Critical: "🔴", checks.Warning: "🟡", checks.Unknown: "🟣", checks.OK: "🟢", checks.Info: "🔵", checks.OutOfScope: "⚪", checks.Suppressed: "🔇"}[s]
 	return sign + " " + strings.ToUpper(s.String())
@@ -59,10 +69,9 @@ func about(r *report.Report) []string {
 	if v := strings.TrimSpace(strings.TrimPrefix(r.Cluster.Distribution, "unknown") + " " + r.Cluster.Version); v != "" {
 		out = append(out, paragraph(v)) // it begins the line
 	}
-	for _, c := range r.Cluster.Reached {
-		out = append(out, fmt.Sprintf("%s %d/%d", escape(string(c.Component)), c.Answered, c.Known))
-	}
-	if len(r.Cluster.Reached) == 0 {
+	if r.FromFiles() {
+		out = append(out, checks.Count(len(r.Input.Read), "file"))
+	} else if len(r.Cluster.Reached) == 0 && !r.Responded() {
 		out = append(out, "nothing reached")
 	}
 	return append(out, fmt.Sprintf("%s from %s", escape(r.WindowSummary()), r.StartedAt.UTC().Format(time.RFC3339)), "from "+escape(r.Source), "ktriage "+escape(r.Tool.Version))

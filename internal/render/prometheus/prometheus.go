@@ -45,6 +45,12 @@ func (fs *families) report(r *report.Report) {
 		fs.add("ktriage_instances_known", "Known instances of a component.", float64(c.Known), "component", string(c.Component))
 		fs.add("ktriage_instances_answered", "Instances of a component that answered.", float64(c.Answered), "component", string(c.Component))
 	}
+	for _, c := range r.Components {
+		for _, s := range statuses {
+			fs.add("ktriage_component_status", "1 for the status of a control-plane component, 0 for all others.", one(s == c.Status),
+				"component", string(c.Component), "status", s.String())
+		}
+	}
 	for _, s := range r.SkippedInput() {
 		fs.add("ktriage_input_skipped", "Input files that were not read, or only in part; always 1.", 1, "file", s.File, "reason", s.Reason)
 	}

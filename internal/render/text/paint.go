@@ -1,13 +1,11 @@
 package text
 
 import (
-	"fmt"
 	"strings"
 
 	"github.com/fatih/color"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/report"
 )
 
 func (t *text) paint(c color.Attribute, s string) string { return t.o.paint(s, c) }
@@ -38,24 +36,4 @@ func (t *text) status(s checks.Status, width int) string {
 		return name + pad
 	}
 	return t.o.paint(name, attr...) + pad
-}
-
-// counts writes how many findings have which status: "14 ok, 1 critical".
-func (t *text) counts(r *report.Report, match func(report.Finding) bool) string {
-	n := map[checks.Status]int{}
-	for _, f := range r.Findings {
-		if match(f) {
-			n[f.Status]++
-		}
-	}
-	var out []string
-	for _, s := range []checks.Status{checks.Critical, checks.Warning, checks.Unknown, checks.Suppressed, checks.OK} {
-		if n[s] > 0 {
-			out = append(out, fmt.Sprintf("%d %s", n[s], s))
-		}
-	}
-	if len(out) == 0 {
-		return "nothing to check"
-	}
-	return strings.Join(out, ", ")
 }

@@ -6,56 +6,44 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/render/term"
 	"github.com/ktriage/ktriage/internal/report"
 )
 
-// controlPlane are the components with a status line of their own. The others share
+// components writes a status line per control-plane component. The others share
 // one, so that the first problem stays on the first screen.
-var controlPlane = []collectors.Component{collectors.APIServer, collectors.Etcd, collectors.Scheduler, collectors.Controllers}
-
-// components writes one status line per component that has findings.
 func (t *text) components(r *report.Report) {
-	for _, c := range controlPlane {
-		var detail []string
-		for _, x := range r.Cluster.Reached {
-			if x.Component == c && !r.FromFiles() {
-				detail = append(detail, fmt.Sprintf("%d/%d responding", x.Answered, x.Known))
-			}
+	for _, s := range r.Components {
+		t.statusLine(s, r.Responding(s))
+	}
+	if s, troubled := r.Others(); s.Status != checks.OutOfScope {
+		var names []string
+		for _, c := range troubled {
+			names = append(names, string(c))
 		}
-		t.statusLine(r, string(c), detail, func(f report.Finding) bool { return f.Component == c })
+		t.statusLine(s, checks.List(names, 2))
 	}
-	other := func(f report.Finding) bool { return !slices.Contains(controlPlane, f.Component) }
-	var troubled []string
-	for _, f := range r.Findings {
-		if name := term.Clean(string(f.Component)); other(f) && f.Status.Bad() && !slices.Contains(troubled, name) {
-			troubled = append(troubled, name)
-		}
-	}
-	if len(troubled) > 0 {
-		troubled = []string{checks.List(troubled, 2)}
-	}
-	t.statusLine(r, "other", troubled, other)
 }
 
-func (t *text) statusLine(r *report.Report, name string, detail []string, match func(report.Finding) bool) {
+func (t *text) statusLine(s report.ComponentStatus, detail string) {
 	const nameWidth = 14
-	for _, s := range []checks.Status{checks.Critical, checks.Warning, checks.Unknown, checks.OK} {
-		if slices.ContainsFunc(r.Findings, func(f report.Finding) bool { return f.Status == s && match(f) }) {
-			rest := strings.Join(append(detail, t.counts(r, match)), " · ")
-			t.line(fmt.Sprintf("%-*s%s%s", nameWidth, "  "+name, t.status(s, 10), cut(rest, max(10, t.width-nameWidth-10))))
-			return
-		}
+	room := max(10, t.width-nameWidth-10)
+	if detail != "" {
+		detail = term.Clean(detail) + " · "
 	}
+	counts := s.Totals.Counts()
+	for term.Columns(detail+counts) > room && strings.Contains(counts, ", ") { // the least important is last
+		counts = counts[:strings.LastIndex(counts, ", ")]
+	}
+	t.line(fmt.Sprintf("%-*s%s%s", nameWidth, "  "+term.Clean(string(s.Component)), t.status(s.Status, 10), cut(detail+counts, room)))
 }
 
 // verdict writes the totals. The last line names the worst problem, if there is one.
 func (t *text) verdict(r *report.Report) {
 	if t.o.Verbose {
 		var per []string
-		for _, c := range componentsOf(r) {
-			per = append(per, term.Clean(c)+" "+t.counts(r, func(f report.Finding) bool { return string(f.Component) == c }))
+		for _, g := range r.ByComponent() {
+			per = append(per, term.Clean(string(g.Component))+" "+g.Totals.Counts())
 		}
 		t.wrapped("checks:   ", indent, strings.Join(per, " · "))
 	}

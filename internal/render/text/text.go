@@ -116,7 +116,7 @@ func (t *text) header(r *report.Report) {
 	}
 	if c.Mode == "node" {
 		parts = append(parts, "the node itself, without the API")
-	} else if !t.statusLines || len(c.Reached) == 0 {
+	} else if !t.statusLines || len(c.Reached) == 0 && !r.Responded() {
 		parts = append(parts, cmp.Or(strings.Join(reached, " "), "nothing reached"))
 	}
 	parts = append(parts, fmt.Sprintf("%s, took %.1fs", term.Clean(r.WindowSummary()), r.DurationSeconds))
@@ -306,14 +306,4 @@ func (t *text) all(r *report.Report) {
 	for _, f := range r.Findings {
 		t.wrapped(t.status(f.Status, 11), indent+"  ", fmt.Sprintf("%s %s: %s", term.Clean(string(f.Check)), term.Clean(f.Target.String()), term.Clean(f.Summary)))
 	}
-}
-
-func componentsOf(r *report.Report) []string {
-	var out []string
-	for _, f := range r.Findings {
-		if !slices.Contains(out, string(f.Component)) {
-			out = append(out, string(f.Component))
-		}
-	}
-	return out
 }

@@ -86,5 +86,8 @@ func Sample() *report.Report {
 		},
 	}
 	r.Findings = Observed(r.Findings)
-	return report.New(r)
+	out := report.New(r)
+	out.Cluster.Mode = "etcd-only"
+	out.Cluster.Reached = []report.Reached{{Component: collectors.APIServer, Answered: 1, Known: 1}, {Component: collectors.Etcd, Answered: 2, Known: 2}}
+	return out
 }

@@ -7,8 +7,10 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/render/term"
 	"github.com/ktriage/ktriage/internal/render/text"
+	"github.com/ktriage/ktriage/internal/report"
 )
 
 // A View is how the Board is looked at.
@@ -129,8 +131,8 @@ func (b *Board) head(v View) []string {
 			name = term.Clean(c.Name)
 		}
 		parts := []string{term.Clean(c.Version)}
-		for _, x := range c.Reached {
-			parts = append(parts, fmt.Sprintf("%s %d/%d", term.Clean(string(x.Component)), x.Answered, x.Known))
+		for _, c := range report.ControlPlane() {
+			parts = append(parts, responding(b.verdict, c))
 		}
 		more = strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), " · ")
 	}
@@ -140,6 +142,19 @@ func (b *Board) head(v View) []string {
 		first += strings.Repeat(" ", gap) + clock
 	}
 	return []string{first, b.status(v), v.paint(faint, term.Fit(b.looking(v), v.Columns)), ""}
+}
+
+// responding says briefly whether a component responds, or returns "" if it was not asked.
+func responding(r *report.Report, c collectors.Component) string {
+	if x, ok := r.ReachedOf(c); ok {
+		return fmt.Sprintf("%s %d/%d", c, x.Answered, x.Known)
+	}
+	for _, s := range r.Components {
+		if state := r.Responding(s); s.Component == c && state != "" {
+			return string(c) + " " + term.Clean(state)
+		}
+	}
+	return ""
 }
 
 func (b *Board) status(v View) string {
