@@ -12,7 +12,7 @@ import (
 	"github.com/ktriage/ktriage/lab/build"
 )
 
-// overlay pins the image as deploy/README.md advises. The kubelet would always pull the tag "latest".
+// overlay selects the image under test as deploy/README.md advises.
 const overlay = `resources: [../%s]
 images: [{name: ghcr.io/ktriage/ktriage, newTag: lab}]
 `

@@ -35,7 +35,7 @@ spec:
               type: RuntimeDefault
           containers:
           - name: ktriage
-            image: ghcr.io/ktriage/ktriage:latest
+            image: ghcr.io/ktriage/ktriage:v0.1.0
             args: [doctor, --fail-on=never, --forward-token]
             resources:
               requests: {cpu: 50m, memory: 128Mi}

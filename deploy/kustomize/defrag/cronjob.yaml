@@ -41,7 +41,7 @@ spec:
               type: RuntimeDefault
           containers:
           - name: ktriage
-            image: ghcr.io/ktriage/ktriage:latest
+            image: ghcr.io/ktriage/ktriage:v0.1.0
             args:
             - fix
             - etcd-defrag

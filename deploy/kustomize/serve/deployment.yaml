@@ -31,7 +31,7 @@ spec:
           type: RuntimeDefault
       containers:
       - name: ktriage
-        image: ghcr.io/ktriage/ktriage:latest
+        image: ghcr.io/ktriage/ktriage:v0.1.0
         args: [serve, "--listen=:9890", --interval=5m, --forward-token]
         ports:
         - name: http
