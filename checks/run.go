@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/redact"
 )
 
 // Run judges the snapshot by each check, in the order given. Every check
@@ -28,10 +29,21 @@ func RunWith(s *collectors.Snapshot, checks []*Check, t Tuning) []Finding {
 		p.attachFailedSamples()
 		slices.SortStableFunc(p.findings, func(a, b *Finding) int { return collectors.CompareTargets(a.Target, b.Target) })
 		for _, f := range p.findings {
-			out = append(out, c.Complete(*f))
+			out = append(out, redacted(c.Complete(*f)))
 		}
 	}
 	return out
+}
+
+// redacted removes the credentials from a finding, and with them the remedies whose
+// commands would need one: pasted, a stand-in would replace the real value.
+func redacted(f Finding) Finding {
+	f = redact.Value(f)
+	broken := func(r Remedy) bool { return redact.HasStandIn(r.Command) }
+	if slices.ContainsFunc(f.Remedies, broken) {
+		f.Remedies = slices.DeleteFunc(slices.Clone(f.Remedies), broken)
+	}
+	return f
 }
 
 const forgot = "the check returned no result"

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/metrics"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/collectors/redact"
 )
 
 // maxBody bounds a reply that is kept whole. The largest that ktriage asks for
@@ -83,6 +84,7 @@ func (c *Collection) answer(ctx context.Context, e *exchange) {
 		if r := recover(); r != nil {
 			e.answer = Answered{Gap: Gapf(Bug, "%s: %v", e.req.Key(), r)}
 		}
+		e.answer.Gap = redact.Value(e.answer.Gap)
 	}()
 	if e.req.Verb == List {
 		e.answer = c.list(ctx, e)
@@ -203,6 +205,7 @@ func (c *Collection) page(e *exchange, n int, kind objects.Kind, reply *Reply) (
 				return err
 			}
 		}
+		o = redact.Messages(o) // before a fact shortens or parses them
 		c.folding.RLock()
 		defer c.folding.RUnlock()
 		for _, u := range e.users {

@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/collectors/redact"
 )
 
 //go:embed flags_differ.md
@@ -63,6 +64,7 @@ func flagsDiffer(p *checks.Pass) {
 
 // differ lists the flags in which two command lines differ.
 func differ(want, got []string) []string {
+	want, got = redact.Args(want), redact.Args(got) // an older capture has the values of secret flags
 	a, b := maps.Collect(host.EachFlag(want)), maps.Collect(host.EachFlag(got))
 	var out []string
 	for name, v := range a {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks/internal/reason"
+	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/logline"
 )
@@ -62,10 +63,4 @@ func quote(label, text string) reason.Reason {
 
 const maxOneLine = 200
 
-func oneLine(s string) string {
-	s = strings.Join(strings.Fields(s), " ")
-	if len(s) > maxOneLine {
-		s = strings.ToValidUTF8(s[:maxOneLine], "") + "…"
-	}
-	return s
-}
+func oneLine(s string) string { return collectors.OneLine(s, maxOneLine) }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/redact"
 )
 
 // A Health is what a health endpoint says with ?verbose.
@@ -81,7 +82,7 @@ func isStatus(body []byte) bool {
 // excerpt is the beginning of a body in one line.
 func excerpt(body []byte) string {
 	const most = 80
-	s := strings.Join(strings.Fields(strings.ToValidUTF8(string(body[:min(len(body), 512)]), "?")), " ")
+	s := strings.Join(strings.Fields(strings.ToValidUTF8(redact.Text(string(body[:min(len(body), 4096)])), "?")), " ")
 	if r := []rune(s); len(r) > most {
 		s = string(r[:most]) + "…"
 	}

@@ -143,13 +143,10 @@ func (r *Recorder) write(name string, b []byte) {
 	if r.err != nil {
 		return
 	}
-	if clean := withoutKeys(b); r.redactor != nil {
-		if mayHoldKey(b) {
-			r.redactor.Masked()
-		}
-		b = r.redactor.Bytes(clean)
+	if r.redactor != nil {
+		b = r.redactor.Bytes(b)
 	} else {
-		b = clean
+		b = redact.WithoutKeys(b)
 	}
 	if r.err = r.tar.WriteHeader(&tar.Header{Name: name, Mode: 0o600, Size: int64(len(b))}); r.err == nil {
 		_, r.err = r.tar.Write(b)

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/redact"
 )
 
 // aKey is a private key as PEM, and the parts of it that nobody may see.
@@ -33,7 +34,7 @@ func aKey(t testing.TB) (key string, secret []string) {
 
 // leaks reports whether a body holds any line of the key, as it is or in base64.
 func leaks(body []byte, secret []string) bool {
-	joined := inOneLine(body)
+	joined := []byte(strings.NewReplacer("\r", "", "\n", "", `\r`, "", `\n`, "").Replace(string(body)))
 	for _, s := range secret {
 		if bytes.Contains(body, []byte(s)) {
 			return true
@@ -91,7 +92,7 @@ func TestNoPrivateKeyIsWritten(t *testing.T) {
 			if !leaks([]byte(body), secret[:1]) {
 				t.Fatal("the test would not see it")
 			}
-			got := withoutKeys([]byte(body))
+			got := redact.WithoutKeys([]byte(body))
 			if leaks(got, secret) {
 				t.Errorf("a line of the key is left:\n%s", got)
 			}
@@ -111,7 +112,7 @@ func TestNoPrivateKeyIsWritten(t *testing.T) {
 func TestWhatHoldsNoKeyIsLeftAsItIs(t *testing.T) {
 	for _, s := range []string{"", "-----BEGIN CERTIFICATE-----\nTUlJQg==\n-----END CERTIFICATE-----\n", `{"message":"no PRIVATE KEY here"}`, "-----BEGIN PUBLIC KEY-----\nTUlJQg==\n",
 		base64.StdEncoding.EncodeToString([]byte("a private talk about PRIVATE KEYs, and not one of them"))} {
-		if got := withoutKeys([]byte(s)); string(got) != s {
+		if got := redact.WithoutKeys([]byte(s)); string(got) != s {
 			t.Errorf("%q became %q", s, got)
 		}
 	}
@@ -150,7 +151,7 @@ func FuzzWithoutKeys(f *testing.F) {
 	f.Add([]byte("-----BEGIN PRIVATE KEY-----\\"))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		before := bytes.Clone(b)
-		got := withoutKeys(b)
+		got := redact.WithoutKeys(b)
 		if !bytes.Equal(b, before) {
 			t.Error("the body itself was changed")
 		}
@@ -160,7 +161,7 @@ func FuzzWithoutKeys(f *testing.F) {
 		if json.Valid(b) && !json.Valid(got) {
 			t.Errorf("no JSON any more:\n%s\n%s", b, got)
 		}
-		if again := withoutKeys(got); !bytes.Equal(again, got) {
+		if again := redact.WithoutKeys(got); !bytes.Equal(again, got) {
 			t.Errorf("masked anew: %q, %q", got, again)
 		}
 	})

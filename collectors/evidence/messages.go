@@ -13,6 +13,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/interpret"
 	"github.com/ktriage/ktriage/internal/logline"
 )
@@ -113,7 +114,7 @@ func (m *message) stage() health {
 
 func clipMessage(s string) string {
 	const half = 2000 // an error chain ends with its cause
-	if len(s) > 2*half {
+	if s = redact.Text(s); len(s) > 2*half {
 		s = s[:half] + "…" + s[len(s)-half:]
 	}
 	return strings.Join(strings.Fields(logline.Clean(s)), " ")

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"google.golang.org/protobuf/encoding/protowire"
+
+	"github.com/ktriage/ktriage/collectors/redact"
 )
 
 // A ContainerRuntime is what runs the node's containers, and what it knows of
@@ -118,7 +120,10 @@ func fields(msg []byte, f func(n protowire.Number, v uint64, b []byte)) error {
 	return nil
 }
 
-func text(b []byte) string { return strings.ToValidUTF8(string(b[:min(len(b), maxText)]), "?") }
+func text(b []byte) string {
+	s := redact.Text(string(b))
+	return strings.ToValidUTF8(s[:min(len(s), maxText)], "?")
+}
 
 func moment(ns uint64) time.Time {
 	if int64(ns) <= 0 {

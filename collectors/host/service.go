@@ -128,6 +128,12 @@ func RoleOfCommand(args []string) Role {
 	return RoleOf(args[0])
 }
 
+// HasVerb reports whether a word is a subcommand by which a service runs a control plane.
+func (r Role) HasVerb(word string) bool {
+	s := r.profile().Node.Service
+	return s != nil && slices.Contains(s.Verbs, word)
+}
+
 // Parts are those that the node is to run, whatever the distribution: the service
 // first, if there is one.
 func (n Node) Parts() []Role {

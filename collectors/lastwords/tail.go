@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/interpret"
 	"github.com/ktriage/ktriage/internal/lazyregexp"
 	"github.com/ktriage/ktriage/internal/logline"
@@ -174,7 +175,7 @@ func plain(s string) string {
 	if m := grpcError().FindStringSubmatch(s); m != nil && m[1] != "" {
 		s = m[1]
 	}
-	if len(s) > maxQuoted {
+	if s = redact.Text(s); len(s) > maxQuoted {
 		s = strings.ToValidUTF8(s[:maxQuoted], "") + "…"
 	}
 	return s
@@ -187,13 +188,13 @@ const lastLines = 60
 // maxLine is what is kept of a line.
 const maxLine = 1024
 
-// CutLine cuts a line to what is kept of it.
+// CutLine redacts a line and cuts it to what is kept of it.
 func CutLine(s string) string { return cut(s, maxLine) }
 
-// cut takes out the middle of a long text: the end of a chain of errors tells
-// most.
+// cut redacts a text, and takes out the middle of a long one: the end of a chain
+// of errors tells most.
 func cut(s string, most int) string {
-	if len(s) <= most {
+	if s = redact.Text(s); len(s) <= most {
 		return s
 	}
 	return strings.ToValidUTF8(s[:most/3], "") + "…" + strings.ToValidUTF8(s[len(s)-most*2/3:], "")
@@ -204,7 +205,7 @@ func Read(path string, b []byte) Tail {
 	t := Tail{Path: path}
 	fatal := "" // kept even above a long stack trace or usage text
 	for line := range strings.Lines(string(b)) {
-		l := logs.Parse([]byte(strings.TrimRight(line, "\r\n")))
+		l := logs.Parse([]byte(redact.Text(strings.TrimRight(line, "\r\n"))))
 		if strings.TrimSpace(l.Text) == "" {
 			continue
 		}
@@ -222,6 +223,7 @@ func Read(path string, b []byte) Tail {
 			t.Lines = append(t.Lines[:0], t.Lines[lastLines:]...)
 		}
 	}
+	t.Lines = redact.Lines(t.Lines)
 	if n := len(t.Lines); n > lastLines {
 		t.Lines = t.Lines[n-lastLines:]
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/interpret"
 	"github.com/ktriage/ktriage/internal/logline"
 )
@@ -150,7 +151,9 @@ func (r *Reader) unclassified(l *logline.Line) {
 }
 
 func sample(l *logline.Line) string {
-	return strings.Clone(interpret.Shorten(lineOf(*l).Text, maxSample))
+	clean := *l
+	clean.Text = redact.Text(l.Text) // while its quotes are still escaped
+	return strings.Clone(interpret.Shorten(lineOf(clean).Text, maxSample))
 }
 
 // Log returns what was read.

@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"strings"
 	"unsafe"
+
+	"github.com/ktriage/ktriage/collectors/redact"
 )
 
 // Limits of what is read. A control plane's largest bodies are some 100 MB, its
@@ -387,7 +389,7 @@ func validName(b []byte) bool {
 
 func excerpt(b []byte) string {
 	const most = 60
-	s := string(b)
+	s := redact.Text(string(b))
 	if len(s) > most {
 		s = s[:most] + "…"
 	}

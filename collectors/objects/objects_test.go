@@ -144,7 +144,7 @@ func TestStrip(t *testing.T) {
 		command []string
 	}{
 		{"a workload", func(*corev1.Pod) {}, nil},
-		{"a mirror of a static pod", func(p *corev1.Pod) { p.Annotations[corev1.MirrorPodAnnotationKey] = "x" }, []string{"run", "--flag", "--auth-token=…", "--token-auth-file=/f"}},
+		{"a mirror of a static pod", func(p *corev1.Pod) { p.Annotations[corev1.MirrorPodAnnotationKey] = "x" }, []string{"run", "--flag", "--auth-token=redacted-token", "--token-auth-file=/f"}},
 		{"a workload that claims to be one", func(p *corev1.Pod) { p.Namespace, p.Annotations[corev1.MirrorPodAnnotationKey] = "shop", "x" }, nil},
 	} {
 		t.Run(tc.name, func(t *testing.T) {

@@ -1,6 +1,7 @@
 package objects
 
 import (
+	"slices"
 	"strings"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
@@ -10,6 +11,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	resourcev1 "k8s.io/api/resource/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/ktriage/ktriage/collectors/redact"
 )
 
 // Strip takes away what no verdict needs and what may be confidential: most field
@@ -113,8 +116,11 @@ func stripPod(s *corev1.PodSpec, keepCommand bool) {
 			if n == 0 || !keepCommand {
 				c.Command, c.Args = nil, nil
 			}
-			stripFlags(c.Command)
-			stripFlags(c.Args)
+			if n := len(c.Command); n+len(c.Args) > 0 { // a flag may end the one, and its value start the other
+				words := redact.Args(slices.Concat(c.Command, c.Args))
+				copy(c.Command, words)
+				copy(c.Args, words[n:])
+			}
 			for _, p := range []*corev1.Probe{c.LivenessProbe, c.ReadinessProbe, c.StartupProbe} {
 				if p != nil {
 					p.Exec = nil
@@ -128,22 +134,6 @@ func stripPod(s *corev1.PodSpec, keepCommand bool) {
 	for i := range s.EphemeralContainers {
 		c := &s.EphemeralContainers[i].EphemeralContainerCommon
 		c.Env, c.EnvFrom, c.Lifecycle, c.Command, c.Args = nil, nil, nil, nil, nil
-	}
-}
-
-// stripFlags takes the values of flags that carry a secret themselves, not the
-// name of its file.
-func stripFlags(words []string) {
-	for i, w := range words {
-		name, _, ok := strings.Cut(w, "=")
-		if !ok || strings.HasSuffix(name, "-file") || !strings.HasPrefix(name, "-") {
-			continue
-		}
-		for _, secret := range [...]string{"password", "token", "secret"} {
-			if strings.Contains(name, secret) {
-				words[i] = name + "=…"
-			}
-		}
 	}
 }
 

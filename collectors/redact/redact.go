@@ -1,11 +1,10 @@
-// Package redact replaces in a text what nobody but its owner is to read: keys,
-// tokens, passwords, e-mail addresses and, on request, public IP addresses. The
-// same value is replaced by the same word throughout, so that what refers to it
-// still does.
+// Package redact removes credentials from text: private keys, tokens and passwords.
+// Text, Args, Value and Messages serve findings and reports. A Redactor serves a
+// capture: it also replaces e-mail addresses and, on request, public IP addresses,
+// and numbers its stand-ins so that equal values stay equal.
 //
-// It works on bytes, whatever their format: what it replaces holds no quotes,
-// backslashes, NULs or ends of lines, nor does what it puts there, so that JSON stays
-// JSON and metrics stay metrics.
+// It recognises the forms of secrets inside any format and any depth of JSON
+// escaping. JSON stays JSON, metrics stay metrics, and lines stay lines.
 package redact
 
 import (
@@ -25,7 +24,7 @@ type Kind string
 
 // The kinds.
 const (
-	PrivateKey Kind = "private key" // masked in place, by whoever writes: see Masked
+	PrivateKey Kind = "private key" // masked in place
 	Token      Kind = "token"
 	Password   Kind = "password"
 	Email      Kind = "e-mail address"
@@ -41,100 +40,30 @@ type Redactor struct {
 	places map[Kind]int
 }
 
-// A rule finds values of a kind: the group named v of each match, or all of it.
+// A rule finds the addresses of a kind.
 type rule struct {
-	kind  Kind
-	hints []string // a text without any of these holds none; in lower case if fold
-	fold  bool     // find takes either case
-	find  func() *regexp.Regexp
-	keep  func(string) bool // of what only looks like one; may be nil
-}
-
-// hinted reports whether a text may hold a value. It costs a fraction of looking
-// with the expression, which most rules would otherwise do in vain in most texts.
-func (r *rule) hinted(t *text) bool {
-	in := t.b
-	if r.fold {
-		if t.folds() {
-			return true
-		}
-		in = t.lower()
-	}
-	for _, h := range r.hints {
-		if bytes.Contains(in, []byte(h)) {
-			return true
-		}
-	}
-	return false
-}
-
-// A text is what is looked through, with what the hints want to know of it.
-type text struct {
-	b        []byte
-	small    []byte // b with the letters A to Z in lower case, once asked for
-	odd, say bool   // whether b has a letter outside ASCII that folds into it; say: looked
-}
-
-func (t *text) lower() []byte {
-	if t.small == nil {
-		t.small = make([]byte, len(t.b))
-		for i, c := range t.b {
-			if 'A' <= c && c <= 'Z' {
-				c += 'a' - 'A'
-			}
-			t.small[i] = c
-		}
-	}
-	return t.small
-}
-
-// folds reports whether (?i) would take a letter that is not ASCII for one that is:
-// the long s and the sign of the kelvin are the only two.
-func (t *text) folds() bool {
-	if !t.say {
-		t.odd, t.say = bytes.Contains(t.b, []byte("\u017f")) || bytes.Contains(t.b, []byte("\u212a")), true
-	}
-	return t.odd
+	kind Kind
+	hint string // a text without it holds none
+	find func() *regexp.Regexp
+	keep func(string) bool // what only looks like one
 }
 
 // New returns a Redactor, which replaces public IP addresses too if it is told.
 func New(ips bool) *Redactor {
 	r := &Redactor{words: map[Kind]map[string]string{}, places: map[Kind]int{}}
-	r.rules = append(r.rules, always...)
+	r.rules = append(r.rules, email)
 	if ips {
 		r.rules = append(r.rules, addresses...)
 	}
 	return r
 }
 
-var always = []rule{
-	// JSON web tokens, as service accounts and OpenID Connect have.
-	{kind: Token, hints: []string{"eyJ"}, find: lazyregexp.New(`eyJ[A-Za-z0-9_-]{8,}\.eyJ[A-Za-z0-9_-]{8,}(?:\.[A-Za-z0-9_-]*)?`)},
-	{kind: Token, hints: []string{"earer"}, find: lazyregexp.New(`\b[Bb]earer[ \t]+(?P<v>[A-Za-z0-9._~+/=-]{16,})`), keep: replaced},
-	// OpenShift's.
-	{kind: Token, hints: []string{"sha256~"}, find: lazyregexp.New(`sha256~[A-Za-z0-9_-]{20,}`)},
-	// kubeadm's.
-	{kind: Token, hints: []string{"token"}, fold: true, find: lazyregexp.New(`(?i)token(?:\\?["'])?\s*[:= ]\s*(?:\\?["'])?(?P<v>[a-z0-9]{6}\.[a-z0-9]{16})\b`)},
-	// Those of clouds and of their services.
-	{kind: Token, hints: []string{"AKIA", "ASIA", "ghp_", "gho_", "ghu_", "ghr_", "ghs_", "xox", "AIza"},
-		find: lazyregexp.New(`\b(?:(?:AKIA|ASIA)[A-Z0-9]{16}|gh[pousr]_[A-Za-z0-9]{36,}|xox[abprs]-[A-Za-z0-9-]{10,}|AIza[0-9A-Za-z_-]{35})`)},
-	{kind: Password, hints: []string{"://"}, find: lazyregexp.New(`://[^/\s:@"\\]{1,100}:(?P<v>[^/\s@"\\\x00]{1,200})@`), keep: replaced},
-	{kind: Password, hints: []string{"password", "passwd", "passphrase", "apikey", "api_key", "api-key", "accesstoken", "access_token", "access-token", "accesskey", "access_key", "access-key",
-		"clientsecret", "client_secret", "client-secret", "secretkey", "secret_key", "secret-key", "secretaccess", "secret_access", "secret-access"}, fold: true,
-		find: lazyregexp.New(`(?i)(?:password|passwd|passphrase|api[_-]?key|access[_-]?(?:token|key)|client[_-]?secret|secret[_-]?(?:access[_-]?)?key)(?:=|\\?["']\s*[:=]\s*)(?:\\?["'])?(?P<v>[^\s"'\\,;&{}\[\]\x00]{4,})`), keep: replaced},
-	// Shorter names count only in variables and queries: secret="shop/db" in a log line is an object's name.
-	{kind: Password, hints: []string{"PASS=", "_PWD=", "SECRET=", "TOKEN=", "_KEY=", "pass=", "token=", "sig="}, keep: replaced,
-		find: lazyregexp.New(`(?:(?:\b|_)(?:PASS|pass|SECRET|TOKEN)|_PWD|_KEY|(?:[?&]|\\u0026)(?:\w*token|sig))=` +
-			`(?:\\"|')?(?P<v>[^\s"'\\,;&{}\[\]\x00]{4,})`)},
-	{kind: Email, hints: []string{"@"}, find: lazyregexp.New(`[A-Za-z0-9][A-Za-z0-9._%+-]*@[A-Za-z0-9][A-Za-z0-9-]*(?:\.[A-Za-z0-9-]+)*\.[A-Za-z]{2,24}\b`), keep: unit},
-}
+var email = rule{Email, "@", lazyregexp.New(`[A-Za-z0-9][A-Za-z0-9._%+-]*@[A-Za-z0-9][A-Za-z0-9-]*(?:\.[A-Za-z0-9-]+)*\.[A-Za-z]{2,24}\b`), unit}
 
 var addresses = []rule{
-	{kind: PublicIP, hints: []string{"."}, find: lazyregexp.New(`\b(?:\d{1,3}\.){3}\d{1,3}\b`), keep: private},
-	{kind: PublicIP, hints: []string{":"}, find: lazyregexp.New(`(?:[0-9a-fA-F]{0,4}:){2,7}[0-9a-fA-F]{0,4}`), keep: private},
+	{PublicIP, ".", lazyregexp.New(`\b(?:\d{1,3}\.){3}\d{1,3}\b`), private},
+	{PublicIP, ":", lazyregexp.New(`(?:[0-9a-fA-F]{0,4}:){2,7}[0-9a-fA-F]{0,4}`), private},
 }
-
-func replaced(s string) bool { return len(s) > 9 && s[:9] == "redacted-" }
 
 // unit reports whether what looks like an address is the unit of systemd that it
 // is on every machine: getty@tty1.service.
@@ -166,17 +95,19 @@ func Private(a netip.Addr) bool {
 
 // Bytes returns b with what is to be replaced in it replaced. It may return b.
 func (r *Redactor) Bytes(b []byte) []byte {
-	t := &text{b: b}
+	if mayHoldKey(b) {
+		r.Masked()
+		b = WithoutKeys(b)
+	}
+	b = []byte(replace(string(b), r.word))
 	for i := range r.rules {
-		rule := &r.rules[i]
-		if !rule.hinted(t) {
-			continue
-		}
-		if now := r.apply(rule, t.b); now != nil {
-			t = &text{b: now}
+		if rule := &r.rules[i]; bytes.Contains(b, []byte(rule.hint)) {
+			if now := r.apply(rule, b); now != nil {
+				b = now
+			}
 		}
 	}
-	return t.b
+	return b
 }
 
 // String is Bytes of a text.
@@ -184,11 +115,10 @@ func (r *Redactor) String(s string) string { return string(r.Bytes([]byte(s))) }
 
 // apply returns a text with what a rule finds replaced, or nil if it finds nothing.
 func (r *Redactor) apply(rule *rule, b []byte) []byte {
-	group := max(0, rule.find().SubexpIndex("v"))
 	var out []byte
 	done := 0
-	for _, m := range rule.find().FindAllSubmatchIndex(b, -1) {
-		from, to := m[2*group], m[2*group+1]
+	for _, m := range rule.find().FindAllIndex(b, -1) {
+		from, to := m[0], m[1]
 		from = afterEscape(b, from, to)
 		if from < done || from >= to {
 			continue
@@ -197,7 +127,7 @@ func (r *Redactor) apply(rule *rule, b []byte) []byte {
 			continue
 		}
 		value := string(b[from:to])
-		if rule.keep != nil && rule.keep(value) {
+		if rule.keep(value) || HasStandIn(value) { // of password@host, the host stays
 			continue
 		}
 		out = append(append(out, b[done:from]...), r.word(rule.kind, value)...)
@@ -267,10 +197,10 @@ func standIn(k Kind, value string, n int) string {
 		// 240.0.0.0/4 is of nobody, and large enough.
 		return fmt.Sprintf("240.%d.%d.%d", n>>16&0xff, n>>8&0xff, n&0xff)
 	}
-	return fmt.Sprintf("redacted-%s-%d", k, n)
+	return fmt.Sprintf("%s%s-%d", standInPrefix, k, n)
 }
 
-// Masked counts a private key that the caller masked.
+// Masked counts a masked private key.
 func (r *Redactor) Masked() {
 	r.mu.Lock()
 	defer r.mu.Unlock()

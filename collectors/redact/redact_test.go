@@ -2,7 +2,6 @@ package redact
 
 import (
 	"encoding/json"
-	"slices"
 	"strings"
 	"testing"
 )
@@ -19,7 +18,7 @@ func TestWhatIsReplacedAndWhatIsNot(t *testing.T) {
 		{"API_KEY=hunter22", "API_KEY=redacted-password-1"},
 		{"MYSQL_ROOT_PASSWORD=hunter22 DB_PASS=hunter23", "MYSQL_ROOT_PASSWORD=redacted-password-1 DB_PASS=redacted-password-2"},
 		{"mount -o user=a,pass=hunter22,ro", "mount -o user=a,pass=redacted-password-1,ro"},
-		{"Get http://10.0.0.1/up?token=hunter22&x=1", "Get http://10.0.0.1/up?token=redacted-password-1&x=1"},
+		{"Get http://10.0.0.1/up?token=hunter22&x=1", "Get http://10.0.0.1/up?token=redacted-token-1&x=1"},
 		{`secret="shop/db" bypass=true`, "="},
 		{"key AKIAABCDEFGHIJKLMNOP", "key redacted-token-1"},
 		{"https://joe:hunter2@proxy:3128/", "https://joe:redacted-password-1@proxy:3128/"},
@@ -80,7 +79,7 @@ func TestTheManifestHoldsNoValue(t *testing.T) {
 // what is replaced is gone.
 func FuzzBytes(f *testing.F) {
 	for _, s := range []string{`"a\u0026b@c.de"`, `"\\\\x@y.zz"`, "password=abcd", "https://a:b@c/", "8.8.8.8", "Bearer abcdefghijklmnopqrst", "::", "eyJabcdefgh.eyJabcdefgh.",
-		"pA\u017f\u017fwd=000\x00", "TOKEN=abcdef.0123456789abcdef", "API\u212aEY=abcd", "AKIAABCDEFGHIJKLMNOP", "secret-access-key=abcd", "ACCESS_TOKEN=abcd"} {
+		"pA\u017f\u017fwd=000\x00", "TOKEN=abcdef.0123456789abcdef", `password="a\"b" x`, "--token\x00a", "a:b@tcp(", "API\u212aEY=abcd", "AKIAABCDEFGHIJKLMNOP", "secret-access-key=abcd", "ACCESS_TOKEN=abcd"} {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, s string) {
@@ -101,12 +100,12 @@ func FuzzBytes(f *testing.F) {
 		if strings.Contains(once, "\x00") != strings.Contains(s, "\x00") {
 			t.Errorf("%q", once)
 		}
-		for i, rule := range append(slices.Clone(always), addresses...) {
-			for _, b := range []string{s, strings.ToUpper(s)} {
-				if rule.find().MatchString(b) && !rule.hinted(&text{b: []byte(b)}) {
-					t.Errorf("the hints of rule %d do not find %q", i, b)
-				}
-			}
+		clean := Text(s)
+		if strings.Count(clean, "\n") != strings.Count(s, "\n") {
+			t.Errorf("%q has other lines than %q", clean, s)
+		}
+		if args := strings.Split(s, " "); len(Args(args)) != len(args) {
+			t.Errorf("%q has other arguments than %q", Args(args), args)
 		}
 	})
 }

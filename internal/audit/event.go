@@ -7,6 +7,8 @@ import (
 	"net/url"
 	"strings"
 	"time"
+
+	"github.com/ktriage/ktriage/collectors/redact"
 )
 
 // An Event is the metadata of one request. Its strings share memory with the input.
@@ -77,7 +79,14 @@ func (e *Event) client() Client {
 	return Client{clip(user), clip(program)}
 }
 
-func clip(s string) string { return s[:min(len(s), 400)] }
+func clip(s string) string {
+	if len(s) > maxText {
+		s = redact.Text(s)
+	}
+	return s[:min(len(s), maxText)]
+}
+
+const maxText = 400
 
 func (e *Event) resource() string {
 	if e.Group == "" {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/render"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/usererr"
@@ -84,7 +85,7 @@ func (f *form) check() error {
 	return nil
 }
 
-// write writes the whole document, or none of it.
+// write redacts the document and writes all of it, or none.
 func (f *form) write(a *app, doc any, text func(wide bool) string) error {
 	var out []byte
 	switch f.format {
@@ -93,18 +94,18 @@ func (f *form) write(a *app, doc any, text func(wide bool) string) error {
 		e := json.NewEncoder(b)
 		e.SetIndent("", "  ")
 		e.SetEscapeHTML(false)
-		if err := e.Encode(doc); err != nil {
+		if err := e.Encode(redact.Value(doc)); err != nil {
 			return err
 		}
 		out = []byte(b.String())
 	case "yaml":
-		b, err := render.ToYAML(doc)
+		b, err := render.ToYAML(redact.Value(doc))
 		if err != nil {
 			return err
 		}
 		out = b
 	default:
-		out = []byte(text(f.format == "wide"))
+		out = []byte(redact.Text(text(f.format == "wide")))
 	}
 	if _, err := a.Stdout.Write(out); err != nil {
 		return fmt.Errorf("write: %w", err)

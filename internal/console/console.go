@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/render/term"
 )
 
@@ -32,10 +33,10 @@ func (c *Console) Rename(text string) string {
 	return c.Renamer(text)
 }
 
-// Note writes a message to standard error. It escapes control characters, since
-// the text may come from a cluster or an untrusted file.
+// Note writes a message to standard error. It redacts it and escapes control
+// characters, since the text may come from a cluster or an untrusted file.
 func (c *Console) Note(format string, args ...any) {
-	text := c.Rename(fmt.Sprintf(format, args...))
+	text := c.Rename(redact.Text(fmt.Sprintf(format, args...)))
 	lines := strings.Split(text, "\n")
 	for i := range lines {
 		lines[i] = term.Clean(lines[i])

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/lazyregexp"
 	"github.com/ktriage/ktriage/internal/logline"
 )
@@ -93,10 +94,10 @@ func quote(l *logline.Line, matched string) string {
 	return strings.Clone(Shorten(s, maxQuote))
 }
 
-// Shorten cuts the middle out of a text longer than most bytes: a message starts
-// with what failed and ends with why.
+// Shorten redacts a text, and cuts out its middle if it is longer than most bytes:
+// a message starts with what failed and ends with why.
 func Shorten(s string, most int) string {
-	if len(s) > most {
+	if s = redact.Text(s); len(s) > most {
 		s = s[:most/2] + "…" + s[len(s)-most/2:]
 	}
 	return strings.ToValidUTF8(s, "")

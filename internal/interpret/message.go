@@ -4,13 +4,14 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/logline"
 )
 
 // Message interprets a termination message, a status condition or other text of
 // one or more lines. It returns the best-ranked trouble, and false if there is none.
 func Message(by Emitter, text string) (Result, bool) {
-	return best(by, strings.Split(text, "\n"), func(Match, int) bool { return true })
+	return best(by, strings.Split(redact.Text(text), "\n"), func(Match, int) bool { return true })
 }
 
 // closingLines is how many last lines may explain an exit that has no fatal line.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/lazyregexp"
 	"github.com/ktriage/ktriage/internal/logline"
 )
@@ -113,7 +114,7 @@ func (r Remedy) Fill(entities map[string]string) (Remedy, bool) {
 	r.Command = commandName().ReplaceAllStringFunc(r.Command, func(s string) string {
 		m := commandName().FindStringSubmatch(s)
 		value := entities[m[2]]
-		ok = ok && plainWord().MatchString(value) && (value[0] != '-' || m[1] != "")
+		ok = ok && plainWord().MatchString(value) && (value[0] != '-' || m[1] != "") && !redact.HasStandIn(value)
 		return m[1] + value
 	})
 	return r, ok

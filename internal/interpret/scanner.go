@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/logline"
 )
 
@@ -74,7 +75,22 @@ type Scanner struct {
 
 // Scan returns the readings of a line, the best first and one per check, and the
 // entries whose trouble the line shows to be over. Both are valid until the next call.
+//
+// It redacts a line that has a reading, in place, so that no entity or quote holds a part
+// of a secret. The many lines that have none are not searched for secrets.
 func (s *Scanner) Scan(by Emitter, l *logline.Line) (matches, cleared []Match) {
+	if matches, cleared = s.scan(by, l); len(matches) == 0 {
+		return matches, cleared
+	}
+	text, state := redact.Text(l.Text), redact.Value(l.State)
+	if text == l.Text && state == l.State {
+		return matches, cleared
+	}
+	l.Text, l.State = text, state
+	return s.scan(by, l)
+}
+
+func (s *Scanner) scan(by Emitter, l *logline.Line) (matches, cleared []Match) {
 	switch {
 	case l.Entry != "":
 		return []Match{{Entry: Lookup(l.Entry)}}, nil

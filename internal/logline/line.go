@@ -8,6 +8,8 @@ package logline
 import (
 	"strings"
 	"time"
+
+	"github.com/ktriage/ktriage/collectors/redact"
 )
 
 // A Level is the severity that a line declares.
@@ -101,6 +103,9 @@ func ParseClean(s string) Line {
 		if l.Format == Zap || l.Format == Klog || l.Format == Structured { // a JSON line
 			break
 		}
+	}
+	if len(s) > MaxLength {
+		s = redact.Text(s)
 	}
 	if len(s) > MaxLength { // an error chain ends with its cause
 		s = strings.ToValidUTF8(s[:MaxLength/2]+"…"+s[len(s)-MaxLength/2+len("…"):], "")

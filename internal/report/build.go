@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/command"
 	"github.com/ktriage/ktriage/internal/diagnose"
 	"github.com/ktriage/ktriage/internal/origin"
@@ -95,6 +96,7 @@ func New(r Run) *Report {
 		rep.Totals.add(f.Status)
 	}
 	rep.Components = summarize(rep.Findings, instances)
+	rep = redact.Value(rep) // for what is in no finding: origins, the timeline, vitals
 	rep.connect(r.Connection)
 	return rep
 }

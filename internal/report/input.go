@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/report/vitals"
 )
 
@@ -36,6 +37,7 @@ func (s Skipped) String() string { return s.File + ": " + s.Reason }
 
 // SetInput adds the files to a finished report.
 func (r *Report) SetInput(in Input) {
+	in = redact.Value(in)
 	r.Input = &in
 	if in.Incomplete && r.Status.Severity() < checks.Unknown.Severity() {
 		r.Status = checks.Unknown
@@ -44,6 +46,7 @@ func (r *Report) SetInput(in Input) {
 
 // Unreadable is the report of a run that could read none of its input.
 func Unreadable(version, source string, at time.Time, skipped []Skipped) *Report {
+	source, skipped = redact.Text(source), redact.Value(skipped)
 	return &Report{
 		SchemaVersion: SchemaVersion, Tool: Tool{version}, Source: source, StartedAt: at.UTC(), Status: checks.Unknown,
 		Cluster: Cluster{Mode: "nothing", Distribution: "unknown", Reached: []Reached{}},

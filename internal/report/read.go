@@ -11,6 +11,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/redact"
 )
 
 // maxRead bounds a saved report, which is held in memory. One of five thousand
@@ -59,7 +60,7 @@ func Read(in io.Reader) (*Report, error) {
 	if err := r.mend(); err != nil {
 		return nil, fmt.Errorf("read report: %w", err)
 	}
-	return &r, nil
+	return redact.Value(&r), nil // older versions redacted nothing
 }
 
 // mend fills in what New always sets, and refuses what it never makes.

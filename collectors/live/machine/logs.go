@@ -145,7 +145,32 @@ func (s *Source) end(path string, most int64) ([]byte, error) {
 	if i := bytes.IndexByte(b, '\n'); cut && i >= 0 {
 		b = b[i+1:]
 	}
-	return b, err
+	return rejoin(b), err
+}
+
+// rejoin joins the pieces of the lines that a CRI runtime split, perhaps within a secret.
+func rejoin(log []byte) []byte {
+	if !bytes.Contains(log, []byte(" stderr P ")) && !bytes.Contains(log, []byte(" stdout P ")) {
+		return log
+	}
+	var out []byte
+	begun := map[string][]byte{} // by stream
+	for line := range bytes.Lines(log) {
+		f := bytes.SplitN(line, []byte(" "), 4) // time, stream, P or F, text
+		if len(f) < 4 || string(f[1]) != "stderr" && string(f[1]) != "stdout" {
+			out = append(out, line...)
+			continue
+		}
+		stream := string(f[1])
+		if begun[stream] == nil {
+			begun[stream] = slices.Concat(f[0], []byte(" "+stream+" F "))
+		}
+		begun[stream] = append(begun[stream], bytes.TrimSuffix(f[3], []byte("\n"))...)
+		if string(f[2]) != "P" {
+			out, begun[stream] = append(append(out, begun[stream]...), '\n'), nil
+		}
+	}
+	return slices.Concat(out, bytes.Join([][]byte{begun["stdout"], begun["stderr"]}, []byte("\n")))
 }
 
 // LastLines returns the end of the log of a static pod's latest run; it is empty if there is none.

@@ -16,6 +16,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/certificates"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/staticetcd/unfinished"
 )
 
@@ -110,6 +111,7 @@ func (s *Source) manifests(n *host.Node) {
 			continue
 		}
 		m := host.ParseManifest(path, b)
+		m.Args = redact.Args(m.Args) // as those of its process, with which they are compared
 		if st != nil {
 			m.Modified = st.ModTime().UTC()
 		}
@@ -171,7 +173,7 @@ func (s *Source) processes(n *host.Node) {
 		if !ok {
 			continue
 		}
-		p := host.Process{PID: pid, Role: role, Args: args, State: state}
+		p := host.Process{PID: pid, Role: role, Args: keptArgs(role, args), State: state}
 		if !boot.IsZero() {
 			p.Started = boot.Add(time.Duration(start) * time.Second / ticks).UTC()
 		}

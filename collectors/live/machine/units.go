@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/journal"
 	"github.com/ktriage/ktriage/collectors/lastwords"
 	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/collectors/redact"
 )
 
 // The places of the journal, and of those who write its lines, or their own, to
@@ -84,7 +85,7 @@ func asWritten(b []byte, most int) []string {
 	for line := range bytes.Lines(b) {
 		out = append(out, lastwords.CutLine(strings.TrimRight(string(line), "\r\n")))
 	}
-	return out[max(0, len(out)-most):]
+	return redact.Lines(out)[max(0, len(out)-most):]
 }
 
 func (s *Source) journal(r host.Role, unit string, most int) (host.Tail, error) {
@@ -136,7 +137,7 @@ func (s *Source) journal(r host.Role, unit string, most int) (host.Tail, error) 
 		for _, l := range lines {
 			older = append(older, lastwords.CutLine(l.Text))
 		}
-		t.Lines = append(older, t.Lines...)
+		t.Lines = append(redact.Lines(older), t.Lines...)
 		if len(t.Lines) >= most {
 			t.Lines = t.Lines[len(t.Lines)-most:]
 			break

@@ -11,6 +11,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/config/expr"
 )
 
@@ -140,6 +141,7 @@ func tell(u checks.Unit, x float64) string {
 func oneLine(s string) string { return strings.Join(strings.Fields(s), " ") }
 
 func cut(s string, most int) string {
+	s = redact.Text(s)
 	rs := []rune(s)
 	if len(rs) <= most {
 		return s

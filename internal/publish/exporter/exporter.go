@@ -10,12 +10,14 @@ package exporter
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"sync"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/render"
 	"github.com/ktriage/ktriage/internal/render/html"
 	"github.com/ktriage/ktriage/internal/render/prometheus"
@@ -86,7 +88,7 @@ func (e *Exporter) Ended(r *report.Report, err error) {
 	defer e.mu.Unlock()
 	if err != nil {
 		e.failed++
-		e.why = err
+		e.why = errors.New(redact.Text(err.Error()))
 		return
 	}
 	e.last = &look{began: e.began, rep: r, json: b.Bytes(), past: e.past}

@@ -1,24 +1,27 @@
-package capture
+package redact
 
 import (
 	"bytes"
 	"encoding/base64"
+	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/internal/lazyregexp"
 )
 
-// withoutKeys returns what is to be written, with the private keys in it masked:
+// WithoutKeys returns b with the private keys in it masked:
 // what a user sends on is to hold none, even where somebody pasted one into a
 // place for certificates, such as the caBundle of a webhook. Blocks of PEM are
 // found as they are, as part of a JSON string, and within base64, as JSON has
 // bytes. Masks are as long as what they cover, so that the body stays what it is:
 // protobuf with its lengths, JSON, and PEM that can be read.
-func withoutKeys(b []byte) []byte {
+func WithoutKeys(b []byte) []byte {
 	if !mayHoldKey(b) {
 		return b
 	}
 	b = bytes.Clone(b)
 	maskKeys(b)
+	maskHeadless(b)
 	maskEncoded(b)
 	return b
 }
@@ -28,11 +31,11 @@ const keyName = "PRIVATE KEY"
 
 // encodedNames are what it becomes in base64, by where it begins within a group
 // of three bytes; without the characters that depend on what stands beside it.
-var encodedNames = func() (out [][]byte) {
+var encodedNames = func() (out []string) {
 	for before := range 3 {
 		s := base64.StdEncoding.EncodeToString(append(make([]byte, before), keyName...))
 		first := []int{0, 2, 3}[before]
-		out = append(out, []byte(s[first:(before+len(keyName))/3*4]))
+		out = append(out, s[first:(before+len(keyName))/3*4])
 	}
 	return out
 }()
@@ -44,11 +47,20 @@ func mayHoldKey(b []byte) bool {
 	}
 	joined := inOneLine(b) // base64 may be broken into lines
 	for _, name := range encodedNames {
-		if bytes.Contains(joined, name) {
+		if bytes.Contains(joined, []byte(name)) {
 			return true
 		}
 	}
 	return false
+}
+
+// namesKey is mayHoldKey without an allocation, for a text that is usually one line.
+func namesKey(s string) bool {
+	const shortest = len("-----END PRIVATE KEY-----")
+	if len(s) < shortest {
+		return false
+	}
+	return strings.Contains(s, keyName) || slices.ContainsFunc(encodedNames, func(name string) bool { return strings.Contains(s, name) })
 }
 
 // inOneLine leaves out the ends of lines, those in strings of JSON, too.
@@ -98,6 +110,41 @@ func maskKeys(b []byte) (found bool) {
 				i = len(b)
 			}
 		}
+	}
+}
+
+var keyTail = lazyregexp.New(`-----END [A-Z0-9 ]{0,40}PRIVATE KEY`)
+
+// maskHeadless masks, in place, the lines before the last line of each private key. The
+// end of a log or a termination message may lack the first line, or have a header on each.
+func maskHeadless(b []byte) {
+	const (
+		reach = 16 << 10 // an RSA key of 4096 bits, with a header on each line
+		width = 40       // PEM has 64 characters per line
+	)
+	done := 0
+	for _, at := range keyTail().FindAllIndex(b, -1) {
+		from := max(done, at[0]-reach)
+		if i := bytes.LastIndex(b[from:at[0]], []byte("-----")); i >= 0 {
+			from += i
+		} else if from > done { // not in the middle of an escape sequence
+			from += max(0, bytes.IndexAny(b[from:at[0]], " \n\""))
+		}
+		s := string(b[from:at[0]])
+		for i := 0; i < len(s); {
+			if s[i] == '\\' {
+				i = afterBackslashes(s, i)
+				continue
+			}
+			end := skip(s, i, isBase64)
+			run := strings.TrimRight(s[i:end], "=")
+			last := len(run) > 0 && skipSpace(s, end) == len(s) && (end-i)%4 == 0
+			if last || len(run) >= width && some(run, isUpper) && breaks(s, end) {
+				copy(b[from+i:], strings.Repeat("x", len(run)))
+			}
+			i = max(end, i+1)
+		}
+		done = at[1]
 	}
 }
 

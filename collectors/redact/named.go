@@ -1,0 +1,255 @@
+package redact
+
+import (
+	"slices"
+	"strings"
+)
+
+// A binding is how a value follows its name, from the least certain to the most.
+type binding int
+
+const (
+	unbound  binding = iota
+	prose            // token X
+	colon            // token: X, which may be a link of an error chain
+	argument         // --token X
+	assigned         // token=X, "token": "X", or a name and a value field
+)
+
+// named finds the value of the word s[from:to], if that is the name of a secret.
+func named(s string, from, to int) span {
+	name := s[from:to]
+	c := classify(name)
+	if c == harmless {
+		if name == "argument" {
+			return rejectedArgument(s, to)
+		}
+		return span{}
+	}
+	how, at := bind(s, from, to)
+	if how == unbound {
+		return span{}
+	}
+	start, end, quoted := valueAt(s, at, how == assigned && quoteLength(s, to) > 0)
+	if !quoted && byteAt(s, from-1) == 0 && name[0] == '-' { // an argument, which may hold spaces
+		end = skip(s, start, func(c byte) bool { return c != 0 && c != '\n' })
+	}
+	if c == authorization {
+		return credentials(s, start, end, quoted)
+	}
+	if start >= end {
+		return span{}
+	}
+	v := s[start:end]
+	if isPlaceholder(v) || isPath(v) || isFileName(v) || slices.Contains(notValues, strings.ToLower(strings.TrimRight(v, ".:"))) {
+		return span{}
+	}
+	if how == argument && (v[0] == '-' || v == "|" || v == ">" || all(v, isVariable) && !some(v, isDigit)) { // the command goes on, or usage text
+		return span{}
+	}
+	if how == colon && (quoted || standsAlone(s, from, end)) && (c == password || all(name, isVariable)) {
+		how = assigned
+	}
+	if how <= colon && len(v) < 16 && byteAt(s, end) == ':' { // a link of an error chain
+		return span{}
+	}
+	var secret bool
+	kind := Password
+	switch c {
+	case password:
+		secret = how >= argument && (len(v) >= 4 || name[0] == '-') ||
+			how == colon && len(v) >= 6 && looksGenerated(v) && !isLocation(v) && !hasSuffixFold(name, "pass") ||
+			how == prose && strings.EqualFold(name, "password") && (quoted || len(v) >= 8 && looksGenerated(v) && !isLocation(v))
+	case token:
+		if strings.HasPrefix(s[start:], "jwt,") { // etcd's --auth-token
+			break
+		}
+		if hasSuffixFold(name, "token") {
+			kind = Token
+		}
+		secret = how >= argument && (name[0] == '-' || len(v) >= 4 && !isSetting(v)) ||
+			how == colon && len(v) >= 8 && looksGenerated(v) && !isLocation(v) && (len(v) >= 16 || !strings.ContainsAny(v, "-./")) ||
+			how == prose && strings.EqualFold(name, "token") && len(v) >= 16 && looksGenerated(v) && !isObjectName(v) && all(v, isBase64URL)
+	case secretOrName:
+		secret = how >= colon && len(v) >= 8 && looksGenerated(v) && !isObjectName(v) && !isLocation(v) && !strings.ContainsAny(v, " :(")
+	case bearer:
+		kind, secret = Token, how == prose && (len(v) >= 16 || len(v) >= 8 && looksGenerated(v)) && !isLocation(v) && !strings.Contains(v, `="`)
+	case cookie:
+		if !quoted {
+			end = skip(s, start, func(c byte) bool { return c >= ' ' && c != '"' && c != '\\' && c != '\'' })
+		}
+		kind, secret = Token, how >= colon && strings.Contains(v, "=")
+	case login:
+		user, pw, _ := strings.Cut(v, ":")
+		start += len(user) + 1
+		secret = how >= argument && pw != "" && !isPlaceholder(pw) && takesPassword(name, user, lineBefore(s, from, 1000))
+	}
+	if !secret {
+		return span{}
+	}
+	return span{start, end, kind}
+}
+
+// takesPassword tells etcdctl --user root:PASSWORD from kubectl --user system:admin.
+func takesPassword(flag, user, before string) bool {
+	program := max(strings.LastIndex(before, "etcdctl"), strings.LastIndex(before, "curl "))
+	return flag == "--etcd-user" || flag == "ETCDCTL_USER" || flag == "--user" && user == "root" ||
+		program > strings.LastIndex(before, "kubectl")
+}
+
+// isSetting reports whether a value is a quantity or a time, which JSON decoders parse.
+func isSetting(v string) bool {
+	n := skip(v, 0, isDigit)
+	return n > 0 && n < 8 && (len(v)-n <= 2 || n == 4 && len(v) >= 20 && v[4] == '-' && v[10] == 'T')
+}
+
+// isLocation reports whether a value is a URL or a source line.
+func isLocation(v string) bool {
+	return strings.Contains(v, "://") || strings.Contains(v, ".go:")
+}
+
+// standsAlone reports whether s[from:to] is a line of its own, as a YAML field is.
+func standsAlone(s string, from, to int) bool {
+	before := strings.TrimRight(lineBefore(s, from, 100), " -")
+	starts := before == "" || strings.HasSuffix(before, `\n`)
+	return starts && (byteAt(s, to) == '\n' || byteAt(s, to) == '\r' || strings.HasPrefix(s[to:], `\n`))
+}
+
+// bind returns how the name s[from:to] is followed by a value, and where that starts.
+func bind(s string, from, to int) (binding, int) {
+	if at := valueField(s, from, to); at > 0 {
+		return assigned, at
+	}
+	isFlag := s[from] == '-'
+	i := to
+	if strings.HasPrefix(s[i:], "\x1b[0m") { // logrus colours its keys
+		i += len("\x1b[0m")
+	}
+	quote := quoteLength(s, i)
+	at := skip(s, i+quote, isBlank)
+	switch c := byteAt(s, at); {
+	case c == '=' && byteAt(s, at+1) == '>':
+		return assigned, skip(s, at+2, isBlank)
+	case c == '=' && byteAt(s, at+1) == '=':
+		return unbound, 0
+	case c == '=' && at > i:
+		return assigned, skip(s, at+1, isBlank)
+	case c == '=':
+		return assigned, at + 1
+	case c == ':' && quote > 0:
+		// Without a quote follows a number, or the next link of `secret "a-token": error`.
+		if at = skip(s, at+1, isBlank); byteAt(s, at) == '[' {
+			at++
+		}
+		if quoteLength(s, at) > 0 {
+			return assigned, at
+		}
+	case c == ':' && at == i && byteAt(s, from-1) != '/' && (byteAt(s, from-1) != ':' || isBlank(byteAt(s, at+1))):
+		if at = skip(s, at+1, isBlank); byteAt(s, at) == '[' { // Go's http.Header
+			at++
+		}
+		return colon, at
+	case c == ',' && quote > 0 && isFlag: // in a JSON array
+		at = skipSpace(s, at+1)
+		if _, end, quoted := valueAt(s, at, true); quoted && byteAt(s, end+quote) != ':' { // not the next key
+			return argument, at
+		}
+	case quote > 0:
+		if isFlag && at > i+quote && quoteLength(s, at) > 0 { // Go's %q of a slice
+			return argument, at
+		}
+	case isFlag && c == 0:
+		return argument, at + 1
+	case isFlag:
+		if at = skipSpace(s, i); strings.HasPrefix(s[at:], "- ") { // in a YAML list
+			at += 2
+		} else if at > skip(s, i, isBlank) && byteAt(s, skip(s, i, isBlank)) != '\\' { // the line ends
+			break
+		}
+		if at > i {
+			return argument, at
+		}
+	case at == i+1:
+		return prose, at
+	}
+	return unbound, 0
+}
+
+// skipSpace skips white space, escaped or not, and a shell's line continuations.
+func skipSpace(s string, i int) int {
+	for i < len(s) {
+		switch next := skip(s, i, isBackslash); {
+		case next > i && strings.IndexByte("nrt\n", byteAt(s, next)) >= 0 && next < len(s):
+			i = next + 1
+		case isBlank(s[i]) || s[i] == '\n' || s[i] == '\r':
+			i++
+		default:
+			return i
+		}
+	}
+	return i
+}
+
+// valueField returns where the value starts if s[from:to] is the name of an EnvVar or
+// an HTTP header, in JSON, YAML or Go's syntax, and otherwise 0.
+func valueField(s string, from, to int) int {
+	i := to + quoteLength(s, to)
+	if byteAt(s, i) == ',' {
+		i++
+	}
+	i = skipSpace(s, i)
+	if i += quoteLength(s, i); !hasPrefixFold(s[i:], "value") {
+		return 0
+	}
+	i += len("value")
+	quote := quoteLength(s, i)
+	if i += quote; byteAt(s, i) != ':' || !hasSuffixFold(strings.TrimRight(lineBefore(s, from, 32), ` \"':`), "name") {
+		return 0
+	}
+	if i = skip(s, i+1, isBlank); quote > 0 && quoteLength(s, i) == 0 {
+		return 0
+	}
+	return i
+}
+
+// credentials finds what follows the scheme of an Authorization header whose value is s[from:to].
+func credentials(s string, from, to int, quoted bool) span {
+	scheme := skip(s, from, isBase64URL)
+	known := slices.Contains([]string{"basic", "bearer", "token", "negotiate", "ntlm", "apikey"}, strings.ToLower(s[from:scheme]))
+	if known && byteAt(s, scheme) == ' ' {
+		if from = skip(s, scheme, isBlank); !quoted {
+			to = bareEnd(s, from)
+		}
+	} else {
+		known = false
+	}
+	if from >= to {
+		return span{}
+	}
+	v := s[from:to]
+	if isPlaceholder(v) || len(v) < 8 || strings.Contains(v, " ") || isLocation(v) ||
+		!(known && (len(v) >= 16 || some(v[1:], isUpper)) || looksGenerated(v) && (known || len(v) >= 16)) {
+		return span{}
+	}
+	return span{from, to, Token}
+}
+
+// rejectedArgument finds the value in pflag's `invalid argument "X" for "--token" flag`.
+func rejectedArgument(s string, after int) span {
+	from, to, quoted := valueAt(s, skip(s, after, isBlank), false)
+	if !quoted || from == to || isPlaceholder(s[from:to]) || isPath(s[from:to]) {
+		return span{}
+	}
+	i := to + quoteLength(s, to)
+	if !strings.HasPrefix(s[i:], " for ") {
+		return span{}
+	}
+	start, end, _ := valueAt(s, i+len(" for "), false)
+	switch classify(s[start:end]) {
+	case password:
+		return span{from, to, Password}
+	case token:
+		return span{from, to, Token}
+	}
+	return span{}
+}

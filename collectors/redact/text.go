@@ -1,0 +1,144 @@
+package redact
+
+import (
+	"slices"
+	"strings"
+)
+
+// standInPrefix starts every stand-in for a token or a password.
+const standInPrefix = "redacted-"
+
+// Text returns s with its private keys masked, and "redacted-token" or
+// "redacted-password" in place of its credentials. It allocates only if it finds one.
+//
+// Call it before shortening or splitting a text: half a secret is not recognised.
+func Text(s string) string {
+	if namesKey(s) {
+		s = string(WithoutKeys([]byte(s)))
+	}
+	return replace(s, func(k Kind, _ string) string { return standInPrefix + string(k) })
+}
+
+// Args is Text for a command line, in which a flag and its value may be two
+// arguments. It returns args itself if they hold no secret.
+func Args(args []string) []string {
+	if slices.ContainsFunc(args, func(a string) bool { return strings.Contains(a, "\x00") }) {
+		args = slices.Clone(args)
+		for i, a := range args {
+			args[i] = strings.ReplaceAll(a, "\x00", " ")
+		}
+	}
+	line := "\x00" + strings.Join(args, "\x00")
+	if clean := Text(line); clean != line {
+		return strings.Split(clean[1:], "\x00")
+	}
+	return args
+}
+
+// Lines is Text for consecutive lines, which a private key or a YAML field may span.
+// It returns lines itself if they hold no secret.
+func Lines(lines []string) []string {
+	text := strings.Join(lines, "\n")
+	if clean := Text(text); clean != text {
+		return strings.Split(clean, "\n")
+	}
+	return lines
+}
+
+// HasStandIn reports whether a part of s was redacted. Such a command cannot be run.
+func HasStandIn(s string) bool {
+	return strings.Contains(s, standInPrefix+string(Token)) || strings.Contains(s, standInPrefix+string(Password))
+}
+
+// A span is where a text holds a secret. The zero value is none.
+type span struct {
+	from, to int
+	kind     Kind
+}
+
+// replace substitutes standIn's result for each credential.
+func replace(s string, standIn func(k Kind, value string) string) string {
+	spans := find(s)
+	if len(spans) == 0 {
+		return s
+	}
+	spans = append(spans, repeats(s, spans)...)
+	slices.SortStableFunc(spans, func(a, b span) int { return a.from - b.from })
+	var b strings.Builder
+	done := 0
+	for _, p := range spans {
+		if p.from >= done {
+			b.WriteString(s[done:p.from])
+			b.WriteString(standIn(p.kind, s[p.from:p.to]))
+		}
+		done = max(done, p.to)
+	}
+	b.WriteString(s[done:])
+	return b.String()
+}
+
+// find returns the credentials of a text, in order. It reads each word once and
+// uses no regular expression, because it runs on every log line that is kept.
+func find(s string) (spans []span) {
+	for i := 0; i < len(s); {
+		var found span
+		next := i + 1
+		switch c := s[i]; {
+		case isName(c):
+			for next < len(s) && nameBytes[s[next]] {
+				next++
+			}
+			if !isDigit(c) || isLetter(s[next-1]) || next-i > len("255.255.255.255") { // not a number or an address
+				if found = prefixed(s, i, next); found.kind == "" {
+					found = named(s, i, next)
+				}
+			}
+		case c == '\\':
+			next = afterBackslashes(s, i)
+		case c == ':':
+			found = inURL(s, i)
+		case c == '@':
+			found = inDSN(s, i)
+		}
+		if found.kind != "" {
+			spans, next = append(spans, found), max(next, found.to)
+		}
+		i = next
+	}
+	return spans
+}
+
+// repeats finds the secrets again in their surroundings, where an error message may
+// quote them without their name.
+func repeats(s string, spans []span) (more []span) {
+	const reach, shortest = 1000, 8
+	for _, p := range spans {
+		value := s[p.from:p.to]
+		if len(value) < shortest || len(value) > reach || !looksGenerated(value) || !all(value, isBase64URL) {
+			continue
+		}
+		for at, end := max(0, p.from-reach), min(len(s), p.to+reach); ; at += len(value) {
+			n := strings.Index(s[at:end], value)
+			if n < 0 {
+				break
+			}
+			at += n
+			if before := byteAt(s, at-1); at != p.from && !isName(before) && before != '\\' && !isAlnum(byteAt(s, at+len(value))) {
+				more = append(more, span{at, at + len(value), p.kind})
+			}
+		}
+	}
+	return more
+}
+
+// afterBackslashes skips an escape sequence, however often it was escaped again.
+func afterBackslashes(s string, i int) int {
+	i = skip(s, i, isBackslash)
+	switch c := byteAt(s, i); {
+	case c == 'u' && skip(s[:min(len(s), i+5)], i+1, isHex) == i+5:
+		return i + 5
+	case strings.IndexByte("bfnrt", c) >= 0:
+		return i + 1
+	}
+	return i
+}

@@ -1,0 +1,155 @@
+package redact
+
+import (
+	"reflect"
+	"slices"
+	"sync"
+)
+
+// Value returns v with Text applied to every string that its exported fields lead to.
+// It copies what it changes, so v may share memory with others. v must have no cycle.
+func Value[T any](v T) T { return walk(v, everything) }
+
+// Messages is Value for the fields named Message or Note, the free text of Kubernetes
+// objects. It skips all else, and so is cheap enough for every object of a list.
+func Messages[T any](v T) T { return walk(v, messages) }
+
+// A scope says which strings are redacted.
+type scope int
+
+const (
+	everything scope = iota
+	messages
+)
+
+func walk[T any](v T, in scope) T {
+	if clean, changed := in.redact(reflect.ValueOf(&v).Elem()); changed {
+		return clean.Interface().(T)
+	}
+	return v
+}
+
+// redact returns a changed copy of v, or false.
+func (in scope) redact(v reflect.Value) (out reflect.Value, changed bool) {
+	// own makes out a shallow copy of v, once.
+	own := func() {
+		if changed {
+			return
+		}
+		changed, out = true, reflect.New(v.Type()).Elem()
+		out.Set(v)
+		if v.Kind() == reflect.Slice {
+			out.Set(reflect.AppendSlice(reflect.Zero(v.Type()), v))
+		}
+	}
+	switch v.Kind() {
+	case reflect.String:
+		if s := Text(v.String()); s != v.String() {
+			own()
+			out.SetString(s)
+		}
+	case reflect.Pointer, reflect.Interface:
+		if v.IsNil() {
+			break
+		}
+		if clean, ok := in.redact(v.Elem()); ok {
+			if own(); v.Kind() == reflect.Pointer {
+				clean = clean.Addr()
+			}
+			out.Set(clean)
+		}
+	case reflect.Struct:
+		for _, f := range in.fields(v.Type()) {
+			if clean, ok := f.in.redact(v.FieldByIndex(f.index)); ok {
+				own()
+				out.FieldByIndex(f.index).Set(clean)
+			}
+		}
+	case reflect.Slice, reflect.Array:
+		if !in.reaches(v.Type().Elem(), nil) {
+			break
+		}
+		for i := range v.Len() {
+			if clean, ok := in.redact(v.Index(i)); ok {
+				own()
+				out.Index(i).Set(clean)
+			}
+		}
+	case reflect.Map:
+		return in.redactMap(v)
+	}
+	return out, changed
+}
+
+func (in scope) redactMap(v reflect.Value) (out reflect.Value, changed bool) {
+	if v.Len() == 0 {
+		return v, false
+	}
+	out = reflect.New(v.Type()).Elem()
+	out.Set(reflect.MakeMapWithSize(v.Type(), v.Len()))
+	for key, value := range v.Seq2() {
+		if clean, ok := in.redact(key); ok {
+			key, changed = clean, true
+		}
+		if clean, ok := in.redact(value); ok {
+			value, changed = clean, true
+		}
+		out.SetMapIndex(key, value)
+	}
+	return out, changed
+}
+
+// A field is one of a struct that can lead to a string in scope.
+type field struct {
+	index []int
+	in    scope
+}
+
+// fieldCaches map struct types to their fields, per scope.
+var fieldCaches [messages + 1]sync.Map
+
+func (in scope) fields(t reflect.Type) []field {
+	if known, ok := fieldCaches[in].Load(t); ok {
+		return known.([]field)
+	}
+	fields := in.findFields(t, nil)
+	fieldCaches[in].Store(t, fields)
+	return fields
+}
+
+// findFields takes the types that enclose t, to end at a recursive one.
+func (in scope) findFields(t reflect.Type, outer []reflect.Type) (fields []field) {
+	outer = append(outer, t)
+	for i := range t.NumField() {
+		switch f := t.Field(i); {
+		case !f.IsExported() && f.Anonymous && f.Type.Kind() == reflect.Struct:
+			for _, promoted := range in.findFields(f.Type, outer) {
+				fields = append(fields, field{append([]int{i}, promoted.index...), promoted.in})
+			}
+		case !f.IsExported():
+		case f.Name == "Message" || f.Name == "Note":
+			fields = append(fields, field{f.Index, everything})
+		case in.reaches(f.Type, outer):
+			fields = append(fields, field{f.Index, in})
+		}
+	}
+	return fields
+}
+
+// reaches reports whether a value of type t can hold a string in scope.
+func (in scope) reaches(t reflect.Type, outer []reflect.Type) bool {
+	switch t.Kind() {
+	case reflect.String, reflect.Map:
+		return in == everything
+	case reflect.Interface:
+		return true
+	case reflect.Pointer, reflect.Slice, reflect.Array:
+		return in.reaches(t.Elem(), outer)
+	case reflect.Struct:
+		if outer == nil {
+			return len(in.fields(t)) > 0
+		}
+		return slices.Contains(outer, t) || len(in.findFields(t, outer)) > 0
+	}
+	return false
+}
