@@ -16,10 +16,18 @@ type problem struct {
 func (p problem) String() string { return p.Check + ": " + p.Summary }
 
 func (n *node) doctor() []problem {
-	var report struct{ Problems []problem }
+	var report struct {
+		Problems []problem
+		Findings []object
+	}
 	out := n.bash("ktriage doctor --node -o json")
 	if err := json.Unmarshal([]byte(out.stdout), &report); err != nil {
 		n.t.Fatalf("doctor on %s: %v\n%s", n.name, err, out.stderr)
+	}
+	for _, f := range report.Findings {
+		if f["check"] == unfinishedCheck {
+			n.t.Logf("%s$ ktriage doctor --node: %s is %v: %v", n.name, unfinishedCheck, f["status"], f["summary"])
+		}
 	}
 	return report.Problems
 }

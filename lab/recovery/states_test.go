@@ -56,6 +56,7 @@ func TestStartingStates(t *testing.T) {
 				}
 			}
 			result = o.recoverAndJudge(o.nodes[s.first])
+			t.Log(result)
 		})
 	}
 }
