@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/checktest"
 	"github.com/ktriage/ktriage/internal/recovery"
 	"github.com/ktriage/ktriage/internal/staticetcd"
@@ -140,5 +141,40 @@ func TestMembershipPlans(t *testing.T) {
 				t.Errorf("got steps %q, want %q", got, tt.steps)
 			}
 		})
+	}
+}
+
+func TestALearnerThatDoesNotAnswerIsExplained(t *testing.T) {
+	g := newGate(&Plan{State: State{ClusterID: "7"}, Subject: &Subject{Name: "cp-2", PeerURLs: []string{"https://10.0.0.12:2380"}}})
+	for want, change := range map[string]func(*staticetcd.Node){
+		"systemctl restart kubelet":    func(n *staticetcd.Node) { n.HasState = false },
+		"has exited":                   nil,
+		"still receiving the database": func(n *staticetcd.Node) { n.Running = true },
+		"cannot start: unknown flag":   func(n *staticetcd.Node) { n.Obstacles = []string{"unknown flag"} },
+	} {
+		guard := []*checks.Check{g.caughtUp()}
+		if got := checks.Run(snapshot(t, deadSecond(change), checks.Facts(guard)...), guard); !strings.Contains(got[0].Summary, want) {
+			t.Errorf("got %q, want %q", got[0].Summary, want)
+		}
+	}
+}
+
+func TestAStepThatWaitsSaysWhatFor(t *testing.T) {
+	p, f := planOf(t)
+	until := f.now.Add(time.Duration(p.Options.Settle) + 40*time.Second)
+	f.bad = func(f *fake, id checks.ID) checks.Status {
+		if id == shrunkID && f.now.Before(until) {
+			return checks.Warning
+		}
+		return checks.OK
+	}
+	var said []string
+	r := f.run(p)
+	r.Say = func(format string, a ...any) { said = append(said, fmt.Sprintf(format, a...)) }
+	if err := r.Apply(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if got := strings.Count(strings.Join(said, "\n"), "step 1 is waiting: "+shrunkID); got != 3 {
+		t.Errorf("got %d reminders in 40s, want 3: %q", got, said)
 	}
 }

@@ -239,6 +239,14 @@ func TestEtcdThatIsNotThere(t *testing.T) {
 		_, _, gap := fetch(t, s, collectors.Request{Verb: collectors.Call, URL: "etcd://" + strings.TrimPrefix(plain.URL, "http://") + "/maintenance/status"})
 		wantGap(t, gap, collectors.Unreachable)
 	})
+	t.Run("it accepts and sends nothing, as after a start without quorum", func(t *testing.T) {
+		for range 5 { // gRPC's connect deadline races with ours
+			addr := muteAddr(t)
+			s := newSource(t, Config{Etcd: EtcdFlags{Endpoints: []string{"http://" + addr}}, RequestTimeout: 100 * time.Millisecond})
+			_, _, gap := fetch(t, s, collectors.Request{Verb: collectors.Call, URL: "etcd://" + addr + "/maintenance/status"})
+			wantGap(t, gap, collectors.Timeout)
+		}
+	})
 	t.Run("the run is stopped", func(t *testing.T) {
 		s := newSource(t, Config{Etcd: flags})
 		ctx, cancel := context.WithCancel(t.Context())

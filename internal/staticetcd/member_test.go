@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 )
 
 const manifest = `apiVersion: v1
@@ -53,6 +54,19 @@ func TestParseRejects(t *testing.T) {
 	} {
 		if _, err := Parse([]byte(strings.Replace(manifest, tt.old, tt.new, 1))); !strings.Contains(fmt.Sprint(err), tt.want) {
 			t.Errorf("%q: got %v, want %q", tt.new, err, tt.want)
+		}
+	}
+}
+
+func TestRejoinLetsTheLearnerCopy(t *testing.T) {
+	for probe, want := range map[string]string{
+		"{periodSeconds: 10, failureThreshold: 24}":  "failureThreshold: 61\n",
+		"{periodSeconds: 10, failureThreshold: 100}": "failureThreshold: 100\n",
+		"{periodSeconds: 2}":                         "failureThreshold: 301\n",
+	} {
+		out, err := Rejoin([]byte(strings.Replace(manifest, "image: etcd", "image: etcd\n    startupProbe: "+probe, 1)), "", "now", 10*time.Minute)
+		if err != nil || !strings.Contains(string(out), want) {
+			t.Errorf("%s: want %q in %s, %v", probe, want, out, err)
 		}
 	}
 }

@@ -36,6 +36,8 @@ func TestObstacles(t *testing.T) {
 		{staticetcd.ManifestDir + "/.etcd.yaml.swp", manifest, ""},
 		{staticetcd.Manifest + ".bak", manifest, "also defines the etcd pod"},
 		{"/etcd/peer.crt", certificate(-time.Hour), "/etcd/peer.crt expired"},
+		{staticetcd.Manifest, strings.Replace(manifest, "--data-dir=/v,", "--data-dir=/v/data, --wal-dir=/v/,", 1), "a volume is mounted at /v,"},
+		{staticetcd.Manifest, strings.Replace(manifest, "--data-dir=/v,", "--data-dir=/v/data, --wal-dir=/v/wal,", 1), ""},
 		{staticetcd.Manifest, strings.Replace(manifest, "peer.crt", "typo.crt", 1), "typo.crt: no such file"},
 	} {
 		root := Root(t.TempDir())
