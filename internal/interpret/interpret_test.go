@@ -58,6 +58,7 @@ func TestExit(t *testing.T) {
 		"bbolt-corrupt":      {"panic: assertion failed: Page expected to be: 3, but self identifies as 9"},
 		"file-missing":       {"exec /usr/bin/kube-apiserver: no such file or directory"},
 		"apiserver-log-cert": {header + "x509: certificate has expired", "F" + header[1:] + "leaderelection lost"},
+		"unknown-flag":       {"flag provided but not defined: -typo", "Usage:", "  a", "  b", "  c", "  d", "  e"},
 		"":                   {survived, "a", "b", "c", "d", "e"},
 	} {
 		if r, ok := Exit("", lines); ok != (want != "") || ok && r.Entry.ID != want {

@@ -21,6 +21,7 @@ const closingLines = 5
 // the process survived counts only if it is among the very last lines, or if the
 // fatal line is a mere symptom such as a timeout.
 func Exit(by Emitter, lines []string) (Result, bool) {
+	lines = withoutUsage(lines)
 	fatal, ok := best(by, lines, func(m Match, _ int) bool { return m.Fatal })
 	switch {
 	case !ok:
@@ -31,6 +32,19 @@ func Exit(by Emitter, lines []string) (Result, bool) {
 		return fatal, true
 	}
 	return best(by, lines, func(m Match, _ int) bool { return m.Fatal || !m.Entry.Has(ExcerptOnly) })
+}
+
+// withoutUsage drops the help text that a program prints after it has rejected its command line.
+func withoutUsage(lines []string) []string {
+	for i, line := range slices.Backward(lines) {
+		if strings.HasPrefix(line, "Usage:") || strings.HasPrefix(line, "Usage of ") {
+			return lines[:i]
+		}
+		if line != "" && line[0] != ' ' && line[0] != '\t' {
+			break
+		}
+	}
+	return lines
 }
 
 // best returns the best-ranked trouble that no later line clears, and among equals the last.

@@ -2,18 +2,25 @@ package maintain
 
 import (
 	"os"
-	"slices"
 
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/collectors/lastwords"
 	"github.com/ktriage/ktriage/collectors/live/machine"
 	"github.com/ktriage/ktriage/internal/interpret"
 	"github.com/ktriage/ktriage/internal/live/etcdnode"
 	"github.com/ktriage/ktriage/internal/staticetcd"
 )
 
-// exitsThatRecur are the reasons for an exit that lie in the manifest or the node, not in the data.
-var exitsThatRecur = []condition.Kind{condition.ConfigInvalid, condition.PortInUse, condition.AddressMissing, condition.ExecFailed}
+// recurs reports whether an exit is due to the command line or the node, and not to the data.
+func recurs(exit interpret.Result) bool {
+	if exit.Entry.ID == "etcd-initial-cluster" { // a replacement rewrites that flag
+		return false
+	}
+	kind, _ := exit.Condition()
+	class := lastwords.Cause(exit.Entry.Class)
+	return class == lastwords.BadFlag || class == lastwords.PortTaken || kind == condition.AddressMissing || kind == condition.ExecFailed
+}
 
 // observeNode inspects the node, and adds etcd's last exit to the obstacles if new data would not prevent it.
 func (s *Session) observeNode() (staticetcd.Node, error) {
@@ -28,10 +35,8 @@ func (s *Session) observeNode() (staticetcd.Node, error) {
 	if len(tail.Lines) == 0 || logErr != nil || manifestErr != nil || log.ModTime().Before(manifest.ModTime()) {
 		return node, nil // the manifest has been edited since
 	}
-	if exit, ok := interpret.Exit(interpret.EmitterNamed(string(host.Etcd)), tail.Lines); ok {
-		if kind, blames := exit.Condition(); slices.Contains(exitsThatRecur, kind) || slices.Contains(exitsThatRecur, blames) {
-			node.Obstacles = append(node.Obstacles, "etcd last exited with: "+exit.Headline())
-		}
+	if exit, ok := interpret.Exit(interpret.Etcd, tail.Lines); ok && recurs(exit) {
+		node.Obstacles = append(node.Obstacles, "etcd last exited with: "+exit.Headline())
 	}
 	return node, nil
 }

@@ -29,6 +29,8 @@ func TestOnlyAnExitThatNewDataWouldNotPreventIsAnObstacle(t *testing.T) {
 		{"port taken", fatal("discovery failed", "listen tcp 10.0.0.1:2380: bind: address already in use"), false, "already in use"},
 		{"address gone", fatal("discovery failed", "listen tcp 10.0.0.1:2380: bind: cannot assign requested address"), false, "cannot assign"},
 		{"damaged WAL", fatal("failed to read WAL, cannot be repaired", "walpb: crc mismatch"), false, ""},
+		{"damaged member list", `panic: couldn't read members from backend: invalid character '\x00' looking for beginning of value`, false, ""},
+		{"wrong --initial-cluster", fatal("discovery failed", "couldn't find local name a in the initial cluster configuration"), false, ""},
 		{"started empty", fatal("discovery failed", "error validating peerURLs {ClusterID:7}: member count is unequal"), false, ""},
 		{"empty, and known to its peers", fatal("discovery failed", "member 8e9e05c52164694d has already been bootstrapped"), false, ""},
 	} {
