@@ -29,6 +29,8 @@ var RecoveryUnfinished = &checks.Check{
 	Run: recoveryUnfinished,
 }
 
+const releaseManifests = "mv -n " + unfinished.HoldingDir + "*/kube-*.yaml " + unfinished.ManifestDir + "/"
+
 // These apply whatever the distribution seems to be: the node's files show that the recovery was begun.
 var (
 	continueReplacement = checks.Remedy{
@@ -42,6 +44,18 @@ var (
 		Command: "ktriage etcd restore-runbook {snapshot}",
 		Risk:    checks.Safe,
 		Effect:  effect.Restore,
+	}
+	startControlPlane = checks.Remedy{
+		Title:   "or, once every restored etcd member is healthy, start the control plane on each node",
+		Command: releaseManifests,
+		Risk:    checks.Disruptive,
+		Effect:  effect.EditManifest,
+	}
+	rejoinLeftOut = checks.Remedy{
+		Title:   "on {node}, once the restored cluster works, join it and start the control plane",
+		Command: "ktriage fix etcd-member-replace --members {node} && " + releaseManifests,
+		Risk:    checks.Disruptive,
+		Effect:  effect.RebuildMember,
 	}
 )
 
@@ -80,10 +94,14 @@ func recoveryUnfinished(p *checks.Pass) {
 
 // continueRecovery makes continuing the only remedy of a finding.
 func continueRecovery(v *checks.Verdict, state *unfinished.State) {
-	remedy := continueReplacement
-	if state.Kind == unfinished.Restore {
-		remedy = continueRestore
-		v.With(snapshotKey, state.Record.Snapshot)
+	switch v.With(snapshotKey, state.Record.Snapshot); {
+	case state.Kind == unfinished.Replacement:
+		v.OnlyRemedy(continueReplacement)
+	case state.Record.Done == unfinished.LeftOut:
+		v.OnlyRemedy(rejoinLeftOut)
+	case state.Record.Done == unfinished.Switched:
+		v.OnlyRemedy(continueRestore, startControlPlane)
+	default:
+		v.OnlyRemedy(continueRestore)
 	}
-	v.OnlyRemedy(remedy)
 }

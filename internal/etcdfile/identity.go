@@ -31,7 +31,8 @@ type Identified struct {
 	Identity
 	// Latest has the last few writes, the newest first.
 	Latest []Write
-	// Bumped says that nothing was written since a restore with --bump-revision.
+	// Bumped says that no key was put since a restore with --bump-revision. Latest then omits the
+	// deletions since, which are those of expiring leases.
 	Bumped bool
 }
 

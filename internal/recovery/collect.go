@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/etcdfile"
 	"github.com/ktriage/ktriage/internal/staticetcd"
+	"github.com/ktriage/ktriage/internal/staticetcd/unfinished"
 )
 
 // FilesURL is the request for Files. Only maintenance sessions answer it. With
@@ -39,11 +40,12 @@ var ownView = viewsFact("recovery.own", nil, func(s *collectors.Snapshot) []stri
 var localFiles = &collectors.Fact[Files]{
 	ID:      "recovery.files",
 	Doc:     "the databases, API server flags and unfinished plan of this node",
-	Needs:   []collectors.Any{ownView},
+	Needs:   []collectors.Any{staticetcd.LocalNode, ownView},
 	Targets: collectors.Single(etcd.Cluster),
 	Ask: func(s *collectors.Snapshot, _ collectors.Target) []collectors.Request {
 		u := FilesURL
-		if own, gap := ownView.One(s); gap == nil && own.Quorum && len(own.Members) > 1 {
+		node, _ := staticetcd.LocalNode.One(s)
+		if own, gap := ownView.One(s); gap == nil && own.Quorum && len(own.Members) > 1 && node.Unfinished.Kind != unfinished.Restore {
 			u += InClusterQuery
 		}
 		return []collectors.Request{{Verb: collectors.Get, URL: u}}

@@ -72,7 +72,7 @@ func (s Survey) checkUnfinished(c Change) *Violation {
 // checkOneCluster demands a cluster with quorum, and that every running member belongs to it.
 func (s Survey) checkOneCluster(c Change) *Violation {
 	working := s.Working()
-	if len(working) == 0 && s.Unasked != nil {
+	if len(s.Views) == 0 && s.Unasked != nil {
 		return violation([]Option{{Why: cmp.Or(s.Unasked.Remedy, "see ktriage doctor")}}, "the state of etcd is not known: %v", s.Unasked)
 	}
 	if len(working) == 0 {

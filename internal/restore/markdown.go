@@ -7,6 +7,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/render/term"
 	"github.com/ktriage/ktriage/internal/staticetcd"
+	"github.com/ktriage/ktriage/internal/staticetcd/unfinished"
 )
 
 // Markdown returns the runbook. Each block is a subshell, so that a failure ends
@@ -25,7 +26,7 @@ func (r *Runbook) Markdown() string {
 	line("- Revision: %d, bumped by %d and marked compacted, so that every watcher relists", r.Snapshot.Revision, r.Bump)
 	line("- Members, from %s: %s", r.MembersFrom, staticetcd.InitialCluster(r.Members))
 	line("- Old data is kept in %s", r.oldData())
-	if r.Continues {
+	if r.Continues && r.Node.Unfinished.Kind == unfinished.Restore {
 		line("- Progress: %s", r.Node.Unfinished.Describe())
 	}
 	for _, w := range r.Warnings {

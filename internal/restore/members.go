@@ -22,7 +22,7 @@ func (r *Runbook) chooseMembers(chosen []string) error {
 	if len(chosen) > 0 {
 		r.MembersFrom = "--members"
 		r.Members, err = pickMembers(known, chosen)
-	} else if record := r.Node.Unfinished.Record; record.SHA256 == r.SHA256 && record.Members != "" {
+	} else if record := r.earlierRestore(); record.SHA256 == r.SHA256 && record.Members != "" {
 		r.MembersFrom, r.Members = "the unfinished restore", staticetcd.ParseInitialCluster(record.Members)
 	} else {
 		r.Members, err = r.currentMembers(known)
@@ -90,6 +90,14 @@ func (r *Runbook) currentMembers(known []staticetcd.Peer) ([]staticetcd.Peer, er
 				Line: "ktriage etcd restore-runbook " + command.Quote(r.Path) + " --members " + command.Quote(strings.Join(entries, ",")),
 			}},
 		}))
+}
+
+// membersFlag makes a runbook for another snapshot leave out the same members.
+func (r *Runbook) membersFlag() string {
+	if len(r.LeftOut) == 0 {
+		return ""
+	}
+	return " --members " + command.Quote(staticetcd.InitialCluster(r.Members))
 }
 
 func pickMembers(known []staticetcd.Peer, chosen []string) (members []staticetcd.Peer, _ error) {

@@ -72,13 +72,22 @@ func New(e Evidence, o Options) (*Runbook, error) {
 	if err := r.chooseMembers(o.Members); err != nil {
 		return nil, err
 	}
-	record := e.Node.Unfinished.Record
+	record := e.earlierRestore()
 	if _, err := time.Parse(staticetcd.StampLayout, record.Stamp); err == nil && record.Bump > 0 &&
 		record.SHA256 == e.SHA256 && record.Members == staticetcd.InitialCluster(r.Members) {
 		r.Continues, r.Stamp, r.Bump = true, record.Stamp, record.Bump
 	}
 	r.addWarnings()
 	return r, nil
+}
+
+// earlierRestore returns the record that a new printout continues. One that is complete on this node
+// counts while the cluster works, for the sake of the other nodes.
+func (e Evidence) earlierRestore() unfinished.Record {
+	if record := e.Node.Unfinished.Record; record.Done != unfinished.Started || len(e.Working()) > 0 {
+		return record
+	}
+	return unfinished.Record{}
 }
 
 // CheckFile makes the checks that need only the snapshot and the node's manifest.
@@ -102,15 +111,21 @@ func (r *Runbook) warn(format string, a ...any) {
 }
 
 func (r *Runbook) addWarnings() {
-	switch working := r.Working(); {
-	case r.Continues:
-	case r.Node.Unfinished.Kind == unfinished.Restore:
+	done := r.earlierRestore().Done
+	switched := r.Continues && (done == unfinished.Switched || done == unfinished.Started)
+	switch {
+	case r.Continues && done == unfinished.Started:
+		r.warn("This restore is complete on this node, and its steps change nothing here. "+
+			"To restore the same snapshot once more, run `rm %s` on every node and print the runbook again.", unfinished.RecordFile)
+	case !r.Continues && r.Node.Unfinished.Kind == unfinished.Restore:
 		r.warn("Another restore is unfinished on this node. This runbook replaces it: start at step 1 on every node.")
-	case len(working) > 0 && (!working[0].Alone() || len(r.Members) == 1) && recovery.Compare(working[0], r.Snapshot) == recovery.Holds:
+	}
+	if working := r.Working(); !switched && len(working) > 0 && (!working[0].Alone() || len(r.Members) == 1) &&
+		recovery.Compare(working[0], r.Snapshot) == recovery.Holds {
 		r.warn("etcd HAS QUORUM, so a restore is needed only to roll data back. " +
 			"For a single dead member, run `ktriage fix etcd-member-replace` on its node.")
 	}
-	if !r.Continues || r.Node.Unfinished.Record.Done == unfinished.Prepared || r.Node.Unfinished.Record.Done == unfinished.Stopped {
+	if !switched && done != unfinished.LeftOut {
 		r.warnOfLosses()
 	}
 	for _, m := range r.LeftOut {
@@ -151,7 +166,7 @@ func (r *Runbook) warnOfLosses() {
 		default:
 			keep := r.RestoreFrom(m)
 			r.warn("%s. The steps stop on %s until you accept the loss. To keep its data, run there: `%s && %s`.",
-				bound.Loss, m.Label(), keep[0].Line, keep[1].Line)
+				bound.Loss, m.Label(), keep[0].Line, keep[1].Line+r.membersFlag())
 		}
 	}
 }

@@ -24,9 +24,14 @@ for db in @DATA@/member/snap/db $(cd @DATA@ && ls -r member.ktriage-*/snap/db 2>
   [ "$discard" != yes ] || break
   [ "${db#/}" != "$db" ] || db=@DATA@/$db
   [ -s "$db" ] || continue
+  rm -f "$work/copy.db"
   cp --reflink=auto "$db" "$work/copy.db" || fail "cannot compare $db; if it is lost, export @DISCARD@=yes"
-  revision=$(run $tool snapshot status -w json "$work/copy.db" 2>/dev/null | sed -n 's/.*"revision":\([0-9]*\).*/\1/p')
-  [ -n "$revision" ] || { echo "$db is not readable, so it is not compared"; break; }
+  status=$(run $tool snapshot status -w json "$work/copy.db" 2>&1) || true
+  revision=$(echo "$status" | sed -n 's/^{"hash":.*"revision":\([0-9]*\).*/\1/p')
+  if [ -z "$revision" ]; then
+    echo "$status" | grep -m1 -E @DAMAGED@ || fail "cannot compare $db; if it is lost, export @DISCARD@=yes: $status"
+    echo "$db is damaged, so it is not compared"; break
+  fi
   [ "$revision" -gt 1 ] || continue
   [ "$revision" -le @UP_TO@ ] || [ "$revision" = @ALSO@ ] || fail "$db has writes that the snapshot may lack (revision $revision)
 @OPTIONS@"
@@ -36,7 +41,7 @@ done
 
 	keepOption = `hint: to keep them, restore this node's data instead:
     on "@LABEL@": cp $(printf '%q %q' "$db" @DATA@/etcd-@LABEL@-$revision.db)
-    on "@LABEL@": ktriage etcd restore-runbook $(printf %q @DATA@/etcd-@LABEL@-$revision.db)
+    on "@LABEL@": ktriage etcd restore-runbook $(printf %q @DATA@/etcd-@LABEL@-$revision.db)"@MEMBERS_FLAG@"
   to give them up, run this and paste the block again (the database is kept as a backup):
     on "@LABEL@": export @DISCARD@=yes`
 
@@ -49,7 +54,8 @@ printf '%s\n' @RECORD_LINES@ "discard=$discard" >@RECORD@
 
 	prepareScript = nodeCheckScript + `! at '[235]' || { echo 'step 1 done'; exit; }
 ` + toolScript + compareScript + `if [ ! -d @STAGED@/member ]; then
-@FETCH@  cp @SNAPSHOT@ "$work/copy.db"
+@FETCH@  rm -f "$work/copy.db"
+  cp @SNAPSHOT@ "$work/copy.db"
   echo "@SHA256@  $work/copy.db" | sha256sum -c
   run $tool snapshot restore "$work/copy.db" --data-dir "$work/data" @SKIP_HASH@\
     --name @NAME@ --initial-advertise-peer-urls @PEER_URLS@ \
@@ -65,7 +71,7 @@ fi
 
 	// holdScript also takes over the manifests that a runbook of an earlier release holds.
 	holdScript = `for f in kube-apiserver.yaml kube-controller-manager.yaml kube-scheduler.yaml etcd.yaml; do
-  [ ! -e @MANIFESTS@/$f ] || mv -b @MANIFESTS@/$f @HELD@/
+  [ ! -e @MANIFESTS@/$f ] || mv -fb @MANIFESTS@/$f @HELD@/
   for earlier in $(ls -r @HELD@-*/$f 2>/dev/null); do
     [ -e @HELD@/$f ] || mv "$earlier" @HELD@/
   done
@@ -77,20 +83,25 @@ retry "etcd and kube-apiserver to stop" stopped
 	stopScript = `! at '[35]' || { echo 'step 2 done'; exit; }
 at '[12]' || fail "step 1 of this printout is not done here"
 [ -d @STAGED@/member ] || fail "step 3 was interrupted here: paste it again"
+! at 2 || [ ! -e @MANIFEST@ ] || sed -i /^discard=/d @RECORD@ # etcd has run again since that consent
 mark 1
 ` + holdScript + toolScript + compareScript + `mark 2`
 
 	leaveOutScript = nodeCheckScript + `! at 5 || { echo 'step 2 done'; exit; }
-mkdir -p @HELD@
-` + holdScript + `[ ! -e @HELD@/etcd.yaml ] || mv -b @HELD@/etcd.yaml @STOPPED@
+@SAME_CA@mkdir -p @HELD@
+` + holdScript + `[ ! -e @HELD@/etcd.yaml ] || mv -fb @HELD@/etcd.yaml @STOPPED@
 ` + toolScript + compareScript + recordScript + `mark L`
+
+	// sameCAScript keeps a block away from another cluster's node that has taken over a former member's address.
+	sameCAScript = `echo "@CA_SHA256@  @CA@" | sha256sum -c --quiet || fail "this node has another cluster CA: leave it alone"
+`
 
 	swapScript = `! at 5 || { echo 'step 3 done'; exit; }
 at '[23]' || fail "step 2 of this printout is not done here"
 @PROBE@if [ -d @STAGED@/member ]; then
   running=$(@RUNNING@)
   [ ! -e @MANIFEST@ ] && [ -z "$running" ] || fail "etcd was started again: repeat step 2 here"
-@SWAP_WAL@  [ ! -e @DATA@/member ] || mv -T --backup=numbered @DATA@/member @OLD_DATA@
+@SWAP_WAL@  [ ! -e @DATA@/member ] || mv -fT --backup=numbered @DATA@/member @OLD_DATA@
   mv -T @STAGED@/member @DATA@/member
   rmdir @STAGED@
 fi
@@ -102,13 +113,15 @@ mark 3
 systemctl restart kubelet`
 
 	probeScript = `for peer in @LEFT_OUT@; do
+  case " ${@GONE@:-} " in *" $peer "*) continue ;; esac
   ! timeout 3 bash -c ": </dev/tcp/$peer" 2>/dev/null ||
-    fail "etcd still listens on $peer and would be a second cluster: paste its block of step 2"
+    fail "etcd still listens on $peer and would be a second cluster: paste its block of step 2.
+If another cluster has that address now, run this and paste the block again: export @GONE@='${@GONE@:-} $peer'"
 done
 `
 
 	swapWALScript = `  if [ -d @STAGED@/member/wal ]; then
-    [ ! -e @WAL@ ] || mv -T --backup=numbered @WAL@ @OLD_WAL@
+    [ ! -e @WAL@ ] || mv -fT --backup=numbered @WAL@ @OLD_WAL@
     mv -T @STAGED@/member/wal @WAL@
   fi
 `

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/internal/etcdfile"
+	"github.com/ktriage/ktriage/internal/recovery"
 	"github.com/ktriage/ktriage/internal/staticetcd"
 	"github.com/ktriage/ktriage/internal/staticetcd/unfinished"
 )
@@ -28,6 +29,7 @@ func newNode(t *testing.T) *node {
 	n.e.Path, n.e.SHA256 = n.dir+"/it's $HOME @DATA@.db", fmt.Sprintf("%x", sha256.Sum256([]byte("100")))
 	n.e.Node.DataDir, n.e.Node.WALDir = n.dir+"/my data", n.dir+"/wal"
 	n.bash(true, `mkdir -p /etc/kubernetes/manifests wal 'my data/member/snap'; printf 90 | tee wal/0 'my data/member/snap/db'; printf 100 >"$0"
+		mkdir /etc/kubernetes/pki; printf %s '`+string(n.e.ClusterCA)+`' >/etc/kubernetes/pki/ca.crt
 		cd /etc/kubernetes/manifests; touch kube-apiserver.yaml
 		echo --initial-advertise-peer-urls=https://a:2380 --data-dir=/var/lib/etcd >etcd.yaml`)
 	return n
@@ -38,7 +40,7 @@ func (n *node) bash(wantOK bool, script string) string {
 	const standIns = `crictl() { :; }; systemctl() { :; }; ktriage() { echo "ktriage $*"; }
 		etcdutl() {
 			case ${2:-} in
-			status) grep -qx '[0-9]*' "$5" && echo "{\"hash\":1,\"revision\":$(cat "$5"),\"totalKey\":1}" ;;
+			status) ! grep -vx '[0-9]*' "$5" && echo "{\"hash\":1,\"revision\":$(cat "$5"),\"totalKey\":1}" ;;
 			restore) mkdir -p "$5"/member/{wal,snap}; printf 1000000100 | tee "$5/member/snap/db" >"$5/member/wal/0" ;;
 			esac
 		}
@@ -178,6 +180,9 @@ func TestNewerDataStopsTheSteps(t *testing.T) {
 func TestLeftOutMember(t *testing.T) {
 	n := newNode(t)
 	r := n.print("b")
+	n.bash(true, "cd /etc/kubernetes/pki; mv ca.crt ours; echo another cluster >ca.crt")
+	n.paste(r, -2)
+	n.bash(true, "test -e "+staticetcd.Manifest+"; cd /etc/kubernetes/pki; mv ours ca.crt")
 	n.paste(r, -7, 2, 2)
 	if s := n.state(); s.Record.Done != unfinished.LeftOut || s.Holds("etcd.yaml") != staticetcd.StoppedManifest || s.Holds("kube-apiserver.yaml") == "" {
 		t.Errorf("got %+v", s)
@@ -197,10 +202,50 @@ func TestNoSwitchWhileALeftOutMemberRuns(t *testing.T) {
 	n := newNode(t)
 	n.e.Snapshot.Members[1].PeerURLs = []string{"https://" + peer.Addr().String()}
 	r := n.print("a")
-	if got := n.paste(r, 1, 2, -3); !strings.Contains(got, "would be a second cluster") {
+	got := n.paste(r, 1, 2, -3)
+	_, reused, _ := strings.Cut(got, "paste the block again: ")
+	if !strings.Contains(got, "would be a second cluster") {
 		t.Errorf("got %s", got)
 	}
+	n.bash(true, reused+r.script(swapScript, n.e.Node.Peer))
 	peer.Close()
 	n.paste(r, 3, 5)
 	n.wantRestored()
+}
+
+func TestOnlyDamageExcusesTheComparison(t *testing.T) {
+	for output, step := range map[string]int{"Error: invalid database": 1, "fatal error: runtime: out of memory": -1} {
+		n := newNode(t)
+		n.bash(true, "echo '"+output+"' >my*/member/snap/db")
+		n.paste(n.print(), step)
+	}
+}
+
+func TestAnAbandonedRestoreIsForgotten(t *testing.T) {
+	n := newNode(t)
+	r := n.print()
+	n.bash(true, discardVariable+"=yes\n"+r.script(prepareScript, n.e.Node.Peer))
+	n.paste(r, 2)
+	n.bash(true, "cd /etc/kubernetes; mv ktriage-restore/*.yaml manifests/; cd -; printf 200 >my*/member/snap/db")
+	if s := n.state(); s.Kind != unfinished.None {
+		t.Errorf("got %+v", s)
+	}
+	n.bash(true, "mv "+staticetcd.Manifest+" "+staticetcd.StoppedManifest)
+	if s := n.state(); s.Kind != unfinished.Replacement || n.print().Continues {
+		t.Errorf("during a later replacement: got %+v", s)
+	}
+	n.bash(true, "mv "+staticetcd.StoppedManifest+" "+staticetcd.Manifest)
+	n.paste(r, -2, -3) // the old consent does not cover the writes since
+}
+
+func TestPrintingAgainWhereTheRestoreIsComplete(t *testing.T) {
+	n := newNode(t)
+	first := n.print()
+	if n.paste(first, 1, 2, 3, 5); n.print().Continues {
+		t.Error("a restore of a cluster that has failed again would change nothing")
+	}
+	n.e.Views = []recovery.View{{ID: "a", Quorum: true, Members: records("a", "b")}}
+	if again := n.print(); again.Stamp != first.Stamp || !strings.Contains(again.Markdown(), "complete on this node") {
+		t.Errorf("the other nodes cannot continue with\n%.900s", again.Markdown())
+	}
 }

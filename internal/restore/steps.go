@@ -1,6 +1,8 @@
 package restore
 
 import (
+	"crypto/sha256"
+	"fmt"
 	"net/url"
 	"path"
 	"regexp"
@@ -40,6 +42,14 @@ var steps = []step{
 // discardVariable, if it is "yes" in the operator's shell, lets the steps replace newer data.
 const discardVariable = "KTRIAGE_DISCARD_LOCAL_WRITES"
 
+// goneVariable lists the addresses of former members that now belong to another cluster.
+const goneVariable = "KTRIAGE_REUSED_ADDRESSES"
+
+// damagedPattern matches what etcdutl and bbolt say about a file that cannot be restored from. Any other
+// failure, such as an OOM kill, says nothing about the data.
+const damagedPattern = `invalid database|integrity check failed|checksum error|version mismatch|file size too small|` +
+	`^panic: |unexpected fault address|cannot (parse|unmarshal)|(nil|cannot get hash of) bucket`
+
 // script returns a script's commands for one member. Every value is quoted and substituted once.
 func (r *Runbook) script(script string, m staticetcd.Peer) string {
 	when := func(condition bool, text string) string {
@@ -57,6 +67,7 @@ func (r *Runbook) script(script string, m staticetcd.Peer) string {
 		"@SWAP_WAL@", when(r.Node.WALDir != "", swapWALScript),
 		"@DISARM@", when(len(r.Snapshot.Alarms) > 0, "retry \"etcd to disarm its alarms\" ctl alarm disarm\n"),
 		"@OPTIONS@", when(bound.Separate, discardOption)+when(!bound.Separate, keepOption),
+		"@SAME_CA@", when(len(r.ClusterCA) > 0, sameCAScript),
 		"@PROBE@", when(len(r.LeftOut) > 0, probeScript),
 		"@DEMAND_API@", when(r.HasAPIServer, demandAPIScript),
 	).Replace(script)
@@ -84,6 +95,8 @@ func (r *Runbook) script(script string, m staticetcd.Peer) string {
 		"STAGED": data + "/ktriage-restore-" + r.Stamp, "OLD_DATA": r.oldData(),
 		"WAL": r.Node.WALDir, "OLD_WAL": staticetcd.Aside(r.Node.WALDir, r.Stamp),
 		"MANIFESTS": staticetcd.ManifestDir, "MANIFEST": staticetcd.Manifest, "STOPPED": staticetcd.StoppedManifest,
+		"CA": staticetcd.ConfigDir + "/pki/ca.crt", "CA_SHA256": fmt.Sprintf("%x", sha256.Sum256(r.ClusterCA)),
+		"GONE": goneVariable, "DAMAGED": damagedPattern, "MEMBERS_FLAG": r.membersFlag(),
 		"HELD": unfinished.HoldingDir, "RECORD": unfinished.RecordFile,
 	} {
 		pairs = append(pairs, "@"+name+"@", command.Quote(value))

@@ -116,6 +116,7 @@ func (s *scan) alarm(k, _ []byte) error {
 // revisions reads from newest to oldest, so the first record of a key is its current state.
 func (s *scan) revisions(ctx context.Context, c *bolt.Cursor) error {
 	var newer []byte
+	putSeen := false
 	for k, v := c.Last(); k != nil; k, v = c.Prev() {
 		if err := context.Cause(ctx); err != nil {
 			return err
@@ -127,8 +128,8 @@ func (s *scan) revisions(ctx context.Context, c *bolt.Cursor) error {
 		revision, tombstone := binary.BigEndian.Uint64(k), len(k) > revisionSize
 		s.Revision = max(s.Revision, int64(revision))
 		if len(v) == 0 { // the marker of etcdutl snapshot restore --bump-revision
-			if s.identity != nil && len(s.identity.Latest) == 0 {
-				s.identity.Bumped = true
+			if s.identity != nil && !putSeen && !s.identity.Bumped {
+				s.identity.Bumped, s.identity.Latest = true, nil
 			}
 			continue
 		}
@@ -137,6 +138,7 @@ func (s *scan) revisions(ctx context.Context, c *bolt.Cursor) error {
 		if !ok || len(key) == 0 || !tombstone && modified != revision {
 			return damagef("the record of revision %d cannot be decoded", revision)
 		}
+		putSeen = putSeen || !tombstone
 		if s.identity != nil && len(s.identity.Latest) < latestWrites {
 			s.identity.Latest = append(s.identity.Latest, etcdfile.Write{Key: string(key), Revision: int64(revision), Deleted: tombstone})
 		}

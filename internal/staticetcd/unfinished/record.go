@@ -60,6 +60,6 @@ func (s State) Describe() string {
 		Prepared: "step 1 of the runbook is done on this node; continue with step 2",
 		Stopped:  "the control plane is stopped on this node; continue with step 3 of the runbook",
 		Switched: "etcd has the restored data, but the API server is not started; continue with step 4 of the runbook",
-		LeftOut:  "this node was left out and is stopped; rejoin it with the last step of the runbook",
+		LeftOut:  "this node was left out and is stopped; it has yet to rejoin the restored cluster",
 	}[s.Record.Done]
 }

@@ -40,7 +40,7 @@ type State struct {
 	Kind Kind `json:"kind,omitempty"`
 	// Held has the paths of the manifests that a recovery took out of ManifestDir.
 	Held   []string `json:"held,omitempty"`
-	Record Record   `json:"record,omitzero"` // of a restore
+	Record Record   `json:"record,omitzero"` // of the unfinished restore, or of the last one
 
 	// Rejoined says that a replacement wrote the etcd manifest. It is finished if the member votes.
 	Rejoined bool `json:"rejoined,omitempty"`
@@ -69,8 +69,9 @@ func Read(root fs.FS) State {
 	}
 	// A record alone does not count once the manifests are back: the operator has finished or abandoned it by hand.
 	switch record := parseRecord(readSmall(root, RecordFile)); {
-	case record.Done == Prepared && s.Kind != Replacement, record.Done != NotBegun && record.Done != Started && s.Kind == Restore,
-		record.Done == Stopped && s.Kind == Replacement:
+	case record.Done == Started && s.Kind != Restore:
+		s.Record = record // other nodes may not be that far
+	case record.Done == Prepared && s.Kind == None, record.Done != NotBegun && record.Done != Started && s.Kind == Restore:
 		s.Kind, s.Record = Restore, record
 	case s.Kind == Restore && s.Holds(EtcdManifest) != "":
 		s.Record.Done = Stopped
