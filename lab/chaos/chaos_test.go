@@ -55,7 +55,16 @@ func requireLab(t *testing.T) {
 	}
 }
 
+// long skips a test in the short form.
+func long(t *testing.T) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("run with make test-long")
+	}
+}
+
 func TestChaos(t *testing.T) {
+	long(t)
 	requireLab(t)
 	var all tally
 	began := time.Now()

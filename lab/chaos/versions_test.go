@@ -17,6 +17,7 @@ import (
 // lines, and holds that on a cluster of two lines none is but the snapshot, which
 // changes nothing.
 func TestOlderVersions(t *testing.T) {
+	long(t)
 	if os.Geteuid() != 0 {
 		t.Skip("needs root: it makes network namespaces")
 	}
