@@ -3,6 +3,7 @@
 package nodetaint
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 )
@@ -18,6 +19,7 @@ const (
 const (
 	startAgent = "get the agent that removes this startup taint running on %s"
 	replace    = "wait for the autoscaler to replace or release %s"
+	terminate  = "wait for the cloud provider to replace %s"
 )
 
 // fixes says, by taint key, what makes the taint's owner remove it.
@@ -36,6 +38,7 @@ var fixes = map[string]string{
 	"karpenter.sh/disrupted":                         replace,
 	"karpenter.sh/disruption":                        replace, // before Karpenter 1.0
 	"ToBeDeletedByClusterAutoscaler":                 replace,
+	"cloud.google.com/impending-node-termination":    terminate,
 	"cni.istio.io/not-ready":                         startAgent,
 }
 
@@ -45,10 +48,17 @@ func Managed(key string) bool { return fix(key) != "" }
 // Fix returns what to do about a managed taint, as an imperative. node is a noun phrase: "node cp-1".
 func Fix(key, node string) string { return fmt.Sprintf(fix(key), node) }
 
+// families are the fixes for keys that share a prefix.
+var families = map[string]string{
+	"readiness.k8s.io/": "fix the node condition that a NodeReadinessRule requires of %s",
+	"startup-taint.cluster-autoscaler.kubernetes.io/": startAgent,
+	"aws-node-termination-handler/":                   terminate,
+}
+
 func fix(key string) string {
-	// Cilium and the EBS and EFS CSI drivers share the suffix.
-	if strings.HasSuffix(key, "/agent-not-ready") || strings.HasPrefix(key, "startup-taint.cluster-autoscaler.kubernetes.io/") {
+	domain, name, _ := strings.Cut(key, "/")
+	if name == "agent-not-ready" { // Cilium and the EBS and EFS CSI drivers
 		return startAgent
 	}
-	return fixes[key]
+	return cmp.Or(fixes[key], families[domain+"/"])
 }

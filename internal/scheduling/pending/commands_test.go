@@ -108,6 +108,8 @@ func TestTaintAdviceFromAMessage(t *testing.T) {
 		"3 node(s) had untolerated taint {node.kubernetes.io/disk-pressure: }":                        "relieve each tainted node of its disk pressure",
 		"3 node(s) had taint {node.kubernetes.io/memory-pressure: }, that the pod didn't tolerate":    "relieve each tainted node of its memory pressure",
 		controlPlane + ", 1 node(s) had untolerated taint {node.kubernetes.io/network-unavailable: }": "repair the network",
+		"3 node(s) had untolerated taint {readiness.k8s.io/gpu-driver: pending}":                      "fix the node condition",
+		"3 node(s) had untolerated taint {aws-node-termination-handler/spot-itn: a}":                  "wait for the cloud provider",
 		"3 node(s) had pid pressure": "relieve each tainted node of its PID pressure",
 		"3 node(s) had untolerated taint {node.cilium.io/agent-not-ready: true}":       "get the agent",
 		"3 node(s) had untolerated taint {ToBeDeletedByClusterAutoscaler: 1700000000}": "wait for the autoscaler",
