@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/checks/internal/majority"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/inventory"
 )
 
@@ -23,7 +24,7 @@ var SASigningKey = &checks.Check{
 	Title:     "all API servers verify service account tokens with the same keys",
 	Doc:       sASigningKeyDoc,
 	Observes:  condition.Hazard,
-	Needs:     []collectors.Any{inventory.SigningKeys},
+	Needs:     []collectors.Any{inventory.SigningKeys, apiserver.Instances},
 	Remedies:  []checks.Remedy{compareKeys},
 	Run:       sASigningKey,
 }
@@ -56,7 +57,7 @@ func sASigningKey(p *checks.Pass) {
 		for _, b := range seen[:i] {
 			switch {
 			case slices.Equal(a.Value, b.Value):
-			case !slices.ContainsFunc(a.Value, func(k string) bool { return slices.Contains(b.Value, k) }):
+			case !shareKey(a, b):
 				s = checks.Critical
 			default:
 				s = max(s, checks.Warning)
@@ -67,7 +68,8 @@ func sASigningKey(p *checks.Pass) {
 		p.Unknown(t, why)
 		return
 	}
-	most, odd := majority.Of(seen, len(all), func(a serverKeys) string { return a.Value.String() })
+	fleet, _ := checks.One(p, apiserver.Instances) // includes those that could not be queried
+	most, odd := majority.Of(seen, max(len(all), len(fleet.Known)), func(a serverKeys) string { return a.Value.String() })
 	who, want := "those of "+servers(odd)+" differ, with no majority", ""
 	if len(most) > 0 {
 		who, want = "those of "+servers(odd)+" differ from "+servers(most), most[0].Value.String()
@@ -84,7 +86,8 @@ func sASigningKey(p *checks.Pass) {
 	if s.Bad() {
 		v.Observes(condition.SigningKeyChanged).OnlyRemedy(compareKeys, trustAllKeys(seen))
 	}
-	if s == checks.Critical && len(most) > 0 {
+	// A server that has the majority's key and others is left alone: its sa.pub may be the only copy of the others.
+	if odd = slices.DeleteFunc(odd, func(a serverKeys) bool { return len(most) == 0 || shareKey(a, most[0]) }); len(odd) > 0 {
 		from, to := nodeOf(most[0]), nodeOf(odd[0])
 		r := copyKeyPair
 		if len(odd) > 1 {
@@ -139,10 +142,14 @@ func trustAllKeys(seen []serverKeys) checks.Remedy {
 	}
 	return checks.Remedy{
 		Title: "keep every issued token valid: on " + servers(lacking) + ", one node at a time, add a copy of the public keys of " +
-			servers(sources) + " as another --service-account-key-file",
+			servers(sources) + " as another --service-account-key-file, in the same directory as the first",
 		Command: "{flags kube-apiserver --service-account-key-file}",
 		Risk:    checks.Disruptive,
 	}
+}
+
+func shareKey(a, b serverKeys) bool {
+	return slices.ContainsFunc(a.Value, func(k string) bool { return slices.Contains(b.Value, k) })
 }
 
 func nodeOf(a serverKeys) string { return cmp.Or(a.Target.Node, a.Target.Name) }

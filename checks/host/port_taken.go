@@ -27,7 +27,7 @@ var PortTaken = &checks.Check{
 	Remedies: []checks.Remedy{
 		{Title: "show the listener", Command: `ss -ltnp sport = :{port}`, Risk: checks.ReadOnly},
 		{
-			Title:   "find its service, then stop it or move it to another port",
+			Title:   "find its service; unless it is a running control plane, stop it or move it to another port",
 			Command: `systemctl status {process-id} --no-pager`,
 			Risk:    checks.ReadOnly,
 			Effect:  effect.StopListener,

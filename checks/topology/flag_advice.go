@@ -2,6 +2,7 @@ package topology
 
 import (
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
@@ -51,18 +52,29 @@ func (d difference) remedy() checks.Remedy {
 	}
 	state, stateful := statefulFlag(d.flag)
 	_, disputed := majority.Of(d.has, len(d.has), func(i cluster.Instance) string { return common(i, d.flag) })
+	var caution string
+	if state.Caution != "" {
+		caution = "; " + state.Caution
+	}
+	excluded := slices.DeleteFunc(slices.Clone(d.lacks), func(i cluster.Instance) bool { return i.Flag(state.Excludes, "") == "" })
 	switch {
-	case state.Additive && len(disputed) == 0:
+	case len(excluded) > 0:
+		return decide("do not add --%s on %s, which would not start with --%s too: write one configuration that accepts "+
+			"all %s, and switch to it one node at a time", d.flag, names(excluded), state.Excludes, state.Dependents)
+	case state.Spread != cluster.Unique && len(disputed) == 0:
 		return edit("on %s, one node at a time, add --%s as on %s, with a copy of any file that it names and its volume; "+
-			"keep it on %[3]s, as %s depend on it", names(d.lacks), d.flag, names(d.has), state.Dependents)
-	case state.Additive:
+			"keep it on %[3]s, as %s depend on it%s", names(d.lacks), d.flag, names(d.has), state.Dependents, caution)
+	case state.Spread == cluster.Extensible:
 		return edit("on %s, one node at a time, extend --%s or its file to hold the entries of all of them; "+
-			"remove none, as %s depend on them", names(slices.Concat(d.has, d.lacks)), d.flag, state.Dependents)
+			"remove none, as %s depend on them%s", names(slices.Concat(d.has, d.lacks)), d.flag, state.Dependents, caution)
 	case stateful:
 		return decide("%s depend on --%s: find out which value they were created with, keep that value and give it to the "+
 			"other instances; a majority does not prove it right", state.Dependents, d.flag)
 	case len(d.most) > 0:
-		return edit("unless a change is being rolled out, on %s, make --%s match %s", names(d.odd), d.flag, names(d.most))
+		if path.IsAbs(d.most[0].Flag(d.flag, "")) {
+			caution = ", with a copy of its file and its volume"
+		}
+		return edit("unless a change is being rolled out, on %s, make --%s match %s%s", names(d.odd), d.flag, names(d.most), caution)
 	}
 	return decide("no value of --%s has a majority: decide which is intended before you change an instance", d.flag)
 }

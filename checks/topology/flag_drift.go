@@ -126,6 +126,9 @@ func common(i cluster.Instance, flag string) string {
 	if !set {
 		return "\x00"
 	}
+	if state, _ := statefulFlag(flag); state.InTokens {
+		return v
+	}
 	for _, own := range []string{i.HostIP, i.Node, i.Pod} {
 		if own != "" {
 			v = strings.ReplaceAll(v, own, "…")

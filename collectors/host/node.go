@@ -98,7 +98,7 @@ type Listener struct {
 // IsControlPlane reports whether the listener is a control-plane component, a kubelet or a distribution's server.
 func (l Listener) IsControlPlane() bool {
 	roles := []Role{Etcd, APIServer, Controllers, Scheduler, Kubelet, K3s, RKE2, K0s, Kubelite}
-	return slices.ContainsFunc(roles, func(r Role) bool { return r.Runs(l.Name) })
+	return l.Name == "k3s-agent" || slices.ContainsFunc(roles, func(r Role) bool { return r.Runs(l.Name) })
 }
 
 // Of returns the processes of a role that are this node's.

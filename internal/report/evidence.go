@@ -20,7 +20,7 @@ import (
 // true. component is the program that the remedies address.
 func runEvidence(s *collectors.Snapshot, all []checks.Finding, root checks.Finding, component string) recovery.RunEvidence {
 	store := etcd.MarkedStore(root.Marks)
-	var e recovery.RunEvidence
+	e := recovery.RunEvidence{QuorumLost: leaderless(all, store)}
 	var present []checks.Finding
 	for _, f := range all {
 		if o := f.Observation; o.State == condition.Present && etcd.MarkedStore(f.Marks) == store && !f.Has(condition.Ceased) {

@@ -42,10 +42,12 @@ func observed(k condition.Kind, marks []string, rs ...checks.Remedy) *checks.Che
 
 func TestAdviceFollowsTheEvidence(t *testing.T) {
 	const (
-		lost   = "host/testdata/host-etcd-no-leader/lost"
-		drift  = "topology/testdata/ha-flag-drift/weighty"
-		keys   = "certificates/testdata/sa-signing-key-mismatch/"
-		plugin = "--enable-admission-plugins=NodeRestriction,PodSecurity"
+		lost        = "host/testdata/host-etcd-no-leader/lost"
+		drift       = "topology/testdata/ha-flag-drift/weighty"
+		keys        = "certificates/testdata/sa-signing-key-mismatch/"
+		third       = "--advertise-address=10.0.0.13"
+		nobodyLeads = "etcd/testdata/etcd-no-leader/nobody_has_one"
+		plugin      = "--enable-admission-plugins=NodeRestriction,PodSecurity"
 	)
 	oddFlag := func(flag string) *strings.Replacer { return strings.NewReplacer(plugin, flag) }
 	regenerate := checks.Remedy{Title: "regenerate", Command: "{kubeadm-manifest {component}}", Risk: checks.Dangerous}
@@ -61,10 +63,48 @@ func TestAdviceFollowsTheEvidence(t *testing.T) {
 			want: []string{"is isolated", "has a leader", "-connect 10.0.0.2:2380"}, forbid: []string{"restore", "only 1 reachable"},
 		},
 		{
+			name: "members that respond but elect no leader have no quorum", cases: []string{bases + "kubeadm3", bases + "etcdmetrics3", nobodyLeads},
+			edit: strings.NewReplacer("[+]etcd ok\n", "", "range?key=health --\n", "range?key=other --\n"),
+			run:  []checks.ID{"etcd-no-leader", "etcd-quorum-lost"}, about: "observed",
+			extra: observed(condition.DataCorrupt, nil,
+				checks.Remedy{Title: "rebuild", Command: "{replace-member}", Risk: checks.Safe},
+				checks.Remedy{Title: "restore", Command: "{restore-runbook}", Risk: checks.Safe}),
+			want: []string{"restore-runbook", "etcd has no quorum"}, forbid: []string{"etcd-member-replace", "has quorum"},
+		},
+		{
+			name: "an OIDC issuer is added with its other flags", cases: []string{bases + "kubeadm3", drift},
+			edit: oddFlag("--oidc-issuer-url=https://a.example"), run: []checks.ID{"ha-flag-drift"},
+			want: []string{"add --oidc-issuer-url as on cp-2", "other --oidc-* flags in the same edit"},
+		},
+		{
+			name: "two OIDC issuers do not fit into the flag", cases: []string{bases + "kubeadm3", drift},
+			edit: strings.NewReplacer(plugin, "--oidc-issuer-url=https://a.example", third, "--oidc-issuer-url=https://b.example"),
+			run:  []checks.ID{"ha-flag-drift"}, want: []string{"find out which value"}, forbid: []string{"vi "},
+		},
+		{
+			name: "flags that exclude each other are not combined", cases: []string{bases + "kubeadm3", drift},
+			edit: strings.NewReplacer(plugin, "--oidc-issuer-url=https://a.example", third, "--authentication-config=/etc/authn.yaml"),
+			run:  []checks.ID{"ha-flag-drift"}, want: []string{"do not add --oidc-issuer-url on cp-3"}, forbid: []string{"vi "},
+		},
+		{
+			name: "an audience does not displace the default", cases: []string{bases + "kubeadm3", drift},
+			edit: oddFlag("--api-audiences=vault"), run: []checks.ID{"ha-flag-drift"}, want: []string{"list each --service-account-issuer too"},
+		},
+		{
+			name: "issuers differ even if each is its server's own address", cases: []string{bases + "kubeadm3", drift},
+			edit: strings.NewReplacer(plugin, "--secure-port=6443", "--advertise-address=", "--service-account-issuer=https://"),
+			run:  []checks.ID{"ha-flag-drift"}, want: []string{"extend --service-account-issuer", "remove none"},
+		},
+		{
+			name: "a path is matched together with its file", cases: []string{bases + "kubeadm3", drift},
+			edit: strings.NewReplacer(plugin, "--authorization-config=/etc/authz.yaml", third, "--authorization-config=/etc/authz.yaml"),
+			run:  []checks.ID{"ha-flag-drift"}, want: []string{"on cp-1, make --authorization-config match cp-2, cp-3, with a copy of its file"},
+		},
+		{
 			name:  "encryption on one server is added to the others",
 			cases: []string{bases + "kubeadm3", drift}, edit: oddFlag("--encryption-provider-config=/etc/enc.yaml"),
 			run: []checks.ID{"ha-flag-drift"}, forbid: []string{"kubeadm", "match"},
-			want: []string{"on cp-1, cp-3, one node at a time, add --encryption-provider-config as on cp-2", "keep it on cp-2"},
+			want: []string{"on cp-1, cp-3, one node at a time, add --encryption-provider-config as on cp-2", "keep it on cp-2", "include identity"},
 		},
 		{
 			name: "an etcd prefix is neither dropped nor spread", cases: []string{bases + "kubeadm3", drift}, edit: oddFlag("--etcd-prefix=/old"),
@@ -87,6 +127,14 @@ func TestAdviceFollowsTheEvidence(t *testing.T) {
 		{
 			name: "a key that one server trusts besides is not overwritten", cases: []string{bases + "kubeadm3", keys + "some"},
 			run: []checks.ID{"sa-signing-key-mismatch"}, want: []string{"on cp-1, cp-3,", "public keys of cp-2"}, forbid: []string{"scp"},
+		},
+		{
+			name: "nor is it beside a server that shares none", cases: []string{bases + "kubeadm3", keys + "one_has_more"},
+			run: []checks.ID{"sa-signing-key-mismatch"}, want: []string{"ssh cp-3 "}, forbid: []string{"ssh 10.0.0.15", "repeat"},
+		},
+		{
+			name: "servers that do not respond count against a majority", cases: []string{bases + "kubeadm3", keys + "two_of_five"},
+			run: []checks.ID{"sa-signing-key-mismatch"}, want: []string{"no majority"}, forbid: []string{"scp"},
 		},
 		{
 			name: "three keys have no original", cases: []string{bases + "kubeadm3", keys + "no_majority"},
@@ -113,6 +161,11 @@ func TestAdviceFollowsTheEvidence(t *testing.T) {
 			name: "the API server that holds a port is left running", cases: []string{bases + "node"}, run: []checks.ID{"host-port-taken"},
 			extra: observed(condition.PortInUse, []string{"port=6443"}, stop),
 			want:  []string{"its holder kube-apiserver", "leave the listener running"}, forbid: []string{stop.Title},
+		},
+		{
+			name: "and so is a k3s agent", cases: []string{bases + "node"}, run: []checks.ID{"host-port-taken"},
+			edit: strings.NewReplacer(`"kube-apiserver"`, `"k3s-agent"`), about: "observed",
+			extra: observed(condition.PortInUse, []string{"port=6443"}, stop), want: []string{"its holder k3s-agent"}, forbid: []string{stop.Title},
 		},
 		{
 			name: "another holder may be stopped", cases: []string{bases + "node"}, run: []checks.ID{"host-port-taken"},
