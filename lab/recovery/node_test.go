@@ -91,7 +91,8 @@ func (n *node) start() { n.do("systemctl start kubelet") }
 
 func (n *node) kubeletRuns() bool { return n.bash("systemctl is-active kubelet").exit == 0 }
 
-// peerRules adds or deletes the rules that drop the node's peer traffic.
+// peerRules adds or deletes the rules that drop the peer traffic that the node sends. What it
+// receives still arrives until the sender's TCP window is full.
 func (n *node) peerRules(verb string) {
 	n.do("for end in sport dport; do ip rule %s ipproto tcp $end 2380 blackhole; done", verb)
 }

@@ -79,13 +79,14 @@ func (o *operator) recoverAndJudge(first *node) (result string) {
 		o.recover(first)
 	}
 	oracle.judge()
-	if len(oracle.required) == 0 {
+	switch {
+	case o.t.Failed():
+		return "FAILED"
+	case len(oracle.required) == 0:
 		return "no data left; nothing deleted"
 	}
 	for _, n := range o.nodes {
-		if !o.t.Failed() {
-			o.wantUnfinished(n, false)
-		}
+		o.wantUnfinished(n, false)
 	}
 	return fmt.Sprintf("one cluster, all %d surviving writes of %d", len(oracle.required), len(o.acked))
 }
