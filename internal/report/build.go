@@ -27,7 +27,9 @@ type Run struct {
 	Cost       collectors.Cost
 	Snapshot   *collectors.Snapshot
 	Checks     []*checks.Check
-	Findings   []checks.Finding
+	Findings   []checks.Finding   // as observed
+	Suppressed []*SuppressedBy    // by index of Findings; may be nil
+	Diagnosis  diagnose.Diagnosis // of the findings that are not suppressed
 	Vitals     []vitals.Vital
 	Waiting    []Waiting
 	// Origins are keyed by the root finding of their problem.
@@ -45,16 +47,20 @@ var Facts = []collectors.Any{cluster.HowReached, cluster.Version, cluster.NodeSu
 
 // New makes the document of a run.
 func New(r Run) *Report {
-	observed := isolate(r.Snapshot, r.Findings)
-	findings, by, told := suppress(observed, r.Suppressions, r.Snapshot.At)
-	instances := rollCall(r.Snapshot, r.Findings) // a suppression does not bring a process back
-	r.Findings = findings
-	d := diagnose.Diagnose(seen(findings))
+	observed, d := r.Findings, r.Diagnosis
+	instances := rollCall(r.Snapshot, observed) // a suppression does not bring a process back
+	r.Findings = slices.Clone(observed)
+	by := make([]*SuppressedBy, len(observed))
+	for i, s := range r.Suppressed {
+		if by[i] = s; s != nil {
+			r.Findings[i].Status, r.Findings[i].Gap = checks.Suppressed, nil
+		}
+	}
 	rep := &Report{
 		SchemaVersion: SchemaVersion, Tool: Tool{r.Version}, Source: r.Source,
 		StartedAt: r.Snapshot.At.UTC(), DurationSeconds: round(r.Duration), WindowSeconds: round(r.Snapshot.Window), Remembered: r.Remembered,
 		Vitals: append([]vitals.Vital{}, r.Vitals...), Waiting: r.Waiting, Cost: r.Cost,
-		Problems: []Problem{}, Findings: []Finding{}, Suppressions: told, Off: r.Off,
+		Problems: []Problem{}, Findings: []Finding{}, Suppressions: r.Suppressions, Off: r.Off,
 	}
 	rep.Cluster, rep.Timeline = newCluster(r, instances), timeline(r)
 	rep.setWindows(r.Snapshot.Samplings())

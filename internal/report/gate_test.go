@@ -17,6 +17,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/run"
 )
 
 // A scene is a report on the cases of several checks, read as one cluster.
@@ -230,7 +231,8 @@ func (s scene) problem(t *testing.T) string {
 	source := capture.NewScript(now, window, archives...)
 	snap := collectors.Collect(t.Context(), source, now, window, collectors.Options{},
 		append(checks.Facts(cs), report.Facts...)...).Snapshot
-	for _, p := range report.New(report.Run{Snapshot: snap, Checks: cs, Findings: checks.Run(snap, cs)}).Problems {
+	r := run.Judge(run.Result{Snapshot: snap, Findings: checks.Run(snap, cs)}, nil)
+	for _, p := range report.New(report.Run{Snapshot: snap, Checks: cs, Findings: r.Findings, Diagnosis: r.Diagnosis}).Problems {
 		if s.about == "" || p.Check == s.about {
 			return fmt.Sprintln(p.Summary, p.Because, p.Steps(), p.Symptoms)
 		}

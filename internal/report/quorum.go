@@ -13,7 +13,7 @@ import (
 // quorumSeen returns evidence from any source that a majority of an etcd's members works, or "". store names a
 // separate etcd, or is empty for the main one.
 func quorumSeen(s *collectors.Snapshot, all []checks.Finding, store string) string {
-	if proof := leaderSeen(s); proof != "" && store == "" {
+	if proof := LeaderSeen(s); proof != "" && store == "" {
 		return proof
 	}
 	if f, ok := ruledOut(all, store, condition.EtcdNoLeader); ok {
@@ -45,8 +45,8 @@ func ruledOut(all []checks.Finding, store string, k condition.Kind) (checks.Find
 	return checks.Finding{}, false
 }
 
-// leaderSeen returns evidence that the main etcd has a leader, from a member or through an API server, or "".
-func leaderSeen(s *collectors.Snapshot) string {
+// LeaderSeen returns evidence that the main etcd has a leader, from a member or through an API server, or "".
+func LeaderSeen(s *collectors.Snapshot) string {
 	q, _ := etcd.Votes.One(s)
 	switch {
 	case q.Leader != "":
@@ -66,36 +66,4 @@ func leaderSeen(s *collectors.Snapshot) string {
 		}
 	}
 	return ""
-}
-
-// isolate corrects a member's own view: if it finds no majority while the cluster has a leader, it is the one that is
-// cut off. The check that reports that view sees only its node.
-func isolate(s *collectors.Snapshot, findings []checks.Finding) []checks.Finding {
-	proof := leaderSeen(s)
-	if proof == "" {
-		return findings
-	}
-	findings = slices.Clone(findings)
-	for i, f := range findings {
-		if o := f.Observation; o.Kind == condition.EtcdNoLeader && o.Blames == condition.QuorumLost && !o.Logged {
-			f.Summary = "this etcd member is isolated: it has no leader, although " + proof + "; it cannot reach " +
-				checks.List(f.Values(condition.Address), 4)
-			f.Observation.Blames = ""
-			f.Remedies, f.OwnRemediesOnly = isolatedRemedies, true
-			findings[i] = f
-		}
-	}
-	return findings
-}
-
-var isolatedRemedies = []checks.Remedy{
-	{
-		Title:   "on this node, test the connection to a peer",
-		Command: "timeout 5 openssl s_client -connect {address} </dev/null",
-		Risk:    checks.ReadOnly,
-	},
-	{
-		Title: "open the peer port in both directions, or repair the route; the member then catches up by itself",
-		Risk:  checks.Disruptive,
-	},
 }

@@ -49,7 +49,7 @@ func TestComponentStatus(t *testing.T) {
 	for _, tt := range []struct {
 		name, script string
 		findings     []checks.Finding
-		suppressions []Suppression
+		suppressed   []*SuppressedBy
 		want         string
 	}{
 		{name: "a quiet log alone gives no status", findings: []checks.Finding{quiet}},
@@ -71,7 +71,7 @@ func TestComponentStatus(t *testing.T) {
 			want:     "apiserver unknown s-1 down; scheduler unknown s-1 down; controllers unknown s-1 down; ",
 		},
 		{
-			name: "nor if that is suppressed", script: k3sDown, suppressions: []Suppression{{Check: "x"}},
+			name: "nor if that is suppressed", script: k3sDown, suppressed: []*SuppressedBy{nil, {Status: checks.Critical}},
 			findings: []checks.Finding{finding("host/k3s", checks.OK), finding("host/k3s", checks.Critical)},
 			want:     "apiserver suppressed s-1 down; scheduler suppressed s-1 down; controllers suppressed s-1 down; ",
 		},
@@ -80,7 +80,7 @@ func TestComponentStatus(t *testing.T) {
 			src := capture.NewScript(time.Time{}, 0, txtar.Parse([]byte(tt.script)))
 			r := New(Run{
 				Snapshot: collectors.Collect(t.Context(), src, time.Time{}, 0, collectors.Options{}, host.Nodes).Snapshot,
-				Findings: tt.findings, Suppressions: tt.suppressions,
+				Findings: tt.findings, Suppressed: tt.suppressed,
 			})
 			got := ""
 			for _, s := range r.Components {

@@ -8,10 +8,11 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/diagnose"
 )
 
 func TestWhatCouldNotBeSeenIsSaid(t *testing.T) {
-	r := New(Run{Snapshot: &collectors.Snapshot{}, Findings: []checks.Finding{
+	r := diagnosed(Run{Snapshot: &collectors.Snapshot{}, Findings: []checks.Finding{
 		{Check: "apiserver-etcd-latency", Target: target("apiserver/cp-1"), Status: checks.Warning, Summary: "slow",
 			Observation: condition.Observation{Kind: condition.StorageSlow, State: condition.Present}},
 		{Check: "etcd-wal-fsync-slow", Target: target("etcd"), Status: checks.OutOfScope, Gap: collectors.Gapf(collectors.OutOfScope, "EKS keeps the etcd to itself").Of(collectors.Hidden),
@@ -25,7 +26,7 @@ func TestWhatCouldNotBeSeenIsSaid(t *testing.T) {
 }
 
 func TestAnEmptyRunIsNotGreen(t *testing.T) {
-	r := New(Run{Snapshot: &collectors.Snapshot{}})
+	r := diagnosed(Run{Snapshot: &collectors.Snapshot{}})
 	if r.Status != checks.Unknown || r.Cluster.Mode != "nothing" {
 		t.Errorf("status %s, mode %s", r.Status, r.Cluster.Mode)
 	}
@@ -44,10 +45,15 @@ func TestAnExplainedGapIsNoWorseThanItsCause(t *testing.T) {
 		{[]checks.Finding{down, its, another}, checks.Unknown},
 		{[]checks.Finding{its}, checks.Unknown},
 	} {
-		if got := New(Run{Snapshot: &collectors.Snapshot{}, Findings: tc.findings}).Status; got != tc.want {
+		if got := diagnosed(Run{Snapshot: &collectors.Snapshot{}, Findings: tc.findings}).Status; got != tc.want {
 			t.Errorf("status %s, want %s", got, tc.want)
 		}
 	}
+}
+
+func diagnosed(r Run) *Report {
+	r.Diagnosis = diagnose.Diagnose(r.Findings)
+	return New(r)
 }
 
 func target(s string) collectors.Target {
@@ -62,7 +68,7 @@ func TestADangerousRemedyNeedsAConfirmedCause(t *testing.T) {
 	problem := func(k condition.Kind) Problem {
 		f := checks.Finding{Check: c.ID, Target: target("etcd/cp-1"), Status: checks.Critical}
 		f.Observation.Kind = k
-		return New(Run{Snapshot: &collectors.Snapshot{}, Checks: []*checks.Check{c}, Findings: []checks.Finding{c.Complete(f)}}).Problems[0]
+		return diagnosed(Run{Snapshot: &collectors.Snapshot{}, Checks: []*checks.Check{c}, Findings: []checks.Finding{c.Complete(f)}}).Problems[0]
 	}
 	if p := problem(condition.DataCorrupt); p.Confidence != "confirmed" || len(p.Remedies) != 1 || p.NextCommand != nil {
 		t.Errorf("corrupt data: got %+v, want a confirmed cause with its remedy", p)

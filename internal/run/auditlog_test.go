@@ -15,7 +15,6 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/audit"
-	"github.com/ktriage/ktriage/internal/diagnose"
 	"github.com/ktriage/ktriage/internal/offline"
 )
 
@@ -46,7 +45,7 @@ func TestTheAuditLogNamesTheClientBehindLiveSymptoms(t *testing.T) {
 	s := newStage(t, "apiserver-rejects").spec()
 	s.Companion = nodeWith(tally.Summary())
 	// The inventory client is the busiest, but in another priority level.
-	p := diagnose.Diagnose(evaluateTwice(t, s).Findings).Problems[0]
+	p := evaluateTwice(t, s).Diagnosis.Problems[0]
 	got := fmt.Sprint(p.Root, p.Siblings, p.Symptoms)
 	if !strings.Contains(got, "apf-requests-rejected") || !strings.Contains(got, "(dashboard)") ||
 		strings.Contains(got, "(inventory)") {

@@ -43,11 +43,12 @@ type Spec struct {
 	Started         time.Time
 	Window, Timeout time.Duration
 
-	Checks   []*checks.Check
-	Tuning   checks.Tuning
-	Recorder collectors.Recorder // may be nil
-	More     []collectors.Any    // facts to record although no check reads them
-	Observer Observer            // may be nil
+	Checks       []*checks.Check
+	Tuning       checks.Tuning
+	Suppressions []report.Suppression
+	Recorder     collectors.Recorder // may be nil
+	More         []collectors.Any    // facts to record although no check reads them
+	Observer     Observer            // may be nil
 }
 
 // An Observer follows a live run.
@@ -63,6 +64,11 @@ type Result struct {
 	Checks    []*checks.Check // those that ran
 	Findings  []checks.Finding
 	Companion bool // the companion view was collected
+
+	Suppressed    []*report.SuppressedBy // by index of Findings
+	Suppressions  []report.Suppression   // with their matches counted
+	Diagnosis     diagnose.Diagnosis     // of the findings that are not suppressed
+	diagnosedFrom []checks.Finding       // Findings when those three were set
 
 	Pending pending.Table
 	Origins map[diagnose.Hop][]origin.Origin // by the root finding of each problem
@@ -92,7 +98,7 @@ func Evaluate(ctx context.Context, s Spec) Result {
 		r = r.merge(companion)
 	}
 	r = s.auditLog(ctx, s.attribute(ctx, nameLocalLogs(r)))
-	return s.origins(ctx, s.resolved(s.followUp(ctx, r)))
+	return s.diagnosed(s.origins(ctx, isolate(s.resolved(s.followUp(ctx, r)))))
 }
 
 func (s Spec) primary(ctx context.Context) Result {

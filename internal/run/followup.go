@@ -61,7 +61,8 @@ func (s Spec) readLogs(ctx context.Context, r Result) Result {
 		return r
 	}
 	instances, _ := cluster.Instances.One(r.Snapshot) // without them there is no log to read
-	instances = suspects(diagnose.Diagnose(r.Findings), instances)
+	r = s.diagnosed(r)
+	instances = suspects(r.Diagnosis, instances)
 	cs := slices.DeleteFunc(slices.Clone(r.Checks), func(c *checks.Check) bool { return !logs.ReadBy(c.Needs) })
 	if len(instances) == 0 || len(cs) == 0 {
 		return r
@@ -72,7 +73,7 @@ func (s Spec) readLogs(ctx context.Context, r Result) Result {
 	opts.Known = logs.Forget(r.Snapshot)
 	snap := collectors.Collect(ctx, src, s.Started, 0, opts, checks.Facts(cs)...).Snapshot
 	more := Result{Snapshot: snap, Checks: cs, Findings: checks.RunWith(snap, cs, s.Tuning)}
-	more.Findings = related(diagnose.Diagnose(r.merge(more).Findings), r.Findings, more.Findings)
+	more.Findings = related(s.diagnosed(r.merge(more)).Diagnosis, r.Findings, more.Findings)
 	return r.merge(more)
 }
 

@@ -27,7 +27,7 @@ func (env *Env) Diagnose(ctx context.Context, o *Origin, j Job) (*report.Report,
 	started, wait := env.Now(), o.Window
 	spec := Spec{
 		Source: o.Source, Node: o.Node, Replay: o.Meta, Companion: o.companion,
-		Started: started, Window: o.Window, Timeout: o.Timeout,
+		Started: started, Window: o.Window, Timeout: o.Timeout, Suppressions: env.Config.Suppressions,
 		Checks: j.Checks, Tuning: env.Config.Tuning, More: j.More, NoFollowUp: o.noFollowUp || env.Config.LogsDisabled(),
 	}
 	if o.past != nil {
@@ -54,17 +54,21 @@ func (env *Env) Diagnose(ctx context.Context, o *Origin, j Job) (*report.Report,
 	if o.Meta != nil {
 		m = *o.Meta
 	}
-	rep := report.New(report.Run{
-		Version: env.Version, Source: o.Name, Duration: seconds(m.DurationSeconds), Cost: m.Cost,
-		Remembered: o.past != nil, Snapshot: snap, Checks: result.Checks, Findings: result.Findings,
-		Vitals:       vitals.WithThresholds(vitals.Read(snap), result.Checks, spec.Tuning),
-		Waiting:      pendingview.Waiting(result.Pending),
-		Origins:      result.Origins,
-		Suppressions: env.Config.Suppressions, Off: env.Config.Disabled(result.Checks),
-		Own: env.Config.OwnIDs(), Connection: env.Connection,
-	})
+	doc := env.ReportOf(o, result, seconds(m.DurationSeconds), m.Cost)
+	doc.Remembered, doc.Vitals = o.past != nil, vitals.WithThresholds(vitals.Read(snap), result.Checks, spec.Tuning)
+	rep := report.New(doc)
 	env.describeInput(rep, o.files)
 	return rep, m
+}
+
+// ReportOf returns the input of the report on a result.
+func (env *Env) ReportOf(o *Origin, r Result, took time.Duration, cost collectors.Cost) report.Run {
+	return report.Run{
+		Version: env.Version, Source: o.Name, Duration: took, Cost: cost, Connection: env.Connection,
+		Snapshot: r.Snapshot, Checks: r.Checks, Findings: r.Findings, Diagnosis: r.Diagnosis,
+		Suppressed: r.Suppressed, Suppressions: r.Suppressions, Off: env.Config.Disabled(r.Checks), Own: env.Config.OwnIDs(),
+		Waiting: pendingview.Waiting(r.Pending), Origins: r.Origins,
+	}
 }
 
 // AtDepth drops the on-demand checks, unless deep is set or they are named.

@@ -26,7 +26,7 @@ func (s Spec) resolved(r Result) Result {
 		return r
 	}
 	status := checks.Info
-	for _, p := range diagnose.Diagnose(r.Findings).Problems {
+	for _, p := range s.diagnosed(r).Diagnosis.Problems {
 		if over(p.Root) && slices.ContainsFunc(p.Symptoms, func(s diagnose.Symptom) bool { return s.Status.Bad() && !over(s.Finding) }) {
 			status = checks.Warning
 		}

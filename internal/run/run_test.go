@@ -20,7 +20,6 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/logs"
-	"github.com/ktriage/ktriage/internal/diagnose"
 )
 
 // A stage plays a capture of the lab as a live cluster, with logs of its own.
@@ -105,7 +104,7 @@ func evaluateTwice(t *testing.T, s Spec) Result {
 
 func first(t *testing.T, r Result) checks.Finding {
 	t.Helper()
-	d := diagnose.Diagnose(r.Findings)
+	d := r.Diagnosis
 	if len(d.Problems) == 0 {
 		t.Fatal("no problem was found")
 	}

@@ -20,11 +20,11 @@ const originsPass pass = "pass:origins"
 // origins traces each problem to the configuration behind it.
 func (s Spec) origins(ctx context.Context, r Result) Result {
 	r.Pending = pending.Read(r.Snapshot, pending.ReadSchedulers(r.Snapshot), nil, -1)
-	problems := diagnose.Diagnose(r.Findings).Problems
+	r = s.diagnosed(r)
 	t, done := s.tracer(ctx, r.Snapshot)
 	defer done()
 	r.Origins = map[diagnose.Hop][]origin.Origin{}
-	for _, p := range problems {
+	for _, p := range r.Diagnosis.Problems {
 		r.Origins[diagnose.Hop{Check: p.Root.Check, Target: p.Root.Target}] = t.Problem(p, r.Pending.Groups)
 	}
 	for i, f := range r.Findings {

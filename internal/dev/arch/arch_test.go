@@ -51,6 +51,7 @@ var direct = []string{"net/http", "os", "crypto/tls", "syscall", "log"}
 
 type pkg struct {
 	ImportPath string
+	GoFiles    []string
 	Imports    []string
 	Deps       []string
 	Module     *struct{ Path string }
@@ -58,7 +59,7 @@ type pkg struct {
 
 func list(t *testing.T, patterns ...string) []pkg {
 	t.Helper()
-	cmd := exec.Command("go", append([]string{"list", "-json=ImportPath,Imports,Deps,Module"}, patterns...)...)
+	cmd := exec.Command("go", append([]string{"list", "-json=ImportPath,GoFiles,Imports,Deps,Module"}, patterns...)...)
 	cmd.Dir = root(t)
 	out, err := cmd.Output()
 	if err != nil {

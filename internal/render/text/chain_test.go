@@ -27,7 +27,7 @@ func quorumLost() *report.Report {
 			fs = append(fs, checks.Finding{Check: checks.ID(fmt.Sprint("etcd-", i)), Target: reporttest.Target("etcd/" + member), Status: checks.Unknown, Gap: &collectors.Gap{Reason: collectors.Unreachable}})
 		}
 	}
-	return report.New(report.Run{Snapshot: &collectors.Snapshot{}, Findings: reporttest.Observed(fs)})
+	return reporttest.New(report.Run{Snapshot: &collectors.Snapshot{}, Findings: reporttest.Observed(fs)})
 }
 
 func TestTheChainIsOneLineAndGapsAreGrouped(t *testing.T) {
@@ -61,7 +61,7 @@ func TestManySymptomsAreCutShort(t *testing.T) {
 			fs = append(fs, checks.Finding{Check: id, Target: reporttest.Target(fmt.Sprintf("leases/kube-system/l-%d", i)), Status: checks.Warning, Summary: "x"})
 		}
 	}
-	r := report.New(report.Run{Snapshot: &collectors.Snapshot{}, Findings: reporttest.Observed(fs)})
+	r := reporttest.New(report.Run{Snapshot: &collectors.Snapshot{}, Findings: reporttest.Observed(fs)})
 	var b bytes.Buffer
 	if err := Write(&b, r, Options{}); err != nil {
 		t.Fatal(err)

@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/suite"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/diagnose"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/vitals"
 )
@@ -30,6 +31,12 @@ func Observed(fs []checks.Finding) []checks.Finding {
 	return fs
 }
 
+// New diagnoses the findings of a run and makes its report.
+func New(r report.Run) *report.Report {
+	r.Diagnosis = diagnose.Diagnose(r.Findings)
+	return report.New(r)
+}
+
 // Made is a report of verdicts, each written as "check target status".
 func Made(verdicts ...string) *report.Report {
 	var fs []checks.Finding
@@ -44,7 +51,7 @@ func Made(verdicts ...string) *report.Report {
 		}
 		fs = append(fs, f)
 	}
-	return report.New(report.Run{Snapshot: &collectors.Snapshot{}, Findings: Observed(fs)})
+	return New(report.Run{Snapshot: &collectors.Snapshot{}, Findings: Observed(fs)})
 }
 
 // Sample is a report of every kind of trouble. Its findings are made up; what
@@ -86,7 +93,7 @@ func Sample() *report.Report {
 		},
 	}
 	r.Findings = Observed(r.Findings)
-	out := report.New(r)
+	out := New(r)
 	out.Cluster.Mode = "etcd-only"
 	out.Cluster.Reached = []report.Reached{{Component: collectors.APIServer, Answered: 1, Known: 1}, {Component: collectors.Etcd, Answered: 2, Known: 2}}
 	return out

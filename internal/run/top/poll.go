@@ -82,12 +82,8 @@ func (w *watcher) round(ctx context.Context, judge bool, progress func(done, all
 	if at.Sub(w.started) < run.MaxWindow && run.NeedsSamples(findings) {
 		return out // as ktriage doctor, it watches for longer before it says so
 	}
-	out.report = report.New(report.Run{
-		Version: w.Version, Source: w.origin.Name, Duration: out.took, Cost: w.origin.Cost(),
-		Snapshot: snap, Checks: w.checks, Findings: findings,
-		Suppressions: w.Config.Suppressions, Off: w.Config.Disabled(w.checks),
-		Own: w.Config.OwnIDs(), Connection: w.Connection,
-	})
+	result := run.Judge(run.Result{Snapshot: snap, Checks: w.checks, Findings: findings}, w.Config.Suppressions)
+	out.report = report.New(w.ReportOf(w.origin, result, out.took, w.origin.Cost()))
 	return out
 }
 

@@ -1,0 +1,41 @@
+package run
+
+import (
+	"slices"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/report"
+)
+
+// isolate corrects a member's own view: if it finds no majority while the cluster has a leader, it is the one that is
+// cut off. The check that reports that view sees only its node.
+func isolate(r Result) Result {
+	proof := report.LeaderSeen(r.Snapshot)
+	if proof == "" {
+		return r
+	}
+	r.Findings = slices.Clone(r.Findings)
+	for i, f := range r.Findings {
+		if o := f.Observation; o.Kind == condition.EtcdNoLeader && o.Blames == condition.QuorumLost && !o.Logged {
+			f.Summary = "this etcd member is isolated: it has no leader, although " + proof + "; it cannot reach " +
+				checks.List(f.Values(condition.Address), 4)
+			f.Observation.Blames = ""
+			f.Remedies, f.OwnRemediesOnly = isolatedRemedies, true
+			r.Findings[i] = f
+		}
+	}
+	return r
+}
+
+var isolatedRemedies = []checks.Remedy{
+	{
+		Title:   "on this node, test the connection to a peer",
+		Command: "timeout 5 openssl s_client -connect {address} </dev/null",
+		Risk:    checks.ReadOnly,
+	},
+	{
+		Title: "open the peer port in both directions, or repair the route; the member then catches up by itself",
+		Risk:  checks.Disruptive,
+	},
+}

@@ -1,0 +1,37 @@
+package run
+
+import (
+	"reflect"
+	"slices"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/diagnose"
+	"github.com/ktriage/ktriage/internal/report"
+)
+
+// Judge diagnoses the findings of a single collection, without further passes.
+func Judge(r Result, ss []report.Suppression) Result {
+	return Spec{Suppressions: ss}.diagnosed(isolate(r))
+}
+
+// diagnosed applies the suppressions and diagnoses the other findings, unless they
+// are unchanged since the last call. Passes and the report thus see the same problems.
+func (s Spec) diagnosed(r Result) Result {
+	if r.diagnosedFrom != nil && reflect.DeepEqual(r.diagnosedFrom, r.Findings) {
+		return r
+	}
+	r.diagnosedFrom, r.Diagnosis = slices.Clone(r.Findings), diagnose.Diagnose(r.Findings)
+	r.Suppressed, r.Suppressions = suppress(r.Findings, s.Suppressions, r.Snapshot.At)
+	if !slices.ContainsFunc(r.Suppressed, func(by *report.SuppressedBy) bool { return by != nil }) {
+		return r
+	}
+	suppressGaps(r.Diagnosis, r.Findings, r.Suppressed)
+	var counted []checks.Finding
+	for i, f := range r.Findings {
+		if r.Suppressed[i] == nil {
+			counted = append(counted, f)
+		}
+	}
+	r.Diagnosis = diagnose.Diagnose(counted)
+	return r
+}
