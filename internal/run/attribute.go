@@ -11,8 +11,7 @@ import (
 )
 
 const (
-	loadPass   pass = "pass:load"
-	sampleSpan      = 5 * time.Second
+	sampleSpan = 5 * time.Second
 	// sampleSlack is the time for the requests between the rounds of sampling.
 	sampleSlack = 5 * time.Second
 )
@@ -21,29 +20,20 @@ const (
 func (s Spec) attribute(ctx context.Context, r Result) Result {
 	// Rates from Prometheus need not be those of the present.
 	if survey, gap := load.Attribution.One(r.Snapshot); gap != nil || !survey.Suspicious() || s.Past != nil {
-		return r
+		return Result{}
 	}
-	r.Snapshot = load.With(r.Snapshot, s.Investigate(ctx, r.Snapshot, load.Options{Span: sampleSpan}))
-	r.Findings = slices.Clone(r.Findings)
-	for _, c := range r.Checks {
-		own := func(f checks.Finding) bool { return f.Check == c.ID }
-		if i := slices.IndexFunc(r.Findings, own); i >= 0 && slices.Contains(c.Needs, collectors.Any(load.Attribution)) {
-			again := checks.RunWith(r.Snapshot, []*checks.Check{c}, s.Tuning)
-			r.Findings = slices.Insert(slices.DeleteFunc(r.Findings, own), i, again...)
-		}
-	}
-	return r
+	cs := slices.DeleteFunc(slices.Clone(r.Checks), func(c *checks.Check) bool {
+		return !slices.Contains(c.Needs, collectors.Any(load.Attribution))
+	})
+	return s.check(load.With(r.Snapshot, s.Investigate(ctx, r.Snapshot, load.Options{Span: sampleSpan})), cs)
 }
 
 // Investigate runs [load.Investigate] with the spec's source and recorder.
 func (s Spec) Investigate(ctx context.Context, snap *collectors.Snapshot, o load.Options) *load.Survey {
-	if s.Replay == nil {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, load.MaxRounds*o.Span+sampleSlack)
-		defer cancel()
-	}
+	ctx, cancel := s.bound(ctx, load.MaxRounds*o.Span+sampleSlack)
+	defer cancel()
 	end := time.Now().Add(o.Span)
-	src, opts := s.open(loadPass, sourceFunc(func(ctx context.Context, r collectors.Request) (*collectors.Reply, error) {
+	src, opts := s.open(loadTag, sourceFunc(func(ctx context.Context, r collectors.Request) (*collectors.Reply, error) {
 		// Rates need the whole span, even if every watch was refused at once.
 		if r.Verb == collectors.Scrape {
 			if err := Sleep(ctx, time.Until(end)); err != nil {

@@ -49,6 +49,8 @@ type Spec struct {
 	Recorder     collectors.Recorder // may be nil
 	More         []collectors.Any    // facts to record although no check reads them
 	Observer     Observer            // may be nil
+
+	companionResult func() Result // waits for it
 }
 
 // An Observer follows a live run.
@@ -87,18 +89,14 @@ func Evaluate(ctx context.Context, s Spec) Result {
 	ctx, cancel := context.WithTimeout(ctx, s.Timeout)
 	defer cancel()
 
-	var companion Result
-	var wg sync.WaitGroup
-	if s.Companion != nil {
-		wg.Go(func() { companion = s.companion(ctx) })
-	}
-	r := s.separateEtcds(ctx, s.primary(ctx))
-	wg.Wait()
-	if r.Companion = s.Companion != nil; r.Companion {
-		r = r.merge(companion)
-	}
-	r = s.auditLog(ctx, s.attribute(ctx, nameLocalLogs(r)))
-	return s.diagnosed(s.origins(ctx, isolate(s.resolved(s.followUp(ctx, r)))))
+	s.companionResult = sync.OnceValue(func() Result { return s.companion(ctx) })
+	go s.companionResult() // it shares the primary window
+	return s.run(ctx, s.primary(ctx), passes...)
+}
+
+// check runs checks on the facts of a pass.
+func (s Spec) check(snap *collectors.Snapshot, cs []*checks.Check) Result {
+	return Result{Snapshot: snap, Checks: cs, Findings: checks.RunWith(snap, cs, s.Tuning)}
 }
 
 func (s Spec) primary(ctx context.Context) Result {
@@ -127,7 +125,7 @@ func (s Spec) primary(ctx context.Context) Result {
 	if s.Past != nil {
 		findings = lasting(ctx, c, s.Past, cs, s.Tuning, findings)
 	}
-	return Result{Snapshot: c.Snapshot, Checks: cs, Findings: findings}
+	return Result{Snapshot: c.Snapshot, Checks: cs, Findings: findings, Companion: s.Companion != nil}
 }
 
 // NeedsSamples reports whether a longer window could change the first problem: a

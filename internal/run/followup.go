@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"io"
 	"slices"
-	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -18,63 +17,36 @@ import (
 	"github.com/ktriage/ktriage/internal/diagnose"
 )
 
-// followUpTimeout bounds the delay of the report when a kubelet hangs. A working
-// one serves a log in well under a second.
-const followUpTimeout = 3 * time.Second
-
-// followUp collects what an expert would look at next: Events, then logs.
-func (s Spec) followUp(ctx context.Context, r Result) Result {
-	if s.Node {
-		return r
-	}
-	return s.readLogs(ctx, s.readEvents(ctx, r))
-}
-
-// followUpContext bounds a live pass. A replay reads what was captured.
-func (s Spec) followUpContext(ctx context.Context) (context.Context, context.CancelFunc) {
-	if s.Replay != nil {
-		return context.WithCancel(ctx)
-	}
-	return context.WithTimeout(ctx, followUpTimeout)
-}
-
 // readEvents finds out which writes of a controller manager were rejected in the window.
 func (s Spec) readEvents(ctx context.Context, r Result) Result {
 	cs := []*checks.Check{kcm.WritesRejected}
 	_, unread := controllers.RejectedWrites.One(r.Snapshot)
-	if !slices.Contains(r.Checks, cs[0]) || unread == nil || !controllers.WritesFail(r.Snapshot) {
-		return r
+	if s.Node || !slices.Contains(r.Checks, cs[0]) || unread == nil || !controllers.WritesFail(r.Snapshot) {
+		return Result{}
 	}
-	ctx, cancel := s.followUpContext(ctx)
-	defer cancel()
-	src, opts := s.open(followUpPass, s.Source)
+	src, opts := s.open(followUpTag, s.Source)
 	opts.Known = r.Snapshot.Without(controllers.RejectedWrites.ID)
-	snap := collectors.Collect(ctx, src, s.Started, 0, opts, controllers.RejectedWritesNow).Snapshot
-	return r.merge(Result{Snapshot: snap, Checks: cs, Findings: checks.RunWith(snap, cs, s.Tuning)})
+	return s.check(collectors.Collect(ctx, src, s.Started, 0, opts, controllers.RejectedWritesNow).Snapshot, cs)
 }
 
 // readLogs reads the current and previous logs of the components that could
 // explain a problem whose cause is not confirmed. Their pods and Events are part
 // of the primary pass already.
 func (s Spec) readLogs(ctx context.Context, r Result) Result {
-	if s.NoFollowUp || logs.Requested(r.Snapshot) {
-		return r
+	if s.Node || s.NoFollowUp || logs.Requested(r.Snapshot) {
+		return Result{}
 	}
 	instances, _ := cluster.Instances.One(r.Snapshot) // without them there is no log to read
-	r = s.diagnosed(r)
 	instances = suspects(r.Diagnosis, instances)
 	cs := slices.DeleteFunc(slices.Clone(r.Checks), func(c *checks.Check) bool { return !logs.ReadBy(c.Needs) })
 	if len(instances) == 0 || len(cs) == 0 {
-		return r
+		return Result{}
 	}
-	ctx, cancel := s.followUpContext(ctx)
-	defer cancel()
-	src, opts := s.open(followUpPass, logsOf(s.Source, instances))
+	src, opts := s.open(followUpTag, logsOf(s.Source, instances))
 	opts.Known = logs.Forget(r.Snapshot)
-	snap := collectors.Collect(ctx, src, s.Started, 0, opts, checks.Facts(cs)...).Snapshot
-	more := Result{Snapshot: snap, Checks: cs, Findings: checks.RunWith(snap, cs, s.Tuning)}
-	more.Findings = related(s.diagnosed(r.merge(more)).Diagnosis, r.Findings, more.Findings)
-	return r.merge(more)
+	more := s.check(collectors.Collect(ctx, src, s.Started, 0, opts, checks.Facts(cs)...).Snapshot, cs)
+	more.Findings = related(s.diagnosed(r.merge(more, secondView)).Diagnosis, r.Findings, more.Findings)
+	return more
 }
 
 // suspects returns the instances whose logs could explain a problem.

@@ -1,6 +1,7 @@
 package run
 
 import (
+	"context"
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
@@ -10,7 +11,7 @@ import (
 
 // isolate corrects a member's own view: if it finds no majority while the cluster has a leader, it is the one that is
 // cut off. The check that reports that view sees only its node.
-func isolate(r Result) Result {
+func (Spec) isolate(_ context.Context, r Result) Result {
 	proof := report.LeaderSeen(r.Snapshot)
 	if proof == "" {
 		return r

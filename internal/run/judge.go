@@ -1,6 +1,7 @@
 package run
 
 import (
+	"context"
 	"reflect"
 	"slices"
 
@@ -9,9 +10,9 @@ import (
 	"github.com/ktriage/ktriage/internal/report"
 )
 
-// Judge diagnoses the findings of a single collection, without further passes.
+// Judge diagnoses the findings of a single collection, and collects nothing more.
 func Judge(r Result, ss []report.Suppression) Result {
-	return Spec{Suppressions: ss}.diagnosed(isolate(r))
+	return Spec{Suppressions: ss}.run(context.Background(), r, pass{revise: Spec.isolate})
 }
 
 // diagnosed applies the suppressions and diagnoses the other findings, unless they

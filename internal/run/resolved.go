@@ -1,6 +1,7 @@
 package run
 
 import (
+	"context"
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
@@ -13,7 +14,7 @@ var clusterStates = []condition.Kind{condition.NoSpaceAlarm, condition.QuorumLos
 
 // resolved marks the log findings about a state that has since ended, and drops their remedies. They remain a problem
 // only as the cause of something that is still wrong, such as a restarting component.
-func (s Spec) resolved(r Result) Result {
+func (s Spec) resolved(_ context.Context, r Result) Result {
 	if s.Replay != nil && s.Replay.Cost.Requests == 0 {
 		return r // loose files do not say whether a status is newer than a log
 	}
@@ -26,7 +27,7 @@ func (s Spec) resolved(r Result) Result {
 		return r
 	}
 	status := checks.Info
-	for _, p := range s.diagnosed(r).Diagnosis.Problems {
+	for _, p := range r.Diagnosis.Problems {
 		if over(p.Root) && slices.ContainsFunc(p.Symptoms, func(s diagnose.Symptom) bool { return s.Status.Bad() && !over(s.Finding) }) {
 			status = checks.Warning
 		}

@@ -28,7 +28,7 @@ func TestDisarmedAlarmInALog(t *testing.T) {
 		{"loose files", checks.OK, condition.Absent, -time.Minute, &capture.Meta{}, checks.Critical},
 	} {
 		at := now.Add(tt.logged)
-		got := Spec{Started: now, Replay: tt.replay}.resolved(Result{Snapshot: &collectors.Snapshot{}, Findings: []checks.Finding{
+		got := Spec{Started: now, Replay: tt.replay}.resolved(t.Context(), Result{Findings: []checks.Finding{
 			{Check: "etcd-log-nospace", Target: etcd, Status: checks.Critical, Observation: condition.Observation{
 				Kind: condition.NoSpaceAlarm, State: condition.Present, Logged: true, During: condition.Interval{From: at, To: at},
 			}},

@@ -16,27 +16,25 @@ import (
 const storeWindow = 3 * time.Second
 
 // separateEtcds runs the etcd checks on each etcd of --etcd-servers-overrides.
-func (s Spec) separateEtcds(ctx context.Context, r Result) Result {
+func (s Spec) separateEtcds(ctx context.Context, r Result) (more Result) {
 	stores, _ := etcd.OverrideTargets(r.Snapshot)
 	if len(stores) == 0 || s.Replay == nil && s.EtcdStore == nil {
-		return r
+		return more
 	}
-	cs := slices.DeleteFunc(slices.Clone(r.Checks), func(c *checks.Check) bool {
+	more.Checks = slices.DeleteFunc(slices.Clone(r.Checks), func(c *checks.Check) bool {
 		return c.Component != collectors.Etcd || logs.ReadBy(c.Needs) || len(etcd.PerStore(c.Needs)) == 0
 	})
-	if len(cs) == 0 {
-		return r
+	if len(more.Checks) == 0 {
+		return more
 	}
 	for _, store := range stores {
-		for _, f := range s.separateEtcd(ctx, r.Snapshot, store.Name, cs) {
+		for _, f := range s.separateEtcd(ctx, r.Snapshot, store.Name, more.Checks) {
 			f.Target.Name = path.Join(store.Name, f.Target.Name)
 			f.Marks = append(slices.Clone(f.Marks), etcd.StoreMark+"="+store.Name)
-			r.Findings = append(slices.DeleteFunc(r.Findings, func(have checks.Finding) bool {
-				return have.Check == f.Check && have.Target.Is(f.Target)
-			}), f)
+			more.Findings = append(more.Findings, f)
 		}
 	}
-	return r
+	return more
 }
 
 // separateEtcd returns no finding if the run has no way to that etcd; etcd-nospace-alarm then says so.
@@ -47,7 +45,7 @@ func (s Spec) separateEtcd(ctx context.Context, main *collectors.Snapshot, store
 		view, done = s.EtcdStore(store)
 		defer done()
 	}
-	src, opts := s.open(pass("pass:etcd-store/"+store), view)
+	src, opts := s.open(storeTag+tag(store), view)
 	facts := checks.Facts(cs)
 	opts.Known = main.Without(etcd.PerStore(facts)...)
 	c := collectors.Collect(ctx, src, s.Started, 0, opts, etcd.Members)

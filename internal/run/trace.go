@@ -15,14 +15,14 @@ import (
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 
-const originsPass pass = "pass:origins"
+func (Spec) groupPending(_ context.Context, r Result) Result {
+	r.Pending = pending.Read(r.Snapshot, pending.ReadSchedulers(r.Snapshot), nil, -1)
+	return r
+}
 
 // origins traces each problem to the configuration behind it.
 func (s Spec) origins(ctx context.Context, r Result) Result {
-	r.Pending = pending.Read(r.Snapshot, pending.ReadSchedulers(r.Snapshot), nil, -1)
-	r = s.diagnosed(r)
-	t, done := s.tracer(ctx, r.Snapshot)
-	defer done()
+	t := s.tracer(ctx, r.Snapshot)
 	r.Origins = map[diagnose.Hop][]origin.Origin{}
 	for _, p := range r.Diagnosis.Problems {
 		r.Origins[diagnose.Hop{Check: p.Root.Check, Target: p.Root.Target}] = t.Problem(p, r.Pending.Groups)
@@ -44,16 +44,16 @@ func (s Spec) origins(ctx context.Context, r Result) Result {
 
 // TracePending adds the origins to a table of pending pods.
 func (o *Origin) TracePending(ctx context.Context, snap *collectors.Snapshot, table *pending.Table) {
-	t, done := Spec{Source: o.Source, Replay: o.Meta}.tracer(ctx, snap)
-	defer done()
-	t.Table(table)
+	s := Spec{Source: o.Source, Replay: o.Meta}
+	ctx, cancel := s.bound(ctx, followUpTimeout)
+	defer cancel()
+	s.tracer(ctx, snap).Table(table)
 }
 
-func (s Spec) tracer(ctx context.Context, snap *collectors.Snapshot) (*trace.Tracer, func()) {
-	src, opts := s.open(originsPass, s.Source)
+func (s Spec) tracer(ctx context.Context, snap *collectors.Snapshot) *trace.Tracer {
+	src, opts := s.open(originsTag, s.Source)
 	if s.Replay == nil {
-		ctx, cancel := context.WithTimeout(ctx, followUpTimeout)
-		return trace.New(ctx, src, opts, snap), cancel
+		return trace.New(ctx, src, opts, snap)
 	}
 	// The pass captured one pod of each group. The others are in the list of pending pods.
 	anyPod := sourceFunc(func(ctx context.Context, r collectors.Request) (*collectors.Reply, error) {
@@ -64,5 +64,5 @@ func (s Spec) tracer(ctx context.Context, snap *collectors.Snapshot) (*trace.Tra
 		}
 		return reply, err
 	})
-	return trace.New(ctx, anyPod, opts, snap), func() {}
+	return trace.New(ctx, anyPod, opts, snap)
 }

@@ -15,6 +15,6 @@ func TestAHealthyClusterIsNotTraced(t *testing.T) {
 			t.Errorf("%s: requested %s", name, q.URL)
 			return nil, context.Canceled
 		})
-		s.origins(t.Context(), r)
+		s.origins(t.Context(), s.diagnosed(s.groupPending(t.Context(), r)))
 	}
 }

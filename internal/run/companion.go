@@ -1,0 +1,49 @@
+package run
+
+import (
+	"context"
+	"slices"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/apiserver"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/host"
+)
+
+// companion evaluates the other view. After a fallback to the node that is only
+// the reason for the fallback: the node may look healthy from inside while no
+// client can reach it.
+func (s Spec) companion(ctx context.Context) Result {
+	if s.Companion == nil {
+		return Result{}
+	}
+	cs, window := Applicable(s.Checks, true), s.Window
+	if s.Node {
+		window = 0
+		cs = slices.DeleteFunc(slices.Clone(s.Checks), func(c *checks.Check) bool {
+			return c != apiserver.Unreachable && c != apiserver.ReadyzCheckFailing
+		})
+	}
+	src, opts := s.open(companionTag, s.Companion)
+	snap := collectors.Collect(ctx, src, s.Started, window, opts, checks.Facts(cs)...).Snapshot
+	return s.check(snap, cs)
+}
+
+func (s Spec) awaitCompanion(context.Context, Result) Result { return s.companionResult() }
+
+// nameLocalLogs adds the node's name to the findings from logs that were captured without it.
+func (Spec) nameLocalLogs(_ context.Context, r Result) Result {
+	n, gap := host.Nodes.One(r.Snapshot)
+	if gap != nil {
+		return r
+	}
+	for i := range r.Findings {
+		if f := &r.Findings[i]; f.Target.Name == "" && f.Observation.Topic != "" {
+			f.Target.Name = n.Name
+			if f.Target.Component == collectors.Etcd {
+				f.Target.Name = n.ProcessName(host.Etcd)
+			}
+		}
+	}
+	return r
+}
