@@ -3,6 +3,7 @@
 package e2e
 
 import (
+	"encoding/json"
 	"fmt"
 	"regexp"
 	"strings"
@@ -24,6 +25,7 @@ func testRecovery(t *testing.T, lab *kubeadm.Lab) {
 		}
 	})
 	_ = t.Run("replace", func(t *testing.T) { testReplace(t, lab) }) &&
+		t.Run("replace after a power loss", func(t *testing.T) { testReplaceAfterPowerLoss(t, lab) }) &&
 		t.Run("restore", func(t *testing.T) { testRestore(t, lab) }) &&
 		t.Run("remove", func(t *testing.T) { testRemove(t, lab) })
 }
@@ -56,6 +58,24 @@ func testReplace(t *testing.T, lab *kubeadm.Lab) {
 	wantCluster(t, lab.Nodes)
 }
 
+// testReplaceAfterPowerLoss has a kubelet that started while its own API server was down. It may keep the old
+// sandbox and not start the new manifest, so the test does what the waiting step says.
+func testReplaceAfterPowerLoss(t *testing.T, lab *kubeadm.Lab) {
+	ctx, node := t.Context(), lab.Nodes[2]
+	must(t, node.Run(ctx, `sed -i 's|server: .*|server: https://`+node.IP+`:6443|' /etc/kubernetes/kubelet.conf
+		systemctl stop kubelet
+		`+breakWAL+`
+		systemctl start kubelet; sleep 10`))
+	out, err := node.Output(ctx, `ktriage fix etcd-member-replace --yes --settle-timeout=3m >/root/replace.log 2>&1 &
+			while kill -0 $! 2>/dev/null && [ $(grep -c 'systemctl restart kubelet' /root/replace.log) -lt 3 ]; do sleep 1; done
+			! kill -0 $! 2>/dev/null || { echo restarting the kubelet; systemctl restart kubelet; }
+			wait $! || { cat /root/replace.log; exit 1; }
+			cat /root/replace.log`)
+	t.Logf("%s", out)
+	must(t, err)
+	wantCluster(t, lab.Nodes)
+}
+
 var runbookBlock = regexp.MustCompile("(?s)\nOn ([^\n]+):\n\n```bash\n(.*?)```")
 
 func testRestore(t *testing.T, lab *kubeadm.Lab) {
@@ -70,7 +90,18 @@ func testRestore(t *testing.T, lab *kubeadm.Lab) {
 	if len(blocks) == 0 {
 		t.Fatal("the runbook has no commands")
 	}
+	if err := lab.Nodes[0].Run(ctx, blocks[0][2]); !strings.Contains(fmt.Sprint(err), "has writes that the snapshot may lack") {
+		t.Fatalf("step 1 on a node with newer data: got %v", err)
+	}
 	for _, block := range blocks {
+		if block[2] = "export KTRIAGE_DISCARD_LOCAL_WRITES=yes\n" + block[2]; strings.Contains(block[2], "'step 4 done'") {
+			const exitCritical = 2
+			var report struct{ Problems []struct{ Check string } }
+			must(t, json.Unmarshal([]byte(ktriage(t, lab.Nodes[2], exitCritical, "doctor", "-o", "json")), &report))
+			if got := report.Problems[0].Check; got != "host-recovery-unfinished" {
+				t.Errorf("got %s as the first problem of an unfinished restore", got)
+			}
+		}
 		var wg sync.WaitGroup
 		for name := range strings.SplitSeq(block[1], ", ") {
 			m, err := lab.Machine(name)
