@@ -30,6 +30,7 @@ var fixes = map[string]string{
 	NetworkUnavailable:                               "repair the network of %s",
 	MemoryPressure:                                   "relieve %s of its memory pressure",
 	DiskPressure:                                     "relieve %s of its disk pressure",
+	"node.kubernetes.io/out-of-disk":                 "free disk space on %s",
 	PIDPressure:                                      "relieve %s of its PID pressure",
 	"node.cloudprovider.kubernetes.io/uninitialized": "get the cloud controller manager to initialize %s",
 	"node.cloudprovider.kubernetes.io/shutdown":      "start the machine of %s",
