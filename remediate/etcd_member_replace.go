@@ -92,7 +92,7 @@ func planReplacement(p *planner) error {
 		p.note("writes that only %s has are given up", store.Name)
 	}
 	if node.Unfinished.Kind == unfinished.Restore {
-		p.note("afterwards finish the restore on this node: %s", recovery.ReprintCommand(node.Unfinished))
+		p.note("afterwards finish the restore on this node; ktriage doctor --node shows how to continue")
 	}
 	if users := p.apiServersOf(old); len(users) > 0 {
 		p.note("--etcd-servers of %s name this member; its URL does not change", checks.List(users, 5))

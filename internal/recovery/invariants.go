@@ -79,7 +79,7 @@ func (s Survey) checkOneCluster(c Change) *Violation {
 		return violation(s.withoutQuorum(), "%s", s.describeNoQuorum())
 	}
 	target := working[0]
-	outside := slices.DeleteFunc(slices.Clone(s.Views), target.includes)
+	outside := slices.DeleteFunc(slices.Clone(s.Views), func(v View) bool { return s.includes(target, v) })
 	if len(outside) == 0 {
 		return nil
 	}

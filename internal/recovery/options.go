@@ -103,13 +103,17 @@ func (s Survey) runsOutside(target View) bool {
 	return s.Node.Running && !s.Node.Stopped && !Lists(target.Members, s.Node.Peer)
 }
 
-// stopAndJoin stops members that are outside the target's cluster; flock returns when etcd has
-// exited. Stopping loses nothing, and the replacement that follows compares their data.
+// stop stops a member and leaves its data; flock returns when etcd has exited.
+func (s Survey) stop(p staticetcd.Peer) Command {
+	return Command{p.Label(), stopCommand + " && flock " + command.Quote(s.database()) + " true"}
+}
+
+// stopAndJoin stops members that are outside the target's cluster. The replacement that follows compares their data.
 func (s Survey) stopAndJoin(outside []staticetcd.Peer, target View, c Change) Option {
 	o := Option{Why: "stop the separate etcd, then rebuild it from the cluster"}
 	rebuild := outside[0]
 	for _, p := range outside {
-		o.Commands = append(o.Commands, Command{p.Label(), stopCommand + " && flock " + command.Quote(s.database()) + " true"})
+		o.Commands = append(o.Commands, s.stop(p))
 		if s.Node.HasURL(p.URLs) {
 			rebuild = s.Node.Peer
 		}
@@ -160,6 +164,7 @@ func (s Survey) bringBack() (Option, bool) {
 			members = v.Members
 		}
 	}
+	var separate []Command
 	all, lost, answering := 0, 0, 0
 	for _, v := range s.Views {
 		if len(v.Members) > 1 && !v.Quorum {
@@ -174,7 +179,10 @@ func (s Survey) bringBack() (Option, bool) {
 		all++
 		v, running := s.ViewOf(p)
 		switch local := s.OnNode && s.Node.HasURL(p.URLs); {
-		case running && (v.Alone() || v.Quorum), local && !running && !s.ownsData():
+		case running && (v.Alone() || v.Quorum): // beside the revived cluster it would be a second one, or corrupt that
+			separate = append(separate, s.stop(p))
+			lost++
+		case local && !running && !s.ownsData():
 			lost++
 		case local && s.Node.Stopped:
 			o.Commands = append(o.Commands, Command{p.Label(), "mv -n " + staticetcd.StoppedManifest + " " + staticetcd.Manifest})
@@ -182,7 +190,11 @@ func (s Survey) bringBack() (Option, bool) {
 			o.Commands = append(o.Commands, Command{p.Label(), diagnoseCommand})
 		}
 	}
-	return o, len(o.Commands) > 0 && all-lost > all/2
+	possible := len(o.Commands) > 0 && all-lost > all/2
+	if separate != nil {
+		o.Why, o.Commands = "to return to the original cluster, stop the separate etcd, then "+o.Why, append(separate, o.Commands...)
+	}
+	return o, possible
 }
 
 // ownsData reports whether the local member would start with its cluster's data, and not a cluster of its own.
@@ -201,7 +213,7 @@ func (s Survey) newest() (p staticetcd.Peer, revision int64, ok bool) {
 	}
 	working := s.Working()
 	for _, v := range s.Views {
-		left := v.Alone() || slices.ContainsFunc(working, func(w View) bool { return w.includes(v) })
+		left := v.Alone() || slices.ContainsFunc(working, func(w View) bool { return s.includes(w, v) })
 		if !left && v.Revision > revision && (!s.hasClusterData() || Compare(v, s.Files.Store) != Foreign) {
 			p, revision = s.PeerOf(v), v.Revision
 		}
@@ -255,16 +267,12 @@ func (s Survey) dataDir() string { return cmp.Or(s.Node.DataDir, "/var/lib/etcd"
 func (s Survey) database() string { return staticetcd.Member{DataDir: s.dataDir()}.Database() }
 
 func (s Survey) reprint() Option {
+	file := s.Node.Unfinished.Record.Snapshot
+	if file == "" || !command.Printable(file) {
+		file = "SNAPSHOT"
+	}
 	return Option{
 		Why:      "finish the restore; this prints its runbook again, and completed steps can be pasted again",
-		Commands: []Command{{s.Node.Label(), ReprintCommand(s.Node.Unfinished)}},
+		Commands: []Command{{s.Node.Label(), runbookCommand + command.Quote(file)}},
 	}
-}
-
-// ReprintCommand prints the runbook of an unfinished restore again.
-func ReprintCommand(state unfinished.State) string {
-	if file := state.Record.Snapshot; file != "" && command.Printable(file) {
-		return runbookCommand + command.Quote(file)
-	}
-	return runbookCommand + "SNAPSHOT"
 }

@@ -122,6 +122,16 @@ func (w *world) checkRefusal(t *testing.T, local int, err error) {
 	if options != nil {
 		safe = recovery.Hint(slices.DeleteFunc(slices.Clone(options), func(o recovery.Option) bool { return o.Discards })...)
 	}
+	for _, o := range options {
+		for i, m := range w.nodes {
+			stops := func(c recovery.Command) bool {
+				return strings.HasSuffix(c.Node, fmt.Sprint(i+1)) && strings.HasPrefix(c.Line, "mv -b")
+			}
+			if strings.Contains(o.Why, "back with their data") && m.alone && m.cluster == originalID && !slices.ContainsFunc(o.Commands, stops) {
+				t.Errorf("on %s: revives the cluster while %s runs alone with its old IDs:\n%s", name(local), name(i), refusal.Hint)
+			}
+		}
+	}
 	for _, c := range hintedCommand.FindAllStringSubmatch(safe, -1) {
 		i := int(c[1][0] - '1')
 		switch m, line := w.nodes[i], c[2]; {
@@ -195,6 +205,20 @@ func (w *world) checkRestore(t *testing.T, local int, source *store) {
 			t.Errorf("on %s: %+v may replace %+v of %s: %+v", name(local), *source, *m.data, name(n.node), b)
 		case source.has(m.data) && !passes && recovery.Lists(r.Snapshot.Members, peer):
 			t.Errorf("on %s: %+v may not replace %+v of %s: %+v", name(local), *source, *m.data, name(n.node), b)
+		}
+	}
+}
+
+// TestMemberThatFollowsTheOldLeaderOnItsOwnStore has the first node restarted empty, and then reached by the revived cluster.
+func TestMemberThatFollowsTheOldLeaderOnItsOwnStore(t *testing.T) {
+	w := newWorld([3]state{healthy, healthy, healthy}, rand.New(rand.NewPCG(1, 1)))
+	w.nodes[0].data = &store{uid: "new", revision: w.revision + 2, members: []record{w.list[0], w.list[2]}}
+	for local := range w.nodes {
+		facts := remediate.MemberReplace.Facts(remediate.Options{}, now)
+		snap := collectors.Collect(t.Context(), viewpoint{w, local}, now, 0, collectors.Options{}, facts...).Snapshot
+		_, err := remediate.MemberReplace.Make(snap, remediate.Options{SettleLimit: 1}, "test")
+		if r := new(remediate.Refusal); !errors.As(err, &r) || strings.Count(r.Hint, "mv -b") != 1 || !strings.Contains(r.Hint, "on cp-1: mv -b") {
+			t.Errorf("on %s: got %v, want to stop cp-1", name(local), err)
 		}
 	}
 }

@@ -74,12 +74,16 @@ type View struct {
 // its data or was restored by itself.
 func (v View) Alone() bool { return len(v.Members) == 1 }
 
-// includes reports whether another running member belongs to v's cluster. IDs do not
-// suffice: kubeadm's first member gets the same ones each time it starts without data.
-func (v View) includes(other View) bool {
+// includes reports whether another running member belongs to v's cluster. IDs do not suffice: kubeadm's
+// first member gets the same ones each time it starts without data, and may then even follow the old
+// leader on top of its own store. Such a member does not know the peers that joined before.
+func (s Survey) includes(v, other View) bool {
 	knowsAPeer := slices.ContainsFunc(other.Members, func(m etcdfile.Member) bool { return m.ID != other.ID && listsID(v.Members, m.ID) })
+	omitsAVoter := other.Quorum && other.Members != nil && slices.ContainsFunc(s.Views, func(x View) bool {
+		return x.Quorum && x.Cluster == v.Cluster && listsID(v.Members, x.ID) && !listsID(other.Members, x.ID)
+	})
 	return v.Client == other.Client ||
-		v.Cluster == other.Cluster && listsID(v.Members, other.ID) && (other.Members == nil || knowsAPeer || v.Alone() && other.Alone())
+		v.Cluster == other.Cluster && listsID(v.Members, other.ID) && (other.Members == nil || knowsAPeer || v.Alone() && other.Alone()) && !omitsAVoter
 }
 
 func listsID(members []etcdfile.Member, id string) bool {
@@ -152,7 +156,7 @@ func (s Survey) Working() (clusters []View) {
 		return cmp.Or(cmp.Compare(len(b.Members), len(a.Members)), falseFirst(s.isLocal(a), s.isLocal(b)), cmp.Compare(b.Revision, a.Revision))
 	})
 	for _, v := range views {
-		if v.Quorum && v.Members != nil && !slices.ContainsFunc(clusters, func(c View) bool { return c.includes(v) }) {
+		if v.Quorum && v.Members != nil && !slices.ContainsFunc(clusters, func(c View) bool { return s.includes(c, v) }) {
 			clusters = append(clusters, v)
 		}
 	}
@@ -174,7 +178,7 @@ func falseFirst(a, b bool) int {
 func (s Survey) Endpoints() (urls []string) {
 	if working := s.Working(); len(working) > 0 {
 		for _, v := range s.Views {
-			if working[0].includes(v) && v.Quorum {
+			if s.includes(working[0], v) && v.Quorum {
 				urls = append(urls, s.clientURL(v))
 			}
 		}

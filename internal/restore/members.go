@@ -66,7 +66,8 @@ func (r *Runbook) currentMembers(known []staticetcd.Peer) ([]staticetcd.Peer, er
 		r.MembersFrom = "the snapshot and this node's files"
 	}
 	members := slices.DeleteFunc(slices.Clone(known), func(p staticetcd.Peer) bool {
-		return latest != nil && !recovery.Lists(latest, p) && !r.Node.HasURL(p.URLs)
+		v, _ := r.ViewOf(p)
+		return latest != nil && !recovery.Lists(latest, p) && !r.Node.HasURL(p.URLs) && len(v.Members) < 2
 	})
 	var nameless, entries []string
 	for _, m := range members {
