@@ -1,6 +1,9 @@
 package diagnose
 
-import c "github.com/ktriage/ktriage/checks/condition"
+import (
+	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/trait"
+)
 
 // Confidence says how sure it is that a problem's root is its cause.
 type Confidence string
@@ -18,10 +21,10 @@ func (x Confidence) Label() string {
 }
 
 // ConfidenceOf returns the confidence in a root that shows the condition directly.
-func ConfidenceOf(k c.Kind) Confidence { return classOf(k).confidence() }
+func ConfidenceOf(k c.Kind) Confidence { return confidence(trait.ClassOf(k)) }
 
-func (x class) confidence() Confidence {
-	return [...]Confidence{symptom: SymptomOnly, located: Likely, specific: Confirmed}[x]
+func confidence(x trait.Class) Confidence {
+	return [...]Confidence{trait.Symptom: SymptomOnly, trait.Located: Likely, trait.Specific: Confirmed}[x]
 }
 
 // assess sets the condition, confidence and candidates of each problem.
@@ -31,7 +34,7 @@ func (t *topology) assess(problems []Problem) {
 		p := &problems[i]
 		o := p.root
 		p.Condition = o.cause()
-		p.Confidence = o.class().confidence()
+		p.Confidence = confidence(o.class())
 		now := origin(o)
 		now.kind = p.Condition
 		if p.Confidence == Confirmed && (o.subThreshold || o.Has(c.Inferred) || o.Logged && t.contradicted(&now)) {

@@ -6,6 +6,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/trait"
 )
 
 // A Diagnosis is the outcome of a run. Every finding is in exactly one place.
@@ -133,8 +134,7 @@ func (t *topology) edges() [][]edge {
 // siblings reports whether two roots are one fault on several targets. Different
 // programs that fail to run are different faults.
 func siblings(a, b *observation) bool {
-	perProgram := slices.Contains(with(startupFailures, c.FatalError, c.ProcessDown), a.Kind) && a.Kind != c.AddressMissing
-	return a.Check == b.Check && a.cause() == b.cause() && (!perProgram || a.includes(b.programs...))
+	return a.Check == b.Check && a.cause() == b.cause() && (!trait.Has(a.Kind, trait.PerProgram) || a.includes(b.programs...))
 }
 
 func (p *Problem) addPossible(f checks.Finding) {

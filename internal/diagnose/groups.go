@@ -61,13 +61,6 @@ var (
 		c.DiscoveryFailing,
 	}
 
-	// lingering conditions last after their cause has ceased, or put an end to its messages.
-	lingering = slices.Concat(restarts, notServing, leaseTrouble, undoneWork, kinds{
-		c.FatalError, c.LeaderChanges, c.NoLeader, c.PodsEvicted, c.PodsRejected, c.WorkloadUnavailable,
-	})
-	// unpresumed conditions follow from their causes too seldom for a path to cross them unobserved.
-	unpresumed = slices.Concat(restarts, groupDown, clientErrors, kinds{c.APIStalled, c.NodePressure, c.WebhookSlow})
-
 	elected         = []c.Program{c.Scheduler, c.Controllers, c.CloudController}
 	conditionTaints = []string{
 		"node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable", "node.kubernetes.io/disk-pressure",

@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/trait"
 )
 
 // A prediction is a condition that the model expects because of an observed one.
@@ -74,7 +75,7 @@ func origins(o *observation) []prediction {
 	if (o.Logged || o.Has(c.Inferred)) && o.Blames != "" {
 		also(o.Blames)
 	}
-	if o.Has(c.Fatal) && o.class() > symptom && len(o.programs) > 0 {
+	if o.Has(c.Fatal) && o.class() > trait.Symptom && len(o.programs) > 0 {
 		also(c.FatalError)
 	}
 	return out
@@ -179,7 +180,7 @@ func timely(cause, effect *observation) bool {
 	if apart(effect.During.To, cause.During.From) {
 		return false
 	}
-	if cause.Has(c.Ceased) && !slices.Contains(lingering, effect.Kind) {
+	if cause.Has(c.Ceased) && !trait.Has(effect.Kind, trait.Lingering) {
 		return effect.Logged && !effect.Has(c.Ongoing) && effect.During.To.Sub(cause.During.To) < inFlight*time.Second
 	}
 	// A process that exited logs nothing more, and may have stayed down.
@@ -188,14 +189,14 @@ func timely(cause, effect *observation) bool {
 
 // duplicates links the other views of an observation's condition to it.
 func (t *topology) duplicates(o *observation) []edge {
-	if o.Kind == "" || slices.Contains(heterogeneous, o.Kind) {
+	if o.Kind == "" || trait.Has(o.Kind, trait.Heterogeneous) {
 		return nil
 	}
 	var out []edge
 	p := origin(o)
 	for _, e := range t.present(o.Kind) {
 		p := p
-		if e.Logged && slices.Contains(shared, o.Kind) {
+		if e.Logged && trait.Has(o.Kind, trait.Shared) {
 			p.scope = scope{}
 		}
 		switch {
@@ -215,5 +216,5 @@ func blamesAnother(cause, effect *observation) bool {
 	if effect.Blames == "" || effect.Blames == cause.Blames || effect.Blames == cause.Kind {
 		return false
 	}
-	return !effect.Logged || classOf(effect.Blames) == specific
+	return !effect.Logged || trait.ClassOf(effect.Blames) == trait.Specific
 }

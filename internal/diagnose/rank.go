@@ -7,6 +7,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/trait"
 )
 
 // prefer orders true before false.
@@ -46,7 +47,7 @@ func (p Problem) explains() bool {
 	if rank := p.root.number(c.Rank); rank > 0 && !p.current() {
 		return rank >= c.CauseRank
 	}
-	return p.Confidence != SymptomOnly && (len(p.Symptoms) > 0 || !slices.Contains(ambient, p.Condition))
+	return p.Confidence != SymptomOnly && (len(p.Symptoms) > 0 || !trait.Has(p.Condition, trait.Ambient))
 }
 
 // urgent reports whether a problem is critical now. Among problems known only
@@ -93,7 +94,7 @@ func (t *topology) rank(a, b Problem) int {
 		cmp.Compare(b.Status().Severity(), a.Status().Severity()),
 		prefer(!t.over(a), !t.over(b)),
 		cmp.Compare(len(b.Symptoms), len(a.Symptoms)),
-		prefer(!slices.Contains(ambient, a.Condition), !slices.Contains(ambient, b.Condition)),
+		prefer(!trait.Has(a.Condition, trait.Ambient), !trait.Has(b.Condition, trait.Ambient)),
 		prefer(a.Condition == c.ProcessDown, b.Condition == c.ProcessDown),
 		prefer(a.Confidence == Confirmed, b.Confidence == Confirmed),
 		cmp.Compare(place(a), place(b)),

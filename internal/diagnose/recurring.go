@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/trait"
 )
 
 // recurring returns the error in a process's own log that best says why a counter
@@ -14,11 +15,11 @@ import (
 func (t *topology) recurring(p Problem) *checks.Finding {
 	root := p.root
 	if root.Logged || root.number(c.Latency) > 0 || slices.Contains(slowEtcd, root.Kind) ||
-		slices.Contains(quotesItsError, root.Kind) {
+		trait.Has(root.Kind, trait.QuotesError) {
 		return nil
 	}
 	linked := func(o *observation) bool {
-		return o.Kind == root.Kind && !slices.Contains(heterogeneous, o.Kind) ||
+		return o.Kind == root.Kind && !trait.Has(o.Kind, trait.Heterogeneous) ||
 			slices.ContainsFunc(p.Symptoms, func(s Symptom) bool {
 				return s.Check == o.Check && s.Target.Is(o.Target)
 			})
@@ -31,7 +32,7 @@ func (t *topology) recurring(p Problem) *checks.Finding {
 		case linked(o):
 			return p.Confidence != SymptomOnly && o.number(c.Rank) < c.ReasonRank
 		}
-		return p.Confidence != SymptomOnly || slices.Contains(clientFaults, o.Kind)
+		return p.Confidence != SymptomOnly || trait.Has(o.Kind, trait.ClientFault)
 	})
 	if len(found) == 0 {
 		return nil
@@ -40,8 +41,3 @@ func (t *topology) recurring(p Problem) *checks.Finding {
 		return cmp.Or(prefer(linked(a), linked(b)), cmp.Compare(b.number(c.Rank), a.number(c.Rank)))
 	}).Finding
 }
-
-// clientFaults fill the log of a server that works.
-var clientFaults = kinds{c.AuthnFailing, c.TLSFailing, c.ClientCertExpired, c.CredentialInvalid, c.SigningKeyChanged}
-
-var quotesItsError = with(rejectedWork, c.ExtenderFailing)

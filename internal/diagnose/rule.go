@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/trait"
 )
 
 type kinds = []c.Kind
@@ -125,7 +126,7 @@ func (p *prediction) narrow(programs []c.Program) bool {
 }
 
 func (r step) crossable() bool {
-	return !slices.Contains(unpresumed, r.effect) &&
+	return !trait.Has(r.effect, trait.Unpresumed) &&
 		!slices.ContainsFunc(r.clauses, func(x clause) bool { return x.observed })
 }
 
@@ -149,7 +150,7 @@ func (r rule) match(t *topology, p *prediction, e *observation) (strength, bool)
 		named = named || x.identifies
 	}
 	if named {
-		return identified, !e.Logged || classOf(p.source.Kind) == specific || !blamesAnother(p.source, e)
+		return identified, !e.Logged || trait.ClassOf(p.source.Kind) == trait.Specific || !blamesAnother(p.source, e)
 	}
 	return concurrent, !blamesAnother(p.source, e)
 }

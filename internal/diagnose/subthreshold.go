@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/trait"
 )
 
 const (
@@ -78,7 +79,7 @@ func (t *topology) promoteMessages(incoming [][]edge) (promoted bool) {
 // unexplained reports whether nothing but duplicates and logged symptoms lead to a finding.
 func unexplained(causes []edge) bool {
 	return !slices.ContainsFunc(causes, func(e edge) bool {
-		return e.steps > 0 && (!e.cause.Logged || e.cause.class() > symptom)
+		return e.steps > 0 && (!e.cause.Logged || e.cause.class() > trait.Symptom)
 	})
 }
 

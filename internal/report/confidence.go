@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/command"
 	"github.com/ktriage/ktriage/internal/diagnose"
+	"github.com/ktriage/ktriage/internal/trait"
 )
 
 // A Candidate is a possible cause that was neither observed nor ruled out.
@@ -18,12 +19,6 @@ type Candidate struct {
 	Description string            `json:"description"`
 	Program     condition.Program `json:"program,omitempty"`
 	Node        string            `json:"node,omitempty"`
-}
-
-// apiOutage are the conditions in which the API server may not be serving.
-var apiOutage = []condition.Kind{
-	condition.APIUnreachable, condition.EtcdUnreachable, condition.QuorumLost, condition.EtcdNoLeader,
-	condition.StorageFailing, condition.APINotReady, condition.APINotLive, condition.BootstrapFailing,
 }
 
 // assess records how sure the diagnosis is. Without a confirmed cause it adds
@@ -54,7 +49,7 @@ func (p *Problem) assess(d diagnose.Problem, at command.Place, logsRead bool) {
 		p.Because += "; dangerous steps are withheld until the cause is confirmed (" + p.Doc + " has them)"
 	}
 	// kubectl cannot read the logs of an API server that the evidence shows to be failing.
-	at.OnNode = at.OnNode || slices.Contains(apiOutage, d.Condition)
+	at.OnNode = at.OnNode || trait.Has(d.Condition, trait.APIOutage)
 	var options []Remedy
 	for _, x := range d.Separators() {
 		if r, ok := probe(x, at, logsRead); ok {

@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/diagnose"
 	"github.com/ktriage/ktriage/internal/recovery"
+	"github.com/ktriage/ktriage/internal/trait"
 )
 
 // runEvidence collects what bears on the remedies of a root finding. A suppressed finding still counts: it is no less
@@ -97,18 +98,6 @@ func listsOneMember(initialCluster string) bool {
 	return len(names) == 1
 }
 
-var (
-	// nodeObstacles keep every static Pod of a node from running.
-	nodeObstacles = []condition.Kind{
-		condition.DiskFailing, condition.DiskFull, condition.KubeletDown, condition.RuntimeDown, condition.AddressMissing,
-	}
-	// etcdObstacles outlast a member's data directory.
-	etcdObstacles = []condition.Kind{
-		condition.ConfigInvalid, condition.FileMissing, condition.MountMissing, condition.PortInUse, condition.ImageUnavailable,
-		condition.ExecFailed, condition.CertExpired, condition.CertUntrusted, condition.CertNameMismatch,
-	}
-)
-
 // obstacle returns the finding that shows that a new member could not start on a node, or "".
 func obstacle(present []checks.Finding, node string) string {
 	for _, f := range present {
@@ -118,7 +107,7 @@ func obstacle(present []checks.Finding, node string) string {
 			continue
 		}
 		for _, k := range []condition.Kind{o.Kind, o.Blames} {
-			if slices.Contains(nodeObstacles, k) || slices.Contains(etcdObstacles, k) && slices.Contains(programs, condition.Etcd) {
+			if trait.Has(k, trait.BlocksNode) || trait.Has(k, trait.BlocksEtcd) && slices.Contains(programs, condition.Etcd) {
 				return fmt.Sprintf("%s on %s", f.Check, f.Target)
 			}
 		}

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/trait"
 )
 
 const previewEvery = 200 * time.Millisecond
@@ -21,21 +21,11 @@ func early(cs []*checks.Check, tuning checks.Tuning, found func(checks.Finding))
 				return false
 			}
 			for _, f := range checks.RunWith(s, []*checks.Check{c}, tuning) {
-				if f.Status.Bad() && !f.Thin && slices.Contains(instant, f.Observation.Kind) {
+				if f.Status.Bad() && !f.Thin && trait.Has(f.Observation.Kind, trait.Instant) {
 					found(f)
 				}
 			}
 			return true
 		})
 	}
-}
-
-// instant lists the conditions that are a state, which one sample proves. A rate
-// or a latency would be that of the process's lifetime.
-var instant = []condition.Kind{
-	condition.ProcessDown, condition.PodFailing, condition.ConfigInvalid, condition.FileMissing, condition.MountMissing,
-	condition.ImageUnavailable, condition.OOMKilled, condition.ManifestInvalid, condition.CertExpired, condition.DiskFull,
-	condition.APIUnreachable, condition.APINotReady, condition.NoSpaceAlarm, condition.LeaseNotRenewed, condition.NoLeader,
-	condition.KubeletDown, condition.RuntimeDown, condition.CNINotReady, condition.NodeNotReady,
-	condition.WebhookBackendMissing, condition.APIServiceDown, condition.PodsUnschedulable,
 }

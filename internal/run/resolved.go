@@ -7,10 +7,8 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/diagnose"
+	"github.com/ktriage/ktriage/internal/trait"
 )
-
-// clusterStates are the conditions that hold for a whole etcd cluster, so that one response proves them over.
-var clusterStates = []condition.Kind{condition.NoSpaceAlarm, condition.QuorumLost}
 
 // resolved marks the log findings about a state that has since ended, and drops their remedies. They remain a problem
 // only as the cause of something that is still wrong, such as a restarting component.
@@ -20,7 +18,7 @@ func (s Spec) resolved(_ context.Context, r Result) Result {
 	}
 	over := func(f checks.Finding) bool {
 		o := f.Observation
-		return o.Logged && f.Status.Bad() && slices.Contains(clusterStates, o.Kind) &&
+		return o.Logged && f.Status.Bad() && trait.Has(o.Kind, trait.Refutable) &&
 			!o.During.To.IsZero() && o.During.To.Before(s.Started) && provenAbsent(r.Findings, o.Kind)
 	}
 	if !slices.ContainsFunc(r.Findings, over) {

@@ -3,12 +3,11 @@
 package reason
 
 import (
-	"slices"
-
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/internal/interpret"
+	"github.com/ktriage/ktriage/internal/trait"
 )
 
 // A Reason is an interpreted message. The zero value is no reason.
@@ -20,17 +19,6 @@ type Reason struct {
 
 	port     string
 	remedies []interpret.Remedy
-}
-
-// localKinds are the causes that lie with the process or its node.
-var localKinds = []condition.Kind{
-	condition.ConfigInvalid, condition.FileMissing, condition.MountMissing, condition.PermissionDenied,
-	condition.PortInUse, condition.ManifestInvalid, condition.ImageUnavailable, condition.ExecFailed,
-	condition.OOMKilled, condition.VersionIncompatible, condition.HostMisconfigured, condition.AddressMissing,
-	condition.DataCorrupt, condition.DatastoreFailing, condition.MembershipMismatch, condition.CredentialInvalid,
-	condition.CertExpired, condition.CertUntrusted, condition.CertNameMismatch, condition.DiskFull,
-	condition.DiskFailing, condition.LimitReached, condition.RuntimeDown, condition.RuntimeMisconfigured,
-	condition.CNINotReady, condition.EncryptionFailing, condition.FatalError,
 }
 
 // Exit returns why a program exited, from the end of its log.
@@ -64,7 +52,7 @@ func from(result interpret.Result, ok bool) Reason {
 
 // IsLocal reports whether the cause lies with the process or its node, and not with
 // a component that it depends on.
-func (r Reason) IsLocal() bool { return slices.Contains(localKinds, r.Kind) }
+func (r Reason) IsLocal() bool { return trait.Has(r.Kind, trait.Local) }
 
 // IsSpecific reports whether the cause is local and recognised.
 func (r Reason) IsSpecific() bool { return r.IsLocal() && r.Kind != condition.FatalError }

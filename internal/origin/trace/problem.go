@@ -16,6 +16,7 @@ import (
 	"github.com/ktriage/ktriage/internal/diagnose"
 	"github.com/ktriage/ktriage/internal/origin"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
+	"github.com/ktriage/ktriage/internal/trait"
 )
 
 // Problem returns the origins of a problem's cause. Its symptoms only date it.
@@ -148,12 +149,8 @@ func (t *Tracer) attributes(f checks.Finding) (found []origin.Origin) {
 // manifests dates the local static pod manifests of a program that is misconfigured.
 func (t *Tracer) manifests(f checks.Finding, cause c.Kind) (found []origin.Origin) {
 	n, gap := host.Nodes.One(t.snap)
-	configured := slices.Contains([]c.Kind{
-		c.ConfigInvalid, c.ConfigNotApplied, c.ManifestInvalid, c.ManifestDuplicate, c.FileMissing, c.MountMissing,
-		c.EndpointWrong, c.ImageUnavailable, c.ExecFailed, c.ControllerDisabled, c.ElectionMisconfigured,
-	}, cause)
 	programs, node := diagnose.Locate(f)
-	if gap != nil || !configured || f.Target.Component != collectors.Host && node != n.Name {
+	if gap != nil || !trait.Has(cause, trait.InManifest) || f.Target.Component != collectors.Host && node != n.Name {
 		return nil
 	}
 	for _, m := range n.Manifests {
