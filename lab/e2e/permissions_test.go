@@ -90,6 +90,13 @@ func TestPermissions(t *testing.T) {
 				}
 				g := a.doctor(ctx, t, bin, append(usedBy[name], "--window", "1s", "--only", few)...)
 				named := g.naming(rule)
+				if name == "pods/portforward create" && lab.Options.Versions().Line() < "1.35" {
+					// These servers authorize a WebSocket as a get, and so nothing is lost.
+					if len(g.Findings) == 0 || len(named) > 0 {
+						t.Errorf("without %s: %s", name, g)
+					}
+					return
+				}
 				if len(named) == 0 {
 					g = a.doctor(ctx, t, bin, append(usedBy[name], "--window", "10s", "--only", all)...)
 					named = g.naming(rule)
