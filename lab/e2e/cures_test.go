@@ -54,6 +54,7 @@ func TestCures(t *testing.T) {
 		}
 	})
 	t.Run("webhook-open", func(t *testing.T) {
+		long(t) // the recipe waits until the webhook has been dead for a minute
 		file := filepath.Join(state, "dead.yaml")
 		if err := os.WriteFile(file, []byte(deadWebhook), 0o600); err != nil {
 			t.Fatal(err)
