@@ -208,6 +208,10 @@ var (
 		targeted := len(p.resources) > 0 || e.node == p.node && p.source.includes(c.Kubelet)
 		return e.node == "" || targeted || e.Logged || t.count(e.Kind) >= 3
 	})
+	// onlyNode needs the API server's word on the node: a run on a node alone sees no other anyway.
+	onlyNode = ifEffect(func(t *topology, p *prediction, e *observation) bool {
+		return e.Logged && !p.source.hypothetical && len(t.nodes) == 1 && t.count(c.NodeNotReady) == 1
+	})
 	// lostElection matches how client-go ends a process that lost its lease. One
 	// that exits right after each start never held it.
 	lostElection = ifEffect(func(_ *topology, p *prediction, e *observation) bool {

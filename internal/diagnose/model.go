@@ -274,6 +274,7 @@ func model() []section {
 			row(kinds{c.RuntimeDown, c.HostMisconfigured}, kinds{c.KubeletDown}, node, "the kubelet cannot start"),
 			row(kinds{c.KubeletDown}, kinds{c.NodeNotReady, c.NodeLeaseStale, c.NodeNotRegistered, c.KubeletUnreachable}, node,
 				"the kubelet is not running"),
+			row(kinds{c.KubeletDown}, kinds{c.NodesSilent}, cluster, "it is the only node", onlyNode),
 			row(kinds{c.APIUnreachable, c.NodeNotRegistered}, kinds{c.CNINotReady}, node,
 				"the kubelet gets the network plugin's pod from the API server", from(c.Kubelet), prerequisite),
 			row(kinds{c.RuntimeDown, c.CNINotReady}, kinds{c.NodeNotReady, c.SandboxFailing}, node,
