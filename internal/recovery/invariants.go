@@ -125,7 +125,8 @@ func (s Survey) checkData(target View, c Change) *Violation {
 	switch {
 	case relation == Holds, relation == Unproven && earlier != nil:
 		return nil
-	case relation == Foreign && len(store.Members) == 1 && !target.Alone() && Lists(target.Members, s.Node.Peer) && target.Revision > store.Revision:
+	case relation == Foreign && len(store.Members) == 1 && !target.Alone() && target.Revision > store.Revision &&
+		(Lists(target.Members, s.Node.Peer) || earlier != nil):
 		return nil // it is the local member that started empty
 	}
 	var options []Option
@@ -181,7 +182,7 @@ func (s Survey) describeNoQuorum() string {
 	case len(s.Views) == 0:
 		return "no etcd member answers"
 	case len(silent) == 0:
-		return "no quorum: " + s.labels(s.Views...) + " answer, but not through Raft"
+		return "no quorum: no leader is known to " + s.labels(s.Views...)
 	}
 	return "no quorum: no answer from " + checks.List(silent, 5)
 }

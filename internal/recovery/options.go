@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/internal/command"
+	"github.com/ktriage/ktriage/internal/etcdfile"
 	"github.com/ktriage/ktriage/internal/staticetcd"
 	"github.com/ktriage/ktriage/internal/staticetcd/unfinished"
 )
@@ -105,7 +106,11 @@ func (s Survey) runsOutside(target View) bool {
 
 // stop stops a member and leaves its data; flock returns when etcd has exited.
 func (s Survey) stop(p staticetcd.Peer) Command {
-	return Command{p.Label(), stopCommand + " && flock " + command.Quote(s.database()) + " true"}
+	line := stopCommand + " && flock " + command.Quote(s.database()) + " true"
+	if v, _ := s.ViewOf(p); v.Quorum {
+		line += " && echo " + command.Quote(staticetcd.InitialCluster(s.Named())) + " >" + unfinished.SeparatedFile
+	}
+	return Command{p.Label(), line}
 }
 
 // stopAndJoin stops members that are outside the target's cluster. The replacement that follows compares their data.
@@ -131,6 +136,9 @@ func (s Survey) withoutQuorum() (options []Option) {
 	if s.Node.Unfinished.Kind == unfinished.Restore {
 		return []Option{s.reprint()}
 	}
+	if s.OnNode && len(s.Named()) == 1 {
+		options = append(options, Option{Why: "if this node has peers, its files do not name them: add --etcd-endpoints https://HOST:2379"})
+	}
 	if o, ok := s.bringBack(); ok {
 		options = append(options, o)
 	}
@@ -147,9 +155,6 @@ func (s Survey) withoutQuorum() (options []Option) {
 	if !s.OnNode {
 		return append(options, Option{Why: ifLost + "run on a control-plane node: " + runbookCommand + "SNAPSHOT"})
 	}
-	if len(s.Named()) == 1 {
-		options = append(options, Option{Why: "if this node has peers, its files do not name them: add --etcd-endpoints https://HOST:2379"})
-	}
 	return append(options, Option{
 		Why: "if no member has data, restore a backup", Commands: []Command{{s.Node.Label(), runbookCommand + "SNAPSHOT"}},
 	})
@@ -158,26 +163,21 @@ func (s Survey) withoutQuorum() (options []Option) {
 // bringBack names the members that may return with their data, if they would make a quorum.
 func (s Survey) bringBack() (Option, bool) {
 	o := Option{Why: "bring the members back with their data; this shows why one is down or cut off"}
-	members := s.Files.Store.Members
-	for _, v := range s.Views {
-		if len(v.Members) > 1 && !v.Quorum {
-			members = v.Members
-		}
-	}
 	var separate []Command
-	all, lost, answering := 0, 0, 0
+	members, all, lost, answering := s.Files.Store.Members, 0, 0, 0
 	for _, v := range s.Views {
-		if len(v.Members) > 1 && !v.Quorum {
+		if len(v.Members) > 1 && !v.Quorum { // only a running member is sure who is a learner
+			members = slices.DeleteFunc(slices.Clone(v.Members), func(m etcdfile.Member) bool { return m.Learner })
 			answering++
 		}
 	}
 	partitioned := answering > len(members)/2 || len(s.silent()) == 0 // those that answer would be a quorum
 	for _, p := range s.Named() {
-		if len(members) > 1 && !Lists(members, p) {
+		v, running := s.ViewOf(p)
+		if v.Learner || (len(members) > 1 || answering > 0) && !Lists(members, p) {
 			continue
 		}
 		all++
-		v, running := s.ViewOf(p)
 		switch local := s.OnNode && s.Node.HasURL(p.URLs); {
 		case running && (v.Alone() || v.Quorum): // beside the revived cluster it would be a second one, or corrupt that
 			separate = append(separate, s.stop(p))
@@ -203,7 +203,7 @@ func (s Survey) ownsData() bool {
 }
 
 func (s Survey) hasClusterData() bool {
-	return s.Files.Store.Keys > 0 && (len(s.Files.Store.Members) > 1 || len(s.Named()) == 1)
+	return s.Files.Store.Keys > 0 && s.Node.Unfinished.SeparatedFrom == "" && (len(s.Files.Store.Members) > 1 || len(s.Named()) == 1)
 }
 
 // newest returns the member with the highest revision among those that have not left the cluster.

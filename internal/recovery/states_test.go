@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/etcdfile"
 	"github.com/ktriage/ktriage/internal/recovery"
 	"github.com/ktriage/ktriage/internal/restore"
 	"github.com/ktriage/ktriage/internal/staticetcd"
@@ -45,6 +46,8 @@ func TestEveryStartingState(t *testing.T) {
 				} else if len(p.Steps) > 0 {
 					planned[w.nodes[local].state]++
 					w.checkReplacement(t, local, p, members != nil)
+					survey, _ := recovery.Surveyed.One(snap)
+					checkNoRefusalHalfway(t, survey, p)
 				} else if !w.serves(local) || !w.hasQuorum() {
 					t.Errorf("on %s: nothing to do, but it does not serve", name(local))
 				}
@@ -101,6 +104,38 @@ func (w *world) checkReplacement(t *testing.T, local int, p *remediate.Plan, nam
 			}
 		}
 	}
+}
+
+// checkNoRefusalHalfway requires that a plan's own first steps, which stop and remove the member, break no invariant.
+func checkNoRefusalHalfway(t *testing.T, s recovery.Survey, p *remediate.Plan) {
+	t.Helper()
+	if len(p.Steps) == 1 {
+		return // it only promotes
+	}
+	s.Node.Stopped, s.Node.Running, s.Files.Earlier = true, false, &recovery.Earlier{Cluster: p.State.ClusterID}
+	for _, m := range p.State.Members {
+		s.Files.Earlier.Members = append(s.Files.Earlier.Members, etcdfile.Member{ID: m.ID})
+	}
+	s.Views = slices.Clone(s.Views)
+	for i, v := range s.Views {
+		s.Views[i].Members = slices.DeleteFunc(slices.Clone(v.Members), func(m etcdfile.Member) bool { return p.Subject.Is(m.PeerURLs) })
+	}
+	if v := s.Check(recovery.Change{Replace: true, Rebuilds: true, Rejoin: p.Options.Members != nil}); v != nil {
+		t.Errorf("on %s: refused after the removal: %v", s.Node.Name, v)
+	}
+}
+
+// TestFirstNodeThatStartedEmptyRejoins has it stopped, with a new kube-system UID, beside its healthy cluster.
+func TestFirstNodeThatStartedEmptyRejoins(t *testing.T) {
+	w := newWorld([3]state{corrupt, healthy, healthy}, rand.New(rand.NewPCG(1, 1)))
+	w.nodes[0].held, w.nodes[0].data = true, &store{uid: "new", revision: 300, members: w.list[:1]}
+	snap := collectors.Collect(t.Context(), viewpoint{w, 0}, now, 0, collectors.Options{}, remediate.MemberReplace.Facts(remediate.Options{}, now)...).Snapshot
+	p, err := remediate.MemberReplace.Make(snap, remediate.Options{NoSnapshot: true, SettleLimit: 1}, "test")
+	if err != nil {
+		t.Fatal(err)
+	}
+	survey, _ := recovery.Surveyed.One(snap)
+	checkNoRefusalHalfway(t, survey, p)
 }
 
 var hintedCommand = regexp.MustCompile(`(?m)^    on (?:cp-|10\.0\.0\.1)(\d): (.*)$`)
@@ -220,5 +255,16 @@ func TestMemberThatFollowsTheOldLeaderOnItsOwnStore(t *testing.T) {
 		if r := new(remediate.Refusal); !errors.As(err, &r) || strings.Count(r.Hint, "mv -b") != 1 || !strings.Contains(r.Hint, "on cp-1: mv -b") {
 			t.Errorf("on %s: got %v, want to stop cp-1", name(local), err)
 		}
+	}
+}
+
+// TestStoppedSeparateMemberRemembersItsPeers has the first node, whose manifest and new database name nobody else.
+func TestStoppedSeparateMemberRemembersItsPeers(t *testing.T) {
+	w := newWorld([3]state{restoredAlone, stopped, stopped}, rand.New(rand.NewPCG(1, 1)))
+	s := recovery.Survey{OnNode: true, Node: w.node(0), Files: recovery.Files{Store: w.database(w.nodes[0].data, w.node(0).Database())}}
+	s.Node.Stopped, s.Node.Unfinished.SeparatedFrom = true, "="+peerURL(1)+",="+peerURL(2)+",cp-1="+peerURL(0)
+	hint := recovery.Hint(s.Check(recovery.Change{Replace: true}).Options...)
+	if strings.Contains(hint, "on cp-1: mv") || strings.Contains(hint, "on cp-1: cp") || !strings.Contains(hint, "on 10.0.0.13: ktriage doctor") {
+		t.Errorf("want the other members back, and nothing that revives the separate data:\n%s", hint)
 	}
 }

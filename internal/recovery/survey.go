@@ -114,7 +114,8 @@ func (s Survey) Named(more ...etcdfile.Member) (named []staticetcd.Peer) {
 	for _, m := range slices.Concat(records, s.Files.Store.Members, more, s.Files.Recorded) {
 		add(staticetcd.Peer{Name: m.Name, URLs: m.PeerURLs})
 	}
-	for _, p := range slices.Concat(s.Node.OtherPeers(), staticetcd.ParseInitialCluster(s.Node.Unfinished.Record.Members)) {
+	noted := s.Node.Unfinished.Record.Members + "," + s.Node.Unfinished.SeparatedFrom
+	for _, p := range append(s.Node.OtherPeers(), staticetcd.ParseInitialCluster(noted)...) {
 		add(p)
 	}
 	for _, v := range s.Views { // a learner does not give its member list, so it may be all that names it

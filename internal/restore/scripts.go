@@ -33,20 +33,19 @@ for db in @DATA@/member/snap/db $(cd @DATA@ && ls -r member.ktriage-*/snap/db 2>
     echo "$db is damaged, so it is not compared"; break
   fi
   [ "$revision" -gt 1 ] || continue
-  [ "$revision" -le @UP_TO@ ] || [ "$revision" = @ALSO@ ] || fail "$db has writes that the snapshot may lack (revision $revision)
-@OPTIONS@"
-  break
+  [ "$revision" -gt @UP_TO@ ] && [ "$revision" != @ALSO@ ] || break
+  echo "$db has writes that the snapshot may lack (revision $revision)" >&2
+@KEEP@  fail "hint: they are those of a separate cluster; to give them up, run this and paste the block again (the database is kept):
+    on "@LABEL@": export @DISCARD@=yes"
 done
 `
 
-	keepOption = `hint: to keep them, restore this node's data instead:
+	keepScript = `  [ -e @SEPARATED@ ] || fail "hint: to keep them, restore this node's data instead:
     on "@LABEL@": cp $(printf '%q %q' "$db" @DATA@/etcd-@LABEL@-$revision.db)
     on "@LABEL@": ktriage etcd restore-runbook $(printf %q @DATA@/etcd-@LABEL@-$revision.db)"@MEMBERS_FLAG@"
-  to give them up, run this and paste the block again (the database is kept as a backup):
-    on "@LABEL@": export @DISCARD@=yes`
-
-	discardOption = `hint: they are those of a separate cluster; to give them up, run this and paste the block again (the database is kept as a backup):
-    on "@LABEL@": export @DISCARD@=yes`
+  to give them up, run this and paste the block again (the database is kept):
+    on "@LABEL@": export @DISCARD@=yes"
+`
 
 	recordScript = `mkdir -p @HELD@
 printf '%s\n' @RECORD_LINES@ "discard=$discard" >@RECORD@
@@ -109,6 +108,7 @@ fi
 for f in @HELD@/etcd.yaml @STOPPED@; do
   [ -e @MANIFEST@ ] || [ ! -e $f ] || mv $f @MANIFEST@
 done
+rm -f @SEPARATED@
 mark 3
 systemctl restart kubelet`
 

@@ -66,7 +66,7 @@ func (r *Runbook) script(script string, m staticetcd.Peer) string {
 		"@SKIP_HASH@", when(!r.Snapshot.Checksum, "--skip-hash-check "),
 		"@SWAP_WAL@", when(r.Node.WALDir != "", swapWALScript),
 		"@DISARM@", when(len(r.Snapshot.Alarms) > 0, "retry \"etcd to disarm its alarms\" ctl alarm disarm\n"),
-		"@OPTIONS@", when(bound.Separate, discardOption)+when(!bound.Separate, keepOption),
+		"@KEEP@", when(!bound.Separate, keepScript),
 		"@SAME_CA@", when(len(r.ClusterCA) > 0, sameCAScript),
 		"@PROBE@", when(len(r.LeftOut) > 0, probeScript),
 		"@DEMAND_API@", when(r.HasAPIServer, demandAPIScript),
@@ -97,7 +97,7 @@ func (r *Runbook) script(script string, m staticetcd.Peer) string {
 		"MANIFESTS": staticetcd.ManifestDir, "MANIFEST": staticetcd.Manifest, "STOPPED": staticetcd.StoppedManifest,
 		"CA": staticetcd.ConfigDir + "/pki/ca.crt", "CA_SHA256": fmt.Sprintf("%x", sha256.Sum256(r.ClusterCA)),
 		"GONE": goneVariable, "DAMAGED": damagedPattern, "MEMBERS_FLAG": r.membersFlag(),
-		"HELD": unfinished.HoldingDir, "RECORD": unfinished.RecordFile,
+		"HELD": unfinished.HoldingDir, "RECORD": unfinished.RecordFile, "SEPARATED": unfinished.SeparatedFile,
 	} {
 		pairs = append(pairs, "@"+name+"@", command.Quote(value))
 	}

@@ -102,7 +102,7 @@ func InitialCluster(peers []Peer) string {
 func ParseInitialCluster(value string) (peers []Peer) {
 	for entry := range strings.SplitSeq(value, ",") {
 		name, u, ok := strings.Cut(entry, "=")
-		if i := slices.IndexFunc(peers, func(p Peer) bool { return p.Name == name }); ok && i >= 0 {
+		if i := slices.IndexFunc(peers, func(p Peer) bool { return p.Name == name }); ok && i >= 0 && name != "" {
 			peers[i].URLs = append(peers[i].URLs, u)
 		} else if ok {
 			peers = append(peers, Peer{name, []string{u}})

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/internal/live/etcdnode"
 	"github.com/ktriage/ktriage/internal/staticetcd"
+	"github.com/ktriage/ktriage/internal/staticetcd/unfinished"
 	"github.com/ktriage/ktriage/remediate"
 )
 
@@ -94,6 +95,9 @@ func (p staticPod) start(initialCluster string, startup time.Duration) error {
 		}
 	} else if p.node.Stamp != p.stamp {
 		return notDone("%s was put back by someone else", staticetcd.Manifest)
+	}
+	if err := p.move(unfinished.SeparatedFile, staticetcd.Aside(unfinished.SeparatedFile, p.stamp)); err != nil {
+		return err
 	}
 	return p.move(staticetcd.StoppedManifest, staticetcd.ManifestBackup(p.stamp))
 }

@@ -20,6 +20,9 @@ const (
 	// earlier releases appended "-" and their time to it.
 	HoldingDir = ConfigDir + "/ktriage-restore"
 	RecordFile = HoldingDir + "/runbook"
+	// SeparatedFile is left on a member that was stopped because it ran a cluster of its own. It has the
+	// members of the cluster that it left, as --initial-cluster: the member's own files name none.
+	SeparatedFile = ConfigDir + "/ktriage-separated-from"
 )
 
 // StampAnnotation marks an etcd manifest that a replacement wrote.
@@ -41,6 +44,8 @@ type State struct {
 	// Held has the paths of the manifests that a recovery took out of ManifestDir.
 	Held   []string `json:"held,omitempty"`
 	Record Record   `json:"record,omitzero"` // of the unfinished restore, or of the last one
+	// SeparatedFrom is the content of SeparatedFile, while etcd is stopped.
+	SeparatedFrom string `json:"separatedFrom,omitempty"`
 
 	// Rejoined says that a replacement wrote the etcd manifest. It is finished if the member votes.
 	Rejoined bool `json:"rejoined,omitempty"`
@@ -66,6 +71,9 @@ func Read(root fs.FS) State {
 		if name := path.Base(file); !exists(path.Join(ManifestDir, name)) && s.Holds(name) == "" {
 			s.Kind, s.Held = Restore, append(s.Held, "/"+file)
 		}
+	}
+	if s.Holds(EtcdManifest) != "" {
+		s.SeparatedFrom = strings.TrimSpace(readSmall(root, SeparatedFile))
 	}
 	// A record alone does not count once the manifests are back: the operator has finished or abandoned it by hand.
 	switch record := parseRecord(readSmall(root, RecordFile)); {
