@@ -45,7 +45,8 @@ func (s Spec) readLogs(ctx context.Context, r Result) Result {
 	src, opts := s.open(followUpTag, logsOf(s.Source, instances))
 	opts.Known = logs.Forget(r.Snapshot)
 	more := s.check(collectors.Collect(ctx, src, s.Started, 0, opts, checks.Facts(cs)...).Snapshot, cs)
-	more.Findings = related(s.diagnosed(r.merge(more, secondView)).Diagnosis, r.Findings, more.Findings)
+	// A suppressed line is related all the same, and is reported as suppressed.
+	more.Findings = related(Spec{}.diagnosed(r.merge(more, secondView)).Diagnosis, r.Findings, more.Findings)
 	return more
 }
 
