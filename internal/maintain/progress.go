@@ -34,7 +34,7 @@ func (s *Session) describeState(ctx context.Context, id string) string {
 		}
 	}
 	if len(silent) > 0 {
-		away = "no answer from " + checks.List(silent, 5)
+		away = checks.List(silent, 5) + " does not answer"
 	}
 	if node, err := s.inspectNode(); err == nil && r == &remediate.MemberReplace && node.Stopped {
 		away = "this node's etcd is stopped, " + strings.Replace(away, "every member", "every listed member", 1)
