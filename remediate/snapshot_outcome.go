@@ -32,6 +32,10 @@ func (r Record) SnapshotCheck() string {
 	case sum != "":
 		return fmt.Sprintf("to check the file later%s: printf '%%s\\n' %s | sha256sum -c", where, command.Quote(sum+"  "+file))
 	}
-	return fmt.Sprintf(`the snapshot is not verified; to verify it%s: test "$(head -c -32 %[2]s | sha256sum | cut -c-64)" = `+
+	purpose := "the snapshot is not verified; to verify it"
+	if r.Outcome[OutVerified] == Yes {
+		purpose = "to check the file later and print its hash"
+	}
+	return purpose + fmt.Sprintf(`%s: test "$(head -c -32 %[2]s | sha256sum | cut -c-64)" = `+
 		`"$(tail -c 32 %[2]s | od -An -v -tx1 | tr -d ' \n')" && sha256sum %[2]s`, where, command.Quote(file))
 }

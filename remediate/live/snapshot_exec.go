@@ -41,6 +41,18 @@ func (a *Actuator) saveOnNode(ctx context.Context, x remediate.Action) (remediat
 	} else {
 		v.fileHash, v.database, err = exec.Hashes(ctx, file)
 	}
+	if errors.Is(err, etcdexec.ErrCannotHash) && status != nil && status.Bytes <= etcdexec.MaxTrialRestore {
+		var leftover string
+		if leftover, err = exec.VerifyByRestore(ctx, file); leftover != "" {
+			out["leftover"] = leftover + " in the etcd container, until it restarts"
+		}
+		if err != nil && leftover != "" {
+			err = fmt.Errorf("%w; a copy may be left at %s", err, out["leftover"])
+		}
+		if err != nil {
+			checked += ": " + err.Error()
+		}
+	}
 	switch {
 	case errors.Is(err, etcdexec.ErrCannotHash):
 		out[remediate.OutVerified] = "no: " + checked
@@ -48,7 +60,9 @@ func (a *Actuator) saveOnNode(ctx context.Context, x remediate.Action) (remediat
 		return nil, fmt.Errorf("verify %s, which must not be used: %w", out[remediate.OutFile], err)
 	default:
 		out[remediate.OutVerified] = remediate.Yes
-		out[remediate.OutFileSHA256], out[remediate.OutDatabaseSHA256] = v.fileHash, v.database
+		if v.fileHash != "" { // a restore does not print it
+			out[remediate.OutFileSHA256], out[remediate.OutDatabaseSHA256] = v.fileHash, v.database
+		}
 	}
 	return out, nil
 }

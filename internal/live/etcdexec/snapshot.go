@@ -55,8 +55,7 @@ var ErrCannotHash = errors.New("sh, sha256sum, head, tail and od could not be ru
 // the latter matches the one that the member appended.
 //
 // In etcd 3.5 to 3.7, "snapshot save" checks only that the length leaves room for that hash,
-// and "snapshot status" ignores it. "snapshot restore" compares it, but leaves a copy of the
-// database, which an image without a shell has no program to delete.
+// and "snapshot status" ignores it. Without a shell, use VerifyByRestore.
 func (c *Conn) Hashes(ctx context.Context, path string) (file, database string, err error) {
 	stdout, _, err := c.Run(ctx, []string{"sh", "-c", hashScript, "sh", path}, "")
 	words := strings.Fields(stdout) // hash - hash - and 32 bytes

@@ -54,7 +54,7 @@ func testExec(t *testing.T, lab *kubeadm.Lab) {
 			etcdctl alarm list | grep NOSPACE`)
 		defer onNode(t, "etcdctl alarm disarm") // for the tests that follow a failure
 
-		text := ktriage(t, 0, "its pages and keys are readable", "fix etcd-nospace --etcd-via=exec --yes --max-stall=10s --settle=0s")
+		text := ktriage(t, 0, "verified yes", "fix etcd-nospace --etcd-via=exec --yes --max-stall=10s --settle=0s")
 		if alarms := onNode(t, "etcdctl alarm list"); alarms != "" {
 			t.Errorf("still raised: %s", alarms)
 		}
@@ -68,7 +68,12 @@ func testExec(t *testing.T, lab *kubeadm.Lab) {
 		if saved == nil {
 			t.Fatal("the snapshot's node and path are not reported")
 		}
-		// Only a restore compares the SHA-256.
+		if strings.Contains(text, "leftover") {
+			t.Error("the copy that verified the snapshot was not removed")
+		}
+		for _, node := range lab.Nodes {
+			must(t, node.Run(t.Context(), `[ -z "$(ls -d /proc/$(pgrep -xo etcd)/root/tmp/ktriage-verify* 2>/dev/null)" ]`))
+		}
 		onNode(t, "kubectl -n kube-system exec etcd-"+saved[1]+" -- etcdutl snapshot restore --data-dir=/restored "+saved[2])
 		must(t, lab.Workstation.Await(t.Context(), "kubectl create configmap writable && kubectl delete configmap writable"))
 	})
