@@ -16,7 +16,8 @@ type Observation struct {
 	Kind   Kind
 	Entity Entity // zero if the finding's target identifies it
 	State  State
-	During Interval
+	During Interval // of the latest episode
+	Course Course
 	// Blames is the cause that the evidence itself names, such as the innermost
 	// error of a chain or the last log line of a process that exited.
 	Blames Kind

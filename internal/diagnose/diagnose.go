@@ -9,9 +9,10 @@ import (
 	"github.com/ktriage/ktriage/internal/trait"
 )
 
-// A Diagnosis is the outcome of a run. Every finding is in exactly one place.
+// A Diagnosis is the outcome of a run. Every finding is in Problems, Unknown or Rest.
 type Diagnosis struct {
 	Problems []Problem        // the most important first
+	Ended    []Problem        // those that are over; their findings are in Rest too
 	Unknown  []checks.Finding // gaps that no problem explains
 	Rest     []checks.Finding // ok, info and out of scope
 }
@@ -52,6 +53,7 @@ func diagnose(findings []checks.Finding) Diagnosis {
 	t := newTopology(findings)
 	d := t.group()
 	t.assess(d.Problems)
+	t.assess(d.Ended)
 	slices.SortStableFunc(d.Problems, t.rank)
 	return d
 }
@@ -69,7 +71,7 @@ func (t *topology) group() Diagnosis {
 	for _, o := range t.all {
 		switch {
 		case tree[o.index] != nil:
-		case o.Status.Bad() || o.subThreshold:
+		case o.Status.Bad() || o.subThreshold || o.Ended():
 			roots = append(roots, o)
 		case o.Status == checks.Unknown:
 			d.Unknown = append(d.Unknown, *o.Finding)
@@ -102,10 +104,10 @@ func (t *topology) group() Diagnosis {
 		}
 	}
 	d.Problems = slices.DeleteFunc(d.Problems, func(p Problem) bool {
-		if !p.Status().Bad() { // a sub-threshold cause whose symptoms found a better one
-			d.Rest = append(append(d.Rest, p.Root), p.Siblings...)
-			for _, s := range p.Symptoms {
-				d.Rest = append(d.Rest, s.Finding)
+		if !p.Status().Bad() { // it is over, or a sub-threshold cause whose symptoms found a better one
+			d.Rest = append(d.Rest, p.Findings()...)
+			if p.root.Ended() {
+				d.Ended = append(d.Ended, p)
 			}
 		}
 		return !p.Status().Bad()
@@ -134,7 +136,8 @@ func (t *topology) edges() [][]edge {
 // siblings reports whether two roots are one fault on several targets. Different
 // programs that fail to run are different faults.
 func siblings(a, b *observation) bool {
-	return a.Check == b.Check && a.cause() == b.cause() && (!trait.Has(a.Kind, trait.PerProgram) || a.includes(b.programs...))
+	return a.Check == b.Check && a.cause() == b.cause() && a.Ended() == b.Ended() &&
+		(!trait.Has(a.Kind, trait.PerProgram) || a.includes(b.programs...))
 }
 
 func (p *Problem) addPossible(f checks.Finding) {

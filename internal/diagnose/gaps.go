@@ -44,7 +44,7 @@ var gapRules = []struct {
 func (t *topology) gaps(cause *observation) []edge {
 	var out []edge
 	for _, r := range gapRules {
-		if cause.Logged && (cause.subThreshold || !cause.Has(c.Ongoing)) || !slices.Contains(r.causes, cause.Kind) {
+		if cause.Ended() || cause.Logged && (cause.subThreshold || !cause.Has(c.Ongoing)) || !slices.Contains(r.causes, cause.Kind) {
 			continue
 		}
 		for _, e := range t.all {

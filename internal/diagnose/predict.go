@@ -3,7 +3,6 @@ package diagnose
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
@@ -86,7 +85,7 @@ func (t *topology) wrappers(inner *observation) []edge {
 	var out []edge
 	for _, e := range t.all {
 		if e.State == c.Present && e.Target.Name == inner.Target.Name && e.Marked(c.Follows.Mark(string(inner.Check))) &&
-			slices.Equal(e.Values(c.Log), inner.Values(c.Log)) {
+			slices.Equal(e.Values(c.Log), inner.Values(c.Log)) && timely(inner, e) {
 			out = append(out, edge{inner, e, identified, 0, "it is part of the same error"})
 		}
 	}
@@ -98,7 +97,7 @@ func (t *topology) effects(cause *observation) []edge {
 	var out []edge
 	link := func(p *prediction, e *observation, s strength, because string, masks bool) {
 		twin := e.Check == cause.Check && e.cause() == cause.cause() && e.includes(cause.programs...)
-		if !twin && (masks || !cause.vaguer(e)) && timely(cause, e) && (!p.past || e.Logged) {
+		if !twin && (masks || !cause.vaguer(e)) && timely(cause, e) && (!p.past || e.Logged || e.Ended()) {
 			out = append(out, edge{cause, e, s, p.steps, because})
 		}
 	}
@@ -128,7 +127,7 @@ func (t *topology) effects(cause *observation) []edge {
 			}
 			next := p
 			next.past = p.past || t.absent(&p)
-			if next.past && !p.past && !cause.Logged {
+			if next.past && !p.past && !cause.Logged && !cause.Ended() {
 				continue
 			}
 			if key := next.key(); !seen[key] {
@@ -152,7 +151,7 @@ func (p *prediction) key() string {
 func (t *topology) absent(p *prediction) bool {
 	ruledOut := false
 	for _, o := range t.byKind[p.kind] {
-		if !t.covers(p, o) || o.Logged && o.State != c.Present {
+		if !t.covers(p, o) || o.Logged && o.State != c.Present || o.Ended() && !p.source.Ended() {
 			continue
 		}
 		latency, _ := o.Measured(c.Latency)
@@ -168,25 +167,6 @@ func (t *topology) absent(p *prediction) bool {
 	return ruledOut
 }
 
-// aftermath is how long an effect can outlast its cause: twice the kubelet's
-// longest restart back-off. It also absorbs clock skew between logs.
-const aftermath = 10 * time.Minute
-
-// timely reports whether the times of a cause and an effect are compatible.
-func timely(cause, effect *observation) bool {
-	apart := func(end, start time.Time) bool {
-		return !end.IsZero() && !start.IsZero() && start.Sub(end) > aftermath
-	}
-	if apart(effect.During.To, cause.During.From) {
-		return false
-	}
-	if cause.Has(c.Ceased) && !trait.Has(effect.Kind, trait.Lingering) {
-		return effect.Logged && !effect.Has(c.Ongoing) && effect.During.To.Sub(cause.During.To) < inFlight*time.Second
-	}
-	// A process that exited logs nothing more, and may have stayed down.
-	return cause.Has(c.Fatal) || !apart(cause.During.To, effect.During.From)
-}
-
 // duplicates links the other views of an observation's condition to it.
 func (t *topology) duplicates(o *observation) []edge {
 	if o.Kind == "" || trait.Has(o.Kind, trait.Heterogeneous) {
@@ -194,13 +174,13 @@ func (t *topology) duplicates(o *observation) []edge {
 	}
 	var out []edge
 	p := origin(o)
-	for _, e := range t.present(o.Kind) {
+	for _, e := range t.byKind[o.Kind] {
 		p := p
 		if e.Logged && trait.Has(o.Kind, trait.Shared) {
 			p.scope = scope{}
 		}
 		switch {
-		case e.Check == o.Check, !t.covers(&p, e), !timely(o, e), !agrees(&p, e, names...):
+		case e.State != c.Present, e.Check == o.Check, o.Ended() && !e.Ended(), !t.covers(&p, e), !timely(o, e), !agrees(&p, e, names...):
 		case !agrees(&p, e, c.Queue, c.Level, c.GroupVersion):
 		case e.Logged && !o.Logged && e.class() <= o.class() && !blamesAnother(o, e):
 			out = append(out, edge{o, e, identified, 0, "the log reports the same condition"})

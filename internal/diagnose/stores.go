@@ -23,6 +23,7 @@ func Diagnose(findings []checks.Finding) Diagnosis {
 	for _, store := range slices.Sorted(maps.Keys(stores)) {
 		other := diagnose(stores[store])
 		d.Unknown, d.Rest = append(d.Unknown, other.Unknown...), append(d.Rest, other.Rest...)
+		d.Ended = append(d.Ended, other.Ended...)
 		for _, p := range other.Problems {
 			i := slices.IndexFunc(d.Problems, p.outranks)
 			if i < 0 {

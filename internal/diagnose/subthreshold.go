@@ -67,7 +67,7 @@ func (t *topology) promoteMessages(incoming [][]edge) (promoted bool) {
 			continue
 		}
 		o.subThreshold = slices.ContainsFunc(slices.Concat(t.effects(o), t.duplicates(o)), func(e edge) bool {
-			return e.steps <= 2 && !e.effect.Logged && e.effect.class() < o.class() && unexplained(incoming[e.effect.index])
+			return e.steps <= 2 && !e.effect.Logged && !e.effect.Ended() && e.effect.class() < o.class() && unexplained(incoming[e.effect.index])
 		})
 		if o.subThreshold {
 			o.State, promoted = c.Present, true
@@ -104,7 +104,7 @@ func (t *topology) delayedBy(o *observation) []*observation {
 	var out []*observation
 	for _, e := range t.effects(o) {
 		client := e.steps == 2 && len(o.programs) == 0 && e.effect.number(c.Latency) > 0
-		if client || e.steps <= 1 && e.effect.includes(o.programs...) {
+		if !e.effect.Ended() && (client || e.steps <= 1 && e.effect.includes(o.programs...)) {
 			out = append(out, e.effect)
 		}
 	}

@@ -63,6 +63,9 @@ func newTopology(findings []checks.Finding) *topology {
 	for i := range findings {
 		f := &findings[i]
 		o := &observation{Finding: f, Observation: f.Observation, scope: locate(f), index: i}
+		if o.Ended() {
+			o.State = c.Present // at its time
+		}
 		t.all = append(t.all, o)
 		t.byKind[o.Kind] = append(t.byKind[o.Kind], o)
 		if o.Blames != "" && o.State == c.Present {
@@ -169,7 +172,7 @@ func sameSeries(a, b string) bool {
 // present lists the observations that show a condition in any of the programs.
 func (t *topology) present(k c.Kind, programs ...c.Program) []*observation {
 	return slices.DeleteFunc(slices.Clone(t.byKind[k]), func(o *observation) bool {
-		return o.State != c.Present || !o.includes(programs...)
+		return o.State != c.Present || o.Ended() || !o.includes(programs...)
 	})
 }
 

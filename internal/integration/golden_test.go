@@ -93,7 +93,7 @@ func goldenText(r report.Report, exit int) string {
 	for _, p := range r.Problems {
 		b.WriteString("\n")
 		line(0, "problem", report.Also{Check: p.Check, Target: p.Target, Status: p.Status, Summary: p.Summary})
-		fmt.Fprintf(&b, "  confidence: %s\n", p.Confidence)
+		fmt.Fprintf(&b, "  confidence: %s\n  state: %s\n", p.Confidence, p.State)
 		for _, o := range p.Origins {
 			fmt.Fprintf(&b, "  origin: %s\n", o.Summary)
 		}
@@ -113,6 +113,10 @@ func goldenText(r report.Report, exit int) string {
 		for _, f := range p.AlsoPossible {
 			line(1, "also possible", f)
 		}
+	}
+	for _, p := range r.Ended {
+		b.WriteString("\n")
+		line(0, "ended", report.Also{Check: p.Check, Target: p.Target, Status: p.Status, Summary: p.Summary})
 	}
 	return b.String()
 }

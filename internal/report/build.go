@@ -76,9 +76,10 @@ func New(r Run) *Report {
 	_, unread := logs.Seen.One(r.Snapshot)
 	for _, p := range d.Problems {
 		problem := newProblem(p, byID[p.Root.Check])
+		problem.setState(p.Course(), r.Snapshot, p.Root.Observation.Logged)
 		at := place(r, p.Root)
 		var vetoes []recovery.Veto
-		if c := byID[p.Root.Check]; c != nil {
+		if c := byID[p.Root.Check]; c != nil && !p.Root.Observation.Ended() {
 			var allowed []checks.Remedy
 			allowed, vetoes = gate(p.Root, c.RemediesFor(p.Root), at, runEvidence(r.Snapshot, observed, p.Root, at.Known["component"]))
 			problem.Remedies = remedies(at, unread == nil, allowed)
@@ -91,6 +92,13 @@ func New(r Run) *Report {
 			explained[string(s.Check)+" "+s.Target.String()] = true
 		}
 	}
+	for _, p := range d.Ended {
+		problem := newProblem(p, byID[p.Root.Check])
+		problem.setState(p.Course(), r.Snapshot, p.Root.Observation.Logged)
+		problem.Condition = p.Condition
+		rep.Ended = append(rep.Ended, problem)
+	}
+	slices.SortStableFunc(rep.Ended, func(a, b Problem) int { return b.LastSeen.Compare(a.LastSeen) })
 	for i, f := range r.Findings {
 		rep.Findings = append(rep.Findings, Finding{
 			Check: f.Check, Component: component(byID[f.Check], f), Target: f.Target, Status: f.Status, Summary: f.Summary, Gap: f.Gap, Evidence: f.Evidence,

@@ -30,8 +30,10 @@ type Report struct {
 	// Components has the status of each control-plane component that was observed. Older reports have none.
 	Components []ComponentStatus `json:"components,omitempty"`
 	// Waiting are the pods that wait, and those that are not created, by what for.
-	Waiting  []Waiting       `json:"waiting,omitempty"`
-	Problems []Problem       `json:"problems"`
+	Waiting  []Waiting `json:"waiting,omitempty"`
+	Problems []Problem `json:"problems"`
+	// Ended are the problems that are over, the latest first. They have no remedies and do not count for the status.
+	Ended    []Problem       `json:"ended,omitempty"`
 	Findings []Finding       `json:"findings"`
 	Totals   Totals          `json:"totals"`
 	Cost     collectors.Cost `json:"cost"`
@@ -106,6 +108,13 @@ type Problem struct {
 	Status    checks.Status        `json:"status"`
 	Summary   string               `json:"summary"`
 	Evidence  []checks.Evidence    `json:"evidence"`
+	// State is "ongoing", "recurring", "undated" or "ended". Older reports have none.
+	State       condition.Phase `json:"state,omitempty"`
+	StateReason string          `json:"stateReason,omitempty"`
+	// FirstSeen and LastSeen bound the evidence of the cause, over all its episodes.
+	FirstSeen time.Time `json:"firstSeen,omitzero"`
+	LastSeen  time.Time `json:"lastSeen,omitzero"`
+	Episodes  int       `json:"episodes,omitempty"`
 	// Origins are the configuration objects behind the cause, with who changed them and when.
 	Origins []origin.Origin `json:"origins,omitempty"`
 	// Condition is the kind of fault, whichever check observed it: see causes.md.

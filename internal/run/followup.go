@@ -85,10 +85,7 @@ func related(d diagnose.Diagnosis, earlier, found []checks.Finding) []checks.Fin
 	}
 	var keep []checks.Finding
 	for _, p := range d.Problems {
-		members := append([]checks.Finding{p.Root}, p.Siblings...)
-		for _, s := range p.Symptoms {
-			members = append(members, s.Finding)
-		}
+		members := p.Findings()
 		if p.Recurring != nil {
 			members = append(members, *p.Recurring)
 		}

@@ -1,0 +1,92 @@
+package assess
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/ktriage/ktriage/checks"
+	c "github.com/ktriage/ktriage/checks/condition"
+)
+
+const (
+	// missed is how many repetitions an error must skip before silence counts.
+	// A back-off at most doubles its pause.
+	missed = 3
+	// settle is the shortest silence that counts: three default windows.
+	settle = 30 * time.Second
+	// Recurrent is the number of episodes from which trouble is expected back.
+	Recurrent = 3
+)
+
+// An Episode is a run of occurrences with no long pause.
+type Episode struct{ First, Last time.Time }
+
+// A History is what one source says about when a condition held.
+type History struct {
+	Episodes []Episode // oldest first; none if the source has no times
+	// Until is how far the same source is known to go on. Other sources say nothing about its silence.
+	Until time.Time
+	// Rhythm is the longest pause to expect while the condition lasts: between
+	// two lines of a log, or two restarts of a crash loop.
+	Rhythm time.Duration
+	// Standing is set if the condition is reported once and then holds, so that silence says nothing.
+	Standing bool
+	// Repair is what shows success after the last episode, if anything does.
+	Repair string
+}
+
+// Course decides whether the condition is still happening.
+func (h History) Course() c.Course {
+	n := len(h.Episodes)
+	x := c.Course{Episodes: n}
+	if n > 0 {
+		x.First, x.Last = h.Episodes[0].First, h.Episodes[n-1].Last
+	}
+	silence := h.Until.Sub(x.Last)
+	silent := !h.Standing && silence > max(settle, missed*h.Rhythm)
+	switch {
+	case h.Repair != "":
+		x.Phase, x.Reason = c.PhaseEnded, h.Repair
+	case n == 0:
+		x.Phase, x.Reason = c.PhaseUndated, "its source has no times"
+	case n >= Recurrent && (!silent || silence <= missed*h.interval()):
+		x.Phase, x.Reason = c.PhaseRecurring, fmt.Sprintf("%d episodes, and no sign of a repair", n)
+	case silent:
+		x.Phase, x.Reason = c.PhaseEnded, "not repeated in the following "+checks.Span(silence)
+	case silence <= settle:
+		x.Phase, x.Reason = c.PhaseOngoing, "it lasts to the end of its source"
+	default:
+		x.Phase, x.Reason = c.PhaseOngoing, "no sign of a repair in the following "+checks.Span(silence)
+	}
+	return x
+}
+
+// interval is the mean time from the start of one episode to that of the next.
+func (h History) interval() time.Duration {
+	n := len(h.Episodes)
+	return h.Episodes[n-1].First.Sub(h.Episodes[0].First) / time.Duration(n-1)
+}
+
+// Date gives a warning or critical verdict its course. One that has ended becomes advice.
+func Date(v *checks.Verdict, h History) *checks.Verdict {
+	if n := len(h.Episodes); n > 0 {
+		v.During(h.Episodes[n-1].First, h.Episodes[n-1].Last)
+	}
+	if v.Status.Bad() {
+		set((*checks.Finding)(v), h.Course())
+	}
+	return v
+}
+
+// Since dates a condition of the present state whose start is known.
+func Since(v *checks.Verdict, start time.Time) *checks.Verdict {
+	v.Observation.Course.First = start
+	return v.During(start, time.Time{})
+}
+
+func set(f *checks.Finding, x c.Course) {
+	if f.Observation.Course = x; x.Phase == c.PhaseEnded {
+		f.Status, f.Observation.State = checks.Info, c.Unobserved
+		f.Summary += "; ended: " + x.Reason
+	}
+}

@@ -1,0 +1,70 @@
+package diagnose
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/ktriage/ktriage/checks"
+	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/trait"
+)
+
+const (
+	// aftermath is how long an effect can outlast its cause: twice the kubelet's
+	// longest restart back-off. It also absorbs clock skew between logs.
+	aftermath = 10 * time.Minute
+	// reaction is how soon a component gives up after a dependency fails: leases and probes time out within it.
+	reaction = time.Minute
+)
+
+// timely reports whether the times of a cause and an effect are compatible.
+func timely(cause, effect *observation) bool {
+	apart := func(end, start time.Time, by time.Duration) bool {
+		return !end.IsZero() && !start.IsZero() && start.Sub(end) > by
+	}
+	from, to := cause.During, effect.During
+	switch {
+	case apart(to.To, from.From, aftermath):
+		return false
+	case cause.Has(c.Ceased) && !trait.Has(effect.Kind, trait.Lingering):
+		return effect.Logged && !effect.Has(c.Ongoing) && to.To.Sub(from.To) < inFlight*time.Second
+	case !cause.Ended():
+		// A process that exited logs nothing more, and may have stayed down.
+		return cause.Has(c.Fatal) || !apart(from.To, to.From, aftermath)
+	case effect.Ended():
+		return !apart(from.To, to.From, reaction) && !apart(to.To, from.From, reaction)
+	case from.To.IsZero() || to.From.IsZero() || apart(to.From, from.From, reaction):
+		return false // what is over explains only what is known to have begun with it
+	case trait.Has(effect.Kind, trait.Lingering):
+		return !apart(from.To, to.From, reaction)
+	}
+	return effect.Logged && !apart(from.To, to.To, inFlight*time.Second)
+}
+
+// Course says whether a problem is still happening: as long as its root or any symptom is.
+func (p Problem) Course() c.Course {
+	x := p.Root.Observation.Course
+	if x.Phase == "" {
+		x.Phase, x.Reason = c.PhaseOngoing, "the present state shows it"
+	}
+	for _, s := range p.Symptoms {
+		phase := cmp.Or(s.Observation.Course.Phase, c.PhaseOngoing)
+		switch {
+		case !s.Status.Bad():
+		case x.Phase == c.PhaseEnded:
+			x.Phase, x.Reason = phase, "its cause has ended, but not its effects"
+		case x.Phase == c.PhaseUndated && s.Observation.Course.Phase == "":
+			x.Phase, x.Reason = phase, "the present state shows its effects"
+		}
+	}
+	return x
+}
+
+// Findings lists the root, its siblings and its symptoms.
+func (p Problem) Findings() []checks.Finding {
+	out := append([]checks.Finding{p.Root}, p.Siblings...)
+	for _, s := range p.Symptoms {
+		out = append(out, s.Finding)
+	}
+	return out
+}
