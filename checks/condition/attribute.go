@@ -58,6 +58,7 @@ const (
 	Split      Flag = "split"       // the etcd members form more than one cluster
 	Previous   Flag = "previous"    // the message is from before the last restart
 	Inferred   Flag = "inferred"    // deduced and not measured: at best a likely cause
+	InGrace    Flag = "in-grace"    // present, but it may still clear by itself
 )
 
 // A Quantity names a magnitude of a finding, in base units.
