@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 //go:embed audit_errors.md
@@ -55,9 +56,10 @@ func auditErrors(p *checks.Pass) {
 				Saw(apiserver.Audits, "lost", checks.Count(lost.Window, "event"), "0", auditSource).
 				Measure(condition.Lost, lost.Window)
 		case a.Elapsed == 0 && lost.Lifetime+a.Rejected.Lifetime > 0:
-			p.Warn(t, "%s lost and %s rejected since startup; current rate unknown: %s",
+			v := p.Warn(t, "%s lost and %s rejected since startup; current rate unknown: %s",
 				checks.Count(lost.Lifetime, "audit event"), checks.Count(a.Rejected.Lifetime, "request"), a.Broken).
 				Saw(apiserver.Audits, "lost", checks.Count(lost.Lifetime, "event"), "0", auditSource)
+			assess.Date(v, assess.History{})
 		case lost.Lifetime+a.Rejected.Lifetime > 0:
 			p.Info(t, "no audit event lost %s; %.0f lost and %s rejected since startup", span, lost.Lifetime, checks.Count(a.Rejected.Lifetime, "request"))
 		case a.Events.Lifetime == 0:

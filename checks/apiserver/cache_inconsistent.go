@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 //go:embed cache_inconsistent.md
@@ -52,9 +53,10 @@ func cacheInconsistent(p *checks.Pass) {
 				Saw(apiserver.StoreIntegrity, "inconsistent "+resource, fmt.Sprintf("%.0f", bad.Lifetime), "0", consistencySource).
 				With(condition.Resource, resource)
 		case bad.Lifetime > 0: // it may have been mended by a cache that started over
-			p.Warn(t, "watch cache of %s was inconsistent with etcd %s since startup, but not in the window", resource, checks.Count(bad.Lifetime, "time")).
+			v := p.Warn(t, "watch cache of %s was inconsistent with etcd %s since startup, but not in the window", resource, checks.Count(bad.Lifetime, "time")).
 				Saw(apiserver.StoreIntegrity, "inconsistent "+resource, fmt.Sprintf("%.0f", bad.Lifetime), "0", consistencySource).
 				With(condition.Resource, resource)
+			assess.Date(v, assess.History{})
 		case i.Checked.Lifetime == 0:
 			p.Nothing(t, "no cache has been checked yet")
 		default:

@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/metrics"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 //go:embed decode_errors.md
@@ -70,6 +71,9 @@ func decodeErrors(p *checks.Pass) {
 				Saw(apiserver.StoreIntegrity, "transformations "+status, fmt.Sprintf("%.0f", crypt.Lifetime), "0", decodeSource).Mark("encryption")
 		default:
 			v = p.OK(t, "no decode or decryption errors since startup")
+		}
+		if now == 0 {
+			assess.Date(v, assess.History{})
 		}
 		if verdict == checks.Info && decode.Lifetime+crypt.Lifetime > 0 {
 			v.TooFew()

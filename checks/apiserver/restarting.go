@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 //go:embed restarting.md
@@ -35,7 +36,7 @@ var Restarting = &checks.Check{
 }
 
 const (
-	// One sample cannot show a restart rate.
+	// restartedWithin is how long a restart is mentioned.
 	restartedWithin = 10 * time.Minute
 	restartSource   = "kubernetes-mixin KubePodCrashLooping"
 	crashLoop       = "CrashLoopBackOff"
@@ -78,9 +79,10 @@ func restarting(p *checks.Pass) {
 		case pod.Started.IsZero():
 			p.Unknown(t, collectors.Gapf(collectors.Absent, "the pod reports no container start time"))
 		case pod.Restarts > 0 && up < p.Span(restartedWithinAt):
-			p.Warn(t, "restarted %s ago, %s in total%s", checks.Span(up), checks.Count(pod.Restarts, "restart"), last(pod)).
+			v := p.Warn(t, "restarted %s ago, %s in total%s", checks.Span(up), checks.Count(pod.Restarts, "restart"), last(pod)).
 				Saw(apiserver.Instances, "running for", checks.Span(up), checks.Span(p.Span(restartedWithinAt)), restartSource).
 				Number("uptime", up.Seconds()).Number("restarts", float64(pod.Restarts))
+			assess.Date(v, assess.RestartsOf(pod, now).History())
 		default:
 			p.OK(t, "running for %s, %s in total%s", checks.Span(up), checks.Count(pod.Restarts, "restart"), last(pod)).
 				Number("uptime", up.Seconds()).Number("restarts", float64(pod.Restarts))

@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/leases"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 //go:embed restarts.md
@@ -36,23 +37,17 @@ var Restarts = &checks.Check{
 	Run: restarts,
 }
 
-// restartRecent is how long after a restart it is worth a warning.
+// restartRecent is how long a restart is mentioned.
 // Source: kubernetes-mixin, KubePodCrashLooping, which looks at 10 minutes.
 const (
 	restartRecent = 10 * time.Minute
 	restartSource = "kubernetes-mixin KubePodCrashLooping"
-
-	// One that starts waits 15 seconds for the lease of the one before, longer where
-	// several take turns, and then for its caches: what ends so soon has done next to
-	// nothing (heuristic).
-	briefly = 2 * time.Minute
-	// Twice is a reboot, or an etcd that was away.
-	loops = 3
 )
 
-// ends reports whether a controller manager starts only to end, again and again.
-func ends(i cluster.Instance, now time.Time) bool {
-	return i.Restarts >= loops && 0 < i.LastRan && i.LastRan < briefly && now.Sub(i.Started) < briefly
+// isLooping reports whether a controller manager keeps exiting soon after it starts.
+func isLooping(i cluster.Instance, h assess.History) bool {
+	return h.Course().Phase == condition.PhaseRecurring && 0 < i.LastRan && i.LastRan < assess.ShortRun &&
+		!i.Started.IsZero() && h.Until.Sub(i.Started) < assess.ShortRun
 }
 
 func restarts(p *checks.Pass) {
@@ -63,7 +58,7 @@ func restarts(p *checks.Pass) {
 	}
 	known, _ := checks.All(p, controllers.Elected.Instances)
 	works := slices.ContainsFunc(known, func(a collectors.Answer[cluster.Instance]) bool {
-		return !a.Value.Started.IsZero() && now.Sub(a.Value.Started) >= briefly
+		return !a.Value.Started.IsZero() && now.Sub(a.Value.Started) >= assess.ShortRun
 	})
 	for t, i := range checks.Each(p, controllers.Elected.Instances) {
 		last := ""
@@ -71,21 +66,24 @@ func restarts(p *checks.Pass) {
 			last = ", last exit " + i.LastExit
 		}
 		n := checks.Count(i.Restarts, "restart")
+		history := assess.RestartsOf(i, now).History()
 		var v *checks.Verdict
 		switch {
 		case i.Waiting == "CrashLoopBackOff":
 			// What that means for the component is for kcm-down to say.
 			v = p.Warn(t, "CrashLoopBackOff (%s%s)", n, last)
-		case ends(i, now):
+		case isLooping(i, history):
 			s, only := checks.Critical, ", and no other replica is stable"
 			if works {
 				s, only = checks.Warning, ""
 			}
 			v = p.Judge(t, s, "crash looping: the previous run lasted %s (%s%s)%s", checks.Span(i.LastRan), n, last, only).
-				Saw(controllers.Elected.Instances, "last run", checks.Span(i.LastRan), checks.Span(briefly), "heuristic").
+				Saw(controllers.Elected.Instances, "last run", checks.Span(i.LastRan), checks.Span(assess.ShortRun), "heuristic").
 				Flag(condition.CrashLoop)
+			assess.Date(v, history)
 		case i.Restarts > 0 && !i.Started.IsZero() && now.Sub(i.Started) < restartRecent:
 			v = p.Warn(t, "restarted %s ago (%s%s)", checks.Span(max(0, now.Sub(i.Started))), n, last)
+			assess.Date(v, history)
 		case i.MadeUp:
 			p.Unknown(t, collectors.Gapf(collectors.NotAsked, "the input does not include its pod"))
 			continue

@@ -3,11 +3,15 @@ package controllers
 import (
 	_ "embed"
 	"fmt"
+	"slices"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/controllers"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 //go:embed writes_rejected.md
@@ -20,7 +24,7 @@ var WritesRejected = &checks.Check{
 	Title:     "no controller's writes are rejected repeatedly",
 	Doc:       writesRejectedDoc,
 	Observes:  condition.WritesRejected,
-	Needs:     []collectors.Any{controllers.RejectedWrites},
+	Needs:     []collectors.Any{controllers.RejectedWrites, cluster.Clock},
 	Remedies: []checks.Remedy{{
 		Title:   "show the object's events",
 		Command: "kubectl -n {ns} get events --field-selector involvedObject.name={obj}",
@@ -42,16 +46,31 @@ func writesRejected(p *checks.Pass) {
 	case len(writes) == 0:
 		p.OK(all, "no controller has a recurring Event about a rejected write")
 	}
-	found := map[string]*checks.Verdict{}
+	skew, _ := checks.One(p, cluster.Clock)
+	now := p.Now().Add(skew)
+	var due, over []controllers.RejectedWrite
 	for _, w := range writes {
+		if retries(w, now).Course().Phase == condition.PhaseEnded {
+			over = append(over, w)
+		} else {
+			due = append(due, w)
+		}
+	}
+	found := map[string]*checks.Verdict{}
+	for _, w := range slices.Concat(due, over) {
 		if found[w.Object] == nil && len(found) < maxRejectedObjects {
-			found[w.Object] = reportRejected(p, w)
+			found[w.Object] = assess.Date(reportRejected(p, w), retries(w, now))
 		}
 		if v := found[w.Object]; v != nil {
 			v.With(condition.Queue, w.Queue).With(condition.Owner, w.Kind+" "+w.Object).
 				Saw(controllers.RejectedWrites, w.Reason, fmt.Sprint(w.Count), "", "")
 		}
 	}
+}
+
+// retries dates a write. The back-off doubles, so its last pause was half of the whole time.
+func retries(w controllers.RejectedWrite, now time.Time) assess.History {
+	return assess.History{Episodes: []assess.Episode{{First: w.First, Last: w.Last}}, Until: now, Rhythm: w.Last.Sub(w.First) / 2}
 }
 
 func reportRejected(p *checks.Pass, w controllers.RejectedWrite) *checks.Verdict {

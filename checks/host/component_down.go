@@ -1,8 +1,10 @@
 package host
 
 import (
+	"cmp"
 	_ "embed"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -10,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/reason"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 //go:embed component_down.md
@@ -22,7 +25,7 @@ var ComponentDown = &checks.Check{
 	Title:     "every control-plane component is running",
 	Doc:       componentDownDoc,
 	Observes:  condition.ProcessDown,
-	Needs:     []collectors.Any{host.Nodes, host.Ends, host.Containers},
+	Needs:     []collectors.Any{host.Nodes, host.Ends, host.Containers, host.Health},
 	Remedies: []checks.Remedy{
 		{Title: "read its log", Command: `{container-log {component} 200}`, Risk: checks.ReadOnly},
 		{
@@ -34,8 +37,8 @@ var ComponentDown = &checks.Check{
 	Run: componentDown,
 }
 
-// backOff is how long a container has to run until the kubelet takes it for well
-// and starts it again without a wait. Source: Kubernetes, pod lifecycle.
+// backOff is how long a restart is mentioned: after a run of that length the kubelet
+// resets its back-off. Source: Kubernetes, pod lifecycle.
 const backOff = 10 * time.Minute
 
 // exited describes the end of a container.
@@ -88,10 +91,26 @@ func reportRunning(p *checks.Pass, n host.Node, r host.Role) {
 	ends, _ := checks.One(p, host.Ends)
 	tail, _ := ends.Of(r)
 	why := reason.Exit(r, tail.Lines)
-	why.Explain(p.Warn(t, "%s has restarted %s (%s)%s", r, checks.Times(last.Attempt+1), exited(p, last), why.Suffix())).
+	v := why.Explain(p.Warn(t, "%s has restarted %s (%s)%s", r, checks.Times(last.Attempt+1), exited(p, last), why.Suffix())).
 		Saw(host.Containers, "attempt", fmt.Sprint(last.Attempt+1), "", "the kubelet resets its back-off after 10m").
 		Observes(condition.ProcessRestarting).With(condition.Role, string(r)).
 		With(condition.ExitCode, fmt.Sprint(last.Exit))
+	assess.Date(v, restarts(p, n, r, last).History())
+}
+
+// restarts describes a component's previous container and its present process.
+func restarts(p *checks.Pass, n host.Node, r host.Role, last host.Container) assess.Restarts {
+	x := assess.Restarts{Count: last.Attempt + 1, Exited: last.Finished, Now: p.Now()}
+	x.Orderly = last.Reason != "OOMKilled" && (last.Exit == 0 || last.Exit == 143)
+	if !last.Started.IsZero() {
+		x.Ran = last.Finished.Sub(last.Started)
+	}
+	if ps := n.Of(r); len(ps) > 0 {
+		x.Started = cmp.Or(ps[0].Started, last.Finished)
+	}
+	health, _ := checks.One(p, host.Health)
+	x.Failing = slices.ContainsFunc(health, func(e host.Endpoint) bool { return e.Role == r && !e.Healthy() })
+	return x
 }
 
 // predatesBoot reports whether a container was ended by a reboot, which is no crash.
@@ -123,6 +142,9 @@ func reportDown(p *checks.Pass, n host.Node, r host.Role) {
 	if ended {
 		v.Saw(host.Containers, "last exit", fmt.Sprintf("%d %s", last.Exit, last.Reason), "0", "").
 			With(condition.ExitCode, fmt.Sprint(last.Exit))
+		if last.Attempt == 0 {
+			assess.Since(v, last.Finished)
+		}
 	}
 	if last.Message != "" {
 		v.Saw(host.Containers, "message", oneLine(last.Message), "", "")

@@ -3,11 +3,13 @@ package host
 import (
 	_ "embed"
 	"fmt"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 //go:embed disk_errors.md
@@ -37,8 +39,13 @@ func diskErrors(p *checks.Pass) {
 	case k.From == "" && len(k.Missed) > 0:
 		p.Unknown(t, k.Missed[0].Gap())
 	case len(k.Disk) > 0:
-		p.Warn(t, "disk or file system error in the kernel log: %s", k.Disk[len(k.Disk)-1]).
+		history := assess.History{Until: p.Now(), Rhythm: time.Minute, Standing: k.Damaged}
+		for _, e := range k.DiskErrors {
+			history.Episodes = append(history.Episodes, assess.Episode(e))
+		}
+		v := p.Warn(t, "disk or file system error in the kernel log: %s", k.Disk[len(k.Disk)-1]).
 			Saw(host.Kernels, "disk", fmt.Sprint(len(k.Disk)), "0", "the kernel's log")
+		assess.Date(v, history)
 	default:
 		p.OK(t, "no disk errors in the kernel log").Saw(host.Kernels, "disk", "0", "0", "")
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/assess"
 	"github.com/ktriage/ktriage/internal/lazyregexp"
 )
 
@@ -25,7 +26,7 @@ var OOM = &checks.Check{
 	Title:     "no control-plane component was OOM-killed",
 	Doc:       oomDoc,
 	Observes:  condition.OOMKilled,
-	Needs:     []collectors.Any{host.Nodes, host.Kernels, host.Containers, host.Ends},
+	Needs:     []collectors.Any{host.Nodes, host.Kernels, host.Containers, host.Ends, host.Health},
 	Remedies: []checks.Remedy{
 		{
 			Title:   "raise or remove resources.limits.memory; kubeadm sets no limit",
@@ -47,12 +48,8 @@ var OOM = &checks.Check{
 	Run: oom,
 }
 
-// An OOM kill is reported for oomRecent. It is critical for oomUrgent, and while the
-// component is down.
-const (
-	oomRecent = 24 * time.Hour
-	oomUrgent = time.Hour
-)
+// oomRecent is how long an OOM kill is mentioned.
+const oomRecent = 24 * time.Hour
 
 func oom(p *checks.Pass) {
 	n, ok := controlPlane(p)
@@ -84,8 +81,9 @@ func oom(p *checks.Pass) {
 		case last.Reason == "OOMKilled" && p.Now().Sub(last.Finished) < oomRecent:
 			reportKills(p, n, r, []host.Kill{{At: last.Finished}}).Saw(host.Containers, "last exit", last.Reason, "", "")
 		case inCgroup > 0:
-			p.Warn(t, "%s OOM-killed in the cgroup of the running %s", checks.Count(inCgroup, "process"), r).
+			v := p.Warn(t, "%s OOM-killed in the cgroup of the running %s", checks.Count(inCgroup, "process"), r).
 				Saw(host.Nodes, "kills", fmt.Sprint(inCgroup), "0", "memory.events")
+			assess.Date(v, assess.History{})
 		case gap != nil:
 			p.Unknown(t, gap)
 		default:
@@ -105,12 +103,43 @@ func reportKills(p *checks.Pass, n host.Node, r host.Role, kills []host.Kill) *c
 	case last.PID != 0:
 		limit = " (cgroup memory limit)"
 	}
-	status, ago := checks.Warning, p.Now().Sub(last.At)
-	if ago < oomUrgent || len(n.Of(r)) == 0 {
+	history, status := killHistory(p, n, r, kills), checks.Warning
+	if history.Standing { // it is down, or has yet to outlast its crash loop
 		status = checks.Critical
 	}
-	return p.Judge(roleTarget(p, r), status, "%s was OOM-killed %s ago%s, %s in the last 24h",
-		r, checks.Span(ago), limit, checks.Times(len(kills))).With(condition.Role, string(r)).With(manifestKey, manifest)
+	v := p.Judge(roleTarget(p, r), status, "%s was OOM-killed %s ago%s, %s in the last 24h",
+		r, checks.Span(p.Now().Sub(last.At)), limit, checks.Times(len(kills)))
+	return assess.Date(v, history).With(condition.Role, string(r)).With(manifestKey, manifest)
+}
+
+// killHistory dates the kills, oldest first. Those of one crash loop are one episode. A
+// healthy process ends it, unless separate episodes show that the kills come back.
+func killHistory(p *checks.Pass, n host.Node, r host.Role, kills []host.Kill) assess.History {
+	var episodes []assess.Episode
+	for _, k := range kills {
+		if i := len(episodes) - 1; i >= 0 && k.At.Sub(episodes[i].Last) < backOff {
+			episodes[i].Last = k.At
+		} else {
+			episodes = append(episodes, assess.Episode{First: k.At, Last: k.At})
+		}
+	}
+	at := kills[len(kills)-1].At
+	runtime, _ := checks.One(p, host.Containers)
+	last, _ := runtime.Ended(r)
+	if last.Finished.Before(at.Add(-time.Minute)) { // a service, or a container that is gone
+		last = host.Container{Finished: at}
+		if len(kills) > 1 {
+			last.Started = kills[len(kills)-2].At
+		}
+	}
+	x := restarts(p, n, r, last)
+	x.Count, x.Orderly = max(x.Count, len(kills)), false
+	h := x.History()
+	h.Episodes, h.Earlier, h.Standing = episodes, 0, h.Repair == ""
+	if len(episodes) >= assess.Recurrent {
+		h.Repair = ""
+	}
+	return h
 }
 
 // isLocalKill reports whether the kill hit this node's component. The kernel log also

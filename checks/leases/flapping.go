@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/leases"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 //go:embed flapping.md
@@ -57,10 +58,14 @@ func flapping(p *checks.Pass) {
 		since := max(0, h.At.Sub(l.Acquired))
 		perHour, span := rate(l, h.At)
 		status := checks.OK
+		history := assess.History{
+			Episodes: []assess.Episode{{First: l.Acquired, Last: l.Acquired}}, Earlier: max(0, l.Transitions-1),
+			Until: h.At, Rhythm: span / time.Duration(max(1, l.Transitions)),
+		}
 		words := fmt.Sprintf("%s has led for %s; the lease %s", l.Host(), ago(since), changed(l.Transitions))
 		switch {
 		case changesBetween(h, l) > 1:
-			status = checks.Warning
+			status, history.Earlier, history.Standing = checks.Warning, changesBetween(h, l)-1, true
 			words = fmt.Sprintf("changed holder %d times in the window, last to %s", changesBetween(h, l), l.Host())
 		case perHour >= often && since < time.Hour:
 			status = checks.Warning
@@ -70,10 +75,13 @@ func flapping(p *checks.Pass) {
 			status = checks.Info
 			words = fmt.Sprintf("went to %s %s ago, and %s", l.Host(), ago(since), changed(l.Transitions))
 		}
-		p.Judge(l.Target(), status, "%s", words).
+		v := p.Judge(l.Target(), status, "%s", words).
 			Saw(leases.Leases, "held for", ago(since), ago(recent), changeSource).
 			Saw(leases.Leases, "changes an hour", fmt.Sprintf("%.2g", perHour), fmt.Sprint(often), changeSource).
 			Number("since", since.Seconds()).With(condition.Component, l.Name)
+		if status.Bad() {
+			assess.Date(v, history)
+		}
 	}
 	if !some {
 		p.Nothing(leases.All, "no control-plane lease is held")

@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/leases"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 //go:embed mass_loss.md
@@ -50,7 +51,7 @@ const (
 	// a node holds the leases of what runs on it. Both are experience, so the
 	// verdict ends at a warning.
 	many = 3
-	// lately is until when it is worth a warning.
+	// lately is how long it is listed with what has ended. After that it is advice.
 	lately = time.Hour
 	// after is how long after another took its lease a process that lost it runs
 	// again: the kubelet waits 10 s at first, and twice as long each time.
@@ -99,6 +100,9 @@ func massLoss(p *checks.Pass) {
 	}
 	v := p.Judge(leases.All, status, "%d leases changed holder within %s, %s ago: %s%s", len(lost), ago(lost[0].Acquired.Sub(lost[len(lost)-1].Acquired)), ago(when), checks.List(names, 3), why).
 		Number("leases", float64(len(lost))).Number("ago", when.Seconds())
+	assess.Date(v, assess.History{
+		Episodes: []assess.Episode{{First: lost[len(lost)-1].Acquired, Last: lost[0].Acquired}}, Until: h.At,
+	})
 	for _, l := range lost[:min(len(lost), 10)] {
 		v.Saw(leases.Leases, l.ID(), "acquired "+l.Acquired.UTC().Format(time.RFC3339), "", "")
 	}

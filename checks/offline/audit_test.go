@@ -101,28 +101,35 @@ var (
 const hotFinding = "op (app) keeps rewriting configmaps shop/state: 200 writes in a minute"
 
 func TestAuditPatterns(t *testing.T) {
-	past, received := hot, hot
+	// The background traffic ends at minute 5.
+	hot := hot
+	hot.start = 3
+	past, received, peak := hot, hot, hot
 	past.start, received.stage = -120, "RequestReceived"
+	peak.start, peak.perMinute = -5, 900
+	slower := hot
+	slower.perMinute = 190
 	for want, extra := range map[string][]traffic{
 		"":                      nil,
 		"warning " + hotFinding: {hot, received},
-		"info " + hotFinding:    {past},
+		"info " + hotFinding + "; ended: not repeated in the following 2h 2m": {past},
+		"warning " + strings.Replace(hotFinding, "200", "190", 1):             {peak, slower},
 		"warning op (app) churns events: up to 3000 writes a minute for 5 minutes": {
 			{user: "op", verb: "create", resource: "events", name: "#", perMinute: 3000, minutes: 5}},
-		"warning hog (app) took 100% of server time to list pods while 90 requests were throttled (429) in a minute, " +
+		"warning hog (app) took 100% of server time to list pods while 100 requests were throttled (429) in a minute, " +
 			"90 of them from victim (app)\nwarning hog (app) repeats expensive LISTs of pods: 60 in a minute, " +
 			checks.Seconds(2) + " on average": {
-			{user: "hog", verb: "list", resource: "pods", perMinute: 60, took: 3 * time.Second,
+			{user: "hog", verb: "list", resource: "pods", perMinute: 60, start: 4, took: 3 * time.Second,
 				annotations: `"apiserver.latency.k8s.io/apf-queue-wait":"1s"`},
-			{user: "victim", verb: "get", resource: "pods", code: 429, perMinute: 90, took: 15 * time.Second}},
+			{user: "victim", verb: "get", resource: "pods", code: 429, start: 4, perMinute: 90, took: 15 * time.Second}},
 		// A client that is never queued is in another priority level.
 		"warning 90 requests were throttled (429) in a minute, 90 of them from victim (app)": {
-			{user: "busy", verb: "get", resource: "pods", perMinute: 60, took: 2 * time.Second},
-			{user: "victim", verb: "get", resource: "pods", code: 429, perMinute: 90}},
+			{user: "busy", verb: "get", resource: "pods", start: 3, perMinute: 60, took: 2 * time.Second},
+			{user: "victim", verb: "get", resource: "pods", code: 429, start: 3, perMinute: 90}},
 		"warning 10.0.0.7 (app) fails authentication (401): 80 requests in a minute": {
-			{verb: "get", resource: "pods", code: 401, stage: "ResponseStarted", perMinute: 80}},
+			{verb: "get", resource: "pods", code: 401, stage: "ResponseStarted", start: 3, perMinute: 80}},
 		"warning ci (app) lacks the RBAC permission to list secrets (403): 80 requests in a minute": {
-			{user: "ci", verb: "list", resource: "secrets", code: 403, perMinute: 80}},
+			{user: "ci", verb: "list", resource: "secrets", code: 403, start: 3, perMinute: 80}},
 		"info ci (app) calls the deprecated API v1 widgets (removed in 1.40): 2 requests": {
 			{user: "ci", verb: "get", resource: "widgets", perMinute: 2,
 				annotations: `"k8s.io/deprecated":"true","k8s.io/removed-release":"1.40"`}},

@@ -2,11 +2,14 @@ package offline
 
 import (
 	"fmt"
+	"slices"
 	"strings"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/assess"
 	"github.com/ktriage/ktriage/internal/audit"
 	"github.com/ktriage/ktriage/internal/offline"
 )
@@ -42,8 +45,17 @@ func (o *offenders) add(b audit.Burst, kind condition.Kind, format string, a ...
 	*o = append(*o, offender{b, kind, fmt.Sprintf(format, a...)})
 }
 
-// report makes one finding of the first recent burst, with the others as evidence.
-// Past bursts alone are advice.
+// history dates a burst, which is known by the minute.
+func (o offender) history(s audit.Summary) assess.History {
+	h := assess.Repeated(o.From, o.To.Add(-time.Minute), int(o.Minutes))
+	h.Episodes = []assess.Episode{{First: o.From, Last: o.To}}
+	if h.Until = s.End(); h.Earlier+1 < assess.Recurrent {
+		h.Rhythm = 20 * time.Second // one quiet minute ends an unbroken burst
+	}
+	return h
+}
+
+// report makes one finding of the first burst that has not ended, with the others as evidence.
 func (o offenders) report(p *checks.Pass, s audit.Summary, none string) {
 	if len(o) == 0 {
 		v := p.OK(auditTarget, "%s in %s over %s", none, checks.Count(s.Requests, "audited request"), checks.Span(s.To.Sub(s.From)))
@@ -53,14 +65,8 @@ func (o offenders) report(p *checks.Pass, s audit.Summary, none string) {
 		return
 	}
 	const minute = "2006-01-02 15:04 UTC"
-	first, status := o[0], checks.Info
-	for _, x := range o {
-		if !x.Past {
-			first, status = x, checks.Warning
-			break
-		}
-	}
-	v := p.Judge(auditTarget, status, "%s", first.text).During(first.From, first.To).Flag(condition.Inferred)
+	first := o[max(0, slices.IndexFunc(o, func(x offender) bool { return x.history(s).Course().Phase != condition.PhaseEnded }))]
+	v := assess.Date(p.Warn(auditTarget, "%s", first.text), first.history(s)).Flag(condition.Inferred)
 	v.Observes(first.kind).Saw(offline.Audit, "peak", first.Peak.Format(minute), "", "")
 	if first.kind == condition.ExpensiveLists || first.kind == condition.WriteFlood {
 		resource, _, _ := strings.Cut(first.Subject, " ")

@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/lastwords"
+	"github.com/ktriage/ktriage/internal/assess"
 	"github.com/ktriage/ktriage/internal/mountpath"
 )
 
@@ -25,7 +26,7 @@ var ExitReason = &checks.Check{
 	Title:     "no control-plane container fails because of its own configuration or data",
 	Doc:       exitReasonDoc,
 	Observes:  condition.FatalError,
-	Needs:     []collectors.Any{cluster.Instances, cluster.WhatKind, lastwords.Ended},
+	Needs:     []collectors.Any{cluster.Instances, cluster.WhatKind, cluster.Clock, lastwords.Ended},
 	Remedies: []checks.Remedy{
 		{Title: "read its log", Command: `kubectl -n {ns} logs {obj} --previous --tail=200`, Risk: checks.ReadOnly},
 		{Title: "on {node}, see which manifest changed last", Command: `ls -lt {etc manifests}`, Risk: checks.ReadOnly},
@@ -112,6 +113,10 @@ func reportExit(p *checks.Pass, i cluster.Instance, all []cluster.Instance, tail
 		v = why.Explain(p.Judge(t, severity(i, all), "%s cannot start%s", i.Role, why.Suffix()))
 	case why.IsSpecific():
 		v = why.Explain(p.Warn(t, "%s exited%s", i.Role, why.Suffix()))
+		if !i.Started.IsZero() {
+			skew, _ := checks.One(p, cluster.Clock)
+			assess.Date(v, assess.RestartsOf(i, p.Now().Add(skew)).History())
+		}
 	default:
 		v = p.OK(t, "exited with %s, with no configuration or data error%s", i.LastExit, why.Suffix())
 	}

@@ -2,6 +2,7 @@ package topology
 
 import (
 	_ "embed"
+	"slices"
 	"strings"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/topology"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 //go:embed probe_failing.md
@@ -35,12 +37,13 @@ var ProbeFailing = &checks.Check{
 	Run: probeFailing,
 }
 
-// recent is how long ago a failed probe may be for it to be going on. kubeadm's
-// probes come every 10 seconds and restart after 8 failures in a row; an event of
-// the same is written again at most every few minutes.
 const (
-	recent      = 5 * time.Minute
-	probeSource = "kubeadm: liveness every 10s, 8 failures in a row restart it"
+	// recent is how long a failed probe is mentioned. After 25 failures, the kubelet
+	// updates the Event only this often (client-go's EventSourceObjectSpamFilter).
+	recent = 5 * time.Minute
+	// probeTimeout is kubeadm's, and so the longest pause between two failures in a row.
+	probeTimeout = 15 * time.Second
+	probeSource  = "kubeadm: liveness every 10s, 8 failures in a row restart it"
 )
 
 // failureThreshold is the kubelet's default. Fewer failures have no effect on a pod.
@@ -50,6 +53,13 @@ const failureThreshold = 3
 // container was starting, as it does on every start of an API server.
 func isStartupReadiness(e topology.Probe, i cluster.Instance) bool {
 	return strings.HasPrefix(e.Message, "Readiness") && e.Last.Sub(i.Started) < time.Minute
+}
+
+// probeHistory dates an Event. Failures that lie far apart on average are separate episodes.
+func probeHistory(e topology.Probe, i cluster.Instance, now time.Time) assess.History {
+	h := assess.Repeated(e.First, e.Last, int(e.Count))
+	h.Until, h.Rhythm, h.Standing = now, max(h.Rhythm, probeTimeout), !i.Ready
+	return h
 }
 
 func probeFailing(p *checks.Pass) {
@@ -62,6 +72,8 @@ func probeFailing(p *checks.Pass) {
 		p.Unknown(target("pods"), gap)
 		return
 	}
+	events = slices.Clone(events)
+	slices.SortStableFunc(events, func(a, b topology.Probe) int { return b.Last.Compare(a.Last) })
 	n, bad := 0, 0
 	for _, r := range []cluster.Role{cluster.RoleEtcd, cluster.RoleAPIServer, cluster.RoleControllers, cluster.RoleScheduler} {
 		for _, i := range by[r] {
@@ -76,8 +88,9 @@ func probeFailing(p *checks.Pass) {
 				}
 				bad++
 				t := collectors.Target{Component: collectors.Topology, Name: "pod/" + i.Pod, Node: i.Node}
-				p.Warn(t, "probe failed %s, most recently %s ago: %s", checks.Times(e.Count), checks.Span(age), e.Message).
+				v := p.Warn(t, "probe failed %s, most recently %s ago: %s", checks.Times(e.Count), checks.Span(age), e.Message).
 					Saw(topology.Probes, "failures", itoa(int(e.Count)), "8 in a row", probeSource)
+				assess.Date(v, probeHistory(e, i, p.Now()))
 				break
 			}
 		}

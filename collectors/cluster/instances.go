@@ -65,7 +65,8 @@ type Instance struct {
 	// pod is in it: something that it said is, which shows that it ran.
 	Loose, MadeUp bool
 
-	LastExitCode string // the exit code of LastExit, in decimal; empty without one
+	LastExitCode string    // the exit code of LastExit, in decimal; empty without one
+	LastExited   time.Time // when the previous container ended; zero if that is not known
 
 	FlagsFromEnv bool // Flags includes settings from etcd's ETCD_* variables
 	IndirectEnv  bool // etcd takes variables from a ConfigMap or Secret, so Flags may be incomplete
@@ -242,7 +243,7 @@ func newInstance(p *corev1.Pod) (Instance, bool) {
 			i.Waiting, i.WaitingMessage = st.State.Waiting.Reason, st.State.Waiting.Message
 		}
 		if t := st.LastTerminationState.Terminated; t != nil {
-			i.LastExit, i.LastExitCode = exit(t), strconv.Itoa(int(t.ExitCode))
+			i.LastExit, i.LastExitCode, i.LastExited = exit(t), strconv.Itoa(int(t.ExitCode)), t.FinishedAt.Time
 			if !t.StartedAt.IsZero() && !t.FinishedAt.IsZero() {
 				i.LastRan = t.FinishedAt.Sub(t.StartedAt.Time)
 			}

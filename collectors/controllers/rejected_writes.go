@@ -37,8 +37,8 @@ var eventSources = map[string]string{
 const (
 	maxRejectedWrites = 1000
 	rejectedAtLeast   = 3
-	// A retry comes within the time that all earlier ones took, and within these bounds.
-	minRetry, maxRetry = 20 * time.Second, 17 * time.Minute
+	// maxRetry is a workqueue's longest back-off, 1000 s. An older Event is not mentioned.
+	maxRetry = 17 * time.Minute
 )
 
 // RejectedWrites reads the warning Events, but only while objects wait for their
@@ -98,7 +98,7 @@ func foldRejectedWrites(s *collectors.Snapshot, _ collectors.Target) collectors.
 			}
 			for _, key := range slices.Sorted(maps.Keys(by)) {
 				w := by[key]
-				if w.Count >= rejectedAtLeast && now.Sub(w.Last) <= min(max(w.Last.Sub(w.First), minRetry), maxRetry) {
+				if w.Count >= rejectedAtLeast && now.Sub(w.Last) <= maxRetry {
 					out = append(out, w)
 				}
 			}

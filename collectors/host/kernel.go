@@ -15,6 +15,17 @@ type Kernel struct {
 	From   string    `json:"from,omitempty"` // what was read
 	Since  time.Time `json:"since,omitzero"`
 	Missed []Missed  `json:"missed,omitempty"`
+
+	DiskErrors []DiskErrors `json:"diskErrors,omitempty"` // the latest few, oldest first
+	// Damaged is set if a disk error lasts until it is repaired: a bad sector, or a
+	// file system that is corrupt, shut down or read-only.
+	Damaged bool `json:"damaged,omitempty"`
+}
+
+// DiskErrors is a period in which disk errors were logged less than a minute apart.
+type DiskErrors struct {
+	First time.Time `json:"first"`
+	Last  time.Time `json:"last"`
 }
 
 // A Kill is a process that the kernel ended for want of memory.
@@ -56,6 +67,7 @@ var (
 	// oom-kill:constraint=CONSTRAINT_MEMCG,nodemask=(null),…,oom_memcg=/a,task_memcg=/a/b,task=etcd,pid=1,uid=0
 	oomLine = lazyregexp.New(`^oom-kill:constraint=(\w+),.*?(?:,oom_memcg=([^,]*))?(?:,task_memcg=([^,]*))?,task=(.{0,64}?),pid=(\d+),uid=`)
 	badDisk = lazyregexp.New(`(?i)I/O error|EXT4-fs error|XFS .*(corruption|shut ?down)|remounting filesystem read-only|critical medium error`)
+	damage  = lazyregexp.New(`(?i)EXT4-fs|XFS |read-only|medium error|abort`)
 )
 
 const maxDiskLines = 5
@@ -82,6 +94,14 @@ func (k *Kernel) Line(at time.Time, text string) {
 		k.Disk = append(k.Disk, text[:min(len(text), 200)])
 		if len(k.Disk) > maxDiskLines {
 			k.Disk = k.Disk[1:]
+		}
+		k.Damaged = k.Damaged || damage().MatchString(text)
+		switch n := len(k.DiskErrors); {
+		case at.IsZero():
+		case n > 0 && at.Sub(k.DiskErrors[n-1].Last) < time.Minute:
+			k.DiskErrors[n-1].Last = at
+		default:
+			k.DiskErrors = append(k.DiskErrors[max(0, n+1-maxDiskLines):], DiskErrors{First: at, Last: at})
 		}
 	}
 }

@@ -3,6 +3,7 @@
 package topology
 
 import (
+	"cmp"
 	"net/url"
 	"slices"
 	"strings"
@@ -110,6 +111,7 @@ type Probe struct {
 	Message string
 	Count   int32
 	Last    time.Time
+	First   time.Time // zero if the Event does not say
 }
 
 // Probes are the events of failed probes of the control plane's pods. Events are
@@ -130,6 +132,7 @@ var Probes = &collectors.Fact[[]Probe]{
 					return
 				}
 				p := Probe{Pod: strings.Clone(e.InvolvedObject.Name), Message: collectors.OneLine(e.Message, 200), Count: max(1, e.Count), Last: e.LastTimestamp.Time}
+				p.First = cmp.Or(e.FirstTimestamp.Time, e.EventTime.Time)
 				if e.Series != nil {
 					p.Count, p.Last = e.Series.Count, e.Series.LastObservedTime.Time
 				}

@@ -24,6 +24,7 @@ type Episode struct{ First, Last time.Time }
 // A History is what one source says about when a condition held.
 type History struct {
 	Episodes []Episode // oldest first; none if the source has no times
+	Earlier  int       // episodes before those, which the source only counts
 	// Until is how far the same source is known to go on. Other sources say nothing about its silence.
 	Until time.Time
 	// Rhythm is the longest pause to expect while the condition lasts: between
@@ -38,10 +39,14 @@ type History struct {
 // Course decides whether the condition is still happening.
 func (h History) Course() c.Course {
 	n := len(h.Episodes)
-	x := c.Course{Episodes: n}
+	var x c.Course
 	if n > 0 {
-		x.First, x.Last = h.Episodes[0].First, h.Episodes[n-1].Last
+		x.Last = h.Episodes[n-1].Last
+		if n += h.Earlier; h.Earlier == 0 {
+			x.First = h.Episodes[0].First
+		}
 	}
+	x.Episodes = n
 	silence := h.Until.Sub(x.Last)
 	silent := !h.Standing && silence > max(settle, missed*h.Rhythm)
 	switch {
@@ -64,7 +69,7 @@ func (h History) Course() c.Course {
 // interval is the mean time from the start of one episode to that of the next.
 func (h History) interval() time.Duration {
 	n := len(h.Episodes)
-	return h.Episodes[n-1].First.Sub(h.Episodes[0].First) / time.Duration(n-1)
+	return h.Episodes[n-1].First.Sub(h.Episodes[0].First) / time.Duration(max(1, n-1))
 }
 
 // Date gives a warning or critical verdict its course. One that has ended becomes advice.

@@ -81,7 +81,7 @@ type Burst struct {
 	// client without any is not in a priority level that is full.
 	Held int64 `json:"held,omitempty"`
 
-	Past bool `json:"past,omitempty"` // see Tally.Recent
+	Past bool `json:"past,omitempty"` // it ended over a minute before the log does
 }
 
 func (t table) burst(k key) Burst {
@@ -92,28 +92,50 @@ func (t table) burst(k key) Burst {
 	}
 }
 
-// bursts returns the heaviest first. Past bursts and those of built-in clients are
-// ranked separately, so that they cannot crowd out the others.
-func (t table) bursts(recent time.Time) (out []Burst) {
-	type class struct{ past, builtIn bool }
+// bursts returns the heaviest first. A client whose peak is past and who is still
+// active has a second burst. Past bursts and those of built-in clients are ranked
+// separately, so that they cannot crowd out the others.
+func (t table) bursts(recent time.Time) []Burst {
 	type series struct {
-		class
 		client  Client
 		subject string
 	}
-	index, kept := map[series]int{}, map[class]int{}
+	var order []series
+	minutes := map[series][]Burst{}
 	for _, k := range t.heaviest() {
-		b := t.burst(k)
-		b.Past = b.To.Before(recent)
-		s := series{class{b.Past, k.client.BuiltIn()}, k.client, k.subject}
-		switch i, ok := index[s]; {
-		case !ok && kept[s.class] < maxBursts:
-			kept[s.class]++
-			index[s] = len(out)
-			out = append(out, b)
-		case ok && b.Weight >= out[i].Weight/2:
-			out[i].Minutes++
-			out[i].From, out[i].To = earlier(out[i].From, b.From), later(out[i].To, b.To)
+		s := series{k.client, k.subject}
+		if minutes[s] == nil {
+			order = append(order, s)
+		}
+		minutes[s] = append(minutes[s], t.burst(k))
+	}
+	var all []Burst
+	for _, s := range order {
+		peak := widen(minutes[s], 0)
+		peak.Past = peak.To.Before(recent)
+		all = append(all, peak)
+		rest := slices.DeleteFunc(minutes[s], func(b Burst) bool { return b.From.Before(peak.To) })
+		if i := slices.IndexFunc(rest, func(b Burst) bool { return !b.To.Before(recent) }); peak.Past && i >= 0 {
+			all = append(all, widen(rest, i))
+		}
+	}
+	slices.SortStableFunc(all, func(a, b Burst) int { return cmp.Compare(b.Weight, a.Weight) })
+	type class struct{ past, builtIn bool }
+	kept := map[class]int{}
+	return slices.DeleteFunc(all, func(b Burst) bool {
+		c := class{b.Past, b.Client.BuiltIn()}
+		kept[c]++
+		return kept[c] > maxBursts
+	})
+}
+
+// widen extends one of a series' minutes by those with at least half its weight.
+func widen(minutes []Burst, peak int) Burst {
+	out := minutes[peak]
+	for i, b := range minutes {
+		if i != peak && b.Weight >= out.Weight/2 {
+			out.Minutes++
+			out.From, out.To = earlier(out.From, b.From), later(out.To, b.To)
 		}
 	}
 	return out

@@ -1,7 +1,6 @@
 package audit
 
 import (
-	"cmp"
 	"path"
 	"strings"
 	"time"
@@ -14,6 +13,7 @@ type Summary struct {
 	Writes   int64     `json:"writes"`
 	From     time.Time `json:"from"`
 	To       time.Time `json:"to"`
+	ReadAt   time.Time `json:"readAt,omitzero"` // see Tally.ReadAt
 
 	File   string `json:"file,omitempty"`   // if it was found on the node
 	Unread string `json:"unread,omitempty"` // why events of File are missing
@@ -27,6 +27,9 @@ type Summary struct {
 	Deprecated      []Burst      `json:"deprecated,omitempty"` // undated, over the whole log
 }
 
+// End is how far the log is known to go on.
+func (s Summary) End() time.Time { return later(s.To, s.ReadAt) }
+
 // Throttling is a minute with 429s. Who is rejected need not be who fills the server.
 type Throttling struct {
 	All      Burst   `json:"all"`
@@ -38,7 +41,7 @@ type Throttling struct {
 // A Tally counts events. The zero value is ready to use.
 type Tally struct {
 	Since, Until time.Time // either may be zero
-	Recent       time.Time // bursts that ended earlier are past; by default Since, or the last hour
+	ReadAt       time.Time // when a log that is still being written was read; zero for a copy
 
 	sum                                    Summary
 	rejected, allRejected, load, allLoad   table
@@ -109,7 +112,8 @@ func (t *Tally) Summary() *Summary {
 	if s.Requests == 0 {
 		return nil
 	}
-	recent := cmp.Or(t.Recent, t.Since, s.To.Add(-time.Hour))
+	s.ReadAt = t.ReadAt
+	recent := s.End().Add(-time.Minute)
 	for _, b := range t.allRejected.bursts(recent) {
 		s.Throttling = append(s.Throttling,
 			Throttling{b, t.rejected.top(b.Peak), t.withHeld(t.load.top(b.Peak)), t.allLoad.top(b.Peak).Weight})

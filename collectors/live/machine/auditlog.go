@@ -22,8 +22,7 @@ import (
 
 const (
 	auditPeriod = 15 * time.Minute
-	auditRecent = 3 * time.Minute // a burst that ended earlier is advice
-	auditBytes  = 64 << 20        // under a second of CPU time
+	auditBytes  = 64 << 20 // under a second of CPU time
 	// auditGzipBytes bounds a compressed file, which must be read from its start.
 	auditGzipBytes = 256 << 20
 )
@@ -35,7 +34,7 @@ func (s *Source) auditLog(ctx context.Context) offline.Files {
 	if path == "" {
 		return offline.Files{}
 	}
-	tally := audit.Tally{Since: n.At.Add(-auditPeriod), Recent: n.At.Add(-auditRecent)}
+	tally := audit.Tally{Since: n.At.Add(-auditPeriod), ReadAt: n.At}
 	files, failed := rotations(path, tally.Since)
 	left := int64(auditBytes)
 	for _, f := range files {
