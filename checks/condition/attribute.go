@@ -68,6 +68,7 @@ type Quantity string
 const (
 	Latency Quantity = "p99"     // seconds, at the 99th percentile or at worst
 	Mean    Quantity = "mean"    // seconds
+	Age     Quantity = "age"     // seconds for which the condition has held
 	Ratio   Quantity = "ratio"   // the share of requests that fail
 	Used    Quantity = "used"    // the share of a quota
 	Spare   Quantity = "spare"   // voters that etcd can still lose

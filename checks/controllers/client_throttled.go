@@ -38,7 +38,7 @@ var throttleLimit = checks.Limit{Seconds: 1, Share: 0.01, Status: checks.Warning
 
 func clientThrottled(p *checks.Pass) {
 	for t, l := range leases.EachRunning(p, controllers.Elected, controllers.Elected.Throttle) {
-		if lead, gap := checks.Of(p, controllers.Elected.Leads, t); gap == nil && lead.Leads && lead.Since > 0 && lead.Since < settling {
+		if lead, gap := checks.Of(p, controllers.Elected.Leads, t); gap == nil && lead.Leads && initialSync(lead.Since) {
 			p.Nothing(t, "became leader only %s ago and is in its initial sync", checks.Span(lead.Since))
 			continue
 		}

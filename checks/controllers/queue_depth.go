@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/checks/leases"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 //go:embed queue_depth.md
@@ -64,7 +65,7 @@ func queueDepth(p *checks.Pass) {
 			x := slices.MaxFunc(q.By, func(a, b controllers.Queue) int { return cmp.Compare(a.Depth, b.Depth) })
 			p.OK(t, "the longest of %s holds %s", checks.Count(len(q.By), "queue"), checks.Count(x.Depth, "object")).
 				Saw(controllers.WorkQueues, "depth of "+x.Name, fmt.Sprint(x.Depth), fmt.Sprint(p.At(depthWarnAt)), expertLimit)
-		case l.Since > 0 && l.Since < settling:
+		case initialSync(l.Since):
 			p.Nothing(t, "became leader only %s ago; during the initial sync, workqueue %s has depth %.0f", checks.Span(l.Since), deep[0].Name, deep[0].Depth)
 		case q.Broken != "":
 			p.Unknown(t, collectors.Gapf(collectors.Absent, "workqueue %s has depth %.0f; trend unknown: %s", deep[0].Name, deep[0].Depth, q.Broken))
@@ -81,6 +82,11 @@ func queueDepth(p *checks.Pass) {
 			}
 		}
 	}
+}
+
+// initialSync reports whether a leader is inside the grace period after its election.
+func initialSync(led time.Duration) bool {
+	return assess.Grace{Age: cmp.Or(led, assess.UnknownAge), Wait: settling}.Waiting()
 }
 
 // andOthers names further queues that are as bad.

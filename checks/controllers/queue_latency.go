@@ -49,7 +49,7 @@ const (
 func queueLatency(p *checks.Pass) {
 	for t, q := range leases.EachLeader(p, controllers.Elected, controllers.WorkQueues) {
 		l, _ := checks.Of(p, controllers.Elected.Leads, t)
-		if l.Since > 0 && l.Since < settling {
+		if initialSync(l.Since) {
 			p.Nothing(t, "became leader only %s ago and is in its initial sync", checks.Span(l.Since))
 			continue
 		}

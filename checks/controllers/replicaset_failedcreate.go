@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
+	"github.com/ktriage/ktriage/internal/assess"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 
@@ -66,15 +67,13 @@ func failedCreate(p *checks.Pass) {
 		for _, x := range r.By {
 			t := collectors.Target{Component: collectors.Controllers, Name: x.Example}
 			s := checks.Warning
-			switch {
-			case x.By == controllers.ByWebhookCall || x.By == controllers.ByPermission:
+			if x.By == controllers.ByWebhookCall || x.By == controllers.ByPermission {
 				s = checks.Critical
-			case slices.Contains(passing, x.By) && x.Oldest < moment:
-				s = checks.Info
 			}
 			v := p.Judge(t, s, "FailedCreate: %s of %s not created for up to %s: %s", checks.Count(x.Missing, "pod"), checks.Count(x.Objects, "ReplicaSet"), checks.Span(x.Oldest), cmp.Or(x.By.Refusal(x.Name), x.Message)).
 				Saw(controllers.Refused, "ReplicaFailure", x.Message, "", "").
 				Measure(condition.Pods, float64(x.Missing)).Measure(condition.Objects, float64(x.Objects)).Mark("by=" + string(x.By))
+			assess.Grace{Age: x.Oldest, Undated: x.Undated, Wait: moment, Futile: !slices.Contains(passing, x.By)}.Apply(v)
 			rejectedBy(v, x.By).With(condition.Queue, "replicaset")
 			quota(p, v, x)
 			if x.Name != "" && (x.By == controllers.ByWebhookCall || x.By == controllers.ByWebhook) {

@@ -7,6 +7,7 @@ import (
 	"github.com/ktriage/ktriage/checks/leases"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 // A counter is one of a controller manager's that is good at zero.
@@ -32,12 +33,9 @@ func count(p *checks.Pass, c counter) {
 		case x.Broken != "":
 			p.Unknown(t, collectors.Gapf(collectors.Absent, "current rate unknown: %s", x.Broken))
 		case n.Window > 0:
-			status := c.status
-			if n.Lifetime < c.lasting {
-				status = checks.Info
-			}
-			p.Judge(t, status, "%.0f %s in %s (%.0f since it started)", n.Window, c.what, checks.Span(x.Elapsed), n.Lifetime).
+			v := p.Judge(t, c.status, "%.0f %s in %s (%.0f since it started)", n.Window, c.what, checks.Span(x.Elapsed), n.Lifetime).
 				Saw(controllers.Tallies, c.field, fmt.Sprint(n.Window), "0", c.source).Number("count", n.Window)
+			assess.Grace{Count: int(n.Lifetime), Retries: int(c.lasting) - 1}.Apply(v)
 		default:
 			p.OK(t, "0 %s in %s (%.0f since it started)", c.what, checks.Span(x.Elapsed), n.Lifetime).
 				Saw(controllers.Tallies, c.field, "0", "0", c.source)

@@ -40,7 +40,7 @@ var thorough = []string{"namespace", "resource_quota_controller_resource_changes
 
 func workLatency(p *checks.Pass) {
 	for t, q := range leases.EachLeader(p, controllers.Elected, controllers.WorkQueues) {
-		if l, _ := checks.Of(p, controllers.Elected.Leads, t); l.Since > 0 && l.Since < settling {
+		if l, _ := checks.Of(p, controllers.Elected.Leads, t); initialSync(l.Since) {
 			p.Nothing(t, "became leader only %s ago and is in its initial sync", checks.Span(l.Since))
 			continue
 		}

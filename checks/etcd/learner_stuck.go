@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 //go:embed learner_stuck.md
@@ -63,16 +64,13 @@ func learnerStuck(p *checks.Pass) {
 		}
 		learners++
 		sv, _ := checks.Of(p, etcd.ServerMetrics, x.Target())
-		switch {
-		case sv.Uptime > p.Span(learnerTimeAt):
-			p.Warn(x.Target(), "learner not promoted after running for %s", checks.Span(sv.Uptime)).
-				Saw(etcd.ServerMetrics, "uptime", checks.Span(sv.Uptime), checks.Span(p.Span(learnerTimeAt)), learnerSource)
-		case sv.Uptime > 0:
-			p.Info(x.Target(), "learner not promoted after running for %s", checks.Span(sv.Uptime)).
-				Saw(etcd.ServerMetrics, "uptime", checks.Span(sv.Uptime), checks.Span(p.Span(learnerTimeAt)), learnerSource)
-		default:
-			p.Info(x.Target(), "is a learner of unknown age")
+		if sv.Uptime == 0 {
+			p.Warn(x.Target(), "learner not promoted; its age is unknown")
+			continue
 		}
+		v := p.Warn(x.Target(), "learner not promoted after running for %s", checks.Span(sv.Uptime)).
+			Saw(etcd.ServerMetrics, "uptime", checks.Span(sv.Uptime), checks.Span(p.Span(learnerTimeAt)), learnerSource)
+		assess.Grace{Age: sv.Uptime, Wait: p.Span(learnerTimeAt)}.Apply(v)
 	}
 	if learners+unsure == 0 {
 		p.OK(etcd.Cluster, "%s, no learner", checks.Count(len(m.Members), "member"))

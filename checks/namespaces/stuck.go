@@ -2,7 +2,7 @@ package namespaces
 
 import (
 	_ "embed"
-	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/namespaces"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 //go:embed stuck.md
@@ -23,7 +24,7 @@ var Stuck = &checks.Check{
 	Title:     "no namespace is stuck Terminating",
 	Doc:       stuckDoc,
 	Observes:  condition.DeletionStuck,
-	Needs:     []collectors.Any{namespaces.Stuck, cluster.Clock, cluster.Excerpt},
+	Needs:     []collectors.Any{namespaces.Stuck, cluster.Clock},
 	Remedies: []checks.Remedy{
 		{
 			Title: "read the namespace's conditions",
@@ -75,35 +76,38 @@ func stuck(p *checks.Pass) {
 		p.Unknown(all, gap)
 		return
 	}
-	excerpt, _ := checks.One(p, cluster.Excerpt)
-	var late []namespaces.Terminating
+	var late, waiting []namespaces.Terminating
 	for _, n := range d.Oldest {
-		if excerpt || now.Sub(n.Deleted) >= patience[n.By] {
+		if grace(n, now).Waiting() {
+			waiting = append(waiting, n)
+		} else {
 			late = append(late, n)
 		}
 	}
-	for _, n := range late[:min(len(late), maxReported)] {
-		report(p, n, max(0, now.Sub(n.Deleted)))
+	for _, n := range slices.Concat(late, waiting)[:min(len(d.Oldest), maxReported)] {
+		report(p, n, grace(n, now))
 	}
 	switch {
 	case len(late) > maxReported:
 		p.Warn(all, "%s stuck Terminating; %d are listed", checks.Count(len(late), "namespace"), maxReported)
-	case len(late) > 0:
-	case d.Count > 0:
-		p.OK(all, "%d of %s Terminating, the oldest for %s", d.Count, checks.Count(d.All, "namespace"), checks.Span(now.Sub(d.Oldest[0].Deleted))).
-			Saw(namespaces.Stuck, "being deleted", fmt.Sprint(d.Count), "", "")
-	default:
+	case d.Count == 0:
 		p.OK(all, "none of %s is Terminating", checks.Count(d.All, "namespace")).
 			Saw(namespaces.Stuck, "being deleted", "0", "", "")
 	}
 }
 
+func grace(n namespaces.Terminating, now time.Time) assess.Grace {
+	return assess.Grace{Age: max(0, now.Sub(n.Deleted)), Undated: n.Undated, Wait: patience[n.By]}
+}
+
 // report warns of one namespace, with what ties it to the cause.
-func report(p *checks.Pass, n namespaces.Terminating, age time.Duration) {
+func report(p *checks.Pass, n namespaces.Terminating, g assess.Grace) {
+	age := g.Age
 	t := collectors.Target{Component: collectors.Controllers, Name: n.Name}
 	v := p.Warn(t, "namespace Terminating for %s: %s", checks.Span(age), holds(n)).
 		Saw(namespaces.Stuck, "deleted", checks.Span(age)+" ago", checks.Span(patience[n.By]), patienceSource).
 		Number("age", age.Seconds()).Mark("by=" + string(n.By))
+	g.Apply(v)
 	if n.Message != "" {
 		v.Saw(namespaces.Stuck, "condition", n.Message, "", "")
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/nodes"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 //go:embed notready.md
@@ -25,7 +26,7 @@ var NotReady = &checks.Check{
 	Title:     "every schedulable node is Ready",
 	Doc:       notReadyDoc,
 	Observes:  condition.NodeNotReady,
-	Needs:     []collectors.Any{nodes.Conditions, nodes.Leases, cluster.Clock, cluster.Excerpt},
+	Needs:     []collectors.Any{nodes.Conditions, nodes.Leases, cluster.Clock},
 	Remedies: []checks.Remedy{
 		{Title: "show the node's conditions and events", Command: `kubectl describe node {node}`, Risk: checks.ReadOnly},
 		{
@@ -52,26 +53,55 @@ func notReady(p *checks.Pass) {
 		return
 	}
 	at, ready := now(p), h.All-h.Failing-h.Unreported
-	excerpt, _ := checks.One(p, cluster.Excerpt)
-	bad := slices.DeleteFunc(slices.Clone(h.NotReady), func(n nodes.Node) bool {
-		if ready == 0 && !n.Virtual {
-			return false // no grace period when no pod can run anywhere
+	var bad, waiting []nodes.Node
+	for _, n := range h.NotReady {
+		switch {
+		case n.Virtual || n.Cordoned && ready > 0:
+		case readyGrace(h, n, at).Waiting():
+			waiting = append(waiting, n)
+		default:
+			bad = append(bad, n)
 		}
-		if n.Cordoned || n.Virtual {
-			return true
-		}
-		return !excerpt && !h.Workers.Outage() && !n.Silent && (at.Sub(n.Created) < joins || at.Sub(n.Since) < settles)
-	})
-	if len(bad) == 0 {
+	}
+	if len(bad)+len(waiting) == 0 {
 		p.OK(nodes.All, "%d of %s Ready%s", ready, checks.Count(h.All, "node"), others(h.NotReady)).
 			Saw(nodes.Conditions, "not ready", fmt.Sprint(h.Failing), "0", "")
 		return
 	}
-	quiet := silence(p)
-	if count := h.Failing - (len(h.NotReady) - len(bad)); count > each {
+	unlisted := h.Failing - len(h.NotReady) // they are the latest to fail
+	if len(bad) == 0 {
+		reportNotReady(p, h, waiting, len(waiting)+unlisted)
+		return
+	}
+	reportNotReady(p, h, bad, len(bad)+unlisted)
+	if len(waiting) <= each {
+		reportNotReady(p, h, waiting, len(waiting))
+	}
+}
+
+// conditionGrace is the grace period of a node that joins the cluster, or whose kubelet restarts.
+func conditionGrace(n nodes.Node, at time.Time) assess.Grace {
+	if age := at.Sub(n.Created); age < joins {
+		return assess.Grace{Age: age, Undated: n.Undated, Wait: joins}
+	}
+	return assess.Grace{Age: at.Sub(n.Since), Undated: n.Undated, Wait: settles}
+}
+
+// readyGrace does not wait for a silent node, or when pods have nowhere else to run.
+func readyGrace(h nodes.Health, n nodes.Node, at time.Time) assess.Grace {
+	g := conditionGrace(n, at)
+	g.Futile = n.Silent || h.Workers.Outage() || h.Failing+h.Unreported == h.All
+	return g
+}
+
+// reportNotReady reports nodes that are all inside, or all past, their grace period.
+func reportNotReady(p *checks.Pass, h nodes.Health, bad []nodes.Node, count int) {
+	at, quiet := now(p), silence(p)
+	if count > each && len(bad) > 0 {
 		v := p.Warn(nodes.All, "%d of %s NotReady (%s); %s: %s", count, checks.Count(h.All, "node"),
 			checks.List(names(bad), 3), bad[0].Name, readiness(bad[0], at, quiet)).
 			Saw(nodes.Conditions, "not ready", fmt.Sprint(count), "0", "").Number("nodes", float64(count))
+		readyGrace(h, bad[0], at).Apply(v)
 		if !slices.ContainsFunc(bad, func(n nodes.Node) bool { return n.Message != bad[0].Message }) {
 			reason.Kubelet(bad[0].Message).Explain(v)
 		}
@@ -82,6 +112,7 @@ func notReady(p *checks.Pass) {
 	}
 	for _, n := range bad {
 		v := p.Warn(target(n.Name), "%s", readiness(n, at, quiet)).With(condition.Node, n.Name)
+		readyGrace(h, n, at).Apply(v)
 		if n.Message != "" {
 			v.Saw(nodes.Conditions, "Ready", n.Message, "", "")
 		}
@@ -128,5 +159,5 @@ func others(ns []nodes.Node) string {
 	if len(ns) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("; ignoring %s (new, restarting, cordoned or virtual)", checks.List(names(ns), 3))
+	return fmt.Sprintf("; ignoring %s (cordoned or virtual)", checks.List(names(ns), 3))
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/nodes"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 //go:embed pressure.md
@@ -23,7 +24,7 @@ var Pressure = &checks.Check{
 	Title:     "no node has MemoryPressure, DiskPressure or PIDPressure",
 	Doc:       pressureDoc,
 	Observes:  condition.NodePressure,
-	Needs:     []collectors.Any{nodes.Conditions, cluster.Clock, cluster.Excerpt},
+	Needs:     []collectors.Any{nodes.Conditions, cluster.Clock},
 	Remedies: []checks.Remedy{
 		{Title: "show the node's conditions and events", Command: `kubectl describe node {node}`, Risk: checks.ReadOnly},
 		{Title: "on {node}, show disk, inode and memory usage", Command: `df -h; df -i; free -m`, Risk: checks.ReadOnly},
@@ -58,19 +59,19 @@ func pressure(p *checks.Pass) {
 		return
 	}
 	at := now(p)
-	excerpt, _ := checks.One(p, cluster.Excerpt)
-	noGrace := excerpt || h.Workers.Outage()
+	grace := func(ns []nodes.Node) assess.Grace { // the first has been under pressure longest
+		return assess.Grace{
+			Age: at.Sub(ns[0].Since), Undated: ns[0].Undated, Wait: p.Span(pressedAt),
+			Futile: h.Workers.Outage() || slices.ContainsFunc(ns, func(n nodes.Node) bool { return n.ControlPlane }),
+		}
+	}
 	if h.Pressed > each {
 		longest := at.Sub(h.Pressure[0].Since)
-		s := checks.Info
-		if noGrace || longest >= p.Span(pressedAt) ||
-			slices.ContainsFunc(h.Pressure, func(n nodes.Node) bool { return n.ControlPlane }) {
-			s = checks.Warning
-		}
-		p.Judge(nodes.All, s, "%d of %s under resource pressure (longest: %s for %s): %s",
+		v := p.Warn(nodes.All, "%d of %s under resource pressure (longest: %s for %s): %s",
 			h.Pressed, checks.Count(h.All, "node"), h.Pressure[0].Condition, checks.Span(longest),
 			checks.List(names(h.Pressure), 3)).
 			Saw(nodes.Conditions, "pressure", fmt.Sprint(h.Pressed), "0", pressedSource)
+		grace(h.Pressure).Apply(v)
 		return
 	}
 	by := map[string][]nodes.Node{}
@@ -78,14 +79,11 @@ func pressure(p *checks.Pass) {
 		by[n.Name] = append(by[n.Name], n)
 	}
 	for _, ns := range by {
-		s, conditions := checks.Info, []string{}
+		var conditions []string
 		for _, n := range ns {
-			if noGrace || n.ControlPlane || at.Sub(n.Since) >= p.Span(pressedAt) {
-				s = checks.Warning
-			}
 			conditions = append(conditions, n.Condition)
 		}
-		p.Judge(target(ns[0].Name), s, "%s", describe(checks.List(conditions, 3), ns[0], at)).
+		grace(ns).Apply(p.Warn(target(ns[0].Name), "%s", describe(checks.List(conditions, 3), ns[0], at))).
 			Saw(nodes.Conditions, ns[0].Condition, checks.Span(at.Sub(ns[0].Since)), checks.Span(p.Span(pressedAt)),
 				pressedSource)
 	}

@@ -40,19 +40,22 @@ func routes(p *checks.Pass) {
 		return
 	}
 	at := now(p)
-	bad := slices.DeleteFunc(slices.Clone(h.Unrouted),
-		func(n nodes.Node) bool { return at.Sub(n.Created) < joins || at.Sub(n.Since) < settles })
+	bad := slices.DeleteFunc(slices.Clone(h.Unrouted), func(n nodes.Node) bool { return conditionGrace(n, at).Waiting() })
+	if len(bad) == 0 {
+		bad = h.Unrouted // as advice
+	}
 	switch {
 	case len(bad) == 0:
 		p.OK(nodes.All, "no persistent NetworkUnavailable on %s", checks.Count(h.All, "node")).
 			Saw(nodes.Conditions, "NetworkUnavailable", fmt.Sprint(h.Routeless), "0", "")
 	case len(bad) > each:
-		p.Warn(nodes.All, "%d of %s have NetworkUnavailable, for up to %s: %s",
+		v := p.Warn(nodes.All, "%d of %s have NetworkUnavailable, for up to %s: %s",
 			len(bad), checks.Count(h.All, "node"), checks.Span(at.Sub(bad[0].Since)), checks.List(names(bad), 3)).
 			Saw(nodes.Conditions, "NetworkUnavailable", fmt.Sprint(h.Routeless), "0", "")
+		conditionGrace(bad[0], at).Apply(v)
 	default:
 		for _, n := range bad {
-			p.Warn(target(n.Name), "%s", describe("NetworkUnavailable", n, at)).
+			conditionGrace(n, at).Apply(p.Warn(target(n.Name), "%s", describe("NetworkUnavailable", n, at))).
 				Saw(nodes.Conditions, "NetworkUnavailable", n.Message, "False", "").Mark("node=" + n.Name)
 		}
 	}

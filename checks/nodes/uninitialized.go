@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/nodes"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 //go:embed uninitialized.md
@@ -23,7 +24,7 @@ var Uninitialized = &checks.Check{
 	Title:     "every node is initialised by the cloud controller manager",
 	Doc:       uninitializedDoc,
 	Observes:  condition.NodeUninitialized,
-	Needs:     []collectors.Any{nodes.Uninitialized, nodes.Conditions, cluster.Clock, cluster.Excerpt},
+	Needs:     []collectors.Any{nodes.Uninitialized, nodes.Conditions, cluster.Clock},
 	Remedies: []checks.Remedy{
 		{
 			Title:   "check that the cloud controller manager is running and tolerates the taint",
@@ -71,24 +72,19 @@ func uninitialized(p *checks.Pass) {
 		verb = "waits"
 	}
 	skew, gap := checks.One(p, cluster.Clock)
-	switch {
-	case gap != nil:
+	if gap != nil {
 		p.Unknown(nodes.All, gap)
 		return
-	case w.Oldest.IsZero():
-		p.Unknown(nodes.All, collectors.Gapf(collectors.Absent,
-			"%s %s for the cloud controller manager; creationTimestamp is missing", of, verb))
-		return
 	}
-	age := p.Now().Add(skew).Sub(w.Oldest)
-	status := checks.OK
-	if excerpt, _ := checks.One(p, cluster.Excerpt); excerpt || age > p.Span(uninitializedWarnAt) {
-		status = checks.Warning
+	age, duration := p.Now().Add(skew).Sub(w.Oldest), ""
+	if age != assess.UnknownAge {
+		duration = ", for up to " + checks.Span(age)
 	}
-	p.Judge(nodes.All, status,
-		"%s %s for the cloud controller manager to remove the uninitialized taint, for up to %s: %s",
-		of, verb, checks.Span(age), checks.List(w.Names, 3)).
-		Saw(nodes.Uninitialized, "waiting", fmt.Sprint(w.Count), "0", "").
-		Saw(nodes.Uninitialized, "oldest", checks.Span(age), checks.Span(p.Span(uninitializedWarnAt)), uninitializedSource).
-		Number("nodes", float64(w.Count)).Number("age", age.Seconds())
+	v := p.Warn(nodes.All, "%s %s for the cloud controller manager to remove the uninitialized taint%s: %s",
+		of, verb, duration, checks.List(w.Names, 3)).
+		Saw(nodes.Uninitialized, "waiting", fmt.Sprint(w.Count), "0", "").Number("nodes", float64(w.Count))
+	if age != assess.UnknownAge {
+		v.Saw(nodes.Uninitialized, "oldest", checks.Span(age), checks.Span(p.Span(uninitializedWarnAt)), uninitializedSource)
+	}
+	assess.Grace{Age: age, Undated: w.Undated > 0, Wait: p.Span(uninitializedWarnAt)}.Apply(v)
 }

@@ -44,36 +44,46 @@ func boundNotStarted(p *checks.Pass) {
 		p.Unknown(pods.All, gap)
 		return
 	}
-	var nodes []pods.Group
+	var late, waiting []pods.Group
 	for _, g := range c.By(pods.NotStarted) {
-		if g.Past2m > 0 {
-			nodes = append(nodes, g)
+		if graceOf(g, notStartedFor).Waiting() {
+			waiting = append(waiting, g)
+		} else {
+			late = append(late, g)
 		}
 	}
-	switch {
-	case len(nodes) == 0:
+	if len(late)+len(waiting) == 0 {
 		p.OK(pods.All, "%s, none unacknowledged by its kubelet for more than %s",
 			checks.Count(c.Total, "pending pod"), checks.Span(notStartedFor)).
-			Saw(pods.Pending, "not started", fmt.Sprint(c.Sum(pods.NotStarted).Count), "", "")
-	case len(nodes) > maxNodes:
-		all := c.Sum(pods.NotStarted)
+			Saw(pods.Pending, "not started", "0", "", "")
+	}
+	unacknowledged(p, late)
+	if len(late) <= maxNodes { // otherwise the finding about all nodes is taken
+		unacknowledged(p, waiting)
+	}
+}
+
+// unacknowledged reports groups by node.
+func unacknowledged(p *checks.Pass, nodes []pods.Group) {
+	if len(nodes) > maxNodes {
+		all := pods.Census{Groups: nodes}.Sum(pods.NotStarted)
 		var names []string
 		for _, g := range nodes {
 			names = append(names, g.Key)
 		}
-		saw(p.Warn(pods.All, "kubelets on %d nodes have not acknowledged %s for up to %s (%s): %s",
-			len(nodes), checks.Count(all.Past2m, "pod"), checks.Span(all.Oldest), all.Example, checks.List(names, 3)), all)
-	default:
-		for _, g := range nodes {
-			t := collectors.Target{Component: collectors.Pods, Name: g.Key, Node: g.Key}
-			saw(p.Warn(t, "kubelet has not acknowledged %s for up to %s (%s)",
-				checks.Count(g.Past2m, "pod"), checks.Span(g.Oldest), g.Example), g)
-		}
+		saw(p.Warn(pods.All, "kubelets on %d nodes have not acknowledged %s%s (%s): %s",
+			len(nodes), checks.Count(overdue(all, all.Past2m), "pod"), upTo(all), all.Example, checks.List(names, 3)), all)
+		return
+	}
+	for _, g := range nodes {
+		t := collectors.Target{Component: collectors.Pods, Name: g.Key, Node: g.Key}
+		saw(p.Warn(t, "kubelet has not acknowledged %s%s (%s)", checks.Count(overdue(g, g.Past2m), "pod"), upTo(g), g.Example), g)
 	}
 }
 
 func saw(v *checks.Verdict, g pods.Group) {
-	v.Saw(pods.Pending, "not started", fmt.Sprint(g.Past2m), "0", "").
+	n := overdue(g, g.Past2m)
+	graceOf(g, notStartedFor).Apply(v).Saw(pods.Pending, "not started", fmt.Sprint(n), "0", "").
 		Saw(pods.Pending, "oldest", checks.Span(g.Oldest), checks.Span(notStartedFor), "project default").
-		Number("pods", float64(g.Past2m)).Number("oldest", g.Oldest.Seconds())
+		Number("pods", float64(n)).Number("oldest", g.Oldest.Seconds())
 }

@@ -72,7 +72,7 @@ func noCondition(p *checks.Pass) {
 		return
 	}
 	w := schedulers(p)
-	said, others := false, ""
+	others := ""
 	groups := c.By(pods.Ignored)
 	if made, gap := checks.One(p, pods.Volumes); gap == nil && len(made) > 0 {
 		if ws, gap := checks.One(p, pods.Waiting); gap == nil {
@@ -93,25 +93,23 @@ func noCondition(p *checks.Pass) {
 	}
 	for _, g := range groups {
 		if slices.Contains(w.profiles, g.Key) {
-			said = ignored(p, g, w) || said
-		} else if g.Past2m > 0 {
-			said = true
+			ignored(p, g, w)
+		} else {
+			n := overdue(g, g.Past2m)
 			t := collectors.Target{Component: collectors.Pods, Name: g.Key}
-			p.Warn(t, "no scheduling attempt for %s in %s (%s): schedulerName %s is not a known profile%s",
-				checks.Count(g.Past2m, "pod"), checks.Span(g.Oldest), g.Example, g.Key, lockOf(p, g.Key)).
+			v := p.Warn(t, "no scheduling attempt for %s%s (%s): schedulerName %s is not a known profile%s",
+				checks.Count(n, "pod"), within(g), g.Example, g.Key, lockOf(p, g.Key)).
 				Saw(pods.Pending, "waits", checks.Span(g.Oldest), checks.Span(customFor), "project default").
-				Number("pods", float64(g.Past2m)).Mark("custom-scheduler").On(condition.Workload, "").
+				Number("pods", float64(n)).Mark("custom-scheduler").On(condition.Workload, "").
 				Remedy(checks.Remedy{
 					Title:   "check that it runs and has a lease of its own: leaderElection.resourceName defaults to kube-scheduler",
 					Command: "kubectl get pods,leases -A | grep -i scheduler",
 					Risk:    checks.ReadOnly,
 				})
-		} else if g.Past30s > 0 {
-			others += fmt.Sprintf("; custom scheduler %s has %s waiting for up to %s",
-				g.Key, checks.Count(g.Past30s, "pod"), checks.Span(g.Oldest))
+			graceOf(g, customFor).Apply(v)
 		}
 	}
-	if !said {
+	if len(groups) == 0 {
 		p.OK(pods.All, "%s, none waiting more than %s for a scheduling attempt%s",
 			checks.Count(c.Total, "pending pod"), checks.Span(ignoredFor), others).
 			Saw(pods.Pending, "ignored", "0", "", "")
@@ -137,15 +135,12 @@ func lockOf(p *checks.Pass, name string) string {
 	return "; it has no lease, so it is down, runs without leader election or waits for another's lock"
 }
 
-// ignored reports pods that kube-scheduler should have looked at, if there are
-// any that have waited for long enough.
-func ignored(p *checks.Pass, g pods.Group, w working) bool {
-	if g.Past30s == 0 {
-		return false
-	}
+// ignored reports pods that kube-scheduler should have looked at.
+func ignored(p *checks.Pass, g pods.Group, w working) {
+	n := overdue(g, g.Past30s)
 	status, why := checks.Critical, w.words
-	if w.works || !w.known && g.Past30s >= aFew {
-		// A queue that moves. That it is long is another check's matter.
+	if w.works || !w.known && (n >= aFew || g.Past30s == 0) {
+		// A queue that moves, or may. That it is long is another check's matter.
 		status = checks.Warning
 	}
 	others := otherProfiles(p, g.Key)
@@ -154,16 +149,25 @@ func ignored(p *checks.Pass, g pods.Group, w working) bool {
 		why = fmt.Sprintf(": the scheduler's --config has no profile with schedulerName %s, only %s",
 			g.Key, checks.List(others, 3))
 	}
-	v := p.Judge(pods.All, status, "no scheduling attempt for %s in %s (%s)%s",
-		checks.Count(g.Past30s, "pod"), checks.Span(g.Oldest), g.Example, why).
+	v := p.Judge(pods.All, status, "no scheduling attempt for %s%s (%s)%s",
+		checks.Count(n, "pod"), within(g), g.Example, why).
 		Saw(pods.Pending, "waits", checks.Span(g.Oldest), checks.Span(ignoredFor), ignoredSource).
-		Number("pods", float64(g.Past30s)).Number("oldest", g.Oldest.Seconds()).Mark(w.mark)
+		Number("pods", float64(n)).Number("oldest", g.Oldest.Seconds()).Mark(w.mark)
+	grace := graceOf(g, ignoredFor)
+	grace.Futile = len(others) > 0
+	grace.Apply(v)
 	if len(others) > 0 {
 		v.On(condition.Scheduler, "").Blames(condition.ConfigInvalid).OnlyRemedy(checks.Remedy{
 			Title: "add that profile to the KubeSchedulerConfiguration and restart the schedulers", Risk: checks.Disruptive,
 		})
 	}
-	return true
+}
+
+func within(g pods.Group) string {
+	if g.Oldest == 0 && g.Undated > 0 {
+		return ""
+	}
+	return " in " + checks.Span(g.Oldest)
 }
 
 // otherProfiles lists the leader's profiles if it is known to lack the one named.

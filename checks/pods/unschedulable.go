@@ -31,8 +31,8 @@ var Unschedulable = &checks.Check{
 	Observes:  condition.PodsUnschedulable,
 	Needs: []collectors.Any{
 		pods.Pending, pods.Waiting, placement.Seen, cluster.Instances, scheduler.Pending, scheduler.Elected.Leads,
-		leases.Leases, nodes.Taints, cluster.WhatKind, cluster.Excerpt, controllers.UnboundClaims, controllers.TerminatingOn,
-		controllers.Preemptors,
+		leases.Leases, nodes.Taints, cluster.WhatKind, nodes.Conditions, controllers.UnboundClaims, controllers.TerminatingOn,
+		controllers.Preemptors, pods.ScaleUps,
 	},
 	Remedies: []checks.Remedy{
 		{
@@ -83,37 +83,25 @@ func unschedulable(p *checks.Pass) {
 		groups = append(groups, waiting...)
 	}
 	slices.SortStableFunc(groups, func(a, b pods.Group) int { return cmp.Compare(b.Count, a.Count) })
-	var n, past30s, past5m int
-	var oldest time.Duration
+	var all pods.Group
 	for _, g := range groups {
-		n, past30s, past5m = n+g.Count, past30s+g.Past30s, past5m+g.Past5m
-		oldest = max(oldest, g.Oldest)
+		all.Count, all.Undated, all.Oldest = all.Count+g.Count, all.Undated+g.Undated, max(all.Oldest, g.Oldest)
 	}
+	n, oldest := all.Count, all.Oldest
 	if n == 0 {
 		p.OK(pods.All, "%s, none unschedulable", checks.Count(c.Total, "pending pod")).
 			Saw(pods.Pending, "unschedulable", "0", "", "")
 		return
 	}
+	waits := autoscaler(p, groups[0])
+	grace := graceOf(all, placementGrace(p, groups[0], waits != "").Wait)
+	grace.Futile = slices.ContainsFunc(groups, func(g pods.Group) bool { return !placementGrace(p, g, autoscaler(p, g) != "").Waiting() })
 	nameTaints(p, groups)
-	waits := autoscaler(p)
-	status, limit := checks.Info, brief
-	excerpt, _ := checks.One(p, cluster.Excerpt)
-	switch {
-	case excerpt, past5m > 0, past30s > 0 && waits == "":
-		status = checks.Warning
-	}
-	if waits != "" {
-		limit = firm
-	}
-	duration := " for up to " + checks.Span(oldest)
-	if oldest == 0 && excerpt { // a pasted message has no age
-		duration = ""
-	}
 	behind := blockerOf(p, groups[0])
-	v := p.Judge(pods.All, status, "%s unschedulable%s: %s%s",
-		checks.Count(n, "pod"), duration, describe(groups), behind.text).
+	v := grace.Apply(p.Warn(pods.All, "%s unschedulable%s: %s%s",
+		checks.Count(n, "pod"), upTo(all), describe(groups), behind.text)).
 		Saw(pods.Pending, "unschedulable", fmt.Sprint(n), "0", "").
-		Saw(pods.Pending, "oldest", checks.Span(oldest), checks.Span(limit), firmSource).
+		Saw(pods.Pending, "oldest", checks.Span(oldest), checks.Span(grace.Wait), firmSource).
 		Number("pods", float64(n)).Number("oldest", oldest.Seconds())
 	if waits != "" {
 		v.Saw(leases.Leases, "nodes may be added by", waits, "", "")
@@ -142,20 +130,17 @@ func failing(p *checks.Pass, c pods.Census) {
 		return
 	}
 	all := c.Sum(pods.Failing)
-	status := checks.Info
-	if excerpt, _ := checks.One(p, cluster.Excerpt); excerpt || all.Past30s > 0 {
-		status = checks.Warning
-	}
 	extender, diagnosis := fromExtender(exampleOf(p, groups[0]).Raw), ""
 	if extender {
 		diagnosis = "a scheduler extender fails: "
 	}
-	v := p.Judge(collectors.Target{Component: collectors.Pods, Name: "scheduler-error"}, status,
-		"%sSchedulerError on %s for up to %s: %s",
-		diagnosis, checks.Count(all.Count, "pod"), checks.Span(all.Oldest), describe(groups)).
+	v := p.Warn(collectors.Target{Component: collectors.Pods, Name: "scheduler-error"},
+		"%sSchedulerError on %s%s: %s",
+		diagnosis, checks.Count(all.Count, "pod"), upTo(all), describe(groups)).
 		Saw(pods.Pending, "not placed for an error", fmt.Sprint(all.Count), "0", "").
 		Saw(pods.Pending, "oldest", checks.Span(all.Oldest), checks.Span(brief), firmSource).
 		Number("pods", float64(all.Count)).Number("oldest", all.Oldest.Seconds()).Mark("scheduler-error")
+	graceOf(all, brief).Apply(v)
 	if extender {
 		v.Observes(condition.ExtenderFailing).On(condition.Scheduler, "").OnlyRemedy(checks.Remedy{
 			Title: "restore the extender, or set ignorable: true for it in the KubeSchedulerConfiguration",

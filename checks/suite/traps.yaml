@@ -91,7 +91,7 @@
   how: "they are not missed, and the version of virtual-kubelet is not held against the API server's"
   held:
     - {case: "node-notready/virtual", says: "ok nodes"}
-    - {case: "node-notready/excused", says: "ok nodes"}
+    - {case: "node-notready/cordoned", says: "ok nodes"}
     - {case: "node-version-skew/virtual", says: "ok nodes"}
 
 - what: "etcd says 0 for the time of its last compaction until there was one since its start"

@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/reason"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/webhooks"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 //go:embed apiservice_unavailable.md
@@ -67,10 +68,9 @@ func apiServiceUnavailable(p *checks.Pass) {
 		case why.IsCertificate(): // waiting does not resolve it
 			v = p.Warn(t, "%s%s", why.Text, besides(e.Group)).
 				Blames(condition.WebhookCertInvalid).OnlyRemedy(APIServiceCert.Remedies...)
-		case age < settles && !slices.Contains(definite, e.Reason):
-			v = p.Info(t, "%s unavailable for %s (%s)", e.GroupVersion(), checks.Span(age), e.Reason)
 		default:
 			v = p.Warn(t, "%s unavailable for %s (%s): discovery is incomplete and namespace deletion is blocked%s", e.GroupVersion(), checks.Span(age), e.Reason, besides(e.Group))
+			assess.Grace{Age: age, Undated: e.Undated, Wait: settles, Futile: slices.Contains(definite, e.Reason)}.Apply(v)
 		}
 		if strings.HasSuffix(e.Message, ": 401") || strings.Contains(e.Message, "Unauthorized") {
 			v.With(condition.Code, "401")

@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/webhooks"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 //go:embed crd_not_established.md
@@ -58,12 +59,12 @@ func crdNotEstablished(p *checks.Pass) {
 				Saw(webhooks.Defined, "condition", x.Refused, "NamesAccepted", "").Observes(condition.Hazard)
 			continue
 		}
-		if x.Since.IsZero() || age < establishes {
-			p.Info(t, "not Established yet: %s", x.Refused)
-			continue
+		duration := ""
+		if age != assess.UnknownAge {
+			duration = " for " + checks.Span(age)
 		}
-		p.Warn(t, "not Established for %s: %s", checks.Span(age), x.Refused).
-			Saw(webhooks.Defined, "condition", x.Refused, "Established", "")
+		v := p.Warn(t, "not Established%s: %s", duration, x.Refused).Saw(webhooks.Defined, "condition", x.Refused, "Established", "")
+		assess.Grace{Age: age, Undated: x.Undated, Wait: establishes}.Apply(v)
 	}
 	if bad == 0 {
 		p.OK(webhooks.All, "%s: all are established", checks.Count(d.All, "CustomResourceDefinition"))

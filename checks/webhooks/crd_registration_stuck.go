@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/webhooks"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 //go:embed crd_registration_stuck.md
@@ -58,7 +59,7 @@ func crdRegistrationStuck(p *checks.Pass) {
 	bad := 0
 	for _, name := range slices.Sorted(maps.Keys(d.Served)) {
 		available, there := have[name]
-		if there && available || p.Now().Sub(d.Newest[name]) < registers {
+		if there && available {
 			continue
 		}
 		bad++
@@ -67,8 +68,9 @@ func crdRegistrationStuck(p *checks.Pass) {
 		if there {
 			words = "%s is established, and its group is registered but not available: its objects cannot be reached"
 		}
-		p.Critical(t, words, d.Served[name]).Saw(webhooks.Defined, "established", d.Served[name], "", "").
+		v := p.Critical(t, words, d.Served[name]).Saw(webhooks.Defined, "established", d.Served[name], "", "").
 			With(condition.Group, name)
+		assess.Grace{Age: p.Now().Sub(d.Newest[name]), Wait: registers}.Apply(v)
 	}
 	if bad == 0 {
 		p.OK(webhooks.All, "all groups and versions of %s are registered", checks.Count(d.All, "CustomResourceDefinition"))

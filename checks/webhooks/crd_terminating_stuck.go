@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/webhooks"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 //go:embed crd_terminating_stuck.md
@@ -67,13 +68,14 @@ func crdTerminatingStuck(p *checks.Pass) {
 				Saw(apiserver.Requests, "rejected", checks.Count(n, "request"), "", "").With(condition.Group, group)
 			continue
 		}
+		grace, state := assess.Grace{Age: age, Undated: x.Undated, Wait: goesAway}, "stuck Terminating"
 		if age < goesAway {
-			p.Info(t, "Terminating for %s", checks.Span(age))
-			continue
+			state = "Terminating"
 		}
-		p.Warn(t, "stuck Terminating for %s: %s", checks.Span(age), cmp.Or(x.Waits, "its finalizers remain")).
+		v := p.Warn(t, "%s for %s: %s", state, checks.Span(age), cmp.Or(x.Waits, "its finalizers remain")).
 			Saw(webhooks.Defined, "Terminating", x.Waits, checks.Span(goesAway), "project default").
 			With(condition.Group, group)
+		grace.Apply(v)
 	}
 	if bad == 0 {
 		p.OK(webhooks.All, "%s: none is being deleted", checks.Count(d.All, "CustomResourceDefinition"))

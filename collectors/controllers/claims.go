@@ -61,7 +61,7 @@ func (c *claims) close(l *Loop, now time.Time) {
 		case c.awaitsHandOff(o):
 			// Whom to ask is the controller's to write, at once.
 			l.behind(o, now, laterOf(changed(o, true), o.CreationTimestamp.Time))
-		case age > claimPatience:
+		case age > claimPatience, c.unbound(o).ClassMissing: // which no wait repairs
 			l.hold(o, c.unbound(o).Why, age)
 		}
 	}

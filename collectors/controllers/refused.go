@@ -43,6 +43,7 @@ type Refusal struct {
 	Objects int
 	Missing int // pods
 	Oldest  time.Duration
+	Undated bool   // Oldest is only a lower bound
 	Example string // namespace/name of the one that waits longest
 	Message string // its own
 	// Owners are the Deployments of the ReplicaSets, "Deployment ns/name"; the
@@ -152,6 +153,7 @@ func (r *refusals) refused(o *appsv1.ReplicaSet, missing int, c appsv1.ReplicaSe
 	x := &r.out.By[i]
 	x.Objects++
 	x.Missing += missing
+	x.Undated = x.Undated || objects.Undated(o)
 	if age := r.now.Sub(c.LastTransitionTime.Time); x.Example == "" || age > x.Oldest {
 		x.Oldest, x.Example, x.Message = age, strings.Clone(o.Namespace+"/"+o.Name), collectors.OneLine(c.Message, maxMessage)
 	}

@@ -38,3 +38,16 @@ func ageOf(s string) time.Duration {
 	}
 	return -1
 }
+
+// clocked reports whether At is when the evidence was collected. Otherwise it is only
+// when something last changed, which may be long before. Leases are renewed all the
+// time, and logs that end together were cut off by the collection.
+func (e *Evidence) clocked() bool {
+	current := 0
+	for _, l := range e.logs {
+		if !l.Last.IsZero() && e.At.Sub(l.Last) <= time.Minute && l.Role != "" {
+			current++
+		}
+	}
+	return e.given || current > 1 || len(e.held("coordination.k8s.io/v1", "Lease")) > 0
+}

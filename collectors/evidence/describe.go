@@ -133,7 +133,7 @@ func (d *description) readLine(number int, line string) bool {
 	if m := matchEvent(line); m != nil {
 		d.eventEnd = number
 		ev := textEvent(number, m[1], m[2], m[3:6], m[7])
-		ev.Emitter = clip(m[6])
+		ev.Emitter, ev.span = clip(m[6]), max(ev.age, ev.span) // without a count, it occurred once
 		d.events, d.open, d.inState, d.inList = append(d.events, ev), nil, false, false
 		return true
 	}

@@ -10,6 +10,7 @@ import (
 	"unicode"
 
 	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/internal/audit"
 	"github.com/ktriage/ktriage/internal/interpret"
 	"github.com/ktriage/ktriage/internal/offline"
@@ -205,10 +206,13 @@ func (e *Evidence) saw(t time.Time) {
 
 // date gives what is dated relative to the time of the evidence its own time.
 func (e *Evidence) date() {
+	clocked := e.clocked()
 	for _, h := range e.objects {
 		for _, o := range h.items {
 			if created := o.GetCreationTimestamp(); o.age >= 0 && created.IsZero() {
 				o.setCreated(e.At.Add(-o.age))
+			} else if !clocked {
+				objects.SetUndated(o.Object)
 			}
 		}
 	}

@@ -63,6 +63,7 @@ func quotedSchedulerMessage(file string, l logline.Line) *message {
 // has the scheduler's message.
 func (e *Evidence) derivePods() map[objectRef]bool {
 	blocked := map[objectRef]*message{} // the latest event that keeps each pod from starting
+	first := map[objectRef]*message{}   // the one of those that began first
 	claims := map[objectRef]bool{}      // that are pending
 	listed := e.listedNamespaces()
 	for i := range e.messages {
@@ -79,6 +80,9 @@ func (e *Evidence) derivePods() map[objectRef]bool {
 				}
 			}
 			blocked[m.ref] = m
+			if f := first[m.ref]; f == nil || m.first.Before(f.first) {
+				first[m.ref] = m
+			}
 		}
 	}
 	h := e.objects["v1/Pod"]
@@ -88,7 +92,7 @@ func (e *Evidence) derivePods() map[objectRef]bool {
 	unschedulable := map[objectRef]bool{}
 	h.items = slices.DeleteFunc(h.items, func(o *object) bool {
 		p, m := o.Object.(*corev1.Pod), blocked[podRef(o)]
-		if o.bare && (e.health[podRef(o)] >= started || !e.completePod(o, m)) {
+		if o.bare && (e.health[podRef(o)] >= started || !e.completePod(o, m, first[podRef(o)])) {
 			return true
 		}
 		if o.bare && m != nil && len(p.Spec.Volumes) == 0 && strings.Contains(m.Text, "PersistentVolumeClaim") {
@@ -105,12 +109,16 @@ func (e *Evidence) derivePods() map[objectRef]bool {
 	return unschedulable
 }
 
-// completePod gives a partial pod the status that its event implies. It reports
+// completePod gives a partial pod the status that its latest event implies. It reports
 // whether the evidence shows what the pod waits for.
-func (e *Evidence) completePod(o *object, m *message) bool {
+func (e *Evidence) completePod(o *object, m, first *message) bool {
 	p := o.Object.(*corev1.Pod)
-	if m != nil && !m.first.IsZero() {
-		o.age = max(o.age, e.At.Sub(m.first))
+	if m != nil && !first.first.IsZero() {
+		// LAST SEEN alone does not tell when an event began.
+		if o.age < 0 && first.span < 0 && !(first.held && e.clocked()) {
+			objects.SetUndated(p)
+		}
+		o.age = max(o.age, e.At.Sub(first.first))
 	}
 	switch {
 	case m != nil && m.stage() == pending:

@@ -31,6 +31,7 @@ const (
 type Terminating struct {
 	Name    string
 	Deleted time.Time
+	Undated bool // its timestamps give only lower bounds for its ages
 	By      Holder
 	Since   time.Time // when the holder was first told; zero if it is not
 	// Names are of what holds it: groups with their versions, finalizers.
@@ -95,7 +96,7 @@ var holders = []struct {
 }
 
 func newTerminating(o *corev1.Namespace) Terminating {
-	t := Terminating{Name: strings.Clone(o.Name), Deleted: o.DeletionTimestamp.Time, By: Unseen}
+	t := Terminating{Name: strings.Clone(o.Name), Deleted: o.DeletionTimestamp.Time, Undated: objects.Undated(o), By: Unseen}
 	for _, h := range holders {
 		for _, c := range o.Status.Conditions {
 			if c.Type != h.condition || c.Status != corev1.ConditionTrue {

@@ -17,6 +17,7 @@ type Node struct {
 	Name         string
 	Since        time.Time // of its condition
 	Created      time.Time
+	Undated      bool // Since and Created give only lower bounds for its ages
 	Silent       bool // its kubelet has not been heard of: Ready is Unknown
 	Cordoned     bool // somebody has taken it out of service
 	Virtual      bool // it is no machine: another service runs its pods
@@ -149,7 +150,7 @@ func newNode(o *corev1.Node, c corev1.NodeCondition) Node {
 	_, cp := o.Labels["node-role.kubernetes.io/control-plane"]
 	_, master := o.Labels["node-role.kubernetes.io/master"]
 	return Node{
-		Name: strings.Clone(o.Name), Since: c.LastTransitionTime.Time, Created: o.CreationTimestamp.Time,
+		Name: strings.Clone(o.Name), Since: c.LastTransitionTime.Time, Created: o.CreationTimestamp.Time, Undated: objects.Undated(o),
 		Silent: c.Status == corev1.ConditionUnknown, Cordoned: o.Spec.Unschedulable, ControlPlane: cp || master,
 		Virtual:   virtualKubelet(o) || o.Labels["eks.amazonaws.com/compute-type"] == "fargate",
 		Condition: string(c.Type), Message: collectors.OneLine(c.Message, maxMessage),

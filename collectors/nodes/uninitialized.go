@@ -22,7 +22,7 @@ type Waiting struct {
 	Count   int       // of which so many wait
 	Names   []string  // of those that wait, at most maxKept
 	Oldest  time.Time // when the first of them was made; zero if none says
-	Undated int       // of those that wait, how many do not say when they were made
+	Undated int       // of those that wait, how many do not say how old they are
 }
 
 // Uninitialized lists the nodes that no cloud controller manager has taken up.
@@ -54,10 +54,11 @@ func (w *Waiting) add(n *corev1.Node) {
 	if len(w.Names) < maxKept {
 		w.Names = append(w.Names, strings.Clone(n.Name))
 	}
-	switch made := n.CreationTimestamp.Time; {
-	case made.IsZero():
+	made := n.CreationTimestamp.Time
+	if made.IsZero() || objects.Undated(n) {
 		w.Undated++
-	case w.Oldest.IsZero() || made.Before(w.Oldest):
+	}
+	if !made.IsZero() && (w.Oldest.IsZero() || made.Before(w.Oldest)) {
 		w.Oldest = made
 	}
 }

@@ -91,6 +91,9 @@ func controlPlane(m metav1.ObjectMeta) bool {
 func stripAnnotations(o Object) {
 	as := o.GetAnnotations()
 	for k := range as {
+		if k == undatedAnnotation {
+			continue
+		}
 		domain, _, ok := strings.Cut(k, "/")
 		if !ok || k == corev1.LastAppliedConfigAnnotation || !strings.HasSuffix(domain, "kubernetes.io") && !strings.HasSuffix(domain, "k8s.io") {
 			delete(as, k)

@@ -31,6 +31,29 @@ func (r Reason) TaintKey() string {
 	return conditionTaints[r.Text]
 }
 
+// Permanent reports whether the reason lasts until somebody changes the pod or the nodes.
+// It is false where the message alone cannot tell, as for a taint that it does not name.
+func (r Reason) Permanent() bool {
+	switch r.Kind {
+	case NoNodes, Cordoned:
+		return true
+	case Taint:
+		return r.TaintKey() != "" && !nodetaint.Managed(r.TaintKey())
+	case Placement, Volume: // constraints between pods change as pods come and go
+		return slices.ContainsFunc(nodeConstraints, func(s string) bool { return strings.Contains(r.Text, s) })
+	}
+	return false
+}
+
+// nodeConstraints are parts of the reasons that depend only on a node's name and labels.
+var nodeConstraints = []string{"node affinity", "requested node name", "requested labels", "missing required label", "satisfy plugin"}
+
+// ExceedsNodes reports whether the scheduler found a request larger than any node: for a
+// mere shortage, preemption looks for victims. Releases before 1.34 do not tell.
+func (m Message) ExceedsNodes() bool {
+	return len(m.Preemption) == 1 && m.Preemption[0].Text == "Preemption is not helpful for scheduling"
+}
+
 // A Kind sorts reasons by what would help.
 type Kind string
 

@@ -40,6 +40,7 @@ type Group struct {
 	Count                   int
 	Past30s, Past2m, Past5m int // how many of them have waited that long
 	Past1h                  int
+	Undated                 int           // how many may have waited longer than their timestamps show
 	Oldest                  time.Duration // how long the first of them has waited
 	Example                 string        // namespace/name of that one
 	Nodes                   int           // how many nodes there were to choose from, of an unschedulable one
@@ -76,6 +77,7 @@ func (c Census) Sum(cause Cause) Group {
 		out.Past2m += g.Past2m
 		out.Past5m += g.Past5m
 		out.Past1h += g.Past1h
+		out.Undated += g.Undated
 		if g.Oldest >= out.Oldest {
 			out.Oldest, out.Example, out.Key = g.Oldest, g.Example, g.Key
 		}
@@ -151,7 +153,7 @@ func (c *counter) add(p *corev1.Pod) {
 	if since.IsZero() { // of a description that leaves out when it was made
 		age = 0
 	}
-	t.count(age)
+	t.count(age, since.IsZero() || objects.Undated(p))
 	if d := deployment(p); d != "" && t.Cause == Unschedulable && len(t.Deployments) < maxOwners && !slices.Contains(t.Deployments, d) {
 		t.Deployments = append(t.Deployments, d)
 	}
@@ -163,10 +165,13 @@ func (c *counter) add(p *corev1.Pod) {
 }
 
 // count adds a pod that has waited that long.
-func (g *Group) count(age time.Duration) {
+func (g *Group) count(age time.Duration, undated bool) {
 	g.Count++
+	if undated {
+		g.Undated++
+	}
 	for limit, n := range map[time.Duration]*int{30 * time.Second: &g.Past30s, 2 * time.Minute: &g.Past2m, 5 * time.Minute: &g.Past5m, time.Hour: &g.Past1h} {
-		if age > limit {
+		if age >= limit {
 			*n++
 		}
 	}

@@ -91,7 +91,7 @@ func TestACensusKeepsTheOldestAsExampleAndIsBounded(t *testing.T) {
 		t.Errorf("total %d, deleting %d, groups %d, hidden %d", got.Total, got.Deleting, len(got.Groups), got.Hidden)
 	}
 	all := got.Sum(Ignored)
-	if all.Count != 700 || all.Oldest != 999*time.Second || all.Example != "a/p-999" || all.Past5m != 499 {
+	if all.Count != 700 || all.Oldest != 999*time.Second || all.Example != "a/p-999" || all.Past5m != 500 {
 		t.Errorf("%+v", all)
 	}
 }

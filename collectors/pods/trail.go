@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/leases"
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/internal/interpret"
 )
@@ -45,11 +46,40 @@ var Trails = &collectors.Fact[Trail]{
 	Fold:    foldTrail,
 }
 
+// ScaleUps are the events of node autoscalers alone, for when their Leases cannot be read.
+var ScaleUps = &collectors.Fact[Trail]{
+	ID:    "pods.scale-ups",
+	Doc:   "events of unschedulable pods from node autoscalers; collected only if Leases cannot be read",
+	Needs: []collectors.Any{Waiting, leases.Leases},
+	Targets: func(s *collectors.Snapshot) ([]collectors.Target, error) {
+		w, _ := Waiting.One(s)
+		if _, gap := leases.Leases.One(s); gap == nil || !w.Judgeable() {
+			return nil, collectors.Gapf(collectors.OutOfScope, "no pod is unschedulable, or Leases show the autoscalers")
+		}
+		return []collectors.Target{All}, nil
+	},
+	Ask: func(*collectors.Snapshot, collectors.Target) []collectors.Request {
+		return []collectors.Request{eventsBy("source=cluster-autoscaler"), eventsBy("source=karpenter")}
+	},
+	Partial: true,
+	Fold:    foldTrail,
+}
+
+// AddsNode reports whether an autoscaler's latest event about a pod announces a node.
+func (t Trail) AddsNode(pod string) bool {
+	events := t.Pods[pod]
+	return len(events) > 0 && (events[0].Reason == "TriggeredScaleUp" || events[0].Reason == "Nominated")
+}
+
+func eventsBy(selector string) collectors.Request {
+	return collectors.Request{Verb: collectors.List, URL: "kube:/api/v1/events?fieldSelector=" + url.QueryEscape(selector)}
+}
+
 func trailRequests(s *collectors.Snapshot, _ collectors.Target) (out []collectors.Request) {
 	w, _ := Waiting.One(s)
 	add := func(selector string, needs func(Waiter) bool) {
 		if slices.ContainsFunc(w.Pods, func(x Waiter) bool { return !x.Deleting && needs(x) }) {
-			out = append(out, collectors.Request{Verb: collectors.List, URL: "kube:/api/v1/events?fieldSelector=" + url.QueryEscape(selector)})
+			out = append(out, eventsBy(selector))
 		}
 	}
 	unschedulable := func(x Waiter) bool { return x.Cause == Unschedulable }

@@ -131,7 +131,7 @@ func (w Waiters) IgnoredGroups(made map[string]Making) []Group {
 		if !x.Since.IsZero() {
 			age = max(0, w.At.Sub(x.Since))
 		}
-		if t.count(age); age >= t.Oldest {
+		if t.count(age, x.Undated); age >= t.Oldest {
 			t.Oldest, t.Example = age, x.ID()
 		}
 	}

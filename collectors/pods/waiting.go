@@ -29,6 +29,7 @@ type Waiter struct {
 	Since           time.Time // when it began to wait for that
 	Created         time.Time
 	Deleting        bool
+	Undated         bool // it may have waited longer than Since shows
 
 	Owner     Owner // the Deployment rather than its ReplicaSet
 	Scheduler string
@@ -119,7 +120,7 @@ func waiter(p *corev1.Pod, now time.Time) Waiter {
 	w := Waiter{
 		Namespace: p.Namespace, Name: p.Name, UID: string(p.UID), Labels: p.Labels, Cause: g.Cause, Key: g.Key, Since: since, Created: p.CreationTimestamp.Time,
 		Deleting: p.DeletionTimestamp != nil, Owner: OwnerOf(p), Scheduler: schedulerName(p), Node: p.Spec.NodeName,
-		Nominated: p.Status.NominatedNodeName, Claims: len(p.Spec.ResourceClaims) > 0,
+		Nominated: p.Status.NominatedNodeName, Claims: len(p.Spec.ResourceClaims) > 0, Undated: since.IsZero() || objects.Undated(p),
 	}
 	if d := p.DeletionTimestamp; d != nil {
 		w.Since = d.Time // it stands for the end of the grace period

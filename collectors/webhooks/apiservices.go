@@ -22,6 +22,7 @@ type Extension struct {
 	Reason    string
 	Message   string
 	Since     time.Time
+	Undated   bool // its timestamps give only lower bounds for its ages
 }
 
 // GroupVersion is as messages name it: "metrics.k8s.io/v1beta1".
@@ -53,7 +54,7 @@ var Extensions = &collectors.Fact[[]Extension]{
 
 func newExtension(a *objects.APIService) Extension {
 	e := Extension{
-		Name: a.Name, Group: a.Spec.Group, Version: a.Spec.Version,
+		Name: a.Name, Group: a.Spec.Group, Version: a.Spec.Version, Undated: objects.Undated(a),
 		Service: Service{a.Spec.Service.Namespace, a.Spec.Service.Name, 443},
 	}
 	e.Bundle, e.Insecure = certificates.ReadBundle(a.Spec.CABundle), a.Spec.InsecureSkipTLSVerify

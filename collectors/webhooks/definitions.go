@@ -20,6 +20,7 @@ type Definition struct {
 	Lost          []string  // versions in which objects may be stored and that it does not have any more
 	Unserved      []string  // the same of versions that it has and does not serve
 	Since         time.Time // when it was made, or its condition changed
+	Undated       bool      // its timestamps give only lower bounds for its ages
 }
 
 // Definitions is all CustomResourceDefinitions.
@@ -53,7 +54,7 @@ var Defined = &collectors.Fact[Definitions]{
 
 func (d *Definitions) add(o *objects.CustomResourceDefinition) {
 	d.All++
-	x := Definition{Name: strings.Clone(o.Name), Since: o.CreationTimestamp.Time}
+	x := Definition{Name: strings.Clone(o.Name), Since: o.CreationTimestamp.Time, Undated: objects.Undated(o)}
 	if o.DeletionTimestamp != nil {
 		x.Deleted = o.DeletionTimestamp.Time
 	}

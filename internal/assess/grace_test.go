@@ -20,6 +20,7 @@ func TestGrace(t *testing.T) {
 		"the limit itself is over":               {Grace{Age: 30 * s, Wait: 30 * s}, false},
 		"an unknown age is reported":             {Grace{Age: UnknownAge, Wait: 30 * s}, false},
 		"a zero start is an unknown age":         {Grace{Age: now.Sub(time.Time{}), Wait: 30 * s, Count: 1, Retries: 2}, true},
+		"a lower bound is no known age":          {Grace{Age: s, Wait: 30 * s, Undated: true}, false},
 		"nothing waits in vain":                  {Grace{Age: s, Wait: 30 * s, Futile: true}, false},
 		"the usual retries wait":                 {Grace{Count: 3, Retries: 3}, true},
 		"one more is over":                       {Grace{Count: 4, Retries: 3}, false},

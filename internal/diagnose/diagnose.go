@@ -120,7 +120,9 @@ func (t *topology) edges() [][]edge {
 	incoming := make([][]edge, len(t.all))
 	add := func(edges []edge) {
 		for _, e := range edges {
-			incoming[e.effect.index] = append(incoming[e.effect.index], e)
+			if !t.predates(e.effect, e.cause) {
+				incoming[e.effect.index] = append(incoming[e.effect.index], e)
+			}
 		}
 	}
 	for _, o := range t.all {

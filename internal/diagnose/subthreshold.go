@@ -31,49 +31,59 @@ var exposures = map[c.Kind]exposure{
 	c.RequestsQueued:    {2, 1},
 }
 
-// promote marks the measurements below their alert threshold that account for a
-// symptom with no other cause, and reports whether there are any. A check takes
-// part by giving advice with a [c.Mean] delay. If one entity's delay is needed,
-// equally slow entities join it.
-func (t *topology) promote(incoming [][]edge) (promoted bool) {
-	var enough []*observation
+// promote marks the advice that accounts for a symptom with no other cause, and
+// reports whether there is any. If one entity's condition is needed, the others
+// in that condition join it.
+func (t *topology) promote(incoming [][]edge) bool {
+	var able []*observation
 	needed := map[c.Kind]bool{}
 	for _, o := range t.all {
-		if !o.elevated() {
-			continue
+		symptoms := t.accountsFor(o)
+		if len(symptoms) > 0 {
+			able = append(able, o)
 		}
-		symptoms := t.delayedBy(o)
-		if t.delay(o) < required(symptoms) {
-			continue
+		if slices.ContainsFunc(symptoms, func(e *observation) bool { return unexplained(incoming[e.index]) }) {
+			needed[o.Kind] = true
 		}
-		enough = append(enough, o)
-		for _, e := range symptoms {
-			if unexplained(incoming[e.index]) {
-				needed[o.Kind], promoted = true, true
+	}
+	for _, o := range able {
+		if o.subThreshold = needed[o.Kind]; o.subThreshold && !o.elevated() {
+			o.State = c.Present // it holds; a delay is still within its threshold
+		}
+	}
+	return len(needed) > 0
+}
+
+// accountsFor lists the present symptoms that advice can explain. The advice is a
+// [c.Mean] delay that is long enough for them, a condition inside its grace period,
+// or an error that is too slight to be a problem but keeps recurring.
+func (t *topology) accountsFor(o *observation) (symptoms []*observation) {
+	switch {
+	case o.Status != checks.Info || o.Ended():
+	case o.elevated():
+		if all := t.delayedBy(o); t.delay(o) >= required(all) {
+			return all
+		}
+	case o.Has(c.InGrace), o.Has(c.Ongoing) && o.number(c.Rank) >= c.ReasonRank:
+		for _, e := range slices.Concat(t.effects(o), t.duplicates(o)) {
+			x := e.effect
+			downstream := x.class() < o.class() || o.Has(c.InGrace) && e.steps > 0
+			if downstream && e.steps <= 2 && !x.Ended() && !(x.Logged && o.Logged) && !t.predates(x, o) {
+				symptoms = append(symptoms, x)
 			}
 		}
 	}
-	for _, o := range enough {
-		o.subThreshold = needed[o.Kind]
-	}
-	return t.promoteMessages(incoming) || promoted
+	return symptoms
 }
 
-// promoteMessages does the same for errors that are too slight to be a problem,
-// but keep recurring next to a present symptom that they lead to.
-func (t *topology) promoteMessages(incoming [][]edge) (promoted bool) {
-	for _, o := range t.all {
-		if o.Status != checks.Info || !o.Has(c.Ongoing) || o.number(c.Rank) < c.ReasonRank {
-			continue
-		}
-		o.subThreshold = slices.ContainsFunc(slices.Concat(t.effects(o), t.duplicates(o)), func(e edge) bool {
-			return e.steps <= 2 && !e.effect.Logged && !e.effect.Ended() && e.effect.class() < o.class() && unexplained(incoming[e.effect.index])
-		})
-		if o.subThreshold {
-			o.State, promoted = c.Present, true
-		}
+// predates reports whether a symptom is clearly older than a cause that is inside its grace period.
+func (t *topology) predates(symptom, cause *observation) bool {
+	limit, known := cause.Measured(c.Age)
+	age := symptom.number(c.Age)
+	if from := symptom.During.From; !from.IsZero() {
+		age = max(age, t.latest.Sub(from).Seconds())
 	}
-	return promoted
+	return cause.Has(c.InGrace) && known && age > limit+reaction.Seconds()
 }
 
 // unexplained reports whether nothing but duplicates and logged symptoms lead to a finding.

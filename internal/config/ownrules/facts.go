@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/suite"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/vitals"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
@@ -20,7 +21,9 @@ func KnownFacts() Known {
 	everyRun := slices.Concat(report.Facts, vitals.Facts(), checks.Facts(usual))
 	shallow := withNeeds(everyRun)
 	out := Known{Deep: map[string]bool{}}
-	for name, f := range withNeeds(slices.Concat(everyRun, checks.Facts(suite.All()), pending.Facts())) {
+	//lint:ignore SA1019 no check reads it, but existing rules may
+	retired := []collectors.Any{cluster.Excerpt}
+	for name, f := range withNeeds(slices.Concat(everyRun, checks.Facts(suite.All()), pending.Facts(), retired)) {
 		if !Open(f) {
 			continue
 		}

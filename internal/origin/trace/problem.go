@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/collectors/scheduler"
 	"github.com/ktriage/ktriage/collectors/webhooks"
 	"github.com/ktriage/ktriage/internal/diagnose"
@@ -71,6 +72,8 @@ func reports(f checks.Finding, g pending.Group) bool {
 	switch f.Observation.Kind {
 	case c.PodsUnschedulable:
 		return g.Turn == pending.Unschedulable
+	case c.NodeUninitialized:
+		return slices.Contains(g.Reasons, pods.Uninitiated)
 	case c.PodsNotScheduled:
 		return g.Turn == pending.NoScheduler
 	case c.PodsRejected:

@@ -1,0 +1,91 @@
+package pods
+
+import (
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors/nodes"
+	"github.com/ktriage/ktriage/collectors/placement"
+	"github.com/ktriage/ktriage/collectors/pods"
+	"github.com/ktriage/ktriage/internal/assess"
+	"github.com/ktriage/ktriage/internal/fit"
+	"github.com/ktriage/ktriage/internal/nodetaint"
+)
+
+// graceOf is the grace period of the pod that has waited longest in a group.
+func graceOf(g pods.Group, wait time.Duration) assess.Grace {
+	return assess.Grace{Age: g.Oldest, Undated: g.Undated > 0, Wait: wait}
+}
+
+// overdue is how many pods of a group to report, given how many are known to be late.
+func overdue(g pods.Group, late int) int {
+	if late == 0 {
+		return g.Count
+	}
+	return late
+}
+
+// upTo says how long a group has waited, if anything is known of that.
+func upTo(g pods.Group) string {
+	switch {
+	case g.Undated == 0:
+		return " for up to " + checks.Span(g.Oldest)
+	case g.Oldest > 0:
+		return " for at least " + checks.Span(g.Oldest)
+	}
+	return ""
+}
+
+// placementGrace is the grace period of unschedulable pods. It is longer, and
+// applies to more reasons, if an autoscaler may add a node.
+func placementGrace(p *checks.Pass, g pods.Group, autoscaled bool) assess.Grace {
+	grace := graceOf(g, brief)
+	if autoscaled {
+		grace.Wait = firm
+	}
+	grace.Futile = grace.Waiting() && // the rest is costly
+		(blockerOf(p, g).cause == condition.StorageClassMissing || !autoscaled && noNodeWillFit(p, g))
+	return grace
+}
+
+// noNodeWillFit reports whether every node is ruled out by something that does not clear by itself.
+func noNodeWillFit(p *checks.Pass, g pods.Group) bool {
+	if h, _ := checks.One(p, nodes.Conditions); h.All > 0 && h.Failing == h.All {
+		return true
+	}
+	return !slices.ContainsFunc(g.Reasons, func(r pods.Reason) bool {
+		switch {
+		case r.Kind == pods.Resources:
+			return !exceedsNodes(p, exampleOf(p, g))
+		case r.Kind == pods.Taint && r.TaintKey() == "": // the message does not name it
+			taints, gap := checks.One(p, nodes.Taints)
+			return gap != nil || slices.ContainsFunc(taints, func(t nodes.Taint) bool {
+				return t.Keeps(g.Tolerations) && nodetaint.Managed(t.Key)
+			})
+		}
+		return !r.Permanent()
+	})
+}
+
+// exceedsNodes reports whether a pod requests more than any node that lacks room for it could offer when empty.
+func exceedsNodes(p *checks.Pass, w pods.Waiter) bool {
+	world, _ := checks.One(p, placement.Seen) // large clusters and pasted messages have none
+	i := slices.IndexFunc(world.Pods, func(x *corev1.Pod) bool { return x.Namespace == w.Namespace && x.Name == w.Name })
+	if i < 0 || len(world.Nodes) == 0 {
+		return w.Said.ExceedsNodes()
+	}
+	model, tooSmall := fit.New(world.Cluster), false
+	for _, n := range world.Nodes {
+		failures := model.Node(world.Pods[i], n.Name)
+		if slices.ContainsFunc(failures, func(f fit.Failure) bool { return f.Resource != nil && f.Resource.Requested > f.Resource.Allocatable }) {
+			tooSmall = true
+		} else if !slices.ContainsFunc(failures, func(f fit.Failure) bool { return f.Taint != nil || pods.Shorten(f.Reason).Permanent() }) {
+			return false
+		}
+	}
+	return tooSmall
+}
