@@ -61,6 +61,8 @@ func (r Restarts) probation() time.Duration {
 	switch again := r.Count >= Recurrent; {
 	case r.Orderly && !again:
 		return 0
+	case r.Count < 2 && r.Ran < ShortRun: // one exit is no loop yet
+		return min(max(settle, outlast*r.Ran), outlast*settle)
 	case r.Ran == 0 && again:
 		return outlast * ShortRun
 	case r.Ran < ShortRun, again && !r.Orderly && r.Ran < slowLoop:

@@ -21,6 +21,7 @@ func TestRestarts(t *testing.T) {
 		"a crash after a long run soon is":              {Restarts{Count: 1, Ran: day}, 31 * s, c.PhaseEnded},
 		"old restarts make no loop":                     {Restarts{Count: 9, Ran: day}, 31 * s, c.PhaseEnded},
 		"the first turn of a loop is not over":          {Restarts{Count: 1, Ran: 50 * s}, 45 * s, c.PhaseOngoing},
+		"but one exit gets at most a minute":            {Restarts{Count: 1, Ran: 50 * s}, 60 * s, c.PhaseEnded},
 		"a loop between two crashes recurs":             {Restarts{Count: 8, Ran: 50 * s}, 60 * s, c.PhaseRecurring},
 		"a loop that was outlasted has ended":           {Restarts{Count: 8, Ran: 50 * s}, 101 * s, c.PhaseEnded},
 		"a slow loop recurs":                            {Restarts{Count: 8, Ran: 20 * m}, 9 * m, c.PhaseRecurring},
