@@ -75,20 +75,21 @@ e2e e2e-long: build
 	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) test $(TESTFLAGS) ./... -p 1 -count=1 -v $(SELECT)
 	cd lab/pending && $(GO) test $(TESTFLAGS) . -count=1 -v $(SELECT) -probes 60 -cases 1000
 
-# Tries the built ktriage on all faults and healthy shapes there are, and writes
-# what came of it. RUN picks some by a regular expression; RECORD is a folder for
-# recordings, such as internal/integration/testdata/recordings, which make test judges.
-# KUBERNETES=1.34 does it all on that line of Kubernetes: its table and its
-# recordings stand beside the others, docs/validation/fault-matrix-1.34.md and RECORD/1.34.
-# NODE=1 does it on a node whose API server is down, for all the reasons that there
-# are: docs/validation/fault-matrix-node.md and RECORD/node.
+# Runs the built ktriage on every fault and healthy shape, repairs each fault, and writes
+# docs/validation/fault-matrix-lived-in.md. The cluster has chronic trouble and earlier faults.
+#   PRISTINE=1       a cluster without them: fault-matrix.md
+#   RECORD=DIR       implies PRISTINE, and saves captures, such as internal/integration/testdata/recordings
+#   RUN=REGEXP       only these faults, and no table
+#   NODE=1           on a node whose API server is down: the suffix -node, and RECORD/node
+#   KUBERNETES=1.34  that version of Kubernetes: RECORD/1.34, and with PRISTINE the suffix -1.34
+PRISTINE   ?= $(RECORD)
 RUN        ?=
 NODE       ?=
 RECORD     ?=
 KUBERNETES ?=
 matrix: build
 	cd lab && $(GO) run ./cmd/lab build -kubernetes '$(KUBERNETES)'
-	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) run ./cmd/lab matrix -kubernetes '$(KUBERNETES)' $(if $(NODE),-node) -run '$(RUN)' $(if $(RUN),,-o ../docs/validation/fault-matrix$(if $(NODE),-node)$(if $(KUBERNETES),-$(KUBERNETES)).md) $(if $(RECORD),-record $(abspath $(RECORD)))
+	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) run ./cmd/lab matrix -kubernetes '$(KUBERNETES)' $(if $(NODE),-node) $(if $(PRISTINE),-pristine) -run '$(RUN)' $(if $(RUN),,-o ../docs/validation/fault-matrix$(if $(PRISTINE),,-lived-in)$(if $(NODE),-node)$(if $(PRISTINE),$(KUBERNETES:%=-%)).md) $(if $(RECORD),-record $(abspath $(RECORD)))
 
 # Holds what ktriage says of Pending pods against the real kube-scheduler: CASES pods
 # that its program judges, behind a real API server, ten times as many that it

@@ -14,10 +14,18 @@ import (
 // Forget lets all processes look as if they had never crashed, their logs on the
 // nodes included, and waits until their pods say so.
 func (l *Lab) Forget(ctx context.Context) error {
+	if err := l.forgetLogs(); err != nil {
+		return err
+	}
+	return l.ForgetRestarts(ctx)
+}
+
+// ForgetRestarts resets the restart counts and OOM kills, and keeps the components' logs.
+func (l *Lab) ForgetRestarts(ctx context.Context) error {
 	if err := l.Supervisor.Forget(ctx); err != nil {
 		return err
 	}
-	if err := l.forgetLogs(); err != nil {
+	if err := l.restoreKernelLogs(); err != nil {
 		return err
 	}
 	if !l.Options.hasPods() {

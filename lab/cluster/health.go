@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/lab/supervise"
@@ -10,6 +11,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
 )
+
+// ChronicPrefix starts the names of namespaces whose trouble is meant to stay. They do not count for a lab's health.
+const ChronicPrefix = "dev-"
+
+func isChronic(namespace string) bool { return strings.HasPrefix(namespace, ChronicPrefix) }
 
 // health returns nil if all of the lab is as it should be, else the first thing
 // that is not. It knows what was asked for, so nothing missing passes as well.
@@ -73,6 +79,9 @@ func pods(ctx context.Context, o Options, client kubernetes.Interface) error {
 	}
 	static := map[string]bool{}
 	for _, pod := range list.Items {
+		if isChronic(pod.Namespace) {
+			continue
+		}
 		if pod.Status.Phase != corev1.PodSucceeded && conditionIs(pod.Status, corev1.PodReady) != corev1.ConditionTrue {
 			return fmt.Errorf("pod %s/%s is not ready", pod.Namespace, pod.Name)
 		}
@@ -121,6 +130,9 @@ func deployments(ctx context.Context, o Options, client kubernetes.Interface) er
 		return fmt.Errorf("no deployments yet")
 	}
 	for _, d := range list.Items {
+		if isChronic(d.Namespace) {
+			continue
+		}
 		if d.Status.AvailableReplicas != *d.Spec.Replicas || d.Status.UpdatedReplicas != *d.Spec.Replicas {
 			return fmt.Errorf("deployment %s/%s has %d of %d replicas", d.Namespace, d.Name, d.Status.AvailableReplicas, *d.Spec.Replicas)
 		}
@@ -157,7 +169,7 @@ func namespaces(ctx context.Context, o Options, client kubernetes.Interface) err
 		return fmt.Errorf("list namespaces: %w", err)
 	}
 	for _, ns := range list.Items {
-		if ns.DeletionTimestamp != nil {
+		if ns.DeletionTimestamp != nil && !isChronic(ns.Name) {
 			return fmt.Errorf("namespace %s is terminating", ns.Name)
 		}
 	}

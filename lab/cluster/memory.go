@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -40,11 +41,16 @@ func (l *Lab) KillForMemory(ctx context.Context, c Component) error {
 	return os.WriteFile(path, []byte(text), 0o644)
 }
 
-// RestoreKernelLog lets the node's kernel log be this machine's again.
-func (l *Lab) RestoreKernelLog(c Component) error {
-	path := filepath.Join(l.Options.NodeDir(c.Node), kernelLog)
-	if err := os.Remove(path); err != nil {
-		return err
+// restoreKernelLogs lets the kernel logs that KillForMemory replaced be this machine's again.
+func (l *Lab) restoreKernelLogs() error {
+	for node := range l.Options.ControlPlanes {
+		path := filepath.Join(l.Options.NodeDir(node), kernelLog)
+		if info, err := os.Lstat(path); err != nil || !info.Mode().IsRegular() {
+			continue
+		}
+		if err := errors.Join(os.Remove(path), os.Symlink("/"+kernelLog, path)); err != nil {
+			return err
+		}
 	}
-	return os.Symlink("/"+kernelLog, path)
+	return nil
 }

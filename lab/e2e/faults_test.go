@@ -7,36 +7,49 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/ktriage/ktriage/lab/cluster"
 	"github.com/ktriage/ktriage/lab/faults"
 	"github.com/ktriage/ktriage/lab/matrix"
 )
 
-// TestFaults breaks the lab in some ways; lab matrix does it in all. The first
-// problem of ktriage's report must be the cause, and what follows from it a
-// symptom.
+// TestFaults breaks a lived-in lab in some ways; lab matrix does it in all. The first problem of ktriage's report must
+// be the cause, and it must be gone within a minute of the cluster's recovery.
 func TestFaults(t *testing.T) {
-	ktriage(t)
+	config := matrix.Config{Ktriage: ktriage(t)}
+	lab := theLab.get(t)
+	if !theLab.mine {
+		t.Skip("chronic trouble would stay in the lab of " + cluster.DirEnv)
+	}
+	t.Cleanup(func() {
+		// The test's own context has ended when this is called.
+		if err := theLab.heal(context.Background(), faults.Fault{Scars: true}); err != nil {
+			t.Error(err)
+		}
+	})
+	must(t, faults.LiveIn(t.Context(), lab))
+	repaired := time.Now()
 	for _, f := range faults.Quick() {
-		t.Run(f.Name, func(t *testing.T) {
+		ok := t.Run(f.Name, func(t *testing.T) {
 			longUnless(t, f, "etcd-member-down", "slow-fsync-follower")
-			lab := theLab.get(t)
-			// The test's own context has ended when this is called.
-			t.Cleanup(func() {
-				if err := theLab.heal(context.Background(), f); err != nil {
-					t.Error(err)
-				}
-			})
-			if err := faults.Inject(t.Context(), lab, f); err != nil {
-				t.Fatal(err)
+			r := config.Diagnose(t.Context(), lab, f, repaired)
+			must(t, r.Err)
+			t.Log(r.Report)
+			if r.Chronic == 0 {
+				notTrue(t, "the chronic trouble is not reported")
 			}
-			report := doctor(t, lab, matrix.EtcdFlags(lab)...)
-			for _, what := range matrix.Judge(report, f) {
+			runCommands(t, lab, r.Report)
+			config.Recover(t.Context(), lab, &r)
+			t.Logf("cleared after %s, with --logs %s", r.Recovery.Plain, r.Recovery.Logs)
+			for _, what := range r.Wrong {
 				notTrue(t, what)
 			}
-			runCommands(t, lab, report)
+			must(t, lab.ForgetRestarts(t.Context()))
 		})
+		if !ok {
+			break // what is left of this fault would be blamed on the next
+		}
 	}
 }
 

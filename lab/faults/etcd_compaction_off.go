@@ -33,5 +33,6 @@ var etcdCompactionOff = Fault{
 			return nil
 		})
 	},
-	Heal: nothing,
+	Heal:      nothing,
+	Permanent: true,
 }

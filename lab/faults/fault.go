@@ -40,6 +40,8 @@ type Fault struct {
 	OnNode bool
 	// Slow says that the effect needs many minutes to show.
 	Slow bool
+	// Permanent says that Heal cannot undo it.
+	Permanent bool
 
 	// Inject breaks the lab.
 	Inject func(context.Context, *cluster.Lab) error
@@ -97,8 +99,16 @@ func (f Fault) Options(o cluster.Options) cluster.Options {
 // Healthy says whether f is a shape of a healthy cluster.
 func (f Fault) Healthy() bool { return f.Want == (Problem{}) }
 
-// Heal undoes the lab's fault, if it has one, and waits until all is well.
+// Heal is Repair, and then erases the restarts and logs, which would be blamed on the next fault.
 func Heal(ctx context.Context, lab *cluster.Lab) error {
+	if err := Repair(ctx, lab); err != nil {
+		return err
+	}
+	return lab.Forget(ctx)
+}
+
+// Repair undoes the lab's fault, if it has one, and waits until all is well.
+func Repair(ctx context.Context, lab *cluster.Lab) error {
 	if name := lab.Fault(); name != "" {
 		f, err := Find(name)
 		if err != nil {
@@ -111,11 +121,7 @@ func Heal(ctx context.Context, lab *cluster.Lab) error {
 			return err
 		}
 	}
-	if err := lab.WaitHealthy(ctx); err != nil {
-		return err
-	}
-	// Restarts that the fault caused would be blamed on the next one.
-	return lab.Forget(ctx)
+	return lab.WaitHealthy(ctx)
 }
 
 // Find returns the fault of that name.

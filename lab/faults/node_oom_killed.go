@@ -16,9 +16,6 @@ var nodeOOMKilled = Fault{
 	},
 	Wait: waitNoAPI,
 	Heal: func(ctx context.Context, lab *cluster.Lab) error {
-		if err := lab.RestoreKernelLog(firstAPIServer(lab)); err != nil {
-			return err
-		}
 		return lab.Revive(ctx, firstAPIServer(lab))
 	},
 }

@@ -42,8 +42,9 @@ func (p postmortem) fault() Fault {
 				p.lab(o)
 			}
 		},
-		Inject: inOrder(p.inject...),
-		Wait:   inOrder(p.effect...),
+		Permanent: true,
+		Inject:    inOrder(p.inject...),
+		Wait:      inOrder(p.effect...),
 		Heal: func(context.Context, *cluster.Lab) error {
 			return errors.New("this fault cannot be undone: run down and create a new lab")
 		},

@@ -50,6 +50,8 @@ type Report struct {
 // Problem is one cause with what follows from it.
 type Problem struct {
 	Finding
+	LastSeen time.Time `json:"lastSeen"`
+	Also     []Finding `json:"also"`
 	Symptoms []Finding `json:"symptoms"`
 	Remedies []Remedy  `json:"remedies"`
 }
@@ -172,14 +174,19 @@ func EtcdFlags(lab *cluster.Lab) []string {
 func (r Report) String() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "status %s, exit code %d\n", r.Status, r.Exit)
+	explained := map[string]bool{} // unknowns that a problem accounts for
 	for _, p := range r.Problems {
 		fmt.Fprintf(&b, "problem %s %s\n", p.Status, p)
 		for _, s := range p.Symptoms {
+			if s.Status == "unknown" {
+				explained[s.Check+s.Target] = true
+				continue
+			}
 			fmt.Fprintf(&b, "    symptom %s %s\n", s.Status, s)
 		}
 	}
 	for _, f := range r.Findings {
-		if f.Status == "ok" || f.Status == "info" || f.Status == "outOfScope" {
+		if f.Status == "ok" || f.Status == "info" || f.Status == "outOfScope" || explained[f.Check+f.Target] {
 			continue
 		}
 		fmt.Fprintf(&b, "finding %s %s", f.Status, f)

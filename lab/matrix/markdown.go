@@ -2,14 +2,15 @@ package matrix
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/ktriage/ktriage/lab/build"
 )
 
 // Markdown is the table for people to read. It names the versions and no date:
-// the same outcome is the same text.
-func Markdown(results []Result, v build.Versions) string {
+// the same outcome is the same text. run is the pattern that selected the faults, if any.
+func Markdown(results []Result, v build.Versions, run string) string {
 	var b strings.Builder
 	title, command := "The fault matrix", "make matrix"
 	if v != build.Default {
@@ -23,17 +24,37 @@ func Markdown(results []Result, v build.Versions) string {
 		command = strings.Replace(command, "make matrix", "make matrix NODE=1", 1)
 		where = "run on a node of a real control plane by `ktriage doctor --node`"
 	}
+	notes := ""
+	if slices.ContainsFunc(results, func(r Result) bool { return r.LivedIn }) {
+		title, notes = strings.Replace(title, "fault matrix", "lived-in fault matrix", 1), livedInNote
+	} else {
+		command += " PRISTINE=1"
+	}
+	if run != "" {
+		command += " RUN='" + run + "'"
+	}
+	repairs := slices.ContainsFunc(results, func(r Result) bool { return r.Recovery != nil })
 	if len(results) > 0 && results[0].Report.Recorded {
 		command = "lab matrix -from"
 		where = "replayed from captures of a real control plane"
 	}
 	fmt.Fprintf(&b, introduction, title, where, v.Kubernetes, v.Etcd, v.Kwok, "`"+command+"`", Summary(results))
-	b.WriteString("| fault | what is broken | grade | first problem | extra problems | seconds |\n|---|---|---|---|---|---|\n")
+	columns := []string{"fault", "what is broken", "grade", "first problem", "extra problems", "seconds"}
+	if repairs {
+		columns, notes = append(columns, "cleared after"), notes+repairNote
+	}
+	fmt.Fprintf(&b, "%s| %s |\n|%s\n", notes, strings.Join(columns, " | "), strings.Repeat("---|", len(columns)))
 	for _, r := range results {
 		if !r.Fault.Healthy() {
-			fmt.Fprintf(&b, "| %s | %s | %s | %s | %s | %.0f |\n",
-				r.Fault.Name, cell(r.Fault.Doc), r.grade(), cell(r.first()), list(r.Score().Extra), r.Report.Seconds)
+			row := []string{
+				r.Fault.Name, cell(r.Fault.Doc), r.grade(), cell(r.first()), list(r.Score().Extra),
+				fmt.Sprintf("%.0f", r.Report.Seconds), r.cleared(),
+			}
+			fmt.Fprintf(&b, "| %s |\n", strings.Join(row[:len(columns)], " | "))
 		}
+	}
+	if !slices.ContainsFunc(results, func(r Result) bool { return r.Fault.Healthy() }) {
+		return b.String()
 	}
 	b.WriteString("\n| healthy cluster | what it is | result | problems | seconds |\n|---|---|---|---|---|\n")
 	for _, r := range results {
@@ -65,6 +86,38 @@ against regressions and do not predict accuracy on new incidents. etcd runs on t
 pair of independent faults: each must be a problem of its own, and the worse grade counts.
 
 `
+
+const livedInNote = `The cluster has chronic trouble in three other namespaces, and earlier, repaired faults in its logs. The chronic problems
+are left out of the table. A fault is graded wrong if one of them comes first, unless the fault is itself confined to one
+namespace or is a standing risk.
+
+`
+
+const repairNote = `"Cleared after" is the time from the cluster's recovery to the start of the first run that reports nothing of the fault,
+without and with ` + "`--logs`" + `. Runs follow each other, so it is only as exact as the length of a run. The limit is 60 s.
+
+`
+
+// cleared says when doctor stopped reporting the fault, without and with --logs.
+func (r Result) cleared() string {
+	switch {
+	case r.Recovery == nil:
+		return "not repaired"
+	case r.Recovery.Err != nil:
+		return "the cluster did not recover"
+	}
+	return r.Recovery.Plain.String() + " / " + r.Recovery.Logs.String()
+}
+
+func (c Clearance) String() string {
+	switch {
+	case c.Err != nil:
+		return "unknown"
+	case len(c.Lingering) > 0:
+		return "`" + c.Lingering[0].Check + "` lingers"
+	}
+	return fmt.Sprintf("%.0f s", c.After.Seconds())
+}
 
 func (r Result) grade() string {
 	switch {

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"path/filepath"
 	"reflect"
 	"strings"
 	"time"
@@ -23,8 +24,12 @@ type Config struct {
 	Base cluster.Options
 	// Up starts a lab.
 	Up func(context.Context, cluster.Options) (*cluster.Lab, error)
-	// RecordDir, if set, gets a recording of each fault.
+	// Pristine leaves out the chronic trouble and the earlier faults. Healthy shapes never have them.
+	Pristine bool
+	// RecordDir, if set, gets a recording of each fault with its expectation. It needs Pristine.
 	RecordDir string
+	// CaptureDir, if set, gets a capture of each fault, and of the last runs after its repair.
+	CaptureDir string
 	// Progress gets what happens, line by line.
 	Progress io.Writer
 	// Verbose shows each report whole, not only those that are wrong.
@@ -41,13 +46,20 @@ type Result struct {
 	Err error
 	// Effect is how long the fault took to show.
 	Effect time.Duration
+	// LivedIn says that the cluster had a past and chronic trouble. Chronic counts the problems that were left out of
+	// Report for it, and Buried says that one of them came before a fault that matters more.
+	LivedIn bool
+	Chronic int
+	Buried  bool
+	// Recovery is nil if the fault was not repaired.
+	Recovery *Recovery
 }
 
 // Right says whether ktriage was.
 func (r Result) Right() bool { return r.Err == nil && len(r.Wrong) == 0 }
 
 // Run tries all faults, one after another. Those that need no lab of their own
-// share one, which is replaced when one leaves scars.
+// share one. A pristine lab is replaced when a fault leaves scars.
 func Run(ctx context.Context, c Config, list []faults.Fault) []Result {
 	m := &runner{Config: c}
 	defer func() {
@@ -67,48 +79,96 @@ func Run(ctx context.Context, c Config, list []faults.Fault) []Result {
 	return results
 }
 
+// Diagnose injects f and judges what ktriage reports. On a lived-in lab, repaired is when the last fault ended: doctor
+// runs no sooner than ClearWithin after that. It is zero on a pristine lab.
+func (c Config) Diagnose(ctx context.Context, lab *cluster.Lab, f faults.Fault, repaired time.Time) Result {
+	r := Result{Fault: f, LivedIn: !repaired.IsZero()}
+	start := time.Now()
+	if r.Err = faults.Inject(ctx, lab, f); r.Err != nil {
+		return r
+	}
+	r.Effect = time.Since(start)
+	select {
+	case <-ctx.Done():
+	case <-time.After(time.Until(repaired.Add(ClearWithin))):
+	}
+	flags := c.capture(f, "")
+	if c.RecordDir != "" {
+		flags = []string{"--record", recording(c.RecordDir, f)}
+	}
+	switch r.Report, r.Err = c.doctor(ctx, lab, f, flags...); {
+	case r.Err != nil:
+	case r.LivedIn:
+		r.judgeLivedIn()
+	default:
+		if r.Wrong = Judge(r.Report, f); c.RecordDir != "" {
+			r.Err = saveExpectation(c.RecordDir, r)
+		}
+	}
+	return r
+}
+
+// doctor runs ktriage from where f is to be seen.
+func (c Config) doctor(ctx context.Context, lab *cluster.Lab, f faults.Fault, flags ...string) (Report, error) {
+	if f.OnNode {
+		return DoctorOnNode(ctx, c.Ktriage, lab, flags...)
+	}
+	return Doctor(ctx, c.Ktriage, lab, append(EtcdFlags(lab), flags...)...)
+}
+
+// capture returns the flags that save a run in CaptureDir, if there is one.
+func (c Config) capture(f faults.Fault, suffix string) []string {
+	if c.CaptureDir == "" {
+		return nil
+	}
+	return []string{"--record", filepath.Join(c.CaptureDir, f.Name+suffix+".tar.gz")}
+}
+
+// lifetime is how long a lab is reused. After an hour, the leader changes that the faults cause amount to flapping.
+const lifetime = 45 * time.Minute
+
 type runner struct {
 	Config
 	lab *cluster.Lab
-	// options are those that lab was made with.
+	// options are those that lab was made with, and started is when.
 	options cluster.Options
+	started time.Time
+	// repaired is when the earlier faults of a lived-in lab ended; zero for a pristine one.
+	repaired time.Time
 }
 
 func (m *runner) try(ctx context.Context, f faults.Fault) Result {
-	r := Result{Fault: f}
-	if r.Err = m.ready(ctx, f.Options(m.Base)); r.Err != nil {
-		return r
+	livedIn := !m.Pristine && !f.Healthy()
+	if err := m.ready(ctx, f.Options(m.Base), livedIn); err != nil {
+		return Result{Fault: f, Err: errors.Join(err, m.down(ctx))}
 	}
-	start := time.Now()
-	r.Err = faults.Inject(ctx, m.lab, f)
-	r.Effect = time.Since(start)
-	if r.Err == nil {
-		doctor, flags := Doctor, EtcdFlags(m.lab)
-		if f.OnNode {
-			doctor, flags = DoctorOnNode, nil
-		}
-		if m.RecordDir != "" {
-			flags = append(flags, "--record", recording(m.RecordDir, f))
-		}
-		r.Report, r.Err = doctor(ctx, m.Ktriage, m.lab, flags...)
+	r := m.Diagnose(ctx, m.lab, f, m.repaired)
+	if r.Err == nil && !f.Healthy() && !f.Permanent {
+		m.Recover(ctx, m.lab, &r)
 	}
-	if r.Err == nil {
-		r.Wrong = Judge(r.Report, f)
-		if m.RecordDir != "" {
-			r.Err = saveExpectation(m.RecordDir, r)
-		}
-	}
-	// A lab that a fault had to itself, that has scars, or that cannot be mended,
-	// is no use to the next one.
-	if f.Lab != nil || f.Scars || faults.Heal(ctx, m.lab) != nil {
+	if !m.reuse(ctx, r) {
 		r.Err = errors.Join(r.Err, m.down(ctx))
 	}
 	return r
 }
 
+// reuse prepares the lab for the next fault, and reports whether it is fit for one.
+func (m *runner) reuse(ctx context.Context, r Result) bool {
+	switch {
+	case r.Fault.Lab != nil, r.Err != nil, time.Since(m.started) > lifetime:
+		return false
+	case r.Recovery != nil && !r.Recovery.Cleared(): // it would be blamed on the next fault
+		return false
+	case r.LivedIn:
+		// The logs stay. The restarts of several faults in a row would be a crash loop.
+		return m.lab.ForgetRestarts(ctx) == nil
+	}
+	return !r.Fault.Scars && faults.Heal(ctx, m.lab) == nil
+}
+
 // ready makes sure that there is a healthy lab with these options.
-func (m *runner) ready(ctx context.Context, want cluster.Options) error {
-	if m.lab != nil && reflect.DeepEqual(m.options, want) {
+func (m *runner) ready(ctx context.Context, want cluster.Options, livedIn bool) error {
+	if m.lab != nil && reflect.DeepEqual(m.options, want) && livedIn != m.repaired.IsZero() {
 		return nil
 	}
 	if err := m.down(ctx); err != nil {
@@ -118,8 +178,12 @@ func (m *runner) ready(ctx context.Context, want cluster.Options) error {
 	if err != nil {
 		return errors.Join(err, cluster.Down(ctx, want.Dir))
 	}
-	m.lab, m.options = lab, want
-	return nil
+	m.lab, m.options, m.started, m.repaired = lab, want, time.Now(), time.Time{}
+	if livedIn {
+		err = faults.LiveIn(ctx, lab)
+		m.repaired = time.Now()
+	}
+	return err
 }
 
 func (m *runner) down(ctx context.Context) error {
@@ -133,10 +197,17 @@ func (m *runner) down(ctx context.Context) error {
 }
 
 func (m *runner) tell(r Result) {
-	fmt.Fprintf(m.Progress, "%s %s: %s (effect after %.0f s, told in %.1f s)\n",
-		r.grade(), r.Fault.Name, r.first(), r.Effect.Seconds(), r.Report.Took.Seconds())
+	fmt.Fprintf(m.Progress, "%s %s: %s (effect after %.0f s, told in %.1f s, cleared after: %s)\n",
+		r.grade(), r.Fault.Name, r.first(), r.Effect.Seconds(), r.Report.Took.Seconds(), r.cleared())
 	for _, w := range r.Wrong {
 		fmt.Fprintf(m.Progress, "\t%s\n", w)
+	}
+	if r.Recovery != nil {
+		for _, c := range []*Clearance{r.Recovery.Plain.Previous, r.Recovery.Logs.Previous} {
+			if c != nil {
+				fmt.Fprintf(m.Progress, "\tafter %.0f s: %s\n", c.After.Seconds(), c.reason())
+			}
+		}
 	}
 	if r.Err == nil && (m.Verbose || !r.Right()) {
 		fmt.Fprintf(m.Progress, "\t%s\n", strings.ReplaceAll(strings.TrimSpace(r.Report.String()), "\n", "\n\t"))

@@ -46,6 +46,9 @@ func ScoreOf(r Report, causes, symptoms []faults.Problem) Score {
 // Score grades the result of a fault. A pair gets the grade of the part that fared worse.
 func (r Result) Score() Score {
 	s := ScoreOf(r.Report, causes(r.Fault), r.Fault.Symptoms)
+	if r.Buried {
+		s.Grade = Wrong
+	}
 	if len(r.Fault.Parts) == 0 || s.Grade == Wrong {
 		return s
 	}
@@ -83,7 +86,7 @@ func (f Finding) is(want faults.Problem) bool {
 // Summary totals the results. Unlike Judge it tolerates nothing.
 func Summary(results []Result) string {
 	grades := map[Grade]int{}
-	var broken, extra, healthy, alarms, notRun int
+	var broken, extra, healthy, alarms, notRun, repaired, cleared int
 	for _, r := range results {
 		switch {
 		case r.Err != nil:
@@ -97,8 +100,18 @@ func Summary(results []Result) string {
 			grades[score.Grade]++
 			extra += len(score.Extra)
 		}
+		if r.Recovery != nil {
+			repaired++
+			if r.Recovery.Cleared() {
+				cleared++
+			}
+		}
 	}
-	return fmt.Sprintf("Faults: %d (exact %d, symptom only %d, missed %d, wrong %d). Extra problems: %d.\n"+
+	text := fmt.Sprintf("Faults: %d (exact %d, symptom only %d, missed %d, wrong %d). Extra problems: %d.\n"+
 		"Healthy clusters: %d. Problems reported on them: %d. Runs that failed: %d.",
 		broken, grades[Exact], grades[SymptomOnly], grades[Missed], grades[Wrong], extra, healthy, alarms, notRun)
+	if repaired > 0 {
+		text += fmt.Sprintf("\nRepaired: %d. No longer reported within %.0f s of the recovery: %d.", repaired, ClearWithin.Seconds(), cleared)
+	}
+	return text
 }

@@ -24,6 +24,8 @@ func matrixCommand(ctx context.Context, args []string) error {
 	run := flags.String("run", "", "try only what the regular expression matches")
 	out := flags.String("o", "", "write the table to this Markdown file")
 	record := flags.String("record", "", "write each capture and its expectation to this directory; with -from, only the expectation")
+	pristine := flags.Bool("pristine", false, "no chronic trouble and no earlier faults; implied by -record and -postmortems")
+	captures := flags.String("captures", "", "write a capture of each fault, and of the runs after its repair, to this directory")
 	from := flags.String("from", "", "judge the recordings in this folder again, without a lab")
 	node := flags.Bool("node", false, "try what ktriage tells on a control-plane node whose API server is down, and nothing else")
 	postmortems := flags.Bool("postmortems", false, "run only the faults taken from public incident reports")
@@ -49,6 +51,11 @@ func matrixCommand(ctx context.Context, args []string) error {
 	if *record != "" {
 		*record = recordings(*record, versions, *node)
 		if err := os.MkdirAll(*record, 0o755); err != nil {
+			return err
+		}
+	}
+	if *captures != "" {
+		if err := os.MkdirAll(*captures, 0o755); err != nil {
 			return err
 		}
 	}
@@ -79,9 +86,11 @@ func matrixCommand(ctx context.Context, args []string) error {
 		Up: func(ctx context.Context, o cluster.Options) (*cluster.Lab, error) {
 			return cluster.Up(ctx, o, []string{self, "supervise"}, os.Stderr)
 		},
-		RecordDir: *record,
-		Progress:  os.Stdout,
-		Verbose:   *verbose,
+		Pristine:   *pristine || *record != "" || *postmortems,
+		RecordDir:  *record,
+		CaptureDir: *captures,
+		Progress:   os.Stdout,
+		Verbose:    *verbose,
 	}
 	var results []matrix.Result
 	if *from != "" {
@@ -90,7 +99,7 @@ func matrixCommand(ctx context.Context, args []string) error {
 		results = matrix.Run(ctx, config, list)
 	}
 	if *out != "" {
-		if err := os.WriteFile(*out, []byte(matrix.Markdown(results, versions)), 0o644); err != nil {
+		if err := os.WriteFile(*out, []byte(matrix.Markdown(results, versions, *run)), 0o644); err != nil {
 			return err
 		}
 	}
