@@ -102,12 +102,12 @@ func until(h hook) string {
 func bundle(p *checks.Pass, h hook) (checks.Status, string) {
 	b, i := h.Bundle, h.impact()
 	if r, ok := refusedBy(p, h); ok {
-		if class, _ := why(r.Message); class == "x509" {
+		if certificateRejected(r.Message) {
 			s := checks.Warning
 			if len(h.Vital()) > 0 {
 				s = checks.Critical
 			}
-			return s, fmt.Sprintf("the API server rejects its certificate (%s): %s not created", x509Error(r.Message), checks.Count(r.Missing, "pod"))
+			return s, fmt.Sprintf("the API server cannot call it: %s; %s not created", why(r.Message), checks.Count(r.Missing, "pod"))
 		}
 	}
 	left := b.Until.Sub(p.Now())
@@ -135,6 +135,5 @@ func bundle(p *checks.Pass, h hook) (checks.Status, string) {
 // bundleRejected reports whether calls fail already, as opposed to after an expiry to come.
 func bundleRejected(p *checks.Pass, h hook) bool {
 	r, _ := refusedBy(p, h)
-	class, _ := why(r.Message)
-	return class == "x509" || h.Bundle.Broken != "" || h.Bundle.Expired(p.Now()) || h.Bundle.From.After(p.Now())
+	return certificateRejected(r.Message) || h.Bundle.Broken != "" || h.Bundle.Expired(p.Now()) || h.Bundle.From.After(p.Now())
 }

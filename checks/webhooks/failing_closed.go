@@ -102,7 +102,7 @@ func failing(h hook, calls calls, tr apiserver.HookTraffic, r controllers.Refusa
 	if !refused {
 		return s, words
 	}
-	_, because := why(r.Message)
+	because := why(r.Message)
 	if because != "" {
 		because = " (" + because + ")"
 	}
@@ -122,8 +122,7 @@ func saw(v *checks.Verdict, calls calls, h hook, p *checks.Pass) {
 	v.Saw(apiserver.HookCalls, h.Name+" failed "+calls.span(), fmt.Sprintf("%.0f", tr.Failed.Window), "0", "").
 		Saw(apiserver.HookCalls, h.Name+" failed before", fmt.Sprintf("%.0f", tr.Failed.Lifetime-tr.Failed.Window), "", "")
 	if r, ok := refusedBy(p, h); ok {
-		class, _ := why(r.Message)
-		v.Saw(controllers.Refused, r.Example, r.Message, "", "").Mark("refuses=pods", "why="+class)
+		v.Saw(controllers.Refused, r.Example, r.Message, "", "").Mark("refuses=pods")
 	}
 	h.marks(v, h.Vital())
 }

@@ -3,10 +3,11 @@ package webhooks
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors/lastwords"
+	"github.com/ktriage/ktriage/internal/interpret"
 )
 
 // An impact is what it means that a webhook cannot be called.
@@ -98,35 +99,14 @@ func (c configuration) name(h hook) string {
 	return h.Name + ": "
 }
 
-// why tells from an error's text why a webhook could not be called.
-func why(message string) (class, words string) {
-	for _, x := range []struct{ text, class, words string }{
-		{"x509:", "x509", "its certificate is not trusted"},
-		{"tls:", "x509", "TLS handshake failed"},
-		{"no endpoints available", "no-endpoints", "its Service has no endpoints"},
-		{"not found", "not-found", "its Service does not exist"},
-		{"connection refused", "refused", "connection refused"},
-		{"no such host", "dns", "DNS lookup failed"},
-		{"no route to host", "no-route", "no route to host"},
-		{"i/o timeout", "no-route", "connection timed out"},
-		{"context deadline exceeded", "timeout", "the call timed out"},
-		{"Client.Timeout", "timeout", "the call timed out"},
-		{"EOF", "refused", "connection closed"},
-	} {
-		if strings.Contains(message, x.text) {
-			return x.class, x.words
-		}
-	}
-	return "", ""
+// why says in a few words why a webhook could not be called, if the error is a known one.
+func why(message string) string {
+	r, _ := interpret.Message(interpret.APIServer, message)
+	return r.Why()
 }
 
-// x509Error is the part of an error's text that says what is wrong with a
-// certificate.
-func x509Error(message string) string {
-	for _, start := range []string{"x509: ", "tls: "} {
-		if _, rest, ok := strings.Cut(message, start); ok {
-			return rest
-		}
-	}
-	return message
+// certificateRejected reports whether a call failed on the webhook's serving certificate.
+func certificateRejected(message string) bool {
+	class, _ := interpret.Classify(message, lastwords.CertExpired, lastwords.CertRefused)
+	return class != ""
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/metrics"
 	"github.com/ktriage/ktriage/collectors/webhooks"
+	"github.com/ktriage/ktriage/internal/interpret"
 )
 
 //go:embed slow.md
@@ -139,7 +140,7 @@ func latency(p *checks.Pass, calls calls, h hook) (s checks.Status, words string
 		return checks.Warning, fmt.Sprintf("webhook timing out: %.0f of %s failed after more than %s %s (timeout %s)", timedOut, checks.Count(n, "call"), checks.Seconds(edge), calls.span(), checks.Seconds(h.Wait.Seconds())), false
 	}
 	if r, ok := refusedBy(p, h); ok {
-		if class, _ := why(r.Message); class == "timeout" && tr.Calls.Window.Count == 0 {
+		if class, _ := interpret.Classify(r.Message, "unreachable", "timeout"); class == "timeout" && tr.Calls.Window.Count == 0 {
 			return checks.Warning, fmt.Sprintf("timed out after %s on pod creation for %s; %s missing for up to %s",
 				checks.Seconds(h.Wait.Seconds()), checks.Count(r.Objects, "ReplicaSet"), areMissing(r.Missing), checks.Span(r.Oldest)), false
 		}

@@ -3,7 +3,6 @@ package controllers
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -14,7 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/lazyregexp"
+	"github.com/ktriage/ktriage/internal/interpret"
 )
 
 // A Refuser is who keeps a controller from creating pods.
@@ -185,38 +184,15 @@ func (r *refusals) deployment(o *appsv1.Deployment) {
 	}
 }
 
-// classes tell who refused by what the API server answered, in the order in
-// which they are looked for. The texts are of Kubernetes' own admission
-// plugins and have not changed since 1.14; a webhook's own text may hold any of
-// them, so those of webhooks come first. The first group is the name.
-var classes = []struct {
-	by   Refuser
-	text func() *regexp.Regexp
-}{
-	{ByWebhookCall, lazyregexp.New(`failed calling webhook "([^"]+)"`)},
-	{ByWebhook, lazyregexp.New(`admission webhook "([^"]+)" denied the request`)},
-	{ByPolicy, lazyregexp.New(`ValidatingAdmissionPolicy '([^']+)'`)},
-	{ByQuota, lazyregexp.New(`exceeded quota: ([^,\s]+),`)},
-	{ByQuota, lazyregexp.New(`failed quota: ([^:\s]+):`)},
-	{ByPodSecurity, lazyregexp.New(`violates PodSecurity "([^"]+)"`)},
-	{ByPodSecurity, lazyregexp.New(`unable to validate against any (?:pod security policy|security context constraint)()`)},
-	{ByServiceAccount, lazyregexp.New(`(?:error looking up service account|serviceaccount) "?([^\s":]+)"?(?:: serviceaccount|[^\n]* not found)`)},
-	{ByLimitRange, lazyregexp.New(`(?:maximum|minimum) [a-z0-9./-]+ usage per (?:Container|Pod)()`)},
-	{ByLimitRange, lazyregexp.New(`max limit to request ratio per (?:Container|Pod)()`)},
-	{ByPriorityClass, lazyregexp.New(`no PriorityClass with name (\S+) was found`)},
-	{ByRuntimeClass, lazyregexp.New(`RuntimeClass(?:\.node\.k8s\.io)? "([^"]+)" not found`)},
-	{ByInvalid, lazyregexp.New(`Pod "[^"]*" is invalid: ()`)},
-	{ByPermission, lazyregexp.New(`cannot create resource "pods"()`)},
-}
-
-// Classify tells from a message who refused, and under which name it goes.
+// Classify tells from a message who refused, and under which name it goes. Each
+// Refuser is a class of the error catalogue. A webhook's own text may quote any
+// other, so webhooks come first.
 func Classify(message string) (Refuser, string) {
-	for _, c := range classes {
-		if m := c.text().FindStringSubmatch(message); m != nil {
-			return c.by, m[1]
-		}
-	}
-	return ByOther, ""
+	by, e := interpret.Classify(message, ByWebhookCall, ByWebhook, ByPolicy, ByQuota, ByPodSecurity, ByServiceAccount,
+		ByLimitRange, ByPriorityClass, ByRuntimeClass, ByInvalid, ByPermission)
+	what := e["what"] // "service account shop/web"
+	name := cmp.Or(e["webhook"], e["policy"], e["quota"], e["level"], what[strings.LastIndex(what, " ")+1:])
+	return cmp.Or(by, ByOther), strings.Trim(name, `"`)
 }
 
 // Refusal says in words what r, of that name, does to pods; nothing, where only

@@ -27,6 +27,11 @@ func TestWhoRefuses(t *testing.T) {
 		{`pods "web-1" is forbidden: maximum cpu usage per Container is 1, but limit is 2`, ByLimitRange, ""},
 		{`pods is forbidden: User "system:serviceaccount:kube-system:replicaset-controller" cannot create resource "pods" in API group "" in the namespace "shop"`, ByPermission, ""},
 		{`pods "web-1" is forbidden: ValidatingAdmissionPolicy 'demo' with binding 'b' denied request: no`, ByPolicy, "demo"},
+		{`pods "web-1" is forbidden: no PriorityClass with name high was found`, ByPriorityClass, "high"},
+		{`pods "web-1" is forbidden: pod rejected: RuntimeClass "gvisor" not found`, ByRuntimeClass, "gvisor"},
+		{`pods "web-1" is forbidden: cpu max limit to request ratio per Container is 2, but provided ratio is 4.000000`, ByLimitRange, ""},
+		{`Pod "web-1" is invalid: spec.containers[0].image: Required value`, ByInvalid, ""},
+		{`services is forbidden: User "a" cannot create resource "services" in API group ""`, ByOther, ""},
 		{`etcdserver: request timed out`, ByOther, ""},
 	} {
 		if by, name := Classify(c.message); by != c.by || name != c.name {

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/ktriage/ktriage/internal/interpret"
 	"github.com/ktriage/ktriage/internal/lazyregexp"
 )
 
@@ -66,8 +67,6 @@ var (
 	killLine = lazyregexp.New(`^(Memory cgroup out of memory|Out of memory): Kill(?:ed)? process (\d+) \((.{0,64}?)\)`)
 	// oom-kill:constraint=CONSTRAINT_MEMCG,nodemask=(null),…,oom_memcg=/a,task_memcg=/a/b,task=etcd,pid=1,uid=0
 	oomLine = lazyregexp.New(`^oom-kill:constraint=(\w+),.*?(?:,oom_memcg=([^,]*))?(?:,task_memcg=([^,]*))?,task=(.{0,64}?),pid=(\d+),uid=`)
-	badDisk = lazyregexp.New(`(?i)I/O error|EXT4-fs error|XFS .*(corruption|shut ?down)|remounting filesystem read-only|critical medium error`)
-	damage  = lazyregexp.New(`(?i)EXT4-fs|XFS |read-only|medium error|abort`)
 )
 
 const maxDiskLines = 5
@@ -90,12 +89,12 @@ func (k *Kernel) Line(at time.Time, text string) {
 		k.Kills = append(k.Kills, Kill{At: at, PID: pid, Name: m[3], Machine: m[1] == "Out of memory"})
 		return
 	}
-	if badDisk().MatchString(text) {
+	if class, _ := interpret.Classify(text, "damage", "disk"); class != "" {
 		k.Disk = append(k.Disk, text[:min(len(text), 200)])
 		if len(k.Disk) > maxDiskLines {
 			k.Disk = k.Disk[1:]
 		}
-		k.Damaged = k.Damaged || damage().MatchString(text)
+		k.Damaged = k.Damaged || class == "damage"
 		switch n := len(k.DiskErrors); {
 		case at.IsZero():
 		case n > 0 && at.Sub(k.DiskErrors[n-1].Last) < time.Minute:

@@ -2,7 +2,6 @@ package lastwords
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -49,8 +48,8 @@ func (t Tail) Of(component string) Tail {
 // About returns the last error that the log has of something, by its name.
 func (t Tail) About(name string) string {
 	for _, l := range slices.Backward(t.Lines) {
-		if strings.HasPrefix(l, "E") && klogHead().MatchString(l) && strings.Contains(l, name) {
-			return cut(strings.TrimSpace(klogHead().ReplaceAllString(l, "")), maxQuoted)
+		if x := logline.Parse(l); x.Format == logline.Klog && x.Level == logline.Error && strings.Contains(l, name) {
+			return cut(x.Message(), maxQuoted)
 		}
 	}
 	return ""
@@ -62,7 +61,7 @@ func (t Tail) Died() string {
 	by := ""
 	for _, l := range slices.Backward(t.Lines) {
 		if isFatal(l) {
-			return cut(strings.TrimSpace(klogHead().ReplaceAllString(l, "")), maxQuoted)
+			return cut(logline.Parse(l).Message(), maxQuoted)
 		}
 		if by == "" && strings.Contains(l, ".service: Main process exited") {
 			by = plain(l)
@@ -94,24 +93,11 @@ var causes = []Cause{
 	BadFlag, PortTaken, NoSpace, DataDamaged, FileMissing, CertExpired, CertRefused, CannotSetUp, NoMemory, EtcdAway, APIAway,
 }
 
-// byCause returns the last line that reports each cause.
-func (t Tail) byCause() map[Cause]string {
-	out := map[Cause]string{}
-	var s interpret.Scanner
-	for _, text := range t.Lines {
-		for _, class := range s.Classes(text) {
-			out[Cause(class)] = text
-		}
-	}
-	return out
-}
-
 // Why returns the most specific cause that the last lines report, and its line.
 func (t Tail) Why() (Cause, string) {
-	lines := t.byCause()
 	for _, c := range causes {
-		if line, ok := lines[c]; ok {
-			return c, plain(line)
+		if line, ok := t.Says(c); ok {
+			return c, line
 		}
 	}
 	return "", ""
@@ -138,47 +124,27 @@ func (t Tail) End() (Cause, string) {
 
 // Says reports whether one of the last lines tells of the cause, and gives it.
 func (t Tail) Says(want Cause) (string, bool) {
-	line, ok := t.byCause()[want]
-	return plain(line), ok
+	for _, line := range slices.Backward(t.Lines) {
+		if slices.Contains(new(interpret.Scanner).Classes(line), string(want)) {
+			return plain(line), true
+		}
+	}
+	return "", false
 }
 
 const maxQuoted = 220
 
-var klogHead = lazyregexp.New(`^[IWEF]\d{4} \d\d:\d\d:\d\d\.\d+\s+\d+ [^\]]*\] `)
-
 // grpcError is what a client of etcd met, within what it says around it.
-var grpcError = lazyregexp.New(`desc = \\*"(.*?)\\*"`)
+var grpcError = lazyregexp.New(`desc = "(.+?)"`)
 
-// zapMsg and zapError read a line of etcd's, whose end, a trace, may be cut off.
-var (
-	zapMsg   = lazyregexp.New(`^\{"level":.*?"msg":"((?:[^"\\]|\\.)+)"(.*)`)
-	zapError = lazyregexp.New(`"error":"((?:[^"\\]|\\.)+)"`)
-)
-
-// logrusMsg reads a line of k3s's own, or of one like it.
-var logrusMsg = lazyregexp.New(`^time="[^"]*" level=\w+ msg=("(?:[^"\\]|\\.)*")`)
-
-// plain is a line without its header and what stands around an error, cut.
+// plain is a line's message and error, without its header and other fields, cut.
 func plain(s string) string {
-	s = strings.TrimSpace(klogHead().ReplaceAllString(s, ""))
-	if m := logrusMsg().FindStringSubmatch(s); m != nil {
-		if text, err := strconv.Unquote(m[1]); err == nil {
-			s = text
-		}
-	}
-	if m := zapMsg().FindStringSubmatch(s); m != nil {
-		s = m[1]
-		if e := zapError().FindStringSubmatch(m[2]); e != nil {
-			s += ": " + e[1]
-		}
-	}
-	if m := grpcError().FindStringSubmatch(s); m != nil && m[1] != "" {
+	l := logline.Parse(s)
+	s = interpret.Sentence(&l)
+	if m := grpcError().FindStringSubmatch(s); m != nil {
 		s = m[1]
 	}
-	if s = redact.Text(s); len(s) > maxQuoted {
-		s = strings.ToValidUTF8(s[:maxQuoted], "") + "…"
-	}
-	return s
+	return cut(s, maxQuoted)
 }
 
 // lastLines is how many lines of a log are kept: what a component says before

@@ -31,7 +31,7 @@ func TestTheLastWordsAreFreedOfWhatStandsAround(t *testing.T) {
 		`{"level":"warn","ts":"2026-12-17T14:45:24.235973Z","logger":"etcd-client","caller":"v3@v3.7.3/retry_interceptor.go:68","msg":"retrying of unary invoker failed","target":"etcd-endpoints://0x3a/127.0.0.1:2379","error":"rpc error: code = DeadlineExceeded desc = latest balancer error: last connection error: connection error: desc = \"transport: Error while dialing: dial tcp 127.0.0.1:2379: connect: connection refused\""}`: `transport: Error while dialing: dial tcp 127.0.0.1:2379: connect: connection refused`,
 		`{"level":"fatal","ts":"2026-12-17T14:45:24Z","caller":"backend/batch_tx.go:1","msg":"failed to commit tx","error":"no space left on device"}`: `failed to commit tx: no space left on device`,
 		`{"level":"fatal"`: `{"level":"fatal"`,
-		`E1217 14:45:24.235973 1 run.go:72] "command failed" err="x"`: `"command failed" err="x"`,
+		`E1217 14:45:24.235973 1 run.go:72] "command failed" err="x"`: `command failed: x`,
 	} {
 		if got := plain(line); got != want {
 			t.Errorf("got %s, want %s", got, want)
@@ -49,7 +49,7 @@ func TestEnd(t *testing.T) {
 	}{
 		{"a flag", []string{"Error: unknown flag: --insecure-port"}, BadFlag, "Error: unknown flag: --insecure-port"},
 		{"the way to etcd, after other trouble", []string{"E0102 03:00:00.000000       1 a.go:1] open /x/y: no such file or directory", away, `E0102 03:00:00.000000       1 run.go:72] "command failed" err="problem initializing API group: context deadline exceeded"`},
-			"", `"command failed" err="problem initializing API group: context deadline exceeded"`},
+			"", `command failed: problem initializing API group: context deadline exceeded`},
 		{"etcd's data", []string{`{"level":"panic","ts":"2026-01-02T03:04:05Z","msg":"failed to recover v3 backend from snapshot","error":"failed to find database snapshot file"}`, "panic: failed to recover v3 backend from snapshot"},
 			DataDamaged, "panic: failed to recover v3 backend from snapshot"},
 		{"a lost lease", []string{"E0102 03:00:00.000000       1 a.go:1] open /x/y: no such file or directory", "a", "b", "c", "d", `E0102 03:00:00.000000       1 controllermanager.go:1] "Leaderelection lost"`}, "", ""},

@@ -2,9 +2,9 @@ package leases
 
 import (
 	"errors"
-	"strings"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/interpret"
 )
 
 // A Refusal is how the API server refuses a component.
@@ -22,15 +22,18 @@ const (
 // API server whether whoever wants metrics may have them, and answers 500 with
 // that reply when it gets no yes or no.
 func RefusalOf(err error) Refusal {
+	class, _ := interpret.Classify(authError(err), "forbidden", "unauthorized")
+	return map[string]Refusal{"unauthorized": Unknown, "forbidden": Forbidden}[class]
+}
+
+// UnreachedAPIServer returns the address at which a component could not put that question, or "".
+func UnreachedAPIServer(err error) string { return interpret.Peer(authError(err)) }
+
+// authError returns the error with which a component itself answered a scrape.
+func authError(err error) string {
 	var gap *collectors.Gap
-	if !errors.As(err, &gap) || gap.Reason != collectors.ServerError {
-		return None
+	if !errors.As(err, &gap) || gap.Reason != collectors.ServerError || gap.Hop != "" || gap.Scheme() == "kube" {
+		return ""
 	}
-	switch {
-	case strings.Contains(gap.Message, `"/metrics": Unauthorized`):
-		return Unknown
-	case strings.Contains(gap.Message, "reviews.auth") && strings.Contains(gap.Message, `is forbidden: User "system:kube-`):
-		return Forbidden
-	}
-	return None
+	return gap.Message
 }

@@ -12,6 +12,7 @@ func TestRefusalOf(t *testing.T) {
 		want Refusal
 	}{
 		{nil, None},
+		{&collectors.Gap{Reason: collectors.ServerError, Hop: collectors.HopKubelet, Message: `error dialing backend: Unauthorized`}, None},
 		{&collectors.Gap{Reason: collectors.Unreachable, Message: `"/metrics": Unauthorized`}, None},
 		{&collectors.Gap{Reason: collectors.ServerError, Message: `panic`}, None},
 		{&collectors.Gap{Reason: collectors.Forbidden, Message: `User "system:serviceaccount:monitor:ktriage" cannot get path "/metrics"`}, None},

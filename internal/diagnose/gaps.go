@@ -2,7 +2,6 @@ package diagnose
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
@@ -88,9 +87,8 @@ func (r failedRequest) viaAPIServer() bool {
 
 // authorizedThere matches scrapes of a component whose own API server is down.
 func (r failedRequest) authorizedThere() bool {
-	quoted := func(address string) bool { return strings.Contains(r.Message, "https://"+address+"/apis/auth") }
 	return r.cause.includes(c.APIServer) && r.effect.includes(elected...) &&
-		(slices.ContainsFunc(r.cause.Values(c.Address), quoted) ||
+		(slices.Contains(r.cause.Values(c.Address), leases.UnreachedAPIServer(r.Gap)) ||
 			r.is(collectors.Timeout) && r.Path() == "/metrics" && r.cause.node != "" && r.cause.node == r.effect.node)
 }
 
@@ -98,7 +96,7 @@ func (r failedRequest) cannotAuthorize() bool {
 	if slices.Contains(denied, r.cause.Kind) {
 		return r.sameProgram() && leases.RefusalOf(r.Gap) != leases.None
 	}
-	return r.sameProgram() && r.is(collectors.ServerError) && strings.Contains(r.Message, "/apis/auth")
+	return r.sameProgram() && leases.UnreachedAPIServer(r.Gap) != ""
 }
 
 func (r failedRequest) timedOut() bool {

@@ -45,8 +45,8 @@ var (
 		`&errors\.errorString\{.*\}: |\(combined from similar events\): |\b(?:Get|Post|Put|Patch|Delete|Head) "?https?://\S+: |\S+\.go:\d+: `)
 )
 
-// sentence returns a line's message and error as one chain, without other fields.
-func sentence(l *logline.Line) string {
+// Sentence returns a line's message and error as one chain, without other fields.
+func Sentence(l *logline.Line) string {
 	var parts []string
 	if strings.HasPrefix(l.Text, "{") {
 		for _, m := range jsonField().FindAllStringSubmatch(l.Text, 3) {
@@ -78,7 +78,7 @@ func Chain(s string) []string {
 // quote returns the innermost links that fit a headline. It never drops the link
 // in which matched starts.
 func quote(l *logline.Line, matched string) string {
-	links := Chain(sentence(l))
+	links := Chain(Sentence(l))
 	start, _, _ := strings.Cut(strings.TrimLeft(matched, `: "`), ": ")
 	size := len(strings.Join(links, ": "))
 	for len(links) > 1 && size > maxQuote && (start == "" || !strings.Contains(links[0], start)) {
@@ -107,6 +107,9 @@ var peerPatterns = []*pattern{
 	{source: `(dial (tcp[46]?|udp|unix)|connection to the server) (?<peer>[^ "]*[./:][^ "]*\w)`},
 	{source: `(get|post|put|patch|delete|head) "?https?://([^/ "]*@)?(?<peer>[^/ "?]*\w)`},
 }
+
+// Peer returns the address that a failed connection was made to, or "".
+func Peer(message string) string { return addPeer(message, nil)["peer"] }
 
 // addPeer adds the address that a failed connection was made to.
 func addPeer(raw string, entities map[string]string) map[string]string {

@@ -127,6 +127,10 @@ func (e *Entry) set(key, value string) (err error) {
 		e.Condition = condition.Kind(value)
 	case "class":
 		e.Class = value
+	case "as":
+		for _, p := range e.match {
+			p.class = cmp.Or(p.class, value)
+		}
 	case "source":
 		e.Source = value
 	case "yes":

@@ -67,17 +67,3 @@ func best(by Emitter, lines []string, counts func(m Match, fromEnd int) bool) (r
 	}
 	return r, ok
 }
-
-// Classes returns the exit classes of all entries that match a line, unless it is benign.
-func (s *Scanner) Classes(text string) (classes []string) {
-	s.match("", text)
-	for _, m := range s.matches {
-		if m.Entry.Kind == Benign {
-			return nil
-		}
-		if m.Entry.Class != "" {
-			classes = append(classes, m.Entry.Class)
-		}
-	}
-	return classes
-}

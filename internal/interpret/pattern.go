@@ -13,6 +13,7 @@ import (
 // That is several times faster than (?i), which disables prefix search.
 type pattern struct {
 	source string
+	class  string // in place of its entry's
 
 	once    sync.Once
 	re      *regexp.Regexp

@@ -36,6 +36,15 @@ func (m Match) Describe(l *logline.Line) Result {
 	return r
 }
 
+// Why names the innermost error in a few words, or returns "" if the message wraps no known one.
+func (r Result) Why() string {
+	if r.Error == nil {
+		return ""
+	}
+	why, _, _ := strings.Cut(render(r.Error.say, r.Entities), ": ")
+	return why
+}
+
 // Headline returns the diagnosis followed by the quoted error.
 func (r Result) Headline() string {
 	if r.Quote == "" {

@@ -1,6 +1,7 @@
 package interpret
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 
@@ -49,6 +50,7 @@ type Match struct {
 	Fatal     bool // the process exited with this message
 
 	matched string // the text that identified the cause
+	class   string
 }
 
 // Rank orders matches: causes before failed operations, and those before symptoms.
@@ -141,9 +143,10 @@ func (s *Scanner) match(by Emitter, raw string) {
 		case t.clears:
 			s.cleared = append(s.cleared, Match{Entry: e, Entities: t.pattern.capture(text, at, nil)})
 		case last >= 0 && s.matches[last].Entry == e:
+			s.matches[last].class = cmp.Or(s.matches[last].class, t.pattern.class)
 			s.matches[last].Entities = t.pattern.capture(text, at, s.matches[last].Entities)
 		case !slices.ContainsFunc(e.not, found) && !slices.ContainsFunc(e.with, missing):
-			m := Match{Entry: e, Entities: t.pattern.capture(text, at, nil), matched: text[at[0]:at[1]]}
+			m := Match{Entry: e, Entities: t.pattern.capture(text, at, nil), matched: text[at[0]:at[1]], class: cmp.Or(t.pattern.class, e.Class)}
 			m.findEntities(text, lower)
 			s.matches = append(s.matches, m)
 		}

@@ -1,0 +1,30 @@
+package interpret
+
+// Classes returns the exit classes of all entries that match a line, unless it is benign.
+func (s *Scanner) Classes(text string) (classes []string) {
+	s.match("", text)
+	for _, m := range s.matches {
+		if m.Entry.Kind == Benign {
+			return nil
+		}
+		if m.Entry.Class != "" {
+			classes = append(classes, m.Entry.Class)
+		}
+	}
+	return classes
+}
+
+// Classify returns the first of some classes that an error message has, with the
+// entities that it names for that class. It returns "" if it has none of them.
+func Classify[T ~string](message string, classes ...T) (T, map[string]string) {
+	var s Scanner
+	s.match("", message)
+	for _, class := range classes {
+		for _, m := range s.matches {
+			if m.class == string(class) {
+				return class, m.Entities
+			}
+		}
+	}
+	return "", nil
+}
