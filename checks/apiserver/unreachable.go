@@ -89,10 +89,13 @@ func judgeInstance(p *checks.Pass, a apiserver.Attempt, all []apiserver.Attempt,
 	case a.Outcome.Reached():
 		p.OK(t, "responds at %s%s", a.Instance.Address(), after(a.Took)).Number("took", a.Took)
 	case a.Outcome.Down():
-		p.Judge(t, status, "unreachable at %s: %s; %s", a.Instance.Address(), a.Outcome, others).
+		v := p.Judge(t, status, "unreachable at %s: %s; %s", a.Instance.Address(), a.Outcome, others).
 			Saw(apiserver.Attempts, "attempt", a.Detail, "an answer", "").Mark("outcome="+a.Outcome.String()).
 			Blames(blamed[a.Outcome]).
 			With(condition.Address, a.Instance.Address())
+		if a.Outcome == apiserver.Refused {
+			v.Flag(condition.Refused)
+		}
 	case a.Outcome == apiserver.NoWay && neighbours(a, all) != "":
 		listed := ""
 		if a.Instance.Listed {

@@ -36,6 +36,7 @@ const (
 	Taint        Key = "taint"        // the key of a taint that pods do not tolerate
 	Follows      Key = "follows"      // the check that found the inner error of the same message
 	Log          Key = "read"         // the process or file whose log has the message
+	Label        Key = "label"        // a topology label that sets the nodes apart from healthy ones: "KEY=VALUE"
 	ExitCode     Key = "exitcode"     // of the last run of a process
 )
 
@@ -47,6 +48,7 @@ const (
 	Leader     Flag = "leader"      // the etcd member is the leader
 	WritePath  Flag = "write-path"  // every write depends on it
 	Hangs      Flag = "hangs"       // clients wait for it; they are not refused
+	Refused    Flag = "refused"     // its host refuses connections to it, so the host is up
 	Silent     Flag = "silent"      // the process or kubelet does not respond at all
 	CrashLoop  Flag = "loop"        // the process exits soon after each start
 	Most       Flag = "most"        // it concerns most nodes, or most requests
@@ -57,6 +59,7 @@ const (
 	Ceased     Flag = "ceased"      // the message recurred steadily, and then stopped
 	Split      Flag = "split"       // the etcd members form more than one cluster
 	Previous   Flag = "previous"    // the message is from before the last restart
+	Failure    Flag = "failure"     // something failed with it, although the condition can hold without harm
 	Inferred   Flag = "inferred"    // deduced and not measured: at best a likely cause
 	InGrace    Flag = "in-grace"    // present, but it may still clear by itself
 )
@@ -78,12 +81,16 @@ const (
 	Lost    Quantity = "lost"    // seconds between the loss of a member and the start of the window
 	Missing Quantity = "missing" // pods or leases that are missing
 	Objects Quantity = "objects" // objects that the finding covers
-	Rank    Quantity = "rank"    // how specific a message is: see CauseRank
+	Rank    Quantity = "rank"    // orders the messages of one Precision
 	Pods    Quantity = "pods"    // pods that the finding covers
 )
 
-// CauseRank is the Rank from which a message names a cause.
+// CauseRank is the Rank from which a message used to name a cause.
+//
+// Deprecated: compare [Observation.Says] with [Suggests] or [NamesCause].
 const CauseRank = 65
 
-// ReasonRank is the Rank from which a message says why an operation failed.
+// ReasonRank is the Rank from which a message used to say why an operation failed.
+//
+// Deprecated: compare [Observation.Says] with [GivesReason].
 const ReasonRank = 56

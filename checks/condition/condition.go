@@ -21,12 +21,25 @@ type Observation struct {
 	// Blames is the cause that the evidence itself names, such as the innermost
 	// error of a chain or the last log line of a process that exited.
 	Blames Kind
+	// Says is how much the message that is the evidence says. It is zero for a measurement.
+	Says Precision
 	// Logged is set if the evidence is a message about the past, such as a log
 	// line or an event, and not the present state.
 	Logged bool
 	// Topic is the component that a message is about, where its target is the process that wrote it.
 	Topic collectors.Component
 }
+
+// A Precision is how much a message says about the cause of a failure.
+type Precision int
+
+// The precisions, from the least to the most.
+const (
+	Restates    Precision = iota + 1 // only that something failed
+	GivesReason                      // why one operation failed, with an error that programs often survive
+	Suggests                         // which part is at fault, or several causes to choose from
+	NamesCause                       // the one thing to fix
+)
 
 // State says whether a condition holds.
 type State int

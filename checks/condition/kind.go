@@ -11,12 +11,13 @@ const (
 
 // A node's hardware and operating system.
 const (
-	DiskSlow          Kind = "disk-slow"    // measured at the device or by a benchmark
-	DiskFailing       Kind = "disk-failing" // I/O errors, or a read-only file system
-	DiskFull          Kind = "disk-full"    // no space or no inodes left
-	DiskRemote        Kind = "disk-remote"  // a network file system
-	IOWait            Kind = "io-wait"      // tasks stall on I/O
-	CPUStarved        Kind = "cpu-starved"  // saturated, throttled or stolen
+	DiskSlow          Kind = "disk-slow"     // measured at the device or by a benchmark
+	DiskFailing       Kind = "disk-failing"  // I/O errors, or a read-only file system
+	DiskFull          Kind = "disk-full"     // no space or no inodes left
+	DiskRemote        Kind = "disk-remote"   // a network file system
+	IOWait            Kind = "io-wait"       // tasks stall on I/O
+	CPUStarved        Kind = "cpu-starved"   // saturated or stolen
+	CPUThrottled      Kind = "cpu-throttled" // held back by its own CPU limit
 	MemoryLow         Kind = "memory-low"
 	LimitReached      Kind = "limit-reached" // file descriptors, inotify, PIDs or conntrack
 	ClockSkew         Kind = "clock-skew"

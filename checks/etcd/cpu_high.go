@@ -3,10 +3,14 @@ package etcd
 import (
 	"cmp"
 	_ "embed"
+	"slices"
 	"strconv"
+
+	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
@@ -22,7 +26,7 @@ var CPUHigh = &checks.Check{
 	Title:     "every etcd member has CPU headroom",
 	Doc:       cpuHighDoc,
 	Observes:  condition.CPUHigh,
-	Needs:     append([]collectors.Any{etcd.ProcessMetrics, cluster.Machines}, load...),
+	Needs:     append([]collectors.Any{etcd.ProcessMetrics, cluster.Machines, cluster.Instances}, load...),
 	Remedies: []checks.Remedy{
 		{
 			Title:   "count slow requests by key; ranges over a whole prefix cost the most",
@@ -43,12 +47,18 @@ const (
 	// Source: node-mixin, NodeCPUHighUsage, which has 90% of a node for 15
 	// minutes; here it is the one process.
 	cpuSource = "node-mixin NodeCPUHighUsage"
+	// kubeadm requests this many cores for etcd. A lower limit throttles it under any load.
+	leastCores = 0.1
+	// Work comes in bursts, so a quota can run out in some periods from this mean usage on (heuristic).
+	burstShare = 0.25
 )
 
 func cpuHigh(p *checks.Pass) {
 	for m, x := range checks.Each(p, etcd.ProcessMetrics) {
 		used, of, ok := processors(p, m)
 		switch {
+		case reportLimit(p, m, used, x.CPU.Watched):
+			continue
 		case !x.CPU.Watched:
 			p.Unknown(m, collectors.Gapf(collectors.NotAsked, "current CPU usage unknown: %s", x.CPU.Why))
 			continue
@@ -70,6 +80,39 @@ func cpuHigh(p *checks.Pass) {
 			loaded(p, v, m)
 		}
 	}
+}
+
+// reportLimit reports the CPU limit of a member's pod, unless it has none or stays well below it.
+func reportLimit(p *checks.Pass, m collectors.Target, used float64, measured bool) bool {
+	pods, _ := checks.One(p, cluster.Instances)
+	i := slices.IndexFunc(pods, func(x cluster.Instance) bool { return x.Role == cluster.RoleEtcd && x.Node == m.Node })
+	if i < 0 {
+		return false
+	}
+	quantity, err := resource.ParseQuantity(pods[i].CPULimit)
+	limit := quantity.AsApproximateFloat64()
+	if err != nil || limit <= 0 {
+		return false
+	}
+	var v *checks.Verdict
+	switch {
+	case measured && used >= fullShare*limit:
+		v = p.Warn(m, "etcd is throttled by its CPU limit of %s: it uses %s of it", pods[i].CPULimit, checks.Percent(used/limit))
+	case limit < leastCores:
+		v = p.Warn(m, "etcd has a CPU limit of %s, below the 100m that kubeadm requests for it", pods[i].CPULimit).
+			Flag(condition.Inferred)
+	case measured && used >= burstShare*limit:
+		v = p.Info(m, "etcd uses %s of its CPU limit of %s, so bursts may be throttled", checks.Percent(used/limit), pods[i].CPULimit).
+			Flag(condition.Inferred)
+	default:
+		return false
+	}
+	v.Observes(condition.CPUThrottled).Saw(cluster.Instances, "CPU limit", pods[i].CPULimit, "none", "kubeadm's own manifests").
+		OnlyRemedy(checks.Remedy{
+			Title: "on {node}, remove resources.limits.cpu", Command: "vi {etc manifests/etcd.yaml}",
+			Risk: checks.Disruptive, Effect: effect.EditManifest,
+		})
+	return true
 }
 
 // processors is how many a member uses, of how many.

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/assess"
+	"github.com/ktriage/ktriage/internal/interpret"
 )
 
 //go:embed component_down.md
@@ -90,7 +91,10 @@ func reportRunning(p *checks.Pass, n host.Node, r host.Role) {
 	}
 	ends, _ := checks.One(p, host.Ends)
 	tail, _ := ends.Of(r)
-	why := reason.Exit(r, tail.Lines)
+	var why reason.Reason
+	if tail.Last.IsZero() || tail.Last.Sub(last.Finished) <= interpret.ExitWindow { // or else the log is of a later run
+		why = reason.Exit(r, fmt.Sprint(last.Exit), tail.Lines)
+	}
 	v := why.Explain(p.Warn(t, "%s has restarted %s (%s)%s", r, checks.Times(last.Attempt+1), exited(p, last), why.Suffix())).
 		Saw(host.Containers, "attempt", fmt.Sprint(last.Attempt+1), "", "the kubelet resets its back-off after 10m").
 		Observes(condition.ProcessRestarting).With(condition.Role, string(r)).

@@ -73,7 +73,7 @@ func reportUnhealthy(p *checks.Pass, n host.Node, e host.Endpoint) {
 	if len(n.Of(r)) > 0 && (r != host.Etcd || e.Refused) && !r.Whole() {
 		ends, _ := checks.One(p, host.Ends)
 		tail, _ := ends.Of(r)
-		why = reason.Exit(r, tail.Lines)
+		why = reason.Stuck(r, tail.Lines)
 	}
 	v := p.Critical(t, "%s health check %s failed (%s)%s", r, e.URL, response(e), why.Suffix()).
 		Saw(host.Health, "answer", response(e), "200", "").Mark(roleMarks(n, r)...).With(urlKey, e.URL)

@@ -20,7 +20,7 @@ var CPUThrottled = &checks.Check{
 	Component: collectors.Host,
 	Title:     "no control-plane component is CPU-throttled",
 	Doc:       cpuThrottledDoc,
-	Observes:  condition.CPUStarved,
+	Observes:  condition.CPUThrottled,
 	Needs:     []collectors.Any{host.Nodes, host.Loads},
 	Remedies: []checks.Remedy{
 		{Title: "show its cgroup", Command: `cat /proc/{pid {name}}/cgroup`, Risk: checks.ReadOnly},

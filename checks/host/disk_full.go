@@ -67,9 +67,12 @@ func diskFull(p *checks.Pass) {
 		case left < warn && d.Free < spacePlenty:
 			s = checks.Warning
 		}
-		p.Judge(t, s, "%s (%s, %s) has %s of %s free (%s)%s",
+		v := p.Judge(t, s, "%s (%s, %s) has %s of %s free (%s)%s",
 			d.Mount, d.What, d.Type, checks.Bytes(int64(d.Free)), checks.Bytes(int64(d.Size)), checks.Percent(left), short).
 			Saw(host.Storage, "free", checks.Percent(left), checks.Percent(limit), source).
 			Mark(f.marks...).With(fileKey, d.Mount).With(condition.Role, users(d)...)
+		if d.Free == 0 {
+			v.Flag(condition.Failure)
+		}
 	}
 }

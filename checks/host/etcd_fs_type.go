@@ -45,7 +45,7 @@ func etcdFSType(p *checks.Pass) {
 	case !ok:
 		noData(p, t, d)
 	case x.ReadOnly:
-		p.Critical(t, "etcd's data directory is on a read-only file system (%s)", x.Mount).
+		p.Critical(t, "etcd's data directory is on a read-only file system (%s)", x.Mount).Flag(condition.Failure).
 			Saw(host.Storage, "readOnly", "true", "false", "etcd writes its WAL on every change").
 			Observes(condition.DiskFailing)
 	case slices.Contains(networkFS, x.Type):

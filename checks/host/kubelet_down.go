@@ -55,7 +55,7 @@ func kubeletDown(p *checks.Pass) {
 		tail, has := ends.Of(host.Kubelet)
 		var why reason.Reason
 		if died := tail.Died(); died != "" { // the last errors of a kubelet that was stopped explain nothing
-			if why = reason.Exit(host.Kubelet, tail.Lines); !why.IsLocal() {
+			if why = reason.Exit(host.Kubelet, "", tail.Lines); !why.IsLocal() {
 				why = reason.Reason{Text: died}
 			}
 		}

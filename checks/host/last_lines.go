@@ -2,6 +2,7 @@ package host
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/ktriage/ktriage/checks/internal/reason"
@@ -15,7 +16,7 @@ import (
 func downReason(r host.Role, ends host.Tails, last host.Container) reason.Reason {
 	tail, _ := ends.Of(r)
 	kubelet, _ := ends.Of(host.Kubelet)
-	own, start := reason.Exit(r, tail.Lines), startError(r, kubelet)
+	own, start := reason.Exit(r, strconv.Itoa(int(last.Exit)), tail.Lines), startError(r, kubelet)
 	replaced := strings.Contains(start, "podUID=") && !strings.Contains(start, podUID(tail.Path))
 	switch {
 	case own.Text != "" && !replaced:

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/internal/interpret"
 	"github.com/ktriage/ktriage/internal/logline"
+	"github.com/ktriage/ktriage/internal/trait"
 )
 
 const (
@@ -91,6 +92,13 @@ var attributes = []struct {
 func observe(v *checks.Verdict, l *logs.Log, a assessment) {
 	kind, blames := a.result.Condition()
 	v.Observes(kind).Blames(blames).On(program(l, a), l.Node).Measure(condition.Rank, float64(a.result.Rank()))
+	if trait.Has(kind, trait.Rejects) {
+		v.With(condition.Resource, interpret.Resource(a.hit.Sample))
+	}
+	v.Observation.Says = a.result.Precision()
+	if failure(a.result.Match, a.hit) {
+		v.Flag(condition.Failure)
+	}
 	if s := lastEpisode(l, a.hit); !l.Excerpt {
 		v.During(s.First, s.Last)
 	}
@@ -117,6 +125,13 @@ func observe(v *checks.Verdict, l *logs.Log, a assessment) {
 	}
 }
 
+// failure reports whether a hit shows that something failed: it is a process's exit, an object's status, a command's
+// output or the error of a known operation, or it is dated and keeps coming.
+func failure(m interpret.Match, h logs.Hit) bool {
+	return h.Fatal || h.Object != "" || m.Operation != nil || m.Error != nil || m.Entry.Has(interpret.Critical) ||
+		interpret.Emitter(h.Emitter).Command() || h.Count >= minRepeated && h.Last.After(h.First)
+}
+
 // exitCause returns the check that best explains why a log's process exited, or "".
 func exitCause(l *logs.Log) (check string) {
 	best := 0
@@ -140,7 +155,7 @@ func program(l *logs.Log, a assessment) condition.Program {
 		by = c.Logs[0] // others only relay its errors
 	}
 	switch {
-	case collectors.Component(c.Component) == collectors.Pods:
+	case collectors.Component(c.Component) == collectors.Pods && names["process"] == "":
 		return condition.Workload
 	case by == interpret.Runtime:
 		return condition.Runtime

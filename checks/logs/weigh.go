@@ -59,7 +59,7 @@ func (a assessment) tier() int {
 	switch {
 	case a.status.Bad() && a.currency != ceased:
 		return 0
-	case a.suspect() && a.result.Rank() >= condition.ReasonRank:
+	case a.suspect() && a.result.Precision() >= condition.GivesReason:
 		return 1
 	case a.status.Bad():
 		return 2

@@ -102,6 +102,7 @@ func reportNotReady(p *checks.Pass, h nodes.Health, bad []nodes.Node, count int)
 			checks.List(names(bad), 3), bad[0].Name, readiness(bad[0], at, quiet)).
 			Saw(nodes.Conditions, "not ready", fmt.Sprint(count), "0", "").Number("nodes", float64(count))
 		readyGrace(h, bad[0], at).Apply(v)
+		onset(v, h, bad)
 		if !slices.ContainsFunc(bad, func(n nodes.Node) bool { return n.Message != bad[0].Message }) {
 			reason.Kubelet(bad[0].Message).Explain(v)
 		}
@@ -113,6 +114,7 @@ func reportNotReady(p *checks.Pass, h nodes.Health, bad []nodes.Node, count int)
 	for _, n := range bad {
 		v := p.Warn(target(n.Name), "%s", readiness(n, at, quiet)).With(condition.Node, n.Name)
 		readyGrace(h, n, at).Apply(v)
+		onset(v, h, []nodes.Node{n})
 		if n.Message != "" {
 			v.Saw(nodes.Conditions, "Ready", n.Message, "", "")
 		}

@@ -102,7 +102,7 @@ func reportStartError(p *checks.Pass, i cluster.Instance, all []cluster.Instance
 }
 
 func reportExit(p *checks.Pass, i cluster.Instance, all []cluster.Instance, tail lastwords.Tail) {
-	why := reason.Exit(i.Role, tail.Lines)
+	why := reason.Exit(i.Role, i.LastExitCode, tail.Lines)
 	if why.Kind == condition.FileMissing && path.IsAbs(why.Path) && len(i.MountPaths) > 0 &&
 		!mountpath.Covered(i.MountPaths, why.Path) {
 		why.Text += "; no volumeMount of the pod covers that path"

@@ -55,7 +55,7 @@ func crdNotEstablished(p *checks.Pass) {
 		t := definition(x.Name)
 		age := p.Now().Sub(x.Since)
 		if x.Conflict { // waiting does not resolve it
-			p.Warn(t, "not served because another CRD has one of its names: %s", x.Refused).
+			p.Warn(t, "not served because another CRD has one of its names: %s", x.Refused).Flag(condition.Failure).
 				Saw(webhooks.Defined, "condition", x.Refused, "NamesAccepted", "").Observes(condition.Hazard)
 			continue
 		}
@@ -63,7 +63,8 @@ func crdNotEstablished(p *checks.Pass) {
 		if age != assess.UnknownAge {
 			duration = " for " + checks.Span(age)
 		}
-		v := p.Warn(t, "not Established%s: %s", duration, x.Refused).Saw(webhooks.Defined, "condition", x.Refused, "Established", "")
+		v := p.Warn(t, "not Established%s: %s", duration, x.Refused).Flag(condition.Failure).
+			Saw(webhooks.Defined, "condition", x.Refused, "Established", "")
 		assess.Grace{Age: age, Undated: x.Undated, Wait: establishes}.Apply(v)
 	}
 	if bad == 0 {

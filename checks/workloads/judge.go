@@ -80,7 +80,7 @@ func held(p *checks.Pass, f *collectors.Fact[controllers.Loop], l controllers.Lo
 			Measure(condition.Objects, float64(h.Count)).Number("oldest", h.Oldest.Seconds()).
 			With(condition.Owner, l.Kind+" "+h.Example)
 		if stuck >= retried {
-			v.Flag(condition.Inferred) // the counter has no namespace
+			v.Flag(condition.Failure).Flag(condition.Inferred) // the counter has no namespace
 		}
 		if h.Missing > 0 {
 			v.Measure(condition.Missing, float64(h.Missing))

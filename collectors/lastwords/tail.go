@@ -103,10 +103,6 @@ func (t Tail) Why() (Cause, string) {
 	return "", ""
 }
 
-// closing is how many of the last lines are taken for the reason of an end, where no
-// line says that it is the end.
-const closing = 5
-
 // End tells why the process ended, by the line that it ended with; the cause is empty
 // if that is none of those known. Unlike Why it does not go by what was said before:
 // a process that runs on after an error did not end for it.
@@ -116,7 +112,7 @@ func (t Tail) End() (Cause, string) {
 		i--
 	}
 	if i < 0 {
-		return Tail{Lines: t.Lines[max(0, len(t.Lines)-closing):]}.Why()
+		return Tail{Lines: t.Lines[max(0, len(t.Lines)-1):]}.Why()
 	}
 	cause, _ := Tail{Lines: t.Lines[i : i+1]}.Why()
 	return cause, plain(t.Lines[i])

@@ -24,6 +24,7 @@ type Node struct {
 	ControlPlane bool
 	Condition    string // "Ready", "DiskPressure"
 	Message      string
+	Labels       []string // of its place in the topology: "KEY=VALUE"
 }
 
 // A Zone counts the nodes of one.
@@ -45,6 +46,7 @@ type Health struct {
 	Routeless int
 	Changed   []Node // ready ones, the latest to become so first; at most maxKept
 	Zones     map[string]Zone
+	Labels    map[string]int     // how many nodes have each label of the topology
 	Kubelets  map[string]Kubelet // by version
 	Workers   Workers
 }
@@ -74,7 +76,7 @@ var Conditions = &collectors.Fact[Health]{
 		return []collectors.Request{{Verb: collectors.List, URL: "kube:/api/v1/nodes"}}
 	},
 	Fold: func(*collectors.Snapshot, collectors.Target) collectors.Folder[Health] {
-		h := Health{Zones: map[string]Zone{}, Kubelets: map[string]Kubelet{}}
+		h := Health{Zones: map[string]Zone{}, Labels: map[string]int{}, Kubelets: map[string]Kubelet{}}
 		return collectors.Folder[Health]{
 			Add:  func(_ int, o objects.Object) { h.add(o.(*corev1.Node)) },
 			Done: func([]collectors.Answered) (Health, error) { return h, nil },
@@ -86,6 +88,12 @@ func (h *Health) add(o *corev1.Node) {
 	h.All++
 	if isAbridged(o) {
 		h.Abridged++
+	}
+	labels := topologyLabels(o)
+	for _, l := range labels {
+		if h.Labels[l] > 0 || len(h.Labels) < maxLabels {
+			h.Labels[l]++
+		}
 	}
 	zone := o.Labels[corev1.LabelTopologyZone]
 	z, known := h.Zones[zone]
@@ -101,6 +109,7 @@ func (h *Health) add(o *corev1.Node) {
 			h.Unrouted = keep(h.Unrouted, newNode(o, c))
 		case c.Type == corev1.NodeReady:
 			n := newNode(o, c)
+			n.Labels = labels
 			if n.Silent {
 				h.Silent++
 				z.Silent++
@@ -136,6 +145,24 @@ func (h *Health) add(o *corev1.Node) {
 	if known || len(h.Kubelets) < maxDistinct {
 		h.Kubelets[strings.Clone(v)] = k
 	}
+}
+
+// maxLabels bounds the distinct labels of the topology: a large cluster has a few hundred racks.
+const maxLabels = 1000
+
+// groupings are the last words of the label keys by which providers and operators group nodes.
+var groupings = []string{"zone", "region", "rack", "datacenter", "pool", "nodegroup", "instancegroup"}
+
+// topologyLabels lists the labels that put a node into a failure domain.
+func topologyLabels(o *corev1.Node) (out []string) {
+	for key, value := range o.Labels {
+		deprecated := strings.HasPrefix(key, "failure-domain.beta.") && o.Labels[corev1.LabelTopologyZone] != ""
+		if !deprecated && slices.ContainsFunc(groupings, func(g string) bool { return strings.HasSuffix(key, g) }) {
+			out = append(out, key+"="+value)
+		}
+	}
+	slices.Sort(out)
+	return out
 }
 
 // isAbridged reports whether the status is only an undated Ready condition, which no kubelet writes.

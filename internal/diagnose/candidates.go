@@ -29,14 +29,16 @@ const (
 	ProbeWebhooks              // admission configuration
 )
 
-// suspects are the causes worth proposing, the most common first. One without a
-// program is proposed for the program of the problem's root.
-var suspects = []struct {
+// A suspect is a cause worth proposing. One without a program is proposed for the program of the problem's root.
+type suspect struct {
 	kind        c.Kind
 	program     c.Program
 	probe       Probe
 	description string
-}{
+}
+
+// suspects lists them, the most common first.
+var suspects = []suspect{
 	{c.ConfigInvalid, "", ProbeLogs, "an invalid flag or configuration"},
 	{c.FatalError, "", ProbeLogs, "a crash"},
 	{c.OOMKilled, "", ProbeNode, "an OOM kill"},

@@ -1,6 +1,8 @@
 package diagnose
 
 import (
+	"slices"
+
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/trait"
 )
@@ -13,12 +15,12 @@ func (o *observation) cause() c.Kind {
 	return o.Kind
 }
 
-// class is that of the observation's cause, corrected by how specific its message is.
+// class is that of the observation's cause, corrected by how much its message says.
 func (o *observation) class() trait.Class {
-	switch rank := o.number(c.Rank); {
-	case rank == 0:
+	switch {
+	case !o.Logged || o.Says == 0:
 		return trait.ClassOf(o.cause())
-	case rank < c.CauseRank:
+	case o.Says < c.Suggests:
 		return min(trait.ClassOf(o.cause()), trait.Located)
 	}
 	return max(trait.ClassOf(o.cause()), trait.Located)
@@ -27,8 +29,11 @@ func (o *observation) class() trait.Class {
 // vaguer reports whether both are messages and o says less than the other.
 func (o *observation) vaguer(other *observation) bool {
 	rank := o.number(c.Rank)
-	if !o.includes(other.programs...) && other.number(c.Rank) < c.CauseRank {
+	if !o.includes(other.programs...) && other.Says < c.Suggests {
 		return false // a failing server says more than its client's complaint
+	}
+	if o.Says == c.Restates && other.Says == c.Restates && len(o.programs) > 0 && slices.Equal(o.programs, other.programs) {
+		return false // neither says why, so the model orders them
 	}
 	return rank > 0 && rank < other.number(c.Rank) && o.class() <= other.class()
 }

@@ -152,6 +152,11 @@ var (
 	staysDown = ifCause(func(p *prediction) bool {
 		return (p.kind != c.ProcessRestarting || p.has(c.CrashLoop)) && (p.kind != c.NodeNotReady || p.has(c.Silent))
 	})
+	// deadly keeps an error that a process logged and survived from explaining its exit.
+	deadly = ifCause(func(p *prediction) bool {
+		o := p.source
+		return !o.Logged || p.steps > 0 || !slices.Contains(ownErrors, p.kind) || o.Has(c.Fatal) || o.Status == checks.Critical
+	})
 	itself = clause{identity: true}
 	// intercepted limits the effect to the resources that a webhook matches.
 	intercepted = ifCause(func(p *prediction) bool {
@@ -176,8 +181,8 @@ var (
 		return len(p.source.Values(c.Intercepts)) == 0 || p.parent == c.ConversionFailing ||
 			!anyPrefix(e.Values(c.Verb), []string{"GET", "LIST", "WATCH"})
 	})
-	// alertOnly matches a TLS alert, which does not say what is wrong. x509 errors rank from 70.
-	alertOnly = ifEffect(func(_ *topology, _ *prediction, e *observation) bool { return e.Logged && e.number(c.Rank) < 70 })
+	// alertOnly matches a TLS alert, which does not say what is wrong.
+	alertOnly = ifEffect(func(_ *topology, _ *prediction, e *observation) bool { return e.Logged && e.Says < c.NamesCause })
 	// clusterWide excludes a single member that is cut off, or that has no vote.
 	clusterWide = ifEffect(func(_ *topology, _ *prediction, e *observation) bool {
 		return e.Logged || e.Status == checks.Critical || e.Kind == c.LeaderChanges
@@ -186,17 +191,19 @@ var (
 	lasting = ifEffect(func(_ *topology, p *prediction, e *observation) bool {
 		return e.Logged || p.source.Logged || p.source.Status == checks.Critical
 	})
-	// endsProcess keeps an error that a process survived from explaining a single restart.
-	endsProcess = ifEffect(func(_ *topology, p *prediction, e *observation) bool {
-		survived := p.source.Logged && p.source.Kind != c.OOMKilled && !p.has(c.Fatal)
-		return !survived || e.Logged || e.Kind != c.ProcessRestarting || e.Has(c.CrashLoop)
+	// atThatExit requires that a message is from the time of a restart, if both are dated.
+	atThatExit = ifEffect(func(_ *topology, p *prediction, e *observation) bool {
+		return !p.source.Logged || e.Kind != c.ProcessRestarting || e.Has(c.CrashLoop) || near(p.source.During, e.During)
 	})
 	// failedWrites excludes reads, and logged storage errors: one that is due to the alarm says so.
 	failedWrites = ifEffect(func(t *topology, p *prediction, e *observation) bool {
 		return (!e.Logged || e.Kind != c.StorageFailing) &&
 			effectMay(c.Verb, "PUT", "POST", "PATCH", "APPLY", "DELETE").effect(t, p, e)
 	})
-	hanging      = ifEffect(func(_ *topology, p *prediction, e *observation) bool { return e.Has(c.Hangs) && e.node == p.node })
+	// hanging requires that nothing on the node responds.
+	hanging = ifEffect(func(t *topology, p *prediction, e *observation) bool {
+		return e.Has(c.Hangs) && e.node == p.node && !t.failsLocally(p.node)
+	})
 	unresponsive = ifEffect(func(_ *topology, _ *prediction, e *observation) bool { return e.Has(c.Silent) })
 	silentNode   = ifEffect(func(_ *topology, _ *prediction, e *observation) bool {
 		return e.Kind != c.NodeNotReady || e.node == "" || e.Logged || e.Has(c.Silent)
@@ -205,7 +212,7 @@ var (
 		if p.source.Kind == c.EtcdNoLeader && p.source.Status != checks.Critical {
 			return e.Logged // kubelets retry, and the other members serve them
 		}
-		targeted := len(p.resources) > 0 || e.node == p.node && p.source.includes(c.Kubelet)
+		targeted := len(p.resources) > 0 || e.node == p.node && (p.source.includes(c.Kubelet) || p.local && t.failsLocally(p.node))
 		return e.node == "" || targeted || e.Logged || t.count(e.Kind) >= 3
 	})
 	// onlyNode needs the API server's word on the node: a run on a node alone sees no other anyway.
@@ -221,12 +228,18 @@ var (
 		if slices.Contains(leaseTrouble, p.parent) && (p.steps > 1 || e.Kind == c.ProcessDown) {
 			return false // a process that is down is the reason for its stale lease
 		}
+		// Without an exit code, it takes the process's own word or a rejection of Lease requests in particular.
+		if len(e.Values(c.ExitCode)) == 0 && !p.source.hypothetical && !e.Has(c.Hangs) &&
+			(p.source.Has(c.Fatal) || p.parent == blocked && len(p.resources) > 0 && len(p.source.Values(c.Code)) == 0) {
+			return true
+		}
 		// On the node, a missing process has no exit code if the runtime cannot be read.
 		// Then only an outage that is seen, not predicted, explains it.
 		if e.Kind == c.ProcessDown && e.Target.Component == collectors.Host && len(e.Values(c.ExitCode)) == 0 {
 			return slices.Contains(kinds{c.ProcessDown, c.ProcessFrozen, c.ProcessUnhealthy, c.ManifestInvalid, c.EtcdNoLeader}, p.source.Kind)
 		}
-		return slices.Contains(e.Values(c.ExitCode), "1") || slices.Contains(e.Values(c.HealthCheck), "leaderElection")
+		// Older releases exit through klog.Fatal, with 255.
+		return overlap(c.ExitCode, e.Values(c.ExitCode), []string{"1", "255"}) || slices.Contains(e.Values(c.HealthCheck), "leaderElection")
 	})
 	timedOut = ifEffect(func(t *topology, p *prediction, e *observation) bool {
 		return e.Kind == c.LeaseRenewalSlow ||

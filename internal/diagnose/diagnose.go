@@ -31,6 +31,8 @@ type Problem struct {
 	Candidates []Candidate
 	// Recurring is an error that the process of such a root keeps logging, or nil.
 	Recurring *checks.Finding
+	// Shared is set if several of its failures began together and have something in common.
+	Shared Shared
 
 	root *observation
 }
@@ -40,6 +42,8 @@ type Symptom struct {
 	checks.Finding
 	Because string
 	Of      int // its direct cause: 0 is the root or a sibling, n is Symptoms[n-1]
+
+	coincident bool
 }
 
 // A Hop is one finding of a chain.
@@ -80,6 +84,7 @@ func (t *topology) group() Diagnosis {
 		}
 	}
 	slices.SortStableFunc(roots, compareRoots)
+	roots = tree.join(t.all, roots)
 	problemOf := map[*observation]int{}
 	for _, o := range roots {
 		n := slices.IndexFunc(d.Problems, func(p Problem) bool { return siblings(p.root, o) })
@@ -95,7 +100,7 @@ func (t *topology) group() Diagnosis {
 	for _, e := range tree.byDepth() {
 		n := problemOf[tree.root(e.effect)]
 		p := &d.Problems[n]
-		p.Symptoms = append(p.Symptoms, Symptom{*e.effect.Finding, e.because, position[e.cause]})
+		p.Symptoms = append(p.Symptoms, Symptom{*e.effect.Finding, e.because, position[e.cause], e.strength == coincident})
 		position[e.effect] = len(p.Symptoms)
 		for _, other := range incoming[e.effect.index] {
 			if root := tree.root(other.cause); problemOf[root] != n && root.Status.Bad() {

@@ -17,11 +17,12 @@ const (
 )
 
 var (
-	startupFailures = kinds{
-		c.ConfigInvalid, c.FileMissing, c.MountMissing, c.PermissionDenied, c.PortInUse, c.ManifestInvalid,
-		c.ImageUnavailable, c.ExecFailed, c.OOMKilled, c.VersionIncompatible, c.HostMisconfigured, c.AddressMissing,
-		c.DataCorrupt, c.DatastoreFailing, c.MembershipMismatch, c.CredentialInvalid,
+	// What a process logs itself, and may survive. The other start-up failures are reported by its kubelet or kernel.
+	ownErrors = kinds{
+		c.ConfigInvalid, c.FileMissing, c.PermissionDenied, c.PortInUse, c.VersionIncompatible, c.HostMisconfigured,
+		c.AddressMissing, c.DataCorrupt, c.DatastoreFailing, c.MembershipMismatch, c.CredentialInvalid,
 	}
+	startupFailures    = with(ownErrors, c.MountMissing, c.ManifestInvalid, c.ImageUnavailable, c.ExecFailed, c.OOMKilled)
 	badCertificates    = kinds{c.CertExpired, c.CertUntrusted, c.CertNameMismatch}
 	connectionFailures = with(badCertificates, c.EndpointWrong, c.NetworkBlocked, c.DNSFailing)
 	slowMember         = kinds{c.WALFsyncSlow, c.BackendCommitSlow, c.Defragmenting, c.MemberStalled}

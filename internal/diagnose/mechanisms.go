@@ -78,7 +78,7 @@ var toThatServer = byEffect(
 
 var byThatFlag = byEffect(
 	when(kinds{c.SigningKeyChanged}, causeHas(c.FlagName, "service-account-")),
-	when(kinds{c.ObjectUndecodable}, causeHas(c.FlagName, "encryption-provider-")),
+	when(kinds{c.ObjectUndecodable, c.EncryptionFailing}, causeHas(c.FlagName, "encryption-provider-")),
 )
 
 // readsGroup requires that a controller depends on an unavailable API group.

@@ -12,6 +12,10 @@ import (
 // message is a log finding, named after its condition, from that many minutes into a log.
 func message(k c.Kind, p c.Program, s checks.Status, rank float64, minute int) checks.Finding {
 	f := measured(finding(checks.ID(k), s, "cluster/file.log", "is="+string(k)), string(c.Rank), rank)
+	f.Observation.Says = c.Restates
+	if rank >= 70 {
+		f.Observation.Says = c.NamesCause
+	}
 	at := time.Date(2026, 1, 2, 3, minute, 0, 0, time.UTC)
 	f.Observation.Logged, f.Observation.Entity.Program, f.Observation.During = true, p, c.Interval{From: at, To: at}
 	return f
@@ -40,7 +44,22 @@ func TestMessages(t *testing.T) {
 }
 
 func TestConfidence(t *testing.T) {
+	const slowDisk = "etcd-wal-fsync-slow /cp-1; etcd-apply-slow /cp-1; "
 	for given, want := range map[string]Confidence{
+		slowDisk + "etcd-cpu-high /cp-1 info is=cpu-throttled inferred":              Likely,
+		slowDisk + "etcd-cpu-high /cp-2 info is=cpu-throttled inferred":              Confirmed,
+		slowDisk + "etcd-cpu-high /cp-1 gap=not-asked gap=timeout":                   Likely,
+		slowDisk + "etcd-cpu-high /cp-1 gap=not-asked":                               Confirmed,
+		slowDisk + "host-cpu-busy /cp-1@cp-1":                                        Likely,
+		"etcd-version-skew critical":                                                 Risk,
+		"apiserver-event-flood":                                                      Risk,
+		"apiserver-event-flood; etcd-db-growth /cp-1":                                Confirmed,
+		"host-disk-full /etcd-data":                                                  Risk,
+		"host-disk-full /etcd-data failure":                                          Confirmed,
+		"log:disk-failing says=cause":                                                Likely,
+		"log:disk-failing says=cause failure":                                        Confirmed,
+		"log:config-invalid says=suspect fatal failure":                              Likely,
+		"log:image-unavailable says=failure failure":                                 SymptomOnly,
 		"etcd-wal-fsync-slow /cp-1; etcd-apply-slow /cp-1":                           Confirmed,
 		"etcd-wal-fsync-slow /cp-1 info #mean=0.08; etcd-apply-slow /cp-1":           Likely,
 		"etcd-apply-slow /cp-1":                                                      SymptomOnly,
@@ -92,14 +111,14 @@ func TestTheNextStepIsNotTheLogThatWasRead(t *testing.T) {
 func TestARecurringErrorIsQuoted(t *testing.T) {
 	const api, kcm = " role=kube-apiserver", " role=kube-controller-manager"
 	for given, want := range map[string]bool{
-		"apiserver-5xx-ratio /cp-1; log:anomaly info ongoing" + api:                         true,
-		"apiserver-5xx-ratio /cp-1; log:anomaly info" + api:                                 false,
-		"apiserver-5xx-ratio /cp-1; log:anomaly info ongoing" + kcm:                         false,
-		"apiserver-5xx-ratio /cp-1; log:tls-failing info ongoing" + api:                     false,
-		"apiserver-write-latency-slo /cp-1 #p99=2; log:anomaly info ongoing" + api:          false,
-		"apiserver-audit-errors /cp-1; log:anomaly info ongoing" + api:                      false,
-		"apiserver-audit-errors /cp-1; log:audit-failing ongoing #rank=56" + api:            true,
-		"kcm-client-errors is=rbac-denied inferred; log:rbac-denied ongoing #rank=59" + kcm: true,
+		"apiserver-5xx-ratio /cp-1; log:anomaly info ongoing" + api:                            true,
+		"apiserver-5xx-ratio /cp-1; log:anomaly info" + api:                                    false,
+		"apiserver-5xx-ratio /cp-1; log:anomaly info ongoing" + kcm:                            false,
+		"apiserver-5xx-ratio /cp-1; log:tls-failing info ongoing" + api:                        false,
+		"apiserver-write-latency-slo /cp-1 #p99=2; log:anomaly info ongoing" + api:             false,
+		"apiserver-audit-errors /cp-1; log:anomaly info ongoing" + api:                         false,
+		"apiserver-audit-errors /cp-1; log:audit-failing ongoing says=reason" + api:            true,
+		"kcm-client-errors is=rbac-denied inferred; log:rbac-denied ongoing says=reason" + kcm: true,
 	} {
 		if got := Diagnose(parseAll(t, given)).Problems[0].Recurring != nil; got != want {
 			t.Errorf("%s: got %t, want %t", given, got, want)

@@ -42,7 +42,8 @@ func (p *prediction) values(k c.Key) []string {
 type strength int
 
 const (
-	duplicate  strength = iota // another view of the same condition
+	coincident strength = iota // they began together, and share a node, a server or a label
+	duplicate                  // another view of the same condition
 	concurrent                 // both hold, and the model connects them
 	identified                 // and they are about one entity, or name the same thing
 )
@@ -74,7 +75,7 @@ func origins(o *observation) []prediction {
 	if (o.Logged || o.Has(c.Inferred)) && o.Blames != "" {
 		also(o.Blames)
 	}
-	if o.Has(c.Fatal) && o.class() > trait.Symptom && len(o.programs) > 0 {
+	if o.Has(c.Fatal) && len(o.programs) > 0 {
 		also(c.FatalError)
 	}
 	return out

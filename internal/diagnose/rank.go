@@ -45,7 +45,7 @@ func (p Problem) current() bool {
 // does so only if something suffers from it.
 func (p Problem) explains() bool {
 	if rank := p.root.number(c.Rank); rank > 0 && !p.current() {
-		return rank >= c.CauseRank
+		return p.root.Says >= c.Suggests
 	}
 	return p.Confidence != SymptomOnly && (len(p.Symptoms) > 0 || !trait.Has(p.Condition, trait.Ambient))
 }

@@ -14,8 +14,10 @@ import (
 // and only the log says what, even where the model has no row for it.
 func (t *topology) recurring(p Problem) *checks.Finding {
 	root := p.root
+	// An error that recurs is one that the process survives.
+	exited := root.Kind == c.ProcessRestarting || root.Kind == c.ProcessDown && len(root.Values(c.ExitCode)) > 0
 	if root.Logged || root.number(c.Latency) > 0 || slices.Contains(slowEtcd, root.Kind) ||
-		trait.Has(root.Kind, trait.QuotesError) {
+		trait.Has(root.Kind, trait.QuotesError) || exited {
 		return nil
 	}
 	linked := func(o *observation) bool {
@@ -30,7 +32,7 @@ func (t *topology) recurring(p Problem) *checks.Finding {
 		case !o.Has(c.Ongoing), !p.isAbout(cmp.Or(o.programs...), o.node), o.number(c.Latency) > 0, !agrees(&from, o, names...):
 			return true
 		case linked(o):
-			return p.Confidence != SymptomOnly && o.number(c.Rank) < c.ReasonRank
+			return p.Confidence != SymptomOnly && o.Says < c.GivesReason
 		}
 		return p.Confidence != SymptomOnly || trait.Has(o.Kind, trait.ClientFault)
 	})

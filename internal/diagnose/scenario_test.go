@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -17,12 +18,13 @@ import (
 
 // The scenarios in testdata write a finding as
 //
-//	CHECK[,CHECK…] [TARGET[@NODE]] [STATUS] [is=KIND] [blames=KIND] [#QUANTITY=X] [KEY=VALUE] [FLAG]
+//	CHECK[,CHECK…] [TARGET[@NODE]] [STATUS] [is=KIND] [blames=KIND] [says=LEVEL] [#QUANTITY=X] [KEY=VALUE] [FLAG]
 //
 // The target "/cp-1" belongs to the check's component. The default status is
 // warning, and the default condition is the check's. An unknown finding has
 // gap=REASON [kind=KIND] [url=URL] [~"MESSAGE"], with ' for "; a second gap is the
 // cause of the first. The check log:KIND stands for any message with that condition.
+// since=15:04:05 is when a condition began, or the time of a message.
 
 var checkByID = sync.OnceValue(func() map[checks.ID]*checks.Check {
 	out := map[checks.ID]*checks.Check{}
@@ -44,6 +46,13 @@ func componentOf(t *testing.T, id checks.ID) collectors.Component {
 func observed(f checks.Finding) checks.Finding {
 	f.Observation.Kind = condition.Kind(cmp.Or(f.Values("is")...))
 	f.Observation.Blames = condition.Kind(cmp.Or(f.Values("blames")...))
+	f.Observation.Says = condition.Precision(1 + slices.Index([]string{"failure", "reason", "suspect", "cause"}, cmp.Or(f.Values("says")...)))
+	if since := f.Values("since"); since != nil {
+		f.Observation.During.From, _ = time.Parse(time.DateTime, "2026-01-02 "+since[0])
+		if f.Observation.Logged || checkByID()[f.Check].Logged {
+			f.Observation.During.To = f.Observation.During.From
+		}
+	}
 	return cmp.Or(checkByID()[f.Check], &checks.Check{}).Complete(f)
 }
 

@@ -27,7 +27,8 @@ var exposures = map[c.Kind]exposure{
 	c.PeerLatencyHigh:   {queueing, 2},
 	c.MemberStalled:     {queueing, 2},
 	c.CPUStarved:        {queueing, 1}, // each of those steps needs the CPU
-	c.BackendCommitSlow: {2, 1},        // the commit in progress, then its own
+	c.CPUThrottled:      {queueing, 1},
+	c.BackendCommitSlow: {2, 1}, // the commit in progress, then its own
 	c.RequestsQueued:    {2, 1},
 }
 
@@ -64,7 +65,7 @@ func (t *topology) accountsFor(o *observation) (symptoms []*observation) {
 		if all := t.delayedBy(o); t.delay(o) >= required(all) {
 			return all
 		}
-	case o.Has(c.InGrace), o.Has(c.Ongoing) && o.number(c.Rank) >= c.ReasonRank:
+	case o.Has(c.InGrace), o.Has(c.Ongoing) && o.Says >= c.GivesReason:
 		for _, e := range slices.Concat(t.effects(o), t.duplicates(o)) {
 			x := e.effect
 			downstream := x.class() < o.class() || o.Has(c.InGrace) && e.steps > 0

@@ -187,6 +187,16 @@ func (t *topology) count(k c.Kind, programs ...c.Program) float64 {
 	return float64(len(nodes))
 }
 
+// failsLocally reports whether the API server of a node fails although the node is up: it answers, its host
+// refuses the connection, or the run is on that host.
+func (t *topology) failsLocally(node string) bool {
+	return slices.ContainsFunc(t.all, func(o *observation) bool {
+		up := slices.Contains(failedProbes, o.Kind) ||
+			slices.Contains(notServing, o.Kind) && (o.Has(c.Refused) || o.Target.Component == collectors.Host)
+		return up && o.node == node && o.State == c.Present && !o.Logged && !o.Ended() && o.includes(c.APIServer)
+	})
+}
+
 // peers lists the nodes of the etcd members that an observation names.
 func (t *topology) peers(o *observation) []string {
 	names := o.Values(c.Peer)

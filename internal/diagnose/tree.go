@@ -22,6 +22,7 @@ func newTree(all []*observation, incoming [][]edge) tree {
 			return cmp.Or(
 				cmp.Compare(b.strength, a.strength),
 				cmp.Compare(b.cause.class(), a.cause.class()),
+				prefer(a.cause.Has(c.Fatal), b.cause.Has(c.Fatal)),
 				cmp.Compare(a.steps, b.steps),
 				compareRoots(a.cause, b.cause),
 			)

@@ -31,6 +31,11 @@ const (
 
 var defaultRanks = map[Kind]int{Cause: 80, Operation: 55, Error: 40, Symptom: 30, Note: 10, Benign: 1, Start: 1}
 
+// levels are the values of an entry's "level".
+var levels = map[string]condition.Precision{
+	"failure": condition.Restates, "reason": condition.GivesReason, "suspect": condition.Suggests, "cause": condition.NamesCause,
+}
+
 // A Flag changes how an entry's messages are weighed.
 type Flag string
 
@@ -42,6 +47,7 @@ const (
 	Frequent    Flag = "frequent" // Few applies to excerpts too
 	Exited      Flag = "exited"   // the process has exited, so the error before this message was fatal
 	Routine     Flag = "routine"  // a harmless inner error, so a symptom that wraps it is none
+	Root        Flag = "root"     // an error that is a fault whatever operation meets it, such as an expired certificate
 	Broad       Flag = "broad"    // a loose pattern, for failures that no other entry matches
 	Fallback    Flag = "fallback" // assigned by log level, without a pattern
 	Typed       Flag = "typed"    // assigned to a state or a measurement by state.go, without a pattern
@@ -49,7 +55,7 @@ const (
 	Relayed     Flag = "relayed"  // ignored in the status of a Node, which the node checks report
 )
 
-var flags = []Flag{Critical, Startup, ExcerptOnly, Frequent, Exited, Routine, Broad, Fallback, Typed, Split, Relayed}
+var flags = []Flag{Critical, Startup, ExcerptOnly, Frequent, Exited, Routine, Root, Broad, Fallback, Typed, Split, Relayed}
 
 // A Risk says what a remedy can do. The values are those of checks.Risk.
 type Risk string
@@ -90,6 +96,7 @@ type Entry struct {
 	ID        string
 	Check     *Check
 	Kind      Kind
+	Level     condition.Precision
 	Rank, Few int
 	Slow      time.Duration
 	Emitters  []Emitter

@@ -1,6 +1,7 @@
 package interpret
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 	"strings"
@@ -120,4 +121,27 @@ func addPeer(raw string, entities map[string]string) map[string]string {
 		}
 	}
 	return entities
+}
+
+// requests find the resource of a failed request: by the API server's wording, or by what the client was doing.
+var requests = []struct {
+	pattern  *pattern
+	resource string // if the pattern does not capture it
+}{
+	{&pattern{source: `cannot \w+ resource "(?<resource>[^"]+)"`}, ""},
+	{&pattern{source: `update (lock|lease)|retrieving (resource|lease) lock|ensure lease exists`}, "leases"},
+	{&pattern{source: `binding rejected|running bind plugin`}, "pods/binding"},
+	{&pattern{source: `updating node status`}, "nodes/status"},
+	{&pattern{source: `[ "](?<resource>[a-z]+s)(\.[a-z0-9.]+)? ("[^"]*" )?is forbidden`}, ""},
+}
+
+// Resource returns the resource of the request that a message says was rejected, or "".
+func Resource(message string) string {
+	text := unescape(message)
+	for _, r := range requests {
+		if at := r.pattern.index(lowerASCII(text)); at != nil {
+			return cmp.Or(r.resource, r.pattern.capture(text, at, nil)["resource"])
+		}
+	}
+	return ""
 }

@@ -19,7 +19,7 @@ func combine(ms []Match, l *logline.Line, fatal bool) []Match {
 		ms = slices.DeleteFunc(ms, func(m Match) bool { return m.Entry.Kind == Symptom })
 	}
 	exact := func(m Match) bool {
-		return !m.Entry.Has(Broad) && (m.Entry.Kind != Error || m.Entry.Rank >= rootRank)
+		return !m.Entry.Has(Broad) && (m.Entry.Kind != Error || m.Entry.Has(Root))
 	}
 	broad := func(m Match) bool { return m.Entry.Has(Broad) }
 	if slices.ContainsFunc(ms, broad) && (slices.ContainsFunc(ms, exact) || !ReportsFailure(l)) {
@@ -41,7 +41,7 @@ func combine(ms []Match, l *logline.Line, fatal bool) []Match {
 
 // explain attaches an error to the operations and symptoms that wrap it.
 func explain(outer []Match, inner Match, l *logline.Line, fatal bool) []Match {
-	root := inner.Entry.Rank >= rootRank
+	root := inner.Entry.Has(Root)
 	if len(outer) == 0 {
 		// A program that logs a common error below error level has handled it.
 		handled := l.Level == logline.Info || l.Level == logline.Warning && EmitterOf(l) != Events

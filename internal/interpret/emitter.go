@@ -109,6 +109,11 @@ func (e Emitter) Daemon() bool {
 	return false
 }
 
+// Command reports whether the emitter is a tool that somebody ran.
+func (e Emitter) Command() bool {
+	return slices.Contains([]Emitter{"kubeadm", "kubectl", "etcdctl", "fio", "tool"}, e)
+}
+
 // from reports whether the entry applies to a message of an emitter. Events and
 // tools relay other programs' messages, so only a daemon or the kernel rules it out.
 func (e *Entry) from(by Emitter) bool {

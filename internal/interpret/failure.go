@@ -10,7 +10,8 @@ import (
 // exitMessages are logged at error level just before a process exits.
 var exitMessages = []string{
 	`"command failed"`, `"Failed to run kubelet"`, `"Failed to start ContainerManager"`, "Shutdown request received: ",
-	"failed to run Kubelet: ",
+	"failed to run Kubelet: ", `"Error starting controllers"`, `"Error building controller context"`, `"Leaderelection lost"`,
+	`"leaderelection lost"`, `"Error building controllers"`,
 }
 
 // IsFatal reports whether a process exits after writing the line.

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"unicode/utf8"
+
+	"github.com/ktriage/ktriage/checks/condition"
 )
 
 const header = "E0102 03:04:05.000000       1 a.go:1] "
@@ -57,12 +59,61 @@ func TestExit(t *testing.T) {
 		"unclassified-fatal": {survived, "panic: new trouble", "goroutine 1 [running]:"},
 		"bbolt-corrupt":      {"panic: assertion failed: Page expected to be: 3, but self identifies as 9"},
 		"file-missing":       {"exec /usr/bin/kube-apiserver: no such file or directory"},
-		"apiserver-log-cert": {header + "x509: certificate has expired", "F" + header[1:] + "leaderelection lost"},
-		"unknown-flag":       {"flag provided but not defined: -typo", "Usage:", "  a", "  b", "  c", "  d", "  e"},
-		"":                   {survived, "a", "b", "c", "d", "e"},
+		"le-lost":            {header + "x509: certificate has expired", "F" + header[1:] + "leaderelection lost"},
+		"apiserver-log-etcd-dial": {
+			`W0102 03:04:00.000000       1 a.go:1] grpc: addrConn.createTransport failed to connect to {Addr: "127.0.0.1:2379"}. Err: connection refused`,
+			`F0102 03:04:05.000000       1 instance.go:1] Error creating leases: error creating storage factory: context deadline exceeded`,
+		},
+		"encryption-key": {header + "no matching prefix found"},
+		"unknown-flag":   {"flag provided but not defined: -typo", "Usage:", "  a", "  b", "  c", "  d", "  e"},
+		"":               {survived, "a", "b", "c", "d", "e"},
 	} {
 		if r, ok := Exit("", lines); ok != (want != "") || ok && r.Entry.ID != want {
 			t.Errorf("%q: got %q, want entry %q", lines, r.Headline(), want)
+		}
+	}
+}
+
+func TestOnlyAFatalLineAtTheEndExplainsAnExit(t *testing.T) {
+	const later = "I0102 03:09:00.000000       1 a.go:1] serving"
+	for name, lines := range map[string][]string{
+		"an error that it survived": {header + "open /etc/a: no such file or directory", "I" + header[1:] + "serving"},
+		"the end of an earlier run": {"F" + header[1:] + "unknown flag: --typo", later},
+	} {
+		if r, ok := Exit(APIServer, lines); ok {
+			t.Errorf("%s: got %q, want no reason", name, r.Headline())
+		}
+	}
+}
+
+func TestPrecision(t *testing.T) {
+	fatal := "F" + header[1:]
+	for text, want := range map[string]condition.Precision{
+		header + `Failed to pull image "a"`:                                              condition.Restates,
+		fatal + "something new":                                                          condition.GivesReason,
+		header + "open /etc/a: no such file or directory":                                condition.GivesReason,
+		fatal + "open /etc/a: no such file or directory":                                 condition.NamesCause,
+		fatal + "invalid configuration: something new":                                   condition.GivesReason,
+		header + "pull access denied for a, repository does not exist":                   condition.Suggests,
+		header + "x509: certificate has expired":                                         condition.NamesCause,
+		fatal + `configmaps "a" is forbidden: User "b" cannot get resource "configmaps"`: condition.Suggests,
+	} {
+		if r, _ := Message("", text); r.Entry == nil || r.Precision() != want {
+			t.Errorf("%s: got %q, want precision %d", text, r.Headline(), want)
+		}
+	}
+}
+
+func TestResource(t *testing.T) {
+	for text, want := range map[string]string{
+		`x is forbidden: User \"a\" cannot update resource \"pods/status\" in API group`: "pods/status",
+		`Failed to update lock: admission webhook "a" denied the request`:                "leases",
+		`err="endpointslices.discovery.k8s.io \"a\" is forbidden: exceeded quota"`:       "endpointslices",
+		`running Bind plugin "DefaultBinder": pods "a" is forbidden: denied`:             "pods/binding",
+		`admission webhook "a" denied the request`:                                       "",
+	} {
+		if got := Resource(text); got != want {
+			t.Errorf("%s: got %q, want %q", text, got, want)
 		}
 	}
 }

@@ -99,6 +99,11 @@ func (e *Entry) set(key, value string) (err error) {
 			return fmt.Errorf("unknown kind %q", value)
 		}
 		e.Rank = cmp.Or(e.Rank, defaultRanks[e.Kind])
+		e.Level = cmp.Or(e.Level, levels[value], condition.Restates) // only a cause names one by default
+	case "level":
+		if e.Level = levels[value]; e.Level == 0 {
+			return fmt.Errorf("unknown level %q", value)
+		}
 	case "rank":
 		e.Rank, err = strconv.Atoi(value)
 	case "few":

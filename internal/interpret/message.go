@@ -1,8 +1,10 @@
 package interpret
 
 import (
+	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/logline"
@@ -11,27 +13,65 @@ import (
 // Message interprets a termination message, a status condition or other text of
 // one or more lines. It returns the best-ranked trouble, and false if there is none.
 func Message(by Emitter, text string) (Result, bool) {
-	return best(by, strings.Split(redact.Text(text), "\n"), func(Match, int) bool { return true })
+	return best(by, parseLines(strings.Split(redact.Text(text), "\n")), func(Match) bool { return true })
 }
 
-// closingLines is how many last lines may explain an exit that has no fatal line.
+// ExitWindow is how long before an exit the line that explains it can be. A component waits up to 30 s for etcd or
+// its lease before it gives up, and drains its connections for as long.
+const ExitWindow = time.Minute
+
+// closingLines is how many last lines show what a running process is stuck on.
 const closingLines = 5
 
-// Exit returns why a process ended, given the last lines of its log. An error that
-// the process survived counts only if it is among the very last lines, or if the
-// fatal line is a mere symptom such as a timeout.
+// Exit returns why a process ended itself, given the last lines of its log. Only a fatal message from the end of the log
+// explains an exit. If it is a mere symptom such as a timeout, the error that the same operation last met says why.
 func Exit(by Emitter, lines []string) (Result, bool) {
-	lines = withoutUsage(lines)
-	fatal, ok := best(by, lines, func(m Match, _ int) bool { return m.Fatal })
+	rest := withoutUsage(lines)
+	last := lastMoments(parseLines(rest))
+	fatalLine := func(l logline.Line) bool { return IsFatal(by, &l) }
+	if n := len(last) - 1; n >= 0 && (len(rest) < len(lines) || ReportsFailure(&last[n])) && !slices.ContainsFunc(last, fatalLine) {
+		if r, ok := best(by, last[n:], func(Match) bool { return true }); ok && r.Entry.Kind != Symptom {
+			last[n].Level = logline.Fatal // it logged nothing after this error but its usage
+		}
+	}
+	ends := func(m Match) bool { return m.Fatal || m.Entry.Kind == Cause && m.Entry.Has(Critical) }
+	fatal, ok := best(by, last, func(m Match) bool { return m.Fatal })
 	switch {
-	case !ok:
-		return best(by, lines, func(_ Match, fromEnd int) bool { return fromEnd < closingLines })
-	case fatal.Entry.Has(Fallback): // a process that shuts itself down ends on whatever breaks first
-		return best(by, lines, func(m Match, _ int) bool { return m.Fatal || m.Entry.Kind == Cause && m.Entry.Has(Critical) })
+	case !ok, fatal.Entry.Has(Fallback): // a process that shuts itself down ends on whatever breaks first
+		return best(by, last, ends)
 	case fatal.Entry.Kind != Symptom:
 		return fatal, true
 	}
-	return best(by, lines, func(m Match, _ int) bool { return m.Fatal || !m.Entry.Has(ExcerptOnly) })
+	return best(by, last, func(m Match) bool {
+		return ends(m) || cmp.Or(m.Operation, m.Entry).Condition == fatal.Entry.Condition
+	})
+}
+
+// Stuck returns the trouble in the very last lines of a running process's log.
+func Stuck(by Emitter, lines []string) (Result, bool) {
+	return best(by, parseLines(lines[max(0, len(lines)-closingLines):]), func(Match) bool { return true })
+}
+
+func parseLines(lines []string) []logline.Line {
+	out := make([]logline.Line, len(lines))
+	for i, text := range lines {
+		out[i] = logline.Parse(text)
+	}
+	return out
+}
+
+// lastMoments returns the lines of the ExitWindow before the last dated one.
+func lastMoments(lines []logline.Line) []logline.Line {
+	var end time.Time
+	for i, l := range slices.Backward(lines) {
+		if end.IsZero() {
+			end = l.At
+		}
+		if !l.At.IsZero() && end.Sub(l.At) > ExitWindow {
+			return lines[i+1:]
+		}
+	}
+	return lines
 }
 
 // withoutUsage drops the help text that a program prints after it has rejected its command line.
@@ -48,11 +88,10 @@ func withoutUsage(lines []string) []string {
 }
 
 // best returns the best-ranked trouble that no later line clears, and among equals the last.
-func best(by Emitter, lines []string, counts func(m Match, fromEnd int) bool) (r Result, ok bool) {
+func best(by Emitter, lines []logline.Line, counts func(Match) bool) (r Result, ok bool) {
 	var s Scanner
 	over := map[*Entry]bool{}
-	for i, text := range slices.Backward(lines) {
-		l := logline.Parse(text)
+	for _, l := range slices.Backward(lines) {
 		ms, cleared := s.Scan(by, &l)
 		for _, m := range cleared {
 			over[m.Entry] = true
@@ -61,7 +100,7 @@ func best(by Emitter, lines []string, counts func(m Match, fromEnd int) bool) (r
 			continue
 		}
 		m := ms[0]
-		if m.Entry.Trouble() && !over[m.Entry] && counts(m, len(lines)-1-i) && (!ok || m.Rank() > r.Rank()) {
+		if m.Entry.Trouble() && !over[m.Entry] && counts(m) && (!ok || m.Rank() > r.Rank()) {
 			r, ok = m.Describe(&l), true
 		}
 	}

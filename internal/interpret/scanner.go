@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/logline"
 )
@@ -12,8 +13,6 @@ import (
 const (
 	// An error ranked below weakRank, such as a timeout, says nothing without an operation.
 	weakRank = 25
-	// An error from rootRank up, such as an expired certificate, is a root cause.
-	rootRank = 70
 	// The message that a process exits with outranks similar ones that it survived.
 	fatalBonus = 10
 )
@@ -66,6 +65,29 @@ func (m Match) Rank() int {
 		rank += fatalBonus
 	}
 	return rank
+}
+
+// Precision says how much the message tells about the cause.
+func (m Match) Precision() condition.Precision {
+	deciding := m.Entry
+	if m.Error != nil && m.Error.Level >= deciding.Level {
+		deciding = m.Error
+	}
+	says := deciding.Level
+	switch operation := m.Entry.Kind == Operation; {
+	case m.Entry.Has(Broad), m.Entry.Has(Fallback):
+		if m.Fatal {
+			says = max(says, condition.GivesReason)
+		}
+		return min(says, condition.Suggests)
+	case m.Fatal && says == condition.GivesReason && deciding.Kind != Operation && !deciding.Has(Startup):
+		return condition.NamesCause // it was not survived, and is not what a dependency says while it starts
+	case m.Fatal && (operation || says == condition.GivesReason):
+		return max(says, condition.Suggests)
+	case operation && m.Error != nil:
+		return max(says, condition.GivesReason)
+	}
+	return says
 }
 
 // A Scanner classifies lines. The zero value is ready; it is not safe for

@@ -3,6 +3,7 @@ package report
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -27,6 +28,9 @@ func (p *Problem) assess(d diagnose.Problem, at command.Place, logsRead bool) {
 	p.Condition, p.Confidence, p.Because = d.Condition, d.Confidence, d.Confidence.Label()
 	if clients := d.RejectedClients(); len(clients) > 0 {
 		p.Summary += "; rejected with 401: " + checks.List(clients, 3)
+	}
+	if x := d.Shared; x.What != "" {
+		p.Summary += "; several failures began together at " + x.Since.UTC().Format(time.TimeOnly) + " UTC and share " + x.What
 	}
 	if d.Confidence == diagnose.Confirmed {
 		return

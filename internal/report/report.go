@@ -119,7 +119,7 @@ type Problem struct {
 	Origins []origin.Origin `json:"origins,omitempty"`
 	// Condition is the kind of fault, whichever check observed it: see causes.md.
 	Condition condition.Kind `json:"condition,omitempty"`
-	// Confidence is "confirmed", "likely" or "symptom". Older reports have none.
+	// Confidence is "confirmed", "likely", "symptom" or "risk". Older reports have none.
 	Confidence diagnose.Confidence `json:"confidence,omitempty"`
 	// Candidates could explain a problem whose cause is not confirmed.
 	Candidates []Candidate `json:"candidates,omitempty"`

@@ -33,6 +33,8 @@ const (
 	InManifest                      // an edit of the static Pod manifest can cause it
 	APIOutage                       // the API server may not be serving
 	BlocksNode                      // keeps every static Pod of the node from running
+	Rejects                         // fails the requests for some resources, and no others
+	Latent                          // can hold while nothing fails
 	BlocksEtcd                      // keeps an etcd member from starting even with a new data directory
 )
 

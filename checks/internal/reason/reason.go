@@ -3,6 +3,8 @@
 package reason
 
 import (
+	"strconv"
+
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
@@ -17,13 +19,24 @@ type Reason struct {
 	Path  string         // the file that it names, if any
 	Image string         // likewise
 
+	says     condition.Precision
 	port     string
 	remedies []interpret.Remedy
 }
 
-// Exit returns why a program exited, from the end of its log.
-func Exit[P ~string](program P, lines []string) Reason {
+// Exit returns why a program exited, from the end of its log. The exit code is empty if unknown.
+// Nothing that a process logged explains its end by a signal.
+func Exit[P ~string](program P, code string, lines []string) Reason {
+	// A runtime reports a signal as 128 plus its number, and a container that it could not start as 128.
+	if n, _ := strconv.Atoi(code); n == 128 || n == 128+9 || n == 128+15 {
+		return Reason{}
+	}
 	return from(interpret.Exit(interpret.EmitterNamed(string(program)), lines))
+}
+
+// Stuck returns what a running program last complained of.
+func Stuck[P ~string](program P, lines []string) Reason {
+	return from(interpret.Stuck(interpret.EmitterNamed(string(program)), lines))
 }
 
 // Kubelet interprets a kubelet's log line, waiting message or node condition.
@@ -42,7 +55,7 @@ func from(result interpret.Result, ok bool) Reason {
 		return Reason{}
 	}
 	observed, blames := result.Condition()
-	r := Reason{Text: result.Headline(), Kind: observed, remedies: result.Remedies()}
+	r := Reason{Text: result.Headline(), Kind: observed, says: result.Precision(), remedies: result.Remedies()}
 	r.Path, r.Image, r.port = result.Entities["path"], result.Entities["image"], result.Entities["port"]
 	if blames != "" && observed != condition.ImageUnavailable {
 		r.Kind = blames // the innermost error, unless it is the registry's
@@ -65,7 +78,8 @@ func (r Reason) Explain(v *checks.Verdict) *checks.Verdict {
 		for _, x := range r.remedies {
 			v.Remedy(checks.Remedy{Title: x.Title, Command: x.Command, Risk: checks.Risk(x.Risk), Effect: x.Effect})
 		}
-		return v.Blames(r.Kind).With(condition.Port, r.port)
+		v.Observation.Says = r.says
+		return v.Flag(condition.Failure).Blames(r.Kind).With(condition.Port, r.port)
 	case r.Kind == condition.EtcdUnreachable, r.Kind == condition.APIUnreachable:
 		return v.Blames(r.Kind)
 	}
