@@ -413,8 +413,8 @@ var Signatures = []Signature{
 		Words:   "the API server is unreachable",
 		Means:   "The API server or its load balancer is down, or the path to it is blocked.",
 		Next:    "ktriage doctor --node", NextTitle: "on a control-plane node, find out why", Changes: false,
-		Any:     []string{"6443:", "/api", "unable to connect to the server", "the connection to the server", "kubernetes cluster unreachable", "couldn't get current server api group lis", "failed to connect to apiserver"},
-		Example: []string{"E0102 03:04:05.000000       1 leaderelection.go:330] x: Get \"https://10.0.0.1:6443/api\": dial tcp 10.0.0.1:6443: connect: connection refused"},
+		Any:     []string{"6443:", "/api", "\"https:/", "unable to connect to the server", "the connection to the server", "kubernetes cluster unreachable", "couldn't get current server api group lis", "failed to connect to apiserver"},
+		Example: []string{"E0102 03:04:05.000000       1 leaderelection.go:330] x: Get \"https://10.0.0.1:6443/api\": dial tcp 10.0.0.1:6443: connect: connection refused", "\"command failed\" err=\"unable to load configmap based request-header-client-ca-file: Get \\\"https://127.0.0.1:7445/api/v1/namespaces/kube-system/configmaps/a\\\": EOF\""},
 		Match:   func() *regexp.Regexp { return patternOf("log-api-unreachable") },
 	},
 	{
