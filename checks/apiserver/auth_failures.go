@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/metrics"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 //go:embed auth_failures.md
@@ -66,6 +67,9 @@ func authFailures(p *checks.Pass) {
 		}
 		v := p.Judge(t, s, "authentication failed in %s %s", shareOf(k, n, "attempt"), when).
 			Saw(apiserver.Accesses, "not accepted", percent(k/n), percent(p.At(refusedShareAt)), refusedSource).Number("share", k/n)
+		if a.Elapsed == 0 {
+			assess.Measured(v, checks.OverLifetime)
+		}
 		if s == checks.OK && k > 0 && a.Elapsed > 0 && !metrics.Excludes(n, k, p.At(refusedShareAt)) {
 			v.TooFew()
 		}

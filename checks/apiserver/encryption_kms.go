@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 //go:embed encryption_kms.md
@@ -71,6 +72,7 @@ func encryptionKMS(p *checks.Pass) {
 			continue
 		default:
 			v = p.Judge(t, j.Status, "KMS latency: %s", j)
+			assess.Measured(v, j.Basis)
 			if j.TooFew {
 				v.TooFew()
 			}

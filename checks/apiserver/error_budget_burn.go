@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/metrics"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 //go:embed error_budget_burn.md
@@ -85,6 +86,7 @@ func errorBudgetBurn(p *checks.Pass) {
 		v := p.Judge(t, s, "%s", words).
 			Saw(apiserver.Requests, "failed or slow", fmt.Sprintf("%.0f of %.0f", bad, total), checks.Percent(limit), budgetSource).
 			Number("burn", bad/total/0.01).Number("failed", failed).Number("slow", slow)
+		assess.Measured(v, basis)
 		if s == checks.OK && bad > 0 && !metrics.Excludes(total, bad, p.At(burnWarnAt)) {
 			v.TooFew()
 		}

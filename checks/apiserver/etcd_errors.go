@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/metrics"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 //go:embed etcd_errors.md
@@ -65,6 +66,9 @@ func etcdErrors(p *checks.Pass) {
 		v := p.Judge(t, status, "%s failed %s%s", shareOf(k, n, kind.Store()+" call"), note, most).
 			Saw(apiserver.StoreErrors, "failed", checks.Percent(k/n), checks.Percent(p.At(storeErrorsWarnAt)), storeErrorsSource).
 			Measure(condition.Ratio, k/n).Number("errors", k)
+		if c.Window == 0 {
+			assess.Measured(v, checks.OverLifetime)
+		}
 		if op != "" {
 			v.With(condition.Operation, op)
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 //go:embed watch_cache_lag.md
@@ -66,6 +67,7 @@ func watchCacheLag(p *checks.Pass) {
 		v := p.Judge(t, j.Status, "watch cache read wait: %s", j).
 			Saw(apiserver.WatchCaches, "wait p99", checks.Quantile(j.P99), checks.Seconds(j.Limit.Seconds), j.Limit.Source).
 			Measure(condition.Latency, j.P99.Value)
+		assess.Measured(v, j.Basis)
 		if j.TooFew {
 			v.TooFew()
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 //go:embed write_latency_slo.md
@@ -71,6 +72,7 @@ func writeLatencySLO(p *checks.Pass) {
 			Saw(apiserver.Latency, "writes above "+checks.BucketName(v.Edge), checks.Percent(v.Above/v.Count), checks.Percent(v.Limit.Share), v.Limit.Source).
 			Saw(apiserver.Latency, "read from", l.Family, "", "").
 			Measure(condition.Latency, v.P99.Value).Number("share", v.Above/v.Count).Number("count", v.Count)
+		assess.Measured(f, v.Basis)
 		if v.TooFew {
 			f.TooFew()
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks/leases"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 //go:embed client_throttled.md
@@ -54,6 +55,7 @@ func clientThrottled(p *checks.Pass) {
 			Saw(controllers.Elected.Throttle, "p99", checks.Quantile(v.P99), checks.Seconds(throttleLimit.Seconds), throttleLimit.Source).
 			Saw(controllers.Elected.Throttle, "above the limit", fmt.Sprintf("%.0f of %.0f", v.Above, v.Count), checks.Percent(throttleLimit.Share), "").
 			Measure(condition.Latency, v.P99.Value)
+		assess.Measured(out, v.Basis)
 		if v.TooFew {
 			out.TooFew()
 		}

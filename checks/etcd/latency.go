@@ -59,9 +59,7 @@ func (j judged) evidence(v *checks.Verdict, f collectors.Any) {
 	v.Saw(f, "p99", checks.Quantile(j.P99), checks.Seconds(j.Limit.Seconds), j.Limit.Source).
 		Saw(f, "above "+checks.BucketName(j.Edge), fmt.Sprintf("%.0f of %.0f", j.Above, j.Count), checks.Percent(j.Limit.Share), j.Limit.Source).
 		Measure(condition.Latency, j.P99.Value)
-	if j.Basis == checks.OverLifetime {
-		assess.Date(v, assess.History{})
-	}
+	assess.Measured(v, j.Basis)
 	if j.Thin {
 		v.TooFew()
 	}

@@ -1,6 +1,10 @@
 package assess
 
-import "time"
+import (
+	"time"
+
+	"github.com/ktriage/ktriage/checks"
+)
 
 // Repeated is the history of a source that keeps only a count with the first and
 // the last time, as an Event does. If the mean pause is long, each occurrence is
@@ -17,4 +21,13 @@ func Repeated(first, last time.Time, count int) History {
 		}
 	}
 	return h
+}
+
+// Measured dates a verdict on metrics. One that rests on the lifetime of a process,
+// for want of a second sample, is undated.
+func Measured(v *checks.Verdict, b checks.Basis) *checks.Verdict {
+	if b == checks.OverLifetime {
+		return Date(v, History{})
+	}
+	return v
 }
