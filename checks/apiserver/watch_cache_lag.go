@@ -39,9 +39,9 @@ var WatchCacheLag = &checks.Check{
 }
 
 const (
-	// No public source: the check ends at warning.
-	cacheWait   = 0.1 // seconds
-	cacheSource = "heuristic"
+	// A healthy read waits for up to one progress request, which is sent every 100 ms.
+	cacheWait   = 0.2 // seconds
+	cacheSource = "Kubernetes KEP-2340: p99 below 200ms"
 	// A cache that stands still while leases are renewed by the same instance
 	// does not get etcd's events. Three renewals are no chance: each is an event.
 	cacheRenewals = 3.0
