@@ -13,6 +13,7 @@ const (
 	Component    Key = "component"    // the Program that a lease or a pod belongs to
 	Server       Key = "server"       // the Program at the other end of a failed connection
 	Node         Key = "node"         // each node of a finding about several
+	Namespace    Key = "namespace"    // each namespace whose workloads suffer
 	Holder       Key = "holder"       // the node that holds a lease
 	Peer         Key = "peer"         // the etcd member at the other end
 	Address      Key = "address"      // host:port
@@ -64,25 +65,32 @@ const (
 	InGrace    Flag = "in-grace"    // present, but it may still clear by itself
 )
 
+// ClusterWide is the flag of a finding that concerns the workloads of any namespace, wherever they run.
+const ClusterWide Flag = "cluster-wide"
+
 // A Quantity names a magnitude of a finding, in base units.
 type Quantity string
 
 // The quantities.
 const (
-	Latency Quantity = "p99"     // seconds, at the 99th percentile or at worst
-	Mean    Quantity = "mean"    // seconds
-	Age     Quantity = "age"     // seconds for which the condition has held
-	Ratio   Quantity = "ratio"   // the share of requests that fail
-	Used    Quantity = "used"    // the share of a quota
-	Spare   Quantity = "spare"   // voters that etcd can still lose
-	Voters  Quantity = "voters"  // voting members of etcd
-	Down    Quantity = "down"    // voters that are down
-	Changes Quantity = "changes" // leader changes
-	Lost    Quantity = "lost"    // seconds between the loss of a member and the start of the window
-	Missing Quantity = "missing" // pods or leases that are missing
-	Objects Quantity = "objects" // objects that the finding covers
-	Rank    Quantity = "rank"    // orders the messages of one Precision
-	Pods    Quantity = "pods"    // pods that the finding covers
+	Latency    Quantity = "p99"        // seconds, at the 99th percentile or at worst
+	Mean       Quantity = "mean"       // seconds
+	Age        Quantity = "age"        // seconds for which the condition has held
+	Ratio      Quantity = "ratio"      // the share of requests that fail
+	Used       Quantity = "used"       // the share of a quota
+	Spare      Quantity = "spare"      // voters that etcd can still lose
+	Voters     Quantity = "voters"     // voting members of etcd
+	Down       Quantity = "down"       // voters that are down
+	Changes    Quantity = "changes"    // leader changes
+	Lost       Quantity = "lost"       // seconds between the loss of a member and the start of the window
+	Missing    Quantity = "missing"    // pods or leases that are missing
+	Blocked    Quantity = "blocked"    // those of its Pods that wait for the finding's main reason
+	Nodes      Quantity = "nodes"      // nodes that the finding covers
+	Namespaces Quantity = "namespaces" // namespaces that it covers, where it does not name them all
+	Lasted     Quantity = "lasted"     // seconds for which the workloads have suffered
+	Objects    Quantity = "objects"    // objects that the finding covers
+	Rank       Quantity = "rank"       // orders the messages of one Precision
+	Pods       Quantity = "pods"       // pods that the finding covers
 )
 
 // CauseRank is the Rank from which a message used to name a cause.

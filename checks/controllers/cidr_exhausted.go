@@ -58,8 +58,11 @@ func cidrExhausted(p *checks.Pass) {
 		if worst.Used >= 1 {
 			diagnosis = "pod CIDRs exhausted, further nodes get none: "
 		}
-		p.Judge(t, s, "%s%s of cluster CIDR %s is allocated to nodes", diagnosis, checks.Percent(worst.Used), worst.Range).
+		v := p.Judge(t, s, "%s%s of cluster CIDR %s is allocated to nodes", diagnosis, checks.Percent(worst.Used), worst.Range).
 			Saw(controllers.Tallies, worst.Range, checks.Percent(worst.Used), checks.Percent(p.At(cidrWarnAt)), expertLimit).
 			Measure(condition.Used, worst.Used)
+		if worst.Used >= 1 {
+			v.Flag(condition.Failure)
+		}
 	}
 }

@@ -48,7 +48,7 @@ func notProgressing(p *checks.Pass) {
 		v := p.Warn(t, "ProgressDeadlineExceeded on %d of %s, the first %s ago (%s)", d.Objects, checks.Count(d.All, "Deployment"), checks.Span(d.Oldest), d.Example).
 			Saw(controllers.Refused, "ProgressDeadlineExceeded", fmt.Sprint(d.Objects), "0", "progressDeadlineSeconds of each, 600 by default").
 			Saw(controllers.Refused, d.Example, d.Message, "", "").
-			Measure(condition.Objects, float64(d.Objects))
+			Measure(condition.Objects, float64(d.Objects)).Measure(condition.Lasted, d.Oldest.Seconds())
 		for _, n := range d.Names {
 			v.Mark("deployment="+n).With(condition.Owner, "Deployment "+n)
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	_ "embed"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -75,6 +76,9 @@ func failedCreate(p *checks.Pass) {
 				Measure(condition.Pods, float64(x.Missing)).Measure(condition.Objects, float64(x.Objects)).Mark("by=" + string(x.By))
 			assess.Grace{Age: x.Oldest, Undated: x.Undated, Wait: moment, Futile: !slices.Contains(passing, x.By)}.Apply(v)
 			rejectedBy(v, x.By).With(condition.Queue, "replicaset")
+			if namespace, _, _ := strings.Cut(x.Example, "/"); len(x.Owners) == 0 {
+				v.With(condition.Namespace, namespace)
+			}
 			quota(p, v, x)
 			if x.Name != "" && (x.By == controllers.ByWebhookCall || x.By == controllers.ByWebhook) {
 				v.With(condition.Webhook, x.Name)

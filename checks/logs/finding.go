@@ -59,6 +59,7 @@ func report(p *checks.Pass, c *interpret.Check, t collectors.Target, all []asses
 		listRepeated(v, l.Repeated)
 	}
 	observe(v, l, a)
+	cover(v, all)
 }
 
 // target returns the process that wrote a message, or else its file under the component that it is about.

@@ -106,6 +106,7 @@ func report(p *checks.Pass, n namespaces.Terminating, g assess.Grace) {
 	t := collectors.Target{Component: collectors.Controllers, Name: n.Name}
 	v := p.Warn(t, "namespace Terminating for %s: %s", checks.Span(age), holds(n)).
 		Saw(namespaces.Stuck, "deleted", checks.Span(age)+" ago", checks.Span(patience[n.By]), patienceSource).
+		With(condition.Namespace, n.Name).Measure(condition.Lasted, age.Seconds()).
 		Number("age", age.Seconds()).Mark("by=" + string(n.By))
 	g.Apply(v)
 	if n.Message != "" {

@@ -103,7 +103,7 @@ func massNotReady(p *checks.Pass) {
 		checks.Percent(p.At(massCriticalAt)), massSource).
 		Saw(nodes.Conditions, "silent", fmt.Sprintf("%d of %d", silent, h.All), checks.Percent(massWarn),
 			"project default").
-		Number("share", share)
+		Number("share", share).Measure(condition.Nodes, float64(silent))
 }
 
 var deniedKubeletRemedies = []checks.Remedy{

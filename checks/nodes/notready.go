@@ -101,7 +101,7 @@ func reportNotReady(p *checks.Pass, h nodes.Health, bad []nodes.Node, count int)
 		v := p.Warn(nodes.All, "%d of %s NotReady (%s); %s: %s", count, checks.Count(h.All, "node"),
 			checks.List(names(bad), 3), bad[0].Name, readiness(bad[0], at, quiet)).
 			Saw(nodes.Conditions, "not ready", fmt.Sprint(count), "0", "").Number("nodes", float64(count))
-		readyGrace(h, bad[0], at).Apply(v)
+		cover(readyGrace(h, bad[0], at).Apply(v), h, h.Failing)
 		onset(v, h, bad)
 		if !slices.ContainsFunc(bad, func(n nodes.Node) bool { return n.Message != bad[0].Message }) {
 			reason.Kubelet(bad[0].Message).Explain(v)
@@ -113,7 +113,7 @@ func reportNotReady(p *checks.Pass, h nodes.Health, bad []nodes.Node, count int)
 	}
 	for _, n := range bad {
 		v := p.Warn(target(n.Name), "%s", readiness(n, at, quiet)).With(condition.Node, n.Name)
-		readyGrace(h, n, at).Apply(v)
+		cover(readyGrace(h, n, at).Apply(v), h, h.Failing)
 		onset(v, h, []nodes.Node{n})
 		if n.Message != "" {
 			v.Saw(nodes.Conditions, "Ready", n.Message, "", "")
@@ -127,6 +127,15 @@ func reportNotReady(p *checks.Pass, h nodes.Health, bad []nodes.Node, count int)
 			reason.Kubelet(n.Message).Explain(v)
 		}
 	}
+}
+
+// cover flags a finding whose condition holds on most nodes, or leaves no healthy worker.
+// A single node does not count: it may be the only one that was described.
+func cover(v *checks.Verdict, h nodes.Health, failing int) *checks.Verdict {
+	if h.All > 1 && 2*failing > h.All || h.Workers.Outage() {
+		v.Flag(condition.ClusterWide)
+	}
+	return v
 }
 
 // readiness describes the Ready condition of a node that is not ready.

@@ -46,7 +46,7 @@ func podCIDRDuplicate(p *checks.Pass) {
 		case len(shared) == 0:
 			p.OK(t, "%s, each on one node", checks.Count(len(holders), "pod CIDR"))
 		default:
-			p.Warn(t, "nodes have the same pod CIDR: %s", checks.List(shared, 3)).
+			p.Warn(t, "nodes have the same pod CIDR: %s", checks.List(shared, 3)).Flag(condition.Failure).
 				Saw(nodes.PodCIDRs, "duplicates", fmt.Sprint(len(shared)), "0", "")
 		}
 	}

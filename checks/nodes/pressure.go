@@ -71,7 +71,7 @@ func pressure(p *checks.Pass) {
 			h.Pressed, checks.Count(h.All, "node"), h.Pressure[0].Condition, checks.Span(longest),
 			checks.List(names(h.Pressure), 3)).
 			Saw(nodes.Conditions, "pressure", fmt.Sprint(h.Pressed), "0", pressedSource)
-		grace(h.Pressure).Apply(v)
+		cover(grace(h.Pressure).Apply(v), h, h.Pressed).Measure(condition.Nodes, float64(h.Pressed))
 		return
 	}
 	by := map[string][]nodes.Node{}
@@ -83,7 +83,8 @@ func pressure(p *checks.Pass) {
 		for _, n := range ns {
 			conditions = append(conditions, n.Condition)
 		}
-		grace(ns).Apply(p.Warn(target(ns[0].Name), "%s", describe(checks.List(conditions, 3), ns[0], at))).
+		v := grace(ns).Apply(p.Warn(target(ns[0].Name), "%s", describe(checks.List(conditions, 3), ns[0], at)))
+		cover(v, h, h.Pressed).
 			Saw(nodes.Conditions, ns[0].Condition, checks.Span(at.Sub(ns[0].Since)), checks.Span(p.Span(pressedAt)),
 				pressedSource)
 	}

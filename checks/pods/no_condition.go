@@ -106,7 +106,7 @@ func noCondition(p *checks.Pass) {
 					Command: "kubectl get pods,leases -A | grep -i scheduler",
 					Risk:    checks.ReadOnly,
 				})
-			graceOf(g, customFor).Apply(v)
+			waitersOf(g).Cover(graceOf(g, customFor).Apply(v))
 		}
 	}
 	if len(groups) == 0 {

@@ -1,7 +1,6 @@
 package pods
 
 import (
-	"cmp"
 	_ "embed"
 	"fmt"
 	"slices"
@@ -17,6 +16,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/placement"
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/collectors/scheduler"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 //go:embed unschedulable.md
@@ -82,27 +82,31 @@ func unschedulable(p *checks.Pass) {
 	if waiting, held, _ := unclaimed(p, c); held {
 		groups = append(groups, waiting...)
 	}
-	slices.SortStableFunc(groups, func(a, b pods.Group) int { return cmp.Compare(b.Count, a.Count) })
-	var all pods.Group
+	n := 0
 	for _, g := range groups {
-		all.Count, all.Undated, all.Oldest = all.Count+g.Count, all.Undated+g.Undated, max(all.Oldest, g.Oldest)
+		n += g.Count
 	}
-	n, oldest := all.Count, all.Oldest
 	if n == 0 {
 		p.OK(pods.All, "%s, none unschedulable", checks.Count(c.Total, "pending pod")).
 			Saw(pods.Pending, "unschedulable", "0", "", "")
 		return
 	}
-	waits := autoscaler(p, groups[0])
-	grace := graceOf(all, placementGrace(p, groups[0], waits != "").Wait)
-	grace.Futile = slices.ContainsFunc(groups, func(g pods.Group) bool { return !placementGrace(p, g, autoscaler(p, g) != "").Waiting() })
+	sortByImpact(p, groups)
+	head := groups[0]
+	waits := autoscaler(p, head)
+	grace := placementGrace(p, head, waits != "")
 	nameTaints(p, groups)
 	behind := blockerOf(p, groups[0])
-	v := grace.Apply(p.Warn(pods.All, "%s unschedulable%s: %s%s",
-		checks.Count(n, "pod"), upTo(all), describe(groups), behind.text)).
+	others := ""
+	if len(groups) > 1 {
+		others = fmt.Sprintf("; %d more for other reasons: %s", n-head.Count, describe(groups[1:]))
+	}
+	v := grace.Apply(p.Warn(pods.All, "%s unschedulable%s: %s%s%s",
+		checks.Count(head.Count, "pod"), upTo(head), describe(groups[:1]), behind.text, others)).
 		Saw(pods.Pending, "unschedulable", fmt.Sprint(n), "0", "").
-		Saw(pods.Pending, "oldest", checks.Span(oldest), checks.Span(grace.Wait), firmSource).
-		Number("pods", float64(n)).Number("oldest", oldest.Seconds())
+		Saw(pods.Pending, "oldest", checks.Span(head.Oldest), checks.Span(grace.Wait), firmSource).
+		Number("pods", float64(n)).Number("oldest", head.Oldest.Seconds())
+	waitersOf(head).Cover(v)
 	if waits != "" {
 		v.Saw(leases.Leases, "nodes may be added by", waits, "", "")
 	}
@@ -119,6 +123,28 @@ func unschedulable(p *checks.Pass) {
 	for _, g := range groups[:min(len(groups), 5)] {
 		v.Mark("reason="+string(g.Reasons[0].Kind)).With(condition.Taint, untoleratedTaints(p, g)...)
 		v.Saw(pods.Pending, g.Key, checks.Count(g.Count, "pod"), "", "")
+	}
+}
+
+// sortByImpact puts first the group that should head the finding. Those inside their grace period come last.
+func sortByImpact(p *checks.Pass, groups []pods.Group) {
+	var due, waiting []pods.Group
+	for _, g := range groups {
+		if placementGrace(p, g, autoscaler(p, g) != "").Waiting() {
+			waiting = append(waiting, g)
+		} else {
+			due = append(due, g)
+		}
+	}
+	assess.Sort(due, func(g pods.Group) assess.Impact { return waitersOf(g).Impact() }, nil)
+	copy(groups, append(due, waiting...))
+}
+
+func waitersOf(g pods.Group) assess.Waiters {
+	open := func(r pods.Reason) bool { return !r.Kind.ClosesNode() }
+	return assess.Waiters{
+		Pods: g.Count, Namespaces: g.Namespaces, Lasted: g.Newest,
+		EveryNodeClosed: len(g.Reasons) > 0 && !slices.ContainsFunc(g.Reasons, open),
 	}
 }
 

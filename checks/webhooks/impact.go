@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/labels"
+
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/lastwords"
@@ -79,6 +81,29 @@ func (h hook) marks(v *checks.Verdict, takes []string) {
 	}
 	for _, t := range takes {
 		v.With(condition.Intercepts, t)
+	}
+	h.cover(v)
+}
+
+// cover records the namespaces whose requests go to the webhook. It concerns the whole cluster
+// if it selects every new namespace, half of the existing ones, or the objects of nodes.
+func (h hook) cover(v *checks.Verdict) {
+	r := h.reach
+	if r == nil {
+		v.Flag(condition.ClusterWide)
+		return
+	}
+	if known, _ := checks.Finding(*v).Measured(condition.Namespaces); float64(r.Namespaces) > known {
+		v.Measure(condition.Namespaces, float64(r.Namespaces))
+	}
+	switch {
+	case h.Namespaces.Matches(labels.Set{}), r.Namespaces > 1 && 2*r.Namespaces >= h.all, r.Leases,
+		slices.ContainsFunc(h.Vital(), func(r string) bool { return slices.Contains(clusterScoped, r) }):
+		v.Flag(condition.ClusterWide)
+	case r.System:
+		v.With(condition.Namespace, "kube-system")
+	default:
+		v.With(condition.Namespace, r.Example)
 	}
 }
 

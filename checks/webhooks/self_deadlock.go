@@ -82,6 +82,7 @@ func selfDeadlock(p *checks.Pass) {
 func saidAbout(v *checks.Verdict, h hook) {
 	v.Saw(webhooks.Configured, h.Name+" failurePolicy", h.failurePolicy(), "", "").
 		Saw(webhooks.Reach, "namespaceSelector selects "+h.Service.Namespace, "true", "", "").With(condition.Webhook, h.Name)
+	h.cover(v)
 	if h.Conditions > 0 {
 		v.Saw(webhooks.Configured, "matchConditions, which may let the pods pass", "set", "", "")
 	}

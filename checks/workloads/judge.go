@@ -78,12 +78,12 @@ func held(p *checks.Pass, f *collectors.Fact[controllers.Loop], l controllers.Lo
 		v := p.Judge(collectors.Target{Component: collectors.Controllers, Name: h.Example}, s, "%s: %s%s%s", checks.Count(h.Count, l.Kind), h.By, since, more).
 			Saw(f, h.By, checks.Count(h.Count, l.Kind), "", cmp.Or(w.source, "project default")).
 			Measure(condition.Objects, float64(h.Count)).Number("oldest", h.Oldest.Seconds()).
-			With(condition.Owner, l.Kind+" "+h.Example)
+			Measure(condition.Lasted, h.Oldest.Seconds()).With(condition.Owner, l.Kind+" "+h.Example)
 		if stuck >= retried {
 			v.Flag(condition.Failure).Flag(condition.Inferred) // the counter has no namespace
 		}
 		if h.Missing > 0 {
-			v.Measure(condition.Missing, float64(h.Missing))
+			v.Measure(condition.Missing, float64(h.Missing)).Measure(condition.Blocked, float64(h.Missing))
 		}
 		if h.Mark != "" {
 			v.Mark(h.Mark)

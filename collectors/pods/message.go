@@ -74,6 +74,11 @@ const (
 	Unnamed     Kind = "other"
 )
 
+// ClosesNode reports whether the reason lies with the node, and keeps ordinary pods off it whatever they ask for.
+func (k Kind) ClosesNode() bool {
+	return k == Taint || k == NodeDown || k == Cordoned || k == NoNodes || k == Uninitiated
+}
+
 // Limits of what is read out of a message, which anybody may have written.
 const (
 	maxMessage = 16 << 10

@@ -46,7 +46,9 @@ type Group struct {
 	Nodes                   int           // how many nodes there were to choose from, of an unschedulable one
 	Reasons                 []Reason      // why none of them takes it
 	Tolerations             []corev1.Toleration
-	Deployments             []string // namespace/name of those whose pods are among the unschedulable; the first few
+	Namespaces              []string      // of the pods; the first few
+	Newest                  time.Duration // how long the last of them has waited
+	Deployments             []string      // namespace/name of those whose pods are among the unschedulable; the first few
 }
 
 // A Census is all pending pods, by who has to act.
@@ -154,6 +156,7 @@ func (c *counter) add(p *corev1.Pod) {
 		age = 0
 	}
 	t.count(age, since.IsZero() || objects.Undated(p))
+	t.addNamespace(p.Namespace)
 	if d := deployment(p); d != "" && t.Cause == Unschedulable && len(t.Deployments) < maxOwners && !slices.Contains(t.Deployments, d) {
 		t.Deployments = append(t.Deployments, d)
 	}
@@ -166,7 +169,9 @@ func (c *counter) add(p *corev1.Pod) {
 
 // count adds a pod that has waited that long.
 func (g *Group) count(age time.Duration, undated bool) {
-	g.Count++
+	if g.Count++; g.Count == 1 || age < g.Newest {
+		g.Newest = age
+	}
 	if undated {
 		g.Undated++
 	}
@@ -174,6 +179,12 @@ func (g *Group) count(age time.Duration, undated bool) {
 		if age >= limit {
 			*n++
 		}
+	}
+}
+
+func (g *Group) addNamespace(name string) {
+	if len(g.Namespaces) < maxOwners && !slices.Contains(g.Namespaces, name) {
+		g.Namespaces = append(g.Namespaces, strings.Clone(name))
 	}
 }
 

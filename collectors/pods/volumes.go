@@ -134,6 +134,7 @@ func (w Waiters) IgnoredGroups(made map[string]Making) []Group {
 		if t.count(age, x.Undated); age >= t.Oldest {
 			t.Oldest, t.Example = age, x.ID()
 		}
+		t.addNamespace(x.Namespace)
 	}
 	out := make([]Group, 0, len(order))
 	for _, t := range order {

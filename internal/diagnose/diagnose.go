@@ -6,6 +6,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/assess"
 	"github.com/ktriage/ktriage/internal/trait"
 )
 
@@ -27,6 +28,7 @@ type Problem struct {
 
 	Condition  c.Kind // of the root, or the cause that the root's evidence names
 	Confidence Confidence
+	Impact     assess.Impact // of the root and all that it explains
 	// Candidates could explain a root that is not Confirmed, the nearest first.
 	Candidates []Candidate
 	// Recurring is an error that the process of such a root keeps logging, or nil.
@@ -58,7 +60,9 @@ func diagnose(findings []checks.Finding) Diagnosis {
 	d := t.group()
 	t.assess(d.Problems)
 	t.assess(d.Ended)
-	slices.SortStableFunc(d.Problems, t.rank)
+	for i := range d.Problems {
+		t.weigh(&d.Problems[i])
+	}
 	return d
 }
 
@@ -157,9 +161,9 @@ func (p *Problem) addPossible(f checks.Finding) {
 // Status is the worst status in the problem: a mild cause of an outage is critical.
 func (p Problem) Status() checks.Status {
 	worst := p.Root.Status
-	for _, s := range p.Symptoms {
-		if s.Status.Bad() && s.Status.Severity() > worst.Severity() {
-			worst = s.Status
+	for _, f := range p.Findings() {
+		if f.Status.Bad() && f.Status.Severity() > worst.Severity() {
+			worst = f.Status
 		}
 	}
 	return worst

@@ -30,12 +30,12 @@ func TestMessages(t *testing.T) {
 		want string
 	}{
 		{"a cause explains another log without a topology", lost(1), fsync, "wal-fsync-slow(lease-lost)"},
-		{"a cause that ended long before does not, and ranks last", lost(50), fsync, "lease-lost wal-fsync-slow"},
+		{"a cause that was last logged long before does not", lost(50), fsync, "wal-fsync-slow lease-lost"},
 		{"nor does one that began long after", lost(-50), fsync, "wal-fsync-slow lease-lost"},
 		{"a specific warning precedes an unrelated fatal symptom",
 			lost(0), message(c.CloudDenied, c.Workload, checks.Warning, 80, 0), "cloud-denied lease-lost"},
-		{"the present state precedes a message",
-			fsync, finding("host-kubelet-down", checks.Warning, "host/kubelet"), "host-kubelet-down wal-fsync-slow"},
+		{"a confirmed cause in a message precedes a present fault of the same impact",
+			fsync, finding("host-kubelet-down", checks.Warning, "host/kubelet"), "wal-fsync-slow host-kubelet-down"},
 	} {
 		if got := brief(Diagnose([]checks.Finding{tt.a, tt.b})); got != tt.want {
 			t.Errorf("%s: got %s, want %s", tt.name, got, tt.want)
@@ -88,7 +88,7 @@ func TestACauseThatIsRuledOutIsNoCandidate(t *testing.T) {
 
 func TestTheOtherPossibleCauseIsNamed(t *testing.T) {
 	d := Diagnose(parseAll(t, "scheduler-down critical; etcd-nospace-alarm critical; lease-expired /kube-system/kube-scheduler"))
-	if p := d.Problems[0]; p.Root.Check != "scheduler-down" || len(p.AlsoPossible) != 1 || p.AlsoPossible[0].Check != "etcd-nospace-alarm" {
+	if p := d.Problems[1]; p.Root.Check != "scheduler-down" || len(p.AlsoPossible) != 1 || p.AlsoPossible[0].Check != "etcd-nospace-alarm" {
 		t.Error(show(d))
 	}
 }

@@ -23,22 +23,8 @@ func Diagnose(findings []checks.Finding) Diagnosis {
 	for _, store := range slices.Sorted(maps.Keys(stores)) {
 		other := diagnose(stores[store])
 		d.Unknown, d.Rest = append(d.Unknown, other.Unknown...), append(d.Rest, other.Rest...)
-		d.Ended = append(d.Ended, other.Ended...)
-		for _, p := range other.Problems {
-			i := slices.IndexFunc(d.Problems, p.outranks)
-			if i < 0 {
-				i = len(d.Problems)
-			}
-			d.Problems = slices.Insert(d.Problems, i, p)
-		}
+		d.Problems, d.Ended = append(d.Problems, other.Problems...), append(d.Ended, other.Ended...)
 	}
+	rank(d.Problems)
 	return d
-}
-
-// outranks orders problems of different diagnoses: by severity, then a confirmed cause first.
-func (p Problem) outranks(q Problem) bool {
-	if p.Status() != q.Status() {
-		return p.Status().Severity() > q.Status().Severity()
-	}
-	return p.Confidence == Confirmed && q.Confidence != Confirmed
 }

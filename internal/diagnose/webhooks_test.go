@@ -25,12 +25,12 @@ func TestAWebhookWithoutBackendIsOneProblem(t *testing.T) {
 	want := `critical webhook-backend-missing webhooks/validatingwebhookconfiguration/guard
   critical webhook-failing-closed webhooks/validatingwebhookconfiguration/guard
     critical apiserver-5xx-ratio apiserver/cp-1
-    critical replicaset-failedcreate controllers/shop/web-1
+    warning replicaset-failedcreate controllers/shop/web-1
       warning deployment-not-progressing controllers
       warning kcm-client-errors controllers/cp-1
   critical webhook-self-deadlock webhooks/validatingwebhookconfiguration/guard
-warning replicaset-failedcreate controllers/shop/other-1
 warning webhook-slow webhooks/mutatingwebhookconfiguration/other
+warning replicaset-failedcreate controllers/shop/other-1
 `
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)

@@ -94,6 +94,7 @@ func goldenText(r report.Report, exit int) string {
 		b.WriteString("\n")
 		line(0, "problem", report.Also{Check: p.Check, Target: p.Target, Status: p.Status, Summary: p.Summary})
 		fmt.Fprintf(&b, "  confidence: %s\n  state: %s\n", p.Confidence, p.State)
+		fmt.Fprintf(&b, "  impact: %s\n", p.Suffering())
 		for _, o := range p.Origins {
 			fmt.Fprintf(&b, "  origin: %s\n", o.Summary)
 		}

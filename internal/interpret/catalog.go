@@ -52,10 +52,11 @@ const (
 	Fallback    Flag = "fallback" // assigned by log level, without a pattern
 	Typed       Flag = "typed"    // assigned to a state or a measurement by state.go, without a pattern
 	Split       Flag = "split"    // shows that the etcd members form more than one cluster
+	AddOn       Flag = "addon"    // written by an add-on that every namespace depends on
 	Relayed     Flag = "relayed"  // ignored in the status of a Node, which the node checks report
 )
 
-var flags = []Flag{Critical, Startup, ExcerptOnly, Frequent, Exited, Routine, Root, Broad, Fallback, Typed, Split, Relayed}
+var flags = []Flag{Critical, Startup, ExcerptOnly, Frequent, Exited, Routine, Root, Broad, Fallback, Typed, Split, AddOn, Relayed}
 
 // A Risk says what a remedy can do. The values are those of checks.Risk.
 type Risk string

@@ -49,7 +49,7 @@ var Facts = []collectors.Any{cluster.HowReached, cluster.Version, cluster.NodeSu
 func New(r Run) *Report {
 	observed, d := r.Findings, r.Diagnosis
 	instances := rollCall(r.Snapshot, observed) // a suppression does not bring a process back
-	r.Findings = slices.Clone(observed)
+	r.Findings = d.Grade(observed)
 	by := make([]*SuppressedBy, len(observed))
 	for i, s := range r.Suppressed {
 		if by[i] = s; s != nil {
@@ -84,6 +84,7 @@ func New(r Run) *Report {
 			allowed, vetoes = gate(p.Root, c.RemediesFor(p.Root), at, runEvidence(r.Snapshot, observed, p.Root, at.Known["component"]))
 			problem.Remedies = remedies(at, unread == nil, allowed)
 		}
+		problem.Impact, problem.Affected = p.Impact.Level, p.Impact.Affected
 		problem.assess(p, at, unread == nil)
 		problem.Because += withheld(vetoes)
 		problem.Origins = r.Origins[diagnose.Hop{Check: p.Root.Check, Target: p.Root.Target}]
@@ -110,6 +111,7 @@ func New(r Run) *Report {
 		rep.Totals.add(f.Status)
 	}
 	rep.Components = summarize(rep.Findings, instances)
+	rep.raiseCauses()
 	rep = redact.Value(rep) // for what is in no finding: origins, the timeline, vitals
 	rep.connect(r.Connection)
 	return rep

@@ -18,8 +18,8 @@ func ControlPlane() []collectors.Component {
 // A ComponentStatus is the state of one control-plane component.
 type ComponentStatus struct {
 	Component collectors.Component `json:"component"`
-	// Status is that of the worst finding that counts for it. It is not ok while an
-	// instance is down, or if only logs were read.
+	// Status is that of the worst finding that counts for it, or of the worst problem that it
+	// causes. It is not ok while an instance is down, or if only logs were read.
 	Status checks.Status `json:"status"`
 	// Instances has each known process once. A run on a node may know only the local one.
 	Instances []Instance `json:"instances,omitempty"`
@@ -64,6 +64,7 @@ func (r *Report) Others() (s ComponentStatus, troubled []collectors.Component) {
 	}
 	s.Component = "other"
 	s.tally(r.Findings, match, false)
+	r.raise(&s, match)
 	return s, troubled
 }
 
@@ -108,6 +109,23 @@ func summarize(findings []Finding, r roster) (out []ComponentStatus) {
 		}
 	}
 	return out
+}
+
+// raiseCauses gives each component the status of the problems that it causes.
+func (r *Report) raiseCauses() {
+	for i := range r.Components {
+		s := &r.Components[i]
+		r.raise(s, func(f Finding) bool { return slices.Contains(f.CountsFor(), s.Component) })
+	}
+}
+
+func (r *Report) raise(s *ComponentStatus, match func(Finding) bool) {
+	for _, p := range r.Problems {
+		heads := func(f Finding) bool { return f.Check == p.Check && f.Target.Is(p.Target) && match(f) }
+		if s.Status != checks.Critical && p.Status.Bad() && slices.ContainsFunc(r.Findings, heads) {
+			s.Status = p.Status
+		}
+	}
 }
 
 // tally sets the totals and the status, which is OutOfScope if nothing shows how the component is.

@@ -6,6 +6,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/assess"
 	"github.com/ktriage/ktriage/internal/diagnose"
 	"github.com/ktriage/ktriage/internal/origin"
 	"github.com/ktriage/ktriage/internal/report/vitals"
@@ -115,6 +116,10 @@ type Problem struct {
 	FirstSeen time.Time `json:"firstSeen,omitzero"`
 	LastSeen  time.Time `json:"lastSeen,omitzero"`
 	Episodes  int       `json:"episodes,omitempty"`
+	// Impact is "risk", "limited", "imminent", "unmeasured", "degraded", "blocking", "unavailable" or
+	// "inconsistent", from the least to the worst. Ended problems and older reports have none.
+	Impact   assess.Level    `json:"impact,omitempty"`
+	Affected assess.Affected `json:"affected,omitzero"`
 	// Origins are the configuration objects behind the cause, with who changed them and when.
 	Origins []origin.Origin `json:"origins,omitempty"`
 	// Condition is the kind of fault, whichever check observed it: see causes.md.

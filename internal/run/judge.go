@@ -22,7 +22,7 @@ func (s Spec) diagnosed(r Result) Result {
 		return r
 	}
 	r.diagnosedFrom, r.Diagnosis = slices.Clone(r.Findings), diagnose.Diagnose(r.Findings)
-	r.Suppressed, r.Suppressions = suppress(r.Findings, s.Suppressions, r.Snapshot.At)
+	r.Suppressed, r.Suppressions = suppress(r.Diagnosis.Grade(r.Findings), s.Suppressions, r.Snapshot.At)
 	if !slices.ContainsFunc(r.Suppressed, func(by *report.SuppressedBy) bool { return by != nil }) {
 		return r
 	}

@@ -14,6 +14,25 @@ const (
 	Specific       // it says what to fix
 )
 
+// A Harm says what suffers from a condition by itself. Package assess makes an
+// impact of it and of what a finding covers.
+type Harm int
+
+// The harms.
+const (
+	Risk      Harm = iota // nothing yet
+	Requests              // some requests, which their clients retry
+	Namespace             // workloads, for a reason that lies in their own namespace
+	Workloads             // workloads, for a reason that many can share
+	Gate                  // the workloads of every namespace, unless the finding names some
+	Nodes                 // a node and its pods
+	Service               // the control plane serves slowly or in part
+	Container             // the container that has it: a workload, unless it is of the control plane
+	Process               // the process that has it stops serving
+	Outage                // the whole control plane
+	Recovery              // stored data, if anything else is repaired first
+)
+
 // A Trait is a yes-or-no property of a condition.
 type Trait uint
 
@@ -40,11 +59,21 @@ const (
 
 type row struct {
 	class  Class
+	harm   Harm
 	traits Trait
 }
 
 // ClassOf returns the class of a condition. One without a row, such as none at all, is a symptom.
 func ClassOf(k c.Kind) Class { return table[k].class }
+
+// HarmOf returns what suffers from a condition. Findings without one, such as those of
+// custom rules, count as trouble of the control plane.
+func HarmOf(k c.Kind) Harm {
+	if r, ok := table[k]; ok {
+		return r.harm
+	}
+	return Service
+}
 
 // Has reports whether a condition has a trait.
 func Has(k c.Kind, t Trait) bool { return table[k].traits&t != 0 }

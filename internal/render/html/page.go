@@ -167,9 +167,14 @@ func overview(ps []report.Problem) markup {
 
 func problems(r *report.Report) markup {
 	n := 0
+	major, _ := r.SplitMinor()
 	return each(r.Problems, func(p report.Problem) markup {
 		n++
-		return problem(n, p, r.StatusOf(p.Check, p.Target)) + nl
+		whole := problem(n, p, r.StatusOf(p.Check, p.Target))
+		if n > len(major) {
+			whole = el("details", class("minor"), el("summary", badge(p.Status), " ", target(p.Target), " ", p.Summary), nl, whole)
+		}
+		return whole + nl
 	})
 }
 
@@ -193,6 +198,7 @@ func problem(n int, p report.Problem, own checks.Status) markup {
 	drawn := causeTree(p, own)
 	return el("section", class("problem", p.Status.String()), attr{"id", fmt.Sprintf("problem-%d", n)}, nl, lines(
 		el("h2", badge(p.Status), " ", target(p.Target), " ", p.Summary),
+		when(p.Suffering() != "", func() markup { return el("p", "Impact: ", p.Suffering()) }),
 		when(report.Quote(p.Evidence) != "", func() markup { return el("pre", report.Quote(p.Evidence)) }),
 		decisive(p.Evidence),
 		each(p.Origins, func(o origin.Origin) markup { return el("p", o.String()) }),
@@ -207,7 +213,7 @@ func problem(n int, p report.Problem, own checks.Status) markup {
 			return el("h3", "What to do next") + nl + el("ol", class("next"), nl, each(p.Steps(), remedy))
 		}),
 		when(drawn != "", func() markup {
-			return el("h3", "Impact") + nl + drawn
+			return el("h3", "Cause and effects") + nl + drawn
 		}),
 		when(symptoms != "", func() markup {
 			return el("details", el("summary", checks.Count(len(seen(p)), "symptom")+", one by one"), nl, el("ul", class("symptoms"), nl, symptoms))

@@ -38,8 +38,20 @@ func Write(w io.Writer, r *report.Report) error {
 	}
 	b.WriteString("\n")
 	components(b, r)
-	for _, p := range r.Problems {
+	major, minor := r.SplitMinor()
+	for _, p := range major {
 		problem(b, p)
+	}
+	if len(minor) > 0 {
+		fmt.Fprintf(b, "\n## %s with less impact\n\n", checks.Count(len(minor), "more problem"))
+		for _, p := range minor {
+			fmt.Fprintf(b, "- %s %s: %s\n", mark(p.Status), escape(p.Target.String()), escape(p.Summary))
+		}
+		b.WriteString("\n<details><summary>Details</summary>\n")
+		for _, p := range minor {
+			problem(b, p)
+		}
+		b.WriteString("\n</details>\n")
 	}
 	timeline(b, r)
 	skipped(b, r)
@@ -79,6 +91,9 @@ func about(r *report.Report) []string {
 
 func problem(b *bufio.Writer, p report.Problem) {
 	fmt.Fprintf(b, "\n## %s %s: %s\n\n", mark(p.Status), escape(p.Target.String()), escape(p.Summary))
+	if s := p.Suffering(); s != "" {
+		fmt.Fprintf(b, "- Impact: %s\n", escape(s))
+	}
 	for _, o := range p.Origins {
 		fmt.Fprintf(b, "- %s\n", escape(o.String()))
 	}

@@ -77,5 +77,5 @@ func (t *text) worstProblem(r *report.Report) {
 		totals += "; overall status unknown, as not all checks could run"
 	}
 	t.wrapped("", "  ", totals)
-	t.line(t.status(p.Status, 10) + cut(term.Clean(p.Target.String()+": "+p.Summary), max(10, t.width-len(indent))))
+	t.headline(p)
 }

@@ -32,10 +32,7 @@ func Write(w io.Writer, r *report.Report, o Options) error {
 	if !r.FromFiles() || !r.Input.Excerpt {
 		t.components(r)
 	}
-	for _, p := range r.Problems {
-		t.line("")
-		t.problem(p)
-	}
+	t.problems(r)
 	if o.Advice {
 		t.advice(r)
 	} else {
@@ -154,10 +151,36 @@ var themselves = []string{"logs.seen", "placement.seen", "controllers.quota-numb
 // decides.
 const mostEvidence = 3
 
+// problems writes the problems, the minor ones in one line each.
+func (t *text) problems(r *report.Report) {
+	major, minor := r.SplitMinor()
+	if t.o.Verbose {
+		major, minor = r.Problems, nil
+	}
+	for _, p := range major {
+		t.line("")
+		t.problem(p)
+	}
+	if len(minor) > 0 {
+		t.line("")
+		t.wrapped("", "  ", fmt.Sprintf("%s with less impact (-v shows details):", checks.Count(len(minor), "more problem")))
+	}
+	for _, p := range minor {
+		t.headline(p)
+	}
+}
+
+func (t *text) headline(p report.Problem) {
+	t.line(t.status(p.Status, 10) + cut(term.Clean(p.Target.String()+": "+p.Summary), max(10, t.width-len(indent))))
+}
+
 // problem writes what is wrong, by what that is told, what to do, and what comes of
 // it, in the order in which somebody reads who was just woken.
 func (t *text) problem(p report.Problem) {
 	t.wrapped(t.status(p.Status, 10), indent, fmt.Sprintf("%s: %s", term.Clean(p.Target.String()), term.Clean(p.Summary)))
+	if s := p.Suffering(); s != "" {
+		t.wrapped(indent+"impact: ", indent+"        ", term.Clean(s))
+	}
 	if quote := report.Quote(p.Evidence); quote != "" {
 		t.wrapped(indent+"> ", indent+"  ", term.Clean(quote))
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/ktriage/ktriage/internal/report"
 )
 
-// maxWaiting is how many causes are told of. They are those of most pods first.
+// maxWaiting is how many causes are told of. The worst impact comes first.
 const maxWaiting = 10
 
 // waiting writes a line for each thing that pods wait for, however many they are.

@@ -160,7 +160,7 @@ type Table struct {
 	At         time.Time `json:"at"`
 	Pending    int       `json:"pending"`                 // pods
 	NotCreated int       `json:"notCreated"`              // pods that do not exist
-	Groups     []Group   `json:"groups"`                  // those of most pods first
+	Groups     []Group   `json:"groups"`                  // the worst impact first
 	NotListed  int       `json:"podsNotListed,omitempty"` // beyond what is kept of a large cluster
 	Unseen     []Unseen  `json:"unseen"`
 	// NotModelled names what bears on any verdict of the model and is not known to it.
@@ -198,9 +198,7 @@ func Groups(in Input) []Group {
 		}
 	}
 	out := g.groups()
-	slices.SortStableFunc(out, func(a, b Group) int {
-		return cmp.Or(cmp.Compare(rank(a.Turn), rank(b.Turn)), cmp.Compare(b.Pods, a.Pods), strings.Compare(a.key, b.key))
-	})
+	sortGroups(out)
 	var wg sync.WaitGroup
 	cores := make(chan struct{}, runtime.GOMAXPROCS(0))
 	for i := range out {
@@ -238,19 +236,6 @@ func (g *Group) Trim() {
 		v.Groups[i].Nodes = cut(v.Groups[i].Nodes)
 	}
 	g.Verdict = &v
-}
-
-// rank puts behind what needs nobody's help.
-func rank(t Turn) int {
-	switch t {
-	case Scheduler, Preemption, Starting:
-		return 1
-	case Gate:
-		return 2
-	case Deletion:
-		return 3
-	}
-	return 0
 }
 
 // maxWorkloads is how many owners a group names.

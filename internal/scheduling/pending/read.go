@@ -35,6 +35,7 @@ func Read(s *collectors.Snapshot, sched Schedulers, keep func(namespace, name st
 		t.NotCreated += g.Pods
 	}
 	t.Groups = append(refused, t.Groups...)
+	sortGroups(t.Groups)
 	if t.Groups == nil {
 		t.Groups = []Group{}
 	}

@@ -1,0 +1,80 @@
+package report
+
+import (
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/assess"
+)
+
+var impactLabels = map[assess.Level]string{
+	assess.Risk:         "none yet",
+	assess.Limited:      "limited",
+	assess.Imminent:     "failure imminent",
+	assess.Unmeasured:   "extent unknown",
+	assess.Degraded:     "cluster degraded",
+	assess.Blocking:     "workloads blocked cluster-wide",
+	assess.Unavailable:  "control plane unavailable",
+	assess.Inconsistent: "etcd inconsistent (repair this first)",
+}
+
+// Suffering states the problem's impact and what it affects in one line. It is empty for an older report.
+func (p Problem) Suffering() string {
+	label, a := impactLabels[p.Impact], p.Affected
+	var parts, names []string
+	for _, c := range a.Components {
+		names = append(names, string(c))
+	}
+	switch who := checks.List(names, 4); {
+	case a.Instances > 0:
+		parts = append(parts, checks.Count(a.Instances, "instance")+" of "+who)
+	case len(names) > 0:
+		parts = append(parts, who)
+	}
+	if a.Nodes > 0 {
+		parts = append(parts, checks.Count(a.Nodes, "node"))
+	}
+	where := checks.Count(a.Namespaces, "namespace")
+	if a.Namespace != "" {
+		where = "namespace " + a.Namespace
+	}
+	switch {
+	case a.Pods > 0 && a.Namespaces > 0:
+		parts = append(parts, checks.Count(a.Pods, "pod")+" in "+where)
+	case a.Pods > 0:
+		parts = append(parts, checks.Count(a.Pods, "pod"))
+	case a.Namespaces > 0:
+		parts = append(parts, where)
+	}
+	if label == "" || len(parts) == 0 {
+		return label
+	}
+	return label + ": " + strings.Join(parts, "; ")
+}
+
+// SplitMinor separates the last problems that are small beside the first: limited trouble
+// and risks, unless they could explain a symptom of a worse problem.
+func (r *Report) SplitMinor() (major, minor []Problem) {
+	n := len(r.Problems)
+	for n > 1 && r.isMinor(r.Problems[n-1]) {
+		n--
+	}
+	return r.Problems[:n], r.Problems[n:]
+}
+
+func (r *Report) isMinor(p Problem) bool {
+	small := func(p Problem) bool { return p.Impact == assess.Limited || p.Impact == assess.Risk }
+	first := r.Problems[0]
+	// Messages of unmeasured impact may be noise, and must not hide what is known to fail.
+	if !small(p) || first.Impact.Compare(p.Impact) >= 0 || first.Impact == assess.Unmeasured && first.Status != checks.Critical {
+		return false
+	}
+	for _, q := range r.Problems {
+		for _, a := range q.AlsoPossible {
+			if !small(q) && a.Check == p.Check && a.Target.Is(p.Target) {
+				return false
+			}
+		}
+	}
+	return true
+}
