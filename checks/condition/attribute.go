@@ -57,7 +57,7 @@ const (
 	NeedsPeers Flag = "needs-peers" // unknown because no other member responded
 	Serial     Flag = "serial"      // its delay adds to that of other entities in the same condition
 	Ongoing    Flag = "ongoing"     // the message keeps recurring
-	Ceased     Flag = "ceased"      // the message recurred steadily, and then stopped
+	Ceased     Flag = "ceased"      // no longer set: see [Observation.Ended]
 	Split      Flag = "split"       // the etcd members form more than one cluster
 	Previous   Flag = "previous"    // the message is from before the last restart
 	Failure    Flag = "failure"     // something failed with it, although the condition can hold without harm

@@ -37,11 +37,14 @@ func run(p *checks.Pass, c *interpret.Check) {
 	byTarget := map[string][]assessment{}
 	var silent []*logs.Log
 	for i := range t.Logs {
-		found := assess(p, c, &t.Logs[i])
+		found := readings(&t.Logs[i], c.ID)
 		if len(found) == 0 {
 			silent = append(silent, &t.Logs[i])
 		}
 		for _, a := range found {
+			if why := deleted(p, a.reading); why != "" {
+				a.history.Repair, a.history.Relapses = why, 0
+			}
 			of := target(collectors.Component(c.Component), a.log, a.hit.Emitter)
 			if byTarget[of.String()] == nil {
 				targets = append(targets, of)
@@ -52,8 +55,7 @@ func run(p *checks.Pass, c *interpret.Check) {
 	for _, of := range targets {
 		all := byTarget[of.String()]
 		slices.SortStableFunc(all, byImportance)
-		report(p, c, of, all)
-		worst = max(worst, all[0].status)
+		worst = max(worst, report(p, c, of, all).Status)
 	}
 	for _, l := range silent {
 		if c.ID != interpret.UnclassifiedCheck {

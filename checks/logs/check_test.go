@@ -37,8 +37,8 @@ func read(r *logs.Reader, text string) logs.Log {
 		r.Add([]byte(line))
 	}
 	l := r.Log()
-	l.Date(midnight)
-	l.At = l.Last
+	l.Date(midnight.AddDate(0, 1, 0))
+	l.At, l.Excerpt = l.Last, true
 	return l
 }
 
@@ -65,15 +65,17 @@ func TestWhatIsAProblem(t *testing.T) {
 	for s := 0; s < 300; s += 60 {
 		flaps += klog("I", election, s) + klog("I", elected, s+1)
 	}
+	earlier := klog("I", "fine", -3600)
 	for _, c := range []struct {
 		name, file, text string
-		full, excerpt    string // the problems in each mode
+		late, alone      string // the problems after an hour without them, and if the log starts with them
 	}{
-		{"one line suffices in an excerpt", "etcd", klog("E", "request cluster ID mismatch", 0), "", "warning etcd-log-clusterid"},
+		{"a single mismatch", "etcd", klog("E", "request cluster ID mismatch", 0), "", "warning etcd-log-clusterid"},
 		{"an unknown fatal line", "a", klog("F", "new trouble", 0), "critical log-unclassified", "critical log-unclassified"},
 		{"a known failure in new words", "a", klog("E", "cannot reach containerd today", 0), "", "warning log-subsystem-error"},
+		{"one that persists", "a", klog("E", "cannot reach containerd today", 0, 20, 40), "warning log-subsystem-error", "warning log-subsystem-error"},
 		{"the same words without a failure", "a", klog("I", "about to connect to containerd", 0), "", ""},
-		{"a crash before a good start", "a", klog("F", "new trouble", 0) + start + klog("I", "fine", 200), "", "critical log-unclassified"},
+		{"a crash before a good start", "a", klog("F", "new trouble", 0) + start + klog("I", "fine", 200), "", ""},
 		{"a scratch file is gone", "a", klog("E", "open /run/a.lock: no such file or directory", 0), "", ""},
 		{"a certificate is gone", "a", klog("E", "open /pki/a.crt: no such file or directory", 0), "", "warning log-system-error"},
 		{"a symptom around a routine error", "a", klog("E", "error in txn: required revision has been compacted", 0, 1, 2), "", ""},
@@ -87,7 +89,7 @@ func TestWhatIsAProblem(t *testing.T) {
 		{"forbidden until caches sync", "a", klog("E", forbidden, 1, 2, 3) + klog("I", "Caches are synced", 4), "", ""},
 		{"forbidden after caches synced", "a", klog("I", "Caches are synced", 0) + klog("E", forbidden, 1, 2, 3),
 			"warning refl-watch", "warning refl-watch"},
-		{"forbidden in the first seconds", "a", start + klog("E", forbidden, 1, 2, 3), "", "warning refl-watch"},
+		{"forbidden in the first seconds", "a", start + klog("E", forbidden, 1, 2, 3), "", ""},
 		{"forbidden ever since the start", "a", start + klog("E", forbidden, 1, 30, 60), "warning refl-watch", "warning refl-watch"},
 		{"cancelled dials", "kube-apiserver", klog("W", dial+"operation was canceled", 1, 200, 400), "", ""},
 		{"refused dials until the exit", "kube-apiserver",
@@ -104,18 +106,19 @@ func TestWhatIsAProblem(t *testing.T) {
 			klog("E", `"Failed to ensure lease exists, will retry" err="EOF"`, 0, 9, 18), "", ""},
 		{"a webhook that fails open", "a", klog("W", `Failed calling webhook, failing open a: failed calling webhook "a": EOF`, 0), "", ""},
 	} {
-		for excerpt, want := range map[bool]string{false: c.full, true: c.excerpt} {
-			l := read(logs.NewReader(c.file), c.text)
-			l.Excerpt = excerpt
-			var bad []string
-			for _, f := range findings(t, l) {
-				if f.Status.Bad() {
-					bad = append(bad, fmt.Sprint(f.Status, " ", f.Check))
+		for before, want := range map[string]string{earlier: c.late, "": c.alone} {
+			for _, harmless := range []int{0, 600} {
+				text := before + strings.Repeat(klog("I", "fine", 0), harmless) + c.text
+				var bad []string
+				for _, f := range findings(t, read(logs.NewReader(c.file), text)) {
+					if f.Status.Bad() {
+						bad = append(bad, fmt.Sprint(f.Status, " ", f.Check))
+					}
 				}
-			}
-			slices.Sort(bad)
-			if got := strings.Join(bad, ", "); got != want {
-				t.Errorf("%s (excerpt: %t): got %q, want %q", c.name, excerpt, got, want)
+				slices.Sort(bad)
+				if got := strings.Join(bad, ", "); got != want {
+					t.Errorf("%s (after %q and %d lines): got %q, want %q", c.name, before, harmless, got, want)
+				}
 			}
 		}
 	}

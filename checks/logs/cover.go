@@ -15,7 +15,7 @@ import (
 // cover records the nodes, pods and namespaces that have the trouble of the first hit.
 func cover(v *checks.Verdict, all []assessment) {
 	head := all[0]
-	if head.result.Entry.Has(interpret.AddOn) {
+	if head.Entry.Has(interpret.AddOn) {
 		v.With(condition.Namespace, "kube-system")
 	}
 	// The first message may be younger than the trouble, so its age tells only what is chronic.
@@ -23,18 +23,19 @@ func cover(v *checks.Verdict, all []assessment) {
 		v.Measure(condition.Lasted, head.log.At.Sub(first).Truncate(24*time.Hour).Seconds())
 	}
 	var pods, nodes []string
+	more := map[condition.Quantity]int{} // objects beyond those that have a hit of their own
 	for _, a := range all {
 		// Two applications that crash have nothing in common. Two that lack the same thing do.
-		same := a.result.Entry == head.result.Entry && a.result.Diagnosis == head.result.Diagnosis && a.status.Bad() == head.status.Bad()
+		same := a.Entry == head.Entry && a.Diagnosis == head.Diagnosis && a.current() == head.current()
 		kind, namespace, name := objectOf(a.hit)
-		if _, home, _ := objectOf(head.hit); !same || kind == "" || namespace != home && a.result.Entry.Kind == interpret.Symptom {
+		if _, home, _ := objectOf(head.hit); !same || kind == "" || namespace != home && a.Entry.Kind == interpret.Symptom {
 			continue
 		}
 		switch {
 		case kind == "node":
-			nodes = append(nodes, name)
+			nodes, more[condition.Nodes] = append(nodes, name), more[condition.Nodes]+a.hit.MoreObjects
 		case kind == "pod":
-			pods = append(pods, namespace+"/"+name)
+			pods, more[condition.Blocked] = append(pods, namespace+"/"+name), more[condition.Blocked]+a.hit.MoreObjects
 			fallthrough
 		default:
 			v.With(condition.Namespace, namespace).Measure(condition.Namespaces, 1)
@@ -42,7 +43,7 @@ func cover(v *checks.Verdict, all []assessment) {
 	}
 	for q, names := range map[condition.Quantity][]string{condition.Blocked: pods, condition.Nodes: nodes} {
 		if slices.Sort(names); len(names) > 0 {
-			v.Measure(q, float64(len(slices.Compact(names))))
+			v.Measure(q, float64(len(slices.Compact(names))+more[q]))
 		}
 	}
 }

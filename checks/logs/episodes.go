@@ -26,23 +26,15 @@ type Episode struct {
 func Episodes(t logs.Tally) (out []Episode) {
 	for i := range t.Logs {
 		l := &t.Logs[i]
-		for _, h := range l.Hits {
-			r, ok := h.Result()
-			if !ok || !r.Entry.Trouble() || h.Follows != "" {
-				continue
-			}
-			status, _ := weigh(r.Match, l, h)
-			expected := r.Entry.Has(interpret.Startup) || r.Entry.Kind == interpret.Symptom && !h.Fatal
-			for n, s := range h.Episodes {
-				last := n == len(h.Episodes)-1
-				current := status.Bad() && (last || l.Period || chosen(l, h))
-				atStart := last && h.AtStart || l.Started && s.Last.Sub(l.First) < logs.StartupGrace
-				if !current && (expected && atStart || tooSlight(r.Match, l, h, s) != "") {
+		for _, a := range readings(l, "") {
+			for n, s := range a.episodes {
+				if a.hit.Follows != "" || s.Last.IsZero() || a.Entry.Has(interpret.Transient) && !a.current() && !a.Fatal {
 					continue
 				}
 				out = append(out, Episode{
-					Check: h.ID, Component: collectors.Component(r.Entry.Check.Component), Log: l.Source(h.Emitter),
-					Summary: r.Diagnosis, First: s.First, Last: s.Last, Count: s.Count, Ended: !current, NoYear: l.NoYear,
+					Check: a.hit.ID, Component: collectors.Component(a.Entry.Check.Component), Log: l.Source(a.hit.Emitter),
+					Summary: a.Diagnosis, First: s.First, Last: s.Last, Count: s.Count,
+					Ended: !a.current() || n < len(a.episodes)-1, NoYear: l.NoYear,
 				})
 			}
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/internal/assess"
 	"github.com/ktriage/ktriage/internal/interpret"
 	"github.com/ktriage/ktriage/internal/logline"
 	"github.com/ktriage/ktriage/internal/trait"
@@ -18,20 +19,20 @@ import (
 
 const (
 	maxOthers   = 5 // further diagnoses listed as evidence
-	minRepeated = 3 // unclassified errors of one template worth listing from a full log
+	minRepeated = 3 // unclassified errors of one template worth listing from a log that spans more than a few minutes
 )
 
 // report makes one finding of a check's hits in the logs of one process. The first is the headline.
-func report(p *checks.Pass, c *interpret.Check, t collectors.Target, all []assessment) {
+func report(p *checks.Pass, c *interpret.Check, t collectors.Target, all []assessment) *checks.Verdict {
 	a, h, l := all[0], all[0].hit, all[0].log
 	_, identified := l.Writer(h.Emitter)
-	summary := a.result.Headline() + " (" + extent(l, h) + ")"
+	summary := a.Headline() + " (" + extent(l, h) + ")"
 	switch by := interpret.Emitter(h.Emitter); {
 	case h.Object != "":
 		summary = h.Object + ": " + summary
-	case h.Fatal && by.Daemon() && by != interpret.K3s && !strings.Contains(a.result.Diagnosis, h.Emitter+" "):
+	case h.Fatal && by.Daemon() && by != interpret.K3s && !strings.Contains(a.Diagnosis, h.Emitter+" "):
 		summary = h.Emitter + " exits: " + summary
-	case identified && by != interpret.K3s && l.Of != h.Emitter && by.Daemon() && !strings.Contains(a.result.Diagnosis, h.Emitter+" "):
+	case identified && by != interpret.K3s && l.Of != h.Emitter && by.Daemon() && !strings.Contains(a.Diagnosis, h.Emitter+" "):
 		summary = h.Emitter + ": " + summary
 	}
 	if a.why != "" && !a.suspect() {
@@ -40,7 +41,7 @@ func report(p *checks.Pass, c *interpret.Check, t collectors.Target, all []asses
 	v := p.Judge(t, a.status, "%s", summary).
 		Saw(logs.Seen, "line", h.Sample, "", "").
 		Number("lines", float64(h.Count)).Number("longest", h.Worst.Seconds()).
-		OnlyRemedy(remedies(a.result.Match)...)
+		OnlyRemedy(remedies(a.Match)...)
 	attribute(v, collectors.Component(c.Component), l, h.Emitter)
 	if h.Line > 0 {
 		v.Saw(logs.Seen, "at", fmt.Sprintf("%s:%d", l.Name, h.Line), "", "")
@@ -48,9 +49,9 @@ func report(p *checks.Pass, c *interpret.Check, t collectors.Target, all []asses
 	if !h.Last.IsZero() {
 		v.Saw(logs.Seen, "when", span(h.First, h.Last, l.NoYear), "", "")
 	}
-	shown := []string{a.result.Headline()}
+	shown := []string{a.Headline()}
 	for _, o := range all[1:] {
-		if text := o.result.Headline(); o.status.Bad() == a.status.Bad() && len(shown) <= maxOthers && !slices.Contains(shown, text) {
+		if text := o.Headline(); o.current() == a.current() && len(shown) <= maxOthers && !slices.Contains(shown, text) {
 			shown = append(shown, text)
 			v.Saw(logs.Seen, "also", strings.TrimSpace(o.hit.Object+" "+text), "", "")
 		}
@@ -60,6 +61,7 @@ func report(p *checks.Pass, c *interpret.Check, t collectors.Target, all []asses
 	}
 	observe(v, l, a)
 	cover(v, all)
+	return assess.Date(v, a.history)
 }
 
 // target returns the process that wrote a message, or else its file under the component that it is about.
@@ -91,38 +93,34 @@ var attributes = []struct {
 
 // observe tells the diagnosis engine what the finding shows.
 func observe(v *checks.Verdict, l *logs.Log, a assessment) {
-	kind, blames := a.result.Condition()
-	v.Observes(kind).Blames(blames).On(program(l, a), l.Node).Measure(condition.Rank, float64(a.result.Rank()))
+	kind, blames := a.Condition()
+	v.Observes(kind).Blames(blames).On(program(l, a), l.Node).Measure(condition.Rank, float64(a.Rank()))
 	if trait.Has(kind, trait.Rejects) {
 		v.With(condition.Resource, interpret.Resource(a.hit.Sample))
 	}
-	v.Observation.Says = a.result.Precision()
-	if failure(a.result.Match, a.hit) {
+	v.Observation.Says = a.Precision()
+	if failure(a.Match, a.hit) {
 		v.Flag(condition.Failure)
 	}
-	if s := lastEpisode(l, a.hit); !l.Excerpt {
-		v.During(s.First, s.Last)
-	}
+	v.During(a.last().First, a.last().Last)
 	switch {
 	case a.hit.Fatal:
 		v.Flag(condition.Fatal)
 	case a.suspect():
 		v.Flag(condition.Ongoing)
-	case a.currency == ceased:
-		v.Flag(condition.Ceased)
 	}
-	if a.result.Entry.Has(interpret.Split) {
+	if a.Entry.Has(interpret.Split) {
 		v.Flag(condition.Split)
 	}
 	if a.hit.Worst > 0 {
 		v.Measure(condition.Latency, a.hit.Worst.Seconds())
 	}
 	v.With(condition.Follows, a.hit.Follows)
-	if a.result.Entry.Has(interpret.Exited) {
-		v.With(condition.Follows, exitCause(l))
+	if a.Entry.Has(interpret.Exited) {
+		v.With(condition.Follows, exitCause(l, a.hit))
 	}
 	for _, at := range attributes {
-		v.With(at.key, a.result.Entities[at.entity])
+		v.With(at.key, a.Entities[at.entity])
 	}
 }
 
@@ -133,14 +131,13 @@ func failure(m interpret.Match, h logs.Hit) bool {
 		interpret.Emitter(h.Emitter).Command() || h.Count >= minRepeated && h.Last.After(h.First)
 }
 
-// exitCause returns the check that best explains why a log's process exited, or "".
-func exitCause(l *logs.Log) (check string) {
+// exitCause returns the check whose fatal line best explains the exit that a hit reports, or "".
+func exitCause(l *logs.Log, exit logs.Hit) (check string) {
 	best := 0
-	for _, h := range l.Hits {
-		if r, ok := h.Result(); ok && (h.Fatal || r.Entry.Kind == interpret.Cause) && r.Rank() > best {
-			if status, _ := weigh(r.Match, l, h); status.Bad() {
-				check, best = h.ID, r.Rank()
-			}
+	for _, a := range readings(l, "") {
+		near := a.hit.Last.IsZero() || exit.Last.IsZero() || exit.Last.Sub(a.hit.Last).Abs() <= interpret.ExitWindow
+		if (a.Fatal || a.Entry.Has(interpret.Critical)) && near && a.status.Bad() && a.Rank() > best {
+			check, best = a.hit.ID, a.Rank()
 		}
 	}
 	return check
@@ -149,7 +146,7 @@ func exitCause(l *logs.Log) (check string) {
 // program returns the process that a hit is about.
 func program(l *logs.Log, a assessment) condition.Program {
 	by := cmp.Or(interpret.Emitter(a.hit.Emitter), interpret.Emitter(l.Role))
-	names, c := a.result.Entities, a.result.Entry.Check
+	names, c := a.Entities, a.Entry.Check
 	if named := interpret.EmitterNamed(cmp.Or(names["process"], names["unit"], names["container"])); named != "" {
 		by = named
 	} else if len(c.Logs) == 1 && (c.Logs[0] == interpret.Etcd || !by.Daemon()) {
@@ -181,13 +178,13 @@ func remedies(m interpret.Match) (out []checks.Remedy) {
 // reportRepeated lists a log's unclassified errors as advice, if it has any.
 func reportRepeated(p *checks.Pass, t collectors.Target, l *logs.Log) bool {
 	groups := slices.DeleteFunc(slices.Clone(l.Repeated), func(g logs.Repeated) bool {
-		return g.Count < minRepeated && !l.Excerpt
+		return g.Count < minRepeated && l.Last.Sub(l.First) > longBackoff
 	})
 	if len(groups) == 0 {
 		return false
 	}
 	recurring := slices.IndexFunc(groups, func(g logs.Repeated) bool {
-		return currencyOf(interpret.Match{}, l, logs.Hit{Count: g.Count, First: g.First, Last: g.Last}) == ongoing
+		return reading{log: l, hit: logs.Hit{Count: g.Count, First: g.First, Last: g.Last}}.steady()
 	})
 	g := groups[max(0, recurring)]
 	v := p.Info(t, "unclassified error (%s): %s",
@@ -209,7 +206,12 @@ func listRepeated(v *checks.Verdict, groups []logs.Repeated) {
 // extent says how many lines there were, and the longest duration in them.
 func extent(l *logs.Log, h logs.Hit) string {
 	s := checks.Count(h.Count, "line")
-	if interpret.Emitter(h.Emitter) == interpret.Events {
+	switch {
+	case h.MoreObjects > 0:
+		s = checks.Count(h.MoreObjects+1, "object")
+	case h.Holds && h.Last.IsZero() && h.Count == 1:
+		s = "its status"
+	case interpret.Emitter(h.Emitter) == interpret.Events:
 		s = checks.Count(h.Count, "time")
 	}
 	if l.Previous {

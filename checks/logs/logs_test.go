@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"golang.org/x/tools/txtar"
 
@@ -15,8 +14,6 @@ import (
 	"github.com/ktriage/ktriage/checks/checktest"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
-	"github.com/ktriage/ktriage/collectors/logs"
-	"github.com/ktriage/ktriage/internal/interpret"
 )
 
 func TestWithoutLogsNothingIsJudged(t *testing.T) {
@@ -37,9 +34,9 @@ func TestVerdictsOnHitsOfOlderCaptures(t *testing.T) {
 		{"one, just now", `{"id":"etcd-log-slow-fsync","count":1,"first":"2026-01-02T03:04:00Z","last":"2026-01-02T03:04:00Z","sample":"x","worst":1200000000}`,
 			"warning etcd/etcd.log: slow disk: etcd's WAL fsync took over 1s: \"x\" (1 line, up to 1.2s)"},
 		{"over for hours", `{"id":"etcd-log-slow-fsync","count":50,"first":"2026-01-02T01:00:00Z","last":"2026-01-02T01:30:00Z","sample":"x"}`,
-			"info etcd/etcd.log: slow disk: etcd's WAL fsync took over 1s: \"x\" (50 lines); ended 1h 34m before the evidence does"},
+			"info etcd/etcd.log: slow disk: etcd's WAL fsync took over 1s: \"x\" (50 lines); ended: not repeated in the following 1h 34m"},
 		{"over, and the log goes on", `{"id":"etcd-log-slow-fsync","count":50,"first":"2026-01-02T02:30:00Z","last":"2026-01-02T02:40:00Z","sample":"x"}`,
-			"info etcd/etcd.log: slow disk: etcd's WAL fsync took over 1s: \"x\" (50 lines); not repeated in the last 24m of the log"},
+			"info etcd/etcd.log: slow disk: etcd's WAL fsync took over 1s: \"x\" (50 lines); ended: not repeated in the following 24m"},
 		{"it lasts", `{"id":"etcd-log-slow-fsync","count":50,"first":"2026-01-02T02:30:00Z","last":"2026-01-02T03:04:00Z","sample":"x"}`,
 			"warning etcd/etcd.log: slow disk: etcd's WAL fsync took over 1s: \"x\" (50 lines)"},
 	} {
@@ -52,37 +49,6 @@ func TestVerdictsOnHitsOfOlderCaptures(t *testing.T) {
 				if got := checktest.Judge(src, k); len(got) != 1 || got[0] != c.want {
 					t.Errorf("got %q, want %q", got, c.want)
 				}
-			}
-		})
-	}
-}
-
-func TestWeigh(t *testing.T) {
-	at := func(s string) time.Time {
-		d, err := time.Parse(time.TimeOnly, s)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return time.Date(2026, 1, 2, d.Hour(), d.Minute(), d.Second(), 0, time.UTC)
-	}
-	for _, c := range []struct {
-		name, starts, first, last, ends string
-		want                            checks.Status
-		why                             string
-	}{
-		{"met while it started", "03:00:00", "03:00:01", "03:00:30", "03:04:00", checks.Info, "only at the start, and not in the last 3m 30s of the log"},
-		{"since it started", "03:00:00", "03:00:01", "03:03:59", "03:04:00", checks.Warning, ""},
-		{"what one election cost", "01:00:00", "03:01:00", "03:01:00", "03:04:00", checks.Info, "a single burst, not repeated in the last 3m of the log"},
-		{"it may go on", "01:00:00", "03:03:59", "03:03:59", "03:04:00", checks.Warning, ""},
-		{"it came again", "01:00:00", "03:01:00", "03:02:00", "03:04:00", checks.Warning, ""},
-		{"the last words of a process", "01:00:00", "03:01:00", "03:01:00", "03:01:00", checks.Warning, ""},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			s := interpret.Lookup("etcd-log-request-timeout")
-			l := logs.Log{First: at(c.starts), Last: at(c.ends), At: at("03:04:05")}
-			h := logs.Hit{ID: s.ID, Count: 9, First: at(c.first), Last: at(c.last)}
-			if got, why := weigh(interpret.Match{Entry: s}, &l, h); got != c.want || why != c.why {
-				t.Errorf("got %s %q, want %s %q", got, why, c.want, c.why)
 			}
 		})
 	}

@@ -24,7 +24,7 @@ func page(c *interpret.Check) string {
 			fmt.Fprintf(&b, "\n    %s\n", line)
 		}
 	}
-	b.WriteString("\n## When it is wrong\nA log describes the past, and an excerpt may omit the recovery. " +
+	b.WriteString("\n## When it is wrong\nA log describes the past, and may stop before the recovery. " +
 		"Trouble that ended, or that belongs to\na normal start, is only advice.\n\n## Facts\n")
 	for _, f := range needs(c) {
 		fmt.Fprintf(&b, "`%s`\n", f.Name())
@@ -38,10 +38,10 @@ func weight(e *interpret.Entry) string {
 		return "never a problem"
 	case e.Has(interpret.Critical):
 		return "critical"
-	case e.Has(interpret.ExcerptOnly):
-		return "a problem in an excerpt or a fatal line"
+	case e.Has(interpret.Transient):
+		return "a problem unless it proves transient"
 	case e.Few > 1:
-		return fmt.Sprintf("a problem from %d lines in a full log", e.Few)
+		return fmt.Sprintf("a problem from %d lines in one episode", e.Few)
 	}
 	return "one line is a problem"
 }

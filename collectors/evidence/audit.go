@@ -24,22 +24,8 @@ func (f *textFile) auditEvent(text string, number int) bool {
 	if ev.Code >= 500 && ev.Resource+ev.Message != "" || ev.Code == 429 {
 		l.Level, l.Text = logline.Error, fmt.Sprintf("%s %s: HTTP %d: %s", ev.Verb, clip(ev.Path()), ev.Code, clipMessage(ev.Message))
 	}
-	if f.auditEvents++; ev.Code != 429 {
-		f.add(l)
-	} else if f.recognised = true; f.auditEvents <= maxExcerptLines {
-		f.throttled = append(f.throttled, l)
-	}
+	f.add(l)
 	return true
-}
-
-// flushThrottled passes on the 429s of an excerpt. In a full log some are routine,
-// and only their rate counts.
-func (f *textFile) flushThrottled() {
-	if f.auditEvents <= maxExcerptLines {
-		for _, l := range f.throttled {
-			f.add(l)
-		}
-	}
 }
 
 // auditLines takes audit events out of a file before it is split into documents.

@@ -277,6 +277,7 @@ func (e *Evidence) addDescribedPod(in *input, ref objectRef, d *description) err
 		p.Spec.NodeName = node
 	}
 	ready := slices.ContainsFunc(d.conditions, func(c describedStatus) bool { return c.Type == "Ready" && c.Status == "True" })
+	e.restarts[ref], _ = strconv.Atoi(d.fields["Restart Count"])
 	h := podHealth(d.fields["Status"], p.Spec.NodeName != "", ready)
 	if h == unknownHealth {
 		return nil

@@ -30,15 +30,14 @@ type Evidence struct {
 	// two, the longest of several; zero if there are none.
 	Window time.Duration
 
-	// Excerpt is set if the evidence is a few files that somebody chose, rather
-	// than a bundle that a tool collected.
+	// Excerpt is set if the evidence is a few files. It makes the report shorter, and changes no result.
 	Excerpt bool
 	// Incomplete is set if reading ended early: at a timeout, a limit or a broken stream.
 	Incomplete bool
 
 	mentions     string // the distribution whose paths or tools the first files name
 	since, until time.Time
-	dumps        map[string]bool // files with too many objects or events to be an excerpt
+	bundled      bool // it has the control plane's pods, or logs in the layout of a tool that collects them
 	statusCount  map[interpret.Emitter]int
 	statusFiles  map[interpret.Emitter]string // a file that has statuses of each sort
 	stateful     map[int]bool                 // ranks of the parts that hold more than logs
@@ -47,6 +46,7 @@ type Evidence struct {
 	apart        time.Duration                // between samples, as the caller gave it; 0 if not
 	noYear       bool                         // the latest time is of a log that does not tell its year
 	latest       time.Time
+	observed     time.Time        // the latest time outside the logs
 	objects      map[string]*held // by API version and kind
 	bodies       []*body
 	statuses     []*status
@@ -58,7 +58,9 @@ type Evidence struct {
 	logs         []logs.Log
 	messages     []message // events and statuses, until all files are read
 	quoted       *message  // counts only if no event or pod has a message of the scheduler
+	repaired     []message // those that are over
 	health       map[objectRef]health
+	restarts     map[objectRef]int
 	claimUsers   map[objectRef][]string // names of the pods that mount a claim
 	emptyLists   map[string]bool        // by resource
 	salvaged     []logs.Log             // found in JSON or YAML of no known kind
@@ -77,12 +79,8 @@ type Evidence struct {
 	stored, looked int64 // bytes held in memory, and looked at
 }
 
-// More files than these are a bundle, and more lines a full log.
-const (
-	maxExcerptFiles   = 20
-	maxExcerptLines   = 500
-	maxExcerptObjects = 8 // as YAML or JSON, in one file
-)
+// More files than these are presented as a bundle. No diagnosis depends on it.
+const maxExcerptFiles = 20
 
 // A Skipped file is one that was not read, or not whole, and why.
 type Skipped struct{ Name, Why string }
@@ -105,7 +103,7 @@ func New(ctx context.Context, files []File, o Options) (*Evidence, error) {
 	e := &Evidence{ended: func() error { return whyEnded(ctx) }, At: o.At, given: !o.At.IsZero(), apart: o.Apart, objects: map[string]*held{}, hashes: map[uint64][]byte{}}
 	e.health, e.claimUsers, e.emptyLists = map[objectRef]health{}, map[objectRef][]string{}, map[string]bool{}
 	e.since, e.until, e.stateful = o.Since, o.Until, map[int]bool{}
-	e.dumps, e.statusFiles = map[string]bool{}, map[interpret.Emitter]string{}
+	e.restarts, e.statusFiles = map[objectRef]int{}, map[interpret.Emitter]string{}
 	e.statusCount = map[interpret.Emitter]int{}
 	e.audit.Since, e.audit.Until = o.Since, o.Until
 	e.database = func(in *input) error { return e.readDatabase(ctx, o.Databases, in) }
@@ -123,6 +121,7 @@ func New(ctx context.Context, files []File, o Options) (*Evidence, error) {
 	}
 	e.Excerpt = len(files)+e.files <= maxExcerptFiles
 	e.offline.Audit = e.audit.Summary()
+	e.bundled = e.isBundle()
 	e.keepSalvaged()
 	for _, name := range e.auxiliary { // last, so that they do not hide why the database was skipped
 		e.skip(name, "of an etcd data directory, only the database is read")
@@ -156,6 +155,7 @@ func New(ctx context.Context, files []File, o Options) (*Evidence, error) {
 	}
 	e.At = e.At.UTC()
 	e.supersede()
+	e.placeLogs()
 	e.resolveMessages()
 	e.date()
 	e.pair()
@@ -199,6 +199,13 @@ func plain(s string) string {
 
 // saw takes note of a time that the evidence holds.
 func (e *Evidence) saw(t time.Time) {
+	if e.logged(t); t.After(e.observed) {
+		e.observed = t
+	}
+}
+
+// logged takes note of the time of a log line.
+func (e *Evidence) logged(t time.Time) {
 	if t.After(e.latest) {
 		e.latest = t
 	}
@@ -218,7 +225,6 @@ func (e *Evidence) date() {
 	}
 	for i := range e.logs {
 		e.logs[i].At = e.At
-		e.logs[i].Excerpt = e.Excerpt && e.logs[i].Lines <= maxExcerptLines && !e.dumps[e.logs[i].Name]
 	}
 }
 

@@ -12,7 +12,7 @@ func (e *Evidence) dateLogs(newest time.Time) {
 	for i := range e.logs {
 		if l := &e.logs[i]; l.Year != 0 {
 			l.Date(time.Time{})
-			e.saw(l.Last)
+			e.logged(l.Last)
 		}
 	}
 	ref := e.latest
@@ -33,6 +33,6 @@ func (e *Evidence) dateLogs(newest time.Time) {
 		if guess := l.Date(ref); guess && l.Last.After(e.latest) {
 			e.noYear = true
 		}
-		e.saw(l.Last)
+		e.logged(l.Last)
 	}
 }

@@ -143,7 +143,7 @@ func (e *Evidence) addState(in *input, ref objectRef, number int, s logline.Stat
 // resolveMessages drops the messages that no longer apply, derives pods from those
 // that stand alone, and passes them to the error interpreter.
 func (e *Evidence) resolveMessages() {
-	if e.quoted != nil && e.Excerpt && e.since.IsZero() && e.until.IsZero() &&
+	if e.quoted != nil && !e.bundled && e.since.IsZero() && e.until.IsZero() &&
 		!slices.ContainsFunc(e.messages, func(m message) bool { return m.fromScheduler() }) &&
 		!slices.ContainsFunc(e.held("v1", "Pod"), func(o *object) bool { return !o.bare }) {
 		e.messages = append(e.messages, *e.quoted)
@@ -155,7 +155,7 @@ func (e *Evidence) resolveMessages() {
 		}
 	}
 	slices.SortStableFunc(e.messages, func(a, b message) int { return a.At.Compare(b.At) })
-	e.dropRecovered()
+	e.settle()
 	unschedulable := e.derivePods()
 	explained := maps.Clone(unschedulable) // objects whose events say more than their phase
 	for _, m := range e.messages {
@@ -164,8 +164,8 @@ func (e *Evidence) resolveMessages() {
 		}
 	}
 	readers, hasEvents := map[string]*logs.Reader{}, map[string]bool{}
-	for i, m := range e.messages {
-		if m.Format == logline.Event && !m.held {
+	for i, m := range slices.Concat(e.messages, e.repaired) {
+		if m.Format == logline.Event && !m.held && m.Repair == "" {
 			e.holdEvent(m, i)
 		}
 		if m.Format == logline.Status && explained[m.ref] && (m.Reason == "Pending" || m.Reason == "ContainerCreating") {
@@ -178,10 +178,10 @@ func (e *Evidence) resolveMessages() {
 		switch {
 		case m.fromScheduler() && unschedulable[m.ref]:
 			continue // scheduler-unschedulable-pods reports it, reason by reason
-		case m.Format == logline.Event && !e.chosen(m.file) && m.Level == logline.Info && m.stage() == unknownHealth:
+		case m.Format == logline.Event && m.Level == logline.Info && m.stage() == unknownHealth && operatorEvent(m.Reason):
 			continue // operators announce a recovery by quoting the old error
 		case m.Format == logline.Event:
-			l.Text = m.Reason + ": " + m.Text
+			l.Text, l.Since, l.Aged = m.Reason+": "+m.Text, m.first, m.age >= 0
 		case m.Format == logline.Status:
 			l.Text = strings.TrimSpace(m.ref.String() + " " + m.Text)
 			if l.State.Kind = m.ref.kind; m.ref.named() {
@@ -191,9 +191,6 @@ func (e *Evidence) resolveMessages() {
 		if m.ref.named() && m.ref.kind != "" {
 			l.Object = m.ref.String()
 		}
-		if m.age >= 0 && e.chosen(m.file) {
-			l.At = time.Time{} // an age is relative to a moment that is not known
-		}
 		readers[m.file].AddLine(l)
 		hasEvents[m.file] = hasEvents[m.file] || m.Format == logline.Event
 	}
@@ -202,23 +199,26 @@ func (e *Evidence) resolveMessages() {
 			if !hasEvents[file] { // a status alone lets no check of events or logs pass
 				l.Emitters, l.Role = nil, ""
 			}
+			if l.Excerpt = !e.bundled; !l.Period {
+				l.Until = e.observed
+			}
 			e.logs = append(e.logs, l)
 		}
 	}
 	for _, sort := range slices.Sorted(maps.Keys(e.statusFiles)) {
 		e.logs = append(e.logs, logs.Log{Name: e.statusFiles[sort], Lines: e.statusCount[sort], Emitters: []string{string(sort)}})
 	}
-	e.messages = nil
+	e.messages, e.repaired = nil, nil
 }
+
+// operatorEvent reports whether an Event has the reason with which OpenShift's operators announce a change of their status.
+func operatorEvent(reason string) bool { return strings.HasSuffix(reason, "StatusChanged") }
 
 // sawStatus notes that a status was read, normal or not.
 func (e *Evidence) sawStatus(in *input, sort interpret.Emitter) {
 	e.statusFiles[sort] = in.file.name
 	e.statusCount[sort]++
 }
-
-// chosen reports whether a file is an excerpt that somebody picked.
-func (e *Evidence) chosen(file string) bool { return e.Excerpt && !e.dumps[file] }
 
 // fromScheduler excludes Karpenter, which uses the same reason.
 func (m *message) fromScheduler() bool {
@@ -285,34 +285,6 @@ func (e *Evidence) completeRefs() {
 			}
 		}
 	}
-}
-
-// dropRecovered removes events about a stage that their object has since passed. In
-// a bundle it also removes the warnings of objects that are healthy or gone.
-func (e *Evidence) dropRecovered() {
-	listed := e.listedNamespaces()
-	reached := map[objectRef]health{} // by later events
-	var kept []message
-	for _, m := range slices.Backward(e.messages) {
-		stage, now := m.stage(), e.health[m.ref]
-		gone := m.ref.kind == podKind && now == unknownHealth && listed[m.ref.namespace]
-		switch {
-		case !e.chosen(m.file) && now == failed, m.Format == logline.Status && m.ref.kind != nodeKind && now == healthy && m.Reason != "OOMKilled":
-			continue
-		case m.Format != logline.Event:
-		case !e.chosen(m.file) && (gone || now == healthy):
-			continue
-		case stage == unknownHealth || stage >= started:
-		case now == healthy, stage == pending && now > pending:
-			continue
-		case reached[m.ref] > stage && (stage != sandboxed || now == unknownHealth && m.Count <= 1):
-			continue // one container may start while another keeps failing
-		}
-		reached[m.ref] = max(reached[m.ref], stage)
-		kept = append(kept, m)
-	}
-	slices.Reverse(kept)
-	e.messages = kept
 }
 
 // listedNamespaces are those of which the evidence has a list of pods.

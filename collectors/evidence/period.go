@@ -34,5 +34,5 @@ func (e *Evidence) dropLaterState() {
 			m.At = e.until
 		}
 	}
-	e.latest = e.until
+	e.latest, e.observed = e.until, e.until
 }

@@ -66,6 +66,10 @@ func (e *Evidence) derivePods() map[objectRef]bool {
 	first := map[objectRef]*message{}   // the one of those that began first
 	claims := map[objectRef]bool{}      // that are pending
 	listed := e.listedNamespaces()
+	until := map[string]time.Time{} // the last event of each file
+	for _, m := range e.messages {
+		until[m.file] = m.At
+	}
 	for i := range e.messages {
 		m := &e.messages[i]
 		switch stage := m.stage(); {
@@ -73,7 +77,7 @@ func (e *Evidence) derivePods() map[objectRef]bool {
 			claims[m.ref] = true
 		case m.ref.kind != podKind || m.Level < logline.Warning:
 		case stage == scheduled || stage == sandboxed || stage == pending && m.fromScheduler():
-			current := e.chosen(m.file) || e.Excerpt && e.At.Sub(m.At) <= maxApart
+			current := !e.bundled && (m.At.IsZero() || until[m.file].Sub(m.At) <= maxApart)
 			if current && e.health[m.ref] == unknownHealth && !listed[m.ref.namespace] {
 				if err := e.addPartialPod(pendingPod(m.ref), m.file, -1, 0); err != nil {
 					e.partly(m.file, err.Error())
@@ -140,7 +144,8 @@ func (e *Evidence) completePod(o *object, m, first *message) bool {
 // linkClaims mounts the pending claims that name the pod as their user or, failing
 // that, the only pending claim that can be the pod's.
 func (e *Evidence) linkClaims(p *corev1.Pod, claims map[objectRef]bool) {
-	if len(claims) > maxExcerptLines {
+	const most = 500 // it takes time for each pod
+	if len(claims) > most {
 		return
 	}
 	var possible []objectRef

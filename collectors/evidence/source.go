@@ -204,7 +204,7 @@ func (e *Evidence) config(path string) (*collectors.Reply, *collectors.Gap) {
 	path, _, _ = strings.Cut(path, "?")
 	switch path {
 	case "/cluster":
-		body := fmt.Appendf(nil, `{"excerpt":%t,"mentions":%q}`, e.Excerpt && len(e.dumps) == 0, e.mentions)
+		body := fmt.Appendf(nil, `{"excerpt":%t,"mentions":%q}`, e.Excerpt, e.mentions)
 		return e.withOffline(e.reply(body))
 	case "/etcd":
 		v := struct {
@@ -269,7 +269,7 @@ func (e *Evidence) listing(path string) (*collectors.Reply, *collectors.Gap) {
 		ns, _, _ = strings.Cut(rest, "/")
 	}
 	all := e.candidates(kind, ns, q)
-	if len(all) == 0 && !(e.Excerpt && e.emptyLists[kind.Resource]) {
+	if len(all) == 0 && (e.bundled || !e.emptyLists[kind.Resource]) {
 		where := ""
 		if ns != "" {
 			where = " of the namespace " + ns

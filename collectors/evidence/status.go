@@ -40,6 +40,9 @@ func (e *Evidence) addCondition(in *input, ref objectRef, number int, c conditio
 	if ref.kind == nodeKind && c.Type == "Ready" && c.Status == "True" {
 		e.health[ref] = healthy
 	}
+	if c.Type == "ReplicaFailure" && c.Status == "True" {
+		e.health[ref] = pending
+	}
 	if !c.abnormal() || ref.kind == podKind { // a pod's conditions repeat its containers' states
 		return
 	}
@@ -90,9 +93,11 @@ func (e *Evidence) addContainerState(in *input, ref objectRef, number int, conta
 type objectStatus struct {
 	Phase, Reason, Message                   string
 	Conditions                               []condition
+	ReadyReplicas                            int
 	ContainerStatuses, InitContainerStatuses []struct {
 		Name             string
 		Ready            bool
+		RestartCount     int
 		State, LastState struct{ Waiting, Terminated containerState }
 	}
 }
@@ -102,8 +107,11 @@ type objectStatus struct {
 type anyObject struct {
 	objectStatus
 	Metadata struct{ Name, Namespace, CreationTimestamp string }
-	Spec     struct{ NodeName string }
-	Status   objectStatus
+	Spec     struct {
+		NodeName string
+		Replicas *int
+	}
+	Status objectStatus
 
 	// Of core/v1 and events.k8s.io Events, and of Insights' compacted ones.
 	InvolvedObject, Regarding                                         struct{ Kind, Namespace, Name string }
@@ -120,7 +128,6 @@ type anyObject struct {
 // readStatus collects the messages of an object, and reports whether it has a
 // status or is an event. held says whether the object itself goes into the index.
 func (e *Evidence) readStatus(in *input, raw []byte, kind string, held bool) bool {
-	in.file.objects++
 	var o anyObject
 	json.Unmarshal(raw, &o) // fields of another type stay empty
 	switch {
@@ -155,6 +162,8 @@ func (e *Evidence) readStatus(in *input, raw []byte, kind string, held bool) boo
 	switch {
 	case ref.kind == claimKind && s.Phase == "Bound":
 		e.health[ref] = healthy
+	case o.Spec.Replicas != nil:
+		e.noteReplicas(ref, *o.Spec.Replicas, s.ReadyReplicas)
 	case ref.kind == podKind:
 		e.health[ref] = podHealth(s.Phase, o.Spec.NodeName != "", ready)
 		e.readPodStatus(in, ref, s)
@@ -181,6 +190,7 @@ func podHealth(phase string, hasNode, ready bool) health {
 func (e *Evidence) readPodStatus(in *input, ref objectRef, s objectStatus) {
 	e.addContainerState(in, ref, 0, "", containerState{Reason: s.Reason, Message: s.Message})
 	for _, c := range slices.Concat(s.InitContainerStatuses, s.ContainerStatuses) {
+		e.restarts[ref] = max(e.restarts[ref], c.RestartCount)
 		if !c.Ready && s.Phase != "Succeeded" {
 			e.addContainerState(in, ref, 0, c.Name, c.State.Waiting)
 			e.addContainerState(in, ref, 0, c.Name, cmp.Or(c.State.Terminated, c.LastState.Terminated))

@@ -159,6 +159,7 @@ var waitingStatuses = []string{
 func (e *Evidence) readPodRow(in *input, number int, m []string) error {
 	ref, status, restarts, age, node := in.rowRef(podKind, m[1], m[2]), m[5], m[6], m[7], m[8]
 	e.sawStatus(in, interpret.Statuses)
+	e.restarts[ref], _ = strconv.Atoi(restarts)
 	p := pendingPod(ref)
 	if node != "<none>" {
 		p.Spec.NodeName = clip(node)
@@ -247,6 +248,10 @@ func (e *Evidence) readOtherRow(in *input, number int, row map[string]string) bo
 		return false
 	}
 	ref, before := in.rowRef(kind, row["NAMESPACE"], row["NAME"]), len(e.messages)
+	if desired, err := strconv.Atoi(row["DESIRED"]); err == nil {
+		ready, _ := strconv.Atoi(row["READY"])
+		e.noteReplicas(ref, desired, ready)
+	}
 	if v := row["VERSION"]; v == "True" || v == "False" || v == "Unknown" { // an empty cell in a row that is not aligned
 		row["AVAILABLE"], row["DEGRADED"] = v, row["PROGRESSING"]
 	}

@@ -8,6 +8,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/logs"
@@ -29,24 +30,23 @@ var errNotRecognised = errors.New("no known format or error message")
 type textFile struct {
 	name       string
 	log        *logs.Reader
+	sections   []logs.Log   // the logs before it, in a file of several
+	inEvents   bool         // the last line was an event of a service
 	salvage    *logs.Reader // lines of well-formed JSON or YAML of no known kind
 	recognised bool         // it has log lines or a tool's output, not just prose
 	firstLine  string       // of those that are in no document
 	documents  int          // that were read
 	sources    int          // documents that stand for a process, and so need a name
-	objects    int          // in YAML or JSON
-	rows       int          // in tables and descriptions
 	tools      []string     // whose output it holds
 	notes      []error
 	moreNotes  int
 	retained   retained       // the start of the current document
 	records    []logline.Line // of a log export, not yet sorted
 	quoted     *message       // the scheduler's message, pasted without its event
-	repeated   *body          // the scrape that the next one repeats
+	quotedAt   time.Time
+	repeated   *body // the scrape that the next one repeats
 
 	audit           *audit.Tally // shared by all files
-	auditEvents     int
-	throttled       []logline.Line
 	truncatedEvents int
 }
 
@@ -79,9 +79,6 @@ func (e *Evidence) readText(in *input, head []byte) error {
 		}
 	}
 	f.flushRecords()
-	if f.objects > maxExcerptObjects && maxLog-limit.N > headSize || f.rows > maxExcerptLines {
-		e.dumps[f.name] = true
-	}
 	cut := s.Err()
 	switch {
 	case cut != nil && !errors.As(cut, new(endedError)):
@@ -89,7 +86,6 @@ func (e *Evidence) readText(in *input, head []byte) error {
 	case limit.N <= 0:
 		cut = fmt.Errorf("it is over %d bytes", int64(maxLog))
 	}
-	f.flushThrottled()
 	if f.truncatedEvents > 0 {
 		f.note(fmt.Errorf("truncated audit events were skipped: %d", f.truncatedEvents))
 	}
@@ -118,15 +114,17 @@ func (e *Evidence) finish(f *textFile, cut error) error {
 		f.notes = append([]error{cut}, slices.DeleteFunc(f.notes, func(err error) bool { return errors.Is(err, cut) })...)
 	}
 	switch l := f.log.Log(); {
-	case f.recognised || len(l.Hits) > 0:
+	case f.recognised || len(l.Hits) > 0 || slices.ContainsFunc(f.sections, func(l logs.Log) bool { return len(l.Hits) > 0 }):
 		l.Truncated, l.Emitters = cut != nil, append(l.Emitters, f.tools...)
-		if l.Period && l.Lines == 0 {
+		if l.Period && l.Lines == 0 && len(f.sections) == 0 {
 			e.skip(f.name, "it has no line in the chosen period")
 		}
-		if l.Last.Year() != 0 {
-			e.saw(l.Last)
+		for _, l := range append(f.sections, l) {
+			if l.Last.Year() != 0 {
+				e.logged(l.Last)
+			}
+			e.logs = append(e.logs, l)
 		}
-		e.logs = append(e.logs, l)
 	case f.documents > 0:
 	case len(f.notes) > 0:
 		return f.notes[0]
@@ -145,7 +143,7 @@ func (e *Evidence) finish(f *textFile, cut error) error {
 // is a bundle: there such files are alerting rules and configuration, which quote
 // errors that never happened.
 func (e *Evidence) keepSalvaged() {
-	if !e.Excerpt {
+	if e.bundled {
 		return
 	}
 	for _, l := range e.salvaged {
@@ -169,7 +167,7 @@ func (f *textFile) sawTool(tool string) {
 // add passes a line to the error interpreter.
 func (f *textFile) add(l logline.Line) {
 	if l.Format == logline.Text {
-		if l.Text = strings.TrimSpace(l.Text); l.Text == "" {
+		if l.Text = strings.TrimSpace(l.Text); l.Text == "" || f.startSection(l.Text) || f.superseded(l.Text) {
 			return
 		}
 		for _, o := range toolOutput {
@@ -185,11 +183,11 @@ func (f *textFile) add(l logline.Line) {
 		}
 	}
 	switch {
-	case l.Number > maxExcerptLines:
-		f.quoted = nil // a full log has pods that were scheduled long since
 	case strings.Contains(l.Text, "odes are available"):
-		f.quoted = quotedSchedulerMessage(f.name, l)
-	case f.quoted != nil && strings.Contains(l.Text, "Successfully bound pod"):
+		f.quoted, f.quotedAt = quotedSchedulerMessage(f.name, l), l.At
+	case f.quoted == nil:
+	case strings.Contains(l.Text, "Successfully bound pod"),
+		!f.quotedAt.IsZero() && !l.At.IsZero() && l.At.Sub(f.quotedAt) > maxApart: // the scheduler retries every five minutes
 		f.quoted = nil
 	}
 	f.log.AddLine(l)
@@ -271,10 +269,8 @@ func (e *Evidence) parse(in *input) error {
 	case segment.YAML:
 		return e.readYAML(in, b)
 	case segment.Table:
-		in.file.rows += bytes.Count(b, []byte{'\n'})
 		return e.readTable(in, string(b))
 	case segment.Describe:
-		in.file.rows += bytes.Count(b, []byte{'\n'}) / 4 // several lines for each fact
 		return e.readDescribe(in, string(b))
 	}
 	var flat strings.Builder // indentation means nothing in the other kinds

@@ -1,6 +1,8 @@
 package host
 
 import (
+	"time"
+
 	"github.com/ktriage/ktriage/collectors/lastwords"
 )
 
@@ -14,6 +16,8 @@ type Tails struct {
 type Tail struct {
 	Role Role `json:"role"`
 	Runs int  `json:"runs,omitempty"` // how often the container was started, as its log's name tells
+	// Times has the journal's time of each line, or is empty.
+	Times []time.Time `json:"-"`
 	lastwords.Tail
 }
 

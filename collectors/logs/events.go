@@ -42,6 +42,7 @@ var ofEvents = &collectors.Fact[Log]{
 			Done: func(rs []collectors.Answered) (Log, error) {
 				l := r.Log()
 				l.At = cmp.Or(rs[0].Date, s.At)
+				l.Until = l.At
 				return l, nil
 			},
 		}
@@ -53,6 +54,7 @@ func eventLine(e *corev1.Event) logline.Line {
 	l := logline.Line{
 		Text: e.Reason + ": " + e.Message, At: events.Last(e), Level: logline.Warning, Format: logline.Event,
 		Object: path.Join(strings.ToLower(about.Kind), about.Namespace, about.Name), Count: int(e.Count),
+		Since: cmp.Or(e.FirstTimestamp.Time, e.EventTime.Time), Aged: true,
 	}
 	if e.Series != nil {
 		l.Count = int(e.Series.Count)

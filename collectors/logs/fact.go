@@ -23,25 +23,8 @@ var given = &collectors.Fact[Tally]{
 			return t, collectors.Gapf(collectors.OutOfScope, "no logs were given")
 		}
 		err = json.Unmarshal(rs[0].Body, &t)
-		if t.files() > maxExcerpts {
-			for i := range t.Logs {
-				t.Logs[i].Excerpt = false
-			}
-		}
 		return t, err
 	},
-}
-
-// maxExcerpts is how many files somebody picks by hand. More are a dump, in which a
-// short log is no excerpt.
-const maxExcerpts = 8
-
-func (t Tally) files() int {
-	names := map[string]bool{}
-	for _, l := range t.Logs {
-		names[l.Name] = true
-	}
-	return len(names)
 }
 
 // Seen is what the logs say that the run was given, or that it read of the
@@ -58,6 +41,7 @@ var Seen = &collectors.Fact[Tally]{
 			if none != nil {
 				return t, none
 			}
+			t.join()
 			return t, nil
 		}
 		as, gap := ofPods.Answers(s)
@@ -78,6 +62,7 @@ var Seen = &collectors.Fact[Tally]{
 				t.Missed = append(t.Missed, Missed{a.Target.Name, roleOf(a.Target), a.Gap})
 			}
 		}
+		t.join()
 		return t, nil
 	},
 }

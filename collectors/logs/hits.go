@@ -17,7 +17,7 @@ const (
 
 	// Errors still in flight are logged just after a recovery, and are no relapse.
 	settling    = 5 * time.Second
-	maxEpisodes = 10
+	maxEpisodes = 100
 )
 
 type hitKey struct {
@@ -25,18 +25,23 @@ type hitKey struct {
 	follows               *interpret.Check
 	emitter               interpret.Emitter
 	fatal                 bool
-	subject               string
+	subject, repair       string
+	holds                 bool
 }
 
 type tracked struct {
 	Hit
-	clearedAt time.Time
+	writer, object string // of its last line
+	clearedAt      time.Time
+	previous       time.Time        // of its last line or, if that has none, of the dated line before it
+	resumed        time.Time        // the first line of the process after its exit
+	pauses         [3]time.Duration // the latest of a second or more
 }
 
 // record counts a line under each of its readings.
 func (r *Reader) record(matches []interpret.Match, by interpret.Emitter, l *logline.Line) {
 	for i, m := range matches {
-		key := hitKey{m.Entry, m.Operation, m.Error, nil, by, m.Fatal, subject(m, l)}
+		key := hitKey{m.Entry, m.Operation, m.Error, nil, by, m.Fatal, subject(m, l), l.Repair, l.Holds}
 		if i > 0 {
 			key.follows = matches[0].Entry.Check
 		}
@@ -46,12 +51,20 @@ func (r *Reader) record(matches []interpret.Match, by interpret.Emitter, l *logl
 			h.Diagnosis, h.Quote, h.Entities = d.Diagnosis, d.Quote, d.Entities
 			h.Sample, h.Line, h.Object, h.Worst = sample(l), l.Number, strings.Clone(l.Object), took
 		}
+		if l.Object != h.object && l.Object != h.Object {
+			h.object = strings.Clone(l.Object)
+			h.MoreObjects++
+		}
 		if h.Cleared && l.At.Sub(h.clearedAt) > settling {
 			h.Relapses++
 		}
 		h.Cleared = false
 		h.AtStart = !r.started.IsZero() && r.log.Last.Sub(r.started) < StartupGrace
-		h.count(l.At, max(1, l.Count))
+		h.count(l.Since, l.At, max(1, l.Count))
+		h.Aged, h.Uptime, h.previous = l.Aged, 0, r.dated
+		if writer := r.writerOf(by, l); writer != h.writer {
+			h.writer = strings.Clone(writer)
+		}
 		r.log.Exited = r.log.Exited || m.Fatal
 	}
 }
@@ -75,14 +88,14 @@ func subject(m interpret.Match, l *logline.Line) string {
 // hit returns the hit of a key, creating it if need be.
 func (r *Reader) hit(key hitKey) *tracked {
 	h := r.byKey[key]
-	if h == nil && len(r.byEntry[key.entry]) >= maxVariants {
+	if h == nil && r.variants[key.entry] >= maxVariants {
 		key.subject = ""
 		h = r.byKey[key]
 	}
 	if h != nil {
 		return h
 	}
-	h = &tracked{Hit: Hit{ID: key.entry.Check.ID, Emitter: string(key.emitter), Fatal: key.fatal}}
+	h = &tracked{Hit: Hit{ID: key.entry.Check.ID, Emitter: string(key.emitter), Fatal: key.fatal, Holds: key.holds, Repair: key.repair}}
 	if key.entry.Kind == interpret.Benign {
 		h.ID = interpret.HarmlessCheck
 	}
@@ -91,22 +104,33 @@ func (r *Reader) hit(key hitKey) *tracked {
 	}
 	for id, e := range map[*string]*interpret.Entry{&h.Entry: key.entry, &h.Operation: key.operation, &h.Error: key.err} {
 		if e != nil {
-			*id, r.byEntry[e] = e.ID, append(r.byEntry[e], h)
+			*id, r.byCondition[e.Condition] = e.ID, append(r.byCondition[e.Condition], h)
 		}
+	}
+	if r.variants[key.entry]++; key.fatal && len(r.exits) < maxWriters {
+		r.exits = append(r.exits, h)
 	}
 	key.subject = strings.Clone(key.subject)
 	r.byKey[key], r.hits = h, append(r.hits, h)
 	return h
 }
 
-// count adds n occurrences at a time, which may be zero or out of order.
-func (h *tracked) count(at time.Time, n int) {
+// count adds n occurrences up to a time, which may be zero or out of order. An Event knows since when.
+func (h *tracked) count(since, at time.Time, n int) {
 	if h.Count += n; at.IsZero() {
 		return
 	}
+	if since.IsZero() || since.After(at) {
+		since = at
+	}
+	widen(&h.First, &h.Last, since)
 	widen(&h.First, &h.Last, at)
 	for i := len(h.Episodes) - 1; i >= 0; i-- {
-		if e := &h.Episodes[i]; at.Sub(e.Last) <= EpisodeGap && e.First.Sub(at) <= EpisodeGap {
+		if e := &h.Episodes[i]; since.Sub(e.Last) <= EpisodeGap && e.First.Sub(at) <= EpisodeGap {
+			if pause := max(since.Sub(e.Last), e.First.Sub(at)); pause >= time.Second && i == len(h.Episodes)-1 {
+				h.pauses = [...]time.Duration{pause, h.pauses[0], h.pauses[1]}
+			}
+			widen(&e.First, &e.Last, since)
 			widen(&e.First, &e.Last, at)
 			e.Count += n
 			return
@@ -116,21 +140,11 @@ func (h *tracked) count(at time.Time, n int) {
 		smallest := slices.MinFunc(h.Episodes[:maxEpisodes-1], func(a, b Span) int { return a.Count - b.Count })
 		h.Episodes = slices.DeleteFunc(h.Episodes, func(e Span) bool { return e == smallest })
 	}
-	h.Episodes, h.Relapses = append(h.Episodes, Span{at, at, n}), 0
-	slices.SortFunc(h.Episodes, func(a, b Span) int { return a.First.Compare(b.First) })
-}
-
-// clear marks earlier hits as recovered, unless the line is about something else.
-func (r *Reader) clear(m interpret.Match, l *logline.Line) {
-	for _, h := range r.byEntry[m.Entry] {
-		same := h.Object == l.Object && (l.At.IsZero() || !l.At.Before(h.Last))
-		for name, value := range m.Entities {
-			same = same && (h.Entities[name] == "" || h.Entities[name] == value)
-		}
-		if same && !h.Cleared {
-			h.Cleared, h.clearedAt = true, l.At
-		}
+	h.Episodes, h.Relapses = append(h.Episodes, Span{since, at, n}), 0
+	if at.Equal(h.Last) {
+		clear(h.pauses[:])
 	}
+	slices.SortFunc(h.Episodes, func(a, b Span) int { return a.First.Compare(b.First) })
 }
 
 var durationLabels = []string{

@@ -65,9 +65,15 @@ func (r *Reader) toUTC(l *logline.Line) {
 }
 
 func (r *Reader) adjustEarlierLines(adjust func(time.Time) time.Time) {
-	times := []*time.Time{&r.log.First, &r.log.Last, &r.started}
+	times := []*time.Time{&r.log.First, &r.log.Last, &r.started, &r.dated, &r.writers.segment.First, &r.writers.segment.Last}
+	for _, s := range r.writers.spans {
+		times = append(times, &s.First, &s.Last)
+	}
+	for i := range r.log.Recoveries {
+		times = append(times, &r.log.Recoveries[i].At)
+	}
 	for _, h := range r.hits {
-		times = append(times, &h.First, &h.Last, &h.clearedAt)
+		times = append(times, &h.First, &h.Last, &h.clearedAt, &h.previous, &h.resumed)
 		for i := range h.Episodes {
 			times = append(times, &h.Episodes[i].First, &h.Episodes[i].Last)
 		}

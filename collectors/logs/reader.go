@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/interpret"
 	"github.com/ktriage/ktriage/internal/logline"
@@ -29,14 +30,19 @@ type Reader struct {
 	names   map[string]interpret.Emitter // by the names in envelopes
 	number  int                          // of lines passed to Add
 	started time.Time                    // the last start of a process
+	dated   time.Time                    // of the last line that has a time
+	datedAt int                          // its place in log.Lines
 	zone    time.Duration                // of times without a year
 	period  period
 
-	hits     []*tracked
-	byKey    map[hitKey]*tracked
-	byEntry  map[*interpret.Entry][]*tracked // by each entry that can clear them
-	repeated map[string]*Repeated
-	template []byte
+	hits        []*tracked
+	byKey       map[hitKey]*tracked
+	byCondition map[condition.Kind][]*tracked
+	variants    map[*interpret.Entry]int
+	exits       []*tracked
+	writers     writers
+	repeated    map[string]*Repeated
+	template    []byte
 
 	lastError   logline.Line
 	lastErrorAt int // in log.Lines
@@ -46,8 +52,17 @@ type Reader struct {
 func NewReader(name string) *Reader {
 	return &Reader{
 		log: Log{Name: name}, named: interpret.EmitterNamed(name), names: map[string]interpret.Emitter{},
-		byKey: map[hitKey]*tracked{}, byEntry: map[*interpret.Entry][]*tracked{}, repeated: map[string]*Repeated{},
+		byKey: map[hitKey]*tracked{}, byCondition: map[condition.Kind][]*tracked{}, variants: map[*interpret.Entry]int{},
+		repeated: map[string]*Repeated{}, writers: writers{spans: map[string]*Span{}},
 	}
+}
+
+// Next returns a Reader for the next section of the same file. Its title may tell which program wrote it.
+func (r *Reader) Next(title string) *Reader {
+	next := NewReader(r.log.Name)
+	next.log.Part, next.named = title, cmp.Or(interpret.EmitterNamed(title), next.named)
+	next.Period(r.period.since, r.period.until)
+	return next
 }
 
 // Add reads one line.
@@ -71,13 +86,25 @@ func (r *Reader) AddLine(l logline.Line) {
 	by := r.emitter(&l)
 	matches, cleared := r.scanner.Scan(by, &l)
 	for _, m := range cleared {
-		r.clear(m, &l)
+		r.clear(m, by, &l)
 	}
+	fatal := len(matches) > 0 && matches[0].Fatal
+	if !l.At.IsZero() {
+		r.dated, r.datedAt = l.At, r.log.Lines
+		r.writers.add(r.writerOf(by, &l), l.At)
+	} else if fatal && r.datedAt == r.log.Lines-1 { // a panic has no time, and follows the last line that has
+		l.At = r.dated
+	}
+	r.noteRun(by, &l, fatal)
 	switch {
 	case len(matches) == 0:
 		r.unclassified(&l)
 	case matches[0].Entry.Kind == interpret.Start:
 		r.started, r.log.Started, r.log.Exited = l.At, true, false
+	case matches[0].Entry.Has(interpret.Completes):
+		for _, h := range r.hits {
+			h.Cleared, h.clearedAt, h.Relapses = true, l.At, 0
+		}
 	case matches[0].Entry.Has(interpret.Exited):
 		r.record(matches, by, &l)
 		r.blameLastError(interpret.EmitterNamed(matches[0].Entities["unit"]))
@@ -163,8 +190,17 @@ func (r *Reader) Log() Log {
 	if r.named == "" && len(l.Emitters) == 1 {
 		l.Role = roleOfEmitter(interpret.Emitter(l.Emitters[0]))
 	}
+	r.writers.flush()
+	l.Start, l.Recoveries = r.started, slices.Clone(l.Recoveries)
 	for _, t := range r.hits {
 		h := t.Hit
+		h.Pause = slices.Max(t.pauses[:])
+		if s := r.writers.spans[t.writer]; s != nil && !h.Last.IsZero() && !s.Last.Before(h.Last) {
+			h.Late, h.Early = s.First.Sub(l.First), l.Last.Sub(s.Last)
+		}
+		if by := interpret.Emitter(h.Emitter); h.Last.IsZero() && !t.previous.IsZero() && (by == "" || by.Daemon() || by == interpret.Kernel) {
+			h.Outlasted = l.Last.Sub(t.previous)
+		}
 		h.Episodes = slices.Clone(h.Episodes)
 		if e := interpret.Lookup(h.Error); e != nil {
 			h.Causes = map[string]int{e.Summary(): h.Count}

@@ -1,6 +1,7 @@
 package logs
 
 import (
+	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/collectors"
@@ -12,6 +13,7 @@ import (
 // A Log is what one log says.
 type Log struct {
 	Name   string       `json:"name"`
+	Part   string       `json:"part,omitempty"` // the header of its section, in a file of several logs
 	Of     string       `json:"of,omitempty"`   // the instance whose it is, as targets name it; empty if it is not known
 	Role   cluster.Role `json:"role,omitempty"` // whose it is; empty if it does not say
 	Lines  int          `json:"lines"`
@@ -19,16 +21,22 @@ type Log struct {
 	Last   time.Time    `json:"last,omitzero"`
 	Year   int          `json:"year,omitempty"`   // of lines that do not tell theirs, as others do; 0 if none does
 	NoYear bool         `json:"noYear,omitempty"` // the year of its times is a guess
-	At     time.Time    `json:"at"`               // when it was read: what stopped long before is history
+	At     time.Time    `json:"at"`               // when it was read
 	Hits   []Hit        `json:"hits,omitempty"`
 
 	Truncated bool `json:"truncated,omitempty"` // it was not read to its end
-	Excerpt   bool `json:"excerpt,omitempty"`   // somebody chose these lines
+	Excerpt   bool `json:"excerpt,omitempty"`   // no tool collected it, so its lines may have been chosen, whatever their number
+	Ready     bool `json:"ready,omitempty"`     // its pod is Ready, and has not restarted lately
 	Period    bool `json:"period,omitempty"`    // only the lines of a chosen period were read
 	Previous  bool `json:"previous,omitempty"`  // of a container that has been restarted since
 	Local     bool `json:"local,omitempty"`     // read on its node, and named after its program
 	Started   bool `json:"started,omitempty"`   // it includes the start of a process
 	Exited    bool `json:"exited,omitempty"`    // a fatal line follows the last start
+
+	// Until is how far the log is known to go on after its last line, if it is.
+	Until      time.Time  `json:"until,omitzero"`
+	Start      time.Time  `json:"start,omitzero"` // the last start of a process
+	Recoveries []Recovery `json:"recoveries,omitempty"`
 
 	Node     string     `json:"node,omitempty"`     // where it was written, if known
 	Emitters []string   `json:"emitters,omitempty"` // the programs known to have written to it
@@ -62,7 +70,47 @@ type Hit struct {
 	Cleared   bool              `json:"cleared,omitempty"`  // a later line shows recovery
 	Relapses  int               `json:"relapses,omitempty"` // how often it came back after recovery, in its last episode
 	Episodes  []Span            `json:"episodes,omitempty"` // oldest first
+
+	Holds  bool   `json:"holds,omitempty"`  // the status of its object shows it, or the failure that it explains
+	Aged   bool   `json:"aged,omitempty"`   // the time from First until the log was read is known
+	Repair string `json:"repair,omitempty"` // what shows that its object has recovered or is gone
+
+	// MoreObjects counts the objects other than Object that share this hit, as a log keeps only so many apart.
+	MoreObjects int `json:"moreObjects,omitempty"`
+
+	Pause  time.Duration `json:"pause,omitempty"`  // the longest of the latest pauses in its last episode
+	Uptime time.Duration `json:"uptime,omitempty"` // the longest run of the process after this exit
+	// Outlasted is how long the dated lines after an undated hit go on.
+	Outlasted time.Duration `json:"outlasted,omitempty"`
+	// In a file of several logs, the lines of its writer start Late and end Early by this much.
+	Late  time.Duration `json:"late,omitempty"`
+	Early time.Duration `json:"early,omitempty"`
 }
+
+// Path is the log's name, followed by that of its section.
+func (l *Log) Path() string { return strings.TrimSuffix(l.Name+"/"+l.Part, "/") }
+
+// End returns how far a log is known to go on.
+func (l *Log) End() time.Time {
+	switch {
+	case l.Until.After(l.Last):
+		return l.Until
+	case l.Node != "" && !l.Previous: // read live: it has logged nothing more until now
+		return l.At
+	}
+	return l.Last
+}
+
+// EndOf returns how far the writer of a hit is known to go on.
+func (l *Log) EndOf(h Hit) time.Time {
+	if end := l.End(); end.After(l.Last) {
+		return end
+	}
+	return l.Last.Add(-h.Early)
+}
+
+// StartOf returns from when the writer of a hit is known.
+func (l *Log) StartOf(h Hit) time.Time { return l.First.Add(h.Late) }
 
 // A Span is a run of lines with no pause longer than EpisodeGap.
 type Span struct {
@@ -136,8 +184,11 @@ func (l *Log) Date(ref time.Time) (guess bool) {
 	if l.Year != 0 {
 		ref = time.Date(l.Year, 12, 31, 0, 0, 0, 0, time.UTC)
 	}
-	for _, t := range []*time.Time{&l.First, &l.Last} {
+	for _, t := range []*time.Time{&l.First, &l.Last, &l.Start} {
 		*t = Dated(*t, ref)
+	}
+	for i, r := range l.Recoveries {
+		l.Recoveries[i].At = Dated(r.At, ref)
 	}
 	for i := range l.Hits {
 		for _, t := range []*time.Time{&l.Hits[i].First, &l.Hits[i].Last} {

@@ -32,8 +32,12 @@ type History struct {
 	Rhythm time.Duration
 	// Standing is set if the condition is reported once and then holds, so that silence says nothing.
 	Standing bool
+	// Holds is what shows that the condition is present now, if anything does.
+	Holds string
 	// Repair is what shows success after the last episode, if anything does.
 	Repair string
+	// Relapses is how often the condition came back after such a success, within its last episode.
+	Relapses int
 }
 
 // Course decides whether the condition is still happening.
@@ -50,6 +54,10 @@ func (h History) Course() c.Course {
 	silence := h.Until.Sub(x.Last)
 	silent := !h.Standing && silence > max(settle, missed*h.Rhythm)
 	switch {
+	case h.Holds != "":
+		x.Phase, x.Reason = c.PhaseOngoing, h.Holds
+	case h.Repair != "" && h.Relapses >= Recurrent && !silent:
+		x.Phase, x.Reason, x.Episodes = c.PhaseRecurring, fmt.Sprintf("it came back %d times after recovering", h.Relapses), n+h.Relapses
 	case h.Repair != "":
 		x.Phase, x.Reason = c.PhaseEnded, h.Repair
 	case n == 0:

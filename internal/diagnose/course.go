@@ -26,8 +26,6 @@ func timely(cause, effect *observation) bool {
 	switch {
 	case apart(to.To, from.From, aftermath):
 		return false
-	case cause.Has(c.Ceased) && !trait.Has(effect.Kind, trait.Lingering):
-		return effect.Logged && !effect.Has(c.Ongoing) && to.To.Sub(from.To) < inFlight*time.Second
 	case !cause.Ended():
 		// A process that exited logs nothing more, and may have stayed down.
 		return cause.Has(c.Fatal) || !apart(from.To, to.From, aftermath)

@@ -122,6 +122,13 @@ func parse(t *testing.T, s string) []checks.Finding {
 				f.Marks = append(f.Marks, w)
 			}
 		}
+		if from, ok := f.Numbers["from"]; ok {
+			at := func(s float64) time.Time { return time.Unix(1e9+int64(s), 0) }
+			f.Observation.During = condition.Interval{From: at(from), To: at(max(from, f.Numbers["to"]))}
+		}
+		if f.Marked("ended") {
+			f.Status, f.Observation.Course.Phase = checks.Info, condition.PhaseEnded
+		}
 		out = append(out, observed(f))
 	}
 	return out

@@ -41,22 +41,23 @@ type Flag string
 
 // The flags of entries.
 const (
-	Critical    Flag = "critical" // one message is critical
-	Startup     Flag = "startup"  // expected while a component or cluster starts
-	ExcerptOnly Flag = "excerpt"  // routine in a full log
-	Frequent    Flag = "frequent" // Few applies to excerpts too
-	Exited      Flag = "exited"   // the process has exited, so the error before this message was fatal
-	Routine     Flag = "routine"  // a harmless inner error, so a symptom that wraps it is none
-	Root        Flag = "root"     // an error that is a fault whatever operation meets it, such as an expired certificate
-	Broad       Flag = "broad"    // a loose pattern, for failures that no other entry matches
-	Fallback    Flag = "fallback" // assigned by log level, without a pattern
-	Typed       Flag = "typed"    // assigned to a state or a measurement by state.go, without a pattern
-	Split       Flag = "split"    // shows that the etcd members form more than one cluster
-	AddOn       Flag = "addon"    // written by an add-on that every namespace depends on
-	Relayed     Flag = "relayed"  // ignored in the status of a Node, which the node checks report
+	Critical  Flag = "critical"  // one message is critical
+	Startup   Flag = "startup"   // expected while a component or cluster starts
+	Transient Flag = "transient" // healthy clusters log it too, and retry with success
+	Frequent  Flag = "frequent"  // Few applies even if the source does not show how the error began
+	Exited    Flag = "exited"    // the process has exited, so the error before this message was fatal
+	Routine   Flag = "routine"   // a harmless inner error, so a symptom that wraps it is none
+	Root      Flag = "root"      // an error that is a fault whatever operation meets it, such as an expired certificate
+	Broad     Flag = "broad"     // a loose pattern, for failures that no other entry matches
+	Fallback  Flag = "fallback"  // assigned by log level, without a pattern
+	Typed     Flag = "typed"     // assigned to a state or a measurement by state.go, without a pattern
+	Split     Flag = "split"     // shows that the etcd members form more than one cluster
+	Completes Flag = "completes" // the command has succeeded, which ends the errors before this message
+	AddOn     Flag = "addon"     // written by an add-on that every namespace depends on
+	Relayed   Flag = "relayed"   // ignored in the status of a Node, which the node checks report
 )
 
-var flags = []Flag{Critical, Startup, ExcerptOnly, Frequent, Exited, Routine, Root, Broad, Fallback, Typed, Split, AddOn, Relayed}
+var flags = []Flag{Critical, Startup, Transient, Frequent, Exited, Routine, Root, Broad, Fallback, Typed, Split, AddOn, Relayed, Completes}
 
 // A Risk says what a remedy can do. The values are those of checks.Risk.
 type Risk string

@@ -45,7 +45,7 @@ func explain(outer []Match, inner Match, l *logline.Line, fatal bool) []Match {
 	if len(outer) == 0 {
 		// A program that logs a common error below error level has handled it.
 		handled := l.Level == logline.Info || l.Level == logline.Warning && EmitterOf(l) != Events
-		if inner.Entry.Rank < weakRank || handled && (!root || inner.Entry.Has(ExcerptOnly)) {
+		if inner.Entry.Rank < weakRank || handled && (!root || inner.Entry.Has(Transient)) {
 			return nil
 		}
 		matters := func(p *pattern) bool { return p.index(lowerASCII(unescape(l.Text))) != nil }

@@ -61,10 +61,11 @@ func conditionEntry(s *logline.State) (id string, entities map[string]string) {
 
 func phaseEntry(s *logline.State) (id string, entities map[string]string) {
 	reason := strings.TrimPrefix(s.Reason, "Init:")
-	switch process := staticPodOf(s); {
+	process := string(StaticPodOf(s.Namespace, s.Name))
+	switch {
 	case reason == "OOMKilled":
 		return "status-oom-killed", nil
-	case process != "" && oneOf(s.Reason, "CrashLoopBackOff", "Error", "Exited"):
+	case s.Kind == "pod" && process != "" && oneOf(s.Reason, "CrashLoopBackOff", "Error", "Exited"):
 		return "status-control-plane-crashing", map[string]string{"pod": s.Name, "process": process}
 	case reason == "CrashLoopBackOff" && strings.Contains(s.Message, "restarting failed container"):
 		return "", nil // the kubelet's message has an entry of its own
@@ -94,10 +95,10 @@ func phaseEntry(s *logline.State) (id string, entities map[string]string) {
 	return "", nil
 }
 
-// staticPodOf returns the control-plane program that a pod runs, or "".
-func staticPodOf(s *logline.State) string {
-	for _, program := range []string{"etcd", "kube-apiserver", "kube-scheduler", "kube-controller-manager"} {
-		if s.Kind == "pod" && oneOf(s.Namespace, "", "kube-system") && strings.HasPrefix(s.Name, program+"-") {
+// StaticPodOf returns the control-plane program that a pod runs, or "".
+func StaticPodOf(namespace, name string) Emitter {
+	for _, program := range []Emitter{Etcd, APIServer, Scheduler, Controllers} {
+		if oneOf(namespace, "", "kube-system") && strings.HasPrefix(name, string(program)+"-") {
 			return program
 		}
 	}

@@ -62,7 +62,11 @@ type Line struct {
 	// Of an Event or a Status.
 	Object string // "pod/namespace/name" or "node/name"; empty if unknown
 	Reason string
-	Count  int // how often an Event occurred; 0 means once
+	Count  int       // how often an Event occurred; 0 means once
+	Since  time.Time // when it first occurred; zero if unknown
+	Aged   bool      // it is known how long before the Events were listed that was
+	Holds  bool      // the object's status shows it, or the failure that it explains
+	Repair string    // what shows that the object has recovered or is gone
 
 	// If either is set, Text is ktriage's own wording and is only displayed.
 	State *State // of a Status

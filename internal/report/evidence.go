@@ -24,7 +24,7 @@ func runEvidence(s *collectors.Snapshot, all []checks.Finding, root checks.Findi
 	e := recovery.RunEvidence{QuorumLost: leaderless(all, store)}
 	var present []checks.Finding
 	for _, f := range all {
-		if o := f.Observation; o.State == condition.Present && etcd.MarkedStore(f.Marks) == store && !f.Has(condition.Ceased) {
+		if o := f.Observation; o.State == condition.Present && etcd.MarkedStore(f.Marks) == store {
 			present = append(present, f)
 			e.Unfinished = e.Unfinished || o.Kind == condition.RecoveryUnfinished
 			e.Split = e.Split || f.Has(condition.Split)

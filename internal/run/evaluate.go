@@ -29,6 +29,7 @@ type Spec struct {
 	Source collectors.Source
 	Node   bool          // Source reads the local node, not the API
 	Replay *capture.Meta // set if Source is a capture or loose evidence
+	Loose  bool          // Source is files with no capture among them
 	Past   History       // set if Source can answer for earlier windows
 
 	// Companion is the other view of the same cluster: the local node for a run

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/assess"
 	"github.com/ktriage/ktriage/internal/diagnose"
 	"github.com/ktriage/ktriage/internal/report"
 )
@@ -13,6 +14,28 @@ import (
 // Judge diagnoses the findings of a single collection, and collects nothing more.
 func Judge(r Result, ss []report.Suppression) Result {
 	return Spec{Suppressions: ss}.run(context.Background(), r, pass{revise: Spec.isolate})
+}
+
+// refute ends the messages that the run's measurements rule out. Loose files do not say which of the two is later.
+func (s Spec) refute(_ context.Context, r Result) Result {
+	if !s.Loose {
+		r.Findings = assess.Refute(r.Findings, s.Started, diagnose.SameEntity)
+	}
+	return r
+}
+
+// endEffects ends the messages that stopped with their cause.
+func (Spec) endEffects(_ context.Context, r Result) Result {
+	r.Findings = slices.Clone(r.Findings)
+	for _, p := range r.Diagnosis.Problems {
+		for i, f := range r.Findings {
+			is := func(s diagnose.Symptom) bool { return s.Check == f.Check && s.Target.Is(f.Target) }
+			if p.Root.Observation.Ended() && slices.ContainsFunc(p.Symptoms, is) {
+				assess.EndWith(&r.Findings[i], p.Root.Observation.Course)
+			}
+		}
+	}
+	return r
 }
 
 // diagnosed applies the suppressions and diagnoses the other findings, unless they

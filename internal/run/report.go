@@ -30,6 +30,7 @@ func (env *Env) Diagnose(ctx context.Context, o *Origin, j Job) (*report.Report,
 		Started: started, Window: o.Window, Timeout: o.Timeout, Suppressions: env.Config.Suppressions,
 		Checks: j.Checks, Tuning: env.Config.Tuning, More: j.More, NoFollowUp: o.noFollowUp || env.Config.LogsDisabled(),
 	}
+	spec.Loose = o.files != nil && !o.files.withCapture
 	if o.past != nil {
 		spec.Past, wait = o.past, min(wait, shortWindow)
 	}

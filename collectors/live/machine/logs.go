@@ -5,7 +5,6 @@ import (
 	"errors"
 	"io"
 	"io/fs"
-	"iter"
 	"os"
 	"path/filepath"
 	"slices"
@@ -19,6 +18,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/lastwords"
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/internal/audit"
+	"github.com/ktriage/ktriage/internal/logline"
 )
 
 const (
@@ -256,10 +256,16 @@ func (s *Source) signatures() logs.Tally {
 	n := s.node()
 	files, miss := s.logFiles()
 	var t logs.Tally
-	add := func(name string, role cluster.Role, lines iter.Seq[[]byte]) {
+	add := func(name string, role cluster.Role, lines []string, times []time.Time) {
 		in := logs.NewReader(name)
-		for line := range lines {
-			in.Add(bytes.TrimRight(line, "\r\n"))
+		for i, text := range lines {
+			line := logline.Parse(strings.TrimRight(text, "\r\n"))
+			if line.Number = i + 1; len(times) == len(lines) { // systemd's lines have no time, and klog's no zone
+				line.At = times[i].UTC()
+			}
+			if text != "" {
+				in.AddLine(line)
+			}
 		}
 		l := in.Log()
 		l.Name, l.Node, l.Role, l.At = name, n.Name, role, time.Now().UTC()
@@ -272,7 +278,7 @@ func (s *Source) signatures() logs.Tally {
 		name := string(n.Service.Role)
 		var err error
 		if service, err = s.unit(n.Service.Role, signatureLines); len(service.Lines) > 0 {
-			add(name, "", each(service.Lines))
+			add(name, "", service.Lines, service.Times)
 		} else if err != nil {
 			m := missed("the log of "+name, err)
 			t.Missed = append(t.Missed, logs.Missed{Of: name, Gap: m.Gap()})
@@ -293,7 +299,7 @@ func (s *Source) signatures() logs.Tally {
 		}
 		if last == nil && r == host.Etcd && len(n.Args(r)) > 0 { // a host service
 			if journal, _ := s.unit(r, signatureLines); len(journal.Lines) > 0 {
-				add(string(r), roles[r], each(journal.Lines))
+				add(string(r), roles[r], journal.Lines, journal.Times)
 				continue
 			}
 		}
@@ -309,21 +315,11 @@ func (s *Source) signatures() logs.Tally {
 			t.Missed = append(t.Missed, logs.Missed{Of: string(r), Role: roles[r], Gap: m.Gap()})
 			continue
 		}
-		add(string(r), roles[r], bytes.Lines(b))
+		add(string(r), roles[r], strings.Split(string(b), "\n"), nil)
 	}
 	// host.logs reports an unreadable journal.
 	if kubelet, _ := s.unit(host.Kubelet, kubeletLines); len(kubelet.Lines) > 0 {
-		add(string(host.Kubelet), "", each(kubelet.Lines))
+		add(string(host.Kubelet), "", kubelet.Lines, kubelet.Times)
 	}
 	return t
-}
-
-func each(lines []string) iter.Seq[[]byte] {
-	return func(yield func([]byte) bool) {
-		for _, l := range lines {
-			if !yield([]byte(l)) {
-				return
-			}
-		}
-	}
 }

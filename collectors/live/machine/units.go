@@ -134,12 +134,13 @@ func (s *Source) journal(r host.Role, unit string, most int) (host.Tail, error) 
 			t.Path, t.Last = s.onNode(f.path), lines[len(lines)-1].At
 		}
 		var older []string
+		var times []time.Time
 		for _, l := range lines {
-			older = append(older, lastwords.CutLine(l.Text))
+			older, times = append(older, lastwords.CutLine(l.Text)), append(times, l.At)
 		}
-		t.Lines = append(redact.Lines(older), t.Lines...)
+		t.Lines, t.Times = append(redact.Lines(older), t.Lines...), append(times, t.Times...)
 		if len(t.Lines) >= most {
-			t.Lines = t.Lines[len(t.Lines)-most:]
+			t.Lines, t.Times = t.Lines[len(t.Lines)-most:], t.Times[len(t.Times)-most:]
 			break
 		}
 	}

@@ -1,0 +1,136 @@
+package logs
+
+import (
+	"time"
+
+	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/internal/assess"
+	"github.com/ktriage/ktriage/internal/interpret"
+)
+
+// The pauses to expect of a message that has not shown a rhythm of its own. Silence ends it after three of them.
+const (
+	// Clients retry within this time for the first minutes.
+	retryPause = 40 * time.Second
+	// An Event that keeps occurring is updated every five minutes (client-go's spam filter).
+	eventPause = 2 * time.Minute
+	// Other errors return when the next request meets the fault.
+	requestPause = logs.EpisodeGap / 3
+	// Damage and alarms are logged when they are found, and seldom again.
+	criticalPause = 20 * time.Minute
+)
+
+// An error has a rhythm if it has this many lines over this long. One restart
+// of a dependency fails many requests, but all at once.
+const (
+	steadyLines = 3
+	// A file has no present state to confirm an end, so it takes more lines to trust their rhythm.
+	manyLines = 10
+	steadyFor = 3 * time.Second
+	// recent covers the default window and the time to fetch a log.
+	recent = 15 * time.Second
+	// A steady stream has stopped, at least for now, when it has missed this many lines.
+	missedLines = 20
+)
+
+// history collects what a log says about when a hit's episodes were, and about their end.
+func (r reading) history(episodes []logs.Span) assess.History {
+	l, h := r.log, r.hit
+	x := assess.History{Until: l.EndOf(h), Rhythm: r.rhythm(), Relapses: h.Relapses, Repair: h.Repair}
+	for _, s := range episodes {
+		if !s.Last.IsZero() {
+			x.Episodes = append(x.Episodes, assess.Episode{First: s.First, Last: s.Last})
+		}
+	}
+	switch {
+	case l.Period && !h.AtStart:
+		x.Holds, x.Repair = "it is within the chosen period", ""
+	case x.Repair != "":
+	case h.Holds:
+		x.Holds = "the object's status shows it"
+	case h.Cleared:
+		x.Repair = "a later line shows recovery"
+	case h.Fatal && l.Ready:
+		x.Repair = "its pod is Ready"
+	case h.Fatal:
+		x.Standing = l.Exited && h.Uptime < logs.StartupGrace
+	case h.Last.IsZero() && h.Outlasted > 3*x.Rhythm:
+		x.Repair = "not repeated among the later, dated lines"
+	}
+	return x
+}
+
+// rhythm is the longest pause to expect between a hit's lines while its condition lasts.
+func (r reading) rhythm() time.Duration {
+	h, e := r.hit, r.Entry
+	var own time.Duration
+	if s := r.last(); h.Pause > 0 {
+		own = h.Pause
+	} else if len(h.Episodes) == 0 && s.Count > 1 || s.Last.Sub(s.First) >= steadyFor {
+		own = 2 * s.Last.Sub(s.First) / time.Duration(s.Count) // older captures have no pause
+	}
+	switch {
+	case e.Has(interpret.Critical):
+		return max(own, criticalPause)
+	case r.isEvent():
+		return max(own, eventPause)
+	case h.Fatal:
+		// A crash loop shows in a short run. After a long one, a start that succeeds is the end.
+		if run := h.Last.Sub(r.started()); run < logs.EpisodeGap {
+			return max(own, min(run, retryPause))
+		}
+		return own
+	case h.Worst > 0: // a delay is logged only when it crosses a threshold
+	case r.repeats() && (r.log.Node != "" || r.last().Count >= manyLines):
+		return own
+	case e.Has(interpret.Startup) || e.Has(interpret.Transient):
+		return max(own, retryPause)
+	}
+	return max(own, requestPause)
+}
+
+// started returns the start of the run that a hit is from, or else that of its log.
+func (r reading) started() time.Time {
+	if l := r.log; !l.Start.IsZero() && l.Start.Before(r.hit.Last) {
+		return l.Start
+	}
+	return r.log.StartOf(r.hit)
+}
+
+// repeats reports whether the last episode has a rhythm.
+func (r reading) repeats() bool {
+	s := r.last()
+	return s.Count >= steadyLines && s.Last.Sub(s.First) >= steadyFor
+}
+
+// streams reports whether a log that was read live has repeated the error at some pace.
+func (r reading) streams() bool {
+	return r.log.Node != "" && !r.hit.Fatal && !r.Entry.Has(interpret.Critical) && r.repeats()
+}
+
+// steady reports whether that goes on up to now.
+func (r reading) steady() bool {
+	s := r.last()
+	return r.streams() && !r.log.Previous && !r.hit.Cleared &&
+		r.silence() <= min(recent, missedLines*s.Last.Sub(s.First)/time.Duration(s.Count))
+}
+
+// lapsed reports whether it has stopped, though perhaps too lately to have ended.
+func (r reading) lapsed() bool { return r.streams() && !r.steady() }
+
+func (r reading) silence() time.Duration { return r.log.EndOf(r.hit).Sub(r.hit.Last) }
+
+func (r reading) isEvent() bool { return interpret.Emitter(r.hit.Emitter) == interpret.Events }
+
+// episodes returns a hit's runs of lines. Without times, or in a chosen period, all lines are one.
+func (r reading) episodes() []logs.Span {
+	if h := r.hit; len(h.Episodes) == 0 || r.log.Period || h.Holds {
+		return []logs.Span{{First: h.First, Last: h.Last, Count: h.Count}}
+	}
+	return r.hit.Episodes
+}
+
+func (r reading) last() logs.Span {
+	all := r.episodes()
+	return all[len(all)-1]
+}

@@ -1,0 +1,188 @@
+package evidence
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/internal/interpret"
+	"github.com/ktriage/ktriage/internal/lazyregexp"
+	"github.com/ktriage/ktriage/internal/logline"
+)
+
+// restless is the restart count from which a pod that is Ready may be between two crashes.
+const restless = 3
+
+// outcome splits an Event's reason into its operation and whether that succeeded:
+// FailedCreate and SuccessfulCreate are both "Create".
+func outcome(reason string) (operation string, succeeded bool) {
+	for _, word := range [...]string{"Successful", "Succeeded", "Failed"} {
+		if rest := strings.TrimSuffix(strings.TrimPrefix(reason, word), word); rest != reason {
+			return rest, word != "Failed"
+		}
+	}
+	return "", false
+}
+
+// settle compares each message with the status of its object and with the later Events. It
+// marks those that hold now, and moves those that are over to e.repaired.
+func (e *Evidence) settle() {
+	type attempt struct {
+		objectRef
+		operation string
+	}
+	succeeded := map[attempt]time.Time{}
+	for _, m := range e.messages {
+		if operation, ok := outcome(m.Reason); ok && m.Format == logline.Event {
+			succeeded[attempt{m.ref, operation}] = m.At
+		}
+	}
+	replaced := map[objectRef]bool{}
+	for ref, h := range e.health {
+		replaced[ref.family()] = replaced[ref.family()] || h == healthy
+	}
+	exists := e.existence()
+	reached := map[objectRef]health{} // by later events
+	var kept []message
+	for _, m := range slices.Backward(e.messages) {
+		stage, now := m.stage(), e.health[m.ref]
+		operation, success := outcome(m.Reason)
+		at, retried := succeeded[attempt{m.ref, operation}]
+		switch {
+		case now == failed && (e.bundled || replaced[m.ref.family()]):
+			continue
+		case m.Format == logline.Status && m.ref.kind != nodeKind && now == healthy && m.Reason != "OOMKilled":
+			continue
+		case m.Format != logline.Event:
+			m.Holds = now != healthy || m.ref.kind == nodeKind
+		case now == unknownHealth && !exists(m.ref):
+			m.Repair = "its object no longer exists"
+		case now == healthy && !m.recurs(e.At):
+			m.Repair = "its object is healthy now"
+		case stage == pending && now > pending,
+			stage != unknownHealth && stage < started && reached[m.ref] > stage &&
+				(stage != sandboxed || now == unknownHealth && m.Count <= 1): // one container may start while another keeps failing
+			m.Repair = "its object has since got further"
+		case retried && !success && now != pending && !at.Before(m.At):
+			m.Repair = "a later Event shows success"
+		default:
+			m.Holds = now != unknownHealth && now != healthy
+		}
+		if m.Repair == "" {
+			reached[m.ref], kept = max(reached[m.ref], stage), append(kept, m)
+		} else if m.Level >= logline.Warning {
+			e.repaired = append(e.repaired, m)
+		}
+	}
+	slices.Reverse(kept)
+	slices.Reverse(e.repaired)
+	e.messages = kept
+}
+
+// recurs reports whether an Event keeps occurring although its object is healthy between
+// two occurrences, as with a failing probe or a node that cannot free disk space.
+func (m *message) recurs(now time.Time) bool {
+	const many = 10
+	if stage := m.stage(); m.Count < many || stage != unknownHealth && stage < started || m.Reason == "FailedCreate" {
+		return false
+	}
+	lasted := m.At.Sub(m.first)
+	return lasted > logs.EpisodeGap && lasted/time.Duration(m.Count) <= logs.EpisodeGap && now.Sub(m.At) <= logs.EpisodeGap
+}
+
+// family is the same for the pods of one owner, which differ in a generated suffix.
+func (r objectRef) family() objectRef {
+	if i := strings.LastIndexByte(r.name, '-'); i > 0 && r.kind == podKind && len(r.name)-i-1 == len("x7k2p") {
+		r.name = r.name[:i]
+	}
+	return r
+}
+
+// existence returns a function that is false for an object which a list of its kind and namespace lacks.
+func (e *Evidence) existence() func(objectRef) bool {
+	listed, held := map[objectRef]bool{}, map[objectRef]bool{}
+	for _, h := range e.objects {
+		kind := strings.ToLower(h.kind.Name)
+		for _, o := range h.items {
+			held[objectRef{kind, o.GetNamespace(), o.GetName()}] = true
+			if o.listed {
+				listed[objectRef{kind: kind, namespace: o.GetNamespace()}] = true
+			}
+		}
+	}
+	return func(r objectRef) bool {
+		return held[r] || !r.named() || !listed[objectRef{kind: r.kind, namespace: r.namespace}]
+	}
+}
+
+// noteReplicas records that a workload has all the pods that it wants.
+func (e *Evidence) noteReplicas(ref objectRef, desired, ready int) {
+	if oneOf := []string{"deployment", "replicaset", "statefulset"}; slices.Contains(oneOf, ref.kind) && ready >= desired && e.health[ref] != pending {
+		e.health[ref] = healthy
+	}
+}
+
+// podLogPath matches where the kubelet and the tools that make bundles put the logs of containers.
+var podLogPath = lazyregexp.New(`(^|/)(pods?|containers|kubernetes-logs|pod-logs)/| \[[0-9a-f]{12,}\]$`)
+
+// isBundle reports whether a tool collected the files. Not everything in them was then chosen for what it says.
+func (e *Evidence) isBundle() bool {
+	return slices.ContainsFunc(e.logs, func(l logs.Log) bool { return podLogPath().MatchString(l.Path()) }) ||
+		slices.ContainsFunc(e.held("v1", "Pod"), func(o *object) bool {
+			return o.listed && o.GetNamespace() == "kube-system" || strings.HasPrefix(o.GetNamespace(), "openshift-") && strings.Contains(o.file, "/")
+		})
+}
+
+// placeLogs relates the logs of containers to the pods that were collected with them. Such a log was
+// read when the others were, so its silence lasts until then. No other file says anything about it.
+func (e *Evidence) placeLogs() {
+	byName, byProgram := map[string]objectRef{}, map[interpret.Emitter]bool{}
+	ready := func(ref objectRef) bool { return e.health[ref] == healthy && e.restarts[ref] < restless }
+	for ref := range e.health {
+		if ref.kind != podKind {
+			continue
+		}
+		if other, ok := byName[ref.name]; !ok || ready(other) {
+			byName[ref.name] = ref
+		}
+		if program := interpret.StaticPodOf(ref.namespace, ref.name); program != "" {
+			all, seen := byProgram[program]
+			byProgram[program] = ready(ref) && (all || !seen)
+		}
+	}
+	var collected []*logs.Log
+	until := e.observed
+	for i := range e.logs {
+		l := &e.logs[i]
+		named := false
+		for part := range strings.FieldsFuncSeq(l.Path(), func(r rune) bool { return r == '/' || r == '_' }) {
+			if ref, ok := byName[part]; ok {
+				named, l.Ready = true, ready(ref)
+			}
+		}
+		if !named {
+			l.Ready = byProgram[interpret.Emitter(l.Role)]
+		}
+		if named || podLogPath().MatchString(l.Path()) {
+			if collected = append(collected, l); l.Last.After(until) {
+				until = l.Last
+			}
+		}
+	}
+	roots := map[string]bool{}
+	for _, l := range collected {
+		if roots[root(l)] = true; !l.Exited && !l.Truncated && !l.Period {
+			l.Until = until
+		}
+	}
+	for i := range e.logs {
+		e.logs[i].Excerpt = !roots[root(&e.logs[i])]
+	}
+}
+
+// root is the directory, archive or file of several logs that a log was collected in.
+func root(l *logs.Log) string {
+	first, _, _ := strings.Cut(l.Path(), "/")
+	return first
+}

@@ -1,0 +1,118 @@
+package logs
+
+import (
+	"cmp"
+	"path"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
+	"github.com/ktriage/ktriage/internal/interpret"
+)
+
+// restartGap is the kubelet's longest restart back-off, and a minute to start.
+const restartGap = 6 * time.Minute
+
+// join carries what each log says over to the one that continues it: the next file of
+// a rotated or split log, or the log of the container that replaced it.
+func (t *Tally) join() {
+	t.Logs = slices.Clone(t.Logs)
+	chains := map[string][]*Log{}
+	for i := range t.Logs {
+		if l := &t.Logs[i]; !l.Last.IsZero() && !slices.Contains(l.Emitters, string(interpret.Events)) {
+			l.Hits = slices.Clone(l.Hits)
+			chains[l.origin()] = append(chains[l.origin()], l)
+		}
+	}
+	for _, chain := range chains {
+		slices.SortStableFunc(chain, func(a, b *Log) int { return cmp.Or(a.First.Compare(b.First), a.Last.Compare(b.Last)) })
+		continues, runs := make([]bool, len(chain)), make([]time.Time, len(chain))
+		for i, l := range chain {
+			if runs[i] = l.First; i > 0 {
+				gap := l.First.Sub(chain[i-1].Last)
+				continues[i] = gap >= 0 && (gap <= restartGap || l.Of != "" || l.Node != "") && l.Path() != chain[i-1].Path()
+			}
+		}
+		for i := 1; i < len(chain); i++ {
+			if continues[i] {
+				chain[i].inherit(chain[i-1])
+			}
+		}
+		for i := len(chain) - 1; i > 0; i-- {
+			if continues[i] {
+				chain[i-1].outlive(chain[i], runs[i])
+			}
+		}
+	}
+}
+
+// origin is the same for the logs that one process and its successors may have written.
+func (l *Log) origin() string {
+	program := string(l.Role)
+	named := interpret.EmitterNamed(path.Base(l.Path()))
+	if program == "" && named.Daemon() {
+		program = string(named)
+	}
+	if of := cmp.Or(l.Of, l.Node); of != "" {
+		return cmp.Or(program, l.Name) + " " + of
+	}
+	// Rotation numbers the files, and kubectl's tools call them current and previous.
+	stem, _, _ := strings.Cut(strings.NewReplacer("previous", "", "current", "").Replace(path.Base(l.Path())), ".")
+	stem, _, _ = strings.Cut(stem, " [") // a container's ID
+	stem = strings.TrimRightFunc(stem, func(r rune) bool { return !unicode.IsLetter(r) })
+	if named.Daemon() {
+		stem = program
+	}
+	return path.Dir(l.Path()) + " " + stem
+}
+
+// inherit takes over the hits that go on from an earlier log. After a restart, only an exit repeats itself.
+func (l *Log) inherit(earlier *Log) {
+	restarted := earlier.Exited || earlier.Previous || l.Started
+	earlier.Hits = slices.DeleteFunc(earlier.Hits, func(h Hit) bool {
+		i := slices.IndexFunc(l.Hits, h.same)
+		if i < 0 || h.Last.IsZero() || restarted && !h.Fatal {
+			return false
+		}
+		l.Hits[i].prepend(h)
+		return true
+	})
+	if restarted {
+		return
+	}
+	l.First, l.Started, l.Start = earlier.First, earlier.Started, earlier.Start
+	for i, h := range l.Hits {
+		l.Hits[i].AtStart = !l.Start.IsZero() && h.Last.Sub(l.Start) < StartupGrace
+	}
+}
+
+// outlive extends a log's silence by the later one, which began at a time.
+func (l *Log) outlive(later *Log, began time.Time) {
+	ran := later.End().Sub(began)
+	if l.Until = later.End(); l.Exited || l.Previous {
+		l.Until = l.Last.Add(ran) // the back-off shows nothing
+	}
+	l.Exited = l.Exited && later.Exited && ran < StartupGrace
+	l.Recoveries = slices.Concat(l.Recoveries, later.Recoveries)
+	for i := range l.Hits {
+		h := &l.Hits[i]
+		h.Cleared = h.Cleared || slices.ContainsFunc(later.Recoveries, func(r Recovery) bool { return r.ends(h) })
+	}
+}
+
+func (h Hit) same(o Hit) bool {
+	return h.Entry == o.Entry && h.Operation == o.Operation && h.Error == o.Error && h.Follows == o.Follows &&
+		h.Fatal == o.Fatal && h.Diagnosis == o.Diagnosis && len(o.Episodes) > 0 && len(h.Episodes) > 0
+}
+
+func (h *Hit) prepend(earlier Hit) {
+	before, after := slices.Clone(earlier.Episodes), h.Episodes
+	if last, gap := &before[len(before)-1], h.First.Sub(earlier.Last); gap <= EpisodeGap {
+		if last.Last, last.Count, after = after[0].Last, last.Count+after[0].Count, after[1:]; len(after) == 0 {
+			h.Pause, h.Relapses = max(h.Pause, gap), h.Relapses+earlier.Relapses
+		}
+	}
+	h.First, h.Count, h.Episodes = earlier.First, h.Count+earlier.Count, append(before, after...)
+	h.Worst = max(h.Worst, earlier.Worst)
+}

@@ -1,0 +1,71 @@
+package assess
+
+import (
+	"slices"
+	"time"
+
+	"github.com/ktriage/ktriage/checks"
+	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/trait"
+)
+
+// Refute ends the messages whose condition a later measurement of the same entity rules out.
+// The measurements began at a time; same reports whether one is about a message's entity.
+//
+// One sample disproves a state, such as an alarm. A rate or a latency may come and go, so it
+// ends a message only after some silence, and never one that recurs. A process that runs
+// again ends the error that it exited with.
+func Refute(findings []checks.Finding, at time.Time, same func(message, measurement *checks.Finding) bool) []checks.Finding {
+	measured := map[c.Kind][]*checks.Finding{}
+	for i := range findings {
+		if f := &findings[i]; !f.Observation.Logged && f.Status != checks.OutOfScope && !f.Observation.Ended() {
+			measured[f.Observation.Kind] = append(measured[f.Observation.Kind], f)
+		}
+	}
+	ruledOut := func(f *checks.Finding, kinds ...c.Kind) (absent bool) {
+		for _, k := range kinds {
+			for _, m := range measured[k] {
+				if !same(f, m) {
+					continue
+				}
+				if m.Observation.State != c.Absent && (m.Status != checks.Info || m.Has(c.InGrace)) {
+					return false
+				}
+				absent = absent || m.Observation.State == c.Absent
+			}
+		}
+		return absent
+	}
+	out := slices.Clone(findings)
+	for i := range out {
+		f := &out[i]
+		x, k := f.Observation.Course, f.Observation.Kind
+		silence := at.Sub(x.Last) // an undated line that was read from its node is older than the run
+		switch {
+		case !f.Observation.Logged || !f.Status.Bad() || x.Last.IsZero() && f.Observation.Entity.Node == "" || silence < 0 || f.Has(c.Ongoing):
+			continue
+		case trait.Has(k, trait.Refutable) && ruledOut(f, k):
+			x.Reason = "the present state rules it out"
+		case silence <= settle || x.Phase == c.PhaseRecurring || f.Status == checks.Critical && !f.Has(c.Fatal):
+			continue
+		case (f.Has(c.Fatal) || k == c.ProcessRestarting) && ruledOut(f, c.ProcessDown, c.KubeletDown, c.ProcessRestarting, c.ProcessUnhealthy):
+			x.Reason = "the process has since started and is healthy"
+		case !trait.Has(k, trait.Heterogeneous) && !f.Has(c.Fatal) && ruledOut(f, k):
+			x.Reason = "a later measurement does not show it"
+		default:
+			continue
+		}
+		x.Phase = c.PhaseEnded
+		set(f, x)
+	}
+	return out
+}
+
+// EndWith ends a message that stopped when its cause did. Alone, its silence may be too short to tell.
+func EndWith(f *checks.Finding, cause c.Course) {
+	x := f.Observation.Course
+	if f.Observation.Logged && f.Status.Bad() && !f.Has(c.Fatal) && !x.Last.IsZero() && x.Last.Sub(cause.Last) <= settle {
+		x.Phase, x.Reason = c.PhaseEnded, "it stopped with its cause"
+		set(f, x)
+	}
+}

@@ -1,0 +1,57 @@
+package assess
+
+import (
+	"testing"
+	"time"
+
+	"github.com/ktriage/ktriage/checks"
+	c "github.com/ktriage/ktriage/checks/condition"
+)
+
+func TestRefute(t *testing.T) {
+	now := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
+	type measurement struct {
+		kind   c.Kind
+		status checks.Status
+		node   string
+	}
+	for _, tt := range []struct {
+		name     string
+		kind     c.Kind
+		phase    c.Phase
+		flag     c.Flag
+		ago      time.Duration
+		measured []measurement
+		ended    bool
+	}{
+		{"an alarm was disarmed", c.NoSpaceAlarm, c.PhaseOngoing, "", time.Second, []measurement{{c.NoSpaceAlarm, checks.OK, "a"}}, true},
+		{"it is still raised", c.NoSpaceAlarm, c.PhaseOngoing, "", time.Minute, []measurement{{c.NoSpaceAlarm, checks.Critical, "a"}}, false},
+		{"etcd did not answer", c.NoSpaceAlarm, c.PhaseOngoing, "", time.Minute, []measurement{{c.NoSpaceAlarm, checks.Unknown, "a"}}, false},
+		{"nothing was measured", c.NoSpaceAlarm, c.PhaseOngoing, "", time.Minute, nil, false},
+		{"it was raised during the run", c.NoSpaceAlarm, c.PhaseOngoing, "", -time.Second, []measurement{{c.NoSpaceAlarm, checks.OK, "a"}}, false},
+		{"a disk is fast again", c.WALFsyncSlow, c.PhaseOngoing, "", time.Minute, []measurement{{c.WALFsyncSlow, checks.OK, "a"}}, true},
+		{"it stalled just before the window", c.WALFsyncSlow, c.PhaseOngoing, "", time.Second, []measurement{{c.WALFsyncSlow, checks.OK, "a"}}, false},
+		{"it stalls every hour", c.WALFsyncSlow, c.PhaseRecurring, "", time.Minute, []measurement{{c.WALFsyncSlow, checks.OK, "a"}}, false},
+		{"another node's disk is fast", c.WALFsyncSlow, c.PhaseOngoing, "", time.Minute, []measurement{{c.WALFsyncSlow, checks.OK, "b"}}, false},
+		{"the log contradicts the measurement", c.CertExpired, c.PhaseOngoing, c.Ongoing, time.Minute, []measurement{{c.CertExpired, checks.OK, "a"}}, false},
+		{"the kubelet runs again", c.ConfigInvalid, c.PhaseOngoing, c.Fatal, time.Minute, []measurement{{c.KubeletDown, checks.OK, "a"}}, true},
+		{"it runs between two crashes", c.ConfigInvalid, c.PhaseOngoing, c.Fatal, time.Minute,
+			[]measurement{{c.ProcessDown, checks.OK, "a"}, {c.ProcessRestarting, checks.Warning, "a"}}, false},
+	} {
+		var check checks.Check
+		on := func(k c.Kind, s checks.Status, node string) checks.Finding {
+			return check.Complete(checks.Finding{Status: s, Observation: c.Observation{Kind: k, Entity: c.Entity{Node: node}}})
+		}
+		message := on(tt.kind, checks.Warning, "a")
+		message.Observation.Logged, message.Marks = true, []string{string(tt.flag)}
+		message.Observation.Course = c.Course{Phase: tt.phase, Last: now.Add(-tt.ago)}
+		findings := []checks.Finding{message}
+		for _, m := range tt.measured {
+			findings = append(findings, on(m.kind, m.status, m.node))
+		}
+		got := Refute(findings, now, func(a, b *checks.Finding) bool { return a.Observation.Entity == b.Observation.Entity })[0]
+		if got.Observation.Ended() != tt.ended || got.Status.Bad() == tt.ended {
+			t.Errorf("%s: got %s and %s, want ended: %t", tt.name, got.Status, got.Observation.Course.Phase, tt.ended)
+		}
+	}
+}
