@@ -50,10 +50,11 @@ type Report struct {
 // Problem is one cause with what follows from it.
 type Problem struct {
 	Finding
-	LastSeen time.Time `json:"lastSeen"`
-	Also     []Finding `json:"also"`
-	Symptoms []Finding `json:"symptoms"`
-	Remedies []Remedy  `json:"remedies"`
+	LastSeen   time.Time `json:"lastSeen"`
+	Also       []Finding `json:"also"`
+	Confidence string    `json:"confidence"`
+	Symptoms   []Finding `json:"symptoms"`
+	Remedies   []Remedy  `json:"remedies"`
 }
 
 // Finding is one check's verdict on one target.

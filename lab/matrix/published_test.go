@@ -67,6 +67,8 @@ func goldenResults(t *testing.T, dir string, list []faults.Fault) []Result {
 		for line := range strings.SplitSeq(string(text), "\n") {
 			if m := problemLine.FindStringSubmatch(line); m != nil {
 				problems = append(problems, Problem{Finding: Finding{Status: m[1], Check: m[2], Target: m[3], Summary: m[4]}})
+			} else if confidence, ok := strings.CutPrefix(line, "  confidence: "); ok {
+				problems[len(problems)-1].Confidence = confidence
 			} else if origin, ok := strings.CutPrefix(line, "  origin: "); ok {
 				last := &problems[len(problems)-1]
 				last.Origins = append(last.Origins, struct{ Summary string }{origin})

@@ -1,0 +1,200 @@
+package matrix
+
+import (
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/ktriage/ktriage/lab/faults"
+)
+
+var updateCalibration = flag.Bool("update-calibration", false, "rewrite the tables of docs/validation/confidence.md")
+
+const calibrationPage = "../../docs/validation/confidence.md"
+
+// An answer is the first problem of one report.
+type answer struct {
+	name, confidence string
+	right            bool // it names the labelled cause
+}
+
+// TestCalibration counts how often the first problem names the cause, by its confidence, and requires the
+// documentation to give the same figures.
+func TestCalibration(t *testing.T) {
+	captures := captureAnswers(t)
+	t.Run("captures", func(t *testing.T) { publish(t, "Captures", captures) })
+	t.Run("all", func(t *testing.T) {
+		cases := caseAnswers(t)
+		publish(t, "Cases", cases)
+		publish(t, "All", slices.Concat(captures, cases))
+	})
+}
+
+// captureAnswers grades the golden files. Where the lab has the fault, only its cause is right, not a symptom.
+func captureAnswers(t *testing.T) (answers []answer) {
+	known := map[string]faults.Fault{}
+	for _, f := range slices.Concat(faults.Shapes(), faults.All(), faults.Pairs(), faults.Postmortems(), faults.Node()) {
+		known[f.Name] = f
+	}
+	recordings := os.DirFS(golden + "../recordings")
+	top, _ := fs.Glob(recordings, "*.json")
+	nested, _ := fs.Glob(recordings, "*/*.json")
+	for _, file := range slices.Concat(top, nested) {
+		var want Expectation
+		text, err := fs.ReadFile(recordings, file)
+		if err = errors.Join(err, json.Unmarshal(text, &want)); err != nil {
+			t.Fatal(err)
+		}
+		name := strings.TrimSuffix(file, ".json")
+		results := goldenResults(t, golden, []faults.Fault{{Name: name}})
+		if len(results) == 0 {
+			t.Fatalf("%s has no golden file", name)
+		}
+		problems := results[0].Report.Problems
+		if len(problems) == 0 {
+			continue
+		}
+		if f, ok := known[filepath.Base(name)]; ok && !f.Healthy() && !strings.HasPrefix(name, "kubeadm/") {
+			want.First = causes(f)
+			for _, part := range f.Parts {
+				want.First = append(want.First, causes(part)...)
+			}
+		}
+		answers = append(answers, answer{name, problems[0].Confidence, slices.ContainsFunc(want.First, problems[0].is)})
+	}
+	return answers
+}
+
+// caseAnswers runs ktriage on the cases below KTRIAGE_TEST_DATA.
+func caseAnswers(t *testing.T) (answers []answer) {
+	root := os.Getenv("KTRIAGE_TEST_DATA")
+	if root == "" || testing.Short() {
+		t.Skip("needs KTRIAGE_TEST_DATA, and is not short")
+	}
+	ktriage := filepath.Join(t.TempDir(), "ktriage")
+	if out, err := exec.Command("go", "-C", "../..", "build", "-o", ktriage, "./cmd/ktriage").CombinedOutput(); err != nil {
+		t.Fatalf("build ktriage: %v\n%s", err, out)
+	}
+	for _, set := range []string{"cases", "whole", "ha"} {
+		labels, _ := filepath.Glob(filepath.Join(root, set, "*", "expect.json"))
+		if len(labels) == 0 {
+			t.Fatalf("no cases in %s", filepath.Join(root, set))
+		}
+		for _, file := range labels {
+			var want struct {
+				First  string
+				Benign bool
+			}
+			text, err := os.ReadFile(file)
+			if err = errors.Join(err, json.Unmarshal(text, &want)); err != nil {
+				t.Fatal(err)
+			}
+			dir, from := filepath.Dir(file), "input" // relative, which keeps the case's name out of the report
+			if captures, _ := fs.Glob(os.DirFS(dir), "input/*.tgz"); len(captures) > 0 {
+				from = captures[0]
+			}
+			cmd := exec.Command(ktriage, "doctor", "--from", from, "-o", "json")
+			cmd.Dir = dir
+			stdout, _ := cmd.Output() // the exit code is the verdict
+			r, err := ParseReport(stdout, "", cmd.ProcessState.ExitCode())
+			if err != nil {
+				t.Fatalf("%s: %v", dir, err)
+			}
+			if len(r.Problems) > 0 {
+				p := r.Problems[0]
+				right := !want.Benign && search(want.First, p.Check+" "+p.Target+" "+p.Summary)
+				answers = append(answers, answer{set + "/" + filepath.Base(dir), p.Confidence, right})
+			}
+		}
+	}
+	return answers
+}
+
+var (
+	tempered  = regexp.MustCompile(`^\^\(\?:\(\?!([^()]*)\)\.\)\*(.*)`)
+	lookahead = regexp.MustCompile(`^(.*?)\(\?([=!])([^()]*)\)(.*)`)
+)
+
+// search matches a label, ignoring case. Labels may have one lookahead, which RE2 lacks.
+func search(pattern, s string) bool {
+	find := func(pattern, s string) []int { return regexp.MustCompile("(?i)" + pattern).FindStringIndex(s) }
+	if m := tempered.FindStringSubmatch(pattern); m != nil {
+		stop, at := find(m[1], s), find(m[2], s)
+		return at != nil && (stop == nil || at[0] <= stop[0])
+	}
+	m := lookahead.FindStringSubmatch(pattern)
+	if m == nil {
+		return find(pattern, s) != nil
+	}
+	for i := range s {
+		if find(m[1]+"$", s[:i]) != nil && (find("^(?:"+m[3]+")", s[i:]) != nil) == (m[2] == "=") && find("^(?:"+m[4]+")", s[i:]) != nil {
+			return true
+		}
+	}
+	return false
+}
+
+func TestSearch(t *testing.T) {
+	for _, tt := range []struct{ pattern, yes, no string }{
+		{`^(?:(?!full).)*taint`, "a Taint, full", "full, a taint"},
+		{`^\S+ (?!api).*panic`, "log kcm panic", "log api panic"},
+		{`^(?=.*etcd).*limit`, "limit of etcd", "limit of kcm"},
+	} {
+		if !search(tt.pattern, tt.yes) || search(tt.pattern, tt.no) {
+			t.Errorf("%s must match %q and not %q", tt.pattern, tt.yes, tt.no)
+		}
+	}
+}
+
+// publish compares a row of the page with the answers.
+func publish(t *testing.T, set string, answers []answer) {
+	row, right := "| "+set+" |", map[string]int{}
+	allRight := 0
+	for _, confidence := range []string{"confirmed", "likely", "symptom", "risk"} {
+		n := 0
+		for _, a := range answers {
+			switch {
+			case a.confidence != confidence:
+				continue
+			case a.right:
+				right[confidence]++
+			case set != "All":
+				t.Logf("%s is not the cause: %s", confidence, a.name)
+			}
+			n++
+		}
+		row += " " + share(right[confidence], n) + " |"
+		allRight += right[confidence]
+	}
+	row += " " + share(right["confirmed"], allRight) + " |"
+	t.Log(row)
+	page, err := os.ReadFile(calibrationPage)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if *updateCalibration {
+		page = regexp.MustCompile(`(?m)^\| `+set+` \|.*$`).ReplaceAllLiteral(page, []byte(row))
+		if err := os.WriteFile(calibrationPage, page, 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if !strings.Contains(string(page), row) {
+		t.Errorf("%s lacks this row; run with -update-calibration:\n%s", calibrationPage, row)
+	}
+}
+
+func share(part, of int) string {
+	if of == 0 {
+		return "none"
+	}
+	return fmt.Sprintf("%d of %d (%.1f%%)", part, of, 100*float64(part)/float64(of))
+}
