@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 //go:embed member_unreachable.md
@@ -58,7 +59,7 @@ func memberUnreachable(p *checks.Pass) {
 				v.Flag(condition.Hangs)
 			}
 			if !c.Since.IsZero() {
-				v.Saw(etcd.Reached, "down", "since "+c.Since.UTC().Format(time.RFC3339), "", "").
+				assess.Since(v, c.Since).Saw(etcd.Reached, "down", "since "+c.Since.UTC().Format(time.RFC3339), "", "").
 					Measure(condition.Lost, p.Now().Sub(c.Since).Seconds())
 			}
 		default:

@@ -6,6 +6,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/leases"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 // DownNeeds are the facts that Down reads: those of the component, and of a
@@ -74,7 +75,7 @@ func Down(p *checks.Pass, e, neighbour *leases.Elected) {
 		}
 		v.Number("healthy", float64(up)).Number("instances", float64(len(states)))
 		if s.is == dead {
-			v.Mark(s.marks...)
+			assess.Since(v, s.since).Mark(s.marks...)
 		}
 	}
 }

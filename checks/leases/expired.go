@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/leases"
 	"github.com/ktriage/ktriage/collectors/scheduler"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 //go:embed expired.md
@@ -98,6 +99,7 @@ func expired(p *checks.Pass) {
 			Saw(leases.Leases, "renewed", ago(age)+" ago", l.Duration.String(), leaseSource).
 			Saw(leases.Leases, "holder", l.Holder, "", "").
 			Number("age", age.Seconds()).Number("duration", l.Duration.Seconds()).With(condition.Holder, l.Host())
+		assess.Since(v, h.At.Add(-age))
 		if l.Core() {
 			v.Mark("core").With(condition.Component, l.Name)
 		}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -28,6 +29,7 @@ type state struct {
 	marks  []string // what kind of trouble: "healthz", "pod", "silent", how it ended, what fails
 	health string
 	ready  bool
+	since  time.Time       // when its pod stopped being ready; zero if that is unknown
 	unseen *collectors.Gap // set if neither the instance nor its kubelet gave evidence
 }
 
@@ -35,7 +37,7 @@ type state struct {
 // that it renews the lease; then the kubelet's account of its pod, which may be
 // old; then that it alone does not answer where others on its node do.
 func judge(i cluster.Instance, h leases.Health, gap *collectors.Gap, holds, wayWorks bool) state {
-	s := state{ready: i.Ready}
+	s := state{ready: i.Ready, since: i.Unready}
 	if gap == nil {
 		s.health = fmt.Sprint(h.Status)
 	} else {

@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/nodes"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 //go:embed lease_stale.md
@@ -66,10 +67,11 @@ func leaseStale(p *checks.Pass) {
 			Saw(nodes.Leases, "stale", fmt.Sprint(len(late)), "0", graceSource).Number("nodes", float64(len(late)))
 	default:
 		for _, b := range late {
-			p.Warn(target(b.Node), "kubelet has not renewed its lease for %s (grace period %s)",
+			v := p.Warn(target(b.Node), "kubelet has not renewed its lease for %s (grace period %s)",
 				checks.Span(b.Age), checks.Span(limit)).
 				Saw(nodes.Leases, "age", checks.Span(b.Age), checks.Span(limit), graceSource).
 				Number("age", b.Age.Seconds()).Mark("node=" + b.Node)
+			assess.Since(v, p.Now().Add(-b.Age))
 		}
 	}
 }

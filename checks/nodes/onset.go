@@ -27,7 +27,7 @@ func onset(v *checks.Verdict, h nodes.Health, failing []nodes.Node) {
 		for end < len(failing) && failing[end].Since.Sub(first.Since) <= simultaneous {
 			end++
 		}
-		if !first.Since.IsZero() && end-i > len(cohort) {
+		if !first.Since.IsZero() && !first.Undated && end-i > len(cohort) {
 			cohort = failing[i:end]
 		}
 	}

@@ -72,6 +72,7 @@ func pressure(p *checks.Pass) {
 			checks.List(names(h.Pressure), 3)).
 			Saw(nodes.Conditions, "pressure", fmt.Sprint(h.Pressed), "0", pressedSource)
 		cover(grace(h.Pressure).Apply(v), h, h.Pressed).Measure(condition.Nodes, float64(h.Pressed))
+		onset(v, h, h.Pressure)
 		return
 	}
 	by := map[string][]nodes.Node{}
@@ -87,5 +88,6 @@ func pressure(p *checks.Pass) {
 		cover(v, h, h.Pressed).
 			Saw(nodes.Conditions, ns[0].Condition, checks.Span(at.Sub(ns[0].Since)), checks.Span(p.Span(pressedAt)),
 				pressedSource)
+		onset(v, h, ns[:1])
 	}
 }

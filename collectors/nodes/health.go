@@ -119,7 +119,9 @@ func (h *Health) add(o *corev1.Node) {
 			ready = true // it has said so
 		case pressures[c.Type] && c.Status == corev1.ConditionTrue:
 			h.Pressed++
-			h.Pressure = keep(h.Pressure, newNode(o, c))
+			n := newNode(o, c)
+			n.Labels = labels
+			h.Pressure = keep(h.Pressure, n)
 		}
 	}
 	if n := newNode(o, corev1.NodeCondition{}); !n.ControlPlane && !n.Virtual && !n.Cordoned {

@@ -40,7 +40,7 @@ func (t *topology) assess(problems []Problem) {
 		p := &problems[i]
 		o := p.root
 		p.Condition, p.Shared = o.cause(), t.shared(*p)
-		says, effect, rivals := t.precision(o), t.hasEffect(*p), t.rivals(o)
+		says, effect, rivals := t.precision(o), p.hasEffect(), t.rivals(o)
 		switch {
 		case says == c.Restates:
 			p.Confidence = SymptomOnly
@@ -86,14 +86,12 @@ func (t *topology) cutOff(o *observation) bool {
 	return o.Kind == c.APIUnreachable && len(o.Values(c.Address)) > 0 && t.absent(&down)
 }
 
-// hasEffect reports whether something fails now: a symptom, or the root itself.
-func (t *topology) hasEffect(p Problem) bool {
+// hasEffect reports whether something fails now: a symptom that is more than a risk, or the root itself.
+func (p Problem) hasEffect() bool {
 	o := p.root
 	switch {
-	case o.Logged && t.contradicted(o):
-		return false
 	case slices.ContainsFunc(p.Symptoms, func(s Symptom) bool {
-		return s.Status.Bad() && !s.coincident && s.Observation.Kind != o.Kind
+		return s.Status.Bad() && !s.coincident && s.Observation.Kind != o.Kind && trait.HarmOf(s.Observation.Kind) != trait.Risk
 	}):
 		return true
 	case o.Ended():
@@ -101,15 +99,6 @@ func (t *topology) hasEffect(p Problem) bool {
 	}
 	return !trait.Has(o.Kind, trait.Latent) || slices.ContainsFunc(p.Findings(), func(f checks.Finding) bool {
 		return f.Status.Bad() && f.Has(c.Failure)
-	})
-}
-
-// contradicted reports whether the present state of the very entity that a
-// message is about rules out its condition.
-func (t *topology) contradicted(o *observation) bool {
-	now := origin(o)
-	return !o.Has(c.Fatal) && slices.ContainsFunc(t.byKind[o.cause()], func(x *observation) bool {
-		return x.State == c.Absent && topic(x.Finding) == topic(o.Finding) && t.covers(&now, x)
 	})
 }
 
