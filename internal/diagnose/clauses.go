@@ -238,8 +238,11 @@ var (
 		if e.Kind == c.ProcessDown && e.Target.Component == collectors.Host && len(e.Values(c.ExitCode)) == 0 {
 			return slices.Contains(kinds{c.ProcessDown, c.ProcessFrozen, c.ProcessUnhealthy, c.ManifestInvalid, c.EtcdNoLeader}, p.source.Kind)
 		}
-		// Older releases exit through klog.Fatal, with 255.
-		return overlap(c.ExitCode, e.Values(c.ExitCode), []string{"1", "255"}) || slices.Contains(e.Values(c.HealthCheck), "leaderElection")
+		return overlap(c.ExitCode, e.Values(c.ExitCode), ownExits) || slices.Contains(e.Values(c.HealthCheck), "leaderElection")
+	})
+	// notKilled requires the exit code of a process that gave up, if the code is known.
+	notKilled = ifEffect(func(_ *topology, _ *prediction, e *observation) bool {
+		return len(e.Values(c.ExitCode)) == 0 || overlap(c.ExitCode, e.Values(c.ExitCode), ownExits)
 	})
 	timedOut = ifEffect(func(t *topology, p *prediction, e *observation) bool {
 		return e.Kind == c.LeaseRenewalSlow ||

@@ -62,6 +62,9 @@ var (
 		c.DiscoveryFailing,
 	}
 
+	// ownExits are the exit codes of a component that gives up. Older releases exit through klog.Fatal, with 255.
+	ownExits = []string{"1", "255"}
+
 	elected         = []c.Program{c.Scheduler, c.Controllers, c.CloudController}
 	conditionTaints = []string{
 		"node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable", "node.kubernetes.io/disk-pressure",

@@ -205,6 +205,33 @@ func TestEveryRowIsNeeded(t *testing.T) {
 	}
 }
 
+// TestEveryClauseIsNeeded removes each clause of each row in turn and expects a pair to fail.
+func TestEveryClauseIsNeeded(t *testing.T) {
+	all := pairs(t)
+	for i, s := range model() {
+		for j, r := range s.rules {
+			named := slices.Concat(r.stages...)
+			distance := func(p pair) (n int) { // the pairs about the row's own conditions come first
+				for _, f := range p.findings[:2] {
+					if !slices.Contains(named, f.Observation.Kind) {
+						n++
+					}
+				}
+				return n
+			}
+			slices.SortFunc(all, func(a, b pair) int { return distance(a) - distance(b) })
+			for k := range r.clauses {
+				rest := model()
+				rest[i].rules[j].clauses = slices.Delete(rest[i].rules[j].clauses, k, k+1)
+				g := newGraph(rest)
+				if !slices.ContainsFunc(all, func(p pair) bool { return together(g, p.findings) != p.explains }) {
+					t.Errorf("no line of pairs.txt needs clause %d of the row %q", k+1, r.because)
+				}
+			}
+		}
+	}
+}
+
 // together reports whether the first of the findings explains the second, be it
 // through others.
 func together(g graph, all []checks.Finding) bool {
