@@ -3,6 +3,7 @@ package controllers
 import (
 	"cmp"
 	_ "embed"
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -108,7 +109,7 @@ func quota(p *checks.Pass, v *checks.Verdict, x controllers.Refusal) {
 		return
 	}
 	for _, g := range pending.NotCreatedGroups(pending.Input{Shortage: short, Quotas: quotas}) {
-		if g.By != x.By || g.Refuser != x.Name || len(g.Changes) == 0 || g.Unproved {
+		if g.By != x.By || g.Refuser != x.Name || path.Dir(g.Example) != path.Dir(x.Example) || len(g.Changes) == 0 || g.Unproved {
 			continue
 		}
 		v.Saw(controllers.QuotaNumbers, "now:", g.Cause, "", "").

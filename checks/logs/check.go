@@ -55,6 +55,7 @@ func run(p *checks.Pass, c *interpret.Check) {
 	for _, of := range targets {
 		all := byTarget[of.String()]
 		slices.SortStableFunc(all, byImportance)
+		headByImpact(all)
 		worst = max(worst, report(p, c, of, all).Status)
 	}
 	for _, l := range silent {

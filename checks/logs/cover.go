@@ -9,43 +9,72 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/internal/assess"
 	"github.com/ktriage/ktriage/internal/interpret"
+	"github.com/ktriage/ktriage/internal/trait"
 )
+
+// headByImpact reorders the current hits, which come first, if they are all about workloads.
+// A chronic error in one namespace must not head the finding of a larger or newer one.
+func headByImpact(all []assessment) {
+	n := 0
+	for ; n < len(all) && all[n].current() && !all[n].lapsed(); n++ {
+		if kind, _, _ := objectOf(all[n].hit); kind == "" || kind == "node" {
+			return
+		}
+	}
+	peers := slices.Clone(all[:n])
+	assess.Sort(all[:n], func(a assessment) assess.Impact { w, _ := sharing(a, peers); return w.Impact() },
+		func(a, b assessment) int { return b.Rank() - a.Rank() })
+}
 
 // cover records the nodes, pods and namespaces that have the trouble of the first hit.
 func cover(v *checks.Verdict, all []assessment) {
-	head := all[0]
-	if head.Entry.Has(interpret.AddOn) {
+	if all[0].Entry.Has(interpret.AddOn) {
 		v.With(condition.Namespace, "kube-system")
 	}
+	w, nodes := sharing(all[0], all)
+	if len(w.Namespaces) > 0 {
+		w.Cover(v)
+	}
+	if nodes > 0 {
+		v.Measure(condition.Nodes, float64(nodes))
+	}
+}
+
+// sharing counts the objects that have the trouble of one hit.
+func sharing(head assessment, all []assessment) (w assess.Waiters, nodes int) {
 	// The first message may be younger than the trouble, so its age tells only what is chronic.
 	if first := head.hit.First; !first.IsZero() && head.log.At.After(first) && head.hit.Object != "" {
-		v.Measure(condition.Lasted, head.log.At.Sub(first).Truncate(24*time.Hour).Seconds())
+		w.Lasted = head.log.At.Sub(first).Truncate(24 * time.Hour)
 	}
-	var pods, nodes []string
-	more := map[condition.Quantity]int{} // objects beyond those that have a hit of their own
+	// Applications that crash in two namespaces have nothing in common. Those that lack the same thing do.
+	kind, blames := head.Condition()
+	spreads := head.Entry.Kind != interpret.Symptom && len(head.Entities) > 0 &&
+		trait.HarmOf(kind) != trait.Namespace && trait.HarmOf(blames) != trait.Namespace
+	_, home, _ := objectOf(head.hit)
+	seen := map[[3]string]bool{}
 	for _, a := range all {
-		// Two applications that crash have nothing in common. Two that lack the same thing do.
-		same := a.Entry == head.Entry && a.Diagnosis == head.Diagnosis && a.current() == head.current()
-		kind, namespace, name := objectOf(a.hit)
-		if _, home, _ := objectOf(head.hit); !same || kind == "" || namespace != home && a.Entry.Kind == interpret.Symptom {
+		if a.Entry != head.Entry || head.Entry.Kind != interpret.Symptom && a.Diagnosis != head.Diagnosis {
 			continue
 		}
-		switch {
-		case kind == "node":
-			nodes, more[condition.Nodes] = append(nodes, name), more[condition.Nodes]+a.hit.MoreObjects
-		case kind == "pod":
-			pods, more[condition.Blocked] = append(pods, namespace+"/"+name), more[condition.Blocked]+a.hit.MoreObjects
-			fallthrough
-		default:
-			v.With(condition.Namespace, namespace).Measure(condition.Namespaces, 1)
+		kind, namespace, name := objectOf(a.hit)
+		id := [3]string{kind, namespace, name}
+		if kind == "" || seen[id] || namespace != home && !spreads || a.current() != head.current() {
+			continue
+		}
+		switch seen[id] = true; kind {
+		case "node":
+			nodes += 1 + a.hit.MoreObjects
+			continue
+		case "pod":
+			w.Pods += 1 + a.hit.MoreObjects
+		}
+		if !slices.Contains(w.Namespaces, namespace) {
+			w.Namespaces = append(w.Namespaces, namespace)
 		}
 	}
-	for q, names := range map[condition.Quantity][]string{condition.Blocked: pods, condition.Nodes: nodes} {
-		if slices.Sort(names); len(names) > 0 {
-			v.Measure(q, float64(len(slices.Compact(names))+more[q]))
-		}
-	}
+	return w, nodes
 }
 
 // objectOf returns the object of an Event or a status, or the pod that a structured log line names.

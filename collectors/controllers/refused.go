@@ -140,7 +140,10 @@ func (r *refusals) replicaSet(o *appsv1.ReplicaSet) {
 
 func (r *refusals) refused(o *appsv1.ReplicaSet, missing int, c appsv1.ReplicaSetCondition) {
 	by, name := Classify(c.Message)
-	i := slices.IndexFunc(r.out.By, func(x Refusal) bool { return x.By == by && x.Name == name })
+	namespaced := by == ByQuota || by == ByLimitRange || by == ByServiceAccount // one name is another object elsewhere
+	i := slices.IndexFunc(r.out.By, func(x Refusal) bool {
+		return x.By == by && x.Name == name && (!namespaced || strings.HasPrefix(x.Example, o.Namespace+"/"))
+	})
 	if i < 0 && len(r.out.By) >= maxRefusals {
 		name = ""
 		i = slices.IndexFunc(r.out.By, func(x Refusal) bool { return x.By == by && x.Name == "" })

@@ -1,6 +1,7 @@
 package assess
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -73,7 +74,7 @@ type Impact struct {
 func ImpactOf(all []Subject) (Impact, []checks.Status) {
 	root := all[0]
 	x, levels, statuses := Impact{Level: Risk}, make([]Level, len(all)), make([]checks.Status, len(all))
-	// A workload's failed requests also show in the control plane's counters and logs.
+	// One namespace's trouble also shows in the control plane's counters, and in findings that cover other namespaces.
 	confined := root.level() == Limited && root.namespaces() > 0
 	for i, s := range all {
 		if statuses[i] = s.Status; !s.Status.Bad() && (i > 0 || s.Observation.Ended()) {
@@ -81,7 +82,7 @@ func ImpactOf(all []Subject) (Impact, []checks.Status) {
 		}
 		l := s.level()
 		switch {
-		case confined && (s.harm() <= trait.Requests || s.harm() == trait.Service || l == Unmeasured):
+		case confined && (s.harm() <= trait.Namespace || s.harm() == trait.Service || l == Unmeasured):
 			l = Limited
 		case s.Observation.Logged && root.vague() && s.harm() != trait.Outage && (l == Degraded || l == Unavailable):
 			l = Unmeasured
@@ -92,11 +93,28 @@ func ImpactOf(all []Subject) (Impact, []checks.Status) {
 			x.Level = l
 		}
 		if levels[i] = l; s.Status.Bad() {
-			x.Lasted, statuses[i] = max(x.Lasted, s.lasted()), l.status(s.Status)
+			x.Lasted, statuses[i] = cmp.Or(x.Lasted, s.lasted()), l.status(s.Status)
 		}
 	}
-	x.Affected = count(all, levels)
+	if x.Affected = count(all, levels); confined && x.Level == Limited {
+		own := count(all[:1], levels)
+		x.Namespaces, x.Namespace = own.Namespaces, own.Namespace
+	}
 	return x, statuses
+}
+
+// Apart reports whether two findings are the trouble of different namespaces, and no more than that.
+func Apart(a, b checks.Finding) bool {
+	x, y := Subject{Finding: a}, Subject{Finding: b}
+	own := func(s Subject) bool {
+		return len(s.named()) == 1 && (s.harm() == trait.Namespace || s.harm() == trait.Workloads)
+	}
+	return own(x) && own(y) && !slices.Equal(x.named(), y.named())
+}
+
+// Beyond reports whether an effect is in another namespace than a cause that is confined to its own.
+func Beyond(cause, effect checks.Finding) bool {
+	return Subject{Finding: cause}.harm() == trait.Namespace && Apart(cause, effect)
 }
 
 // level is the impact of one finding by itself.

@@ -51,5 +51,5 @@ func (x Impact) urgencyAmong(all []Impact) int {
 
 // predates reports whether x was there well before other limited trouble that is not much smaller.
 func (x Impact) predates(y Impact) bool {
-	return y.Level == Limited && y.Lasted > 0 && x.Lasted > 2*y.Lasted+time.Minute && (y.Pods == 0 || x.Pods <= 2*y.Pods)
+	return y.Level == Limited && y.Lasted > 0 && x.Lasted > max(2*y.Lasted, y.Lasted+time.Minute) && (y.Pods == 0 || x.Pods < 2*y.Pods)
 }

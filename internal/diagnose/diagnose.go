@@ -129,7 +129,7 @@ func (t *topology) edges() [][]edge {
 	incoming := make([][]edge, len(t.all))
 	add := func(edges []edge) {
 		for _, e := range edges {
-			if !t.predates(e.effect, e.cause) {
+			if !t.predates(e.effect, e.cause) && !assess.Beyond(*e.cause.Finding, *e.effect.Finding) {
 				incoming[e.effect.index] = append(incoming[e.effect.index], e)
 			}
 		}
@@ -145,9 +145,9 @@ func (t *topology) edges() [][]edge {
 }
 
 // siblings reports whether two roots are one fault on several targets. Different
-// programs that fail to run are different faults.
+// programs that fail to run are different faults, and so are the workloads of different namespaces.
 func siblings(a, b *observation) bool {
-	return a.Check == b.Check && a.cause() == b.cause() && a.Ended() == b.Ended() &&
+	return a.Check == b.Check && a.cause() == b.cause() && a.Ended() == b.Ended() && !assess.Apart(*a.Finding, *b.Finding) &&
 		(!trait.Has(a.Kind, trait.PerProgram) || a.includes(b.programs...))
 }
 

@@ -21,6 +21,9 @@ func (t *topology) weigh(p *Problem) {
 	var subjects []assess.Subject
 	for _, f := range findings {
 		s := locate(f)
+		if f.Observation.Logged && f.Observation.Entity.Program == "" && len(f.Values(c.Role)) == 0 {
+			s.programs = nil // its target is what the message is about, not who wrote it
+		}
 		subjects = append(subjects, assess.Subject{Finding: *f, Programs: s.programs, Node: s.node, Redundant: f.Status != checks.Unknown && t.redundant(f, s)})
 	}
 	var statuses []checks.Status

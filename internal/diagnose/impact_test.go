@@ -35,6 +35,7 @@ func TestImpact(t *testing.T) {
 		{"DNS that crashes", "log:config-invalid role=workload namespace=kube-system says=cause #rank=80", "warning degraded"},
 		{"a kubelet that exits", "log:config-invalid critical fatal role=kubelet says=cause", "critical degraded"},
 		{"an API server that exits", noFlag, "critical unavailable"},
+		{"an unknown client that exits", "log:api-unreachable apiserver/x.log critical fatal says=suspect", "critical degraded"},
 		{"undated lines without a leader", "log:etcd-no-leader role=etcd says=failure", "warning unmeasured"},
 		{"an old version", "etcd-version-skew", "warning risk"},
 		{"a quota that is nearly full", "etcd-db-quota-usage /cp-1 critical", "critical imminent"},

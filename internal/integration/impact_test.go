@@ -155,7 +155,12 @@ func TestImpactOrdersWorkloadTrouble(t *testing.T) {
 		{
 			"quotas of one name in many namespaces are each their own",
 			overQuota(5, time.Hour, everywhere...),
-			`quota "team"`, "team", assess.Limited, assess.Affected{Pods: 25, Namespaces: 5},
+			`quota "team"`, "team", assess.Limited, assess.Affected{Pods: 5, Namespaces: 1, Namespace: "mail"},
+		},
+		{
+			"a new quota failure is not filed under a chronic one",
+			overQuota(3, threeDays, "dev") + overQuota(2, time.Minute, "shop"),
+			"2 pods of 1 ReplicaSet", "team", assess.Limited, assess.Affected{Pods: 2, Namespaces: 1, Namespace: "shop"},
 		},
 		{
 			"DNS precedes a larger application",
@@ -216,6 +221,36 @@ func TestImpactOrdersWorkloadTrouble(t *testing.T) {
 	}
 }
 
+func TestTheLargestGroupOfEventsHeadsTheirFinding(t *testing.T) {
+	event := func(namespace, pod, message string, age time.Duration) string {
+		return fmt.Sprintf(`---
+apiVersion: v1
+kind: Event
+metadata: {name: %[2]s.1, namespace: %[1]s}
+involvedObject: {kind: Pod, namespace: %[1]s, name: %[2]s}
+type: Warning
+reason: Failed
+message: %[3]q
+count: 40
+firstTimestamp: %[4]q
+lastTimestamp: %[5]q
+`, namespace, pod, message, timeAgo(age), timeAgo(5*time.Second))
+	}
+	objects := event("dev", "old", `Error: secret "token" not found`, threeDays)
+	for i := range 4 {
+		objects += event("shop", fmt.Sprint("web-", i), "Error: container has runAsNonRoot and image will run as root", 10*time.Minute)
+	}
+	text, _ := onObjects(t, objects, "doctor", "-ojson")
+	r, err := report.Read(strings.NewReader(text))
+	if err != nil || len(r.Problems) == 0 {
+		t.Fatalf("got no problem (%v):\n%s", err, text)
+	}
+	want := assess.Affected{Pods: 4, Namespaces: 1, Namespace: "shop"}
+	if p := r.Problems[0]; !cmp.Equal(p.Affected, want) {
+		t.Errorf("got %q with %+v, want %+v", p.Summary, p.Affected, want)
+	}
+}
+
 func TestSmallProblemsBelowAWorseOneTakeOneLine(t *testing.T) {
 	quota := overQuota(2, threeDays, "dev")
 	both := quota + waitingPods(61, "web", allTainted, 4*time.Minute, "shop", "pay", "mail")
@@ -224,11 +259,12 @@ func TestSmallProblemsBelowAWorseOneTakeOneLine(t *testing.T) {
 		objects, flag string
 		want, not     []string
 	}{
-		{both, "-otext", []string{"impact: workloads blocked cluster-wide: 61 pods in 3 namespaces", "1 more problem with less impact",
+		{both, "-otext", []string{"impact: workloads blocked cluster-wide: 61 pods in 3 namespaces", "1 smaller problem",
 			"WARNING   controllers/dev/try-5d8f: FailedCreate"}, []string{details}},
-		{both, "-v", []string{details, "impact: limited: 2 pods in namespace dev"}, []string{"less impact"}},
-		{quota, "-otext", []string{details}, []string{"less impact"}},
-		{both, "-omarkdown", []string{"## 1 more problem with less impact", "<summary>Details</summary>", details}, nil},
+		{both, "-v", []string{details, "impact: limited: 2 pods in namespace dev"}, []string{"smaller problem"}},
+		{overQuota(2, time.Hour, "a", "b", "c", "d", "e"), "-otext", []string{"2 smaller problems"}, nil},
+		{quota, "-otext", []string{details}, []string{"smaller problem"}},
+		{both, "-omarkdown", []string{"## 1 smaller problem", "<summary>Details</summary>", details}, nil},
 		{both, "-ohtml", []string{`<details class="minor">`, "Impact: workloads blocked cluster-wide: 61 pods"}, nil},
 	} {
 		got, _ := onObjects(t, tt.objects, "doctor", tt.flag)

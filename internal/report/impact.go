@@ -52,21 +52,23 @@ func (p Problem) Suffering() string {
 	return label + ": " + strings.Join(parts, "; ")
 }
 
-// SplitMinor separates the last problems that are small beside the first: limited trouble
+// SplitMinor separates the last problems that are small beside the others: limited trouble
 // and risks, unless they could explain a symptom of a worse problem.
 func (r *Report) SplitMinor() (major, minor []Problem) {
 	n := len(r.Problems)
-	for n > 1 && r.isMinor(r.Problems[n-1]) {
+	for n > 1 && r.isMinor(n-1) {
 		n--
 	}
 	return r.Problems[:n], r.Problems[n:]
 }
 
-func (r *Report) isMinor(p Problem) bool {
+func (r *Report) isMinor(i int) bool {
+	const mostAlike = 3 // small problems in full where there is nothing worse
 	small := func(p Problem) bool { return p.Impact == assess.Limited || p.Impact == assess.Risk }
-	first := r.Problems[0]
+	first, p := r.Problems[0], r.Problems[i]
 	// Messages of unmeasured impact may be noise, and must not hide what is known to fail.
-	if !small(p) || first.Impact.Compare(p.Impact) >= 0 || first.Impact == assess.Unmeasured && first.Status != checks.Critical {
+	worse := first.Impact.Compare(p.Impact) < 0 && (first.Impact != assess.Unmeasured || first.Status == checks.Critical)
+	if !small(p) || !worse && i < mostAlike {
 		return false
 	}
 	for _, q := range r.Problems {

@@ -4,17 +4,17 @@ import c "github.com/ktriage/ktriage/checks/condition"
 
 // table has a row for every condition, in the order of their declarations.
 var table = map[c.Kind]row{
-	c.Hazard:  {Specific, Risk, Ambient | Heterogeneous | Latent},
+	c.Hazard:  {Specific, Risk, Heterogeneous | Latent},
 	c.Anomaly: {Symptom, Requests, Heterogeneous},
 
 	c.DiskSlow:          {Specific, Service, Latent},
 	c.DiskFailing:       {Specific, Process, Local | BlocksNode | Latent},
 	c.DiskFull:          {Specific, Service, Instant | Local | BlocksNode | Latent},
-	c.DiskRemote:        {Located, Risk, Ambient | Latent},
-	c.IOWait:            {Symptom, Risk, Ambient},
-	c.CPUStarved:        {Located, Risk, Ambient | Latent},
+	c.DiskRemote:        {Located, Risk, Latent},
+	c.IOWait:            {Symptom, Risk, 0},
+	c.CPUStarved:        {Located, Risk, Latent},
 	c.CPUThrottled:      {Specific, Service, InManifest | Latent},
-	c.MemoryLow:         {Located, Risk, Ambient | Latent},
+	c.MemoryLow:         {Located, Risk, Latent},
 	c.LimitReached:      {Specific, Service, Local | Latent},
 	c.ClockSkew:         {Specific, Service, Latent},
 	c.AddressMissing:    {Specific, Process, Shared | Local | BlocksNode},
@@ -43,7 +43,7 @@ var table = map[c.Kind]row{
 	c.PodFailing:        {Symptom, Container, Lingering | Unpresumed | Instant},
 	c.ConfigNotApplied:  {Symptom, Service, InManifest},
 	c.ConfigDrift:       {Specific, Service, Latent},
-	c.CPUHigh:           {Located, Risk, Ambient | Latent},
+	c.CPUHigh:           {Located, Risk, Latent},
 	c.MemoryHigh:        {Symptom, Risk, 0},
 
 	c.CertExpired:         {Specific, Service, Shared | Instant | Local | BlocksEtcd},
@@ -59,7 +59,7 @@ var table = map[c.Kind]row{
 	c.WALFsyncSlow:      {Specific, Service, 0},
 	c.BackendCommitSlow: {Located, Service, 0},
 	c.Defragmenting:     {Specific, Service, 0},
-	c.MemberStalled:     {Located, Service, Ambient},
+	c.MemberStalled:     {Located, Service, 0},
 	c.PeerLatencyHigh:   {Located, Service, 0},
 	c.EtcdSlow:          {Symptom, Service, 0},
 	c.MemberLagging:     {Symptom, Service, 0},
@@ -124,7 +124,7 @@ var table = map[c.Kind]row{
 	c.AdmissionDenied:  {Specific, Gate, Shared | Rejects},
 	c.QuotaExceeded:    {Specific, Namespace, Rejects},
 	c.RequestsRejected: {Symptom, Requests, Unpresumed},
-	c.ClientThrottled:  {Specific, Service, Ambient},
+	c.ClientThrottled:  {Specific, Service, 0},
 	c.WatchFailing:     {Symptom, Requests, Unpresumed},
 
 	c.WebhookBackendMissing: {Specific, Gate, Shared | Instant | Rejects},

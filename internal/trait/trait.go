@@ -38,8 +38,7 @@ type Trait uint
 
 // The traits.
 const (
-	Ambient       Trait = 1 << iota // common on clusters that work
-	Heterogeneous                   // covers unrelated things, so two findings are not one fault
+	Heterogeneous Trait = 1 << iota // covers unrelated things, so two findings are not one fault
 	Shared                          // appears in the log of every component that meets it
 	Lingering                       // lasts after its cause has ceased, or puts an end to the cause's messages
 	Unpresumed                      // follows from its causes too seldom for a path to cross it unobserved

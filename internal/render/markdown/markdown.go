@@ -43,7 +43,7 @@ func Write(w io.Writer, r *report.Report) error {
 		problem(b, p)
 	}
 	if len(minor) > 0 {
-		fmt.Fprintf(b, "\n## %s with less impact\n\n", checks.Count(len(minor), "more problem"))
+		fmt.Fprintf(b, "\n## %s\n\n", checks.Count(len(minor), "smaller problem"))
 		for _, p := range minor {
 			fmt.Fprintf(b, "- %s %s: %s\n", mark(p.Status), escape(p.Target.String()), escape(p.Summary))
 		}

@@ -163,7 +163,7 @@ func (t *text) problems(r *report.Report) {
 	}
 	if len(minor) > 0 {
 		t.line("")
-		t.wrapped("", "  ", fmt.Sprintf("%s with less impact (-v shows details):", checks.Count(len(minor), "more problem")))
+		t.wrapped("", "  ", fmt.Sprintf("%s (-v shows details):", checks.Count(len(minor), "smaller problem")))
 	}
 	for _, p := range minor {
 		t.headline(p)

@@ -21,6 +21,9 @@ func Poisoned(s string) *report.Report {
 	r := Sample()
 	poison(reflect.ValueOf(r).Elem(), s)
 	r.SchemaVersion = report.SchemaVersion
+	for i, p := range Sample().Problems {
+		r.Problems[i].Impact = p.Impact // it is never printed, and decides the layout
+	}
 	return r
 }
 
