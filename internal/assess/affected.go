@@ -102,7 +102,7 @@ func count(all []Subject, levels []Level) (a Affected) {
 				nodes = append(nodes, s.Node)
 			}
 		}
-		if n := s.suffering(levels[i]); n > 0 {
+		if n := s.suffering(levels[i], s.Check == all[0].Check); n > 0 {
 			if n > worst {
 				worst, a.Components, instances = n, nil, nil
 			}
@@ -132,13 +132,13 @@ func count(all []Subject, levels []Level) (a Affected) {
 
 // suffering grades the trouble of a finding's control-plane instances, or is 0. Only those with the worst
 // are counted: the peers of a stopped etcd member report errors too.
-func (s Subject) suffering(l Level) int {
+func (s Subject) suffering(l Level, cause bool) int {
 	switch h := s.harm(); {
 	case !s.controlPlane() || h < trait.Service || l.Compare(Unmeasured) > 0:
 		return 0
 	case l == Unavailable:
 		return 3
-	case h >= trait.Process:
+	case h >= trait.Process, cause && !s.Observation.Logged:
 		return 2
 	case s.Observation.Logged && !s.Has(c.Fatal):
 		return 0 // its writer may only relay it
