@@ -102,7 +102,7 @@ func count(all []Subject, levels []Level) (a Affected) {
 				nodes = append(nodes, s.Node)
 			}
 		}
-		if n := s.suffering(levels[i], s.Check == all[0].Check); n > 0 {
+		if n := s.suffering(levels[i], all[0].harm() == trait.Service); n > 0 {
 			if n > worst {
 				worst, a.Components, instances = n, nil, nil
 			}
@@ -131,14 +131,14 @@ func count(all []Subject, levels []Level) (a Affected) {
 }
 
 // suffering grades the trouble of a finding's control-plane instances, or is 0. Only those with the worst
-// are counted: the peers of a stopped etcd member report errors too.
-func (s Subject) suffering(l Level, cause bool) int {
+// are counted: the peers of a stopped etcd member report errors too. If the cause only slows the control plane, all count.
+func (s Subject) suffering(l Level, slowCause bool) int {
 	switch h := s.harm(); {
 	case !s.controlPlane() || h < trait.Service || l.Compare(Unmeasured) > 0:
 		return 0
 	case l == Unavailable:
 		return 3
-	case h >= trait.Process, cause && !s.Observation.Logged:
+	case h >= trait.Process, slowCause && !s.Observation.Logged:
 		return 2
 	case s.Observation.Logged && !s.Has(c.Fatal):
 		return 0 // its writer may only relay it
