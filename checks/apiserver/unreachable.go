@@ -88,7 +88,7 @@ func judgeInstance(p *checks.Pass, a apiserver.Attempt, all []apiserver.Attempt,
 	case a.By == "port-forward":
 		p.OK(t, "responds through a port-forward").Saw(apiserver.Attempts, "outcome", a.Outcome.String(), "", "")
 	case a.Outcome.Reached():
-		p.OK(t, "responds at %s%s", a.Instance.Address(), after(a.Took)).Number("took", a.Took)
+		p.OK(t, "responds at %s%s", a.Instance.Address(), after(a.Took)).Number("took", a.Took).With(condition.Address, a.Instance.Address())
 	case a.Outcome.Down():
 		v := p.Judge(t, status, "unreachable at %s: %s; %s", a.Instance.Address(), a.Outcome, others).
 			Saw(apiserver.Attempts, "attempt", a.Detail, "an answer", "").Mark("outcome="+a.Outcome.String()).

@@ -24,7 +24,7 @@ var MemberUnreachable = &checks.Check{
 	Title:     "every etcd member is reachable",
 	Doc:       memberUnreachableDoc,
 	Observes:  condition.ProcessDown,
-	Needs:     []collectors.Any{etcd.Reached, etcd.Votes, etcd.WhoIsWho},
+	Needs:     []collectors.Any{etcd.Reached, etcd.Members, etcd.Votes, etcd.WhoIsWho},
 	Remedies: []checks.Remedy{
 		{
 			Title:   "on {node}, check whether etcd is running and read its last log lines",
@@ -45,14 +45,19 @@ const membersSource = "etcd-mixin etcdMembersDown; cluster-etcd-operator"
 
 func memberUnreachable(p *checks.Pass) {
 	q, _ := checks.One(p, etcd.Votes)
+	list, _ := checks.One(p, etcd.Members)
+	addresses := map[string]string{}
+	for _, m := range list.Members {
+		addresses[m.Name] = m.Client
+	}
 	for m, c := range checks.Each(p, etcd.Reached) {
 		switch {
 		case c.By != "" && c.Took > 0:
 			p.OK(m, "responds with %s in %s", c.By, checks.Seconds(c.Took.Seconds())).
-				Saw(etcd.Reached, "answered with", c.By, "", "")
+				Saw(etcd.Reached, "answered with", c.By, "", "").With(condition.Address, addresses[m.Name])
 		case c.By != "":
 			p.OK(m, "responds with %s", c.By).
-				Saw(etcd.Reached, "answered with", c.By, "", "")
+				Saw(etcd.Reached, "answered with", c.By, "", "").With(condition.Address, addresses[m.Name])
 		case c.Down != "":
 			v := memberDown(p, m, q, slices.Contains(q.Down, m.Name), "is down: "+c.Down)
 			if c.Hangs {

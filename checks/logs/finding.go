@@ -18,8 +18,9 @@ import (
 )
 
 const (
-	maxOthers   = 5 // further diagnoses listed as evidence
-	minRepeated = 3 // unclassified errors of one template worth listing from a log that spans more than a few minutes
+	refusedEntry = "dial-refused"
+	maxOthers    = 5 // further diagnoses listed as evidence
+	minRepeated  = 3 // unclassified errors of one template worth listing from a log that spans more than a few minutes
 )
 
 // report makes one finding of a check's hits in the logs of one process. The first is the headline.
@@ -111,6 +112,9 @@ func observe(v *checks.Verdict, l *logs.Log, a assessment) {
 	}
 	if a.Entry.Has(interpret.Split) {
 		v.Flag(condition.Split)
+	}
+	if a.hit.Error == refusedEntry || a.hit.Entry == refusedEntry {
+		v.Flag(condition.Refused)
 	}
 	if a.hit.Worst > 0 {
 		v.Measure(condition.Latency, a.hit.Worst.Seconds())

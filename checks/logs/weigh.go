@@ -104,7 +104,7 @@ func (r reading) weigh() assessment {
 		return a
 	}
 	a.status, a.why, a.history = checks.Warning, "", r.history(a.episodes)
-	down := r.Fatal && !r.log.Previous && a.history.Course().Phase != condition.PhaseRecurring || a.history.Standing && !r.log.Previous
+	down := r.Fatal && !r.log.Previous && (a.history.Standing || r.last().Count > 1) // it has not restarted, or is in a crash loop
 	if r.Entry.Has(interpret.Critical) || down && (r.Entry.Kind != interpret.Symptom || r.Entry.Has(interpret.Broad)) {
 		a.status = checks.Critical
 	}
@@ -145,13 +145,14 @@ func (r reading) startupNoise(s logs.Span) string {
 	}
 	last := s.Last.Equal(h.Last)
 	atStart := last && h.AtStart || !last && l.Started && s.Last.Sub(l.First) < logs.StartupGrace
+	early := atStart || !l.Excerpt && s.Last.Sub(l.First) < logs.StartupGrace // a collected log usually begins with its process
 	lasted, silence := s.Last.Sub(s.First), l.EndOf(h).Sub(s.Last)
 	settled := silence > min(backoff, shortBackoff+lasted)
 	waiting := assess.Grace{Age: lasted, Wait: startupWait, Futile: l.Exited}.Waiting()
 	switch {
 	case expected && atStart && (waiting || settled && (!l.Exited || !last)):
 		return "expected while the process starts"
-	case (atStart || !l.Excerpt && s.Last.Sub(l.First) < logs.StartupGrace) && silence > backoff && !l.Period && (r.Entry.Kind != interpret.Cause || r.repeats()):
+	case early && silence > backoff && !l.Period && (r.Entry.Kind != interpret.Cause || atStart && r.repeats()):
 		return "only at the start, and not in the last " + checks.Span(silence) + " of the log"
 	}
 	return ""

@@ -95,7 +95,7 @@ func (l *Log) End() time.Time {
 	switch {
 	case l.Until.After(l.Last):
 		return l.Until
-	case l.Node != "" && !l.Previous: // read live: it has logged nothing more until now
+	case l.Node != "": // read live: it has logged nothing more until now
 		return l.At
 	}
 	return l.Last

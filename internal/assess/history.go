@@ -97,9 +97,12 @@ func Since(v *checks.Verdict, start time.Time) *checks.Verdict {
 	return v.During(start, time.Time{})
 }
 
+// EndedSuffix stands in a summary before the reason why the finding has ended.
+const EndedSuffix = "; ended: "
+
 func set(f *checks.Finding, x c.Course) {
 	if f.Observation.Course = x; x.Phase == c.PhaseEnded {
 		f.Status, f.Observation.State = checks.Info, c.Unobserved
-		f.Summary += "; ended: " + x.Reason
+		f.Summary += EndedSuffix + x.Reason
 	}
 }

@@ -2,6 +2,7 @@ package assess
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -50,6 +51,8 @@ func Refute(findings []checks.Finding, at time.Time, same func(message, measurem
 			continue
 		case (f.Has(c.Fatal) || k == c.ProcessRestarting) && ruledOut(f, c.ProcessDown, c.KubeletDown, c.ProcessRestarting, c.ProcessUnhealthy):
 			x.Reason = "the process has since started and is healthy"
+		case f.Has(c.Refused) && !f.Has(c.Fatal) && slices.ContainsFunc(measured[c.ProcessDown], answersAt(f.Values(c.Address))):
+			x.Reason = "that address answers again"
 		case !trait.Has(k, trait.Heterogeneous) && !f.Has(c.Fatal) && ruledOut(f, k):
 			x.Reason = "a later measurement does not show it"
 		default:
@@ -59,6 +62,15 @@ func Refute(findings []checks.Finding, at time.Time, same func(message, measurem
 		set(f, x)
 	}
 	return out
+}
+
+// answersAt matches a process that responded at one of the addresses. A loopback address differs from node to node.
+func answersAt(addresses []string) func(*checks.Finding) bool {
+	return func(m *checks.Finding) bool {
+		return m.Observation.State == c.Absent && slices.ContainsFunc(m.Values(c.Address), func(address string) bool {
+			return slices.Contains(addresses, address) && !strings.HasPrefix(address, "127.") && !strings.HasPrefix(address, "[::1]")
+		})
+	}
 }
 
 // EndWith ends a message that stopped when its cause did. Alone, its silence may be too short to tell.

@@ -35,15 +35,18 @@ func TestRefute(t *testing.T) {
 		{"another node's disk is fast", c.WALFsyncSlow, c.PhaseOngoing, "", time.Minute, []measurement{{c.WALFsyncSlow, checks.OK, "b"}}, false},
 		{"the log contradicts the measurement", c.CertExpired, c.PhaseOngoing, c.Ongoing, time.Minute, []measurement{{c.CertExpired, checks.OK, "a"}}, false},
 		{"the kubelet runs again", c.ConfigInvalid, c.PhaseOngoing, c.Fatal, time.Minute, []measurement{{c.KubeletDown, checks.OK, "a"}}, true},
+		{"the address listens again", c.EtcdUnreachable, c.PhaseOngoing, c.Refused, time.Minute, []measurement{{c.ProcessDown, checks.OK, "b"}}, true},
+		{"another address does", c.EtcdUnreachable, c.PhaseOngoing, c.Refused, time.Minute, []measurement{{c.ProcessDown, checks.OK, "c"}}, false},
+		{"a timeout may be the client's own path", c.EtcdUnreachable, c.PhaseOngoing, "", time.Minute, []measurement{{c.ProcessDown, checks.OK, "b"}}, false},
 		{"it runs between two crashes", c.ConfigInvalid, c.PhaseOngoing, c.Fatal, time.Minute,
 			[]measurement{{c.ProcessDown, checks.OK, "a"}, {c.ProcessRestarting, checks.Warning, "a"}}, false},
 	} {
 		var check checks.Check
 		on := func(k c.Kind, s checks.Status, node string) checks.Finding {
-			return check.Complete(checks.Finding{Status: s, Observation: c.Observation{Kind: k, Entity: c.Entity{Node: node}}})
+			return check.Complete(checks.Finding{Status: s, Marks: []string{c.Address.Mark(node + ":2379")}, Observation: c.Observation{Kind: k, Entity: c.Entity{Node: node}}})
 		}
 		message := on(tt.kind, checks.Warning, "a")
-		message.Observation.Logged, message.Marks = true, []string{string(tt.flag)}
+		message.Observation.Logged, message.Marks = true, []string{string(tt.flag), c.Address.Mark("b:2379")}
 		message.Observation.Course = c.Course{Phase: tt.phase, Last: now.Add(-tt.ago)}
 		findings := []checks.Finding{message}
 		for _, m := range tt.measured {

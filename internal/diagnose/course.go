@@ -43,7 +43,7 @@ func timely(cause, effect *observation) bool {
 func (p Problem) Course() c.Course {
 	x := p.Root.Observation.Course
 	if x.Phase == "" {
-		x.Phase, x.Reason = c.PhaseOngoing, "the present state shows it"
+		x.Phase, x.Reason = c.PhaseOngoing, "current state"
 	}
 	for _, s := range p.Symptoms {
 		phase := cmp.Or(s.Observation.Course.Phase, c.PhaseOngoing)

@@ -76,7 +76,7 @@ func New(r Run) *Report {
 	_, unread := logs.Seen.One(r.Snapshot)
 	for _, p := range d.Problems {
 		problem := newProblem(p, byID[p.Root.Check])
-		problem.setState(p.Course(), r.Snapshot, p.Root.Observation.Logged)
+		problem.setState(p.Course(), r.Snapshot)
 		at := place(r, p.Root)
 		var vetoes []recovery.Veto
 		if c := byID[p.Root.Check]; c != nil && !p.Root.Observation.Ended() {
@@ -93,13 +93,7 @@ func New(r Run) *Report {
 			explained[string(s.Check)+" "+s.Target.String()] = true
 		}
 	}
-	for _, p := range d.Ended {
-		problem := newProblem(p, byID[p.Root.Check])
-		problem.setState(p.Course(), r.Snapshot, p.Root.Observation.Logged)
-		problem.Condition = p.Condition
-		rep.Ended = append(rep.Ended, problem)
-	}
-	slices.SortStableFunc(rep.Ended, func(a, b Problem) int { return b.LastSeen.Compare(a.LastSeen) })
+	rep.Ended = ended(r, byID)
 	for i, f := range r.Findings {
 		rep.Findings = append(rep.Findings, Finding{
 			Check: f.Check, Component: component(byID[f.Check], f), Target: f.Target, Status: f.Status, Summary: f.Summary, Gap: f.Gap, Evidence: f.Evidence,

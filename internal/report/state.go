@@ -3,19 +3,35 @@ package report
 import (
 	"cmp"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
-// setState records whether the problem is still happening. A measurement was seen during the run.
-func (p *Problem) setState(x condition.Course, s *collectors.Snapshot, logged bool) {
-	if !logged && x.Last.IsZero() {
+// setState records whether the problem is still happening. The present state was seen during the run.
+func (p *Problem) setState(x condition.Course, s *collectors.Snapshot) {
+	if x.Last.IsZero() && x.Phase == condition.PhaseOngoing {
 		x.First, x.Last = cmp.Or(x.First, s.At), s.At.Add(s.Window)
 	}
 	p.State, p.StateReason, p.Episodes = x.Phase, x.Reason, x.Episodes
 	p.FirstSeen, p.LastSeen = x.First.UTC().Truncate(time.Second), x.Last.UTC().Truncate(time.Second)
+}
+
+// ended lists the problems that are over, in the past tense and the latest first.
+func ended(r Run, byID map[checks.ID]*checks.Check) (out []Problem) {
+	for _, d := range r.Diagnosis.Ended {
+		p := newProblem(d, byID[d.Root.Check])
+		p.setState(d.Course(), r.Snapshot)
+		p.Condition, p.Summary = d.Condition, inPast(strings.TrimSuffix(p.Summary, assess.EndedSuffix+p.StateReason))
+		out = append(out, p)
+	}
+	slices.SortStableFunc(out, func(a, b Problem) int { return b.LastSeen.Compare(a.LastSeen) })
+	return out
 }
 
 // When states the problem's state, times and reason in one line. It is empty for an older report.
@@ -28,9 +44,9 @@ func (p Problem) When() string {
 	case p.LastSeen.IsZero():
 		return fmt.Sprintf("%s: %s", p.State, p.StateReason)
 	case first == last:
-		return fmt.Sprintf("%s, seen %s UTC: %s", p.State, last, p.StateReason)
+		return fmt.Sprintf("%s, %s UTC: %s", p.State, last, p.StateReason)
 	case p.FirstSeen.Format(time.DateOnly) == p.LastSeen.Format(time.DateOnly):
 		last = p.LastSeen.Format(clock)
 	}
-	return fmt.Sprintf("%s, seen %s to %s UTC: %s", p.State, first, last, p.StateReason)
+	return fmt.Sprintf("%s, %s to %s UTC: %s", p.State, first, last, p.StateReason)
 }

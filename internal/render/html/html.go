@@ -59,6 +59,7 @@ func WriteServed(w io.Writer, r *report.Report, past []Past, age, wrong string) 
 		quiet(r),
 		overview(r.Problems),
 		problems(r),
+		ended(r),
 		timeline(r),
 		changes(r.Changes),
 		input(r),

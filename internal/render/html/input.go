@@ -30,6 +30,15 @@ func input(r *report.Report) markup {
 		})))
 }
 
+func ended(r *report.Report) markup {
+	if len(r.Ended) == 0 {
+		return ""
+	}
+	return el("section", nl, lines(el("h2", "Ended"), el("ul", each(r.Ended, func(p report.Problem) markup {
+		return el("li", target(p.Target), " ", p.Summary, el("br"), el("small", p.When())) + nl
+	}))))
+}
+
 // mostEpisodes is how many rows of the timeline are in sight.
 const mostEpisodes = 12
 

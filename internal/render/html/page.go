@@ -199,6 +199,7 @@ func problem(n int, p report.Problem, own checks.Status) markup {
 	return el("section", class("problem", p.Status.String()), attr{"id", fmt.Sprintf("problem-%d", n)}, nl, lines(
 		el("h2", badge(p.Status), " ", target(p.Target), " ", p.Summary),
 		when(p.Suffering() != "", func() markup { return el("p", "Impact: ", p.Suffering()) }),
+		when(p.When() != "", func() markup { return el("p", "State: ", p.When()) }),
 		when(report.Quote(p.Evidence) != "", func() markup { return el("pre", report.Quote(p.Evidence)) }),
 		decisive(p.Evidence),
 		each(p.Origins, func(o origin.Origin) markup { return el("p", o.String()) }),

@@ -7,6 +7,15 @@ import (
 	"github.com/ktriage/ktriage/internal/report"
 )
 
+func ended(b *bufio.Writer, r *report.Report) {
+	if len(r.Ended) > 0 {
+		b.WriteString("\n## Ended\n\n")
+	}
+	for _, p := range r.Ended {
+		fmt.Fprintf(b, "- %s: %s (%s)\n", paragraph(p.Target.String()), escape(p.Summary), escape(p.When()))
+	}
+}
+
 func timeline(b *bufio.Writer, r *report.Report) {
 	if !r.HasPast() {
 		return

@@ -53,6 +53,7 @@ func Write(w io.Writer, r *report.Report) error {
 		}
 		b.WriteString("\n</details>\n")
 	}
+	ended(b, r)
 	timeline(b, r)
 	skipped(b, r)
 	lacks(b, r)
@@ -93,6 +94,9 @@ func problem(b *bufio.Writer, p report.Problem) {
 	fmt.Fprintf(b, "\n## %s %s: %s\n\n", mark(p.Status), escape(p.Target.String()), escape(p.Summary))
 	if s := p.Suffering(); s != "" {
 		fmt.Fprintf(b, "- Impact: %s\n", escape(s))
+	}
+	if s := p.When(); s != "" {
+		fmt.Fprintf(b, "- State: %s\n", escape(s))
 	}
 	for _, o := range p.Origins {
 		fmt.Fprintf(b, "- %s\n", escape(o.String()))

@@ -16,7 +16,6 @@ import (
 // How much is listed without -v.
 const (
 	maxSkipped      = 3
-	maxEpisodes     = 6
 	maxUnclassified = 3
 )
 
@@ -81,37 +80,11 @@ func (t *text) unclassified(r *report.Report) {
 	}
 	shown := 0
 	for _, f := range r.Findings {
-		quotes := f.Check == interpret.UnclassifiedCheck || !r.HasPast() && report.Quote(f.Evidence) != ""
+		quotes := f.Check == interpret.UnclassifiedCheck || !r.HasPast() && len(r.Ended) == 0 && report.Quote(f.Evidence) != ""
 		if f.Status == checks.Info && quotes && shown < maxUnclassified {
 			shown++
 			t.line("")
 			t.wrapped(t.status(f.Status, 10), indent, term.Clean(f.Target.String()+": "+f.Summary))
 		}
-	}
-}
-
-func (t *text) timeline(r *report.Report) {
-	if !r.HasPast() {
-		return
-	}
-	episodes := r.Timeline
-	if !t.o.Verbose {
-		episodes = r.LargestEpisodes(maxEpisodes)
-	}
-	t.line("")
-	t.line(label("timeline", 0) + "earlier in these logs (UTC):")
-	for _, e := range episodes {
-		extent := checks.Count(e.Lines, "line")
-		if !e.Ended {
-			extent += ", ongoing"
-		}
-		t.wrapped(indent, indent+"  ", term.Clean(fmt.Sprintf("%s: %s: %s (%s)", e.When(), e.Component, e.Summary, extent)))
-	}
-	if more := len(r.Timeline) - len(episodes); more > 0 {
-		t.line(indent + "and " + checks.Count(more, "smaller episode") + " (-v lists them)")
-	}
-	if flags := r.PastFlags(); flags != "" {
-		t.line(indent + "to diagnose a period, run again with, for example:")
-		t.line(indent + "  " + t.paint(color.FgCyan, flags))
 	}
 }

@@ -55,8 +55,8 @@ func (t *text) verdict(r *report.Report) {
 		t.wrapped(status, indent, "no problem found, but the input was not read to its end")
 	case n.OK+n.Info == 0:
 		t.wrapped(status, indent, "nothing was checked"+butSuppressed(n))
-	case r.FromFiles() && r.HasPast():
-		t.wrapped(status, indent, "no current problem in this input; see the timeline"+andSuppressed(n))
+	case r.FromFiles() && (r.HasPast() || len(r.Ended) > 0):
+		t.wrapped(status, indent, "no current problem in this input, only earlier ones"+andSuppressed(n))
 	case r.FromFiles() && n.Unknown > 0:
 		t.wrapped(status, indent, "no known problem in this input"+andSuppressed(n))
 	case n.Unknown > 0:

@@ -38,6 +38,7 @@ func Write(w io.Writer, r *report.Report, o Options) error {
 	} else {
 		t.unclassified(r)
 	}
+	t.ended(r)
 	t.timeline(r)
 	t.unknown(r)
 	t.suppressed(r)
@@ -181,6 +182,7 @@ func (t *text) problem(p report.Problem) {
 	if s := p.Suffering(); s != "" {
 		t.wrapped(indent+"impact: ", indent+"        ", term.Clean(s))
 	}
+	t.state(p)
 	if quote := report.Quote(p.Evidence); quote != "" {
 		t.wrapped(indent+"> ", indent+"  ", term.Clean(quote))
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/suite"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/diagnose"
@@ -92,6 +93,10 @@ func Sample() *report.Report {
 			{Component: collectors.Leases, Target: Target("leases/kube-system/kube-scheduler"), Name: "renewed", Value: 1, Unit: "s", Basis: checks.AtInstant, Text: "cp-2"},
 		},
 	}
+	r.Findings = append(r.Findings, checks.Finding{Check: "apiserver-log-webhook-closed", Target: Target("apiserver/cp-1"), Status: checks.Info,
+		Summary: "admission webhook guard cannot be called and blocks requests", Observation: condition.Observation{Course: condition.Course{
+			Phase: condition.PhaseEnded, Reason: "that webhook is no longer configured", First: at.Add(-time.Hour), Last: at.Add(-50 * time.Minute),
+		}}})
 	r.Findings = Observed(r.Findings)
 	out := New(r)
 	out.Cluster.Mode = "etcd-only"
