@@ -48,6 +48,7 @@ func sharing(head assessment, all []assessment) (w assess.Waiters, nodes int) {
 	if first := head.hit.First; !first.IsZero() && head.log.At.After(first) && head.hit.Object != "" {
 		w.Lasted = head.log.At.Sub(first).Truncate(24 * time.Hour)
 	}
+	w.Lasted = max(w.Lasted, head.hit.Lasted.Truncate(24*time.Hour))
 	// Applications that crash in two namespaces have nothing in common. Those that lack the same thing do.
 	kind, blames := head.Condition()
 	spreads := head.Entry.Kind != interpret.Symptom && len(head.Entities) > 0 &&

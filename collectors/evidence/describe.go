@@ -297,7 +297,7 @@ func (e *Evidence) addDescribedPod(in *input, ref objectRef, d *description) err
 		e.addState(in, ref, in.doc.Line, logline.State{Reason: "Pending", NoEvents: d.fields["Events"] == "<none>"},
 			strings.TrimSuffix("STATUS=Pending Events: "+d.fields["Events"], " Events: "))
 	}
-	return e.addPartialPod(p, in.name, -1, in.rank)
+	return e.addPartialPod(&object{Object: p, file: in.name, age: -1, rank: in.rank})
 }
 
 func (e *Evidence) addDescribedNode(in *input, ref objectRef, d *description) error {

@@ -35,4 +35,15 @@ func (e *Evidence) dateLogs(newest time.Time) {
 		}
 		e.logged(l.Last)
 	}
+	// An application's log may have been saved at any time, so it does not make the objects older.
+	if e.observed.IsZero() {
+		return
+	}
+	latest := e.observed
+	for _, l := range e.logs {
+		if (len(l.Emitters)+len(l.Hits) > 0 || podLogPath().MatchString(l.Path())) && l.Last.After(latest) {
+			latest = l.Last
+		}
+	}
+	e.latest = latest
 }

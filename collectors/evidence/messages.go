@@ -267,7 +267,7 @@ func (e *Evidence) completeRefs() {
 		ref := complete(podRef(o))
 		o.SetNamespace(ref.namespace)
 		e.add(k, o) // there are no more than before
-		if o.bare && !hasEvents[ref] {
+		if o.bare && !hasEvents[ref] && !hasSandbox(o.Object.(*corev1.Pod)) {
 			unexplained = append(unexplained, ref)
 		}
 	}

@@ -28,15 +28,23 @@ func pendingPod(ref objectRef) *corev1.Pod {
 }
 
 // addPartialPod keeps a pending pod that is known only from text.
-func (e *Evidence) addPartialPod(p *corev1.Pod, file string, age time.Duration, rank int) error {
+func (e *Evidence) addPartialPod(o *object) error {
 	k, _ := objects.Of("v1", "Pod")
-	return e.add(k, &object{Object: p, file: file, age: age, bare: true, rank: rank})
+	o.bare = true
+	return e.add(k, o)
 }
 
 func setWaiting(p *corev1.Pod, reason string) {
 	p.Status.ContainerStatuses = []corev1.ContainerStatus{{
 		State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: reason}},
 	}}
+}
+
+// hasSandbox reports whether a pod waits for something that comes after its volumes and its network.
+func hasSandbox(p *corev1.Pod) bool {
+	return slices.ContainsFunc(p.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool {
+		return c.State.Waiting != nil && c.State.Waiting.Reason != "ContainerCreating" && slices.Contains(waitingStatuses, c.State.Waiting.Reason)
+	})
 }
 
 func mountClaim(p *corev1.Pod, claim string) {
@@ -79,7 +87,7 @@ func (e *Evidence) derivePods() map[objectRef]bool {
 		case stage == scheduled || stage == sandboxed || stage == pending && m.fromScheduler():
 			current := !e.bundled && (m.At.IsZero() || until[m.file].Sub(m.At) <= maxApart)
 			if current && e.health[m.ref] == unknownHealth && !listed[m.ref.namespace] {
-				if err := e.addPartialPod(pendingPod(m.ref), m.file, -1, 0); err != nil {
+				if err := e.addPartialPod(&object{Object: pendingPod(m.ref), file: m.file, age: -1, row: true}); err != nil {
 					e.partly(m.file, err.Error())
 				}
 			}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -176,13 +177,25 @@ func (e *Evidence) readPodRow(in *input, number int, m []string) error {
 		e.health[ref] = started
 	}
 	if e.health[ref] != healthy {
-		e.addState(in, ref, number, logline.State{Reason: status, PodRow: true, Age: ageOf(age)},
+		e.addState(in, ref, number, logline.State{Reason: status, PodRow: true, Age: ageOf(age), Lasted: failingFor(status, e.restarts[ref], ageOf(age))},
 			"STATUS="+status+" READY="+m[3]+"/"+m[4]+" RESTARTS="+restarts+" AGE="+age)
 	}
 	if e.health[ref] >= started {
 		return nil
 	}
-	return e.addPartialPod(p, in.name, ageOf(age), in.rank)
+	return e.addPartialPod(&object{Object: p, file: in.name, age: ageOf(age), row: true, rank: in.rank})
+}
+
+// failingFor is for how long a pod's row shows that it has been failing, or 0. A container
+// that never started has waited all its life. One in a crash loop restarts every five minutes.
+func failingFor(status string, restarts int, age time.Duration) time.Duration {
+	switch reason := strings.TrimPrefix(status, "Init:"); {
+	case restarts == 0 && (reason == "Pending" || slices.Contains(waitingStatuses, reason)):
+		return max(0, age)
+	case reason == "CrashLoopBackOff":
+		return max(0, min(age, time.Duration(min(restarts, 1e6))*5*time.Minute))
+	}
+	return 0
 }
 
 func newNode(name, roles string) *corev1.Node {
@@ -214,7 +227,7 @@ func (e *Evidence) readNodeRow(in *input, m []string, osImage string) error {
 		n.Status.Addresses = []corev1.NodeAddress{{Type: corev1.NodeInternalIP, Address: clip(m[6])}}
 	}
 	k, _ := objects.Of("v1", "Node")
-	return e.add(k, &object{Object: n, file: in.name, age: ageOf(m[4]), bare: true, rank: in.rank})
+	return e.add(k, &object{Object: n, file: in.name, age: ageOf(m[4]), bare: true, row: true, rank: in.rank})
 }
 
 func talosStatus(row map[string]string) line {

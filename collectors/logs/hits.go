@@ -51,6 +51,9 @@ func (r *Reader) record(matches []interpret.Match, by interpret.Emitter, l *logl
 			h.Diagnosis, h.Quote, h.Entities = d.Diagnosis, d.Quote, d.Entities
 			h.Sample, h.Line, h.Object, h.Worst = sample(l), l.Number, strings.Clone(l.Object), took
 		}
+		if l.State != nil && (h.Count == 0 || l.State.Lasted < h.Lasted) {
+			h.Lasted = l.State.Lasted
+		}
 		if l.Object != h.object && l.Object != h.Object {
 			h.object = strings.Clone(l.Object)
 			h.MoreObjects++

@@ -71,6 +71,8 @@ type Hit struct {
 	Relapses  int               `json:"relapses,omitempty"` // how often it came back after recovery, in its last episode
 	Episodes  []Span            `json:"episodes,omitempty"` // oldest first
 
+	Lasted time.Duration `json:"lasted,omitempty"` // how long its object's status shows that it has held, if it does
+
 	Holds  bool   `json:"holds,omitempty"`  // the status of its object shows it, or the failure that it explains
 	Aged   bool   `json:"aged,omitempty"`   // the time from First until the log was read is known
 	Repair string `json:"repair,omitempty"` // what shows that its object has recovered or is gone

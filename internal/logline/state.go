@@ -15,6 +15,7 @@ type State struct {
 
 	PodRow   bool          // it is the STATUS column of kubectl get pods
 	Age      time.Duration // of that pod; negative if unknown
+	Lasted   time.Duration // for how long the row shows that it has been failing; 0 if unknown
 	NoEvents bool          // kubectl describe lists no event
 	Signer   string        // of a CertificateSigningRequest
 }
