@@ -110,6 +110,9 @@ func observe(v *checks.Verdict, l *logs.Log, a assessment) {
 	case a.suspect():
 		v.Flag(condition.Ongoing)
 	}
+	if a.hit.Aged && l.Excerpt {
+		v.Flag(assess.Floating)
+	}
 	if a.Entry.Has(interpret.Split) {
 		v.Flag(condition.Split)
 	}

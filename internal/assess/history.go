@@ -18,6 +18,10 @@ const (
 	Recurrent = 3
 )
 
+// Floating marks a finding whose times come from ages, such as LAST SEEN, in files that do not
+// say when they were saved. They cannot be compared with the times of a log.
+const Floating c.Flag = "floating"
+
 // An Episode is a run of occurrences with no long pause.
 type Episode struct{ First, Last time.Time }
 

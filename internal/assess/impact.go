@@ -113,8 +113,15 @@ func Apart(a, b checks.Finding) bool {
 }
 
 // Beyond reports whether an effect is in another namespace than a cause that is confined to its own.
+// Chronic trouble is always there, so its pods and messages explain another message or a stuck object only in the same namespace.
 func Beyond(cause, effect checks.Finding) bool {
-	return Subject{Finding: cause}.harm() == trait.Namespace && Apart(cause, effect)
+	x, y := Subject{Finding: cause}, Subject{Finding: effect}
+	confined := (x.Observation.Logged || x.harm() == trait.Workloads) && x.level() == Limited && len(x.named()) == 1
+	if confined && x.lasted() >= chronic && x.Observation.Kind != y.Observation.Kind &&
+		(y.Observation.Logged || y.Observation.Kind == c.NotReconciled) {
+		return !slices.Contains(y.named(), x.named()[0]) && !slices.Contains(y.named(), "")
+	}
+	return x.harm() == trait.Namespace && Apart(cause, effect)
 }
 
 // level is the impact of one finding by itself.

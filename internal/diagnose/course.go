@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/assess"
 	"github.com/ktriage/ktriage/internal/trait"
 )
 
@@ -31,7 +32,7 @@ func timely(cause, effect *observation) bool {
 		return cause.Has(c.Fatal) || !apart(from.To, to.From, aftermath)
 	case effect.Ended():
 		return !apart(from.To, to.From, reaction) && !apart(to.To, from.From, reaction)
-	case from.To.IsZero() || to.From.IsZero() || apart(to.From, from.From, reaction):
+	case from.To.IsZero() || to.From.IsZero() || cause.Has(assess.Floating) != effect.Has(assess.Floating) || apart(to.From, from.From, reaction):
 		return false // what is over explains only what is known to have begun with it
 	case trait.Has(effect.Kind, trait.Lingering):
 		return !apart(from.To, to.From, reaction)
