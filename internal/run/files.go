@@ -99,6 +99,11 @@ func (env *Env) together(ctx context.Context, pieces []*piece, o evidence.Option
 			o.At = rec.ended()
 		}
 		looks, err := env.looks(ctx, name, parts, o)
+		if u, ok := errors.AsType[*evidence.UnreadableError](err); ok { // the capture still counts
+			env.Note("%v", u)
+			out.files = &givenFiles{evidence: &evidence.Evidence{Read: []string{}, Left: u.Left}, withCapture: true}
+			return out, nil
+		}
 		if err != nil {
 			return nil, err
 		}
