@@ -25,7 +25,13 @@ test:
 # Everything that CI leaves out for time. One suite at a time, and a failure does not stop the next.
 .PHONY: test-long
 test-long:
-	$(MAKE) -j1 --keep-going lint-long test-race-long e2e-long e2e-kubeadm-long
+	$(MAKE) -j1 --keep-going lint-long test-properties test-race-long e2e-long e2e-kubeadm-long
+
+# The property tests on every input. make test runs a sample with the seed 1.
+SEED ?= 1
+.PHONY: test-properties
+test-properties:
+	$(GO) test $(TESTFLAGS) -timeout 1h ./internal/integration -run TestProperties -sample 0 -seed $(SEED)
 
 # One tier each (see internal/dev/tier), or the four that make test leaves out.
 .PHONY: test-replay test-etcd test-large test-browser test-corpus test-integration test-race test-race-long compat
