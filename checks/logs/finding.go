@@ -119,6 +119,12 @@ func observe(v *checks.Verdict, l *logs.Log, a assessment) {
 	if a.hit.Error == refusedEntry || a.hit.Entry == refusedEntry {
 		v.Flag(condition.Refused)
 	}
+	if !l.Exited && !a.hit.Last.IsZero() && a.hit.Last.Before(l.Start) {
+		v.Flag(condition.Previous)
+	}
+	if a.fromKernel() && a.why != "" && a.hit.Last.IsZero() {
+		v.Flag(condition.InGrace) // an OOM kill still explains a restart
+	}
 	if a.hit.Worst > 0 {
 		v.Measure(condition.Latency, a.hit.Worst.Seconds())
 	}

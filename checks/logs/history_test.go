@@ -37,6 +37,7 @@ func TestState(t *testing.T) {
 		{"retries back off", files{"etcd.log": fine(0) + klog("E", timeout, 600, 601, 602, 603, 605, 609, 617, 633, 665, 729) + fine(850)}, "ongoing"},
 		{"only another log goes on", files{"etcd.log": fine(0) + klog("E", timeout, every(5, 600, 700)...), "other.log": fine(0, 9000)}, "ongoing"},
 		{"one election failed all requests at once", files{"etcd.log": fine(0) + klog("E", timeout, 600, 600, 600, 600) + fine(780)}, ""},
+		{"it is quoted from a clock that is an hour behind", files{"a.log": fine(4200) + klog("E", timeout, every(5, 500, 600)...) + fine(4201)}, "ongoing"},
 		{"no times", files{"etcd.log": timeout}, "undated"},
 		{"two episodes", files{"etcd.log": fine(0) + klog("W", stall, 3600, 7200) + fine(9000)}, "ended"},
 		{"every hour", files{"etcd.log": fine(0) + hourly + fine(13000)}, "recurring"},

@@ -133,7 +133,14 @@ func (r reading) explainedBy() string {
 func (r reading) startupNoise(s logs.Span) string {
 	l, h := r.log, r.hit
 	expected := r.Entry.Has(interpret.Startup) || r.Entry.Kind == interpret.Symptom
-	if r.Fatal || r.Entry.Has(interpret.Critical) || s.Last.IsZero() {
+	switch {
+	case r.Fatal || r.Entry.Has(interpret.Critical):
+		return ""
+	case s.Last.IsZero(): // a collected log has all retries, so their number stands for the age
+		retrying := assess.Grace{Count: s.Count, Retries: manyLines - 1, Futile: l.Exited || h.Holds}.Waiting()
+		if (r.Entry.Has(interpret.Startup) || r.fromKernel()) && !l.Excerpt && retrying {
+			return "a few undated lines, which may be from its start"
+		}
 		return ""
 	}
 	if r.isEvent() {
@@ -150,7 +157,7 @@ func (r reading) startupNoise(s logs.Span) string {
 	settled := silence > min(backoff, shortBackoff+lasted)
 	waiting := assess.Grace{Age: lasted, Wait: startupWait, Futile: l.Exited}.Waiting()
 	switch {
-	case expected && atStart && (waiting || settled && (!l.Exited || !last)):
+	case expected && atStart && (waiting || settled):
 		return "expected while the process starts"
 	case early && silence > backoff && !l.Period && (r.Entry.Kind != interpret.Cause || atStart && r.repeats()):
 		return "only at the start, and not in the last " + checks.Span(silence) + " of the log"
@@ -187,6 +194,8 @@ func (r reading) tooSlight(s logs.Span) string {
 	}
 	return ""
 }
+
+func (r reading) fromKernel() bool { return interpret.Emitter(r.hit.Emitter) == interpret.Kernel }
 
 // vague reports whether a message does not say what failed.
 func (r reading) vague() bool {

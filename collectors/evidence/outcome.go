@@ -177,7 +177,12 @@ func (e *Evidence) placeLogs() {
 		}
 	}
 	for i := range e.logs {
-		e.logs[i].Excerpt = !roots[root(&e.logs[i])]
+		l := &e.logs[i]
+		l.Excerpt = !roots[root(l)]
+		// A journal beside them was read then too. Whole hours may be its time zone.
+		if journal := !l.Excerpt && l.Until.IsZero() && !l.Last.IsZero(); journal && !l.Exited && !l.Truncated && !l.Period {
+			l.Until = l.Last.Add(max(0, until.Sub(l.Last)) % time.Hour)
+		}
 	}
 }
 

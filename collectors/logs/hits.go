@@ -34,6 +34,7 @@ type tracked struct {
 	writer, object string // of its last line
 	clearedAt      time.Time
 	previous       time.Time        // of its last line or, if that has none, of the dated line before it
+	reached        time.Time        // the latest time in the log up to its last line
 	resumed        time.Time        // the first line of the process after its exit
 	pauses         [3]time.Duration // the latest of a second or more
 }
@@ -64,7 +65,7 @@ func (r *Reader) record(matches []interpret.Match, by interpret.Emitter, l *logl
 		h.Cleared = false
 		h.AtStart = !r.started.IsZero() && r.log.Last.Sub(r.started) < StartupGrace
 		h.count(l.Since, l.At, max(1, l.Count))
-		h.Aged, h.Uptime, h.previous = l.Aged, 0, r.dated
+		h.Aged, h.Uptime, h.previous, h.reached = l.Aged, 0, r.dated, r.log.Last
 		if writer := r.writerOf(by, l); writer != h.writer {
 			h.writer = strings.Clone(writer)
 		}

@@ -73,7 +73,7 @@ func (r *Reader) adjustEarlierLines(adjust func(time.Time) time.Time) {
 		times = append(times, &r.log.Recoveries[i].At)
 	}
 	for _, h := range r.hits {
-		times = append(times, &h.First, &h.Last, &h.clearedAt, &h.previous, &h.resumed)
+		times = append(times, &h.First, &h.Last, &h.clearedAt, &h.previous, &h.reached, &h.resumed)
 		for i := range h.Episodes {
 			times = append(times, &h.Episodes[i].First, &h.Episodes[i].Last)
 		}

@@ -44,8 +44,9 @@ type Reader struct {
 	repeated    map[string]*Repeated
 	template    []byte
 
-	lastError   logline.Line
-	lastErrorAt int // in log.Lines
+	lastError      logline.Line
+	lastErrorKnown bool // the catalogue has it
+	lastErrorAt    int  // in log.Lines
 }
 
 // NewReader starts a log. Its name may tell which program wrote it.
@@ -113,7 +114,7 @@ func (r *Reader) AddLine(l logline.Line) {
 	}
 	mayBeError := l.Level >= logline.Error || l.Level == logline.NoLevel && by.Daemon()
 	if mayBeError && (len(matches) == 0 || matches[0].Entry.Trouble()) {
-		r.lastError, r.lastErrorAt = l, r.log.Lines
+		r.lastError, r.lastErrorAt, r.lastErrorKnown = l, r.log.Lines, len(matches) > 0
 	}
 }
 
@@ -124,7 +125,7 @@ func (r *Reader) blameLastError(exited interpret.Emitter) {
 		return
 	}
 	// After a fatal line, text without a level is its stack trace or usage.
-	if l.Level == logline.NoLevel && (r.log.Exited || !interpret.ReportsFailure(&l)) {
+	if l.Level == logline.NoLevel && (r.log.Exited || !r.lastErrorKnown && !interpret.ReportsFailure(&l)) {
 		return
 	}
 	if by := r.emitter(&l); by == exited && !interpret.IsFatal(by, &l) {
@@ -197,6 +198,9 @@ func (r *Reader) Log() Log {
 		h.Pause = slices.Max(t.pauses[:])
 		if s := r.writers.spans[t.writer]; s != nil && !h.Last.IsZero() && !s.Last.Before(h.Last) {
 			h.Late, h.Early = s.First.Sub(l.First), l.Last.Sub(s.Last)
+		}
+		if !h.Last.IsZero() && l.Last.After(t.reached) { // a line quoted from another time zone is whole hours behind
+			h.Early = max(h.Early, (t.reached.Sub(h.Last) + seam).Truncate(time.Hour))
 		}
 		if by := interpret.Emitter(h.Emitter); h.Last.IsZero() && !t.previous.IsZero() && (by == "" || by.Daemon() || by == interpret.Kernel) {
 			h.Outlasted = l.Last.Sub(t.previous)

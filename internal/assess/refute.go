@@ -11,11 +11,12 @@ import (
 )
 
 // Refute ends the messages whose condition a later measurement of the same entity rules out.
-// The measurements began at a time; same reports whether one is about a message's entity.
+// The measurements began at a time, which is zero for loose files; same reports whether one is about a message's entity.
 //
 // One sample disproves a state, such as an alarm. A rate or a latency may come and go, so it
 // ends a message only after some silence, and never one that recurs. A process that runs
-// again ends the error that it exited with.
+// again ends the errors of its earlier run. Loose files do not say which of a message and a
+// measurement is later, so there only a restart in the log or a Ready node counts.
 func Refute(findings []checks.Finding, at time.Time, same func(message, measurement *checks.Finding) bool) []checks.Finding {
 	measured := map[c.Kind][]*checks.Finding{}
 	for i := range findings {
@@ -42,15 +43,23 @@ func Refute(findings []checks.Finding, at time.Time, same func(message, measurem
 		f := &out[i]
 		x, k := f.Observation.Course, f.Observation.Kind
 		silence := at.Sub(x.Last) // an undated line that was read from its node is older than the run
+		later := !at.IsZero() && silence >= 0 && (!x.Last.IsZero() || f.Observation.Entity.Node != "")
+		// Damage to the data outlasts a restart.
+		restarted := f.Has(c.Previous) && (f.Has(c.Fatal) || f.Status != checks.Critical) && (at.IsZero() || silence > settle)
+		exited := later && silence > settle && (f.Has(c.Fatal) || k == c.ProcessRestarting)
 		switch {
-		case !f.Observation.Logged || !f.Status.Bad() || x.Last.IsZero() && f.Observation.Entity.Node == "" || silence < 0 || f.Has(c.Ongoing):
+		case !f.Observation.Logged || !f.Status.Bad() || f.Has(c.Ongoing):
 			continue
-		case trait.Has(k, trait.Refutable) && ruledOut(f, k):
+		case later && trait.Has(k, trait.Refutable) && ruledOut(f, k):
 			x.Reason = "the present state rules it out"
-		case silence <= settle || x.Phase == c.PhaseRecurring || f.Status == checks.Critical && !f.Has(c.Fatal):
+		case k == c.CNINotReady && (later || at.IsZero()) && ruledOut(f, c.NodeNotReady):
+			x.Reason = "the node is Ready"
+		case x.Phase == c.PhaseRecurring:
 			continue
-		case (f.Has(c.Fatal) || k == c.ProcessRestarting) && ruledOut(f, c.ProcessDown, c.KubeletDown, c.ProcessRestarting, c.ProcessUnhealthy):
+		case (restarted || exited) && ruledOut(f, c.ProcessDown, c.KubeletDown, c.ProcessRestarting, c.ProcessUnhealthy):
 			x.Reason = "the process has since started and is healthy"
+		case !later || silence <= settle || f.Status == checks.Critical:
+			continue
 		case f.Has(c.Refused) && !f.Has(c.Fatal) && slices.ContainsFunc(measured[c.ProcessDown], answersAt(f.Values(c.Address))):
 			x.Reason = "that address answers again"
 		case !trait.Has(k, trait.Heterogeneous) && !f.Has(c.Fatal) && ruledOut(f, k):

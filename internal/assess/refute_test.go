@@ -38,6 +38,10 @@ func TestRefute(t *testing.T) {
 		{"the address listens again", c.EtcdUnreachable, c.PhaseOngoing, c.Refused, time.Minute, []measurement{{c.ProcessDown, checks.OK, "b"}}, true},
 		{"another address does", c.EtcdUnreachable, c.PhaseOngoing, c.Refused, time.Minute, []measurement{{c.ProcessDown, checks.OK, "c"}}, false},
 		{"a timeout may be the client's own path", c.EtcdUnreachable, c.PhaseOngoing, "", time.Minute, []measurement{{c.ProcessDown, checks.OK, "b"}}, false},
+		{"the node is Ready", c.CNINotReady, c.PhaseOngoing, "", time.Second, []measurement{{c.NodeNotReady, checks.OK, "a"}}, true},
+		{"it is not", c.CNINotReady, c.PhaseOngoing, "", time.Minute, []measurement{{c.NodeNotReady, checks.Warning, "a"}}, false},
+		{"an error of the run before", c.MembershipMismatch, c.PhaseOngoing, c.Previous, time.Minute, []measurement{{c.ProcessDown, checks.OK, "a"}}, true},
+		{"an error of this run", c.MembershipMismatch, c.PhaseOngoing, "", time.Minute, []measurement{{c.ProcessDown, checks.OK, "a"}}, false},
 		{"it runs between two crashes", c.ConfigInvalid, c.PhaseOngoing, c.Fatal, time.Minute,
 			[]measurement{{c.ProcessDown, checks.OK, "a"}, {c.ProcessRestarting, checks.Warning, "a"}}, false},
 	} {

@@ -20,6 +20,6 @@ func SameEntity(message, measurement *checks.Finding) bool {
 	if trait.Has(a.Kind, trait.Refutable) {
 		return true
 	}
-	known := len(a.programs) > 0 || !message.Has(c.Fatal)
+	known := len(a.programs) > 0 || !message.Has(c.Fatal) && !message.Has(c.Previous)
 	return known && a.includes(b.programs...) && compatible(a.node, b.node) && agrees(&p, b, names...)
 }

@@ -6,6 +6,7 @@ import (
 
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/assess"
+	"github.com/ktriage/ktriage/internal/trait"
 )
 
 // rank sorts problems by impact, then by severity and by how good their evidence is.
@@ -32,6 +33,7 @@ func bySpecificity(a, b *observation) int {
 		cmp.Compare(b.class(), a.class()),
 		prefer(!a.Logged, !b.Logged),
 		cmp.Compare(b.number(c.Rank), a.number(c.Rank)),
+		cmp.Compare(trait.ClassOf(b.cause()), trait.ClassOf(a.cause())),
 	)
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"reflect"
 	"slices"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/assess"
@@ -16,11 +17,13 @@ func Judge(r Result, ss []report.Suppression) Result {
 	return Spec{Suppressions: ss}.run(context.Background(), r, pass{revise: Spec.isolate})
 }
 
-// refute ends the messages that the run's measurements rule out. Loose files do not say which of the two is later.
+// refute ends the messages that the run's measurements rule out.
 func (s Spec) refute(_ context.Context, r Result) Result {
-	if !s.Loose {
-		r.Findings = assess.Refute(r.Findings, s.Started, diagnose.SameEntity)
+	at := s.Started
+	if s.Loose {
+		at = time.Time{}
 	}
+	r.Findings = assess.Refute(r.Findings, at, diagnose.SameEntity)
 	return r
 }
 
