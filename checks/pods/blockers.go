@@ -100,7 +100,7 @@ func preemptorOf(p *checks.Pass, w pods.Waiter) blocker {
 	return blocker{}
 }
 
-// annotate adds the next step. The blocker is the finding's cause only if all pods share it.
+// annotate adds the next step. The blocker is the finding's cause only if all pods share it, but for chronic ones.
 func (b blocker) annotate(v *checks.Verdict, shared bool) {
 	if b.text != "" {
 		v.With(condition.Node, b.node).Remedy(b.next)

@@ -110,7 +110,7 @@ func unschedulable(p *checks.Pass) {
 	if waits != "" {
 		v.Saw(leases.Leases, "nodes may be added by", waits, "", "")
 	}
-	behind.annotate(v, len(groups) == 1)
+	behind.annotate(v, !slices.ContainsFunc(groups[1:], func(g pods.Group) bool { return !waitersOf(g).Chronic() }))
 	modelled(p, v)
 	for _, held := range bySchedulers(p) {
 		v.Saw(scheduler.Pending, "unschedulable, by "+held.name, fmt.Sprint(held.n), "", "")

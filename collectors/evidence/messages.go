@@ -157,10 +157,14 @@ func (e *Evidence) resolveMessages() {
 	slices.SortStableFunc(e.messages, func(a, b message) int { return a.At.Compare(b.At) })
 	e.settle()
 	unschedulable := e.derivePods()
-	explained := maps.Clone(unschedulable) // objects whose events say more than their phase
+	explained := maps.Clone(unschedulable)  // objects whose events say more than their phase
+	lasted := map[objectRef]time.Duration{} // any view of an object may tell it
 	for _, m := range e.messages {
 		if m.Format == logline.Event && m.ref.kind == claimKind {
 			explained[m.ref] = true
+		}
+		if m.State != nil {
+			lasted[m.ref] = max(lasted[m.ref], m.State.Lasted)
 		}
 	}
 	readers, hasEvents := map[string]*logs.Reader{}, map[string]bool{}
@@ -184,6 +188,7 @@ func (e *Evidence) resolveMessages() {
 			l.Text, l.Since, l.Aged = m.Reason+": "+m.Text, m.first, m.age >= 0
 		case m.Format == logline.Status:
 			l.Text = strings.TrimSpace(m.ref.String() + " " + m.Text)
+			l.State.Lasted = lasted[m.ref]
 			if l.State.Kind = m.ref.kind; m.ref.named() {
 				l.State.Namespace, l.State.Name = m.ref.namespace, m.ref.name
 			}

@@ -49,6 +49,9 @@ func (w Waiters) Cover(v *checks.Verdict) *checks.Verdict {
 		Measure(c.Blocked, float64(w.Pods)).Measure(c.Lasted, w.Lasted.Seconds())
 }
 
+// Chronic reports whether the pods have waited for so long that they are not what brought the operator.
+func (w Waiters) Chronic() bool { return w.Lasted >= chronic }
+
 // Impact is what a finding about the pods would have.
 func (w Waiters) Impact() Impact {
 	v := &checks.Verdict{Status: checks.Warning, Observation: c.Observation{Kind: c.PodsUnschedulable, Blames: w.Blames}}

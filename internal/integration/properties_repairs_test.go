@@ -74,7 +74,11 @@ func runningSuccessor(r *rand.Rand, in incident, was baseline) (incident, precon
 	if !ok || !l.exits[len(l.exits)-1] || !interpret.EmitterNamed(in.files[0].name).Daemon() || len(was().Problems) == 0 {
 		return in, "one dated log of a known program that ends with its exit"
 	}
-	last := l.lines[len(l.lines)-1]
+	own := slices.DeleteFunc(slices.Clone(l.lines), func(line string) bool { return logline.Parse(line).Emitter == "systemd" })
+	if len(own) == 0 {
+		return in, "a line of the program itself, to show how its successor logs"
+	}
+	last := own[len(own)-1]
 	return continued(r, in, repeatedLine(harmlessLike(last), l.end().Add(20*time.Second), 120, time.Minute)...)
 }
 

@@ -39,6 +39,14 @@ func read(r *report.Report) side {
 		s.ran[f.Check] = true
 		s.unknown[f.Check] = s.unknown[f.Check] || f.Status == checks.Unknown
 	}
+	// Advice heads a problem if it explains a symptom.
+	for _, p := range r.Problems {
+		if k := (key{p.Check, p.Target.String()}); s.by[k].Status == checks.Info {
+			f := s.by[k]
+			f.Status = p.Status
+			s.by[k] = f
+		}
+	}
 	return s
 }
 
