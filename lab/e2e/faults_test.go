@@ -18,16 +18,13 @@ import (
 // be the cause, and it must be gone within a minute of the cluster's recovery.
 func TestFaults(t *testing.T) {
 	config := matrix.Config{Ktriage: ktriage(t)}
-	lab := theLab.get(t)
-	if !theLab.mine {
+	if os.Getenv(cluster.DirEnv) != "" {
 		t.Skip("chronic trouble would stay in the lab of " + cluster.DirEnv)
 	}
-	t.Cleanup(func() {
-		// The test's own context has ended when this is called.
-		if err := theLab.heal(context.Background(), faults.Fault{Scars: true}); err != nil {
-			t.Error(err)
-		}
-	})
+	// The past of this lab must not depend on which tests ran before, nor affect those that follow.
+	must(t, theLab.discard())
+	t.Cleanup(func() { must(t, theLab.discard()) })
+	lab := theLab.get(t)
 	must(t, faults.LiveIn(t.Context(), lab))
 	repaired := time.Now()
 	for _, f := range faults.Quick() {

@@ -144,6 +144,15 @@ func (s *shared) heal(ctx context.Context, f faults.Fault) error {
 	return s.err
 }
 
+// discard stops the lab, so that get starts a new one.
+func (s *shared) discard() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	err := s.stop()
+	s.lab = nil
+	return err
+}
+
 func (s *shared) stop() error {
 	if !s.mine || s.lab == nil {
 		return nil
