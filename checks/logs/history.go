@@ -3,6 +3,8 @@ package logs
 import (
 	"time"
 
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/internal/assess"
 	"github.com/ktriage/ktriage/internal/interpret"
@@ -16,7 +18,7 @@ const (
 	eventPause = 2 * time.Minute
 	// Other errors return when the next request meets the fault.
 	requestPause = logs.EpisodeGap / 3
-	// Damage and alarms are logged when they are found, and seldom again.
+	// Damage and alarms are logged when they are found, and a split only while the stray member runs.
 	criticalPause = 20 * time.Minute
 )
 
@@ -50,10 +52,14 @@ func (r reading) history(episodes []logs.Span) assess.History {
 		x.Holds = "the object's status shows it"
 	case h.Cleared:
 		x.Repair = "a later line shows recovery"
-	case h.Fatal && l.Ready:
+	case h.Fatal && l.Ready && l.Role != cluster.RoleEtcd: // while etcd is down, the status of its pods is stale
 		x.Repair = "its pod is Ready"
+	case r.keptRunning():
+		x.Repair = "the process has since restarted and kept running"
 	case h.Fatal:
 		x.Standing = l.Exited && h.Uptime < logs.StartupGrace
+	case r.latched():
+		x.Standing = !l.Start.After(h.Last)
 	case h.Last.IsZero() && h.Outlasted > 3*x.Rhythm:
 		x.Repair = "not repeated among the later, dated lines"
 	}
@@ -70,7 +76,7 @@ func (r reading) rhythm() time.Duration {
 		own = 2 * s.Last.Sub(s.First) / time.Duration(s.Count) // older captures have no pause
 	}
 	switch {
-	case e.Has(interpret.Critical):
+	case (h.Grave() || r.latched()) && !h.Fatal:
 		return max(own, criticalPause)
 	case r.isEvent():
 		return max(own, eventPause)
@@ -87,6 +93,26 @@ func (r reading) rhythm() time.Duration {
 		return max(own, retryPause)
 	}
 	return max(own, requestPause)
+}
+
+// keptRunning reports whether a process runs that this cause would have stopped. An OOM kill
+// or a lost lease can come back, and damage to the data can show again.
+func (r reading) keptRunning() bool {
+	l, h := r.log, r.hit
+	kind, _ := r.Condition()
+	switch {
+	case r.Entry.Kind != interpret.Cause || kind == condition.OOMKilled || h.Last.IsZero() || r.Entry.Has(interpret.Split):
+		return false
+	case h.Fatal:
+		return h.Uptime >= logs.StartupGrace || !l.Exited && r.silence() > max(logs.StartupGrace, 2*h.Pause)
+	}
+	return kind == condition.MembershipMismatch && !l.Exited && l.Start.After(h.Last) && l.EndOf(h).Sub(l.Start) > logs.StartupGrace
+}
+
+// latched reports whether the condition holds until an operator acts, whether or not it is logged again.
+func (r reading) latched() bool {
+	kind, _ := r.Condition()
+	return kind == condition.NoSpaceAlarm || kind == condition.DataCorrupt && r.Entry.Has(interpret.Critical) && r.log.Role == cluster.RoleEtcd
 }
 
 // started returns the start of the run that a hit is from, or else that of its log.

@@ -19,6 +19,7 @@ func every(step, from, to int) (seconds []int) {
 func TestState(t *testing.T) {
 	const (
 		timeout = "etcdserver: request timed out"
+		wal     = "failed to read WAL, cannot be repaired: wal: crc mismatch"
 		stall   = "slow fdatasync"
 		badFlag = `"command failed" err="unknown flag: --a"`
 		pull    = `failed to resolve reference "a.example/%s:1": a.example: not found`
@@ -53,6 +54,12 @@ func TestState(t *testing.T) {
 		{"a process stays down", files{"kubelet.log": klog("E", badFlag, 0), "other.log": fine(9000)}, "ongoing"},
 		{"its successor keeps running", files{"kube-scheduler-exited.log": klog("F", badFlag, 0), "kube-scheduler.log": start(10) + fine(100)}, "ended"},
 		{"its successor has only just started", files{"kube-scheduler-exited.log": klog("F", badFlag, 0), "kube-scheduler.log": start(300) + fine(302)}, "ongoing"},
+		{"a repaired member runs", files{"etcd.log": klog("F", wal, 0, 3600, 7200) + start(7210) + fine(7211, 7500)}, "ended"},
+		{"it still crashes", files{"etcd.log": klog("F", wal, 0, 3600, 7200)}, "ongoing"},
+		{"only another member runs", files{"etcd-cp1.log": klog("F", wal, 0, 10), "etcd-cp2.log": fine(20, 900)}, "ongoing"},
+		{"an installer succeeds elsewhere", files{"syslog": klog("F", wal, 0) + klog("I", "This node has joined the cluster", 5)}, "ongoing"},
+		{"an alarm stays raised", files{"etcd.log": klog("E", "etcdserver: no space", every(1, 0, 20)...) + fine(9000)}, "ongoing"},
+		{"a stray member falls silent", files{"etcd.log": klog("E", "request cluster ID mismatch", every(1, 0, 20)...) + fine(300)}, "ongoing"},
 		{"the image is pulled at last", files{"kubelet.log": klog("E", fmt.Sprintf(pull, "a"), 0) + klog("I", `Successfully pulled image "a.example/a:1"`, 5)}, "ended"},
 		{"another image is pulled", files{"kubelet.log": klog("E", fmt.Sprintf(pull, "b"), 0) + klog("I", `Successfully pulled image "a.example/a:1"`, 5)}, "ongoing"},
 	} {

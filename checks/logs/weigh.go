@@ -134,7 +134,7 @@ func (r reading) startupNoise(s logs.Span) string {
 	l, h := r.log, r.hit
 	expected := r.Entry.Has(interpret.Startup) || r.Entry.Kind == interpret.Symptom
 	switch {
-	case r.Fatal || r.Entry.Has(interpret.Critical):
+	case h.Grave():
 		return ""
 	case s.Last.IsZero(): // a collected log has all retries, so their number stands for the age
 		retrying := assess.Grace{Count: s.Count, Retries: manyLines - 1, Futile: l.Exited || h.Holds}.Waiting()
@@ -159,7 +159,7 @@ func (r reading) startupNoise(s logs.Span) string {
 	switch {
 	case expected && atStart && (waiting || settled):
 		return "expected while the process starts"
-	case early && silence > backoff && !l.Period && (r.Entry.Kind != interpret.Cause || atStart && r.repeats()):
+	case early && silence > backoff && !l.Period && (r.Entry.Kind != interpret.Cause || atStart && !r.latched()):
 		return "only at the start, and not in the last " + checks.Span(silence) + " of the log"
 	}
 	return ""

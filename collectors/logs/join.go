@@ -9,6 +9,7 @@ import (
 	"unicode"
 
 	"github.com/ktriage/ktriage/internal/interpret"
+	"github.com/ktriage/ktriage/internal/lazyregexp"
 )
 
 // restartGap is the kubelet's longest restart back-off, and a minute to start.
@@ -30,8 +31,7 @@ func (t *Tally) join() {
 		continues, runs := make([]bool, len(chain)), make([]time.Time, len(chain))
 		for i, l := range chain {
 			if runs[i] = l.First; i > 0 {
-				gap := l.First.Sub(chain[i-1].Last)
-				continues[i] = gap >= 0 && (gap <= restartGap || l.Of != "" || l.Node != "") && l.Path() != chain[i-1].Path()
+				continues[i] = l.continues(chain[i-1])
 			}
 		}
 		for i := 1; i < len(chain); i++ {
@@ -50,21 +50,37 @@ func (t *Tally) join() {
 // origin is the same for the logs that one process and its successors may have written.
 func (l *Log) origin() string {
 	program := string(l.Role)
-	named := interpret.EmitterNamed(path.Base(l.Path()))
-	if program == "" && named.Daemon() {
+	if named := interpret.EmitterNamed(path.Base(l.Path())); program == "" && named.Daemon() {
 		program = string(named)
 	}
 	if of := cmp.Or(l.Of, l.Node); of != "" {
 		return cmp.Or(program, l.Name) + " " + of
 	}
-	// Rotation numbers the files, and kubectl's tools call them current and previous.
-	stem, _, _ := strings.Cut(strings.NewReplacer("previous", "", "current", "").Replace(path.Base(l.Path())), ".")
-	stem, _, _ = strings.Cut(stem, " [") // a container's ID
-	stem = strings.TrimRightFunc(stem, func(r rune) bool { return !unicode.IsLetter(r) })
-	if named.Daemon() {
-		stem = program
+	if !interpret.EmitterNamed(path.Base(l.Path())).Daemon() {
+		program = strings.TrimRightFunc(l.stem(), func(r rune) bool { return !unicode.IsLetter(r) })
 	}
-	return path.Dir(l.Path()) + " " + stem
+	return path.Dir(l.Path()) + " " + program
+}
+
+// rotation matches what tells apart the files of one log, and the runs of one container.
+var rotation = lazyregexp.New(`[-_.]?(previous|current|exited)| \[[0-9a-f]+\]$|^\d+\.log.*|\.(log|txt)([-.].*)?$`)
+
+func (l *Log) stem() string { return rotation().ReplaceAllString(path.Base(l.Path()), "") }
+
+// continues reports whether a log goes on from an earlier one of its origin. Names that differ in more than
+// rotation may be those of two instances, so they count only as a file that was cut in two, with little at stake.
+func (l *Log) continues(earlier *Log) bool {
+	const cut = 30 * time.Second
+	switch gap := l.First.Sub(earlier.Last); {
+	case gap < 0 || l.Path() == earlier.Path():
+		return false
+	case l.Of != "" || l.Node != "":
+		return true
+	case l.stem() == earlier.stem():
+		return gap <= restartGap
+	default:
+		return gap <= cut && !earlier.Exited && !slices.ContainsFunc(earlier.Hits, Hit.Grave)
+	}
 }
 
 // inherit takes over the hits that go on from an earlier log. After a restart, only an exit repeats itself.

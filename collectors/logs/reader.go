@@ -104,7 +104,9 @@ func (r *Reader) AddLine(l logline.Line) {
 		r.started, r.log.Started, r.log.Exited = l.At, true, false
 	case matches[0].Entry.Has(interpret.Completes):
 		for _, h := range r.hits {
-			h.Cleared, h.clearedAt, h.Relapses = true, l.At, 0
+			if !h.Grave() && (l.Emitter == "" || !interpret.Emitter(h.Emitter).Daemon()) { // a system log has other writers
+				h.Cleared, h.clearedAt, h.Relapses = true, l.At, 0
+			}
 		}
 	case matches[0].Entry.Has(interpret.Exited):
 		r.record(matches, by, &l)

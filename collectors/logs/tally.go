@@ -154,6 +154,12 @@ func (h Hit) Result() (interpret.Result, bool) {
 	return r.Describe(&l), true
 }
 
+// Grave reports whether the hit is an exit, damage or a split cluster. Only direct evidence ends it.
+func (h Hit) Grave() bool {
+	e := interpret.Lookup(h.Entry)
+	return h.Fatal || e.Has(interpret.Critical) || e.Has(interpret.Split)
+}
+
 // Cause is the most frequent of the causes that the lines give.
 func (h Hit) Cause() string {
 	best := ""

@@ -45,7 +45,7 @@ func Refute(findings []checks.Finding, at time.Time, same func(message, measurem
 		silence := at.Sub(x.Last) // an undated line that was read from its node is older than the run
 		later := !at.IsZero() && silence >= 0 && (!x.Last.IsZero() || f.Observation.Entity.Node != "")
 		// Damage to the data outlasts a restart.
-		restarted := f.Has(c.Previous) && (f.Has(c.Fatal) || f.Status != checks.Critical) && (at.IsZero() || silence > settle)
+		restarted := f.Has(c.Previous) && !f.Has(c.Split) && (f.Has(c.Fatal) || f.Status != checks.Critical) && (at.IsZero() || silence > settle)
 		exited := later && silence > settle && (f.Has(c.Fatal) || k == c.ProcessRestarting)
 		switch {
 		case !f.Observation.Logged || !f.Status.Bad() || f.Has(c.Ongoing):

@@ -19,8 +19,10 @@ func IsFatal(by Emitter, l *logline.Line) bool {
 	switch l.Level {
 	case logline.Fatal:
 		return true
-	case logline.Info, logline.Warning:
+	case logline.Info:
 		return false
+	case logline.Warning:
+		return strings.Contains(l.Text, `"failed to verify flags"`) // etcd exits next
 	}
 	return by.Daemon() && isCommandError(l) && !strings.Contains(l.Text, "from server") ||
 		strings.HasPrefix(l.Text, "exec /") ||

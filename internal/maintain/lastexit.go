@@ -22,6 +22,16 @@ func recurs(exit interpret.Result) bool {
 	return class == lastwords.BadFlag || class == lastwords.PortTaken || kind == condition.AddressMissing || kind == condition.ExecFailed
 }
 
+// lastObstacle returns the error at the end of etcd's log that new data would not prevent. A guard
+// must not miss one, so the closing lines count even if none of them is fatal.
+func lastObstacle(lines []string) (interpret.Result, bool) {
+	exit, ok := interpret.Exit(interpret.Etcd, lines)
+	if !ok {
+		exit, ok = interpret.Stuck(interpret.Etcd, lines)
+	}
+	return exit, ok && recurs(exit)
+}
+
 // observeNode inspects the node, and adds etcd's last exit to the obstacles if new data would not prevent it.
 func (s *Session) observeNode() (staticetcd.Node, error) {
 	root := etcdnode.Root(s.HostRoot)
@@ -35,7 +45,7 @@ func (s *Session) observeNode() (staticetcd.Node, error) {
 	if len(tail.Lines) == 0 || logErr != nil || manifestErr != nil || log.ModTime().Before(manifest.ModTime()) {
 		return node, nil // the manifest has been edited since
 	}
-	if exit, ok := interpret.Exit(interpret.Etcd, tail.Lines); ok && recurs(exit) {
+	if exit, ok := lastObstacle(tail.Lines); ok {
 		node.Obstacles = append(node.Obstacles, "etcd last exited with: "+exit.Headline())
 	}
 	return node, nil

@@ -33,6 +33,9 @@ func (p *Problem) assess(d diagnose.Problem, at command.Place, logsRead bool) {
 		p.Summary += "; several failures began together at " + x.Since.UTC().Format(time.TimeOnly) + " UTC and share " + x.What
 	}
 	if d.Confidence == diagnose.Confirmed {
+		if p.State == condition.PhaseRecurring {
+			p.withholdDangerous("for trouble that comes and goes")
+		}
 		return
 	}
 	if d.Recurring != nil {
@@ -47,11 +50,7 @@ func (p *Problem) assess(d diagnose.Problem, at command.Place, logsRead bool) {
 	if len(descriptions) > 0 {
 		p.Because += "; not ruled out: " + strings.Join(descriptions, ", ")
 	}
-	dangerous := func(r Remedy) bool { return r.Risk == checks.Dangerous }
-	if slices.ContainsFunc(p.Remedies, dangerous) {
-		p.Remedies = slices.DeleteFunc(p.Remedies, dangerous)
-		p.Because += "; dangerous steps are withheld until the cause is confirmed (" + p.Doc + " has them)"
-	}
+	p.withholdDangerous("until the cause is confirmed")
 	// kubectl cannot read the logs of an API server that the evidence shows to be failing.
 	at.OnNode = at.OnNode || trait.Has(d.Condition, trait.APIOutage)
 	var options []Remedy
@@ -65,6 +64,14 @@ func (p *Problem) assess(d diagnose.Problem, at command.Place, logsRead bool) {
 			p.NextCommand = &r
 			return
 		}
+	}
+}
+
+func (p *Problem) withholdDangerous(until string) {
+	dangerous := func(r Remedy) bool { return r.Risk == checks.Dangerous }
+	if slices.ContainsFunc(p.Remedies, dangerous) {
+		p.Remedies = slices.DeleteFunc(p.Remedies, dangerous)
+		p.Because += "; dangerous steps are withheld " + until + " (" + p.Doc + " has them)"
 	}
 }
 

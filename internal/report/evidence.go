@@ -23,11 +23,14 @@ func runEvidence(s *collectors.Snapshot, all []checks.Finding, root checks.Findi
 	store := etcd.MarkedStore(root.Marks)
 	e := recovery.RunEvidence{QuorumLost: leaderless(all, store)}
 	var present []checks.Finding
+	_, oneCluster := ruledOut(all, store, condition.MembershipMismatch)
 	for _, f := range all {
+		// Stopping a stray member silences a split too, so even a slight or ended one counts until it is ruled out.
+		split := f.Has(condition.Split) && etcd.MarkedStore(f.Marks) == store
+		e.Split = e.Split || split && (f.Observation.State == condition.Present || f.Observation.Logged && !oneCluster)
 		if o := f.Observation; o.State == condition.Present && etcd.MarkedStore(f.Marks) == store {
 			present = append(present, f)
 			e.Unfinished = e.Unfinished || o.Kind == condition.RecoveryUnfinished
-			e.Split = e.Split || f.Has(condition.Split)
 			e.QuorumLost = e.QuorumLost || !o.Logged && (o.Kind == condition.QuorumLost || o.Blames == condition.QuorumLost)
 		}
 	}
