@@ -22,6 +22,7 @@ var registries = []struct {
 	gone   func(p *checks.Pass, name string, r reading) (why string)
 }{
 	{"member", []condition.Kind{condition.PeerUnreachable, condition.PeerLatencyHigh}, []collectors.Any{etcd.Members}, memberGone},
+	{"api", []condition.Kind{condition.APIServiceDown}, []collectors.Any{webhooks.Extensions}, apiServiceGone},
 	{
 		"webhook", []condition.Kind{condition.WebhookFailing, condition.WebhookSkipped},
 		[]collectors.Any{knownWebhooks, webhooks.Configured}, webhookGone,
@@ -76,4 +77,13 @@ func webhookGone(p *checks.Pass, name string, r reading) string {
 		return "its failurePolicy is now Ignore"
 	}
 	return ""
+}
+
+func apiServiceGone(p *checks.Pass, name string, r reading) string {
+	all, gap := checks.One(p, webhooks.Extensions)
+	named := func(e webhooks.Extension) bool { return e.Name == name || e.GroupVersion() == name }
+	if gap != nil || r.log.Node == "" || slices.ContainsFunc(all, named) {
+		return ""
+	}
+	return "that APIService no longer exists"
 }

@@ -63,6 +63,9 @@ func (r reading) history(episodes []logs.Span) assess.History {
 	case h.Last.IsZero() && h.Outlasted > 3*x.Rhythm:
 		x.Repair = "not repeated among the later, dated lines"
 	}
+	if x.Standing && len(x.Episodes) > 1 { // it is not between two episodes
+		x.Holds = "it lasts to the end of its source"
+	}
 	return x
 }
 

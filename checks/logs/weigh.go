@@ -104,7 +104,7 @@ func (r reading) weigh() assessment {
 		return a
 	}
 	a.status, a.why, a.history = checks.Warning, "", r.history(a.episodes)
-	down := r.Fatal && !r.log.Previous && (a.history.Standing || r.last().Count > 1) // it has not restarted, or is in a crash loop
+	down := r.Fatal && !r.log.Previous && (a.history.Standing || r.hit.Holds || r.last().Count > 1) // it has not restarted, or is in a crash loop
 	if r.Entry.Has(interpret.Critical) || down && (r.Entry.Kind != interpret.Symptom || r.Entry.Has(interpret.Broad)) {
 		a.status = checks.Critical
 	}

@@ -2,6 +2,7 @@ package evidence
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/ktriage/ktriage/internal/audit"
 	"github.com/ktriage/ktriage/internal/logline"
@@ -24,8 +25,30 @@ func (f *textFile) auditEvent(text string, number int) bool {
 	if ev.Code >= 500 && ev.Resource+ev.Message != "" || ev.Code == 429 {
 		l.Level, l.Text = logline.Error, fmt.Sprintf("%s %s: HTTP %d: %s", ev.Verb, clip(ev.Path()), ev.Code, clipMessage(ev.Message))
 	}
-	f.add(l)
+	if f.auditFrom.IsZero() || ev.At.Before(f.auditFrom) {
+		f.auditFrom = ev.At
+	}
+	if ev.At.After(f.auditTo) {
+		f.auditTo = ev.At
+	}
+	if ev.Code != 429 {
+		f.add(l)
+	} else if f.recognised = true; len(f.throttled) < maxThrottled {
+		f.throttled = append(f.throttled, l)
+	}
 	return true
+}
+
+const maxThrottled = 500
+
+// flushThrottled passes on the 429s of a log that is too brief for a rate. In a longer one some
+// are routine, and the audit checks judge their rate.
+func (f *textFile) flushThrottled() {
+	if f.auditTo.Sub(f.auditFrom) < time.Minute {
+		for _, l := range f.throttled {
+			f.add(l)
+		}
+	}
 }
 
 // auditLines takes audit events out of a file before it is split into documents.

@@ -46,8 +46,10 @@ type textFile struct {
 	quotedAt   time.Time
 	repeated   *body // the scrape that the next one repeats
 
-	audit           *audit.Tally // shared by all files
-	truncatedEvents int
+	audit              *audit.Tally // shared by all files
+	auditFrom, auditTo time.Time
+	throttled          []logline.Line
+	truncatedEvents    int
 }
 
 // readText runs an unpacked file through the input pipeline.
@@ -86,6 +88,7 @@ func (e *Evidence) readText(in *input, head []byte) error {
 	case limit.N <= 0:
 		cut = fmt.Errorf("it is over %d bytes", int64(maxLog))
 	}
+	f.flushThrottled()
 	if f.truncatedEvents > 0 {
 		f.note(fmt.Errorf("truncated audit events were skipped: %d", f.truncatedEvents))
 	}

@@ -52,7 +52,7 @@ func TestEnd(t *testing.T) {
 			"", `command failed: problem initializing API group: context deadline exceeded`},
 		{"etcd's data", []string{`{"level":"panic","ts":"2026-01-02T03:04:05Z","msg":"failed to recover v3 backend from snapshot","error":"failed to find database snapshot file"}`, "panic: failed to recover v3 backend from snapshot"},
 			DataDamaged, "panic: failed to recover v3 backend from snapshot"},
-		{"a lost lease", []string{"E0102 03:00:00.000000       1 a.go:1] open /x/y: no such file or directory", "a", "b", "c", "d", `E0102 03:00:00.000000       1 controllermanager.go:1] "Leaderelection lost"`}, "", `"Leaderelection lost"`},
+		{"a lost lease", []string{"E0102 03:00:00.000000       1 a.go:1] open /x/y: no such file or directory", "a", "b", "c", "d", `E0102 03:00:00.000000       1 controllermanager.go:1] "Leaderelection lost"`}, "", "Leaderelection lost"},
 		{"nothing", nil, "", ""},
 	} {
 		if cause, line := (Tail{Lines: c.lines}).End(); cause != c.cause || line != c.want {

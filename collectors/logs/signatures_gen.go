@@ -321,7 +321,7 @@ var Signatures = []Signature{
 		ID: "log-subsystem-error", Component: "cluster", Only: "", Severity: 1, Few: 1,
 		Healthy: "no log reports a failure of a known subsystem in unfamiliar words",
 		Words:   "the container runtime is down or unreachable",
-		Means:   "Wordings change between versions and distributions. In an excerpt, an error that names a subsystem and how it fails is reported even if no exact entry matches.",
+		Means:   "Wordings change between versions and distributions. An error that names a subsystem and how it fails is reported even if no exact entry matches.",
 		Next:    "ktriage doctor --node", NextTitle: "on the node, diagnose its components", Changes: false,
 		Any:     []string{"", "", "failed to get docker", "unable to retrieve pods", "runtime sanity check failed"},
 		Example: []string{"cannot connect to Docker endpoint"},

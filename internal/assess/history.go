@@ -66,7 +66,7 @@ func (h History) Course() c.Course {
 		x.Phase, x.Reason = c.PhaseEnded, h.Repair
 	case n == 0:
 		x.Phase, x.Reason = c.PhaseUndated, "its source has no times"
-	case n >= Recurrent && !h.Standing && (!silent || silence <= missed*h.interval()):
+	case n >= Recurrent && (!silent || silence <= missed*h.interval()):
 		x.Phase, x.Reason = c.PhaseRecurring, fmt.Sprintf("%d episodes, and no sign of a repair", n)
 	case silent:
 		x.Phase, x.Reason = c.PhaseEnded, "not repeated in the following "+checks.Span(silence)

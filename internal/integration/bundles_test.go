@@ -151,7 +151,7 @@ func TestBundlesOfOtherToolsAreJudgedAlike(t *testing.T) {
 			}
 			code, out, errs := invoke("doctor", "--from", dir)
 			t.Log(out, errs)
-			if code != cli.ExitUnknown { // most cannot be told from this
+			if code != cli.ExitCritical { // etcd has rejected writes for half an hour
 				t.Errorf("exit code %d", code)
 			}
 			if strings.Index(out, "NOSPACE") > strings.Index(out, "unschedulable") {

@@ -60,7 +60,7 @@ rules:
 - apiGroups: ["admissionregistration.k8s.io"]
   resources: ["mutatingadmissionpolicybindings"]
   verbs: ["list"]
-# admission-blocks-control-plane, apiserver-log-webhook-closed, apiservice-cert, conversion-webhook-failing and 13 more
+# admission-blocks-control-plane, apiserver-log-webhook-closed, apiserver-log-webhook-open, apiservice-cert and 14 more
 - apiGroups: ["admissionregistration.k8s.io"]
   resources: ["mutatingwebhookconfigurations"]
   verbs: ["list"]
@@ -72,7 +72,7 @@ rules:
 - apiGroups: ["admissionregistration.k8s.io"]
   resources: ["validatingadmissionpolicybindings"]
   verbs: ["list"]
-# admission-blocks-control-plane, apiserver-log-webhook-closed, apiservice-cert, conversion-webhook-failing and 13 more
+# admission-blocks-control-plane, apiserver-log-webhook-closed, apiserver-log-webhook-open, apiservice-cert and 14 more
 - apiGroups: ["admissionregistration.k8s.io"]
   resources: ["validatingwebhookconfigurations"]
   verbs: ["list"]
@@ -80,7 +80,7 @@ rules:
 - apiGroups: ["apiextensions.k8s.io"]
   resources: ["customresourcedefinitions"]
   verbs: ["list"]
-# apiservice-cert, apiservice-flapping, apiservice-unavailable, conversion-webhook-failing and 6 more
+# apiserver-log-apiservice, apiservice-cert, apiservice-flapping, apiservice-unavailable and 7 more
 - apiGroups: ["apiregistration.k8s.io"]
   resources: ["apiservices"]
   verbs: ["list"]
