@@ -77,11 +77,16 @@ func New(r Run) *Report {
 	for _, p := range d.Problems {
 		problem := newProblem(p, byID[p.Root.Check])
 		problem.setState(p.Course(), r.Snapshot)
-		at := place(r, p.Root)
+		subject := p.Root
+		if p.Root.Observation.Ended() { // only its effects are left to repair
+			all := p.Findings()
+			subject, problem.Summary = all[slices.IndexFunc(all, func(f checks.Finding) bool { return f.Status.Bad() })], inPast(problem.Summary)
+		}
+		at := place(r, subject)
 		var vetoes []recovery.Veto
-		if c := byID[p.Root.Check]; c != nil && !p.Root.Observation.Ended() {
+		if c := byID[subject.Check]; c != nil {
 			var allowed []checks.Remedy
-			allowed, vetoes = gate(p.Root, c.RemediesFor(p.Root), at, runEvidence(r.Snapshot, observed, p.Root, at.Known["component"]))
+			allowed, vetoes = gate(subject, c.RemediesFor(subject), at, runEvidence(r.Snapshot, observed, subject, at.Known["component"]))
 			problem.Remedies = remedies(at, unread == nil, allowed)
 		}
 		problem.Impact, problem.Affected = p.Impact.Level, p.Impact.Affected

@@ -33,8 +33,8 @@ func (p *Problem) assess(d diagnose.Problem, at command.Place, logsRead bool) {
 		p.Summary += "; several failures began together at " + x.Since.UTC().Format(time.TimeOnly) + " UTC and share " + x.What
 	}
 	if d.Confidence == diagnose.Confirmed {
-		if p.State == condition.PhaseRecurring {
-			p.withholdDangerous("for trouble that comes and goes")
+		if p.State == condition.PhaseRecurring || d.Root.Observation.Ended() {
+			p.withholdDangerous("because the cause may not be present now")
 		}
 		return
 	}

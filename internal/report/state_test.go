@@ -1,0 +1,39 @@
+package report_test
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/reporttest"
+)
+
+func TestAnEndedCauseOffersTheRemediesOfWhatRemains(t *testing.T) {
+	at := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
+	disk := &checks.Check{ID: "disk", Observes: condition.WALFsyncSlow, Logged: true, Remedies: []checks.Remedy{{Title: "replace the disk", Risk: checks.Disruptive}}}
+	leader := &checks.Check{ID: "leader", Observes: condition.LeaderChanges, Remedies: []checks.Remedy{
+		{Title: "check the members", Risk: checks.ReadOnly}, {Title: "start over", Risk: checks.Dangerous},
+	}}
+	etcd, during := collectors.Target{Component: collectors.Etcd}, condition.Interval{From: at, To: at}
+	r := reporttest.New(report.Run{Snapshot: &collectors.Snapshot{At: at}, Checks: []*checks.Check{disk, leader}, Findings: []checks.Finding{
+		disk.Complete(checks.Finding{Check: disk.ID, Target: etcd, Status: checks.Info, Summary: "the disk is slow", Observation: condition.Observation{
+			During: during, Course: condition.Course{Phase: condition.PhaseEnded, First: at, Last: at},
+		}}),
+		leader.Complete(checks.Finding{Check: leader.ID, Target: etcd, Status: checks.Warning, Observation: condition.Observation{During: during}}),
+	}})
+	if len(r.Problems) != 1 {
+		t.Fatalf("got %d problems, want 1", len(r.Problems))
+	}
+	p := r.Problems[0]
+	var titles []string
+	for _, x := range p.Remedies {
+		titles = append(titles, x.Title)
+	}
+	if p.Summary != "the disk was slow" || p.State != condition.PhaseOngoing || !slices.Equal(titles, []string{"check the members"}) {
+		t.Errorf("got %q, %s, with %q", p.Summary, p.State, titles)
+	}
+}
