@@ -61,8 +61,8 @@ func expensiveLists(p *checks.Pass) {
 		var worst apiserver.Listing
 		var name string
 		for _, r := range slices.Sorted(maps.Keys(l.By)) {
-			x := l.By[r]
-			fetched += x.Fetched.Window
+			fetched += l.By[r].Fetched.Window
+			x := ofOthers(p, r, l.By[r])
 			if wasted(x) > wasted(worst) {
 				worst, name = x, r
 			}
@@ -77,6 +77,21 @@ func expensiveLists(p *checks.Pass) {
 		}
 		p.OK(t, "lists read %.0f objects from etcd %s", fetched, in).Number("fetched", fetched)
 	}
+}
+
+// ofOthers leaves out the share of the run's own LISTs. Those of Events by a field selector read them all.
+func ofOthers(p *checks.Pass, resource string, l apiserver.Listing) apiserver.Listing {
+	others := l.Lists.Window
+	for _, own := range p.APITimings() {
+		if own.Listed == resource {
+			others--
+		}
+	}
+	if others < l.Lists.Window {
+		share := max(0, others) / max(1, l.Lists.Window)
+		l.Lists.Window, l.Fetched.Window, l.Returned.Window = max(0, others), share*l.Fetched.Window, share*l.Returned.Window
+	}
+	return l
 }
 
 // wasted is what was read and not returned.

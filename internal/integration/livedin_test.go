@@ -19,6 +19,7 @@ func TestLivedIn(t *testing.T) {
 		{capture: "etcd-member-down-healed-logs", ended: "apiserver-log-etcd-dial"},
 		{capture: "policy-denies-leases-healed-logs", ended: "le-lost"},
 		{capture: "node-oom-killed-healed", ended: "host-oom"},
+		{capture: "apiserver-down-healed"}, // the run itself lists over a thousand Events several times
 	} {
 		t.Run(tt.capture, func(t *testing.T) {
 			t.Parallel()

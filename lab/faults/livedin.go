@@ -5,10 +5,11 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/ktriage/ktriage/lab/cluster"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/ktriage/ktriage/lab/cluster"
 )
 
 // The namespaces with chronic trouble. Each affects at most one pod.
@@ -96,6 +97,8 @@ func addChronicTrouble(ctx context.Context, lab *cluster.Lab) error {
 var minor = []string{
 	"replicaset-failedcreate", "pod-pending-no-condition", "kcm-namespace-stuck",
 	"cert-serving-expiring", "etcd-even-or-single", "etcd-version-skew", "etcd-learner-stuck", "etcd-compaction-stalled",
+	// Load that nothing suffers from yet.
+	"apiserver-event-flood", "apiserver-hot-object", "apiserver-object-leak", "apiserver-reconcile-loop", "apiserver-watch-leak",
 }
 
 // Minor reports whether f need not matter more than the chronic trouble of LiveIn.
