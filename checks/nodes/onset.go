@@ -34,8 +34,8 @@ func onset(v *checks.Verdict, h nodes.Health, failing []nodes.Node) {
 	if 2*len(cohort) <= len(failing) {
 		return
 	}
-	shared := slices.DeleteFunc(slices.Clone(cohort[0].Labels), func(l string) bool {
-		return h.Labels[l] == h.All || slices.ContainsFunc(cohort, func(n nodes.Node) bool { return !slices.Contains(n.Labels, l) })
+	shared := slices.DeleteFunc(strings.Fields(cohort[0].Labels), func(l string) bool {
+		return h.Labels[l] == h.All || slices.ContainsFunc(cohort, func(n nodes.Node) bool { return !slices.Contains(strings.Fields(n.Labels), l) })
 	})
 	// The smallest group says most. Of equal ones, the zone is the best known.
 	custom := func(l string) int {

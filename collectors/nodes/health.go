@@ -24,7 +24,7 @@ type Node struct {
 	ControlPlane bool
 	Condition    string // "Ready", "DiskPressure"
 	Message      string
-	Labels       []string // of its place in the topology: "KEY=VALUE"
+	Labels       string // of its place in the topology: "KEY=VALUE", separated by spaces
 }
 
 // A Zone counts the nodes of one.
@@ -109,7 +109,7 @@ func (h *Health) add(o *corev1.Node) {
 			h.Unrouted = keep(h.Unrouted, newNode(o, c))
 		case c.Type == corev1.NodeReady:
 			n := newNode(o, c)
-			n.Labels = labels
+			n.Labels = strings.Join(labels, " ")
 			if n.Silent {
 				h.Silent++
 				z.Silent++
@@ -120,7 +120,7 @@ func (h *Health) add(o *corev1.Node) {
 		case pressures[c.Type] && c.Status == corev1.ConditionTrue:
 			h.Pressed++
 			n := newNode(o, c)
-			n.Labels = labels
+			n.Labels = strings.Join(labels, " ")
 			h.Pressure = keep(h.Pressure, n)
 		}
 	}
