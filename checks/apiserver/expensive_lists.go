@@ -70,6 +70,8 @@ func expensiveLists(p *checks.Pass) {
 		in := "in " + checks.Span(l.Elapsed)
 		rate := worst.Fetched.Window / l.Elapsed.Seconds()
 		if rate > p.At(listsRateAt) && worst.Fetched.Window > p.At(listsRatioAt)*max(1, worst.Returned.Window) {
+			worst = l.By[name] // as the server counted
+			rate = worst.Fetched.Window / l.Elapsed.Seconds()
 			p.Warn(t, "%s of %s read %.0f objects from etcd %s and returned %.0f", checks.Count(worst.Lists.Window, "list"), name, worst.Fetched.Window, in, worst.Returned.Window).
 				Saw(apiserver.ListMetrics, "read", fmt.Sprintf("%.0f/s", rate), fmt.Sprintf("%.0f/s, and %.0f times what is returned", p.At(listsRateAt), p.At(listsRatioAt)), listsSource).
 				Number("fetched", worst.Fetched.Window).Number("returned", worst.Returned.Window).With(condition.Resource, name)

@@ -2,6 +2,7 @@ package nodes
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -13,7 +14,7 @@ import (
 func TestOnset(t *testing.T) {
 	start := time.Date(2026, 1, 2, 3, 0, 0, 0, time.UTC)
 	node := func(seconds int, labels ...string) nodes.Node {
-		return nodes.Node{Since: start.Add(time.Duration(seconds) * time.Second), Labels: append(labels, "region=r")}
+		return nodes.Node{Since: start.Add(time.Duration(seconds) * time.Second), Labels: strings.Join(append(labels, "region=r"), " ")}
 	}
 	h := nodes.Health{All: 20, Labels: map[string]int{"region=r": 20, "zone=a": 10, "zone=b": 10, "rack=1": 3}}
 	for _, tt := range []struct {

@@ -57,7 +57,7 @@ var incidents = map[string]incident{
 	"38-tiller-configmaps-list":          {say: []saying{{"apiserver-log-slow-trace", checks.Warning, []string{"3 lines", "12s", "List /api/v1/configmaps"}}}},
 	"44-kcm-lease-lost-etcd-slow":        {say: []saying{{"le-retrieve", checks.Warning, []string{"2 lines", "timeout waiting for 127.0.0.1:6443"}}}},
 	"46-lock-conflict-no-leader":         {say: []saying{{"le-update", checks.Warning, []string{`endpoints "kube-scheduler"`, `endpoints "kube-controller-manager"`, "conflict"}}}},
-	"48-kcm-lost-via-loadbalancer":       {say: []saying{{"le-renew-failed", checks.Warning, []string{"timeout"}}, {"le-lost", checks.Warning, []string{"leader election lost"}}, {"le-retrieve", checks.Warning, []string{"kubelb:8443"}}}},
+	"48-kcm-lost-via-loadbalancer":       {say: []saying{{"le-retrieve", checks.Warning, []string{"kubelb:8443"}}, {"le-renew-failed", checks.Warning, []string{"timeout"}}, {"le-lost", checks.Warning, []string{"leader election lost"}}}},
 	"50-kcm-lease-watch-400":             {say: []saying{{"apiserver-log-lease-watch", checks.Warning, []string{"3 lines", "400", "/leases?continue="}}}},
 	"53-429-storm-kubelets":              {not: "counts made by hand: no tool's output"},
 	"55-429-after-etcd-leader-change":    {say: []saying{{"apiserver-log-429", checks.Warning, []string{"429", "resourceVersion=0"}}}},
@@ -171,7 +171,7 @@ func first(d diagnose.Diagnosis) string {
 }
 
 // TestHealthyEvidenceGivesNoAlarm judges whole sets of files of healthy
-// clusters. One pod is unschedulable on purpose.
+// clusters. One pod is unschedulable on purpose, and in some another is in CrashLoopBackOff.
 func TestHealthyEvidenceGivesNoAlarm(t *testing.T) {
 	corpus := tier.Corpus(t, "corpus")
 	dirs, err := filepath.Glob(corpus + "/metrics/*")
@@ -192,6 +192,7 @@ func TestHealthyEvidenceGivesNoAlarm(t *testing.T) {
 				switch {
 				case f.Status == checks.OK:
 					ok++
+				case strings.HasPrefix(f.Summary, "pod/scraper/e2e-container-creating: container alpine is in CrashLoopBackOff"):
 				case f.Status.Bad() && !(f.Check == "scheduler-unschedulable-pods" && strings.Contains(f.Summary, "1 pod ")):
 					t.Errorf("a false alarm: %s %s %s: %s", f.Status, f.Check, f.Target, f.Summary)
 				case f.Gap != nil && f.Gap.Reason == collectors.Bug:
@@ -228,6 +229,7 @@ func TestBundlesGiveNoAlarm(t *testing.T) {
 			}
 			for _, f := range findings {
 				switch {
+				case strings.HasPrefix(f.Summary, "pod/velero/velero-6996dd565b-xl44t: "): // its status is CrashLoopBackOff
 				case f.Status.Bad():
 					t.Errorf("a false alarm: %s %s %s: %s", f.Status, f.Check, f.Target, f.Summary)
 				case f.Gap != nil && f.Gap.Reason == collectors.Bug:

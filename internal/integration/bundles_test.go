@@ -149,7 +149,7 @@ func TestBundlesOfOtherToolsAreJudgedAlike(t *testing.T) {
 					}
 				}
 			}
-			code, out, errs := invoke("doctor", "--from", dir)
+			code, out, errs := invoke("doctor", "-v", "--from", dir)
 			t.Log(out, errs)
 			if code != cli.ExitCritical { // etcd has rejected writes for half an hour
 				t.Errorf("exit code %d", code)
