@@ -40,12 +40,12 @@ type object struct {
 func (o *object) setCreated(t time.Time) { o.SetCreationTimestamp(metav1.NewTime(t)) }
 
 // replaces reports whether a view of an object counts instead of one that was read before it. The one that
-// says more does, unless it is from an earlier part of the evidence and a row shows that the node has changed.
+// says more does, unless it is from earlier in the evidence or in its file, and a row shows that the node has changed.
 func (o *object) replaces(before *object) bool {
 	switch {
 	case o.bare != before.bare:
 		return before.bare && (o.rank >= before.rank || !disagree(o, before))
-	case o.row != before.row && (o.rank == before.rank || !disagree(o, before)):
+	case o.row != before.row && (o.rank == before.rank && o.file != before.file || !disagree(o, before)):
 		return before.row
 	}
 	return o.rank >= before.rank

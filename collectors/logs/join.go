@@ -12,9 +12,6 @@ import (
 	"github.com/ktriage/ktriage/internal/lazyregexp"
 )
 
-// restartGap is the kubelet's longest restart back-off, and a minute to start.
-const restartGap = 6 * time.Minute
-
 // join carries what each log says over to the one that continues it: the next file of
 // a rotated or split log, or the log of the container that replaced it.
 func (t *Tally) join() {
@@ -74,10 +71,8 @@ func (l *Log) continues(earlier *Log) bool {
 	switch gap := l.First.Sub(earlier.Last); {
 	case gap < 0 || l.Path() == earlier.Path():
 		return false
-	case l.Of != "" || l.Node != "":
+	case l.Of != "" || l.Node != "" || l.stem() == earlier.stem():
 		return true
-	case l.stem() == earlier.stem():
-		return gap <= restartGap
 	default:
 		return gap <= cut && !earlier.Exited && !slices.ContainsFunc(earlier.Hits, Hit.Grave)
 	}
