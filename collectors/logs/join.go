@@ -20,7 +20,8 @@ func (t *Tally) join() {
 	for i := range t.Logs {
 		if l := &t.Logs[i]; !l.Last.IsZero() && !slices.Contains(l.Emitters, string(interpret.Events)) {
 			l.Hits = slices.Clone(l.Hits)
-			chains[l.origin()] = append(chains[l.origin()], l)
+			origin := l.origin()
+			chains[origin] = append(chains[origin], l)
 		}
 	}
 	for _, chain := range chains {
@@ -46,14 +47,14 @@ func (t *Tally) join() {
 
 // origin is the same for the logs that one process and its successors may have written.
 func (l *Log) origin() string {
-	program := string(l.Role)
-	if named := interpret.EmitterNamed(path.Base(l.Path())); program == "" && named.Daemon() {
+	program, named := string(l.Role), interpret.EmitterNamed(path.Base(l.Path()))
+	if program == "" && named.Daemon() {
 		program = string(named)
 	}
 	if of := cmp.Or(l.Of, l.Node); of != "" {
 		return cmp.Or(program, l.Name) + " " + of
 	}
-	if !interpret.EmitterNamed(path.Base(l.Path())).Daemon() {
+	if !named.Daemon() {
 		program = strings.TrimRightFunc(l.stem(), func(r rune) bool { return !unicode.IsLetter(r) })
 	}
 	return path.Dir(l.Path()) + " " + program

@@ -26,7 +26,7 @@ type Log struct {
 
 	Truncated bool `json:"truncated,omitempty"` // it was not read to its end
 	Excerpt   bool `json:"excerpt,omitempty"`   // no tool collected it, so its lines may have been chosen, whatever their number
-	Ready     bool `json:"ready,omitempty"`     // its pod is Ready, and has not restarted lately
+	Ready     bool `json:"ready,omitempty"`     // its pod is Ready, and has few restarts
 	Period    bool `json:"period,omitempty"`    // only the lines of a chosen period were read
 	Previous  bool `json:"previous,omitempty"`  // of a container that has been restarted since
 	Local     bool `json:"local,omitempty"`     // read on its node, and named after its program

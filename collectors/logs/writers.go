@@ -3,6 +3,7 @@ package logs
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/internal/interpret"
@@ -41,7 +42,7 @@ func (w *writers) add(writer string, at time.Time) {
 	}
 	widen(&w.segment.First, &w.segment.Last, at)
 	if writer != "" && !slices.Contains(w.current, writer) && len(w.current) < maxWriters {
-		w.current = append(w.current, string([]byte(writer)))
+		w.current = append(w.current, strings.Clone(writer))
 	}
 }
 

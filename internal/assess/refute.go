@@ -73,11 +73,16 @@ func Refute(findings []checks.Finding, at time.Time, same func(message, measurem
 	return out
 }
 
-// answersAt matches a process that responded at one of the addresses. A loopback address differs from node to node.
+// Loopback reports whether a host:port address is a loopback one, and so names a different server on each node.
+func Loopback(address string) bool {
+	return strings.HasPrefix(address, "127.") || strings.HasPrefix(address, "[::1]")
+}
+
+// answersAt matches a process that responded at one of the addresses.
 func answersAt(addresses []string) func(*checks.Finding) bool {
 	return func(m *checks.Finding) bool {
 		return m.Observation.State == c.Absent && slices.ContainsFunc(m.Values(c.Address), func(address string) bool {
-			return slices.Contains(addresses, address) && !strings.HasPrefix(address, "127.") && !strings.HasPrefix(address, "[::1]")
+			return slices.Contains(addresses, address) && !Loopback(address)
 		})
 	}
 }

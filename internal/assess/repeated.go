@@ -24,7 +24,7 @@ func Repeated(first, last time.Time, count int) History {
 }
 
 // Measured dates a verdict on metrics. One that rests on the lifetime of a process,
-// for want of a second sample, is undated.
+// because there is no second sample, is undated.
 func Measured(v *checks.Verdict, b checks.Basis) *checks.Verdict {
 	if b == checks.OverLifetime {
 		return Date(v, History{})

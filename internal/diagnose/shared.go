@@ -3,11 +3,11 @@ package diagnose
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/assess"
 	"github.com/ktriage/ktriage/internal/trait"
 )
 
@@ -42,8 +42,7 @@ func (o *observation) fates() (out []string) {
 		out = append(out, "node "+o.node)
 	}
 	for _, address := range o.Values(c.Address) {
-		// Each node has a loopback address of its own.
-		if local := strings.HasPrefix(address, "127.") || strings.HasPrefix(address, "[::1]"); !local || o.node == "" {
+		if !assess.Loopback(address) || o.node == "" {
 			out = append(out, "the server at "+address)
 		}
 	}
