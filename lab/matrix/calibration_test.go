@@ -77,8 +77,8 @@ func captureAnswers(t *testing.T) (answers []answer) {
 // caseAnswers runs ktriage on the cases below KTRIAGE_TEST_DATA.
 func caseAnswers(t *testing.T) (answers []answer) {
 	root := os.Getenv("KTRIAGE_TEST_DATA")
-	if root == "" || testing.Short() {
-		t.Skip("needs KTRIAGE_TEST_DATA, and is not short")
+	if root == "" {
+		t.Skip("KTRIAGE_TEST_DATA is not set")
 	}
 	ktriage := filepath.Join(t.TempDir(), "ktriage")
 	if out, err := exec.Command("go", "-C", "../..", "build", "-o", ktriage, "./cmd/ktriage").CombinedOutput(); err != nil {
