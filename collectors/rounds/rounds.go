@@ -51,6 +51,9 @@ func New(from collectors.Source) *Source {
 	return &Source{from: from, seen: map[string][]look{}, want: map[string][]metrics.Select{}, twice: map[string]bool{}}
 }
 
+// Use replaces the source between two rounds. Earlier samples are kept.
+func (s *Source) Use(from collectors.Source) { s.from = from }
+
 // Begin starts a round. Its first looks are the youngest that are as old as back,
 // or else the oldest there are.
 func (s *Source) Begin(at time.Time, back time.Duration) {

@@ -11,7 +11,7 @@ import (
 	"github.com/ktriage/ktriage/internal/usererr"
 )
 
-func (a *app) watch() *cobra.Command {
+func (a *app) top() *cobra.Command {
 	var f sourceFlags
 	var sel selectFlags
 	var every time.Duration

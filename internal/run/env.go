@@ -1,6 +1,8 @@
 package run
 
 import (
+	"io"
+
 	"github.com/ktriage/ktriage/internal/command"
 	"github.com/ktriage/ktriage/internal/config/settings"
 	"github.com/ktriage/ktriage/internal/console"
@@ -14,4 +16,11 @@ type Env struct {
 	Connection command.Connection // the flags that printed commands inherit
 
 	etcdPassword string // as typed at the prompt
+}
+
+// Quiet returns a copy that writes no notes or progress, for a command that repeats its runs.
+func (env *Env) Quiet() *Env {
+	quiet := *env
+	quiet.Stderr, quiet.StderrTTY = io.Discard, false
+	return &quiet
 }

@@ -13,8 +13,8 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/publish/exporter"
-	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/run"
+	"github.com/ktriage/ktriage/internal/run/loop"
 	"github.com/ktriage/ktriage/internal/usererr"
 )
 
@@ -52,14 +52,23 @@ func Run(ctx context.Context, env *run.Env, opts Options) error {
 	e := exporter.New(env.Now, opts.Interval, o.Timeout+judging)
 	env.Note("serving on http://%s/", l.Addr())
 	return serving(ctx, l, e, func(ctx context.Context) {
-		again(ctx, env, e, opts.Interval, func() (*report.Report, error) {
-			o, err := env.Open(ctx, opts.Source) // picks up rotated certificates and tokens
-			if err != nil {
-				return nil, err
-			}
-			defer o.Close()
-			rep, _ := env.Diagnose(ctx, o, run.Job{Checks: run.AtDepth(opts.Checks, deep, opts.Named...)})
-			return rep, nil
+		loop.New(env.Now, opts.Interval).Run(ctx, loop.Job{
+			Open: func(ctx context.Context) (*run.Origin, error) {
+				e.Began()
+				return env.Open(ctx, opts.Source)
+			},
+			Round: func(ctx context.Context, o *run.Origin) loop.Step {
+				rep, _ := env.Diagnose(ctx, o, run.Job{Checks: run.AtDepth(opts.Checks, deep, opts.Named...)})
+				if ctx.Err() == nil { // a run that was cut short is no report
+					e.Ended(rep, nil)
+					env.Note("%s: %s, in %.0fs", rep.Status, checks.Count(len(rep.Problems), "problem"), rep.DurationSeconds)
+				}
+				return loop.Step{Waited: o.Window, Reopen: true} // a source serves one diagnosis
+			},
+			Failed: func(err error) {
+				e.Ended(nil, err)
+				env.Note("the run made no report: %v", err)
+			},
 		})
 	})
 }
@@ -92,29 +101,4 @@ func serving(ctx context.Context, l net.Listener, h http.Handler, run func(conte
 		return nil // it was told to end
 	}
 	return broken
-}
-
-// again looks every so often until the context ends. One run at a time: the next
-// is due when this one has begun so long ago, and waits for its end.
-func again(ctx context.Context, env *run.Env, e *exporter.Exporter, every time.Duration, look func() (*report.Report, error)) {
-	due := time.NewTicker(every)
-	defer due.Stop()
-	for {
-		e.Began()
-		rep, err := look()
-		if ctx.Err() != nil {
-			return // the run was cut short, and is no report
-		}
-		e.Ended(rep, err)
-		if err != nil {
-			env.Note("the run made no report: %v", err)
-		} else {
-			env.Note("%s: %s, in %.0fs", rep.Status, checks.Count(len(rep.Problems), "problem"), rep.DurationSeconds)
-		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-due.C:
-		}
-	}
 }

@@ -33,11 +33,11 @@ func (w *watcher) handle(event tcell.Event) (quit bool) {
 	case 'q':
 		return true
 	case ' ':
-		if w.view.Paused = !w.view.Paused; !w.view.Paused {
-			w.next = w.Now()
-		}
+		w.view.Paused = !w.view.Paused
+		w.loop.SetPaused(w.view.Paused)
 	case 'r':
-		w.next, w.judge = w.Now(), w.Now()
+		w.judge = w.Now()
+		w.loop.Wake()
 	case '+':
 		w.pace(slower)
 	case '-':
@@ -57,14 +57,14 @@ func faster(p, now time.Duration) bool { return p < now }
 
 // pace takes the nearest pace that is slower, or faster.
 func (w *watcher) pace(than func(p, now time.Duration) bool) {
+	every, _ := w.loop.Pace()
 	var best time.Duration
 	for _, p := range paces {
-		if than(p, w.every) && (best == 0 || cmp.Compare((p-w.every).Abs(), (best-w.every).Abs()) < 0) {
+		if than(p, every) && (best == 0 || cmp.Compare((p-every).Abs(), (best-every).Abs()) < 0) {
 			best = p
 		}
 	}
 	if best > 0 {
-		w.next = w.next.Add(best - w.every)
-		w.every = best
+		w.loop.SetInterval(best)
 	}
 }

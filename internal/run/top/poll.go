@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -12,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/vitals"
 	"github.com/ktriage/ktriage/internal/run"
+	"github.com/ktriage/ktriage/internal/run/loop"
 	"github.com/ktriage/ktriage/internal/view/board"
 )
 
@@ -26,37 +28,64 @@ const (
 // A watcher is one run of ktriage top.
 type watcher struct {
 	*run.Env
-	every   time.Duration
+	loop    *loop.Loop
 	checks  []*checks.Check
-	board   *board.Board
-	view    board.View
 	started time.Time
 
-	origin  *run.Origin // live
-	source  *rounds.Source
-	rounds  int
-	next    time.Time     // when to look again
+	origin *run.Origin // of the last round
+	spent  int         // requests of the origins before it
+	source *rounds.Source
+	rounds int
+
+	mu      sync.Mutex // of the rest, which the terminal reads during a round
+	board   *board.Board
+	view    board.View
 	judge   time.Time     // when to judge again
-	moments []*run.Origin // recordings that were not shown yet; nil if live
+	moments []*run.Origin // recordings; nil if live
 	shown   int
 }
 
 // A seen is what came of one round.
 type seen struct {
-	at       time.Time // when it began: nothing in it is older
-	took     time.Duration
-	vitals   []vitals.Vital
-	report   *report.Report // nil if it was not judged
-	panicked any
+	at     time.Time // when it began: nothing in it is older
+	took   time.Duration
+	vitals []vitals.Vital
+	report *report.Report // nil if it was not judged
+}
+
+// poll is one round on a live cluster.
+func (w *watcher) poll(ctx context.Context, o *run.Origin, progress func(done, all int)) loop.Step {
+	if w.origin != nil && w.origin != o {
+		w.spent += w.origin.Cost().Requests
+	}
+	w.origin = o
+	w.source.Use(o.Source)
+	var judge bool
+	w.locked(func() {
+		judge = !w.Now().Before(w.judge)
+		w.view.Asking, w.view.Note = board.Asking{Since: w.Now(), Judging: judge}, ""
+	})
+	s := w.round(ctx, judge, progress)
+	var step loop.Step
+	w.locked(func() {
+		if w.view.Asking = (board.Asking{}); ctx.Err() == nil {
+			step.AtOnce = w.take(s)
+		}
+	})
+	if w.rounds == 1 {
+		step.Waited = firstWindow
+	}
+	return step
+}
+
+func (w *watcher) locked(f func()) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	f()
 }
 
 // round looks at the cluster once, and judges it if that is due.
 func (w *watcher) round(ctx context.Context, judge bool, progress func(done, all int)) (out seen) {
-	defer func() {
-		if r := recover(); r != nil {
-			out.panicked = r
-		}
-	}()
 	ctx, cancel := context.WithTimeout(ctx, w.origin.Timeout)
 	defer cancel()
 	w.rounds++
@@ -87,20 +116,11 @@ func (w *watcher) round(ctx context.Context, judge bool, progress func(done, all
 	return out
 }
 
-// longestRest is how long numbers are waited for at most that are a few requests:
-// who watches a sick cluster needs them most.
-const longestRest = 15 * time.Second
-
-// take puts what was seen on the board, and says when to look again: a cluster
-// has as long a rest as it needed to answer, up to longestRest.
-func (w *watcher) take(s seen) {
+// take puts what was seen on the board, and reports whether to look again at once.
+func (w *watcher) take(s seen) (again bool) {
 	now := w.Now()
 	if s.vitals != nil || s.report == nil && w.rounds == 1 {
 		w.board.Saw(s.at, s.vitals)
-	}
-	w.next = s.at.Add(w.every)
-	if rested := now.Add(min(s.took, longestRest)); rested.After(w.next) {
-		w.next = rested
 	}
 	switch {
 	case s.report != nil:
@@ -118,15 +138,17 @@ func (w *watcher) take(s seen) {
 		if silent || back {
 			w.judge = now
 		}
-		if silent { // that is not kept waiting for a rest
-			w.next = now
-		}
+		again = silent
 	}
-	w.view.Cost = fmt.Sprintf("%.1f requests/s", float64(w.origin.Cost().Requests)/max(1, now.Sub(w.started).Seconds()))
+	requests := w.spent + w.origin.Cost().Requests
+	w.view.Cost = fmt.Sprintf("%.1f requests/s", float64(requests)/max(1, now.Sub(w.started).Seconds()))
+	return again
 }
 
 // play shows the next recording.
 func (w *watcher) play(ctx context.Context) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
 	if w.shown == len(w.moments) {
 		return
 	}
@@ -139,7 +161,7 @@ func (w *watcher) play(ctx context.Context) {
 	w.view.Now = at
 	w.view.Note = recordedAt(w.shown, len(w.moments), m.StartedAt)
 	if w.shown < len(w.moments) {
-		w.view.Note += fmt.Sprintf(" · the next in %s · space pauses", w.every)
+		every, _ := w.loop.Pace()
+		w.view.Note += fmt.Sprintf(" · the next in %s · space pauses", every)
 	}
-	w.next = w.Now().Add(w.every)
 }

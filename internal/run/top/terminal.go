@@ -4,13 +4,13 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"sync/atomic"
+	"sync"
 	"time"
 
 	"golang.org/x/term"
 
 	"github.com/ktriage/ktriage/internal/run"
-	"github.com/ktriage/ktriage/internal/view/board"
+	"github.com/ktriage/ktriage/internal/run/loop"
 	"github.com/ktriage/ktriage/internal/view/tui"
 )
 
@@ -36,31 +36,20 @@ func (w *watcher) resize() {
 }
 
 // lines writes one look below the other.
-func (w *watcher) lines(ctx context.Context) error {
-	for {
-		w.tell(w.Now())
-		if err := w.print(); err != nil {
-			return err
+func (w *watcher) lines(ctx context.Context, job loop.Job) (err error) {
+	job.Failed = func(err error) { w.Note("%v", err) }
+	job.Round = func(ctx context.Context, o *run.Origin) loop.Step {
+		step := w.step(ctx, o)
+		if ctx.Err() == nil {
+			w.tell(w.Now())
+			w.view.Next = time.Time{} // the loop has not set it yet
+			err = w.print()
 		}
-		if w.moments != nil && w.shown == len(w.moments) {
-			return nil
-		}
-		if run.Sleep(ctx, w.next.Sub(w.Now())) != nil {
-			return nil // as the user wanted
-		}
-		if w.moments != nil {
-			w.play(ctx)
-			continue
-		}
-		s := w.round(ctx, !w.Now().Before(w.judge), nil)
-		if s.panicked != nil {
-			panic(s.panicked)
-		}
-		if ctx.Err() != nil {
-			return nil
-		}
-		w.take(s)
+		step.Stop = err != nil || w.moments != nil && w.shown == len(w.moments)
+		return step
 	}
+	w.loop.Run(ctx, job)
+	return err
 }
 
 // tell brings the view to a time.
@@ -70,70 +59,57 @@ func (w *watcher) tell(now time.Time) {
 	}
 	// All ages change together then, and the terminal is written to once a second.
 	w.view.Now = now.Truncate(time.Second)
-	w.view.Every, w.view.Next = w.every, w.next
+	w.view.Every, w.view.Next = w.loop.Pace()
 	if !w.view.Asking.Since.IsZero() {
 		w.view.Next = time.Time{}
 	}
 }
 
 // live shows the board until the user has seen enough.
-func (w *watcher) live(ctx context.Context, tty *os.File) (err error) {
+func (w *watcher) live(ctx context.Context, tty *os.File, job loop.Job) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	ready := make(chan struct{})
+	firstDone := sync.OnceFunc(func() { close(ready) })
+	job.Round = func(ctx context.Context, o *run.Origin) loop.Step {
+		defer firstDone()
+		return w.step(ctx, o)
+	}
+	go func() { // not waited for: a request that hangs must not delay quitting
+		defer firstDone()
+		w.loop.Run(ctx, job)
+	}()
+	<-ready
 	s, err := tui.Open(tty, w.Getenv("TERM"))
 	if err != nil {
 		return fmt.Errorf("open the terminal: %w", err)
 	}
 	defer s.Close() // also if something panics: the terminal is the user's
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
 	// The size of the terminal is looked at often, which costs nothing; only what
 	// changed is written.
 	tick := time.NewTicker(200 * time.Millisecond)
 	defer tick.Stop()
-	done := make(chan seen, 1)
-	var answered, asked atomic.Int64
-	busy := false
-	for {
-		now := w.Now()
-		switch {
-		case busy || w.view.Paused || now.Before(w.next):
-		case w.moments != nil:
-			w.play(ctx)
-		default:
-			busy = true
-			judge := !now.Before(w.judge)
-			w.view.Asking = board.Asking{Since: now, Judging: judge}
-			answered.Store(0)
-			asked.Store(0)
-			go func() {
-				done <- w.round(ctx, judge, func(n, all int) {
-					answered.Store(int64(n))
-					asked.Store(int64(all))
-				})
-			}()
-		}
-		w.resize()
-		w.view.Asking.Done, w.view.Asking.All = int(answered.Load()), int(asked.Load())
-		w.tell(now)
-		lines := w.board.Frame(&w.view)
-		for i, l := range lines {
-			lines[i] = w.Rename(l)
-		}
-		s.Show(lines)
+	for quit := false; !quit; {
+		s.Show(w.frame())
 		select {
 		case <-ctx.Done():
 			return nil
 		case event := <-s.Events:
-			if w.handle(event) {
-				return nil
-			}
-		case x := <-done:
-			busy = false
-			w.view.Asking = board.Asking{}
-			if x.panicked != nil {
-				panic(x.panicked)
-			}
-			w.take(x)
+			w.locked(func() { quit = w.handle(event) })
 		case <-tick.C:
 		}
 	}
+	return nil
+}
+
+func (w *watcher) frame() []string {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.resize()
+	w.tell(w.Now())
+	lines := w.board.Frame(&w.view)
+	for i, l := range lines {
+		lines[i] = w.Rename(l)
+	}
+	return lines
 }

@@ -10,7 +10,9 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/rounds"
+	"github.com/ktriage/ktriage/internal/render/term"
 	"github.com/ktriage/ktriage/internal/run"
+	"github.com/ktriage/ktriage/internal/run/loop"
 	"github.com/ktriage/ktriage/internal/usererr"
 	"github.com/ktriage/ktriage/internal/view/board"
 )
@@ -26,7 +28,7 @@ type Options struct {
 
 // Run shows the board until the user quits or ctx ends. Without a terminal it prints one frame.
 func Run(ctx context.Context, env *run.Env, opts Options) error {
-	w := &watcher{Env: env, every: opts.Interval, board: board.New(), checks: opts.Checks, started: env.Now()}
+	w := &watcher{Env: env, loop: loop.New(env.Now, opts.Interval), board: board.New(), checks: opts.Checks, started: env.Now()}
 	w.view = board.View{Color: opts.Color, Columns: 80}
 	moments, err := openAll(ctx, env, opts.Source)
 	if err != nil {
@@ -42,19 +44,38 @@ func Run(ctx context.Context, env *run.Env, opts Options) error {
 	if opts.Once || !env.StdoutTTY || tty == nil {
 		return w.once(ctx, moments)
 	}
+	job := loop.Job{
+		Open: func(context.Context) (*run.Origin, error) { return &run.Origin{Close: func() {}}, nil },
+		Failed: func(err error) {
+			w.locked(func() { w.view.Asking, w.view.Note = board.Asking{}, term.Clean(err.Error()) })
+		},
+	}
 	if moments[0].Meta == nil {
-		w.origin, w.source = moments[0], rounds.New(moments[0].Source)
-		p := env.Progress(w.origin, firstWindow)
-		w.take(w.round(ctx, true, p.Progress))
-		p.Done()
-	} else {
-		w.moments = moments
-		w.play(ctx)
+		job.Origin, moments = moments[0], nil // the loop closes it
+		job.Open = func(ctx context.Context) (*run.Origin, error) { return env.Quiet().Open(ctx, opts.Source) }
+		w.source = rounds.New(job.Origin.Source)
 	}
+	w.moments = moments
 	if env.Getenv("TERM") == "dumb" {
-		return w.lines(ctx)
+		return w.lines(ctx, job)
 	}
-	return w.live(ctx, tty)
+	return w.live(ctx, tty, job)
+}
+
+// step shows the next capture, or polls the cluster.
+func (w *watcher) step(ctx context.Context, o *run.Origin) loop.Step {
+	switch {
+	case w.moments != nil:
+		w.play(ctx)
+		return loop.Step{}
+	case w.rounds == 0: // there is no board to show yet
+		p := w.Progress(o, firstWindow)
+		defer p.Done()
+		return w.poll(ctx, o, p.Progress)
+	}
+	return w.poll(ctx, o, func(done, all int) {
+		w.locked(func() { w.view.Asking.Done, w.view.Asking.All = done, all })
+	})
 }
 
 // openAll opens the live cluster, or each capture in order of time.
