@@ -152,6 +152,8 @@ type Finding struct {
 	Thin bool
 	// Observation is what the diagnosis reads, along with Marks and Numbers.
 	Observation condition.Observation
+	// Episodes are the periods in which the condition held, oldest first, if its source has times.
+	Episodes []condition.Interval
 	// Remedies are specific to this finding. They come before those of its
 	// check, or replace them if OwnRemediesOnly is set.
 	Remedies        []Remedy

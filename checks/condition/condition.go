@@ -80,4 +80,8 @@ func (p Program) Embeds() bool { return p == "k3s" || p == "rke2" || p == "k0s" 
 
 // An Interval is when a condition held. A zero From is an unknown start. A zero
 // To means that it still holds, or that the end is unknown.
-type Interval struct{ From, To time.Time }
+type Interval struct {
+	From, To time.Time
+	// Approximate is set if it held at some time in between, as when a counter grew between two distant samples.
+	Approximate bool
+}

@@ -20,6 +20,7 @@ type Course struct {
 	Reason      string
 	First, Last time.Time // when it was seen, over all episodes; zero if unknown
 	Episodes    int
+	Dormant     bool // it is recurring, and between two episodes
 }
 
 // Ended reports whether the observation is about trouble that is over.

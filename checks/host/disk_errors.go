@@ -41,7 +41,7 @@ func diskErrors(p *checks.Pass) {
 	case len(k.Disk) > 0:
 		history := assess.History{Until: p.Now(), Rhythm: time.Minute, Standing: k.Damaged}
 		for _, e := range k.DiskErrors {
-			history.Episodes = append(history.Episodes, assess.Episode(e))
+			history.Episodes = append(history.Episodes, assess.Episode{First: e.First, Last: e.Last})
 		}
 		v := p.Warn(t, "disk or file system error in the kernel log: %s", k.Disk[len(k.Disk)-1]).
 			Saw(host.Kernels, "disk", fmt.Sprint(len(k.Disk)), "0", "the kernel's log")

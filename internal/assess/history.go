@@ -25,7 +25,10 @@ const (
 const Floating c.Flag = "floating"
 
 // An Episode is a run of occurrences with no long pause.
-type Episode struct{ First, Last time.Time }
+type Episode struct {
+	First, Last time.Time
+	Approximate bool // it was at some time in between
+}
 
 // A History is what one source says about when a condition held.
 type History struct {
@@ -89,7 +92,11 @@ func (h History) interval() time.Duration {
 // Date gives a warning or critical verdict its course. One that has ended becomes advice.
 func Date(v *checks.Verdict, h History) *checks.Verdict {
 	if n := len(h.Episodes); n > 0 {
-		v.During(h.Episodes[n-1].First, h.Episodes[n-1].Last)
+		v.Episodes = nil
+		for _, e := range h.Episodes {
+			v.Episodes = append(v.Episodes, c.Interval{From: e.First, To: e.Last, Approximate: e.Approximate})
+		}
+		v.Observation.During = v.Episodes[n-1]
 	}
 	if v.Status.Bad() {
 		set((*checks.Finding)(v), h.Course())

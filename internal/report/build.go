@@ -33,6 +33,7 @@ type Run struct {
 	Diagnosis  diagnose.Diagnosis // of the findings that are not suppressed
 	Vitals     []vitals.Vital
 	Waiting    []Waiting
+	LookBack   *LookBack // may be nil
 	// Origins are keyed by the root finding of their problem.
 	Origins map[diagnose.Hop][]origin.Origin
 	// Connection holds the flags that suggested commands inherit.
@@ -63,7 +64,7 @@ func New(r Run) *Report {
 		SchemaVersion: SchemaVersion, Tool: Tool{r.Version}, Source: r.Source,
 		StartedAt: r.Snapshot.At.UTC(), DurationSeconds: round(r.Duration), WindowSeconds: round(r.Snapshot.Window), Remembered: r.Remembered,
 		Vitals: append([]vitals.Vital{}, r.Vitals...), Waiting: r.Waiting, Cost: r.Cost,
-		Problems: []Problem{}, Findings: []Finding{}, Suppressions: r.Suppressions, Off: r.Off,
+		Problems: []Problem{}, Findings: []Finding{}, Suppressions: r.Suppressions, Off: r.Off, LookBack: r.LookBack,
 	}
 	rep.Cluster, rep.Timeline = newCluster(r, instances), timeline(r)
 	rep.setWindows(r.Snapshot.Samplings())
@@ -164,13 +165,13 @@ func newProblem(p diagnose.Problem, c *checks.Check) Problem {
 	out := Problem{
 		Check: f.Check, Component: component(c, f), Target: f.Target, Status: p.Status(), Summary: f.Summary,
 		Evidence: append([]checks.Evidence{}, f.Evidence...), Symptoms: []Symptom{}, AlsoPossible: []Also{}, Remedies: []Remedy{},
-		Doc: "ktriage explain " + string(f.Check),
+		Doc: "ktriage explain " + string(f.Check), Periods: periods(append([]checks.Finding{f}, p.Siblings...)...),
 	}
 	for _, s := range p.Siblings {
 		out.Also = append(out.Also, also(s))
 	}
 	for i, s := range p.Symptoms {
-		out.Symptoms = append(out.Symptoms, Symptom{s.Check, s.Target, s.Status, s.Summary, s.Because, s.Of, p.Chain(i)})
+		out.Symptoms = append(out.Symptoms, Symptom{s.Check, s.Target, s.Status, s.Summary, s.Because, s.Of, p.Chain(i), periods(s.Finding)})
 	}
 	for _, a := range p.AlsoPossible {
 		out.AlsoPossible = append(out.AlsoPossible, also(a))

@@ -54,6 +54,8 @@ type Report struct {
 	Input *Input `json:"input,omitempty"`
 	// Timeline lists the episodes in logs and events, oldest first.
 	Timeline []Episode `json:"timeline,omitempty"`
+	// LookBack is set if the run examined the time before its window.
+	LookBack *LookBack `json:"lookBack,omitempty"`
 }
 
 // An OwnRule is a check that a configuration brought along.
@@ -116,6 +118,10 @@ type Problem struct {
 	FirstSeen time.Time `json:"firstSeen,omitzero"`
 	LastSeen  time.Time `json:"lastSeen,omitzero"`
 	Episodes  int       `json:"episodes,omitempty"`
+	// Periods are the dated episodes of the cause, oldest first.
+	Periods []Period `json:"periods,omitempty"`
+	// Dormant is set if a recurring problem is between two episodes.
+	Dormant bool `json:"dormant,omitempty"`
 	// Impact is "risk", "limited", "imminent", "unmeasured", "degraded", "blocking", "unavailable" or
 	// "inconsistent", from the least to the worst. Ended problems and older reports have none.
 	Impact   assess.Level    `json:"impact,omitempty"`
@@ -159,6 +165,8 @@ type Symptom struct {
 	Of int `json:"of"`
 	// Chain is the way from the problem to this symptom, both included.
 	Chain []diagnose.Hop `json:"chain"`
+	// Periods are its dated episodes, oldest first.
+	Periods []Period `json:"periods,omitempty"`
 }
 
 // A Hidden is what could have shown a cause, and why it did not. What ktriage

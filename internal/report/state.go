@@ -13,12 +13,40 @@ import (
 	"github.com/ktriage/ktriage/internal/assess"
 )
 
+// A Period is one episode of a problem or a symptom.
+type Period struct {
+	From time.Time `json:"from"`
+	To   time.Time `json:"to"`
+	// Approximate is set if it happened at some time in between.
+	Approximate bool `json:"approximate,omitempty"`
+}
+
+// periods joins the episodes of findings, where they overlap.
+func periods(fs ...checks.Finding) (out []Period) {
+	var all []condition.Interval
+	for _, f := range fs {
+		all = append(all, f.Episodes...)
+	}
+	slices.SortStableFunc(all, func(a, b condition.Interval) int { return a.From.Compare(b.From) })
+	for _, x := range all {
+		p := Period{cmp.Or(x.From, x.To).UTC().Truncate(time.Second), x.To.UTC().Truncate(time.Second), x.Approximate}
+		switch n := len(out) - 1; {
+		case p.To.IsZero():
+		case n < 0 || p.From.After(out[n].To) || p.Approximate != out[n].Approximate:
+			out = append(out, p)
+		case p.To.After(out[n].To):
+			out[n].To = p.To
+		}
+	}
+	return out
+}
+
 // setState records whether the problem is still happening. The present state was seen during the run.
 func (p *Problem) setState(x condition.Course, s *collectors.Snapshot) {
 	if x.Last.IsZero() && x.Phase == condition.PhaseOngoing {
 		x.First, x.Last = cmp.Or(x.First, s.At), s.At.Add(s.Window)
 	}
-	p.State, p.StateReason, p.Episodes = x.Phase, x.Reason, x.Episodes
+	p.State, p.StateReason, p.Episodes, p.Dormant = x.Phase, x.Reason, x.Episodes, x.Dormant
 	p.FirstSeen, p.LastSeen = x.First.UTC().Truncate(time.Second), x.Last.UTC().Truncate(time.Second)
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/lookback"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/vitals"
 	"github.com/ktriage/ktriage/internal/view/pendingview"
@@ -18,6 +19,9 @@ import (
 type Job struct {
 	Checks []*checks.Check
 	More   []collectors.Any // facts to record although no check reads them
+
+	// Previous is the state that an earlier run left in its report. It may be nil.
+	Previous *lookback.State
 
 	recorder *capture.Recorder
 }
