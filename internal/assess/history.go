@@ -16,6 +16,8 @@ const (
 	settle = 30 * time.Second
 	// forgotten is the silence after which recurring trouble has ended, whatever its interval. A nightly job runs within it.
 	forgotten = 26 * time.Hour
+	// StallHold is how long stalls that came in quick succession are expected back (heuristic).
+	StallHold = 10 * time.Minute
 	// Recurrent is the number of episodes from which trouble is expected back.
 	Recurrent = 3
 )
@@ -39,6 +41,10 @@ type History struct {
 	// Rhythm is the longest pause to expect while the condition lasts: between
 	// two lines of a log, or two restarts of a crash loop.
 	Rhythm time.Duration
+	// Paused is set if the condition is known not to hold now, however short the silence.
+	Paused bool
+	// Hold is the least silence that ends recurring trouble.
+	Hold time.Duration
 	// Standing is set if the condition is reported once and then holds, so that silence says nothing.
 	Standing bool
 	// Holds is what shows that the condition is present now, if anything does.
@@ -61,7 +67,7 @@ func (h History) Course() c.Course {
 	}
 	x.Episodes = n
 	silence := h.Until.Sub(x.Last)
-	silent := !h.Standing && silence > max(settle, missed*h.Rhythm)
+	silent := h.Paused || !h.Standing && silence > max(settle, missed*h.Rhythm)
 	switch {
 	case h.Holds != "":
 		x.Phase, x.Reason = c.PhaseOngoing, h.Holds
@@ -71,8 +77,9 @@ func (h History) Course() c.Course {
 		x.Phase, x.Reason = c.PhaseEnded, h.Repair
 	case n == 0:
 		x.Phase, x.Reason = c.PhaseUndated, "its source has no times"
-	case n >= Recurrent && (!silent || silence <= min(missed*h.interval(), forgotten)):
+	case n >= Recurrent && (!silent || silence <= max(h.Hold, min(missed*h.interval(), forgotten))):
 		x.Phase, x.Reason = c.PhaseRecurring, fmt.Sprintf("%d episodes, and no sign of a repair", n)
+		x.Dormant = silent
 	case silent:
 		x.Phase, x.Reason = c.PhaseEnded, "not repeated in the following "+checks.Span(silence)
 	case silence <= settle:
@@ -114,8 +121,11 @@ func Since(v *checks.Verdict, start time.Time) *checks.Verdict {
 const EndedSuffix = "; ended: "
 
 func set(f *checks.Finding, x c.Course) {
-	if f.Observation.Course = x; x.Phase == c.PhaseEnded {
-		f.Status, f.Observation.State = checks.Info, c.Unobserved
+	switch f.Observation.Course = x; {
+	case x.Phase == c.PhaseEnded:
+		f.Status, f.Observation.State, f.Observation.Course.Dormant = checks.Info, c.Unobserved, false
 		f.Summary += EndedSuffix + x.Reason
+	case x.Dormant:
+		f.Status = checks.Warning
 	}
 }
