@@ -13,7 +13,7 @@ import (
 
 func fault(ctx context.Context, args []string) error {
 	if len(args) == 0 {
-		for _, f := range slices.Concat(faults.All(), faults.Shapes(), faults.Node(), faults.Postmortems()) {
+		for _, f := range slices.Concat(faults.All(), faults.Shapes(), faults.Node(), faults.Postmortems(), faults.Intermittent()) {
 			want := f.Want.String()
 			if f.Healthy() {
 				want = "nothing"
@@ -38,13 +38,19 @@ func fault(ctx context.Context, args []string) error {
 	return nil
 }
 
-func heal(ctx context.Context, _ []string) error {
+func heal(ctx context.Context, args []string) error {
+	undo := faults.Heal
+	if slices.Equal(args, []string{"-keep"}) {
+		undo = faults.Repair
+	} else if len(args) > 0 {
+		return fmt.Errorf("%w: heal takes only -keep", errUsage)
+	}
 	lab, err := cluster.Open(cluster.DefaultDir())
 	if err != nil {
 		return err
 	}
 	start := time.Now()
-	if err := faults.Heal(ctx, lab); err != nil {
+	if err := undo(ctx, lab); err != nil {
 		return err
 	}
 	fmt.Fprintf(os.Stderr, "healthy after %s\n", time.Since(start).Round(100*time.Millisecond))

@@ -10,14 +10,14 @@ import (
 	"syscall"
 )
 
-const usage = `usage: lab build [OPTION...] | up [OPTION...] | status | env | fault [NAME] | heal | matrix [OPTION...] | down
+const usage = `usage: lab build [OPTION...] | up [OPTION...] | status | env | fault [NAME] | heal [-keep] | matrix [OPTION...] | down
 
   build   build the programs of the control plane, once (-kubernetes 1.34: a prebuilt line; -etcd: only etcd)
   up      start a lab and wait until it is healthy (up -h lists its options)
   status  show its processes
   env     print what a shell needs to use it: eval "$(lab env)"
   fault   inject a fault, or list all
-  heal    undo the fault and wait until the lab is healthy
+  heal    undo the fault and wait until the lab is healthy (-keep: keep its logs and restart counts)
   matrix  try ktriage on all faults, each on a lab that is fit (matrix -h lists its options)
   down    stop it and remove its files
 ` + kubeadmUsage
