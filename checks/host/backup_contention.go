@@ -34,10 +34,14 @@ func backupContention(p *checks.Pass) {
 	if !ok {
 		return
 	}
+	if io.unseen != nil {
+		p.Unknown(t, io.unseen)
+		return
+	}
 	if io.busiest == "" {
 		p.OK(t, "no process but etcd writes more than %s/s", checks.Bytes(muchBytes)).Saw(host.Loads, "writers", "", "", "")
 		return
 	}
-	p.Info(t, "%s is writing heavily and may share etcd's disk", io.busiest).
+	p.Info(t, "heavy writes may share etcd's disk: %s", io.busiest).
 		Saw(host.Loads, "writes most", io.busiest, checks.Bytes(muchBytes)+"/s", "project default")
 }

@@ -17,7 +17,8 @@ type usage struct {
 	seconds    float64
 	shared     []string // what else is on it
 	busiest    string
-	free       float64 // share of the file system
+	unseen     *collectors.Gap // why busiest may be missing
+	free       float64         // share of the file system
 }
 
 // fewOps are too few requests for a mean.
@@ -44,7 +45,7 @@ func etcdDisk(p *checks.Pass) (collectors.Target, usage, *collectors.Gap) {
 		return t, usage{}, gap
 	}
 	u, gap := diskOf(x, d, s)
-	u.busiest = busiest(s)
+	u.busiest, u.unseen = busiest(s)
 	return t, u, gap
 }
 
@@ -117,24 +118,15 @@ func (u usage) line() string {
 		checks.Percent(u.Busy), checks.Seconds(u.seconds))
 }
 
-// busiest is the process other than etcd that wrote most in the window, if it
-// was much.
-func busiest(s host.Span) string {
-	if s.First == nil {
-		return ""
-	}
-	best, name := float64(muchBytes), ""
-	for pid, w := range s.Last.Writers {
-		then, ok := s.First.Writers[pid]
-		if ok && then.Start != w.Start {
-			continue
-		}
-		if w.Name == string(host.Etcd) || w.Bytes < then.Bytes || !ok {
-			continue
-		}
-		if rate := float64(w.Bytes-then.Bytes) / s.Seconds(); rate > best {
-			best, name = rate, fmt.Sprintf("%s (PID %s, %s/s)", w.Name, pid, checks.Bytes(int64(rate)))
+// busiest is the user other than etcd that wrote most in the window, if it was much and not to another disk.
+// Without one, the gap says why one may have been missed.
+func busiest(s host.Span) (string, *collectors.Gap) {
+	u, gap := s.Usage()
+	for _, x := range u.ByDisk() {
+		isEtcd := x.Name == string(host.Etcd) || strings.HasPrefix(x.Pod, "kube-system/etcd-") || x.Unit == "etcd.service"
+		if rate := float64(x.Written) / u.Seconds; rate > muchBytes && !isEtcd && !x.OnOtherDisk() {
+			return who(x, checks.Bytes(int64(rate))+"/s"), nil
 		}
 	}
-	return name
+	return "", gap
 }

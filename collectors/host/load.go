@@ -25,6 +25,7 @@ type Load struct {
 	Conntrack *Filled             `json:"conntrack,omitempty"`
 	Clock     *Clock              `json:"clock,omitempty"`
 	Writers   map[string]Writer   `json:"writers,omitempty"` // processes that have written to disks, by ID
+	Usage     History             `json:"usage,omitzero"`    // since the previous Load, and shortly before
 	Governors map[string]int      `json:"governors,omitempty"`
 	Queued    map[Role]float64    `json:"queued,omitempty"` // seconds that the threads of a component were ready and waited for a processor
 	Quotas    map[string]Quota    `json:"quotas,omitempty"` // of the control groups that the components are in

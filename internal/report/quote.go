@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/logs"
 )
 
@@ -39,3 +40,6 @@ func Reference(summary string, evidence []checks.Evidence) string {
 	}
 	return ""
 }
+
+// IsUsage reports whether the evidence names the users of a node's disks or CPUs. It is shown in every format.
+func IsUsage(e checks.Evidence) bool { return e.Fact == host.Histories.ID }

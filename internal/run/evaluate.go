@@ -36,6 +36,9 @@ type Spec struct {
 	// against the API, the API for a run that fell back to the node. It may be nil.
 	Companion collectors.Source
 
+	// Usage has the history of who used the local node before the run. It may be nil.
+	Usage collectors.Source
+
 	// EtcdStore opens the separate etcd of a resource. It may be nil.
 	EtcdStore func(resource string) (src collectors.Source, done func())
 

@@ -87,13 +87,17 @@ func (env *Env) openNode(opts Options, n NodeOptions) (*Origin, error) {
 	if err != nil {
 		return nil, err
 	}
-	src := machine.New(machine.Config{
-		Root: n.Root, Proc: env.Getenv("HOST_PROC"), Sys: env.Getenv("HOST_SYS"), Dev: env.Getenv("HOST_DEV"),
-		KeepPriority: !n.Only, // a niced run would miss its window and mistime API requests on a busy node
-	}, files)
+	src := machine.New(env.machine(n), files)
 	o := &Origin{Source: src, Name: "node", Node: true, Cost: src.Cost, Close: func() { files.Close() }}
 	o.limit(opts)
 	return o, nil
+}
+
+func (env *Env) machine(n NodeOptions) machine.Config {
+	return machine.Config{
+		Root: n.Root, Proc: env.Getenv("HOST_PROC"), Sys: env.Getenv("HOST_SYS"), Dev: env.Getenv("HOST_DEV"),
+		KeepPriority: !n.Only, // a niced run would miss its window and mistime API requests on a busy node
+	}
 }
 
 func isControlPlane() bool { return machine.IsControlPlane(machine.Config{}) }

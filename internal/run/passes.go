@@ -34,6 +34,7 @@ var passes = []pass{
 	{revise: Spec.endEffects, diagnosis: true},
 	{revise: Spec.isolate},
 	{revise: Spec.groupPending},
+	{revise: Spec.nameUsers, diagnosis: true},
 	{revise: Spec.origins, diagnosis: true, timeout: followUpTimeout},
 }
 

@@ -18,7 +18,8 @@ import (
 // A Job says what to evaluate on an origin.
 type Job struct {
 	Checks []*checks.Check
-	More   []collectors.Any // facts to record although no check reads them
+	More   []collectors.Any  // facts to record although no check reads them
+	Usage  collectors.Source // see Spec; may be nil
 
 	// Previous is the state that an earlier run left in its report. It may be nil.
 	Previous *lookback.State
@@ -31,7 +32,7 @@ type Job struct {
 func (env *Env) Diagnose(ctx context.Context, o *Origin, j Job) (*report.Report, capture.Meta) {
 	started, wait := env.Now(), o.Window
 	spec := Spec{
-		Source: o.Source, Node: o.Node, Replay: o.Meta, Companion: o.companion,
+		Source: o.Source, Node: o.Node, Replay: o.Meta, Companion: o.companion, Usage: j.Usage,
 		Started: started, Window: o.Window, Timeout: o.Timeout, Suppressions: env.Config.Suppressions,
 		Checks: j.Checks, Tuning: env.Config.Tuning, More: j.More, NoFollowUp: o.noFollowUp || env.Config.LogsDisabled(),
 	}

@@ -76,6 +76,7 @@ func (s *stage) spec() Spec {
 func lines(r Result) (out []string) {
 	for _, f := range r.Findings {
 		out = append(out, fmt.Sprint(f.Status, " ", f.Check, " ", f.Target))
+		out = append(out, users(f)...)
 	}
 	return out
 }

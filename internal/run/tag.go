@@ -19,6 +19,7 @@ const (
 	loadTag      tag = "pass:load"
 	auditTag     tag = "pass:audit-log"
 	followUpTag  tag = "pass:follow-up"
+	usageTag     tag = "pass:usage"
 	originsTag   tag = "pass:origins"
 )
 

@@ -22,9 +22,14 @@ var places = []struct{ path, what string }{
 	{"/var/lib/containers", "the container runtime's files"},
 }
 
+const (
+	ownMounts = "/proc/self/mountinfo"
+	maxMounts = 8 << 20 // bytes
+)
+
 func (s *Source) disks(ctx context.Context) (host.Disks, *collectors.Gap) {
 	var d host.Disks
-	b, err := readSome("/proc/self/mountinfo", 8<<20)
+	b, err := readSome(ownMounts, maxMounts)
 	if err != nil {
 		m := missed("mounts", err)
 		return d, m.Gap()

@@ -116,7 +116,7 @@ func (s *Source) load(ctx context.Context) (host.Load, *collectors.Gap) {
 	} else {
 		l.Clock = c
 	}
-	l.Writers = s.writers(miss)
+	s.sampler.fill(&l)
 	l.Governors = s.governors()
 	l.Queued = s.queued()
 	l.Quotas = s.quotas(miss)
@@ -148,62 +148,6 @@ func (s *Source) conntrack(miss func(string, error)) *host.Filled {
 	}
 	miss("conntrack", err)
 	return nil
-}
-
-// maxWriters is how many of the processes that wrote most are kept.
-const maxWriters = 200
-
-// writers lists the processes that have written to disks.
-func (s *Source) writers(miss func(string, error)) map[string]host.Writer {
-	type writer struct {
-		pid string
-		host.Writer
-	}
-	var all []writer
-	var denied error
-	for _, pid := range s.pids() {
-		dir := filepath.Join(s.config.Proc, strconv.Itoa(pid))
-		b, err := readSome(filepath.Join(dir, "io"), procFile)
-		if err != nil {
-			if os.IsPermission(err) {
-				denied = err
-			}
-			continue
-		}
-		var n uint64
-		for line := range strings.Lines(string(b)) {
-			if v, ok := strings.CutPrefix(line, "write_bytes:"); ok {
-				n, _ = strconv.ParseUint(strings.TrimSpace(v), 10, 64)
-			}
-		}
-		if n == 0 {
-			continue
-		}
-		st, err := readSome(filepath.Join(dir, "stat"), procFile)
-		if err != nil {
-			continue
-		}
-		if name, _, start, ok := host.ParseStat(st); ok {
-			all = append(all, writer{strconv.Itoa(pid), host.Writer{Name: name, Bytes: n, Start: start}})
-		}
-	}
-	if denied != nil {
-		miss("writers", denied)
-	}
-	slices.SortFunc(all, func(a, b writer) int {
-		switch {
-		case a.Bytes > b.Bytes:
-			return -1
-		case a.Bytes < b.Bytes:
-			return 1
-		}
-		return 0
-	})
-	out := map[string]host.Writer{}
-	for _, w := range all[:min(len(all), maxWriters)] {
-		out[w.pid] = w.Writer
-	}
-	return out
 }
 
 // governors counts the processors by how their frequency is chosen.

@@ -39,6 +39,8 @@ type Source struct {
 	cost  collectors.Cost
 
 	node func() host.Node // read once: the other answers follow from it
+
+	sampler *Sampler
 }
 
 // New makes a Source. Requests of other schemes than its own go to rest, if it
@@ -73,6 +75,7 @@ func newSource(c Config, rest collectors.Source) *Source {
 	}
 	s := &Source{config: c, rest: rest, first: map[string]time.Time{}}
 	s.node = sync.OnceValue(s.readNode)
+	s.sampler = newSampler(s)
 	return s
 }
 

@@ -236,15 +236,18 @@ func problem(n int, p report.Problem, own checks.Status) markup {
 		el("p", class("rule"), "Check: ", rule(p.Check))))
 }
 
-// decisive are the numbers that a limit was held against.
+// decisive are the numbers that a limit was held against, and who used the node.
 func decisive(es []checks.Evidence) markup {
-	var out []string
+	var out, users []string
 	for _, e := range es {
-		if e.Limit != "" && len(out) < mostEvidence {
+		if report.IsUsage(e) {
+			users = append(users, string(el("p", e.Field+" "+e.Value)))
+		} else if e.Limit != "" && len(out) < mostEvidence {
 			out = append(out, string(span(text(e.Field)+" ", el("b", e.Value), ", limit ", e.Limit)))
 		}
 	}
-	return when(len(out) > 0, func() markup { return el("p", class("numbers"), markup(strings.Join(out, " "))) })
+	return when(len(out) > 0, func() markup { return el("p", class("numbers"), markup(strings.Join(out, " "))) }) +
+		markup(strings.Join(users, ""))
 }
 
 // sentence begins with a capital and ends with a full stop.

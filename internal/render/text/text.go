@@ -200,7 +200,7 @@ func (t *text) problem(p report.Problem) {
 	}
 	told := 0
 	for _, e := range p.Evidence {
-		if report.IsQuote(e) || !t.o.Verbose && (told == mostEvidence || e.Limit == "" && !slices.Contains(themselves, e.Fact)) {
+		if report.IsQuote(e) || !t.o.Verbose && !report.IsUsage(e) && (told == mostEvidence || e.Limit == "" && !slices.Contains(themselves, e.Fact)) {
 			continue
 		}
 		told++
