@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/internal/interpret"
@@ -43,6 +44,7 @@ func run(p *checks.Pass, c *interpret.Check) {
 		for _, a := range found {
 			if why := deleted(p, a.reading); why != "" {
 				a.history.Repair, a.history.Relapses = why, 0
+				a.ended = a.history.Course().Phase == condition.PhaseEnded
 			}
 			from := sourceOf(a.log, a.hit.Emitter)
 			if bySource[from] == nil {

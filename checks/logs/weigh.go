@@ -40,6 +40,7 @@ type assessment struct {
 	why      string        // it is only advice
 	episodes []logs.Span   // those that were a problem
 	history  assess.History
+	ended    bool // by its history, which is too costly to ask in each comparison
 }
 
 // readings assesses the hits of a log that belong to a check, or to any if check is empty.
@@ -57,7 +58,7 @@ func readings(l *logs.Log, check string) (out []assessment) {
 
 // current reports whether the hit is a problem that has not ended.
 func (a assessment) current() bool {
-	return a.status.Bad() && a.history.Course().Phase != condition.PhaseEnded
+	return a.status.Bad() && !a.ended
 }
 
 // suspect reports whether a hit can explain a present symptom, even if it is too
@@ -110,6 +111,7 @@ func (r reading) weigh() assessment {
 		return a
 	}
 	a.status, a.why, a.history = checks.Warning, "", r.history(a.episodes)
+	a.ended = a.history.Course().Phase == condition.PhaseEnded
 	down := r.Fatal && !r.log.Previous && (a.history.Standing || r.hit.Holds || r.last().Count > 1) // it has not restarted, or is in a crash loop
 	down = down && (r.log.Role != "" || !r.log.Container.Known())                                   // an add-on or an application is no control plane
 	if r.Entry.Has(interpret.Critical) || down && (r.Entry.Kind != interpret.Symptom || r.Entry.Has(interpret.Broad)) {

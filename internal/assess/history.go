@@ -14,8 +14,10 @@ const (
 	missed = 3
 	// settle is the shortest silence that counts: three default windows.
 	settle = 30 * time.Second
-	// forgotten is the silence after which recurring trouble has ended, whatever its interval. A nightly job runs within it.
-	forgotten = 26 * time.Hour
+	// forgotten is the silence after which irregular trouble has ended, whatever its interval. It outlasts a night.
+	forgotten = 12 * time.Hour
+	// nightly is that for evenly spaced episodes, and the longest that a regular one may be overdue. A nightly job runs within it.
+	nightly = 26 * time.Hour
 	// StallHold is how long stalls that came in quick succession are expected back (heuristic).
 	StallHold = 10 * time.Minute
 	// Recurrent is the number of episodes from which trouble is expected back.
@@ -68,6 +70,7 @@ func (h History) Course() c.Course {
 	x.Episodes = n
 	silence := h.Until.Sub(x.Last)
 	silent := h.Paused || !h.Standing && silence > max(settle, missed*h.Rhythm)
+	pattern := PatternOf(h.Episodes, h.Earlier)
 	switch {
 	case h.Holds != "":
 		x.Phase, x.Reason = c.PhaseOngoing, h.Holds
@@ -77,8 +80,8 @@ func (h History) Course() c.Course {
 		x.Phase, x.Reason = c.PhaseEnded, h.Repair
 	case n == 0:
 		x.Phase, x.Reason = c.PhaseUndated, "its source has no times"
-	case n >= Recurrent && (!silent || silence <= max(h.Hold, min(missed*h.interval(), forgotten))):
-		x.Phase, x.Reason = c.PhaseRecurring, fmt.Sprintf("%d episodes, and no sign of a repair", n)
+	case n >= Recurrent && (!silent || silence <= max(h.Hold, h.patience(pattern))):
+		x.Phase, x.Reason = c.PhaseRecurring, pattern.String()+"; "+pattern.outlook(h.Until)
 		x.Dormant = silent
 	case silent:
 		x.Phase, x.Reason = c.PhaseEnded, "not repeated in the following "+checks.Span(silence)
@@ -88,6 +91,17 @@ func (h History) Course() c.Course {
 		x.Phase, x.Reason = c.PhaseOngoing, "no sign of a repair in the following "+checks.Span(silence)
 	}
 	return x
+}
+
+// patience is the silence after which recurring trouble has ended.
+func (h History) patience(p Pattern) time.Duration {
+	switch {
+	case p.Regular:
+		return min(missed*p.Period, p.Period+nightly)
+	case p.Period > 0, len(h.Episodes) < Recurrent: // the source may not say how they are spaced
+		return min(missed*h.interval(), nightly)
+	}
+	return min(missed*h.interval(), forgotten)
 }
 
 // interval is the mean time from the start of one episode to that of the next.
