@@ -3,6 +3,8 @@ package controllers
 import (
 	"testing"
 	"time"
+
+	"github.com/ktriage/ktriage/internal/activity"
 )
 
 func TestTimesThatWentBy(t *testing.T) {
@@ -26,21 +28,22 @@ func TestTimesThatWentBy(t *testing.T) {
 		{"0 9 * * 1-5", "2026-01-02 10:00:00", "2026-01-05 10:00:00", "2026-01-05 09:00:00", 1},
 		{"0 0 13 * 5", "2026-01-02 10:00:00", "2026-01-14 10:00:00", "2026-01-09 00:00:00", 2},
 		{"0 0 31 2 *", "2020-01-02 10:00:00", "2026-01-14 10:00:00", "", 0},
-		{"0 0 * * 7", "2026-01-02 10:00:00", "2026-01-05 10:00:00", "2026-01-04 00:00:00", 1},
+		{"0 0 * * sun", "2026-01-02 10:00:00", "2026-01-05 10:00:00", "2026-01-04 00:00:00", 1},
+		{"TZ=Etc/GMT-2 0 9 * * *", "2026-01-02 10:00:00", "2026-01-03 08:00:00", "2026-01-03 07:00:00", 1},
 		{"@every 10m", "2026-01-02 03:00:00", "2026-01-02 03:35:00", "2026-01-02 03:10:00", 3},
 	} {
-		x, ok := parseCron(c.schedule)
-		if !ok {
+		x, err := activity.ParseSchedule(c.schedule, "")
+		if err != nil {
 			t.Errorf("%s is not understood", c.schedule)
 			continue
 		}
-		first, n := x.missed(at(c.since), at(c.now))
+		first, n := missed(x, at(c.since), at(c.now))
 		if n != c.n || n > 0 && !first.Equal(at(c.first)) {
 			t.Errorf("%s since %s at %s: %d missed, the first %s; want %d, %s", c.schedule, c.since, c.now, n, first, c.n, c.first)
 		}
 	}
-	for _, s := range []string{"", "* * * *", "60 * * * *", "*/0 * * * *", "5-1 * * * *", "TZ=UTC * * * * *", "@every 0s", "x * * * *"} {
-		if _, ok := parseCron(s); ok {
+	for _, s := range []string{"", "* * * *", "60 * * * *", "*/0 * * * *", "5-1 * * * *", "TZ=0", "0 0 * * 7", "x * * * *"} {
+		if _, err := activity.ParseSchedule(s, ""); err == nil {
 			t.Errorf("%q was understood", s)
 		}
 	}
@@ -51,8 +54,8 @@ func FuzzParseCron(f *testing.F) {
 	f.Add("@every 1s")
 	now := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	f.Fuzz(func(t *testing.T, s string) {
-		if c, ok := parseCron(s); ok {
-			if _, n := c.missed(now.Add(-1000*24*time.Hour), now); n > misses {
+		if c, err := activity.ParseSchedule(s, ""); err == nil {
+			if _, n := missed(c, now.Add(-1000*24*time.Hour), now); n > misses {
 				t.Errorf("%d", n)
 			}
 		}

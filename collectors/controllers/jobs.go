@@ -3,7 +3,10 @@ package controllers
 import (
 	"time"
 
+	"github.com/robfig/cron/v3"
 	batchv1 "k8s.io/api/batch/v1"
+
+	"github.com/ktriage/ktriage/internal/activity"
 )
 
 // long is how long a Job may be at work before that is worth a word.
@@ -62,8 +65,12 @@ var CronJobs = newLoop("cronjobs", "the CronJobs whose last times went by withou
 			if o.Spec.ConcurrencyPolicy == batchv1.ForbidConcurrent && len(o.Status.Active) > 0 {
 				return // the one before is still at work
 			}
-			c, ok := parseCron(o.Spec.Schedule)
-			if !ok {
+			zone := ""
+			if o.Spec.TimeZone != nil {
+				zone = *o.Spec.TimeZone
+			}
+			schedule, err := activity.ParseSchedule(o.Spec.Schedule, zone)
+			if err != nil {
 				l.hold(o, "an unsupported schedule", 0)
 				return
 			}
@@ -74,15 +81,7 @@ var CronJobs = newLoop("cronjobs", "the CronJobs whose last times went by withou
 			if t := changed(o, false); t.After(since) {
 				since = t // it may have been suspended, or had another schedule
 			}
-			zone := time.UTC // that of the controller manager, which is UTC in its image
-			if o.Spec.TimeZone != nil {
-				z, err := time.LoadLocation(*o.Spec.TimeZone)
-				if err != nil {
-					return
-				}
-				zone = z
-			}
-			if first, n := c.missed(since.In(zone), now.In(zone)); n >= misses {
+			if first, n := missed(schedule, since, now); n >= misses {
 				l.behind(o, now, first)
 			}
 		})
@@ -92,3 +91,19 @@ var CronJobs = newLoop("cronjobs", "the CronJobs whose last times went by withou
 // is no chance: whatever hour it is there, and for whatever reason one was left
 // out.
 const misses = 3
+
+// horizon is how far back missed times are looked for.
+const horizon = 400 * 24 * time.Hour
+
+// missed counts the times after since at which a schedule was due and that are
+// over for longer than Patience, up to misses, and returns the first.
+func missed(schedule cron.Schedule, since, now time.Time) (first time.Time, n int) {
+	if now.Sub(since) > horizon {
+		since = now.Add(-horizon)
+	}
+	first = schedule.Next(since)
+	for t := first; !t.IsZero() && t.Before(now.Add(-Patience)) && n < misses; t = schedule.Next(t) {
+		n++
+	}
+	return first, n
+}

@@ -8,11 +8,13 @@ import (
 	"strings"
 	"time"
 
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/activity"
 	"github.com/ktriage/ktriage/internal/jsontree"
 )
 
@@ -75,6 +77,9 @@ func (e *Evidence) readParsed(in *input, v jsontree.Value, apiVersion, kind stri
 		return false, fmt.Errorf("a %s has no name", kind)
 	}
 	if isManifest(kind, o, v.Raw()) {
+		if j, ok := o.(*batchv1.CronJob); ok {
+			e.addActivity(activity.OfCronJob(j))
+		}
 		in.file.note(fmt.Errorf("the %s %s is a manifest without a status; use kubectl get -o yaml", kind, clip(o.GetName())))
 		return true, nil
 	}

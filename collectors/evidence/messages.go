@@ -146,6 +146,9 @@ func (e *Evidence) addMessage(in *input, m message) {
 		m.Text = clipMessage(m.Text)
 	}
 	m.file, m.ref = in.file.name, m.ref.scoped()
+	if m.ref.kind == "cronjob" && m.Reason == "SuccessfulCreate" {
+		e.noteJobCreated(&m)
+	}
 	e.messages = append(e.messages, m)
 }
 

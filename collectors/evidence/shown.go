@@ -59,6 +59,9 @@ func (s shown) build(kind string) (objects.Kind, objects.Object) {
 
 // addShown keeps the object of a row or a description, if it is of a kind that checks judge.
 func (e *Evidence) addShown(in *input, ref objectRef, s shown, o object) error {
+	if ref.kind == "cronjob" && ref.named() {
+		e.noteSchedule(ref, s)
+	}
 	var k objects.Kind
 	if k, o.Object = s.build(ref.kind); o.Object == nil || !ref.named() {
 		return nil

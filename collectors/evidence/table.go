@@ -260,7 +260,7 @@ func talosStatus(row map[string]string) line {
 var kindsByColumn = []struct{ a, b, kind string }{
 	{"DEGRADED", "SINCE", "clusteroperator"}, {"DEGRADED", "MACHINECOUNT", "machineconfigpool"},
 	{"SERVICE", "AVAILABLE", "apiservice"}, {"VOLUME", "CAPACITY", claimKind}, {"CLAIM", "CAPACITY", volumeKind},
-	{"PROVISIONER", "AGE", classKind}, {"REQUEST", "LIMIT", quotaKind},
+	{"PROVISIONER", "AGE", classKind}, {"SCHEDULE", "SUSPEND", "cronjob"}, {"REQUEST", "LIMIT", quotaKind},
 	{"REQUESTOR", "CONDITION", "certificatesigningrequest"}, {"MESSAGE", "ERROR", "componentstatus"},
 }
 

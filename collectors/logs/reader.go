@@ -9,6 +9,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/activity"
 	"github.com/ktriage/ktriage/internal/interpret"
 	"github.com/ktriage/ktriage/internal/logline"
 )
@@ -47,6 +48,7 @@ type Reader struct {
 	runs        map[process]*Run
 	repeated    map[string]*Repeated
 	template    []byte
+	activities  activity.Tracker
 
 	lastError      logline.Line
 	lastErrorKnown bool // the catalogue has it
@@ -95,6 +97,7 @@ func (r *Reader) AddLine(l logline.Line) {
 	}
 	r.log.Lines++
 	r.noteTime(&l)
+	r.activities.Add(&l)
 	by := r.emitter(&l)
 	if l.Level == logline.Fatal && l.Format == logline.Logrus && l.At.IsZero() && interpret.EndsStream(l.Message()) {
 		return // crictl did not find the container
@@ -225,6 +228,7 @@ func (r *Reader) Log() Log {
 		l.Host = nodeName(slices.Collect(maps.Keys(r.hosts))[0])
 	}
 	r.writers.flush()
+	l.Activities = r.activities.Activities(activity.Run{From: l.First, To: l.Last})
 	l.Start, l.Recoveries = r.started, slices.Clone(l.Recoveries)
 	for _, t := range r.hits {
 		h := t.Hit

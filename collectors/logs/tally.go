@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/activity"
 	"github.com/ktriage/ktriage/internal/interpret"
 	"github.com/ktriage/ktriage/internal/logline"
 )
@@ -50,6 +51,8 @@ type Log struct {
 	Repeated []Repeated `json:"repeated,omitempty"` // the most frequent unclassified errors
 
 	Unclassified int `json:"unclassified,omitempty"` // the lines of all unclassified errors
+
+	Activities []activity.Activity `json:"activities,omitempty"` // the jobs and maintenance that it shows
 }
 
 // A Hit is the lines of a log that have the same diagnosis. Several can share an ID.

@@ -88,6 +88,13 @@ func (l *Log) adjust(to func(time.Time) time.Time) {
 	for i := range l.Recoveries {
 		times = append(times, &l.Recoveries[i].At)
 	}
+	for i := range l.Activities {
+		a := &l.Activities[i]
+		times = append(times, &a.Known.From, &a.Known.To)
+		for j := range a.Runs {
+			times = append(times, &a.Runs[j].From, &a.Runs[j].To)
+		}
+	}
 	for i := range l.Hits {
 		times = l.Hits[i].appendTimes(times)
 	}
@@ -113,6 +120,7 @@ func (r *Reader) adjustEarlierLines(to func(time.Time) time.Time) {
 			times = append(times, &s.First, &s.Last)
 		}
 	}
+	times = append(times, r.activities.Times()...)
 	for _, run := range r.runs {
 		times = append(times, &run.Start)
 	}

@@ -46,13 +46,15 @@ func (t *table) add(k key, weight float64) {
 	c.weight += weight
 }
 
-func (t table) prune() {
+// prune returns the highest weight that it dropped.
+func (t table) prune() float64 {
 	weights := make([]float64, 0, len(t))
 	for _, c := range t {
 		weights = append(weights, c.weight)
 	}
 	slices.Sort(weights)
 	maps.DeleteFunc(t, func(_ key, c *cell) bool { return c.weight <= weights[len(weights)/2] })
+	return weights[len(weights)/2]
 }
 
 // heaviest returns the keys by falling weight.

@@ -5,6 +5,8 @@ import (
 	"path"
 	"strings"
 	"time"
+
+	"github.com/ktriage/ktriage/internal/activity"
 )
 
 // A Summary is what the checks know of all audit logs together.
@@ -26,6 +28,8 @@ type Summary struct {
 	Unauthenticated []Burst      `json:"unauthenticated,omitempty"`
 	Forbidden       []Burst      `json:"forbidden,omitempty"`
 	Deprecated      []Burst      `json:"deprecated,omitempty"` // undated, over the whole log
+
+	Clients []activity.Activity `json:"clients,omitempty"` // when each sent a burst of requests
 }
 
 // End is how far the log is known to go on.
@@ -49,6 +53,9 @@ type Tally struct {
 	lists, objects, resources, held        table
 	unauthenticated, forbidden, deprecated table
 	briefLists                             table // expensive, unless they spent that time in a queue
+
+	sent   table   // by client and minute
+	unsent float64 // the most that a minute which is missing from it may have had
 }
 
 // Audit events have no response size, so duration stands in for it.
@@ -72,6 +79,7 @@ func (t *Tally) Add(e *Event) {
 	t.sum.From, t.sum.To = earlier(t.sum.From, e.At), later(t.sum.To, e.At)
 	client, minute, resource, seconds := e.client(), e.At.Unix()/60, e.resource(), e.seconds()
 	action := key{client, e.Verb + " " + resource, minute}
+	t.countSent(e, key{client: client, minute: minute})
 	if seconds > 0 {
 		t.load.add(action, seconds)
 		t.allLoad.add(key{minute: minute}, seconds)
@@ -122,7 +130,7 @@ func (t *Tally) Summary() *Summary {
 	if s.Requests == 0 {
 		return nil
 	}
-	s.ReadAt = t.ReadAt
+	s.ReadAt, s.Clients = t.ReadAt, t.clientBursts(activity.Run{From: s.From, To: s.To})
 	recent := s.End().Add(-time.Minute)
 	for _, b := range t.allRejected.bursts(recent) {
 		s.Throttling = append(s.Throttling,

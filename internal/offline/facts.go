@@ -10,6 +10,7 @@ import (
 	"encoding/json"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/activity"
 	"github.com/ktriage/ktriage/internal/audit"
 	"github.com/ktriage/ktriage/internal/etcdfile"
 )
@@ -27,6 +28,8 @@ var AuditTarget = collectors.Target{Component: collectors.APIServer, Name: "audi
 type Files struct {
 	Databases []etcdfile.Summary `json:"etcdFiles,omitempty"`
 	Audit     *audit.Summary     `json:"audit,omitempty"`
+
+	Activities []activity.Activity `json:"activities,omitempty"`
 }
 
 // Databases are the etcd snapshots and data directories that were given.
@@ -40,6 +43,10 @@ var Audit = fact("apiserver.audit-log", collectors.APIServer, "audit log", func(
 	}
 	return *f.Audit, true
 })
+
+// Activities are the CronJobs that manifests, tables and Events show.
+var Activities = fact("cluster.given-cronjobs", collectors.Cluster, "CronJob",
+	func(f Files) ([]activity.Activity, bool) { return f.Activities, len(f.Activities) > 0 })
 
 func fact[T any](id string, c collectors.Component, what string, pick func(Files) (T, bool)) *collectors.Fact[T] {
 	return &collectors.Fact[T]{

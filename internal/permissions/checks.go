@@ -5,6 +5,8 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/suite"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/activity"
 	"github.com/ktriage/ktriage/internal/origin/trace"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/vitals"
@@ -24,6 +26,7 @@ func ForChecks(chosen []*checks.Check, namespaces ...string) []Need {
 	if len(chosen) >= len(suite.All()) { // who chose some wants no more than these
 		users = append(users, User{Name: "ktriage certs", Facts: certs.Facts()},
 			User{Name: "the origin of a problem (optional)", Facts: trace.Facts()},
+			User{Name: "leads for a recurring problem (optional)", Facts: []collectors.Any{activity.CronJobs}},
 			User{Name: "ktriage pending", Facts: slices.Concat(pending.Facts(), pending.SchedulerFacts())})
 	}
 	return Of(users, namespaces...)

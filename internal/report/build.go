@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/activity"
 	"github.com/ktriage/ktriage/internal/command"
 	"github.com/ktriage/ktriage/internal/diagnose"
 	"github.com/ktriage/ktriage/internal/origin"
@@ -33,7 +34,8 @@ type Run struct {
 	Diagnosis  diagnose.Diagnosis // of the findings that are not suppressed
 	Vitals     []vitals.Vital
 	Waiting    []Waiting
-	LookBack   *LookBack // may be nil
+	LookBack   *LookBack           // may be nil
+	Activities []activity.Activity // that may coincide with a problem
 	// Origins are keyed by the root finding of their problem.
 	Origins map[diagnose.Hop][]origin.Origin
 	// Connection holds the flags that suggested commands inherit.
@@ -93,6 +95,7 @@ func New(r Run) *Report {
 			allowed, vetoes = gate(subject, c.RemediesFor(subject), at, runEvidence(r.Snapshot, observed, subject, at.Known["component"]))
 			problem.Remedies = remedies(at, unread == nil, allowed)
 		}
+		problem.setRecurrence(p, r.Activities)
 		problem.Impact, problem.Affected = p.Impact.Level, p.Impact.Affected
 		problem.assess(p, at, unread == nil)
 		problem.Because += withheld(vetoes)

@@ -122,6 +122,8 @@ type Problem struct {
 	Periods []Period `json:"periods,omitempty"`
 	// Dormant is set if a recurring problem is between two episodes.
 	Dormant bool `json:"dormant,omitempty"`
+	// Leads are the activities that coincide with its episodes, the best first. They affect neither status nor confidence.
+	Leads []Lead `json:"leads,omitempty"`
 	// Impact is "risk", "limited", "imminent", "unmeasured", "degraded", "blocking", "unavailable" or
 	// "inconsistent", from the least to the worst. Ended problems and older reports have none.
 	Impact   assess.Level    `json:"impact,omitempty"`

@@ -56,6 +56,7 @@ func ended(r Run, byID map[checks.ID]*checks.Check) (out []Problem) {
 		p := newProblem(d, byID[d.Root.Check])
 		p.setState(d.Course(), r.Snapshot)
 		p.Condition, p.Summary = d.Condition, inPast(strings.TrimSuffix(p.Summary, assess.EndedSuffix+p.StateReason))
+		p.setRecurrence(d, r.Activities)
 		out = append(out, p)
 	}
 	slices.SortStableFunc(out, func(a, b Problem) int { return b.LastSeen.Compare(a.LastSeen) })
@@ -70,11 +71,11 @@ func (p Problem) When() string {
 	case p.State == "":
 		return ""
 	case p.LastSeen.IsZero():
-		return fmt.Sprintf("%s: %s", p.State, p.StateReason)
+		return fmt.Sprintf("%s: %s", p.State, p.reason())
 	case first == last:
-		return fmt.Sprintf("%s, %s UTC: %s", p.State, last, p.StateReason)
+		return fmt.Sprintf("%s, %s UTC: %s", p.State, last, p.reason())
 	case p.FirstSeen.Format(time.DateOnly) == p.LastSeen.Format(time.DateOnly):
 		last = p.LastSeen.Format(clock)
 	}
-	return fmt.Sprintf("%s, %s to %s UTC: %s", p.State, first, last, p.StateReason)
+	return fmt.Sprintf("%s, %s to %s UTC: %s", p.State, first, last, p.reason())
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/checks/suite"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
+	"github.com/ktriage/ktriage/internal/activity"
 	"github.com/ktriage/ktriage/internal/config"
 	"github.com/ktriage/ktriage/internal/diagnose"
 	"github.com/ktriage/ktriage/internal/origin"
@@ -78,6 +79,8 @@ type Result struct {
 
 	Pending pending.Table
 	Origins map[diagnose.Hop][]origin.Origin // by the root finding of each problem
+
+	Activities []activity.Activity // that may coincide with a problem
 }
 
 // Evaluate carries out the run. It does not fail: what could not be collected is

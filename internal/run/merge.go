@@ -43,6 +43,7 @@ func (r Result) merge(more Result, p policy) Result {
 	case more.Snapshot != nil:
 		r.Snapshot = r.Snapshot.With(more.Snapshot)
 	}
+	r.Activities = slices.Concat(r.Activities, more.Activities, activitiesIn(more.Snapshot))
 	r.Checks, r.Findings = slices.Clone(r.Checks), slices.Clone(r.Findings)
 	added := map[checks.ID][]checks.Finding{}
 	for _, f := range more.Findings {

@@ -36,6 +36,7 @@ var passes = []pass{
 	{revise: Spec.groupPending},
 	{revise: Spec.nameUsers, diagnosis: true},
 	{revise: Spec.origins, diagnosis: true, timeout: followUpTimeout},
+	{revise: Spec.activities, diagnosis: true, timeout: followUpTimeout},
 }
 
 // run takes a result through passes, and diagnoses it.

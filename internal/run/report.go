@@ -74,7 +74,7 @@ func (env *Env) ReportOf(o *Origin, r Result, took time.Duration, cost collector
 		Version: env.Version, Source: o.Name, Duration: took, Cost: cost, Connection: env.Connection,
 		Snapshot: r.Snapshot, Checks: r.Checks, Findings: r.Findings, Diagnosis: r.Diagnosis,
 		Suppressed: r.Suppressed, Suppressions: r.Suppressions, Off: env.Config.Disabled(r.Checks), Own: env.Config.OwnIDs(),
-		Waiting: pendingview.Waiting(r.Pending), Origins: r.Origins, Distribution: cluster.Distribution(o.distribution),
+		Waiting: pendingview.Waiting(r.Pending), Origins: r.Origins, Activities: r.Activities, Distribution: cluster.Distribution(o.distribution),
 	}
 }
 

@@ -20,6 +20,7 @@ const (
 	auditTag     tag = "pass:audit-log"
 	followUpTag  tag = "pass:follow-up"
 	usageTag     tag = "pass:usage"
+	leadsTag     tag = "pass:leads"
 	originsTag   tag = "pass:origins"
 )
 

@@ -14,6 +14,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/activity"
 	"github.com/ktriage/ktriage/internal/offline"
 )
 
@@ -180,6 +181,8 @@ func (s *Source) read(ctx context.Context, what string) (any, *collectors.Gap) {
 		return s.tokenKeys()
 	case offline.NodeURL:
 		return s.auditLog(ctx), nil
+	case activity.NodeURL:
+		return s.activities(), nil
 	case host.KernelURL:
 		return s.kernel(ctx), nil
 	case host.ContainersURL:

@@ -44,7 +44,7 @@ func (s *Source) unit(r host.Role, most int) (host.Tail, error) {
 			program = app
 		}
 	}
-	t, err := s.journal(r, name, most)
+	t, err := s.journal(r, most, "_SYSTEMD_UNIT="+name+".service", "UNIT="+name+".service")
 	if len(t.Lines) > 0 {
 		return t, nil
 	}
@@ -88,7 +88,7 @@ func asWritten(b []byte, most int) []string {
 	return redact.Lines(out)[max(0, len(out)-most):]
 }
 
-func (s *Source) journal(r host.Role, unit string, most int) (host.Tail, error) {
+func (s *Source) journal(r host.Role, most int, matches ...string) (host.Tail, error) {
 	type file struct {
 		path string
 		at   time.Time
@@ -120,9 +120,8 @@ func (s *Source) journal(r host.Role, unit string, most int) (host.Tail, error) 
 	}
 	slices.SortFunc(files, func(a, b file) int { return b.at.Compare(a.at) })
 	t := host.Tail{Role: r}
-	name := unit + ".service"
 	for _, f := range first(files, maxJournals) {
-		lines, err := s.lastOf(f.path, most, "_SYSTEMD_UNIT="+name, "UNIT="+name)
+		lines, err := s.lastOf(f.path, most, matches...)
 		if err != nil {
 			failed = &fs.PathError{Op: "read", Path: s.onNode(f.path), Err: err}
 			continue

@@ -13,6 +13,13 @@ func ended(b *bufio.Writer, r *report.Report) {
 	}
 	for _, p := range r.Ended {
 		fmt.Fprintf(b, "- %s: %s (%s)\n", paragraph(p.Target.String()), escape(p.Summary), escape(p.When()))
+		leads(b, p, "  ")
+	}
+}
+
+func leads(b *bufio.Writer, p report.Problem, indent string) {
+	for _, l := range p.Leads {
+		fmt.Fprintf(b, "%s- %s%s\n", indent, report.LeadLabel, escape(l.Summary))
 	}
 }
 

@@ -103,6 +103,7 @@ func problem(b *bufio.Writer, p report.Problem) {
 	if s := p.When(); s != "" {
 		fmt.Fprintf(b, "- State: %s\n", escape(s))
 	}
+	leads(b, p, "")
 	for _, o := range p.Origins {
 		fmt.Fprintf(b, "- %s\n", escape(o.String()))
 	}

@@ -2,6 +2,7 @@ package text
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/fatih/color"
 
@@ -19,6 +20,9 @@ const (
 func (t *text) state(p report.Problem) {
 	if s := p.When(); s != "" {
 		t.wrapped(indent+"state:  ", indent+"        ", term.Clean(s))
+	}
+	for _, l := range p.Leads {
+		t.wrapped(indent, indent+"  ", report.LeadLabel+term.Clean(l.Summary))
 	}
 }
 
@@ -43,12 +47,12 @@ func (t *text) ended(r *report.Report) {
 	}
 }
 
-// timeline lists the episodes in logs. The ended problems stand for it unless -v is given.
+// timeline lists the episodes in logs. The ended and the recurring problems stand for it unless -v is given.
 func (t *text) timeline(r *report.Report) {
 	if !r.HasPast() {
 		return
 	}
-	if t.o.Verbose || len(r.Ended) == 0 {
+	if t.o.Verbose || len(r.Ended) == 0 && !slices.ContainsFunc(r.Problems, func(p report.Problem) bool { return len(p.Periods) > 2 }) {
 		t.episodes(r)
 	}
 	if flags := r.PastFlags(); flags != "" {
