@@ -147,9 +147,13 @@ type Finding struct {
 	// Marks are facts about the finding on which links are made: "leader",
 	// "write-path", "reason=ErrX".
 	Marks []string
-	// Thin is set where the finding looks bad but rests on too few
-	// observations to be sure: the run's window grows if it can.
+	// Thin is set where the finding rests on too few observations to be sure.
+	// If it is OK, it rules no cause out.
 	Thin bool
+	// Shortfall is, for a thin finding, how many times as long the window must be for
+	// its status to change if everything continues at its rate. Zero means that any
+	// longer window may change it. The window grows only if it can grow that far.
+	Shortfall float64
 	// Observation is what the diagnosis reads, along with Marks and Numbers.
 	Observation condition.Observation
 	// Episodes are the periods in which the condition held, oldest first, if its source has times.

@@ -2,6 +2,7 @@ package checks
 
 import (
 	"fmt"
+	"math"
 
 	"github.com/ktriage/ktriage/collectors/metrics"
 )
@@ -37,6 +38,8 @@ type LatencyVerdict struct {
 	Count  float64 // observations judged
 	Basis  Basis
 	TooFew bool // more observations could turn the verdict
+	// Shortfall is, with TooFew, the [Finding.Shortfall] of the nearest warning or critical limit.
+	Shortfall float64
 }
 
 // JudgeLatency holds a histogram against limits, worst first, by the share of
@@ -54,7 +57,7 @@ func JudgeLatency(l metrics.Latency, limits ...Limit) LatencyVerdict {
 		}
 		h, v.Basis = l.Lifetime, OverLifetime
 	}
-	v.Count = h.Count
+	v.Count, v.Shortfall = h.Count, math.Inf(1)
 	v.P99, _ = h.Quantile(0.99)
 	for _, lim := range limits {
 		n, edge := h.Above(lim.Seconds)
@@ -67,6 +70,9 @@ func JudgeLatency(l metrics.Latency, limits ...Limit) LatencyVerdict {
 		}
 		if n > 0 && !metrics.Excludes(h.Count, n, lim.Share) {
 			v.TooFew = true
+			if lim.Status.Bad() {
+				v.Shortfall = min(v.Shortfall, metrics.Shortfall(h.Count, n, lim.Share))
+			}
 		}
 		v.Limit, v.Above, v.Edge = lim, n, edge
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/metrics"
 )
 
 // A Pass is one run of one check over one snapshot.
@@ -101,9 +102,34 @@ func (v *Verdict) Mark(m ...string) *Verdict {
 	return v
 }
 
-// Thin says that the verdict rests on too few observations to be sure.
-func (v *Verdict) TooFew() *Verdict {
-	v.Thin = true
+// TooFew says that the verdict rests on too few observations, and that any longer window may change it.
+func (v *Verdict) TooFew() *Verdict { return v.TooFewBy(0) }
+
+// TooFewBy says that the verdict rests on too few observations, with a [Finding.Shortfall].
+// The smallest of several counts.
+func (v *Verdict) TooFewBy(shortfall float64) *Verdict {
+	if !v.Thin || shortfall < v.Shortfall {
+		v.Thin, v.Shortfall = true, shortfall
+	}
+	return v
+}
+
+// Sampled says that k of n observations were bad, too few to exceed the share at
+// which the status changes. The verdict is thin unless they rule that share out.
+func (v *Verdict) Sampled(n, k, share float64) *Verdict {
+	if k > 0 && !metrics.Excludes(n, k, share) {
+		v.TooFewBy(metrics.Shortfall(n, k, share))
+	}
+	return v
+}
+
+// SampledLatency makes the verdict thin if one of the latencies has too few observations.
+func (v *Verdict) SampledLatency(ls ...LatencyVerdict) *Verdict {
+	for _, l := range ls {
+		if l.TooFew {
+			v.TooFewBy(l.Shortfall)
+		}
+	}
 	return v
 }
 

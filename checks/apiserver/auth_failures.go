@@ -70,8 +70,8 @@ func authFailures(p *checks.Pass) {
 		if a.Elapsed == 0 {
 			assess.Measured(v, checks.OverLifetime)
 		}
-		if s == checks.OK && k > 0 && a.Elapsed > 0 && !metrics.Excludes(n, k, p.At(refusedShareAt)) {
-			v.TooFew()
+		if s == checks.OK && a.Elapsed > 0 {
+			v.Sampled(n, k, p.At(refusedShareAt))
 		}
 	}
 }

@@ -53,7 +53,8 @@ func authzWebhookSlow(p *checks.Pass) {
 		worst, words := checks.OK, ""
 		var rest []string
 		var p99 float64
-		few, opened := false, 0.0
+		var latencies []checks.LatencyVerdict
+		opened := 0.0
 		for _, name := range slices.Sorted(maps.Keys(a.Webhooks)) {
 			w := a.Webhooks[name]
 			j := checks.JudgeLatency(w.Calls, authzLimits...)
@@ -66,7 +67,7 @@ func authzWebhookSlow(p *checks.Pass) {
 			if s == checks.Unknown {
 				continue
 			}
-			few = few || j.TooFew
+			latencies = append(latencies, j)
 			if words == "" || s.Severity() > worst.Severity() {
 				worst, words, p99 = s, what, j.P99.Value
 			} else {
@@ -84,8 +85,8 @@ func authzWebhookSlow(p *checks.Pass) {
 		v := p.Judge(t, worst, "%s%s", words, also(rest)).
 			Saw(apiserver.Accesses, "p99", checks.Seconds(p99), checks.Seconds(authzSlow), authzSource).
 			Saw(apiserver.Accesses, "passed", fmt.Sprintf("%.0f", opened), "0", authzSource).Measure(condition.Latency, p99)
-		if few && worst == checks.OK {
-			v.TooFew()
+		if worst == checks.OK {
+			v.SampledLatency(latencies...)
 		}
 	}
 }

@@ -73,9 +73,7 @@ func encryptionKMS(p *checks.Pass) {
 		default:
 			v = p.Judge(t, j.Status, "KMS latency: %s", j)
 			assess.Measured(v, j.Basis)
-			if j.TooFew {
-				v.TooFew()
-			}
+			v.SampledLatency(j)
 		}
 		v.Saw(apiserver.Encryptions, "failed", fmt.Sprintf("%.0f", failed.Window), "0", kmsSource).
 			Saw(apiserver.Encryptions, "p99", checks.Quantile(j.P99), checks.Seconds(p.At(kmsSlowAt)), kmsSource).

@@ -87,8 +87,8 @@ func errorBudgetBurn(p *checks.Pass) {
 			Saw(apiserver.Requests, "failed or slow", fmt.Sprintf("%.0f of %.0f", bad, total), checks.Percent(limit), budgetSource).
 			Number("burn", bad/total/0.01).Number("failed", failed).Number("slow", slow)
 		assess.Measured(v, basis)
-		if s == checks.OK && bad > 0 && !metrics.Excludes(total, bad, p.At(burnWarnAt)) {
-			v.TooFew()
+		if s == checks.OK {
+			v.Sampled(total, bad, p.At(burnWarnAt))
 		}
 	}
 }

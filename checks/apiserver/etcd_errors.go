@@ -72,8 +72,8 @@ func etcdErrors(p *checks.Pass) {
 		if op != "" {
 			v.With(condition.Operation, op)
 		}
-		if status == checks.OK && k > 0 && !metrics.Excludes(n, k, p.At(storeErrorsWarnAt)) {
-			v.TooFew()
+		if status == checks.OK {
+			v.Sampled(n, k, p.At(storeErrorsWarnAt))
 		}
 	}
 }

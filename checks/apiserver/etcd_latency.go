@@ -77,9 +77,7 @@ func etcdLatency(p *checks.Pass) {
 			Measure(condition.Latency, v.P99.Value).Number("count", v.Count)
 		assess.Measured(f, v.Basis)
 		wanted(p, f, v)
-		if v.TooFew || lists.TooFew {
-			f.TooFew()
-		}
+		f.SampledLatency(v, lists)
 	}
 }
 

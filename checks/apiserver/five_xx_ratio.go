@@ -92,8 +92,8 @@ func fiveXXRatio(p *checks.Pass) {
 		if status != checks.OK {
 			v.With(condition.Code, top.Code).With(condition.Verb, top.Verb).
 				With(condition.Resource, path.Join(top.Resource, top.Subresource))
-		} else if k > 0 && !metrics.Excludes(n, k, p.At(errorsWarnAt)) {
-			v.TooFew()
+		} else {
+			v.Sampled(n, k, p.At(errorsWarnAt))
 		}
 		if passed, _ := count(tr, func(r apiserver.Row) bool { return !r.Ordinary() && !r.Health() && r.Failed() }); passed > 0 {
 			v.Saw(apiserver.Requests, "5xx of long-running and aggregated requests, not judged", fmt.Sprintf("%.0f", passed), "", "")

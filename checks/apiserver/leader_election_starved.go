@@ -70,9 +70,7 @@ func leaderElectionStarved(p *checks.Pass) {
 				Saw(apiserver.Fairness, "waits above "+checks.BucketName(v.Edge), checks.Percent(v.Above/v.Count), checks.Percent(v.Limit.Share), v.Limit.Source).
 				Measure(condition.Latency, v.P99.Value).Number("rejected", refused).With(condition.Level, leaderElection)
 			assess.Measured(f, v.Basis)
-			if v.TooFew {
-				f.TooFew()
-			}
+			f.SampledLatency(v)
 		}
 	}
 }

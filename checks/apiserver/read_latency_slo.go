@@ -67,9 +67,7 @@ func readLatencySLO(p *checks.Pass) {
 			}
 			f.Saw(apiserver.Latency, x.name+" above "+checks.BucketName(x.v.Edge), checks.Percent(x.v.Above/x.v.Count), checks.Percent(x.v.Limit.Share), x.v.Limit.Source).
 				Number("p99 "+x.name, x.v.P99.Value)
-			if x.v.TooFew {
-				f.TooFew()
-			}
+			f.SampledLatency(x.v)
 		}
 		f.Measure(condition.Latency, worst.P99.Value)
 		if op, _, _, ok := of.Worst(worst.Edge, worst.Basis == checks.OverWindow); ok && worst.Status != checks.OK {

@@ -82,8 +82,8 @@ func requestsTerminated(p *checks.Pass) {
 			Saw(apiserver.Terminations, "cut short/(all+cut short)", checks.Percent(k/(n+k)), checks.Percent(limit), source).
 			Saw(apiserver.Terminations, "504/(all+cut short)", checks.Percent(late/(n+k)), checks.Percent(p.At(timedOutWarnAt)), timedOutSource).
 			Measure(condition.Ratio, k/(n+k)).Number("timed out", late/(n+k)).With(condition.Code, top.Code)
-		if status == checks.OK && (k > 0 && !metrics.Excludes(n+k, k, p.At(terminatedWarnAt)) || late > 0 && !metrics.Excludes(n+k, late, p.At(timedOutWarnAt))) {
-			v.TooFew()
+		if status == checks.OK {
+			v.Sampled(n+k, k, p.At(terminatedWarnAt)).Sampled(n+k, late, p.At(timedOutWarnAt))
 		}
 	}
 }

@@ -69,8 +69,8 @@ func throttled(p *checks.Pass) {
 		if status != checks.OK {
 			v.With(condition.Resource, top.Resource).With(condition.Verb, top.Verb)
 		}
-		if status == checks.Info && !metrics.Excludes(n, k, p.At(throttledWarnAt)) {
-			v.TooFew()
+		if status == checks.Info {
+			v.Sampled(n, k, p.At(throttledWarnAt))
 		}
 	}
 }

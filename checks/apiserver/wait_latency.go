@@ -47,14 +47,14 @@ func waitLatency(p *checks.Pass) {
 		var worst checks.LatencyVerdict
 		var of string
 		var mean float64
-		thin := false
+		var levels []checks.LatencyVerdict
 		for _, l := range f.Levels {
 			v := checks.JudgeLatency(l.Wait, waitWarn)
 			wait := l.Wait.Window.Sum / max(1, l.Wait.Window.Count)
 			if v.Status == checks.OK && wait >= waitInfo {
 				v.Status = checks.Info
 			}
-			thin = thin || v.TooFew
+			levels = append(levels, v)
 			if v.Status > worst.Status || v.Status == worst.Status && v.P99.Value > worst.P99.Value {
 				worst, of, mean = v, l.Name, wait
 			}
@@ -72,8 +72,6 @@ func waitLatency(p *checks.Pass) {
 			Measure(condition.Latency, worst.P99.Value).Measure(condition.Mean, mean).
 			Number("count", worst.Count).With(condition.Level, of)
 		assess.Measured(v, worst.Basis)
-		if thin {
-			v.TooFew()
-		}
+		v.SampledLatency(levels...)
 	}
 }

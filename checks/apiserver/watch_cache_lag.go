@@ -68,8 +68,6 @@ func watchCacheLag(p *checks.Pass) {
 			Saw(apiserver.WatchCaches, "wait p99", checks.Quantile(j.P99), checks.Seconds(j.Limit.Seconds), j.Limit.Source).
 			Measure(condition.Latency, j.P99.Value)
 		assess.Measured(v, j.Basis)
-		if j.TooFew {
-			v.TooFew()
-		}
+		v.SampledLatency(j)
 	}
 }

@@ -79,8 +79,8 @@ func webhookLatencyGap(p *checks.Pass) {
 			Saw(apiserver.WriteWait, "gap of the p99s", checks.Seconds(slow.Value-quick.Value), checks.Seconds(p.At(gapWarnAt)), gapSource).
 			Saw(apiserver.WriteWait, "pushed over "+checks.BucketName(edge), fmt.Sprintf("%.0f of %.0f", pushed, whole.Count), checks.Percent(gapShare), gapSource).
 			Number("gap", slow.Value-quick.Value).Number("wait", wait).Measure(condition.Latency, slow.Value-quick.Value)
-		if status == checks.OK && pushed > 0 && !metrics.Excludes(whole.Count, pushed, gapShare) {
-			v.TooFew()
+		if status == checks.OK {
+			v.Sampled(whole.Count, pushed, gapShare)
 		}
 	}
 }

@@ -73,9 +73,7 @@ func writeLatencySLO(p *checks.Pass) {
 			Saw(apiserver.Latency, "read from", l.Family, "", "").
 			Measure(condition.Latency, v.P99.Value).Number("share", v.Above/v.Count).Number("count", v.Count)
 		assess.Measured(f, v.Basis)
-		if v.TooFew {
-			f.TooFew()
-		}
+		f.SampledLatency(v)
 		if op, _, _, ok := l.Writes.Worst(v.Edge, v.Basis == checks.OverWindow); ok && v.Status != checks.OK {
 			f.With(condition.Resource, op.Resource).With(condition.Verb, op.Verb)
 		}

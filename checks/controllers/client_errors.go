@@ -115,9 +115,7 @@ func clientErrors(p *checks.Pass, e *leases.Elected) {
 			v = p.Warn(t, "API errors in %s: %s", checks.Count(c.Total, "request"), strings.Join(why, ", "))
 		default:
 			v = p.OK(t, "%.0f of %s failed%s", failed, checks.Count(c.Total, "request"), writesRefused(c))
-			if k := max(failed, c.TooMany); k > 0 && !metrics.Excludes(c.Total, k, failWarn) {
-				v.TooFew()
-			}
+			v.Sampled(c.Total, max(failed, c.TooMany), failWarn)
 		}
 		v.Saw(e.Client, "failed", checks.Percent(failed/c.Total), checks.Percent(failWarn), failSource).
 			Number("failed", failed/c.Total).Number("unwelcome", (c.Unauth+c.Forbidden)/c.Total).Mark(marks...)

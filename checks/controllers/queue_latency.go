@@ -59,7 +59,7 @@ func queueLatency(p *checks.Pass) {
 		}
 		var bad []judged
 		var n, above float64
-		thin := false
+		var thin float64 // the most items of a slow queue that has too few
 		for _, x := range q.By {
 			v := checks.JudgeLatency(x.Wait, waitLimit)
 			if v.Basis == checks.OverLifetime {
@@ -69,7 +69,7 @@ func queueLatency(p *checks.Pass) {
 			if v.Status.Bad() && v.Above >= several && v.Count >= steady {
 				bad = append(bad, judged{x.Name, v})
 			} else if v.Status.Bad() {
-				thin = true
+				thin = max(thin, v.Count)
 			}
 		}
 		switch {
@@ -93,8 +93,8 @@ func queueLatency(p *checks.Pass) {
 		default:
 			v := p.OK(t, "of %s in the window, %.0f waited over a second", checks.Count(n, "object"), above).
 				Saw(controllers.WorkQueues, "objects", fmt.Sprint(n), "", "")
-			if thin {
-				v.TooFew()
+			if thin > 0 {
+				v.TooFewBy(steady / thin)
 			}
 		}
 	}

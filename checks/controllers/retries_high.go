@@ -91,7 +91,7 @@ func retriesHigh(p *checks.Pass) {
 		client, unseen := checks.Of(p, controllers.Elected.Client, t)
 		var bad []controllers.Queue
 		var adds, retries float64
-		thin := false
+		var thin []controllers.Queue
 		for _, x := range q.By {
 			if slices.Contains(putsOff, x.Name) {
 				continue
@@ -106,14 +106,14 @@ func retriesHigh(p *checks.Pass) {
 			if exceeds(x.Adds, x.Retries, p.At(retriesWarnAt)) {
 				bad = append(bad, x)
 			} else if x.Retries > p.At(retriesWarnAt)*x.Adds {
-				thin = true
+				thin = append(thin, x)
 			}
 		}
 		if len(bad) == 0 {
 			v := p.OK(t, "%.0f of %.0f workqueue items were retried or delayed in %s", retries, adds, checks.Span(q.Elapsed)).
 				Saw(controllers.WorkQueues, "retries", checks.Percent(retries/max(1, adds)), checks.Percent(p.At(retriesWarnAt)), expertLimit)
-			if thin {
-				v.TooFew()
+			for _, x := range thin {
+				v.Sampled(x.Adds, min(x.Retries, x.Adds), p.At(retriesWarnAt))
 			}
 			continue
 		}

@@ -58,9 +58,7 @@ func applySlow(p *checks.Pass) {
 			v = marked(p.Warn(m, "slow apply: %s took over 100ms %s (%s applied)%s", checks.Count(slow, "request"), in, checks.Count(done, "entry"), why), mark)
 		case slow > 0:
 			v = p.Info(m, "%s took over 100ms %s (%s applied)", checks.Count(slow, "request"), in, checks.Count(done, "entry"))
-			if !metrics.Excludes(done, slow, applySlowShare) {
-				v.TooFew()
-			}
+			v.Sampled(done, slow, applySlowShare)
 		default:
 			v = p.OK(m, "no request took over 100ms %s; %s applied", in, checks.Count(done, "entry"))
 		}

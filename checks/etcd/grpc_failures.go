@@ -123,8 +123,8 @@ func grpcFailures(p *checks.Pass) {
 		}
 		v.Saw(etcd.AnswerMetrics, worst+" failed", fmt.Sprintf("%.0f of %.0f", k, n), checks.Percent(limit), source).
 			Number("failed", bad).With(condition.Code, code).Mark("method=" + worst)
-		if status == checks.OK && a.Elapsed > 0 && n/seconds >= failuresRate && !metrics.Excludes(n, k, p.At(failuresWarnAt)) {
-			v.TooFew()
+		if status == checks.OK && a.Elapsed > 0 && n/seconds >= failuresRate {
+			v.Sampled(n, k, p.At(failuresWarnAt))
 		}
 	}
 }

@@ -61,7 +61,7 @@ func (j judged) evidence(v *checks.Verdict, f collectors.Any) {
 		Measure(condition.Latency, j.P99.Value)
 	assess.Measured(v, j.Basis)
 	if j.Thin {
-		v.TooFew()
+		v.TooFewBy(j.Shortfall)
 	}
 }
 

@@ -91,7 +91,12 @@ func peerFailures(p *checks.Pass) {
 				Saw(etcd.PeerFailures, "not sent", fmt.Sprintf("%.2f/s", unsent/elapsed), fmt.Sprintf("%g/s", p.At(unsentWarnAt)), unsentSource).
 				Number("unsent", unsent).Measure(condition.Lost, lost).With(condition.Peer, name(worst))
 		case unsent+lost > 0:
-			p.OK(m, "%s to %s failed in %s, %.0f since it started", checks.Count(unsent+lost, "message"), name(worst), checks.Seconds(elapsed), ever).TooFew()
+			counted := lost
+			if unsent/elapsed > p.At(unsentWarnAt) {
+				counted = max(lost, unsent)
+			}
+			p.OK(m, "%s to %s failed in %s, %.0f since it started", checks.Count(unsent+lost, "message"), name(worst), checks.Seconds(elapsed), ever).
+				TooFewBy(unsentFew / counted)
 		default:
 			p.OK(m, "no send failures in %s; %.0f since startup", checks.Seconds(elapsed), ever)
 		}

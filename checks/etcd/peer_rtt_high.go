@@ -194,7 +194,10 @@ func peerRTTHigh(p *checks.Pass) {
 			}
 		}
 		if t.status != checks.OK && (t.Basis == checks.OverLifetime || t.young > 0) {
-			v.TooFew() // a longer window has round trips of its own
+			v.TooFewBy(math.Inf(1))
+			if t.limit.Status.Bad() {
+				v.TooFew() // a longer window has round trips of its own
+			}
 		}
 	}
 }

@@ -93,7 +93,7 @@ func requestTooLarge(p *checks.Pass) {
 		Saw(etcd.InvalidWrites, "in "+checks.BucketName(sum.Elapsed), fmt.Sprintf("%.0f", sum.Delta), fmt.Sprint(p.At(refusedWarnAt)), refusedSource).
 		Number("count", sum.Delta).Number("window", sum.Elapsed)
 	if status == checks.Info {
-		v.TooFew()
+		v.TooFewBy(p.At(refusedWarnAt) / sum.Delta)
 	}
 	if worst.Window > 0 {
 		v.With(condition.Resource, worst.Resource).With(condition.Operation, storeOperation(worst.Verb))

@@ -42,15 +42,10 @@ func clientThrottled(p *checks.Pass) {
 			p.Nothing(t, "sent no request in the window")
 			continue
 		}
-		if v.Status.Bad() && v.Above < several {
-			v.Status, v.TooFew = checks.OK, true
-		}
 		out := p.Judge(t, v.Status, "client-side throttling delay: %s", v).
 			Saw(scheduler.Elected.Throttle, "p99", checks.Quantile(v.P99), checks.Seconds(throttleLimit.Seconds), throttleLimit.Source).
 			Saw(scheduler.Elected.Throttle, "above the limit", fmt.Sprintf("%.0f of %.0f", v.Above, v.Count), checks.Percent(throttleLimit.Share), "").
 			Measure(condition.Latency, v.P99.Value)
-		if v.TooFew {
-			out.TooFew()
-		}
+		out.SampledLatency(v)
 	}
 }

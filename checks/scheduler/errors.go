@@ -60,8 +60,8 @@ func errorsCheck(p *checks.Pass) {
 			Saw(scheduler.Attempts, "errors", checks.Percent(share), checks.Percent(p.At(errorsWarnAt)), errorsSource).
 			Saw(scheduler.Attempts, "attempts", fmt.Sprint(total), "", "").
 			Measure(condition.Ratio, share)
-		if status == checks.OK && n.Error > 0 && !metrics.Excludes(total, n.Error, p.At(errorsWarnAt)) {
-			v.TooFew()
+		if status == checks.OK {
+			v.Sampled(total, n.Error, p.At(errorsWarnAt))
 		}
 	}
 }

@@ -12,10 +12,6 @@ import (
 	"github.com/ktriage/ktriage/internal/assess"
 )
 
-// several slow ones are needed, however few there are in all: one that waits
-// for a volume is no trouble of the scheduler.
-const several = 3
-
 func latency(p *checks.Pass, f *collectors.Fact[metrics.Latency], what string, limit checks.Limit) {
 	for t, l := range leases.EachLeader(p, scheduler.Elected, f) {
 		v := checks.JudgeLatency(l, limit)
@@ -23,16 +19,11 @@ func latency(p *checks.Pass, f *collectors.Fact[metrics.Latency], what string, l
 			p.Nothing(t, "scheduled no %s in the window", map[string]string{"attempt": "pod", "pod": "pod at the first attempt"}[what])
 			continue
 		}
-		if v.Status.Bad() && v.Above < several {
-			v.Status, v.TooFew = checks.OK, true
-		}
 		out := p.Judge(t, v.Status, "%s", v).
 			Saw(f, "p99", checks.Quantile(v.P99), checks.Seconds(limit.Seconds), limit.Source).
 			Saw(f, "above the limit", fmt.Sprintf("%.0f of %.0f", v.Above, v.Count), checks.Percent(limit.Share), "").
 			Measure(condition.Latency, v.P99.Value).Mark(string(v.Basis))
 		assess.Measured(out, v.Basis)
-		if v.TooFew {
-			out.TooFew()
-		}
+		out.SampledLatency(v)
 	}
 }

@@ -45,9 +45,6 @@ func pluginSlow(p *checks.Pass) {
 				continue
 			}
 			n += v.Count
-			if v.Status.Bad() && v.Above < several {
-				v.Status = checks.OK
-			}
 			if name == "" || v.Status.Severity() > worst.Status.Severity() || v.Status == worst.Status && v.P99.Value > worst.P99.Value {
 				worst, name = v, x.Name
 			}

@@ -75,13 +75,13 @@ func slow(p *checks.Pass) {
 		worst := checks.OutOfScope
 		var said string
 		slower := map[checks.Status][]hook{}
-		tooFew := false
+		var latencies []checks.LatencyVerdict
 		for _, h := range c {
-			s, words, few := latency(p, calls, h)
+			s, words, l := latency(p, calls, h)
 			if s == checks.OutOfScope {
 				continue
 			}
-			tooFew = tooFew || few
+			latencies = append(latencies, l)
 			if s >= checks.Info {
 				slower[s] = append(slower[s], h)
 			}
@@ -103,9 +103,7 @@ func slow(p *checks.Pass) {
 				addDelay(v, h, calls.of(h).Calls.Window)
 				h.marks(v, h.Vital())
 			}
-			if tooFew {
-				v.TooFew()
-			}
+			v.SampledLatency(latencies...)
 		case calls.gap != nil:
 			p.Unknown(t, calls.gap)
 		default:
@@ -129,7 +127,7 @@ func addDelay(v *checks.Verdict, h hook, calls metrics.Histogram) {
 }
 
 // latency judges one webhook. It is out of scope where nothing was seen of it.
-func latency(p *checks.Pass, calls calls, h hook) (s checks.Status, words string, tooFew bool) {
+func latency(p *checks.Pass, calls calls, h hook) (s checks.Status, words string, v checks.LatencyVerdict) {
 	tr := calls.of(h)
 	timedOut, edge := tr.Calls.Window.Above(h.untilTimeout())
 	timedOut = min(timedOut, tr.Failed.Window+tr.Opened.Window)
@@ -137,18 +135,18 @@ func latency(p *checks.Pass, calls calls, h hook) (s checks.Status, words string
 	// most do, that is no chance, however few were seen. That requests are
 	// refused for it is webhook-failing-closed's to say.
 	if n := tr.Calls.Window.Count; timedOut > n/2 {
-		return checks.Warning, fmt.Sprintf("webhook timing out: %.0f of %s failed after more than %s %s (timeout %s)", timedOut, checks.Count(n, "call"), checks.Seconds(edge), calls.span(), checks.Seconds(h.Wait.Seconds())), false
+		return checks.Warning, fmt.Sprintf("webhook timing out: %.0f of %s failed after more than %s %s (timeout %s)", timedOut, checks.Count(n, "call"), checks.Seconds(edge), calls.span(), checks.Seconds(h.Wait.Seconds())), v
 	}
 	if r, ok := refusedBy(p, h); ok {
 		if class, _ := interpret.Classify(r.Message, "unreachable", "timeout"); class == "timeout" && tr.Calls.Window.Count == 0 {
 			return checks.Warning, fmt.Sprintf("timed out after %s on pod creation for %s; %s missing for up to %s",
-				checks.Seconds(h.Wait.Seconds()), checks.Count(r.Objects, "ReplicaSet"), areMissing(r.Missing), checks.Span(r.Oldest)), false
+				checks.Seconds(h.Wait.Seconds()), checks.Count(r.Objects, "ReplicaSet"), areMissing(r.Missing), checks.Span(r.Oldest)), v
 		}
 	}
-	v := checks.JudgeLatency(tr.Calls, p.Limits([]checks.Limit{{At: slowWarnAt, Share: slowShare, Status: checks.Warning, Source: slowSource}})...)
+	v = checks.JudgeLatency(tr.Calls, p.Limits([]checks.Limit{{At: slowWarnAt, Share: slowShare, Status: checks.Warning, Source: slowSource}})...)
 	switch {
 	case v.Status == checks.Unknown:
-		return checks.OutOfScope, "", false
+		return checks.OutOfScope, "", v
 	case v.Basis == checks.OverLifetime && v.Status.Bad():
 		v.Status = checks.Info // it may be long over
 	case v.Status == checks.OK && tr.Calls.Window.Sum > slowInfo*tr.Calls.Window.Count:
@@ -160,7 +158,7 @@ func latency(p *checks.Pass, calls calls, h hook) (s checks.Status, words string
 	}
 	// The buckets are wide: from 2.5 s to 10 s is one, and no quantile means
 	// anything there. The average does.
-	return v.Status, fmt.Sprintf("calls take %s on average, %.0f of %.0f above %s%s", checks.Seconds(l.Sum/l.Count), v.Above, v.Count, checks.Seconds(v.Edge), since), v.TooFew
+	return v.Status, fmt.Sprintf("calls take %s on average, %.0f of %.0f above %s%s", checks.Seconds(l.Sum/l.Count), v.Above, v.Count, checks.Seconds(v.Edge), since), v
 }
 
 func areMissing(n int) string {

@@ -2,6 +2,7 @@ package metrics
 
 import (
 	"math"
+	"sort"
 )
 
 // A Bucket counts the observations of at most LE.
@@ -108,6 +109,21 @@ func Exceeds(n, k, share float64) bool {
 		below += math.Exp(lgn - lgi - lgr + i*lp + (n-i)*lq)
 	}
 	return 1-below < significance
+}
+
+// Shortfall returns the factor by which k of n observations must grow, at the same
+// ratio, until they exceed the share. It is +Inf if no window is long enough for that.
+func Shortfall(n, k, share float64) float64 {
+	const farthest = 100
+	most := int(farthest * k)
+	more := float64(sort.Search(most, func(i int) bool {
+		bad := k + float64(i)
+		return Exceeds(n*bad/k, bad, share)
+	}))
+	if more == float64(most) {
+		return math.Inf(1)
+	}
+	return (k + more) / k
 }
 
 // Excludes reports whether n observations of which k are above a limit show

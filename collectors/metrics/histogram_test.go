@@ -73,6 +73,19 @@ func TestFewObservationsProveNothing(t *testing.T) {
 	}
 }
 
+func TestShortfall(t *testing.T) {
+	never := math.Inf(1)
+	for _, tc := range []struct{ n, k, want float64 }{
+		{1, 1, 3}, {2, 2, 1.5}, // it takes three
+		{100, 6, 1},
+		{100, 1, never}, {100, 0, never}, {0, 2, never},
+	} {
+		if got := Shortfall(tc.n, tc.k, 0.01); got != tc.want {
+			t.Errorf("Shortfall(%v, %v) = %v, want %v", tc.n, tc.k, got, tc.want)
+		}
+	}
+}
+
 func TestWindowNoticesAnotherInstance(t *testing.T) {
 	from := time.Unix(1000, 0)
 	parse := func(s string) *Set {

@@ -22,9 +22,6 @@ import (
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 
-// MaxWindow is how far the window grows while a finding has too few samples.
-const MaxWindow = 30 * time.Second
-
 // A Spec describes a run.
 type Spec struct {
 	Source collectors.Source
@@ -61,7 +58,7 @@ type Spec struct {
 // An Observer follows a live run.
 type Observer interface {
 	Progress(done, all int)
-	Extended()            // the window grows to MaxWindow
+	Extended()            // the window grows, to MaxWindow at most
 	Early(checks.Finding) // a finding that does not depend on the window
 }
 
@@ -121,25 +118,16 @@ func (s Spec) primary(ctx context.Context) Result {
 		defer tick.Stop()
 		opts.Progress, opts.PreviewAt, opts.Preview = s.Observer.Progress, tick.C, early(cs, s.Tuning, s.Observer.Early)
 	}
+	began := time.Now()
 	c := collectors.Collect(ctx, s.Source, s.Started, s.Window, opts, append(facts, s.More...)...)
 	findings := checks.RunWith(c.Snapshot, cs, s.Tuning)
-	if s.Replay == nil && ctx.Err() == nil && s.Window < MaxWindow && NeedsSamples(findings) {
-		if s.Observer != nil {
-			s.Observer.Extended()
-		}
-		findings = checks.RunWith(c.Extend(ctx, MaxWindow), cs, s.Tuning)
+	if s.Replay == nil {
+		findings = s.extend(ctx, c, cs, findings, began)
 	}
 	if s.Past != nil {
 		findings = lasting(ctx, c, s.Past, cs, s.Tuning, findings)
 	}
 	return Result{Snapshot: c.Snapshot, Checks: cs, Findings: findings, Companion: s.Companion != nil}
-}
-
-// NeedsSamples reports whether a longer window could change the first problem: a
-// finding has too few samples, and nothing critical is certain yet.
-func NeedsSamples(fs []checks.Finding) bool {
-	return slices.ContainsFunc(fs, func(f checks.Finding) bool { return f.Thin }) &&
-		!slices.ContainsFunc(fs, func(f checks.Finding) bool { return f.Status == checks.Critical && !f.Thin })
 }
 
 // Applicable returns the checks that can run on the local node, or else those

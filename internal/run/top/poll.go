@@ -108,7 +108,7 @@ func (w *watcher) round(ctx context.Context, judge bool, progress func(done, all
 		return out
 	}
 	findings := checks.RunWith(snap, w.checks, w.Config.Tuning)
-	if at.Sub(w.started) < run.MaxWindow && run.NeedsSamples(findings) {
+	if at.Sub(w.started) < run.MaxWindow && run.NeedsSamples(findings, at.Sub(w.started)) {
 		return out // as ktriage doctor, it watches for longer before it says so
 	}
 	result := run.Judge(run.Result{Snapshot: snap, Checks: w.checks, Findings: findings}, w.Config.Suppressions)

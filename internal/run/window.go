@@ -1,0 +1,49 @@
+package run
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors"
+)
+
+// MaxWindow is how far the window grows while a finding has too few samples.
+const MaxWindow = 30 * time.Second
+
+// windowStep is how much it grows before the findings are judged again.
+const windowStep = 5 * time.Second
+
+// NeedsSamples reports whether extending a window to MaxWindow could change the first problem: what
+// a finding has seen would change its status if it continued at that rate, and nothing critical is certain yet.
+func NeedsSamples(fs []checks.Finding, window time.Duration) bool {
+	return slices.ContainsFunc(fs, func(f checks.Finding) bool { return f.Thin && f.Shortfall*window.Seconds() <= MaxWindow.Seconds() }) &&
+		!slices.ContainsFunc(fs, func(f checks.Finding) bool { return f.Status == checks.Critical && !f.Thin })
+}
+
+// extend grows the window step by step until the findings are decided, and returns them.
+func (s Spec) extend(ctx context.Context, c *collectors.Collection, cs []*checks.Check, fs []checks.Finding, began time.Time) []checks.Finding {
+	// Rates are taken over the window without its last step. Otherwise a slow request
+	// that recurs every 10 s would seem to have stopped at 15 s.
+	window, rated := s.Window, s.Window
+	for window < MaxWindow && ctx.Err() == nil && NeedsSamples(fs, rated) {
+		if s.Observer != nil {
+			s.Observer.Extended()
+		}
+		window = nextWindow(window, time.Since(began))
+		rated = max(s.Window, window-windowStep)
+		fs = checks.RunWith(c.Extend(ctx, window), cs, s.Tuning)
+	}
+	return fs
+}
+
+// nextWindow returns the window that follows one whose samples took until elapsed.
+// Steps are skipped if slow scrapes would delay the last one.
+func nextWindow(window, elapsed time.Duration) time.Duration {
+	late := max(0, elapsed-window).Truncate(windowStep)
+	if next := window + late + windowStep; next+late < MaxWindow {
+		return next
+	}
+	return MaxWindow
+}
