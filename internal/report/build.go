@@ -110,8 +110,8 @@ func New(r Run) *Report {
 		rep.Findings = append(rep.Findings, Finding{
 			Check: f.Check, Component: component(byID[f.Check], f), Target: f.Target, Status: f.Status, Summary: f.Summary, Gap: f.Gap, Evidence: f.Evidence,
 			Explained:  explained[string(f.Check)+" "+f.Target.String()] && f.Status != checks.OK && f.Status != checks.Suppressed,
-			Suppressed: by[i],
-			Origins:    r.Origins[diagnose.Hop{Check: f.Check, Target: f.Target}],
+			Suppressed: by[i], Periods: periods(f),
+			Origins: r.Origins[diagnose.Hop{Check: f.Check, Target: f.Target}],
 		})
 		instances.attribute(&rep.Findings[i], f)
 		rep.Totals.add(f.Status)

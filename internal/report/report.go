@@ -56,6 +56,8 @@ type Report struct {
 	Timeline []Episode `json:"timeline,omitempty"`
 	// LookBack is set if the run examined the time before its window.
 	LookBack *LookBack `json:"lookBack,omitempty"`
+	// Announced is what ktriage report and serve have reported so far, in this run or earlier ones.
+	Announced []Announcement `json:"announced,omitempty"`
 }
 
 // An OwnRule is a check that a configuration brought along.
@@ -201,6 +203,8 @@ type Finding struct {
 	Instance collectors.Target `json:"instance,omitzero"`
 	// Affects lists the control-plane components, other than its own, whose status the finding counts for.
 	Affects []collectors.Component `json:"affects,omitempty"`
+	// Periods are its dated episodes, oldest first.
+	Periods []Period `json:"periods,omitempty"`
 	// Logged is set if it rests on log lines or events, and not on the present state.
 	Logged bool `json:"logged,omitempty"`
 	// Origins are those of the problem that this finding is the cause of.

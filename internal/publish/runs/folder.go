@@ -14,6 +14,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"iter"
 	"os"
 	"path"
 	"path/filepath"
@@ -118,18 +119,37 @@ func (f *Folder) read(name string) (*report.Report, error) {
 	return report.Read(file)
 }
 
+// Backward reads the reports, the latest first. An error is of a report that cannot
+// be read or, if it is the only one, of the directory.
+func (f *Folder) Backward() iter.Seq2[*report.Report, error] {
+	return func(yield func(*report.Report, error) bool) {
+		names, err := f.list()
+		if err != nil {
+			yield(nil, err)
+		}
+		for _, name := range slices.Backward(names) {
+			rep, err := f.read(name)
+			if err != nil {
+				err = fmt.Errorf("%s.json: %w", filepath.Join(f.path, sub, name), err)
+			}
+			if !yield(rep, err) {
+				return
+			}
+		}
+	}
+}
+
 // Latest is the latest report that can be read, or nil if there is none. Skipped
 // are the runs after it that cannot be read.
 func (f *Folder) Latest() (rep *report.Report, skipped []error, err error) {
-	names, err := f.list()
-	if err != nil {
+	if _, err := f.list(); err != nil {
 		return nil, nil, err
 	}
-	for _, name := range slices.Backward(names) {
-		if rep, err = f.read(name); err == nil {
+	for rep, err := range f.Backward() {
+		if err == nil {
 			return rep, skipped, nil
 		}
-		skipped = append(skipped, fmt.Errorf("%s.json: %w", filepath.Join(f.path, sub, name), err))
+		skipped = append(skipped, err)
 	}
 	return nil, skipped, nil
 }
@@ -325,7 +345,7 @@ func (f *Folder) stand(names []string) error {
 			if before != nil {
 				run.Changes = diff.Compare(before, r)
 			}
-			run.Problems = troubles(r, told)
+			run.Problems, run.Episodes, run.Marks = troubles(r, told), diff.Episodes(before, r), html.Marks(r)
 			before, latest = r, name
 		}
 		told = append(told, run)

@@ -109,13 +109,13 @@ func look(t *testing.T, ctx context.Context, body []byte, name string, width int
 		chromedp.Evaluate(`document.documentElement.scrollWidth`, &wide),
 		chromedp.Evaluate(`document.documentElement.clientWidth`, &screen),
 		chromedp.Evaluate(`document.body.innerText`, &v.words),
-		chromedp.FullScreenshot(&picture, 90),
+		chromedp.FullScreenshot(&picture, 100),
 	); err != nil {
 		t.Fatal(err)
 	}
 	v.overflow = wide > screen
 	if *shots != "" {
-		if err := os.WriteFile(filepath.Join(*shots, name+".jpg"), picture, 0o644); err != nil {
+		if err := os.WriteFile(filepath.Join(*shots, name+".png"), picture, 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -168,6 +168,16 @@ func TestABrowserShowsThePage(t *testing.T) {
 	paper := look(t, ctx, plain, "print", 794, "print", light)
 	if !strings.Contains(paper.words, "writes: p99 6.4 s") || strings.Contains(paper.words, "Other checks") {
 		t.Error("print has not the symptoms, or has the pages of rules that found nothing")
+	}
+	for name, r := range histories() {
+		for _, x := range []*visit{
+			look(t, ctx, write(r), name+"-desk", 1200, "screen", light),
+			look(t, ctx, write(r), name+"-phone", 360, "screen", dark),
+		} {
+			if !strings.Contains(x.words, "etcd/cp-2") || !strings.Contains(x.words, "at some time in this period") {
+				t.Errorf("%s: the page shows no chart", name)
+			}
+		}
 	}
 	look(t, ctx, write(reporttest.Hostile()), "hostile", 360, "screen", light)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/render/term"
 	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/diff"
 	"github.com/ktriage/ktriage/internal/report/vitals"
 )
 
@@ -25,6 +26,9 @@ type Run struct {
 	Vitals   []vitals.Vital
 	// Changes are since the run before it; nil of the first.
 	Changes *report.Changes
+	// Episodes are those that no earlier run reported; Marks are all that it lists.
+	Episodes []diff.Episode
+	Marks    []Mark
 }
 
 // A Trouble is a problem of a run.
@@ -55,9 +59,25 @@ func Index(w io.Writer, runs []Run, older int) error {
 					return text(" " + checks.Count(older, "older run") + " kept in runs/, not shown here.")
 				})))),
 		now,
+		betweenRuns(told),
 		el("section", nl, el("h2", "New and resolved"), nl, el("ol", class("news"), nl, each(newest(runs), item))),
 		overRuns(components(told)))))))
 	return err
+}
+
+// betweenRuns draws the episodes of all runs, from the first run to the last.
+func betweenRuns(runs []Run) markup {
+	var marks []Mark
+	for i, r := range runs {
+		for _, m := range r.Marks {
+			m.ongoing = m.ongoing && i == len(runs)-1
+			marks = append(marks, m)
+		}
+	}
+	if len(marks) == 0 {
+		return ""
+	}
+	return el("section", nl, lines(el("h2", "Episodes"), chart(marks, runs[0].At, runs[len(runs)-1].At)))
 }
 
 func latest(r Run, runs int) markup {
@@ -103,6 +123,12 @@ func item(n news) markup {
 					more += "; " + c.Note
 				}
 				return el("li", el("b", class("kind", string(c.Kind)), c.Kind), " ", target(c.Target), " ", verdicts(c), " ", el("small", more))
+			}))
+		}),
+		when(len(n.Episodes) > 0, func() markup {
+			return nl + el("ul", each(n.Episodes, func(e diff.Episode) markup {
+				times := each(e.New[max(0, len(e.New)-3):], func(p report.Period) markup { return text("; " + p.When()) })
+				return el("li", el("b", class("kind", "episode"), "episode"), " ", target(e.Target), " ", e.Summary, " ", el("small", e.Check, times))
 			}))
 		}),
 		when(n.Unseen > 0, func() markup { return text(" " + checks.Count(n.Unseen, "finding") + " now unknown") })) + nl
@@ -232,7 +258,7 @@ func newest(runs []Run) []news {
 					n.Items = append(n.Items, c)
 				}
 			}
-			if len(n.Items) == 0 && n.Unseen == 0 {
+			if len(n.Items)+len(n.Episodes)+n.Unseen == 0 {
 				n.Quiet = 1
 				if last := len(out) - 1; last >= 0 && out[last].Quiet > 0 && out[last].Status == n.Status {
 					out[last].Quiet++

@@ -117,6 +117,9 @@ func quiet(r *report.Report) markup {
 	case r.Totals.OK > 0:
 		said = "No problems in " + checks.Count(r.Totals.OK, "finding") + "."
 	}
+	if len(r.Ended) > 0 {
+		said = strings.Replace(said, "No problems", "No current problems", 1) + " " + checks.Count(len(r.Ended), "problem") + " ended before this run."
+	}
 	return el("p", class("none"), said)
 }
 

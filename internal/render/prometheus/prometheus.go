@@ -8,6 +8,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 
 	dto "github.com/prometheus/client_model/go"
 	"github.com/prometheus/common/expfmt"
@@ -41,6 +42,7 @@ func (fs *families) report(r *report.Report) {
 	}
 	fs.checks(r)
 	fs.problems(r)
+	fs.episodes(r)
 	for _, c := range r.Cluster.Reached {
 		fs.add("ktriage_instances_known", "Known instances of a component.", float64(c.Known), "component", string(c.Component))
 		fs.add("ktriage_instances_answered", "Instances of a component that answered.", float64(c.Answered), "component", string(c.Component))
@@ -104,6 +106,20 @@ func (fs *families) problems(r *report.Report) {
 	for _, s := range []checks.Status{checks.Critical, checks.Warning} {
 		fs.add("ktriage_problems", "Problems by status.", float64(count[s]), "status", s.String())
 	}
+}
+
+// episodes dates the problems, ended ones too, so that an alert can fire on what no run saw happening.
+func (fs *families) episodes(r *report.Report) {
+	dated := slices.DeleteFunc(slices.Concat(r.Problems, r.Ended), func(p report.Problem) bool { return len(p.Times()) == 0 })
+	last := func(p report.Problem) time.Time { return p.Times()[len(p.Times())-1].To }
+	// Of two problems with one check and target, the first has the series.
+	slices.SortStableFunc(dated, func(a, b report.Problem) int { return last(b).Compare(last(a)) })
+	for _, p := range dated {
+		labels := []string{"check", string(p.Check), "component", string(p.Component), "target", p.Target.String()}
+		fs.add("ktriage_problem_last_seen_timestamp_seconds", "When the last episode of a problem ended, or was last seen, in seconds since 1970.", float64(last(p).Unix()), labels...)
+		fs.add("ktriage_problem_episodes", "Episodes of a problem that the report lists.", float64(max(p.Episodes, len(p.Times()))), labels...)
+	}
+	fs.add("ktriage_problems_ended", "Problems that the report lists as ended.", float64(len(r.Ended)))
 }
 
 // units are the metrics of vitals by their unit, in base units.
