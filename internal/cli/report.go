@@ -1,17 +1,26 @@
 package cli
 
 import (
+	"cmp"
+	"fmt"
+	"strings"
+
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/run/delivery"
 )
 
-func addDeliveryFlags(fs *pflag.FlagSet, f *delivery.Options) {
+func addStorageFlags(fs *pflag.FlagSet, f *delivery.Options) {
 	fs.StringVar(&f.Dir, "dir", "", "store each run's JSON, HTML and metrics, and a history page, in this `directory`")
 	fs.IntVar(&f.Keep, "keep", 100, "with --dir: how many runs to keep")
 	fs.StringVar(&f.ConfigMap, "to-configmap", "", "write the report to this ConfigMap, as `NAMESPACE/NAME`")
+}
+
+func addDeliveryFlags(fs *pflag.FlagSet, f *delivery.Options) {
+	addStorageFlags(fs, f)
 	fs.BoolVar(&f.Events, "events", false, "create an Event in kube-system for each new problem")
 	fs.StringVar(&f.Webhook, "webhook", "", "POST changes to this `URL`; prefer KTRIAGE_WEBHOOK_URL, since command lines are visible to other users")
 	fs.BoolVar(&f.Always, "webhook-always", false, "call the webhook even if nothing changed")
@@ -22,6 +31,7 @@ func addDeliveryFlags(fs *pflag.FlagSet, f *delivery.Options) {
 func (a *app) report() *cobra.Command {
 	var f sourceFlags
 	var to delivery.Options
+	var out outputFlags
 	var sel selectFlags
 	var failOn string
 	var deep bool
@@ -33,7 +43,8 @@ name: a directory, a ConfigMap, Events in kube-system, a custom resource or a
 webhook. ktriage permissions takes the same flags and prints the RBAC rules.
 
 Changes are computed against the previous report: the latest in --dir, else the
-one in the ConfigMap, else --baseline.
+one in the ConfigMap, else --baseline. Each run continues from the newest usable
+state in them, so a fault that came and went between two runs is reported, once.
 
 Exit codes: 0 delivered, 5 a delivery failed, 64 usage error. With --fail-on,
 doctor's exit codes apply too; 5 takes precedence.`,
@@ -44,6 +55,10 @@ doctor's exit codes apply too; 5 takes precedence.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			bar, err := parseFailOn(failOn)
 			if err != nil {
+				return err
+			}
+			prints := cmd.Flags().Changed("output")
+			if err := out.check(); err != nil {
 				return err
 			}
 			if err := to.Complete(a.Env); err != nil {
@@ -63,17 +78,30 @@ doctor's exit codes apply too; 5 takes precedence.`,
 				return err
 			}
 			defer o.Close()
-			rep, _ := a.Diagnose(cmd.Context(), o, run.Job{Checks: run.AtDepth(chosen, deep || o.Deep, sel.only...)})
-			if !d.Deliver(cmd.Context(), rep) {
+			rep := d.Diagnose(cmd.Context(), o, run.Job{Checks: run.AtDepth(chosen, deep || o.Deep, sel.only...)})
+			if prints { // first: a delivery may hang until the job's deadline
+				err = out.write(a, rep)
+			}
+			sent := d.Deliver(cmd.Context(), rep)
+			line := fmt.Sprintf("%s: %s, %d new%s%s", rep.Status, checks.Count(len(rep.Problems), "problem"), sent.New, sent.Episodes, sent.Places)
+			if prints {
+				a.Note("%s", line)
+			} else {
+				fmt.Fprintln(a.Stdout, line)
+			}
+			if !sent.Delivered {
 				return exitCode(ExitNotDelivered)
 			}
-			return exitFor(rep.Status, bar)
+			return cmp.Or(err, exitFor(rep.Status, bar))
 		},
 	}
 	f.add(cmd.Flags(), true)
 	f.addPrometheus(cmd.Flags())
 	f.addLogs(cmd.Flags(), false)
 	addDeliveryFlags(cmd.Flags(), &to)
+	out.add(cmd.Flags())
+	output := cmd.Flags().Lookup("output")
+	output.Usage, output.DefValue = "also print the report, in this "+strings.TrimPrefix(output.Usage, "output "), ""
 	sel.add(cmd.Flags())
 	cmd.Flags().StringVar(&failOn, "fail-on", "never", "lowest `status` that gives a non-zero exit code: warning, unknown, critical or never")
 	cmd.Flags().BoolVar(&deep, "deep", false, deepUsage)

@@ -28,7 +28,10 @@ func (a *app) serve() *cobra.Command {
 
 If the last run failed or the report is stale, the status is unknown and all
 paths except /metrics and /healthz return 503. HTTP requests never reach the
-cluster. There is no authentication or TLS.`,
+cluster. There is no authentication or TLS.
+
+Each run continues from the one before. With --dir or --to-configmap, reports
+are stored as by ktriage report, and a restart of serve leaves no gap either.`,
 		Example: `  ktriage serve --from demo
   ktriage serve --listen :9890 --interval 5m`,
 		Args: noArgs,
@@ -39,16 +42,20 @@ cluster. There is no authentication or TLS.`,
 			if slices.Contains(f.From, "-") {
 				return usererr.Usagef("--from -: standard input can be read once, and serve reads again and again; name a file")
 			}
+			if err := opts.Storage.CheckStorage(); err != nil {
+				return err
+			}
 			chosen, err := a.Config.Named(sel.only)
 			if err != nil {
 				return err
 			}
-			opts.Source, opts.Checks, opts.Named = f.options(), chosen, sel.only
+			opts.Source, opts.Kube, opts.Checks, opts.Named = f.options(), &f.Kube, chosen, sel.only
 			return serve.Run(cmd.Context(), a.Env, opts)
 		},
 	}
 	f.add(cmd.Flags(), true)
 	f.addLogs(cmd.Flags(), false)
+	addStorageFlags(cmd.Flags(), &opts.Storage)
 	sel.add(cmd.Flags())
 	cmd.Flags().StringVar(&opts.Listen, "listen", "127.0.0.1:9890", "listen `address`; :9890 listens on all interfaces")
 	cmd.Flags().DurationVar(&opts.Interval, "interval", 5*time.Minute, "time between runs; runs never overlap")

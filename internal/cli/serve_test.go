@@ -100,6 +100,8 @@ func TestServeRefusesWhatCannotWork(t *testing.T) {
 		says string
 	}{
 		{[]string{"--interval", "5s"}, ExitUsage, "must be longer than --window"},
+		{[]string{"--keep", "0"}, ExitUsage, "--keep must be at least 1"},
+		{[]string{"--to-configmap", "report"}, ExitUsage, "want NAMESPACE/NAME"},
 		{[]string{"--from", "-"}, ExitUsage, "standard input can be read once"},
 		{[]string{"--from", "missing.tar.gz"}, ExitUsage, "missing.tar.gz"},
 		{[]string{"--from", "demo", "--listen", strings.TrimSuffix(strings.TrimPrefix(taken, "http://"), "/")}, ExitUnknown, "--listen: "},

@@ -67,7 +67,7 @@ func TestEvents(t *testing.T) {
 		r.Problems = append(r.Problems, r.Problems[0])
 	}
 	r.Problems[0].Summary = strings.Repeat("日本", 2000)
-	es := Events(Of(r, nil), now)
+	es := Events(Of(r, nil), Episodes(r, nil), now)
 	if len(es) != MaxEvents || !strings.Contains(es[MaxEvents-1].Message, "that are new have no Event") {
 		t.Fatalf("%d events, the last says %s", len(es), es[len(es)-1].Message)
 	}

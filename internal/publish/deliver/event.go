@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/render/term"
 	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/diff"
 )
 
 const (
@@ -24,22 +25,39 @@ const (
 	MaxEvents = 20
 )
 
-// Events are those that a run leaves: one for each problem that is news.
-func Events(news []News, now time.Time) []*corev1.Event {
-	var out []*corev1.Event
-	for _, n := range news[:min(len(news), MaxEvents)] {
-		reason := "ControlPlaneProblem"
+// Events are those that a run leaves: one for each problem that is news, then one
+// for each that had an episode since the run before.
+func Events(news []News, episodes []diff.Episode, now time.Time) []*corev1.Event {
+	type item struct {
+		report.Problem
+		reason, state, note string
+	}
+	var items []item
+	for _, n := range news {
+		x := item{n.Problem, "ControlPlaneProblem", n.Status.String(), ""}
 		if n.Kind == report.Worse {
-			reason = "ControlPlaneProblemWorse"
+			x.reason = "ControlPlaneProblemWorse"
 		}
-		message, tail := fmt.Sprintf("%s: %s: %s", n.Status, n.Target, n.Summary), ""
+		if n.Unsure {
+			x.note = "; it was unknown in the previous run, so it may be older"
+		}
+		items = append(items, x)
+	}
+	for _, e := range episodes {
+		x := item{e.Problem, "ControlPlaneEpisode", string(e.State), ""}
+		if len(e.New) > 0 {
+			x.note = "; " + during(e.New)
+		}
+		items = append(items, x)
+	}
+	var out []*corev1.Event
+	for _, n := range items[:min(len(items), MaxEvents)] {
+		message, tail := fmt.Sprintf("%s: %s: %s", n.state, n.Target, n.Summary), ""
 		if k := len(n.Symptoms); k > 0 {
 			tail += fmt.Sprintf(" (explains %s)", checks.Count(k, "other finding"))
 		}
-		if n.Unsure {
-			tail += "; it was unknown in the previous run, so it may be older"
-		}
-		if rest := len(news) - MaxEvents; rest > 0 && len(out) == MaxEvents-1 {
+		tail += n.note
+		if rest := len(items) - MaxEvents; rest > 0 && len(out) == MaxEvents-1 {
 			tail += fmt.Sprintf("; %s more that are new have no Event", checks.Count(rest, "problem"))
 		}
 		tail += "; rule: ktriage explain " + cut(term.Clean(string(n.Check)), 80)
@@ -49,7 +67,7 @@ func Events(news []News, now time.Time) []*corev1.Event {
 			TypeMeta:       metav1.TypeMeta{APIVersion: "v1", Kind: "Event"},
 			ObjectMeta:     metav1.ObjectMeta{GenerateName: "ktriage-", Namespace: Namespace},
 			InvolvedObject: corev1.ObjectReference{APIVersion: "v1", Kind: "Namespace", Namespace: Namespace, Name: Namespace},
-			Reason:         reason, Message: message, Type: corev1.EventTypeWarning, FirstTimestamp: t, LastTimestamp: t, Count: 1,
+			Reason:         n.reason, Message: message, Type: corev1.EventTypeWarning, FirstTimestamp: t, LastTimestamp: t, Count: 1,
 			Source: corev1.EventSource{Component: "ktriage"},
 		})
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/diff"
 )
 
 // News is a problem that the report before did not tell, or told as less bad.
@@ -41,6 +42,22 @@ func Of(r, before *report.Report) []News {
 		out = append(out, n)
 	}
 	return out
+}
+
+// Episodes tells which problems had an episode between the two reports, and are not news otherwise.
+func Episodes(r, before *report.Report) []diff.Episode {
+	news := Of(r, before)
+	return slices.DeleteFunc(diff.Episodes(before, r), func(e diff.Episode) bool {
+		return slices.ContainsFunc(news, func(n News) bool { return n.Check == e.Check && n.Target == e.Target })
+	})
+}
+
+// CountEpisodes counts an undated problem as one.
+func CountEpisodes(episodes []diff.Episode) (n int) {
+	for _, e := range episodes {
+		n += max(1, len(e.New))
+	}
+	return n
 }
 
 // wasBad is how bad a report calls something, as a problem or by itself.

@@ -15,14 +15,18 @@ const PayloadVersion = "1"
 
 // A Payload is what a webhook gets of a run.
 type Payload struct {
-	SchemaVersion string           `json:"schemaVersion"`
-	Kind          string           `json:"kind"` // "ktriage.report"
-	Tool          report.Tool      `json:"tool"`
-	Cluster       string           `json:"cluster"`
-	StartedAt     time.Time        `json:"startedAt"`
-	Status        checks.Status    `json:"status"`
-	Totals        report.Totals    `json:"totals"`
-	Problems      []PayloadProblem `json:"problems"`
+	SchemaVersion string `json:"schemaVersion"`
+	Kind          string `json:"kind"` // "ktriage.report"
+	// Text is the message that Slack-compatible receivers post. Parse is "none",
+	// which keeps Slack from linking the host names in it.
+	Text      string           `json:"text"`
+	Parse     string           `json:"parse"`
+	Tool      report.Tool      `json:"tool"`
+	Cluster   string           `json:"cluster"`
+	StartedAt time.Time        `json:"startedAt"`
+	Status    checks.Status    `json:"status"`
+	Totals    report.Totals    `json:"totals"`
+	Problems  []PayloadProblem `json:"problems"`
 	// Compared says that there was an earlier run to compare with. Without one,
 	// all problems are new, and nothing is gone.
 	Compared bool `json:"compared"`
@@ -30,6 +34,9 @@ type Payload struct {
 	// Unseen those that cannot be judged now.
 	Gone   []PayloadProblem `json:"gone"`
 	Unseen []PayloadProblem `json:"unseen"`
+	// Episodes are the problems that came and went since the run before, or
+	// recurred, with the periods that no earlier run reported.
+	Episodes []PayloadProblem `json:"episodes"`
 	// Left says how many problems are not listed, for the sake of size.
 	Left int `json:"left,omitempty"`
 }
@@ -45,7 +52,8 @@ type PayloadProblem struct {
 	New      report.ChangeKind `json:"new,omitempty"`
 	Symptoms int               `json:"symptoms"` // verdicts that it explains
 	// Next is the first command that the report names for it.
-	Next string `json:"next,omitempty"`
+	Next    string          `json:"next,omitempty"`
+	Periods []report.Period `json:"periods,omitempty"` // in Episodes only
 }
 
 // maxListed is how many problems a payload lists: it is for a message to people.
@@ -54,50 +62,59 @@ const maxListed = 100
 // ForWebhook makes what a webhook gets of a report. Before may be nil.
 func ForWebhook(r, before *report.Report) Payload {
 	p := Payload{
-		SchemaVersion: PayloadVersion, Kind: "ktriage.report", Tool: r.Tool, Cluster: r.Cluster.Name, StartedAt: r.StartedAt, Status: r.Status, Totals: r.Totals,
-		Problems: []PayloadProblem{}, Gone: []PayloadProblem{}, Unseen: []PayloadProblem{}, Compared: before != nil,
+		SchemaVersion: PayloadVersion, Kind: "ktriage.report", Parse: "none", Tool: r.Tool, Cluster: r.Cluster.Name, StartedAt: r.StartedAt, Status: r.Status, Totals: r.Totals,
+		Problems: []PayloadProblem{}, Gone: []PayloadProblem{}, Unseen: []PayloadProblem{}, Episodes: []PayloadProblem{}, Compared: before != nil,
 	}
-	news := map[[2]string]report.ChangeKind{}
-	for _, n := range Of(r, before) {
-		news[[2]string{string(n.Check), n.Target.String()}] = n.Kind
+	news, episodes := Of(r, before), Episodes(r, before)
+	kinds := map[[2]string]report.ChangeKind{}
+	for _, n := range news {
+		kinds[[2]string{string(n.Check), n.Target.String()}] = n.Kind
 	}
-	for _, x := range r.Problems {
-		o := PayloadProblem{Check: x.Check, Target: x.Target, Status: x.Status, Summary: x.Summary, New: news[[2]string{string(x.Check), x.Target.String()}], Symptoms: len(x.Symptoms)}
+	for _, x := range r.Problems[:min(len(r.Problems), maxListed)] {
+		o := listed(x)
+		o.New = kinds[[2]string{string(x.Check), x.Target.String()}]
 		if len(x.Remedies) > 0 {
 			o.Next = x.Remedies[0].Command
 		}
 		p.Problems = append(p.Problems, o)
 	}
-	if p.Left = max(0, len(p.Problems)-maxListed); p.Left > 0 {
-		p.Problems = p.Problems[:maxListed]
+	for _, e := range episodes[:min(len(episodes), maxListed)] {
+		o := listed(e.Problem)
+		o.Periods = e.New
+		p.Episodes = append(p.Episodes, o)
 	}
-	if before == nil {
-		return p
+	p.Left = len(r.Problems) - len(p.Problems) + len(episodes) - len(p.Episodes)
+	if before != nil {
+		p.addPast(r, before)
 	}
+	p.Text = chat(r, news, episodes, p.Gone, p.Unseen)
+	return p
+}
+
+func listed(x report.Problem) PayloadProblem {
+	return PayloadProblem{Check: x.Check, Target: x.Target, Status: x.Status, Summary: x.Summary, Symptoms: len(x.Symptoms)}
+}
+
+// addPast adds the problems of the run before that are gone or unknown now.
+func (p *Payload) addPast(r, before *report.Report) {
 	was := map[[2]string]report.Problem{}
 	for _, x := range before.Problems {
 		was[[2]string{string(x.Check), x.Target.String()}] = x
 	}
 	for _, c := range diff.Compare(before, r).Changes {
-		x, ok := was[[2]string{string(c.Check), c.Target.String()}]
-		if !ok {
-			continue
-		}
-		o := PayloadProblem{Check: x.Check, Target: x.Target, Status: x.Status, Summary: x.Summary, Symptoms: len(x.Symptoms)}
-		switch c.Kind {
-		case report.Gone:
-			p.Gone = append(p.Gone, o)
-		case report.Unseen:
-			p.Unseen = append(p.Unseen, o)
+		switch x, ok := was[[2]string{string(c.Check), c.Target.String()}]; {
+		case ok && c.Kind == report.Gone:
+			p.Gone = append(p.Gone, listed(x))
+		case ok && c.Kind == report.Unseen:
+			p.Unseen = append(p.Unseen, listed(x))
 		}
 	}
-	return p
 }
 
 // Changed reports whether there is something in a payload that the run before
 // did not tell.
 func (p Payload) Changed() bool {
-	if !p.Compared || len(p.Gone)+len(p.Unseen)+p.Left > 0 {
+	if !p.Compared || len(p.Gone)+len(p.Unseen)+len(p.Episodes)+p.Left > 0 {
 		return true
 	}
 	for _, x := range p.Problems {

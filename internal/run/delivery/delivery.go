@@ -22,15 +22,19 @@ import (
 // maxDelivery is how long delivering may take, all in all.
 const maxDelivery = 2 * time.Minute
 
-// A Delivery is the open destinations of one report, and the previous report.
+// A Delivery is the open destinations of a series of reports, and the previous report.
 type Delivery struct {
 	env    *run.Env
 	to     *Options
 	folder *runs.Folder // may be nil
 	kube   *writer.Kube // may be nil
 	held   *corev1.ConfigMap
-	before *report.Report // may be nil
-	failed bool
+	unread error          // why held is not known to be current
+	before *report.Report // to compare with; may be nil
+	// earlier are the reports that may have a state, beside those in the directory.
+	earlier   []stored
+	continued bool // this process has delivered a report
+	failed    bool
 }
 
 // Open opens the destinations and reads the previous report. Call it before the run,
@@ -42,6 +46,7 @@ func Open(ctx context.Context, env *run.Env, kube *run.Kubeconfig, to *Options) 
 		if d.before, err = env.ReadReport("--baseline", to.Baseline); err != nil {
 			return nil, err
 		}
+		d.earlier = append(d.earlier, stored{report: d.before})
 	}
 	if to.ConfigMap != "" || to.Events || to.OpenReports {
 		conf, err := kube.ToRESTConfig()
@@ -61,8 +66,9 @@ func Open(ctx context.Context, env *run.Env, kube *run.Kubeconfig, to *Options) 
 				"name another, or delete it")
 		case err != nil:
 			env.Note("%v", err)
+			d.earlier = append(d.earlier, stored{err: err})
 		case kept != nil:
-			d.before = kept
+			d.before, d.earlier = kept, append(d.earlier, stored{report: kept})
 		}
 	}
 	if to.Dir != "" {
@@ -95,12 +101,13 @@ func (d *Delivery) Close() {
 
 func (d *Delivery) readConfigMap(ctx context.Context) (*report.Report, error) {
 	held, err := d.kube.ConfigMap(ctx, d.to.Namespace, d.to.Name)
-	if err != nil {
+	if d.unread = err; err != nil {
 		return nil, err
 	}
 	d.held = held
 	kept, err := deliver.Kept(held)
 	if errors.Is(err, deliver.ErrForeign) {
+		d.unread = fmt.Errorf("configmap %s: %w", d.to.ConfigMap, err)
 		return nil, err
 	}
 	if err != nil {
@@ -118,13 +125,22 @@ func (d *Delivery) lost(err error) {
 	}
 }
 
-// Deliver tries every destination, prints a summary, and reports whether all
-// succeeded. It also delivers the report of an interrupted run.
-func (d *Delivery) Deliver(ctx context.Context, rep *report.Report) bool {
+// A Receipt says what came of a delivery.
+type Receipt struct {
+	New       int    // problems
+	Episodes  string // ", 1 episode between runs", or empty
+	Places    string // each destination that was reached, after "; "
+	Delivered bool   // to all destinations
+}
+
+// Deliver tries every destination with a report from Diagnose, which then is the
+// previous report. It also delivers the report of an interrupted run.
+func (d *Delivery) Deliver(ctx context.Context, rep *report.Report) Receipt {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), maxDelivery)
 	defer cancel()
-	env, news := d.env, deliver.Of(rep, d.before)
-	line := fmt.Sprintf("%s: %s, %d new", rep.Status, checks.Count(len(rep.Problems), "problem"), len(news))
+	env, news, episodes := d.env, deliver.Of(rep, d.before), deliver.Episodes(rep, d.before)
+	line := ""
+	d.failed = false
 	if d.before != nil {
 		if differs := diff.Compare(d.before, rep).Differs; differs != "" {
 			env.Note("compared with the report before: %s", differs)
@@ -147,7 +163,7 @@ func (d *Delivery) Deliver(ctx context.Context, rep *report.Report) bool {
 	}
 	if d.to.Events {
 		left := 0
-		for _, e := range deliver.Events(news, env.Now()) {
+		for _, e := range deliver.Events(news, episodes, env.Now()) {
 			if err := d.kube.LeaveEvent(ctx, e); err != nil {
 				d.lost(err)
 				break // the next would fare no better
@@ -175,13 +191,21 @@ func (d *Delivery) Deliver(ctx context.Context, rep *report.Report) bool {
 			}
 		}
 	}
-	fmt.Fprintln(env.Stdout, line)
-	return !d.failed
+	d.before, d.earlier, d.continued = rep, []stored{{report: rep}}, true
+	receipt := Receipt{New: len(news), Places: line, Delivered: !d.failed}
+	if n := deliver.CountEpisodes(episodes); n > 0 {
+		receipt.Episodes = ", " + checks.Count(n, "episode") + " between runs"
+	}
+	return receipt
 }
 
 // putConfigMap writes the ConfigMap. Of two runs at a time the later stays.
 func (d *Delivery) putConfigMap(ctx context.Context, rep *report.Report) error {
+	defer func() { d.unread = errors.New("it was not read again") }()
 	for n := 0; ; n++ {
+		if d.unread != nil { // it may hold a state, or be another's
+			return d.unread
+		}
 		m, err := deliver.ConfigMap(d.held, d.to.Namespace, d.to.Name, rep)
 		if err != nil {
 			return err
@@ -189,11 +213,7 @@ func (d *Delivery) putConfigMap(ctx context.Context, rep *report.Report) error {
 		if err = d.kube.PutConfigMap(ctx, m); !errors.Is(err, writer.ErrConflict) || n == 2 {
 			return err
 		}
-		kept, err := d.readConfigMap(ctx)
-		if err != nil && d.held == nil || errors.Is(err, deliver.ErrForeign) {
-			return err
-		}
-		if !deliver.Older(kept, rep) {
+		if kept, _ := d.readConfigMap(ctx); !deliver.Older(kept, rep) {
 			return nil // a later run was quicker
 		}
 	}

@@ -43,12 +43,10 @@ func (o *Options) Complete(env *run.Env) error {
 		}
 		o.hook = &sender.Webhook{URL: u, Authorization: env.Getenv("KTRIAGE_WEBHOOK_AUTHORIZATION"), Agent: "ktriage/" + env.Version}
 	}
-	if err := o.ParseConfigMap(); err != nil {
+	if err := o.CheckStorage(); err != nil {
 		return err
 	}
 	switch {
-	case o.Keep < 1:
-		return usererr.Usagef("--keep must be at least 1, got %d", o.Keep)
 	case o.Dir == "" && o.ConfigMap == "" && !o.Events && o.hook == nil && !o.OpenReports:
 		return usererr.Hint(usererr.Usagef("report wants to know where to: --dir, --to-configmap, --events, --webhook or --openreports"),
 			"to see a report here: "+env.Name+" doctor")
@@ -57,6 +55,14 @@ func (o *Options) Complete(env *run.Env) error {
 			"add --dir, --to-configmap or --baseline")
 	}
 	return nil
+}
+
+// CheckStorage validates the options that say where reports are kept.
+func (o *Options) CheckStorage() error {
+	if o.Keep < 1 {
+		return usererr.Usagef("--keep must be at least 1, got %d", o.Keep)
+	}
+	return o.ParseConfigMap()
 }
 
 // ParseConfigMap splits ConfigMap into Namespace and Name.

@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/publish/exporter"
 	"github.com/ktriage/ktriage/internal/run"
+	"github.com/ktriage/ktriage/internal/run/delivery"
 	"github.com/ktriage/ktriage/internal/run/loop"
 	"github.com/ktriage/ktriage/internal/usererr"
 )
@@ -34,6 +35,8 @@ type Options struct {
 	Named    []string // on-demand checks to run too
 	Listen   string
 	Interval time.Duration
+	Storage  delivery.Options // may name no place
+	Kube     *run.Kubeconfig  // for its ConfigMap
 }
 
 // Run serves until ctx ends.
@@ -45,6 +48,11 @@ func Run(ctx context.Context, env *run.Env, opts Options) error {
 	}
 	deep := o.Deep
 	o.Close()
+	store, err := delivery.Open(ctx, env, opts.Kube, &opts.Storage)
+	if err != nil {
+		return err
+	}
+	defer store.Close()
 	l, err := net.Listen("tcp", opts.Listen)
 	if err != nil {
 		return usererr.Hint(fmt.Errorf("--listen: %w", err), "another port, for example: --listen 127.0.0.1:0")
@@ -58,10 +66,11 @@ func Run(ctx context.Context, env *run.Env, opts Options) error {
 				return env.Open(ctx, opts.Source)
 			},
 			Round: func(ctx context.Context, o *run.Origin) loop.Step {
-				rep, _ := env.Diagnose(ctx, o, run.Job{Checks: run.AtDepth(opts.Checks, deep, opts.Named...)})
+				rep := store.Diagnose(ctx, o, run.Job{Checks: run.AtDepth(opts.Checks, deep, opts.Named...)})
 				if ctx.Err() == nil { // a run that was cut short is no report
 					e.Ended(rep, nil)
-					env.Note("%s: %s, in %.0fs", rep.Status, checks.Count(len(rep.Problems), "problem"), rep.DurationSeconds)
+					kept := store.Deliver(ctx, rep)
+					env.Note("%s: %s%s, in %.0fs%s", rep.Status, checks.Count(len(rep.Problems), "problem"), kept.Episodes, rep.DurationSeconds, kept.Places)
 				}
 				return loop.Step{Waited: o.Window, Reopen: true} // a source serves one diagnosis
 			},

@@ -1,0 +1,134 @@
+package delivery
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/lookback"
+	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/diff"
+	"github.com/ktriage/ktriage/internal/run"
+)
+
+// maxSearched is how many of a directory's reports are read to find a usable state.
+const maxSearched = 20
+
+// A stored is an earlier report, or why it cannot be read.
+type stored struct {
+	report *report.Report
+	err    error
+}
+
+// Diagnose runs a job as the successor of the earlier runs: it continues from the newest
+// usable state, and its report carries on what they knew.
+func (d *Delivery) Diagnose(ctx context.Context, o *run.Origin, j run.Job) *report.Report {
+	live, note := o.Meta == nil, ""
+	if live { // files have no gap, and a capture has its own state
+		access, _ := cluster.HowReached.One(collectors.Collect(ctx, o.Source, d.env.Now(), 0, collectors.Options{}, cluster.HowReached).Snapshot)
+		if j.Previous, note = d.previous(redact.Text(access.Server), d.env.Now()); note != "" {
+			d.env.Note("%s", note)
+		}
+	}
+	rep, _ := d.env.Diagnose(ctx, o, j)
+	if live {
+		if rep.LookBack == nil {
+			rep.LookBack = &report.LookBack{Since: rep.StartedAt}
+		}
+		rep.LookBack.Note = cmp.Or(note, rep.LookBack.Note)
+	}
+	d.succeed(ctx, rep, j.Previous)
+	return rep
+}
+
+// succeed makes rep the latest run. The state that it began with may be nil.
+func (d *Delivery) succeed(ctx context.Context, rep *report.Report, state *lookback.State) {
+	// An API server that was down at the start may be back. Its ConfigMap is about to be replaced.
+	if d.to.ConfigMap != "" && d.unread != nil {
+		kept, _ := d.readConfigMap(context.WithoutCancel(ctx))
+		if kept != nil && kept.StartedAt.Before(rep.StartedAt) && (d.before == nil || kept.StartedAt.After(d.before.StartedAt)) {
+			d.before = kept
+			if late, err := stateOf(stored{report: kept}, rep.Cluster.Server, rep.StartedAt); err == nil && rep.LookBack != nil && late.At().After(state.At()) {
+				if own := rep.LookBack.State; own != nil {
+					late = late.Advance(own.Processes...)
+				}
+				rep.LookBack.State = late
+			}
+		}
+	}
+	if state != nil && rep.LookBack.State.At().Before(state.At()) { // the run saw nothing
+		rep.LookBack.State = state
+	}
+	rep.Announced = diff.Announced(d.before, rep)
+}
+
+// previous returns the newest usable state, and a note if there is none or a newer one was skipped.
+func (d *Delivery) previous(server string, now time.Time) (state *lookback.State, note string) {
+	all := slices.Clone(d.earlier)
+	if d.folder != nil && !d.continued {
+		n := 0
+		for r, err := range d.folder.Backward() {
+			all = append(all, stored{r, err})
+			if _, err := stateOf(stored{r, err}, server, now); err == nil || n == maxSearched {
+				break
+			}
+			n++
+		}
+	}
+	var skipped error
+	for _, s := range all {
+		if x, err := stateOf(s, server, now); err == nil && (state == nil || x.At().After(state.At())) {
+			state = x
+			if d.before != nil && d.before.StartedAt.After(now.Add(time.Minute)) {
+				d.before = s.report // or the same news would be sent until that time
+			}
+		}
+	}
+	for _, s := range all {
+		if _, err := stateOf(s, server, now); err != nil && (s.report == nil || state == nil || s.report.StartedAt.After(state.At())) {
+			skipped = err
+			break
+		}
+	}
+	const own = "; this run relies on its own look-back"
+	switch {
+	case state != nil && skipped != nil:
+		return state, fmt.Sprintf("continuing from the state of %s; another was skipped: %v", state.At().UTC().Format(time.RFC3339), skipped)
+	case state != nil:
+		return state, ""
+	case skipped != nil:
+		return nil, fmt.Sprintf("not continuing from a previous run: %v%s", skipped, own)
+	case d.to.Dir == "" && d.to.ConfigMap == "":
+		return nil, "not continuing from a previous run: its state is missing, as there is no --dir or --to-configmap" + own
+	}
+	return nil, "not continuing from a previous run: its state is missing, as no report is stored yet" + own
+}
+
+// stateOf returns the state in a report, if a run against that server at that time can use it.
+func stateOf(s stored, server string, now time.Time) (*lookback.State, error) {
+	if s.err != nil {
+		return nil, s.err
+	}
+	r := s.report
+	var state *lookback.State
+	if r.LookBack != nil {
+		state = r.LookBack.State
+	}
+	err := state.Err(now)
+	switch {
+	case server != "" && r.Cluster.Server != "" && server != r.Cluster.Server:
+		err = fmt.Errorf("it is from another API server, %s", r.Cluster.Server)
+	case state == nil:
+		err = errors.New("it is missing: the report is from files or from an older release")
+	}
+	if err != nil {
+		return nil, fmt.Errorf("the state in the report of %s cannot be used: %w", r.StartedAt.UTC().Format(time.RFC3339), err)
+	}
+	return state, nil
+}
