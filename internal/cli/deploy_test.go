@@ -91,11 +91,11 @@ func TestWhatIsDeployed(t *testing.T) {
 		root        bool
 		writes      []string // verbs on resources, beside those of reading
 	}{
-		{"base", "restricted", 1, false, nil},
+		{"base", "restricted", 1, false, []string{"create configmaps", "update configmaps"}},
 		{"report", "restricted", 1, false, []string{"create configmaps", "update configmaps", "create events"}},
 		{"etcd", "privileged", 1, true, []string{"create configmaps", "update configmaps", "create events"}},
 		{"defrag", "privileged", 2, true, []string{"create configmaps", "update configmaps", "create events", "create leases", "update leases"}},
-		{"serve", "restricted", 0, false, nil},
+		{"serve", "restricted", 0, false, []string{"create configmaps", "update configmaps"}},
 	} {
 		v := built(t, tc.name)
 		if len(v.jobs) != tc.jobs || (len(v.serving) == 1) != (tc.jobs == 0) || v.accounts != 1 || v.namespace.Labels["pod-security.kubernetes.io/enforce"] != tc.level {
@@ -126,6 +126,31 @@ func TestWhatIsDeployed(t *testing.T) {
 		}
 		for _, d := range v.serving {
 			podOf(t, tc.name+": "+d.Name, d.Spec.Template.Spec, tc.root)
+		}
+	}
+}
+
+// TestEveryVariantKeepsState requires that a diagnosis may read the logs that date an episode,
+// and update the one ConfigMap that it names. A job also prints its report.
+func TestEveryVariantKeepsState(t *testing.T) {
+	for name, configMap := range map[string]string{"base": "ktriage-state", "serve": "ktriage-state", "report": "report", "etcd": "report"} {
+		v := built(t, name)
+		var args []string
+		if name == "serve" {
+			args = v.serving[0].Spec.Template.Spec.Containers[0].Args
+		} else if args = v.jobs[0].Spec.JobTemplate.Spec.Template.Spec.Containers[0].Args; !slices.Contains(args, "--output=text") {
+			t.Errorf("%s: the log of %q has no report", name, args)
+		}
+		var updates []string
+		logs := false
+		for _, r := range v.rules {
+			if slices.Contains(r.Resources, "configmaps") && slices.Equal(r.Verbs, []string{"get", "update"}) {
+				updates = append(updates, r.ResourceNames...)
+			}
+			logs = logs || slices.Contains(r.Resources, "pods/log")
+		}
+		if !slices.Contains(args, "--to-configmap=ktriage/"+configMap) || !slices.Equal(updates, []string{configMap}) || !logs {
+			t.Errorf("%s runs %q, may update %q, may read logs: %t", name, args, updates, logs)
 		}
 	}
 }

@@ -87,6 +87,12 @@ func TestChart(t *testing.T) {
 	}{
 		{"defrag.allowSingleMember=true", "CronJob ktriage ktriage-defrag", "--allow-single-member", 1},
 		{"etcd.key=healthcheck-client.crt", "CronJob ktriage ktriage-defrag", "mountPath: /etc/kubernetes/pki/etcd/", 2},
+		{"variant=base", "Role ktriage ktriage-state", "- ktriage-state", 1},
+		{"variant=base,args={-o,json,--deep}", "CronJob ktriage ktriage", "--to-configmap=ktriage/ktriage-state", 1},
+		{"variant=base,args={--wait=1m}", "CronJob ktriage ktriage", "- doctor", 1},
+		{"variant=base,stateless=true", "CronJob ktriage ktriage", "- doctor", 1},
+		{"variant=base,stateless=true", "Role ktriage ktriage-state", "configmaps", 0},
+		{"variant=serve,stateless=true", "Deployment ktriage ktriage", "--to-configmap", 0},
 		{"webhookNamespaces={a,b}", "Role a ktriage-webhooks", "pods/portforward", 1},
 		{"webhookNamespaces={a,b}", "RoleBinding b ktriage-webhooks", "namespace: ktriage", 1},
 	} {

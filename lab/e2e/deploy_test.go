@@ -42,6 +42,8 @@ const (
 	// deadAPI is an API whose server there is not: trouble that is quick to make
 	// and to mend.
 	deadAPI = "v1.nobody.example.com"
+	// noState is what a run says that cannot continue from the one before.
+	noState = "not continuing from a previous run"
 )
 
 // TestDeployed has a real API server take each variant of deploy/kustomize, and
@@ -68,6 +70,21 @@ func TestDeployed(t *testing.T) {
 	for _, v := range []string{"base", "report", "serve"} {
 		admitted(t, lab, v)
 	}
+
+	t.Run("base prints its report and continues from its state", func(t *testing.T) {
+		wait(ctx, t, client, true, "create", "configmaps", home)
+		wait(ctx, t, client, true, "list", "pods", "")
+		base := pod{lab: lab, bin: bin, spec: pods(t, lab, "base")[0], token: token(ctx, t, client)}
+		for _, first := range []bool{true, false} {
+			code, out := base.run(t, "--window=1s")
+			if code != 0 || !strings.Contains(out, "responding") || !strings.Contains(out, "configmap ktriage/ktriage-state") || strings.Contains(out, noState) != first {
+				t.Errorf("first run: %t; exits %d: %s", first, code, out)
+			}
+		}
+	})
+	// Its role would hide a verb that is missing from the report's.
+	kubectl(t, lab, "delete", "-f", kustomize+"base/rbac-state.yaml")
+	wait(ctx, t, client, false, "create", "configmaps", home)
 
 	kubectl(t, lab, "apply", "-k", kustomize+"report")
 	apply(t, lab, `{"apiVersion": "apiregistration.k8s.io/v1", "kind": "APIService", "metadata": {"name": "`+deadAPI+`"}, "spec": {"group": "nobody.example.com", "version": "v1",
@@ -139,6 +156,10 @@ func TestDeployed(t *testing.T) {
 		}
 	})
 	t.Run("served", func(t *testing.T) {
+		kubectl(t, lab, "apply", "-f", kustomize+"base/rbac-state.yaml")
+		must(t, cluster.Until(ctx, 30*time.Second, "the state's role", func(ctx context.Context) error {
+			return kubectlCommand(ctx, lab, "auth", "can-i", "update", "configmap/ktriage-state", "-n", home, "--as=system:serviceaccount:ktriage:ktriage").Run()
+		}))
 		served := p
 		served.spec = pods(t, lab, "serve")[0]
 		served.serve(t)
@@ -400,6 +421,9 @@ func (p pod) serve(t *testing.T) {
 	}
 	if !lines.Scan() { // the first run ends
 		t.Fatalf("it ends: %v", cmd.Wait())
+	}
+	if !strings.Contains(lines.Text(), "configmap ktriage/ktriage-state") {
+		t.Errorf("it does not continue from base's state and keep its own: %s", lines.Text())
 	}
 	for path, want := range map[string]string{"readyz": "there is a report", "healthz": "ok", "metrics": "ktriage_report_current 1", "report.json": deadAPI, "": deadAPI} {
 		if code, body := get(path); code != http.StatusOK || !strings.Contains(body, want) {

@@ -1,8 +1,13 @@
 # What runs:
-#   base    a run on a schedule; the report is the job's log. Writes nothing.
+#   base    a run on a schedule; the report is the job's log.
 #   report  the same to a ConfigMap, and an Event for each new problem.
-#   serve   always the latest report over HTTP: a page, JSON, metrics. Writes nothing.
+#   serve   always the latest report over HTTP: a page, JSON, metrics.
 variant: report
+
+# base and serve keep their last report in the ConfigMap NAME-state, so that each run
+# covers the time since the one before. With true they write nothing and get no
+# permission to; base then relies on each run's own look-back.
+stateless: false
 
 # Of base and report.
 schedule: "*/15 * * * *"

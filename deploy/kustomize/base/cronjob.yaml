@@ -36,7 +36,7 @@ spec:
           containers:
           - name: ktriage
             image: ghcr.io/ktriage/ktriage:v0.1.0
-            args: [doctor, --fail-on=never, --forward-token]
+            args: [report, --to-configmap=ktriage/ktriage-state, --output=text, --fail-on=never, --forward-token]
             resources:
               requests: {cpu: 50m, memory: 128Mi}
               limits: {memory: 512Mi}

@@ -1,7 +1,9 @@
-# Reads only: a run every quarter of an hour, whose report is the job's log.
+# A run every 15 minutes, whose report is the job's log. It writes only the ConfigMap
+# ktriage/ktriage-state, from which the next run continues.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
 - namespace.yaml
 - rbac.yaml
+- rbac-state.yaml
 - cronjob.yaml

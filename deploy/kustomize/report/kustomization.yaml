@@ -10,4 +10,12 @@ patches:
   patch: |
     - op: replace
       path: /spec/jobTemplate/spec/template/spec/containers/0/args
-      value: [report, --to-configmap=ktriage/report, --events, --forward-token]
+      value: [report, --to-configmap=ktriage/report, --events, --output=text, --forward-token]
+# The state is in the report, so base's ConfigMap is not needed.
+- target: {name: ktriage-state}
+  patch: |
+    $patch: delete
+    apiVersion: rbac.authorization.k8s.io/v1
+    kind: Role
+    metadata:
+      name: ktriage-state

@@ -32,7 +32,7 @@ spec:
       containers:
       - name: ktriage
         image: ghcr.io/ktriage/ktriage:v0.1.0
-        args: [serve, "--listen=:9890", --interval=5m, --forward-token]
+        args: [serve, "--listen=:9890", --interval=5m, --to-configmap=ktriage/ktriage-state, --forward-token]
         ports:
         - name: http
           containerPort: 9890

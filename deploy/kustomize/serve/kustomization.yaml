@@ -1,4 +1,4 @@
-# Reads only, as base, and always has the latest report: a page, JSON and metrics
+# As base, but always has the latest report: a page, JSON and metrics
 # over HTTP, in place of a job.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization

@@ -11,6 +11,18 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- end }}
 
+{{- /* Not empty if base or serve keep their last report in a ConfigMap of their own. Arguments that
+only doctor takes make base run doctor. */}}
+{{- define "ktriage.keepsState" -}}
+{{- $doctorOnly := "(^| )--(all-contexts|baseline|contexts|host-root|node|parallel|record|reports|since|summary|until|wait)(=| |$)" -}}
+{{- $doctor := and (eq .Values.variant "base") (regexMatch $doctorOnly (join " " .Values.args)) -}}
+{{- if not (or (eq .Values.variant "report") .Values.stateless $doctor) }}true{{ end -}}
+{{- end }}
+
+{{- define "ktriage.stateFlag" -}}
+--to-configmap={{ .Release.Namespace }}/{{ include "ktriage.name" . }}-state
+{{- end }}
+
 {{- define "ktriage.image" -}}
 {{- with .Values.image -}}
 {{ .repository }}{{ if .digest }}@{{ .digest }}{{ else }}:{{ .tag | default $.Chart.AppVersion }}{{ end }}

@@ -1,7 +1,9 @@
 {{- if ne .Values.variant "serve" }}
 {{- $args := list "doctor" "--fail-on=never" }}
-{{- if eq .Values.variant "report" }}
-{{- $args = list "report" (printf "--to-configmap=%s/%s" .Release.Namespace .Values.report.configMap) "--events" }}
+{{- if include "ktriage.keepsState" . }}
+{{- $args = list "report" (include "ktriage.stateFlag" .) "--output=text" "--fail-on=never" }}
+{{- else if eq .Values.variant "report" }}
+{{- $args = list "report" (printf "--to-configmap=%s/%s" .Release.Namespace .Values.report.configMap) "--events" "--output=text" }}
 {{- if .Values.report.openReports }}
 {{- $args = append $args "--openreports" }}
 {{- end }}

@@ -1,5 +1,9 @@
 {{- if eq .Values.variant "serve" }}
-{{- $args := list "serve" "--listen=:9890" (printf "--interval=%s" .Values.serve.interval) "--forward-token" }}
+{{- $args := list "serve" "--listen=:9890" (printf "--interval=%s" .Values.serve.interval) }}
+{{- if include "ktriage.keepsState" . }}
+{{- $args = append $args (include "ktriage.stateFlag" .) }}
+{{- end }}
+{{- $args = append $args "--forward-token" }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
