@@ -29,6 +29,9 @@ type Meta struct {
 	// local node beside the API, or the API beside the node.
 	Companion bool `json:"companion,omitempty"`
 
+	// Episode is set if ktriage watch saved the capture.
+	Episode *Episode `json:"episode,omitempty"`
+
 	// Redacted lists what was replaced by something that stands for it; nil in
 	// recordings of before this was done. Left counts the replies that are not
 	// there because the recording had reached its size.

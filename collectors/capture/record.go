@@ -90,12 +90,14 @@ func (r *Recorder) Record(req collectors.Request, page int, reply *collectors.Re
 	r.size += int64(len(body))
 	h.TypedGap = h.Gap != nil
 	r.next++
-	name := fmt.Sprintf("requests/%05d", r.next)
-	r.file(name+".json", h)
+	r.file(r.name()+".json", h)
 	if reply != nil {
-		r.write(name+".body", body)
+		r.write(r.name()+".body", body)
 	}
 }
+
+// name is that of the current record's files, without an extension.
+func (r *Recorder) name() string { return fmt.Sprintf("requests/%05d", r.next) }
 
 // held lists the families that the body of a Scrape was cut to, here or when a
 // recording that is now played back was made.

@@ -73,7 +73,7 @@ func (a *app) completes(root *cobra.Command) {
 		})
 	case "pending":
 		root.ValidArgsFunction = first(a.pendingPods)
-	case "doctor", "report", "serve", "vitals", "certs", "load", "permissions", "checks", "version", "view", "status", "perf", "top":
+	case "doctor", "report", "serve", "vitals", "certs", "load", "permissions", "checks", "version", "view", "status", "perf", "top", "watch":
 		root.ValidArgsFunction = cobra.NoFileCompletions
 	}
 }

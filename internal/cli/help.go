@@ -20,7 +20,7 @@ const helpWidth = 80
 type helpGroup struct{ title, names string }
 
 var commandGroups = []helpGroup{
-	{"Diagnose", "doctor pending load certs etcd top vitals host"},
+	{"Diagnose", "doctor watch pending load certs etcd top vitals host"},
 	{"Fix", "fix plan apply"},
 	{"Capture and report", "capture report serve render diff"},
 	{"Reference", "explain checks facts"},

@@ -128,7 +128,7 @@ func (a *app) complain(err error) {
 // commands are what ktriage can do, by name.
 func (a *app) commands() map[string]func() *cobra.Command {
 	return map[string]func() *cobra.Command{
-		"doctor": a.doctor, "report": a.report, "serve": a.serve, "render": a.render, "diff": a.diff, "vitals": a.vitals, "top": a.top,
+		"doctor": a.doctor, "report": a.report, "serve": a.serve, "render": a.render, "diff": a.diff, "vitals": a.vitals, "top": a.top, "watch": a.watch,
 		"pending": a.pending, "certs": a.certs, "load": a.load, "etcd": a.etcd, "host": a.host, "capture": a.capture,
 		"explain": a.explain, "checks": a.checks, "facts": a.facts, "permissions": a.permissions,
 		"fix": a.fix, "plan": a.plan, "apply": a.apply,

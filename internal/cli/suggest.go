@@ -18,7 +18,7 @@ import (
 var commandSynonyms = map[string]string{
 	"status": "doctor", "analyze": "doctor", "analyse": "doctor", "diagnose": "doctor", "health": "doctor",
 	"check": "doctor", "scan": "doctor", "run": "doctor", "logs": "doctor --logs", "node": "doctor --node",
-	"pods": "pending", "certificates": "certs", "rbac": "permissions", "watch": "top", "metrics": "vitals",
+	"pods": "pending", "certificates": "certs", "rbac": "permissions", "monitor": "watch", "metrics": "vitals",
 	"collect": "capture", "dump": "capture", "record": "capture", "rules": "checks", "list": "checks",
 	"search": "explain", "describe": "explain", "repair": "fix", "remediate": "fix",
 	"backup": "fix etcd-snapshot", "etcd backup": "fix etcd-snapshot", "etcd check": "etcd perf",

@@ -18,6 +18,9 @@ var pastTense = func() map[string]string {
 	return m
 }()
 
+// PastSummary returns the summary in the past tense.
+func (p Problem) PastSummary() string { return inPast(p.Summary) }
+
 // inPast puts a summary into the past tense. From the first quotation on, it is the cluster's text and stays.
 func inPast(summary string) string {
 	own, quoted, found := strings.Cut(summary, `"`)

@@ -108,10 +108,9 @@ func (env *Env) together(ctx context.Context, pieces []*piece, o evidence.Option
 	}
 	if len(recs) == 1 {
 		rec := recs[0]
-		out := &Origin{
-			Source: rec.rec, Name: name, Meta: &rec.rec.Meta, Node: rec.rec.Meta.Node,
-			Cost: func() collectors.Cost { return rec.rec.Meta.Cost }, Close: func() {},
-		}
+		out := ofRecording(name, rec.rec)
+		before, after := rec.rec.Around()
+		out.Before, out.After = ofRecording(name, before), ofRecording(name, after)
 		if len(parts) == 0 {
 			return out, nil
 		}
@@ -140,6 +139,17 @@ func (env *Env) together(ctx context.Context, pieces []*piece, o evidence.Option
 		out.Before = env.ofLook(name, looks[len(looks)-2])
 	}
 	return out, nil
+}
+
+// ofRecording returns nil for no recording.
+func ofRecording(name string, rec *capture.Recording) *Origin {
+	if rec == nil {
+		return nil
+	}
+	return &Origin{
+		Source: rec, Name: name, Meta: &rec.Meta, Node: rec.Meta.Node,
+		Cost: func() collectors.Cost { return rec.Meta.Cost }, Close: func() {},
+	}
 }
 
 // recordings is the origin of the latest of several recordings, which are looks

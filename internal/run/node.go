@@ -20,6 +20,7 @@ type NodeOptions struct {
 	Never        bool   // --node=false
 	Root         string // where the node's file system is mounted
 	ClusterNamed bool   // a flag selects the cluster, which may not be this node's
+	KeepPriority bool   // do not yield CPU and I/O to the node's processes
 }
 
 // validate also makes Root absolute.
@@ -96,7 +97,7 @@ func (env *Env) openNode(opts Options, n NodeOptions) (*Origin, error) {
 func (env *Env) machine(n NodeOptions) machine.Config {
 	return machine.Config{
 		Root: n.Root, Proc: env.Getenv("HOST_PROC"), Sys: env.Getenv("HOST_SYS"), Dev: env.Getenv("HOST_DEV"),
-		KeepPriority: !n.Only, // a niced run would miss its window and mistime API requests on a busy node
+		KeepPriority: n.KeepPriority || !n.Only, // a niced run would miss its window and mistime API requests on a busy node
 	}
 }
 

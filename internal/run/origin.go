@@ -26,6 +26,7 @@ type Origin struct {
 	Deep   bool    // holds data that is otherwise collected only with --deep
 	Node   bool    // reads a node, not the API
 	Before *Origin // the same cluster at an earlier time; may be nil
+	After  *Origin // and at a later time, in the capture of an episode; may be nil
 
 	Window, Timeout time.Duration
 
@@ -110,9 +111,19 @@ func (o *Origin) limit(opts Options) {
 	if o.Meta != nil {
 		o.Window = seconds(o.Meta.WindowSeconds)
 	}
-	if o.Before != nil {
-		o.Before.limit(opts)
+	for _, other := range []*Origin{o.Before, o.After} {
+		if other != nil {
+			other.limit(opts)
+		}
 	}
+}
+
+// Views returns the sources of the cluster and of the local node. Either may be nil.
+func (o *Origin) Views() (cluster, node collectors.Source) {
+	if o.Node {
+		return o.companion, o.Source
+	}
+	return o.Source, o.companion
 }
 
 // HasFiles reports whether the origin includes files other than captures.

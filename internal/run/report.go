@@ -64,6 +64,9 @@ func (env *Env) Diagnose(ctx context.Context, o *Origin, j Job) (*report.Report,
 	doc := env.ReportOf(o, result, seconds(m.DurationSeconds), m.Cost)
 	doc.Remembered, doc.Vitals = o.past != nil, vitals.WithThresholds(vitals.Read(snap), result.Checks, spec.Tuning)
 	rep := report.New(doc)
+	if m.Episode != nil {
+		rep.Focus(*m.Episode)
+	}
 	env.describeInput(rep, o.files)
 	return rep, m
 }

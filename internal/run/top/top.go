@@ -85,10 +85,7 @@ func openAll(ctx context.Context, env *run.Env, opts run.Options) ([]*run.Origin
 		if err != nil {
 			return nil, err
 		}
-		if o.Before != nil {
-			return []*run.Origin{o.Before, o}, nil
-		}
-		return []*run.Origin{o}, nil
+		return inOrder(o), nil
 	}
 	var out []*run.Origin
 	for _, name := range opts.From {
@@ -98,13 +95,14 @@ func openAll(ctx context.Context, env *run.Env, opts run.Options) ([]*run.Origin
 		if err != nil {
 			return nil, err
 		}
-		if o.Before != nil {
-			out = append(out, o.Before)
-		}
-		out = append(out, o)
+		out = append(out, inOrder(o)...)
 	}
 	slices.SortStableFunc(out, func(x, y *run.Origin) int { return x.Meta.StartedAt.Compare(y.Meta.StartedAt) })
 	return out, nil
+}
+
+func inOrder(o *run.Origin) []*run.Origin {
+	return slices.DeleteFunc([]*run.Origin{o.Before, o, o.After}, func(o *run.Origin) bool { return o == nil })
 }
 
 // once writes one look: the last of several recordings, with what was before.

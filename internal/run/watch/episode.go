@@ -1,0 +1,190 @@
+package watch
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/assess"
+	"github.com/ktriage/ktriage/internal/diagnose"
+	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/diff"
+	"github.com/ktriage/ktriage/internal/trait"
+)
+
+// A diagnosis is one full run.
+type diagnosis struct {
+	report   *report.Report
+	capture  []byte
+	from, to time.Time
+	noticed  time.Time // when the change that called for it was seen; else from
+}
+
+// A key identifies a finding across runs, by its check or by its condition.
+type key struct{ what, target string }
+
+// A sighting is a problem as one diagnosis gives it.
+type sighting struct {
+	report.Problem
+	active bool // it is happening now
+}
+
+func sightings(r *report.Report) (out []sighting) {
+	for _, p := range r.Problems {
+		out = append(out, sighting{p, !p.Dormant && p.State != condition.PhaseEnded})
+	}
+	for _, p := range r.Ended {
+		out = append(out, sighting{p, false})
+	}
+	return out
+}
+
+func (s sighting) causes() []key {
+	out := []key{{string(s.Check), s.Target.String()}}
+	for _, a := range s.Also {
+		out = append(out, key{string(a.Check), a.Target.String()})
+	}
+	if s.Condition != "" && !trait.Has(s.Condition, trait.Heterogeneous) {
+		out = append(out, key{"condition " + string(s.Condition), s.Target.String()})
+	}
+	return out
+}
+
+func (s sighting) symptoms() (out []key) {
+	for _, x := range s.Symptoms {
+		out = append(out, key{string(x.Check), x.Target.String()})
+	}
+	return out
+}
+
+func overlap(a, b []key) bool {
+	return slices.ContainsFunc(a, func(k key) bool { return slices.Contains(b, k) })
+}
+
+// unexplained reports whether the problem is an effect whose cause the diagnosis did not find.
+func (s sighting) unexplained() bool {
+	if s.Confidence == "" { // it has ended
+		return trait.ClassOf(s.Condition) == trait.Symptom
+	}
+	return s.Confidence == diagnose.SymptomOnly
+}
+
+// harmful reports whether the control plane suffers from the problem now.
+func (s sighting) harmful() bool {
+	degrades := s.Impact.Compare(assess.Unmeasured) <= 0 && !trait.Has(s.Condition, trait.Lingering)
+	return s.active && (degrades || s.Status == checks.Critical)
+}
+
+// since returns the span of the problem's dated evidence that goes on after a time. It is zero without any.
+func (s sighting) since(t time.Time) (span report.Period) {
+	periods := s.Periods
+	if len(periods) == 0 {
+		periods = []report.Period{{From: cmp.Or(s.FirstSeen, s.LastSeen), To: s.LastSeen}}
+	}
+	for _, p := range periods {
+		if !p.To.After(t) {
+			continue
+		}
+		if span.From.IsZero() {
+			span.From, span.Approximate = p.From, p.Approximate
+		}
+		span.To = later(span.To, p.To)
+	}
+	return span
+}
+
+// compare orders two sightings of one episode by how well they explain it.
+func (s sighting) compare(other sighting) int {
+	rank := func(s sighting) int {
+		if s.unexplained() {
+			return 0
+		}
+		return 2 + slices.Index([]diagnose.Confidence{diagnose.Risk, diagnose.Likely, diagnose.Confirmed}, s.Confidence)
+	}
+	return cmp.Or(rank(s)-rank(other), s.Status.Severity()-other.Status.Severity())
+}
+
+// An episode is one problem from its start until it has been quiet for a while.
+type episode struct {
+	best    sighting
+	span    report.Period // To is the last sign of it
+	active  bool
+	initial bool // it was there at the start
+	muted   bool // it is a side effect of another episode, and was not announced
+
+	causes  []key            // of the best and the latest sighting
+	watched []report.Finding // it is over when all of these are
+	onNode  bool             // the node was diagnosed in place of the cluster
+
+	before, during []byte // captures; nil if there is none
+}
+
+// is reports whether a sighting is of this episode, or of the cause that it lacked.
+func (e *episode) is(s sighting) bool {
+	if overlap(e.causes, s.causes()) {
+		return true
+	}
+	return !e.initial && !e.muted && e.best.Confidence != diagnose.Confirmed && overlap(e.causes, s.symptoms())
+}
+
+// saw records a sighting, and keeps the capture of the best one.
+func (e *episode) saw(s sighting, d *diagnosis) {
+	if e.causes == nil || s.compare(e.best) >= 0 {
+		e.best, e.during = s, d.capture
+	}
+	e.causes = slices.Concat(e.best.causes(), s.causes())
+	if !s.active {
+		return
+	}
+	e.watched, e.onNode = findings(d.report, s.causes()), d.report.Cluster.Mode == "node"
+	if !slices.ContainsFunc(e.watched, func(f report.Finding) bool { return !f.Logged }) {
+		// A log may not be read in the next run, and that would look like a repair.
+		e.watched = append(e.watched, findings(d.report, s.symptoms())...)
+	}
+}
+
+func findings(r *report.Report, keys []key) (out []report.Finding) {
+	for _, f := range r.Findings {
+		if f.Status.Bad() && slices.Contains(keys, key{string(f.Check), f.Target.String()}) {
+			out = append(out, f)
+		}
+	}
+	return out
+}
+
+// lasts reports whether an episode that heads no active problem goes on all the same:
+// as the symptom of another, or where it cannot be observed.
+func (e *episode) lasts(r *report.Report) bool {
+	var resting []key
+	for _, s := range sightings(r) {
+		if !s.active {
+			resting = slices.Concat(resting, s.causes(), s.symptoms())
+		}
+	}
+	// Once the API is back, the node's checks may no longer run.
+	apiBack := e.onNode && r.Cluster.Mode != "node"
+	changes := diff.Compare(&report.Report{Findings: e.watched}, r).Changes
+	return slices.ContainsFunc(e.watched, func(f report.Finding) bool {
+		gone := slices.ContainsFunc(changes, func(c report.Change) bool {
+			return c.Kind == report.Gone && c.Check == f.Check && c.Target.Is(f.Target)
+		})
+		dropped := apiBack && !slices.ContainsFunc(r.Findings, func(g report.Finding) bool { return g.Check == f.Check })
+		return !gone && !dropped && !slices.Contains(resting, key{string(f.Check), f.Target.String()})
+	})
+}
+
+func later(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}
+
+func earlier(a, b time.Time) time.Time {
+	if b.Before(a) {
+		return b
+	}
+	return a
+}

@@ -1,0 +1,213 @@
+package watch
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/assess"
+	"github.com/ktriage/ktriage/internal/diagnose"
+	"github.com/ktriage/ktriage/internal/report"
+)
+
+var t0 = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
+
+func at(s int) time.Time { return t0.Add(time.Duration(s) * time.Second) }
+
+var member = collectors.Target{Component: collectors.Etcd, Name: "cp-1"}
+
+// A part adds something to a report.
+type part func(*report.Report)
+
+func finding(check checks.ID, s checks.Status) part {
+	return func(r *report.Report) {
+		r.Findings = append(r.Findings, report.Finding{Check: check, Target: member, Status: s})
+	}
+}
+
+func ok(check checks.ID) part { return finding(check, checks.OK) }
+
+func problem(check checks.ID, c diagnose.Confidence, impact assess.Level, symptoms ...checks.ID) part {
+	return func(r *report.Report) {
+		p := report.Problem{Check: check, Target: member, Status: checks.Warning, State: condition.PhaseOngoing, Confidence: c, Impact: impact}
+		finding(check, checks.Warning)(r)
+		for _, s := range symptoms {
+			p.Symptoms = append(p.Symptoms, report.Symptom{Check: s, Target: member})
+			finding(s, checks.Warning)(r)
+		}
+		r.Problems = append(r.Problems, p)
+	}
+}
+
+func cause(check checks.ID, symptoms ...checks.ID) part {
+	return problem(check, diagnose.Likely, assess.Degraded, symptoms...)
+}
+
+// stalls of 5 s that began at these times, as the look-back reports them.
+func stalls(starts ...int) part {
+	return func(r *report.Report) {
+		p := report.Problem{Check: "fsync", Target: member, Condition: condition.WALFsyncSlow, State: condition.PhaseEnded}
+		for _, s := range starts {
+			p.Periods = append(p.Periods, report.Period{From: at(s), To: at(s + 5)})
+		}
+		if len(starts) < 3 {
+			r.Ended = append(r.Ended, p)
+			finding("fsync", checks.Info)(r)
+			return
+		}
+		p.State, p.Dormant, p.Status, p.Confidence = condition.PhaseRecurring, true, checks.Warning, diagnose.Likely
+		r.Problems = append(r.Problems, p)
+		finding("fsync", checks.Warning)(r)
+	}
+}
+
+func diagnosisAt(s int, parts ...part) *diagnosis {
+	d := &diagnosis{report: &report.Report{}, capture: fmt.Append(nil, s), from: at(s), to: at(s + 10), noticed: at(s)}
+	for _, p := range parts {
+		p(d.report)
+	}
+	return d
+}
+
+func TestEpisodes(t *testing.T) {
+	d := diagnosisAt
+	logged := func(r *report.Report) { r.Findings[0].Logged = true }
+	onNode := func(r *report.Report) { r.Cluster.Mode = "node" }
+	restarts := problem("restarts", diagnose.SymptomOnly, assess.Limited)
+	for _, c := range []struct {
+		name string
+		runs []*diagnosis
+		want []string // the diagnosis or the exit, the event, its span, and the diagnosis that it keeps
+	}{{
+		"trouble that ended before the start is no news",
+		[]*diagnosis{d(0, stalls(-600)), d(130, stalls(-600))},
+		nil,
+	}, {
+		"a chronic problem is printed once",
+		[]*diagnosis{d(0, problem("cert", diagnose.Risk, assess.Risk)), d(130, problem("cert", diagnose.Risk, assess.Risk))},
+		[]string{"0 present cert 0-10 [0]"},
+	}, {
+		"a problem that returns within a minute is one episode",
+		[]*diagnosis{d(0), d(100, cause("down")), d(120, ok("down")), d(150, cause("down")), d(170, ok("down")), d(230, ok("down"))},
+		[]string{"100 started down 100-110 [100]", "230 ended down 100-170 [150]"},
+	}, {
+		"a problem that cannot be observed has not ended",
+		[]*diagnosis{d(0), d(100, cause("alarm")), d(200, finding("alarm", checks.Unknown)), d(300), d(400, finding("alarm", checks.Unknown))},
+		[]string{"100 started alarm 100-110 [100]", "exit open alarm 100-410 [100]"},
+	}, {
+		"a cause in a log that is not read again lasts as long as its symptom",
+		[]*diagnosis{
+			d(0), d(100, cause("log", "5xx"), logged),
+			d(200, finding("log", checks.OutOfScope), finding("5xx", checks.Unknown)), d(300, finding("log", checks.OutOfScope), ok("5xx")),
+		},
+		[]string{"100 started log 100-110 [100]", "exit ended log 100-300 [100]"},
+	}, {
+		"a finding of the node ends when the API is back",
+		[]*diagnosis{d(0), d(100, cause("host"), onNode), d(200, onNode), d(300, ok("api"))},
+		[]string{"100 started host 100-110 [100]", "exit ended host 100-300 [100]"},
+	}, {
+		"three stalls in 70 seconds are one episode, and a later one is another",
+		[]*diagnosis{
+			d(0), d(105, stalls(100)), d(135, stalls(100, 130)), d(170, stalls(100, 130, 165)), d(230, stalls(100, 130, 165)),
+			d(360, stalls(100, 130, 165)), d(905, stalls(100, 130, 165, 900)),
+		},
+		[]string{"105 started fsync 100-105 [105]", "230 ended fsync 100-170 [230]", "905 started fsync 900-905 [905]", "exit ended fsync 900-905 [905]"},
+	}, {
+		"a dormant problem at the start does not hide its next episode",
+		[]*diagnosis{d(0, stalls(-900, -600, -300)), d(130, stalls(-900, -600, -300)), d(205, stalls(-900, -600, -300, 200))},
+		[]string{"0 present fsync 0-10 [0]", "205 started fsync 200-205 [205]", "exit ended fsync 200-205 [205]"},
+	}, {
+		"the end names a cause that was found later",
+		[]*diagnosis{d(0), d(100, problem("5xx", diagnose.SymptomOnly, assess.Degraded)), d(130, cause("disk", "5xx")), d(160, ok("disk"), ok("5xx"))},
+		[]string{"100 started 5xx 100-110 [100]", "exit ended disk 100-160 [130]"},
+	}, {
+		"restarts after an outage get no lines, and a new cause does",
+		[]*diagnosis{
+			d(0), d(100, cause("down")), d(130, ok("down"), restarts), d(150, ok("down"), restarts, cause("webhook")),
+			d(190, ok("down"), restarts, ok("webhook")), d(400, restarts, ok("webhook")), d(900, ok("restarts")),
+		},
+		[]string{"100 started down 100-110 [100]", "150 started webhook 150-160 [150]", "190 ended down 100-130 [100]", "400 ended webhook 150-190 [150]"},
+	}, {
+		"a side effect that keeps doing harm is announced",
+		[]*diagnosis{
+			d(0), d(100, cause("down")), d(130, ok("down"), problem("no-leader", diagnose.SymptomOnly, assess.Unavailable)),
+			d(190, ok("down"), problem("no-leader", diagnose.SymptomOnly, assess.Unavailable)),
+		},
+		[]string{"100 started down 100-110 [100]", "190 started no-leader 130-200 [190]", "190 ended down 100-130 [100]", "exit open no-leader 130-200 [190]"},
+	}, {
+		"a new cause is announced although it explains an old problem",
+		[]*diagnosis{d(0, restarts), d(100, cause("disk", "restarts"))},
+		[]string{"0 present restarts 0-10 [0]", "100 started disk 100-110 [100]", "exit open disk 100-110 [100]"},
+	}} {
+		t.Run(c.name, func(t *testing.T) {
+			var tr tracker
+			var got []string
+			add := func(when string, events []event) {
+				for _, e := range events {
+					got = append(got, fmt.Sprintf("%s %s %s %.0f-%.0f [%s]",
+						when, e.kind, e.best.Check, e.span.From.Sub(t0).Seconds(), e.span.To.Sub(t0).Seconds(), e.during))
+				}
+			}
+			for _, d := range c.runs {
+				add(string(d.capture), tr.observe(d))
+			}
+			add("exit", tr.stop())
+			if diff := cmp.Diff(c.want, got); diff != "" {
+				t.Errorf("(-want +got):\n%s", diff)
+			}
+		})
+	}
+}
+
+func TestTheBufferKeepsTheNewestEpisodes(t *testing.T) {
+	var tr tracker
+	var parts []part
+	for i := range 5 {
+		d := diagnosisAt(100*i, parts...)
+		d.capture = make([]byte, maxBuffer/2)
+		tr.observe(d)
+		parts = []part{cause(checks.ID(fmt.Sprint("check-", i)))} // the earlier ones are no longer observed
+	}
+	var got []string
+	for _, e := range tr.open {
+		got = append(got, fmt.Sprint(e.before != nil, e.during != nil))
+	}
+	// The last episode's earlier capture is that of the episode before it.
+	if want := []string{"false false", "false false", "false true", "true true"}; !cmp.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestASignThatKeepsChangingDoesNotDelayOthers(t *testing.T) {
+	tr := trigger{}
+	var got []int
+	for s := 0; s <= 300; s += 5 {
+		tr.note(at(s), signs{"noisy": fmt.Sprint(s), "member": fmt.Sprint(s >= 250)})
+		if tr.due(at(s)) {
+			tr.fire(at(s), at(s))
+			got = append(got, s)
+		}
+	}
+	if want := []int{5, 10, 20, 40, 80, 160, 250}; !cmp.Equal(got, want) {
+		t.Errorf("diagnosed at %v, want %v", got, want)
+	}
+}
+
+func TestClusterTextStaysOnItsLine(t *testing.T) {
+	e := event{kind: started}
+	e.span.From = t0
+	e.best.Problem = report.Problem{Target: member, Status: checks.Critical, Summary: "a\x1b[2J\nb\u009b"}
+	l := newLine(e, at(15))
+	for _, s := range []string{l.text(), l.json()} {
+		for _, r := range s {
+			if r < ' ' || r >= 0x7f && r < 0xa0 {
+				t.Errorf("%q has the control character %U", s, r)
+			}
+		}
+	}
+}
