@@ -37,6 +37,9 @@ func chat(r *report.Report, news []News, episodes []diff.Episode, gone, unseen [
 		if when != "" {
 			item += "\nWhen: " + when
 		}
+		if len(p.Leads) > 0 {
+			item += "\nCoincides with (a lead, not proof): " + quote(p.Leads[0].Summary)
+		}
 		items = append(items, item+"\nNext: "+nextCommand(p))
 		if p.State != condition.PhaseEnded {
 			open = slices.DeleteFunc(open, func(o report.Problem) bool { return o.Check == p.Check && o.Target == p.Target })

@@ -111,15 +111,15 @@ type lane struct {
 func lanes(marks []Mark) (out []lane) {
 	by := map[collectors.Component]map[string][]Mark{}
 	for _, m := range marks {
-		if by[m.where.Component] == nil {
-			by[m.where.Component] = map[string][]Mark{}
+		if by[m.lane.Component] == nil {
+			by[m.lane.Component] = map[string][]Mark{}
 		}
-		by[m.where.Component][m.where.String()] = append(by[m.where.Component][m.where.String()], m)
+		by[m.lane.Component][m.lane.String()] = append(by[m.lane.Component][m.lane.String()], m)
 	}
 	rank := func(c collectors.Component) uint { return uint(slices.Index(collectors.Components, c)) } // an unknown one is last
 	for _, c := range slices.SortedFunc(maps.Keys(by), func(a, b collectors.Component) int { return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a, b)) }) {
 		if n := len(by[c]); n > maxLanes {
-			out = append(out, lane{fmt.Sprintf("%s (%d)", c, n), slices.DeleteFunc(slices.Clone(marks), func(m Mark) bool { return m.where.Component != c })})
+			out = append(out, lane{fmt.Sprintf("%s (%d)", c, n), slices.DeleteFunc(slices.Clone(marks), func(m Mark) bool { return m.lane.Component != c })})
 			continue
 		}
 		for _, name := range slices.Sorted(maps.Keys(by[c])) {

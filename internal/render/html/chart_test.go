@@ -25,6 +25,7 @@ func histories() map[string]*report.Report {
 		hours = append(hours, rt.Period(fmt.Sprint(h*60, "m"), fmt.Sprint(h*60+2, "m")))
 	}
 	hourly := rt.Stall(hours...)
+	hourly.Leads = []report.Lead{{Summary: "CronJob ops/backup (0 * * * *) ran at 12 of 12 episodes"}}
 	hourly.Symptoms = []report.Symptom{symptom("apiserver-etcd-latency", "apiserver/cp-1", "etcd requests took over 1s", hours[3:]...)}
 
 	stall := rt.Stall(rt.Period("-50m", "-49m57s"), rt.Period("-31m", "-28m"), rt.Period("-9m", "-8m"))

@@ -15,6 +15,7 @@ import (
 type Mark struct {
 	report.Period
 	where   collectors.Target
+	lane    collectors.Target // the instance that it is about, or else where
 	check   checks.ID
 	status  checks.Status
 	summary string
@@ -36,9 +37,7 @@ func Marks(r *report.Report) (out []Mark) {
 	for n, p := range slices.Concat(r.Problems, r.Ended) {
 		active := n < len(r.Problems) && !p.Dormant
 		add := func(m Mark, periods []report.Period) {
-			if t, ok := instances[m.where.String()]; ok {
-				m.where = t
-			}
+			m.lane = cmp.Or(instances[m.where.String()], m.where)
 			for i, q := range periods {
 				// The cause of an active problem may be over, and so may some of its symptoms.
 				m.Period, m.ongoing = q, active && i == len(periods)-1 && !q.To.Before(earlier(cmp.Or(p.LastSeen, q.To), r.StartedAt.Truncate(time.Second)))
@@ -68,6 +67,7 @@ func Marks(r *report.Report) (out []Mark) {
 			if m.where.Name = ""; name != log {
 				m.where.Name = name
 			}
+			m.lane = m.where
 			out = append(out, m)
 		}
 	}
@@ -96,10 +96,14 @@ func history(r *report.Report) markup {
 		when(past, func() markup { return chart(marks, from, to) }),
 		when(len(r.Ended) > 0, func() markup {
 			return el("h3", "Ended") + nl + el("ul", each(r.Ended, func(p report.Problem) markup {
-				return el("li", target(p.Target), " ", p.Summary, el("br"), el("small", p.When(), " · ", rule(p.Check))) + nl
+				return el("li", target(p.Target), " ", p.Summary, el("br"), el("small", p.When(), " · ", rule(p.Check)), leads(p)) + nl
 			}))
 		}),
 		when(r.PastFlags() != "", func() markup {
 			return el("p", "To diagnose a period, run again with, for example: ", el("code", r.PastFlags()))
 		})))
+}
+
+func leads(p report.Problem) markup {
+	return each(p.Leads, func(l report.Lead) markup { return el("p", "Coincides with (a lead, not proof): ", l.Summary) })
 }

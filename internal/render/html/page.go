@@ -207,6 +207,7 @@ func problem(n int, p report.Problem, own checks.Status) markup {
 		when(p.When() != "", func() markup { return el("p", "State: ", p.When()) }),
 		when(report.Quote(p.Evidence) != "", func() markup { return el("pre", report.Quote(p.Evidence)) }),
 		decisive(p.Evidence),
+		leads(p),
 		each(p.Origins, func(o origin.Origin) markup { return el("p", o.String()) }),
 		when(len(p.Also) > 0, func() markup {
 			return el("p", "The same on:") + nl + el("ul", class("also"), nl, each(p.Also[:min(mostAlso, len(p.Also))], also))
