@@ -61,7 +61,7 @@ test-install:
 # Tests the built ktriage on clusters made by the real kubeadm: the short form, the long one, and two parts of that.
 .PHONY: e2e-kubeadm e2e-kubeadm-long e2e-kubeadm-faults e2e-kubeadm-recovery
 e2e-kubeadm: SELECT := -short -timeout 30m
-e2e-kubeadm-long: SELECT := -timeout 2h
+e2e-kubeadm-long: SELECT := -timeout 3h
 e2e-kubeadm-faults: SELECT := -run TestFaults -timeout 90m
 e2e-kubeadm-recovery: SELECT := -run TestThreeNodes/recovery -timeout 30m
 e2e-kubeadm e2e-kubeadm-long e2e-kubeadm-faults e2e-kubeadm-recovery: build

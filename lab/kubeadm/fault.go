@@ -38,7 +38,7 @@ func (f Fault) Score(r matrix.Report) matrix.Score {
 
 // FindFault returns the fault with that name.
 func FindFault(name string) (Fault, error) {
-	for _, f := range Faults() {
+	for _, f := range append(Faults(), DiskHog) {
 		if f.Name == name {
 			return f, nil
 		}

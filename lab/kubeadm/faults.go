@@ -138,3 +138,21 @@ func Faults() []Fault {
 		Pending: []string{"web-settings", "db-password", "registry.invalid/cart:1"},
 	}}
 }
+
+// DiskHog comes and goes: it is over when Inject returns. A cgroup's bandwidth limit, shared by etcd and dd,
+// stands for a small disk. The host's disk gets only those 4 MiB/s, and bypassing the page cache keeps its journal free.
+var DiskHog = Fault{
+	Name: "disk-hog",
+	Doc:  "For 25 s, a backup job's dd writes to the disk of cp-1's etcd. Each WAL fsync waits for about 2 s.",
+	Inject: `group=/sys/fs/cgroup/blkio/small-disk device=/sys/dev/block/$(mountpoint -d /)
+		[ ! -e $device/partition ] || device=$device/..
+		limit() { echo "$(cat $device/dev) $1" >$group/blkio.throttle.write_bps_device; }
+		mkdir -p $group /var/backups
+		pgrep -x etcd >$group/cgroup.procs
+		trap 'limit 0' EXIT
+		limit $((4 << 20))
+		systemd-run --wait --unit=nightly-backup sh -c "echo 0 >$group/cgroup.procs
+			exec dd if=/dev/zero of=/var/backups/dump bs=4M count=25 oflag=direct"`,
+	Effect: `logged etcd 'slow fdatasync'; k get --raw /readyz`,
+	Cause:  problem{Check: `etcd-(wal-fsync-slow|log-slow-fsync)`, Target: `etcd/cp-1`},
+}

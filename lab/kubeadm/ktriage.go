@@ -3,6 +3,7 @@ package kubeadm
 import (
 	"context"
 	"fmt"
+	"os/exec"
 	"strings"
 
 	"github.com/ktriage/ktriage/lab/matrix"
@@ -14,10 +15,15 @@ type Outcome struct {
 	Exit           int
 }
 
+// KtriageCommand is the machine's [matrix.Program].
+func (m Machine) KtriageCommand(ctx context.Context, args ...string) *exec.Cmd {
+	return m.Command(ctx, append([]string{"ktriage"}, args...)...)
+}
+
 // Ktriage runs the binary under test on the machine.
 func (m Machine) Ktriage(ctx context.Context, args ...string) (Outcome, error) {
 	var stdout, stderr strings.Builder
-	cmd := m.Command(ctx, append([]string{"ktriage"}, args...)...)
+	cmd := m.KtriageCommand(ctx, args...)
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr
 	if err := cmd.Run(); cmd.ProcessState == nil {
 		return Outcome{}, fmt.Errorf("run ktriage on %s: %w", m.Name, err)

@@ -35,6 +35,10 @@ type Report struct {
 
 	Status   string    `json:"status"`
 	Problems []Problem `json:"problems"`
+	Ended    []Problem `json:"ended"`
+	LookBack struct {
+		Note string `json:"note"`
+	} `json:"lookBack"`
 	Findings []Finding `json:"findings"`
 	// Seconds is how long the run on the cluster took, also of a recording.
 	Seconds float64 `json:"durationSeconds"`
@@ -50,6 +54,8 @@ type Report struct {
 // Problem is one cause with what follows from it.
 type Problem struct {
 	Finding
+	State      string    `json:"state"`
+	Periods    []Period  `json:"periods"`
 	LastSeen   time.Time `json:"lastSeen"`
 	Also       []Finding `json:"also"`
 	Confidence string    `json:"confidence"`
@@ -185,6 +191,9 @@ func (r Report) String() string {
 			}
 			fmt.Fprintf(&b, "    symptom %s %s\n", s.Status, s)
 		}
+	}
+	for _, p := range r.Ended {
+		fmt.Fprintf(&b, "ended %s %s\n", p.Periods, p)
 	}
 	for _, f := range r.Findings {
 		if f.Status == "ok" || f.Status == "info" || f.Status == "outOfScope" || explained[f.Check+f.Target] {

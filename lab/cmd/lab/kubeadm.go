@@ -37,7 +37,7 @@ func kubeadmCommand(ctx context.Context, args []string) error {
 	case command == "down" && len(args) == 0:
 		return kubeadm.Down(ctx, kubeadm.DefaultDir())
 	case command == "fault" && len(args) == 0:
-		for _, f := range kubeadm.Faults() {
+		for _, f := range append(kubeadm.Faults(), kubeadm.DiskHog) {
 			want := f.Cause.String()
 			if f.Pending != nil {
 				want = fmt.Sprintf("ktriage pending to name %q", f.Pending)

@@ -41,7 +41,7 @@ func long(t *testing.T) {
 	}
 }
 
-func must(t *testing.T, err error) {
+func must(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)
@@ -49,7 +49,7 @@ func must(t *testing.T, err error) {
 }
 
 // up creates a cluster for one test, beside the default lab's directory. A failed test leaves its logs there.
-func up(t *testing.T, o kubeadm.Options) *kubeadm.Lab {
+func up(t testing.TB, o kubeadm.Options) *kubeadm.Lab {
 	t.Helper()
 	if o.Ktriage = os.Getenv("KTRIAGE_BIN"); o.Ktriage == "" {
 		t.Fatal("KTRIAGE_BIN does not name the ktriage to test")
