@@ -3,6 +3,7 @@ package apiserver
 import (
 	_ "embed"
 	"fmt"
+	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -66,18 +67,19 @@ func eventFlood(p *checks.Pass) {
 	if len(known) == 0 {
 		return
 	}
-	var events, writes float64
+	var events, writes, churn float64
 	for _, traffic := range known {
 		write := func(r apiserver.Row) bool { return r.Write() && !r.LongRunning() }
 		writes += traffic.Rate(write)
 		events += traffic.Rate(func(r apiserver.Row) bool { return write(r) && r.Resource == "events" })
+		churn += traffic.Rate(createsOrDeletesPod)
 	}
 	if writes == 0 {
 		p.Nothing(t, "no write request in the window")
 		return
 	}
 	status := checks.OK
-	if events > p.At(eventRateAt) || events >= eventRateForShare && events/writes > p.At(eventShareAt) {
+	if events > p.At(eventRateAt) || events-load.WritesPerPod*churn >= eventRateForShare && events/writes > p.At(eventShareAt) {
 		status = checks.Warning
 	}
 	v := p.Judge(t, status, "%.1f Event writes per second, %s of all writes%s", events, checks.Percent(events/writes), note).
@@ -85,4 +87,8 @@ func eventFlood(p *checks.Pass) {
 		Saw(apiserver.Requests, "share of writes", checks.Percent(events/writes), checks.Percent(p.At(eventShareAt))+fmt.Sprintf(" from %.0f/s on", eventRateForShare), eventSource).
 		Number("rate", events).Number("share", events/writes).With(condition.Resource, "events")
 	culprit.Flood(p, v, "events")
+}
+
+func createsOrDeletesPod(r apiserver.Row) bool {
+	return r.Resource == "pods" && r.Subresource == "" && (r.Code == "201" || strings.HasPrefix(r.Verb, "DELETE") && strings.HasPrefix(r.Code, "2"))
 }

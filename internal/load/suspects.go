@@ -19,6 +19,9 @@ var routine = []string{
 	"pods", "nodes", "events", Leases, "endpoints", "endpointslices.discovery.k8s.io", "replicasets.apps",
 }
 
+// WritesPerPod is how many writes of Events, or of one of followPods, the creation or deletion of a pod explains.
+const WritesPerPod = 4
+
 // followPods lists the resources that are written a few times for each pod that starts or stops.
 var followPods = []string{
 	"pods", "endpoints", "endpointslices.discovery.k8s.io", "replicasets.apps", "deployments.apps", "statefulsets.apps",
@@ -36,17 +39,18 @@ func (s Suspicion) Any() bool { return s != Suspicion{} }
 func (in interval) suspicion(resource string) Suspicion {
 	t, seconds := in.of(resource), in.length.Seconds()
 	nodes, pods := in.of("nodes").Objects, in.of("pods").Objects
+	churn := WritesPerPod * (in.of("pods").Creates + in.of("pods").Deletes)
 	usual := 0.8
 	switch {
 	case resource == Leases: // kubelets renew every 10s, elected leaders every 2s
 		usual = 1.5 + max(2, nodes/10+(t.Objects-nodes)/2)
 	case resource == "events":
-		usual = 8
+		usual = min(8+churn, 40) // a rate near 50/s is a flood, whatever causes it
 	case slices.Contains(routine, resource):
 		usual = 1.8 + t.Objects/300 // kubelets report a node's status every 5 minutes
 	}
-	if p := in.of("pods"); slices.Contains(followPods, resource) {
-		usual += 4 * (p.Creates + p.Deletes)
+	if slices.Contains(followPods, resource) {
+		usual += churn
 	}
 	writes := t.Writes() + t.Conflicts
 	lists := t.Lists + t.RejectedLists
