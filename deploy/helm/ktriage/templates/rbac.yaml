@@ -108,7 +108,7 @@ rules:
 - apiGroups: ["autoscaling"]
   resources: ["horizontalpodautoscalers"]
   verbs: ["list"]
-# controllers-lagging, cronjob-missed, ha-backup-unseen, kcm-writes-rejected
+# controllers-lagging, cronjob-missed, ha-backup-unseen, kcm-writes-rejected, leads for a recurring problem (optional)
 - apiGroups: ["batch"]
   resources: ["cronjobs"]
   verbs: ["list"]
