@@ -23,5 +23,8 @@ type Course struct {
 	Dormant     bool // it is recurring, and between two episodes
 }
 
+// Over reports whether the latest episode is over: the trouble has ended or is dormant.
+func (o Observation) Over() bool { return o.Ended() || o.Course.Dormant }
+
 // Ended reports whether the observation is about trouble that is over.
 func (o Observation) Ended() bool { return o.Course.Phase == PhaseEnded }

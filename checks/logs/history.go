@@ -1,6 +1,7 @@
 package logs
 
 import (
+	"slices"
 	"time"
 
 	"github.com/ktriage/ktriage/checks/condition"
@@ -33,6 +34,8 @@ const (
 	recent = 15 * time.Second
 	// A steady stream has stopped, at least for now, when it has missed this many lines.
 	missedLines = 20
+	// stallOver is the silence after which a delay is not happening.
+	stallOver = 3 * logs.DelayPause
 )
 
 // history collects what a log says about when a hit's episodes were, and about their end.
@@ -44,7 +47,14 @@ func (r reading) history(episodes []logs.Span) assess.History {
 			x.Episodes = append(x.Episodes, assess.Episode{First: s.First, Last: s.Last})
 		}
 	}
+	if stalls := r.stalls(x.Episodes); len(stalls) >= assess.Recurrent {
+		x.Episodes, x.Hold, x.Paused = stalls, assess.StallHold, r.silence() > stallOver
+	} else if len(stalls) > 0 && l.Node != "" && r.Entry.Kind == interpret.Cause { // read live: it would have been logged since
+		x.Episodes, x.Paused = stalls, r.silence() > max(stallOver, 2*h.Pause)
+	}
 	switch {
+	case l.Period && !h.AtStart && x.Hold > 0:
+		x.Hold, x.Repair = r.silence(), "" // it is within the chosen period
 	case l.Period && !h.AtStart:
 		x.Holds, x.Repair = "it is within the chosen period", ""
 	case x.Repair != "":
@@ -67,6 +77,26 @@ func (r reading) history(episodes []logs.Span) assess.History {
 		x.Holds = "it lasts to the end of its source"
 	}
 	return x
+}
+
+// stalls divides the episodes of a delay at its short pauses. An error may pause because
+// its client backs off, but a delay that is not logged did not happen.
+func (r reading) stalls(episodes []assess.Episode) []assess.Episode {
+	h := r.hit
+	if h.Worst == 0 || h.Mild() || h.Holds {
+		return nil
+	}
+	var all []assess.Episode
+	for _, b := range h.Bursts {
+		within := func(e assess.Episode) bool { return !b.Last.Before(e.First) && !b.Last.After(e.Last) }
+		if b.Count >= r.Entry.Few && slices.ContainsFunc(episodes, within) {
+			all = append(all, assess.Episode{First: b.First, Last: b.Last})
+		}
+	}
+	if len(all) == 0 || h.Last.Sub(all[len(all)-1].Last) > logs.ErrorPause {
+		return nil
+	}
+	return assess.Group(all)
 }
 
 // rhythm is the longest pause to expect between a hit's lines while its condition lasts.

@@ -81,6 +81,7 @@ func (r *Reader) record(matches []interpret.Match, by interpret.Emitter, l *logl
 		h.Cleared, h.lines = false, r.log.Lines
 		h.AtStart = !r.started.IsZero() && r.log.Last.Sub(r.started) < StartupGrace
 		h.count(l.Since, l.At, max(1, l.Count))
+		h.burst(l.At, took)
 		h.Aged, h.Uptime, h.previous, h.reached = l.Aged, 0, r.dated, r.log.Last
 		if writer := r.writerOf(by, l); writer != h.writer {
 			h.writer = strings.Clone(writer)

@@ -161,5 +161,5 @@ func (h *Hit) prepend(earlier Hit) {
 		}
 	}
 	h.First, h.Count, h.Episodes = earlier.First, h.Count+earlier.Count, append(before, after...)
-	h.Worst = max(h.Worst, earlier.Worst)
+	h.Worst, h.Bursts = max(h.Worst, earlier.Worst), slices.Concat(earlier.Bursts, h.Bursts)
 }

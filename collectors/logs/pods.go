@@ -136,6 +136,14 @@ func logOf(u string) (pod, container string, previous bool) {
 	return strings.TrimSuffix(rest, "/log"), p.Query().Get("container"), p.Query().Get("previous") == "true"
 }
 
+// Covering returns the default bounds, widened for a period of more than an hour.
+func Covering(period time.Duration) Bounds {
+	const mostTimes = 4
+	b := Default()
+	times := int(min(mostTimes, max(1, period.Round(time.Hour)/time.Hour)))
+	return Bounds{Lines: times * b.Lines, SinceSeconds: max(b.SinceSeconds, int(period/time.Second)), Bytes: times * b.Bytes}
+}
+
 // Default returns bounds that are enough for what happened within the hour, and
 // that a sick API server bears: each log comes from its kubelet through it.
 func Default() Bounds {

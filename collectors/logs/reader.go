@@ -245,7 +245,7 @@ func (r *Reader) Log() Log {
 		if h.Last.IsZero() {
 			h.Followed = l.Lines - t.lines
 		}
-		h.Episodes = slices.Clone(h.Episodes)
+		h.Episodes, h.Bursts = slices.Clone(h.Episodes), slices.Clone(h.Bursts)
 		if run := r.runs[t.process]; run != nil && (len(r.runs) > 1 || run.Exited != l.Exited) {
 			h.Run = new(*run)
 		}

@@ -84,6 +84,7 @@ type Hit struct {
 	Cleared   bool              `json:"cleared,omitempty"`  // a later line shows recovery
 	Relapses  int               `json:"relapses,omitempty"` // how often it came back after recovery, in its last episode
 	Episodes  []Span            `json:"episodes,omitempty"` // oldest first
+	Bursts    []Burst           `json:"bursts,omitempty"`   // the same lines, divided at much shorter pauses
 
 	Lasted time.Duration `json:"lasted,omitempty"` // how long its object's status shows that it has held, if it does
 

@@ -109,6 +109,9 @@ func (h *Hit) appendTimes(times []*time.Time) []*time.Time {
 	for i := range h.Episodes {
 		times = append(times, &h.Episodes[i].First, &h.Episodes[i].Last)
 	}
+	for i := range h.Bursts {
+		times = append(times, &h.Bursts[i].First, &h.Bursts[i].Last)
+	}
 	return times
 }
 

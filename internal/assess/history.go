@@ -28,6 +28,9 @@ const (
 // say when they were saved. They cannot be compared with the times of a log.
 const Floating c.Flag = "floating"
 
+// Recalled marks a finding that rests on the past of counters and objects. Its check may also have one on the present.
+const Recalled c.Flag = "recalled"
+
 // An Episode is a run of occurrences with no long pause.
 type Episode struct {
 	First, Last time.Time
@@ -83,6 +86,8 @@ func (h History) Course() c.Course {
 	case n >= Recurrent && (!silent || silence <= max(h.Hold, h.patience(pattern))):
 		x.Phase, x.Reason = c.PhaseRecurring, pattern.String()+"; "+pattern.outlook(h.Until)
 		x.Dormant = silent
+	case silent && (silence < settle || h.Episodes[len(h.Episodes)-1].Approximate):
+		x.Phase, x.Reason = c.PhaseEnded, "its check passes now"
 	case silent:
 		x.Phase, x.Reason = c.PhaseEnded, "not repeated in the following "+checks.Span(silence)
 	case silence <= settle:
@@ -113,16 +118,28 @@ func (h History) interval() time.Duration {
 // Date gives a warning or critical verdict its course. One that has ended becomes advice.
 func Date(v *checks.Verdict, h History) *checks.Verdict {
 	if n := len(h.Episodes); n > 0 {
-		v.Episodes = nil
-		for _, e := range h.Episodes {
-			v.Episodes = append(v.Episodes, c.Interval{From: e.First, To: e.Last, Approximate: e.Approximate})
-		}
+		v.Episodes = h.intervals()
 		v.Observation.During = v.Episodes[n-1]
 	}
 	if v.Status.Bad() {
 		set((*checks.Finding)(v), h.Course())
 	}
 	return v
+}
+
+// Recall adds earlier episodes to a finding that holds now.
+func Recall(f *checks.Finding, h History) {
+	f.Episodes = h.intervals()
+	if x, own := h.Course(), &f.Observation.Course; x.Phase == c.PhaseRecurring && own.Phase == "" {
+		own.Reason, own.Episodes = "current state; "+x.Reason, x.Episodes
+	}
+}
+
+func (h History) intervals() (out []c.Interval) {
+	for _, e := range h.Episodes {
+		out = append(out, c.Interval{From: e.First, To: e.Last, Approximate: e.Approximate})
+	}
+	return out
 }
 
 // Since dates a condition of the present state whose start is known.

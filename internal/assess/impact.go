@@ -88,7 +88,7 @@ func ImpactOf(all []Subject) (Impact, []checks.Status) {
 			l = Degraded // it does not say why, but it names the instance that fails
 		case s.Observation.Logged && root.vague() && s.harm() != trait.Outage && (l == Degraded || l == Unavailable):
 			l = Unmeasured
-		case !s.Status.Bad() && l.Compare(Degraded) < 0: // a cause within its threshold or grace period
+		case (!s.Status.Bad() || s.Observation.Course.Dormant) && l.Compare(Degraded) < 0: // within its threshold or grace period, or not happening now
 			l = Degraded
 		}
 		if l.Compare(x.Level) < 0 {

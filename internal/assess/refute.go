@@ -48,13 +48,17 @@ func Refute(findings []checks.Finding, at time.Time, same func(message, measurem
 		restarted := f.Has(c.Previous) && !f.Has(c.Split) && (f.Has(c.Fatal) || f.Status != checks.Critical) && (at.IsZero() || silence > settle)
 		exited := later && silence > settle && (f.Has(c.Fatal) || k == c.ProcessRestarting)
 		switch {
-		case !f.Observation.Logged || !f.Status.Bad() || f.Has(c.Ongoing):
+		case !f.Observation.Logged || !f.Status.Bad() || f.Has(c.Ongoing) || f.Has(Recalled):
 			continue
 		case later && trait.Has(k, trait.Refutable) && ruledOut(f, k):
 			x.Reason = "the present state rules it out"
 		case k == c.CNINotReady && (later || at.IsZero()) && ruledOut(f, c.NodeNotReady):
 			x.Reason = "the node is Ready"
 		case x.Phase == c.PhaseRecurring:
+			if later && !f.Has(c.Fatal) && !trait.Has(k, trait.Heterogeneous) && ruledOut(f, k) {
+				x.Dormant = true
+				set(f, x)
+			}
 			continue
 		case (restarted || exited) && ruledOut(f, c.ProcessDown, c.KubeletDown, c.ProcessRestarting, c.ProcessUnhealthy):
 			x.Reason = "the process has since started and is healthy"
@@ -90,6 +94,9 @@ func answersAt(addresses []string) func(*checks.Finding) bool {
 // EndWith ends a message that stopped when its cause did. Alone, its silence may be too short to tell.
 func EndWith(f *checks.Finding, cause c.Course) {
 	x := f.Observation.Course
+	if x.Dormant && cause.Dormant {
+		return
+	}
 	if f.Observation.Logged && f.Status.Bad() && !f.Has(c.Fatal) && !x.Last.IsZero() && x.Last.Sub(cause.Last) <= settle {
 		x.Phase, x.Reason = c.PhaseEnded, "it stopped with its cause"
 		set(f, x)

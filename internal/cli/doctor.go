@@ -46,7 +46,7 @@ critical, unknown, warning, ok.`,
 			case d.Wait > 0 && (len(f.From) > 0 || many.asked()):
 				return usererr.Usagef("--wait needs one live cluster, not files or several contexts")
 			}
-			if err := f.ValidatePeriod(); err != nil {
+			if err := f.ValidatePeriod(a.Now()); err != nil {
 				return err
 			}
 			bar, err := parseFailOn(failOn)
@@ -78,7 +78,7 @@ critical, unknown, warning, ok.`,
 		},
 	}
 	f.add(cmd.Flags(), true)
-	f.addPeriod(cmd.Flags())
+	f.addPeriod(cmd.Flags(), "look back to this time, or for this long (default 1h); with log files, diagnose only that period, even if its trouble has ended")
 	f.addLogs(cmd.Flags(), false)
 	f.addPrometheus(cmd.Flags())
 	nf.add(cmd.Flags())
@@ -89,7 +89,7 @@ critical, unknown, warning, ok.`,
 	cmd.Flags().StringVar(&d.Record, "record", "", "also save a capture of this run to `FILE`.tar.gz")
 	cmd.Flags().StringVar(&d.Baseline, "baseline", "", "compare with this JSON report `FILE`; only changes affect the exit code")
 	cmd.Flags().BoolVar(&d.Deep, "deep", false, deepUsage)
-	cmd.Flags().DurationVar(&d.Wait, "wait", 0, "repeat the run for up to this long, until it would exit 0; only the last report is printed")
+	cmd.Flags().DurationVar(&d.Wait, "wait", 0, "repeat the run for up to this long, until no problem is ongoing; only the last report is printed")
 	return cmd
 }
 

@@ -40,8 +40,10 @@ ktriage doctor.`,
 			switch {
 			case out.check() != nil:
 				return out.check()
-			case f.ValidatePeriod() != nil:
-				return f.ValidatePeriod()
+			case len(f.From) == 0 && (f.Last > 0 || !f.Since.IsZero()):
+				return usererr.Usagef("--since applies to audit logs; live, load samples the next --window")
+			case f.ValidatePeriod(a.Now()) != nil:
+				return f.ValidatePeriod(a.Now())
 			case opts.Limit < 0:
 				return usererr.Usagef("--limit %d: want the number of rows to show, or 0 for all", opts.Limit)
 			case f.Window < time.Second || f.Window > time.Minute:
@@ -68,7 +70,7 @@ ktriage doctor.`,
 		},
 	}
 	f.add(cmd.Flags(), true)
-	f.addPeriod(cmd.Flags())
+	f.addPeriod(cmd.Flags(), "read audit logs from this time on; 1h means their last hour")
 	usualWindow(cmd.Flags(), &f, 5*time.Second, "time to measure rates, and then to sample")
 	f.Timeout, cmd.Flags().Lookup("timeout").DefValue = 6*time.Minute, "6m0s"
 	out.add(cmd.Flags(), "text", "json", "yaml")

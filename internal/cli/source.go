@@ -105,9 +105,8 @@ func addKubeFlags(fs *pflag.FlagSet, k *run.Kubeconfig) {
 	fs.StringArrayVar(&k.UserExtra, "as-user-extra", nil, "User extras to impersonate for the operation, as `KEY=VALUE`; can be repeated")
 }
 
-func (f *sourceFlags) addPeriod(fs *pflag.FlagSet) {
-	fs.Var(sinceValue{timeValue{&f.Since}, &f.Last}, "since",
-		"with files: diagnose the log lines and events from this time on, even if the trouble has ended; 1h means their last hour")
+func (f *sourceFlags) addPeriod(fs *pflag.FlagSet, since string) {
+	fs.Var(sinceValue{timeValue{&f.Since}, &f.Last}, "since", since)
 	fs.Var(timeValue{&f.Until}, "until", "with files: diagnose the log lines and events up to this time")
 }
 

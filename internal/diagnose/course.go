@@ -27,12 +27,14 @@ func timely(cause, effect *observation) bool {
 	switch {
 	case apart(to.To, from.From, aftermath):
 		return false
-	case !cause.Ended():
+	case !cause.Over() && effect.Has(assess.Recalled) && effect.class() > trait.Symptom && effect.Over() && from.From.IsZero():
+		return false // a fault of its own, which nothing shows to have had this cause at the time
+	case !cause.Over():
 		// A process that exited logs nothing more, and may have stayed down.
 		return cause.Has(c.Fatal) || !apart(from.To, to.From, aftermath)
-	case effect.Ended():
+	case effect.Over():
 		return !apart(from.To, to.From, reaction) && !apart(to.To, from.From, reaction)
-	case from.To.IsZero() || to.From.IsZero() || cause.Has(assess.Floating) != effect.Has(assess.Floating) || apart(to.From, from.From, reaction):
+	case from.Approximate || from.To.IsZero() || to.From.IsZero() || cause.Has(assess.Floating) != effect.Has(assess.Floating) || apart(to.From, from.From, reaction):
 		return false // what is over explains only what is known to have begun with it
 	case trait.Has(effect.Kind, trait.Lingering):
 		return !apart(from.To, to.From, reaction)
@@ -44,13 +46,16 @@ func timely(cause, effect *observation) bool {
 func (p Problem) Course() c.Course {
 	x := p.Root.Observation.Course
 	if x.Phase == "" {
-		x.Phase, x.Reason = c.PhaseOngoing, "current state"
+		x.Phase, x.Reason = c.PhaseOngoing, cmp.Or(x.Reason, "current state")
 	}
 	for _, s := range p.Symptoms {
 		phase := cmp.Or(s.Observation.Course.Phase, c.PhaseOngoing)
 		switch {
 		case !s.Status.Bad():
+		case x.Dormant:
+			x.Dormant = s.Observation.Course.Dormant
 		case x.Phase == c.PhaseEnded:
+			x.Dormant = s.Observation.Course.Dormant
 			x.Phase, x.Reason = phase, "its cause has ended, but not its effects"
 		case x.Phase == c.PhaseUndated && s.Observation.Course.Phase == "":
 			x.Phase, x.Reason = phase, "the present state shows its effects"

@@ -155,7 +155,7 @@ func (p *prediction) key() string {
 func (t *topology) absent(p *prediction) bool {
 	ruledOut := false
 	for _, o := range t.byKind[p.kind] {
-		if !t.covers(p, o) || o.Logged && o.State != c.Present || o.Ended() && !p.source.Ended() {
+		if !t.covers(p, o) || o.Logged && o.State != c.Present || o.Over() && !p.source.Over() {
 			continue
 		}
 		latency, _ := o.Measured(c.Latency)
@@ -184,7 +184,7 @@ func (t *topology) duplicates(o *observation) []edge {
 			p.scope = scope{}
 		}
 		switch {
-		case e.State != c.Present, e.Check == o.Check, o.Ended() && !e.Ended(), !t.covers(&p, e), !timely(o, e), !agrees(&p, e, names...):
+		case e.State != c.Present, e.Check == o.Check, o.Over() && !e.Over() && (o.Ended() || !e.Logged), !t.covers(&p, e), !timely(o, e), !agrees(&p, e, names...):
 		case !agrees(&p, e, c.Queue, c.Level, c.GroupVersion):
 		case e.Logged && !o.Logged && e.class() <= o.class() && !blamesAnother(o, e):
 			out = append(out, edge{o, e, identified, 0, "the log reports the same condition"})

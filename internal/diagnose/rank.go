@@ -18,6 +18,7 @@ func rank(problems []Problem) {
 	assess.Sort(problems, func(p Problem) assess.Impact { return p.Impact }, func(a, b Problem) int {
 		return cmp.Or(
 			b.Status().Severity()-a.Status().Severity(),
+			prefer(!a.Course().Dormant, !b.Course().Dormant),
 			slices.Index(confidences, a.Confidence)-slices.Index(confidences, b.Confidence),
 			prefer(a.Course().Phase != c.PhaseUndated, b.Course().Phase != c.PhaseUndated),
 			bySpecificity(a.root, b.root),

@@ -175,7 +175,7 @@ func sameSeries(a, b string) bool {
 // present lists the observations that show a condition in any of the programs.
 func (t *topology) present(k c.Kind, programs ...c.Program) []*observation {
 	return slices.DeleteFunc(slices.Clone(t.byKind[k]), func(o *observation) bool {
-		return o.State != c.Present || o.Ended() || !o.includes(programs...)
+		return o.State != c.Present || o.Over() || !o.includes(programs...)
 	})
 }
 

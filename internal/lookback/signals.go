@@ -10,6 +10,7 @@ import (
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
+	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/collectors/metrics"
 )
 
@@ -32,7 +33,7 @@ type Signal struct {
 	check checks.ID
 	kind  c.Kind
 	key   c.Key // the attribute that a value of Label is
-	// noun is what is counted. In says, %[1]s is that count and %[2]s the value of Label.
+	// noun is what is counted, or empty for times. In says, %[1]s is that count and %[2]s the value of Label.
 	diagnosis, noun, says string
 
 	// least is the count from which one episode is a problem by itself; 0 if it never is. All are heuristics.
@@ -79,7 +80,7 @@ var Signals = []*Signal{{
 	least: 10, logged: true, restarts: true, lines: []c.Kind{c.EtcdSlow},
 }, {
 	ID: "leader-changes", Component: collectors.Etcd, Family: "etcd_server_leader_changes_seen_total",
-	check: "etcd-leader-flapping", kind: c.LeaderChanges, noun: "time", says: "the leader changed %[1]s",
+	check: "etcd-leader-flapping", kind: c.LeaderChanges, says: "the leader changed %[1]s",
 	least: 3, restarts: true, shared: true, lines: []c.Kind{c.LeaderChanges}, // maintenance moves the leader away and back
 }, {
 	ID: "failed-proposals", Component: collectors.Etcd, Family: "etcd_server_proposals_failed_total",
@@ -114,17 +115,23 @@ var Signals = []*Signal{{
 
 // The signals of objects, which show the time of the last occurrence.
 var (
-	exits = &Signal{ID: "exits", kind: c.ProcessRestarting, noun: "time", says: "%[2]s restarted %[1]s", least: 1}
+	exits = &Signal{
+		ID: "exits", check: "static-pod-crashloop", kind: c.ProcessRestarting, key: c.Component, says: "%[2]s exited and restarted %[1]s", least: 1,
+	}
+	failedProbes = &Signal{
+		ID: "failed-probes", check: "static-pod-probe-failing", kind: c.PodFailing, key: c.Component, says: "probe failed %[1]s",
+		least: 3, restarts: true, // the kubelet's default failureThreshold
+	}
 	// One change of holder is what a standby is for.
 	leaseChanges = &Signal{
-		ID: "lease-transitions", check: "lease-flapping", kind: c.LeaseLost, key: c.Component, noun: "time", says: "changed holder %[1]s",
+		ID: "lease-transitions", check: "lease-flapping", kind: c.LeaseLost, key: c.Component, says: "changed holder %[1]s",
 	}
 	nodeRecoveries = &Signal{
-		ID: "node-recoveries", check: "node-flapping", kind: c.NodeNotReady, noun: "time", says: "was not Ready, and recovered %[1]s", least: 1,
+		ID: "node-recoveries", check: "node-flapping", kind: c.NodeNotReady, says: "was not Ready, and recovered %[1]s", least: 1,
 	}
 )
 
-var allSignals = slices.Concat(Signals, []*Signal{exits, leaseChanges, nodeRecoveries})
+var allSignals = slices.Concat(Signals, []*Signal{exits, failedProbes, leaseChanges, nodeRecoveries})
 
 // signal returns nil for the ID of a later release.
 func signal(id SignalID) *Signal {
@@ -141,11 +148,10 @@ func serverError(x metrics.Series) bool {
 	return r.Failed() && r.Ordinary()
 }
 
-// pause is the time without an occurrence that separates two episodes. A control plane writes
-// every two seconds, so a delay shows at once. Clients back off from errors.
+// pause is the time without an occurrence that separates two episodes.
 func (s *Signal) pause() time.Duration {
-	if s.Above > 0 {
-		return 10 * time.Second
+	if s.Above > 0 || s.kind == c.EtcdSlow {
+		return logs.DelayPause
 	}
-	return time.Minute
+	return logs.ErrorPause
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/logs"
 )
 
 // Version is that of the stored form of a State.
@@ -39,6 +40,8 @@ type Growth struct {
 	Count float64   `json:"count"`
 	// OutOf is the number of all requests in the period, if it matters.
 	OutOf float64 `json:"outOf,omitempty"`
+	// Longest is the longest delay in seconds, if a log gave it.
+	Longest float64 `json:"longest,omitempty"`
 	// Approximate is set if it was at some time between two distant readings.
 	Approximate bool `json:"approximate,omitempty"`
 	// Logged is set if a log gave the times.
@@ -137,6 +140,13 @@ func (s *State) Advance(readings ...Reading) *State {
 				continue
 			}
 			s.Processes = slices.Delete(s.Processes, i, i+1)
+			totals := maps.Clone(before.Totals) // one that a reading lacks must not grow from zero again
+			if totals != nil {
+				for k, n := range r.Totals {
+					totals[k] = max(n, totals[k])
+				}
+				r.Totals = totals
+			}
 		}
 		s.Processes = append(s.Processes, r)
 		for _, k := range slices.Sorted(maps.Keys(r.Totals)) {
@@ -195,14 +205,15 @@ func (s *State) tidy() *State {
 		sig, _ := x.Key.split()
 		for j := range x.Episodes {
 			g := &x.Episodes[j]
-			g.Expected = g.Expected || sig.restarts && slices.ContainsFunc(s.Processes, func(p Reading) bool {
-				return !g.To.Before(p.Started.Add(-beforeStart)) && !g.From.After(p.Started.Add(afterStart))
-			})
+			g.Expected = g.Expected || sig.restarts && slices.ContainsFunc(s.Processes, func(p Reading) bool { return nearStart(g.From, g.To, p.Started) })
 		}
 		x.Episodes = slices.DeleteFunc(x.Episodes, func(g Growth) bool {
 			return now.Sub(g.To) > keepFor || !sig.matters(g) && now.Sub(g.To) > keepSlight
 		})
 		slices.SortStableFunc(x.Episodes, func(a, b Growth) int { return a.From.Compare(b.From) })
+		if len(x.Episodes) > maxTimes && sig.least == 1 {
+			x.Episodes = join(x.Episodes, logs.ErrorPause, sum)
+		}
 		for len(x.Episodes) > maxTimes { // the last one may still be growing
 			drop := max(0, slices.IndexFunc(x.Episodes[:len(x.Episodes)-1], func(g Growth) bool { return !sig.matters(g) }))
 			x.Episodes = slices.Delete(x.Episodes, drop, drop+1)
@@ -216,6 +227,10 @@ func (s *State) tidy() *State {
 	s.Processes = inOrder(s.Processes)
 	s.Processes = slices.DeleteFunc(s.Processes[max(0, len(s.Processes)-maxProcesses):], func(r Reading) bool { return now.Sub(r.At) > keepFor })
 	return s
+}
+
+func nearStart(from, to, start time.Time) bool {
+	return !to.Before(start.Add(-beforeStart)) && !from.After(start.Add(afterStart))
 }
 
 // rank orders series as the table of signals does.

@@ -36,5 +36,8 @@ func (s *State) SplitUndated(limit time.Duration) (*State, []Undated) {
 }
 
 func (s *Signal) describe(count float64, label string) string {
+	if s.noun == "" {
+		return fmt.Sprintf(s.says, checks.Times(count), label)
+	}
 	return fmt.Sprintf(s.says, checks.Count(count, s.noun), label)
 }

@@ -107,13 +107,16 @@ func New(r Run) *Report {
 	}
 	rep.Ended = ended(r, byID)
 	for i, f := range r.Findings {
+		if superseded(f, r.Findings, d) {
+			continue
+		}
 		rep.Findings = append(rep.Findings, Finding{
 			Check: f.Check, Component: component(byID[f.Check], f), Target: f.Target, Status: f.Status, Summary: f.Summary, Gap: f.Gap, Evidence: f.Evidence,
 			Explained:  explained[string(f.Check)+" "+f.Target.String()] && f.Status != checks.OK && f.Status != checks.Suppressed,
 			Suppressed: by[i], Periods: periods(f),
 			Origins: r.Origins[diagnose.Hop{Check: f.Check, Target: f.Target}],
 		})
-		instances.attribute(&rep.Findings[i], f)
+		instances.attribute(&rep.Findings[len(rep.Findings)-1], f)
 		rep.Totals.add(f.Status)
 	}
 	rep.Components = summarize(rep.Findings, instances)

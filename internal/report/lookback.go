@@ -1,8 +1,12 @@
 package report
 
 import (
+	"slices"
 	"time"
 
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/assess"
+	"github.com/ktriage/ktriage/internal/diagnose"
 	"github.com/ktriage/ktriage/internal/lookback"
 )
 
@@ -16,4 +20,29 @@ type LookBack struct {
 	Undated []lookback.Undated `json:"undated,omitempty"`
 	// State lets the next run continue from this one. Its contents are not a contract.
 	State *lookback.State `json:"state,omitempty"`
+}
+
+// superseded reports whether a finding gives way to another of its check and target. The diagnosis
+// reads both the present and the past; a report lists the past, unless the present is part of a problem.
+func superseded(f checks.Finding, all []checks.Finding, d diagnose.Diagnosis) bool {
+	same := func(g checks.Finding) bool { return g.Check == f.Check && g.Target.Is(f.Target) }
+	if !slices.ContainsFunc(all, func(g checks.Finding) bool { return same(g) && g.Has(assess.Recalled) != f.Has(assess.Recalled) }) {
+		return false
+	}
+	counts := slices.ContainsFunc(d.Problems, func(p diagnose.Problem) bool {
+		return slices.ContainsFunc(p.Findings(), func(g checks.Finding) bool { return same(g) && !g.Has(assess.Recalled) })
+	})
+	return counts == f.Has(assess.Recalled)
+}
+
+// Ago says when a problem was last seen, from the end of the run: "2m ago", or "in the last 15m" if that is not known exactly.
+func (r *Report) Ago(p Problem) string {
+	end := r.StartedAt.Add(time.Duration(r.WindowSeconds * float64(time.Second)))
+	if n := len(p.Periods); n > 0 && p.Periods[n-1].Approximate {
+		return "in the last " + checks.Span(end.Sub(p.Periods[n-1].From))
+	}
+	if p.LastSeen.IsZero() {
+		return "earlier"
+	}
+	return checks.Span(max(0, end.Sub(p.LastSeen))) + " ago"
 }

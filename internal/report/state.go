@@ -77,5 +77,8 @@ func (p Problem) When() string {
 	case p.FirstSeen.Format(time.DateOnly) == p.LastSeen.Format(time.DateOnly):
 		last = p.LastSeen.Format(clock)
 	}
+	if len(p.Periods) == 1 && p.Periods[0].Approximate && p.State == condition.PhaseEnded {
+		return fmt.Sprintf("%s, at some time between %s and %s UTC: %s", p.State, first, last, p.reason())
+	}
 	return fmt.Sprintf("%s, %s to %s UTC: %s", p.State, first, last, p.reason())
 }

@@ -37,7 +37,8 @@ func timeline(r Run) []Episode {
 	var out []Episode
 	latest := map[string]int{}
 	for _, e := range logchecks.Episodes(tally) {
-		if !slices.ContainsFunc(r.Checks, func(c *checks.Check) bool { return string(c.ID) == e.Check }) {
+		// A follow-up keeps only the findings that explain a problem.
+		if !slices.ContainsFunc(r.Findings, func(f checks.Finding) bool { return string(f.Check) == e.Check && f.Gap == nil }) {
 			continue
 		}
 		i, ok := latest[e.Check+e.Summary]

@@ -3,6 +3,7 @@ package run
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -44,7 +45,7 @@ func (env *Env) Doctor(ctx context.Context, d DoctorOptions) (out Outcome, err e
 	}
 	err = Until(ctx, d.Wait, func() (done bool, err error) {
 		out, err = env.doctorOnce(ctx, d, baseline)
-		return err == nil && d.Passes(out), err
+		return err == nil && d.Passes(out.withoutDormant()), err
 	}, func() { env.Note("waiting: %s", obstacle(out.Report)) })
 	return out, err
 }
@@ -77,10 +78,23 @@ func (env *Env) doctorOnce(ctx context.Context, d DoctorOptions, baseline *repor
 	return out, nil
 }
 
+// withoutDormant returns the outcome as it would be without the problems that are between
+// two episodes. They are not happening, so there is nothing to wait for.
+func (o Outcome) withoutDormant() Outcome {
+	ps := o.Report.Problems
+	if o.Status == checks.Warning && len(ps) > 0 && !slices.ContainsFunc(ps, isActive) {
+		o.Status = checks.OK
+	}
+	return o
+}
+
+func isActive(p report.Problem) bool { return !p.Dormant }
+
 // obstacle names what keeps a report from being healthy.
 func obstacle(rep *report.Report) string {
-	if len(rep.Problems) == 0 {
+	i := slices.IndexFunc(rep.Problems, isActive)
+	if i < 0 {
 		return checks.Count(rep.Totals.Unknown, "finding") + " unknown"
 	}
-	return fmt.Sprintf("%s: %s", rep.Problems[0].Target, term.Clean(rep.Problems[0].Summary))
+	return fmt.Sprintf("%s: %s", rep.Problems[i].Target, term.Clean(rep.Problems[i].Summary))
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/ktriage/ktriage/internal/activity"
 	"github.com/ktriage/ktriage/internal/config"
 	"github.com/ktriage/ktriage/internal/diagnose"
+	"github.com/ktriage/ktriage/internal/lookback"
 	"github.com/ktriage/ktriage/internal/origin"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/vitals"
@@ -44,6 +45,9 @@ type Spec struct {
 
 	Started         time.Time
 	Window, Timeout time.Duration
+
+	LookBack time.Duration   // how far before Started; 0 for the default, or what a capture says
+	Previous *lookback.State // of an earlier run; may be nil
 
 	Checks       []*checks.Check
 	Tuning       checks.Tuning
@@ -74,8 +78,9 @@ type Result struct {
 	Diagnosis     diagnose.Diagnosis     // of the findings that are not suppressed
 	diagnosedFrom []checks.Finding       // Findings when those three were set
 
-	Pending pending.Table
-	Origins map[diagnose.Hop][]origin.Origin // by the root finding of each problem
+	LookBack *report.LookBack // nil for loose files
+	Pending  pending.Table
+	Origins  map[diagnose.Hop][]origin.Origin // by the root finding of each problem
 
 	Activities []activity.Activity // that may coincide with a problem
 }
@@ -107,7 +112,7 @@ func (s Spec) primary(ctx context.Context) Result {
 	cs := Applicable(s.Checks, s.Node)
 	facts := checks.Facts(cs)
 	if !s.Node {
-		facts = slices.Concat(report.Facts, facts, vitals.Facts())
+		facts = slices.Concat(report.Facts, facts, vitals.Facts(), lookback.Facts())
 		if s.Recorder != nil {
 			facts = append(facts, pending.Facts()...) // for ktriage pending --from
 		}

@@ -55,12 +55,12 @@ func (env *Env) openFiles(ctx context.Context, opts Options) (*Origin, error) {
 			return nil, err
 		}
 		pieces = append(pieces, p)
-		if p.rec != nil && opts.hasPeriod() {
+		if p.rec != nil && !opts.Until.IsZero() {
 			closeAll()
-			return nil, usererr.Usagef("--since and --until apply to logs and bundles; %s is a capture of one moment", name)
+			return nil, usererr.Usagef("--until applies to logs and bundles; %s is a capture, which looks back from its own time", name)
 		}
 	}
-	if opts.Last > 0 {
+	if opts.Last > 0 && len(partsOf(pieces)) > 0 {
 		end, err := evidence.End(ctx, partsOf(pieces), o)
 		if err != nil {
 			closeAll()

@@ -1,10 +1,7 @@
 package run
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
-	"io"
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
@@ -29,42 +26,59 @@ func (s Spec) readEvents(ctx context.Context, r Result) Result {
 	return s.check(collectors.Collect(ctx, src, s.Started, 0, opts, controllers.RejectedWritesNow).Snapshot, cs)
 }
 
-// readLogs reads the current and previous logs of the components that could
-// explain a problem whose cause is not confirmed. Their pods and Events are part
-// of the primary pass already.
+// followUp reads logs, and adds the past. Both explain problems: what belongs to none is left out.
+func (s Spec) followUp(ctx context.Context, r Result) Result {
+	read := s.readLogs(ctx, r)
+	r, slight := s.lookBack(r, read.Snapshot)
+	if len(slight)+len(read.Findings) == 0 && !slices.ContainsFunc(r.Findings, isRecalled) {
+		return r
+	}
+	// A suppressed finding is related all the same, and is reported as suppressed.
+	all := r.merge(read, secondView)
+	all.Findings = append(all.Findings, slight...)
+	d := Spec{}.diagnosed(all).Diagnosis
+	read.Findings, slight = related(d, r.Findings, read.Findings), related(d, r.Findings, slight)
+	r = r.merge(read, secondView)
+	r.Findings = slices.DeleteFunc(append(r.Findings, slight...), func(f checks.Finding) bool { return precedes(f, d) })
+	return r
+}
+
+// readLogs reads the current and previous logs of the components that could explain a problem whose
+// cause is not confirmed, or date an earlier one. Their pods and Events are part of the primary pass already.
 func (s Spec) readLogs(ctx context.Context, r Result) Result {
 	if s.Node || s.NoFollowUp || logs.Requested(r.Snapshot) {
 		return Result{}
 	}
 	instances, _ := cluster.Instances.One(r.Snapshot) // without them there is no log to read
-	instances = suspects(r.Diagnosis, instances)
+	instances = suspects(r, instances)
 	cs := slices.DeleteFunc(slices.Clone(r.Checks), func(c *checks.Check) bool { return !logs.ReadBy(c.Needs) })
 	if len(instances) == 0 || len(cs) == 0 {
 		return Result{}
 	}
-	src, opts := s.open(followUpTag, logsOf(s.Source, instances))
+	bounds := logs.Default()
+	if r.LookBack != nil {
+		bounds = logs.Covering(s.Started.Sub(r.LookBack.Since))
+	}
+	src, opts := s.open(followUpTag, logsOf(s.Source, instances, bounds))
 	opts.Known = logs.Forget(r.Snapshot)
-	more := s.check(collectors.Collect(ctx, src, s.Started, 0, opts, checks.Facts(cs)...).Snapshot, cs)
-	// A suppressed line is related all the same, and is reported as suppressed.
-	more.Findings = related(Spec{}.diagnosed(r.merge(more, secondView)).Diagnosis, r.Findings, more.Findings)
-	return more
+	return s.check(collectors.Collect(ctx, src, s.Started, 0, opts, checks.Facts(cs)...).Snapshot, cs)
 }
 
 // suspects returns the instances whose logs could explain a problem.
-func suspects(d diagnose.Diagnosis, instances []cluster.Instance) []cluster.Instance {
+func suspects(r Result, instances []cluster.Instance) []cluster.Instance {
 	return slices.DeleteFunc(slices.Clone(instances), func(i cluster.Instance) bool {
-		return !slices.ContainsFunc(d.Problems, func(p diagnose.Problem) bool {
+		earlier := r.LookBack != nil && r.LookBack.State.Concerns(i, r.LookBack.Since)
+		return !earlier && !slices.ContainsFunc(r.Diagnosis.Problems, func(p diagnose.Problem) bool {
 			return p.Concerns(condition.Program(i.Role), i.Node)
 		})
 	})
 }
 
 // logsOf returns a source that acts as if --logs were given for these instances only.
-func logsOf(src collectors.Source, instances []cluster.Instance) collectors.Source {
+func logsOf(src collectors.Source, instances []cluster.Instance, b logs.Bounds) collectors.Source {
 	return sourceFunc(func(ctx context.Context, r collectors.Request) (*collectors.Reply, error) {
 		if r.URL == logs.BoundsURL {
-			body, err := json.Marshal(logs.Default())
-			return &collectors.Reply{From: r.URL, Media: "application/json", Body: io.NopCloser(bytes.NewReader(body))}, err
+			return answering(b).Fetch(ctx, r)
 		}
 		if !slices.ContainsFunc(instances, func(i cluster.Instance) bool { return logs.IsLogOf(r, i) }) {
 			return nil, collectors.Gapf(collectors.OutOfScope, "no candidate cause points at this component")
@@ -79,12 +93,12 @@ func related(d diagnose.Diagnosis, earlier, found []checks.Finding) []checks.Fin
 	among := func(fs []checks.Finding) func(checks.Finding) bool {
 		return func(f checks.Finding) bool {
 			return slices.ContainsFunc(fs, func(g checks.Finding) bool {
-				return (g.Status.Bad() || g.Has(condition.Ongoing)) && g.Check == f.Check && g.Target.Is(f.Target)
+				return (g.Status.Bad() || g.Has(condition.Ongoing) || g.Observation.Ended()) && g.Check == f.Check && g.Target.Is(f.Target)
 			})
 		}
 	}
 	var keep []checks.Finding
-	for _, p := range d.Problems {
+	for _, p := range slices.Concat(d.Problems, d.Ended) {
 		members := p.Findings()
 		if p.Recurring != nil {
 			members = append(members, *p.Recurring)

@@ -21,7 +21,7 @@ type Options struct {
 
 	From         []string      // files to read instead of a cluster
 	At           string        // their time, in RFC 3339
-	Since, Until time.Time     // the period of their logs to diagnose
+	Since, Until time.Time     // the period of their logs to diagnose; Since is also how far other runs look back
 	Last         time.Duration // in place of Since: how long before Until, or before their end
 
 	Window      time.Duration
@@ -73,11 +73,13 @@ func (opts Options) windowIsPast() bool {
 	return opts.Prometheus.URL != "" && (opts.WindowSet || opts.Window >= leastPrometheus)
 }
 
-// ValidatePeriod rejects a period that is empty or has no files to apply to.
-func (opts Options) ValidatePeriod() error {
-	switch {
-	case opts.hasPeriod() && len(opts.From) == 0:
-		return usererr.Usagef("--since and --until apply to files; on a live cluster, use --logs --log-since 2h")
+// ValidatePeriod rejects a period that is empty, or that a live run cannot cover.
+func (opts Options) ValidatePeriod(now time.Time) error {
+	switch live := len(opts.From) == 0; {
+	case live && !opts.Until.IsZero():
+		return usererr.Usagef("--until applies to files; a live run looks back from now")
+	case live && opts.Since.After(now):
+		return usererr.Usagef("--since %s is in the future", opts.Since.Format(time.RFC3339))
 	case !opts.Until.IsZero() && !opts.Since.Before(opts.Until):
 		return usererr.Usagef("--since %s is not before --until %s",
 			opts.Since.Format(time.RFC3339), opts.Until.Format(time.RFC3339))
@@ -85,15 +87,25 @@ func (opts Options) ValidatePeriod() error {
 	return nil
 }
 
-func (opts Options) hasPeriod() bool {
-	return !opts.Since.IsZero() || !opts.Until.IsZero() || opts.Last > 0
+// A period is what --since gave: a time, a duration or nothing.
+type period struct {
+	since time.Time
+	last  time.Duration
+}
+
+// before returns how long before a time the period began, or 0 if there is none.
+func (p period) before(t time.Time) time.Duration {
+	if p.since.IsZero() {
+		return p.last
+	}
+	return max(time.Second, t.Sub(p.since))
 }
 
 func (opts Options) logBounds() logs.Bounds {
 	if !opts.Logs {
 		return logs.Bounds{}
 	}
-	b := logs.Default()
-	b.Lines, b.SinceSeconds = opts.LogLines, int(opts.LogSince/time.Second)
+	b, back := logs.Default(), period{opts.Since, opts.Last}.before(time.Now())
+	b.Lines, b.SinceSeconds = opts.LogLines, int(max(opts.LogSince, back)/time.Second)
 	return b
 }

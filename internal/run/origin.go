@@ -32,6 +32,7 @@ type Origin struct {
 
 	distribution string // as the user named it
 	noFollowUp   bool
+	period       period
 	membership   Membership         // of this machine, in a live cluster
 	past         *prometheus.Source // may be nil
 	files        *givenFiles        // nil without loose evidence
@@ -105,6 +106,7 @@ func (env *Env) Connect(opts Options) (*Origin, error) {
 // limit applies the bounds and the distribution of the options. A capture keeps its own window.
 func (o *Origin) limit(opts Options) {
 	o.Window, o.Timeout, o.noFollowUp = opts.Window, opts.Timeout, opts.NoFollowUp
+	o.period = period{opts.Since, opts.Last}
 	if o.distribution = opts.Distribution; o.distribution != "" {
 		o.Source = givenDistribution{o.Source, o.distribution}
 	}

@@ -29,7 +29,8 @@ var passes = []pass{
 	{collect: Spec.attribute, policy: policy{keepGaps, sameCheck}}, // Investigate sets its own timeout
 	{collect: Spec.auditLog, policy: policy{excuseNotAsked, sameCheck}},
 	{collect: Spec.readEvents, policy: secondView, timeout: followUpTimeout},
-	{collect: Spec.readLogs, policy: secondView, diagnosis: true, timeout: followUpTimeout},
+	{revise: Spec.recall, timeout: followUpTimeout},
+	{revise: Spec.followUp, diagnosis: true, timeout: followUpTimeout},
 	{revise: Spec.refute},
 	{revise: Spec.endEffects, diagnosis: true},
 	{revise: Spec.isolate},

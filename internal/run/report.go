@@ -36,6 +36,7 @@ func (env *Env) Diagnose(ctx context.Context, o *Origin, j Job) (*report.Report,
 		Started: started, Window: o.Window, Timeout: o.Timeout, Suppressions: env.Config.Suppressions,
 		Checks: j.Checks, Tuning: env.Config.Tuning, More: j.More, NoFollowUp: o.noFollowUp || env.Config.LogsDisabled(),
 	}
+	spec.LookBack, spec.Previous = o.period.before(env.StartOf(o)), j.Previous
 	spec.Loose = o.files != nil && !o.files.withCapture
 	if o.past != nil {
 		spec.Past, wait = o.past, min(wait, shortWindow)
@@ -77,7 +78,8 @@ func (env *Env) ReportOf(o *Origin, r Result, took time.Duration, cost collector
 		Version: env.Version, Source: o.Name, Duration: took, Cost: cost, Connection: env.Connection,
 		Snapshot: r.Snapshot, Checks: r.Checks, Findings: r.Findings, Diagnosis: r.Diagnosis,
 		Suppressed: r.Suppressed, Suppressions: r.Suppressions, Off: env.Config.Disabled(r.Checks), Own: env.Config.OwnIDs(),
-		Waiting: pendingview.Waiting(r.Pending), Origins: r.Origins, Activities: r.Activities, Distribution: cluster.Distribution(o.distribution),
+		Waiting: pendingview.Waiting(r.Pending), Origins: r.Origins, Activities: r.Activities, LookBack: r.LookBack,
+		Distribution: cluster.Distribution(o.distribution),
 	}
 }
 

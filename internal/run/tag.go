@@ -1,7 +1,10 @@
 package run
 
 import (
+	"bytes"
 	"context"
+	"encoding/json"
+	"io"
 	"slices"
 
 	"github.com/ktriage/ktriage/collectors"
@@ -21,6 +24,7 @@ const (
 	followUpTag  tag = "pass:follow-up"
 	usageTag     tag = "pass:usage"
 	leadsTag     tag = "pass:leads"
+	lookBackTag  tag = "pass:look-back"
 	originsTag   tag = "pass:origins"
 )
 
@@ -50,6 +54,14 @@ type sourceFunc func(context.Context, collectors.Request) (*collectors.Reply, er
 
 func (f sourceFunc) Fetch(ctx context.Context, r collectors.Request) (*collectors.Reply, error) {
 	return f(ctx, r)
+}
+
+// answering returns a source that answers every request with v, as JSON.
+func answering(v any) collectors.Source {
+	return sourceFunc(func(_ context.Context, r collectors.Request) (*collectors.Reply, error) {
+		body, err := json.Marshal(v)
+		return &collectors.Reply{From: r.URL, Media: "application/json", Body: io.NopCloser(bytes.NewReader(body))}, err
+	})
 }
 
 // open returns the source and options of a pass. A replay reads the capture

@@ -43,7 +43,43 @@ func (t *text) ended(r *report.Report) {
 			t.line("")
 			t.wrapped(head, indent, summary)
 			t.state(p)
+			if !r.FromFiles() {
+				t.symptoms(p)
+			}
 		}
+	}
+}
+
+// lookBack writes what could not be dated, and how to catch what comes and goes.
+func (t *text) lookBack(r *report.Report) {
+	b := r.LookBack
+	if b == nil {
+		return
+	}
+	if b.Note != "" {
+		t.line("")
+		t.wrapped(label("note", 0), indent, term.Clean(b.Note))
+	}
+	active := slices.ContainsFunc(r.Problems, func(p report.Problem) bool { return !p.Dormant })
+	if active && !t.o.Verbose {
+		return
+	}
+	if !active && len(r.Problems)+len(r.Ended) > 0 {
+		t.line("")
+		t.line(label("next", 0) + "to capture the next episode, best on a control-plane node:")
+		t.line(indent + "$ " + t.paint(color.FgCyan, term.Clean(r.WithFlags("ktriage watch"))))
+	}
+	for i, u := range b.Undated {
+		head, s := indent, term.Clean(u.Target.String()+": "+u.Summary)
+		if i == 0 {
+			t.line("")
+			head = label("undated", 0)
+		}
+		if more := len(b.Undated) - 1; more > 0 && !t.o.Verbose {
+			t.wrapped(head, indent, fmt.Sprintf("%s, and %d more (-v lists them)", s, more))
+			return
+		}
+		t.wrapped(head, indent, s)
 	}
 }
 

@@ -14,7 +14,12 @@ import (
 // one, so that the first problem stays on the first screen.
 func (t *text) components(r *report.Report) {
 	for _, s := range r.Components {
-		t.statusLine(s, r.Responding(s))
+		detail := r.Responding(s)
+		i := slices.IndexFunc(r.Ended, func(p report.Problem) bool { return p.Component == s.Component })
+		if i >= 0 && !r.FromFiles() && !s.Status.Bad() {
+			detail = strings.TrimPrefix(detail+" · a problem "+r.Ago(r.Ended[i]), " · ")
+		}
+		t.statusLine(s, detail)
 	}
 	if s, troubled := r.Others(); s.Status != checks.OutOfScope {
 		var names []string
@@ -57,6 +62,8 @@ func (t *text) verdict(r *report.Report) {
 		t.wrapped(status, indent, "nothing was checked"+butSuppressed(n))
 	case r.FromFiles() && (r.HasPast() || len(r.Ended) > 0):
 		t.wrapped(status, indent, "no current problem in this input, only earlier ones"+andSuppressed(n)+caveat(r))
+	case len(r.Ended) > 0:
+		t.lastProblem(r)
 	case r.FromFiles() && n.Unknown > 0:
 		t.wrapped(status, indent, "no known problem in this input"+andSuppressed(n)+caveat(r))
 	case n.Unknown > 0:
@@ -64,6 +71,16 @@ func (t *text) verdict(r *report.Report) {
 	default:
 		t.wrapped(status, indent, fmt.Sprintf("no problem found: %s ok%s", checks.Count(n.OK, "finding"), andSuppressed(n)))
 	}
+}
+
+// lastProblem is the verdict on a cluster whose problems are over.
+func (t *text) lastProblem(r *report.Report) {
+	p, s := r.Ended[0], "no problem now"
+	if n := r.Totals.Unknown; n > 0 {
+		s += ", but " + checks.Count(n, "finding") + " unknown"
+	}
+	s = fmt.Sprintf("%s%s; %s: %s: %s", s, andSuppressed(r.Totals), r.Ago(p), p.Target, p.Summary)
+	t.wrapped(t.status(r.Status, 10), indent, term.Clean(s))
 }
 
 func (t *text) worstProblem(r *report.Report) {

@@ -41,6 +41,7 @@ func Write(w io.Writer, r *report.Report, o Options) error {
 	t.unclassified(r)
 	t.ended(r)
 	t.timeline(r)
+	t.lookBack(r)
 	t.unknown(r)
 	t.suppressed(r)
 	if len(r.Vitals) > 0 && !t.excerpt {

@@ -1,0 +1,180 @@
+package lookback
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/ktriage/ktriage/checks"
+	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/collectors/webhooks"
+	"github.com/ktriage/ktriage/internal/assess"
+)
+
+// together is how far apart a cause and its effect can be dated: leases and probes time out within it.
+const together = time.Minute
+
+// A subject is a finding in the making: the episodes of one signal, on what its check calls their target.
+type subject struct {
+	*Signal
+	check       checks.ID
+	target      collectors.Target
+	label       string
+	bad, slight []Growth
+}
+
+// Findings adds the episodes since a time to a run's findings. Where its check reports the
+// trouble now, that finding gets the episodes. Otherwise a new one has ended or is dormant.
+// Slight are further findings, which are worth reporting only as part of another's problem.
+func (s *State) Findings(snap *collectors.Snapshot, present []checks.Finding, since time.Time) (all, slight []checks.Finding) {
+	all = slices.Clone(present)
+	now := later(snap.At.Add(snap.Window), s.At())
+	subjects := s.subjects(snap, present, since)
+	var events []Growth
+	for _, x := range subjects {
+		events = append(events, x.bad...)
+	}
+	for _, x := range subjects {
+		same := func(f checks.Finding) bool { return f.Check == x.check && f.Target.Is(x.target) }
+		twin := slices.IndexFunc(present, same)
+		switch {
+		case len(x.bad) == 0, slices.ContainsFunc(all[len(present):], same), twin >= 0 && present[twin].Status == checks.Unknown:
+		case twin >= 0 && present[twin].Status.Bad():
+			if len(all[twin].Episodes) < len(x.bad) {
+				assess.Recall(&all[twin], x.history(x.bad, now))
+			}
+		case twin < 0 || !present[twin].Observation.Ended():
+			all = append(all, x.finding(x.bad, since, now))
+		case len(x.bad) >= assess.Recurrent:
+			all[twin] = x.finding(x.bad, since, now)
+		}
+	}
+	for _, x := range subjects {
+		taken := func(f checks.Finding) bool {
+			return f.Check == x.check && f.Target.Is(x.target) && (f.Status.Bad() || f.Status == checks.Unknown || f.Observation.Ended())
+		}
+		near := slices.DeleteFunc(x.slight, func(g Growth) bool {
+			return !slices.ContainsFunc(events, func(e Growth) bool { return g.overlaps(e, together) })
+		})
+		if len(near) > 0 && !slices.ContainsFunc(slices.Concat(all, slight), taken) {
+			slight = append(slight, x.finding(near[max(0, len(near)-assess.Recurrent+1):], since, now))
+		}
+	}
+	return all, slight
+}
+
+// subjects gathers the series by target. Episodes before the given time count only if they have a rhythm.
+func (s *State) subjects(snap *collectors.Snapshot, present []checks.Finding, since time.Time) (out []*subject) {
+	for _, x := range s.clone().Series {
+		sig, label := x.Key.split()
+		check, target, ok := sig.locate(snap, present, x.Instance, label)
+		if !ok {
+			continue
+		}
+		i := slices.IndexFunc(out, func(o *subject) bool { return o.Signal == sig && o.target.Is(target) && o.label == label })
+		if i < 0 {
+			i, out = len(out), append(out, &subject{Signal: sig, check: check, target: target, label: label})
+		}
+		total := 0.0
+		for _, g := range x.Episodes {
+			if !g.Expected && g.To.After(since) {
+				total += g.Count
+			}
+		}
+		for _, g := range x.Episodes {
+			if sig.matters(g) || sig.shared && total >= sig.least && !g.Expected {
+				out[i].bad = append(out[i].bad, g)
+			} else if g.To.After(since) {
+				out[i].slight = append(out[i].slight, g)
+			}
+		}
+	}
+	for _, x := range out {
+		count := sum
+		if x.shared {
+			count = math.Max
+		}
+		x.bad, x.slight = join(x.bad, x.pause(), count), join(x.slight, x.pause(), count)
+		if len(x.bad) < assess.Recurrent {
+			x.bad = slices.DeleteFunc(x.bad, func(g Growth) bool { return !g.To.After(since) })
+		}
+	}
+	return out
+}
+
+// locate returns the check and the target that report a signal of an instance. It is false
+// if the run does not have that check, or the target no longer exists.
+func (s *Signal) locate(snap *collectors.Snapshot, present []checks.Finding, instance collectors.Target, label string) (checks.ID, collectors.Target, bool) {
+	check, target := s.check, instance
+	instances, _ := cluster.Instances.One(snap)
+	pod := slices.IndexFunc(instances, func(i cluster.Instance) bool { return i.Process().Is(instance) })
+	switch {
+	case s.shared:
+		target = collectors.Target{Component: instance.Component}
+	case s.key == c.Webhook:
+		hooks, _ := webhooks.Configured.One(snap)
+		i := slices.IndexFunc(hooks, func(h webhooks.Hook) bool { return h.Name == label })
+		if i < 0 {
+			return "", target, false
+		}
+		target = hooks[i].Target()
+	case s == nodeRecoveries:
+		target.Node = target.Name
+	case s != exits && s != failedProbes:
+	case pod < 0:
+		return "", target, false
+	case s == failedProbes:
+		target = collectors.Target{Component: collectors.Topology, Name: "pod/" + instances[pod].Pod, Node: instances[pod].Node}
+	case instances[pod].Role == cluster.RoleAPIServer:
+		check, target = "apiserver-restarting", instances[pod].Process()
+	case instances[pod].Role == cluster.RoleControllers:
+		check, target = "kcm-restarts", instances[pod].Process()
+	default:
+		target = collectors.Target{Component: collectors.Pods, Name: instances[pod].Namespace + "/" + instances[pod].Pod, Node: instances[pod].Node}
+	}
+	ran := false
+	for _, f := range present {
+		if f.Check == check && f.Target.Is(target) {
+			return check, f.Target, true
+		}
+		ran = ran || f.Check == check
+	}
+	return check, target, ran && s.Component == ""
+}
+
+func (x *subject) history(episodes []Growth, now time.Time) assess.History {
+	h := assess.History{Until: now, Paused: true, Hold: assess.StallHold}
+	for _, g := range episodes {
+		h.Episodes = append(h.Episodes, assess.Episode{First: g.From, Last: g.To, Approximate: g.Approximate})
+	}
+	h.Episodes = assess.Group(h.Episodes)
+	return h
+}
+
+func (x *subject) finding(episodes []Growth, since, now time.Time) checks.Finding {
+	var count, longest float64
+	for i, g := range episodes {
+		if g.To.After(since) || i == len(episodes)-1 {
+			count, longest = count+g.Count, max(longest, g.Longest)
+		}
+	}
+	v := &checks.Verdict{Check: x.check, Target: x.target, Status: checks.Warning, Summary: x.diagnosis + x.describe(count, x.label)}
+	if longest > 0 && x.pause() == logs.DelayPause {
+		v.Summary += " (up to " + checks.Seconds(longest) + ")"
+	}
+	v.Observation = c.Observation{Kind: x.kind, State: c.Present, Logged: true}
+	// Which member led at the time is not known.
+	v.Flag(assess.Recalled).Flag(c.WritePath).Measure(c.Rank, math.MaxInt8)
+	if x.key != "" {
+		v.With(x.key, x.label)
+	}
+	if x.Component != "" {
+		fact := map[collectors.Component]collectors.Any{collectors.Etcd: Etcd, collectors.APIServer: APIServer}[x.Component]
+		v.Saw(fact, x.Family, fmt.Sprintf("%.0f", count), "", "")
+	}
+	return checks.Finding(*assess.Date(v, x.history(episodes, now)))
+}

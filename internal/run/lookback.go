@@ -1,0 +1,69 @@
+package run
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/internal/assess"
+	"github.com/ktriage/ktriage/internal/diagnose"
+	"github.com/ktriage/ktriage/internal/lookback"
+	"github.com/ktriage/ktriage/internal/report"
+)
+
+// recall reads from counters and objects what happened before the window. A run looks
+// back at least to the previous one, so that nothing falls between the two.
+func (s Spec) recall(ctx context.Context, r Result) Result {
+	if s.Loose {
+		return r
+	}
+	src, opts := s.open(lookBackTag, answering(lookback.Start{Seconds: s.LookBack.Seconds(), Previous: s.Previous}))
+	start, _ := lookback.Given.One(collectors.Collect(context.WithoutCancel(ctx), src, s.Started, 0, opts, lookback.Given).Snapshot)
+	since := s.Started.Add(-cmp.Or(s.LookBack, seconds(start.Seconds), lookback.Default))
+	if at := start.Previous.At(); !at.IsZero() && at.Before(since) {
+		since = at
+	}
+	if s.Node && start.Previous == nil { // a node has no counters; its logs tell the past
+		return r
+	}
+	state := start.Previous.Advance(lookback.Read(r.Snapshot)...).Observe(r.Snapshot, since)
+	r.LookBack = &report.LookBack{Since: since.UTC().Truncate(time.Second), State: state}
+	return r
+}
+
+// lookBack dates what was recalled by the logs that were read, and adds it to the findings.
+// Slight ones are for the caller to add if they belong to a problem.
+func (s Spec) lookBack(r Result, read *collectors.Snapshot) (_ Result, slight []checks.Finding) {
+	if r.LookBack == nil {
+		return r, nil
+	}
+	past := *r.LookBack
+	var tally logs.Tally
+	for _, snap := range []*collectors.Snapshot{cmp.Or(read, r.Snapshot), s.companionResult().Snapshot} {
+		if snap != nil {
+			t, _ := logs.Seen.One(snap)
+			tally.Logs = append(tally.Logs, t.Logs...)
+		}
+	}
+	limit := s.Started.Sub(past.Since) + s.Timeout
+	past.State, past.Undated = past.State.Date(tally, limit).SplitUndated(limit)
+	r.Findings, slight = past.State.Findings(r.Snapshot, r.Findings, past.Since)
+	r.LookBack = &past
+	return r, slight
+}
+
+func isRecalled(f checks.Finding) bool { return f.Has(assess.Recalled) }
+
+// precedes reports whether a finding is only an earlier effect of trouble that goes on. Its present effects say more.
+func precedes(f checks.Finding, d diagnose.Diagnosis) bool {
+	is := func(s diagnose.Symptom) bool {
+		return isRecalled(s.Finding) && s.Check == f.Check && s.Target.Is(f.Target)
+	}
+	return isRecalled(f) && f.Observation.Ended() && slices.ContainsFunc(d.Problems, func(p diagnose.Problem) bool {
+		return !p.Root.Observation.Over() && slices.ContainsFunc(p.Symptoms, is)
+	})
+}
