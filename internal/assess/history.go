@@ -2,6 +2,7 @@ package assess
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -109,10 +110,14 @@ func (h History) patience(p Pattern) time.Duration {
 	return min(missed*h.interval(), forgotten)
 }
 
-// interval is the mean time from the start of one episode to that of the next.
+// interval is the median time from the start of one episode to that of the next.
 func (h History) interval() time.Duration {
-	n := len(h.Episodes)
-	return h.Episodes[n-1].First.Sub(h.Episodes[0].First) / time.Duration(max(1, n-1))
+	all := gaps(h.Episodes)
+	if len(all) == 0 {
+		return 0
+	}
+	slices.Sort(all)
+	return all[(len(all)-1)/2]
 }
 
 // Date gives a warning or critical verdict its course. One that has ended becomes advice.

@@ -99,7 +99,7 @@ func (s *State) subjects(snap *collectors.Snapshot, present []checks.Finding, si
 			count = math.Max
 		}
 		x.bad, x.slight = join(x.bad, x.pause(), count), join(x.slight, x.pause(), count)
-		if len(x.bad) < assess.Recurrent {
+		if !assess.PatternOf(x.history(x.bad, since).Episodes, 0).Regular {
 			x.bad = slices.DeleteFunc(x.bad, func(g Growth) bool { return !g.To.After(since) })
 		}
 	}
