@@ -2,11 +2,11 @@ package run
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/trait"
 )
 
 // MaxWindow is how far the window grows while a finding has too few samples.
@@ -15,11 +15,26 @@ const MaxWindow = 30 * time.Second
 // windowStep is how much it grows before the findings are judged again.
 const windowStep = 5 * time.Second
 
-// NeedsSamples reports whether extending a window to MaxWindow could change the first problem: what
-// a finding has seen would change its status if it continued at that rate, and nothing critical is certain yet.
+// NeedsSamples reports whether extending a window to MaxWindow could change the first problem. Nothing
+// critical is certain yet, and a finding would change its status if what it has seen continued at that
+// rate. While a symptom lacks a cause, any thin finding counts: a delay below its threshold can be the cause.
 func NeedsSamples(fs []checks.Finding, window time.Duration) bool {
-	return slices.ContainsFunc(fs, func(f checks.Finding) bool { return f.Thin && f.Shortfall*window.Seconds() <= MaxWindow.Seconds() }) &&
-		!slices.ContainsFunc(fs, func(f checks.Finding) bool { return f.Status == checks.Critical && !f.Thin })
+	var thin, inReach, symptom, cause bool
+	for _, f := range fs {
+		switch o := f.Observation; {
+		case f.Thin:
+			thin, symptom = true, symptom || f.Status.Bad()
+			inReach = inReach || f.Shortfall*window.Seconds() <= MaxWindow.Seconds()
+		case f.Status == checks.Critical:
+			return false
+		case !f.Status.Bad(), o.Logged, trait.Has(o.Kind, trait.Instant), trait.Has(o.Kind, trait.Latent):
+		case trait.ClassOf(o.Kind) == trait.Specific:
+			cause = true
+		default:
+			symptom = true
+		}
+	}
+	return inReach || thin && symptom && !cause
 }
 
 // extend grows the window step by step until the findings are decided, and returns them.

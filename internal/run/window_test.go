@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"math"
 	"strings"
 	"testing"
 	"time"
@@ -77,6 +78,30 @@ func latencyCheck(status checks.Status) *checks.Check {
 			p.Judge(target, v.Status, "%s", v).SampledLatency(v)
 		}
 	}}
+}
+
+func TestASymptomWithoutACauseWaitsForThinFindings(t *testing.T) {
+	finding := func(s checks.Status, k condition.Kind) checks.Finding {
+		return checks.Finding{Status: s, Observation: condition.Observation{Kind: k}}
+	}
+	rtt := finding(checks.Info, condition.PeerLatencyHigh)
+	rtt.Thin, rtt.Shortfall = true, math.Inf(1)
+	slow := finding(checks.Warning, condition.EtcdSlow)
+	for name, tc := range map[string]struct {
+		findings []checks.Finding
+		want     bool
+	}{
+		"only advice":         {[]checks.Finding{rtt}, false},
+		"a standing risk":     {[]checks.Finding{rtt, finding(checks.Warning, condition.DBFragmented)}, false},
+		"a symptom":           {[]checks.Finding{rtt, slow}, true},
+		"nothing to wait for": {[]checks.Finding{slow}, false},
+		"its cause":           {[]checks.Finding{rtt, slow, finding(checks.Warning, condition.WALFsyncSlow)}, false},
+		"a critical symptom":  {[]checks.Finding{rtt, finding(checks.Critical, condition.EtcdSlow)}, false},
+	} {
+		if got := NeedsSamples(tc.findings, 10*time.Second); got != tc.want {
+			t.Errorf("%s: got %t, want %t", name, got, tc.want)
+		}
+	}
 }
 
 func TestSlowScrapesSkipSteps(t *testing.T) {
