@@ -9,8 +9,8 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/render/term"
+	"github.com/ktriage/ktriage/internal/report"
 )
 
 // A line is an event as it is printed. Its JSON fields are a contract.
@@ -28,6 +28,8 @@ type line struct {
 	Approximate bool           `json:"approximate,omitempty"`
 	Usage       []string       `json:"usage,omitempty"` // who used the node's disk and CPU
 	Capture     string         `json:"capture,omitempty"`
+
+	initial bool // it may have begun before From
 }
 
 func newLine(e event, now time.Time) line {
@@ -35,13 +37,13 @@ func newLine(e event, now time.Time) line {
 	p := e.best
 	l := line{
 		Time: second(now), Event: e.kind, Check: p.Check, Target: p.Target.String(), Condition: p.Condition,
-		Status: p.Status, Summary: p.Summary, From: second(e.span.From), Approximate: e.span.Approximate,
+		Status: p.Status, Summary: p.Summary, From: second(e.span.From), Approximate: e.span.Approximate, initial: e.initial,
 	}
 	if !l.Status.Bad() { // it was over when it was diagnosed
 		l.Status = checks.Warning
 	}
 	for _, x := range p.Evidence {
-		if x.Fact == host.Histories.ID {
+		if report.IsUsage(x) {
 			l.Usage = append(l.Usage, fmt.Sprintf("%s %v", x.Field, x.Value))
 		}
 	}
@@ -80,6 +82,8 @@ func (l line) text() string {
 		switch {
 		case l.Event == stillOpen:
 			length += " so far"
+		case l.initial:
+			length = "at least " + length
 		case l.Approximate:
 			length = "at most " + length
 		}

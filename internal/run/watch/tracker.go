@@ -12,6 +12,8 @@ const (
 	settle = time.Minute
 	// maxBuffer bounds the compressed captures of open episodes. One of three nodes is far below 1 MiB.
 	maxBuffer = 32 << 20
+	// maxOpen bounds the episodes whose end cannot be observed, and that would pile up.
+	maxOpen = 500
 )
 
 // An eventKind says what a line reports.
@@ -76,7 +78,7 @@ func (t *tracker) observe(d *diagnosis) (events []event) {
 		}
 		return over
 	})
-	t.last = d
+	t.open, t.last = slices.Delete(t.open, 0, max(0, len(t.open)-maxOpen)), d
 	t.trim()
 	return events
 }

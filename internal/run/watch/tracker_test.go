@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/assess"
 	"github.com/ktriage/ktriage/internal/diagnose"
 	"github.com/ktriage/ktriage/internal/report"
@@ -209,5 +210,20 @@ func TestClusterTextStaysOnItsLine(t *testing.T) {
 				t.Errorf("%q has the control character %U", s, r)
 			}
 		}
+	}
+}
+
+func TestTheLineOfAnEndedEpisode(t *testing.T) {
+	e := event{kind: ended}
+	e.span = report.Period{From: t0, To: at(67)}
+	e.best.Problem = report.Problem{Target: member, Status: checks.Info, Summary: "the disk is slow", Evidence: []checks.Evidence{
+		{Fact: "etcd.fsync", Field: "p99", Value: "3s"},
+		{Fact: host.Histories.ID, Field: "disk users", Value: "on cp-1 over 1m: dd wrote 1 GiB"},
+	}}
+	l := newLine(e, at(140))
+	l.Capture = "a.tar.gz"
+	want := "2026-03-01T12:01:07Z ended   warning  etcd/cp-1: the disk was slow; disk users on cp-1 over 1m: dd wrote 1 GiB (1m7s, capture a.tar.gz)"
+	if got := l.text(); got != want {
+		t.Errorf("got  %s\nwant %s", got, want)
 	}
 }

@@ -5,7 +5,6 @@ package watch
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"runtime/debug"
@@ -84,16 +83,16 @@ func newWatcher(env *run.Env, opts Options) *watcher {
 }
 
 func (w *watcher) run(ctx context.Context, o *run.Origin, open func(context.Context) (*run.Origin, error)) error {
-	ctx, cancel := context.WithCancel(ctx)
+	running, cancel := context.WithCancel(ctx)
 	defer cancel()
 	if w.opts.For > 0 {
 		defer time.AfterFunc(w.opts.For, cancel).Stop()
 	}
-	loop.New(w.env.Now, w.opts.Interval).Run(ctx, loop.Job{Origin: o, Open: open, Round: w.round, Failed: func(err error) {
+	loop.New(w.env.Now, w.opts.Interval).Run(running, loop.Job{Origin: o, Open: open, Round: w.round, Failed: func(err error) {
 		w.hindered(fmt.Sprintf("not watching, and trying again: %v", err))
 	}})
-	if w.tracker.last == nil && w.opts.For > 0 && w.broken == nil {
-		return errors.New("watching stopped before the first diagnosis was complete")
+	if w.tracker.last == nil && ctx.Err() == nil {
+		return fmt.Errorf("--for %s ended before the first diagnosis did", w.opts.For)
 	}
 	w.emit(w.tracker.stop())
 	return w.broken

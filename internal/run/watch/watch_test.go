@@ -81,6 +81,11 @@ func (s *stage) Fetch(ctx context.Context, r collectors.Request) (*collectors.Re
 	return reply, err
 }
 
+// count returns the number of requests whose URL contains part.
+func (s *stage) count(part string) int {
+	return len(slices.DeleteFunc(slices.Clone(s.asked), func(u string) bool { return !strings.Contains(u, part) }))
+}
+
 func (s *stage) env() *run.Env {
 	return &run.Env{Console: console.Console{Stdout: &s.stdout, Stderr: &s.stderr, Now: time.Now, Getenv: func(string) string { return "" }}}
 }
@@ -169,19 +174,11 @@ func TestAHealthyClusterIsQuietAndCheap(t *testing.T) {
 		if _, got := st.watch(t, 10*time.Minute); got != nil || len(names(t, st.dir)) > 0 {
 			t.Errorf("got %q and the files %q", got, names(t, st.dir))
 		}
-		count := func(part string) (n int) {
-			for _, u := range st.asked {
-				if strings.Contains(u, part) {
-					n++
-				}
-			}
-			return n
-		}
 		// Five diagnoses with two scrapes each, and the samples between them.
 		for what, c := range map[string]struct{ got, least, most int }{
-			"node lists":         {count("/api/v1/nodes"), 5, 5},
-			"API server scrapes": {count("kube:/metrics"), 25, 32},
-			"etcd scrapes":       {count("etcd-cp-1:2381/metrics"), 110, 130},
+			"node lists":         {st.count("/api/v1/nodes"), 5, 5},
+			"API server scrapes": {st.count("kube:/metrics"), 25, 32},
+			"etcd scrapes":       {st.count("etcd-cp-1:2381/metrics"), 110, 130},
 		} {
 			if c.got < c.least || c.got > c.most {
 				t.Errorf("%s: got %d, want %d to %d", what, c.got, c.least, c.most)
@@ -203,6 +200,22 @@ func TestWatchingGoesOnWithoutItsDirectory(t *testing.T) {
 		}
 		if watched := time.Since(st.began); watched != 4*time.Minute {
 			t.Errorf("it stopped after %s", watched)
+		}
+	})
+}
+
+func TestEtcdIsSampledWhileTheAPIIsDown(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		st := newStage(t, "apiserver-down", 20*time.Second, time.Hour)
+		time.AfterFunc(time.Minute, func() { // the outage has been diagnosed
+			st.mu.Lock()
+			defer st.mu.Unlock()
+			st.asked = nil
+		})
+		st.watch(t, 3*time.Minute)
+		// Only the pods, which cannot be listed now, tell of this port.
+		if n := st.count("etcd-cp-1:2381/metrics"); n < 15 {
+			t.Errorf("got %d scrapes in two minutes, want one every 5s between the diagnoses", n)
 		}
 	})
 }
