@@ -40,6 +40,7 @@ type Source struct {
 	rosters map[role]*roster
 	ways    map[string]*way
 	scrapes map[string]*metrics.Set // direct ones, by target; earlier windows reuse them
+	lacks   map[string]bool         // by target and dropped family
 }
 
 // A Config says where Prometheus is and what of it is the cluster's.
@@ -65,7 +66,7 @@ func Open(ctx context.Context, c Config, behind collectors.Source) (*Source, err
 	}
 	s := &Source{
 		client: client, behind: behind, window: c.Window, short: c.Short, match: strings.Trim(strings.TrimSpace(c.Match), "{}, "), name: client.name,
-		rosters: map[role]*roster{}, ways: map[string]*way{}, scrapes: map[string]*metrics.Set{},
+		rosters: map[role]*roster{}, ways: map[string]*way{}, scrapes: map[string]*metrics.Set{}, lacks: map[string]bool{},
 	}
 	if s.now, err = client.time(ctx); err != nil {
 		return nil, err
@@ -177,6 +178,11 @@ func (s *Source) scrape(ctx context.Context, r collectors.Request, t *target) (*
 	}
 	if r.Sample != collectors.First { // a counter may appear within the window
 		reply.Dropped = s.dropped(ctx, r, &w)
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, family := range reply.Dropped {
+		s.lacks[t.matchers()+family] = true
 	}
 	return reply, nil
 }

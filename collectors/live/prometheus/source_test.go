@@ -25,6 +25,9 @@ type shelf struct {
 	restart time.Time // of the member
 	more    []string  // further starts of processes, as JSON
 	queries []string
+	drops   string // a further family that the member serves
+	past    []past // what a range query gives; it fails without
+	points  int64  // of the last range query
 }
 
 func (s *shelf) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -44,7 +47,9 @@ func (s *shelf) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	switch {
 	case r.URL.Path == "/api/v1/targets/metadata":
-		fmt.Fprint(w, `{"status":"success","data":[{"metric":"etcd_disk_wal_fsync_duration_seconds"},{"metric":"etcd_debugging_dropped_total"}]}`)
+		fmt.Fprintf(w, `{"status":"success","data":[{"metric":"etcd_disk_wal_fsync_duration_seconds"},{"metric":"etcd_debugging_dropped_total"},{"metric":%q}]}`, s.drops)
+	case r.URL.Path == "/api/v1/query_range":
+		s.serveRange(w, r)
 	case q == "time()":
 		fmt.Fprintf(w, `{"status":"success","data":{"resultType":"scalar","result":[%d,"%d"]}}`, s.now.Unix(), s.now.Unix())
 	case strings.HasPrefix(q, "up{"):
@@ -77,14 +82,17 @@ func (s *shelf) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 // itself is what the components say when they are asked.
-type itself struct{ asked []collectors.Request }
+type itself struct {
+	asked  []collectors.Request
+	serves string
+}
 
 func (s *itself) Fetch(_ context.Context, r collectors.Request) (*collectors.Reply, error) {
 	s.asked = append(s.asked, r)
 	if r.Verb == collectors.Get {
 		return nil, collectors.Gapf(collectors.Absent, "no such pod")
 	}
-	return &collectors.Reply{From: "itself", Body: io.NopCloser(strings.NewReader("a 1\n"))}, nil
+	return &collectors.Reply{From: "itself", Body: io.NopCloser(strings.NewReader("a 1\n" + s.serves))}, nil
 }
 
 var member = "pod+http://cp-1@kube-system/etcd-cp-1:2381/metrics"
