@@ -35,7 +35,7 @@ func (s *State) Observe(snap *collectors.Snapshot, since time.Time) *State {
 			old.To, old.Count = later(old.To, g.To), max(old.Count, g.Count)
 			return
 		}
-		s.extend(t, k, g)
+		s.extend(t, k, g, false)
 	}
 	instances, _ := cluster.Instances.One(snap)
 	probes, _ := topology.Probes.One(snap)

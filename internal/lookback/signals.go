@@ -28,6 +28,7 @@ type Signal struct {
 	Above     float64       // of a histogram, the bucket edge above which an observation counts
 	Labels    []string      // that Match and Label read
 	Match     metrics.Match // nil for all series
+	Selector  string        // PromQL matchers that Match implies, where it leaves out most series
 	Label     string        // its values are counted apart
 
 	check checks.ID
@@ -93,7 +94,7 @@ var Signals = []*Signal{{
 	least: 10, outOf: etcdRequests + "_count", restarts: true, effects: []c.Kind{c.APISlow, c.StorageFailing},
 }, {
 	ID: "server-errors", Component: collectors.APIServer, Family: apiRequests,
-	Labels: []string{"code", "verb", "group", "resource", "subresource"}, Match: serverError,
+	Labels: []string{"code", "verb", "group", "resource", "subresource"}, Match: serverError, Selector: `code=~"5.."`,
 	check: "apiserver-5xx-ratio", kind: c.APIErrors, noun: "request", says: "%[1]s failed with a 5xx status",
 	least: 20, outOf: apiRequests, restarts: true, effects: []c.Kind{c.StorageFailing, c.APITimeouts, c.WebhookFailing},
 }, {

@@ -131,7 +131,10 @@ func (s *State) clone() *State {
 
 // Advance adds the growth that readings show. The counters of a process that is new to the state
 // have grown since its start. A reading that is older than the state's adds nothing.
-func (s *State) Advance(readings ...Reading) *State {
+func (s *State) Advance(readings ...Reading) *State { return s.advance(readings, false) }
+
+// advance is Advance. If the readings are a dense series, growth in consecutive intervals is one episode, however long those are.
+func (s *State) advance(readings []Reading, dense bool) *State {
 	s = s.clone()
 	for _, r := range inOrder(readings) {
 		before := Reading{At: r.Started}
@@ -153,7 +156,7 @@ func (s *State) Advance(readings ...Reading) *State {
 			if sig, _ := k.split(); sig != nil && r.Totals[k] > before.Totals[k] {
 				g := Growth{From: earlier(before.At, r.At), To: r.At, Count: r.Totals[k] - before.Totals[k], Approximate: r.At.Sub(before.At) > exact}
 				g.OutOf = max(0, r.Totals[Key(sig.outOf)]-before.Totals[Key(sig.outOf)])
-				s.extend(r.Instance, k, g)
+				s.extend(r.Instance, k, g, dense)
 			}
 		}
 	}
@@ -184,11 +187,14 @@ func (s *State) series(instance collectors.Target, k Key) *Series {
 }
 
 // extend continues the last episode of a series, or starts a new one.
-func (s *State) extend(instance collectors.Target, k Key, g Growth) {
+func (s *State) extend(instance collectors.Target, k Key, g Growth, dense bool) {
 	x := s.series(instance, k)
 	sig, _ := k.split()
 	if n := len(x.Episodes) - 1; n >= 0 {
-		if last := &x.Episodes[n]; !last.Approximate && !g.Approximate && g.From.Sub(last.To) < sig.pause() {
+		last := &x.Episodes[n]
+		follows := dense && g.From.Equal(last.To) && !slices.ContainsFunc(s.Processes, func(p Reading) bool { return p.Started.Equal(last.From) })
+		if follows || !last.Approximate && !g.Approximate && g.From.Sub(last.To) < sig.pause() {
+			last.Approximate = last.Approximate || g.Approximate
 			last.From, last.To = earlier(last.From, g.From), later(last.To, g.To)
 			last.Count, last.OutOf = last.Count+g.Count, last.OutOf+g.OutOf
 			return

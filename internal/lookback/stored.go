@@ -17,6 +17,18 @@ type History struct {
 	Direct  []Reading `json:"direct,omitempty"` // from the instances of which it drops a signal's family
 }
 
+// Add adds the history of one instance.
+func (h *History) Add(instance collectors.Target, of History) {
+	named := func(rs []Reading) []Reading {
+		rs = slices.Clone(rs)
+		for i := range rs {
+			rs[i].Instance = instance
+		}
+		return rs
+	}
+	h.Scraped, h.Direct = append(h.Scraped, named(of.Scraped)...), append(h.Direct, named(of.Direct)...)
+}
+
 // Stored passes the History through a source, so that a capture keeps it.
 var Stored = &collectors.Fact[History]{
 	ID: "lookback.stored", Doc: "each instance's counters of trouble before the run, as Prometheus scraped them",

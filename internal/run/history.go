@@ -3,15 +3,18 @@ package run
 import (
 	"context"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/lookback"
 )
 
 // A History is a source that can answer for an earlier window.
 type History interface {
 	Back(time.Duration)
+	History(ctx context.Context, scrape collectors.Request, of collectors.Component, period time.Duration) (lookback.History, *collectors.Gap)
 }
 
 // lookBack is how long before now it is looked whether trouble was there already:
@@ -79,4 +82,30 @@ func lasting(ctx context.Context, c *collectors.Collection, past History, cs []*
 		}
 	}
 	return findings
+}
+
+// storedTimeout bounds the range queries of the look-back. A week of an API server's requests takes some seconds.
+const storedTimeout = 10 * time.Second
+
+// stored returns what Prometheus has of the look-back. An instance whose query fails is left to its logs.
+func (s Spec) stored(ctx context.Context, snap *collectors.Snapshot, since time.Time) (all lookback.History) {
+	if s.Past == nil && s.Replay == nil {
+		return all
+	}
+	if s.Replay == nil {
+		var mu sync.Mutex
+		var wg sync.WaitGroup
+		for instance, scrape := range lookback.Scrapes(snap) {
+			wg.Go(func() {
+				h, _ := s.Past.History(ctx, scrape, instance.Component, s.Started.Sub(since))
+				mu.Lock()
+				defer mu.Unlock()
+				all.Add(instance, h)
+			})
+		}
+		wg.Wait()
+	}
+	src, opts := s.open(lookBackTag, answering(all))
+	all, _ = lookback.Stored.One(collectors.Collect(context.WithoutCancel(ctx), src, s.Started, 0, opts, lookback.Stored).Snapshot)
+	return all
 }

@@ -30,7 +30,7 @@ func (s Spec) recall(ctx context.Context, r Result) Result {
 	if s.Node && start.Previous == nil { // a node has no counters; its logs tell the past
 		return r
 	}
-	state := start.Previous.Advance(lookback.Read(r.Snapshot)...).Observe(r.Snapshot, since)
+	state := start.Previous.AdvanceStored(since, s.stored(ctx, r.Snapshot, since), lookback.Read(r.Snapshot)).Observe(r.Snapshot, since)
 	r.LookBack = &report.LookBack{Since: since.UTC().Truncate(time.Second), State: state}
 	return r
 }

@@ -29,7 +29,7 @@ var passes = []pass{
 	{collect: Spec.attribute, policy: policy{keepGaps, sameCheck}}, // Investigate sets its own timeout
 	{collect: Spec.auditLog, policy: policy{excuseNotAsked, sameCheck}},
 	{collect: Spec.readEvents, policy: secondView, timeout: followUpTimeout},
-	{revise: Spec.recall, timeout: followUpTimeout},
+	{revise: Spec.recall, timeout: storedTimeout},
 	{revise: Spec.followUp, diagnosis: true, timeout: followUpTimeout},
 	{revise: Spec.refute},
 	{revise: Spec.endEffects, diagnosis: true},
