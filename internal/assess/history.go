@@ -2,7 +2,6 @@ package assess
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -116,7 +115,6 @@ func (h History) interval() time.Duration {
 	if len(all) == 0 {
 		return 0
 	}
-	slices.Sort(all)
 	return all[(len(all)-1)/2]
 }
 

@@ -81,6 +81,19 @@ func TestPatternDescribesEpisodes(t *testing.T) {
 	}
 }
 
+func TestGroupingKeepsTheRhythm(t *testing.T) {
+	const m = time.Minute
+	all := series(30, 0, 5*m, 0, 3*time.Second)
+	for want, episodes := range map[string][]Episode{
+		"26 episodes, every 5 minutes at :00":             slices.Concat(all[:4], all[6:19], all[21:]),
+		"6 episodes, hourly at :00, about 4 minutes each": joined(series(6, 0, time.Hour, 0, 0), series(6, 2*m, time.Hour, 0, 0), series(6, 4*m, time.Hour, 0, 0)),
+	} {
+		if got := PatternOf(Group(episodes), 0).String(); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
 func TestRandomTimesHaveNoRhythm(t *testing.T) {
 	r := rand.New(rand.NewPCG(33, 2))
 	for range 20000 {
