@@ -31,6 +31,9 @@ const Floating c.Flag = "floating"
 // Recalled marks a finding that rests on the past of counters and objects. Its check may also have one on the present.
 const Recalled c.Flag = "recalled"
 
+// Unbounded marks a recalled finding whose end is approximate, or too recent to be sure of.
+const Unbounded c.Flag = "unbounded"
+
 // An Episode is a run of occurrences with no long pause.
 type Episode struct {
 	First, Last time.Time

@@ -24,6 +24,7 @@ type subject struct {
 	check       checks.ID
 	target      collectors.Target
 	label       string
+	pod         cluster.Instance // of the signal's instance, if it is known
 	bad, slight []Growth
 }
 
@@ -58,7 +59,7 @@ func (s *State) Findings(snap *collectors.Snapshot, present []checks.Finding, si
 			return f.Check == x.check && f.Target.Is(x.target) && (f.Status.Bad() || f.Status == checks.Unknown || f.Observation.Ended())
 		}
 		near := slices.DeleteFunc(x.slight, func(g Growth) bool {
-			return !slices.ContainsFunc(events, func(e Growth) bool { return g.overlaps(e, together) })
+			return g.Approximate || !slices.ContainsFunc(events, func(e Growth) bool { return g.overlaps(e, together) })
 		})
 		if len(near) > 0 && !slices.ContainsFunc(slices.Concat(all, slight), taken) {
 			slight = append(slight, x.finding(near[max(0, len(near)-assess.Recurrent+1):], since, now))
@@ -71,13 +72,13 @@ func (s *State) Findings(snap *collectors.Snapshot, present []checks.Finding, si
 func (s *State) subjects(snap *collectors.Snapshot, present []checks.Finding, since time.Time) (out []*subject) {
 	for _, x := range s.clone().Series {
 		sig, label := x.Key.split()
-		check, target, ok := sig.locate(snap, present, x.Instance, label)
-		if !ok {
+		next := &subject{Signal: sig, check: sig.check, target: x.Instance, label: label}
+		if !next.locate(snap, present) {
 			continue
 		}
-		i := slices.IndexFunc(out, func(o *subject) bool { return o.Signal == sig && o.target.Is(target) && o.label == label })
+		i := slices.IndexFunc(out, func(o *subject) bool { return o.Signal == sig && o.target.Is(next.target) && o.label == label })
 		if i < 0 {
-			i, out = len(out), append(out, &subject{Signal: sig, check: check, target: target, label: label})
+			i, out = len(out), append(out, next)
 		}
 		total := 0.0
 		for _, g := range x.Episodes {
@@ -106,44 +107,46 @@ func (s *State) subjects(snap *collectors.Snapshot, present []checks.Finding, si
 	return out
 }
 
-// locate returns the check and the target that report a signal of an instance. It is false
+// locate replaces the subject's instance with the target that its check reports on. It is false
 // if the run does not have that check, or the target no longer exists.
-func (s *Signal) locate(snap *collectors.Snapshot, present []checks.Finding, instance collectors.Target, label string) (checks.ID, collectors.Target, bool) {
-	check, target := s.check, instance
+func (x *subject) locate(snap *collectors.Snapshot, present []checks.Finding) bool {
 	instances, _ := cluster.Instances.One(snap)
-	pod := slices.IndexFunc(instances, func(i cluster.Instance) bool { return i.Process().Is(instance) })
-	switch {
-	case s.shared:
-		target = collectors.Target{Component: instance.Component}
-	case s.key == c.Webhook:
+	if i := slices.IndexFunc(instances, func(i cluster.Instance) bool { return i.Process().Is(x.target) }); i >= 0 {
+		x.pod = instances[i]
+	}
+	switch pod := x.pod; {
+	case x.shared:
+		x.target = collectors.Target{Component: x.target.Component}
+	case x.key == c.Webhook:
 		hooks, _ := webhooks.Configured.One(snap)
-		i := slices.IndexFunc(hooks, func(h webhooks.Hook) bool { return h.Name == label })
+		i := slices.IndexFunc(hooks, func(h webhooks.Hook) bool { return h.Name == x.label })
 		if i < 0 {
-			return "", target, false
+			return false
 		}
-		target = hooks[i].Target()
-	case s == nodeRecoveries:
-		target.Node = target.Name
-	case s != exits && s != failedProbes:
-	case pod < 0:
-		return "", target, false
-	case s == failedProbes:
-		target = collectors.Target{Component: collectors.Topology, Name: "pod/" + instances[pod].Pod, Node: instances[pod].Node}
-	case instances[pod].Role == cluster.RoleAPIServer:
-		check, target = "apiserver-restarting", instances[pod].Process()
-	case instances[pod].Role == cluster.RoleControllers:
-		check, target = "kcm-restarts", instances[pod].Process()
+		x.target = hooks[i].Target()
+	case x.Signal == nodeRecoveries:
+		x.target.Node = x.target.Name
+	case x.Signal != exits && x.Signal != failedProbes:
+	case pod.Pod == "":
+		return false
+	case x.Signal == failedProbes:
+		x.target = collectors.Target{Component: collectors.Topology, Name: "pod/" + pod.Pod, Node: pod.Node}
+	case pod.Role == cluster.RoleAPIServer:
+		x.check, x.target = "apiserver-restarting", pod.Process()
+	case pod.Role == cluster.RoleControllers:
+		x.check, x.target = "kcm-restarts", pod.Process()
 	default:
-		target = collectors.Target{Component: collectors.Pods, Name: instances[pod].Namespace + "/" + instances[pod].Pod, Node: instances[pod].Node}
+		x.target = collectors.Target{Component: collectors.Pods, Name: pod.Namespace + "/" + pod.Pod, Node: pod.Node}
 	}
 	ran := false
 	for _, f := range present {
-		if f.Check == check && f.Target.Is(target) {
-			return check, f.Target, true
+		if f.Check == x.check && f.Target.Is(x.target) {
+			x.target = f.Target
+			return true
 		}
-		ran = ran || f.Check == check
+		ran = ran || f.Check == x.check
 	}
-	return check, target, ran && s.Component == ""
+	return ran && x.Component == ""
 }
 
 func (x *subject) history(episodes []Growth, now time.Time) assess.History {
@@ -169,6 +172,13 @@ func (x *subject) finding(episodes []Growth, since, now time.Time) checks.Findin
 	v.Observation = c.Observation{Kind: x.kind, State: c.Present, Logged: true}
 	// Which member led at the time is not known.
 	v.Flag(assess.Recalled).Flag(c.WritePath).Measure(c.Rank, math.MaxInt8)
+	if last := episodes[len(episodes)-1]; last.Approximate || now.Sub(last.To) < together/2 {
+		v.Flag(assess.Unbounded)
+	}
+	if x.Signal == exits && x.pod.LastExit != "" {
+		v.Summary += ", last exit " + x.pod.LastExit
+		v.With(c.ExitCode, x.pod.LastExitCode)
+	}
 	if x.key != "" {
 		v.With(x.key, x.label)
 	}

@@ -117,7 +117,7 @@ var Signals = []*Signal{{
 // The signals of objects, which show the time of the last occurrence.
 var (
 	exits = &Signal{
-		ID: "exits", check: "static-pod-crashloop", kind: c.ProcessRestarting, key: c.Component, says: "%[2]s exited and restarted %[1]s", least: 1,
+		ID: "exits", check: "static-pod-crashloop", kind: c.ProcessRestarting, key: c.Component, says: "%[2]s restarted %[1]s", least: 1,
 	}
 	failedProbes = &Signal{
 		ID: "failed-probes", check: "static-pod-probe-failing", kind: c.PodFailing, key: c.Component, says: "probe failed %[1]s",

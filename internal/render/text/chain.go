@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/assess"
 	"github.com/ktriage/ktriage/internal/render/term"
 	"github.com/ktriage/ktriage/internal/report"
 )
@@ -15,8 +17,9 @@ import (
 // below what brings it about.
 func (t *text) symptoms(p report.Problem) {
 	var bad []report.Symptom
+	over := p.Dormant || p.State == condition.PhaseEnded
 	for _, s := range p.Symptoms {
-		if s.Status.Bad() {
+		if s.Status.Bad() || over && s.Status == checks.Info {
 			bad = append(bad, s)
 		}
 	}
@@ -36,13 +39,20 @@ func (t *text) symptoms(p report.Problem) {
 		t.line(indent + fmt.Sprintf("explains %s:", checks.Count(len(bad), "more finding")))
 		top := worst(bad, 3)
 		for _, s := range top {
-			t.wrapped(indent+"- ", indent+"  ", fmt.Sprintf("%s %s: %s", s.Status, term.Clean(s.Target.String()), term.Clean(s.Summary)))
+			t.wrapped(indent+"- ", indent+"  ", term.Clean(describe(s)))
 		}
 		if n := len(bad) - len(top); n > 0 {
 			t.line(indent + fmt.Sprintf("- %d more; -v shows the cause tree", n))
 		}
 	}
 	t.gaps(p.Symptoms)
+}
+
+func describe(s report.Symptom) string {
+	if summary, _, ended := strings.Cut(s.Summary, assess.EndedSuffix); ended {
+		return fmt.Sprintf("ended %s: %s", s.Target, summary)
+	}
+	return fmt.Sprintf("%s %s: %s", s.Status, s.Target, s.Summary)
 }
 
 // worst picks symptoms that tell the most: the worst of each component, then of
