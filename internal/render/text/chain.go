@@ -16,13 +16,7 @@ import (
 // and the worst of what came of it. Verbose, it is all of it, as a tree with each
 // below what brings it about.
 func (t *text) symptoms(p report.Problem) {
-	var bad []report.Symptom
-	over := p.Dormant || p.State == condition.PhaseEnded
-	for _, s := range p.Symptoms {
-		if s.Status.Bad() || over && s.Status == checks.Info {
-			bad = append(bad, s)
-		}
-	}
+	bad := slices.DeleteFunc(slices.Clone(p.Symptoms), func(s report.Symptom) bool { return !shown(p, s) })
 	var hops []string
 	for _, h := range p.Chain() {
 		hops = append(hops, term.Clean(string(h.Check)))
@@ -34,7 +28,7 @@ func (t *text) symptoms(p report.Problem) {
 			t.wrapped(indent+"chain: ", indent+"       ", strings.Join(hops, " → "))
 		}
 		t.line(indent + "explains:")
-		t.tree(p.Symptoms, []int{0}, indent)
+		t.tree(p, []int{0}, indent)
 	default:
 		t.line(indent + fmt.Sprintf("explains %s:", checks.Count(len(bad), "more finding")))
 		top := worst(bad, 3)
@@ -46,6 +40,11 @@ func (t *text) symptoms(p report.Problem) {
 		}
 	}
 	t.gaps(p.Symptoms)
+}
+
+// shown reports whether a symptom is listed. Those that have ended are, if their problem is not happening either.
+func shown(p report.Problem, s report.Symptom) bool {
+	return s.Status.Bad() || s.Status == checks.Info && (p.Dormant || p.State == condition.PhaseEnded)
 }
 
 func describe(s report.Symptom) string {
@@ -87,14 +86,14 @@ func worst(ss []report.Symptom, most int) []report.Symptom {
 // tree writes the symptoms whose direct cause is one of those, each with its own
 // below it. Those of one check and one reason stand together, and what they bring
 // about, too.
-func (t *text) tree(ss []report.Symptom, of []int, prefix string) {
+func (t *text) tree(p report.Problem, of []int, prefix string) {
 	type group struct {
 		first report.Symptom
 		index []int // as Of names them
 	}
 	var groups []*group
-	for i, s := range ss {
-		if !s.Status.Bad() || !slices.Contains(of, s.Of) {
+	for i, s := range p.Symptoms {
+		if !shown(p, s) || !slices.Contains(of, s.Of) {
 			continue
 		}
 		at := slices.IndexFunc(groups, func(g *group) bool { return g.first.Check == s.Check && g.first.Because == s.Because })
@@ -110,13 +109,13 @@ func (t *text) tree(ss []report.Symptom, of []int, prefix string) {
 	}
 	for _, g := range groups {
 		s := g.first
-		body := fmt.Sprintf("%s %s: %s", s.Status, term.Clean(s.Target.String()), term.Clean(s.Summary))
+		body := term.Clean(describe(s))
 		if n := len(g.index); n > 1 {
 			body += fmt.Sprintf(" (and %d more)", n-1)
 		}
 		t.wrapped(prefix+"└ ", prefix+"  ", body)
 		t.wrapped(prefix+"  ", prefix+"  ", t.o.faint("because "+term.Clean(s.Because)))
-		t.tree(ss, g.index, prefix+"  ")
+		t.tree(p, g.index, prefix+"  ")
 	}
 }
 
