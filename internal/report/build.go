@@ -83,6 +83,7 @@ func New(r Run) *Report {
 	for _, p := range d.Problems {
 		problem := newProblem(p, byID[p.Root.Check])
 		problem.setState(p.Course(), r.Snapshot)
+		problem.CauseEnded = p.Root.Observation.Ended()
 		subject := p.Root
 		if p.Root.Observation.Ended() { // only its effects are left to repair
 			all := p.Findings()

@@ -124,6 +124,8 @@ type Problem struct {
 	Periods []Period `json:"periods,omitempty"`
 	// Dormant is set if a recurring problem is between two episodes.
 	Dormant bool `json:"dormant,omitempty"`
+	// CauseEnded is set if the cause is over, and only its symptoms go on.
+	CauseEnded bool `json:"causeEnded,omitempty"`
 	// Leads are the activities that coincide with its episodes, the best first. They affect neither status nor confidence.
 	Leads []Lead `json:"leads,omitempty"`
 	// Impact is "risk", "limited", "imminent", "unmeasured", "degraded", "blocking", "unavailable" or

@@ -6,8 +6,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/assess"
+	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/diagnose"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/diff"
@@ -28,15 +27,17 @@ type key struct{ what, target string }
 // A sighting is a problem as one diagnosis gives it.
 type sighting struct {
 	report.Problem
-	active bool // it is happening now
+	live   bool // its cause is there now
+	active bool // its cause is, or an effect that is critical
 }
 
 func sightings(r *report.Report) (out []sighting) {
 	for _, p := range r.Problems {
-		out = append(out, sighting{p, !p.Dormant && p.State != condition.PhaseEnded})
+		live := !p.Dormant && !p.CauseEnded
+		out = append(out, sighting{p, live, live || !p.Dormant && p.Status == checks.Critical})
 	}
 	for _, p := range r.Ended {
-		out = append(out, sighting{p, false})
+		out = append(out, sighting{Problem: p})
 	}
 	return out
 }
@@ -71,10 +72,17 @@ func (s sighting) unexplained() bool {
 	return s.Confidence == diagnose.SymptomOnly
 }
 
-// harmful reports whether the control plane suffers from the problem now.
-func (s sighting) harmful() bool {
-	degrades := s.Impact.Compare(assess.Unmeasured) <= 0 && !trait.Has(s.Condition, trait.Lingering)
-	return s.active && (degrades || s.Status == checks.Critical)
+// follows reports whether the problem may be an effect of another that the diagnosis did not link to it.
+// Components that elect a leader exit when the API fails them for some seconds.
+func (s sighting) follows(other sighting) bool {
+	elects := slices.Contains([]collectors.Component{collectors.Scheduler, collectors.Controllers, collectors.Leases}, s.Component)
+	serves := slices.Contains([]collectors.Component{collectors.Etcd, collectors.APIServer, collectors.Host}, other.Component)
+	return s.unexplained() || overlap(s.causes(), other.symptoms()) || elects && serves && trait.ClassOf(s.Condition) != trait.Specific
+}
+
+// persists reports whether the problem is more than the trace of an earlier one, such as a recent restart.
+func (s sighting) persists() bool {
+	return s.active && (s.Status == checks.Critical || !trait.Has(s.Condition, trait.Lingering))
 }
 
 // since returns the span of the problem's dated evidence that goes on after a time. It is zero without any.
@@ -95,13 +103,18 @@ func (s sighting) since(t time.Time) (span report.Period) {
 	return span
 }
 
-// compare orders two sightings of one episode by how well they explain it.
+// compare orders two sightings of one episode by how well they explain it. One that saw the
+// cause at work has its measurements and its remedies.
 func (s sighting) compare(other sighting) int {
 	rank := func(s sighting) int {
 		if s.unexplained() {
 			return 0
 		}
-		return 2 + slices.Index([]diagnose.Confidence{diagnose.Risk, diagnose.Likely, diagnose.Confirmed}, s.Confidence)
+		n := 2 + slices.Index([]diagnose.Confidence{diagnose.Risk, diagnose.Likely, diagnose.Confirmed}, s.Confidence)
+		if s.live {
+			n += 4
+		}
+		return n
 	}
 	return cmp.Or(rank(s)-rank(other), s.Status.Severity()-other.Status.Severity())
 }
@@ -110,6 +123,7 @@ func (s sighting) compare(other sighting) int {
 type episode struct {
 	best    sighting
 	span    report.Period // To is the last sign of it
+	live    time.Time     // when its cause was last seen at work
 	active  bool
 	initial bool // it was there at the start
 	muted   bool // it is a side effect of another episode, and was not announced
@@ -135,13 +149,34 @@ func (e *episode) saw(s sighting, d *diagnosis) {
 		e.best, e.during = s, d.capture
 	}
 	e.causes = slices.Concat(e.best.causes(), s.causes())
-	if !s.active {
+	if !s.live {
 		return
 	}
+	e.live = d.from
 	e.watched, e.onNode = findings(d.report, s.causes()), d.report.Cluster.Mode == "node"
 	if !slices.ContainsFunc(e.watched, func(f report.Finding) bool { return !f.Logged }) {
 		// A log may not be read in the next run, and that would look like a repair.
 		e.watched = append(e.watched, findings(d.report, s.symptoms())...)
+	}
+}
+
+// update sets whether the episode goes on after a diagnosis, and the last sign of it.
+func (e *episode) update(seen []sighting, d *diagnosis) {
+	var dated time.Time
+	for _, s := range seen {
+		dated = later(dated, s.since(e.span.From).To)
+	}
+	was := e.active
+	e.active = slices.ContainsFunc(seen, func(s sighting) bool { return s.active }) || was && e.lasts(d.report)
+	switch {
+	case e.active:
+		e.span.To = d.to
+	case !was:
+		e.span.To = later(e.span.To, dated)
+	case dated.IsZero() || dated.Before(e.live.Add(-settle)): // the dated evidence is not of its end
+		e.span.To = later(e.span.To, d.noticed)
+	default:
+		e.span.To = dated
 	}
 }
 
@@ -159,7 +194,7 @@ func findings(r *report.Report, keys []key) (out []report.Finding) {
 func (e *episode) lasts(r *report.Report) bool {
 	var resting []key
 	for _, s := range sightings(r) {
-		if !s.active {
+		if !s.live {
 			resting = slices.Concat(resting, s.causes(), s.symptoms())
 		}
 	}

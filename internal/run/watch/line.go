@@ -9,6 +9,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/assess"
 	"github.com/ktriage/ktriage/internal/render/term"
 	"github.com/ktriage/ktriage/internal/report"
 )
@@ -35,6 +36,7 @@ type line struct {
 func newLine(e event, now time.Time) line {
 	second := func(t time.Time) time.Time { return t.UTC().Truncate(time.Second) }
 	p := e.best
+	p.Summary, _, _ = strings.Cut(p.Summary, assess.EndedSuffix)
 	l := line{
 		Time: second(now), Event: e.kind, Check: p.Check, Target: p.Target.String(), Condition: p.Condition,
 		Status: p.Status, Summary: p.Summary, From: second(e.span.From), Approximate: e.span.Approximate, initial: e.initial,

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/report"
 )
 
@@ -44,26 +45,21 @@ func (t *tracker) observe(d *diagnosis) (events []event) {
 		t.last, t.horizon = d, d.to
 		return t.begin(d)
 	}
-	seen := map[*episode][]sighting{}
+	seen, fresh := map[*episode][]sighting{}, map[*episode]bool{}
 	for _, s := range sightings(d.report) {
-		span := s.since(t.horizon)
-		if !s.active && span.To.IsZero() {
+		e := t.episodeOf(s, d)
+		if e == nil {
 			continue
 		}
-		i := slices.IndexFunc(t.open, func(e *episode) bool { return e.is(s) })
-		if i < 0 {
-			span.From = t.start(s, span, d)
-			// Muted until it is clear that no other episode accounts for it.
-			i, t.open = len(t.open), append(t.open, &episode{span: span, muted: true, before: t.last.capture})
-		}
-		seen[t.open[i]] = append(seen[t.open[i]], s)
-	}
-	fresh := map[*episode]bool{}
-	for _, e := range t.open {
-		fresh[e] = t.update(e, seen[e], d)
+		again := len(s.Periods) > 0 && s.Periods[len(s.Periods)-1].From.After(t.last.to)
+		seen[e], fresh[e] = append(seen[e], s), fresh[e] || again || e.causes == nil
+		e.saw(s, d)
 	}
 	for _, e := range t.open {
-		if e.muted && len(seen[e]) > 0 && t.standsAlone(e, seen[e][0], fresh[e], d) {
+		e.update(seen[e], d)
+	}
+	for _, e := range t.open {
+		if e.muted && len(seen[e]) > 0 && t.standsAlone(e, seen[e][0], fresh, d) {
 			e.muted = false
 			events = append(events, event{started, *e})
 		}
@@ -99,9 +95,29 @@ func (t *tracker) begin(d *diagnosis) (events []event) {
 	return events
 }
 
+// episodeOf returns the episode of a sighting, which may be new, or nil if the sighting is old news.
+func (t *tracker) episodeOf(s sighting, d *diagnosis) *episode {
+	i := slices.IndexFunc(t.open, func(e *episode) bool { return e.is(s) })
+	span := s.since(t.horizon)
+	switch news := !span.To.IsZero(); {
+	case i >= 0 && news && span.From.After(t.last.from): // another source may have seen it begin earlier
+		t.open[i].span.From = earlier(t.open[i].span.From, span.From)
+		return t.open[i]
+	case i >= 0 && (news || s.active || !s.since(t.open[i].span.From).To.IsZero()):
+		return t.open[i]
+	case !news && !s.active:
+		return nil
+	}
+	span.From = t.start(s, span, d)
+	// It is muted until it is clear that no other episode accounts for it.
+	e := &episode{span: span, muted: true, before: t.last.capture}
+	t.open = append(t.open, e)
+	return e
+}
+
 // start returns when a new episode began. Evidence can be older than that, as a pod is.
 func (t *tracker) start(s sighting, dated report.Period, d *diagnosis) time.Time {
-	switch old := dated.From.Before(t.horizon); {
+	switch old := dated.From.Before(earlier(t.horizon, t.last.from)); {
 	case old && s.active:
 		return d.noticed
 	case old:
@@ -112,41 +128,15 @@ func (t *tracker) start(s sighting, dated report.Period, d *diagnosis) time.Time
 	return dated.From
 }
 
-// update applies a diagnosis to an episode, and reports whether it is new or has occurred again.
-func (t *tracker) update(e *episode, seen []sighting, d *diagnosis) (fresh bool) {
-	fresh = e.causes == nil
-	var dated time.Time
-	for _, s := range seen {
-		e.saw(s, d)
-		dated = later(dated, s.since(t.horizon).To)
-		if n := len(s.Periods); n > 0 && s.Periods[n-1].From.After(t.last.to) {
-			fresh = true
-		}
-	}
-	was := e.active
-	e.active = slices.ContainsFunc(seen, func(s sighting) bool { return s.active }) || was && e.lasts(d.report)
-	switch {
-	case e.active:
-		e.span.To = d.to
-	case was && dated.IsZero():
-		e.span.To = later(e.span.To, d.noticed)
-	case was:
-		e.span.To = later(e.span.From, dated)
-	default:
-		e.span.To = later(e.span.To, dated)
-	}
-	return fresh
-}
-
-// standsAlone reports whether an episode deserves lines of its own. An unexplained effect that appears
-// as another episode starts or ends, such as a restart, does not, unless it keeps doing harm.
-func (t *tracker) standsAlone(e *episode, s sighting, fresh bool, d *diagnosis) bool {
-	near := func(x time.Time) bool { return d.from.Sub(x) < settle }
+// standsAlone reports whether an episode deserves lines of its own. A possible effect of another episode
+// that is starting, ending or intermittent does not, unless it persists for two more minutes.
+func (t *tracker) standsAlone(e *episode, s sighting, fresh map[*episode]bool, d *diagnosis) bool {
 	sideEffect := slices.ContainsFunc(t.open, func(other *episode) bool {
-		edge := !other.initial && near(other.span.From) || !other.active && near(other.span.To)
-		return !other.muted && edge && (s.unexplained() || overlap(s.causes(), other.best.symptoms()))
+		changing := !other.active || len(other.best.Periods) > 0 && !other.initial || !other.initial && d.from.Sub(other.span.From) < 2*settle
+		announced := !other.muted || fresh[other] && !other.best.follows(s) // or about to be
+		return other != e && announced && changing && s.follows(other.best)
 	})
-	return !sideEffect && (fresh || s.harmful())
+	return fresh[e] && !sideEffect || s.persists() && d.from.Sub(e.span.From) >= 2*settle
 }
 
 // due returns when the open episodes need the next diagnosis, or limit if that is earlier.
@@ -165,14 +155,14 @@ func (t *tracker) due(limit time.Time) time.Time {
 	return limit
 }
 
-// stop closes all episodes. A problem that was there from start to exit is no news.
+// stop closes all episodes. A warning that was there from start to exit is no news.
 func (t *tracker) stop() (events []event) {
 	for _, e := range t.open {
 		switch {
 		case e.muted:
 		case !e.active:
 			events = append(events, event{ended, *e})
-		case !e.initial || e.best.harmful():
+		case !e.initial || e.best.Status == checks.Critical:
 			events = append(events, event{stillOpen, *e})
 		}
 	}

@@ -79,7 +79,18 @@ func TestEpisodes(t *testing.T) {
 	d := diagnosisAt
 	logged := func(r *report.Report) { r.Findings[0].Logged = true }
 	onNode := func(r *report.Report) { r.Cluster.Mode = "node" }
-	restarts := problem("restarts", diagnose.SymptomOnly, assess.Limited)
+	with := func(p part, change func(*report.Problem)) part {
+		return func(r *report.Report) {
+			p(r)
+			change(&r.Problems[len(r.Problems)-1])
+		}
+	}
+	restarts := with(problem("restarts", diagnose.SymptomOnly, assess.Limited), func(p *report.Problem) { p.Condition = condition.ProcessRestarting })
+	disk := with(cause("fsync-log"), func(p *report.Problem) { p.Condition, p.Component = condition.WALFsyncSlow, collectors.Etcd })
+	scheduler := with(cause("scheduler"), func(p *report.Problem) { p.Component = collectors.Scheduler })
+	onlyEffects := with(cause("fsync", "restarts"), func(p *report.Problem) {
+		p.Condition, p.CauseEnded, p.Periods = condition.WALFsyncSlow, true, []report.Period{{From: at(95), To: at(140)}}
+	})
 	for _, c := range []struct {
 		name string
 		runs []*diagnosis
@@ -138,8 +149,16 @@ func TestEpisodes(t *testing.T) {
 		[]*diagnosis{
 			d(0), d(100, cause("down")), d(130, ok("down"), problem("no-leader", diagnose.SymptomOnly, assess.Unavailable)),
 			d(190, ok("down"), problem("no-leader", diagnose.SymptomOnly, assess.Unavailable)),
+			d(320, problem("no-leader", diagnose.SymptomOnly, assess.Unavailable)),
 		},
-		[]string{"100 started down 100-110 [100]", "190 started no-leader 130-200 [190]", "190 ended down 100-130 [100]", "exit open no-leader 130-200 [190]"},
+		[]string{"100 started down 100-110 [100]", "190 ended down 100-130 [100]", "320 started no-leader 130-330 [320]", "exit open no-leader 130-330 [320]"},
+	}, {
+		"a stall in a log and in a counter, with the exits that it caused, is one episode that ends with the stall",
+		[]*diagnosis{
+			d(0), d(100, scheduler, disk, stalls(95)), d(150, onlyEffects, ok("fsync-log"), ok("scheduler")),
+			d(200, onlyEffects, ok("fsync-log"), ok("scheduler")), d(330, onlyEffects),
+		},
+		[]string{"100 started fsync-log 95-110 [100]", "200 ended fsync-log 95-140 [100]"},
 	}, {
 		"a new cause is announced although it explains an old problem",
 		[]*diagnosis{d(0, restarts), d(100, cause("disk", "restarts"))},
