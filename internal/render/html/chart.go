@@ -5,17 +5,19 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 // The chart's horizontal positions are percentages, so it fits any width while its
 // text and the strokes that keep a short episode visible stay the same size.
 
 const (
-	laneHeight = 22
+	laneHeight = 24
 	// maxLanes is how many instances of a component get a lane each; more share one.
 	maxLanes = 7
 	// maxTicks is how many labels fit on a wide screen. A narrow one shows every second.
@@ -35,9 +37,10 @@ func chart(marks []Mark, from, to time.Time) markup {
 		return el("text", class(t.class), attr{"x", x.percent(t.at)}, attr{"y", "13"}, t.label)
 	})
 	rows := each(lanes(marks), func(l lane) markup {
+		worstLast := slices.SortedStableFunc(slices.Values(l.marks), func(a, b Mark) int { return a.status.Severity() - b.status.Severity() })
 		return el("div", class("lane"), el("span", class("target"), l.name),
 			el("svg", attr{"role", "img"}, attr{"aria-label", l.name + ": " + checks.Count(len(l.marks), "episode")}, attr{"width", "100%"}, attr{"height", fmt.Sprint(laneHeight)},
-				el("rect", class("slot"), attr{"width", "100%"}, attr{"height", "100%"}), grid, each(l.marks, x.draw)),
+				el("rect", class("slot"), attr{"width", "100%"}, attr{"height", "100%"}), grid, each(worstLast, x.draw)),
 			el("small", l.caption())) + nl
 	})
 	key := func(m Mark, label string) markup {
@@ -50,7 +53,7 @@ func chart(marks []Mark, from, to time.Time) markup {
 		el("figcaption",
 			el("p", x.from.Format(time.DateTime)+" to "+at(x.to)),
 			key(Mark{cause: true}, "cause"), " ", key(Mark{}, "symptom or log message"), " ", key(approximate, "at some time in this period"), " ",
-			el("span", class("key"), "▸ ongoing"))) + nl + listing(marks)
+			el("span", class("key"), "▸ ongoing"), " ", el("span", class("key"), "blue: ended, or advice"))) + nl + listing(marks)
 }
 
 // listing has the chart's content as text.
@@ -137,7 +140,7 @@ func (l lane) caption() string {
 			first = m
 		}
 	}
-	s := first.summary
+	s, _, _ := strings.Cut(first.summary, assess.EndedSuffix)
 	if first.status.Bad() {
 		s = first.status.String() + ": " + s
 	}
@@ -175,15 +178,15 @@ func (x axis) draw(m Mark) markup {
 	width := max(least, x.position(m.To)-x.position(m.From))
 	title := el("title", m.when()+": "+m.where.String()+": "+m.summary)
 	return m.shape(x.percent(m.From), fmt.Sprintf("%.2f%%", width), title) + when(m.ongoing, func() markup {
-		return el("svg", attr{"x", x.percent(m.To)}, el("path", class("mark", m.status.String()), attr{"d", "M5 7l6 4-6 4z"}))
+		return el("svg", attr{"x", x.percent(m.To)}, el("path", class("mark", m.status.String()), attr{"d", "M5 8l6 4-6 4z"}))
 	})
 }
 
-// shape is tall for a cause and flat for a symptom, solid if exact and dashed if not.
+// shape is tall for a cause, and flat and below it for a symptom. It is solid if exact and dashed if not.
 func (m Mark) shape(x, width string, inside ...any) markup {
-	height, classes := 6, []string{"mark", m.status.String()}
+	y, height, classes := laneHeight-5, 4, []string{"mark", m.status.String()}
 	if m.cause {
-		height = laneHeight - 4
+		y, height = 1, laneHeight-10
 	}
 	if m.ongoing { // lighter, or it would hide the episodes during it
 		classes = append(classes, "ongoing")
@@ -192,7 +195,7 @@ func (m Mark) shape(x, width string, inside ...any) markup {
 		classes = append(classes, "approximate")
 	}
 	return el("rect", append(inside, class(classes...), attr{"x", x}, attr{"width", width},
-		attr{"y", fmt.Sprint((laneHeight - height) / 2)}, attr{"height", fmt.Sprint(height)})...)
+		attr{"y", fmt.Sprint(y)}, attr{"height", fmt.Sprint(height)})...)
 }
 
 type tick struct {

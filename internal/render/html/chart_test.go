@@ -78,6 +78,7 @@ func TestEpisodesAreDrawnToScale(t *testing.T) {
 		want   []string
 	}{
 		"three seconds keep a width":  {rt.RunAt(at, rt.Stall(rt.Period("-15m", "-14m57s"))), []string{"etcd/cp-2, info 75.00+0.10"}},
+		"recent ones fill the axis":   {rt.RunAt(at, rt.Stall(rt.Period("-4m", "-3m"))), []string{"etcd/cp-2, info 20.00+20.00"}},
 		"approximate":                 {rt.RunAt(at, rt.Stall(rt.Sometime("-30m", "-15m"))), []string{"etcd/cp-2, info approximate 50.00+25.00"}},
 		"a report without periods":    {rt.RunAt(at, older), []string{"etcd/cp-2, info 50.00+25.00"}},
 		"each member has its own":     {members, []string{"etcd/cp-2, info 25.00+5.00", "etcd/cp-3, info 75.00+5.00"}},

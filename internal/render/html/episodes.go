@@ -90,6 +90,10 @@ func history(r *report.Report) markup {
 	var from, to time.Time
 	if r.LookBack != nil && !r.FromFiles() {
 		from, to = r.LookBack.Since, r.FinishedAt()
+		// Zoom in on episodes that are all recent, or their order could not be seen.
+		if busy := to.Sub(newAxis(marks, time.Time{}, to).from); busy < to.Sub(from)/4 {
+			from = to.Add(-busy * 5 / 4)
+		}
 	}
 	return el("section", nl, lines(
 		el("h2", "Episodes"),
