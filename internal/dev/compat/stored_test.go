@@ -2,13 +2,18 @@ package compat
 
 import (
 	"archive/zip"
+	"bytes"
+	"compress/gzip"
 	"encoding/json"
 	"os"
 	"slices"
 	"strings"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/publish/deliver"
 	"github.com/ktriage/ktriage/internal/report/reporttest"
 	"github.com/ktriage/ktriage/remediate"
 )
@@ -90,6 +95,28 @@ func TestReportDirectory(t *testing.T) {
 		}
 		if read(t, dir+"/latest.json") == old {
 			t.Error("the new run is not the latest")
+		}
+	})
+}
+
+// TestConfigMap packs a release's report as both releases did for --to-configmap.
+func TestConfigMap(t *testing.T) {
+	eachRelease(t, func(t *testing.T, r release) {
+		old := read(t, r.reportDirectory(t)+"/latest.json")
+		var packed bytes.Buffer
+		z := gzip.NewWriter(&packed)
+		if _, err := z.Write([]byte(old)); err != nil || z.Close() != nil {
+			t.Fatal(err)
+		}
+		m := &corev1.ConfigMap{BinaryData: map[string][]byte{"report.json.gz": packed.Bytes()}}
+		m.Labels = map[string]string{"app.kubernetes.io/managed-by": "ktriage"}
+		kept, err := deliver.Kept(m)
+		if err != nil {
+			t.Fatal(err)
+		}
+		wantWhole(t, old, encode(t, kept))
+		if p := deliver.ForWebhook(kept, kept); p.Changed() {
+			t.Errorf("its problems are sent again:\n%s", p.Text)
 		}
 	})
 }

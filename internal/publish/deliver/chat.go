@@ -24,7 +24,7 @@ const (
 
 // chat writes the message for Slack, Mattermost and Rocket.Chat: what is new comes first.
 // Its only markup is the code span, the one that all three read alike.
-func chat(r *report.Report, news []News, episodes []diff.Episode, gone, unseen []PayloadProblem) string {
+func chat(r, before *report.Report, news []News, episodes []diff.Episode, gone, unseen []PayloadProblem) string {
 	var items, counts []string
 	count := func(n int, noun, state string) {
 		if n > 0 {
@@ -65,7 +65,9 @@ func chat(r *report.Report, news []News, episodes []diff.Episode, gone, unseen [
 		items = append(items, "STILL OPEN ("+p.Status.String()+"): "+quote(p.Target.String()+": "+p.Summary))
 	}
 	count(len(news), "new problem", "")
-	count(CountEpisodes(episodes), "episode", "between runs")
+	if len(episodes) > 0 {
+		counts = append(counts, CountEpisodes(episodes, before))
+	}
 	count(len(gone), "problem", "ended")
 	count(len(unseen), "problem", "could not be checked")
 	head := fmt.Sprintf("ktriage on %s: %s. Status now: %s.", quote(cmp.Or(r.Cluster.Name, "cluster")), cmp.Or(strings.Join(counts, ", "), "nothing new"), r.Status)
@@ -91,28 +93,28 @@ func during(periods []report.Period) string {
 	return last
 }
 
-// firstCommand is the command that the report shows first, if it has any.
-func firstCommand(p report.Problem) report.Remedy {
-	for _, step := range p.Steps() {
-		if step.Command != "" {
-			return step
-		}
-	}
-	return report.Remedy{}
-}
-
-// nextCommand quotes the first command unchanged, or else names the check's page: an
-// altered command could do harm when pasted. So could a disruptive one without the report's warnings.
+// nextCommand quotes the first step, or else names the check's page: a command that had to be
+// altered could do harm when pasted, and so could a disruptive one without the report's warnings.
 func nextCommand(p report.Problem) string {
-	step := firstCommand(p)
-	switch c := step.Command; {
-	case c == "" || len(c) > maxQuoted || inert(c) != c:
-	case step.Risk == checks.ReadOnly:
-		return "`" + c + "`"
-	case step.Risk == checks.Safe:
-		return "`" + c + "` (makes a change that can be undone)"
+	page := quote("ktriage explain " + string(p.Check))
+	i := slices.IndexFunc(p.Steps(), func(r report.Remedy) bool { return r.Command != "" })
+	if i < 0 {
+		return page
 	}
-	return quote("ktriage explain " + string(p.Check))
+	step := p.Steps()[i]
+	commands := []string{step.Command}
+	if step.Risk == checks.ReadOnly && !strings.ContainsAny(step.Command, `'"\({;`) {
+		commands = strings.Split(step.Command, " && ")
+	}
+	if len(step.Command) > maxQuoted || step.Risk != checks.ReadOnly && step.Risk != checks.Safe ||
+		slices.ContainsFunc(commands, func(c string) bool { return c == "" || inert(c) != c }) {
+		return page
+	}
+	title := quote(step.Title) // it says on which node
+	if step.Risk == checks.Safe {
+		title += " (a change that can be undone)"
+	}
+	return title + "\n`" + strings.Join(commands, "`\n`") + "`"
 }
 
 // quote puts text from a cluster into a code span that it cannot leave.

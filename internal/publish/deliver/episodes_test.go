@@ -119,7 +119,8 @@ func TestText(t *testing.T) {
 
 NEW (warning): "etcd/cp-2: slow disk: WAL fsync took over 1s"
 Coincides with (a lead, not proof): "CronJob ops/backup ran at 3 of 3 episodes"
-Next: "iostat -x 1 5"
+Next: "see what writes to the disk"
+"iostat -x 1 5"
 
 BEGAN AND ENDED: "apiserver/cp-1: rejected 40 requests"
 When: between Jan 02 12:00:10 and 12:15:00 (UTC)
@@ -154,15 +155,23 @@ func TestClusterTextStaysInItsCodeSpan(t *testing.T) {
 
 func TestACommandIsExactAndHarmlessOrLeftOut(t *testing.T) {
 	const page = "`ktriage explain c`"
-	for step, want := range map[report.Remedy]string{
-		{Command: "ssh root@cp-1 curl https://127.0.0.1:2381/metrics | grep 'fsync.*'", Risk: checks.ReadOnly}: "`ssh root@cp-1 curl https://127.0.0.1:2381/metrics | grep 'fsync.*'`",
-		{Command: "kubectl cordon n", Risk: checks.Safe}:                                                       "`kubectl cordon n` (makes a change that can be undone)",
-		{Command: "cd /a && ls", Risk: checks.ReadOnly}:                                                        page,
-		{Command: strings.Repeat("x", 600), Risk: checks.ReadOnly}:                                             page,
-		{Command: "etcdctl member remove 1", Risk: checks.Dangerous}:                                           page,
+	const curl = "ssh root@cp-1 curl https://127.0.0.1:2381/metrics | grep 'fsync.*'"
+	for _, tc := range []struct {
+		command string
+		risk    checks.Risk
+		want    string
+	}{
+		{curl, checks.ReadOnly, "`on cp-1`\n`" + curl + "`"},
+		{"kubectl cordon n", checks.Safe, "`on cp-1` (a change that can be undone)\n`kubectl cordon n`"},
+		{"iostat && pidstat", checks.ReadOnly, "`on cp-1`\n`iostat`\n`pidstat`"},
+		{"kubectl get pod 'a && reboot && b'", checks.ReadOnly, page},
+		{"cp a b && rm a", checks.Safe, page},
+		{"ls > a", checks.ReadOnly, page},
+		{strings.Repeat("x", 600), checks.ReadOnly, page},
+		{"etcdctl member remove 1", checks.Dangerous, page},
 	} {
-		if got := nextCommand(report.Problem{Check: "c", Remedies: []report.Remedy{step}}); got != want {
-			t.Errorf("got %s, want %s", got, want)
+		if got := nextCommand(report.Problem{Check: "c", Remedies: []report.Remedy{{Title: "on cp-1", Command: tc.command, Risk: tc.risk}}}); got != tc.want {
+			t.Errorf("got %s, want %s", got, tc.want)
 		}
 	}
 }

@@ -52,12 +52,16 @@ func Episodes(r, before *report.Report) []diff.Episode {
 	})
 }
 
-// CountEpisodes counts an undated problem as one.
-func CountEpisodes(episodes []diff.Episode) (n int) {
+// CountEpisodes says how many there were since a report, which may be nil. An undated problem counts as one.
+func CountEpisodes(episodes []diff.Episode, before *report.Report) string {
+	n := 0
 	for _, e := range episodes {
 		n += max(1, len(e.New))
 	}
-	return n
+	if before == nil {
+		return checks.Count(n, "earlier episode")
+	}
+	return checks.Count(n, "episode") + " between runs"
 }
 
 // wasBad is how bad a report calls something, as a problem or by itself.

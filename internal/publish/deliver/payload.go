@@ -87,7 +87,7 @@ func ForWebhook(r, before *report.Report) Payload {
 	if before != nil {
 		p.addPast(r, before)
 	}
-	p.Text = chat(r, news, episodes, p.Gone, p.Unseen)
+	p.Text = chat(r, before, news, episodes, p.Gone, p.Unseen)
 	return p
 }
 

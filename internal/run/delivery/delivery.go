@@ -191,11 +191,11 @@ func (d *Delivery) Deliver(ctx context.Context, rep *report.Report) Receipt {
 			}
 		}
 	}
-	d.before, d.earlier, d.continued = rep, []stored{{report: rep}}, true
 	receipt := Receipt{New: len(news), Places: line, Delivered: !d.failed}
-	if n := deliver.CountEpisodes(episodes); n > 0 {
-		receipt.Episodes = ", " + checks.Count(n, "episode") + " between runs"
+	if len(episodes) > 0 {
+		receipt.Episodes = ", " + deliver.CountEpisodes(episodes, d.before)
 	}
+	d.before, d.earlier, d.continued = rep, []stored{{report: rep}}, true
 	return receipt
 }
 

@@ -1,0 +1,146 @@
+package cli
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/ktriage/ktriage/internal/publish/deliver"
+)
+
+// A throttlingAPI is an API server with one counter of trouble, one ConfigMap and Events, and a webhook receiver.
+type throttlingAPI struct {
+	url     string
+	started time.Time
+
+	mu        sync.Mutex
+	rejected  int
+	blind     bool // it serves no metrics
+	failReads int  // of the ConfigMap
+	configMap []byte
+	events    int
+	messages  []deliver.Payload
+}
+
+func newThrottlingAPI(t *testing.T) *throttlingAPI {
+	api := &throttlingAPI{started: time.Now().Add(-30 * 24 * time.Hour)}
+	s := httptest.NewServer(api)
+	t.Cleanup(s.Close)
+	api.url = s.URL
+	return api
+}
+
+func (api *throttlingAPI) locked(f func()) {
+	api.mu.Lock()
+	defer api.mu.Unlock()
+	f()
+}
+
+func (api *throttlingAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	api.mu.Lock()
+	defer api.mu.Unlock()
+	body, _ := io.ReadAll(r.Body)
+	const configMap = "/api/v1/namespaces/ops/configmaps/report"
+	switch call := r.Method + " " + r.URL.Path; {
+	case call == "GET /version":
+		fmt.Fprint(w, `{"major": "1", "minor": "34", "gitVersion": "v1.34.1"}`)
+	case call == "GET /metrics" && !api.blind:
+		fmt.Fprintf(w, `process_start_time_seconds %d
+apiserver_request_total{code="200",verb="GET",resource="pods"} 1000
+apiserver_current_inflight_requests{request_kind="readOnly"} 1
+apiserver_flowcontrol_current_limit_seats{priority_level="workload-low"} 100
+apiserver_flowcontrol_dispatched_requests_total{priority_level="workload-low",flow_schema="service-accounts"} 1000
+apiserver_flowcontrol_rejected_requests_total{priority_level="workload-low",flow_schema="service-accounts",reason="queue-full"} %d
+`, api.started.Unix(), api.rejected)
+	case call == "GET "+configMap && api.failReads > 0:
+		api.failReads--
+		http.Error(w, "starting", http.StatusServiceUnavailable)
+	case call == "GET "+configMap && api.configMap != nil:
+		w.Write(api.configMap)
+	case call == "PUT "+configMap, call == "POST /api/v1/namespaces/ops/configmaps" && api.configMap == nil:
+		api.configMap = []byte(strings.Replace(string(body), `"metadata":{`, `"metadata":{"resourceVersion":"1",`, 1))
+	case call == "POST /api/v1/namespaces/kube-system/events":
+		api.events++
+	case call == "POST /hook":
+		var p deliver.Payload
+		if json.Unmarshal(body, &p) == nil && len(p.Episodes) > 0 {
+			api.messages = append(api.messages, p)
+		}
+	default:
+		http.NotFound(w, r)
+	}
+}
+
+func (api *throttlingAPI) flags(more ...string) []string {
+	return slices.Concat([]string{"--server", api.url, "--only", "apf-requests-rejected", "--window", "1s"}, more)
+}
+
+func TestAnEpisodeBetweenReportsIsSentOnce(t *testing.T) {
+	const fresh, episode = "not continuing from a previous run", "1 episode between runs"
+	type step struct {
+		change func(*throttlingAPI)
+		says   string // one of the two, or neither
+	}
+	quiet := func(api *throttlingAPI) { api.blind = false }
+	burst := func(api *throttlingAPI) { api.rejected += 500 }
+	blind := func(api *throttlingAPI) { api.blind = true }
+	for name, steps := range map[string][]step{
+		"and not again after a blind run": {{quiet, fresh}, {burst, episode}, {quiet, ""}, {blind, ""}, {quiet, ""}},
+		"during a blind run":              {{quiet, fresh}, {func(api *throttlingAPI) { blind(api); burst(api) }, ""}, {quiet, episode}, {quiet, ""}},
+		"the ConfigMap is unavailable when a run starts": {
+			{quiet, fresh}, {func(api *throttlingAPI) { burst(api); api.failReads = 1 }, fresh}, {quiet, episode}, {quiet, ""}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			api := newThrottlingAPI(t)
+			for i, s := range steps {
+				api.locked(func() { s.change(api) })
+				var out, errs strings.Builder
+				code := execute(t.Context(), Invocation{
+					Args:  append([]string{"ktriage", "report"}, api.flags("--to-configmap", "ops/report", "--events", "--webhook", api.url+"/hook", "-o", "json")...),
+					Stdin: strings.NewReader(""), Stdout: &out, Stderr: &errs, Getenv: func(string) string { return "" }, Now: time.Now,
+				})
+				if code != ExitOK || strings.Contains(errs.String(), episode) != (s.says == episode) ||
+					strings.Contains(errs.String(), fresh) != (s.says == fresh) || strings.Contains(out.String(), `"note": "`+fresh) != (s.says == fresh) {
+					t.Errorf("run %d exits %d, want it to say %q:\n%s", i+1, code, s.says, &errs)
+				}
+			}
+			api.locked(func() {
+				if api.events != 1 || len(api.messages) != 1 || !strings.Contains(api.messages[0].Text, "APF rejected 500 requests") {
+					t.Errorf("got %d Events and the messages %+v", api.events, api.messages)
+				}
+			})
+		})
+	}
+}
+
+func TestServeLeavesNoGap(t *testing.T) {
+	for _, storage := range [][]string{{"--dir", t.TempDir()}, {"--to-configmap", "ops/report"}} {
+		api := newThrottlingAPI(t)
+		_, lines, end := served(t, api.flags(append(storage, "--interval", "1100ms")...)...)
+		for runs := 0; runs < 2 && lines.Scan(); {
+			if strings.Contains(lines.Text(), "0 problems") {
+				runs++
+			} else if runs > 0 {
+				t.Errorf("%s: the second run says %s", storage[0], lines.Text())
+			}
+		}
+		end()
+		api.locked(func() { api.rejected += 500 })
+		url, lines, end := served(t, api.flags(storage...)...)
+		if !lines.Scan() || !strings.Contains(lines.Text(), "1 episode between runs") {
+			t.Errorf("%s: after a restart it says %s", storage[0], lines.Text())
+		}
+		if _, body := fetched(t, url+"metrics"); !strings.Contains(body, `ktriage_problem_last_seen_timestamp_seconds{check="apf-requests-rejected"`) {
+			t.Errorf("%s: the metrics lack the episode:\n%s", storage[0], body)
+		}
+		end()
+	}
+}
