@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"net"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -97,18 +98,24 @@ func (e *Evidence) assemble() {
 
 // nameLogs says of logs whose path names an instance whose they are.
 func (e *Evidence) nameLogs() {
-	same := map[cluster.Role]int{}
+	same, dirs := map[cluster.Role]int{}, map[cluster.Role]map[string]bool{}
 	for _, l := range e.logs {
-		same[l.Role]++
+		if same[l.Role]++; dirs[l.Role] == nil {
+			dirs[l.Role] = map[string]bool{}
+		}
+		dirs[l.Role][path.Dir(l.Name)] = true
 	}
 	for n := range e.logs {
 		l := &e.logs[n]
 		var all []*instance
 		for _, i := range e.instances {
-			if i.role == l.Role {
-				all = append(all, i)
+			// A manifest has the same name on every node, so that name does not tell whose a log is.
+			manifest := i.pod.Name == string(i.role) && i.target() != i.pod.Name
+			if i.role != l.Role || manifest && (len(dirs[l.Role]) > 1 || l.Container.Pod != "") && !named(l.Name, i.target()) &&
+				!strings.HasSuffix(l.Container.Pod, "-"+i.target()) {
+				continue
 			}
-			if i.role == l.Role && !i.madeUp && i.namedIn(l.Name) {
+			if all = append(all, i); !i.madeUp && i.namedIn(l.Name) {
 				l.Of = i.target()
 			}
 		}
