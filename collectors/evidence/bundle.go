@@ -100,7 +100,7 @@ func (e *Evidence) findContainers() {
 			if own := (objectRef{podKind, c.Namespace, c.Pod}); ok && e.health[own] != unknownHealth {
 				ref = own
 			}
-			if ok {
+			if ok && (part != c.Name || c.Pod == "") { // a manifest has the name of its container
 				c.Namespace, c.Pod, l.Ready = ref.namespace, ref.name, ready(ref)
 				// Restarts add up over a pod's life. A long log shows that the last one was long ago.
 				l.Ready = l.Ready || e.health[ref] == healthy && !l.Exited && l.Last.Sub(l.First) > logs.EpisodeGap

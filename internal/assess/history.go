@@ -14,9 +14,10 @@ const (
 	missed = 3
 	// settle is the shortest silence that counts: three default windows.
 	settle = 30 * time.Second
-	// forgotten is the silence after which irregular trouble has ended, whatever its interval. It outlasts a night.
+	// forgotten is the silence after which irregular trouble has ended, whatever its interval, and the
+	// longest that regular trouble may be overdue. It outlasts a night.
 	forgotten = 12 * time.Hour
-	// nightly is that for evenly spaced episodes, and the longest that a regular one may be overdue. A nightly job runs within it.
+	// nightly is that for evenly spaced episodes. A nightly job runs within it.
 	nightly = 26 * time.Hour
 	// StallHold is how long stalls that came in quick succession are expected back (heuristic).
 	StallHold = 10 * time.Minute
@@ -105,7 +106,7 @@ func (h History) Course() c.Course {
 func (h History) patience(p Pattern) time.Duration {
 	switch {
 	case p.Regular:
-		return min(missed*p.Period, p.Period+nightly)
+		return min(missed*p.Period, p.Period+forgotten)
 	case p.Period > 0, len(h.Episodes) < Recurrent: // the source may not say how they are spaced
 		return min(missed*h.interval(), nightly)
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -69,6 +70,13 @@ func (a afterwards) Fetch(ctx context.Context, r collectors.Request) (*collector
 	return reply, nil
 }
 
+// spec leaves out the check that would find no compaction in the uptime that the test made up.
+func (a afterwards) spec() Spec {
+	s := a.stage.spec()
+	s.Source, s.Checks = a, slices.DeleteFunc(s.Checks, func(c *checks.Check) bool { return c.ID == "etcd-compaction-stalled" })
+	return s
+}
+
 // past lists the problems of a run, and what it could not date.
 func past(r Result) (out []string) {
 	for _, p := range append(r.Diagnosis.Problems, r.Diagnosis.Ended...) {
@@ -114,7 +122,7 @@ func TestLookBack(t *testing.T) {
 			t.Parallel()
 			c.a.stage = newStage(t, "fresh")
 			spec := c.a.spec()
-			spec.Source, spec.LookBack = c.a, c.since
+			spec.LookBack = c.since
 			r := evaluateTwice(t, spec)
 			if diff := cmp.Diff(c.want, past(r)); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)
@@ -142,10 +150,10 @@ func TestThePreviousRunDatesWhatNoLogDoes(t *testing.T) {
 	a := afterwards{stage: newStage(t, "fresh"), uptime: 90 * 24 * time.Hour, older: 4, stalls: []time.Duration{5 * time.Minute}, noLogs: true}
 	for _, before := range []time.Duration{15 * time.Minute, 24 * time.Hour} {
 		spec := a.spec()
-		spec.Source, spec.Previous = a, new(lookback.State).Advance(lookback.Reading{
+		spec.Previous, _ = new(lookback.State).Advance(lookback.Reading{
 			Instance: collectors.Target{Component: collectors.Etcd, Name: "cp-1"}, Started: spec.Started.Add(-a.uptime).Truncate(time.Second),
 			At: spec.Started.Add(-before), Totals: map[lookback.Key]float64{"wal-fsync-1s": 4, "wal-fsync-256ms": 4},
-		})
+		}).SplitUndated(time.Hour)
 		want := []string{fmt.Sprintf("info ended x1, last from %s ago: etcd/cp-1: slow disk: 3 WAL fsyncs took over 1s", before)}
 		if diff := cmp.Diff(want, past(evaluateTwice(t, spec))); diff != "" {
 			t.Errorf("(-want +got):\n%s", diff)
