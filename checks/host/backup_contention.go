@@ -34,12 +34,12 @@ func backupContention(p *checks.Pass) {
 	if !ok {
 		return
 	}
-	if io.unseen != nil {
+	if io.unseen != nil && io.WriteRate > muchBytes { // else the disk itself rules out an unseen writer
 		p.Unknown(t, io.unseen)
 		return
 	}
 	if io.busiest == "" {
-		p.OK(t, "no process but etcd writes more than %s/s", checks.Bytes(muchBytes)).Saw(host.Loads, "writers", "", "", "")
+		p.OK(t, "no process but etcd writes more than %s/s to its disk", checks.Bytes(muchBytes)).Saw(host.Loads, "writers", "", "", "")
 		return
 	}
 	p.Info(t, "heavy writes may share etcd's disk: %s", io.busiest).
