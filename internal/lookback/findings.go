@@ -33,7 +33,10 @@ type subject struct {
 // Slight are further findings, which are worth reporting only as part of another's problem.
 func (s *State) Findings(snap *collectors.Snapshot, present []checks.Finding, since time.Time) (all, slight []checks.Finding) {
 	all = slices.Clone(present)
-	now := later(snap.At.Add(snap.Window), s.At())
+	now := later(snap.At, s.At())
+	if len(snap.Samplings()) == 0 { // the window of Prometheus precedes the run
+		now = later(now, snap.At.Add(snap.Window))
+	}
 	subjects := s.subjects(snap, present, since)
 	var events []Growth
 	for _, x := range subjects {
