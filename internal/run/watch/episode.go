@@ -73,11 +73,12 @@ func (s sighting) unexplained() bool {
 }
 
 // follows reports whether the problem may be an effect of another that the diagnosis did not link to it.
-// Components that elect a leader exit when the API fails them for some seconds.
+// Components that elect a leader exit when the API fails them for some seconds, and members that share a disk stall together.
 func (s sighting) follows(other sighting) bool {
 	elects := slices.Contains([]collectors.Component{collectors.Scheduler, collectors.Controllers, collectors.Leases}, s.Component)
 	serves := slices.Contains([]collectors.Component{collectors.Etcd, collectors.APIServer, collectors.Host}, other.Component)
-	return s.unexplained() || overlap(s.causes(), other.symptoms()) || elects && serves && trait.ClassOf(s.Condition) != trait.Specific
+	alike := s.Condition != "" && s.Condition == other.Condition && s.Component == other.Component && len(s.Periods) > 0
+	return s.unexplained() || alike || overlap(s.causes(), other.symptoms()) || elects && serves && trait.ClassOf(s.Condition) != trait.Specific
 }
 
 // persists reports whether the problem is more than the trace of an earlier one, such as a recent restart.

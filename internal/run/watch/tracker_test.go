@@ -160,6 +160,13 @@ func TestEpisodes(t *testing.T) {
 		},
 		[]string{"100 started fsync-log 95-110 [100]", "200 ended fsync-log 95-140 [100]"},
 	}, {
+		"members that stall together are one episode",
+		[]*diagnosis{d(0), d(105, stalls(100), func(r *report.Report) {
+			stalls(101)(r)
+			r.Ended[1].Target.Name = "cp-2"
+		})},
+		[]string{"105 started fsync 100-105 [105]", "exit ended fsync 100-105 [105]"},
+	}, {
 		"a new cause is announced although it explains an old problem",
 		[]*diagnosis{d(0, restarts), d(100, cause("disk", "restarts"))},
 		[]string{"0 present restarts 0-10 [0]", "100 started disk 100-110 [100]", "exit open disk 100-110 [100]"},

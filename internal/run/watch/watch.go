@@ -26,7 +26,10 @@ const (
 	// less often, so that it reads no more than paceBytes per second on average.
 	minPace, maxPace = 2 * time.Minute, 8 * time.Minute
 	paceBytes        = 32 << 10
-	usageEvery       = 5 * time.Second
+	// usageEvery is the pace of sampling a node's processes.
+	usageEvery = 5 * time.Second
+	// gcPercent lets the heap grow by half between collections, where Go's default doubles it.
+	gcPercent = 50
 	// maxCapture bounds the replies of one diagnosis, before compression.
 	maxCapture = 128 << 20
 )
@@ -46,6 +49,9 @@ type Options struct {
 // Run watches until ctx ends, and then saves the episodes that are open.
 func Run(ctx context.Context, env *run.Env, opts Options) error {
 	opts.Node.KeepPriority = true // a niced process would miss the stall that it waits for
+	if env.Getenv("GOGC") == "" { // there is CPU time to spare, and it may run for days on a small node
+		defer debug.SetGCPercent(debug.SetGCPercent(gcPercent))
+	}
 	w := newWatcher(env, opts)
 	if err := w.folder.check(); err != nil {
 		return usererr.Hint(usererr.Usagef("--dir: %w", err), "name a directory that this user can write to")
