@@ -66,7 +66,7 @@ func TestDiskHog(t *testing.T) {
 			if judge(t, replay); m == lab.Workstation {
 				return
 			}
-			hog := regexp.MustCompile(`disk users:? dd\b`)
+			hog := regexp.MustCompile(`^disk users[^:]*: dd\b`)
 			if !slices.ContainsFunc(end.Usage, hog.MatchString) {
 				t.Errorf("the line does not name dd first: %s", end)
 			}
