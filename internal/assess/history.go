@@ -32,8 +32,9 @@ const Floating c.Flag = "floating"
 // Recalled marks a finding that rests on the past of counters and objects. Its check may also have one on the present.
 const Recalled c.Flag = "recalled"
 
-// Unbounded marks a recalled finding whose end is approximate, or too recent to be sure of.
-const Unbounded c.Flag = "unbounded"
+// Weak marks a recalled finding that cannot account for present trouble: it is slight,
+// or its end is approximate or too recent to be sure of.
+const Weak c.Flag = "weak"
 
 // An Episode is a run of occurrences with no long pause.
 type Episode struct {

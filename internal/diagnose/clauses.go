@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/assess"
 )
 
 // Latencies, in seconds, that matter to leader election. By default a leader
@@ -190,6 +191,8 @@ var (
 		return e.Kind != c.APIUnreachable || e.includes(c.Workload)
 	})
 	measuredNow = ifEffect(func(_ *topology, p *prediction, e *observation) bool { return !p.source.Logged && !e.Logged })
+	// notItsLog excludes what a process logged itself: it was running then.
+	notItsLog = ifEffect(func(_ *topology, _ *prediction, e *observation) bool { return !e.Logged || e.Has(assess.Recalled) })
 	// stillRuns excludes a process that exited or hangs, which the cause's own messages rule out.
 	stillRuns = ifEffect(func(_ *topology, p *prediction, e *observation) bool {
 		return e.Kind != c.ProcessDown || !p.source.hypothetical && compatible(p.source.node, e.node) && !e.Has(c.CrashLoop)

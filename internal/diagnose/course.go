@@ -2,6 +2,7 @@ package diagnose
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -25,6 +26,8 @@ func timely(cause, effect *observation) bool {
 	}
 	from, to := cause.During, effect.During
 	switch {
+	case effect.Over() && !to.To.IsZero() && slices.ContainsFunc(cause.Episodes, func(e c.Interval) bool { return !e.To.IsZero() && near(e, to) }):
+		return true // it came with one of the cause's episodes, perhaps not the latest
 	case apart(to.To, from.From, aftermath):
 		return false
 	case !cause.Over() && effect.Has(assess.Recalled) && effect.class() > trait.Symptom && effect.Over() && from.From.IsZero():
@@ -34,7 +37,7 @@ func timely(cause, effect *observation) bool {
 		return cause.Has(c.Fatal) || !apart(from.To, to.From, aftermath)
 	case effect.Over():
 		return !apart(from.To, to.From, reaction) && !apart(to.To, from.From, reaction)
-	case cause.Has(assess.Unbounded) || from.To.IsZero() || to.From.IsZero() || cause.Has(assess.Floating) != effect.Has(assess.Floating) || apart(to.From, from.From, reaction):
+	case cause.Has(assess.Weak) || from.To.IsZero() || to.From.IsZero() || cause.Has(assess.Floating) != effect.Has(assess.Floating) || apart(to.From, from.From, reaction):
 		return false // what is over explains only what is known to have begun with it
 	case trait.Has(effect.Kind, trait.Lingering):
 		return !apart(from.To, to.From, reaction)

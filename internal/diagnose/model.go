@@ -246,7 +246,7 @@ func model() []section {
 		{"Leader election", []rule{
 			row(kinds{c.ClockSkew}, leaseTrouble, same, "the clocks disagree", onObject, sometimes),
 			row(kinds{c.ProcessDown, c.ProcessRestarting}, with(leaseTrouble, c.LeaseHolderGone, c.NoLeader), component,
-				"the process that renews the lease is down", from(elected...), staysDown),
+				"the process that renews the lease is down", from(elected...), staysDown, notItsLog),
 			row(kinds{c.LeaseRequestsFail}, kinds{c.LeaseRenewalSlow, c.LeaseNotRenewed}, component, "its Lease requests fail"),
 			row(kinds{c.LeaseHolderGone}, kinds{c.LeaseNotRenewed}, same, "the holder no longer exists"),
 			row(kinds{c.LeaseNotRenewed}, kinds{c.NoLeader, c.LeaseLost}, component, "the lease is not renewed"),

@@ -111,7 +111,7 @@ func TestWriterInstanceAndClockOfLines(t *testing.T) {
 		{"the daemon rejects a flag", files{"apiserver.log": "Error: unknown flag: --insecure-port\n"}, []string{"critical apiserver/kube-apiserver"}},
 		{"another node's manifest does not name a log", files{
 			"cp-1/pods/kube-system_etcd-cp-1_" + strings.Repeat("a", 32) + "/etcd/0.log": logged(zapWarn, slowSync, 0, 60, 5),
-			"cp-2/etcd.yaml": "apiVersion: v1\nkind: Pod\nmetadata: {name: etcd, namespace: kube-system}\nspec:\n  containers:\n  - {name: etcd, command: [etcd, --name=cp-2]}\n",
+			"cp-2/etcd.yaml": "apiVersion: v1\nkind: Pod\nmetadata: {name: etcd, namespace: kube-system}\nspec:\n  containers:\n  - name: etcd\n    command:\n    - etcd\n    - --name=cp-2\n",
 		}, []string{"warning etcd/cp-1"}},
 		{"a journal names its node", files{"journal.txt": kubelet("w-1", noCNI, 0, 300)}, []string{"warning nodes/w-1"}},
 		{"another daemon's start does not end an exit", files{"journal.txt": kubelet("w-1", swap, 0, 0) +

@@ -174,9 +174,11 @@ func (x *subject) finding(episodes []Growth, since, now time.Time) checks.Findin
 	}
 	v.Observation = c.Observation{Kind: x.kind, State: c.Present, Logged: true}
 	// Which member led at the time is not known.
-	v.Flag(assess.Recalled).Flag(c.WritePath).Measure(c.Rank, math.MaxInt8)
-	if last := episodes[len(episodes)-1]; last.Approximate || now.Sub(last.To) < together/2 {
-		v.Flag(assess.Unbounded)
+	v.Flag(assess.Recalled).Flag(c.WritePath)
+	if last := episodes[len(episodes)-1]; last.Approximate || now.Sub(last.To) < together/2 || !slices.Contains(x.bad, last) {
+		v.Flag(assess.Weak)
+	} else {
+		v.Measure(c.Rank, math.MaxInt8) // a count says more than the lines that dated it
 	}
 	if x.Signal == exits && x.pod.LastExit != "" {
 		v.Summary += ", last exit " + x.pod.LastExit

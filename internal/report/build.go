@@ -87,7 +87,7 @@ func New(r Run) *Report {
 		subject := p.Root
 		if p.Root.Observation.Ended() { // only its effects are left to repair
 			all := p.Findings()
-			subject, problem.Summary = all[slices.IndexFunc(all, func(f checks.Finding) bool { return f.Status.Bad() })], inPast(problem.Summary)
+			subject, problem.Summary = all[slices.IndexFunc(all, func(f checks.Finding) bool { return f.Status.Bad() })], pastSummary(p.Root)
 		}
 		at := place(r, subject)
 		var vetoes []recovery.Veto

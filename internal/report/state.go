@@ -50,12 +50,17 @@ func (p *Problem) setState(x condition.Course, s *collectors.Snapshot) {
 	p.FirstSeen, p.LastSeen = x.First.UTC().Truncate(time.Second), x.Last.UTC().Truncate(time.Second)
 }
 
+// pastSummary is the summary of a finding that has ended, without the reason why.
+func pastSummary(f checks.Finding) string {
+	return inPast(strings.TrimSuffix(f.Summary, assess.EndedSuffix+f.Observation.Course.Reason))
+}
+
 // ended lists the problems that are over, in the past tense and the latest first.
 func ended(r Run, byID map[checks.ID]*checks.Check) (out []Problem) {
 	for _, d := range r.Diagnosis.Ended {
 		p := newProblem(d, byID[d.Root.Check])
 		p.setState(d.Course(), r.Snapshot)
-		p.Condition, p.Summary = d.Condition, inPast(strings.TrimSuffix(p.Summary, assess.EndedSuffix+p.StateReason))
+		p.Condition, p.Summary = d.Condition, pastSummary(d.Root)
 		p.setRecurrence(d, r.Activities)
 		out = append(out, p)
 	}

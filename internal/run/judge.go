@@ -33,7 +33,7 @@ func (Spec) endEffects(_ context.Context, r Result) Result {
 	for _, p := range r.Diagnosis.Problems {
 		for i, f := range r.Findings {
 			is := func(s diagnose.Symptom) bool { return s.Check == f.Check && s.Target.Is(f.Target) }
-			if p.Root.Observation.Over() && !p.Root.Has(assess.Unbounded) && slices.ContainsFunc(p.Symptoms, is) {
+			if p.Root.Observation.Over() && !p.Root.Has(assess.Weak) && slices.ContainsFunc(p.Symptoms, is) {
 				assess.EndWith(&r.Findings[i], p.Root.Observation.Course)
 			}
 		}
