@@ -110,9 +110,8 @@ func (e *Evidence) nameLogs() {
 		var all []*instance
 		for _, i := range e.instances {
 			// A manifest has the same name on every node, so that name does not tell whose a log is.
-			manifest := i.pod.Name == string(i.role) && i.target() != i.pod.Name
-			if i.role != l.Role || manifest && (len(dirs[l.Role]) > 1 || l.Container.Pod != "") && !named(l.Name, i.target()) &&
-				!strings.HasSuffix(l.Container.Pod, "-"+i.target()) {
+			ambiguous := i.pod.Name == string(i.role) && (len(dirs[l.Role]) > 1 || l.Container.Pod != "" && l.Container.Pod != i.pod.Name)
+			if name := i.target(); i.role != l.Role || ambiguous && (name == i.pod.Name || !named(l.Name, name) && !strings.HasSuffix(l.Container.Pod, "-"+name)) {
 				continue
 			}
 			if all = append(all, i); !i.madeUp && i.namedIn(l.Name) {

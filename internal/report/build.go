@@ -82,7 +82,7 @@ func New(r Run) *Report {
 	_, unread := logs.Seen.One(r.Snapshot)
 	for _, p := range d.Problems {
 		problem := newProblem(p, byID[p.Root.Check])
-		problem.setState(p.Course(), r.Snapshot)
+		problem.setState(p.Course(), r)
 		problem.CauseEnded = p.Root.Observation.Ended()
 		subject := p.Root
 		if p.Root.Observation.Ended() { // only its effects are left to repair

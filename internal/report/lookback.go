@@ -37,7 +37,10 @@ func superseded(f checks.Finding, all []checks.Finding, d diagnose.Diagnosis) bo
 
 // Ago says when a problem was last seen, from the end of the run: "2m ago", or "in the last 15m" if that is not known exactly.
 func (r *Report) Ago(p Problem) string {
-	end := r.StartedAt.Add(time.Duration(r.WindowSeconds * float64(time.Second)))
+	end := r.StartedAt
+	if !r.Remembered {
+		end = end.Add(time.Duration(r.WindowSeconds * float64(time.Second)))
+	}
 	if n := len(p.Periods); n > 0 && p.Periods[n-1].Approximate {
 		return "in the last " + checks.Span(end.Sub(p.Periods[n-1].From))
 	}

@@ -9,7 +9,6 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/assess"
 )
 
@@ -42,9 +41,13 @@ func periods(fs ...checks.Finding) (out []Period) {
 }
 
 // setState records whether the problem is still happening. The present state was seen during the run.
-func (p *Problem) setState(x condition.Course, s *collectors.Snapshot) {
+func (p *Problem) setState(x condition.Course, r Run) {
 	if x.Last.IsZero() && x.Phase == condition.PhaseOngoing {
-		x.First, x.Last = cmp.Or(x.First, s.At), s.At.Add(s.Window)
+		from := r.Snapshot.At
+		if r.Remembered { // the window of Prometheus lies before the run
+			from = from.Add(-r.Snapshot.Window)
+		}
+		x.First, x.Last = cmp.Or(x.First, from), from.Add(r.Snapshot.Window)
 	}
 	p.State, p.StateReason, p.Episodes, p.Dormant = x.Phase, x.Reason, x.Episodes, x.Dormant
 	p.FirstSeen, p.LastSeen = x.First.UTC().Truncate(time.Second), x.Last.UTC().Truncate(time.Second)
@@ -59,7 +62,10 @@ func pastSummary(f checks.Finding) string {
 func ended(r Run, byID map[checks.ID]*checks.Check) (out []Problem) {
 	for _, d := range r.Diagnosis.Ended {
 		p := newProblem(d, byID[d.Root.Check])
-		p.setState(d.Course(), r.Snapshot)
+		p.setState(d.Course(), r)
+		for i, f := range d.Siblings {
+			p.Also[i].Summary = pastSummary(f)
+		}
 		p.Condition, p.Summary = d.Condition, pastSummary(d.Root)
 		p.setRecurrence(d, r.Activities)
 		out = append(out, p)

@@ -43,6 +43,7 @@ func (t *text) ended(r *report.Report) {
 			t.line("")
 			t.wrapped(head, indent, summary)
 			t.state(p)
+			t.alsoOn(p.Also)
 			if !r.FromFiles() {
 				t.symptoms(p)
 			}
