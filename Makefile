@@ -1,64 +1,68 @@
-# CONTRIBUTING.md lists what each test target needs besides Go.
+# make help prints each rule with the ## comment above it. CONTRIBUTING.md lists what the tests need besides Go.
 
 SHELL      := bash
 GO         ?= go
 BIN        := bin/ktriage
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
-.PHONY: build size test e2e chaos chaos-steps matrix differential bench fuzz lint docs demo clean
+.PHONY: help build size test e2e chaos chaos-steps matrix differential bench fuzz lint docs demo clean
 
-# As releases are built: without grpc's tracing pages the program is a sixth smaller.
+## Build bin/ktriage as releases are built.
+# Without grpc's tracing pages the program is a sixth smaller.
 build:
 	CGO_ENABLED=0 $(GO) build -tags grpcnotrace -trimpath -ldflags '-s -w' -o $(BIN) ./cmd/ktriage
 
-# Fails where the program is larger than people on a slow link should have to fetch.
+## Fail if the binary is larger than MAXSIZE bytes.
 MAXSIZE := 60000000
 size: build
 	@size=$$(wc -c < $(BIN)); echo "$(BIN): $$size bytes of at most $(MAXSIZE)"; test $$size -le $(MAXSIZE)
 
-# The tests that need only Go or, with ALL_TIERS=1, those of every tier. TESTFLAGS is passed to every go test.
+## Run the tests that need only Go or, with ALL_TIERS=1, those of every tier.
+## TESTFLAGS is passed to go test, here and in the other test targets.
 TESTFLAGS ?=
 ALL_TIERS ?=
 test:
 	$(GO) test $(TESTFLAGS) $(if $(ALL_TIERS),-timeout 30m,-short) ./...
 
-# Everything that CI leaves out for time. One suite at a time, and a failure does not stop the next.
+## Run everything that is too slow for CI. A failed suite does not stop the next.
 .PHONY: test-long
 test-long:
 	$(MAKE) -j1 --keep-going lint-long test-properties test-race-long e2e-long e2e-kubeadm-long
 
-# The property tests on every input. make test runs a sample with the seed 1.
+## Run the property tests on every input, with SEED. make test runs a sample.
 SEED ?= 1
 .PHONY: test-properties
 test-properties:
 	$(GO) test $(TESTFLAGS) -timeout 1h ./internal/integration -run TestProperties -sample 0 -seed $(SEED)
 
-# One tier each (see internal/dev/tier), or the five that make test leaves out.
+## Run one tier of tests (see internal/dev/tier).
 .PHONY: test-replay test-etcd test-large test-browser test-upstream test-corpus test-integration test-race test-race-long compat
 using = $$(grep -rliE --include='*_test.go' 'tier\.($(1))' cmd checks collectors remediate internal | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
 test-replay test-etcd test-large test-browser test-upstream test-corpus: test-%:
 	KTRIAGE_TEST_TIER=$* $(GO) test $(TESTFLAGS) -short -timeout 30m $(call using,$*)
+
+## Run the five tiers that make test leaves out.
 test-integration:
 	KTRIAGE_TEST_TIER=etcd,large,browser,upstream,corpus $(GO) test $(TESTFLAGS) -timeout 30m $(call using,etcd|large|browser|upstream|corpus)
 
-# The packages that start goroutines, under the race detector, which needs a C compiler. The long
-# form is the whole program on real etcd. Neither replays the captures: internal/run covers that path.
+## Run the race detector on the concurrent packages, or (long) on the whole program with real etcd.
+# Neither replays the captures: internal/run covers that path.
 test-race: CONCURRENT := ./collectors ./collectors/capture ./collectors/evidence ./collectors/live/... ./collectors/rounds \
 	./remediate/... ./internal/cli ./internal/maintain ./internal/publish/... ./internal/run ./internal/scheduling/pending
 test-race-long: CONCURRENT := ./internal/integration
 test-race test-race-long:
 	CGO_ENABLED=1 KTRIAGE_TEST_TIER=etcd $(GO) test $(TESTFLAGS) -race -short -timeout 30m $(CONCURRENT)
 
-# Compares the exported Go API with each release. Needs the git history.
+## Compare the exported Go API with each release.
 compat:
 	.ci/apidiff
 
-# Runs the demo from a clone, the release archive and the deb. Needs goreleaser.
+## Run the demo from a clone, the release archive and the deb.
 .PHONY: test-install
 test-install:
 	.ci/install-test
 
-# Tests the built ktriage on clusters made by the real kubeadm: the short form, the long one, and two parts of that.
+## Test on real kubeadm clusters: the short form, the long form, or one part of the long form.
 .PHONY: e2e-kubeadm e2e-kubeadm-long e2e-kubeadm-faults e2e-kubeadm-recovery
 e2e-kubeadm: SELECT := -short -timeout 30m
 e2e-kubeadm-long: SELECT := -timeout 3h
@@ -68,8 +72,8 @@ e2e-kubeadm e2e-kubeadm-long e2e-kubeadm-faults e2e-kubeadm-recovery: build
 	cd lab && $(GO) run ./cmd/lab kubeadm install
 	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) test $(TESTFLAGS) -tags grpcnotrace,kubeadm ./kubeadm/e2e -count=1 -v $(SELECT)
 
-# Tests the built ktriage on the process lab. The short form runs on prebuilt servers; the long one
-# compiles the newest Kubernetes. One package at a time: what is measured must not be another test.
+## Test on the process lab: on prebuilt servers, or (long) on the newest Kubernetes, compiled.
+# One package runs at a time, so that tests do not disturb each other's measurements.
 .PHONY: e2e-long
 e2e: SERVERS := -kubernetes 1.34
 e2e: SELECT := -short -timeout 30m
@@ -81,13 +85,13 @@ e2e e2e-long: build
 	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) test $(TESTFLAGS) ./... -p 1 -count=1 -v $(SELECT)
 	cd lab/pending && $(GO) test $(TESTFLAGS) . -count=1 -v $(SELECT) -probes 60 -cases 1000
 
-# Runs the built ktriage on every fault and healthy shape, repairs each fault, and writes
-# docs/validation/fault-matrix-lived-in.md. The cluster has chronic trouble and earlier faults.
-#   PRISTINE=1       a cluster without them: fault-matrix.md
-#   RECORD=DIR       implies PRISTINE, and saves captures, such as internal/integration/testdata/recordings
-#   RUN=REGEXP       only these faults, and no table
-#   NODE=1           on a node whose API server is down: the suffix -node, and RECORD/node
-#   KUBERNETES=1.34  that version of Kubernetes: RECORD/1.34, and with PRISTINE the suffix -1.34
+## Inject, diagnose and repair every lab fault on a cluster with chronic trouble and earlier faults.
+## Writes docs/validation/fault-matrix-lived-in.md.
+##   PRISTINE=1       use a clean cluster, and write fault-matrix.md
+##   RECORD=DIR       implies PRISTINE; save captures, as in internal/integration/testdata/recordings
+##   RUN=REGEXP       run only these faults, and write no table
+##   NODE=1           run on a node whose API server is down: the suffix -node, and RECORD/node
+##   KUBERNETES=1.34  use that version: RECORD/1.34, and with PRISTINE the suffix -1.34
 PRISTINE   ?= $(RECORD)
 RUN        ?=
 NODE       ?=
@@ -97,11 +101,12 @@ matrix: build
 	cd lab && $(GO) run ./cmd/lab build -kubernetes '$(KUBERNETES)'
 	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) run ./cmd/lab matrix -kubernetes '$(KUBERNETES)' $(if $(NODE),-node) $(if $(PRISTINE),-pristine) -run '$(RUN)' $(if $(RUN),,-o ../docs/validation/fault-matrix$(if $(PRISTINE),,-lived-in)$(if $(NODE),-node)$(if $(PRISTINE),$(KUBERNETES:%=-%)).md) $(if $(RECORD),-record $(abspath $(RECORD)))
 
-# Holds what ktriage says of Pending pods against the real kube-scheduler: CASES pods
-# that its program judges, behind a real API server, ten times as many that it
-# judges as a library, and the changes that ktriage proposes, made. With STATE, a
-# file, a run goes on where the last one ended; DURING=15m ends it then, and
-# RUN=TestScheduler leaves the library out.
+## Compare ktriage pending with the real kube-scheduler, and apply the changes that it proposes.
+## Writes docs/validation/pending-differential.md.
+##   CASES=2000         pods behind a real API server; the scheduler as a library gets ten times as many
+##   STATE=FILE         continue where the last run stopped
+##   DURING=15m         stop after that long
+##   RUN=TestScheduler  leave the library out
 CASES  ?= 2000
 STATE  ?=
 DURING ?=
@@ -109,21 +114,20 @@ differential:
 	cd lab && $(GO) run ./cmd/lab build
 	cd lab/pending && $(GO) test . -count=1 -timeout 3h -v -probes $(CASES) -cases $$(( 10 * $(CASES) )) $(if $(RUN),-run '$(RUN)') $(if $(STATE),-state $(abspath $(STATE))) $(if $(DURING),-for $(DURING)) -report $(CURDIR)/docs/validation/pending-differential.md
 
-# Breaks real etcd clusters of three and five while ktriage works on them, RUNS
-# times, and writes what came of it. A hundred runs take an hour.
+## Break real etcd clusters during a remediation, RUNS times (100 runs take an hour).
+## Writes docs/validation/chaos.md.
 RUNS ?= 100
 chaos: build
 	cd lab && $(GO) run ./cmd/lab build -etcd
 	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) test ./chaos -run TestChaos -count=1 -parallel 4 -timeout 5h -v -runs $(RUNS) -report $(CURDIR)/docs/validation/chaos.md
 
-# Interrupts every step of the membership recipes and of --etcd-via exec.
+## Interrupt every step of the membership recipes and of --etcd-via exec; also writes chaos.md.
 chaos-steps: build
 	cd lab && $(GO) run ./cmd/lab build -etcd
 	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) test ./chaos -run TestInterruptedSteps -count=1 -parallel 6 -timeout 1h -v -every-step -report $(CURDIR)/docs/validation/chaos.md
 
-# Compares what clients notice of a defragmentation with the same by PEER, a build
-# of github.com/ahrtr/etcd-defrag, on databases of SIZES GiB in a folder BASE, which
-# needs room for each of them seven times.
+## Compare the effect of defragmentation on clients with that of PEER, a build of
+## github.com/ahrtr/etcd-defrag. The databases have SIZES GiB; the directory BASE needs seven times that.
 SIZES ?= 1,2
 BASE  ?= /var/tmp
 .PHONY: sidebyside
@@ -131,13 +135,13 @@ sidebyside: build
 	cd lab && $(GO) run ./cmd/lab build -etcd
 	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) test ./chaos -run TestSideBySide -count=1 -timeout 2h -v -peer $(PEER) -sizes $(SIZES) -base $(BASE)
 
-# Time and memory of what reads large bodies and lists.
+## Run the Go benchmarks.
 bench:
 	$(GO) test -run '^$$' -bench . -benchmem ./...
 
-# What a run costs on clusters of SCALE nodes, which are made by rule and served as
-# an API server does. SCALE=real measures it on the lab that runs, which gets 1,000
-# nodes and 20,000 pods more, or what REAL says, beside PEERS: "NAME=COMMAND" each.
+## Measure the cost of a run on simulated clusters of SCALE nodes.
+## SCALE=real adds 1,000 nodes and 20,000 pods, or what REAL says, to the running lab and measures there.
+## PEERS lists other programs to measure, as "NAME=COMMAND".
 SCALE ?= 1000,2000,5000
 REAL  ?=
 PEERS ?=
@@ -145,13 +149,13 @@ PEERS ?=
 bench-scale: build
 	cd lab && $(GO) run ./cmd/scale $(if $(filter real,$(SCALE)),real $(REAL),served -nodes $(SCALE)) -ktriage $(CURDIR)/$(BIN) $(PEERS)
 
-# Gives each fuzz target FUZZTIME in all; the seeds run with make test. What each has
-# had stands in lab/fuzzed.tsv, so that it can be stopped and goes on where it ended:
-# ten minutes for all of them take four hours on two cores. PKG picks some.
+## Fuzz each target, or those in PKG, for FUZZTIME in total (10m each takes four hours on two cores).
+## lab/fuzzed.tsv records the progress, so a stopped run continues. make test runs the seeds.
 FUZZTIME ?= 10m
 fuzz:
 	cd lab && $(GO) run ./cmd/fuzz -for $(FUZZTIME) -keep 25 $(PKG)
 
+## Run gofmt, go vet and staticcheck.
 lint:
 	@out=$$(gofmt -l cmd checks collectors remediate internal lab); test -z "$$out" || { echo "gofmt: $$out"; exit 1; }
 	$(GO) vet ./...
@@ -160,23 +164,30 @@ lint:
 	$(GO) run $(STATICCHECK) ./...
 	cd lab && $(GO) run $(STATICCHECK) -tags grpcnotrace,kubeadm ./kubeadm/... ./matrix ./faults ./cmd/lab ./e2e ./chaos ./recovery
 
-# The one package that imports all of Kubernetes.
+## Vet the one package that imports all of Kubernetes.
 .PHONY: lint-long
 lint-long:
 	cd lab && $(GO) vet -tags grpcnotrace,k3s ./cmd/onebinary
 
-# Writes what is generated from the code: the list of checks and its pages.
+## Regenerate docs/reference, the report schema, the log signatures, the RBAC manifests
+## and the output shown in the docs.
 docs:
 	$(GO) test ./collectors/logs -run TestSignaturesAreUpToDate -update
 	$(GO) run ./cmd/ktriage docs docs
 	$(GO) test ./internal/report -run TestThePublishedSchema -update
 	$(GO) test ./internal/integration -run 'TestReadmeShows|TestPagesShow' -update
 
-# Records the demonstration anew, from a lab with slow disks.
+## Capture the embedded demo again, from a lab with slow disks.
 demo: build
 	cd lab && $(GO) run ./cmd/lab up && $(GO) run ./cmd/lab fault slow-fsync
 	eval "$$(cd lab && $(GO) run ./cmd/lab env)" && $(BIN) capture -o internal/run/demo.tar.gz
 	cd lab && $(GO) run ./cmd/lab heal
 
+## Remove bin and dist.
 clean:
 	rm -rf bin dist
+
+## List the targets.
+help:
+	@awk '/^## / { doc = doc "    " substr($$0, 4) "\n" } \
+		/^[a-z][a-z0-9 -]*:/ && !/=/ { sub(/:.*/, ""); printf "%s\n%s", $$0, doc; doc = "" }' $(MAKEFILE_LIST)
