@@ -13,7 +13,7 @@ const over = time.Minute
 
 var afterSlowDisk = Fault{
 	Name:  "after-slow-disk",
-	Doc:   "Etcd's disks were slow, and have been fine for a minute: what was counted over the processes' lives still shows it.",
+	Doc:   "etcd's disks were slow, and have been fine for a minute. The cumulative histograms still show it.",
 	Scars: true,
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {
 		if err := slowFsync.Inject(ctx, lab); err != nil {

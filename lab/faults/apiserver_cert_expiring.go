@@ -18,7 +18,7 @@ const fewDays = 3 * 24 * time.Hour
 
 var apiServerCertExpiring = Fault{
 	Name: "apiserver-cert-expiring",
-	Doc:  "The certificate that the API server serves with expires in three days. Everything works until then.",
+	Doc:  "The API server's serving certificate expires in three days. Everything works until then.",
 	Want: Problem{Check: "cert-serving-expiring", Target: "certificates/apiserver/cp-1"},
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {
 		return reissue(lab, fewDays)

@@ -15,7 +15,7 @@ import (
 
 var apiServerDecodeErrors = Fault{
 	Name:  "apiserver-decode-errors",
-	Doc:   "The API server was restarted with another encryption key. What was written with the old one cannot be read: no secret can be listed.",
+	Doc:   "The API server was restarted with a different encryption key. Existing Secrets cannot be decrypted, so listing them fails.",
 	Want:  Problem{Check: "apiserver-decode-errors", Target: "apiserver(/cp-1)?"},
 	Also:  []string{"kcm-restarts", "lease-flapping"}, // it was away for long enough
 	Scars: true,

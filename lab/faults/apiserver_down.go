@@ -9,7 +9,7 @@ import (
 
 var apiServerDown = Fault{
 	Name:  "apiserver-down",
-	Doc:   "The only API server is dead and stays dead. Nothing can be asked but etcd.",
+	Doc:   "The only API server is down. Only etcd can be queried.",
 	Want:  Problem{Check: "apiserver-unreachable", Target: "apiserver(/cp-1)?"},
 	Scars: true,
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {

@@ -8,7 +8,7 @@ import (
 
 var apiServerFrozen = Fault{
 	Name:  "apiserver-frozen",
-	Doc:   "The only API server hangs: it takes connections and answers nothing.",
+	Doc:   "The only API server is frozen: it accepts connections and never responds.",
 	Want:  Problem{Check: "apiserver-unreachable", Target: "apiserver(/cp-1)?"},
 	Scars: true,
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {

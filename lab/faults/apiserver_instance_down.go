@@ -8,7 +8,7 @@ import (
 
 var apiServerInstanceDown = Fault{
 	Name:  "apiserver-instance-down",
-	Doc:   "One of two API servers, cp-2's, is dead and stays dead. Who asks the other notices nothing.",
+	Doc:   "The API server on cp-2, one of two, is down. Clients of the other are unaffected.",
 	Want:  Problem{Check: "apiserver-unreachable", Target: "apiserver/cp-2"},
 	Scars: true,
 	Lab:   func(o *cluster.Options) { o.APIServers = 2 },

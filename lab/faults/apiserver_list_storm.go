@@ -19,7 +19,7 @@ const (
 
 var apiServerListStorm = Fault{
 	Name: "apiserver-list-storm",
-	Doc:  "A dozen clients list 30 MB of config maps from etcd again and again, on an API server for a small control plane (30 requests at a time). They take all seats of their level; the disks are fine.",
+	Doc:  "A dozen clients keep listing 30 MB of ConfigMaps from etcd, on an API server that allows 30 requests in flight. They take all seats of their priority level; the disks are fine.",
 	Want: greedyLists("configmaps"),
 	// Lists that take long hold their seats for long, and others wait for one.
 	Symptoms: []Problem{{Check: "apf-seats-exhausted"}, {Check: "apiserver-read-latency-slo"}, {Check: "apf-wait-latency"}},

@@ -23,7 +23,7 @@ const (
 
 var apiServerOverload = Fault{
 	Name: "apiserver-overload",
-	Doc:  "The API server may work at six requests at a time, and two dozen clients list all pods as fast as they can. They wait for each other, and others of their level for them.",
+	Doc:  "The API server allows six requests in flight, and two dozen clients list all pods in a loop. All requests of their priority level queue.",
 	Want: greedyLists("pods"),
 	// What waits for a seat is told by the first look already, whose level is full by two.
 	Symptoms: []Problem{{Check: "apf-seats-exhausted"}, {Check: "apf-requests-rejected"}, {Check: "apf-wait-latency"},

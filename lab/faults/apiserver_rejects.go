@@ -16,7 +16,7 @@ const (
 
 var apiServerRejects = Fault{
 	Name:     "apiserver-rejects",
-	Doc:      "Somebody gave a program that lists all pods a priority level with hardly a seat and no queue. It asks two dozen times at once, and most of that is answered 429; nobody else notices.",
+	Doc:      "A client lists all pods, two dozen requests at once, in a priority level with almost no seats and no queue. Most get a 429; other clients are unaffected.",
 	Want:     greedyLists("pods"),
 	Symptoms: []Problem{{Check: "apf-requests-rejected"}, {Check: "apf-seats-exhausted"}},
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {

@@ -14,7 +14,7 @@ const deadGroup = "v1beta1.metrics.k8s.io"
 
 var apiServiceDead = Fault{
 	Name: "apiservice-dead",
-	Doc:  "The metrics server was removed, its APIService was not. A namespace that is deleted cannot be emptied: nobody knows what is in that group.",
+	Doc:  "The metrics server was removed, but not its APIService. Discovery fails, so a deleted namespace stays in Terminating.",
 	Want: Problem{Check: "apiservice-unavailable", Target: ".*/v1beta1.metrics.k8s.io"},
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {
 		if err := post(ctx, lab, apiServicePath, object{

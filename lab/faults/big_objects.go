@@ -16,7 +16,7 @@ const (
 
 var bigObjects = Fault{
 	Name: "big-objects",
-	Doc:  "An operator keeps all that it knows in one custom resource, which has grown over the 1.5 MiB that etcd takes. It tries to write it again and again.",
+	Doc:  "An operator's custom resource has outgrown etcd's request limit of 1.5 MiB, and it keeps retrying the write.",
 	Want: Problem{Check: "etcd-request-too-large", Target: "etcd(/.*)?"},
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {
 		if err := defineReports(ctx, lab); err != nil {

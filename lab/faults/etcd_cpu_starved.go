@@ -20,7 +20,7 @@ const (
 
 var etcdCPUStarved = Fault{
 	Name:     "etcd-cpu-starved",
-	Doc:      "The etcd leader, cp-1's member, runs for 40 ms and waits for CPU for 400 ms, in turns. Its disk is fine.",
+	Doc:      "The etcd leader on cp-1 alternately runs for 40 ms and waits for CPU for 400 ms. Its disk is fine.",
 	Want:     Problem{Target: "etcd/cp-1", Says: starved},
 	Symptoms: []Problem{{Check: "etcd-heartbeat-failures", Target: "etcd/cp-1"}, {Check: "etcd-leader-flapping"}},
 	Scars:    true,

@@ -4,7 +4,7 @@ import "github.com/ktriage/ktriage/lab/cluster"
 
 var etcdEvenMembers = Fault{
 	Name:      "etcd-even-members",
-	Doc:       "Etcd has two members: both are needed, so each is one more that can fail.",
+	Doc:       "etcd has two members, so the failure of either loses quorum.",
 	Want:      Problem{Check: "etcd-even-or-single", Target: "etcd"},
 	Lab:       func(o *cluster.Options) { o.EtcdMembers = 2 },
 	Inject:    nothing,

@@ -13,7 +13,7 @@ const followerOff = 800 * time.Millisecond
 
 var etcdFollowerStarved = Fault{
 	Name:     "etcd-follower-starved",
-	Doc:      "An etcd follower, cp-3's member, runs for 40 ms and waits for CPU for 800 ms, in turns. Only what it is asked itself is slow.",
+	Doc:      "The etcd follower on cp-3 alternately runs for 40 ms and waits for CPU for 800 ms. Only requests to that member are slow.",
 	Want:     Problem{Check: "etcd-member-stalled", Target: "etcd/cp-3", Says: starved},
 	Symptoms: []Problem{{Check: "etcd-apply-slow|etcd-grpc-slow|etcd-peer-rtt-high", Target: "etcd/cp-3"}},
 	Scars:    true, // the peer RTT histograms keep it

@@ -12,7 +12,7 @@ const fragmentedSize = 0.88 * smallQuota
 
 var etcdFragmented = Fault{
 	Name: "etcd-fragmented",
-	Doc:  "Etcd's database fills most of its quota of 32 MiB, and nearly all of it is free pages: what filled it was deleted.",
+	Doc:  "etcd's database fills most of its 32 MiB quota, and nearly all of it is free pages after a deletion.",
 	Want: Problem{Check: "etcd-db-fragmented", Target: "etcd(/.*)?"},
 	Lab:  withSmallQuota,
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {

@@ -10,7 +10,7 @@ import (
 // leader died has failed, and the others have elected another.
 var etcdLeaderDown = Fault{
 	Name:  "etcd-leader-down",
-	Doc:   "The etcd member that led, cp-3's, is dead and stays dead. Another leads now; the cluster can't lose one more.",
+	Doc:   "The etcd leader on cp-3 is down, and another member has taken over. The cluster cannot tolerate another failure.",
 	Want:  etcdMemberDown.Want,
 	Also:  etcdMemberDown.Also,
 	Scars: true,

@@ -8,7 +8,7 @@ import (
 
 var etcdLeaderFrozen = Fault{
 	Name:  "etcd-leader-frozen",
-	Doc:   "The etcd member that led, cp-3's, stands still: it accepts connections and answers nothing. Another leads now.",
+	Doc:   "The etcd leader on cp-3 is frozen: it accepts connections and never responds. Another member has taken over.",
 	Want:  etcdMemberDown.Want,
 	Also:  etcdMemberDown.Also,
 	Scars: true,

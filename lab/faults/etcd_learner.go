@@ -14,7 +14,7 @@ const learning = 5*time.Minute + 10*time.Second
 
 var etcdLearner = Fault{
 	Name:  "etcd-learner",
-	Doc:   "Cp-3's member of etcd was added as a learner and never made a voter: only two can vote.",
+	Doc:   "The etcd member on cp-3 was added as a learner and never promoted, so there are only two voters.",
 	Want:  Problem{Check: "etcd-learner-stuck", Target: "etcd/cp-3"},
 	Scars: true,
 	Slow:  true,

@@ -9,7 +9,7 @@ import (
 
 var etcdMemberDown = Fault{
 	Name:  "etcd-member-down",
-	Doc:   "One of three etcd members, cp-3's, which did not lead, is dead and stays dead. The cluster works, and can't lose another.",
+	Doc:   "The etcd follower on cp-3 is down. The cluster works, but cannot tolerate another failure.",
 	Want:  Problem{Check: "etcd-member-unreachable", Target: "etcd/cp-3"},
 	Also:  []string{"etcd-quorum-fragile"},
 	Scars: true,

@@ -9,7 +9,7 @@ import (
 
 var etcdMemberFrozen = Fault{
 	Name:  "etcd-member-frozen",
-	Doc:   "One of three etcd members, cp-3's, which did not lead, stands still: it accepts connections and answers nothing.",
+	Doc:   "The etcd follower on cp-3 is frozen: it accepts connections and never responds.",
 	Want:  etcdMemberDown.Want,
 	Also:  etcdMemberDown.Also,
 	Scars: true,

@@ -9,7 +9,7 @@ import (
 
 var etcdNodeCutOff = Fault{
 	Name:  "etcd-node-cut-off",
-	Doc:   "The network cable of cp-3 is out. Its etcd member, a follower, can't be reached by anybody.",
+	Doc:   "cp-3 is disconnected from the network. Its etcd member, a follower, is unreachable.",
 	Want:  etcdMemberDown.Want,
 	Also:  etcdMemberDown.Also,
 	Scars: true,

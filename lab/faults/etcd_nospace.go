@@ -10,7 +10,7 @@ import (
 
 var etcdNospace = Fault{
 	Name: "etcd-nospace",
-	Doc:  "Etcd's quota, 32 MiB here, is full. It takes no write, so no lease can be renewed, and all that elect a leader give up.",
+	Doc:  "etcd has reached its quota of 32 MiB and rejects writes. Leases cannot be renewed, so all leaders step down.",
 	Want: Problem{Check: "etcd-nospace-alarm", Target: "etcd"},
 	Lab:  withSmallQuota,
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {

@@ -8,7 +8,7 @@ import (
 
 var etcdNospaceLatched = Fault{
 	Name: "etcd-nospace-latched",
-	Doc:  "Etcd's quota was full. There is space again since, but nobody has taken back the alarm, so it still takes no write.",
+	Doc:  "etcd reached its quota. Space has been freed, but the NOSPACE alarm was not disarmed, so writes still fail.",
 	Want: etcdNospace.Want,
 	Lab:  withSmallQuota,
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {

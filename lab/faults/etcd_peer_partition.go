@@ -8,7 +8,7 @@ import (
 
 var etcdPeerPartition = Fault{
 	Name:  "etcd-peer-partition",
-	Doc:   "The network between cp-3 and the other control-plane nodes is broken. Its etcd member runs and answers us, but has no leader.",
+	Doc:   "cp-3 is partitioned from the other control-plane nodes. Its etcd member responds to clients, but has no leader.",
 	Want:  Problem{Check: "etcd-no-leader", Target: "etcd/cp-3"},
 	Scars: true,
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {

@@ -9,7 +9,7 @@ import (
 
 var etcdQuorumLost = Fault{
 	Name:  "etcd-quorum-lost",
-	Doc:   "Two of three etcd members, those of cp-2 and cp-3, are dead and stay dead. The API server can neither write nor read.",
+	Doc:   "The etcd members on cp-2 and cp-3 are down. The API server can neither write nor read.",
 	Want:  Problem{Check: "etcd-quorum-lost", Target: "etcd"},
 	Scars: true,
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {

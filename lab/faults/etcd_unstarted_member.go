@@ -10,7 +10,7 @@ import (
 
 var etcdUnstartedMember = Fault{
 	Name: "etcd-unstarted-member",
-	Doc:  "A fourth member was added to etcd and never started. Three of four must answer now, so no more may fail than of three.",
+	Doc:  "A fourth etcd member was added and never started. Quorum is now three of four.",
 	Want: Problem{Check: "etcd-unstarted-member", Target: "etcd/.*14:2380"},
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {
 		nobody := len(lab.Options.EtcdEndpoints()) // the node after the last

@@ -16,7 +16,7 @@ const (
 
 var eventFlood = Fault{
 	Name:     "event-flood",
-	Doc:      "An operator runs wild and writes 90 events a second.",
+	Doc:      "An operator writes 90 Events a second.",
 	Want:     Problem{Check: "apiserver-event-flood", Target: "apiserver(/cp-1)?", Says: wildOperator},
 	Symptoms: []Problem{{Check: "apiserver-event-flood"}},
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {

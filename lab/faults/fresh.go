@@ -8,7 +8,7 @@ import (
 
 var fresh = Fault{
 	Name:   "fresh",
-	Doc:    "A cluster that has just been made, and in which nothing happens.",
+	Doc:    "A new, idle cluster.",
 	Inject: nothing,
 	Wait:   healthy,
 	Heal:   nothing,

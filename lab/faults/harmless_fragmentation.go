@@ -11,7 +11,7 @@ const harmlessSize = 150 << 20
 
 var harmlessFragmentation = Fault{
 	Name:  "harmless-fragmentation",
-	Doc:   "Etcd's database is mostly free pages, as much was deleted; its quota is far.",
+	Doc:   "etcd's database is mostly free pages after a large deletion, and far below its quota.",
 	Scars: true,
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {
 		if err := fill(ctx, lab, harmlessSize); err != nil {

@@ -13,7 +13,7 @@ const idleCompactions = 2
 
 var idleForLong = Fault{
 	Name: "idle-for-long",
-	Doc:  "A cluster without any workload that has been left alone: no pod to place, leases held all the time, etcd's history compacted more than once. In ten seconds next to nothing is observed.",
+	Doc:  "A cluster that has been idle for several compactions, with stable leaders and no pods to schedule. A ten-second window has almost no samples.",
 	Lab: func(o *cluster.Options) {
 		o.Bare = true
 		o.SetArg(cluster.APIServer, "etcd-compaction-interval", "30s")

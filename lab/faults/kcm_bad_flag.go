@@ -10,7 +10,7 @@ import (
 
 var kcmBadFlag = Fault{
 	Name: "kcm-bad-flag",
-	Doc:  "The manifests of the controller managers name a flag that the new version no longer has. All end as soon as they start, and the cluster stands still while its API answers.",
+	Doc:  "The controller managers' manifests have a removed flag, so all exit at startup. The API responds, but nothing is reconciled.",
 	Want: Problem{Check: "static-pod-exit-reason", Target: "pods/kube-system/kube-controller-manager-cp-1"},
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {
 		for _, c := range lab.Options.Components(cluster.ControllerManager) {

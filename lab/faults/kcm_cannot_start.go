@@ -15,7 +15,7 @@ const foreignNode = "migrated-1"
 
 var kcmCannotStart = Fault{
 	Name:  "kcm-cannot-start",
-	Doc:   "A node came from another cluster, with addresses for its pods that this one does not have. Nobody noticed, until the controller managers were restarted: each ends as soon as it leads.",
+	Doc:   "A node from another cluster has a pod CIDR outside this cluster's range. Since a restart, each controller manager exits when it becomes leader.",
 	Want:  Problem{Check: "static-pod-exit-reason", Target: ".*/kube-controller-manager-cp-."},
 	Scars: true,
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {

@@ -8,7 +8,7 @@ import (
 
 var kcmCertExpired = Fault{
 	Name:     "kcm-cert-expired",
-	Doc:      "The controller managers' client certificates have expired. They run, are answered 401, and no controller works.",
+	Doc:      "The controller managers' client certificates have expired. Their requests get a 401, and no controller works.",
 	Want:     Problem{Target: ".*controller.*", Says: expiredCertificate},
 	Symptoms: []Problem{{Check: "client-cert-expiring"}, {Check: "kcm-client-errors"}},
 	Scars:    true,

@@ -10,7 +10,7 @@ import (
 
 var kcmControllerForbidden = Fault{
 	Name:  "kcm-controller-forbidden",
-	Doc:   "One controller of many, that of ReplicaSets, has lost its RBAC permissions, and one new Deployment gets no pods. All else works, and hardly anything is refused.",
+	Doc:   "The ReplicaSet controller has lost its RBAC permissions, and one new Deployment gets no pods. Very few requests are rejected.",
 	Want:  Problem{Check: "kcm-client-errors", Target: "controllers(/cp-.)?"},
 	Scars: true,
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {

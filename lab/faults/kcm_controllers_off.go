@@ -15,7 +15,7 @@ const neverBegun = "never-begun"
 
 var kcmControllersOff = Fault{
 	Name:  "kcm-controllers-off",
-	Doc:   "The controller managers run without the controllers of jobs and of deployments: nobody begins a job, nobody looks at a deployment, and the leader is well.",
+	Doc:   "The Job and Deployment controllers are disabled. The leader is healthy, but neither kind is reconciled.",
 	Want:  Problem{Check: "kcm-controller-not-running", Target: "controllers(/cp-.)?"}, // by its queues: the pods show the flags that they were made with
 	Scars: true,
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {

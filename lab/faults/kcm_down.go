@@ -16,7 +16,7 @@ const unobservedFor = 65 * time.Second
 
 var kcmDown = Fault{
 	Name:  "kcm-down",
-	Doc:   "All controller managers are dead and stay dead. A deployment created since then has no replicas and no status.",
+	Doc:   "All controller managers are down. A new Deployment has no replicas and no status.",
 	Want:  Problem{Check: "kcm-down", Target: "controllers(/cp-.)?"},
 	Also:  []string{"kcm-no-leader"},
 	Scars: true,

@@ -10,7 +10,7 @@ const kcmRole = "system:kube-controller-manager"
 
 var kcmForbidden = Fault{
 	Name:  "kcm-forbidden",
-	Doc:   "The controller managers have lost their RBAC permissions: the binding of their role is gone, and they were restarted. They may do nothing but hold their lease.",
+	Doc:   "The controller managers' role binding was deleted, and they were restarted. They can only hold their lease.",
 	Want:  Problem{Check: "kcm-client-errors", Target: "controllers(/cp-.)?"},
 	Scars: true,
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {

@@ -8,7 +8,7 @@ import (
 
 var kcmFrozen = Fault{
 	Name:  "kcm-frozen",
-	Doc:   "All controller managers hang: their processes are there and answer nothing, and their lease runs out. A deployment created since then has no replicas.",
+	Doc:   "All controller managers are frozen: they do not respond, and their lease expires. A new Deployment has no replicas.",
 	Want:  Problem{Check: "kcm-down", Target: "controllers(/cp-.)?"},
 	Scars: true,
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {

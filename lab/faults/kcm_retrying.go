@@ -22,7 +22,7 @@ const (
 
 var kcmRetrying = Fault{
 	Name:     "kcm-retrying",
-	Doc:      "One controller, that of ReplicaSets, has lost its RBAC permissions. It tries the same ones again and again, and new ones come in; all other controllers work.",
+	Doc:      "The ReplicaSet controller has lost its RBAC permissions and keeps retrying, while new ReplicaSets arrive. All other controllers work.",
 	Want:     Problem{Check: "kcm-client-errors", Target: "controllers(/cp-.)?"},
 	Symptoms: []Problem{{Check: "kcm-retries-high"}},
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {

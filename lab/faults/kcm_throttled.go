@@ -16,7 +16,7 @@ const settled = 125 * time.Second
 
 var kcmThrottled = Fault{
 	Name:  "kcm-throttled",
-	Doc:   "Each controller may send two requests a second (--kube-api-qps=2), and a deployment asks for 200 pods: they wait for themselves.",
+	Doc:   "Each controller is limited to two requests a second (--kube-api-qps=2), and a Deployment needs 200 pods.",
 	Want:  Problem{Check: "kcm-client-throttled", Target: "controllers(/cp-.)?"},
 	Scars: true,
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {

@@ -23,7 +23,7 @@ const (
 
 var namespaceFinalizer = Fault{
 	Name: "namespace-finalizer",
-	Doc:  "A namespace that was deleted stays: an object in it has a finalizer that nobody takes away.",
+	Doc:  "A namespace is stuck in Terminating, because no controller removes the finalizer of an object in it.",
 	Want: Problem{Check: "kcm-namespace-stuck", Target: "controllers/held"},
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {
 		client, err := lab.Client()

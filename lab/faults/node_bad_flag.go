@@ -8,7 +8,7 @@ import (
 
 var nodeBadFlag = Fault{
 	Name:   "node-bad-flag",
-	Doc:    "The API server's manifest names a flag that a newer version no longer has. The process ends as soon as it starts, again and again.",
+	Doc:    "The API server's manifest has a removed flag, so it exits at every start.",
 	Want:   Problem{Check: "host-flag-refused", Target: "host/kube-apiserver"},
 	OnNode: true,
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {

@@ -9,7 +9,7 @@ import (
 
 var nodeCertsExpired = Fault{
 	Name:   "node-certs-expired",
-	Doc:    "Nobody renewed kubeadm's certificates, and all of them expired yesterday. After a reboot the API server cannot reach etcd, and etcd's members turn each other down.",
+	Doc:    "All of kubeadm's certificates expired yesterday. After a reboot the API server cannot reach etcd, and etcd's members reject each other.",
 	Want:   Problem{Check: "cert-files-expiring", Target: "certificates/.*"},
 	OnNode: true,
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {

@@ -11,7 +11,7 @@ import (
 
 var nodeDiskFull = Fault{
 	Name:   "node-disk-full",
-	Doc:    "The disk of the node's etcd is full. etcd ends with the first write that needs room, and cannot start again.",
+	Doc:    "The disk of the node's etcd is full. etcd exits at the first write that needs space, and cannot start again.",
 	Want:   Problem{Check: "host-disk-full", Target: "host/etcd-data"},
 	OnNode: true,
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {

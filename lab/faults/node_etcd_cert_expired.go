@@ -10,7 +10,7 @@ import (
 
 var nodeEtcdCertExpired = Fault{
 	Name:   "node-etcd-cert-expired",
-	Doc:    "The API server's certificate for etcd has expired, and no other. etcd is well, and turns the API server down.",
+	Doc:    "Only the API server's etcd client certificate has expired. etcd is healthy and rejects it.",
 	Want:   Problem{Check: "cert-files-expiring", Target: "certificates/etc/kubernetes/pki/apiserver-etcd-client.crt"},
 	OnNode: true,
 	Inject: func(ctx context.Context, lab *cluster.Lab) error { return certForEtcd(ctx, lab, "etcd/ca", -time.Hour) },

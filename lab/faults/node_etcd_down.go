@@ -8,7 +8,7 @@ import (
 
 var nodeEtcdDown = Fault{
 	Name:   "node-etcd-down",
-	Doc:    "The node's etcd was killed and stays dead. The API server finds no etcd.",
+	Doc:    "The node's etcd was killed, so the API server cannot reach etcd.",
 	Want:   Problem{Check: "host-component-down", Target: "host/etcd"},
 	OnNode: true,
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {

@@ -8,7 +8,7 @@ import (
 
 var nodeEtcdGone = Fault{
 	Name:   "node-etcd-gone",
-	Doc:    "Somebody moved etcd's manifest away, as for a restore, and never back. The kubelet has ended etcd.",
+	Doc:    "etcd's manifest was moved away, as for a restore, and the kubelet has stopped etcd.",
 	Want:   Problem{Check: "host-manifest-missing", Target: "host/etcd"},
 	OnNode: true,
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {

@@ -8,7 +8,7 @@ import (
 
 var nodeFrozen = Fault{
 	Name:   "node-frozen",
-	Doc:    "The API server's process is stopped (SIGSTOP). It takes connections and answers nothing.",
+	Doc:    "The API server's process is stopped (SIGSTOP). It accepts connections and never responds.",
 	Want:   Problem{Check: "host-component-frozen", Target: "host/kube-apiserver"},
 	OnNode: true,
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {

@@ -2,7 +2,7 @@ package faults
 
 var nodeHealthy = Fault{
 	Name:   "node-healthy",
-	Doc:    "All is well on the node.",
+	Doc:    "A healthy node.",
 	OnNode: true,
 	Inject: nothing,
 	Wait:   healthy,

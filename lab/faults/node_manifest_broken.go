@@ -11,7 +11,7 @@ import (
 
 var nodeManifestBroken = Fault{
 	Name:   "node-manifest-broken",
-	Doc:    "Somebody edited the API server's manifest and left a line that is no YAML. The kubelet has ended the pod, of which it knows no more.",
+	Doc:    "The API server's manifest is invalid YAML, so the kubelet has stopped the pod.",
 	Want:   Problem{Check: "host-manifest-broken", Target: "host/kube-apiserver"},
 	OnNode: true,
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {

@@ -8,7 +8,7 @@ import (
 
 var nodeMostSilent = Fault{
 	Name:  "node-most-silent",
-	Doc:   "No worker's kubelet has been heard of for a minute, five of eight nodes at once: what they share has failed, not they.",
+	Doc:   "All five workers, of eight nodes, stopped sending heartbeats a minute ago, which points to a shared cause.",
 	Want:  Problem{Check: "nodes-mass-notready", Target: "nodes"},
 	Scars: true,
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {

@@ -8,7 +8,7 @@ import (
 
 var nodeOOMKilled = Fault{
 	Name:   "node-oom-killed",
-	Doc:    "The kernel ended the API server, which had reached its container's memory limit. It is not up again.",
+	Doc:    "The API server was OOM-killed at its container's memory limit, and has not restarted.",
 	Want:   Problem{Check: "host-oom", Target: "host/kube-apiserver"},
 	OnNode: true,
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {

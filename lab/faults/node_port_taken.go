@@ -10,7 +10,7 @@ const squatter = "haproxy"
 
 var nodePortTaken = Fault{
 	Name:   "node-port-taken",
-	Doc:    "A load balancer was put on the node and took port 6443 while the API server was away.",
+	Doc:    "A load balancer on the node took port 6443 while the API server was down.",
 	Want:   Problem{Check: "host-port-taken", Target: "host/kube-apiserver"},
 	OnNode: true,
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {

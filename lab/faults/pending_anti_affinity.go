@@ -6,7 +6,7 @@ import (
 )
 
 var pendingAntiAffinity = pendingBecause("pending-anti-affinity",
-	"A deployment wants nine pods, each on a node of its own; there are five nodes for them.", 9,
+	"A Deployment's nine pods each need their own node, and only five nodes are eligible.", 9,
 	func(spec *corev1.PodSpec) {
 		spec.Affinity = &corev1.Affinity{PodAntiAffinity: &corev1.PodAntiAffinity{
 			RequiredDuringSchedulingIgnoredDuringExecution: []corev1.PodAffinityTerm{{

@@ -10,7 +10,7 @@ import (
 
 var pendingClaimMissing = Fault{
 	Name: "pending-claim-missing",
-	Doc:  "A deployment's pods want a device by a resource claim that nobody made. The scheduler keeps them back and says nothing of it anywhere.",
+	Doc:  "A Deployment's pods refer to a ResourceClaim that does not exist. The scheduler holds them back and reports nothing.",
 	Want: Problem{Check: "scheduler-unschedulable-pods", Target: "pods"},
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {
 		return deployPods(ctx, lab, "pending-claim-missing", 1, func(spec *corev1.PodSpec) {

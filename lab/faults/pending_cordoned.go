@@ -11,7 +11,7 @@ import (
 
 var pendingCordoned = Fault{
 	Name: "pending-cordoned",
-	Doc:  "Somebody cordoned all workers and forgot to undo it. What was deployed since then finds no node.",
+	Doc:  "All workers were left cordoned. New pods are unschedulable.",
 	Want: Problem{Check: "scheduler-unschedulable-pods", Target: "pods"},
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {
 		if err := cordonWorkers(ctx, lab, true); err != nil {

@@ -6,7 +6,7 @@ import (
 )
 
 var pendingExtendedResource = pendingBecause("pending-extended-resource",
-	"A deployment's pods ask for a GPU, and no node has one to offer: its device plugin does not run.", 2,
+	"A Deployment's pods request a GPU, and no node advertises one because the device plugin is not running.", 2,
 	func(spec *corev1.PodSpec) {
 		one := corev1.ResourceList{"example.com/gpu": resource.MustParse("1")}
 		spec.Containers[0].Resources.Limits = one // requests are the same if not set

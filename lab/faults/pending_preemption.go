@@ -20,7 +20,7 @@ const (
 
 var pendingPreemption = Fault{
 	Name:   "pending-preemption",
-	Doc:    "An urgent pod made another leave a full node, and waits for it to be gone. That takes a minute, as its owner asked for.",
+	Doc:    "A high-priority pod preempted another on a full node, and waits out the victim's grace period of a minute.",
 	Inject: preempt,
 	Wait:   waitPending("pending-preemption", metav1.ConditionFalse),
 	Heal:   unpreempt,

@@ -14,7 +14,7 @@ const unpreempted = 5*time.Minute + 10*time.Second
 
 var pendingPreemptionStuck = Fault{
 	Name:     "pending-preemption-stuck",
-	Doc:      "An urgent pod made another leave a full node, and that one does not go: a finalizer of somebody who is gone holds it.",
+	Doc:      "A high-priority pod preempted another on a full node, and an orphaned finalizer keeps the victim from being deleted.",
 	Want:     Problem{Target: "pods.*", Says: `(?i)finalizer|terminating`},
 	Symptoms: []Problem{{Check: "scheduler-unschedulable-pods", Target: "pods"}},
 	Slow:     true,

@@ -12,7 +12,7 @@ const tooBig = "too-big"
 
 var pendingResources = Fault{
 	Name: "pending-resources",
-	Doc:  "A deployment's pods ask for more CPU than any node has. The control plane is well, and must not be blamed.",
+	Doc:  "A Deployment's pods request more CPU than any node has. The control plane is healthy and must not be blamed.",
 	Want: Problem{Check: "scheduler-unschedulable-pods", Target: "pods"},
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {
 		return deploy(ctx, lab, tooBig, 2, "64")

@@ -6,7 +6,7 @@ import (
 )
 
 var pendingSpread = pendingBecause("pending-spread",
-	"A deployment wants nine pods spread evenly over all nodes, of which three let none in: the others may take one each.", 9,
+	"A Deployment's nine pods must spread evenly over all nodes. Three nodes accept none, which limits the others to one each.", 9,
 	func(spec *corev1.PodSpec) {
 		spec.TopologySpreadConstraints = []corev1.TopologySpreadConstraint{{
 			MaxSkew: 1, TopologyKey: corev1.LabelHostname, WhenUnsatisfiable: corev1.DoNotSchedule,

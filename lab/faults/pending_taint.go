@@ -14,7 +14,7 @@ const maintenance = "example.com/maintenance"
 
 var pendingTaint = Fault{
 	Name: "pending-taint",
-	Doc:  "Somebody tainted all workers for maintenance. What was deployed since then finds no node.",
+	Doc:  "All workers are tainted for maintenance. New pods are unschedulable.",
 	Want: Problem{Check: "scheduler-unschedulable-pods", Target: "pods"},
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {
 		if err := taintWorkers(ctx, lab, true); err != nil {

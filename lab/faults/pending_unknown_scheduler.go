@@ -15,7 +15,7 @@ const otherIgnored = 125 * time.Second
 
 var pendingUnknownScheduler = Fault{
 	Name: "pending-unknown-scheduler",
-	Doc:  "A deployment's pods ask for a scheduler that does not exist. The schedulers that do are well.",
+	Doc:  "A Deployment's pods name a scheduler that does not exist. The existing schedulers are healthy.",
 	Want: Problem{Check: "pod-pending-no-condition", Target: "pods/gpu-scheduler"},
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {
 		return deployPods(ctx, lab, "pending-unknown-scheduler", 2, func(spec *corev1.PodSpec) { spec.SchedulerName = "gpu-scheduler" })

@@ -17,7 +17,7 @@ const (
 
 var policyFailing = Fault{
 	Name:     "policy-failing",
-	Doc:      "An admission policy reads a label that pods need not have. It cannot be evaluated for those that lack it, and fails closed: they are refused.",
+	Doc:      "A fail-closed admission policy reads an optional label. Its evaluation fails for pods without the label, which are rejected.",
 	Want:     Problem{Check: "vap-errors", Target: ".*/needs-owner"},
 	Symptoms: []Problem{{Check: "replicaset-failedcreate"}}, // it is evaluated when the controller tries again, which may be after the window
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {

@@ -20,7 +20,7 @@ const (
 
 var runawayCustomResource = Fault{
 	Name:     "runaway-custom-resource",
-	Doc:      "An operator makes a new custom resource each time that it looks at the last one, some dozens a second, and deletes none.",
+	Doc:      "An operator creates a custom resource on every reconcile, dozens a second, and deletes none.",
 	Want:     Problem{Check: "apiserver-object-leak", Target: "apiserver/create/" + reports, Says: "greedy-client"},
 	Symptoms: []Problem{{Check: "apiserver-resource-flood"}},
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {

@@ -9,7 +9,7 @@ import (
 
 var schedulerCertExpired = Fault{
 	Name:     "scheduler-cert-expired",
-	Doc:      "The schedulers' client certificates have expired. They run, are answered 401, and no pod is placed.",
+	Doc:      "The schedulers' client certificates have expired. Their requests get a 401, and no pod is scheduled.",
 	Want:     Problem{Target: ".*scheduler.*", Says: expiredCertificate},
 	Symptoms: []Problem{{Check: "client-cert-expiring"}, {Check: "kcm-client-errors"}},
 	Scars:    true,

@@ -17,7 +17,7 @@ const ignored = 35 * time.Second
 
 var schedulerDown = Fault{
 	Name:  "scheduler-down",
-	Doc:   "All schedulers are dead and stay dead. Pods created since then are pending, and no condition says why.",
+	Doc:   "All schedulers are down. New pods stay Pending without a condition.",
 	Want:  Problem{Check: "scheduler-down", Target: "scheduler(/cp-.)?"},
 	Also:  []string{"scheduler-no-leader"},
 	Scars: true,

@@ -14,7 +14,7 @@ const extended = "extended"
 
 var schedulerExtenderDead = Fault{
 	Name:     "scheduler-extender-dead",
-	Doc:      "The schedulers ask an extender about each pod, and nobody answers there: each attempt ends in an error, and no pod gets a node.",
+	Doc:      "The schedulers' extender is down. Every attempt fails with an error, and no pod is scheduled.",
 	Want:     Problem{Target: ".*scheduler.*", Says: `(?i)extender`},
 	Symptoms: []Problem{{Check: "scheduler-errors", Target: "scheduler(/cp-.)?"}},
 	Scars:    true,

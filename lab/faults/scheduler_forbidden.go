@@ -11,7 +11,7 @@ const schedulerRole = "system:kube-scheduler"
 
 var schedulerForbidden = Fault{
 	Name:  "scheduler-forbidden",
-	Doc:   "The schedulers have lost their RBAC permissions: the binding of their role is gone. One still leads, for a role of its own allows that, but each binding is answered 403.",
+	Doc:   "The schedulers' role binding was deleted. One still leads, which a separate role allows, but every pod binding gets a 403.",
 	Want:  Problem{Check: "kcm-client-errors", Target: "scheduler(/cp-.)?"},
 	Scars: true,
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {

@@ -9,7 +9,7 @@ import (
 
 var schedulerFrozen = Fault{
 	Name:  "scheduler-frozen",
-	Doc:   "All schedulers hang: their processes are there and answer nothing, and their lease runs out.",
+	Doc:   "All schedulers are frozen: they do not respond, and their lease expires.",
 	Want:  Problem{Check: "scheduler-down", Target: "scheduler(/cp-.)?"},
 	Scars: true,
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {

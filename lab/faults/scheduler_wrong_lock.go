@@ -15,7 +15,7 @@ const batchScheduler = "batch-scheduler"
 
 var schedulerWrongLock = Fault{
 	Name:     "scheduler-wrong-lock",
-	Doc:      "A second scheduler, batch-scheduler, waits for the lock of the first and so never works. Pods that ask for it are not looked at.",
+	Doc:      "A second scheduler, batch-scheduler, uses the first one's lease and never becomes leader. Its pods are never scheduled.",
 	Want:     Problem{Target: ".*scheduler.*", Says: `(?i)(lock|lease).*kube-scheduler`},
 	Symptoms: []Problem{{Check: "pod-pending-no-condition", Target: "pods/batch-scheduler"}},
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {

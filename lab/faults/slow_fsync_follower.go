@@ -8,7 +8,7 @@ import (
 
 var slowFsyncFollower = Fault{
 	Name: "slow-fsync-follower",
-	Doc:  "The disk of one etcd follower, cp-3's member, takes 600 ms to sync. The other two are a quorum: only what that member serves is slow.",
+	Doc:  "Each fsync of the etcd follower on cp-3 takes 600 ms. The other two form a quorum, so only requests to that member are slow.",
 	Want: Problem{Check: "etcd-wal-fsync-slow", Target: "etcd/cp-3"},
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {
 		if err := lab.MoveEtcdLeader(ctx, 0); err != nil {

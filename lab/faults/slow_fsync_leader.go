@@ -8,7 +8,7 @@ import (
 
 var slowFsyncLeader = Fault{
 	Name:  "slow-fsync-leader",
-	Doc:   "The disk of the etcd leader, which is cp-1's member, takes 600 ms to sync; the others' are fine.",
+	Doc:   "Each fsync of the etcd leader on cp-1 takes 600 ms. The other members' disks are fine.",
 	Want:  Problem{Check: "etcd-wal-fsync-slow", Target: "etcd/cp-1"},
 	Scars: true,
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {

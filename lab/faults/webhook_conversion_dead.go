@@ -19,7 +19,7 @@ const (
 
 var webhookConversionDead = Fault{
 	Name: "webhook-conversion-dead",
-	Doc:  "The operator that converts a custom resource between its versions is gone. Nobody can list them in the new version, and controllers that look at everything fail.",
+	Doc:  "A custom resource's conversion webhook is down. Lists in the new version fail, as do controllers that list every resource.",
 	Want: Problem{Check: "conversion-webhook-failing", Target: ".*/widgets.example.com"},
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {
 		version := func(name string, stored bool) object {

@@ -11,7 +11,7 @@ const everything = "everything"
 
 var webhookEverything = Fault{
 	Name:  "webhook-everything",
-	Doc:   "A policy engine was removed and its webhook, which takes in every write of everything and fails closed, was left. No lease can be renewed either, so nobody leads.",
+	Doc:   "A policy engine was removed, but not its fail-closed webhook, which matches every write. Leases cannot be renewed, so there are no leaders.",
 	Want:  Problem{Check: "webhook-backend-missing", Target: "webhooks/.*/everything"},
 	Scars: true,
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {

@@ -9,7 +9,7 @@ import (
 
 var webhookTooSlow = Fault{
 	Name: "webhook-too-slow",
-	Doc:  "An admission webhook that fails closed needs longer than it is given: each call ends at its timeout of two seconds, and no pod can be created.",
+	Doc:  "A fail-closed admission webhook exceeds its timeout of two seconds on every call. No pod can be created.",
 	Want: Problem{Check: "webhook-failing-closed", Target: "webhooks/.*/guard"},
 	Or:   []Problem{{Check: "webhook-slow", Target: "webhooks/.*/guard"}},
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {

@@ -10,7 +10,7 @@ import (
 
 var webhookWrongCA = Fault{
 	Name:     "webhook-wrong-ca",
-	Doc:      "The backend of an admission webhook that fails closed has a new certificate; its configuration still trusts the old authority. No pod can be created in that namespace.",
+	Doc:      "A fail-closed admission webhook has a new certificate, but its caBundle has the old CA. No pod can be created in that namespace.",
 	Want:     Problem{Check: "webhook-cabundle-bad", Target: "webhooks/.*/guard"},
 	Symptoms: []Problem{{Check: "webhook-failing-closed"}},
 	Inject: func(ctx context.Context, lab *cluster.Lab) error {
