@@ -56,10 +56,36 @@ func (s *stepTable) write(t *testing.T) {
 	text, _, _ := strings.Cut(string(page), stepsHeading)
 	text += stepsHeading + fmt.Sprintf("\nWritten by `make chaos-steps` (seed %d, etcd %s). %d runs, of which %d failed.\n\n",
 		*seed, build.Default.Etcd, len(s.rows), s.failed) +
-		"| scenario | members | step | interruptions | finished by | writes read back | longest pause | extra stops |\n" +
-		"|---|---:|---|---|---|---:|---:|---:|\n"
+		"| scenario | members | steps | finished by resume | by a new plan | writes read back | longest pause | extra stops |\n" +
+		"|---|---:|---:|---:|---:|---:|---:|---:|\n"
+	var names []string
+	byScenario := map[string][]stepRow{}
+	failures := ""
 	for _, r := range s.rows {
-		text += r.String() + "\n"
+		names = append(names, r.name)
+		byScenario[r.name] = append(byScenario[r.name], r)
+		if r.finish == "FAILED" {
+			failures += "\nFailed: " + r.String() + "\n"
+		}
 	}
+	for _, name := range slices.Compact(names) {
+		text += scenarioRow(byScenario[name])
+	}
+	text += failures
 	must(t, os.WriteFile(*out, []byte(text), 0o644))
+}
+
+// scenarioRow sums up the runs of one scenario.
+func scenarioRow(rows []stepRow) string {
+	var acked, refusals int
+	var pause time.Duration
+	finished := map[string]int{}
+	for _, r := range rows {
+		finished[r.finish]++
+		acked += r.acked
+		refusals += r.refusals
+		pause = max(pause, r.pause)
+	}
+	return fmt.Sprintf("| %s | %d | %d | %d | %d | %d | %.1fs | %d |\n", rows[0].name, rows[0].members, len(rows),
+		finished["resume"], finished["new plan"], acked, pause.Seconds(), refusals)
 }

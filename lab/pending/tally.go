@@ -2,8 +2,6 @@ package pending
 
 import (
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 
 	"github.com/ktriage/ktriage/internal/fit"
@@ -127,28 +125,7 @@ func (t *Tally) Markdown(seed uint64, library []string) string {
 		}
 	}
 	p("")
-	p("## Reasons seen")
-	p("")
-	p("Pods per scheduler reason, among the messages on which both agree:")
-	p("")
-	p("| reason | pods |")
-	p("|---|---|")
-	for _, r := range slices.SortedFunc(maps.Keys(t.Reasons), func(a, b string) int {
-		if t.Reasons[a] != t.Reasons[b] {
-			return t.Reasons[b] - t.Reasons[a]
-		}
-		return strings.Compare(a, b)
-	}) {
-		p("| %s | %d |", strings.ReplaceAll(r, "|", `\|`), t.Reasons[r])
-	}
-	p("")
-	p("## Changes made")
-	p("")
-	p("| edit | times |")
-	p("|---|---|")
-	for _, k := range slices.Sorted(maps.Keys(t.Kinds)) {
-		p("| %s | %d |", k, t.Kinds[k])
-	}
+	p("The messages on which both agree have %d distinct reasons, and the changes have %d kinds of edit.", len(t.Reasons), len(t.Kinds))
 	p("")
 	p("## Differences")
 	p("")
