@@ -123,7 +123,7 @@ const (
 	Dangerous  Risk = "dangerous"  // can lose data or availability if done wrong
 )
 
-// Evidence is one number or text that a verdict rests on.
+// Evidence is one number or text that supports a finding.
 type Evidence struct {
 	Fact   string            `json:"fact"`
 	Target collectors.Target `json:"target"`

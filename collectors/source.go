@@ -143,9 +143,9 @@ type Recorder interface {
 	Record(req Request, page int, reply *Reply, body []byte, gap *Gap)
 }
 
-// Cost is what a run asked of the cluster.
+// Cost is the load that a run put on the cluster.
 type Cost struct {
-	Requests     int   `json:"requests"`     // that were sent, those for other ways included
-	Bytes        int64 `json:"bytes"`        // that were received, as they came over the wire
+	Requests     int   `json:"requests"`     // sent, including attempts on other routes
+	Bytes        int64 `json:"bytes"`        // received, as transferred
 	PeakInFlight int   `json:"peakInFlight"` // the most requests at one time
 }

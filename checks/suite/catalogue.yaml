@@ -19,8 +19,8 @@
       why: "warns of handlers that panicked, which the same counter tells, and of panics in the log"
   rejected:
     - id: apiserver-cpu-throttled
-      why: "throttling is told by the kubelet's cAdvisor metrics only, a body of megabytes behind the right nodes/proxy,
-        by which one can run commands in every pod of the node; ktriage does not ask for that"
+      why: "only the kubelet's cAdvisor metrics show it through the API, and they need nodes/proxy, an RBAC permission
+        that also allows running commands in every pod of the node"
 
 - number: "2.2"
   title: "API Priority and Fairness"
@@ -49,8 +49,8 @@
         no endpoint of etcd tells"
   rejected:
     - id: etcd-backup-stale
-      why: "no object of the cluster says where backups go or that one succeeded: a guess by a CronJob's name would be
-        wrong both ways, for it misses backups made outside and trusts jobs that save nothing"
+      why: "no object records that a backup succeeded; a guess from CronJob names would miss external backups and trust
+        jobs that save nothing"
 
 - number: "2.4"
   title: "scheduler"
@@ -89,7 +89,7 @@
       why: "tells for how long the nodes have waited, without asking the cloud controller manager"
   rejected:
     - id: ccm-cloud-api-errors
-      why: "each cloud names its metrics otherwise and none publishes a list; what fails shows on nodes and Services
+      why: "each cloud provider has its own undocumented metric names; the failures show on nodes and Services
         (ccm-uninitialized-nodes, ccm-lb-pending)"
 
 - number: "2.7"
@@ -102,11 +102,10 @@
       why: "shows what conflicting writes of a lease come to: one that is renewed late, and the line that says why"
   rejected:
     - id: lease-legacy-lock
-      why: "client-go has no such locks since 0.24; a component that old has no Lease, which scheduler-no-leader and
-        kcm-no-leader say, and it is advice that would cost reading ConfigMaps"
+      why: "client-go 0.24 removed these locks, and finding them means reading ConfigMaps; scheduler-no-leader and
+        kcm-no-leader report the missing Lease"
     - id: lease-clients-many
-      why: "in every cluster that is idle most writes are of leases, one every 10 s from each node: it is true of the
-        healthy ones"
+      why: "Lease renewals, one per node every 10s, are most of the writes in any healthy idle cluster"
 
 - number: "2.8"
   title: "nodes"
@@ -125,8 +124,8 @@
         controller is behind"
   rejected:
     - id: node-kubelet-cert
-      why: "it takes a request per node through nodes/proxy, a right that amounts to root on every node; renewal that
-        fails shows as a request for a certificate that nobody signs (node-csr-pending)"
+      why: "it needs a request per node through nodes/proxy, which amounts to root on every node; a failed renewal shows
+        as a pending CSR (node-csr-pending)"
 
 - number: "2.9"
   title: "workload controllers"
@@ -200,7 +199,7 @@
       why: "asks every API server at its own address beside the one in front, and says which of them does not answer"
   rejected:
     - id: ha-cp-cpu-headroom
-      why: "the CPU use of nodes over ten minutes is in no API that every cluster has; the host checks cover the node
+      why: "no API that every cluster serves has the nodes' CPU usage over ten minutes; the host checks cover the node
         that ktriage runs on"
 
 - number: "2.15"
@@ -214,8 +213,8 @@
   rules: [static-pod-missing, static-pod-crashloop, static-pod-probe-failing, static-pod-qos, static-pod-mirror-stale]
   rejected:
     - id: static-pod-mirror-stale
-      why: "the API shows the mirror alone and both hashes on it are written at once; what really runs is known to the
-        kubelet, which replaces a mirror that differs"
+      why: "the API shows only the mirror pod, whose two hashes are written together; the kubelet replaces a mirror pod
+        that differs"
 
 - number: "2.17"
   title: "distributions"
@@ -223,7 +222,7 @@
     mode-microk8s, mode-kind]
   rejected:
     - id: mode-managed
-      why: "no fault: the header says who keeps the control plane, and what he keeps is out of scope"
+      why: "no fault: the header says who manages the control plane, and the hidden components are out of scope"
     - id: mode-k3s-sqlite
       why: "no fault: the header says that there is no etcd, and its rules are out of scope"
     - id: mode-k3s-etcd
@@ -280,4 +279,4 @@
       why: "finds them in any log"
   rejected:
     - id: kcm-ssa-conflict
-      why: "a conflict is how two writers take turns: the one that lost tries again at once"
+      why: "conflicts between two writers are normal, and the loser retries at once"

@@ -7,17 +7,17 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 )
 
-// Changes tell what a report says otherwise than an earlier one.
+// Changes are the differences from an earlier report.
 type Changes struct {
 	SchemaVersion string `json:"schemaVersion"`
 	From          Side   `json:"from"`
 	To            Side   `json:"to"`
-	// Differs says why the two may not be of one cluster, or are the wrong way
-	// round.
+	// Differs says why the reports may be of
+	// different clusters, or in the wrong order.
 	Differs string        `json:"differs,omitempty"`
-	Status  checks.Status `json:"status"` // the worst of what is new, worse or out of sight
+	Status  checks.Status `json:"status"` // the worst of what is new, worse or unseen
 	Changes []Change      `json:"changes"`
-	Same    int           `json:"same"` // trouble that both tell, no better and no worse
+	Same    int           `json:"same"` // warning and critical findings that are unchanged
 }
 
 // A Side is one of the two reports.
@@ -42,23 +42,23 @@ const (
 	Seen       ChangeKind = "seen"   // not known before, and no trouble now
 )
 
-// A Change is one verdict that is another than before.
+// A Change is one finding that differs from the earlier report.
 type Change struct {
 	Kind      ChangeKind           `json:"kind"`
 	Check     checks.ID            `json:"check"`
 	Component collectors.Component `json:"component"`
 	Target    collectors.Target    `json:"target"`
-	// Before and After are left out where a report holds no such verdict.
+	// Before and After are omitted if that report has no such finding.
 	Before *Verdict `json:"before,omitempty"`
 	After  *Verdict `json:"after,omitempty"`
-	// Of is set for a symptom whose problem has changed likewise: its place
-	// among the changes, counted from 1.
+	// Of is set for a symptom that changed with its problem:
+	// the problem's position among the changes, counted from 1.
 	Of int `json:"of,omitempty"`
-	// Note says what is to be known of it.
+	// Note explains the change.
 	Note string `json:"note,omitempty"`
 }
 
-// A Verdict is what a report says of one thing.
+// A Verdict is the status and summary of one finding.
 type Verdict struct {
 	Status  checks.Status `json:"status"`
 	Summary string        `json:"summary"`

@@ -30,7 +30,7 @@ type Report struct {
 	Vitals          []vitals.Vital `json:"vitals"`
 	// Components has the status of each control-plane component that was observed. Older reports have none.
 	Components []ComponentStatus `json:"components,omitempty"`
-	// Waiting are the pods that wait, and those that are not created, by what for.
+	// Waiting groups the pods that are Pending or could not be created, by cause.
 	Waiting  []Waiting `json:"waiting,omitempty"`
 	Problems []Problem `json:"problems"`
 	// Ended are the problems that are over, the latest first. They have no remedies and do not count for the status.
@@ -38,13 +38,13 @@ type Report struct {
 	Findings []Finding       `json:"findings"`
 	Totals   Totals          `json:"totals"`
 	Cost     collectors.Cost `json:"cost"`
-	// Suppressions are all that were in force or have expired, whether they
-	// met anything or not; Off are the checks that were not run because the
-	// configuration turns them off.
+	// Suppressions lists the active and expired
+	// suppressions, whether or not they matched a finding.
+	// Off lists the checks that the configuration disables.
 	Suppressions []Suppression `json:"suppressions,omitempty"`
 	Off          []checks.ID   `json:"off,omitempty"`
-	// OwnRules are those of the configuration that were run, with their pages: a
-	// renderer has these from nowhere else.
+	// OwnRules are the configuration's rules that ran, with
+	// their pages, so that a saved report can be rendered.
 	OwnRules []OwnRule `json:"ownRules,omitempty"`
 	// KubeFlags are the kubectl flags that selected the cluster, quoted for a shell. They hold no credential.
 	KubeFlags string `json:"kubeFlags,omitempty"`
@@ -60,20 +60,20 @@ type Report struct {
 	Announced []Announcement `json:"announced,omitempty"`
 }
 
-// An OwnRule is a check that a configuration brought along.
+// An OwnRule is a check defined in the configuration.
 type OwnRule struct {
 	ID    checks.ID `json:"id"`
 	Title string    `json:"title"`
 	Page  string    `json:"page"` // Markdown
 }
 
-// Waiting is pods that wait for the same. ktriage pending tells all of them.
+// Waiting is a group of pods that wait for the same reason. ktriage pending lists them.
 type Waiting struct {
 	Pods          int     `json:"pods"`
 	Turn          string  `json:"turn"`  // who has to act, or what they are: "unschedulable"
 	Cause         string  `json:"cause"` // one line
 	OldestSeconds float64 `json:"oldestSeconds"`
-	// Of is whose pods most of them are, and Others how many more have some.
+	// Of is the owner of most of the pods, and Others the number of other owners.
 	Of     string `json:"of"`
 	Others int    `json:"others,omitempty"`
 }
@@ -83,13 +83,13 @@ type Tool struct {
 	Version string `json:"version"`
 }
 
-// Cluster is what was looked at.
+// Cluster describes the diagnosed cluster.
 type Cluster struct {
 	Name         string    `json:"name"`
 	Server       string    `json:"server,omitempty"`
 	Distribution string    `json:"distribution"`
-	Evidence     string    `json:"evidence,omitempty"` // by what the distribution is told
-	Means        string    `json:"means,omitempty"`    // what it does not show as others do
+	Evidence     string    `json:"evidence,omitempty"` // how the distribution was recognised
+	Means        string    `json:"means,omitempty"`    // what the distribution hides or does differently
 	Version      string    `json:"version"`
 	Mode         string    `json:"mode"` // full, api-only (no etcd in reach), etcd-only (no API server in reach), managed, node (one seen from within, without the API), nothing
 	Nodes        int       `json:"nodes"`
@@ -103,9 +103,9 @@ type Reached struct {
 	Known     int                  `json:"known"`
 }
 
-// A Problem is trouble that nothing else explains. Its status is that of the
-// worst in it: a slow disk that makes the API server fail is critical, whatever
-// it is by itself, which is told among the findings.
+// A Problem is a finding that no other explains, with its symptoms.
+// It has the worst status among them: a slow disk that makes the API
+// server fail is critical. The cause's own status is in the findings.
 type Problem struct {
 	Check     checks.ID            `json:"check"`
 	Component collectors.Component `json:"component"`
@@ -145,7 +145,7 @@ type Problem struct {
 	// Because states the confidence and the candidates in words. Unseen says why each was not observed.
 	Because      string    `json:"because,omitempty"`
 	Unseen       []Hidden  `json:"unseen,omitempty"`
-	Also         []Also    `json:"also,omitempty"` // the same trouble on other targets
+	Also         []Also    `json:"also,omitempty"` // the same problem on other targets
 	Symptoms     []Symptom `json:"symptoms"`
 	AlsoPossible []Also    `json:"alsoPossible"` // what else could explain some symptom
 	Remedies     []Remedy  `json:"remedies"`
@@ -169,20 +169,20 @@ type Symptom struct {
 	Because string            `json:"because"`
 	// Of is its direct cause: 0 is the problem itself, n is symptoms[n-1].
 	Of int `json:"of"`
-	// Chain is the way from the problem to this symptom, both included.
+	// Chain is the path from the problem to this symptom, both included.
 	Chain []diagnose.Hop `json:"chain"`
 	// Periods are its dated episodes, oldest first.
 	Periods []Period `json:"periods,omitempty"`
 }
 
-// A Hidden is what could have shown a cause, and why it did not. What ktriage
-// does not look at has no reason.
+// A Hidden is a source that could have shown a cause, and why
+// it did not. One that ktriage never reads has no reason.
 type Hidden struct {
 	What string `json:"what"`
 	Why  string `json:"why,omitempty"`
 }
 
-// A Remedy is one way on.
+// A Remedy is one suggested step.
 type Remedy struct {
 	Title   string      `json:"title"`
 	Command string      `json:"command"`
@@ -192,7 +192,7 @@ type Remedy struct {
 	Assumes string `json:"assumes,omitempty"`
 }
 
-// A Finding is one verdict, whatever it is.
+// A Finding is the result of one check on one target, with any status.
 type Finding struct {
 	Check     checks.ID            `json:"check"`
 	Component collectors.Component `json:"component"`

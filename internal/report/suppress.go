@@ -8,27 +8,27 @@ import (
 	"github.com/ktriage/ktriage/checks"
 )
 
-// A Suppression says that the user knows of trouble, why it is left alone, and
-// until when. What it meets is told, and neither counts as ok nor raises the
-// exit code.
+// A Suppression records an accepted problem, with a reason
+// and an expiry. The findings that it matches are listed,
+// and neither count as ok nor raise the exit code.
 type Suppression struct {
 	Check  string `json:"check"`            // an ID, with * for any part
 	Target string `json:"target,omitempty"` // as reports spell it, with * for any part; empty for all
 	Reason string `json:"reason"`
-	// Expires is when it ends; zero for one that was said to last for ever.
+	// Expires is when it ends; zero if it never expires.
 	Expires time.Time `json:"expires,omitzero"`
-	// AtMost is the worst that it covers: a warning that becomes critical is
-	// told again. Empty for whatever is not ok.
+	// AtMost is the worst status that it covers: a warning that becomes
+	// critical is reported again. If empty, it covers every status but ok.
 	AtMost string `json:"atMost,omitempty"`
 	From   string `json:"from"` // where it is written: "/etc/ktriage/ktriage.yaml:12"
 	// Expired is set for one that had ended when the run began.
 	Expired bool `json:"expired,omitempty"`
-	Met     int  `json:"met"` // verdicts that it suppresses or, expired, no longer does
+	Met     int  `json:"met"` // findings that it suppresses, or would if it had not expired
 }
 
-// SuppressedBy says what a verdict was, and why it is suppressed.
+// SuppressedBy gives a finding's original status, and why it is suppressed.
 type SuppressedBy struct {
-	Status  checks.Status `json:"status"` // what it would be
+	Status  checks.Status `json:"status"` // the status without the suppression
 	Reason  string        `json:"reason"`
 	Expires time.Time     `json:"expires,omitzero"`
 	From    string        `json:"from,omitempty"`

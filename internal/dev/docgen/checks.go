@@ -11,12 +11,12 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 )
 
-// checksIndex writes the list of checks, and what became of each rule of the
-// catalogue.
+// checksIndex writes the list of checks, the false alarms that they avoid, and
+// what is not checked.
 func checksIndex(pages map[string]string) []byte {
 	var b bytes.Buffer
 	b.WriteString(generatedNote + "# Checks\n\nEach check describes a healthy state and has a page: `ktriage " +
-		"explain CHECK`. See also\n[coverage](#coverage) of known failure conditions and [avoided false " +
+		"explain CHECK`. See also\n[what is not checked](#not-checked) and [avoided false " +
 		"alarms](#false-alarms).\n")
 	link := func(id checks.ID) string { return fmt.Sprintf("[%s](%s)", id, pages[string(id)]) }
 	for _, component := range collectors.Components {
@@ -33,7 +33,7 @@ func checksIndex(pages map[string]string) []byte {
 		}
 	}
 	traps(&b, suite.Traps())
-	coverage(&b, suite.Catalogue(), link)
+	notChecked(&b, suite.Catalogue())
 	return b.Bytes()
 }
 
@@ -59,39 +59,14 @@ func traps(b *bytes.Buffer, all []suite.Trap) {
 	}
 }
 
-func coverage(b *bytes.Buffer, sections []suite.Section, link func(checks.ID) string) {
-	b.WriteString("\n## Coverage\n\nThe catalogue lists rules from published alerts, limits in the Kubernetes and " +
-		"etcd sources,\nand incident reports.\n\n| section | rules | dedicated checks | covered by another " +
-		"check | not implemented | undecided |\n|---|---|---|---|---|---|\n")
-	var all, own, merged, rejected, open int
-	for _, s := range sections {
-		n := len(s.Rules) - len(s.Merged) - len(s.Rejected) - len(s.Open)
-		fmt.Fprintf(b, "| %s %s | %d | %d | %d | %d | %d |\n", s.Number, s.Title, len(s.Rules), n, len(s.Merged), len(s.Rejected), len(s.Open))
-		all, own, merged, rejected, open = all+len(s.Rules), own+n, merged+len(s.Merged), rejected+len(s.Rejected), open+len(s.Open)
-	}
-	fmt.Fprintf(b, "| all | %d | %d | %d | %d | %d |\n", all, own, merged, rejected, open)
-
-	b.WriteString("\n### Covered by another check\n\n| rule | check | how |\n|---|---|---|\n")
-	for _, s := range sections {
-		for _, m := range s.Merged {
-			var into []string
-			for _, id := range m.Into {
-				into = append(into, link(id))
-			}
-			fmt.Fprintf(b, "| %s | %s | %s |\n", m.ID, strings.Join(into, ", "), cell(m.Why))
-		}
-	}
-	b.WriteString("\n### Not implemented, because\n\n| rule | reason |\n|---|---|\n")
+// notChecked lists the known failure conditions that have no check, and why.
+func notChecked(b *bytes.Buffer, sections []suite.Section) {
+	b.WriteString("\n## Not checked\n\n| condition | reason |\n|---|---|\n")
 	for _, s := range sections {
 		for _, r := range s.Rejected {
-			fmt.Fprintf(b, "| %s | %s |\n", r.ID, cell(r.Why))
-		}
-	}
-	if open > 0 {
-		b.WriteString("\n### Undecided\n\n")
-		for _, s := range sections {
-			if len(s.Open) > 0 {
-				fmt.Fprintf(b, "- %s %s: %s\n", s.Number, s.Title, list(s.Open))
+			// The catalogue's modes are distributions, which kinds.md describes.
+			if !strings.HasPrefix(string(r.ID), "mode-") {
+				fmt.Fprintf(b, "| %s | %s |\n", r.ID, cell(r.Why))
 			}
 		}
 	}

@@ -31,7 +31,7 @@ func commandsDoc(root *cobra.Command, shared *pflag.FlagSet) []byte {
 	walk(root)
 
 	var b bytes.Buffer
-	b.WriteString(generatedNote + "# Commands\n\nWhat `ktriage COMMAND --help` says, in one place. As a kubectl plugin each is `kubectl ktriage COMMAND`.\n\n| command | |\n|---|---|\n")
+	b.WriteString(generatedNote + "# Commands\n\nThe output of `ktriage COMMAND --help` for every command. As a kubectl plugin each is `kubectl ktriage COMMAND`.\n\n| command | |\n|---|---|\n")
 	for _, c := range cs {
 		fmt.Fprintf(&b, "| [%s](#%s) | %s |\n", c.CommandPath(), strings.ReplaceAll(c.CommandPath(), " ", "-"), cell(c.Short))
 	}
@@ -54,7 +54,7 @@ func commandsDoc(root *cobra.Command, shared *pflag.FlagSet) []byte {
 			b.WriteString("\nAlso accepts the [connection flags](#reaching-a-cluster).\n")
 		}
 	}
-	b.WriteString("\n## Reaching a cluster\n\nThe flags of kubectl, those of etcd, and the bounds of what is asked. `--config FILE` is taken by every command ([configuration.md](../configuration.md)).\nWhere a command takes no `--from`, or no `--window`, its help does not list it.\n")
+	b.WriteString("\n## Reaching a cluster\n\nkubectl's connection flags, etcd's, and the limits on requests. Every command takes `--config FILE` ([configuration.md](../configuration.md)).\nA command's help lists `--from` and `--window` only if it takes them.\n")
 	flags(&b, shared)
 	return b.Bytes()
 }

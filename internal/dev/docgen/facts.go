@@ -11,10 +11,9 @@ import (
 // factsDoc is docs/reference/facts.md.
 func factsDoc() []byte {
 	var b strings.Builder
-	b.WriteString(generatedNote + "# Facts\n\nWhat ktriage knows of a cluster, for [rules of your own](../configuration.md#rules-of-your-own). `ktriage facts FACT` shows\n" +
-		"the same. `[]` is each element of a list and `[KEY]` each value of a map; types are CEL's. Marked with * are those that are asked on demand only.\n\n" +
-		"Fields come from the program as it is. They are kept where that can be; where a release takes one away or gives it another type, a rule\n" +
-		"that reads it is an error of the configuration, and not one that is silent.\n")
+	b.WriteString(generatedNote + "# Facts\n\nThe data available to [rules of your own](../configuration.md#rules-of-your-own). `ktriage facts FACT` shows\n" +
+		"the same. `[]` is each element of a list and `[KEY]` each value of a map; types are CEL's. Facts marked * are collected only on demand.\n\n" +
+		"Releases add fields and keep the existing ones. A rule that reads an unknown field is a configuration error.\n")
 	for _, d := range ownrules.Describe(ownrules.KnownFacts(), suite.All()) {
 		deep := ""
 		if d.Deep {

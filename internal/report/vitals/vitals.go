@@ -14,24 +14,24 @@ type Vital struct {
 	Component collectors.Component `json:"component"`
 	Target    collectors.Target    `json:"target"`
 	Name      string               `json:"name"`         // "fsync p99", "qps"
-	Of        string               `json:"of,omitempty"` // the part of the target that it is of: a queue, a verb
+	Of        string               `json:"of,omitempty"` // the part of the target that it measures: a queue, a verb
 	Value     float64              `json:"value"`
 	Unit      string               `json:"unit"` // "s", "B", "1/s", "%", or "" for a count
 	Basis     checks.Basis         `json:"basis"`
 	// AtLeast says that the number is a lower bound: a quantile beyond the
 	// last bucket.
 	AtLeast bool `json:"atLeast,omitempty"`
-	// Buckets is, of a quantile, how the observations are spread that it was
-	// taken from, over what Basis names: from the first bucket that holds one to
-	// the last.
+	// Buckets is the histogram behind a quantile,
+	// over the period that Basis names, from the
+	// first non-empty bucket to the last.
 	Buckets []Bucket `json:"buckets,omitempty"`
-	// Limit is what the number is held against by the cluster itself: after how
-	// long a lease that is not renewed runs out. Left out where there is none.
+	// Limit is the cluster's own limit for the number, such as the
+	// duration after which a lease expires. Omitted if there is none.
 	Limit float64 `json:"limit,omitempty"`
 	// Threshold is the warning threshold of the check that evaluates the number, in
 	// the same unit. Left out where there is none.
 	Threshold float64 `json:"threshold,omitempty"`
-	// Text goes with the number where one is not enough: who holds a lease.
+	// Text accompanies the number, such as the holder of a lease.
 	Text string `json:"text,omitempty"`
 }
 
