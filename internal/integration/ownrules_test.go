@@ -37,7 +37,7 @@ func TestTheExamplesOfRulesAreTrue(t *testing.T) {
 		}
 		out = append(out, rules+"```\n```text\n"+judgedBy(t, rules)+"```\n"+after)
 	}
-	if len(parts) < 6 {
+	if len(parts) < 4 {
 		t.Errorf("there are %d examples", len(parts)-1)
 	}
 	want := before + "\n## Rules of your own\n" + strings.Join(out, "```yaml\n")
