@@ -3,6 +3,7 @@ package watch
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 	"unicode"
@@ -20,6 +21,7 @@ type line struct {
 	Event       eventKind      `json:"event"`
 	Check       checks.ID      `json:"check"`
 	Target      string         `json:"target"`
+	Also        []string       `json:"also,omitempty"` // other targets with the same problem
 	Condition   condition.Kind `json:"condition,omitempty"`
 	Status      checks.Status  `json:"status"`
 	Summary     string         `json:"summary"`
@@ -43,6 +45,11 @@ func newLine(e event, now time.Time) line {
 	}
 	if !l.Status.Bad() { // it was over when it was diagnosed
 		l.Status = checks.Warning
+	}
+	for _, a := range p.Also {
+		if t := a.Target.String(); t != l.Target && !slices.Contains(l.Also, t) {
+			l.Also = append(l.Also, t)
+		}
 	}
 	for _, x := range p.Evidence {
 		if report.IsUsage(x) {
@@ -78,6 +85,9 @@ func (l line) json() string {
 
 func (l line) text() string {
 	s := fmt.Sprintf("%s %-7s %-8s %s: %s", l.Time.Format(time.RFC3339), l.Event, l.Status, l.Target, l.Summary)
+	if len(l.Also) > 0 {
+		s += "; also " + checks.List(l.Also, 4)
+	}
 	s = strings.Join(append([]string{s}, l.Usage...), "; ")
 	if l.Event == ended || l.Event == stillOpen {
 		length := (time.Duration(l.Seconds) * time.Second).String()

@@ -246,9 +246,10 @@ func TestTheLineOfAnEndedEpisode(t *testing.T) {
 		{Fact: "etcd.fsync", Field: "p99", Value: "3s"},
 		{Fact: host.Histories.ID, Field: "disk users", Value: "on cp-1 over 1m: dd wrote 1 GiB"},
 	}}
+	e.best.Also = []report.Also{{Target: member}, {Target: collectors.Target{Component: collectors.Etcd, Name: "cp-2"}}}
 	l := newLine(e, at(140))
 	l.Capture = "a.tar.gz"
-	want := "2026-03-01T12:01:07Z ended   warning  etcd/cp-1: the disk was slow; disk users on cp-1 over 1m: dd wrote 1 GiB (1m7s, capture a.tar.gz)"
+	want := "2026-03-01T12:01:07Z ended   warning  etcd/cp-1: the disk was slow; also etcd/cp-2; disk users on cp-1 over 1m: dd wrote 1 GiB (1m7s, capture a.tar.gz)"
 	if got := l.text(); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
