@@ -4,7 +4,11 @@ import (
 	"errors"
 	"os"
 	"strings"
+	"time"
 )
+
+// An Outage lasts from the injection of a fault until the lab is healthy again. To is zero until then.
+type Outage struct{ From, To time.Time }
 
 // Fault is the name of the fault that is in place, or "". It is kept in the
 // lab's folder: who heals is often not who injected.

@@ -18,6 +18,8 @@ type Lab struct {
 	Options    Options
 	Binaries   build.Binaries
 	Supervisor *supervise.Client
+	// History lists the faults that this process has injected, oldest first.
+	History []Outage
 }
 
 // Open returns the lab in dir, running or not.

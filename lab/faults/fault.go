@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"time"
 
 	"github.com/ktriage/ktriage/lab/cluster"
 )
@@ -71,6 +72,7 @@ func Inject(ctx context.Context, lab *cluster.Lab, f Fault) error {
 	if err := lab.SetFault(f.Name); err != nil {
 		return err
 	}
+	lab.History = append(lab.History, cluster.Outage{From: time.Now()})
 	if err := f.Inject(ctx, lab); err != nil {
 		return fmt.Errorf("inject %s: %w", f.Name, err)
 	}
@@ -121,7 +123,11 @@ func Repair(ctx context.Context, lab *cluster.Lab) error {
 			return err
 		}
 	}
-	return lab.WaitHealthy(ctx)
+	err := lab.WaitHealthy(ctx)
+	if last := len(lab.History) - 1; err == nil && last >= 0 && lab.History[last].To.IsZero() {
+		lab.History[last].To = time.Now()
+	}
+	return err
 }
 
 // Find returns the fault of that name.

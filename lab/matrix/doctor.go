@@ -49,12 +49,15 @@ type Report struct {
 	Took   time.Duration `json:"-"`
 	// Recorded says that it is of a recording, not of a cluster.
 	Recorded bool `json:"-"`
+	// History is that of the lab.
+	History []cluster.Outage `json:"-"`
 }
 
 // Problem is one cause with what follows from it.
 type Problem struct {
 	Finding
 	State      string    `json:"state"`
+	Dormant    bool      `json:"dormant"`
 	Periods    []Period  `json:"periods"`
 	LastSeen   time.Time `json:"lastSeen"`
 	Also       []Finding `json:"also"`

@@ -113,7 +113,9 @@ func (c Config) doctor(ctx context.Context, lab *cluster.Lab, f faults.Fault, fl
 	if f.OnNode {
 		return DoctorOnNode(ctx, c.Ktriage, lab, flags...)
 	}
-	return Doctor(ctx, c.Ktriage, lab, append(EtcdFlags(lab), flags...)...)
+	r, err := Doctor(ctx, c.Ktriage, lab, append(EtcdFlags(lab), flags...)...)
+	r.History = lab.History
+	return r, err
 }
 
 // capture returns the flags that save a run in CaptureDir, if there is one.

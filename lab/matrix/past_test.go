@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ktriage/ktriage/lab/cluster"
 	"github.com/ktriage/ktriage/lab/faults"
 )
 
@@ -32,6 +33,29 @@ func TestJudgePast(t *testing.T) {
 		got := strings.Join(JudgePast(Report{Ended: tc.problems}, faults.Problem{Check: "disk"}, fault, nil), "\n")
 		if (got == "") != (tc.want == "") || !strings.Contains(got, tc.want) {
 			t.Errorf("%s: got %q, want %q", name, got, tc.want)
+		}
+	}
+}
+
+func TestOnlyRealEpisodesMayRecur(t *testing.T) {
+	var r Report
+	var real []Period
+	for i := range int64(3) {
+		from, to := time.Unix(600*i, 0), time.Unix(600*i+60, 0)
+		r.History, real = append(r.History, cluster.Outage{From: from, To: to}), append(real, Period{From: from, To: to})
+	}
+	between := Period{From: time.Unix(300, 0), To: time.Unix(310, 0)}
+	for name, tc := range map[string]struct {
+		p    Problem
+		want bool
+	}{
+		"three repaired faults": {Problem{Dormant: true, Periods: real}, true},
+		"said to go on":         {Problem{Periods: real}, false},
+		"only two":              {Problem{Dormant: true, Periods: real[:2]}, false},
+		"one that never was":    {Problem{Dormant: true, Periods: []Period{real[0], between, real[1]}}, false},
+	} {
+		if got := r.recurs(tc.p); got != tc.want {
+			t.Errorf("%s: got %t, want %t", name, got, tc.want)
 		}
 	}
 }

@@ -120,7 +120,7 @@ func awaitClearance(ctx context.Context, f faults.Fault, recovered time.Time, do
 func lingering(r Report, f faults.Fault, recovered time.Time) ([]Finding, error) {
 	out := hidden(r.Problems)
 	expected := append(causes(f), f.Symptoms...)
-	for _, p := range withoutChronic(r.Problems) {
+	for _, p := range r.withoutChronic() {
 		fresh := p.LastSeen.IsZero() || p.LastSeen.After(recovered)
 		if !slices.Contains(ofTheMachine, p.Check) || !fresh || slices.ContainsFunc(expected, p.is) {
 			out = append(out, p.Finding)
