@@ -261,7 +261,7 @@ func minuteOf(t time.Time) time.Time {
 // outlook says what to expect after a time.
 func (p Pattern) outlook(after time.Time) string {
 	switch next := p.Next(after); {
-	case next.IsZero():
+	case next.IsZero(), after.Sub(p.episodes[len(p.episodes)-1].Last) > missed*p.Period:
 		return "no sign of a repair"
 	case p.Period < day:
 		return "the next is due at about " + minuteOf(next).Format("15:04 UTC")

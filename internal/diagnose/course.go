@@ -32,7 +32,9 @@ func timely(cause, effect *observation) bool {
 		return false
 	case !cause.Over() && effect.Has(assess.Recalled) && effect.class() > trait.Symptom && effect.Over() && from.From.IsZero():
 		return false // a fault of its own, which nothing shows to have had this cause at the time
-	case !cause.Over():
+	case effect.Has(assess.Recalled) && effect.Over() && !from.From.IsZero():
+		return near(from, to)
+	case !cause.Over(), cause.Observation.Course.Dormant && !cause.Has(assess.Recalled) && effect.Logged && !effect.Over():
 		// A process that exited logs nothing more, and may have stayed down.
 		return cause.Has(c.Fatal) || !apart(from.To, to.From, aftermath)
 	case effect.Over():

@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/collectors/nodes"
 	"github.com/ktriage/ktriage/collectors/webhooks"
 	"github.com/ktriage/ktriage/internal/assess"
 )
@@ -53,8 +54,6 @@ func (s *State) Findings(snap *collectors.Snapshot, present []checks.Finding, si
 			}
 		case twin < 0 || !present[twin].Observation.Ended():
 			all = append(all, x.finding(x.bad, since, now))
-		case len(x.bad) >= assess.Recurrent:
-			all[twin] = x.finding(x.bad, since, now)
 		}
 	}
 	for _, x := range subjects {
@@ -71,7 +70,8 @@ func (s *State) Findings(snap *collectors.Snapshot, present []checks.Finding, si
 	return all, slight
 }
 
-// subjects gathers the series by target. Episodes before the given time count only if they have a rhythm.
+// subjects gathers the series by target. Episodes before the given time count only if they
+// have a rhythm, and those of objects never: regular reboots are maintenance.
 func (s *State) subjects(snap *collectors.Snapshot, present []checks.Finding, since time.Time) (out []*subject) {
 	for _, x := range s.clone().Series {
 		sig, label := x.Key.split()
@@ -90,7 +90,7 @@ func (s *State) subjects(snap *collectors.Snapshot, present []checks.Finding, si
 			}
 		}
 		for _, g := range x.Episodes {
-			if sig.matters(g) || sig.shared && total >= sig.least && !g.Expected {
+			if sig.matters(g) || sig.summed && total >= sig.least && !g.Expected {
 				out[i].bad = append(out[i].bad, g)
 			} else if g.To.After(since) {
 				out[i].slight = append(out[i].slight, g)
@@ -103,7 +103,7 @@ func (s *State) subjects(snap *collectors.Snapshot, present []checks.Finding, si
 			count = math.Max
 		}
 		x.bad, x.slight = join(x.bad, x.pause(), count), join(x.slight, x.pause(), count)
-		if !assess.PatternOf(x.history(x.bad, since).Episodes, 0).Regular {
+		if x.Component == "" || !assess.PatternOf(x.history(x.bad, since).Episodes, 0).Regular {
 			x.bad = slices.DeleteFunc(x.bad, func(g Growth) bool { return !g.To.After(since) })
 		}
 	}
@@ -128,7 +128,10 @@ func (x *subject) locate(snap *collectors.Snapshot, present []checks.Finding) bo
 		}
 		x.target = hooks[i].Target()
 	case x.Signal == nodeRecoveries:
-		x.target.Node = x.target.Name
+		health, _ := nodes.Conditions.One(snap)
+		if x.target.Node = x.target.Name; !slices.ContainsFunc(health.Changed, func(n nodes.Node) bool { return n.Name == x.target.Name }) {
+			return false
+		}
 	case x.Signal != exits && x.Signal != failedProbes:
 	case pod.Pod == "":
 		return false
@@ -158,6 +161,11 @@ func (x *subject) history(episodes []Growth, now time.Time) assess.History {
 		h.Episodes = append(h.Episodes, assess.Episode{First: g.From, Last: g.To, Approximate: g.Approximate})
 	}
 	h.Episodes = assess.Group(h.Episodes)
+	if x.Signal == exits {
+		if h.Repair = assess.RestartsOf(x.pod, now).History().Repair; x.pod.Restarts == 0 {
+			h.Repair = "its pod has been replaced"
+		}
+	}
 	return h
 }
 

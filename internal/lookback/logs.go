@@ -36,8 +36,7 @@ func wrote(writer, instance collectors.Target) bool {
 	return writer.Component == instance.Component && (instance.Name == "" || writer.Name == instance.Name)
 }
 
-// Date replaces the times of episodes with those of the log lines that report them. Lines that
-// only report their effects date an episode if it is known to be no longer than limit.
+// Date replaces the times of episodes with those of the log lines that report them or their effects. The logs go back by limit.
 func (s *State) Date(t logs.Tally, limit time.Duration) *State {
 	s = s.clone()
 	for i := range s.Series {
@@ -100,12 +99,15 @@ func (x *Series) dateByLines(bursts []Growth) {
 	x.Episodes = append(x.Episodes, dated...)
 }
 
-// dateByEffects divides the count of an approximate episode among the bursts within it.
+// dateByEffects divides the count of an approximate episode among the bursts within it. Of one that began
+// before the logs did, only as many occurrences as the lines imply are dated.
 func (x *Series) dateByEffects(bursts []Growth, limit time.Duration) {
+	sig, _ := x.Key.split()
 	var out []Growth
 	for _, g := range x.Episodes {
 		within := slices.DeleteFunc(slices.Clone(bursts), func(b Growth) bool { return !g.overlaps(b, 0) })
-		if !g.Approximate || g.To.Sub(g.From) > limit || len(within) == 0 {
+		length := g.To.Sub(g.From)
+		if !g.Approximate || length > limit && !sig.implied || len(within) == 0 {
 			out = append(out, g)
 			continue
 		}
@@ -113,9 +115,14 @@ func (x *Series) dateByEffects(bursts []Growth, limit time.Duration) {
 		for _, b := range within {
 			lines += b.Count
 		}
+		if length > limit {
+			g.Count, g.Usual = min(g.Count, lines), 0
+		}
 		for _, b := range within {
-			if n := math.Round(g.Count * b.Count / lines); n > 0 {
-				out = append(out, Growth{From: later(b.From, g.From), To: earlier(b.To, g.To), Count: n, Logged: true})
+			part := Growth{From: later(b.From, g.From), To: earlier(b.To, g.To), Logged: true}
+			part.Count, part.Usual = math.Round(g.Count*b.Count/lines), math.Round(g.Usual*b.Count/lines)
+			if part.OutOf = math.Round(g.OutOf * part.To.Sub(part.From).Seconds() / length.Seconds()); part.Count > 0 {
+				out = append(out, part)
 			}
 		}
 	}

@@ -45,10 +45,14 @@ type Signal struct {
 	logged bool
 	// restarts is set if an orderly restart of etcd or of an API server produces it.
 	restarts bool
+	// summed is set if least applies to the whole period, as each episode is a single occurrence.
+	summed bool
 	// shared is set if every instance counts the same occurrences.
 	shared bool
 	// lines are the conditions of log lines that report it; effects those of lines that it leads to.
 	lines, effects []c.Kind
+	// implied is set if each line of an effect stands for an occurrence.
+	implied bool
 }
 
 const (
@@ -82,7 +86,7 @@ var Signals = []*Signal{{
 }, {
 	ID: "leader-changes", Component: collectors.Etcd, Family: "etcd_server_leader_changes_seen_total",
 	check: "etcd-leader-flapping", kind: c.LeaderChanges, says: "the leader changed %[1]s",
-	least: 3, restarts: true, shared: true, lines: []c.Kind{c.LeaderChanges}, // maintenance moves the leader away and back
+	least: 3, restarts: true, summed: true, shared: true, lines: []c.Kind{c.LeaderChanges}, // maintenance moves the leader away and back
 }, {
 	ID: "failed-proposals", Component: collectors.Etcd, Family: "etcd_server_proposals_failed_total",
 	check: "etcd-proposals-failed", kind: c.EtcdRequestsFail, noun: "proposal", says: "%[1]s failed",
@@ -91,22 +95,22 @@ var Signals = []*Signal{{
 	ID: "etcd-requests-1s", Component: collectors.APIServer, Family: etcdRequests, Above: 1,
 	Labels: []string{"operation"}, Match: func(x metrics.Series) bool { return apiserver.PointOp(x.Get("operation")) },
 	check: "apiserver-etcd-latency", kind: c.StorageSlow, noun: "request", says: "%[1]s to etcd took over 1s",
-	least: 10, outOf: etcdRequests + "_count", restarts: true, effects: []c.Kind{c.APISlow, c.StorageFailing},
+	least: 10, outOf: etcdRequests + "_count", restarts: true, effects: []c.Kind{c.APISlow, c.StorageFailing}, implied: true,
 }, {
 	ID: "server-errors", Component: collectors.APIServer, Family: apiRequests,
 	Labels: []string{"code", "verb", "group", "resource", "subresource"}, Match: serverError, Selector: `code=~"5.."`,
 	check: "apiserver-5xx-ratio", kind: c.APIErrors, noun: "request", says: "%[1]s failed with a 5xx status",
-	least: 20, outOf: apiRequests, restarts: true, effects: []c.Kind{c.StorageFailing, c.APITimeouts, c.WebhookFailing},
+	least: 20, outOf: apiRequests, restarts: true, effects: []c.Kind{c.StorageFailing, c.APITimeouts, c.WebhookFailing}, implied: true,
 }, {
 	ID: "apf-rejections", Component: collectors.APIServer, Family: "apiserver_flowcontrol_rejected_requests_total",
 	Labels: []string{"priority_level"}, Label: "priority_level", key: c.Level,
 	check: "apf-requests-rejected", kind: c.APFRejecting, noun: "request", says: "APF rejected %[1]s (429) at level %[2]s",
-	least: 20, effects: []c.Kind{c.APIThrottling},
+	least: 20, restarts: true, effects: []c.Kind{c.APIThrottling}, implied: true,
 }, {
 	ID: "webhook-errors", Component: collectors.APIServer, Family: "apiserver_admission_webhook_rejection_count",
 	Labels: []string{"name", "error_type"}, Match: metrics.Eq("error_type", "calling_webhook_error"), Label: "name", key: c.Webhook,
 	check: "webhook-failing-closed", kind: c.WebhookFailing, noun: "request", says: "%[1]s rejected: failed calling webhook %[2]s",
-	least: 5, lines: []c.Kind{c.WebhookFailing},
+	least: 5, restarts: true, lines: []c.Kind{c.WebhookFailing},
 }, {
 	ID: "webhook-calls-2.5s", Component: collectors.APIServer, Family: webhookCalls, Above: 2.5,
 	Labels: []string{"name"}, Label: "name", key: c.Webhook,
@@ -128,7 +132,8 @@ var (
 		ID: "lease-transitions", check: "lease-flapping", kind: c.LeaseLost, key: c.Component, says: "changed holder %[1]s",
 	}
 	nodeRecoveries = &Signal{
-		ID: "node-recoveries", check: "node-flapping", kind: c.NodeNotReady, says: "was not Ready, and recovered %[1]s", least: 1,
+		ID: "node-recoveries", check: "node-flapping", kind: c.NodeNotReady, says: "was not Ready, and recovered %[1]s",
+		least: 3, summed: true, // once is a reboot
 	}
 )
 

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"time"
 
@@ -40,6 +41,8 @@ type Growth struct {
 	Count float64   `json:"count"`
 	// OutOf is the number of all requests in the period, if it matters.
 	OutOf float64 `json:"outOf,omitempty"`
+	// Usual is how many of them would count at the share that the process had before.
+	Usual float64 `json:"usual,omitempty"`
 	// Longest is the longest delay in seconds, if a log gave it.
 	Longest float64 `json:"longest,omitempty"`
 	// Approximate is set if it was at some time between two distant readings.
@@ -57,6 +60,10 @@ const (
 	startJitter = 2 * time.Second
 	// A restart disturbs its peers from the shutdown until the new process has caught up.
 	beforeStart, afterStart = time.Minute, 90 * time.Second
+	// perRestart is how many times a signal's least count one restart can produce (heuristic).
+	perRestart = 3
+	// mostUsual is the share of errors from which the checks warn. More than that is never background.
+	mostUsual = 0.01
 
 	// The bounds of a state. Three weekly episodes fit in keepFor.
 	keepFor                           = 22 * 24 * time.Hour
@@ -155,7 +162,10 @@ func (s *State) advance(readings []Reading, dense bool) *State {
 		for _, k := range slices.Sorted(maps.Keys(r.Totals)) {
 			if sig, _ := k.split(); sig != nil && r.Totals[k] > before.Totals[k] {
 				g := Growth{From: earlier(before.At, r.At), To: r.At, Count: r.Totals[k] - before.Totals[k], Approximate: r.At.Sub(before.At) > exact}
-				g.OutOf = max(0, r.Totals[Key(sig.outOf)]-before.Totals[Key(sig.outOf)])
+				if all := before.Totals[Key(sig.outOf)]; r.Totals[Key(sig.outOf)] > all {
+					g.OutOf = r.Totals[Key(sig.outOf)] - all
+					g.Usual = math.Round(g.OutOf * min(mostUsual, before.Totals[k]/max(1, all)))
+				}
 				s.extend(r.Instance, k, g, dense)
 			}
 		}
@@ -169,9 +179,11 @@ func (s *State) find(r Reading) int {
 	best, gap := -1, startJitter
 	for i, p := range s.Processes {
 		d := p.Started.Sub(r.Started).Abs()
-		renamed := d == 0 && p.Instance.Component == collectors.APIServer && r.Instance.Component == collectors.APIServer &&
-			(p.Instance.Name == "" || r.Instance.Name == "")
-		if (p.Instance.Is(r.Instance) || renamed) && d <= gap {
+		same := p.Instance.Is(r.Instance)
+		if p.Instance.Name == "" || r.Instance.Name == "" {
+			same = d == 0 && p.Instance.Component == r.Instance.Component
+		}
+		if same && d <= gap {
 			best, gap = i, d
 		}
 	}
@@ -196,7 +208,7 @@ func (s *State) extend(instance collectors.Target, k Key, g Growth, dense bool) 
 		if follows || !last.Approximate && !g.Approximate && g.From.Sub(last.To) < sig.pause() {
 			last.Approximate = last.Approximate || g.Approximate
 			last.From, last.To = earlier(last.From, g.From), later(last.To, g.To)
-			last.Count, last.OutOf = last.Count+g.Count, last.OutOf+g.OutOf
+			last.Count, last.OutOf, last.Usual = last.Count+g.Count, last.OutOf+g.OutOf, last.Usual+g.Usual
 			return
 		}
 	}
@@ -211,7 +223,7 @@ func (s *State) tidy() *State {
 		sig, _ := x.Key.split()
 		for j := range x.Episodes {
 			g := &x.Episodes[j]
-			g.Expected = g.Expected || sig.restarts && slices.ContainsFunc(s.Processes, func(p Reading) bool { return nearStart(g.From, g.To, p.Started) })
+			g.Expected = g.Expected || sig.restarts && s.restartsAccountFor(sig, *g)
 		}
 		x.Episodes = slices.DeleteFunc(x.Episodes, func(g Growth) bool {
 			return now.Sub(g.To) > keepFor || !sig.matters(g) && now.Sub(g.To) > keepSlight
@@ -235,6 +247,24 @@ func (s *State) tidy() *State {
 	return s
 }
 
+// restartsAccountFor reports whether the restarts around an episode can have produced all of it.
+func (s *State) restartsAccountFor(sig *Signal, g Growth) bool {
+	starts := 0.0
+	for _, p := range s.Processes {
+		if nearStart(g.From, g.To, p.Started) {
+			starts++
+		}
+	}
+	disturbed, length := starts*(beforeStart+afterStart).Seconds(), g.To.Sub(g.From).Seconds()
+	switch {
+	case length <= disturbed:
+		return starts > 0
+	case g.OutOf > 0:
+		return g.Count <= g.OutOf*disturbed/length
+	}
+	return g.Count <= starts*perRestart*sig.least
+}
+
 func nearStart(from, to, start time.Time) bool {
 	return !to.Before(start.Add(-beforeStart)) && !from.After(start.Add(afterStart))
 }
@@ -246,10 +276,10 @@ func (x Series) rank() int {
 }
 
 // matters reports whether an episode is a problem by itself. Where errors come in proportion
-// to the requests, it takes 5% of them or, over a long period, those of three seconds.
+// to the requests, it takes 5% of them or, over a long period, those of three seconds, beyond twice the usual.
 func (s *Signal) matters(g Growth) bool {
 	share := min(0.05, 3/max(1, g.To.Sub(g.From).Seconds()))
-	return s.least > 0 && g.Count >= max(s.least, share*g.OutOf) && !g.Expected && (g.Logged || !s.logged)
+	return s.least > 0 && g.Count-2*g.Usual >= max(s.least, share*g.OutOf) && !g.Expected && (g.Logged || !s.logged)
 }
 
 // Since returns the episodes that are a problem by themselves and went on after a time.

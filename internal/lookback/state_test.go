@@ -70,6 +70,12 @@ func TestGrowthSinceThePreviousReading(t *testing.T) {
 			reading("etcd/a", longAgo, 0, totals{"leader-changes": 1}), reading("etcd/a", longAgo, 15*m, totals{"leader-changes": 4}),
 		}, []string{"etcd/a leader-changes 0s 15m0s 3"}},
 		{"one error in a thousand requests is background", []Reading{errorsOf(0, 0, 0), errorsOf(15*m, 900, 900_000)}, nil},
+		{"so is a share that the process has always had", []Reading{errorsOf(0, 4000, 1e6), errorsOf(15*m, 4036, 1e6+9000)}, nil},
+		{"a restart accounts for a few errors", []Reading{errorsOf(0, 0, 1e6), errorsOf(15*m, 300, 1e6+9000), reading("etcd/b", 7*m, 15*m, nil)}, nil},
+		{"but not for half of all requests", []Reading{errorsOf(0, 0, 1e6), errorsOf(15*m, 4500, 1e6+9000), reading("etcd/b", 7*m, 15*m, nil)},
+			[]string{"apiserver/a server-errors 0s 15m0s 4500"}},
+		{"replicas that started a second apart are two", []Reading{rejected("apiserver", longAgo, -m, 10), rejected("apiserver", longAgo+s, 0, 500),
+			rejected("apiserver", longAgo, m, 10), rejected("apiserver", longAgo+s, 2*m, 500)}, nil},
 		{"ten seconds of errors are an episode", []Reading{errorsOf(0, 0, 0), errorsOf(15*m, 10_000, 900_000)}, []string{"apiserver/a server-errors 0s 15m0s 10000"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {

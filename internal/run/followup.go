@@ -38,6 +38,7 @@ func (s Spec) followUp(ctx context.Context, r Result) Result {
 	all.Findings = append(all.Findings, slight...)
 	d := Spec{}.diagnosed(all).Diagnosis
 	read.Findings, slight = related(d, r.Findings, read.Findings), related(d, r.Findings, slight)
+	slight = slices.DeleteFunc(slight, func(f checks.Finding) bool { return isBlamed(f, d) })
 	r = r.merge(read, secondView)
 	r.Findings = slices.DeleteFunc(append(r.Findings, slight...), func(f checks.Finding) bool { return precedes(f, d) })
 	return r

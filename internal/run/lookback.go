@@ -7,12 +7,14 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/internal/assess"
 	"github.com/ktriage/ktriage/internal/diagnose"
 	"github.com/ktriage/ktriage/internal/lookback"
 	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/trait"
 )
 
 // recall reads from counters and objects what happened before the window. A run looks
@@ -66,4 +68,12 @@ func precedes(f checks.Finding, d diagnose.Diagnosis) bool {
 	return isRecalled(f) && f.Observation.Ended() && slices.ContainsFunc(d.Problems, func(p diagnose.Problem) bool {
 		return !p.Root.Observation.Over() && slices.ContainsFunc(p.Symptoms, is)
 	})
+}
+
+// isBlamed reports whether a finding stands as the fault behind a problem. A slight one is too small
+// for that, unless it is an election: one is enough to stop all writes.
+func isBlamed(f checks.Finding, d diagnose.Diagnosis) bool {
+	is := func(g checks.Finding) bool { return isRecalled(g) && g.Check == f.Check && g.Target.Is(f.Target) }
+	return trait.ClassOf(f.Observation.Kind) > trait.Symptom && f.Observation.Kind != condition.LeaderChanges &&
+		slices.ContainsFunc(slices.Concat(d.Problems, d.Ended), func(p diagnose.Problem) bool { return is(p.Root) || slices.ContainsFunc(p.Siblings, is) })
 }

@@ -167,3 +167,29 @@ func TestWaitWaitsForAProblemThatIsHappening(t *testing.T) {
 		t.Errorf("got %s, waiting for %q", got, obstacle(rep))
 	}
 }
+
+func TestRebootsAndRepairedCrashLoopsAreNoProblem(t *testing.T) {
+	const m, day = time.Minute, 24 * time.Hour
+	weekly := []time.Duration{17 * day, 10 * day, 3 * day}
+	for name, c := range map[string]struct {
+		component collectors.Component
+		instance  string
+		key       lookback.Key
+		ago       []time.Duration
+	}{
+		"a node that reboots weekly":   {collectors.Nodes, "cp-1", "node-recoveries", weekly},
+		"its etcd":                     {collectors.Etcd, "cp-1", "exits=etcd", weekly},
+		"a node that is gone":          {collectors.Nodes, "gone", "node-recoveries", []time.Duration{50 * m, 35 * m, 20 * m}},
+		"a pod that has been replaced": {collectors.Scheduler, "cp-1", "exits=kube-scheduler", []time.Duration{59 * m, 47 * m, 31 * m}},
+	} {
+		spec := afterwards{stage: newStage(t, "fresh"), uptime: 90 * day}.spec()
+		x := lookback.Series{Instance: collectors.Target{Component: c.component, Name: c.instance}, Key: c.key}
+		for _, ago := range c.ago {
+			x.Episodes = append(x.Episodes, lookback.Growth{From: spec.Started.Add(-ago), To: spec.Started.Add(-ago), Count: 1})
+		}
+		spec.Previous = &lookback.State{Version: lookback.Version, Series: []lookback.Series{x}}
+		if r := Evaluate(t.Context(), spec); len(r.Diagnosis.Problems) > 0 {
+			t.Errorf("%s: %q", name, past(r))
+		}
+	}
+}
