@@ -131,16 +131,20 @@ func TestWhatIsDeployed(t *testing.T) {
 }
 
 // TestEveryVariantKeepsState requires that a diagnosis may read the logs that date an episode,
-// and update the one ConfigMap that it names. A job also prints its report.
+// and update the one ConfigMap that it names. Arguments must work with older images and in
+// any namespace, so base and serve name theirs in the environment.
 func TestEveryVariantKeepsState(t *testing.T) {
 	for name, configMap := range map[string]string{"base": "ktriage-state", "serve": "ktriage-state", "report": "report", "etcd": "report"} {
 		v := built(t, name)
-		var args []string
+		var c corev1.Container
 		if name == "serve" {
-			args = v.serving[0].Spec.Template.Spec.Containers[0].Args
-		} else if args = v.jobs[0].Spec.JobTemplate.Spec.Template.Spec.Containers[0].Args; !slices.Contains(args, "--output=text") {
-			t.Errorf("%s: the log of %q has no report", name, args)
+			c = v.serving[0].Spec.Template.Spec.Containers[0]
+		} else {
+			c = v.jobs[0].Spec.JobTemplate.Spec.Template.Spec.Containers[0]
 		}
+		inEnv := slices.Contains(c.Env, corev1.EnvVar{Name: "KTRIAGE_STATE_CONFIGMAP", Value: "ktriage-state"})
+		inArgs := slices.Contains(c.Args, "--to-configmap=ktriage/"+configMap)
+		named := inArgs == (configMap == "report") && inEnv != inArgs
 		var updates []string
 		logs := false
 		for _, r := range v.rules {
@@ -149,8 +153,8 @@ func TestEveryVariantKeepsState(t *testing.T) {
 			}
 			logs = logs || slices.Contains(r.Resources, "pods/log")
 		}
-		if !slices.Contains(args, "--to-configmap=ktriage/"+configMap) || !slices.Equal(updates, []string{configMap}) || !logs {
-			t.Errorf("%s runs %q, may update %q, may read logs: %t", name, args, updates, logs)
+		if !named || !slices.Equal(updates, []string{configMap}) || !logs {
+			t.Errorf("%s runs %q with %v, may update %q, may read logs: %t", name, c.Args, c.Env, updates, logs)
 		}
 	}
 }

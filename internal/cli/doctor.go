@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ktriage/ktriage/internal/run"
+	"github.com/ktriage/ktriage/internal/run/delivery"
 	"github.com/ktriage/ktriage/internal/usererr"
 )
 
@@ -24,6 +25,10 @@ func (a *app) doctor() *cobra.Command {
 cause first, with evidence and the next command to run. Given files, diagnose
 those instead: captures, logs, metrics, kubectl output or support bundles.
 Anything that could not be checked is reported as unknown, never as healthy.
+
+doctor writes nothing to the cluster, unless KTRIAGE_STATE_CONFIGMAP names a
+ConfigMap, as NAME or NAMESPACE/NAME. A run on one live cluster then continues
+from the report in it and stores its own. If that fails, it only prints a note.
 
 Exit codes: 0 ok, 1 warning, 2 critical, 3 unknown, 64 usage error. Precedence:
 critical, unknown, warning, ok.`,
@@ -60,12 +65,24 @@ critical, unknown, warning, ok.`,
 			if err != nil {
 				return err
 			}
+			var state delivery.Options
+			if err := state.UseState(a.Env, len(f.From) == 0); err != nil {
+				return err
+			}
 			if many.asked() {
 				return a.fleet(cmd.Context(), cmd.Flags(), &many, &out, bar)
 			}
 			d.Source, d.Node = f.options(), nf.options()
 			d.Checks, d.Named = chosen, sel.only
 			d.Passes = func(o run.Outcome) bool { return doctorExit(o, bar) == nil }
+			if state.ConfigMap != "" {
+				store, err := delivery.Open(cmd.Context(), a.Env, &f.Kube, &state)
+				if err != nil {
+					return err
+				}
+				defer store.Close()
+				d.Continue = store.Continue
+			}
 			outcome, err := a.Doctor(cmd.Context(), d)
 			// A program that asked for a document gets one even for unreadable input.
 			if err == nil || outcome.Report != nil && out.format != "text" {

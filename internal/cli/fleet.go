@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/ktriage/ktriage/internal/config"
+	"github.com/ktriage/ktriage/internal/run/delivery"
 	"github.com/ktriage/ktriage/internal/run/fleet"
 	"github.com/ktriage/ktriage/internal/usererr"
 )
@@ -99,11 +100,14 @@ func given(f *pflag.Flag) []string {
 }
 
 // forContext is the invocation for one cluster. It hides the variables that name
-// one cluster's etcd or node.
+// one cluster's etcd, node or state.
 func (a *app) forContext(args []string, stdout, stderr io.Writer) Invocation {
 	in := a.in
 	in.Args, in.Stdin, in.Stdout, in.Stderr, in.StdoutTTY, in.StderrTTY = args, strings.NewReader(""), stdout, stderr, false, false
 	in.Getenv = func(key string) string {
+		if key == delivery.StateVariable {
+			return ""
+		}
 		for _, flag := range config.Flags() {
 			if slices.Contains(ofOneCluster, flag) && (key == config.Variable(flag) || key == config.Other(flag)) {
 				return ""

@@ -1,9 +1,7 @@
 package cli
 
 import (
-	"cmp"
 	"fmt"
-	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -13,14 +11,14 @@ import (
 	"github.com/ktriage/ktriage/internal/run/delivery"
 )
 
-func addStorageFlags(fs *pflag.FlagSet, f *delivery.Options) {
+func addDirFlags(fs *pflag.FlagSet, f *delivery.Options) {
 	fs.StringVar(&f.Dir, "dir", "", "store each run's JSON, HTML and metrics, and a history page, in this `directory`")
 	fs.IntVar(&f.Keep, "keep", 100, "with --dir: how many runs to keep")
-	fs.StringVar(&f.ConfigMap, "to-configmap", "", "write the report to this ConfigMap, as `NAMESPACE/NAME`")
 }
 
 func addDeliveryFlags(fs *pflag.FlagSet, f *delivery.Options) {
-	addStorageFlags(fs, f)
+	addDirFlags(fs, f)
+	fs.StringVar(&f.ConfigMap, "to-configmap", "", "write the report to this ConfigMap, as `NAMESPACE/NAME`")
 	fs.BoolVar(&f.Events, "events", false, "create an Event in kube-system for each new problem")
 	fs.StringVar(&f.Webhook, "webhook", "", "POST changes to this `URL`; prefer KTRIAGE_WEBHOOK_URL, since command lines are visible to other users")
 	fs.BoolVar(&f.Always, "webhook-always", false, "call the webhook even if nothing changed")
@@ -31,7 +29,6 @@ func addDeliveryFlags(fs *pflag.FlagSet, f *delivery.Options) {
 func (a *app) report() *cobra.Command {
 	var f sourceFlags
 	var to delivery.Options
-	var out outputFlags
 	var sel selectFlags
 	var failOn string
 	var deep bool
@@ -57,10 +54,6 @@ doctor's exit codes apply too; 5 takes precedence.`,
 			if err != nil {
 				return err
 			}
-			prints := cmd.Flags().Changed("output")
-			if err := out.check(); err != nil {
-				return err
-			}
 			if err := to.Complete(a.Env); err != nil {
 				return err
 			}
@@ -79,29 +72,18 @@ doctor's exit codes apply too; 5 takes precedence.`,
 			}
 			defer o.Close()
 			rep := d.Diagnose(cmd.Context(), o, run.Job{Checks: run.AtDepth(chosen, deep || o.Deep, sel.only...)})
-			if prints { // first: a delivery may hang until the job's deadline
-				err = out.write(a, rep)
-			}
 			sent := d.Deliver(cmd.Context(), rep)
-			line := fmt.Sprintf("%s: %s, %d new%s%s", rep.Status, checks.Count(len(rep.Problems), "problem"), sent.New, sent.Episodes, sent.Places)
-			if prints {
-				a.Note("%s", line)
-			} else {
-				fmt.Fprintln(a.Stdout, line)
-			}
+			fmt.Fprintf(a.Stdout, "%s: %s, %d new%s%s\n", rep.Status, checks.Count(len(rep.Problems), "problem"), sent.New, sent.Episodes, sent.Places)
 			if !sent.Delivered {
 				return exitCode(ExitNotDelivered)
 			}
-			return cmp.Or(err, exitFor(rep.Status, bar))
+			return exitFor(rep.Status, bar)
 		},
 	}
 	f.add(cmd.Flags(), true)
 	f.addPrometheus(cmd.Flags())
 	f.addLogs(cmd.Flags(), false)
 	addDeliveryFlags(cmd.Flags(), &to)
-	out.add(cmd.Flags())
-	output := cmd.Flags().Lookup("output")
-	output.Usage, output.DefValue = "also print the report, in this "+strings.TrimPrefix(output.Usage, "output "), ""
 	sel.add(cmd.Flags())
 	cmd.Flags().StringVar(&failOn, "fail-on", "never", "lowest `status` that gives a non-zero exit code: warning, unknown, critical or never")
 	cmd.Flags().BoolVar(&deep, "deep", false, deepUsage)

@@ -6,6 +6,8 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -25,6 +27,7 @@ type throttlingAPI struct {
 	blind     bool // it serves no metrics
 	failReads int  // of the ConfigMap
 	configMap []byte
+	answer    http.HandlerFunc // if set, of requests for ConfigMaps
 	events    int
 	messages  []deliver.Payload
 }
@@ -44,6 +47,10 @@ func (api *throttlingAPI) locked(f func()) {
 }
 
 func (api *throttlingAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if api.answer != nil && strings.Contains(r.URL.Path, "/ops/configmaps") {
+		api.answer(w, r)
+		return
+	}
 	api.mu.Lock()
 	defer api.mu.Unlock()
 	body, _ := io.ReadAll(r.Body)
@@ -104,11 +111,11 @@ func TestAnEpisodeBetweenReportsIsSentOnce(t *testing.T) {
 				api.locked(func() { s.change(api) })
 				var out, errs strings.Builder
 				code := execute(t.Context(), Invocation{
-					Args:  append([]string{"ktriage", "report"}, api.flags("--to-configmap", "ops/report", "--events", "--webhook", api.url+"/hook", "-o", "json")...),
+					Args:  append([]string{"ktriage", "report"}, api.flags("--to-configmap", "ops/report", "--events", "--webhook", api.url+"/hook")...),
 					Stdin: strings.NewReader(""), Stdout: &out, Stderr: &errs, Getenv: func(string) string { return "" }, Now: time.Now,
 				})
-				if code != ExitOK || strings.Contains(errs.String(), episode) != (s.says == episode) ||
-					strings.Contains(errs.String(), fresh) != (s.says == fresh) || strings.Contains(out.String(), `"note": "`+fresh) != (s.says == fresh) {
+				if code != ExitOK || strings.Contains(out.String(), episode) != (s.says == episode) ||
+					strings.Contains(errs.String(), fresh) != (s.says == fresh) {
 					t.Errorf("run %d exits %d, want it to say %q:\n%s", i+1, code, s.says, &errs)
 				}
 			}
@@ -122,25 +129,93 @@ func TestAnEpisodeBetweenReportsIsSentOnce(t *testing.T) {
 }
 
 func TestServeLeavesNoGap(t *testing.T) {
-	for _, storage := range [][]string{{"--dir", t.TempDir()}, {"--to-configmap", "ops/report"}} {
+	for configMap, storage := range map[string][]string{"": {"--dir", t.TempDir()}, "ops/report": nil} {
 		api := newThrottlingAPI(t)
-		_, lines, end := served(t, api.flags(append(storage, "--interval", "1100ms")...)...)
+		_, lines, end := servedWithState(t, configMap, api.flags(append(storage, "--interval", "1100ms")...)...)
 		for runs := 0; runs < 2 && lines.Scan(); {
 			if strings.Contains(lines.Text(), "0 problems") {
 				runs++
 			} else if runs > 0 {
-				t.Errorf("%s: the second run says %s", storage[0], lines.Text())
+				t.Errorf("%s: the second run says %s", storage, lines.Text())
 			}
 		}
 		end()
 		api.locked(func() { api.rejected += 500 })
-		url, lines, end := served(t, api.flags(storage...)...)
+		url, lines, end := servedWithState(t, configMap, api.flags(storage...)...)
 		if !lines.Scan() || !strings.Contains(lines.Text(), "1 episode between runs") {
-			t.Errorf("%s: after a restart it says %s", storage[0], lines.Text())
+			t.Errorf("%s: after a restart it says %s", storage, lines.Text())
 		}
 		if _, body := fetched(t, url+"metrics"); !strings.Contains(body, `ktriage_problem_last_seen_timestamp_seconds{check="apf-requests-rejected"`) {
-			t.Errorf("%s: the metrics lack the episode:\n%s", storage[0], body)
+			t.Errorf("%s: the metrics lack the episode:\n%s", storage, body)
 		}
 		end()
+	}
+}
+
+func stateIn(configMap string) func(string) string {
+	return func(name string) string { return map[string]string{"KTRIAGE_STATE_CONFIGMAP": configMap}[name] }
+}
+
+func doctorWithState(t *testing.T, configMap string, args ...string) (code int, stdout, stderr string) {
+	var out, errs strings.Builder
+	code = execute(t.Context(), Invocation{Args: append([]string{"ktriage", "doctor", "-o", "json"}, args...),
+		Stdin: strings.NewReader(""), Stdout: &out, Stderr: &errs, Getenv: stateIn(configMap), Now: time.Now})
+	return code, out.String(), errs.String()
+}
+
+func TestDoctorContinuesFromTheStateConfigMap(t *testing.T) {
+	t.Parallel()
+	api, kubeconfig := newThrottlingAPI(t), filepath.Join(t.TempDir(), "config")
+	if err := os.WriteFile(kubeconfig, fmt.Appendf(nil, `{"current-context": "a", "clusters": [{"name": "c", "cluster": {"server": %q}}],
+		"contexts": [{"name": "a", "context": {"cluster": "c", "namespace": "ops"}}]}`, api.url), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	flags := append(api.flags()[2:], "--kubeconfig", kubeconfig)
+	doctorWithState(t, "", flags...)
+	doctorWithState(t, "report", append(flags, "--from", "demo")...)
+	doctorWithState(t, "report", append(flags, "--all-contexts")...)
+	const fresh = "no report is stored yet"
+	if code, out, errs := doctorWithState(t, "report", flags...); code != ExitOK || !strings.Contains(out, fresh) || !strings.Contains(errs, fresh) {
+		t.Errorf("the first run exits %d: %s", code, errs)
+	}
+	api.locked(func() { api.rejected += 500 })
+	if code, out, errs := doctorWithState(t, "ops/report", flags...); code != ExitOK || !strings.Contains(out, "APF rejected 500 requests") || errs != "" {
+		t.Errorf("the second run exits %d: %s\n%s", code, errs, out)
+	}
+	for _, bad := range []string{"/a", "a/", "a/b/c", "Not a name"} {
+		if code, _, errs := doctorWithState(t, bad, flags...); code != ExitUsage || !strings.Contains(errs, "KTRIAGE_STATE_CONFIGMAP") {
+			t.Errorf("%q exits %d: %s", bad, code, errs)
+		}
+	}
+}
+
+func TestAnUnusableStateConfigMapIsOneNote(t *testing.T) {
+	t.Parallel()
+	const grant = "permissions --to-configmap ops/report"
+	for name, tc := range map[string]struct {
+		answer http.HandlerFunc
+		remedy string
+	}{
+		"forbidden": {func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) }, grant},
+		"read-only": {func(w http.ResponseWriter, r *http.Request) {
+			w.WriteHeader(map[string]int{"GET": http.StatusNotFound, "POST": http.StatusForbidden}[r.Method])
+		}, grant},
+		"foreign": {func(w http.ResponseWriter, r *http.Request) {
+			if r.Method != http.MethodGet {
+				t.Errorf("%s of a foreign ConfigMap", r.Method)
+			}
+			fmt.Fprint(w, `{"metadata": {"name": "report"}}`)
+		}, "name another"},
+		"no answer": {func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }, "check the connection"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			api := newThrottlingAPI(t)
+			api.answer = tc.answer
+			code, out, errs := doctorWithState(t, "ops/report", api.flags()...)
+			if code != ExitOK || !json.Valid([]byte(out)) || strings.Count(errs, "\n") != 1 || !strings.Contains(errs, tc.remedy) {
+				t.Errorf("exits %d: %s", code, errs)
+			}
+		})
 	}
 }

@@ -30,8 +30,9 @@ If the last run failed or the report is stale, the status is unknown and all
 paths except /metrics and /healthz return 503. HTTP requests never reach the
 cluster. There is no authentication or TLS.
 
-Each run continues from the one before. With --dir or --to-configmap, reports
-are stored as by ktriage report, and a restart of serve leaves no gap either.`,
+Each run continues from the one before. A restart leaves no gap either if reports
+are stored: in --dir, or in the ConfigMap that KTRIAGE_STATE_CONFIGMAP names, as
+for ktriage doctor.`,
 		Example: `  ktriage serve --from demo
   ktriage serve --listen :9890 --interval 5m`,
 		Args: noArgs,
@@ -45,6 +46,9 @@ are stored as by ktriage report, and a restart of serve leaves no gap either.`,
 			if err := opts.Storage.CheckStorage(); err != nil {
 				return err
 			}
+			if err := opts.Storage.UseState(a.Env, len(f.From) == 0); err != nil {
+				return err
+			}
 			chosen, err := a.Config.Named(sel.only)
 			if err != nil {
 				return err
@@ -55,7 +59,7 @@ are stored as by ktriage report, and a restart of serve leaves no gap either.`,
 	}
 	f.add(cmd.Flags(), true)
 	f.addLogs(cmd.Flags(), false)
-	addStorageFlags(cmd.Flags(), &opts.Storage)
+	addDirFlags(cmd.Flags(), &opts.Storage)
 	sel.add(cmd.Flags())
 	cmd.Flags().StringVar(&opts.Listen, "listen", "127.0.0.1:9890", "listen `address`; :9890 listens on all interfaces")
 	cmd.Flags().DurationVar(&opts.Interval, "interval", 5*time.Minute, "time between runs; runs never overlap")

@@ -16,12 +16,17 @@ import (
 // writes, and what ends it and tells its exit code.
 func served(t *testing.T, args ...string) (url string, lines *bufio.Scanner, end func() int) {
 	t.Helper()
+	return servedWithState(t, "", args...)
+}
+
+func servedWithState(t *testing.T, configMap string, args ...string) (url string, lines *bufio.Scanner, end func() int) {
+	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
 	r, w := io.Pipe()
 	code := make(chan int, 1)
 	go func() {
 		c := execute(ctx, Invocation{Args: append([]string{"ktriage", "serve", "--listen", "127.0.0.1:0"}, args...), Stdin: strings.NewReader(""), Stdout: io.Discard, Stderr: w,
-			Getenv: func(string) string { return "" }, Now: time.Now})
+			Getenv: stateIn(configMap), Now: time.Now})
 		w.Close()
 		code <- c
 	}()
@@ -101,7 +106,6 @@ func TestServeRefusesWhatCannotWork(t *testing.T) {
 	}{
 		{[]string{"--interval", "5s"}, ExitUsage, "must be longer than --window"},
 		{[]string{"--keep", "0"}, ExitUsage, "--keep must be at least 1"},
-		{[]string{"--to-configmap", "report"}, ExitUsage, "want NAMESPACE/NAME"},
 		{[]string{"--from", "-"}, ExitUsage, "standard input can be read once"},
 		{[]string{"--from", "missing.tar.gz"}, ExitUsage, "missing.tar.gz"},
 		{[]string{"--from", "demo", "--listen", strings.TrimSuffix(strings.TrimPrefix(taken, "http://"), "/")}, ExitUnknown, "--listen: "},

@@ -25,7 +25,13 @@ type DoctorOptions struct {
 
 	Wait   time.Duration // how long to repeat the run until it passes
 	Passes func(Outcome) bool
+
+	// Continue, if set, runs each diagnosis as the successor of an earlier run.
+	Continue func(context.Context, *Origin, Job, Diagnosis) (*report.Report, error)
 }
+
+// A Diagnosis runs a job.
+type Diagnosis func(Job) (*report.Report, error)
 
 // An Outcome is a report and what decides the exit code.
 type Outcome struct {
@@ -61,9 +67,19 @@ func (env *Env) doctorOnce(ctx context.Context, d DoctorOptions, baseline *repor
 	}
 	defer o.Close()
 	j := Job{Checks: AtDepth(d.Checks, d.Deep || o.Deep, d.Named...)}
-	if d.Record == "" {
-		rep, _ = env.Diagnose(ctx, o, j)
-	} else if rep, err = env.Record(ctx, o, j, RecordOptions{File: d.Record, Redact: true}); err != nil {
+	diagnose := func(j Job) (*report.Report, error) {
+		if d.Record != "" {
+			return env.Record(ctx, o, j, RecordOptions{File: d.Record, Redact: true})
+		}
+		rep, _ := env.Diagnose(ctx, o, j)
+		return rep, nil
+	}
+	if d.Continue != nil {
+		rep, err = d.Continue(ctx, o, j, diagnose)
+	} else {
+		rep, err = diagnose(j)
+	}
+	if err != nil {
 		return Outcome{}, err
 	}
 	out := Outcome{Report: rep, Status: rep.Status, NoData: o.Meta == nil && SawNothing(rep)}

@@ -90,7 +90,7 @@ func (k *Kubeconfig) check(etcdNamed bool) error {
 		return usererr.Usagef("--kubeconfig %s: no such file", k.File)
 	}
 	name := k.Overrides.CurrentContext
-	if name == "" || !k.rereadable() {
+	if name == "" || !k.Rereadable() {
 		return nil
 	}
 	raw, err := k.ToRawKubeConfigLoader().RawConfig()
@@ -107,9 +107,9 @@ func (k *Kubeconfig) check(etcdNamed bool) error {
 	return usererr.Hint(usererr.Usagef("context %q does not exist", name), hint)
 }
 
-// rereadable reports whether reading the kubeconfig leaves it for the run. A pipe,
+// Rereadable reports whether reading the kubeconfig leaves it for the run. A pipe,
 // as from --kubeconfig <(...), can be read once.
-func (k *Kubeconfig) rereadable() bool {
+func (k *Kubeconfig) Rereadable() bool {
 	st, err := os.Stat(cmp.Or(k.File, os.Getenv(clientcmd.RecommendedConfigPathEnvVar)))
 	return err != nil || st.Mode().IsRegular()
 }
@@ -117,7 +117,7 @@ func (k *Kubeconfig) rereadable() bool {
 // localNode reports whether this machine is a control-plane node of the selected
 // cluster, and its name there.
 func (k *Kubeconfig) localNode() (Membership, string) {
-	if !isControlPlane() || !k.rereadable() {
+	if !isControlPlane() || !k.Rereadable() {
 		return Foreign, ""
 	}
 	c, err := k.ToRESTConfig()

@@ -77,7 +77,7 @@ func TestDeployed(t *testing.T) {
 		base := pod{lab: lab, bin: bin, spec: pods(t, lab, "base")[0], token: token(ctx, t, client)}
 		for _, first := range []bool{true, false} {
 			code, out := base.run(t, "--window=1s")
-			if code != 0 || !strings.Contains(out, "responding") || !strings.Contains(out, "configmap ktriage/ktriage-state") || strings.Contains(out, noState) != first {
+			if code != 0 || !strings.Contains(out, "responding") || strings.Contains(out, "state is not stored") || strings.Contains(out, noState) != first {
 				t.Errorf("first run: %t; exits %d: %s", first, code, out)
 			}
 		}
@@ -373,7 +373,11 @@ func (p pod) command(t *testing.T, more ...string) *exec.Cmd {
 	cmd := exec.CommandContext(t.Context(), args[0], args[1:]...)
 	cmd.Env = []string{"KUBERNETES_SERVICE_HOST=" + server.Hostname(), "KUBERNETES_SERVICE_PORT=" + server.Port()}
 	for _, e := range c.Env {
-		if e.ValueFrom == nil || e.ValueFrom.FieldRef.FieldPath != "spec.nodeName" {
+		if e.ValueFrom == nil {
+			cmd.Env = append(cmd.Env, e.Name+"="+e.Value)
+			continue
+		}
+		if e.ValueFrom.FieldRef.FieldPath != "spec.nodeName" {
 			t.Fatalf("what is in %s?", e.Name)
 		}
 		cmd.Env = append(cmd.Env, e.Name+"="+o.NodeName(0))

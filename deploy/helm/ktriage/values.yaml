@@ -5,8 +5,8 @@
 variant: report
 
 # base and serve keep their last report in the ConfigMap NAME-state, so that each run
-# covers the time since the one before. With true they write nothing and get no
-# permission to; base then relies on each run's own look-back.
+# covers the time since the one before. With true they write nothing: the variable
+# KTRIAGE_STATE_CONFIGMAP and the Role for that ConfigMap are left out.
 stateless: false
 
 # Of base and report.

@@ -36,7 +36,10 @@ spec:
           containers:
           - name: ktriage
             image: ghcr.io/ktriage/ktriage:v0.1.0
-            args: [report, --to-configmap=ktriage/ktriage-state, --output=text, --fail-on=never, --forward-token]
+            args: [doctor, --fail-on=never, --forward-token]
+            env:
+            - name: KTRIAGE_STATE_CONFIGMAP
+              value: ktriage-state
             resources:
               requests: {cpu: 50m, memory: 128Mi}
               limits: {memory: 512Mi}

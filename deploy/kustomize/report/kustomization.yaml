@@ -10,7 +10,9 @@ patches:
   patch: |
     - op: replace
       path: /spec/jobTemplate/spec/template/spec/containers/0/args
-      value: [report, --to-configmap=ktriage/report, --events, --output=text, --forward-token]
+      value: [report, --to-configmap=ktriage/report, --events, --forward-token]
+    - op: remove
+      path: /spec/jobTemplate/spec/template/spec/containers/0/env
 # The state is in the report, so base's ConfigMap is not needed.
 - target: {name: ktriage-state}
   patch: |

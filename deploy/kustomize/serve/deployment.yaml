@@ -32,7 +32,10 @@ spec:
       containers:
       - name: ktriage
         image: ghcr.io/ktriage/ktriage:v0.1.0
-        args: [serve, "--listen=:9890", --interval=5m, --to-configmap=ktriage/ktriage-state, --forward-token]
+        args: [serve, "--listen=:9890", --interval=5m, --forward-token]
+        env:
+        - name: KTRIAGE_STATE_CONFIGMAP
+          value: ktriage-state
         ports:
         - name: http
           containerPort: 9890

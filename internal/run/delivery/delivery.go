@@ -35,6 +35,9 @@ type Delivery struct {
 	earlier   []stored
 	continued bool // this process has delivered a report
 	failed    bool
+
+	// With a best-effort ConfigMap: the note about this run's state, and the one last printed.
+	deferred, noted string
 }
 
 // Open opens the destinations and reads the previous report. Call it before the run,
@@ -48,7 +51,9 @@ func Open(ctx context.Context, env *run.Env, kube *run.Kubeconfig, to *Options) 
 		}
 		d.earlier = append(d.earlier, stored{report: d.before})
 	}
-	if to.ConfigMap != "" || to.Events || to.OpenReports {
+	if to.bestEffort {
+		d.unread = d.connectForState(kube)
+	} else if to.ConfigMap != "" || to.Events || to.OpenReports {
 		conf, err := kube.ToRESTConfig()
 		if err != nil {
 			return nil, usererr.Hint(fmt.Errorf("the cluster to write to: %w", err),
@@ -61,6 +66,8 @@ func Open(ctx context.Context, env *run.Env, kube *run.Kubeconfig, to *Options) 
 	if to.ConfigMap != "" {
 		kept, err := d.readConfigMap(ctx)
 		switch {
+		case err != nil && to.bestEffort:
+			d.earlier = append(d.earlier, stored{err: err})
 		case errors.Is(err, deliver.ErrForeign):
 			return nil, usererr.Hint(usererr.Usagef("--to-configmap %s: %w", to.ConfigMap, err),
 				"name another, or delete it")
@@ -100,6 +107,14 @@ func (d *Delivery) Close() {
 }
 
 func (d *Delivery) readConfigMap(ctx context.Context) (*report.Report, error) {
+	if d.kube == nil {
+		return nil, d.unread
+	}
+	if d.to.bestEffort {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, maxStateWait)
+		defer cancel()
+	}
 	held, err := d.kube.ConfigMap(ctx, d.to.Namespace, d.to.Name)
 	if d.unread = err; err != nil {
 		return nil, err
@@ -141,7 +156,7 @@ func (d *Delivery) Deliver(ctx context.Context, rep *report.Report) Receipt {
 	env, news, episodes := d.env, deliver.Of(rep, d.before), deliver.Episodes(rep, d.before)
 	line := ""
 	d.failed = false
-	if d.before != nil {
+	if d.before != nil && !d.to.bestEffort {
 		if differs := diff.Compare(d.before, rep).Differs; differs != "" {
 			env.Note("compared with the report before: %s", differs)
 		}
@@ -154,7 +169,11 @@ func (d *Delivery) Deliver(ctx context.Context, rep *report.Report) Receipt {
 			line += "; " + file
 		}
 	}
-	if d.to.ConfigMap != "" {
+	if d.to.bestEffort {
+		if d.keepState(ctx, rep) {
+			line += "; configmap " + d.to.ConfigMap
+		}
+	} else if d.to.ConfigMap != "" {
 		if err := d.putConfigMap(ctx, rep); err != nil {
 			d.lost(err)
 		} else {
@@ -201,6 +220,9 @@ func (d *Delivery) Deliver(ctx context.Context, rep *report.Report) Receipt {
 
 // putConfigMap writes the ConfigMap. Of two runs at a time the later stays.
 func (d *Delivery) putConfigMap(ctx context.Context, rep *report.Report) error {
+	if d.kube == nil {
+		return d.unread
+	}
 	defer func() { d.unread = errors.New("it was not read again") }()
 	for n := 0; ; n++ {
 		if d.unread != nil { // it may hold a state, or be another's

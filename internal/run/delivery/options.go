@@ -25,7 +25,8 @@ type Options struct {
 
 	Namespace, Name string // of the ConfigMap; set by ParseConfigMap
 
-	hook *sender.Webhook
+	hook       *sender.Webhook
+	bestEffort bool // the ConfigMap is from UseState
 }
 
 // Complete reads the webhook from the environment and validates the options.

@@ -29,14 +29,28 @@ type stored struct {
 // Diagnose runs a job as the successor of the earlier runs: it continues from the newest
 // usable state, and its report carries on what they knew.
 func (d *Delivery) Diagnose(ctx context.Context, o *run.Origin, j run.Job) *report.Report {
+	rep, _ := d.diagnose(ctx, o, j, func(j run.Job) (*report.Report, error) {
+		rep, _ := d.env.Diagnose(ctx, o, j)
+		return rep, nil
+	})
+	return rep
+}
+
+func (d *Delivery) diagnose(ctx context.Context, o *run.Origin, j run.Job, diagnose run.Diagnosis) (*report.Report, error) {
 	live, note := o.Meta == nil, ""
 	if live { // files have no gap, and a capture has its own state
 		access, _ := cluster.HowReached.One(collectors.Collect(ctx, o.Source, d.env.Now(), 0, collectors.Options{}, cluster.HowReached).Snapshot)
-		if j.Previous, note = d.previous(redact.Text(access.Server), d.env.Now()); note != "" {
+		j.Previous, note = d.previous(redact.Text(access.Server), d.env.Now())
+		if d.to.bestEffort {
+			d.deferred = note
+		} else if note != "" {
 			d.env.Note("%s", note)
 		}
 	}
-	rep, _ := d.env.Diagnose(ctx, o, j)
+	rep, err := diagnose(j)
+	if err != nil {
+		return nil, err
+	}
 	if live {
 		if rep.LookBack == nil {
 			rep.LookBack = &report.LookBack{Since: rep.StartedAt}
@@ -44,7 +58,7 @@ func (d *Delivery) Diagnose(ctx context.Context, o *run.Origin, j run.Job) *repo
 		rep.LookBack.Note = cmp.Or(note, rep.LookBack.Note)
 	}
 	d.succeed(ctx, rep, j.Previous)
-	return rep
+	return rep, nil
 }
 
 // succeed makes rep the latest run. The state that it began with may be nil.
@@ -105,7 +119,7 @@ func (d *Delivery) previous(server string, now time.Time) (state *lookback.State
 	case skipped != nil:
 		return nil, fmt.Sprintf("not continuing from a previous run: %v%s", skipped, own)
 	case d.to.Dir == "" && d.to.ConfigMap == "":
-		return nil, "not continuing from a previous run: its state is missing, as there is no --dir or --to-configmap" + own
+		return nil, "not continuing from a previous run: its state is missing, as reports are not stored in a directory or a ConfigMap" + own
 	}
 	return nil, "not continuing from a previous run: its state is missing, as no report is stored yet" + own
 }

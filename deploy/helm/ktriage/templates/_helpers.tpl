@@ -11,16 +11,9 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- end }}
 
-{{- /* Not empty if base or serve keep their last report in a ConfigMap of their own. Arguments that
-only doctor takes make base run doctor. */}}
+{{- /* Not empty if base or serve keep their last report in a ConfigMap of their own. */}}
 {{- define "ktriage.keepsState" -}}
-{{- $doctorOnly := "(^| )--(all-contexts|baseline|contexts|host-root|node|parallel|record|reports|since|summary|until|wait)(=| |$)" -}}
-{{- $doctor := and (eq .Values.variant "base") (regexMatch $doctorOnly (join " " .Values.args)) -}}
-{{- if not (or (eq .Values.variant "report") .Values.stateless $doctor) }}true{{ end -}}
-{{- end }}
-
-{{- define "ktriage.stateFlag" -}}
---to-configmap={{ .Release.Namespace }}/{{ include "ktriage.name" . }}-state
+{{- if not (or (eq .Values.variant "report") .Values.stateless) }}true{{ end -}}
 {{- end }}
 
 {{- define "ktriage.image" -}}
@@ -33,6 +26,7 @@ only doctor takes make base run doctor. */}}
 itself; state, whether it keeps a journal on the node; serve, whether it serves. */}}
 {{- define "ktriage.pod" -}}
 {{- $v := .root.Values -}}
+{{- $keepsState := and (not .state) (include "ktriage.keepsState" .root) -}}
 {{- $etcdFiles := dict "etcd-ca" $v.etcd.caCert "etcd-cert" $v.etcd.cert "etcd-key" $v.etcd.key -}}
 {{- /* One file may hold several of the three, and a path can be mounted only once. */ -}}
 {{- if has $v.etcd.key (list $v.etcd.cert $v.etcd.caCert) }}{{ $_ := unset $etcdFiles "etcd-key" }}{{ end -}}
@@ -88,8 +82,12 @@ containers:
   - --etcd-cert={{ $v.etcd.path }}/{{ $v.etcd.cert }}
   - --etcd-key={{ $v.etcd.path }}/{{ $v.etcd.key }}
   {{- end }}
-  {{- if or .etcd $v.env $v.config }}
+  {{- if or .etcd $v.env $v.config $keepsState }}
   env:
+  {{- if $keepsState }}
+  - name: KTRIAGE_STATE_CONFIGMAP
+    value: {{ include "ktriage.name" .root }}-state
+  {{- end }}
   {{- if .etcd }}
   - name: NODE_NAME
     valueFrom:

@@ -1,9 +1,7 @@
 {{- if ne .Values.variant "serve" }}
 {{- $args := list "doctor" "--fail-on=never" }}
-{{- if include "ktriage.keepsState" . }}
-{{- $args = list "report" (include "ktriage.stateFlag" .) "--output=text" "--fail-on=never" }}
-{{- else if eq .Values.variant "report" }}
-{{- $args = list "report" (printf "--to-configmap=%s/%s" .Release.Namespace .Values.report.configMap) "--events" "--output=text" }}
+{{- if eq .Values.variant "report" }}
+{{- $args = list "report" (printf "--to-configmap=%s/%s" .Release.Namespace .Values.report.configMap) "--events" }}
 {{- if .Values.report.openReports }}
 {{- $args = append $args "--openreports" }}
 {{- end }}

@@ -1,9 +1,5 @@
 {{- if eq .Values.variant "serve" }}
-{{- $args := list "serve" "--listen=:9890" (printf "--interval=%s" .Values.serve.interval) }}
-{{- if include "ktriage.keepsState" . }}
-{{- $args = append $args (include "ktriage.stateFlag" .) }}
-{{- end }}
-{{- $args = append $args "--forward-token" }}
+{{- $args := list "serve" "--listen=:9890" (printf "--interval=%s" .Values.serve.interval) "--forward-token" }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
