@@ -5,6 +5,7 @@ package e2e
 import (
 	"context"
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/ktriage/ktriage/lab/kubeadm"
@@ -42,6 +43,9 @@ func scheduledRuns(lab *kubeadm.Lab) []run {
 			}
 			if out.Exit != 0 {
 				return matrix.Report{}, fmt.Errorf("the job exited with code %d:\n%s", out.Exit, out.Stdout)
+			}
+			if strings.Contains(out.Stdout, "state is not stored") { // the ConfigMap has an earlier report
+				return matrix.Report{}, fmt.Errorf("the job stored no report:\n%s", out.Stdout)
 			}
 			stored, err := lab.Workstation.Output(ctx,
 				`kubectl -n ktriage get configmap ktriage-state -o json | jq -r '.binaryData["report.json.gz"]' | base64 -d | gunzip`)
