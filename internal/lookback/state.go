@@ -61,7 +61,7 @@ const (
 	// A restart disturbs its peers from the shutdown until the new process has caught up.
 	beforeStart, afterStart = time.Minute, 90 * time.Second
 	// perRestart is how many times a signal's least count one restart can produce (heuristic).
-	perRestart = 3
+	perRestart = 2
 	// mostUsual is the share of errors from which the checks warn. More than that is never background.
 	mostUsual = 0.01
 
@@ -249,20 +249,26 @@ func (s *State) tidy() *State {
 
 // restartsAccountFor reports whether the restarts around an episode can have produced all of it.
 func (s *State) restartsAccountFor(sig *Signal, g Growth) bool {
-	starts := 0.0
+	var around []Growth
 	for _, p := range s.Processes {
 		if nearStart(g.From, g.To, p.Started) {
-			starts++
+			around = append(around, Growth{From: later(g.From, p.Started.Add(-beforeStart)), To: earlier(g.To, p.Started.Add(afterStart))})
 		}
 	}
-	disturbed, length := starts*(beforeStart+afterStart).Seconds(), g.To.Sub(g.From).Seconds()
-	switch {
-	case length <= disturbed:
-		return starts > 0
-	case g.OutOf > 0:
-		return g.Count <= g.OutOf*disturbed/length
+	var disturbed time.Duration
+	for _, x := range join(around, 0, sum) {
+		disturbed += x.To.Sub(x.From)
 	}
-	return g.Count <= starts*perRestart*sig.least
+	switch length := g.To.Sub(g.From); {
+	case len(around) == 0:
+		return false
+	case disturbed >= length, !g.Approximate && 2*disturbed >= length:
+		return true
+	case g.OutOf > 0:
+		return g.Count <= g.OutOf*disturbed.Seconds()/length.Seconds()
+	}
+	restarts := math.Ceil(float64(disturbed) / float64(beforeStart+afterStart))
+	return g.Count <= max(1, restarts)*perRestart*sig.least
 }
 
 func nearStart(from, to, start time.Time) bool {

@@ -74,6 +74,9 @@ func TestGrowthSinceThePreviousReading(t *testing.T) {
 		{"a restart accounts for a few errors", []Reading{errorsOf(0, 0, 1e6), errorsOf(15*m, 300, 1e6+9000), reading("etcd/b", 7*m, 15*m, nil)}, nil},
 		{"but not for half of all requests", []Reading{errorsOf(0, 0, 1e6), errorsOf(15*m, 4500, 1e6+9000), reading("etcd/b", 7*m, 15*m, nil)},
 			[]string{"apiserver/a server-errors 0s 15m0s 4500"}},
+		{"processes that start together excuse no more than one does", []Reading{
+			reading("etcd/a", 0, 5*m, nil), reading("etcd/b", 0, 5*m, nil), reading("etcd/c", 0, 5*m, nil), rejected("apiserver/a", 0, 5*m, 100),
+		}, []string{"apiserver/a apf-rejections=low 0s 5m0s 100"}},
 		{"replicas that started a second apart are two", []Reading{rejected("apiserver", longAgo, -m, 10), rejected("apiserver", longAgo+s, 0, 500),
 			rejected("apiserver", longAgo, m, 10), rejected("apiserver", longAgo+s, 2*m, 500)}, nil},
 		{"ten seconds of errors are an episode", []Reading{errorsOf(0, 0, 0), errorsOf(15*m, 10_000, 900_000)}, []string{"apiserver/a server-errors 0s 15m0s 10000"}},
