@@ -20,7 +20,7 @@ import (
 const anonymousEtcdTimeout = 2 * time.Second
 
 // greet performs a TLS handshake without verification and returns the server's
-// certificates. It sends no request, and no credential except etcd's to etcd.
+// certificates. It sends no request and no credential.
 func (s *Source) greet(ctx context.Context, a attempt, u *url.URL) (*collectors.Reply, *collectors.Gap) {
 	conf := &tls.Config{ServerName: u.Query().Get("name")}
 	addr, dial := u.Host, s.dial
@@ -51,7 +51,7 @@ func (s *Source) greet(ctx context.Context, a attempt, u *url.URL) (*collectors.
 		if access.tls == nil {
 			return s.greetEtcdAnonymously(ctx, a, addr)
 		}
-		conf.Certificates, conf.GetClientCertificate = access.tls.Certificates, access.tls.GetClientCertificate
+		dial = hangUpIfAsked(conf, dial)
 	default:
 		return nil, collectors.Gapf(collectors.NotAsked, "%s: unsupported request for a live cluster", a.way)
 	}
@@ -61,19 +61,24 @@ func (s *Source) greet(ctx context.Context, a attempt, u *url.URL) (*collectors.
 	return s.handshakeOnly(ctx, a, a.way, "tls "+addr, addr, conf, dial)
 }
 
-// greetEtcdAnonymously reads etcd's serving certificate without a client
-// certificate. It closes the connection when asked for one, so etcd sees a TCP
-// health check (EOF) and does not log an authentication failure.
-func (s *Source) greetEtcdAnonymously(ctx context.Context, a attempt, addr string) (*collectors.Reply, *collectors.Gap) {
+// hangUpIfAsked closes the connection when the server asks for a client certificate, so etcd sees a TCP health
+// check (EOF) and logs no authentication failure. Its peer port would reject a certificate for another address.
+func hangUpIfAsked(conf *tls.Config, dial dialFunc) dialFunc {
 	var conn net.Conn
-	dial := func(ctx context.Context, network, addr string) (_ net.Conn, err error) {
-		conn, err = s.dial(ctx, network, addr)
-		return conn, err
-	}
-	conf := &tls.Config{GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
+	conf.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
 		conn.Close()
 		return nil, net.ErrClosed
-	}}
+	}
+	return func(ctx context.Context, network, addr string) (_ net.Conn, err error) {
+		conn, err = dial(ctx, network, addr)
+		return conn, err
+	}
+}
+
+// greetEtcdAnonymously reads etcd's serving certificate in a run that is not expected to reach etcd.
+func (s *Source) greetEtcdAnonymously(ctx context.Context, a attempt, addr string) (*collectors.Reply, *collectors.Gap) {
+	conf := &tls.Config{}
+	dial := hangUpIfAsked(conf, s.dial)
 	a.within = min(a.within, anonymousEtcdTimeout)
 	reply, gap := s.handshakeOnly(ctx, a, a.way, "tls "+addr, addr, conf, dial)
 	if gap == nil || gap.Reason == collectors.Canceled {

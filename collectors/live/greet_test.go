@@ -95,7 +95,7 @@ func serveTLS(t *testing.T, l net.Listener) {
 	}()
 }
 
-func TestGreetShowsNoCredentialButEtcdsToEtcd(t *testing.T) {
+func TestGreetShowsNoCredential(t *testing.T) {
 	ca := newAuthority(t, "ca")
 	mine := ca.issue(t)
 	var shown atomic.Int64
@@ -122,18 +122,15 @@ func TestGreetShowsNoCredentialButEtcdsToEtcd(t *testing.T) {
 		}),
 		Etcd: EtcdFlags{Endpoints: []string{"https://" + addr}, CACert: dir + "/ca.crt", Cert: dir + "/c.crt", Key: dir + "/c.key"},
 	})
-	for _, tt := range []struct {
-		url  string
-		want int64
-	}{{"tls://" + addr, 0}, {"kube:/", 0}, {"apiserver://" + addr + "/", 0}, {"etcd://" + addr + "/", 1}} {
+	for _, url := range []string{"tls://" + addr, "kube:/", "apiserver://" + addr + "/", "etcd://" + addr + "/"} {
 		shown.Store(0)
-		_, body, gap := fetch(t, s, collectors.Request{Verb: collectors.Greet, URL: tt.url})
+		_, body, gap := fetch(t, s, collectors.Request{Verb: collectors.Greet, URL: url})
 		if gap != nil {
-			t.Fatalf("%s: %v", tt.url, gap)
+			t.Fatalf("%s: %v", url, gap)
 		}
 		greeted(t, body)
-		if got := shown.Load(); got != tt.want {
-			t.Errorf("%s: our certificate was shown %d times, want %d", tt.url, got, tt.want)
+		if shown.Load() > 0 {
+			t.Errorf("%s: our certificate was shown", url)
 		}
 	}
 }
