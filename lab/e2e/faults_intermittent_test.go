@@ -33,11 +33,11 @@ func TestIntermittent(t *testing.T) {
 			program := matrix.Workstation(bin, lab)
 			dir := filepath.Join(cmp.Or(*artifacts, t.TempDir()), f.Name)
 			must(t, os.MkdirAll(dir, 0o755))
-			scheduled := []string{"report", "--dir", dir + "/reports"}
+			reports := dir + "/reports"
 
 			before := make(chan error, 1)
 			go func() {
-				_, err := program.Report(ctx, scheduled...)
+				_, err := program.Scheduled(ctx, reports, reports)
 				before <- err
 			}()
 			watch, err := program.Watch(ctx, "--dir", dir+"/captures")
@@ -51,20 +51,24 @@ func TestIntermittent(t *testing.T) {
 			fault.To = time.Now()
 			time.Sleep(later)
 
-			judge := func(t *testing.T, args ...string) matrix.Report {
-				r, err := program.Report(ctx, args...)
-				must(t, err)
+			judge := func(t *testing.T, r matrix.Report) {
 				t.Log(r)
 				for _, what := range matrix.JudgePast(r, f.Want, fault, nil) {
 					notTrue(t, what)
 				}
-				return r
+			}
+			judgeDoctor := func(t *testing.T, flags ...string) {
+				r, err := program.Report(ctx, append([]string{"doctor"}, flags...)...)
+				must(t, err)
+				judge(t, r)
 			}
 			var wg sync.WaitGroup
-			wg.Go(func() { t.Run("doctor", func(t *testing.T) { judge(t, "doctor", "--record", dir+"/doctor.tar.gz") }) })
+			wg.Go(func() { t.Run("doctor", func(t *testing.T) { judgeDoctor(t, "--record", dir+"/doctor.tar.gz") }) })
 			t.Run("report", func(t *testing.T) {
-				if note := judge(t, scheduled...).LookBack.Note; note != "" {
-					notTrue(t, "the stored state was not used: "+note)
+				r, err := program.Scheduled(ctx, reports, reports)
+				must(t, err)
+				if judge(t, r); r.LookBack.Note != "" {
+					notTrue(t, "the stored state was not used: "+r.LookBack.Note)
 				}
 			})
 			wg.Wait()
@@ -80,7 +84,7 @@ func TestIntermittent(t *testing.T) {
 					notTrue(t, what)
 				}
 				if end.Event != "" {
-					judge(t, "doctor", "--from", end.Capture)
+					judgeDoctor(t, "--from", end.Capture)
 				}
 			})
 		})

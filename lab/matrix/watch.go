@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"sync"
@@ -39,6 +40,22 @@ func (p Program) Report(ctx context.Context, args ...string) (Report, error) {
 		return Report{}, fmt.Errorf("run ktriage: %w", err)
 	}
 	r, err := ParseReport(stdout.Bytes(), stderr.String(), cmd.ProcessState.ExitCode())
+	r.Took = time.Since(start)
+	return r, err
+}
+
+// Scheduled runs ktriage report --dir, and returns what it stored. The caller sees that directory as local.
+func (p Program) Scheduled(ctx context.Context, dir, local string) (Report, error) {
+	start := time.Now()
+	out, err := p(ctx, "report", "--dir", dir).CombinedOutput()
+	if err != nil {
+		return Report{}, fmt.Errorf("run ktriage report: %w\n%s", err, out)
+	}
+	stored, err := os.ReadFile(filepath.Join(local, "latest.json"))
+	if err != nil {
+		return Report{}, err
+	}
+	r, err := ParseReport(stored, string(out), ExitOK)
 	r.Took = time.Since(start)
 	return r, err
 }

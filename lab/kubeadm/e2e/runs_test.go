@@ -35,7 +35,9 @@ func doctorRuns(lab *kubeadm.Lab) []run {
 // scheduledRuns keep a state. The CronJob of deploy/kustomize/base must be deployed.
 func scheduledRuns(lab *kubeadm.Lab) []run {
 	return []run{
-		command("report", lab.Workstation, "report", "--dir=/shared/reports"),
+		{"report", func(ctx context.Context) (matrix.Report, error) {
+			return matrix.Program(lab.Workstation.KtriageCommand).Scheduled(ctx, "/shared/reports", lab.Shared("reports"))
+		}},
 		{"cronjob", func(ctx context.Context) (matrix.Report, error) {
 			out, err := lab.RunJob(ctx, "ktriage")
 			if err != nil {
