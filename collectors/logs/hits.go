@@ -178,7 +178,7 @@ func (h *tracked) count(since, at time.Time, n int) {
 
 var durationLabels = needle.All(
 	`"took":"`, "total time: ", "took too long (", "sync duration of ", `"time spent":"`, "Waited for ", "request took ",
-	` delay="`, "took too long [",
+	` delay="`, "took too long [", `"exceeded-duration":"`,
 )
 
 // duration returns how long a line says that something took, or 0.

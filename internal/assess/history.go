@@ -32,8 +32,8 @@ const Floating c.Flag = "floating"
 // Recalled marks a finding that rests on the past of counters and objects. Its check may also have one on the present.
 const Recalled c.Flag = "recalled"
 
-// Weak marks a recalled finding that cannot account for present trouble: it is slight,
-// or its end is approximate or too recent to be sure of.
+// Weak marks a recalled finding that cannot account for present trouble, other than an exit:
+// it is slight, or its end is approximate or too recent to be sure of.
 const Weak c.Flag = "weak"
 
 // An Episode is a run of occurrences with no long pause.

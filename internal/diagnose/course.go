@@ -39,7 +39,9 @@ func timely(cause, effect *observation) bool {
 		return cause.Has(c.Fatal) || !apart(from.To, to.From, aftermath)
 	case effect.Over():
 		return !apart(from.To, to.From, reaction) && !apart(to.To, from.From, reaction)
-	case cause.Has(assess.Weak) || from.To.IsZero() || to.From.IsZero() || cause.Has(assess.Floating) != effect.Has(assess.Floating) || apart(to.From, from.From, reaction):
+	case cause.Has(assess.Weak) && (from.Approximate || !effect.Has(c.Fatal) && !trait.Has(effect.Kind, trait.Lingering)):
+		return false
+	case from.To.IsZero() || to.From.IsZero() || cause.Has(assess.Floating) != effect.Has(assess.Floating) || apart(to.From, from.From, reaction):
 		return false // what is over explains only what is known to have begun with it
 	case trait.Has(effect.Kind, trait.Lingering):
 		return !apart(from.To, to.From, reaction)

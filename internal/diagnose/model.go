@@ -195,6 +195,7 @@ func model() []section {
 			row(kinds{c.WebhookFailing, c.WebhookSkipped}, kinds{c.WebhookSlow}, same, "failing calls run into the timeout"),
 			row(with(brokenWebhook, c.ConversionFailing), with(listErrors, c.ObjectUndecodable), cluster,
 				"requests that need the webhook fail", intercepted, share(c.Resource), admitted),
+			row(kinds{c.WebhookFailing}, kinds{c.APIErrors}, cluster, "a failed call is answered with 500", recalled),
 			row(kinds{c.WebhookSlow}, kinds{c.AdmissionSlow}, cluster, "writes wait for the webhook", asSlow),
 			row(kinds{c.WebhookSlow}, kinds{c.SeatsExhausted}, cluster, "writes hold their seats while they wait",
 				atLeast(lateRenewal), sometimes),

@@ -26,6 +26,7 @@ type subject struct {
 	target      collectors.Target
 	label       string
 	pod         cluster.Instance // of the signal's instance, if it is known
+	intercepts  []string         // of a webhook, the resources that the control plane needs
 	bad, slight []Growth
 }
 
@@ -126,7 +127,7 @@ func (x *subject) locate(snap *collectors.Snapshot, present []checks.Finding) bo
 		if i < 0 {
 			return false
 		}
-		x.target = hooks[i].Target()
+		x.target, x.intercepts = hooks[i].Target(), hooks[i].Vital()
 	case x.Signal == nodeRecoveries:
 		health, _ := nodes.Conditions.One(snap)
 		if x.target.Node = x.target.Name; !slices.ContainsFunc(health.Changed, func(n nodes.Node) bool { return n.Name == x.target.Name }) {
@@ -182,7 +183,7 @@ func (x *subject) finding(episodes []Growth, since, now time.Time) checks.Findin
 	}
 	v.Observation = c.Observation{Kind: x.kind, State: c.Present, Logged: true}
 	// Which member led at the time is not known.
-	v.Flag(assess.Recalled).Flag(c.WritePath)
+	v.Flag(assess.Recalled).Flag(c.WritePath).With(c.Intercepts, x.intercepts...)
 	if last := episodes[len(episodes)-1]; last.Approximate || now.Sub(last.To) < together/2 || !slices.Contains(x.bad, last) {
 		v.Flag(assess.Weak)
 	} else {

@@ -27,7 +27,7 @@ func (s *State) Concerns(i cluster.Instance, since time.Time) bool {
 		own := wrote(i.Process(), x.Instance) && len(sig.lines)+len(sig.effects) > 0
 		return slices.ContainsFunc(x.Episodes, func(g Growth) bool {
 			// Trouble anywhere in the control plane can begin in etcd.
-			return g.To.After(since) && (own && g.Count >= sig.least || sig.matters(g) && (i.Role == cluster.RoleEtcd || wrote(i.Process(), x.Instance)))
+			return g.To.After(since) && (own && (g.Count >= sig.least || sig.longest > 0) || sig.matters(g) && (i.Role == cluster.RoleEtcd || wrote(i.Process(), x.Instance)))
 		})
 	})
 }

@@ -39,6 +39,8 @@ type Signal struct {
 
 	// least is the count from which one episode is a problem by itself; 0 if it never is. All are heuristics.
 	least float64
+	// longest is the delay in seconds from which one logged occurrence is enough; 0 if there is none.
+	longest float64
 	// outOf is the family that counts all requests, if errors are to be expected in proportion to them.
 	outOf string
 	// logged is set if only a log tells whether it was bad enough.
@@ -77,8 +79,8 @@ var Signals = []*Signal{{
 	least: 3, restarts: true, effects: []c.Kind{c.WALFsyncSlow, c.EtcdSlow},
 }, {
 	ID: "late-heartbeats", Component: collectors.Etcd, Family: "etcd_server_heartbeat_send_failures_total",
-	check: "etcd-heartbeat-failures", kind: c.MemberStalled, noun: "heartbeat", says: "sent %[1]s late",
-	least: 20, logged: true, restarts: true, lines: []c.Kind{c.MemberStalled},
+	check: "etcd-heartbeat-failures", kind: c.MemberStalled, diagnosis: "member stalled: ", noun: "heartbeat", says: "sent %[1]s late",
+	least: 20, longest: 1, logged: true, restarts: true, lines: []c.Kind{c.MemberStalled},
 }, {
 	ID: "slow-applies", Component: collectors.Etcd, Family: "etcd_server_slow_apply_total",
 	check: "etcd-apply-slow", kind: c.EtcdSlow, diagnosis: "slow apply: ", noun: "request", says: "%[1]s took over 100ms",
@@ -156,7 +158,7 @@ func serverError(x metrics.Series) bool {
 
 // pause is the time without an occurrence that separates two episodes.
 func (s *Signal) pause() time.Duration {
-	if s.Above > 0 || s.kind == c.EtcdSlow {
+	if s.Above > 0 || s.logged {
 		return logs.DelayPause
 	}
 	return logs.ErrorPause

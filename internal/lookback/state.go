@@ -60,6 +60,8 @@ const (
 	startJitter = 2 * time.Second
 	// A restart disturbs its peers from the shutdown until the new process has caught up.
 	beforeStart, afterStart = time.Minute, 90 * time.Second
+	// startup is how soon after a start its effects begin.
+	startup = 20 * time.Second
 	// perRestart is how many times a signal's least count one restart can produce (heuristic).
 	perRestart = 2
 	// mostUsual is the share of errors from which the checks warn. More than that is never background.
@@ -251,7 +253,7 @@ func (s *State) tidy() *State {
 func (s *State) restartsAccountFor(sig *Signal, g Growth) bool {
 	var around []Growth
 	for _, p := range s.Processes {
-		if nearStart(g.From, g.To, p.Started) {
+		if nearStart(g.From, g.To, p.Started) && g.From.Sub(p.Started) <= startup {
 			around = append(around, Growth{From: later(g.From, p.Started.Add(-beforeStart)), To: earlier(g.To, p.Started.Add(afterStart))})
 		}
 	}
@@ -285,7 +287,8 @@ func (x Series) rank() int {
 // to the requests, it takes 5% of them or, over a long period, those of three seconds, beyond twice the usual.
 func (s *Signal) matters(g Growth) bool {
 	share := min(0.05, 3/max(1, g.To.Sub(g.From).Seconds()))
-	return s.least > 0 && g.Count-2*g.Usual >= max(s.least, share*g.OutOf) && !g.Expected && (g.Logged || !s.logged)
+	many := s.least > 0 && g.Count-2*g.Usual >= max(s.least, share*g.OutOf) && (g.Logged || !s.logged)
+	return (many || s.longest > 0 && g.Longest >= s.longest) && !g.Expected
 }
 
 // Since returns the episodes that are a problem by themselves and went on after a time.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks/suite"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/logs"
 )
 
 var noon = time.Date(2026, 3, 2, 12, 0, 0, 0, time.UTC)
@@ -146,5 +147,17 @@ func TestEverySignalBelongsToACheck(t *testing.T) {
 		if !known[string(s.check)] || strings.Contains(s.describe(2, "x"), "%!") {
 			t.Errorf("%s: check %q, summary %q", s.ID, s.check, s.describe(2, "x"))
 		}
+	}
+}
+
+func TestALogDatesALongPause(t *testing.T) {
+	r := logs.NewReader("etcd etcd-a")
+	r.Add([]byte(`{"level":"warn","ts":"2026-03-02T11:58:30Z","caller":"etcdserver/raft.go:416","msg":"leader failed to send out heartbeat on time; ` +
+		`took too long, leader is overloaded likely from slow disk","to":"1","heartbeat-interval":"100ms","expected-duration":"200ms","exceeded-duration":"30s"}`))
+	l := r.Log()
+	l.Role, l.Of = "etcd", "a"
+	state := new(State).Advance(reading("etcd/a", longAgo, 0, map[Key]float64{"late-heartbeats": 7})).Date(logs.Tally{Logs: []logs.Log{l}}, Default)
+	if diff := cmp.Diff([]string{"etcd/a late-heartbeats -2m0s -1m30s 1"}, episodesOf(state.Since(noon.Add(-Default)))); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
 	}
 }

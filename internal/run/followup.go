@@ -40,7 +40,9 @@ func (s Spec) followUp(ctx context.Context, r Result) Result {
 	read.Findings, slight = related(d, r.Findings, read.Findings), related(d, r.Findings, slight)
 	slight = slices.DeleteFunc(slight, func(f checks.Finding) bool { return isBlamed(f, d) })
 	r = r.merge(read, secondView)
-	r.Findings = slices.DeleteFunc(append(r.Findings, slight...), func(f checks.Finding) bool { return precedes(f, d) })
+	r.Findings = append(r.Findings, slight...)
+	d = Spec{}.diagnosed(r).Diagnosis
+	r.Findings = slices.DeleteFunc(r.Findings, func(f checks.Finding) bool { return precedes(f, d) })
 	return r
 }
 
@@ -104,8 +106,13 @@ func related(d diagnose.Diagnosis, earlier, found []checks.Finding) []checks.Fin
 		if p.Recurring != nil {
 			members = append(members, *p.Recurring)
 		}
-		if slices.ContainsFunc(members, among(earlier)) {
+		known := slices.DeleteFunc(slices.Clone(members), func(f checks.Finding) bool { return !among(earlier)(f) })
+		active := func(f checks.Finding) bool { return !f.Observation.Over() }
+		switch {
+		case slices.ContainsFunc(known, active):
 			keep = append(keep, members...)
+		case len(known) > 0: // explaining the past adds no present problem
+			keep = append(keep, slices.DeleteFunc(members, active)...)
 		}
 	}
 	return slices.DeleteFunc(slices.Clone(found), func(f checks.Finding) bool { return !among(keep)(f) })
