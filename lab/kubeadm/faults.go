@@ -151,8 +151,9 @@ var DiskHog = Fault{
 		pgrep -x etcd >$group/cgroup.procs
 		trap 'limit 0' EXIT
 		limit $((4 << 20))
-		systemd-run --wait --unit=nightly-backup sh -c "echo 0 >$group/cgroup.procs
-			exec dd if=/dev/zero of=/var/backups/dump bs=4M count=25 oflag=direct"`,
+		systemd-run --unit=nightly-backup sh -c \
+			"echo 0 >$group/cgroup.procs; exec dd if=/dev/zero of=/var/backups/dump bs=4M count=25 oflag=direct"
+		while systemctl --quiet is-active nightly-backup; do sleep 1; done`,
 	Effect: `logged etcd 'slow fdatasync'; k get --raw /readyz`,
 	Cause:  problem{Check: `etcd-(wal-fsync-slow|log-slow-fsync)`, Target: `etcd/cp-1`},
 }
