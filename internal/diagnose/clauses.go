@@ -193,6 +193,10 @@ var (
 	measuredNow = ifEffect(func(_ *topology, p *prediction, e *observation) bool { return !p.source.Logged && !e.Logged })
 	// recalled matches counts of the past, which only their times tie to a cause.
 	recalled = ifEffect(func(_ *topology, _ *prediction, e *observation) bool { return e.Has(assess.Recalled) })
+	// meanwhile matches failed probes at the time of the cause. A crash loop has no such times.
+	meanwhile = ifEffect(func(_ *topology, p *prediction, e *observation) bool {
+		return !e.During.From.IsZero() && near(p.source.During, e.During) && len(e.Values(c.ExitCode)) == 0 && (!e.Logged || e.Has(assess.Recalled))
+	})
 	// notItsLog excludes what a process logged itself: it was running then.
 	notItsLog = ifEffect(func(_ *topology, _ *prediction, e *observation) bool { return !e.Logged || e.Has(assess.Recalled) })
 	// stillRuns excludes a process that exited or hangs, which the cause's own messages rule out.
