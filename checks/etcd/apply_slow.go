@@ -37,6 +37,7 @@ var ApplySlow = &checks.Check{
 
 const (
 	applySlowShare  = 0.01 // of the entries applied in the window (heuristic)
+	applySlowLeast  = 15   // one short pause delays every request in flight, so fewer may be a single one (heuristic)
 	applySlowSource = "heuristic; etcd's --warning-apply-duration is 100ms"
 )
 
@@ -51,14 +52,20 @@ func applySlow(p *checks.Pass) {
 			p.Nothing(m, "nothing was applied %s", in)
 			continue
 		}
+		least := float64(applySlowLeast)
+		if l, _ := checks.Of(p, etcd.FsyncLatency, m); l.Window.Sum > fsyncHealthy*l.Window.Count {
+			least = 0 // a disk that is slow on average is no single pause
+		}
 		var v *checks.Verdict
 		switch {
-		case metrics.Exceeds(done, slow, applySlowShare):
+		case slow >= least && metrics.Exceeds(done, slow, applySlowShare):
 			why, mark := short(p, m)
 			v = marked(p.Warn(m, "slow apply: %s took over 100ms %s (%s applied)%s", checks.Count(slow, "request"), in, checks.Count(done, "entry"), why), mark)
 		case slow > 0:
 			v = p.Info(m, "%s took over 100ms %s (%s applied)", checks.Count(slow, "request"), in, checks.Count(done, "entry"))
-			v.Sampled(done, slow, applySlowShare)
+			if !metrics.Excludes(done, slow, applySlowShare) {
+				v.TooFewBy(max(least/slow, metrics.Shortfall(done, slow, applySlowShare)))
+			}
 		default:
 			v = p.OK(m, "no request took over 100ms %s; %s applied", in, checks.Count(done, "entry"))
 		}

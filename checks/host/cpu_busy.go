@@ -37,7 +37,7 @@ const lateWarn = 0.5
 func cpuBusy(p *checks.Pass) {
 	loads(p, "average", func(t collectors.Target, s host.Span) {
 		a, n := s.Last.Average, float64(max(s.Last.CPUs, 1))
-		per := a.Fifteen / n
+		per := min(a.Fifteen, max(a.One, a.Five)) / n // the long average outlasts the load
 		st, late, who := checks.OK, 0.0, host.Role("")
 		if s.First != nil && s.Seconds() > 0 {
 			for r, q := range s.Last.Queued {
