@@ -158,7 +158,7 @@ func model() []section {
 				node, "its requests to etcd fail", logged),
 			row(kinds{storageProbe, c.EtcdUnreachable, c.EncryptionFailing, c.ObjectUndecodable}, failedProbes, hosted,
 				"the failing health check depends on it", signature(c.HealthCheck)),
-			row(kinds{storageProbe}, kinds{c.PodFailing}, hosted, "its readiness probe reads from etcd", to(c.APIServer), meanwhile),
+			row(kinds{storageProbe}, kinds{c.PodFailing}, hosted, "its readiness probe reads from etcd", meanwhile),
 			row(kinds{c.APIRemoved}, kinds{c.APINotReady}, same, "it is not ready until it can list all that it needs",
 				from(c.APIServer), logged),
 			row(kinds{c.APINotReady}, kinds{c.APINotLive, c.APIErrors, c.APIDegraded, c.PodFailing}, hosted,

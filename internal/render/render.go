@@ -31,6 +31,7 @@ type form struct {
 var forms = []form{
 	{"text", text.Write},
 	{"json", plain(JSON)},
+	{"problems", plain(Problems)},
 	{"yaml", plain(YAML)},
 	{"markdown", plain(markdown.Write)},
 	{"html", plain(html.Write)},

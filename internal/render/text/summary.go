@@ -43,7 +43,10 @@ func (t *text) statusLine(s report.ComponentStatus, detail string) {
 	t.line(fmt.Sprintf("%-*s%s%s", nameWidth, "  "+term.Clean(string(s.Component)), t.status(s.Status, 10), cut(detail+counts, room)))
 }
 
-// verdict writes the totals. The last line names the worst problem, if there is one.
+// screen is the number of lines of a small terminal.
+const screen = 24
+
+// verdict writes the totals and the worst problem. If its first command may have scrolled away, that follows again.
 func (t *text) verdict(r *report.Report) {
 	if t.o.Verbose {
 		var per []string
@@ -94,5 +97,9 @@ func (t *text) worstProblem(r *report.Report) {
 		totals += "; overall status unknown, as not all checks could run"
 	}
 	t.wrapped("", "  ", totals)
-	t.headline(p)
+	t.wrapped(t.status(p.Status, 10), indent, term.Clean(p.Target.String()+": "+p.Summary))
+	steps := p.Steps()
+	if i := slices.IndexFunc(steps, func(r report.Remedy) bool { return r.Command != "" }); i >= 0 && t.lines > screen {
+		t.remedies(steps[:i+1])
+	}
 }

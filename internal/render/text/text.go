@@ -73,6 +73,7 @@ type text struct {
 	w     *bufio.Writer
 	o     Options
 	width int
+	lines int  // written so far
 	brief bool // tell the vitals that count most, and not all
 
 	assumed     bool // a command that was printed assumes a distribution
@@ -84,7 +85,10 @@ func newText(w io.Writer, o Options) *text {
 	return &text{w: bufio.NewWriter(w), o: o, width: cmp.Or(o.Width, 80)}
 }
 
-func (t *text) line(s string) { t.w.WriteString(strings.TrimRight(s, " ") + "\n") }
+func (t *text) line(s string) {
+	t.lines++
+	t.w.WriteString(strings.TrimRight(s, " ") + "\n")
+}
 
 // wrapped writes a paragraph behind a first prefix, its other lines behind rest.
 func (t *text) wrapped(first, rest, s string) {

@@ -47,7 +47,7 @@ func TestText(t *testing.T) {
 	golden(t, "color.txt", render(t, Options{Color: true}))
 }
 
-func TestFirstScreenAndLastLine(t *testing.T) {
+func TestFirstAndLastScreen(t *testing.T) {
 	lines := strings.Split(strings.TrimSpace(string(render(t, Options{}))), "\n")
 	top := reporttest.Sample().Problems[0]
 	screen := strings.Join(lines[:24], "\n")
@@ -56,8 +56,11 @@ func TestFirstScreenAndLastLine(t *testing.T) {
 			t.Errorf("the first 24 lines lack %q:\n%s", want, screen)
 		}
 	}
-	if got, want := lines[len(lines)-1], "CRITICAL  "+top.Target.String()+": "+top.Summary[:10]; !strings.HasPrefix(got, want) {
-		t.Errorf("the last line is %q, want it to start with %q", got, want)
+	last := strings.Join(strings.Fields(strings.Join(lines[len(lines)-5:], " ")), " ")
+	for _, want := range []string{"CRITICAL " + top.Target.String() + ": " + top.Summary, "$ " + top.Steps()[0].Command} {
+		if !strings.Contains(last, want) {
+			t.Errorf("the last lines lack %q: %s", want, last)
+		}
 	}
 }
 

@@ -1,0 +1,27 @@
+package render
+
+import (
+	"encoding/json"
+	"slices"
+	"testing"
+
+	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/reporttest"
+)
+
+func TestProblemsStayShort(t *testing.T) {
+	r := reporttest.Sample()
+	first := r.Problems[0]
+	r.Problems = slices.Repeat([]report.Problem{first}, 40)
+	out := rendered(t, "problems", r)
+	var got digest
+	if err := json.Unmarshal(out, &got); err != nil {
+		t.Fatal(err)
+	}
+	if len(got.Problems) != 5 || got.Left != 35 || got.Status != r.Status || len(out) > 8<<10 {
+		t.Fatalf("%d problems, %d left, status %s, %d bytes", len(got.Problems), got.Left, got.Status, len(out))
+	}
+	if p := got.Problems[0]; p.Summary != first.Summary || p.Steps[0] != first.Steps()[0] {
+		t.Errorf("the first problem is %+v", p)
+	}
+}
