@@ -83,7 +83,7 @@ func (r reading) history(episodes []logs.Span) assess.History {
 // its client backs off, but a delay that is not logged did not happen.
 func (r reading) stalls(episodes []assess.Episode) []assess.Episode {
 	h := r.hit
-	if h.Worst == 0 || h.Mild() || h.Holds {
+	if h.Worst < logs.Delay || h.Mild() || h.Holds || r.latched() {
 		return nil
 	}
 	var all []assess.Episode

@@ -13,6 +13,9 @@ const (
 	ErrorPause = time.Minute
 )
 
+// Delay is the duration from which a line reports a delay, as in etcd. Lines of other errors state durations too.
+const Delay = 100 * time.Millisecond
+
 // maxBursts holds those of a day, if there is one every five minutes. The oldest give way.
 const maxBursts = 400
 
@@ -28,7 +31,7 @@ func (h *Hit) burst(at time.Time, took time.Duration) {
 		return
 	}
 	began, pause := at, ErrorPause
-	if took > 0 {
+	if took >= Delay {
 		began, pause = at.Add(-min(took, EpisodeGap)), DelayPause
 	}
 	if n := len(h.Bursts) - 1; n >= 0 && began.Sub(h.Bursts[n].Last) < pause && h.Bursts[n].First.Sub(at) < pause {

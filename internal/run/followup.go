@@ -37,8 +37,8 @@ func (s Spec) followUp(ctx context.Context, r Result) Result {
 	all := r.merge(read, secondView)
 	all.Findings = append(all.Findings, slight...)
 	d := Spec{}.diagnosed(all).Diagnosis
-	read.Findings, slight = related(d, r.Findings, read.Findings), related(d, r.Findings, slight)
-	slight = slices.DeleteFunc(slight, func(f checks.Finding) bool { return isBlamed(f, d) })
+	read.Findings = related(d, r.Findings, read.Findings)
+	slight = slices.DeleteFunc(related(d, r.Findings, slight), func(f checks.Finding) bool { return !hasCause(f, slight, d) })
 	r = r.merge(read, secondView)
 	r.Findings = append(r.Findings, slight...)
 	d = Spec{}.diagnosed(r).Diagnosis

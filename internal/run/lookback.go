@@ -7,14 +7,12 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/internal/assess"
 	"github.com/ktriage/ktriage/internal/diagnose"
 	"github.com/ktriage/ktriage/internal/lookback"
 	"github.com/ktriage/ktriage/internal/report"
-	"github.com/ktriage/ktriage/internal/trait"
 )
 
 // recall reads from counters and objects what happened before the window. A run looks
@@ -62,18 +60,21 @@ func isRecalled(f checks.Finding) bool { return f.Has(assess.Recalled) }
 
 // precedes reports whether a finding is only an earlier effect of trouble that goes on. Its present effects say more.
 func precedes(f checks.Finding, d diagnose.Diagnosis) bool {
-	is := func(s diagnose.Symptom) bool {
-		return isRecalled(s.Finding) && s.Check == f.Check && s.Target.Is(f.Target)
-	}
+	is := func(s diagnose.Symptom) bool { return sameRecalled(f)(s.Finding) }
 	return isRecalled(f) && f.Observation.Ended() && slices.ContainsFunc(d.Problems, func(p diagnose.Problem) bool {
 		return !p.Root.Observation.Over() && slices.ContainsFunc(p.Symptoms, is)
 	})
 }
 
-// isBlamed reports whether a finding stands as the fault behind a problem. A slight one is too small
-// for that, unless it is an election: one is enough to stop all writes.
-func isBlamed(f checks.Finding, d diagnose.Diagnosis) bool {
-	is := func(g checks.Finding) bool { return isRecalled(g) && g.Check == f.Check && g.Target.Is(f.Target) }
-	return trait.ClassOf(f.Observation.Kind) > trait.Symptom && f.Observation.Kind != condition.LeaderChanges &&
-		slices.ContainsFunc(slices.Concat(d.Problems, d.Ended), func(p diagnose.Problem) bool { return is(p.Root) || slices.ContainsFunc(p.Siblings, is) })
+// hasCause reports whether a slight finding is the effect of one that is not slight. It is too small to be a cause itself.
+func hasCause(f checks.Finding, slight []checks.Finding, d diagnose.Diagnosis) bool {
+	return slices.ContainsFunc(slices.Concat(d.Problems, d.Ended), func(p diagnose.Problem) bool {
+		return !slices.ContainsFunc(slight, sameRecalled(p.Root)) && slices.ContainsFunc(p.Findings(), sameRecalled(f))
+	})
+}
+
+func sameRecalled(f checks.Finding) func(checks.Finding) bool {
+	return func(g checks.Finding) bool {
+		return isRecalled(f) && isRecalled(g) && g.Check == f.Check && g.Target.Is(f.Target)
+	}
 }
