@@ -21,7 +21,7 @@ func TestIntermittent(t *testing.T) {
 	bin := ktriage(t)
 	later := 2 * time.Minute
 	if testing.Short() {
-		later = 40 * time.Second
+		later = 70 * time.Second // a controller that the fault restarted is on probation for a minute
 	}
 	for _, f := range faults.Intermittent() {
 		t.Run(f.Name, func(t *testing.T) {
