@@ -51,6 +51,8 @@ func (r reading) history(episodes []logs.Span) assess.History {
 		x.Episodes, x.Hold, x.Paused = stalls, assess.StallHold, r.silence() > stallOver
 	} else if len(stalls) > 0 && l.Node != "" && r.Entry.Kind == interpret.Cause { // read live: it would have been logged since
 		x.Episodes, x.Paused = stalls, r.silence() > max(stallOver, 2*h.Pause)
+	} else if storm, ok := r.storm(); ok {
+		x.Episodes, x.Paused = []assess.Episode{storm}, true
 	}
 	switch {
 	case l.Period && !h.AtStart && x.Hold > 0:
@@ -97,6 +99,17 @@ func (r reading) stalls(episodes []assess.Episode) []assess.Episode {
 		return nil
 	}
 	return assess.Group(all)
+}
+
+// storm returns the one burst that holds most of a live log's slight delays, if it is over.
+// Healthy members log a few now and then, and those do not prolong it.
+func (r reading) storm() (assess.Episode, bool) {
+	if r.log.Node == "" || !r.hit.Mild() || len(r.hit.Bursts) == 0 {
+		return assess.Episode{}, false
+	}
+	b := slices.MaxFunc(r.hit.Bursts, func(a, b logs.Burst) int { return a.Count - b.Count })
+	again := slices.ContainsFunc(r.hit.Bursts, func(x logs.Burst) bool { return x.First.After(b.Last) && x.Last.Sub(x.First) > logs.DelayPause })
+	return assess.Episode{First: b.First, Last: b.Last}, !again && 2*b.Count > r.hit.Count && r.log.EndOf(r.hit).Sub(b.Last) > stallOver
 }
 
 // rhythm is the longest pause to expect between a hit's lines while its condition lasts.

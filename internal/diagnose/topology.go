@@ -70,6 +70,9 @@ func newTopology(findings []checks.Finding) *topology {
 		t.byKind[o.Kind] = append(t.byKind[o.Kind], o)
 		if o.Blames != "" && o.State == c.Present {
 			t.blaming[o.Blames] = append(t.blaming[o.Blames], o)
+			if o.Kind == c.ProcessUnhealthy && o.Blames == c.EtcdUnreachable { // the check fails for a slow etcd too
+				t.blaming[storageProbe] = append(t.blaming[storageProbe], o)
+			}
 		}
 		if o.During.To.After(t.latest) {
 			t.latest = o.During.To
