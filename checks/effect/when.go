@@ -22,7 +22,7 @@ var clauses = map[When]string{
 	Unauthorized: "requests get 401",
 	Forbidden:    "requests get 403",
 	NodeGone:     "its node is gone for good or will never join",
-	DiskSound:    "the kernel log has no disk or file system errors",
+	DiskSound:    "there were no disk or file system errors since the node booted",
 }
 
 // Valid reports whether w is one of the conditions.

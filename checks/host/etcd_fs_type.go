@@ -34,6 +34,11 @@ var EtcdFSType = &checks.Check{
 
 // remount applies to a read-only file system. The kernel makes one read-only after errors, and writes would then spread the damage.
 var remount = []checks.Remedy{
+	{
+		Title:   "look for disk errors in the journal, which outlasts the kernel's buffer, and in ext4's own count",
+		Command: `journalctl -k --no-pager | grep -iE 'I/O error|EXT4-fs|XFS|BTRFS' | tail -n 20; grep -sH . /sys/fs/ext4/*/errors_count`,
+		Risk:    checks.ReadOnly,
+	},
 	{Title: "remount it read-write; also check /etc/fstab", Command: `mount -o remount,rw {file}`, Risk: checks.Disruptive, When: effect.DiskSound},
 	{Title: "run fsck on the unmounted file system, or replace the disk", Risk: checks.Disruptive},
 }

@@ -55,6 +55,11 @@ func TestAdviceFollowsTheEvidence(t *testing.T) {
 	stop := checks.Remedy{Title: "stop the holder", Risk: checks.Disruptive, Effect: effect.StopListener}
 	for _, s := range []scene{
 		{
+			name: "a clean kernel log may have been overwritten", cases: []string{bases + "node"}, run: []checks.ID{"host-disk-errors"}, about: "observed",
+			extra: observed(condition.DiskFailing, nil, checks.Remedy{Title: "remount", Risk: checks.Disruptive, When: effect.DiskSound}),
+			want:  []string{"since the node booted, remount"},
+		},
+		{
 			name: "a member that sees no majority may restore", cases: []string{bases + "node", lost},
 			run: []checks.ID{"host-etcd-no-leader"}, want: []string{"only 1 reachable", "restore-runbook"},
 		},

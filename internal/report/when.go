@@ -44,8 +44,8 @@ func decided(s *collectors.Snapshot, root checks.Finding, e recovery.RunEvidence
 	if slices.ContainsFunc(members.Members, func(m etcd.Member) bool { return m.Name == e.Member && m.Waiting != "" }) {
 		out[effect.NodeGone] = false // its kubelet keeps starting it
 	}
-	if k, gap := host.Kernels.One(s); gap == nil && k.From != "" {
-		out[effect.DiskSound] = len(k.Disk) == 0
+	if k, gap := host.Kernels.One(s); gap == nil && len(k.Disk) > 0 {
+		out[effect.DiskSound] = false // a clean log proves nothing: the kernel overwrites its oldest lines
 	}
 	return out
 }
