@@ -47,12 +47,12 @@ var AddressMissing = &checks.Check{
 }
 
 // reclaimAddress takes the interface from a failed ARP lookup, so it fails if another machine has the address, or if
-// the address is not on a local network.
+// the address is not on a local network. ARP does not show a lease that is held by a machine that is off, or given out later.
 var reclaimAddress = checks.Remedy{
-	Title: "add {address} back until the next boot, then reserve it for this node; the command fails if another machine has it",
+	Title: "if no DHCP server can lease {address} to another machine, add it back until the next boot; the command fails if one has it now",
 	Command: `ping -c 2 -W 1 {address}; ` +
 		`ip address add {address}/32 dev "$(ip neigh show {address} | awk '/FAILED|INCOMPLETE/ {print $3}')"`,
-	Risk: checks.Disruptive,
+	Risk: checks.Disruptive, Manual: true,
 }
 
 // bindFlags name addresses that must be assigned to an interface.

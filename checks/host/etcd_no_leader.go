@@ -45,6 +45,21 @@ var EtcdNoLeader = &checks.Check{
 	Run: etcdNoLeader,
 }
 
+// awaitedMember applies if every member that has data is reachable, so that a restore would lose writes for nothing.
+var awaitedMember = []checks.Remedy{
+	{
+		Title: "start etcd on the added member with --initial-cluster-state=existing, which brings quorum back; " +
+			"no data is lost, so do not go back to a snapshot",
+		Risk: checks.Disruptive,
+	},
+	{
+		Title:   "if it can never start, read how to recover from a surviving member's data",
+		Command: `ktriage explain etcd-quorum-lost`,
+		Risk:    checks.ReadOnly,
+		Effect:  effect.Restore,
+	},
+}
+
 func etcdNoLeader(p *checks.Pass) {
 	n, ok := controlPlane(p)
 	if !ok {
@@ -74,10 +89,15 @@ func etcdNoLeader(p *checks.Pass) {
 			if lost {
 				v.Blames(condition.QuorumLost)
 				peers, _ := checks.One(p, host.Peers)
+				onlyUnstarted := true
 				for _, x := range peers {
 					if x.Failed != "" {
 						v.With(condition.Address, x.Addr)
+						onlyUnstarted = onlyUnstarted && x.Name == ""
 					}
+				}
+				if onlyUnstarted {
+					v.OnlyRemedy(awaitedMember...)
 				}
 			}
 		case e.Status != 200:

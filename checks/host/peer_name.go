@@ -10,13 +10,23 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/certificates"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/command"
 )
 
-// reissuePeer needs no restart: etcd reads its certificate for each connection.
-var reissuePeer = checks.Remedy{
-	Title:   "if the node's host name and default address are the member's, reissue the certificate; otherwise add --config",
-	Command: `(cd {etc pki/etcd} && ls ca.key && mv --backup=numbered peer.crt peer.key /root/) && {kubeadm} init phase certs etcd-peer`,
-	Risk:    checks.Disruptive, Manual: true,
+// reissuePeer needs no restart: etcd reads its certificate for each connection. kubeadm writes none while the old one is
+// there, and etcd cannot start without one, so the old pair is put back unless the new one is valid for the member's name.
+func reissuePeer(name string) checks.Remedy {
+	verify := "-verify_hostname "
+	if net.ParseIP(name) != nil {
+		verify = "-verify_ip "
+	}
+	return checks.Remedy{
+		Title: "if the node's host name and default address are the member's, reissue the certificate; otherwise add --config",
+		Command: `(cd {etc pki/etcd} && ls ca.key && mv --backup=numbered peer.crt peer.key /root/ || exit; ` +
+			`{kubeadm} init phase certs etcd-peer && openssl verify -partial_chain -CAfile ca.crt ` + verify + command.Quote(name) + ` peer.crt && exit; ` +
+			`cp -p /root/peer.crt /root/peer.key .; exit 1)`,
+		Risk: checks.Disruptive, Manual: true,
+	}
 }
 
 // wrongPeerName reports a peer certificate that the other members reject for its names. A sole member has no peer
@@ -40,7 +50,7 @@ func wrongPeerName(p *checks.Pass, t collectors.Target, cert host.File) bool {
 		Observes(condition.CertNameMismatch).With(condition.Role, string(host.Etcd)).With(fileKey, cert.Path).
 		OnlyRemedy(checks.Remedy{Title: "show its names", Command: `openssl x509 -in {file} -noout -subject -ext subjectAltName`, Risk: checks.ReadOnly})
 	if cert.Path == "/etc/kubernetes/pki/etcd/peer.crt" {
-		v.Remedy(reissuePeer)
+		v.Remedy(reissuePeer(name))
 	}
 	v.Remedy(checks.Remedy{Title: "replace it with one for this member's name and address", Risk: checks.Disruptive})
 	return true

@@ -79,20 +79,33 @@ func podNetwork(p *checks.Pass) {
 
 var (
 	listReservations = checks.Remedy{
-		Title:   "list each reservation with its sandbox ID, and the sandboxes that exist",
-		Command: `grep -r -m1 . {file}; crictl pods -q`,
+		Title: "list the reservations older than 10 minutes whose sandbox no longer exists",
+		// Without the first grep, a runtime that lists nothing would make every reservation look leaked. A sandbox that
+		// is starting may not be listed yet. The plugin's own files are "lock" and "last_reserved_ip.N".
+		Command: `ids=$({crictl} pods -q | grep .) && find {file} -type f ! -name 'l*' -mmin +10 | xargs -r grep -LF "$ids"`,
 		Risk:    checks.ReadOnly,
 	}
 	releaseAddresses = checks.Remedy{
-		Title: "delete the reservation files of the sandboxes that no longer exist; deleting another gives its address out twice",
-		Risk:  checks.Disruptive,
+		Title: "unless another runtime such as Podman uses this network, delete the files of the sandboxes that no longer exist; " +
+			"deleting any other gives its address out twice",
+		Risk: checks.Disruptive,
 	}
 )
+
+// unlessSysctl says when turning a sysctl on cuts off traffic that passes now.
+var unlessSysctl = map[string]string{
+	// A router ignores advertisements (Linux, Documentation/networking/ip-sysctl.rst).
+	host.ForwardIPv6:   "unless the node's default route comes from router advertisements (set accept_ra=2 on its interface first), ",
+	host.BridgeFilters: "unless the FORWARD chain of iptables would drop traffic on the node's bridges, ",
+}
 
 func turnedOff(p *checks.Pass, s host.Sysctl, effect string) {
 	where, fix := "", checks.Remedy{Title: "turn it on until the next boot", Command: "sysctl -w " + s.Name + "=1", Risk: checks.Safe}
 	if s.File != "" {
 		where, fix.Title = ", set by "+s.File, "turn it on, and correct {file} before the next boot"
+	}
+	if unless := unlessSysctl[s.Name]; unless != "" {
+		fix.Title, fix.Risk, fix.Manual = unless+fix.Title, checks.Disruptive, true
 	}
 	p.Warn(placeNamed(p, s.Name), "%s (%s is 0%s)", effect, s.Name, where).
 		Flag(condition.Failure).With(fileKey, s.File).OnlyRemedy(fix)

@@ -1,12 +1,21 @@
 package host
 
 import (
+	"errors"
 	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/checktest"
+	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/command"
+	"github.com/ktriage/ktriage/internal/command/commandtest"
 )
 
 func TestARepairNeedsItsEvidence(t *testing.T) {
@@ -37,18 +46,22 @@ func TestARepairNeedsItsEvidence(t *testing.T) {
 			`{"file":"sa.pub","modified":"2025-12-31T03:00:00Z","trusted":["new"],"pods":{"old":3}}` + "\n" +
 			files(`{"role":"kube-apiserver","flag":"service-account-signing-key-file","path":"sa.key","modified":"`+modified+`"}`)
 	}
+	for advertised, want := range map[string]bool{"10.0.0.7": true, "10.0.0.1": false} { // the address changed, or one is mistyped
+		r := remedyWith(t, AddressMissing, node("10.0.0.7", advertised, 6443), "ip address add")
+		if (r.Command != "") != want || want && (!r.Manual || !strings.HasPrefix(r.Title, "if no DHCP server")) {
+			t.Errorf("advertising %s: got %+v", advertised, r)
+		}
+	}
 	for name, c := range map[string]struct {
 		check   *checks.Check
 		replies string
 		command string
 		offered bool // to be run as it is
 	}{
-		"the node's address changed": {AddressMissing, node("10.0.0.7", "10.0.0.7", 6443), "ip address add", true},
-		"one address is mistyped":    {AddressMissing, node("10.0.0.7", "10.0.0.1", 6443), "ip address add", false},
-		"the kubelet's port":         {EndpointWrong, node("10.0.0.1", "10.0.0.1", 6443) + kubeconfig("kubelet", "10.0.0.1:6444"), "{restart kubelet}", true},
-		"the server's port":          {EndpointWrong, node("10.0.0.1", "10.0.0.1", 6444) + kubeconfig("kube-scheduler", "10.0.0.1:6443"), "sed", false},
-		"one foreign certificate":    {CertRefused, files(client, trusted, etcd("server", "new"), etcd("peer", "new")), "renew-certs", true},
-		"a replaced CA":              {CertRefused, files(client, trusted, etcd("server", "new"), etcd("peer", "old")), "renew-certs", false},
+		"the kubelet's port":      {EndpointWrong, node("10.0.0.1", "10.0.0.1", 6443) + kubeconfig("kubelet", "10.0.0.1:6444"), "{restart kubelet}", true},
+		"the server's port":       {EndpointWrong, node("10.0.0.1", "10.0.0.1", 6444) + kubeconfig("kube-scheduler", "10.0.0.1:6443"), "sed", false},
+		"one foreign certificate": {CertRefused, files(client, trusted, etcd("server", "new"), etcd("peer", "new")), "renew-certs", true},
+		"a replaced CA":           {CertRefused, files(client, trusted, etcd("server", "new"), etcd("peer", "old")), "renew-certs", false},
 		"a flag names the wrong CA": {CertRefused, files(etcd("server", "etcd"), cert("kube-apiserver", "etcd-cafile", "ca.crt", "cn=kubernetes"),
 			cert("kube-apiserver", "tls-cert-file", "apiserver.crt", "cn=a by=kubernetes")), "renew-certs", false},
 		"a new key pair":        {SigningKeyChanged, keys("2025-12-31T03:00:01Z"), "rollout restart", true},
@@ -66,5 +79,108 @@ func TestARepairNeedsItsEvidence(t *testing.T) {
 				t.Errorf("found the fault: %t; offers %q: %t", found, c.command, offered)
 			}
 		})
+	}
+}
+
+// remedyWith returns the first of a failing finding's own remedies whose title or command has the text.
+func remedyWith(t *testing.T, c *checks.Check, replies, text string) checks.Remedy {
+	t.Helper()
+	failed := false
+	for _, f := range checktest.Findings(t, "base: node\n"+replies, c) {
+		failed = failed || f.Status.Bad()
+		for _, r := range f.Remedies {
+			if strings.Contains(r.Title+r.Command, text) {
+				return r
+			}
+		}
+	}
+	if !failed {
+		t.Errorf("%s finds no fault", c.ID)
+	}
+	return checks.Remedy{}
+}
+
+func TestAnonymousAuthIsReplacedNotCombined(t *testing.T) {
+	text, err := os.ReadFile("testdata/host-component-unhealthy/probe_rejected.txtar")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, replies, _ := strings.Cut(string(text), "base: node\n")
+	if r := remedyWith(t, ComponentUnhealthy, replies, "--authentication-config"); !strings.Contains(r.Title, "does not start with both") {
+		t.Errorf("got %q", r.Title)
+	}
+}
+
+func TestASysctlThatCanCutTrafficIsManual(t *testing.T) {
+	for name, warning := range map[string]string{host.ForwardIPv4: "", host.ForwardIPv6: "accept_ra=2", host.BridgeFilters: "FORWARD"} {
+		r := remedyWith(t, PodNetwork, "-- get host:/network --\n"+`{"pods":{"veths":4,"off":[{"name":"`+name+`"}]}}`+"\n", "sysctl -w "+name+"=1")
+		if safe := warning == ""; r.Manual == safe || (r.Risk == checks.Safe) != safe || !strings.Contains(r.Title, warning) {
+			t.Errorf("%s: got %+v", name, r)
+		}
+	}
+}
+
+func TestAnUnstartedVoterIsNoReasonToRestore(t *testing.T) {
+	const health = "-- get host:/health --\n" + `[{"role":"etcd","url":"http://127.0.0.1:2381/health","status":503,"body":"RAFT NO LEADER"}]` + "\n"
+	for name, restores := range map[string]bool{"": false, "cp-2": true} {
+		replies := health + "-- get host:/peers --\n" + `[{"name":"` + name + `","addr":"10.0.0.2:2380","failed":"no answer"}]` + "\n"
+		f := checktest.Findings(t, "base: node\n"+replies, EtcdNoLeader)[0]
+		starts := remedyWith(t, EtcdNoLeader, replies, "--initial-cluster-state=existing").Title != ""
+		if f.OwnRemediesOnly == restores || starts == restores {
+			t.Errorf("peer %q: got %+v", name, f.Remedies)
+		}
+	}
+}
+
+// paste runs a remedy in a directory of files that stands for the node's root. Shell functions stand for its tools.
+func paste(t *testing.T, r checks.Remedy, root, tools string, files map[string]string) (string, error) {
+	t.Helper()
+	if err := commandtest.LintEverywhere(r); err != nil {
+		t.Error(err)
+	}
+	for name, text := range files {
+		file, old := filepath.Join(root, name), time.Now().Add(-time.Hour)
+		if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o700), os.WriteFile(file, []byte(text), 0o600), os.Chtimes(file, old, old)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	line, _ := command.Place{OnNode: true}.Write(strings.ReplaceAll(r.Command, "{file}", "pods"))
+	cmd := exec.Command("sh", "-c", tools+"\n"+strings.NewReplacer(" /etc/", " ./etc/", " /root/", ` "$ROOT"/root/`).Replace(line))
+	cmd.Dir, cmd.Env = root, append(os.Environ(), "ROOT="+root)
+	out, err := cmd.Output()
+	return string(out), err
+}
+
+func TestOnlyLeakedReservationsAreListed(t *testing.T) {
+	files := map[string]string{"pods/10.1.0.2": "aaaa\r\neth0", "pods/10.1.0.3": "bbbb\r\neth0", "pods/lock": "", "pods/last_reserved_ip.0": "10.1.0.3"}
+	for crictl, want := range map[string]string{"echo aaaa; echo cccc": "pods/10.1.0.3\n", "true": "", "false": ""} {
+		starting := "echo dddd >pods/10.1.0.4"
+		if got, _ := paste(t, listReservations, t.TempDir(), starting+"; crictl() { "+crictl+"; }", files); got != want {
+			t.Errorf("crictl does %q: listed %q, want %q", crictl, got, want)
+		}
+	}
+}
+
+func TestAFailedReissueKeepsThePeerCertificate(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("needs GNU mv, as on a node")
+	}
+	const (
+		dir     = "etc/kubernetes/pki/etcd/"
+		openssl = `openssl() { [ "$5 $6" = "-verify_ip $(cat peer.crt)" ]; }; `
+	)
+	for kubeadm, want := range map[string]string{
+		"printf 10.0.0.1 | tee peer.crt >peer.key": "10.0.0.1",
+		"printf 10.9.9.9 | tee peer.crt >peer.key": "old", // the default route is on another interface
+		"false": "old",
+	} {
+		root := t.TempDir()
+		_, err := paste(t, reissuePeer("10.0.0.1"), root, openssl+"kubeadm() { "+kubeadm+"; }",
+			map[string]string{dir + "ca.key": "", dir + "peer.crt": "old", dir + "peer.key": "old", "root/.profile": ""})
+		for _, name := range []string{"peer.crt", "peer.key"} {
+			if got, _ := os.ReadFile(filepath.Join(root, dir, name)); string(got) != want || (err != nil) != (want == "old") {
+				t.Errorf("kubeadm does %q: %s holds %q, error %v", kubeadm, name, got, err)
+			}
+		}
 	}
 }

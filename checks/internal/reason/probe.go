@@ -11,7 +11,9 @@ func AnonymousOff(v *checks.Verdict) {
 	v.Summary += "; the kubelet's probes have no credentials, and --anonymous-auth=false rejects them, so it keeps restarting the server"
 	v.Observation.Says = condition.NamesCause
 	v.Blames(condition.ConfigInvalid).Flag(condition.Failure).Remedy(checks.Remedy{
-		Title:   "on {node}, remove --anonymous-auth=false, or allow anonymous requests to only /livez and /readyz with --authentication-config",
+		// Source: k8s.io/kubernetes, pkg/kubeapiserver/options/authentication.go.
+		Title: "on {node}, remove --anonymous-auth=false; from 1.32, a mounted --authentication-config file can then limit anonymous " +
+			"requests to /livez and /readyz (the server does not start with both)",
 		Command: "{flags kube-apiserver --anonymous-auth}", Risk: checks.Disruptive, Effect: effect.EditManifest,
 	})
 }
