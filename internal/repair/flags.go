@@ -157,12 +157,19 @@ func (p patient) defaultRate() checks.Remedy {
 }
 
 // defaultControllers puts back the * that an override of --controllers dropped. A list that names one of the
-// workload controllers was meant to be complete.
+// workload controllers was meant to be complete, and one that names any other default controller may have been.
 func (p patient) defaultControllers() checks.Remedy {
 	list := p.flags["controllers"]
 	if !plain(list) || strings.Contains(list, "deployment") || strings.Contains(list, "replicaset") { // plain text has no *
 		return checks.Remedy{}
 	}
-	return p.edit("add * to --controllers, which turns the default controllers back on; do so on each node that lacks it", "-E",
+	r := p.edit("add * to --controllers, which turns the default controllers back on; do so on each node that lacks it", "-E",
 		`s#(--controllers=)([^*])#\1*,\2#`)
+	if slices.ContainsFunc(strings.Split(list, ","), func(c string) bool { return !strings.HasPrefix(c, "-") && !slices.Contains(optIn, c) }) {
+		r.Title, r.Manual = "unless the other controllers run elsewhere or are off on purpose, "+r.Title, true
+	}
+	return r
 }
+
+// optIn lists the controllers that * does not include. Source: k8s.io/kubernetes, cmd/kube-controller-manager/app.
+var optIn = []string{"bootstrapsigner", "bootstrap-signer-controller", "tokencleaner", "token-cleaner-controller", "selinux-warning-controller"}

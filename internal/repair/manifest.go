@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -13,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/lazyregexp"
 	"github.com/ktriage/ktriage/internal/mountpath"
 )
 
@@ -118,10 +120,29 @@ func (p patient) restoreImage() checks.Remedy {
 		return checks.Remedy{}
 	}
 	r := p.replace(fmt.Sprintf("set the image to %s, which %s", image, source), p.image, image)
-	if isEtcd(p.pod) { // an older etcd may not read what a newer one wrote
+	// An upgrade moves by one minor version, a node and a component at a time. A tag that is further off is a typo.
+	upgrading := minorsApart(image, p.image) == 1 ||
+		slices.ContainsFunc(p.neighbours, func(q pod) bool { return !isEtcd(q) && minorsApart(image, q.image) > 0 })
+	switch {
+	case isEtcd(p.pod): // an older etcd may not read what a newer one wrote
 		r.Title, r.Manual = "unless this member has run a newer etcd, "+r.Title, true
+	case upgrading:
+		r.Title, r.Manual = "unless an upgrade is under way (then make "+p.image+" available), "+r.Title, true
 	}
 	return r
+}
+
+var minorTag = lazyregexp.New(`:v?1\.(\d{1,3})\.\d[^/]*$`)
+
+// minorsApart returns by how many minor versions the tags of two images differ, or 0 if one is not a version.
+func minorsApart(a, b string) int {
+	x, y := minorTag().FindStringSubmatch(a), minorTag().FindStringSubmatch(b)
+	if x == nil || y == nil {
+		return 0
+	}
+	m, _ := strconv.Atoi(x[1]) // the pattern admits only digits
+	n, _ := strconv.Atoi(y[1])
+	return max(m-n, n-m)
 }
 
 // deliberate is the memory limit from which the component could run, so that the limit may be what protects etcd.

@@ -117,6 +117,12 @@ func TestEdits(t *testing.T) {
 		{name: "unmounted file", manifest: audit, finding: marked(condition.MissingFile, etc+"audit.yaml"), want: mounted},
 		{name: "image of the replicas", manifest: with("v1.34.3", "v1.34.33"), finding: of(condition.ImageUnavailable), replicas: replica, want: healthy},
 		{name: "release of the node", manifest: with("registry.k8s", "registy.k8s"), finding: of(condition.ImageUnavailable), neighbours: scheduler, want: healthy},
+		{name: "first node of an upgrade", manifest: with("v1.34.3", "v1.35.0"), finding: of(condition.ImageUnavailable), replicas: replica, want: healthy, manual: true},
+		{name: "a release that is no upgrade", manifest: with("v1.34.3", "v1.43.3"), finding: of(condition.ImageUnavailable), replicas: replica, want: healthy},
+		{
+			name: "older than the node's scheduler", manifest: with("v1.34.3", "latest"), finding: of(condition.ImageUnavailable), replicas: replica,
+			neighbours: []pod{{component: "kube-scheduler", image: "registry.k8s.io/kube-scheduler:v1.35.0"}}, want: healthy, manual: true,
+		},
 		{name: "right image, broken registry", manifest: healthy, finding: of(condition.ImageUnavailable), replicas: replica, want: none},
 		{name: "flow limit", manifest: withLimits(" {memory: 100Mi}"), finding: of(condition.OOMKilled), want: withLimits(" {}")},
 		{
@@ -141,6 +147,10 @@ func TestEdits(t *testing.T) {
 		{
 			name: "controllers without the defaults", manifest: withFlag("--controllers=bootstrapsigner,tokencleaner"),
 			finding: of(condition.ControllerDisabled), want: withFlag("--controllers=*,bootstrapsigner,tokencleaner"),
+		},
+		{
+			name: "a chosen few controllers", manifest: withFlag("--controllers=namespace,tokencleaner"),
+			finding: of(condition.ControllerDisabled), want: withFlag("--controllers=*,namespace,tokencleaner"), manual: true,
 		},
 		{name: "a controller turned off by name", manifest: withFlag("--controllers=*,-job"), finding: of(condition.ControllerDisabled)},
 		{name: "tab", manifest: with("    - --event", "\t- --event"), finding: of(condition.ManifestInvalid), want: healthy},
