@@ -25,10 +25,11 @@ var BackendMissing = &checks.Check{
 	Remedies: []checks.Remedy{
 		showWebhook,
 		{
-			Title:   "let requests bypass it until its backend is restored (failurePolicy=Ignore); the original is saved",
+			Title:   "if requests may go unchecked until its backend is restored, set failurePolicy=Ignore; the original is saved",
 			Command: "ktriage fix webhook-open --objects {name}",
 			Risk:    checks.Disruptive,
 			Recipe:  "webhook-open",
+			Manual:  true,
 		},
 		reinstall,
 	},

@@ -47,12 +47,14 @@ const hangs = 2.0
 // shortenTimeout is manual, since calls that would have been answered after a second are then skipped too.
 func shortenTimeout(hs []hook) checks.Remedy {
 	var patch []map[string]any // a strategic merge patch finds each by its name
+	var was []string
 	for _, h := range hs {
+		was = append(was, checks.Span(h.Wait))
 		patch = append(patch, map[string]any{"name": h.Name, "timeoutSeconds": 1})
 	}
 	text, _ := json.Marshal(map[string]any{"webhooks": patch}) // it has only strings and numbers
 	r := checks.Remedy{
-		Title: "if slower calls may go unchecked until its backend is repaired, lower its timeout to 1s",
+		Title: "if slower calls may go unchecked until its backend is repaired, lower its timeout from " + checks.List(slices.Compact(was), 5) + " to 1s",
 		Risk:  checks.Disruptive, Manual: true,
 	}
 	if !slices.ContainsFunc(hs, func(h hook) bool { return len(validation.IsDNS1123Subdomain(h.Name)) > 0 }) {
@@ -67,7 +69,7 @@ func failOpen(p *checks.Pass) {
 		t := c.target()
 		var passed, before float64
 		var names []string
-		var hanging []hook
+		var dead []hook // they hang on most calls; a shorter timeout would turn off one that is only slow
 		var delay float64
 		open := 0
 		for _, h := range c {
@@ -81,7 +83,10 @@ func failOpen(p *checks.Pass) {
 				passed += tr.Opened.Window
 				names = append(names, h.Name)
 				if w := tr.Calls.Window; w.Count > 0 && w.Sum/w.Count >= hangs {
-					hanging, delay = append(hanging, h), max(delay, w.Sum/w.Count)
+					delay = max(delay, w.Sum/w.Count)
+					if tr.Opened.Window > w.Count/2 {
+						dead = append(dead, h)
+					}
 				}
 			}
 		}
@@ -94,12 +99,12 @@ func failOpen(p *checks.Pass) {
 			p.Unknown(t, collectors.Gapf(collectors.Absent, "%s failed open since the API servers started; the current rate needs a second sample", checks.Count(before, "request")))
 		case passed > 0:
 			summary := fmt.Sprintf("%s bypassed the webhook in %s: calls failed (failurePolicy=Ignore)", checks.Count(passed, "request"), checks.Span(calls.elapsed))
-			if len(hanging) > 0 {
+			if delay > 0 {
 				summary = fmt.Sprintf("the webhook hangs, and delays the requests that it matches by %s on average: %s", checks.Seconds(delay), summary)
 			}
 			v := p.Warn(t, "%s", summary).Saw(apiserver.HookCalls, "failed open", fmt.Sprintf("%.0f", passed), "0", "")
-			if len(hanging) > 0 {
-				v.Remedy(shortenTimeout(hanging))
+			if len(dead) > 0 {
+				v.Remedy(shortenTimeout(dead))
 			}
 			for _, n := range names {
 				v.With(condition.Webhook, n)

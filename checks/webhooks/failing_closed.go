@@ -39,6 +39,7 @@ var FailingClosed = &checks.Check{
 			Command: "ktriage fix webhook-open --objects {name}",
 			Risk:    checks.Disruptive,
 			Recipe:  "webhook-open",
+			Manual:  true,
 		},
 		{
 			Title:   "repair the backend or the route to it; as a stopgap, set failurePolicy: Ignore",

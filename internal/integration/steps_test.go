@@ -62,7 +62,7 @@ func TestStepsFitTheFault(t *testing.T) {
 		{"kcm-bad-flag", `^cp-1: .*enable-taint-manager.*#d'`, "grep"},
 		{"node/node-certs-expired", `^cp-1: kubeadm certs renew all && .*crictl stop`, "ktriage certs"},
 		{"node/node-disk-full", `du .* /var/lib/etcd`, "vacuum"},
-		{"webhook-no-endpoints", `^: ktriage fix webhook-open --objects \S+\n`, "get "},
+		{"webhook-no-endpoints", `^: kubectl get \S+ \S+ -o yaml\n: ktriage fix webhook-open --objects \S+\n: ktriage doctor --wait`, "edit "},
 		{"webhook-too-slow", `kubectl edit`, "webhook-open"},
 		{"etcd-node-cut-off", `etcd-member-remove --members [0-9a-f]+`, "etcd status"},
 		{"etcd-leader-down", `crictl`, "member-remove"},
