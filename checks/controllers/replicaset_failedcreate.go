@@ -122,6 +122,9 @@ func raiseQuota(g pending.Group) []checks.Remedy {
 		return nil
 	}
 	c := g.Changes[0]
+	if len(c.Commands) == 0 || !strings.Contains(c.Commands[0], " patch resourcequota ") {
+		return nil // it wants requests specified, or the message has no numbers
+	}
 	return []checks.Remedy{{Title: "if the namespace may use more, " + c.Summary, Command: c.Commands[0], Risk: checks.Disruptive, Manual: true}}
 }
 

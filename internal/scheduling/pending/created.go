@@ -227,7 +227,7 @@ func (r refusal) quota(x *Group, in Input, alike []refusal) {
 		for k, q := range amounts(m[1]) {
 			each[k] = q
 			total := sum[k]
-			for range min(o.Missing, 100_000) {
+			for range min(max(o.Missing, 1), 100_000) {
 				total.Add(q)
 			}
 			sum[k] = total
@@ -248,6 +248,11 @@ func (r refusal) quota(x *Group, in Input, alike []refusal) {
 		one, all := u.DeepCopy(), u.DeepCopy()
 		one.Add(e)
 		all.Add(sum[k])
+		if i >= 0 {
+			if _, limited := in.Quotas[i].Hard[k]; !limited {
+				continue // the limit has been removed since, and a patch would put one back
+			}
+		}
 		if one.Cmp(h) <= 0 {
 			continue
 		}
