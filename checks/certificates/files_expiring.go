@@ -34,17 +34,26 @@ var FilesExpiring = &checks.Check{
 	Run: filesExpiring,
 }
 
+// useRotated is needed because the kubelet never updates a certificate that is embedded in its kubeconfig, and exits
+// if that has expired when it starts (k8s.io/kubernetes, pkg/kubelet/certificate/bootstrap).
+const useRotated = "point client-certificate and client-key in kubelet.conf at kubelet-client-current.pem, in place of the embedded pair, and restart the kubelet"
+
 // kubeletRemedies returns those of the kubelet's own certificates, which kubeadm certs renew leaves alone.
 func kubeletRemedies(file string, expired bool) []checks.Remedy {
 	fix := "approve its pending CSR, or turn on rotateCertificates and restart the kubelet"
 	switch name := path.Base(file); {
 	case name == "kubelet.crt":
-		fix = "move this self-signed certificate and its key away and restart the kubelet, which makes new ones"
+		fix = "unless tlsCertFile or --tls-cert-file names it (then reissue it), move this certificate and its key away " +
+			"and restart the kubelet, which makes self-signed ones"
 	case strings.HasPrefix(name, "kubelet-server"):
 		fix = "approve the node's pending kubelet-serving CSR; nothing in Kubernetes approves these by itself"
+	case name == "kubelet.conf":
+		fix = "if kubelet-client-current.pem is valid, " + useRotated + "; otherwise first give the kubelet a new kubelet.conf, " +
+			"as ktriage explain cert-files-expiring describes"
 	case expired:
-		fix = "give the kubelet a new kubelet.conf (kubeadm kubeconfig user --org system:nodes --client-name system:node:NODE, " +
-			"where the CA key is), move the expired certificate away, and restart the kubelet"
+		// Without --config, kubeadm writes the address of the machine that it runs on (cmd/kubeadm/app/phases/kubeconfig).
+		fix = "where the CA key is, make a new kubelet.conf (kubeadm kubeconfig user --config CLUSTER_CONFIG --org system:nodes " +
+			"--client-name system:node:NODE); install it, move the expired certificate away and restart the kubelet; then " + useRotated
 	}
 	return []checks.Remedy{
 		{Title: "find out why the kubelet does not rotate it", Command: `{kubelet-log 1d} | grep -i certificate | tail`, Risk: checks.ReadOnly},
