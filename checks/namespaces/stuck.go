@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/namespaces"
@@ -116,7 +117,7 @@ func report(p *checks.Pass, n namespaces.Terminating, g assess.Grace) {
 		v.Mark("lag").With(condition.Queue, "namespace").Observes(condition.NotReconciled)
 	}
 	if n.By == namespaces.Finalizer || n.By == namespaces.Own {
-		v.Observes(condition.FinalizerStuck)
+		v.Observes(condition.FinalizerStuck).Remedy(release(n)...)
 	}
 	if n.By == namespaces.Discovery || n.By == namespaces.Deletion {
 		for _, gv := range n.Names {
@@ -124,6 +125,28 @@ func report(p *checks.Pass, n namespaces.Terminating, g assess.Grace) {
 			v.With(condition.GroupVersion, gv).With(condition.Group, group)
 		}
 	}
+}
+
+// release returns the repairs of a namespace that a finalizer holds. Kubernetes' own finalizers protect volumes that are
+// in use and the order of deletion, so their removal is never suggested.
+func release(n namespaces.Terminating) []checks.Remedy {
+	names := checks.List(n.Names, 3)
+	if slices.ContainsFunc(n.Names, builtIn) {
+		return []checks.Remedy{{Title: "unblock what the finalizer " + names + " waits for, such as a pod that uses the volume", Risk: checks.Disruptive}}
+	}
+	return []checks.Remedy{
+		{Title: "if the controller that owns the finalizer " + names + " is installed, get it running again", Risk: checks.Disruptive},
+		{
+			Title: "if it was uninstalled, clean up what it managed outside the cluster, and remove the finalizer",
+			Risk:  checks.Dangerous, Effect: effect.Unrelated,
+		},
+	}
+}
+
+// builtIn reports whether a finalizer is one of Kubernetes' own, which have no domain or a reserved one.
+func builtIn(finalizer string) bool {
+	domain, _, qualified := strings.Cut(finalizer, "/")
+	return !qualified && !strings.Contains(domain, ".") || strings.HasSuffix("."+domain, ".kubernetes.io") || strings.HasSuffix("."+domain, ".k8s.io")
 }
 
 // holds says in words what keeps a namespace.

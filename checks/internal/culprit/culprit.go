@@ -66,7 +66,8 @@ func Blame(v *checks.Verdict, s *load.Survey, r *load.Resource, c load.Client, v
 	default:
 		saw("user", "not determined by sampling; the audit log has it")
 	}
-	if c.Manager == "" && (c.User == "" || c.Deduced) {
+	identified := c.Manager != "" || c.User != "" && !c.Deduced
+	if !identified {
 		v.Flag(condition.Inferred)
 	}
 	Inspect(v, s, c)
@@ -81,6 +82,11 @@ func Blame(v *checks.Verdict, s *load.Survey, r *load.Resource, c load.Client, v
 			Title:   fmt.Sprintf("stop %s until it is fixed, unless it serves traffic or a webhook", ws[0]),
 			Command: kubectl(ws[0], "scale") + " --replicas=0",
 			Risk:    checks.Disruptive,
+		})
+	} else if identified && !protected(c.User) && !load.SystemManager(c.Manager) {
+		v.Remedy(checks.Remedy{
+			Title: fmt.Sprintf("fix %s, or stop it where it runs, unless it serves traffic or a webhook", Name(s, c)),
+			Risk:  checks.Disruptive,
 		})
 	}
 }
