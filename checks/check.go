@@ -196,15 +196,6 @@ type Finding struct {
 	Formerly []collectors.Target
 	// Viewpoint is the node that it was observed from, in a run with several viewpoints. It is empty for the workstation.
 	Viewpoint string
-	// Dissent is what other viewpoints found, if they disagree on whether there is trouble.
-	Dissent []Sighting
-}
-
-// A Sighting is the result of a check from one viewpoint.
-type Sighting struct {
-	Viewpoint string
-	Status    Status
-	Summary   string
 }
 
 // Marked reports whether the finding carries a mark.

@@ -79,9 +79,6 @@ const DialTimeout Flag = "dial-timeout"
 // ClusterWide is the flag of a finding that concerns the workloads of any namespace, wherever they run.
 const ClusterWide Flag = "cluster-wide"
 
-// FromHere is the flag of a finding about the observer's own network path. A run with several viewpoints keeps one for each.
-const FromHere Flag = "from-here"
-
 // BadCertificate is the flag of a route on which connections fail because the client rejects the certificate.
 const BadCertificate Flag = "bad-certificate"
 

@@ -84,13 +84,11 @@ func judgesOwnMachine(c *checks.Check) bool {
 // sign gives a finding its viewpoint, and ties it to that node if every node has such a target.
 func (v *View) sign(f checks.Finding, local bool) checks.Finding {
 	f.Viewpoint = v.Node
-	if v.Node == "" || !local && !f.Has(condition.FromHere) {
+	if v.Node == "" || !local {
 		return f
 	}
-	if local {
-		f.Target.Node = cmp.Or(f.Target.Node, v.Node)
-	}
-	if !local || f.Target.Name != v.Node {
+	f.Target.Node = cmp.Or(f.Target.Node, v.Node)
+	if f.Target.Name != v.Node {
 		f.Formerly = append(slices.Clone(f.Formerly), f.Target) // a suppression without a node holds for each
 		f.Target.Of = v.Node
 	}
@@ -154,21 +152,18 @@ func (a account) simultaneous(b account) bool {
 	return apart <= x.Window && -apart <= y.Window
 }
 
-// against returns the account with what the others say as its dissent and evidence.
+// against returns the account with what the others say as evidence.
 func (a account) against(others []account) account {
+	var names []string
+	for _, o := range others {
+		names = append(names, viewpointName(o.view.Node))
+	}
 	a.findings = slices.Clone(a.findings)
 	for i := range a.findings {
 		f := &a.findings[i]
-		f.Evidence = slices.Clone(f.Evidence)
-		var names []string
-		for _, o := range others {
-			g := o.worst()
-			f.Dissent = append(f.Dissent, checks.Sighting{Viewpoint: g.Viewpoint, Status: g.Status, Summary: g.Summary})
-			names = append(names, viewpointName(g.Viewpoint))
-		}
-		f.Evidence = append(f.Evidence, checks.Evidence{
+		f.Evidence = append(slices.Clone(f.Evidence), checks.Evidence{
 			Fact: host.Visits.ID, Target: f.Target, Field: "seen from",
-			Value: viewpointName(f.Viewpoint) + "; from " + checks.List(names, 4) + ": " + f.Dissent[0].Summary,
+			Value: viewpointName(f.Viewpoint) + "; from " + checks.List(names, 4) + ": " + others[0].worst().Summary,
 		})
 	}
 	return a

@@ -176,19 +176,23 @@ func TestReconciled(t *testing.T) {
 		first, second checks.Status
 		ahead         time.Duration // of the second
 		want          string
-		dissent       int
+		dissent       string // the evidence "seen from"
 	}{
-		{"a result fills a gap", condition.WALFsyncSlow, checks.Unknown, checks.OK, 0, "cp-2: ok", 0},
-		{"agreement is reported once", condition.WALFsyncSlow, checks.Warning, checks.Warning, 0, ": warning", 0},
-		{"trouble that one view sees counts", condition.WALFsyncSlow, checks.OK, checks.Warning, 0, "cp-2: warning", 1},
-		{"unless its clock is wrong", condition.LeaseNotRenewed, checks.OK, checks.Warning, time.Hour, ": ok", 0},
-		{"a quorum that one view sees is there", condition.QuorumLost, checks.OK, checks.Critical, 0, ": ok", 1},
+		{"a result fills a gap", condition.WALFsyncSlow, checks.Unknown, checks.OK, 0, "cp-2: ok", ""},
+		{"agreement is reported once", condition.WALFsyncSlow, checks.Warning, checks.Warning, 0, ": warning", ""},
+		{"trouble that one view sees counts", condition.WALFsyncSlow, checks.OK, checks.Warning, 0, "cp-2: warning", "cp-2; from the workstation: ok"},
+		{"unless its clock is wrong", condition.LeaseNotRenewed, checks.OK, checks.Warning, time.Hour, ": ok", ""},
+		{"a quorum that one view sees is there", condition.QuorumLost, checks.OK, checks.Critical, 0, ": ok", "the workstation; from cp-2: critical"},
 		{"a process that answers another view", condition.ProcessDown, checks.OK, checks.Warning, 0,
-			"cp-2: warning; that is seen from cp-2, while it responds to the workstation", 1},
+			"cp-2: warning; that is seen from cp-2, while it responds to the workstation", "cp-2; from the workstation: ok"},
 	} {
 		got := reconciled([]View{view("", 0, finding(tt.kind, tt.first)), view("cp-2", tt.ahead, finding(tt.kind, tt.second))})
-		if len(got) != 1 || got[0].Viewpoint+": "+got[0].Summary != tt.want || len(got[0].Dissent) != tt.dissent {
-			t.Errorf("%s: got %+v, want %q with %d dissenting", tt.name, got, tt.want, tt.dissent)
+		dissent := ""
+		for _, e := range got[0].Evidence {
+			dissent += e.Value
+		}
+		if len(got) != 1 || got[0].Viewpoint+": "+got[0].Summary != tt.want || dissent != tt.dissent {
+			t.Errorf("%s: got %+v, want %q, seen from %q", tt.name, got, tt.want, tt.dissent)
 		}
 	}
 
