@@ -2,9 +2,11 @@ package cli
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/spf13/cobra"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/run/delivery"
 	"github.com/ktriage/ktriage/internal/usererr"
@@ -53,6 +55,13 @@ critical, unknown, warning, ok.`,
 				return usererr.Usagef("--wait %s is negative", d.Wait)
 			case d.Wait > 0 && (len(f.From) > 0 || many.asked()):
 				return usererr.Usagef("--wait needs one live cluster, not files or several contexts")
+			case d.Wait == 0 && len(d.Despite) > 0:
+				return usererr.Usagef("--despite requires --wait")
+			}
+			for _, id := range d.Despite {
+				if !slices.ContainsFunc(a.Config.Checks(), func(c *checks.Check) bool { return string(c.ID) == id }) {
+					return usererr.Usagef("--despite: %q is not a check ID; ktriage checks lists them", id)
+				}
 			}
 			if err := f.ValidatePeriod(a.Now()); err != nil {
 				return err
@@ -112,6 +121,7 @@ critical, unknown, warning, ok.`,
 	cmd.Flags().StringVar(&d.Baseline, "baseline", "", "compare with this JSON report `FILE`; only changes affect the exit code")
 	cmd.Flags().BoolVar(&d.Deep, "deep", false, deepUsage)
 	cmd.Flags().DurationVar(&d.Wait, "wait", 0, "repeat the run for up to this long, until no problem is ongoing; only the last report is printed")
+	cmd.Flags().StringSliceVar(&d.Despite, "despite", nil, "with --wait, accept the problems of these `checks` if they are only warnings; they are still reported")
 	return cmd
 }
 

@@ -32,6 +32,8 @@ func TestStepsOfEveryCapture(t *testing.T) {
 						t.Errorf("%s: not marked manual: %s", p.Check, x.Title)
 					case strings.Contains(x.Title, "other members have quorum") && strings.Contains(p.Because, "etcd has quorum"):
 						t.Errorf("%s: the run knows the answer to: %s", p.Check, x.Title)
+					case x.Role == checks.Verify && strings.Contains(x.Command, "--wait") && !slices.Equal(accepted(x.Command), otherWarnings(r, p)):
+						t.Errorf("%s: %s does not accept exactly %v", p.Check, x.Command, otherWarnings(r, p))
 					case x.Role == checks.Repair && strings.Contains(x.Command, "sed -i") && strings.Contains(x.Command, "/manifests/"):
 						t.Errorf("%s: leaves a temporary file among the manifests: %s", p.Check, x.Command)
 					}
@@ -48,6 +50,28 @@ func TestStepsOfEveryCapture(t *testing.T) {
 			}
 		})
 	}
+}
+
+// accepted returns the checks that a command names with --despite.
+func accepted(command string) []string {
+	_, rest, found := strings.Cut(command, "--despite ")
+	if !found {
+		return nil
+	}
+	return strings.Split(strings.Fields(rest)[0], ",")
+}
+
+// otherWarnings returns the checks of the warnings that have nothing in common with p.
+func otherWarnings(r report.Report, p report.Problem) (ids []string) {
+	for _, q := range r.Problems {
+		if q.Status == checks.Warning && q.Check != p.Check &&
+			!slices.ContainsFunc(p.Symptoms, func(s report.Symptom) bool { return s.Check == q.Check }) &&
+			!slices.ContainsFunc(p.Also, func(a report.Also) bool { return a.Check == q.Check }) {
+			ids = append(ids, string(q.Check))
+		}
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids)
 }
 
 func TestStepsFitTheFault(t *testing.T) {

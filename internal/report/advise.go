@@ -34,7 +34,7 @@ func (p *Problem) advise(r Run, d diagnose.Problem, subject checks.Finding, c *c
 	p.suggestSSH(r, d, at)
 	p.Because += withheld(vetoes)
 
-	p.Chosen = p.choose(verifyStep(r, at, subject, c), func(x Remedy) bool { return p.saw(s, x) })
+	p.Chosen = p.choose(verifyStep(r, at, subject, c, unrelated(r.Diagnosis, d)), func(x Remedy) bool { return p.saw(s, x) })
 	if p.Confidence == diagnose.Confirmed && !slices.ContainsFunc(p.Chosen, func(x Remedy) bool { return x.Role == checks.Repair }) {
 		switch {
 		case at.Kind.Managed() && slices.Contains(hosted, p.Component):
@@ -50,9 +50,25 @@ func (p *Problem) advise(r Run, d diagnose.Problem, subject checks.Finding, c *c
 // hosted lists the components that a provider runs.
 var hosted = []collectors.Component{collectors.APIServer, collectors.Etcd, collectors.Scheduler, collectors.Controllers}
 
+// unrelated lists the checks of the other warnings, which the repair of p leaves as they are. One that p has a finding
+// of is left out: what remains of p could hide in it.
+func unrelated(d diagnose.Diagnosis, p diagnose.Problem) (ids []string) {
+	for _, other := range d.Problems {
+		shared := slices.ContainsFunc(p.Findings(), func(f checks.Finding) bool { return f.Check == other.Root.Check })
+		if !shared && other.Status() == checks.Warning {
+			ids = append(ids, string(other.Root.Check))
+		}
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids)
+}
+
 // verifyStep returns the run that would find the problem again.
-func verifyStep(r Run, at command.Place, subject checks.Finding, c *checks.Check) Remedy {
+func verifyStep(r Run, at command.Place, subject checks.Finding, c *checks.Check, despite []string) Remedy {
 	v := verification
+	if len(despite) > 0 {
+		v.Command += " --despite " + strings.Join(despite, ",")
+	}
 	if c != nil && c.Deep {
 		v.Command += " --deep"
 	}

@@ -23,8 +23,9 @@ type DoctorOptions struct {
 	Record   string // file for a capture; may be empty
 	Baseline string // saved report to compare with; may be empty
 
-	Wait   time.Duration // how long to repeat the run until it passes
-	Passes func(Outcome) bool
+	Wait    time.Duration // how long to repeat the run until it passes
+	Despite []string      // the checks whose warnings do not keep it from passing
+	Passes  func(Outcome) bool
 
 	// Continue, if set, runs each diagnosis as the successor of an earlier run.
 	Continue func(context.Context, *Origin, Job, Diagnosis) (*report.Report, error)
@@ -51,8 +52,12 @@ func (env *Env) Doctor(ctx context.Context, d DoctorOptions) (out Outcome, err e
 	}
 	err = Until(ctx, d.Wait, func() (done bool, err error) {
 		out, err = env.doctorOnce(ctx, d, baseline)
-		return err == nil && d.Passes(out.withoutDormant()), err
-	}, func() { env.Note("waiting: %s", obstacle(out.Report)) })
+		if err != nil {
+			return false, err
+		}
+		out = out.despite(d.tolerates)
+		return d.Passes(out.despite(d.skips)), nil
+	}, func() { env.Note("waiting: %s", d.obstacle(out.Report)) })
 	return out, err
 }
 
@@ -94,21 +99,25 @@ func (env *Env) doctorOnce(ctx context.Context, d DoctorOptions, baseline *repor
 	return out, nil
 }
 
-// withoutDormant returns the outcome as it would be without the problems that are between
-// two episodes. They are not happening, so there is nothing to wait for.
-func (o Outcome) withoutDormant() Outcome {
+// despite returns the outcome as it would be without some warnings. An unknown or critical status stays.
+func (o Outcome) despite(ignore func(report.Problem) bool) Outcome {
 	ps := o.Report.Problems
-	if o.Status == checks.Warning && len(ps) > 0 && !slices.ContainsFunc(ps, isActive) {
+	if o.Status == checks.Warning && len(ps) > 0 && !slices.ContainsFunc(ps, func(p report.Problem) bool { return !ignore(p) }) {
 		o.Status = checks.OK
 	}
 	return o
 }
 
-func isActive(p report.Problem) bool { return !p.Dormant }
+func (d DoctorOptions) tolerates(p report.Problem) bool {
+	return p.Status == checks.Warning && slices.Contains(d.Despite, string(p.Check))
+}
+
+// skips reports whether there is no point in waiting for a problem. One between two episodes is not happening.
+func (d DoctorOptions) skips(p report.Problem) bool { return p.Dormant || d.tolerates(p) }
 
 // obstacle names what keeps a report from being healthy.
-func obstacle(rep *report.Report) string {
-	i := slices.IndexFunc(rep.Problems, isActive)
+func (d DoctorOptions) obstacle(rep *report.Report) string {
+	i := slices.IndexFunc(rep.Problems, func(p report.Problem) bool { return !d.skips(p) })
 	if i < 0 {
 		return checks.Count(rep.Totals.Unknown, "finding") + " unknown"
 	}

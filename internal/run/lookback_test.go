@@ -139,7 +139,7 @@ func TestLookBack(t *testing.T) {
 				}
 				seen[k] = true
 			}
-			if got := (Outcome{Report: rep, Status: rep.Status}).withoutDormant().Status; got.Bad() {
+			if got := (Outcome{Report: rep, Status: rep.Status}).despite(DoctorOptions{}.skips).Status; got.Bad() {
 				t.Errorf("--wait would wait, for %s", got)
 			}
 		})
@@ -163,8 +163,8 @@ func TestThePreviousRunDatesWhatNoLogDoes(t *testing.T) {
 
 func TestWaitWaitsForAProblemThatIsHappening(t *testing.T) {
 	rep := &report.Report{Problems: []report.Problem{{Dormant: true, Summary: "earlier"}, {Summary: "now"}}}
-	if got := (Outcome{Report: rep, Status: checks.Warning}).withoutDormant().Status; got != checks.Warning || !strings.HasSuffix(obstacle(rep), "now") {
-		t.Errorf("got %s, waiting for %q", got, obstacle(rep))
+	if got := (Outcome{Report: rep, Status: checks.Warning}).despite(DoctorOptions{}.skips).Status; got != checks.Warning || !strings.HasSuffix((DoctorOptions{}).obstacle(rep), "now") {
+		t.Errorf("got %s, waiting for %q", got, (DoctorOptions{}).obstacle(rep))
 	}
 }
 

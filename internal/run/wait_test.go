@@ -4,6 +4,9 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/report"
 )
 
 func TestUntil(t *testing.T) {
@@ -27,5 +30,29 @@ func TestUntil(t *testing.T) {
 				t.Errorf("%s: got %d runs, %v; want %d", tt.name, got, err, tt.want)
 			}
 		})
+	}
+}
+
+func TestDespite(t *testing.T) {
+	d := DoctorOptions{Despite: []string{"chronic"}}
+	chronic, other := report.Problem{Check: "chronic", Status: checks.Warning}, report.Problem{Check: "other", Status: checks.Warning}
+	dormant := other
+	dormant.Dormant = true
+	for _, tt := range []struct {
+		name             string
+		status           checks.Status
+		problems         []report.Problem
+		exit, afterSkips checks.Status
+	}{
+		{"only the accepted warning is left", checks.Warning, []report.Problem{chronic}, checks.OK, checks.OK},
+		{"another is ongoing", checks.Warning, []report.Problem{chronic, other}, checks.Warning, checks.Warning},
+		{"another is dormant", checks.Warning, []report.Problem{chronic, dormant}, checks.Warning, checks.OK},
+		{"something is unknown", checks.Unknown, []report.Problem{chronic}, checks.Unknown, checks.Unknown},
+		{"it has become critical", checks.Critical, []report.Problem{{Check: "chronic", Status: checks.Critical}}, checks.Critical, checks.Critical},
+	} {
+		o := Outcome{Report: &report.Report{Problems: tt.problems}, Status: tt.status}
+		if exit, wait := o.despite(d.tolerates).Status, o.despite(d.skips).Status; exit != tt.exit || wait != tt.afterSkips {
+			t.Errorf("%s: exits as %s and waits as %s, want %s and %s", tt.name, exit, wait, tt.exit, tt.afterSkips)
+		}
 	}
 }
