@@ -23,7 +23,7 @@ func TestAHealthyClusterIsNotTraced(t *testing.T) {
 
 func TestDoctorHasTheStepsOfPending(t *testing.T) {
 	for name, want := range map[string]string{
-		"limitrange-default":  "kubectl -n shop set resources deployment/checkout -c checkout --requests=cpu=",
+		"limitrange-default":  "kubectl -n shop edit limitrange defaults && kubectl -n shop rollout restart deployment/checkout",
 		"policy-mutates-pods": "kubectl edit mutatingadmissionpolicy arm-pool && kubectl -n shop rollout restart deployment/checkout",
 		"pending-cordoned":    "kubectl uncordon worker-1 worker-2 worker-3 worker-4 worker-5", // a capture without the running pods
 	} {

@@ -37,15 +37,10 @@ func (t *Tracer) Advise(g pending.Group) pending.Group {
 		return g
 	}
 	for _, o := range p.explain(g) {
-		at := 0
-		switch {
-		case o.Kind == limitRange.name && len(g.Workloads) == 1: // whose explicit request overrides the default
-			at = min(1, len(g.Changes))
-		case o.Kind == "" || o.Kind != limitRange.name && !o.Injected:
-			continue
+		if o.Kind == limitRange.name || o.Kind != "" && o.Injected {
+			g.Changes = slices.Insert(slices.Clone(g.Changes), 0, g.Correct(o))
+			break
 		}
-		g.Changes = slices.Insert(slices.Clone(g.Changes), at, g.Correct(o))
-		break
 	}
 	return g
 }
