@@ -19,7 +19,7 @@ var DaemonSetStuck = &checks.Check{
 	Title:     "every DaemonSet runs on every node that it should be on",
 	Doc:       daemonSetStuckDoc,
 	Observes:  condition.WorkloadUnavailable,
-	Needs:     []collectors.Any{controllers.DaemonSets},
+	Needs:     []collectors.Any{controllers.DaemonSets, controllers.DaemonSetCrashes.Pods, controllers.DaemonSetCrashes.Logs},
 	Remedies: []checks.Remedy{
 		{
 			Title:   "show the DaemonSet's status and events",
@@ -38,6 +38,8 @@ var DaemonSetStuck = &checks.Check{
 			ok:     "misses an eligible node",
 			source: "kubernetes-mixin KubeDaemonSetRolloutStuck, KubeDaemonSetNotScheduled",
 			grave:  true,
+
+			crashes: controllers.DaemonSetCrashes,
 		})
 	},
 }

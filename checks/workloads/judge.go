@@ -3,6 +3,7 @@ package workloads
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -19,6 +20,8 @@ type words struct {
 	grave   bool   // what is held up in the cluster's own namespaces is a warning
 	rejects string // the status code of the requests that a held object blocks
 
+	crashes controllers.Crashes // zero for a kind that add-ons do not use
+
 	note func(*checks.Pass, *checks.Verdict, controllers.Held) // adds to the finding of held objects; may be nil
 }
 
@@ -32,6 +35,8 @@ const lagSource = "project default; a controller is told of changes by a watch a
 // unless the cluster itself needs it.
 func judge(p *checks.Pass, f *collectors.Fact[controllers.Loop], w words) {
 	for t, l := range checks.Each(p, f) {
+		explained := crashing(p, l, w.crashes)
+		l.Held = slices.DeleteFunc(slices.Clone(l.Held), func(h controllers.Held) bool { return h.Count == 1 && slices.Contains(explained, h.Example) })
 		switch {
 		case l.Behind >= max(1, w.least):
 			p.Warn(t, "%s %s for up to %s (%s)", checks.Count(l.Behind, l.Kind), w.lag, checks.Span(l.Oldest), l.Example).
@@ -46,7 +51,7 @@ func judge(p *checks.Pass, f *collectors.Fact[controllers.Loop], w words) {
 			p.Unknown(t, collectors.Gapf(collectors.NotAsked, "the evidence shows too little of %s", checks.Count(l.Unseen, l.Kind)).Of(collectors.NotCaptured))
 		case l.Objects == 0:
 			p.Nothing(t, "no %s objects", l.Kind)
-		case l.Queue == "" && len(l.Held) > 0:
+		case l.Queue == "" && len(l.Held)+len(explained) > 0:
 			p.Nothing(t, "blocked objects among %s are reported separately", checks.Count(l.Objects, l.Kind))
 		default:
 			p.OK(t, "none of %s %s%s", checks.Count(l.Objects, l.Kind), w.ok, note(l)).

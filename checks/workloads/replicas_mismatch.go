@@ -19,7 +19,7 @@ var ReplicasMismatch = &checks.Check{
 	Title:     "every Deployment has minimum availability",
 	Doc:       replicasMismatchDoc,
 	Observes:  condition.WorkloadUnavailable,
-	Needs:     []collectors.Any{controllers.Deployments},
+	Needs:     []collectors.Any{controllers.Deployments, controllers.DeploymentCrashes.Pods, controllers.DeploymentCrashes.Logs},
 	Remedies: []checks.Remedy{
 		{
 			Title:   "show the Deployment's status and events",
@@ -37,6 +37,8 @@ var ReplicasMismatch = &checks.Check{
 			ok:     "has lacked pods for 15m",
 			source: "kubernetes-mixin KubeDeploymentReplicasMismatch",
 			grave:  true,
+
+			crashes: controllers.DeploymentCrashes,
 		})
 	},
 }

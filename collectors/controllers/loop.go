@@ -19,6 +19,8 @@ type Loop struct {
 	Held   []Held // the largest first
 	Note   string // what was left out
 	Unseen int    // objects of which the evidence shows too little to tell
+
+	AddOns []AddOn // the first few, however briefly they have lacked pods
 }
 
 // A Held is objects that wait for the same.

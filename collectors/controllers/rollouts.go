@@ -15,6 +15,7 @@ import (
 var Deployments = newLoop("deployments", "Deployments below minimum availability", "Deployment", "",
 	func() looker {
 		return each[*appsv1.Deployment](func(l *Loop, o *appsv1.Deployment, now time.Time) {
+			l.lacks(o, o.Spec.Selector, o.Status.ReadyReplicas, wants(o.Spec.Replicas))
 			for _, c := range o.Status.Conditions {
 				age := now.Sub(c.LastTransitionTime.Time)
 				if c.Type == appsv1.DeploymentAvailable && c.Status == corev1.ConditionFalse && age > Settled && wants(o.Spec.Replicas) > 0 {
@@ -76,6 +77,7 @@ func (d *daemons) look(l *Loop, _ int, x objects.Object, now time.Time) {
 		return // what its controller has not seen is told elsewhere
 	}
 	d.count(l, o, now)
+	l.lacks(o, o.Spec.Selector, o.Status.NumberReady, o.Status.DesiredNumberScheduled)
 	s, age := o.Status, unchanged(o, now)
 	switch {
 	case age <= Settled:

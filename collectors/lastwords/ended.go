@@ -17,6 +17,15 @@ const Recently = 10 * time.Minute
 // first of the last lines on: with less the last of them could be missing.
 const endBytes = 1 << 20
 
+// Query returns the parameters of a request for the end of a container's last finished run.
+func Query(container string, running bool) string {
+	q := url.Values{"container": {container}, "tailLines": {strconv.Itoa(lastLines)}, "limitBytes": {strconv.Itoa(endBytes)}}
+	if running { // of one that is not, the kubelet gives the last run by itself
+		q.Set("previous", "true")
+	}
+	return q.Encode()
+}
+
 // Ended is what each process of the control plane said last that has ended of
 // late. Nothing is asked where none has.
 var Ended = &collectors.Fact[Tail]{
@@ -36,13 +45,9 @@ var Ended = &collectors.Fact[Tail]{
 			if i.Loose || i.LastExit == "" || runs && now.Sub(i.Started) > Recently {
 				continue
 			}
-			q := url.Values{"container": {string(i.Role)}, "tailLines": {strconv.Itoa(lastLines)}, "limitBytes": {strconv.Itoa(endBytes)}}
-			if runs { // of one that does not, the kubelet gives the last run by itself
-				q.Set("previous", "true")
-			}
 			out = append(out, collectors.Target{
 				Component: collectors.Pods, Name: i.Namespace + "/" + i.Pod, Node: i.Node,
-				Addr: "kube:/api/v1/namespaces/" + url.PathEscape(i.Namespace) + "/pods/" + url.PathEscape(i.Pod) + "/log?" + q.Encode(),
+				Addr: "kube:/api/v1/namespaces/" + url.PathEscape(i.Namespace) + "/pods/" + url.PathEscape(i.Pod) + "/log?" + Query(string(i.Role), runs),
 			})
 		}
 		return out, nil

@@ -78,15 +78,27 @@ func (r Reason) IsSpecific() bool { return r.IsLocal() && r.Kind != condition.Fa
 func (r Reason) Explain(v *checks.Verdict) *checks.Verdict {
 	switch {
 	case r.IsSpecific():
-		for _, x := range r.remedies {
-			v.Remedy(checks.Remedy{Title: x.Title, Command: x.Command, Risk: checks.Risk(x.Risk), Effect: x.Effect, When: x.When})
-		}
-		v.Observation.Says = r.says
-		return v.Flag(condition.Failure).Blames(r.Kind).With(condition.Port, r.port).With(r.key, r.setting)
+		return r.blame(v).With(condition.Port, r.port).With(r.key, r.setting)
 	case r.Kind == condition.EtcdUnreachable, r.Kind == condition.APIUnreachable:
 		return v.Blames(r.Kind)
 	}
 	return v
+}
+
+// ExplainAny is Explain for a process outside the control plane, whose dependencies no check measures.
+func (r Reason) ExplainAny(v *checks.Verdict) *checks.Verdict {
+	if r.says < condition.Suggests || r.Kind == condition.FatalError {
+		return r.Explain(v)
+	}
+	return r.blame(v)
+}
+
+func (r Reason) blame(v *checks.Verdict) *checks.Verdict {
+	for _, x := range r.remedies {
+		v.Remedy(checks.Remedy{Title: x.Title, Command: x.Command, Risk: checks.Risk(x.Risk), Effect: x.Effect, When: x.When})
+	}
+	v.Observation.Says = r.says
+	return v.Flag(condition.Failure).Blames(r.Kind)
 }
 
 // Setting returns what the message rejects of the command line: see [interpret.Match.Setting].

@@ -35,7 +35,7 @@ rules:
 - apiGroups: [""]
   resources: ["persistentvolumes"]
   verbs: ["list"]
-# admission-blocks-control-plane, apf-catch-all-used, apf-dump-waiting, apf-inflight-near-limit and 311 more
+# admission-blocks-control-plane, apf-catch-all-used, apf-dump-waiting, apf-inflight-near-limit and 313 more
 - apiGroups: [""]
   resources: ["pods"]
   verbs: ["list"]
@@ -242,7 +242,7 @@ rules:
   resources: ["configmaps"]
   resourceNames: ["extension-apiserver-authentication"]
   verbs: ["get"]
-# apf-dump-waiting, apiserver-log-429, apiserver-log-apiservice, apiserver-log-audit and 123 more
+# apf-dump-waiting, apiserver-log-429, apiserver-log-apiservice, apiserver-log-audit and 125 more
 - apiGroups: [""]
   resources: ["pods/log"]
   verbs: ["get"]
