@@ -84,8 +84,10 @@ func unschedulable(p *checks.Pass) {
 	explain(p, groups)
 	behind := blockerOf(p, groups[0])
 	others := ""
-	if len(groups) > 1 {
+	if slices.ContainsFunc(groups, func(g pods.Group) bool { return g.Key != head.Key }) {
 		others = fmt.Sprintf("; %d more for other reasons: %s", n-head.Count, describe(groups[1:]))
+	} else if len(groups) > 1 {
+		others = fmt.Sprintf("; %d more with the same message%s", n-head.Count, example(groups[1]))
 	}
 	v := grace.Apply(p.Warn(pods.All, "%s unschedulable%s: %s%s",
 		checks.Count(head.Count, "pod"), upTo(head), headline(p, groups[0], behind), others)).

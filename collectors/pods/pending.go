@@ -2,12 +2,14 @@ package pods
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
@@ -143,7 +145,11 @@ func (c *counter) add(p *corev1.Pod) {
 		return
 	}
 	g, since := classify(p, c.now)
-	k := string(g.Cause) + "\x00" + g.Key
+	age := max(0, c.now.Sub(since))
+	if since.IsZero() { // of a description that leaves out when it was made
+		age = 0
+	}
+	k := string(g.Cause) + "\x00" + g.Key + "\x00" + cohort(p, g, age)
 	t := c.by[k]
 	if t == nil {
 		if len(c.by) >= maxGroups {
@@ -153,10 +159,6 @@ func (c *counter) add(p *corev1.Pod) {
 		g.Key = strings.Clone(g.Key)
 		t = &g
 		c.by[k] = t
-	}
-	age := max(0, c.now.Sub(since))
-	if since.IsZero() { // of a description that leaves out when it was made
-		age = 0
 	}
 	t.count(age, since.IsZero() || objects.Undated(p))
 	t.addNamespace(p.Namespace)
@@ -169,6 +171,24 @@ func (c *counter) add(p *corev1.Pod) {
 		t.Tolerations = slices.Clone(p.Spec.Tolerations[:min(len(p.Spec.Tolerations), maxTolerations)])
 	}
 }
+
+// cohort separates unschedulable pods that get the same message for different reasons, so that a new outage is not
+// described by an old pod: those that select other nodes, and those that have waited for over an hour.
+func cohort(p *corev1.Pod, g Group, age time.Duration) string {
+	if g.Cause != Unschedulable || !slices.ContainsFunc(g.Reasons, func(r Reason) bool { return !r.Kind.ClosesNode() }) {
+		return ""
+	}
+	var selects *corev1.NodeSelector
+	if a := p.Spec.Affinity; a != nil && a.NodeAffinity != nil {
+		selects = a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution
+	}
+	if g.Reasons[0].Kind != Placement || slices.ContainsFunc(p.OwnerReferences, isDaemonSet) { // which pins each pod to its node
+		return fmt.Sprint(age >= time.Hour)
+	}
+	return fmt.Sprint(age >= time.Hour, p.Spec.NodeSelector, selects.String())
+}
+
+func isDaemonSet(o metav1.OwnerReference) bool { return o.Kind == "DaemonSet" }
 
 // count adds a pod that has waited that long.
 func (g *Group) count(age time.Duration, undated bool) {
@@ -197,7 +217,8 @@ func (c *counter) census() Census {
 		out.Groups = append(out.Groups, *g)
 	}
 	slices.SortFunc(out.Groups, func(a, b Group) int {
-		return cmp.Or(cmp.Compare(b.Count, a.Count), strings.Compare(string(a.Cause), string(b.Cause)), strings.Compare(a.Key, b.Key))
+		return cmp.Or(cmp.Compare(b.Count, a.Count), strings.Compare(string(a.Cause), string(b.Cause)), strings.Compare(a.Key, b.Key),
+			strings.Compare(a.Example, b.Example))
 	})
 	return out
 }
