@@ -167,10 +167,20 @@ func mayNot(p *checks.Pass, e *leases.Elected) string {
 		return ""
 	case len(r.Denied) == 0:
 		return fmt.Sprintf("; its default user %s has all %d essential RBAC permissions", r.User, r.Asked)
+	case lacksAccounts(r):
+		return fmt.Sprintf("; --%s is not set, so all controllers act as %s, which may not %s", accountsFlag, r.User, checks.List(r.Denied, 3))
 	case len(r.Denied) == r.Asked:
 		return fmt.Sprintf("; %s has none of its %d essential RBAC permissions", r.User, r.Asked)
 	}
 	return fmt.Sprintf("; %s lacks RBAC permission to %s", r.User, checks.List(r.Denied, 3))
+}
+
+const accountsFlag = "use-service-account-credentials"
+
+// lacksAccounts reports whether the controllers share an identity that has its default role and no more:
+// it may hold the Lease and list pods, and none of the controllers' writes.
+func lacksAccounts(r leases.Rights) bool {
+	return r.Shared && len(r.Denied) == r.Asked-2 && !slices.Contains(r.Denied, "list pods") && !slices.Contains(r.Denied, "update leases")
 }
 
 // restoreBindings returns the remedy for default identities that have lost their ClusterRoleBinding, as one has if most
@@ -198,7 +208,14 @@ func withRights(p *checks.Pass, e *leases.Elected, v *checks.Verdict) *checks.Ve
 	if gap != nil {
 		return v
 	}
-	v.Remedy(restoreBindings(r)...)
+	if lacksAccounts(r) {
+		v.OnlyRemedy(checks.Remedy{
+			Title:   "on each control-plane node, add --" + accountsFlag + "=true; this restarts the controller manager",
+			Command: "{flags kube-controller-manager --" + accountsFlag + "}", Risk: checks.Disruptive,
+		})
+	} else {
+		v.Remedy(restoreBindings(r)...)
+	}
 	v.Saw(e.Rights, "rights that are denied", fmt.Sprint(len(r.Denied)), fmt.Sprintf("0 of %d", r.Asked), "SubjectAccessReview")
 	if len(r.Denied) == 0 {
 		v.Flag(condition.Inferred) // only its log names the user and the permission

@@ -19,6 +19,9 @@ type Rights struct {
 	Denied []string // "create pods/binding"; as somebody else: "create pods as replicaset-controller"
 	Barred []string // the service accounts that the controllers act as and that are denied something: "replicaset-controller"
 	Why    string   // what went wrong as it was looked up: a role that is bound and does not exist; mostly empty
+
+	// Shared is set if all controllers act as User, which the default roles allow to read but not to do their work.
+	Shared bool
 }
 
 // An act is what a component must be allowed. Controllers act as service
@@ -79,7 +82,7 @@ func (e *Elected) allowed() *collectors.Fact[Rights] {
 			return out
 		},
 		Read: func(rs []collectors.Answered) (Rights, error) {
-			out := Rights{User: user, Asked: len(rs)}
+			out := Rights{User: user, Asked: len(rs), Shared: len(rs) < len(acts[e.Role])}
 			for _, r := range rs {
 				words, account, why, err := denied(r.Body)
 				if err != nil {
