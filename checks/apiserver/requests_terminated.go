@@ -66,6 +66,10 @@ func requestsTerminated(p *checks.Pass) {
 		n, _ := count(all, any)
 		k, _ := count(tr, any)
 		late, _ := count(tr, func(r apiserver.Row) bool { return r.Code == "504" })
+		write := func(r apiserver.Row) bool { return r.Write() }
+		writes, _ := count(all, func(r apiserver.Row) bool { return write(r) && r.Code != "504" })
+		lateWrites, _ := count(tr, func(r apiserver.Row) bool { return write(r) && r.Code == "504" })
+		writes += lateWrites
 		if n+k == 0 {
 			p.Nothing(t, "no request in the window")
 			continue
@@ -76,6 +80,12 @@ func requestsTerminated(p *checks.Pass) {
 			status = checks.Warning
 		case metrics.Exceeds(n+k, late, p.At(timedOutWarnAt)):
 			status, limit, source = checks.Warning, p.At(timedOutWarnAt), timedOutSource
+		case metrics.Exceeds(writes, lateWrites, p.At(timedOutWarnAt)): // reads and probes would dilute them
+			top, errors := most(tr, write)
+			p.Warn(t, "%s timed out %s%s", shareOf(lateWrites, writes, "write"), over(tr.Elapsed, tr.Uptime), mostly(top, errors)).
+				Saw(apiserver.Terminations, "504/writes", checks.Percent(lateWrites/writes), checks.Percent(p.At(timedOutWarnAt)), timedOutSource).
+				Measure(condition.Ratio, lateWrites/writes).With(condition.Code, "504")
+			continue
 		}
 		top, errors := most(tr, any)
 		v := p.Judge(t, status, "%s terminated %s%s", shareOf(k, max(n, k), "request"), over(tr.Elapsed, tr.Uptime), mostly(top, errors)).
