@@ -15,6 +15,8 @@ import (
 const (
 	// Clients retry within this time for the first minutes.
 	retryPause = 40 * time.Second
+	// The back-off of a reflector ends here (client-go, tools/cache/reflector.go). Leases are retried more often.
+	backoffPause = 30 * time.Second
 	// An Event that keeps occurring is updated every five minutes (client-go's spam filter).
 	eventPause = 2 * time.Minute
 	// Other errors return when the next request meets the fault.
@@ -133,8 +135,10 @@ func (r reading) rhythm() time.Duration {
 		}
 		return own
 	case h.Worst > 0: // a delay is logged only when it crosses a threshold
-	case r.repeats() && (r.log.Node != "" || r.last().Count >= manyLines):
+	case r.repeats() && (r.log.Node != "" || r.last().Count >= manyLines) && (own <= backoffPause || !e.Has(interpret.Retried)):
 		return own
+	case e.Has(interpret.Retried): // a back-off is no longer than the failure has lasted
+		return min(r.last().Last.Sub(r.last().First), backoffPause)
 	case e.Has(interpret.Startup) || e.Has(interpret.Transient):
 		return max(own, retryPause)
 	}

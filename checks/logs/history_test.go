@@ -20,6 +20,7 @@ func TestState(t *testing.T) {
 	const (
 		timeout = "etcdserver: request timed out"
 		wal     = "failed to read WAL, cannot be repaired: wal: crc mismatch"
+		lease   = "error retrieving resource lock kube-system/kube-scheduler: context deadline exceeded"
 		stall   = "slow fdatasync"
 		badFlag = `"command failed" err="unknown flag: --a"`
 		pull    = `failed to resolve reference "a.example/%s:1": a.example: not found`
@@ -36,6 +37,8 @@ func TestState(t *testing.T) {
 		{"it lasts to the end", files{"etcd.log": fine(0) + klog("E", timeout, every(5, 600, 700)...)}, "ongoing"},
 		{"the log goes on well past its rhythm", files{"etcd.log": fine(0) + klog("E", timeout, every(5, 600, 700)...) + fine(760)}, "ended"},
 		{"retries back off", files{"etcd.log": fine(0) + klog("E", timeout, 600, 601, 602, 603, 605, 609, 617, 633, 665, 729) + fine(850)}, "ongoing"},
+		{"a lease was unreadable at two restarts", files{"kube-scheduler.log": fine(0) + klog("E", lease, 600, 602, 604, 780, 782) + fine(880)}, "ended"},
+		{"it still is", files{"kube-scheduler.log": fine(0) + klog("E", lease, every(26, 600, 860)...) + fine(880)}, "ongoing"},
 		{"only another log goes on", files{"etcd.log": fine(0) + klog("E", timeout, every(5, 600, 700)...), "other.log": fine(0, 9000)}, "ongoing"},
 		{"one election failed all requests at once", files{"etcd.log": fine(0) + klog("E", timeout, 600, 600, 600, 600) + fine(780)}, ""},
 		{"it is quoted from a clock that is an hour behind", files{"a.log": fine(4200) + klog("E", timeout, every(5, 500, 600)...) + fine(4201)}, "ongoing"},

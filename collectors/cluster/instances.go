@@ -247,7 +247,7 @@ func newInstance(p *corev1.Pod) (Instance, bool) {
 		if t := st.LastTerminationState.Terminated; t != nil {
 			i.LastExit, i.LastExitCode, i.LastExited = exit(t), strconv.Itoa(int(t.ExitCode)), t.FinishedAt.Time
 			if !t.StartedAt.IsZero() && !t.FinishedAt.IsZero() {
-				i.LastRan = t.FinishedAt.Sub(t.StartedAt.Time)
+				i.LastRan = max(time.Second, t.FinishedAt.Sub(t.StartedAt.Time)) // the times are in whole seconds
 			}
 		}
 	}

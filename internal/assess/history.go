@@ -36,6 +36,9 @@ const Recalled c.Flag = "recalled"
 // it is slight, or its end is approximate or too recent to be sure of.
 const Weak c.Flag = "weak"
 
+// Resumed marks a finding about the exits of a process that is running and healthy now, but may exit again.
+const Resumed c.Flag = "resumed"
+
 // An Episode is a run of occurrences with no long pause.
 type Episode struct {
 	First, Last time.Time
@@ -53,6 +56,8 @@ type History struct {
 	Rhythm time.Duration
 	// Paused is set if the condition is known not to hold now, however short the silence.
 	Paused bool
+	// Resumed is set if the process whose exits these are has been healthy for a while.
+	Resumed bool
 	// Hold is the least silence that ends recurring trouble.
 	Hold time.Duration
 	// Standing is set if the condition is reported once and then holds, so that silence says nothing.
@@ -131,6 +136,9 @@ func Date(v *checks.Verdict, h History) *checks.Verdict {
 	}
 	if v.Status.Bad() {
 		set((*checks.Finding)(v), h.Course())
+	}
+	if v.Status.Bad() && h.Resumed {
+		v.Flag(Resumed)
 	}
 	return v
 }

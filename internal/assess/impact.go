@@ -67,6 +67,8 @@ type Impact struct {
 	Affected
 	// Lasted is for how long its workloads have suffered, or 0 if that is unknown.
 	Lasted time.Duration
+	// Quiet is set if nothing is seen to fail now.
+	Quiet bool
 }
 
 // ImpactOf returns the impact of a cause and all that it explains, and the severity of each
@@ -84,6 +86,8 @@ func ImpactOf(all []Subject) (Impact, []checks.Status) {
 		switch {
 		case confined && (s.harm() <= trait.Namespace || s.harm() == trait.Service || l == Unmeasured):
 			l = Limited
+		case s.quiet() && l.Compare(Limited) < 0:
+			l = Limited
 		case s.Observation.Logged && root.vague() && s.Observation.Kind == c.ProcessRestarting && s.controlPlane():
 			l = Degraded // it does not say why, but it names the instance that fails
 		case s.Observation.Logged && root.vague() && s.harm() != trait.Outage && (l == Degraded || l == Unavailable):
@@ -98,6 +102,7 @@ func ImpactOf(all []Subject) (Impact, []checks.Status) {
 			x.Lasted, statuses[i] = cmp.Or(x.Lasted, s.lasted()), l.status(s.Status)
 		}
 	}
+	x.Quiet = !slices.ContainsFunc(all, func(s Subject) bool { return s.Status.Bad() && !s.quiet() })
 	if x.Affected = count(all, levels); confined && x.Level == Limited {
 		own := count(all[:1], levels)
 		x.Namespaces, x.Namespace = own.Namespaces, own.Namespace
@@ -194,6 +199,12 @@ func (s Subject) harm() trait.Harm {
 		return trait.Service // it names the fault behind the failed requests
 	}
 	return h
+}
+
+// quiet reports whether the finding is about slight delays, or about the restarts of an instance that is healthy again,
+// with no known cause that would bring it down again.
+func (s Subject) quiet() bool {
+	return s.Has(Slight) || s.Has(Resumed) && s.Redundant && s.Status != checks.Critical && s.Observation.Blames == ""
 }
 
 // vague reports whether the finding is a message that does not point at a cause.

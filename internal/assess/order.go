@@ -43,7 +43,7 @@ func (x Impact) urgencyAmong(all []Impact) int {
 		return -2
 	case x.Pods >= manyPods:
 		return 1
-	case slices.ContainsFunc(all, x.predates):
+	case x.Quiet, slices.ContainsFunc(all, x.predates):
 		return -1
 	}
 	return 0

@@ -10,6 +10,9 @@ import (
 	"github.com/ktriage/ktriage/internal/trait"
 )
 
+// Slight marks a message about short delays that the run's metrics also count, and find within their threshold.
+const Slight c.Flag = "slight"
+
 // Refute ends the messages whose condition a later measurement of the same entity rules out.
 // The measurements began at a time, which is zero for loose files; same reports whether one is about a message's entity.
 //
@@ -48,7 +51,12 @@ func Refute(findings []checks.Finding, at time.Time, same func(message, measurem
 		restarted := f.Has(c.Previous) && !f.Has(c.Split) && (f.Has(c.Fatal) || f.Status != checks.Critical) && (at.IsZero() || silence > settle)
 		exited := later && silence > settle && (f.Has(c.Fatal) || k == c.ProcessRestarting)
 		switch {
-		case !f.Observation.Logged || !f.Status.Bad() || f.Has(c.Ongoing) || f.Has(Recalled):
+		case !f.Observation.Logged || !f.Status.Bad() || f.Has(Recalled):
+			continue
+		case !at.IsZero() && x.Last.After(at) && x.Phase != c.PhaseRecurring && slight(f) && withinLimits(f, measured[k], same):
+			f.Marks = append(slices.Clone(f.Marks), string(Slight))
+			continue
+		case f.Has(c.Ongoing):
 			continue
 		case later && trait.Has(k, trait.Refutable) && ruledOut(f, k):
 			x.Reason = "the present state rules it out"
@@ -77,6 +85,18 @@ func Refute(findings []checks.Finding, at time.Time, same func(message, measurem
 		set(f, x)
 	}
 	return out
+}
+
+// slight reports whether a message is about delays of under a second.
+func slight(f *checks.Finding) bool {
+	latency, ok := f.Measured(c.Latency)
+	return ok && latency < 1 && f.Status != checks.Critical
+}
+
+// withinLimits reports whether a message's entity was measured, and no measurement failed or is missing.
+func withinLimits(f *checks.Finding, measurements []*checks.Finding, same func(message, measurement *checks.Finding) bool) bool {
+	own := slices.DeleteFunc(slices.Clone(measurements), func(m *checks.Finding) bool { return !same(f, m) })
+	return len(own) > 0 && !slices.ContainsFunc(own, func(m *checks.Finding) bool { return m.Status != checks.OK && m.Status != checks.Info })
 }
 
 func bad(m *checks.Finding) bool          { return m.Status.Bad() }

@@ -98,3 +98,21 @@ func TestEtcdsHealthCheckEndsAnAlarm(t *testing.T) {
 		}
 	}
 }
+
+func TestMetricsJudgeTheSlightDelaysOfTheirWindow(t *testing.T) {
+	now := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
+	for _, tt := range []struct {
+		latency  float64
+		measured checks.Status
+		slight   bool
+	}{{0.8, checks.Info, true}, {0.8, checks.Warning, false}, {0.8, checks.Unknown, false}, {3, checks.Info, false}} {
+		message := checks.Finding{Status: checks.Warning, Numbers: map[string]float64{string(c.Latency): tt.latency}, Observation: c.Observation{
+			Kind: c.EtcdSlow, Logged: true, Course: c.Course{Phase: c.PhaseOngoing, Last: now.Add(time.Second)},
+		}}
+		metric := checks.Finding{Status: tt.measured, Observation: c.Observation{Kind: c.EtcdSlow}}
+		got := Refute([]checks.Finding{message, metric}, now, func(_, _ *checks.Finding) bool { return true })
+		if got[0].Has(Slight) != tt.slight || got[0].Status != checks.Warning {
+			t.Errorf("%+v: got %s with marks %v", tt, got[0].Status, got[0].Marks)
+		}
+	}
+}

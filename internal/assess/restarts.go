@@ -50,8 +50,10 @@ func (r Restarts) History() History {
 		last.Last = r.Exited
 	}
 	h.Episodes, h.Earlier = []Episode{last}, max(0, r.Count-1)
-	if up := max(0, r.Now.Sub(last.Last)); !r.Started.IsZero() && !r.Failing && up >= r.probation() {
-		h.Repair = "no exit in the following " + checks.Span(up)
+	if up := max(0, r.Now.Sub(last.Last)); !r.Started.IsZero() && !r.Failing {
+		if h.Resumed = up >= settle; up >= r.probation() {
+			h.Repair = "no exit in the following " + checks.Span(up)
+		}
 	}
 	return h
 }

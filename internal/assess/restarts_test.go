@@ -34,6 +34,9 @@ func TestRestarts(t *testing.T) {
 		if tc.up >= 0 {
 			r.Started = now.Add(-tc.up)
 		}
+		if got, want := r.History().Resumed, tc.up >= 30*s && !r.Failing; got != want {
+			t.Errorf("%s: resumed is %t, want %t", name, got, want)
+		}
 		if got := r.History().Course(); got.Phase != tc.want || got.Episodes != r.Count {
 			t.Errorf("%s: got %+v, want %s with %d episodes", name, got, tc.want, r.Count)
 		}

@@ -54,10 +54,11 @@ const (
 	Split     Flag = "split"     // shows that the etcd members form more than one cluster
 	Completes Flag = "completes" // the command has succeeded, which ends the errors before this message
 	AddOn     Flag = "addon"     // written by an add-on that every namespace depends on
+	Retried   Flag = "retried"   // its writer tries again within seconds, so it repeats while it lasts
 	Relayed   Flag = "relayed"   // ignored in the status of a Node, which the node checks report
 )
 
-var flags = []Flag{Critical, Startup, Transient, Frequent, Exited, Routine, Root, Broad, Fallback, Typed, Split, AddOn, Relayed, Completes}
+var flags = []Flag{Critical, Startup, Transient, Frequent, Exited, Routine, Root, Broad, Fallback, Typed, Split, AddOn, Retried, Relayed, Completes}
 
 // A Risk says what a remedy can do. The values are those of checks.Risk.
 type Risk string
