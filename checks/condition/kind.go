@@ -25,6 +25,7 @@ const (
 	NetworkBlocked    Kind = "network-blocked" // no route, a firewall, a proxy or the MTU
 	DNSFailing        Kind = "dns-failing"
 	HostMisconfigured Kind = "host-misconfigured" // swap, cgroups, sysctls, kernel modules or leftover state
+	NodeRenamed       Kind = "node-renamed"       // the kubelet uses another name than its certificate
 )
 
 // Routes to a server that runs, found by comparing who reaches it.

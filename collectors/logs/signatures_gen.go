@@ -988,13 +988,13 @@ var Signatures = []Signature{
 		Match:   func() *regexp.Regexp { return patternOf("kubelet-log-registration") },
 	},
 	{
-		ID: "kubelet-log-lease", Component: "nodes", Only: "", Severity: 1, Few: 3,
+		ID: "kubelet-log-lease", Component: "nodes", Only: "", Severity: 2, Few: 2,
 		Healthy: "no log reports failed node lease renewals",
-		Words:   "the kubelet cannot renew its node lease",
+		Words:   "the Node authorizer does not handle the kubelet's requests: the API server's --authorization-mode lacks Node, or the kubelet is not in the group system:nodes",
 		Means:   "A node whose lease is not renewed becomes NotReady.",
-		Next:    "kubectl get leases -n kube-node-lease", NextTitle: "see which nodes renew", Changes: false,
-		Any:     []string{"failed to ensure lease exists, will retry", "failed to update lease\"", "failed to update node lease"},
-		Example: []string{"Jan  2 03:04:05 node-1 kubelet[812]: E0102 03:04:05.000000     812 controller.go:145] \"Failed to ensure lease exists, will retry\" err=\"x\" interval=\"7s\""},
+		Next:    "grep -e --authorization- {etc manifests/kube-apiserver.yaml}", NextTitle: "on a control-plane node, show the API server's authorizers", Changes: false,
+		Any:     []string{"user \"system:node"},
+		Example: []string{"leases.coordination.k8s.io \"a\" is forbidden: User \"system:node:a\" cannot get resource \"leases\" in API group \"coordination.k8s.io\" in the namespace \"kube-node-lease\""},
 		Match:   func() *regexp.Regexp { return patternOf("kubelet-log-lease") },
 	},
 	{

@@ -21,6 +21,7 @@ var table = map[c.Kind]row{
 	c.NetworkBlocked:    {Located, Service, 0},
 	c.DNSFailing:        {Located, Service, 0},
 	c.HostMisconfigured: {Specific, Process, PerProgram | Local},
+	c.NodeRenamed:       {Specific, Nodes, Local},
 
 	c.PortBlocked:         {Specific, Service, Latent},
 	c.PathMTU:             {Specific, Service, 0},
