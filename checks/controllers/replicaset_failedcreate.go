@@ -72,11 +72,15 @@ func failedCreate(p *checks.Pass) {
 			if x.By == controllers.ByWebhookCall || x.By == controllers.ByPermission {
 				s = checks.Critical
 			}
-			since, g := "", quota(p, x)
+			since, g := "", groupOf(p, x)
+			cause := cmp.Or(x.By.Refusal(x.Name), x.Message)
+			if x.By == controllers.ByQuota {
+				cause = cmp.Or(g.Cause, cause) // with its numbers
+			}
 			if x.Oldest > 0 || !x.Undated {
 				since = " for up to " + checks.Span(x.Oldest)
 			}
-			v := p.Judge(t, s, "FailedCreate: %s of %s not created%s: %s", checks.Count(x.Missing, "pod"), checks.Count(x.Objects, "ReplicaSet"), since, cmp.Or(g.Cause, x.By.Refusal(x.Name), x.Message)).
+			v := p.Judge(t, s, "FailedCreate: %s of %s not created%s: %s", checks.Count(x.Missing, "pod"), checks.Count(x.Objects, "ReplicaSet"), since, cause).
 				Saw(controllers.Refused, "ReplicaFailure", x.Message, "", "").
 				Measure(condition.Pods, float64(x.Missing)).Measure(condition.Objects, float64(x.Objects)).Mark("by=" + string(x.By))
 			assess.Grace{Age: x.Oldest, Undated: x.Undated, Wait: moment, Futile: !slices.Contains(passing, x.By)}.Apply(v)
@@ -84,8 +88,8 @@ func failedCreate(p *checks.Pass) {
 			if namespace, _, _ := strings.Cut(x.Example, "/"); len(x.Owners) == 0 {
 				v.With(condition.Namespace, namespace)
 			}
-			if len(g.Changes) > 0 && !g.Unproved {
-				v.Saw(controllers.QuotaNumbers, pending.SmallestChange, g.Changes[0].Summary+": "+g.Changes[0].Commands[0], "", "").Remedy(raiseQuota(g)...)
+			if v.Remedy(g.Admit()...); x.By == controllers.ByQuota && len(g.Changes) > 0 && !g.Unproved {
+				v.Saw(controllers.QuotaNumbers, pending.SmallestChange, g.Changes[0].Summary+": "+g.Changes[0].Commands[0], "", "")
 			}
 			if x.Name != "" && (x.By == controllers.ByWebhookCall || x.By == controllers.ByWebhook) {
 				v.With(condition.Webhook, x.Name)
@@ -100,32 +104,20 @@ func failedCreate(p *checks.Pass) {
 	}
 }
 
-// quota returns which resource of a quota is used up and what it would have to be
-// raised to, or the zero group.
-func quota(p *checks.Pass, x controllers.Refusal) pending.Group {
+// groupOf returns what ktriage pending says of the same pods, or the zero group.
+func groupOf(p *checks.Pass, x controllers.Refusal) pending.Group {
 	short, gap := checks.One(p, controllers.Lacking)
-	if x.By != controllers.ByQuota || gap != nil {
+	if gap != nil {
 		return pending.Group{}
 	}
 	quotas, _ := checks.One(p, controllers.QuotaNumbers) // without them the numbers are those of the message
 	for _, g := range pending.NotCreatedGroups(pending.Input{Shortage: short, Quotas: quotas}) {
-		if g.By == x.By && g.Refuser == x.Name && path.Dir(g.Example) == path.Dir(x.Example) && len(g.Changes) > 0 {
+		if g.By == x.By && g.Refuser == x.Name && len(g.Changes) > 0 &&
+			(g.Example == x.Example || x.By == controllers.ByQuota && path.Dir(g.Example) == path.Dir(x.Example)) {
 			return g
 		}
 	}
 	return pending.Group{}
-}
-
-// raiseQuota returns the patch that makes room for a group's pods, if the quota's present numbers are known.
-func raiseQuota(g pending.Group) []checks.Remedy {
-	if g.By != controllers.ByQuota || g.Unproved || len(g.Changes) == 0 {
-		return nil
-	}
-	c := g.Changes[0]
-	if len(c.Commands) == 0 || !strings.Contains(c.Commands[0], " patch resourcequota ") {
-		return nil // it wants requests specified, or the message has no numbers
-	}
-	return []checks.Remedy{{Title: "if the namespace may use more, " + c.Summary, Command: c.Commands[0], Risk: checks.Disruptive, Manual: true}}
 }
 
 // rejectedBy records the cause that the API server gave for rejecting a pod.

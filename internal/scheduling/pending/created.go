@@ -154,7 +154,7 @@ func (r refusal) advise(x *Group, in Input, alike []refusal) {
 		if !ok {
 			name = r.name
 		}
-		add("create it, if the pods need no special permissions", fmt.Sprintf("kubectl -n %s create serviceaccount %s", ns, word(name)))
+		add("create the service account, if the pods need no special permissions", fmt.Sprintf("kubectl -n %s create serviceaccount %s", ns, word(name)))
 		add("or use an existing service account", s.patch("set serviceAccountName", op{"replace", "/serviceAccountName", "default"})...)
 	case controllers.ByPriorityClass:
 		add("create it, or use an existing one", "kubectl get priorityclasses")
@@ -180,7 +180,7 @@ func (r refusal) advise(x *Group, in Input, alike []refusal) {
 	case controllers.ByPermission:
 		add("restore the controller's RBAC permissions", "kubectl get clusterrolebindings | grep system:controller")
 	default:
-		add("change the pods' template", s.edit("as the message says"))
+		add("correct the pod template, or the default that it was given", s.edit("as the message says"))
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/internal/fit"
 	"github.com/ktriage/ktriage/internal/lazyregexp"
 	"github.com/ktriage/ktriage/internal/origin"
@@ -48,6 +49,33 @@ func (g Group) Steps() (steps []checks.Remedy) {
 	fix := step(checks.Repair, title, strings.Join(commands, " && "))
 	fix.Risk, fix.Manual = checks.Disruptive, fix.Manual || c.Manual
 	return append(steps, fix, s.verify())
+}
+
+// Admit returns the repair that would get a group's rejected pods admitted. It is always a decision. There is none
+// if the fault lies outside their workload and namespace, as with a webhook that is down.
+func (g Group) Admit() []checks.Remedy {
+	if len(g.Changes) == 0 || len(g.Changes[0].Commands) == 0 {
+		return nil
+	}
+	title := g.Changes[0].Summary
+	command, _ := uncomment(g.Changes[0].Commands[0])
+	switch g.By {
+	case controllers.ByQuota:
+		if g.Unproved || !strings.Contains(command, " patch resourcequota ") {
+			return nil // it wants requests specified, or the message has no numbers
+		}
+		title = "if the namespace may use more, " + title
+	case controllers.ByLimitRange:
+		if len(g.Changes) == 1 {
+			return nil // the message has no numbers, which leaves only a look at the limits
+		}
+	case controllers.ByServiceAccount, controllers.ByPodSecurity, controllers.ByWebhook, controllers.ByPolicy, controllers.ByInvalid:
+	default:
+		return nil
+	}
+	r := step(checks.Repair, title, command)
+	r.Risk, r.Manual = checks.Disruptive, true
+	return []checks.Remedy{r}
 }
 
 // differs reports whether o is another sort of change than c, and one for nodes that are meant for the pod.
