@@ -66,7 +66,7 @@ func requestsTerminated(p *checks.Pass) {
 		n, _ := count(all, any)
 		k, _ := count(tr, any)
 		late, _ := count(tr, func(r apiserver.Row) bool { return r.Code == "504" })
-		write := func(r apiserver.Row) bool { return r.Write() }
+		write := func(r apiserver.Row) bool { return r.Write() && r.Stored() }
 		writes, _ := count(all, func(r apiserver.Row) bool { return write(r) && r.Code != "504" })
 		lateWrites, _ := count(tr, func(r apiserver.Row) bool { return write(r) && r.Code == "504" })
 		writes += lateWrites
