@@ -138,7 +138,7 @@ func (r reading) rhythm() time.Duration {
 	case r.repeats() && (r.log.Node != "" || r.last().Count >= manyLines) && (own <= backoffPause || !e.Has(interpret.Retried)):
 		return own
 	case e.Has(interpret.Retried): // a back-off is no longer than the failure has lasted
-		return min(r.last().Last.Sub(r.last().First), backoffPause)
+		return min(max(r.last().Last.Sub(r.last().First), shortBackoff), backoffPause)
 	case e.Has(interpret.Startup) || e.Has(interpret.Transient):
 		return max(own, retryPause)
 	}
