@@ -194,7 +194,9 @@ func restoreBindings(r leases.Rights) []checks.Remedy {
 	for _, account := range r.Barred {
 		restore("system:controller:"+account, "--serviceaccount=kube-system:"+account)
 	}
-	if len(r.Barred) == 0 && 2*len(r.Denied) > r.Asked {
+	// Of a controller manager whose controllers have their own accounts, only these two come from its binding.
+	own := slices.Contains(r.Denied, "list pods") && slices.Contains(r.Denied, "create serviceaccounts/token")
+	if own || len(r.Barred) == 0 && 2*len(r.Denied) > r.Asked {
 		restore(r.User, "--user="+r.User)
 	}
 	if len(commands) == 0 || r.Why != "" { // the role itself is missing

@@ -280,6 +280,7 @@ func model() []section {
 				"its Lease updates are slow or time out", affects("leases"), atLeast(lateRenewal), timedOut),
 			row(denied, kinds{c.ControllerFailing, c.ControllersLagging, c.WritesRejected}, component,
 				"a controller retries what is rejected", causeHas(c.Code, "401", "403"), sometimes),
+			row(kinds{c.RBACDenied}, kinds{c.RBACDenied}, component, "its replicas have the same identity", flagged(c.Most)),
 			row(with(denied, c.APIRemoved), kinds{c.WatchFailing}, component, "its requests are rejected"),
 			row(kinds{c.RBACDenied, c.APIRemoved}, awaitsCaches, component, "it does no work until it can list all that it needs",
 				from(elected...), flagged(c.Ongoing), responsible, stillRuns),
