@@ -162,6 +162,8 @@ func (d diagnosis) first() reported {
 
 var leadingObject = regexp.MustCompile(`^[a-z]+/\S+: `)
 
+var programName = regexp.MustCompile(`^kube(let|-apiserver|-scheduler|-controller-manager)$`)
+
 // diagnose runs doctor.
 func (in incident) diagnose(t *testing.T) (d diagnosis) {
 	var out, errs bytes.Buffer
@@ -178,9 +180,11 @@ func (in incident) diagnose(t *testing.T) (d diagnosis) {
 	for _, ps := range [][]reported{d.Problems, d.Ended} {
 		for i, p := range ps {
 			ps[i].subject = strings.TrimSuffix(leadingObject.FindString(p.Summary), ": ")
-			if ps[i].subject == "" && !in.names(p.Target) {
-				ps[i].subject = p.Target
+			// A log that names no instance stands for its program, or for its file if there are several.
+			if component, name, _ := strings.Cut(p.Target, "/"); in.names(p.Target) || programName.MatchString(name) {
+				ps[i].subject = cmp.Or(ps[i].subject, component)
 			}
+			ps[i].subject = cmp.Or(ps[i].subject, p.Target)
 		}
 	}
 	return d
