@@ -188,11 +188,10 @@ docs:
 	$(GO) test ./internal/report -run TestThePublishedSchema -update
 	$(GO) test ./internal/integration -run 'TestReadmeShows|TestPagesShow' -update
 
-## Capture the embedded demo again, from a lab with slow disks.
-demo: build
-	cd lab && $(GO) run ./cmd/lab up && $(GO) run ./cmd/lab fault slow-fsync
-	eval "$$(cd lab && $(GO) run ./cmd/lab env)" && $(BIN) capture -o internal/run/demo.tar.gz
-	cd lab && $(GO) run ./cmd/lab heal
+## Make the lab's recording of slow disks the embedded demo; make matrix RECORD=DIR renews the recordings.
+demo:
+	cp internal/integration/testdata/recordings/slow-fsync-150ms.tar.gz internal/run/demo.tar.gz
+	$(MAKE) docs
 
 ## Remove bin and dist.
 clean:
