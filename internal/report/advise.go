@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/logs"
@@ -24,7 +25,7 @@ func (p *Problem) advise(r Run, d diagnose.Problem, subject checks.Finding, c *c
 	var vetoes []recovery.Veto
 	if c != nil {
 		rs := c.RemediesFor(subject)
-		if !r.Own[c.ID] {
+		if !r.Own[c.ID] && len(subject.Values(condition.Owner)) == 0 { // a workload has no manifest on a node
 			rs = slices.Concat(repair.Manifest(s, subject, at.Value("component"), at.Value("node")), rs)
 		}
 		rs, vetoes = gate(s, subject, rs, at, runEvidence(s, all, subject, at.Known["component"]))

@@ -3,7 +3,9 @@
 package reason
 
 import (
+	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -86,7 +88,12 @@ func (r Reason) Explain(v *checks.Verdict) *checks.Verdict {
 }
 
 // ExplainAny is Explain for a process outside the control plane, whose dependencies no check measures.
+// It leaves out the repairs of the control plane: an add-on with a database of its own logs the same errors as etcd.
 func (r Reason) ExplainAny(v *checks.Verdict) *checks.Verdict {
+	r.remedies = slices.DeleteFunc(slices.Clone(r.remedies), func(x interpret.Remedy) bool {
+		return x.Effect != "" || x.When != "" ||
+			x.Risk != interpret.ReadOnly && (strings.Contains(x.Command, "{") || strings.Contains(x.Command, "ktriage "))
+	})
 	if r.says < condition.Suggests || r.Kind == condition.FatalError {
 		return r.Explain(v)
 	}

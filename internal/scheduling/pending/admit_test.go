@@ -1,6 +1,7 @@
 package pending
 
 import (
+	"cmp"
 	"testing"
 
 	"github.com/ktriage/ktriage/collectors/controllers"
@@ -22,9 +23,10 @@ func TestAdmit(t *testing.T) {
 		{controllers.ByWebhookCall, "kubectl get validatingwebhookconfigurations", ""},
 		{controllers.ByLimitRange, "kubectl -n shop get limitranges -o yaml", ""},
 		{controllers.ByOther, edit, ""},
+		{controllers.ByPodSecurity, "kubectl -n shop edit job migrate", "none"},
 	} {
 		got := Group{By: tt.by, Changes: []Change{{Commands: []string{tt.command}}}}.Admit()
-		if tt.want == "" && len(got) > 0 || tt.want != "" && (len(got) != 1 || got[0].Command != tt.want || !got[0].Manual) {
+		if tt.want == "" && len(got) > 0 || tt.want != "" && (len(got) != 1 || cmp.Or(got[0].Command, "none") != tt.want || !got[0].Manual) {
 			t.Errorf("%s, %s: got %+v, want %q", tt.by, tt.command, got, tt.want)
 		}
 	}

@@ -73,6 +73,12 @@ func (g Group) Admit() []checks.Remedy {
 	default:
 		return nil
 	}
+	switch {
+	case strings.Contains(command, " edit job"): // its template is immutable
+		title, command = title+", and create the Job again", ""
+	case strings.Contains(command, " set resources "):
+		title += "; the command changes every container, unless you name one with -c"
+	}
 	r := step(checks.Repair, title, command)
 	r.Risk, r.Manual = checks.Disruptive, true
 	return []checks.Remedy{r}

@@ -1,0 +1,23 @@
+package reason
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/interpret"
+)
+
+func TestAnAddOnGetsNoRepairOfEtcd(t *testing.T) {
+	for _, line := range []string{"F0102 03:04:05.000000       1 main.go:1] etcdserver: mvcc: database space exceeded", "panic: freepages: failed to get all reachable pages"} {
+		why := Exit("agent", "1", []string{line})
+		if !slices.ContainsFunc(why.remedies, func(r interpret.Remedy) bool { return r.Risk != interpret.ReadOnly && r.Command != "" }) {
+			t.Fatalf("%q has no repair to leave out: %+v", line, why)
+		}
+		for _, r := range why.ExplainAny(&checks.Verdict{}).Remedies {
+			if r.Risk != checks.ReadOnly && r.Command != "" {
+				t.Errorf("%q: got %+v", line, r)
+			}
+		}
+	}
+}
