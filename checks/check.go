@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 )
 
@@ -89,68 +88,6 @@ type Check struct {
 	// run on demand only.
 	Deep bool
 }
-
-// A Remedy is one way on from a finding.
-type Remedy struct {
-	Title string // what it does, as an imperative
-	// Command is what a careful operator types. {name} and {node} stand for
-	// those of the finding's target, {ns} for the part of its name before a
-	// slash and {obj} for the part behind it; {resource} and {peer} for what its
-	// marks name, {address} for that of the API server and {member} for the ID
-	// of the member of etcd that it is about. What is otherwise on k3s than on
-	// kubeadm's clusters, and nowhere to be seen on EKS, is a word that package
-	// internal/command writes: {logs kube-apiserver}.
-	Command string
-	Risk    Risk
-	Recipe  string // the ktriage recipe that does it with guards, if there is one
-	// Effect is what following it does to the control plane, unless a word of
-	// Command implies that. A dangerous remedy needs one.
-	Effect effect.Kind
-	// When is the condition under which it helps, if a run may be able to decide that.
-	When effect.When
-	// Role is the part that it plays. If it is empty, a read-only remedy inspects and any other repairs.
-	Role Role
-	// On is the node to run it on, if that is not the node of the finding.
-	On string
-	// Manual says that it needs a decision. A placeholder, an editor or a missing command implies that.
-	Manual bool
-}
-
-// A Role is the part that a remedy plays in solving a problem.
-type Role string
-
-// The roles, in the order in which they are carried out.
-const (
-	Inspect Role = "inspect"
-	Repair  Role = "repair"
-	Verify  Role = "verify"
-)
-
-// Or returns the role, or else the one that a risk implies.
-func (r Role) Or(risk Risk) Role {
-	switch {
-	case r != "":
-		return r
-	case risk == ReadOnly || risk == "":
-		return Inspect
-	}
-	return Repair
-}
-
-// ReadLogs is the way on where only the logs can tell. A report leaves it out if
-// they have been read.
-var ReadLogs = Remedy{Title: "include the logs in the diagnosis", Command: "ktriage doctor --logs", Risk: ReadOnly}
-
-// Risk says what a command can do to the cluster.
-type Risk string
-
-// The risks.
-const (
-	ReadOnly   Risk = "read-only"  // looks only
-	Safe       Risk = "safe"       // changes something that can be undone and that clients do not notice
-	Disruptive Risk = "disruptive" // clients will notice
-	Dangerous  Risk = "dangerous"  // can lose data or availability if done wrong
-)
 
 // Evidence is one number or text that supports a finding.
 type Evidence struct {

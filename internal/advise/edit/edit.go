@@ -1,0 +1,109 @@
+// Package edit describes the changes that ktriage fix makes to files and API objects. A remedy holds one as its
+// action, and the command line is its printed form.
+package edit
+
+import "strings"
+
+// A Kind is a kind of file, and the subcommand of ktriage fix that edits it.
+type Kind string
+
+// The kinds of file.
+const (
+	Manifest      Kind = "manifest"       // of a static pod
+	Kubeconfig    Kind = "kubeconfig"     // of the kubelet or a control-plane component
+	KubeletConfig Kind = "kubelet-config" // a KubeletConfiguration
+)
+
+// A File is an edit of the same file on each of the nodes that it is run on.
+type File struct {
+	Kind Kind
+	// Name is the pod of a manifest, as "kube-apiserver" or "etcd-events", or a kubeconfig, as "kubelet" or
+	// "scheduler". It is empty for the kubelet's configuration.
+	Name    string
+	Changes []Change
+}
+
+// Args returns the arguments of the command that makes the edit.
+func (f *File) Args() []string {
+	args := []string{"fix", string(f.Kind)}
+	if f.Name != "" {
+		args = append(args, f.Name)
+	}
+	return appendChanges(args, f.Changes)
+}
+
+// An Object is an edit of an API object.
+type Object struct {
+	// Resource is as kubectl takes it: "deployment", "flowschemas.flowcontrol.apiserver.k8s.io".
+	Resource        string
+	Namespace, Name string
+	Changes         []Change
+}
+
+// Args returns the arguments of the command that makes the edit.
+func (o *Object) Args() []string {
+	args := []string{"fix", "object", o.Resource + "/" + o.Name}
+	if o.Namespace != "" {
+		args = append(args, "-n", o.Namespace)
+	}
+	return appendChanges(args, o.Changes)
+}
+
+// An Op is a kind of change, and the flag that asks for it.
+type Op string
+
+// Changes to the component's own container in a manifest.
+const (
+	SetFlag     Op = "set-flag"     // Name=Value
+	RemoveFlag  Op = "remove-flag"  // Name
+	RenameFlag  Op = "rename-flag"  // Name=Value, the new name; the flag keeps its value
+	SetGate     Op = "set-gate"     // Name=Value, in --feature-gates
+	RemoveGate  Op = "remove-gate"  // Name
+	SetImage    Op = "set-image"    // Name, the image
+	SetLimit    Op = "set-limit"    // Name=Value, as memory=4Gi
+	RemoveLimit Op = "remove-limit" // Name
+	Mount       Op = "mount"        // Name, a path on the node, read-only and at the same path
+	Untab       Op = "untab"        // replaces the tabs that indent lines
+	RemoveCopy  Op = "remove-copy"  // Name, another file in the manifests directory that defines the same pod
+)
+
+// SetServer sets the server of a kubeconfig's current cluster to Name.
+const SetServer Op = "set-server"
+
+// Changes to a field of any document. Name is a path such as spec.containers[name=web].resources.limits.cpu, and
+// Value is YAML.
+const (
+	Set    Op = "set"    // Name=Value
+	Remove Op = "remove" // Name
+	Append Op = "append" // Name=Value, an item for the list
+)
+
+// Delete deletes an object.
+const Delete Op = "delete"
+
+// A Change is one part of an edit.
+type Change struct {
+	Op          Op
+	Name, Value string
+}
+
+// Operands returns how many of Name and Value the operation takes.
+func (o Op) Operands() int {
+	switch o {
+	case Untab, Delete:
+		return 0
+	case SetFlag, RenameFlag, SetGate, SetLimit, Set, Append:
+		return 2
+	}
+	return 1
+}
+
+func appendChanges(args []string, changes []Change) []string {
+	for _, c := range changes {
+		args = append(args, "--"+string(c.Op))
+		if n := c.Op.Operands(); n > 0 {
+			args = append(args, strings.Join([]string{c.Name, c.Value}[:n], "="))
+		}
+	}
+	return args
+}
