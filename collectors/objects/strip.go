@@ -13,10 +13,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/allowlist"
 )
 
 // Strip takes away what no verdict needs and what may be confidential: most field
-// sets of managedFields, annotations that are not Kubernetes' own, and of
+// sets of managedFields, annotations that are neither Kubernetes' own nor allowlisted, and of
 // containers the environment, the arguments of ordinary ones, lifecycle hooks
 // and probes' headers.
 //
@@ -91,7 +92,7 @@ func controlPlane(m metav1.ObjectMeta) bool {
 func stripAnnotations(o Object) {
 	as := o.GetAnnotations()
 	for k := range as {
-		if k == undatedAnnotation || k == viewAnnotation {
+		if k == undatedAnnotation || k == viewAnnotation || allowlist.KeepsAnnotation(k) {
 			continue
 		}
 		domain, _, ok := strings.Cut(k, "/")

@@ -98,7 +98,7 @@ func filter(v reflect.Value) {
 		}
 		if m, ok := v.Addr().Interface().(*metav1.ObjectMeta); ok {
 			m.Annotations = maps.Clone(m.Annotations)
-			maps.DeleteFunc(m.Annotations, func(key, _ string) bool { return !listed()[entry{annotations, key}] })
+			maps.DeleteFunc(m.Annotations, func(key, _ string) bool { return !KeepsAnnotation(key) })
 		}
 	}
 }
@@ -142,3 +142,6 @@ func planOf(t reflect.Type) *plan {
 	plans.Store(t, p)
 	return p
 }
+
+// KeepsAnnotation reports whether the list has an annotation's key.
+func KeepsAnnotation(key string) bool { return listed()[entry{annotations, key}] }

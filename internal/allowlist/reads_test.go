@@ -18,7 +18,7 @@ const module = "github.com/ktriage/ktriage/"
 
 var (
 	// readers are the packages that see objects from a capture, including the scheduler's libraries.
-	readers = regexp.MustCompile(`^(` + module + `(collectors|checks|internal/(load|origin|scheduling|view))\b|` +
+	readers = regexp.MustCompile(`^(` + module + `(collectors|checks|internal/(advise|load|origin|scheduling|view))\b|` +
 		`k8s.io/(component-helpers|dynamic-resource-allocation|csi-translation-lib))`)
 	// sources see objects before they are captured.
 	sources = regexp.MustCompile(`/collectors/(objects|evidence|live|capture)\b|test$`)

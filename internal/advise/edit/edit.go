@@ -38,6 +38,8 @@ type Object struct {
 	Resource        string
 	Namespace, Name string
 	Changes         []Change
+	// Owner is not part of the command. A step with one needs a decision, and says where else to make the change.
+	Owner Owner
 }
 
 // Args returns the arguments of the command that makes the edit.
