@@ -82,7 +82,7 @@ func newSSHPlan(s SSHOptions, opts Options) *sshPlan {
 		opts.Window = shortWindow
 	}
 	args := []string{
-		"capture", "--" + PeerFlag, "--output=-", "--events=false", "--window=" + opts.Window.String(), "--timeout=" + opts.Timeout.String(),
+		"--" + PeerFlag, "--output=-", "--events=false", "--window=" + opts.Window.String(), "--timeout=" + opts.Timeout.String(),
 		fmt.Sprint("--max-qps=", opts.QPS), fmt.Sprint("--max-in-flight=", opts.MaxInFlight),
 	}
 	for _, flag := range []struct {
@@ -99,7 +99,7 @@ func newSSHPlan(s SSHOptions, opts Options) *sshPlan {
 		}
 	}
 	self, _ := os.Executable() // a node that needs it reports the error
-	c := sshnode.Client{Binary: sshnode.BinaryAt(self, runtime.GOOS+"/"+runtime.GOARCH), Args: args, Limit: opts.Timeout + 20*time.Second}
+	c := sshnode.Client{Binary: sshnode.BinaryAt(self, runtime.GOOS+"/"+runtime.GOARCH), Command: "capture", Args: args, Limit: opts.Timeout + 20*time.Second}
 	return &sshPlan{s.Hosts, func(ctx context.Context, host string, brief bool) (sshnode.Capture, *collectors.Gap) {
 		c := c
 		if brief {

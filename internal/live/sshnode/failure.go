@@ -1,6 +1,7 @@
 package sshnode
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -10,13 +11,13 @@ import (
 
 const nameHosts = "name the hosts as ssh knows them: --ssh=HOST,USER@HOST"
 
-// A failure is a session that gave no capture.
-type failure struct {
+// An ending is what is known of a session that is over.
+type ending struct {
+	Exit
 	host             string
 	stage            stage
 	platform, binary string // of the node and of this program
 	timedOut         bool
-	stderr           string
 	err              error
 }
 
@@ -36,18 +37,36 @@ var refusals = []struct {
 	{"No route to host", collectors.Unreachable, collectors.NoRoute, "check on its console that HOST is up and has its address"},
 }
 
-func (f failure) gap() *collectors.Gap {
-	lines := slices.DeleteFunc(strings.Split(f.stderr, "\n"), func(l string) bool {
+// lost reports whether the exit code is ssh's own, or ssh was killed.
+func (f ending) lost() bool { return f.Code == 255 || f.Code < 0 }
+
+// sudoRefused reports whether the exit code is sudo's.
+func (f ending) sudoRefused() bool { return f.Code == 1 && refusedBySudo(f.lastWords()) }
+
+func (f ending) lines() []string {
+	return slices.DeleteFunc(strings.Split(f.Stderr, "\n"), func(l string) bool {
 		return strings.TrimSpace(l) == "" || strings.HasPrefix(l, "ktriage: hint: ")
 	})
-	last := f.err.Error()
-	if len(lines) > 0 {
-		last = lines[len(lines)-1]
+}
+
+func (f ending) lastWords() string {
+	if lines := f.lines(); len(lines) > 0 {
+		return lines[len(lines)-1]
 	}
-	gap := func(r collectors.Reason, detail, hint string) *collectors.Gap {
-		hint = strings.NewReplacer("USER@HOST", "USER@HOST", "=HOST", "=HOST", "HOST", command.Quote(f.host)).Replace(hint)
-		return collectors.Gapf(r, "ssh %s: %s", f.host, collectors.OneLine(strings.TrimPrefix(strings.TrimSpace(detail), "ssh: "), 300)).With(hint)
+	if f.err != nil {
+		return f.err.Error()
 	}
+	return fmt.Sprint("exit code ", f.Code)
+}
+
+func (f ending) gapf(r collectors.Reason, detail, hint string) *collectors.Gap {
+	hint = strings.NewReplacer("USER@HOST", "USER@HOST", "=HOST", "=HOST", "HOST", command.Quote(f.host)).Replace(hint)
+	return collectors.Gapf(r, "ssh %s: %s", f.host, collectors.OneLine(strings.TrimPrefix(strings.TrimSpace(detail), "ssh: "), 300)).With(hint)
+}
+
+// gap says why a session failed.
+func (f ending) gap() *collectors.Gap {
+	lines, last, gap := f.lines(), f.lastWords(), f.gapf
 	const install = "install ktriage on HOST"
 	switch {
 	case f.timedOut && f.stage == connecting:
@@ -55,7 +74,7 @@ func (f failure) gap() *collectors.Gap {
 	case f.timedOut && f.stage == copying:
 		return gap(collectors.Timeout, "copying ktriage took over "+copyLimit.String(), install)
 	case f.timedOut:
-		return gap(collectors.Timeout, "logged in, but the capture did not finish in time", "check the load of HOST, or raise --timeout")
+		return gap(collectors.Timeout, "logged in, but ktriage did not finish in time", "check the load of HOST")
 	case f.stage == connecting:
 		for _, r := range refusals {
 			if i := slices.IndexFunc(lines, func(l string) bool { return strings.Contains(l, r.says) }); i >= 0 {
@@ -64,21 +83,25 @@ func (f failure) gap() *collectors.Gap {
 		}
 		return gap(collectors.Unreachable, last, "check that this works without a prompt: ssh HOST true")
 	case f.stage == otherPlatform:
-		return gap(collectors.Absent, "it has no ktriage that supports --ssh, and this binary is for "+f.binary+", not "+f.platform, install)
+		return gap(collectors.Absent, "it has no ktriage that is recent enough, and this binary is for "+f.binary+", not "+f.platform, install)
 	case f.stage == untrusted:
 		return gap(collectors.Forbidden, "another user can replace its ktriage, so that is not run as root",
 			"on HOST, make ktriage and its directory owned and writable by root only")
 	case f.stage == noRoom:
-		return gap(collectors.Absent, "it has no ktriage that supports --ssh, and its temporary directories are full or noexec", install)
+		return gap(collectors.Absent, "it has no ktriage that is recent enough, and its temporary directories are full or noexec", install)
 	case f.stage == copying, f.stage == copyFailed:
 		return gap(collectors.ServerError, "copy ktriage: "+last, install)
-	case f.stage == noSudo, f.stage == capturing && slices.ContainsFunc(lines, refusedBySudo):
+	case f.stage == noSudo, f.sudoRefused():
 		return gap(collectors.Forbidden, last, "on HOST, allow sudo without a password, or log in as root")
+	case f.lost():
+		return gap(collectors.Unreachable, "connection lost: "+last, "check that HOST is up: ssh HOST true")
+	case f.err != nil && last != f.err.Error():
+		last = f.err.Error() + ": " + last
 	}
-	return gap(collectors.ServerError, "no capture: "+last, "run this on HOST to see why: sudo ktriage doctor")
+	return gap(collectors.ServerError, last, "run this on HOST to see why: sudo ktriage doctor")
 }
 
 // refusedBySudo leaves out sudo's complaint about a host name that does not resolve, after which it carries on.
 func refusedBySudo(line string) bool {
-	return strings.Contains(line, "sudo") && !strings.Contains(line, "unable to resolve host")
+	return !strings.HasPrefix(line, "ktriage: ") && strings.Contains(line, "sudo") && !strings.Contains(line, "unable to resolve host")
 }

@@ -1,9 +1,10 @@
 # Runs on the node, in any POSIX shell, which reads it from standard input. Everything is in functions, so the shell has
 # read all of it before the binary follows on the same stream.
 #
-# Usage: main PLATFORM SIZE ARGUMENT...
+# Usage: main PLATFORM SIZE COMMAND ARGUMENT...
 #   PLATFORM  of the binary that can be sent, as "linux/amd64"
 #   SIZE      its size in KiB
+#   COMMAND   the subcommand, as "fix manifest"
 
 say() { printf '\nktriage-ssh: %s\n' "$*"; }
 
@@ -12,8 +13,24 @@ fail() {
 	exit 1
 }
 
-# usable tells a ktriage that accepts the arguments from an older one, or one that cannot run here.
-usable() { "$@" --help </dev/null >/dev/null 2>&1; }
+# usable tells a ktriage that knows the command and its flags from an older one, or one that cannot run here. An unknown
+# flag fails even with --help, but an unknown subcommand gets its parent's help and exit code 0.
+usable() {
+	help=$("$ktriage" $command --help "$@" </dev/null 2>/dev/null) &&
+		printf '%s\n' "$help" | grep -Eq "^ +(kubectl.)?ktriage $command( |\$)"
+}
+
+# relay copies its input, and discards the rest once the connection is gone.
+relay() { cat || cat >/dev/null; }
+
+# run returns a program's exit code. Its output is relayed, or SIGPIPE would end it in the middle of a rollback.
+run() {
+	{ code=$({ { {
+		"$@" 3>&- 4>&- 5>&-
+		echo $? >&3
+	} 2>&1 >&5 | relay >&2; } 5>&1 | relay >&4; } 3>&1); } 4>&1
+	return "${code:-1}"
+}
 
 # trusted tells whether a program and its directory can be changed only by root and by this user, who has sudo anyway.
 trusted() {
@@ -50,8 +67,8 @@ private() {
 }
 
 main() {
-	offered=$1 size=$2 dir= sudo=
-	shift 2
+	offered=$1 size=$2 command=$3 dir= sudo=
+	shift 3
 	umask 077
 	trap '[ -z "$dir" ] || rm -rf "$dir"' EXIT
 	trap 'exit 1' HUP INT PIPE TERM
@@ -63,7 +80,7 @@ main() {
 		[ "$(platform)" = "$offered" ] || fail untrusted
 		ktriage=
 	fi
-	if [ -z "$ktriage" ] || ! usable "$ktriage" "$@"; then
+	if [ -z "$ktriage" ] || ! usable "$@"; then
 		[ "$(platform)" = "$offered" ] || fail "platform $(platform)"
 		$sudo true </dev/null || fail sudo
 		private "$size" || fail room
@@ -72,8 +89,10 @@ main() {
 		# gzip's checksum shows that the copy is complete.
 		read -r packed && head -c "$packed" | gzip -dc >"$ktriage" && chmod 700 "$ktriage" || fail copy
 	fi
-	say capture
+	say ready
+	read -r _ || exit
+	say run
 	# It ends when standard input does, so a lost connection leads to the trap as well.
-	$sudo "$ktriage" "$@"
+	run $sudo "$ktriage" $command "$@"
 	exit
 }

@@ -25,8 +25,9 @@ type node struct {
 
 const (
 	login = `printf '%s\n' "$@" >"$NODE/args"; printf 'Welcome, no newline'; exec sh`
+	helps = `case "$*" in *--help*) printf 'Usage:\n  ktriage capture [flags]\n'; exit ;; esac; `
 	// sends is a ktriage that supports --ssh.
-	sends = `case "$*" in *--help) exit ;; esac; echo "$0 $*" >"$NODE/ran"; cat "$NODE/capture"`
+	sends = helps + `echo "$0 $*" >"$NODE/ran"; cat "$NODE/capture"`
 )
 
 func newNode(t *testing.T) node {
@@ -67,11 +68,14 @@ func (n node) read(name string) string {
 	return string(b)
 }
 
+func (n node) client(command string, args ...string) Client {
+	return Client{Binary: BinaryAt(n.path("binary"), runtime.GOOS+"/"+runtime.GOARCH), Command: command, Args: args, Limit: time.Minute}
+}
+
 // capture also requires that the session leaves no file behind.
 func (n node) capture(ctx context.Context, host string) (Capture, *collectors.Gap) {
 	n.Helper()
-	c := Client{Binary: BinaryAt(n.path("binary"), runtime.GOOS+"/"+runtime.GOARCH), Args: []string{"capture", "a b"}, Limit: time.Minute}
-	got, gap := c.Capture(ctx, host)
+	got, gap := n.client("capture", "a b").Capture(ctx, host)
 	if left, _ := os.ReadDir(n.path("tmp")); len(left) > 0 {
 		n.Errorf("%s was left on the node", left[0].Name())
 	}
@@ -182,7 +186,7 @@ func TestFailures(t *testing.T) {
 		{"other platform", "uname", "echo s390x", collectors.Absent, "not s390x/s390x", "install ktriage on cp-1"},
 		{"full disks", "df", "echo; echo fs 9 9 -1", collectors.Absent, "full or noexec", "install ktriage on cp-1"},
 		{"short copy", "head", "dd bs=1 count=30 2>/dev/null", collectors.ServerError, "copy ktriage: ", "install ktriage on cp-1"},
-		{"broken capture", "ktriage", `case "$*" in *--help) exit ;; esac; head -c 60 "$NODE/capture"`,
+		{"broken capture", "ktriage", helps + `head -c 60 "$NODE/capture"`,
 			collectors.ServerError, "incomplete ktriage capture", "sudo ktriage doctor"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

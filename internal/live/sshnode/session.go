@@ -1,0 +1,206 @@
+package sshnode
+
+import (
+	"bufio"
+	"context"
+	_ "embed"
+	"errors"
+	"fmt"
+	"io"
+	"os/exec"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/command"
+)
+
+//go:embed remote.sh
+var script string
+
+// options make a session fit for a program. They leave authentication, jump hosts and host key checks to the user's
+// configuration. The cluster chooses the hosts, so none gets the user's agent or display.
+var options = []string{
+	"-T", "-a", "-x", "-o", "BatchMode=yes", "-o", "ConnectTimeout=10", "-o", "RemoteCommand=none", "-o", "ClearAllForwardings=yes",
+	"-o", "ServerAliveInterval=10", "-o", "ServerAliveCountMax=6", // a node that is short of memory can stall for tens of seconds
+}
+
+// The limits of a session.
+const (
+	loginLimit = 30 * time.Second // ConnectTimeout covers neither a jump host nor a login shell that hangs
+	copyLimit  = 2 * time.Minute  // 20 MB at 1.5 Mbit/s
+	exitLimit  = 5 * time.Second  // for the node to send what it has and remove the copy
+
+	maxNoise  = 1 << 20 // what a login prints
+	maxStderr = 4 << 10
+)
+
+var errTimeout = errors.New("timeout")
+
+// A pace says how long a command that has started may go on after its standard input has ended.
+type pace bool
+
+const (
+	hurried pace = false // for exitLimit
+	patient pace = true  // for what remains of the client's Limit
+)
+
+// A stage is the last thing that remote.sh said.
+type stage string
+
+const (
+	connecting stage = ""
+	loggedIn   stage = "hello"
+	copying    stage = "send"
+	ready      stage = "ready"
+	running    stage = "run"
+
+	otherPlatform stage = "platform"
+	untrusted     stage = "untrusted"
+	noSudo        stage = "sudo"
+	noRoom        stage = "room"
+	copyFailed    stage = "copy"
+)
+
+type session struct {
+	Client
+	in       io.Writer
+	out      *bufio.Reader
+	limit    *time.Timer // ends the session
+	started  atomic.Bool // the node may be running the command
+	stage    stage
+	platform string // of the node, if it is not the binary's
+}
+
+// session runs ssh once. It returns a gap if the command did not start.
+func (c Client) session(ctx context.Context, host string, p pace, talk Dialogue) (ending, *collectors.Gap) {
+	if !Valid(host) {
+		return ending{}, collectors.Gapf(collectors.Malformed, "%q is not a host name or address", host).With(nameHosts)
+	}
+	alive, kill := context.WithCancelCause(context.WithoutCancel(ctx))
+	defer kill(nil)
+	cmd := exec.CommandContext(alive, "ssh", append(options[:len(options):len(options)], "--", host, "sh")...)
+	cmd.Env = append(cmd.Environ(), "SSH_ASKPASS_REQUIRE=never")
+	var stderr tail
+	cmd.Stderr, cmd.SysProcAttr = &stderr, detached()
+	cmd.WaitDelay = time.Second // a ControlMaster or ProxyCommand may keep the pipes open
+	stdin, inErr := cmd.StdinPipe()
+	stdout, outErr := cmd.StdoutPipe()
+	if err := errors.Join(inErr, outErr, cmd.Start()); err != nil {
+		return ending{}, collectors.Gapf(collectors.NoPath, "run ssh: %v", err).With("install an OpenSSH client")
+	}
+	context.AfterFunc(alive, func() {
+		stdin.Close()
+		stdout.Close()
+	})
+	s := &session{Client: c, in: stdin, out: bufio.NewReader(stdout), limit: time.AfterFunc(loginLimit, func() { kill(errTimeout) })}
+	defer s.limit.Stop()
+	hangUp := func() {
+		stdin.Close()
+		if p == hurried || !s.started.Load() {
+			time.AfterFunc(exitLimit, func() { kill(nil) })
+		}
+	}
+	defer context.AfterFunc(ctx, hangUp)()
+
+	err := s.start(ctx)
+	if err == nil {
+		err = talk(stdin, s.out)
+	}
+	hangUp()
+	if s.started.Load() { // the node has removed its copy when the output ends
+		_, _ = io.Copy(io.Discard, s.out)
+	} else {
+		_, _ = io.CopyN(io.Discard, s.out, maxNoise)
+		stdout.Close()
+	}
+	_ = cmd.Wait() // the exit code and stderr say more
+	end := ending{
+		Exit: Exit{cmd.ProcessState.ExitCode(), stderr.String()}, host: host, stage: s.stage, platform: s.platform, binary: c.Binary.platform,
+		timedOut: errors.Is(context.Cause(alive), errTimeout), err: err,
+	}
+	switch {
+	case s.stage == running:
+		return end, nil
+	case ctx.Err() != nil:
+		return end, collectors.Gapf(collectors.Canceled, "the run was stopped before ktriage had started on %s", host)
+	}
+	return end, end.gap()
+}
+
+// start runs remote.sh until the command has started. It skips what a login prints.
+func (s *session) start(ctx context.Context) error {
+	call := fmt.Sprintf("main %s %d %s", command.Quote(s.Binary.platform), s.Binary.size>>10, command.Quote(s.Command))
+	for _, arg := range s.Args {
+		call += " " + command.Quote(arg)
+	}
+	if _, err := io.WriteString(s.in, script+call+"\n"); err != nil {
+		return err
+	}
+	for noise := 0; s.stage != running; {
+		line, err := s.out.ReadSlice('\n')
+		if noise += len(line); noise > maxNoise {
+			return fmt.Errorf("its login printed over %d bytes", maxNoise)
+		}
+		if err != nil && !errors.Is(err, bufio.ErrBufferFull) {
+			return err
+		}
+		said, ok := strings.CutPrefix(strings.TrimSpace(string(line)), "ktriage-ssh: ")
+		if !ok {
+			continue
+		}
+		word, detail, _ := strings.Cut(said, " ")
+		s.stage, s.platform = stage(word), detail
+		if err := s.answer(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// answer does this side's part of a stage.
+func (s *session) answer(ctx context.Context) error {
+	switch s.stage {
+	case copying:
+		s.limit.Reset(copyLimit)
+		return s.send()
+	case ready:
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		s.started.Store(true)
+		if _, err := fmt.Fprintln(s.in); err != nil {
+			s.started.Store(false)
+			return err
+		}
+	case running:
+		if s.limit.Stop(); s.Limit > 0 {
+			s.limit.Reset(s.Limit)
+		}
+	}
+	return nil
+}
+
+func (s *session) send() error {
+	packed, err := s.Binary.packed()
+	if err != nil {
+		return fmt.Errorf("read this binary: %w", err)
+	}
+	if _, err := fmt.Fprintln(s.in, len(packed)); err != nil {
+		return err
+	}
+	_, err = s.in.Write(packed)
+	return err
+}
+
+// A tail keeps the end of what is written to it.
+type tail struct{ b []byte }
+
+func (t *tail) Write(p []byte) (int, error) {
+	t.b = append(t.b, p...)
+	t.b = t.b[max(0, len(t.b)-maxStderr):]
+	return len(p), nil
+}
+
+func (t *tail) String() string { return string(t.b) }
