@@ -3,7 +3,6 @@ package host
 import (
 	_ "embed"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -12,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/cmdline"
 )
 
 //go:embed flags_differ.md
@@ -65,7 +65,7 @@ func flagsDiffer(p *checks.Pass) {
 // differ lists the flags in which two command lines differ.
 func differ(want, got []string) []string {
 	want, got = redact.Args(want), redact.Args(got) // an older capture has the values of secret flags
-	a, b := maps.Collect(host.EachFlag(want)), maps.Collect(host.EachFlag(got))
+	a, b := cmdline.Values(want), cmdline.Values(got)
 	var out []string
 	for name, v := range a {
 		if strings.Contains(v, "$(") {

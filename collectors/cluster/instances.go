@@ -11,6 +11,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/cmdline"
 	"github.com/ktriage/ktriage/internal/distro"
 	"github.com/ktriage/ktriage/internal/etcdconf"
 )
@@ -290,41 +291,8 @@ func exit(t *corev1.ContainerStateTerminated) string {
 	return t.Reason + " (" + code + ")"
 }
 
-// listFlags are those that add up where they are given more than once, as
-// OpenShift does: --controllers=* --controllers=-ttl. Of others the last counts.
-var listFlags = []string{
-	"admission-control", "controllers", "disable-admission-plugins", "enable-admission-plugins", "etcd-servers", "etcd-servers-overrides",
-	"feature-gates", "runtime-config", "api-audiences", "service-account-issuer", "service-account-key-file",
-}
-
-// ParseFlags reads "--a=b", "--a b" and "--a". OpenShift runs its components
-// from a shell script; there the flags are found inside its text.
-func ParseFlags(command []string) map[string]string {
-	flags := map[string]string{}
-	var words []string
-	for _, c := range command {
-		words = append(words, strings.Fields(c)...)
-	}
-	for n, w := range words {
-		name, ok := strings.CutPrefix(w, "--")
-		if !ok || name == "" {
-			continue
-		}
-		name, value, ok := strings.Cut(name, "=")
-		if !ok && n+1 < len(words) && !strings.HasPrefix(words[n+1], "-") && words[n+1] != `\` {
-			value, ok = words[n+1], true
-		}
-		if !ok {
-			value = "true"
-		}
-		value = strings.Trim(value, `"'`)
-		if before, again := flags[name]; again && slices.Contains(listFlags, name) {
-			value = before + "," + value
-		}
-		flags[name] = value
-	}
-	return flags
-}
+// ParseFlags returns the value that a component uses for each flag of its command line, or of the script that starts it.
+func ParseFlags(command []string) map[string]string { return cmdline.Values(command) }
 
 // InRole returns the instances of a role, or a gap that says why none is
 // known. That there are none to see in a cluster that hides or embeds them is

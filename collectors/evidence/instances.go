@@ -14,6 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/cmdline"
 )
 
 // An instance is one process of the control plane, with all that the evidence
@@ -322,15 +323,11 @@ func roleOf(p *corev1.Pod) (cluster.Role, string) {
 	return "", ""
 }
 
-// flag returns a flag of a pod's command lines, written as --name=value.
+// flag returns a flag of the first of a pod's containers that has it.
 func flag(p *corev1.Pod, name string) string {
 	for _, c := range p.Spec.Containers {
-		for _, w := range append(slices.Clone(c.Command), c.Args...) {
-			for f := range strings.FieldsSeq(w) {
-				if v, ok := strings.CutPrefix(f, "--"+name+"="); ok {
-					return v
-				}
-			}
+		if v, ok := cmdline.Lookup(slices.Concat(c.Command, c.Args), name); ok {
+			return v
 		}
 	}
 	return ""

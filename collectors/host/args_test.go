@@ -26,3 +26,13 @@ func TestArgsAreNotThoseOfAnotherCluster(t *testing.T) {
 		}
 	}
 }
+
+func TestTheLastValueOfARepeatedFlagWins(t *testing.T) {
+	args := []string{"etcd", "--data-dir=/old", "--data-dir", "/new"}
+	m, p := Manifest{Role: Etcd, Args: args}, Process{Args: args}
+	planned, _ := m.Flag("data-dir")
+	running, _ := p.Flag("data-dir")
+	if node := (Node{Manifests: []Manifest{m}}).Flag(Etcd, "data-dir", ""); planned != "/new" || running != "/new" || node != "/new" {
+		t.Errorf("manifest %s, process %s, node %s, want /new", planned, running, node)
+	}
+}

@@ -4,37 +4,19 @@ import (
 	"iter"
 	"slices"
 	"strings"
+
+	"github.com/ktriage/ktriage/internal/cmdline"
 )
 
-// EachFlag yields the flags of a command line in order, without their dashes.
+// EachFlag yields the flags of a command line in order, without their dashes, also those that a later one overrides.
 func EachFlag(args []string) iter.Seq2[string, string] {
 	return func(yield func(name, value string) bool) {
-		for i, arg := range args {
-			if !strings.HasPrefix(arg, "-") {
-				continue
-			}
-			name, value, ok := strings.Cut(strings.TrimLeft(arg, "-"), "=")
-			switch {
-			case ok:
-			case i+1 < len(args) && !strings.HasPrefix(args[i+1], "-"):
-				value = args[i+1]
-			default:
-				value = "true"
-			}
-			if !yield(name, value) {
+		for _, f := range cmdline.Parse(args) {
+			if !yield(f.Name, f.Value) {
 				return
 			}
 		}
 	}
-}
-
-func flagOf(args []string, name string) (string, bool) {
-	for n, value := range EachFlag(args) {
-		if n == name {
-			return value, true
-		}
-	}
-	return "", false
 }
 
 // inputSuffixes end the names of flags whose value is a file that is read at startup.

@@ -7,6 +7,8 @@ import (
 	"unicode/utf8"
 
 	"google.golang.org/protobuf/encoding/protowire"
+
+	"github.com/ktriage/ktriage/internal/cmdline"
 )
 
 // FuzzKernelTexts reads any text as each of those that the kernel gives: other
@@ -39,7 +41,7 @@ func FuzzKernelTexts(f *testing.F) {
 		clean("stat", name)
 		args := ParseCmdline(b)
 		clean("cmdline", args...)
-		flagOf(args, "name")
+		cmdline.Lookup(args, "name")
 		ParseCgroup(b, "memory")
 		for _, l := range ParseListeners(b) {
 			if l.Port < 0 || l.Port > 65535 || l.Addr == "" {

@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/cmdline"
 	"github.com/ktriage/ktriage/internal/mountpath"
 )
 
@@ -85,7 +86,7 @@ func (m Manifest) OnOtherVolume(path string) bool {
 }
 
 // Flag is the value of a flag of the command line.
-func (m Manifest) Flag(name string) (string, bool) { return flagOf(m.Args, name) }
+func (m Manifest) Flag(name string) (string, bool) { return cmdline.Lookup(m.Args, name) }
 
 // ParseManifest reads a manifest as the kubelet does, YAML or JSON.
 func ParseManifest(path string, b []byte) Manifest {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/cmdline"
 	"github.com/ktriage/ktriage/internal/staticetcd/unfinished"
 )
 
@@ -86,7 +87,7 @@ type Process struct {
 }
 
 // Flag is the value of a flag of the command line.
-func (p Process) Flag(name string) (string, bool) { return flagOf(p.Args, name) }
+func (p Process) Flag(name string) (string, bool) { return cmdline.Lookup(p.Args, name) }
 
 // A Listener is a TCP port that is listened on.
 type Listener struct {
@@ -143,7 +144,7 @@ func (n Node) Args(r Role) []string {
 
 // Flag is the value of a flag of a role, or what it is by default.
 func (n Node) Flag(r Role, name, otherwise string) string {
-	if v, ok := flagOf(n.Args(r), name); ok {
+	if v, ok := cmdline.Lookup(n.Args(r), name); ok {
 		return v
 	}
 	return otherwise
@@ -183,7 +184,7 @@ func (n Node) InItsNetwork() bool {
 	named := false
 	for _, r := range Components {
 		for _, flag := range [...]string{"advertise-address", "listen-client-urls", "listen-peer-urls"} {
-			v, ok := flagOf(n.Args(r), flag)
+			v, ok := cmdline.Lookup(n.Args(r), flag)
 			if !ok {
 				continue
 			}

@@ -7,11 +7,11 @@ import (
 	"maps"
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/cmdline"
 )
 
 const manifests = "/etc/kubernetes/manifests"
@@ -48,7 +48,7 @@ func pods(s *collectors.Snapshot) (out []pod) {
 			}
 			// The file is newer than a mirror pod, which a failed API server cannot update.
 			p := pod{
-				component: string(r), node: n.Value.Name, file: path.Base(m.Path), image: m.Image, flags: flagsOf(m),
+				component: string(r), node: n.Value.Name, file: path.Base(m.Path), image: m.Image, flags: cmdline.Values(m.Args),
 				mounts: m.MountPaths, memory: m.MemoryLimit, cpu: m.CPULimit, broken: m.Broken, healthy: len(n.Value.Of(r)) > 0,
 			}
 			if i := slices.IndexFunc(out, p.is); i >= 0 {
@@ -64,16 +64,6 @@ func pods(s *collectors.Snapshot) (out []pod) {
 }
 
 func (p pod) is(q pod) bool { return p.component == q.component && p.node == q.node }
-
-func flagsOf(m host.Manifest) map[string]string {
-	out := map[string]string{}
-	for _, a := range m.Args {
-		if name, _, _ := strings.Cut(strings.TrimLeft(a, "-"), "="); strings.HasPrefix(a, "-") {
-			out[name], _ = m.Flag(name)
-		}
-	}
-	return out
-}
 
 // A patient is a pod with a fault, and the healthy pods to compare it with.
 type patient struct {

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/cmdline"
 	"github.com/ktriage/ktriage/internal/command"
 	"github.com/ktriage/ktriage/internal/command/commandtest"
 )
@@ -50,7 +51,7 @@ spec:
 func parse(text, node string) pod {
 	m := host.ParseManifest(manifests+"/kube-apiserver.yaml", []byte(text))
 	return pod{
-		component: "kube-apiserver", node: node, file: "kube-apiserver.yaml", image: m.Image, flags: flagsOf(m),
+		component: "kube-apiserver", node: node, file: "kube-apiserver.yaml", image: m.Image, flags: cmdline.Values(m.Args),
 		mounts: m.MountPaths, memory: m.MemoryLimit, cpu: m.CPULimit, broken: m.Broken,
 	}
 }

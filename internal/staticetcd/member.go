@@ -7,7 +7,6 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"maps"
 	"net"
 	"net/url"
 	"path"
@@ -15,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/cmdline"
 	"github.com/ktriage/ktriage/internal/command"
 	"github.com/ktriage/ktriage/internal/lazyregexp"
 	"github.com/ktriage/ktriage/internal/staticetcd/unfinished"
@@ -134,7 +134,7 @@ func Parse(manifest []byte) (Member, error) {
 	if _, err := Rejoin(manifest, "", "", 0); err != nil {
 		return Member{}, err
 	}
-	flags := maps.Collect(host.EachFlag(pod.Args)) // as in etcd, the last occurrence wins
+	flags := cmdline.Values(pod.Args)
 	switch {
 	case flags["config-file"] != "":
 		return Member{}, errors.New("etcd is configured by --config-file, which recovery does not support")
@@ -160,8 +160,8 @@ func Parse(manifest []byte) (Member, error) {
 			m.Mounted = append(m.Mounted, mount)
 		}
 	}
-	for flag, value := range host.EachFlag(pod.Args) {
-		if file, err := onNode(pod, flag, value); err == nil && host.IsInputFile(flag, value) {
+	for _, f := range cmdline.Effective(pod.Args) {
+		if file, err := onNode(pod, f.Name, f.Value); err == nil && host.IsInputFile(f.Name, f.Value) {
 			m.Files = append(m.Files, file)
 		}
 	}

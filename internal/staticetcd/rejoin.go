@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"path"
 	"slices"
-	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
+	"github.com/ktriage/ktriage/internal/cmdline"
 	"github.com/ktriage/ktriage/internal/staticetcd/unfinished"
 )
 
@@ -40,7 +40,7 @@ func Rejoin(manifest []byte, initialCluster, stamp string, copyTime time.Duratio
 	program, _, _ := unstructured.NestedStringSlice(container, "command")
 	args, _, _ := unstructured.NestedStringSlice(container, "args")
 	delete(container, "args")
-	container["command"] = append(withoutFlags(slices.Concat(program, args), "initial-cluster", "initial-cluster-state"),
+	container["command"] = append(cmdline.Without(slices.Concat(program, args), "initial-cluster", "initial-cluster-state"),
 		"--initial-cluster="+initialCluster, "--initial-cluster-state=existing")
 	extendStartup(container, copyTime)
 	object := unstructured.Unstructured{Object: pod}
@@ -101,17 +101,4 @@ func objectsAt(parent map[string]any, fields ...string) (objects []map[string]an
 		}
 	}
 	return objects
-}
-
-// withoutFlags drops string flags, whether written --name=value or --name value.
-func withoutFlags(args []string, names ...string) (kept []string) {
-	for i := 0; i < len(args); i++ {
-		name, _, hasValue := strings.Cut(strings.TrimLeft(args[i], "-"), "=")
-		if !strings.HasPrefix(args[i], "-") || !slices.Contains(names, name) {
-			kept = append(kept, args[i])
-		} else if !hasValue {
-			i++
-		}
-	}
-	return kept
 }

@@ -1,6 +1,7 @@
 package machine
 
 import (
+	"maps"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/cmdline"
 	"github.com/ktriage/ktriage/internal/distro"
 	"github.com/ktriage/ktriage/internal/etcdconf"
 )
@@ -18,7 +20,7 @@ func EtcdSettings(c Config) (all []map[string]string) {
 	s := newSource(c, nil)
 	add := func(args []string) {
 		settings := map[string]string{}
-		for name, value := range host.EachFlag(args) {
+		for name, value := range cmdline.Values(args) {
 			if etcdconf.Known(name) {
 				settings[name] = value
 			}
@@ -79,7 +81,7 @@ func isSeparate(p host.Process, profile *distro.Profile) bool {
 // effectiveArgs returns the command line that is equivalent to a process's flags, variables and configuration file.
 func (s *Source) effectiveArgs(p host.Process, m host.Manifest) (args []string, complete bool) {
 	env, err := readSome(filepath.Join(s.config.Proc, strconv.Itoa(p.PID), "environ"), smallFile)
-	p.Args = slices.Concat(p.Args, etcdconf.Args(strings.Split(string(env), "\x00")))
+	p.Args = withDefaults(p.Args, etcdconf.Args(strings.Split(string(env), "\x00")))
 	file, ok := p.Flag("config-file")
 	if !ok {
 		return p.Args, err == nil
@@ -92,12 +94,17 @@ func (s *Source) effectiveArgs(p host.Process, m host.Manifest) (args []string, 
 
 // configured puts the settings of the --config-file, if there is one, before a command line's own.
 func (s *Source) configured(args []string, m host.Manifest) []string {
-	if file, ok := (host.Process{Args: args}).Flag("config-file"); ok {
+	if file, ok := cmdline.Lookup(args, "config-file"); ok {
 		if more, ok := s.configFile(m.OnHost(file)); ok {
-			return append(more, args[1:]...)
+			return withDefaults(more, args[1:])
 		}
 	}
 	return args
+}
+
+// withDefaults appends the flags that a command line does not set.
+func withDefaults(args, defaults []string) []string {
+	return slices.Concat(args, cmdline.Without(defaults, slices.Collect(maps.Keys(cmdline.Values(args)))...))
 }
 
 func (s *Source) configFile(path string) (args []string, ok bool) {

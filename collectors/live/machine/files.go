@@ -12,6 +12,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/certificates"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/cmdline"
 )
 
 // files inspects the files that the command lines name. It keeps certificates and
@@ -21,9 +22,9 @@ func (s *Source) files() host.Files {
 	n := s.node()
 	for _, r := range host.Components {
 		m, _ := n.Manifest(r)
-		for flag, value := range host.EachFlag(n.Args(r)) {
-			if host.IsInputFile(flag, value) && !m.OnOtherVolume(value) {
-				f := host.File{Role: r, Flag: flag, Path: s.onNode(m.OnHost(value)), Unmounted: m.Unmounted(value)}
+		for _, flag := range cmdline.Effective(n.Args(r)) {
+			if host.IsInputFile(flag.Name, flag.Value) && !m.OnOtherVolume(flag.Value) {
+				f := host.File{Role: r, Flag: flag.Name, Path: s.onNode(m.OnHost(flag.Value)), Unmounted: m.Unmounted(flag.Value)}
 				out.Named = append(out.Named, s.inspect(f))
 			}
 		}
