@@ -15,10 +15,15 @@ import (
 // need the configuration all the same.
 const configured = "ktriage.dev/configured"
 
+// notASetting marks a flag that shares only its name with a setting.
+const notASetting = "ktriage.dev/not-a-setting"
+
 // configure loads the configuration and sets the flags that are not on the command line.
 func (a *app) configure(cmd *cobra.Command) (err error) {
 	fs := cmd.Flags()
-	names := slices.DeleteFunc(config.Flags(), func(name string) bool { return fs.Lookup(name) == nil })
+	names := slices.DeleteFunc(config.Flags(), func(name string) bool {
+		return fs.Lookup(name) == nil || fs.Lookup(name).Annotations[notASetting] != nil
+	})
 	if cmd.Annotations[configured] == "" && len(names) == 0 {
 		return nil
 	}

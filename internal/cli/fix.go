@@ -23,11 +23,15 @@ address its findings. With a recipe, show the plan, ask for confirmation and
 apply it. --yes skips the question; it requires --max-stall if the plan affects
 the etcd leader. The plan is saved in the state directory for apply --resume.
 
+The commands edit a file on a node or an API object: they show the diff, ask,
+verify the result and restore the previous content if it fails.
+
 Exit codes: 0 done or nothing to do, 4 refused with nothing changed, 5 stopped
 partway, 64 usage error.`,
 		Example: `  ktriage fix
   ktriage fix etcd-defrag
   ktriage fix etcd-defrag --yes --max-stall 10s --min-interval 20h`,
+		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
 				return a.listRecipes(cmd, &f)
@@ -65,6 +69,7 @@ partway, 64 usage error.`,
 	f.addOptions(cmd.Flags())
 	f.addPreview(cmd.Flags())
 	cmd.Flags().BoolVar(&f.yes, "yes", false, "skip the confirmation prompt")
+	cmd.AddCommand(a.editCommands()...)
 	return cmd
 }
 

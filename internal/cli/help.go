@@ -36,7 +36,7 @@ func (a *app) addHelp(root *cobra.Command) {
 		Short: "Show the help of a command",
 		RunE: func(_ *cobra.Command, args []string) error {
 			cmd, rest, _ := root.Find(args) // an unknown name is left in rest
-			if len(rest) > 0 && cmd.HasSubCommands() {
+			if len(rest) > 0 && onlyGroups(cmd) {
 				return stranger(cmd, rest[0])
 			}
 			fmt.Fprint(root.OutOrStdout(), a.help(cmd, rest))
@@ -58,7 +58,9 @@ func (a *app) help(cmd *cobra.Command, args []string) string {
 		fmt.Fprintln(&b, term.Hang(line[:len(line)-len(text)], text, helpWidth))
 	}
 	usage := cmd.UseLine()
-	if cmd.HasAvailableSubCommands() {
+	if takesRecipe && cmd.HasAvailableSubCommands() {
+		usage += "\n  " + cmd.CommandPath() + " [command]"
+	} else if cmd.HasAvailableSubCommands() {
 		usage = cmd.CommandPath() + " [command]"
 	}
 	helpSection(&b, "Usage", "  "+usage)

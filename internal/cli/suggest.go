@@ -32,6 +32,9 @@ var flagSynonyms = map[string]string{
 	"yaml": "output yaml", "no-color": "color never", "check": "only", "component": "only", "filter": "only",
 }
 
+// onlyGroups reports whether a command's first argument must be a subcommand. That of fix may be a recipe.
+func onlyGroups(cmd *cobra.Command) bool { return cmd.HasSubCommands() && cmd.Name() != "fix" }
+
 // stranger reports an unknown subcommand.
 func stranger(cmd *cobra.Command, name string) error {
 	said, hint := fmt.Sprintf("unknown command %q", name), "see "+cmd.CommandPath()+" --help"
@@ -74,7 +77,7 @@ func suggestCommand(parent *cobra.Command, name string) string {
 
 // flagError adds a hint to an error in the flags.
 func flagError(cmd *cobra.Command, err error) error {
-	if args := cmd.Flags().Args(); cmd.HasSubCommands() && len(args) > 0 {
+	if args := cmd.Flags().Args(); onlyGroups(cmd) && len(args) > 0 {
 		return stranger(cmd, args[0]) // the flag belongs to the command that was meant
 	}
 	if c, ok := errors.AsType[credentialError](err); ok {

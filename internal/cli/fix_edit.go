@@ -1,0 +1,106 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/ktriage/ktriage/internal/advise/edit"
+	"github.com/ktriage/ktriage/internal/live/journal"
+	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/usererr"
+)
+
+// editCommands are the subcommands of fix.
+func (a *app) editCommands() []*cobra.Command {
+	return []*cobra.Command{
+		a.fixUndo(),
+	}
+}
+
+// openEdit returns the target of a journal entry, for an undo.
+func (a *app) openEdit(ctx context.Context, f *editFlags, e *journal.Entry) (txn.Target, error) {
+	switch e.Kind {
+	}
+	return nil, fmt.Errorf("edit %s is of the unknown kind %q", e.ID, e.Kind)
+}
+
+const editExitCodes = `Exit codes: 0 done, 4 refused with nothing changed, 5 failed (the message says
+whether the previous content was restored), 64 usage error.`
+
+// editFlags are the flags of the subcommands of fix. Those that reach a cluster call addReach, which has --dry-run.
+type editFlags struct {
+	recipeFlags
+	timeout time.Duration
+	changes []edit.Change
+}
+
+func (f *editFlags) addTransaction(fs *pflag.FlagSet) {
+	if fs.Lookup("dry-run") == nil {
+		fs.BoolVar(&f.dryRun, "dry-run", false, "show what would be done, and do nothing")
+	}
+	fs.BoolVar(&f.yes, "yes", false, "skip the confirmation prompt")
+	fs.DurationVar(&f.timeout, "timeout", txn.DefaultTimeout, "how long to wait for the edit to take effect before restoring")
+	_ = fs.SetAnnotation("timeout", notASetting, []string{"true"})
+}
+
+var changeUsage = map[edit.Op]string{
+	edit.SetFlag:     "set a flag: `NAME=VALUE`, without dashes",
+	edit.RemoveFlag:  "remove the flag `NAME`",
+	edit.RenameFlag:  "rename a flag and keep its value: `OLD=NEW`",
+	edit.SetGate:     "set a feature gate: `NAME=BOOL`",
+	edit.RemoveGate:  "remove the feature gate `NAME`",
+	edit.SetImage:    "set the `IMAGE`",
+	edit.SetLimit:    "set a resource limit: `NAME=QUANTITY`",
+	edit.RemoveLimit: "remove the limit of the resource `NAME`",
+	edit.Mount:       "mount a `PATH` of the node, read-only and at the same path",
+	edit.Untab:       "replace the tabs that indent lines",
+	edit.RemoveCopy:  "move out a `FILE` of the manifests directory that defines the same pod",
+	edit.SetServer:   "set the `URL` of the current cluster",
+	edit.Set:         "set a field to a YAML value: `PATH=VALUE`",
+	edit.Remove:      "remove the field or list item at `PATH`",
+	edit.Append:      "add a YAML value to a list: `PATH=VALUE`",
+	edit.Delete:      "delete the object",
+}
+
+// addChanges adds a flag for each operation. They may be repeated, and apply in the order of the command line.
+func (f *editFlags) addChanges(fs *pflag.FlagSet, ops ...edit.Op) {
+	for _, op := range ops {
+		add := func(arg string) error {
+			if op.Operands() == 0 && arg != "true" {
+				return errors.New("it takes no value")
+			}
+			c, err := op.Parse(arg)
+			f.changes = append(f.changes, c)
+			return err
+		}
+		if op.Operands() == 0 {
+			fs.BoolFunc(string(op), changeUsage[op], add)
+		} else {
+			fs.Func(string(op), changeUsage[op], add)
+		}
+	}
+}
+
+func (a *app) runner(f *editFlags, dir journal.Dir) txn.Runner {
+	r := txn.Runner{Console: a.Console, Journal: dir, DryRun: f.dryRun, Timeout: f.timeout}
+	if !f.yes {
+		r.Confirm = a.Confirm
+	}
+	return r
+}
+
+// edited gives the error of an edit its exit code.
+func edited(err error) error {
+	switch {
+	case err == nil || usererr.IsUsage(err):
+		return err
+	case errors.As(err, new(*txn.Failure)):
+		return coded{err, ExitStopped}
+	}
+	return coded{err, ExitRefused}
+}

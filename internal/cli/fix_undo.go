@@ -1,0 +1,123 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+	"text/tabwriter"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/ktriage/ktriage/internal/live/journal"
+	"github.com/ktriage/ktriage/internal/maintain"
+	"github.com/ktriage/ktriage/internal/render/term"
+	"github.com/ktriage/ktriage/internal/usererr"
+)
+
+func (a *app) fixUndo() *cobra.Command {
+	var f editFlags
+	var list, keep bool
+	cmd := &cobra.Command{
+		Use:   "undo [ID]",
+		Short: "Undo an edit, or end an unfinished one",
+		Long: `Show the diff back to what an edit replaced, ask, restore it and verify. Without
+an ID, take the newest unfinished edit, or else the newest edit. A file or
+object that has changed since the edit is refused.
+
+` + editExitCodes,
+		Example: `  ktriage fix undo --list
+  ktriage fix undo
+  ktriage fix undo 3fa9c1 --keep`,
+		ValidArgsFunction: cobra.NoFileCompletions,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if len(args) > 1 || list && (keep || len(args) > 0) {
+				return usererr.Usagef("expected at most one ID, or --list alone")
+			}
+			all := a.journaled(&f)
+			if list {
+				return a.listEdits(all)
+			}
+			e, err := chooseEdit(all, args)
+			if err != nil {
+				return edited(err)
+			}
+			r := a.runner(&f, e.dir)
+			if keep {
+				return edited(r.Keep(e.Entry))
+			}
+			t, err := a.openEdit(cmd.Context(), &f, e.Entry)
+			if err != nil {
+				return edited(err)
+			}
+			return edited(r.Undo(cmd.Context(), e.Entry, t))
+		},
+	}
+	f.addReach(cmd.Flags())
+	f.addTransaction(cmd.Flags())
+	cmd.Flags().BoolVar(&list, "list", false, "list the edits")
+	cmd.Flags().BoolVar(&keep, "keep", false, "end an unfinished edit, and leave the file or object as it is")
+	return cmd
+}
+
+type journaledEdit struct {
+	*journal.Entry
+	dir journal.Dir
+}
+
+// journaled returns the edits of this node's files and of this user's objects, newest first.
+func (a *app) journaled(f *editFlags) (all []journaledEdit) {
+	dirs := []journal.Dir{maintain.FileJournal(f.source.HostRoot)}
+	if dir, err := maintain.ObjectJournal(a.Env, f.stateDir); err == nil {
+		dirs = append(dirs, dir)
+	}
+	for _, dir := range dirs {
+		entries, err := dir.Entries()
+		if errors.Is(err, fs.ErrPermission) {
+			a.Note("the edits in %s are left out: only root may read them", dir)
+		} else if err != nil {
+			a.Note("%v", err)
+		}
+		for _, e := range entries {
+			all = append(all, journaledEdit{e, dir})
+		}
+	}
+	slices.SortStableFunc(all, func(x, y journaledEdit) int { return y.Created.Compare(x.Created) })
+	return all
+}
+
+func chooseEdit(all []journaledEdit, id []string) (journaledEdit, error) {
+	const hint = "ktriage fix undo --list shows the edits; those of a file are on its node, so add --ssh=HOST or run as root there"
+	if len(id) > 0 {
+		if i := slices.IndexFunc(all, func(e journaledEdit) bool { return e.ID == id[0] }); i >= 0 {
+			return all[i], nil
+		}
+		return journaledEdit{}, usererr.Hint(fmt.Errorf("there is no edit %q", id[0]), hint)
+	}
+	for _, wanted := range []func(journal.Stage) bool{journal.Stage.Unfinished, journal.Stage.InEffect} {
+		if i := slices.IndexFunc(all, func(e journaledEdit) bool { return wanted(e.Stage) }); i >= 0 {
+			return all[i], nil
+		}
+	}
+	return journaledEdit{}, usererr.Hint(errors.New("there is no edit to undo"), hint)
+}
+
+func (a *app) listEdits(all []journaledEdit) error {
+	if len(all) == 0 {
+		_, err := fmt.Fprintln(a.Stdout, "no edits")
+		return err
+	}
+	w := tabwriter.NewWriter(a.Stdout, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(w, "ID\tTIME\tSTATE\tTARGET")
+	for _, e := range all {
+		state := string(e.Stage)
+		if e.Running {
+			state = "running"
+		} else if e.Stage.Unfinished() {
+			state = "unfinished"
+		}
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", term.Clean(e.ID), e.Created.Format(time.RFC3339), term.Clean(state), term.Clean(e.Target))
+	}
+	return w.Flush()
+}
