@@ -13,6 +13,8 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/advise/edit"
+	"github.com/ktriage/ktriage/internal/cmdline"
 )
 
 //go:embed manifest_duplicate.md
@@ -26,16 +28,8 @@ var ManifestDuplicate = &checks.Check{
 	Doc:       manifestDuplicateDoc,
 	Observes:  condition.ManifestDuplicate,
 	Needs:     []collectors.Any{host.Nodes},
-	Remedies: []checks.Remedy{
-		{Title: "compare the two files", Command: `diff {manifest} {file} || true`, Risk: checks.ReadOnly},
-		{
-			Title:   "move the copy out of the directory; the pod may restart",
-			Command: `mv --backup=numbered {file} /root/`,
-			Risk:    checks.Disruptive,
-			Effect:  effect.EditManifest,
-		},
-	},
-	Run: manifestDuplicate,
+	Remedies:  []checks.Remedy{{Title: "compare the files", Command: `diff {manifest} {file} || true`, Risk: checks.ReadOnly, Where: effect.Node}},
+	Run:       manifestDuplicate,
 }
 
 func manifestDuplicate(p *checks.Pass) {
@@ -43,19 +37,12 @@ func manifestDuplicate(p *checks.Pass) {
 	if !ok {
 		return
 	}
-	byPod := map[string][]host.Manifest{}
-	for _, m := range n.Manifests {
-		if m.Broken == "" {
-			pod := path.Join(m.Namespace, m.Pod)
-			byPod[pod] = append(byPod[pod], m)
-		}
-	}
-	maps.DeleteFunc(byPod, func(_ string, ms []host.Manifest) bool { return len(ms) < 2 })
-	for _, pod := range slices.Sorted(maps.Keys(byPod)) {
-		reportDuplicates(p, n, byPod[pod])
+	duplicates := n.Duplicates()
+	for _, ms := range duplicates {
+		reportDuplicates(p, n, ms)
 	}
 	switch gap := missedOf(n, "manifest"); {
-	case len(byPod) > 0:
+	case len(duplicates) > 0:
 	case gap != nil:
 		p.Unknown(self(p), gap)
 	case len(n.Manifests) == 0:
@@ -65,24 +52,95 @@ func manifestDuplicate(p *checks.Pass) {
 	}
 }
 
+// reportDuplicates reports the manifests of one pod, of which the first has the original's name.
 func reportDuplicates(p *checks.Pass, n host.Node, ms []host.Manifest) {
-	// A copy's name extends the original's.
-	slices.SortStableFunc(ms, func(a, b host.Manifest) int { return cmp.Compare(len(a.Path), len(b.Path)) })
-	original := ms[0]
-	var paths, running []string
-	for _, m := range ms {
-		paths = append(paths, m.Path)
-		if ps := n.Of(m.Role); len(ps) > 0 && len(differ(m.Args, ps[0].Args)) == 0 {
-			running = append(running, path.Base(m.Path))
-		}
+	original, name := ms[0], path.Base(ms[0].Path)
+	var copies, changes []string
+	for _, m := range ms[1:] {
+		copies, changes = append(copies, m.Path), append(changes, differences(original, m)...)
 	}
-	effect := "the kubelet runs only one of them, so edits may have no effect"
-	if len(running) == 1 {
-		effect = "the kubelet is running " + running[0]
+	changes = slices.Compact(slices.Sorted(slices.Values(changes)))
+	running, known := runningManifest(n, ms)
+	state, repair := "the kubelet runs only one of them, so edits may have no effect", keepOnly(original, ms)
+	remedies := []checks.Remedy{repair}
+	switch {
+	case len(changes) == 0 && original.Variant != 0:
+		state = "they are the same, but " + state
+	case known && len(differences(original, running)) == 0:
+		state = "the kubelet is running " + name
+	case known:
+		other := path.Base(running.Path)
+		state = "the kubelet is running " + other
+		keep := keepOnly(running, ms)
+		keep.Title += "; it keeps the name " + other + ", which an upgrade does not update"
+		keep.If, keep.Cost.GivesUp = "the running settings are the right ones", "the settings of "+name
+		repair.If, repair.Cost.GivesUp = name+" has the right settings", "the running settings of "+other
+		remedies = []checks.Remedy{keep, repair}
+	default:
+		remedies[0].If, remedies[0].Cost.GivesUp = name+" has the right settings", "the settings of a copy, which may be the one that runs"
+	}
+	if len(changes) > 0 {
+		state += "; the files differ in " + checks.List(changes, 4)
 	}
 	program := cmp.Or(string(original.Role), original.Pod)
-	p.Warn(placeNamed(p, program), "duplicate static pod manifest: the pod of %s is also defined by %s; %s",
-		path.Base(original.Path), checks.List(paths[1:], 3), effect).
+	p.Warn(placeNamed(p, program), "duplicate static pod manifest: the pod of %s is also defined by %s; %s", name, checks.List(copies, 3), state).
 		Saw(host.Nodes, "manifests", fmt.Sprint(len(ms)), "1", "the kubelet reads every file without a leading dot").
-		With(condition.Role, program).With(manifestKey, original.Path).With(fileKey, paths[1:]...)
+		With(condition.Role, program).With(manifestKey, original.Path).With(fileKey, copies...).Remedy(remedies...)
+}
+
+// runningManifest returns the manifest whose flags the process has, unless a different one has them too.
+func runningManifest(n host.Node, ms []host.Manifest) (running host.Manifest, known bool) {
+	for _, m := range ms {
+		switch ps := n.Of(m.Role); {
+		case len(ps) != 1 || len(differ(m.Args, ps[0].Args)) > 0:
+		case !known:
+			running, known = m, true
+		case m.Variant == 0 || m.Variant != running.Variant:
+			return host.Manifest{}, false
+		}
+	}
+	return running, known
+}
+
+// differences names the settings in which two manifests differ.
+func differences(a, b host.Manifest) (out []string) {
+	x, y := cmdline.Values(a.Args), cmdline.Values(b.Args)
+	all := maps.Clone(x)
+	maps.Copy(all, y)
+	for flag := range all {
+		v, inA := x[flag]
+		if w, inB := y[flag]; v != w || inA != inB {
+			out = append(out, "--"+flag)
+		}
+	}
+	for what, same := range map[string]bool{
+		"the image":           a.Image == b.Image,
+		"the volumes":         slices.Equal(a.Mounts, b.Mounts) && slices.Equal(a.MountPaths, b.MountPaths),
+		"the resource limits": a.MemoryLimit == b.MemoryLimit && a.CPULimit == b.CPULimit,
+		"the probes":          maps.Equal(a.Probes, b.Probes),
+	} {
+		if !same {
+			out = append(out, what)
+		}
+	}
+	if out == nil && a.Variant != b.Variant {
+		return []string{"their pod spec or metadata"}
+	}
+	return out
+}
+
+// keepOnly returns the repair that removes all but one of a pod's manifests.
+func keepOnly(kept host.Manifest, ms []host.Manifest) checks.Remedy {
+	action := &edit.File{Kind: edit.Manifest, Name: kept.Pod}
+	var removed []string
+	for _, m := range ms {
+		if name := path.Base(m.Path); m.Path != kept.Path {
+			removed, action.Changes = append(removed, name), append(action.Changes, edit.Change{Op: edit.RemoveCopy, Name: name})
+		}
+	}
+	return checks.Remedy{
+		Title:  fmt.Sprintf("keep %s and move %s out of the directory; the pod may restart", path.Base(kept.Path), checks.List(removed, 3)),
+		Action: action, Where: effect.Node, Risk: checks.Disruptive, Effect: effect.EditManifest,
+		Cost: effect.Cost{Confined: true, Undo: effect.Journal},
+	}
 }

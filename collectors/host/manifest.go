@@ -33,6 +33,9 @@ type Manifest struct {
 	Probes map[string]string `json:"probes,omitempty"` // host:port/path of each HTTP probe, by its field
 
 	Modified time.Time `json:"modified,omitzero"` // the file's mtime
+	// Variant is the same for those files of a node that have the same content, comments and layout aside. It is 0 if
+	// unknown. A digest would do, but would let a secret in the file be guessed from a capture.
+	Variant int `json:"variant,omitempty"`
 }
 
 type httpProbe struct {

@@ -2,6 +2,8 @@ package host
 
 import (
 	"bytes"
+	"cmp"
+	"maps"
 	"net"
 	"path"
 	"slices"
@@ -114,14 +116,45 @@ func (n Node) Of(r Role) []Process {
 	return out
 }
 
-// Manifest returns that of a role. Among copies it picks the shortest name.
+// Manifest returns that of a role. Among copies it picks the one whose name looks original.
 func (n Node) Manifest(r Role) (found Manifest, ok bool) {
 	for _, m := range n.Manifests {
-		if m.Role == r && (!ok || len(m.Path) < len(found.Path)) {
+		if m.Role == r && (!ok || byName(string(r), m, found) < 0) {
 			found, ok = m, true
 		}
 	}
 	return found, ok
+}
+
+// Duplicates returns the manifests of each pod that has several, first the one whose name looks original.
+func (n Node) Duplicates() (out [][]Manifest) {
+	byPod := map[string][]Manifest{}
+	for _, m := range n.Manifests {
+		if pod := path.Join(m.Namespace, m.Pod); m.Broken == "" {
+			byPod[pod] = append(byPod[pod], m)
+		}
+	}
+	for _, pod := range slices.Sorted(maps.Keys(byPod)) {
+		if ms := byPod[pod]; len(ms) > 1 {
+			slices.SortStableFunc(ms, func(a, b Manifest) int { return byName(a.Pod, a, b) })
+			out = append(out, ms)
+		}
+	}
+	return out
+}
+
+// byName orders the manifests of a pod: POD.yaml, then other files with a manifest's extension, then copies such as POD.bak.
+func byName(pod string, a, b Manifest) int {
+	rank := func(m Manifest) int {
+		switch {
+		case path.Base(m.Path) == pod+".yaml":
+			return 0
+		case slices.Contains([]string{".yaml", ".yml", ".json", ".manifest"}, path.Ext(m.Path)):
+			return 1
+		}
+		return 2
+	}
+	return cmp.Or(rank(a)-rank(b), len(a.Path)-len(b.Path))
 }
 
 // Args is the command line of a role: of its process or, if it does not run, of

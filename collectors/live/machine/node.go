@@ -2,6 +2,7 @@ package machine
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"io/fs"
 	"net"
@@ -12,6 +13,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"sigs.k8s.io/yaml"
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/certificates"
@@ -102,6 +105,7 @@ func (s *Source) manifests(n *host.Node) {
 		n.Missed = append(n.Missed, missed("manifests", err))
 		return
 	}
+	variants := map[string]int{}
 	for _, e := range entries[:min(len(entries), maxManifests)] {
 		path := filepath.Join(n.Folder, e.Name())
 		st, err := os.Stat(s.at(path))
@@ -117,6 +121,10 @@ func (s *Source) manifests(n *host.Node) {
 		m.Args = redact.Args(m.Args) // as those of its process, with which they are compared
 		if st != nil {
 			m.Modified = st.ModTime().UTC()
+		}
+		if content, err := yaml.YAMLToJSON(b); err == nil {
+			m.Variant = cmp.Or(variants[string(content)], len(variants)+1)
+			variants[string(content)] = m.Variant
 		}
 		n.Manifests = append(n.Manifests, m)
 	}
