@@ -15,7 +15,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/command"
+	"github.com/ktriage/ktriage/internal/advise/edit"
 )
 
 //go:embed endpoint_wrong.md
@@ -71,30 +71,59 @@ func endpointWrong(p *checks.Pass) {
 		p.Critical(t, "wrong %s address: %s in %s is %s, but %s listens on port %d",
 			d.server, d.setting, d.file, addrs, d.server, served[0]).Saw(host.Named, "server", addrs, "", "").
 			With(condition.Role, string(d.client)).With(condition.Server, string(d.server)).
-			With(condition.Address, d.addrs...).With(fileKey, d.file).Remedy(correctPort(d, served[0])...)
+			With(condition.Address, d.addrs...).With(fileKey, d.file).Remedy(correctPort(n, d, served[0], files.Endpoint)...)
 	}
 }
 
 // correctPort returns the edit that gives a client's only address the server's port.
-func correctPort(d dependency, port int) []checks.Remedy {
-	_, wrong, _ := net.SplitHostPort(d.addrs[0])
-	file, below := strings.CutPrefix(d.file, "/etc/kubernetes/")
-	if _, err := strconv.Atoi(wrong); err != nil || len(d.addrs) > 1 || !below ||
-		strings.ContainsAny(file, "{}") || strings.HasPrefix(path.Base(file), "-") || command.Quote(file) != file {
+func correctPort(n host.Node, d dependency, port int, endpoint string) []checks.Remedy {
+	name, wrong, _ := net.SplitHostPort(d.addrs[0])
+	if len(d.addrs) > 1 || !isOwn(n, name) {
 		return nil
 	}
+	right := net.JoinHostPort(name, strconv.Itoa(port))
 	r := checks.Remedy{
-		Title:   fmt.Sprintf("change the port to %d; the old file is kept in /root", port),
-		Command: command.Rewrite(file, "-E", fmt.Sprintf(`/%s[:=]/ s#:%s\b#:%d#`, d.setting, wrong, port)),
-		Risk:    checks.Disruptive, Effect: effect.EditManifest,
+		Title: fmt.Sprintf("change the port in %s to %d, which restarts %s", path.Base(d.file), port, d.client),
+		Where: effect.Node, Risk: checks.Disruptive, Effect: effect.EditManifest,
+		Cost: effect.Cost{Confined: true, Undo: effect.Journal},
 	}
-	if wrong == "2379" || wrong == "6443" { // every other client expects the default too
-		r.Title, r.Manual = fmt.Sprintf("if %s is meant to listen on another port than %s, %s", d.server, wrong, r.Title), true
+	m, _ := n.Manifest(d.client)
+	servers, _ := m.Flag("etcd-servers")
+	switch config := strings.TrimPrefix(string(d.client), "kube-"); {
+	case d.server == host.Etcd && slices.Equal(hostPorts(servers), d.addrs):
+		change := edit.Change{Op: edit.SetFlag, Name: "etcd-servers", Value: strings.Replace(servers, d.addrs[0], right, 1)}
+		r.Action = &edit.File{Kind: edit.Manifest, Name: cmp.Or(m.Pod, string(d.client)), Changes: []edit.Change{change}}
+	case d.server == host.APIServer && d.file == "/etc/kubernetes/"+config+".conf":
+		r.Action = &edit.File{Kind: edit.Kubeconfig, Name: config, Changes: []edit.Change{{Op: edit.SetServer, Name: "https://" + right}}}
+	default:
+		return nil
 	}
-	if d.server == host.APIServer { // a kubeconfig is read at the start only
-		r.Command += " && {restart " + string(d.client) + "}"
+	switch {
+	case wrong == "2379" || wrong == "6443": // every other client expects the default too
+		r.If = fmt.Sprintf("%s is meant to listen on another port than %s", d.server, wrong)
+	case d.addrs[0] == endpoint:
+		r.Unless = "a load balancer belongs at " + endpoint + ", the control-plane endpoint"
 	}
 	return []checks.Remedy{r}
+}
+
+// isOwn reports whether an address is a loopback one or one that the node's servers advertise. Any other local address
+// may be a virtual IP, which moves between nodes.
+func isOwn(n host.Node, name string) bool {
+	ip := net.ParseIP(name)
+	return name == "localhost" || ip.IsLoopback() || ip.IsUnspecified() || slices.Contains(advertisedHosts(n), name)
+}
+
+func advertisedHosts(n host.Node) (names []string) {
+	if name := n.Flag(host.APIServer, "advertise-address", ""); name != "" {
+		names = append(names, name)
+	}
+	for _, addr := range hostPorts(n.Flag(host.Etcd, "advertise-client-urls", "")) {
+		if name, _, err := net.SplitHostPort(addr); err == nil {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // localDependencies lists the clients whose server addresses are all on this node.
@@ -107,7 +136,9 @@ func localDependencies(n host.Node, files host.Files) []dependency {
 	}
 	remote := func(addr string) bool {
 		name, _, err := net.SplitHostPort(addr)
-		return err != nil || !n.IsLocal(name)
+		// The node that holds the virtual IP is a client of the load balancer like any other, which ha-route-failing checks.
+		shared := addr == files.Endpoint || files.Endpoint == "" && len(advertisedHosts(n)) > 0
+		return err != nil || !n.IsLocal(name) || shared && !isOwn(n, name)
 	}
 	return slices.DeleteFunc(all, func(d dependency) bool {
 		return d.file == "" || len(n.Args(d.server)) == 0 || len(ports(n, d.server)) == 0 ||

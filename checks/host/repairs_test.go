@@ -31,9 +31,6 @@ func TestARepairNeedsItsEvidence(t *testing.T) {
 	files := func(named ...string) string {
 		return "-- get host:/files --\n" + `{"named":[` + strings.Join(named, ",") + "]}\n"
 	}
-	kubeconfig := func(role, server string) string {
-		return files(fmt.Sprintf(`{"role":%q,"flag":"kubeconfig","path":"/etc/kubernetes/a.conf","server":%q}`, role, server))
-	}
 	cert := func(role, flag, name, spec string) string {
 		return fmt.Sprintf(`{"role":%q,"flag":%q,"path":%q,"certs":"{{certjson %s}}"}`, role, flag, pki+name, spec)
 	}
@@ -58,8 +55,6 @@ func TestARepairNeedsItsEvidence(t *testing.T) {
 		command string
 		offered bool // to be run as it is
 	}{
-		"the kubelet's port":      {EndpointWrong, node("10.0.0.1", "10.0.0.1", 6443) + kubeconfig("kubelet", "10.0.0.1:6444"), "{restart kubelet}", true},
-		"the server's port":       {EndpointWrong, node("10.0.0.1", "10.0.0.1", 6444) + kubeconfig("kube-scheduler", "10.0.0.1:6443"), "sed", false},
 		"one foreign certificate": {CertRefused, files(client, trusted, etcd("server", "new"), etcd("peer", "new")), "renew-certs", true},
 		"a replaced CA":           {CertRefused, files(client, trusted, etcd("server", "new"), etcd("peer", "old")), "renew-certs", false},
 		"a flag names the wrong CA": {CertRefused, files(etcd("server", "etcd"), cert("kube-apiserver", "etcd-cafile", "ca.crt", "cn=kubernetes"),

@@ -7,6 +7,8 @@ type Files struct {
 	Named []File `json:"named"`
 	// Configs are the configuration files of the kubelet and the container runtime.
 	Configs []ServiceFile `json:"configs,omitempty"`
+	// Endpoint is the server of the administrator's kubeconfig, as host:port. Older captures lack it.
+	Endpoint string `json:"endpoint,omitempty"`
 }
 
 // A ServiceFile is a configuration file of a service.

@@ -32,7 +32,7 @@ func (s *Source) files() host.Files {
 	if config := n.Flag(host.Kubelet, "kubeconfig", ""); config != "" {
 		out.Named = append(out.Named, s.inspect(host.File{Role: host.Kubelet, Flag: "kubeconfig", Path: s.onNode(config)}))
 	}
-	out.Configs = s.configs(n)
+	out.Configs, out.Endpoint = s.configs(n), s.adminKubeconfig(n).Server
 	return out
 }
 

@@ -96,13 +96,19 @@ func firstURL(list string) (u *url.URL, ok bool) {
 // kubeconfigs lists those of the components, and the administrator's, which has the control-plane endpoint.
 func (s *Source) kubeconfigs(n host.Node) []host.File {
 	files := slices.DeleteFunc(s.files().Named, func(f host.File) bool { return f.Server == "" })
-	if p := distro.Named(string(n.Distribution)); p.Node.Kubeconfig != "" {
-		path := distro.Path(p.Node.Home, p.Node.Kubeconfig)
-		if server := kubeconfigServer(s.at(path)); server != "" {
-			files = slices.Insert(files, 0, host.File{Path: path, Server: server})
-		}
+	if admin := s.adminKubeconfig(n); admin.Server != "" {
+		files = slices.Insert(files, 0, admin)
 	}
 	return files
+}
+
+func (s *Source) adminKubeconfig(n host.Node) host.File {
+	p := distro.Named(string(n.Distribution))
+	if p.Node.Kubeconfig == "" {
+		return host.File{}
+	}
+	path := distro.Path(p.Node.Home, p.Node.Kubeconfig)
+	return host.File{Path: path, Server: kubeconfigServer(s.at(path))}
 }
 
 // plan lists the routes to try. Members are the names of etcd's members by peer URL.

@@ -134,3 +134,29 @@ func TestTheLastDropInDecides(t *testing.T) {
 		t.Errorf("got %+v", x)
 	}
 }
+
+func TestCopiesOfAManifestAndTheEndpoint(t *testing.T) {
+	onLinux(t)
+	root := t.TempDir()
+	const pod = "apiVersion: v1\nkind: Pod\nmetadata: {name: etcd}\nspec: {containers: [{name: etcd, image: x, command: [etcd]}]"
+	for name, text := range map[string]string{
+		"manifests/etcd.bak":  "# before the upgrade\n" + pod + "}",
+		"manifests/etcd.old":  pod + ", hostNetwork: true}",
+		"manifests/etcd.yaml": pod + "}",
+		"admin.conf":          "clusters: [{cluster: {server: 'https://10.0.0.9:8443'}}]",
+	} {
+		write(t, filepath.Join(root, "etc/kubernetes", name), []byte(text))
+	}
+	write(t, filepath.Join(root, "proc/stat"), []byte("btime 1\n"))
+	s := newSource(Config{Root: root}, nil)
+	var got []int
+	for _, m := range answer[host.Node](t, s, host.NodeURL).Manifests {
+		got = append(got, m.Variant)
+	}
+	if want := []int{1, 2, 1}; !slices.Equal(got, want) {
+		t.Errorf("got variants %v, want %v", got, want)
+	}
+	if got := answer[host.Files](t, s, host.FilesURL).Endpoint; got != "10.0.0.9:8443" {
+		t.Errorf("got endpoint %q", got)
+	}
+}
