@@ -31,7 +31,7 @@ func (a *app) preview(ctx context.Context, f *recipeFlags, r *remediate.Recipe) 
 		return err
 	}
 	defer o.Close()
-	p, err := maintain.Preview(ctx, o.Source, o.Meta.StartedAt, r, f.opts)
+	p, err := maintain.Preview(ctx, o.Source, o.Meta.StartedAt, r, f.optionsFor(r))
 	if err != nil {
 		return refused(err)
 	}

@@ -17,6 +17,7 @@ type recipeFlags struct {
 	source   sourceFlags
 	stateDir string
 	opts     remediate.Options
+	settle   *pflag.Flag
 	yes      bool
 	dryRun   bool
 }
@@ -54,7 +55,7 @@ func (f *recipeFlags) addOptions(fs *pflag.FlagSet) {
 	fs.StringVar(&o.Window, "window", "", "when a step may begin, in UTC: `01:00-05:00`, or sat,sun 22:00-04:00")
 	fs.Var(durationValue{&o.MinInterval}, "min-interval", "skip members that were defragmented more recently")
 	fs.Var(durationValue{&o.MaxStall}, "max-stall", "refuse a step whose estimated pause is longer")
-	fs.Var(durationValue{&o.Settle}, "settle", "minimum pause between members")
+	f.settle = fs.VarPF(durationValue{&o.Settle}, "settle", "", "minimum pause between members; etcd-nospace pauses only if this is set")
 	fs.Var(durationValue{&o.SettleLimit}, "settle-timeout", "maximum wait for all members to be healthy after a step")
 	fs.Var(durationValue{&o.RequireSnapshot}, "require-snapshot", "refuse unless the state directory holds a snapshot at most this old")
 	fs.Int64Var(&o.Quota, "quota-backend-bytes", 0, "etcd's quota in `bytes`, for members that do not report it")
@@ -87,6 +88,16 @@ func recipe(args []string) (*remediate.Recipe, error) {
 	return r, nil
 }
 
+// optionsFor returns the options with a recipe's defaults. The pause between members lets clients recover, but under
+// NOSPACE it only prolongs the outage. Each step still waits until every member is healthy.
+func (f *recipeFlags) optionsFor(r *remediate.Recipe) remediate.Options {
+	o := f.opts
+	if r == &remediate.NoSpace && !f.settle.Changed {
+		o.Settle = 0
+	}
+	return o
+}
+
 // plan makes a plan with the options of the flags.
 func (f *recipeFlags) plan(ctx context.Context, s *maintain.Session, r *remediate.Recipe) (*remediate.Plan, error) {
 	if err := f.opts.Check(); err != nil {
@@ -95,6 +106,6 @@ func (f *recipeFlags) plan(ctx context.Context, s *maintain.Session, r *remediat
 	if s.ViaExec && f.opts.File != "" {
 		return nil, usererr.Usagef("--file cannot be used with --etcd-via exec: the snapshot stays in the member's data directory")
 	}
-	p, err := s.Plan(ctx, r, f.opts)
+	p, err := s.Plan(ctx, r, f.optionsFor(r))
 	return p, refused(err)
 }

@@ -1,6 +1,7 @@
 package integration
 
 import (
+	"bytes"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -528,5 +529,29 @@ func TestSingleMember(t *testing.T) {
 	p.mustRun(0, "fix", "etcd-defrag", "--rule", fragmented, "--allow-single-member", "--yes", "--max-stall", "10s")
 	if now := p.status(p.members[0]).DbSize; now >= before {
 		t.Errorf("%d bytes, were %d", now, before)
+	}
+}
+
+func TestNoSpacePausesOnlyOnRequest(t *testing.T) {
+	p := newEtcdCluster(t, 3, 24<<20).patient()
+	p.fill()
+	ktriage := func(args ...string) string { // without the --settle of patient.args
+		var out bytes.Buffer
+		args = append(args, "--etcd-endpoints", strings.Join(p.endpoints(), ","), "--kubeconfig", os.DevNull, "--state-dir", p.home, "--max-stall=1m")
+		if code := cli.Main(cli.Invocation{Args: args, Stdout: &out, Stderr: &out, Getenv: func(string) string { return "" }, Now: time.Now}); code != 0 {
+			t.Fatalf("%q: exit code %d\n%s", args, code, &out)
+		}
+		return out.String()
+	}
+	file := filepath.Join(p.home, "plan.json")
+	ktriage("ktriage", "plan", "etcd-nospace", "--settle=36s", "-o", file)
+	if plan, err := os.ReadFile(file); !bytes.Contains(plan, []byte(`"settle": "36s"`)) {
+		t.Errorf("got %v from\n%s", err, plan)
+	}
+	if got := ktriage("ktriage", "fix", "etcd-nospace", "--yes"); strings.Contains(got, "to settle") {
+		t.Errorf("it paused:\n%s", got)
+	}
+	if _, err := p.client.Put(within(t), "/registry/again", "x"); err != nil {
+		t.Errorf("write: %v", err)
 	}
 }
