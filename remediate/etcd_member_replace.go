@@ -90,6 +90,10 @@ func planReplacement(p *planner) error {
 	p.promote("LEARNER_ID")
 	if store := p.survey().Files.Store; p.Options.DiscardLocalWrites && store.Keys > 0 {
 		p.note("writes that only %s has are given up", store.Name)
+	} else if responds && !old.Learner {
+		p.note("the majority's data is taken to be right: whatever only %s has remains only in its old data directory", old.Name)
+	} else if caveat := p.survey().Caveat(); caveat != "" {
+		p.note("%s", caveat)
 	}
 	if node.Unfinished.Kind == unfinished.Restore {
 		p.note("afterwards finish the restore on this node; ktriage doctor --node shows how to continue")

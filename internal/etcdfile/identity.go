@@ -8,29 +8,15 @@ type Identity struct {
 	CA          []byte // PEM, from the ConfigMap kube-system/kube-root-ca.crt
 }
 
-// A Write is one revision of a key.
-type Write struct {
-	Key      string
-	Revision int64
-	Deleted  bool
-}
-
-// A Trace says whether a store's history includes some writes.
-type Trace string
-
-// The traces.
-const (
-	Untraced Trace = "" // the history is compacted, and the keys have changed since
-	Found    Trace = "found"
-	Missing  Trace = "missing"
-)
-
 // Identified is a database's summary and identity.
 type Identified struct {
 	Summary
 	Identity
 	// Latest has the last few writes, the newest first.
 	Latest []Write
+	// Recent has the last writes of the keys that were changed or created last. Unlike Latest, which is
+	// mostly Leases, they can still be compared with a store that was compacted.
+	Recent []Write
 	// Bumped says that no key was put since a restore with --bump-revision. Latest then omits the
 	// deletions since, which are those of expiring leases.
 	Bumped bool

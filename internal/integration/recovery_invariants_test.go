@@ -54,7 +54,7 @@ func TestReplaceJoinsNoStoreThatLacksLocalWrites(t *testing.T) {
 	refused("lacks the last writes")
 	_, err = p.client.Compact(within(t), last, clientv3.WithCompactPhysical())
 	succeed(t, err)
-	refused("nothing shows")
+	refused(`lacks "kept/`)
 
 	defer p.followManifest(good)()
 	p.mustRun(0, append(replace, "--discard-local-writes")...)

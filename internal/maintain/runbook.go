@@ -45,6 +45,11 @@ func (s *Session) Runbook(ctx context.Context, snapshot string, o restore.Option
 	if e.Survey, err = s.survey(ctx, e.Node, recovery.SurveyedFor(e.Snapshot)); err != nil {
 		return nil, err
 	}
+	if local := e.Files.Store; local.Keys > 0 {
+		if e.Files.InSnapshot, err = boltfile.Trace(ctx, root.Path(e.Path), local.Witnesses()); err != nil {
+			return nil, fmt.Errorf("compare the snapshot with %s: %w", local.Name, err)
+		}
+	}
 	return restore.New(e, o)
 }
 

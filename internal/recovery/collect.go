@@ -197,7 +197,7 @@ func viewsFact(id string, reference func(*collectors.Snapshot) etcdfile.Identifi
 			}
 			db := reference(s)
 			identify := url.Values{"uid": {cmp.Or(db.UID, "unknown")}, "rev": {strconv.FormatInt(db.UIDRevision, 10)}, "prefix": {"/registry"}}
-			writes, _ := json.Marshal(db.Latest)
+			writes, _ := json.Marshal(db.Witnesses())
 			return append(requests,
 				collectors.Request{Verb: collectors.Call, URL: at + "/kv/identify?" + identify.Encode()},
 				collectors.Request{Verb: collectors.Call, URL: at + "/kv/trace?writes=" + url.QueryEscape(string(writes))})

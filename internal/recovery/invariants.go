@@ -121,22 +121,40 @@ func (s Survey) checkData(target View, c Change) *Violation {
 		return violation(append(options, s.discard(target)),
 			"this node's database cannot be compared with %s: %s", name, s.Files.Unread)
 	}
-	relation := Compare(target, store)
+	relation, leftOut := Compare(target, store), s.Node.Unfinished.Record.Done == unfinished.LeftOut
 	switch {
 	case relation == Holds, relation == Unproven && earlier != nil:
 		return nil
+	case relation == Unproven && leftOut && target.Trace.Result == etcdfile.Partial:
+		return nil // the restore explains the new member IDs
 	case relation == Foreign && len(store.Members) == 1 && !target.Alone() && target.Revision > store.Revision &&
-		(Lists(target.Members, s.Node.Peer) || earlier != nil):
+		(Lists(target.Members, s.Node.Peer) || earlier != nil || leftOut):
 		return nil // it is the local member that started empty
 	}
 	var options []Option
-	if target.Alone() || relation != Unproven && len(store.Members) > 1 && !continues(target.Members, store.Members) {
+	if !leftOut && (target.Alone() || relation != Unproven && len(store.Members) > 1 && !continues(target.Members, store.Members)) {
 		options = s.withoutQuorum()
 	}
-	if relation != Empty {
+	if relation != Empty || leftOut {
 		options = append(options, s.discard(target))
 	}
-	return violation(options, "%s", relation.Describe(name, target.Revision, store))
+	return violation(options, "%s", relation.Describe(name, target, store))
+}
+
+// Caveat says what a replacement that passes Check could not compare, if anything.
+func (s Survey) Caveat() string {
+	working, store := s.Working(), s.Files.Store
+	if _, running := s.ViewOf(s.Node.Peer); running || len(working) == 0 || store.Keys == 0 {
+		return ""
+	}
+	switch working[0].Trace.Result {
+	case etcdfile.Found:
+		return ""
+	case etcdfile.Partial:
+		return "the cluster has compacted the last writes of " + store.Name + "; it has that database's newest objects, " +
+			"but routine writes, such as those of Leases, Events and Pods, could not be compared"
+	}
+	return "the cluster is not shown to have the last writes of " + store.Name + ", which is kept as a backup"
 }
 
 // earlier returns the unfinished plan, if it was made for the target as it still is.

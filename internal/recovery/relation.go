@@ -32,22 +32,27 @@ func Compare(v View, db etcdfile.Identified) Relation {
 		return Foreign
 	case v.Revision < db.LastWrite():
 		return Older
-	case v.Trace == etcdfile.Missing:
+	case v.Trace.Result == etcdfile.Missing:
 		return Diverged
-	case v.Trace == etcdfile.Found, v.Compared && continues(v.Members, db.Members):
+	// Member IDs alone prove nothing: members that were rolled back keep theirs.
+	case v.Trace.Result == etcdfile.Found, v.Trace.Result == etcdfile.Partial && continues(v.Members, db.Members):
 		return Holds
 	}
 	return Unproven
 }
 
-// CompareFiles returns how a snapshot stands to a database.
-func CompareFiles(snapshot, db etcdfile.Identified) Relation {
-	v := View{Members: snapshot.Members, Revision: snapshot.Revision, Compared: true, Match: MatchOf(snapshot.Identity, db.Identity)}
+// snapshotView describes a snapshot as a member that was compared with the local database.
+func (s Survey) snapshotView(snapshot etcdfile.Identified) View {
+	db := s.Files.Store
+	v := View{
+		Members: snapshot.Members, Revision: snapshot.Revision,
+		Compared: true, Match: MatchOf(snapshot.Identity, db.Identity), Trace: s.Files.InSnapshot,
+	}
 	// An untouched restore has no writes of its own.
 	if db.Bumped || len(db.Latest) > 0 && slices.Equal(snapshot.Latest, db.Latest) {
-		v.Trace = etcdfile.Found
+		v.Trace = etcdfile.Trace{Result: etcdfile.Found}
 	}
-	return Compare(v, db)
+	return v
 }
 
 // MatchOf compares a database's kube-system UID with another's. It is empty if the first has none.
@@ -73,17 +78,21 @@ func continues(now, before []etcdfile.Member) bool {
 	return shared > 1 && shared > len(before)/2
 }
 
-// Describe says what is wrong with the store that is called name, given its revision.
-func (r Relation) Describe(name string, revision int64, db etcdfile.Identified) string {
+// Describe says what is wrong with the store that is called name.
+func (r Relation) Describe(name string, v View, db etcdfile.Identified) string {
 	switch r {
 	case Empty:
 		return fmt.Sprintf("%s holds no Kubernetes data, but %s has %d keys", name, db.Name, db.Keys)
 	case Foreign:
 		return fmt.Sprintf("%s has another kube-system UID than %s, as after a start with an empty data directory", name, db.Name)
 	case Older:
-		return fmt.Sprintf("%s is %d revisions ahead of %s", db.Name, db.LastWrite()-revision, name)
+		return fmt.Sprintf("%s is %d revisions ahead of %s", db.Name, db.LastWrite()-v.Revision, name)
 	case Diverged:
-		return fmt.Sprintf("%s lacks the last writes of %s, as after a restore", name, db.Name)
+		return fmt.Sprintf("%s lacks the last writes of %s, such as one to %q, as after a restore or a rollback", name, db.Name, v.Trace.Key)
+	}
+	if v.Trace.Result == etcdfile.Absent {
+		return fmt.Sprintf("%s lacks %q, which %s has; its compacted history does not show whether it deleted that key or never had it",
+			name, v.Trace.Key, db.Name)
 	}
 	return fmt.Sprintf("nothing shows that %s has the last writes of %s", name, db.Name)
 }

@@ -28,7 +28,8 @@ func (s Survey) BoundFor(p staticetcd.Peer, snapshot etcdfile.Identified, restor
 		b.UpTo = 1 // the revisions of a cluster that it was not part of say nothing about its data
 	}
 	store, hadPeers := s.Files.Store, len(snapshot.Members) > 1
-	relation := CompareFiles(snapshot, store)
+	file := s.snapshotView(snapshot)
+	relation := Compare(file, store)
 	if store.Bumped && relation == Holds {
 		b.Also = store.Revision // an earlier restore, which the other nodes share
 	}
@@ -36,7 +37,7 @@ func (s Survey) BoundFor(p staticetcd.Peer, snapshot etcdfile.Identified, restor
 		if relation == Holds {
 			b.Also = store.Revision
 		} else {
-			b.UpTo, b.Loss = 1, relation.Describe("the snapshot", snapshot.Revision, store)
+			b.UpTo, b.Loss = 1, relation.Describe("the snapshot", file, store)
 		}
 		b.Separate = hadPeers && len(store.Members) == 1 && (relation == Foreign || store.Revision > snapshot.Revision+restoreJump)
 	}
@@ -53,7 +54,7 @@ func (s Survey) BoundFor(p staticetcd.Peer, snapshot etcdfile.Identified, restor
 	case snapshot.UID != "" && v.Match == etcd.OtherStore:
 		b.UpTo, b.Loss = 1, p.Label()+" has data with another kube-system UID than the snapshot"
 	case v.Revision > snapshot.Revision:
-		b.Loss = Older.Describe("the snapshot", snapshot.Revision, etcdfile.Identified{Summary: etcdfile.Summary{Name: p.Label(), Revision: v.Revision}})
+		b.Loss = Older.Describe("the snapshot", file, etcdfile.Identified{Summary: etcdfile.Summary{Name: p.Label(), Revision: v.Revision}})
 	}
 	return b
 }

@@ -206,6 +206,7 @@ func (w *world) checkRestore(t *testing.T, local int, source *store) {
 	e := restore.Evidence{Path: "/backup.db", SHA256: "0", Snapshot: w.database(source, "/backup.db")}
 	fact := recovery.SurveyedFor(e.Snapshot)
 	e.Survey, _ = fact.One(collectors.Collect(t.Context(), viewpoint{w, local}, now, 0, collectors.Options{}, fact).Snapshot)
+	e.Files.InSnapshot = source.trace(e.Files.Store.Witnesses())
 	r, err := restore.New(e, restore.Options{SkipIdentity: true})
 	if _, members, ok := strings.Cut(usererr.HintOf(err), "--members "); ok {
 		r, err = restore.New(e, restore.Options{SkipIdentity: true, Members: strings.Split(strings.Trim(members, "'"), ",")})

@@ -39,6 +39,8 @@ type Files struct {
 	Store etcdfile.Identified
 	// Unread says why a database that may be intact could not be read.
 	Unread string
+	// InSnapshot traces the store in the snapshot that the survey was made for, if any.
+	InSnapshot etcdfile.Trace
 	// Recorded has the members that the node's other databases list.
 	Recorded   []etcdfile.Member
 	APIServers []string // the URLs in --etcd-servers

@@ -55,6 +55,23 @@ func (s *store) has(other *store) bool {
 	return s == other || other.revision <= 1 || other.revision == other.shared && other.shared <= s.shared
 }
 
+// trace answers as etcdfile.Store.Trace does for the writes of world.database.
+func (s *store) trace(writes []etcdfile.Write) (t etcdfile.Trace) {
+	if len(writes) == 0 {
+		return t
+	}
+	other := store{revision: writes[0].Revision}
+	fmt.Sscanf(writes[0].Key, "shared=%d", &other.shared)
+	has, lacks := etcdfile.Found, etcdfile.Missing
+	if s.compacted && other.revision <= s.revision {
+		has, lacks = etcdfile.Partial, etcdfile.Absent
+	}
+	if t.Result = lacks; s.has(&other) {
+		t.Result = has
+	}
+	return t
+}
+
 type member struct {
 	state
 	id, cluster      uint64
@@ -305,14 +322,8 @@ func (w *world) call(i int, u *url.URL) (any, *collectors.Gap) {
 		return recovery.MatchOf(etcdfile.Identity{UID: m.data.uid}, etcdfile.Identity{UID: q.Get("uid")}), nil
 	case "/kv/trace":
 		var writes []etcdfile.Write
-		if json.Unmarshal([]byte(q.Get("writes")), &writes); len(writes) == 0 || m.data.compacted && writes[0].Revision <= m.data.revision {
-			return etcdfile.Untraced, nil
-		}
-		other := store{revision: writes[0].Revision}
-		if fmt.Sscanf(writes[0].Key, "shared=%d", &other.shared); m.data.has(&other) {
-			return etcdfile.Found, nil
-		}
-		return etcdfile.Missing, nil
+		json.Unmarshal([]byte(q.Get("writes")), &writes)
+		return m.data.trace(writes), nil
 	case "/kv/range", "/maintenance/alarms":
 		return object{"header": header}, nil
 	}

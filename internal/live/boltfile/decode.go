@@ -8,7 +8,7 @@ import (
 )
 
 // A message holds the first fields of a protobuf message, by number, without copying them.
-type message [6]struct {
+type message [7]struct {
 	bytes  []byte
 	varint uint64
 }

@@ -30,7 +30,7 @@ func identifyFile(ctx context.Context, f *os.File) (db etcdfile.Identified, err 
 	s := newScan(keyspace.Options{Depth: 1})
 	s.identity = &db
 	summary, _, err := s.run(ctx, f)
-	db.Summary = summary
+	db.Summary, db.Recent = summary, s.recent.writes()
 	return db, err
 }
 

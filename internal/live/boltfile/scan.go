@@ -22,13 +22,15 @@ const (
 	revisionSize = 17       // main, '_', sub; a tombstone has one more byte
 	namedHistory = 64 << 10 // bytes of history from which a key's name is kept
 	maxListed    = 10
-	latestWrites = 16 // too many for two diverged stores to share by chance
 )
 
 // A scan summarises etcd's buckets. It knows keys by a 64-bit hash, so that millions fit in memory.
 type scan struct {
 	etcdfile.Summary
 	identity *etcdfile.Identified // nil unless it is wanted
+	recent   recent
+	wanted   map[string][]etcdfile.Write // gets the history of its keys, the newest first
+	pruned   int64                       // the history before it may be incomplete
 	prefix   []byte
 	tally    *keyspace.Tally
 	seed     maphash.Seed
@@ -57,7 +59,10 @@ func (s *scan) buckets(ctx context.Context, tx *bolt.Tx) error {
 	if v := meta.Get([]byte("finishedCompactRev")); len(v) >= revisionSize {
 		s.Compacted = int64(binary.BigEndian.Uint64(v))
 	}
-	s.Revision = max(1, s.Compacted)
+	s.Revision, s.pruned = max(1, s.Compacted), s.Compacted
+	if v := meta.Get([]byte("scheduledCompactRev")); len(v) >= revisionSize {
+		s.pruned = max(s.pruned, int64(binary.BigEndian.Uint64(v)))
+	}
 	if err := cmp.Or(forEach(tx, "members", s.member), forEach(tx, "alarm", s.alarm)); err != nil {
 		return err
 	}
@@ -129,7 +134,7 @@ func (s *scan) revisions(ctx context.Context, c *bolt.Cursor) error {
 		s.Revision = max(s.Revision, int64(revision))
 		if len(v) == 0 { // the marker of etcdutl snapshot restore --bump-revision
 			if s.identity != nil && !putSeen && !s.identity.Bumped {
-				s.identity.Bumped, s.identity.Latest = true, nil
+				s.identity.Bumped, s.identity.Latest, s.recent = true, nil, recent{}
 			}
 			continue
 		}
@@ -139,14 +144,21 @@ func (s *scan) revisions(ctx context.Context, c *bolt.Cursor) error {
 			return damagef("the record of revision %d cannot be decoded", revision)
 		}
 		putSeen = putSeen || !tombstone
-		if s.identity != nil && len(s.identity.Latest) < latestWrites {
-			s.identity.Latest = append(s.identity.Latest, etcdfile.Write{Key: string(key), Revision: int64(revision), Deleted: tombstone})
+		if s.identity != nil && len(s.identity.Latest) < etcdfile.LatestWrites {
+			s.identity.Latest = append(s.identity.Latest, writeOf(kv, revision, tombstone))
+		}
+		if history, ok := s.wanted[string(key)]; ok {
+			s.wanted[string(key)] = append(history, writeOf(kv, revision, tombstone))
 		}
 		if !bytes.HasPrefix(key, s.prefix) {
 			continue
 		}
 		hash := maphash.Bytes(s.seed, key)
-		if _, superseded := s.seen[hash]; superseded || tombstone {
+		_, superseded := s.seen[hash]
+		if s.identity != nil && !superseded {
+			s.recent.add(writeOf(kv, revision, tombstone))
+		}
+		if superseded || tombstone {
 			s.addHistory(hash, key, len(key)+len(value))
 			continue
 		}
