@@ -25,7 +25,7 @@ func (r *Runbook) Markdown() string {
 	line("- Identity: %s", r.Identity)
 	line("- Revision: %d, bumped by %d and marked compacted, so that every watcher relists", r.Snapshot.Revision, r.Bump)
 	line("- Members, from %s: %s", r.MembersFrom, staticetcd.InitialCluster(r.Members))
-	line("- Old data is kept in %s", r.oldData())
+	line("- Old data is kept in each node's data directory, here as %s", staticetcd.Aside(r.Node.DataDir+"/member", r.Stamp))
 	if r.Continues && r.Node.Unfinished.Kind == unfinished.Restore {
 		line("- Progress: %s", r.Node.Unfinished.Describe())
 	}
@@ -46,6 +46,13 @@ If the nodes cannot use scp, first copy the snapshot to the same path on each.
 		}
 		fmt.Fprintf(&b, "\n## %d. %s\n\n%s\n", i+1, s.title, s.why)
 		members := r.Members
+		if s.apiServers != "" && !r.HasAPIServer {
+			if s.once {
+				writeBlock(&b, i+1, "one control-plane node", r.script(s.apiServers, members[0]))
+				continue
+			}
+			writeBlock(&b, i+1, "every control-plane node that uses this etcd", r.script(s.apiServers, members[0]))
+		}
 		if s.once {
 			members = members[:1]
 		}
@@ -64,8 +71,12 @@ func (r *Runbook) writeBlocks(b *strings.Builder, step int, script string, membe
 	for i, m := range members {
 		text := r.script(script, m)
 		if nodes = append(nodes, m.Label()); i+1 == len(members) || r.script(script, members[i+1]) != text {
-			fmt.Fprintf(b, "\nOn %s:\n\n```bash\n(\nset -eu\n%s\necho 'step %d done'\n)\n```\n", strings.Join(nodes, ", "), text, step)
+			writeBlock(b, step, strings.Join(nodes, ", "), text)
 			nodes = nil
 		}
 	}
+}
+
+func writeBlock(b *strings.Builder, step int, where, script string) {
+	fmt.Fprintf(b, "\nOn %s:\n\n```bash\n(\nset -eu\n%s\necho 'step %d done'\n)\n```\n", where, script, step)
 }

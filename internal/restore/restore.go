@@ -49,20 +49,33 @@ type Runbook struct {
 	Warnings    []string
 }
 
-// revisionMargin covers writes that no surviving member has seen: a week at 1,650 a second.
-const revisionMargin = 1_000_000_000
+const (
+	// revisionsPerSecond turns the time into a revision. No Kubernetes cluster sustains as many writes.
+	revisionsPerSecond = 10_000
+	// revisionMargin covers writes that no surviving member has seen: a week at 1,650 a second.
+	revisionMargin = 1_000_000_000
+)
+
+// bump returns what raises the snapshot's revision above any that a client may hold. An earlier restore may have
+// left no trace on this node or in the snapshot, so the new revision follows from the time, unless the clock is behind.
+func (e Evidence) bump() int64 {
+	highest := max(e.Snapshot.Revision, e.Files.Store.Revision, e.Node.Unfinished.Record.Bump)
+	for _, v := range e.Views {
+		highest = max(highest, v.Revision)
+	}
+	revision := e.At.Unix() * revisionsPerSecond
+	if revision <= max(highest, revisionMargin) {
+		revision = highest + revisionMargin
+	}
+	return revision - e.Snapshot.Revision
+}
 
 // New verifies the snapshot and plans its restore.
 func New(e Evidence, o Options) (*Runbook, error) {
 	if err := e.CheckFile(); err != nil {
 		return nil, err
 	}
-	r := &Runbook{Evidence: e, Stamp: e.At.UTC().Format(staticetcd.StampLayout)}
-	highest := e.Files.Store.Revision
-	for _, v := range e.Views {
-		highest = max(highest, v.Revision)
-	}
-	r.Bump = revisionMargin + max(0, highest-e.Snapshot.Revision)
+	r := &Runbook{Evidence: e, Stamp: e.At.UTC().Format(staticetcd.StampLayout), Bump: e.bump()}
 	var err error
 	if r.Identity, err = e.identity(); err != nil && !o.SkipIdentity {
 		return nil, usererr.Hint(err, "if you are certain that it is the right snapshot, add --skip-identity-check")
@@ -121,7 +134,7 @@ func (r *Runbook) addWarnings() {
 		r.warn("Another restore is unfinished on this node. This runbook replaces it: start at step 1 on every node.")
 	}
 	if working := r.Working(); !switched && len(working) > 0 && (!working[0].Alone() || len(r.Members) == 1) &&
-		recovery.Compare(working[0], r.Snapshot) == recovery.Holds {
+		slices.Contains([]recovery.Relation{recovery.Holds, recovery.Unproven}, recovery.Compare(working[0], r.Snapshot)) {
 		r.warn("etcd HAS QUORUM, so a restore is needed only to roll data back. " +
 			"For a single dead member, run `ktriage fix etcd-member-replace` on its node.")
 	}
@@ -132,6 +145,10 @@ func (r *Runbook) addWarnings() {
 		r.warn("Member %q (%s) is not restored. If its node exists, steps 2 and 7 stop and rejoin it. If it is only switched off, "+
 			"run its block of step 2 before it reaches the network again, or it may form a second cluster with the old data.",
 			m.Label(), m.URLs[0])
+	}
+	if !r.HasAPIServer {
+		r.warn("This etcd has nodes of its own, and ktriage cannot see its API servers. Steps 2 and 5 have a block for every " +
+			"control-plane node whose --etcd-servers leads to these members. Stop an API server that is no static pod by hand.")
 	}
 	if !r.Snapshot.Checksum {
 		r.warn("The file is a copied database: it has no checksum, and lacks writes that were only in the WAL.")

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/etcdfile"
@@ -115,5 +116,23 @@ func TestRunbook(t *testing.T) {
 		if !strings.Contains(got, tt.want) {
 			t.Errorf("%s: want %q in\n%s", name, tt.want, got)
 		}
+	}
+}
+
+// TestSecondRestoreRaisesTheRevision restores one backup twice, and has no database left each time.
+func TestSecondRestoreRaisesTheRevision(t *testing.T) {
+	first := evidence()
+	first.At = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
+	const writesPerSecond = 2000
+	held := first.Snapshot.Revision + first.bump() + 3600*writesPerSecond
+
+	second := first
+	second.At = first.At.Add(time.Hour)
+	if got := second.Snapshot.Revision + second.bump(); got <= held {
+		t.Errorf("an hour later: got revision %d, but clients hold %d", got, held)
+	}
+	second.At, second.Node.Unfinished.Record = time.Unix(60, 0), unfinished.Record{Done: unfinished.Started, Bump: first.bump()}
+	if got := second.Snapshot.Revision + second.bump(); got <= held {
+		t.Errorf("with a clock that was reset: got revision %d, but clients hold %d", got, held)
 	}
 }

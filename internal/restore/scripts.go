@@ -3,14 +3,14 @@ package restore
 // The scripts can be repeated, and delete only their own temporary files. A node's progress is
 // in its record, so that the steps of two printouts cannot be mixed on it.
 const (
-	nodeCheckScript = `flag() { grep -qsE "^[^#]*--$1"'($|[^-_=./[:alnum:]])' @MANIFEST@ @STOPPED@ @HELD@*/etcd.yaml; }
+	nodeCheckScript = manifestScript + `flag() { grep -qsE "^[^#]*--$1"'($|[^-_=./[:alnum:]])' "$manifest"; }
 flag @PEER_FLAG@ || fail "the etcd manifest here is not that of" @LABEL@
-flag @DATA_FLAG@ && @SAME_WAL@ || fail "this node has another --data-dir or --wal-dir"
+@SAME_WAL@ || fail "this node has another --wal-dir"
 ! flag 'force-new-cluster(=true)?' || fail "remove --force-new-cluster from the etcd manifest"
-`
+` + findDataScript
 
-	toolScript = `mkdir -p -m 700 @DATA@
-work=$(mktemp -d @DATA@/ktriage-work.XXXXXX)
+	toolScript = `mkdir -p -m 700 "$data"
+work=$(mktemp -d "$data"/ktriage-work.XXXXXX)
 trap 'rm -f "$work/copy.db"; rmdir "$work"' EXIT
 @RUN@
 tool=etcdutl
@@ -20,9 +20,9 @@ run etcdutl version || { tool=etcdctl; run etcdctl version; } # older images hav
 	// compareScript reads the member's database, or else the newest one that a replacement moved aside.
 	compareScript = `discard=${@DISCARD@:-}
 ! at '[12L]' || ! grep -qx discard=yes @RECORD@ || discard=yes
-for db in @DATA@/member/snap/db $(cd @DATA@ && ls -r member.ktriage-*/snap/db 2>/dev/null); do
+for db in member/snap/db $(cd "$data" && ls -r member.ktriage-*/snap/db 2>/dev/null); do
   [ "$discard" != yes ] || break
-  [ "${db#/}" != "$db" ] || db=@DATA@/$db
+  db=$data/$db
   [ -s "$db" ] || continue
   rm -f "$work/copy.db"
   cp --reflink=auto "$db" "$work/copy.db" || fail "cannot compare $db; if it is lost, export @DISCARD@=yes"
@@ -41,8 +41,8 @@ done
 `
 
 	keepScript = `  [ -e @SEPARATED@ ] || fail "hint: to keep them, restore this node's data instead:
-    on "@LABEL@": cp $(printf '%q %q' "$db" @DATA@/etcd-@LABEL@-$revision.db)
-    on "@LABEL@": ktriage etcd restore-runbook $(printf %q @DATA@/etcd-@LABEL@-$revision.db)"@MEMBERS_FLAG@"
+    on "@LABEL@": cp $(printf '%q %q' "$db" "$data"/etcd-@LABEL@-$revision.db)
+    on "@LABEL@": ktriage etcd restore-runbook $(printf %q "$data"/etcd-@LABEL@-$revision.db)"@MEMBERS_FLAG@"
   to give them up, run this and paste the block again (the database is kept):
     on "@LABEL@": export @DISCARD@=yes"
 `
@@ -51,8 +51,8 @@ done
 printf '%s\n' @RECORD_LINES@ "discard=$discard" >@RECORD@
 `
 
-	prepareScript = nodeCheckScript + `! at '[235]' || { echo 'step 1 done'; exit; }
-` + toolScript + compareScript + `if [ ! -d @STAGED@/member ]; then
+	prepareScript = nodeCheckScript + `if at '[35]' || { at 2 && [ -d "$staged" -o -e "$old" ]; }; then echo 'step 1 done'; exit; fi
+` + toolScript + compareScript + `if [ ! -d "$staged"/member ]; then
 @FETCH@  rm -f "$work/copy.db"
   cp @SNAPSHOT@ "$work/copy.db"
   echo "@SHA256@  $work/copy.db" | sha256sum -c
@@ -60,8 +60,8 @@ printf '%s\n' @RECORD_LINES@ "discard=$discard" >@RECORD@
     --name @NAME@ --initial-advertise-peer-urls @PEER_URLS@ \
     --initial-cluster @CLUSTER@ \
     --initial-cluster-token @TOKEN@ --bump-revision @BUMP@ --mark-compacted
-  chown -R --reference=@DATA@ "$work/data"
-  mv -T "$work/data" @STAGED@
+  chown -R --reference="$data" "$work/data"
+  mv -T "$work/data" "$staged"
 fi
 ` + recordScript + `mark 1`
 
@@ -75,13 +75,14 @@ fi
     [ -e @HELD@/$f ] || mv "$earlier" @HELD@/
   done
 done
-stopped() { ids=$(@RUNNING@) && [ -z "$ids" ]; }
+stopped() { ids=$(@CONTAINERS@ '^(etcd|kube-apiserver)$') && [ -z "$ids" ]; }
 retry "etcd and kube-apiserver to stop" stopped
 `
 
 	stopScript = `! at '[35]' || { echo 'step 2 done'; exit; }
 at '[12]' || fail "step 1 of this printout is not done here"
-[ -d @STAGED@/member ] || fail "step 3 was interrupted here: paste it again"
+` + manifestScript + findDataScript + `[ -d "$staged" -o -e "$old" ] || fail "step 1 has not restored into $data: paste it again"
+[ -d "$staged"/member ] || fail "step 3 was interrupted here: paste it again"
 ! at 2 || [ ! -e @MANIFEST@ ] || sed -i /^discard=/d @RECORD@ # etcd has run again since that consent
 mark 1
 ` + holdScript + toolScript + compareScript + `mark 2`
@@ -97,19 +98,20 @@ mark 1
 
 	swapScript = `! at 5 || { echo 'step 3 done'; exit; }
 at '[23]' || fail "step 2 of this printout is not done here"
-@PROBE@if [ -d @STAGED@/member ]; then
-  running=$(@RUNNING@)
+` + manifestScript + findDataScript + `at 3 || [ -d "$staged" -o -e "$old" ] || fail "step 1 has not restored into $data: repeat steps 1 and 2 here"
+@PROBE@if [ -d "$staged"/member ]; then
+  running=$(@CONTAINERS@ '^(etcd|kube-apiserver)$')
   [ ! -e @MANIFEST@ ] && [ -z "$running" ] || fail "etcd was started again: repeat step 2 here"
-@SWAP_WAL@  [ ! -e @DATA@/member ] || mv -fT --backup=numbered @DATA@/member @OLD_DATA@
-  mv -T @STAGED@/member @DATA@/member
-  rmdir @STAGED@
+@SWAP_WAL@  [ ! -e "$data"/member ] || mv -fT --backup=numbered "$data"/member "$old"
+  mv -T "$staged"/member "$data"/member
 fi
-[ -d @DATA@/member ] || fail "the restored data is gone: print the runbook again"
+[ -d "$data"/member ] || fail "the restored data is gone: print the runbook again"
 for f in @HELD@/etcd.yaml @STOPPED@; do
   [ -e @MANIFEST@ ] || [ ! -e $f ] || mv $f @MANIFEST@
 done
 rm -f @SEPARATED@
 mark 3
+[ ! -d "$staged" ] || rmdir "$staged"
 systemctl restart kubelet`
 
 	probeScript = `for peer in @LEFT_OUT@; do
@@ -120,9 +122,9 @@ If another cluster has that address now, run this and paste the block again: exp
 done
 `
 
-	swapWALScript = `  if [ -d @STAGED@/member/wal ]; then
-    [ ! -e @WAL@ ] || mv -fT --backup=numbered @WAL@ @OLD_WAL@
-    mv -T @STAGED@/member/wal @WAL@
+	swapWALScript = `  if [ -d "$staged"/member/wal ]; then
+    [ ! -e "$wal" ] || mv -fT --backup=numbered "$wal" "$wal"@ASIDE@
+    mv -T "$staged"/member/wal "$wal"
   fi
 `
 
@@ -146,13 +148,31 @@ done
 	startScript = `at '[35]' || fail "step 3 of this printout is not done here"
 ` + releaseScript
 
+	// stopAPIScript is for a control-plane node without an etcd member.
+	stopAPIScript = `! at 5 || { echo 'step 2 done'; exit; }
+[ -e @MANIFESTS@/kube-apiserver.yaml ] || [ -e @HELD@/kube-apiserver.yaml ] || fail "this node has no kube-apiserver static pod"
+! grep -qsF -e @PEER_PATTERNS@ @MANIFEST@ @STOPPED@ @HELD@/etcd.yaml ||
+  fail "this node has an etcd member: paste the block that names it"
+discard=
+` + recordScript + `mark A
+for f in kube-apiserver.yaml kube-controller-manager.yaml kube-scheduler.yaml; do
+  [ ! -e @MANIFESTS@/$f ] || mv -fb @MANIFESTS@/$f @HELD@/
+done
+stopped() { ids=$(@CONTAINERS@ '^kube-apiserver$') && [ -z "$ids" ]; }
+retry "kube-apiserver to stop" stopped`
+
+	startAPIScript = `at '[A5]' || fail "step 2 of this printout is not done here"
+` + releaseScript
+
 	verifyScript = `export KUBECONFIG=/etc/kubernetes/admin.conf
 retry "the API server to be ready" kubectl --request-timeout=5s get --raw /readyz
 retry "the list of nodes" kubectl --request-timeout=5s get nodes`
 
-	// rejoinScript may discard: step 2 has compared this node's data with the snapshot.
+	// rejoinScript leaves the comparison to the recipe, which sees more than the revision that step 2 compared.
 	rejoinScript = `at '[L5]' || fail "step 2 of this printout is not done here"
-at 5 || ktriage fix etcd-member-replace --yes --discard-local-writes --kubeconfig /dev/null \
+discard=
+if [ "${@DISCARD@:-}" = yes ] || grep -qx discard=yes @RECORD@; then discard=--discard-local-writes; fi
+at 5 || ktriage fix etcd-member-replace --yes $discard --kubeconfig /dev/null \
   --members @PEER_URL@ --etcd-endpoints @ENDPOINT@
 ` + releaseScript
 )
@@ -160,6 +180,7 @@ at 5 || ktriage fix etcd-member-replace --yes --discard-local-writes --kubeconfi
 // functions are defined at the top of each block that calls them.
 var functions = [][2]string{
 	{"fail ", `fail() { echo "$*" >&2; exit 1; }`},
+	{"hostpath ", hostPathFunction},
 	{"at ", `at() { grep -qsx stamp=@STAMP@ @RECORD@ && grep -qx "step=$1" @RECORD@; }`},
 	{"mark ", `mark() { sed -i "s/^step=.*/step=$1/" @RECORD@; sync @RECORD@ @HELD@; }`},
 	{"retry ", `retry() {

@@ -6,6 +6,8 @@ import (
 	"net"
 	"os"
 	"os/exec"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -28,11 +30,51 @@ func newNode(t *testing.T) *node {
 	n := &node{t, t.TempDir(), evidence()}
 	n.e.Path, n.e.SHA256 = n.dir+"/it's $HOME @DATA@.db", fmt.Sprintf("%x", sha256.Sum256([]byte("100")))
 	n.e.Node.DataDir, n.e.Node.WALDir = n.dir+"/my data", n.dir+"/wal"
+	n.e.Node.Flags["wal-dir"] = "/logs/wal"
 	n.bash(true, `mkdir -p /etc/kubernetes/manifests wal 'my data/member/snap'; printf 90 | tee wal/0 'my data/member/snap/db'; printf 100 >"$0"
 		mkdir /etc/kubernetes/pki; printf %s '`+string(n.e.ClusterCA)+`' >/etc/kubernetes/pki/ca.crt
-		cd /etc/kubernetes/manifests; touch kube-apiserver.yaml
-		echo --initial-advertise-peer-urls=https://a:2380 --data-dir=/var/lib/etcd >etcd.yaml`)
+		cd /etc/kubernetes/manifests; touch kube-apiserver.yaml`)
+	n.writeManifest(fmt.Sprintf(kubeadmManifest, n.e.Node.DataDir, n.dir))
 	return n
+}
+
+const kubeadmManifest = `apiVersion: v1
+kind: Pod
+metadata:
+  name: etcd
+spec:
+  containers:
+  - command:
+    - etcd
+    - --data-dir=/var/lib/etcd
+    - --initial-advertise-peer-urls=https://a:2380
+    - --wal-dir=/logs/wal
+    livenessProbe:
+      httpGet:
+        path: /livez
+    name: etcd
+    volumeMounts:
+    - mountPath: /var/lib/etcd
+      name: etcd-data
+    - mountPath: /logs
+      name: logs
+  hostNetwork: true
+  volumes:
+  - hostPath:
+      path: %s
+      type: DirectoryOrCreate
+    name: etcd-data
+  - hostPath:
+      path: %s
+    name: logs
+status: {}
+`
+
+func (n *node) writeManifest(text string) {
+	n.t.Helper()
+	if err := os.WriteFile(n.dir+staticetcd.Manifest, []byte(text), 0o600); err != nil {
+		n.t.Fatal(err)
+	}
 }
 
 func (n *node) bash(wantOK bool, script string) string {
@@ -95,11 +137,14 @@ func TestScriptsKeepDataInAnyOrder(t *testing.T) {
 	n.paste(r, -1) // a bad copy
 	n.bash(true, `printf 100 >"$0"`)
 	n.bash(false, r.script(steps[0].script, r.Members[1])) // another node's block
-	for _, flag := range []string{"--force-new-cluster", "--force-new-cluster=true", "--wal-dir=/wal"} {
+	for _, flag := range []string{"--force-new-cluster", "--force-new-cluster=true"} {
 		n.bash(true, "echo '    - "+flag+"' >>"+staticetcd.Manifest)
 		n.paste(r, -1)
 		n.bash(true, "sed -i '$s/^/#/' "+staticetcd.Manifest)
 	}
+	n.bash(true, "sed -i s,=/logs/wal,=/logs/other, "+staticetcd.Manifest)
+	n.paste(r, -1)
+	n.bash(true, "sed -i s,=/logs/other,=/logs/wal, "+staticetcd.Manifest)
 	n.paste(r, -2, -3, -5, 1, 1, -3, 2, 2, -5, 3, 3, 5, 5, 1, 2, 3)
 	n.wantRestored()
 	if got := n.bash(true, `ls my* | wc -l`); got != "2\n" {
@@ -187,7 +232,7 @@ func TestLeftOutMember(t *testing.T) {
 	if s := n.state(); s.Record.Done != unfinished.LeftOut || s.Holds("etcd.yaml") != staticetcd.StoppedManifest || s.Holds("kube-apiserver.yaml") == "" {
 		t.Errorf("got %+v", s)
 	}
-	if got := n.paste(r, 7); !strings.Contains(got, "ktriage fix etcd-member-replace") {
+	if got := n.paste(r, 7); !strings.Contains(got, "ktriage fix etcd-member-replace") || strings.Contains(got, recovery.DiscardFlag) {
 		t.Errorf("got %s", got)
 	}
 	n.bash(true, "test -e /etc/kubernetes/manifests/kube-apiserver.yaml")
@@ -247,5 +292,57 @@ func TestPrintingAgainWhereTheRestoreIsComplete(t *testing.T) {
 	n.e.Views = []recovery.View{{ID: "a", Quorum: true, Members: records("a", "b")}}
 	if again := n.print(); again.Stamp != first.Stamp || !strings.Contains(again.Markdown(), "complete on this node") {
 		t.Errorf("the other nodes cannot continue with\n%.900s", again.Markdown())
+	}
+}
+
+func TestRejoinDiscardsOnlyWithConsent(t *testing.T) {
+	for _, step := range []string{leaveOutScript, rejoinScript} {
+		n := newNode(t)
+		r, got := n.print("b"), ""
+		for _, script := range []string{leaveOutScript, rejoinScript} {
+			text := r.script(script, n.e.Node.Peer)
+			if script == step {
+				text = discardVariable + "=yes\n" + text
+			}
+			got = n.bash(true, text)
+		}
+		if !strings.Contains(got, recovery.DiscardFlag) {
+			t.Errorf("got %s", got)
+		}
+	}
+}
+
+func TestDedicatedEtcdNodes(t *testing.T) {
+	member, controlPlane := newNode(t), newNode(t)
+	member.bash(true, "rm /etc/kubernetes/manifests/kube-apiserver.yaml")
+	member.e.HasAPIServer = false
+	r := member.print()
+	var got []string
+	for _, block := range regexp.MustCompile("(?s)\nOn ([^\n]+):.*?'step (.) done'\n\\)").FindAllStringSubmatch(r.Markdown(), -1) {
+		got = append(got, block[2]+" "+block[1])
+	}
+	const every = "every control-plane node that uses this etcd"
+	want := []string{"1 a", "1 b", "2 " + every, "2 a", "2 b", "3 a, b", "4 a", "5 " + every, "5 a, b", "6 one control-plane node"}
+	if !slices.Equal(got, want) {
+		t.Errorf("got the blocks %q, want %q", got, want)
+	}
+
+	stop, start := r.script(stopAPIScript, r.Members[0]), r.script(startAPIScript, r.Members[0])
+	member.bash(false, stop)
+	controlPlane.bash(false, stop) // it has a member
+	controlPlane.bash(true, "sed -i s,a:2380,events:2380, "+staticetcd.Manifest)
+	controlPlane.bash(false, start)
+	for range 2 {
+		controlPlane.bash(true, stop)
+	}
+	if s := controlPlane.state(); s.Kind != unfinished.Restore || s.Record.Done != unfinished.Paused || len(s.Held) != 1 || s.Holds("kube-apiserver.yaml") == "" {
+		t.Errorf("got %+v", s)
+	}
+	member.paste(r, 1, 2, 3, 5)
+	for _, script := range []string{start, start, stop} {
+		controlPlane.bash(true, script)
+	}
+	if s := controlPlane.state(); s.Kind != unfinished.None {
+		t.Errorf("got %+v", s)
 	}
 }

@@ -21,6 +21,8 @@ type step struct {
 	once       bool   // the first member suffices
 	script     string // for the restored members
 	leftOut    string // for the others
+	// apiServers is for the control-plane nodes, if etcd has nodes of its own. With once, it takes the place of script.
+	apiServers string
 }
 
 var steps = []step{
@@ -29,14 +31,17 @@ var steps = []step{
 		why: "Nothing is stopped yet. It fails on a node whose data is newer than the snapshot. The data disk needs twice the snapshot's size.",
 	},
 	{
-		title: "Stop the control plane", script: stopScript, leftOut: leaveOutScript,
+		title: "Stop the control plane", script: stopScript, leftOut: leaveOutScript, apiServers: stopAPIScript,
 		why: "Workloads keep running. No API server may keep its cache across the restore. The data is compared once more.",
 	},
 	{title: "Switch to the restored data", why: "The old data is renamed. Restarting the kubelet drops its cache and back-off.", script: swapScript},
 	{title: "Check etcd", why: "Every member must be healthy before an API server starts.", once: true, script: healthScript},
-	{title: "Start the control plane", why: "The manifests return unchanged.", script: startScript},
-	{title: "Check the cluster", why: "Then run `ktriage doctor` and save a new snapshot.", once: true, script: verifyScript},
-	{title: "Rejoin the nodes that were left out", why: "One node at a time, each with ktriage installed. Skip a node that is gone.", leftOut: rejoinScript},
+	{title: "Start the control plane", why: "The manifests return unchanged.", script: startScript, apiServers: startAPIScript},
+	{title: "Check the cluster", why: "Then run `ktriage doctor` and save a new snapshot.", once: true, script: verifyScript, apiServers: verifyScript},
+	{
+		title: "Rejoin the nodes that were left out", leftOut: rejoinScript,
+		why: "One node at a time, each with ktriage installed, which compares the node's data with the restored cluster. Skip a node that is gone.",
+	},
 }
 
 // discardVariable, if it is "yes" in the operator's shell, lets the steps replace newer data.
@@ -61,9 +66,10 @@ func (r *Runbook) script(script string, m staticetcd.Peer) string {
 	bound := r.BoundFor(m, r.Snapshot, hasPeer(r.Members, m))
 	text := strings.NewReplacer(
 		"@RUN@", r.Runtime.runFunction(),
-		"@RUNNING@", `crictl ps -q --label io.kubernetes.pod.namespace=kube-system --name '^(etcd|kube-apiserver)$'`,
+		"@CONTAINERS@", "crictl ps -q --label io.kubernetes.pod.namespace=kube-system --name",
 		"@FETCH@", when(!r.Node.HasURL(m.URLs), fetchScript),
 		"@SKIP_HASH@", when(!r.Snapshot.Checksum, "--skip-hash-check "),
+		"@FIND_WAL@", when(r.Node.WALDir != "", findWALScript),
 		"@SWAP_WAL@", when(r.Node.WALDir != "", swapWALScript),
 		"@DISARM@", when(len(r.Snapshot.Alarms) > 0, "retry \"etcd to disarm its alarms\" ctl alarm disarm\n"),
 		"@KEEP@", when(!bound.Separate, keepScript),
@@ -75,7 +81,11 @@ func (r *Runbook) script(script string, m staticetcd.Peer) string {
 		text = when(strings.Contains(text, f[0]), f[1]+"\n") + text
 	}
 
-	data, peerURLs := r.Node.DataDir, strings.Join(m.URLs, ",")
+	peerURLs := strings.Join(m.URLs, ",")
+	var peerFlags []string
+	for _, p := range slices.Concat(r.Members, r.LeftOut) {
+		peerFlags = append(peerFlags, "initial-advertise-peer-urls="+p.URLs[0])
+	}
 	sameWAL := "! flag 'wal-dir.*'"
 	if dir := r.Node.Flags["wal-dir"]; dir != "" {
 		sameWAL = "flag " + command.Quote("wal-dir="+regexp.QuoteMeta(dir))
@@ -83,6 +93,7 @@ func (r *Runbook) script(script string, m staticetcd.Peer) string {
 	pairs := []string{
 		"@ETCDCTL_FLAGS@", r.etcdctlFlags(m), "@SAME_WAL@", sameWAL,
 		"@RECORD_LINES@", quoteAll(r.record().Lines(), " \\\n  "), "@LEFT_OUT@", quoteAll(r.leftOutPorts(), " "),
+		"@PEER_PATTERNS@", quoteAll(peerFlags, " \\\n  -e "),
 	}
 	for name, value := range map[string]string{
 		"NAME": m.Name, "LABEL": m.Label(), "PEER_URL": m.URLs[0], "PEER_URLS": peerURLs,
@@ -91,9 +102,8 @@ func (r *Runbook) script(script string, m staticetcd.Peer) string {
 		"STAMP": r.Stamp, "TOKEN": "restore-" + r.Stamp, "BUMP": strconv.FormatInt(r.Bump, 10), "IMAGE": r.Node.Image,
 		"SNAPSHOT": r.Path, "SNAPSHOT_DIR": path.Dir(r.Path), "SHA256": r.SHA256, "ORIGIN": hostOf(r.Node.Peer) + ":" + r.Path,
 		"UP_TO": strconv.FormatInt(bound.UpTo, 10), "ALSO": strconv.FormatInt(bound.Also, 10), "DISCARD": discardVariable,
-		"DATA": data, "DATA_FLAG": "data-dir=" + regexp.QuoteMeta(r.Node.Flags["data-dir"]),
-		"STAGED": data + "/ktriage-restore-" + r.Stamp, "OLD_DATA": r.oldData(),
-		"WAL": r.Node.WALDir, "OLD_WAL": staticetcd.Aside(r.Node.WALDir, r.Stamp),
+		"DATA_VARIABLE": dataVariable, "WAL_VARIABLE": walVariable,
+		"STAGED": "ktriage-restore-" + r.Stamp, "ASIDE": staticetcd.Aside("", r.Stamp),
 		"MANIFESTS": staticetcd.ManifestDir, "MANIFEST": staticetcd.Manifest, "STOPPED": staticetcd.StoppedManifest,
 		"CA": staticetcd.ConfigDir + "/pki/ca.crt", "CA_SHA256": fmt.Sprintf("%x", sha256.Sum256(r.ClusterCA)),
 		"GONE": goneVariable, "DAMAGED": damagedPattern, "MEMBERS_FLAG": r.membersFlag(),
@@ -125,8 +135,6 @@ func (r *Runbook) leftOutPorts() (ports []string) {
 	}
 	return ports
 }
-
-func (r *Runbook) oldData() string { return staticetcd.Aside(r.Node.DataDir+"/member", r.Stamp) }
 
 // hostOf returns the host of a valid peer, with the brackets that scp wants around IPv6.
 func hostOf(p staticetcd.Peer) string {

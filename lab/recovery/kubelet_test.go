@@ -76,7 +76,9 @@ func readManifests() map[string]staticPod {
 				Containers []struct {
 					Name          string
 					Command, Args []string
+					VolumeMounts  []struct{ MountPath string }
 				}
+				Volumes []struct{ HostPath struct{ Path string } }
 			}
 		}
 		text, err := os.ReadFile(file)
@@ -86,6 +88,9 @@ func readManifests() map[string]staticPod {
 		c := pod.Spec.Containers[0]
 		if c.Name != "etcd" {
 			c.Command = []string{"pause"}
+		}
+		for i, arg := range c.Command { // there is one volume, and no mount namespace
+			c.Command[i] = strings.Replace(arg, "="+c.VolumeMounts[0].MountPath, "="+pod.Spec.Volumes[0].HostPath.Path, 1)
 		}
 		pods[c.Name] = staticPod{fmt.Sprintf("%x", sha256.Sum256(text))[:32], append(c.Command, c.Args...)}
 	}

@@ -16,6 +16,7 @@ const (
 	Switched Step = "3"
 	Started  Step = "5"
 	LeftOut  Step = "L" // the node is stopped, and is to rejoin the restored cluster
+	Paused   Step = "A" // the node has no member, and its API server is stopped
 )
 
 // A Record identifies the restore that a node takes part in. Every node must use the
@@ -45,7 +46,7 @@ func parseRecord(text string) Record {
 	}
 	bump, _ := strconv.ParseInt(v["bump"], 10, 64)
 	switch done := Step(v["step"]); done {
-	case Prepared, Stopped, Switched, Started, LeftOut:
+	case Prepared, Stopped, Switched, Started, LeftOut, Paused:
 		return Record{Done: done, Stamp: v["stamp"], Snapshot: v["snapshot"], SHA256: v["sha256"], Members: v["members"], Bump: bump}
 	}
 	return Record{}
@@ -61,5 +62,6 @@ func (s State) Describe() string {
 		Stopped:  "the control plane is stopped on this node; continue with step 3 of the runbook",
 		Switched: "etcd has the restored data, but the API server is not started; continue with step 4 of the runbook",
 		LeftOut:  "this node was left out and is stopped; it has yet to rejoin the restored cluster",
+		Paused:   "this node's API server is stopped; continue with the runbook on the etcd nodes, and with its step 5 here",
 	}[s.Record.Done]
 }
