@@ -36,22 +36,22 @@ test-properties:
 	$(GO) test $(TESTFLAGS) -timeout 1h ./internal/integration -run TestProperties -sample 0 -seed $(SEED)
 
 ## Run one tier of tests (see internal/dev/tier).
-.PHONY: test-replay test-etcd test-large test-browser test-upstream test-corpus test-integration test-race test-race-long compat
+.PHONY: test-replay test-etcd test-large test-browser test-ssh test-upstream test-corpus test-integration test-race test-race-long compat
 using = $$(grep -rliE --include='*_test.go' 'tier\.($(1))' cmd checks collectors remediate internal | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
-test-replay test-etcd test-large test-browser test-upstream test-corpus: test-%:
+test-replay test-etcd test-large test-browser test-ssh test-upstream test-corpus: test-%:
 	KTRIAGE_TEST_TIER=$* $(GO) test $(TESTFLAGS) -short -timeout 30m $(call using,$*)
 
-## Run the five tiers that make test leaves out.
+## Run the six tiers that make test leaves out.
 test-integration:
-	KTRIAGE_TEST_TIER=etcd,large,browser,upstream,corpus $(GO) test $(TESTFLAGS) -timeout 30m $(call using,etcd|large|browser|upstream|corpus)
+	KTRIAGE_TEST_TIER=etcd,large,browser,ssh,upstream,corpus $(GO) test $(TESTFLAGS) -timeout 30m $(call using,etcd|large|browser|ssh|upstream|corpus)
 
 ## Run the race detector on the concurrent packages, or (long) on the whole program with real etcd.
 # Neither replays the captures: internal/run covers that path.
 test-race: CONCURRENT := ./collectors ./collectors/capture ./collectors/evidence ./collectors/live/... ./collectors/rounds \
-	./remediate/... ./internal/cli ./internal/maintain ./internal/publish/... ./internal/run ./internal/scheduling/pending
+	./remediate/... ./internal/cli ./internal/live/sshnode ./internal/maintain ./internal/publish/... ./internal/run ./internal/scheduling/pending
 test-race-long: CONCURRENT := ./internal/integration
 test-race test-race-long:
-	CGO_ENABLED=1 KTRIAGE_TEST_TIER=etcd $(GO) test $(TESTFLAGS) -race -short -timeout 30m $(CONCURRENT)
+	CGO_ENABLED=1 KTRIAGE_TEST_TIER=etcd,ssh $(GO) test $(TESTFLAGS) -race -short -timeout 30m $(CONCURRENT)
 
 ## Compare the exported Go API with each release.
 compat:

@@ -57,7 +57,7 @@ const (
 	WrongProtocol      Kind = "wrong protocol" // the server does not speak TLS or gRPC
 	ConnClosed         Kind = "connection closed"
 	ResponseTimeout    Kind = "response timeout"
-	GatewayError       Kind = "gateway error" // the target's load balancer answered 5xx in its place
+	GatewayError       Kind = "gateway error" // the target's load balancer answered 5xx in its place, or its jump host did not connect
 )
 
 // A Hop is an intermediary between ktriage and the target of a request.

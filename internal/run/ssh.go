@@ -62,7 +62,7 @@ func (s SSHOptions) validate(opts Options, n NodeOptions) error {
 	}
 	for _, h := range s.Hosts {
 		if !sshnode.Valid(h) {
-			return usererr.Usagef("--ssh: %q is not HOST, USER@HOST or ssh://HOST:PORT", h)
+			return usererr.Usagef("--ssh: %q is not HOST, USER@HOST or HOST:PORT", h)
 		}
 	}
 	return nil
@@ -99,7 +99,7 @@ func newSSHPlan(s SSHOptions, opts Options) *sshPlan {
 		}
 	}
 	self, _ := os.Executable() // a node that needs it reports the error
-	c := sshnode.Client{Binary: sshnode.BinaryAt(self, runtime.GOOS+"/"+runtime.GOARCH), Command: "capture", Args: args, Limit: opts.Timeout + 20*time.Second}
+	c := sshnode.Client{Binary: sshnode.BinaryAt(self, runtime.GOOS+"/"+runtime.GOARCH), Command: "capture", Args: args, Limit: opts.Timeout + 20*time.Second, Logins: sshnode.NewGate()}
 	return &sshPlan{s.Hosts, func(ctx context.Context, host string, brief bool) (sshnode.Capture, *collectors.Gap) {
 		c := c
 		if brief {
@@ -205,8 +205,10 @@ func (t *tour) fetch(ctx context.Context, host string) nodeCapture {
 		return nodeCapture{Node: capture.Node{Name: host, Gap: collectors.Gapf(collectors.Malformed, "%q is not a host name", host)}}
 	}
 	c, gap := t.capture(ctx, host, t.brief)
-	if gap != nil && gap.Kind == collectors.DNSFailure && net.ParseIP(m.address) != nil {
-		c, gap = t.capture(ctx, m.address, t.brief)
+	if byName := gap; sshnode.TryAddress(byName) && net.ParseIP(m.address) != nil {
+		if c, gap = t.capture(ctx, m.address, t.brief); gap != nil {
+			gap = gap.Prefix(byName.Detail + "; ")
+		}
 	}
 	name := host[strings.LastIndexAny(host, "@/")+1:]
 	if gap != nil {

@@ -219,9 +219,7 @@ func TestTourChoosesNodes(t *testing.T) {
 			t.Errorf("%s repeats the requests of a workstation that reaches the API", host)
 		}
 		gap := collectors.Gapf(collectors.Unreachable, "no")
-		if host == "cp-1" {
-			gap = gap.Of(collectors.DNSFailure)
-		}
+		gap = gap.Of(map[string]collectors.Kind{"cp-1": collectors.DNSFailure, "w-1": collectors.GatewayError}[host])
 		return sshnode.Capture{}, gap
 	}}
 	own := Result{Snapshot: &collectors.Snapshot{}, Diagnosis: diagnose.Diagnosis{Problems: []diagnose.Problem{
@@ -234,7 +232,7 @@ func TestTourChoosesNodes(t *testing.T) {
 		got = append(got, host)
 	}
 	slices.Sort(got)
-	if diff := cmp.Diff([]string{"10.0.0.1", "cp-1", "w-1", "w-2", "w-5"}, got); diff != "" || len(nodes) != 5 {
+	if diff := cmp.Diff([]string{"10.0.0.1", "10.0.0.1", "cp-1", "w-1", "w-2", "w-5"}, got); diff != "" || len(nodes) != 5 {
 		t.Errorf("got %d nodes, want 5; hosts (-want +got):\n%s", len(nodes), diff)
 	}
 }

@@ -19,6 +19,7 @@ const (
 	Etcd     Tier = "etcd"     // starts real etcd members
 	Large    Tier = "large"    // streams gigabytes
 	Browser  Tier = "browser"  // reads reports with Chromium or xmllint
+	SSH      Tier = "ssh"      // starts OpenSSH servers
 	Upstream Tier = "upstream" // downloads the source of Kubernetes and etcd
 	corpus   Tier = "corpus"   // reads public evidence; see Corpus
 )

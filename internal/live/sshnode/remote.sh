@@ -72,6 +72,7 @@ main() {
 	umask 077
 	trap '[ -z "$dir" ] || rm -rf "$dir"' EXIT
 	trap 'exit 1' HUP INT PIPE TERM
+	say hello >&2 # after the Banner
 	say hello
 	PATH=$PATH:/usr/local/bin:/usr/local/sbin:/opt/bin
 	[ "$(id -u)" = 0 ] || sudo='sudo -n'

@@ -65,15 +65,14 @@ func TestARollbackOutlastsTheConnection(t *testing.T) {
 	if gap == nil || gap.Reason != collectors.Timeout {
 		t.Errorf("got %v, want a timeout", gap)
 	}
-	n.await("rollback")
+	n.until("the rollback", func() bool { return n.read("rollback") != "" })
 }
 
-// await waits until a file has content.
-func (n node) await(name string) {
+func (n node) until(what string, done func() bool) {
 	n.Helper()
-	for deadline := time.Now().Add(time.Minute); n.read(name) == ""; time.Sleep(10 * time.Millisecond) {
+	for deadline := time.Now().Add(time.Minute); !done(); time.Sleep(10 * time.Millisecond) {
 		if time.Now().After(deadline) {
-			n.Fatalf("%s was not written", name)
+			n.Fatalf("gave up waiting for %s", what)
 		}
 	}
 }

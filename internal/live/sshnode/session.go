@@ -7,7 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os/exec"
+	"math/rand/v2"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -19,18 +19,12 @@ import (
 //go:embed remote.sh
 var script string
 
-// options make a session fit for a program. They leave authentication, jump hosts and host key checks to the user's
-// configuration. The cluster chooses the hosts, so none gets the user's agent or display.
-var options = []string{
-	"-T", "-a", "-x", "-o", "BatchMode=yes", "-o", "ConnectTimeout=10", "-o", "RemoteCommand=none", "-o", "ClearAllForwardings=yes",
-	"-o", "ServerAliveInterval=10", "-o", "ServerAliveCountMax=6", // a node that is short of memory can stall for tens of seconds
-}
-
 // The limits of a session.
 const (
 	loginLimit = 30 * time.Second // ConnectTimeout covers neither a jump host nor a login shell that hangs
 	copyLimit  = 2 * time.Minute  // 20 MB at 1.5 Mbit/s
 	exitLimit  = 5 * time.Second  // for the node to send what it has and remove the copy
+	retryPause = time.Second      // and up to twice as much more, so that dropped logins do not return together
 
 	maxNoise  = 1 << 20 // what a login prints
 	maxStderr = 4 << 10
@@ -48,6 +42,8 @@ const (
 
 // A stage is the last thing that remote.sh said.
 type stage string
+
+const marker = "ktriage-ssh: " // begins the line that names a stage
 
 const (
 	connecting stage = ""
@@ -69,22 +65,47 @@ type session struct {
 	out      *bufio.Reader
 	limit    *time.Timer // ends the session
 	started  atomic.Bool // the node may be running the command
+	loggedIn func()
+	noise    string // the last line that the login printed
 	stage    stage
 	platform string // of the node, if it is not the binary's
 }
 
-// session runs ssh once. It returns a gap if the command did not start.
+// session runs the command. It returns a gap if that did not start. A login that a busy sshd dropped is tried again.
 func (c Client) session(ctx context.Context, host string, p pace, talk Dialogue) (ending, *collectors.Gap) {
-	if !Valid(host) {
+	d, ok := parse(host)
+	if !ok {
 		return ending{}, collectors.Gapf(collectors.Malformed, "%q is not a host name or address", host).With(nameHosts)
+	}
+	end, gap := c.attempt(ctx, d, p, talk)
+	if gap == nil || gap.Kind != collectors.ConnClosed {
+		return end, gap
+	}
+	select {
+	case <-time.After(retryPause + rand.N(2*retryPause)):
+		return c.attempt(ctx, d, p, talk)
+	case <-ctx.Done():
+		return end, gap
+	}
+}
+
+// attempt runs ssh once.
+func (c Client) attempt(ctx context.Context, host destination, p pace, talk Dialogue) (ending, *collectors.Gap) {
+	stopped := collectors.Gapf(collectors.Canceled, "the run was stopped before ktriage had started on %s", host.login)
+	leave, ok := c.Logins.enter(ctx)
+	if !ok {
+		return ending{}, stopped
 	}
 	alive, kill := context.WithCancelCause(context.WithoutCancel(ctx))
 	defer kill(nil)
-	cmd := exec.CommandContext(alive, "ssh", append(options[:len(options):len(options)], "--", host, "sh")...)
-	cmd.Env = append(cmd.Environ(), "SSH_ASKPASS_REQUIRE=never")
+	cmd, clean := shell(alive, host)
+	loggedIn := func() {
+		leave()
+		clean()
+	}
+	defer loggedIn()
 	var stderr tail
-	cmd.Stderr, cmd.SysProcAttr = &stderr, detached()
-	cmd.WaitDelay = time.Second // a ControlMaster or ProxyCommand may keep the pipes open
+	cmd.Stderr = &stderr
 	stdin, inErr := cmd.StdinPipe()
 	stdout, outErr := cmd.StdoutPipe()
 	if err := errors.Join(inErr, outErr, cmd.Start()); err != nil {
@@ -94,7 +115,7 @@ func (c Client) session(ctx context.Context, host string, p pace, talk Dialogue)
 		stdin.Close()
 		stdout.Close()
 	})
-	s := &session{Client: c, in: stdin, out: bufio.NewReader(stdout), limit: time.AfterFunc(loginLimit, func() { kill(errTimeout) })}
+	s := &session{Client: c, in: stdin, out: bufio.NewReader(stdout), loggedIn: loggedIn, limit: time.AfterFunc(loginLimit, func() { kill(errTimeout) })}
 	defer s.limit.Stop()
 	hangUp := func() {
 		stdin.Close()
@@ -117,16 +138,24 @@ func (c Client) session(ctx context.Context, host string, p pace, talk Dialogue)
 	}
 	_ = cmd.Wait() // the exit code and stderr say more
 	end := ending{
-		Exit: Exit{cmd.ProcessState.ExitCode(), stderr.String()}, host: host, stage: s.stage, platform: s.platform, binary: c.Binary.platform,
-		timedOut: errors.Is(context.Cause(alive), errTimeout), err: err,
+		Exit: Exit{cmd.ProcessState.ExitCode(), afterLogin(stderr.String())}, host: host, stage: s.stage, platform: s.platform, binary: c.Binary.platform,
+		noise: s.noise, timedOut: errors.Is(context.Cause(alive), errTimeout), err: err,
 	}
 	switch {
 	case s.stage == running:
 		return end, nil
 	case ctx.Err() != nil:
-		return end, collectors.Gapf(collectors.Canceled, "the run was stopped before ktriage had started on %s", host)
+		return end, stopped
 	}
 	return end, end.gap()
+}
+
+// afterLogin drops what standard error had before remote.sh began, such as a Banner.
+func afterLogin(stderr string) string {
+	if _, rest, ok := strings.Cut(stderr, marker+string(loggedIn)+"\n"); ok {
+		return rest
+	}
+	return stderr
 }
 
 // start runs remote.sh until the command has started. It skips what a login prints.
@@ -135,18 +164,19 @@ func (s *session) start(ctx context.Context) error {
 	for _, arg := range s.Args {
 		call += " " + command.Quote(arg)
 	}
-	if _, err := io.WriteString(s.in, script+call+"\n"); err != nil {
-		return err
-	}
+	_, _ = io.WriteString(s.in, script+call+"\n") // if the login has ended, its output says why
 	for noise := 0; s.stage != running; {
 		line, err := s.out.ReadSlice('\n')
 		if noise += len(line); noise > maxNoise {
 			return fmt.Errorf("its login printed over %d bytes", maxNoise)
 		}
+		said, ok := strings.CutPrefix(strings.TrimSpace(string(line)), marker)
+		if !ok && said != "" {
+			s.noise = said
+		}
 		if err != nil && !errors.Is(err, bufio.ErrBufferFull) {
 			return err
 		}
-		said, ok := strings.CutPrefix(strings.TrimSpace(string(line)), "ktriage-ssh: ")
 		if !ok {
 			continue
 		}
@@ -162,6 +192,8 @@ func (s *session) start(ctx context.Context) error {
 // answer does this side's part of a stage.
 func (s *session) answer(ctx context.Context) error {
 	switch s.stage {
+	case loggedIn:
+		s.loggedIn()
 	case copying:
 		s.limit.Reset(copyLimit)
 		return s.send()

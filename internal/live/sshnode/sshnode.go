@@ -4,10 +4,10 @@ package sshnode
 import (
 	"context"
 	"io"
+	"sync"
 	"time"
 
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/lazyregexp"
 )
 
 // A Client runs one ktriage command on nodes. It uses a node's own ktriage if that knows the command and all its
@@ -17,6 +17,27 @@ type Client struct {
 	Command string        // the subcommand, as in its usage line: "fix manifest"
 	Args    []string      // its flags and arguments; they must make it finish up when standard input ends
 	Limit   time.Duration // for the command, without login and copy; zero for none
+	Logins  Gate          // shared by clients that run at once; nil for no limit
+}
+
+// A Gate limits how many logins are under way. A session leaves it as soon as it has a shell.
+type Gate chan struct{}
+
+// NewGate returns a Gate for a jump host with the default MaxStartups, which drops connections once 10 are
+// unauthenticated. It leaves room for other users.
+func NewGate() Gate { return make(Gate, 8) }
+
+// enter waits for a turn. leave may be called more than once.
+func (g Gate) enter(ctx context.Context) (leave func(), ok bool) {
+	if g == nil {
+		return func() {}, true
+	}
+	select {
+	case g <- struct{}{}:
+		return sync.OnceFunc(func() { <-g }), true
+	case <-ctx.Done():
+		return nil, false
+	}
 }
 
 // An Exit is how ktriage ended on a node.
@@ -46,9 +67,3 @@ func (c Client) Run(ctx context.Context, host string, talk Dialogue) (Exit, *col
 	}
 	return end.Exit, nil
 }
-
-var destination = lazyregexp.New(`^(ssh://)?([A-Za-z0-9_][A-Za-z0-9_.@-]*@)?([A-Za-z0-9_:][A-Za-z0-9_.:-]*|\[[0-9A-Fa-f:.]+\](:\d+)?)$`)
-
-// Valid reports whether ssh may be given a destination. Its configuration can put one into a shell command, as %h
-// in ProxyCommand.
-func Valid(host string) bool { return destination().MatchString(host) }

@@ -92,7 +92,7 @@ func TestTheNodesKtriageIsUsed(t *testing.T) {
 	if want := n.path("bin/ktriage") + " capture a b\n"; n.read("ran") != want {
 		t.Errorf("ran %q, want %q", n.read("ran"), want)
 	}
-	if args := n.read("args"); !strings.HasSuffix(args, "\n--\nadmin@cp-1\nsh\n") || !strings.Contains(args, "\n-a\n-x\n-o\nBatchMode=yes") {
+	if args := n.read("args"); !strings.HasSuffix(args, "\n--\nadmin@cp-1\nsh\n") || !strings.Contains(args, "\n-a\n-x\n") {
 		t.Errorf("ssh got %q", args)
 	}
 	if _, err := os.Stat(n.path("sudo")); err != nil {
@@ -176,13 +176,14 @@ func TestFailures(t *testing.T) {
 		reason                collectors.Reason
 		detail, hint          string
 	}{
-		{"changed host key", "ssh", refuse(`@@@\nHost key for cp-1 has changed and you have requested strict checking.\nHost key verification failed.`),
+		{"changed host key", "ssh", refuse(`@@@\r\nHost key for cp-1 has changed and you have requested strict checking.\r\nHost key verification failed.`),
 			collectors.Unauthorized, "ssh cp-1: Host key for cp-1 has changed", "find out why"},
 		{"no key", "ssh", refuse(`me@cp-1: Permission denied (publickey).`), collectors.Unauthorized, "(publickey)", "ssh cp-1 must work without a prompt"},
 		{"unknown name", "ssh", refuse(`ssh: Could not resolve hostname cp-1: Name or service not known`),
 			collectors.Unreachable, "ssh cp-1: Could not resolve", "--ssh=HOST,USER@HOST"},
 		{"endless login", "ssh", "exec yes", collectors.Unreachable, "its login printed over", "ssh cp-1 true"},
 		{"sudo asks", "sudo", "echo 'sudo: a password is required' >&2; exit 1", collectors.Forbidden, "a password is required", "on cp-1, allow sudo"},
+		{"requiretty", "sudo", "echo 'sudo: sorry, you must have a tty to run sudo' >&2; exit 1", collectors.Forbidden, "must have a tty", "!requiretty"},
 		{"other platform", "uname", "echo s390x", collectors.Absent, "not s390x/s390x", "install ktriage on cp-1"},
 		{"full disks", "df", "echo; echo fs 9 9 -1", collectors.Absent, "full or noexec", "install ktriage on cp-1"},
 		{"short copy", "head", "dd bs=1 count=30 2>/dev/null", collectors.ServerError, "copy ktriage: ", "install ktriage on cp-1"},
@@ -202,14 +203,17 @@ func TestFailures(t *testing.T) {
 
 func TestOnlyHostNamesReachSSH(t *testing.T) {
 	n := newNode(t)
-	for _, host := range []string{"", "-v", "me@-v", "a b", "a;b", "$(a)", "`a`", "a\n", "a%h", "'a'"} {
+	for _, host := range []string{"", "-v", "me@-v", "a b", "a;b", "$(a)", "`a`", "a\n", "a%h", "'a'", "a:b", "a:0", "a:", "a:65536", "[a;b]", "fe80::1%a"} {
 		if _, gap := n.capture(t.Context(), host); gap == nil || gap.Reason != collectors.Malformed || n.read("args") != "" {
 			t.Errorf("%q: got %v, want a refusal before ssh runs", host, gap)
 		}
 	}
-	for _, host := range []string{"cp-1", "ip-10-0-0-1.ec2.internal", "me@corp@10.0.0.1", "fd00::1", "ssh://me@cp-1:2222", "ssh://[fd00::1]:22"} {
-		if !Valid(host) {
-			t.Errorf("%q is refused", host)
+	for host, want := range map[string]string{
+		"cp-1": "cp-1", "ip-10-0-0-1.ec2.internal": "ip-10-0-0-1.ec2.internal", "me@corp@10.0.0.1": "me@corp@10.0.0.1",
+		"fd00::1": "fd00::1", "[::1]": "::1", "cp-1:22": "-p 22 cp-1", "ssh://me@cp-1:2222": "-p 2222 me@cp-1", "ssh://[fd00::1]:22": "-p 22 fd00::1",
+	} {
+		if d, ok := parse(host); !ok || d.String() != want {
+			t.Errorf("%q: got ssh %s, %v, want ssh %s", host, d, ok, want)
 		}
 	}
 }
