@@ -11,6 +11,7 @@ import (
 
 	"github.com/ktriage/ktriage/internal/advise/edit"
 	"github.com/ktriage/ktriage/internal/live/journal"
+	"github.com/ktriage/ktriage/internal/maintain"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/usererr"
 )
@@ -18,6 +19,8 @@ import (
 // editCommands are the subcommands of fix.
 func (a *app) editCommands() []*cobra.Command {
 	return []*cobra.Command{
+		a.fixObject(),
+		a.fixThrottle(),
 		a.fixUndo(),
 	}
 }
@@ -25,6 +28,12 @@ func (a *app) editCommands() []*cobra.Command {
 // openEdit returns the target of a journal entry, for an undo.
 func (a *app) openEdit(ctx context.Context, f *editFlags, e *journal.Entry) (txn.Target, error) {
 	switch e.Kind {
+	case journal.Object:
+		c, _, err := maintain.OpenCluster(ctx, a.Env, &f.source.Kube, f.stateDir)
+		if err != nil {
+			return nil, err
+		}
+		return c.Open(e)
 	}
 	return nil, fmt.Errorf("edit %s is of the unknown kind %q", e.ID, e.Kind)
 }

@@ -26,9 +26,13 @@ func (f *recipeFlags) addReach(fs *pflag.FlagSet) {
 	f.source.addReach(fs)
 	f.source.Window, f.source.Timeout = 0, remediate.LookFor
 	hideCredentials(fs)
-	fs.StringVar(&f.stateDir, "state-dir", "", "`directory` for plans, journals, locks and snapshots; /var/lib/ktriage for root, else $XDG_STATE_HOME/ktriage or ~/.local/state/ktriage")
+	f.addStateDir(fs)
 	fs.StringVar(&f.source.HostRoot, "host-root", "", "`directory` where the node's root is mounted, if ktriage runs in a container")
 	fs.BoolVar(&f.dryRun, "dry-run", false, "show what would be done, and do nothing")
+}
+
+func (f *recipeFlags) addStateDir(fs *pflag.FlagSet) {
+	fs.StringVar(&f.stateDir, "state-dir", "", "`directory` for plans, journals, locks and snapshots; /var/lib/ktriage for root, else $XDG_STATE_HOME/ktriage or ~/.local/state/ktriage")
 }
 
 // hideCredentials makes of a flag that takes a credential one that refuses it:

@@ -88,6 +88,18 @@ func (k *Kubeconfig) ToRESTConfig() (*rest.Config, error) {
 	return k.ToRawKubeConfigLoader().ClientConfig()
 }
 
+// Load returns the connection and the namespace that the flags select, for a command that needs only the API server.
+func (k *Kubeconfig) Load() (conf *rest.Config, namespace string, err error) {
+	if err := k.check(false); err != nil {
+		return nil, "", err
+	}
+	loader := k.ToRawKubeConfigLoader()
+	if conf, err = loader.ClientConfig(); err == nil {
+		namespace, _, err = loader.Namespace()
+	}
+	return conf, namespace, err
+}
+
 // check refuses a kubeconfig file or context that was named and does not exist.
 // A run with named etcd endpoints works without the file.
 func (k *Kubeconfig) check(etcdNamed bool) error {

@@ -57,9 +57,14 @@ func (r *refusal) Error() string {
 }
 
 // IsForbidden reports whether the API server rejected a request of Kube with 403.
-func IsForbidden(err error) bool {
-	r, ok := errors.AsType[*refusal](err)
-	return ok && r.code == http.StatusForbidden
+func IsForbidden(err error) bool { return StatusCode(err) == http.StatusForbidden }
+
+// StatusCode returns the status with which the API server rejected a request of Kube, or 0 for any other error.
+func StatusCode(err error) int {
+	if r, ok := errors.AsType[*refusal](err); ok {
+		return r.code
+	}
+	return 0
 }
 
 // maxObject bounds an answer: single small objects, or a page of Events.
@@ -76,6 +81,12 @@ func (k *Kube) call(ctx context.Context, method, path string, in, out any) error
 
 // send is call with a body of the named media type.
 func (k *Kube) send(ctx context.Context, method, path, media string, in, out any) error {
+	return k.Request(ctx, method, path, media, "application/json", in, out)
+}
+
+// Request makes one request, once. It sends in, if not nil, as JSON of the named media type, and decodes the answer
+// into out, which may be nil or a *[]byte.
+func (k *Kube) Request(ctx context.Context, method, path, media, accept string, in, out any) error {
 	var body io.Reader
 	if in != nil {
 		b, err := json.Marshal(in)
@@ -92,7 +103,7 @@ func (k *Kube) send(ctx context.Context, method, path, media string, in, out any
 		return err
 	}
 	req.Header.Set("User-Agent", k.agent)
-	req.Header.Set("Accept", "application/json")
+	req.Header.Set("Accept", accept)
 	if in != nil {
 		req.Header.Set("Content-Type", media)
 	}

@@ -60,12 +60,22 @@ type Entry struct {
 	// Target names what is edited, for the operator. Scope tells equal names apart, as by the cluster's UID.
 	Target string `json:"target"`
 	Scope  string `json:"scope,omitempty"`
+	// Server is the URL of an object's API server. It is also the Scope if the cluster's UID could not be read.
+	Server string `json:"server,omitempty"`
 	Items  []Item `json:"items"`
 	// Data is what else the kind needs for an undo.
 	Data json.RawMessage `json:"data,omitempty"`
 
 	// Running says that a process is working on the edit.
 	Running bool `json:"-"`
+}
+
+// Concerns reports whether an object was edited in the cluster with a UID, which may be unknown, and a Server.
+func (e *Entry) Concerns(uid, server string) bool {
+	if uid != "" && e.Scope != e.Server {
+		return e.Scope == uid
+	}
+	return e.Server == server
 }
 
 // An Item is a file or object that an edit changes.
