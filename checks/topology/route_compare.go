@@ -3,7 +3,6 @@ package topology
 import (
 	"cmp"
 	"maps"
-	"net/netip"
 	"slices"
 	"strconv"
 	"time"
@@ -29,9 +28,9 @@ const (
 type routeBreak struct {
 	connection.Attempt
 	obstacle obstacle
-	proven   bool                         // nothing else gives the same observations
-	rules    map[string][]connection.Rule // that stop it, by node
-	listens  string                       // the address of a server that listens on another
+	proven   bool                          // nothing else gives the same observations
+	rules    map[string][]connection.Block // that stop it, by node
+	listens  string                        // the address of a server that listens on another
 }
 
 // A routeFault is the breaks of one kind that have a node in common.
@@ -72,15 +71,8 @@ func (m routeMap) faults() (out []routeFault) {
 	return out
 }
 
-// counted reports whether one of the rules has matched packets. An earlier rule may accept all that it would match.
-func (b routeBreak) counted() bool {
-	for _, rules := range b.rules {
-		if slices.ContainsFunc(rules, func(r connection.Rule) bool { return r.Packets > 0 }) {
-			return true
-		}
-	}
-	return false
-}
+// counted reports whether a rule that has matched packets is in the way.
+func (b routeBreak) counted() bool { return len(b.rules) > 0 }
 
 // suspects lists the ends at which the obstacle can be, the likelier first.
 func (b routeBreak) suspects() []string {
@@ -209,7 +201,7 @@ func (m routeMap) matters(b routeBreak) bool {
 		return false
 	}
 	for _, rules := range b.rules {
-		if b.Service == connection.Kubelet && slices.ContainsFunc(rules, func(r connection.Rule) bool { return r.NamesPort() && !r.AllowList }) {
+		if b.Service == connection.Kubelet && slices.ContainsFunc(rules, func(r connection.Block) bool { return r.NamesPort() && !r.AllowList }) {
 			return true
 		}
 	}
@@ -262,31 +254,6 @@ func hasSettled(n host.Node, pid int) bool {
 	return slices.ContainsFunc(n.Processes, func(p host.Process) bool {
 		return p.PID == pid && !p.Started.IsZero() && n.At.Sub(p.Started) > settled
 	})
-}
-
-// rules returns those of a kind that stop an attempt's packets or the replies, at either end.
-func (m routeMap) rules(a connection.Attempt, kind func(connection.Rule) bool) map[string][]connection.Rule {
-	server, err := netip.ParseAddrPort(cmp.Or(a.Remote, a.Addr))
-	if err != nil {
-		return nil
-	}
-	client, _ := netip.ParseAddr(a.Local) // if it is unknown, no rule for a source matches
-	out := map[string][]connection.Rule{}
-	for node, n := range m.Nodes {
-		for _, r := range n.Rules {
-			stops := func(atServer bool) bool {
-				return r.Stops(connection.Packet{Inbound: atServer, Src: client, Dst: server.Addr(), DstPort: int(server.Port())}) ||
-					r.Stops(connection.Packet{Inbound: !atServer, Reply: true, Src: server.Addr(), Dst: client, SrcPort: int(server.Port())})
-			}
-			// etcd's peers connect in both directions.
-			back := a.Service == connection.EtcdPeer && r.Packets > 0 &&
-				r.Stops(connection.Packet{Inbound: true, Src: server.Addr(), Dst: client, DstPort: int(server.Port())})
-			if kind(r) && (a.From != a.To || !r.SparesLoopback()) && (node == a.From && (stops(false) || back) || node == a.To && stops(true)) {
-				out[node] = append(out[node], r)
-			}
-		}
-	}
-	return out
 }
 
 // ready lists the API servers that pass /readyz.

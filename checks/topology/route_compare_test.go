@@ -69,7 +69,7 @@ func (m mesh) on(node string, f func(*routes.Node)) mesh {
 }
 
 func (m mesh) rules(node, text string) mesh {
-	return m.on(node, func(n *routes.Node) { n.Rules = connection.ParseRules(text) })
+	return m.on(node, func(n *routes.Node) { n.Filter = connection.ParseTable(text) })
 }
 
 func TestComparingRoutes(t *testing.T) {
@@ -100,10 +100,10 @@ func TestComparingRoutes(t *testing.T) {
 		"one source reaches no peer":       {newMesh(1, 2, 3).fail(`1>.*[23]:2380`, timeout), `^warning cp-1: .* from cp-1 to cp-2, cp-3`},
 		"a rule": {newMesh(1, 2).fail(`1>.*\.2:10250`, refused).
 			rules("cp-2", `[3:180] -A INPUT -p tcp -m multiport --dports 22,10250:10255 -m comment --comment "a b; c" -j REJECT`+"\n[1:1] -A INPUT -p udp --dport 10250 -j REJECT"),
-			`(?m)^iptables -w -D INPUT -p tcp -m multiport --dports 22,10250:10255 -m comment --comment 'a b; c' -j REJECT$`},
+			`(?m)^iptables -w -I INPUT 1 -s 10.0.0.1 -p tcp --dport 10250 -j ACCEPT$`},
 		"an allow list is not deleted": {newMesh(1, 2).fail(`1>.*\.2:2380`, timeout).
 			rules("cp-2", "[1:1] -A INPUT -s 10.0.0.3/32 -p tcp --dport 2380 -j ACCEPT\n[1:1] -A INPUT -p tcp --dport 2380 -j DROP"),
-			`^warning cp-2: a firewall rule [^\n]*\n\ntimeout[^\n]*$`},
+			`^warning cp-2: a firewall rule [^\n]*\niptables -w -I INPUT 2 -s 10.0.0.1 -p tcp --dport 2380 -j ACCEPT\ntimeout[^\n]*$`},
 		"random loss": {newMesh(1).rules("cp-1", "[5:5] -A OUTPUT -p tcp --dport 2380 -m statistic --mode random --probability 0.3 -j DROP"),
 			`^warning cp-1: .*a share of the packets`},
 		"a loopback listener": {newMesh(1, 2).fail(`\.2:2380`, refused).on("cp-2", func(n *routes.Node) { n.Listeners[1].Addr = "127.0.0.1" }),
@@ -134,33 +134,5 @@ func TestComparingRoutes(t *testing.T) {
 				t.Errorf("got\n%s\nwant %s", got, c.want)
 			}
 		})
-	}
-}
-
-func TestDeletingARuleOpensNoPortToEveryone(t *testing.T) {
-	const drop = "-A INPUT -p tcp --dport 2380 -j DROP"
-	for rules, deleted := range map[string]bool{
-		drop: true,
-		"-A INPUT -i lo -j ACCEPT;-A INPUT -m conntrack --ctstate ESTABLISHED -j ACCEPT;" + drop: true,
-		"-A INPUT -p tcp --dport 22 -j ACCEPT;" + drop:                                           true,
-		"-A INPUT -j KUBE-FIREWALL;-A KUBE-FIREWALL -j DROP;" + drop:                             true,
-		"-A INPUT -s 10.0.0.3/32 -j ACCEPT;-A INPUT -s 10.0.0.1/32 -p tcp --dport 2380 -j DROP":  true,
-		"-A INPUT -s 10.0.0.3/32 -j ACCEPT;" + drop:                                              false,
-		"-A INPUT -s 10.0.0.3/32 -p tcp --dport 2379:2381 -j ACCEPT;" + drop:                     false,
-		"-A INPUT -j PEERS;" + drop + ";-A PEERS -s 10.0.0.3/32 -j ACCEPT":                       false,
-		"-A ETCD -s 10.0.0.3/32 -j RETURN;-A ETCD -p tcp --dport 2380 -j DROP":                   false,
-		"-A INPUT -s 10.0.0.3/32 -p tcp --dport 2380 -j ACCEPT;-A INPUT -d 10.0.0.2/32 -j DROP":  false,
-		"-A INPUT ! -s 10.0.1.0/24 -p tcp --dport 2380 -j DROP":                                  false,
-		"-A INPUT -i eth1 -p tcp --dport 2380 -j DROP":                                           false,
-	} {
-		m := newMesh(1, 2).fail(`1>.*\.2:2380`, collectors.NoReaction).rules("cp-2", "[1:1] "+strings.ReplaceAll(rules, ";", "\n[1:1] "))
-		snap := collectors.Collect(t.Context(), nil, checktest.Now, 0, collectors.Options{}, routes.Given(m.Map)).Snapshot
-		f := checks.Run(snap, []*checks.Check{RouteFailing})[0]
-		if !f.Status.Bad() {
-			t.Fatalf("%s: %s", rules, f.Summary)
-		}
-		if r := f.Remedies[0]; deleted != (strings.HasPrefix(r.Command, "iptables") && !r.Manual) {
-			t.Errorf("%s: got %+v", rules, r)
-		}
 	}
 }

@@ -79,7 +79,7 @@ func reportFault(p *checks.Pass, m routeMap, f routeFault) {
 			by = "a firewall rule on " + f.node + " blocks"
 		}
 		v = p.Warn(t, "%s %s %s: %s%s%s", by, f.ports(), f.ends(), f.symptom(m), f.quoteRule(), f.isolation(m))
-		f.adviseFirewall(v)
+		f.adviseFirewall(v, m)
 	case pathMTU:
 		t.Name += "/mtu"
 		how := "though it completes on the node itself"

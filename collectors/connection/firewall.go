@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// A Rule is an iptables rule of the filter table that drops or rejects packets.
+// A Rule is an iptables rule of the filter table.
 type Rule struct {
 	Chain string `json:"chain"`
 	// Spec is the rule as iptables -D takes it, after the chain.
@@ -23,32 +23,10 @@ const maxRules = 200
 // managedChains begin the names of the chains of kube-proxy and network plugins, which are about pods and Services.
 var managedChains = []string{"FORWARD", "KUBE-", "cali-", "CILIUM_", "CNI-", "FLANNEL-", "WEAVE-", "ANTREA-", "DOCKER"}
 
-// ParseRules reads the output of iptables-save -c -t filter.
+// ParseRules returns those rules of [ParseTable] that drop or reject packets.
 func ParseRules(text string) []Rule {
-	var out, accepts []Rule
-	for line := range strings.Lines(text) {
-		w := words(strings.TrimSpace(line))
-		if len(w) < 4 || w[1] != "-A" || managed(w[2]) {
-			continue
-		}
-		count, _, _ := strings.Cut(strings.TrimPrefix(w[0], "["), ":")
-		r := Rule{Chain: w[2], Spec: w[3:]}
-		r.Packets, _ = strconv.ParseUint(count, 10, 64) // a rule without a count is no evidence
-		switch target := r.option("-j"); {
-		case len(out) == maxRules || len(accepts) == maxRules*10:
-			return out
-		case target == "DROP", target == "REJECT":
-			r.AllowList = r.endsAllowList(accepts)
-			out = append(out, r)
-		case target == "ACCEPT", target == "RETURN":
-			if r.NamesPort() || r.option("-s", "-d", "--match-set", "--src-range") != "" || r.Interface() != "" {
-				accepts = append(accepts, r)
-			}
-		case !managed(target) && strings.Contains(text, " -A "+target+" "): // a chain, which may accept
-			accepts = append(accepts, r)
-		}
-	}
-	return out
+	drops := slices.DeleteFunc(ParseTable(text), func(r Rule) bool { return !r.drops() })
+	return drops[:min(len(drops), maxRules)]
 }
 
 func managed(chain string) bool {
@@ -143,81 +121,4 @@ func (r Rule) NamesPort() bool { return r.ports() != "" }
 func (r Rule) SparesLoopback() bool {
 	i := slices.IndexFunc(r.Spec, func(w string) bool { return w == "-i" || w == "-o" })
 	return i >= 0 && (r.option("-i", "-o") == "lo") == (i > 0 && r.Spec[i-1] == "!")
-}
-
-// A Packet is a TCP packet that enters or leaves a node. A zero port is an ephemeral one.
-type Packet struct {
-	Inbound, Reply   bool
-	Src, Dst         netip.Addr
-	SrcPort, DstPort int
-}
-
-// Stops reports whether the rule singles the packet out, by address, port or length. A rule for all traffic
-// ends most allow lists, and says nothing about one connection.
-func (r Rule) Stops(p Packet) bool {
-	if r.Chain == "INPUT" && !p.Inbound || r.Chain == "OUTPUT" && p.Inbound {
-		return false
-	}
-	specific := false
-	for i := 0; i+1 < len(r.Spec); i++ {
-		value, negated := r.Spec[i+1], i > 0 && r.Spec[i-1] == "!"
-		var matches, narrows bool
-		switch r.Spec[i] {
-		case "-s":
-			matches, narrows = inPrefix(value, p.Src), true
-		case "-d":
-			matches, narrows = inPrefix(value, p.Dst), true
-		case "--sport", "--sports":
-			matches, narrows = inPorts(value, p.SrcPort), true
-		case "--dport", "--dports":
-			matches, narrows = inPorts(value, p.DstPort), true
-		case "--ports":
-			matches, narrows = inPorts(value, p.SrcPort) || inPorts(value, p.DstPort), true
-		case "-p":
-			matches = value == "tcp"
-		case "-i", "-o":
-			if value == "lo" && !negated && p.Src != p.Dst {
-				return false
-			}
-			continue
-		case "--length":
-			specific = true
-			continue
-		case "--probability", "--every":
-			specific = true
-			continue
-		case "--ctstate", "--state":
-			matches = strings.Contains(value, "NEW") && !p.Reply || strings.Contains(value, "ESTABLISHED") && p.Reply
-		case "--match-set", "--mark", "--uid-owner", "--tcp-flags", "--dst-type", "--src-type", "--src-range", "--dst-range":
-			return false // it depends on more than is known of the packet
-		default:
-			continue
-		}
-		if matches == negated {
-			return false
-		}
-		specific = specific || narrows && !negated
-	}
-	return specific
-}
-
-func inPrefix(prefix string, a netip.Addr) bool {
-	p, err := netip.ParsePrefix(prefix)
-	return err == nil && p.Contains(a)
-}
-
-// inPorts reads a list such as 22,2379:2380.
-func inPorts(list string, port int) bool {
-	for item := range strings.SplitSeq(list, ",") {
-		first, last, isRange := strings.Cut(item, ":")
-		if !isRange {
-			last = first
-		}
-		from, err1 := strconv.Atoi(first)
-		to, err2 := strconv.Atoi(last)
-		if err1 == nil && err2 == nil && port != 0 && from <= port && port <= to {
-			return true
-		}
-	}
-	return false
 }

@@ -8,7 +8,9 @@ const NetworkURL = "host:/network"
 // A Network is what the node reaches, and what on it can be in the way.
 type Network struct {
 	Attempts []connection.Attempt `json:"attempts,omitempty"`
-	Rules    []connection.Rule    `json:"rules,omitempty"`
+	Rules    []connection.Rule    `json:"rules,omitempty"` // that drop or reject
+	// Filter also has the rules that accept and jump. Older captures lack it.
+	Filter connection.Table `json:"filter,omitempty"`
 	// Interface has the node's main address, and MTU is its own.
 	Interface string `json:"interface,omitempty"`
 	MTU       int    `json:"mtu,omitempty"`
@@ -41,5 +43,5 @@ const (
 
 // Connections are made to the control-plane ports of the node and its peers, and to the servers of its kubeconfigs.
 var Connections = fact[Network]("host.network",
-	"connections from the node to the control plane's ports, its MTU, its iptables rules that drop or reject packets, "+
+	"connections from the node to the control plane's ports, its MTU, its iptables filter rules, "+
 		"and the sysctls and address reservations of its pod network", NetworkURL)

@@ -12,7 +12,7 @@ func TestRoutes(t *testing.T) {
 	for captures, want := range map[string]struct{ says, command string }{
 		"peer-port-cp-3": {
 			`rule on cp-3 blocks port 2380 .* isolated`,
-			`iptables -w -D INPUT -p tcp -m tcp --dport 2380 -j DROP && iptables -w -D OUTPUT -p tcp -m tcp --dport 2380 -j DROP`,
+			`iptables -w -I OUTPUT 1 -d 10.88.0.11,10.88.0.12 -p tcp --dport 2380 -j ACCEPT && iptables -w -I INPUT 1 -s 10.88.0.11,10.88.0.12 -p tcp --dport 2380 -j ACCEPT`,
 		},
 		"mtu-cp-2":          {`path MTU: .* from cp-2`, `ping -c 3 -W 1 -M do -s 1472 10.88.0.1`},
 		"mtu-cp-2 mtu-cp-3": {`path MTU: .* between cp-2 and`, `ping -c 3 -W 1 -M do -s 1472 10.88.0.1`},

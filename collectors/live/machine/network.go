@@ -54,7 +54,8 @@ func (s *Source) network(ctx context.Context) (host.Network, *collectors.Gap) {
 	}
 	wg.Wait()
 	if s.config.Root == "" && os.Geteuid() == 0 { // now that the rules have counted those packets
-		out.Rules = firewall(ctx, strings.Contains(own, ":"))
+		saved := firewall(ctx, strings.Contains(own, ":"))
+		out.Rules, out.Filter = connection.ParseRules(saved), connection.ParseTable(saved)
 	}
 	out.Interface, out.MTU = interfaceOf(own)
 	out.Pods = s.podNetwork(n)
@@ -183,7 +184,7 @@ func proxied(server string) bool {
 const maxRuleSet = 8 << 20
 
 // firewall lists the filter table. The kernel has no stable interface for that, so it takes iptables-save, which only reads.
-func firewall(ctx context.Context, ipv6 bool) []connection.Rule {
+func firewall(ctx context.Context, ipv6 bool) string {
 	ctx, cancel := context.WithTimeout(ctx, probe.Within)
 	defer cancel()
 	name := "iptables-save"
@@ -200,9 +201,9 @@ func firewall(ctx context.Context, ipv6 bool) []connection.Rule {
 		b, _ := io.ReadAll(io.LimitReader(stdout, maxRuleSet)) // rules only sharpen a finding, so a part will do
 		cancel()
 		_ = cmd.Wait()
-		return connection.ParseRules(redact.Text(string(b)))
+		return redact.Text(string(b))
 	}
-	return nil
+	return ""
 }
 
 func interfaceOf(ip string) (name string, mtu int) {
