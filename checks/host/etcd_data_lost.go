@@ -10,6 +10,8 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/staticetcd"
+	"github.com/ktriage/ktriage/internal/staticetcd/unfinished"
 )
 
 //go:embed etcd_data_lost.md
@@ -68,6 +70,10 @@ func etcdDataLost(p *checks.Pass) {
 		p.Unknown(t, gap)
 		return
 	}
+	if wouldStartEmpty(n, disks) {
+		reportMissingData(p, m, disks.Emptied)
+		return
+	}
 	peers, _ := checks.One(p, host.Peers)
 	switch data := disks.Etcd; {
 	case data == nil || data.Bootstrapped.IsZero():
@@ -84,5 +90,28 @@ func etcdDataLost(p *checks.Pass) {
 		p.Nothing(t, "the data was restored or copied, or its origin is no longer on disk")
 	default:
 		p.OK(t, "%s dates from the node's setup", data.Path)
+	}
+}
+
+// wouldStartEmpty reports whether a stopped etcd that once had data may create a new cluster at its next start. One that lists other
+// members joins them or exits, and a recovery removes the data on purpose.
+func wouldStartEmpty(n host.Node, disks host.Disks) bool {
+	return disks.Emptied != nil && !disks.Emptied.Bootstrapped.IsZero() &&
+		len(n.Of(host.Etcd)) == 0 && missedOf(n, "processes") == nil && n.InItsNetwork() &&
+		(n.Recovery == nil || n.Recovery.Kind == unfinished.None) &&
+		n.Flag(host.Etcd, "initial-cluster-state", "new") == "new" && len(staticetcd.ParseInitialCluster(n.Flag(host.Etcd, "initial-cluster", ""))) <= 1
+}
+
+func reportMissingData(p *checks.Pass, m host.Manifest, data *host.EtcdData) {
+	next := "its manifest lists no other member, so starting it would create an empty cluster"
+	if len(m.Args) == 0 {
+		next = "if its manifest uses that directory and lists no other member, starting it would create an empty cluster"
+	}
+	v := p.Critical(roleTarget(p, host.Etcd), "etcd's data is missing from %s on a node that was set up %s ago; %s",
+		data.Path, checks.Span(p.Now().Sub(data.Bootstrapped)), next).
+		Saw(host.Storage, "kubelet.conf written", data.Bootstrapped.Format(time.RFC3339), "", "").
+		With(condition.Role, string(host.Etcd)).With(manifestKey, m.Path)
+	if len(m.Args) == 0 {
+		v.Flag(condition.Inferred)
 	}
 }

@@ -11,6 +11,8 @@ type Disks struct {
 	Places []Place   `json:"places"`
 	Etcd   *EtcdData `json:"etcd,omitempty"`
 	Missed []Missed  `json:"missed,omitempty"`
+	// Emptied is set, with its Path and Bootstrapped, if etcd's data directory has neither a database nor a WAL.
+	Emptied *EtcdData `json:"emptied,omitempty"`
 }
 
 // A Place is a folder and the file system that it is in.

@@ -54,6 +54,7 @@ func (s *Source) disks(ctx context.Context) (host.Disks, *collectors.Gap) {
 			add(wal, "etcd's log")
 		}
 	}
+	d.Emptied = s.emptied(n)
 	if n.Service != nil && n.Service.Data != "" {
 		add(n.Service.Data, "the datastore")
 	}

@@ -2,11 +2,16 @@ package machine
 
 import (
 	"bytes"
+	"cmp"
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
+
+	"github.com/ktriage/ktriage/collectors/host"
 )
 
 const (
@@ -38,6 +43,32 @@ func initialized(member string, created time.Time, snapDir []fs.DirEntry) time.T
 		}
 	}
 	return created
+}
+
+// emptied describes the directory in which etcd's static pod would start, if that certainly holds no member. Without
+// a manifest it is kubeadm's default, provided that exists: the kubelet creates it for the pod.
+func (s *Source) emptied(n host.Node) *host.EtcdData {
+	exists := func(file string) bool {
+		_, err := os.Stat(s.at(file))
+		return !errors.Is(err, fs.ErrNotExist)
+	}
+	dir, wal := "/var/lib/etcd", ""
+	if m, planned := n.Manifest(host.Etcd); planned && m.Broken == "" {
+		inside, _ := m.Flag("data-dir")
+		if !filepath.IsAbs(inside) || m.Unmounted(inside) || m.OnOtherVolume(inside) {
+			return nil
+		}
+		wal, _ = m.Flag("wal-dir")
+		dir, wal = m.OnHost(inside), m.OnHost(wal)
+	} else if !exists(dir) || len(n.Args(host.Etcd)) > 0 && !planned || !n.UsesLocalEtcd() {
+		return nil
+	}
+	logs, err := os.ReadDir(s.at(cmp.Or(wal, filepath.Join(dir, "member/wal"))))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) || exists(filepath.Join(dir, "member/snap/db")) ||
+		slices.ContainsFunc(logs, func(e fs.DirEntry) bool { return filepath.Ext(e.Name()) == ".wal" }) {
+		return nil
+	}
+	return &host.EtcdData{Path: s.onNode(dir), Bootstrapped: s.bootstrapped()}
 }
 
 // bootstrapped returns when kubelet.conf was switched to the rotated client certificate,

@@ -160,3 +160,32 @@ func TestCopiesOfAManifestAndTheEndpoint(t *testing.T) {
 		t.Errorf("got endpoint %q", got)
 	}
 }
+
+func TestAnEmptiedDataDirectory(t *testing.T) {
+	onLinux(t)
+	const (
+		etcd = `{"apiVersion":"v1","kind":"Pod","metadata":{"name":"etcd"},"spec":{"volumes":[{"name":"d","hostPath":{"path":"/srv/etcd"}}],
+			"containers":[{"name":"etcd","image":"x","command":["etcd","--data-dir=/data"],"volumeMounts":[{"name":"d","mountPath":"/data"}]}]}}`
+		api = `{"apiVersion":"v1","kind":"Pod","metadata":{"name":"kube-apiserver"},"spec":{
+			"containers":[{"name":"a","image":"x","command":["kube-apiserver","--etcd-servers=https://127.0.0.1:2379"]}]}}`
+	)
+	for name, c := range map[string]struct{ manifest, file, want string }{
+		"no directory":                     {etcd, "var/lib/etcd/member/snap/db", "/srv/etcd"},
+		"an unmounted disk":                {etcd, "srv/etcd/.keep", "/srv/etcd"},
+		"a database":                       {etcd, "srv/etcd/member/snap/db", ""},
+		"only a WAL":                       {etcd, "srv/etcd/member/wal/0.wal", ""},
+		"no manifest, and an empty one":    {api, "var/lib/etcd/.keep", "/var/lib/etcd"},
+		"no manifest, and data of its own": {api, "srv/etcd/member/snap/db", ""},
+	} {
+		root := t.TempDir()
+		write(t, filepath.Join(root, "etc/kubernetes/manifests/a.yaml"), []byte(c.manifest))
+		write(t, filepath.Join(root, c.file), nil)
+		s, got := newSource(Config{Root: root}, nil), ""
+		if data := s.emptied(s.node()); data != nil {
+			got = data.Path
+		}
+		if got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
