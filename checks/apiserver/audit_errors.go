@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/internal/assess"
@@ -30,7 +31,7 @@ var AuditErrors = &checks.Check{
 			Command: "{logs kube-apiserver} | grep -i audit",
 			Risk:    checks.ReadOnly,
 		},
-		{Title: "on {node}, check free space for the audit log", Command: "df -h {audit-dir}", Risk: checks.ReadOnly},
+		{Title: "check free space for the audit log", Command: "df -h {audit-dir}", Risk: checks.ReadOnly, Where: effect.Node},
 		{
 			Title: "make the audit log's directory writable and free space on it, or restore the audit webhook",
 			Risk:  checks.Disruptive,

@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/metrics"
@@ -29,10 +30,11 @@ var AuthFailures = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title: "on each control-plane node, compare the service account keys and issuer",
+			Title: "compare the service account keys and issuer",
 			Command: "grep -E 'service-account-(key-file|issuer|signing)' {etc manifests/kube-apiserver.yaml}; sha256sum " +
 				"{etc pki/sa.pub}",
-			Risk: checks.ReadOnly,
+			Risk:  checks.ReadOnly,
+			Where: effect.EachControlPlaneNode,
 		},
 	},
 	Thresholds: []*checks.Threshold{refusedShareAt},

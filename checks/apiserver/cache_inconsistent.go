@@ -26,13 +26,14 @@ var CacheInconsistent = &checks.Check{
 	Remedies: []checks.Remedy{
 		{
 			Title:   "check that the etcd members hold the same data",
-			Command: "ktriage etcd status --hash",
+			Command: "{ktriage etcd status --hash}",
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "if they do, restart the API server on {node} to rebuild its watch cache",
+			Title:   "restart the API server to rebuild its watch cache",
 			Command: "{restart kube-apiserver}",
 			Risk:    checks.Disruptive,
+			If:      "the members hold the same data",
 		},
 	},
 	Run: cacheInconsistent,

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/metrics"
@@ -26,13 +27,14 @@ var ClientCertExpiring = &checks.Check{
 	Remedies: []checks.Remedy{
 		{
 			Title:   "list certificates by expiry date",
-			Command: "ktriage certs",
+			Command: "{ktriage certs}",
 			Risk:    checks.ReadOnly,
 		},
 		{
 			Title:   "on each node, check the kubelet's client certificate",
 			Command: "openssl x509 -enddate -subject -noout -in {kubelet-cert}",
 			Risk:    checks.ReadOnly,
+			Where:   effect.Described,
 		},
 	},
 	Thresholds: []*checks.Threshold{certShareAt},

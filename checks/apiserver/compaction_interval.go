@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/cluster"
@@ -30,9 +31,10 @@ var CompactionInterval = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "remove the flag, one node at a time",
+			Title:   "remove the flag",
 			Command: "{flags kube-apiserver --etcd-compaction-interval}",
 			Risk:    checks.Disruptive,
+			Where:   effect.EachControlPlaneNode,
 		},
 	},
 	Run: compactionInterval,

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/metrics"
@@ -33,9 +34,10 @@ var DecodeErrors = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "on each control-plane node, compare the encryption configuration",
+			Title:   "compare the encryption configuration",
 			Command: "sha256sum {encryption-config}",
 			Risk:    checks.ReadOnly,
+			Where:   effect.EachControlPlaneNode,
 		},
 	},
 	Run: decodeErrors,

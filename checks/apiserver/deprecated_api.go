@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/cluster"
@@ -30,10 +31,11 @@ var DeprecatedAPI = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title: "on {node}, find their clients in the audit log",
+			Title: "find their clients in the audit log",
 			Command: `grep '"k8s.io/deprecated":"true"' {audit-log} | ` +
 				"jq -r '[.user.username,.userAgent,.requestURI]|@tsv' | sort | uniq -c | sort -rn | head",
-			Risk: checks.ReadOnly,
+			Risk:  checks.ReadOnly,
+			Where: effect.Node,
 		},
 	},
 	Run: deprecatedAPI,

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/internal/assess"
@@ -30,9 +31,10 @@ var EncryptionKMS = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "on each control-plane node, check that the KMS plugin is running",
+			Title:   "check that the KMS plugin is running",
 			Command: "{crictl} ps -a | grep -i kms",
 			Risk:    checks.ReadOnly,
+			Where:   effect.EachControlPlaneNode,
 		},
 		{
 			Title: "start the KMS plugin or restore its access to the key; never remove the provider, which alone can decrypt the stored objects",

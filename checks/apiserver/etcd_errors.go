@@ -32,7 +32,7 @@ var EtcdErrors = &checks.Check{
 			Command: "{logs kube-apiserver} | grep -E 'etcdserver:|rpc error|createTransport'",
 			Risk:    checks.ReadOnly,
 		},
-		{Title: "check etcd's leader, database size and alarms", Command: "ktriage etcd status", Risk: checks.ReadOnly},
+		{Title: "check etcd's leader, database size and alarms", Command: "{ktriage etcd status}", Risk: checks.ReadOnly},
 	},
 	Thresholds: []*checks.Threshold{storeErrorsWarnAt},
 	Run:        etcdErrors,

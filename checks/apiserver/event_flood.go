@@ -38,7 +38,7 @@ var EventFlood = &checks.Check{
 		},
 		{
 			Title:   "after fixing the source, delete old Events, or wait for --event-ttl (default 1h)",
-			Command: "ktriage fix events-prune --older-than 10m",
+			Command: "{ktriage fix events-prune --older-than 10m}",
 			Risk:    checks.Disruptive,
 			Recipe:  "events-prune",
 		},

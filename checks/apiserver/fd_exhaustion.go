@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 )
@@ -24,10 +25,11 @@ var FDExhaustion = &checks.Check{
 	Needs:     []collectors.Any{apiserver.Processes},
 	Remedies: []checks.Remedy{
 		{
-			Title: "on {node}, count connections by remote address",
+			Title: "count connections by remote address",
 			Command: "ss -tnp | grep pid={pid kube-apiserver}, | awk '{print $5}' | sed 's/:[0-9]*$//' | sort | uniq -c | " +
 				"sort -rn | head",
-			Risk: checks.ReadOnly,
+			Risk:  checks.ReadOnly,
+			Where: effect.Node,
 		},
 		{
 			Title: "stop the client that leaks connections, or raise LimitNOFILE of the container runtime",

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 )
@@ -36,9 +37,11 @@ var InflightNearLimit = &checks.Check{
 }
 
 var raiseInflight = checks.Remedy{
-	Title:   "if CPU and memory allow, raise both limits, one node at a time",
+	Title:   "raise both limits",
 	Command: "{flags kube-apiserver --max-requests-inflight, --max-mutating-requests-inflight}",
 	Risk:    checks.Disruptive,
+	Where:   effect.EachControlPlaneNode,
+	If:      "CPU and memory allow",
 }
 
 const (

@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/metrics"
@@ -28,7 +29,7 @@ var InstanceSkew = &checks.Check{
 			Command: "{args kube-apiserver} | grep -oE '^[^ ]+|--etcd-servers=[^ ]*'",
 			Risk:    checks.ReadOnly,
 		},
-		{Title: "on {node}, check CPU usage and I/O wait", Command: "{load}", Risk: checks.ReadOnly},
+		{Title: "check CPU usage and I/O wait", Command: "{load}", Risk: checks.ReadOnly, Where: effect.Node},
 	},
 	Run: instanceSkew,
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 )
@@ -24,9 +25,10 @@ var LoopbackCertAge = &checks.Check{
 	Needs:     []collectors.Any{apiserver.Processes},
 	Remedies: []checks.Remedy{
 		{
-			Title:   "restart the API servers one node at a time, waiting for each to become ready",
+			Title:   "restart the API server, and wait until it is ready",
 			Command: "{restart kube-apiserver}",
 			Risk:    checks.Disruptive,
+			Where:   effect.EachControlPlaneNode,
 		},
 	},
 	Thresholds: []*checks.Threshold{loopbackWarnAt, loopbackCriticalAt},

@@ -25,9 +25,10 @@ var ReadyzCheckFailing = &checks.Check{
 	Needs:     []collectors.Any{apiserver.Readyz, apiserver.Instances, apiserver.Processes, cluster.Version},
 	Remedies: []checks.Remedy{
 		{
-			Title:   "if the etcd or etcd-readiness check fails, check etcd",
-			Command: "ktriage etcd status",
+			Title:   "check etcd",
+			Command: "{ktriage etcd status}",
 			Risk:    checks.ReadOnly,
+			If:      "the etcd or etcd-readiness check fails",
 		},
 		{
 			Title:   "find the reason in the logs; the endpoint withholds it",

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/cluster"
@@ -26,9 +27,10 @@ var Restarting = &checks.Check{
 	Remedies: []checks.Remedy{
 		{Title: "read the previous container's last log lines", Command: "{ended kube-apiserver}", Risk: checks.ReadOnly},
 		{
-			Title:   "on {node}, find the restart reason in the kubelet log",
+			Title:   "find the restart reason in the kubelet log",
 			Command: "{kubelet-log} | grep -iE 'apiserver|liveness'; {containers kube-apiserver}",
 			Risk:    checks.ReadOnly,
+			Where:   effect.Node,
 		},
 	},
 	Thresholds: []*checks.Threshold{restartedWithinAt},

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/cluster"
@@ -26,7 +27,7 @@ var Stalled = &checks.Check{
 	Observes:  condition.APIStalled,
 	Needs:     []collectors.Any{apiserver.Latency, apiserver.Fairness, cluster.Version},
 	Remedies: []checks.Remedy{
-		{Title: "on a control-plane node, check CPU load, throttling and steal time", Command: "ktriage doctor --node", Risk: checks.ReadOnly},
+		{Title: "check CPU load, throttling and steal time", Command: "{ktriage doctor --node}", Risk: checks.ReadOnly, Where: effect.ControlPlaneNode},
 		{Title: "time a request that needs no storage, also from another network", Command: "kubectl get --raw /livez/ping -v=6", Risk: checks.ReadOnly},
 	},
 	Run: stalled,

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/cluster"
@@ -27,14 +28,16 @@ var Unreachable = &checks.Check{
 	Needs:     []collectors.Any{apiserver.Attempts, apiserver.Instances, cluster.Version, etcd.Members, etcd.Status},
 	Remedies: []checks.Remedy{
 		{
-			Title:   "on {node}, check whether kube-apiserver is running and read its last log lines",
+			Title:   "check whether kube-apiserver is running and read its last log lines",
 			Command: "{containers kube-apiserver}; {container-log kube-apiserver 50}",
 			Risk:    checks.ReadOnly,
+			Where:   effect.Node,
 		},
 		{
-			Title:   "on {node}, check whether the kubelet can start it",
+			Title:   "check whether the kubelet can start it",
 			Command: "{kubelet-log}; ls -l {etc manifests}",
 			Risk:    checks.ReadOnly,
+			Where:   effect.Node,
 		},
 		{
 			Title:   "query an API server directly, bypassing any load balancer",

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 )
@@ -24,9 +25,10 @@ var VersionEOL = &checks.Check{
 	Remedies: []checks.Remedy{
 		{Title: "show each node's version", Command: "kubectl get nodes -o wide", Risk: checks.ReadOnly},
 		{
-			Title:   "on a control-plane node, list the available upgrades; kubeadm runs a health-check Job",
+			Title:   "list the available upgrades; kubeadm runs a health-check Job",
 			Command: "{kubeadm} upgrade plan",
 			Risk:    checks.Safe,
+			Where:   effect.ControlPlaneNode,
 		},
 	},
 	Run: versionEOL,

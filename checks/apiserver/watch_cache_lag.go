@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/internal/assess"
@@ -27,11 +28,13 @@ var WatchCacheLag = &checks.Check{
 			Title:   "on an etcd node, check for slow watchers",
 			Command: "{etcd-metrics} | grep -E '^etcd_debugging_mvcc_(slow_watcher|pending_events)_total'",
 			Risk:    checks.ReadOnly,
+			Where:   effect.Described,
 		},
 		{
-			Title:   "on {node}, restart the API server to rebuild its watch cache",
+			Title:   "restart the API server to rebuild its watch cache",
 			Command: "{restart kube-apiserver}",
 			Risk:    checks.Disruptive,
+			Where:   effect.Node,
 		},
 	},
 	Thresholds: []*checks.Threshold{cacheWaitAt},

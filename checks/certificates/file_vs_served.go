@@ -27,7 +27,7 @@ var FileVsServed = &checks.Check{
 	Needs:     []collectors.Any{inventory.Files, inventory.Served},
 	Remedies: []checks.Remedy{
 		{
-			Title:   "restart {component} on this node to load the new certificate",
+			Title:   "restart {component} to load the new certificate",
 			Command: `{restart {component}}`,
 			Risk:    checks.Disruptive,
 		},

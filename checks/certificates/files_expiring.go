@@ -24,12 +24,8 @@ var FilesExpiring = &checks.Check{
 	Observes:  condition.Hazard,
 	Needs:     []collectors.Any{inventory.Files},
 	Remedies: []checks.Remedy{
-		{Title: "list all certificates by expiry date", Command: `ktriage certs`, Risk: checks.ReadOnly},
-		{
-			Title:   "renew the certificates and restart the components, one control-plane node at a time",
-			Command: `{renew-certs}`,
-			Risk:    checks.Disruptive,
-		},
+		{Title: "list all certificates by expiry date", Command: "{ktriage certs}", Risk: checks.ReadOnly},
+		renewEarly,
 	},
 	Run: filesExpiring,
 }
@@ -107,6 +103,9 @@ func filesExpiring(p *checks.Pass) {
 			Saw(inventory.Files, "subject", f.Cert.Subject, "", "")
 		if left < 0 {
 			v.Mark("expired").Observes(condition.CertExpired).With(condition.Role, use.Programs()...)
+		}
+		if left < 0 && use.Critical() {
+			v.Remedy(renewExpired)
 		}
 		if strings.Contains(f.Path, "/kubelet/") || strings.HasSuffix(f.Path, "/kubernetes/kubelet.conf") {
 			v.OnlyRemedy(kubeletRemedies(f.Path, left < 0)...)

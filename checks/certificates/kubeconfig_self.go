@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 )
@@ -22,11 +23,12 @@ var KubeconfigSelf = &checks.Check{
 	Observes:  condition.Hazard,
 	Needs:     []collectors.Any{cluster.HowReached},
 	Remedies: []checks.Remedy{
-		{Title: "list all certificates by expiry date", Command: `ktriage certs`, Risk: checks.ReadOnly},
+		{Title: "list all certificates by expiry date", Command: "{ktriage certs}", Risk: checks.ReadOnly},
 		{
-			Title:   "on a control-plane node, renew admin.conf, then copy it to your kubeconfig",
+			Title:   "renew admin.conf, then copy it to your kubeconfig",
 			Command: `{kubeadm} certs renew admin.conf`,
 			Risk:    checks.Disruptive,
+			Where:   effect.ControlPlaneNode,
 		},
 	},
 	Thresholds: []*checks.Threshold{selfWarnAt},

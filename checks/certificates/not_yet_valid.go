@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/inventory"
 )
@@ -22,7 +23,7 @@ var NotYetValid = &checks.Check{
 	Observes:  condition.CertExpired,
 	Needs:     []collectors.Any{inventory.Served},
 	Remedies: []checks.Remedy{
-		{Title: "check the clock on {node} and on this machine", Command: `timedatectl status`, Risk: checks.ReadOnly},
+		{Title: "check the clock, and compare it with this machine's", Command: `timedatectl status`, Risk: checks.ReadOnly, Where: effect.Node},
 		{
 			Title: "correct the clock that is wrong, here or where the certificate was issued",
 			Risk:  checks.Disruptive,

@@ -110,17 +110,19 @@ const (
 
 var (
 	compareKeys = checks.Remedy{
-		Title:   "compare the keys on each control-plane node",
+		Title:   "compare the keys",
 		Command: `sha256sum {etc pki/sa.pub} {etc pki/sa.key}`,
 		Risk:    checks.ReadOnly,
+		Where:   effect.EachControlPlaneNode,
 	}
 	// copyKeyPair names both ends, so it does the same on whichever machine it is pasted.
 	copyKeyPair = checks.Remedy{
-		Title: "then back up the pair on {other-node}, copy the majority's from {source-node} to {other-node}, and restart the " +
+		Title: "back up the pair on {other-node}, copy the majority's from {source-node} to {other-node}, and restart the " +
 			"API server and controller manager there",
 		Command: `ssh {other-node} cp -p --backup=numbered {etc pki/sa.key} {etc pki/sa.pub} /root/ && ` +
 			`scp -3 -p {source-node}:{etc pki/sa.key} {source-node}:{etc pki/sa.pub} {other-node}:{etc pki}`,
-		Risk:   checks.Dangerous,
+		Risk: checks.Dangerous,
+		Then: true, Where: effect.Described,
 		Effect: effect.Unrelated,
 	}
 )
@@ -144,6 +146,7 @@ func trustAllKeys(seen []serverKeys) checks.Remedy {
 		Title: "keep every issued token valid: on " + servers(lacking) + ", one node at a time, add a copy of the public keys of " +
 			servers(sources) + " as another --service-account-key-file, in the same directory as the first",
 		Command: "{flags kube-apiserver --service-account-key-file}",
+		Where:   effect.Described,
 		Risk:    checks.Disruptive,
 	}
 }

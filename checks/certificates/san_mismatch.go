@@ -26,18 +26,19 @@ var SANMismatch = &checks.Check{
 	Observes:  condition.CertNameMismatch,
 	Needs:     []collectors.Any{inventory.Served, inventory.RequiredNames, inventory.ServedBySNI},
 	Remedies: []checks.Remedy{
-		{Title: "list the SANs of each certificate", Command: `ktriage certs -o yaml`, Risk: checks.ReadOnly},
+		{Title: "list the SANs of each certificate", Command: "{ktriage certs -o yaml}", Risk: checks.ReadOnly},
 		{
 			Title:   "save the ClusterConfiguration to a file and add {san} to apiServer.certSANs",
 			Command: `{kubeadm-config}`,
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title: "on {node}, reissue the certificate from that file; without --config it loses its other SANs",
+			Title: "reissue the certificate from that file; without --config it loses its other SANs",
 			Command: `{kubeadm} config validate --config {kubeadm-file} && ` +
 				`mv --backup=numbered {etc pki/apiserver.crt} {etc pki/apiserver.key} /root/ && ` +
 				`{kubeadm} init phase certs apiserver --config {kubeadm-file}`,
 			Risk:   checks.Dangerous,
+			Where:  effect.Node,
 			Effect: effect.Unrelated,
 		},
 	},

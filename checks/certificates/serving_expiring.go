@@ -25,12 +25,8 @@ var ServingExpiring = &checks.Check{
 	Observes:  condition.Hazard,
 	Needs:     []collectors.Any{apiserver.Certificate, etcd.Certificate, inventory.Servers, inventory.Served},
 	Remedies: []checks.Remedy{
-		{Title: "list all certificates by expiry date", Command: `ktriage certs`, Risk: checks.ReadOnly},
-		{
-			Title:   "renew the certificates and restart the components, one control-plane node at a time",
-			Command: `{renew-certs}`,
-			Risk:    checks.Disruptive,
-		},
+		{Title: "list all certificates by expiry date", Command: "{ktriage certs}", Risk: checks.ReadOnly},
+		renewEarly,
 	},
 	Run: servingExpiring,
 }
@@ -156,6 +152,9 @@ func says(p *checks.Pass, t collectors.Target, s checks.Status, c collectors.Cer
 		Number("left", left.Seconds())
 	if left < 0 && serverOf(t) != condition.Kubelet { // few clients verify a kubelet
 		v.Observes(condition.CertExpired).On(serverOf(t), t.Node).With(condition.Server, string(serverOf(t)))
+		if serverOf(t) == condition.APIServer {
+			v.Remedy(renewExpired)
+		}
 	}
 }
 

@@ -13,10 +13,12 @@ import (
 	judge "github.com/ktriage/ktriage/checks/leases"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
+	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/leases"
 	"github.com/ktriage/ktriage/collectors/metrics"
 	"github.com/ktriage/ktriage/collectors/scheduler"
+	"github.com/ktriage/ktriage/internal/advise/edit"
 )
 
 //go:embed client_errors.md
@@ -47,10 +49,10 @@ var ClientErrors = &checks.Check{
 				"--ignore-not-found",
 			Risk: checks.ReadOnly,
 		},
-		{Title: "look for an expired client certificate", Command: "ktriage certs", Risk: checks.ReadOnly, When: effect.Unauthorized},
+		{Title: "look for an expired client certificate", Command: "{ktriage certs}", Risk: checks.ReadOnly, When: effect.Unauthorized},
 		{
-			Title:   "on a control-plane node, restart the API server, which restores the default roles and bindings",
-			Command: "{restart kube-apiserver}", Risk: checks.Disruptive, When: effect.Forbidden,
+			Title:   "restart the API server, which restores the default roles and bindings",
+			Command: "{restart kube-apiserver}", Risk: checks.Disruptive, Where: effect.ControlPlaneNode, When: effect.Forbidden,
 		},
 	},
 	Run: func(p *checks.Pass) {
@@ -202,7 +204,10 @@ func restoreBindings(r leases.Rights) []checks.Remedy {
 	if len(commands) == 0 || r.Why != "" { // the role itself is missing
 		return nil
 	}
-	return []checks.Remedy{{Title: "restore the default ClusterRoleBinding", Command: strings.Join(commands, " && "), Risk: checks.Disruptive}}
+	return []checks.Remedy{{
+		Title: "restore the default ClusterRoleBinding", Command: strings.Join(commands, " && "), Risk: checks.Disruptive,
+		Cost: effect.Harmless, // an API server does the same at each start
+	}}
 }
 
 func withRights(p *checks.Pass, e *leases.Elected, v *checks.Verdict) *checks.Verdict {
@@ -212,8 +217,12 @@ func withRights(p *checks.Pass, e *leases.Elected, v *checks.Verdict) *checks.Ve
 	}
 	if lacksAccounts(r) {
 		v.OnlyRemedy(checks.Remedy{
-			Title:   "on each control-plane node, add --" + accountsFlag + "=true; this restarts the controller manager",
-			Command: "{flags kube-controller-manager --" + accountsFlag + "}", Risk: checks.Disruptive,
+			Title: "add --" + accountsFlag + "=true",
+			Action: &edit.File{Kind: edit.Manifest, Name: string(cluster.RoleControllers), Changes: []edit.Change{
+				{Op: edit.SetFlag, Name: accountsFlag, Value: "true"},
+			}},
+			Where: effect.EachControlPlaneNode, Risk: checks.Disruptive, Effect: effect.EditManifest,
+			Cost: effect.Cost{Confined: true, Undo: effect.Journal},
 		})
 	} else {
 		v.Remedy(restoreBindings(r)...)
@@ -283,9 +292,9 @@ func certificateExpired(p *checks.Pass, t collectors.Target) *checks.Verdict {
 		Saw(apiserver.ClientCertificates, "expired", fmt.Sprintf("%.0f", n), "", "").
 		Blames(condition.CertExpired).Flag(condition.Inferred).
 		OnlyRemedy(checks.Remedy{
-			Title: "on its node, list the certificates by expiry date", Command: "ktriage certs", Risk: checks.ReadOnly,
+			Title: "list the certificates by expiry date", Command: "{ktriage certs}", Risk: checks.ReadOnly, Where: effect.Node,
 		}, checks.Remedy{
-			Title: "on its node, renew the certificates and restart the components", Command: "{renew-certs}", Risk: checks.Disruptive,
+			Title: "renew the certificates and restart the components", Command: "{renew-certs}", Risk: checks.Disruptive, Cost: effect.Harmless, Where: effect.Node,
 		})
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/checks/leases"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
@@ -26,9 +27,10 @@ var ClientThrottled = &checks.Check{
 	Remedies: []checks.Remedy{
 		{Title: "show the controller manager's flags", Command: "{args kube-controller-manager}", Risk: checks.ReadOnly},
 		{
-			Title:   "on {node}, raise the client rate limit (default 20 QPS, burst 30); this restarts it",
+			Title:   "raise the client rate limit (default 20 QPS, burst 30); this restarts it",
 			Command: "{flags kube-controller-manager --kube-api-qps, --kube-api-burst}",
 			Risk:    checks.Disruptive,
+			Where:   effect.Node,
 		},
 	},
 	Run: clientThrottled,

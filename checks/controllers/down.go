@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/checks/leases"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
@@ -34,9 +35,10 @@ var Down = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "on {node}, check the process (state T: stopped, D: blocked on I/O) and its container",
+			Title:   "check the process (state T: stopped, D: blocked on I/O) and its container",
 			Command: "{process kube-controller-manager}; {containers kube-controller-manager}",
 			Risk:    checks.ReadOnly,
+			Where:   effect.Node,
 		},
 	},
 	Run: func(p *checks.Pass) { leases.Down(p, controllers.Elected, scheduler.Elected) },

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/checks/leases"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
@@ -25,9 +26,10 @@ var InformerLag = &checks.Check{
 	Needs:     []collectors.Any{controllers.Tallies, controllers.Elected.Leads},
 	Remedies: []checks.Remedy{
 		{
-			Title:   "on {node}, check the controller manager's CPU usage",
+			Title:   "check the controller manager's CPU usage",
 			Command: "top -b -d 5 -n 2 -p {pid kube-controller-manager} | tail -1",
 			Risk:    checks.ReadOnly,
+			Where:   effect.Node,
 		},
 	},
 	Thresholds: []*checks.Threshold{queuedWarnAt},

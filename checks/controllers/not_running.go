@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/controllers"
@@ -27,9 +28,10 @@ var NotRunning = &checks.Check{
 	Remedies: []checks.Remedy{
 		{Title: "show the controller manager's flags", Command: "{args kube-controller-manager}", Risk: checks.ReadOnly},
 		{
-			Title:   "on {node}, correct --controllers; this restarts the controller manager",
+			Title:   "correct --controllers; this restarts the controller manager",
 			Command: "{flags kube-controller-manager --controllers}",
 			Risk:    checks.Disruptive,
+			Where:   effect.Node,
 		},
 	},
 	Run: notRunning,

@@ -50,7 +50,7 @@ func (x rejection) blame(v *checks.Verdict) *checks.Verdict {
 			v.Remedy(checks.Remedy{Title: title, Command: command, Risk: checks.ReadOnly})
 		}
 	}
-	repair := checks.Remedy{Title: "correct what " + x.client + " writes, as the error says", Risk: checks.Disruptive, Manual: true}
+	repair := checks.Remedy{Title: "correct what " + x.client + " writes, as the error says", Risk: checks.Disruptive}
 	exempt := fmt.Sprintf("change what %s writes, or exempt it from %s", x.client, x.rejecter())
 	switch x.by {
 	case controllers.ByWebhook, controllers.ByWebhookCall:
@@ -93,7 +93,7 @@ var denial = lazyregexp.New(`User "([^"]+)" cannot ([a-z]+) resource "([a-z0-9-]
 // grant returns the narrowest permission that lets the request pass. Whoever may
 // create an Event can write its message, so that always needs a decision.
 func (x rejection) grant() checks.Remedy {
-	r := checks.Remedy{Title: "grant " + x.client + " the permission that the error names", Risk: checks.Disruptive, Manual: true}
+	r := checks.Remedy{Title: "grant " + x.client + " the permission that the error names", Risk: checks.Disruptive}
 	m := denial().FindStringSubmatch(x.message)
 	if m == nil {
 		return r
@@ -103,7 +103,7 @@ func (x rejection) grant() checks.Remedy {
 		resource += "." + m[5]
 	}
 	resource += m[4]
-	r.Title = fmt.Sprintf("if %s is meant to %s %s, grant that", user, verb, resource)
+	r.Title, r.If = "grant that", fmt.Sprintf("%s is meant to %s %s", user, verb, resource)
 	if _, account, ok := load.ServiceAccount(user); ok && namespace != "" && namespace == x.namespace && culprit.Plain(user, account) {
 		r.Command = fmt.Sprintf("kubectl -n %s create role %s --verb=%s --resource=%s && kubectl -n %[1]s create rolebinding %[2]s --role=%[2]s --user=%[5]s",
 			namespace, account+"-"+verb+"-"+m[3], verb, resource, user)

@@ -31,9 +31,10 @@ var StuckWorker = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "if the leader is hung, fail over to a standby replica",
-			Command: "ktriage fix restart-leader --objects lease/{component}",
+			Title:   "fail over to a standby replica",
+			Command: "{ktriage fix restart-leader --objects lease/{component}}",
 			Risk:    checks.Disruptive,
+			If:      "the leader is hung",
 			Recipe:  "restart-leader",
 		},
 	},

@@ -28,6 +28,9 @@ var clauses = map[When]string{
 // Valid reports whether w is one of the conditions.
 func (w When) Valid() bool { return clauses[w] != "" }
 
+// Clause returns the condition as it follows "if".
+func (w When) Clause() string { return clauses[w] }
+
 // Qualify puts the condition before a remedy's title.
 func (w When) Qualify(title string) string {
 	if w == "" {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 )
@@ -24,11 +25,12 @@ var ApplyLag = &checks.Check{
 	Needs:     []collectors.Any{etcd.HowFar},
 	Remedies: []checks.Remedy{
 		{
-			Title:   "on {node}, check for a running defragmentation; if there is one, wait and do not restart etcd",
+			Title:   "check for a running defragmentation; if there is one, wait and do not restart etcd",
 			Command: "{etcd-metrics} | grep '^etcd_disk_defrag_inflight'",
 			Risk:    checks.ReadOnly,
+			Where:   effect.Node,
 		},
-		{Title: "on {node}, check CPU usage and I/O wait", Command: "{load}", Risk: checks.ReadOnly},
+		{Title: "check CPU usage and I/O wait", Command: "{load}", Risk: checks.ReadOnly, Where: effect.Node},
 	},
 	Thresholds: []*checks.Threshold{applyLagWarnAt, applyLagCriticalAt},
 	Run:        applyLag,

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/metrics"
@@ -30,7 +31,7 @@ var ApplySlow = &checks.Check{
 			Command: "{log etcd 2000} | grep 'took too long' | tail -20",
 			Risk:    checks.ReadOnly,
 		},
-		{Title: "on {node}, check CPU usage and I/O wait", Command: "{load}", Risk: checks.ReadOnly},
+		{Title: "check CPU usage and I/O wait", Command: "{load}", Risk: checks.ReadOnly, Where: effect.Node},
 	},
 	Run: applySlow,
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 )
@@ -25,9 +26,10 @@ var AutoCompactionConflict = &checks.Check{
 	Needs:     []collectors.Any{etcd.CommandLines},
 	Remedies: []checks.Remedy{
 		{
-			Title:   "remove the flag, one member at a time",
+			Title:   "remove the flag",
 			Command: "{flags etcd --auto-compaction-retention}",
 			Risk:    checks.Disruptive,
+			Where:   effect.EachEtcdNode,
 		},
 	},
 	Run: autoCompactionConflict,

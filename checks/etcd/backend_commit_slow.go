@@ -22,16 +22,18 @@ var BackendCommitSlow = &checks.Check{
 	Observes:  condition.BackendCommitSlow,
 	Needs:     append([]collectors.Any{etcd.CommitLatency, etcd.ServerMetrics, etcd.Members}, demand...),
 	Remedies: []checks.Remedy{
-		{Title: "on {node}, find other processes writing to the disk", Command: "{disk-io}", Risk: checks.ReadOnly},
+		{Title: "find other processes writing to the disk", Command: "{disk-io}", Risk: checks.ReadOnly, Where: effect.Node},
 		{
-			Title:   "if WAL fsync is fast, check database fragmentation",
-			Command: "ktriage etcd status",
+			Title:   "check database fragmentation",
+			Command: "{ktriage etcd status}",
 			Risk:    checks.ReadOnly,
+			If:      "WAL fsync is fast",
 		},
 		{
-			Title:   "if fragmented, defragment one member at a time, followers first",
-			Command: "ktriage fix etcd-defrag",
+			Title:   "defragment one member at a time, followers first",
+			Command: "{ktriage fix etcd-defrag}",
 			Risk:    checks.Disruptive,
+			If:      "fragmented",
 			Effect:  effect.MaintainStore,
 			Recipe:  "etcd-defrag",
 		},

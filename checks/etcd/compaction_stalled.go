@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/advise/edit"
 )
 
 //go:embed compaction_stalled.md
@@ -46,12 +47,15 @@ const compactionOff = "compaction-off"
 var (
 	compactOnce = checks.Remedy{
 		Title:   "compact manually until it is fixed; this deletes old revisions",
-		Command: "ktriage fix etcd-compact",
+		Command: "{ktriage fix etcd-compact}",
 		Risk:    checks.Disruptive, Effect: effect.MaintainStore, Recipe: "etcd-compact",
 	}
 	enableCompaction = checks.Remedy{
-		Title: "remove --etcd-compaction-interval=0 from the API servers, one at a time",
-		Risk:  checks.Disruptive, Manual: true,
+		Title:  "remove --etcd-compaction-interval=0 from the API server",
+		Action: &edit.File{Kind: edit.Manifest, Name: "kube-apiserver", Changes: []edit.Change{{Op: edit.RemoveFlag, Name: "etcd-compaction-interval"}}},
+		Risk:   checks.Disruptive,
+		Where:  effect.EachControlPlaneNode, Effect: effect.EditManifest,
+		Cost: effect.Cost{Undo: effect.Journal, Restarts: "each API server"},
 	}
 )
 

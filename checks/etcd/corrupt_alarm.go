@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 )
@@ -24,13 +25,14 @@ var CorruptAlarm = &checks.Check{
 	Remedies: []checks.Remedy{
 		{
 			Title:   "find the member whose hash differs from the majority",
-			Command: "ktriage etcd status --hash",
+			Command: "{ktriage etcd status --hash}",
 			Risk:    checks.ReadOnly,
 		},
 		{
 			Title:   "on every member with enough free disk space, back up the data directory first",
 			Command: "cp -a {etcd-data} {etcd-data}.$(date +%s)",
 			Risk:    checks.Safe,
+			Where:   effect.Described,
 			Role:    checks.Inspect,
 		},
 		previewReplacement,

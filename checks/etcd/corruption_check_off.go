@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 )
@@ -25,14 +26,18 @@ var CorruptionCheckOff = &checks.Check{
 	Needs:     []collectors.Any{etcd.CommandLines, etcd.Members},
 	Remedies: []checks.Remedy{
 		{
-			Title:   "on etcd 3.6 and later, enable corruption checks, one member at a time",
+			Title:   "enable corruption checks",
 			Command: "{flags etcd --feature-gates=InitialCorruptCheck=true,CompactHashCheck=true}",
 			Risk:    checks.Disruptive,
+			Where:   effect.EachEtcdNode,
+			If:      "etcd is 3.6 or later",
 		},
 		{
-			Title:   "on etcd 3.5.5 to 3.5.x, use the experimental flags instead",
+			Title:   "use the experimental flags instead",
 			Command: "{flags etcd --experimental-initial-corrupt-check=true --experimental-compact-hash-check-enabled=true}",
 			Risk:    checks.Disruptive,
+			Where:   effect.EachEtcdNode,
+			If:      "etcd is 3.5.5 to 3.5.x",
 		},
 	},
 	Run: corruptionCheckOff,

@@ -109,8 +109,8 @@ func reportLimit(p *checks.Pass, m collectors.Target, used float64, measured boo
 	}
 	v.Observes(condition.CPUThrottled).Saw(cluster.Instances, "CPU limit", pods[i].CPULimit, "none", "kubeadm's own manifests").
 		OnlyRemedy(checks.Remedy{
-			Title: "on {node}, remove resources.limits.cpu", Command: "vi {etc manifests/etcd.yaml}",
-			Risk: checks.Disruptive, Effect: effect.EditManifest,
+			Title: "remove resources.limits.cpu", Command: "vi {etc manifests/etcd.yaml}",
+			Risk: checks.Disruptive, Where: effect.Node, Effect: effect.EditManifest,
 		})
 	return true
 }

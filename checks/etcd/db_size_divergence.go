@@ -26,13 +26,14 @@ var DBSizeDivergence = &checks.Check{
 	Remedies: []checks.Remedy{
 		{
 			Title:   "compare the members' size in use and data hashes",
-			Command: "ktriage etcd status --hash",
+			Command: "{ktriage etcd status --hash}",
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "if only free space differs, defragment; each member blocks requests meanwhile",
-			Command: "ktriage fix etcd-defrag",
+			Title:   "defragment; each member blocks requests meanwhile",
+			Command: "{ktriage fix etcd-defrag}",
 			Risk:    checks.Disruptive,
+			If:      "only free space differs",
 			Effect:  effect.MaintainStore,
 			Recipe:  "etcd-defrag",
 		},

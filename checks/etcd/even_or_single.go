@@ -22,7 +22,7 @@ var EvenOrSingle = &checks.Check{
 	Observes:  condition.VotersEven,
 	Needs:     []collectors.Any{etcd.Members, etcd.Votes, etcd.WhoIsWho},
 	Remedies: []checks.Remedy{
-		{Title: "review the member list", Command: "ktriage etcd status", Risk: checks.ReadOnly},
+		{Title: "review the member list", Command: "{ktriage etcd status}", Risk: checks.ReadOnly},
 	},
 	Run: evenOrSingle,
 }

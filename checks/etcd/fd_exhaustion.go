@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 )
@@ -22,14 +23,16 @@ var FDExhaustion = &checks.Check{
 	Needs:     []collectors.Any{etcd.OpenFiles},
 	Remedies: []checks.Remedy{
 		{
-			Title:   "on {node}, count connections by remote address",
+			Title:   "count connections by remote address",
 			Command: "ss -tnp | grep etcd | awk '{print $5}' | sed 's/:[0-9]*$//' | sort | uniq -c | sort -rn | head",
 			Risk:    checks.ReadOnly,
+			Where:   effect.Node,
 		},
 		{
-			Title:   "on {node}, show the file descriptor limit",
+			Title:   "show the file descriptor limit",
 			Command: "grep 'open files' /proc/{pid etcd}/limits",
 			Risk:    checks.ReadOnly,
+			Where:   effect.Node,
 		},
 		{
 			Title: "stop the client that leaks connections, or raise LimitNOFILE of etcd's unit or of the container runtime",

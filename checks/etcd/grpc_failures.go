@@ -30,7 +30,7 @@ var GRPCFailures = &checks.Check{
 			Command: `{log etcd 2000} | grep -E '"level":"(warn|error)"' | tail -20`,
 			Risk:    checks.ReadOnly,
 		},
-		{Title: "check the leader, database size and alarms", Command: "ktriage etcd status", Risk: checks.ReadOnly},
+		{Title: "check the leader, database size and alarms", Command: "{ktriage etcd status}", Risk: checks.ReadOnly},
 	},
 	Thresholds: []*checks.Threshold{failuresWarnAt, failuresCriticalAt},
 	Run:        grpcFailures,

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 )
@@ -22,7 +23,7 @@ var HeartbeatFailures = &checks.Check{
 	Observes:  condition.MemberStalled,
 	Needs:     append([]collectors.Any{etcd.HeartbeatFailures}, suspects...),
 	Remedies: []checks.Remedy{
-		{Title: "on the leader's node, check CPU usage and I/O wait", Command: "{load}", Risk: checks.ReadOnly},
+		{Title: "on the leader's node, check CPU usage and I/O wait", Command: "{load}", Risk: checks.ReadOnly, Where: effect.Described},
 		{
 			Title:   "search the leader's log for late heartbeats",
 			Command: "{log etcd 200} | grep -E 'heartbeat|slow fdatasync|overloaded'",

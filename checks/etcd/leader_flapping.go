@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 )
@@ -30,9 +31,10 @@ var LeaderFlapping = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "on each etcd node, benchmark fsync latency; this loads the disk",
-			Command: "ktriage host fsync-test",
+			Title:   "benchmark fsync latency; this loads the disk",
+			Command: "{ktriage host fsync-test}",
 			Risk:    checks.Disruptive,
+			Where:   effect.EachEtcdNode,
 			Role:    checks.Inspect,
 		},
 	},

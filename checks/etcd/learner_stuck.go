@@ -24,7 +24,7 @@ var LearnerStuck = &checks.Check{
 	Observes:  condition.LearnerStuck,
 	Needs:     []collectors.Any{etcd.Members, etcd.Roles, etcd.ServerMetrics},
 	Remedies: []checks.Remedy{
-		{Title: "check whether the learner has caught up", Command: "ktriage etcd status", Risk: checks.ReadOnly},
+		{Title: "check whether the learner has caught up", Command: "{ktriage etcd status}", Risk: checks.ReadOnly},
 		{
 			Title:   "promote the learner to a voting member",
 			Command: "{etcdctl} member promote {member}",

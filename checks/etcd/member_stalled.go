@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 )
@@ -23,7 +24,7 @@ var MemberStalled = &checks.Check{
 	Observes:  condition.MemberStalled,
 	Needs:     []collectors.Any{etcd.ScrapeTimes, etcd.Reached, etcd.PeerMetrics, etcd.ServerMetrics, etcd.WhoIsWho},
 	Remedies: []checks.Remedy{
-		{Title: "on {node}, check CPU load, throttling and steal time", Command: "ktriage doctor --node", Risk: checks.ReadOnly},
+		{Title: "check CPU load, throttling and steal time", Command: "{ktriage doctor --node}", Risk: checks.ReadOnly, Where: effect.Node},
 	},
 	Run: memberStalled,
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/assess"
@@ -27,11 +28,12 @@ var MemberUnreachable = &checks.Check{
 	Needs:     []collectors.Any{etcd.Reached, etcd.Members, etcd.Votes, etcd.WhoIsWho},
 	Remedies: []checks.Remedy{
 		{
-			Title:   "on {node}, check whether etcd is running and read its last log lines",
+			Title:   "check whether etcd is running and read its last log lines",
 			Command: "{containers etcd}; {container-log etcd 50}",
 			Risk:    checks.ReadOnly,
+			Where:   effect.Node,
 		},
-		{Title: "show the status of every member", Command: "ktriage etcd status", Risk: checks.ReadOnly},
+		{Title: "show the status of every member", Command: "{ktriage etcd status}", Risk: checks.ReadOnly},
 		previewRemoval,
 		previewReplacement,
 	},

@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
@@ -24,9 +25,10 @@ var MemoryHigh = &checks.Check{
 	Needs:     []collectors.Any{etcd.ProcessMetrics, etcd.DB, cluster.Machines},
 	Remedies: []checks.Remedy{
 		{
-			Title:   "on {node}, show watcher count, key count and heap size",
+			Title:   "show watcher count, key count and heap size",
 			Command: "{etcd-metrics} | grep -E '^etcd_debugging_mvcc_(watcher|keys)_total|^go_memstats_heap_inuse_bytes'",
 			Risk:    checks.ReadOnly,
+			Where:   effect.Node,
 		},
 		{
 			Title:   "find the resources with the most objects",

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 )
@@ -26,18 +27,20 @@ var NoLeader = &checks.Check{
 	Remedies: []checks.Remedy{
 		{
 			Title:   "show which members respond and which leader each reports",
-			Command: "ktriage etcd status",
+			Command: "{ktriage etcd status}",
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "on {node}, search etcd's log for election, peer and disk errors",
+			Title:   "search etcd's log for election, peer and disk errors",
 			Command: "{container-log etcd 200} | grep -E 'elect|leader|peer|slow|took'",
 			Risk:    checks.ReadOnly,
+			Where:   effect.Node,
 		},
 		{
-			Title:   "on {node}, test the connection to a peer",
+			Title:   "test the connection to a peer",
 			Command: "timeout 5 openssl s_client -connect {peer-endpoint} </dev/null",
 			Risk:    checks.ReadOnly,
+			Where:   effect.Node,
 		},
 	},
 	Run: noLeader,

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 )
@@ -26,10 +27,11 @@ var PeerFailures = &checks.Check{
 	Needs:     []collectors.Any{etcd.PeerFailures, etcd.PeerMetrics, etcd.WhoIsWho},
 	Remedies: []checks.Remedy{
 		{
-			Title: "on {node}, test the TLS connection to the peer",
+			Title: "test the TLS connection to the peer",
 			Command: "timeout 5 openssl s_client -connect {peer-endpoint} -cert {etc pki/etcd/peer.crt} -key {etc " +
 				"pki/etcd/peer.key} -CAfile {etc pki/etcd/ca.crt} </dev/null",
-			Risk: checks.ReadOnly,
+			Risk:  checks.ReadOnly,
+			Where: effect.Node,
 		},
 		{
 			Title:   "search etcd's log for peer connection errors",

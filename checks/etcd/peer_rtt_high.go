@@ -11,6 +11,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/metrics"
@@ -29,14 +30,17 @@ var PeerRTTHigh = &checks.Check{
 	Needs:     []collectors.Any{etcd.PeerMetrics, etcd.ServerMetrics, etcd.WhoIsWho},
 	Remedies: []checks.Remedy{
 		{
-			Title:   "on {node}, measure RTT and packet loss to the peer",
+			Title:   "measure RTT and packet loss to the peer",
 			Command: "ping -c 50 -i 0.2 {peer} | tail -3",
 			Risk:    checks.ReadOnly,
+			Where:   effect.Node,
 		},
 		{
-			Title:   "if the RTT is expected, set all members' heartbeat interval to it and election timeout to 10 times it",
+			Title:   "set the heartbeat interval to it and the election timeout to 10 times it",
 			Command: "{flags etcd --heartbeat-interval, --election-timeout}",
 			Risk:    checks.Disruptive,
+			Where:   effect.EachEtcdNode,
+			If:      "the RTT is expected",
 		},
 	},
 	Thresholds: []*checks.Threshold{rttNoteAt, rttWarnAt},

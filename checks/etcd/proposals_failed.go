@@ -21,7 +21,7 @@ var ProposalsFailed = &checks.Check{
 	Observes:  condition.EtcdRequestsFail,
 	Needs:     []collectors.Any{etcd.ProposalMetrics},
 	Remedies: []checks.Remedy{
-		{Title: "check the leader and each member's raft index", Command: "ktriage etcd status", Risk: checks.ReadOnly},
+		{Title: "check the leader and each member's raft index", Command: "{ktriage etcd status}", Risk: checks.ReadOnly},
 	},
 	Thresholds: []*checks.Threshold{failedWarnAt},
 	Run:        proposalsFailed,

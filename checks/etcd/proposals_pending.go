@@ -22,7 +22,7 @@ var ProposalsPending = &checks.Check{
 	Observes:  condition.EtcdSlow,
 	Needs:     append([]collectors.Any{etcd.ProposalMetrics}, demand...),
 	Remedies: []checks.Remedy{
-		{Title: "check the leader and each member's raft index", Command: "ktriage etcd status", Risk: checks.ReadOnly},
+		{Title: "check the leader and each member's raft index", Command: "{ktriage etcd status}", Risk: checks.ReadOnly},
 	},
 	Thresholds: []*checks.Threshold{pendingWarnAt},
 	Run:        proposalsPending,

@@ -24,12 +24,12 @@ var QuorumFragile = &checks.Check{
 	Remedies: []checks.Remedy{
 		{
 			Title:   "find the failed member; recover it, or remove it before adding another",
-			Command: "ktriage etcd status",
+			Command: "{ktriage etcd status}",
 			Risk:    checks.ReadOnly,
 		},
 		{
 			Title:   "save a snapshot, and do not reboot any control-plane node until then",
-			Command: "ktriage fix etcd-snapshot",
+			Command: "{ktriage fix etcd-snapshot}",
 			Risk:    checks.Safe,
 			Role:    checks.Inspect,
 		},

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 )
@@ -27,22 +28,26 @@ var QuorumLost = &checks.Check{
 			Title:   "recover the failed members: on each of their nodes, find out why etcd is not running",
 			Command: "{containers etcd}; {container-log etcd 50}",
 			Risk:    checks.ReadOnly,
+			Where:   effect.Described,
 		},
 		{
 			Title:   "on a surviving member with enough free disk space, back up the data directory",
 			Command: "cp -a {etcd-data} {etcd-data}.$(date +%s)",
 			Risk:    checks.Safe,
+			Where:   effect.Described,
 			Role:    checks.Inspect,
 		},
 		{
-			Title:   "if a majority is permanently lost, on a control-plane node, verify a snapshot and print its restore runbook",
+			Title:   "verify a snapshot and print its restore runbook",
 			Command: "{restore-runbook}",
 			Risk:    checks.Safe,
+			If:      "a majority is permanently lost", Where: effect.ControlPlaneNode,
 		},
 		{
-			Title: "last resort, if a majority is permanently lost: restore a snapshot; this is one step of the " +
+			Title: "as a last resort, restore a snapshot; this is one step of the " +
 				"distribution's procedure",
 			Command: "{restore-etcd}",
+			If:      "a majority is permanently lost",
 			Risk:    checks.Dangerous,
 		},
 	},

@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 )
@@ -27,9 +28,10 @@ var QuotaDefault = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "set the same quota on every member, one at a time",
+			Title:   "set the same quota",
 			Command: "{flags etcd --quota-backend-bytes}",
 			Risk:    checks.Disruptive,
+			Where:   effect.EachEtcdNode,
 		},
 	},
 	Run: quotaDefault,

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 )
@@ -24,10 +25,10 @@ var RaftIndexLag = &checks.Check{
 	Remedies: []checks.Remedy{
 		{
 			Title:   "compare the raft indexes 10s apart",
-			Command: "ktriage etcd status; sleep 10; ktriage etcd status",
+			Command: "{ktriage etcd status}; sleep 10; {ktriage etcd status}",
 			Risk:    checks.ReadOnly,
 		},
-		{Title: "on {node}, check CPU usage and I/O wait", Command: "{load}", Risk: checks.ReadOnly},
+		{Title: "check CPU usage and I/O wait", Command: "{load}", Risk: checks.ReadOnly, Where: effect.Node},
 	},
 	Thresholds: []*checks.Threshold{lagWarnAt, lagCriticalAt},
 	Run:        raftIndexLag,

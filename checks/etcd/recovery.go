@@ -10,7 +10,7 @@ var (
 	previewRemoval = checks.Remedy{
 		Title:   "preview the member's removal",
 		When:    effect.NodeGone,
-		Command: "ktriage fix etcd-member-remove --members {member} --dry-run",
+		Command: "{ktriage fix etcd-member-remove --members {member} --dry-run}",
 		Risk:    checks.Safe,
 		Role:    checks.Inspect,
 		Effect:  effect.RemoveMember,
@@ -20,6 +20,7 @@ var (
 		Title:   "on the node of a member with damaged data, preview rebuilding it from the others",
 		Command: "{replace-member} --dry-run",
 		Risk:    checks.Safe,
+		Where:   effect.Described,
 		Role:    checks.Inspect,
 		Recipe:  "etcd-member-replace",
 	}
@@ -30,6 +31,8 @@ var replaceOdd = checks.Remedy{
 	Title:   "on the node of the member that differs from the majority, rebuild it from the others; the plan is shown first",
 	Command: "{replace-member}",
 	Risk:    checks.Disruptive,
+	Cost:    effect.Harmless,
+	Where:   effect.Described,
 	Recipe:  "etcd-member-replace",
 }
 

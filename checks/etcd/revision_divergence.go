@@ -25,12 +25,12 @@ var RevisionDivergence = &checks.Check{
 	Remedies: []checks.Remedy{
 		{
 			Title:   "compare the data hashes at a common revision",
-			Command: "ktriage etcd status --hash",
+			Command: "{ktriage etcd status --hash}",
 			Risk:    checks.ReadOnly,
 		},
 		{
 			Title:   "save a snapshot of this member first",
-			Command: "ktriage fix etcd-snapshot --members {name}",
+			Command: "{ktriage fix etcd-snapshot --members {name}}",
 			Risk:    checks.Safe,
 			Role:    checks.Inspect,
 		},

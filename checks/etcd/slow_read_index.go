@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 )
@@ -23,8 +24,8 @@ var SlowReadIndex = &checks.Check{
 	Observes:  condition.EtcdSlow,
 	Needs:     slices.Concat([]collectors.Any{etcd.ReadIndexes}, suspects, demand),
 	Remedies: []checks.Remedy{
-		{Title: "check that all members agree on the leader", Command: "ktriage etcd status", Risk: checks.ReadOnly},
-		{Title: "on the leader's node, check CPU usage and I/O wait", Command: "{load}", Risk: checks.ReadOnly},
+		{Title: "check that all members agree on the leader", Command: "{ktriage etcd status}", Risk: checks.ReadOnly},
+		{Title: "on the leader's node, check CPU usage and I/O wait", Command: "{load}", Risk: checks.ReadOnly, Where: effect.Described},
 	},
 	Run: slowReadIndex,
 }

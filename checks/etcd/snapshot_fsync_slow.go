@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 )
@@ -22,8 +23,8 @@ var SnapshotFsyncSlow = &checks.Check{
 	Observes:  condition.MemberLagging,
 	Needs:     []collectors.Any{etcd.SnapshotMetrics},
 	Remedies: []checks.Remedy{
-		{Title: "on {node}, find other processes writing to the disk", Command: "{disk-io}", Risk: checks.ReadOnly},
-		{Title: "show the database size", Command: "ktriage etcd status", Risk: checks.ReadOnly},
+		{Title: "find other processes writing to the disk", Command: "{disk-io}", Risk: checks.ReadOnly, Where: effect.Node},
+		{Title: "show the database size", Command: "{ktriage etcd status}", Risk: checks.ReadOnly},
 	},
 	Thresholds: []*checks.Threshold{snapshotSlowAt},
 	Run:        snapshotFsyncSlow,

@@ -23,7 +23,7 @@ var SnapshotTransfer = &checks.Check{
 	Observes:  condition.MemberLagging,
 	Needs:     []collectors.Any{etcd.SnapshotMetrics},
 	Remedies: []checks.Remedy{
-		{Title: "compare the members' raft indexes", Command: "ktriage etcd status", Risk: checks.ReadOnly},
+		{Title: "compare the members' raft indexes", Command: "{ktriage etcd status}", Risk: checks.ReadOnly},
 		{
 			Title:   "search etcd's log for snapshot errors",
 			Command: "{log etcd 2000} | grep -i snapshot | tail -20",

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/advise"
+	"github.com/ktriage/ktriage/internal/command"
 	"github.com/ktriage/ktriage/internal/command/commandtest"
 	"github.com/ktriage/ktriage/internal/load"
 	"github.com/ktriage/ktriage/internal/load/sample"
@@ -52,10 +54,10 @@ func TestTheRemedyFitsWhatHoldsTheSpace(t *testing.T) {
 			`kubectl get secrets -l owner=helm,status=superseded --chunk-size=20 -A --no-headers | awk '{print "-n", $1, $2}' | ` +
 				"xargs -r -L1 kubectl delete secrets", shrink}},
 		"a release without history": {db(840, helm("shop", "web", 1, 820)), "1 named shop/sh.helm.release.v1.web.*",
-			[]string{"kubectl get secrets -n shop --chunk-size=50", shrink}},
+			[]string{"kubectl get secrets -n shop --chunk-size=50 | head -50", shrink}},
 		"other Secrets are larger": {db(840, named("secrets", "ci", "cache-", 700, 720), helm("shop", "web", 900, 100)), "700 named ci/cache-*",
-			[]string{"kubectl get secrets -n ci --chunk-size=50", shrink}},
-		"a hostile namespace": {db(840, helm("a;reboot", "web", 800, 820)), "Helm release", []string{"kubectl get secrets -A --chunk-size=50", shrink}},
+			[]string{"kubectl get secrets -n ci --chunk-size=50 | head -50", shrink}},
+		"a hostile namespace": {db(840, helm("a;reboot", "web", 800, 820)), "Helm release", []string{"kubectl get secrets -A --chunk-size=50 | head -50", shrink}},
 		"Events": {db(840, named("events", "ci", "a.", 9000, 400), named("events", "ci", "b.", 9000, 400)), "mostly in namespace ci",
 			[]string{"ktriage fix events-prune --older-than 10m --namespaces ci", shrink}},
 		"free pages":    {db(300, small), "defragmenting would free 600 MiB", []string{"ktriage fix etcd-defrag"}},
@@ -63,24 +65,26 @@ func TestTheRemedyFitsWhatHoldsTheSpace(t *testing.T) {
 		"a hot key": {with(db(880, small), func(d *filling) {
 			d.Rewritten = []load.Holding{{Resource: "configmaps", Origin: sample.Origin{Namespace: "shop", Manager: "op"}, Name: "x", Count: 900, Bytes: 800 * mib}}
 		}), "configmaps shop/x has been written 900 times, last by op", []string{shrink, ""}},
-		"compaction is off":           {with(db(880, small), func(d *filling) { d.compactionOff = true }), "old revisions", []string{"", shrink}},
+		"compaction is off":           {with(db(880, small), func(d *filling) { d.compactionOff = true }), "old revisions", []string{"ktriage fix manifest kube-apiserver --remove-flag etcd-compaction-interval", shrink}},
 		"one member":                  {with(db(880, small), func(d *filling) { d.members = 1 }), "old revisions", []string{shrink + " --allow-single-member"}},
 		"an alarm over live objects":  {with(db(890, helm("shop", "web", 800, 880)), alarm), "Helm", []string{prune, "ktriage fix etcd-nospace"}},
 		"an alarm that needs no loss": {with(db(890, helm("shop", "web", 800, 600)), alarm), "Helm", []string{"ktriage fix etcd-nospace"}},
 	} {
 		var got []string
+		var steps []advise.Step
 		for _, r := range tt.remedies() {
-			if got = append(got, r.Command); r.Command != "" {
+			s, _ := advise.Build(command.Place{}, r)
+			if got, steps = append(got, s.Line.Text), append(steps, s); s.Line.Text != "" {
 				if err := commandtest.LintEverywhere(r); err != nil {
 					t.Errorf("%s: %v", name, err)
 				}
 			}
 		}
 		rs := tt.remedies()
-		if strings.HasPrefix(rs[0].Command, "kubectl") && !rs[0].Manual {
+		if strings.HasPrefix(rs[0].Command, "kubectl") && !steps[0].NeedsDecision() {
 			t.Errorf("%s: deleting objects without a copy is not manual", name)
 		}
-		if strings.Contains(rs[0].Title, "delete the") && !strings.HasPrefix(rs[1].Title, "then ") {
+		if strings.Contains(rs[0].Title, "delete the") && !rs[1].Then {
 			t.Errorf("%s: a report would leave out %q", name, rs[1].Title)
 		}
 		if want := strings.Join(append(tt.steps, "ktriage etcd status"), "\n"); strings.Join(got, "\n") != want {

@@ -15,23 +15,24 @@ import (
 var (
 	defragment = checks.Remedy{
 		Title:   "defragment one member at a time, followers first; each blocks requests meanwhile",
-		Command: "ktriage fix etcd-defrag",
-		Risk:    checks.Disruptive, Effect: effect.MaintainStore, Recipe: "etcd-defrag",
+		Command: "{ktriage fix etcd-defrag}",
+		Risk:    checks.Disruptive, Effect: effect.MaintainStore, Recipe: "etcd-defrag", Cost: effect.Harmless,
 	}
 	// The file shrinks only after both. A compaction that keeps some history would keep what was just deleted.
 	reclaim = checks.Remedy{
-		Title:   "compact all history, which restarts watches, and defragment one member at a time",
-		Command: "ktriage fix etcd-compact --aggressive && ktriage fix etcd-defrag",
+		Title:   "compact and defragment one member at a time",
+		Command: "{ktriage fix etcd-compact --aggressive} && {ktriage fix etcd-defrag}",
 		Risk:    checks.Disruptive, Effect: effect.MaintainStore, Recipe: "etcd-compact",
+		Cost: effect.Cost{GivesUp: "all history, so watches start again"},
 	}
 	clearAlarm = checks.Remedy{
 		Title:   "save a snapshot, compact, defragment and disarm the alarm",
-		Command: "ktriage fix etcd-nospace",
-		Risk:    checks.Disruptive, Effect: effect.MaintainStore, Recipe: "etcd-nospace",
+		Command: "{ktriage fix etcd-nospace}",
+		Risk:    checks.Disruptive, Effect: effect.MaintainStore, Recipe: "etcd-nospace", Cost: effect.Harmless,
 	}
-	showContents = checks.Remedy{Title: "find what fills the database", Command: "ktriage etcd top", Risk: checks.ReadOnly}
+	showContents = checks.Remedy{Title: "find what fills the database", Command: "{ktriage etcd top}", Risk: checks.ReadOnly}
 	verifySpace  = checks.Remedy{
-		Title: "check that each database is below 75% of its quota and has no alarm", Command: "ktriage etcd status",
+		Title: "check that each database is below 75% of its quota and has no alarm", Command: "{ktriage etcd status}",
 		Risk: checks.ReadOnly, Role: checks.Verify,
 	}
 )
@@ -52,14 +53,15 @@ func (d filling) remedies() []checks.Remedy {
 	if d.alarm {
 		shrink = clearAlarm
 	} else if d.members > 0 && d.members < 3 {
-		shrink.Title, shrink.Command = shrink.Title+"; etcd is unavailable meanwhile", shrink.Command+" --allow-single-member"
+		shrink.Title += "; etcd is unavailable meanwhile"
+		shrink.Command = "{ktriage fix etcd-compact --aggressive} && {ktriage fix etcd-defrag --allow-single-member}"
 	}
 	if !d.direct {
 		verify.Title, verify.Command = "check that the database has shrunk", "ktriage doctor"
 	}
 	if !d.direct && !d.alarm { // as on a managed cluster
 		shrink = checks.Remedy{
-			Title: "have whoever runs etcd compact and defragment it; managed clusters do that by themselves", Risk: checks.Disruptive, Manual: true,
+			Title: "have whoever runs etcd compact and defragment it; managed clusters do that by themselves", Risk: checks.Disruptive,
 		}
 	}
 	switch d.holder() {
@@ -81,7 +83,7 @@ func (d filling) remedies() []checks.Remedy {
 	case d.alarm && float64(d.InUse-d.history()) < disarmable*float64(d.Quota):
 		return []checks.Remedy{shrink, verify}
 	}
-	shrink.Title = "then " + shrink.Title // a deletion alone frees nothing
+	shrink.Then = true // a deletion alone frees nothing
 	return []checks.Remedy{d.deletion(), shrink, verify}
 }
 
@@ -101,7 +103,7 @@ func (d filling) endHistory() []checks.Remedy {
 	return []checks.Remedy{{
 		Title: fmt.Sprintf("slow down or stop %s that rewrites %s %s, or the history grows back",
 			who, h.Resource, sample.Ref{Namespace: h.Namespace, Name: h.Name}),
-		Risk: checks.Disruptive, Manual: true,
+		Risk: checks.Disruptive,
 	}}
 }
 
@@ -117,11 +119,11 @@ func (d filling) deletion() checks.Remedy {
 	}
 	if top.Resource == "events" {
 		r := checks.Remedy{
-			Title: "save and delete the Events that last occurred over 10 minutes ago", Command: "ktriage fix events-prune --older-than 10m",
+			Title: "save and delete the Events that last occurred over 10 minutes ago", Command: "{ktriage fix events-prune --older-than 10m}",
 			Risk: checks.Disruptive, Recipe: "events-prune",
 		}
 		if namespace != "" {
-			r.Title, r.Command = r.Title+" in namespace "+namespace, r.Command+" --namespaces "+namespace
+			r.Title, r.Command = r.Title+" in namespace "+namespace, "{ktriage fix events-prune --older-than 10m --namespaces "+namespace+"}"
 		}
 		return r
 	}
@@ -136,7 +138,7 @@ func (d filling) deletion() checks.Remedy {
 	}
 	r := checks.Remedy{
 		Title: "delete the " + what + " that are no longer needed, or raise --quota-backend-bytes",
-		Risk:  checks.Disruptive, Role: checks.Repair, Manual: true,
+		Risk:  checks.Disruptive, Role: checks.Repair,
 	}
 	if d.alarm {
 		r.Title += "; during the alarm only objects without finalizers or a grace period can be deleted"
@@ -146,8 +148,8 @@ func (d filling) deletion() checks.Remedy {
 		if namespace != "" {
 			where = "-n " + namespace
 		}
-		r.Title += ". This lists them"
-		r.Command = "kubectl get " + top.Resource + " " + where + " --chunk-size=50"
+		r.Title += ". This lists a sample"
+		r.Command = "kubectl get " + top.Resource + " " + where + " --chunk-size=50 | head -50"
 	}
 	return r
 }
@@ -169,8 +171,9 @@ func (h helmHistory) prune() checks.Remedy {
 		frees = ", up to " + checks.Bytes(h.bytes/h.revisions*(h.revisions-h.releases))
 	}
 	return checks.Remedy{
-		Title: fmt.Sprintf("unless a release is failed or pending, delete the superseded revisions of %s%s. The deployed revision and "+
-			"the workloads stay, but helm rollback to a deleted one is impossible. Use helm upgrade --history-max from now on", h.scope(), frees),
-		Command: command, Risk: checks.Dangerous, Effect: effect.DeleteObjects, Manual: true,
+		Title: fmt.Sprintf("delete the superseded revisions of %s%s, and use helm upgrade --history-max from now on; "+
+			"the deployed revision and the workloads stay", h.scope(), frees),
+		Unless: "a release is failed or pending", Cost: effect.Cost{GivesUp: "helm rollback to those revisions"},
+		Command: command, Risk: checks.Dangerous, Effect: effect.DeleteObjects,
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 )
@@ -24,7 +25,7 @@ var SplitBrain = &checks.Check{
 	Observes:  condition.DataCorrupt,
 	Needs:     []collectors.Any{etcd.Members, etcd.Factions},
 	Remedies: []checks.Remedy{
-		{Title: "compare the member list on every etcd node", Command: "{etcdctl} member list -w table", Risk: checks.ReadOnly},
+		{Title: "compare the member lists", Command: "{etcdctl} member list -w table", Risk: checks.ReadOnly, Where: effect.EachEtcdNode},
 		{Title: "read how to rejoin the members without losing the newer data", Command: "ktriage explain etcd-split-brain", Risk: checks.ReadOnly},
 	},
 	Run: splitBrain,

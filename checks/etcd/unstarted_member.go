@@ -26,14 +26,15 @@ var UnstartedMember = &checks.Check{
 	Remedies: []checks.Remedy{
 		{
 			Title:   "show the member list; an unstarted member has an ID but no name",
-			Command: "ktriage etcd status",
+			Command: "{ktriage etcd status}",
 			Risk:    checks.ReadOnly,
 		},
 		previewRemoval,
 		{
 			Title:   "remove the member; it has no data, and can be added again when its node is ready",
-			Command: "ktriage fix etcd-member-remove --members {member}",
+			Command: "{ktriage fix etcd-member-remove --members {member}}",
 			Risk:    checks.Disruptive,
+			Cost:    effect.Harmless,
 			Effect:  effect.RemoveMember,
 			Recipe:  "etcd-member-remove",
 		},

@@ -28,7 +28,7 @@ var VersionKnownBad = &checks.Check{
 			Command: "ktriage explain etcd-version-known-bad",
 			Risk:    checks.ReadOnly,
 		},
-		{Title: "save a snapshot before upgrading", Command: "ktriage fix etcd-snapshot", Risk: checks.Safe, Role: checks.Inspect},
+		{Title: "save a snapshot before upgrading", Command: "{ktriage fix etcd-snapshot}", Risk: checks.Safe, Role: checks.Inspect},
 		{
 			Title: "upgrade etcd to a fixed release, one member at a time",
 			Risk:  checks.Disruptive,

@@ -27,12 +27,13 @@ var VersionSkew = &checks.Check{
 	Observes:  condition.Hazard,
 	Needs:     []collectors.Any{etcd.Versions},
 	Remedies: []checks.Remedy{
-		{Title: "show each member's version", Command: "ktriage etcd status", Risk: checks.ReadOnly},
+		{Title: "show each member's version", Command: "{ktriage etcd status}", Risk: checks.ReadOnly},
 		{Title: "finish the upgrade: bring the other members to the same version, one at a time", Risk: checks.Disruptive},
 		{
-			Title:   "if a downgrade was started by mistake, cancel it",
+			Title:   "cancel it",
 			Command: "{etcdctl} downgrade cancel",
 			Risk:    checks.Disruptive,
+			If:      "a downgrade was started by mistake",
 			Effect:  effect.MaintainStore,
 		},
 	},

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
@@ -25,18 +26,21 @@ var WALFsyncSlow = &checks.Check{
 	Observes:  condition.WALFsyncSlow,
 	Needs:     append([]collectors.Any{etcd.FsyncLatency, etcd.ServerMetrics, etcd.Members, etcd.CommandLines, cluster.WhatKind}, demand...),
 	Remedies: []checks.Remedy{
-		{Title: "on {node}, find other processes writing to the disk", Command: "{disk-io}", Risk: checks.ReadOnly},
+		{Title: "find other processes writing to the disk", Command: "{disk-io}", Risk: checks.ReadOnly, Where: effect.Node},
 		{
-			Title:   "on {node}, benchmark fsync latency (p99 should be under 10ms); this loads the disk",
-			Command: "ktriage host fsync-test",
+			Title:   "benchmark fsync latency (p99 should be under 10ms); this loads the disk",
+			Command: "{ktriage host fsync-test}",
 			Risk:    checks.Disruptive,
+			Where:   effect.Node,
 			Role:    checks.Inspect,
 		},
-		{Title: "on {node}, stop the other writer, or move etcd's data directory to a faster or dedicated disk", Risk: checks.Disruptive},
+		{Title: "stop the other writer, or move etcd's data directory to a faster or dedicated disk", Risk: checks.Disruptive, Where: effect.Node},
 		{
-			Title:   "on {node}, raise etcd's I/O priority until it has a dedicated disk",
+			Title:   "raise etcd's I/O priority until it has a dedicated disk",
 			Command: "ionice -c2 -n0 -p $(ls /proc/{pid etcd}/task)",
 			Risk:    checks.Safe,
+			Cost:    effect.Cost{Confined: true, Undo: "restart etcd"},
+			Where:   effect.Node,
 		},
 	},
 	Thresholds: []*checks.Threshold{fsyncHealthyAt, fsyncUneasyAt, fsyncWarnAt, fsyncCriticalAt},

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 )
@@ -28,9 +29,11 @@ var WatchBacklog = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "if lists starve watches, move HTTP (including /metrics) to its own port, one member at a time",
+			Title:   "move HTTP (including /metrics) to its own port",
 			Command: "{flags etcd --listen-client-http-urls}",
 			Risk:    checks.Disruptive,
+			Where:   effect.EachEtcdNode,
+			If:      "lists starve watches",
 		},
 	},
 	Thresholds: []*checks.Threshold{pendingEventsAt, slowShareAt},

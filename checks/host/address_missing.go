@@ -10,6 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 )
@@ -30,11 +31,13 @@ var AddressMissing = &checks.Check{
 			Title:   "show the node's addresses",
 			Command: `ip -brief address`,
 			Risk:    checks.ReadOnly,
+			Where:   effect.Node,
 		},
 		{
 			Title:   "list the files that use the missing address",
 			Command: `grep -rlFw {address} {etc manifests} {etc *.conf}`,
 			Risk:    checks.ReadOnly,
+			Where:   effect.Node,
 		},
 		{
 			Title:   "read how to move the node to a new address",
@@ -49,10 +52,11 @@ var AddressMissing = &checks.Check{
 // reclaimAddress takes the interface from a failed ARP lookup, so it fails if another machine has the address, or if
 // the address is not on a local network. ARP does not show a lease that is held by a machine that is off, or given out later.
 var reclaimAddress = checks.Remedy{
-	Title: "if no DHCP server can lease {address} to another machine, add it back until the next boot; the command fails if one has it now",
+	Title: "add it back until the next boot; the command fails if one has it now",
 	Command: `ping -c 2 -W 1 {address}; ` +
 		`ip address add {address}/32 dev "$(ip neigh show {address} | awk '/FAILED|INCOMPLETE/ {print $3}')"`,
-	Risk: checks.Disruptive, Manual: true,
+	Risk: checks.Disruptive,
+	If:   "no DHCP server can lease {address} to another machine", Where: effect.Node,
 }
 
 // bindFlags name addresses that must be assigned to an interface.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 )
@@ -21,7 +22,7 @@ var BackupContention = &checks.Check{
 	Observes:  condition.Hazard,
 	Needs:     []collectors.Any{host.Nodes, host.Loads, host.Storage},
 	Remedies: []checks.Remedy{
-		{Title: "show which processes write to disk", Command: `pidstat -d 1 5`, Risk: checks.ReadOnly},
+		{Title: "show which processes write to disk", Command: `pidstat -d 1 5`, Risk: checks.ReadOnly, Where: effect.Node},
 	},
 	Run: backupContention,
 }

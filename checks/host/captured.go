@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 )
@@ -24,7 +25,7 @@ var Captured = &checks.Check{
 	Observes:  condition.ClockSkew,
 	Needs:     []collectors.Any{host.Visits},
 	Remedies: []checks.Remedy{
-		{Title: "on {node}, show the NTP status", Command: `chronyc tracking || timedatectl status`, Risk: checks.ReadOnly},
+		{Title: "show the NTP status", Command: `chronyc tracking || timedatectl status`, Risk: checks.ReadOnly, Where: effect.Node},
 	},
 	Run: captured,
 }

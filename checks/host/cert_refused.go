@@ -13,6 +13,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/certificates"
 	"github.com/ktriage/ktriage/collectors/host"
@@ -34,11 +35,13 @@ var CertRefused = &checks.Check{
 			Title:   "show the certificate's issuer",
 			Command: `openssl x509 -in {file} -noout -issuer -subject -dates`,
 			Risk:    checks.ReadOnly,
+			Where:   effect.Node,
 		},
 		{
-			Title:   "if the CA is the right one, reissue the certificates and restart the components",
+			Title:   "reissue the certificates and restart the components",
 			Command: `{renew-certs}`,
 			Risk:    checks.Disruptive,
+			If:      "the CA is the right one",
 		},
 	},
 	Run: certRefused,
@@ -159,7 +162,7 @@ func certRefused(p *checks.Pass) {
 				Saw(host.Named, "trusted by", ca.Path, "", "").
 				With(condition.Role, string(x.of), string(x.by)).With(fileKey, cert.Path)
 			if renewable(fs, cert, ca, p.Now()) {
-				v.Remedy(checks.Remedy{Title: "reissue the certificates and restart the components", Command: `{renew-certs}`, Risk: checks.Disruptive})
+				v.Remedy(checks.Remedy{Title: "reissue the certificates and restart the components", Command: `{renew-certs}`, Risk: checks.Disruptive, Cost: effect.Harmless})
 			}
 			continue
 		}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 )
@@ -23,7 +24,7 @@ var ComponentFrozen = &checks.Check{
 	Needs:     []collectors.Any{host.Nodes},
 	Remedies: []checks.Remedy{
 		{Title: "show the process state", Command: `{process {name}}`, Risk: checks.ReadOnly},
-		{Title: "resume it", Command: `kill -CONT {process-id}`, Risk: checks.Safe},
+		{Title: "resume it", Command: `kill -CONT {process-id}`, Risk: checks.Safe, Cost: effect.Harmless, Where: effect.Node},
 	},
 	Run: componentFrozen,
 }

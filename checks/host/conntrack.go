@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 )
@@ -25,11 +26,14 @@ var Conntrack = &checks.Check{
 			Title:   "show usage and limit",
 			Command: `sysctl net.netfilter.nf_conntrack_count net.netfilter.nf_conntrack_max`,
 			Risk:    checks.ReadOnly,
+			Where:   effect.Node,
 		},
 		{
 			Title:   "double the limit until the next reboot",
 			Command: `sysctl -w net.netfilter.nf_conntrack_max=$(($(sysctl -n net.netfilter.nf_conntrack_max) * 2))`,
 			Risk:    checks.Safe,
+			Cost:    effect.Cost{Confined: true, Undo: "set the old value"},
+			Where:   effect.Node,
 		},
 	},
 	Run: conntrack,

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 )
@@ -22,7 +23,7 @@ var CPUBusy = &checks.Check{
 	Observes:  condition.CPUStarved,
 	Needs:     []collectors.Any{host.Nodes, host.Loads},
 	Remedies: []checks.Remedy{
-		{Title: "show the top CPU consumers", Command: `top -b -n 1 | head -20`, Risk: checks.ReadOnly},
+		{Title: "show the top CPU consumers", Command: `top -b -n 1 | head -20`, Risk: checks.ReadOnly, Where: effect.Node},
 	},
 	Run: cpuBusy,
 }

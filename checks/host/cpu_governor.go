@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 )
@@ -25,6 +26,7 @@ var CPUGovernor = &checks.Check{
 			Title:   "use the performance governor until the next reboot",
 			Command: `cpupower frequency-set -g performance`,
 			Risk:    checks.Safe,
+			Where:   effect.Node,
 		},
 	},
 	Run: cpuGovernor,

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 )
@@ -23,11 +24,12 @@ var CPUThrottled = &checks.Check{
 	Observes:  condition.CPUThrottled,
 	Needs:     []collectors.Any{host.Nodes, host.Loads},
 	Remedies: []checks.Remedy{
-		{Title: "show its cgroup", Command: `cat /proc/{pid {name}}/cgroup`, Risk: checks.ReadOnly},
+		{Title: "show its cgroup", Command: `cat /proc/{pid {name}}/cgroup`, Risk: checks.ReadOnly, Where: effect.Node},
 		{
 			Title:   "show its limits; kubeadm sets none",
 			Command: `grep -n -A6 resources: {etc manifests/{name}.yaml}`,
 			Risk:    checks.ReadOnly,
+			Where:   effect.Node,
 		},
 		{Title: "remove the CPU limit from its manifest, or the CPUQuota from its unit or slice", Risk: checks.Disruptive},
 	},

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/assess"
@@ -24,8 +25,8 @@ var DiskErrors = &checks.Check{
 	Observes:  condition.DiskFailing,
 	Needs:     []collectors.Any{host.Nodes, host.Kernels},
 	Remedies: []checks.Remedy{
-		{Title: "list the errors", Command: `dmesg -T | grep -iE "error|remount"`, Risk: checks.ReadOnly},
-		{Title: "map the device to its file systems", Command: `lsblk`, Risk: checks.ReadOnly},
+		{Title: "list the errors", Command: `dmesg -T | grep -iE "error|remount"`, Risk: checks.ReadOnly, Where: effect.Node},
+		{Title: "map the device to its file systems", Command: `lsblk`, Risk: checks.ReadOnly, Where: effect.Node},
 		{
 			Title: "run fsck on the unmounted file system, or replace the disk",
 			Risk:  checks.Disruptive,

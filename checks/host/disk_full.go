@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 )
@@ -30,6 +31,7 @@ var diskFullRemedies = []checks.Remedy{
 		Title:   "find the largest directories",
 		Command: `du -xh --max-depth=3 {file} | sort -h | tail -20`,
 		Risk:    checks.ReadOnly,
+		Where:   effect.Node,
 	},
 	{
 		Title: "enlarge {file}, or move logs, backups and unused images off it; never delete etcd's WAL, snap or db files",

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 )
@@ -23,12 +24,12 @@ var DiskLatency = &checks.Check{
 	Observes:  condition.DiskSlow,
 	Needs:     []collectors.Any{host.Nodes, host.Loads, host.Storage},
 	Remedies: []checks.Remedy{
-		{Title: "show per-disk latency and queue length", Command: `iostat -xd 1 5`, Risk: checks.ReadOnly},
-		{Title: "show which processes write to disk", Command: `pidstat -d 1 5`, Risk: checks.ReadOnly},
+		{Title: "show per-disk latency and queue length", Command: `iostat -xd 1 5`, Risk: checks.ReadOnly, Where: effect.Node},
+		{Title: "show which processes write to disk", Command: `pidstat -d 1 5`, Risk: checks.ReadOnly, Where: effect.Node},
 		{
 			Title:   "benchmark fdatasync; this adds load to the disk",
-			Command: `ktriage host fsync-test`,
-			Risk:    checks.Disruptive,
+			Command: "{ktriage host fsync-test}", Role: checks.Inspect,
+			Risk: checks.Disruptive,
 		},
 	},
 	Run: diskLatency,

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 )
@@ -22,8 +23,8 @@ var DiskSaturated = &checks.Check{
 	Observes:  condition.DiskSlow,
 	Needs:     []collectors.Any{host.Nodes, host.Loads, host.Storage},
 	Remedies: []checks.Remedy{
-		{Title: "show which processes write to disk", Command: `pidstat -d 1 5`, Risk: checks.ReadOnly},
-		{Title: "show per-disk latency and queue length", Command: `iostat -xd 1 5`, Risk: checks.ReadOnly},
+		{Title: "show which processes write to disk", Command: `pidstat -d 1 5`, Risk: checks.ReadOnly, Where: effect.Node},
+		{Title: "show per-disk latency and queue length", Command: `iostat -xd 1 5`, Risk: checks.ReadOnly, Where: effect.Node},
 	},
 	Run: diskSaturated,
 }

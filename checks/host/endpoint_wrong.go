@@ -30,10 +30,11 @@ var EndpointWrong = &checks.Check{
 	Observes:  condition.EndpointWrong,
 	Needs:     []collectors.Any{host.Nodes, host.Named},
 	Remedies: []checks.Remedy{
-		{Title: "list the listening ports", Command: `ss -ltnp`, Risk: checks.ReadOnly},
+		{Title: "list the listening ports", Command: `ss -ltnp`, Risk: checks.ReadOnly, Where: effect.Node},
 		{
 			Title:   "correct the address and restart the component, or start the local proxy that belongs there",
 			Command: `vi {file}`,
+			Where:   effect.Node,
 			Risk:    checks.Disruptive,
 			Effect:  effect.EditManifest,
 		},

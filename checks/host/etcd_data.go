@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 )
@@ -21,7 +22,7 @@ var EtcdData = &checks.Check{
 	Observes:  condition.Hazard,
 	Needs:     []collectors.Any{host.Nodes, host.Storage},
 	Remedies: []checks.Remedy{
-		{Title: "show the file sizes", Command: `du -h {etcd-data}`, Risk: checks.ReadOnly},
+		{Title: "show the file sizes", Command: `du -h {etcd-data}`, Risk: checks.ReadOnly, Where: effect.Node},
 	},
 	Run: etcdData,
 }

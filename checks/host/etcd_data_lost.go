@@ -30,6 +30,7 @@ var EtcdDataLost = &checks.Check{
 			Title:   "look for an unmounted data disk, the old directory or a backup",
 			Command: `lsblk -f; find /var/lib /etc /root -maxdepth 6 -path '*/member/snap/db' -ls`,
 			Risk:    checks.ReadOnly,
+			Where:   effect.Node,
 		},
 		{
 			Title:   "confirm it by the namespaces' age; admin.conf has lost its RBAC binding",
@@ -38,9 +39,10 @@ var EtcdDataLost = &checks.Check{
 		},
 		{Title: "read how to recover", Command: `ktriage explain host-etcd-data-lost`, Risk: checks.ReadOnly},
 		{
-			Title:   "if no other member has the data, verify a snapshot and print its restore runbook",
+			Title:   "verify a snapshot and print its restore runbook",
 			Command: "{restore-runbook}",
 			Risk:    checks.Safe,
+			If:      "no other member has the data",
 		},
 	},
 	Run: etcdDataLost,
@@ -61,6 +63,7 @@ func etcdDataLost(p *checks.Pass) {
 				Title:   "make --data-dir match the mountPath of the data volume",
 				Command: "vi {manifest}",
 				Risk:    checks.Dangerous,
+				Where:   effect.Node,
 				Effect:  effect.EditManifest,
 			})
 		return

@@ -27,6 +27,7 @@ var EtcdFSType = &checks.Check{
 			Title:   "show the file system and its disk",
 			Command: `findmnt -T {etcd-data} && lsblk -d -o NAME,ROTA,SIZE,MODEL`,
 			Risk:    checks.ReadOnly,
+			Where:   effect.Node,
 		},
 	},
 	Run: etcdFSType,
@@ -38,8 +39,9 @@ var remount = []checks.Remedy{
 		Title:   "look for disk errors in the journal, which outlasts the kernel's buffer, and in ext4's own count",
 		Command: `journalctl -k --no-pager | grep -iE 'I/O error|EXT4-fs|XFS|BTRFS' | tail -n 20; grep -sH . /sys/fs/ext4/*/errors_count`,
 		Risk:    checks.ReadOnly,
+		Where:   effect.Node,
 	},
-	{Title: "remount it read-write; also check /etc/fstab", Command: `mount -o remount,rw {file}`, Risk: checks.Disruptive, When: effect.DiskSound},
+	{Title: "remount it read-write; also check /etc/fstab", Command: `mount -o remount,rw {file}`, Risk: checks.Disruptive, Where: effect.Node, When: effect.DiskSound},
 	{Title: "run fsck on the unmounted file system, or replace the disk", Risk: checks.Disruptive},
 }
 

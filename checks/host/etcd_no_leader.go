@@ -27,19 +27,22 @@ var EtcdNoLeader = &checks.Check{
 	Remedies: []checks.Remedy{
 		{
 			Title:   "on each unreachable node, see whether etcd is down; if it has a leader there, this member is isolated",
-			Command: `ktriage doctor --node`,
+			Command: "{ktriage doctor --node}",
 			Risk:    checks.ReadOnly,
+			Where:   effect.Described,
 		},
 		{
-			Title:   "if a majority is permanently lost, read the recovery procedure",
+			Title:   "read the recovery procedure",
 			Command: `ktriage explain etcd-quorum-lost`,
 			Risk:    checks.ReadOnly,
+			If:      "a majority is permanently lost",
 			Effect:  effect.Restore,
 		},
 		{
-			Title:   "if a majority is permanently lost, verify a snapshot and print its restore runbook",
+			Title:   "verify a snapshot and print its restore runbook",
 			Command: "{restore-runbook}",
 			Risk:    checks.Safe,
+			If:      "a majority is permanently lost",
 		},
 	},
 	Run: etcdNoLeader,
@@ -53,9 +56,10 @@ var awaitedMember = []checks.Remedy{
 		Risk: checks.Disruptive,
 	},
 	{
-		Title:   "if it can never start, read how to recover from a surviving member's data",
+		Title:   "read how to recover from a surviving member's data",
 		Command: `ktriage explain etcd-quorum-lost`,
 		Risk:    checks.ReadOnly,
+		If:      "it can never start",
 		Effect:  effect.Restore,
 	},
 }

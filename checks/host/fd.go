@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 )
@@ -21,7 +22,7 @@ var FD = &checks.Check{
 	Observes:  condition.LimitReached,
 	Needs:     []collectors.Any{host.Nodes, host.Loads},
 	Remedies: []checks.Remedy{
-		{Title: "show usage and limit", Command: `cat /proc/sys/fs/file-nr`, Risk: checks.ReadOnly},
+		{Title: "show usage and limit", Command: `cat /proc/sys/fs/file-nr`, Risk: checks.ReadOnly, Where: effect.Node},
 		{
 			Title: "stop what leaks the files, or raise the limit",
 			Risk:  checks.Disruptive,

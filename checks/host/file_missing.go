@@ -28,8 +28,8 @@ var FileMissing = &checks.Check{
 	Observes:  condition.FileMissing,
 	Needs:     []collectors.Any{host.Nodes, host.Named, host.Ends},
 	Remedies: []checks.Remedy{
-		{Title: "list the directory on the node", Command: `ls -la "$(dirname {file})"`, Risk: checks.ReadOnly},
-		{Title: "correct the flag or the volumes in the manifest", Command: `vi {manifest}`, Risk: checks.Disruptive, Effect: effect.EditManifest},
+		{Title: "list the directory", Command: `ls -la "$(dirname {file})"`, Risk: checks.ReadOnly, Where: effect.Node},
+		{Title: "correct the flag or the volumes in the manifest", Command: `vi {manifest}`, Risk: checks.Disruptive, Where: effect.Node, Effect: effect.EditManifest},
 	},
 	Run: fileMissing,
 }

@@ -26,11 +26,12 @@ var FlagRefused = &checks.Check{
 	Observes:  condition.ConfigInvalid,
 	Needs:     []collectors.Any{host.Nodes, host.Ends},
 	Remedies: []checks.Remedy{
-		{Title: "correct the flag; the kubelet restarts the pod", Command: `vi {manifest}`, Risk: checks.Disruptive, Effect: effect.EditManifest},
+		{Title: "correct the flag; the kubelet restarts the pod", Command: `vi {manifest}`, Risk: checks.Disruptive, Where: effect.Node, Effect: effect.EditManifest},
 		{
 			Title:   "list the manifests by modification time",
 			Command: `ls -lt --time-style=full-iso {etc manifests}`,
 			Risk:    checks.ReadOnly,
+			Where:   effect.Node,
 		},
 		{Title: "read its log", Command: `{container-log {component} 200}`, Risk: checks.ReadOnly},
 	},

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/redact"
@@ -26,11 +27,12 @@ var FlagsDiffer = &checks.Check{
 	Observes:  condition.ConfigNotApplied,
 	Needs:     []collectors.Any{host.Nodes},
 	Remedies: []checks.Remedy{
-		{Title: "show the running flags", Command: `ps -ww -o args -p {pid {name}}`, Risk: checks.ReadOnly},
+		{Title: "show the running flags", Command: `ps -ww -o args -p {pid {name}}`, Risk: checks.ReadOnly, Where: effect.Node},
 		{
 			Title:   "list the manifests by modification time",
 			Command: `ls -lt --time-style=full-iso {etc manifests}`,
 			Risk:    checks.ReadOnly,
+			Where:   effect.Node,
 		},
 	},
 	Run: flagsDiffer,

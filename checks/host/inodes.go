@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 )
@@ -25,6 +26,7 @@ var Inodes = &checks.Check{
 			Title:   "find the directories with the most files",
 			Command: `du --inodes -x --max-depth=4 {file} | sort -n | tail -20`,
 			Risk:    checks.ReadOnly,
+			Where:   effect.Node,
 		},
 		{
 			Title: "delete the small files that fill it, such as old logs and unused images; never those in the data directory of etcd",

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/checks/internal/reason"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
@@ -28,6 +29,7 @@ var KubeletDown = &checks.Check{
 			Title:   "start it; it applies any manifest changes made meanwhile",
 			Command: `{start-kubelet}`,
 			Risk:    checks.Disruptive,
+			Cost:    effect.Harmless,
 		},
 	},
 	Run: kubeletDown,

@@ -36,18 +36,22 @@ var (
 			Title:   "look for a moved copy or kubeadm's upgrade backup",
 			Command: `find /etc /root /home /tmp /var/tmp -xdev -name '*'{name}'*.y*ml*' -ls`,
 			Risk:    checks.ReadOnly,
+			Where:   effect.Node,
 		},
 		{
-			Title:   "put the latest copy back, unless a restore or other maintenance is under way",
+			Title:   "put the latest copy back",
+			Unless:  "a restore or other maintenance is under way",
 			Command: `cp -n {manifest-copy} {etc manifests/{name}.yaml}`,
 			Risk:    checks.Disruptive,
+			Where:   effect.Node,
 			Effect:  effect.EditManifest,
 		},
 	}
 	regenerateManifest = checks.Remedy{
-		Title:   "if there is none, regenerate it from the cluster's kubeadm configuration",
+		Title:   "regenerate it from the cluster's kubeadm configuration",
 		Command: `{kubeadm-manifest {component}} --config {kubeadm-file}`,
 		Risk:    checks.Dangerous,
+		If:      "there is none",
 	}
 )
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 )
@@ -26,6 +27,7 @@ var Memory = &checks.Check{
 			Title:   "show the top memory consumers",
 			Command: `ps axo rss,comm --sort=-rss | head -15`,
 			Risk:    checks.ReadOnly,
+			Where:   effect.Node,
 		},
 		{
 			Title: "move workloads off the node, or give it more memory",

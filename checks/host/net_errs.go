@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 )
@@ -21,7 +22,7 @@ var NetErrs = &checks.Check{
 	Observes:  condition.NetworkBlocked,
 	Needs:     []collectors.Any{host.Nodes, host.Loads},
 	Remedies: []checks.Remedy{
-		{Title: "show the error counters", Command: `ip -s -s link`, Risk: checks.ReadOnly},
+		{Title: "show the error counters", Command: `ip -s -s link`, Risk: checks.ReadOnly, Where: effect.Node},
 	},
 	Run: netErrs,
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/certificates"
 	"github.com/ktriage/ktriage/collectors/host"
@@ -21,11 +22,12 @@ func reissuePeer(name string) checks.Remedy {
 		verify = "-verify_ip "
 	}
 	return checks.Remedy{
-		Title: "if the node's host name and default address are the member's, reissue the certificate; otherwise add --config",
+		Title: "reissue the certificate; otherwise add --config",
 		Command: `(cd {etc pki/etcd} && ls ca.key && mv --backup=numbered peer.crt peer.key /root/ || exit; ` +
 			`{kubeadm} init phase certs etcd-peer && openssl verify -partial_chain -CAfile ca.crt ` + verify + command.Quote(name) + ` peer.crt && exit; ` +
 			`cp -p /root/peer.crt /root/peer.key .; exit 1)`,
-		Risk: checks.Disruptive, Manual: true,
+		Risk: checks.Disruptive,
+		If:   "the node's host name and default address are the member's",
 	}
 }
 
@@ -48,7 +50,7 @@ func wrongPeerName(p *checks.Pass, t collectors.Target, cert host.File) bool {
 	v := p.Critical(t, "etcd's peer certificate %s is not valid for this member's address %s, so the other members reject it: it was issued to %s, for %s",
 		cert.Path, name, chain[0].Subject.CommonName, checks.List(valid, 5)).
 		Observes(condition.CertNameMismatch).With(condition.Role, string(host.Etcd)).With(fileKey, cert.Path).
-		OnlyRemedy(checks.Remedy{Title: "show its names", Command: `openssl x509 -in {file} -noout -subject -ext subjectAltName`, Risk: checks.ReadOnly})
+		OnlyRemedy(checks.Remedy{Title: "show its names", Command: `openssl x509 -in {file} -noout -subject -ext subjectAltName`, Risk: checks.ReadOnly, Where: effect.Node})
 	if cert.Path == "/etc/kubernetes/pki/etcd/peer.crt" {
 		v.Remedy(reissuePeer(name))
 	}

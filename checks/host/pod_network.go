@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 )
@@ -24,7 +25,7 @@ var PodNetwork = &checks.Check{
 	Observes:  condition.ForwardingOff,
 	Needs:     []collectors.Any{host.Nodes, host.Connections},
 	Remedies: []checks.Remedy{
-		{Title: "list the node's interfaces", Command: "ip -brief link", Risk: checks.ReadOnly},
+		{Title: "list the node's interfaces", Command: "ip -brief link", Risk: checks.ReadOnly, Where: effect.Node},
 	},
 	Run: podNetwork,
 }
@@ -84,29 +85,34 @@ var (
 		// is starting may not be listed yet. The plugin's own files are "lock" and "last_reserved_ip.N".
 		Command: `ids=$({crictl} pods -q | grep .) && find {file} -type f ! -name 'l*' -mmin +10 | xargs -r grep -LF "$ids"`,
 		Risk:    checks.ReadOnly,
+		Where:   effect.Node,
 	}
 	releaseAddresses = checks.Remedy{
-		Title: "unless another runtime such as Podman uses this network, delete the files of the sandboxes that no longer exist; " +
+		Title: "delete the files of the sandboxes that no longer exist; " +
 			"deleting any other gives its address out twice",
-		Risk: checks.Disruptive,
+		Risk:   checks.Disruptive,
+		Unless: "another runtime such as Podman uses this network",
 	}
 )
 
 // unlessSysctl says when turning a sysctl on cuts off traffic that passes now.
 var unlessSysctl = map[string]string{
 	// A router ignores advertisements (Linux, Documentation/networking/ip-sysctl.rst).
-	host.ForwardIPv6:   "unless the node's default route comes from router advertisements (set accept_ra=2 on its interface first), ",
-	host.BridgeFilters: "unless the FORWARD chain of iptables would drop traffic on the node's bridges, ",
+	host.ForwardIPv6:   "the node's default route comes from router advertisements (set accept_ra=2 on its interface first)",
+	host.BridgeFilters: "the FORWARD chain of iptables would drop traffic on the node's bridges",
 }
 
-func turnedOff(p *checks.Pass, s host.Sysctl, effect string) {
-	where, fix := "", checks.Remedy{Title: "turn it on until the next boot", Command: "sysctl -w " + s.Name + "=1", Risk: checks.Safe}
+func turnedOff(p *checks.Pass, s host.Sysctl, harm string) {
+	where, fix := "", checks.Remedy{
+		Title: "turn it on until the next boot", Command: "sysctl -w " + s.Name + "=1", Risk: checks.Safe, Where: effect.Node,
+		Cost: effect.Cost{Confined: true, Undo: "set it to 0"},
+	}
 	if s.File != "" {
 		where, fix.Title = ", set by "+s.File, "turn it on, and correct {file} before the next boot"
 	}
 	if unless := unlessSysctl[s.Name]; unless != "" {
-		fix.Title, fix.Risk, fix.Manual = unless+fix.Title, checks.Disruptive, true
+		fix.Unless, fix.Risk = unless, checks.Disruptive
 	}
-	p.Warn(placeNamed(p, s.Name), "%s (%s is 0%s)", effect, s.Name, where).
+	p.Warn(placeNamed(p, s.Name), "%s (%s is 0%s)", harm, s.Name, where).
 		Flag(condition.Failure).With(fileKey, s.File).OnlyRemedy(fix)
 }

@@ -25,8 +25,8 @@ var PortTaken = &checks.Check{
 	Observes:  condition.PortInUse,
 	Needs:     []collectors.Any{host.Nodes, host.Ends},
 	Remedies: []checks.Remedy{
-		{Title: "find the listener's service", Command: `systemctl status {process-id} --no-pager`, Risk: checks.ReadOnly},
-		{Title: "show the listener", Command: `ss -ltnp sport = :{port}`, Risk: checks.ReadOnly},
+		{Title: "find the listener's service", Command: `systemctl status {process-id} --no-pager`, Risk: checks.ReadOnly, Where: effect.Node},
+		{Title: "show the listener", Command: `ss -ltnp sport = :{port}`, Risk: checks.ReadOnly, Where: effect.Node},
 		{
 			Title:  "stop that service or move it to another port, unless it is a running control plane",
 			Risk:   checks.Disruptive,

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 )
@@ -22,7 +23,7 @@ var PSI = &checks.Check{
 	Observes:  condition.IOWait,
 	Needs:     []collectors.Any{host.Nodes, host.Loads},
 	Remedies: []checks.Remedy{
-		{Title: "show the pressure averages", Command: `grep . /proc/pressure/*`, Risk: checks.ReadOnly},
+		{Title: "show the pressure averages", Command: `grep . /proc/pressure/*`, Risk: checks.ReadOnly, Where: effect.Node},
 	},
 	Run: psi,
 }

@@ -34,27 +34,34 @@ const releaseManifests = "mv -n " + unfinished.HoldingDir + "*/kube-*.yaml " + u
 // These apply whatever the distribution seems to be: the node's files show that the recovery was begun.
 var (
 	continueReplacement = checks.Remedy{
-		Title:   "on {node}, continue the replacement; it checks the data again and repeats no finished step",
-		Command: "ktriage fix etcd-member-replace",
+		Title:   "continue the replacement; it checks the data again and repeats no finished step",
+		Command: "{ktriage fix etcd-member-replace}",
 		Risk:    checks.Disruptive,
+		Cost:    effect.Harmless,
+		Where:   effect.Node,
 		Effect:  effect.RebuildMember,
 	}
 	continueRestore = checks.Remedy{
-		Title:   "on {node}, continue with the runbook; this prints it again, and finished steps can be pasted again",
-		Command: "ktriage etcd restore-runbook {snapshot}",
+		Title:   "continue with the runbook; this prints it again, and finished steps can be pasted again",
+		Command: "{ktriage etcd restore-runbook {snapshot}}",
 		Risk:    checks.Safe,
+		Where:   effect.Node,
 		Effect:  effect.Restore,
 	}
 	startControlPlane = checks.Remedy{
-		Title:   "or, once every restored etcd member is healthy, start the control plane on each node",
+		Title:   "start the control plane",
+		If:      "every restored etcd member is healthy",
+		Where:   effect.EachControlPlaneNode,
 		Command: releaseManifests,
 		Risk:    checks.Disruptive,
 		Effect:  effect.EditManifest,
 	}
 	rejoinLeftOut = checks.Remedy{
-		Title:   "on {node}, once the restored cluster works, join it and start the control plane",
-		Command: "ktriage fix etcd-member-replace --members {node} && " + releaseManifests,
+		Title:   "join it and start the control plane",
+		If:      "the restored cluster works",
+		Command: "{ktriage fix etcd-member-replace --members {node}} && " + releaseManifests,
 		Risk:    checks.Disruptive,
+		Where:   effect.Node,
 		Effect:  effect.RebuildMember,
 	}
 )

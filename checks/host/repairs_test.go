@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/checktest"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/advise"
 	"github.com/ktriage/ktriage/internal/command"
 	"github.com/ktriage/ktriage/internal/command/commandtest"
 )
@@ -45,7 +46,7 @@ func TestARepairNeedsItsEvidence(t *testing.T) {
 	}
 	for advertised, want := range map[string]bool{"10.0.0.7": true, "10.0.0.1": false} { // the address changed, or one is mistyped
 		r := remedyWith(t, AddressMissing, node("10.0.0.7", advertised, 6443), "ip address add")
-		if (r.Command != "") != want || want && (!r.Manual || !strings.HasPrefix(r.Title, "if no DHCP server")) {
+		if (r.Command != "") != want || want && (!stepOf(r).NeedsDecision() || !strings.HasPrefix(r.If, "no DHCP server")) {
 			t.Errorf("advertising %s: got %+v", advertised, r)
 		}
 	}
@@ -67,7 +68,7 @@ func TestARepairNeedsItsEvidence(t *testing.T) {
 			for _, f := range checktest.Findings(t, "base: node\n"+c.replies, c.check) {
 				found = found || f.Status == checks.Critical
 				for _, r := range f.Remedies {
-					offered = offered || !r.Manual && strings.Contains(r.Command, c.command)
+					offered = offered || len(stepOf(r).Needs) == 0 && strings.Contains(r.Command, c.command)
 				}
 			}
 			if !found || offered != c.offered {
@@ -109,7 +110,7 @@ func TestAnonymousAuthIsReplacedNotCombined(t *testing.T) {
 func TestASysctlThatCanCutTrafficIsManual(t *testing.T) {
 	for name, warning := range map[string]string{host.ForwardIPv4: "", host.ForwardIPv6: "accept_ra=2", host.BridgeFilters: "FORWARD"} {
 		r := remedyWith(t, PodNetwork, "-- get host:/network --\n"+`{"pods":{"veths":4,"off":[{"name":"`+name+`"}]}}`+"\n", "sysctl -w "+name+"=1")
-		if safe := warning == ""; r.Manual == safe || (r.Risk == checks.Safe) != safe || !strings.Contains(r.Title, warning) {
+		if safe := warning == ""; stepOf(r).NeedsDecision() == safe || (r.Risk == checks.Safe) != safe || !strings.Contains(r.Unless, warning) {
 			t.Errorf("%s: got %+v", name, r)
 		}
 	}
@@ -178,4 +179,10 @@ func TestAFailedReissueKeepsThePeerCertificate(t *testing.T) {
 			}
 		}
 	}
+}
+
+// stepOf returns a remedy as a run on cp-1 shows it.
+func stepOf(r checks.Remedy) advise.Step {
+	s, _ := advise.Build(command.Place{Known: map[string]string{"node": "cp-1", "address": "10.0.0.7", "file": "/f"}}, r)
+	return s
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 )
@@ -26,8 +27,9 @@ var RuntimeDown = &checks.Check{
 			Title:   "show its status and log",
 			Command: `systemctl status {unit} --no-pager; journalctl -u {unit} -n 50 --no-pager`,
 			Risk:    checks.ReadOnly,
+			Where:   effect.Node,
 		},
-		{Title: "restart it", Command: `systemctl restart {unit}`, Risk: checks.Disruptive},
+		{Title: "restart it", Command: `systemctl restart {unit}`, Risk: checks.Disruptive, Cost: effect.Harmless, Where: effect.Node},
 		{Title: "read the kubelet's errors", Command: `{kubelet-log} | tail -20`, Risk: checks.ReadOnly},
 	},
 	Run: runtimeDown,

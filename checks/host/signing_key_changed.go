@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 )
@@ -28,17 +29,18 @@ var SigningKeyChanged = &checks.Check{
 			Title:   "compare the key with other control-plane nodes and backups",
 			Command: `ls -l {file} && sha256sum {file}`,
 			Risk:    checks.ReadOnly,
+			Where:   effect.Node,
 		},
 		{
 			Title:   "restore the old sa.key and sa.pub, or append the old public key; then restart the API server",
 			Command: `{restart kube-apiserver}`,
 			Risk:    checks.Disruptive,
-			Manual:  true,
 		},
 		{
-			Title:   "if the old key is lost, recreate pods to get new tokens, starting with kube-system",
+			Title:   "recreate pods to get new tokens, starting with kube-system",
 			Command: `kubectl -n kube-system rollout restart daemonset,deployment`,
 			Risk:    checks.Disruptive,
+			If:      "the old key is lost",
 		},
 	},
 	Run: signingKeyChanged,

@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 )
@@ -21,7 +22,7 @@ var Steal = &checks.Check{
 	Observes:  condition.CPUStarved,
 	Needs:     []collectors.Any{host.Nodes, host.Loads},
 	Remedies: []checks.Remedy{
-		{Title: "watch the st column", Command: `vmstat 1 5`, Risk: checks.ReadOnly},
+		{Title: "watch the st column", Command: `vmstat 1 5`, Risk: checks.ReadOnly, Where: effect.Node},
 	},
 	Run: steal,
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/leases"
 )
@@ -27,6 +28,7 @@ var ClockSkew = &checks.Check{
 			Title:   "on the holder's node and the control-plane nodes, check time synchronization",
 			Command: "chronyc tracking || timedatectl status",
 			Risk:    checks.ReadOnly,
+			Where:   effect.Described,
 		},
 	},
 	Run: clockSkew,

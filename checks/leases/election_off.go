@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/leases"
@@ -27,9 +28,10 @@ var ElectionOff = &checks.Check{
 	Remedies: []checks.Remedy{
 		{Title: "compare the replicas' flags", Command: "{args {component}}", Risk: checks.ReadOnly},
 		{
-			Title:   "on each affected node, correct the leader election flags; this restarts the component",
+			Title:   "correct the leader election flags; this restarts the component",
 			Command: "{flags {component} --leader-elect, --leader-elect-resource-name}",
 			Risk:    checks.Disruptive,
+			Where:   effect.Node,
 		},
 	},
 	Run: func(p *checks.Pass) {

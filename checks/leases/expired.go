@@ -39,9 +39,10 @@ var Expired = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "only if the holder is no longer running, delete the lease; otherwise two replicas may lead",
+			Title:   "delete the lease; otherwise two replicas may lead",
 			Command: "kubectl -n {ns} delete lease {obj}",
 			Risk:    checks.Dangerous,
+			If:      "the holder is no longer running",
 			Effect:  effect.Unrelated,
 		},
 	},

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/leases"
@@ -26,9 +27,10 @@ var Split = &checks.Check{
 	Remedies: []checks.Remedy{
 		{Title: "show the lease holder", Command: "kubectl -n kube-system get lease {component}", Risk: checks.ReadOnly},
 		{
-			Title:   "on its node, restart the replica that does not hold the lease",
+			Title:   "restart the replica that does not hold the lease",
 			Command: "{restart {component}}",
 			Risk:    checks.Disruptive,
+			Where:   effect.Node,
 		},
 	},
 	Run: func(p *checks.Pass) {

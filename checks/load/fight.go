@@ -185,5 +185,5 @@ func (f fight) repair() checks.Remedy {
 	case a.Manager == b.Manager:
 		title = "stop one of the clients that set " + what + ", or give both the same value"
 	}
-	return checks.Remedy{Title: title, Risk: checks.Disruptive, Manual: true}
+	return checks.Remedy{Title: title, Risk: checks.Disruptive}
 }

@@ -220,7 +220,7 @@ func conditionOf(c *interpret.Check) condition.Kind {
 
 func remedies(m interpret.Match) (out []checks.Remedy) {
 	for _, r := range m.Remedies() {
-		out = append(out, checks.Remedy{Title: r.Title, Command: r.Command, Risk: checks.Risk(r.Risk), Effect: r.Effect, When: r.When})
+		out = append(out, r.ForCheck())
 	}
 	return out
 }

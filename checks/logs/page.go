@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ktriage/ktriage/internal/advise"
 	"github.com/ktriage/ktriage/internal/command"
 	"github.com/ktriage/ktriage/internal/interpret"
 )
@@ -94,7 +95,10 @@ func writers(c *interpret.Check) string {
 // writeRemedies writes each remedy, with its command unless that needs a name from a message.
 func writeRemedies(b *strings.Builder, rs []interpret.Remedy) {
 	for _, r := range rs {
-		title := r.When.Qualify(r.Title)
+		text := r.ForCheck()
+		text.Command = ""
+		step, _ := advise.Build(command.Place{}, text)
+		title := step.Title()
 		fmt.Fprintf(b, "\n%s%s.\n", strings.ToUpper(title[:1]), title[1:])
 		_, complete := r.Fill(nil)
 		if line, ok := (command.Place{}).Write(r.Command); ok && complete && line != "" {

@@ -135,10 +135,11 @@ func release(n namespaces.Terminating) []checks.Remedy {
 		return []checks.Remedy{{Title: "unblock what the finalizer " + names + " waits for, such as a pod that uses the volume", Risk: checks.Disruptive}}
 	}
 	return []checks.Remedy{
-		{Title: "if the controller that owns the finalizer " + names + " is installed, get it running again", Risk: checks.Disruptive},
+		{Title: "get it running again", If: "the controller that owns the finalizer " + names + " is installed", Risk: checks.Disruptive},
 		{
-			Title: "if it was uninstalled, clean up what it managed outside the cluster, and remove the finalizer",
-			Risk:  checks.Dangerous, Effect: effect.Unrelated,
+			Title: "clean up what it managed outside the cluster, and remove the finalizer",
+			Risk:  checks.Dangerous,
+			If:    "it was uninstalled", Effect: effect.Unrelated,
 		},
 	}
 }

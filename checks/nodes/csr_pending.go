@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/nodes"
@@ -79,9 +80,10 @@ func csrPending(p *checks.Pass) {
 			OnlyRemedy(checks.Remedy{
 				Title: "show the controller manager's flags", Command: "{args kube-controller-manager}", Risk: checks.ReadOnly,
 			}, checks.Remedy{
-				Title:   "unless an external signer is used, set the signing CA on each control-plane node",
+				Title:   "set the signing CA",
 				Command: "{flags kube-controller-manager --cluster-signing-cert-file, --cluster-signing-key-file}",
 				Risk:    checks.Disruptive,
+				Unless:  "an external signer is used", Where: effect.EachControlPlaneNode,
 			})
 	} else if u := r.Unsigned; u.Count > 0 {
 		p.Warn(nodes.All, "%s approved but not signed by kube-controller-manager for up to %s (%s)",

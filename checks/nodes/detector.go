@@ -6,16 +6,17 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/nodes"
 )
 
 var (
 	describeNode = checks.Remedy{Title: "show the node's conditions and events", Command: `kubectl describe node {node}`, Risk: checks.ReadOnly}
-	kernelLog    = checks.Remedy{Title: "on {node}, read the kernel's errors", Command: `{journalctl} -k -p warning -n 100 --no-pager`, Risk: checks.ReadOnly}
-	kubeletLog   = checks.Remedy{Title: "on {node}, check the kubelet and its log", Command: `{kubelet-status}; {kubelet-log}`, Risk: checks.ReadOnly}
+	kernelLog    = checks.Remedy{Title: "read the kernel's errors", Command: `{journalctl} -k -p warning -n 100 --no-pager`, Risk: checks.ReadOnly, Where: effect.Node}
+	kubeletLog   = checks.Remedy{Title: "check the kubelet and its log", Command: `{kubelet-status}; {kubelet-log}`, Risk: checks.ReadOnly, Where: effect.Node}
 	runtimeLog   = checks.Remedy{
-		Title: "on {node}, read the runtime's log", Command: `{journalctl} -n 100 --no-pager -u containerd -u crio -u docker`, Risk: checks.ReadOnly,
+		Title: "read the runtime's log", Command: `{journalctl} -n 100 --no-pager -u containerd -u crio -u docker`, Risk: checks.ReadOnly, Where: effect.Node,
 	}
 )
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/scheduler"
 	"github.com/ktriage/ktriage/internal/interpret"
@@ -26,9 +27,10 @@ var KubeletUnreachable = &checks.Check{
 	Remedies: []checks.Remedy{
 		{Title: "repeat the request", Command: "kubectl get --raw /api/v1/nodes/{name}/proxy/healthz", Risk: checks.ReadOnly},
 		{
-			Title:   "on a control-plane node, show how the API server connects to kubelets",
+			Title:   "show how the API server connects to kubelets",
 			Command: "grep -E 'kubelet-|egress-selector' {etc manifests/kube-apiserver.yaml}",
 			Risk:    checks.ReadOnly,
+			Where:   effect.ControlPlaneNode,
 		},
 	},
 	Run: kubeletUnreachable,

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/nodes"
 	"github.com/ktriage/ktriage/internal/assess"
@@ -25,9 +26,10 @@ var LeaseStale = &checks.Check{
 	Remedies: []checks.Remedy{
 		{Title: "show the lease", Command: `kubectl -n kube-node-lease get lease {node} -o yaml`, Risk: checks.ReadOnly},
 		{
-			Title:   "on {node}, check the kubelet and its lease errors",
+			Title:   "check the kubelet and its lease errors",
 			Command: `{kubelet-status}; {kubelet-log} | grep -i lease`,
 			Risk:    checks.ReadOnly,
+			Where:   effect.Node,
 		},
 	},
 	Run: leaseStale,

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/nodes"
@@ -31,14 +32,16 @@ var MassNotReady = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "on an affected node, read the kubelet's API errors",
+			Title:   "read the kubelet's API errors",
 			Command: `{kubelet-log} | grep -iE 'lease|x509|unauthorized|refused|timeout'`,
 			Risk:    checks.ReadOnly,
+			Where:   effect.Node,
 		},
 		{
-			Title:   "on an affected node, test the kubelet's API server address",
+			Title:   "test the kubelet's API server address",
 			Command: `curl -k -m 10 $(awk '/server:/{print $2}' {etc kubelet.conf})/readyz`,
 			Risk:    checks.ReadOnly,
+			Where:   effect.Node,
 		},
 	},
 	Thresholds: []*checks.Threshold{massCriticalAt},
@@ -108,9 +111,10 @@ func massNotReady(p *checks.Pass) {
 
 var deniedKubeletRemedies = []checks.Remedy{
 	{
-		Title:   "on an affected node, read which user is denied",
+		Title:   "read which user is denied",
 		Command: "{kubelet-log} | grep -i forbidden",
 		Risk:    checks.ReadOnly,
+		Where:   effect.Node,
 	},
 	{
 		Title:   "check that the Node authorizer is enabled",

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/checks/internal/reason"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
@@ -30,9 +31,10 @@ var NotReady = &checks.Check{
 	Remedies: []checks.Remedy{
 		{Title: "show the node's conditions and events", Command: `kubectl describe node {node}`, Risk: checks.ReadOnly},
 		{
-			Title:   "on {node}, check the kubelet and its log",
+			Title:   "check the kubelet and its log",
 			Command: `{kubelet-status}; {kubelet-log}`,
 			Risk:    checks.ReadOnly,
+			Where:   effect.Node,
 		},
 	},
 	Run: notReady,

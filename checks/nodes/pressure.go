@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/nodes"
@@ -27,7 +28,7 @@ var Pressure = &checks.Check{
 	Needs:     []collectors.Any{nodes.Conditions, cluster.Clock},
 	Remedies: []checks.Remedy{
 		describeNode,
-		{Title: "on {node}, show disk, inode and memory usage", Command: `df -h; df -i; free -m`, Risk: checks.ReadOnly},
+		{Title: "show disk, inode and memory usage", Command: `df -h; df -i; free -m`, Risk: checks.ReadOnly, Where: effect.Node},
 	},
 	Thresholds: []*checks.Threshold{pressedAt},
 	Run:        pressure,

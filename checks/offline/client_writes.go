@@ -31,7 +31,7 @@ var clientWrites = &checks.Check{
 		},
 		{
 			Title:   "see what the writes add to etcd",
-			Command: "ktriage etcd top --sort writes",
+			Command: "{ktriage etcd top --sort writes}",
 			Risk:    checks.ReadOnly,
 		},
 	},

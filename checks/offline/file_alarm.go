@@ -25,7 +25,7 @@ var fileAlarm = &checks.Check{
 	Remedies: []checks.Remedy{
 		{
 			Title:   "see whether the alarm is still active in the cluster",
-			Command: "ktriage etcd status",
+			Command: "{ktriage etcd status}",
 			Risk:    checks.ReadOnly,
 		},
 	},

@@ -23,7 +23,7 @@ var fileIntegrity = &checks.Check{
 	Remedies: []checks.Remedy{
 		{
 			Title:   "keep this file, do not restore from it, and see whether the members have quorum",
-			Command: "ktriage etcd status",
+			Command: "{ktriage etcd status}",
 			Risk:    checks.ReadOnly,
 		},
 	},

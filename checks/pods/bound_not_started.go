@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/pods"
 )
@@ -24,7 +25,7 @@ var BoundNotStarted = &checks.Check{
 	Needs:     []collectors.Any{pods.Pending},
 	Remedies: []checks.Remedy{
 		{Title: "show the node's conditions", Command: `kubectl describe node {node}`, Risk: checks.ReadOnly},
-		{Title: "on {node}, read the kubelet's log", Command: `{kubelet-log}`, Risk: checks.ReadOnly},
+		{Title: "read the kubelet's log", Command: `{kubelet-log}`, Risk: checks.ReadOnly, Where: effect.Node},
 	},
 	Run: boundNotStarted,
 }

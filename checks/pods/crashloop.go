@@ -29,7 +29,7 @@ var Crashloop = &checks.Check{
 			Command: `kubectl -n {ns} logs {obj} --previous --tail=200`,
 			Risk:    checks.ReadOnly,
 		},
-		{Title: "if that fails, read it on {node}", Command: `{container-log {component} 200}`, Risk: checks.ReadOnly},
+		{Title: "read it without the API server", Command: `{container-log {component} 200}`, Risk: checks.ReadOnly, If: "that fails"},
 	},
 	Run: crashloop,
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/checks/internal/reason"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
@@ -29,7 +30,7 @@ var ExitReason = &checks.Check{
 	Needs:     []collectors.Any{cluster.Instances, cluster.WhatKind, cluster.Clock, lastwords.Ended},
 	Remedies: []checks.Remedy{
 		{Title: "read its log", Command: `kubectl -n {ns} logs {obj} --previous --tail=200`, Risk: checks.ReadOnly},
-		{Title: "on {node}, see which manifest changed last", Command: `ls -lt {etc manifests}`, Risk: checks.ReadOnly},
+		{Title: "see which manifest changed last", Command: `ls -lt {etc manifests}`, Risk: checks.ReadOnly, Where: effect.Node},
 	},
 	Run: exitReason,
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/checks/leases"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/scheduler"
@@ -24,9 +25,10 @@ var ClientThrottled = &checks.Check{
 	Needs:     []collectors.Any{scheduler.Elected.Throttle, scheduler.Elected.Instances},
 	Remedies: []checks.Remedy{
 		{
-			Title:   "on {node}, raise clientConnection.qps and burst (default 50 and 100) in the --config file and restart",
+			Title:   "raise clientConnection.qps and burst (default 50 and 100) in the --config file and restart",
 			Command: "{flags kube-scheduler --config}",
 			Risk:    checks.Disruptive,
+			Where:   effect.Node,
 		},
 	},
 	Run: clientThrottled,

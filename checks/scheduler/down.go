@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/checks/leases"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
@@ -26,9 +27,10 @@ var Down = &checks.Check{
 		{Title: "show the pods' status", Command: "kubectl get pods {of kube-scheduler} -o wide", Risk: checks.ReadOnly},
 		{Title: "read the previous container's last log lines", Command: "{ended kube-scheduler}", Risk: checks.ReadOnly},
 		{
-			Title:   "on {node}, check the process (state T: stopped, D: blocked on I/O) and its container",
+			Title:   "check the process (state T: stopped, D: blocked on I/O) and its container",
 			Command: "{process kube-scheduler}; {containers kube-scheduler}",
 			Risk:    checks.ReadOnly,
+			Where:   effect.Node,
 		},
 	},
 	Run: func(p *checks.Pass) { leases.Down(p, scheduler.Elected, controllers.Elected) },

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/checks/leases"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
@@ -31,9 +32,11 @@ var StaleCache = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "on {node}, restart the scheduler; a standby replica, if any, takes over",
+			Title:   "restart the scheduler; a standby replica, if any, takes over",
 			Command: "{restart kube-scheduler}",
 			Risk:    checks.Disruptive,
+			Cost:    effect.Harmless,
+			Where:   effect.Node,
 		},
 	},
 	Run: staleCache,

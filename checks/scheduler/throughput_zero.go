@@ -27,9 +27,10 @@ var ThroughputZero = &checks.Check{
 	Remedies: []checks.Remedy{
 		{Title: "read the scheduler's latest log lines", Command: "{log kube-scheduler 100}", Risk: checks.ReadOnly},
 		{
-			Title:   "if the leader is hung, fail over to a standby replica",
-			Command: "ktriage fix restart-leader --objects lease/{component}",
+			Title:   "fail over to a standby replica",
+			Command: "{ktriage fix restart-leader --objects lease/{component}}",
 			Risk:    checks.Disruptive,
+			If:      "the leader is hung",
 			Recipe:  "restart-leader",
 		},
 	},

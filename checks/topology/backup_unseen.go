@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/topology"
@@ -24,8 +25,9 @@ var BackupUnseen = &checks.Check{
 	Remedies: []checks.Remedy{
 		{
 			Title:   "save a snapshot now, from a machine with etcd client certificates",
-			Command: "ktriage fix etcd-snapshot --file etcd-$(date +%F).db",
+			Command: "{ktriage fix etcd-snapshot --file etcd-$(date +%F).db}",
 			Risk:    checks.Safe,
+			Cost:    effect.Harmless,
 		},
 		{Title: "look for a backup CronJob", Command: "kubectl get cronjobs -A", Risk: checks.ReadOnly},
 	},

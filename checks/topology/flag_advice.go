@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/checks/internal/majority"
 	"github.com/ktriage/ktriage/collectors/cluster"
 )
@@ -45,7 +46,7 @@ func (d difference) String() string {
 // remedy says where to change the flag and where to take its value from. It never drops a stateful flag.
 func (d difference) remedy() checks.Remedy {
 	edit := func(format string, a ...any) checks.Remedy {
-		return checks.Remedy{Title: fmt.Sprintf(format, a...), Command: "{flags {component} --" + d.flag + "}", Risk: checks.Disruptive}
+		return checks.Remedy{Title: fmt.Sprintf(format, a...), Command: "{flags {component} --" + d.flag + "}", Risk: checks.Disruptive, Where: effect.Described}
 	}
 	decide := func(format string, a ...any) checks.Remedy {
 		return checks.Remedy{Title: fmt.Sprintf(format, a...), Risk: checks.ReadOnly}

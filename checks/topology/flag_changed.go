@@ -32,14 +32,14 @@ func Changed(i *sibling.Instance, file string, at, now time.Time, ds []sibling.D
 		}
 		undo = fmt.Sprintf("set %s as on %s", checks.List(names, 3), ds[0].Siblings[0])
 	}
-	edit := checks.Remedy{Title: "on {node}, " + undo, Command: "vi {file}", Risk: checks.Disruptive, Effect: effect.EditManifest}
+	edit := checks.Remedy{Title: undo, Command: "vi {file}", Where: effect.Node, Risk: checks.Disruptive, Effect: effect.EditManifest}
 	switch {
 	case file == "":
 		edit.Command = "vi {etc manifests/{component}.yaml}"
 	case i.Program == condition.Kubelet:
 		edit.Title, edit.Command, edit.Effect = edit.Title+", and restart the kubelet", "vi {file} && systemctl restart kubelet", ""
 	case !strings.Contains(file, "/manifests/"):
-		edit.Title, edit.Command = fmt.Sprintf("on {node}, restore {file}, and restart %s", i.Program), ""
+		edit.Title, edit.Command = fmt.Sprintf("restore {file}, and restart %s", i.Program), ""
 	}
 	v.Observes(condition.ConfigChanged).On(i.Program, i.Node).Flag(condition.Inferred).During(at, time.Time{}).
 		With("file", file).With(condition.Component, string(i.Program)).OnlyRemedy(edit)

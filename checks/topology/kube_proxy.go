@@ -35,7 +35,7 @@ var KubeProxy = &checks.Check{
 		{
 			Title:   "correct what the error names, in kube-proxy's ConfigMap, DaemonSet or RBAC; then restart it",
 			Command: "kubectl -n kube-system rollout restart daemonset kube-proxy",
-			Risk:    checks.Disruptive, Manual: true,
+			Risk:    checks.Disruptive,
 		},
 	},
 	Run: kubeProxy,

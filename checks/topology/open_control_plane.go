@@ -29,9 +29,10 @@ var OpenControlPlane = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "if worker nodes have capacity, taint the node; running pods stay",
+			Title:   "taint the node; running pods stay",
 			Command: "kubectl taint nodes {obj} node-role.kubernetes.io/control-plane:NoSchedule",
 			Risk:    checks.Disruptive,
+			If:      "worker nodes have capacity",
 		},
 	},
 	Run: openControlPlane,

@@ -40,7 +40,7 @@ func (f routeFault) adviseFirewall(v *checks.Verdict, m routeMap) {
 	b := f.breaks[0]
 	if server, err := netip.ParseAddrPort(cmp.Or(b.Remote, b.Addr)); err == nil && server.Addr().Zone() == "" && b.From != "" {
 		v.Remedy(checks.Remedy{
-			Title:   "on " + b.From + ", check that the port is open",
+			Title:   "check that the port is open",
 			Command: fmt.Sprintf("timeout 5 bash -c '</dev/tcp/%s/%d' && echo open", server.Addr(), server.Port()),
 			Risk:    checks.ReadOnly, Role: checks.Verify, On: b.From,
 		})
@@ -66,7 +66,7 @@ func (f routeFault) adviseMTU(v *checks.Verdict, m routeMap) {
 	}
 	mtu := cmp.Or(own.MTU, 1500)
 	ping := checks.Remedy{
-		Title:   fmt.Sprintf("on %s, send packets of %d bytes; lower the size until they pass to find the path MTU", machines([]string{f.node}), mtu),
+		Title:   fmt.Sprintf("send packets of %d bytes; lower the size until they pass to find the path MTU", mtu),
 		Command: fmt.Sprintf("ping -c 3 -W 1 -M do -s %d %s", mtu-headers, peer),
 		Risk:    checks.ReadOnly, On: f.node,
 	}

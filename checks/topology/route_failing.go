@@ -10,6 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/connection"
 	"github.com/ktriage/ktriage/collectors/routes"
@@ -28,9 +29,10 @@ var RouteFailing = &checks.Check{
 	Observes:  condition.PortBlocked,
 	Needs:     []collectors.Any{routes.Seen},
 	Remedies: []checks.Remedy{{
-		Title:   "on {node}, list the rules that drop or reject packets, and the routes",
+		Title:   "list the rules that drop or reject packets, and the routes",
 		Command: "iptables-save -c | grep -E 'DROP|REJECT' | grep -v KUBE-; nft list ruleset 2>/dev/null | grep -E 'drop|reject'; ip route",
 		Risk:    checks.ReadOnly,
+		Where:   effect.Node,
 	}},
 	Run: routeFailing,
 }
@@ -94,23 +96,23 @@ func reportFault(p *checks.Pass, m routeMap, f routeFault) {
 		v = p.Warn(t, "%s on %s listens only on %s, so connections to %s from %s are refused",
 			program(first.Service), f.node, first.listens, first.Addr, machines(f.others())).
 			OnlyRemedy(
-				checks.Remedy{Title: "on {node}, list the listening addresses", Command: "ss -ltnp", Risk: checks.ReadOnly},
-				checks.Remedy{Title: fmt.Sprintf("on {node}, configure %s to listen on %s", program(first.Service), first.Addr), Risk: checks.Disruptive})
+				checks.Remedy{Title: "list the listening addresses", Command: "ss -ltnp", Risk: checks.ReadOnly, Where: effect.Node},
+				checks.Remedy{Title: fmt.Sprintf("configure %s to listen on %s", program(first.Service), first.Addr), Where: effect.Node, Risk: checks.Disruptive})
 	case noName:
 		t.Name += "/dns"
 		name := routes.Host(first.Addr)
 		v = p.Warn(t, "%s cannot resolve %s, the address of %s: %s", f.node, name, program(first.Service), first.Error).
 			Observes(condition.DNSFailing).OnlyRemedy(
-			checks.Remedy{Title: "on {node}, see how the name is resolved", Command: "cat /etc/hosts /etc/resolv.conf", Risk: checks.ReadOnly},
+			checks.Remedy{Title: "see how the name is resolved", Command: "cat /etc/hosts /etc/resolv.conf", Risk: checks.ReadOnly, Where: effect.Node},
 			checks.Remedy{Title: "restore the DNS record of " + name + ", or its line in /etc/hosts", Risk: checks.Disruptive},
-			checks.Remedy{Title: "on {node}, resolve it", Command: "getent hosts " + command.Quote(name), Risk: checks.ReadOnly, Role: checks.Verify})
+			checks.Remedy{Title: "resolve it", Command: "getent hosts " + command.Quote(name), Risk: checks.ReadOnly, Where: effect.Node, Role: checks.Verify})
 		v.Observation.Says = condition.NamesCause
 	case noServer:
 		t.Name += "/kubeconfig"
 		v = p.Warn(t, "%s on %s has the server %s, where every connection %s, although %s", first.File, f.node, first.Addr, stage(first.Failure), answer(m.ready())).
 			Observes(condition.EndpointWrong).With("file", first.File).OnlyRemedy(
-			checks.Remedy{Title: "on {node}, compare the kubeconfigs' servers", Command: "grep server: {etc *.conf}", Risk: checks.ReadOnly},
-			checks.Remedy{Title: "on {node}, correct the server in {file}, and restart the component that uses it", Risk: checks.Disruptive})
+			checks.Remedy{Title: "compare the kubeconfigs' servers", Command: "grep server: {etc *.conf}", Risk: checks.ReadOnly, Where: effect.Node},
+			checks.Remedy{Title: "correct the server in {file}, and restart the component that uses it", Risk: checks.Disruptive, Where: effect.Node})
 	}
 	v.On("", f.node)
 	if !slices.ContainsFunc(f.breaks, func(b routeBreak) bool { return b.proven }) {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 )
@@ -24,11 +25,12 @@ var StaticPodMissing = &checks.Check{
 	Needs:     []collectors.Any{cluster.NodeSummary, cluster.Instances},
 	Remedies: []checks.Remedy{
 		{
-			Title:   "on {node}, search the kubelet log for manifest errors",
+			Title:   "search the kubelet log for manifest errors",
 			Command: "{kubelet-log} | grep -iE 'manifest|static pod|could not process'",
 			Risk:    checks.ReadOnly,
+			Where:   effect.Node,
 		},
-		{Title: "on {node}, list the static pod manifests", Command: "ls -l {etc manifests}", Risk: checks.ReadOnly},
+		{Title: "list the static pod manifests", Command: "ls -l {etc manifests}", Risk: checks.ReadOnly, Where: effect.Node},
 	},
 	Run: staticPodMissing,
 }

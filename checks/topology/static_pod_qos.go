@@ -31,9 +31,10 @@ var StaticPodQoS = &checks.Check{
 			Risk: checks.ReadOnly,
 		},
 		{
-			Title:   "on {node}, set a CPU request, no limits and priorityClassName: system-node-critical",
+			Title:   "set a CPU request, no limits and priorityClassName: system-node-critical",
 			Command: "vi {etc manifests/{component}.yaml}",
 			Risk:    checks.Disruptive,
+			Where:   effect.Node,
 			Effect:  effect.EditManifest,
 		},
 	},

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 )
@@ -26,9 +27,10 @@ var VersionKnownBad = &checks.Check{
 	Needs:     []collectors.Any{cluster.Instances},
 	Remedies: []checks.Remedy{
 		{
-			Title:   "on a control-plane node, list the available upgrades; kubeadm runs a health-check Job",
+			Title:   "list the available upgrades; kubeadm runs a health-check Job",
 			Command: "{kubeadm} upgrade plan",
 			Risk:    checks.Safe,
+			Where:   effect.ControlPlaneNode,
 		},
 		{
 			Title:   "read about the known bugs and the releases that fix them",

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 )
@@ -29,9 +30,10 @@ var VersionSkew = &checks.Check{
 			Risk: checks.ReadOnly,
 		},
 		{
-			Title:   "on a control-plane node, check the state of the upgrade; kubeadm runs a health-check Job",
+			Title:   "check the state of the upgrade; kubeadm runs a health-check Job",
 			Command: "{kubeadm} upgrade plan",
 			Risk:    checks.Safe,
+			Where:   effect.ControlPlaneNode,
 		},
 	},
 	Run: versionSkew,

@@ -32,9 +32,10 @@ var APIServiceUnavailable = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "if its backend was uninstalled, back up and delete the APIService; its API disappears",
-			Command: "ktriage fix apiservice-remove --objects {name}",
+			Title:   "back up and delete the APIService; its API disappears",
+			Command: "{ktriage fix apiservice-remove --objects {name}}",
 			Risk:    checks.Disruptive,
+			If:      "its backend was uninstalled",
 			Recipe:  "apiservice-remove",
 		},
 		restoreExtension,

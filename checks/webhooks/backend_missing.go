@@ -25,9 +25,10 @@ var BackendMissing = &checks.Check{
 	Remedies: []checks.Remedy{
 		showWebhook,
 		{
-			Title:   "if requests may go unchecked until its backend is restored, set failurePolicy=Ignore; the original is saved",
-			Command: "ktriage fix webhook-open --objects {name}",
+			Title:   "set failurePolicy=Ignore; the original is saved",
+			Command: "{ktriage fix webhook-open --objects {name}}",
 			Risk:    checks.Disruptive,
+			If:      "requests may go unchecked until its backend is restored",
 			Recipe:  "webhook-open",
 			Manual:  true,
 		},

@@ -38,9 +38,10 @@ var CABundleBad = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "if it cannot be fixed now, back up and delete the configuration; its policy is no longer enforced",
+			Title:   "back up and delete the configuration; its policy is no longer enforced",
 			Command: "kubectl get {kind} {obj} -o yaml > {obj}.yaml && kubectl delete {kind} {obj}",
 			Risk:    checks.Dangerous,
+			If:      "it cannot be fixed now",
 			Effect:  effect.Unrelated,
 		},
 	},

@@ -35,9 +35,10 @@ var FailingClosed = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "if the backend cannot be restored now, set failurePolicy=Ignore; the original is saved",
-			Command: "ktriage fix webhook-open --objects {name}",
+			Title:   "set failurePolicy=Ignore; the original is saved",
+			Command: "{ktriage fix webhook-open --objects {name}}",
 			Risk:    checks.Disruptive,
+			If:      "the backend cannot be restored now",
 			Recipe:  "webhook-open",
 			Manual:  true,
 		},

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/inventory"
 	"github.com/ktriage/ktriage/collectors/webhooks"
@@ -30,9 +31,10 @@ var FrontProxyCA = &checks.Check{
 			Risk: checks.ReadOnly,
 		},
 		{
-			Title:   "on a control-plane node, verify the front-proxy client certificate",
+			Title:   "verify the front-proxy client certificate",
 			Command: "openssl verify -CAfile {etc pki/front-proxy-ca.crt} {etc pki/front-proxy-client.crt}",
 			Risk:    checks.ReadOnly,
+			Where:   effect.ControlPlaneNode,
 		},
 	},
 	Run: frontProxyCA,

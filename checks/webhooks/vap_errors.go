@@ -31,9 +31,10 @@ var VAPErrors = &checks.Check{
 	Remedies: []checks.Remedy{
 		showPolicy,
 		{
-			Title:   "if valid requests are denied, set failurePolicy=Ignore until the policy is fixed",
+			Title:   "set failurePolicy=Ignore until the policy is fixed",
 			Command: `kubectl patch {kind} {obj} --type=merge -p '{"spec":{"failurePolicy":"Ignore"}}'`,
 			Risk:    checks.Disruptive,
+			If:      "valid requests are denied",
 		},
 		countPolicyErrors,
 	},

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/controllers"
@@ -51,6 +52,8 @@ var ControllersLagging = &checks.Check{
 			Title:   "on the leader's node, restart the controller manager; a standby replica, if any, takes over",
 			Command: "{restart kube-controller-manager}",
 			Risk:    checks.Disruptive,
+			Cost:    effect.Harmless,
+			Where:   effect.Described,
 		},
 	},
 	Run: lagging,

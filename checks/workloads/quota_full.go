@@ -49,7 +49,8 @@ func blocksCreation(_ *checks.Pass, v *checks.Verdict, h controllers.Held) {
 	if h.Blocks != "" && !v.Status.Bad() {
 		v.Observes(condition.QuotaExceeded).With(condition.Resource, h.Blocks).With(condition.Namespace, path.Dir(h.Example)).
 			Flag(condition.InGrace).Flag(condition.Inferred).OnlyRemedy(showUsage, checks.Remedy{
-			Title: "if an object is missing, raise the quota or delete what is unused, then create the object again", Risk: checks.Disruptive,
+			Title: "raise the quota or delete what is unused, then create the object again", Risk: checks.Disruptive,
+			If: "an object is missing",
 		})
 	}
 }

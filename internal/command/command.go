@@ -37,8 +37,16 @@ type Place struct {
 	// OnNode says that commands must work on a node, without an API server.
 	OnNode bool
 	// Away says that the run was not on the node that the commands are about.
-	Away       bool
+	Away bool
+	// EtcdReached says that the run got an answer from an etcd member.
+	EtcdReached bool
+	// ControlPlane and EtcdNodes name the nodes of each kind, if the run knows them.
+	ControlPlane, EtcdNodes []string
+	// Logins holds, by node, the destination that --ssh used, where it is not the node's name.
+	Logins     map[string]string
 	Connection Connection
+	// Flags, if set, returns more arguments for a call of ktriage.
+	Flags func(Call) []string
 }
 
 // A Line is a rendered command.
@@ -50,6 +58,14 @@ type Line struct {
 	Effect effect.Kind
 	// Specific says that it would differ on another distribution.
 	Specific bool
+	// Local says that a word needs the node. Remote says that one reaches it from where ktriage ran.
+	Local, Remote bool
+	// Calls are its runs of ktriage. Substitute says that a distribution's own tool takes the place of one.
+	Calls      []Call
+	Substitute bool
+	// Log is the program whose log it prints, and Status says that it shows whether a program runs.
+	Log    string
+	Status bool
 }
 
 // placeholder matches a value, or a word whose arguments may contain values.
@@ -66,11 +82,15 @@ func (p Place) Render(template string) (Line, bool) {
 		p.Target.Name = strings.TrimPrefix(p.Target.Name, store+"/")
 	}
 	r := renderer{Place: p}
-	text := r.expand(template, false)
+	return r.finish(r.expand(template, false))
+}
+
+func (r *renderer) finish(text string) (Line, bool) {
 	if r.failed {
 		return Line{}, false
 	}
-	return Line{p.Connection.Command(text), r.blanks, r.effect, r.specific}, true
+	r.Text = r.Connection.Command(text)
+	return r.Line, true
 }
 
 // Write is Render for callers that need only the text.
@@ -93,11 +113,8 @@ func (p Place) Title(template string) string {
 
 type renderer struct {
 	Place
-	blanks []string
-	effect effect.Kind
+	Line
 	failed bool
-
-	specific bool
 }
 
 // expand replaces the placeholders of a template. With bare, values must be usable without quoting.
@@ -115,6 +132,12 @@ func (r *renderer) expand(template string, bare bool) string {
 			out.WriteString(template[m[0]:end])
 		case isValue && args == "":
 			out.WriteString(r.fill(name, bare || inQuotes(before)))
+		case name == self:
+			c := Call(strings.Fields(args))
+			for i, a := range c {
+				c[i] = r.expand(a, false)
+			}
+			out.WriteString(r.call(c))
 		case isWord:
 			// A dictionary may put an argument anywhere, including inside quotes.
 			out.WriteString(r.word(name, strings.Fields(r.expand(args, true))))
@@ -129,8 +152,8 @@ func (r *renderer) expand(template string, bare bool) string {
 func (r *renderer) fill(name string, bare bool) string {
 	v := r.value(name)
 	if blank := values[name]; v == "" && blank != required {
-		if !slices.Contains(r.blanks, blank) {
-			r.blanks = append(r.blanks, blank)
+		if !slices.Contains(r.Blanks, blank) {
+			r.Blanks = append(r.Blanks, blank)
 		}
 		return blank
 	}
@@ -148,17 +171,27 @@ func (r *renderer) word(w string, args []string) string {
 		first, rest = args[0], strings.Join(args[1:], " ")
 	}
 	template := r.lookup(w, first)
-	r.effect = cmp.Or(r.effect, effectOf(w, first))
+	r.Effect = cmp.Or(r.Effect, effectOf(w, first))
+	r.Log, r.Status = cmp.Or(r.Log, logOf(w, first)), r.Status || showsStatus(w)
 	switch {
 	case w == "etcdctl" && r.Connection.namesEtcd():
 		return "etcdctl" // Connection.Command adds the endpoints and certificates.
 	case w == "log" && r.value("node") == "" && strings.Contains(template, "{node}"):
 		return r.word("logs", []string{first})
-	case template == "":
+	}
+	return r.define(w, template, first, rest)
+}
+
+// define expands the definition of a word.
+func (r *renderer) define(w, template, first, rest string) string {
+	if template == "" {
 		r.failed = true
 		return ""
 	}
-	r.specific = r.specific || !distro.Portable(w)
+	template, remote := strings.CutPrefix(template, distro.Remote)
+	r.Remote = r.Remote || remote
+	r.Local = r.Local || !remote && template[0] != '{' // one that begins with another word runs where that does
+	r.Specific = r.Specific || !distro.Portable(w)
 	text := r.expand(strings.NewReplacer(
 		"{1}", first, "{2}", cmp.Or(rest, usual[w]), "{bare}", strings.ReplaceAll(rest, "--", ""),
 		"{short}", strings.TrimPrefix(first, "kube-"), "{comm}", first[:min(len(first), commLength)],
@@ -190,9 +223,17 @@ func (p Place) lookup(w, first string) string {
 }
 
 // dictionaries returns the definitions that apply here, the most specific first.
-func (p Place) dictionaries() []distro.Words {
-	return distro.Named(string(p.Kind.Distribution)).Words(distro.Situation{
+func (p Place) dictionaries() []distro.Words { return p.profile().Words(p.situation()) }
+
+func (p Place) profile() *distro.Profile { return distro.Named(string(p.Kind.Distribution)) }
+
+func (p Place) situation() distro.Situation {
+	return distro.Situation{
 		Hosted: p.Kind.Away, SQL: p.Kind.SQL, ExternalEtcd: p.ExternalEtcd, OnNode: p.OnNode,
 		SeparateEtcd: p.value(etcdStore) != "",
-	})
+	}
 }
+
+// Generator returns what writes the static pod manifests and kubeconfigs, so that an edit of them would not last.
+// It is zero where they are kubeadm's.
+func (p Place) Generator() distro.Generator { return p.profile().Generator }

@@ -17,3 +17,16 @@ var effects = map[string]effect.Kind{
 func effectOf(word, firstArgument string) effect.Kind {
 	return cmp.Or(effects[word+" "+firstArgument], effects[word])
 }
+
+// logOf returns the program whose log a word prints, or "".
+func logOf(word, firstArgument string) string {
+	switch word {
+	case "logs", "log", "ended", "container-log":
+		return firstArgument
+	case "kubelet-log":
+		return "kubelet"
+	}
+	return ""
+}
+
+func showsStatus(word string) bool { return word == "containers" || word == "kubelet-status" }

@@ -13,8 +13,8 @@ var anywhere = []string{
 	"echo", "printf", "sleep", "true", "curl", "dig", "nslookup", "kill",
 }
 
-// NeedsNode reports whether a command reads or changes the machine that it runs on. Only the first program of each
-// pipeline counts: the others filter its output.
+// NeedsNode guesses whether a command reads or changes the machine that it runs on. Only the first program of each
+// pipeline counts: the others filter its output. Built-in remedies declare their place, and tests compare the two.
 func NeedsNode(line string) (needs bool) {
 	file, err := syntax.NewParser().Parse(strings.NewReader(line), "")
 	if err != nil {
@@ -47,11 +47,13 @@ func callNeedsNode(args []string) bool {
 	switch {
 	case len(args) < 2:
 	case args[0] == "ktriage":
-		return actsOnNode(args) || args[1] == "host" || slices.Contains(args, "--node")
+		return Call(args[1:]).NeedsNode()
 	case args[0] == "kill": // a PID means something on one machine only, and $! is the operator's own job
 		return args[len(args)-1] != ""
 	case args[0] == "curl":
 		return slices.ContainsFunc(args, func(a string) bool { return strings.Contains(a, "//127.0.0.1") || strings.Contains(a, "//localhost") })
+	case args[0] == "date": // alone it shows a node's clock, and with a format it names a file
+		return !strings.HasPrefix(args[1], "+")
 	case args[0] == "openssl":
 		return args[1] != "s_client"
 	}

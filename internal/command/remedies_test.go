@@ -73,6 +73,17 @@ func remedyLiterals(t *testing.T) map[checks.Remedy]string {
 					r.Effect = k
 				}
 			}
+			for _, p := range effect.Places() {
+				if strings.EqualFold(fields["Where"], "effect."+strings.ReplaceAll(string(p), "-", "")) {
+					r.Where = p
+				}
+			}
+			if fields["On"] != "" {
+				r.On = "cp-1"
+			}
+			if fields["Action"] != "" {
+				continue // the case tests of its check lint it
+			}
 			r.Title, _ = text("Title")
 			if r.Command, ok = text("Command"); ok && isRemedy {
 				out[r] = name

@@ -8,6 +8,8 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/internal/command"
 )
 
 // A Rule is a check of the user's own, as it is written. What its expressions
@@ -167,6 +169,11 @@ func (p *parser) remedy(n *yaml.Node) checks.Remedy {
 		p.fail(n, "risk: %q is not one of read-only, safe, disruptive, dangerous", risk)
 	case x.Command != "" && risk == "":
 		p.fail(n, "a remedy with a command needs its risk: read-only, safe, disruptive or dangerous")
+	}
+	// The format has no key for the place.
+	title, named := strings.CutPrefix(x.Title, "on {node}, ")
+	if line, _ := (command.Place{}).Render(x.Command); named || !line.Local && command.NeedsNode(line.Text) {
+		x.Title, x.Where = title, effect.Node
 	}
 	return x
 }

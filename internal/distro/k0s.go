@@ -26,6 +26,7 @@ var k0s = &Profile{
 			Program: "k0s", Verbs: []string{"controller", "server"}, Unit: "k0scontroller", EtcdData: "etcd", SQLData: "db",
 		},
 	},
+	Generator: Generator{"k0s", "/etc/k0s/k0s.yaml"},
 	Commands: over(Words{
 		"flag-files":   "/etc/k0s /etc/systemd/system",
 		"etc pki":      k0sDir + "pki",

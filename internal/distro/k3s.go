@@ -25,6 +25,7 @@ var k3s = &Profile{
 			Unit: "k3s", Port: "6443", SQLData: "server/db",
 		},
 	},
+	Generator: Generator{"k3s", "/etc/rancher/k3s/config.yaml"},
 	Commands: over(Words{
 		"flag-files":   "/etc/rancher/k3s /etc/systemd/system",
 		"etc pki":      k3sDir + "tls",

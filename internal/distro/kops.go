@@ -30,15 +30,16 @@ var kops = &Profile{
 		Home: "/srv/kubernetes", Marks: []string{"kube-apiserver/etcd-client.crt"},
 		CA: "ca.crt", Certs: []string{"*.crt", "kube-apiserver/*.crt"},
 	},
+	Generator: Generator{"kOps", "the cluster spec (kops edit cluster)"},
 	Commands: over(Words{
-		"of":               "-n kube-system -l k8s-app={1}",
-		"of control-plane": "-n kube-system -l '" + kopsComponents + "'",
-		"logs":             "kubectl logs {of {1}} -c {1} --prefix --since={2} --tail=-1",
-		"log":              "kubectl -n kube-system logs {1}-{node} -c {1} --tail={2}",
-		"ended":            "kubectl logs {of {1}} -c {1} --prefix --previous --ignore-errors --tail=50",
-		"args": `kubectl get pods {of {1}} -o jsonpath='{range .items[*]}{.metadata.name} ` +
+		"of":               Remote + "-n kube-system -l k8s-app={1}",
+		"of control-plane": Remote + "-n kube-system -l '" + kopsComponents + "'",
+		"logs":             Remote + "kubectl logs {of {1}} -c {1} --prefix --since={2} --tail=-1",
+		"log":              Remote + "kubectl -n kube-system logs {1}-{node} -c {1} --tail={2}",
+		"ended":            Remote + "kubectl logs {of {1}} -c {1} --prefix --previous --ignore-errors --tail=50",
+		"args": Remote + `kubectl get pods {of {1}} -o jsonpath='{range .items[*]}{.metadata.name} ` +
 			`{.spec.containers[*].args[*]}{"\n"}{end}'`,
-		"flags":         "kops edit cluster {cluster} # {1}: {bare}; then kops update cluster and kops rolling-update cluster",
+		"flags":         Remote + "kops edit cluster {cluster} # {1}: {bare}; then kops update cluster and kops rolling-update cluster",
 		"flag-files":    "/etc/kubernetes/manifests /etc/sysconfig",
 		"etc pki":       "/srv/kubernetes",
 		"etc manifests": "/etc/kubernetes/manifests",
@@ -53,10 +54,10 @@ var kops = &Profile{
 
 func etcdManager(store, log string) Words {
 	return Words{
-		"of etcd":            "-n kube-system -l k8s-app=etcd-manager-" + store,
-		"logs etcd":          "kubectl logs {of etcd} --prefix --since={2} --tail=-1",
-		"log etcd":           "kubectl -n kube-system logs etcd-manager-" + store + "-{node} --tail={2}",
-		"ended etcd":         "kubectl logs {of etcd} --prefix --tail=50",
+		"of etcd":            Remote + "-n kube-system -l k8s-app=etcd-manager-" + store,
+		"logs etcd":          Remote + "kubectl logs {of etcd} --prefix --since={2} --tail=-1",
+		"log etcd":           Remote + "kubectl -n kube-system logs etcd-manager-" + store + "-{node} --tail={2}",
+		"ended etcd":         Remote + "kubectl logs {of etcd} --prefix --tail=50",
 		"containers etcd":    "crictl ps -a --name '^etcd-manager$'",
 		"container-log etcd": "tail -n {2} /var/log/" + log + ".log",
 	}

@@ -35,15 +35,15 @@ var etcdctl = etcdctlWith("/etc/kubernetes/pki/etcd/ca.crt", "/etc/kubernetes/pk
 // Vocabulary defines every word, as on kubeadm.
 var Vocabulary = Words{
 	// of picks the pods of a component, or all of the control plane.
-	"of":               "-n kube-system -l component={1}",
-	"of control-plane": "-n kube-system -l tier=control-plane",
+	"of":               Remote + "-n kube-system -l component={1}",
+	"of control-plane": Remote + "-n kube-system -l tier=control-plane",
 	// logs is what all instances said in the last 10 minutes, or in a time that is named.
-	"logs":                          "kubectl -n kube-system logs -l component={1} --prefix --since={2} --tail=-1",
-	"logs cloud-controller-manager": "kubectl -n kube-system logs -l k8s-app={1} --prefix --since={2} --tail=-1",
+	"logs":                          Remote + "kubectl -n kube-system logs -l component={1} --prefix --since={2} --tail=-1",
+	"logs cloud-controller-manager": Remote + "kubectl -n kube-system logs -l k8s-app={1} --prefix --since={2} --tail=-1",
 	// log is what the instance on the node said, its last 500 lines or as many as named.
-	"log": "kubectl -n kube-system logs {1}-{node} --tail={2}",
+	"log": Remote + "kubectl -n kube-system logs {1}-{node} --tail={2}",
 	// ended is what those said last that ended. One that never did must not hide the others.
-	"ended": "kubectl -n kube-system logs -l component={1} --prefix --previous --ignore-errors --tail=50",
+	"ended": Remote + "kubectl -n kube-system logs -l component={1} --prefix --previous --ignore-errors --tail=50",
 	// containers and container-log are for a node whose API server may be down.
 	"containers":    "crictl ps -a --name '^{1}$'",
 	"container-log": containerLog("{2}"),
@@ -52,11 +52,13 @@ var Vocabulary = Words{
 	"process": "ps -o pid,stat,wchan:20,etime,args -C {comm}",
 	"pid":     "$(pgrep -xo {comm})",
 	// args are those that the instances were started with, a line of each.
-	"args": "kubectl -n kube-system get pods -l component={1} " +
+	"args": Remote + "kubectl -n kube-system get pods -l component={1} " +
 		`-o jsonpath='{range .items[*]}{.metadata.name} {.spec.containers[0].command[*]} ` +
 		`{.spec.containers[0].args[*]}{"\n"}{end}'`,
 	// flags is where those that follow are set.
-	"flags":          "vi /etc/kubernetes/manifests/{1}.yaml # {2}",
+	"flags": "vi /etc/kubernetes/manifests/{1}.yaml # {2}",
+	// limits is where a component's resource limits are set, if not in its manifest.
+	"limits":         "",
 	"kubelet":        "kubelet",
 	"kubelet-log":    "journalctl -u kubelet --since -{2}",
 	"kubelet-status": "systemctl status kubelet --no-pager",
@@ -78,7 +80,7 @@ var Vocabulary = Words{
 	"crictl":     "crictl",
 	"journalctl": "journalctl",
 	// kubeadm-config prints the ClusterConfiguration; kubeadm-manifest writes one static pod manifest.
-	"kubeadm-config":   "kubectl -n kube-system get configmap kubeadm-config -o jsonpath='{.data.ClusterConfiguration}'",
+	"kubeadm-config":   Remote + "kubectl -n kube-system get configmap kubeadm-config -o jsonpath='{.data.ClusterConfiguration}'",
 	"kubeadm-manifest": "{kubeadm} init phase control-plane {short}",
 	// That manifest lists only its own member: without data, etcd would start a new, empty cluster.
 	"kubeadm-manifest etcd": "ls -d {etcd-data}/member/wal && {kubeadm} init phase etcd local",

@@ -1,7 +1,7 @@
 package distro
 
 const (
-	eksLog = "aws logs tail /aws/eks/{cluster}/cluster --log-stream-name-prefix {1} --since 10m"
+	eksLog = Remote + "aws logs tail /aws/eks/{cluster}/cluster --log-stream-name-prefix {1} --since 10m"
 	// The names of the audit log's streams start with those of the API server's.
 	eksAPILog = eksLog + " | grep -v ' kube-apiserver-audit-'"
 )
@@ -24,7 +24,7 @@ var gke = &Profile{
 	Sources: []string{"https://cloud.google.com/kubernetes-engine/docs/concepts/about-logs"},
 	Signs:   Signs{Versions: []string{"-gke."}, NodeLabels: []string{"cloud.google.com/gke-nodepool"}, Commands: []string{"gcloud container"}},
 	Hosting: Provider,
-	Commands: provider(`gcloud logging read 'resource.type="k8s_control_plane_component" ` +
+	Commands: provider(Remote + `gcloud logging read 'resource.type="k8s_control_plane_component" ` +
 		`resource.labels.location="{location}" resource.labels.cluster_name="{cluster}" ` +
 		`resource.labels.component_name="{short}"' --project {project} --freshness 10m --format 'value(jsonPayload.message)'`),
 }
@@ -36,6 +36,6 @@ var aks = &Profile{
 		NodeLabels: []string{"kubernetes.azure.com/cluster"}, ProviderID: "azure", Phrases: []string{".azmk8s.io"}, Commands: []string{"az aks"},
 	},
 	Hosting: Provider,
-	Commands: provider(`az monitor log-analytics query -w {workspace} -t PT10M -o tsv ` +
+	Commands: provider(Remote + `az monitor log-analytics query -w {workspace} -t PT10M -o tsv ` +
 		`--analytics-query "AKSControlPlane | where Category == '{1}' | project Message"`),
 }

@@ -20,6 +20,7 @@ var microK8s = &Profile{
 			Program: "kubelite", Unit: "snap.microk8s.daemon-kubelite", Port: "16443", SQLData: "var/kubernetes/backend",
 		},
 	},
+	Generator: Generator{"MicroK8s", "/var/snap/microk8s/current/args"},
 	Commands: over(Words{
 		"flag-files":  "/var/snap/microk8s/current/args",
 		"etc pki":     "/var/snap/microk8s/current/certs",

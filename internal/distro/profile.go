@@ -42,8 +42,9 @@ type Profile struct {
 	SharedMachine bool       // the nodes share one machine's disk and CPUs
 	MetricsAPI    bool       // metrics.eks.amazonaws.com serves the scheduler's and controller manager's metrics
 
-	Etcd Etcd
-	Node Node
+	Etcd      Etcd
+	Node      Node
+	Generator Generator
 
 	// Commands override kubeadm's if Hosting is StaticPods, and replace them otherwise.
 	Commands Words
@@ -51,6 +52,13 @@ type Profile struct {
 	NodeCommands Words
 	// StoreCommands address the separate etcd for the resource {etcd-store}.
 	StoreCommands Words
+}
+
+// A Generator writes the control plane's manifests and kubeconfigs again and again. kubeadm is none: it writes them
+// only when it is run.
+type Generator struct {
+	Name   string // "RKE2"
+	Source string // where their settings are changed
 }
 
 // Signs identify a distribution. A [Tally] weighs them.
@@ -99,6 +107,7 @@ const (
 type Etcd struct {
 	Datastore Datastore
 	Tool      string // shows the status of an EtcdPrivate
+	Commands  Words  // replace ktriage's own on an EtcdPrivate, by subcommand
 
 	Clients     []KeyPair         // client certificates on a node, least privileged first
 	Port        string            // client port on the loopback address

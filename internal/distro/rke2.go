@@ -33,6 +33,7 @@ var rke2 = &Profile{
 			Unit: "rke2-server", Manifests: "agent/pod-manifests", KubeletLog: "agent/logs/kubelet.log",
 		},
 	},
+	Generator: Generator{"RKE2", "/etc/rancher/rke2/config.yaml"},
 	Commands: over(Words{
 		"flag-files":     "/etc/rancher/rke2",
 		"etc pki":        rke2Dir + "tls",
@@ -44,6 +45,7 @@ var rke2 = &Profile{
 		"containers":     rkeCrictl + " ps -a --name '^{1}$'",
 		"container-log":  "tail -qn {2} /var/log/pods/kube-system_{1}-*/{1}/*.log",
 		"flags":          "vi /etc/rancher/rke2/config.yaml && systemctl restart rke2-server # {1}-arg: {bare}",
+		"limits":         "vi /etc/rancher/rke2/config.yaml && systemctl restart rke2-server # control-plane-resource-limits: {1}-{2}",
 		"renew-certs":    "systemctl stop rke2-server && rke2 certificate rotate && systemctl start rke2-server",
 		"kubelet":        "'rke2*'",
 		"kubelet-log":    "tail -n 1000 /var/lib/rancher/rke2/agent/logs/kubelet.log",

@@ -6,27 +6,35 @@ var talos = &Profile{
 		"cmd/talosctl/cmd/talos/etcd.go", "internal/app/machined/pkg/controllers/k8s/internal/k8stemplates/apiserver.go"),
 	Signs: Signs{OSImage: "Talos", Text: []string{"/system/secrets/", "talosctl ", "[talos] "}, Phrases: []string{"Talos (v"}, Commands: []string{"talosctl"}},
 	Note:  "etcd is accessible only with talosctl",
-	Etcd:  Etcd{Datastore: EtcdPrivate, Tool: "talosctl etcd status; talosctl etcd alarm list"},
+	Etcd: Etcd{Datastore: EtcdPrivate, Tool: "talosctl etcd status; talosctl etcd alarm list", Commands: Words{
+		"etcd status":       Remote + "talosctl -n {node} etcd status; talosctl -n {node} etcd alarm list",
+		"fix etcd-snapshot": Remote + "talosctl -n {node} etcd snapshot etcd-$(date +%s).db",
+		"fix etcd-defrag":   Remote + "talosctl -n {node} etcd defrag # on each control-plane node, one at a time",
+		"fix etcd-nospace": Remote + "talosctl -n {node} etcd snapshot etcd-$(date +%s).db && " +
+			"talosctl -n {node} etcd defrag && talosctl -n {node} etcd alarm disarm " +
+			"# defragment each control-plane node, one at a time, before you disarm",
+	}},
+	Generator: Generator{"Talos", "the machine configuration"},
 	Commands: over(Words{
 		"container-log":      "{log {1} {2}}",
-		"load":               "talosctl -n {node} processes --sort cpu",
-		"memory-use":         "talosctl -n {node} processes --sort rss",
-		"container-log etcd": "talosctl -n {node} logs etcd --tail {2}",
-		"log etcd":           "talosctl -n {node} logs etcd --tail {2}",
-		"logs etcd":          "talosctl -n {node} logs etcd",
-		"ended etcd":         "talosctl -n {node} logs etcd",
-		"kubelet-log":        "talosctl -n {node} logs kubelet",
-		"kubelet-status":     "talosctl -n {node} service kubelet",
-		"restore-etcd":       "talosctl -n {node} bootstrap --recover-from={snapshot}",
-	}, sections("talosctl -n {node} edit machineconfig # cluster.", "apiServer", "etcd"),
+		"load":               Remote + "talosctl -n {node} processes --sort cpu",
+		"memory-use":         Remote + "talosctl -n {node} processes --sort rss",
+		"container-log etcd": Remote + "talosctl -n {node} logs etcd --tail {2}",
+		"log etcd":           Remote + "talosctl -n {node} logs etcd --tail {2}",
+		"logs etcd":          Remote + "talosctl -n {node} logs etcd",
+		"ended etcd":         Remote + "talosctl -n {node} logs etcd",
+		"kubelet-log":        Remote + "talosctl -n {node} logs kubelet",
+		"kubelet-status":     Remote + "talosctl -n {node} service kubelet",
+		"restore-etcd":       Remote + "talosctl -n {node} bootstrap --recover-from={snapshot}",
+	}, sections(Remote+"talosctl -n {node} edit machineconfig # cluster.", "apiServer", "etcd"),
 		// There is no shell on its nodes.
 		without("containers", "restart", "process", "pid", "kubelet", "crictl", "etc", "kubeadm", "kubeadm-config", "renew-certs",
 			"start-kubelet", "kubelet-cert", "disk-io", "etcdctl", "etcd-data", "etcd-metrics", "of etcd", "args etcd",
 			"journalctl", "flag-files")),
 	NodeCommands: Words{
 		"args":               "",
-		"container-log etcd": "talosctl -n {node} logs etcd --tail {2}",
-		"container-log": "talosctl -n {node} containers -k | grep -o 'kube-system/{1}-[^ ]*:[^ ]*' | " +
+		"container-log etcd": Remote + "talosctl -n {node} logs etcd --tail {2}",
+		"container-log": Remote + "talosctl -n {node} containers -k | grep -o 'kube-system/{1}-[^ ]*:[^ ]*' | " +
 			"xargs -n1 talosctl -n {node} logs -k --tail {2}",
 	},
 }

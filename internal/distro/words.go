@@ -11,13 +11,16 @@ import (
 // An empty or missing word does not apply.
 type Words map[string]string
 
+// Remote begins a definition that works wherever ktriage ran. Any other needs the node, unless it begins with a word.
+const Remote = "remote:"
+
 // Portable reports whether a word means the same on any machine that has a shell.
 func Portable(word string) bool {
 	return slices.Contains([]string{"journalctl", "load", "disk-io", "memory-use"}, word)
 }
 
 const (
-	inPod       = "kubectl -n kube-system exec {etcd} -- "
+	inPod       = Remote + "kubectl -n kube-system exec {etcd} -- "
 	inContainer = "crictl exec $(crictl ps -q --name '^etcd$') "
 )
 

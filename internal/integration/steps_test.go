@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/advise"
 	"github.com/ktriage/ktriage/internal/diagnose"
 	"github.com/ktriage/ktriage/internal/report"
 )
@@ -26,7 +27,7 @@ func TestStepsOfEveryCapture(t *testing.T) {
 					switch {
 					case x.On != "" && !strings.Contains(x.Title, "on "+x.On):
 						t.Errorf("%s: the title does not name %s: %s", p.Check, x.On, x.Title)
-					case nodeTool.MatchString(x.Command) && x.On == "" && !x.Manual:
+					case nodeTool.MatchString(x.Command) && x.Place == "":
 						t.Errorf("%s: no node for %s", p.Check, x.Command)
 					case !x.Manual && (x.Command == "" || strings.Contains(x.Title, "(replace ") || strings.HasPrefix(x.Command, "vi ")):
 						t.Errorf("%s: not marked manual: %s", p.Check, x.Title)
@@ -34,11 +35,11 @@ func TestStepsOfEveryCapture(t *testing.T) {
 						t.Errorf("%s: the run knows the answer to: %s", p.Check, x.Title)
 					case x.Role == checks.Verify && strings.Contains(x.Command, "--wait") && !slices.Equal(accepted(x.Command), otherWarnings(r, p)):
 						t.Errorf("%s: %s does not accept exactly %v", p.Check, x.Command, otherWarnings(r, p))
-					case x.Role == checks.Repair && strings.Contains(x.Command, "sed -i") && strings.Contains(x.Command, "/manifests/"):
-						t.Errorf("%s: leaves a temporary file among the manifests: %s", p.Check, x.Command)
+					case x.Role == checks.Repair && strings.Contains(x.Command, "sed "):
+						t.Errorf("%s: edits a file without ktriage fix: %s", p.Check, x.Command)
 					}
 				}
-				if len(steps) > report.MostSteps {
+				if len(slices.DeleteFunc(slices.Clone(steps), func(x report.Remedy) bool { return x.Then })) > advise.MostSteps {
 					t.Errorf("%s has %d steps", p.Check, len(steps))
 				}
 				if repaired := strings.HasSuffix(roles, "repair verify "); p.Confidence == diagnose.Confirmed && repaired == (p.NoRepair != "") {
@@ -80,10 +81,10 @@ func TestStepsFitTheFault(t *testing.T) {
 		{"kubeadm/db-corrupted", `(?s)member-replace.*restore-runbook`, "--hash"},
 		{"kcm-controller-forbidden", `^: kubectl create clusterrolebinding system:controller:replicaset-controller `, "certs"},
 		{"scheduler-forbidden", `crictl stop .*kube-apiserver`, "certs"}, // it has no access reviews to say which binding is gone
-		{"kubeadm/image-tag", `^cp-1: .*kube-scheduler:v1\.34\.3\\2`, "vi "},
-		{"kubeadm/kubeconfig-path", `^cp-1: ls /etc/kubernetes/controller-manager.conf && `, "vi "},
-		{"kubeadm/memory-limit", `^cp-1: .*limits:.*memory: `, "vi "},
-		{"kcm-bad-flag", `^cp-1: .*enable-taint-manager.*#d'`, "grep"},
+		{"kubeadm/image-tag", `^: ktriage fix manifest kube-scheduler --set-image \S+/kube-scheduler:v1\.34\.3 --ssh=cp-1\n`, "vi "},
+		{"kubeadm/kubeconfig-path", `^cp-1: ktriage fix manifest kube-controller-manager --set-flag kubeconfig=/etc/kubernetes/controller-manager.conf\n`, "vi "},
+		{"kubeadm/memory-limit", `^cp-1: ktriage fix manifest kube-apiserver --remove-limit memory\n`, "vi "},
+		{"kcm-bad-flag", `^: ktriage fix manifest kube-controller-manager --remove-flag enable-taint-manager --ssh=cp-1,cp-2\n`, "grep"},
 		{"node/node-certs-expired", `^cp-1: kubeadm certs renew all && .*crictl stop`, "ktriage certs"},
 		{"node/node-disk-full", `du .* /var/lib/etcd`, "vacuum"},
 		{"webhook-no-endpoints", `^: kubectl get \S+ \S+ -o yaml\n: ktriage fix webhook-open --objects \S+\n: ktriage doctor --wait`, "edit "},

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
 )
@@ -77,6 +78,17 @@ type Remedy struct {
 	Risk           Risk
 	Effect         effect.Kind
 	When           effect.When
+	Where          effect.Place
+	If, Unless     string
+	Cost           effect.Cost
+}
+
+// ForCheck returns the remedy as a check states it.
+func (r Remedy) ForCheck() checks.Remedy {
+	return checks.Remedy{
+		Title: r.Title, Command: r.Command, Risk: checks.Risk(r.Risk), Effect: r.Effect, When: r.When,
+		Where: r.Where, If: r.If, Unless: r.Unless, Cost: r.Cost,
+	}
 }
 
 // The checks that report what belongs to no other.

@@ -158,8 +158,26 @@ func (e *Entry) set(key, value string) (err error) {
 
 var risks = map[string]Risk{"look": ReadOnly, "safe": Safe, "fix": Disruptive, "danger": Dangerous}
 
+// appendRemedy adds a remedy, or qualifies the last one.
 func appendRemedy(to []Remedy, key, value string) ([]Remedy, error) {
+	if n := len(to); n > 0 {
+		switch last := &to[n-1]; {
+		case key == "if":
+			last.If = value
+			return to, nil
+		case key == "unless":
+			last.Unless = value
+			return to, nil
+		case key == "cost" && value == "harmless":
+			last.Cost = effect.Harmless
+			return to, nil
+		}
+	}
 	key, when, _ := strings.Cut(key, " if ")
+	key, where, _ := strings.Cut(key, " on ")
+	if where != "" && !slices.Contains(effect.Places(), effect.Place(where)) {
+		return nil, fmt.Errorf("unknown place %q", where)
+	}
 	if when != "" && !effect.When(when).Valid() {
 		return nil, fmt.Errorf("unknown condition %q", when)
 	}
@@ -172,7 +190,9 @@ func appendRemedy(to []Remedy, key, value string) ([]Remedy, error) {
 		return nil, fmt.Errorf("unknown effect %q", declared)
 	}
 	title, command, _ := strings.Cut(value, " | ")
-	return append(to, Remedy{title, command, risk, effect.Kind(declared), effect.When(when)}), nil
+	return append(to, Remedy{
+		Title: title, Command: command, Risk: risk, Effect: effect.Kind(declared), When: effect.When(when), Where: effect.Place(where),
+	}), nil
 }
 
 func wordsOf[T ~string](value string, allowed []T) ([]T, error) {

@@ -152,5 +152,6 @@ var (
 		Title:   "leave the listener running, and find what starts a second copy: a duplicate manifest, a unit or another distribution",
 		Command: "ps -eo pid,ppid,etime,cgroup:60,comm | grep -E 'kube|etcd|k3s|rke2|k0s'",
 		Risk:    checks.ReadOnly,
+		Where:   effect.Node,
 	}
 )

@@ -6,46 +6,109 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/internal/advise"
+	"github.com/ktriage/ktriage/internal/advise/situation"
 	"github.com/ktriage/ktriage/internal/command"
 	"github.com/ktriage/ktriage/internal/diagnose"
 	"github.com/ktriage/ktriage/internal/recovery"
-	"github.com/ktriage/ktriage/internal/repair"
 )
+
+// mostCovered is the most nodes that one repair covers: the largest etcd cluster that its documentation advises.
+const mostCovered = 7
 
 // advise sets a problem's confidence, remedies and steps. subject is the finding that they address, c its check,
 // which may be nil, and all the run's findings before suppression.
 func (p *Problem) advise(r Run, d diagnose.Problem, subject checks.Finding, c *checks.Check, all []checks.Finding) {
-	r, on := r.seenFrom(subject)
-	s, at := r.Snapshot, place(r, subject)
-	_, unread := logs.Seen.One(s)
-	read := unread == nil || len(r.viewpoints()) > 0 // each node has read its own
-	var vetoes []recovery.Veto
-	if c != nil {
-		rs := c.RemediesFor(subject)
-		if !r.Own[c.ID] && len(subject.Values(condition.Owner)) == 0 { // a workload has no manifest on a node
-			rs = slices.Concat(repair.Manifest(s, subject, at.Value("component"), at.Value("node")), rs)
+	x := r.situation(subject, all)
+	options, vetoes := r.options(x, c)
+	if len(d.Siblings) < mostCovered {
+		for _, f := range d.Siblings {
+			if f.Check == subject.Check && f.Status.Bad() {
+				others, _ := r.options(r.situation(f, all), c)
+				options = advise.Cover(x.At, options, others)
+			}
 		}
-		rs, vetoes = gate(s, subject, rs, at, runEvidence(s, all, subject, at.Known["component"]))
-		p.Remedies = remedies(at, read, sendTo(on, rs))
 	}
-	p.assess(d, s, at, read)
-	p.suggestSSH(r, d, at)
-	p.Because += withheld(vetoes)
-
-	p.Chosen = p.choose(verifyStep(r, at, subject, c, unrelated(r.Diagnosis, d)), func(x Remedy) bool { return p.saw(s, x) })
+	p.assess(d)
+	options, tooDangerous := p.withholdDangerous(d, options)
+	p.Because += situation.Withheld(vetoes)
+	next, found := x.Next(d, options)
+	if step, ok := x.OverSSH(d, next); ok && found {
+		next, options = step, slices.DeleteFunc(options, checksNode)
+		if len(options) == 0 {
+			options = append(options, step)
+		}
+	}
+	p.Remedies = newRemedies(options)
+	if found {
+		p.NextCommand = new(NewRemedy(next))
+		if next.Purpose = narrowing; len(p.Candidates) > 0 {
+			options = slices.Insert(options, 0, next)
+		}
+	}
+	p.Chosen = newRemedies(advise.Choice{
+		Certainty: p.certainty(), Options: options, Verify: r.verifyStep(x, c, unrelated(r.Diagnosis, d)),
+		Seen: func(s advise.Step) bool { return p.saw(x, s) },
+	}.Steps())
 	if p.Confidence == diagnose.Confirmed && !slices.ContainsFunc(p.Chosen, func(x Remedy) bool { return x.Role == checks.Repair }) {
-		switch {
-		case at.Kind.Managed() && slices.Contains(hosted, p.Component):
-			p.NoRepair = "only " + at.Kind.Keeper() + " can repair the control plane"
-		case len(vetoes) > 0 || strings.Contains(p.Because, dangerWithheld):
+		switch kind := x.At.Kind; {
+		case kind.Managed() && slices.Contains(hosted, p.Component):
+			p.NoRepair = "only " + kind.Keeper() + " can repair the control plane"
+		case len(vetoes) > 0 || tooDangerous:
 			p.NoRepair = "the known repairs are withheld"
 		default:
 			p.NoRepair = "none can be derived from what this run saw; see " + p.Doc
 		}
 	}
+}
+
+// narrowing is the purpose of the step that separates a problem's candidates.
+const narrowing = "to narrow it down"
+
+// options returns the steps that a check offers for a finding.
+func (r Run) options(x situation.Situation, c *checks.Check) ([]advise.Step, []recovery.Veto) {
+	switch {
+	case c == nil:
+		return nil, nil
+	case r.Own[c.ID]:
+		return x.Steps(c.RemediesFor(x.Finding))
+	}
+	return x.Steps(slices.Concat(x.Edits(), c.RemediesFor(x.Finding)))
+}
+
+// withholdDangerous removes the dangerous steps, with their further parts, unless the cause is confirmed and present.
+func (p *Problem) withholdDangerous(d diagnose.Problem, steps []advise.Step) (kept []advise.Step, withheld bool) {
+	until := "until the cause is confirmed"
+	if d.Confidence == diagnose.Confirmed {
+		if until = "because the cause may not be present now"; p.State != condition.PhaseRecurring && !d.Root.Observation.Ended() {
+			return steps, false
+		}
+	} else if slices.ContainsFunc(steps, func(s advise.Step) bool { return s.Line.Effect == effect.DeleteObjects }) {
+		return steps, false
+	}
+	dropped := false
+	for _, s := range steps {
+		if dropped = s.Risk == checks.Dangerous || dropped && s.Then; !dropped {
+			kept = append(kept, s)
+		}
+	}
+	if withheld = len(kept) < len(steps); withheld {
+		p.Because += "; dangerous steps are withheld " + until + " (" + p.Doc + " has them)"
+	}
+	return kept, withheld
+}
+
+func (p Problem) certainty() advise.Certainty {
+	switch p.Confidence {
+	case diagnose.Confirmed, diagnose.Risk:
+		return advise.Located
+	case diagnose.SymptomOnly:
+		return advise.Symptom
+	}
+	return advise.Likely
 }
 
 // hosted lists the components that a provider runs.
@@ -64,9 +127,15 @@ func unrelated(d diagnose.Diagnosis, p diagnose.Problem) (ids []string) {
 	return slices.Compact(ids)
 }
 
+// verification is the last step of a repair.
+var verification = checks.Remedy{
+	Title: "verify: wait until the problem is gone", Command: "ktriage doctor --wait 5m",
+	Risk: checks.ReadOnly, Role: checks.Verify,
+}
+
 // verifyStep returns the run that would find the problem again.
-func verifyStep(r Run, at command.Place, subject checks.Finding, c *checks.Check, despite []string) Remedy {
-	v := verification
+func (r Run) verifyStep(x situation.Situation, c *checks.Check, despite []string) advise.Step {
+	v, at := verification, x.At
 	if len(despite) > 0 {
 		v.Command += " --despite " + strings.Join(despite, ",")
 	}
@@ -78,27 +147,30 @@ func verifyStep(r Run, at command.Place, subject checks.Finding, c *checks.Check
 	}
 	if r.Views != nil {
 		v.Command += " " + r.sshFlag()
-		return render(at, v)
+	} else if r.Source != "live" && r.Source != "node" && x.Finding.Target.Component == collectors.Host {
+		v.On = at.Value("node") // a live run is repeated where it ran, and what a capture saw on a node takes a run there
 	}
-	// A live run is repeated where it ran. What a capture saw on a node takes a run on that node.
-	if node := at.Value("node"); r.Source != "live" && r.Source != "node" && subject.Target.Component == collectors.Host && node != "" {
-		v.On, v.Title = node, "verify on {node}: wait until the problem is gone"
-	}
-	return render(at, v)
+	s, _ := advise.Build(at, v)
+	return s
 }
 
 // saw reports whether a look would only show what the run has seen.
-func (p *Problem) saw(s *collectors.Snapshot, r Remedy) bool {
-	runs := func(subcommand string) bool { return strings.Contains(r.Command+" ", "ktriage "+subcommand+" ") }
+func (p *Problem) saw(x situation.Situation, s advise.Step) bool {
 	switch {
-	case runs("etcd status"):
-		return etcdAnswered(s) && !strings.Contains(r.Command, "--hash")
-	case runs("doctor --node"):
-		nodes, _ := host.Nodes.Answers(s)
-		return slices.ContainsFunc(nodes, func(n collectors.Answer[host.Node]) bool { return n.Gap == nil && r.On != "" && n.Value.Name == r.On })
-	case runs("certs"):
+	case slices.ContainsFunc(s.Line.Calls, func(c command.Call) bool { return c.Is("etcd", "status") && !c.Has("hash") }):
+		return x.At.EtcdReached
+	case checksNode(s):
+		nodes, _ := host.Nodes.Answers(x.Snapshot)
+		return slices.ContainsFunc(nodes, func(n collectors.Answer[host.Node]) bool {
+			return n.Gap == nil && slices.Equal(s.Place.Nodes, []string{n.Value.Name})
+		})
+	case slices.ContainsFunc(s.Line.Calls, func(c command.Call) bool { return c.Is("certs") }):
 		return p.Component == collectors.Certificates && Quote(p.Evidence) == ""
 	}
 	// The summary quotes the line that names the cause.
-	return p.Confidence == diagnose.Confirmed && readsLog().MatchString(r.Command) && strings.Contains(p.Summary, `: "`)
+	return p.Confidence == diagnose.Confirmed && s.Line.Log != "" && strings.Contains(p.Summary, `: "`)
+}
+
+func checksNode(s advise.Step) bool {
+	return slices.ContainsFunc(s.Line.Calls, func(c command.Call) bool { return c.Is("doctor") && c.Has("node") })
 }

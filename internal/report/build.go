@@ -40,6 +40,8 @@ type Run struct {
 	Views map[string]*collectors.Snapshot
 	// SSHHosts are those that --ssh named.
 	SSHHosts []string
+	// Logins holds the destination that --ssh used for each node.
+	Logins map[string]string
 	// Connection holds the flags that suggested commands inherit.
 	Connection command.Connection
 	// Distribution is the one that the user named.

@@ -190,13 +190,13 @@ func TestAdviceFollowsTheEvidence(t *testing.T) {
 		{
 			name: "without a client certificate, a recipe goes through etcd's pods", cases: []string{bases + "kubeadm3", bases + "etcdnocert"},
 			run: []checks.ID{"etcd-nospace-alarm", "etcd-member-unreachable"}, about: "observed",
-			extra: observed(condition.MemberUnstarted, nil, checks.Remedy{Title: "remove", Command: "ktriage fix etcd-member-remove --members cp-3", Risk: checks.Disruptive}),
+			extra: observed(condition.MemberUnstarted, nil, checks.Remedy{Title: "remove", Command: "{ktriage fix etcd-member-remove --members cp-3}", Risk: checks.Disruptive}),
 			want:  []string{"--members cp-3 --etcd-via exec"},
 		},
 		{
 			name: "a recipe with nothing to do is left out", cases: []string{bases + "kubeadm3", bases + "etcdmetrics3"},
 			run: []checks.ID{"etcd-nospace-alarm", "etcd-member-unreachable"}, about: "observed",
-			extra: observed(condition.DataCorrupt, nil, checks.Remedy{Title: "recover", Command: "ktriage fix etcd-nospace", Risk: checks.Disruptive}),
+			extra: observed(condition.DataCorrupt, nil, checks.Remedy{Title: "recover", Command: "{ktriage fix etcd-nospace}", Risk: checks.Disruptive}),
 			want:  []string{"NOSPACE is not raised"}, forbid: []string{"{recover"},
 		},
 		{

@@ -151,7 +151,7 @@ type Problem struct {
 	Symptoms     []Symptom `json:"symptoms"`
 	AlsoPossible []Also    `json:"alsoPossible"` // what else could explain some symptom
 	Remedies     []Remedy  `json:"remedies"`
-	// Chosen are the steps to take, at most three. Older reports have none: use [Problem.Steps].
+	// Chosen are the steps to take: at most three, with the parts of one repair counted as one. Older reports have none: use [Problem.Steps].
 	Chosen []Remedy `json:"steps,omitempty"`
 	// NoRepair says why the steps of a confirmed cause include no repair.
 	NoRepair string `json:"noRepair,omitempty"`
@@ -186,22 +186,6 @@ type Symptom struct {
 type Hidden struct {
 	What string `json:"what"`
 	Why  string `json:"why,omitempty"`
-}
-
-// A Remedy is one suggested step.
-type Remedy struct {
-	Title   string      `json:"title"`
-	Command string      `json:"command"`
-	Risk    checks.Risk `json:"risk"`
-	Recipe  string      `json:"recipe,omitempty"`
-	// Assumes is the distribution that the command is for, if the cluster's was not recognised.
-	Assumes string `json:"assumes,omitempty"`
-	// Role is "inspect", "repair" or "verify". Older reports have none.
-	Role checks.Role `json:"role,omitempty"`
-	// On is the node to run it on, as root. It is empty if the command runs wherever kubectl or ktriage ran.
-	On string `json:"on,omitempty"`
-	// Manual is set if it has a placeholder or no command, opens an editor or needs a decision.
-	Manual bool `json:"manual,omitempty"`
 }
 
 // A Finding is the result of one check on one target, with any status.

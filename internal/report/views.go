@@ -9,7 +9,8 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
-	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/internal/advise/situation"
 	"github.com/ktriage/ktriage/internal/command"
 	"github.com/ktriage/ktriage/internal/diagnose"
 )
@@ -48,17 +49,15 @@ func (r Run) seenFrom(f checks.Finding) (_ Run, on string) {
 	return r, on
 }
 
-// sendTo moves the remedies that need ktriage's access to etcd or to files to a node, unless that is empty.
-func sendTo(node string, rs []checks.Remedy) []checks.Remedy {
-	rs = slices.Clone(rs)
-	for i, r := range rs {
-		needsAccess := slices.ContainsFunc([]string{"ktriage fix etcd-", "ktriage etcd ", "ktriage certs"},
-			func(prefix string) bool { return strings.HasPrefix(r.Command, prefix) })
-		if needsAccess && command.Usable(node) && r.On == "" && !strings.HasPrefix(r.Title, "on ") && !command.NeedsNode(r.Command) {
-			rs[i].On, rs[i].Title = node, "on "+node+", "+r.Title
-		}
-	}
-	return rs
+// situation returns a finding with what its steps are written for. all are the run's findings before suppression.
+func (r Run) situation(f checks.Finding, all []checks.Finding) situation.Situation {
+	r, on := r.seenFrom(f)
+	_, unread := logs.Seen.One(r.Snapshot)
+	return situation.Run{
+		Snapshot: r.Snapshot, Findings: all, Kind: distribution(r), Connection: r.Connection,
+		Merged: r.Views != nil, Logins: r.Logins, Access: on,
+		LogsRead: unread == nil || len(r.viewpoints()) > 0, // each node has read its own
+	}.Of(f)
 }
 
 // sshFlag returns the flag that repeats a run with several viewpoints.
@@ -67,32 +66,4 @@ func (r Run) sshFlag() string {
 		return "--ssh"
 	}
 	return "--ssh=" + command.Quote(strings.Join(r.SSHHosts, ","))
-}
-
-// suggestSSH replaces a look at a node with one run that looks at all, if the run saw none from within.
-func (p *Problem) suggestSSH(r Run, d diagnose.Problem, at command.Place) {
-	access, _ := cluster.HowReached.One(r.Snapshot)
-	_, away := host.Nodes.One(r.Snapshot)
-	noSSH := at.Kind.Managed() || at.Kind.Distribution == cluster.Talos
-	if r.Views != nil || away == nil || access.Server == "" || noSSH || p.NextCommand == nil || len(p.Candidates) == 0 {
-		return
-	}
-	_, unlisted := cluster.NodeSummary.One(r.Snapshot)
-	onNode := func(x diagnose.Candidate) bool { // the way to etcd leads through the API server
-		return x.Probe == diagnose.ProbeNode || x.Probe == diagnose.ProbeEtcd && unlisted != nil && !etcdAnswered(r.Snapshot)
-	}
-	if p.NextCommand.On == "" && !command.NeedsNode(p.NextCommand.Command) && !slices.ContainsFunc(d.Candidates, onNode) {
-		return
-	}
-	step := checks.Remedy{Title: "also collect on the nodes, over SSH", Command: "ktriage doctor --ssh", Risk: checks.ReadOnly}
-	if unlisted != nil {
-		step.Title, step.Command = "collect over SSH (replace HOST1,HOST2 with the control-plane nodes)", step.Command+"=HOST1,HOST2"
-	}
-	next := render(at, step)
-	next.Manual = strings.Contains(step.Command, "=")
-	p.NextCommand = &next
-	p.Remedies = slices.DeleteFunc(p.Remedies, func(x Remedy) bool { return strings.HasSuffix(x.Command, "ktriage doctor --node") })
-	if len(p.Remedies) == 0 {
-		p.Remedies = append(p.Remedies, next)
-	}
 }

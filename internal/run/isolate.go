@@ -7,15 +7,16 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/internal/advise/situation"
 )
 
 // isolate corrects a member's own view: if it finds no majority while the cluster has a leader, it is the one that is
 // cut off. The check that reports that view sees only its node.
 func (Spec) isolate(_ context.Context, r Result) Result {
-	proof := report.LeaderSeen(r.Snapshot)
+	proof := situation.LeaderSeen(r.Snapshot)
 	for _, v := range r.Views {
-		proof = cmp.Or(proof, report.LeaderSeen(v.Snapshot))
+		proof = cmp.Or(proof, situation.LeaderSeen(v.Snapshot))
 	}
 	if proof == "" {
 		return r
@@ -35,9 +36,10 @@ func (Spec) isolate(_ context.Context, r Result) Result {
 
 var isolatedRemedies = []checks.Remedy{
 	{
-		Title:   "on this node, test the connection to a peer",
+		Title:   "test the connection to a peer",
 		Command: "timeout 5 openssl s_client -connect {address} </dev/null",
 		Risk:    checks.ReadOnly,
+		Where:   effect.Node,
 	},
 	{
 		Title: "open the peer port in both directions, or repair the route; the member then catches up by itself",

@@ -79,7 +79,8 @@ func Blame(v *checks.Verdict, s *load.Survey, r *load.Resource, c load.Client, v
 	if ws := s.Workloads[c.User]; len(ws) == 1 && !c.Deduced && !protected(c.User) && Plain(ws[0].Namespace, ws[0].Name) &&
 		(ws[0].Kind == "Deployment" || ws[0].Kind == "StatefulSet") {
 		v.Remedy(checks.Remedy{
-			Title:   fmt.Sprintf("stop %s until it is fixed, unless it serves traffic or a webhook", ws[0]),
+			Title:   fmt.Sprintf("stop %s until it is fixed", ws[0]),
+			Unless:  "it serves traffic or a webhook",
 			Command: kubectl(ws[0], "scale") + " --replicas=0",
 			Risk:    checks.Disruptive,
 		})

@@ -60,6 +60,6 @@ func throttle(r *load.Resource, c load.Client, verbs []string) (_ checks.Remedy,
 			"to undo, delete the FlowSchema and priority level %s",
 			strings.Join(verbs, ", "), r.Name, c.User, name),
 		Command: "echo '" + manifest + "' | kubectl apply -f -",
-		Risk:    checks.Disruptive, Manual: true,
+		Risk:    checks.Disruptive,
 	}, whyNot
 }

@@ -12,8 +12,8 @@ func AnonymousOff(v *checks.Verdict) {
 	v.Observation.Says = condition.NamesCause
 	v.Blames(condition.ConfigInvalid).Flag(condition.Failure).Remedy(checks.Remedy{
 		// Source: k8s.io/kubernetes, pkg/kubeapiserver/options/authentication.go.
-		Title: "on {node}, remove --anonymous-auth=false; from 1.32, a mounted --authentication-config file can then limit anonymous " +
+		Title: "remove --anonymous-auth=false; from 1.32, a mounted --authentication-config file can then limit anonymous " +
 			"requests to /livez and /readyz (the server does not start with both)",
-		Command: "{flags kube-apiserver --anonymous-auth}", Risk: checks.Disruptive, Effect: effect.EditManifest,
+		Command: "{flags kube-apiserver --anonymous-auth}", Risk: checks.Disruptive, Where: effect.Node, Effect: effect.EditManifest,
 	})
 }

@@ -5,11 +5,11 @@ package reason
 import (
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/internal/command"
 	"github.com/ktriage/ktriage/internal/interpret"
 	"github.com/ktriage/ktriage/internal/trait"
 )
@@ -91,8 +91,8 @@ func (r Reason) Explain(v *checks.Verdict) *checks.Verdict {
 // It leaves out the repairs of the control plane: an add-on with a database of its own logs the same errors as etcd.
 func (r Reason) ExplainAny(v *checks.Verdict) *checks.Verdict {
 	r.remedies = slices.DeleteFunc(slices.Clone(r.remedies), func(x interpret.Remedy) bool {
-		return x.Effect != "" || x.When != "" ||
-			x.Risk != interpret.ReadOnly && (strings.Contains(x.Command, "{") || strings.Contains(x.Command, "ktriage "))
+		line, applies := command.Place{}.Render(x.Command)
+		return x.Effect != "" || x.When != "" || x.Risk != interpret.ReadOnly && (!applies || line.Specific || len(line.Calls) > 0)
 	})
 	if r.says < condition.Suggests || r.Kind == condition.FatalError {
 		return r.Explain(v)
@@ -102,7 +102,7 @@ func (r Reason) ExplainAny(v *checks.Verdict) *checks.Verdict {
 
 func (r Reason) blame(v *checks.Verdict) *checks.Verdict {
 	for _, x := range r.remedies {
-		v.Remedy(checks.Remedy{Title: x.Title, Command: x.Command, Risk: checks.Risk(x.Risk), Effect: x.Effect, When: x.When})
+		v.Remedy(x.ForCheck())
 	}
 	v.Observation.Says = r.says
 	return v.Flag(condition.Failure).Blames(r.Kind)
@@ -122,14 +122,16 @@ func (r Reason) Suffix() string {
 // ImageRemedies apply to a static pod whose image cannot be pulled. It has no container log.
 var ImageRemedies = []checks.Remedy{
 	{
-		Title:   "on {node}, compare the image with those that are present",
+		Title:   "compare the image with those that are present",
 		Command: "grep image: {etc manifests/{component}.yaml} && {crictl} images",
 		Risk:    checks.ReadOnly,
+		Where:   effect.Node,
 	},
 	{
-		Title:   "on {node}, correct the image, or restore access to the registry",
+		Title:   "correct the image, or restore access to the registry",
 		Command: "vi {etc manifests/{component}.yaml}",
 		Risk:    checks.Disruptive,
+		Where:   effect.Node,
 		Effect:  effect.EditManifest,
 	},
 }

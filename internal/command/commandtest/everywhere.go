@@ -1,7 +1,6 @@
 package commandtest
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -10,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/advise"
 	"github.com/ktriage/ktriage/internal/command"
 	"github.com/ktriage/ktriage/internal/distro"
 )
@@ -53,13 +53,13 @@ var places = sync.OnceValue(func() []command.Place {
 func LintEverywhere(r checks.Remedy) error {
 	seen := map[string]bool{}
 	for _, p := range places() {
-		rendered, ok := p.Render(r.Command)
-		line := rendered.Text
+		step, ok := advise.Build(p, r)
+		line := step.Line.Text
 		if !ok || seen[line] {
 			continue
 		}
 		seen[line] = true
-		if err := errors.Join(Lint(line, r.Risk), lintEffect(r, line, cmp.Or(r.Effect, rendered.Effect))); err != nil {
+		if err := errors.Join(Lint(line, r.Risk), lintStep(r, step)); err != nil {
 			return fmt.Errorf("on %s: %s: %w", p.Kind.Distribution, line, err)
 		}
 	}

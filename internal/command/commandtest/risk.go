@@ -32,7 +32,7 @@ var rules = []struct {
 	{checks.Safe, calls(
 		`sysctl (.* )?(-w|-p|--system|\S+=\S*)`, `cp`, `mkdir`, `ionice`, `cpupower`, `modprobe`, `p?kill -CONT`,
 		`systemctl (start|enable)`, `ktriage (fix etcd-snapshot|capture)`, `kubeadm (upgrade plan|token create)`,
-		`crictl pull`, `ktriage (fix .*--dry-run|etcd restore-runbook)`,
+		`crictl pull`, `talosctl etcd snapshot`, `ktriage (fix .*--dry-run|etcd restore-runbook)`,
 	)},
 	{checks.ReadOnly, calls(
 		`awk|base64|cat|cut|diff|echo|grep|head|jq|sed|sha256sum|sleep|sort|tail|tr|uniq|wc|true|test|dirname`,
@@ -45,7 +45,7 @@ var rules = []struct {
 		`ktriage (doctor|explain|checks|certs|load|pending|vitals|permissions|etcd (status|top|perf))`,
 		`etcd[cu]tl (endpoint|member list|alarm list|get|snapshot status)`,
 		`kubeadm (certs check-expiration|token list|config images list)`,
-		`talosctl (logs|containers|processes)`, `minikube logs --problems`, `aws logs tail`, `gcloud logging read`, `az monitor log-analytics query`,
+		`talosctl (logs|containers|processes|etcd status|etcd alarm list)`, `minikube logs --problems`, `aws logs tail`, `gcloud logging read`, `az monitor log-analytics query`,
 	)},
 	{checks.ReadOnly, lazyregexp.New(`^talosctl service \S+ $`)},
 }

@@ -263,7 +263,7 @@ func sentence(s string) string {
 
 func remedy(r report.Remedy) markup {
 	return el("li", r.Title,
-		when(r.Risk != "" && r.Risk != checks.ReadOnly, func() markup { return " " + el("b", class("risk", string(r.Risk)), r.Risk) }),
+		when(r.Caution() != "", func() markup { return " " + el("b", class("risk", string(r.Risk)), r.Caution()) }),
 		when(r.Command != "", func() markup { return el("pre", r.Command) }),
 		when(r.Assumes != "", func() markup { return el("small", "Assumes "+r.Assumes+"; --distribution sets another.") })) + nl
 }

@@ -140,8 +140,8 @@ func problem(b *bufio.Writer, p report.Problem) {
 	}
 	for i, r := range p.Steps() {
 		title := paragraph(r.Title)
-		if r.Risk != "" && r.Risk != checks.ReadOnly {
-			title += " (" + escape(string(r.Risk)) + ")"
+		if caution := r.Caution(); caution != "" {
+			title += " (" + escape(caution) + ")"
 		}
 		if i == 0 {
 			title = "Next: " + title

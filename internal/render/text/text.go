@@ -232,8 +232,8 @@ func (t *text) remedies(label string, rs []report.Remedy) {
 			label = "       "
 		}
 		title := term.Clean(r.Title)
-		if r.Risk != "" && r.Risk != checks.ReadOnly {
-			title += " (" + term.Clean(string(r.Risk)) + ")"
+		if caution := r.Caution(); caution != "" {
+			title += " (" + term.Clean(caution) + ")"
 		}
 		if r.Command == "" {
 			t.wrapped(indent+label, indent+"       ", title)
@@ -247,10 +247,10 @@ func (t *text) remedies(label string, rs []report.Remedy) {
 
 // prompt shows on which machine a command is to be typed.
 func prompt(r report.Remedy) string {
-	if r.On == "" {
-		return "$ "
+	if on := r.Machines(); on != "" {
+		return "[" + term.Clean(on) + "] $ "
 	}
-	return "[" + term.Clean(r.On) + "] $ "
+	return "$ "
 }
 
 // Problem writes one problem of a report, as Write does.

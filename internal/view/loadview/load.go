@@ -9,6 +9,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/advise"
 	"github.com/ktriage/ktriage/internal/audit"
 	"github.com/ktriage/ktriage/internal/command"
 	"github.com/ktriage/ktriage/internal/load"
@@ -124,11 +125,14 @@ func (d *Load) Complete() bool {
 
 func (d *Load) addFinding(f checks.Finding, conn command.Connection) {
 	out := Finding{f.Check, f.Target, f.Status, f.Summary, f.Evidence, []report.Remedy{}}
+	var steps []advise.Step
 	for _, r := range f.Remedies {
-		line := conn.Command(r.Command)
-		if !slices.ContainsFunc(out.Remedies, func(x report.Remedy) bool { return x.Command == line }) {
-			out.Remedies = append(out.Remedies, report.Remedy{Title: r.Title, Command: line, Risk: r.Risk})
+		if s, ok := advise.Build(command.Place{Target: f.Target, Connection: conn, Away: true}, r); ok {
+			steps = advise.Add(steps, s)
 		}
+	}
+	for _, s := range steps {
+		out.Remedies = append(out.Remedies, report.NewRemedy(s))
 	}
 	d.Findings = append(d.Findings, out)
 }

@@ -17,7 +17,9 @@ func (d *Load) Text() string {
 		line("%s %s: %s", strings.ToUpper(f.Status.String()), f.Target, f.Summary)
 		for _, r := range f.Remedies {
 			line("  %s (%s)", r.Title, r.Risk)
-			line("    $ %s", r.Command)
+			if r.Command != "" {
+				line("    $ %s", r.Command)
+			}
 		}
 		line("")
 	}

@@ -5,8 +5,8 @@ package repair
 import (
 	"cmp"
 	"maps"
-	"path"
 	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
@@ -14,12 +14,10 @@ import (
 	"github.com/ktriage/ktriage/internal/cmdline"
 )
 
-const manifests = "/etc/kubernetes/manifests"
-
 // A pod is what a run knows of a control-plane static pod, from its node or from its mirror pod.
 type pod struct {
 	component, node string
-	file            string // of its manifest, without the directory
+	name            string // in its manifest, so without the node
 	image           string
 	flags           map[string]string
 	mounts          []string
@@ -28,13 +26,13 @@ type pod struct {
 	healthy         bool
 }
 
-// pods lists the static pods whose manifests are, or are taken to be, in kubeadm's directory.
+// pods lists the static pods of the control plane.
 func pods(s *collectors.Snapshot) (out []pod) {
 	mirrors, _ := cluster.Instances.One(s)
 	for _, i := range mirrors {
-		if i.Static && !i.MadeUp && i.Node != "" {
+		if name, ok := strings.CutSuffix(i.Pod, "-"+i.Node); ok && i.Static && !i.MadeUp && i.Node != "" {
 			out = append(out, pod{
-				component: string(i.Role), node: i.Node, file: string(i.Role) + ".yaml", image: i.Image, flags: i.Flags,
+				component: string(i.Role), node: i.Node, name: name, image: i.Image, flags: i.Flags,
 				mounts: i.MountPaths, memory: i.MemLimit, cpu: i.CPULimit, healthy: i.Ready && i.Waiting == "",
 			})
 		}
@@ -48,22 +46,20 @@ func pods(s *collectors.Snapshot) (out []pod) {
 			}
 			// The file is newer than a mirror pod, which a failed API server cannot update.
 			p := pod{
-				component: string(r), node: n.Value.Name, file: path.Base(m.Path), image: m.Image, flags: cmdline.Values(m.Args),
+				component: string(r), node: n.Value.Name, name: cmp.Or(m.Pod, string(r)), image: m.Image, flags: cmdline.Values(m.Args),
 				mounts: m.MountPaths, memory: m.MemoryLimit, cpu: m.CPULimit, broken: m.Broken, healthy: len(n.Value.Of(r)) > 0,
 			}
 			if i := slices.IndexFunc(out, p.is); i >= 0 {
 				p.cpu, p.image, p.healthy = cmp.Or(p.cpu, out[i].cpu), cmp.Or(p.image, out[i].image), p.healthy && out[i].healthy
 				out = slices.Delete(out, i, i+1)
 			}
-			if path.Dir(m.Path) == manifests && plain(p.file) {
-				out = append(out, p)
-			}
+			out = append(out, p)
 		}
 	}
 	return out
 }
 
-func (p pod) is(q pod) bool { return p.component == q.component && p.node == q.node }
+func (p pod) is(q pod) bool { return p.name == q.name && p.node == q.node }
 
 // A patient is a pod with a fault, and the healthy pods to compare it with.
 type patient struct {
@@ -72,18 +68,32 @@ type patient struct {
 	neighbours []pod // of other components, on its node
 }
 
-func find(s *collectors.Snapshot, component, node string) (p patient, found bool) {
-	for _, x := range pods(s) {
+// A Subject is the instance that a finding is about. Pod is empty if the finding names none.
+type Subject struct{ Component, Node, Pod string }
+
+// find returns the pod of a subject. A node can have several of one component, such as etcd and etcd-events; then it
+// is the one that is named, or else the only one that fails.
+func find(all []pod, of Subject) (p patient, found bool) {
+	here := slices.DeleteFunc(slices.Clone(all), func(x pod) bool {
+		return x.component != of.Component || x.node != of.Node || of.Pod != "" && of.Pod != x.name+"-"+x.node
+	})
+	if len(here) > 1 {
+		here = slices.DeleteFunc(here, func(x pod) bool { return x.healthy })
+	}
+	if len(here) != 1 || !plain(here[0].name) {
+		return p, false
+	}
+	p.pod = here[0]
+	for _, x := range all {
 		switch {
-		case x.component == component && x.node == node:
-			p.pod, found = x, true
-		case x.healthy && x.component == component:
+		case !x.healthy || x.is(p.pod):
+		case x.name == p.name:
 			p.replicas = append(p.replicas, x)
-		case x.healthy && x.node == node:
+		case x.node == p.node:
 			p.neighbours = append(p.neighbours, x)
 		}
 	}
-	return p, found
+	return p, true
 }
 
 // agreed returns the value that all of some pods have, or "".

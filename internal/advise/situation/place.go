@@ -1,4 +1,4 @@
-package report
+package situation
 
 import (
 	"cmp"
@@ -22,10 +22,11 @@ import (
 )
 
 // place describes where the commands for a finding will be run.
-func place(r Run, f checks.Finding) command.Place {
+func (r Run) place(f checks.Finding) command.Place {
 	s := r.Snapshot
-	p := command.Place{Target: f.Target, Known: known(s, f), Connection: r.Connection}
-	p.Kind = distribution(r)
+	p := command.Place{Target: f.Target, Known: known(s, f), Connection: r.Connection, Kind: r.Kind, Logins: r.Logins}
+	p.EtcdReached = etcdAnswered(s)
+	p.ControlPlane, p.EtcdNodes = r.nodes()
 	n, away := host.Nodes.One(s)
 	if x := n.Service; x != nil {
 		if l, ok := host.LayoutOf(x.Role); ok && x.Home != l.Home {
@@ -46,7 +47,7 @@ func place(r Run, f checks.Finding) command.Place {
 	if f.Target.Node == "" && away == nil && (p.OnNode || f.Target.Component == collectors.Certificates) {
 		values(p.Known).add("node", n.Name)
 	}
-	p.Away = away != nil || r.Views != nil || p.Value("node") != n.Name
+	p.Away = away != nil || r.Merged || p.Value("node") != n.Name
 	p.ExternalEtcd = len(pods) > 0 &&
 		!slices.ContainsFunc(pods, func(i cluster.Instance) bool { return i.Role == cluster.RoleEtcd || i.Loose })
 	return p
@@ -97,6 +98,9 @@ var roles = map[collectors.Component]cluster.Role{
 	collectors.Scheduler: cluster.RoleScheduler, collectors.Controllers: cluster.RoleControllers,
 }
 
+// podName is the key of the control-plane pod that a target names.
+const podName = "static-pod"
+
 // addInstance finds the component and the node of a target.
 func (v values) addInstance(s *collectors.Snapshot, t collectors.Target) {
 	v.add("component", v["role"])
@@ -106,6 +110,9 @@ func (v values) addInstance(s *collectors.Snapshot, t collectors.Target) {
 		if !i.MadeUp && (i.Pod == obj || i.Role == roles[t.Component] && i.Name() == t.Name) {
 			v.add("component", string(i.Role))
 			v.add("node", i.Node)
+		}
+		if !i.MadeUp && i.Pod == obj {
+			v[podName] = obj
 		}
 	}
 	for _, r := range roles {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/advise/edit"
 	"github.com/ktriage/ktriage/internal/lazyregexp"
 	"github.com/ktriage/ktriage/internal/spelling"
 )
@@ -26,34 +27,65 @@ func (p patient) unknownFlag(name string) checks.Remedy {
 	if _, set := p.flags[name]; !set { // the mirror pod is from before the edit, which may have replaced any flag
 		p.flags = nil
 	}
-	line := flagLine(name)
-	if meant := p.meant(name); meant != "" {
-		return p.introducing(meant, p.edit(fmt.Sprintf("correct --%s to --%s", name, meant), "-E", `s#`+line+`#\1`+meant+`\2#`))
+	if r, renamed := p.renamed(name); renamed {
+		return r
 	}
-	r := p.edit("remove --"+name, "-E", `\#`+line+`#d`)
+	if meant := p.meant(name); meant != "" {
+		return p.introducing(meant, p.edit(fmt.Sprintf("correct --%s to --%s", name, meant), edit.Change{Op: edit.RenameFlag, Name: name, Value: meant}))
+	}
+	r := p.edit("remove --"+name, removeFlag(name))
 	// A replica proves that the rest suffices if it has no other flags.
 	same := slices.ContainsFunc(p.replicas, func(q pod) bool {
 		return len(q.flags) > 0 && !slices.ContainsFunc(q.flagNames(), func(x string) bool { _, set := p.flags[x]; return !set || x == name })
 	})
 	if weighty().MatchString(name) && !same {
-		r.Title, r.Manual = "if no other flag replaces it, "+r.Title, true
+		r.If = "no other flag replaces it"
 	}
 	return r
 }
 
-// introducing makes an edit manual if it puts a flag into effect that the replicas must have too. The first API server
+// renamed replaces a flag of etcd with its successor. etcd names only the first flag that it rejects, so the edit
+// covers the others that went in the same release.
+func (p patient) renamed(rejected string) (_ checks.Remedy, renamed bool) {
+	if flag, gate := successor(rejected); p.component != string(cluster.RoleEtcd) || flag+gate == "" {
+		return checks.Remedy{}, false
+	}
+	var changes []edit.Change
+	var titles []string
+	for _, name := range append([]string{rejected}, slices.DeleteFunc(p.flagNames(), func(x string) bool { return x == rejected })...) {
+		flag, gate := successor(name)
+		_, both := p.flags[flag]
+		on, err := strconv.ParseBool(p.flags[name])
+		switch {
+		case both:
+			changes, titles = append(changes, removeFlag(name)), append(titles, "--"+name+" by the --"+flag+" that is set")
+		case flag != "":
+			changes, titles = append(changes, edit.Change{Op: edit.RenameFlag, Name: name, Value: flag}), append(titles, "--"+name+" by --"+flag)
+		case gate != "" && err != nil: // only the manifest has its value
+			r := p.edit("replace --" + name + " by the feature gate " + gate + " in --feature-gates, with the same value")
+			r.Action = nil
+			return r, true
+		case gate != "":
+			changes = append(changes, removeFlag(name), edit.Change{Op: edit.SetGate, Name: gate, Value: strconv.FormatBool(on)})
+			titles = append(titles, "--"+name+" by the feature gate "+gate)
+		}
+	}
+	return p.edit("replace "+checks.List(titles, 2), changes...), true
+}
+
+// introducing makes an edit a decision if it puts a flag into effect that the replicas must have too. The first API server
 // to encrypt writes objects that the others cannot read.
 func (p patient) introducing(name string, r checks.Remedy) checks.Remedy {
 	if stateful(name) && slices.ContainsFunc(p.replicas, func(q pod) bool { _, set := q.flags[name]; return !set }) {
-		r.Title, r.Manual = "if the other replicas, which lack --"+name+", can read what this one will write or issue, "+r.Title, true
+		r.If = "the other replicas, which lack --" + name + ", can read what this one will write or issue"
 	}
 	return r
 }
 
-// borrowing makes an edit manual if it replaces a value that stored data or credentials may depend on.
+// borrowing makes an edit a decision if it replaces a value that stored data or credentials may depend on.
 func borrowing(name string, r checks.Remedy) checks.Remedy {
 	if stateful(name) {
-		r.Title, r.Manual = "unless stored data or issued credentials depend on its value, "+r.Title, true
+		r.Unless = "stored data or issued credentials depend on its value"
 	}
 	return r
 }
@@ -72,12 +104,18 @@ func (p patient) meant(name string) string {
 	slices.Sort(known)
 	known = slices.DeleteFunc(slices.Compact(known), func(x string) bool {
 		_, set := p.flags[x]
-		return set || !plain(x) || "experimental-"+x != name && !typo(name, x)
+		return set || !plain(x) || "experimental-"+x != name && !typo(name, x) || opposite(name, x)
 	})
 	if len(known) != 1 {
 		return ""
 	}
 	return known[0]
+}
+
+// opposite reports whether two flags differ in that one sets a minimum and the other a maximum.
+func opposite(a, b string) bool {
+	swap := strings.NewReplacer("min", "max", "max", "min")
+	return a != b && swap.Replace(a) == b
 }
 
 // typo reports whether a name or a path is a slip of the right one. Short names differ by little on purpose, as sa.key
@@ -96,8 +134,7 @@ func (p patient) dropGate(gate string) checks.Remedy {
 	if !plain(gate) || !strings.Contains(p.flags["feature-gates"], gate+"=") {
 		return checks.Remedy{}
 	}
-	return p.edit("remove "+gate+" from --feature-gates", "-E",
-		`/--feature-gates=/ { s#([=,])`+literal(gate)+`=[A-Za-z0-9]+,?#\1#; s#,("?)$#\1# }`)
+	return p.edit("remove "+gate+" from --feature-gates", edit.Change{Op: edit.RemoveGate, Name: gate})
 }
 
 // restoreFlag gives a flag with an invalid value the one that the healthy replicas have.
@@ -106,8 +143,7 @@ func (p patient) restoreFlag(name string) checks.Remedy {
 	if old, set := p.flags[name]; !set || old == value || !plain(name, value) || ownValue().MatchString(name) {
 		return checks.Remedy{}
 	}
-	return borrowing(name, p.edit(fmt.Sprintf("set --%s=%s, as on %s", name, value, p.replicas[0].node), "-E",
-		fmt.Sprintf(`s#^( *- )"?--%s=.*#\1--%s=%s#`, literal(name), name, value)))
+	return borrowing(name, p.edit(fmt.Sprintf("set --%s=%s, as on %s", name, value, p.replicas[0].node), setFlag(name, value)))
 }
 
 // ownValue matches the flags whose value belongs to one node.
@@ -133,15 +169,12 @@ func (p patient) align() checks.Remedy {
 	if weighty().MatchString(name) || stateful(name) {
 		return checks.Remedy{}
 	}
-	return p.edit("remove --"+name+", which the healthy replicas do not have", "-E", `\#`+flagLine(name)+`#d`)
+	return p.edit("remove --"+name+", which the healthy replicas do not have", removeFlag(name))
 }
 
 func stateful(name string) bool {
 	return slices.ContainsFunc(cluster.StatefulFlags(), func(f cluster.StatefulFlag) bool { return f.Name == name })
 }
-
-// flagLine matches the line of a flag. Its groups are what precedes and what follows the name.
-func flagLine(name string) string { return `^( *- "?--?)` + literal(name) + `(=|"?$)` }
 
 // defaultQPS holds the defaults of --kube-api-qps.
 var defaultQPS = map[string]float64{"kube-controller-manager": 20, "kube-scheduler": 50}
@@ -152,21 +185,23 @@ func (p patient) defaultRate() checks.Remedy {
 	if err != nil || qps <= 0 || qps >= defaultQPS[p.component] {
 		return checks.Remedy{}
 	}
-	return p.edit(fmt.Sprintf("remove --kube-api-qps=%g and --kube-api-burst, which restores the default of %g", qps, defaultQPS[p.component]),
-		"-E", `/^ *- "?--kube-api-(qps|burst)=/d`)
+	title, changes := fmt.Sprintf("remove --kube-api-qps=%g", qps), []edit.Change{removeFlag("kube-api-qps")}
+	if _, set := p.flags["kube-api-burst"]; set {
+		title, changes = title+" and --kube-api-burst", append(changes, removeFlag("kube-api-burst"))
+	}
+	return p.edit(fmt.Sprintf("%s, which restores the default of %g", title, defaultQPS[p.component]), changes...)
 }
 
 // defaultControllers puts back the * that an override of --controllers dropped. A list that names one of the
 // workload controllers was meant to be complete, and one that names any other default controller may have been.
 func (p patient) defaultControllers() checks.Remedy {
 	list := p.flags["controllers"]
-	if !plain(list) || strings.Contains(list, "deployment") || strings.Contains(list, "replicaset") { // plain text has no *
+	if !plain(list) || strings.Contains(list, "*") || strings.Contains(list, "deployment") || strings.Contains(list, "replicaset") {
 		return checks.Remedy{}
 	}
-	r := p.edit("add * to --controllers, which turns the default controllers back on; do so on each node that lacks it", "-E",
-		`s#(--controllers=)([^*])#\1*,\2#`)
+	r := p.edit("add * to --controllers, which turns the default controllers back on", setFlag("controllers", "*,"+list))
 	if slices.ContainsFunc(strings.Split(list, ","), func(c string) bool { return !strings.HasPrefix(c, "-") && !slices.Contains(optIn, c) }) {
-		r.Title, r.Manual = "unless the other controllers run elsewhere or are off on purpose, "+r.Title, true
+		r.Unless = "the other controllers run elsewhere or are off on purpose"
 	}
 	return r
 }

@@ -14,25 +14,57 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/advise/edit"
 	"github.com/ktriage/ktriage/internal/lazyregexp"
 	"github.com/ktriage/ktriage/internal/mountpath"
 )
 
-// Manifest returns the edit that repairs a finding about a component on a node, if one is known.
-func Manifest(s *collectors.Snapshot, f checks.Finding, component, node string) []checks.Remedy {
-	p, ok := find(s, component, node)
+// Manifest returns the edit that repairs a finding about a static pod, if one is known. It covers the replicas that
+// have the same fault.
+func Manifest(s *collectors.Snapshot, f checks.Finding, of Subject) []checks.Remedy {
+	all := pods(s)
+	p, ok := find(all, of)
 	if !ok {
 		return nil
 	}
-	if r := p.repair(f); r.Command != "" {
-		return []checks.Remedy{r}
+	r := p.repair(f)
+	if r.Title == "" {
+		return nil
 	}
-	return nil
+	nodes := []string{p.node}
+	for _, q := range all {
+		if q.name == p.name && q.node != p.node && r.Action != nil && p.sharesFault(q, f, r.Action.(*edit.File).Changes) {
+			nodes = append(nodes, q.node)
+		}
+	}
+	slices.Sort(nodes)
+	r.On = strings.Join(nodes, ",")
+	return []checks.Remedy{r}
+}
+
+// sharesFault reports whether a replica has the flags that an edit corrects, and suffers from them. A standby is Ready
+// with the flags that cripple the leader.
+func (p patient) sharesFault(q pod, f checks.Finding, changes []edit.Change) bool {
+	if q.healthy && !shows(f, condition.ControllerDisabled) && !shows(f, condition.ClientThrottled) || q.image != p.image {
+		return false
+	}
+	return !slices.ContainsFunc(changes, func(c edit.Change) bool {
+		name := c.Name
+		if c.Op == edit.RemoveGate {
+			name = "feature-gates"
+		}
+		value, set := q.flags[name]
+		return c.Op != edit.SetGate && (!set || value != p.flags[name])
+	})
+}
+
+func shows(f checks.Finding, k condition.Kind) bool {
+	return f.Observation.Kind == k || f.Observation.Blames == k
 }
 
 func (p patient) repair(f checks.Finding) checks.Remedy {
 	value := func(k condition.Key) string { return cmp.Or(f.Values(k)...) }
-	is := func(k condition.Kind) bool { return f.Observation.Kind == k || f.Observation.Blames == k }
+	is := func(k condition.Kind) bool { return shows(f, k) }
 	switch {
 	case p.broken != "":
 		return p.untab()
@@ -65,7 +97,7 @@ func (p patient) untab() checks.Remedy {
 	if !strings.Contains(p.broken, "tab character") {
 		return checks.Remedy{}
 	}
-	return p.edit("replace the tabs before flags with spaces", "-E", `s#^ *\t[ \t]*- --#    - --#`)
+	return p.edit("replace the tabs before flags with spaces", edit.Change{Op: edit.Untab})
 }
 
 // missingFile corrects a path, or mounts a file that is on the node but not in the container.
@@ -79,28 +111,28 @@ func (p patient) missingFile(file string) checks.Remedy {
 	usual := defaultFiles[p.component][names[i]]
 	switch {
 	case shared != file && plain(shared) && mountpath.Covered(p.mounts, shared) && !ownValue().MatchString(names[i]):
-		r := given(shared, p.replace(fmt.Sprintf("set --%s to %s, as on %s", names[i], shared, p.replicas[0].node), file, shared))
+		r := p.repoint(fmt.Sprintf("set --%s to %s, as on %s", names[i], shared, p.replicas[0].node), file, shared)
 		if typo(file, shared) && shared == usual {
 			return r
 		}
 		return borrowing(names[i], r)
 	case usual != file && typo(file, usual):
-		return given(usual, p.replace(fmt.Sprintf("correct --%s to %s", names[i], usual), file, usual))
+		return p.repoint(fmt.Sprintf("correct --%s to %s", names[i], usual), file, usual)
 	case len(p.mounts) == 0 || mountpath.Covered(p.mounts, file):
 		return checks.Remedy{}
 	}
-	name := strings.Trim(strings.Map(func(r rune) rune {
-		if r >= 'a' && r <= 'z' || r >= '0' && r <= '9' {
-			return r
+	return p.introducing(names[i], p.edit("mount "+file+" into the container", edit.Change{Op: edit.Mount, Name: file}))
+}
+
+// repoint corrects every flag that names a file.
+func (p patient) repoint(title, old, new string) checks.Remedy {
+	var changes []edit.Change
+	for _, name := range p.flagNames() {
+		if p.flags[name] == old {
+			changes = append(changes, setFlag(name, new))
 		}
-		return '-'
-	}, names[i]), "-") + "-host"
-	// An item takes the indentation of the list's first. A second one of the same name would make the pod invalid.
-	prepend := func(list, item string) string {
-		return fmt.Sprintf(`/^ *%s:$/ { n; /name: %s,/! s#^( *)- #\1- {name: %[2]s, %s}\n&# }`, list, name, item)
 	}
-	return p.introducing(names[i], given(file, p.edit("mount "+file+" into the container", "-E",
-		prepend("volumeMounts", "mountPath: "+file+", readOnly: true")+"; "+prepend("volumes", "hostPath: {path: "+file+", type: File}"))))
+	return p.edit(title, changes...)
 }
 
 // restoreImage goes back to the image of the healthy replicas, or to the release of the node's other components.
@@ -119,15 +151,15 @@ func (p patient) restoreImage() checks.Remedy {
 	if image == p.image || !plain(image, p.image) {
 		return checks.Remedy{}
 	}
-	r := p.replace(fmt.Sprintf("set the image to %s, which %s", image, source), p.image, image)
+	r := p.edit(fmt.Sprintf("set the image to %s, which %s", image, source), edit.Change{Op: edit.SetImage, Name: image})
 	// An upgrade moves by one minor version, a node and a component at a time. A tag that is further off is a typo.
 	upgrading := minorsApart(image, p.image) == 1 ||
 		slices.ContainsFunc(p.neighbours, func(q pod) bool { return !isEtcd(q) && minorsApart(image, q.image) > 0 })
 	switch {
 	case isEtcd(p.pod): // an older etcd may not read what a newer one wrote
-		r.Title, r.Manual = "unless this member has run a newer etcd, "+r.Title, true
+		r.Unless = "this member has run a newer etcd"
 	case upgrading:
-		r.Title, r.Manual = "unless an upgrade is under way (then make "+p.image+" available), "+r.Title, true
+		r.Unless = "an upgrade is under way (then make " + p.image + " available)"
 	}
 	return r
 }
@@ -155,15 +187,11 @@ func (p patient) lift(name, limit string) checks.Remedy {
 	if err != nil || q.Sign() <= 0 {
 		return checks.Remedy{}
 	}
-	// The limits are a block or a flow mapping, and the requests have the same keys.
-	other := map[string]string{"memory": "cpu", "cpu": "memory"}[name]
-	entry := fmt.Sprintf(`(limits:[ {\n]+(%s: \S+\s+)?)%s: [^,} \n]+`, other, name)
 	if name == "cpu" || q.Value() < deliberate {
-		return p.edit(fmt.Sprintf("remove the %s limit of %s (kubeadm sets none)", name, limit), "-zE", `s#`+entry+`,?#\1#`)
+		return p.edit(fmt.Sprintf("remove the %s limit of %s", name, limit), edit.Change{Op: edit.RemoveLimit, Name: name})
 	}
 	q.Add(q.DeepCopy())
-	r := p.edit(fmt.Sprintf("if the node has that much to spare, raise the memory limit from %s to %s", limit, &q), "-zE",
-		fmt.Sprintf(`s#%s#\1memory: %s#`, entry, &q))
-	r.Manual = true
+	r := p.edit(fmt.Sprintf("raise the memory limit from %s to %s", limit, &q), edit.Change{Op: edit.SetLimit, Name: name, Value: q.String()})
+	r.If = "the node has that much to spare"
 	return r
 }

@@ -1,9 +1,12 @@
-package report
+package situation
 
 import (
 	"testing"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/command"
 )
@@ -11,6 +14,8 @@ import (
 func TestOnlyWhatIsOfUseIsOffered(t *testing.T) {
 	members := checks.Remedy{Title: "see its members", Command: "{etcdctl} member list", Risk: checks.ReadOnly}
 	kubeadm, eks := command.Place{Etcd: "etcd-cp-1"}, command.Place{Kind: cluster.Identity{Distribution: cluster.EKS}}
+	restart := checks.Remedy{Title: "restart it", Command: "kubectl delete pod a", Risk: checks.Disruptive, Then: true}
+	empty := collectors.Collect(t.Context(), capture.NewScript(time.Time{}, 0), time.Time{}, 0, collectors.Options{}).Snapshot
 	for _, tc := range []struct {
 		name   string
 		place  command.Place
@@ -21,16 +26,20 @@ func TestOnlyWhatIsOfUseIsOffered(t *testing.T) {
 		{"logs that have not been read", kubeadm, false, []checks.Remedy{members, checks.ReadLogs}, []string{members.Title, checks.ReadLogs.Title}},
 		{"logs that have", kubeadm, true, []checks.Remedy{members, checks.ReadLogs}, []string{members.Title}},
 		{"a provider's etcd", eks, false, []checks.Remedy{members}, []string{"only EKS can investigate further: send this report to its support"}},
+		{
+			"the second part of a repair that does not apply", kubeadm, false,
+			[]checks.Remedy{members, {Title: "restore", Command: "{restore-etcd}", Risk: checks.Dangerous}, restart}, []string{members.Title},
+		},
 		{"nothing to do", eks, false, nil, nil},
 	} {
-		got := remedies(tc.place, tc.read, tc.given)
+		got, _ := Situation{Run: Run{Snapshot: empty, LogsRead: tc.read}, At: tc.place}.Steps(tc.given)
 		if len(got) != len(tc.titles) {
 			t.Errorf("%s: got %v, want %q", tc.name, got, tc.titles)
 			continue
 		}
 		for i, want := range tc.titles {
-			if got[i].Title != want {
-				t.Errorf("%s: got %q, want %q", tc.name, got[i].Title, want)
+			if got[i].Title() != want {
+				t.Errorf("%s: got %q, want %q", tc.name, got[i].Title(), want)
 			}
 		}
 	}

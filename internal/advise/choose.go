@@ -1,0 +1,85 @@
+package advise
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/ktriage/ktriage/checks"
+)
+
+// MostSteps is how many steps are chosen at most. The parts of one repair count as one.
+const MostSteps = 3
+
+// Certainty is how well the cause of a problem is known.
+type Certainty int
+
+// The certainties.
+const (
+	Symptom Certainty = iota
+	Likely
+	Located
+)
+
+// A Choice is what the steps of a problem are chosen from.
+type Choice struct {
+	Certainty Certainty
+	Options   []Step // in order of preference
+	Verify    Step   // may be zero; an option with that role takes its place
+	// Seen, if set, reports whether a look would only show what the run saw.
+	Seen func(Step) bool
+}
+
+// Steps returns what to do, in order.
+func (c Choice) Steps() []Step {
+	looks, repairs, end := c.sort()
+	if len(repairs) == 0 {
+		return first(looks, MostSteps)
+	}
+	best := repairs[0]
+	decided := !slices.ContainsFunc(best, Step.NeedsDecision)
+	switch located := c.Certainty == Located; {
+	case located && (decided || len(best) > 1):
+		return slices.Concat(best, end)
+	case located && len(repairs) > 1 && (len(looks) == 0 || best[0].Conditional() && repairs[1][0].Conditional()):
+		return slices.Concat(best, repairs[1], end)
+	case located, c.Certainty == Likely && (decided || len(looks) < 2):
+		return slices.Concat(first(looks, 1), best, end)
+	case c.Certainty == Symptom && len(looks) >= MostSteps:
+		return first(looks, MostSteps)
+	}
+	return slices.Concat(first(looks, MostSteps-1), best)
+}
+
+// sort separates the useful looks, the repairs with their parts, and the verification.
+func (c Choice) sort() (looks []Step, repairs [][]Step, end []Step) {
+	verify := c.Verify
+	for _, s := range c.Options {
+		switch i := slices.IndexFunc(looks, func(x Step) bool { return x.subject() == s.subject() }); {
+		case s.Then && len(repairs) > 0:
+			repairs[len(repairs)-1] = append(repairs[len(repairs)-1], s)
+		case s.Role == checks.Repair:
+			repairs = append(repairs, []Step{s})
+		case s.Role == checks.Verify:
+			verify = s
+		case i < 0:
+			looks = append(looks, s)
+		case s.Line.Status && !looks[i].Line.Status:
+			looks[i] = s
+		}
+	}
+	if verify.Line.Text != "" {
+		end = []Step{verify}
+	}
+	if c.Seen == nil {
+		return looks, repairs, end
+	}
+	if useful := slices.DeleteFunc(slices.Clone(looks), c.Seen); len(useful)+len(repairs) > 0 {
+		return useful, repairs, end
+	}
+	return first(looks, 1), repairs, end
+}
+
+// subject names what a look shows, so that two ways to read one log count once.
+func (s Step) subject() string { return cmp.Or(s.Line.Log, s.Line.Text, s.What) }
+
+func first(steps []Step, n int) []Step { return slices.Clip(steps[:min(n, len(steps))]) }

@@ -1,0 +1,59 @@
+package advise
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/effect"
+)
+
+func TestChoose(t *testing.T) {
+	look := func(command string) checks.Remedy { return checks.Remedy{Command: command, Risk: checks.ReadOnly} }
+	all := map[string]checks.Remedy{
+		"look": look("ls"), "peek": look("df"), "more": look("ps"), "seen": look("seen"),
+		"log": look("{logs etcd}"), "crictl": look("{container-log etcd}"), "status": look("{containers etcd}; {container-log etcd}"),
+		"fix":  {Command: "kubectl uncordon a", Risk: checks.Disruptive, Cost: effect.Harmless},
+		"edit": {Command: "vi a", Risk: checks.Disruptive}, "wipe": {Command: "rm a", Risk: checks.Dangerous},
+		"then": {Command: "sync", Risk: checks.Disruptive, Then: true}, "last": {Command: "exit", Risk: checks.Disruptive, Then: true},
+		"if-a": {Command: "a", Risk: checks.Disruptive, If: "a"}, "if-b": {Command: "b", Risk: checks.Disruptive, When: effect.QuorumGone},
+		"verify": {Command: "true", Risk: checks.ReadOnly, Role: checks.Verify},
+	}
+	step := func(name string) Step {
+		r := all[name]
+		r.Title = name
+		return build(t, workstation, r)
+	}
+	for _, tc := range []struct {
+		certainty   Certainty
+		given, want string
+	}{
+		{Located, "look peek fix edit", "fix verify"},
+		{Located, "edit seen look peek", "look edit verify"},
+		{Located, "look wipe", "look wipe verify"},
+		{Located, "seen edit fix", "edit fix verify"},
+		{Located, "look peek more log", "look peek more"},
+		{Located, "look edit then last fix", "edit then last verify"},
+		{Located, "look if-a if-b", "if-a if-b verify"},
+		{Likely, "look peek fix", "look fix verify"},
+		{Likely, "look peek more edit", "look peek edit"},
+		{Likely, "look peek edit then", "look peek edit then"},
+		{Symptom, "fix look peek more", "look peek more"},
+		{Symptom, "fix look", "look fix"},
+		{Symptom, "log crictl seen look", "log look"},
+		{Symptom, "log status", "status"},
+		{Symptom, "seen", "seen"},
+	} {
+		c := Choice{Certainty: tc.certainty, Verify: step("verify"), Seen: func(s Step) bool { return s.What == "seen" }}
+		for name := range strings.FieldsSeq(tc.given) {
+			c.Options = append(c.Options, step(name))
+		}
+		var got []string
+		for _, s := range c.Steps() {
+			got = append(got, s.What)
+		}
+		if strings.Join(got, " ") != tc.want {
+			t.Errorf("%d, %s: got %q, want %q", tc.certainty, tc.given, got, tc.want)
+		}
+	}
+}

@@ -1,0 +1,93 @@
+package situation
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/advise"
+	"github.com/ktriage/ktriage/internal/command"
+	"github.com/ktriage/ktriage/internal/diagnose"
+	"github.com/ktriage/ktriage/internal/trait"
+)
+
+// Next returns the look that best separates the candidates of a problem whose cause is not confirmed.
+func (x Situation) Next(d diagnose.Problem, options []advise.Step) (advise.Step, bool) {
+	if d.Confidence == diagnose.Confirmed {
+		return advise.Step{}, false
+	}
+	// kubectl cannot read the logs of an API server that the evidence shows to be failing.
+	x.At.OnNode, x.Access = x.At.OnNode || trait.Has(d.Condition, trait.APIOutage), ""
+	var probes []advise.Step
+	for _, c := range d.Separators() {
+		if r, ok := x.probe(c); ok {
+			if s, ok := x.Step(r); ok {
+				probes = append(probes, s)
+			}
+		}
+	}
+	for _, s := range append(probes, options...) {
+		if s.Risk == checks.ReadOnly && s.Line.Text != "" {
+			return s, true
+		}
+	}
+	return advise.Step{}, false
+}
+
+// probe returns the command that decides a candidate, if the operator can run it.
+func (x Situation) probe(c diagnose.Candidate) (checks.Remedy, bool) {
+	r, at := checks.Remedy{Risk: checks.ReadOnly}, x.At
+	onEveryNode := c.Entity.Program == condition.Kubelet || c.Entity.Program == condition.Runtime
+	switch c.Probe {
+	case diagnose.ProbeWebhooks:
+		r.Title = "list the admission policies and webhooks"
+		r.Command = "kubectl get validatingadmissionpolicies,validatingwebhookconfigurations,mutatingwebhookconfigurations"
+		return r, true
+	case diagnose.ProbeEtcd:
+		r.Title, r.Command = "check the etcd members", "{ktriage etcd status}"
+	case diagnose.ProbeNode:
+		r.Title, r.Command = "check the host", "{ktriage doctor --node}"
+		if command.Usable(c.Entity.Node) {
+			r.On = c.Entity.Node
+		}
+		if at.Target.Component == collectors.Host {
+			return r, false // this run did
+		}
+	case diagnose.ProbeLogs:
+		r.Title, r.Command = "read the log of "+string(c.Entity.Program), "{logs "+string(c.Entity.Program)+"}"
+		// --logs reads only the control plane's pods.
+		noPod := at.Kind.Podless() || c.Entity.Program == condition.Etcd && (at.ExternalEtcd || at.Known[etcd.StoreMark] != "")
+		if !x.LogsRead && !onEveryNode && !at.OnNode && !noPod {
+			r = checks.ReadLogs
+		}
+	}
+	return r, onEveryNode || !at.Kind.Managed()
+}
+
+// OverSSH returns the one run that takes the place of a look at a node, if this run saw none from within.
+func (x Situation) OverSSH(d diagnose.Problem, next advise.Step) (advise.Step, bool) {
+	access, _ := cluster.HowReached.One(x.Snapshot)
+	_, away := host.Nodes.One(x.Snapshot)
+	noSSH := x.Kind.Managed() || x.Kind.Distribution == cluster.Talos
+	if x.Merged || away == nil || access.Server == "" || noSSH || len(d.Candidates) == 0 {
+		return advise.Step{}, false
+	}
+	_, unlisted := cluster.NodeSummary.One(x.Snapshot)
+	onNode := func(c diagnose.Candidate) bool { // the way to etcd leads through the API server
+		return c.Probe == diagnose.ProbeNode || c.Probe == diagnose.ProbeEtcd && unlisted != nil && !x.At.EtcdReached
+	}
+	if !next.Place.OnNode() && !slices.ContainsFunc(d.Candidates, onNode) {
+		return advise.Step{}, false
+	}
+	r := checks.Remedy{Title: "also collect on the nodes, over SSH", Command: "ktriage doctor --ssh", Risk: checks.ReadOnly}
+	if unlisted != nil {
+		r.Title, r.Command = "collect on the control-plane nodes, over SSH", r.Command+"={hosts}"
+		x.At.Known["hosts"] = strings.Join(x.At.EtcdNodes, ",")
+	}
+	return x.Step(r)
+}

@@ -1,0 +1,114 @@
+// Package situation fits remedies to what a run saw. It fills in their values, decides their conditions, and withholds
+// those whose precondition the evidence contradicts.
+package situation
+
+import (
+	"slices"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/advise"
+	"github.com/ktriage/ktriage/internal/advise/repair"
+	"github.com/ktriage/ktriage/internal/command"
+	"github.com/ktriage/ktriage/internal/recovery"
+)
+
+// A Run is what a run knows from the viewpoint that commands are written for.
+type Run struct {
+	Snapshot   *collectors.Snapshot
+	Findings   []checks.Finding // all of them, before suppression
+	Kind       cluster.Identity
+	Connection command.Connection
+	// Merged says that the run has several viewpoints, so it did not run on any one node.
+	Merged bool
+	// Logins is command.Place.Logins.
+	Logins map[string]string
+	// Access is the node from which ktriage reaches etcd and the certificates, if it cannot from where it ran.
+	Access   string
+	LogsRead bool
+}
+
+// A Situation is a finding in its run.
+type Situation struct {
+	Run
+	Finding checks.Finding
+	At      command.Place
+}
+
+// Of returns the situation of a finding.
+func (r Run) Of(f checks.Finding) Situation { return Situation{r, f, r.place(f)} }
+
+// Edits returns the manifest edit that repairs the finding, if one is known.
+func (x Situation) Edits() []checks.Remedy {
+	if len(x.Finding.Values(condition.Owner)) > 0 { // a workload has no manifest on a node
+		return nil
+	}
+	return repair.Manifest(x.Snapshot, x.Finding, repair.Subject{
+		Component: x.At.Value("component"), Node: x.At.Value("node"), Pod: x.At.Known[podName],
+	})
+}
+
+// Steps returns the steps for the remedies that the evidence allows, and why it withholds the others.
+func (x Situation) Steps(rs []checks.Remedy) (steps []advise.Step, vetoes []recovery.Veto) {
+	e := runEvidence(x.Snapshot, x.Findings, x.Finding, x.At.Known["component"])
+	known := decided(x.Snapshot, x.Finding, e)
+	begun := false // the repair that a remedy with Then completes was offered
+	for _, r := range rs {
+		holds, sure := known[r.When]
+		if sure {
+			r.When = ""
+		}
+		s, ok := x.Step(r)
+		if ok = ok && (holds || !sure) && (begun || !r.Then); ok {
+			if v, vetoed := x.review(&s, e); vetoed {
+				if !slices.Contains(vetoes, v) {
+					vetoes = append(vetoes, v)
+				}
+				if instead, applies := x.Step(v.Instead); applies && v.Instead.Title != "" {
+					steps = advise.Add(steps, instead)
+				}
+				ok = false
+			}
+		}
+		if ok {
+			steps = advise.Add(steps, s)
+		}
+		if r.Role.Or(r.Risk) == checks.Repair {
+			begun = ok
+		}
+	}
+	if x.At.Kind.Managed() && len(rs) > 0 && len(steps) == 0 {
+		s, _ := x.Step(checks.Remedy{
+			Title:   "only " + x.At.Kind.Keeper() + " can investigate further: send this report to its support",
+			Command: "ktriage doctor -o markdown", Risk: checks.ReadOnly,
+		})
+		steps = append(steps, s)
+	}
+	return steps, vetoes
+}
+
+// Step returns the step for one remedy, with the flags that ktriage needs here. It withholds nothing.
+func (x Situation) Step(r checks.Remedy) (advise.Step, bool) {
+	s, ok := advise.Build(x.At, r)
+	if !ok || r == checks.ReadLogs && x.LogsRead {
+		return s, false
+	}
+	if len(s.Line.Calls) == 0 {
+		return s, true
+	}
+	needsAccess := func(c command.Call) bool { return c.NeedsEtcd() || c.Is("certs") }
+	if !s.Place.OnNode() && command.Usable(x.Access) && slices.ContainsFunc(s.Line.Calls, needsAccess) {
+		r.On = x.Access
+	}
+	at, onNode := x.At, s.Place.OnNode() || r.On != ""
+	at.Flags = func(c command.Call) []string {
+		_, f := x.forecast(s.Line)
+		if !onNode && x.needsExec(c) {
+			return slices.Concat(f.Flags, viaExec)
+		}
+		return f.Flags
+	}
+	return advise.Build(at, r)
+}

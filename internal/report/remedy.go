@@ -1,0 +1,108 @@
+package report
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/advise"
+)
+
+// A Remedy is one suggested step.
+type Remedy struct {
+	Title   string      `json:"title"`
+	Command string      `json:"command"`
+	Risk    checks.Risk `json:"risk"`
+	Recipe  string      `json:"recipe,omitempty"`
+	// Assumes is the distribution that the command is for, if the cluster's was not recognised.
+	Assumes string `json:"assumes,omitempty"`
+	// Role is "inspect", "repair" or "verify". Older reports have none.
+	Role checks.Role `json:"role,omitempty"`
+	// On is the node to run it on, as root, if that is exactly one. See Place for the other cases.
+	On string `json:"on,omitempty"`
+	// Manual is set if it cannot be run once as printed: it needs a decision, has a placeholder or no command, or runs
+	// on several or unnamed nodes.
+	Manual bool `json:"manual,omitempty"`
+	// Place is the kind of machine to run it on, as root. It is empty if the command runs wherever ktriage ran.
+	Place effect.Place `json:"place,omitempty"`
+	// Nodes are those that it acts on, if the run knows them.
+	Nodes []string `json:"nodes,omitempty"`
+	// Decision is set for a change that is not both reversible and confined to what is already broken.
+	Decision bool `json:"decision,omitempty"`
+	// Then is set if it completes the step before it.
+	Then bool `json:"then,omitempty"`
+	// Restarts names what works now and restarts, GivesUp what is lost, and Undo how the change is taken back.
+	Restarts string      `json:"restarts,omitempty"`
+	GivesUp  string      `json:"givesUp,omitempty"`
+	Undo     effect.Undo `json:"undo,omitempty"`
+}
+
+// NewRemedy renders a step.
+func NewRemedy(s advise.Step) Remedy {
+	r := Remedy{
+		Title: s.Title(), Command: s.Line.Text, Risk: s.Risk, Recipe: s.Recipe, Role: s.Role,
+		Manual: s.Manual(), Decision: s.NeedsDecision(), Nodes: s.Place.Nodes, Then: s.Then,
+		Restarts: s.Cost.Restarts, GivesUp: s.Cost.GivesUp, Undo: s.Cost.Undo,
+	}
+	if s.Place.OnNode() {
+		if r.Place = s.Place.Kind; len(r.Nodes) == 1 {
+			r.On = r.Nodes[0]
+		}
+	}
+	if s.Assumed {
+		r.Assumes = string(cluster.Kubeadm)
+	}
+	return r
+}
+
+func newRemedies(steps []advise.Step) []Remedy {
+	out := []Remedy{}
+	for _, s := range steps {
+		out = append(out, NewRemedy(s))
+	}
+	return out
+}
+
+// Machines returns where the command is typed, as for a prompt, or "" for where ktriage ran.
+func (r Remedy) Machines() string {
+	switch {
+	case r.On != "":
+		return r.On
+	case r.Place == "":
+		return ""
+	case len(r.Nodes) > 0:
+		return strings.Join(r.Nodes, ",")
+	case r.Place == effect.EachControlPlaneNode, r.Place == effect.EachEtcdNode:
+		return "each node"
+	}
+	return "node"
+}
+
+// Caution returns the risk of a change, and whether it needs a decision. It is empty for a look.
+func (r Remedy) Caution() string {
+	switch {
+	case r.Risk == "" || r.Risk == checks.ReadOnly:
+		return ""
+	case r.Decision && r.Command != "":
+		return string(r.Risk) + ", your decision"
+	}
+	return string(r.Risk)
+}
+
+// Steps returns what to do, in order.
+func (p Problem) Steps() []Remedy {
+	if p.Chosen != nil {
+		return p.Chosen
+	}
+	return p.oldSteps(Remedy{})
+}
+
+// OtherRemedies returns the remedies that are not among the steps.
+func (p Problem) OtherRemedies() []Remedy {
+	steps := p.Steps()
+	return slices.DeleteFunc(slices.Clone(p.Remedies), func(r Remedy) bool {
+		return slices.ContainsFunc(steps, func(s Remedy) bool { return s.Command == r.Command && (r.Command != "" || s.Title == r.Title) })
+	})
+}
