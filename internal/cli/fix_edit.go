@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/ktriage/ktriage/internal/advise/edit"
+	"github.com/ktriage/ktriage/internal/command"
 	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/maintain"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
@@ -19,6 +20,9 @@ import (
 // editCommands are the subcommands of fix.
 func (a *app) editCommands() []*cobra.Command {
 	return []*cobra.Command{
+		a.fixManifest(),
+		a.fixKubeconfig(),
+		a.fixKubeletConfig(),
 		a.fixObject(),
 		a.fixThrottle(),
 		a.fixUndo(),
@@ -28,6 +32,8 @@ func (a *app) editCommands() []*cobra.Command {
 // openEdit returns the target of a journal entry, for an undo.
 func (a *app) openEdit(ctx context.Context, f *editFlags, e *journal.Entry) (txn.Target, error) {
 	switch e.Kind {
+	case journal.File:
+		return f.node().Open(e)
 	case journal.Object:
 		c, _, err := maintain.OpenCluster(ctx, a.Env, &f.source.Kube, f.stateDir)
 		if err != nil {
@@ -46,6 +52,9 @@ type editFlags struct {
 	recipeFlags
 	timeout time.Duration
 	changes []edit.Change
+	hosts   []string                   // of --ssh
+	peer    string                     // this host, as the near end of --ssh names it
+	ask     func(context.Context) bool // asks the near end
 }
 
 func (f *editFlags) addTransaction(fs *pflag.FlagSet) {
@@ -58,22 +67,23 @@ func (f *editFlags) addTransaction(fs *pflag.FlagSet) {
 }
 
 var changeUsage = map[edit.Op]string{
-	edit.SetFlag:     "set a flag: `NAME=VALUE`, without dashes",
-	edit.RemoveFlag:  "remove the flag `NAME`",
-	edit.RenameFlag:  "rename a flag and keep its value: `OLD=NEW`",
-	edit.SetGate:     "set a feature gate: `NAME=BOOL`",
-	edit.RemoveGate:  "remove the feature gate `NAME`",
-	edit.SetImage:    "set the `IMAGE`",
-	edit.SetLimit:    "set a resource limit: `NAME=QUANTITY`",
-	edit.RemoveLimit: "remove the limit of the resource `NAME`",
-	edit.Mount:       "mount a `PATH` of the node, read-only and at the same path",
-	edit.Untab:       "replace the tabs that indent lines",
-	edit.RemoveCopy:  "move out a `FILE` of the manifests directory that defines the same pod",
-	edit.SetServer:   "set the `URL` of the current cluster",
-	edit.Set:         "set a field to a YAML value: `PATH=VALUE`",
-	edit.Remove:      "remove the field or list item at `PATH`",
-	edit.Append:      "add a YAML value to a list: `PATH=VALUE`",
-	edit.Delete:      "delete the object",
+	edit.SetFlag:        "set a flag: `NAME=VALUE`, without dashes",
+	edit.RemoveFlag:     "remove the flag `NAME`",
+	edit.RenameFlag:     "rename a flag and keep its value: `OLD=NEW`",
+	edit.SetGate:        "set a feature gate: `NAME=BOOL`",
+	edit.RemoveGate:     "remove the feature gate `NAME`",
+	edit.SetImage:       "set the `IMAGE`",
+	edit.SetLimit:       "set a resource limit: `NAME=QUANTITY`",
+	edit.RemoveLimit:    "remove the limit of the resource `NAME`",
+	edit.Mount:          "mount a `PATH` of the node, read-only and at the same path",
+	edit.Untab:          "replace the tabs that indent lines",
+	edit.RemoveCopy:     "move out a `FILE` of the manifests directory that defines the same pod",
+	edit.DiscardRunning: "let --remove-copy remove the running file, although the other differs",
+	edit.SetServer:      "set the `URL` of the current cluster",
+	edit.Set:            "set a field to a YAML value: `PATH=VALUE`",
+	edit.Remove:         "remove the field or list item at `PATH`",
+	edit.Append:         "add a YAML value to a list: `PATH=VALUE`",
+	edit.Delete:         "delete the object",
 }
 
 // addChanges adds a flag for each operation. They may be repeated, and apply in the order of the command line.
@@ -97,8 +107,17 @@ func (f *editFlags) addChanges(fs *pflag.FlagSet, ops ...edit.Op) {
 
 func (a *app) runner(f *editFlags, dir journal.Dir) txn.Runner {
 	r := txn.Runner{Console: a.Console, Journal: dir, DryRun: f.dryRun, Timeout: f.timeout}
-	if !f.yes {
+	switch {
+	case f.yes:
+	case f.peer != "":
+		r.Confirm = f.ask
+	default:
 		r.Confirm = a.Confirm
+	}
+	if f.peer != "" {
+		r.UndoFlags = " --ssh=" + command.Quote(f.peer)
+	} else if f.source.HostRoot != "" {
+		r.UndoFlags = " --host-root " + command.Quote(f.source.HostRoot)
 	}
 	return r
 }

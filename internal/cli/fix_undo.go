@@ -1,10 +1,12 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
 	"slices"
+	"strings"
 	"text/tabwriter"
 	"time"
 
@@ -29,33 +31,37 @@ object that has changed since the edit is refused.
 ` + editExitCodes,
 		Example: `  ktriage fix undo --list
   ktriage fix undo
+  ktriage fix undo --ssh=cp-1
   ktriage fix undo 3fa9c1 --keep`,
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 1 || list && (keep || len(args) > 0) {
 				return usererr.Usagef("expected at most one ID, or --list alone")
 			}
-			all := a.journaled(&f)
-			if list {
-				return a.listEdits(all)
-			}
-			e, err := chooseEdit(all, args)
-			if err != nil {
-				return edited(err)
-			}
-			r := a.runner(&f, e.dir)
-			if keep {
-				return edited(r.Keep(e.Entry))
-			}
-			t, err := a.openEdit(cmd.Context(), &f, e.Entry)
-			if err != nil {
-				return edited(err)
-			}
-			return edited(r.Undo(cmd.Context(), e.Entry, t))
+			return a.onNodes(cmd, &f, args, func(ctx context.Context) error {
+				all := a.journaled(&f)
+				if list {
+					return a.listEdits(all)
+				}
+				e, err := chooseEdit(all, args)
+				if err != nil {
+					return err
+				}
+				r := a.runner(&f, e.dir)
+				if keep {
+					return r.Keep(e.Entry)
+				}
+				t, err := a.openEdit(ctx, &f, e.Entry)
+				if err != nil {
+					return err
+				}
+				return r.Undo(ctx, e.Entry, t)
+			})
 		},
 	}
 	f.addReach(cmd.Flags())
 	f.addTransaction(cmd.Flags())
+	f.addNodes(cmd.Flags())
 	cmd.Flags().BoolVar(&list, "list", false, "list the edits")
 	cmd.Flags().BoolVar(&keep, "keep", false, "end an unfinished edit, and leave the file or object as it is")
 	return cmd
@@ -69,7 +75,7 @@ type journaledEdit struct {
 // journaled returns the edits of this node's files and of this user's objects, newest first.
 func (a *app) journaled(f *editFlags) (all []journaledEdit) {
 	dirs := []journal.Dir{maintain.FileJournal(f.source.HostRoot)}
-	if dir, err := maintain.ObjectJournal(a.Env, f.stateDir); err == nil {
+	if dir, err := maintain.ObjectJournal(a.Env, f.stateDir); err == nil && f.peer == "" {
 		dirs = append(dirs, dir)
 	}
 	for _, dir := range dirs {
@@ -87,20 +93,22 @@ func (a *app) journaled(f *editFlags) (all []journaledEdit) {
 	return all
 }
 
+var errNoEdit = errors.New("there is no edit")
+
 func chooseEdit(all []journaledEdit, id []string) (journaledEdit, error) {
 	const hint = "ktriage fix undo --list shows the edits; those of a file are on its node, so add --ssh=HOST or run as root there"
 	if len(id) > 0 {
 		if i := slices.IndexFunc(all, func(e journaledEdit) bool { return e.ID == id[0] }); i >= 0 {
 			return all[i], nil
 		}
-		return journaledEdit{}, usererr.Hint(fmt.Errorf("there is no edit %q", id[0]), hint)
+		return journaledEdit{}, usererr.Hint(fmt.Errorf("%w %q", errNoEdit, id[0]), hint)
 	}
 	for _, wanted := range []func(journal.Stage) bool{journal.Stage.Unfinished, journal.Stage.InEffect} {
 		if i := slices.IndexFunc(all, func(e journaledEdit) bool { return wanted(e.Stage) }); i >= 0 {
 			return all[i], nil
 		}
 	}
-	return journaledEdit{}, usererr.Hint(errors.New("there is no edit to undo"), hint)
+	return journaledEdit{}, usererr.Hint(fmt.Errorf("%w to undo", errNoEdit), hint)
 }
 
 func (a *app) listEdits(all []journaledEdit) error {
@@ -108,7 +116,8 @@ func (a *app) listEdits(all []journaledEdit) error {
 		_, err := fmt.Fprintln(a.Stdout, "no edits")
 		return err
 	}
-	w := tabwriter.NewWriter(a.Stdout, 0, 0, 2, ' ', 0)
+	var table strings.Builder
+	w := tabwriter.NewWriter(&table, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "ID\tTIME\tSTATE\tTARGET")
 	for _, e := range all {
 		state := string(e.Stage)
@@ -119,5 +128,7 @@ func (a *app) listEdits(all []journaledEdit) error {
 		}
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", term.Clean(e.ID), e.Created.Format(time.RFC3339), term.Clean(state), term.Clean(e.Target))
 	}
-	return w.Flush()
+	w.Flush()
+	_, err := fmt.Fprint(a.Stdout, table.String()) // in whole lines, for --ssh
+	return err
 }

@@ -3,32 +3,24 @@ package machine
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io/fs"
 	"net"
 	"os"
 	"slices"
 	"strings"
 
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials/insecure"
-	"google.golang.org/grpc/status"
-
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/live/cri"
 )
 
 // runtimeSockets are where container runtimes listen, if the kubelet does not
 // say which it uses: containerd, CRI-O, Docker's, that of k3s and RKE2.
 var runtimeSockets = []string{"/run/containerd/containerd.sock", "/run/crio/crio.sock", "/run/cri-dockerd.sock", "/run/k3s/containerd/containerd.sock"}
 
-const (
-	// maxRuns is of how many of the latest runs of a component it is asked how
-	// they ended.
-	maxRuns = 2
-	// maxRuntimeReply bounds an answer: a node has some hundred containers.
-	maxRuntimeReply = 8 << 20
-)
+// maxRuns is of how many of the latest runs of a component it is asked how
+// they ended.
+const maxRuns = 2
 
 // containers asks the container runtime, on its socket only.
 func (s *Source) containers(ctx context.Context) (host.ContainerRuntime, *collectors.Gap) {
@@ -54,20 +46,15 @@ func (s *Source) containers(ctx context.Context) (host.ContainerRuntime, *collec
 		return r, nil
 	}
 	c.Close()
-	conn, err := grpc.NewClient("passthrough:///runtime",
-		grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithAuthority("localhost"), grpc.WithDisableServiceConfig(),
-		grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) {
-			return (&net.Dialer{}).DialContext(ctx, "unix", path)
-		}),
-		grpc.WithDefaultCallOptions(grpc.ForceCodec(asIs{}), grpc.MaxCallRecvMsgSize(maxRuntimeReply)))
+	conn, err := cri.Open(path)
 	if err != nil {
 		return r, collectors.Gapf(collectors.Bug, "%v", err)
 	}
 	defer conn.Close()
 	call := func(method string, in []byte, read func([]byte) error) error {
-		var out []byte
-		if err := conn.Invoke(ctx, "/runtime.v1.RuntimeService/"+method, in, &out); err != nil {
-			return fmt.Errorf("%s: %s", method, status.Convert(err).Message())
+		out, err := conn.Call(ctx, method, in)
+		if err != nil {
+			return err
 		}
 		return read(out)
 	}
@@ -89,6 +76,13 @@ func (s *Source) containers(ctx context.Context) (host.ContainerRuntime, *collec
 	}
 	r.Containers = keep
 	return r, nil
+}
+
+// Describe returns what runs on a machine, and where this process finds the socket of its container runtime.
+func Describe(c Config) (n host.Node, socket string) {
+	s := newSource(c, nil)
+	socket, _ = s.socket()
+	return s.node(), socket
 }
 
 func first[T any](all []T, most int) []T { return all[:min(len(all), most)] }
@@ -139,26 +133,4 @@ func (s *Source) endpoint() string {
 		}
 	}
 	return ""
-}
-
-// asIs sends and takes messages as they are.
-type asIs struct{}
-
-func (asIs) Name() string { return "proto" }
-
-func (asIs) Marshal(v any) ([]byte, error) {
-	b, ok := v.([]byte)
-	if !ok {
-		return nil, fmt.Errorf("%T is no message", v)
-	}
-	return b, nil
-}
-
-func (asIs) Unmarshal(b []byte, v any) error {
-	out, ok := v.(*[]byte)
-	if !ok {
-		return fmt.Errorf("%T takes no message", v)
-	}
-	*out = slices.Clone(b)
-	return nil
 }

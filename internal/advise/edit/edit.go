@@ -69,6 +69,9 @@ const (
 	RemoveCopy  Op = "remove-copy"  // Name, another file in the manifests directory that defines the same pod
 )
 
+// DiscardRunning lets RemoveCopy remove the file that the kubelet runs, although the other one differs.
+const DiscardRunning Op = "discard-running"
+
 // SetServer sets the server of a kubeconfig's current cluster to Name.
 const SetServer Op = "set-server"
 
@@ -92,7 +95,7 @@ type Change struct {
 // Operands returns how many of Name and Value the operation takes.
 func (o Op) Operands() int {
 	switch o {
-	case Untab, Delete:
+	case Untab, DiscardRunning, Delete:
 		return 0
 	case SetFlag, RenameFlag, SetGate, SetLimit, Set, Append:
 		return 2

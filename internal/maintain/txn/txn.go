@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/internal/console"
@@ -52,6 +53,8 @@ type Target interface {
 type Preview struct {
 	Diff  string   // from Diff; empty if nothing would change
 	Notes []string // what restarts, and warnings
+	// Changes says that there is a change even if Diff is empty.
+	Changes bool
 }
 
 // Errors that leave the target as it was.
@@ -68,6 +71,14 @@ type Failure struct {
 }
 
 func (f *Failure) Unwrap() error { return f.error }
+
+// Failed returns a Failure that was not restored.
+func Failed(err error) error { return &Failure{error: err} }
+
+// A Caveat is returned by Verify for an edit that is kept, although it could not be verified in full.
+type Caveat string
+
+func (c Caveat) Error() string { return string(c) }
 
 // DefaultTimeout covers the kubelet's 20s between reads of its manifests, a pod's 30s grace period and a slow start.
 const DefaultTimeout = 3 * time.Minute
@@ -122,13 +133,17 @@ func (r Runner) Run(ctx context.Context, e *journal.Entry, t Target) error {
 		r.stage(e, "verifying", fmt.Sprintf("for up to %s; Ctrl-C restores", r.timeout()))
 		err = r.verify(ctx, t, Forward)
 	}
+	outcome := "is verified"
+	if c, ok := errors.AsType[Caveat](err); ok {
+		outcome, err = "is applied, but not verified: "+clean(string(c)), nil
+	}
 	if err == nil {
 		err = r.mark(e, journal.Done)
 	}
 	if err != nil {
 		return r.revert(ctx, e, t, Back, journal.Restored, fmt.Errorf("the edit of %s failed: %w", e.Target, err))
 	}
-	fmt.Fprintf(r.Console.Stdout, "done: edit %s of %s is verified\nto undo it: %s\n", e.ID, clean(e.Target), r.Console.Rename(r.undoCommand(e)))
+	fmt.Fprintf(r.Console.Stdout, "done: edit %s of %s %s\nto undo it: %s\n", e.ID, clean(e.Target), outcome, r.Console.Rename(r.undoCommand(e)))
 	return nil
 }
 
@@ -152,12 +167,14 @@ func (r Runner) agree(ctx context.Context, e *journal.Entry, t Target, d Directi
 	if err != nil {
 		return nil, err
 	}
-	if p.Diff == "" && d == Forward {
+	if p.Diff == "" && !p.Changes && d == Forward {
 		return nil, fmt.Errorf("%s: %w", e.Target, ErrNoChange)
 	}
 	text := p.Diff
 	for _, n := range p.Notes {
-		text += clean(n) + "\n"
+		for line := range strings.SplitSeq(n, "\n") {
+			text += clean(line) + "\n"
+		}
 	}
 	if _, err := fmt.Fprint(r.Console.Stdout, text); err != nil || r.DryRun {
 		return nil, err

@@ -1,0 +1,109 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/ktriage/ktriage/internal/advise/edit"
+	"github.com/ktriage/ktriage/internal/live/journal"
+	"github.com/ktriage/ktriage/internal/maintain"
+	"github.com/ktriage/ktriage/internal/maintain/fileedit"
+	"github.com/ktriage/ktriage/internal/usererr"
+)
+
+const fileEditHelp = `
+Run it as root on the node, or add --ssh to edit nodes one at a time. The
+previous content is restored if the instance does not become healthy, if
+something that worked stops working, or on Ctrl-C.
+
+` + editExitCodes
+
+func (a *app) fixManifest() *cobra.Command {
+	return a.fixFile(edit.Manifest, &cobra.Command{
+		Use:   "manifest POD",
+		Short: "Edit a static pod manifest, verify, and restore it on failure",
+		Long: `Show the diff of a static pod manifest, ask, and replace the file. Flags, image,
+limits and mounts are those of the component's own container. Copies that
+define the same pod are moved out of the directory.
+` + fileEditHelp,
+		Example: `  ktriage fix manifest kube-apiserver --set-flag max-requests-inflight=800
+  ktriage fix manifest kube-scheduler --remove-flag port --ssh=cp-1,cp-2
+  ktriage fix manifest etcd --remove-limit memory --dry-run`,
+		ValidArgs: []string{"etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"},
+	}, edit.SetFlag, edit.RemoveFlag, edit.RenameFlag, edit.SetGate, edit.RemoveGate, edit.SetImage, edit.SetLimit,
+		edit.RemoveLimit, edit.Mount, edit.Untab, edit.RemoveCopy, edit.DiscardRunning)
+}
+
+func (a *app) fixKubeconfig() *cobra.Command {
+	return a.fixFile(edit.Kubeconfig, &cobra.Command{
+		Use:   "kubeconfig NAME",
+		Short: "Edit a component's kubeconfig, verify, and restore it on failure",
+		Long: `Show the diff of /etc/kubernetes/NAME.conf, ask, replace the file and restart
+what reads it. The API server must then accept the kubeconfig.
+` + fileEditHelp,
+		Example:   `  ktriage fix kubeconfig kubelet --set-server https://10.0.0.10:6443`,
+		ValidArgs: []string{"kubelet", "scheduler", "controller-manager", "admin"},
+	}, edit.SetServer)
+}
+
+func (a *app) fixKubeletConfig() *cobra.Command {
+	return a.fixFile(edit.KubeletConfig, &cobra.Command{
+		Use:   "kubelet-config",
+		Short: "Edit the kubelet's configuration, verify, and restore it on failure",
+		Long: `Show the diff of the KubeletConfiguration, ask, replace the file and restart the
+kubelet.
+` + fileEditHelp,
+		Example:           `  ktriage fix kubelet-config --set staticPodPath=/etc/kubernetes/manifests`,
+		ValidArgsFunction: cobra.NoFileCompletions,
+	}, edit.SetGate, edit.RemoveGate)
+}
+
+func (a *app) fixFile(kind edit.Kind, cmd *cobra.Command, ops ...edit.Op) *cobra.Command {
+	var f editFlags
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		file := &edit.File{Kind: kind, Changes: f.changes}
+		switch {
+		case kind == edit.KubeletConfig && len(args) > 0:
+			return noArgs(cmd, args)
+		case kind != edit.KubeletConfig && (len(args) != 1 || args[0] == ""):
+			return usererr.Usagef("expected one name, such as %s", cmd.ValidArgs[0])
+		case len(f.changes) == 0:
+			return usererr.Hint(usererr.Usagef("expected a change, such as --%s", ops[0]), "see "+cmd.CommandPath()+" --help")
+		case len(args) > 0:
+			file.Name = args[0]
+		}
+		return a.onNodes(cmd, &f, file.Args()[2:], func(ctx context.Context) error { return a.editFile(ctx, &f, file) })
+	}
+	f.addChanges(cmd.Flags(), append(ops, edit.Set, edit.Remove, edit.Append)...)
+	f.addTransaction(cmd.Flags())
+	f.addNodes(cmd.Flags())
+	cmd.Flags().StringVar(&f.source.HostRoot, "host-root", "", "`directory` where the node's root is mounted, if ktriage runs in a container")
+	return cmd
+}
+
+func (a *app) editFile(ctx context.Context, f *editFlags, file *edit.File) error {
+	node, r := f.node(), a.runner(f, maintain.FileJournal(f.source.HostRoot))
+	// Before the plan, which finds nothing to change once a killed edit has written the file.
+	if err := r.Admit(&journal.Entry{Target: node.Target(file)}); err != nil {
+		return err
+	}
+	e, err := node.Plan(ctx, file)
+	if err != nil {
+		return err
+	}
+	if err := r.Run(ctx, e.Entry, e); err != nil || f.dryRun {
+		return err
+	}
+	if reminder := e.Reminder(); reminder != "" {
+		fmt.Fprintln(a.Stdout, reminder)
+	}
+	return nil
+}
+
+func (f *editFlags) node() *fileedit.Node {
+	n := fileedit.Inspect(f.source.HostRoot)
+	n.AllowSmall = f.opts.AllowSmall
+	return n
+}

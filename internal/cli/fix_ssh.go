@@ -1,0 +1,55 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/ktriage/ktriage/internal/live/sshnode"
+	"github.com/ktriage/ktriage/internal/maintain/remoteedit"
+	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/usererr"
+)
+
+// addNodes adds the flags of what edits a node's files.
+func (f *editFlags) addNodes(fs *pflag.FlagSet) {
+	fs.StringSliceVar(&f.hosts, "ssh", nil, "run on these `hosts`, one at a time, with ssh and sudo -n")
+	fs.BoolVar(&f.opts.AllowSmall, "allow-single-member", false, "restart a healthy etcd member with fewer than three voting members; all clients pause")
+	fs.StringVar(&f.peer, remoteedit.PeerFlag, "", "be the far end of --ssh, on this `host`")
+	_ = fs.MarkHidden(remoteedit.PeerFlag)
+}
+
+// onNodes calls local, here or on each host of --ssh. args are the command's own arguments and flags.
+func (a *app) onNodes(cmd *cobra.Command, f *editFlags, args []string, local func(context.Context) error) error {
+	ctx := cmd.Context()
+	switch i := slices.IndexFunc(f.hosts, func(h string) bool { return !sshnode.Valid(h) }); {
+	case f.timeout <= 0:
+		return usererr.Usagef("--timeout must be positive")
+	case i >= 0:
+		return usererr.Usagef("--ssh: %q is not HOST, USER@HOST or ssh://HOST:PORT", f.hosts[i])
+	case cmd.Flags().Changed("ssh") && len(f.hosts) == 0:
+		return usererr.Usagef("--ssh names no host")
+	case f.peer != "":
+		ctx, f.ask = remoteedit.Serve(ctx, &a.Console)
+		err := local(ctx)
+		if errors.Is(err, txn.ErrNoChange) || errors.Is(err, errNoEdit) {
+			return coded{errors.New(err.Error()), remoteedit.ExitNothing}
+		}
+		return edited(err)
+	case len(f.hosts) == 0:
+		return edited(local(ctx))
+	case f.source.HostRoot != "":
+		return usererr.Usagef("--host-root and --ssh cannot be used together")
+	}
+	args = append(slices.Clone(args), "--timeout="+f.timeout.String())
+	for _, name := range []string{"yes", "dry-run", "allow-single-member", "keep", "list"} {
+		if on, _ := cmd.Flags().GetBool(name); on {
+			args = append(args, fmt.Sprint("--", name))
+		}
+	}
+	return edited(remoteedit.Run(ctx, a.Console, f.hosts, "fix "+cmd.Name(), args, f.dryRun || cmd.Flags().Changed("list")))
+}

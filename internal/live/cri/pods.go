@@ -1,0 +1,127 @@
+package cri
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"slices"
+
+	"google.golang.org/protobuf/encoding/protowire"
+)
+
+// A Sandbox is a pod that the kubelet runs. A changed manifest gets a new one.
+type Sandbox struct {
+	ID, Namespace, Name string
+	Containers          []Container // newest first
+}
+
+// A Container is one run of a container.
+type Container struct {
+	ID, Name        string
+	Running, Exited bool
+}
+
+// StaticPods returns the ready sandboxes of the pods that come from manifests, newest first.
+func (c Conn) StaticPods(ctx context.Context) (pods []Sandbox, err error) {
+	sandboxes, err := c.Call(ctx, "ListPodSandbox", nil)
+	if err != nil {
+		return nil, err
+	}
+	list, err := c.Call(ctx, "ListContainers", nil)
+	containers := message(list).newestFirst(7)
+	for _, s := range message(sandboxes).newestFirst(4) {
+		if s.number(3) != 0 || s.entry(6, "kubernetes.io/config.source") != "file" {
+			continue
+		}
+		pod := Sandbox{ID: string(s.one(1)), Name: string(s.one(2).one(1)), Namespace: string(s.one(2).one(3))}
+		for _, m := range containers {
+			if string(m.one(2)) == pod.ID {
+				pod.Containers = append(pod.Containers, Container{string(m.one(1)), string(m.one(3).one(1)), m.number(6) == 1, m.number(6) == 2})
+			}
+		}
+		pods = append(pods, pod)
+	}
+	return pods, err
+}
+
+// A Status has the details of a container.
+type Status struct {
+	Exit                 int
+	Reason, Message, Log string
+	Args                 []string // nil if the runtime does not tell; containerd and CRI-O do
+}
+
+// Status returns the details of a container.
+func (c Conn) Status(ctx context.Context, id string) (Status, error) {
+	b, err := c.Call(ctx, "ContainerStatus", request(id, 1)) // verbose
+	var info struct {
+		RuntimeSpec struct{ Process struct{ Args []string } }
+	}
+	_ = json.Unmarshal([]byte(message(b).entry(2, "info")), &info) // its form is up to the runtime
+	s := message(b).one(1)
+	return Status{int(int32(s.number(7))), string(s.one(10)), string(s.one(11)), string(s.one(15)), info.RuntimeSpec.Process.Args}, err
+}
+
+// Stop stops a container, and kills it after the seconds given.
+func (c Conn) Stop(ctx context.Context, id string, seconds uint64) error {
+	_, err := c.Call(ctx, "StopContainer", request(id, seconds))
+	return err
+}
+
+// Remove removes a container.
+func (c Conn) Remove(ctx context.Context, id string) error {
+	_, err := c.Call(ctx, "RemoveContainer", request(id, 0))
+	return err
+}
+
+func request(id string, second uint64) []byte {
+	b := protowire.AppendString(protowire.AppendTag(nil, 1, protowire.BytesType), id)
+	if second == 0 {
+		return b
+	}
+	return protowire.AppendVarint(protowire.AppendTag(b, 2, protowire.VarintType), second)
+}
+
+// A message is encoded protobuf. Its fields have the numbers of k8s.io/cri-api, runtime/v1/api.proto.
+type message []byte
+
+// all returns the values of a field: the content of a string or message, or an encoded number.
+func (m message) all(field protowire.Number) (values []message) {
+	for len(m) > 0 {
+		num, typ, n := protowire.ConsumeField(m)
+		if n < 0 {
+			break
+		}
+		if value := m[protowire.SizeTag(num):n]; num == field {
+			if typ == protowire.BytesType {
+				value, _ = protowire.ConsumeBytes(value)
+			}
+			values = append(values, value)
+		}
+		m = m[n:]
+	}
+	return values
+}
+
+func (m message) one(field protowire.Number) message { return append(m.all(field), nil)[0] }
+
+func (m message) number(field protowire.Number) uint64 {
+	v, _ := protowire.ConsumeVarint(m.one(field))
+	return v
+}
+
+func (m message) entry(field protowire.Number, key string) string {
+	for _, pair := range m.all(field) {
+		if string(pair.one(1)) == key {
+			return string(pair.one(2))
+		}
+	}
+	return ""
+}
+
+// newestFirst returns the items of a list by the field that has their creation time.
+func (m message) newestFirst(created protowire.Number) []message {
+	items := m.all(1)
+	slices.SortFunc(items, func(a, b message) int { return cmp.Compare(b.number(created), a.number(created)) })
+	return items
+}

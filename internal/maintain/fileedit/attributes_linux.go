@@ -1,0 +1,37 @@
+package fileedit
+
+import (
+	"bytes"
+	"errors"
+	"io/fs"
+	"os"
+
+	"golang.org/x/sys/unix"
+)
+
+const selinux = "security.selinux"
+
+func attributesOf(file string) (attributes, error) {
+	var st unix.Stat_t
+	if err := unix.Stat(file, &st); err != nil {
+		return attributes{}, &fs.PathError{Op: "stat", Path: file, Err: err}
+	}
+	return attributes{Mode: fs.FileMode(st.Mode).Perm(), UID: int(st.Uid), GID: int(st.Gid), Label: label(file)}, nil
+}
+
+func label(file string) []byte {
+	b := make([]byte, 4096)
+	n, err := unix.Getxattr(file, selinux, b)
+	if err != nil {
+		return nil
+	}
+	return b[:n]
+}
+
+func (a attributes) apply(f *os.File) error {
+	err := errors.Join(f.Chown(a.UID, a.GID), f.Chmod(a.Mode))
+	if a.Label != nil && !bytes.Equal(a.Label, label(f.Name())) {
+		err = errors.Join(err, os.NewSyscallError("set the SELinux label", unix.Fsetxattr(int(f.Fd()), selinux, a.Label, 0)))
+	}
+	return err
+}
