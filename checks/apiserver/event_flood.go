@@ -26,18 +26,13 @@ var EventFlood = &checks.Check{
 	Needs:     []collectors.Any{load.Attribution, apiserver.Requests},
 	Remedies: []checks.Remedy{
 		{
-			Title:   "show the latest Events",
-			Command: "kubectl get events -A --sort-by=.lastTimestamp | tail -50",
+			Title:   "count a sample of 2000 Events by reason and source",
+			Command: `{sample events 2000} | jq -r '.items[] | "\(.reason) \(.source.component)"' | sort | uniq -c | sort -rn | head`,
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title: "count Events by reason and source",
-			Command: `kubectl get events -A -o jsonpath='{range .items[*]}{.reason} {.source.component}{"\n"}{end}' | ` +
-				"sort | uniq -c | sort -rn | head",
-			Risk: checks.ReadOnly,
-		},
-		{
-			Title:   "after fixing the source, delete old Events, or wait for --event-ttl (default 1h)",
+			Title:   "delete old Events, or wait for --event-ttl (default 1h)",
+			If:      "their source is fixed",
 			Command: "{ktriage fix events-prune --older-than 10m}",
 			Risk:    checks.Disruptive,
 			Recipe:  "events-prune",

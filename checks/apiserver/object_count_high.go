@@ -26,17 +26,21 @@ var ObjectCountHigh = &checks.Check{
 	Needs:     []collectors.Any{apiserver.ObjectCounts},
 	Remedies: []checks.Remedy{
 		{
-			Title: "count the objects by namespace",
-			Command: "kubectl get {resource} -A --no-headers -o custom-columns=NS:.metadata.namespace | sort | uniq -c | " +
-				"sort -rn | head",
+			Title: "count a sample of 500 objects by namespace and by the client that created them",
+			Command: `{sample {resource} 500} | jq -r '.items[].metadata | "\(.namespace) \(.managedFields[0].manager)"' | ` +
+				"sort | uniq -c | sort -rn | head",
 			Risk: checks.ReadOnly,
 		},
 		{
-			Title: "count the objects by the client that created them",
-			Command: "kubectl get {resource} -A --show-managed-fields -o jsonpath='{range " +
-				`.items[*]}{.metadata.managedFields[0].manager}{"\n"}{end}' --chunk-size=500 | sort | uniq -c | ` +
-				"sort -rn | head",
-			Risk: checks.ReadOnly,
+			Title:   "stop the controller that creates them",
+			Command: "kubectl -n {operator-ns} scale deployment {operator} --replicas=0",
+			Unless:  "it serves a webhook",
+			Risk:    checks.Disruptive,
+		},
+		{
+			Title: "delete those that are not needed, one namespace or a few hundred at a time; one request for all of them overloads the API server",
+			Then:  true,
+			Risk:  checks.Disruptive,
 		},
 	},
 	Run: objectCountHigh,

@@ -27,10 +27,9 @@ var ResourceFlood = &checks.Check{
 	Needs:     []collectors.Any{load.Attribution, apiserver.Requests, apiserver.ObjectCounts},
 	Remedies: []checks.Remedy{
 		{
-			Title: "count the objects by the client that wrote them",
-			Command: "kubectl get {resource} -A --show-managed-fields --chunk-size=500 -o jsonpath='{range " +
-				`.items[*]}{.metadata.managedFields[-1:].manager}{"\n"}{end}' | sort | uniq -c | sort -rn | head`,
-			Risk: checks.ReadOnly,
+			Title:   "count a sample of 500 objects by the client that wrote them",
+			Command: `{sample {resource} 500} | jq -r '.items[].metadata.managedFields[-1].manager' | sort | uniq -c | sort -rn | head`,
+			Risk:    checks.ReadOnly,
 		},
 		{
 			Title:   "scale down the responsible operator while you investigate",

@@ -28,6 +28,10 @@ var CIDRExhausted = &checks.Check{
 			Command: "kubectl get nodes -o custom-columns=NODE:.metadata.name,PODCIDR:.spec.podCIDR",
 			Risk:    checks.ReadOnly,
 		},
+		{
+			Title: "delete the Node objects of machines that are gone, or widen --cluster-cidr and the range of the network plugin",
+			Risk:  checks.Disruptive,
+		},
 	},
 	Thresholds: []*checks.Threshold{cidrWarnAt},
 	Run:        cidrExhausted,

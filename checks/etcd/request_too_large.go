@@ -29,8 +29,8 @@ var RequestTooLarge = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title: "list the largest objects of that resource",
-			Command: "kubectl get {resource} -A --show-managed-fields -o json | jq -r '.items[] | " +
+			Title: "list the largest of its first 200 objects",
+			Command: "{sample {resource} 200} | jq -r '.items[] | " +
 				`"\(tojson|length) \(.metadata.namespace)/\(.metadata.name)"' | sort -rn | head`,
 			Risk: checks.ReadOnly,
 		},

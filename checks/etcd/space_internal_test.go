@@ -54,10 +54,10 @@ func TestTheRemedyFitsWhatHoldsTheSpace(t *testing.T) {
 			`kubectl get secrets -l owner=helm,status=superseded --chunk-size=20 -A --no-headers | awk '{print "-n", $1, $2}' | ` +
 				"xargs -r -L1 kubectl delete secrets", shrink}},
 		"a release without history": {db(840, helm("shop", "web", 1, 820)), "1 named shop/sh.helm.release.v1.web.*",
-			[]string{"kubectl get secrets -n shop --chunk-size=50 | head -50", shrink}},
+			[]string{listed("namespaces/shop/"), shrink}},
 		"other Secrets are larger": {db(840, named("secrets", "ci", "cache-", 700, 720), helm("shop", "web", 900, 100)), "700 named ci/cache-*",
-			[]string{"kubectl get secrets -n ci --chunk-size=50 | head -50", shrink}},
-		"a hostile namespace": {db(840, helm("a;reboot", "web", 800, 820)), "Helm release", []string{"kubectl get secrets -A --chunk-size=50 | head -50", shrink}},
+			[]string{listed("namespaces/ci/"), shrink}},
+		"a hostile namespace": {db(840, helm("a;reboot", "web", 800, 820)), "Helm release", []string{listed(""), shrink}},
 		"Events": {db(840, named("events", "ci", "a.", 9000, 400), named("events", "ci", "b.", 9000, 400)), "mostly in namespace ci",
 			[]string{"ktriage fix events-prune --older-than 10m --namespaces ci", shrink}},
 		"free pages":    {db(300, small), "defragmenting would free 600 MiB", []string{"ktriage fix etcd-defrag"}},
@@ -97,4 +97,8 @@ func TestTheRemedyFitsWhatHoldsTheSpace(t *testing.T) {
 	if d := with(db(880, small), func(d *filling) { d.Complete = false }); d.holder() != unknownHolder {
 		t.Errorf("a partial scan blames %s", d.describe())
 	}
+}
+
+func listed(scope string) string {
+	return "kubectl get --raw '/api/v1/" + scope + `secrets?limit=50' | jq -r '.items[].metadata | "\(.namespace) \(.name)"'`
 }

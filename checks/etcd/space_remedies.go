@@ -3,6 +3,7 @@ package etcd
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
@@ -144,12 +145,8 @@ func (d filling) deletion() checks.Remedy {
 		r.Title += "; during the alarm only objects without finalizers or a grace period can be deleted"
 	}
 	if load.ValidResource(top.Resource) {
-		where := "-A"
-		if namespace != "" {
-			where = "-n " + namespace
-		}
-		r.Title += ". This lists a sample"
-		r.Command = "kubectl get " + top.Resource + " " + where + " --chunk-size=50 | head -50"
+		r.Title += ". This lists the first 50"
+		r.Command = "{sample " + strings.TrimSpace(top.Resource+" 50 "+namespace) + `} | jq -r '.items[].metadata | "\(.namespace) \(.name)"'`
 	}
 	return r
 }

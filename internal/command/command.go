@@ -42,7 +42,7 @@ type Place struct {
 	EtcdReached bool
 	// ControlPlane and EtcdNodes name the nodes of each kind, if the run knows them.
 	ControlPlane, EtcdNodes []string
-	// Logins holds, by node, the destination that --ssh used, where it is not the node's name.
+	// Logins holds, by node, the destination that --ssh used. The default is the node's name.
 	Logins     map[string]string
 	Connection Connection
 	// Flags, if set, returns more arguments for a call of ktriage.
@@ -138,6 +138,8 @@ func (r *renderer) expand(template string, bare bool) string {
 				c[i] = r.expand(a, false)
 			}
 			out.WriteString(r.call(c))
+		case name == sampleWord:
+			out.WriteString(r.sample(strings.Fields(r.expand(args, true))))
 		case isWord:
 			// A dictionary may put an argument anywhere, including inside quotes.
 			out.WriteString(r.word(name, strings.Fields(r.expand(args, true))))

@@ -20,13 +20,14 @@ import (
 // A nodeCapture is another node's view of an origin's incident.
 type nodeCapture struct {
 	capture.Node
-	rec *capture.Recording // nil if there is a gap
+	rec   *capture.Recording // nil if there is a gap
+	login string             // the destination that ssh reached it at, in a live run
 }
 
 // nodesIn returns the nodes that a capture holds beside its own viewpoint.
 func nodesIn(rec *capture.Recording) (out []nodeCapture) {
 	for _, n := range rec.Meta.Nodes() {
-		c := nodeCapture{n, rec.Of(n)}
+		c := nodeCapture{Node: n, rec: rec.Of(n)}
 		if c.rec == nil && c.Gap == nil {
 			c.Gap = collectors.Gapf(collectors.Malformed, "the capture has no data of this node")
 		}
@@ -211,7 +212,8 @@ func (env *Env) ofIncident(xs []sighting, open func(*piece) (*Origin, error)) (*
 		}
 		meta := x.rec.Meta
 		meta.Others, meta.Episode = nil, nil
-		o.nodes = append(o.nodes, nodeCapture{capture.Node{Name: x.node, AheadSeconds: ahead.Seconds(), Meta: &meta}, x.rec})
+		o.nodes = append(o.nodes, nodeCapture{Node: capture.Node{Name: x.node, AheadSeconds: ahead.Seconds(), Meta: &meta},
+			rec: x.rec})
 		for _, n := range nodesIn(x.rec) {
 			n.AheadSeconds += ahead.Seconds()
 			o.nodes = append(o.nodes, n)

@@ -87,7 +87,10 @@ func (env *Env) Diagnose(ctx context.Context, o *Origin, j Job) (*report.Report,
 	}
 	doc := env.ReportOf(o, result, seconds(m.DurationSeconds), cost)
 	if o.ssh != nil {
-		doc.SSHHosts = o.ssh.hosts
+		doc.SSHHosts, doc.Logins = o.ssh.hosts, map[string]string{}
+		for _, n := range nodes {
+			doc.Logins[n.Name] = n.login
+		}
 	}
 	doc.Remembered, doc.Vitals = o.past != nil, vitals.WithThresholds(vitals.Read(result.Snapshot), result.Checks, spec.Tuning)
 	rep := report.New(doc)

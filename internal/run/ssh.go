@@ -204,9 +204,11 @@ func (t *tour) fetch(ctx context.Context, host string) nodeCapture {
 	if listed && strings.ContainsAny(host, "@/") { // the cluster does not get to choose the user
 		return nodeCapture{Node: capture.Node{Name: host, Gap: collectors.Gapf(collectors.Malformed, "%q is not a host name", host)}}
 	}
-	c, gap := t.capture(ctx, host, t.brief)
+	login := host
+	c, gap := t.capture(ctx, login, t.brief)
 	if byName := gap; sshnode.TryAddress(byName) && net.ParseIP(m.address) != nil {
-		if c, gap = t.capture(ctx, m.address, t.brief); gap != nil {
+		login = m.address
+		if c, gap = t.capture(ctx, login, t.brief); gap != nil {
 			gap = gap.Prefix(byName.Detail + "; ")
 		}
 	}
@@ -219,7 +221,7 @@ func (t *tour) fetch(ctx context.Context, host string) nodeCapture {
 		gap = collectors.Gapf(collectors.Malformed, "ssh %s reached a machine that calls itself %s", host, name)
 		return nodeCapture{Node: capture.Node{Name: host, Gap: gap.With("check its host name, its DNS record and its entry in ~/.ssh/config")}}
 	}
-	return nodeCapture{capture.Node{Name: name, AheadSeconds: significant(c.Ahead).Seconds(), Meta: &c.Meta}, c.Recording}
+	return nodeCapture{capture.Node{Name: name, AheadSeconds: significant(c.Ahead).Seconds(), Meta: &c.Meta}, c.Recording, login}
 }
 
 // suspects returns the nodes that problems name and that were not tried yet.
