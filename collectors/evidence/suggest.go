@@ -4,11 +4,13 @@ import (
 	"slices"
 	"strings"
 
+	kind "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/internal/command"
 	"github.com/ktriage/ktriage/internal/distro"
+	"github.com/ktriage/ktriage/internal/interpret"
 )
 
 // A suggestion is a command that collects evidence about some components.
@@ -78,6 +80,15 @@ func (e *Evidence) adapt(generic, template, rest string) string {
 		return generic + rest
 	}
 	place := command.Place{Kind: cluster.Identity{Distribution: cluster.Distribution(e.distribution.Name)}}
+	// Only kine's own messages tell which of its datastores k3s has.
+	place.Kind.SQL = e.distribution.Etcd.Datastore == distro.EtcdOrSQL && slices.ContainsFunc(e.logs, mentionsKine)
 	line, _ := place.Write(template + rest)
 	return line
+}
+
+func mentionsKine(l logs.Log) bool {
+	return slices.ContainsFunc(l.Hits, func(h logs.Hit) bool {
+		entry := interpret.Lookup(h.Entry)
+		return entry != nil && entry.Check.Condition == kind.DatastoreFailing
+	})
 }

@@ -47,6 +47,17 @@ func TestEntriesAreComplete(t *testing.T) {
 	}
 }
 
+func TestEveryCauseHasARepair(t *testing.T) {
+	for _, c := range Checks() {
+		for _, e := range c.Entries {
+			repairs := slices.ContainsFunc(slices.Concat(e.Remedies, c.Remedies), func(r Remedy) bool { return r.Risk != ReadOnly })
+			if e.Kind == Cause && c.ID != UnclassifiedCheck && !repairs {
+				t.Errorf("%s names a cause, and no repair", e.ID)
+			}
+		}
+	}
+}
+
 func TestExamples(t *testing.T) {
 	for _, e := range entries() {
 		for i, text := range slices.Concat(e.Yes, e.No) {
