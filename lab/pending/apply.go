@@ -1,23 +1,32 @@
 package pending
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
 
 	"github.com/ktriage/ktriage/internal/fit"
+	"github.com/ktriage/ktriage/internal/scheduling/podedit"
 	v1 "k8s.io/api/core/v1"
 	resourcev1 "k8s.io/api/resource/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 )
 
 // Apply makes the edits of a change, as its reader would: from what it says alone.
 // Objects that it changes are copied.
 func Apply(c fit.Cluster, pod *v1.Pod, change fit.Change) (fit.Cluster, *v1.Pod, error) {
-	pod = pod.DeepCopy()
+	pod, err := editPod(pod, change.Edits)
+	if err != nil {
+		return c, nil, err
+	}
 	for _, e := range change.Edits {
+		if podedit.Is(e) {
+			continue
+		}
 		if err := apply(&c, pod, change, e); err != nil {
 			return c, pod, fmt.Errorf("%s: %w", e.Kind, err)
 		}
@@ -25,18 +34,49 @@ func Apply(c fit.Cluster, pod *v1.Pod, change fit.Change) (fit.Cluster, *v1.Pod,
 	return c, pod, nil
 }
 
+// editPod makes the changes that ktriage pending prints for the pod's spec, as ktriage fix object does.
+func editPod(pod *v1.Pod, edits []fit.Edit) (*v1.Pod, error) {
+	requests := map[string]v1.ResourceList{}
+	if r := pod.Spec.Resources; r != nil {
+		requests[""] = r.Requests.DeepCopy()
+	}
+	for _, c := range podedit.Containers(&pod.Spec) {
+		requests[c.Name] = c.Resources.Requests.DeepCopy()
+	}
+	for _, e := range edits {
+		if e.Kind != fit.LowerRequest {
+			continue
+		}
+		for _, cut := range podedit.Cuts(e) {
+			name := v1.ResourceName(e.Resource)
+			if q, ok := requests[cut.Container][name]; !ok || q.Cmp(amount(name, cut.From)) != 0 {
+				return nil, fmt.Errorf("%s of container %q is %s, not %d", name, cut.Container, q.String(), cut.From)
+			}
+			requests[cut.Container][name] = amount(name, cut.To)
+		}
+	}
+	changes, ok := podedit.Changes(pod, edits)
+	if !ok {
+		return nil, errors.New("no path selects what has to change")
+	}
+	var doc any
+	doc, err := runtime.DefaultUnstructuredConverter.ToUnstructured(pod)
+	for _, c := range podedit.Below("spec", changes) {
+		if err == nil {
+			doc, err = c.Apply(doc)
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	out := &v1.Pod{}
+	return out, runtime.DefaultUnstructuredConverter.FromUnstructured(doc.(map[string]any), out)
+}
+
 func apply(c *fit.Cluster, pod *v1.Pod, change fit.Change, e fit.Edit) error {
 	switch e.Kind {
-	case fit.LowerRequest:
-		for _, cut := range append([]fit.Cut{{Container: e.Container, From: e.From, To: e.To}}, e.More...) {
-			if err := lower(pod, v1.ResourceName(e.Resource), cut); err != nil {
-				return err
-			}
-		}
 	case fit.AddLabel:
 		return editNode(c, e.Object.Name, func(n *v1.Node) { maps.Copy(n.Labels, e.Labels) })
-	case fit.Tolerate:
-		pod.Spec.Tolerations = append(pod.Spec.Tolerations, v1.Toleration{Key: e.Taint.Key, Operator: v1.TolerationOpExists, Effect: v1.TaintEffect(e.Taint.Effect)})
 	case fit.RemoveTaint:
 		return editNode(c, e.Object.Name, func(n *v1.Node) {
 			n.Spec.Taints = slices.DeleteFunc(n.Spec.Taints, func(t v1.Taint) bool { return t.Key == e.Taint.Key && string(t.Effect) == e.Taint.Effect })
@@ -51,42 +91,8 @@ func apply(c *fit.Cluster, pod *v1.Pod, change fit.Change, e fit.Edit) error {
 		if before-len(c.Pods) != len(e.Pods) {
 			return fmt.Errorf("%d of %d pods were there", before-len(c.Pods), len(e.Pods))
 		}
-	case fit.DropSelector:
-		for k := range e.Labels {
-			delete(pod.Spec.NodeSelector, k)
-		}
 	case fit.RelaxAffinity:
-		if len(e.Terms) > 0 {
-			return relaxOthers(c, e.Terms)
-		}
-		relax(pod, e, change)
-	case fit.RelaxSpread:
-		t := &pod.Spec.TopologySpreadConstraints[e.Index]
-		switch {
-		case e.MaxSkew > 0:
-			t.MaxSkew = e.MaxSkew
-		case e.MinDomains > 0:
-			t.MinDomains = &e.MinDomains
-		case e.TaintsPolicy != "":
-			t.NodeTaintsPolicy = (*v1.NodeInclusionPolicy)(&e.TaintsPolicy)
-		case e.AffinityPolicy != "":
-			t.NodeAffinityPolicy = (*v1.NodeInclusionPolicy)(&e.AffinityPolicy)
-		default:
-			t.WhenUnsatisfiable, t.MinDomains = v1.ScheduleAnyway, nil
-		}
-	case fit.OwnSpread:
-		pod.Spec.TopologySpreadConstraints = append(pod.Spec.TopologySpreadConstraints, v1.TopologySpreadConstraint{MaxSkew: 1, TopologyKey: e.Of,
-			WhenUnsatisfiable: v1.ScheduleAnyway, LabelSelector: &metav1.LabelSelector{MatchLabels: e.Labels}})
-	case fit.DropPort:
-		for _, list := range [][]v1.Container{pod.Spec.InitContainers, pod.Spec.Containers} {
-			for i := range list {
-				for j := range list[i].Ports {
-					if p := &list[i].Ports[j]; p.HostPort == e.Port.Port && string(p.Protocol) == e.Port.Protocol {
-						p.HostPort = 0
-					}
-				}
-			}
-		}
+		return relaxOthers(c, e.Terms)
 	case fit.MendNode:
 		return editNode(c, e.Object.Name, func(n *v1.Node) {
 			n.Spec.Taints = slices.DeleteFunc(n.Spec.Taints, func(t v1.Taint) bool { return t.Key == e.Taint.Key })
@@ -201,30 +207,6 @@ func amount(name v1.ResourceName, n int64) resource.Quantity {
 	return *resource.NewQuantity(n, resource.DecimalSI)
 }
 
-func lower(pod *v1.Pod, name v1.ResourceName, cut fit.Cut) error {
-	set := func(r *v1.ResourceRequirements) error {
-		if q := r.Requests[name]; q.Cmp(amount(name, cut.From)) != 0 {
-			return fmt.Errorf("%s is %s, not %d", name, q.String(), cut.From)
-		}
-		r.Requests[name] = amount(name, cut.To)
-		if _, ok := r.Limits[name]; ok {
-			r.Limits[name] = amount(name, cut.To)
-		}
-		return nil
-	}
-	if cut.Container == "" {
-		return set(pod.Spec.Resources)
-	}
-	for _, list := range [][]v1.Container{pod.Spec.InitContainers, pod.Spec.Containers} {
-		for i := range list {
-			if list[i].Name == cut.Container {
-				return set(&list[i].Resources)
-			}
-		}
-	}
-	return fmt.Errorf("no container %s", cut.Container)
-}
-
 func editNode(c *fit.Cluster, name string, do func(*v1.Node)) error {
 	i := slices.IndexFunc(c.Nodes, func(n *v1.Node) bool { return n.Name == name })
 	if i < 0 {
@@ -268,34 +250,6 @@ func relaxOthers(c *fit.Cluster, terms []fit.PodTerm) error {
 		a.RequiredDuringSchedulingIgnoredDuringExecution = slices.Delete(a.RequiredDuringSchedulingIgnoredDuringExecution, t.Index, t.Index+1)
 	}
 	return nil
-}
-
-// relax drops a term. The places of terms are those before the change: a term is
-// dropped by what is there, so that those before it that went do not matter.
-func relax(pod *v1.Pod, e fit.Edit, change fit.Change) {
-	before := 0
-	for _, o := range change.Edits {
-		if o.Kind == fit.RelaxAffinity && o.Of == e.Of && o.Index < e.Index {
-			before++
-		}
-	}
-	i := e.Index - before
-	a := pod.Spec.Affinity
-	switch e.Of {
-	case "nodeAffinity":
-		if len(e.Expressions) == 0 {
-			a.NodeAffinity = nil
-			return
-		}
-		t := &a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution.NodeSelectorTerms[e.Index]
-		for _, j := range slices.Backward(e.Expressions) {
-			t.MatchExpressions = slices.Delete(t.MatchExpressions, j, j+1)
-		}
-	case "podAffinity":
-		a.PodAffinity.RequiredDuringSchedulingIgnoredDuringExecution = slices.Delete(a.PodAffinity.RequiredDuringSchedulingIgnoredDuringExecution, i, i+1)
-	case "podAntiAffinity":
-		a.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution = slices.Delete(a.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution, i, i+1)
-	}
 }
 
 // createVolume makes the volume, and does the work of the controller of volumes
