@@ -72,10 +72,9 @@ func failedCreate(p *checks.Pass) {
 			if x.By == controllers.ByWebhookCall || x.By == controllers.ByPermission {
 				s = checks.Critical
 			}
-			since, g := "", groupOf(p, x)
-			cause := cmp.Or(x.By.Refusal(x.Name), x.Message)
+			since, cause := "", cmp.Or(x.By.Refusal(x.Name), x.Message)
 			if x.By == controllers.ByQuota {
-				cause = cmp.Or(g.Cause, cause) // with its numbers
+				cause = cmp.Or(groupOf(p, x).Cause, cause) // with its numbers
 			}
 			if x.Oldest > 0 || !x.Undated {
 				since = " for up to " + checks.Span(x.Oldest)
@@ -87,9 +86,6 @@ func failedCreate(p *checks.Pass) {
 			rejectedBy(v, x.By).With(condition.Queue, "replicaset")
 			if namespace, _, _ := strings.Cut(x.Example, "/"); len(x.Owners) == 0 {
 				v.With(condition.Namespace, namespace)
-			}
-			if v.Remedy(g.Admit()...); x.By == controllers.ByQuota && len(g.Changes) > 0 && !g.Unproved {
-				v.Saw(controllers.QuotaNumbers, pending.SmallestChange, g.Changes[0].Summary+": "+g.Changes[0].Commands[0], "", "")
 			}
 			if x.Name != "" && (x.By == controllers.ByWebhookCall || x.By == controllers.ByWebhook) {
 				v.With(condition.Webhook, x.Name)
@@ -112,8 +108,7 @@ func groupOf(p *checks.Pass, x controllers.Refusal) pending.Group {
 	}
 	quotas, _ := checks.One(p, controllers.QuotaNumbers) // without them the numbers are those of the message
 	for _, g := range pending.NotCreatedGroups(pending.Input{Shortage: short, Quotas: quotas}) {
-		if g.By == x.By && g.Refuser == x.Name && len(g.Changes) > 0 &&
-			(g.Example == x.Example || x.By == controllers.ByQuota && path.Dir(g.Example) == path.Dir(x.Example)) {
+		if g.By == x.By && g.Refuser == x.Name && len(g.Changes) > 0 && path.Dir(g.Example) == path.Dir(x.Example) {
 			return g
 		}
 	}

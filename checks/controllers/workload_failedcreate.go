@@ -106,9 +106,6 @@ func workloadFailedCreate(p *checks.Pass) {
 			Saw(controllers.RefusedPods, "FailedCreate", g.Said, "", "").
 			Measure(condition.Pods, float64(g.Pods)).Measure(condition.Objects, float64(len(g.Workloads)+g.More)).Mark("by=" + string(g.By))
 		rejectedBy(v, g.By)
-		if len(g.Changes) > 0 && len(g.Changes[0].Commands) > 0 {
-			v.Saw(controllers.RefusedPods, "smallest change:", g.Changes[0].Summary+": "+g.Changes[0].Commands[0], "", "").Remedy(g.Admit()...)
-		}
 		if g.Refuser != "" && (g.By == controllers.ByWebhookCall || g.By == controllers.ByWebhook) {
 			v.With(condition.Webhook, g.Refuser)
 		}

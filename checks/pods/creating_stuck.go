@@ -30,7 +30,7 @@ var CreatingStuck = &checks.Check{
 		{Title: "group the pods by cause", Command: `ktriage pending`, Risk: checks.ReadOnly},
 		{
 			Title:   "list warning events",
-			Command: `kubectl get events -A --field-selector type=Warning --sort-by=.lastTimestamp`,
+			Command: `kubectl get events -A --field-selector type=Warning --sort-by=.lastTimestamp | tail -n 50`,
 			Risk:    checks.ReadOnly,
 		},
 	},

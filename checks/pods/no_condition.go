@@ -47,7 +47,7 @@ var NoCondition = &checks.Check{
 		{
 			Title: "list each Pending pod's schedulerName",
 			Command: `kubectl get pods -A --field-selector status.phase=Pending ` +
-				`-o custom-columns=NS:.metadata.namespace,POD:.metadata.name,SCHEDULER:.spec.schedulerName`,
+				`-o custom-columns=NS:.metadata.namespace,POD:.metadata.name,SCHEDULER:.spec.schedulerName | head -n 50`,
 			Risk: checks.ReadOnly,
 		},
 	},
@@ -105,7 +105,7 @@ func noCondition(p *checks.Pass) {
 				Number("pods", float64(n)).Mark("custom-scheduler").On(condition.Workload, "").With(pending.ExamplePod, g.Example).
 				Remedy(checks.Remedy{
 					Title:   "check that it runs and has a lease of its own: leaderElection.resourceName defaults to kube-scheduler",
-					Command: "kubectl get pods,leases -A | grep -i scheduler",
+					Command: "kubectl get deployments -A | grep -i scheduler; kubectl -n kube-system get leases",
 					Risk:    checks.ReadOnly,
 				})
 			waitersOf(g).Cover(graceOf(g, customFor).Apply(v))

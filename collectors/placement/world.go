@@ -27,6 +27,8 @@ type World struct {
 
 	// SeenNodes are the nodes even where files show too little of them for the model.
 	SeenNodes []*corev1.Node
+	// SomePods says that files hold only some of the cluster's pods.
+	SomePods bool
 
 	alike map[string]*fit.Alike // those of the Cluster, by what they have in common
 	nodes map[string]string     // names of nodes that pods are on
@@ -163,6 +165,7 @@ func (w *World) miss(asked []list, rs []collectors.Answered, waiting []pods.Wait
 			if l.kind == fit.Nodes {
 				w.SeenNodes = w.Nodes
 			}
+			w.SomePods = w.SomePods || l.kind == fit.Pods && rs[i].Partial
 			if w.misleads(l.kind, rs[i].Reply, waiting) {
 				rs[i].Gap = collectors.NotListed(string(l.kind), "the evidence holds only a part of the "+string(l.kind))
 			}

@@ -36,7 +36,7 @@ var values = map[string]string{
 	"file": required, "manifest": required, "device": required, "unit": required, "process-id": required,
 	"source-node": required, // has the right copy of a file
 	"port":        required, "url": required, "san": required,
-	"etcd":   "ETCD_POD",
+	"etcd": "ETCD_POD", "pod": "POD",
 	"member": "MEMBER_ID", "peer": "PEER", "peer-endpoint": "PEER:2380",
 	etcdStore: required,
 

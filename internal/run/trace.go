@@ -36,9 +36,17 @@ func (s Spec) origins(ctx context.Context, r Result) Result {
 	return r
 }
 
-// advise gives the problems about Pending pods the steps that ktriage pending has for their example.
+// advise gives the problems about Pending and rejected pods the steps that ktriage pending has for their example.
 func advise(r Result, t *trace.Tracer) []checks.Finding {
 	findings := slices.Clone(r.Findings)
+	for i, f := range findings {
+		if f.Observation.Kind != condition.PodsRejected || !f.Status.Bad() {
+			continue
+		}
+		if g, ok := r.Pending.Rejected(f.Target.Name); ok {
+			findings[i].Remedies = slices.Concat(f.Remedies, slices.DeleteFunc(redact.Value(t.Advise(g).Admit()), redacted))
+		}
+	}
 	for _, p := range r.Diagnosis.Problems {
 		about := p.Findings()
 		i := slices.IndexFunc(findings, func(f checks.Finding) bool { return f.Check == p.Root.Check && f.Target.Is(p.Root.Target) })
@@ -51,11 +59,16 @@ func advise(r Result, t *trace.Tracer) []checks.Finding {
 			continue
 		}
 		steps := redact.Value(t.Advise(g).Steps())
-		if len(steps) > 0 && !slices.ContainsFunc(steps, func(r checks.Remedy) bool { return redact.HasStandIn(r.Command) }) {
+		if len(steps) > 0 && !slices.ContainsFunc(steps, redacted) {
 			findings[i].Remedies, findings[i].OwnRemediesOnly = steps, true
 		}
 	}
 	return findings
+}
+
+// redacted reports whether a remedy would write a stand-in to the cluster.
+func redacted(r checks.Remedy) bool {
+	return redact.HasStandIn(r.Command) || r.Action != nil && slices.ContainsFunc(r.Action.Args(), redact.HasStandIn)
 }
 
 // lendsSteps reports whether the steps for f's example pod repair the root of its problem.

@@ -39,3 +39,20 @@ func TestDoctorHasTheStepsOfPending(t *testing.T) {
 		}
 	}
 }
+
+func TestRejectedPodsGetTheRepairOfPending(t *testing.T) {
+	stage := newStage(t, "quota-blocks-pods")
+	s := stage.spec()
+	s.Replay = &stage.Meta
+	var got []string
+	for _, f := range Evaluate(t.Context(), s).Diagnosis.Problems[0].Findings() {
+		for _, r := range f.Remedies {
+			if r.Action != nil && r.Cost.GivesUp != "" {
+				got = append(got, strings.Join(r.Action.Args(), " "))
+			}
+		}
+	}
+	if want := "fix object resourcequota/small -n shop --set spec.hard.pods="; len(got) != 1 || !strings.HasPrefix(got[0], want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

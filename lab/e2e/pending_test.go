@@ -202,8 +202,9 @@ func TestPending(t *testing.T) {
 				t.Fatal(err)
 			}
 			for _, c := range commands {
-				cmd := exec.CommandContext(t.Context(), "sh", "-c", c)
-				cmd.Env = append(os.Environ(), "KUBECONFIG="+lab.Options.Kubeconfig())
+				// The function stands in for the installed program, and for the answer to its question.
+				cmd := exec.CommandContext(t.Context(), "sh", "-c", `ktriage() { "$0" "$@" --yes --state-dir "$STATE"; }; `+c, bin)
+				cmd.Env = append(os.Environ(), "KUBECONFIG="+lab.Options.Kubeconfig(), "STATE="+t.TempDir())
 				if out, err := cmd.CombinedOutput(); err != nil {
 					t.Fatalf("%s: %v\n%s", c, err, out)
 				}

@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/ktriage/ktriage/collectors/controllers"
+	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/internal/fit"
 	"github.com/ktriage/ktriage/internal/lazyregexp"
@@ -26,23 +27,38 @@ func (t *Tracer) Table(table *pending.Table) {
 // Advise sets a group's origins. It puts first the change that addresses one, and
 // withdraws those that admission would undo.
 func (t *Tracer) Advise(g pending.Group) pending.Group {
-	g.Origins, g.Changes = t.Group(g), t.feasible(g)
+	g.Origins, g.Changes = t.Group(g), slices.Concat(t.atOrigin(g), t.feasible(g))
+	g.Changes = g.Weigh(t.edited)
+	return g
+}
+
+// atOrigin returns the change that undoes the rollout or corrects the object behind what blocks the group.
+func (t *Tracer) atOrigin(g pending.Group) []pending.Change {
 	p := t.pod(g)
 	if p == nil {
-		return g
+		return nil
 	}
 	if r, ok := p.rollout(g); ok {
-		sure := r.from.Status.ReadyReplicas > 0 && r.to.Status.ReadyReplicas == 0 // a version that has served may have migrated data
-		g.Changes = slices.Insert(slices.Clone(g.Changes), 0, g.Undo(revision(r.from), r.what, sure))
-		return g
+		return []pending.Change{g.Undo(pending.Rollback{
+			From: revision(r.to), To: revision(r.from), What: r.what, Kept: int(r.from.Status.ReadyReplicas), Replaced: r.ready - int(r.from.Status.ReadyReplicas),
+		})}
 	}
 	for _, o := range p.explain(g) {
 		if o.Kind == limitRange.name || o.Kind != "" && o.Injected {
-			g.Changes = slices.Insert(slices.Clone(g.Changes), 0, g.Correct(o))
-			break
+			return []pending.Change{g.Correct(o)}
 		}
 	}
-	return g
+	return nil
+}
+
+// edited reads the object that a change edits.
+func (t *Tracer) edited(w pending.Workload) objects.Object {
+	for _, k := range editable {
+		if k.name == w.Kind {
+			return t.get(k, w.Namespace, w.Name)
+		}
+	}
+	return nil
 }
 
 // Group returns the origins of what blocks the group's pods.

@@ -36,6 +36,12 @@ var (
 	clusterRoleBinding = kind{"rbac.authorization.k8s.io/v1", "ClusterRoleBinding"}
 )
 
+// editable are the kinds that a change for Pending pods edits, and that a tool may manage.
+var editable = []kind{
+	{"apps/v1", "Deployment"}, {"apps/v1", "StatefulSet"}, {"apps/v1", "DaemonSet"}, replicaSet, {"batch/v1", "Job"},
+	volumeClaim, resourceQuota, limitRange, namespaceKind, runtimeClass, mutatingWebhooks, mutatingPolicy,
+}
+
 // Facts returns, for RBAC, the lists that only a Tracer reads. Checks list the other kinds anyway.
 func Facts() (out []collectors.Any) {
 	for _, k := range []kind{

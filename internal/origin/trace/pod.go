@@ -16,6 +16,7 @@ import (
 	"github.com/ktriage/ktriage/internal/lazyregexp"
 	"github.com/ktriage/ktriage/internal/origin"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
+	"github.com/ktriage/ktriage/internal/scheduling/podedit"
 )
 
 // An admitted pod is compared with what its author wrote.
@@ -155,11 +156,20 @@ func (p *admitted) predates(o objects.Object) bool {
 	return !p.CreationTimestamp.IsZero() && o.GetCreationTimestamp().After(p.CreationTimestamp.Time)
 }
 
-// feasible returns the group's changes, without those that edit a value that is not in the
-// pod's template. Such a patch fails, or admission sets the value again.
+// feasible returns the group's changes, without those that edit a value that is not in the workload's template as
+// it is now. Such an edit fails, hits another value, or admission sets the value again.
 func (t *Tracer) feasible(g pending.Group) []pending.Change {
 	p := t.pod(g)
-	if p == nil || p.written == nil {
+	if p == nil {
+		return g.Changes
+	}
+	owner := pending.Workload{Kind: g.Pod().Owner.Kind, Namespace: p.Namespace, Name: g.Pod().Owner.Name}
+	if all := p.revisions(g); len(all) > 0 {
+		p.written = &all[0].Spec.Template.Spec
+	} else if now := pending.TemplateIn(t.edited(owner)); now != nil {
+		p.written = now
+	}
+	if p.written == nil || len(p.written.Containers) == 0 {
 		return g.Changes
 	}
 	return slices.DeleteFunc(slices.Clone(g.Changes), func(c pending.Change) bool {
@@ -175,12 +185,16 @@ func (p *admitted) undoes(e fit.Edit) bool {
 				return true
 			}
 		}
+	case fit.Tolerate:
+		return tolerates(p.written, e.Taint.Key) && !tolerates(&p.Spec, e.Taint.Key)
+	case fit.DropPort:
+		return !slices.ContainsFunc(container(p.written, e.Container).Ports, func(x corev1.ContainerPort) bool { return x.HostPort == e.Port.Port })
 	case fit.RelaxAffinity:
 		return p.differs(e.Of)
 	case fit.RelaxSpread:
 		return p.differs(spread)
 	case fit.LowerRequest: // an explicit request does override a LimitRange default
-		return slices.ContainsFunc(append([]fit.Cut{{Container: e.Container}}, e.More...), func(cut fit.Cut) bool {
+		return slices.ContainsFunc(podedit.Cuts(e), func(cut fit.Cut) bool {
 			c, name := container(&p.Spec, cut.Container), corev1.ResourceName(e.Resource)
 			return container(p.written, c.Name).Name != c.Name || !p.defaulted(c, name) && p.added(c, name) > 0
 		})

@@ -23,6 +23,7 @@ import (
 type rollout struct {
 	from, to *appsv1.ReplicaSet
 	what     string // "raised the cpu request from 1 to 64"
+	ready    int    // pods, of all revisions
 }
 
 // recreated is how soon after its ReplicaSet a pod must have been created to date from the rollout.
@@ -33,27 +34,33 @@ func revision(rs *appsv1.ReplicaSet) int {
 	return n
 }
 
+// revisions returns the ReplicaSets of the pod's Deployment, the newest first.
+func (p *admitted) revisions(g pending.Group) (all []*appsv1.ReplicaSet) {
+	if g.Pod().Owner.Kind != "Deployment" {
+		return nil
+	}
+	for _, o := range p.t.list(replicaSet, p.Namespace, "").items {
+		rs := o.(*appsv1.ReplicaSet)
+		if owner := metav1.GetControllerOf(rs); owner != nil && owner.Name == g.Pod().Owner.Name && revision(rs) > 0 {
+			all = append(all, rs)
+		}
+	}
+	slices.SortFunc(all, func(a, b *appsv1.ReplicaSet) int { return revision(b) - revision(a) })
+	return all
+}
+
 // rollout compares the pod's ReplicaSet with the last one that worked. A rollout that has
 // ever completed is not blamed, as undoing it would take back a version that runs.
 func (p *admitted) rollout(g pending.Group) (r rollout, ok bool) {
 	ref := metav1.GetControllerOf(p.Pod)
-	if ref == nil || g.Pod().Owner.Kind != "Deployment" {
+	all := p.revisions(g)
+	if ref == nil || len(all) < 2 || all[0].Name != ref.Name {
 		return r, false
 	}
-	var older []*appsv1.ReplicaSet
-	for _, o := range p.t.list(replicaSet, p.Namespace, "").items {
-		rs := o.(*appsv1.ReplicaSet)
-		switch owner := metav1.GetControllerOf(rs); {
-		case owner == nil || owner.Name != g.Pod().Owner.Name || revision(rs) == 0:
-		case rs.Name == ref.Name:
-			r.to = rs
-		default:
-			older = append(older, rs)
-		}
-	}
-	slices.SortFunc(older, func(a, b *appsv1.ReplicaSet) int { return revision(b) - revision(a) })
-	if r.to == nil || len(older) == 0 || revision(older[0]) > revision(r.to) {
-		return r, false
+	r.to = all[0]
+	older := all[1:]
+	for _, rs := range all {
+		r.ready += int(rs.Status.ReadyReplicas)
 	}
 	if i := slices.IndexFunc(older, func(rs *appsv1.ReplicaSet) bool { return rs.Status.ReadyReplicas > 0 }); i >= 0 {
 		r.from = older[i]

@@ -59,21 +59,27 @@ func container(s *corev1.PodSpec, name string) corev1.Container {
 }
 
 // constraint returns the required part of a scheduling constraint, named as in fit.Term,
-// for comparison. Terms on pods are only counted: the API server merges matchLabelKeys into them.
+// for comparison. Of terms on pods it has only the topology keys: the API server merges matchLabelKeys into them.
 func constraint(s *corev1.PodSpec, name string) any {
-	a := s.Affinity
-	switch {
+	var keys []string
+	var terms []corev1.PodAffinityTerm
+	switch a := s.Affinity; {
 	case name == spread:
-		return len(s.TopologySpreadConstraints)
+		for _, c := range s.TopologySpreadConstraints {
+			keys = append(keys, c.TopologyKey)
+		}
 	case a == nil:
 	case name == nodeAffinity && a.NodeAffinity != nil:
 		return a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution
 	case name == "podAffinity" && a.PodAffinity != nil:
-		return len(a.PodAffinity.RequiredDuringSchedulingIgnoredDuringExecution)
+		terms = a.PodAffinity.RequiredDuringSchedulingIgnoredDuringExecution
 	case name == "podAntiAffinity" && a.PodAntiAffinity != nil:
-		return len(a.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution)
+		terms = a.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution
 	}
-	return nil
+	for _, t := range terms {
+		keys = append(keys, t.TopologyKey)
+	}
+	return keys
 }
 
 const (

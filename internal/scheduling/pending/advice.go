@@ -7,48 +7,29 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/collectors/pods"
+	"github.com/ktriage/ktriage/internal/advise/edit"
 	"github.com/ktriage/ktriage/internal/fit"
 	"github.com/ktriage/ktriage/internal/interpret"
+	"github.com/ktriage/ktriage/internal/scheduling/podedit"
 )
-
-// A look is a read-only command that shows what a repair needs.
-type look struct{ title, command string }
-
-// repair is a change whose commands can be pasted.
-func repair(summary string, commands ...string) Change {
-	return Change{Summary: summary, Commands: append([]string{}, commands...), repair: commands, Manual: len(commands) == 0}
-}
-
-// decide is a change that needs a decision or an edit.
-func decide(summary string, commands ...string) Change {
-	c := repair(summary, commands...)
-	c.Manual = true
-	return c
-}
-
-// unless makes a change manual, and states the first objection to it. An empty objection is none.
-func (c *Change) unless(objection string) {
-	if objection != "" {
-		c.Manual, c.Unless = true, cmp.Or(c.Unless, objection)
-	}
-}
-
-// after adds what to look at first.
-func (c Change) after(title, command string) Change {
-	c.look, c.Commands = look{title, command}, slices.Insert(slices.Clone(c.Commands), 0, command)
-	return c
-}
 
 // changes works out what would get the example of a group running: proved on the
 // model where there is one, else by what is known of the cause.
 func (g *grouper) changes(x *Group) {
 	s := subjectOf(x.pod)
+	s.siblings = g.siblingsOf(s.workload())
+	x.siblings = s.siblings
 	known := slices.Concat(g.claimAdvice(*x, s), autoscalerAdvice(*x, s))
 	if x.From == Model && x.Turn == Unschedulable {
 		s.pod = g.pods[x.pod.ID()]
 		x.Changes = g.proved(x, s)
 		if len(x.Changes) == 0 || !isRestoring(x.Changes[0]) {
-			known = slices.Concat(known, g.surge(*x, s), g.crowded(*x, s), deviceAdvice(*x, s))
+			known = slices.Concat(known, g.surge(*x, s), deviceAdvice(*x, s))
+		}
+		if i := slices.IndexFunc(x.Changes, func(c Change) bool { return !c.addsNode() }); i >= 0 && x.Changes[i].sacrifice && !x.Changes[i].astray {
+			known = append(known, s.scaleDown()...)
 		}
 		if len(x.Changes) == 0 || x.Changes[0].weak && !isRestoring(x.Changes[0]) {
 			known = append(known, g.makeRoom(*x)...)
@@ -58,7 +39,10 @@ func (g *grouper) changes(x *Group) {
 	if x.Changes = slices.Concat(known, x.Changes); len(x.Changes) == 0 {
 		x.Changes = g.advice(*x, s)
 	}
+	x.Changes = x.Weigh(unread)
 }
+
+func unread(Workload) objects.Object { return nil }
 
 func isRestoring(c Change) bool {
 	return c.Edits[0].Kind == fit.Uncordon || c.Edits[0].Kind == fit.MendNode
@@ -97,14 +81,11 @@ func (g *grouper) makeRoom(x Group) []Change {
 		return nil
 	}
 	h := top[0]
-	var edit []string
-	if kind, ok := templated[h.Kind]; ok {
-		edit = []string{fmt.Sprintf("kubectl -n %s edit %s/%s", word(h.Namespace), kind, word(h.Name))}
-	}
-	return []Change{decide(fmt.Sprintf("add a node, or lower the replicas or requests of %s, which holds %s %s", h.Workload, fit.Quantity(short.Name, h.amount), short.Name), edit...)}
+	holder := subject{ns: h.Namespace, owner: pods.Owner{Kind: h.Kind, Name: h.Name}, siblings: g.siblingsOf(h.Workload)}
+	c := holder.editor(fmt.Sprintf("add a node, or lower the replicas or requests of %s, which holds %s %s", h.Workload, fit.Quantity(short.Name, h.amount), short.Name))
+	c.repair = c.repair[:min(1, len(c.repair))] // it has no Pending pod to replace
+	return []Change{c}
 }
-
-func (s subject) describe() string { return s.kubectl("describe pod %s", word(s.name)) }
 
 // advice is what to do by the cause alone.
 func (g *grouper) advice(x Group, s subject) []Change {
@@ -112,26 +93,25 @@ func (g *grouper) advice(x Group, s subject) []Change {
 	switch x.Turn {
 	case NoScheduler:
 		if x.pod.Scheduler != defaultScheduler {
-			c = decide("start the scheduler "+x.pod.Scheduler+", or use the default scheduler",
-				append(s.patch("set schedulerName to "+defaultScheduler, op{"replace", "/schedulerName", defaultScheduler}), s.replace()...)...)
-			c.unless("the workload needs that scheduler, as for gang scheduling")
+			c = s.patch("give "+s.holder()+" the default scheduler", podedit.Set("schedulerName", defaultScheduler)).
+				unless("it needs " + x.pod.Scheduler + " to be started, as for gang scheduling")
 			break
 		}
-		c = decide("get a kube-scheduler to lead and to schedule").after("show its lease", "kubectl -n kube-system get lease kube-scheduler -o yaml")
+		c = decide("get a kube-scheduler to lead and to schedule").after("show its lease", sh("kubectl -n kube-system get lease kube-scheduler -o yaml"))
 	case Gate:
-		c = decide("get the controller that owns the gate "+x.pod.Key+" running; if it is gone, remove the gate from "+s.holder()+
-			", or the webhook that adds it", s.editor()...).after("list the webhooks that can add a gate", "kubectl get mutatingwebhookconfigurations")
+		c = s.editor("get the controller that owns the gate "+x.pod.Key+" running; if it is gone, remove the gate from "+s.holder()+
+			", or the webhook that adds it").after("list the webhooks that can add a gate", sh("kubectl get mutatingwebhookconfigurations"))
 	case Volume:
 		c = decide(cmp.Or(x.Blocker.fix(), "get the provisioner of claim "+x.claim+" running, or fix the error in the claim's events")).
-			after("read the claim's events", s.kubectl("describe persistentvolumeclaim %s", word(x.claim)))
+			after("read the claim's events", s.kubectl("describe persistentvolumeclaim %s", x.claim))
 	case Binding:
 		c = decide("fix the webhook or policy that rejects pods/binding").
-			after("list the webhooks", "kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations")
+			after("list the webhooks", sh("kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations"))
 	case Error:
 		c = decide(cmp.Or(x.Blocker.fix(), "fix what the scheduler's error names")).
-			after("read the scheduler's log", "kubectl -n kube-system logs -l component=kube-scheduler --tail=-1 | grep "+word(s.name))
+			after("read the scheduler's log", sh("kubectl -n kube-system logs -l component=kube-scheduler --tail=-1 | grep %s | tail -n 50", s.podName()))
 	case NotStarted:
-		c = decide("get the kubelet of "+x.pod.Node+" running").after("see the node's conditions", "kubectl describe node "+word(x.pod.Node))
+		c = decide("get the kubelet of "+x.pod.Node+" running").after("see the node's conditions", sh("kubectl describe node %s", or(x.pod.Node, "{node}")))
 	case Unknown:
 		c = decide("read the pod's events").after("read the pod's events", s.describe())
 	case Starting:
@@ -142,8 +122,8 @@ func (g *grouper) advice(x Group, s subject) []Change {
 			c = stuck(x.victims[0])
 		case x.pod.Nominated != "":
 			c = decide("get the preempted pods on "+x.pod.Nominated+" to terminate: repair the controller of their finalizer, or the node's kubelet").
-				after("find the Terminating pods and their finalizers", "kubectl get pods -A --field-selector "+word("spec.nodeName="+x.pod.Nominated)+
-					" -o custom-columns=NS:.metadata.namespace,POD:.metadata.name,DELETED:.metadata.deletionTimestamp,FINALIZERS:.metadata.finalizers")
+				after("find the Terminating pods and their finalizers", sh("kubectl get pods -A --field-selector spec.nodeName=%s"+
+					" -o custom-columns=NS:.metadata.namespace,POD:.metadata.name,DELETED:.metadata.deletionTimestamp,FINALIZERS:.metadata.finalizers", x.pod.Nominated))
 		case ok:
 			c = opened
 		default:
@@ -157,11 +137,12 @@ func (g *grouper) advice(x Group, s subject) []Change {
 
 // stuck is what to do about a preempted pod that does not go.
 func stuck(p *corev1.Pod) Change {
-	id, describe := p.Namespace+"/"+p.Name, fmt.Sprintf("kubectl -n %s describe pod %s", word(p.Namespace), word(p.Name))
+	id := p.Namespace + "/" + p.Name
 	if len(p.Finalizers) == 0 {
-		return decide("get the kubelet of "+p.Spec.NodeName+" to terminate "+id).after("see why the pod does not stop", describe)
+		return decide("get the kubelet of "+p.Spec.NodeName+" to terminate "+id).after("see why the pod does not stop", subject{ns: p.Namespace, name: p.Name}.describe())
 	}
-	remove := jsonText([]op{{"test", "/metadata/finalizers/0", p.Finalizers[0]}, {Op: "remove", Path: "/metadata/finalizers/0"}})
-	return decide("get the controller of finalizer "+p.Finalizers[0]+" running; only if it is gone for good, remove the finalizer from "+id,
-		fmt.Sprintf("kubectl -n %s patch pod %s --type=json -p %s", word(p.Namespace), word(p.Name), word(remove)))
+	finalizer := p.Finalizers[0]
+	return decide("remove the finalizer "+finalizer+" from "+id, Workload{Kind: "Pod", Namespace: p.Namespace, Name: p.Name}.
+		fix(edit.Change{Op: edit.Remove, Name: "metadata.finalizers[=" + finalizer + "]"})).
+		unless("the finalizer's controller can be started again")
 }

@@ -8,8 +8,10 @@ import (
 	storagev1 "k8s.io/api/storage/v1"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/internal/fit"
+	"github.com/ktriage/ktriage/internal/scheduling/podedit"
 )
 
 const noProvisioner = "kubernetes.io/no-provisioner"
@@ -21,8 +23,8 @@ func (g *grouper) claimAdvice(x Group, s subject) []Change {
 		return nil
 	}
 	for _, name := range x.pod.Mounts {
-		describe := s.kubectl("describe persistentvolumeclaim %s", word(name))
-		if c, ok := g.forClaim(x.pod.Namespace, name, s); ok {
+		describe := s.kubectl("describe persistentvolumeclaim %s", name)
+		if c, ok := g.forClaim(x.pod.Namespace, name); ok {
 			return []Change{c}
 		}
 		switch why := g.in.Unbound[x.pod.Namespace+"/"+name]; {
@@ -30,10 +32,10 @@ func (g *grouper) claimAdvice(x Group, s subject) []Change {
 			return []Change{decide(x.Blocker.fix()).after("read the claim's events", describe)}
 		case why.ClassMissing:
 			return []Change{decide("create the StorageClass that claim "+name+" names, or recreate the claim with an existing one").
-				after("list the StorageClasses", "kubectl get storageclasses")}
+				after("list the StorageClasses", sh("kubectl get storageclasses"))}
 		case why.Compared:
 			return []Change{decide("create a PersistentVolume that matches claim "+name+", or recreate the claim to match the nearest one").
-				after("compare the claim with the volumes", s.kubectl("get pvc,pv"))}
+				after("compare the claim with the volumes", s.kubectl("get pvc,pv").limited())}
 		case g.provisioner(x.pod.Namespace, name) != "":
 			return []Change{decide("get the provisioner "+g.provisioner(x.pod.Namespace, name)+" installed and running, or fix the error in the events of claim "+name).
 				after("read the claim's events", describe)}
@@ -72,7 +74,7 @@ func (g *grouper) provisioner(namespace, name string) string {
 	return ""
 }
 
-func (g *grouper) forClaim(namespace, name string, s subject) (Change, bool) {
+func (g *grouper) forClaim(namespace, name string) (Change, bool) {
 	claim, class := g.pendingClaim(namespace, name)
 	if claim == nil {
 		return Change{}, false
@@ -82,11 +84,11 @@ func (g *grouper) forClaim(namespace, name string, s subject) (Change, bool) {
 		nearest.Add(v)
 	}
 	if volume, former := nearest.Released(); former != nil && (g.provisioner(namespace, name) == "" || claim.Spec.VolumeName != "") {
-		ref := map[string]any{"namespace": namespace, "name": name, "uid": nil, "resourceVersion": nil}
-		c := repair(fmt.Sprintf("give the Released volume %s to claim %s; it still has the data of the deleted claim %s/%s", volume, name, former.Namespace, former.Name),
-			"kubectl patch persistentvolume "+word(volume)+" --type=merge -p "+word(jsonText(map[string]any{"spec": map[string]any{"claimRef": ref}})))
 		// A claim of the same name may have been deleted to be rid of the data, or by the namespace's last tenant.
-		c.unless("that data is stale, or not for this workload")
+		c := Workload{Kind: "PersistentVolume", Name: volume}.edits(
+			fmt.Sprintf("give the Released volume %s to claim %s; it still has the data of the deleted claim %s/%s", volume, name, former.Namespace, former.Name),
+			effect.Cost{}, podedit.Set("spec.claimRef", podedit.JSON(corev1.ObjectReference{Namespace: namespace, Name: name})),
+		).unless("that data is stale, or not for this workload")
 		c.Harm = fit.NoHarm
 		return c, true
 	}
@@ -101,19 +103,19 @@ func (g *grouper) forClaim(namespace, name string, s subject) (Change, bool) {
 	}
 	switch asked := claim.Spec.StorageClassName; {
 	case asked == nil: // which can still be set, once
-		c := repair(fmt.Sprintf("no StorageClass is the default: give claim %s one (%s)", name, checks.List(dynamic, 3)),
-			s.kubectl("patch persistentvolumeclaim %s -p %s", word(name), word(jsonText(map[string]any{"spec": map[string]any{"storageClassName": dynamic[0]}}))))
-		c.Manual, c.Harm = len(dynamic) > 1, fit.NoHarm
+		c := claimNamed(namespace, name).edits(fmt.Sprintf("no StorageClass is the default: give claim %s one (%s), which cannot be changed later", name, checks.List(dynamic, 3)),
+			effect.Cost{Confined: true}, podedit.Set("spec.storageClassName", podedit.JSON(dynamic[0])))
+		c.Harm = fit.NoHarm
 		static := func(v *corev1.PersistentVolume) bool {
 			return v.Spec.StorageClassName == "" && v.Status.Phase != corev1.VolumeBound
 		}
 		if claim.Spec.Selector != nil || slices.ContainsFunc(g.in.World.PersistentVolumes, static) {
-			c.unless("it is meant for an existing volume: the class gives it an empty one, and cannot be changed")
+			c = c.unless("the claim is meant for an existing volume")
 		}
 		return c, true
 	case *asked != "":
 		return decide(fmt.Sprintf("create StorageClass %s, or recreate claim %s with an existing one (%s): a claim's class cannot be changed",
-			*asked, name, checks.List(dynamic, 3))).after("list the StorageClasses", "kubectl get storageclasses"), true
+			*asked, name, checks.List(dynamic, 3))).after("list the StorageClasses", sh("kubectl get storageclasses")), true
 	}
 	return Change{}, false
 }

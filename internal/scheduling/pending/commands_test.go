@@ -1,84 +1,149 @@
 package pending
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors/controllers"
+	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/collectors/placement"
 	"github.com/ktriage/ktriage/collectors/pods"
+	"github.com/ktriage/ktriage/internal/advise"
+	"github.com/ktriage/ktriage/internal/command"
 	"github.com/ktriage/ktriage/internal/fit"
 )
 
+func changeOf(s subject, edits ...fit.Edit) Change {
+	g := &grouper{in: Input{World: &placement.World{}}}
+	return g.change(s, fit.Change{Summary: "do it", Edits: edits}).settled()
+}
+
 func TestTheCommandForEachChange(t *testing.T) {
-	web := subject{pod: &corev1.Pod{}, ns: "shop", name: "web-1", owner: pods.Owner{Kind: "Deployment", Name: "web"}}
-	bare := subject{pod: &corev1.Pod{}, ns: "shop", name: "alone"}
-	job := subject{pod: &corev1.Pod{}, ns: "shop", name: "j-1", owner: pods.Owner{Kind: "Job", Name: "j"}}
-	ported := web
-	ported.pod = &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "c", Ports: []corev1.ContainerPort{{ContainerPort: 8080, HostPort: 80, Protocol: "TCP"}}}}}}
+	pod := &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "app"}}}}
+	of := func(kind string) subject {
+		return subject{pod: pod, ns: "shop", name: "web-1", owner: pods.Owner{Kind: kind, Name: "web"}, siblings: siblings{counted: true}}
+	}
+	web, bare := of("Deployment"), subject{pod: pod, ns: "shop", name: "alone"}
 	node := fit.Ref{Kind: fit.Nodes, Name: "worker-1"}
 	gpu := &fit.Taint{Key: "dedicated", Value: "gpu", Effect: "NoSchedule"}
+	lower := fit.Edit{Kind: fit.LowerRequest, Resource: "cpu", Container: "app", From: 64000, To: 7200}
+	const set = " -n shop --set 'spec.template.spec.containers[name=app].resources.requests.cpu=7200m'"
 	for _, c := range []struct {
-		name string
-		s    subject
-		e    fit.Edit
-		want []string
+		name   string
+		s      subject
+		e      fit.Edit
+		want   []string
+		manual bool
 	}{
-		{"a container asks for less", web, fit.Edit{Kind: fit.LowerRequest, Resource: "cpu", Container: "app", From: 64000, To: 7200},
-			[]string{"kubectl -n shop set resources deployment/web -c app --requests=cpu=7200m"}},
-		{"two containers do", web, fit.Edit{Kind: fit.LowerRequest, Resource: "memory", Container: "app", From: 8 << 30, To: 1536 << 20, More: []fit.Cut{{Container: "log", From: 2, To: 1 << 30}}},
-			[]string{"kubectl -n shop set resources deployment/web -c app --requests=memory=1536Mi", "kubectl -n shop set resources deployment/web -c log --requests=memory=1Gi"}},
-		{"the limit of what cannot be overcommitted", web, fit.Edit{Kind: fit.LowerRequest, Resource: "nvidia.com/gpu", Container: "app", From: 4, To: 1},
-			[]string{"kubectl -n shop set resources deployment/web -c app --limits=nvidia.com/gpu=1 --requests=nvidia.com/gpu=1"}},
-		{"a pod of nobody", bare, fit.Edit{Kind: fit.LowerRequest, Resource: "cpu", Container: "app", From: 64000, To: 7200},
-			[]string{"kubectl -n shop get pod alone -o yaml > pod.yaml", "vi pod.yaml   # lower its request for cpu to 7200m", "kubectl replace --force -f pod.yaml"}},
-		{"a taint with a value", web, fit.Edit{Kind: fit.Tolerate, Taint: gpu},
-			[]string{`kubectl -n shop patch deployment/web --type=json -p '[{"op":"add","path":"/spec/template/spec/tolerations","value":[{"effect":"NoSchedule","key":"dedicated","operator":"Equal","value":"gpu"}]}]'`}},
+		{"a Deployment", web, lower, []string{"ktriage fix object deployment/web" + set}, false},
+		{"a StatefulSet waits for its Pending pod", of("StatefulSet"), lower, []string{"ktriage fix object statefulset/web" + set, "kubectl -n shop delete pod web-1"}, false},
+		{"a pod of nobody", bare, lower, []string{"kubectl -n shop get pod alone -o yaml > pod.yaml && vi pod.yaml && kubectl replace --force -f pod.yaml"}, true},
+		{"a Job's template cannot be changed", of("Job"), lower,
+			[]string{"kubectl -n shop get job web -o yaml > job.yaml && vi job.yaml && kubectl replace --force -f job.yaml"}, true},
+		{"an operator's pod", of("Kafka"), lower, []string{"kubectl -n shop edit kafka/web"}, true},
 		{"a pod of nobody may be given a toleration", bare, fit.Edit{Kind: fit.Tolerate, Taint: gpu},
-			[]string{`kubectl -n shop patch pod alone --type=json -p '[{"op":"add","path":"/spec/tolerations/-","value":{"effect":"NoSchedule","key":"dedicated","operator":"Equal","value":"gpu"}}]'`}},
-		{"a taint off a node", web, fit.Edit{Kind: fit.RemoveTaint, Object: node, Taint: gpu}, []string{"kubectl taint node worker-1 dedicated:NoSchedule-"}},
-		{"uncordon", web, fit.Edit{Kind: fit.Uncordon, Object: node}, []string{"kubectl uncordon worker-1"}},
-		{"a label", web, fit.Edit{Kind: fit.AddLabel, Object: node, Labels: map[string]string{"disk": "nvme", "a/b": ""}}, []string{"kubectl label node worker-1 a/b= disk=nvme --overwrite"}},
-		{"a selector with a slash in it", web, fit.Edit{Kind: fit.DropSelector, Labels: map[string]string{"a/b": "c"}},
-			[]string{`kubectl -n shop patch deployment/web --type=json -p '[{"op":"remove","path":"/spec/template/spec/nodeSelector/a~1b"}]'`}},
-		{"a term", web, fit.Edit{Kind: fit.RelaxAffinity, Of: "podAntiAffinity", Index: 1},
-			[]string{`kubectl -n shop patch deployment/web --type=json -p '[{"op":"remove","path":"/spec/template/spec/affinity/podAntiAffinity/requiredDuringSchedulingIgnoredDuringExecution/1"}]'`}},
-		{"an expression of a node affinity", web, fit.Edit{Kind: fit.RelaxAffinity, Of: "nodeAffinity", Index: 1, Expressions: []int{0, 2}},
-			[]string{`kubectl -n shop patch deployment/web --type=json -p '[{"op":"remove","path":"/spec/template/spec/affinity/nodeAffinity/requiredDuringSchedulingIgnoredDuringExecution/nodeSelectorTerms/1/matchExpressions/2"},{"op":"remove","path":"/spec/template/spec/affinity/nodeAffinity/requiredDuringSchedulingIgnoredDuringExecution/nodeSelectorTerms/1/matchExpressions/0"}]'`}},
-		{"a term of another pod", web, fit.Edit{Kind: fit.RelaxAffinity, Of: "existingPodAntiAffinity", Terms: []fit.PodTerm{{Pod: fit.Ref{Namespace: "a", Name: "b"}, Index: 1}}},
-			[]string{`kubectl -n a get pod b -o jsonpath='{.metadata.ownerReferences[0].kind} {.metadata.ownerReferences[0].name}: {.spec.affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution[1]}{"\n"}'   # in whose template to take this term out`}},
-		{"fewer domains", web, fit.Edit{Kind: fit.RelaxSpread, Index: 1, MinDomains: 2},
-			[]string{`kubectl -n shop patch deployment/web --type=json -p '[{"op":"replace","path":"/spec/template/spec/topologySpreadConstraints/1/minDomains","value":2}]'`}},
-		{"nodes that do not count", web, fit.Edit{Kind: fit.RelaxSpread, Index: 0, TaintsPolicy: "Honor"},
-			[]string{`kubectl -n shop patch deployment/web --type=json -p '[{"op":"add","path":"/spec/template/spec/topologySpreadConstraints/0/nodeTaintsPolicy","value":"Honor"}]'`}},
-		{"a wish", web, fit.Edit{Kind: fit.RelaxSpread, Index: 0},
-			[]string{`kubectl -n shop patch deployment/web --type=json -p '[{"op":"replace","path":"/spec/template/spec/topologySpreadConstraints/0/whenUnsatisfiable","value":"ScheduleAnyway"}]'`}},
-		{"a spread of its own", web, fit.Edit{Kind: fit.OwnSpread, Of: "kubernetes.io/hostname", Labels: map[string]string{"app": "web"}},
-			[]string{`kubectl -n shop patch deployment/web --type=json -p '[{"op":"add","path":"/spec/template/spec/topologySpreadConstraints","value":[{"labelSelector":{"matchLabels":{"app":"web"}},"maxSkew":1,"topologyKey":"kubernetes.io/hostname","whenUnsatisfiable":"ScheduleAnyway"}]}]'`}},
-		{"a host port", ported, fit.Edit{Kind: fit.DropPort, Container: "c", Port: &fit.Port{Port: 80, Protocol: "TCP"}},
-			[]string{`kubectl -n shop patch deployment/web -p '{"spec":{"template":{"spec":{"containers":[{"name":"c","ports":[{"containerPort":8080,"hostPort":null,"protocol":"TCP"}]}]}}}}'`}},
-		{"a node that is ill", web, fit.Edit{Kind: fit.MendNode, Object: node, Taint: gpu}, []string{"kubectl describe node worker-1", "journalctl -u kubelet -n 200   # on the node"}},
+			[]string{`ktriage fix object pod/alone -n shop --append 'spec.tolerations={"key":"dedicated","value":"gpu","effect":"NoSchedule"}'`}, true},
+		{"a taint off a node", web, fit.Edit{Kind: fit.RemoveTaint, Object: node, Taint: gpu}, []string{"kubectl taint node worker-1 dedicated:NoSchedule-"}, true},
+		{"uncordon", web, fit.Edit{Kind: fit.Uncordon, Object: node}, []string{"kubectl uncordon worker-1"}, true},
+		{"a label", web, fit.Edit{Kind: fit.AddLabel, Object: node, Labels: map[string]string{"disk": "nvme", "a/b": ""}},
+			[]string{"kubectl label node worker-1 a/b= disk=nvme --overwrite"}, true},
+		{"a term of another pod", web, fit.Edit{Kind: fit.RelaxAffinity, Object: fit.Ref{Namespace: "a", Name: "b"}, Terms: []fit.PodTerm{{Index: 1}}},
+			[]string{`kubectl -n a get pod b -o jsonpath='{.spec.affinity.podAntiAffinity}'`}, true},
+		{"a node that is ill", web, fit.Edit{Kind: fit.MendNode, Object: node, Taint: gpu}, []string{"kubectl describe node worker-1"}, true},
 		{"a claim whose node was chosen", web, fit.Edit{Kind: fit.ResetClaim, Object: fit.Ref{Namespace: "shop", Name: "data"}},
-			[]string{"kubectl -n shop annotate persistentvolumeclaim data volume.kubernetes.io/selected-node-"}},
-		{"volumes that nobody uses", web, fit.Edit{Kind: fit.Detach, Attachments: []fit.Ref{{Name: "csi-1"}}},
-			[]string{"kubectl delete volumeattachment csi-1   # once nothing on the node has it mounted"}},
+			[]string{`ktriage fix object persistentvolumeclaim/data -n shop --remove 'metadata.annotations["volume.kubernetes.io/selected-node"]'`}, true},
+		{"volumes that nobody uses", web, fit.Edit{Kind: fit.Detach, Attachments: []fit.Ref{{Name: "csi-1"}}}, []string{"kubectl delete volumeattachment csi-1"}, true},
 		{"devices that nobody uses", web, fit.Edit{Kind: fit.FreeDevices, Claims: []fit.Ref{{Namespace: "shop", Name: "gpu"}}},
-			[]string{"kubectl -n shop delete resourceclaim gpu"}},
+			[]string{"kubectl -n shop delete resourceclaim gpu"}, true},
 		{"devices of a pod", web, fit.Edit{Kind: fit.FreeDevices, Pods: []fit.Ref{{Namespace: "shop", Name: "p"}}, Claims: []fit.Ref{{Namespace: "shop", Name: "gpu"}}},
-			[]string{"kubectl -n shop delete pod p"}},
-		{"a spread", web, fit.Edit{Kind: fit.RelaxSpread, Index: 0, MaxSkew: 3},
-			[]string{`kubectl -n shop patch deployment/web --type=json -p '[{"op":"replace","path":"/spec/template/spec/topologySpreadConstraints/0/maxSkew","value":3}]'`}},
-		{"a Job's template cannot be changed", job, fit.Edit{Kind: fit.RelaxSpread, Index: 0, MaxSkew: 3},
-			[]string{"kubectl -n shop get job j -o yaml > job.yaml", "vi job.yaml   # set maxSkew to 3, remove status, selector and the controller-uid labels", "kubectl replace --force -f job.yaml"}},
-		{"pods in the way", web, fit.Edit{Kind: fit.FreePort, Pods: []fit.Ref{{Namespace: "a", Name: "b"}}}, []string{"kubectl -n a delete pod b"}},
-		{"what the scheduler does itself", web, fit.Edit{Kind: fit.EvictPods, Self: true, Pods: []fit.Ref{{Namespace: "a", Name: "b"}}}, nil},
-		{"a name that is none", web, fit.Edit{Kind: fit.Uncordon, Object: fit.Ref{Name: "x; rm -rf '/'"}}, []string{`kubectl uncordon 'x; rm -rf '\''/'\'''`}},
+			[]string{"kubectl -n shop delete pod p"}, true},
+		{"what the scheduler does itself", web, fit.Edit{Kind: fit.EvictPods, Self: true, Pods: []fit.Ref{{Namespace: "a", Name: "b"}}}, []string{}, true},
+		{"too many pods to name", web, fit.Edit{Kind: fit.EvictPods, Pods: slices.Repeat([]fit.Ref{{Namespace: "a", Name: "b"}}, mostLines+1)}, []string{}, true},
+		{"a name that is none", web, fit.Edit{Kind: fit.Uncordon, Object: fit.Ref{Name: "x; rm -rf '/'"}}, []string{`kubectl uncordon 'x; rm -rf '\''/'\'''`}, true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if diff := cmp.Diff(c.want, c.s.commands(c.e)); diff != "" {
-				t.Errorf("(-want +got):\n%s", diff)
+			got := changeOf(c.s, c.e)
+			if diff := cmp.Diff(c.want, got.Commands); diff != "" || got.Manual != c.manual {
+				t.Errorf("manual %t (-want +got):\n%s", got.Manual, diff)
+			}
+		})
+	}
+}
+
+func TestOneUnsafeArgumentWithholdsAllCommands(t *testing.T) {
+	uncordon := func(node string) fit.Edit { return fit.Edit{Kind: fit.Uncordon, Object: fit.Ref{Name: node}} }
+	for name, want := range map[string]int{"b": 1, "--x=1": 0, "b\nid": 0, "{node}": 0} {
+		if got := changeOf(subject{}, uncordon("a"), uncordon(name)).Commands; len(got) != want {
+			t.Errorf("%q: got %q, want %d commands", name, got, want)
+		}
+	}
+}
+
+func TestWhatTheInputDoesNotNameIsAPlaceholder(t *testing.T) {
+	look := subjectOf(pods.Waiter{Name: "events.txt:3"}).describe().reads(checks.Inspect)[0]
+	got, _ := command.Place{}.Render(look.Command)
+	if want := []string{"NAMESPACE", "POD"}; got.Text != "kubectl -n NAMESPACE describe pod POD" || !slices.Equal(got.Blanks, want) {
+		t.Errorf("got %+v", got)
+	}
+}
+
+// No look lists the pods of the whole cluster, or prints a list of any length.
+func TestLooksAreBounded(t *testing.T) {
+	for _, r := range byReason {
+		got := r.look(subject{ns: "shop", name: "web-1"}).template
+		if strings.Contains(got, "pods -A") || strings.Contains(got, " get ") && !strings.HasSuffix(got, "| head -n 50") {
+			t.Errorf("%s: %s", r.part, got)
+		}
+	}
+}
+
+func TestAdmit(t *testing.T) {
+	const (
+		quota   = "exceeded quota: small, requested: pods=1, used: pods=2, limited: pods=2"
+		tooMuch = "maximum cpu usage per Container is 1, but limit is 2"
+		unsafe  = `violates PodSecurity "restricted:latest": runAsNonRoot != true`
+		editor  = "kubectl -n shop edit statefulset/db"
+	)
+	cpu := func(name, request, limit string) corev1.Container {
+		return corev1.Container{Name: name, Resources: corev1.ResourceRequirements{Requests: amounts("cpu=" + request), Limits: amounts("cpu=" + limit)}}
+	}
+	small := []controllers.Quota{{Namespace: "shop", Name: "small", Hard: amounts("pods=2"), Used: amounts("pods=2")}}
+	for _, c := range []struct {
+		name, kind, message string
+		quotas              []controllers.Quota
+		containers          []corev1.Container
+		want, says          string
+	}{
+		{"a quota", "StatefulSet", quota, small, nil, "ktriage fix object resourcequota/small -n shop --set spec.hard.pods=3", "gives up the namespace's limit of 2 pods"},
+		{"a quota that was not read", "StatefulSet", quota, nil, nil, "", ""},
+		{"only the container above a LimitRange", "StatefulSet", tooMuch, nil, []corev1.Container{cpu("log", "100m", "200m"), cpu("db", "2", "2")},
+			"ktriage fix object statefulset/db -n shop --set 'spec.template.spec.containers[name=db].resources.requests.cpu=1'" +
+				" --set 'spec.template.spec.containers[name=db].resources.limits.cpu=1'", "restarts 2 running replicas"},
+		{"an injected container above it", "StatefulSet", tooMuch, nil, []corev1.Container{cpu("db", "1", "1")}, editor, "restarts 2 running replicas"},
+		{"Pod Security", "StatefulSet", unsafe, nil, nil, editor, "restarts 2 running replicas"},
+		{"a Job", "Job", unsafe, nil, nil, "kubectl -n shop get job db -o yaml > job.yaml && vi job.yaml && kubectl replace --force -f job.yaml", "created again"},
+		{"a webhook that is down", "StatefulSet", `failed calling webhook "a.example.com": EOF`, nil, nil, "", ""},
+		{"an unknown reason", "StatefulSet", "no", nil, nil, "", ""},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			short := controllers.Short{Kind: c.kind, Namespace: "shop", Name: "db", Missing: 1, Message: c.message}
+			g := NotCreatedGroups(Input{Shortage: controllers.Shortage{Of: []controllers.Short{short}}, Quotas: c.quotas})[0]
+			set := &appsv1.StatefulSet{}
+			set.Spec.Template.Spec.Containers, set.Status.ReadyReplicas = c.containers, 2
+			g.Changes = g.Weigh(func(Workload) objects.Object { return set })
+			var got advise.Step
+			if rs := g.Admit(); len(rs) > 0 {
+				got, _ = advise.Build(command.Place{}, rs[0])
+			}
+			if got.Line.Text != c.want || !strings.Contains(got.Title(), c.says) || c.want != "" && !got.NeedsDecision() {
+				t.Errorf("got %q: %s", got.Title(), got.Line.Text)
 			}
 		})
 	}
@@ -95,12 +160,12 @@ func TestAdviceFromAMessage(t *testing.T) {
 		"3 node(s) had pid pressure": "relieve each tainted node of its PID pressure",
 		"3 node(s) had untolerated taint {node.cilium.io/agent-not-ready: true}":                              "get the agent",
 		"3 node(s) had untolerated taint {ToBeDeletedByClusterAutoscaler: 1700000000}":                        "wait for the autoscaler",
-		"3 node(s) had untolerated taint(s)":                                                                  "if a node condition set the taint",
+		"3 node(s) had untolerated taint(s)":                                                                  "fix the node condition that set the taint",
 		controlPlane:                                                                                          "add a worker node",
-		"3 node(s) had untolerated taint {dedicated: gpu}":                                                    "if the pod belongs on those nodes, add a toleration with key dedicated and value gpu",
+		"3 node(s) had untolerated taint {dedicated: gpu}":                                                    "add a toleration with key dedicated and value gpu",
 		"3 node(s) had untolerated taint {eks.amazonaws.com/compute-type: fargate}":                           "add a Fargate profile",
 		controlPlane + ", 2 Too many pods":                                                                    "add a node, or raise the kubelet's maxPods",
-		"2 Insufficient nvidia.com/gpu":                                                                       "if no node has nvidia.com/gpu, get its device plugin running",
+		"2 Insufficient nvidia.com/gpu":                                                                       "get the device plugin for nvidia.com/gpu running",
 		"2 Insufficient cpu, 1 node(s) had untolerated taint {node.kubernetes.io/unreachable: }":              "bring back the 1 node",
 		"2 node(s) had volume node affinity conflict, 1 Insufficient memory":                                  "lower the memory request",
 		"2 node(s) had volume node affinity conflict, 1 node(s) were unschedulable":                           "uncordon",
@@ -126,24 +191,14 @@ func FuzzRefusals(f *testing.F) {
 	f.Add(`maximum cpu usage per Container is 1, but limit is 2`)
 	f.Add(`minimum memory usage per Pod is 1Gi.  No request is specified`)
 	f.Add(`Error creating: pods "a" is forbidden: pods "b" is forbidden: `)
-	s := subject{ns: "n", owner: pods.Owner{Kind: "Deployment", Name: "d"}}
+	template := &corev1.PodSpec{Containers: []corev1.Container{{Resources: corev1.ResourceRequirements{Limits: amounts("cpu=2")}}}}
 	f.Fuzz(func(t *testing.T, m string) {
 		if detail(m) == "" && m != "" {
 			t.Errorf("nothing is left of %q", m)
 		}
-		limitChanges(s, m)
+		refusal{Short: controllers.Short{Kind: "DaemonSet", Namespace: "n", Name: "d", Message: m}}.withinLimits(template).settled()
 		if x := asked().FindStringSubmatch(m); x != nil {
 			amounts(x[1])
 		}
 	})
-}
-
-// Terms go by their places: when the first goes, the second is the first.
-func TestTermsGoTheLastFirst(t *testing.T) {
-	web := subject{pod: &corev1.Pod{}, ns: "shop", name: "web-1", owner: pods.Owner{Kind: "Deployment", Name: "web"}}
-	got := web.change(fit.Change{Edits: []fit.Edit{
-		{Kind: fit.RelaxAffinity, Of: "podAffinity", Index: 0}, {Kind: fit.RelaxAffinity, Of: "podAffinity", Index: 2}}}).Commands
-	if len(got) != 2 || !strings.Contains(got[0], "Execution/2") || !strings.Contains(got[1], "Execution/0") {
-		t.Error(got)
-	}
 }

@@ -8,13 +8,18 @@ import (
 	"strings"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/controllers"
+	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/collectors/pods"
+	"github.com/ktriage/ktriage/internal/advise/edit"
 	"github.com/ktriage/ktriage/internal/lazyregexp"
+	"github.com/ktriage/ktriage/internal/scheduling/podedit"
 )
 
 // A refusal is a workload whose pods are refused.
@@ -32,7 +37,21 @@ const stale = 17 * time.Minute
 
 // NotCreatedGroups puts the pods together that do not exist because the API server
 // refuses them for the same reason.
-func NotCreatedGroups(in Input) []Group {
+func NotCreatedGroups(in Input) []Group { return notCreated(in, "") }
+
+// Rejected returns the group of a workload whose pods are refused, with that workload as its example.
+func (t Table) Rejected(id string) (Group, bool) {
+	if t.grouper != nil {
+		for _, g := range notCreated(t.grouper.in, id) {
+			if g.Example == id {
+				return g, true
+			}
+		}
+	}
+	return Group{}, false
+}
+
+func notCreated(in Input, example string) []Group {
 	by := map[string]*Group{}
 	of := map[string][]refusal{}
 	for _, r := range refusals(in) {
@@ -71,6 +90,9 @@ func NotCreatedGroups(in Input) []Group {
 	for _, key := range slices.Sorted(maps.Keys(by)) {
 		// What was said last is nearest to the present.
 		x, r := by[key], slices.MaxFunc(of[key], func(a, b refusal) int { return a.last.Compare(b.last) })
+		if i := slices.IndexFunc(of[key], func(r refusal) bool { return r.ID() == example }); i >= 0 {
+			r = of[key][i]
+		}
 		x.Workloads, x.More = workloads(x.owners)
 		x.Example, x.Cause = r.ID(), cmp.Or(r.by.Refusal(r.name), "refused")
 		if r.by == controllers.ByOther || r.by == controllers.ByInvalid {
@@ -80,7 +102,8 @@ func NotCreatedGroups(in Input) []Group {
 		if !r.last.IsZero() {
 			x.SaidAgo = spanOf(in.Shortage.At.Sub(r.last))
 		}
-		r.advise(x, in, of[key])
+		x.Changes, x.refused = r.advise(x, in, of[key]), &r
+		x.Changes = x.Weigh(unread)
 		out = append(out, *x)
 	}
 	slices.SortStableFunc(out, func(a, b Group) int { return cmp.Compare(b.Pods, a.Pods) })
@@ -131,64 +154,52 @@ func (r refusal) subject() subject {
 	if r.Deployment != "" {
 		o = pods.Owner{Kind: "Deployment", Name: r.Deployment}
 	}
-	return subject{ns: word(r.Namespace), name: r.Name, owner: o}
+	return subject{ns: r.Namespace, owner: o, labels: r.Labels, rejected: true}
 }
 
-// advise adds numbers and the smallest change.
-func (r refusal) advise(x *Group, in Input, alike []refusal) {
+// advise adds numbers to the group, and returns its changes.
+func (r refusal) advise(x *Group, in Input, alike []refusal) []Change {
 	s := r.subject()
-	ns := s.ns
-	add := func(summary string, commands ...string) {
-		x.Changes = append(x.Changes, Change{Summary: summary, Commands: commands})
-	}
+	see := func(summary string, l line) []Change { return []Change{decide(summary).after(summary, l)} }
 	x.Unproved = true
 	switch r.by {
 	case controllers.ByQuota:
-		r.quota(x, in, alike)
+		return r.quota(x, in, alike)
 	case controllers.ByLimitRange:
 		x.Cause += ": " + detail(r.Message)
-		x.Changes = append(x.Changes, limitChanges(s, r.Message)...)
-		add("or change the limit", fmt.Sprintf("kubectl -n %s get limitranges -o yaml", ns))
+		return append([]Change{r.withinLimits(nil)}, see("or change the limit", s.kubectl("get limitranges -o yaml"))...)
 	case controllers.ByServiceAccount:
-		_, name, ok := strings.Cut(r.name, "/")
-		if !ok {
-			name = r.name
-		}
-		add("create the service account, if the pods need no special permissions", fmt.Sprintf("kubectl -n %s create serviceaccount %s", ns, word(name)))
-		add("or use an existing service account", s.patch("set serviceAccountName", op{"replace", "/serviceAccountName", "default"})...)
+		create := decide("create the service account", s.kubectl("create serviceaccount %s", r.name[strings.Index(r.name, "/")+1:]))
+		create.Cost = effect.Cost{Confined: true, Undo: "delete it"}
+		use := s.patch("or use the default service account", podedit.Set("serviceAccountName", "default")).givingUp("the pods' own identity")
+		return []Change{create.when("the pods need no special permissions"), use}
 	case controllers.ByPriorityClass:
-		add("create it, or use an existing one", "kubectl get priorityclasses")
+		return see("create it, or use an existing one", sh("kubectl get priorityclasses"))
 	case controllers.ByRuntimeClass:
-		add("create it, or use an existing one", "kubectl get runtimeclasses")
+		return see("create it, or use an existing one", sh("kubectl get runtimeclasses"))
 	case controllers.ByPodSecurity:
 		what := detail(r.Message)
 		if _, rest, ok := strings.Cut(what, `": `); ok {
 			what = rest
 		}
 		x.Evidence = append(x.Evidence, what)
-		add("change the pod template to meet the Pod Security level", s.edit("securityContext, as the message says"))
-		level, _, _ := strings.Cut(r.name, ":")
-		if level == "restricted" {
-			add("or relax the level for all pods in the namespace", fmt.Sprintf("kubectl label namespace %s pod-security.kubernetes.io/enforce=baseline --overwrite   # if that suffices", ns))
+		out := []Change{s.editor("change the pod template to meet the Pod Security level")}
+		if level, _, _ := strings.Cut(r.name, ":"); level == "restricted" {
+			out = append(out, Workload{Kind: "Namespace", Name: s.ns}.edits("or relax the level to baseline",
+				effect.Cost{Undo: effect.Journal, GivesUp: "the restricted level for all pods in the namespace"},
+				podedit.Set("metadata.labels"+podedit.Key("pod-security.kubernetes.io/enforce"), "baseline")))
 		}
+		return out
 	case controllers.ByWebhookCall:
 		x.Evidence = append(x.Evidence, detail(r.Message))
-		add("get the webhook's backend going", "kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations", "ktriage doctor --only 'webhook-*'")
+		return see("get the webhook's backend going", sh("ktriage doctor --only 'webhook-*'"))
 	case controllers.ByWebhook, controllers.ByPolicy:
 		x.Evidence = append(x.Evidence, detail(r.Message))
-		add("change the pod template to pass admission", s.edit("as the message says"))
+		return []Change{s.editor("change the pod template to pass admission")}
 	case controllers.ByPermission:
-		add("restore the controller's RBAC permissions", "kubectl get clusterrolebindings | grep system:controller")
-	default:
-		add("correct the pod template, or the default that it was given", s.edit("as the message says"))
+		return see("restore the controller's RBAC permissions", sh("kubectl get clusterrolebindings | grep system:controller"))
 	}
-}
-
-func (s subject) edit(what string) string {
-	if name, _, ok := s.object(); ok {
-		return fmt.Sprintf("kubectl -n %s edit %s   # %s", s.ns, name, what)
-	}
-	return fmt.Sprintf("kubectl -n %s edit %s %s   # %s", s.ns, word(strings.ToLower(s.owner.Kind)), word(s.owner.Name), what)
+	return []Change{s.editor("correct the pod template, or the default that it was given")}
 }
 
 // asked reads the numbers of a pod that a quota refused: its own demand of what
@@ -199,18 +210,11 @@ var asked = lazyregexp.New(`exceeded quota: [^,]+, requested: (.*?), used: (.*?)
 
 // quota adds the numbers of a quota, as they are now, and what it would have to be
 // raised to.
-func (r refusal) quota(x *Group, in Input, alike []refusal) {
-	ns := word(r.Namespace)
+func (r refusal) quota(x *Group, in Input, alike []refusal) []Change {
+	s := r.subject()
 	if _, rest, ok := strings.Cut(r.Message, "must specify "); ok {
 		x.Cause = fmt.Sprintf("quota %q wants the pods to specify %s", r.name, rest)
-		s := r.subject()
-		obj, _, ok := s.object()
-		what := []string{s.edit("add requests and limits for " + rest)}
-		if ok {
-			what = []string{fmt.Sprintf("kubectl -n %s set resources %s --requests=cpu=100m,memory=128Mi --limits=cpu=1,memory=512Mi   # with numbers that suit them", ns, obj)}
-		}
-		x.Changes = append(x.Changes, Change{Summary: "specify " + rest + ", or give the namespace defaults by a LimitRange", Commands: what})
-		return
+		return []Change{s.editor("specify " + rest + ", or give the namespace defaults by a LimitRange")}
 	}
 	i := slices.IndexFunc(in.Quotas, func(q controllers.Quota) bool { return q.Namespace == r.Namespace && q.Name == r.name })
 	// Of each resource: what one pod asks, what all missing ones do, and the rest
@@ -238,11 +242,10 @@ func (r refusal) quota(x *Group, in Input, alike []refusal) {
 		}
 	}
 	if len(each) == 0 {
-		x.Changes = append(x.Changes, Change{Summary: "see what is used", Commands: []string{fmt.Sprintf("kubectl -n %s describe quota %s", ns, word(r.name))}})
-		return
+		return []Change{decide("see what is used").after("show the quota", s.kubectl("describe quota %s", r.name))}
 	}
-	var short, to []string
-	raise := map[string]string{}
+	var short, from, to []string
+	var raise []edit.Change
 	for _, k := range slices.Sorted(maps.Keys(each)) {
 		h, u, e := hard[k], used[k], each[k]
 		one, all := u.DeepCopy(), u.DeepCopy()
@@ -257,19 +260,20 @@ func (r refusal) quota(x *Group, in Input, alike []refusal) {
 			continue
 		}
 		short = append(short, fmt.Sprintf("%s: %s of %s used, each pod requests %s", k, u.String(), h.String(), e.String()))
-		raise[string(k)] = all.String()
-		to = append(to, string(k)+" to "+all.String())
+		raise = append(raise, podedit.Set("spec.hard"+podedit.Key(string(k)), all.String()))
+		from, to = append(from, h.String()+" "+string(k)), append(to, string(k)+" to "+all.String())
 	}
 	if len(short) == 0 {
 		x.Cause = fmt.Sprintf("quota %q did not allow them %s, and has room for one more now: the controller tries again by itself, within 16m", r.name, ago(in.Shortage.At, r.last))
-		return
+		return nil
 	}
 	x.Cause = fmt.Sprintf("quota %q is used up: %s", r.name, strings.Join(short, "; "))
 	x.Unproved = i < 0
-	x.Changes = append(x.Changes,
-		Change{Summary: fmt.Sprintf("raise %s, for %s", strings.Join(to, ", "), howMany(missing)), Commands: []string{
-			fmt.Sprintf("kubectl -n %s patch resourcequota %s --type=merge -p %s", ns, word(r.name), word(jsonText(map[string]any{"spec": map[string]any{"hard": raise}})))}},
-		Change{Summary: "or free some of it: see what uses it", Commands: []string{fmt.Sprintf("kubectl -n %s get pods", ns)}})
+	return []Change{
+		Workload{Kind: "ResourceQuota", Namespace: r.Namespace, Name: r.name}.edits(fmt.Sprintf("raise %s, for %s", strings.Join(to, ", "), howMany(missing)),
+			effect.Cost{Undo: effect.Journal, GivesUp: "the namespace's limit of " + strings.Join(from, " and ")}, raise...),
+		decide("or free some of it").after("see what uses it", s.kubectl("get pods").limited()),
+	}
 }
 
 // howMany says for how many pods a change is.
@@ -307,20 +311,45 @@ func amounts(s string) corev1.ResourceList {
 //	maximum cpu usage per Container is 1, but limit is 2
 var limit = lazyregexp.New(`(maximum|minimum) (\S+) usage per (\S+) is (\S+?)(?:,|\.  No) (?:but )?(limit|request)(?: is (\S+))?`)
 
-func limitChanges(s subject, message string) []Change {
-	obj, _, ok := s.object()
-	var out []Change
-	for _, m := range limit().FindAllStringSubmatch(message, -1) {
-		most, what, of := m[4], m[2], m[5]
-		summary := fmt.Sprintf("set the %s for %s of each %s to at most %s", of, what, strings.ToLower(m[3]), most)
+// withinLimits returns the change that meets a LimitRange. Its message names no container, so the edit takes those
+// of the template that are out of range. If there are none, a default or an injected container is.
+func (r refusal) withinLimits(template *corev1.PodSpec) Change {
+	var todo []string
+	var changes []edit.Change
+	for _, m := range limit().FindAllStringSubmatch(r.Message, -1) {
+		name, per, text, of, side, words := corev1.ResourceName(m[2]), m[3], m[4], m[5], 1, "at most"
 		if m[1] == "minimum" {
-			summary = fmt.Sprintf("set the %s for %s of each %s to at least %s", of, what, strings.ToLower(m[3]), most)
+			side, words = -1, "at least"
 		}
-		cmd := s.edit(of + "s")
-		if ok && m[3] == "Container" {
-			cmd = fmt.Sprintf("kubectl -n %s set resources %s --%ss=%s", s.ns, obj, of, word(what+"="+most))
+		what := fmt.Sprintf("the %s for %s of each %s to %s %s", of, name, strings.ToLower(per), words, text)
+		bound, err := resource.ParseQuantity(text)
+		if slices.Contains(todo, what) {
+			continue
 		}
-		out = append(out, Change{Summary: summary, Commands: []string{cmd}})
+		if todo = append(todo, what); template == nil || per != "Container" || err != nil {
+			continue
+		}
+		for _, c := range podedit.Containers(template) {
+			for i, list := range []corev1.ResourceList{c.Resources.Requests, c.Resources.Limits} {
+				if q, ok := list[name]; ok && q.Cmp(bound) == side {
+					changes = append(changes, podedit.Set(c.Path+".resources."+[]string{"requests", "limits"}[i]+podedit.Key(string(name)), text))
+				}
+			}
+		}
 	}
-	return out
+	return r.subject().patch("set "+cmp.Or(strings.Join(todo, ", and "), "requests and limits that the LimitRange allows"), changes...).
+		unless("the pods need what they ask for")
+}
+
+// TemplateIn returns the pod spec of a workload, or nil.
+func TemplateIn(o objects.Object) *corev1.PodSpec {
+	switch o := o.(type) {
+	case *appsv1.ReplicaSet:
+		return &o.Spec.Template.Spec
+	case *appsv1.StatefulSet:
+		return &o.Spec.Template.Spec
+	case *appsv1.DaemonSet:
+		return &o.Spec.Template.Spec
+	}
+	return nil
 }

@@ -6,10 +6,13 @@ import (
 	"strings"
 	"time"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/collectors/pods"
+	"github.com/ktriage/ktriage/internal/advise"
+	"github.com/ktriage/ktriage/internal/command"
 	"github.com/ktriage/ktriage/internal/interpret"
 )
 
@@ -151,8 +154,9 @@ func (b *Blocker) fix() string {
 		return ""
 	}
 	for _, r := range b.result.Remedies() {
-		if r.Risk == interpret.Disruptive && !strings.Contains(r.Title, "{") {
-			return r.Title
+		if r.Risk == interpret.Disruptive {
+			s, _ := advise.Build(command.Place{}, checks.Remedy{Title: r.Title, If: r.If, Unless: r.Unless, When: r.When})
+			return s.Title()
 		}
 	}
 	return ""

@@ -96,17 +96,19 @@ type Group struct {
 	// Since is when the first pod was blocked; zero if unknown.
 	Since time.Time `json:"-"`
 
-	key     string
-	pod     pods.Waiter // the example
-	owners  map[Workload]int
-	samples []Group       // one unschedulable pod each, of the first few workloads
-	victims []*corev1.Pod // that it preempts and that do not go
-	said    []pods.Reason // the scheduler's reasons, the deciding one first
-	near    []fit.Group   // the nodes that are candidates, the nearest first
-	stall   stall         // why its kubelet does not start it
-	span    span
-	quota   bool   // a storage quota may have rejected its missing claim
-	claim   string // whose volume is being made for it
+	key      string
+	pod      pods.Waiter // the example
+	owners   map[Workload]int
+	samples  []Group       // one unschedulable pod each, of the first few workloads
+	victims  []*corev1.Pod // that it preempts and that do not go
+	said     []pods.Reason // the scheduler's reasons, the deciding one first
+	near     []fit.Group   // the nodes that are candidates, the nearest first
+	stall    stall         // why its kubelet does not start it
+	span     span
+	refused  *refusal // the example, if its pods were not created
+	siblings siblings
+	quota    bool   // a storage quota may have rejected its missing claim
+	claim    string // whose volume is being made for it
 }
 
 // Pod returns the example. It is zero for pods that were not created.
@@ -124,35 +126,10 @@ func (g Group) PerWorkload() []Group {
 	return out
 }
 
-// SmallestChange is the field under which a finding's evidence has a group's first change.
-const SmallestChange = "smallest change:"
-
 // A Verdict is the model's, without the node groups that a table has no room for.
 type Verdict struct {
 	fit.Verdict
 	NodesNotShown int `json:"nodesNotShown,omitempty"`
-}
-
-// A Change is a way to get the pod running, with the commands for it.
-type Change struct {
-	Summary  string     `json:"summary"`
-	Harm     fit.Harm   `json:"harm,omitempty"`
-	Node     string     `json:"node,omitempty"`
-	Nodes    int        `json:"nodes,omitempty"`
-	Waits    string     `json:"waits,omitempty"`
-	Edits    []fit.Edit `json:"edits,omitempty"`
-	Commands []string   `json:"commands"`
-	// Left counts the group's pods that the change would leave Pending.
-	Left int `json:"left,omitempty"`
-	// Manual says that it needs a decision or an edit, or has no command.
-	Manual bool `json:"manual,omitempty"`
-	// Unless is what the operator has to rule out first.
-	Unless string `json:"unless,omitempty"`
-
-	weak   bool     // it is doubtful or incomplete, so making room is offered first
-	astray bool     // it brings the pod to nodes that are not meant for it
-	look   look     // what to see first, if anything
-	repair []string // those of Commands that change something
 }
 
 // A Span is a time in seconds.
@@ -230,7 +207,6 @@ func (t Table) Advise(id string) (Group, bool) {
 	}
 	t.grouper.detail(&x)
 	t.grouper.changes(&x)
-	pasteable(x.Changes)
 	return x, true
 }
 
@@ -293,15 +269,16 @@ func (g *Group) Trim() {
 const maxWorkloads = 5
 
 type grouper struct {
-	in     Input
-	model  *fit.Model
-	pods   map[string]*corev1.Pod // of the model's cluster, those without a node
-	by     map[string]*Group
-	order  []*Group
-	spans  map[string]span
-	near   map[replica][]fit.Group
-	homes  func() map[template][]string // see runsOn
-	logged *Blocker                     // by an autoscaler, about no pod in particular
+	in        Input
+	model     *fit.Model
+	pods      map[string]*corev1.Pod // of the model's cluster, those without a node
+	by        map[string]*Group
+	order     []*Group
+	spans     map[string]span
+	near      map[replica][]fit.Group
+	homes     func() map[template][]string // see runsOn
+	workloads func() map[Workload]siblings
+	logged    *Blocker // by an autoscaler, about no pod in particular
 }
 
 func newGrouper(in Input) *grouper {
@@ -316,7 +293,7 @@ func newGrouper(in Input) *grouper {
 		}
 		g.model = fit.New(c)
 		g.near = map[replica][]fit.Group{}
-		g.homes = sync.OnceValue(g.findHomes)
+		g.homes, g.workloads = sync.OnceValue(g.findHomes), sync.OnceValue(g.findWorkloads)
 		g.pods = map[string]*corev1.Pod{}
 		for _, p := range c.Pods {
 			if p.Spec.NodeName == "" {

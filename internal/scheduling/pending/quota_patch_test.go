@@ -13,8 +13,8 @@ func TestAQuotaPatchOnlyRaises(t *testing.T) {
 		missing int
 		want    string
 	}{
-		{"requests.cpu=2", 2, `{"requests.cpu":"3500m"}`},
-		{"requests.cpu=2", 0, `{"requests.cpu":"2500m"}`},
+		{"requests.cpu=2", 2, `spec.hard["requests.cpu"]=3500m`},
+		{"requests.cpu=2", 0, `spec.hard["requests.cpu"]=2500m`},
 		{"pods=50", 2, ""}, // the CPU limit was removed after the rejection
 	} {
 		r := refusal{name: "small"}
@@ -22,8 +22,8 @@ func TestAQuotaPatchOnlyRaises(t *testing.T) {
 		r.Message = "exceeded quota: small, requested: requests.cpu=1, used: requests.cpu=1500m, limited: requests.cpu=2"
 		q := controllers.Quota{Namespace: "shop", Name: "small", Hard: amounts(c.hard), Used: amounts("requests.cpu=1500m")}
 		var g Group
-		r.quota(&g, Input{Quotas: []controllers.Quota{q}}, []refusal{r})
-		if (len(g.Changes) > 0) != (c.want != "") || c.want != "" && !strings.Contains(g.Changes[0].Commands[0], c.want) {
+		g.Changes = r.quota(&g, Input{Quotas: []controllers.Quota{q}}, []refusal{r})
+		if (len(g.Changes) > 0) != (c.want != "") || c.want != "" && !strings.Contains(g.Changes[0].settled().Commands[0], c.want) {
 			t.Errorf("%+v: got %+v", c, g.Changes)
 		}
 	}

@@ -41,7 +41,6 @@ func Read(s *collectors.Snapshot, sched Schedulers, keep func(namespace, name st
 		t.Groups = []Group{}
 	}
 	for _, g := range t.Groups {
-		pasteable(g.Changes)
 		if g.Verdict == nil {
 			continue
 		}

@@ -3,6 +3,7 @@ package pending
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -153,6 +154,9 @@ func (g Group) Blames() condition.Kind { return g.stall.cause }
 // Lacks returns the name of the object that a failing group does not find, or "".
 func (g Group) Lacks() string { return g.stall.lacks.name }
 
+// inTemplate are the catalogue's image errors that an edit of the pod template repairs.
+var inTemplate = []string{"image-not-found", "image-pull-denied", "image-name-invalid", "image-name-unqualified"}
+
 func startAdvice(x Group, s subject) Change {
 	l, events := x.stall.lacks, s.describe()
 	object := l.kind + " " + l.name
@@ -163,16 +167,16 @@ func startAdvice(x Group, s subject) Change {
 		return decide("get kube-controller-manager working: it publishes kube-root-ca.crt in every namespace")
 	case x.stall.cause == condition.ObjectMissing && l.key != "":
 		return decide(fmt.Sprintf("add the key %s to %s, or correct the reference in %s; the kubelet retries by itself", l.key, object, s.holder()),
-			s.kubectl("edit %s %s", l.kind, word(l.name))).after("list its keys", s.kubectl("describe %s %s", l.kind, word(l.name)))
+			s.kubectl("edit %s %s", l.kind, l.name)).after("list its keys", s.kubectl("describe %s %s", l.kind, l.name))
 	case x.stall.cause == condition.ObjectMissing:
 		return decide(fmt.Sprintf("create %s from its manifest, or correct the reference in %s; the kubelet retries by itself", object, s.holder())).
-			after("look for it under another name", s.kubectl("get %ss", l.kind))
-	case x.stall.cause == condition.ImageUnavailable && (x.Blocker == nil || strings.Contains(fix, "image name")):
-		return decide(fix+", in "+s.holder(), s.editor()...).after("read the pull error", events)
+			after("look for it under another name", s.kubectl("get %ss", l.kind).limited())
+	case x.stall.cause == condition.ImageUnavailable && (x.Blocker == nil || slices.Contains(inTemplate, x.Blocker.result.Entry.ID)):
+		return s.editor(fix+", in "+s.holder()).after("read the pull error", events)
 	case x.pod.Init && x.pod.Exit != 0:
-		return decide(x.stall.fix).after("read the log of "+x.pod.Container, s.kubectl("logs %s -c %s --tail=50", word(s.name), word(x.pod.Container)))
+		return decide(x.stall.fix).after("read the log of "+x.pod.Container, s.kubectl("logs %s -c %s --tail=50", s.podName(), x.pod.Container))
 	case x.stall.cause == condition.SandboxFailing || x.stall.cause == condition.CNINotReady:
-		return decide(fix).after("check the network plugin's pod on the node", "kubectl get pods -A -o wide --field-selector "+word("spec.nodeName="+cmp.Or(x.pod.Node, "NODE")))
+		return decide(fix).after("check the network plugin's pod on the node", sh("kubectl get pods -A -o wide --field-selector spec.nodeName=%s", or(x.pod.Node, "{node}")))
 	default:
 		return decide(fix).after("read the kubelet's error", events)
 	}

@@ -144,7 +144,7 @@ func (t *text) group(g pending.Group) {
 		if label != "" {
 			label += ": "
 		}
-		t.wrapped(pad, pad+"  ", label+c.Summary)
+		t.wrapped(pad, pad+"  ", label+c.Title)
 		for _, cmd := range c.Commands {
 			t.command(pad+"  ", cmd)
 		}
@@ -298,7 +298,7 @@ func (t *text) ways(g pending.Group) {
 		t.line("WHAT WOULD GET IT RUNNING, each by itself, the smallest first")
 	}
 	for i, c := range g.Changes {
-		s := c.Summary
+		s := c.Title
 		if x := consequence(c); x != "" {
 			s += " (" + x + ")"
 		}
@@ -315,14 +315,8 @@ func consequence(c pending.Change) string {
 	if c.Nodes > 1 {
 		parts = append(parts, fmt.Sprintf("it then fits on %d nodes", c.Nodes))
 	}
-	switch c.Harm {
-	case fit.Others:
+	if c.Harm == fit.Others {
 		parts = append(parts, "other pods may be placed otherwise from then on")
-	case fit.Disrupts:
-		parts = append(parts, "stops running pods")
-	}
-	if c.Unless != "" {
-		parts = append(parts, "not if "+c.Unless)
 	}
 	if c.Waits != "" {
 		parts = append(parts, c.Waits)

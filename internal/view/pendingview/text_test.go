@@ -44,7 +44,7 @@ func TestCases(t *testing.T) {
 			}
 			got := tell(t, capture.NewScript(at, 10*time.Second, base, c), string(c.Comment))
 			for _, line := range strings.Split(got, "\n") {
-				if n := len([]rune(line)); n > 80 && !strings.Contains(line, "kubectl") {
+				if n := len([]rune(line)); n > 80 && !strings.Contains(line, "kubectl") && !strings.Contains(line, "ktriage fix") {
 					t.Errorf("%d columns: %s", n, line)
 				}
 			}

@@ -1,0 +1,121 @@
+package pending
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/collectors/pods"
+	"github.com/ktriage/ktriage/internal/fit"
+	"github.com/ktriage/ktriage/internal/scheduling/podedit"
+)
+
+// siblings are the running pods of one workload.
+type siblings struct {
+	running int
+	counted bool     // the run saw all pods
+	of      template // zero during a rollout
+	last    string   // the name with the highest ordinal
+}
+
+func (g *grouper) siblingsOf(w Workload) siblings {
+	if g.model == nil {
+		return siblings{}
+	}
+	s := g.workloads()[w]
+	_, unread := g.in.World.Unread[fit.Pods]
+	s.counted = !unread && !g.in.World.SomePods
+	return s
+}
+
+func (g *grouper) findWorkloads() map[Workload]siblings {
+	waits := map[string]bool{}
+	for _, w := range g.in.Waiters.Pods {
+		waits[w.ID()] = true
+	}
+	all := map[Workload]siblings{}
+	for _, n := range g.in.World.Nodes {
+		for _, r := range g.model.Residents(n.Name) {
+			p := r.Pod()
+			if waits[p.Namespace+"/"+p.Name] {
+				continue
+			}
+			w := workloadOf(p.Namespace, p.Name, pods.OwnerOf(p))
+			s := all[w]
+			if t, _ := templateOf(p); s.running == 0 {
+				s.of = t
+			} else if t != s.of {
+				s.of = template{}
+			}
+			if cmp.Or(len(p.Name)-len(s.last), strings.Compare(p.Name, s.last)) > 0 {
+				s.last = p.Name
+			}
+			s.running++
+			all[w] = s
+		}
+	}
+	return all
+}
+
+// scaleDown returns the change that drops the Pending replicas. There is none during a rollout, or if a StatefulSet
+// would lose a running pod instead.
+func (s subject) scaleDown() []Change {
+	n := s.siblings.running
+	if own, ok := templateOf(s.pod); !ok || !s.templated() || !s.siblings.counted || s.siblings.of != own ||
+		s.owner.Kind == "StatefulSet" && s.siblings.last != fmt.Sprint(s.owner.Name, "-", n-1) {
+		return nil
+	}
+	c := s.workload().edits(fmt.Sprintf("add a node, or scale %s down to its %s", s.holder(), checks.Count(n, "running replica")),
+		effect.Cost{Undo: effect.Journal, GivesUp: "the Pending replicas"}, podedit.Set("spec.replicas", fmt.Sprint(n)))
+	c.Harm, c.target = fit.PodOnly, s.target(false)
+	return []Change{c}
+}
+
+// surge returns the change for a rolling update whose new pod needs the place of an old one.
+func (g *grouper) surge(x Group, s subject) []Change {
+	if x.pod.Owner.Kind != "Deployment" || len(x.near) == 0 || len(x.Verdict.Blocked) > 0 {
+		return nil
+	}
+	own, _ := templateOf(s.pod)
+	for _, p := range g.pods {
+		if t, _ := templateOf(p); t != own && p.Namespace == own.namespace && pods.OwnerOf(p) == x.pod.Owner {
+			return nil // the old revision does not fit either
+		}
+	}
+	for _, node := range x.near[0].Nodes[:min(len(x.near[0].Nodes), maxNodes)] {
+		for _, r := range g.model.Residents(node) {
+			p := r.Pod()
+			if t, _ := templateOf(p); t == own || p.Namespace != own.namespace || pods.OwnerOf(p) != x.pod.Owner || !g.model.FitsInstead(s.pod, r) {
+				continue
+			}
+			c := s.workload().edits(fmt.Sprintf("the rollout waits for the place of its old pod %s: let %s stop an old pod before it starts a new one", p.Name, s.holder()),
+				effect.Cost{Undo: effect.Journal, GivesUp: "one available replica during each rollout"},
+				podedit.Set("spec.strategy.rollingUpdate.maxSurge", "0"), podedit.Set("spec.strategy.rollingUpdate.maxUnavailable", "1"))
+			if c.Harm, c.Node, c.target = fit.Disrupts, node, s.target(true); s.siblings.running == 1 {
+				c = c.unless("its only replica must stay up")
+			}
+			return []Change{c}
+		}
+	}
+	return nil
+}
+
+// onlySiblings reports whether all the pods run on a candidate and belong to the example's own workload.
+func (g *grouper) onlySiblings(x Group, refs []fit.Ref) bool {
+	found := 0
+	for _, n := range x.near {
+		for _, node := range n.Nodes[:min(len(n.Nodes), maxNodes)] {
+			for _, r := range g.model.Residents(node) {
+				p := r.Pod()
+				named := slices.ContainsFunc(refs, func(r fit.Ref) bool { return r.Namespace == p.Namespace && r.Name == p.Name })
+				if named && x.pod.Owner.Kind != "" && p.Namespace == x.pod.Namespace && pods.OwnerOf(p) == x.pod.Owner {
+					found++
+				}
+			}
+		}
+	}
+	return found == len(refs)
+}
