@@ -33,7 +33,7 @@ var ResourceFlood = &checks.Check{
 		},
 		{
 			Title:   "scale down the responsible operator while you investigate",
-			Command: "kubectl -n {operator-ns} scale deployment {operator} --replicas=0",
+			Command: "{ktriage fix object deployment/{operator} -n {operator-ns} --set spec.replicas=0}",
 			Risk:    checks.Disruptive,
 		},
 	},

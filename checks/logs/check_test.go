@@ -197,3 +197,19 @@ func TestEveryRemedyOfTheCatalogueCanBePasted(t *testing.T) {
 		}
 	}
 }
+
+func TestAServerThatExitsOnAWebhookGetsTheWayOutOfTheDeadlock(t *testing.T) {
+	const line = `Jan 02 00:00:00 cp-1 rke2[7]: time="2026-01-02T00:00:00Z" level=%s msg="Failed to update namespace kube-system: Internal error ` +
+		`occurred: failed calling webhook \"guard.example.com\": failed to call webhook: Post \"https://guard.shop.svc:443/\": context deadline exceeded"`
+	for level, want := range map[string][]string{
+		"fatal": {"save and remove", "start the server", "restore the configuration"},
+		"error": {"repair its backend", "set failurePolicy=Ignore", "delete its configuration"},
+	} {
+		all := findings(t, read(logs.NewReader("journal"), fmt.Sprintf(line, level)))
+		f := all[slices.IndexFunc(all, func(f checks.Finding) bool { return f.Check == "apiserver-log-webhook-closed" })]
+		repairs := slices.DeleteFunc(f.Remedies, func(r checks.Remedy) bool { return r.Risk == checks.ReadOnly })
+		if len(repairs) < len(want) || !slices.EqualFunc(repairs[:len(want)], want, func(r checks.Remedy, s string) bool { return strings.HasPrefix(r.Title, s) }) {
+			t.Errorf("%s: got %+v, want %q", level, repairs, want)
+		}
+	}
+}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/internal/assess"
@@ -53,6 +54,9 @@ func report(p *checks.Pass, c *interpret.Check, t collectors.Target, all []asses
 		Saw(logs.Seen, "line", h.Sample, "", "").
 		Number("lines", float64(h.Count)).Number("longest", h.Worst.Seconds()).
 		OnlyRemedy(remedies(a.Match)...)
+	if kind, _ := a.Condition(); h.Fatal && interpret.Emitter(h.Emitter) == interpret.K3s && kind == condition.WebhookFailing {
+		v.Remedies = slices.Concat(startupDeadlock, v.Remedies)
+	}
 	attribute(v, collectors.Component(c.Component), l, h.Emitter)
 	if h.Line > 0 {
 		v.Saw(logs.Seen, "at", fmt.Sprintf("%s:%d", l.Name, h.Line), "", "")
@@ -73,6 +77,18 @@ func report(p *checks.Pass, c *interpret.Check, t collectors.Target, all []asses
 	observe(v, l, a)
 	cover(v, all)
 	return assess.Date(v, a.history)
+}
+
+// startupDeadlock is for a server that exits on a webhook's failure. Its API server cannot reach the webhook's pods
+// until the same process has started the node's network, so nothing is there to repair.
+var startupDeadlock = []checks.Remedy{
+	{
+		Title:   "save and remove the webhook's configuration, through a server that still runs",
+		Command: "{ktriage fix object {webhook-configuration} --delete}", Risk: checks.Disruptive,
+		Cost: effect.Cost{Undo: effect.Journal, GivesUp: "its checks until it is restored"},
+	},
+	{Title: "start the server that exited, and wait until its node is Ready", Then: true, Risk: checks.Disruptive, Cost: effect.Harmless},
+	{Title: "restore the configuration", Then: true, Command: "{ktriage fix undo}", Risk: checks.Disruptive},
 }
 
 // attribute records which log a finding comes from.

@@ -6,9 +6,11 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/topology"
+	"github.com/ktriage/ktriage/internal/advise/edit"
 )
 
 //go:embed open_control_plane.md
@@ -22,21 +24,16 @@ var OpenControlPlane = &checks.Check{
 	Doc:       openControlPlaneDoc,
 	Observes:  condition.Hazard,
 	Needs:     []collectors.Any{cluster.NodeSummary, topology.Lodgers},
-	Remedies: []checks.Remedy{
-		{
-			Title:   "list the pods on the node",
-			Command: "kubectl get pods -A --field-selector spec.nodeName={obj}",
-			Risk:    checks.ReadOnly,
-		},
-		{
-			Title:   "taint the node; running pods stay",
-			Command: "kubectl taint nodes {obj} node-role.kubernetes.io/control-plane:NoSchedule",
-			Risk:    checks.Disruptive,
-			If:      "worker nodes have capacity",
-		},
-	},
-	Run: openControlPlane,
+	Remedies:  []checks.Remedy{listPods, taintNode},
+	Run:       openControlPlane,
 }
+
+var (
+	listPods  = checks.Remedy{Title: "list the pods on the node", Command: "kubectl get pods -A --field-selector spec.nodeName={obj}", Risk: checks.ReadOnly}
+	taintNode = checks.Remedy{
+		Title: "taint the node; running pods stay", If: "worker nodes have capacity", Risk: checks.Disruptive, Cost: effect.Cost{Undo: effect.Journal},
+	}
+)
 
 func openControlPlane(p *checks.Pass) {
 	n, ok := own(p, target("taints"))
@@ -50,6 +47,10 @@ func openControlPlane(p *checks.Pass) {
 	g, gap := checks.One(p, topology.Lodgers)
 	for _, name := range n.ControlPlane {
 		t := collectors.Target{Component: collectors.Topology, Name: "node/" + name, Node: name}
+		taint := taintNode
+		taint.Action = &edit.Object{Resource: "node", Name: name, Changes: []edit.Change{
+			{Op: edit.Append, Name: "spec.taints", Value: "{key: node-role.kubernetes.io/control-plane, effect: NoSchedule}"},
+		}}
 		switch {
 		case !slices.Contains(n.Open, name):
 			p.OK(t, "tainted against workload pods")
@@ -57,9 +58,9 @@ func openControlPlane(p *checks.Pass) {
 			p.Unknown(t, gap)
 		case g.On[name] > 0:
 			p.Info(t, "not tainted against workload pods, and %s here, competing with etcd for CPU and disk", runs(g.On[name])).
-				Saw(topology.Lodgers, "example", g.Example, "", "")
+				Saw(topology.Lodgers, "example", g.Example, "", "").OnlyRemedy(listPods, taint)
 		default:
-			p.Info(t, "not tainted against workload pods; none run here now")
+			p.Info(t, "not tainted against workload pods; none run here now").OnlyRemedy(listPods, taint)
 		}
 	}
 }

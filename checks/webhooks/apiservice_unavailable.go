@@ -31,6 +31,7 @@ var APIServiceUnavailable = &checks.Check{
 			Command: "kubectl get {kind} {obj} -o yaml",
 			Risk:    checks.ReadOnly,
 		},
+		restoreExtension,
 		{
 			Title:   "back up and delete the APIService; its API disappears",
 			Command: "{ktriage fix apiservice-remove --objects {name}}",
@@ -38,13 +39,13 @@ var APIServiceUnavailable = &checks.Check{
 			If:      "its backend was uninstalled",
 			Recipe:  "apiservice-remove",
 		},
-		restoreExtension,
 	},
 	Run: apiServiceUnavailable,
 }
 
 var restoreExtension = checks.Remedy{
 	Title: "restore the pods behind its Service, or the API server's route to them",
+	If:    "its API is still in use",
 	Risk:  checks.Disruptive,
 }
 

@@ -22,19 +22,8 @@ var BackendMissing = &checks.Check{
 	Doc:       backendMissingDoc,
 	Observes:  condition.WebhookBackendMissing,
 	Needs:     append([]collectors.Any{webhooks.Backends}, configNeeds...),
-	Remedies: []checks.Remedy{
-		showWebhook,
-		{
-			Title:   "set failurePolicy=Ignore; the original is saved",
-			Command: "{ktriage fix webhook-open --objects {name}}",
-			Risk:    checks.Disruptive,
-			If:      "requests may go unchecked until its backend is restored",
-			Recipe:  "webhook-open",
-			Manual:  true,
-		},
-		reinstall,
-	},
-	Run: backendMissing,
+	Remedies:  []checks.Remedy{showWebhook, reinstall, bypassAny},
+	Run:       backendMissing,
 }
 
 var (
@@ -44,7 +33,8 @@ var (
 		Risk:    checks.ReadOnly,
 	}
 	reinstall = checks.Remedy{
-		Title: "restore the webhook's Service and pods, or delete the configuration if its owner was uninstalled",
+		Title: "restore its Service and pods",
+		If:    inUse,
 		Risk:  checks.Disruptive,
 	}
 	// restoreBackend is all that helps a webhook that already fails open.
@@ -88,8 +78,9 @@ func backendMissing(p *checks.Pass) {
 		case len(bad) > 0:
 			v := p.Judge(t, worst.status, "%s", said)
 			if !slices.ContainsFunc(bad, func(h hook) bool { return h.Closed }) {
-				v.OnlyRemedy(restoreBackend, showWebhook, reinstall)
+				v.OnlyRemedy(restoreBackend)
 			}
+			v.OnlyRemedy(showWebhook, reinstall).OnlyRemedy(waysOut(bad, openRecipe)...)
 			for _, h := range bad {
 				v.Saw(webhooks.Backends, h.Service.ID(), backends[h.Service.ID()].Trouble(h.Service), "a ready endpoint", "").
 					Saw(webhooks.Configured, h.Name+" failurePolicy", h.failurePolicy(), "", "")

@@ -8,10 +8,10 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/webhooks"
+	"github.com/ktriage/ktriage/internal/interpret"
 )
 
 //go:embed ca_bundle_bad.md
@@ -37,13 +37,7 @@ var CABundleBad = &checks.Check{
 			Command: "kubectl get pods -A | grep -iE 'cainjector|cert-manager'",
 			Risk:    checks.ReadOnly,
 		},
-		{
-			Title:   "back up and delete the configuration; its policy is no longer enforced",
-			Command: "kubectl get {kind} {obj} -o yaml > {obj}.yaml && kubectl delete {kind} {obj}",
-			Risk:    checks.Dangerous,
-			If:      "it cannot be fixed now",
-			Effect:  effect.Unrelated,
-		},
+		repairAnyCert,
 	},
 	Thresholds: []*checks.Threshold{bundleSoonAt, bundleWarnAt},
 	Run:        caBundleBad,
@@ -80,8 +74,10 @@ func caBundleBad(p *checks.Pass) {
 		for _, h := range c {
 			v.Saw(webhooks.Configured, h.Name+" caBundle until", until(h), checks.Span(p.Span(bundleWarnAt)), "project default")
 		}
-		if worst.Bad() && !slices.ContainsFunc(bad, func(h hook) bool { return bundleRejected(p, h) }) {
-			v.Observes(condition.Hazard)
+		if refused := slices.DeleteFunc(slices.Clone(bad), func(h hook) bool { return !bundleRejected(p, h) }); len(refused) > 0 {
+			v.OnlyRemedy(certSteps(refused, faultOf(p, refused[0]), true)...)
+		} else if worst.Bad() {
+			v.Observes(condition.Hazard).OnlyRemedy(certSteps(bad, caFault, false)...)
 		}
 		for _, h := range bad {
 			h.marks(v, h.Vital())
@@ -139,4 +135,17 @@ func bundle(p *checks.Pass, h hook) (checks.Status, string) {
 func bundleRejected(p *checks.Pass, h hook) bool {
 	r, _ := refusedBy(p, h)
 	return certificateRejected(r.Message) || h.Bundle.Broken != "" || h.Bundle.Expired(p.Now()) || h.Bundle.From.After(p.Now())
+}
+
+// faultOf tells from the caBundle, and from the error of a call, what keeps a webhook from being called.
+func faultOf(p *checks.Pass, h hook) certFault {
+	r, _ := refusedBy(p, h)
+	m, _ := interpret.Message(interpret.APIServer, r.Message)
+	switch {
+	case h.Bundle.Expired(p.Now()):
+		return caFault
+	case m.Error != nil && m.Error.Condition != condition.CertUntrusted && certificateRejected(r.Message):
+		return servingFault
+	}
+	return bundleFault
 }

@@ -5,7 +5,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/checktest"
+	"github.com/ktriage/ktriage/internal/advise/edit"
 )
 
 func TestCases(t *testing.T) {
@@ -14,11 +16,48 @@ func TestCases(t *testing.T) {
 	}
 }
 
-func TestBypassingAWebhookIsADecision(t *testing.T) {
-	for _, c := range All {
-		for _, r := range c.Remedies {
-			if r.Recipe == "webhook-open" && !r.Manual {
-				t.Errorf("%s: not manual: %s", c.ID, r.Title)
+func TestRepairComesBeforeBypassAndDeletion(t *testing.T) {
+	const (
+		object    = "fix object validatingwebhookconfiguration/guard "
+		bypass    = object + "--set webhooks[name=guard.example.com].failurePolicy=Ignore"
+		deletion  = object + "--delete"
+		setBundle = object + "--set webhooks[name=guard.example.com].clientConfig.caBundle=BASE64_CA"
+		managed   = "cert-manager.io/inject-ca-from: policy/serving, meta.helm.sh/release-name: guard"
+	)
+	for _, c := range []struct {
+		check             *checks.Check
+		file, annotations string
+		want              []string
+	}{
+		{ServingCert, "expired", "", []string{"renew the serving certificate", bypass, deletion}},
+		{ServingCert, "expired", managed, []string{"renew cert-manager Certificate policy/serving", bypass, deletion}},
+		{ServingCert, "other_name", "", []string{"renew the serving certificate", bypass, deletion}},
+		{ServingCert, "other_ca", "", []string{setBundle, bypass, deletion}},
+		{ServingCert, "other_ca", managed, []string{"get cert-manager's cainjector running", bypass, deletion}},
+		{ServingCert, "other_ca_open", "", []string{setBundle, deletion}},
+		{CABundleBad, "wrong", "", []string{setBundle, bypass, deletion}},
+		{CABundleBad, "expired", "", []string{"issue a certificate", bypass, deletion}},
+		{CABundleBad, "soon", "", []string{"issue a certificate"}},
+	} {
+		text, err := os.ReadFile("testdata/" + string(c.check.ID) + "/" + c.file + ".txtar")
+		if err != nil {
+			t.Fatal(err)
+		}
+		input := strings.Replace(string(text), "{name: guard}", "{name: guard, annotations: {"+c.annotations+"}}", 1)
+		got := checktest.Findings(t, input, c.check)[0].Remedies
+		if len(got) != len(c.want) {
+			t.Errorf("%s/%s: got %+v", c.check.ID, c.file, got)
+			continue
+		}
+		for i, r := range got {
+			var args string
+			if o, ok := r.Action.(*edit.Object); ok {
+				if args = strings.Join(o.Args(), " "); (o.Owner.Tool == edit.Helm) != (c.annotations != "") {
+					t.Errorf("%s/%s: the owner is %+v", c.check.ID, c.file, o.Owner)
+				}
+			}
+			if args != c.want[i] && !strings.HasPrefix(r.Title, c.want[i]) || !r.Cost.NeedsDecision() {
+				t.Errorf("%s/%s: step %d is %q (%s), want the decision %q", c.check.ID, c.file, i+1, r.Title, args, c.want[i])
 			}
 		}
 	}

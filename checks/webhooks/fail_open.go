@@ -2,16 +2,15 @@ package webhooks
 
 import (
 	_ "embed"
-	"encoding/json"
 	"fmt"
 	"slices"
 
-	"k8s.io/apimachinery/pkg/util/validation"
-
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
+	"github.com/ktriage/ktriage/internal/advise/edit"
 )
 
 //go:embed fail_open.md
@@ -37,6 +36,7 @@ var FailOpen = &checks.Check{
 			Command: "kubectl get {kind} {obj} -o yaml",
 			Risk:    checks.ReadOnly,
 		},
+		repairBackend,
 	},
 	Run: failOpen,
 }
@@ -44,23 +44,16 @@ var FailOpen = &checks.Check{
 // hangs is the mean duration of a call, in seconds, from which the shortest timeout would at least halve it.
 const hangs = 2.0
 
-// shortenTimeout is manual, since calls that would have been answered after a second are then skipped too.
 func shortenTimeout(hs []hook) checks.Remedy {
-	var patch []map[string]any // a strategic merge patch finds each by its name
 	var was []string
 	for _, h := range hs {
 		was = append(was, checks.Span(h.Wait))
-		patch = append(patch, map[string]any{"name": h.Name, "timeoutSeconds": 1})
 	}
-	text, _ := json.Marshal(map[string]any{"webhooks": patch}) // it has only strings and numbers
-	r := checks.Remedy{
-		Title: "if slower calls may go unchecked until its backend is repaired, lower its timeout from " + checks.List(slices.Compact(was), 5) + " to 1s",
-		Risk:  checks.Disruptive, Manual: true,
+	return checks.Remedy{
+		Title: "lower its timeout from " + checks.List(slices.Compact(was), 5) + " to 1s", If: cannotWait,
+		Action: change(hs, edit.Set, "timeoutSeconds", "1"), Risk: checks.Disruptive,
+		Cost: effect.Cost{Undo: effect.Journal, GivesUp: "its checks of requests that it answers later"},
 	}
-	if !slices.ContainsFunc(hs, func(h hook) bool { return len(validation.IsDNS1123Subdomain(h.Name)) > 0 }) {
-		r.Command = "kubectl patch {kind} {obj} -p '" + string(text) + "'"
-	}
-	return r
 }
 
 func failOpen(p *checks.Pass) {
@@ -104,7 +97,7 @@ func failOpen(p *checks.Pass) {
 			}
 			v := p.Warn(t, "%s", summary).Saw(apiserver.HookCalls, "failed open", fmt.Sprintf("%.0f", passed), "0", "")
 			if len(dead) > 0 {
-				v.Remedy(shortenTimeout(dead))
+				v.Remedy(repairBackend, shortenTimeout(dead))
 			}
 			for _, n := range names {
 				v.With(condition.Webhook, n)

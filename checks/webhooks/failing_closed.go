@@ -23,33 +23,18 @@ var FailingClosed = &checks.Check{
 	Doc:       failingClosedDoc,
 	Observes:  condition.WebhookFailing,
 	Needs:     append([]collectors.Any{apiserver.HookCalls, controllers.Refused}, configNeeds...),
-	Remedies: []checks.Remedy{
-		{
-			Title:   "find the webhook errors in the API server logs",
-			Command: "{logs kube-apiserver} | grep -i 'failed calling webhook'",
-			Risk:    checks.ReadOnly,
-		},
-		{
-			Title:   "show the webhook's Service and rules",
-			Command: "kubectl get {kind} {obj} -o yaml",
-			Risk:    checks.ReadOnly,
-		},
-		{
-			Title:   "set failurePolicy=Ignore; the original is saved",
-			Command: "{ktriage fix webhook-open --objects {name}}",
-			Risk:    checks.Disruptive,
-			If:      "the backend cannot be restored now",
-			Recipe:  "webhook-open",
-			Manual:  true,
-		},
-		{
-			Title:   "repair the backend or the route to it; as a stopgap, set failurePolicy: Ignore",
-			Command: `kubectl edit {kind} {obj}`,
-			Risk:    checks.Disruptive,
-		},
-	},
-	Run: failingClosed,
+	Remedies:  []checks.Remedy{findCallErrors, showWebhook, repairBackend, bypassAny},
+	Run:       failingClosed,
 }
+
+var (
+	findCallErrors = checks.Remedy{
+		Title:   "find the webhook errors in the API server logs",
+		Command: "{logs kube-apiserver} | grep -i 'failed calling webhook'",
+		Risk:    checks.ReadOnly,
+	}
+	repairBackend = checks.Remedy{Title: "repair its backend, or the API server's route to it", If: inUse, Risk: checks.Disruptive}
+)
 
 func failingClosed(p *checks.Pass) {
 	calls := readCalls(p)
@@ -81,7 +66,7 @@ func failingClosed(p *checks.Pass) {
 		}
 		switch {
 		case len(bad) > 0:
-			v := p.Judge(t, status, "%s", said)
+			v := p.Judge(t, status, "%s", said).OnlyRemedy(findCallErrors, showWebhook, repairBackend).OnlyRemedy(waysOut(bad, openRecipe)...)
 			for _, h := range bad {
 				saw(v, calls, h, p)
 			}

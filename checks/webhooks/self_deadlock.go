@@ -2,14 +2,17 @@ package webhooks
 
 import (
 	_ "embed"
+	"fmt"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/webhooks"
+	"github.com/ktriage/ktriage/internal/advise/edit"
 )
 
 //go:embed self_deadlock.md
@@ -80,6 +83,11 @@ func selfDeadlock(p *checks.Pass) {
 }
 
 func saidAbout(v *checks.Verdict, h hook) {
+	own := fmt.Sprintf("{key: kubernetes.io/metadata.name, operator: NotIn, values: [%q]}", h.Service.Namespace)
+	v.OnlyRemedy(checks.Remedy{
+		Title: "exclude the webhook's own namespace", Action: change([]hook{h}, edit.Append, "namespaceSelector.matchExpressions", own),
+		Risk: checks.Disruptive, Cost: effect.Cost{Undo: effect.Journal, GivesUp: "its checks in namespace " + h.Service.Namespace},
+	})
 	v.Saw(webhooks.Configured, h.Name+" failurePolicy", h.failurePolicy(), "", "").
 		Saw(webhooks.Reach, "namespaceSelector selects "+h.Service.Namespace, "true", "", "").With(condition.Webhook, h.Name)
 	h.cover(v)

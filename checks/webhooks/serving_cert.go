@@ -44,10 +44,7 @@ var ServingCert = &checks.Check{
 			Command: "kubectl get pods -A | grep -iE 'cainjector|cert-manager'",
 			Risk:    checks.ReadOnly,
 		},
-		{
-			Title: "renew the certificate in its Secret, and restart the pods that serve it",
-			Risk:  checks.Disruptive,
-		},
+		repairAnyCert,
 	},
 	Thresholds: []*checks.Threshold{servingSoonAt, servingLateAt},
 	Run:        servingCert,
@@ -115,6 +112,10 @@ func servingCert(p *checks.Pass) {
 			}
 			if len(refused) > 0 {
 				bad = refused // a certificate that only expires soon explains no failure
+			}
+			if len(bad) > 0 {
+				chain, _ := checks.Of(p, webhooks.Shown, bad[0].Service.Door())
+				v.OnlyRemedy(certSteps(bad, shownFault(p.Now(), chain, bad[0].Caller), len(refused) > 0)...)
 			}
 			for _, h := range bad {
 				h.marks(v, h.Vital())
@@ -192,6 +193,17 @@ func shown(p *checks.Pass, now time.Time, chain certificates.Chain, c webhooks.C
 		return checks.Info, words, false
 	}
 	return checks.OK, words, false
+}
+
+// shownFault tells which side needs repair, if a certificate is refused or expires soon.
+func shownFault(now time.Time, chain certificates.Chain, c webhooks.Caller) certFault {
+	switch {
+	case c.Bundle.Expired(now):
+		return caFault
+	case chain.Leaf().NotAfter.After(now) && c.Bundle.Certs > 0 && errors.As(c.Bundle.Vouches(chain, c.Service.ServerName(), now), new(x509.UnknownAuthorityError)):
+		return bundleFault
+	}
+	return servingFault
 }
 
 // whyNot puts into words why a chain is not trusted.

@@ -6,8 +6,10 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/webhooks"
+	"github.com/ktriage/ktriage/internal/advise/edit"
 )
 
 //go:embed timeout_long.md
@@ -52,6 +54,10 @@ func timeoutLong(p *checks.Pass) {
 		}
 		if hot != nil {
 			p.Info(t, "%sits timeout can delay writes of %s by %s", c.name(*hot), checks.List(hot.Vital(), 3), checks.Span(hot.Wait)).
+				OnlyRemedy(checks.Remedy{
+					Title: "lower timeoutSeconds to 5; slower calls will fail", Action: change([]hook{*hot}, edit.Set, "timeoutSeconds", "5"),
+					Risk: checks.Disruptive, Cost: effect.Cost{Undo: effect.Journal},
+				}).
 				Saw(webhooks.Configured, hot.Name+" timeoutSeconds", checks.Span(hot.Wait), checks.Span(p.Span(longTimeoutAt)), "project default")
 			continue
 		}

@@ -10,11 +10,13 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/metrics"
 	"github.com/ktriage/ktriage/collectors/webhooks"
+	"github.com/ktriage/ktriage/internal/advise/edit"
 )
 
 //go:embed vap_errors.md
@@ -28,17 +30,8 @@ var VAPErrors = &checks.Check{
 	Doc:       vapErrorsDoc,
 	Observes:  condition.AdmissionDenied,
 	Needs:     []collectors.Any{webhooks.Policies, apiserver.PolicyErrors, apiserver.FailedValidations, controllers.Refused},
-	Remedies: []checks.Remedy{
-		showPolicy,
-		{
-			Title:   "set failurePolicy=Ignore until the policy is fixed",
-			Command: `kubectl patch {kind} {obj} --type=merge -p '{"spec":{"failurePolicy":"Ignore"}}'`,
-			Risk:    checks.Disruptive,
-			If:      "valid requests are denied",
-		},
-		countPolicyErrors,
-	},
-	Run: vapErrors,
+	Remedies:  []checks.Remedy{showPolicy, countPolicyErrors, correctPolicy},
+	Run:       vapErrors,
 }
 
 var (
@@ -47,6 +40,7 @@ var (
 		Command: "kubectl get {kind} {obj} -o yaml",
 		Risk:    checks.ReadOnly,
 	}
+	correctPolicy     = checks.Remedy{Title: "correct the expression", If: "valid requests are denied", Command: "kubectl edit {kind} {obj}", Risk: checks.Disruptive}
 	countPolicyErrors = checks.Remedy{
 		Title: "count CEL evaluation errors by policy and webhook",
 		Command: "kubectl get --raw /metrics | grep -E " +
@@ -78,7 +72,7 @@ func vapErrors(p *checks.Pass) {
 		switch quoted := quotedPolicyError(p, x.Name); {
 		case quoted != "" && x.Closed:
 			p.Warn(t, "cannot be evaluated: %s; %s", quoted, effect).
-				Saw(controllers.Refused, "error", quoted, "", "").With(condition.Policy, x.Name)
+				Saw(controllers.Refused, "error", quoted, "", "").With(condition.Policy, x.Name).Remedy(correctPolicy, skipPolicy(x))
 		case g.Window > 0 && g.Window <= maybeDenials["policy "+x.Name] && len(x.Warnings) == 0:
 			p.Info(t, "%s failed in %s; the API server counts denials and evaluation errors alike",
 				checks.Count(g.Window, "validation"), checks.Span(elapsed)).
@@ -90,6 +84,8 @@ func vapErrors(p *checks.Pass) {
 				With(condition.Policy, x.Name)
 			if !x.Closed {
 				v.OnlyRemedy(showPolicy, countPolicyErrors)
+			} else {
+				v.Remedy(correctPolicy, skipPolicy(x))
 			}
 		case len(x.Warnings) > 0:
 			p.Info(t, "type checking warns about %s: %s", checks.Count(len(x.Warnings), "expression"), effect).
@@ -115,6 +111,14 @@ func vapErrors(p *checks.Pass) {
 		p.Unknown(all, gap)
 	case len(ps) == 0:
 		p.Nothing(all, "there is no validating admission policy")
+	}
+}
+
+func skipPolicy(x webhooks.Policy) checks.Remedy {
+	return checks.Remedy{
+		Title: "set failurePolicy=Ignore", If: cannotWait, Risk: checks.Disruptive,
+		Action: &edit.Object{Resource: policyKind, Name: x.Name, Owner: x.Owner, Changes: []edit.Change{{Op: edit.Set, Name: "spec.failurePolicy", Value: "Ignore"}}},
+		Cost:   effect.Cost{Undo: effect.Journal, GivesUp: "the policy for requests on which an expression fails"},
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/certificates"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/advise/edit"
 )
 
 // The kinds of configurations, as kubectl takes them.
@@ -48,6 +49,9 @@ type Hook struct {
 	Namespaces labels.Selector // of the labels of a request's namespace
 	Objects    labels.Selector // of the labels of a request's object
 	Conditions int             // further conditions in CEL, which are not evaluated here
+	Owner      edit.Owner      // of the configuration
+	// Certificate is the cert-manager Certificate, as NAMESPACE/NAME, whose CA is injected as the caBundle.
+	Certificate string
 }
 
 // Target is the hook's configuration as a thing that is judged: "kubectl get"
@@ -98,6 +102,9 @@ func Of(o objects.Object) []Hook {
 			out = append(out, newHook(Hook{Kind: Mutating, Config: o.Name, Name: w.Name, Rules: w.Rules, Conditions: len(w.MatchConditions)},
 				w.ClientConfig, w.FailurePolicy, w.TimeoutSeconds, w.NamespaceSelector, w.ObjectSelector))
 		}
+	}
+	for i := range out {
+		out[i].Owner, out[i].Certificate = edit.OwnerOf(o), o.GetAnnotations()["cert-manager.io/inject-ca-from"]
 	}
 	return out
 }

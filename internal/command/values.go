@@ -44,6 +44,7 @@ var values = map[string]string{
 	"snapshot": "SNAPSHOT", "corrupt-member": "MEMBER_ID", "dead-node": "NODE", "other-node": "OTHER_NODE",
 	"operator": "DEPLOYMENT", "operator-ns": "NAMESPACE", "kubeadm-file": "KUBEADM_CONFIG", "workspace": "WORKSPACE",
 	"hosts": "HOST1,HOST2", "operand": "OPERAND", "manifest-copy": "COPY", "backup-dir": "BACKUP_DIR", "backup-archive": "BACKUP_ARCHIVE",
+	"webhook-configuration": "KIND/CONFIGURATION",
 }
 
 // Values lists the names of the values that a template can use.

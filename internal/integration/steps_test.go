@@ -87,8 +87,8 @@ func TestStepsFitTheFault(t *testing.T) {
 		{"kcm-bad-flag", `^: ktriage fix manifest kube-controller-manager --remove-flag enable-taint-manager --ssh=cp-1,cp-2\n`, "grep"},
 		{"node/node-certs-expired", `^cp-1: kubeadm certs renew all && .*crictl stop`, "ktriage certs"},
 		{"node/node-disk-full", `du .* /var/lib/etcd`, "vacuum"},
-		{"webhook-no-endpoints", `^: kubectl get \S+ \S+ -o yaml\n: ktriage fix webhook-open --objects \S+\n: ktriage doctor --wait`, "edit "},
-		{"webhook-too-slow", `kubectl edit`, "webhook-open"},
+		{"webhook-no-endpoints", `^: \n: ktriage fix object \S+ --set \S+failurePolicy=Ignore'\n: ktriage doctor --wait`, "edit "},
+		{"webhook-too-slow", `failed calling webhook`, "failurePolicy"},
 		{"etcd-node-cut-off", `etcd-member-remove --members [0-9a-f]+`, "etcd status"},
 		{"etcd-leader-down", `crictl`, "member-remove"},
 	} {

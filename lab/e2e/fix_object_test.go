@@ -13,7 +13,9 @@ import (
 )
 
 const editedObjects = `
-{apiVersion: v1, kind: Namespace, metadata: {name: edits}}
+apiVersion: v1
+kind: Namespace
+metadata: {name: edits}
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -116,7 +118,7 @@ func TestFixObject(t *testing.T) {
 		}
 	}
 	const (
-		fix, undo   = "fix object -n edits --yes ", "fix undo --yes --timeout=3s"
+		fix, undo   = "fix object -n edits --yes ", "fix undo --yes"
 		image       = ".spec.template.spec.containers[0].image"
 		selector    = ".spec.template.spec.nodeSelector"
 		nowhere     = " --set " + selector + ".disk=none"
@@ -149,11 +151,11 @@ func TestFixObject(t *testing.T) {
 	t.Run("wrong edits", func(t *testing.T) {
 		for _, object := range []string{"deploy/app", "sts/db"} {
 			settled(t)
-			run(t, 5, fix+object+nowhere+" --timeout=10s", "Unschedulable", rolledBack)
+			run(t, 5, fix+object+nowhere+" --timeout=20s", "Unschedulable", rolledBack)
 			want(t, object, selector, "")
 		}
 		settled(t)
-		run(t, 5, fix+webhook+" --timeout=5s --set "+hookPolicy+"=Fail", "failed calling webhook", rolledBack)
+		run(t, 5, fix+webhook+" --set "+hookPolicy+"=Fail", "failed calling webhook", rolledBack)
 		want(t, webhook, hookPolicy, "Ignore")
 	})
 	t.Run("conflict", func(t *testing.T) {
@@ -161,7 +163,7 @@ func TestFixObject(t *testing.T) {
 			0: {"patch", "deploy/app", "--subresource=status", "--type=merge", "-p", `{"status":{"collisionCount":1}}`},
 			4: {"label", "deploy/app", "team=a"},
 		} {
-			cmd, in, out := until(t, "fix object -n edits deploy/app --timeout=3s --set spec.revisionHistoryLimit="+map[int]string{0: "5", 4: "6"}[code], "type yes")
+			cmd, in, out := until(t, "fix object -n edits deploy/app --set spec.revisionHistoryLimit="+map[int]string{0: "5", 4: "6"}[code], "type yes")
 			kubectl(t, lab, append([]string{"-n", "edits"}, change...)...)
 			io.WriteString(in, "yes\n")
 			rest, _ := io.ReadAll(out)
@@ -173,18 +175,18 @@ func TestFixObject(t *testing.T) {
 		want(t, "deploy/app", ".spec.revisionHistoryLimit", "5")
 	})
 	t.Run("delete, secret and throttle", func(t *testing.T) {
-		run(t, 0, fix+webhook+" --delete --timeout=2s")
+		run(t, 0, fix+webhook+" --delete")
 		run(t, 4, fix+webhook+" --delete", "does not exist")
 		run(t, 0, undo)
 		want(t, webhook, hookPolicy, "Ignore")
 
-		out := run(t, 0, fix+"secret/db --set stringData.pin=hunter2 --timeout=2s", "(hidden, changed)") + run(t, 0, undo)
+		out := run(t, 0, fix+"secret/db --set stringData.pin=hunter2", "(hidden, changed)") + run(t, 0, undo)
 		if strings.Contains(out, "hunter") || strings.Contains(out, "aHVudGVy") {
 			t.Error("it shows the Secret's value")
 		}
 		want(t, "secret/db", ".data.pin", "aHVudGVyMQ==")
 
-		name := regexp.MustCompile(`throttle-\w+`).FindString(run(t, 0, "fix throttle editor --verbs=list --resource=pods --yes --timeout=2s"))
+		name := regexp.MustCompile(`throttle-\w+`).FindString(run(t, 0, "fix throttle editor --verbs=list --resource=pods --yes"))
 		want(t, "flowschema/"+name, ".status.conditions[0].reason", "Found")
 		run(t, 0, undo)
 		if left := kubectl(t, lab, "get", "flowschemas,prioritylevelconfigurations", "-o", "name"); strings.Contains(left, name) {

@@ -21,12 +21,15 @@ import (
 func TestSuggestedFlowSchema(t *testing.T) {
 	long(t)
 	bin, lab := ktriage(t), theLab.get(t)
-	shell := func(command string) {
-		cmd := exec.Command("bash", "-c", command)
-		cmd.Env = append(os.Environ(), "KUBECONFIG="+lab.Options.Kubeconfig())
-		if out, err := cmd.CombinedOutput(); err != nil {
+	state := t.TempDir()
+	shell := func(command string) string {
+		cmd := exec.Command("bash", "-c", `ktriage() { "$0" "$@"; }; `+command, bin)
+		cmd.Env = append(os.Environ(), "KUBECONFIG="+lab.Options.Kubeconfig(), "XDG_STATE_HOME="+state)
+		out, err := cmd.CombinedOutput()
+		if err != nil {
 			t.Fatalf("%s: %v\n%s", command, err, out)
 		}
+		return string(out)
 	}
 	f, err := faults.Find("relist-storm")
 	must(t, err)
@@ -38,14 +41,13 @@ func TestSuggestedFlowSchema(t *testing.T) {
 		t.Fatal(wrong)
 	}
 	remedies := report.Problems[0].Remedies
-	i := slices.IndexFunc(remedies, func(r matrix.Remedy) bool { return strings.Contains(r.Command, "FlowSchema") })
+	i := slices.IndexFunc(remedies, func(r matrix.Remedy) bool { return strings.Contains(r.Command, "fix throttle") })
 	if i < 0 {
 		t.Fatalf("no FlowSchema in %+v", report.Problems[0].Evidence)
 	}
 	before, _ := stormRequests(t, lab, "workload-low")
-	shell(remedies[i].Command)
-	level := regexp.MustCompile(`throttle-\w+`).FindString(remedies[i].Title)
-	t.Cleanup(func() { shell("kubectl delete flowschema,prioritylevelconfiguration " + level) })
+	level := regexp.MustCompile(`throttle-\w+`).FindString(shell(remedies[i].Command + " --yes"))
+	t.Cleanup(func() { shell("ktriage fix undo --yes") })
 	must(t, cluster.Until(t.Context(), 30*time.Second, "the client to be throttled", func(context.Context) error {
 		left, _ := stormRequests(t, lab, "workload-low")
 		executing, queued := stormRequests(t, lab, level)

@@ -8,6 +8,8 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/internal/advise/edit"
 	"github.com/ktriage/ktriage/internal/lazyregexp"
 	"github.com/ktriage/ktriage/internal/load"
 	"github.com/ktriage/ktriage/internal/load/sample"
@@ -76,15 +78,18 @@ func Blame(v *checks.Verdict, s *load.Survey, r *load.Resource, c load.Client, v
 	} else if c.User != "" {
 		saw("no FlowSchema", "%s", whyNot)
 	}
-	if ws := s.Workloads[c.User]; len(ws) == 1 && !c.Deduced && !protected(c.User) && Plain(ws[0].Namespace, ws[0].Name) &&
+	if ws := s.Workloads[c.User]; len(ws) == 1 && !c.Deduced && !edit.SystemUser(c.User) && Plain(ws[0].Namespace, ws[0].Name) &&
 		(ws[0].Kind == "Deployment" || ws[0].Kind == "StatefulSet") {
 		v.Remedy(checks.Remedy{
-			Title:   fmt.Sprintf("stop %s until it is fixed", ws[0]),
-			Unless:  "it serves traffic or a webhook",
-			Command: kubectl(ws[0], "scale") + " --replicas=0",
-			Risk:    checks.Disruptive,
+			Title:  fmt.Sprintf("stop %s until it is fixed", ws[0]),
+			Unless: "it serves traffic or a webhook",
+			Action: &edit.Object{
+				Resource: strings.ToLower(ws[0].Kind), Namespace: ws[0].Namespace, Name: ws[0].Name,
+				Changes: []edit.Change{{Op: edit.Set, Name: "spec.replicas", Value: "0"}},
+			},
+			Risk: checks.Disruptive, Cost: effect.Cost{Undo: effect.Journal},
 		})
-	} else if identified && !protected(c.User) && !load.SystemManager(c.Manager) {
+	} else if identified && !edit.SystemUser(c.User) && !load.SystemManager(c.Manager) {
 		v.Remedy(checks.Remedy{
 			Title: fmt.Sprintf("fix %s, or stop it where it runs, unless it serves traffic or a webhook", Name(s, c)),
 			Risk:  checks.Disruptive,

@@ -19,7 +19,7 @@ func configuration(r resource) bool {
 	return slices.Contains([]string{
 		"admissionregistration.k8s.io", "apiregistration.k8s.io", "flowcontrol.apiserver.k8s.io", "rbac.authorization.k8s.io", "autoscaling", "policy",
 	}, r.version.Group) || slices.Contains([]string{
-		"configmaps", "limitranges", "resourcequotas", "leases.coordination.k8s.io", "networkpolicies.networking.k8s.io", "priorityclasses.scheduling.k8s.io",
+		"configmaps", "limitranges", "resourcequotas", "networkpolicies.networking.k8s.io", "priorityclasses.scheduling.k8s.io",
 	}, r.String())
 }
 

@@ -85,7 +85,7 @@ func (x *object) next(now document, d txn.Direction) (_ document, kept []string,
 			return nil, nil, txn.ErrChanged
 		}
 		return x.wanted, nil, nil
-	case has(is, from, to):
+	case has(is, from, to), d == txn.Back && from == nil && is != nil: // its owner has created it again
 		return is, nil, nil
 	case from != nil && to != nil && is != nil:
 		merged, kept := merge(from, to, is, "")

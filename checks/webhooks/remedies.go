@@ -1,0 +1,113 @@
+package webhooks
+
+import (
+	"fmt"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/validation"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/internal/advise/edit"
+)
+
+// These stand for the steps of a finding where only the check is described.
+var (
+	repairAnyCert = checks.Remedy{Title: "renew the serving certificate, or set the caBundle to the CA that signed it", Risk: checks.Disruptive}
+	bypassAny     = checks.Remedy{
+		Title: "set failurePolicy=Ignore; the original is saved", If: cannotWait,
+		Command: "{ktriage fix " + openRecipe + " --objects {name}}", Risk: checks.Disruptive, Recipe: openRecipe,
+	}
+)
+
+const (
+	openRecipe = "webhook-open"
+	inUse      = "the webhook is still in use"
+	cannotWait = "requests cannot wait for the repair"
+)
+
+// change returns the edit of one field in some webhooks of a configuration. It is nil if a name, which may come from a
+// file, would mean something else in a path.
+func change(hs []hook, op edit.Op, field, value string) checks.Action {
+	o := &edit.Object{Resource: hs[0].Kind, Name: hs[0].Config, Owner: hs[0].Owner}
+	for _, h := range hs {
+		if !plain(h.Name) {
+			return nil
+		}
+		o.Changes = append(o.Changes, edit.Change{Op: op, Name: "webhooks[name=" + h.Name + "]." + field, Value: value})
+	}
+	return o
+}
+
+func plain(name string) bool { return len(validation.IsDNS1123Subdomain(name)) == 0 }
+
+// waysOut returns what follows the repair of webhooks that cannot be called: the bypass, and then the deletion.
+// A recipe, if there is one, makes the same bypass for many configurations.
+func waysOut(hs []hook, recipe string) (out []checks.Remedy) {
+	var closed []hook
+	for _, h := range hs {
+		if h.Closed {
+			closed = append(closed, h)
+		}
+	}
+	if len(closed) > 0 {
+		out = append(out, checks.Remedy{
+			Title: "set failurePolicy=Ignore", If: cannotWait,
+			Action: change(closed, edit.Set, "failurePolicy", "Ignore"), Risk: checks.Disruptive, Recipe: recipe,
+			Cost: effect.Cost{Undo: effect.Journal, GivesUp: "what the webhook enforces or injects"},
+		})
+	}
+	return append(out, checks.Remedy{
+		Title: "delete the configuration", If: "its owner was uninstalled",
+		Action: &edit.Object{Resource: hs[0].Kind, Name: hs[0].Config, Owner: hs[0].Owner, Changes: []edit.Change{{Op: edit.Delete}}},
+		Risk:   checks.Disruptive, Cost: effect.Cost{Undo: effect.Journal, GivesUp: "all of its webhooks"},
+	})
+}
+
+// A certFault is the side of a webhook's TLS connection that needs repair.
+type certFault int
+
+const (
+	servingFault certFault = iota // the certificate has expired, or is for another name
+	bundleFault                   // the caBundle is invalid, or is not that of the certificate's CA
+	caFault                       // the CA has expired, so both must be replaced
+)
+
+// certSteps returns the steps for webhooks whose certificate is refused, or will be.
+func certSteps(hs []hook, fault certFault, refused bool) []checks.Remedy {
+	if !refused {
+		return []checks.Remedy{repairCert(hs, fault)}
+	}
+	return append([]checks.Remedy{repairCert(hs, fault)}, waysOut(hs, "")...)
+}
+
+func repairCert(hs []hook, fault certFault) checks.Remedy {
+	h := hs[0]
+	backend := "Service " + h.Service.ID()
+	if h.Service.Name == "" {
+		backend = "the webhook's server"
+	}
+	namespace, name, _ := strings.Cut(h.Certificate, "/")
+	managed := plain(namespace) && plain(name)
+	r := checks.Remedy{Risk: checks.Disruptive}
+	switch {
+	case managed && fault == bundleFault:
+		r.Title = fmt.Sprintf("get cert-manager's cainjector running, which copies the CA of Certificate %s to the caBundle, and restart the pods of %s", h.Certificate, backend)
+	case managed:
+		r.Title = fmt.Sprintf("renew cert-manager Certificate %s, and restart the pods of %s", h.Certificate, backend)
+		if fault == caFault {
+			r.Title = "renew the issuer's CA, then " + r.Title
+		}
+		r.Command = "cmctl renew -n " + namespace + " " + name
+	case fault == servingFault:
+		r.Title = "renew the serving certificate of " + backend + ", and restart what serves it"
+	default:
+		r.Title = "set the caBundle to the CA that signed the certificate of " + backend
+		if fault == caFault {
+			r.Title = "issue a certificate for " + backend + " from a new CA, and set the caBundle to that CA"
+		}
+		r.Title += " (replace BASE64_CA)"
+		r.Action, r.Cost.Undo = change(hs, edit.Set, "clientConfig.caBundle", "BASE64_CA"), effect.Journal
+	}
+	return r
+}
