@@ -27,6 +27,7 @@ type release struct {
 var releases = []release{
 	{commit: "8ed5b38", run: "20261130T180902.932Z"},                // etcd-defrag
 	{commit: "8816147b", run: "20261225T054959.765Z", stoppedAt: 4}, // etcd-member-replace
+	{commit: "8e99a37a", run: "20261226T190654.298Z"},               // webhook-open
 }
 
 func (r release) file(name string) string { return "testdata/" + r.commit + "/" + name }

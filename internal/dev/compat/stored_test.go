@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -85,8 +86,12 @@ func TestReportDirectory(t *testing.T) {
 	eachRelease(t, func(t *testing.T, r release) {
 		dir := r.reportDirectory(t)
 		old := read(t, dir+"/latest.json")
-		const later = "../../integration/testdata/recordings/etcd-peer-partition-and-scheduler-down.tar.gz"
-		ktriage(t, 0, "report", "--from", later, "--dir", dir)
+		later := t.TempDir() + "/error.txt"
+		if err := os.WriteFile(later, []byte("Error from server: etcdserver: mvcc: database space exceeded\n"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		at := decode[struct{ StartedAt time.Time }](t, old).StartedAt.Add(time.Minute)
+		ktriage(t, 0, "report", "--from", later, "--at", at.Format(time.RFC3339), "--dir", dir)
 		if read(t, dir+"/runs/"+r.run+".json") != old {
 			t.Error("the earlier run was changed")
 		}
@@ -99,7 +104,7 @@ func TestReportDirectory(t *testing.T) {
 	})
 }
 
-// TestConfigMap packs a release's report as both releases did for --to-configmap.
+// TestConfigMap packs a release's report as the first two releases did for --to-configmap.
 func TestConfigMap(t *testing.T) {
 	eachRelease(t, func(t *testing.T, r release) {
 		old := read(t, r.reportDirectory(t)+"/latest.json")
@@ -179,16 +184,17 @@ func TestConfiguration(t *testing.T) {
 	})
 }
 
-// TestSettings compares the value and source of each setting with what "config view" of 8816147b printed.
-// That release accepts every setting of the one before.
+// TestSettings compares the value and source of each setting with what "config view" printed.
+// The second release accepts every setting of the first.
 func TestSettings(t *testing.T) {
 	type setting struct{ Name, Value, From string }
 	type view struct{ Settings []setting }
-	const dir = "testdata/8816147b/"
-	got := decode[view](t, ktriage(t, 0, "config", "view", "--config", dir+"ktriage.yaml", "--context", "production-1", "-o", "json"))
-	for _, want := range decode[view](t, read(t, dir+"settings.json")).Settings {
-		if !slices.Contains(got.Settings, want) {
-			t.Errorf("got %v, want %v among them", got.Settings, want)
+	for _, r := range releases[1:] {
+		got := decode[view](t, ktriage(t, 0, "config", "view", "--config", r.file("ktriage.yaml"), "--context", "production-1", "-o", "json"))
+		for _, want := range decode[view](t, read(t, r.file("settings.json"))).Settings {
+			if !slices.Contains(got.Settings, want) {
+				t.Errorf("%s: got %v, want %v among them", r.commit, got.Settings, want)
+			}
 		}
 	}
 }

@@ -1,0 +1,71 @@
+package compat
+
+import (
+	"bytes"
+	"compress/gzip"
+	"io"
+	"slices"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/ktriage/ktriage/internal/lookback"
+	"github.com/ktriage/ktriage/internal/publish/deliver"
+)
+
+// lookingBack is the first release that stored a look-back state and had ktriage watch. While it watched, the etcd
+// leader was moved five times. It wrote the ConfigMap before and after that.
+var lookingBack = release{commit: "8e99a37a"}
+
+func TestLookBackStateInAConfigMap(t *testing.T) {
+	m := decode[corev1.ConfigMap](t, read(t, lookingBack.file("configmap.json")))
+	kept, err := deliver.Kept(&m)
+	if err != nil {
+		t.Fatal(err)
+	}
+	z, err := gzip.NewReader(bytes.NewReader(m.BinaryData["report.json.gz"]))
+	if err != nil {
+		t.Fatal(err)
+	}
+	old, err := io.ReadAll(z)
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantWhole(t, string(old), encode(t, kept))
+	if p := deliver.ForWebhook(kept, kept); p.Changed() {
+		t.Errorf("its problem or episode is sent again:\n%s", p.Text)
+	}
+
+	state := kept.LookBack.State
+	later := state.Processes[0]
+	later.At, later.Totals = later.At.Add(10*time.Minute), map[lookback.Key]float64{"leader-changes": 8}
+	if err := state.Err(later.At); err != nil {
+		t.Fatalf("a later run cannot continue from it: %v", err)
+	}
+	var got []float64
+	for _, s := range state.Advance(later).Series {
+		if s.Instance.Is(later.Instance) && s.Key == "leader-changes" {
+			for _, e := range s.Episodes {
+				got = append(got, e.Count)
+			}
+		}
+	}
+	if want := []float64{1, 5, 2}; !slices.Equal(got, want) {
+		t.Errorf("got episodes of %v leader changes, want %v: the first election, the stored moves and the new ones", got, want)
+	}
+}
+
+func TestCaptureOfWatch(t *testing.T) {
+	type problem struct{ Check, Target, Status, State, FirstSeen, LastSeen string }
+	type report struct {
+		Problems []problem
+		Totals   struct{ Unknown int }
+	}
+	got := decode[report](t, ktriage(t, 3, "doctor", "--from", lookingBack.file("watch.tar.gz"), "-o", "json"))
+	// As that release replayed it. Its cluster had no nodes or pods, hence the unknowns.
+	want := problem{"etcd-leader-flapping", "etcd", "warning", "ended", "2026-12-26T19:06:16Z", "2026-12-26T19:06:22Z"}
+	if !slices.Equal(got.Problems, []problem{want}) || got.Totals.Unknown > 40 {
+		t.Errorf("got %+v, want %+v and at most 40 unknowns", got, want)
+	}
+}
