@@ -2,6 +2,8 @@ package topology
 
 import (
 	_ "embed"
+	"net"
+	"slices"
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
@@ -49,7 +51,9 @@ func externalEndpoint(p *checks.Pass) {
 		switch {
 		case servers == "":
 			p.Nothing(t, "--etcd-servers is not set")
-		case strings.Contains(servers, "//127.0.0.1:") || strings.Contains(servers, "//localhost:") || i.HostIP != "" && strings.Contains(servers, "//"+i.HostIP+":"):
+		case slices.ContainsFunc([]string{"127.0.0.1", "::1", "localhost", i.HostIP}, func(host string) bool {
+			return host != "" && strings.Contains(servers, "//"+net.JoinHostPort(host, ""))
+		}):
 			p.OK(t, "uses the etcd member on its own node")
 		case n > 1:
 			p.OK(t, "--etcd-servers lists %d endpoints", n).Saw(cluster.Instances, "etcd-servers", servers, "", "")

@@ -3,6 +3,7 @@ package etcd
 import (
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
@@ -79,7 +80,11 @@ func (m *Membership) route(s *collectors.Snapshot, access Access) {
 		// k3s and RKE2 serve only gRPC on the client port, and metrics here.
 		port := distro.Named(string(access.Layout)).Etcd.MetricsPort
 		if access.Origin == FromNode && access.Store == "" && known != "" && port != "" {
-			x.Metrics = append(x.Metrics, "http://127.0.0.1:"+port)
+			loopback := "127.0.0.1"
+			if strings.HasPrefix(known, "[::1]:") {
+				loopback = "[::1]"
+			}
+			x.Metrics = append(x.Metrics, "http://"+loopback+":"+port)
 		}
 	}
 }

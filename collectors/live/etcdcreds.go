@@ -143,8 +143,11 @@ func (a *etcdAccess) setEndpoints(c Config, hints url.Values, local bool) {
 		choices = append(choices, choice{"an earlier member list", etcd.FromCluster, split(c.Etcd.Fallback)})
 	}
 	if port := a.files.port(c.Etcd.Store); port != "" {
-		addr := "https://127.0.0.1:" + port
-		choices = append(choices, choice{"the usual address on a node with such files", etcd.FromNode, []string{addr}})
+		from, addr := "the usual address on a node with such files", "https://127.0.0.1:"+port
+		if own := c.ownEtcd(a.files.profile, port); own != "" && own != addr {
+			from, addr = "--listen-client-urls of this node's etcd", own
+		}
+		choices = append(choices, choice{from, etcd.FromNode, []string{addr}})
 	}
 	a.origin = etcd.FromCluster // without endpoints, those of etcd's pods are used
 	for _, ch := range choices {

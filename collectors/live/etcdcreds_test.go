@@ -144,6 +144,28 @@ func TestWhatARunHasForEtcd(t *testing.T) {
 	}
 }
 
+func TestTheNodesEtcdIsAskedWhereItListens(t *testing.T) {
+	ca := newAuthority(t, "etcd")
+	cl := ca.issue(t)
+	const manifest = `{apiVersion: v1, kind: Pod, metadata: {name: etcd}, spec: {containers: [{name: etcd, image: etcd,
+  command: [etcd, "--listen-client-urls=https://[::1]:2379,https://[fd00::11]:2379"]}]}}`
+	for _, tt := range []struct{ name, manifest, running, want string }{
+		{"the manifest of IPv6 kubeadm", manifest, "", "https://[::1]:2379"},
+		{"a process without a manifest", "", "https://[::1]:2379", "https://[::1]:2379"},
+		{"a process of something else", "", "https://[::1]:12379", "https://127.0.0.1:2379"},
+	} {
+		c := Config{Getenv: noEnv, HostRoot: t.TempDir(), LocalEtcds: func() []map[string]string {
+			return []map[string]string{{"listen-client-urls": tt.running}}
+		}}
+		write(t, filepath.Join(c.HostRoot, "etc/kubernetes"), map[string][]byte{
+			"pki/etcd/ca.crt": ca.pem, "pki/etcd/server.crt": cl.cert, "pki/etcd/server.key": cl.key, "manifests/etcd.yaml": []byte(tt.manifest),
+		})
+		if got := strings.Join(c.findEtcd(url.Values{}).endpoints, ","); got != tt.want {
+			t.Errorf("%s: got %s, want %s", tt.name, got, tt.want)
+		}
+	}
+}
+
 func TestUnreadableCredentialsAreCalledSo(t *testing.T) {
 	if got := whyUnread("/x", os.ErrPermission); got != "no permission to read /x" {
 		t.Errorf("got %q", got)

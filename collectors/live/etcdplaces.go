@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/distro"
+	"github.com/ktriage/ktriage/internal/etcdconf"
 )
 
 // usual lists where the distributions keep a client certificate for etcd on a node.
@@ -42,6 +43,27 @@ func (c Config) onControlPlane() bool {
 		_, err := os.Stat(filepath.Join(c.HostRoot, distro.Path(c.home(p), file)))
 		return err == nil
 	}) != nil
+}
+
+// ownEtcd returns the client URL of this node's etcd, by its manifest or else by what runs at the distribution's usual
+// port. It returns "" if neither tells.
+func (c Config) ownEtcd(p *distro.Profile, usualPort string) string {
+	if c.Etcd.Store == "" {
+		file := distro.Path(c.home(p), "manifests/etcd.yaml")
+		b, _ := readSmall(c.HostRoot, file) // without one, there is no flag
+		urls, _ := host.ParseManifest(file, b).Flag("listen-client-urls")
+		if u := etcdconf.LocalURL(urls); u != "" {
+			return u
+		}
+	}
+	if c.LocalEtcds != nil {
+		for _, settings := range c.LocalEtcds() {
+			if u := etcdconf.LocalURL(settings["listen-client-urls"]); strings.HasSuffix(u, ":"+usualPort) {
+				return u
+			}
+		}
+	}
+	return ""
 }
 
 // expand replaces the * in the file names with the first node name that has a key.

@@ -1,6 +1,7 @@
 package live
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net"
@@ -71,12 +72,17 @@ func (s *Source) throughPod(ctx context.Context, a attempt, u *url.URL,
 	k, noKube := s.kube()
 	var direct *collectors.Gap
 	if p.node != "" && p.node == s.config.NodeName {
-		addr := net.JoinHostPort("127.0.0.1", p.port)
-		reply, gap := ask(a, p, k, a.way+" at "+addr, addr, s.dial)
-		if gap == nil || gap.Reason != collectors.Unreachable {
-			return reply, gap
+		for _, loopback := range []string{"127.0.0.1", "::1"} { // as a container runtime does for a port-forward
+			addr := net.JoinHostPort(loopback, p.port)
+			dial := func(ctx context.Context, network, _ string) (net.Conn, error) { return s.dial(ctx, network, addr) }
+			reply, gap := ask(a, p, k, a.way+" at "+addr, addr, dial)
+			if gap == nil || gap.Reason != collectors.Unreachable {
+				return reply, gap
+			}
+			if direct = cmp.Or(direct, gap); gap.Kind != collectors.ConnRefused {
+				break
+			}
 		}
-		direct = gap
 	}
 	if noKube != nil {
 		return nil, joinGaps(direct, noKube.Prefix(a.way+": "))

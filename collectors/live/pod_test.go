@@ -230,6 +230,20 @@ func TestPodByPortForward(t *testing.T) {
 	}
 }
 
+func TestPodOfThisNodeOnTheIPv6Loopback(t *testing.T) {
+	_, port, _ := net.SplitHostPort(deadAddr(t))
+	l, err := net.Listen("tcp", "[::1]:"+port)
+	if err != nil {
+		t.Skipf("no IPv6 loopback: %v", err)
+	}
+	defer l.Close()
+	go http.Serve(l, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, "up 1") }))
+	_, body, gap := fetch(t, newSource(t, Config{NodeName: "cp-1"}), collectors.Request{Verb: collectors.Scrape, URL: "pod+http://cp-1@ns/p:" + port + "/metrics"})
+	if gap != nil || body != "up 1" {
+		t.Errorf("got %q, %v", body, gap)
+	}
+}
+
 func TestPodThatIsNotOnThisNodeAfterAll(t *testing.T) {
 	// The direct dial finds nothing, and port-forward finds the reason.
 	_, port, _ := net.SplitHostPort(deadAddr(t))

@@ -79,7 +79,7 @@ func endpoints(n host.Node) []host.Endpoint {
 		add(host.Scheduler, "https", n.Flag(host.Scheduler, "bind-address", ""), n.Flag(host.Scheduler, "secure-port", "10259"), "/healthz")
 	}
 	if there(host.Kubelet) {
-		add(host.Kubelet, "http", "127.0.0.1", n.Flag(host.Kubelet, "healthz-port", "10248"), "/healthz")
+		add(host.Kubelet, "http", n.Flag(host.Kubelet, "healthz-bind-address", ""), n.Flag(host.Kubelet, "healthz-port", "10248"), "/healthz")
 	}
 	return out
 }
