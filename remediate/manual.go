@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/command"
+	"github.com/ktriage/ktriage/internal/distro"
 )
 
 // An etcdctl writes the commands with which an operator can do a step by hand.
@@ -43,12 +44,21 @@ func (p *planner) etcdctl(member string) etcdctl {
 	c := etcdctl{flags: append([]string{"--endpoints=" + endpoint}, access.Etcdctl...)}
 	mounted := slices.ContainsFunc(c.flags, func(f string) bool { return strings.HasPrefix(f, "--key="+kubeadmPKI) })
 	if (access.Origin == etcd.FromNode || p.Recipe == replaceID) && mounted && access.User == "" {
-		c.exec, c.dataDir = "crictl exec $(crictl ps -q --name '^etcd$') ", "/var/lib/etcd"
+		c.exec, c.dataDir = "crictl exec $(crictl ps -q "+distro.Containers(distro.System, "etcd")+") ", "/var/lib/etcd"
 		if p.Recipe == replaceID { // the local container is the dead one
 			c.where = "   # on the node of " + member
 		}
 	}
 	return c
+}
+
+// stopContainer returns the command that stops a component's container on its node.
+func (p *planner) stopContainer(role cluster.Role) string {
+	namespace := distro.System
+	if pods, _ := cluster.InRole(p.snap, role); len(pods) > 0 {
+		namespace = command.Quote(pods[0].Namespace)
+	}
+	return "crictl stop $(crictl ps -q " + distro.Containers(namespace, string(role)) + ")"
 }
 
 // podOf returns the pod of a member.

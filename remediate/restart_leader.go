@@ -52,10 +52,10 @@ func planRestartLeader(p *planner) error {
 		case l.how == works:
 			p.note("%s is skipped: %s", l.lease.ID(), l.why)
 		case l.lease.Strategy != "":
-			return refusef("stop its container on its node, and the kubelet restarts it: crictl stop $(crictl ps -q --name "+string(e.Role)+")",
+			return refusef("stop its container on its node, and the kubelet restarts it: "+p.stopContainer(e.Role),
 				"%s hangs (%s), and the API server decides who leads (coordinated leader election, %s): it would give the lease back", l.holder(), l.why, l.lease.Strategy)
 		case l.standby == "":
-			return refusef("see ktriage doctor; stop its container on its node, and the kubelet restarts it: crictl stop $(crictl ps -q --name "+string(e.Role)+")",
+			return refusef("see ktriage doctor; stop its container on its node, and the kubelet restarts it: "+p.stopContainer(e.Role),
 				"%s hangs (%s), and no standby replica is confirmed: %w", l.holder(), l.why, l.nobodyReady())
 		default:
 			p.handOver(l)
@@ -76,15 +76,14 @@ func (p *planner) handOver(l leadership) {
 		Stall:  Duration(l.retry),
 		Effect: fmt.Sprintf("the lease is free, and a standby replica takes it at its next try, within %s; until then nobody leads, as in effect nobody does now", checks.Seconds(l.retry.Seconds())),
 		Manual: fmt.Sprintf(`kubectl -n %s patch lease %s --type=merge -p '{"spec":{"holderIdentity":"","leaseDurationSeconds":1}}'`, lease.Namespace, lease.Name),
-		Undo: fmt.Sprintf("not needed, any instance may lead; to fail over again, run on the new leader's node: "+
-			"crictl stop $(crictl ps -q --name %s)", role),
+		Undo:   "not needed, any instance may lead; to fail over again, run on the new leader's node: " + p.stopContainer(role),
 	}
 	if l.how == idle {
 		s.Action.Args[ArgSeconds] = strconv.Itoa(int(lease.Duration / time.Second))
 		s.Stall = Duration((lease.Duration + 2*l.retry).Round(time.Second))
 		s.Effect = fmt.Sprintf("the lease is held for nobody for %s. The hung leader would reacquire a free lease, but exits within that time; then a standby replica takes it. Nobody leads for about %s, as in effect nobody does now",
 			checks.Span(lease.Duration), s.Stall)
-		s.Manual = fmt.Sprintf(`kubectl -n %s patch lease %s --type=merge -p '{"spec":{"holderIdentity":"nobody"}}'   # or on its node: crictl stop $(crictl ps -q --name %s)`, lease.Namespace, lease.Name, role)
+		s.Manual = fmt.Sprintf(`kubectl -n %s patch lease %s --type=merge -p '{"spec":{"holderIdentity":"nobody"}}'   # or on its node: %s`, lease.Namespace, lease.Name, p.stopContainer(role))
 	} else if left := lease.Duration - lease.Age(l.look.At); left > 0 {
 		p.note("%s: without this, a standby replica takes the lease when it has run out, in about %s", role, checks.Span(left+l.retry))
 	}

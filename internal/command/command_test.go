@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/command"
+	"github.com/ktriage/ktriage/internal/distro"
 )
 
 func TestACommandIsThatOfTheCluster(t *testing.T) {
@@ -59,7 +60,7 @@ func TestACommandIsThatOfTheCluster(t *testing.T) {
 
 func TestANodeIsAskedWithoutItsAPIServer(t *testing.T) {
 	got, _ := command.Place{OnNode: true}.Write("{log kube-apiserver 30}")
-	if want := "crictl ps -aq --name '^kube-apiserver$' | head -1 | xargs -r crictl logs --tail 30 2>&1"; got != want {
+	if want := "crictl ps -aq --label io.kubernetes.pod.namespace=kube-system --name '^kube-apiserver$' | head -1 | xargs -r crictl logs --tail 30 2>&1"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
@@ -132,6 +133,26 @@ func TestUnsafeValuesYieldNoCommand(t *testing.T) {
 	} {
 		if got, ok := (command.Place{Target: collectors.Target{Name: tc.name}}).Write(tc.template); ok {
 			t.Errorf("%s with %q: got %q, want no command", tc.template, tc.name, got)
+		}
+	}
+}
+
+func TestContainersArePickedInTheControlPlanesNamespace(t *testing.T) {
+	for _, profile := range distro.All {
+		for _, component := range []string{"etcd", "kube-scheduler"} {
+			p := command.Place{Kind: cluster.Identity{Distribution: cluster.Distribution(profile.Name)}, OnNode: true}
+			for _, word := range command.Words() {
+				got, _ := p.Write("{" + word + " " + component + "}")
+				want := "kube-system"
+				if profile == distro.OpenShift { // a namespace for each component; etcdctl is a container of etcd's pod
+					_, name, _ := strings.Cut(got, "--name '^")
+					name, _, _ = strings.Cut(name, "$")
+					want = "openshift-" + strings.TrimSuffix(name, "ctl")
+				}
+				if strings.Contains(got, "crictl") && strings.Contains(got, " ps ") && !strings.Contains(got, " --label io.kubernetes.pod.namespace="+want+" --name ") {
+					t.Errorf("%s: {%s} is %s, want only %s", profile.Name, word, got, want)
+				}
+			}
 		}
 	}
 }

@@ -51,7 +51,9 @@ func callNeedsNode(args []string) bool {
 	case args[0] == "kill": // a PID means something on one machine only, and $! is the operator's own job
 		return args[len(args)-1] != ""
 	case args[0] == "curl":
-		return slices.ContainsFunc(args, func(a string) bool { return strings.Contains(a, "//127.0.0.1") || strings.Contains(a, "//localhost") })
+		return slices.ContainsFunc(args, func(a string) bool {
+			return strings.Contains(a, "//127.0.0.1") || strings.Contains(a, "//[::1]") || strings.Contains(a, "//localhost")
+		})
 	case args[0] == "date": // alone it shows a node's clock, and with a format it names a file
 		return !strings.HasPrefix(args[1], "+")
 	case args[0] == "openssl":

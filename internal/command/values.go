@@ -38,7 +38,8 @@ var values = map[string]string{
 	"port":        required, "url": required, "san": required,
 	"etcd": "ETCD_POD", "pod": "POD",
 	"member": "MEMBER_ID", "peer": "PEER", "peer-endpoint": "PEER:2380",
-	etcdStore: required,
+	etcdStore:  required,
+	"etcd-url": required, "etcd-metrics-url": required, // on etcd's own node
 
 	// The operator's choice: ktriage cannot know these, or a wrong guess would do harm.
 	"snapshot": "SNAPSHOT", "corrupt-member": "MEMBER_ID", "dead-node": "NODE", "other-node": "OTHER_NODE",
@@ -86,6 +87,10 @@ func (p Place) value(name string) string {
 		return ""
 	case "etcd":
 		return p.Etcd
+	case "etcd-url":
+		return cmp.Or(p.Known[name], "https://127.0.0.1:2379")
+	case "etcd-metrics-url":
+		return cmp.Or(p.Known[name], "http://127.0.0.1:2381/metrics")
 	}
 	return p.Known[name]
 }

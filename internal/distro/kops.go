@@ -43,7 +43,7 @@ var kops = &Profile{
 		"flag-files":    "/etc/kubernetes/manifests /etc/sysconfig",
 		"etc pki":       "/srv/kubernetes",
 		"etc manifests": "/etc/kubernetes/manifests",
-		"etcdctl":       etcdctlAt("4001", kopsClient("/srv/kubernetes")),
+		"etcdctl":       etcdctlAt("https://127.0.0.1:4001", kopsClient("/srv/kubernetes")),
 	}, etcdManager("main", "etcd"),
 		// A node runs several etcd processes, with data on volumes that etcd-manager mounts.
 		without("etc", "kubeadm", "kubeadm-config", "renew-certs", "kubelet-cert", "etcd-data",
@@ -58,7 +58,7 @@ func etcdManager(store, log string) Words {
 		"logs etcd":          Remote + "kubectl logs {of etcd} --prefix --since={2} --tail=-1",
 		"log etcd":           Remote + "kubectl -n kube-system logs etcd-manager-" + store + "-{node} --tail={2}",
 		"ended etcd":         Remote + "kubectl logs {of etcd} --prefix --tail=50",
-		"containers etcd":    "crictl ps -a --name '^etcd-manager$'",
+		"containers etcd":    "crictl ps -a " + Containers(System, "etcd-manager"),
 		"container-log etcd": "tail -n {2} /var/log/" + log + ".log",
 	}
 }

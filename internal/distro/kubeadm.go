@@ -33,7 +33,7 @@ var Kubeadm = &Profile{
 var etcdctl = etcdctlWith("/etc/kubernetes/pki/etcd/ca.crt", "/etc/kubernetes/pki/etcd/server.crt", "/etc/kubernetes/pki/etcd/server.key")
 
 // Vocabulary defines every word, as on kubeadm.
-var Vocabulary = Words{
+var Vocabulary = over(containersIn(System), Words{
 	// of picks the pods of a component, or all of the control plane.
 	"of":               Remote + "-n kube-system -l component={1}",
 	"of control-plane": Remote + "-n kube-system -l tier=control-plane",
@@ -44,10 +44,6 @@ var Vocabulary = Words{
 	"log": Remote + "kubectl -n kube-system logs {1}-{node} --tail={2}",
 	// ended is what those said last that ended. One that never did must not hide the others.
 	"ended": Remote + "kubectl -n kube-system logs -l component={1} --prefix --previous --ignore-errors --tail=50",
-	// containers and container-log are for a node whose API server may be down.
-	"containers":    "crictl ps -a --name '^{1}$'",
-	"container-log": containerLog("{2}"),
-	"restart":       "{crictl} stop --timeout 30 $({crictl} ps -q --name '^{1}$')",
 	// process shows what the kernel says of it, and pid is its number.
 	"process": "ps -o pid,stat,wchan:20,etime,args -C {comm}",
 	"pid":     "$(pgrep -xo {comm})",
@@ -63,7 +59,7 @@ var Vocabulary = Words{
 	"kubelet-log":    "journalctl -u kubelet --since -{2}",
 	"kubelet-status": "systemctl status kubelet --no-pager",
 	"etcdctl":        inPod + etcdctl,
-	"etcd-metrics":   "curl -s http://127.0.0.1:2381/metrics",
+	"etcd-metrics":   "curl -s {etcd-metrics-url}",
 	// etcd-data is the folder of etcd's data, or of what stands in its place.
 	"etcd-data": "/var/lib/etcd",
 	// restore-etcd is a distribution's own restore command. recoveryWords defines the others.
@@ -76,7 +72,7 @@ var Vocabulary = Words{
 	"kubeadm": "kubeadm",
 	// renew-certs renews the certificates on a node, and restarts what uses them. etcd reloads its own.
 	"renew-certs": "kubeadm certs renew all && " +
-		"{crictl} ps -q --name '^kube-(apiserver|controller-manager|scheduler)$' | xargs -r {crictl} stop --timeout 30",
+		"{crictl} ps -q " + Containers(System, "kube-(apiserver|controller-manager|scheduler)") + " | xargs -r {crictl} stop --timeout 30",
 	"crictl":     "crictl",
 	"journalctl": "journalctl",
 	// kubeadm-config prints the ClusterConfiguration; kubeadm-manifest writes one static pod manifest.
@@ -90,9 +86,4 @@ var Vocabulary = Words{
 	"load":       "vmstat 1 5 && top -b -n 1 | head -20",
 	"disk-io":    "iostat -x 1 5 && pidstat -d 1 5",
 	"memory-use": "ps axo rss,comm --sort=-rss | head -15",
-}
-
-// containerLog prints nothing if the container was never created.
-func containerLog(lines string) string {
-	return "crictl ps -aq --name '^{1}$' | head -1 | xargs -r crictl logs --tail " + lines + " 2>&1"
-}
+})

@@ -40,6 +40,6 @@ var OpenShift = &Profile{
 		"etcdctl":                      Remote + "kubectl -n openshift-etcd exec {etcd} -c etcdctl -- etcdctl",
 		"restore-etcd":                 "/usr/local/bin/cluster-restore.sh {backup-dir} # a directory written by cluster-backup.sh",
 		// Operators keep files, flags and certificates.
-	}, without("args", "flags", "flag-files", "etc", "kubeadm", "kubeadm-config", "renew-certs", "etcd-metrics")),
-	NodeCommands: over(nodeLogs, Words{"etcdctl": "crictl exec $(crictl ps -q --name '^etcdctl$') etcdctl"}),
+	}, containersIn("openshift-{1}"), without("args", "flags", "flag-files", "etc", "kubeadm", "kubeadm-config", "renew-certs", "etcd-metrics")),
+	NodeCommands: over(nodeLogs, Words{"etcdctl": "crictl exec $(crictl ps -q " + Containers("openshift-etcd", "etcdctl") + ") etcdctl"}),
 }

@@ -42,7 +42,7 @@ var rke2 = &Profile{
 		"etcd-data":      rke2Dir + "db/etcd",
 		"restore-etcd":   "systemctl stop rke2-server && rke2 server --cluster-reset --cluster-reset-restore-path={snapshot}",
 		"crictl":         rkeCrictl,
-		"containers":     rkeCrictl + " ps -a --name '^{1}$'",
+		"containers":     rkeCrictl + " ps -a " + Containers(System, "{1}"),
 		"container-log":  "tail -qn {2} /var/log/pods/kube-system_{1}-*/{1}/*.log",
 		"flags":          "vi /etc/rancher/rke2/config.yaml && systemctl restart rke2-server # {1}-arg: {bare}",
 		"limits":         "vi /etc/rancher/rke2/config.yaml && systemctl restart rke2-server # control-plane-resource-limits: {1}-{2}",
@@ -54,5 +54,5 @@ var rke2 = &Profile{
 		"kubelet-cert":   "/var/lib/rancher/rke2/agent/client-kubelet.crt",
 		"start-kubelet":  "systemctl start rke2-server",
 	}, without("etc", "kubeadm", "kubeadm-config")),
-	NodeCommands: Words{"etcdctl": "{crictl} exec $({crictl} ps -q --name '^etcd$') " + rkeEtcdctl},
+	NodeCommands: Words{"etcdctl": "{crictl} exec $({crictl} ps -q " + Containers(System, "etcd") + ") " + rkeEtcdctl},
 }

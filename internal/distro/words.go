@@ -19,10 +19,29 @@ func Portable(word string) bool {
 	return slices.Contains([]string{"journalctl", "load", "disk-io", "memory-use"}, word)
 }
 
-const (
-	inPod       = Remote + "kubectl -n kube-system exec {etcd} -- "
-	inContainer = "crictl exec $(crictl ps -q --name '^etcd$') "
-)
+const inPod = Remote + "kubectl -n kube-system exec {etcd} -- "
+
+var inContainer = "crictl exec $(crictl ps -q " + Containers(System, "etcd") + ") "
+
+// System is the namespace of the control plane's pods, except on OpenShift.
+const System = "kube-system"
+
+// Containers returns the flags with which crictl ps picks the containers whose whole name matches a pattern. The name
+// alone would also pick a hosted control plane, or an application's etcd. Older crictl releases lack --namespace.
+func Containers(namespace, pattern string) string {
+	return "--label io.kubernetes.pod.namespace=" + namespace + " --name '^" + pattern + "$'"
+}
+
+// containersIn defines the words that pick a component's containers on a node, whose API server may be down.
+func containersIn(namespace string) Words {
+	own := Containers(namespace, "{1}")
+	return Words{
+		"containers": "crictl ps -a " + own,
+		// It prints nothing if the container was never created.
+		"container-log": "crictl ps -aq " + own + " | head -1 | xargs -r crictl logs --tail {2} 2>&1",
+		"restart":       "{crictl} stop --timeout 30 $({crictl} ps -q " + own + ")",
+	}
+}
 
 func without(words ...string) Words {
 	d := Words{}
@@ -77,8 +96,8 @@ func provider(logs string) Words {
 	return d
 }
 
-func etcdctlWith(ca, cert, key string) string { return etcdctlAt("2379", KeyPair{ca, cert, key}) }
+func etcdctlWith(ca, cert, key string) string { return etcdctlAt("{etcd-url}", KeyPair{ca, cert, key}) }
 
-func etcdctlAt(port string, k KeyPair) string {
-	return "etcdctl --endpoints=https://127.0.0.1:" + port + " --cacert=" + k.CA + " --cert=" + k.Cert + " --key=" + k.Key
+func etcdctlAt(url string, k KeyPair) string {
+	return "etcdctl --endpoints=" + url + " --cacert=" + k.CA + " --cert=" + k.Cert + " --key=" + k.Key
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/webhooks"
 	"github.com/ktriage/ktriage/internal/command"
 	"github.com/ktriage/ktriage/internal/diagnose"
+	"github.com/ktriage/ktriage/internal/etcdconf"
 )
 
 // place describes where the commands for a finding will be run.
@@ -48,6 +49,7 @@ func (r Run) place(f checks.Finding) command.Place {
 		values(p.Known).add("node", n.Name)
 	}
 	p.Away = away != nil || r.Merged || p.Value("node") != n.Name
+	values(p.Known).addEtcdURLs(p, n, pods)
 	p.ExternalEtcd = len(pods) > 0 &&
 		!slices.ContainsFunc(pods, func(i cluster.Instance) bool { return i.Role == cluster.RoleEtcd || i.Loose })
 	return p
@@ -197,6 +199,29 @@ func (v values) addEtcd(s *collectors.Snapshot, t collectors.Target) {
 			v.add("peer", cmp.Or(address, m.Node))
 			v.add("peer-endpoint", m.Peer)
 		}
+	}
+}
+
+// addEtcdURLs finds where etcd listens on its own node. The member that a command runs next to counts first; any
+// other stands in for it, as the nodes of a cluster have one address family.
+func (v values) addEtcdURLs(p command.Place, n host.Node, pods []cluster.Instance) {
+	client := func(urls string) { v.add("etcd-url", etcdconf.LocalURL(urls)) }
+	both := func(flag func(name, otherwise string) string) {
+		client(flag("listen-client-urls", ""))
+		if u := etcdconf.LocalURL(flag("listen-metrics-urls", "")); strings.HasPrefix(u, "http://") {
+			v.add("etcd-metrics-url", u+"/metrics")
+		}
+	}
+	pods = slices.DeleteFunc(slices.Clone(pods), func(i cluster.Instance) bool { return i.Role != cluster.RoleEtcd })
+	if i := slices.IndexFunc(pods, func(i cluster.Instance) bool { return i.Pod == p.Etcd }); i >= 0 && !p.OnNode {
+		client(pods[i].Flag("listen-client-urls", ""))
+	}
+	if i := slices.IndexFunc(pods, func(i cluster.Instance) bool { return i.Node == p.Value("node") }); i >= 0 {
+		both(pods[i].Flag)
+	}
+	both(func(name, otherwise string) string { return n.Flag(host.Etcd, name, otherwise) })
+	for _, i := range pods {
+		both(i.Flag)
 	}
 }
 
