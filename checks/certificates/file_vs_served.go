@@ -91,11 +91,15 @@ func fileVsServed(p *checks.Pass) {
 			if left < servingCritical {
 				s = checks.Critical
 			}
-			p.Judge(t, s, "renewed on disk, but %s still serves the old certificate, which %s",
+			v := p.Judge(t, s, "renewed on disk, but %s still serves the old certificate, which %s",
 				programOf[kind], expiry(p, old)).With(condition.Component, string(programOf[kind])).
 				Saw(inventory.Files, "serial", f.Cert.Serial, "", "").
 				Saw(inventory.Served, "serial, notAfter", old.Serial+", "+old.NotAfter.Format(time.RFC3339),
 					checks.Span(servingWarn), servingSource)
+			if left < 0 { // it outranks cert-serving-expiring, which would renew the file again
+				v.Observes(condition.CertExpired).On(programOf[kind], "").With(condition.Server, string(programOf[kind])).
+					Measure(condition.Rank, 1)
+			}
 		case gap != nil:
 			p.Unknown(t, gap)
 		case why != nil:

@@ -41,6 +41,7 @@ var All = []*checks.Check{
 	PortTaken,
 	FileMissing,
 	CertRefused,
+	KubeconfigStale,
 	ManifestDuplicate,
 	AddressMissing,
 	EndpointWrong,
