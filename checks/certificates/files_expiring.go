@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/inventory"
 )
@@ -53,7 +54,7 @@ func kubeletRemedies(file string, expired bool) []checks.Remedy {
 	}
 	return []checks.Remedy{
 		{Title: "find out why the kubelet does not rotate it", Command: `{kubelet-log 1d} | grep -i certificate | tail`, Risk: checks.ReadOnly},
-		{Title: fix, Risk: checks.Disruptive},
+		{Title: fix, Risk: checks.Disruptive, Effect: effect.StartPods},
 	}
 }
 

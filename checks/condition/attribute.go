@@ -85,6 +85,9 @@ const BadCertificate Flag = "bad-certificate"
 // NoAlarm is the flag of a health check that etcd would fail if an alarm were raised.
 const NoAlarm Flag = "no-alarm"
 
+// StartsEmpty is the flag of a stopped etcd that has lost its data, and would create a new cluster if it started.
+const StartsEmpty Flag = "starts-empty"
+
 // A Quantity names a magnitude of a finding, in base units.
 type Quantity string
 

@@ -21,6 +21,8 @@ const (
 	EditManifest       Kind = "edit-manifest"       // changes or moves a static Pod manifest
 	RegenerateManifest Kind = "regenerate-manifest" // overwrites one, which drops the flags that were added by hand
 	StopListener       Kind = "stop-listener"       // stops the process that holds a port
+	// StartPods starts or restarts the kubelet or the container runtime, or reboots the node. Its static Pods then start.
+	StartPods Kind = "start-pods"
 	// DeleteObjects deletes API objects that the run itself found, so it does not depend on a confirmed cause.
 	DeleteObjects Kind = "delete-objects"
 	// Unrelated declares that a dangerous remedy has none of the other effects.
@@ -31,6 +33,6 @@ const (
 func All() []Kind {
 	return []Kind{
 		Restore, BootstrapEtcd, RemoveMember, RebuildMember, ChangeMembership, RestartMember, MaintainStore,
-		EditManifest, RegenerateManifest, StopListener, DeleteObjects, Unrelated,
+		EditManifest, RegenerateManifest, StopListener, StartPods, DeleteObjects, Unrelated,
 	}
 }

@@ -26,12 +26,7 @@ var EtcdDataLost = &checks.Check{
 	Observes:  condition.DataLost,
 	Needs:     []collectors.Any{host.Nodes, host.Storage, host.Peers},
 	Remedies: []checks.Remedy{
-		{
-			Title:   "look for an unmounted data disk, the old directory or a backup",
-			Command: `lsblk -f; find /var/lib /etc /root -maxdepth 6 -path '*/member/snap/db' -ls`,
-			Risk:    checks.ReadOnly,
-			Where:   effect.Node,
-		},
+		findData,
 		{
 			Title:   "confirm it by the namespaces' age; admin.conf has lost its RBAC binding",
 			Command: `kubectl --kubeconfig {etc super-admin.conf} get namespaces`,
@@ -48,6 +43,26 @@ var EtcdDataLost = &checks.Check{
 	Run: etcdDataLost,
 }
 
+var (
+	findData = checks.Remedy{
+		Title:   "look for an unmounted data disk, the old directory or a backup",
+		Command: `lsblk -f; find /var/lib /etc /root -maxdepth 6 -path '*/member/snap/db' -ls`,
+		Risk:    checks.ReadOnly,
+		Where:   effect.Node,
+	}
+	holdEtcd = checks.Remedy{
+		Title:   "keep etcd from starting",
+		Command: "mv --backup=numbered {manifest} " + unfinished.StoppedManifest,
+		Risk:    checks.Safe, Where: effect.Node, Effect: effect.EditManifest,
+		Cost: effect.Cost{Confined: true, Undo: "move it back"},
+	}
+	bringData = checks.Remedy{
+		Title:   "read how to bring the data back: from its disk, from the other members or from a snapshot",
+		Command: "ktriage explain host-etcd-data-lost",
+		Risk:    checks.ReadOnly, Role: checks.Repair,
+	}
+)
+
 func etcdDataLost(p *checks.Pass) {
 	n, ok := controlPlane(p)
 	if !ok {
@@ -56,7 +71,7 @@ func etcdDataLost(p *checks.Pass) {
 	t := roleTarget(p, host.Etcd)
 	m, _ := n.Manifest(host.Etcd)
 	if dir, _ := m.Flag("data-dir"); path.IsAbs(dir) && len(m.MountPaths) > 0 && m.Unmounted(dir) {
-		p.Critical(t, "etcd starts with an empty database: no volumeMount in %s covers --data-dir=%s", m.Path, dir).
+		v := p.Critical(t, "etcd starts with an empty database: no volumeMount in %s covers --data-dir=%s", m.Path, dir).
 			Saw(host.Nodes, "mounts", checks.List(m.MountPaths, 5), "", "").
 			With(condition.Role, string(host.Etcd)).With(manifestKey, m.Path).
 			OnlyRemedy(checks.Remedy{
@@ -66,6 +81,9 @@ func etcdDataLost(p *checks.Pass) {
 				Where:   effect.Node,
 				Effect:  effect.EditManifest,
 			})
+		if len(n.Of(host.Etcd)) == 0 {
+			v.Flag(condition.StartsEmpty)
+		}
 		return
 	}
 	disks, gap := checks.One(p, host.Storage)
@@ -113,8 +131,12 @@ func reportMissingData(p *checks.Pass, m host.Manifest, data *host.EtcdData) {
 	v := p.Critical(roleTarget(p, host.Etcd), "etcd's data is missing from %s on a node that was set up %s ago; %s",
 		data.Path, checks.Span(p.Now().Sub(data.Bootstrapped)), next).
 		Saw(host.Storage, "kubelet.conf written", data.Bootstrapped.Format(time.RFC3339), "", "").
-		With(condition.Role, string(host.Etcd)).With(manifestKey, m.Path)
-	if len(m.Args) == 0 {
+		With(condition.Role, string(host.Etcd)).With(manifestKey, m.Path).Flag(condition.StartsEmpty).OnlyRemedy(findData)
+	recovery := bringData
+	if recovery.Then = m.Path != ""; recovery.Then {
+		v.Remedy(holdEtcd)
+	}
+	if v.Remedy(recovery); len(m.Args) == 0 {
 		v.Flag(condition.Inferred)
 	}
 }

@@ -29,7 +29,10 @@ var RuntimeDown = &checks.Check{
 			Risk:    checks.ReadOnly,
 			Where:   effect.Node,
 		},
-		{Title: "restart it", Command: `systemctl restart {unit}`, Risk: checks.Disruptive, Cost: effect.Harmless, Where: effect.Node},
+		{
+			Title: "restart it", Command: `systemctl restart {unit}`,
+			Risk: checks.Disruptive, Cost: effect.Harmless, Where: effect.Node, Effect: effect.StartPods,
+		},
 		{Title: "read the kubelet's errors", Command: `{kubelet-log} | tail -20`, Risk: checks.ReadOnly},
 	},
 	Run: runtimeDown,

@@ -37,7 +37,7 @@ func Changed(i *sibling.Instance, file string, at, now time.Time, ds []sibling.D
 	case file == "":
 		edit.Command = "vi {etc manifests/{component}.yaml}"
 	case i.Program == condition.Kubelet:
-		edit.Title, edit.Command, edit.Effect = edit.Title+", and restart the kubelet", "vi {file} && systemctl restart kubelet", ""
+		edit.Title, edit.Command, edit.Effect = edit.Title+", and restart the kubelet", "vi {file} && systemctl restart kubelet", effect.StartPods
 	case !strings.Contains(file, "/manifests/"):
 		edit.Title, edit.Command = fmt.Sprintf("restore {file}, and restart %s", i.Program), ""
 	}

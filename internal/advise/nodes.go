@@ -32,7 +32,7 @@ func Cover(at command.Place, steps, others []Step) []Step {
 // repeatable reports whether a step repairs a named node by itself. A change of etcd's membership never does: it is
 // planned for one member, and makes the others' plans stale.
 func (s Step) repeatable() bool {
-	local := slices.Contains([]effect.Kind{"", effect.EditManifest, effect.RestartMember}, s.Line.Effect)
+	local := slices.Contains([]effect.Kind{"", effect.EditManifest, effect.RestartMember, effect.StartPods}, s.Line.Effect)
 	return local && s.Role == checks.Repair && s.Risk != checks.Dangerous && s.Place.Kind == effect.Node && len(s.Place.Nodes) > 0
 }
 

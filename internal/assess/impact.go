@@ -135,7 +135,7 @@ func Beyond(cause, effect checks.Finding) bool {
 func (s Subject) level() Level {
 	critical, logged := s.Status == checks.Critical, s.Observation.Logged
 	switch h := s.harm(); {
-	case h == trait.Recovery, s.Has(c.Split):
+	case h == trait.Recovery, s.Has(c.Split), s.Has(c.StartsEmpty):
 		return Inconsistent
 	case h == trait.Risk && critical:
 		return Imminent

@@ -12,6 +12,7 @@ var effects = map[string]effect.Kind{
 	"replace-member": effect.RebuildMember, "remove-corrupt-member": effect.RebuildMember,
 	"kubeadm-manifest": effect.RegenerateManifest, "kubeadm-manifest etcd": effect.BootstrapEtcd,
 	"flags": effect.EditManifest, "flags etcd": effect.RestartMember, "restart etcd": effect.RestartMember,
+	"start-kubelet": effect.StartPods, "restart kubelet": effect.StartPods,
 }
 
 func effectOf(word, firstArgument string) effect.Kind {

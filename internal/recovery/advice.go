@@ -15,6 +15,8 @@ type Advice struct {
 	Guarded bool
 	// Continues says that it belongs to the problem that reports the unfinished recovery.
 	Continues bool
+	// StartsEmptyEtcd says that it may start the etcd of RunEvidence.StartsEmpty.
+	StartsEmptyEtcd bool
 }
 
 // RunEvidence is what a run observed, as far as it bears on the remedies of one problem. A zero field was not
@@ -24,6 +26,10 @@ type RunEvidence struct {
 	Split      bool // the members form more than one cluster
 	// Emptied says that a member started without the cluster's data, and EmptiedElsewhere that it is not the problem's.
 	Emptied, EmptiedElsewhere bool
+	// StartsEmpty is the node whose stopped etcd has lost its data and would create a new cluster. NoManifest says that
+	// its kubelet would not start it.
+	StartsEmpty string
+	NoManifest  bool
 
 	Quorum     string // shows that a majority of the members works
 	QuorumLost bool
@@ -47,6 +53,9 @@ type Veto struct {
 
 // ReviewAdvice returns the veto against a remedy whose precondition the evidence contradicts.
 func ReviewAdvice(a Advice, e RunEvidence) (v Veto, vetoed bool) {
+	if a.StartsEmptyEtcd {
+		return Veto{What: "a repair that lets etcd start on " + e.StartsEmpty, Why: "its data is missing, and it would create an empty cluster"}, true
+	}
 	what, gated := effectNames[a.Effect]
 	switch {
 	case !gated:

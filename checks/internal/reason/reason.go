@@ -92,7 +92,7 @@ func (r Reason) Explain(v *checks.Verdict) *checks.Verdict {
 func (r Reason) ExplainAny(v *checks.Verdict) *checks.Verdict {
 	r.remedies = slices.DeleteFunc(slices.Clone(r.remedies), func(x interpret.Remedy) bool {
 		line, applies := command.Place{}.Render(x.Command)
-		return x.Effect != "" || x.When != "" || x.Risk != interpret.ReadOnly && (!applies || line.Specific || len(line.Calls) > 0)
+		return x.Effect != "" && x.Effect != effect.StartPods || x.When != "" || x.Risk != interpret.ReadOnly && (!applies || line.Specific || len(line.Calls) > 0)
 	})
 	if r.says < condition.Suggests || r.Kind == condition.FatalError {
 		return r.Explain(v)

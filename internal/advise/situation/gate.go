@@ -2,11 +2,14 @@ package situation
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/internal/advise"
+	"github.com/ktriage/ktriage/internal/diagnose"
 	"github.com/ktriage/ktriage/internal/recovery"
 )
 
@@ -17,7 +20,7 @@ const keepSettings = "; first add to that configuration any encryption, service 
 func (x Situation) review(s *advise.Step, e recovery.RunEvidence) (recovery.Veto, bool) {
 	a := recovery.Advice{
 		Effect: s.Line.Effect, Guarded: len(s.Line.Calls) > 0,
-		Continues: x.Finding.Observation.Kind == condition.RecoveryUnfinished,
+		Continues: x.Finding.Observation.Kind == condition.RecoveryUnfinished, StartsEmptyEtcd: x.startsEmptyEtcd(*s, e),
 	}
 	if v, vetoed := recovery.ReviewAdvice(a, e); vetoed {
 		return v, true
@@ -31,6 +34,32 @@ func (x Situation) review(s *advise.Step, e recovery.RunEvidence) (recovery.Veto
 		s.What += keepSettings
 	}
 	return recovery.Veto{}, false
+}
+
+// startsEmptyEtcd reports whether a step may start an etcd that has lost its data. Besides its effect, the problem counts:
+// systemd and the kubelet keep retrying, so removing whatever stops etcd, the kubelet or the runtime starts etcd too.
+func (x Situation) startsEmptyEtcd(s advise.Step, e recovery.RunEvidence) bool {
+	programs, node := diagnose.Locate(x.Finding)
+	there := slices.Contains(s.Place.Nodes, e.StartsEmpty) ||
+		len(s.Place.Nodes) == 0 && (node == "" || node == e.StartsEmpty || s.Place.OnNode() && s.Place.Kind != effect.Node)
+	if e.StartsEmpty == "" || !there || s.Role != checks.Repair || x.Finding.Has(condition.StartsEmpty) {
+		return false
+	}
+	switch s.Line.Effect {
+	case effect.BootstrapEtcd, effect.RestartMember:
+		return true
+	case effect.Restore, effect.RebuildMember: // these bring the data
+		return false
+	case effect.StartPods:
+		return !e.NoManifest
+	}
+	if e.NoManifest {
+		return s.Line.Effect == effect.EditManifest && slices.Contains(programs, condition.Etcd)
+	}
+	needed := func(p condition.Program) bool {
+		return p == condition.Etcd || p == condition.Kubelet || p == condition.Runtime
+	}
+	return (node == e.StartsEmpty || s.Place.OnNode()) && slices.ContainsFunc(programs, needed) || node == e.StartsEmpty && len(programs) == 0
 }
 
 // Withheld explains vetoes, naming each reason once.

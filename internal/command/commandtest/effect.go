@@ -31,6 +31,7 @@ var signs = []struct {
 	{[]effect.Kind{effect.RegenerateManifest}, lazyregexp.New(`init phase control-plane|kubeadm upgrade (node|apply)`)},
 	{[]effect.Kind{effect.EditManifest, effect.RestartMember}, lazyregexp.New(`\b(vi|mv|sed -i) .*manifest`)},
 	{[]effect.Kind{effect.StopListener}, lazyregexp.New(`\bp?kill (-9|-KILL|-TERM|\d)|fuser -k|stop the process|holds the port`)},
+	{[]effect.Kind{effect.StartPods}, lazyregexp.New(`\b(re)?start (the )?(kubelet|containerd|crio|(container )?runtime)\b|(^|and |&& )reboot\b`)},
 }
 
 // managedTaint matches the removal of a taint that a controller would put back. No effect makes that acceptable.
