@@ -61,8 +61,8 @@ func reportDuplicates(p *checks.Pass, n host.Node, ms []host.Manifest) {
 	}
 	changes = slices.Compact(slices.Sorted(slices.Values(changes)))
 	running, known := runningManifest(n, ms)
-	state, repair := "the kubelet runs only one of them, so edits may have no effect", keepOnly(original, ms)
-	remedies := []checks.Remedy{repair}
+	state := "the kubelet runs only one of them, so edits may have no effect"
+	remedies := []checks.Remedy{keepOnly(original, ms)}
 	switch {
 	case len(changes) == 0 && original.Variant != 0:
 		state = "they are the same, but " + state
@@ -74,10 +74,9 @@ func reportDuplicates(p *checks.Pass, n host.Node, ms []host.Manifest) {
 		keep := keepOnly(running, ms)
 		keep.Title += "; it keeps the name " + other + ", which an upgrade does not update"
 		keep.If, keep.Cost.GivesUp = "the running settings are the right ones", "the settings of "+name
-		repair.If, repair.Cost.GivesUp = name+" has the right settings", "the running settings of "+other
-		remedies = []checks.Remedy{keep, repair}
+		remedies = []checks.Remedy{keep, discardCopies(ms, "the running settings of "+other)}
 	default:
-		remedies[0].If, remedies[0].Cost.GivesUp = name+" has the right settings", "the settings of a copy, which may be the one that runs"
+		remedies = []checks.Remedy{discardCopies(ms, "the settings of a copy, which may be the one that runs")}
 	}
 	if len(changes) > 0 {
 		state += "; the files differ in " + checks.List(changes, 4)
@@ -129,8 +128,15 @@ func differences(a, b host.Manifest) (out []string) {
 	return out
 }
 
+// discardCopies returns the repair that keeps the original, even if a different copy runs.
+func discardCopies(ms []host.Manifest, givesUp string) checks.Remedy {
+	r := keepOnly(ms[0], ms, edit.Change{Op: edit.DiscardRunning})
+	r.If, r.Cost.GivesUp = path.Base(ms[0].Path)+" has the right settings", givesUp
+	return r
+}
+
 // keepOnly returns the repair that removes all but one of a pod's manifests.
-func keepOnly(kept host.Manifest, ms []host.Manifest) checks.Remedy {
+func keepOnly(kept host.Manifest, ms []host.Manifest, more ...edit.Change) checks.Remedy {
 	action := &edit.File{Kind: edit.Manifest, Name: kept.Pod}
 	var removed []string
 	for _, m := range ms {
@@ -138,6 +144,7 @@ func keepOnly(kept host.Manifest, ms []host.Manifest) checks.Remedy {
 			removed, action.Changes = append(removed, name), append(action.Changes, edit.Change{Op: edit.RemoveCopy, Name: name})
 		}
 	}
+	action.Changes = append(action.Changes, more...)
 	return checks.Remedy{
 		Title:  fmt.Sprintf("keep %s and move %s out of the directory; the pod may restart", path.Base(kept.Path), checks.List(removed, 3)),
 		Action: action, Where: effect.Node, Risk: checks.Disruptive, Effect: effect.EditManifest,
