@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/checks/checktest"
+	"github.com/ktriage/ktriage/collectors"
 )
 
 func TestCases(t *testing.T) {
@@ -29,5 +30,15 @@ func TestKubeletRemedies(t *testing.T) {
 				t.Errorf("%s: no %q in: %s", c.file, want, got)
 			}
 		}
+	}
+}
+
+func TestTheKeyPairReachesEveryOddServer(t *testing.T) {
+	server := func(node string) serverKeys { return serverKeys{Target: collectors.Target{Name: node}} }
+	steps := copyKeyPair([]serverKeys{server("cp-4"), server("cp-5")})
+	copies, restart := steps[0].Command, steps[1]
+	if !strings.Contains(copies, " cp-4:{etc pki}") || !strings.Contains(copies, " cp-5:{etc pki}") || !restart.Then || restart.On != "cp-4,cp-5" ||
+		restart.Command != "{restart kube-apiserver} && {restart kube-controller-manager}" {
+		t.Errorf("got %+v", steps)
 	}
 }

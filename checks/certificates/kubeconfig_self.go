@@ -25,11 +25,12 @@ var KubeconfigSelf = &checks.Check{
 	Remedies: []checks.Remedy{
 		{Title: "list all certificates by expiry date", Command: "{ktriage certs}", Risk: checks.ReadOnly},
 		{
-			Title:   "renew admin.conf, then copy it to your kubeconfig",
+			Title:   "renew admin.conf",
 			Command: `{kubeadm} certs renew admin.conf`,
 			Risk:    checks.Disruptive,
 			Where:   effect.ControlPlaneNode,
 		},
+		{Title: "copy the new admin.conf to your kubeconfig", Risk: checks.Safe, Then: true},
 	},
 	Thresholds: []*checks.Threshold{selfWarnAt},
 	Run:        kubeconfigSelf,

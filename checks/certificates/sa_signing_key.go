@@ -3,7 +3,9 @@ package certificates
 import (
 	"cmp"
 	_ "embed"
+	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -12,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/inventory"
+	"github.com/ktriage/ktriage/internal/command"
 )
 
 //go:embed sa_signing_key.md
@@ -88,12 +91,7 @@ func sASigningKey(p *checks.Pass) {
 	}
 	// A server that has the majority's key and others is left alone: its sa.pub may be the only copy of the others.
 	if odd = slices.DeleteFunc(odd, func(a serverKeys) bool { return len(most) == 0 || shareKey(a, most[0]) }); len(odd) > 0 {
-		from, to := nodeOf(most[0]), nodeOf(odd[0])
-		r := copyKeyPair
-		if len(odd) > 1 {
-			r.Title += "; repeat for " + servers(odd[1:])
-		}
-		v.With(sourceNode, from).With(otherNode, to).Remedy(r)
+		v.With(sourceNode, nodeOf(most[0])).With(otherNode, nodeOf(odd[0])).Remedy(copyKeyPair(odd)...)
 	}
 	for _, a := range seen {
 		v.Saw(inventory.SigningKeys, a.Target.Name, a.Value.String(), want, "")
@@ -108,24 +106,37 @@ const (
 	otherNode  condition.Key = "other-node"
 )
 
-var (
-	compareKeys = checks.Remedy{
-		Title:   "compare the keys",
-		Command: `sha256sum {etc pki/sa.pub} {etc pki/sa.key}`,
-		Risk:    checks.ReadOnly,
-		Where:   effect.EachControlPlaneNode,
+var compareKeys = checks.Remedy{
+	Title:   "compare the keys",
+	Command: `sha256sum {etc pki/sa.pub} {etc pki/sa.key}`,
+	Risk:    checks.ReadOnly,
+	Where:   effect.EachControlPlaneNode,
+}
+
+// copyKeyPair completes trustAllKeys. It names both ends of each copy, so it does the same on whichever machine it is pasted.
+func copyKeyPair(odd []serverKeys) []checks.Remedy {
+	var copies []string
+	for _, a := range odd {
+		if !command.Usable(nodeOf(a)) || strings.Contains(nodeOf(a), "{") {
+			return nil
+		}
+		copies = append(copies, fmt.Sprintf(`ssh %s cp -p --backup=numbered {etc pki/sa.key} {etc pki/sa.pub} /root/ && `+
+			`scp -3 -p {source-node}:{etc pki/sa.key} {source-node}:{etc pki/sa.pub} %[1]s:{etc pki}`, command.Quote(nodeOf(a))))
 	}
-	// copyKeyPair names both ends, so it does the same on whichever machine it is pasted.
-	copyKeyPair = checks.Remedy{
-		Title: "back up the pair on {other-node}, copy the majority's from {source-node} to {other-node}, and restart the " +
-			"API server and controller manager there",
-		Command: `ssh {other-node} cp -p --backup=numbered {etc pki/sa.key} {etc pki/sa.pub} /root/ && ` +
-			`scp -3 -p {source-node}:{etc pki/sa.key} {source-node}:{etc pki/sa.pub} {other-node}:{etc pki}`,
-		Risk: checks.Dangerous,
-		Then: true, Where: effect.Described,
-		Effect: effect.Unrelated,
+	return []checks.Remedy{
+		{
+			Title:   "copy the majority's pair from {source-node} to " + servers(odd),
+			Command: strings.Join(copies, " && "),
+			Risk:    checks.Dangerous, Then: true, Where: effect.Described, Effect: effect.Unrelated,
+			Cost: effect.Cost{Undo: "put back the old pair, which is kept in /root"},
+		},
+		{
+			Title:   "restart the API server and the controller manager, which read the key at startup",
+			Command: "{restart kube-apiserver} && {restart kube-controller-manager}",
+			Risk:    checks.Disruptive, Then: true, On: nodesOf(odd), Cost: effect.Cost{Undo: effect.Needless},
+		},
 	}
-)
+}
 
 // trustAllKeys invalidates no token, so it needs no majority.
 func trustAllKeys(seen []serverKeys) checks.Remedy {
@@ -143,10 +154,10 @@ func trustAllKeys(seen []serverKeys) checks.Remedy {
 		}
 	}
 	return checks.Remedy{
-		Title: "keep every issued token valid: on " + servers(lacking) + ", one node at a time, add a copy of the public keys of " +
-			servers(sources) + " as another --service-account-key-file, in the same directory as the first",
+		Title: "keep every issued token valid: add the public keys of " + servers(sources) +
+			" as another --service-account-key-file; first copy them into the directory of the existing one",
 		Command: "{flags kube-apiserver --service-account-key-file}",
-		Where:   effect.Described,
+		On:      nodesOf(lacking),
 		Risk:    checks.Disruptive,
 	}
 }
@@ -156,6 +167,14 @@ func shareKey(a, b serverKeys) bool {
 }
 
 func nodeOf(a serverKeys) string { return cmp.Or(a.Target.Node, a.Target.Name) }
+
+func nodesOf(as []serverKeys) string {
+	var nodes []string
+	for _, a := range as {
+		nodes = append(nodes, nodeOf(a))
+	}
+	return strings.Join(nodes, ",")
+}
 
 func servers(as []serverKeys) string {
 	var names []string

@@ -28,7 +28,7 @@ var SANMismatch = &checks.Check{
 	Remedies: []checks.Remedy{
 		{Title: "list the SANs of each certificate", Command: "{ktriage certs -o yaml}", Risk: checks.ReadOnly},
 		{
-			Title:   "save the ClusterConfiguration to a file and add {san} to apiServer.certSANs",
+			Title:   "print the ClusterConfiguration, for you to save to a file with {san} added to apiServer.certSANs",
 			Command: `{kubeadm-config}`,
 			Risk:    checks.ReadOnly,
 		},

@@ -32,12 +32,14 @@ var EndpointWrong = &checks.Check{
 	Remedies: []checks.Remedy{
 		{Title: "list the listening ports", Command: `ss -ltnp`, Risk: checks.ReadOnly, Where: effect.Node},
 		{
-			Title:   "correct the address and restart the component, or start the local proxy that belongs there",
+			Title:   "correct the address",
+			Unless:  "a local proxy belongs there and only needs to be started",
 			Command: `vi {file}`,
 			Where:   effect.Node,
 			Risk:    checks.Disruptive,
 			Effect:  effect.EditManifest,
 		},
+		{Title: "restart {component}", Command: "{restart {component}}", Risk: checks.Disruptive, Cost: effect.Harmless, Then: true},
 	},
 	Run: endpointWrong,
 }

@@ -41,7 +41,7 @@ var remount = []checks.Remedy{
 		Risk:    checks.ReadOnly,
 		Where:   effect.Node,
 	},
-	{Title: "remount it read-write; also check /etc/fstab", Command: `mount -o remount,rw {file}`, Risk: checks.Disruptive, Where: effect.Node, When: effect.DiskSound},
+	{Title: "remount it read-write; /etc/fstab is left as it is", Command: `mount -o remount,rw {file}`, Risk: checks.Disruptive, Where: effect.Node, When: effect.DiskSound},
 	{Title: "run fsck on the unmounted file system, or replace the disk", Risk: checks.Disruptive},
 }
 

@@ -126,7 +126,8 @@ func recreate(f host.File) []checks.Remedy {
 		return nil
 	}
 	return []checks.Remedy{{
-		Title:   "move away any empty file or half of a key pair, then regenerate it with the cluster's configuration",
+		Title:   "regenerate it with the cluster's configuration",
+		If:      "you have moved away any empty file or remaining half of the key pair",
 		Command: "{kubeadm} init phase " + phase + " --config {kubeadm-file}",
 		Risk:    checks.Dangerous,
 		Effect:  effect.Unrelated,

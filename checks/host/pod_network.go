@@ -108,7 +108,7 @@ func turnedOff(p *checks.Pass, s host.Sysctl, harm string) {
 		Cost: effect.Cost{Confined: true, Undo: "set it to 0"},
 	}
 	if s.File != "" {
-		where, fix.Title = ", set by "+s.File, "turn it on, and correct {file} before the next boot"
+		where, fix.Title = ", set by "+s.File, "turn it on until the next boot; {file} is left for you to correct"
 	}
 	if unless := unlessSysctl[s.Name]; unless != "" {
 		fix.Unless, fix.Risk = unless, checks.Disruptive

@@ -31,13 +31,15 @@ var SigningKeyChanged = &checks.Check{
 			Risk:    checks.ReadOnly,
 			Where:   effect.Node,
 		},
+		{Title: "restore the old sa.key and sa.pub, or append the old public key to sa.pub", Risk: checks.Disruptive, Where: effect.Node},
 		{
-			Title:   "restore the old sa.key and sa.pub, or append the old public key; then restart the API server",
-			Command: `{restart kube-apiserver}`,
+			Title:   "restart the API server and the controller manager, which read the key at startup",
+			Command: `{restart kube-apiserver} && {restart kube-controller-manager}`,
 			Risk:    checks.Disruptive,
+			Then:    true,
 		},
 		{
-			Title:   "recreate pods to get new tokens, starting with kube-system",
+			Title:   "recreate the system pods, which gives them new tokens; those of other namespaces are left",
 			Command: `kubectl -n kube-system rollout restart daemonset,deployment`,
 			Risk:    checks.Disruptive,
 			If:      "the old key is lost",

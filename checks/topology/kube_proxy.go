@@ -33,7 +33,12 @@ var KubeProxy = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "correct what the error names, in kube-proxy's ConfigMap, DaemonSet or RBAC; then restart it",
+			Title: "correct what the error names, in kube-proxy's ConfigMap, DaemonSet or RBAC",
+			Risk:  checks.Disruptive,
+		},
+		{
+			Title:   "restart kube-proxy on every node",
+			Then:    true,
 			Command: "kubectl -n kube-system rollout restart daemonset kube-proxy",
 			Risk:    checks.Disruptive,
 		},
