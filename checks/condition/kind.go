@@ -63,6 +63,7 @@ const (
 	ConfigNotApplied  Kind = "config-not-applied" // it runs with other flags than its manifest has
 	ConfigDrift       Kind = "config-drift"       // instances have different flags
 	ConfigChanged     Kind = "config-changed"     // it fails since a change that its healthy siblings did not get
+	EditUnfinished    Kind = "edit-unfinished"    // an edit of ktriage fix was neither verified nor restored
 	CPUHigh           Kind = "cpu-high"           // it uses all of its CPUs
 	MemoryHigh        Kind = "memory-high"
 )

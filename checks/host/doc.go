@@ -30,6 +30,7 @@ var All = []*checks.Check{
 	BackupContention,
 	DiskErrors,
 	RecoveryUnfinished,
+	EditUnfinished,
 	ManifestBroken,
 	ManifestMissing,
 	ComponentDown,

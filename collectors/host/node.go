@@ -62,6 +62,21 @@ type Node struct {
 	EtcdUnit     *EtcdUnit            `json:"etcdUnit,omitempty"`
 	Kubelet      bool                 `json:"kubelet,omitempty"`  // a kubelet is configured, so it is a node of some cluster
 	Recovery     *unfinished.State    `json:"recovery,omitempty"` // nil in captures of earlier releases
+	Edits        *Edits               `json:"edits,omitempty"`    // nil there too, and without root
+}
+
+// Edits is what the node's journal says of the edits of ktriage fix. It has no file's content.
+type Edits struct {
+	Unfinished []Edit `json:"unfinished,omitempty"`
+	Unreadable string `json:"unreadable,omitempty"`
+}
+
+// An Edit is one that was killed.
+type Edit struct {
+	ID      string `json:"id"`
+	Target  string `json:"target"`
+	Program string `json:"program,omitempty"` // that reads the file
+	Stage   string `json:"stage"`
 }
 
 // An EtcdUnit is an etcd that systemd is configured to run.

@@ -31,6 +31,8 @@ func model() []section {
 			row(kinds{c.ManifestDuplicate, c.ManifestInvalid}, with(restarts, c.ConfigNotApplied), same,
 				"the kubelet does not run the intended manifest"),
 			row(kinds{c.RecoveryUnfinished}, kinds{c.ManifestInvalid}, node, "the recovery holds the manifest"),
+			row(kinds{c.EditUnfinished}, with(startupFailures, c.FatalError, c.ProcessDown, c.ProcessUnhealthy, c.KubeletDown), same,
+				"the edit was not verified"),
 			row(kinds{c.MountMissing}, kinds{c.FileMissing}, same, "no volume mounts the file into the container"),
 			row(kinds{c.KubeletDown, c.RuntimeDown}, kinds{c.ProcessDown, c.ConfigNotApplied}, node,
 				"nothing starts its container", inContainer),

@@ -50,6 +50,7 @@ var table = map[c.Kind]row{
 	c.ConfigNotApplied:  {Symptom, Service, InManifest},
 	c.ConfigDrift:       {Specific, Service, Latent},
 	c.ConfigChanged:     {Specific, Risk, PerProgram},
+	c.EditUnfinished:    {Specific, Risk, PerProgram | Latent},
 	c.CPUHigh:           {Located, Risk, Latent},
 	c.MemoryHigh:        {Symptom, Risk, 0},
 

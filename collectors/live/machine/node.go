@@ -36,7 +36,7 @@ func (s *Source) readNode() host.Node {
 		n.Distribution = cluster.Distribution(p.Name)
 	}
 	recovery := unfinished.Read(os.DirFS(s.at("/")))
-	n.Recovery = &recovery
+	n.Recovery, n.Edits = &recovery, s.edits()
 	_, err := os.Stat(s.at("/var/lib/kubelet/config.yaml"))
 	n.Kubelet = err == nil
 	s.processes(&n)

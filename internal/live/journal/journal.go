@@ -62,7 +62,9 @@ type Entry struct {
 	Scope  string `json:"scope,omitempty"`
 	// Server is the URL of an object's API server. It is also the Scope if the cluster's UID could not be read.
 	Server string `json:"server,omitempty"`
-	Items  []Item `json:"items"`
+	// Program reads the edited file.
+	Program string `json:"program,omitempty"`
+	Items   []Item `json:"items"`
 	// Data is what else the kind needs for an undo.
 	Data json.RawMessage `json:"data,omitempty"`
 

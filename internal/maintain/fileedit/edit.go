@@ -217,7 +217,7 @@ func (e *Edit) guard(ctx context.Context, d txn.Direction) (notes []string, err 
 // restartsPods reports whether the edit changes a setting on which the kubelet's running pods depend.
 func (e *Edit) restartsPods() bool {
 	return e.Kind == edit.KubeletConfig && slices.ContainsFunc(
-		[]string{"staticPodPath", "cgroupDriver", "cgroupRoot", "cgroupsPerQOS", "containerRuntimeEndpoint"}, func(key string) bool {
+		[]string{"staticPodPath", "cgroupDriver", "cgroupRoot", "cgroupsPerQOS"}, func(key string) bool {
 			return host.Setting(e.effective(txn.Back), key) != host.Setting(e.effective(txn.Forward), key)
 		})
 }

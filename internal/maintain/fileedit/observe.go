@@ -100,6 +100,10 @@ func (e *Edit) observe(ctx context.Context, d txn.Direction) view {
 	instances, err := n.instances(ctx, slices.Collect(maps.Values(pods))...)
 	check(runtime, part{}, func(*part) error { return err })
 	for _, in := range instances {
+		if err != nil && len(probes(in.pod)) > 0 { // containers outlive their runtime
+			in.running = true
+			in.running = in.probe(ctx) == nil
+		}
 		check(in.pod.Name, in, func(p *part) error { return p.probe(ctx) })
 		if file := in.pod.OnNode(in.pod.Flag("kubeconfig")); file != "" {
 			kubeconfigs[file] = true

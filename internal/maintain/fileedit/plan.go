@@ -47,8 +47,13 @@ func (n *Node) Plan(ctx context.Context, f *edit.File) (*Edit, error) {
 	e := &Edit{Entry: &journal.Entry{Kind: journal.File, Target: n.Target(f)}, node: n, after: map[string][]byte{}}
 	e.Kind, e.AllowSmall, e.Attributes = f.Kind, n.AllowSmall, map[string]attributes{}
 	plan := e.planFile
-	if f.Kind == edit.Manifest {
-		plan = e.planManifest
+	switch role := host.RoleOf("kube-" + strings.TrimSuffix(path.Base(e.Entry.Target), ".conf")); {
+	case f.Kind == edit.Manifest:
+		plan, e.Entry.Program = e.planManifest, f.Name
+	case e.Entry.Target == n.kubelet || e.Entry.Target == n.kubeletConfig:
+		e.Entry.Program = string(host.Kubelet)
+	default:
+		e.Entry.Program = string(role)
 	}
 	if err := plan(ctx, f); err != nil {
 		return nil, err

@@ -36,6 +36,9 @@ func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
 		if ctx.Err() != nil {
 			break
 		}
+		if s, err := e.State(ctx); err == nil && (s == txn.Changed || d == txn.Forward && s != txn.After) {
+			return txn.ErrChanged
+		}
 		waiting, now, exits := "", "", 0
 		var problem error
 		needed := e.needed(d, v)

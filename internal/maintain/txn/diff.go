@@ -33,7 +33,7 @@ func Diff(oldName string, before []byte, newName string, after []byte) string {
 const secretName = `[\w.-]*(?:token|password|passwd|secret|credentials?|-data|[_-]key|apikey)`
 
 var (
-	secretField = lazyregexp.New(`(?i)((?:^|[\s{,])["']?` + secretName + `["']?\s*:\s*)("[^"]*"|'[^']*'|[^\s,{}\[]+)`)
+	secretField = lazyregexp.New(`(?i)((?:^|[\s{,])["']?` + secretName + `["']?\s*:\s*)("[^"]*"|'[^']*'|[^\s,{}\[/][^\s,{}]*)`) // not a path
 	secretNext  = lazyregexp.New(`(?i)(?:\bname["']?\s*:\s*["']?|- ["']?--)` + secretName + `["']?,?\s*$`)
 	valueField  = lazyregexp.New(`^(\s*(?:"?value"?\s*:|-) *)[^\s-].*`)
 	encoded     = lazyregexp.New(`^(\s*)[A-Za-z0-9+/]{40,}=*$`)
