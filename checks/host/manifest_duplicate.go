@@ -75,6 +75,9 @@ func reportDuplicates(p *checks.Pass, n host.Node, ms []host.Manifest) {
 		keep.Title += "; it keeps the name " + other + ", which an upgrade does not update"
 		keep.If, keep.Cost.GivesUp = "the running settings are the right ones", "the settings of "+name
 		remedies = []checks.Remedy{keep, discardCopies(ms, "the running settings of "+other)}
+		if running.Role == host.Etcd && (slices.Contains(changes, "--data-dir") || slices.Contains(changes, "the volumes")) {
+			remedies = remedies[:1] // ktriage fix does not move a running etcd to other data
+		}
 	default:
 		remedies = []checks.Remedy{discardCopies(ms, "the settings of a copy, which may be the one that runs")}
 	}

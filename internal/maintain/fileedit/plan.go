@@ -183,7 +183,7 @@ func (e *Edit) planManifest(ctx context.Context, f *edit.File) error {
 	}
 	for i, m := range files {
 		// Of copies of a stopped etcd, any may be the one with the current data.
-		if (i == running || !runs && !gone[i]) && m.pod != nil && (m.pod.Role() == host.Etcd || pod.Role() == host.Etcd) {
+		if (runs && i == running || !runs && !gone[i]) && m.pod != nil && (m.pod.Role() == host.Etcd || pod.Role() == host.Etcd) {
 			old = m.pod
 		}
 		if err := checkMember(old, pod); err != nil {
