@@ -106,6 +106,8 @@ func continueRecovery(v *checks.Verdict, state *unfinished.State) {
 		v.OnlyRemedy(continueReplacement)
 	case state.Record.Done == unfinished.LeftOut:
 		v.OnlyRemedy(rejoinLeftOut)
+	case state.Record.Done == unfinished.Paused:
+		v.OnlyRemedy(startControlPlane)
 	case state.Record.Done == unfinished.Switched:
 		v.OnlyRemedy(continueRestore, startControlPlane)
 	default:

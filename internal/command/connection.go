@@ -151,6 +151,8 @@ func (c Connection) missing(args []string) (text string, words int) {
 		for _, f := range c.Etcd {
 			flags = append(flags, Flag{strings.TrimPrefix(f.Name, "etcd-"), f.Value})
 		}
+	case args[0] == "ktriage" && slices.Contains(args, "/dev/null") && has("kubeconfig") && !actsOnNode(args): // etcd alone
+		flags = c.Etcd
 	case has("kubeconfig"), actsOnNode(args): // the call selects its own cluster
 	case args[0] == "kubectl":
 		flags = c.Kube

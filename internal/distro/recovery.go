@@ -5,9 +5,11 @@ import "strings"
 // recoveryWords offers ktriage's own recovery where etcd is an unmodified kubeadm static pod.
 func (p *Profile) recoveryWords(s Situation) Words {
 	if p.Hosting != StaticPods || p.Commands != nil || s.ExternalEtcd || s.SeparateEtcd || s.SQL {
-		return Words{"remove-corrupt-member": "{etcdctl} member remove {corrupt-member}"}
+		return Words{"remove-corrupt-member": "{etcdctl} member remove {corrupt-member}", "rejoin-guide": "{ktriage explain etcd-split-brain}"}
 	}
 	return Words{
+		// flock returns when etcd has exited.
+		"stop-member":     "mv -b {etc manifests}/etcd.yaml {etc ktriage-stopped-etcd.yaml} && flock {etcd-data}/member/snap/db true",
 		"replace-member":  "{ktriage fix etcd-member-replace}",
 		"restore-runbook": "{ktriage etcd restore-runbook {snapshot}}",
 	}

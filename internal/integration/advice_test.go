@@ -41,7 +41,7 @@ func TestAdviceCannotSpreadTheFault(t *testing.T) {
 					removes := does(effect.RemoveMember, effect.RebuildMember)
 					for fault, is := range map[string]bool{
 						"restores beside a quorum":             does(effect.Restore) && quorum && p.Condition != condition.DataLost,
-						"changes one of several clusters":      split && (removes || does(effect.Restore, effect.BootstrapEtcd)),
+						"changes one of several clusters":      split && (removes && p.Check != "etcd-split-brain" || does(effect.Restore, effect.BootstrapEtcd)),
 						"removes a member without quorum":      removes && found(checks.Critical, "etcd-quorum-lost"),
 						"drops the flags that differ":          does(effect.RegenerateManifest) && found(checks.Warning, "ha-flag-drift"),
 						"copies from wherever it is pasted":    blindCopy.MatchString(x.Command),

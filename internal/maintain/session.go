@@ -5,6 +5,7 @@ package maintain
 import (
 	"context"
 	"fmt"
+	"os"
 	"path/filepath"
 	"time"
 
@@ -101,6 +102,9 @@ func (s *Session) Plan(ctx context.Context, r *remediate.Recipe, o remediate.Opt
 	now, snapshots := s.Now().UTC(), filepath.Join(s.StateDir, "snapshots")
 	if o.File == "" && (r == &remediate.SaveSnapshot || r == &remediate.NoSpace || r.ChangesMembership()) {
 		o.File = filepath.Join(snapshots, "etcd-"+now.Format("20060102T150405Z")+".db")
+		if _, err := os.Lstat(o.File); err == nil { // commands that are pasted together run within a second
+			o.File = filepath.Join(snapshots, "etcd-"+now.Format("20060102T150405.000Z")+".db")
+		}
 	}
 	if o.File != "" {
 		file, err := filepath.Abs(o.File)

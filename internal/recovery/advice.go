@@ -17,6 +17,8 @@ type Advice struct {
 	Continues bool
 	// StartsEmptyEtcd says that it may start the etcd of RunEvidence.StartsEmpty.
 	StartsEmptyEtcd bool
+	// Rejoins says that it belongs to the problem that reports the split, and names the side to join.
+	Rejoins bool
 }
 
 // RunEvidence is what a run observed, as far as it bears on the remedies of one problem. A zero field was not
@@ -67,7 +69,7 @@ func ReviewAdvice(a Advice, e RunEvidence) (v Veto, vetoed bool) {
 		v = Veto{Why: e.Setting, Instead: copyManifest}
 	case a.Effect == effect.EditManifest, a.Continues:
 	// A stray member of another cluster must not keep this one from being compacted or reconfigured.
-	case e.Split && a.Effect != effect.MaintainStore && a.Effect != effect.RestartMember:
+	case e.Split && !a.Rejoins && a.Effect != effect.MaintainStore && a.Effect != effect.RestartMember:
 		v = Veto{Why: "the members form more than one cluster", Instead: compareClusters}
 	default:
 		v = e.reviewEtcdAdvice(a)

@@ -22,6 +22,11 @@ func (x Situation) review(s *advise.Step, e recovery.RunEvidence) (recovery.Veto
 		Effect: s.Line.Effect, Guarded: len(s.Line.Calls) > 0,
 		Continues: x.Finding.Observation.Kind == condition.RecoveryUnfinished, StartsEmptyEtcd: x.startsEmptyEtcd(*s, e),
 	}
+	if f := x.Finding; f.Has(condition.Split) && !f.Observation.Logged && a.Effect == effect.RebuildMember && len(s.Place.Nodes) == 1 {
+		f.Target.Node = s.Place.Nodes[0] // the finding is about the whole cluster
+		e = runEvidence(x.Snapshot, x.Findings, f, "")
+		a.Rejoins, e.Member = a.Guarded, "" // the majority does without that member already
+	}
 	if v, vetoed := recovery.ReviewAdvice(a, e); vetoed {
 		return v, true
 	}

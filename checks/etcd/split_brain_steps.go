@@ -1,0 +1,125 @@
+package etcd
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/lazyregexp"
+)
+
+// A side is one of several clusters.
+type side struct {
+	members  []string
+	endpoint string // of one of them
+}
+
+// sidesOf returns the clusters, the largest first, and how many members there are in all.
+func sidesOf(m etcd.Membership, factions []etcd.Faction) (sides []side, total int) {
+	for _, f := range factions {
+		sides = append(sides, side{f.Members, memberNamed(m, cmp.Or(f.Leader, f.Members[0])).Client})
+	}
+	if sides == nil && m.Split != nil {
+		large, small := m.Split[0], m.Split[1]
+		if len(large.Members) < len(small.Members) {
+			large, small = small, large
+		}
+		// A cluster goes on listing the members that left it.
+		stayed := slices.DeleteFunc(slices.Clone(large.Members), func(name string) bool { return slices.Contains(small.Members, name) })
+		if len(stayed) == 0 {
+			stayed = large.Members
+		}
+		sides = []side{{stayed, large.Endpoint}, {small.Members, small.Endpoint}}
+	}
+	for _, s := range sides {
+		total += len(s.members)
+	}
+	return sides, max(total, len(m.Members))
+}
+
+func memberNamed(m etcd.Membership, name string) etcd.Member {
+	if i := slices.IndexFunc(m.Members, func(x etcd.Member) bool { return x.Name == name }); i >= 0 {
+		return m.Members[i]
+	}
+	return etcd.Member{Name: name}
+}
+
+// source returns the member at the side's endpoint. The side may still list one that now serves another's data.
+func (s side) source(m etcd.Membership) etcd.Member {
+	for _, x := range m.Members {
+		if x.Client == s.endpoint && slices.Contains(s.members, x.Name) {
+			return x
+		}
+	}
+	return memberNamed(m, s.members[0])
+}
+
+// plainWord matches the names and addresses that can be put into a template.
+var plainWord = lazyregexp.New(`^(\w[-.\w]*|\[[0-9a-fA-F:.]+\])(:\d+)?$`)
+
+func (s side) printable() bool {
+	return len(s.members) > 0 && !slices.ContainsFunc(append([]string{s.endpoint}, s.members...), func(w string) bool { return !plainWord().MatchString(w) })
+}
+
+func (s side) flag() string {
+	if strings.HasPrefix(s.endpoint, "[") {
+		return "--etcd-endpoints '" + s.endpoint + "'"
+	}
+	return "--etcd-endpoints " + s.endpoint
+}
+
+// rejoinSteps saves every side, and then rejoins the others to the majority. Only the operator can tell whether the
+// majority has the data to keep. With reached, etcd answers where ktriage ran.
+func rejoinSteps(m etcd.Membership, factions []etcd.Faction, reached bool) (steps []checks.Remedy) {
+	sides, total := sidesOf(m, factions)
+	if slices.ContainsFunc(sides, func(s side) bool { return !s.printable() }) {
+		return []checks.Remedy{readRejoinGuide}
+	}
+	for i, s := range sides {
+		from := s.source(m)
+		save := checks.Remedy{
+			Title:   "save a snapshot of the cluster of " + checks.List(s.members, 5),
+			Command: "{ktriage fix etcd-snapshot --kubeconfig /dev/null " + s.flag() + " --members " + from.Name + "}",
+			Risk:    checks.Safe, Cost: effect.Harmless, Then: i > 0,
+		}
+		if !reached {
+			save.Where, save.On = effect.Node, cmp.Or(from.Node, from.Name)
+		}
+		steps = append(steps, save)
+	}
+	guide, kept := readRejoinGuide, sides[0]
+	guide.Then = true
+	if 2*len(kept.members) <= total {
+		guide.Title, guide.Role = "choose the side to keep, as none is known to have a majority, and rejoin the others to it", checks.Repair
+		guide.Risk, guide.Cost = checks.Disruptive, effect.Cost{GivesUp: "the writes that only the other sides have"}
+		return append(steps, guide)
+	}
+	var odd []string
+	for _, s := range sides[1:] {
+		odd = append(odd, s.members...)
+	}
+	right := "the majority (" + checks.List(kept.members, 5) + ") has the data to keep"
+	guide.Title, guide.If, guide.Command = "rejoin "+checks.List(odd, 5)+" to it, which gives up the writes made there", right, "{rejoin-guide}"
+	steps = append(steps, guide)
+	for _, name := range odd {
+		node := cmp.Or(memberNamed(m, name).Node, name)
+		steps = append(steps, checks.Remedy{
+			Title:   "stop etcd and rejoin " + name + " to it",
+			Command: "{stop-member} && {replace-member} " + kept.flag() + " --members " + name + " --discard-local-writes",
+			Risk:    checks.Dangerous, Effect: effect.RebuildMember, If: right, Then: true, Where: effect.Node, On: node,
+			Cost: effect.Cost{GivesUp: "the writes that only " + name + " has, which remain in its snapshot"},
+		}, checks.Remedy{
+			Title:   "restart kube-apiserver, whose watch cache still has the other data",
+			Command: "{restart kube-apiserver}",
+			Risk:    checks.Disruptive, Cost: effect.Harmless, Then: true, Where: effect.Node, On: node,
+		})
+	}
+	return steps
+}
+
+var readRejoinGuide = checks.Remedy{
+	Title: "read how to rejoin the members without losing the newer data", Command: "ktriage explain etcd-split-brain", Risk: checks.ReadOnly,
+}
