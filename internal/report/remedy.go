@@ -31,6 +31,8 @@ type Remedy struct {
 	Nodes []string `json:"nodes,omitempty"`
 	// Decision is set for a change that is not both reversible and confined to what is already broken.
 	Decision bool `json:"decision,omitempty"`
+	// Placeholders are the parts of the command that the operator must replace.
+	Placeholders []string `json:"placeholders,omitempty"`
 	// Then is set if it completes the step before it.
 	Then bool `json:"then,omitempty"`
 	// Restarts names what works now and restarts, GivesUp what is lost, and Undo how the change is taken back.
@@ -43,7 +45,7 @@ type Remedy struct {
 func NewRemedy(s advise.Step) Remedy {
 	r := Remedy{
 		Title: s.Title(), Command: s.Line.Text, Risk: s.Risk, Recipe: s.Recipe, Role: s.Role,
-		Manual: s.Manual(), Decision: s.NeedsDecision(), Nodes: s.Place.Nodes, Then: s.Then,
+		Manual: s.Manual(), Decision: s.NeedsDecision(), Nodes: s.Place.Nodes, Then: s.Then, Placeholders: s.Line.Blanks,
 		Restarts: s.Cost.Restarts, GivesUp: s.Cost.GivesUp, Undo: s.Cost.Undo,
 	}
 	if s.Place.OnNode() {
