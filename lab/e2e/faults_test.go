@@ -58,7 +58,7 @@ func runCommands(t *testing.T, lab *cluster.Lab, report matrix.Report) {
 	must(t, os.Symlink(ktriage(t), filepath.Join(bin, "ktriage")))
 	must(t, os.Symlink(lab.Binaries.Etcdctl, filepath.Join(bin, "etcdctl")))
 	for _, remedy := range report.ReadOnlyRemedies() {
-		if _, onNode := remedy.Node(); onNode || !slices.Contains([]string{"kubectl", "ktriage", "etcdctl"}, remedy.Program()) {
+		if remedy.OnNode() || !slices.Contains([]string{"kubectl", "ktriage", "etcdctl"}, remedy.Program()) {
 			t.Logf("needs a node: %s", remedy.Command)
 			continue
 		}

@@ -9,7 +9,7 @@ import (
 )
 
 // Fault breaks the first node the way an administrator's mistake or an accident would.
-// Nothing undoes it: a repaired cluster still shows its restarts, so the next fault gets a new one.
+// Its scripts work on kubeadm's manifests and on customised ones. Only a repair undoes it.
 type Fault struct {
 	Name string
 	Doc  string
@@ -53,10 +53,18 @@ const faultHelpers = `cd /etc/kubernetes/manifests
 k() { kubectl --request-timeout=10s "$@"; }
 # sed -i would leave its temporary file where the kubelet reads it.
 edit() { sed -E "$2" $1.yaml >../edited; ! cmp -s ../edited $1.yaml || return 1; mv ../edited $1.yaml; }
+add() { edit $1 "s/^    - $1\$/&\n    - $2/"; }
 containers() { crictl ps --quiet --name "^($1)$"; }
 running() { [ -n "$(containers $1)" ]; }
 stop() { containers "$1" | xargs crictl stop; }
 logged() { grep -qsE "$2" /var/log/pods/kube-system_$1-*/*/*.log; }
+# says reads only the newest container, and so nothing of an earlier fault.
+says() { crictl logs "$(crictl ps --all --quiet --name "^$1$" | head -n1)" 2>&1 | grep -qiE -e "$2"; }
+# replaced runs a command, and waits for the container that follows from it.
+replaced() {
+	local old=$(containers $1); "${@:2}"
+	for _ in $(seq 120); do running $1 && [ "$(containers $1)" != "$old" ] && return; sleep 1; done; return 1
+}
 crashlooping() { journalctl -u kubelet | grep -qE "back-off ([24]0s|[0-9]m[0-9]+s) restarting failed container=$1 "; }
 down() { crashlooping $1 && ! running $1; }
 condition() { k get $1 -n kube-system -o jsonpath='{.status.conditions[?(@.type=="Ready")]}' | grep -q "$2"; }

@@ -1,6 +1,10 @@
 package kubeadm
 
-import "github.com/ktriage/ktriage/lab/faults"
+import (
+	"slices"
+
+	"github.com/ktriage/ktriage/lab/faults"
+)
 
 type problem = faults.Problem
 
@@ -16,6 +20,10 @@ var (
 
 // Faults lists the faults. Their expectations hold for a cluster of one node.
 func Faults() []Fault {
+	return slices.Concat(editFaults(), otherFaults())
+}
+
+func otherFaults() []Fault {
 	return []Fault{{
 		Name:     "no-cni",
 		Doc:      "No network plugin was installed after kubeadm init.",
@@ -34,7 +42,7 @@ func Faults() []Fault {
 	}, {
 		Name:     "image-tag",
 		Doc:      "The scheduler's manifest names an image that cannot be pulled.",
-		Inject:   `edit kube-scheduler 's/(image: .*):.*/\1:v1.34.33/'`,
+		Inject:   `edit kube-scheduler 's/(image: .*kube-scheduler):.*/\1:v1.34.33/'`,
 		Effect:   `k -n kube-system get pod kube-scheduler-cp-1 | grep -q ImagePullBackOff`,
 		Cause:    problem{Target: `.*scheduler.*`, Says: `kube-scheduler:v1\.34\.33`},
 		Symptoms: []problem{scheduler},

@@ -32,6 +32,8 @@ type Options struct {
 	Kubernetes string `json:"kubernetes"`
 	// NoCNI leaves the cluster as kubeadm does, without a network plugin.
 	NoCNI bool `json:"noCNI"`
+	// Customised gives the first node manifests that an operator has worked on, and backup copies of them.
+	Customised bool `json:"customised"`
 	// Ktriage is the statically linked binary under test. It is optional.
 	Ktriage string `json:"ktriage"`
 }

@@ -48,7 +48,7 @@ func TestCgroupDirs(t *testing.T) {
 
 func TestFaultsAreComplete(t *testing.T) {
 	for _, f := range Faults() {
-		if _, err := output(exec.Command("bash", "-nc", faultHelpers+f.Inject+"\n"+f.Effect)); err != nil {
+		if _, err := output(exec.Command("bash", "-nc", faultHelpers+f.Inject+"\n"+f.Effect+"\n"+f.Gone)); err != nil {
 			t.Errorf("%s: %v", f.Name, err)
 		}
 		if f.Effect == "" || f.Pending == nil && (f.Cause.Target == "" || f.Cause.Says == "") {

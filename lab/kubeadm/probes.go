@@ -24,7 +24,7 @@ const (
 		k create service clusterip $name --tcp=80; trap 'k delete service $name' EXIT
 		timeout 6 sh -c "until iptables-save | grep -q default/$name; do sleep 0.5; done"`
 	probePods = `pods=$(k get pods --all-namespaces --no-headers --selector 'app!=canary')
-		! grep -v '1/1 *Running' <<<"$pods"`
+		! grep -vE ' ([0-9])/\1 +Running' <<<"$pods"`
 )
 
 // Probes measures the cluster without ktriage. It includes what shows that f is gone.

@@ -89,7 +89,14 @@ func (l *Lab) initCluster(ctx context.Context) error {
 			return err
 		}
 	}
-	err := l.Nodes[0].Run(ctx, `kubeadm init --config kubeadm.yaml --skip-token-print --skip-phases=addon/coredns
+	skip := "addon/coredns"
+	if l.Options.Customised {
+		if err := l.Nodes[0].Run(ctx, firstPhases+faultHelpers+customise); err != nil {
+			return err
+		}
+		skip += ",preflight,certs,kubeconfig,etcd,control-plane"
+	}
+	err := l.Nodes[0].Run(ctx, `kubeadm init --config kubeadm.yaml --skip-token-print --skip-phases=`+skip+`
 		cp /etc/kubernetes/admin.conf .kube/config
 		cp /etc/kubernetes/admin.conf /shared`)
 	if err != nil {
@@ -133,5 +140,5 @@ func (l *Lab) awaitPods(ctx context.Context) error {
 		want += 2 // CoreDNS
 	}
 	return l.Workstation.Await(ctx, fmt.Sprintf(`pods=$(kubectl -n kube-system get pods); echo "$pods"
-		[ "$(grep -c '1/1 *Running' <<<"$pods")" = %d ]`, want))
+		[ "$(grep -cE ' ([0-9])/\1 +Running' <<<"$pods")" = %d ]`, want))
 }

@@ -15,9 +15,14 @@ type Remedy struct {
 	Command string `json:"command"`
 	Risk    string `json:"risk"`
 	Role    Role   `json:"role"`
-	// On is the node to run it on, or empty.
-	On     string `json:"on"`
-	Manual bool   `json:"manual"`
+	// Place is the kind of machine to type it on. It is empty for where ktriage ran.
+	Place string `json:"place"`
+	// Nodes are those that it acts on, if the report names them.
+	Nodes        []string `json:"nodes"`
+	Decision     bool     `json:"decision"`
+	Placeholders []string `json:"placeholders"`
+	// Then says that it completes the step before it.
+	Then bool `json:"then"`
 }
 
 // Role is the part that a remedy plays. Those that the lab does not name only inspect.
@@ -33,7 +38,10 @@ func (r Report) ReadOnlyRemedies() []Remedy {
 	var out []Remedy
 	for _, p := range r.Problems {
 		for _, remedy := range p.Remedies {
-			if remedy.Risk == "read-only" && !strings.Contains(remedy.Title, "(replace ") && !slices.Contains(out, remedy) {
+			same := func(x Remedy) bool {
+				return x.Command == remedy.Command && x.Place == remedy.Place && slices.Equal(x.Nodes, remedy.Nodes)
+			}
+			if remedy.Risk == "read-only" && remedy.complete() && !slices.ContainsFunc(out, same) {
 				out = append(out, remedy)
 			}
 		}
@@ -41,18 +49,22 @@ func (r Report) ReadOnlyRemedies() []Remedy {
 	return out
 }
 
-var nodeInTitle = regexp.MustCompile(`\bon (?:(cp-\d)|[\w' -]*\b(?:node|host)s?,)`)
+func (r Remedy) complete() bool { return r.Command != "" && len(r.Placeholders) == 0 }
 
-// Node reports whether the title sends the operator to a node, and its name if the title has one.
-func (r Remedy) Node() (name string, ok bool) {
-	if r.On != "" {
-		return r.On, true
+// OnNode reports whether the command is typed on a node, named or not.
+func (r Remedy) OnNode() bool { return r.Place != "" }
+
+// Machines lists the nodes to type the command on, in turn, or "" for where ktriage ran. It is empty if the operator
+// has to choose the node.
+func (r Remedy) Machines() []string {
+	if r.OnNode() {
+		return r.Nodes
 	}
-	if match := nodeInTitle.FindStringSubmatch(r.Title); match != nil {
-		return match[1], true
-	}
-	return "", false
+	return []string{""}
 }
+
+// Runnable reports whether the step leaves nothing to the operator.
+func (r Remedy) Runnable() bool { return !r.Decision && r.complete() && len(r.Machines()) > 0 }
 
 // Program is the first word of the command.
 func (r Remedy) Program() string {

@@ -12,7 +12,7 @@ import (
 // clientsOnly accepts a step that runs nothing but kubectl, ktriage and etcdctl, and filters between them. The nodes
 // of the process lab have no kubelet, systemd or containers, and their file system is the host's.
 func clientsOnly(step matrix.Remedy) error {
-	if step.On != "" || strings.Contains(step.Command, " --ssh") {
+	if step.OnNode() || strings.Contains(step.Command, " --ssh") {
 		return errors.New("runs on a node")
 	}
 	for _, words := range simpleCommands(step.Command) {

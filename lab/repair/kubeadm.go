@@ -14,7 +14,7 @@ import (
 	"github.com/ktriage/ktriage/lab/matrix"
 )
 
-// KubeadmLab makes kubeadm clusters of one node, on which the operator is logged in.
+// KubeadmLab makes customised kubeadm clusters of one node, on which the operator is logged in.
 type KubeadmLab struct {
 	Dir, Ktriage string
 	Progress     io.Writer
@@ -28,7 +28,7 @@ func (k *KubeadmLab) Cases() []Case {
 		c := KubeadmCase(f)
 		c.Start = func(ctx context.Context, reuse bool) (Cluster, error) {
 			err := k.start(ctx, f, reuse)
-			return Kubeadm{k.lab, f}, err
+			return &Kubeadm{Lab: k.lab, Fault: f}, err
 		}
 		all = append(all, c)
 	}
@@ -45,7 +45,7 @@ func KubeadmCase(f kubeadm.Fault) Case {
 }
 
 func (k *KubeadmLab) start(ctx context.Context, f kubeadm.Fault, reuse bool) error {
-	o := kubeadm.Options{Nodes: 1, NoCNI: f.NoCNI, Ktriage: k.Ktriage}
+	o := kubeadm.Options{Nodes: 1, NoCNI: f.NoCNI, Customised: true, Ktriage: k.Ktriage}
 	if reuse && k.lab != nil && k.lab.Options == o {
 		// A fault waits for its crash loop in the journal, where an earlier one must not be.
 		return k.lab.Nodes[0].Run(ctx, "journalctl --rotate; rm -f /var/log/journal/*/*@*")
@@ -74,13 +74,30 @@ func (k *KubeadmLab) Down(ctx context.Context) error {
 type Kubeadm struct {
 	Lab   *kubeadm.Lab
 	Fault kubeadm.Fault
+	// before and broken are the manifests before the fault and with it.
+	before, broken manifests
 }
 
-func (k Kubeadm) Inject(ctx context.Context) error { return k.Lab.Inject(ctx, k.Fault) }
+func (k *Kubeadm) Inject(ctx context.Context) (err error) {
+	if k.before, err = readManifests(ctx, k.Lab.Nodes[0]); err != nil {
+		return err
+	}
+	if err := k.Lab.Inject(ctx, k.Fault); err != nil {
+		return err
+	}
+	k.broken, err = readManifests(ctx, k.Lab.Nodes[0])
+	return err
+}
 
-func (k Kubeadm) Health(ctx context.Context) cluster.Probes { return k.Lab.Probes(ctx, k.Fault) }
+func (k *Kubeadm) Health(ctx context.Context) cluster.Probes {
+	probes := k.Lab.Probes(ctx, k.Fault)
+	now, err := readManifests(ctx, k.Lab.Nodes[0])
+	probes["untouched lines"] = cmp.Or(err, now.keeps(k.before, k.broken))
+	probes["settings"] = cmp.Or(err, now.means(k.before))
+	return probes
+}
 
-func (k Kubeadm) Doctor(ctx context.Context, capture string) (matrix.Report, error) {
+func (k *Kubeadm) Doctor(ctx context.Context, capture string) (matrix.Report, error) {
 	if capture == "" {
 		return k.Lab.Nodes[0].Doctor(ctx)
 	}
@@ -96,7 +113,7 @@ func (k Kubeadm) Doctor(ctx context.Context, capture string) (matrix.Report, err
 	return report, os.WriteFile(capture, data, 0o644)
 }
 
-func (k Kubeadm) Command(ctx context.Context, node string, args ...string) *exec.Cmd {
+func (k *Kubeadm) Command(ctx context.Context, node string, args ...string) *exec.Cmd {
 	m, err := k.Lab.Machine(cmp.Or(node, k.Lab.Nodes[0].Name))
 	if err != nil {
 		return &exec.Cmd{Err: err}

@@ -64,9 +64,11 @@ func (o Operator) Try(ctx context.Context, c Case, lab Cluster, capture string) 
 			return Result{}, fmt.Errorf("unhealthy before the fault: %w", err)
 		}
 	}
+	fmt.Fprintln(o.Log, "injecting the fault")
 	if err := lab.Inject(ctx); err != nil {
 		return Result{}, err
 	}
+	fmt.Fprintln(o.Log, "running doctor")
 	report, err := lab.Doctor(ctx, capture)
 	if err != nil {
 		return Result{}, err
@@ -91,16 +93,21 @@ func (c Case) plan(report matrix.Report) (r Result, p plan) {
 	}
 	first := report.Problems[0]
 	r.Check, r.Confidence = first.Check, first.Confidence
+	whole := 0 // how many repairs precede the one that a "then" step completes
 	for _, step := range first.Steps {
+		if step.Role == matrix.Repair && !step.Then {
+			whole = len(p.repairs)
+		}
 		switch {
-		case step.Role == matrix.Verify && !step.Manual && c.Supports(step) == nil:
+		case step.Role == matrix.Verify && step.Runnable() && c.Supports(step) == nil:
 			p.verify = append(p.verify, step)
 		case step.Role != matrix.Repair || r.Outcome != "":
-		case step.Manual:
-			r.Outcome, r.Detail = Manual, step.Title
+		case !step.Runnable():
+			r.Outcome, r.Detail = Decision, step.Title
+			p.repairs, r.Commands = p.repairs[:whole], r.Commands[:whole]
 		case c.Supports(step) != nil:
 			r.Outcome, r.Detail = NotExecutable, c.Supports(step).Error()
-			r.Commands = append(r.Commands, step.Command)
+			p.repairs, r.Commands = p.repairs[:whole], append(r.Commands, step.Command)
 		default:
 			p.repairs = append(p.repairs, step)
 			r.Commands = append(r.Commands, step.Command)
@@ -170,15 +177,26 @@ func again(ctx context.Context, deadline time.Time) bool {
 	}
 }
 
-// paste runs a step in a shell, and types yes if a recipe asks for confirmation.
+// paste runs a step in a shell on each of its machines in turn, up to the first failure.
 func (o Operator) paste(ctx context.Context, lab Cluster, step matrix.Remedy) error {
-	cmd := lab.Command(ctx, step.On, "timeout", "--kill-after=10", "10m", "bash", "-c", step.Command)
+	for _, node := range step.Machines() {
+		start := func(ctx context.Context, args ...string) *exec.Cmd { return lab.Command(ctx, node, args...) }
+		if err := o.PasteOn(ctx, start, step); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// PasteOn runs a step on one machine. It types yes when ktriage fix asks, which it may do once for each node.
+func (o Operator) PasteOn(ctx context.Context, command func(context.Context, ...string) *exec.Cmd, step matrix.Remedy) error {
+	cmd := command(ctx, "timeout", "--kill-after=10", "10m", "bash", "-c", step.Command)
 	if strings.Contains(step.Command, "ktriage fix ") {
-		cmd.Stdin = strings.NewReader("yes\n")
+		cmd.Stdin = strings.NewReader(strings.Repeat("yes\n", max(1, len(step.Nodes))))
 	}
 	start := time.Now()
 	out, err := cmd.CombinedOutput()
-	fmt.Fprintf(o.Log, "%s$ %s\n%s(%s, %.0f s)\n", step.On, step.Command, out, cmd.ProcessState, time.Since(start).Seconds())
+	fmt.Fprintf(o.Log, "$ %s\n%s(%s, %.0f s)\n", step.Command, out, cmd.ProcessState, time.Since(start).Seconds())
 	if err != nil {
 		lines := strings.Split(strings.TrimSpace(string(out)), "\n")
 		return fmt.Errorf("%w: %s", err, lines[len(lines)-1])
@@ -193,9 +211,12 @@ func (o Operator) show(report matrix.Report) {
 	if len(report.Problems) == 0 {
 		return
 	}
+	for _, p := range report.Problems[1:] {
+		fmt.Fprintf(o.Log, "also %s\n", p.Finding)
+	}
 	p := report.Problems[0]
 	fmt.Fprintf(o.Log, "%s (%s)\n", p.Finding, p.Confidence)
 	for _, s := range p.Steps {
-		fmt.Fprintf(o.Log, "  %s on=%q manual=%t: %s\n      %s\n", s.Role, s.On, s.Manual, s.Title, s.Command)
+		fmt.Fprintf(o.Log, "  %s on=%q decision=%t: %s\n      %s\n", s.Role, s.Machines(), s.Decision, s.Title, s.Command)
 	}
 }

@@ -28,9 +28,9 @@ func (f files) Doctor(context.Context, string) (matrix.Report, error) {
 	return matrix.Report{Problems: []matrix.Problem{{Steps: f.steps}}}, nil
 }
 
-func (f files) Command(ctx context.Context, _ string, args ...string) *exec.Cmd {
+func (f files) Command(ctx context.Context, node string, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, args[0], args[1:]...)
-	cmd.Dir, cmd.Env = f.dir, []string{"PATH=" + f.dir + ":/usr/bin:/bin"}
+	cmd.Dir, cmd.Env = f.dir, []string{"PATH=" + f.dir + ":/usr/bin:/bin", "NODE=" + node}
 	return cmd
 }
 
@@ -48,7 +48,11 @@ func TestOutcomes(t *testing.T) {
 	type steps = []matrix.Remedy
 	repair := func(command string) matrix.Remedy { return matrix.Remedy{Role: matrix.Repair, Command: command} }
 	verify := func(command string) matrix.Remedy { return matrix.Remedy{Role: matrix.Verify, Command: command} }
-	manual := matrix.Remedy{Role: matrix.Repair, Command: "touch scheduler", Manual: true}
+	decision := matrix.Remedy{Role: matrix.Repair, Command: "touch scheduler", Decision: true}
+	then := func(r matrix.Remedy) matrix.Remedy { r.Then = true; return r }
+	on := func(place, command string, nodes ...string) matrix.Remedy {
+		return matrix.Remedy{Role: matrix.Repair, Command: command, Place: place, Nodes: nodes}
+	}
 	const broken, apiDown, empty = "touch etcd", "mv objects hidden", `echo '{"items":[]}' >objects`
 	for _, test := range []struct {
 		name, fault string
@@ -71,18 +75,24 @@ func TestOutcomes(t *testing.T) {
 		{"the API returns without its data", apiDown, steps{repair(empty)}, MadeWorse, ""},
 		{"the API returns with its data", apiDown, steps{repair("mv hidden objects")}, Repaired, ""},
 		{"the fault had lost the data", empty, steps{repair("true")}, Failed, ""},
-		{"nothing runs after a manual step", broken, steps{manual, repair("rm etcd")}, Manual, ""},
-		{"a manual step remains", broken, steps{repair("true"), manual}, Manual, ""},
-		{"a manual step is not needed", broken, steps{repair("rm etcd"), manual}, Repaired, ""},
+		{"nothing runs after a decision", broken, steps{decision, repair("rm etcd")}, Decision, ""},
+		{"a decision remains", broken, steps{repair("true"), decision}, Decision, ""},
+		{"a decision is not needed", broken, steps{repair("rm etcd"), decision}, Repaired, ""},
+		{"a repair that ends in a decision is not begun", broken, steps{repair("touch scheduler"), then(decision)}, Decision, ""},
+		{"a repair has two parts", broken, steps{repair("mv etcd half"), then(repair("rm half"))}, Repaired, ""},
+		{"a step runs on each node", "touch etcd scheduler", steps{on("node", "rm $NODE", "etcd", "scheduler")}, Repaired, ""},
+		{"a failure spares the next node", broken, steps{on("node", "touch $NODE; false", "etcd", "scheduler")}, Failed, ""},
+		{"the operator must choose the node", broken, steps{on("node", "rm etcd")}, Decision, ""},
+		{"fix asks once for each node", "touch etcd scheduler", steps{on("", "ktriage fix etcd scheduler", "a", "b")}, Repaired, ""},
 		{"inspection is no repair", broken, steps{{Role: "inspect", Command: "rm etcd"}}, NoRepair, ""},
-		{"the lab has no node", broken, steps{{Role: matrix.Repair, Command: "touch scheduler", On: "cp-1"}}, NotExecutable, ""},
+		{"the lab has no node", broken, steps{on("other-node", "touch scheduler", "cp-1")}, NotExecutable, ""},
 		{"no probe shows the fault", "true", steps{repair("true")}, Unmeasured, ""},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			lab := files{t.TempDir(), test.fault, test.steps}
 			for name, text := range map[string]string{
 				"kubectl": "#!/bin/sh\n[ $1 != get ] || cat objects",
-				"ktriage": "#!/bin/sh\nread answer; [ $answer = yes ] && rm $2",
+				"ktriage": "#!/bin/sh\nshift; for part; do read answer; [ $answer = yes ] && rm $part || exit 1; done",
 				"objects": `{"items": [
 					{"kind": "ConfigMap", "metadata": {"namespace": "default", "name": "witness"}, "data": {"witness": "new"}},
 					{"kind": "Deployment", "metadata": {"name": "web"}, "spec": {"replicas": 2}, "status": {"availableReplicas": 2}}]}`,
@@ -92,8 +102,13 @@ func TestOutcomes(t *testing.T) {
 				}
 			}
 			c := Case{
-				Grade:    func(matrix.Report) matrix.Grade { return matrix.Exact },
-				Supports: func(step matrix.Remedy) error { return clientsOnly(matrix.Remedy{On: step.On}) },
+				Grade: func(matrix.Report) matrix.Grade { return matrix.Exact },
+				Supports: func(step matrix.Remedy) error {
+					if step.Place == "other-node" {
+						return clientsOnly(step)
+					}
+					return nil
+				},
 			}
 			got, err := Operator{Log: io.Discard}.Try(t.Context(), c, lab, "")
 			if err != nil || got.Outcome != test.want || got.Verification != test.verified {
@@ -135,7 +150,7 @@ func TestTable(t *testing.T) {
 	table, cases := Table{"retired": {Outcome: MadeWorse}}, []Case{{Name: "slow"}}
 	for _, r := range []Result{
 		{Name: "a", Confidence: "confirmed", Outcome: Repaired, Commands: []string{"echo | kubectl"}},
-		{Name: "b", Confidence: "confirmed", Outcome: NoRepair},
+		{Name: "b", Confidence: "confirmed", Outcome: Decision},
 		{Name: "c", Confidence: "confirmed", Outcome: NotExecutable},
 		{Name: "d", Confidence: "likely", Outcome: Repaired, Build: "other"},
 	} {
@@ -151,7 +166,7 @@ func TestTable(t *testing.T) {
 	}
 	got := loaded.Markdown(cases)
 	for _, want := range []string{
-		"repaired: 1 of the 2 that the labs can evaluate (50%), and of 3 in all. Made worse: 0 of 4 faults.",
+		"Of 4 faults, 2 are repaired by their printed steps and 1 need a decision. Failed: 0. Made worse: 0.",
 		"| repaired | 1 | 2 |", "from 2 builds", "not counted: `slow`.", "`echo \\| kubectl`",
 	} {
 		if !strings.Contains(got, want) {

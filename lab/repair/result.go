@@ -14,8 +14,8 @@ type Outcome string
 const (
 	// Repaired means that every probe passes, and one did not before.
 	Repaired Outcome = "repaired"
-	// Manual means that a repair is marked as manual, and those before it did not suffice.
-	Manual Outcome = "needs a decision or a manual edit"
+	// Decision means that a repair is left to the operator, and those before it did not suffice.
+	Decision Outcome = "needs a decision"
 	// NoRepair means that the steps only inspect, or that no problem was found.
 	NoRepair Outcome = "no repair printed"
 	// Failed means that a command failed, or that the cluster stayed unhealthy.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -18,7 +19,7 @@ type Run struct {
 	Operator
 	Ktriage string
 	// Recordings is the directory of the captures. A case whose capture has no repair to run gets no cluster,
-	// unless Live matches its name.
+	// unless Live is set and matches its name.
 	Recordings string
 	Live       *regexp.Regexp
 	// Slow allows clusters for slow faults.
@@ -32,10 +33,10 @@ type Run struct {
 }
 
 // All returns the errors of the lab, and those of the results.
-func (r Run) All(ctx context.Context, cases []Case) error {
+func (r Run) All(ctx context.Context, cases iter.Seq[Case]) error {
 	var errs []error
 	reuse := false
-	for _, c := range cases {
+	for c := range cases {
 		if ctx.Err() != nil {
 			return errors.Join(append(errs, ctx.Err())...)
 		}
@@ -64,7 +65,7 @@ func (r Run) All(ctx context.Context, cases []Case) error {
 // replay sets Replayed if the capture settles the case.
 func (r Run) replay(ctx context.Context, c Case) (Result, error) {
 	file := filepath.Join(r.Recordings, c.Recording)
-	if _, err := os.Stat(file); err != nil || r.Live.MatchString(c.Name) {
+	if _, err := os.Stat(file); err != nil || r.Live != nil && r.Live.MatchString(c.Name) {
 		return Result{}, nil
 	}
 	report, err := matrix.Replay(ctx, r.Ktriage, file)

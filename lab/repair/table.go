@@ -43,14 +43,16 @@ func (t Table) Save(file string) error {
 const introduction = `# Printed repairs, executed
 
 ` + "`make repairs`" + ` injects each lab fault, runs ` + "`doctor`" + `, and pastes the repair steps of the first problem into a shell, unchanged. It
-answers yes when a recipe asks. The lab then [measures the cluster itself](../../lab/README.md#repairs) and runs the printed verify step.
+answers yes when asked. The lab then [measures the cluster itself](../../lab/README.md#repairs) and runs the printed verify step.
+A step needs a decision unless it is reversible and confined to what is already broken; such a step is listed, and not run.
 
 `
 
 const notes = `
 "Made worse" means that something healthy before the repair is broken after it, or that data is lost. The process lab has no kubelet
 and no systemd, so it executes only kubectl, ktriage and etcdctl. Rows marked "capture" come from replaying a capture of the fault,
-whose report had no repair that the lab can run. The clusters run Kubernetes 1.34. ktriage was developed against these faults, so the
+whose report had no repair that the lab can run. The clusters run Kubernetes 1.34; the kubeadm ones have
+manifests with quoted and split flags, comments and sidecars, beside backup copies. ktriage was developed against these faults, so the
 figures guard against regressions and do not predict results on new incidents.
 `
 
@@ -60,7 +62,6 @@ func (t Table) Markdown(cases []Case) string {
 	var missing []string
 	builds := map[string]bool{}
 	all, confirmed := map[Outcome]int{}, map[Outcome]int{}
-	causes := 0
 	for _, c := range cases {
 		r, ok := t[c.Name]
 		if !ok {
@@ -71,19 +72,17 @@ func (t Table) Markdown(cases []Case) string {
 		all[r.Outcome]++
 		if r.Confidence == "confirmed" {
 			confirmed[r.Outcome]++
-			causes++
 		}
 	}
 	var b strings.Builder
 	b.WriteString(introduction)
-	judged := causes - confirmed[NotExecutable] - confirmed[Unmeasured]
-	fmt.Fprintf(&b, "Confirmed causes repaired: %d of the %d that the labs can evaluate (%d%%), and of %d in all. Made worse: %d of %d faults.\n\n",
-		confirmed[Repaired], judged, 100*confirmed[Repaired]/max(1, judged), causes, all[MadeWorse], len(results))
+	fmt.Fprintf(&b, "Of %d faults, %d are repaired by their printed steps and %d need a decision. Failed: %d. Made worse: %d.\n\n",
+		len(results), all[Repaired], all[Decision], all[Failed], all[MadeWorse])
 	if len(missing) > 0 {
 		fmt.Fprintf(&b, "The run is partial. Not run, and not counted: %s.\n\n", strings.Join(missing, ", "))
 	}
 	b.WriteString("| outcome | confirmed causes | all faults |\n|---|---|---|\n")
-	outcomes := []Outcome{MadeWorse, Failed, Repaired, Manual, NoRepair, Unmeasured, NotExecutable}
+	outcomes := []Outcome{MadeWorse, Failed, Repaired, Decision, NoRepair, Unmeasured, NotExecutable}
 	for _, o := range outcomes {
 		fmt.Fprintf(&b, "| %s | %d | %d |\n", o, confirmed[o], all[o])
 	}
@@ -124,7 +123,7 @@ func (r Result) row() string {
 
 // cell shortens text to one short line of a table.
 func cell(text string) string {
-	const most = 90
+	const most = 130
 	short := []rune(strings.Join(strings.Fields(text), " "))
 	if len(short) > most {
 		short = append(short[:most], '…')

@@ -18,6 +18,7 @@ usage: lab kubeadm COMMAND      a cluster made by kubeadm, with real kubelets an
   install [VERSION]             fill the cache; up does this when needed
   up [-nodes 3] [-fault NAME]   create the cluster, with $KTRIAGE_BIN on every machine
      [-kubernetes VERSION]      1.30, 1.32, 1.33 or 1.34 (the default)
+     [-customised]              with quoted and split flags, comments, sidecars and backup copies
   upgrade VERSION               run kubeadm upgrade on every node, and replace its kubelet
   exec MACHINE COMMAND...       run a command on workstation, cp-1, cp-2 or cp-3
   job VARIANT [ARG...]          run the CronJob of deploy/kustomize/VARIANT once, with extra arguments
@@ -83,6 +84,7 @@ func kubeadmUp(ctx context.Context, command string, args []string) error {
 	flags := flag.NewFlagSet("kubeadm "+command, flag.ContinueOnError)
 	nodes := flags.Int("nodes", 1, "number of control-plane nodes: 1 or 3")
 	line := flags.String("kubernetes", "", "minor `version` of Kubernetes (default: the newest)")
+	customised := flags.Bool("customised", false, "give cp-1 manifests that an operator has worked on")
 	name := flags.String("fault", "", "inject this fault once the cluster is up")
 	if err := flags.Parse(args); err != nil {
 		return fmt.Errorf("%w: %w", errUsage, err)
@@ -97,7 +99,7 @@ func kubeadmUp(ctx context.Context, command string, args []string) error {
 	if *name != "" && err != nil {
 		return err
 	}
-	o := kubeadm.Options{Nodes: *nodes, Kubernetes: *line, NoCNI: f.NoCNI, Ktriage: os.Getenv(ktriageEnv)}
+	o := kubeadm.Options{Nodes: *nodes, Kubernetes: *line, NoCNI: f.NoCNI, Customised: *customised, Ktriage: os.Getenv(ktriageEnv)}
 	lab, err := kubeadm.Up(ctx, kubeadm.DefaultDir(), o, os.Stderr)
 	if err != nil || *name == "" {
 		return err

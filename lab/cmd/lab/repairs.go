@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
+	"sync"
 	"time"
 
 	"github.com/ktriage/ktriage/lab/build"
@@ -20,11 +22,15 @@ import (
 )
 
 func repairsCommand(ctx context.Context, args []string) error {
-	run := repair.Run{Operator: repair.Operator{Log: os.Stdout}, Live: new(regexp.Regexp)}
+	run := repair.Run{Operator: repair.Operator{Log: os.Stdout}}
 	var match regexp.Regexp
 	flags := flag.NewFlagSet("repairs", flag.ContinueOnError)
 	flags.TextVar(&match, "run", regexp.MustCompile(""), "try only the cases, named LAB/FAULT, that this `regexp` matches")
-	flags.TextVar(run.Live, "live", regexp.MustCompile("^kubeadm/"), "give the cases that this `regexp` matches a cluster even if their capture has no repair to run")
+	flags.Func("live", "give the cases that this `regexp` matches a cluster even if their capture has no repair to run", func(s string) (err error) {
+		run.Live, err = regexp.Compile(s)
+		return err
+	})
+	labs := flags.Int("labs", 2, "how many kubeadm clusters to use at once")
 	flags.StringVar(&run.Recordings, "recordings", "../internal/integration/testdata/recordings", "`directory` of the faults' captures")
 	flags.StringVar(&run.Captures, "captures", "", "save a capture of each fault in this `directory`")
 	flags.BoolVar(&run.Slow, "slow", false, "also inject the faults that need many minutes to show")
@@ -38,6 +44,9 @@ func repairsCommand(ctx context.Context, args []string) error {
 	}
 	if flags.NArg() > 0 {
 		return fmt.Errorf("%w: unexpected argument %q", errUsage, flags.Arg(0))
+	}
+	if *labs < 1 {
+		return fmt.Errorf("%w: -labs must be at least 1", errUsage)
 	}
 	if *during > 0 {
 		run.Until = time.Now().Add(*during)
@@ -62,7 +71,7 @@ func repairsCommand(ctx context.Context, args []string) error {
 	if err != nil {
 		return fmt.Errorf("find own program: %w", err)
 	}
-	nodes := &repair.KubeadmLab{Dir: kubeadm.DefaultDir(), Ktriage: run.Ktriage, Progress: os.Stderr}
+	nodes := new(repair.KubeadmLab) // only for the names of its cases
 	processes := &repair.ProcessLab{Config: matrix.Config{
 		Ktriage: run.Ktriage,
 		Base:    cluster.Options{Dir: dir, Kubernetes: build.Prebuilt.Line()},
@@ -74,7 +83,10 @@ func repairsCommand(ctx context.Context, args []string) error {
 	if !slices.ContainsFunc(all, func(c repair.Case) bool { return match.MatchString(c.Name) }) {
 		return errors.New("nothing to try: no fault matches")
 	}
+	var saving sync.Mutex
 	run.Save = func(r repair.Result) error {
+		saving.Lock()
+		defer saving.Unlock()
 		r.Build = id
 		table[r.Name] = r
 		return table.Save(*state)
@@ -94,9 +106,50 @@ func repairsCommand(ctx context.Context, args []string) error {
 		})
 	}
 	first, second := todo(nodes.Cases()), todo(processes.Cases())
-	errs = append(errs, run.All(ctx, first), nodes.Down(ctx), run.All(ctx, second), processes.Down(ctx))
+	errs = append(errs, onKubeadm(ctx, run, first, *labs), run.All(ctx, slices.Values(second)), processes.Down(ctx))
 	if *out != "" {
 		errs = append(errs, os.WriteFile(*out, []byte(table.Markdown(all)), 0o644))
 	}
 	return errors.Join(errs...)
+}
+
+// onKubeadm shares the cases among several labs. Each takes the next case when it is free.
+func onKubeadm(ctx context.Context, run repair.Run, cases []repair.Case, labs int) error {
+	queue := make(chan string, len(cases))
+	for _, c := range cases {
+		queue <- c.Name
+	}
+	close(queue)
+	errs := make([]error, labs)
+	var wg sync.WaitGroup
+	for i := range labs {
+		run := run
+		run.Log = labLog(i + 1)
+		lab := &repair.KubeadmLab{Dir: fmt.Sprint(kubeadm.DefaultDir(), "-", i+1), Ktriage: run.Ktriage, Progress: run.Log}
+		own := lab.Cases()
+		wg.Go(func() {
+			err := run.All(ctx, func(yield func(repair.Case) bool) {
+				for name := range queue {
+					if !yield(own[slices.IndexFunc(own, func(c repair.Case) bool { return c.Name == name })]) {
+						return
+					}
+				}
+			})
+			errs[i] = errors.Join(err, lab.Down(ctx))
+		})
+	}
+	wg.Wait()
+	return errors.Join(errs...)
+}
+
+// A labLog begins each line on standard output with the number of its lab and the time.
+type labLog int
+
+func (l labLog) Write(b []byte) (int, error) {
+	var text strings.Builder
+	for line := range strings.Lines(string(b)) {
+		fmt.Fprintf(&text, "[%d] %s %s", l, time.Now().Format(time.TimeOnly), line)
+	}
+	_, err := os.Stdout.WriteString(text.String())
+	return len(b), err
 }

@@ -23,18 +23,23 @@ func TestOneNode(t *testing.T) {
 		f, err := kubeadm.FindFault("kubelet-stopped")
 		must(t, err)
 		operator := repair.Operator{Wait: 3 * time.Minute, Log: t.Output()}
-		r, err := operator.Try(t.Context(), repair.KubeadmCase(f), diagnosed{repair.Kubeadm{Lab: lab, Fault: f}, t}, "")
+		r, err := operator.Try(t.Context(), repair.KubeadmCase(f), diagnosed{&repair.Kubeadm{Lab: lab, Fault: f}, t}, "")
 		must(t, err)
 		must(t, r.Err())
 		if r.Outcome != repair.Repaired {
 			t.Errorf("got %q, want %q", r.Outcome, repair.Repaired)
 		}
 	})
+	t.Run("wrong edit", func(t *testing.T) { wrongManifest.testRollback(t, lab) })
+	t.Run("killed edit", func(t *testing.T) {
+		wrongManifest.testKill(t, lab, "verifying")
+		wantHealthy(t, lab, kubeadm.Fault{})
+	})
 }
 
 // diagnosed is a cluster whose fault goes through testFault before it is repaired.
 type diagnosed struct {
-	repair.Kubeadm
+	*repair.Kubeadm
 	t *testing.T
 }
 
@@ -51,6 +56,10 @@ func TestThreeNodes(t *testing.T) {
 	t.Run("defrag from the workstation", func(t *testing.T) { testDefrag(t, lab, "exec") })
 	t.Run("exec", func(t *testing.T) { testExec(t, lab) })
 	t.Run("ssh", func(t *testing.T) { testSSHFaults(t, lab) })
+	t.Run("edits", func(t *testing.T) {
+		long(t)
+		testSSHEdits(t, lab)
+	})
 	t.Run("recovery", func(t *testing.T) {
 		long(t)
 		testRecovery(t, lab)

@@ -3,7 +3,6 @@
 package e2e
 
 import (
-	"cmp"
 	"context"
 	"flag"
 	"os"
@@ -114,20 +113,24 @@ func save(t *testing.T, lab *kubeadm.Lab, v view, name string, want matrix.Expec
 	must(t, want.Save(base+".json"))
 }
 
-// runCommands pastes each read-only command of the report where an operator would: on the node that its title names,
-// or else where ktriage ran.
+// runCommands pastes each read-only command of the report where an operator would: on each node that it names,
+// on the first if it names none, or where ktriage ran.
 func runCommands(t *testing.T, lab *kubeadm.Lab, v view, report matrix.Report) {
 	t.Helper()
 	for _, remedy := range report.ReadOnlyRemedies() {
-		m := lab.Workstation
-		if name, ok := remedy.Node(); ok || v.onNode {
-			var err error
-			m, err = lab.Machine(cmp.Or(name, lab.Nodes[0].Name))
-			must(t, err)
+		names := []string{lab.Workstation.Name}
+		if remedy.OnNode() && len(remedy.Nodes) > 0 {
+			names = remedy.Nodes
+		} else if remedy.OnNode() || v.onNode {
+			names = []string{lab.Nodes[0].Name}
 		}
-		t.Logf("%s$ %s", m.Name, remedy.Command)
-		if err := remedy.Try(t.Context(), m.Command); err != nil {
-			t.Error(err)
+		for _, name := range names {
+			m, err := lab.Machine(name)
+			must(t, err)
+			t.Logf("%s$ %s", m.Name, remedy.Command)
+			if err := remedy.Try(t.Context(), m.Command); err != nil {
+				t.Error(err)
+			}
 		}
 	}
 }
