@@ -83,6 +83,8 @@ func (p Problem) When() string {
 		return ""
 	case p.LastSeen.IsZero():
 		return fmt.Sprintf("%s: %s", p.State, p.reason())
+	case p.FirstSeen.IsZero(): // its source only counts the earlier episodes
+		return fmt.Sprintf("%s, last seen %s UTC: %s", p.State, last, p.reason())
 	case first == last:
 		return fmt.Sprintf("%s, %s UTC: %s", p.State, last, p.reason())
 	case p.FirstSeen.Format(time.DateOnly) == p.LastSeen.Format(time.DateOnly):

@@ -37,3 +37,10 @@ func TestAnEndedCauseOffersTheRemediesOfWhatRemains(t *testing.T) {
 		t.Errorf("got %q, %s, with %q", p.Summary, p.State, titles)
 	}
 }
+
+func TestWhenWithAnUnknownStart(t *testing.T) {
+	p := report.Problem{State: condition.PhaseEnded, StateReason: "no exit since", LastSeen: time.Date(2026, 3, 2, 3, 4, 5, 0, time.UTC)}
+	if got, want := p.When(), "ended, last seen Mar 02 03:04:05 UTC: no exit since"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
