@@ -38,7 +38,7 @@ func (c Choice) Steps() []Step {
 	best := repairs[0]
 	decided := !slices.ContainsFunc(best, Step.NeedsDecision)
 	switch located := c.Certainty == Located; {
-	case located && (decided || len(best) > 1):
+	case located && (decided || len(best) > 1 && len(best[0].Line.Blanks) == 0): // a look would fill in the blanks
 		return slices.Concat(best, end)
 	case located && len(repairs) > 1 && (len(looks) == 0 || best[0].Conditional() && repairs[1][0].Conditional()):
 		return slices.Concat(best, repairs[1], end)

@@ -17,6 +17,7 @@ func TestChoose(t *testing.T) {
 		"edit": {Command: "vi a", Risk: checks.Disruptive}, "wipe": {Command: "rm a", Risk: checks.Dangerous},
 		"then": {Command: "sync", Risk: checks.Disruptive, Then: true}, "last": {Command: "exit", Risk: checks.Disruptive, Then: true},
 		"if-a": {Command: "a", Risk: checks.Disruptive, If: "a"}, "if-b": {Command: "b", Risk: checks.Disruptive, When: effect.QuorumGone},
+		"blank":  {Command: "cat {snapshot}", Risk: checks.Disruptive},
 		"verify": {Command: "true", Risk: checks.ReadOnly, Role: checks.Verify},
 	}
 	step := func(name string) Step {
@@ -34,6 +35,7 @@ func TestChoose(t *testing.T) {
 		{Located, "seen edit fix", "edit fix verify"},
 		{Located, "look peek more log", "look peek more"},
 		{Located, "look edit then last fix", "edit then last verify"},
+		{Located, "look blank then", "look blank then verify"},
 		{Located, "look if-a if-b", "if-a if-b verify"},
 		{Likely, "look peek fix", "look fix verify"},
 		{Likely, "look peek more edit", "look peek edit"},
