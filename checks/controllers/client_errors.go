@@ -294,7 +294,8 @@ func certificateExpired(p *checks.Pass, t collectors.Target) *checks.Verdict {
 		OnlyRemedy(checks.Remedy{
 			Title: "list the certificates by expiry date", Command: "{ktriage certs}", Risk: checks.ReadOnly, Where: effect.Node,
 		}, checks.Remedy{
-			Title: "renew the certificates and restart the components", Command: "{renew-certs}", Risk: checks.Disruptive, Cost: effect.Harmless, Where: effect.Node,
+			Title: "renew the certificates", Command: "{renew-certs}", Risk: checks.Disruptive, Where: effect.Node,
+			Cost: effect.Cost{Undo: effect.Needless, Restarts: "the node's API server too"},
 		})
 }
 

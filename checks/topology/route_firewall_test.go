@@ -46,6 +46,7 @@ var firewalls = map[string]string{
 	dropPeers + ";-A INPUT -s 10.0.0.5/32 -j DROP;-A INPUT" + subnet:                            "-I INPUT 1" + narrow,
 	"-A INPUT -j DROP;-A INPUT" + subnet:                                                        "-D INPUT" + subnet + ";-I INPUT 1" + subnet,
 	"-A INPUT -p tcp --dport 2380 -j ETCD;-A ETCD -s 10.0.0.3/32 -j RETURN;-A ETCD -j DROP":     "-I ETCD 2" + narrow,
+	dropPeers + ";-A INPUT -s 10.0.0.0/8 -j ACCEPT":                                             "-I INPUT 1" + narrow,
 	"-A INPUT -j A;" + dropPeers + ";-A A -s 10.0.0.1/32 -j RETURN;-A A -s 10.0.0.0/24 -j DROP": "-I INPUT 2" + narrow,
 	"-A INPUT -j A;" + dropPeers + ";-A A -g B;-A A -s 10.0.0.1/32 -j DROP;-A B -j RETURN":      "-I INPUT 2" + narrow,
 	"-A INPUT ! -s 10.0.1.0/24 -p tcp --dport 2380 -j DROP":                                     "-I INPUT 1" + narrow,

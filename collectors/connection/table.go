@@ -46,7 +46,7 @@ type Block struct {
 	Rule
 	Packet Packet
 	Number int // of the rule in its chain, from 1
-	// Shadowed is the number of a later rule of the chain that accepts the packet from chosen peers, and that can be moved
+	// Shadowed is the number of a later rule of the chain that accepts the packet on its port from chosen peers, and that can be moved
 	// up without passing another rule that drops. It is 0 if there is none.
 	Shadowed int
 }
@@ -120,7 +120,7 @@ func shadowed(chain []Rule, at int, p Packet) (movable int, found bool) {
 	for i := at + 1; i < len(chain); i++ {
 		r := chain[i]
 		if m, specific := r.match(p); r.target() == "ACCEPT" && m == always && specific {
-			if peers, _ := netip.ParsePrefix(r.option(peer)); passable && peers.Bits() > 0 && !r.negates(peer) {
+			if peers, _ := netip.ParsePrefix(r.option(peer)); passable && r.NamesPort() && peers.Bits() > 0 && !r.negates(peer) {
 				return i + 1, true
 			}
 			found = true

@@ -166,6 +166,8 @@ func TestCover(t *testing.T) {
 	rebuild := func(node string) checks.Remedy {
 		return checks.Remedy{Title: "rebuild", Command: "{replace-member}", On: node, Risk: checks.Disruptive}
 	}
+	costly := restart("cp-2")
+	costly.Cost.Restarts = "the API server"
 	for _, tc := range []struct {
 		first, second checks.Remedy
 		want          string
@@ -180,6 +182,7 @@ func TestCover(t *testing.T) {
 			"on cp-1, edit: ktriage fix manifest kube-apiserver --remove-flag x --ssh=cp-1\n" +
 				"then on cp-2, edit: ktriage fix manifest kube-apiserver --untab --ssh=cp-2",
 		},
+		{restart("cp-1"), costly, "on cp-1, cp-2, one at a time, start; this restarts the API server: systemctl start kubelet"},
 		{rebuild("cp-1"), rebuild("cp-2"), "on cp-1, rebuild: ktriage fix etcd-member-replace"},
 	} {
 		var got []string

@@ -20,6 +20,7 @@ func Cover(at command.Place, steps, others []Step) []Step {
 			s := &steps[i]
 			s.Place.Nodes = slices.Compact(slices.Sorted(slices.Values(slices.Concat(s.Place.Nodes, o.Place.Nodes))))
 			s.Cost.Confined = s.Cost.Confined && o.Cost.Confined
+			s.Cost.Restarts, s.Cost.GivesUp = cmp.Or(s.Cost.Restarts, o.Cost.Restarts), cmp.Or(s.Cost.GivesUp, o.Cost.GivesUp)
 			s.reach(at)
 		} else if i := slices.IndexFunc(steps, Step.editsFile); i >= 0 && o.editsFile() && !slices.Contains(steps[i].Place.Nodes, o.Place.Nodes[0]) {
 			o.Then = true

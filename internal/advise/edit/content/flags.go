@@ -42,6 +42,10 @@ func (d *document) changeFlags(p *Pod, own string, c edit.Change) {
 			line = append(line, "--"+name+"="+c.Value)
 			break
 		}
+		if len(found) > 1 && cmdline.Accumulates(name) {
+			d.fail("--%s is given %d times and every value counts, so setting it would drop some; change one with --set", name, len(found))
+			return
+		}
 		line.set(found[0], c.Value)
 		line.remove(found[1:]...)
 	case edit.RemoveFlag:
