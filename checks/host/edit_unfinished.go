@@ -23,7 +23,7 @@ var EditUnfinished = &checks.Check{
 	Doc:       editUnfinishedDoc,
 	Observes:  condition.EditUnfinished,
 	Needs:     []collectors.Any{host.Nodes},
-	Remedies:  []checks.Remedy{{Title: "list the node's edits", Command: "ktriage fix undo --list", Risk: checks.ReadOnly, Where: effect.Node}},
+	Remedies:  []checks.Remedy{{Title: "list the node's edits", Command: "{ktriage fix undo --list}", Risk: checks.ReadOnly, Where: effect.Node}},
 	Run:       editUnfinished,
 }
 
@@ -40,10 +40,14 @@ func editUnfinished(p *checks.Pass) {
 	}
 	for _, e := range n.Edits.Unfinished {
 		program := cmp.Or(e.Program, "ktriage")
+		unless := ""
+		if e.Encrypts {
+			unless = "the API server has encrypted objects with the new --encryption-provider-config"
+		}
 		p.Warn(placeNamed(p, program), "edit %s of %s is unfinished: ktriage fix ended while %s it", e.ID, e.Target, e.Stage).
 			With(condition.Role, program).
 			OnlyRemedy(checks.Remedy{
-				Title: "restore the previous content and end the edit", Action: &edit.Undo{ID: e.ID},
+				Title: "restore the previous content and end the edit", Action: &edit.Undo{ID: e.ID}, Unless: unless,
 				Where: effect.Node, Risk: checks.Disruptive, Effect: effect.EditManifest,
 				Cost: effect.Cost{Confined: true, Undo: "make the edit again"},
 			}, checks.Remedy{

@@ -81,6 +81,11 @@ func reportDuplicates(p *checks.Pass, n host.Node, ms []host.Manifest) {
 	default:
 		remedies = []checks.Remedy{discardCopies(ms, "the settings of a copy, which may be the one that runs")}
 	}
+	if role := original.Role; (role == host.Etcd || role == host.APIServer) && len(n.Of(role)) > 0 {
+		for i := range remedies {
+			remedies[i].Cost.Restarts = "this node's " + string(role)
+		}
+	}
 	if len(changes) > 0 {
 		state += "; the files differ in " + checks.List(changes, 4)
 	}

@@ -77,6 +77,8 @@ type Edit struct {
 	Target  string `json:"target"`
 	Program string `json:"program,omitempty"` // that reads the file
 	Stage   string `json:"stage"`
+	// Encrypts says that the new content may have encrypted objects which the previous one cannot read.
+	Encrypts bool `json:"encrypts,omitempty"`
 }
 
 // An EtcdUnit is an etcd that systemd is configured to run.

@@ -20,7 +20,7 @@ func (s *Source) edits() *host.Edits {
 	}
 	for _, e := range entries {
 		if e.Stage.Unfinished() && !e.Running {
-			edits.Unfinished = append(edits.Unfinished, host.Edit{ID: e.ID, Target: e.Target, Program: e.Program, Stage: string(e.Stage)})
+			edits.Unfinished = append(edits.Unfinished, host.Edit{ID: e.ID, Target: e.Target, Program: e.Program, Stage: string(e.Stage), Encrypts: e.Encrypts})
 		}
 	}
 	return edits

@@ -21,6 +21,8 @@ type File struct {
 	// "scheduler". It is empty for the kubelet's configuration.
 	Name    string
 	Changes []Change
+	// SingleMember accepts that an etcd of fewer than three members is down while one restarts.
+	SingleMember bool
 }
 
 // Args returns the arguments of the command that makes the edit.
@@ -29,7 +31,10 @@ func (f *File) Args() []string {
 	if f.Name != "" {
 		args = append(args, f.Name)
 	}
-	return appendChanges(args, f.Changes)
+	if args = appendChanges(args, f.Changes); f.SingleMember {
+		args = append(args, "--allow-single-member")
+	}
+	return args
 }
 
 // An Object is an edit of an API object.

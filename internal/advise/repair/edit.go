@@ -22,16 +22,21 @@ func plain(values ...string) bool {
 
 // edit returns the remedy that changes the manifest.
 func (p patient) edit(title string, changes ...edit.Change) checks.Remedy {
+	file := &edit.File{Kind: edit.Manifest, Name: p.name, Changes: changes}
 	r := checks.Remedy{
-		Title: title, Action: &edit.File{Kind: edit.Manifest, Name: p.name, Changes: changes},
+		Title: title, Action: file,
 		Risk: checks.Disruptive, Effect: effect.EditManifest, On: p.node,
 		Cost: effect.Cost{Confined: true, Undo: effect.Journal},
 	}
-	if p.component == string(cluster.RoleEtcd) {
-		r.Effect = effect.RestartMember
-	}
-	if serves := r.Effect == effect.RestartMember || p.component == string(cluster.RoleAPIServer); serves && p.healthy && len(p.replicas) == 0 {
-		r.Cost.Restarts = "the only " + p.name + " that is known to work"
+	switch cluster.Role(p.component) {
+	case cluster.RoleEtcd:
+		if r.Effect = effect.RestartMember; p.healthy && len(p.replicas) < 2 {
+			r.Cost.Restarts, file.SingleMember = p.name+", which has no two other members that are known to work", true
+		}
+	case cluster.RoleAPIServer:
+		if p.healthy && len(p.replicas) == 0 {
+			r.Cost.Restarts = "the only API server that is known to work"
+		}
 	}
 	return r
 }

@@ -64,7 +64,9 @@ type Entry struct {
 	Server string `json:"server,omitempty"`
 	// Program reads the edited file.
 	Program string `json:"program,omitempty"`
-	Items   []Item `json:"items"`
+	// Encrypts says that the new content may have encrypted objects which the previous one cannot read.
+	Encrypts bool   `json:"encrypts,omitempty"`
+	Items    []Item `json:"items"`
 	// Data is what else the kind needs for an undo.
 	Data json.RawMessage `json:"data,omitempty"`
 

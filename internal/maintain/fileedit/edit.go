@@ -35,6 +35,8 @@ type Edit struct {
 	unfinished bool            // and was killed
 	before     view            // at the last preview
 	stale      map[string]bool // the sandboxes and processes that the last write has to replace
+	rejected   string          // the flag on which the instance exited before the edit
+	served     bool            // an instance was healthy with the new content
 }
 
 // A record is the Data of a journal entry.
@@ -151,7 +153,8 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 	p.Changes = true
 	e.before = e.observe(ctx, d)
 	if d == txn.Forward {
-		e.Healthy, e.Sandbox = e.before.healthy(), e.before[e.Pod].sandbox
+		e.Healthy, e.Sandbox, e.Entry.Encrypts = e.before.healthy(), e.before[e.Pod].sandbox, e.encrypts()
+		e.rejected = cmp.Or(e.lastRejected(ctx), e.rejected)
 		if e.Entry.Data, err = json.Marshal(e.record); err != nil {
 			return p, err
 		}
@@ -159,8 +162,8 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 		return txn.Preview{Notes: []string{"the files have their previous content; this only ends the edit"}}, nil
 	}
 	notes, err := e.guard(ctx, d)
-	p.Notes = append(p.Notes, notes...)
-	return p, err
+	p.Notes = slices.Concat(p.Notes, notes, e.dependents(d))
+	return p, errors.Join(err, forcesNewCluster(e.pod(d)))
 }
 
 func prefixed(prefix, s string) string {
@@ -181,6 +184,14 @@ func (e *Edit) guard(ctx context.Context, d txn.Direction) (notes []string, err 
 		for _, needed := range []string{runtime, kubelet} {
 			if problem := v[needed].problem; problem != "" {
 				return nil, usererr.Hint(fmt.Errorf("the edit could not take effect: %s: %s", needed, problem), "repair that first; ktriage doctor on this node shows how")
+			}
+		}
+	}
+	if dir := host.Setting(e.effective(d), "staticPodPath"); e.Kind == edit.KubeletConfig && dir != "" && path.Clean(dir) != e.node.manifests {
+		files, _ := e.node.readManifests(dir) // the kubelet starts none that cannot be read
+		for _, m := range files {
+			if m.pod != nil && m.pod.Role() == host.Etcd {
+				err = errors.Join(err, e.node.checkData(m.pod), forcesNewCluster(m.pod))
 			}
 		}
 	}
@@ -265,7 +276,8 @@ func (e *Edit) Write(ctx context.Context, d txn.Direction) error {
 	return err
 }
 
-// writeNew writes the main file last, even if it is unchanged: the kubelet stops a pod when any of its files is removed.
+// writeNew writes the main file before it removes a copy, so that a stale file never stands alone, and again afterwards:
+// the kubelet stops a pod when any of its files is removed.
 func (e *Edit) writeNew() error {
 	saved := e.node.root.Path(path.Join(journal.NodeDir, e.Entry.ID))
 	err := os.MkdirAll(saved, 0o700)
@@ -273,6 +285,10 @@ func (e *Edit) writeNew() error {
 		if err == nil { // for a restore without ktriage
 			err = journal.Replace(filepath.Join(saved, path.Base(it.Name)), it.Before, nil)
 		}
+	}
+	main := func() error { return e.node.write(e.Main, e.after[e.Main], e.Attributes[e.Main]) }
+	if err == nil && len(e.Entry.Items) > 1 {
+		err = main()
 	}
 	for _, it := range e.Entry.Items {
 		if err == nil && it.Name != e.Main {
@@ -282,7 +298,7 @@ func (e *Edit) writeNew() error {
 	if err != nil {
 		return err
 	}
-	return e.node.write(e.Main, e.after[e.Main], e.Attributes[e.Main])
+	return main()
 }
 
 // restart also removes the container's earlier runs. With one left, the kubelet's back-off could last five minutes.

@@ -15,6 +15,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/advise/edit/content"
+	"github.com/ktriage/ktriage/internal/lazyregexp"
 	"github.com/ktriage/ktriage/internal/mountpath"
 	"github.com/ktriage/ktriage/internal/usererr"
 )
@@ -44,6 +45,19 @@ func checkMember(old, pod *content.Pod) error {
 		return refuse("the volume of the data directory")
 	}
 	return nil
+}
+
+var minorTag = lazyregexp.New(`:v?(\d+\.\d+)\.[^/]*$`)
+
+// checkVersion refuses to move a running member to another minor version: once the cluster's version has followed, the
+// previous image refuses the data.
+func checkVersion(old, pod *content.Pod) error {
+	was, is := minorTag().FindStringSubmatch(old.Container().Image), minorTag().FindStringSubmatch(pod.Container().Image)
+	if old.Role() != host.Etcd || was == nil || is == nil || was[1] == is[1] {
+		return nil
+	}
+	return usererr.Hint(fmt.Errorf("etcd would go from %s to %s, which restoring the manifest cannot undo", was[1], is[1]),
+		"use kubeadm upgrade, or etcd's downgrade procedure")
 }
 
 // setting returns the value of one of etcd's flags, or of its environment variable.
@@ -140,6 +154,8 @@ func others(members []member, test func(member) bool) (voters, good int, bad []s
 	return voters, good, bad
 }
 
+var errCostsQuorum = errors.New("restarting this etcd member would cost quorum")
+
 // checkQuorum refuses to restart a running member that the cluster needs.
 func (n *Node) checkQuorum(ctx context.Context, in part, allowSmall bool) (note string, err error) {
 	members, err := n.members(ctx, in.pod)
@@ -159,8 +175,8 @@ func (n *Node) checkQuorum(ctx context.Context, in part, allowSmall bool) (note 
 	case good == 0 && !in.ok() && !slices.ContainsFunc(members, healthy):
 		return "etcd has no healthy member, so the restart costs no quorum", nil
 	case len(bad) > 0:
-		return "", usererr.Hint(fmt.Errorf("restarting this etcd member would cost quorum: of %d voting members, %s not healthy",
-			voters, strings.Join(bad, " and ")+map[bool]string{true: " is", false: " are"}[len(bad) == 1]), "repair that first; ktriage etcd status shows the members")
+		return "", usererr.Hint(fmt.Errorf("%w: of %d voting members, %s not healthy",
+			errCostsQuorum, voters, strings.Join(bad, " and ")+map[bool]string{true: " is", false: " are"}[len(bad) == 1]), "repair that first; ktriage etcd status shows the members")
 	case !allowSmall:
 		return "", usererr.Hint(fmt.Errorf("etcd has fewer than three voting members (%d), so it is down while this one restarts", voters),
 			"add --allow-single-member to accept that")

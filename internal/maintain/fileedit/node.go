@@ -60,24 +60,20 @@ func systemctl(ctx context.Context, args ...string) (string, error) {
 	return string(out), nil
 }
 
-// owners are the distributions that write these files themselves, with a directory that only they have.
-var owners = map[string]struct{ dir, source string }{
-	"rke2":      {"/var/lib/rancher/rke2/agent", "/etc/rancher/rke2/config.yaml (kube-apiserver-arg, kubelet-arg, control-plane-resource-limits and the like), then restart rke2"},
-	"k3s":       {"/var/lib/rancher/k3s/agent", "/etc/rancher/k3s/config.yaml, then restart k3s"},
-	"k0s":       {"/var/lib/k0s/bin", "/etc/k0s/k0s.yaml, then restart k0s"},
-	"microk8s":  {"/var/snap/microk8s/current/args", "/var/snap/microk8s/current/args, then restart MicroK8s"},
-	"kops":      {"/opt/kops/conf", "the cluster spec, with kops edit cluster"},
-	"talos":     {"/system/secrets/kubernetes", "the machine configuration, with talosctl edit machineconfig"},
-	"openshift": {"/etc/machine-config-daemon", "the operator's resource, such as kubeapiserver/cluster, or a KubeletConfig"},
+// marks are directories that only a distribution which generates these files has.
+var marks = map[string]string{
+	"rke2": "/var/lib/rancher/rke2/agent", "k3s": "/var/lib/rancher/k3s/agent", "k0s": "/var/lib/k0s/bin",
+	"microk8s": "/var/snap/microk8s/current/args", "kops": "/opt/kops/conf", "talos": "/system/secrets/kubernetes",
+	"openshift": "/etc/machine-config-daemon",
 }
 
 // editable refuses a machine whose files must not be edited.
 func (n *Node) editable() error {
 	for _, p := range distro.All {
 		// Another distribution may have left its directory on a kubeadm node.
-		owner, ok := owners[p.Name]
-		if ok && (string(n.found.Distribution) == p.Name || n.root.Exists(owner.dir) && !n.root.Exists("/var/lib/kubelet/kubeadm-flags.env")) {
-			return usererr.Hint(fmt.Errorf("%s writes this node's files, and would overwrite the edit", p.Name), "make the change in "+owner.source)
+		dir, ok := marks[p.Name]
+		if ok && (string(n.found.Distribution) == p.Name || n.root.Exists(dir) && !n.root.Exists("/var/lib/kubelet/kubeadm-flags.env")) {
+			return usererr.Hint(fmt.Errorf("%s writes this node's files, and would overwrite the edit", p.Name), "make the change in "+p.Generator.Source)
 		}
 	}
 	const elsewhere = "run it as root on the node, or add --ssh=HOST,HOST"
@@ -100,10 +96,10 @@ type manifest struct {
 }
 
 // readManifests returns them in the kubelet's order, in which the last file of a pod wins.
-func (n *Node) readManifests() (all []manifest, err error) {
-	entries, _ := os.ReadDir(n.root.Path(n.manifests)) // a worker may have none
+func (n *Node) readManifests(dir string) (all []manifest, err error) {
+	entries, _ := os.ReadDir(n.root.Path(dir)) // a worker may have none
 	for _, e := range entries {
-		m := manifest{path: path.Join(n.manifests, e.Name())}
+		m := manifest{path: path.Join(dir, e.Name())}
 		if info, bad := os.Stat(n.resolve(m.path)); bad != nil || !info.Mode().IsRegular() || strings.HasPrefix(e.Name(), ".") {
 			continue
 		}

@@ -82,7 +82,7 @@ func (e *Edit) observe(ctx context.Context, d txn.Direction) view {
 		})
 	}
 	pods := map[string]*content.Pod{}
-	files, _ := n.readManifests() // an unreadable one shows as a missing pod
+	files, _ := n.readManifests(n.manifests) // an unreadable one shows as a missing pod
 	for _, m := range files {
 		if m.pod != nil && (m.pod.Name != e.Pod || pods[e.Pod] == nil || m.path == e.Running) {
 			pods[m.pod.Name] = m.pod

@@ -190,6 +190,11 @@ func (e *Edit) planManifest(ctx context.Context, f *edit.File) error {
 			return fmt.Errorf("%s: %w", m.path, err)
 		}
 	}
+	if runs {
+		if err := checkVersion(was.pod, pod); err != nil {
+			return err
+		}
+	}
 	e.Pod, e.Main, e.Running = f.Name, files[main].path, was.path
 	if main != source {
 		e.notes = append(e.notes, fmt.Sprintf("the kubelet runs %s, so %s takes its content", from.path, e.Main))
@@ -212,7 +217,7 @@ func (e *Edit) planManifest(ctx context.Context, f *edit.File) error {
 
 // manifestsOf returns the files that define a pod. One that cannot be parsed counts by its name.
 func (n *Node) manifestsOf(name string) (files []manifest, err error) {
-	all, err := n.readManifests()
+	all, err := n.readManifests(n.manifests)
 	var pods, namespaces []string
 	for _, m := range all {
 		stem, _, _ := strings.Cut(path.Base(m.path), ".")

@@ -49,6 +49,7 @@ func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
 				problem = fmt.Errorf("%s was not restarted with the content of the file", name)
 				continue
 			}
+			e.served = e.served || d == txn.Forward && in.ok()
 			for _, c := range slices.Backward(in.runs) {
 				if c.Exited && !e.before[name].ran(c.ID) && !exited[c.ID] {
 					exited[c.ID], quote = true, e.node.lastError(ctx, c)
@@ -74,6 +75,9 @@ func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
 				case len(in.runs) == 0 && quote == "":
 					said = e.node.kubeletLog(ctx).About(name)
 				}
+				if own && d == txn.Forward && e.uncovers(said) {
+					return txn.Caveat(fmt.Sprintf("%s no longer fails on the edited flag, but on another: %s; run ktriage doctor again", name, said))
+				}
 				if own && exits >= maxExits && d == txn.Forward {
 					return fmt.Errorf("%s exited %d times%s", name, exits, prefixed(": ", said))
 				}
@@ -94,6 +98,27 @@ func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
 		}
 	}
 	return last
+}
+
+var rejectedFlag = lazyregexp.New(`(?:unknown flag: |flag provided but not defined: |invalid argument .* for ")--?([\w-]+)`)
+
+// uncovers reports whether an instance that was down now exits on a flag that it had before, and that the edit left alone.
+// A component names only the first flag that it rejects, so restoring would bring back the one that was repaired.
+func (e *Edit) uncovers(lastError string) bool {
+	m, old, changed := rejectedFlag().FindStringSubmatch(lastError), e.pod(txn.Back), e.pod(txn.Forward)
+	return m != nil && old != nil && changed != nil && !slices.Contains(e.Healthy, e.Pod) &&
+		old.Flag(m[1]) != "" && old.Flag(m[1]) == changed.Flag(m[1]) && old.Container().Image == changed.Container().Image &&
+		e.rejected != "" && e.rejected != m[1]
+}
+
+// lastRejected returns the flag on which the pod's container last exited, or "".
+func (e *Edit) lastRejected(ctx context.Context) string {
+	if in := e.before[e.Pod]; !in.ok() && len(in.runs) > 0 {
+		if m := rejectedFlag().FindStringSubmatch(e.node.lastError(ctx, in.runs[0])); m != nil {
+			return m[1]
+		}
+	}
+	return ""
 }
 
 func sleep(ctx context.Context, d time.Duration) {

@@ -2,12 +2,14 @@ package objectedit
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
 	"sync"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/ktriage/ktriage/checks"
@@ -21,6 +23,20 @@ func configuration(r resource) bool {
 	}, r.version.Group) || slices.Contains([]string{
 		"configmaps", "limitranges", "resourcequotas", "networkpolicies.networking.k8s.io", "priorityclasses.scheduling.k8s.io",
 	}, r.String())
+}
+
+// destroysData refuses a change that makes a controller delete a volume. It holds for an undo too.
+func destroysData(now, next document) error {
+	text := func(d document, path ...string) string { s, _, _ := unstructured.NestedString(d, path...); return s }
+	old, w := workloadOf(now), workloadOf(next)
+	switch {
+	case old != nil && w != nil && w.Spec.PersistentVolumeClaimRetentionPolicy.WhenScaled == "Delete" && w.desired() < old.desired():
+		return errors.New("scaling down deletes its PersistentVolumeClaims (whenScaled: Delete), which cannot be undone")
+	case text(now, "status", "phase") == "Released" && text(now, "spec", "persistentVolumeReclaimPolicy") != "Delete" &&
+		text(next, "spec", "persistentVolumeReclaimPolicy") == "Delete":
+		return errors.New("it is Released, so the reclaim policy Delete destroys its data, which cannot be undone")
+	}
+	return nil
 }
 
 // checkDeletion refuses what creating the object again would not undo. The note says where it could not look.

@@ -107,6 +107,9 @@ func (c *Cluster) put(ctx context.Context, x *object, d txn.Direction, query str
 		if err != nil {
 			return nil, err
 		}
+		if err := destroysData(now, next); err != nil {
+			return nil, err
+		}
 		if !equal(next, bare(now)) {
 			now, err = c.write(ctx, x.Path, query, now, next)
 		} else if len(kept) > 0 {
@@ -216,8 +219,10 @@ func (e *Edit) Write(ctx context.Context, d txn.Direction) error {
 		slices.Reverse(objects)
 		now, _ := e.get(ctx, objects[0].Path) // put reports the error
 		if w := workloadOf(now); w != nil {
-			if e.withdrawn = w.Status.UpdateRevision; e.finished {
+			if e.finished { // its pods may hold data by now, so none is deleted
 				e.floor = min(e.floor, w.available())
+			} else if w.Spec.UpdateStrategy.Type != "OnDelete" {
+				e.withdrawn = w.Status.UpdateRevision
 			}
 		}
 	}

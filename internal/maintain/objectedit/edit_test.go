@@ -245,6 +245,22 @@ func TestUndoRestoresOnlyItsFields(t *testing.T) {
 	s.wantField(settings, "data.other", "later")
 }
 
+func TestAnUndoDeletesNoVolume(t *testing.T) {
+	s := newServer(t)
+	s.change(settings, "spec.persistentVolumeReclaimPolicy", "Delete")
+	s.want(s.fix("cm/settings", "set spec.persistentVolumeReclaimPolicy=Retain"), "")
+	s.change(settings, "status.phase", "Released")
+	s.want(s.undo(), "destroys its data")
+
+	s.change(web, "spec.persistentVolumeClaimRetentionPolicy.whenScaled", "Delete")
+	s.stored = func(o document) {
+		o["status"] = document{"replicas": int64(2), "updatedReplicas": int64(2), "availableReplicas": int64(2)}
+	}
+	s.want(s.fix("deploy/web", "set spec.replicas=2"), "")
+	s.want(s.undo(), "deletes its PersistentVolumeClaims")
+	s.wantField(web, "spec.replicas", int64(2))
+}
+
 func TestOnlyNewTroubleRollsBack(t *testing.T) {
 	s := newServer(t)
 	s.deny = func(r *http.Request) int {

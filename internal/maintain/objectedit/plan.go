@@ -112,9 +112,6 @@ func (c *Cluster) change(ctx context.Context, x *object, changes []edit.Change) 
 			return fmt.Errorf("--%s %s: the API server drops this change, or the field has that value already", ch.Op, ch.Name)
 		}
 	}
-	if old, w := workloadOf(x.Before), workloadOf(x.After); w != nil && w.desired() < old.desired() && w.Spec.PersistentVolumeClaimRetentionPolicy.WhenScaled == "Delete" {
-		return errors.New("scaling down deletes its PersistentVolumeClaims (whenScaled: Delete), which cannot be undone")
-	}
 	return nil
 }
 

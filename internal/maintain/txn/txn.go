@@ -49,6 +49,12 @@ type Target interface {
 	Verify(context.Context, Direction) error
 }
 
+// A Holder is a Target on which an automatic restore can do more harm than the failed edit.
+type Holder interface {
+	// Hold returns why the target must stay as it is, and not be written in a direction without the operator.
+	Hold(context.Context, Direction) error
+}
+
 // A Preview is what the operator confirms.
 type Preview struct {
 	Diff  string   // from Diff; empty if nothing would change
@@ -192,6 +198,9 @@ func (r Runner) agree(ctx context.Context, e *journal.Entry, t Target, d Directi
 
 // revert takes the target back to where the transaction found it, whatever has ended ctx.
 func (r Runner) revert(ctx context.Context, e *journal.Entry, t Target, d Direction, end journal.Stage, cause error) error {
+	if why := hold(ctx, t, d); why != nil {
+		return &Failure{error: usererr.Hint(fmt.Errorf("%w\nthe edit stays unfinished, and was NOT restored: %w", cause, why), r.endHint(e))}
+	}
 	r.stage(e, "restoring", cause.Error())
 	_ = r.mark(e, journal.Restoring) // a full disk must not prevent the restore
 	if err := write(ctx, t, d); err != nil {
@@ -205,6 +214,16 @@ func (r Runner) revert(ctx context.Context, e *journal.Entry, t Target, d Direct
 		outcome = "the previous content was restored, but the previous state is not back: " + err.Error()
 	}
 	return &Failure{errors.Join(fmt.Errorf("%w\n%s", cause, outcome), r.mark(e, end)), true}
+}
+
+func hold(ctx context.Context, t Target, d Direction) error {
+	h, ok := t.(Holder)
+	if !ok {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), writeTimeout)
+	defer cancel()
+	return h.Hold(ctx, d)
 }
 
 // write is not interrupted: its outcome would be unknown.

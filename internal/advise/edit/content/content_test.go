@@ -124,6 +124,7 @@ current-context: system:node@c
 func TestRefusals(t *testing.T) {
 	for _, c := range []struct{ change, text, want string }{
 		{"set-flag v=2", "    command: [sh, -c, 'exec kube-scheduler --v=1']\n", "shell script"},
+		{"set-flag service-account-key-file=/c", "    command: [x, --service-account-key-file=/a, --service-account-key-file=/b]\n", "every value counts"},
 		{"set-flag v=2", "    command: &c [kube-scheduler]\n    args: *c\n", "anchors"},
 		{"set-flag v=2", "---\nkind: Pod\n", "several YAML documents"},
 		{"set-flag v=2", "    name: twice\n", "already defined"},

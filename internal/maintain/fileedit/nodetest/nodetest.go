@@ -1,6 +1,6 @@
 // Package nodetest runs the static pods of a directory tree as a kubelet and its container runtime would, without processes.
 //
-// A pod's flags script it: with --crash its container exits, with --unready its probe fails, with --break=POD that
+// A pod's flags script it: with --crash its container exits (on --first, if it has that too), with --unready its probe fails, with --break=POD that
 // pod's probe fails, and with --ignored the kubelet keeps the earlier pod.
 package nodetest
 
@@ -65,6 +65,7 @@ func Start(root string, names ...string) (*Node, error) {
 		"/etc/hostname": "cp-1", "/var/lib/etcd/member/wal/0.wal": "",
 		"/etc/kubernetes/kubelet.conf": kubeconfig, "/etc/kubernetes/scheduler.conf": kubeconfig,
 		"/var/lib/kubelet/config.yaml": fmt.Sprintf("kind: KubeletConfiguration\nhealthzPort: %d\n", n.port()),
+		"/var/log/first.log":           "2026-01-02T03:04:05.000000000Z stderr F Error: unknown flag: --first\n",
 		"/var/log/crash.log":           "2026-01-02T03:04:05.000000000Z stderr F Error: unknown flag: --crash\n",
 	} {
 		err = errors.Join(err, n.Write(file, text))
@@ -211,6 +212,9 @@ func (n *Node) ContainerStatus(_ context.Context, in *runtimeapi.ContainerStatus
 			status := new(runtimeapi.ContainerStatus)
 			if p.has("--crash") {
 				status.ExitCode, status.Reason, status.LogPath = 1, "Error", "/var/log/crash.log"
+			}
+			if p.has("--first") {
+				status.LogPath = "/var/log/first.log"
 			}
 			return &runtimeapi.ContainerStatusResponse{Status: status, Info: map[string]string{"info": `{"runtimeSpec":{"process":{"args":` + string(args) + "}}}"}}, err
 		}

@@ -1,0 +1,80 @@
+package fileedit
+
+import (
+	"errors"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/ktriage/ktriage/collectors/live/machine"
+)
+
+func TestARestoreDoesNotCostQuorum(t *testing.T) {
+	r := newRig(t)
+	r.SetMembers(true, true)
+	r.runner.Timeout = 3 * time.Second
+	var member string
+	r.at["verifying"] = func() error { member = r.Container("etcd"); r.SetMembers(true, false); return nil }
+	r.fails(r.fix("manifest etcd --set-flag v=2"), "NOT restored: restarting this etcd member would cost quorum")
+	if r.Container("etcd") != member || r.unfinished() != 1 {
+		t.Fatalf("the member was restarted, or the edit is %s", r.last().Stage)
+	}
+	r.fails(r.undo(), "would cost quorum")
+	r.SetMembers(true, true)
+	r.must(r.undo())
+}
+
+func TestEncryptionIsNotRestoredAway(t *testing.T) {
+	const encrypt = "manifest kube-apiserver --set-flag encryption-provider-config=/etc/kubernetes/keys.yaml"
+	r := newRig(t)
+	r.must(r.Write("/etc/kubernetes/keys.yaml", "keys"))
+	before := r.files()
+	r.fails(r.fix(encrypt+" --append spec.containers[0].command=--crash"), "the previous state is back")
+	r.has(before)
+
+	r.runner.Timeout = 3 * time.Second
+	r.fails(r.fix(encrypt+" --set-flag break=kube-scheduler"), "NOT restored: kube-apiserver has run with the new --encryption-provider-config")
+	if n, _ := machine.Describe(machine.Config{Root: r.Root}); len(n.Edits.Unfinished) != 1 || !n.Edits.Unfinished[0].Encrypts {
+		t.Errorf("doctor would see %+v", n.Edits)
+	}
+	r.runner.Timeout = time.Minute
+	r.must(r.undo())
+	r.says("WARNING: encrypted objects may depend on the present value of --encryption-provider-config")
+}
+
+func TestNoMemberStartsWithForceNewCluster(t *testing.T) {
+	r := newRig(t)
+	r.SetMembers(true, true)
+	r.must(r.Write(manifests+"etcd.yaml", r.Manifest("etcd", "--force-new-cluster")))
+	r.fails(r.fix("manifest etcd --set-flag v=2"), "would start with --force-new-cluster")
+	r.must(r.fix("manifest etcd --remove-flag force-new-cluster"))
+	r.fails(r.undo(), "would start with --force-new-cluster")
+
+	r.must(r.Write(manifests+"etcd.yaml", r.Manifest("etcd", "--force-new-cluster")))
+	r.fails(r.fix("manifest etcd --remove-flag force-new-cluster --append spec.containers[0].command=--crash"), "NOT restored")
+}
+
+func TestARunningMemberKeepsItsMinorVersion(t *testing.T) {
+	r := newRig(t)
+	r.SetMembers(true, true)
+	r.must(r.Write(manifests+"etcd.yaml", strings.Replace(r.Manifest("etcd"), "example", "etcd:3.5.16-0", 1)))
+	r.fails(r.fix("manifest etcd --set-image etcd:3.6.4-0"), "from 3.5 to 3.6")
+	r.must(r.fix("manifest etcd --set-image etcd:3.5.21-0"))
+}
+
+func TestAnotherManifestsDirectoryStartsNoEmptyMember(t *testing.T) {
+	r := newRig(t)
+	r.allowSmall = true
+	r.must(errors.Join(r.Write("/etc/pods/etcd.yaml", r.Manifest("etcd")), os.RemoveAll(r.Root+"/var/lib/etcd/member")))
+	r.fails(r.fix("kubelet-config --set staticPodPath=/etc/pods"), "as a new, empty cluster")
+}
+
+func TestARepairThatUncoversTheNextFaultIsKept(t *testing.T) {
+	r := newRig(t)
+	r.must(r.Write(scheduler, r.Manifest("kube-scheduler", "--first", "--crash")))
+	r.must(r.fix("manifest kube-scheduler --remove-flag first"))
+	r.says("no longer fails on the edited flag, but on another: Error: unknown flag: --crash")
+	r.fails(r.fix("manifest kube-scheduler --set-flag v=2"), "exited 3 times")
+	r.must(r.fix("manifest kube-scheduler --remove-flag crash"))
+}
