@@ -244,7 +244,11 @@ func (e *Evidence) addHealth(in *input, endpoint string, ok bool, why string) {
 	if err != nil {
 		return
 	}
-	e.reports = append(e.reports, &report{file: in.name, of: "etcd", path: "/health", endpoint: hostPort(endpoint), code: 200, body: body})
+	x := &report{file: in.name, of: "etcd", path: "/health", endpoint: hostPort(endpoint), code: 200, body: body}
+	if reachable(x.endpoint) { // of a check that ran in a loop, the last answer holds
+		e.reports = slices.DeleteFunc(e.reports, func(old *report) bool { return old.file == x.file && old.endpoint == x.endpoint })
+	}
+	e.reports = append(e.reports, x)
 }
 
 // hostPort returns host:port of an endpoint, which may be a URL.

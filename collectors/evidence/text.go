@@ -285,6 +285,9 @@ func (e *Evidence) readPart(in *input) error {
 	if err == nil || len(e.messages) > messages {
 		f.documents++
 		e.stateful[in.rank] = true
+		if in.doc.At.Year() > 1 {
+			e.saw(in.doc.At)
+		}
 	}
 	if err == nil || errors.As(err, new(limitError)) {
 		return err

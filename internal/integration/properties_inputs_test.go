@@ -294,3 +294,23 @@ func TestALaterApplicationLogDoesNotAgeObjects(t *testing.T) {
 		t.Errorf("got %s at %s, want no problem at %s", got.first(), got.StartedAt, incidentEnd)
 	}
 }
+
+// A health check that ran in a loop is as old as its last line, and that line is its answer.
+func TestALoopOfHealthChecksEndsWithItsLastLine(t *testing.T) {
+	const member = "https://10.0.0.2:2379 "
+	failing := repeatedLine(member+"is unhealthy: failed to commit proposal: Active Alarm(s): NOSPACE", incidentEnd.Add(-time.Minute), 7, 10*time.Second)
+	healthy := lineAt(member+"is healthy: successfully committed proposal: took = 3ms", incidentEnd.Add(time.Minute))
+	for _, c := range []struct {
+		lines []string
+		at    time.Time
+		first string
+	}{
+		{failing, incidentEnd, "etcd-nospace-alarm"},
+		{append(slices.Clone(failing), healthy), incidentEnd.Add(time.Minute), ""},
+	} {
+		got := incident{files: []inputFile{fileOf("health.log", c.lines...)}}.diagnose(t)
+		if !got.StartedAt.Equal(c.at) || got.first().Check != c.first {
+			t.Errorf("got %s at %s, want %q at %s", got.first(), got.StartedAt, c.first, c.at)
+		}
+	}
+}

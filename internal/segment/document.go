@@ -3,6 +3,7 @@ package segment
 import (
 	"io"
 	"strings"
+	"time"
 
 	"github.com/ktriage/ktriage/internal/logline"
 )
@@ -20,6 +21,8 @@ type Document struct {
 	Repeated   bool // it ended where the same metrics began again
 	Duplicates int  // series that it has more than once; the first sample is kept
 	Broken     int  // the first line that looks like a sample but is none; 0 if there is none
+	// At is the time in the envelope of its last line. It is zero without one, and in year 0 if that has no year.
+	At time.Time
 
 	s               *Scanner
 	quoted, wrapped bool
@@ -120,9 +123,10 @@ func (d *Document) advance() bool {
 	if d.quoted {
 		text, _ = unquote(text)
 	}
-	outer := text
+	outer, at := text, time.Time{}
 	if d.wrapped {
-		text = logline.ParseClean(text).Text
+		l := logline.ParseClean(text)
+		text, at = l.Text, l.At
 	}
 	escaped := d.wrapped && text == outer // it lacks the envelope of the other lines
 	indent := indentOf(text)
@@ -156,6 +160,9 @@ func (d *Document) advance() bool {
 		text = ""
 	case last:
 		d.done = true
+	}
+	if text != "" && !at.IsZero() {
+		d.At = at
 	}
 	d.queue(text)
 	return true

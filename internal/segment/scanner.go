@@ -139,6 +139,9 @@ func (s *Scanner) Next() *Document {
 			Kind: kind, Line: s.number, Command: s.command, Host: host,
 			s: s, quoted: quoted, wrapped: wrapped, indent: indentOf(text), accepts: grammarOf(kind),
 		}
+		if wrapped {
+			s.doc.At = l.At
+		}
 		s.doc.start(text)
 		return s.doc
 	}
