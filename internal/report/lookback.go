@@ -26,7 +26,12 @@ type LookBack struct {
 // reads both the present and the past; a report lists the past, unless the present is part of a problem.
 func superseded(f checks.Finding, all []checks.Finding, d diagnose.Diagnosis) bool {
 	same := func(g checks.Finding) bool { return g.Check == f.Check && g.Target.Is(f.Target) }
-	if !slices.ContainsFunc(all, func(g checks.Finding) bool { return same(g) && g.Has(assess.Recalled) != f.Has(assess.Recalled) }) {
+	twin := false
+	for i := range all { // by index: this runs for every pair of findings, and they are large
+		g := &all[i]
+		twin = twin || g.Check == f.Check && g.Target.Is(f.Target) && g.Has(assess.Recalled) != f.Has(assess.Recalled)
+	}
+	if !twin {
 		return false
 	}
 	counts := slices.ContainsFunc(d.Problems, func(p diagnose.Problem) bool {
