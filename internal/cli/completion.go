@@ -27,7 +27,6 @@ func (a *app) completes(root *cobra.Command) {
 			return ws, cobra.ShellCompDirectiveNoFileComp
 		}
 	}
-	root.CompletionOptions.HiddenDefaultCmd = a.Name != "ktriage" // kubectl completes its plugins
 	for name, f := range map[string]cobra.CompletionFunc{
 		"context":    a.completeContexts,
 		"namespace":  a.completeNamespaces,

@@ -187,7 +187,11 @@ and host fsync-test write temporary data; report writes where its flags say.`,
 		a.connect(cmd)
 		return nil
 	}
-	a.completes(root)
+	root.CompletionOptions.HiddenDefaultCmd = a.Name != "ktriage" // kubectl completes its plugins
+	// Cobra keeps completion functions, and with them all commands, in a global map that it never clears.
+	if strings.HasPrefix(asked, cobra.ShellCompRequestCmd) {
+		a.completes(root)
+	}
 	a.rename(root)
 	return root
 }
