@@ -12,7 +12,7 @@ import (
 // DownNeeds are the facts that Down reads: those of the component, and of a
 // neighbour by which it is known whether the way to a node works.
 func DownNeeds(e, neighbour *leases.Elected) []collectors.Any {
-	return []collectors.Any{e.Instances, e.Health, leases.Leases, neighbour.Health}
+	return []collectors.Any{e.Instances, e.Health, e.Claims, leases.Leases, neighbour.Health}
 }
 
 // Down judges whether a component has healthy instances, by what each says of
@@ -41,7 +41,13 @@ func Down(p *checks.Pass, e, neighbour *leases.Elected) {
 			unseen = append(unseen, collectors.Answer[struct{}]{Target: a.Target, Gap: gap})
 			continue
 		}
-		s := judge(a.Value, h, gap, election.holds(a.Value), ways[a.Target.Node])
+		s := judge(a.Value, h, gap, election.holds(a.Value), ways[a.Target.Node], p.Now())
+		if s.is == dead && s.ready && gap != nil {
+			// It listens before it serves, and /healthz was asked at the start of the window.
+			if claim, gap := checks.Of(p, e.Claims, a.Target); gap == nil && claim.Uptime > 0 && claim.Uptime < assess.ShortRun {
+				s.is, s.why = alive, "it started "+checks.Span(claim.Uptime)+" ago, and serves its metrics; /healthz: "+s.health
+			}
+		}
 		s.target = a.Target
 		states = append(states, s)
 	}
@@ -54,7 +60,7 @@ func Down(p *checks.Pass, e, neighbour *leases.Elected) {
 	}
 	up := count(states, alive)
 	if len(states) > 0 && up == 0 && !election.fresh() && (count(states, doubtful) == 0 || election.expired()) {
-		p.Critical(e.Self(), "%s%s", none(states), election.words()).
+		assess.Since(p.Critical(e.Self(), "%s%s", none(states), election.words()), downSince(states)).
 			Saw(e.Instances, "healthy", "0", fmt.Sprintf("of %d", len(states)), downSource).
 			Saw(leases.Leases, "lease", election.short(), "", "").
 			Number("instances", float64(len(states))).Mark(marks(states)...)

@@ -29,15 +29,16 @@ type state struct {
 	marks  []string // what kind of trouble: "healthz", "pod", "silent", how it ended, what fails
 	health string
 	ready  bool
-	since  time.Time       // when its pod stopped being ready; zero if that is unknown
+	since  time.Time       // when it stopped working; zero if that is unknown
 	unseen *collectors.Gap // set if neither the instance nor its kubelet gave evidence
 }
 
 // judge weighs what is known of an instance. Its own answer counts most; then
 // that it renews the lease; then the kubelet's account of its pod, which may be
 // old; then that it alone does not answer where others on its node do.
-func judge(i cluster.Instance, h leases.Health, gap *collectors.Gap, holds, wayWorks bool) state {
+func judge(i cluster.Instance, h leases.Health, gap *collectors.Gap, holds, wayWorks bool, now time.Time) state {
 	s := state{ready: i.Ready, since: i.Unready}
+	refuses := boundToLoopback(i) && gap.TargetFailed() && gap.Kind == collectors.ConnRefused
 	if gap == nil {
 		s.health = fmt.Sprint(h.Status)
 	} else {
@@ -67,7 +68,12 @@ func judge(i cluster.Instance, h leases.Health, gap *collectors.Gap, holds, wayW
 		s.is, s.marks, s.why = dead, []string{"pod"}, podTrouble(i)
 		if i.LastExit != "" {
 			s.marks = append(s.marks, "exit="+i.LastExit, condition.ExitCode.Mark(i.LastExitCode))
+		} else if refuses && i.Waiting == "" && i.Phase == "Running" { // its first exit, before the restart
+			s.marks = append(s.marks, string(condition.Refused))
 		}
+	case wayWorks && refuses: // the kubelet forwarded the connection, so it will notice within seconds
+		s.is, s.marks, s.since = dead, []string{string(condition.Refused)}, now
+		s.why = "it refuses connections while its pod is still Ready, as just after an exit"
 	case wayWorks && boundToLoopback(i) && gap.TargetFailed():
 		s.is, s.marks = dead, []string{"silent"}
 		s.why = "its pod is Ready, but it does not respond while others on its node do: " + string(gap.Reason)
@@ -148,6 +154,19 @@ func marks(states []state) []string {
 		}
 	}
 	return out
+}
+
+// downSince returns when the last instance failed, or zero if that is not known of each.
+func downSince(states []state) (last time.Time) {
+	for _, s := range states {
+		if s.since.IsZero() {
+			return time.Time{}
+		}
+		if s.since.After(last) {
+			last = s.since
+		}
+	}
+	return last
 }
 
 func count(states []state, is life) (n int) {

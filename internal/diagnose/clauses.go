@@ -268,6 +268,9 @@ var (
 			(p.source.Has(c.Fatal) || p.parent == blocked && len(p.resources) > 0 && len(p.source.Values(c.Code)) == 0) {
 			return true
 		}
+		if e.Has(c.Refused) && len(e.Values(c.ExitCode)) == 0 {
+			return true // it is gone, and the kubelet has yet to say how it ended
+		}
 		// On the node, a missing process has no exit code if the runtime cannot be read.
 		// Then only an outage that is seen, not predicted, explains it.
 		if e.Kind == c.ProcessDown && e.Target.Component == collectors.Host && len(e.Values(c.ExitCode)) == 0 {

@@ -41,7 +41,9 @@ var (
 
 	// A single slow follower slows only itself.
 	writePath = relation{"the cluster, from the leader or a majority", false, func(t *topology, p *prediction) bool {
-		all := p.node == "" || p.has(c.Leader) || p.has(c.WritePath) || t.leads(p.node)
+		// Only a leader sends heartbeats, though it may have lost the election that followed.
+		led := p.steps == 0 && p.kind == c.MemberStalled && !p.has(c.Inferred)
+		all := p.node == "" || led || p.has(c.Leader) || p.has(c.WritePath) || t.leads(p.node)
 		return all && cluster.move(t, p)
 	}}
 
