@@ -144,17 +144,33 @@ func (e *episode) is(s sighting) bool {
 	return !e.initial && !e.muted && e.best.Confidence != diagnose.Confirmed && overlap(e.causes, s.symptoms())
 }
 
+// holds reports whether a sighting has the episode's best cause, as its own or as a symptom.
+func (e *episode) holds(s sighting) bool {
+	return overlap(e.best.causes(), slices.Concat(s.causes(), s.symptoms()))
+}
+
+// rested reports whether the episode had been quiet for long enough when the trouble of a sighting began.
+func (e *episode) rested(s sighting) bool {
+	quiet := e.span.To.Add(settle)
+	began := cmp.Or(s.since(e.span.To.Add(time.Second)).From, s.FirstSeen) // its periods may be those of this episode
+	return !e.active && !e.span.To.IsZero() && s.live && !began.Before(quiet)
+}
+
 // saw records a sighting, and keeps the capture of the best one.
 func (e *episode) saw(s sighting, d *diagnosis) {
 	if e.causes == nil || s.compare(e.best) >= 0 {
 		e.best, e.during = s, d.capture
 	}
 	e.causes = slices.Concat(e.best.causes(), s.causes())
-	if !s.live {
+	if !s.live || !e.holds(s) {
 		return
 	}
+	own := s.causes()
+	if !overlap(own, e.best.causes()) { // it explains the episode, and may outlast it
+		own = e.best.causes()
+	}
 	e.live = d.from
-	e.watched, e.onNode = findings(d.report, s.causes()), d.report.Cluster.Mode == "node"
+	e.watched, e.onNode = findings(d.report, own), d.report.Cluster.Mode == "node"
 	if !slices.ContainsFunc(e.watched, func(f report.Finding) bool { return !f.Logged }) {
 		// A log may not be read in the next run, and that would look like a repair.
 		e.watched = append(e.watched, findings(d.report, s.symptoms())...)
@@ -164,11 +180,16 @@ func (e *episode) saw(s sighting, d *diagnosis) {
 // update sets whether the episode goes on after a diagnosis, and the last sign of it.
 func (e *episode) update(seen []sighting, d *diagnosis) {
 	var dated time.Time
+	was, active, over := e.active, false, false
 	for _, s := range seen {
-		dated = later(dated, s.since(e.span.From).To)
+		if !e.holds(s) { // chronic trouble that once took the blame
+			continue
+		}
+		end := s.since(e.span.From).To
+		dated, active = later(dated, end), active || s.active
+		over = over || !s.live && !end.Before(e.live.Add(-settle)) && overlap(s.causes(), e.best.causes())
 	}
-	was := e.active
-	e.active = slices.ContainsFunc(seen, func(s sighting) bool { return s.active }) || was && e.lasts(d.report)
+	e.active = active || was && !over && e.lasts(d.report)
 	switch {
 	case e.active:
 		e.span.To = d.to

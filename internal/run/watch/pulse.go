@@ -35,6 +35,8 @@ const (
 // signs are values that stay the same while nothing happens, by name.
 type signs map[string]string
 
+const noResponse = "no response"
+
 // sample takes one cheap sample. Either source may be nil.
 func sample(ctx context.Context, api, node collectors.Source, at time.Time, layout *collectors.Snapshot, slow bool) (signs, []lookback.Reading) {
 	ctx, cancel := context.WithTimeout(ctx, pulseTimeout)
@@ -94,7 +96,7 @@ func sample(ctx context.Context, api, node collectors.Source, at time.Time, layo
 func read[T any](out signs, s *collectors.Snapshot, f *collectors.Fact[T], sign func(T) any) {
 	answers, _ := f.Answers(s)
 	for _, a := range answers {
-		value := "no response"
+		value := noResponse
 		if a.Gap == nil {
 			value = fmt.Sprint(sign(a.Value))
 		}
@@ -131,12 +133,16 @@ const (
 	forgetSign = 2 * maxPace
 )
 
-// note records a sample. A sign's first value is no change.
+// note records a sample. A sign's first value is no change, unless it is the lack of a response:
+// the target may have failed since the diagnosis that found it.
 func (t trigger) note(now time.Time, values signs) {
 	for name, v := range values {
 		s := t[name]
 		if s == nil {
 			s = &sign{value: v}
+			if v == noResponse {
+				s.changed = now
+			}
 			t[name] = s
 		}
 		if s.value != v && s.changed.IsZero() {

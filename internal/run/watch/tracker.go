@@ -58,10 +58,11 @@ func (t *tracker) observe(d *diagnosis) (events []event) {
 	for _, e := range t.open {
 		e.update(seen[e], d)
 	}
+	var starts []event
 	for _, e := range t.open {
 		if e.muted && len(seen[e]) > 0 && t.standsAlone(e, seen[e][0], fresh, d) {
 			e.muted = false
-			events = append(events, event{started, *e})
+			starts = append(starts, event{started, *e})
 		}
 	}
 	t.open = slices.DeleteFunc(t.open, func(e *episode) bool {
@@ -76,7 +77,7 @@ func (t *tracker) observe(d *diagnosis) (events []event) {
 	})
 	t.open, t.last = slices.Delete(t.open, 0, max(0, len(t.open)-maxOpen)), d
 	t.trim()
-	return events
+	return append(events, starts...)
 }
 
 func (t *tracker) begin(d *diagnosis) (events []event) {
@@ -97,7 +98,7 @@ func (t *tracker) begin(d *diagnosis) (events []event) {
 
 // episodeOf returns the episode of a sighting, which may be new, or nil if the sighting is old news.
 func (t *tracker) episodeOf(s sighting, d *diagnosis) *episode {
-	i := slices.IndexFunc(t.open, func(e *episode) bool { return e.is(s) })
+	i := slices.IndexFunc(t.open, func(e *episode) bool { return e.is(s) && !e.rested(s) })
 	span := s.since(t.horizon)
 	switch news := !span.To.IsZero(); {
 	case i >= 0 && news && span.From.After(t.last.from): // another source may have seen it begin earlier
@@ -133,8 +134,9 @@ func (t *tracker) start(s sighting, dated report.Period, d *diagnosis) time.Time
 func (t *tracker) standsAlone(e *episode, s sighting, fresh map[*episode]bool, d *diagnosis) bool {
 	sideEffect := slices.ContainsFunc(t.open, func(other *episode) bool {
 		changing := !other.active || len(other.best.Periods) > 0 && !other.initial || !other.initial && d.from.Sub(other.span.From) < 2*settle
-		announced := !other.muted || fresh[other] && !other.best.follows(s) // or about to be
-		return other != e && announced && changing && s.follows(other.best)
+		announced := !other.muted || fresh[other] && !other.best.follows(s)           // or about to be
+		milder := other.initial && other.best.Status.Severity() < s.Status.Severity() // it did no such harm before
+		return other != e && announced && changing && !milder && s.follows(other.best)
 	})
 	return fresh[e] && !sideEffect || s.persists() && d.from.Sub(e.span.From) >= 2*settle
 }

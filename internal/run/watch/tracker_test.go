@@ -160,6 +160,32 @@ func TestEpisodes(t *testing.T) {
 		},
 		[]string{"100 started fsync-log 95-110 [100]", "200 ended fsync-log 95-140 [100]"},
 	}, {
+		"a stall that the diagnosis dates as over has ended, although a symptom goes on",
+		[]*diagnosis{
+			d(0), d(100, with(cause("fsync-log", "apply"), func(p *report.Problem) { p.Condition = condition.WALFsyncSlow }), logged),
+			d(130, stalls(100), finding("fsync-log", checks.OutOfScope), finding("apply", checks.Warning)),
+			d(170, stalls(100), finding("fsync-log", checks.OutOfScope), finding("apply", checks.Warning)),
+		},
+		[]string{"100 started fsync-log 100-110 [100]", "170 ended fsync-log 100-105 [100]"},
+	}, {
+		"load that took the blame for a stall does not keep it open",
+		[]*diagnosis{
+			d(0), d(100, with(cause("fsync"), func(p *report.Problem) { p.Status = checks.Critical })), d(120, cause("load", "fsync")),
+			d(150, cause("load"), ok("fsync")), d(210, cause("load"), ok("fsync")), d(230, cause("load"), ok("fsync")),
+		},
+		[]string{"100 started fsync 100-110 [100]", "210 ended fsync 100-150 [100]", "230 started load 230-240 [230]", "exit open load 230-240 [230]"},
+	}, {
+		"trouble that returns after a quiet minute is another episode",
+		[]*diagnosis{d(0), d(105, stalls(100)), d(165, with(cause("fsync"), func(p *report.Problem) { p.FirstSeen, p.LastSeen = at(165), at(175) }))},
+		[]string{"105 started fsync 100-105 [105]", "165 ended fsync 100-105 [105]", "165 started fsync 165-175 [165]", "exit open fsync 165-175 [165]"},
+	}, {
+		"an outage is announced although a warning from the start is just ending",
+		[]*diagnosis{
+			d(0, cause("heartbeats")),
+			d(60, ok("heartbeats"), with(problem("5xx", diagnose.SymptomOnly, assess.Unavailable), func(p *report.Problem) { p.Status = checks.Critical })),
+		},
+		[]string{"0 present heartbeats 0-10 [0]", "60 started 5xx 60-70 [60]", "exit ended heartbeats 0-60 [0]", "exit open 5xx 60-70 [60]"},
+	}, {
 		"members that stall together are one episode",
 		[]*diagnosis{d(0), d(105, stalls(100), func(r *report.Report) {
 			stalls(101)(r)
@@ -221,6 +247,20 @@ func TestASignThatKeepsChangingDoesNotDelayOthers(t *testing.T) {
 		}
 	}
 	if want := []int{5, 10, 20, 40, 80, 160, 250}; !cmp.Equal(got, want) {
+		t.Errorf("diagnosed at %v, want %v", got, want)
+	}
+}
+
+func TestATargetThatFailsBeforeItsFirstSampleIsDiagnosedOnce(t *testing.T) {
+	tr := trigger{}
+	var got []int
+	for s := 0; s <= 60; s += 5 {
+		if tr.note(at(s), signs{"readyz": noResponse}); tr.due(at(s)) {
+			tr.fire(at(s), at(s))
+			got = append(got, s)
+		}
+	}
+	if want := []int{0}; !cmp.Equal(got, want) {
 		t.Errorf("diagnosed at %v, want %v", got, want)
 	}
 }
