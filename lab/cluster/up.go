@@ -122,6 +122,9 @@ func (o Options) launch(supervisor []string) error {
 	if err := cmd.Start(); err != nil {
 		return err
 	}
+	// A kernel with autogroups shares the CPU equally among sessions, and a nice value counts only within one.
+	// Without them, this file does not exist.
+	_ = os.WriteFile(fmt.Sprintf("/proc/%d/autogroup", cmd.Process.Pid), fmt.Append(nil, Priority), 0)
 	go cmd.Wait() // or it stays a zombie for as long as this process lives
 	return nil
 }
