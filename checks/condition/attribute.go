@@ -102,7 +102,7 @@ const (
 	Voters     Quantity = "voters"     // voting members of etcd
 	Down       Quantity = "down"       // voters that are down
 	Changes    Quantity = "changes"    // leader changes
-	Lost       Quantity = "lost"       // seconds between the loss of a member and the start of the window
+	Lost       Quantity = "lost"       // seconds since the loss of a member, or since the end of a recalled episode
 	Missing    Quantity = "missing"    // pods or leases that are missing
 	Blocked    Quantity = "blocked"    // those of its Pods that wait for the finding's main reason
 	Nodes      Quantity = "nodes"      // nodes that the finding covers

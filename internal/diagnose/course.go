@@ -17,6 +17,9 @@ const (
 	aftermath = 10 * time.Minute
 	// reaction is how soon a component gives up after a dependency fails: leases and probes time out within it.
 	reaction = time.Minute
+	// echo is how long a stall shows in a moving average. etcd's peer RTT loses an eighth every 4 s,
+	// so it takes 90 s from a probe that timed out to the threshold, and it is recorded every 30 s.
+	echo = 2 * time.Minute
 )
 
 // timely reports whether the times of a cause and an effect are compatible.
@@ -28,6 +31,9 @@ func timely(cause, effect *observation) bool {
 	switch {
 	case effect.Over() && !to.To.IsZero() && slices.ContainsFunc(cause.Episodes, func(e c.Interval) bool { return !e.To.IsZero() && near(e, to) }):
 		return true // it came with one of the cause's episodes, perhaps not the latest
+	case cause.Over() && cause.Has(assess.Recalled) && !effect.Logged && slices.Contains(averaged, effect.Kind):
+		ago, dated := cause.Measured(c.Lost)
+		return dated && ago <= echo.Seconds()
 	case apart(to.To, from.From, aftermath):
 		return false
 	case !cause.Over() && effect.Has(assess.Recalled) && effect.class() > trait.Symptom && effect.Over() && from.From.IsZero():

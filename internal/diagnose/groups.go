@@ -73,6 +73,9 @@ var (
 		c.RequestsRejected, c.LeaseRequestsFail, c.LeaseLost,
 	})
 
+	// averaged are measured as a moving average, which outlasts its cause.
+	averaged = kinds{c.PeerLatencyHigh}
+
 	// ownExits are the exit codes of a component that gives up. Older releases exit through klog.Fatal, with 255.
 	ownExits = []string{"1", "255"}
 

@@ -189,6 +189,9 @@ func (x *subject) finding(episodes []Growth, since, now time.Time) checks.Findin
 	} else {
 		v.Measure(c.Rank, math.MaxInt8) // a count says more than the lines that dated it
 	}
+	if last := episodes[len(episodes)-1]; !last.Approximate {
+		v.Measure(c.Lost, max(0, now.Sub(last.To).Seconds()))
+	}
 	if x.Signal == exits && x.pod.LastExit != "" {
 		v.Summary += ", last exit " + x.pod.LastExit
 		v.With(c.ExitCode, x.pod.LastExitCode)
