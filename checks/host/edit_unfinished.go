@@ -19,7 +19,7 @@ var editUnfinishedDoc string
 var EditUnfinished = &checks.Check{
 	ID:        "host-edit-unfinished",
 	Component: collectors.Host,
-	Title:     "no edit of ktriage fix is unfinished on the node",
+	Title:     "no edit of ktriage fix is unfinished",
 	Doc:       editUnfinishedDoc,
 	Observes:  condition.EditUnfinished,
 	Needs:     []collectors.Any{host.Nodes},

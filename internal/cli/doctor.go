@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/maintain"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/run/delivery"
 	"github.com/ktriage/ktriage/internal/usererr"
@@ -87,6 +88,9 @@ critical, unknown, warning, ok.`,
 			nf.SSH.Deep = d.Deep
 			d.Source, d.Node = f.options(), nf.options()
 			d.Checks, d.Named = chosen, sel.only
+			if dir, err := maintain.ObjectJournal(a.Env, ""); err == nil {
+				d.Journal = dir
+			}
 			d.Passes = func(o run.Outcome) bool { return doctorExit(o, bar) == nil }
 			if state.ConfigMap != "" {
 				store, err := delivery.Open(cmd.Context(), a.Env, &f.Kube, &state)

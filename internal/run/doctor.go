@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/render/term"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/diff"
@@ -20,8 +21,9 @@ type DoctorOptions struct {
 	Checks   []*checks.Check
 	Named    []string // on-demand checks to run even without Deep
 	Deep     bool
-	Record   string // file for a capture; may be empty
-	Baseline string // saved report to compare with; may be empty
+	Record   string      // file for a capture; may be empty
+	Baseline string      // saved report to compare with; may be empty
+	Journal  journal.Dir // of the user's edits of objects; may be empty
 
 	Wait    time.Duration // how long to repeat the run until it passes
 	Despite []string      // the checks whose warnings do not keep it from passing
@@ -71,7 +73,7 @@ func (env *Env) doctorOnce(ctx context.Context, d DoctorOptions, baseline *repor
 		return Outcome{Report: rep}, err
 	}
 	defer o.Close()
-	j := Job{Checks: AtDepth(d.Checks, d.Deep || o.Deep, d.Named...)}
+	j := Job{Checks: AtDepth(d.Checks, d.Deep || o.Deep, d.Named...), edits: env.unfinishedEdits(ctx, o, d)}
 	diagnose := func(j Job) (*report.Report, error) {
 		if d.Record != "" {
 			return env.Record(ctx, o, j, RecordOptions{File: d.Record, Redact: true})

@@ -16,6 +16,7 @@ import (
 	"github.com/ktriage/ktriage/internal/activity"
 	"github.com/ktriage/ktriage/internal/config"
 	"github.com/ktriage/ktriage/internal/diagnose"
+	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/lookback"
 	"github.com/ktriage/ktriage/internal/origin"
 	"github.com/ktriage/ktriage/internal/report"
@@ -41,6 +42,9 @@ type Spec struct {
 
 	// EtcdStore opens the separate etcd of a resource. It may be nil.
 	EtcdStore func(resource string) (src collectors.Source, done func())
+
+	// Edits are the unfinished edits of the cluster's objects.
+	Edits []*journal.Entry
 
 	NoFollowUp bool // read no log that the user did not ask for
 

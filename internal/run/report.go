@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/lookback"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/vitals"
@@ -28,6 +29,7 @@ type Job struct {
 	Previous *lookback.State
 
 	recorder *capture.Recorder
+	edits    []*journal.Entry
 }
 
 // Diagnose evaluates the checks and makes the report. It does not fail: what could
@@ -40,7 +42,7 @@ func (env *Env) Diagnose(ctx context.Context, o *Origin, j Job) (*report.Report,
 		Checks: j.Checks, Tuning: env.Config.Tuning, More: j.More, NoFollowUp: o.noFollowUp || env.Config.LogsDisabled(),
 	}
 	spec.LookBack, spec.Previous = o.period.before(env.StartOf(o)), j.Previous
-	spec.Brief = j.Brief
+	spec.Brief, spec.Edits = j.Brief, j.edits
 	spec.Loose = o.files != nil && !o.files.withCapture
 	if o.past != nil {
 		spec.Past, wait = o.past, min(wait, shortWindow)

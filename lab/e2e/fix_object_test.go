@@ -124,6 +124,7 @@ func TestFixObject(t *testing.T) {
 		nowhere     = " --set " + selector + ".disk=none"
 		webhook     = "validatingwebhookconfiguration/edits"
 		hookPolicy  = ".webhooks[0].failurePolicy"
+		doctor      = "doctor --only host-edit-unfinished,webhook-timeout-long --window 1s --logs=false -o json"
 		rolledBack  = "the previous content was restored, and the previous state is back"
 		someoneElse = "changed by someone else"
 	)
@@ -199,10 +200,12 @@ func TestFixObject(t *testing.T) {
 			must(t, cmd.Process.Kill())
 			cmd.Wait()
 			run(t, 4, fix+"deploy/app --set spec.replicas=1", "is unfinished")
+			run(t, 1, doctor, "of Deployment edits/app is unfinished", "ktriage fix undo")
 			run(t, 0, undo)
 			want(t, "deploy/app", selector, "")
 			settled(t)
 		}
+		run(t, 0, doctor)
 	})
 	t.Run("locked out", func(t *testing.T) {
 		out := run(t, 5, fix+"rolebinding/editor --as=editor --timeout=3s --set subjects[name=editor].name=nobody", "NOT restored")
