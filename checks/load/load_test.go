@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/advise/edit"
 	"github.com/ktriage/ktriage/internal/command/commandtest"
 	"github.com/ktriage/ktriage/internal/load"
 	"github.com/ktriage/ktriage/internal/load/sample"
@@ -173,7 +174,8 @@ func TestFlowSchemaIsOfferedOnlyWhereItHelps(t *testing.T) {
 			t.Fatalf("%+v: got %+v", tt, findings)
 		}
 		got := slices.ContainsFunc(findings[0].Remedies, func(r checks.Remedy) bool {
-			return strings.Contains(r.Command, `"user":{"name":"`+tt.user+`"}`)
+			x, ok := r.Action.(*edit.Throttle)
+			return ok && x.User == tt.user && x.Resource == tt.resource && slices.Equal(x.Verbs, []string{"list"})
 		})
 		if got != tt.want {
 			t.Errorf("%+v: got %+v", tt, findings[0].Remedies)
