@@ -52,6 +52,22 @@ func findings(t *testing.T, ls ...logs.Log) []checks.Finding {
 	return checks.Run(collectors.Collect(t.Context(), src, checktest.Now, 0, collectors.Options{}, logs.Seen).Snapshot, All())
 }
 
+// The diagnosis joins the kubelet's message with the node's finding by their program.
+func TestAnInvalidManifestIsAboutItsComponent(t *testing.T) {
+	for file, want := range map[string]string{"kube-scheduler.yaml": "kube-scheduler", "etcd.yaml": "etcd", "etcd.yaml.swp": "kubelet"} {
+		message := `"Could not process manifest file" err="/etc/kubernetes/manifests/` + file + `: couldn't parse as pod"`
+		var got []string
+		for _, f := range findings(t, read(logs.NewReader("kubelet"), klog("E", message, 0, 20, 40))) {
+			if f.Check == "kubelet-log-start" && f.Status.Bad() {
+				got = append(got, string(f.Observation.Entity.Program))
+			}
+		}
+		if !slices.Equal(got, []string{want}) {
+			t.Errorf("%s: got the programs %q, want %s", file, got, want)
+		}
+	}
+}
+
 func TestWhatIsAProblem(t *testing.T) {
 	const (
 		forbidden = `"Failed to watch" err="pods is forbidden: User \"a\" cannot list resource \"pods\""`
