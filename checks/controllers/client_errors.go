@@ -100,6 +100,10 @@ func clientErrors(p *checks.Pass, e *leases.Elected) {
 			// With its rights denied, it is not, or not only, for reasons of policy.
 			why, marks = append(why, fmt.Sprintf("%.0f writes got 403 Forbidden", c.Refused)), append(marks, "403")
 		}
+		if c.WasDenied && lacksAccounts(rights) && !slices.Contains(marks, "403") {
+			// Retries back off, so a window can pass without one.
+			why, marks = append(why, "none got 403 Forbidden, but earlier reads and writes did"), append(marks, "403")
+		}
 		if metrics.Exceeds(c.Total, failed, failWarn) {
 			why, marks = append(why, failures(c)), append(marks, "5xx")
 		}

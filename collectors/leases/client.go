@@ -19,6 +19,8 @@ type Client struct {
 	Barred     float64 // POST answered 403, of Refused
 	Codes      map[string]float64
 	Unanswered []string // the host:port of the requests in NoAnswer
+	// WasDenied is set if both reads and writes got 403 since the process started. No policy refuses a read.
+	WasDenied bool `json:",omitempty"`
 }
 
 func (e *Elected) client() *collectors.Fact[Client] {
@@ -34,6 +36,9 @@ func (e *Elected) client() *collectors.Fact[Client] {
 				return Client{}, collectors.Gapf(collectors.Absent, "requests over the window cannot be counted: %s", w.Broken)
 			}
 			c := Client{Codes: map[string]float64{}}
+			denied, _ := w.Last.Sum(family, metrics.Eq("code", "403"))
+			deniedReads, _ := w.Last.Sum(family, metrics.Eq("code", "403"), metrics.Eq("method", "GET"))
+			c.WasDenied = deniedReads > 0 && denied > deniedReads
 			for _, code := range w.Last.Values(family, "code") {
 				n, _ := w.Delta(family, metrics.Eq("code", code))
 				if n <= 0 {
