@@ -54,10 +54,11 @@ func editFaults() []Fault {
 		Name:     "manifest-copy",
 		Doc:      "An identical copy of the controller manager's manifest is in the manifests directory.",
 		NodeOnly: true,
-		Inject:   `cp kube-controller-manager.yaml kube-controller-manager.yaml.bak`,
-		Effect:   `running kube-controller-manager`,
-		Gone:     `[ "$(grep -l 'name: kube-controller-manager' *)" = kube-controller-manager.yaml ]`,
-		Cause:    problem{Target: `.*controller.*`, Says: `kube-controller-manager\.yaml\.bak`},
+		// A static pod's UID depends on the name of its file, so even this copy replaces the pod.
+		Inject: `replaced kube-controller-manager cp kube-controller-manager.yaml kube-controller-manager.yaml.bak`,
+		Effect: `says kube-controller-manager 'acquired lease'; condition pod/kube-controller-manager-cp-1 '"True"'`,
+		Gone:   `[ "$(grep -l 'name: kube-controller-manager' *)" = kube-controller-manager.yaml ]`,
+		Cause:  problem{Target: `.*controller.*`, Says: `kube-controller-manager\.yaml\.bak`},
 	}, {
 		Name:     "kubeconfig-port",
 		Doc:      "The scheduler's kubeconfig has the wrong port.",
@@ -78,13 +79,14 @@ func editFaults() []Fault {
 		Name:     "no-controller-accounts",
 		Doc:      "The controller manager lacks --use-service-account-credentials, so its controllers have no permissions.",
 		Inject:   `replaced kube-controller-manager edit kube-controller-manager /--use-service-account-credentials/d` + stalled,
-		Effect:   `says kube-controller-manager 'replicasets.apps is forbidden'`,
+		Effect:   `says kube-controller-manager 'is forbidden: User .{1,2}system:kube-controller-manager'`,
 		Cause:    problem{Target: `.*controller.*`, Says: `--use-service-account-credentials`},
 		Symptoms: controllersFail,
 	}, {
 		Name: "cert-expired",
 		Doc:  "The API server's serving certificate has expired.",
-		Inject: `cd ../pki; openssl x509 -in apiserver.crt -CA ca.crt -CAkey ca.key -set_serial 7 -days 0 -out expired
+		Inject: `cd ../pki; openssl x509 -x509toreq -in apiserver.crt -key apiserver.key -copy_extensions copy |
+				openssl x509 -req -CA ca.crt -CAkey ca.key -set_serial 7 -days 0 -copy_extensions copy -out expired
 			mv expired apiserver.crt`,
 		Effect:   `k get --raw /readyz 2>&1 | grep -q 'certificate has expired'`,
 		Cause:    problem{Target: `.*apiserver.*`, Says: `expired`},
