@@ -41,6 +41,7 @@ func TestTheRunningManifestIsKept(t *testing.T) {
 			Args: []string{"etcd", "--data-dir=" + dir}, Mounts: []host.Mount{{Inside: "/data", Host: hostPath}},
 		}
 	}
+	// Removing a copy restarts the member, so it is a decision while that runs.
 	const fix, decide = "fix manifest etcd --remove-copy ", "decide manifest etcd --remove-copy "
 	const discard = decide + "etcd.old --discard-running"
 	old, real := file("etcd.old", 1, "/data/old", "/a"), file("etcd.yaml", 2, "/data", "/a")
@@ -49,13 +50,13 @@ func TestTheRunningManifestIsKept(t *testing.T) {
 		runs, says string
 		want       []string
 	}{
-		"the copy has the shorter name": {[]host.Manifest{old, real}, "/data", "running etcd.yaml; the files differ in --data-dir", []string{fix + "etcd.old"}},
+		"the copy has the shorter name": {[]host.Manifest{old, real}, "/data", "running etcd.yaml; the files differ in --data-dir", []string{decide + "etcd.old"}},
 		"the copy runs":                 {[]host.Manifest{old, real}, "/data/old", "running etcd.old", []string{decide + "etcd.yaml"}},
 		"nothing runs":                  {[]host.Manifest{old, real}, "", "only one of them", []string{discard}},
 		"equal files":                   {[]host.Manifest{file("e.yaml", 2, "/data", "/a"), real}, "", "the same", []string{fix + "e.yaml"}},
 		"only the hostPath differs":     {[]host.Manifest{file("etcd.old", 1, "/data", "/b"), real}, "/data", "differ in the volumes", []string{discard}},
 		"another field differs":         {[]host.Manifest{file("etcd.old", 1, "/data", "/a"), real}, "/data", "pod spec", []string{discard}},
-		"an equal and a stale copy":     {[]host.Manifest{file("etcd.bak", 2, "/data", "/a"), old, real}, "/data", "running etcd.yaml", []string{fix + "etcd.bak --remove-copy etcd.old"}},
+		"an equal and a stale copy":     {[]host.Manifest{file("etcd.bak", 2, "/data", "/a"), old, real}, "/data", "running etcd.yaml", []string{decide + "etcd.bak --remove-copy etcd.old"}},
 		"an older capture":              {[]host.Manifest{file("etcd.old", 0, "/data", "/a"), file("etcd.yaml", 0, "/data", "/a")}, "/data", "only one", []string{discard}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/checks/suite"
+	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/command"
 	"github.com/ktriage/ktriage/remediate"
 )
@@ -18,9 +19,10 @@ func TestRemediesNameOnlyCommandsThatExist(t *testing.T) {
 		known[c.Name()] = true
 	}
 	named := regexp.MustCompile("`ktriage ([a-z]+)")
+	at := command.Place{Target: collectors.Target{Name: "a"}, Known: map[string]string{"component": "kube-scheduler"}}
 	for _, c := range suite.All() {
 		for _, r := range c.Remedies {
-			if text, ok := (command.Place{}).Write(r.Command); ok {
+			if text, ok := at.Write(r.Command); ok {
 				r.Command = text
 			}
 			if _, ok := remediate.Find(r.Recipe); r.Recipe != "" && !ok {

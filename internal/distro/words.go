@@ -44,7 +44,7 @@ func containersIn(namespace string) Words {
 }
 
 func without(words ...string) Words {
-	d := Words{}
+	d := make(Words, len(words))
 	for _, w := range words {
 		d[w] = ""
 	}
@@ -53,7 +53,11 @@ func without(words ...string) Words {
 
 // over merges definitions; the first wins.
 func over(ds ...Words) Words {
-	d := Words{}
+	size := 0
+	for _, x := range ds {
+		size += len(x)
+	}
+	d := make(Words, size)
 	for _, x := range slices.Backward(ds) {
 		maps.Copy(d, x)
 	}

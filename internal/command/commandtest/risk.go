@@ -29,6 +29,7 @@ var rules = []struct {
 		`journalctl .*--(vacuum|rotate)\S*`, `find .*-(delete|exec)`, `sed (.* )?-i\S*`, `curl .*(-X|-d|--data)\S*`,
 		`dmesg .*-[cC]`, `ip .*(add|del|delete|set|flush)`, `ktriage etcd perf .*--load\S*`, `(date|ss) .*(--set|-K)`,
 	)},
+	{checks.ReadOnly, calls(`ktriage fix undo --list`)},
 	{checks.Safe, calls(
 		`sysctl (.* )?(-w|-p|--system|\S+=\S*)`, `cp`, `mkdir`, `ionice`, `cpupower`, `modprobe`, `p?kill -CONT`,
 		`systemctl (start|enable)`, `ktriage (fix etcd-snapshot|capture)`, `kubeadm (upgrade plan|token create)`,
