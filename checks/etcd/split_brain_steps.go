@@ -92,7 +92,8 @@ func rejoinSteps(m etcd.Membership, factions []etcd.Faction, reached bool) (step
 	}
 	guide, kept := readRejoinGuide, sides[0]
 	guide.Then = true
-	if 2*len(kept.members) <= total {
+	// A member list names dead members too, so only a side that was seen with its leader has a majority.
+	if len(factions) == 0 || factions[0].Leader == "" || 2*len(kept.members) <= total {
 		guide.Title, guide.Role = "choose the side to keep, as none is known to have a majority, and rejoin the others to it", checks.Repair
 		guide.Risk, guide.Cost = checks.Disruptive, effect.Cost{GivesUp: "the writes that only the other sides have"}
 		return append(steps, guide)
@@ -103,21 +104,22 @@ func rejoinSteps(m etcd.Membership, factions []etcd.Faction, reached bool) (step
 	}
 	right := "the majority (" + checks.List(kept.members, 5) + ") has the data to keep"
 	guide.Title, guide.If, guide.Command = "rejoin "+checks.List(odd, 5)+" to it, which gives up the writes made there", right, "{rejoin-guide}"
-	steps = append(steps, guide)
-	for _, name := range odd {
-		node := cmp.Or(memberNamed(m, name).Node, name)
-		steps = append(steps, checks.Remedy{
-			Title:   "stop etcd and rejoin " + name + " to it",
-			Command: "{stop-member} && {replace-member} " + kept.flag() + " --members " + name + " --discard-local-writes",
-			Risk:    checks.Dangerous, Effect: effect.RebuildMember, If: right, Then: true, Where: effect.Node, On: node,
-			Cost: effect.Cost{GivesUp: "the writes that only " + name + " has, which remain in its snapshot"},
-		}, checks.Remedy{
-			Title:   "restart kube-apiserver, whose watch cache still has the other data",
-			Command: "{restart kube-apiserver}",
-			Risk:    checks.Disruptive, Cost: effect.Harmless, Then: true, Where: effect.Node, On: node,
-		})
+	if len(odd) > 1 { // all of them must stop before the first rejoins
+		guide.Command, guide.Role, guide.Risk = readRejoinGuide.Command, checks.Repair, checks.Disruptive
+		return append(steps, guide)
 	}
-	return steps
+	name := odd[0]
+	node := cmp.Or(memberNamed(m, name).Node, name)
+	return append(steps, guide, checks.Remedy{
+		Title:   "stop etcd and rejoin " + name + " to it",
+		Command: "{stop-member " + name + "} && {replace-member} " + kept.flag() + " --members " + name + " --discard-local-writes",
+		Risk:    checks.Dangerous, Effect: effect.RebuildMember, If: right, Then: true, Where: effect.Node, On: node,
+		Cost: effect.Cost{GivesUp: "the writes that only " + name + " has, which remain in its snapshot"},
+	}, checks.Remedy{
+		Title:   "restart kube-apiserver, whose watch cache still has the other data",
+		Command: "{restart kube-apiserver}",
+		Risk:    checks.Disruptive, Cost: effect.Harmless, Then: true, Where: effect.Node, On: node,
+	})
 }
 
 var readRejoinGuide = checks.Remedy{

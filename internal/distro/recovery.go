@@ -8,8 +8,9 @@ func (p *Profile) recoveryWords(s Situation) Words {
 		return Words{"remove-corrupt-member": "{etcdctl} member remove {corrupt-member}", "rejoin-guide": "{ktriage explain etcd-split-brain}"}
 	}
 	return Words{
-		// flock returns when etcd has exited.
-		"stop-member":     "mv -b {etc manifests}/etcd.yaml {etc ktriage-stopped-etcd.yaml} && flock {etcd-data}/member/snap/db true",
+		// It stops only the member {1}, and can be repeated. flock returns when etcd has exited.
+		"stop-member": `(test ! -e {etc manifests}/etcd.yaml || (grep -E -e '--name={1}[^-._[:alnum:]]*$' {etc manifests}/etcd.yaml && ` +
+			`mv -b {etc manifests}/etcd.yaml {etc ktriage-stopped-etcd.yaml} && (flock {etcd-data}/member/snap/db true || sleep 40)))`,
 		"replace-member":  "{ktriage fix etcd-member-replace}",
 		"restore-runbook": "{ktriage etcd restore-runbook {snapshot}}",
 	}

@@ -50,7 +50,7 @@ func TestReviewAdvice(t *testing.T) {
 
 func TestEveryEffectIsReviewed(t *testing.T) {
 	for _, k := range effect.All() {
-		outsideEtcd := k == effect.Unrelated || k == effect.StopListener
+		outsideEtcd := k == effect.Unrelated || k == effect.StopListener || k == effect.StartPods
 		manifest := k == effect.EditManifest || k == effect.RegenerateManifest
 		for _, tc := range []struct {
 			evidence RunEvidence

@@ -214,7 +214,7 @@ func (e *Edit) guard(ctx context.Context, d txn.Direction) (notes []string, err 
 			err = errors.Join(err, e.node.checkData(in.pod))
 		case !restarts:
 		case in.pod.Role() == host.Etcd && in.running:
-			note, refusal := e.node.checkQuorum(ctx, in, e.AllowSmall)
+			note, refusal := e.node.checkQuorum(ctx, in, e.AllowSmall, d)
 			notes, err = append(notes, note), errors.Join(err, refusal)
 		case in.pod.Role() == host.APIServer && in.ok() && !e.node.otherAPIServer(ctx, in.pod):
 			notes = append(notes, "WARNING: no other working API server was found; the Kubernetes API is down until this one is back")

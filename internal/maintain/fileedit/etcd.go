@@ -16,6 +16,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/advise/edit/content"
 	"github.com/ktriage/ktriage/internal/lazyregexp"
+	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/mountpath"
 	"github.com/ktriage/ktriage/internal/usererr"
 )
@@ -157,7 +158,7 @@ func others(members []member, test func(member) bool) (voters, good int, bad []s
 var errCostsQuorum = errors.New("restarting this etcd member would cost quorum")
 
 // checkQuorum refuses to restart a running member that the cluster needs.
-func (n *Node) checkQuorum(ctx context.Context, in part, allowSmall bool) (note string, err error) {
+func (n *Node) checkQuorum(ctx context.Context, in part, allowSmall bool, d txn.Direction) (note string, err error) {
 	members, err := n.members(ctx, in.pod)
 	if err != nil {
 		// Its probe may fail while it serves, so it counts as down only if its client port does too.
@@ -172,7 +173,8 @@ func (n *Node) checkQuorum(ctx context.Context, in part, allowSmall bool) (note 
 	switch {
 	case good > voters/2:
 		return fmt.Sprintf("etcd keeps quorum: %d of %d voting members are healthy without this one", good, voters), nil
-	case good == 0 && !in.ok() && !slices.ContainsFunc(members, healthy):
+	// Members that all seem down beside a passing probe may only refuse our certificate. An edit has shown that they do not.
+	case good == 0 && (!in.ok() || d == txn.Back) && !slices.ContainsFunc(members, healthy):
 		return "etcd has no healthy member, so the restart costs no quorum", nil
 	case len(bad) > 0:
 		return "", usererr.Hint(fmt.Errorf("%w: of %d voting members, %s not healthy",

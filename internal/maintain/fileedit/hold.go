@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/host"
@@ -25,17 +26,19 @@ func (e *Edit) encrypts() bool {
 // Hold implements txn.Holder.
 func (e *Edit) Hold(ctx context.Context, d txn.Direction) error {
 	if err := forcesNewCluster(e.pod(d)); err != nil {
-		return err
+		return fmt.Errorf("%w; end this edit with --keep, and correct the file with another", err)
 	}
 	v := e.observe(ctx, d)
-	for _, name := range e.readers(v) {
+	for _, name := range v.names() {
 		in := v[name]
-		replaced := in.running && e.pod(!d) != nil && !e.stale[in.sandbox] // by a pod with the content that is to go
+		own := slices.Contains(e.readers(v), name) && e.pod(!d) != nil && !e.stale[in.sandbox] // it has the content that is to go
+		// Without its KMS plugin an API server runs, but encrypts nothing.
+		mayServe := own && in.running && !strings.Contains(in.problem, "kms-provider")
 		switch {
-		case d == txn.Back && e.encrypts() && (e.served || replaced):
-			return fmt.Errorf("%s has run with the new --%s, and could not read what it has encrypted without it", name, encryption)
-		case replaced && in.pod != nil && in.pod.Role() == host.Etcd:
-			if _, err := e.node.checkQuorum(ctx, in, true); errors.Is(err, errCostsQuorum) {
+		case d == txn.Back && name == e.Pod && e.encrypts() && (e.served || mayServe):
+			return fmt.Errorf("%s has run with the new --%s, and could not read what it may have encrypted without it", name, encryption)
+		case in.running && (own || e.restartsPods()) && in.pod != nil && in.pod.Role() == host.Etcd:
+			if _, err := e.node.checkQuorum(ctx, in, true, txn.Back); errors.Is(err, errCostsQuorum) {
 				return err
 			}
 		}
@@ -48,7 +51,7 @@ func forcesNewCluster(pod *content.Pod) error {
 	if pod == nil || pod.Role() != host.Etcd || slices.Contains([]string{"", "false"}, setting(pod, "force-new-cluster")) {
 		return nil
 	}
-	return fmt.Errorf("%s would start with --force-new-cluster, and leave its cluster; remove that flag", pod.Name)
+	return fmt.Errorf("%s would start with --force-new-cluster, and leave its cluster", pod.Name)
 }
 
 // dependents warns of the flags that a write changes although stored data or issued credentials depend on them.
@@ -63,7 +66,7 @@ func (e *Edit) dependents(d txn.Direction) (notes []string) {
 		}
 	}
 	if d == txn.Forward && e.encrypts() {
-		notes = append(notes, "WARNING: once it has run with this --"+encryption+", the edit is not restored automatically")
+		notes = append(notes, "WARNING: once it has run with this --"+encryption+", the edit is not restored automatically, even on Ctrl-C")
 	}
 	return notes
 }

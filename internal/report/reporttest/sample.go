@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/checks/suite"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/diagnose"
@@ -61,7 +62,7 @@ func Sample() *report.Report {
 	at := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	fsync := &checks.Check{ID: "etcd-wal-fsync-slow", Component: collectors.Etcd, Remedies: []checks.Remedy{
 		{Title: "see who else writes to the disk of {node}", Command: "ssh {node} iostat -x 1 5", Risk: checks.ReadOnly},
-		{Title: "put etcd before others", Command: "ionice -c2 -n0 -p $(pgrep -x etcd)", Risk: checks.Safe},
+		{Title: "put etcd before others", Command: "ionice -c2 -n0 -p $(pgrep -x etcd)", Risk: checks.Safe, Where: effect.Node, Cost: effect.Harmless},
 	}}
 	other := func(id checks.ID, c collectors.Component) *checks.Check { return &checks.Check{ID: id, Component: c} }
 	none := &collectors.Gap{Reason: collectors.Forbidden, Detail: "user \"ops\" may not get /metrics", Remedy: "kubectl create clusterrole ktriage-metrics --verb=get --non-resource-url=/metrics"}

@@ -169,8 +169,7 @@ func (g *grouper) label(s subject, e fit.Edit) Change {
 	if c.Cost = cost; cost.GivesUp != "" || !slices.Contains(g.runsOn(s.pod), e.Object.Name) {
 		return c.unless("the label would be untrue of the node")
 	}
-	c.Cost.Confined = true
-	return c
+	return c.unless("the label was removed on purpose")
 }
 
 // free deletes the pods that are in the way, or else the resource claims that no pod uses.
