@@ -205,7 +205,7 @@ rules:
 # apiserver-livez-failing
 - nonResourceURLs: ["/livez"]
   verbs: ["get"]
-# admission-blocks-control-plane, apf-catch-all-used, apf-inflight-near-limit, apf-leader-election-starved and 102 more
+# admission-blocks-control-plane, apf-catch-all-used, apf-inflight-near-limit, apf-leader-election-starved and 104 more
 - nonResourceURLs: ["/metrics"]
   verbs: ["get"]
 # ktriage certs, sa-signing-key-mismatch
