@@ -58,7 +58,7 @@ func (a *app) fixThrottle() *cobra.Command {
 of the user queue behind each other. ktriage fix undo deletes both.
 
 ` + editExitCodes,
-		Example:           `  ktriage fix throttle system:serviceaccount:ci:sync --verbs=list --resource=pods`,
+		Example:           `  ktriage fix throttle system:serviceaccount:ci:app --verbs=list --resource=pods`,
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) != 1 || args[0] == "" || args[0] == "*" || len(t.Verbs) == 0 || t.Resource == "" {
