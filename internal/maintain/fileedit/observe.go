@@ -271,7 +271,12 @@ func (n *Node) askAPI(ctx context.Context, kubeconfig, path string) ([]byte, err
 
 // otherAPIServer reports whether another endpoint of the kubernetes Service is ready.
 func (n *Node) otherAPIServer(ctx context.Context, own *content.Pod) bool {
-	var endpoints corev1.Endpoints
+	var endpoints struct { // a node may read Endpoints, but not EndpointSlices
+		Subsets []struct {
+			Addresses []struct{ IP string }
+			Ports     []struct{ Port int }
+		}
+	}
 	b, _ := n.askAPI(ctx, n.kubelet, "/api/v1/namespaces/default/endpoints/kubernetes")
 	_ = json.Unmarshal(b, &endpoints) // the warning says only that none was found
 	for _, s := range endpoints.Subsets {

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/api/validation/path"
+	"k8s.io/apimachinery/pkg/api/validate/content"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/client-go/rest"
 
@@ -47,7 +47,7 @@ func Connect(ctx context.Context, conf *rest.Config, agent string, dir journal.D
 // Plan reads an object and tries its edit as a server-side dry run.
 func (c *Cluster) Plan(ctx context.Context, o *edit.Object) (*Edit, error) {
 	for _, name := range []string{o.Name, o.Namespace} {
-		if len(path.IsValidPathSegmentName(name)) > 0 || strings.Contains(name, "?") {
+		if len(content.IsPathSegmentName(name)) > 0 || strings.Contains(name, "?") {
 			return nil, usererr.Usagef("%q is not a valid name", name)
 		}
 	}
