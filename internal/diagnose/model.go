@@ -106,7 +106,7 @@ func model() []section {
 			row(kinds{c.WALFsyncSlow}, kinds{c.BackendCommitSlow, c.MemberStalled}, same, "it waits for the same disk",
 				sometimes),
 			row(slowMember, kinds{c.EtcdSlow, c.MemberLagging}, same, "the member cannot keep up", queued),
-			row(slowMember, kinds{c.EtcdRequestsFail}, same, "requests to that member time out", queued, atLeast(clientTimeout)),
+			row(slowMember, kinds{c.EtcdRequestsFail}, same, "requests to that member time out", queued, atLeast(clientTimeout), sometimes),
 			row(slowMember, with(etcdErrors, c.StorageSlow, storageProbe, delayed), writePath,
 				"every write waits for that member", queued),
 			row(kinds{c.Defragmenting}, storageErrors, node, "a member serves nothing while it is defragmented"),

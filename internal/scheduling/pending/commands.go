@@ -148,7 +148,7 @@ func uncordon(summary string, nodes ...string) Change {
 	return c
 }
 
-// label is confined if the node runs the pod's siblings and lost the label. Another value was set on purpose.
+// label is always a decision. A node that runs the pod's siblings and lacks the label has probably lost it.
 func (g *grouper) label(s subject, e fit.Edit) Change {
 	var had map[string]string
 	for _, n := range g.in.World.Nodes {
