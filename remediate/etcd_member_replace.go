@@ -9,10 +9,10 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
-	"github.com/ktriage/ktriage/internal/command"
-	"github.com/ktriage/ktriage/internal/recovery"
-	"github.com/ktriage/ktriage/internal/staticetcd"
-	"github.com/ktriage/ktriage/internal/staticetcd/unfinished"
+	"github.com/ktriage/ktriage/internal/advise/command"
+	"github.com/ktriage/ktriage/internal/advise/recovery"
+	"github.com/ktriage/ktriage/internal/model/staticetcd"
+	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
 )
 
 const replaceID = "etcd-member-replace"

@@ -4,7 +4,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
-	"github.com/ktriage/ktriage/internal/recovery"
+	"github.com/ktriage/ktriage/internal/advise/recovery"
 )
 
 // invariantsID guards every step of a membership change, also in a stored plan that does not list it.

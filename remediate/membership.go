@@ -10,8 +10,8 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
-	"github.com/ktriage/ktriage/internal/recovery"
-	"github.com/ktriage/ktriage/internal/staticetcd"
+	"github.com/ktriage/ktriage/internal/advise/recovery"
+	"github.com/ktriage/ktriage/internal/model/staticetcd"
 )
 
 // The kinds of a membership change. Each is idempotent, and its guards accept the

@@ -10,8 +10,8 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/checktest"
-	"github.com/ktriage/ktriage/internal/recovery"
-	"github.com/ktriage/ktriage/internal/staticetcd"
+	"github.com/ktriage/ktriage/internal/advise/recovery"
+	"github.com/ktriage/ktriage/internal/model/staticetcd"
 )
 
 type replies = map[string]string

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/ktriage/ktriage/internal/command"
+	"github.com/ktriage/ktriage/internal/advise/command"
 )
 
 // The outcome of a Snapshot.

@@ -11,7 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
-	"github.com/ktriage/ktriage/internal/assess"
+	"github.com/ktriage/ktriage/internal/judge/assess"
 )
 
 //go:embed unreachable.md

@@ -7,7 +7,7 @@ import (
 	"github.com/ktriage/ktriage/checks/leases"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
-	"github.com/ktriage/ktriage/internal/assess"
+	"github.com/ktriage/ktriage/internal/judge/assess"
 )
 
 // A counter is one of a controller manager's that is good at zero.

@@ -6,10 +6,10 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/advise"
-	"github.com/ktriage/ktriage/internal/command"
-	"github.com/ktriage/ktriage/internal/command/commandtest"
-	"github.com/ktriage/ktriage/internal/load"
-	"github.com/ktriage/ktriage/internal/load/sample"
+	"github.com/ktriage/ktriage/internal/advise/command"
+	"github.com/ktriage/ktriage/internal/advise/command/commandtest"
+	"github.com/ktriage/ktriage/internal/judge/load"
+	"github.com/ktriage/ktriage/internal/judge/load/sample"
 )
 
 func TestTheRemedyFitsWhatHoldsTheSpace(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/staticetcd"
-	"github.com/ktriage/ktriage/internal/staticetcd/unfinished"
+	"github.com/ktriage/ktriage/internal/model/staticetcd"
+	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
 )
 
 //go:embed etcd_data_lost.md

@@ -12,7 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/redact"
-	"github.com/ktriage/ktriage/internal/cmdline"
+	"github.com/ktriage/ktriage/internal/model/cmdline"
 )
 
 //go:embed flags_differ.md

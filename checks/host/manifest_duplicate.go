@@ -14,7 +14,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/advise/edit"
-	"github.com/ktriage/ktriage/internal/cmdline"
+	"github.com/ktriage/ktriage/internal/model/cmdline"
 )
 
 //go:embed manifest_duplicate.md

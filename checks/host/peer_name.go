@@ -11,7 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/certificates"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/command"
+	"github.com/ktriage/ktriage/internal/advise/command"
 )
 
 // reissuePeer needs no restart: etcd reads its certificate for each connection. kubeadm writes none while the old one is

@@ -15,8 +15,8 @@ import (
 	"github.com/ktriage/ktriage/checks/checktest"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/advise"
-	"github.com/ktriage/ktriage/internal/command"
-	"github.com/ktriage/ktriage/internal/command/commandtest"
+	"github.com/ktriage/ktriage/internal/advise/command"
+	"github.com/ktriage/ktriage/internal/advise/command/commandtest"
 )
 
 func TestARepairNeedsItsEvidence(t *testing.T) {

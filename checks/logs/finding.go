@@ -13,9 +13,9 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/logs"
-	"github.com/ktriage/ktriage/internal/assess"
-	"github.com/ktriage/ktriage/internal/interpret"
-	"github.com/ktriage/ktriage/internal/trait"
+	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/judge/trait"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
 const (

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/internal/advise"
-	"github.com/ktriage/ktriage/internal/command"
-	"github.com/ktriage/ktriage/internal/interpret"
+	"github.com/ktriage/ktriage/internal/advise/command"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
 // page writes a check's page from its catalogue entries.

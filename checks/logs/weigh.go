@@ -8,8 +8,8 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/logs"
-	"github.com/ktriage/ktriage/internal/assess"
-	"github.com/ktriage/ktriage/internal/interpret"
+	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
 // The thresholds are heuristics, tested against the full logs of healthy clusters.

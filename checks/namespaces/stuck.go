@@ -12,7 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/namespaces"
-	"github.com/ktriage/ktriage/internal/assess"
+	"github.com/ktriage/ktriage/internal/judge/assess"
 )
 
 //go:embed stuck.md

@@ -3,8 +3,8 @@ package offline
 import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/etcdfile"
-	"github.com/ktriage/ktriage/internal/offline"
+	"github.com/ktriage/ktriage/internal/model/etcdfile"
+	"github.com/ktriage/ktriage/internal/parse/offline"
 )
 
 type fileRule func(*checks.Pass, collectors.Target, etcdfile.Summary)

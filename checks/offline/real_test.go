@@ -11,7 +11,7 @@ import (
 // realLog returns a log of the lab's kube-apiserver 1.37. "healthy" is all events of its start-up and
 // of an 80-pod rollout. "clients" is those of six misbehaving clients in the two minutes after.
 func realLog(t testing.TB, name string) string {
-	f, err := os.Open("../../internal/audit/testdata/" + name + ".log.gz")
+	f, err := os.Open("../../internal/parse/audit/testdata/" + name + ".log.gz")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/evidence"
 	"github.com/ktriage/ktriage/internal/dev/tier"
-	"github.com/ktriage/ktriage/internal/diagnose"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
 )
 
 // An incident is a public one, whose evidence is in the corpus. Its

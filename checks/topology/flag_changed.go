@@ -11,7 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/origin/sibling"
+	"github.com/ktriage/ktriage/internal/judge/origin/sibling"
 )
 
 // Changed returns the finding of [FlagDrift] that an instance fails since a file was edited. The file is empty for a manifest

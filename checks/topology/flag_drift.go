@@ -10,7 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
-	"github.com/ktriage/ktriage/internal/origin/sibling"
+	"github.com/ktriage/ktriage/internal/judge/origin/sibling"
 )
 
 //go:embed flag_drift.md

@@ -11,7 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/metrics"
 	"github.com/ktriage/ktriage/collectors/webhooks"
-	"github.com/ktriage/ktriage/internal/interpret"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
 //go:embed slow.md

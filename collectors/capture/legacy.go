@@ -6,7 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/internal/hop"
-	"github.com/ktriage/ktriage/internal/lazyregexp"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 // legacyKinds are the texts of transport failures in captures without typed

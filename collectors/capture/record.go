@@ -15,7 +15,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/collectors/redact"
-	"github.com/ktriage/ktriage/internal/allowlist"
+	"github.com/ktriage/ktriage/internal/parse/allowlist"
 )
 
 // A Recorder writes what a run asks and gets into an archive, as it comes, but

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/activity"
+	"github.com/ktriage/ktriage/internal/judge/activity"
 )
 
 func TestTimesThatWentBy(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/lazyregexp"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 var agePart = lazyregexp.New(`(\d+)([ydhms])`)

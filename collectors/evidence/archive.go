@@ -18,7 +18,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 
-	"github.com/ktriage/ktriage/internal/etcdfile"
+	"github.com/ktriage/ktriage/internal/model/etcdfile"
 )
 
 // A packing is how a file is packed, which is told by how it begins.

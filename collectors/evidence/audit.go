@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/audit"
-	"github.com/ktriage/ktriage/internal/logline"
+	"github.com/ktriage/ktriage/internal/parse/audit"
+	"github.com/ktriage/ktriage/internal/parse/logline"
 )
 
 // auditEvent reports whether text is an audit event, and if so counts it. The error

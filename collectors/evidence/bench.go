@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/interpret"
-	"github.com/ktriage/ktriage/internal/lazyregexp"
-	"github.com/ktriage/ktriage/internal/logline"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
+	"github.com/ktriage/ktriage/internal/parse/logline"
 )
 
 // The output of fio and iostat.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ktriage/ktriage/internal/segment"
+	"github.com/ktriage/ktriage/internal/parse/segment"
 )
 
 // layouts are the tables whose rows are recognised by their shape, with kubectl's order of columns.

@@ -12,9 +12,9 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/jsontree"
-	"github.com/ktriage/ktriage/internal/lazyregexp"
-	"github.com/ktriage/ktriage/internal/yamljson"
+	"github.com/ktriage/ktriage/internal/parse/jsontree"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
+	"github.com/ktriage/ktriage/internal/parse/yamljson"
 )
 
 // readYAML reads one YAML document.

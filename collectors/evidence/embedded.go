@@ -9,10 +9,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ktriage/ktriage/internal/audit"
-	"github.com/ktriage/ktriage/internal/lazyregexp"
-	"github.com/ktriage/ktriage/internal/logline"
-	"github.com/ktriage/ktriage/internal/segment"
+	"github.com/ktriage/ktriage/internal/parse/audit"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
+	"github.com/ktriage/ktriage/internal/parse/logline"
+	"github.com/ktriage/ktriage/internal/parse/segment"
 )
 
 // The result of a query may mix instances and hold rates, so it cannot stand for a scrape.

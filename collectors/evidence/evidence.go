@@ -11,12 +11,12 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/allowlist"
-	"github.com/ktriage/ktriage/internal/audit"
-	"github.com/ktriage/ktriage/internal/distro"
-	"github.com/ktriage/ktriage/internal/interpret"
-	"github.com/ktriage/ktriage/internal/jsontree"
-	"github.com/ktriage/ktriage/internal/offline"
+	"github.com/ktriage/ktriage/internal/model/distro"
+	"github.com/ktriage/ktriage/internal/parse/allowlist"
+	"github.com/ktriage/ktriage/internal/parse/audit"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
+	"github.com/ktriage/ktriage/internal/parse/jsontree"
+	"github.com/ktriage/ktriage/internal/parse/offline"
 )
 
 // Evidence is what was read of a set of files. It is a Source, and safe for

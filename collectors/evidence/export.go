@@ -11,9 +11,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ktriage/ktriage/internal/jsontree"
-	"github.com/ktriage/ktriage/internal/logline"
-	"github.com/ktriage/ktriage/internal/segment"
+	"github.com/ktriage/ktriage/internal/parse/jsontree"
+	"github.com/ktriage/ktriage/internal/parse/logline"
+	"github.com/ktriage/ktriage/internal/parse/segment"
 )
 
 // isExportKey knows the arrays in which CloudWatch, Azure and Cloud Logging export records.

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/segment"
+	"github.com/ktriage/ktriage/internal/parse/segment"
 )
 
 // Limits of what is read. They are far above what a ticket holds, and end the

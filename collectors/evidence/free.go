@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ktriage/ktriage/internal/interpret"
-	"github.com/ktriage/ktriage/internal/logline"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
+	"github.com/ktriage/ktriage/internal/parse/logline"
 )
 
 // memoryLow is the available share below which host-memory warns too (node_exporter's mixin, NodeMemoryHighUtilization).

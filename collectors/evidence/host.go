@@ -8,11 +8,11 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors/logs"
-	"github.com/ktriage/ktriage/internal/distro"
-	"github.com/ktriage/ktriage/internal/interpret"
-	"github.com/ktriage/ktriage/internal/lazyregexp"
-	"github.com/ktriage/ktriage/internal/logline"
-	"github.com/ktriage/ktriage/internal/segment"
+	"github.com/ktriage/ktriage/internal/model/distro"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
+	"github.com/ktriage/ktriage/internal/parse/logline"
+	"github.com/ktriage/ktriage/internal/parse/segment"
 )
 
 // maxHostStates bounds what is kept of one file, and of all.

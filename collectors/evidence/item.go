@@ -14,8 +14,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/activity"
-	"github.com/ktriage/ktriage/internal/jsontree"
+	"github.com/ktriage/ktriage/internal/judge/activity"
+	"github.com/ktriage/ktriage/internal/parse/jsontree"
 )
 
 // decode fills a Go value with the fields of an object that facts read, and returns the memory that it takes.

@@ -10,7 +10,7 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/etcdfile"
+	"github.com/ktriage/ktriage/internal/model/etcdfile"
 )
 
 // A DatabaseReader summarises an etcd database. It gets what File.Open returned,

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors/logs"
-	"github.com/ktriage/ktriage/internal/logline"
+	"github.com/ktriage/ktriage/internal/parse/logline"
 )
 
 func (e *Evidence) newLog(name string) *logs.Reader {

@@ -3,7 +3,7 @@ package evidence
 import (
 	"strings"
 
-	"github.com/ktriage/ktriage/internal/lazyregexp"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 // maxSections bounds the logs that one file is split into. The rest stay one log.

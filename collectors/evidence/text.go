@@ -13,10 +13,10 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/logs"
-	"github.com/ktriage/ktriage/internal/audit"
-	"github.com/ktriage/ktriage/internal/logline"
-	"github.com/ktriage/ktriage/internal/needle"
-	"github.com/ktriage/ktriage/internal/segment"
+	"github.com/ktriage/ktriage/internal/parse/audit"
+	"github.com/ktriage/ktriage/internal/parse/logline"
+	"github.com/ktriage/ktriage/internal/parse/needle"
+	"github.com/ktriage/ktriage/internal/parse/segment"
 )
 
 const (

@@ -6,8 +6,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/ktriage/ktriage/internal/distro"
-	"github.com/ktriage/ktriage/internal/interpret"
+	"github.com/ktriage/ktriage/internal/model/distro"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
 // A unitJob is what a node needs one unit for, of several that can do it.

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/interpret"
-	"github.com/ktriage/ktriage/internal/lazyregexp"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 // A Kernel is what the kernel's log tells.

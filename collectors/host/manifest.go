@@ -9,8 +9,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/ktriage/ktriage/collectors/redact"
-	"github.com/ktriage/ktriage/internal/cmdline"
-	"github.com/ktriage/ktriage/internal/mountpath"
+	"github.com/ktriage/ktriage/internal/model/cmdline"
+	"github.com/ktriage/ktriage/internal/model/mountpath"
 )
 
 // A Manifest is a file from which the kubelet makes a static pod. It holds of it

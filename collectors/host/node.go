@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors/cluster"
-	"github.com/ktriage/ktriage/internal/cmdline"
-	"github.com/ktriage/ktriage/internal/staticetcd/unfinished"
+	"github.com/ktriage/ktriage/internal/model/cmdline"
+	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
 )
 
 // A Role is a part of a control-plane node, by the name of its program.

@@ -7,9 +7,9 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/collectors/redact"
-	"github.com/ktriage/ktriage/internal/interpret"
-	"github.com/ktriage/ktriage/internal/lazyregexp"
-	"github.com/ktriage/ktriage/internal/logline"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
+	"github.com/ktriage/ktriage/internal/parse/logline"
 )
 
 // A Tail is the end of a process's log.

@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/interpret"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
 // A Refusal is how the API server refuses a component.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/distro"
-	"github.com/ktriage/ktriage/internal/etcdconf"
+	"github.com/ktriage/ktriage/internal/model/distro"
+	"github.com/ktriage/ktriage/internal/model/etcdconf"
 )
 
 // usual lists where the distributions keep a client certificate for etcd on a node.

@@ -11,7 +11,7 @@ import (
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"google.golang.org/grpc"
 
-	"github.com/ktriage/ktriage/internal/etcdfile"
+	"github.com/ktriage/ktriage/internal/model/etcdfile"
 )
 
 // traceCall looks for another database's writes, the newest first, in a member. It reads no values.

@@ -3,8 +3,8 @@ package live
 import (
 	"path/filepath"
 
-	"github.com/ktriage/ktriage/internal/clusterca"
-	"github.com/ktriage/ktriage/internal/distro"
+	"github.com/ktriage/ktriage/internal/model/clusterca"
+	"github.com/ktriage/ktriage/internal/model/distro"
 )
 
 // selectsOwnNode reports whether the kubeconfig is for the cluster whose etcd

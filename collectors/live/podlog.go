@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"io"
 
-	"github.com/ktriage/ktriage/internal/audit"
+	"github.com/ktriage/ktriage/internal/parse/audit"
 )
 
 // maxPodLog is above the size at which a reply is refused.

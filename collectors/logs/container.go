@@ -4,8 +4,8 @@ import (
 	"path"
 	"strings"
 
-	"github.com/ktriage/ktriage/internal/interpret"
-	"github.com/ktriage/ktriage/internal/lazyregexp"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 // A Container is the one that wrote a log. Any field may be unknown.

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/interpret"
-	"github.com/ktriage/ktriage/internal/logline"
-	"github.com/ktriage/ktriage/internal/needle"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
+	"github.com/ktriage/ktriage/internal/parse/logline"
+	"github.com/ktriage/ktriage/internal/parse/needle"
 )
 
 const (

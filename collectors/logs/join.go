@@ -9,8 +9,8 @@ import (
 	"unicode"
 
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/interpret"
-	"github.com/ktriage/ktriage/internal/lazyregexp"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 // join carries what each log says over to the one that continues it: the next file of

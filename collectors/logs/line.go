@@ -3,7 +3,7 @@ package logs
 import (
 	"time"
 
-	"github.com/ktriage/ktriage/internal/logline"
+	"github.com/ktriage/ktriage/internal/parse/logline"
 )
 
 // A Line is one line of a log, freed of what carried it.

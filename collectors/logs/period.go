@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/logline"
+	"github.com/ktriage/ktriage/internal/parse/logline"
 )
 
 const halfYear = 182 * 24 * time.Hour

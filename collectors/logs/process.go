@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/interpret"
-	"github.com/ktriage/ktriage/internal/logline"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
+	"github.com/ktriage/ktriage/internal/parse/logline"
 )
 
 // A Run is the last run of one of several daemons that share a log, such as a node's journal.

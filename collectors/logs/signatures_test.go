@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/collectors/cluster"
-	"github.com/ktriage/ktriage/internal/interpret"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
 var update = flag.Bool("update", false, "write signatures_gen.go")

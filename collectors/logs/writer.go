@@ -6,7 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
-	"github.com/ktriage/ktriage/internal/interpret"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
 // Writer returns the process that wrote the log's lines of an emitter. It is false

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/logline"
+	"github.com/ktriage/ktriage/internal/parse/logline"
 )
 
 // A Clock says how the times of a log relate to UTC. Syslog and klog write local time without a zone.

@@ -13,7 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/ktriage/ktriage/collectors/redact"
-	"github.com/ktriage/ktriage/internal/allowlist"
+	"github.com/ktriage/ktriage/internal/parse/allowlist"
 )
 
 // Strip takes away what no verdict needs and what may be confidential: most field

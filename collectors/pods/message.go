@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/ktriage/ktriage/internal/nodetaint"
+	"github.com/ktriage/ktriage/internal/model/nodetaint"
 )
 
 // A Reason is why a number of nodes do not take a pod.

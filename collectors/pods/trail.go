@@ -11,7 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/leases"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/interpret"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
 // A Trail holds the events of whatever has to act for pending pods, other than the

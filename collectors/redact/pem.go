@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ktriage/ktriage/internal/lazyregexp"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 // WithoutKeys returns b with the private keys in it masked:

@@ -16,7 +16,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/ktriage/ktriage/internal/lazyregexp"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 // A Kind is a sort of thing that is replaced.

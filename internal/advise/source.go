@@ -3,8 +3,8 @@ package advise
 import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/internal/advise/command"
 	"github.com/ktriage/ktriage/internal/advise/edit"
-	"github.com/ktriage/ktriage/internal/command"
 )
 
 // atSource moves the edit of a generated file to the configuration that it is generated from. It also returns what

@@ -8,7 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
-	"github.com/ktriage/ktriage/internal/command"
+	"github.com/ktriage/ktriage/internal/advise/command"
 )
 
 // A Step is a remedy for one cluster.

@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/allowlist"
-	"github.com/ktriage/ktriage/internal/config/ownrules"
+	"github.com/ktriage/ktriage/internal/cli/config/ownrules"
+	"github.com/ktriage/ktriage/internal/parse/allowlist"
 )
 
 // A user's rule can read every exported field of a fact, so captures must keep all API fields that facts expose.

@@ -10,9 +10,9 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/events"
+	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/run/query"
-	"github.com/ktriage/ktriage/internal/usererr"
 )
 
 func (a *app) capture() *cobra.Command {

@@ -9,8 +9,8 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/lookup"
-	"github.com/ktriage/ktriage/internal/usererr"
+	"github.com/ktriage/ktriage/internal/cli/lookup"
+	"github.com/ktriage/ktriage/internal/cli/usererr"
 )
 
 // A listedCheck is an element of checks -o json.

@@ -6,8 +6,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/ktriage/ktriage/internal/config"
-	"github.com/ktriage/ktriage/internal/config/settings"
+	"github.com/ktriage/ktriage/internal/cli/config"
+	"github.com/ktriage/ktriage/internal/cli/config/settings"
 	"github.com/ktriage/ktriage/internal/run"
 )
 

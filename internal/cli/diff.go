@@ -3,9 +3,9 @@ package cli
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/ktriage/ktriage/internal/render"
+	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/report/diff"
-	"github.com/ktriage/ktriage/internal/usererr"
+	"github.com/ktriage/ktriage/internal/report/render"
 )
 
 func (a *app) diff() *cobra.Command {

@@ -5,9 +5,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ktriage/ktriage/internal/config"
-	"github.com/ktriage/ktriage/internal/config/ownrules"
-	"github.com/ktriage/ktriage/internal/usererr"
+	"github.com/ktriage/ktriage/internal/cli/config"
+	"github.com/ktriage/ktriage/internal/cli/config/ownrules"
+	"github.com/ktriage/ktriage/internal/cli/usererr"
 )
 
 func (a *app) facts() *cobra.Command {

@@ -9,12 +9,12 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/ktriage/ktriage/internal/advise/command"
 	"github.com/ktriage/ktriage/internal/advise/edit"
-	"github.com/ktriage/ktriage/internal/command"
+	"github.com/ktriage/ktriage/internal/advise/maintain"
+	"github.com/ktriage/ktriage/internal/advise/maintain/txn"
+	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/live/journal"
-	"github.com/ktriage/ktriage/internal/maintain"
-	"github.com/ktriage/ktriage/internal/maintain/txn"
-	"github.com/ktriage/ktriage/internal/usererr"
 )
 
 // editCommands are the subcommands of fix.

@@ -8,9 +8,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ktriage/ktriage/internal/advise/edit"
-	"github.com/ktriage/ktriage/internal/maintain"
-	"github.com/ktriage/ktriage/internal/maintain/objectedit"
-	"github.com/ktriage/ktriage/internal/usererr"
+	"github.com/ktriage/ktriage/internal/advise/maintain"
+	"github.com/ktriage/ktriage/internal/advise/maintain/objectedit"
+	"github.com/ktriage/ktriage/internal/cli/usererr"
 )
 
 func (a *app) fixObject() *cobra.Command {

@@ -9,10 +9,10 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/ktriage/ktriage/internal/advise/maintain/remoteedit"
+	"github.com/ktriage/ktriage/internal/advise/maintain/txn"
+	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/live/sshnode"
-	"github.com/ktriage/ktriage/internal/maintain/remoteedit"
-	"github.com/ktriage/ktriage/internal/maintain/txn"
-	"github.com/ktriage/ktriage/internal/usererr"
 )
 
 // addNodes adds the flags of what edits a node's files.

@@ -12,10 +12,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/ktriage/ktriage/internal/advise/maintain"
+	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/live/journal"
-	"github.com/ktriage/ktriage/internal/maintain"
-	"github.com/ktriage/ktriage/internal/render/term"
-	"github.com/ktriage/ktriage/internal/usererr"
+	"github.com/ktriage/ktriage/internal/report/render/term"
 )
 
 func (a *app) fixUndo() *cobra.Command {

@@ -6,8 +6,8 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/run/query"
-	"github.com/ktriage/ktriage/internal/usererr"
 )
 
 func (a *app) pending() *cobra.Command {

@@ -6,10 +6,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ktriage/ktriage/internal/permissions"
+	"github.com/ktriage/ktriage/internal/cli/permissions"
+	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/run/delivery"
 	"github.com/ktriage/ktriage/internal/run/query"
-	"github.com/ktriage/ktriage/internal/usererr"
 )
 
 func (a *app) permissions() *cobra.Command {

@@ -3,7 +3,7 @@ package cli
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/ktriage/ktriage/internal/usererr"
+	"github.com/ktriage/ktriage/internal/cli/usererr"
 )
 
 func (a *app) render() *cobra.Command {

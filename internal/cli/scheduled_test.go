@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/publish/deliver"
+	"github.com/ktriage/ktriage/internal/report/publish/deliver"
 )
 
 // A throttlingAPI is an API server with one counter of trouble, one ConfigMap and Events, and a webhook receiver.

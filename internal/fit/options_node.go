@@ -11,7 +11,7 @@ import (
 	storagev1 "k8s.io/api/storage/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/ktriage/ktriage/internal/nodetaint"
+	"github.com/ktriage/ktriage/internal/model/nodetaint"
 )
 
 // mend gets a node in order, upon which the taint goes by itself. A node that is

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ktriage/ktriage/internal/view/loadview"
+	"github.com/ktriage/ktriage/internal/report/view/loadview"
 )
 
 func TestLoadOfAHotObject(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/interpret"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
 type change = func(r *rand.Rand, in incident, was baseline) (incident, precondition)

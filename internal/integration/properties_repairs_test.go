@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/interpret"
-	"github.com/ktriage/ktriage/internal/logline"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
+	"github.com/ktriage/ktriage/internal/parse/logline"
 )
 
 // successes are lines that the catalogue's "cleared" patterns match.

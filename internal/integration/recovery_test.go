@@ -22,7 +22,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/cli"
-	"github.com/ktriage/ktriage/internal/staticetcd"
+	"github.com/ktriage/ktriage/internal/model/staticetcd"
 )
 
 func succeed(t *testing.T, err error) {

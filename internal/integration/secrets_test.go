@@ -25,12 +25,12 @@ import (
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/live/machine"
 	"github.com/ktriage/ktriage/collectors/redact"
-	"github.com/ktriage/ktriage/internal/console"
+	"github.com/ktriage/ktriage/internal/cli/console"
 	"github.com/ktriage/ktriage/internal/dev/secrettest"
-	"github.com/ktriage/ktriage/internal/interpret"
-	"github.com/ktriage/ktriage/internal/publish/exporter"
-	"github.com/ktriage/ktriage/internal/render"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/publish/exporter"
+	"github.com/ktriage/ktriage/internal/report/render"
 	"github.com/ktriage/ktriage/internal/run"
 )
 

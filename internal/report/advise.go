@@ -10,10 +10,10 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/advise"
+	"github.com/ktriage/ktriage/internal/advise/command"
+	"github.com/ktriage/ktriage/internal/advise/recovery"
 	"github.com/ktriage/ktriage/internal/advise/situation"
-	"github.com/ktriage/ktriage/internal/command"
-	"github.com/ktriage/ktriage/internal/diagnose"
-	"github.com/ktriage/ktriage/internal/recovery"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
 )
 
 // mostCovered is the most nodes that one repair covers: the largest etcd cluster that its documentation advises.

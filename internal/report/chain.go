@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/diagnose"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
 )
 
 // Chain is the longest way from the problem to a symptom, if it has a stage

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/internal/advise"
-	"github.com/ktriage/ktriage/internal/command"
-	"github.com/ktriage/ktriage/internal/lazyregexp"
+	"github.com/ktriage/ktriage/internal/advise/command"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 // Reports of the first two releases have remedies, but no steps. Only their text tells what a remedy needs.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ktriage/ktriage/internal/render"
 	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/render"
 	"github.com/ktriage/ktriage/internal/report/reporttest"
 )
 

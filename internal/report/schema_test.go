@@ -15,9 +15,9 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/render"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/diff"
+	"github.com/ktriage/ktriage/internal/report/render"
 	"github.com/ktriage/ktriage/internal/report/reporttest"
 )
 
@@ -72,7 +72,7 @@ func schema(t *testing.T, closed bool) []byte {
 	}
 	// Comments are looked for below the working directory only.
 	t.Chdir("../..")
-	for _, dir := range []string{"internal/report", "internal/report/vitals", "internal/diagnose", "internal/origin", "internal/lookback", "checks", "collectors"} {
+	for _, dir := range []string{"internal/report", "internal/report/vitals", "internal/judge/diagnose", "internal/judge/origin", "internal/judge/lookback", "checks", "collectors"} {
 		if err := r.AddGoComments("github.com/ktriage/ktriage", "./"+dir, jsonschema.WithFullComment()); err != nil {
 			t.Fatal(err)
 		}

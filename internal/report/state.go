@@ -9,7 +9,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/assess"
+	"github.com/ktriage/ktriage/internal/judge/assess"
 )
 
 // A Period is one episode of a problem or a symptom.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/load"
+	"github.com/ktriage/ktriage/internal/judge/load"
 )
 
 const (

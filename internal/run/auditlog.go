@@ -6,7 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/offline"
+	"github.com/ktriage/ktriage/internal/parse/offline"
 )
 
 // auditLog runs the audit checks on the log of the local node's API server.

@@ -14,8 +14,8 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/audit"
-	"github.com/ktriage/ktriage/internal/offline"
+	"github.com/ktriage/ktriage/internal/parse/audit"
+	"github.com/ktriage/ktriage/internal/parse/offline"
 )
 
 // nodeWith is a node that has nothing but an audit log.
@@ -30,7 +30,7 @@ func nodeWith(s *audit.Summary) collectors.Source {
 }
 
 func TestTheAuditLogNamesTheClientBehindLiveSymptoms(t *testing.T) {
-	b, err := os.ReadFile("../audit/testdata/clients.log.gz")
+	b, err := os.ReadFile("../parse/audit/testdata/clients.log.gz")
 	if err != nil {
 		t.Fatal(err)
 	}

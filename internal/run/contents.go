@@ -8,8 +8,8 @@ import (
 	etcdchecks "github.com/ktriage/ktriage/checks/etcd"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/keyspace"
-	"github.com/ktriage/ktriage/internal/load"
-	"github.com/ktriage/ktriage/internal/view/etcdview"
+	"github.com/ktriage/ktriage/internal/judge/load"
+	"github.com/ktriage/ktriage/internal/report/view/etcdview"
 )
 
 // contents is one request, so that a capture holds the sums and not the keys behind them.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/trait"
+	"github.com/ktriage/ktriage/internal/judge/trait"
 )
 
 const previewEvery = 200 * time.Millisecond

@@ -11,7 +11,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/host"
-	"github.com/ktriage/ktriage/internal/console"
+	"github.com/ktriage/ktriage/internal/cli/console"
 	"github.com/ktriage/ktriage/internal/live/journal"
 )
 

@@ -13,9 +13,9 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/config"
-	"github.com/ktriage/ktriage/internal/distro"
-	"github.com/ktriage/ktriage/internal/usererr"
+	"github.com/ktriage/ktriage/internal/cli/config"
+	"github.com/ktriage/ktriage/internal/cli/usererr"
+	"github.com/ktriage/ktriage/internal/model/distro"
 )
 
 // A Kubeconfig selects a cluster and credentials as kubectl's flags do.

@@ -6,8 +6,8 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/logs"
-	"github.com/ktriage/ktriage/internal/activity"
-	"github.com/ktriage/ktriage/internal/offline"
+	"github.com/ktriage/ktriage/internal/judge/activity"
+	"github.com/ktriage/ktriage/internal/parse/offline"
 	"github.com/ktriage/ktriage/internal/report"
 )
 

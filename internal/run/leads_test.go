@@ -19,10 +19,10 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/diagnose"
-	"github.com/ktriage/ktriage/internal/render/markdown"
-	"github.com/ktriage/ktriage/internal/render/text"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/render/markdown"
+	"github.com/ktriage/ktriage/internal/report/render/text"
 )
 
 var midnight = time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC)

@@ -11,8 +11,8 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/cert"
 
-	"github.com/ktriage/ktriage/internal/clusterca"
-	"github.com/ktriage/ktriage/internal/distro"
+	"github.com/ktriage/ktriage/internal/model/clusterca"
+	"github.com/ktriage/ktriage/internal/model/distro"
 )
 
 // Membership says whether this machine is a node of the selected cluster.

@@ -10,9 +10,9 @@ import (
 	"github.com/ktriage/ktriage/collectors/live"
 	"github.com/ktriage/ktriage/collectors/live/machine"
 	"github.com/ktriage/ktriage/collectors/live/prometheus"
+	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/live/etcdnode"
-	"github.com/ktriage/ktriage/internal/staticetcd/unfinished"
-	"github.com/ktriage/ktriage/internal/usererr"
+	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
 )
 
 // An Origin is an open source: a cluster, the local node, a capture or files.

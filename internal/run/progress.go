@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/render/term"
+	"github.com/ktriage/ktriage/internal/report/render/term"
 )
 
 // Progress is the line on standard error while a run collects. It is written

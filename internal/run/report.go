@@ -9,11 +9,11 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/judge/lookback"
 	"github.com/ktriage/ktriage/internal/live/journal"
-	"github.com/ktriage/ktriage/internal/lookback"
 	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/view/pendingview"
 	"github.com/ktriage/ktriage/internal/report/vitals"
-	"github.com/ktriage/ktriage/internal/view/pendingview"
 )
 
 // A Job says what to evaluate on an origin.

@@ -8,8 +8,8 @@ import (
 	"io/fs"
 	"os"
 
+	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/report"
-	"github.com/ktriage/ktriage/internal/usererr"
 )
 
 // ReadReport reads a saved report; "-" is standard input. Errors start with what,

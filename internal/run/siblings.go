@@ -11,9 +11,9 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/topology"
-	"github.com/ktriage/ktriage/internal/diagnose"
-	"github.com/ktriage/ktriage/internal/origin"
-	"github.com/ktriage/ktriage/internal/origin/sibling"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/judge/origin"
+	"github.com/ktriage/ktriage/internal/judge/origin/sibling"
 )
 
 // A suspect is the one instance that a problem is about.

@@ -11,9 +11,9 @@ import (
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/collectors/redact"
-	"github.com/ktriage/ktriage/internal/diagnose"
-	"github.com/ktriage/ktriage/internal/origin"
-	"github.com/ktriage/ktriage/internal/origin/trace"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/judge/origin"
+	"github.com/ktriage/ktriage/internal/judge/origin/trace"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 

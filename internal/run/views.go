@@ -11,9 +11,9 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/activity"
-	"github.com/ktriage/ktriage/internal/diagnose"
-	"github.com/ktriage/ktriage/internal/origin"
+	"github.com/ktriage/ktriage/internal/judge/activity"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/judge/origin"
 )
 
 // A View is the result of one viewpoint, before it is combined with the others.

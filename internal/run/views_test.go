@@ -20,8 +20,8 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/evidence"
-	"github.com/ktriage/ktriage/internal/console"
-	"github.com/ktriage/ktriage/internal/diagnose"
+	"github.com/ktriage/ktriage/internal/cli/console"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/live/sshnode"
 	"github.com/ktriage/ktriage/internal/report"
 )

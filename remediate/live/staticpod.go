@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/internal/live/etcdnode"
-	"github.com/ktriage/ktriage/internal/staticetcd"
-	"github.com/ktriage/ktriage/internal/staticetcd/unfinished"
+	"github.com/ktriage/ktriage/internal/model/staticetcd"
+	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
 	"github.com/ktriage/ktriage/remediate"
 )
 

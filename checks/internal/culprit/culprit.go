@@ -10,9 +10,9 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/internal/advise/edit"
-	"github.com/ktriage/ktriage/internal/lazyregexp"
-	"github.com/ktriage/ktriage/internal/load"
-	"github.com/ktriage/ktriage/internal/load/sample"
+	"github.com/ktriage/ktriage/internal/judge/load"
+	"github.com/ktriage/ktriage/internal/judge/load/sample"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 var plain = lazyregexp.New(`^[A-Za-z0-9][A-Za-z0-9@:._/#+=|-]*$`)

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/interpret"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
 func TestAnAddOnGetsNoRepairOfEtcd(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors/logs"
-	"github.com/ktriage/ktriage/internal/activity"
-	"github.com/ktriage/ktriage/internal/logline"
+	"github.com/ktriage/ktriage/internal/judge/activity"
+	"github.com/ktriage/ktriage/internal/parse/logline"
 )
 
 // activityLines is as many as one journal file yields for a match.

@@ -15,9 +15,9 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/audit"
-	"github.com/ktriage/ktriage/internal/lazyregexp"
-	"github.com/ktriage/ktriage/internal/offline"
+	"github.com/ktriage/ktriage/internal/parse/audit"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
+	"github.com/ktriage/ktriage/internal/parse/offline"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/audit"
+	"github.com/ktriage/ktriage/internal/parse/audit"
 )
 
 func auditEvents(n int, age time.Duration) string {

@@ -12,7 +12,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/certificates"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/cmdline"
+	"github.com/ktriage/ktriage/internal/model/cmdline"
 )
 
 // files inspects the files that the command lines name. It keeps certificates and

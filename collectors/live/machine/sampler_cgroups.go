@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/lazyregexp"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 // podCgroup matches the cgroup of a pod under the cgroupfs and systemd drivers. A static pod's UID has no separators.

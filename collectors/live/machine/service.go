@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/distro"
+	"github.com/ktriage/ktriage/internal/model/distro"
 )
 
 // service finds what holds or starts the control plane, where that is no kubelet.

@@ -21,7 +21,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/internal/scraped"
 	"github.com/ktriage/ktriage/collectors/metrics"
-	"github.com/ktriage/ktriage/internal/lazyregexp"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 // A Source asks Prometheus for metrics, and another Source for all else. It is

@@ -11,7 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/cmdline"
+	"github.com/ktriage/ktriage/internal/model/cmdline"
 )
 
 // A pod is what a run knows of a control-plane static pod, from its node or from its mirror pod.

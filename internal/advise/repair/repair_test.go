@@ -11,11 +11,11 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/advise"
+	"github.com/ktriage/ktriage/internal/advise/command"
+	"github.com/ktriage/ktriage/internal/advise/command/commandtest"
 	"github.com/ktriage/ktriage/internal/advise/edit"
 	"github.com/ktriage/ktriage/internal/advise/edit/content"
-	"github.com/ktriage/ktriage/internal/cmdline"
-	"github.com/ktriage/ktriage/internal/command"
-	"github.com/ktriage/ktriage/internal/command/commandtest"
+	"github.com/ktriage/ktriage/internal/model/cmdline"
 )
 
 const healthy = `apiVersion: v1

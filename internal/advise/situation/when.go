@@ -9,8 +9,8 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/lazyregexp"
-	"github.com/ktriage/ktriage/internal/recovery"
+	"github.com/ktriage/ktriage/internal/advise/recovery"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 // timeout and answered match the errors of a call that got no answer in time, and of one that failed otherwise.

@@ -21,13 +21,15 @@ import (
 
 const module = "github.com/ktriage/ktriage"
 
-// orchestration lists the packages that may import a live package.
-var orchestration = []string{"internal/cli", "internal/run", "internal/maintain"}
+// orchestrates reports whether a package may import a live package. The helpers below internal/cli may not.
+func orchestrates(path string) bool {
+	return strings.TrimPrefix(path, module+"/") == "internal/cli" || under(path, []string{"internal/run", "internal/advise/maintain"})
+}
 
 // local lists the other packages that may touch files or serve HTTP.
 var local = []string{
-	"cmd", "internal/config/settings", "internal/dev", "internal/lazyregexp",
-	"internal/publish/exporter", "internal/publish/runs", "internal/view/tui",
+	"cmd", "internal/cli/config/settings", "internal/dev", "internal/parse/lazyregexp",
+	"internal/report/publish/exporter", "internal/report/publish/runs", "internal/report/view/tui",
 }
 
 func under(path string, dirs []string) bool {
@@ -37,14 +39,14 @@ func under(path string, dirs []string) bool {
 
 // isPure reports whether a package must not do I/O. That is the default.
 func isPure(path string) bool {
-	return !under(path, orchestration) && !under(path, local) && !strings.Contains(path+"/", "/live/") && !strings.HasSuffix(path, "test")
+	return !orchestrates(path) && !under(path, local) && !strings.Contains(path+"/", "/live/") && !strings.HasSuffix(path, "test")
 }
 
 // forbidden are the ways to the world, none of which a pure package may reach,
 // however indirectly. The API types of Kubernetes bring in net/http for a few
 // constants, so that what dials is named here rather than net.
 var forbidden = []string{"os/exec", "k8s.io/client-go/", "google.golang.org/grpc", "go.etcd.io/etcd/", "github.com/shirou/gopsutil",
-	module + "/collectors/live", module + "/remediate/live", module + "/internal/cli"}
+	module + "/collectors/live", module + "/remediate/live"}
 
 // direct are packages that a pure package may not import itself.
 var direct = []string{"net/http", "os", "crypto/tls", "syscall", "log"}
@@ -119,7 +121,7 @@ func TestOnlyTheCommandLineKnowsTheLivePackages(t *testing.T) {
 			live := (strings.HasSuffix(imp, "/live") || strings.Contains(imp, "/live/")) && strings.HasPrefix(imp, module)
 			// internal/live holds transports that the reading and the writing package share.
 			shared := under(imp, []string{"internal/live"}) && strings.Contains(p.ImportPath+"/", "/live/")
-			if live && !shared && !under(p.ImportPath, orchestration) {
+			if live && !shared && !orchestrates(p.ImportPath) {
 				t.Errorf("%s imports %s", p.ImportPath, imp)
 			}
 		}
@@ -141,11 +143,11 @@ func TestClockExitAndPrintStayAtTheEdges(t *testing.T) {
 		case err != nil:
 			return err
 		case d.IsDir():
-			if rel == "lab" || rel == "cmd" || under(rel, orchestration) || strings.HasSuffix(rel, "/live") || strings.HasPrefix(d.Name(), ".") && rel != "." {
+			if rel == "lab" || rel == "cmd" || strings.HasSuffix(rel, "/live") || strings.HasPrefix(d.Name(), ".") && rel != "." {
 				return filepath.SkipDir
 			}
 			return nil
-		case !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go"):
+		case !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") || orchestrates(filepath.Dir(rel)):
 			return nil
 		}
 		file, err := parser.ParseFile(token.NewFileSet(), path, nil, 0)

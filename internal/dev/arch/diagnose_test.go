@@ -14,7 +14,7 @@ import (
 
 // A second caller could diagnose other findings than the report shows, such as suppressed ones.
 func TestDiagnoseHasOneCaller(t *testing.T) {
-	const solver = module + "/internal/diagnose"
+	const solver = module + "/internal/judge/diagnose"
 	var callers []string
 	for _, p := range list(t, "./...") {
 		if !slices.Contains(p.Imports, solver) || strings.HasSuffix(p.ImportPath, "test") {

@@ -10,8 +10,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/ktriage/ktriage/internal/lookback"
-	"github.com/ktriage/ktriage/internal/publish/deliver"
+	"github.com/ktriage/ktriage/internal/judge/lookback"
+	"github.com/ktriage/ktriage/internal/report/publish/deliver"
 )
 
 // lookingBack is the first release that stored a look-back state and had ktriage watch. While it watched, the etcd

@@ -14,7 +14,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/publish/deliver"
+	"github.com/ktriage/ktriage/internal/report/publish/deliver"
 	"github.com/ktriage/ktriage/internal/report/reporttest"
 	"github.com/ktriage/ktriage/remediate"
 )

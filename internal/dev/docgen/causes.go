@@ -10,13 +10,13 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/suite"
-	"github.com/ktriage/ktriage/internal/diagnose"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
 )
 
 const causesIntro = `# The cause model
 
 Each row says which conditions can cause which others, and where the effect appears. Many rows also require matching
-attributes, such as the resource or status code, or a cause that is large enough: see internal/diagnose/model.go.
+attributes, such as the resource or status code, or a cause that is large enough: see internal/judge/diagnose/model.go.
 [How it works](../how-it-works.md#diagnosis) describes how the rows are applied.
 `
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/checks/suite"
-	"github.com/ktriage/ktriage/internal/permissions"
+	"github.com/ktriage/ktriage/internal/cli/permissions"
 	"github.com/ktriage/ktriage/internal/run/delivery"
 )
 

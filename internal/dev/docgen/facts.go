@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks/suite"
-	"github.com/ktriage/ktriage/internal/config/ownrules"
+	"github.com/ktriage/ktriage/internal/cli/config/ownrules"
 )
 
 // factsDoc is docs/reference/facts.md.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks/suite"
-	"github.com/ktriage/ktriage/internal/permissions"
+	"github.com/ktriage/ktriage/internal/cli/permissions"
 	"github.com/ktriage/ktriage/internal/run/delivery"
 )
 

@@ -1,5 +1,5 @@
 // Package upstream checks the error catalogue's patterns against the source code
-// that writes the messages. internal/interpret/catalog/README.md has the rules.
+// that writes the messages. internal/parse/interpret/catalog/README.md has the rules.
 package upstream
 
 import (

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/internal/dev/tier"
-	"github.com/ktriage/ktriage/internal/interpret"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
 // TestCatalogue has a subtest for each check. With -v it counts the alternatives

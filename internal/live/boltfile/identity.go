@@ -10,7 +10,7 @@ import (
 	"os"
 
 	"github.com/ktriage/ktriage/collectors/keyspace"
-	"github.com/ktriage/ktriage/internal/etcdfile"
+	"github.com/ktriage/ktriage/internal/model/etcdfile"
 )
 
 // Identify is Read for a path, and also finds out which cluster the database belongs to.

@@ -17,7 +17,7 @@ import (
 	bolterrors "go.etcd.io/bbolt/errors"
 
 	"github.com/ktriage/ktriage/collectors/keyspace"
-	"github.com/ktriage/ktriage/internal/etcdfile"
+	"github.com/ktriage/ktriage/internal/model/etcdfile"
 )
 
 // Reasons for not reading a file that may well be intact.

@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/collectors/keyspace"
-	"github.com/ktriage/ktriage/internal/etcdfile"
+	"github.com/ktriage/ktriage/internal/model/etcdfile"
 )
 
 // Trace looks for another database's writes, the newest first, in a file.

@@ -12,10 +12,10 @@ import (
 	"sync"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/console"
+	"github.com/ktriage/ktriage/internal/cli/console"
+	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/run"
-	"github.com/ktriage/ktriage/internal/usererr"
 )
 
 // Options select the clusters and say what is written about them.

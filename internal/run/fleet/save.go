@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/ktriage/ktriage/internal/maintain"
-	"github.com/ktriage/ktriage/internal/render"
+	"github.com/ktriage/ktriage/internal/advise/maintain"
+	"github.com/ktriage/ktriage/internal/report/render"
 )
 
 // save writes each report to a file of its own.

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/render"
-	"github.com/ktriage/ktriage/internal/render/term"
+	"github.com/ktriage/ktriage/internal/report/render"
+	"github.com/ktriage/ktriage/internal/report/render/term"
 )
 
 // Text renders the table and, unless summary is set, the report of each unhealthy cluster.

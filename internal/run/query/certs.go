@@ -6,8 +6,8 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/view/certs"
 	"github.com/ktriage/ktriage/internal/run"
-	"github.com/ktriage/ktriage/internal/view/certs"
 )
 
 // A CertList is the document of ktriage certs.

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors/keyspace"
-	"github.com/ktriage/ktriage/internal/etcdfile"
 	"github.com/ktriage/ktriage/internal/live/boltfile"
-	"github.com/ktriage/ktriage/internal/view/etcdview"
+	"github.com/ktriage/ktriage/internal/model/etcdfile"
+	"github.com/ktriage/ktriage/internal/report/view/etcdview"
 )
 
 // databaseIn returns the first etcd database that a path is or, as a data directory, holds.

@@ -5,8 +5,8 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/report/view/etcdview"
 	"github.com/ktriage/ktriage/internal/run"
-	"github.com/ktriage/ktriage/internal/view/etcdview"
 )
 
 // EtcdPerf measures etcd latency without writing. record names a capture file, or is empty.

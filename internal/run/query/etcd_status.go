@@ -6,8 +6,8 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/etcd"
+	"github.com/ktriage/ktriage/internal/report/view/etcdview"
 	"github.com/ktriage/ktriage/internal/run"
-	"github.com/ktriage/ktriage/internal/view/etcdview"
 )
 
 // EtcdStatus queries every member. With hash, it also compares their data.

@@ -8,11 +8,11 @@ import (
 	patterns "github.com/ktriage/ktriage/checks/load"
 	files "github.com/ktriage/ktriage/checks/offline"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/audit"
-	"github.com/ktriage/ktriage/internal/load"
-	"github.com/ktriage/ktriage/internal/offline"
+	"github.com/ktriage/ktriage/internal/judge/load"
+	"github.com/ktriage/ktriage/internal/parse/audit"
+	"github.com/ktriage/ktriage/internal/parse/offline"
+	"github.com/ktriage/ktriage/internal/report/view/loadview"
 	"github.com/ktriage/ktriage/internal/run"
-	"github.com/ktriage/ktriage/internal/view/loadview"
 )
 
 // LoadOptions are the options of ktriage load.

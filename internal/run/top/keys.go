@@ -6,7 +6,7 @@ import (
 
 	"github.com/gdamore/tcell/v2"
 
-	"github.com/ktriage/ktriage/internal/view/board"
+	"github.com/ktriage/ktriage/internal/report/view/board"
 )
 
 // The keys that only change the view.

@@ -11,10 +11,10 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/rounds"
 	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/view/board"
 	"github.com/ktriage/ktriage/internal/report/vitals"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/run/loop"
-	"github.com/ktriage/ktriage/internal/view/board"
 )
 
 // The pace of judging. All that a run of ktriage doctor asks is asked again then,

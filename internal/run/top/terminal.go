@@ -9,9 +9,9 @@ import (
 
 	"golang.org/x/term"
 
+	"github.com/ktriage/ktriage/internal/report/view/tui"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/run/loop"
-	"github.com/ktriage/ktriage/internal/view/tui"
 )
 
 // terminal returns the terminal that keys come from, or nil if there is none to

@@ -10,11 +10,11 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/rounds"
-	"github.com/ktriage/ktriage/internal/render/term"
+	"github.com/ktriage/ktriage/internal/cli/usererr"
+	"github.com/ktriage/ktriage/internal/report/render/term"
+	"github.com/ktriage/ktriage/internal/report/view/board"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/run/loop"
-	"github.com/ktriage/ktriage/internal/usererr"
-	"github.com/ktriage/ktriage/internal/view/board"
 )
 
 // Options describe one ktriage top.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors/capture"
-	"github.com/ktriage/ktriage/internal/lazyregexp"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 // captureName matches the names that save gives.

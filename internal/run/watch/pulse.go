@@ -13,7 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/leases"
 	"github.com/ktriage/ktriage/collectors/webhooks"
-	"github.com/ktriage/ktriage/internal/lookback"
+	"github.com/ktriage/ktriage/internal/judge/lookback"
 )
 
 // The facts of the cheap rounds.

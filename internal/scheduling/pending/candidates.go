@@ -10,7 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/internal/fit"
-	"github.com/ktriage/ktriage/internal/nodetaint"
+	"github.com/ktriage/ktriage/internal/model/nodetaint"
 )
 
 // A standing says how far nodes are from being meant for a pod.

@@ -12,8 +12,8 @@ import (
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/internal/advise"
-	"github.com/ktriage/ktriage/internal/command"
-	"github.com/ktriage/ktriage/internal/interpret"
+	"github.com/ktriage/ktriage/internal/advise/command"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
 // A Blocker is the cause behind the scheduler's or the kubelet's account of a pod.

@@ -10,7 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/pods"
-	"github.com/ktriage/ktriage/internal/assess"
+	"github.com/ktriage/ktriage/internal/judge/assess"
 )
 
 // sortGroups orders groups as a report orders problems. Those that need nobody's help come last.

@@ -21,7 +21,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/placement"
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/internal/fit"
-	"github.com/ktriage/ktriage/internal/origin"
+	"github.com/ktriage/ktriage/internal/judge/origin"
 )
 
 // A Turn is who has to act next.

@@ -8,7 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/ktriage/ktriage/internal/fit"
-	"github.com/ktriage/ktriage/internal/nodetaint"
+	"github.com/ktriage/ktriage/internal/model/nodetaint"
 	"github.com/ktriage/ktriage/internal/scheduling/podedit"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/pods"
-	"github.com/ktriage/ktriage/internal/nodetaint"
+	"github.com/ktriage/ktriage/internal/model/nodetaint"
 	"github.com/ktriage/ktriage/internal/scheduling/podedit"
 )
 

@@ -9,8 +9,8 @@ import (
 
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/pods"
-	"github.com/ktriage/ktriage/internal/assess"
-	"github.com/ktriage/ktriage/internal/lazyregexp"
+	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 // A hitch is a reason in a container's status or in a kubelet's event.

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/internal/advise/edit"
-	"github.com/ktriage/ktriage/internal/cmdline"
+	"github.com/ktriage/ktriage/internal/model/cmdline"
 )
 
 const gates = "feature-gates"

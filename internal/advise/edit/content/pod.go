@@ -17,9 +17,9 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/advise/edit"
-	"github.com/ktriage/ktriage/internal/cmdline"
-	"github.com/ktriage/ktriage/internal/lazyregexp"
-	"github.com/ktriage/ktriage/internal/mountpath"
+	"github.com/ktriage/ktriage/internal/model/cmdline"
+	"github.com/ktriage/ktriage/internal/model/mountpath"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 // A Pod is a static pod manifest.

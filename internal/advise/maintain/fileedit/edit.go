@@ -1,0 +1,331 @@
+package fileedit
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/advise/edit"
+	"github.com/ktriage/ktriage/internal/advise/edit/content"
+	"github.com/ktriage/ktriage/internal/advise/maintain/txn"
+	"github.com/ktriage/ktriage/internal/cli/usererr"
+	"github.com/ktriage/ktriage/internal/live/cri"
+	"github.com/ktriage/ktriage/internal/live/journal"
+	"github.com/ktriage/ktriage/internal/model/cmdline"
+)
+
+// An Edit is a change of one file, with the removal of its copies.
+type Edit struct {
+	Entry *journal.Entry
+	record
+
+	node       *Node
+	after      map[string][]byte // by file; nil if it is removed
+	notes      []string
+	undo       bool            // it was opened from the journal,
+	unfinished bool            // and was killed
+	before     view            // at the last preview
+	stale      map[string]bool // the sandboxes and processes that the last write has to replace
+	rejected   string          // the flag on which the instance exited before the edit
+	served     bool            // an instance was healthy with the new content
+}
+
+// A record is the Data of a journal entry.
+type record struct {
+	Kind       edit.Kind             `json:"kind"`
+	Pod        string                `json:"pod,omitempty"`
+	Main       string                `json:"main"`    // the file that has the new content
+	Running    string                `json:"running"` // the file that was in effect
+	Attributes map[string]attributes `json:"attributes"`
+	AllowSmall bool                  `json:"allowSmall,omitempty"`
+	Healthy    []string              `json:"healthy"`           // the parts that worked before the edit
+	Sandbox    string                `json:"sandbox,omitempty"` // of the pod before the edit
+}
+
+// Open returns the edit of a journal entry.
+func (n *Node) Open(entry *journal.Entry) (*Edit, error) {
+	e := &Edit{Entry: entry, node: n, after: map[string][]byte{}, undo: true, unfinished: entry.Stage.Unfinished()}
+	if err := json.Unmarshal(entry.Data, &e.record); err != nil {
+		return nil, fmt.Errorf("read edit %s: %w", entry.ID, err)
+	}
+	e.AllowSmall = e.AllowSmall || n.AllowSmall
+	for _, it := range entry.Items {
+		b, err := n.read(it.Name)
+		if err != nil {
+			return nil, err
+		}
+		e.after[it.Name] = b
+	}
+	return e, n.editable()
+}
+
+func digest(content []byte) string {
+	if content == nil {
+		return ""
+	}
+	return journal.Digest(content)
+}
+
+// State implements txn.Target.
+func (e *Edit) State(context.Context) (txn.State, error) {
+	before, after := true, true
+	for _, it := range e.Entry.Items {
+		b, err := e.node.read(it.Name)
+		old, written := b != nil && bytes.Equal(b, it.Before), digest(b) == it.After
+		if err != nil || !old && !written {
+			return txn.Changed, err
+		}
+		before, after = before && old, after && written
+	}
+	switch {
+	case before:
+		return txn.Before, nil
+	case after:
+		return txn.After, nil
+	}
+	return txn.Partly, nil
+}
+
+// effective returns the content that is in effect after a write in a direction.
+func (e *Edit) effective(d txn.Direction) []byte {
+	if d == txn.Forward {
+		return e.after[e.Main]
+	}
+	if i := slices.IndexFunc(e.Entry.Items, func(it journal.Item) bool { return it.Name == e.Running }); i >= 0 {
+		return e.Entry.Items[i].Before
+	}
+	return e.after[e.Main]
+}
+
+// pod returns the pod of a manifest edit in a direction, or nil if it is invalid.
+func (e *Edit) pod(d txn.Direction) *content.Pod {
+	p, _ := content.ParsePod(e.effective(d))
+	return p
+}
+
+// readers returns the parts that have to restart with the file.
+func (e *Edit) readers(v view) (names []string) {
+	switch {
+	case e.Kind == edit.Manifest:
+		return []string{e.Pod}
+	case e.Main == e.node.kubeletConfig || e.Main == e.node.kubelet:
+		return []string{kubelet}
+	}
+	for _, name := range v.names() {
+		if p := v[name].pod; p != nil && p.Namespace == "kube-system" &&
+			slices.ContainsFunc(cmdline.Parse(p.Args()), func(f cmdline.Flag) bool { return p.OnNode(f.Value) == e.Main }) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// Preview implements txn.Target.
+func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err error) {
+	p.Notes = slices.Clone(e.notes)
+	for _, it := range e.Entry.Items {
+		switch now := e.after[it.Name]; {
+		case d == txn.Back && now == nil:
+			p.Diff += txn.Diff(e.Main, e.after[e.Main], it.Name, it.Before)
+			p.Notes = append(p.Notes, "puts the copy "+it.Name+" back")
+		case d == txn.Back:
+			p.Diff += txn.Diff(it.Name, now, it.Name, it.Before)
+		case now == nil && it.Name == e.Running: // what changes for the pod
+			p.Diff += txn.Diff(it.Name, it.Before, e.Main, e.after[e.Main])
+			p.Notes = append(p.Notes, "moves "+it.Name+" out of the directory")
+		case now == nil:
+			differences := txn.Diff(e.Running, e.effective(txn.Back), it.Name, it.Before)
+			p.Notes = append(p.Notes, "moves the copy "+it.Name+" out of the directory; "+
+				cmp.Or(strings.TrimSuffix(prefixed("it differs, and this is not applied:\n", differences), "\n"), "it is identical"))
+		default:
+			p.Diff += txn.Diff(it.Name, it.Before, it.Name, now)
+		}
+	}
+	p.Changes = true
+	e.before = e.observe(ctx, d)
+	if d == txn.Forward {
+		e.Healthy, e.Sandbox, e.Entry.Encrypts = e.before.healthy(), e.before[e.Pod].sandbox, e.encrypts()
+		e.rejected = cmp.Or(e.lastRejected(ctx), e.rejected)
+		if e.Entry.Data, err = json.Marshal(e.record); err != nil {
+			return p, err
+		}
+	} else if s, _ := e.State(ctx); s == txn.Before && e.Kind == edit.Manifest {
+		return txn.Preview{Notes: []string{"the files have their previous content; this only ends the edit"}}, nil
+	}
+	notes, err := e.guard(ctx, d)
+	p.Notes = slices.Concat(p.Notes, notes, e.dependents(d))
+	return p, errors.Join(err, forcesNewCluster(e.pod(d)))
+}
+
+func prefixed(prefix, s string) string {
+	if s == "" {
+		return ""
+	}
+	return prefix + s
+}
+
+// guard says what a write restarts, and refuses one that is unsafe or could not be verified.
+func (e *Edit) guard(ctx context.Context, d txn.Direction) (notes []string, err error) {
+	v, readers := e.before, e.readers(e.before)
+	ofKubelet := slices.Contains(readers, kubelet)
+	switch {
+	case ofKubelet && e.node.systemctl == nil:
+		return nil, usererr.Hint(errors.New("the kubelet cannot be restarted under --host-root"), "run it on the node itself, or with --ssh=HOST")
+	case d == txn.Forward && !ofKubelet && len(readers) > 0:
+		for _, needed := range []string{runtime, kubelet} {
+			if problem := v[needed].problem; problem != "" {
+				return nil, usererr.Hint(fmt.Errorf("the edit could not take effect: %s: %s", needed, problem), "repair that first; ktriage doctor on this node shows how")
+			}
+		}
+	}
+	if dir := host.Setting(e.effective(d), "staticPodPath"); e.Kind == edit.KubeletConfig && dir != "" && path.Clean(dir) != e.node.manifests {
+		files, _ := e.node.readManifests(dir) // the kubelet starts none that cannot be read
+		for _, m := range files {
+			if m.pod != nil && m.pod.Role() == host.Etcd {
+				err = errors.Join(err, e.node.checkData(m.pod), forcesNewCluster(m.pod))
+			}
+		}
+	}
+	for _, name := range readers {
+		if in := v[name]; in.ok() {
+			notes = append(notes, "restarts "+name+", which is healthy")
+		} else {
+			notes = append(notes, "restarts "+name+", which is not healthy")
+		}
+	}
+	for _, name := range v.names() {
+		in := v[name]
+		if e.Pod == name && e.pod(d) != nil && !in.running {
+			in.pod = e.pod(d)
+		}
+		restarts := slices.Contains(readers, name) || ofKubelet && e.restartsPods()
+		switch {
+		case in.pod == nil:
+		case in.pod.Role() == host.Etcd && !in.running && d == txn.Forward && (restarts || ofKubelet && !v[kubelet].ok()):
+			err = errors.Join(err, e.node.checkData(in.pod))
+		case !restarts:
+		case in.pod.Role() == host.Etcd && in.running:
+			note, refusal := e.node.checkQuorum(ctx, in, e.AllowSmall, d)
+			notes, err = append(notes, note), errors.Join(err, refusal)
+		case in.pod.Role() == host.APIServer && in.ok() && !e.node.otherAPIServer(ctx, in.pod):
+			notes = append(notes, "WARNING: no other working API server was found; the Kubernetes API is down until this one is back")
+		case len(probes(in.pod)) == 0:
+			notes = append(notes, name+" has no HTTP probe, so it is only verified to keep running")
+		}
+	}
+	return notes, err
+}
+
+// restartsPods reports whether the edit changes a setting on which the kubelet's running pods depend.
+func (e *Edit) restartsPods() bool {
+	return e.Kind == edit.KubeletConfig && slices.ContainsFunc(
+		[]string{"staticPodPath", "cgroupDriver", "cgroupRoot", "cgroupsPerQOS"}, func(key string) bool {
+			return host.Setting(e.effective(txn.Back), key) != host.Setting(e.effective(txn.Forward), key)
+		})
+}
+
+// Write implements txn.Target.
+func (e *Edit) Write(ctx context.Context, d txn.Direction) error {
+	n := e.node
+	v := e.observe(ctx, d)
+	state, err := e.State(ctx)
+	if err != nil {
+		return err
+	}
+	if state == txn.Changed || d == txn.Forward && state != txn.Before {
+		return txn.ErrChanged
+	}
+	e.stale = map[string]bool{}
+	for _, name := range e.readers(v) {
+		if e.Kind != edit.Manifest {
+			e.stale[v[name].process] = true
+		} else if state != txn.Before || d == txn.Forward {
+			// The kubelet may not have seen the other content, and then keeps the pod.
+			e.stale[v[name].sandbox] = e.pod(!d) != nil && !same(e.pod(d), e.pod(!d)) && (d == txn.Forward || v[name].sandbox != e.Sandbox)
+		}
+	}
+	for _, it := range e.Entry.Items {
+		os.Remove(journal.Temporary(n.resolve(it.Name))) // of a killed edit
+	}
+	if d == txn.Forward {
+		err = e.writeNew()
+	} else if state != txn.Before {
+		// In the kubelet's order, so that the same file wins as before.
+		for _, it := range e.Entry.Items {
+			err = errors.Join(err, n.write(it.Name, it.Before, e.Attributes[it.Name]))
+		}
+	}
+	if err != nil || e.Kind == edit.Manifest {
+		return err
+	}
+	for _, name := range e.readers(v) {
+		err = errors.Join(err, n.restart(ctx, name, v[name]))
+	}
+	if err != nil && d == txn.Back {
+		return fmt.Errorf("the file has its previous content, but what reads it was not restarted: %w", err)
+	}
+	return err
+}
+
+// writeNew writes the main file before it removes a copy, so that a stale file never stands alone, and again afterwards:
+// the kubelet stops a pod when any of its files is removed.
+func (e *Edit) writeNew() error {
+	saved := e.node.root.Path(path.Join(journal.NodeDir, e.Entry.ID))
+	err := os.MkdirAll(saved, 0o700)
+	for _, it := range e.Entry.Items {
+		if err == nil { // for a restore without ktriage
+			err = journal.Replace(filepath.Join(saved, path.Base(it.Name)), it.Before, nil)
+		}
+	}
+	main := func() error { return e.node.write(e.Main, e.after[e.Main], e.Attributes[e.Main]) }
+	if err == nil && len(e.Entry.Items) > 1 {
+		err = main()
+	}
+	for _, it := range e.Entry.Items {
+		if err == nil && it.Name != e.Main {
+			err = e.node.write(it.Name, nil, attributes{})
+		}
+	}
+	if err != nil {
+		return err
+	}
+	return main()
+}
+
+// restart also removes the container's earlier runs. With one left, the kubelet's back-off could last five minutes.
+func (n *Node) restart(ctx context.Context, name string, in part) error {
+	if name == kubelet {
+		_, _ = n.systemctl(ctx, "reset-failed", "kubelet") // or a start limit could refuse the restart
+		_, err := n.systemctl(ctx, "restart", "kubelet")
+		return err
+	}
+	return n.runtime(func(conn cri.Conn) (err error) {
+		for _, c := range slices.Backward(in.runs) {
+			if c.Running {
+				err = conn.Stop(ctx, c.ID, 30)
+			}
+			_ = conn.Remove(ctx, c.ID) // the kubelet may be quicker
+		}
+		return err
+	})
+}
+
+// Reminder says what would revert the edit, or "".
+func (e *Edit) Reminder() string {
+	switch {
+	case e.Kind == edit.KubeletConfig:
+		return "kubeadm upgrade overwrites this edit, unless the ConfigMap kube-system/kubelet-config or a kubeadm patch has it too"
+	case e.Kind == edit.Manifest && e.pod(txn.Forward).Role() != "" && e.pod(txn.Back) != nil && !same(e.pod(txn.Back), e.pod(txn.Forward)):
+		return "kubeadm upgrade overwrites this edit, unless the ClusterConfiguration (ConfigMap kube-system/kubeadm-config) or a kubeadm patch has it too"
+	}
+	return ""
+}

@@ -1,0 +1,42 @@
+package diagnose
+
+import (
+	"slices"
+
+	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/judge/trait"
+)
+
+// cause is the most specific condition that an observation reports.
+func (o *observation) cause() c.Kind {
+	if trait.ClassOf(o.Blames) > trait.ClassOf(o.Kind) {
+		return o.Blames
+	}
+	return o.Kind
+}
+
+// class is that of the observation's cause, corrected by how much its message says.
+func (o *observation) class() trait.Class {
+	switch {
+	case !o.Logged || o.Says == 0:
+		return trait.ClassOf(o.cause())
+	case o.Says < c.Suggests:
+		return min(trait.ClassOf(o.cause()), trait.Located)
+	}
+	return max(trait.ClassOf(o.cause()), trait.Located)
+}
+
+// vaguer reports whether both are messages and o says less than the other.
+func (o *observation) vaguer(other *observation) bool {
+	rank := o.number(c.Rank)
+	if !o.includes(other.programs...) && other.Says < c.Suggests {
+		return false // a failing server says more than its client's complaint
+	}
+	if o.Has(c.Fatal) && other.Kind == c.ProcessDown && !other.Has(c.Fatal) {
+		return false // the message that a process exits with says more than that it is down
+	}
+	if o.Says == c.Restates && other.Says == c.Restates && len(o.programs) > 0 && slices.Equal(o.programs, other.programs) {
+		return false // neither says why, so the model orders them
+	}
+	return rank > 0 && rank < other.number(c.Rank) && o.class() <= other.class()
+}

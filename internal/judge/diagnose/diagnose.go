@@ -1,0 +1,193 @@
+package diagnose
+
+import (
+	"slices"
+
+	"github.com/ktriage/ktriage/checks"
+	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/judge/trait"
+)
+
+// A Diagnosis is the outcome of a run. Every finding is in Problems, Unknown or Rest.
+type Diagnosis struct {
+	Problems []Problem        // the most important first
+	Ended    []Problem        // those that are over; their findings are in Rest too
+	Unknown  []checks.Finding // gaps that no problem explains
+	Rest     []checks.Finding // ok, info and out of scope
+}
+
+// A Problem is a finding that nothing else explains, with what it explains.
+type Problem struct {
+	Root     checks.Finding
+	Siblings []checks.Finding // the same condition on other targets
+	Symptoms []Symptom
+	// AlsoPossible are roots of other problems that could explain some symptom.
+	AlsoPossible []checks.Finding
+
+	Condition  c.Kind // of the root, or the cause that the root's evidence names
+	Confidence Confidence
+	Impact     assess.Impact // of the root and all that it explains
+	// Candidates could explain a root that is not Confirmed, the nearest first.
+	Candidates []Candidate
+	// Recurring is an error that the process of such a root keeps logging, or nil.
+	Recurring *checks.Finding
+	// Shared is set if several of its failures began together and have something in common.
+	Shared Shared
+
+	root *observation
+}
+
+// A Symptom is a finding that another explains.
+type Symptom struct {
+	checks.Finding
+	Because string
+	Of      int // its direct cause: 0 is the root or a sibling, n is Symptoms[n-1]
+
+	coincident bool
+}
+
+// A Hop is one finding of a chain.
+type Hop struct {
+	Check  checks.ID         `json:"check"`
+	Target collectors.Target `json:"target"`
+}
+
+// diagnose groups findings that involve at most one etcd.
+func diagnose(findings []checks.Finding) Diagnosis {
+	t := newTopology(findings)
+	d := t.group()
+	t.assess(d.Problems)
+	t.assess(d.Ended)
+	for i := range d.Problems {
+		t.weigh(&d.Problems[i])
+	}
+	return d
+}
+
+// group puts each finding under its best cause.
+func (t *topology) group() Diagnosis {
+	incoming := t.edges()
+	if t.promote(incoming) {
+		incoming = t.edges()
+	}
+	tree := newTree(t.all, incoming)
+
+	var d Diagnosis
+	var roots []*observation
+	for _, o := range t.all {
+		switch {
+		case tree[o.index] != nil:
+		case o.Status.Bad() || o.subThreshold || o.Ended():
+			roots = append(roots, o)
+		case o.Status == checks.Unknown:
+			d.Unknown = append(d.Unknown, *o.Finding)
+		default:
+			d.Rest = append(d.Rest, *o.Finding)
+		}
+	}
+	slices.SortStableFunc(roots, compareRoots)
+	roots = tree.join(t.all, roots)
+	problemOf := map[*observation]int{}
+	for _, o := range roots {
+		n := slices.IndexFunc(d.Problems, func(p Problem) bool { return siblings(p.root, o) })
+		if n < 0 {
+			n = len(d.Problems)
+			d.Problems = append(d.Problems, Problem{Root: *o.Finding, root: o})
+		} else {
+			d.Problems[n].Siblings = append(d.Problems[n].Siblings, *o.Finding)
+		}
+		problemOf[o] = n
+	}
+	position := map[*observation]int{}
+	for _, e := range tree.byDepth() {
+		n := problemOf[tree.root(e.effect)]
+		p := &d.Problems[n]
+		p.Symptoms = append(p.Symptoms, Symptom{*e.effect.Finding, e.because, position[e.cause], e.strength == coincident})
+		position[e.effect] = len(p.Symptoms)
+		for _, other := range incoming[e.effect.index] {
+			if root := tree.root(other.cause); problemOf[root] != n && root.Status.Bad() {
+				p.addPossible(*root.Finding)
+			}
+		}
+	}
+	d.Problems = slices.DeleteFunc(d.Problems, func(p Problem) bool {
+		if !p.Status().Bad() { // it is over, or a sub-threshold cause whose symptoms found a better one
+			d.Rest = append(d.Rest, p.Findings()...)
+			if p.root.Ended() {
+				d.Ended = append(d.Ended, p)
+			}
+		}
+		return !p.Status().Bad()
+	})
+	return d
+}
+
+// edges lists the possible causes of each observation.
+func (t *topology) edges() [][]edge {
+	incoming := make([][]edge, len(t.all))
+	add := func(edges []edge) {
+		for _, e := range edges {
+			if !t.predates(e.effect, e.cause) && !assess.Beyond(*e.cause.Finding, *e.effect.Finding) {
+				incoming[e.effect.index] = append(incoming[e.effect.index], e)
+			}
+		}
+	}
+	for _, o := range t.all {
+		if o.State == c.Present {
+			add(slices.Concat(t.effects(o), t.duplicates(o), t.wrappers(o), t.gaps(o)))
+		} else if o.subThreshold {
+			add(t.effects(o))
+		}
+	}
+	return incoming
+}
+
+// siblings reports whether two roots are one fault on several targets. Different
+// programs that fail to run are different faults, and so are the workloads of different namespaces.
+func siblings(a, b *observation) bool {
+	return a.Check == b.Check && a.cause() == b.cause() && a.Ended() == b.Ended() && !assess.Apart(*a.Finding, *b.Finding) &&
+		(!trait.Has(a.Kind, trait.PerProgram) || a.includes(b.programs...))
+}
+
+func (p *Problem) addPossible(f checks.Finding) {
+	listed := func(g checks.Finding) bool { return g.Check == f.Check && g.Target.Is(f.Target) }
+	if !slices.ContainsFunc(p.AlsoPossible, listed) {
+		p.AlsoPossible = append(p.AlsoPossible, f)
+	}
+}
+
+// Status is the worst status in the problem: a mild cause of an outage is critical.
+func (p Problem) Status() checks.Status {
+	worst := p.Root.Status
+	for _, f := range p.Findings() {
+		if f.Status.Bad() && f.Status.Severity() > worst.Severity() {
+			worst = f.Status
+		}
+	}
+	return worst
+}
+
+// RejectedClients lists the components that get 401 because of a root that was seen
+// elsewhere. The API server's log and metrics do not say whose credentials it rejects.
+func (p Problem) RejectedClients() (names []string) {
+	for _, s := range p.Symptoms {
+		unauthorized := s.Observation.Kind == c.RequestsRejected && slices.Contains(s.Values(c.Code), "401")
+		if unauthorized && !s.Observation.Logged && s.Check != p.Root.Check {
+			names = append(names, s.Target.String())
+		}
+	}
+	return names
+}
+
+// Chain lists the findings from the root to the symptom with that index.
+func (p Problem) Chain(symptom int) []Hop {
+	var out []Hop
+	for i := symptom + 1; i > 0; i = p.Symptoms[i-1].Of {
+		out = append(out, Hop{p.Symptoms[i-1].Check, p.Symptoms[i-1].Target})
+	}
+	out = append(out, Hop{p.Root.Check, p.Root.Target})
+	slices.Reverse(out)
+	return out
+}

@@ -1,0 +1,204 @@
+package diagnose
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/ktriage/ktriage/checks"
+	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/judge/trait"
+)
+
+// A prediction is a condition that the model expects because of an observed one.
+type prediction struct {
+	source *observation
+	kind   c.Kind
+	parent c.Kind // the condition before it on the path
+	scope
+	local     bool     // only entities known to be on the node
+	resources []string // of the affected requests; empty for all
+	codes     []string // that those requests fail with; empty for any
+	latency   float64  // seconds; 0 if unknown
+	steps     int      // rules applied
+	identity  bool     // every relation on the way was one of identity
+	past      bool     // a condition on the way is absent now
+	because   string
+}
+
+func (p *prediction) has(f c.Flag) bool { return p.source.hypothetical || p.source.Has(f) }
+
+func (p *prediction) values(k c.Key) []string {
+	switch k {
+	case c.Resource:
+		return p.resources
+	case c.Code:
+		return p.codes
+	}
+	return p.source.Values(k)
+}
+
+// strength says how well the evidence ties an effect to a cause.
+type strength int
+
+const (
+	coincident strength = iota // they began together, and share a node, a server or a label
+	duplicate                  // another view of the same condition
+	concurrent                 // both hold, and the model connects them
+	identified                 // and they are about one entity, or name the same thing
+)
+
+// An edge says that one observation can explain another.
+type edge struct {
+	cause, effect *observation
+	strength      strength
+	steps         int
+	because       string
+}
+
+func origin(o *observation) prediction {
+	latency, _ := o.Measured(c.Latency)
+	return prediction{
+		source: o, kind: o.Kind, scope: o.scope, identity: true,
+		resources: o.Values(c.Resource), codes: o.Values(c.Code), latency: latency,
+	}
+}
+
+// origins lists the conditions that an observation is evidence of.
+func origins(o *observation) []prediction {
+	if o.Kind == c.FatalError && o.Logged && o.Says == c.Restates && !o.Has(c.Fatal) && len(o.programs) == 0 {
+		return nil // an unclassified error of a command or an Event is no component's crash
+	}
+	out := []prediction{origin(o)}
+	also := func(k c.Kind) {
+		p := origin(o)
+		p.kind = k
+		out = append(out, p)
+	}
+	if (o.Logged || o.Has(c.Inferred)) && o.Blames != "" {
+		also(o.Blames)
+	}
+	if o.Has(c.Fatal) && len(o.programs) > 0 {
+		also(c.FatalError)
+	}
+	return out
+}
+
+// wrappers links the outer errors of a message to its inner error.
+func (t *topology) wrappers(inner *observation) []edge {
+	var out []edge
+	for _, e := range t.all {
+		if e.State == c.Present && e.Marked(c.Follows.Mark(string(inner.Check))) &&
+			slices.Equal(e.Values(c.Log), inner.Values(c.Log)) && timely(inner, e) {
+			out = append(out, edge{inner, e, identified, 0, "it is part of the same error"})
+		}
+	}
+	return out
+}
+
+// effects lists the observations that a cause can explain, nearest first.
+func (t *topology) effects(cause *observation) []edge {
+	var out []edge
+	link := func(p *prediction, e *observation, s strength, because string, masks bool) {
+		twin := e.Check == cause.Check && e.cause() == cause.cause() && e.includes(cause.programs...)
+		if !twin && (masks || !cause.vaguer(e)) && timely(cause, e) && (!p.past || e.Logged || e.Ended()) {
+			out = append(out, edge{cause, e, s, p.steps, because})
+		}
+	}
+	seen := map[string]bool{}
+	for queue := origins(cause); len(queue) > 0; queue = queue[1:] {
+		from := &queue[0]
+		for _, e := range t.blaming[from.kind] {
+			if t.covers(from, e) && agrees(from, e, names...) && (e.Kind != cause.Kind || from.steps > 0) {
+				link(from, e, identified, "its own error points to this cause", false)
+			}
+		}
+		if cause.hypothetical && from.steps == maxDistance {
+			continue
+		}
+		for _, r := range t.graph[from.kind] {
+			p, ok := r.apply(t, *from)
+			if !ok {
+				continue
+			}
+			for _, e := range t.byKind[p.kind] {
+				if s, ok := r.match(t, &p, e); ok {
+					link(&p, e, s, p.because, r.masks())
+				}
+			}
+			if !r.crossable() || len(t.graph[p.kind])+len(t.blaming[p.kind]) == 0 {
+				continue
+			}
+			next := p
+			next.past = p.past || t.absent(&p)
+			if next.past && !p.past && !cause.Logged && !cause.Ended() {
+				continue
+			}
+			if key := next.key(); !seen[key] {
+				seen[key] = true
+				queue = append(queue, next)
+			}
+		}
+	}
+	return out
+}
+
+// key identifies a prediction. The latency counts only by its order of
+// magnitude, so that a search through a feedback loop ends.
+func (p *prediction) key() string {
+	return fmt.Sprint(p.kind, p.scope, p.local, p.resources, p.codes, p.identity, p.past,
+		p.latency == 0, p.latency >= lateRenewal, p.latency >= clientTimeout)
+}
+
+// absent reports whether a predicted condition was ruled out on every entity
+// that it could hold for.
+func (t *topology) absent(p *prediction) bool {
+	ruledOut := false
+	for _, o := range t.byKind[p.kind] {
+		if !t.covers(p, o) || o.Logged && o.State != c.Present || o.Over() && !p.source.Over() {
+			continue
+		}
+		latency, _ := o.Measured(c.Latency)
+		switch {
+		case o.Status == checks.OutOfScope && o.Gap != nil && o.Gap.Kind != collectors.Hidden:
+			ruledOut = ruledOut || p.steps == 0 // there is no such entity to be the cause
+		case o.State != c.Absent, p.latency > 0 && latency*queueing >= p.latency:
+			return false
+		default:
+			ruledOut = true
+		}
+	}
+	return ruledOut
+}
+
+// duplicates links the other views of an observation's condition to it.
+func (t *topology) duplicates(o *observation) []edge {
+	if o.Kind == "" || trait.Has(o.Kind, trait.Heterogeneous) {
+		return nil
+	}
+	var out []edge
+	p := origin(o)
+	for _, e := range t.byKind[o.Kind] {
+		p := p
+		if e.Logged && trait.Has(o.Kind, trait.Shared) {
+			p.scope = scope{}
+		}
+		switch {
+		case e.State != c.Present, e.Check == o.Check, o.Over() && !e.Over() && (o.Ended() || !e.Logged), !t.covers(&p, e), !timely(o, e), !agrees(&p, e, names...):
+		case !agrees(&p, e, c.Queue, c.Level, c.GroupVersion):
+		case e.Logged && !o.Logged && e.class() <= o.class() && !blamesAnother(o, e):
+			out = append(out, edge{o, e, identified, 0, "the log reports the same condition"})
+		case compareRoots(o, e) < 0 && !blamesAnother(o, e):
+			out = append(out, edge{o, e, duplicate, 0, "it is another sign of the same condition"})
+		}
+	}
+	return out
+}
+
+// blamesAnother reports whether an effect names a cause of its own.
+func blamesAnother(cause, effect *observation) bool {
+	if effect.Blames == "" || effect.Blames == cause.Blames || effect.Blames == cause.Kind {
+		return false
+	}
+	return !effect.Logged || trait.ClassOf(effect.Blames) == trait.Specific
+}

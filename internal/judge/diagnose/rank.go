@@ -1,0 +1,64 @@
+package diagnose
+
+import (
+	"cmp"
+	"slices"
+
+	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/judge/trait"
+)
+
+// rank sorts problems by impact, then by severity and by how good their evidence is.
+func rank(problems []Problem) {
+	// Ties keep this order, which does not depend on the names or the order of input files.
+	slices.SortStableFunc(problems, func(a, b Problem) int {
+		return cmp.Or(cmp.Compare(a.Root.Check, b.Root.Check), cmp.Compare(a.Root.Summary, b.Root.Summary))
+	})
+	assess.Sort(problems, func(p Problem) assess.Impact { return p.Impact }, func(a, b Problem) int {
+		return cmp.Or(
+			b.Status().Severity()-a.Status().Severity(),
+			prefer(!a.Course().Dormant, !b.Course().Dormant),
+			slices.Index(confidences, a.Confidence)-slices.Index(confidences, b.Confidence),
+			prefer(a.Course().Phase != c.PhaseUndated, b.Course().Phase != c.PhaseUndated),
+			bySpecificity(a.root, b.root),
+			prefer(!trait.Has(a.root.Kind, trait.Latent), !trait.Has(b.root.Kind, trait.Latent)), // a failure before a busy node
+		)
+	})
+}
+
+var confidences = []Confidence{Confirmed, Likely, Risk, SymptomOnly}
+
+// bySpecificity orders first the observation that says more about the cause.
+func bySpecificity(a, b *observation) int {
+	return cmp.Or(
+		cmp.Compare(b.class(), a.class()),
+		prefer(!a.Logged, !b.Logged),
+		cmp.Compare(b.number(c.Rank), a.number(c.Rank)),
+		cmp.Compare(trait.ClassOf(b.cause()), trait.ClassOf(a.cause())),
+	)
+}
+
+// compareRoots orders observations by how well each would head a problem.
+func compareRoots(a, b *observation) int {
+	return cmp.Or(
+		bySpecificity(a, b),
+		cmp.Compare(b.Status.Severity(), a.Status.Severity()),
+		prefer(a.Has(c.Leader), b.Has(c.Leader)),
+		prefer(a.Has(c.WritePath), b.Has(c.WritePath)),
+		prefer(a.node != "", b.node != ""),                             // an instance says more than the address that it shares
+		prefer(len(a.Values(c.Image)) > 0, len(b.Values(c.Image)) > 0), // the runtime logs a failed pull without its image
+		cmp.Compare(a.index, b.index),
+	)
+}
+
+// prefer orders true before false.
+func prefer(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case a:
+		return -1
+	}
+	return 1
+}

@@ -1,0 +1,205 @@
+package diagnose
+
+import (
+	"slices"
+	"strings"
+	"sync"
+
+	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/judge/trait"
+)
+
+type kinds = []c.Kind
+
+type section struct {
+	title string
+	rules []rule
+}
+
+// A rule says that each condition of a stage can cause each of every later stage.
+type rule struct {
+	stages  []kinds
+	via     relation
+	because string // shown after the symptom
+	clauses []clause
+}
+
+// A step is a rule narrowed to one of its effects.
+type step struct {
+	rule
+	effect c.Kind
+}
+
+// A clause restricts or refines a rule.
+type clause struct {
+	cause  func(*topology, *prediction) bool // runs before the relation, and may change the prediction
+	to     []c.Program                       // the programs that the effect is limited to
+	effect func(*topology, *prediction, *observation) bool
+	// observed is set if the effect must be seen: no path continues through it.
+	observed bool
+	// identifies is set if the clause matches both ends by name.
+	identifies bool
+	// masks is set if the effect is expected while the cause lasts, however specific its message is.
+	masks bool
+	// identity is set if both ends are one component, whatever the relation.
+	identity bool
+	// cases add the clauses that are listed for the effect.
+	cases []effectCase
+}
+
+type effectCase struct {
+	effects kinds
+	clauses []clause
+}
+
+func when(effects kinds, clauses ...clause) effectCase { return effectCase{effects, clauses} }
+
+func byEffect(cases ...effectCase) clause { return clause{cases: cases} }
+
+func row(causes, effects kinds, via relation, because string, clauses ...clause) rule {
+	return chain([]kinds{causes, effects}, via, because, clauses...)
+}
+
+func chain(stages []kinds, via relation, because string, clauses ...clause) rule {
+	return rule{stages, via, because, clauses}
+}
+
+// A graph holds the steps that lead from each condition.
+type graph map[c.Kind][]step
+
+var modelGraph = sync.OnceValue(func() graph { return newGraph(model()) })
+
+func newGraph(sections []section) graph {
+	g := graph{}
+	for _, s := range sections {
+		for _, r := range s.rules {
+			for i, effects := range r.stages {
+				for _, effect := range effects {
+					next := r.step(effect)
+					for _, cause := range slices.Concat(r.stages[:i]...) {
+						g[cause] = append(g[cause], next)
+					}
+				}
+			}
+		}
+	}
+	return g
+}
+
+func (r rule) step(effect c.Kind) step {
+	s := step{r, effect}
+	for _, x := range r.clauses {
+		for _, k := range x.cases {
+			if slices.Contains(k.effects, effect) {
+				s.clauses = slices.Concat(s.clauses, k.clauses)
+			}
+		}
+	}
+	return s
+}
+
+// apply returns the prediction that follows from p.
+func (r step) apply(t *topology, p prediction) (prediction, bool) {
+	for _, x := range r.clauses {
+		if x.cause != nil && !x.cause(t, &p) {
+			return p, false
+		}
+	}
+	if !r.via.move(t, &p) {
+		return p, false
+	}
+	for _, x := range r.clauses {
+		if x.to != nil && !p.narrow(x.to) {
+			return p, false
+		}
+	}
+	p.steps++
+	p.parent, p.kind = p.kind, r.effect
+	p.identity = p.identity && (r.via.identity || slices.ContainsFunc(r.clauses, func(x clause) bool { return x.identity }))
+	p.because = r.because
+	return p, true
+}
+
+func (p *prediction) narrow(programs []c.Program) bool {
+	p.programs = slices.DeleteFunc(slices.Clone(programs), func(x c.Program) bool { return !p.includes(x) })
+	return len(p.programs) > 0
+}
+
+func (r step) crossable() bool {
+	return !trait.Has(r.effect, trait.Unpresumed) &&
+		!slices.ContainsFunc(r.clauses, func(x clause) bool { return x.observed })
+}
+
+func (r rule) masks() bool {
+	return slices.ContainsFunc(r.clauses, func(x clause) bool { return x.masks })
+}
+
+// names are the attributes that must never conflict between cause and effect.
+var names = []c.Key{c.Webhook, c.Policy}
+
+// match reports whether an observation is the predicted effect.
+func (r rule) match(t *topology, p *prediction, e *observation) (strength, bool) {
+	if e.State != c.Present && !e.subThreshold || !t.covers(p, e) || !agrees(p, e, names...) {
+		return 0, false
+	}
+	named := p.identity
+	for _, x := range r.clauses {
+		if x.effect != nil && !x.effect(t, p, e) {
+			return 0, false
+		}
+		named = named || x.identifies
+	}
+	if named {
+		return identified, !e.Logged || trait.ClassOf(p.source.Kind) == trait.Specific || !blamesAnother(p.source, e)
+	}
+	return concurrent, !blamesAnother(p.source, e)
+}
+
+// agrees reports whether no attribute that both sides have conflicts.
+func agrees(p *prediction, e *observation, keys ...c.Key) bool {
+	for _, k := range keys {
+		if a, b := p.values(k), e.Values(k); len(a) > 0 && len(b) > 0 && !overlap(k, a, b) {
+			return false
+		}
+	}
+	return true
+}
+
+func overlap(k c.Key, a, b []string) bool {
+	return slices.ContainsFunc(a, func(x string) bool {
+		return slices.ContainsFunc(b, func(y string) bool { return canonical(k, x) == canonical(k, y) })
+	})
+}
+
+// canonical removes the differences in how sources spell a value.
+func canonical(k c.Key, value string) string {
+	switch {
+	case k == c.Code && strings.HasPrefix(value, "5"):
+		return "5xx"
+	case k == c.Resource:
+		resource, subresource, _ := strings.Cut(value, "/")
+		resource, _, _ = strings.Cut(resource, ".")
+		return resource + "/" + subresource
+	}
+	return value
+}
+
+// A Rule is a row of the model, for documentation.
+type Rule struct {
+	Section           string
+	Causes, Effects   []c.Kind
+	Relation, Because string
+}
+
+// Rules lists the model.
+func Rules() []Rule {
+	var out []Rule
+	for _, s := range model() {
+		for _, r := range s.rules {
+			for i, causes := range r.stages[:len(r.stages)-1] {
+				out = append(out, Rule{s.title, causes, slices.Concat(r.stages[i+1:]...), r.via.name, r.because})
+			}
+		}
+	}
+	return out
+}

@@ -1,0 +1,106 @@
+package diagnose
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/ktriage/ktriage/checks"
+	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/judge/trait"
+)
+
+// Shared is what several failures that began together have in common.
+type Shared struct {
+	What  string // "node cp-2", "topology.kubernetes.io/zone=b", "the server at 10.0.0.1:6443"
+	Since time.Time
+}
+
+// outages are the conditions in which something has stopped working, for a reason that they do not give.
+var outages = slices.Concat(notServing, restarts, unreachable, failedProbes, nodeDown, kinds{
+	c.FatalError, c.KubeletDown, c.RuntimeDown, c.KubeletUnreachable, c.NodeLeaseStale, c.NodePressure, c.LeaseLost,
+	c.LeaseNotRenewed, c.LeaseRequestsFail,
+})
+
+// near reports whether two intervals are at most a reaction apart. An unknown time is near any other.
+func near(a, b c.Interval) bool {
+	after := func(x, y c.Interval) bool { return !x.From.IsZero() && !y.To.IsZero() && x.From.Sub(y.To) > reaction }
+	return !after(a, b) && !after(b, a)
+}
+
+// together reports whether two outages are known to have begun at about the same time.
+func (o *observation) together(other *observation) bool {
+	a, b := o.During.From, other.During.From
+	return slices.Contains(outages, o.Kind) && slices.Contains(outages, other.Kind) && o.Ended() == other.Ended() &&
+		!a.IsZero() && !b.IsZero() && a.Sub(b).Abs() <= reaction
+}
+
+// fates lists what an observation can have in common with another, the narrowest first.
+func (o *observation) fates() (out []string) {
+	if o.node != "" {
+		out = append(out, "node "+o.node)
+	}
+	for _, address := range o.Values(c.Address) {
+		if !assess.Loopback(address) || o.node == "" {
+			out = append(out, "the server at "+address)
+		}
+	}
+	return append(out, o.Values(c.Label)...)
+}
+
+// common returns the narrowest thing that two outages which began together share, or "".
+func (o *observation) common(other *observation) string {
+	if !o.together(other) {
+		return ""
+	}
+	theirs := other.fates()
+	return cmp.Or(slices.DeleteFunc(o.fates(), func(x string) bool { return !slices.Contains(theirs, x) })...)
+}
+
+// join puts each root that names no cause of its own below a better root, if the two problems began together and
+// have something in common. The roots are sorted, the best first. It returns those that remain.
+func (t tree) join(all, roots []*observation) []*observation {
+	var kept []*observation
+	for _, o := range roots {
+		for _, e := range all {
+			root := t.root(e)
+			if t[o.index] != nil || o.class() == trait.Specific || e.State != c.Present || !slices.Contains(kept, root) || siblings(root, o) {
+				continue
+			}
+			if what := o.common(e); what != "" {
+				t[o.index] = &edge{root, o, coincident, 0, "it began at the same time, and shares " + what}
+			}
+		}
+		if t[o.index] == nil {
+			kept = append(kept, o)
+		}
+	}
+	return kept
+}
+
+// shared returns what the most failures of a problem have in common, if no single one of them explains the others.
+func (t *topology) shared(p Problem) (best Shared) {
+	members := slices.DeleteFunc(slices.Clone(t.all), func(o *observation) bool {
+		is := func(f checks.Finding) bool { return f.Check == o.Check && f.Target.Is(o.Target) }
+		return o != p.root && !slices.ContainsFunc(p.Siblings, is) && !slices.ContainsFunc(p.Symptoms, func(s Symptom) bool {
+			return is(s.Finding) && near(o.During, p.root.During) && (s.coincident || len(o.Values(c.Label)) > 0)
+		})
+	})
+	most := 1
+	for _, o := range members {
+		for _, what := range o.fates() {
+			n, since := 0, o.During.From
+			for _, other := range members {
+				if o.together(other) && slices.Contains(other.fates(), what) {
+					n += max(1, len(other.Values(c.Node)))
+					since = slices.MinFunc([]time.Time{since, other.During.From}, time.Time.Compare)
+				}
+			}
+			if n > most {
+				most, best = n, Shared{what, since}
+			}
+		}
+	}
+	return best
+}

@@ -1,0 +1,92 @@
+package interpret
+
+import (
+	"strings"
+
+	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/parse/logline"
+)
+
+const (
+	// maxQuote is how much of an error chain fits in a headline.
+	maxQuote = 200
+	// minInnermost is the room that the end of a chain keeps beside a long deciding clause.
+	minInnermost = 60
+	ellipsis     = "…"
+)
+
+// quote returns what fits a headline of a line's error chain. It keeps the deciding
+// clause, in which matched is, and the innermost error, which may be unknown.
+func quote(l *logline.Line, matched string) string {
+	phrases := Chain(strings.Trim(matched, `: "`))
+	first, last := phrases[0], phrases[len(phrases)-1]
+	raw, _, _ := strings.Cut(strings.Trim(matched, `: "`), ": ")
+	links := Chain(redact.Text(sentence(l, raw)))
+	size := len(strings.Join(links, ": "))
+	for len(links) > 1 && size > maxQuote && (first == "" || !strings.Contains(links[0], first)) {
+		size -= len(links[0]) + len(": ")
+		links = links[1:]
+	}
+	s := strings.Join(links, ": ")
+	if len(s) > maxQuote {
+		from := max(0, strings.Index(s, first))
+		to := from + max(0, strings.Index(s[from:], last)) + len(last)
+		s = abridge(s, from, min(to, len(s)))
+	}
+	return strings.Clone(strings.ToValidUTF8(s, ""))
+}
+
+// abridge cuts a text to maxQuote bytes, between words and outside s[from:to].
+func abridge(s string, from, to int) string {
+	const room = maxQuote - len(ellipsis)
+	switch start := clauseStart(s, from); {
+	case len(s)-start <= maxQuote:
+		return s[start:]
+	case to-start <= room-minInnermost:
+		s, to = s[start:], to-start
+	case len(s)-from <= room:
+		return ellipsis + s[wordStart(s, len(s)-room, from):]
+	case from == 0:
+	default:
+		s, to = ellipsis+s[from:], to-from+len(ellipsis)
+	}
+	if to > room-minInnermost { // the pattern spans most of the message
+		to = room / 2
+	}
+	// The end gets its last link, up to half of the room, and the start gets the rest.
+	innermost := len(s) - strings.LastIndex(s, ": ")
+	tail := wordStart(s, len(s)-min(max(minInnermost, min(innermost, room/2)), room-to), len(s))
+	head := room - (len(s) - tail)
+	if space := strings.LastIndexByte(s[:head+1], ' '); space >= to {
+		head = space
+	}
+	return s[:head] + ellipsis + s[tail:]
+}
+
+// clauseStart returns where the clause starts in which position i is. Aggregated errors
+// are joined with commas and semicolons.
+func clauseStart(s string, i int) (start int) {
+	for _, separator := range [...]string{", ", "; ", ". ", ": "} {
+		if at := strings.LastIndex(s[:i], separator); at >= 0 {
+			start = max(start, at+len(separator))
+		}
+	}
+	return start
+}
+
+// wordStart returns the start of the first word from i on, or i if there is none soon, or up to limit.
+func wordStart(s string, i, limit int) int {
+	if space := strings.IndexByte(s[i-1:min(limit, i+minInnermost/2)], ' '); space >= 0 {
+		return i + space
+	}
+	return i
+}
+
+// Shorten redacts a text, and cuts out its middle if it is longer than most bytes:
+// a message starts with what failed and ends with why.
+func Shorten(s string, most int) string {
+	if s = redact.Text(s); len(s) > most {
+		s = s[:most/2] + ellipsis + s[len(s)-most/2:]
+	}
+	return strings.ToValidUTF8(s, "")
+}

@@ -1,0 +1,133 @@
+package interpret
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
+	"github.com/ktriage/ktriage/internal/parse/logline"
+)
+
+// A Result is a match put into words.
+type Result struct {
+	Match
+	Diagnosis string
+	Quote     string // the innermost part of the error chain
+}
+
+// Describe puts a match of a line into words. The result shares no memory with the line.
+func (m Match) Describe(l *logline.Line) Result {
+	r := Result{Match: m, Quote: quote(l, m.matched)}
+	r.matched, r.Entities = "", addPeer(l.Text, maps.Clone(m.Entities))
+	var parts []string
+	for _, e := range []*Entry{m.Entry, m.Error} {
+		if e != nil {
+			parts = append(parts, render(e.say, r.Entities))
+		}
+	}
+	r.Diagnosis = strings.Join(parts, ": ")
+	if m.Operation != nil {
+		r.Diagnosis += "; as a result, " + render(m.Operation.say, r.Entities)
+	}
+	return r
+}
+
+// Why names the innermost error in a few words, or returns "" if the message wraps no known one.
+func (r Result) Why() string {
+	if r.Error == nil {
+		return ""
+	}
+	why, _, _ := strings.Cut(render(r.Error.say, r.Entities), ": ")
+	return why
+}
+
+// Headline returns the diagnosis followed by the quoted error.
+func (r Result) Headline() string {
+	if r.Quote == "" {
+		return r.Diagnosis
+	}
+	return r.Diagnosis + `: "` + r.Quote + `"`
+}
+
+// Condition returns what the message shows, and the cause that it names for it, if any.
+func (m Match) Condition() (observed, blames condition.Kind) {
+	switch {
+	case m.Operation != nil && m.Operation.Condition == condition.AuthnFailing && m.Entry.Condition == condition.CertExpired:
+		return condition.ClientCertExpired, ""
+	case m.Error == nil || m.Error.Rank < defaultRanks[Operation] || m.Error.Condition == "":
+		return m.Entry.Condition, ""
+	case m.Entry.Kind == Symptom:
+		return m.Error.Condition, ""
+	}
+	return m.Entry.Condition, m.Error.Condition
+}
+
+var (
+	optionalPart = lazyregexp.New(`\[[^\[\]]*\{\w+\}[^\[\]]*\]`)
+	sayName      = lazyregexp.New(`\{\w+\}`)
+	commandName  = lazyregexp.New(`(-e )?<(\w+)>`)
+	// Entities come from untrusted text. Only those that need no quoting go into commands.
+	plainWord = lazyregexp.New(`^[\w./:@-]+$`)
+)
+
+// render fills in a "say" template.
+func render(say string, entities map[string]string) string {
+	value := func(name string) string { return entities[strings.Trim(name, "{}")] }
+	say = optionalPart().ReplaceAllStringFunc(say, func(part string) string {
+		if slices.ContainsFunc(sayName().FindAllString(part, -1), func(n string) bool { return value(n) == "" }) {
+			return ""
+		}
+		return part[1 : len(part)-1]
+	})
+	return sayName().ReplaceAllStringFunc(say, func(name string) string {
+		return cmp.Or(value(name), strings.ToUpper(strings.Trim(name, "{}")))
+	})
+}
+
+// Remedies returns the next steps, read-only ones first. It leaves out commands
+// that need an entity which the message does not name.
+func (m Match) Remedies() []Remedy {
+	all := slices.Concat(m.Entry.Remedies, m.Entry.Check.Remedies)
+	switch {
+	case m.Error == nil:
+	case m.Entry.Kind == Symptom:
+		all = slices.Concat(m.Error.Remedies, all)
+	default:
+		// An operation knows whose certificate or file it is, and a generic command does not.
+		all = append(all, slices.DeleteFunc(slices.Clone(m.Error.Remedies), func(r Remedy) bool {
+			return r.Risk != ReadOnly && r.Command != ""
+		})...)
+	}
+	var out []Remedy
+	for _, risk := range []Risk{ReadOnly, Safe, Disruptive, Dangerous} {
+		for _, r := range all {
+			if r, ok := r.Fill(m.Entities); ok && r.Risk == risk && !slices.Contains(out, r) {
+				out = append(out, r)
+			}
+		}
+	}
+	// What applies only without a quorum is the last resort, however harmless its command.
+	gone := func(r Remedy) bool { return r.When == effect.QuorumGone }
+	return slices.Concat(slices.DeleteFunc(slices.Clone(out), gone), slices.DeleteFunc(out, func(r Remedy) bool { return !gone(r) }))
+}
+
+// Fill puts entities into the command, and reports whether all were usable. One
+// that starts with a dash is usable only as the argument of grep's -e.
+func (r Remedy) Fill(entities map[string]string) (Remedy, bool) {
+	if !strings.Contains(r.Command, "<") {
+		return r, true
+	}
+	ok := true
+	r.Command = commandName().ReplaceAllStringFunc(r.Command, func(s string) string {
+		m := commandName().FindStringSubmatch(s)
+		value := entities[m[2]]
+		ok = ok && plainWord().MatchString(value) && (value[0] != '-' || m[1] != "") && !redact.HasStandIn(value)
+		return m[1] + value
+	})
+	return r, ok
+}

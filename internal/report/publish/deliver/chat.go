@@ -1,0 +1,137 @@
+package deliver
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
+	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/diff"
+	"github.com/ktriage/ktriage/internal/report/render/term"
+)
+
+const (
+	// maxChat bounds a message in bytes. Slack splits one at 4,000 characters, which
+	// would cut a code span; Rocket.Chat's default limit is 5,000, Mattermost's 16,383.
+	maxChat = 3800
+	// maxQuoted bounds a summary or a command in it.
+	maxQuoted = 500
+)
+
+// chat writes the message for Slack, Mattermost and Rocket.Chat: what is new comes first.
+// Its only markup is the code span, the one that all three read alike.
+func chat(r, before *report.Report, news []News, episodes []diff.Episode, gone, unseen []PayloadProblem) string {
+	var items, counts []string
+	count := func(n int, noun, state string) {
+		if n > 0 {
+			counts = append(counts, strings.TrimSpace(checks.Count(n, noun)+" "+state))
+		}
+	}
+	open := slices.Clone(r.Problems)
+	tell := func(label string, p report.Problem, when string) {
+		item := label + ": " + quote(p.Target.String()+": "+p.Summary)
+		if when != "" {
+			item += "\nWhen: " + when
+		}
+		if len(p.Leads) > 0 {
+			item += "\nCoincides with (a lead, not proof): " + quote(p.Leads[0].Summary)
+		}
+		items = append(items, item+"\nNext: "+nextCommand(p))
+		if p.State != condition.PhaseEnded {
+			open = slices.DeleteFunc(open, func(o report.Problem) bool { return o.Check == p.Check && o.Target == p.Target })
+		}
+	}
+	for _, n := range news {
+		tell(fmt.Sprintf("%s (%s)", strings.ToUpper(string(n.Kind)), n.Status), n.Problem, "")
+	}
+	for _, e := range episodes {
+		label := "AGAIN (" + e.Status.String() + ")"
+		if e.State == condition.PhaseEnded {
+			label = "BEGAN AND ENDED"
+		}
+		tell(label, e.Problem, during(e.New))
+	}
+	for _, p := range gone {
+		items = append(items, "ENDED (was "+p.Status.String()+"): "+quote(p.Target.String()+": "+p.Summary))
+	}
+	for _, p := range unseen {
+		items = append(items, "UNKNOWN (was "+p.Status.String()+", and may still be): "+quote(p.Target.String()+": "+p.Summary))
+	}
+	for _, p := range open {
+		items = append(items, "STILL OPEN ("+p.Status.String()+"): "+quote(p.Target.String()+": "+p.Summary))
+	}
+	count(len(news), "new problem", "")
+	if len(episodes) > 0 {
+		counts = append(counts, CountEpisodes(episodes, before))
+	}
+	count(len(gone), "problem", "ended")
+	count(len(unseen), "problem", "could not be checked")
+	head := fmt.Sprintf("ktriage on %s: %s. Status now: %s.", quote(cmp.Or(r.Cluster.Name, "cluster")), cmp.Or(strings.Join(counts, ", "), "nothing new"), r.Status)
+	const room = len("\n\nand 1000000 more in the report")
+	for i, item := range items {
+		if len(head)+len("\n\n")+len(item) > maxChat-room {
+			return fmt.Sprintf("%s\n\nand %d more in the report", head, len(items)-i)
+		}
+		head += "\n\n" + item
+	}
+	return head
+}
+
+// during says when the last of some periods was.
+func during(periods []report.Period) string {
+	if len(periods) == 0 {
+		return ""
+	}
+	last := periods[len(periods)-1].When() + " (UTC)"
+	if len(periods) > 1 {
+		return fmt.Sprintf("%d episodes, the last %s", len(periods), last)
+	}
+	return last
+}
+
+// nextCommand quotes the first harmless step, or else names the check's page: a command that had to be
+// altered could do harm when pasted, and so could a disruptive one without the report's warnings.
+func nextCommand(p report.Problem) string {
+	page := quote("ktriage explain " + string(p.Check))
+	steps := slices.Concat(p.Steps(), p.OtherRemedies())
+	i := slices.IndexFunc(steps, func(r report.Remedy) bool {
+		return r.Command != "" && r.Role != checks.Verify && (r.Risk == checks.ReadOnly || r.Risk == checks.Safe)
+	})
+	if i < 0 {
+		return page
+	}
+	step := steps[i]
+	commands := []string{step.Command}
+	if step.Risk == checks.ReadOnly && !strings.ContainsAny(step.Command, `'"\({;`) {
+		commands = strings.Split(step.Command, " && ")
+	}
+	if len(step.Command) > maxQuoted ||
+		slices.ContainsFunc(commands, func(c string) bool { return c == "" || inert(c) != c }) {
+		return page
+	}
+	title := quote(step.Title) // it says on which node
+	if step.Risk == checks.Safe {
+		title += " (a change that can be undone)"
+	}
+	return title + "\n`" + strings.Join(commands, "`\n`") + "`"
+}
+
+// quote puts text from a cluster into a code span that it cannot leave.
+func quote(s string) string {
+	return "`" + cut(strings.ReplaceAll(inert(s), "://", "[:]//"), maxQuoted) + "`"
+}
+
+// Mattermost shows Slack's entities literally inside a code span, so the characters that
+// need them are replaced with similar ones. Rocket.Chat finds mentions even in code.
+var (
+	lookalikes = strings.NewReplacer("`", "'", "<", "‹", ">", "›", "&", "＆")
+	mention    = lazyregexp.New(`(^|\W)@`)
+)
+
+func inert(s string) string {
+	return mention().ReplaceAllString(lookalikes.Replace(term.Clean(s)), "${1}＠")
+}

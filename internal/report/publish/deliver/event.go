@@ -1,0 +1,83 @@
+package deliver
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/diff"
+	"github.com/ktriage/ktriage/internal/report/render/term"
+)
+
+const (
+	// Namespace is where Events about the control plane are.
+	Namespace = "kube-system"
+	// maxMessage bounds an Event's message in bytes; the API server's own bound is
+	// 1024.
+	maxMessage = 1000
+	// MaxEvents is how many Events one run leaves. A cluster that has more news
+	// than that is not helped by more writes.
+	MaxEvents = 20
+)
+
+// Events are those that a run leaves: one for each problem that is news, then one
+// for each that had an episode since the run before.
+func Events(news []News, episodes []diff.Episode, now time.Time) []*corev1.Event {
+	type item struct {
+		report.Problem
+		reason, state, note string
+	}
+	var items []item
+	for _, n := range news {
+		x := item{n.Problem, "ControlPlaneProblem", n.Status.String(), ""}
+		if n.Kind == report.Worse {
+			x.reason = "ControlPlaneProblemWorse"
+		}
+		if n.Unsure {
+			x.note = "; it was unknown in the previous run, so it may be older"
+		}
+		items = append(items, x)
+	}
+	for _, e := range episodes {
+		x := item{e.Problem, "ControlPlaneEpisode", string(e.State), ""}
+		if len(e.New) > 0 {
+			x.note = "; " + during(e.New)
+		}
+		items = append(items, x)
+	}
+	var out []*corev1.Event
+	for _, n := range items[:min(len(items), MaxEvents)] {
+		message, tail := fmt.Sprintf("%s: %s: %s", n.state, n.Target, n.Summary), ""
+		if k := len(n.Symptoms); k > 0 {
+			tail += fmt.Sprintf(" (explains %s)", checks.Count(k, "other finding"))
+		}
+		tail += n.note
+		if rest := len(items) - MaxEvents; rest > 0 && len(out) == MaxEvents-1 {
+			tail += fmt.Sprintf("; %s more that are new have no Event", checks.Count(rest, "problem"))
+		}
+		tail += "; rule: ktriage explain " + cut(term.Clean(string(n.Check)), 80)
+		message = cut(term.Clean(message), maxMessage-len(tail)) + tail
+		t := metav1.NewTime(now)
+		out = append(out, &corev1.Event{
+			TypeMeta:       metav1.TypeMeta{APIVersion: "v1", Kind: "Event"},
+			ObjectMeta:     metav1.ObjectMeta{GenerateName: "ktriage-", Namespace: Namespace},
+			InvolvedObject: corev1.ObjectReference{APIVersion: "v1", Kind: "Namespace", Namespace: Namespace, Name: Namespace},
+			Reason:         n.reason, Message: message, Type: corev1.EventTypeWarning, FirstTimestamp: t, LastTimestamp: t, Count: 1,
+			Source: corev1.EventSource{Component: "ktriage"},
+		})
+	}
+	return out
+}
+
+// cut shortens text to so many bytes, between characters.
+func cut(s string, most int) string {
+	if len(s) <= most {
+		return s
+	}
+	return strings.ToValidUTF8(s[:most-len("…")], "") + "…"
+}

@@ -1,0 +1,189 @@
+// Package html writes a report as one page that needs nothing else: no script, no
+// request, and a policy that lets a browser do neither.
+package html
+
+import (
+	"bytes"
+	"crypto/sha256"
+	_ "embed"
+	"encoding/base64"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/yuin/goldmark"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/suite"
+	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/render/term"
+)
+
+//go:embed page.css
+var style string
+
+// Policy is what a browser may do with a page: show it in its own style.
+func Policy() string {
+	sum := sha256.Sum256([]byte(style))
+	return "default-src 'none'; style-src 'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'; base-uri 'none'; form-action 'none'"
+}
+
+// Write writes the page of a report alone.
+func Write(w io.Writer, r *report.Report) error { return WriteAfter(w, r, nil) }
+
+// WriteAfter writes the page of a report, with the course of its vitals over
+// earlier runs, of which the earliest is first.
+func WriteAfter(w io.Writer, r *report.Report, past []Past) error {
+	return WriteServed(w, r, past, "", "")
+}
+
+// WriteServed is WriteAfter for a page that is looked at later than it was made:
+// it says how old it is and, if there is something wrong with that, so before all
+// else, and is no verdict then.
+func WriteServed(w io.Writer, r *report.Report, past []Past, age, wrong string) error {
+	if wrong != "" {
+		old := *r
+		old.Status = checks.Unknown
+		r = &old
+	}
+	found, silent, err := pages(r)
+	if err != nil {
+		return err
+	}
+	// The page is made whole before any of it is written: one that ends in the
+	// middle looks as if there were no more trouble.
+	_, err = io.WriteString(w, string(document(r.Status.String()+": "+named(r.Cluster), header(r, age), el("main", nl, lines(
+		gone(r, wrong),
+		when(wrong == "", func() markup { return statusTable(r) }),
+		quiet(r),
+		overview(r.Problems),
+		problems(r),
+		history(r),
+		changes(r.Changes),
+		input(r),
+		unseen(r.Lacks()),
+		waiting(r.Waiting),
+		suppressed(r),
+		off(r.Off),
+		numbers(tables(r, past)),
+		all(groups(r)),
+		rules("Checks with findings", found),
+		others(silent))))))
+	return err
+}
+
+func word(s checks.Status) string {
+	if s == checks.OutOfScope {
+		return "n/a"
+	}
+	return s.String()
+}
+
+// A group is the verdicts of one component.
+type group struct {
+	Component string
+	Counts    []tally
+	Findings  []report.Finding
+}
+
+type tally struct {
+	Status checks.Status
+	N      int
+}
+
+func groups(r *report.Report) []group {
+	var out []group
+	for _, g := range r.ByComponent() {
+		out = append(out, group{Component: string(g.Component), Findings: g.Findings})
+	}
+	worst := func(g group) int {
+		return slices.MaxFunc(g.Findings, func(a, b report.Finding) int { return a.Status.Severity() - b.Status.Severity() }).Status.Severity()
+	}
+	slices.SortStableFunc(out, func(a, b group) int { return worst(b) - worst(a) })
+	for i := range out {
+		slices.SortStableFunc(out[i].Findings, func(a, b report.Finding) int { return b.Status.Severity() - a.Status.Severity() })
+		for _, s := range []checks.Status{checks.Critical, checks.Warning, checks.Unknown, checks.Info, checks.Suppressed, checks.OK, checks.OutOfScope} {
+			n := 0
+			for _, f := range out[i].Findings {
+				if f.Status == s {
+					n++
+				}
+			}
+			if n > 0 {
+				out[i].Counts = append(out[i].Counts, tally{s, n})
+			}
+		}
+	}
+	return out
+}
+
+// gaps counts the verdicts that a problem keeps from being had.
+func gaps(p report.Problem) int {
+	n := 0
+	for _, s := range p.Symptoms {
+		if s.Status == checks.Unknown {
+			n++
+		}
+	}
+	return n
+}
+
+// seen are the symptoms that are trouble.
+func seen(p report.Problem) []report.Symptom {
+	return slices.DeleteFunc(slices.Clone(p.Symptoms), func(s report.Symptom) bool { return !s.Status.Bad() })
+}
+
+// judged lists the rules that could not judge, each once.
+func judged(l report.Lack) string {
+	var ids []string
+	for _, f := range l.Findings {
+		if !slices.Contains(ids, string(f.Check)) {
+			ids = append(ids, string(f.Check))
+		}
+	}
+	return term.Clean(checks.List(ids, 12))
+}
+
+// A doc is the page of a rule.
+type doc struct {
+	ID    checks.ID
+	Title string
+	Body  markup
+}
+
+// pages are those of the rules that were run: of those that found something to
+// act upon, and of the others.
+func pages(r *report.Report) (found, others []doc, err error) {
+	ran, bad := map[checks.ID]bool{}, map[checks.ID]bool{}
+	for _, f := range r.Findings {
+		ran[f.Check] = true
+		bad[f.Check] = bad[f.Check] || f.Status.Bad() || f.Status == checks.Info
+	}
+	rules := suite.All()
+	for _, o := range r.OwnRules {
+		rules = append(rules, &checks.Check{ID: o.ID, Title: o.Title, Doc: o.Page})
+	}
+	for _, c := range rules {
+		if !ran[c.ID] {
+			continue
+		}
+		_, body, _ := strings.Cut(strings.TrimSpace(c.Doc), "\n") // the heading is the page's own
+		var b bytes.Buffer
+		if err := goldmark.Convert([]byte(body), &b); err != nil {
+			return nil, nil, fmt.Errorf("page of %s: %w", c.ID, err)
+		}
+		// What a rule's page says is in the program, or in the configuration; nothing
+		// of it comes of a cluster, and goldmark leaves HTML and scripts out.
+		d := doc{c.ID, c.Title, markup(b.String())}
+		if bad[c.ID] {
+			found = append(found, d)
+		} else {
+			others = append(others, d)
+		}
+	}
+	return found, others, nil
+}
+
+// anchor is where a rule's page is.
+func anchor(id checks.ID) string { return "rule-" + string(id) }

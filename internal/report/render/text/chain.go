@@ -1,0 +1,150 @@
+package text
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/render/term"
+)
+
+// symptoms writes what a problem explains: how the trouble spreads, in one line,
+// and the worst of what came of it. Verbose, it is all of it, as a tree with each
+// below what brings it about.
+func (t *text) symptoms(p report.Problem) {
+	bad := slices.DeleteFunc(slices.Clone(p.Symptoms), func(s report.Symptom) bool { return !shown(p, s) })
+	var hops []string
+	for _, h := range p.Chain() {
+		hops = append(hops, term.Clean(string(h.Check)))
+	}
+	switch {
+	case len(bad) == 0:
+	case t.o.Verbose:
+		if len(hops) > 0 {
+			t.wrapped(indent+"chain: ", indent+"       ", strings.Join(hops, " → "))
+		}
+		t.line(indent + "explains:")
+		t.tree(p, []int{0}, indent)
+	default:
+		t.line(indent + fmt.Sprintf("explains %s:", checks.Count(len(bad), "more finding")))
+		top := worst(bad, 3)
+		for _, s := range top {
+			t.wrapped(indent+"- ", indent+"  ", term.Clean(describe(s)))
+		}
+		if n := len(bad) - len(top); n > 0 {
+			t.line(indent + fmt.Sprintf("- %d more; -v shows the cause tree", n))
+		}
+	}
+	t.gaps(p.Symptoms)
+}
+
+// shown reports whether a symptom is listed. Those that have ended are, if their problem is not happening either.
+func shown(p report.Problem, s report.Symptom) bool {
+	return s.Status.Bad() || s.Status == checks.Info && (p.Dormant || p.State == condition.PhaseEnded)
+}
+
+func describe(s report.Symptom) string {
+	if summary, _, ended := strings.Cut(s.Summary, assess.EndedSuffix); ended {
+		return fmt.Sprintf("ended %s: %s", s.Target, summary)
+	}
+	return fmt.Sprintf("%s %s: %s", s.Status, s.Target, s.Summary)
+}
+
+// worst picks symptoms that tell the most: the worst of each component, then of
+// each check, then what is left; those that are worst first.
+func worst(ss []report.Symptom, most int) []report.Symptom {
+	severity := func(a, b report.Symptom) int { return b.Status.Severity() - a.Status.Severity() }
+	left := slices.Clone(ss)
+	slices.SortStableFunc(left, severity)
+	var out []report.Symptom
+	for _, kind := range []func(report.Symptom) any{
+		func(s report.Symptom) any { return s.Target.Component },
+		func(s report.Symptom) any { return s.Check },
+		func(s report.Symptom) any { return s.Target },
+	} {
+		seen := map[any]bool{}
+		for _, s := range out {
+			seen[kind(s)] = true
+		}
+		left = slices.DeleteFunc(left, func(s report.Symptom) bool {
+			if len(out) == most || seen[kind(s)] {
+				return false
+			}
+			seen[kind(s)] = true
+			out = append(out, s)
+			return true
+		})
+	}
+	slices.SortStableFunc(out, severity)
+	return out
+}
+
+// tree writes the symptoms whose direct cause is one of those, each with its own
+// below it. Those of one check and one reason stand together, and what they bring
+// about, too.
+func (t *text) tree(p report.Problem, of []int, prefix string) {
+	type group struct {
+		first report.Symptom
+		index []int // as Of names them
+	}
+	var groups []*group
+	for i, s := range p.Symptoms {
+		if !shown(p, s) || !slices.Contains(of, s.Of) {
+			continue
+		}
+		at := slices.IndexFunc(groups, func(g *group) bool { return g.first.Check == s.Check && g.first.Because == s.Because })
+		if at < 0 {
+			groups = append(groups, &group{first: s, index: []int{i + 1}})
+			continue
+		}
+		g := groups[at]
+		g.index = append(g.index, i+1)
+		if s.Status.Severity() > g.first.Status.Severity() {
+			g.first = s
+		}
+	}
+	for _, g := range groups {
+		s := g.first
+		body := term.Clean(describe(s))
+		if n := len(g.index); n > 1 {
+			body += fmt.Sprintf(" (and %d more)", n-1)
+		}
+		t.wrapped(prefix+"└ ", prefix+"  ", body)
+		t.wrapped(prefix+"  ", prefix+"  ", t.o.faint("because "+term.Clean(s.Because)))
+		t.tree(p, g.index, prefix+"  ")
+	}
+}
+
+// gaps writes what cannot be known because of the problem, by why not.
+func (t *text) gaps(ss []report.Symptom) {
+	var whys []string
+	by := map[string][]string{} // why → the targets, as often as they lack a verdict
+	total := 0
+	for _, s := range ss {
+		if s.Status != checks.Unknown {
+			continue
+		}
+		if by[s.Because] == nil {
+			whys = append(whys, s.Because)
+		}
+		by[s.Because] = append(by[s.Because], term.Clean(s.Target.String()))
+		total++
+	}
+	if total == 0 {
+		return
+	}
+	if !t.o.Verbose {
+		t.wrapped(indent, indent, fmt.Sprintf("%s unknown because of it", checks.Count(total, "finding")))
+		return
+	}
+	slices.SortStableFunc(whys, func(a, b string) int { return len(by[b]) - len(by[a]) })
+	t.line(indent + fmt.Sprintf("unknown because of it: %s", checks.Count(total, "finding")))
+	for _, why := range whys {
+		on := slices.Compact(slices.Sorted(slices.Values(by[why])))
+		t.wrapped(indent+"- ", indent+"  ", fmt.Sprintf("%d on %s: %s", len(by[why]), checks.List(on, 3), term.Clean(why)))
+	}
+}

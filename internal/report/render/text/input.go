@@ -1,0 +1,127 @@
+package text
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/fatih/color"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
+	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/render/term"
+)
+
+// How much is listed without -v.
+const (
+	maxSkipped      = 3
+	maxUnclassified = 3
+	maxSample       = 240 // bytes of a log line
+)
+
+// fileHeader is the header of a run on files, which reach no component.
+func (t *text) fileHeader(r *report.Report) {
+	c := r.Cluster
+	parts := []string{r.Source, "", strings.TrimSpace(strings.TrimPrefix(c.Distribution, "unknown") + " " + c.Version), r.Input.Period()}
+	if r.Source == "-" {
+		parts[0] = "standard input"
+	}
+	if n := len(r.Input.Read); n > 1 {
+		parts[1] = checks.Count(n, "file")
+	}
+	if c.Nodes > 0 {
+		parts = append(parts, checks.Count(c.Nodes, "node"))
+	}
+	if r.WindowSeconds > 0 {
+		parts = append(parts, fmt.Sprintf("%.0fs window", r.WindowSeconds))
+	}
+	parts = append(parts, fmt.Sprintf("took %.1fs", r.DurationSeconds))
+	t.wrapped("", "  ", term.Clean(strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), " · ")))
+}
+
+// coverage writes what the files left unchecked, and what was not read.
+func (t *text) coverage(r *report.Report) {
+	skipped := r.SkippedInput()
+	if r.FromFiles() || len(skipped) > 0 {
+		t.line("")
+	}
+	for i, s := range skipped {
+		if i == maxSkipped && !t.o.Verbose {
+			t.line(fmt.Sprintf("%sand %d more (-v lists them)", indent, len(skipped)-i))
+			break
+		}
+		t.wrapped(label("skipped", i), indent+"  ", term.Clean(s.String()))
+	}
+	if !r.FromFiles() {
+		return
+	}
+	line := r.Coverage()
+	if len(r.Input.Collect) > 0 {
+		line += "; these would add most:"
+	}
+	t.wrapped(label("coverage", 0), indent, line)
+	for _, command := range r.Input.Collect {
+		t.line(indent + "$ " + t.paint(color.FgCyan, term.Clean(command)))
+	}
+}
+
+// label pads the name of a section for its first line, and is blank for the others.
+func label(name string, line int) string {
+	if line > 0 {
+		return indent
+	}
+	return fmt.Sprintf("%-*s", len(indent), name)
+}
+
+// harmless quotes the errors that are no problem, if nothing else was found in an excerpt.
+func (t *text) harmless(r *report.Report) {
+	if !r.FromFiles() || !r.Input.Excerpt || len(r.Problems) > 0 {
+		return
+	}
+	shown := 0
+	for _, f := range r.Findings {
+		quotes := f.Check == interpret.UnclassifiedCheck || !r.HasPast() && len(r.Ended) == 0
+		if f.Status == checks.Info && quotes && report.Quote(f.Evidence) != "" && shown < maxUnclassified {
+			shown++
+			t.line("")
+			t.wrapped(t.status(f.Status, 10), indent, term.Clean(f.Target.String()+": "+f.Summary))
+		}
+	}
+}
+
+// unclassified counts the errors that no check knows, and quotes the most frequent. Without
+// -v it does so only for files that show no problem, as the cause may then be among them.
+func (t *text) unclassified(r *report.Report) {
+	if !t.o.Verbose && (!r.FromFiles() || len(r.Problems) > 0) {
+		return
+	}
+	all, _ := r.Unclassified()
+	for i, u := range all {
+		if i == maxUnclassified && !t.o.Verbose {
+			t.line(fmt.Sprintf("%sand in %s (-v lists them)", indent, checks.Count(len(all)-i, "more log")))
+			break
+		}
+		t.line("")
+		t.wrapped(t.status(checks.Info, 10), indent,
+			fmt.Sprintf("%s: %s with an unclassified error:", term.Clean(u.Target.String()), checks.Count(u.Lines, "line")))
+		for j, sample := range u.Frequent {
+			if t.o.Verbose {
+				t.wrapped(indent+"- ", indent+"  ", term.Clean(sample))
+			} else if j < maxUnclassified {
+				t.wrapped(indent+"- ", indent+"  ", term.Clean(interpret.Shorten(sample, maxSample)))
+			}
+		}
+	}
+}
+
+// caveat says what a verdict of no problem does not cover.
+func caveat(r *report.Report) (s string) {
+	if _, lines := r.Unclassified(); lines > 0 {
+		s += "; not understood: " + checks.Count(lines, "error line")
+	}
+	if n := len(r.SkippedInput()); n > 0 {
+		s += "; skipped: " + checks.Count(n, "part") + " of the input"
+	}
+	return s
+}

@@ -1,0 +1,105 @@
+package text
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/render/term"
+)
+
+// components writes a status line per control-plane component. The others share
+// one, so that the first problem stays on the first screen.
+func (t *text) components(r *report.Report) {
+	for _, s := range r.Components {
+		detail := r.Responding(s)
+		i := slices.IndexFunc(r.Ended, func(p report.Problem) bool { return p.Component == s.Component })
+		if i >= 0 && !r.FromFiles() && !s.Status.Bad() {
+			detail = strings.TrimPrefix(detail+" · a problem "+r.Ago(r.Ended[i]), " · ")
+		}
+		t.statusLine(s, detail)
+	}
+	if s, troubled := r.Others(); s.Status != checks.OutOfScope {
+		var names []string
+		for _, c := range troubled {
+			names = append(names, string(c))
+		}
+		t.statusLine(s, checks.List(names, 2))
+	}
+}
+
+func (t *text) statusLine(s report.ComponentStatus, detail string) {
+	const nameWidth = 14
+	room := max(10, t.width-nameWidth-10)
+	if detail != "" {
+		detail = term.Clean(detail) + " · "
+	}
+	counts := s.Totals.Counts()
+	for term.Columns(detail+counts) > room && strings.Contains(counts, ", ") { // the least important is last
+		counts = counts[:strings.LastIndex(counts, ", ")]
+	}
+	t.line(fmt.Sprintf("%-*s%s%s", nameWidth, "  "+term.Clean(string(s.Component)), t.status(s.Status, 10), cut(detail+counts, room)))
+}
+
+// screen is the number of lines of a small terminal.
+const screen = 24
+
+// verdict writes the totals and the worst problem. If its first command may have scrolled away, that follows again.
+func (t *text) verdict(r *report.Report) {
+	if t.o.Verbose {
+		var per []string
+		for _, g := range r.ByComponent() {
+			per = append(per, term.Clean(string(g.Component))+" "+g.Totals.Counts())
+		}
+		t.wrapped("checks:   ", indent, strings.Join(per, " · "))
+	}
+	n, status := r.Totals, t.status(r.Status, 10)
+	switch {
+	case len(r.Problems) > 0:
+		t.worstProblem(r)
+	case r.Input != nil && r.Input.Incomplete:
+		t.wrapped(status, indent, "no problem found, but the input was not read to its end")
+	case n.OK+n.Info == 0:
+		t.wrapped(status, indent, "nothing was checked"+butSuppressed(n))
+	case r.FromFiles() && (r.HasPast() || len(r.Ended) > 0):
+		t.wrapped(status, indent, "no current problem in this input, only earlier ones"+andSuppressed(n)+caveat(r))
+	case len(r.Ended) > 0:
+		t.lastProblem(r)
+	case r.FromFiles() && n.Unknown > 0:
+		t.wrapped(status, indent, "no known problem in this input"+andSuppressed(n)+caveat(r))
+	case n.Unknown > 0:
+		t.wrapped(status, indent, fmt.Sprintf("no problem found, but %s unknown%s", checks.Count(n.Unknown, "finding"), andSuppressed(n)))
+	default:
+		t.wrapped(status, indent, fmt.Sprintf("no problem found: %s ok%s", checks.Count(n.OK, "finding"), andSuppressed(n)))
+	}
+}
+
+// lastProblem is the verdict on a cluster whose problems are over.
+func (t *text) lastProblem(r *report.Report) {
+	p, s := r.Ended[0], "no problem now"
+	if n := r.Totals.Unknown; n > 0 {
+		s += ", but " + checks.Count(n, "finding") + " unknown"
+	}
+	s = fmt.Sprintf("%s%s; %s: %s: %s", s, andSuppressed(r.Totals), r.Ago(p), p.Target, p.Summary)
+	t.wrapped(t.status(r.Status, 10), indent, term.Clean(s))
+}
+
+func (t *text) worstProblem(r *report.Report) {
+	p := slices.MaxFunc(r.Problems, func(a, b report.Problem) int { return a.Status.Severity() - b.Status.Severity() })
+	n := r.Totals
+	totals := checks.Count(len(r.Problems), "problem")
+	if !t.excerpt {
+		totals += fmt.Sprintf("; findings: %d critical, %d warning, %d unknown, %d ok", n.Critical, n.Warning, n.Unknown, n.OK)
+	}
+	if totals += andSuppressed(n); r.Status == checks.Unknown {
+		totals += "; overall status unknown, as not all checks could run"
+	}
+	t.wrapped("", "  ", totals)
+	t.wrapped(t.status(p.Status, 10), indent, term.Clean(p.Target.String()+": "+p.Summary))
+	steps := p.Steps()
+	if i := slices.IndexFunc(steps, func(r report.Remedy) bool { return r.Command != "" }); i >= 0 && t.lines > screen {
+		t.remedies("next:  ", steps[:i+1])
+	}
+}

@@ -1,0 +1,352 @@
+package text
+
+import (
+	"bufio"
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/fatih/color"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/render/term"
+)
+
+// Write writes the report: a header, the status of each component, the problems with
+// the most important first, what is unknown, the vitals and the totals. Colour is
+// never the only carrier of meaning.
+func Write(w io.Writer, r *report.Report, o Options) error {
+	t := newText(w, o)
+	t.brief, t.statusLines = !o.Verbose, true
+	t.excerpt = t.brief && r.FromFiles() && r.Input.Excerpt && len(r.Problems) > 0
+	if r.FromFiles() {
+		t.fileHeader(r)
+	} else {
+		t.header(r)
+	}
+	if !r.FromFiles() || !r.Input.Excerpt {
+		t.components(r)
+	}
+	t.problems(r)
+	if o.Advice {
+		t.advice(r)
+	} else {
+		t.harmless(r)
+	}
+	t.unclassified(r)
+	t.ended(r)
+	t.timeline(r)
+	t.lookBack(r)
+	t.unknown(r)
+	t.suppressed(r)
+	if vs := t.related(r); len(vs) > 0 && !t.excerpt {
+		t.line("")
+		t.vitals(vs)
+	}
+	if len(r.Waiting) > 0 && !t.excerpt {
+		t.line("")
+		t.waiting(r.Waiting, r.WithFlags("ktriage pending"))
+	}
+	if o.Verbose {
+		t.all(r)
+	}
+	if r.Changes != nil {
+		t.line("")
+		t.wrapped("", "  ", fmt.Sprintf("since %s, when it was %s:", stamp(r.Changes.From), r.Changes.From.Status))
+		t.changes(r.Changes)
+	}
+	t.coverage(r)
+	if t.assumed || r.FromFiles() && r.Input.Assumes != "" {
+		t.wrapped(label("note", 0), indent, report.Assumption)
+	}
+	t.line("")
+	t.verdict(r)
+	return t.w.Flush()
+}
+
+type text struct {
+	w     *bufio.Writer
+	o     Options
+	width int
+	lines int  // written so far
+	brief bool // tell the vitals that count most, and not all
+
+	assumed     bool // a command that was printed assumes a distribution
+	statusLines bool // they say what responded, so the header need not
+	excerpt     bool // the problems are all that a few files have to show
+}
+
+func newText(w io.Writer, o Options) *text {
+	return &text{w: bufio.NewWriter(w), o: o, width: cmp.Or(o.Width, 80)}
+}
+
+func (t *text) line(s string) {
+	t.lines++
+	t.w.WriteString(strings.TrimRight(s, " ") + "\n")
+}
+
+// wrapped writes a paragraph behind a first prefix, its other lines behind rest.
+func (t *text) wrapped(first, rest, s string) {
+	for i, l := range term.Wrap(s, t.width-len([]rune(rest))) {
+		if i == 0 {
+			t.line(first + l)
+		} else {
+			t.line(rest + l)
+		}
+	}
+}
+
+func (t *text) header(r *report.Report) {
+	c := r.Cluster
+	distribution := c.Distribution
+	if distribution == "unknown" {
+		distribution = ""
+	}
+	what := strings.TrimSpace(distribution + " " + c.Version)
+	parts := []string{cmp.Or(term.Clean(c.Name), "cluster")}
+	if what != "" {
+		parts = append(parts, term.Clean(what))
+	}
+	if c.Nodes > 0 {
+		parts = append(parts, checks.Count(c.Nodes, "node"))
+	}
+	var reached []string
+	if c.Mode == "managed" && !slices.ContainsFunc(c.Reached, func(x report.Reached) bool { return x.Component == collectors.APIServer }) {
+		reached = append(reached, "apiserver answers") // of how many, its keeper knows
+	}
+	for _, x := range c.Reached {
+		reached = append(reached, fmt.Sprintf("%s %d/%d", term.Clean(string(x.Component)), x.Answered, x.Known))
+	}
+	if len(r.Viewpoints) > 0 {
+		parts = append(parts, "collected on "+term.Clean(checks.List(r.Viewpoints, 5)))
+	} else if c.Mode == "node" {
+		parts = append(parts, "the node itself, without the API")
+	} else if !t.statusLines || len(c.Reached) == 0 && !r.Responded() {
+		parts = append(parts, cmp.Or(strings.Join(reached, " "), "nothing reached"))
+	}
+	parts = append(parts, fmt.Sprintf("%s, took %.1fs", term.Clean(r.WindowSummary()), r.DurationSeconds))
+	if r.Source != "live" && r.Source != "node" {
+		parts = append(parts, "from "+term.Clean(r.Source)+" of "+r.StartedAt.Format(time.RFC3339))
+	}
+	t.wrapped("", "  ", strings.Join(parts, " · "))
+	t.kind(c)
+}
+
+// kind tells what is different in a cluster of its kind, and by what it is taken
+// for one. Of one that shows everything there is nothing to know beforehand.
+func (t *text) kind(c report.Cluster) {
+	if c.Evidence == "" || c.Means == "" && !t.o.Verbose {
+		return
+	}
+	name := c.Distribution
+	if name == "unknown" {
+		name = "managed"
+	}
+	s := name + " by " + c.Evidence
+	if c.Means != "" {
+		s += ": " + c.Means
+	}
+	t.wrapped("  ", "  ", term.Clean(s))
+}
+
+const indent = "          "
+
+// problems writes the problems, the minor ones in one line each.
+func (t *text) problems(r *report.Report) {
+	major, minor := r.SplitMinor()
+	if t.o.Verbose {
+		major, minor = r.Problems, nil
+	}
+	for _, p := range major {
+		t.line("")
+		t.problem(p)
+	}
+	if len(minor) > 0 {
+		t.line("")
+		t.wrapped("", "  ", fmt.Sprintf("%s (-v shows details):", checks.Count(len(minor), "smaller problem")))
+	}
+	for _, p := range minor {
+		t.headline(p)
+	}
+}
+
+func (t *text) headline(p report.Problem) {
+	t.line(t.status(p.Status, 10) + cut(term.Clean(p.Target.String()+": "+p.Summary), max(10, t.width-len(indent))))
+}
+
+// problem writes what is wrong, by what that is told, what to do, and what comes of
+// it, in the order in which somebody reads who was just woken.
+func (t *text) problem(p report.Problem) {
+	t.wrapped(t.status(p.Status, 10), indent, fmt.Sprintf("%s: %s", term.Clean(p.Target.String()), term.Clean(p.Summary)))
+	if s := p.Suffering(); s != "" {
+		t.wrapped(indent+"impact: ", indent+"        ", term.Clean(s))
+	}
+	t.state(p)
+	quote := report.Reference(p.Summary, p.Evidence)
+	if t.o.Verbose {
+		quote = report.Quote(p.Evidence)
+	}
+	if quote != "" {
+		t.wrapped(indent+"> ", indent+"  ", term.Clean(quote))
+	}
+	for _, o := range p.Origins {
+		t.wrapped(indent, indent+"  ", term.Clean(o.String()))
+	}
+	evidence := p.Decisive()
+	if t.o.Verbose {
+		evidence = slices.DeleteFunc(slices.Clone(p.Evidence), report.IsQuote)
+	}
+	for _, e := range evidence {
+		t.wrapped(indent+"- ", indent+"  ", t.evidence(e))
+	}
+	if p.Because != "" {
+		t.wrapped(indent, indent, term.Clean(p.Because))
+	}
+	t.remedies("next:  ", p.Steps())
+	if p.NoRepair != "" {
+		t.wrapped(indent, indent+"  ", "no repair: "+term.Clean(p.NoRepair))
+	}
+	if t.o.Verbose {
+		t.remedies("more:  ", p.OtherRemedies())
+	}
+	t.alsoOn(p.Also)
+	t.symptoms(p)
+	if len(p.AlsoPossible) > 0 {
+		var names []string
+		for _, a := range p.AlsoPossible {
+			names = append(names, fmt.Sprintf("%s on %s", term.Clean(string(a.Check)), term.Clean(a.Target.String())))
+		}
+		t.wrapped(indent, indent, "other possible causes: "+checks.List(names, 3))
+	}
+	t.line(indent + t.paint(color.Faint, "check: "+term.Clean(p.Doc)))
+}
+
+func (t *text) remedies(label string, rs []report.Remedy) {
+	for i, r := range rs {
+		if i > 0 {
+			label = "       "
+		}
+		title := term.Clean(r.Title)
+		if caution := r.Caution(); caution != "" {
+			title += " (" + term.Clean(caution) + ")"
+		}
+		if r.Command == "" {
+			t.wrapped(indent+label, indent+"       ", title)
+			continue
+		}
+		t.assumed = t.assumed || r.Assumes != ""
+		t.wrapped(indent+label, indent+"       ", title+":")
+		t.line(indent + "       " + prompt(r) + t.paint(color.FgCyan, term.Clean(r.Command)))
+	}
+}
+
+// prompt shows on which machine a command is to be typed.
+func prompt(r report.Remedy) string {
+	if on := r.Machines(); on != "" {
+		return "[" + term.Clean(on) + "] $ "
+	}
+	return "$ "
+}
+
+// Problem writes one problem of a report, as Write does.
+func Problem(p report.Problem, o Options) string {
+	var b strings.Builder
+	t := newText(&b, o)
+	t.problem(p)
+	t.w.Flush()
+	return b.String()
+}
+
+func (t *text) evidence(e checks.Evidence) string {
+	s := term.Clean(e.Field + ": " + e.Value + report.Bound(e))
+	if e.Limit != "" && e.Source != "" && t.o.Verbose {
+		s += " (" + term.Clean(e.Source) + ")"
+	}
+	return s
+}
+
+func (t *text) alsoOn(as []report.Also) {
+	const most = 4
+	for i, a := range as {
+		if i == most && !t.o.Verbose {
+			t.line(indent + fmt.Sprintf("and on %d more", len(as)-most))
+			return
+		}
+		t.wrapped(indent+"also ", indent+"     ", fmt.Sprintf("%s: %s", term.Clean(a.Target.String()), term.Clean(a.Summary)))
+	}
+}
+
+func (t *text) advice(r *report.Report) {
+	for _, f := range r.Findings {
+		if f.Status == checks.Info {
+			t.line("")
+			t.wrapped(t.status(f.Status, 10), indent, fmt.Sprintf("%s: %s", term.Clean(f.Target.String()), term.Clean(f.Summary)))
+			t.line(indent + t.paint(color.Faint, "check: ktriage explain "+term.Clean(string(f.Check))))
+		}
+	}
+}
+
+// unknown writes what is not known and nothing explains, grouped by what would
+// mend it: ten checks that lack one credential are one line.
+func (t *text) unknown(r *report.Report) {
+	lacks := r.Lacks()
+	if r.FromFiles() && !t.o.Verbose { // the line on coverage stands for what the files lack
+		lacks = slices.DeleteFunc(lacks, func(l report.Lack) bool { return l.Reason == collectors.NotAsked || l.Reason == collectors.Absent })
+	}
+	if len(lacks) > 0 {
+		t.line("")
+	}
+	const mostAbsent = 6     // an old capture may lack dozens of requests
+	const longestCause = 200 // beyond it, a cause lists attempts; the hint says what to do
+	absent := 0
+	for _, l := range lacks {
+		if l.Reason == collectors.NotAsked && !t.o.Verbose {
+			if absent++; absent > mostAbsent {
+				continue
+			}
+		}
+		ids, on := about(l.Findings)
+		cause := term.Clean(l.Detail)
+		if l.Remedy != "" && !t.o.Verbose && term.Columns(cause) > longestCause {
+			cause = term.Fit(cause, longestCause) + " -v has the rest"
+		}
+		if l.Reason != collectors.NotAsked {
+			cause = fmt.Sprintf("%s: %s: %s", checks.List(on, 2), term.Clean(string(l.Reason)), cause)
+		}
+		t.wrapped(t.status(checks.Unknown, 10), indent, fmt.Sprintf("%s (%s)", cause, checks.Count(len(ids), "check")))
+		if t.o.Verbose {
+			t.wrapped(indent+"checks: ", indent+"  ", checks.List(ids, 4))
+		}
+		if l.Remedy != "" {
+			t.wrapped(indent+"hint: ", indent+"      ", term.Clean(l.Remedy))
+		}
+	}
+	if absent > mostAbsent {
+		t.line(fmt.Sprintf("%sand %d more (-v lists them)", indent, absent-mostAbsent))
+	}
+}
+
+// about lists the checks and the targets of findings, each once.
+func about(fs []report.Finding) (ids, on []string) {
+	for _, f := range fs {
+		if id := term.Clean(string(f.Check)); !slices.Contains(ids, id) {
+			ids = append(ids, id)
+		}
+		if n := term.Clean(f.Target.String()); !slices.Contains(on, n) {
+			on = append(on, n)
+		}
+	}
+	return ids, on
+}
+
+func (t *text) all(r *report.Report) {
+	t.line("")
+	for _, f := range r.Findings {
+		t.wrapped(t.status(f.Status, 11), indent+"  ", fmt.Sprintf("%s %s: %s", term.Clean(string(f.Check)), term.Clean(f.Target.String()), term.Clean(f.Summary)))
+	}
+}
