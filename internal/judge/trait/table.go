@@ -4,6 +4,18 @@ import c "github.com/ktriage/ktriage/checks/condition"
 
 // table has a row for every condition, in the order of their declarations.
 var table = map[c.Kind]row{
+	c.ReadsFail:          {Symptom, Outage, 0},
+	c.WritesFail:         {Symptom, Outage, 0},
+	c.AuthenticateFails:  {Symptom, Service, 0},
+	c.AdmitFails:         {Symptom, Gate, 0},
+	c.ScheduleFails:      {Symptom, Gate, 0},
+	c.ReconcileFails:     {Symptom, Service, 0},
+	c.StartPodsFails:     {Symptom, Nodes, 0},
+	c.ServicesFail:       {Symptom, Service, 0},
+	c.ClusterDNSFails:    {Symptom, Service, 0},
+	c.ReachKubeletsFails: {Symptom, Service, 0},
+	c.RedundancyLost:     {Symptom, Service, 0},
+
 	c.Hazard:  {Specific, Risk, Heterogeneous | Latent},
 	c.Anomaly: {Symptom, Requests, Heterogeneous},
 
