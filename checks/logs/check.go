@@ -3,7 +3,9 @@ package logs
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -129,6 +131,7 @@ func reportCoverage(p *checks.Pass, c *interpret.Check, t logs.Tally, advised bo
 	whole := collectors.Target{Component: collectors.Component(c.Component)}
 	lines := 0
 	var read []string
+	var reaches []time.Duration
 	for _, l := range t.Logs {
 		switch {
 		case !covers(c, string(l.Role)) && !covers(c, l.Emitters...):
@@ -137,6 +140,9 @@ func reportCoverage(p *checks.Pass, c *interpret.Check, t logs.Tally, advised bo
 			return
 		case l.Lines > 0 || l.Of != "": // a pod may have logged nothing in the last hour
 			read, lines = append(read, "read="+l.Of), lines+l.Lines
+			if l.Node != "" && !l.Previous && !l.First.IsZero() {
+				reaches = append(reaches, max(0, l.At.Sub(l.First)).Round(time.Second))
+			}
 		}
 	}
 	missed := slices.DeleteFunc(slices.Clone(t.Missed), func(m logs.Missed) bool {
@@ -149,13 +155,22 @@ func reportCoverage(p *checks.Pass, c *interpret.Check, t logs.Tally, advised bo
 	case len(read) == 0:
 		p.Nothing(whole, "no output of %s was read", writers(c))
 	default:
-		where := checks.Count(len(read), "log")
+		where := checks.Count(len(read), "log") + goingBack(reaches)
 		if len(missed) > 0 {
 			where += fmt.Sprintf(" (%d more could not be read)", len(missed))
 		}
 		p.OK(whole, "no match in %s of %s", checks.Count(lines, "line"), where).
 			Saw(logs.Seen, "lines", "0", "", "").Mark(read...)
 	}
+}
+
+// goingBack gives the age of the oldest line of each live log. A rotation or the limit on lines can leave far less than was asked for.
+func goingBack(reaches []time.Duration) string {
+	if len(reaches) == 0 {
+		return ""
+	}
+	spans := []string{checks.Span(slices.Min(reaches)), checks.Span(slices.Max(reaches))}
+	return ", going back " + strings.Join(slices.Compact(spans), " to ")
 }
 
 // covers reports whether one of the emitters writes the check's messages.

@@ -229,3 +229,12 @@ func TestAServerThatExitsOnAWebhookGetsTheWayOutOfTheDeadlock(t *testing.T) {
 		}
 	}
 }
+
+func TestAnOKSaysHowFarBackItsLogsGo(t *testing.T) {
+	const m = time.Minute
+	for want, reaches := range map[string][]time.Duration{"": nil, ", going back 58m": {58 * m, 58 * m}, ", going back 40s to 58m": {58 * m, 40 * time.Second, 9 * m}} {
+		if got := goingBack(reaches); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/collectors/logs"
 )
 
 // Recently is how long after its end a process is asked for its last words. Source:
@@ -57,8 +58,8 @@ var Ended = &collectors.Fact[Tail]{
 	},
 	Read: func(rs []collectors.Answered) (Tail, error) {
 		a := rs[0]
-		if a.Status >= 400 {
-			return Tail{}, collectors.Gapf(collectors.ServerError, "the log request returned %d", a.Status)
+		if err := logs.NotServed(a); err != nil {
+			return Tail{}, err
 		}
 		t := Read("", a.Body)
 		if len(t.Lines) == 0 {

@@ -87,8 +87,8 @@ var ofPods = &collectors.Fact[Log]{
 	},
 	Read: func(rs []collectors.Answered) (Log, error) {
 		a := rs[0]
-		if a.Status >= 400 {
-			return Log{}, collectors.Gapf(collectors.ServerError, "the log was answered with %d", a.Status)
+		if err := NotServed(a); err != nil {
+			return Log{}, err
 		}
 		pod, container, previous := logOf(a.From)
 		r := NewReader(container + " " + pod)

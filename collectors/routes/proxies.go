@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/events"
 	"github.com/ktriage/ktriage/collectors/lastwords"
+	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/collectors/objects"
 )
 
@@ -146,8 +147,8 @@ var ProxyLogs = &collectors.Fact[lastwords.Tail]{
 		return []collectors.Request{{Verb: collectors.Get, URL: t.Addr}}
 	},
 	Read: func(rs []collectors.Answered) (lastwords.Tail, error) {
-		if rs[0].Status >= 400 {
-			return lastwords.Tail{}, collectors.Gapf(collectors.ServerError, "the log request returned %d", rs[0].Status)
+		if err := logs.NotServed(rs[0]); err != nil {
+			return lastwords.Tail{}, err
 		}
 		return lastwords.Read("", rs[0].Body), nil
 	},
