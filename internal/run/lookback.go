@@ -50,7 +50,9 @@ func (s Spec) lookBack(r Result, read *collectors.Snapshot) (_ Result, slight []
 		}
 	}
 	limit := s.Started.Sub(past.Since) + s.Timeout
-	past.State, past.Undated = past.State.Date(tally, limit).SplitUndated(limit)
+	dated := past.State.Date(tally, limit)
+	past.State, past.Undated = dated.SplitUndated(limit)
+	past.Undated = append(past.Undated, dated.Unlogged(tally, past.Since)...)
 	r.Findings, slight = past.State.Findings(r.Snapshot, r.Findings, past.Since)
 	r.LookBack = &past
 	return r, slight

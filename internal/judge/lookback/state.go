@@ -234,14 +234,14 @@ func (s *State) tidy() *State {
 			g.Expected = g.Expected || sig.restarts && s.restartsAccountFor(sig, *g)
 		}
 		x.Episodes = slices.DeleteFunc(x.Episodes, func(g Growth) bool {
-			return now.Sub(g.To) > keepFor || !sig.matters(g) && now.Sub(g.To) > keepSlight
+			return now.Sub(g.To) > keepFor || !sig.matters(g) && !sig.awaitsLog(g) && now.Sub(g.To) > keepSlight
 		})
 		slices.SortStableFunc(x.Episodes, func(a, b Growth) int { return a.From.Compare(b.From) })
 		if len(x.Episodes) > maxTimes && sig.least == 1 {
 			x.Episodes = join(x.Episodes, logs.ErrorPause, sum)
 		}
 		for len(x.Episodes) > maxTimes { // the last one may still be growing
-			drop := max(0, slices.IndexFunc(x.Episodes[:len(x.Episodes)-1], func(g Growth) bool { return !sig.matters(g) }))
+			drop := max(0, slices.IndexFunc(x.Episodes[:len(x.Episodes)-1], func(g Growth) bool { return !sig.matters(g) && !sig.awaitsLog(g) }))
 			x.Episodes = slices.Delete(x.Episodes, drop, drop+1)
 		}
 	}
