@@ -103,16 +103,20 @@ var unlessSysctl = map[string]string{
 }
 
 func turnedOff(p *checks.Pass, s host.Sysctl, harm string) {
-	where, fix := "", checks.Remedy{
+	why, fix := s.Name+" is 0", checks.Remedy{
 		Title: "turn it on until the next boot", Command: "sysctl -w " + s.Name + "=1", Risk: checks.Safe, Where: effect.Node,
 		Cost: effect.Cost{Confined: true, Undo: "set it to 0"},
 	}
 	if s.File != "" {
-		where, fix.Title = ", set by "+s.File, "turn it on until the next boot; {file} is left for you to correct"
+		why, fix.Title = why+", set by "+s.File, "turn it on until the next boot; {file} is left for you to correct"
+	}
+	if s.Module != "" {
+		why, fix.Title = "the br_netfilter module is not loaded", "load it until the next boot; list it in /etc/modules-load.d to keep it"
+		fix.Command, fix.Cost.Undo = "modprobe br_netfilter && "+fix.Command, "set the sysctl to 0"
 	}
 	if unless := unlessSysctl[s.Name]; unless != "" {
 		fix.Unless, fix.Risk = unless, checks.Disruptive
 	}
-	p.Warn(placeNamed(p, s.Name), "%s (%s is 0%s)", harm, s.Name, where).
+	p.Warn(placeNamed(p, s.Name), "%s (%s)", harm, why).
 		Flag(condition.Failure).With(fileKey, s.File).OnlyRemedy(fix)
 }

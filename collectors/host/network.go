@@ -32,6 +32,8 @@ type PodNetwork struct {
 type Sysctl struct {
 	Name string `json:"name"`
 	File string `json:"file,omitempty"`
+	// Module is the kernel module that provides it, if that is not loaded. The effect is that of 0.
+	Module string `json:"module,omitempty"`
 }
 
 // The sysctls that pod traffic needs.

@@ -1,6 +1,8 @@
 package machine
 
 import (
+	"errors"
+	"io/fs"
 	"net/netip"
 	"os"
 	"path"
@@ -42,9 +44,16 @@ func (s *Source) podNetwork(n host.Node) *host.PodNetwork {
 			needed = []string{host.ForwardIPv4, host.BridgeFilters}
 		}
 	}
+	read := func(name string) (uint64, error) {
+		return s.number(filepath.Join(s.config.Proc, "sys", strings.ReplaceAll(name, ".", "/")))
+	}
+	_, hidden := read(needed[0]) // every kernel has it
 	for _, name := range needed {
-		if v, err := s.number(filepath.Join(s.config.Proc, "sys", strings.ReplaceAll(name, ".", "/"))); err == nil && v == 0 {
+		switch v, err := read(name); {
+		case err == nil && v == 0:
 			out.Off = append(out.Off, host.Sysctl{Name: name, File: s.turnedOffIn(name)})
+		case name == host.BridgeFilters && errors.Is(err, fs.ErrNotExist) && hidden == nil:
+			out.Off = append(out.Off, host.Sysctl{Name: name, Module: "br_netfilter"})
 		}
 	}
 	return out

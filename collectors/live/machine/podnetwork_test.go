@@ -41,4 +41,20 @@ func TestPodNetwork(t *testing.T) {
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
 	}
+
+	for _, c := range []struct {
+		missing string
+		want    []host.Sysctl
+	}{
+		{"proc/sys/net/bridge", []host.Sysctl{want.Off[0], {Name: host.BridgeFilters, Module: "br_netfilter"}}},
+		{"proc/sys", nil}, // hidden, which says nothing about the module
+	} {
+		if err := os.RemoveAll(filepath.Join(root, c.missing)); err != nil {
+			t.Fatal(err)
+		}
+		got := newSource(Config{Root: root}, nil).podNetwork(host.Node{Addresses: []string{"192.0.2.1"}})
+		if diff := cmp.Diff(c.want, got.Off); diff != "" {
+			t.Errorf("without %s:\n%s", c.missing, diff)
+		}
+	}
 }
