@@ -5,6 +5,8 @@ import (
 	_ "embed"
 	"path"
 
+	"k8s.io/apimachinery/pkg/util/version"
+
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
@@ -55,15 +57,31 @@ func manifestBroken(p *checks.Pass) {
 		if m.Role != "" {
 			t.Name = string(m.Role)
 		}
-		if m.Broken != "" {
-			p.Critical(t, "invalid static pod manifest %s: %s", m.Path, m.Broken).
-				Saw(host.Nodes, "manifest", m.Broken, "", "").
-				With(condition.Role, cmp.Or(string(m.Role), string(condition.Workload))).With(manifestKey, m.Path)
-			continue
+		broken := m.Broken
+		// A component that runs shows that the feature gate is off, or that the kubelet has not restarted since its upgrade.
+		if broken == "" && m.References != "" && rejectsReferences(n.KubeletVersion) && len(n.Of(m.Role)) == 0 {
+			broken = "static pods may not reference " + m.References + " (kubelet " + n.KubeletVersion + ")"
 		}
-		p.OK(t, "%s is valid", m.Path).Saw(host.Nodes, "manifest", m.Path, "", "")
+		switch {
+		case broken != "":
+			p.Critical(t, "invalid static pod manifest %s: %s", m.Path, broken).
+				Saw(host.Nodes, "manifest", broken, "", "").
+				With(condition.Role, cmp.Or(string(m.Role), string(condition.Workload))).With(manifestKey, m.Path)
+		case m.References != "":
+			p.Warn(t, "%s references %s: kubelets from 1.34 reject such a static pod", m.Path, m.References).
+				Saw(host.Nodes, "kubelet version", cmp.Or(n.KubeletVersion, "unknown"), "", "").
+				Observes(condition.Hazard).With(manifestKey, m.Path)
+		default:
+			p.OK(t, "%s is valid", m.Path).Saw(host.Nodes, "manifest", m.Path, "", "")
+		}
 	}
 	if len(n.Manifests) == 0 && missedOf(n, "manifest") == nil {
 		p.Nothing(self(p), "there are no manifests in %s", n.Folder)
 	}
+}
+
+// rejectsReferences reports whether a kubelet is known to have PreventStaticPodAPIReferences on by default.
+func rejectsReferences(kubelet string) bool {
+	v, err := version.ParseGeneric(kubelet)
+	return err == nil && v.AtLeast(version.MajorMinor(1, 34))
 }

@@ -30,6 +30,9 @@ type Manifest struct {
 	CPULimit    string   `json:"cpuLimit,omitempty"`
 	MountPaths  []string `json:"mountPaths,omitempty"` // of all volumeMounts, hostPath or not
 
+	// References is the kind of API object that the pod refers to, as the kubelet names it: "secrets". It may be empty.
+	References string `json:"references,omitempty"`
+
 	Probes map[string]string `json:"probes,omitempty"` // host:port/path of each HTTP probe, by its field
 
 	Modified time.Time `json:"modified,omitzero"` // the file's mtime
@@ -135,7 +138,7 @@ func ParseManifest(path string, b []byte) Manifest {
 		m.Broken = strings.Join(strings.Fields(strings.TrimPrefix(err.Error(), "error converting YAML to JSON: ")), " ")
 		return m
 	}
-	m.Pod, m.Namespace = pod.Metadata.Name, pod.Metadata.Namespace
+	m.Pod, m.Namespace, m.References = pod.Metadata.Name, pod.Metadata.Namespace, apiReference(b)
 	switch {
 	case pod.Kind != "Pod" || pod.APIVersion != "v1":
 		m.Broken = fmt.Sprintf("kind %q, apiVersion %q is not a v1 Pod", pod.Kind, pod.APIVersion)

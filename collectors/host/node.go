@@ -63,6 +63,9 @@ type Node struct {
 	Kubelet      bool                 `json:"kubelet,omitempty"`  // a kubelet is configured, so it is a node of some cluster
 	Recovery     *unfinished.State    `json:"recovery,omitempty"` // nil in captures of earlier releases
 	Edits        *Edits               `json:"edits,omitempty"`    // nil there too, and without root
+
+	// KubeletVersion is that of the installed kubelet. It is read only if a manifest has References, and may be empty.
+	KubeletVersion string `json:"kubeletVersion,omitempty"`
 }
 
 // Edits is what the node's journal says of the edits of ktriage fix. It has no file's content.

@@ -41,6 +41,9 @@ func (s *Source) readNode() host.Node {
 	n.Kubelet = err == nil
 	s.processes(&n)
 	s.manifests(&n)
+	if s.config.Root == "" && slices.ContainsFunc(n.Manifests, func(m host.Manifest) bool { return m.References != "" }) {
+		n.KubeletVersion = kubeletVersion("/usr/bin/kubelet", "/usr/local/bin/kubelet") // not PATH: this runs as root
+	}
 	s.configureEtcd(&n)
 	s.listeners(&n)
 	if addrs, err := net.InterfaceAddrs(); err == nil {
