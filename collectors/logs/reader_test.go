@@ -58,3 +58,11 @@ func TestSyslogInLocalTime(t *testing.T) {
 		t.Errorf("the log runs from %s to %s", l.First, l.Last)
 	}
 }
+
+func TestANetworkPluginIsNoApplication(t *testing.T) {
+	for namespace, want := range map[string]bool{"calico-system": true, "kube-system": true, "openshift-console": true, "shop": false} {
+		if got := (Container{Namespace: namespace}).System(); got != want {
+			t.Errorf("%s: got %t, want %t", namespace, got, want)
+		}
+	}
+}

@@ -3,12 +3,12 @@ package assess
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/judge/trait"
+	"github.com/ktriage/ktriage/internal/model/addon"
 )
 
 // A Level says how much of a cluster suffers. Reports show its value as "impact".
@@ -229,9 +229,4 @@ func (s Subject) components() []c.Program {
 }
 
 // AddOn reports whether a namespace holds add-ons, such as DNS and the CNI plugin, that every other one depends on.
-func AddOn(namespace string) bool {
-	return strings.HasPrefix(namespace, "openshift-kube-") || slices.Contains([]string{
-		"kube-system", "kube-node-lease", "kube-flannel", "calico-system", "cilium",
-		"openshift-dns", "openshift-etcd", "openshift-apiserver", "openshift-multus", "openshift-ovn-kubernetes", "openshift-sdn",
-	}, namespace)
-}
+func AddOn(namespace string) bool { return addon.Vital(namespace) }
