@@ -90,10 +90,6 @@ func (c *Crash) add(p *corev1.Pod) {
 }
 
 func crashesOf(workloads *collectors.Fact[Loop], kind string) Crashes {
-	podsOf := func(t collectors.Target) string {
-		namespace, _, _ := strings.Cut(t.Name, "/")
-		return "kube:/api/v1/namespaces/" + url.PathEscape(namespace) + "/pods"
-	}
 	pods := &collectors.Fact[Crash]{
 		ID:    workloads.ID + "-crashing",
 		Doc:   "the crash-looping pods of each " + kind + " in a system namespace that lacks ready pods",
@@ -102,7 +98,8 @@ func crashesOf(workloads *collectors.Fact[Loop], kind string) Crashes {
 			l, _ := workloads.One(s) // its gap is reported by its check
 			for _, a := range l.AddOns {
 				t := a.Target()
-				t.Addr = podsOf(t) + "?labelSelector=" + url.QueryEscape(a.Selector)
+				namespace, _, _ := strings.Cut(a.ID, "/")
+				t.Addr = "kube:/api/v1/namespaces/" + url.PathEscape(namespace) + "/pods?labelSelector=" + url.QueryEscape(a.Selector)
 				out = append(out, t)
 			}
 			return out, nil
@@ -126,7 +123,8 @@ func crashesOf(workloads *collectors.Fact[Loop], kind string) Crashes {
 			all, _ := pods.Answers(s)
 			for _, a := range all {
 				if t, c := a.Target, a.Value; a.Gap == nil && c.Pods > 0 {
-					t.Addr = podsOf(t) + "/" + url.PathEscape(c.Pod) + "/log?" + lastwords.Query(c.Container, c.Running)
+					list, _, _ := strings.Cut(t.Addr, "?")
+					t.Addr = list + "/" + url.PathEscape(c.Pod) + "/log?" + lastwords.Query(c.Container, c.Running)
 					out = append(out, t)
 				}
 			}

@@ -2,8 +2,7 @@ package logs
 
 import (
 	"encoding/json"
-	"path"
-	"strings"
+	"slices"
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
@@ -33,7 +32,7 @@ var given = &collectors.Fact[Tally]{
 var Seen = &collectors.Fact[Tally]{
 	ID:      "logs.seen",
 	Doc:     "how often each log has lines that tell of trouble, when, and one of them",
-	Needs:   []collectors.Any{given, wants, ofPods, ofEvents},
+	Needs:   []collectors.Any{given, wants, ofPods, ofEvents, cluster.Instances},
 	Targets: collectors.Single(cluster.Self),
 	Derive: func(s *collectors.Snapshot, _ collectors.Target) (Tally, error) {
 		t, none := given.One(s)
@@ -53,13 +52,16 @@ var Seen = &collectors.Fact[Tally]{
 		if gap != nil && none != nil {
 			return t, gap
 		}
+		instances, _ := cluster.Instances.One(s) // ofPods has their gap
 		for _, a := range as {
-			switch {
+			switch pod, role, previous := logOf(a.Target.Addr); {
 			case a.Gap == nil:
-				a.Value.Of, a.Value.Node = path.Base(strings.TrimSuffix(a.Target.Name, before)), a.Target.Node
+				if i := slices.IndexFunc(instances, func(i cluster.Instance) bool { return i.Pod == pod }); i >= 0 {
+					a.Value.Of, a.Value.Node = instances[i].ProcessName(), a.Target.Node
+				}
 				t.Logs = append(t.Logs, a.Value)
-			case !strings.HasSuffix(a.Target.Name, before): // those of before are gone when the node says so
-				t.Missed = append(t.Missed, Missed{a.Target.Name, roleOf(a.Target), a.Gap})
+			case !previous: // those of before are gone when the node says so
+				t.Missed = append(t.Missed, Missed{a.Target.Name, cluster.Role(role), a.Gap})
 			}
 		}
 		t.join()

@@ -120,12 +120,6 @@ func reachedLimit(request string, size int) bool {
 	return err == nil && limit > 0 && size >= limit
 }
 
-// roleOf is whose log a target is.
-func roleOf(t collectors.Target) cluster.Role {
-	_, container, _ := logOf(t.Addr)
-	return cluster.Role(container)
-}
-
 // logOf takes apart the URL of a log.
 func logOf(u string) (pod, container string, previous bool) {
 	p, err := url.Parse(u)
