@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/nodes"
 	"github.com/ktriage/ktriage/collectors/webhooks"
 	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/chrono"
 )
 
 // together is how far apart a cause and its effect can be dated: leases and probes time out within it.
@@ -35,9 +36,9 @@ type subject struct {
 // Slight are further findings, which are worth reporting only as part of another's problem.
 func (s *State) Findings(snap *collectors.Snapshot, present []checks.Finding, since time.Time) (all, slight []checks.Finding) {
 	all = slices.Clone(present)
-	now := later(snap.At, s.At())
+	now := chrono.Later(snap.At, s.At())
 	if len(snap.Samplings()) == 0 { // the window of Prometheus precedes the run
-		now = later(now, snap.At.Add(snap.Window))
+		now = chrono.Later(now, snap.At.Add(snap.Window))
 	}
 	subjects := s.subjects(snap, present, since)
 	var events []Growth

@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/internal/model/chrono"
 )
 
 const (
@@ -119,7 +120,7 @@ func (x *Series) dateByEffects(bursts []Growth, limit time.Duration) {
 			g.Count, g.Usual = min(g.Count, lines), 0
 		}
 		for _, b := range within {
-			part := Growth{From: later(b.From, g.From), To: earlier(b.To, g.To), Logged: true}
+			part := Growth{From: chrono.Later(b.From, g.From), To: chrono.Earlier(b.To, g.To), Logged: true}
 			part.Count, part.Usual = math.Round(g.Count*b.Count/lines), math.Round(g.Usual*b.Count/lines)
 			if part.OutOf = math.Round(g.OutOf * part.To.Sub(part.From).Seconds() / length.Seconds()); part.Count > 0 {
 				out = append(out, part)
@@ -144,7 +145,7 @@ func join(all []Growth, pause time.Duration, count func(a, b float64) float64) (
 			continue
 		}
 		last := &out[n]
-		last.To, last.Count, last.Longest = later(last.To, g.To), count(last.Count, g.Count), max(last.Longest, g.Longest)
+		last.To, last.Count, last.Longest = chrono.Later(last.To, g.To), count(last.Count, g.Count), max(last.Longest, g.Longest)
 		last.Approximate = last.Approximate || g.Approximate
 	}
 	return out

@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/nodes"
 	"github.com/ktriage/ktriage/collectors/topology"
 	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/chrono"
 )
 
 const (
@@ -32,7 +33,7 @@ func (s *State) Observe(snap *collectors.Snapshot, since time.Time) *State {
 		x := s.series(t, k)
 		if i := slices.IndexFunc(x.Episodes, func(old Growth) bool { return old.overlaps(g, 0) }); i >= 0 {
 			old := &x.Episodes[i]
-			old.To, old.Count = later(old.To, g.To), max(old.Count, g.Count)
+			old.To, old.Count = chrono.Later(old.To, g.To), max(old.Count, g.Count)
 			return
 		}
 		s.extend(t, k, g, false)

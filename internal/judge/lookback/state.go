@@ -12,6 +12,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/internal/model/chrono"
 )
 
 // Version is that of the stored form of a State.
@@ -172,7 +173,7 @@ func (s *State) advance(readings []Reading, dense bool) *State {
 
 // growth is what a signal's total gained between two readings of a process.
 func growth(before, r Reading, k Key) Growth {
-	g := Growth{From: earlier(before.At, r.At), To: r.At, Count: r.Totals[k] - before.Totals[k], Approximate: r.At.Sub(before.At) > exact}
+	g := Growth{From: chrono.Earlier(before.At, r.At), To: r.At, Count: r.Totals[k] - before.Totals[k], Approximate: r.At.Sub(before.At) > exact}
 	outOf := Key(k.Signal().outOf)
 	if all := before.Totals[outOf]; r.Totals[outOf] > all {
 		g.OutOf = r.Totals[outOf] - all
@@ -215,7 +216,7 @@ func (s *State) extend(instance collectors.Target, k Key, g Growth, dense bool) 
 		follows := dense && g.From.Equal(last.To) && !slices.ContainsFunc(s.Processes, func(p Reading) bool { return p.Started.Equal(last.From) })
 		if follows || !last.Approximate && !g.Approximate && g.From.Sub(last.To) < sig.pause() {
 			last.Approximate = last.Approximate || g.Approximate
-			last.From, last.To = earlier(last.From, g.From), later(last.To, g.To)
+			last.From, last.To = chrono.Earlier(last.From, g.From), chrono.Later(last.To, g.To)
 			last.Count, last.OutOf, last.Usual = last.Count+g.Count, last.OutOf+g.OutOf, last.Usual+g.Usual
 			return
 		}
@@ -260,7 +261,7 @@ func (s *State) restartsAccountFor(sig *Signal, g Growth) bool {
 	var around []Growth
 	for _, p := range s.Processes {
 		if nearStart(g.From, g.To, p.Started) && g.From.Sub(p.Started) <= startup {
-			around = append(around, Growth{From: later(g.From, p.Started.Add(-beforeStart)), To: earlier(g.To, p.Started.Add(afterStart))})
+			around = append(around, Growth{From: chrono.Later(g.From, p.Started.Add(-beforeStart)), To: chrono.Earlier(g.To, p.Started.Add(afterStart))})
 		}
 	}
 	var disturbed time.Duration
@@ -306,18 +307,4 @@ func (s *State) Since(t time.Time) (out []Series) {
 		}
 	}
 	return out
-}
-
-func earlier(a, b time.Time) time.Time {
-	if b.Before(a) {
-		return b
-	}
-	return a
-}
-
-func later(a, b time.Time) time.Time {
-	if b.After(a) {
-		return b
-	}
-	return a
 }

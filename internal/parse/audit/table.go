@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/ktriage/ktriage/internal/model/chrono"
 )
 
 const (
@@ -137,7 +139,7 @@ func widen(minutes []Burst, peak int) Burst {
 	for i, b := range minutes {
 		if i != peak && b.Weight >= out.Weight/2 {
 			out.Minutes++
-			out.From, out.To = earlier(out.From, b.From), later(out.To, b.To)
+			out.From, out.To = chrono.EarlierKnown(out.From, b.From), chrono.Later(out.To, b.To)
 		}
 	}
 	return out
@@ -151,18 +153,4 @@ func (t table) top(minute time.Time) Burst {
 		return Burst{}
 	}
 	return t.burst(within.heaviest()[0])
-}
-
-func earlier(a, b time.Time) time.Time {
-	if a.IsZero() || b.Before(a) {
-		return b
-	}
-	return a
-}
-
-func later(a, b time.Time) time.Time {
-	if b.After(a) {
-		return b
-	}
-	return a
 }

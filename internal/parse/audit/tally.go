@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/internal/judge/activity"
+	"github.com/ktriage/ktriage/internal/model/chrono"
 )
 
 // A Summary is what the checks know of all audit logs together.
@@ -33,7 +34,7 @@ type Summary struct {
 }
 
 // End is how far the log is known to go on.
-func (s Summary) End() time.Time { return later(s.To, s.ReadAt) }
+func (s Summary) End() time.Time { return chrono.Later(s.To, s.ReadAt) }
 
 // Throttling is a minute with 429s. Who is rejected need not be who fills the server.
 type Throttling struct {
@@ -76,7 +77,7 @@ func (t *Tally) Add(e *Event) {
 		return
 	}
 	t.sum.Requests++
-	t.sum.From, t.sum.To = earlier(t.sum.From, e.At), later(t.sum.To, e.At)
+	t.sum.From, t.sum.To = chrono.EarlierKnown(t.sum.From, e.At), chrono.Later(t.sum.To, e.At)
 	client, minute, resource, seconds := e.client(), e.At.Unix()/60, e.resource(), e.seconds()
 	action := key{client, e.Verb + " " + resource, minute}
 	t.countSent(e, key{client: client, minute: minute})

@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/trait"
+	"github.com/ktriage/ktriage/internal/model/chrono"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/diff"
 )
@@ -99,7 +100,7 @@ func (s sighting) since(t time.Time) (span report.Period) {
 		if span.From.IsZero() {
 			span.From, span.Approximate = p.From, p.Approximate
 		}
-		span.To = later(span.To, p.To)
+		span.To = chrono.Later(span.To, p.To)
 	}
 	return span
 }
@@ -186,7 +187,7 @@ func (e *episode) update(seen []sighting, d *diagnosis) {
 			continue
 		}
 		end := s.since(e.span.From).To
-		dated, active = later(dated, end), active || s.active
+		dated, active = chrono.Later(dated, end), active || s.active
 		over = over || !s.live && !end.Before(e.live.Add(-settle)) && overlap(s.causes(), e.best.causes())
 	}
 	e.active = active || was && !over && e.lasts(d.report)
@@ -194,9 +195,9 @@ func (e *episode) update(seen []sighting, d *diagnosis) {
 	case e.active:
 		e.span.To = d.to
 	case !was:
-		e.span.To = later(e.span.To, dated)
+		e.span.To = chrono.Later(e.span.To, dated)
 	case dated.IsZero() || dated.Before(e.live.Add(-settle)): // the dated evidence is not of its end
-		e.span.To = later(e.span.To, d.noticed)
+		e.span.To = chrono.Later(e.span.To, d.noticed)
 	default:
 		e.span.To = dated
 	}
@@ -230,18 +231,4 @@ func (e *episode) lasts(r *report.Report) bool {
 		dropped := apiBack && !slices.ContainsFunc(r.Findings, func(g report.Finding) bool { return g.Check == f.Check })
 		return !gone && !dropped && !slices.Contains(resting, key{string(f.Check), f.Target.String()})
 	})
-}
-
-func later(a, b time.Time) time.Time {
-	if b.After(a) {
-		return b
-	}
-	return a
-}
-
-func earlier(a, b time.Time) time.Time {
-	if b.Before(a) {
-		return b
-	}
-	return a
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/leases"
 	"github.com/ktriage/ktriage/collectors/webhooks"
 	"github.com/ktriage/ktriage/internal/judge/lookback"
+	"github.com/ktriage/ktriage/internal/model/chrono"
 )
 
 // The facts of the cheap rounds.
@@ -173,7 +174,7 @@ func (t trigger) fire(from, to time.Time) time.Time {
 		if s.changed.Sub(s.fired) > s.pause+settle {
 			s.pause = 0
 		}
-		first = earlier(first, s.changed)
+		first = chrono.Earlier(first, s.changed)
 		s.changed, s.fired, s.pause = time.Time{}, to, min(maxPace, max(firstPause, 2*s.pause))
 	}
 	return first

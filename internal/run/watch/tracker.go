@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/model/chrono"
 	"github.com/ktriage/ktriage/internal/report"
 )
 
@@ -85,7 +86,7 @@ func (t *tracker) begin(d *diagnosis) (events []event) {
 		e := &episode{initial: true, active: s.active}
 		e.span.From, e.span.To = d.from, d.to
 		if !s.FirstSeen.IsZero() {
-			e.span.From = earlier(s.FirstSeen, d.from)
+			e.span.From = chrono.Earlier(s.FirstSeen, d.from)
 		}
 		e.saw(s, d)
 		events = append(events, event{present, *e})
@@ -102,7 +103,7 @@ func (t *tracker) episodeOf(s sighting, d *diagnosis) *episode {
 	span := s.since(t.horizon)
 	switch news := !span.To.IsZero(); {
 	case i >= 0 && news && span.From.After(t.last.from): // another source may have seen it begin earlier
-		t.open[i].span.From = earlier(t.open[i].span.From, span.From)
+		t.open[i].span.From = chrono.Earlier(t.open[i].span.From, span.From)
 		return t.open[i]
 	case i >= 0 && (news || s.active || !s.since(t.open[i].span.From).To.IsZero()):
 		return t.open[i]
@@ -118,13 +119,13 @@ func (t *tracker) episodeOf(s sighting, d *diagnosis) *episode {
 
 // start returns when a new episode began. Evidence can be older than that, as a pod is.
 func (t *tracker) start(s sighting, dated report.Period, d *diagnosis) time.Time {
-	switch old := dated.From.Before(earlier(t.horizon, t.last.from)); {
+	switch old := dated.From.Before(chrono.Earlier(t.horizon, t.last.from)); {
 	case old && s.active:
 		return d.noticed
 	case old:
-		return later(t.horizon, earlier(t.last.from, dated.To))
+		return chrono.Later(t.horizon, chrono.Earlier(t.last.from, dated.To))
 	case s.active && len(s.Periods) == 0:
-		return earlier(dated.From, d.noticed)
+		return chrono.Earlier(dated.From, d.noticed)
 	}
 	return dated.From
 }
@@ -149,9 +150,9 @@ func (t *tracker) due(limit time.Time) time.Time {
 		switch {
 		case e.muted:
 		case !e.active:
-			limit = earlier(limit, e.span.To.Add(settle))
+			limit = chrono.Earlier(limit, e.span.To.Add(settle))
 		case !e.initial:
-			limit = earlier(limit, t.last.to.Add(max(soonest, t.last.to.Sub(e.span.From)/2)))
+			limit = chrono.Earlier(limit, t.last.to.Add(max(soonest, t.last.to.Sub(e.span.From)/2)))
 		}
 	}
 	return limit

@@ -22,6 +22,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/internal/cli/console"
+	"github.com/ktriage/ktriage/internal/model/chrono"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/run"
 )
@@ -53,7 +54,7 @@ func newStage(t *testing.T, fault string, from, to time.Duration) *stage {
 		return rec
 	}
 	s := &stage{healthy: open("mid-rollout"), fault: open(fault), from: from, to: to, dir: t.TempDir()}
-	<-time.After(time.Until(later(s.healthy.Meta.StartedAt, s.fault.Meta.StartedAt).Add(time.Hour).Truncate(time.Minute))) // the fake clock starts in 2000
+	<-time.After(time.Until(chrono.Later(s.healthy.Meta.StartedAt, s.fault.Meta.StartedAt).Add(time.Hour).Truncate(time.Minute))) // the fake clock starts in 2000
 	s.began = time.Now()
 	return s
 }

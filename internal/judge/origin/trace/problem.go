@@ -17,6 +17,7 @@ import (
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/origin"
 	"github.com/ktriage/ktriage/internal/judge/trait"
+	"github.com/ktriage/ktriage/internal/model/chrono"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 
@@ -31,10 +32,10 @@ func (t *Tracer) Problem(p diagnose.Problem, groups []pending.Group) []origin.Or
 	}
 	var first time.Time
 	for _, f := range all {
-		first = earliest(first, f.Observation.During.From)
+		first = chrono.EarlierKnown(first, f.Observation.During.From)
 		for _, g := range groups {
 			if reports(f, g) {
-				first = earliest(first, g.Since)
+				first = chrono.EarlierKnown(first, g.Since)
 			}
 		}
 	}
@@ -46,7 +47,7 @@ func (t *Tracer) Problem(p diagnose.Problem, groups []pending.Group) []origin.Or
 			}
 		}
 		object, since := t.target(f)
-		if first = earliest(first, since); object == nil {
+		if first = chrono.EarlierKnown(first, since); object == nil {
 			object = t.attributes(f)
 		}
 		found = slices.Concat(found, object, t.manifests(f, p.Condition))

@@ -138,10 +138,3 @@ func newestFirst(found []origin.Origin) []origin.Origin {
 	slices.SortStableFunc(found, func(a, b origin.Origin) int { return b.Time.Compare(a.Time) })
 	return found
 }
-
-func earliest(a, b time.Time) time.Time {
-	if a.IsZero() || !b.IsZero() && b.Before(a) {
-		return b
-	}
-	return a
-}

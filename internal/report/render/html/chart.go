@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/chrono"
 )
 
 // The chart's horizontal positions are percentages, so it fits any width while its
@@ -87,7 +88,7 @@ func merged(marks []Mark) (out []Mark) {
 			if !m.overlaps(o) {
 				return false
 			}
-			m.From, m.To, m.ongoing = earlier(m.From, o.From), later(m.To, o.To), m.ongoing || o.ongoing
+			m.From, m.To, m.ongoing = chrono.Earlier(m.From, o.From), chrono.Later(m.To, o.To), m.ongoing || o.ongoing
 			if o.status.Bad() && o.status.Severity() > m.status.Severity() {
 				m.status = o.status
 			}
@@ -159,11 +160,11 @@ func newAxis(marks []Mark, from, to time.Time) axis {
 	x := axis{from, to}
 	for _, m := range marks {
 		if from.IsZero() || !m.ongoing {
-			x.from = earlier(cmp.Or(x.from, m.From), m.From)
+			x.from = chrono.Earlier(cmp.Or(x.from, m.From), m.From)
 		}
-		x.to = later(x.to, m.To)
+		x.to = chrono.Later(x.to, m.To)
 	}
-	return axis{earlier(x.from, x.to.Add(-time.Minute)).UTC(), x.to.UTC()}
+	return axis{chrono.Earlier(x.from, x.to.Add(-time.Minute)).UTC(), x.to.UTC()}
 }
 
 // position is in percent of the axis.
@@ -236,18 +237,4 @@ func (x axis) ticks() (out []tick) {
 		out = append(out, tick{t, t.Format(layout), class})
 	}
 	return out
-}
-
-func earlier(a, b time.Time) time.Time {
-	if b.Before(a) {
-		return b
-	}
-	return a
-}
-
-func later(a, b time.Time) time.Time {
-	if b.After(a) {
-		return b
-	}
-	return a
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/model/chrono"
 	"github.com/ktriage/ktriage/internal/report"
 )
 
@@ -40,7 +41,7 @@ func Marks(r *report.Report) (out []Mark) {
 			m.lane = cmp.Or(instances[m.where.String()], m.where)
 			for i, q := range periods {
 				// The cause of an active problem may be over, and so may some of its symptoms.
-				m.Period, m.ongoing = q, active && i == len(periods)-1 && !q.To.Before(earlier(cmp.Or(p.LastSeen, q.To), r.StartedAt.Truncate(time.Second)))
+				m.Period, m.ongoing = q, active && i == len(periods)-1 && !q.To.Before(chrono.Earlier(cmp.Or(p.LastSeen, q.To), r.StartedAt.Truncate(time.Second)))
 				out = append(out, m)
 			}
 		}
