@@ -44,12 +44,16 @@ func editUnfinished(p *checks.Pass) {
 		if e.Encrypts {
 			unless = "the API server has encrypted objects with the new --encryption-provider-config"
 		}
+		cost := effect.Cost{Confined: true, Undo: "make the edit again"}
+		if role := host.Role(program); (role == host.Etcd || role == host.APIServer) && len(n.Of(role)) > 0 {
+			cost.Restarts = "this node's " + program
+		}
 		p.Warn(placeNamed(p, program), "edit %s of %s is unfinished: ktriage fix ended while %s it", e.ID, e.Target, e.Stage).
 			With(condition.Role, program).
 			OnlyRemedy(checks.Remedy{
 				Title: "restore the previous content and end the edit", Action: &edit.Undo{ID: e.ID}, Unless: unless,
 				Where: effect.Node, Risk: checks.Disruptive, Effect: effect.EditManifest,
-				Cost: effect.Cost{Confined: true, Undo: "make the edit again"},
+				Cost: cost,
 			}, checks.Remedy{
 				Title: "end the edit and leave the file as it is", If: "the edit works as intended", Action: &edit.Undo{ID: e.ID, Keep: true},
 				Where: effect.Node, Risk: checks.Safe, Cost: effect.Cost{Confined: true, Undo: effect.Journal},

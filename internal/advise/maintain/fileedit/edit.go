@@ -163,7 +163,7 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 	}
 	notes, err := e.guard(ctx, d)
 	p.Notes = slices.Concat(p.Notes, notes, e.dependents(d))
-	return p, errors.Join(err, forcesNewCluster(e.pod(d)))
+	return p, errors.Join(err, e.checkEtcd(e.before, d))
 }
 
 func prefixed(prefix, s string) string {
@@ -187,14 +187,6 @@ func (e *Edit) guard(ctx context.Context, d txn.Direction) (notes []string, err 
 			}
 		}
 	}
-	if dir := host.Setting(e.effective(d), "staticPodPath"); e.Kind == edit.KubeletConfig && dir != "" && path.Clean(dir) != e.node.manifests {
-		files, _ := e.node.readManifests(dir) // the kubelet starts none that cannot be read
-		for _, m := range files {
-			if m.pod != nil && m.pod.Role() == host.Etcd {
-				err = errors.Join(err, e.node.checkData(m.pod), forcesNewCluster(m.pod))
-			}
-		}
-	}
 	for _, name := range readers {
 		if in := v[name]; in.ok() {
 			notes = append(notes, "restarts "+name+", which is healthy")
@@ -209,10 +201,7 @@ func (e *Edit) guard(ctx context.Context, d txn.Direction) (notes []string, err 
 		}
 		restarts := slices.Contains(readers, name) || ofKubelet && e.restartsPods()
 		switch {
-		case in.pod == nil:
-		case in.pod.Role() == host.Etcd && !in.running && d == txn.Forward && (restarts || ofKubelet && !v[kubelet].ok()):
-			err = errors.Join(err, e.node.checkData(in.pod))
-		case !restarts:
+		case in.pod == nil, !restarts:
 		case in.pod.Role() == host.Etcd && in.running:
 			note, refusal := e.node.checkQuorum(ctx, in, e.AllowSmall, d)
 			notes, err = append(notes, note), errors.Join(err, refusal)

@@ -7,13 +7,16 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"net/http"
+	"os"
 	"path"
 	"reflect"
 	"slices"
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/advise/edit"
 	"github.com/ktriage/ktriage/internal/advise/edit/content"
 	"github.com/ktriage/ktriage/internal/advise/maintain/txn"
 	"github.com/ktriage/ktriage/internal/cli/usererr"
@@ -50,7 +53,7 @@ func checkMember(old, pod *content.Pod) error {
 
 var minorTag = lazyregexp.New(`:v?(\d+\.\d+)\.[^/]*$`)
 
-// checkVersion refuses to move a running member to another minor version: once the cluster's version has followed, the
+// checkVersion refuses to move a member that has run to another minor version: once the cluster's version has followed, the
 // previous image refuses the data.
 func checkVersion(old, pod *content.Pod) error {
 	was, is := minorTag().FindStringSubmatch(old.Container().Image), minorTag().FindStringSubmatch(pod.Container().Image)
@@ -85,13 +88,62 @@ func storage(pod *content.Pod) map[string]string {
 	return dirs
 }
 
+// checkStart refuses a pod that would start etcd as a new cluster.
+func (n *Node) checkStart(pod *content.Pod) error {
+	if pod == nil || pod.Role() != host.Etcd {
+		return nil
+	}
+	if force := setting(pod, "force-new-cluster"); force != "" && force != "false" {
+		return fmt.Errorf("%s would start with --force-new-cluster, and leave its cluster", pod.Name)
+	}
+	return n.checkData(pod)
+}
+
+// checkEtcd refuses a write after which any etcd of the node could start on other data, or on none.
+func (e *Edit) checkEtcd(v view, d txn.Direction) (err error) {
+	n := e.node
+	switch readers := e.readers(v); {
+	case e.Kind == edit.Manifest:
+		err = n.checkStart(e.pod(d))
+		for _, it := range e.Entry.Items {
+			if copied, _ := content.ParsePod(it.Before); d == txn.Back && it.Name != e.Running { // the kubelet may run any copy
+				err = cmp.Or(err, n.checkStart(copied))
+			}
+		}
+		if from, to := e.pod(!d), e.pod(d); d == txn.Back && from != nil && to != nil && (e.undo || e.served) {
+			err = cmp.Or(err, checkVersion(from, to))
+		}
+	case slices.Contains(readers, kubelet):
+		dir := n.manifests
+		if e.Kind == edit.KubeletConfig {
+			dir = path.Clean(cmp.Or(host.Setting(e.effective(d), "staticPodPath"), dir))
+		}
+		files, _ := n.readManifests(dir) // the kubelet starts none that cannot be read
+		for _, m := range files {
+			if m.pod == nil {
+				continue
+			}
+			in := v[m.pod.Name]
+			if e.restartsPods() || !in.running && !v[kubelet].ok() {
+				err = cmp.Or(err, n.checkStart(m.pod))
+			}
+			if dir != n.manifests && in.pod != nil {
+				err = cmp.Or(err, checkMember(in.pod, m.pod), checkVersion(in.pod, m.pod))
+			}
+		}
+	}
+	return err
+}
+
 // checkData refuses to start a member that would found a new, empty cluster.
 func (n *Node) checkData(pod *content.Pod) error {
 	dir := pod.OnNode(cmp.Or(setting(pod, "wal-dir"), path.Join(setting(pod, "data-dir"), "member/wal")))
-	if dir == "" || n.root.Exists(dir) || setting(pod, "initial-cluster-state") == "existing" {
+	files, err := os.ReadDir(n.resolve(dir))
+	hasWAL := slices.ContainsFunc(files, func(f fs.DirEntry) bool { return path.Ext(f.Name()) == ".wal" })
+	if dir == "" || hasWAL || err != nil && !errors.Is(err, fs.ErrNotExist) || setting(pod, "initial-cluster-state") == "existing" {
 		return nil
 	}
-	return usererr.Hint(fmt.Errorf("the edit would start %s without data, as a new, empty cluster: %s does not exist", pod.Name, dir),
+	return usererr.Hint(fmt.Errorf("the edit would start %s without data, as a new, empty cluster: %s has no WAL file", pod.Name, dir),
 		"ktriage doctor on this node shows how to recover the member")
 }
 

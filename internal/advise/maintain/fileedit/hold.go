@@ -9,7 +9,6 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/advise/edit/content"
 	"github.com/ktriage/ktriage/internal/advise/maintain/txn"
 )
 
@@ -20,15 +19,19 @@ const encryption = "encryption-provider-config"
 // encrypts reports whether the new content may encrypt with keys that the previous content lacks.
 func (e *Edit) encrypts() bool {
 	old, changed := e.pod(txn.Back), e.pod(txn.Forward)
-	return changed != nil && changed.Flag(encryption) != "" && (old == nil || old.Flag(encryption) != changed.Flag(encryption))
+	if changed == nil || changed.Flag(encryption) == "" {
+		return false
+	}
+	file := changed.Flag(encryption)
+	return old == nil || old.Flag(encryption) != file || old.OnNode(file) != changed.OnNode(file)
 }
 
 // Hold implements txn.Holder.
 func (e *Edit) Hold(ctx context.Context, d txn.Direction) error {
-	if err := forcesNewCluster(e.pod(d)); err != nil {
+	v := e.observe(ctx, d)
+	if err := e.checkEtcd(v, d); err != nil {
 		return fmt.Errorf("%w; end this edit with --keep, and correct the file with another", err)
 	}
-	v := e.observe(ctx, d)
 	for _, name := range v.names() {
 		in := v[name]
 		own := slices.Contains(e.readers(v), name) && e.pod(!d) != nil && !e.stale[in.sandbox] // it has the content that is to go
@@ -46,14 +49,6 @@ func (e *Edit) Hold(ctx context.Context, d txn.Direction) error {
 	return nil
 }
 
-// forcesNewCluster refuses to start a member that would drop the others from its member list.
-func forcesNewCluster(pod *content.Pod) error {
-	if pod == nil || pod.Role() != host.Etcd || slices.Contains([]string{"", "false"}, setting(pod, "force-new-cluster")) {
-		return nil
-	}
-	return fmt.Errorf("%s would start with --force-new-cluster, and leave its cluster", pod.Name)
-}
-
 // dependents warns of the flags that a write changes although stored data or issued credentials depend on them.
 func (e *Edit) dependents(d txn.Direction) (notes []string) {
 	from, to := e.pod(!d), e.pod(d)
@@ -61,7 +56,7 @@ func (e *Edit) dependents(d txn.Direction) (notes []string) {
 		return nil
 	}
 	for _, f := range cluster.StatefulFlags() {
-		if was := from.Flag(f.Name); was != "" && was != to.Flag(f.Name) {
+		if was := from.Flag(f.Name); was != "" && (was != to.Flag(f.Name) || from.OnNode(was) != to.OnNode(was)) {
 			notes = append(notes, fmt.Sprintf("WARNING: %s may depend on the present value of --%s", f.Dependents, f.Name))
 		}
 	}

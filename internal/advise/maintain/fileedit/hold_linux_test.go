@@ -70,6 +70,49 @@ func TestAnotherManifestsDirectoryStartsNoEmptyMember(t *testing.T) {
 	r.fails(r.fix("kubelet-config --set staticPodPath=/etc/pods"), "as a new, empty cluster")
 }
 
+func TestAnUndoStartsNoEmptyMember(t *testing.T) {
+	r := newRig(t)
+	r.SetMembers(true, true)
+	r.must(r.fix("manifest etcd --set-flag v=2"))
+	r.must(os.Remove(r.Root + "/var/lib/etcd/member/wal/0.wal"))
+	r.fails(r.undo(), "has no WAL file")
+	r.fails(r.fix("manifest etcd --set-flag v=3"), "has no WAL file")
+}
+
+func TestNoCopyOrKubeletStartsAMemberWithForceNewCluster(t *testing.T) {
+	r := newRig(t)
+	r.SetMembers(true, true)
+	r.must(r.Write(manifests+"etcd.bak", r.Manifest("etcd", "--force-new-cluster")))
+	r.fails(r.fix("kubelet-config --set cgroupDriver=cgroupfs"), "would start with --force-new-cluster")
+	r.must(r.fix("manifest etcd --remove-copy etcd.bak"))
+	r.fails(r.undo(), "would start with --force-new-cluster")
+}
+
+func TestAnUndoKeepsTheMinorVersion(t *testing.T) {
+	r := newRig(t)
+	r.SetMembers(true, true)
+	r.must(r.Write(manifests+"etcd.yaml", strings.Replace(r.Manifest("etcd", "--crash"), "example", "etcd:3.5.16-0", 1)))
+	r.must(r.fix("manifest etcd --set-image etcd:3.6.4-0 --remove-flag crash"))
+	r.fails(r.undo(), "from 3.6 to 3.5")
+}
+
+func TestAnotherManifestsDirectoryKeepsTheMembersData(t *testing.T) {
+	r := newRig(t)
+	r.allowSmall = true
+	r.must(r.Write("/var/lib/old/member/wal/0.wal", ""))
+	r.must(r.Write("/etc/pods/etcd.yaml", strings.Replace(r.Manifest("etcd"), "{path: /var/lib/etcd}", "{path: /var/lib/old}", 1)))
+	r.fails(r.fix("kubelet-config --set staticPodPath=/etc/pods"), "the volume of the data directory would change")
+}
+
+func TestOtherKeysAtTheSamePathAreNotRestoredAway(t *testing.T) {
+	r := newRig(t)
+	r.must(errors.Join(r.Write("/var/lib/etcd/keys.yaml", "old"), r.Write("/etc/keys/keys.yaml", "new")))
+	r.must(r.Write(manifests+"kube-apiserver.yaml", r.Manifest("kube-apiserver", "--encryption-provider-config=/var/lib/etcd/keys.yaml")))
+	r.runner.Timeout = 3 * time.Second
+	r.fails(r.fix("manifest kube-apiserver --set spec.volumes[name=data].hostPath.path=/etc/keys --set-flag break=kube-scheduler"),
+		"NOT restored: kube-apiserver has run with the new --encryption-provider-config")
+}
+
 func TestARepairThatUncoversTheNextFaultIsKept(t *testing.T) {
 	r := newRig(t)
 	r.must(r.Write(scheduler, r.Manifest("kube-scheduler", "--first", "--crash")))

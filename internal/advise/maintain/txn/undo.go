@@ -32,7 +32,9 @@ func (r Runner) Undo(ctx context.Context, e *journal.Entry, t Target) error {
 			"undo later edits first; the previous content is in "+r.Journal.File(e.ID)+", base64-encoded")
 	}
 	unlock, err := r.agree(ctx, e, t, Back)
-	if unlock == nil {
+	if err != nil && was.Unfinished() && !errors.Is(err, ErrNotConfirmed) {
+		return fmt.Errorf("%w\nto end the edit and leave it as it is: %s --keep", err, r.undoCommand(e))
+	} else if unlock == nil {
 		return err
 	}
 	defer unlock()
