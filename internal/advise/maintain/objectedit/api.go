@@ -80,7 +80,8 @@ func (a api) write(ctx context.Context, at, query string, now, next document) (d
 
 // decode keeps integers exact.
 func decode(raw []byte) (d document, err error) {
-	return d, utiljson.Unmarshal(raw, &d)
+	err = utiljson.Unmarshal(raw, &d)
+	return d, err
 }
 
 // convert copies a value into one of another type, through JSON.

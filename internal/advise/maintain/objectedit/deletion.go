@@ -25,16 +25,25 @@ func configuration(r resource) bool {
 	}, r.String())
 }
 
-// destroysData refuses a change that makes a controller delete a volume. It holds for an undo too.
+// destroysData refuses a change that makes a controller delete a volume or the object. It holds for an undo too.
 func destroysData(now, next document) error {
-	text := func(d document, path ...string) string { s, _, _ := unstructured.NestedString(d, path...); return s }
+	if now == nil || next == nil {
+		return nil
+	}
+	value := func(d document, path ...string) any { v, _, _ := unstructured.NestedFieldNoCopy(d, path...); return v }
+	changes := func(path ...string) bool { return !equal(value(now, path...), value(next, path...)) }
+	const policy = "persistentVolumeReclaimPolicy"
+	phase, reclaims := value(now, "status", "phase"), value(next, "spec", policy) != nil && value(next, "spec", policy) != "Retain"
 	old, w := workloadOf(now), workloadOf(next)
 	switch {
-	case old != nil && w != nil && w.Spec.PersistentVolumeClaimRetentionPolicy.WhenScaled == "Delete" && w.desired() < old.desired():
-		return errors.New("scaling down deletes its PersistentVolumeClaims (whenScaled: Delete), which cannot be undone")
-	case text(now, "status", "phase") == "Released" && text(now, "spec", "persistentVolumeReclaimPolicy") != "Delete" &&
-		text(next, "spec", "persistentVolumeReclaimPolicy") == "Delete":
-		return errors.New("it is Released, so the reclaim policy Delete destroys its data, which cannot be undone")
+	case old != nil && w != nil && w.Spec.PersistentVolumeClaimRetentionPolicy.WhenScaled == "Delete" && (w.desired() < old.desired() || changes("spec", "ordinals")):
+		return errors.New("removing a replica deletes its PersistentVolumeClaims (whenScaled: Delete), which cannot be undone")
+	case reclaims && (phase == "Released" || phase == "Failed") && changes("spec", policy):
+		return fmt.Errorf("it is %s, so the reclaim policy %s destroys its data, which cannot be undone", phase, value(next, "spec", policy))
+	case changes("spec", "claimRef") && (phase == "Bound" || reclaims && value(next, "spec", "claimRef", "uid") != nil):
+		return errors.New("another claimRef takes the volume from its claim or releases it, which can destroy its data")
+	case changes("metadata", "ownerReferences"):
+		return errors.New("the garbage collector deletes an object whose owners are gone, so a change of ownerReferences cannot be undone safely")
 	}
 	return nil
 }

@@ -261,6 +261,37 @@ func TestAnUndoDeletesNoVolume(t *testing.T) {
 	s.wantField(web, "spec.replicas", int64(2))
 }
 
+func TestChangesThatDestroyData(t *testing.T) {
+	volume := func(phase, policy, claim string) string {
+		return `{"spec":{"persistentVolumeReclaimPolicy":"` + policy + `","claimRef":{` + claim + `}},"status":{"phase":"` + phase + `"}}`
+	}
+	set := func(policy, start string) string {
+		return `{"apiVersion":"apps/v1","kind":"StatefulSet","spec":{"replicas":3,"ordinals":{"start":` + start +
+			`},"persistentVolumeClaimRetentionPolicy":{"whenScaled":"` + policy + `"}}}`
+	}
+	const old, other = `"name":"a","uid":"1"`, `"name":"b"`
+	for _, c := range []struct {
+		name, now, next string
+		refused         bool
+	}{
+		{"other ordinals that delete claims", set("Delete", "0"), set("Delete", "3"), true},
+		{"other ordinals that keep them", set("Retain", "0"), set("Retain", "3"), false},
+		{"deleting a failed volume", volume("Failed", "Retain", old), volume("", "Delete", old), true},
+		{"recycling a released volume", volume("Released", "Retain", old), volume("", "Recycle", old), true},
+		{"the policy of a bound volume", volume("Bound", "Retain", old), volume("", "Delete", old), false},
+		{"the claim of a bound volume", volume("Bound", "Retain", old), volume("", "Retain", other), true},
+		{"giving a released volume to a claim", volume("Released", "Delete", old), volume("", "Delete", other), false},
+		{"giving it back to the deleted claim", volume("Available", "Delete", other), volume("", "Delete", old), true},
+		{"removing an owner", `{"metadata":{"ownerReferences":[{"uid":"1"}]}}`, `{"metadata":{}}`, true},
+	} {
+		now, err1 := decode([]byte(c.now))
+		next, err2 := decode([]byte(c.next))
+		if err := destroysData(now, next); err1 != nil || err2 != nil || (err != nil) != c.refused {
+			t.Errorf("%s: got %v (%v, %v), want refused=%t", c.name, err, err1, err2, c.refused)
+		}
+	}
+}
+
 func TestOnlyNewTroubleRollsBack(t *testing.T) {
 	s := newServer(t)
 	s.deny = func(r *http.Request) int {
