@@ -70,6 +70,7 @@ func TestManifests(t *testing.T) {
 		{"a flow list", "remove-flag v", "<    command: [kube-scheduler, --v, '2', --a, --v=3]\n>    command: [kube-scheduler, --a]\n"},
 		{"split over command and args", "remove-flag v", "<    command: [kube-scheduler, --v]\n<    args: ['2']\n>    command: [kube-scheduler]\n>    args: []\n"},
 		{"rename", "rename-flag old=new", command + "<    - --old\n>    - --new\n    - old\n"},
+		{"rename to a list that is set", "rename-flag controlers=controllers", command + "    - --controllers=a\n<    - --controlers=b\n>    - --controllers=b\n"},
 		{"a gate in a list", "set-gate B=false", command + "<    - --feature-gates=A=true,B=true\n>    - --feature-gates=A=true,B=false\n    - --feature-gates=C=true\n"},
 		{"the first gate", "set-gate B=true", command + ">    - --feature-gates=B=true\n"},
 		{"the last gate", "remove-gate B", command + "<    - --feature-gates=B=true\n    - --feature-gates=AB=true\n"},

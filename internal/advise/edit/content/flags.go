@@ -51,7 +51,7 @@ func (d *document) changeFlags(p *Pod, own string, c edit.Change) {
 	case edit.RemoveFlag:
 		line.remove(found...)
 	case edit.RenameFlag:
-		if to != name && len(named(to)) > 0 { // it has its value already
+		if to != name && len(named(to)) > 0 && !cmdline.Accumulates(to) { // it has its value already
 			line.remove(found...)
 			break
 		}
