@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/remediate"
 )
 
@@ -53,7 +54,7 @@ func sights(dir, cluster string, now remediate.Sight) (seen []remediate.Sight) {
 		}
 	}
 	if os.MkdirAll(dir, 0o700) == nil {
-		WriteFile(path, b.Bytes()) // a plan does not depend on it
+		journal.WriteFile(path, b.Bytes()) // a plan does not depend on it
 	}
 	return seen
 }

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/remediate"
 )
 
@@ -43,7 +44,7 @@ func (s *Session) defragRate(cluster string) float64 {
 func (s *Session) rememberDefragRate(cluster string, records []remediate.Record) {
 	m := measuredRate{At: s.Now().UTC(), SecondsPerByte: remediate.DefragRate(records)}
 	if b, err := json.Marshal(m); err == nil && m.SecondsPerByte > 0 {
-		WriteFile(s.rateFile(cluster), b) // without it, the next plan assumes the default
+		journal.WriteFile(s.rateFile(cluster), b) // without it, the next plan assumes the default
 	}
 }
 
@@ -74,25 +75,5 @@ func SavePlan(path string, p *remediate.Plan) error {
 	if err != nil {
 		return err
 	}
-	return WriteFile(path, b)
-}
-
-// WriteFile writes a file atomically.
-func WriteFile(path string, b []byte) error {
-	file, err := os.CreateTemp(filepath.Dir(path), ".ktriage-*")
-	if err != nil {
-		return err
-	}
-	defer os.Remove(file.Name()) // is gone by then if all went well
-	defer file.Close()
-	if _, err := file.Write(b); err != nil {
-		return err
-	}
-	if err := file.Sync(); err != nil {
-		return err
-	}
-	if err := file.Close(); err != nil {
-		return err
-	}
-	return os.Rename(file.Name(), path)
+	return journal.WriteFile(path, b)
 }

@@ -154,33 +154,6 @@ func (d Dir) Save(e *Entry) error {
 	return Replace(d.File(e.ID), append(b, '\n'), nil)
 }
 
-// Replace writes a file atomically and durably, with mode 0600 unless prepare changes that. The temporary file's name
-// begins with a dot, which the kubelet skips, and is fixed, so that the next write removes what a killed one left.
-func Replace(path string, content []byte, prepare func(*os.File) error) error {
-	tmp := Temporary(path)
-	os.Remove(tmp)
-	f, err := os.OpenFile(tmp, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
-	if err != nil {
-		return err
-	}
-	defer os.Remove(tmp)
-	if _, err = f.Write(content); err == nil && prepare != nil {
-		err = prepare(f)
-	}
-	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return err
-	}
-	if err := os.Rename(tmp, path); err != nil {
-		return err
-	}
-	return SyncDir(filepath.Dir(path))
-}
-
-// Temporary returns the file through which Replace writes path.
-func Temporary(path string) string {
-	return filepath.Join(filepath.Dir(path), "."+filepath.Base(path)+".ktriage")
-}
-
 // Lock reserves the journal for an edit until unlock is called or the process ends.
 func (d Dir) Lock(id string) (unlock func(), err error) {
 	if err := os.MkdirAll(string(d), 0o700); err != nil {
