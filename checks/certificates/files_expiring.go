@@ -3,6 +3,7 @@ package certificates
 import (
 	_ "embed"
 	"path"
+	"slices"
 	"strings"
 	"time"
 
@@ -105,7 +106,7 @@ func filesExpiring(p *checks.Pass) {
 		if left < 0 {
 			v.Mark("expired").Observes(condition.CertExpired).With(condition.Role, use.Programs()...)
 		}
-		if left < 0 && use.Critical() {
+		if left < 0 && (use.WritePath() || slices.Contains(use.Programs(), string(condition.APIServer))) {
 			v.Remedy(renewExpired)
 		}
 		if strings.Contains(f.Path, "/kubelet/") || strings.HasSuffix(f.Path, "/kubernetes/kubelet.conf") {

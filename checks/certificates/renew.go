@@ -5,7 +5,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 )
 
-// Renewal keeps each certificate's names, so nothing is lost. Before the expiry, it restarts components that work.
+// Renewal keeps each certificate's names, so nothing is lost. It restarts the API server, which is harmless only if that fails already.
 var (
 	renewExpired = checks.Remedy{
 		Title: "renew the certificates and restart the components", Command: "{renew-certs}", Risk: checks.Disruptive, Cost: effect.Harmless,

@@ -162,7 +162,11 @@ func certRefused(p *checks.Pass) {
 				Saw(host.Named, "trusted by", ca.Path, "", "").
 				With(condition.Role, string(x.of), string(x.by)).With(fileKey, cert.Path)
 			if renewable(fs, cert, ca, p.Now()) {
-				v.Remedy(checks.Remedy{Title: "reissue the certificates and restart the components", Command: `{renew-certs}`, Risk: checks.Disruptive, Cost: effect.Harmless})
+				r := checks.Remedy{Title: "reissue the certificates and restart the components", Command: `{renew-certs}`, Risk: checks.Disruptive, Cost: effect.Harmless}
+				if x.of != host.Etcd && x.by != host.Etcd {
+					r.Cost.Restarts = "the node's API server"
+				}
+				v.Remedy(r)
 			}
 			continue
 		}

@@ -55,6 +55,15 @@ func TestAdviceFollowsTheEvidence(t *testing.T) {
 	stop := checks.Remedy{Title: "stop the holder", Risk: checks.Disruptive, Effect: effect.StopListener}
 	for _, s := range []scene{
 		{
+			name: "renewing the scheduler's certificate restarts an API server that works", run: []checks.ID{"cert-files-expiring"},
+			cases: []string{bases + "kubeadm3", "certificates/testdata/cert-files-expiring/expired"}, want: []string{"this restarts the node's API server"},
+		},
+		{
+			name: "renewing the API server's does not", run: []checks.ID{"cert-files-expiring"},
+			cases: []string{bases + "kubeadm3", "certificates/testdata/cert-files-expiring/expired"}, edit: strings.NewReplacer("scheduler.conf", "pki/apiserver.crt"),
+			want: []string{"kubeadm certs renew all"}, forbid: []string{"this restarts"},
+		},
+		{
 			name: "a clean kernel log may have been overwritten", cases: []string{bases + "node"}, run: []checks.ID{"host-disk-errors"}, about: "observed",
 			extra: observed(condition.DiskFailing, nil, checks.Remedy{Title: "remount", Risk: checks.Disruptive, When: effect.DiskSound}),
 			want:  []string{"since the node booted, remount"},
