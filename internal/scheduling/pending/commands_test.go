@@ -44,9 +44,9 @@ func TestTheCommandForEachChange(t *testing.T) {
 	}{
 		{"a Deployment", web, lower, []string{"ktriage fix object deployment/web" + set}, false},
 		{"a StatefulSet waits for its Pending pod", of("StatefulSet"), lower, []string{"ktriage fix object statefulset/web" + set, "kubectl -n shop delete pod web-1"}, false},
-		{"a pod of nobody", bare, lower, []string{"kubectl -n shop get pod alone -o yaml > pod.yaml && vi pod.yaml && kubectl replace --force -f pod.yaml"}, true},
+		{"a pod of nobody", bare, lower, []string{"kubectl -n shop get pod alone -o yaml > ktriage-pod.yaml && vi ktriage-pod.yaml && kubectl replace --force -f ktriage-pod.yaml"}, true},
 		{"a Job's template cannot be changed", of("Job"), lower,
-			[]string{"kubectl -n shop get job web -o yaml > job.yaml && vi job.yaml && kubectl replace --force -f job.yaml"}, true},
+			[]string{"kubectl -n shop get job web -o yaml > ktriage-job.yaml && vi ktriage-job.yaml && kubectl replace --force -f ktriage-job.yaml"}, true},
 		{"an operator's pod", of("Kafka"), lower, []string{"kubectl -n shop edit kafka/web"}, true},
 		{"a pod of nobody may be given a toleration", bare, fit.Edit{Kind: fit.Tolerate, Taint: gpu},
 			[]string{`ktriage fix object pod/alone -n shop --append 'spec.tolerations={"key":"dedicated","value":"gpu","effect":"NoSchedule"}'`}, true},
@@ -128,7 +128,7 @@ func TestAdmit(t *testing.T) {
 				" --set 'spec.template.spec.containers[name=db].resources.limits.cpu=1'", "restarts 2 running replicas"},
 		{"an injected container above it", "StatefulSet", tooMuch, nil, []corev1.Container{cpu("db", "1", "1")}, editor, "restarts 2 running replicas"},
 		{"Pod Security", "StatefulSet", unsafe, nil, nil, editor, "restarts 2 running replicas"},
-		{"a Job", "Job", unsafe, nil, nil, "kubectl -n shop get job db -o yaml > job.yaml && vi job.yaml && kubectl replace --force -f job.yaml", "created again"},
+		{"a Job", "Job", unsafe, nil, nil, "kubectl -n shop get job db -o yaml > ktriage-job.yaml && vi ktriage-job.yaml && kubectl replace --force -f ktriage-job.yaml", "created again"},
 		{"a webhook that is down", "StatefulSet", `failed calling webhook "a.example.com": EOF`, nil, nil, "", ""},
 		{"an unknown reason", "StatefulSet", "no", nil, nil, "", ""},
 	} {

@@ -109,7 +109,7 @@ func (s subject) editor(summary string) Change {
 // byHand opens the pod's spec in an editor. An object whose spec cannot change is created again.
 func (s subject) byHand(summary string) Change {
 	again := func(kind string, name any) []line {
-		file := verbatim(kind + ".yaml")
+		file := verbatim("ktriage-" + kind + ".yaml") // pod.yaml may be the operator's own manifest
 		return []line{s.kubectl("get %s %s -o yaml > %s", kind, name, file), sh("vi %s", file), sh("kubectl replace --force -f %s", file)}
 	}
 	c := Change{Summary: summary, target: s.target(true)}
