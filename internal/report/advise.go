@@ -81,17 +81,16 @@ func (r Run) options(x situation.Situation, c *checks.Check) ([]advise.Step, []r
 
 // withholdDangerous removes the dangerous steps, with their further parts, unless the cause is confirmed and present.
 func (p *Problem) withholdDangerous(d diagnose.Problem, steps []advise.Step) (kept []advise.Step, withheld bool) {
-	until := "until the cause is confirmed"
-	if d.Confidence == diagnose.Confirmed {
+	until, confirmed := "until the cause is confirmed", d.Confidence == diagnose.Confirmed
+	if confirmed {
 		if until = "because the cause may not be present now"; p.State != condition.PhaseRecurring && !d.Root.Observation.Ended() {
 			return steps, false
 		}
-	} else if slices.ContainsFunc(steps, func(s advise.Step) bool { return s.Line.Effect == effect.DeleteObjects }) {
-		return steps, false
 	}
 	dropped := false
 	for _, s := range steps {
-		if dropped = s.Risk == checks.Dangerous || dropped && s.Then; !dropped {
+		proved := !confirmed && s.Line.Effect == effect.DeleteObjects // the run itself found those objects
+		if dropped = s.Risk == checks.Dangerous && !proved || dropped && s.Then; !dropped {
 			kept = append(kept, s)
 		}
 	}

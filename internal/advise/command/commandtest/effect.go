@@ -29,7 +29,7 @@ var signs = []struct {
 	{[]effect.Kind{effect.MaintainStore}, lazyregexp.New(
 		`fix etcd-(defrag|compact|nospace)|etcdctl.* (defrag|compact|alarm disarm|downgrade)|defragment etcd`)},
 	{[]effect.Kind{effect.RegenerateManifest}, lazyregexp.New(`init phase control-plane|kubeadm upgrade (node|apply)`)},
-	{[]effect.Kind{effect.EditManifest, effect.RestartMember}, lazyregexp.New(`\b(vi|mv|sed -i) .*manifest`)},
+	{[]effect.Kind{effect.EditManifest, effect.RestartMember}, lazyregexp.New(`\b(vi|mv) .*manifest`)},
 	{[]effect.Kind{effect.StopListener}, lazyregexp.New(`\bp?kill (-9|-KILL|-TERM|\d)|fuser -k|stop the process|holds the port`)},
 	{[]effect.Kind{effect.StartPods}, lazyregexp.New(`\b(re)?start (the )?(kubelet|containerd|crio|(container )?runtime)\b|(^|and |&& )reboot\b`)},
 }
