@@ -65,7 +65,7 @@ func (s side) printable() bool {
 }
 
 func (s side) flag() string {
-	if strings.HasPrefix(s.endpoint, "[") {
+	if strings.Contains(s.endpoint, "[") {
 		return "--etcd-endpoints '" + s.endpoint + "'"
 	}
 	return "--etcd-endpoints " + s.endpoint
@@ -110,9 +110,12 @@ func rejoinSteps(m etcd.Membership, factions []etcd.Faction, reached bool) (step
 	}
 	name := odd[0]
 	node := cmp.Or(memberNamed(m, name).Node, name)
+	// Pasted again after the rejoin, the step must not stop a healthy voter.
+	both := side{endpoint: kept.endpoint + "," + sides[1].endpoint}
+	stop := "(ktriage doctor --only etcd-split-brain --window 1s --kubeconfig /dev/null " + both.flag() + " >/dev/null; test $? != 2 || {stop-member " + name + "})"
 	return append(steps, guide, checks.Remedy{
 		Title:   "stop etcd and rejoin " + name + " to it",
-		Command: "{stop-member " + name + "} && {replace-member} " + kept.flag() + " --members " + name + " --discard-local-writes",
+		Command: stop + " && {replace-member} " + kept.flag() + " --members " + name + " --discard-local-writes",
 		Risk:    checks.Dangerous, Effect: effect.RebuildMember, If: right, Then: true, Where: effect.Node, On: node,
 		Cost: effect.Cost{GivesUp: "the writes that only " + name + " has, which remain in its snapshot"},
 	}, checks.Remedy{

@@ -32,10 +32,14 @@ func TestSplitBrainSteps(t *testing.T) {
 		t.Fatalf("%v\n%s", err, out.stderr)
 	}
 	var ran []string
+	var rejoin string
 	for _, p := range report.Problems {
 		for _, r := range p.Remedies {
 			if p.Check != "etcd-split-brain" || r.Role == "verify" {
 				continue
+			}
+			if verb(r.Command) == "discard" {
+				rejoin = r.Command
 			}
 			n := c.node(append(r.Nodes, here.name)[0])
 			if ran = append(ran, verb(r.Command)+" "+n.name); o.show(n, r.Command).exit != 0 {
@@ -49,6 +53,9 @@ func TestSplitBrainSteps(t *testing.T) {
 	c.await("the nodes form one cluster", c.oneCluster)
 	if lost := c.acked.missingIn(c.look()[alone].store); len(lost) > 0 {
 		t.Errorf("%s lacks %q", alone.name, lost)
+	}
+	if again := o.show(alone, rejoin); again.exit != 0 || !strings.Contains(again.stdout, "is a voting member") {
+		t.Errorf("pasted again, the step must leave the member alone: got exit code %d and\n%s%s", again.exit, again.stdout, again.stderr)
 	}
 	here.do("[ $(grep -l configmaps/default/own /var/lib/ktriage/snapshots/*.db | wc -l) = 1 ]")
 }

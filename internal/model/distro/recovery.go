@@ -9,7 +9,7 @@ func (p *Profile) recoveryWords(s Situation) Words {
 	}
 	return Words{
 		// It stops only the member {1}, and can be repeated. flock returns when etcd has exited.
-		"stop-member": `(test ! -e {etc manifests}/etcd.yaml || (grep -E -e '--name={1}[^-._[:alnum:]]*$' {etc manifests}/etcd.yaml && ` +
+		"stop-member": `(test ! -e {etc manifests}/etcd.yaml || (grep -A1 -e --name {etc manifests}/etcd.yaml | grep -E '[^-._[:alnum:]]{1}[^-._[:alnum:]]*$' && ` +
 			`mv -b {etc manifests}/etcd.yaml {etc ktriage-stopped-etcd.yaml} && (flock {etcd-data}/member/snap/db true || sleep 40)))`,
 		"replace-member":  "{ktriage fix etcd-member-replace}",
 		"restore-runbook": "{ktriage etcd restore-runbook {snapshot}}",
