@@ -168,9 +168,9 @@ func (d *Document) advance() bool {
 	return true
 }
 
-// isBoundary reports whether a trimmed line is a fence, a prompt or a quotation.
+// isBoundary reports whether a trimmed line is a fence, a prompt, a quotation or the header that tail gives a file.
 func isBoundary(line string) bool {
-	if _, fenced := cutMarkup(line); fenced || line[0] == '>' {
+	if _, fenced := cutMarkup(line); fenced || line[0] == '>' || strings.HasPrefix(line, "==> ") && strings.HasSuffix(line, " <==") {
 		return true
 	}
 	if strings.HasPrefix(line, "# HELP ") || strings.HasPrefix(line, "# TYPE ") {

@@ -40,6 +40,8 @@ var cases = []struct {
 	{"klog's multi-line value is joined", klog + "err=<\n\ta\n\tb\n > k=1\nc", []string{"1 |" + klog + "err=< a b > k=1", "5 |c"}},
 	{"a repeated key starts a document", "kind: A\nb: 1\nkind: C\nerror: d",
 		[]string{document(1, YAML, "kind: A\nb: 1\n"), document(3, YAML, "kind: C\n"), "4 |error: d"}},
+	{"a file's header ends a description", "Name: a\nNamespace: n\n\n==> b <==\nName: b\nNamespace: n",
+		[]string{document(1, Describe, "Name: a\nNamespace: n\n\n"), "4 |==> b <==", document(5, Describe, "Name: b\nNamespace: n\n")}},
 	{"markup in a YAML value stays", "kind: A\nb: |\n  > $ c\n", []string{document(1, YAML, "kind: A\nb: |\n  > $ c\n")}},
 	{"standard error interrupts metrics", "a_b 1\n" + klog + "x\nc_d 2",
 		[]string{"2 |" + klog + "x", document(1, Metrics, "a_b 1\n\nc_d 2\n")}},
