@@ -2,6 +2,7 @@ package apiserver
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -67,10 +68,10 @@ func ParseHealth(status int, body []byte) (Health, error) {
 }
 
 func keep(names []string, name string) []string {
-	if name == "" || len(names) == maxChecks {
+	if name = name[:min(len(name), maxCheckName)]; name == "" || len(names) == maxChecks || slices.Contains(names, name) {
 		return names
 	}
-	return append(names, name[:min(len(name), maxCheckName)])
+	return append(names, name)
 }
 
 // isStatus tells an error of the API server's own from one of a proxy before it.

@@ -30,6 +30,7 @@ func TestParseHealth(t *testing.T) {
 		},
 		{name: "excluded checks", status: 200, body: "[+]ping excluded: ok\n[+]etcd excluded with etcd: ok\nreadyz check passed\n", want: Health{OK: true, Passed: []string{"ping", "etcd"}}},
 		{name: "a failure with status 200 is a failure", status: 200, body: "[-]etcd failed\n", want: Health{Failed: []string{"etcd"}}},
+		{name: "a check that fails again counts once", status: 500, body: "[-]etcd failed\n[-]etcd failed\n", want: Health{Failed: []string{"etcd"}}},
 		{name: "failed, and no check named", status: 500, body: "healthz check failed", want: Health{}},
 		{name: "a proxy's error", status: 503, body: "<html><body><h1>503 Service Unavailable</h1>", gap: collectors.ServerError},
 		{name: "a login page", status: 200, body: "<!DOCTYPE html><html>", gap: collectors.Malformed},

@@ -269,6 +269,9 @@ func (e *Evidence) made(r cluster.Role, name, addr string) *instance {
 		}
 		return '-'
 	}, cmp.Or(name, string(r)))
+	if strings.TrimLeft(name, "0123456789-_.") == string(r) && !slices.ContainsFunc(e.instances, func(i *instance) bool { return i.role == r }) {
+		name = string(r) // the number only orders the files
+	}
 	base := name
 	for n := 2; slices.ContainsFunc(e.instances, func(i *instance) bool { return i.name == name }); n++ {
 		name = fmt.Sprintf("%s-%d", base, n)
