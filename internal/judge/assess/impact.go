@@ -124,8 +124,8 @@ func Apart(a, b checks.Finding) bool {
 func Beyond(cause, effect checks.Finding) bool {
 	x, y := Subject{Finding: cause}, Subject{Finding: effect}
 	confined := (x.Observation.Logged || x.harm() == trait.Workloads) && x.level() == Limited && len(x.named()) == 1
-	if confined && x.lasted() >= chronic && x.Observation.Kind != y.Observation.Kind &&
-		(y.Observation.Logged || y.Observation.Kind == c.NotReconciled) {
+	alike := x.Observation.Kind == y.Observation.Kind && (x.Observation.Blames == "" || x.Observation.Blames == y.Observation.Blames)
+	if confined && x.lasted() >= chronic && !alike && (y.Observation.Logged || y.Observation.Kind == c.NotReconciled) {
 		return !slices.Contains(y.named(), x.named()[0]) && !slices.Contains(y.named(), "")
 	}
 	return x.harm() == trait.Namespace && Apart(cause, effect)
