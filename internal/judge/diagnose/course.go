@@ -63,12 +63,13 @@ func (p Problem) Course() c.Course {
 	}
 	for _, s := range p.Symptoms {
 		phase := cmp.Or(s.Observation.Course.Phase, c.PhaseOngoing)
+		dormant := s.Observation.Course.Dormant || phase == c.PhaseRecurring && s.Has(assess.Resumed)
 		switch {
 		case !s.Status.Bad():
 		case x.Dormant:
-			x.Dormant = s.Observation.Course.Dormant
+			x.Dormant = dormant
 		case x.Phase == c.PhaseEnded:
-			x.Dormant = s.Observation.Course.Dormant
+			x.Dormant = dormant
 			x.Phase, x.Reason = phase, "its cause has ended, but not its effects"
 		case x.Phase == c.PhaseUndated && s.Observation.Course.Phase == "":
 			x.Phase, x.Reason = phase, "the present state shows its effects"

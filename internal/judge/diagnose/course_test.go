@@ -1,0 +1,23 @@
+package diagnose
+
+import (
+	"testing"
+
+	"github.com/ktriage/ktriage/checks"
+	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/judge/assess"
+)
+
+func TestRestartsAreDormantOnceTheirCauseHasEndedAndTheProcessIsHealthy(t *testing.T) {
+	for _, healthy := range []bool{false, true} {
+		restarts := checks.Finding{Status: checks.Warning, Observation: c.Observation{Course: c.Course{Phase: c.PhaseRecurring}}}
+		if healthy {
+			restarts.Marks = []string{string(assess.Resumed)}
+		}
+		p := Problem{Symptoms: []Symptom{{Finding: restarts}}}
+		p.Root.Observation.Course.Phase = c.PhaseEnded
+		if got := p.Course(); got.Phase != c.PhaseRecurring || got.Dormant != healthy {
+			t.Errorf("healthy=%t: got %+v", healthy, got)
+		}
+	}
+}
