@@ -83,8 +83,10 @@ func harmlessLines(least, most int) change {
 		for n, line := range l.lines {
 			before := max(0, n-1)
 			harmless := harmlessLike(l.lines[before])
+			// klog has no year, so its lines are not years away from the other formats in the same log.
+			gap := max(0, l.at[n].AddDate(l.at[before].Year()-l.at[n].Year(), 0, 0).Sub(l.at[before]))
 			for k := range added[n] {
-				lines = append(lines, shifted(harmless, (l.at[n].Sub(l.at[before])*time.Duration(k+1)/time.Duration(added[n]+1)).Truncate(time.Second)))
+				lines = append(lines, shifted(harmless, (gap*time.Duration(k+1)/time.Duration(added[n]+1)).Truncate(time.Second)))
 			}
 			lines = append(lines, line)
 		}
