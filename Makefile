@@ -112,6 +112,20 @@ repairs: build
 	cd lab && $(GO) run ./cmd/lab build -kubernetes 1.34
 	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) run ./cmd/lab repairs -run '$(RUN)' $(if $(DURING),-for $(DURING)) $(REPAIRFLAGS) -o ../docs/validation/repairs.md
 
+## Grade ktriage on seeded changes to real kubeadm clusters. Writes docs/validation/generated.md.
+## A stopped run of the same binaries continues.
+##   SEED=1           the order of the changes
+##   BREAKING=40      stop after that many that break the cluster
+##   BEFORE=FILE      an older ktriage, graded on the same trials
+##   DURING=30m       start no trial after that long
+##   GENERATEFLAGS=   more options of lab generate, such as -nodes 3 or -held-back
+BREAKING      ?= 40
+BEFORE        ?=
+GENERATEFLAGS ?=
+.PHONY: generated
+generated: build
+	cd lab && $(GO) run ./cmd/lab generate -seed $(SEED) -breaking $(BREAKING) $(if $(BEFORE),-ktriage before=$(abspath $(BEFORE))) -ktriage $(CURDIR)/$(BIN) $(if $(DURING),-for $(DURING)) $(GENERATEFLAGS) -o ../docs/validation/generated.md
+
 ## Compare ktriage pending with the real kube-scheduler, and apply the changes that it proposes.
 ## Writes docs/validation/pending-differential.md.
 ##   CASES=2000         pods behind a real API server; the scheduler as a library gets ten times as many
@@ -173,7 +187,7 @@ lint:
 	cd lab && $(GO) vet -tags grpcnotrace,kubeadm ./...
 	cd lab/pending && $(GO) vet ./...
 	$(GO) run $(STATICCHECK) ./...
-	cd lab && $(GO) run $(STATICCHECK) -tags grpcnotrace,kubeadm ./kubeadm/... ./matrix ./repair ./faults ./cmd/lab ./e2e ./chaos ./recovery
+	cd lab && $(GO) run $(STATICCHECK) -tags grpcnotrace,kubeadm ./kubeadm/... ./matrix ./repair ./generate ./faults ./cmd/lab ./e2e ./chaos ./recovery
 
 ## Vet the one package that imports all of Kubernetes.
 .PHONY: lint-long

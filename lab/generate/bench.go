@@ -1,0 +1,152 @@
+package generate
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/ktriage/ktriage/lab/kubeadm"
+)
+
+// A Bench is the [Cluster] of a kubeadm lab.
+type Bench struct {
+	Run *Run
+	// Dir is the lab's directory.
+	Dir string
+	// Idle is the least time from a change to the idle run.
+	Idle time.Duration
+	// DoctorFlags are added to every run of doctor.
+	DoctorFlags []string
+	// Record is a directory for recordings of the last build's plain runs. It is optional.
+	Record string
+	// Keep leaves a healthy lab running, for the next run to use.
+	Keep bool
+	Log  io.Writer
+
+	lock      *os.File
+	lab       *kubeadm.Lab
+	inventory Inventory
+	prober    *prober
+	changes   []Change
+	// healthy is unset from a change until the probes pass again.
+	healthy  bool
+	subjects []*subject
+}
+
+// ownerFile marks a lab as the generator's. It holds the series' directory while the lab is idle and fit for that series.
+const ownerFile = "generator"
+
+// Ready implements [Cluster].
+func (b *Bench) Ready(ctx context.Context) ([]Change, error) {
+	if b.healthy {
+		return b.changes, nil
+	}
+	if err := b.up(ctx); err != nil {
+		return nil, err
+	}
+	b.inventory = Inventory{}
+	for _, m := range b.lab.Nodes {
+		n, err := readNode(ctx, m)
+		if err != nil {
+			return nil, err
+		}
+		b.inventory.Nodes = append(b.inventory.Nodes, n)
+	}
+	var err error
+	if b.prober, err = newProber(ctx, b.lab, b.inventory.Nodes[0]); err != nil {
+		return nil, fmt.Errorf("create the workload: %w", err)
+	}
+	if err := b.inventory.readObjects(ctx, b.prober.root); err != nil {
+		return nil, err
+	}
+	if b.Run.Chronic {
+		if err := b.addChronicTrouble(ctx); err != nil {
+			return nil, fmt.Errorf("add chronic trouble: %w", err)
+		}
+	}
+	if err := b.awaitHealth(ctx, true); err != nil {
+		return nil, err
+	}
+	if err := b.installBuilds(ctx); err != nil {
+		return nil, err
+	}
+	b.changes, b.healthy = Derive(b.inventory, b.Run.Seed), true
+	fmt.Fprintf(b.Log, "the cluster is healthy, and has %d changes of these kinds\n", len(b.Run.Seed.Order(b.changes, b.Run.Kinds)))
+	return b.changes, nil
+}
+
+// up takes over a lab that an earlier run has kept, or replaces one that it has left. It touches no other.
+func (b *Bench) up(ctx context.Context) error {
+	if b.lock == nil {
+		lock, err := os.OpenFile(b.Dir+".lock", os.O_CREATE|os.O_RDWR, 0o644)
+		if err != nil {
+			return err
+		}
+		if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
+			return errors.Join(fmt.Errorf("another run uses %s: %w", b.Dir, err), lock.Close())
+		}
+		b.lock = lock
+	}
+	owner := filepath.Join(b.Dir, ownerFile)
+	kept, err := os.ReadFile(owner)
+	if err == nil && string(kept) == b.Run.dir("") {
+		if lab, err := kubeadm.Open(b.Dir); err == nil && lab.Nodes[0].Run(ctx, "true") == nil {
+			b.lab = lab
+			return os.WriteFile(owner, nil, 0o644)
+		}
+	}
+	if err == nil {
+		if err := kubeadm.Down(ctx, b.Dir); err != nil {
+			return err
+		}
+	}
+	_, absent := os.Lstat(b.Dir)
+	if b.lab, err = kubeadm.Up(ctx, b.Dir, kubeadm.Options{Nodes: b.Run.Nodes}, b.Log); err == nil {
+		return os.WriteFile(owner, nil, 0o644)
+	}
+	if absent != nil {
+		err = errors.Join(err, kubeadm.Down(context.WithoutCancel(ctx), b.Dir))
+	}
+	return err
+}
+
+// Close removes or keeps the lab.
+func (b *Bench) Close(ctx context.Context) error {
+	if b.lock != nil {
+		defer b.lock.Close()
+	}
+	switch {
+	case b.lab == nil:
+		return nil
+	case b.Keep && (b.healthy || b.changes == nil):
+		return os.WriteFile(filepath.Join(b.Dir, ownerFile), []byte(b.Run.dir("")), 0o644)
+	}
+	return kubeadm.Down(context.WithoutCancel(ctx), b.Dir)
+}
+
+// chronicTrouble is a pod that fits no node, a full quota and a namespace that is stuck in Terminating.
+const chronicTrouble = `kubectl get namespace dev-legacy >/dev/null 2>&1 && exit
+for name in dev-training dev-preview dev-legacy; do kubectl create namespace $name; done
+deploy() {
+	kubectl -n $1 create deployment $2 --image=IMAGE --replicas=$3 --dry-run=client -o json |
+		jq --arg memory $4 '.spec.progressDeadlineSeconds = 30 | .spec.template.spec.tolerations = [{operator: "Exists"}] |
+			.spec.template.spec.containers[0].resources.requests.memory = $memory' | kubectl create -f -
+}
+deploy dev-training trainer 1 4Ti
+kubectl -n dev-preview create quota one-pod --hard=pods=1
+kubectl -n dev-preview wait quota/one-pod --for=jsonpath='{.status.used.pods}'=0
+deploy dev-preview preview 2 8Mi
+kubectl -n dev-legacy create configmap state
+kubectl -n dev-legacy patch configmap state -p '{"metadata": {"finalizers": ["retired.example.org/archive"]}}'
+kubectl delete namespace dev-legacy --wait=false
+kubectl -n dev-training wait deployment/trainer --for=condition=Progressing=false --timeout=90s`
+
+func (b *Bench) addChronicTrouble(ctx context.Context) error {
+	return runScript(ctx, b.lab.Workstation, strings.ReplaceAll(chronicTrouble, "IMAGE", kubeadm.WorkloadImage))
+}

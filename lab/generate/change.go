@@ -1,0 +1,150 @@
+// Package generate measures ktriage on faults that nobody chose.
+//
+// It derives changes from a running kubeadm cluster, makes them in the order of a seed, and finds out with probes of
+// its own which functions of the control plane each one breaks. The change is the label that ktriage is graded against.
+package generate
+
+import (
+	"fmt"
+	"io/fs"
+	"slices"
+	"strings"
+	"time"
+)
+
+// A Kind is the sort of thing that a change alters.
+type Kind string
+
+// The kinds.
+const (
+	Flag           Kind = "flag"
+	File           Kind = "file"
+	KubeletSetting Kind = "kubelet-setting"
+	RBACRule       Kind = "rbac-rule"
+	RBACBinding    Kind = "rbac-binding"
+	AddOn          Kind = "add-on"
+	Port           Kind = "port"
+	Admission      Kind = "admission"
+	Mount          Kind = "mount"
+	Probe          Kind = "probe"
+)
+
+// Kinds lists the kinds in the order of the table.
+func Kinds() []Kind {
+	return []Kind{Flag, File, KubeletSetting, RBACRule, RBACBinding, AddOn, Port, Admission, Mount, Probe}
+}
+
+// HeldBack reports whether the kind is kept for a blind run. ktriage is not developed against these.
+func (k Kind) HeldBack() bool { return k == Mount || k == Probe }
+
+// SelectKinds reads a list of kinds, separated by commas. An empty one means all that may be used.
+func SelectKinds(list string, heldBack bool) ([]Kind, error) {
+	usable := slices.DeleteFunc(Kinds(), func(k Kind) bool { return k.HeldBack() && !heldBack })
+	if list == "" {
+		return usable, nil
+	}
+	var kinds []Kind
+	for name := range strings.SplitSeq(list, ",") {
+		switch k := Kind(name); {
+		case slices.Contains(usable, k):
+			kinds = append(kinds, k)
+		case k.HeldBack():
+			return nil, fmt.Errorf("the kind %s is kept for a blind run, and needs -held-back", k)
+		default:
+			return nil, fmt.Errorf("no kind %q: there are %v", name, Kinds())
+		}
+	}
+	return kinds, nil
+}
+
+// A Label identifies a change, on any cluster of the same shape.
+type Label struct {
+	ID    string `json:"id"`
+	Kind  Kind   `json:"kind"`
+	Doc   string `json:"change"`
+	Names Names  `json:"names"`
+}
+
+// A Change is one mistake, with what is needed to undo it.
+type Change struct {
+	Label
+	// Nodes are those that it alters. A change of objects has none, unless it restarts a static pod.
+	Nodes   []string
+	Files   []FileEdit
+	Objects []ObjectEdit
+	Ports   []PortEdit
+	// Restart lists the programs on Nodes that have to read the change: containers, or the kubelet.
+	Restart []string
+	// Recreate has the label selectors of the pods in kube-system that have to read it.
+	Recreate []string
+}
+
+// A NodeFile is a regular file on a node.
+type NodeFile struct {
+	Content string
+	Mode    fs.FileMode
+	ModTime time.Time
+}
+
+// A FileEdit replaces a file, or removes it if After is nil.
+type FileEdit struct {
+	Node, Path string
+	Before     NodeFile
+	After      *NodeFile
+}
+
+// An ObjectEdit replaces an API object. Before is nil if it creates one, and After if it deletes one.
+type ObjectEdit struct {
+	// Collection is the URL path of the object's resource.
+	Collection, Name string
+	Before, After    any
+}
+
+// A PortEdit makes a TCP port of a node useless to its program.
+type PortEdit struct {
+	Node string
+	Port int
+	// Taken means that another process listens on it. Otherwise the firewall drops its packets.
+	Taken bool
+}
+
+const kubelet = "kubelet"
+
+// Derive lists every change to a cluster. Where a value or a node has to be chosen, the seed chooses.
+func Derive(inv Inventory, seed Seed) []Change {
+	return slices.Concat(onNodes(inv.Nodes, seed), rbacChanges(inv), addOnChanges(inv, seed), admissionChanges(inv, seed))
+}
+
+// onNodes makes each change to a node twice if there are several: on one of them, and on all.
+func onNodes(nodes []Node, seed Seed) []Change {
+	var ids []string
+	alike := map[string][]Change{}
+	for _, n := range nodes {
+		for _, c := range slices.Concat(n.flagChanges(seed), n.fileChanges(seed), n.settingChanges(seed),
+			n.portChanges(), n.mountChanges(), n.probeChanges()) {
+			if alike[c.ID] == nil {
+				ids = append(ids, c.ID)
+			}
+			c.Nodes = []string{n.Name}
+			alike[c.ID] = append(alike[c.ID], c)
+		}
+	}
+	var out []Change
+	for _, id := range ids {
+		one := pick(seed, id+" node", alike[id])
+		if len(nodes) == 1 {
+			out = append(out, one)
+			continue
+		}
+		all := Change{Label: one.Label, Restart: one.Restart}
+		for _, c := range alike[id] {
+			all.Nodes = append(all.Nodes, c.Nodes...)
+			all.Files = append(all.Files, c.Files...)
+			all.Ports = append(all.Ports, c.Ports...)
+		}
+		all.ID, all.Doc = id+"@all", one.Doc+", and likewise on the other nodes"
+		one.ID, one.Doc = id+"@"+one.Nodes[0], one.Doc+", on "+one.Nodes[0]
+		out = append(out, one, all)
+	}
+	return out
+}

@@ -1,0 +1,192 @@
+package generate
+
+import (
+	_ "embed"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+)
+
+//go:embed method.md
+var method string
+
+// Markdown is the page of one series, with the results of each build.
+func Markdown(all []*Results) string {
+	var s strings.Builder
+	s.WriteString("# Generated faults\n\nHow ktriage does on changes that nobody chose. `make generated` writes this page.\n")
+	for _, r := range all {
+		r.write(&s)
+	}
+	return s.String() + "\n" + method
+}
+
+func (r *Results) write(s *strings.Builder) {
+	breaking := r.where(func(t Trial) bool { return t.Breaking() })
+	harmless := r.where(func(t Trial) bool { return !t.Breaking() && !t.Transient })
+	shape := map[bool]string{true: "one node", false: fmt.Sprint(r.Nodes, " nodes")}[r.Nodes == 1]
+	if r.Chronic {
+		shape += " with chronic trouble"
+	}
+	fmt.Fprintf(s, "\n## %s\n\nBinary %s, seed %d, %s. Of %d changes, %d were breaking, %d harmless and %d transient.\n", cell(r.Name),
+		r.Build, r.Seed, shape, len(r.Trials), len(breaking), len(harmless), len(r.Trials)-len(breaking)-len(harmless))
+	if len(breaking) > 0 {
+		fmt.Fprintf(s, "The median breaking trial took %d s, with its recovery.\n", medianSeconds(breaking))
+		r.writeGrades(s, breaking)
+	}
+	var rows []string
+	for _, t := range breaking {
+		mode := Probing
+		if _, ok := t.Answers[mode]; !ok {
+			mode = Plain
+		}
+		a := t.Answers[mode]
+		if g := t.Grade(a); !g.First || g.ExitZero || !g.Function && len(a.Functions) > 0 && len(t.Broken) > 0 {
+			rows = append(rows, row(cell(t.Doc), joinFunctions(t.Broken), joinFunctions(a.failing()), cell(a.headline())))
+		}
+	}
+	writeTable(s, "Misses, in the last run of each trial:", rows, "change", "broken", "reported as failing or impaired", "first problem")
+	rows = nil
+	for _, t := range harmless {
+		for _, p := range t.Answers[Idle].Problems {
+			if p.New {
+				rows = append(rows, row(cell(t.Doc), cell(p.Target+": "+p.Summary)))
+			}
+		}
+	}
+	writeTable(s, "New problems after harmless changes. They are not graded: each may be a real risk, a restart or a false alarm.", rows, "change", "problem")
+}
+
+func (r *Results) writeGrades(s *strings.Builder, breaking []Trial) {
+	grades := []string{"function right", "named first", "in top three", `wrong "confirmed"`, "exit 0"}
+	var rows []string
+	for _, mode := range []Mode{Idle, Plain, Probing} {
+		if cells := scores(breaking, mode); cells != nil {
+			rows = append(rows, row(append([]string{mode.command()}, cells...)...))
+		}
+	}
+	writeTable(s, "", rows, append([]string{"run"}, grades...)...)
+	rows = nil
+	for _, kind := range Kinds() {
+		tried := r.where(func(t Trial) bool { return t.Kind == kind })
+		broke := r.where(func(t Trial) bool { return t.Kind == kind && t.Breaking() })
+		count := fmt.Sprintf("%d of %d", len(broke), len(tried))
+		if len(tried) > 0 && len(broke) == 0 {
+			rows = append(rows, row(append([]string{string(kind), count}, make([]string, 1+len(grades))...)...))
+		}
+		for _, mode := range []Mode{Plain, Probing} {
+			if cells := scores(broke, mode); cells != nil {
+				rows = append(rows, row(append([]string{string(kind), count, mode.command()}, cells...)...))
+			}
+		}
+	}
+	writeTable(s, "", rows, append([]string{"kind", "breaking", "run"}, grades...)...)
+}
+
+func (m Mode) command() string {
+	return map[Mode]string{Idle: "`doctor`, idle", Plain: "`doctor`", Probing: "`doctor --probe`"}[m]
+}
+
+// scores has a cell for each grade, or is nil if no trial has a run of that mode.
+func scores(trials []Trial, mode Mode) []string {
+	var function, first, topThree, confirmed, exitZero share
+	reportsFunctions := false
+	for _, t := range trials {
+		a, ok := t.Answers[mode]
+		if !ok {
+			continue
+		}
+		g := t.Grade(a)
+		reportsFunctions = reportsFunctions || len(a.Functions) > 0
+		if len(t.Broken) > 0 {
+			function.add(g.Function)
+		}
+		first.add(g.First)
+		topThree.add(g.TopThree)
+		confirmed.add(g.WrongConfirmed)
+		exitZero.add(g.ExitZero)
+	}
+	if first.of == 0 {
+		return nil
+	}
+	cells := []string{function.String(), first.String(), topThree.String(), fmt.Sprint(confirmed.hits), fmt.Sprint(exitZero.hits)}
+	if !reportsFunctions {
+		cells[0] = "not reported"
+	}
+	return cells
+}
+
+type share struct{ hits, of int }
+
+func (s *share) add(hit bool) {
+	if s.of++; hit {
+		s.hits++
+	}
+}
+
+func (s share) String() string {
+	if s.of == 0 {
+		return "none"
+	}
+	low, high := s.wilson()
+	return fmt.Sprintf("%d of %d (%.0f–%.0f%%)", s.hits, s.of, 100*low, 100*high)
+}
+
+// wilson is the 95% score interval.
+func (s share) wilson() (low, high float64) {
+	const z = 1.96
+	n, p := float64(s.of), float64(s.hits)/float64(s.of)
+	centre, half := p+z*z/(2*n), z*math.Sqrt(p*(1-p)/n+z*z/(4*n*n))
+	return max(0, (centre-half)/(1+z*z/n)), min(1, (centre+half)/(1+z*z/n))
+}
+
+func (r *Results) where(keep func(Trial) bool) []Trial {
+	return slices.DeleteFunc(slices.Clone(r.Trials), func(t Trial) bool { return !keep(t) })
+}
+
+func medianSeconds(trials []Trial) int {
+	var seconds []int
+	for _, t := range trials {
+		seconds = append(seconds, t.Seconds)
+	}
+	slices.Sort(seconds)
+	return seconds[len(seconds)/2]
+}
+
+func (a Answer) failing() (out []Function) {
+	for f, state := range a.Functions {
+		if state == "fails" || state == "impaired" {
+			out = append(out, f)
+		}
+	}
+	slices.Sort(out)
+	return out
+}
+
+func joinFunctions(list []Function) string {
+	if len(list) == 0 {
+		return "none"
+	}
+	return strings.ReplaceAll(strings.Trim(fmt.Sprint(list), "[]"), " ", ", ")
+}
+
+func writeTable(s *strings.Builder, caption string, rows []string, header ...string) {
+	if len(rows) == 0 {
+		return
+	}
+	if caption != "" {
+		s.WriteString("\n" + caption + "\n")
+	}
+	s.WriteString("\n" + row(header...) + strings.Repeat("|---", len(header)) + "|\n" + strings.Join(rows, ""))
+}
+
+func row(cells ...string) string { return "| " + strings.Join(cells, " | ") + " |\n" }
+
+// cell shortens a text, and keeps it from being read as Markdown or HTML.
+func cell(text string) string {
+	const limit = 200
+	if runes := []rune(text); len(runes) > limit {
+		text = string(runes[:limit]) + "…"
+	}
+	return strings.NewReplacer("\n", " ", `\`, `\\`, "|", `\|`, "<", "&lt;", "*", `\*`, "`", "\\`", "[", `\[`).Replace(text)
+}

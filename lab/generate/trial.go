@@ -1,0 +1,116 @@
+package generate
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+)
+
+// diagnoseAfter is when the plain run starts. With its window, it describes the cluster a minute after the change.
+const diagnoseAfter = 50 * time.Second
+
+// Try implements [Cluster]. If the cluster does not recover, the trials stand and Ready replaces it.
+func (b *Bench) Try(ctx context.Context, c Change) ([]Trial, error) {
+	fmt.Fprintf(b.Log, "%s: %s\n", c.ID, c.Doc)
+	start := time.Now()
+	b.healthy = false
+	if err := b.apply(ctx, c); err != nil {
+		fmt.Fprintf(b.Log, "  cannot make the change: %v\n", err)
+		return nil, err
+	}
+	trials, err := b.observe(ctx, c, start)
+	if err != nil {
+		return nil, err
+	}
+	b.tell(trials)
+	if err := b.undo(ctx, c, trials[0]); err != nil {
+		fmt.Fprintf(b.Log, "  the cluster has not recovered: %v\n", err)
+	} else {
+		b.healthy = true
+	}
+	for i := range trials {
+		trials[i].Seconds = int(time.Since(start).Seconds())
+		b.subjects[i].markNew(trials[i].Answers)
+	}
+	fmt.Fprintf(b.Log, "  done in %d s\n", trials[0].Seconds)
+	if last := trials[len(trials)-1]; b.Record != "" && last.Breaking() {
+		return trials, last.record(b.Record, b.Run.Series)
+	}
+	return trials, nil
+}
+
+// observe finds out what the change has broken, and what each build says.
+func (b *Bench) observe(ctx context.Context, c Change, start time.Time) ([]Trial, error) {
+	trials := make([]Trial, len(b.subjects))
+	for i := range trials {
+		trials[i] = Trial{Label: c.Label, Answers: map[Mode]Answer{}}
+	}
+	errs := make([]error, len(trials))
+	ask := func(i int, mode Mode) {
+		if errs[i] == nil {
+			trials[i].Answers[mode], errs[i] = b.doctor(ctx, b.subjects[i], c, mode, start)
+		}
+	}
+	askAll := func(mode Mode, after time.Duration) {
+		_ = sleep(ctx, time.Until(start.Add(after))) // an interrupted trial is discarded below
+		var wg sync.WaitGroup
+		for i := range trials {
+			wg.Go(func() { ask(i, mode) })
+		}
+		wg.Wait()
+	}
+
+	found := b.settle(ctx, time.Now(), time.Until(start.Add(diagnoseAfter-attemptLimit)), c.Nodes, c.Restart)
+	if found.verdict().Breaking() {
+		askAll(Plain, max(diagnoseAfter, b.Idle))
+		for _, t := range trials {
+			t.Answers[Idle] = t.Answers[Plain]
+		}
+	} else {
+		askAll(Idle, b.Idle)
+		if found = b.prober.exercise(ctx); found.verdict().Breaking() {
+			askAll(Plain, diagnoseAfter)
+		}
+	}
+	suspected := found.verdict().Breaking()
+	if suspected {
+		var wg sync.WaitGroup
+		wg.Go(func() { found = found.confirmedBy(b.prober.exercise(ctx)) })
+		for i, s := range b.subjects {
+			if s.probes {
+				ask(i, Probing)
+			}
+		}
+		wg.Wait()
+	}
+	for i := range trials {
+		if errs[i] != nil {
+			return nil, errs[i]
+		}
+		trials[i].Verdict = found.verdict()
+		trials[i].Transient = suspected && !trials[i].Breaking()
+	}
+	return trials, ctx.Err()
+}
+
+func (b *Bench) tell(trials []Trial) {
+	switch t := trials[0]; {
+	case t.Transient:
+		fmt.Fprintln(b.Log, "  transient")
+	case !t.Breaking():
+		fmt.Fprintln(b.Log, "  harmless")
+	default:
+		fmt.Fprintf(b.Log, "  breaks %v\n", t.Broken)
+		for step, failure := range t.Failures {
+			fmt.Fprintf(b.Log, "    %s: %.200q\n", step, failure)
+		}
+		for i, t := range trials {
+			for _, mode := range []Mode{Plain, Probing} {
+				if a, ok := t.Answers[mode]; ok {
+					fmt.Fprintf(b.Log, "  %s, %s: %+v: %.200q\n", b.subjects[i].Name, mode, t.Grade(a), a.headline())
+				}
+			}
+		}
+	}
+}
