@@ -50,12 +50,12 @@ func (w Waiters) Cover(v *checks.Verdict) *checks.Verdict {
 }
 
 // Chronic reports whether the pods have waited for so long that they are not what brought the operator.
-func (w Waiters) Chronic() bool { return w.Lasted >= chronic }
+func (w Waiters) Chronic() bool { return w.Lasted >= Chronic }
 
 // Impact is what a finding about the pods would have.
 func (w Waiters) Impact() Impact {
 	v := &checks.Verdict{Status: checks.Warning, Observation: c.Observation{Kind: c.PodsUnschedulable, Blames: w.Blames}}
-	x, _ := ImpactOf([]Subject{{Finding: checks.Finding(*w.Cover(v))}})
+	x, _ := ImpactOf([]Subject{subjectOf(checks.Finding(*w.Cover(v)))})
 	return x
 }
 

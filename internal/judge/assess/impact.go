@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/judge/function"
 	"github.com/ktriage/ktriage/internal/judge/trait"
 	"github.com/ktriage/ktriage/internal/model/addon"
 )
@@ -53,17 +54,20 @@ const (
 )
 
 // A Subject is a finding with its place in the cluster.
-type Subject struct {
-	checks.Finding
-	Programs []c.Program
-	Node     string
-	// Redundant is set if other instances of its program are seen to serve.
-	Redundant bool
+type Subject struct{ function.Subject }
+
+func subjectOf(f checks.Finding) Subject { return Subject{function.Subject{Finding: f}} }
+
+// Local reports whether a finding is the trouble of some namespaces' own workloads.
+func Local(s function.Subject) bool {
+	return s.Confined() && Subject{s}.level() == Limited
 }
 
 // An Impact is what suffers from a problem.
 type Impact struct {
 	Level Level
+	// Function is the worst state that was measured of the functions that it explains.
+	Function function.State
 	Affected
 	// Lasted is for how long its workloads have suffered, or 0 if that is unknown.
 	Lasted time.Duration
@@ -75,7 +79,7 @@ type Impact struct {
 // of those findings. The cause comes first. What has ended does not count.
 func ImpactOf(all []Subject) (Impact, []checks.Status) {
 	root := all[0]
-	x, levels, statuses := Impact{Level: Risk}, make([]Level, len(all)), make([]checks.Status, len(all))
+	x, levels, statuses := Impact{Level: Risk, Function: function.Unknown}, make([]Level, len(all)), make([]checks.Status, len(all))
 	// One namespace's trouble also shows in the control plane's counters, and in findings that cover other namespaces.
 	confined := root.level() == Limited && root.namespaces() > 0
 	for i, s := range all {
@@ -83,7 +87,15 @@ func ImpactOf(all []Subject) (Impact, []checks.Status) {
 			continue
 		}
 		l := s.level()
+		f, measures := s.Measures()
+		if measures && f != function.Redundancy && (!confined || l != Degraded) && s.Shows(f).Compare(x.Function) > 0 {
+			x.Function = s.Shows(f)
+		}
 		switch {
+		case measures:
+			if confined && l == Degraded {
+				l = Limited
+			}
 		case confined && (s.harm() <= trait.Namespace || s.harm() == trait.Service || l == Unmeasured):
 			l = Limited
 		case s.quiet() && l.Compare(Limited) < 0:
@@ -112,7 +124,7 @@ func ImpactOf(all []Subject) (Impact, []checks.Status) {
 
 // Apart reports whether two findings are the trouble of different namespaces, and no more than that.
 func Apart(a, b checks.Finding) bool {
-	x, y := Subject{Finding: a}, Subject{Finding: b}
+	x, y := subjectOf(a), subjectOf(b)
 	own := func(s Subject) bool {
 		return len(s.named()) == 1 && (s.harm() == trait.Namespace || s.harm() == trait.Workloads)
 	}
@@ -122,10 +134,10 @@ func Apart(a, b checks.Finding) bool {
 // Beyond reports whether an effect is in another namespace than a cause that is confined to its own.
 // Chronic trouble is always there, so its pods and messages explain another message or a stuck object only in the same namespace.
 func Beyond(cause, effect checks.Finding) bool {
-	x, y := Subject{Finding: cause}, Subject{Finding: effect}
+	x, y := subjectOf(cause), subjectOf(effect)
 	confined := (x.Observation.Logged || x.harm() == trait.Workloads) && x.level() == Limited && len(x.named()) == 1
 	alike := x.Observation.Kind == y.Observation.Kind && (x.Observation.Blames == "" || x.Observation.Blames == y.Observation.Blames)
-	if confined && x.lasted() >= chronic && !alike && (y.Observation.Logged || y.Observation.Kind == c.NotReconciled) {
+	if confined && x.lasted() >= Chronic && !alike && (y.Observation.Logged || y.Observation.Kind == c.NotReconciled) {
 		return !slices.Contains(y.named(), x.named()[0]) && !slices.Contains(y.named(), "")
 	}
 	return x.harm() == trait.Namespace && Apart(cause, effect)
@@ -133,6 +145,9 @@ func Beyond(cause, effect checks.Finding) bool {
 
 // level is the impact of one finding by itself.
 func (s Subject) level() Level {
+	if f, ok := s.Measures(); ok {
+		return levelOf(f, s.Overall(s.Shows(f)))
+	}
 	critical, logged := s.Status == checks.Critical, s.Observation.Logged
 	switch h := s.harm(); {
 	case h == trait.Recovery, s.Has(c.Split), s.Has(c.StartsEmpty):
@@ -156,6 +171,17 @@ func (s Subject) level() Level {
 		return Unavailable
 	}
 	return Degraded
+}
+
+// levelOf is the impact of a function that does not work.
+func levelOf(f function.Function, x function.State) Level {
+	switch {
+	case x != function.Fails, f == function.ReachKubelets, f == function.Redundancy:
+		return Degraded
+	case f == function.Read, f == function.Write:
+		return Unavailable
+	}
+	return Blocking
 }
 
 func (s Subject) workloadLevel(h trait.Harm) Level {

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// chronic is the age from which limited trouble is not what brought the operator.
-const chronic = 24 * time.Hour
+// Chronic is the age from which limited trouble is not what brought the operator.
+const Chronic = 24 * time.Hour
 
 // Sort orders items by impact, the worst first, then by evidence, which may be nil, and then by how much
 // they affect. Every cluster has some limited trouble, so of that the large and the new come first.
@@ -28,7 +28,7 @@ func Sort[T any](items []T, impact func(T) Impact, evidence func(a, b T) int) {
 		evidence = func(T, T) int { return 0 }
 	}
 	slices.SortStableFunc(all, func(a, b ranked) int {
-		return cmp.Or(a.Level.Compare(b.Level), b.urgency-a.urgency, evidence(a.item, b.item), a.compare(b.Affected))
+		return cmp.Or(a.Level.Compare(b.Level), b.Function.Compare(a.Function), b.urgency-a.urgency, evidence(a.item, b.item), a.compare(b.Affected))
 	})
 	for i, x := range all {
 		items[i] = x.item
@@ -39,7 +39,7 @@ func Sort[T any](items []T, impact func(T) Impact, evidence func(a, b T) int) {
 func (x Impact) urgencyAmong(all []Impact) int {
 	switch {
 	case x.Level != Limited:
-	case x.Lasted >= chronic:
+	case x.Lasted >= Chronic:
 		return -2
 	case x.Pods >= manyPods:
 		return 1

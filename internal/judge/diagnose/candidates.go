@@ -155,6 +155,8 @@ func (p Problem) Concerns(program c.Program, node string) bool {
 // isAbout reports whether the root is a condition of a process, or of its work.
 func (p Problem) isAbout(program c.Program, node string) bool {
 	switch {
+	case p.root.servedBy(program):
+		return compatible(p.root.node, node)
 	case topic(&p.Root) == collectors.Webhooks:
 		return program == c.APIServer
 	case p.root.Kind == c.PodsNotScheduled && len(p.root.programs) == 0:

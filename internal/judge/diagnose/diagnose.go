@@ -73,6 +73,7 @@ func (t *topology) group() Diagnosis {
 		incoming = t.edges()
 	}
 	tree := newTree(t.all, incoming)
+	t.explainFunctions(tree)
 
 	var d Diagnosis
 	var roots []*observation

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/judge/function"
 	"github.com/ktriage/ktriage/internal/judge/trait"
 )
 
@@ -14,6 +15,9 @@ import (
 // and only the log says what, even where the model has no row for it.
 func (t *topology) recurring(p Problem) *checks.Finding {
 	root := p.root
+	if f, ok := function.Of(root.Kind); ok {
+		return t.lastError(f, root)
+	}
 	// An error that recurs is one that the process survives.
 	exited := root.Kind == c.ProcessRestarting || root.Kind == c.ProcessDown && len(root.Values(c.ExitCode)) > 0
 	if root.Logged || root.number(c.Latency) > 0 || slices.Contains(slowEtcd, root.Kind) ||

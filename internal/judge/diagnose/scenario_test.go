@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/suite"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/judge/function"
 )
 
 // The scenarios in testdata write a finding as
@@ -24,6 +25,7 @@ import (
 // warning, and the default condition is the check's. An unknown finding has
 // gap=REASON [kind=KIND] [url=URL] [~"MESSAGE"], with ' for "; a second gap is the
 // cause of the first. The check log:KIND stands for any message with that condition.
+// The checks seen:FUNCTION and probed:FUNCTION stand for two measurements of a function.
 // since=15:04:05 is when a condition began, or the time of a message.
 
 var checkByID = sync.OnceValue(func() map[checks.ID]*checks.Check {
@@ -49,7 +51,7 @@ func observed(f checks.Finding) checks.Finding {
 	f.Observation.Says = condition.Precision(1 + slices.Index([]string{"failure", "reason", "suspect", "cause"}, cmp.Or(f.Values("says")...)))
 	if since := f.Values("since"); since != nil {
 		f.Observation.During.From, _ = time.Parse(time.DateTime, "2026-01-02 "+since[0])
-		if f.Observation.Logged || checkByID()[f.Check].Logged {
+		if f.Observation.Logged || cmp.Or(checkByID()[f.Check], &checks.Check{}).Logged {
 			f.Observation.During.To = f.Observation.During.From
 		}
 	}
@@ -86,6 +88,8 @@ func parse(t *testing.T, s string) []checks.Finding {
 		f := checks.Finding{Check: id, Status: checks.Warning, Numbers: map[string]float64{}}
 		if kind, ok := strings.CutPrefix(name, "log:"); ok {
 			f.Target.Component, f.Marks, f.Observation.Logged = collectors.Cluster, []string{"is=" + kind}, true
+		} else if how, name, _ := strings.Cut(name, ":"); how == "seen" || how == "probed" {
+			f.Target.Component, f.Marks = collectors.Cluster, []string{"is=" + string(function.Function(name).Failure())}
 		} else {
 			f.Target.Component = componentOf(t, id)
 		}

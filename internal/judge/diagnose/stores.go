@@ -6,25 +6,46 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/judge/function"
 )
 
 // Diagnose groups findings into problems. Each etcd of --etcd-servers-overrides is diagnosed by itself: its quorum,
 // alarms and latency neither explain nor rule out anything about the main one.
 func Diagnose(findings []checks.Finding) Diagnosis {
-	stores := map[string][]checks.Finding{}
-	main := slices.DeleteFunc(slices.Clone(findings), func(f checks.Finding) bool {
-		store := etcd.MarkedStore(f.Marks)
-		if store != "" {
-			stores[store] = append(stores[store], f)
-		}
-		return store != ""
-	})
-	d := diagnose(main)
-	for _, store := range slices.Sorted(maps.Keys(stores)) {
-		other := diagnose(stores[store])
+	stores := byStore(findings)
+	d := diagnose(stores[0])
+	for _, store := range stores[1:] {
+		other := diagnose(store)
 		d.Unknown, d.Rest = append(d.Unknown, other.Unknown...), append(d.Rest, other.Rest...)
 		d.Problems, d.Ended = append(d.Problems, other.Problems...), append(d.Ended, other.Ended...)
 	}
 	rank(d.Problems)
 	return d
+}
+
+// Functions returns the status of each function of the control plane.
+func Functions(findings []checks.Finding) []function.Status {
+	var subjects []function.Subject
+	for i, store := range byStore(findings) {
+		t := newTopology(store)
+		for _, o := range t.all {
+			s := t.subject(o)
+			s.Partial = s.Partial || i > 0
+			subjects = append(subjects, s)
+		}
+	}
+	return function.Fold(subjects)
+}
+
+// byStore divides findings by the etcd that they are about. The main one comes first, with all other findings.
+func byStore(findings []checks.Finding) (out [][]checks.Finding) {
+	stores := map[string][]checks.Finding{"": nil}
+	for _, f := range findings {
+		store := etcd.MarkedStore(f.Marks)
+		stores[store] = append(stores[store], f)
+	}
+	for _, store := range slices.Sorted(maps.Keys(stores)) {
+		out = append(out, stores[store])
+	}
+	return out
 }

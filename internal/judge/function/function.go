@@ -1,7 +1,13 @@
 // Package function says what a working control plane does.
 package function
 
-import c "github.com/ktriage/ktriage/checks/condition"
+import (
+	"cmp"
+	"slices"
+
+	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/judge/trait"
+)
 
 // A Function is one thing that a control plane does. Its value is its name in reports and metrics.
 type Function string
@@ -41,6 +47,24 @@ var failures = map[Function]c.Kind{
 // Failure returns the condition that checks of the function observe.
 func (f Function) Failure() c.Kind { return failures[f] }
 
+// Of returns the function whose own condition k is.
+func Of(k c.Kind) (Function, bool) {
+	for _, f := range All {
+		if f.Failure() == k {
+			return f, true
+		}
+	}
+	return "", false
+}
+
+// Needs reports whether the function depends on another, directly or not.
+func (f Function) Needs(other Function) bool { return trait.Needs(f.Failure(), other.Failure()) }
+
+var labels = map[Function]string{StartPods: "start pods", Services: "Services", DNS: "DNS", ReachKubelets: "reach kubelets"}
+
+// Label returns the function's name in a sentence.
+func (f Function) Label() string { return cmp.Or(labels[f], string(f)) }
+
 // A State says how well a function works. Its value is its name in reports and metrics.
 type State string
 
@@ -51,3 +75,12 @@ const (
 	Impaired State = "impaired"
 	Fails    State = "fails"
 )
+
+// States lists the states, each of which outweighs those before it.
+var States = []State{Unknown, Works, Impaired, Fails}
+
+// Compare orders states as [States] does.
+func (s State) Compare(t State) int { return slices.Index(States, s) - slices.Index(States, t) }
+
+// Bad reports whether the function is impaired or fails.
+func (s State) Bad() bool { return s == Impaired || s == Fails }

@@ -1,0 +1,167 @@
+package diagnose
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/ktriage/ktriage/checks"
+	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/judge/function"
+	"github.com/ktriage/ktriage/internal/judge/trait"
+)
+
+// A link says how a condition bears on the failure of a function.
+type link int
+
+// The links, from the weakest.
+const (
+	unlinked link = iota
+	onPath        // it can make the function fail
+	needs         // it shows that a function which this one needs fails
+	shows         // it shows the same failure
+)
+
+// explainFunctions puts each measured failure of a function below the condition on its path that fits it best.
+// It runs once the other findings have their causes, because those decide whether a condition is chronic or confined.
+func (t *topology) explainFunctions(tree tree) {
+	for _, f := range function.All {
+		for _, effect := range t.present(f.Failure()) {
+			if tree[effect.index] == nil {
+				tree[effect.index] = t.causeOf(f, effect, tree)
+			}
+			if tree[effect.index] == nil {
+				t.adoptMessages(f, effect, tree)
+			}
+		}
+	}
+}
+
+func (t *topology) causeOf(f function.Function, effect *observation, tree tree) *edge {
+	links := map[*observation]link{}
+	var causes []*observation
+	for _, o := range t.all {
+		if o.State != c.Present || !o.Status.Bad() || o.Over() || tree.descends(o, effect) || t.restates(tree.root(o)) {
+			continue
+		}
+		if links[o] = t.link(o, f, effect); links[o] != unlinked && t.fits(o, f, effect, tree) {
+			causes = append(causes, o)
+		}
+	}
+	if len(causes) == 0 {
+		return nil
+	}
+	best := slices.MinFunc(causes, func(a, b *observation) int {
+		return cmp.Or(prefer(sameSubject(a, effect), sameSubject(b, effect)), cmp.Compare(links[b], links[a]),
+			compareRoots(tree.root(a), tree.root(b)), compareRoots(a, b))
+	})
+	because := map[link]string{
+		onPath: "the function depends on that", needs: "it needs another function that does not work", shows: "that is how the function fails",
+	}
+	return &edge{best, effect, concurrent, 1, because[links[best]]}
+}
+
+func (t *topology) link(o *observation, f function.Function, effect *observation) link {
+	s := t.subject(o)
+	asBad := func(g function.Function) bool { return s.Shows(g).Compare(t.subject(effect).Shows(f)) >= 0 }
+	switch {
+	case o.Kind == effect.Kind && (o.Check == effect.Check || !asBad(f)):
+		return unlinked // they are siblings, or it is the lesser failure
+	case asBad(f):
+		return shows
+	case slices.ContainsFunc(function.All, func(g function.Function) bool { return f.Needs(g) && asBad(g) }):
+		return needs
+	case s.OnPath(f):
+		return onPath
+	}
+	return unlinked
+}
+
+// fits reports whether a condition on the path of a function can account for its failure: in place, time, size and kind.
+func (t *topology) fits(o *observation, f function.Function, effect *observation, tree tree) bool {
+	cause, root, p := t.subject(o), t.subject(tree.root(o)), origin(o)
+	fails := effect.Status == checks.Critical
+	there := o.node != "" && (o.node == effect.node || slices.Contains(effect.Values(c.Node), o.node)) ||
+		slices.Contains(o.Values(c.Node), effect.node)
+	switch {
+	case !agrees(&p, effect, names...):
+		return false
+	case sameSubject(o, effect):
+		return true
+	case trait.ClassOf(effect.Blames) == trait.Specific && !tree.passes(o, effect.Blames):
+		return false
+	case !timely(o, effect):
+		return false
+	case !there && trait.HarmOf(o.Kind) == trait.Nodes && (effect.node != "" && o.node != "" || fails && cause.Partial):
+		return false // it is on other nodes, or on too few
+	case f == function.Redundancy:
+		return cause.Shows(f).Bad() || there
+	case !there && cause.Redundant && trait.HarmOf(o.Kind) >= trait.Container && !cause.Shows(f).Bad():
+		return false // other instances do its work
+	case cause.Shows(f).Compare(t.subject(effect).Shows(f)) >= 0:
+		return true
+	case !cause.IsAddOnOf(f) && (assess.Local(cause) || assess.Local(root)):
+		return false
+	case t.chronic(o) && !t.chronic(effect), o.Has(assess.Resumed):
+		return false
+	case o.number(c.Latency) > 0 && fails:
+		return o.number(c.Latency) >= clientTimeout
+	case o.number(c.Latency) > 0:
+		return 2*t.delay(o) >= effect.number(c.Latency)
+	}
+	slight := o.Status == checks.Warning && (trait.Has(o.Kind, trait.Latent) && !o.Has(c.Failure) ||
+		tree.root(o).class() == trait.Symptom && !cause.Shows(f).Bad() && !cause.IsAddOnOf(f) && !trait.OfProgram(o.Kind))
+	return !slight || !fails
+}
+
+// sameSubject reports whether two findings name the same webhook, policy or workload.
+func sameSubject(a, b *observation) bool {
+	return slices.ContainsFunc([]c.Key{c.Webhook, c.Policy, c.Owner}, func(k c.Key) bool { return overlap(k, a.Values(k), b.Values(k)) })
+}
+
+// passes reports whether an observation or one of its causes is evidence of a condition.
+func (t tree) passes(o *observation, k c.Kind) bool {
+	return o.Kind == k || o.Blames == k || t[o.index] != nil && t.passes(t[o.index].cause, k)
+}
+
+// chronic reports whether a condition has held for so long that it is not what brought the operator.
+func (t *topology) chronic(o *observation) bool {
+	from := cmp.Or(o.Observation.Course.First, o.During.From)
+	return max(o.number(c.Lasted), o.number(c.Age)) >= assess.Chronic.Seconds() || !from.IsZero() && t.latest.Sub(from) >= assess.Chronic
+}
+
+// restates reports whether an observation is a message which says no more than that something failed.
+func (t *topology) restates(o *observation) bool {
+	return o.Logged && !o.Has(c.Fatal) && t.precision(o) == c.Restates
+}
+
+// adoptMessages puts such messages on the path of a function below its failure.
+func (t *topology) adoptMessages(f function.Function, failure *observation, tree tree) {
+	for _, o := range t.all {
+		if tree[o.index] == nil && o != failure && o.Status.Bad() && t.restates(o) && t.subject(o).OnPath(f) &&
+			compatible(o.node, failure.node) && timely(failure, o) {
+			tree[o.index] = &edge{failure, o, concurrent, 1, "it is an error on the function's path"}
+		}
+	}
+}
+
+// lastError returns the latest message on the path of a failing function that has not ended, or nil.
+func (t *topology) lastError(f function.Function, failure *observation) *checks.Finding {
+	found := slices.DeleteFunc(slices.Clone(t.all), func(o *observation) bool {
+		return !o.Logged || o == failure || !o.Status.Bad() && !o.Has(c.Ongoing) || o.Over() || !t.subject(o).OnPath(f) ||
+			!compatible(o.node, failure.node) || assess.Local(t.subject(o))
+	})
+	if len(found) == 0 {
+		return nil
+	}
+	return slices.MinFunc(found, func(a, b *observation) int {
+		return cmp.Or(cmp.Compare(b.Says, a.Says), b.During.To.Compare(a.During.To))
+	}).Finding
+}
+
+// servedBy reports whether the log of a program can show why a function fails.
+func (o *observation) servedBy(program c.Program) bool {
+	f, ok := function.Of(o.Kind)
+	programs := trait.Programs(o.Kind)
+	return ok && (slices.Contains(programs, program) || len(programs) == 0 && program == c.APIServer && f != function.DNS)
+}

@@ -1,0 +1,133 @@
+package function
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/ktriage/ktriage/checks"
+	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/judge/trait"
+)
+
+// lastingOutage is for how long a log must show an outage for it to count as one. An election
+// takes seconds, and a restart of every member about a minute (heuristic).
+const lastingOutage = 2 * time.Minute
+
+// A Subject is a finding with its place in the cluster.
+type Subject struct {
+	checks.Finding
+	Programs []c.Program
+	Node     string
+	// Redundant is set if other instances of its program are seen to serve.
+	Redundant bool
+	// Partial is set if it holds for some of the nodes in sight, or for an etcd that stores only some resources.
+	Partial bool
+}
+
+// Measures returns the function that the finding is a measurement of.
+func (s Subject) Measures() (Function, bool) { return Of(s.Observation.Kind) }
+
+// Shows returns the state that the finding shows a function to be in, at the finding's own place.
+// Only a measurement of the function shows that it works.
+func (s Subject) Shows(f Function) State {
+	o := s.Observation
+	if o.Kind == f.Failure() {
+		return s.measured()
+	}
+	if !s.Status.Bad() || o.Over() || !s.concernsVerb(f) {
+		return Unknown
+	}
+	switch bearing := trait.BearingOf(o.Kind, f.Failure()); {
+	case f == Redundancy && s.Redundant && s.runs(f) && (s.down() && o.Kind != c.LeaseNotRenewed || o.Kind == c.ProcessDown || o.Kind == c.EtcdNoLeader):
+		return Impaired
+	case f == Redundancy && bearing == trait.Stops:
+		return Fails
+	case s.Redundant && bearing != trait.Impairs && s.runs(f) && (s.down() || trait.HarmOf(o.Kind) == trait.Outage):
+		return Unknown // the other instances do the work
+	case f != Redundancy && s.down() && s.runs(f), bearing == trait.Stops && s.total():
+		return Fails
+	case bearing >= trait.Impairs:
+		return Impaired
+	}
+	return Unknown
+}
+
+// Overall returns what a state at the finding's place means for the cluster.
+func (s Subject) Overall(x State) State {
+	if x == Fails && s.Partial {
+		return Impaired
+	}
+	return x
+}
+
+func (s Subject) measured() State {
+	switch {
+	case s.Status == checks.OK:
+		return Works
+	case s.Observation.Over():
+	case s.Status == checks.Warning:
+		return Impaired
+	case s.Status == checks.Critical:
+		return Fails
+	}
+	return Unknown
+}
+
+// OnPath reports whether the finding's condition can make a function fail, other than through another function.
+func (s Subject) OnPath(f Function) bool {
+	o := s.Observation
+	return trait.BearingOf(o.Kind, f.Failure()) > trait.Unrelated && s.concernsVerb(f) ||
+		s.runs(f) && (trait.OfProgram(o.Kind) || s.Has(c.Fatal)) || s.IsAddOnOf(f)
+}
+
+// IsAddOnOf reports whether the finding is about a workload that carries out a function.
+func (s Subject) IsAddOnOf(f Function) bool {
+	names := strings.Join(slices.Concat(s.Values(c.Owner), s.Values(c.Image), []string{s.Target.Name}), " ")
+	return slices.ContainsFunc(trait.AddOns(f.Failure()), func(name string) bool { return strings.Contains(names, name) })
+}
+
+// Confined reports whether the finding says in which namespaces it holds, and those are not all.
+func (s Subject) Confined() bool {
+	return !s.Has(c.ClusterWide) && len(s.Values(c.Namespace))+len(s.Values(c.Owner))+int(s.Number(string(c.Namespaces))) > 0
+}
+
+// runs reports whether the finding is about a program that carries out a function.
+func (s Subject) runs(f Function) bool {
+	programs := trait.Programs(f.Failure())
+	return slices.ContainsFunc(s.Programs, func(p c.Program) bool {
+		return slices.Contains(programs, p) || p.Embeds() && slices.Contains(programs, c.APIServer)
+	})
+}
+
+// down reports whether the finding shows that its process does not serve.
+func (s Subject) down() bool {
+	h := trait.HarmOf(s.Observation.Kind)
+	return s.Status == checks.Critical && (h == trait.Process || h == trait.Container || s.Has(c.Fatal))
+}
+
+// total reports whether a condition that can stop a function is at its worst.
+func (s Subject) total() bool {
+	switch o, h := s.Observation, trait.HarmOf(s.Observation.Kind); {
+	case h == trait.Gate && s.Confined():
+		return false
+	case s.Status == checks.Critical, s.Has(c.ClusterWide) && h != trait.Gate:
+		return true
+	case o.Logged:
+		return h == trait.Outage && !o.During.From.IsZero() && o.During.To.Sub(o.During.From) >= lastingOutage
+	default:
+		return h == trait.Nodes || o.Kind == c.QuorumLost && !s.Redundant
+	}
+}
+
+// concernsVerb reports whether a finding about requests is about those of a function, if it says.
+func (s Subject) concernsVerb(f Function) bool {
+	verbs := slices.Concat(s.Values(c.Verb), s.Values(c.Operation))
+	if len(verbs) == 0 || f != Read && f != Write {
+		return true
+	}
+	return slices.ContainsFunc(verbs, func(v string) bool {
+		v = strings.ToUpper(v)
+		return (v == "GET" || v == "WATCH" || strings.HasPrefix(v, "LIST")) == (f == Read)
+	})
+}
