@@ -82,7 +82,7 @@ func New(r Run) *Report {
 			rep.OwnRules = append(rep.OwnRules, OwnRule{c.ID, c.Title, c.Doc})
 		}
 	}
-	rep.Status = status(r.Findings, d)
+	rep.Status, rep.Functions = status(r.Findings, d), diagnose.Functions(observed) // a suppression repairs no function
 	explained := map[string]bool{}
 	for _, p := range d.Problems {
 		problem := newProblem(p, byID[p.Root.Check])

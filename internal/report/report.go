@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/judge/assess"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/judge/function"
 	"github.com/ktriage/ktriage/internal/judge/origin"
 	"github.com/ktriage/ktriage/internal/report/vitals"
 )
@@ -17,17 +18,19 @@ const SchemaVersion = "1"
 
 // A Report is the document of one run.
 type Report struct {
-	SchemaVersion   string         `json:"schemaVersion"`
-	Tool            Tool           `json:"tool"`
-	Cluster         Cluster        `json:"cluster"`
-	Source          string         `json:"source"`
-	StartedAt       time.Time      `json:"startedAt"`
-	DurationSeconds float64        `json:"durationSeconds"`
-	WindowSeconds   float64        `json:"windowSeconds"`
-	Remembered      bool           `json:"remembered,omitempty"` // at least one instance's metrics came from Prometheus
-	Windows         []Window       `json:"windows,omitempty"`    // per instance, with Prometheus; windowSeconds is the longest
-	Status          checks.Status  `json:"status"`
-	Vitals          []vitals.Vital `json:"vitals"`
+	SchemaVersion   string        `json:"schemaVersion"`
+	Tool            Tool          `json:"tool"`
+	Cluster         Cluster       `json:"cluster"`
+	Source          string        `json:"source"`
+	StartedAt       time.Time     `json:"startedAt"`
+	DurationSeconds float64       `json:"durationSeconds"`
+	WindowSeconds   float64       `json:"windowSeconds"`
+	Remembered      bool          `json:"remembered,omitempty"` // at least one instance's metrics came from Prometheus
+	Windows         []Window      `json:"windows,omitempty"`    // per instance, with Prometheus; windowSeconds is the longest
+	Status          checks.Status `json:"status"`
+	// Functions says what the control plane does and fails to do, always in the same order. Older reports have none.
+	Functions []function.Status `json:"functions,omitempty"`
+	Vitals    []vitals.Vital    `json:"vitals"`
 	// Components has the status of each control-plane component that was observed. Older reports have none.
 	Components []ComponentStatus `json:"components,omitempty"`
 	// Waiting groups the pods that are Pending or could not be created, by cause.

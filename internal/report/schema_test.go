@@ -15,6 +15,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/judge/function"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/diff"
 	"github.com/ktriage/ktriage/internal/report/render"
@@ -50,6 +51,9 @@ func schema(t *testing.T, closed bool) []byte {
 			if of == reflect.TypeFor[collectors.Hop]() {
 				return "GapHop" // Hop is a step of a chain
 			}
+			if of == reflect.TypeFor[function.Status]() {
+				return "FunctionStatus" // Status is that of a finding
+			}
 			return ""
 		},
 		Mapper: func(of reflect.Type) *jsonschema.Schema {
@@ -72,7 +76,7 @@ func schema(t *testing.T, closed bool) []byte {
 	}
 	// Comments are looked for below the working directory only.
 	t.Chdir("../..")
-	for _, dir := range []string{"internal/report", "internal/report/vitals", "internal/judge/diagnose", "internal/judge/origin", "internal/judge/lookback", "checks", "collectors"} {
+	for _, dir := range []string{"internal/report", "internal/report/vitals", "internal/judge/diagnose", "internal/judge/function", "internal/judge/origin", "internal/judge/lookback", "checks", "collectors"} {
 		if err := r.AddGoComments("github.com/ktriage/ktriage", "./"+dir, jsonschema.WithFullComment()); err != nil {
 			t.Fatal(err)
 		}

@@ -55,6 +55,7 @@ func WriteServed(w io.Writer, r *report.Report, past []Past, age, wrong string) 
 	// middle looks as if there were no more trouble.
 	_, err = io.WriteString(w, string(document(r.Status.String()+": "+named(r.Cluster), header(r, age), el("main", nl, lines(
 		gone(r, wrong),
+		when(wrong == "", func() markup { return functionTable(r) }),
 		when(wrong == "", func() markup { return statusTable(r) }),
 		quiet(r),
 		overview(r.Problems),

@@ -120,6 +120,9 @@ func quiet(r *report.Report) markup {
 	if len(r.Ended) > 0 {
 		said = strings.Replace(said, "No problems", "No current problems", 1) + " " + checks.Count(len(r.Ended), "problem") + " ended before this run."
 	}
+	if s := r.Unproven(); s != "" {
+		said += " " + sentence(s)
+	}
 	return el("p", class("none"), said)
 }
 

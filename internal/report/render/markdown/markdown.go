@@ -25,7 +25,7 @@ func Write(w io.Writer, r *report.Report) error {
 	title := "no trouble found"
 	if len(r.Problems) > 0 {
 		title = checks.Count(len(r.Problems), "problem")
-	} else if n.Unknown > 0 {
+	} else if n.Unknown > 0 || n.OK > 0 && r.Unproven() != "" {
 		title = "no problems found in what was checked"
 	} else if n.OK == 0 {
 		title = "nothing was checked"
@@ -37,6 +37,7 @@ func Write(w io.Writer, r *report.Report) error {
 		fmt.Fprintf(b, " · %d suppressed", n.Suppressed)
 	}
 	b.WriteString("\n")
+	functions(b, r)
 	components(b, r)
 	major, minor := r.SplitMinor()
 	for _, p := range major {
@@ -66,6 +67,17 @@ func Write(w io.Writer, r *report.Report) error {
 	return b.Flush()
 }
 
+func functions(b *bufio.Writer, r *report.Report) {
+	all := r.KnownFunctions()
+	if len(all) > 0 {
+		b.WriteString("\n| Function | State | Nodes | Evidence |\n|---|---|---|---|\n")
+	}
+	for _, f := range all {
+		fmt.Fprintf(b, "| %s | %s %s | %s | %s |\n", escape(f.Name.Label()), signs[report.StatusOfFunction(f.State)], escape(string(f.State)),
+			escape(report.Where(f)), escape(f.Summary))
+	}
+}
+
 func components(b *bufio.Writer, r *report.Report) {
 	if len(r.Components) > 0 {
 		b.WriteString("\n| Component | Status | Instances | Findings |\n|---|---|---|---|\n")
@@ -75,10 +87,9 @@ func components(b *bufio.Writer, r *report.Report) {
 	}
 }
 
-func mark(s checks.Status) string {
-	sign := map[checks.Status]string{checks.Critical: "🔴", checks.Warning: "🟡", checks.Unknown: "🟣", checks.OK: "🟢", checks.Info: "🔵", checks.OutOfScope: "⚪", checks.Suppressed: "🔇"}[s]
-	return sign + " " + strings.ToUpper(s.String())
-}
+var signs = map[checks.Status]string{checks.Critical: "🔴", checks.Warning: "🟡", checks.Unknown: "🟣", checks.OK: "🟢", checks.Info: "🔵", checks.OutOfScope: "⚪", checks.Suppressed: "🔇"}
+
+func mark(s checks.Status) string { return signs[s] + " " + strings.ToUpper(s.String()) }
 
 func about(r *report.Report) []string {
 	var out []string

@@ -14,6 +14,7 @@ import (
 	"github.com/prometheus/common/expfmt"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/judge/function"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/render/term"
 )
@@ -40,6 +41,7 @@ func (fs *families) report(r *report.Report) {
 	for _, s := range statuses {
 		fs.add("ktriage_status", statusHelp, one(s == r.Status), "status", s.String())
 	}
+	fs.functions(r)
 	fs.checks(r)
 	fs.problems(r)
 	fs.episodes(r)
@@ -57,6 +59,23 @@ func (fs *families) report(r *report.Report) {
 		fs.add("ktriage_input_skipped", "Input files that were not read, or only in part; always 1.", 1, "file", s.File, "reason", s.Reason)
 	}
 	fs.vitals(r)
+}
+
+func (fs *families) functions(r *report.Report) {
+	for _, f := range r.Functions {
+		for _, s := range function.States {
+			fs.add("ktriage_function_state", "1 for the state of a function of the control plane, 0 for all others.", one(s == f.State),
+				"function", string(f.Name), "state", string(s))
+		}
+		for _, n := range f.Nodes {
+			fs.add("ktriage_function_node_state", "The state of a function on a node, while it is bad on any; always 1.", 1,
+				"function", string(f.Name), "node", n.Node, "state", string(n.State))
+		}
+		if !f.LastSuccess.IsZero() {
+			fs.add("ktriage_function_last_success_timestamp_seconds", "The latest success of a function that the run saw, in seconds since 1970.",
+				float64(f.LastSuccess.Unix()), "function", string(f.Name))
+		}
+	}
 }
 
 func one(b bool) float64 {

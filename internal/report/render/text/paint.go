@@ -27,6 +27,11 @@ func (t *text) status(s checks.Status, width int) string {
 	if s == checks.OutOfScope {
 		name = "N/A"
 	}
+	return t.painted(name, s, width)
+}
+
+// painted writes a word in the colour of a status, padded to a width.
+func (t *text) painted(name string, s checks.Status, width int) string {
 	pad := strings.Repeat(" ", max(1, width-len(name)))
 	attr := map[checks.Status][]color.Attribute{
 		checks.Critical: {color.FgRed, color.Bold}, checks.Warning: {color.FgYellow, color.Bold},

@@ -70,10 +70,17 @@ func (t *text) verdict(r *report.Report) {
 	case r.FromFiles() && n.Unknown > 0:
 		t.wrapped(status, indent, "no known problem in this input"+andSuppressed(n)+caveat(r))
 	case n.Unknown > 0:
-		t.wrapped(status, indent, fmt.Sprintf("no problem found, but %s unknown%s", checks.Count(n.Unknown, "finding"), andSuppressed(n)))
+		t.wrapped(status, indent, fmt.Sprintf("no problem found, but %s unknown%s", checks.Count(n.Unknown, "finding"), andSuppressed(n)+unproven(r)))
 	default:
-		t.wrapped(status, indent, fmt.Sprintf("no problem found: %s ok%s", checks.Count(n.OK, "finding"), andSuppressed(n)))
+		t.wrapped(status, indent, fmt.Sprintf("no problem found: %s ok%s", checks.Count(n.OK, "finding"), andSuppressed(n)+unproven(r)))
 	}
+}
+
+func unproven(r *report.Report) string {
+	if s := r.Unproven(); s != "" {
+		return "; " + term.Clean(s)
+	}
+	return ""
 }
 
 // lastProblem is the verdict on a cluster whose problems are over.
@@ -82,7 +89,7 @@ func (t *text) lastProblem(r *report.Report) {
 	if n := r.Totals.Unknown; n > 0 {
 		s += ", but " + checks.Count(n, "finding") + " unknown"
 	}
-	s = fmt.Sprintf("%s%s; %s: %s: %s", s, andSuppressed(r.Totals), r.Ago(p), p.Target, p.Summary)
+	s = fmt.Sprintf("%s%s; %s: %s: %s", s, andSuppressed(r.Totals)+unproven(r), r.Ago(p), p.Target, p.Summary)
 	t.wrapped(t.status(r.Status, 10), indent, term.Clean(s))
 }
 

@@ -17,7 +17,7 @@ import (
 	"github.com/ktriage/ktriage/internal/report/render/term"
 )
 
-// Write writes the report: a header, the status of each component, the problems with
+// Write writes the report: a header, the functions, the status of each component, the problems with
 // the most important first, what is unknown, the vitals and the totals. Colour is
 // never the only carrier of meaning.
 func Write(w io.Writer, r *report.Report, o Options) error {
@@ -29,6 +29,7 @@ func Write(w io.Writer, r *report.Report, o Options) error {
 	} else {
 		t.header(r)
 	}
+	t.functions(r.KnownFunctions())
 	if !r.FromFiles() || !r.Input.Excerpt {
 		t.components(r)
 	}

@@ -1,0 +1,17 @@
+package html
+
+import (
+	"github.com/ktriage/ktriage/internal/judge/function"
+	"github.com/ktriage/ktriage/internal/report"
+)
+
+// functionTable shows the state of each function, with its evidence.
+func functionTable(r *report.Report) markup {
+	rows := each(r.KnownFunctions(), func(f function.Status) markup {
+		note := func(s string) markup { return el("br") + el("small", s) }
+		return el("tr", el("td", el("b", class("badge", report.StatusOfFunction(f.State).String()), string(f.State))), el("td", el("b", f.Name.Label())),
+			el("td", f.Summary, when(len(f.Nodes) > 0, func() markup { return note(report.Where(f)) }),
+				when(f.State != function.Works && !f.LastSuccess.IsZero(), func() markup { return note("last success " + at(f.LastSuccess)) }))) + nl
+	})
+	return when(rows != "", func() markup { return el("table", class("functions"), el("tbody", nl, rows)) })
+}
