@@ -16,6 +16,7 @@ import (
 	"github.com/ktriage/ktriage/internal/cli/config"
 	"github.com/ktriage/ktriage/internal/judge/activity"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/judge/function"
 	"github.com/ktriage/ktriage/internal/judge/lookback"
 	"github.com/ktriage/ktriage/internal/judge/origin"
 	"github.com/ktriage/ktriage/internal/live/journal"
@@ -67,8 +68,9 @@ type Spec struct {
 // An Observer follows a live run.
 type Observer interface {
 	Progress(done, all int)
-	Extended()            // the window grows, to MaxWindow at most
-	Early(checks.Finding) // a finding that does not depend on the window
+	Extended()                   // the window grows, to MaxWindow at most
+	Early(checks.Finding)        // a finding that does not depend on the window
+	Functions([]function.Status) // as far as those findings show them
 }
 
 // A Result is what a run found.
@@ -135,7 +137,7 @@ func (s Spec) primary(ctx context.Context) Result {
 	if s.Observer != nil {
 		tick := time.NewTicker(previewEvery)
 		defer tick.Stop()
-		opts.Progress, opts.PreviewAt, opts.Preview = s.Observer.Progress, tick.C, early(cs, s.Tuning, s.Observer.Early)
+		opts.Progress, opts.PreviewAt, opts.Preview = s.Observer.Progress, tick.C, early(cs, s.Tuning, s.Observer)
 	}
 	began := time.Now()
 	c := collectors.Collect(ctx, s.Source, s.Started, s.Window, opts, append(facts, s.More...)...)

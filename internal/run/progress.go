@@ -2,10 +2,14 @@ package run
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"sync"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/judge/function"
+	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/render/term"
 )
 
@@ -21,13 +25,15 @@ type Progress struct {
 	text        string
 	doneN, allN int
 	early       int
+	functions   []function.Status
+	told        map[function.Function]function.State
 	stop        chan struct{}
 	stopped     sync.WaitGroup
 }
 
 // Progress starts the progress line for a live origin. The caller must call Done.
 func (env *Env) Progress(o *Origin, window time.Duration) *Progress {
-	p := &Progress{env: env, on: env.StderrTTY && o.Meta == nil, stop: make(chan struct{})}
+	p := &Progress{env: env, on: env.StderrTTY && o.Meta == nil, stop: make(chan struct{}), told: map[function.Function]function.State{}}
 	if !p.on {
 		return p
 	}
@@ -68,6 +74,32 @@ func (p *Progress) Early(f checks.Finding) {
 	}
 }
 
+// functionsAfter is when the functions are first printed. Most answers are in by then, so that they share a line.
+const functionsAfter = 2 * time.Second
+
+// Functions records what is known of the functions so far.
+func (p *Progress) Functions(all []function.Status) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.functions = all
+}
+
+// tellFunctions prints the functions whose state is new, above the progress line.
+func (p *Progress) tellFunctions() {
+	news := slices.DeleteFunc(slices.Clone(p.functions), func(f function.Status) bool {
+		return f.State == function.Unknown || p.told[f.Name] == f.State
+	})
+	for _, f := range news {
+		p.told[f.Name] = f.State
+	}
+	for _, s := range slices.Backward(function.States) {
+		if labels := report.FunctionsIn(news, s); len(labels) > 0 {
+			fmt.Fprint(p.env.Stderr, "\r\x1b[K")
+			p.env.Note("so far %s: %s", s, strings.Join(labels, ", "))
+		}
+	}
+}
+
 // Extended says why the run takes longer than its window.
 func (p *Progress) Extended() {
 	p.mu.Lock()
@@ -86,6 +118,9 @@ func (p *Progress) Waiting(what string) {
 func (p *Progress) draw() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	if p.env.Now().Sub(p.started) >= functionsAfter {
+		p.tellFunctions()
+	}
 	left := p.until.Sub(p.env.Now()).Round(time.Second)
 	line := fmt.Sprintf("ktriage: %d of %d answers", p.doneN, p.allN)
 	if left > 0 {

@@ -21,6 +21,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/internal/judge/function"
 )
 
 // A stage plays a capture of the lab as a live cluster, with logs of its own.
@@ -208,9 +209,10 @@ func TestTheReasonForAFallbackStaysCritical(t *testing.T) {
 
 type earlyFunc func(checks.Finding)
 
-func (earlyFunc) Progress(int, int)        {}
-func (earlyFunc) Extended()                {}
-func (f earlyFunc) Early(x checks.Finding) { f(x) }
+func (earlyFunc) Progress(int, int)           {}
+func (earlyFunc) Functions([]function.Status) {}
+func (earlyFunc) Extended()                   {}
+func (f earlyFunc) Early(x checks.Finding)    { f(x) }
 
 func TestStatesAreReportedBeforeTheWindowEnds(t *testing.T) {
 	for name, want := range map[string]checks.ID{
