@@ -208,6 +208,9 @@ func (c *Collection) page(e *exchange, n int, kind objects.Kind, reply *Reply) (
 		enc = objects.NewEncoder(kind)
 	}
 	page, err := objects.Decode(kind, reply.Media, reply.Body, func(o objects.Object) error {
+		if isCanary(o) {
+			return nil
+		}
 		if enc != nil {
 			if err := enc.Add(keep(o)); err != nil {
 				return err

@@ -18,6 +18,7 @@ import (
 	"github.com/ktriage/ktriage/checks/nodes"
 	"github.com/ktriage/ktriage/checks/offline"
 	"github.com/ktriage/ktriage/checks/pods"
+	"github.com/ktriage/ktriage/checks/probe"
 	"github.com/ktriage/ktriage/checks/scheduler"
 	"github.com/ktriage/ktriage/checks/topology"
 	"github.com/ktriage/ktriage/checks/webhooks"
@@ -45,6 +46,7 @@ func All() []*checks.Check {
 		host.All,
 		offline.All,
 		load.All,
+		probe.All,
 	)
 	slices.SortFunc(out, func(a, b *checks.Check) int { return strings.Compare(string(a.ID), string(b.ID)) })
 	return out
@@ -70,7 +72,7 @@ func FromNode(cs []*checks.Check) []*checks.Check {
 	})
 }
 
-// OfCluster leaves out those that need a look at a node from within.
+// OfCluster leaves out those that need a look at a node from within, or a probe.
 func OfCluster(cs []*checks.Check) []*checks.Check {
-	return slices.DeleteFunc(slices.Clone(cs), func(c *checks.Check) bool { return slices.Contains(host.All, c) })
+	return slices.DeleteFunc(slices.Clone(cs), func(c *checks.Check) bool { return slices.Contains(host.All, c) || slices.Contains(probe.All, c) })
 }

@@ -4,8 +4,20 @@ import (
 	"crypto/tls"
 	"strings"
 
+	"k8s.io/client-go/rest"
+
 	"github.com/ktriage/ktriage/collectors"
 )
+
+// RESTConfig returns the connection to the API server, for code that writes, which a Source does not.
+// It does not read the kubeconfig again, which may be a pipe.
+func (s *Source) RESTConfig() (*rest.Config, error) {
+	k, gap := s.kube()
+	if gap != nil {
+		return nil, gap
+	}
+	return rest.CopyConfig(k.config), nil
+}
 
 // EtcdTLS is how to speak to an etcd endpoint, host:port, with what the run
 // found for it: nil for an endpoint without TLS. It is for what changes etcd,

@@ -95,6 +95,7 @@ review a capture before sharing it: --inspect lists its contents.`,
 		},
 	}
 	f.add(cmd.Flags(), true)
+	f.addProbe(cmd.Flags())
 	f.addLogs(cmd.Flags(), true)
 	nf.add(cmd.Flags())
 	nf.addSSH(cmd.Flags())

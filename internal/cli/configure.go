@@ -21,6 +21,9 @@ const notASetting = "ktriage.dev/not-a-setting"
 // configure loads the configuration and sets the flags that are not on the command line.
 func (a *app) configure(cmd *cobra.Command) (err error) {
 	fs := cmd.Flags()
+	if err := checkProbe(fs); err != nil {
+		return err
+	}
 	names := slices.DeleteFunc(config.Flags(), func(name string) bool {
 		return fs.Lookup(name) == nil || fs.Lookup(name).Annotations[notASetting] != nil
 	})

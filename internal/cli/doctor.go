@@ -30,9 +30,10 @@ those instead: captures, logs, metrics, kubectl output or support bundles.
 Captures of several nodes from one incident give one diagnosis, as --ssh does.
 Anything that could not be checked is reported as unknown, never as healthy.
 
-doctor writes nothing to the cluster, unless KTRIAGE_STATE_CONFIGMAP names a
-ConfigMap, as NAME or NAMESPACE/NAME. A run on one live cluster then continues
-from the report in it and stores its own. If that fails, it only prints a note.
+doctor writes nothing to the cluster, unless --probe is given or
+KTRIAGE_STATE_CONFIGMAP names a ConfigMap, as NAME or NAMESPACE/NAME. A run on
+one live cluster then continues from the report in that ConfigMap and stores its
+own. If that fails, it only prints a note.
 
 Exit codes: 0 ok, 1 warning, 2 critical, 3 unknown, 64 usage error. Precedence:
 critical, unknown, warning, ok.`,
@@ -44,6 +45,7 @@ critical, unknown, warning, ok.`,
   ktriage doctor --ssh
   ktriage doctor --ssh=cp-1,admin@10.0.0.2
   ktriage doctor --node
+  ktriage doctor --probe
   ktriage doctor --wait 5m
   ktriage doctor etcd.log kubelet.log
   ktriage doctor --from incident.tar.gz
@@ -113,6 +115,7 @@ critical, unknown, warning, ok.`,
 	}
 	f.add(cmd.Flags(), true)
 	f.addPeriod(cmd.Flags(), "look back to this time, or for this long (default 1h); with log files, diagnose only that period, even if its trouble has ended")
+	f.addProbe(cmd.Flags())
 	f.addLogs(cmd.Flags(), false)
 	f.addPrometheus(cmd.Flags())
 	nf.add(cmd.Flags())

@@ -3,11 +3,13 @@ package cli
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/ktriage/ktriage/internal/cli/permissions"
 	"github.com/ktriage/ktriage/internal/cli/usererr"
+	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/run/delivery"
 	"github.com/ktriage/ktriage/internal/run/query"
 )
@@ -20,6 +22,8 @@ func (a *app) permissions() *cobra.Command {
 	var namespaces []string
 	var to delivery.Options
 	var cures, eks bool
+	probe := run.ProbeOptions{}
+	probe.Patience = time.Minute
 	cmd := &cobra.Command{
 		Use:   "permissions",
 		Short: "Print or verify the RBAC permissions that ktriage needs",
@@ -50,6 +54,12 @@ Exit codes: 0, or 3 if a permission is missing or could not be verified.`,
 			if eks {
 				needs = append(needs, permissions.EKS()...)
 			}
+			if probe.On {
+				if err := probe.Validate(); err != nil {
+					return err
+				}
+				needs = append(needs, permissions.Probe(probe.Namespace, needs)...)
+			}
 			switch {
 			case !check && format != "yaml":
 				return usererr.Usagef("-o %q: a role is written as yaml", format)
@@ -73,6 +83,8 @@ Exit codes: 0, or 3 if a permission is missing or could not be verified.`,
 	cmd.Flags().BoolVar(&to.Events, "events", false, "add permissions for the same flag of ktriage report")
 	cmd.Flags().BoolVar(&to.OpenReports, "openreports", false, "add permissions for the same flag of ktriage report")
 	cmd.Flags().BoolVar(&cures, "cures", false, "add permissions for etcd fixes: a Lease and Events")
+	cmd.Flags().BoolVar(&probe.On, "probe", false, "add permissions for --probe, which can start any pod in its namespace")
+	cmd.Flags().StringVar(&probe.Namespace, "probe-namespace", "default", probeNamespaceUsage)
 	cmd.Flags().BoolVar(&eks, "eks", false, "add permissions for EKS's scheduler and controller manager metrics")
 	cmd.Flags().StringVarP(&format, "output", "o", "yaml", "yaml for roles; json or a plain list with --check")
 	return cmd

@@ -82,6 +82,7 @@ doctor's exit codes apply too; 5 takes precedence.`,
 	}
 	f.add(cmd.Flags(), true)
 	f.addPrometheus(cmd.Flags())
+	f.addProbe(cmd.Flags())
 	f.addLogs(cmd.Flags(), false)
 	addDeliveryFlags(cmd.Flags(), &to)
 	sel.add(cmd.Flags())

@@ -47,6 +47,9 @@ type Spec struct {
 	// Edits are the unfinished edits of the cluster's objects.
 	Edits []*journal.Entry
 
+	// Probe is that of a live run with --probe, and else nil.
+	Probe *Probe
+
 	NoFollowUp bool // read no log that the user did not ask for
 
 	Started         time.Time
@@ -107,12 +110,19 @@ func Evaluate(ctx context.Context, s Spec) Result {
 	if s.Brief {
 		s.Checks = suite.FromNode(s.Checks)
 	}
+	late := ctx
 	ctx, cancel := context.WithTimeout(ctx, s.Timeout)
 	defer cancel()
+	if s.Probe == nil {
+		late = ctx
+	} else { // the passes that explain a failed stage come after the wait for it
+		late, cancel = context.WithTimeout(late, s.Timeout+s.Probe.Lifetime)
+		defer cancel()
+	}
 
 	s.companionResult = sync.OnceValue(func() Result { return s.companion(ctx) })
 	go s.companionResult() // it shares the primary window
-	return s.run(ctx, s.primary(ctx), passes...)
+	return s.run(late, s.primary(ctx), passes...)
 }
 
 // check runs checks on the facts of a pass.

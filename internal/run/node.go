@@ -32,6 +32,8 @@ func (n *NodeOptions) validate(opts Options) error {
 	switch {
 	case n.Root != "" && !n.Only:
 		return usererr.Usagef("--host-root requires --node")
+	case n.Only && opts.Probe.On:
+		return usererr.Usagef("--probe needs the Kubernetes API and cannot be used with --node")
 	case n.Only && len(opts.From) > 0:
 		return usererr.Usagef("--node and --from cannot be used together")
 	}

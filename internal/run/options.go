@@ -35,6 +35,8 @@ type Options struct {
 	LogLines   int
 	LogSince   time.Duration
 	NoFollowUp bool // see Spec
+
+	Probe ProbeOptions
 }
 
 // Validate rejects invalid values before anything is dialled.
@@ -61,10 +63,12 @@ func (opts Options) Validate() error {
 		return usererr.Usagef("--log-since must be at least 1s, got %s", opts.LogSince)
 	case !past && opts.Budget.Time > 0 && opts.Budget.Time <= opts.Window:
 		return usererr.Usagef("--budget seconds=%v must be longer than --window %s", opts.Budget.Time.Seconds(), opts.Window)
+	case opts.Probe.On && len(opts.From) > 0:
+		return usererr.Usagef("--probe needs a live cluster and cannot be used with files; a capture of a probe is replayed without it")
 	case opts.MaxInFlight <= 0:
 		return usererr.Usagef("--max-in-flight must be above 0, got %d", opts.MaxInFlight)
 	}
-	return nil
+	return opts.Probe.Validate()
 }
 
 // windowIsPast reports whether Window is the period to read from Prometheus. A configured

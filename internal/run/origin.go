@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/live/prometheus"
 	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/live/etcdnode"
+	"github.com/ktriage/ktriage/internal/live/prober"
 	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
 )
 
@@ -39,6 +40,7 @@ type Origin struct {
 	companion    collectors.Source  // see Spec
 	nodes        []nodeCapture      // other viewpoints, in a capture
 	ssh          *sshPlan           // other viewpoints, live; may be nil
+	prober       *prober.Prober     // nil without --probe
 }
 
 // Open opens the files that the options name, or else the cluster.
@@ -97,6 +99,13 @@ func (env *Env) Connect(opts Options) (*Origin, error) {
 	}
 	o := &Origin{Source: src, Live: src, Name: "live", Cost: src.Cost, Close: func() { src.Close() }}
 	o.membership = membership
+	if o.prober = env.newProber(opts.Probe, src, local); o.prober != nil {
+		o.Cost = func() collectors.Cost {
+			c := src.Cost()
+			c.Requests += o.prober.Requests()
+			return c
+		}
+	}
 	o.limit(opts)
 	if err := env.usePrometheus(opts, o); err != nil {
 		o.Close()
@@ -136,7 +145,7 @@ func (o *Origin) HasFiles() bool { return o.files != nil }
 // with returns the origin with another view of its cluster as the companion.
 func (o *Origin) with(other *Origin) *Origin {
 	both := *o
-	both.companion = other.Source
+	both.companion, both.prober = other.Source, cmp.Or(o.prober, other.prober)
 	both.Cost = func() collectors.Cost {
 		x, y := o.Cost(), other.Cost()
 		return collectors.Cost{

@@ -26,6 +26,7 @@ var passes = []pass{
 	{collect: Spec.separateEtcds, policy: policy{keepGaps, sameTarget}},
 	{collect: Spec.awaitCompanion, policy: secondView},
 	{revise: Spec.nameLocalLogs},
+	{collect: Spec.awaitProbe, policy: policy{keepGaps, sameCheck}},
 	{collect: Spec.reportEdits, policy: policy{dropGaps, sameTarget}},
 	{collect: Spec.attribute, policy: policy{keepGaps, sameCheck}}, // Investigate sets its own timeout
 	{collect: Spec.auditLog, policy: policy{excuseNotAsked, sameCheck}},

@@ -57,6 +57,7 @@ func (env *Env) Diagnose(ctx context.Context, o *Origin, j Job) (*report.Report,
 	if p.on {
 		spec.Observer = p
 	}
+	spec.Probe = env.startProbe(ctx, o, j.Checks, p)
 	var visits *tour
 	if api, _ := o.Views(); o.ssh != nil {
 		visits = o.ssh.start(ctx, api)
@@ -71,6 +72,7 @@ func (env *Env) Diagnose(ctx context.Context, o *Origin, j Job) (*report.Report,
 		result = spec.withNodes(ctx, own, nodes)
 	}
 	p.Done()
+	env.noteProbe(spec.Probe)
 	m := capture.Meta{
 		Tool: env.Version, Source: o.Name, StartedAt: started.UTC(),
 		DurationSeconds: env.Now().Sub(started).Round(time.Millisecond).Seconds(),

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/collectors/rights"
+	"github.com/ktriage/ktriage/internal/model/canary"
 )
 
 // Writing is what a run writes, each by a flag of its own.
@@ -17,6 +18,17 @@ type Writing struct {
 	// and who did what.
 	Cures bool
 	Lease string
+}
+
+// Probe returns the permissions that --probe needs in a namespace, beyond those that are granted.
+func Probe(namespace string, granted []Need) []Need {
+	var out []Need
+	for _, r := range canary.Rights(namespace) {
+		if !slices.ContainsFunc(granted, func(n Need) bool { return n.Covers(r) }) {
+			out = append(out, Need{Right: r, By: []string{"--probe"}, Writes: r.Verb != "list"})
+		}
+	}
+	return out
 }
 
 // A Resource is one of an API group.

@@ -60,7 +60,7 @@ func rulesOf(needs []Need, ns string) []rule {
 			return r.Path == n.Path && r.Group == n.Group && r.Resource == n.Resource && r.Right.Name == n.Right.Name && slices.Equal(r.By, n.By)
 		})
 		if i >= 0 {
-			out[i].verbs = append(out[i].verbs, n.Verb)
+			out[i].verbs, out[i].Writes = append(out[i].verbs, n.Verb), out[i].Writes || n.Writes
 			continue
 		}
 		out = append(out, rule{n, []string{n.Verb}})
