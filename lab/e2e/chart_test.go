@@ -26,7 +26,7 @@ var charted = map[string][]string{
 var everything = []string{"report.openReports=true", "etcd.enabled=true", "defrag.enabled=true", "fairness.enabled=true", "timeZone=Europe/Berlin", "args={--deep}", "config.window=15s",
 	"env[0].name=KTRIAGE_WEBHOOK_URL", "env[0].valueFrom.secretKeyRef.name=hook", "env[0].valueFrom.secretKeyRef.key=url", "image.pullPolicy=Always", "image.pullSecrets[0].name=pull",
 	"image.digest=sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef", "priorityClassName=system-cluster-critical",
-	"webhookNamespaces={default,kube-system}", "defrag.allowSingleMember=true",
+	"webhookNamespaces={default,kube-system}", "defrag.allowSingleMember=true", "probe.enabled=true", "probe.namespace=default",
 	"tolerations[0].operator=Exists", "nodeSelector.disk=ssd", "affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0].matchExpressions[0].key=x",
 	"affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0].matchExpressions[0].operator=Exists"}
 
@@ -92,6 +92,9 @@ func TestChart(t *testing.T) {
 		{"variant=base,stateless=true", "CronJob ktriage ktriage", "KTRIAGE_STATE_CONFIGMAP", 0},
 		{"variant=base,stateless=true", "Role ktriage ktriage-state", "configmaps", 0},
 		{"variant=serve,stateless=true", "Deployment ktriage ktriage", "KTRIAGE_STATE_CONFIGMAP", 0},
+		{"probe.enabled=true,probe.namespace=a", "CronJob ktriage ktriage", "--probe", 2},
+		{"probe.enabled=true,probe.namespace=a", "Role a ktriage-probe", "deployments", 1},
+		{"probe.namespace=a", "Role a ktriage-probe", "deployments", 0},
 		{"webhookNamespaces={a,b}", "Role a ktriage-webhooks", "pods/portforward", 1},
 		{"webhookNamespaces={a,b}", "RoleBinding b ktriage-webhooks", "namespace: ktriage", 1},
 	} {
@@ -100,7 +103,8 @@ func TestChart(t *testing.T) {
 			t.Errorf("--set %s: %s has %q %d times, want %d:\n%s", tt.value, tt.object, tt.text, n, tt.count, got)
 		}
 	}
-	for _, wrong := range []string{"variant=nope", "vairant=base", "fairness.enabled=maybe", "serve.interval=often", "image.digest=abc", "etcd.path=pki"} {
+	for _, wrong := range []string{"variant=nope", "vairant=base", "fairness.enabled=maybe", "serve.interval=often", "image.digest=abc", "etcd.path=pki",
+		"probe.enabled=true", "variant=serve,probe.enabled=true,probe.namespace=a"} {
 		if out, err := run([]string{wrong}, "template", chart); err == nil {
 			t.Errorf("--set %s is taken: %.300s", wrong, out)
 		}

@@ -49,6 +49,15 @@ defrag:
   # Also defragment a cluster of fewer than three members. All API requests stall meanwhile.
   allowSingleMember: false
 
+# Of base and report: each run also starts a canary Deployment and deletes it (--probe).
+probe:
+  enabled: false
+  # Required, and it must exist. ktriage may start any pod there, so use an empty
+  # namespace that enforces the restricted Pod Security level.
+  namespace: ""
+  # Else the nodes' pause image.
+  image: ""
+
 # Namespaces besides kube-system in which ktriage may port-forward to pods, to read
 # the serving certificates of webhooks and extension API servers. They must exist.
 webhookNamespaces: []

@@ -38,6 +38,9 @@ var deployedRoles = []deployedRole{
 		return (&delivery.Options{OpenReports: true}).Needs(false)
 	},
 		"", `and (eq .Values.variant "report") .Values.report.openReports`, "rbac-openreports.yaml"},
+	{"-probe", func(delivery.Options) []permissions.Need {
+		return permissions.Probe("{{ quote .Values.probe.namespace }}", permissions.ForChecks(suite.All(), "kube-system"))
+	}, "", `include "ktriage.probes" .`, "rbac-probe.yaml"},
 	{"-cures", func(delivery.Options) []permissions.Need { return (&delivery.Options{}).Needs(true) }, "defrag/rbac.yaml", ".Values.defrag.enabled", "rbac-defrag.yaml"},
 }
 

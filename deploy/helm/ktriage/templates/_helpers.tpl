@@ -165,3 +165,12 @@ volumes:
 {{- end }}
 {{- end }}
 {{- end }}
+
+{{/* Not empty if runs probe. A release that is upgraded with --reuse-values may lack the value. */}}
+{{- define "ktriage.probes" -}}
+{{- if (.Values.probe).enabled -}}
+{{- if eq .Values.variant "serve" }}{{ fail "probe.enabled needs the variant base or report" }}{{ end -}}
+{{- $_ := required "probe.enabled needs probe.namespace, an existing namespace for the canary" .Values.probe.namespace -}}
+true
+{{- end -}}
+{{- end -}}

@@ -6,6 +6,12 @@
 {{- $args = append $args "--openreports" }}
 {{- end }}
 {{- end }}
+{{- if include "ktriage.probes" . }}
+{{- $args = concat $args (list "--probe" (printf "--probe-namespace=%s" .Values.probe.namespace)) }}
+{{- with .Values.probe.image }}
+{{- $args = append $args (printf "--probe-image=%s" .) }}
+{{- end }}
+{{- end }}
 apiVersion: batch/v1
 kind: CronJob
 metadata:
