@@ -131,9 +131,9 @@ func (c Change) undoScript(node string, all bool) string {
 func (b *Bench) undo(ctx context.Context, c Change, t Trial) error {
 	ctx, cancel := context.WithTimeout(ctx, healthLimit)
 	defer cancel()
-	// Without the API, every client has backed off, and may have seen another database.
-	nodes, all := c.Nodes, t.Breaking() && !slices.Contains(t.Working, Write) && len(c.Objects) == 0
 	troubled := t.Breaking() || t.Transient
+	// New pods are ready sooner than old ones that have backed off, or have seen another database.
+	nodes, all := c.Nodes, troubled && len(c.Objects) == 0
 	restore := func() error {
 		for _, e := range slices.Backward(c.Objects) {
 			if err := b.setObject(ctx, e, e.Before); err != nil {

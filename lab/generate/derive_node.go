@@ -105,9 +105,12 @@ func (n Node) fileChanges(seed Seed) []Change {
 	var out []Change
 	readers := n.readers()
 	for _, file := range slices.Sorted(maps.Keys(readers)) {
+		names := []string{n.shortName(file)}
+		if path.Dir(file) == manifestDir {
+			names = append(names, strings.TrimSuffix(path.Base(file), ".yaml")+" manifest")
+		}
 		change := func(how, doc, content string) Change {
-			l := label(File, file[1:]+"/"+how, file+" "+doc, []string{n.shortName(file)})
-			return n.rewrite(l, file, content, readers[file]...)
+			return n.rewrite(label(File, file[1:]+"/"+how, file+" "+doc, names), file, content, readers[file]...)
 		}
 		removed, locked := change("remove", "is removed", ""), change("mode", "has mode 000", n.Files[file].Content)
 		removed.Files[0].After, locked.Files[0].After.Mode = nil, 0
