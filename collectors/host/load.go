@@ -21,6 +21,7 @@ type Load struct {
 	Pressure  map[string]Pressure `json:"pressure,omitempty"` // cpu, io, memory
 	Disks     map[string]Disk     `json:"disks,omitempty"`    // by the kernel's name: "sda"
 	Links     map[string]Link     `json:"links,omitempty"`    // network interfaces
+	Sockets   []Socket            `json:"sockets,omitempty"`  // to and from the control plane's ports on other machines; older captures lack them
 	Files     *Filled             `json:"files,omitempty"`    // open files of the whole machine
 	Conntrack *Filled             `json:"conntrack,omitempty"`
 	Clock     *Clock              `json:"clock,omitempty"`
@@ -91,6 +92,14 @@ type Link struct {
 	Errors  uint64 `json:"errors"`
 }
 
+// A Socket counts the segments of a TCP connection since it was established.
+type Socket struct {
+	Cookie uint64 `json:"cookie"` // the kernel's ID for it
+	Peer   string `json:"peer"`   // an IP address
+	Sent   uint32 `json:"sent"`   // segments with data
+	Lost   uint32 `json:"lost"`   // retransmissions, without those that the peer got twice
+}
+
 // Filled is how much is used of what there is.
 type Filled struct {
 	Used  uint64 `json:"used"`
@@ -159,6 +168,27 @@ func (s Span) Seconds() float64 {
 		return 0
 	}
 	return s.Last.At.Sub(s.First.At).Seconds()
+}
+
+// A Flow is what the node sent to a peer in the window, in TCP segments.
+type Flow struct{ Sent, Lost float64 }
+
+// Flows adds up the connections that lasted through the window, by the peer's IP address.
+func (s Span) Flows() map[string]Flow {
+	if s.First == nil {
+		return nil
+	}
+	before, out := map[uint64]Socket{}, map[string]Flow{}
+	for _, x := range s.First.Sockets {
+		before[x.Cookie] = x
+	}
+	for _, x := range s.Last.Sockets {
+		if was, ok := before[x.Cookie]; ok && x.Sent >= was.Sent {
+			f := out[x.Peer]
+			out[x.Peer] = Flow{f.Sent + float64(x.Sent-was.Sent), f.Lost + max(0, float64(x.Lost)-float64(was.Lost))}
+		}
+	}
+	return out
 }
 
 // A DiskUse is what a disk did in the window, as iostat -x shows it.

@@ -5,6 +5,7 @@ package machine
 import (
 	"context"
 	"errors"
+	"net/netip"
 	"time"
 
 	"github.com/ktriage/ktriage/collectors"
@@ -16,6 +17,10 @@ func (s *Source) kernel(context.Context) host.Kernel {
 }
 
 func clock() (*host.Clock, error) { return nil, errors.New("not a Linux machine") }
+
+func sockets(func(local, remote netip.AddrPort) bool) ([]host.Socket, error) {
+	return nil, errors.New("not a Linux machine")
+}
 
 func give(int) {}
 

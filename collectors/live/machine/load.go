@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"net/netip"
 	"os"
 	"path"
 	"path/filepath"
@@ -110,6 +111,13 @@ func (s *Source) load(ctx context.Context) (host.Load, *collectors.Gap) {
 		most, _ := strconv.ParseUint(f[2], 10, 64)
 		l.Files = &host.Filled{Used: used, Limit: most}
 	}
+	if s.config.Proc == "/proc" { // or else the counters are not this kernel's
+		if all, err := sockets(betweenNodes); err != nil {
+			miss("sockets", err)
+		} else {
+			l.Sockets = all
+		}
+	}
 	l.Conntrack = s.conntrack(miss)
 	if c, err := clock(); err != nil {
 		miss("clock", err)
@@ -121,6 +129,13 @@ func (s *Source) load(ctx context.Context) (host.Load, *collectors.Gap) {
 	l.Queued = s.queued()
 	l.Quotas = s.quotas(miss)
 	return l, nil
+}
+
+// betweenNodes reports whether a connection is one of etcd or an API server with another machine.
+func betweenNodes(local, remote netip.AddrPort) bool {
+	ports := []uint16{2379, 2380, 6443}
+	return local.Addr() != remote.Addr() && !remote.Addr().IsLoopback() &&
+		(slices.Contains(ports, remote.Port()) || slices.Contains(ports[:2], local.Port()))
 }
 
 // maxLinks bounds the interfaces: a node of many pods has one for each.
