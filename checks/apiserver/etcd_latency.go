@@ -66,7 +66,7 @@ func etcdLatency(p *checks.Pass) {
 		case lists.Status > v.Status:
 			f := p.Judge(t, lists.Status, "%s list latency: %s; single-key requests: %s", store, lists, v).
 				Saw(apiserver.StoreLatency, "lists above "+checks.BucketName(lists.Edge), checks.Percent(lists.Above/lists.Count), checks.Percent(lists.Limit.Share), lists.Limit.Source).
-				Measure(condition.Latency, v.P99.Value).Number("p99 lists", lists.P99.Value)
+				Measure(condition.Latency, v.P99.Value).Flag(condition.AtLeast).Number("p99 lists", lists.P99.Value)
 			if lists.Status != checks.OK {
 				f.Mark("lists")
 			}

@@ -20,7 +20,7 @@ var ReadLatencySLO = &checks.Check{
 	Title:     "read latency is within the Kubernetes SLO",
 	Doc:       readLatencySLODoc,
 	Observes:  condition.APISlow,
-	Needs:     []collectors.Any{apiserver.Latency},
+	Needs:     []collectors.Any{apiserver.Latency, apiserver.RequestTime, apiserver.WriteWait},
 	Remedies: []checks.Remedy{
 		{
 			Title:   "list the requests in flight and their users",
@@ -69,7 +69,7 @@ func readLatencySLO(p *checks.Pass) {
 				Number("p99 "+x.name, x.v.P99.Value)
 			f.SampledLatency(x.v)
 		}
-		f.Measure(condition.Latency, worst.P99.Value)
+		splitSLI(p, f.Measure(condition.Latency, worst.P99.Value), l, of.All.Window, worst, false)
 		if op, _, _, ok := of.Worst(worst.Edge, worst.Basis == checks.OverWindow); ok && worst.Status != checks.OK {
 			f.With(condition.Resource, op.Resource).With(condition.Verb, op.Verb)
 		}

@@ -22,7 +22,7 @@ var WebhookLatencyGap = &checks.Check{
 	Title:     "webhooks and APF queues add little write latency",
 	Doc:       webhookLatencyGapDoc,
 	Observes:  condition.AdmissionSlow,
-	Needs:     []collectors.Any{apiserver.WriteWait},
+	Needs:     []collectors.Any{apiserver.WriteWait, apiserver.RequestTime},
 	Remedies: []checks.Remedy{
 		{
 			Title: "show the latency of each webhook",
@@ -44,6 +44,7 @@ const (
 	// No public source: the check ends at warning.
 	gapWarn   = 0.5 // seconds
 	gapShare  = 0.01
+	gapWrites = 10 // from so many, their mean counts too
 	gapSource = "project default"
 )
 
@@ -71,7 +72,7 @@ func webhookLatencyGap(p *checks.Pass) {
 			wait = 0
 		}
 		status := checks.OK
-		if slow.Value-quick.Value > p.At(gapWarnAt) && metrics.Exceeds(whole.Count, pushed, gapShare) {
+		if slow.Value-quick.Value > p.At(gapWarnAt) && metrics.Exceeds(whole.Count, pushed, gapShare) || wait > p.At(gapWarnAt) && whole.Count >= gapWrites {
 			status = checks.Warning
 		}
 		v := p.Judge(t, status, "write latency p99 is %s, and %s without webhooks and queueing; they add %s on average over %.0f writes%s",
@@ -82,5 +83,11 @@ func webhookLatencyGap(p *checks.Pass) {
 		if status == checks.OK {
 			v.Sampled(whole.Count, pushed, gapShare)
 		}
+		split(p, v, w.Whole.Window.Sum-w.Without.Window.Sum, func(x timePart) float64 {
+			if x.quantity == condition.InQueue || x.quantity == condition.InAdmission {
+				return x.seconds
+			}
+			return 0
+		})
 	}
 }

@@ -21,7 +21,7 @@ var WriteLatencySLO = &checks.Check{
 	Title:     "writes take less than a second",
 	Doc:       writeLatencySLODoc,
 	Observes:  condition.APISlow,
-	Needs:     []collectors.Any{apiserver.Latency},
+	Needs:     []collectors.Any{apiserver.Latency, apiserver.RequestTime, apiserver.WriteWait},
 	Remedies: []checks.Remedy{
 		{
 			Title:   "compare with etcd request latency",
@@ -74,6 +74,7 @@ func writeLatencySLO(p *checks.Pass) {
 			Measure(condition.Latency, v.P99.Value).Number("share", v.Above/v.Count).Number("count", v.Count)
 		assess.Measured(f, v.Basis)
 		f.SampledLatency(v)
+		splitSLI(p, f, l, l.Writes.All.Window, v, true)
 		if op, _, _, ok := l.Writes.Worst(v.Edge, v.Basis == checks.OverWindow); ok && v.Status != checks.OK {
 			f.With(condition.Resource, op.Resource).With(condition.Verb, op.Verb)
 		}

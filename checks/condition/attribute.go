@@ -88,6 +88,14 @@ const NoAlarm Flag = "no-alarm"
 // StartsEmpty is the flag of a stopped etcd that has lost its data, and would create a new cluster if it started.
 const StartsEmpty Flag = "starts-empty"
 
+// Flags that bound a finding in time and in size.
+const (
+	Chronic  Flag = "chronic"  // it has held at about this level for a quarter of an hour or more
+	Onset    Flag = "onset"    // its source goes back well before its first occurrence, so that is when it began
+	AtLeast  Flag = "at-least" // its Latency covers only a part of the delay
+	Dominant Flag = "dominant" // the client gives the API servers most of their work
+)
+
 // A Quantity names a magnitude of a finding, in base units.
 type Quantity string
 
@@ -111,6 +119,14 @@ const (
 	Objects    Quantity = "objects"    // objects that the finding covers
 	Rank       Quantity = "rank"       // orders the messages of one Precision
 	Pods       Quantity = "pods"       // pods that the finding covers
+)
+
+// The parts of a request's time. Each is the share of a finding's delay that the part can account for, from 0 to 1.
+const (
+	InQueue     Quantity = "in-queue"     // waiting for an APF seat
+	InAdmission Quantity = "in-admission" // in admission webhooks
+	InStorage   Quantity = "in-storage"   // in requests to etcd
+	InServer    Quantity = "in-server"    // the rest: CPU, authorization, encoding and the watch cache
 )
 
 // CauseRank is the Rank from which a message used to name a cause.

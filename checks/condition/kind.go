@@ -32,6 +32,7 @@ const (
 const (
 	PortBlocked         Kind = "port-blocked" // connections to or from the entity's node are dropped or rejected
 	PathMTU             Kind = "path-mtu"     // large packets to or from the entity's node are lost
+	PacketLoss          Kind = "packet-loss"  // a share of the packets to or from the entity's node is lost
 	LoadBalancerFailing Kind = "load-balancer-failing"
 	ServiceProxyFailing Kind = "service-proxy-failing" // kube-proxy does not program cluster IPs
 )
@@ -221,6 +222,7 @@ const (
 	SchedulingSlow      Kind = "scheduling-slow"
 	PodsNotScheduled    Kind = "pods-not-scheduled" // no scheduler has tried
 	PodsUnschedulable   Kind = "pods-unschedulable"
+	PodsPreempted       Kind = "pods-preempted" // pods of higher priority took their room
 )
 
 // Nodes and pods.

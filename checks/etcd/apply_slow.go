@@ -24,7 +24,7 @@ var ApplySlow = &checks.Check{
 	Title:     "etcd members apply requests quickly",
 	Doc:       applySlowDoc,
 	Observes:  condition.EtcdSlow,
-	Needs:     slices.Concat([]collectors.Any{etcd.ApplyMetrics}, suspects, demand),
+	Needs:     slices.Concat([]collectors.Any{etcd.ApplyMetrics}, suspects, demand, writeParts),
 	Remedies: []checks.Remedy{
 		{
 			Title:   "list the slow requests",
@@ -73,9 +73,11 @@ func applySlow(p *checks.Pass) {
 		v.Saw(etcd.ApplyMetrics, "over 100 ms", fmt.Sprintf("%.0f of %.0f", slow, done), checks.Percent(applySlowShare), applySlowSource).
 			Number("slow", slow).Number("applied", done)
 		if q, ok := a.Duration.Window.Quantile(0.99); ok {
-			v.Saw(etcd.ApplyMetrics, "apply p99", checks.Quantile(q), "", "").Measure(condition.Latency, q.Value)
+			v.Saw(etcd.ApplyMetrics, "apply p99", checks.Quantile(q), "", "").Measure(condition.Latency, q.Value).
+				Flag(condition.AtLeast) // a request also waits for raft, and for those before it
 		}
 		if v.Status.Bad() {
+			splitWrite(p, v, m)
 			loaded(p, v, m)
 		}
 	}

@@ -20,7 +20,7 @@ var GRPCSlow = &checks.Check{
 	Title:     "etcd's gRPC requests are fast",
 	Doc:       grpcSlowDoc,
 	Observes:  condition.EtcdSlow,
-	Needs:     slices.Concat([]collectors.Any{etcd.CallMetrics}, suspects, demand),
+	Needs:     slices.Concat([]collectors.Any{etcd.CallMetrics}, suspects, demand, writeParts),
 	Remedies: []checks.Remedy{
 		{
 			Title:   "list the slow requests",
@@ -86,6 +86,7 @@ func grpcSlow(p *checks.Pass) {
 		v.Saw(etcd.CallMetrics, "told by", c.Family, "", "")
 		worst.evidence(v, etcd.CallMetrics)
 		if worst.Status.Bad() && worst.Basis == checks.OverWindow {
+			splitWrite(p, v, m)
 			loaded(p, v, m)
 		}
 	}

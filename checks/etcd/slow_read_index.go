@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/collectors/metrics"
 )
 
 //go:embed slow_read_index.md
@@ -22,7 +23,7 @@ var SlowReadIndex = &checks.Check{
 	Title:     "etcd's linearizable reads are confirmed quickly",
 	Doc:       slowReadIndexDoc,
 	Observes:  condition.EtcdSlow,
-	Needs:     slices.Concat([]collectors.Any{etcd.ReadIndexes}, suspects, demand),
+	Needs:     slices.Concat([]collectors.Any{etcd.ReadIndexes, etcd.ServerMetrics}, suspects, demand, writeParts),
 	Remedies: []checks.Remedy{
 		{Title: "check that all members agree on the leader", Command: "{ktriage etcd status}", Risk: checks.ReadOnly},
 		{Title: "on the leader's node, check CPU usage and I/O wait", Command: "{load}", Risk: checks.ReadOnly, Where: effect.Described},
@@ -48,6 +49,48 @@ func slowReadIndex(p *checks.Pass) {
 			Saw(etcd.ReadIndexes, "slow", fmt.Sprintf("%.0f", x.Slow.Delta), "0", readIndexSource).
 			Saw(etcd.ReadIndexes, "failed", fmt.Sprintf("%.0f", x.Failed.Delta), "0", readIndexSource).
 			Number("slow", x.Slow.Delta).Number("failed", x.Failed.Delta)
+		splitWrite(p, v, m)
 		loaded(p, v, m)
+		if mark == "" && x.Failed.Delta == 0 && waitsForNetwork(p, m) {
+			v.Summary = "probably packet loss: only this follower waits for the leader, and neither its disk nor its CPU accounts for that; " + v.Summary
+			v.Observes(condition.PacketLoss).Flag(condition.Inferred).OnlyRemedy(checks.Remedy{
+				Title:   "show the retransmissions of etcd's peer connections, and the interfaces' drops",
+				Command: "ss -tin '( sport = :2380 or dport = :2380 )'; ip -s link", Risk: checks.ReadOnly, Where: effect.Node,
+			})
+		}
 	}
+}
+
+// prompt is the p99 of a step, in seconds, below which even several of them in a row do not make a slow ReadIndex.
+const prompt = 0.125
+
+// waitsForNetwork reports whether only lost packets are left to account for a member's slow ReadIndex requests: another
+// follower has none, its RTT is low, and its fsyncs are quick, which they are not in a process that is short of CPU.
+func waitsForNetwork(p *checks.Pass, m collectors.Target) bool {
+	compared := false
+	servers, _ := checks.All(p, etcd.ServerMetrics)
+	for _, a := range servers {
+		s := a.Value
+		x, gap := checks.Of(p, etcd.ReadIndexes, a.Target)
+		switch {
+		case a.Gap != nil, gap != nil, !x.Slow.Watched, !s.HasLeader, !s.HadLeader, s.IsLeader != s.WasLeader:
+			return false
+		case a.Target.Is(m) && s.IsLeader, !a.Target.Is(m) && x.Slow.Delta+x.Failed.Delta > 0:
+			return false
+		}
+		compared = compared || !a.Target.Is(m) && !s.IsLeader
+	}
+	quick := func(h metrics.Histogram) bool {
+		q, ok := h.Quantile(0.99)
+		return ok && q.Value < prompt
+	}
+	peers, _ := checks.Of(p, etcd.PeerMetrics, m)
+	for _, l := range peers.RTT {
+		if l.Window.Sum > rttWarn*l.Window.Count {
+			return false
+		}
+	}
+	fsync, _ := checks.Of(p, etcd.FsyncLatency, m)
+	commit, _ := checks.Of(p, etcd.CommitLatency, m)
+	return compared && quick(fsync.Window) && (commit.Window.Count == 0 || quick(commit.Window))
 }

@@ -3,6 +3,7 @@ package host
 import (
 	_ "embed"
 	"fmt"
+	"math"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -35,6 +36,9 @@ const loadWarn = 2.0
 // second, added up, until the load is theirs (project default).
 const lateWarn = 0.5
 
+// settledLoad is the share of a steady load that the 15-minute average reaches in 15 minutes.
+const settledLoad = 1 - 1/math.E
+
 func cpuBusy(p *checks.Pass) {
 	loads(p, "average", func(t collectors.Target, s host.Span) {
 		a, n := s.Last.Average, float64(max(s.Last.CPUs, 1))
@@ -54,9 +58,12 @@ func cpuBusy(p *checks.Pass) {
 		case per > loadWarn:
 			st, words = checks.Info, "; the control plane is not starved"
 		}
-		p.Judge(t, st, "load average %.1f, %.1f, %.1f on %s (%.1f per CPU)%s",
+		v := p.Judge(t, st, "load average %.1f, %.1f, %.1f on %s (%.1f per CPU)%s",
 			a.One, a.Five, a.Fifteen, checks.Count(n, "CPU"), per, words).
 			Saw(host.Loads, "load15", fmt.Sprintf("%.1f", per), fmt.Sprint(loadWarn),
 				"node-mixin NodeSystemSaturation").Number("load", per)
+		if a.Fifteen >= settledLoad*max(a.One, a.Five) {
+			v.Flag(condition.Chronic)
+		}
 	})
 }

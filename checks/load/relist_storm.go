@@ -38,6 +38,8 @@ const (
 	manyObjects = 1000
 	// unnamedFactor raises the thresholds for the sum of all clients.
 	unnamedFactor = 5
+	// dominantBytes listed per second take about a CPU to encode and encrypt, whoever asks for them (heuristic).
+	dominantBytes = 50 << 20
 	// agentPeriod is the seconds between two small lists by an agent on each node. All of them are one user.
 	agentPeriod = 30
 )
@@ -81,5 +83,8 @@ func findRelistStorm(p *checks.Pass, s *load.Survey, r *load.Resource) bool {
 		v.With(condition.Level, c.Level)
 	}
 	culprit.Blame(v, s, r, c, verb)
+	if read*share >= dominantBytes && !s.Dominates(c) {
+		v.Flag(condition.Dominant)
+	}
 	return true
 }

@@ -101,6 +101,9 @@ func attribute(v *checks.Verdict, topic collectors.Component, l *logs.Log, emitt
 	}
 }
 
+// quietBefore is how far a log must go back before a message for that to be its first: twice the longest restart back-off.
+const quietBefore = 10 * time.Minute
+
 const dialTimeoutEntry = "dial-timeout"
 
 // attributes are the entities that the diagnosis engine compares between findings.
@@ -132,6 +135,9 @@ func observe(v *checks.Verdict, l *logs.Log, a assessment) {
 		v.Flag(condition.Fatal)
 	case a.suspect():
 		v.Flag(condition.Ongoing)
+	}
+	if !l.First.IsZero() && !l.Excerpt && a.hit.First.Sub(l.First) > quietBefore {
+		v.Flag(condition.Onset)
 	}
 	if a.hit.Aged && l.Excerpt {
 		v.Flag(assess.Floating)

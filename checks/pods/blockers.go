@@ -5,7 +5,6 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -15,10 +14,9 @@ import (
 
 // A blocker is another object that an unschedulable pod waits for.
 type blocker struct {
-	text      string
-	cause     condition.Kind // empty if the object's own reason is unknown
-	preempted bool           // the pod replaces one that was preempted
-	node      string         // on which it is
+	text  string
+	cause condition.Kind // empty if the object's own reason is unknown
+	node  string         // on which it is
 }
 
 func exampleOf(p *checks.Pass, g pods.Group) pods.Waiter {
@@ -39,8 +37,6 @@ func blockerOf(p *checks.Pass, g pods.Group) blocker {
 		return victimOf(p, w)
 	case lacks(pods.Volume):
 		return claimOf(p, w)
-	case lacks(pods.Resources) && w.Owner.Kind != "":
-		return preemptorOf(p, w)
 	}
 	return blocker{}
 }
@@ -71,25 +67,6 @@ func claimOf(p *checks.Pass, w pods.Waiter) blocker {
 	quotas, _ := checks.One(p, controllers.QuotaNumbers)
 	if left := controllers.StorageLeft(quotas, w.Namespace); left != "" && w.Said.LacksClaim() {
 		return blocker{text: "; " + left}
-	}
-	return blocker{}
-}
-
-// preemptorOf finds a pod of higher priority that was waiting when w was created
-// and got a node right after. A victim is deleted, so its replacement is all that
-// is left of it once the Events have expired.
-func preemptorOf(p *checks.Pass, w pods.Waiter) blocker {
-	const eviction = time.Minute                    // twice the default grace period
-	all, _ := checks.One(p, controllers.Preemptors) // large clusters do not list their pods
-	for _, x := range all {
-		after := x.Scheduled.Sub(w.Created)
-		if x.Priority > w.Priority && !x.Created.After(w.Created) && after >= -time.Second && after <= eviction {
-			return blocker{
-				text: fmt.Sprintf("; it probably replaces a pod preempted by %s (PriorityClass %s, priority %d against %d)",
-					x.ID, x.Class, x.Priority, w.Priority),
-				preempted: true,
-			}
-		}
 	}
 	return blocker{}
 }

@@ -48,8 +48,7 @@ func placementGrace(p *checks.Pass, g pods.Group, autoscaled bool) assess.Grace 
 		grace.Wait = firm
 	}
 	if grace.Waiting() { // the rest is costly
-		b := blockerOf(p, g)
-		grace.Futile = b.cause == condition.StorageClassMissing || !autoscaled && (b.preempted || noNodeWillFit(p, g))
+		grace.Futile = blockerOf(p, g).cause == condition.StorageClassMissing || !autoscaled && noNodeWillFit(p, g)
 	}
 	return grace
 }

@@ -33,7 +33,7 @@ var Unschedulable = &checks.Check{
 	Needs: []collectors.Any{
 		pods.Pending, pods.Waiting, placement.Seen, cluster.Instances, scheduler.Pending, scheduler.Elected.Leads,
 		leases.Leases, nodes.Taints, cluster.WhatKind, nodes.Conditions, controllers.ComparedClaims, controllers.QuotaNumbers, controllers.TerminatingOn,
-		controllers.Preemptors, pods.ScaleUps, pods.LateTrails,
+		controllers.Preemptors, pods.ScaleUps, pods.LateTrails, pods.Volumes,
 	},
 	Remedies: []checks.Remedy{
 		{
@@ -64,13 +64,17 @@ func unschedulable(p *checks.Pass) {
 		return
 	}
 	failing(p, c)
-	groups := c.By(pods.Unschedulable)
+	unprovisioned(p)
+	groups, displaced := preempted(p, c.By(pods.Unschedulable))
 	if waiting, held, _ := unclaimed(p, c); held {
 		groups = append(groups, waiting...)
 	}
 	n := 0
 	for _, g := range groups {
 		n += g.Count
+	}
+	if n == 0 && displaced {
+		return
 	}
 	if n == 0 {
 		p.OK(pods.All, "%s, none unschedulable", checks.Count(c.Total, "pending pod")).

@@ -24,7 +24,7 @@ var routeFailingDoc string
 var RouteFailing = &checks.Check{
 	ID:        "ha-route-failing",
 	Component: collectors.Topology,
-	Title:     "no load balancer, firewall or path MTU keeps clients from a server that runs",
+	Title:     "no load balancer, firewall, path MTU or packet loss keeps clients from a server that runs",
 	Doc:       routeFailingDoc,
 	Observes:  condition.PortBlocked,
 	Needs:     []collectors.Any{routes.Seen},
@@ -48,7 +48,7 @@ func routeFailing(p *checks.Pass) {
 	for _, f := range faults {
 		reportFault(p, m, f)
 	}
-	found, works := len(faults) > 0, 0
+	found, works := reportLoss(p, m) || len(faults) > 0, 0
 	var endpoints []string
 	for _, a := range m.Attempts {
 		if a.Shared && !slices.Contains(endpoints, a.Addr) {

@@ -12,6 +12,8 @@ import (
 // "create", "update", "delete", "list", "listWithCount", "listStream", …
 type Store map[string]metrics.Latency
 
+const storeFamily = "etcd_request_duration_seconds"
+
 // pointOps touch one key, so that how long they take depends on etcd and the
 // way to it. What lists take depends on how much they list.
 var pointOps = []string{"get", "create", "update", "delete"}
@@ -44,13 +46,12 @@ func (s Store) Lists() metrics.Latency {
 // its meaning with 1.34.
 var StoreLatency = windowFact("apiserver.store-latency", "how long each instance's calls to etcd took, by operation",
 	func(w metrics.Window) (Store, error) {
-		const family = "etcd_request_duration_seconds"
-		if !w.Has(family) { // 1.14 declares it and does not serve it
-			return nil, absent(w, 15, family)
+		if !w.Has(storeFamily) { // 1.14 declares it and does not serve it
+			return nil, absent(w, 15, storeFamily)
 		}
-		return metrics.Latencies(w, family, func(x metrics.Series) (string, bool) { return x.Get("operation"), true }), nil
+		return metrics.Latencies(w, storeFamily, func(x metrics.Series) (string, bool) { return x.Get("operation"), true }), nil
 	},
-	metrics.Select{Name: "etcd_request_duration_seconds", By: []string{"operation"}})
+	metrics.Select{Name: storeFamily, By: []string{"operation"}})
 
 // A StoreCount is an instance's calls to etcd and how many of them failed.
 type StoreCount struct {

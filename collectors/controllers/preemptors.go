@@ -8,11 +8,13 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/collectors/pods"
 )
 
 // A Preemptor is a scheduled pod whose PriorityClass lets it evict others.
 type Preemptor struct {
 	ID                 string // "namespace/name"
+	Workload           string // "Deployment namespace/name"; empty if it has no controller
 	Class              string
 	Priority           int32
 	Created, Scheduled time.Time
@@ -44,8 +46,13 @@ func preemptor(p *corev1.Pod) (Preemptor, bool) {
 	}
 	for _, c := range p.Status.Conditions {
 		if c.Type == corev1.PodScheduled && c.Status == corev1.ConditionTrue {
+			workload := ""
+			if o := pods.OwnerOf(p); o.Kind != "" {
+				workload = o.Kind + " " + p.Namespace + "/" + o.Name
+			}
 			return Preemptor{
-				ID: p.Namespace + "/" + p.Name, Class: strings.Clone(s.PriorityClassName), Priority: *s.Priority,
+				Workload: workload,
+				ID:       p.Namespace + "/" + p.Name, Class: strings.Clone(s.PriorityClassName), Priority: *s.Priority,
 				Created: p.CreationTimestamp.Time, Scheduled: c.LastTransitionTime.Time,
 			}, true
 		}

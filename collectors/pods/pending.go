@@ -3,6 +3,7 @@ package pods
 import (
 	"cmp"
 	"fmt"
+	"math/bits"
 	"slices"
 	"strings"
 	"time"
@@ -53,6 +54,8 @@ type Group struct {
 	Namespaces              []string      // of the pods; the first few
 	Newest                  time.Duration // how long the last of them has waited
 	Deployments             []string      // namespace/name of those whose pods are among the unschedulable; the first few
+
+	oversize bool // the scheduler's message shows that no empty node could take the pod
 }
 
 // A Census is all pending pods, by who has to act.
@@ -116,7 +119,7 @@ var Pending = &collectors.Fact[Census]{
 	Abridged: func(o objects.Object) bool { return !unexplained(o.(*corev1.Pod)) },
 	Fold: func(s *collectors.Snapshot, _ collectors.Target) collectors.Folder[Census] {
 		now, gap := cluster.Now(s)
-		c := &counter{now: now, by: map[string]*Group{}}
+		c := &counter{now: now, by: map[groupKey]*Group{}}
 		return collectors.Folder[Census]{
 			Add: func(_ int, o objects.Object) { c.add(o.(*corev1.Pod)) },
 			Done: func([]collectors.Answered) (Census, error) {
@@ -131,7 +134,7 @@ var Pending = &collectors.Fact[Census]{
 
 type counter struct {
 	now time.Time
-	by  map[string]*Group
+	by  map[groupKey]*Group
 	out Census
 }
 
@@ -149,7 +152,10 @@ func (c *counter) add(p *corev1.Pod) {
 	if since.IsZero() { // of a description that leaves out when it was made
 		age = 0
 	}
-	k := string(g.Cause) + "\x00" + g.Key + "\x00" + cohort(p, g, age)
+	k := groupKey{cause: string(g.Cause) + "\x00" + g.Key}
+	if cohort, ok := cohort(p, g); ok {
+		k.cause, k.age = k.cause+"\x00"+cohort, bits.Len64(uint64(age/waveGap))
+	}
 	t := c.by[k]
 	if t == nil {
 		if len(c.by) >= maxGroups {
@@ -162,9 +168,7 @@ func (c *counter) add(p *corev1.Pod) {
 	}
 	t.count(age, since.IsZero() || objects.Undated(p))
 	t.addNamespace(p.Namespace)
-	if d := deployment(p); d != "" && t.Cause == Unschedulable && len(t.Deployments) < maxOwners && !slices.Contains(t.Deployments, d) {
-		t.Deployments = append(t.Deployments, d)
-	}
+	t.addDeployment(deployment(p))
 	if age >= t.Oldest {
 		t.Oldest, t.Example = age, p.Namespace+"/"+p.Name
 		t.Nodes, t.Reasons, t.View = g.Nodes, g.Reasons, objects.ViewOf(p)
@@ -173,19 +177,20 @@ func (c *counter) add(p *corev1.Pod) {
 }
 
 // cohort separates unschedulable pods that get the same message for different reasons, so that a new outage is not
-// described by an old pod: those that select other nodes, and those that have waited for over an hour.
-func cohort(p *corev1.Pod, g Group, age time.Duration) string {
+// described by an old pod: those that select other nodes, those that no empty node could take, and those of another
+// age. [joinWaves] joins the ages again where pods kept coming.
+func cohort(p *corev1.Pod, g Group) (string, bool) {
 	if g.Cause != Unschedulable || !slices.ContainsFunc(g.Reasons, func(r Reason) bool { return !r.Kind.ClosesNode() }) {
-		return ""
+		return "", false
 	}
 	var selects *corev1.NodeSelector
 	if a := p.Spec.Affinity; a != nil && a.NodeAffinity != nil {
 		selects = a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution
 	}
 	if g.Reasons[0].Kind != Placement || slices.ContainsFunc(p.OwnerReferences, isDaemonSet) { // which pins each pod to its node
-		return fmt.Sprint(age >= time.Hour)
+		return fmt.Sprint(g.oversize), true
 	}
-	return fmt.Sprint(age >= time.Hour, p.Spec.NodeSelector, selects.String())
+	return fmt.Sprint(p.Spec.NodeSelector, selects.String()), true
 }
 
 func isDaemonSet(o metav1.OwnerReference) bool { return o.Kind == "DaemonSet" }
@@ -211,11 +216,15 @@ func (g *Group) addNamespace(name string) {
 	}
 }
 
+func (g *Group) addDeployment(name string) {
+	if name != "" && g.Cause == Unschedulable && len(g.Deployments) < maxOwners && !slices.Contains(g.Deployments, name) {
+		g.Deployments = append(g.Deployments, name)
+	}
+}
+
 func (c *counter) census() Census {
 	out := c.out
-	for _, g := range c.by {
-		out.Groups = append(out.Groups, *g)
-	}
+	out.Groups = joinWaves(c.by)
 	slices.SortFunc(out.Groups, func(a, b Group) int {
 		return cmp.Or(cmp.Compare(b.Count, a.Count), strings.Compare(string(a.Cause), string(b.Cause)), strings.Compare(a.Key, b.Key),
 			strings.Compare(a.Example, b.Example))
@@ -268,7 +277,7 @@ func classify(p *corev1.Pod, now time.Time) (Group, time.Time) {
 		return Group{Cause: Preempting}, since
 	}
 	m := ParseMessage(said.Message)
-	g := Group{Cause: Unschedulable, Key: m.Reasons[0].Text, Nodes: m.Nodes, Reasons: m.Reasons}
+	g := Group{Cause: Unschedulable, Key: m.Reasons[0].Text, Nodes: m.Nodes, Reasons: m.Reasons, oversize: m.Reasons[0].Kind == Resources && m.ExceedsNodes()}
 	if said.Reason == corev1.PodReasonSchedulerError && m.Reasons[0].Kind != NoNodes {
 		g.Cause = Failing
 		if m.Reasons[0].Kind != Binding {

@@ -76,7 +76,7 @@ func TestWhoHasToActNext(t *testing.T) {
 }
 
 func TestACensusKeepsTheOldestAsExampleAndIsBounded(t *testing.T) {
-	c := &counter{now: now, by: map[string]*Group{}}
+	c := &counter{now: now, by: map[groupKey]*Group{}}
 	for i := range 1000 {
 		c.add(pod(func(p *corev1.Pod) {
 			p.Name = fmt.Sprintf("p-%d", i)

@@ -31,6 +31,7 @@ type Waiter struct {
 	Created         time.Time
 	Deleting        bool
 	Undated         bool // it may have waited longer than Since shows
+	Wave            int  // of the unschedulable pods with its Key, 0 is those that began to wait last, 1 those well before them, and so on
 
 	Owner     Owner // the Deployment rather than its ReplicaSet
 	Scheduler string
@@ -119,6 +120,7 @@ var Waiting = &collectors.Fact[Waiters]{
 				if gap != nil {
 					return Waiters{}, gap
 				}
+				out.numberWaves()
 				return out, nil
 			},
 		}

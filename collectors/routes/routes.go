@@ -33,6 +33,8 @@ type Map struct {
 	HasLeader map[string]bool
 	// Names are the nodes by IP address.
 	Names map[string]string
+	// Flows is what each node sent to each IP address during the window, if its counters were collected.
+	Flows map[string]map[string]host.Flow
 }
 
 // A Node is one that was seen from within.
@@ -99,7 +101,7 @@ func Given(m Map) *collectors.Fact[Map] {
 
 // Of combines viewpoints. Each snapshot holds the facts of the API, of a node, or both.
 func Of(views ...*collectors.Snapshot) Map {
-	m := Map{Nodes: map[string]Node{}, Ready: map[string]bool{}, HasLeader: map[string]bool{}, Names: map[string]string{}}
+	m := Map{Nodes: map[string]Node{}, Ready: map[string]bool{}, HasLeader: map[string]bool{}, Names: map[string]string{}, Flows: map[string]map[string]host.Flow{}}
 	for _, s := range views {
 		m.addNode(s)
 	}
@@ -119,6 +121,9 @@ func (m *Map) addNode(s *collectors.Snapshot) {
 		return
 	}
 	m.Nodes[n.Name] = Node{n, network}
+	if span, gap := host.Loads.One(s); gap == nil {
+		m.Flows[n.Name] = span.Flows()
+	}
 	for _, a := range network.Attempts {
 		if ip := net.ParseIP(Host(a.Addr)); a.To == n.Name && ip.IsGlobalUnicast() {
 			m.Names[ip.String()] = n.Name

@@ -58,6 +58,9 @@ func Blame(v *checks.Verdict, s *load.Survey, r *load.Resource, c load.Client, v
 	if c.InFlight >= 1 {
 		v.With(condition.Level, c.Level)
 	}
+	if s.Dominates(c) {
+		v.Flag(condition.Dominant)
+	}
 	switch {
 	case c.Seen > 0:
 		saw("user", "%s: %d of %d sampled requests, %.1f in flight, FlowSchema %s", c.User, c.Seen, c.Of, c.InFlight, c.Schema)

@@ -196,6 +196,8 @@ func (s Subject) workloadLevel(h trait.Harm) Level {
 		return Blocking
 	case slices.ContainsFunc(s.named(), AddOn):
 		return Degraded
+	case s.Observation.Blames == c.PodsPreempted && s.Has(c.Failure):
+		return Degraded // they were running, and the cluster has no room left for any pod of their priority
 	case a.Namespaces > 0 || h == trait.Namespace:
 		return Limited
 	case s.Observation.Logged:

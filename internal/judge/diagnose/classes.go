@@ -40,3 +40,15 @@ func (o *observation) vaguer(other *observation) bool {
 	}
 	return rank > 0 && rank < other.number(c.Rank) && o.class() <= other.class()
 }
+
+// strays reports whether o is an unclassified message, and the effect lies outside the pod that wrote it.
+// The line that a known component exits with is exempt: whatever it says, that component is gone.
+func (o *observation) strays(effect *observation) bool {
+	unclassified := o.Kind == c.FatalError && o.Logged && o.Blames == "" && o.Says != 0 && o.Says < c.Suggests
+	known := len(o.programs) > 0 && !slices.Contains(o.programs, c.Workload)
+	if !unclassified || known && o.Has(c.Fatal) {
+		return false
+	}
+	return !overlap(c.Log, o.Values(c.Log), effect.Values(c.Log)) && !(o.Target.Name != "" && o.Target.Is(effect.Target)) &&
+		!(known && len(effect.programs) > 0 && o.includes(effect.programs...) && compatible(o.node, effect.node))
+}

@@ -11,13 +11,6 @@ import (
 	"github.com/ktriage/ktriage/internal/judge/assess"
 )
 
-// Latencies, in seconds, that matter to leader election. By default a leader
-// renews every 2 s, and a request times out after half of the 10 s deadline.
-const (
-	lateRenewal   = 1.0
-	clientTimeout = 5.0
-)
-
 // inFlight is how many seconds a request can outlive the etcd member that held
 // it: etcd times out after 7 s, and the kubelet reports the exit some time later.
 const inFlight = 15
@@ -60,10 +53,6 @@ func unlessZero(q c.Quantity) clause {
 		x, measured := p.source.Measured(q)
 		return !measured || x > 0
 	})
-}
-
-func atLeast(seconds float64) clause {
-	return ifCause(func(p *prediction) bool { return p.latency == 0 || p.latency >= seconds })
 }
 
 // affects requires that the cause concerns one of the resources, or all.
@@ -147,7 +136,6 @@ var (
 	betweenPeers = ifCause(func(p *prediction) bool { return len(p.programs) <= 1 })
 	// onObject requires that the cause was measured on a particular object.
 	onObject = ifCause(func(p *prediction) bool { return p.object != "" })
-	queued   = ifCause(func(p *prediction) bool { p.latency *= queueing; return true })
 	// missed requires that requests notice the loss of an etcd member.
 	missed = byEffect(
 		when(etcdErrors, sometimes, ifCause(func(p *prediction) bool {
@@ -306,9 +294,9 @@ var (
 	current = ifCause(func(p *prediction) bool { return p.steps == 0 && !p.source.Logged && !p.source.hypothetical })
 	// An RTT that was measured in the window shows that the link works.
 	staleRTT = ifEffect(func(_ *topology, _ *prediction, e *observation) bool { return e.Kind != c.PeerLatencyHigh || e.Thin })
-	// A stalled member also measures its peers late.
+	// A member that stalls or loses packets also measures its peers late.
 	onThatLink = ifEffect(func(t *topology, p *prediction, e *observation) bool {
-		return toThatPeer.effect(t, p, e) || p.parent == c.MemberStalled && compatible(p.source.node, e.node)
+		return toThatPeer.effect(t, p, e) || p.parent != c.ProcessDown && compatible(p.source.node, e.node)
 	})
 	onThoseNodes = ifEffect(func(_ *topology, p *prediction, e *observation) bool {
 		nodes := func(o *observation) []string {
@@ -320,9 +308,6 @@ var (
 
 // Clauses that compare magnitudes.
 var (
-	asSlow = ifEffect(func(t *topology, p *prediction, e *observation) bool {
-		return p.latency == 0 || 2*max(p.latency, t.delay(p.source)) >= e.number(c.Latency)
-	})
 	// asFull compares with the quota itself if the cause has no size.
 	asFull = ifEffect(func(_ *topology, p *prediction, e *observation) bool {
 		cause, effect := p.source.number(c.Used), e.number(c.Used)

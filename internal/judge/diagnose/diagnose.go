@@ -130,7 +130,7 @@ func (t *topology) edges() [][]edge {
 	incoming := make([][]edge, len(t.all))
 	add := func(edges []edge) {
 		for _, e := range edges {
-			if !t.predates(e.effect, e.cause) && !assess.Beyond(*e.cause.Finding, *e.effect.Finding) {
+			if !t.predates(e.effect, e.cause) && !e.cause.strays(e.effect) && !assess.Beyond(*e.cause.Finding, *e.effect.Finding) {
 				incoming[e.effect.index] = append(incoming[e.effect.index], e)
 			}
 		}
@@ -141,6 +141,9 @@ func (t *topology) edges() [][]edge {
 		} else if o.subThreshold {
 			add(t.effects(o))
 		}
+	}
+	for i, causes := range incoming {
+		incoming[i] = t.preferNew(causes)
 	}
 	return incoming
 }

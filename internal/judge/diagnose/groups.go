@@ -27,7 +27,7 @@ var (
 	startupFailures    = with(ownErrors, c.MountMissing, c.ManifestInvalid, c.ImageUnavailable, c.ExecFailed, c.OOMKilled)
 	badCertificates    = kinds{c.CertExpired, c.CertUntrusted, c.CertNameMismatch}
 	connectionFailures = with(badCertificates, c.EndpointWrong, c.NetworkBlocked, c.DNSFailing)
-	slowMember         = kinds{c.WALFsyncSlow, c.BackendCommitSlow, c.Defragmenting, c.MemberStalled}
+	slowMember         = kinds{c.WALFsyncSlow, c.BackendCommitSlow, c.Defragmenting, c.MemberStalled, c.PacketLoss}
 	notServing         = kinds{c.ProcessDown, c.ProcessUnhealthy}
 	leaseTrouble       = kinds{c.LeaseRenewalSlow, c.LeaseNotRenewed, c.LeaseLost}
 	restarts           = kinds{c.ProcessRestarting, c.PodFailing}
@@ -48,6 +48,9 @@ var (
 	cloudErrors        = kinds{c.CloudDenied, c.CloudCapacity}
 	schedulerBehind    = kinds{c.SchedulerErrors, c.SchedulerPluginSlow, c.SchedulingSlow}
 	controllersBehind  = kinds{c.ControllerFailing, c.QueueBacklog, c.QueueSlow, c.ControllersLagging}
+
+	// saturation is what too much demand does to the control plane.
+	saturation = kinds{c.CPUStarved, c.CPUHigh, c.EtcdSlow, c.StorageSlow, c.APISlow, c.APIStalled, c.WatchCacheLagging}
 
 	// What a component shows when its requests are slow, when they fail, and when it does not run.
 	slowedWork  = slices.Concat(schedulerBehind, controllersBehind, kinds{c.ControllerSlow})

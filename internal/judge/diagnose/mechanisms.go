@@ -25,7 +25,7 @@ var rejects = clause{cause: func(t *topology, p *prediction) bool {
 	case slices.Contains(brokenWebhook, p.kind):
 		return intercepted.cause(t, p)
 	case p.kind == delayed:
-		return atLeast(clientTimeout).cause(t, p)
+		return true
 	case p.kind == c.APIErrors:
 		p.narrowToNamed()
 		return p.steps == 0
@@ -71,7 +71,7 @@ var responsible = byEffect(
 // own limits an effect to the program that can be in that condition.
 var own = byEffect(
 	when(kinds{c.MemberStalled, c.EtcdSlow, c.MemberLagging}, to(c.Etcd)),
-	when(kinds{c.APIStalled, c.EtcdUnreachable}, to(c.APIServer)),
+	when(kinds{c.APIStalled, c.APISlow, c.EtcdUnreachable}, to(c.APIServer)),
 	when(kinds{c.KubeletDown}, to(c.Kubelet)),
 	when(kinds{c.RuntimeDown}, to(c.Runtime)),
 )

@@ -1,6 +1,7 @@
 package diagnose
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -16,13 +17,14 @@ type prediction struct {
 	kind   c.Kind
 	parent c.Kind // the condition before it on the path
 	scope
-	local     bool     // only entities known to be on the node
-	resources []string // of the affected requests; empty for all
-	codes     []string // that those requests fail with; empty for any
-	latency   float64  // seconds; 0 if unknown
-	steps     int      // rules applied
-	identity  bool     // every relation on the way was one of identity
-	past      bool     // a condition on the way is absent now
+	local     bool       // only entities known to be on the node
+	resources []string   // of the affected requests; empty for all
+	codes     []string   // that those requests fail with; empty for any
+	latency   float64    // the longest that it can hold up a request, in seconds; 0 if unknown
+	part      c.Quantity // of a request's time in which it does so; empty if that is unknown
+	steps     int        // rules applied
+	identity  bool       // every relation on the way was one of identity
+	past      bool       // a condition on the way is absent now
 	because   string
 }
 
@@ -44,6 +46,7 @@ type strength int
 const (
 	coincident strength = iota // they began together, and share a node, a server or a label
 	duplicate                  // another view of the same condition
+	loaded                     // the cause is demand, which yields to a slow part that was measured
 	concurrent                 // both hold, and the model connects them
 	identified                 // and they are about one entity, or name the same thing
 )
@@ -57,18 +60,14 @@ type edge struct {
 }
 
 func origin(o *observation) prediction {
-	latency, _ := o.Measured(c.Latency)
 	return prediction{
 		source: o, kind: o.Kind, scope: o.scope, identity: true,
-		resources: o.Values(c.Resource), codes: o.Values(c.Code), latency: latency,
+		resources: o.Values(c.Resource), codes: o.Values(c.Code),
 	}
 }
 
 // origins lists the conditions that an observation is evidence of.
 func origins(o *observation) []prediction {
-	if o.Kind == c.FatalError && o.Logged && o.Says == c.Restates && !o.Has(c.Fatal) && len(o.programs) == 0 {
-		return nil // an unclassified error of a command or an Event is no component's crash
-	}
 	out := []prediction{origin(o)}
 	also := func(k c.Kind) {
 		p := origin(o)
@@ -108,6 +107,9 @@ func (t *topology) effects(cause *observation) []edge {
 	seen := map[string]bool{}
 	for queue := origins(cause); len(queue) > 0; queue = queue[1:] {
 		from := &queue[0]
+		if from.steps == 0 {
+			from.latency = t.reach(cause)
+		}
 		for _, e := range t.blaming[from.kind] {
 			if t.covers(from, e) && agrees(from, e, names...) && (e.Kind != cause.Kind || from.steps > 0) {
 				link(from, e, identified, "its own error points to this cause", false)
@@ -143,17 +145,15 @@ func (t *topology) effects(cause *observation) []edge {
 	return out
 }
 
-// key identifies a prediction. The latency counts only by its order of
-// magnitude, so that a search through a feedback loop ends.
+// key identifies a prediction.
 func (p *prediction) key() string {
-	return fmt.Sprint(p.kind, p.scope, p.local, p.resources, p.codes, p.identity, p.past,
-		p.latency == 0, p.latency >= lateRenewal, p.latency >= clientTimeout)
+	return fmt.Sprint(p.kind, p.scope, p.local, p.resources, p.codes, p.identity, p.past, p.latency, p.part)
 }
 
 // absent reports whether a predicted condition was ruled out on every entity
 // that it could hold for.
 func (t *topology) absent(p *prediction) bool {
-	ruledOut := false
+	ruledOut, expected := false, cmp.Or(p.latency, p.source.number(c.Latency))
 	for _, o := range t.byKind[p.kind] {
 		if !t.covers(p, o) || o.Logged && o.State != c.Present || o.Over() && !p.source.Over() {
 			continue
@@ -162,7 +162,7 @@ func (t *topology) absent(p *prediction) bool {
 		switch {
 		case o.Status == checks.OutOfScope && o.Gap != nil && o.Gap.Kind != collectors.Hidden:
 			ruledOut = ruledOut || p.steps == 0 // there is no such entity to be the cause
-		case o.State != c.Absent, p.latency > 0 && latency*queueing >= p.latency:
+		case o.State != c.Absent, expected > 0 && latency*queueing >= expected:
 			return false
 		default:
 			ruledOut = true

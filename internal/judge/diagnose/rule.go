@@ -100,6 +100,9 @@ func (r rule) step(effect c.Kind) step {
 
 // apply returns the prediction that follows from p.
 func (r step) apply(t *topology, p prediction) (prediction, bool) {
+	if !p.holdsUp(r.effect) {
+		return p, false
+	}
 	for _, x := range r.clauses {
 		if x.cause != nil && !x.cause(t, &p) {
 			return p, false
@@ -139,7 +142,7 @@ var names = []c.Key{c.Webhook, c.Policy}
 
 // match reports whether an observation is the predicted effect.
 func (r rule) match(t *topology, p *prediction, e *observation) (strength, bool) {
-	if e.State != c.Present && !e.subThreshold || !t.covers(p, e) || !agrees(p, e, names...) {
+	if e.State != c.Present && !e.subThreshold || !t.covers(p, e) || !agrees(p, e, names...) || !t.largeEnough(p, e) {
 		return 0, false
 	}
 	named := p.identity
@@ -151,6 +154,9 @@ func (r rule) match(t *topology, p *prediction, e *observation) (strength, bool)
 	}
 	if named {
 		return identified, !e.Logged || trait.ClassOf(p.source.Kind) == trait.Specific || !blamesAnother(p.source, e)
+	}
+	if p.steps == 1 && p.has(c.Dominant) && slices.Contains(saturation, e.Kind) {
+		return loaded, true
 	}
 	return concurrent, !blamesAnother(p.source, e)
 }

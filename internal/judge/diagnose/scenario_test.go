@@ -129,6 +129,7 @@ func parse(t *testing.T, s string) []checks.Finding {
 		if from, ok := f.Numbers["from"]; ok {
 			at := func(s float64) time.Time { return time.Unix(1e9+int64(s), 0) }
 			f.Observation.During = condition.Interval{From: at(from), To: at(max(from, f.Numbers["to"]))}
+			f.Observation.Course.First = at(from)
 		}
 		if f.Marked("ended") {
 			f.Status, f.Observation.Course.Phase = checks.Info, condition.PhaseEnded

@@ -65,7 +65,7 @@ func (t tree) join(all, roots []*observation) []*observation {
 	for _, o := range roots {
 		for _, e := range all {
 			root := t.root(e)
-			if t[o.index] != nil || o.class() == trait.Specific || e.State != c.Present || !slices.Contains(kept, root) || siblings(root, o) {
+			if t[o.index] != nil || o.class() == trait.Specific || e.State != c.Present || !slices.Contains(kept, root) || siblings(root, o) || root.strays(o) {
 				continue
 			}
 			if what := o.common(e); what != "" {

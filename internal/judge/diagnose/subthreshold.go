@@ -77,20 +77,10 @@ func (t *topology) accountsFor(o *observation) (symptoms []*observation) {
 	return symptoms
 }
 
-// predates reports whether a symptom is clearly older than a cause that is inside its grace period.
-func (t *topology) predates(symptom, cause *observation) bool {
-	limit, known := cause.Measured(c.Age)
-	age := symptom.number(c.Age)
-	if from := symptom.During.From; !from.IsZero() {
-		age = max(age, t.latest.Sub(from).Seconds())
-	}
-	return cause.Has(c.InGrace) && known && age > limit+reaction.Seconds()
-}
-
-// unexplained reports whether nothing but duplicates and logged symptoms lead to a finding.
+// unexplained reports whether nothing but duplicates, demand and logged symptoms lead to a finding.
 func unexplained(causes []edge) bool {
 	return !slices.ContainsFunc(causes, func(e edge) bool {
-		return e.steps > 0 && (!e.cause.Logged || e.cause.class() > trait.Symptom)
+		return e.steps > 0 && e.strength != loaded && (!e.cause.Logged || e.cause.class() > trait.Symptom)
 	})
 }
 

@@ -94,6 +94,15 @@ func (s *Survey) User(match func(sample.Flow) bool) Client {
 	return Client{}
 }
 
+// Dominates reports whether a client keeps the API servers busy all the time, with more requests than all others together.
+func (s *Survey) Dominates(c Client) bool {
+	all := 0.0
+	for _, x := range s.Sightings {
+		all += x.InFlight
+	}
+	return c.InFlight >= 2 && c.InFlight > all/2
+}
+
 // Writer pairs a field manager with its user. Nothing links the two, so that
 // takes a manager that makes most of the resource's writes.
 func (s *Survey) Writer(r *Resource, manager string) (c Client) {

@@ -37,6 +37,7 @@ var table = map[c.Kind]row{
 
 	c.PortBlocked:         {Specific, Service, Latent},
 	c.PathMTU:             {Specific, Service, 0},
+	c.PacketLoss:          {Specific, Service, 0},
 	c.LoadBalancerFailing: {Specific, Service, 0},
 	c.ServiceProxyFailing: {Specific, Service, 0},
 
@@ -190,6 +191,7 @@ var table = map[c.Kind]row{
 	c.SchedulingSlow:      {Symptom, Service, 0},
 	c.PodsNotScheduled:    {Symptom, Gate, Lingering},
 	c.PodsUnschedulable:   {Located, Workloads, Instant},
+	c.PodsPreempted:       {Specific, Workloads, Instant},
 
 	c.KubeletDown:          {Located, Nodes, Instant | BlocksNode},
 	c.KubeletUnreachable:   {Located, Nodes, 0},

@@ -21,7 +21,7 @@ func (g *grouper) changes(x *Group) {
 	s := subjectOf(x.pod)
 	s.siblings = g.siblingsOf(s.workload())
 	x.siblings = s.siblings
-	known := slices.Concat(g.claimAdvice(*x, s), autoscalerAdvice(*x, s))
+	known := slices.Concat(x.displacer.giveBack(), g.claimAdvice(*x, s), autoscalerAdvice(*x, s))
 	if x.From == Model && x.Turn == Unschedulable {
 		s.pod = g.pods[x.pod.ID()]
 		x.Changes = g.proved(x, s)

@@ -1,6 +1,7 @@
 package pending
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -63,7 +64,9 @@ func (g *grouper) follow(x *Group, w pods.Waiter) {
 		return
 	}
 	x.Blocker, x.key = b, x.key+"\x00"+b.Diagnosis
-	if x.Blames() != condition.ObjectMissing { // which the cause names already
+	if x.Turn == Volume { // where a line is cut, the cause stays
+		x.Cause = b.Diagnosis + "; " + x.Cause
+	} else if x.Blames() != condition.ObjectMissing { // which the cause names already
 		x.Cause += "; " + b.Where + ": " + b.Diagnosis
 	}
 	x.Evidence = append(slices.DeleteFunc(x.Evidence, func(s string) bool {
@@ -139,6 +142,12 @@ func (g *grouper) interpret(where string, events []pods.Told) (b *Blocker) {
 
 func newBlocker(where string, r interpret.Result, evidence string) *Blocker {
 	return &Blocker{Where: where, Diagnosis: r.Diagnosis, Check: r.Entry.Check.ID, result: r, evidence: evidence}
+}
+
+// Condition returns the most specific condition that the blocker's message names.
+func (b *Blocker) Condition() condition.Kind {
+	kind, blames := b.result.Condition()
+	return cmp.Or(blames, kind)
 }
 
 func better(a, b *Blocker) *Blocker {

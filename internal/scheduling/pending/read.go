@@ -17,7 +17,7 @@ import (
 func Facts() []collectors.Any {
 	return []collectors.Any{
 		pods.Waiting, pods.Starts, pods.Volumes, pods.Trails, placement.All, nodes.Conditions, nodes.Taints, cluster.Instances,
-		controllers.Lacking, controllers.RefusedPods, controllers.QuotaNumbers, controllers.ComparedClaims,
+		controllers.Lacking, controllers.RefusedPods, controllers.QuotaNumbers, controllers.ComparedClaims, controllers.Preemptors,
 	}
 }
 
@@ -101,7 +101,8 @@ func input(s *collectors.Snapshot) (Input, []Unseen) {
 		}
 		in.Taints, _ = nodes.Taints.One(s) // these two only add to the scheduler's message
 		in.Unbound, _ = controllers.ComparedClaims.One(s)
-		in.Logs, _ = logs.Seen.One(s) // only if the run read logs anyway
+		in.Preemptors, _ = controllers.Preemptors.One(s) // large clusters have none
+		in.Logs, _ = logs.Seen.One(s)                    // only if the run read logs anyway
 	}
 	if h, gap := nodes.Conditions.One(s); gap == nil {
 		in.NotReady = h.NotReady

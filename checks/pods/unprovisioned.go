@@ -1,0 +1,45 @@
+package pods
+
+import (
+	"slices"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/pods"
+	"github.com/ktriage/ktriage/internal/scheduling/pending"
+)
+
+// unprovisioned reports the pods for which a node is chosen, and whose StorageClass's provisioner fails or is missing.
+// The scheduler says nothing of them for ten minutes.
+func unprovisioned(p *checks.Pass) {
+	in := pending.Input{Most: -1}
+	in.Volumes, _ = checks.One(p, pods.Volumes) // without claims and their events, pvc-pending reports them later
+	in.Trail, _ = checks.One(p, pods.LateTrails)
+	in.Waiters, _ = checks.One(p, pods.Waiting)
+	in.Waiters.Pods = slices.DeleteFunc(slices.Clone(in.Waiters.Pods), func(w pods.Waiter) bool {
+		_, _, waits := pods.Makes(in.Volumes, w)
+		return !waits
+	})
+	var reported []string
+	for _, g := range pending.Groups(in) {
+		_, volume, _ := pods.Makes(in.Volumes, g.Pod())
+		if g.Turn != pending.Volume || g.Blocker == nil || slices.Contains(reported, volume.By) {
+			continue
+		}
+		reported = append(reported, volume.By)
+		wait := pods.Group{Oldest: g.Oldest.Duration()}
+		if g.Pod().Undated {
+			wait.Undated = 1
+		}
+		v := p.Warn(collectors.Target{Component: collectors.Pods, Name: "provisioner/" + volume.By}, "%s: %s without a volume%s (%s)",
+			g.Blocker.Diagnosis, checks.Count(g.Pods, "pod"), upTo(wait), g.Example).
+			Blames(g.Blocker.Condition()).Measure(condition.Pods, float64(g.Pods)).With(pending.ExamplePod, g.Example).
+			Saw(pods.LateTrails, g.Blocker.Where+":", g.Evidence[len(g.Evidence)-1], "", "")
+		v.Observation.Says = condition.Suggests
+		for _, w := range g.Workloads {
+			v.With(condition.Owner, w.String())
+		}
+		g.Waiters().Cover(graceOf(wait, brief).Apply(v))
+	}
+}
