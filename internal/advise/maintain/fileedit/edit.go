@@ -134,6 +134,8 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 	p.Notes = slices.Clone(e.notes)
 	for _, it := range e.Entry.Items {
 		switch now := e.after[it.Name]; {
+		case d == txn.Back && e.staysOut(it):
+			p.Notes = append(p.Notes, "leaves the copy "+it.Name+" out: it could start etcd as a new cluster")
 		case d == txn.Back && now == nil:
 			p.Diff += txn.Diff(e.Main, e.after[e.Main], it.Name, it.Before)
 			p.Notes = append(p.Notes, "puts the copy "+it.Name+" back")
@@ -250,7 +252,9 @@ func (e *Edit) Write(ctx context.Context, d txn.Direction) error {
 	} else if state != txn.Before {
 		// In the kubelet's order, so that the same file wins as before.
 		for _, it := range e.Entry.Items {
-			err = errors.Join(err, n.write(it.Name, it.Before, e.Attributes[it.Name]))
+			if !e.staysOut(it) {
+				err = errors.Join(err, n.write(it.Name, it.Before, e.Attributes[it.Name]))
+			}
 		}
 	}
 	if err != nil || e.Kind == edit.Manifest {

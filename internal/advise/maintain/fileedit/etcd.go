@@ -20,6 +20,7 @@ import (
 	"github.com/ktriage/ktriage/internal/advise/edit/content"
 	"github.com/ktriage/ktriage/internal/advise/maintain/txn"
 	"github.com/ktriage/ktriage/internal/cli/usererr"
+	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/model/mountpath"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
@@ -106,7 +107,7 @@ func (e *Edit) checkEtcd(v view, d txn.Direction) (err error) {
 	case e.Kind == edit.Manifest:
 		err = n.checkStart(e.pod(d))
 		for _, it := range e.Entry.Items {
-			if copied, _ := content.ParsePod(it.Before); d == txn.Back && it.Name != e.Running { // the kubelet may run any copy
+			if copied, _ := content.ParsePod(it.Before); d == txn.Back && it.Name != e.Running && !e.staysOut(it) { // the kubelet may run any copy
 				err = cmp.Or(err, n.checkStart(copied))
 			}
 		}
@@ -118,13 +119,15 @@ func (e *Edit) checkEtcd(v view, d txn.Direction) (err error) {
 		if e.Kind == edit.KubeletConfig {
 			dir = path.Clean(cmp.Or(host.Setting(e.effective(d), "staticPodPath"), dir))
 		}
+		// A restore only brings back the kubelet that was starting these pods before the edit.
+		revives := !v[kubelet].ok() && (d == txn.Forward || !slices.Contains(e.Healthy, kubelet))
 		files, _ := n.readManifests(dir) // the kubelet starts none that cannot be read
 		for _, m := range files {
 			if m.pod == nil {
 				continue
 			}
 			in := v[m.pod.Name]
-			if e.restartsPods() || !in.running && !v[kubelet].ok() {
+			if e.restartsPods() || !in.running && revives {
 				err = cmp.Or(err, n.checkStart(m.pod))
 			}
 			if dir != n.manifests && in.pod != nil {
@@ -133,6 +136,12 @@ func (e *Edit) checkEtcd(v view, d txn.Direction) (err error) {
 		}
 	}
 	return err
+}
+
+// staysOut reports whether a restore leaves out a removed copy, because it could start etcd as a new cluster.
+func (e *Edit) staysOut(it journal.Item) bool {
+	copied, _ := content.ParsePod(it.Before)
+	return it.After == "" && it.Name != e.Running && e.node.checkStart(copied) != nil
 }
 
 // checkData refuses to start a member that would found a new, empty cluster.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors/live/machine"
+	"github.com/ktriage/ktriage/internal/dev/testport"
 )
 
 func TestARestoreDoesNotCostQuorum(t *testing.T) {
@@ -84,8 +85,22 @@ func TestNoCopyOrKubeletStartsAMemberWithForceNewCluster(t *testing.T) {
 	r.SetMembers(true, true)
 	r.must(r.Write(manifests+"etcd.bak", r.Manifest("etcd", "--force-new-cluster")))
 	r.fails(r.fix("kubelet-config --set cgroupDriver=cgroupfs"), "would start with --force-new-cluster")
-	r.must(r.fix("manifest etcd --remove-copy etcd.bak"))
-	r.fails(r.undo(), "would start with --force-new-cluster")
+	r.fails(r.fix("manifest etcd --append spec.containers[0].command=--crash"), "the previous state is back")
+	if _, err := os.Stat(r.Root + manifests + "etcd.bak"); !errors.Is(err, os.ErrNotExist) {
+		t.Errorf("the restore put the copy back (%v)", err)
+	}
+}
+
+func TestAKubeletIsRestoredBesideAMemberWithoutData(t *testing.T) {
+	r := newRig(t)
+	r.must(errors.Join(r.Write(manifests+"etcd.yaml", r.Manifest("etcd", "--crash")), os.RemoveAll(r.Root+"/var/lib/etcd/member")))
+	r.runner.Timeout = 2 * time.Second
+	before := r.files()
+	closed, err := testport.Addr()
+	r.must(err)
+	_, port, _ := strings.Cut(closed, ":")
+	r.fails(r.fix("kubelet-config --set healthzPort="+port), "the previous state is back")
+	r.has(before)
 }
 
 func TestAnUndoKeepsTheMinorVersion(t *testing.T) {
