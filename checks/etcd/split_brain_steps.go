@@ -112,7 +112,7 @@ func rejoinSteps(m etcd.Membership, factions []etcd.Faction, reached bool) (step
 	node := cmp.Or(memberNamed(m, name).Node, name)
 	// Pasted again after the rejoin, the step must not stop a healthy voter.
 	both := side{endpoint: kept.endpoint + "," + sides[1].endpoint}
-	stop := "(ktriage doctor --only etcd-split-brain --window 1s --kubeconfig /dev/null " + both.flag() + " >/dev/null; test $? != 2 || {stop-member " + name + "})"
+	stop := "(ktriage doctor --only etcd-split-brain --fail-on critical --window 1s --kubeconfig /dev/null " + both.flag() + " >/dev/null; test $? != 2 || {stop-member " + name + "})"
 	return append(steps, guide, checks.Remedy{
 		Title:   "stop etcd and rejoin " + name + " to it",
 		Command: stop + " && {replace-member} " + kept.flag() + " --members " + name + " --discard-local-writes",
