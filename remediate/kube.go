@@ -82,7 +82,7 @@ func planWebhookOpen(p *planner) error {
 			}},
 			Why:    fmt.Sprintf("webhook %s rejects every matching request: %s", h.Name, why),
 			Effect: "matching requests are admitted unchecked whenever the webhook fails: restore the policy once it works",
-			Manual: "kubectl edit " + strings.Replace(h.Target().Name, "/", " ", 1) + "   # failurePolicy: Ignore",
+			Manual: "kubectl edit " + h.Kind + " " + h.Config + "   # failurePolicy: Ignore",
 			Undo:   "kubectl replace -f " + command.Quote(saved),
 		})
 	}

@@ -1,9 +1,8 @@
 package report
 
 import (
-	"path"
+	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -12,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/entity"
 )
 
 // attribute sets the process that a finding is about, and the components whose status it counts for.
@@ -35,12 +35,12 @@ func (r *roster) attribute(out *Finding, f checks.Finding) {
 func (r *roster) components(f checks.Finding) []collectors.Component {
 	t := f.Target
 	programs, _ := diagnose.Locate(f)
-	switch program, _, _ := strings.Cut(t.Name, "/"); {
-	case t.Component == collectors.Host && strings.HasPrefix(program, "etcd-") && f.Status.Bad(): // its directories
+	switch id := entity.Of(t); {
+	case id.Kind == entity.EtcdVolume && f.Status.Bad():
 		programs = append(programs, condition.Etcd)
-	case t.Component == collectors.Host && len(programs) == 0:
-		programs = []condition.Program{condition.Program(program)}
-	case t.Component == collectors.Pods && !f.Observation.Logged && !r.hasPod(t):
+	case id.Kind == entity.Part && len(programs) == 0:
+		programs = []condition.Program{condition.Program(cmp.Or(id.Scope, id.Name))}
+	case id.Kind == entity.Pod && !f.Observation.Logged && !slices.ContainsFunc(r.Instances, func(p *entity.Instance) bool { return p.RunsIn(id) }):
 		programs = nil // a workload may be called etcd-0
 	}
 	embeds := slices.ContainsFunc(programs, func(p condition.Program) bool {
@@ -48,33 +48,24 @@ func (r *roster) components(f checks.Finding) []collectors.Component {
 	})
 	return slices.DeleteFunc(ControlPlane(), func(c collectors.Component) bool {
 		runs := func(p condition.Program) bool { return cluster.Role(p).Component() == c }
-		embedded := embeds && (c != collectors.Etcd || len(r.of(c)) > 0)
+		embedded := embeds && (c != collectors.Etcd || len(r.Of(c)) > 0)
 		return c != t.Component && !embedded && !slices.ContainsFunc(programs, runs)
 	})
 }
 
-func (r *roster) hasPod(t collectors.Target) bool {
-	return slices.ContainsFunc(r.processes, func(p *process) bool { return p.runsIn(t) })
-}
-
-func (p *process) runsIn(pod collectors.Target) bool {
-	return pod.Component == collectors.Pods && p.pod != "" && p.pod == path.Base(pod.Name)
-}
-
 // concerned returns the processes that a finding is about.
-func (r *roster) concerned(f checks.Finding) (out []*process) {
+func (r *roster) concerned(f checks.Finding) (out []*entity.Instance) {
 	t := f.Target
 	if etcd.MarkedStore(f.Marks) != "" { // the roster has only the main etcd
 		return nil
 	}
-	if i := slices.IndexFunc(r.processes, func(p *process) bool { return p.Is(t) || p.runsIn(t) }); i >= 0 {
-		return r.processes[i : i+1]
+	all, id := r.replicas(ControlPlane()), entity.Of(t)
+	if i := slices.IndexFunc(all, func(p *entity.Instance) bool { return p.Is(t) || p.RunsIn(id) }); i >= 0 {
+		return all[i : i+1]
 	}
-	components := r.components(f)
 	_, node := diagnose.Locate(f)
-	for _, p := range r.processes {
-		here := node != "" && (p.Node == node || p.Name == node) || t.Component == collectors.Host && p.local && (!r.several || p.Node == t.Node)
-		if here && slices.Contains(components, p.Component) {
+	for _, p := range r.replicas(r.components(f)) {
+		if node != "" && (p.Node == node || p.Name == node) || t.Component == collectors.Host && p.Host != nil && (!r.several || p.Node == t.Node) {
 			out = append(out, p)
 		}
 	}

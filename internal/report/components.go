@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/internal/model/entity"
 )
 
 // ControlPlane lists the components that have a status of their own.
@@ -97,11 +98,11 @@ func (r *Report) ByComponent() (out []Group) {
 
 func summarize(findings []Finding, r roster) (out []ComponentStatus) {
 	for _, c := range ControlPlane() {
-		s := ComponentStatus{Component: c, Endpoint: r.endpoints[c]}
+		s := ComponentStatus{Component: c, Endpoint: InstanceState(r.Shared[c])}
 		down := s.Endpoint == Down
-		for _, p := range r.of(c) {
-			s.Instances = append(s.Instances, Instance{p.Target, p.Node, p.state})
-			down = down || p.state == Down
+		for _, p := range r.Of(c) {
+			s.Instances = append(s.Instances, Instance{p.Target, p.Node, InstanceState(p.State())})
+			down = down || p.State() == entity.Down
 		}
 		s.tally(findings, func(f Finding) bool { return slices.Contains(f.CountsFor(), c) }, down)
 		if s.Status != checks.OutOfScope {

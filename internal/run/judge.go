@@ -51,7 +51,8 @@ func (s Spec) diagnosed(r Result) Result {
 	if r.diagnosedFrom != nil && reflect.DeepEqual(r.diagnosedFrom, r.Findings) {
 		return r
 	}
-	r.diagnosedFrom, r.Diagnosis = slices.Clone(r.Findings), diagnose.Diagnose(r.Findings)
+	nodes := r.entities().Nodes
+	r.diagnosedFrom, r.Diagnosis = slices.Clone(r.Findings), diagnose.Diagnose(r.Findings, nodes...)
 	r.Suppressed, r.Suppressions = suppress(r.Diagnosis.Grade(r.Findings), s.Suppressions, r.Snapshot.At)
 	if !slices.ContainsFunc(r.Suppressed, func(by *report.SuppressedBy) bool { return by != nil }) {
 		return r
@@ -63,6 +64,6 @@ func (s Spec) diagnosed(r Result) Result {
 			counted = append(counted, f)
 		}
 	}
-	r.Diagnosis = diagnose.Diagnose(counted)
+	r.Diagnosis = diagnose.Diagnose(counted, nodes...)
 	return r
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/webhooks"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/trait"
+	"github.com/ktriage/ktriage/internal/model/entity"
 )
 
 // viewpoints returns the facts of each view, the best first.
@@ -26,6 +27,8 @@ func (r Result) viewpoints() (out []*collectors.Snapshot) {
 	}
 	return out
 }
+
+func (r Result) entities() *entity.List { return entity.Read(r.viewpoints()...) }
 
 // factsOf lists the facts of the checks that run on one view. On a node, the comparison of routes adds its connections.
 func factsOf(cs, enabled []*checks.Check, node bool) []collectors.Any {

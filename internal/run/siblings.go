@@ -91,7 +91,7 @@ func (s Spec) blameChanges(_ context.Context, r Result) Result {
 		r.Findings = slices.DeleteFunc(slices.Clone(r.Findings), changed)
 	}
 	r = s.diagnosed(r)
-	fleet, now := sibling.Read(r.viewpoints()...), r.Snapshot.At
+	fleet, now := sibling.Read(r.entities()), r.Snapshot.At
 	for _, p := range r.Diagnosis.Problems {
 		x, ok := suspectOf(r, fleet, p)
 		if !ok || x.hasConfirmedCause(r.Diagnosis) || p.Confidence == diagnose.Confirmed || diagnose.ConfidenceOf(p.Condition) == diagnose.Confirmed {
@@ -121,7 +121,7 @@ const exitWithin = 10 * time.Minute
 
 // describeSuspects adds to each problem how its instance differs, what changed last, and who ended its process.
 func (Spec) describeSuspects(_ context.Context, r Result) Result {
-	fleet, now := sibling.Read(r.viewpoints()...), r.Snapshot.At
+	fleet, now := sibling.Read(r.entities()), r.Snapshot.At
 	for _, p := range r.Diagnosis.Problems {
 		x, ok := suspectOf(r, fleet, p)
 		if !ok {

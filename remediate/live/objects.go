@@ -13,19 +13,20 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
-	"strings"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/ktriage/ktriage/internal/model/entity"
 	"github.com/ktriage/ktriage/remediate"
 )
 
 // openHook sets failurePolicy of one webhook to Ignore, after it saved the
 // configuration. The change takes place only on the object as it was saved.
 func (k *Kube) openHook(ctx context.Context, x remediate.Action) (remediate.Outcome, error) {
-	kind, name, _ := strings.Cut(x.Target.Name, "/")
+	id := entity.Of(x.Target)
+	kind, name := id.Scope, id.Name
 	path := "/apis/admissionregistration.k8s.io/v1/" + kind + "s/" + url.PathEscape(name)
 	var o struct {
 		Metadata struct {
@@ -68,7 +69,7 @@ func (k *Kube) openHook(ctx context.Context, x remediate.Action) (remediate.Outc
 // removeAPIService deletes an APIService, after it saved it, and only the very
 // one that it saved.
 func (k *Kube) removeAPIService(ctx context.Context, x remediate.Action) (remediate.Outcome, error) {
-	_, name, _ := strings.Cut(x.Target.Name, "/")
+	name := entity.Of(x.Target).Name
 	path := "/apis/apiregistration.k8s.io/v1/apiservices/" + url.PathEscape(name)
 	var o struct {
 		Metadata struct {
@@ -107,9 +108,10 @@ func (k *Kube) removeAPIService(ctx context.Context, x remediate.Action) (remedi
 // handOver takes a lease from its holder: it frees it, as a holder does that
 // leaves, or holds it for nobody. It changes only the lease as it saved it.
 func (k *Kube) handOver(ctx context.Context, x remediate.Action) (remediate.Outcome, error) {
-	ns, name, ok := strings.Cut(x.Target.Name, "/")
+	id := entity.Of(x.Target)
+	ns, name := id.Scope, id.Name
 	secs, err := strconv.Atoi(x.Args[remediate.ArgSeconds])
-	if !ok || err != nil || secs < 0 || x.Args[remediate.ArgHolder] == "" {
+	if ns == "" || err != nil || secs < 0 || x.Args[remediate.ArgHolder] == "" {
 		return nil, notDone("invalid lease transfer: %q of %s for %q seconds", x.Args[remediate.ArgHolder], x.Target.Name, x.Args[remediate.ArgSeconds])
 	}
 	path := "/apis/coordination.k8s.io/v1/namespaces/" + url.PathEscape(ns) + "/leases/" + url.PathEscape(name)

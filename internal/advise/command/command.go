@@ -19,6 +19,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/model/distro"
+	"github.com/ktriage/ktriage/internal/model/entity"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
@@ -79,7 +80,7 @@ func Words() []string { return slices.Sorted(maps.Keys(distro.Vocabulary)) }
 func (p Place) Render(template string) (Line, bool) {
 	if store := p.value(etcdStore); store != "" {
 		p.Connection = p.Connection.forStore(store)
-		p.Target.Name = strings.TrimPrefix(p.Target.Name, store+"/")
+		p.Target = entity.InStore(p.Target, store)
 	}
 	r := renderer{Place: p}
 	return r.finish(r.expand(template, false))

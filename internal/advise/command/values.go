@@ -5,10 +5,10 @@ import (
 	"maps"
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/model/distro"
+	"github.com/ktriage/ktriage/internal/model/entity"
 )
 
 // required marks a value without which a command is not offered.
@@ -61,27 +61,24 @@ func (p Place) Value(name string) string {
 
 // value returns a value unquoted, or "" if it is unknown.
 func (p Place) value(name string) string {
-	prefix, obj, ok := strings.Cut(p.Target.Name, "/")
-	if !ok {
-		prefix, obj = "", p.Target.Name
-	}
+	id := entity.Of(p.Target)
 	switch name {
 	case "name":
 		return p.Target.Name
 	case "node":
 		return cmp.Or(p.Target.Node, p.Known[name])
 	case "ns", "kind":
-		return cmp.Or(p.Known[name], prefix)
+		return cmp.Or(p.Known[name], id.Scope)
 	case "obj":
-		return cmp.Or(p.Known[name], obj)
+		return cmp.Or(p.Known[name], id.Name)
 	case etcdStore:
 		return cmp.Or(p.Known[name], p.Connection.store())
 	case "certificate":
 		names := distro.Named(string(p.Kind.Distribution)).Node.Renewable
-		if len(names) > 0 && prefix == string(collectors.APIServer) { // the one that it serves
+		if len(names) > 0 && id.Scope == string(collectors.APIServer) { // the one that it serves
 			return names[0]
 		}
-		if file := path.Base(cmp.Or(p.Known["file"], obj)); slices.Contains(names, file) {
+		if file := path.Base(cmp.Or(p.Known["file"], id.Name)); slices.Contains(names, file) {
 			return file
 		}
 		return ""

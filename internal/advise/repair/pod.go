@@ -6,12 +6,10 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/collectors/cluster"
-	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/model/cmdline"
+	"github.com/ktriage/ktriage/internal/model/entity"
 )
 
 // A pod is what a run knows of a control-plane static pod, from its node or from its mirror pod.
@@ -28,34 +26,21 @@ type pod struct {
 
 // pods lists the static pods of the control plane.
 func pods(s *collectors.Snapshot) (out []pod) {
-	mirrors, _ := cluster.Instances.One(s)
-	for _, i := range mirrors {
-		if name, ok := strings.CutSuffix(i.Pod, "-"+i.Node); ok && i.Static && !i.MadeUp && i.Node != "" {
-			out = append(out, pod{
-				component: string(i.Role), node: i.Node, name: name, image: i.Image, flags: i.Flags,
-				mounts: i.MountPaths, memory: i.MemLimit, cpu: i.CPULimit, healthy: i.Ready && i.Waiting == "",
-			})
+	for _, i := range entity.Read(s).Instances {
+		p := pod{component: string(i.Program), node: i.Node, name: i.StaticPod(), healthy: true}
+		for _, m := range i.Listed {
+			p.node, p.image, p.flags, p.mounts, p.memory, p.cpu = m.Node, m.Image, m.Flags, m.MountPaths, m.MemLimit, m.CPULimit
+			p.healthy = m.MadeUp || m.Ready && m.Waiting == ""
 		}
-	}
-	nodes, _ := host.Nodes.Answers(s)
-	for _, n := range nodes {
-		for _, r := range host.Components {
-			m, ok := n.Value.Manifest(r)
-			if !ok {
-				continue
-			}
-			// The file is newer than a mirror pod, which a failed API server cannot update.
-			p := pod{
-				component: string(r), node: n.Value.Name, name: cmp.Or(m.Pod, string(r)), image: m.Image, flags: cmdline.Values(m.Args),
-				mounts: m.MountPaths, memory: m.MemoryLimit, cpu: m.CPULimit, broken: m.Broken, healthy: len(n.Value.Of(r)) > 0,
-			}
-			if i := slices.IndexFunc(out, p.is); i >= 0 {
-				p.cpu, p.image, p.healthy = cmp.Or(p.cpu, out[i].cpu), cmp.Or(p.image, out[i].image), p.healthy && out[i].healthy
-				out = slices.Delete(out, i, i+1)
-			}
+		if m := i.Manifest; m != nil { // it is newer than a mirror pod, which a failed API server cannot update
+			p.node, p.image, p.flags, p.mounts, p.memory = i.Host.Name, cmp.Or(m.Image, p.image), cmdline.Values(m.Args), m.MountPaths, m.MemoryLimit
+			p.cpu, p.broken, p.healthy = cmp.Or(m.CPULimit, p.cpu), m.Broken, p.healthy && len(i.Host.Of(m.Role)) > 0
+		}
+		if p.name != "" {
 			out = append(out, p)
 		}
 	}
+	slices.SortStableFunc(out, func(a, b pod) int { return cmp.Compare(a.node, b.node) })
 	return out
 }
 

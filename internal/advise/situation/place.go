@@ -19,6 +19,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/webhooks"
 	"github.com/ktriage/ktriage/internal/advise/command"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/entity"
 	"github.com/ktriage/ktriage/internal/model/etcdconf"
 )
 
@@ -95,21 +96,16 @@ func known(s *collectors.Snapshot, f checks.Finding) values {
 	return v
 }
 
-var roles = map[collectors.Component]cluster.Role{
-	collectors.Etcd: cluster.RoleEtcd, collectors.APIServer: cluster.RoleAPIServer,
-	collectors.Scheduler: cluster.RoleScheduler, collectors.Controllers: cluster.RoleControllers,
-}
-
 // podName is the key of the control-plane pod that a target names.
 const podName = "static-pod"
 
 // addInstance finds the component and the node of a target.
 func (v values) addInstance(s *collectors.Snapshot, t collectors.Target) {
 	v.add("component", v["role"])
-	obj := path.Base(t.Name)
+	obj, role := entity.Of(t).Base(), roleOf(t)
 	pods, _ := cluster.Instances.One(s)
 	for _, i := range pods {
-		if !i.MadeUp && (i.Pod == obj || i.Role == roles[t.Component] && i.Name() == t.Name) {
+		if !i.MadeUp && (i.Pod == obj || i.Role == role && i.Name() == t.Name) {
 			v.add("component", string(i.Role))
 			v.add("node", i.Node)
 		}
@@ -117,15 +113,18 @@ func (v values) addInstance(s *collectors.Snapshot, t collectors.Target) {
 			v[podName] = obj
 		}
 	}
-	for _, r := range roles {
-		if obj == string(r) {
-			v.add("component", obj)
-		}
+	if slices.Contains(host.Components, host.Role(obj)) {
+		v.add("component", obj)
 	}
-	v.add("component", string(roles[t.Component]))
-	if name, ok := strings.CutPrefix(t.Name, "node/"); ok {
-		v.add("node", name)
+	v.add("component", string(role))
+}
+
+// roleOf returns the program of a control-plane component's target, or "".
+func roleOf(t collectors.Target) cluster.Role {
+	if r := cluster.Role(entity.Of(t).Program); r.Component() == t.Component {
+		return r
 	}
+	return ""
 }
 
 // addProcess finds the component and the node that the diagnosis gives a finding. If it is about all instances of a
@@ -138,7 +137,7 @@ func (v values) addProcess(s *collectors.Snapshot, f checks.Finding) {
 	v.add("node", node)
 	pods, _ := cluster.Instances.One(s)
 	pods = slices.DeleteFunc(slices.Clone(pods), func(i cluster.Instance) bool {
-		return string(i.Role) != v["component"] || i.Loose || roles[f.Target.Component] != i.Role || f.Target.Name != ""
+		return string(i.Role) != v["component"] || i.Loose || roleOf(f.Target) != i.Role || f.Target.Name != ""
 	})
 	for _, i := range pods {
 		if len(pods) == 1 || !i.Ready {

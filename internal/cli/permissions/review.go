@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/url"
+	"strconv"
 	"strings"
 	"time"
 
@@ -87,8 +88,7 @@ func reviews(needs []Need) *collectors.Fact[bool] {
 			return out, nil
 		},
 		Ask: func(_ *collectors.Snapshot, t collectors.Target) []collectors.Request {
-			var i int
-			fmt.Sscan(strings.TrimLeft(t.Name, "0")+" ", &i)
+			i, _ := strconv.Atoi(t.Name) // reviewTarget wrote it
 			return []collectors.Request{{Verb: collectors.Review, URL: "kube:/?" + question(needs[i].Right).Encode()}}
 		},
 		Read: func(rs []collectors.Answered) (bool, error) {

@@ -54,6 +54,7 @@ var direct = []string{"net/http", "os", "crypto/tls", "syscall", "log"}
 type pkg struct {
 	ImportPath string
 	GoFiles    []string
+	Export     string // with -export
 	Imports    []string
 	Deps       []string
 	Module     *struct{ Path string }
@@ -61,7 +62,7 @@ type pkg struct {
 
 func list(t *testing.T, patterns ...string) []pkg {
 	t.Helper()
-	cmd := exec.Command("go", append([]string{"list", "-json=ImportPath,GoFiles,Imports,Deps,Module"}, patterns...)...)
+	cmd := exec.Command("go", append([]string{"list", "-json=ImportPath,GoFiles,Export,Imports,Deps,Module"}, patterns...)...)
 	cmd.Dir = root(t)
 	out, err := cmd.Output()
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/model/entity"
 )
 
 // A Candidate is an unobserved condition that could explain a problem's root.
@@ -87,7 +88,7 @@ func (t *topology) candidates(root *observation, tried map[hypothesis][]edge) []
 	distance := map[Candidate]int{}
 	for _, s := range suspects {
 		h := hypothesis{s.kind, c.Entity{Program: cmp.Or(s.program, cmp.Or(root.programs...)), Node: root.node}}
-		known := s.program != "" || h.entity.Program == c.Kubelet || slices.Contains(controlPlane, h.entity.Program)
+		known := s.program != "" || h.entity.Program == c.Kubelet || slices.Contains(entity.ControlPlane, h.entity.Program)
 		if !known || h.kind == root.cause() && root.includes(h.entity.Program) {
 			continue
 		}

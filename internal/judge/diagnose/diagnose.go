@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/judge/assess"
 	"github.com/ktriage/ktriage/internal/judge/trait"
+	"github.com/ktriage/ktriage/internal/model/entity"
 )
 
 // A Diagnosis is the outcome of a run. Every finding is in Problems, Unknown or Rest.
@@ -55,8 +56,9 @@ type Hop struct {
 }
 
 // diagnose groups findings that involve at most one etcd.
-func diagnose(findings []checks.Finding) Diagnosis {
+func diagnose(findings []checks.Finding, nodes entity.Nodes) Diagnosis {
 	t := newTopology(findings)
+	t.names = nodes
 	d := t.group()
 	t.assess(d.Problems)
 	t.assess(d.Ended)

@@ -7,15 +7,17 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/judge/function"
+	"github.com/ktriage/ktriage/internal/model/entity"
 )
 
 // Diagnose groups findings into problems. Each etcd of --etcd-servers-overrides is diagnosed by itself: its quorum,
 // alarms and latency neither explain nor rule out anything about the main one.
-func Diagnose(findings []checks.Finding) Diagnosis {
+// The nodes tell which names in messages are of one machine.
+func Diagnose(findings []checks.Finding, nodes ...entity.Node) Diagnosis {
 	stores := byStore(findings)
-	d := diagnose(stores[0])
+	d := diagnose(stores[0], nodes)
 	for _, store := range stores[1:] {
-		other := diagnose(store)
+		other := diagnose(store, nodes)
 		d.Unknown, d.Rest = append(d.Unknown, other.Unknown...), append(d.Rest, other.Rest...)
 		d.Problems, d.Ended = append(d.Problems, other.Problems...), append(d.Ended, other.Ended...)
 	}

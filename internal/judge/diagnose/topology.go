@@ -3,12 +3,12 @@ package diagnose
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/model/entity"
 )
 
 // A scope is a set of entities. An empty field matches any value.
@@ -52,6 +52,7 @@ type topology struct {
 	blaming map[c.Kind][]*observation
 	nodes   map[string]bool   // known from the present state, not only from a log
 	members map[string]string // the node of each etcd member
+	names   entity.Nodes      // what the facts call each node
 	latest  time.Time         // of any dated observation
 }
 
@@ -87,13 +88,6 @@ func newTopology(findings []checks.Finding) *topology {
 	return t
 }
 
-var programOf = map[collectors.Component]c.Program{
-	collectors.Etcd: c.Etcd, collectors.APIServer: c.APIServer, collectors.Scheduler: c.Scheduler,
-	collectors.Controllers: c.Controllers, collectors.Nodes: c.Kubelet,
-}
-
-var controlPlane = []c.Program{c.Etcd, c.APIServer, c.Scheduler, c.Controllers, c.CloudController}
-
 // locate returns the entity of a finding: what its check states, or else what
 // its target identifies.
 func locate(f *checks.Finding) scope {
@@ -125,33 +119,13 @@ func topic(f *checks.Finding) collectors.Component {
 }
 
 func scopeOf(t collectors.Target) scope {
-	s := scope{node: t.Node}
-	prefix, name, qualified := strings.Cut(t.Name, "/")
-	prefix = strings.TrimSuffix(prefix, "-peer") // etcd has a second certificate for its peers
-	switch p := programOf[t.Component]; {
-	case p != "" && qualified:
-		s.programs, s.object = []c.Program{p}, t.Name
-	case p != "":
-		s.programs, s.node = []c.Program{p}, cmp.Or(t.Node, t.Name)
-	case t.Component == collectors.Leases && qualified:
-		s.programs, s.object = []c.Program{c.Workload}, t.Name
-		if slices.Contains(controlPlane, c.Program(name)) {
-			s.programs = []c.Program{c.Program(name)}
-		}
-	case t.Component == collectors.Pods:
-		for _, p := range controlPlane { // the kubelet names a static pod PROGRAM-NODE
-			if node, ok := strings.CutPrefix(name, string(p)+"-"); ok {
-				s.programs, s.node = []c.Program{p}, cmp.Or(t.Node, node)
-			}
-		}
-	case t.Component == collectors.Certificates && programOf[collectors.Component(prefix)] != "":
-		instance, _, _ := strings.Cut(name, "/")
-		return scopeOf(collectors.Target{Component: collectors.Component(prefix), Name: instance, Node: t.Node})
-	case t.Component == collectors.Webhooks && !qualified:
-	case t.Component == collectors.Webhooks:
+	id := entity.Of(t)
+	s := scope{node: id.Node}
+	if id.Program != "" {
+		s.programs = []c.Program{id.Program}
+	}
+	if id.Kind == entity.Object {
 		s.object = t.Name
-	case slices.Contains(controlPlane, c.Program(t.Name)):
-		s.programs = []c.Program{c.Program(t.Name)}
 	}
 	return s
 }
@@ -166,13 +140,7 @@ func (t *topology) covers(p *prediction, o *observation) bool {
 	}
 	// A log may know its instance by a name that the present state does not use.
 	return compatible(p.node, o.node) ||
-		p.source.Logged != o.Logged && t.nodes[p.node] != t.nodes[o.node] && !sameSeries(p.node, o.node)
-}
-
-// sameSeries reports whether two names differ only in a final number, as those of two nodes do.
-func sameSeries(a, b string) bool {
-	const digits = "0123456789"
-	return strings.TrimRight(a, digits) == strings.TrimRight(b, digits)
+		p.source.Logged != o.Logged && t.nodes[p.node] != t.nodes[o.node] && t.names.MayBeOne(p.node, o.node)
 }
 
 // present lists the observations that show a condition in any of the programs.

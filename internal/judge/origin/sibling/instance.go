@@ -3,6 +3,7 @@
 package sibling
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"maps"
@@ -11,11 +12,11 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/certificates"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/topology"
+	"github.com/ktriage/ktriage/internal/model/entity"
 )
 
 // An aspect is a group of settings that a source has either whole or not at all.
@@ -49,15 +50,29 @@ type Instance struct {
 // A Fleet is every instance that any viewpoint knows.
 type Fleet []*Instance
 
-// Read combines viewpoints. A node's own files are more recent than its mirror pods.
-func Read(views ...*collectors.Snapshot) Fleet {
-	var f Fleet
-	for _, s := range views {
-		f.addPods(s)
+// Read gathers the settings of the instances, the first of each program on a node. A node's own files are more recent than its
+// mirror pods.
+func Read(l *entity.List) (f Fleet) {
+	for _, e := range l.Instances {
+		node := e.Node
+		pods := slices.DeleteFunc(slices.Clone(e.Listed), func(p entity.Listed) bool { return p.MadeUp || p.Node == "" || p.Name() != p.Node })
+		role := host.Role(e.Program)
+		local := e.Host != nil && (e.Manifest != nil || !slices.Contains(host.Components, role) || len(e.Host.Of(role)) > 0)
+		if len(pods) > 0 {
+			node = pods[0].Node
+		}
+		if len(pods) == 0 && !local || f.Find(e.Program, node) != nil {
+			continue
+		}
+		i := f.add(e.Program, node)
+		for _, p := range pods {
+			i.addPod(p)
+		}
+		if local {
+			i.addHost(e.Host, e.Manifest)
+		}
 	}
-	for _, s := range views {
-		f.addNode(s)
-	}
+	slices.SortStableFunc(f, func(a, b *Instance) int { return strings.Compare(a.Node, b.Node) })
 	return f
 }
 
@@ -69,12 +84,9 @@ func (f Fleet) Find(p condition.Program, node string) *Instance {
 	return nil
 }
 
-func (f *Fleet) instance(p condition.Program, node string) *Instance {
-	i := f.Find(p, node)
-	if i == nil {
-		i = &Instance{Program: p, Node: node, own: []string{node}, settings: map[aspect]map[string]setting{}, changes: map[string]time.Time{}}
-		*f = append(*f, i)
-	}
+func (f *Fleet) add(p condition.Program, node string) *Instance {
+	i := &Instance{Program: p, Node: node, own: []string{node}, settings: map[aspect]map[string]setting{}, changes: map[string]time.Time{}}
+	*f = append(*f, i)
 	return i
 }
 
@@ -114,38 +126,29 @@ func edited(times map[string]time.Time) map[string]time.Time {
 	return times
 }
 
-func (f *Fleet) addPods(s *collectors.Snapshot) {
-	pods, _ := cluster.Instances.One(s)
-	events, _ := topology.Probes.One(s)
-	for _, p := range pods {
-		if p.MadeUp || p.Node == "" || p.Name() != p.Node {
-			continue
-		}
-		i := f.instance(condition.Program(p.Role), p.Node)
-		i.own = append(i.own, p.HostIP)
-		if len(p.Flags) > 0 && p.Image != "" {
-			i.set(flags, "", "--", p.Flags)
-			i.setContainer("", p.Image, p.CPULimit, p.MemLimit, p.MountPaths)
-		}
-		created := map[string]time.Time{}
-		for _, other := range pods {
-			if other.Node == p.Node {
-				created[other.Pod] = other.Created
-			}
-		}
-		if t, ok := edited(created)[p.Pod]; ok && p.Static { // the kubelet replaces the mirror pod when the manifest changes
-			i.changes[""] = t
-		}
-		i.exit.fromPod(p, events)
+func (i *Instance) addPod(p entity.Listed) {
+	i.own = append(i.own, p.HostIP)
+	if len(p.Flags) > 0 && p.Image != "" {
+		i.set(flags, "", "--", p.Flags)
+		i.setContainer("", p.Image, p.CPULimit, p.MemLimit, p.MountPaths)
 	}
+	pods, _ := cluster.Instances.One(p.View)
+	created := map[string]time.Time{}
+	for _, other := range pods {
+		if other.Node == p.Node {
+			created[other.Pod] = other.Created
+		}
+	}
+	if t, ok := edited(created)[p.Pod]; ok && p.Static { // the kubelet replaces the mirror pod when the manifest changes
+		i.changes[""] = t
+	}
+	events, _ := topology.Probes.One(p.View)
+	i.exit.fromPod(p.Instance, events)
 }
 
-func (f *Fleet) addNode(s *collectors.Snapshot) {
-	n, gap := host.Nodes.One(s)
-	if gap != nil {
-		return
-	}
-	named, _ := host.Named.One(s)
+func (i *Instance) addHost(n *entity.Host, manifest *host.Manifest) {
+	role, m := host.Role(i.Program), cmp.Or(manifest, &host.Manifest{})
+	named, _ := host.Named.One(n.View)
 	times := map[string]time.Time{}
 	for _, m := range n.Manifests {
 		times[m.Path] = m.Modified
@@ -157,46 +160,39 @@ func (f *Fleet) addNode(s *collectors.Snapshot) {
 		times[x.Path] = x.Modified
 	}
 	times = edited(times)
-	uses := func(i *Instance, path string) {
+	uses := func(path string) {
 		if t, ok := times[path]; ok {
 			i.changes[path] = t
 		}
 	}
-	for _, role := range append(slices.Clone(host.Components), host.Kubelet, host.Runtime) {
-		m, static := n.Manifest(role)
-		if !static && slices.Contains(host.Components, role) && len(n.Of(role)) == 0 {
-			continue
-		}
-		i := f.instance(condition.Program(role), n.Name)
-		i.own = append(i.own, slices.DeleteFunc(slices.Clone(n.Addresses), func(a string) bool { return a == "127.0.0.1" || a == "::1" })...)
-		switch {
-		case static && m.Broken == "" && m.Image != "":
-			delete(i.changes, "")
-			uses(i, m.Path)
-			i.addManifest(m, len(named.Configs) > 0)
-		case !static && len(n.Args(role)) > 0 && role != host.Runtime:
-			i.set(flags, "", "--", cluster.ParseFlags(n.Args(role)))
-		}
-		contents := map[string]setting{}
-		for _, x := range named.Named {
-			if x.Role == role {
-				uses(i, x.Path)
-				describe(x, contents)
-			}
-		}
-		if len(contents) > 0 {
-			i.settings[files] = contents
-		}
-		for _, x := range named.Configs {
-			if x.Role == role {
-				uses(i, x.Path)
-				if x.Settings != nil {
-					i.set(kubeletConfig, x.Path, "", x.Settings)
-				}
-			}
-		}
-		i.exit.fromNode(s, role, m.Modified, len(n.Of(role)) > 0)
+	i.own = append(i.own, slices.DeleteFunc(slices.Clone(n.Addresses), func(a string) bool { return a == "127.0.0.1" || a == "::1" })...)
+	switch {
+	case m.Broken == "" && m.Image != "":
+		delete(i.changes, "")
+		uses(m.Path)
+		i.addManifest(*m, len(named.Configs) > 0)
+	case manifest == nil && len(n.Args(role)) > 0 && role != host.Runtime:
+		i.set(flags, "", "--", cluster.ParseFlags(n.Args(role)))
 	}
+	contents := map[string]setting{}
+	for _, x := range named.Named {
+		if x.Role == role {
+			uses(x.Path)
+			describe(x, contents)
+		}
+	}
+	if len(contents) > 0 {
+		i.settings[files] = contents
+	}
+	for _, x := range named.Configs {
+		if x.Role == role {
+			uses(x.Path)
+			if x.Settings != nil {
+				i.set(kubeletConfig, x.Path, "", x.Settings)
+			}
+		}
+	}
+	i.exit.fromNode(n.View, role, m.Modified, len(n.Of(role)) > 0)
 }
 
 // addManifest takes the settings of a static pod. An older capture has neither its CPU limit nor its probes.

@@ -33,7 +33,7 @@ func TestDifferences(t *testing.T) {
 			if n == "1" {
 				edit(&m)
 			}
-			i := f.instance(condition.Etcd, "cp-"+n)
+			i := f.add(condition.Etcd, "cp-"+n)
 			i.own = append(i.own, "10.0.0."+n)
 			i.addManifest(m, true)
 		}

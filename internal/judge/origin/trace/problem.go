@@ -18,6 +18,7 @@ import (
 	"github.com/ktriage/ktriage/internal/judge/origin"
 	"github.com/ktriage/ktriage/internal/judge/trait"
 	"github.com/ktriage/ktriage/internal/model/chrono"
+	"github.com/ktriage/ktriage/internal/model/entity"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 
@@ -90,12 +91,12 @@ func reports(f checks.Finding, g pending.Group) bool {
 
 // target traces a finding that is about an API extension, and returns since when its status shows a fault.
 func (t *Tracer) target(f checks.Finding) (found []origin.Origin, since time.Time) {
-	prefix, name, _ := strings.Cut(f.Target.Name, "/")
-	if f.Target.Component != collectors.Webhooks || name == "" {
+	id := entity.Of(f.Target)
+	if f.Target.Component != collectors.Webhooks || id.Kind != entity.Object || id.Name == "" {
 		return nil, since
 	}
 	var conditions []objects.Condition
-	switch prefix {
+	switch name := id.Name; id.Scope {
 	case webhooks.Validating, webhooks.Mutating:
 		names := f.Values(c.Webhook)
 		found = t.webhooks(f.Observation.Kind, func(h webhooks.Hook) bool {
