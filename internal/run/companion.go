@@ -43,7 +43,7 @@ func (s Spec) awaitCompanion(_ context.Context, r Result) Result {
 }
 
 // nameLocalLogs adds the node's name to the findings from logs that were captured without it.
-func (Spec) nameLocalLogs(_ context.Context, r Result) Result {
+func (Spec) nameLocalLogs(r Result) Result {
 	n, gap := host.Nodes.One(r.Snapshot)
 	if gap != nil {
 		return r

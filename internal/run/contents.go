@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"slices"
@@ -25,23 +26,28 @@ var contents = &collectors.Fact[load.Contents]{
 	},
 }
 
-// weigh adds to the findings about etcd's space what holds it, and the remedies that free the most.
-func (s Spec) weigh(ctx context.Context, r Result) Result {
-	if s.Node || !slices.ContainsFunc(r.Findings, etcdchecks.LacksSpace) {
-		return r
+// weigh reads what holds etcd's space, if that is short.
+func (s Spec) weigh(ctx context.Context, r Result) (more Result) {
+	if s.Node || s.Past != nil || !r.mayShow(etcdchecks.LacksSpace) || !etcdchecks.WorthWeighing(r.Snapshot) {
+		return more
 	}
-	found := load.EstimateContents(r.Snapshot)
-	if s.Past == nil && etcdchecks.WorthWeighing(r.Snapshot) {
-		src, opts := s.open(contentsTag, sourceFunc(func(ctx context.Context, q collectors.Request) (*collectors.Reply, error) {
-			reader, _ := etcdview.WhomToRead(r.Snapshot) // without one, the API server is asked
-			weighing, cancel := context.WithTimeout(ctx, load.WeighTimeout)
-			defer cancel()
-			return answering(load.Weigh(weighing, r.Snapshot, s.Source, keyspace.Options{Addr: reader.Addr, Wait: Sleep})).Fetch(ctx, q)
-		}))
-		if c, gap := contents.One(collectors.Collect(ctx, src, s.Started, 0, opts, contents).Snapshot); gap == nil {
-			found = c
-		}
+	src, opts := s.open(contentsTag, sourceFunc(func(ctx context.Context, q collectors.Request) (*collectors.Reply, error) {
+		reader, _ := etcdview.WhomToRead(r.Snapshot) // without one, the API server is asked
+		weighing, cancel := context.WithTimeout(ctx, load.WeighTimeout)
+		defer cancel()
+		return answering(load.Weigh(weighing, r.Snapshot, s.Source, keyspace.Options{Addr: reader.Addr, Wait: Sleep})).Fetch(ctx, q)
+	}))
+	if c, gap := contents.One(collectors.Collect(ctx, src, s.Started, 0, opts, contents).Snapshot); gap == nil {
+		more.contents = &c
 	}
-	r.Findings = etcdchecks.ExplainSpace(r.Findings, r.Snapshot, found)
+	return more
+}
+
+// explainSpace adds to the findings about etcd's space what holds it, and the remedies that free the most.
+func (s Spec) explainSpace(r Result) Result {
+	if !s.Node && slices.ContainsFunc(r.Findings, etcdchecks.LacksSpace) {
+		estimate := load.EstimateContents(r.Snapshot)
+		r.Findings = etcdchecks.ExplainSpace(r.Findings, r.Snapshot, *cmp.Or(r.contents, &estimate))
+	}
 	return r
 }

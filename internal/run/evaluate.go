@@ -94,6 +94,8 @@ type Result struct {
 	Origins  map[diagnose.Hop][]origin.Origin // by the root finding of each problem
 
 	Activities []activity.Activity // that may coincide with a problem
+
+	held
 }
 
 // Evaluate carries out the run. It does not fail: what could not be collected is
@@ -122,7 +124,7 @@ func Evaluate(ctx context.Context, s Spec) Result {
 
 	s.companionResult = sync.OnceValue(func() Result { return s.companion(ctx) })
 	go s.companionResult() // it shares the primary window
-	return s.run(late, s.primary(ctx), passes...)
+	return s.run(late, s.primary(ctx))
 }
 
 // check runs checks on the facts of a pass.

@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -27,29 +28,35 @@ func (s Spec) readEvents(ctx context.Context, r Result) Result {
 	return s.check(opts.Known.With(read), cs) // with the run's window, since it replaces the run's snapshot
 }
 
-// followUp reads logs, and adds the past. Both explain problems: what belongs to none is left out.
-func (s Spec) followUp(ctx context.Context, r Result) Result {
-	read := s.readLogs(ctx, r)
+// admitFollowUp adds the past, and the findings of the logs. Both explain problems: what belongs to none is left out.
+func (s Spec) admitFollowUp(r Result) Result {
+	read := *cmp.Or(r.logs, &Result{})
 	r, slight := s.lookBack(r, read.Snapshot)
-	if len(slight)+len(read.Findings) == 0 && !slices.ContainsFunc(r.Findings, isRecalled) {
-		return r
+	if len(slight)+len(read.Findings) > 0 {
+		// A suppressed finding is related all the same, and is reported as suppressed.
+		all := r.merge(read, secondView)
+		all.Findings = append(all.Findings, slight...)
+		d := Spec{}.diagnosed(all).Diagnosis
+		read.Findings = related(d, r.Findings, read.Findings)
+		slight = slices.DeleteFunc(related(d, r.Findings, slight), func(f checks.Finding) bool { return !hasCause(f, slight, d) })
+		r = r.merge(read, secondView)
+		r.Findings = append(r.Findings, slight...)
 	}
-	// A suppressed finding is related all the same, and is reported as suppressed.
-	all := r.merge(read, secondView)
-	all.Findings = append(all.Findings, slight...)
-	d := Spec{}.diagnosed(all).Diagnosis
-	read.Findings = related(d, r.Findings, read.Findings)
-	slight = slices.DeleteFunc(related(d, r.Findings, slight), func(f checks.Finding) bool { return !hasCause(f, slight, d) })
-	r = r.merge(read, secondView)
-	r.Findings = append(r.Findings, slight...)
-	d = Spec{}.diagnosed(r).Diagnosis
-	r.Findings = slices.DeleteFunc(r.Findings, func(f checks.Finding) bool { return precedes(f, d) })
+	if slices.ContainsFunc(r.Findings, isRecalledAndEnded) {
+		d := Spec{}.diagnosed(r).Diagnosis
+		r.Findings = slices.DeleteFunc(slices.Clone(r.Findings), func(f checks.Finding) bool { return precedes(f, d) })
+	}
 	return r
 }
 
-// readLogs reads the current and previous logs of the components that could explain a problem whose
+// mayShow reports whether a finding matches, among those so far and those of the logs that are not admitted yet.
+func (r Result) mayShow(match func(checks.Finding) bool) bool {
+	return slices.ContainsFunc(r.Findings, match) || r.logs != nil && slices.ContainsFunc(r.logs.Findings, match)
+}
+
+// followUp reads the current and previous logs of the components that could explain a problem whose
 // cause is not confirmed, or date an earlier one. Their pods and Events are part of the primary pass already.
-func (s Spec) readLogs(ctx context.Context, r Result) Result {
+func (s Spec) followUp(ctx context.Context, r Result) Result {
 	if s.Node || s.NoFollowUp || logs.Requested(r.Snapshot) {
 		return Result{}
 	}
@@ -65,7 +72,8 @@ func (s Spec) readLogs(ctx context.Context, r Result) Result {
 	}
 	src, opts := s.open(followUpTag, logsOf(s.Source, instances, bounds))
 	opts.Known = logs.Forget(r.Snapshot)
-	return s.check(collectors.Collect(ctx, src, s.Started, 0, opts, checks.Facts(cs)...).Snapshot, cs)
+	read := s.check(collectors.Collect(ctx, src, s.Started, 0, opts, checks.Facts(cs)...).Snapshot, cs)
+	return Result{held: held{logs: &read}}
 }
 
 // suspects returns the instances whose logs could explain a problem.

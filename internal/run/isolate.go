@@ -2,7 +2,6 @@ package run
 
 import (
 	"cmp"
-	"context"
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
@@ -13,7 +12,7 @@ import (
 
 // isolate corrects a member's own view: if it finds no majority while the cluster has a leader, it is the one that is
 // cut off. The check that reports that view sees only its node.
-func (Spec) isolate(_ context.Context, r Result) Result {
+func (Spec) isolate(r Result) Result {
 	proof := situation.LeaderSeen(r.Snapshot)
 	for _, v := range r.Views {
 		proof = cmp.Or(proof, situation.LeaderSeen(v.Snapshot))

@@ -1,7 +1,6 @@
 package run
 
 import (
-	"context"
 	"reflect"
 	"slices"
 	"time"
@@ -15,11 +14,11 @@ import (
 
 // Judge diagnoses the findings of a single collection, and collects nothing more.
 func Judge(r Result, ss []report.Suppression) Result {
-	return Spec{Suppressions: ss}.run(context.Background(), r, pass{revise: Spec.isolate})
+	return Spec{Suppressions: ss}.judge(r, []step{{revise: Spec.isolate}})
 }
 
 // refute ends the messages that the run's measurements rule out.
-func (s Spec) refute(_ context.Context, r Result) Result {
+func (s Spec) refute(r Result) Result {
 	at := s.Started
 	if s.Loose {
 		at = time.Time{}
@@ -32,7 +31,7 @@ func (s Spec) refute(_ context.Context, r Result) Result {
 }
 
 // endEffects ends the messages that stopped with their cause.
-func (Spec) endEffects(_ context.Context, r Result) Result {
+func (Spec) endEffects(r Result) Result {
 	r.Findings = slices.Clone(r.Findings)
 	for _, p := range r.Diagnosis.Problems {
 		for i, f := range r.Findings {

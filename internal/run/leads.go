@@ -14,9 +14,9 @@ import (
 // activities finds out what else ran, if a problem came and went. What cannot be read gives no lead and no unknown.
 func (s Spec) activities(ctx context.Context, r Result) Result {
 	if !slices.ContainsFunc(slices.Concat(r.Diagnosis.Problems, r.Diagnosis.Ended), report.WantsLeads) {
-		return r
+		return Result{}
 	}
-	found := slices.Concat(r.Activities, activitiesIn(r.Snapshot))
+	found := activitiesIn(r.Snapshot)
 	read := func(from collectors.Source, f *collectors.Fact[[]activity.Activity]) {
 		src, opts := s.open(leadsTag, from)
 		all, _ := f.One(collectors.Collect(ctx, src, s.Started, 0, opts, f).Snapshot)
@@ -35,7 +35,11 @@ func (s Spec) activities(ctx context.Context, r Result) Result {
 	if s.Replay != nil {
 		read(s.Source, offline.Activities)
 	}
-	r.Activities = activity.Merge(found)
+	return Result{Activities: activity.Merge(found)}
+}
+
+func (Spec) mergeActivities(r Result) Result {
+	r.Activities = activity.Merge(r.Activities)
 	return r
 }
 

@@ -19,7 +19,7 @@ import (
 // back at least to the previous one, so that nothing falls between the two.
 func (s Spec) recall(ctx context.Context, r Result) Result {
 	if s.Loose {
-		return r
+		return Result{}
 	}
 	src, opts := s.open(lookBackTag, answering(lookback.Start{Seconds: s.LookBack.Seconds(), Previous: s.Previous}))
 	start, _ := lookback.Given.One(collectors.Collect(context.WithoutCancel(ctx), src, s.Started, 0, opts, lookback.Given).Snapshot)
@@ -28,11 +28,10 @@ func (s Spec) recall(ctx context.Context, r Result) Result {
 		since = at
 	}
 	if s.Node && start.Previous == nil { // a node has no counters; its logs tell the past
-		return r
+		return Result{}
 	}
 	state := start.Previous.AdvanceStored(since, s.stored(ctx, r.Snapshot, since), lookback.Read(r.Snapshot)).Observe(r.Snapshot, since)
-	r.LookBack = &report.LookBack{Since: since.UTC().Truncate(time.Second), State: state}
-	return r
+	return Result{LookBack: &report.LookBack{Since: since.UTC().Truncate(time.Second), State: state}}
 }
 
 // lookBack dates what was recalled by the logs that were read, and adds it to the findings.
@@ -60,10 +59,12 @@ func (s Spec) lookBack(r Result, read *collectors.Snapshot) (_ Result, slight []
 
 func isRecalled(f checks.Finding) bool { return f.Has(assess.Recalled) }
 
+func isRecalledAndEnded(f checks.Finding) bool { return isRecalled(f) && f.Observation.Ended() }
+
 // precedes reports whether a finding is only an earlier effect of trouble that goes on. Its present effects say more.
 func precedes(f checks.Finding, d diagnose.Diagnosis) bool {
 	is := func(s diagnose.Symptom) bool { return sameRecalled(f)(s.Finding) }
-	return isRecalled(f) && f.Observation.Ended() && slices.ContainsFunc(d.Problems, func(p diagnose.Problem) bool {
+	return isRecalledAndEnded(f) && slices.ContainsFunc(d.Problems, func(p diagnose.Problem) bool {
 		return !p.Root.Observation.Over() && slices.ContainsFunc(p.Symptoms, is)
 	})
 }

@@ -1,11 +1,13 @@
 package run
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/judge/load"
 )
 
 // A policy says how the findings of a pass join the earlier ones.
@@ -35,6 +37,14 @@ const (
 	sameCheck               // all of them, in their place; the pass's facts replace earlier ones too
 )
 
+// held is what passes observed and only a step can add to the findings. Each field may be nil.
+type held struct {
+	logs, proxies *Result
+	contents      *load.Contents
+	users         *usage
+	steps         []lent
+}
+
 // merge adds what a pass observed. Its Snapshot is nil if later passes must not read its facts.
 func (r Result) merge(more Result, p policy) Result {
 	switch {
@@ -44,6 +54,11 @@ func (r Result) merge(more Result, p policy) Result {
 		r.Snapshot = r.Snapshot.With(more.Snapshot)
 	}
 	r.Activities = slices.Concat(r.Activities, more.Activities, activitiesIn(more.Snapshot))
+	r.LookBack, r.steps = cmp.Or(more.LookBack, r.LookBack), slices.Concat(r.steps, more.steps)
+	r.logs, r.proxies, r.contents, r.users = cmp.Or(more.logs, r.logs), cmp.Or(more.proxies, r.proxies), cmp.Or(more.contents, r.contents), cmp.Or(more.users, r.users)
+	if more.Origins != nil {
+		r.Origins, r.Pending = more.Origins, more.Pending
+	}
 	r.Checks, r.Findings = slices.Clone(r.Checks), slices.Clone(r.Findings)
 	added := map[checks.ID][]checks.Finding{}
 	for _, f := range more.Findings {

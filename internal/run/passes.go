@@ -2,20 +2,27 @@ package run
 
 import (
 	"context"
+	"slices"
 	"time"
 )
 
-// A pass is a step after the primary collection. It either collects or revises.
+// A pass collects more after the primary collection. It revises nothing: that is for the [judging] sequence.
 type pass struct {
 	// collect returns only what it observed, which is merged as the policy says.
 	collect func(Spec, context.Context, Result) Result
 	policy  policy
-	// revise returns the whole result, changed.
-	revise func(Spec, context.Context, Result) Result
-
-	diagnosis bool          // it reads Result.Diagnosis
-	timeout   time.Duration // of a live pass; zero leaves it to the run's
+	aim     aim
+	timeout time.Duration // of a live pass; zero leaves it to the run's
 }
+
+// An aim is what tells a pass what to collect.
+type aim int
+
+const (
+	atFindings aim = iota
+	atSuspects     // the diagnosis of what was observed so far
+	atProblems     // the final diagnosis, so its findings come too late
+)
 
 // followUpTimeout bounds the delay of the report when a kubelet hangs. A working
 // one serves a log in well under a second.
@@ -25,43 +32,39 @@ const followUpTimeout = 3 * time.Second
 var passes = []pass{
 	{collect: Spec.separateEtcds, policy: policy{keepGaps, sameTarget}},
 	{collect: Spec.awaitCompanion, policy: secondView},
-	{revise: Spec.nameLocalLogs},
 	{collect: Spec.awaitProbe, policy: policy{keepGaps, sameCheck}},
 	{collect: Spec.reportEdits, policy: policy{dropGaps, sameTarget}},
 	{collect: Spec.attribute, policy: policy{keepGaps, sameCheck}}, // Investigate sets its own timeout
 	{collect: Spec.auditLog, policy: policy{excuseNotAsked, sameCheck}},
 	{collect: Spec.readEvents, policy: policy{dropGaps, sameCheck}, timeout: followUpTimeout},
-	{revise: Spec.recall, timeout: storedTimeout},
-	{revise: Spec.followUp, diagnosis: true, timeout: followUpTimeout},
-	{collect: Spec.askProxies, policy: secondView, diagnosis: true, timeout: followUpTimeout},
-	{revise: Spec.refute},
-	{collect: Spec.compareRoutes, policy: policy{dropGaps, sameCheck}},
-	{revise: Spec.endEffects, diagnosis: true},
-	{revise: Spec.weigh}, // sets its own timeout
-	{revise: Spec.isolate},
-	{revise: Spec.blameChanges},
-	{revise: Spec.groupPending},
-	{revise: Spec.nameUsers, diagnosis: true},
-	{revise: Spec.origins, diagnosis: true, timeout: followUpTimeout},
-	{revise: Spec.describeSuspects, diagnosis: true},
-	{revise: Spec.activities, diagnosis: true, timeout: followUpTimeout},
+	{collect: Spec.recall, timeout: storedTimeout},
+	{collect: Spec.followUp, aim: atSuspects, timeout: followUpTimeout},
+	{collect: Spec.askProxies, aim: atSuspects, timeout: followUpTimeout},
+	{collect: Spec.weigh}, // sets its own timeout
+	{collect: Spec.usage},
+	{collect: Spec.origins, aim: atProblems, timeout: followUpTimeout},
+	{collect: Spec.activities, aim: atProblems, timeout: followUpTimeout},
 }
 
-// run takes a result through passes, and diagnoses it.
-func (s Spec) run(ctx context.Context, r Result, passes ...pass) Result {
+// run takes the primary result of one viewpoint to its diagnosis.
+func (s Spec) run(ctx context.Context, r Result) Result {
+	r = s.judge(s.collect(ctx, r, atFindings, atSuspects), judging)
+	return s.judge(s.collect(ctx, r, atProblems), describing)
+}
+
+func (s Spec) collect(ctx context.Context, r Result, aims ...aim) Result {
 	for _, p := range passes {
-		if p.diagnosis {
+		if !slices.Contains(aims, p.aim) {
+			continue
+		}
+		if p.aim != atFindings {
 			r = s.diagnosed(r)
 		}
 		ctx, cancel := s.bound(ctx, p.timeout)
-		if p.collect != nil {
-			r = r.merge(p.collect(s, ctx, r), p.policy)
-		} else {
-			r = p.revise(s, ctx, r)
-		}
+		r = r.merge(p.collect(s, ctx, r), p.policy)
 		cancel()
 	}
-	return s.diagnosed(r)
+	return r
 }
 
 // bound limits a live pass. A replay reads what was captured.

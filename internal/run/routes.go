@@ -42,9 +42,9 @@ func factsOf(cs, enabled []*checks.Check, node bool) []collectors.Any {
 const justLogged = 10 * time.Second
 
 // compareRoutes judges the connections of all viewpoints together, with those that the components logged.
-func (s Spec) compareRoutes(ctx context.Context, r Result) Result {
+func (s Spec) compareRoutes(r Result) Result {
 	if s.Loose || !slices.Contains(s.Checks, topology.RouteFailing) {
-		return Result{}
+		return r
 	}
 	m := routes.Of(r.viewpoints()...)
 	for _, f := range r.Findings {
@@ -57,14 +57,19 @@ func (s Spec) compareRoutes(ctx context.Context, r Result) Result {
 			m.Logged(f.Target.Node, addrs[0], collectors.NoReaction)
 		}
 	}
-	snap := collectors.Collect(ctx, s.Source, r.Snapshot.At, 0, collectors.Options{}, routes.Given(m)).Snapshot
-	return Result{Checks: []*checks.Check{topology.RouteFailing}, Findings: checks.RunWith(snap, []*checks.Check{topology.RouteFailing}, s.Tuning)}
+	snap := collectors.Collect(context.Background(), answering(nil), r.Snapshot.At, 0, collectors.Options{}, routes.Given(m)).Snapshot
+	found := s.check(snap, []*checks.Check{topology.RouteFailing})
+	found.Snapshot = nil
+	return r.merge(found, policy{dropGaps, sameCheck})
 }
 
 // askProxies follows up on kube-proxy if a connection to a Service fails for no known reason.
 func (s Spec) askProxies(ctx context.Context, r Result) Result {
 	cs := []*checks.Check{topology.KubeProxy}
-	possibly, call := serviceFails(r)
+	possibly, _ := serviceFails(r)
+	possibly = possibly || Result{held: r.held}.mayShow(func(f checks.Finding) bool {
+		return f.Status.Bad() && slices.Contains(slices.Concat(serviceCalls, clusterIPErrors), f.Observation.Kind)
+	})
 	if s.Node || s.Loose || s.NoFollowUp || !slices.Contains(r.Checks, cs[0]) || !possibly {
 		return Result{}
 	}
@@ -76,14 +81,30 @@ func (s Spec) askProxies(ctx context.Context, r Result) Result {
 	}))
 	opts.Known = routes.ForgetProxies(r.Snapshot)
 	found := s.check(collectors.Collect(ctx, src, s.Started, 0, opts, checks.Facts(cs)...).Snapshot, cs)
+	return Result{held: held{proxies: &found}}
+}
+
+// admitProxies adds the findings about kube-proxy, unless the logs have shown another cause.
+func (Spec) admitProxies(r Result) Result {
+	possibly, call := serviceFails(r)
+	if r.proxies == nil || !possibly {
+		return r
+	}
+	found := *r.proxies
 	outage := slices.ContainsFunc(r.Findings, func(f checks.Finding) bool {
 		return (f.Status.Bad() || f.Observation.Ended()) && trait.Has(f.Observation.Kind, trait.APIOutage)
 	})
 	if outage && !call { // every client logs errors while an API server is away
-		found.Findings = slices.DeleteFunc(found.Findings, func(f checks.Finding) bool { return f.Has(c.Inferred) })
+		found.Findings = slices.DeleteFunc(slices.Clone(found.Findings), func(f checks.Finding) bool { return f.Has(c.Inferred) })
 	}
-	return found
+	return r.merge(found, secondView)
 }
+
+// The conditions that a failing connection to a cluster IP can cause: in calls of the API server, and in other clients.
+var (
+	serviceCalls    = []c.Kind{c.WebhookFailing, c.WebhookSkipped, c.WebhookSlow, c.APIServiceDown, c.ConversionFailing}
+	clusterIPErrors = []c.Kind{c.APIUnreachable, c.DNSFailing, c.NetworkBlocked, c.WorkloadUnavailable, c.CNIFailing, c.CNINotReady, c.SandboxFailing}
+)
 
 // serviceFails reports whether a problem without a confirmed cause may be a failing connection to a cluster IP, and whether it is
 // a call to a Service that has ready endpoints.
@@ -95,14 +116,9 @@ func serviceFails(r Result) (possibly, call bool) {
 	}
 	for _, p := range r.Diagnosis.Problems {
 		for _, f := range p.Findings() {
-			if p.Confidence == diagnose.Confirmed || !f.Status.Bad() {
-				continue
-			}
-			switch f.Observation.Kind {
-			case c.WebhookFailing, c.WebhookSkipped, c.WebhookSlow, c.APIServiceDown, c.ConversionFailing:
-				call = call || ready
-			case c.APIUnreachable, c.DNSFailing, c.NetworkBlocked, c.WorkloadUnavailable, c.CNIFailing, c.CNINotReady, c.SandboxFailing:
-				possibly = true
+			if p.Confidence != diagnose.Confirmed && f.Status.Bad() {
+				call = call || ready && slices.Contains(serviceCalls, f.Observation.Kind)
+				possibly = possibly || slices.Contains(clusterIPErrors, f.Observation.Kind)
 			}
 		}
 	}

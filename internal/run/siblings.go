@@ -2,7 +2,6 @@ package run
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -82,7 +81,7 @@ const (
 )
 
 // blameChanges names a change as the cause of a problem that has no confirmed one.
-func (s Spec) blameChanges(_ context.Context, r Result) Result {
+func (s Spec) blameChanges(r Result) Result {
 	if !slices.Contains(s.Checks, topology.FlagDrift) {
 		return r
 	}
@@ -120,7 +119,7 @@ func (s Spec) blameChanges(_ context.Context, r Result) Result {
 const exitWithin = 10 * time.Minute
 
 // describeSuspects adds to each problem how its instance differs, what changed last, and who ended its process.
-func (Spec) describeSuspects(_ context.Context, r Result) Result {
+func (Spec) describeSuspects(r Result) Result {
 	fleet, now := sibling.Read(r.entities()), r.Snapshot.At
 	for _, p := range r.Diagnosis.Problems {
 		x, ok := suspectOf(r, fleet, p)

@@ -17,7 +17,7 @@ import (
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 
-func (Spec) groupPending(_ context.Context, r Result) Result {
+func (Spec) groupPending(r Result) Result {
 	r.Pending = pending.Read(r.Snapshot, pending.ReadSchedulers(r.Snapshot), nil, -1)
 	return r
 }
@@ -25,31 +25,49 @@ func (Spec) groupPending(_ context.Context, r Result) Result {
 // origins traces each problem to the configuration behind it, which decides the steps for Pending pods.
 func (s Spec) origins(ctx context.Context, r Result) Result {
 	t := s.tracer(ctx, r.Snapshot)
-	r.Origins = map[diagnose.Hop][]origin.Origin{}
+	found := Result{Origins: map[diagnose.Hop][]origin.Origin{}, Pending: r.Pending}
 	for _, p := range r.Diagnosis.Problems {
-		r.Origins[diagnose.Hop{Check: p.Root.Check, Target: p.Root.Target}] = t.Problem(p, r.Pending.Groups)
+		found.Origins[diagnose.Hop{Check: p.Root.Check, Target: p.Root.Target}] = t.Problem(p, r.Pending.Groups)
 	}
-	r.Findings = advise(r, t)
+	found.steps = advise(r, t)
 	if s.Recorder != nil {
-		t.Table(&r.Pending) // for ktriage pending --from
+		t.Table(&found.Pending) // for ktriage pending --from
+	}
+	return found
+}
+
+// lent are the steps that ktriage pending has for the example pod of a finding.
+type lent struct {
+	to       int // an index of Result.Findings
+	remedies []checks.Remedy
+	only     bool // they replace its own
+}
+
+func (Spec) lendSteps(r Result) Result {
+	r.Findings = slices.Clone(r.Findings)
+	for _, x := range r.steps {
+		if f := &r.Findings[x.to]; x.only {
+			f.Remedies, f.OwnRemediesOnly = x.remedies, true
+		} else {
+			f.Remedies = slices.Concat(f.Remedies, x.remedies)
+		}
 	}
 	return r
 }
 
-// advise gives the problems about Pending and rejected pods the steps that ktriage pending has for their example.
-func advise(r Result, t *trace.Tracer) []checks.Finding {
-	findings := slices.Clone(r.Findings)
-	for i, f := range findings {
+// advise finds the steps for the problems about Pending and rejected pods.
+func advise(r Result, t *trace.Tracer) (out []lent) {
+	for i, f := range r.Findings {
 		if f.Observation.Kind != condition.PodsRejected || !f.Status.Bad() {
 			continue
 		}
 		if g, ok := r.Pending.Rejected(f.Target.Name); ok {
-			findings[i].Remedies = slices.Concat(f.Remedies, slices.DeleteFunc(redact.Value(t.Advise(g).Admit()), redacted))
+			out = append(out, lent{i, slices.DeleteFunc(redact.Value(t.Advise(g).Admit()), redacted), false})
 		}
 	}
 	for _, p := range r.Diagnosis.Problems {
 		about := p.Findings()
-		i := slices.IndexFunc(findings, func(f checks.Finding) bool { return f.Check == p.Root.Check && f.Target.Is(p.Root.Target) })
+		i := slices.IndexFunc(r.Findings, func(f checks.Finding) bool { return f.Check == p.Root.Check && f.Target.Is(p.Root.Target) })
 		j := slices.IndexFunc(about, func(f checks.Finding) bool { return lendsSteps(f, p.Root) })
 		if i < 0 || j < 0 {
 			continue
@@ -60,10 +78,10 @@ func advise(r Result, t *trace.Tracer) []checks.Finding {
 		}
 		steps := redact.Value(t.Advise(g).Steps())
 		if len(steps) > 0 && !slices.ContainsFunc(steps, redacted) {
-			findings[i].Remedies, findings[i].OwnRemediesOnly = steps, true
+			out = append(out, lent{i, steps, true})
 		}
 	}
-	return findings
+	return out
 }
 
 // redacted reports whether a remedy would write a stand-in to the cluster.

@@ -22,11 +22,11 @@ var contended = []condition.Kind{
 func (env *Env) NewSampler(n NodeOptions) *machine.Sampler { return machine.NewSampler(env.machine(n)) }
 
 // nameUsers adds to each problem with contention on the local node who used its disks and CPUs at the time.
-func (s Spec) nameUsers(ctx context.Context, r Result) Result {
-	history, window := s.usage(ctx, r)
-	if len(history.Steps) == 0 {
+func (s Spec) nameUsers(r Result) Result {
+	if r.users == nil || len(r.users.Steps) == 0 {
 		return r
 	}
+	history, window := r.users.History, r.users.window
 	r.Findings = slices.Clone(r.Findings)
 	for _, p := range slices.Concat(r.Diagnosis.Problems, r.Diagnosis.Ended) {
 		members := p.Findings()
@@ -53,20 +53,26 @@ func (s Spec) nameUsers(ctx context.Context, r Result) Result {
 	return r
 }
 
-// usage returns the history that the run was given or else sampled itself, and the part of it that is the run's window.
-func (s Spec) usage(ctx context.Context, r Result) (host.History, condition.Interval) {
+// A usage is a history, and the part of it that is the run's window.
+type usage struct {
+	host.History
+	window condition.Interval
+}
+
+// usage reads the history that the run was given, or else the one that it sampled itself.
+func (s Spec) usage(ctx context.Context, r Result) (more Result) {
 	if s.Usage != nil || s.Replay != nil {
 		src, opts := s.open(usageTag, s.Usage)
 		h, gap := host.Histories.One(collectors.Collect(ctx, src, s.Started, 0, opts, host.Histories).Snapshot)
 		if gap == nil && len(h.Steps) > 0 {
-			return h, condition.Interval{From: s.Started, To: s.Started.Add(r.Snapshot.Window)}
+			more.users = &usage{h, condition.Interval{From: s.Started, To: s.Started.Add(r.Snapshot.Window)}}
+			return more
 		}
 	}
-	span, gap := host.Loads.One(r.Snapshot)
-	if gap != nil || span.First == nil {
-		return host.History{}, condition.Interval{}
+	if span, gap := host.Loads.One(r.Snapshot); gap == nil && span.First != nil {
+		more.users = &usage{span.Last.Usage, condition.Interval{From: span.First.At, To: span.Last.At}}
 	}
-	return span.Last.Usage, condition.Interval{From: span.First.At, To: span.Last.At}
+	return more
 }
 
 func isOn(f checks.Finding, node string) bool {

@@ -11,7 +11,6 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/judge/activity"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/origin"
 )
@@ -44,16 +43,6 @@ func (v View) unknowns() (n int) {
 	return n
 }
 
-// combined are the passes over the findings of all views.
-var combined = []pass{
-	{revise: Spec.refute},
-	{collect: Spec.compareRoutes, policy: policy{dropGaps, sameCheck}},
-	{revise: Spec.endEffects, diagnosis: true},
-	{revise: Spec.isolate},
-	{revise: Spec.blameChanges},
-	{revise: Spec.describeSuspects, diagnosis: true},
-}
-
 // combine diagnoses the views of one incident together. Their order does not matter.
 func (s Spec) combine(ctx context.Context, views []View, visits []host.Visit) Result {
 	views = ranked(views)
@@ -70,7 +59,6 @@ func (s Spec) combine(ctx context.Context, views []View, visits []host.Visit) Re
 			}
 		}
 	}
-	r.Activities = activity.Merge(r.Activities)
 	// Leaving it out with --only would pass a run that reached no node.
 	if len(visits) > 0 {
 		snap := collectors.Collect(context.WithoutCancel(ctx), answering(visits), s.Started, 0, collectors.Options{}, host.Visits).Snapshot
@@ -82,7 +70,7 @@ func (s Spec) combine(ctx context.Context, views []View, visits []host.Visit) Re
 			s.Started = at
 		}
 	}
-	return s.run(ctx, r, combined...)
+	return s.judge(r, slices.Concat(judging, describing))
 }
 
 // addOrigins gives the combined findings what the view traced them to, unless an earlier view did.
