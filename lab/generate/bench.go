@@ -21,6 +21,8 @@ type Bench struct {
 	Dir string
 	// Idle is the least time from a change to the idle run.
 	Idle time.Duration
+	// Quick leaves out the idle run, and so shows ktriage no harmless change.
+	Quick bool
 	// DoctorFlags are added to every run of doctor.
 	DoctorFlags []string
 	// Record is a directory for recordings of the last build's plain runs. It is optional.

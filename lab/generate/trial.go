@@ -65,10 +65,14 @@ func (b *Bench) observe(ctx context.Context, c Change, start time.Time) ([]Trial
 	if found.verdict().Breaking() {
 		askAll(Plain, max(diagnoseAfter, b.Idle))
 		for _, t := range trials {
-			t.Answers[Idle] = t.Answers[Plain]
+			if !b.Quick {
+				t.Answers[Idle] = t.Answers[Plain]
+			}
 		}
 	} else {
-		askAll(Idle, b.Idle)
+		if !b.Quick {
+			askAll(Idle, b.Idle)
+		}
 		if found = b.prober.exercise(ctx); found.verdict().Breaking() {
 			askAll(Plain, diagnoseAfter)
 		}

@@ -37,6 +37,7 @@ func generateCommand(ctx context.Context, args []string) error {
 	})
 	flags.BoolVar(&run.SkipHarmless, "skip-harmless", false, "leave out what a run of another binary has found harmless")
 	flags.DurationVar(&bench.Idle, "idle", 0, "leave the cluster idle for this long after each change, before the first run of doctor")
+	flags.BoolVar(&bench.Quick, "quick", false, "run doctor only after breaking changes, which halves the time of most harmless ones")
 	doctorFlags := flags.String("doctor", "", "more `flags` for doctor, separated by spaces")
 	flags.StringVar(&run.Dir, "results", "/var/tmp/ktriage-generated", "`directory` of the results, reports and captures")
 	flags.StringVar(&bench.Record, "record", "", "also save each breaking trial of the last binary as a recording in this `directory`")
@@ -51,6 +52,8 @@ func generateCommand(ctx context.Context, args []string) error {
 		return fmt.Errorf("%w: unexpected argument %q", errUsage, flags.Arg(0))
 	case *labs < 0 || run.Breaking < 0:
 		return fmt.Errorf("%w: -labs and -breaking cannot be negative", errUsage)
+	case bench.Quick && bench.Idle > 0:
+		return fmt.Errorf("%w: -quick leaves out the run that -idle waits for", errUsage)
 	case run.Nodes != 1 && run.Nodes != 3:
 		return fmt.Errorf("%w: -nodes must be 1 or 3", errUsage)
 	}
