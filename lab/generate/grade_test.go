@@ -23,6 +23,7 @@ func TestVerdict(t *testing.T) {
 			{name: "old Service", tests: []Function{Services}},
 			{name: "rollout", tests: []Function{Reconcile}, needs: []string{"read"}, writes: true},
 			{name: "new Service", tests: []Function{Services}, needs: []string{"rollout"}, writes: true},
+			{name: "lease", tests: []Function{Reconcile}, hint: true},
 			{name: "pods", needs: []string{"read"}},
 		}
 		for i, s := range steps {
@@ -44,6 +45,7 @@ func TestVerdict(t *testing.T) {
 		{"a 401 tests only authentication", probe(fail{"read": apierrors.NewUnauthorized("")}, once), "true [authenticate] []"},
 		{"a denial tests only admission", probe(fail{"rollout": denied}, once), "true [admit] [read]"},
 		{"a component can fail alone", probe(fail{"pods": timeout}, once), "true [] [read reconcile services]"},
+		{"a hint only casts doubt", probe(fail{"lease": timeout}, patience{}).confirmedBy(probe(nil, once)), "false [] [read services]"},
 		{"a failure that ends", probe(fail{"new Service": timeout}, once).confirmedBy(probe(nil, once)), "false [] [read reconcile]"},
 		{"a failure that is seen once", probe(nil, once).confirmedBy(probe(fail{"new Service": timeout}, once)), "false [] [read reconcile]"},
 		{"a failure that lasts", probe(fail{"read": timeout}, patience{}).confirmedBy(probe(fail{"read": timeout}, once)), "true [read] []"},

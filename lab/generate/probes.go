@@ -164,6 +164,12 @@ func (p *prober) readingSteps() []step {
 		{name: stepSomeInstance, needs: afterRead, run: func(ctx context.Context) error { return p.instancesReady(ctx, 1) }},
 		{name: "add-on pods", needs: afterRead, run: p.addOnsReady},
 	}
+	// A component that comes and goes may be down while ktriage runs, and up for the probes that follow.
+	for lease, function := range map[string]Function{"kube-scheduler": Schedule, "kube-controller-manager": Reconcile} {
+		steps = append(steps, step{name: "lease of " + lease, tests: []Function{function}, hint: true, run: func(ctx context.Context) error {
+			return p.renewed(ctx, metav1.NamespaceSystem, lease, time.Now().Add(-renewDeadline))
+		}})
+	}
 	if n := len(p.lab.Nodes); n > 1 {
 		steps = append(steps, step{name: "every instance", tests: []Function{Redundancy}, needs: []string{stepSomeInstance},
 			run: func(ctx context.Context) error { return p.instancesReady(ctx, n) }})
@@ -315,15 +321,22 @@ func (p *prober) caughtUp(ctx context.Context, since time.Time, nodes, restarted
 		}
 	}
 	for _, name := range leases {
-		lease, err := p.root.CoordinationV1().Leases(name[0]).Get(ctx, name[1], metav1.GetOptions{})
-		if err != nil {
+		if err := p.renewed(ctx, name[0], name[1], since); err != nil {
 			return err
-		}
-		if lease.Spec.RenewTime == nil || lease.Spec.RenewTime.Time.Before(since) {
-			return fmt.Errorf("lease %s has not been renewed", lease.Name)
 		}
 	}
 	return nil
+}
+
+// renewDeadline is how long a leader tries to renew its lease before it exits.
+const renewDeadline = 10 * time.Second
+
+func (p *prober) renewed(ctx context.Context, namespace, name string, since time.Time) error {
+	lease, err := p.root.CoordinationV1().Leases(namespace).Get(ctx, name, metav1.GetOptions{})
+	if err == nil && (lease.Spec.RenewTime == nil || lease.Spec.RenewTime.Time.Before(since)) {
+		return fmt.Errorf("lease %s has not been renewed", name)
+	}
+	return err
 }
 
 // look runs each step that only reads, once.

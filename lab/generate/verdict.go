@@ -37,14 +37,18 @@ type step struct {
 	needs []string
 	// writes is set if it makes the cluster do something that an idle one would not.
 	writes bool
-	run    func(context.Context) error
+	// hint is set if its failure only keeps its functions from counting as working.
+	hint bool
+	run  func(context.Context) error
 }
 
 // A finding is how a step ended. It has neither passed nor failed if it was not run.
 type finding struct {
 	tests  []Function
 	passed bool
-	err    error
+	// doubted is set for a hint that failed.
+	doubted bool
+	err     error
 }
 
 // findings are by the name of the step.
@@ -77,6 +81,9 @@ func runSteps(ctx context.Context, steps []step, p patience) findings {
 				}
 			}
 			limit := p.read
+			if s.hint {
+				limit = 0
+			}
 			if s.writes {
 				if limit = p.write; limit == 0 {
 					return
@@ -87,7 +94,9 @@ func runSteps(ctx context.Context, steps []step, p patience) findings {
 				defer cancel()
 				return s.run(ctx)
 			})
-			results[i].passed = results[i].err == nil
+			if results[i].passed = results[i].err == nil; s.hint {
+				results[i].doubted, results[i].err = !results[i].passed, nil
+			}
 		})
 	}
 	wg.Wait()
@@ -132,7 +141,7 @@ func (f finding) blames() []Function {
 func (first findings) confirmedBy(second findings) findings {
 	out := findings{}
 	for name, f := range second {
-		if was := first[name]; was.passed && f.err != nil || was.err != nil && f.passed {
+		if was := first[name]; was.passed && f.err != nil || was.err != nil && f.passed || was.doubted {
 			f = finding{tests: f.tests}
 		}
 		out[name] = f
