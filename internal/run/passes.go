@@ -32,7 +32,7 @@ const followUpTimeout = 3 * time.Second
 var passes = []pass{
 	{collect: Spec.separateEtcds, policy: policy{keepGaps, sameTarget}},
 	{collect: Spec.awaitCompanion, policy: secondView},
-	{collect: Spec.awaitProbe, policy: policy{keepGaps, sameCheck}},
+	{collect: Spec.awaitProbe, policy: policy{keepGaps, sameTarget}},
 	{collect: Spec.reportEdits, policy: policy{dropGaps, sameTarget}},
 	{collect: Spec.attribute, policy: policy{keepGaps, sameCheck}}, // Investigate sets its own timeout
 	{collect: Spec.auditLog, policy: policy{excuseNotAsked, sameCheck}},

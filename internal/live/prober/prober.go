@@ -152,7 +152,7 @@ func (p *probe) take(ctx context.Context, s *step) {
 	}
 	began := time.Now()
 	err := s.run(ctx)
-	s.Seconds = time.Since(began).Round(time.Millisecond).Seconds()
+	s.Seconds = max(time.Since(began), time.Millisecond).Round(time.Millisecond).Seconds()
 	if err != nil && ctx.Err() != nil {
 		if err = context.Cause(ctx); !errors.Is(ctx.Err(), context.DeadlineExceeded) {
 			err = skipf("the probe was interrupted")

@@ -117,7 +117,7 @@ func (p *probe) created(ctx context.Context) error {
 			return verdict{canary.Refused, message}
 		}
 		return pending("the canary's ReplicaSet has no pod" + quote(message))
-	}, func() string { return p.lastEvent(ctx, "Deployment", p.name) })
+	}, nil)
 }
 
 // noReplicaSet says why. A policy that admits a Deployment and denies its ReplicaSet denies the controller's own write.
@@ -139,8 +139,9 @@ func (p *probe) noReplicaSet(ctx context.Context) error {
 }
 
 func (p *probe) scheduled(ctx context.Context) error {
+	var c corev1.PodCondition
 	return p.awaitPod(ctx, func(o corev1.Pod) error {
-		switch c := podCondition(o, corev1.PodScheduled); {
+		switch c = podCondition(o, corev1.PodScheduled); {
 		case o.Spec.NodeName != "":
 			return nil
 		case c.Reason == corev1.PodReasonUnschedulable:
@@ -150,7 +151,12 @@ func (p *probe) scheduled(ctx context.Context) error {
 		default:
 			return pending("the canary's pod has no node" + quote(c.Message))
 		}
-	}, func() string { return p.lastEvent(ctx, "Pod", p.pod) })
+	}, func() string {
+		if c.Message != "" { // the Event would repeat it
+			return ""
+		}
+		return p.lastEvent(ctx, "Pod", p.pod)
+	})
 }
 
 // imageReasons are those of a container whose image the node does not have.
