@@ -19,6 +19,7 @@ import (
 func TestOneNode(t *testing.T) {
 	lab := up(t, kubeadm.Options{Nodes: 1})
 	t.Run("healthy", func(t *testing.T) { testHealthy(t, lab, "healthy") })
+	t.Run("probe", func(t *testing.T) { testProbe(t, lab) })
 	t.Run("kubelet stopped", func(t *testing.T) {
 		f, err := kubeadm.FindFault("kubelet-stopped")
 		must(t, err)
@@ -35,6 +36,41 @@ func TestOneNode(t *testing.T) {
 		wrongManifest.testKill(t, lab, "verifying")
 		wantHealthy(t, lab, kubeadm.Fault{})
 	})
+}
+
+// testProbe kills one probe. A later one must pass in a restricted namespace, and leave nothing of either.
+func testProbe(t *testing.T, lab *kubeadm.Lab) {
+	const (
+		namespace = "--probe-namespace=sandbox"
+		canaries  = "kubectl -n sandbox get deployments,replicasets,pods,services,configmaps -l ktriage.dev/canary -o name"
+	)
+	ctx, first := t.Context(), lab.Nodes[0]
+	must(t, first.Run(ctx, `kubectl create namespace sandbox
+		kubectl label namespace sandbox pod-security.kubernetes.io/enforce=restricted
+		ktriage doctor --probe `+namespace+` --probe-timeout=3s >/dev/null 2>&1 &
+		timeout 30 sh -c 'until kubectl -n sandbox get deployments -o name | grep -q canary; do :; done'
+		kill -KILL $!; wait $! || true
+		`+canaries+` | grep canary
+		sleep 30 # its lifetime, and the allowance for clock skew`))
+	probing := view{"probe", true, []string{"--probe", namespace}}
+	report := doctor(t, lab, probing)
+	for deadline := time.Now().Add(*patience); onlyLoad(report) && time.Now().Before(deadline); {
+		report = doctor(t, lab, probing)
+	}
+	t.Logf("took %.1f seconds", report.Seconds)
+	if report.Exit != matrix.ExitOK {
+		t.Errorf("got exit code %d, want 0:\n%s", report.Exit, report)
+	}
+	for _, function := range []string{"write", "authenticate", "admit", "schedule", "reconcile", "start-pods", "services", "dns"} {
+		if !slices.ContainsFunc(report.Findings, func(f matrix.Finding) bool { return f.Check == "probe-"+function && f.Status == "ok" }) {
+			t.Errorf("probe-%s did not pass:\n%s", function, report.Stderr)
+		}
+	}
+	left, err := first.Output(ctx, canaries+" 2>/dev/null")
+	must(t, err)
+	if strings.TrimSpace(left) != "" {
+		t.Errorf("left behind:\n%s", left)
+	}
 }
 
 // diagnosed is a cluster whose fault goes through testFault before it is repaired.

@@ -26,7 +26,7 @@ func TestQuiet(t *testing.T) {
 	must(t, lab.Deploy(ctx, "base"))
 	must(t, lab.CreateWorkload(ctx))
 	watches := watchAll(t, lab)
-	runs := slices.Concat(doctorRuns(lab), scheduledRuns(lab))
+	runs := slices.Concat(doctorRuns(lab), probeRuns(lab), scheduledRuns(lab))
 	seconds := map[string][]float64{}
 	restarted := !*restart
 	logCost := costLogger(t, watches)
@@ -71,6 +71,14 @@ func TestQuiet(t *testing.T) {
 	}
 }
 
+// probeRuns write. The runs after them, and watch, see whatever their canaries cause.
+func probeRuns(lab *kubeadm.Lab) []run {
+	return []run{
+		command(workstation.name+"-probe", lab.Workstation, "doctor", "--probe"),
+		command(node.name+"-probe", lab.Nodes[0], "doctor", "--probe"),
+	}
+}
+
 // costLogger returns a function that logs each watch's CPU share since the previous call, and its memory.
 func costLogger(t *testing.T, watches map[kubeadm.Machine]*matrix.Watch) func() {
 	used, start := map[kubeadm.Machine]time.Duration{}, time.Now()
@@ -93,13 +101,13 @@ func costLogger(t *testing.T, watches map[kubeadm.Machine]*matrix.Watch) func() 
 }
 
 // BenchmarkHealthy measures how long a report takes from each viewpoint, on three idle nodes and during a rollout.
-// The target is the 10-second window plus 2 s.
+// The target is the 10-second window plus 2 s, or plus 5 s with --probe.
 func BenchmarkHealthy(b *testing.B) {
 	ctx, lab := b.Context(), up(b, kubeadm.Options{Nodes: 3})
 	must(b, lab.Deploy(ctx, "base"))
 	must(b, lab.CreateWorkload(ctx))
 	for _, load := range []struct{ name, script string }{{"idle", ":"}, {"rollout", "kubectl rollout restart deployment web"}} {
-		for _, run := range slices.Concat(doctorRuns(lab), scheduledRuns(lab)) {
+		for _, run := range slices.Concat(doctorRuns(lab), probeRuns(lab), scheduledRuns(lab)) {
 			b.Run(fmt.Sprint(load.name, "/", run.name), func(b *testing.B) {
 				var seconds []float64
 				for b.Loop() {
