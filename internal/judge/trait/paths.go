@@ -63,7 +63,7 @@ var paths = map[c.Kind]path{
 		programs: []c.Program{c.Etcd, c.APIServer},
 		stops:    slices.Concat(noEtcd, kinds{c.NoSpaceAlarm}),
 		impairs:  troubledAPI,
-		others:   slices.Concat(belowAPI, kinds{c.WALFsyncSlow, c.BackendCommitSlow, c.RequestTooLarge, c.LeaseRequestsQueued}),
+		others:   slices.Concat(belowAPI, kinds{c.WALFsyncSlow, c.BackendCommitSlow, c.RequestTooLarge, c.LeaseRequestsQueued, c.AdmissionDenied}),
 	},
 	c.AuthenticateFails: {
 		needs:   kinds{c.ReadsFail},
