@@ -46,6 +46,7 @@ const (
 //	etcd://10.0.0.1:2379/maintenance/status          etcd's gRPC API; /metrics and /health of its client port
 //	tls://10.0.0.1:10250                             a port, to Greet
 //	probe://10.0.0.1:6443                            new connections to an API server; without a host, to the kubeconfig's address
+//	dns://10.96.0.10:53/NAME?type=A                  a DNS query over UDP; pod+dns://kube-system/coredns-a:53/NAME is one by port-forward
 //	config:/etcd                                     what this run was given: flags, environment, usual places
 type Request struct {
 	Verb   Verb

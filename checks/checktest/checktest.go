@@ -21,6 +21,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
+	"github.com/ktriage/ktriage/internal/judge/function"
 )
 
 //go:embed testdata/*.txtar
@@ -62,6 +63,9 @@ func Run(t *testing.T, pkg string, c *checks.Check) {
 				seen[status] = true
 			}
 		})
+	}
+	if _, ok := function.Of(c.Observes); ok {
+		seen["unknown"] = seen["outOfScope"] // which is how a function is not exercised
 	}
 	if !seen["ok"] || !seen["unknown"] || !seen["info"] && !seen["warning"] && !seen["critical"] {
 		t.Errorf("%s: its cases in %s must show ok, unknown and trouble; they show %v", c.ID, Dir(pkg, c), seen)

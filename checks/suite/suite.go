@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks/certificates"
 	"github.com/ktriage/ktriage/checks/controllers"
 	"github.com/ktriage/ktriage/checks/etcd"
+	"github.com/ktriage/ktriage/checks/functions"
 	"github.com/ktriage/ktriage/checks/host"
 	"github.com/ktriage/ktriage/checks/leases"
 	"github.com/ktriage/ktriage/checks/load"
@@ -47,6 +48,7 @@ func All() []*checks.Check {
 		offline.All,
 		load.All,
 		probe.All,
+		functions.All,
 	)
 	slices.SortFunc(out, func(a, b *checks.Check) int { return strings.Compare(string(a.ID), string(b.ID)) })
 	return out

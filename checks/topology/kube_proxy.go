@@ -49,12 +49,6 @@ var KubeProxy = &checks.Check{
 // proxyRetry is the longest pause between two errors: client-go backs off for up to a minute, and a dial takes 30 s to time out.
 const proxyRetry = 90 * time.Second
 
-// proxyErrors mark the lines after which kube-proxy's rules are out of date. Source: client-go's tools/cache/reflector.go, and
-// Kubernetes's pkg/proxy/{iptables,nftables}/proxier.go and node.go.
-var proxyErrors = []string{
-	"Failed to watch", "failed to list", "Failed to retrieve node info", "Failed to execute iptables-restore", "nftables sync failed", "Sync failed",
-}
-
 func kubeProxy(p *checks.Pass) {
 	all, gap := checks.All(p, routes.Proxies)
 	if gap == nil && !slices.ContainsFunc(all, func(a collectors.Answer[routes.Proxy]) bool { return a.Gap != nil || a.Value.Pod != "" }) {
@@ -104,7 +98,7 @@ func kubeProxy(p *checks.Pass) {
 func proxyFailure(tail lastwords.Tail) (last string, count int) {
 	for _, line := range slices.Backward(tail.Lines) {
 		switch l := logline.Parse(line); {
-		case slices.ContainsFunc(proxyErrors, func(e string) bool { return strings.Contains(line, e) }):
+		case routes.IsSyncError(line):
 			if count++; last == "" {
 				last = lastMessage(line)
 			}

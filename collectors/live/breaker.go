@@ -36,6 +36,7 @@ type service string
 const (
 	itself  service = "itself"    // what it answers out of its own memory
 	itStore service = "its store" // what it has to read first
+	kubelet service = "a kubelet" // what it passes on; silence says nothing about the server
 )
 
 // storeSilencesToOpen is silencesToOpen for a store. If that many reads of it

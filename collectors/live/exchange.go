@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptrace"
+	"strings"
 	"sync"
 	"time"
 
@@ -53,6 +54,9 @@ func (s *Source) exchange(ctx context.Context, way, addr string, rt http.RoundTr
 		release()
 		return nil, f.gap(way)
 	}
+	if serviceOf(a) == kubelet {
+		release() // as in the API server, it holds no slot, so kubelets that hang delay nothing else
+	}
 	inner, cancel := context.WithCancelCause(ctx)
 	t := &trace{began: time.Now()}
 	timer := time.AfterFunc(a.within, func() { cancel(&lateError{a.within}) })
@@ -94,7 +98,7 @@ func (s *Source) exchange(ctx context.Context, way, addr string, rt http.RoundTr
 	})
 	resp.Body = b
 	at, elapsed := t.answered()
-	if resp.StatusCode == http.StatusTooManyRequests || elapsed > a.within/2 {
+	if resp.StatusCode == http.StatusTooManyRequests || elapsed > a.within/2 && serviceOf(a) != kubelet {
 		s.limit.strained(addr)
 	} else {
 		s.limit.eased(addr)
@@ -105,8 +109,11 @@ func (s *Source) exchange(ctx context.Context, way, addr string, rt http.RoundTr
 // serviceOf says what has to work for an attempt to be answered. Objects are
 // read from the store.
 func serviceOf(a attempt) service {
-	if a.Verb == collectors.List {
+	switch {
+	case a.Verb == collectors.List:
 		return itStore
+	case a.Verb == collectors.Call && strings.Contains(a.way, "/log?"):
+		return kubelet
 	}
 	return itself
 }

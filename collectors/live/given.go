@@ -10,6 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/collectors/functions"
 )
 
 // askGiven answers config:/etcd, config:/cluster and config:/pki: what this run
@@ -29,6 +30,13 @@ func (s *Source) askGiven(way string, u *url.URL) (*collectors.Reply, *collector
 			return nil, gap
 		}
 		return asJSON(way, k.given)
+	case "/vantage":
+		k, gap := s.kube()
+		if gap != nil {
+			return nil, gap
+		}
+		inPod := k.base.Hostname() == s.config.Getenv("KUBERNETES_SERVICE_HOST")
+		return asJSON(way, functions.Vantage{Pod: inPod, Node: s.config.NodeName})
 	case "/etcd":
 		if s.config.Etcd.ViaExec {
 			return asJSON(way, etcd.Access{Origin: etcd.InPods})

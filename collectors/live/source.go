@@ -120,6 +120,8 @@ func (s *Source) ask(ctx context.Context, a attempt) (*collectors.Reply, *collec
 		return s.askPlain(ctx, a, u)
 	case "probe":
 		return s.probe(ctx, a, u)
+	case "dns", "pod+dns":
+		return s.askDNS(ctx, a, u)
 	case "config":
 		return s.askGiven(a.way, u)
 	}

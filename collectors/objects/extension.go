@@ -1,6 +1,7 @@
 package objects
 
 import (
+	admissionv1 "k8s.io/api/admissionregistration/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
@@ -105,6 +106,8 @@ type ValidatingAdmissionPolicy struct {
 	metav1.ObjectMeta `json:"metadata"`
 	Spec              struct {
 		FailurePolicy string `json:"failurePolicy,omitempty"` // "Fail" if empty
+
+		MatchConstraints *admissionv1.MatchResources `json:"matchConstraints,omitempty"`
 	} `json:"spec"`
 	Status struct {
 		TypeChecking *struct {

@@ -59,7 +59,7 @@ func of(v collectors.Verb, raw string) []Right {
 			return nil // whoever connects may; everybody may ask about himself
 		}
 		return []Right{ofPath(v, u.Path)}
-	case "pod+http", "pod+https":
+	case "pod+http", "pod+https", "pod+dns":
 		// The WebSocket of a port-forward is a GET that the API server takes for a
 		// create as well; before 1.35 for a get alone.
 		out := []Right{

@@ -153,3 +153,14 @@ var ProxyLogs = &collectors.Fact[lastwords.Tail]{
 		return lastwords.Read("", rs[0].Body), nil
 	},
 }
+
+// syncErrors mark the lines after which kube-proxy's rules are out of date. Source: client-go's tools/cache/reflector.go, and
+// Kubernetes's pkg/proxy/{iptables,nftables}/proxier.go and node.go.
+var syncErrors = []string{
+	"Failed to watch", "failed to list", "Failed to retrieve node info", "Failed to execute iptables-restore", "nftables sync failed", "Sync failed",
+}
+
+// IsSyncError reports whether a log line says that its writer cannot follow the Services.
+func IsSyncError(line string) bool {
+	return slices.ContainsFunc(syncErrors, func(e string) bool { return strings.Contains(line, e) })
+}

@@ -1,0 +1,43 @@
+package functions
+
+import (
+	_ "embed"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/apiserver"
+	"github.com/ktriage/ktriage/collectors/functions"
+	"github.com/ktriage/ktriage/collectors/nodes"
+)
+
+//go:embed admit.md
+var admitDoc string
+
+// Admit judges what admission does to the cluster's own writes. To deny a user's request is its job.
+var Admit = measure(&checks.Check{
+	ID:        "function-admit",
+	Component: collectors.Webhooks,
+	Title:     "admission lets the control plane's own writes pass",
+	Doc:       admitDoc,
+	Observes:  condition.AdmitFails,
+	Needs:     []collectors.Any{apiserver.Requests, apiserver.PolicyDenials, functions.NewPolicies, nodes.Leases},
+	Remedies: []checks.Remedy{
+		{Title: "list the admission policies and their bindings", Command: "kubectl get validatingadmissionpolicies,validatingadmissionpolicybindings", Risk: checks.ReadOnly},
+		{Title: "exempt the control plane's users from the policy, or set its binding's validationActions to Warn", Risk: checks.Safe},
+	},
+}, admit)
+
+func admit(p *checks.Pass, t collectors.Target) string {
+	for _, w := range ownWrites {
+		if how, policy := rejected(p, w.resource); policy != "" {
+			p.Warn(t, "%s", how).With(condition.Resource, w.resource).With(condition.Policy, policy).Blames(condition.AdmissionDenied)
+			return ""
+		}
+	}
+	if n := stored(p); n > 0 {
+		works(p, t, "%s passed admission in the window", checks.Count(n, "write"))
+		return ""
+	}
+	return renewed(p, t, ", which passed admission")
+}

@@ -1,0 +1,101 @@
+package functions
+
+import (
+	_ "embed"
+	"slices"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/internal/reason"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/collectors/functions"
+)
+
+//go:embed dns.md
+var dnsDoc string
+
+// DNS looks up the Service kubernetes, and judges the DNS Service by its endpoints.
+var DNS = measure(&checks.Check{
+	ID:        "function-dns",
+	Component: collectors.Cluster,
+	Title:     "cluster DNS resolves Services",
+	Doc:       dnsDoc,
+	Observes:  condition.ClusterDNSFails,
+	Needs: append([]collectors.Any{
+		functions.DNS, functions.AtService, functions.AtPods, functions.DNSErrors, functions.Pods, functions.From, functions.ProxyErrors, functions.Routed,
+		cluster.NodeSummary, cluster.WhatKind, cluster.Clock,
+	}, blockers...),
+	Remedies: []checks.Remedy{
+		{Title: "show the DNS workloads, their Service and its endpoints", Command: "kubectl -n kube-system get deployments,pods,services,endpointslices -l k8s-app=kube-dns -o wide", Risk: checks.ReadOnly},
+		{Title: "read the logs of the DNS pods", Command: "kubectl -n kube-system logs -l k8s-app=kube-dns --all-containers --tail=20", Risk: checks.ReadOnly},
+	},
+}, dns)
+
+var restoreDNS = checks.Remedy{Title: "restore the DNS add-on from its manifest or chart, or with the cluster's installer", Risk: checks.Safe}
+
+func dns(p *checks.Pass, t collectors.Target) string {
+	r, gap := checks.One(p, functions.DNS)
+	a, _ := checks.One(p, functions.Pods)
+	nodes, nodesGap := checks.One(p, cluster.NodeSummary)
+	kind, _ := checks.One(p, cluster.WhatKind)
+	t.Name = "dns"
+	switch {
+	case gap != nil:
+		return lacking("", gap)
+	case r.Name == "" && a.DNSPods > 0:
+		p.Critical(t, "kube-system has %s but no DNS Service", checks.Count(a.DNSPods, "DNS pod")).Remedy(restoreDNS)
+	case r.Name == "":
+		return "the cluster has no DNS Service"
+	case len(r.Ready) > 0:
+		return resolves(p, t, r)
+	case nodes.Count == 0:
+		return lacking("the cluster has no nodes", nodesGap)
+	case now(p).Sub(r.Created) < settle:
+		return "the DNS Service has just been created"
+	case kind.Distribution == cluster.GKE && a.DNSPods == 0:
+		return "kube-dns has no pods, as with Cloud DNS for GKE"
+	case len(r.Unready) == 0 && a.Whole && a.DNSPods == 0 && r.Namespace == "kube-system":
+		p.Critical(t, "the DNS Service %s has no endpoints: no CoreDNS or kube-dns pod exists", r.ID()).Remedy(restoreDNS)
+	case len(r.Unready) == 0:
+		p.Critical(t, "the DNS Service %s has no endpoints: no pod with an address matches its selector", r.ID())
+	default:
+		v := p.Critical(t, "the DNS Service %s has %s, and none is ready", r.ID(), checks.Count(len(r.Unready), "endpoint"))
+		if log, _ := checks.One(p, functions.DNSErrors); log.Message != "" {
+			v.Summary += "; " + r.Unready[0].Pod + " logs: " + log.Message
+			reason.Stuck(condition.Workload, []string{log.Message}).ExplainAny(v)
+		}
+	}
+	return ""
+}
+
+// resolves judges the queries to a Service with ready endpoints. No response proves little, unless there was a path.
+func resolves(p *checks.Pass, t collectors.Target, r functions.Resolver) string {
+	from, _ := checks.One(p, functions.From)
+	service, serviceGap := checks.One(p, functions.AtService)
+	pods, _ := checks.All(p, functions.AtPods)
+	good := slices.IndexFunc(pods, func(a collectors.Answer[functions.Lookup]) bool { return a.Gap == nil && a.Value.Error == "" })
+	wrong := slices.IndexFunc(pods, func(a collectors.Answer[functions.Lookup]) bool { return a.Value.Error != "" })
+	dead := len(pods) > 0 && !slices.ContainsFunc(pods, func(a collectors.Answer[functions.Lookup]) bool { return !a.Gap.TargetFailed() })
+	// No NetworkPolicy keeps a node from its own pods.
+	local := !slices.ContainsFunc(r.Ready, func(e functions.Endpoint) bool { return e.Node != from.Node })
+	switch {
+	case serviceGap == nil && service.Error != "":
+		p.Judge(t, failing(good >= 0), "%s responds to a query for %s with %s", r.IP, service.Name, service.Error)
+	case wrong >= 0:
+		w := pods[wrong]
+		p.Judge(t, failing(good >= 0), "pod %s responds to a query for %s with %s", w.Target.Name, w.Value.Name, w.Value.Error)
+	case serviceGap.TargetFailed() && serviceGap.Kind != collectors.NoRoute && (dead || unrouted(p) || hasPath(p) && local):
+		p.Judge(t, failing(!dead && !local), "the DNS Service %s does not respond: %s", r.ID(), serviceGap.Detail).On("", from.Node)
+	case blocked(p, t, condition.ClusterDNSFails, ""):
+	case serviceGap == nil:
+		works(p, t, "%s resolves %s", r.IP, service.Name).On("", from.Node)
+	case good >= 0:
+		works(p, t, "pod %s resolves %s through a port-forward", pods[good].Target.Name, pods[good].Value.Name)
+	case len(pods) > 0:
+		return lacking("", pods[0].Gap)
+	default:
+		return "the DNS Service has ready endpoints, but no query was made"
+	}
+	return ""
+}

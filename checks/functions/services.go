@@ -1,0 +1,103 @@
+package functions
+
+import (
+	_ "embed"
+	"slices"
+	"time"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/collectors/functions"
+	"github.com/ktriage/ktriage/collectors/routes"
+)
+
+//go:embed services.md
+var servicesDoc string
+
+// Services connects to a Service address. Old rules outlive the kube-proxy that wrote them, so it looks at that too.
+var Services = measure(&checks.Check{
+	ID:        "function-services",
+	Component: collectors.Cluster,
+	Title:     "Service addresses lead to their endpoints",
+	Doc:       servicesDoc,
+	Observes:  condition.ServicesFail,
+	Needs: append([]collectors.Any{
+		functions.Pods, functions.From, functions.Routed, functions.AtService, functions.ProxyErrors, functions.ProxyInstalled, cluster.Clock, cluster.Instances,
+	}, blockers...),
+	Remedies: []checks.Remedy{
+		{Title: "show kube-proxy's DaemonSet and pods", Command: "kubectl -n kube-system get daemonsets,pods -l k8s-app=kube-proxy -o wide", Risk: checks.ReadOnly},
+		{Title: "read kube-proxy's log", Command: "kubectl -n kube-system logs -l k8s-app=kube-proxy --tail=20", Risk: checks.ReadOnly},
+	},
+}, services)
+
+func services(p *checks.Pass, t collectors.Target) string {
+	if blocked(p, t, condition.ServicesFail, "") || proxyFails(p, t) {
+		return ""
+	}
+	from, _ := checks.One(p, functions.From)
+	address, gap := checks.One(p, functions.Routed)
+	switch {
+	case gap == nil:
+		works(p, t, "connected to the Service kubernetes at %s", address).On("", from.Node)
+	case unrouted(p):
+		p.Warn(nodeTarget(from.Node), "neither the Service kubernetes nor the DNS Service can be reached from this node: %s", gap.Detail).
+			On(condition.KubeProxy, from.Node)
+	default:
+		return lacking("", gap) + "; a run on a node or in a pod connects to a Service, and " + byProbe
+	}
+	return ""
+}
+
+// hasPath reports whether the run is on the host network of a node on which a real kube-proxy runs. Elsewhere a
+// NetworkPolicy or a missing route may be all that a failure shows.
+func hasPath(p *checks.Pass) bool {
+	from, _ := checks.One(p, functions.From)
+	log, gap := checks.Of(p, functions.ProxyErrors, routes.ProxyTarget(from.Node))
+	return !from.Pod && gap == nil && !log.Unread
+}
+
+// unrouted requires two Services to fail, since one does for a moment when an API server stops.
+func unrouted(p *checks.Pass) bool {
+	_, api := checks.One(p, functions.Routed)
+	_, dns := checks.One(p, functions.AtService)
+	return hasPath(p) && api.TargetFailed() && dns.TargetFailed() && api.Kind != collectors.NoRoute
+}
+
+// proxyFails reports the nodes whose kube-proxy does not follow the Services, and whether there are any.
+func proxyFails(p *checks.Pass, t collectors.Target) (fails bool) {
+	if lost, _ := checks.One(p, functions.ProxyInstalled); lost {
+		p.Warn(t, "kube-proxy has a ServiceAccount but no pod, and no other Service proxy is seen: changes to Services take no effect").
+			On(condition.KubeProxy, "").Flag(condition.Inferred)
+		return true
+	}
+	a, _ := checks.One(p, functions.Pods)
+	failing := failingProxies(p)
+	for _, node := range a.Nodes {
+		c := a.Proxies[node]
+		i := slices.IndexFunc(failing, func(x collectors.Answer[functions.Errors]) bool { return x.Target.Node == node })
+		switch {
+		case c.Waiting != "" && now(p).Sub(c.Created) > settle:
+			p.Warn(nodeTarget(node), "changes to Services take no effect here: kube-proxy is not running (%s)", c.Waiting).On(condition.KubeProxy, node)
+		case i >= 0:
+			p.Warn(nodeTarget(node), "changes to Services take no effect here: kube-proxy logs: %s", failing[i].Value.Message).
+				On(condition.KubeProxy, node).Flag(condition.Inferred) // it does not log that a watch works again
+		default:
+			continue
+		}
+		fails = true
+	}
+	return fails
+}
+
+// failingProxies are those whose errors persist, and are not those that any client logs while an API server restarts.
+func failingProxies(p *checks.Pass) []collectors.Answer[functions.Errors] {
+	const persist, longestRetry = 20 * time.Second, 90 * time.Second // client-go backs off for a minute, and a dial takes 30 s
+	all, _ := checks.All(p, functions.ProxyErrors)
+	restart := lastStart(p, cluster.RoleAPIServer, cluster.RoleEtcd)
+	return slices.DeleteFunc(all, func(a collectors.Answer[functions.Errors]) bool {
+		e := a.Value
+		return e.Count < retried || e.Last.Sub(e.First) < persist || e.Last.Sub(restart) < settle || now(p).Sub(e.Last) > longestRetry
+	})
+}

@@ -1,0 +1,278 @@
+package functions
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"net"
+	"net/netip"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
+
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/collectors/objects"
+)
+
+const (
+	dnsPort = 53
+	apiName = "kubernetes.default.svc."
+)
+
+// A Resolver is a Service of cluster DNS.
+type Resolver struct {
+	Namespace, Name, IP string
+	Created             time.Time
+	Ready, Unready      []Endpoint
+	portName            string
+}
+
+// ID is "namespace/name".
+func (r Resolver) ID() string { return r.Namespace + "/" + r.Name }
+
+// An Endpoint is a DNS pod.
+type Endpoint struct {
+	Pod, Node string
+	Port      int32
+}
+
+// A Directory is the Services that every pod depends on.
+type Directory struct {
+	API       netip.Addr // of the Service kubernetes; not in old captures
+	apiPort   int32
+	names     []string // that it may have
+	resolvers []Resolver
+}
+
+// servesDNS reports whether a namespace is one that distributions run cluster DNS in.
+func servesDNS(namespace string) bool {
+	return namespace == "kube-system" || namespace == "openshift-dns"
+}
+
+var directory = &collectors.Fact[Directory]{
+	ID:      "functions.services",
+	Doc:     "the addresses of the Service kubernetes and of the DNS Services, and the cluster domain",
+	Needs:   []collectors.Any{cluster.Clock}, // ready with the other reader of the list
+	Targets: whole,
+	Ask: func(s *collectors.Snapshot, t collectors.Target) []collectors.Request {
+		return append(cluster.Version.Ask(s, t), list("/api/v1/services"))
+	},
+	Fold: func(*collectors.Snapshot, collectors.Target) collectors.Folder[Directory] {
+		var d Directory
+		return collectors.Folder[Directory]{
+			Add: func(_ int, o objects.Object) { d.add(o.(*corev1.Service)) },
+			Done: func(rs []collectors.Answered) (Directory, error) {
+				d.names = []string{apiName + "cluster.local"}
+				if c := rs[0].Cert; c != nil { // installers put the cluster domain into the API server's certificate
+					if i := slices.IndexFunc(c.DNSNames, func(n string) bool { return strings.HasPrefix(n, apiName) && n != d.names[0] }); i >= 0 {
+						d.names = []string{c.DNSNames[i], d.names[0]}
+					}
+				}
+				return d, nil
+			},
+		}
+	},
+}
+
+func (d *Directory) add(o *corev1.Service) {
+	if o.Namespace == "default" && o.Name == "kubernetes" && len(o.Spec.Ports) > 0 {
+		d.API, _ = netip.ParseAddr(strings.Clone(o.Spec.ClusterIP)) // invalid if it is missing
+		d.apiPort = o.Spec.Ports[0].Port
+	}
+	i := slices.IndexFunc(o.Spec.Ports, func(p corev1.ServicePort) bool { return p.Port == dnsPort })
+	named := strings.Contains(o.Name, "coredns") || strings.HasPrefix(o.Name, "kube-dns") || o.Name == "dns-default" || o.Labels["k8s-app"] == "kube-dns"
+	if i >= 0 && named && servesDNS(o.Namespace) && o.Spec.ClusterIP != corev1.ClusterIPNone {
+		d.resolvers = append(d.resolvers, Resolver{
+			Namespace: strings.Clone(o.Namespace), Name: strings.Clone(o.Name), IP: strings.Clone(o.Spec.ClusterIP),
+			Created: o.CreationTimestamp.Time, portName: strings.Clone(o.Spec.Ports[i].Name),
+		})
+	}
+}
+
+var dnsSlices = &collectors.Fact[[]*discoveryv1.EndpointSlice]{
+	ID:      "functions.slices",
+	Doc:     "the EndpointSlices of the namespaces that cluster DNS runs in",
+	Needs:   []collectors.Any{cluster.NodeSummary, cluster.Clock}, // ready with controllers.Endpoints, to share its list
+	Targets: whole,
+	Ask: func(*collectors.Snapshot, collectors.Target) []collectors.Request {
+		return []collectors.Request{firstList("/apis/discovery.k8s.io/v1/endpointslices")}
+	},
+	Fold: func(*collectors.Snapshot, collectors.Target) collectors.Folder[[]*discoveryv1.EndpointSlice] {
+		var out []*discoveryv1.EndpointSlice
+		return collectors.Folder[[]*discoveryv1.EndpointSlice]{
+			Add: func(_ int, o objects.Object) {
+				if servesDNS(o.GetNamespace()) && strings.Contains(o.GetLabels()[discoveryv1.LabelServiceName], "dns") {
+					out = append(out, o.(*discoveryv1.EndpointSlice).DeepCopy())
+				}
+			},
+			Done: func([]collectors.Answered) ([]*discoveryv1.EndpointSlice, error) { return out, nil },
+		}
+	},
+}
+
+// DNS is the DNS Service, or the zero value if there is none. Of several, as with NodeLocal DNSCache, it is the first with
+// ready endpoints.
+var DNS = &collectors.Fact[Resolver]{
+	ID:      "functions.dns",
+	Doc:     "the Service of cluster DNS and its endpoints",
+	Needs:   []collectors.Any{directory, dnsSlices},
+	Targets: whole,
+	Derive: func(s *collectors.Snapshot, _ collectors.Target) (best Resolver, _ error) {
+		d, servicesGap := directory.One(s)
+		all, slicesGap := dnsSlices.One(s)
+		if gap := cmp.Or(servicesGap, slicesGap); gap != nil {
+			return best, gap
+		}
+		for _, r := range d.resolvers {
+			for _, slice := range all {
+				r.add(slice)
+			}
+			if best.Name == "" || len(best.Ready) == 0 && len(r.Ready) > 0 {
+				best = r
+			}
+		}
+		return best, nil
+	},
+}
+
+func (r *Resolver) add(s *discoveryv1.EndpointSlice) {
+	if s.Namespace != r.Namespace || s.Labels[discoveryv1.LabelServiceName] != r.Name {
+		return
+	}
+	for _, e := range s.Endpoints {
+		x := Endpoint{Port: dnsPort}
+		for _, p := range s.Ports {
+			if p.Name != nil && *p.Name == r.portName && p.Port != nil {
+				x.Port = *p.Port
+			}
+		}
+		if e.TargetRef != nil {
+			x.Pod = e.TargetRef.Name
+		}
+		if e.NodeName != nil {
+			x.Node = *e.NodeName
+		}
+		if e.Conditions.Ready == nil || *e.Conditions.Ready {
+			r.Ready = append(r.Ready, x)
+		} else {
+			r.Unready = append(r.Unready, x)
+		}
+	}
+}
+
+// A Response is the body of a reply to a DNS query.
+type Response struct {
+	Code    int      `json:"code"` // RCODE
+	Answers []string `json:"answers,omitempty"`
+}
+
+// A Lookup is what a server says of the Service kubernetes.
+type Lookup struct {
+	Name  string
+	Error string // empty if it resolves
+}
+
+var codes = map[int]string{0: "no record", 2: "SERVFAIL", 3: "NXDOMAIN", 5: "REFUSED"}
+
+// AtService queries the DNS Service's address, from inside the cluster.
+var AtService = lookups("functions.dns-service", "the DNS Service's address", From, func(s *collectors.Snapshot, r Resolver) []collectors.Target {
+	if v, _ := From.One(s); v == (Vantage{}) || r.IP == "" {
+		return nil
+	}
+	return []collectors.Target{{Component: collectors.Cluster, Addr: "dns://" + net.JoinHostPort(r.IP, strconv.Itoa(dnsPort))}}
+})
+
+// AtPods queries two DNS pods by port-forward, unless the Service has resolved the name.
+var AtPods = lookups("functions.dns-pods", "DNS pods", AtService, func(s *collectors.Snapshot, r Resolver) (out []collectors.Target) {
+	if l, gap := AtService.One(s); gap == nil && l.Error == "" {
+		return nil
+	}
+	for _, e := range r.Ready[:min(len(r.Ready), 2)] {
+		if e.Pod != "" { // without its node, as the node's own port 53 is another server's
+			addr := fmt.Sprintf("pod+dns://%s/%s:%d", r.Namespace, url.PathEscape(e.Pod), e.Port)
+			out = append(out, collectors.Target{Component: collectors.Pods, Name: r.Namespace + "/" + e.Pod, Addr: addr})
+		}
+	}
+	return out
+})
+
+// lookups asks for the Service's address by name, and for its name by address, which works in any cluster domain.
+func lookups(id, whom string, needs collectors.Any, servers func(*collectors.Snapshot, Resolver) []collectors.Target) *collectors.Fact[Lookup] {
+	return &collectors.Fact[Lookup]{
+		ID:    id,
+		Doc:   "whether the Service kubernetes resolves at " + whom,
+		Needs: []collectors.Any{directory, DNS, needs},
+		Targets: func(s *collectors.Snapshot) ([]collectors.Target, error) {
+			d, _ := directory.One(s)
+			if r, _ := DNS.One(s); d.API.IsValid() && len(r.Ready) > 0 {
+				return servers(s, r), nil
+			}
+			return nil, nil
+		},
+		Ask: func(s *collectors.Snapshot, t collectors.Target) (rs []collectors.Request) {
+			d, _ := directory.One(s)
+			kind := "A"
+			if d.API.Is6() {
+				kind = "AAAA"
+			}
+			for _, name := range d.names {
+				rs = append(rs, collectors.Request{Verb: collectors.Get, URL: t.Addr + "/" + url.PathEscape(name) + "?type=" + kind})
+			}
+			return append(rs, collectors.Request{Verb: collectors.Get, URL: t.Addr + "/" + reverse(d.API) + "?type=PTR"})
+		},
+		Partial: true,
+		Fold: func(s *collectors.Snapshot, _ collectors.Target) collectors.Folder[Lookup] {
+			d, _ := directory.One(s)
+			return collectors.Folder[Lookup]{Done: d.readLookup}
+		},
+	}
+}
+
+func (d Directory) readLookup(rs []collectors.Answered) (Lookup, error) {
+	var first Response
+	for i, a := range rs {
+		var r Response
+		if a.Gap != nil {
+			continue
+		}
+		if err := json.Unmarshal(a.Body, &r); err != nil {
+			return Lookup{}, err
+		}
+		switch {
+		case i < len(d.names) && slices.Contains(r.Answers, d.API.String()):
+			return Lookup{Name: d.names[i]}, nil
+		case len(r.Answers) > 0 && strings.HasPrefix(r.Answers[0], apiName):
+			return Lookup{Name: strings.TrimSuffix(r.Answers[0], ".")}, nil
+		case i == 0:
+			first = r
+		}
+	}
+	switch {
+	case rs[0].Gap != nil:
+		return Lookup{}, rs[0].Gap
+	case len(first.Answers) > 0:
+		return Lookup{d.names[0], fmt.Sprintf("%s instead of %s", first.Answers[0], d.API)}, nil
+	}
+	return Lookup{d.names[0], cmp.Or(codes[first.Code], "RCODE "+strconv.Itoa(first.Code))}, nil
+}
+
+// reverse is the name of an address's PTR record.
+func reverse(ip netip.Addr) (name string) {
+	for _, b := range slices.Backward(ip.AsSlice()) {
+		if ip.Is4() {
+			name += fmt.Sprintf("%d.", b)
+		} else {
+			name += fmt.Sprintf("%x.%x.", b&15, b>>4)
+		}
+	}
+	if ip.Is4() {
+		return name + "in-addr.arpa"
+	}
+	return name + "ip6.arpa"
+}

@@ -1,0 +1,50 @@
+// Package functions declares the facts that show a function of the control plane at work: what the cluster did lately,
+// and a few reads that exercise what it does not do by itself. Nothing here writes.
+package functions
+
+import (
+	"encoding/json"
+
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/cluster"
+)
+
+var whole = collectors.Single(cluster.Self)
+
+// A Vantage is where ktriage runs. Only from inside the cluster do Service addresses lead anywhere.
+type Vantage struct {
+	Pod  bool   `json:"pod,omitempty"`
+	Node string `json:"node,omitempty"`
+}
+
+// From is the vantage of this run.
+var From = &collectors.Fact[Vantage]{
+	ID:      "functions.vantage",
+	Doc:     "whether ktriage runs in a pod or on a node of the cluster",
+	Targets: whole,
+	Ask: func(*collectors.Snapshot, collectors.Target) []collectors.Request {
+		return []collectors.Request{{Verb: collectors.Get, URL: "config:/vantage"}}
+	},
+	Read: func(rs []collectors.Answered) (v Vantage, err error) {
+		err = json.Unmarshal(rs[0].Body, &v)
+		return v, err
+	},
+}
+
+func list(path string) collectors.Request {
+	return collectors.Request{Verb: collectors.List, URL: "kube:" + path}
+}
+
+// firstList shares a list with controllers.Endpoints. Files do not answer it, as nobody knows what they leave out.
+func firstList(path string) collectors.Request {
+	r := list(path)
+	r.Sample = collectors.First
+	return r
+}
+
+// atAddr is the Ask of a fact whose targets hold the whole URL.
+func atAddr(verb collectors.Verb) func(*collectors.Snapshot, collectors.Target) []collectors.Request {
+	return func(_ *collectors.Snapshot, t collectors.Target) []collectors.Request {
+		return []collectors.Request{{Verb: verb, URL: t.Addr}}
+	}
+}
