@@ -217,12 +217,8 @@ func lookups(id, whom string, needs collectors.Any, servers func(*collectors.Sna
 		},
 		Ask: func(s *collectors.Snapshot, t collectors.Target) (rs []collectors.Request) {
 			d, _ := directory.One(s)
-			kind := "A"
-			if d.API.Is6() {
-				kind = "AAAA"
-			}
 			for _, name := range d.names {
-				rs = append(rs, collectors.Request{Verb: collectors.Get, URL: t.Addr + "/" + url.PathEscape(name) + "?type=" + kind})
+				rs = append(rs, query(t.Addr, name, d.API))
 			}
 			return append(rs, collectors.Request{Verb: collectors.Get, URL: t.Addr + "/" + reverse(d.API) + "?type=PTR"})
 		},
@@ -253,13 +249,18 @@ func (d Directory) readLookup(rs []collectors.Answered) (Lookup, error) {
 			first = r
 		}
 	}
-	switch {
-	case rs[0].Gap != nil:
+	if rs[0].Gap != nil {
 		return Lookup{}, rs[0].Gap
-	case len(first.Answers) > 0:
-		return Lookup{d.names[0], fmt.Sprintf("%s instead of %s", first.Answers[0], d.API)}, nil
 	}
-	return Lookup{d.names[0], cmp.Or(codes[first.Code], "RCODE "+strconv.Itoa(first.Code))}, nil
+	return Lookup{d.names[0], first.insteadOf(d.API)}, nil
+}
+
+// insteadOf describes a response that lacks the address.
+func (r Response) insteadOf(want netip.Addr) string {
+	if len(r.Answers) > 0 {
+		return fmt.Sprintf("%s instead of %s", r.Answers[0], want)
+	}
+	return cmp.Or(codes[r.Code], "RCODE "+strconv.Itoa(r.Code))
 }
 
 // reverse is the name of an address's PTR record.

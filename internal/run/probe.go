@@ -3,6 +3,7 @@ package run
 import (
 	"context"
 	"net"
+	"net/netip"
 	"slices"
 	"strings"
 	"sync"
@@ -13,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/probe"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/functions"
 	"github.com/ktriage/ktriage/collectors/live"
 	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/live/prober"
@@ -47,6 +49,15 @@ func (env *Env) newProber(opts ProbeOptions, src *live.Source, node string) *pro
 	p := &prober.Prober{Options: opts.Options, Config: src.RESTConfig, Node: node}
 	if conf, err := src.RESTConfig(); err == nil {
 		p.InPod = conf.Host == "https://"+net.JoinHostPort(env.Getenv("KUBERNETES_SERVICE_HOST"), env.Getenv("KUBERNETES_SERVICE_PORT"))
+	}
+	var server functions.Server
+	var gap *collectors.Gap
+	var once sync.Once
+	p.Resolve = func(ctx context.Context, namespace, service string, want netip.Addr) error {
+		if once.Do(func() { server, gap = functions.FindServer(ctx, src, env.Now()) }); gap != nil {
+			return gap
+		}
+		return server.Resolve(ctx, namespace, service, want)
 	}
 	return p
 }
