@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/model/staticetcd"
 )
 
 // etcdRole finds the node's member in the first member list that it can get. A learner that
@@ -16,11 +17,10 @@ func (s *Source) etcdRole(ctx context.Context) (host.EtcdRole, *collectors.Gap) 
 	n := s.node()
 	own := strings.Split(n.Flag(host.Etcd, "initial-advertise-peer-urls", ""), ",")
 	urls := []string{own[0]}
-	for entry := range strings.SplitSeq(n.Flag(host.Etcd, "initial-cluster", ""), ",") {
-		if _, u, ok := strings.Cut(entry, "="); ok && !slices.Contains(own, u) && len(urls) < maxPeers {
-			urls = append(urls, u)
-		}
+	for _, p := range staticetcd.ParseInitialCluster(n.Flag(host.Etcd, "initial-cluster", "")) {
+		urls = append(urls, slices.DeleteFunc(p.URLs, func(u string) bool { return slices.Contains(own, u) })...)
 	}
+	urls = urls[:min(len(urls), maxPeers)]
 	gap := collectors.Gapf(collectors.Absent, "no member list has this node's peer URL")
 	for _, u := range urls {
 		body, err := s.getMembers(ctx, n, u)

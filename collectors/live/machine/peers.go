@@ -17,6 +17,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/model/staticetcd"
 )
 
 const (
@@ -80,9 +81,9 @@ func (s *Source) members(ctx context.Context, n host.Node) map[string]string {
 		return m
 	}
 	out := map[string]string{}
-	for x := range strings.SplitSeq(n.Flag(host.Etcd, "initial-cluster", ""), ",") {
-		if name, u, ok := strings.Cut(x, "="); ok {
-			out[u] = name
+	for _, p := range staticetcd.ParseInitialCluster(n.Flag(host.Etcd, "initial-cluster", "")) {
+		for _, u := range p.URLs {
+			out[u] = p.Name
 		}
 	}
 	return out

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -15,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/internal/advise/recovery"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/trait"
+	"github.com/ktriage/ktriage/internal/model/staticetcd"
 )
 
 // runEvidence collects what bears on the remedies of a root finding. A suppressed finding still counts: it is no less
@@ -95,13 +95,7 @@ func addMembers(e *recovery.RunEvidence, s *collectors.Snapshot, root checks.Fin
 
 // listsOneMember reports whether a value of --initial-cluster names exactly one member, which may have several URLs.
 func listsOneMember(initialCluster string) bool {
-	names := map[string]bool{}
-	for entry := range strings.SplitSeq(initialCluster, ",") {
-		if name, _, ok := strings.Cut(entry, "="); ok {
-			names[name] = true
-		}
-	}
-	return len(names) == 1
+	return len(staticetcd.ParseInitialCluster(initialCluster)) == 1
 }
 
 // obstacle returns the finding that shows that a new member could not start on a node, or "".
