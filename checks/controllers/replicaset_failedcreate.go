@@ -6,6 +6,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -66,6 +67,7 @@ func failedCreate(p *checks.Pass) {
 		p.OK(all, "none of %s reports FailedCreate", checks.Count(r.ReplicaSets, "ReplicaSet")).
 			Saw(controllers.Refused, "refused", "0", "", "")
 	default:
+		groups := sync.OnceValue(func() []pending.Group { return notCreated(p) })
 		for _, x := range r.By {
 			t := collectors.Target{Component: collectors.Controllers, Name: x.Example}
 			s := checks.Warning
@@ -74,7 +76,7 @@ func failedCreate(p *checks.Pass) {
 			}
 			since, cause := "", cmp.Or(x.By.Refusal(x.Name), x.Message)
 			if x.By == controllers.ByQuota {
-				cause = cmp.Or(groupOf(p, x).Cause, cause) // with its numbers
+				cause = cmp.Or(groupOf(groups(), x).Cause, cause) // with its numbers
 			}
 			if x.Oldest > 0 || !x.Undated {
 				since = " for up to " + checks.Span(x.Oldest)
@@ -100,14 +102,19 @@ func failedCreate(p *checks.Pass) {
 	}
 }
 
-// groupOf returns what ktriage pending says of the same pods, or the zero group.
-func groupOf(p *checks.Pass, x controllers.Refusal) pending.Group {
+// notCreated returns what ktriage pending says of the pods that are not created.
+func notCreated(p *checks.Pass) []pending.Group {
 	short, gap := checks.One(p, controllers.Lacking)
 	if gap != nil {
-		return pending.Group{}
+		return nil
 	}
 	quotas, _ := checks.One(p, controllers.QuotaNumbers) // without them the numbers are those of the message
-	for _, g := range pending.NotCreatedGroups(pending.Input{Shortage: short, Quotas: quotas}) {
+	return pending.NotCreatedGroups(pending.Input{Shortage: short, Quotas: quotas})
+}
+
+// groupOf returns the group of the same pods, or the zero group.
+func groupOf(groups []pending.Group, x controllers.Refusal) pending.Group {
+	for _, g := range groups {
 		if g.By == x.By && g.Refuser == x.Name && len(g.Changes) > 0 && path.Dir(g.Example) == path.Dir(x.Example) {
 			return g
 		}
