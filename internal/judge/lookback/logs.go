@@ -23,8 +23,11 @@ const (
 
 // Concerns reports whether the log of an instance could date or explain what happened since a time.
 func (s *State) Concerns(i cluster.Instance, since time.Time) bool {
-	return slices.ContainsFunc(s.clone().Series, func(x Series) bool {
-		sig, _ := x.Key.split()
+	return s != nil && slices.ContainsFunc(s.Series, func(x Series) bool {
+		sig := x.Key.Signal()
+		if sig == nil {
+			return false
+		}
 		own := wrote(i.Process(), x.Instance) && len(sig.lines)+len(sig.effects) > 0
 		return slices.ContainsFunc(x.Episodes, func(g Growth) bool {
 			// Trouble anywhere in the control plane can begin in etcd.
