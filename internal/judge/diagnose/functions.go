@@ -90,7 +90,7 @@ func (t *topology) fits(o *observation, f function.Function, effect *observation
 		return true
 	case trait.ClassOf(effect.Blames) == trait.Specific && !tree.passes(o, effect.Blames):
 		return false
-	case !timely(o, effect):
+	case !timely(o, effect), t.predates(effect, o), o.strays(effect):
 		return false
 	case !there && trait.HarmOf(o.Kind) == trait.Nodes && (effect.node != "" && o.node != "" || fails && cause.Partial):
 		return false // it is on other nodes, or on too few

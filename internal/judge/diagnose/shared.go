@@ -84,7 +84,7 @@ func (t *topology) shared(p Problem) (best Shared) {
 	members := slices.DeleteFunc(slices.Clone(t.all), func(o *observation) bool {
 		is := func(f checks.Finding) bool { return f.Check == o.Check && f.Target.Is(o.Target) }
 		return o != p.root && !slices.ContainsFunc(p.Siblings, is) && !slices.ContainsFunc(p.Symptoms, func(s Symptom) bool {
-			return is(s.Finding) && near(o.During, p.root.During) && (s.coincident || len(o.Values(c.Label)) > 0)
+			return is(s.Finding) && (!o.Ended() || p.root.Ended()) && near(o.During, p.root.During) && (s.coincident || len(o.Values(c.Label)) > 0)
 		})
 	})
 	most := 1

@@ -37,7 +37,7 @@ var (
 	belowAPI    = kinds{
 		c.LoadBalancerFailing, c.PortBlocked, c.PathMTU, c.DataLost, c.EtcdAuthDenied, c.EncryptionFailing, c.AuditFailing,
 		c.AuthzWebhookSlow, c.AuthProviderFailing, c.SeatsExhausted, c.RequestsQueued, c.APIThrottling, c.APITimeouts, c.EtcdSlow,
-		c.EtcdRequestsFail, c.LeaderChanges, c.Defragmenting, c.MemberStalled, c.PeerLatencyHigh,
+		c.EtcdRequestsFail, c.LeaderChanges, c.Defragmenting, c.MemberStalled, c.PeerLatencyHigh, c.PacketLoss,
 	}
 	// ofClient keep a program from using the API server.
 	ofClient = kinds{
