@@ -104,7 +104,7 @@ func TestChart(t *testing.T) {
 		}
 	}
 	for _, wrong := range []string{"variant=nope", "vairant=base", "fairness.enabled=maybe", "serve.interval=often", "image.digest=abc", "etcd.path=pki",
-		"probe.enabled=true", "variant=serve,probe.enabled=true,probe.namespace=a"} {
+		"probe.enabled=true", "probe.enabled=true,probe.namespace=kube-system", "variant=serve,probe.enabled=true,probe.namespace=a"} {
 		if out, err := run([]string{wrong}, "template", chart); err == nil {
 			t.Errorf("--set %s is taken: %.300s", wrong, out)
 		}

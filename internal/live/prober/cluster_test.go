@@ -27,6 +27,8 @@ type cluster struct {
 	// pod and replicaSet are YAML for what those objects get besides their metadata, or none.
 	pod, replicaSet string
 	noCollector     bool
+	// mutate has pairs of texts that admission replaces in a dry run.
+	mutate []string
 	// reject answers requests, by "METHOD resource", with a status and a message.
 	reject map[string]string
 	// before is called with each request, by the same name.
@@ -64,7 +66,9 @@ func (c *cluster) add(resource, text string, owner *unstructured.Unstructured) *
 	if owner != nil {
 		o.SetName(owner.GetName() + "-x")
 		o.SetLabels(labels.Merge(owner.GetLabels(), o.GetLabels()))
-		o.SetAnnotations(owner.GetAnnotations())
+		if resource != "endpointslices" {
+			o.SetAnnotations(owner.GetAnnotations())
+		}
 	}
 	if o.GetCreationTimestamp().Time.IsZero() {
 		o.SetCreationTimestamp(metav1.NewTime(time.Now().Add(c.ahead)))
@@ -112,6 +116,8 @@ func (c *cluster) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		var code int
 		fmt.Sscan(c.reject[request], &code)
 		answer(code, metav1.Status{Message: c.reject[request][4:]})
+	case r.URL.Query().Has("dryRun") && r.Method == http.MethodPost:
+		io.WriteString(w, strings.NewReplacer(c.mutate...).Replace(string(body)))
 	case r.URL.Query().Has("dryRun"), r.Method == http.MethodPatch:
 	case resource == "serviceaccounts":
 		io.WriteString(w, `{"status": {"token": "s3cret"}}`)

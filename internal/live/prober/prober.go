@@ -106,6 +106,8 @@ func (p *probe) plan() []*step {
 
 // Run probes the cluster. It deletes what it made even if ctx is cancelled.
 func (pr *Prober) Run(ctx context.Context) canary.Result {
+	ctx, release := outliveTerminal(ctx)
+	defer release()
 	id := make([]byte, idLength/2)
 	rand.Read(id)
 	p := &probe{Prober: pr, id: hex.EncodeToString(id), steps: map[canary.Stage]*step{}}

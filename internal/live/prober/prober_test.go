@@ -56,7 +56,10 @@ func TestOutcomes(t *testing.T) {
 			canary.Ready, canary.Skipped, "example.com/pause:9"},
 		{"a policy denies pods/status", &cluster{pod: `spec: {nodeName: n1}`, reject: map[string]string{"PATCH pods": "422 " + denied}},
 			canary.Ready, canary.Failed, "pods/status fails: HTTP 422: " + denied},
-		{"EndpointSlices cannot be read", &cluster{reject: map[string]string{"GET endpointslices": "504 Timeout"}}, canary.Endpoints, canary.Skipped, "could not be read"},
+		{"admission raises the priority", &cluster{mutate: []string{`"affinity"`, `"priorityClassName":"high","affinity"`}}, canary.Deployed, canary.Skipped, "could preempt"},
+		{"admission replaces the affinity", &cluster{mutate: []string{`"matchFields"`, `"matchExpressions"`}}, canary.Deployed, canary.Skipped, "scale-up"},
+		{"admission narrows the affinity", &cluster{mutate: []string{`"matchFields"`, `"matchExpressions":[{"key":"a","operator":"Exists"}],"matchFields"`}},
+			canary.Terminated, canary.Done, ""},
 		{"no garbage collector", &cluster{noCollector: true}, canary.Collected, canary.Failed, "has not deleted replicasets/"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
@@ -97,6 +100,18 @@ func TestAPassingErrorIsNoFailure(t *testing.T) {
 	}
 }
 
+func TestAnUnreadableEndpointSliceIsNoFailure(t *testing.T) {
+	c := &cluster{}
+	c.before = func(string) {
+		if len(c.posted) > 0 {
+			c.reject = map[string]string{"GET endpointslices": "504 Timeout"}
+		}
+	}
+	if s := c.prober(t).Run(t.Context()).Step(canary.Endpoints); s.Outcome != canary.Skipped || !strings.Contains(s.Detail, "could not be read") {
+		t.Errorf("got %+v, want it skipped", s)
+	}
+}
+
 func TestAnUnknownNameFailsDNS(t *testing.T) {
 	p := (&cluster{}).prober(t)
 	p.Resolve = func(context.Context, string, string, netip.Addr) error { return errors.New("NXDOMAIN") }
@@ -133,6 +148,7 @@ func TestSweep(t *testing.T) {
 	c := &cluster{ahead: -24 * time.Hour} // by our clock they are all old
 	c.leftover("deployments", "ktriage-canary-killed0000", "killed0000", time.Hour)
 	c.leftover("pods", "ktriage-canary-killed0000-a-b", "killed0000", time.Hour)
+	c.add("endpointslices", `metadata: {name: ktriage-canary-killed0000-a, creationTimestamp: "2020-01-01T00:00:00Z", labels: {ktriage.dev/canary: killed0000}}`, nil)
 	c.leftover("deployments", "ktriage-canary-running000", "running000", time.Minute)
 	c.leftover("configmaps", "copied-label", "killed0000", time.Hour)
 	c.leftover("configmaps", "ktriage-canary-other00000", "killed0000", time.Hour)

@@ -38,7 +38,7 @@ const (
 )
 
 // made lists owners before their dependents, which they would otherwise replace.
-var made = []resource{deployments, replicaSets, pods, services, configMaps}
+var made = []resource{deployments, replicaSets, pods, services, endpointSlices, configMaps}
 
 func (r resource) name() string { return path.Base(string(r)) }
 
@@ -88,6 +88,9 @@ func (p *probe) sweep(ctx context.Context) (err error) {
 		}
 		for _, o := range found {
 			lifetime, err := time.ParseDuration(o.Annotations[lifetimeAnnotation])
+			if r == endpointSlices { // it has its Service's labels, but not its annotations
+				lifetime, err = p.Lifetime(), nil
+			}
 			switch id := canaryOf(o); {
 			case id == "":
 			case err != nil, p.api.now().Sub(o.CreationTimestamp.Time) < lifetime+clockSkew, p.remove(ctx, r, o) != nil, len(o.Finalizers) > 0:

@@ -71,7 +71,30 @@ func (p *probe) deploy(ctx context.Context) error {
 		return err
 	}
 	p.result.Image = at.image
-	return p.create(ctx, deployments, p.deployment(at))
+	want := p.deployment(at)
+	var got appsv1.Deployment
+	if err := p.retry(ctx, func() error { return p.api.do(ctx, http.MethodPost, p.path(deployments)+"?dryRun=All", want, &got) }); err != nil {
+		return err
+	}
+	if a, b := want.Spec.Template.Spec, got.Spec.Template.Spec; a.PriorityClassName != b.PriorityClassName || !confined(b, at.nodes) {
+		return skipf("admission changes the canary's PriorityClass or node affinity, so it could preempt a pod or cause a scale-up")
+	}
+	return p.create(ctx, deployments, want)
+}
+
+// confined reports whether each term of a pod's required node affinity names one of the nodes.
+func confined(pod corev1.PodSpec, nodes []string) bool {
+	if pod.Affinity == nil || pod.Affinity.NodeAffinity == nil || pod.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution == nil {
+		return false
+	}
+	for _, term := range pod.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution.NodeSelectorTerms {
+		if !slices.ContainsFunc(term.MatchFields, func(f corev1.NodeSelectorRequirement) bool {
+			return f.Operator == corev1.NodeSelectorOpIn && len(f.Values) == 1 && slices.Contains(nodes, f.Values[0])
+		}) {
+			return false
+		}
+	}
+	return true
 }
 
 // awaitMine waits until look accepts the probe's objects of one resource.

@@ -145,6 +145,6 @@ func Rights(namespace string) []rights.Right {
 	add("", "events", "list")
 	add("apps", "deployments", "create", "list", "delete")
 	add("apps", "replicasets", "list", "delete")
-	add("discovery.k8s.io", "endpointslices", "list")
+	add("discovery.k8s.io", "endpointslices", "list", "delete")
 	return rights.Reduce(out)
 }

@@ -171,6 +171,9 @@ volumes:
 {{- if (.Values.probe).enabled -}}
 {{- if eq .Values.variant "serve" }}{{ fail "probe.enabled needs the variant base or report" }}{{ end -}}
 {{- $_ := required "probe.enabled needs probe.namespace, an existing namespace for the canary" .Values.probe.namespace -}}
+{{- if has .Values.probe.namespace (list "kube-system" .Release.Namespace) -}}
+{{- fail "probe.namespace must be neither kube-system nor the release's namespace: the probe's role may run pods as any ServiceAccount there" -}}
+{{- end -}}
 true
 {{- end -}}
 {{- end -}}
