@@ -11,7 +11,7 @@ rules:
 - apiGroups: [""]
   resources: ["configmaps"]
   verbs: ["list"]
-# apf-dump-waiting, apiserver-log-429, apiserver-log-apiservice, apiserver-log-audit and 130 more
+# apf-dump-waiting, apiserver-log-429, apiserver-log-apiservice, apiserver-log-audit and 131 more
 - apiGroups: [""]
   resources: ["events"]
   verbs: ["list"]
@@ -19,11 +19,11 @@ rules:
 - apiGroups: [""]
   resources: ["limitranges"]
   verbs: ["list"]
-# apiserver-storage-size-high, apiserver-unreachable, cert-file-vs-served, cert-not-yet-valid and 73 more
+# apiserver-storage-size-high, apiserver-unreachable, cert-file-vs-served, cert-not-yet-valid and 76 more
 - apiGroups: [""]
   resources: ["namespaces"]
   verbs: ["list"]
-# admission-blocks-control-plane, apf-catch-all-used, apf-inflight-near-limit, apf-leader-election-starved and 188 more
+# admission-blocks-control-plane, apf-catch-all-used, apf-inflight-near-limit, apf-leader-election-starved and 199 more
 - apiGroups: [""]
   resources: ["nodes"]
   verbs: ["list"]
@@ -35,7 +35,7 @@ rules:
 - apiGroups: [""]
   resources: ["persistentvolumes"]
   verbs: ["list"]
-# admission-blocks-control-plane, apf-catch-all-used, apf-dump-waiting, apf-inflight-near-limit and 313 more
+# admission-blocks-control-plane, apf-catch-all-used, apf-dump-waiting, apf-inflight-near-limit and 324 more
 - apiGroups: [""]
   resources: ["pods"]
   verbs: ["list"]
@@ -43,11 +43,11 @@ rules:
 - apiGroups: [""]
   resources: ["resourcequotas"]
   verbs: ["list"]
-# controllers-lagging, kcm-default-objects-missing
+# controllers-lagging, function-services, kcm-default-objects-missing
 - apiGroups: [""]
   resources: ["serviceaccounts"]
   verbs: ["list"]
-# apiservice-cert, apiservice-unavailable, ccm-lb-pending, controllers-lagging and 7 more
+# apiservice-cert, apiservice-unavailable, ccm-lb-pending, controllers-lagging and 9 more
 - apiGroups: [""]
   resources: ["services"]
   verbs: ["list"]
@@ -63,11 +63,11 @@ rules:
 - apiGroups: ["admissionregistration.k8s.io"]
   resources: ["mutatingwebhookconfigurations"]
   verbs: ["list"]
-# vap-errors
+# function-admit, function-dns, function-reconcile, function-schedule and 4 more
 - apiGroups: ["admissionregistration.k8s.io"]
   resources: ["validatingadmissionpolicies"]
   verbs: ["list"]
-# the origin of a problem (optional)
+# function-admit, function-dns, function-reconcile, function-schedule and 4 more
 - apiGroups: ["admissionregistration.k8s.io"]
   resources: ["validatingadmissionpolicybindings"]
   verbs: ["list"]
@@ -99,7 +99,7 @@ rules:
 - apiGroups: ["apps"]
   resources: ["statefulsets"]
   verbs: ["list"]
-# kcm-client-errors
+# function-dns, function-reconcile, function-schedule, function-services and 3 more
 - apiGroups: ["authorization.k8s.io"]
   resources: ["subjectaccessreviews"]
   verbs: ["create"]
@@ -119,11 +119,11 @@ rules:
 - apiGroups: ["certificates.k8s.io"]
   resources: ["certificatesigningrequests"]
   verbs: ["list"]
-# apiserver-identity-lease-stale, apiserver-storage-size-high, apiserver-unreachable, ccm-lb-pending and 98 more
+# apiserver-identity-lease-stale, apiserver-storage-size-high, apiserver-unreachable, ccm-lb-pending and 101 more
 - apiGroups: ["coordination.k8s.io"]
   resources: ["leases"]
   verbs: ["list"]
-# admission-blocks-control-plane, apf-catch-all-used, apf-inflight-near-limit, apf-leader-election-starved and 92 more
+# admission-blocks-control-plane, apf-catch-all-used, apf-inflight-near-limit, apf-leader-election-starved and 101 more
 - apiGroups: ["discovery.k8s.io"]
   resources: ["endpointslices"]
   verbs: ["list"]
@@ -187,7 +187,7 @@ rules:
 - apiGroups: ["storage.k8s.io"]
   resources: ["volumeattachments"]
   verbs: ["list"]
-# admission-blocks-control-plane, apf-catch-all-used, apf-dump-waiting, apf-inflight-near-limit and 304 more
+# admission-blocks-control-plane, apf-catch-all-used, apf-dump-waiting, apf-inflight-near-limit and 315 more
 - nonResourceURLs: ["/apis/config.openshift.io"]
   verbs: ["get"]
 # ktriage pending, pod-pending-no-condition, scheduler-unschedulable-pods
@@ -205,16 +205,16 @@ rules:
 # apiserver-livez-failing
 - nonResourceURLs: ["/livez"]
   verbs: ["get"]
-# admission-blocks-control-plane, apf-catch-all-used, apf-inflight-near-limit, apf-leader-election-starved and 104 more
+# admission-blocks-control-plane, apf-catch-all-used, apf-inflight-near-limit, apf-leader-election-starved and 111 more
 - nonResourceURLs: ["/metrics"]
   verbs: ["get"]
 # ktriage certs, sa-signing-key-mismatch
 - nonResourceURLs: ["/openid/v1/jwks"]
   verbs: ["get"]
-# admission-blocks-control-plane, apf-catch-all-used, apf-inflight-near-limit, apf-leader-election-starved and 86 more
+# admission-blocks-control-plane, apf-catch-all-used, apf-inflight-near-limit, apf-leader-election-starved and 96 more
 - nonResourceURLs: ["/readyz"]
   verbs: ["get"]
-# admission-blocks-control-plane, apf-catch-all-used, apf-config-drift, apf-inflight-near-limit and 201 more
+# admission-blocks-control-plane, apf-catch-all-used, apf-config-drift, apf-inflight-near-limit and 212 more
 - nonResourceURLs: ["/version"]
   verbs: ["get"]
 ---
@@ -242,11 +242,11 @@ rules:
   resources: ["configmaps"]
   resourceNames: ["extension-apiserver-authentication"]
   verbs: ["get"]
-# apf-dump-waiting, apiserver-log-429, apiserver-log-apiservice, apiserver-log-audit and 125 more
+# apf-dump-waiting, apiserver-log-429, apiserver-log-apiservice, apiserver-log-audit and 129 more
 - apiGroups: [""]
   resources: ["pods/log"]
   verbs: ["get"]
-# admission-blocks-control-plane, apf-catch-all-used, apf-inflight-near-limit, apf-leader-election-starved and 151 more
+# admission-blocks-control-plane, apf-catch-all-used, apf-inflight-near-limit, apf-leader-election-starved and 161 more
 - apiGroups: [""]
   resources: ["pods/portforward"]
   verbs: ["create", "get"]
