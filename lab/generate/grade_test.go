@@ -33,7 +33,7 @@ func TestVerdict(t *testing.T) {
 	}
 	type fail = map[string]error
 	timeout, once := errors.New("timeout"), patience{write: time.Nanosecond}
-	denied := errors.New("ValidatingAdmissionPolicy 'p' with binding 'p' denied request")
+	rejected := errors.New("ValidatingAdmissionPolicy 'p' with binding 'p' denied request")
 	for _, tt := range []struct {
 		name  string
 		found findings
@@ -43,7 +43,7 @@ func TestVerdict(t *testing.T) {
 		{"a look writes nothing", probe(fail{"rollout": timeout}, patience{}), "false [] [read]"},
 		{"what needs a failed step is untested", probe(fail{"rollout": timeout, "new Service": timeout}, once), "true [reconcile] [read]"},
 		{"a 401 tests only authentication", probe(fail{"read": apierrors.NewUnauthorized("")}, once), "true [authenticate] []"},
-		{"a denial tests only admission", probe(fail{"rollout": denied}, once), "true [admit] [read]"},
+		{"a denial tests only admission", probe(fail{"rollout": rejected}, once), "true [admit] [read]"},
 		{"a component can fail alone", probe(fail{"pods": timeout}, once), "true [] [read reconcile services]"},
 		{"a hint only casts doubt", probe(fail{"lease": timeout}, patience{}).confirmedBy(probe(nil, once)), "false [] [read services]"},
 		{"a failure that ends", probe(fail{"new Service": timeout}, once).confirmedBy(probe(nil, once)), "false [] [read reconcile]"},
@@ -54,6 +54,15 @@ func TestVerdict(t *testing.T) {
 		if got := fmt.Sprint(v.Breaking(), v.Broken, v.Working); got != tt.want {
 			t.Errorf("%s: got %s, want %s", tt.name, got, tt.want)
 		}
+	}
+}
+
+func TestADeniedRequestIsNotRepeated(t *testing.T) {
+	errs := []error{errors.New("timeout"), errors.New("ValidatingAdmissionPolicy 'p' denied request"), nil}
+	calls := 0
+	s := step{name: "write", run: func(context.Context) error { calls++; return errs[calls-1] }}
+	if err := runSteps(t.Context(), []step{s}, patience{read: time.Hour})["write"].err; err == nil || calls != 2 {
+		t.Errorf("got %v after %d calls, want the denial after 2", err, calls)
 	}
 }
 

@@ -23,7 +23,8 @@ const (
 	writePatience = 20 * time.Second
 	readPatience  = 5 * time.Second
 	// probeLabel is on every object that a round creates.
-	probeLabel = "smoke-test"
+	probeLabel  = "smoke-test"
+	roundPrefix = "smoke-"
 
 	stepWrite     = "write"
 	stepAdmit     = "dry run of a pod"
@@ -42,7 +43,7 @@ type round struct {
 
 // exercise runs every step, and removes what they have made as far as the cluster allows.
 func (p *prober) exercise(ctx context.Context) findings {
-	r := &round{prober: p, name: "smoke-" + rand.String(5)}
+	r := &round{prober: p, name: roundPrefix + rand.String(5)}
 	found := runSteps(ctx, append(p.readingSteps(), r.writingSteps()...), patience{readPatience, writePatience})
 	if found[stepRead].passed {
 		_ = p.sweep(ctx) // the change may prevent it; it is repeated once that is undone
@@ -276,6 +277,16 @@ func (p *prober) sweep(ctx context.Context) error {
 	}
 	remove("/apis/discovery.k8s.io/v1", namespace, "endpointslices", probeLabel)
 	remove("/api/v1", namespace, "events", "")
+	events := p.root.CoreV1().Events(metav1.NamespaceDefault) // where an Event goes if its object could not be created
+	strays, err := events.List(ctx, metav1.ListOptions{})
+	if err != nil {
+		return err
+	}
+	for _, e := range strays.Items {
+		if strings.HasPrefix(e.InvolvedObject.Name, roundPrefix) {
+			errs = append(errs, unlessGone(events.Delete(ctx, e.Name, metav1.DeleteOptions{})))
+		}
+	}
 	namespaces := p.root.CoreV1().Namespaces()
 	left, err := namespaces.List(ctx, ours)
 	if err != nil {

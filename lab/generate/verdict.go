@@ -89,10 +89,13 @@ func runSteps(ctx context.Context, steps []step, p patience) findings {
 					return
 				}
 			}
-			results[i].err = repeat(ctx, limit, func() error {
+			_ = repeat(ctx, limit, func() error {
 				ctx, cancel := context.WithTimeout(ctx, attemptLimit)
 				defer cancel()
-				return s.run(ctx)
+				if results[i].err = s.run(ctx); results[i].err != nil && !denied(results[i].err) {
+					return results[i].err
+				}
+				return nil
 			})
 			if results[i].passed = results[i].err == nil; s.hint {
 				results[i].doubted, results[i].err = !results[i].passed, nil
@@ -117,6 +120,9 @@ func repeat(ctx context.Context, limit time.Duration, try func() error) error {
 	}
 }
 
+// denied reports whether a policy has rejected a request. Repeating it would not help, and would show ktriage a hot loop.
+func denied(err error) bool { return strings.Contains(err.Error(), "ValidatingAdmissionPolicy '") }
+
 func sleep(ctx context.Context, d time.Duration) error {
 	select {
 	case <-ctx.Done():
@@ -128,10 +134,10 @@ func sleep(ctx context.Context, d time.Duration) error {
 
 // blames lists the functions that a failed step shows to be broken. A request that was rejected tested nothing else.
 func (f finding) blames() []Function {
-	switch text := f.err.Error(); {
-	case apierrors.IsUnauthorized(f.err), strings.Contains(text, `"system:anonymous"`):
+	switch {
+	case apierrors.IsUnauthorized(f.err), strings.Contains(f.err.Error(), `"system:anonymous"`):
 		return []Function{Authenticate}
-	case strings.Contains(text, "ValidatingAdmissionPolicy"):
+	case denied(f.err):
 		return []Function{Admit}
 	}
 	return f.tests
