@@ -3,6 +3,7 @@ package logs
 import (
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -23,6 +24,7 @@ var registries = []struct {
 }{
 	{"member", []condition.Kind{condition.PeerUnreachable, condition.PeerLatencyHigh}, []collectors.Any{etcd.Members}, memberGone},
 	{"api", []condition.Kind{condition.APIServiceDown}, []collectors.Any{webhooks.Extensions}, apiServiceGone},
+	{"kind", []condition.Kind{condition.ConversionFailing}, []collectors.Any{webhooks.Defined}, definitionGone},
 	{
 		"webhook", []condition.Kind{condition.WebhookFailing, condition.WebhookSkipped},
 		[]collectors.Any{knownWebhooks, webhooks.Configured}, webhookGone,
@@ -96,4 +98,19 @@ func apiServiceGone(p *checks.Pass, name string, r reading) string {
 		return ""
 	}
 	return "that APIService no longer exists"
+}
+
+// definitionGone takes a kind as the API server prints it: "example.com/v1, Kind=Widget".
+func definitionGone(p *checks.Pass, kind string, r reading) string {
+	group, _, qualified := strings.Cut(kind, "/")
+	all, gap := checks.One(p, webhooks.Defined)
+	if gap != nil || all.Truncated || !qualified || r.log.Node == "" {
+		return ""
+	}
+	for served := range all.Served {
+		if _, of, _ := strings.Cut(served, "."); of == group {
+			return ""
+		}
+	}
+	return "no CRD of that group exists any more"
 }

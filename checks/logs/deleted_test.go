@@ -15,6 +15,8 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/evidence"
+	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/collectors/webhooks"
 )
 
 func alarms(t *testing.T, src collectors.Source, at time.Time) []checks.Finding {
@@ -49,6 +51,23 @@ func TestContraryFacts(t *testing.T) {
 		}
 		if got := alarms(t, e, e.At); len(got) != c.want {
 			t.Errorf("%s with %q: got %d alarms, want %d", c.line, c.fact, len(got), c.want)
+		}
+	}
+}
+
+func TestAConversionWebhookEndsWithItsCRD(t *testing.T) {
+	const crd = `{"metadata":{"name":"widgets.%[1]s"},"spec":{"group":"%[1]s","names":{"kind":"Widget","plural":"widgets"},` +
+		`"versions":[{"name":"v1","served":true,"storage":true}]},"status":{"conditions":[{"type":"Established","status":"True"}]}}`
+	for group, want := range map[string]bool{"example.com": false, "other.example.com": true} {
+		script := "-- list kube:/apis/apiextensions.k8s.io/v1/customresourcedefinitions --\n" + fmt.Sprintf(crd, group) + "\n"
+		got := ""
+		c := &checks.Check{Needs: []collectors.Any{webhooks.Defined}, Run: func(p *checks.Pass) {
+			got = definitionGone(p, "example.com/v1, Kind=Widget", reading{log: &logs.Log{Node: "cp-1"}})
+		}}
+		src := capture.NewScript(checktest.Now, 0, txtar.Parse([]byte(script)))
+		checks.Run(collectors.Collect(t.Context(), src, checktest.Now, 0, collectors.Options{}, webhooks.Defined).Snapshot, []*checks.Check{c})
+		if (got != "") != want {
+			t.Errorf("with a CRD of %s: got %q, want gone: %t", group, got, want)
 		}
 	}
 }

@@ -163,6 +163,9 @@ func observe(v *checks.Verdict, l *logs.Log, a assessment) {
 	if !a.hit.Grave() && !a.hit.Holds && !a.latched() && !a.repeats() && !a.hit.Last.IsZero() && a.hit.Worst == 0 && a.silence() > backoff {
 		v.Flag(condition.Inferred) // that it still holds
 	}
+	if a.hit.Worst > 0 && a.hit.Count == 1 {
+		v.Flag(condition.Inferred) // one sample confirms nothing
+	}
 	if a.hit.Worst > 0 {
 		v.Measure(condition.Latency, a.hit.Worst.Seconds())
 	}

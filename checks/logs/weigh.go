@@ -93,8 +93,8 @@ func (r reading) weigh() assessment {
 		a.why = "reported by " + r.hit.Follows
 		return a
 	}
-	if c := r.log.Container; r.log.Ready && !c.System() && !r.Entry.Has(interpret.AddOn) {
-		a.why = "logged by an application whose pod is Ready"
+	if r.withoutEffect() {
+		a.why = "the pod that logged it is Ready"
 		return a
 	}
 	for _, s := range r.episodes() {
@@ -118,6 +118,14 @@ func (r reading) weigh() assessment {
 		a.status = checks.Critical
 	}
 	return a
+}
+
+// withoutEffect reports whether the objects of the input show the writer of a message to be unharmed. That settles
+// any message of an application, and one of an add-on that does not point at a cause. The control plane also
+// logs the trouble of others.
+func (r reading) withoutEffect() bool {
+	l := r.log
+	return l.Ready && !r.Entry.Has(interpret.AddOn) && (!l.Container.System() || l.Role == "" && r.Precision() < condition.Suggests)
 }
 
 // explainedBy returns the check that reports a bare connection error together with
