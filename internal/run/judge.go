@@ -23,7 +23,7 @@ func (s Spec) refute(r Result) Result {
 	if s.Loose {
 		at = time.Time{}
 	}
-	r.Findings = assess.Refute(r.Findings, at, diagnose.SameEntity)
+	r.Findings = diagnose.EndWorking(assess.Refute(r.Findings, at, diagnose.SameEntity))
 	if short, gap := controllers.Lacking.One(r.Snapshot); gap == nil && !s.Loose { // files settle their own Events
 		r.Findings = assess.EndCreations(r.Findings, short.Complete)
 	}

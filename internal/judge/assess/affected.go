@@ -24,9 +24,9 @@ type Affected struct {
 // wide reports whether so many pods and namespaces are the trouble of the whole cluster.
 func (a Affected) wide() bool { return a.Pods >= manyPods && a.Namespaces >= manyNamespaces }
 
-// compare orders the larger first.
-func (a Affected) compare(b Affected) int {
-	return cmp.Or(len(b.Components)-len(a.Components), b.Instances-a.Instances, b.Nodes-a.Nodes, b.Namespaces-a.Namespaces, b.Pods-a.Pods)
+// size is the number of things that suffer.
+func (a Affected) size() int {
+	return max(len(a.Components), a.Instances) + a.Nodes + a.Namespaces + a.Pods
 }
 
 // Waiters are pods that cannot run for one reason.

@@ -49,8 +49,6 @@ const (
 	// From so many pods in so many namespaces, one reason is the cluster's and not a team's.
 	manyPods       = 10
 	manyNamespaces = 3
-	// An election takes seconds, and a restart of every member about a minute.
-	lastingOutage = 2 * time.Minute
 )
 
 // A Subject is a finding with its place in the cluster.
@@ -66,13 +64,15 @@ func Local(s function.Subject) bool {
 // An Impact is what suffers from a problem.
 type Impact struct {
 	Level Level
-	// Function is the worst state that was measured of the functions that it explains.
+	// Function is the worst state of the functions that it explains.
 	Function function.State
 	Affected
 	// Lasted is for how long its workloads have suffered, or 0 if that is unknown.
 	Lasted time.Duration
 	// Quiet is set if nothing is seen to fail now.
 	Quiet bool
+	// Dormant is set if the trouble is between two episodes.
+	Dormant bool
 }
 
 // ImpactOf returns the impact of a cause and all that it explains, and the severity of each
@@ -87,25 +87,19 @@ func ImpactOf(all []Subject) (Impact, []checks.Status) {
 			continue
 		}
 		l := s.level()
-		f, measures := s.Measures()
-		if measures && f != function.Redundancy && (!confined || l != Degraded) && s.Shows(f).Compare(x.Function) > 0 {
-			x.Function = s.Shows(f)
-		}
+		_, measures := s.Measures()
 		switch {
-		case measures:
-			if confined && l == Degraded {
-				l = Limited
-			}
-		case confined && (s.harm() <= trait.Namespace || s.harm() == trait.Service || l == Unmeasured):
+		case confined && (measures && l == Degraded || !measures && (s.harm() <= trait.Namespace || s.harm() == trait.Service || l == Unmeasured)):
 			l = Limited
 		case s.quiet() && l.Compare(Limited) < 0:
 			l = Limited
-		case s.Observation.Logged && root.vague() && s.Observation.Kind == c.ProcessRestarting && s.controlPlane():
-			l = Degraded // it does not say why, but it names the instance that fails
-		case s.Observation.Logged && root.vague() && s.harm() != trait.Outage && (l == Degraded || l == Unavailable):
+		case s.Observation.Logged && root.vague() && l == Degraded && s.harm() != trait.Outage && (s.harm() != trait.Process || !s.controlPlane()):
 			l = Unmeasured
-		case (!s.Status.Bad() || s.Observation.Course.Dormant) && l.Compare(Degraded) < 0: // within its threshold or grace period, or not happening now
+		case !s.Status.Bad() && l.Compare(Degraded) < 0: // within its threshold or grace period
 			l = Degraded
+		}
+		if state := s.worstState(); l != Limited && state.Compare(x.Function) > 0 {
+			x.Function = state
 		}
 		if l.Compare(x.Level) < 0 {
 			x.Level = l
@@ -145,62 +139,65 @@ func Beyond(cause, effect checks.Finding) bool {
 
 // level is the impact of one finding by itself.
 func (s Subject) level() Level {
-	if f, ok := s.Measures(); ok {
-		return levelOf(f, s.Overall(s.Shows(f)))
-	}
-	critical, logged := s.Status == checks.Critical, s.Observation.Logged
+	critical := s.Status == checks.Critical
+	_, measures := s.Measures()
 	switch h := s.harm(); {
 	case h == trait.Recovery, s.Has(c.Split), s.Has(c.StartsEmpty):
 		return Inconsistent
+	case s.fails(function.Read, function.Write), s.Down() && s.fails(function.Schedule, function.Reconcile):
+		return Unavailable
+	case s.fails(function.Admit, function.Schedule, function.Reconcile),
+		measures && s.fails(function.Authenticate, function.StartPods, function.Services, function.DNS),
+		h == trait.Nodes && (s.Has(c.Most) || s.Has(c.ClusterWide)):
+		return Blocking
+	case measures:
 	case h == trait.Risk && critical:
 		return Imminent
 	case h == trait.Risk:
 		return Risk
 	case h == trait.Requests && !critical && !s.Has(c.Most):
 		return Limited
-	case h == trait.Namespace, h == trait.Workloads, h == trait.Gate:
+	case h == trait.Namespace, h == trait.Workloads, h == trait.Gate && s.Confined():
 		return s.workloadLevel(h)
-	case h == trait.Nodes && (s.Has(c.Most) || s.Has(c.ClusterWide)):
-		return Blocking
-	case s.Redundant:
-	case h == trait.Outage && (critical || logged && s.span() >= lastingOutage):
-		return Unavailable
-	case h == trait.Outage && s.vague():
+	case h == trait.Outage && s.vague() && !s.Redundant:
 		return Unmeasured
-	case critical && (h == trait.Process || s.Has(c.Fatal)) && s.controlPlane():
-		return Unavailable
 	}
 	return Degraded
 }
 
-// levelOf is the impact of a function that does not work.
-func levelOf(f function.Function, x function.State) Level {
-	switch {
-	case x != function.Fails, f == function.ReachKubelets, f == function.Redundancy:
-		return Degraded
-	case f == function.Read, f == function.Write:
-		return Unavailable
+// fails reports whether the finding shows one of the functions failing for the whole cluster.
+func (s Subject) fails(functions ...function.Function) bool {
+	return slices.ContainsFunc(functions, func(f function.Function) bool { return s.Overall(s.Shows(f)) == function.Fails })
+}
+
+// worstState is that of the functions that the finding shows. Lost redundancy fails no user, and
+// a large cluster always has some node in trouble.
+func (s Subject) worstState() function.State {
+	worst := function.Unknown
+	if _, measures := s.Measures(); s.Partial && !measures {
+		return worst
 	}
-	return Blocking
+	for _, f := range function.All {
+		state := s.Shows(f)
+		if f == function.Redundancy && state.Bad() {
+			state = function.Impaired
+		}
+		if state.Compare(worst) > 0 {
+			worst = state
+		}
+	}
+	return worst
 }
 
 func (s Subject) workloadLevel(h trait.Harm) Level {
-	a := s.affected()
-	everywhere := s.Has(c.ClusterWide) || a.Namespaces == 0
-	switch {
-	case h == trait.Gate && everywhere && s.Status == checks.Critical:
-		return Blocking
-	case h == trait.Gate && everywhere:
-		return Degraded // it lets some requests pass
+	switch a := s.affected(); {
 	case h != trait.Namespace && (s.Has(c.ClusterWide) || a.wide()):
 		return Blocking
 	case slices.ContainsFunc(s.named(), AddOn):
 		return Degraded
 	case s.Observation.Blames == c.PodsPreempted && s.Has(c.Failure):
 		return Degraded // they were running, and the cluster has no room left for any pod of their priority
-	case a.Namespaces > 0 || h == trait.Namespace:
-		return Limited
-	case s.Observation.Logged:
+	case a.Namespaces == 0 && h != trait.Namespace && s.Observation.Logged:
 		return Unmeasured // a kubelet logs the same for an application and for etcd
 	}
 	return Limited
@@ -238,14 +235,6 @@ func (s Subject) quiet() bool {
 // vague reports whether the finding is a message that does not point at a cause.
 func (s Subject) vague() bool {
 	return s.Observation.Logged && s.Observation.Says != 0 && s.Observation.Says < c.Suggests
-}
-
-// span is the length of the latest episode.
-func (s Subject) span() time.Duration {
-	if d := s.Observation.During; !d.From.IsZero() && !d.To.IsZero() {
-		return d.To.Sub(d.From)
-	}
-	return 0
 }
 
 func (s Subject) controlPlane() bool { return len(s.components()) > 0 }

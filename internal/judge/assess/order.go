@@ -9,8 +9,8 @@ import (
 // Chronic is the age from which limited trouble is not what brought the operator.
 const Chronic = 24 * time.Hour
 
-// Sort orders items by impact, the worst first, then by evidence, which may be nil, and then by how much
-// they affect. Every cluster has some limited trouble, so of that the large and the new come first.
+// Sort orders items by impact and by the state of their functions, the worst first, then by evidence, which may be nil,
+// and then by how much they affect. Every cluster has some limited trouble, so of that the large and the new come first.
 func Sort[T any](items []T, impact func(T) Impact, evidence func(a, b T) int) {
 	type ranked struct {
 		item T
@@ -28,19 +28,21 @@ func Sort[T any](items []T, impact func(T) Impact, evidence func(a, b T) int) {
 		evidence = func(T, T) int { return 0 }
 	}
 	slices.SortStableFunc(all, func(a, b ranked) int {
-		return cmp.Or(a.Level.Compare(b.Level), b.Function.Compare(a.Function), b.urgency-a.urgency, evidence(a.item, b.item), a.compare(b.Affected))
+		return cmp.Or(a.Level.Compare(b.Level), b.Function.Compare(a.Function), b.urgency-a.urgency, evidence(a.item, b.item), b.size()-a.size())
 	})
 	for i, x := range all {
 		items[i] = x.item
 	}
 }
 
-// urgencyAmong orders limited trouble.
+// urgencyAmong orders trouble of one level.
 func (x Impact) urgencyAmong(all []Impact) int {
 	switch {
-	case x.Level != Limited:
-	case x.Lasted >= Chronic:
+	case x.Level == Limited && x.Lasted >= Chronic:
 		return -2
+	case x.Dormant:
+		return -1
+	case x.Level != Limited:
 	case x.Pods >= manyPods:
 		return 1
 	case x.Quiet, slices.ContainsFunc(all, x.predates):

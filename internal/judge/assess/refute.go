@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/judge/function"
 	"github.com/ktriage/ktriage/internal/judge/trait"
 )
 
@@ -62,6 +63,8 @@ func Refute(findings []checks.Finding, at time.Time, same func(message, measurem
 			x.Reason = "the present state rules it out"
 		case later && k == c.NoSpaceAlarm && !slices.ContainsFunc(measured[k], bad) && slices.ContainsFunc(measured[c.ProcessUnhealthy], withoutAlarm):
 			x.Reason = "etcd passes a health check that an alarm fails"
+		case later && k == c.ConversionFailing && len(measured[k]) == 0 && slices.ContainsFunc(findings, noConverter):
+			x.Reason = "no CRD needs a conversion webhook any more"
 		case k == c.CNINotReady && (later || at.IsZero()) && ruledOut(f, c.NodeNotReady):
 			x.Reason = "the node is Ready"
 		case x.Phase == c.PhaseRecurring:
@@ -87,6 +90,14 @@ func Refute(findings []checks.Finding, at time.Time, same func(message, measurem
 	return out
 }
 
+// EndBySuccess ends a message about a function that worked some time after it. One that recurs is expected back.
+func EndBySuccess(f *checks.Finding, g function.Function, at time.Time) {
+	if x := f.Observation.Course; x.Phase == c.PhaseOngoing && !f.Has(Floating) && !x.Last.IsZero() && at.Sub(x.Last) > settle {
+		x.Phase, x.Reason = c.PhaseEnded, "the function "+g.Label()+" has worked since"
+		set(f, x)
+	}
+}
+
 // slight reports whether a message is about delays of under a second.
 func slight(f *checks.Finding) bool {
 	latency, ok := f.Measured(c.Latency)
@@ -101,6 +112,11 @@ func withinLimits(f *checks.Finding, measurements []*checks.Finding, same func(m
 
 func bad(m *checks.Finding) bool          { return m.Status.Bad() }
 func withoutAlarm(m *checks.Finding) bool { return m.Has(c.NoAlarm) }
+
+// noConverter matches the finding of a view that listed the CRDs and had none to judge. A node's own view may lack that list.
+func noConverter(m checks.Finding) bool {
+	return m.Observation.Kind == c.ConversionFailing && !m.Observation.Logged && m.Status == checks.OutOfScope && m.Gap != nil && m.Gap.Kind == "" && m.Gap.URL == ""
+}
 
 // EndCreations ends the FailedCreate Events of the workloads that have all their pods now.
 func EndCreations(findings []checks.Finding, complete func(workload string) bool) []checks.Finding {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
 )
 
@@ -113,6 +114,20 @@ func TestMetricsJudgeTheSlightDelaysOfTheirWindow(t *testing.T) {
 		got := Refute([]checks.Finding{message, metric}, now, func(_, _ *checks.Finding) bool { return true })
 		if got[0].Has(Slight) != tt.slight || got[0].Status != checks.Warning {
 			t.Errorf("%+v: got %s with marks %v", tt, got[0].Status, got[0].Marks)
+		}
+	}
+}
+
+func TestAConversionErrorEndsOnceNoCRDNeedsAWebhook(t *testing.T) {
+	now := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
+	message := checks.Finding{Status: checks.Warning, Observation: c.Observation{
+		Kind: c.ConversionFailing, Logged: true, Course: c.Course{Phase: c.PhaseOngoing, Last: now.Add(-10 * time.Second)},
+	}}
+	for status, want := range map[checks.Status]bool{checks.OutOfScope: true, checks.Unknown: false} {
+		listed := checks.Finding{Status: status, Gap: &collectors.Gap{}, Observation: c.Observation{Kind: c.ConversionFailing}}
+		got := Refute([]checks.Finding{message, listed}, now, func(_, _ *checks.Finding) bool { return true })[0]
+		if got.Observation.Ended() != want {
+			t.Errorf("beside a finding that is %s: got %+v, want ended: %t", status, got.Observation.Course, want)
 		}
 	}
 }

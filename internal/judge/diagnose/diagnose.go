@@ -60,6 +60,18 @@ func diagnose(findings []checks.Finding, nodes entity.Nodes) Diagnosis {
 	t := newTopology(findings)
 	t.names = nodes
 	d := t.group()
+	d.Problems = slices.DeleteFunc(d.Problems, func(p Problem) bool {
+		if !t.overruled(p) {
+			return false
+		}
+		for _, f := range p.Findings() {
+			if f.Status.Bad() {
+				f.Status = checks.Info
+			}
+			d.Rest = append(d.Rest, f)
+		}
+		return true
+	})
 	t.assess(d.Problems)
 	t.assess(d.Ended)
 	for i := range d.Problems {

@@ -22,6 +22,7 @@ func (t *topology) weigh(p *Problem) {
 	}
 	var statuses []checks.Status
 	p.Impact, statuses = assess.ImpactOf(subjects)
+	p.Impact.Dormant = p.Course().Dormant
 	for i, f := range findings {
 		f.Status = statuses[i]
 	}
@@ -39,9 +40,14 @@ func (d Diagnosis) Grade(findings []checks.Finding) []checks.Finding {
 			statuses[key{f.Check, f.Target.String(), f.Summary}] = f.Status
 		}
 	}
+	for _, f := range d.Rest {
+		if k := (key{f.Check, f.Target.String(), f.Summary}); f.Status == checks.Info && !statuses[k].Bad() { // it may be an overruled message
+			statuses[k] = f.Status
+		}
+	}
 	out := slices.Clone(findings)
 	for i, f := range out {
-		if s := statuses[key{f.Check, f.Target.String(), f.Summary}]; s.Bad() && f.Status.Bad() {
+		if s := statuses[key{f.Check, f.Target.String(), f.Summary}]; (s.Bad() || s == checks.Info) && f.Status.Bad() {
 			out[i].Status = s
 		}
 	}

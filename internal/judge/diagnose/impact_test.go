@@ -41,6 +41,13 @@ func TestImpact(t *testing.T) {
 		{"an API server that exits", noFlag, "critical unavailable"},
 		{"an unknown client that exits", "log:api-unreachable apiserver/x.log critical fatal says=suspect", "critical degraded"},
 		{"undated lines without a leader", "log:etcd-no-leader role=etcd says=failure", "warning unmeasured"},
+		{"a static pod that keeps crashing", "log:pod-failing role=etcd says=failure #from=0 #to=800", "critical unavailable"},
+		{"one that crashed for a moment", "log:pod-failing role=etcd says=failure #from=0 #to=20", "warning degraded"},
+		{"a controller manager that runs and does nothing", "kcm-controller-not-running /cp-1; seen:reconcile critical", "critical blocking"},
+		{"no DNS", "seen:dns critical", "critical blocking"},
+		{"no logs or exec", "seen:reach-kubelets critical", "critical degraded"},
+		{"no pod starts on one node of two", "seen:start-pods nodes/n1 critical; seen:start-pods nodes/n2 ok", "critical degraded"},
+		{"a webhook of one namespace impairs admission", hook + " namespace=shop; seen:admit", "warning limited"},
 		{"an old version", "etcd-version-skew", "warning risk"},
 		{"a quota that is nearly full", "etcd-db-quota-usage /cp-1 critical", "critical imminent"},
 	} {
@@ -57,7 +64,8 @@ func TestImpact(t *testing.T) {
 		"the levels": "host-recovery-unfinished critical; host-flag-refused /kube-scheduler critical role=kube-scheduler; " + hook +
 			"; node-pressure /n1; cert-serving-expiring critical is=hazard; " + quota + "; etcd-version-skew",
 		"a cause in a message before a measured symptom":  "log:signing-key-changed says=cause #rank=80; etcd-apply-slow /cp-1",
-		"a cause before a vague outage":                   "log:cloud-denied says=cause #rank=80; log:etcd-unreachable critical fatal role=kube-apiserver says=failure",
+		"a dead API server before any other cause":        "log:etcd-unreachable critical fatal role=kube-apiserver says=failure; log:cloud-denied says=cause #rank=80",
+		"a function that suffers before a likelier cause": "log:api-slow says=failure; log:api-service-down says=reason #rank=56",
 		"a vague failure of the API before one namespace": refused + "; " + quota,
 		"one namespace before errors that are retried":    quota + "; log:tls-failing says=failure",
 		"critical before confirmed":                       "etcd-member-unreachable /cp-3 critical; log:cloud-denied says=cause #rank=80; etcd-quorum-lost ok",

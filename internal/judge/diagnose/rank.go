@@ -2,6 +2,7 @@ package diagnose
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	c "github.com/ktriage/ktriage/checks/condition"
@@ -18,16 +19,25 @@ func rank(problems []Problem) {
 	assess.Sort(problems, func(p Problem) assess.Impact { return p.Impact }, func(a, b Problem) int {
 		return cmp.Or(
 			b.Status().Severity()-a.Status().Severity(),
-			prefer(!a.Course().Dormant, !b.Course().Dormant),
 			slices.Index(confidences, a.Confidence)-slices.Index(confidences, b.Confidence),
 			prefer(a.Course().Phase != c.PhaseUndated, b.Course().Phase != c.PhaseUndated),
-			bySpecificity(a.root, b.root),
-			prefer(!trait.Has(a.root.Kind, trait.Latent), !trait.Has(b.root.Kind, trait.Latent)), // a failure before a busy node
+			cmp.Compare(b.root.directness(), a.root.directness()),
 		)
 	})
 }
 
 var confidences = []Confidence{Confirmed, Likely, Risk, SymptomOnly}
+
+// directness puts a measured failure first, then a measurement that can hold without one, then messages by their rank.
+func (o *observation) directness() float64 {
+	switch {
+	case o.Logged:
+		return o.number(c.Rank)
+	case trait.Has(o.Kind, trait.Latent):
+		return math.MaxFloat64
+	}
+	return math.Inf(1)
+}
 
 // bySpecificity orders first the observation that says more about the cause.
 func bySpecificity(a, b *observation) int {

@@ -60,7 +60,8 @@ func (t *topology) partial(f *checks.Finding, s scope) bool {
 			return true
 		}
 	}
-	return len(t.nodes) == 0 // a node's log says nothing of the others
+	// Only the nodes of the control plane are in sight while they are healthy.
+	return !slices.ContainsFunc(t.byKind[c.ProcessDown], func(o *observation) bool { return t.nodes[o.node] })
 }
 
 func onEveryNode(p c.Program) bool { return p == c.Kubelet || p == c.Runtime || p == c.KubeProxy }

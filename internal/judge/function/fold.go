@@ -95,7 +95,7 @@ func signsOf(f Function, subjects []Subject) (signs []sign) {
 	}
 	slices.SortStableFunc(signs, func(a, b sign) int {
 		return cmp.Or(b.state.Compare(a.state), first(a.own, b.own), first(!a.Observation.Logged, !b.Observation.Logged),
-			first(!a.Partial, !b.Partial), b.success().Compare(a.success()))
+			first(!a.Partial, !b.Partial), b.Success().Compare(a.Success()))
 	})
 	return signs
 }
@@ -110,8 +110,8 @@ func fold(f Function, signs []sign) Status {
 		if state := s.Overall(s.state); state.Compare(x.State) > 0 {
 			x.State, x.Summary = state, s.Summary
 		}
-		if s.success().After(x.LastSuccess) {
-			x.LastSuccess = s.success().UTC().Truncate(time.Second)
+		if s.Success().After(x.LastSuccess) {
+			x.LastSuccess = s.Success().UTC().Truncate(time.Second)
 		}
 		listed := func(n NodeStatus) bool { return n.Node == s.Node }
 		if s.Node != "" && s.state != Unknown && !slices.ContainsFunc(x.Nodes, listed) {
@@ -125,17 +125,6 @@ func fold(f Function, signs []sign) Status {
 		x.Nodes = nil
 	}
 	return x
-}
-
-// success is the time of the success that a sign shows, or zero.
-func (s sign) success() time.Time {
-	if s.state != Works {
-		return time.Time{}
-	}
-	if d := s.Observation.During; d.To.After(d.From) {
-		return d.To
-	}
-	return s.Observation.During.From
 }
 
 // first orders true before false.

@@ -39,13 +39,13 @@ func (s Subject) Shows(f Function) State {
 		return Unknown
 	}
 	switch bearing := trait.BearingOf(o.Kind, f.Failure()); {
-	case f == Redundancy && s.Redundant && s.runs(f) && (s.down() && o.Kind != c.LeaseNotRenewed || o.Kind == c.ProcessDown || o.Kind == c.EtcdNoLeader):
+	case f == Redundancy && s.Redundant && s.runs(f) && (s.Down() && o.Kind != c.LeaseNotRenewed || o.Kind == c.ProcessDown || o.Kind == c.EtcdNoLeader):
 		return Impaired
 	case f == Redundancy && bearing == trait.Stops:
 		return Fails
-	case s.Redundant && bearing != trait.Impairs && s.runs(f) && (s.down() || trait.HarmOf(o.Kind) == trait.Outage):
+	case s.Redundant && bearing != trait.Impairs && s.runs(f) && (s.Down() || trait.HarmOf(o.Kind) == trait.Outage):
 		return Unknown // the other instances do the work
-	case f != Redundancy && s.down() && s.runs(f), bearing == trait.Stops && s.total():
+	case f != Redundancy && s.Down() && s.runs(f), bearing == trait.Stops && s.total():
 		return Fails
 	case bearing >= trait.Impairs:
 		return Impaired
@@ -74,11 +74,29 @@ func (s Subject) measured() State {
 	return Unknown
 }
 
+// Success returns the time of the success that the finding shows, or zero.
+func (s Subject) Success() time.Time {
+	if _, measures := s.Measures(); !measures || s.Status != checks.OK {
+		return time.Time{}
+	}
+	if d := s.Observation.During; d.To.After(d.From) {
+		return d.To
+	}
+	return s.Observation.During.From
+}
+
 // OnPath reports whether the finding's condition can make a function fail, other than through another function.
 func (s Subject) OnPath(f Function) bool {
 	o := s.Observation
 	return trait.BearingOf(o.Kind, f.Failure()) > trait.Unrelated && s.concernsVerb(f) ||
 		s.runs(f) && (trait.OfProgram(o.Kind) || s.Has(c.Fatal)) || s.IsAddOnOf(f)
+}
+
+// Contradicts reports whether a success of a function would contradict the finding. A delay or
+// the failure of some requests goes together with successes.
+func (s Subject) Contradicts(f Function) bool {
+	k := s.Observation.Kind
+	return s.Shows(f).Bad() && !trait.Has(k, trait.Rejects) && (trait.BearingOf(k, f.Failure()) == trait.Stops || s.Down())
 }
 
 // IsAddOnOf reports whether the finding is about a workload that carries out a function.
@@ -100,21 +118,32 @@ func (s Subject) runs(f Function) bool {
 	})
 }
 
-// down reports whether the finding shows that its process does not serve.
-func (s Subject) down() bool {
+// Down reports whether the finding shows that its process does not serve, or keeps crashing.
+func (s Subject) Down() bool {
 	h := trait.HarmOf(s.Observation.Kind)
+	if k := s.Observation.Kind; (k == c.PodFailing || k == c.ProcessRestarting) && s.lasting() && !s.Has(c.Previous) {
+		return true
+	}
 	return s.Status == checks.Critical && (h == trait.Process || h == trait.Container || s.Has(c.Fatal))
+}
+
+// lasting reports whether the finding is a message whose latest episode is long enough to be an outage.
+func (s Subject) lasting() bool {
+	d := s.Observation.During
+	return s.Observation.Logged && !d.From.IsZero() && d.To.Sub(d.From) >= lastingOutage
 }
 
 // total reports whether a condition that can stop a function is at its worst.
 func (s Subject) total() bool {
 	switch o, h := s.Observation, trait.HarmOf(s.Observation.Kind); {
-	case h == trait.Gate && s.Confined():
+	case h != trait.Outage && h != trait.Nodes && s.Confined():
 		return false
+	case o.Kind == c.APIUnreachable, o.Kind == c.EtcdUnreachable:
+		return false // the fault may be that client's
 	case s.Status == checks.Critical, s.Has(c.ClusterWide) && h != trait.Gate:
 		return true
 	case o.Logged:
-		return h == trait.Outage && !o.During.From.IsZero() && o.During.To.Sub(o.During.From) >= lastingOutage
+		return h == trait.Outage && s.lasting()
 	default:
 		return h == trait.Nodes || o.Kind == c.QuorumLost && !s.Redundant
 	}

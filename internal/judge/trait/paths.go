@@ -31,11 +31,11 @@ type path struct {
 }
 
 var (
-	noEtcd = kinds{c.QuorumLost, c.EtcdNoLeader, c.EtcdUnreachable, c.APIUnreachable}
+	noEtcd = kinds{c.QuorumLost, c.EtcdNoLeader, c.DataLost, c.EtcdUnreachable, c.APIUnreachable}
 	// troubledAPI concerns reads and writes, unless a finding names its verb.
 	troubledAPI = kinds{c.APISlow, c.APIErrors, c.APIStalled, c.APFRejecting, c.StorageSlow, c.StorageFailing}
 	belowAPI    = kinds{
-		c.LoadBalancerFailing, c.PortBlocked, c.PathMTU, c.DataLost, c.EtcdAuthDenied, c.EncryptionFailing, c.AuditFailing,
+		c.LoadBalancerFailing, c.PortBlocked, c.PathMTU, c.PacketLoss, c.EtcdAuthDenied, c.EncryptionFailing, c.AuditFailing,
 		c.AuthzWebhookSlow, c.AuthProviderFailing, c.SeatsExhausted, c.RequestsQueued, c.APIThrottling, c.APITimeouts, c.EtcdSlow,
 		c.EtcdRequestsFail, c.LeaderChanges, c.Defragmenting, c.MemberStalled, c.PeerLatencyHigh, c.PacketLoss,
 	}
