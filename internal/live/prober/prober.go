@@ -212,7 +212,7 @@ func (p *probe) retry(ctx context.Context, request func() error) error {
 		if hasCode(err, http.StatusForbidden) && canary.Forbidden(err.Error()) {
 			return skipf("%v; ktriage permissions --probe prints the role", err)
 		}
-		if !transient(err) || time.Since(began) >= min(retryTime, p.Patience) || !pause(ctx, time.Since(began)+8*time.Second) {
+		if !transient(err) || time.Since(began) >= min(retryTime, p.Patience) || !pause(ctx, time.Since(began)+3*time.Second) {
 			return err
 		}
 	}
@@ -243,10 +243,10 @@ func (p *probe) await(ctx context.Context, patience time.Duration, look func() e
 	}
 }
 
-// pause waits for an eighth of the time that has passed: a quick stage is timed well, and a sick API server is left alone.
+// pause waits for a third of the time that has passed. Polling faster would look like a LIST storm to the run's own load checks.
 func pause(ctx context.Context, passed time.Duration) bool {
 	select {
-	case <-time.After(min(max(passed/8, 100*time.Millisecond), 2*time.Second)):
+	case <-time.After(min(max(passed/3, 250*time.Millisecond), 2*time.Second)):
 		return true
 	case <-ctx.Done():
 		return false

@@ -79,6 +79,9 @@ func (p *probe) deploy(ctx context.Context) error {
 	if a, b := want.Spec.Template.Spec, got.Spec.Template.Spec; a.PriorityClassName != b.PriorityClassName || !confined(b, at.nodes) {
 		return skipf("admission changes the canary's PriorityClass or node affinity, so it could preempt a pod or cause a scale-up")
 	}
+	if err := p.tryPod(ctx, want.Spec.Template); err != nil {
+		return err
+	}
 	return p.create(ctx, deployments, want)
 }
 
@@ -95,6 +98,19 @@ func confined(pod corev1.PodSpec, nodes []string) bool {
 		}
 	}
 	return true
+}
+
+// tryPod returns the refusal of a dry run of the pod. The ReplicaSet controller would retry a refused
+// one, which shows in its metrics as trouble. Any other error is left for the controller to meet.
+func (p *probe) tryPod(ctx context.Context, t corev1.PodTemplateSpec) error {
+	o := corev1.Pod{ObjectMeta: t.ObjectMeta, Spec: t.Spec}
+	o.Name = p.name
+	// Some policies refuse pods without a controller.
+	o.OwnerReferences = []metav1.OwnerReference{{APIVersion: "apps/v1", Kind: "ReplicaSet", Name: p.name, UID: "dry-run", Controller: new(true)}}
+	if err := p.api.do(ctx, http.MethodPost, p.path(pods)+"?dryRun=All", o, nil); err != nil && outcome(err) == canary.Refused {
+		return err
+	}
+	return nil
 }
 
 // awaitMine waits until look accepts the probe's objects of one resource.

@@ -141,7 +141,7 @@ func Rights(namespace string) []rights.Right {
 	}
 	add("", "configmaps", "create", "patch", "list", "delete")
 	add("", "services", "create", "list", "delete")
-	add("", "pods", "delete")
+	add("", "pods", "create", "delete") // create is for a dry run
 	add("", "events", "list")
 	add("apps", "deployments", "create", "list", "delete")
 	add("apps", "replicasets", "list", "delete")

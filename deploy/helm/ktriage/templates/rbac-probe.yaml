@@ -17,7 +17,7 @@ rules:
 # writes: --probe
 - apiGroups: [""]
   resources: ["pods"]
-  verbs: ["delete"]
+  verbs: ["create", "delete"]
 # writes: --probe
 - apiGroups: [""]
   resources: ["serviceaccounts/token"]
