@@ -100,9 +100,11 @@ func (f *Fact[T]) Requires() []Any { return f.Needs }
 
 // Requests returns what f asks, by what the snapshot says of the facts that it
 // needs. It is empty for a fact that is derived.
-func (f *Fact[T]) Requests(s *Snapshot) []Request {
+func (f *Fact[T]) Requests(s *Snapshot) []Request { return requestsOf(f.prepare(s)) }
+
+func requestsOf(j job) []Request {
 	var out []Request
-	for _, t := range f.prepare(s).tasks() {
+	for _, t := range j.tasks() {
 		out = append(out, t.requests...)
 	}
 	return out
@@ -180,111 +182,140 @@ type task struct {
 	shares   []share                       // by request; nil without a fold
 }
 
+// A factJob is compiled once for each type of fact, so all that does not depend on the type is in anyJob.
 type factJob[T any] struct {
-	fact    *Fact[T]
+	anyJob
+	fact *Fact[T]
+	done []func([]Answered) (T, error) // by target; nil without a fold
+}
+
+type anyJob struct {
+	id      string
+	partial bool
 	gap     *Gap
-	targets []Target
 	parts   []*task
-	folds   []Folder[T]
 }
 
 // notYet is the answer to a request before it is made. The first of two looks is
 // never, where one tells.
 var notYet = Gapf(NotAsked, "only one sample was taken")
 
-func (f *Fact[T]) prepare(s *Snapshot) (out job) {
-	j := &factJob[T]{fact: f}
+func (f *Fact[T]) prepare(s *Snapshot) job {
+	j := &factJob[T]{anyJob: anyJob{id: f.ID, partial: f.Partial}, fact: f}
+	var fold func(Target) func(int, objects.Object)
+	if f.Fold != nil {
+		fold = func(t Target) func(int, objects.Object) {
+			folder := f.Fold(s, t)
+			j.done = append(j.done, folder.Done)
+			return folder.Add
+		}
+	}
+	j.plan(s, f.Targets, f.Ask, f.Abridged, fold)
+	return j
+}
+
+func (j *anyJob) plan(s *Snapshot, whom func(*Snapshot) ([]Target, error), ask func(*Snapshot, Target) []Request,
+	abridged func(objects.Object) bool, fold func(Target) func(int, objects.Object)) {
 	defer func() {
 		if r := recover(); r != nil {
-			j.gap, j.parts = Gapf(Bug, "fact %s: %v", f.ID, r), nil
-			out = j
+			j.gap, j.parts = Gapf(Bug, "fact %s: %v", j.id, r), nil
 		}
 	}()
-	targets, err := f.Targets(s)
+	targets, err := whom(s)
 	if err != nil {
 		j.gap = AsGap(err, Bug)
-		return j
+		return
 	}
 	slices.SortFunc(targets, CompareTargets)
-	j.targets = slices.CompactFunc(targets, Target.Is)
-	j.folds = make([]Folder[T], len(j.targets))
-	for i, t := range j.targets {
+	for _, t := range slices.CompactFunc(targets, Target.Is) {
 		p := &task{target: t}
-		if f.Ask != nil {
-			p.requests = f.Ask(s, t)
+		if ask != nil {
+			p.requests = ask(s, t)
 		}
 		p.answers = make([]Answered, len(p.requests))
 		for i := range p.answers {
 			p.answers[i].Gap = notYet
 		}
-		if f.Fold != nil {
+		if fold != nil {
 			var mu sync.Mutex // the lists of one target are read side by side
-			j.folds[i], p.shares = f.Fold(s, t), make([]share, len(p.requests))
+			add := fold(t)
+			p.shares = make([]share, len(p.requests))
 			p.add = func(n int, o objects.Object) {
 				mu.Lock()
 				defer mu.Unlock()
-				if !f.reads(o) {
+				if !reads(abridged, o) {
 					p.shares[n].withheld = true
 					return
 				}
 				p.shares[n].given = true
-				j.folds[i].Add(n, o)
+				add(n, o)
 			}
 		}
 		j.parts = append(j.parts, p)
 	}
-	return j
 }
 
-func (j *factJob[T]) tasks() []*task { return j.parts }
+func (j *anyJob) tasks() []*task { return j.parts }
 
 func (j *factJob[T]) finish(s *Snapshot) any {
 	if j.gap != nil {
 		return j.gap
 	}
-	out := make([]Answer[T], len(j.targets))
-	for i, t := range j.targets {
-		v, err := j.read(s, i)
-		out[i] = Answer[T]{Target: t, Value: v, Gap: AsGap(err, Malformed), FailedSample: j.parts[i].failedSample()}
+	out := make([]Answer[T], len(j.parts))
+	for i, p := range j.parts {
+		a := &out[i]
+		gap, void := j.read(p, j.fact.Derive != nil, j.done != nil, func(answers []Answered) (err error) {
+			switch f := j.fact; {
+			case f.Derive != nil:
+				a.Value, err = f.Derive(s, p.target)
+			case f.Fold != nil:
+				a.Value, err = j.done[i](answers)
+			default:
+				a.Value, err = f.Read(answers)
+			}
+			return err
+		})
+		if void {
+			*a = Answer[T]{}
+		}
+		a.Target, a.Gap, a.FailedSample = p.target, gap, p.failedSample()
 	}
 	return out
 }
 
-func (j *factJob[T]) read(s *Snapshot, i int) (v T, err error) {
-	f, p := j.fact, j.parts[i]
+// read has value make the value of a task. Void says that the value must be discarded.
+func (j *anyJob) read(p *task, derived, folded bool, value func([]Answered) error) (gap *Gap, void bool) {
 	defer func() {
 		if r := recover(); r != nil {
-			var none T
-			v, err = none, Gapf(Bug, "fact %s, %s: %v", f.ID, j.targets[i], r)
+			gap, void = Gapf(Bug, "fact %s, %s: %v", j.id, p.target, r), true
 		}
 	}()
-	if f.Derive != nil {
-		return f.Derive(s, j.targets[i])
+	if derived {
+		return AsGap(value(nil), Malformed), false
 	}
 	p.withhold()
-	if !f.Partial {
+	if !j.partial {
 		for _, a := range p.answers {
 			if a.Gap != nil {
-				return v, a.Gap
+				return a.Gap, true
 			}
 		}
 	}
-	if f.Fold != nil {
-		return j.folds[i].Done(p.answers)
+	if folded {
+		return AsGap(value(p.answers), Malformed), false
 	}
 	answers, dropped := watchDropped(p.answers)
-	v, err = f.Read(answers)
+	gap = AsGap(value(answers), Malformed)
 	if g := dropped(); g != nil {
-		var none T
-		return none, g
+		return g, true
 	}
-	if g := AsGap(err, Malformed); g != nil && (g.Reason == Absent || g.Reason == OutOfScope) {
+	if gap != nil && (gap.Reason == Absent || gap.Reason == OutOfScope) {
 		if lost := p.unheld(); lost != nil {
-			return v, Gapf(NotAsked, "the capture does not contain %s", strings.Join(lost, " or ")).
-				Of(NotCaptured).With("take a new capture with this version of ktriage")
+			return Gapf(NotAsked, "the capture does not contain %s", strings.Join(lost, " or ")).
+				Of(NotCaptured).With("take a new capture with this version of ktriage"), false
 		}
 	}
-	return v, err
+	return gap, false
 }
 
 // unheld lists the families that the task wants and a recording was cut of.

@@ -12,11 +12,11 @@ import (
 // AnyView is the Abridged of a fact that allows for every field that tables and descriptions leave out.
 func AnyView(objects.Object) bool { return true }
 
-// reads reports whether the fact is given an object. All facts get the nodes, as a
+// reads reports whether a fact is given an object. All facts get the nodes, as a
 // row has what most of them look at.
-func (f *Fact[T]) reads(o objects.Object) bool {
+func reads(abridged func(objects.Object) bool, o objects.Object) bool {
 	_, node := o.(*corev1.Node)
-	return node || objects.ViewOf(o) == objects.Whole || f.Abridged != nil && f.Abridged(o)
+	return node || objects.ViewOf(o) == objects.Whole || abridged != nil && abridged(o)
 }
 
 // A share is what a fact got of one list.
