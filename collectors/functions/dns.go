@@ -95,7 +95,10 @@ func (d *Directory) add(o *corev1.Service) {
 	}
 }
 
-var dnsSlices = &collectors.Fact[[]*discoveryv1.EndpointSlice]{
+// sliceList is private, so that own rules cannot read fields that captures drop.
+type sliceList struct{ items []*discoveryv1.EndpointSlice }
+
+var dnsSlices = &collectors.Fact[sliceList]{
 	ID:      "functions.slices",
 	Doc:     "the EndpointSlices of the namespaces that cluster DNS runs in",
 	Needs:   []collectors.Any{cluster.NodeSummary, cluster.Clock}, // ready with controllers.Endpoints, to share its list
@@ -103,15 +106,15 @@ var dnsSlices = &collectors.Fact[[]*discoveryv1.EndpointSlice]{
 	Ask: func(*collectors.Snapshot, collectors.Target) []collectors.Request {
 		return []collectors.Request{firstList("/apis/discovery.k8s.io/v1/endpointslices")}
 	},
-	Fold: func(*collectors.Snapshot, collectors.Target) collectors.Folder[[]*discoveryv1.EndpointSlice] {
+	Fold: func(*collectors.Snapshot, collectors.Target) collectors.Folder[sliceList] {
 		var out []*discoveryv1.EndpointSlice
-		return collectors.Folder[[]*discoveryv1.EndpointSlice]{
+		return collectors.Folder[sliceList]{
 			Add: func(_ int, o objects.Object) {
 				if servesDNS(o.GetNamespace()) && strings.Contains(o.GetLabels()[discoveryv1.LabelServiceName], "dns") {
 					out = append(out, o.(*discoveryv1.EndpointSlice).DeepCopy())
 				}
 			},
-			Done: func([]collectors.Answered) ([]*discoveryv1.EndpointSlice, error) { return out, nil },
+			Done: func([]collectors.Answered) (sliceList, error) { return sliceList{out}, nil },
 		}
 	},
 }
@@ -130,7 +133,7 @@ var DNS = &collectors.Fact[Resolver]{
 			return best, gap
 		}
 		for _, r := range d.resolvers {
-			for _, slice := range all {
+			for _, slice := range all.items {
 				r.add(slice)
 			}
 			if best.Name == "" || len(best.Ready) == 0 && len(r.Ready) > 0 {

@@ -18,10 +18,10 @@ const module = "github.com/ktriage/ktriage/"
 
 var (
 	// readers are the packages that see objects from a capture, including the scheduler's libraries.
-	readers = regexp.MustCompile(`^(` + module + `(collectors|checks|internal/(advise|load|origin|scheduling|view))\b|` +
+	readers = regexp.MustCompile(`^(` + module + `(collectors|checks|internal/(advise|judge/(load|origin)|scheduling|report/view))\b|` +
 		`k8s.io/(component-helpers|dynamic-resource-allocation|csi-translation-lib))`)
-	// sources see objects before they are captured. Package content reads a node's files, and never a capture.
-	sources = regexp.MustCompile(`/collectors/(objects|evidence|live|capture)\b|/advise/edit/content$|test$`)
+	// sources see objects before they are captured. Packages content and maintain read a node or a cluster, and never a capture.
+	sources = regexp.MustCompile(`/collectors/(objects|evidence|live|capture)\b|/advise/(edit/content$|maintain)|test$`)
 )
 
 // TestEveryFieldThatIsReadIsListed fails when a fact, a check or the scheduler model reads a field or an annotation
