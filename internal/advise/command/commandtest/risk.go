@@ -38,7 +38,7 @@ var rules = []struct {
 	{checks.ReadOnly, calls(
 		`awk|base64|cat|cut|diff|echo|grep|head|jq|sed|sha256sum|sleep|sort|tail|tr|uniq|wc|true|test|dirname`,
 		`date|df|dmesg|du|find|findmnt|free|ls|lsblk|lsmod|lsof|namei|pgrep|ps|smartctl|stat|sysctl|uname|uptime|nproc`,
-		`iostat|iotop|pidstat|top|vmstat|journalctl|curl|dig|getent|nslookup|ip|ping|ss|nc|swapon --show|iptables-save|nft list|kill \$!`,
+		`iostat|iotop|pidstat|top|vmstat|journalctl|curl|dig|getent|nslookup|ip|ping|ss|nc|swapon --show|tc -s qdisc show|iptables-save|nft list|kill \$!`,
 		`chronyc (tracking|sources)`, `timedatectl (status|timesync-status)`, `systemctl (status|cat|show|is-active)`,
 		`openssl (x509|s_client|verify)`, `\S+ (--version|version)`, `(k3s )?crictl (ps|pods|logs|info|inspect|images)`,
 		`kubectl (get|describe|logs|top|events|explain|api-resources|cluster-info|port-forward|rollout status)`,
