@@ -56,7 +56,7 @@ func TestDeployedImagesAreTheRelease(t *testing.T) {
 		for _, m := range image.FindAllStringSubmatch(string(b), -1) {
 			if m[1] == want {
 				found++
-			} else if m[1] != "{{" { // the chart's template
+			} else if m[1] != "{{" && m[1] != `""` { // the chart's template, and a value that is not set
 				t.Errorf("%s has the image %s, want %s", path, m[1], want)
 			}
 		}
