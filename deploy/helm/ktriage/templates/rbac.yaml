@@ -76,7 +76,7 @@ rules:
 - apiGroups: ["admissionregistration.k8s.io"]
   resources: ["validatingwebhookconfigurations"]
   verbs: ["list"]
-# apiservice-cert, apiservice-unavailable, conversion-webhook-failing, crd-count-high and 9 more
+# apiserver-log-conversion, apiservice-cert, apiservice-unavailable, conversion-webhook-failing and 10 more
 - apiGroups: ["apiextensions.k8s.io"]
   resources: ["customresourcedefinitions"]
   verbs: ["list"]
