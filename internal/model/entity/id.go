@@ -1,5 +1,5 @@
-// Package entity is the one model of what a cluster consists of: its nodes, the instances and etcd members on them, and
-// its add-ons, from all viewpoints. A [collectors.Target] is the printed form of an entity, and only this package parses it.
+// Package entity is the one model of what a cluster consists of: its nodes, and the instances and etcd members on them,
+// from all viewpoints. A [collectors.Target] is the printed form of an entity, and only this package parses it.
 package entity
 
 import (

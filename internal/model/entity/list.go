@@ -9,7 +9,6 @@ import (
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
-	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/host"
 )
 
@@ -17,7 +16,6 @@ import (
 type List struct {
 	Nodes     Nodes
 	Instances []*Instance
-	AddOns    []ID // only those that lack ready pods are collected
 	// Shared is the state of an address behind which a component has an unknown number of instances.
 	Shared map[collectors.Component]State
 }
@@ -33,7 +31,6 @@ func Read(views ...*collectors.Snapshot) *List {
 	}
 	for _, s := range views {
 		l.addPods(s)
-		l.addAddOns(s)
 	}
 	l.addNodes(views)
 	return l
@@ -126,18 +123,6 @@ func (l *List) addPods(s *collectors.Snapshot) {
 			i = l.append(p.Process(), program, true)
 		}
 		i.Pod, i.Listed = p.Pod, append(i.Listed, Listed{p, s})
-	}
-}
-
-func (l *List) addAddOns(s *collectors.Snapshot) {
-	for _, workloads := range []*collectors.Fact[controllers.Loop]{controllers.Deployments, controllers.DaemonSets} {
-		loop, _ := workloads.One(s)
-		for _, a := range loop.AddOns {
-			id := Of(a.Target())
-			if id.Program = c.Workload; !slices.Contains(l.AddOns, id) {
-				l.AddOns = append(l.AddOns, id)
-			}
-		}
 	}
 }
 
