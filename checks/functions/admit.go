@@ -24,7 +24,7 @@ var Admit = measure(&checks.Check{
 	Needs:     []collectors.Any{apiserver.Requests, apiserver.PolicyDenials, functions.NewPolicies, nodes.Leases},
 	Remedies: []checks.Remedy{
 		{Title: "list the admission policies and their bindings", Command: "kubectl get validatingadmissionpolicies,validatingadmissionpolicybindings", Risk: checks.ReadOnly},
-		{Title: "exempt the control plane's users from the policy, or set its binding's validationActions to Warn", Risk: checks.Safe},
+		{Title: "exempt the control plane's users from the policy, or set its binding's validationActions to Warn", Risk: checks.Disruptive},
 	},
 }, admit)
 

@@ -83,7 +83,7 @@ func blocked(p *checks.Pass, t collectors.Target, failure condition.Kind, by con
 		v := p.Warn(t, "%s lacks the RBAC permission to %s", d.User(), d).On(by, "").With(condition.Resource, d.Resource).Blames(condition.RBACDenied)
 		if command.Usable(d.User()) {
 			v.OnlyRemedy(checks.Remedy{Title: "list what it may do", Command: "kubectl auth can-i --list --as=" + command.Quote(d.User()), Risk: checks.ReadOnly},
-				checks.Remedy{Title: "restore the rule in its ClusterRole, or the ClusterRoleBinding", Risk: checks.Safe})
+				checks.Remedy{Title: "restore the rule in its ClusterRole, or the ClusterRoleBinding", Risk: checks.Disruptive})
 		}
 		return true
 	}

@@ -32,7 +32,7 @@ var DNS = measure(&checks.Check{
 	},
 }, dns)
 
-var restoreDNS = checks.Remedy{Title: "restore the DNS add-on from its manifest or chart, or with the cluster's installer", Risk: checks.Safe}
+var restoreDNS = checks.Remedy{Title: "restore the DNS add-on from its manifest or chart, or with the cluster's installer", Risk: checks.Disruptive}
 
 func dns(p *checks.Pass, t collectors.Target) string {
 	r, gap := checks.One(p, functions.DNS)
