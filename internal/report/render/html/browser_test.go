@@ -77,7 +77,7 @@ type visit struct {
 	words    string
 }
 
-// look shows a page on a screen, and takes a picture if -screenshots asks for one.
+// look shows a page on a screen, and takes a picture.
 func look(t *testing.T, ctx context.Context, body []byte, name string, width int64, media string, features ...*emulation.MediaFeature) *visit {
 	t.Helper()
 	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -100,6 +100,7 @@ func look(t *testing.T, ctx context.Context, body []byte, name string, width int
 			v.acted++
 		}
 	})
+	var picture []byte
 	var wide, screen int
 	if err := chromedp.Run(tab, network.Enable(), log.Enable(), cdppage.Enable(),
 		emulation.SetDeviceMetricsOverride(width, 800, 1, width < 600),
@@ -108,15 +109,12 @@ func look(t *testing.T, ctx context.Context, body []byte, name string, width int
 		chromedp.Evaluate(`document.documentElement.scrollWidth`, &wide),
 		chromedp.Evaluate(`document.documentElement.clientWidth`, &screen),
 		chromedp.Evaluate(`document.body.innerText`, &v.words),
+		chromedp.FullScreenshot(&picture, 100),
 	); err != nil {
 		t.Fatal(err)
 	}
 	v.overflow = wide > screen
 	if *shots != "" {
-		var picture []byte
-		if err := chromedp.Run(tab, chromedp.FullScreenshot(&picture, 100)); err != nil {
-			t.Fatal(err)
-		}
 		if err := os.WriteFile(filepath.Join(*shots, name+".png"), picture, 0o644); err != nil {
 			t.Fatal(err)
 		}
