@@ -41,11 +41,11 @@ var NewPolicies = &collectors.Fact[[]Policy]{
 						enforced[strings.Clone(o.Spec.PolicyName)] = true
 					}
 				case *objects.ValidatingAdmissionPolicy:
-					if o.Generation > 1 || o.Spec.MatchConstraints == nil {
+					if o.Generation > 1 || o.MatchConstraints == nil {
 						return
 					}
 					p := Policy{Name: o.Name}
-					for _, r := range o.Spec.MatchConstraints.ResourceRules {
+					for _, r := range o.MatchConstraints.ResourceRules {
 						p.Resources = append(p.Resources, r.Resources...)
 					}
 					policies, created[p.Name] = append(policies, p), o.CreationTimestamp.Time

@@ -1,6 +1,8 @@
 package objects
 
 import (
+	"encoding/json"
+
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
@@ -106,8 +108,6 @@ type ValidatingAdmissionPolicy struct {
 	metav1.ObjectMeta `json:"metadata"`
 	Spec              struct {
 		FailurePolicy string `json:"failurePolicy,omitempty"` // "Fail" if empty
-
-		MatchConstraints *admissionv1.MatchResources `json:"matchConstraints,omitempty"`
 	} `json:"spec"`
 	Status struct {
 		TypeChecking *struct {
@@ -117,4 +117,35 @@ type ValidatingAdmissionPolicy struct {
 			} `json:"expressionWarnings,omitempty"`
 		} `json:"typeChecking,omitempty"`
 	} `json:"status"`
+
+	// MatchConstraints is spec.matchConstraints. A new field in Spec would change that field's type, which is released API.
+	MatchConstraints *admissionv1.MatchResources `json:"-"`
+}
+
+// barePolicy has no JSON methods.
+type barePolicy ValidatingAdmissionPolicy
+
+// A wirePolicy's Spec hides that of the policy.
+type wirePolicy struct {
+	barePolicy
+	Spec struct {
+		FailurePolicy    string                      `json:"failurePolicy,omitempty"`
+		MatchConstraints *admissionv1.MatchResources `json:"matchConstraints,omitempty"`
+	} `json:"spec"`
+}
+
+// MarshalJSON writes MatchConstraints into the spec.
+func (p ValidatingAdmissionPolicy) MarshalJSON() ([]byte, error) {
+	w := wirePolicy{barePolicy: barePolicy(p)}
+	w.Spec.FailurePolicy, w.Spec.MatchConstraints = p.Spec.FailurePolicy, p.MatchConstraints
+	return json.Marshal(w)
+}
+
+// UnmarshalJSON reads MatchConstraints from the spec.
+func (p *ValidatingAdmissionPolicy) UnmarshalJSON(b []byte) error {
+	var w wirePolicy
+	err := json.Unmarshal(b, &w)
+	*p = ValidatingAdmissionPolicy(w.barePolicy)
+	p.Spec.FailurePolicy, p.MatchConstraints = w.Spec.FailurePolicy, w.Spec.MatchConstraints
+	return err
 }
