@@ -92,12 +92,25 @@ func compactionDue(p *checks.Pass) (due time.Duration, off bool) {
 	return compactionRounds * max(least, compactionInterval), false
 }
 
+// longestRunning returns the uptime of the oldest API server, or 0 if that of one is unknown.
+func longestRunning(p *checks.Pass) (longest time.Duration) {
+	fleet, _ := checks.One(p, apiserver.Instances)
+	for _, i := range fleet.Known {
+		if i.Pod.Started.IsZero() {
+			return 0
+		}
+		longest = max(longest, p.Now().Sub(i.Pod.Started))
+	}
+	return longest
+}
+
 func compactionStalled(p *checks.Pass) {
 	due, off := compactionDue(p)
 	why := ""
 	if off {
 		why = "; compaction is disabled on every API server (--etcd-compaction-interval=0)"
 	}
+	running := longestRunning(p)
 	for m, h := range checks.Each(p, etcd.HistoryMetrics) {
 		kept := h.Revision - max(0, h.Compacted)
 		var v *checks.Verdict
@@ -110,6 +123,9 @@ func compactionStalled(p *checks.Pass) {
 			continue
 		case h.SinceCompaction < 0 && h.Uptime <= due:
 			v = p.OK(m, "no compaction yet in the %s since it started", checks.Span(h.Uptime))
+		case (h.SinceCompaction < 0 || h.SinceCompaction > due) && !off && running > 0 && running <= due:
+			// An API server does not compact in its first interval, and only records a revision at its end.
+			v = p.Info(m, "no compaction since the API servers started, at most %s ago; the first comes after two intervals", checks.Span(running))
 		case h.SinceCompaction < 0:
 			v = p.Warn(m, "no compaction in the %s since it started%s", checks.Span(h.Uptime), why)
 		case h.SinceCompaction > due:
