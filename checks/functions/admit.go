@@ -21,7 +21,7 @@ var Admit = measure(&checks.Check{
 	Title:     "admission lets the control plane's own writes pass",
 	Doc:       admitDoc,
 	Observes:  condition.AdmitFails,
-	Needs:     []collectors.Any{apiserver.Requests, apiserver.PolicyDenials, functions.NewPolicies, nodes.Leases},
+	Needs:     []collectors.Any{apiserver.Requests, apiserver.PolicyDenials, functions.Policies, nodes.Leases},
 	Remedies: []checks.Remedy{
 		{Title: "list the admission policies and their bindings", Command: "kubectl get validatingadmissionpolicies,validatingadmissionpolicybindings", Risk: checks.ReadOnly},
 		{Title: "exempt the control plane's users from the policy, or set its binding's validationActions to Warn", Risk: checks.Disruptive},
@@ -29,8 +29,8 @@ var Admit = measure(&checks.Check{
 }, admit)
 
 func admit(p *checks.Pass, t collectors.Target) string {
-	for _, w := range ownWrites {
-		if how, policy := rejected(p, w.resource); policy != "" {
+	for _, w := range duties {
+		if how, policy := w.rejected(p); policy != "" {
 			p.Warn(t, "%s", how).With(condition.Resource, w.resource).With(condition.Policy, policy).Blames(condition.AdmissionDenied)
 			return ""
 		}

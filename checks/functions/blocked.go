@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	admissionv1 "k8s.io/api/admissionregistration/v1"
+
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
@@ -13,39 +15,57 @@ import (
 	"github.com/ktriage/ktriage/internal/advise/command"
 )
 
-// ownWrites are the resources that only the cluster's own components write, and the function that needs each. A user's
-// rejected request is no fault of the control plane, and the counters do not say who was rejected.
-var ownWrites = []struct {
-	resource string
-	failure  condition.Kind
-}{
-	{"leases", condition.WritesFail},
-	{"pods/binding", condition.ScheduleFails},
-	{"replicasets", condition.ReconcileFails},
-	{"replicasets/status", condition.ReconcileFails},
-	{"deployments/status", condition.ReconcileFails},
-	{"daemonsets/status", condition.ReconcileFails},
-	{"statefulsets/status", condition.ReconcileFails},
-	{"jobs/status", condition.ReconcileFails},
-	{"namespaces/finalize", condition.ReconcileFails},
-	{"pods/status", condition.StartPodsFails},
-	{"nodes/status", condition.StartPodsFails},
-	{"serviceaccounts/token", condition.StartPodsFails},
-	{"endpointslices", condition.ServicesFail},
+// A duty is a write that a function needs.
+type duty struct {
+	operation       admissionv1.OperationType
+	group, resource string
+	failure         condition.Kind
+	// shared is set if users make it too. Their rejected request is no fault of the control plane, and the counters do not
+	// say who was rejected.
+	shared bool
+}
+
+const create, update = admissionv1.Create, admissionv1.Update
+
+var duties = []duty{
+	{update, "coordination.k8s.io", "leases", condition.WritesFail, false},
+	{create, "", "pods/binding", condition.ScheduleFails, false},
+	{create, "apps", "replicasets", condition.ReconcileFails, false},
+	{update, "apps", "replicasets/status", condition.ReconcileFails, false},
+	{update, "apps", "deployments/status", condition.ReconcileFails, false},
+	{update, "apps", "daemonsets/status", condition.ReconcileFails, false},
+	{update, "apps", "statefulsets/status", condition.ReconcileFails, false},
+	{update, "batch", "jobs/status", condition.ReconcileFails, false},
+	{update, "", "namespaces/finalize", condition.ReconcileFails, false},
+	{update, "", "namespaces/status", condition.ReconcileFails, false},
+	{update, "", "pods/status", condition.StartPodsFails, false},
+	{update, "", "nodes/status", condition.StartPodsFails, false},
+	{create, "", "serviceaccounts/token", condition.StartPodsFails, false},
+	{create, "discovery.k8s.io", "endpointslices", condition.ServicesFail, false},
+	{create, "", "pods", condition.ReconcileFails, true},
+	{admissionv1.Delete, "", "pods", condition.ReconcileFails, true},
+	{update, "apps", "deployments", condition.ReconcileFails, true}, // the controller writes the revision
+	{create, "", "serviceaccounts", condition.StartPodsFails, true}, // for a new namespace, like kube-root-ca.crt
+	{create, "", "configmaps", condition.StartPodsFails, true},
+	{create, "", "services", condition.ServicesFail, true},
+	{create, "", "namespaces", condition.AdmitFails, true},
 }
 
 // retried is how many failures without a success are a client's retries, and not a race that it lost (heuristic).
 const retried = 3
 
 // The facts that blocked reads.
-var blockers = []collectors.Any{apiserver.Requests, apiserver.PolicyDenials, functions.NewPolicies, functions.Denied}
+var blockers = []collectors.Any{apiserver.Requests, apiserver.PolicyDenials, functions.Policies, functions.Denied}
+
+// verbs are those of the request metrics.
+var verbs = map[admissionv1.OperationType][]string{create: {"POST"}, update: {"PUT", "PATCH", "APPLY"}, admissionv1.Delete: {"DELETE"}}
 
 // writes counts the writes to a resource at all API servers that ended with one of the statuses, or classes such as "2".
-func writes(p *checks.Pass, resource string, codes ...string) (window, lifetime float64) {
+func writes(p *checks.Pass, op admissionv1.OperationType, resource string, codes ...string) (window, lifetime float64) {
 	servers, _ := checks.All(p, apiserver.Requests)
 	for _, s := range servers {
 		n := s.Value.Sum(func(r apiserver.Row) bool {
-			return r.Changes() && r.InSLO() && strings.TrimSuffix(r.Resource+"/"+r.Subresource, "/") == resource &&
+			return slices.Contains(verbs[op], r.Verb) && r.InSLO() && strings.TrimSuffix(r.Resource+"/"+r.Subresource, "/") == resource &&
 				slices.ContainsFunc(codes, func(c string) bool { return strings.HasPrefix(r.Code, c) })
 		})
 		window, lifetime = window+n.Window, lifetime+n.Lifetime
@@ -53,26 +73,28 @@ func writes(p *checks.Pass, resource string, codes ...string) (window, lifetime 
 	return window, lifetime
 }
 
-// rejected says how the writes to a resource are rejected after their authorization, and by which policy if that is known.
-// It returns "" if they are not.
-func rejected(p *checks.Pass, resource string) (how, policy string) {
-	window, lifetime := writes(p, resource, "400", "403", "422")
-	if ok, _ := writes(p, resource, "2"); ok > 0 || lifetime == 0 {
+// rejected says how the writes are rejected after their authorization, and by which policy if that is known. It returns "" if they are not.
+func (d duty) rejected(p *checks.Pass) (how, policy string) {
+	if ok, _ := writes(p, d.operation, d.resource, "2"); ok > 0 {
 		return "", ""
 	}
-	policies, _ := checks.One(p, functions.NewPolicies)
+	window, lifetime := writes(p, d.operation, d.resource, "400", "403", "422")
+	policies, _ := checks.One(p, functions.Policies)
 	servers, _ := checks.All(p, apiserver.PolicyDenials)
 	for _, x := range policies {
 		denied := func(a collectors.Answer[apiserver.Tally]) bool { return a.Value.By[x.Name].Lifetime > 0 }
-		if x.Matches(resource) && slices.ContainsFunc(servers, denied) {
-			return fmt.Sprintf("ValidatingAdmissionPolicy %s, created %s ago, denies writes to %s (%.0f rejected)",
-				x.Name, checks.Span(x.Age), resource, lifetime), x.Name
+		switch which := fmt.Sprintf("ValidatingAdmissionPolicy %s, created %s ago,", x.Name, checks.Span(x.Age)); {
+		case !x.Matches(functions.Write{Operation: d.operation, Group: d.group, Resource: d.resource}):
+		case x.Total:
+			return fmt.Sprintf("%s denies every %s of %s: its expression is false, and it exempts no user or namespace", which, d.operation, d.resource), x.Name
+		case !d.shared && lifetime > 0 && slices.ContainsFunc(servers, denied):
+			return fmt.Sprintf("%s denies writes to %s (%.0f rejected)", which, d.resource, lifetime), x.Name
 		}
 	}
-	if window < retried {
+	if d.shared || window < retried {
 		return "", ""
 	}
-	return fmt.Sprintf("all %.0f writes to %s in the window were rejected by admission or validation", window, resource), ""
+	return fmt.Sprintf("all %.0f writes to %s in the window were rejected by admission or validation", window, d.resource), ""
 }
 
 // blocked reports the first request on a function's path that RBAC denies or admission rejects, and whether there is one.
@@ -87,8 +109,8 @@ func blocked(p *checks.Pass, t collectors.Target, failure condition.Kind, by con
 		}
 		return true
 	}
-	for _, w := range ownWrites {
-		if how, policy := rejected(p, w.resource); how != "" && w.failure == failure {
+	for _, w := range duties {
+		if how, policy := w.rejected(p); how != "" && w.failure == failure {
 			p.Warn(t, "%s", how).With(condition.Resource, w.resource).With(condition.Policy, policy)
 			return true
 		}

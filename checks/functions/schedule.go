@@ -35,7 +35,7 @@ func schedule(p *checks.Pass, t collectors.Target) string {
 	if blocked(p, t, condition.ScheduleFails, condition.Scheduler) {
 		return ""
 	}
-	if n, _ := writes(p, "pods/binding", "2"); n > 0 {
+	if n, _ := writes(p, create, "pods/binding", "2"); n > 0 {
 		works(p, t, "%s bound in the window", checks.Count(n, "pod"))
 		return ""
 	}

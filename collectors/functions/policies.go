@@ -6,54 +6,64 @@ import (
 	"time"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/collectors/webhooks"
 )
 
-// A Policy is a ValidatingAdmissionPolicy that has not been edited, so its past denials are those of its present rules.
+// A Write is a kind of request that passes through admission.
+type Write struct {
+	Operation       admissionv1.OperationType
+	Group, Resource string // as in "pods/status"
+}
+
+// A Policy is a ValidatingAdmissionPolicy with a binding that denies.
 type Policy struct {
-	Name      string
-	Age       time.Duration
-	Resources []string // that it matches: "pods/status", "*"
+	Name string
+	Age  time.Duration
+	// New is set if it is recent and unedited, so that its past denials are those of its present rules.
+	New bool
+	// Total is set if it denies whatever its rules match, for every user and namespace.
+	Total bool
+	rules []admissionv1.NamedRuleWithOperations
 }
 
 // policyIsNew is for how long a policy's age dates its denials well enough (heuristic).
 const policyIsNew = time.Hour
 
-// NewPolicies dates the denials in counters that a client in back-off does not move within the window.
-var NewPolicies = &collectors.Fact[[]Policy]{
-	ID:      "functions.new-policies",
-	Doc:     "the validating admission policies that were created in the last hour and deny requests",
+// Policies are those whose effect is known without a denial in the window, which a client in back-off or an idle cluster does not make.
+var Policies = &collectors.Fact[[]Policy]{
+	ID:      "functions.policies",
+	Doc:     "the enforced validating admission policies that were created in the last hour, or that deny without a condition",
 	Targets: whole,
 	Ask: func(s *collectors.Snapshot, t collectors.Target) []collectors.Request {
 		return append(webhooks.Policies.Ask(s, t), list("/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicybindings"))
 	},
 	Fold: func(*collectors.Snapshot, collectors.Target) collectors.Folder[[]Policy] {
 		var policies []Policy
-		created, enforced := map[string]time.Time{}, map[string]bool{}
+		created, unedited, unlimited := map[string]time.Time{}, map[string]bool{}, map[string]bool{}
 		return collectors.Folder[[]Policy]{
 			Add: func(_ int, o objects.Object) {
 				switch o := o.(type) {
 				case *admissionv1.ValidatingAdmissionPolicyBinding:
-					if o.Generation <= 1 && slices.Contains(o.Spec.ValidationActions, admissionv1.Deny) {
-						enforced[strings.Clone(o.Spec.PolicyName)] = true
+					if name, m := strings.Clone(o.Spec.PolicyName), o.Spec.MatchResources; slices.Contains(o.Spec.ValidationActions, admissionv1.Deny) {
+						unedited[name] = unedited[name] || o.Generation <= 1
+						unlimited[name] = unlimited[name] || m == nil || len(m.ResourceRules) == 0 && selectsAll(m)
 					}
 				case *objects.ValidatingAdmissionPolicy:
-					if o.Generation > 1 || o.MatchConstraints == nil {
-						return
+					if m := o.MatchConstraints; m != nil {
+						policies = append(policies, Policy{Name: o.Name, New: o.Generation <= 1, Total: o.AlwaysFails && selectsAll(m), rules: m.ResourceRules})
+						created[o.Name] = o.CreationTimestamp.Time
 					}
-					p := Policy{Name: o.Name}
-					for _, r := range o.MatchConstraints.ResourceRules {
-						p.Resources = append(p.Resources, r.Resources...)
-					}
-					policies, created[p.Name] = append(policies, p), o.CreationTimestamp.Time
 				}
 			},
 			Done: func(rs []collectors.Answered) (out []Policy, _ error) {
 				for _, p := range policies {
-					if p.Age = rs[0].Date.Sub(created[p.Name]); enforced[p.Name] && p.Age < policyIsNew {
+					p.Age = rs[0].Date.Sub(created[p.Name])
+					p.New, p.Total = p.New && unedited[p.Name] && p.Age < policyIsNew, p.Total && unlimited[p.Name]
+					if p.New || p.Total {
 						out = append(out, p)
 					}
 				}
@@ -63,11 +73,30 @@ var NewPolicies = &collectors.Fact[[]Policy]{
 	},
 }
 
-// Matches reports whether the policy's rules name a resource, such as "pods/status".
-func (p Policy) Matches(resource string) bool {
-	name, sub, _ := strings.Cut(resource, "/")
-	return slices.ContainsFunc(p.Resources, func(rule string) bool {
+// selectsAll reports whether nothing that a rule matches is exempt.
+func selectsAll(m *admissionv1.MatchResources) bool {
+	empty := func(s *metav1.LabelSelector) bool { return s == nil || len(s.MatchLabels)+len(s.MatchExpressions) == 0 }
+	return empty(m.NamespaceSelector) && empty(m.ObjectSelector) && len(m.ExcludeResourceRules) == 0
+}
+
+// Matches reports whether a rule of the policy covers all such writes.
+// Source: k8s.io/apiserver, pkg/admission/plugin/webhook/predicates/rules/rules.go.
+func (p Policy) Matches(w Write) bool {
+	name, sub, _ := strings.Cut(w.Resource, "/")
+	resource := func(rule string) bool {
 		n, s, _ := strings.Cut(rule, "/")
 		return (n == "*" || n == name) && (s == "*" || s == sub)
+	}
+	scope := admissionv1.NamespacedScope
+	if name == "nodes" || name == "namespaces" {
+		scope = admissionv1.ClusterScope
+	}
+	return slices.ContainsFunc(p.rules, func(r admissionv1.NamedRuleWithOperations) bool {
+		return len(r.ResourceNames) == 0 && (r.Scope == nil || *r.Scope == admissionv1.AllScopes || *r.Scope == scope) &&
+			covers(r.Operations, w.Operation) && covers(r.APIGroups, w.Group) && covers(r.APIVersions, "v1") && slices.ContainsFunc(r.Resources, resource)
 	})
+}
+
+func covers[S ~string](rule []S, value S) bool {
+	return slices.Contains(rule, "*") || slices.Contains(rule, value)
 }

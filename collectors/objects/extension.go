@@ -2,6 +2,8 @@ package objects
 
 import (
 	"encoding/json"
+	"slices"
+	"strings"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -120,6 +122,8 @@ type ValidatingAdmissionPolicy struct {
 
 	// MatchConstraints is spec.matchConstraints. A new field in Spec would change that field's type, which is released API.
 	MatchConstraints *admissionv1.MatchResources `json:"-"`
+	// AlwaysFails is set if a validation is the constant false, and no match condition or parameter can skip it.
+	AlwaysFails bool `json:"-"`
 }
 
 // barePolicy has no JSON methods.
@@ -131,21 +135,34 @@ type wirePolicy struct {
 	Spec struct {
 		FailurePolicy    string                      `json:"failurePolicy,omitempty"`
 		MatchConstraints *admissionv1.MatchResources `json:"matchConstraints,omitempty"`
+		MatchConditions  []struct{}                  `json:"matchConditions,omitempty"`
+		ParamKind        *struct{}                   `json:"paramKind,omitempty"`
+		Validations      []validation                `json:"validations,omitempty"`
 	} `json:"spec"`
 }
 
-// MarshalJSON writes MatchConstraints into the spec.
+type validation struct {
+	Expression string `json:"expression"`
+}
+
+func (v validation) isFalse() bool { return strings.TrimSpace(v.Expression) == "false" }
+
+// MarshalJSON writes MatchConstraints and AlwaysFails into the spec.
 func (p ValidatingAdmissionPolicy) MarshalJSON() ([]byte, error) {
 	w := wirePolicy{barePolicy: barePolicy(p)}
 	w.Spec.FailurePolicy, w.Spec.MatchConstraints = p.Spec.FailurePolicy, p.MatchConstraints
+	if p.AlwaysFails {
+		w.Spec.Validations = []validation{{"false"}}
+	}
 	return json.Marshal(w)
 }
 
-// UnmarshalJSON reads MatchConstraints from the spec.
+// UnmarshalJSON reads MatchConstraints and AlwaysFails from the spec.
 func (p *ValidatingAdmissionPolicy) UnmarshalJSON(b []byte) error {
 	var w wirePolicy
 	err := json.Unmarshal(b, &w)
 	*p = ValidatingAdmissionPolicy(w.barePolicy)
 	p.Spec.FailurePolicy, p.MatchConstraints = w.Spec.FailurePolicy, w.Spec.MatchConstraints
+	p.AlwaysFails = len(w.Spec.MatchConditions) == 0 && w.Spec.ParamKind == nil && slices.ContainsFunc(w.Spec.Validations, validation.isFalse)
 	return err
 }
