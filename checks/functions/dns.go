@@ -1,8 +1,10 @@
 package functions
 
 import (
+	"cmp"
 	_ "embed"
 	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -10,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/functions"
+	"github.com/ktriage/ktriage/collectors/pods"
 )
 
 //go:embed dns.md
@@ -24,7 +27,7 @@ var DNS = measure(&checks.Check{
 	Observes:  condition.ClusterDNSFails,
 	Needs: append([]collectors.Any{
 		functions.DNS, functions.AtService, functions.AtPods, functions.DNSErrors, functions.Pods, functions.From, functions.ProxyErrors, functions.Routed,
-		cluster.NodeSummary, cluster.WhatKind, cluster.Clock,
+		cluster.NodeSummary, cluster.WhatKind, cluster.Clock, pods.Waiting, pods.LateStarts,
 	}, blockers...),
 	Remedies: []checks.Remedy{
 		{Title: "show the DNS workloads, their Service and its endpoints", Command: "kubectl -n kube-system get deployments,pods,services,endpointslices -l k8s-app=kube-dns -o wide", Risk: checks.ReadOnly},
@@ -58,7 +61,12 @@ func dns(p *checks.Pass, t collectors.Target) string {
 	case len(r.Unready) == 0 && a.Whole && a.DNSPods == 0 && r.Namespace == "kube-system":
 		p.Critical(t, "the DNS Service %s has no endpoints: no CoreDNS or kube-dns pod exists", r.ID()).Remedy(restoreDNS)
 	case len(r.Unready) == 0:
-		p.Critical(t, "the DNS Service %s has no endpoints: no pod with an address matches its selector", r.ID())
+		why := "no pod with an address matches its selector"
+		pod, message := waitingDNSPod(p, r)
+		if pod != "" {
+			why = "pod " + pod + " does not start: " + message
+		}
+		reason.Kubelet(message).ExplainAny(p.Critical(t, "the DNS Service %s has no endpoints: %s", r.ID(), why))
 	default:
 		v := p.Critical(t, "the DNS Service %s has %s, and none is ready", r.ID(), checks.Count(len(r.Unready), "endpoint"))
 		if log, _ := checks.One(p, functions.DNSErrors); log.Message != "" {
@@ -69,21 +77,36 @@ func dns(p *checks.Pass, t collectors.Target) string {
 	return ""
 }
 
+// waitingDNSPod returns a pod that has no address yet, and what the kubelet or the scheduler last said of it.
+func waitingDNSPod(p *checks.Pass, r functions.Resolver) (name, message string) {
+	waiting, _ := checks.One(p, pods.Waiting)
+	events, _ := checks.One(p, pods.LateStarts)
+	for _, w := range waiting.Pods {
+		if w.Namespace != r.Namespace || w.Deleting || !strings.Contains(w.Name, "coredns") && !strings.HasPrefix(w.Name, r.Name) {
+			continue
+		}
+		if message = cmp.Or(events[w.ID()].Message, w.Raw); message != "" {
+			return w.Name, message
+		}
+	}
+	return "", ""
+}
+
 // resolves judges the queries to a Service with ready endpoints. No response proves little, unless there was a path.
 func resolves(p *checks.Pass, t collectors.Target, r functions.Resolver) string {
 	from, _ := checks.One(p, functions.From)
 	service, serviceGap := checks.One(p, functions.AtService)
-	pods, _ := checks.All(p, functions.AtPods)
-	good := slices.IndexFunc(pods, func(a collectors.Answer[functions.Lookup]) bool { return a.Gap == nil && a.Value.Error == "" })
-	wrong := slices.IndexFunc(pods, func(a collectors.Answer[functions.Lookup]) bool { return a.Value.Error != "" })
-	dead := len(pods) > 0 && !slices.ContainsFunc(pods, func(a collectors.Answer[functions.Lookup]) bool { return !a.Gap.TargetFailed() })
+	atPods, _ := checks.All(p, functions.AtPods)
+	good := slices.IndexFunc(atPods, func(a collectors.Answer[functions.Lookup]) bool { return a.Gap == nil && a.Value.Error == "" })
+	wrong := slices.IndexFunc(atPods, func(a collectors.Answer[functions.Lookup]) bool { return a.Value.Error != "" })
+	dead := len(atPods) > 0 && !slices.ContainsFunc(atPods, func(a collectors.Answer[functions.Lookup]) bool { return !a.Gap.TargetFailed() })
 	// No NetworkPolicy keeps a node from its own pods.
 	local := !slices.ContainsFunc(r.Ready, func(e functions.Endpoint) bool { return e.Node != from.Node })
 	switch {
 	case serviceGap == nil && service.Error != "":
 		p.Judge(t, failing(good >= 0), "%s responds to a query for %s with %s", r.IP, service.Name, service.Error)
 	case wrong >= 0:
-		w := pods[wrong]
+		w := atPods[wrong]
 		p.Judge(t, failing(good >= 0), "pod %s responds to a query for %s with %s", w.Target.Name, w.Value.Name, w.Value.Error)
 	case serviceGap.TargetFailed() && serviceGap.Kind != collectors.NoRoute && (dead || unrouted(p) || hasPath(p) && local):
 		p.Judge(t, failing(!dead && !local), "the DNS Service %s does not respond: %s", r.ID(), serviceGap.Detail).On("", from.Node)
@@ -91,9 +114,9 @@ func resolves(p *checks.Pass, t collectors.Target, r functions.Resolver) string 
 	case serviceGap == nil:
 		works(p, t, "%s resolves %s", r.IP, service.Name).On("", from.Node)
 	case good >= 0:
-		works(p, t, "pod %s resolves %s through a port-forward", pods[good].Target.Name, pods[good].Value.Name)
-	case len(pods) > 0:
-		return lacking("", pods[0].Gap)
+		works(p, t, "pod %s resolves %s through a port-forward", atPods[good].Target.Name, atPods[good].Value.Name)
+	case len(atPods) > 0:
+		return lacking("", atPods[0].Gap)
 	default:
 		return "the DNS Service has ready endpoints, but no query was made"
 	}

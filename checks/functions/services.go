@@ -44,6 +44,12 @@ func services(p *checks.Pass, t collectors.Target) string {
 	case unrouted(p):
 		p.Warn(nodeTarget(from.Node), "neither the Service kubernetes nor the DNS Service can be reached from this node: %s", gap.Detail).
 			On(condition.KubeProxy, from.Node)
+	case misrouted(p):
+		p.Warn(nodeTarget(from.Node), "the Service kubernetes cannot be reached from this node, although the DNS Service can and the API servers are ready: %s", gap.Detail).
+			On("", from.Node).OnlyRemedy(checks.Remedy{
+			Title: "compare its endpoints with the addresses that the API servers listen on; --advertise-address sets them", Risk: checks.ReadOnly,
+			Command: "kubectl get endpointslices -n default -l kubernetes.io/service-name=kubernetes",
+		})
 	default:
 		return lacking("", gap) + "; a run on a node or in a pod connects to a Service, and " + byProbe
 	}
@@ -63,6 +69,18 @@ func unrouted(p *checks.Pass) bool {
 	_, api := checks.One(p, functions.Routed)
 	_, dns := checks.One(p, functions.AtService)
 	return hasPath(p) && api.TargetFailed() && dns.TargetFailed() && api.Kind != collectors.NoRoute
+}
+
+// misrouted reports whether only the Service kubernetes fails, and not because an API server is stopping or starting.
+func misrouted(p *checks.Pass) bool {
+	const endpointsLag = 30 * time.Second // an API server's endpoint lease lasts 15 s, and is reconciled every 10 s
+	from, _ := checks.One(p, functions.From)
+	_, api := checks.One(p, functions.Routed)
+	_, dns := checks.One(p, functions.AtService)
+	all, gap := checks.One(p, cluster.Instances)
+	down := func(i cluster.Instance) bool { return i.Role == cluster.RoleAPIServer && !i.Ready }
+	started := lastStart(p, cluster.RoleAPIServer)
+	return !from.Pod && api.TargetFailed() && dns == nil && gap == nil && !slices.ContainsFunc(all, down) && now(p).Sub(started) > endpointsLag
 }
 
 // proxyFails reports the nodes whose kube-proxy does not follow the Services, and whether there are any.
