@@ -47,7 +47,7 @@ func (s Subject) Shows(f Function) State {
 		return Unknown // the other instances do the work
 	case f != Redundancy && s.Down() && s.runs(f), bearing == trait.Stops && s.total():
 		return Fails
-	case bearing >= trait.Impairs:
+	case bearing >= trait.Impairs, o.Kind == c.RBACDenied && (f == Schedule || f == Reconcile) && s.runs(f) && !s.Confined():
 		return Impaired
 	}
 	return Unknown
