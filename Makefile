@@ -202,6 +202,12 @@ docs:
 	$(GO) test ./internal/report -run TestThePublishedSchema -update
 	$(GO) test ./internal/integration -run 'TestReadmeShows|TestPagesShow' -update
 
+## Regenerate the table of kubeadm's output from each version on conda-forge, and test the model against them all.
+.PHONY: kubeadm-table
+kubeadm-table:
+	$(GO) test ./internal/model/kubeadm -run TestTable -update
+	$(GO) test ./internal/model/kubeadm -update
+
 ## Make the lab's recording of slow disks the embedded demo; make matrix RECORD=DIR renews the recordings.
 demo:
 	cp internal/integration/testdata/recordings/slow-fsync-150ms.tar.gz internal/run/demo.tar.gz
