@@ -92,7 +92,7 @@ func borrowing(name string, r checks.Remedy) checks.Remedy {
 
 // meant returns the only flag that the pod lacks and that a rejected name resembles, or "".
 func (p patient) meant(name string) string {
-	known := slices.Concat(strings.Fields(otherFlags[p.component]), slices.Collect(maps.Keys(defaultFiles[p.component])))
+	known := slices.Concat(strings.Fields(otherFlags[p.component]), slices.Collect(maps.Keys(defaultFiles(p.component))))
 	for _, q := range p.replicas {
 		known = append(known, q.flagNames()...)
 	}

@@ -1,38 +1,19 @@
 package repair
 
-const (
-	etc     = "/etc/kubernetes/"
-	pki     = etc + "pki/"
-	etcdPKI = pki + "etcd/"
+import (
+	"maps"
+	"strings"
+
+	"github.com/ktriage/ktriage/internal/model/kubeadm"
 )
 
-// defaultFiles holds the files that kubeadm passes to each component, by flag.
-// Source: k8s.io/kubernetes, cmd/kubeadm/app/phases/controlplane/manifests.go and phases/etcd/local.go.
-var defaultFiles = map[string]map[string]string{
-	"kube-apiserver": {
-		"client-ca-file": pki + "ca.crt", "requestheader-client-ca-file": pki + "front-proxy-ca.crt",
-		"tls-cert-file": pki + "apiserver.crt", "tls-private-key-file": pki + "apiserver.key",
-		"etcd-cafile":   etcdPKI + "ca.crt",
-		"etcd-certfile": pki + "apiserver-etcd-client.crt", "etcd-keyfile": pki + "apiserver-etcd-client.key",
-		"kubelet-client-certificate": pki + "apiserver-kubelet-client.crt", "kubelet-client-key": pki + "apiserver-kubelet-client.key",
-		"proxy-client-cert-file": pki + "front-proxy-client.crt", "proxy-client-key-file": pki + "front-proxy-client.key",
-		"service-account-key-file": pki + "sa.pub", "service-account-signing-key-file": pki + "sa.key",
-	},
-	"kube-controller-manager": {
-		"kubeconfig": etc + "controller-manager.conf", "authentication-kubeconfig": etc + "controller-manager.conf",
-		"authorization-kubeconfig": etc + "controller-manager.conf",
-		"client-ca-file":           pki + "ca.crt", "root-ca-file": pki + "ca.crt", "requestheader-client-ca-file": pki + "front-proxy-ca.crt",
-		"cluster-signing-cert-file": pki + "ca.crt", "cluster-signing-key-file": pki + "ca.key",
-		"service-account-private-key-file": pki + "sa.key",
-	},
-	"kube-scheduler": {
-		"kubeconfig": etc + "scheduler.conf", "authentication-kubeconfig": etc + "scheduler.conf",
-		"authorization-kubeconfig": etc + "scheduler.conf",
-	},
-	"etcd": {
-		"cert-file": etcdPKI + "server.crt", "key-file": etcdPKI + "server.key", "trusted-ca-file": etcdPKI + "ca.crt",
-		"peer-cert-file": etcdPKI + "peer.crt", "peer-key-file": etcdPKI + "peer.key", "peer-trusted-ca-file": etcdPKI + "ca.crt",
-	},
+const etc = "/etc/kubernetes/"
+
+// defaultFiles returns the files that every version of kubeadm passes to a component, by flag.
+func defaultFiles(component string) map[string]string {
+	p, _ := kubeadm.Expected(component, 0, kubeadm.Config{}, kubeadm.Node{})
+	maps.DeleteFunc(p.Flags, func(_, value string) bool { return !strings.HasPrefix(value, etc) })
+	return p.Flags
 }
 
 // otherFlags holds kubeadm's other flags, and those that operators add most often.

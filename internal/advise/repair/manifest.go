@@ -108,7 +108,7 @@ func (p patient) missingFile(file string) checks.Remedy {
 		return checks.Remedy{}
 	}
 	shared := agreed(p.replicas, func(q pod) string { return q.flags[names[i]] })
-	usual := defaultFiles[p.component][names[i]]
+	usual := defaultFiles(p.component)[names[i]]
 	switch {
 	case shared != file && plain(shared) && mountpath.Covered(p.mounts, shared) && !ownValue().MatchString(names[i]):
 		r := p.repoint(fmt.Sprintf("set --%s to %s, as on %s", names[i], shared, p.replicas[0].node), file, shared)

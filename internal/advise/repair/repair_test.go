@@ -18,6 +18,8 @@ import (
 	"github.com/ktriage/ktriage/internal/model/cmdline"
 )
 
+const pki = etc + "pki/"
+
 const healthy = `apiVersion: v1
 kind: Pod
 metadata:
