@@ -15,6 +15,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/model/kubeadm/stored"
 	"github.com/ktriage/ktriage/internal/parse/allowlist"
 )
 
@@ -76,7 +77,7 @@ func (r *Recorder) Record(req collectors.Request, page int, reply *collectors.Re
 		h.Families = held(req, reply)
 		h.Dropped, h.Stored, h.NotStored = reply.Dropped, reply.Stored, reply.NotStored
 		if req.Verb == collectors.Get && strings.HasPrefix(req.URL, "kube:/api") {
-			body = allowlist.Metadata(body)
+			body = allowlist.Metadata(stored.Reduce(req.URL, body))
 		}
 	}
 	r.mu.Lock()
