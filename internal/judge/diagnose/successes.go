@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/judge/assess"
 	"github.com/ktriage/ktriage/internal/judge/function"
+	"github.com/ktriage/ktriage/internal/judge/trait"
 )
 
 // EndWorking ends each message that shows functions failing, all of which have worked since.
@@ -64,6 +65,7 @@ func (t *topology) overruled(p Problem) bool {
 		until, works := t.workSince(functions, s)
 		_, delay := f.Measured(c.Latency)
 		vague := o.Logged && o.Says != 0 && o.Says < c.Suggests && f.Status == checks.Warning && !f.Has(c.Fatal) && o.Course.Phase == c.PhaseOngoing
-		return !vague || delay || s.Confined() || !works || until.Before(o.During.From) || slices.ContainsFunc(functions, func(g function.Function) bool { return s.Shows(g).Bad() })
+		rejection := trait.Has(o.Kind, trait.Rejects) || trait.Has(o.Blames, trait.Rejects) // other requests succeed meanwhile
+		return !vague || delay || rejection || s.Confined() || !works || until.Before(o.During.From) || slices.ContainsFunc(functions, func(g function.Function) bool { return s.Shows(g).Bad() })
 	})
 }

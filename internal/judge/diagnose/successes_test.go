@@ -53,6 +53,7 @@ func TestAWorkingFunctionOverrulesVagueMessages(t *testing.T) {
 		{"an excerpt stands alone", watch + "says=reason", checks.Warning},
 		{"another function worked", watch + "says=reason; seen:schedule ok #from=50", checks.Warning},
 		{"it worked before", watch + "says=reason; seen:reconcile ok #from=10", checks.Warning},
+		{"one controller is rejected while others work", watch + "says=reason blames=rbac-denied; seen:reconcile ok #from=50", checks.Warning},
 		{"the message names a cause", watch + "says=cause; seen:reconcile ok #from=50", checks.Warning},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
