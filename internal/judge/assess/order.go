@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Chronic is the age from which limited trouble is not what brought the operator.
+// Chronic is the age from which trouble is not what brought the operator.
 const Chronic = 24 * time.Hour
 
 // Sort orders items by impact and by the state of their functions, the worst first, then by evidence, which may be nil,
@@ -38,7 +38,7 @@ func Sort[T any](items []T, impact func(T) Impact, evidence func(a, b T) int) {
 // urgencyAmong orders trouble of one level.
 func (x Impact) urgencyAmong(all []Impact) int {
 	switch {
-	case x.Level == Limited && x.Lasted >= Chronic:
+	case x.Lasted >= Chronic:
 		return -2
 	case x.Dormant:
 		return -1

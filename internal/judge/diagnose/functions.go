@@ -83,8 +83,9 @@ func (t *topology) fits(o *observation, f function.Function, effect *observation
 	fails := effect.Status == checks.Critical
 	there := o.node != "" && (o.node == effect.node || slices.Contains(effect.Values(c.Node), o.node)) ||
 		slices.Contains(o.Values(c.Node), effect.node)
+	_, delay := delays[o.Kind]
 	switch {
-	case !agrees(&p, effect, names...):
+	case !agrees(&p, effect, names...), delay && len(effect.Values(c.Resource)) > 0: // a delay rejects no request
 		return false
 	case sameSubject(o, effect):
 		return true
@@ -102,12 +103,12 @@ func (t *topology) fits(o *observation, f function.Function, effect *observation
 		return true
 	case !cause.IsAddOnOf(f) && (assess.Local(cause) || assess.Local(root)):
 		return false
-	case t.chronic(o) && !t.chronic(effect), o.Has(assess.Resumed):
+	case t.chronic(o) && !t.chronic(effect), fails && t.workedDespite(o, f, effect), o.Has(assess.Resumed):
 		return false
-	case o.number(c.Latency) > 0 && fails:
+	case o.number(c.Latency) > 0 && (fails || effect.number(c.Latency) == 0):
 		return o.number(c.Latency) >= clientTimeout
 	case o.number(c.Latency) > 0:
-		return 2*t.delay(o) >= effect.number(c.Latency)
+		return 2*max(t.delay(o), o.number(c.Latency)) >= effect.number(c.Latency)
 	}
 	slight := o.Status == checks.Warning && (trait.Has(o.Kind, trait.Latent) && !o.Has(c.Failure) ||
 		tree.root(o).class() == trait.Symptom && !cause.Shows(f).Bad() && !cause.IsAddOnOf(f) && !trait.OfProgram(o.Kind))
@@ -128,6 +129,14 @@ func (t tree) passes(o *observation, k c.Kind) bool {
 func (t *topology) chronic(o *observation) bool {
 	from := cmp.Or(o.Observation.Course.First, o.During.From)
 	return max(o.number(c.Lasted), o.number(c.Age)) >= assess.Chronic.Seconds() || !from.IsZero() && t.latest.Sub(from) >= assess.Chronic
+}
+
+// workedDespite reports whether a function succeeded, at the place of its failure, long after a condition began.
+func (t *topology) workedDespite(o *observation, f function.Function, failure *observation) bool {
+	return slices.ContainsFunc(t.byKind[f.Failure()], func(x *observation) bool {
+		success := t.subject(x).Success()
+		return !success.IsZero() && x.node == failure.node && t.began(o) > t.latest.Sub(success)+aftermath
+	})
 }
 
 // restates reports whether an observation is a message which says no more than that something failed.

@@ -13,6 +13,7 @@ const (
 	deadHook    = "webhook-backend-missing /validatingwebhookconfiguration/g critical webhook=g takes=pods"
 	teamQuota   = `replicaset-failedcreate controllers/dev/a blames=quota-exceeded "owner=Deployment dev/a" queue=replicaset #pods=2`
 	threeNodes  = "node-lease-stale /n1 ok; node-lease-stale /n2 ok; node-lease-stale /n3 ok"
+	busyHost    = "host-cpu-busy /cp-1@cp-1 chronic; etcd-apply-slow /cp-1"
 	noScheduler = "scheduler-down /cp-1 critical"
 )
 
@@ -95,6 +96,29 @@ func TestWhatExplainsAFunction(t *testing.T) {
 		{"unless it names that webhook", deadHook + " namespace=shop; probed:admit critical webhook=g", "webhook-backend-missing(probed:admit)"},
 		{"not chronic trouble", "node-pressure /n1 #age=400000; probed:start-pods nodes/n1 critical", "probed:start-pods node-pressure"},
 		{"but the same when it is new", "node-pressure /n1 #age=400; probed:start-pods nodes/n1 critical", "node-pressure(probed:start-pods)"},
+		{
+			"not what it has worked despite", "node-pressure /n1 #age=3600; seen:start-pods nodes/n1 ok #from=0; probed:start-pods nodes/n1 critical",
+			"probed:start-pods node-pressure",
+		},
+		{
+			"but what began after its last success", "node-pressure /n1 #age=60; seen:start-pods nodes/n1 ok #from=0; probed:start-pods nodes/n1 critical #from=300",
+			"node-pressure(probed:start-pods)",
+		},
+		{
+			"or if that was on another node", "node-pressure /n1 #age=3600; seen:start-pods nodes/n2 ok #from=0; probed:start-pods nodes/n1 critical",
+			"node-pressure(probed:start-pods)",
+		},
+		{
+			"a new policy, not a quota that was full before", teamQuota + " #lasted=270; seen:start-pods resource=pods/status policy=p; " +
+				"seen:admit resource=pods/status policy=p blames=admission-denied", "seen:admit(seen:start-pods) replicaset-failedcreate",
+		},
+		{"not host load, if requests are rejected", busyHost + "; seen:write resource=leases", "seen:write host-cpu-busy(etcd-apply-slow)"},
+		{"nor if they fail without a timeout", busyHost + " #p99=0.6; probed:write", "probed:write host-cpu-busy(etcd-apply-slow)"},
+		{"but if they are slow", busyHost + " #p99=0.6; probed:write #p99=1", "host-cpu-busy(etcd-apply-slow(probed:write))"},
+		{
+			"it comes before chronic trouble of the same impact", "etcd-member-unreachable /cp-3 critical #age=400000; etcd-quorum-lost ok; seen:services",
+			"seen:services etcd-member-unreachable",
+		},
 		{"not a restart that is over", "kcm-restarts /cp-1 resumed; seen:reconcile critical", "seen:reconcile kcm-restarts"},
 		{"not what has ended", "log:webhook-failing says=cause ended; seen:admit critical", "seen:admit"},
 		{"not a delay that is too short", "etcd-wal-fsync-slow /cp-1 leader #p99=0.6; probed:write critical", "probed:write etcd-wal-fsync-slow"},
