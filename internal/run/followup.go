@@ -42,10 +42,6 @@ func (s Spec) admitFollowUp(r Result) Result {
 		r = r.merge(read, secondView)
 		r.Findings = append(r.Findings, slight...)
 	}
-	if slices.ContainsFunc(r.Findings, isRecalledAndEnded) {
-		d := Spec{}.diagnosed(r).Diagnosis
-		r.Findings = slices.DeleteFunc(slices.Clone(r.Findings), func(f checks.Finding) bool { return precedes(f, d) })
-	}
 	return r
 }
 

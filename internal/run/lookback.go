@@ -59,14 +59,15 @@ func (s Spec) lookBack(r Result, read *collectors.Snapshot) (_ Result, slight []
 
 func isRecalled(f checks.Finding) bool { return f.Has(assess.Recalled) }
 
-func isRecalledAndEnded(f checks.Finding) bool { return isRecalled(f) && f.Observation.Ended() }
-
-// precedes reports whether a finding is only an earlier effect of trouble that goes on. Its present effects say more.
-func precedes(f checks.Finding, d diagnose.Diagnosis) bool {
-	is := func(s diagnose.Symptom) bool { return sameRecalled(f)(s.Finding) }
-	return isRecalledAndEnded(f) && slices.ContainsFunc(d.Problems, func(p diagnose.Problem) bool {
-		return !p.Root.Observation.Over() && slices.ContainsFunc(p.Symptoms, is)
+// dropEarlierEffects drops the recalled effects of trouble that goes on. Its present effects say more.
+func (Spec) dropEarlierEffects(r Result) Result {
+	r.Findings = slices.DeleteFunc(slices.Clone(r.Findings), func(f checks.Finding) bool {
+		is := func(s diagnose.Symptom) bool { return sameRecalled(f)(s.Finding) }
+		return f.Observation.Ended() && slices.ContainsFunc(r.Diagnosis.Problems, func(p diagnose.Problem) bool {
+			return !p.Root.Observation.Over() && slices.ContainsFunc(p.Symptoms, is)
+		})
 	})
+	return r
 }
 
 // hasCause reports whether a slight finding is the effect of one that is not slight. It is too small to be a cause itself.

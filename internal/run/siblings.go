@@ -90,10 +90,10 @@ func (s Spec) blameChanges(r Result) Result {
 		r.Findings = slices.DeleteFunc(slices.Clone(r.Findings), changed)
 	}
 	r = s.diagnosed(r)
-	fleet, now := sibling.Read(r.entities()), r.Snapshot.At
-	for _, p := range r.Diagnosis.Problems {
+	fleet, now, d := sibling.Read(r.entities()), r.Snapshot.At, r.Diagnosis
+	for _, p := range d.Problems {
 		x, ok := suspectOf(r, fleet, p)
-		if !ok || x.hasConfirmedCause(r.Diagnosis) || p.Confidence == diagnose.Confirmed || diagnose.ConfidenceOf(p.Condition) == diagnose.Confirmed {
+		if !ok || x.hasConfirmedCause(d) || p.Confidence == diagnose.Confirmed || diagnose.ConfidenceOf(p.Condition) == diagnose.Confirmed {
 			continue
 		}
 		recent := slices.DeleteFunc(slices.Clone(x.differences), func(d sibling.Difference) bool { return !x.precedes(d.Changed, now, differsWithin) })
@@ -105,8 +105,12 @@ func (s Spec) blameChanges(r Result) Result {
 			continue
 		}
 		f, ok := topology.Changed(x.Instance, file, at, now, recent)
-		next := r.merge(Result{Checks: []*checks.Check{topology.FlagDrift}, Findings: []checks.Finding{f}}, policy{keepGaps, sameTarget})
-		if ok && slices.ContainsFunc(s.diagnosed(next).Diagnosis.Problems, func(q diagnose.Problem) bool {
+		if !ok {
+			continue
+		}
+		// Only the model knows whether the change explains anything. If it does, this diagnosis is the run's.
+		next := s.diagnosed(r.merge(Result{Checks: []*checks.Check{topology.FlagDrift}, Findings: []checks.Finding{f}}, policy{keepGaps, sameTarget}))
+		if slices.ContainsFunc(next.Diagnosis.Problems, func(q diagnose.Problem) bool {
 			return q.Root.Check == f.Check && q.Root.Target.Is(f.Target) && len(q.Symptoms) > 0
 		}) {
 			r = next

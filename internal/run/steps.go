@@ -11,6 +11,7 @@ type step struct {
 var judging = []step{
 	{revise: Spec.nameLocalLogs, oneView: true},
 	{revise: Spec.admitFollowUp, oneView: true},
+	{revise: Spec.dropEarlierEffects, diagnosis: true, oneView: true},
 	{revise: Spec.admitProxies, diagnosis: true, oneView: true},
 	{revise: Spec.refute},
 	{revise: Spec.compareRoutes},
