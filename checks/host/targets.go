@@ -13,7 +13,6 @@ const (
 	manifestKey condition.Key = "manifest"
 	pidKey      condition.Key = "process-id"
 	snapshotKey condition.Key = "snapshot"
-	unitKey     condition.Key = "unit"
 	urlKey      condition.Key = "url"
 )
 

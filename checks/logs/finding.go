@@ -112,7 +112,7 @@ var attributes = []struct {
 	key    condition.Key
 }{
 	{"peer", condition.Address}, {"path", condition.Path}, {"image", condition.Image}, {"webhook", condition.Webhook},
-	{"api", condition.GroupVersion}, {"port", condition.Port}, {"unit", condition.Key("unit")}, {"object", condition.Key("object")},
+	{"api", condition.GroupVersion}, {"port", condition.Port}, {"unit", assess.Unit}, {"object", assess.Object},
 }
 
 // observe tells the diagnosis engine what the finding shows.

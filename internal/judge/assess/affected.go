@@ -11,6 +11,12 @@ import (
 	"github.com/ktriage/ktriage/internal/judge/trait"
 )
 
+// Attributes that name what a finding is about.
+const (
+	Unit   c.Key = "unit"   // the systemd unit that runs a process
+	Object c.Key = "object" // an object that is missing
+)
+
 // Affected counts what suffers from a problem. Each count is a lower bound, and zero if nothing was counted.
 type Affected struct {
 	Components []c.Program `json:"components,omitempty"` // of the control plane: those that suffer most

@@ -47,6 +47,11 @@ func server(program c.Program) clause {
 
 func flagged(f c.Flag) clause { return ifCause(func(p *prediction) bool { return p.has(f) }) }
 
+// showing requires a flag of the effect.
+func showing(f c.Flag) clause {
+	return ifEffect(func(_ *topology, _ *prediction, e *observation) bool { return e.Has(f) })
+}
+
 // unlessZero rules out a cause that measured the quantity as zero.
 func unlessZero(q c.Quantity) clause {
 	return ifCause(func(p *prediction) bool {
@@ -169,7 +174,9 @@ var (
 var (
 	logged = ifEffect(func(_ *topology, _ *prediction, e *observation) bool { return e.Logged })
 	// inContainer excludes a process that systemd starts.
-	inContainer = ifEffect(func(_ *topology, _ *prediction, e *observation) bool { return !e.Logged || len(e.Values(unit)) == 0 })
+	inContainer = ifEffect(func(_ *topology, _ *prediction, e *observation) bool {
+		return !e.Logged || len(e.Values(assess.Unit)) == 0
+	})
 	// refusedThere matches kubectl's error in the same terminal session. A kubelet's own says nothing about the node's role.
 	refusedThere = ifEffect(func(_ *topology, p *prediction, e *observation) bool {
 		return e.Has(c.Refused) && !slices.Contains(e.programs, c.Kubelet) && overlap(c.Log, p.source.Values(c.Log), e.Values(c.Log))
@@ -184,8 +191,6 @@ var (
 	})
 
 	measuredNow = ifEffect(func(_ *topology, p *prediction, e *observation) bool { return !p.source.Logged && !e.Logged })
-	// recalled matches counts of the past, which only their times tie to a cause.
-	recalled = ifEffect(func(_ *topology, _ *prediction, e *observation) bool { return e.Has(assess.Recalled) })
 	// meanwhile matches failed probes at the time of the cause. A crash loop has no such times.
 	meanwhile = ifEffect(func(_ *topology, p *prediction, e *observation) bool {
 		return !e.During.From.IsZero() && near(p.source.During, e.During) && len(e.Values(c.ExitCode)) == 0 && (!e.Logged || e.Has(assess.Recalled))
@@ -227,16 +232,16 @@ var (
 	hanging = ifEffect(func(t *topology, p *prediction, e *observation) bool {
 		return e.Has(c.Hangs) && e.node == p.node && !t.failsLocally(p.node)
 	})
-	unresponsive = ifEffect(func(_ *topology, _ *prediction, e *observation) bool { return e.Has(c.Silent) })
-	silentNode   = ifEffect(func(_ *topology, _ *prediction, e *observation) bool {
+	silentNode = ifEffect(func(_ *topology, _ *prediction, e *observation) bool {
 		return e.Kind != c.NodeNotReady || e.node == "" || e.Logged || e.Has(c.Silent)
 	})
+	// A single node that is not ready needs a cause that is specific to it or to Nodes.
 	manyNodes = ifEffect(func(t *topology, p *prediction, e *observation) bool {
 		if p.source.Kind == c.EtcdNoLeader && p.source.Status != checks.Critical {
 			return e.Logged // kubelets retry, and the other members serve them
 		}
-		targeted := len(p.resources) > 0 || e.node == p.node && (p.source.includes(c.Kubelet) || p.local && t.failsLocally(p.node))
-		return e.node == "" || targeted || e.Logged || t.count(e.Kind) >= 3
+		itsOwn := e.node == p.node && (p.source.includes(c.Kubelet) || p.local && t.failsLocally(p.node))
+		return len(p.resources) > 0 || silentNode.effect(t, p, e) && (e.node == "" || itsOwn || e.Logged || t.count(e.Kind) >= 3)
 	})
 	// onlyNode needs the API server's word on the node: a run on a node alone sees no other anyway.
 	onlyNode = ifEffect(func(t *topology, p *prediction, e *observation) bool {
@@ -273,10 +278,6 @@ var (
 	timedOut = ifEffect(func(t *topology, p *prediction, e *observation) bool {
 		return e.Kind == c.LeaseRenewalSlow ||
 			e.includes(elected...) && (lostElection.effect(t, p, e) || slices.Contains(e.Values(c.Code), "5xx"))
-	})
-	// A single node that is not ready needs a cause that is specific to it or to Nodes.
-	kubeletBlocked = ifEffect(func(t *topology, p *prediction, e *observation) bool {
-		return len(p.resources) > 0 || manyNodes.effect(t, p, e) && silentNode.effect(t, p, e)
 	})
 	// A message that goes on for a minute after its prerequisite was met is a fault of its own.
 	prerequisite = clause{observed: true, masks: true, effect: func(_ *topology, p *prediction, e *observation) bool {

@@ -16,8 +16,6 @@ const (
 	electing     c.Kind = "heartbeats-missed"
 )
 
-const unit c.Key = "unit" // the systemd unit that runs a process
-
 var (
 	// What a process logs itself, and may survive. The other start-up failures are reported by its kubelet or kernel.
 	ownErrors = kinds{

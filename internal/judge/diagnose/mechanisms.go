@@ -55,7 +55,7 @@ var needed = byEffect(
 	when(kinds{c.APILeaseStale}, affects("leases"), to(c.APIServer)),
 	when(kinds{c.ProcessUnhealthy}, affects("leases"), to(elected...), sometimes),
 	when(kinds{c.NodesSilent, c.NodeLeaseStale}, affects("leases"), manyNodes),
-	when(kinds{c.NodeNotReady, c.NodeNotRegistered}, affects("nodes", "nodes/status"), kubeletBlocked),
+	when(kinds{c.NodeNotReady, c.NodeNotRegistered}, affects("nodes", "nodes/status"), manyNodes),
 	when(with(schedulerBehind, c.PodsNotScheduled), affects("pods/binding", "pods/status"), to(c.Scheduler)),
 	when(with(controllersBehind, c.ControllerSlow, c.NotReconciled, c.DiscoveryFailing),
 		affects("pods", "replicasets", "endpointslices"), to(c.Controllers), sometimes),

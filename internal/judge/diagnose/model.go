@@ -5,6 +5,7 @@ import (
 
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/connection"
+	"github.com/ktriage/ktriage/internal/judge/assess"
 )
 
 // model is the table of causes and effects. A row has the causes, the effects,
@@ -20,7 +21,7 @@ func model() []section {
 				"the measured time includes the wait for the next CPU quota", from(c.Etcd)),
 			row(kinds{c.CPUThrottled}, kinds{c.CPUStarved}, hosted, "a throttled process waits in the run queue"),
 			row(kinds{c.CPUStarved, c.CPUThrottled, c.MemoryLow, c.IOWait, c.DiskSlow, c.DiskFailing, c.DiskRemote},
-				kinds{c.ProcessUnhealthy, c.EtcdNoLeader}, hosted, "it gets too little CPU, memory or I/O to respond", unresponsive),
+				kinds{c.ProcessUnhealthy, c.EtcdNoLeader}, hosted, "it gets too little CPU, memory or I/O to respond", showing(c.Silent)),
 			row(kinds{c.MemoryLow, c.DiskFull}, kinds{c.NodePressure, c.PodsEvicted}, node,
 				"the node is short of memory or disk space"),
 			row(with(startupFailures, c.FatalError), kinds{c.ProcessDown}, same, "it keeps the process from running", deadly),
@@ -40,7 +41,7 @@ func model() []section {
 				seenOf(c.Runtime), to(c.Kubelet)),
 			row(kinds{c.ConfigChanged}, changeEffects, same, "it began after that change, and its siblings are healthy", sometimes),
 			row(kinds{c.ConfigChanged}, kinds{c.RuntimeDown}, node, "the kubelet's configuration names the runtime", seenOf(c.Kubelet), logged),
-			row(kinds{c.ProcessFrozen}, kinds{c.PortBlocked}, node, "its backlog of connections is full", inferred),
+			row(kinds{c.ProcessFrozen}, kinds{c.PortBlocked}, node, "its backlog of connections is full", showing(c.Inferred)),
 			row(kinds{c.ProcessFrozen}, notServing, same, "the process is stopped"),
 			row(kinds{c.ProcessRestarting}, kinds{c.ProcessDown}, same, "the process was down during the restart", earlier),
 		}},
@@ -87,7 +88,7 @@ func model() []section {
 			row(brokenRoutes, kinds{c.APIThrottling, c.WatchCacheFailing}, node, "its watch cache cannot be filled from etcd",
 				leadsTo(connection.EtcdPeer, connection.EtcdClient)),
 			row(brokenRoutes, kinds{c.PacketLoss}, node, "the packets are lost on that route", sometimes),
-			row(kinds{c.PacketLoss, c.CPUThrottled, c.MemberStalled}, kinds{c.PacketLoss}, hosted, "the member gets its leader's answers late", inferred),
+			row(kinds{c.PacketLoss, c.CPUThrottled, c.MemberStalled}, kinds{c.PacketLoss}, hosted, "the member gets its leader's answers late", showing(c.Inferred)),
 			row(kinds{c.PathMTU}, kinds{c.TLSFailing}, cluster, "the handshake needs large packets", logged),
 			row(brokenRoutes, kinds{c.ProcessUnhealthy, c.PodFailing}, node, "its health check needs a leader",
 				leadsTo(connection.EtcdPeer), to(c.Etcd)),
@@ -95,7 +96,7 @@ func model() []section {
 			row(brokenRoutes, kinds{c.KubeletUnreachable}, cluster, "the API server cannot reach the kubelet",
 				leadsTo(connection.Kubelet)),
 			row(kinds{c.CertNameMismatch, c.CertExpired}, kinds{c.LoadBalancerFailing}, cluster,
-				"the load balancer passes that server's certificate on", seenOf(c.APIServer), rejectsCertificate),
+				"the load balancer passes that server's certificate on", seenOf(c.APIServer), showing(c.BadCertificate)),
 			row(kinds{c.LoadBalancerFailing}, kinds{c.APIUnreachable}, cluster, "clients connect through the load balancer"),
 			row(kinds{c.LoadBalancerFailing}, kinds{c.ServiceProxyFailing}, cluster, "kube-proxy connects through the load balancer",
 				flagged(c.Most), sometimes),
@@ -244,7 +245,7 @@ func model() []section {
 			row(kinds{c.WebhookFailing, c.WebhookSkipped}, kinds{c.WebhookSlow}, same, "failing calls run into the timeout"),
 			row(with(brokenWebhook, c.ConversionFailing), with(listErrors, c.ObjectUndecodable), cluster,
 				"requests that need the webhook fail", intercepted, share(c.Resource), admitted),
-			row(kinds{c.WebhookFailing}, kinds{c.APIErrors}, cluster, "a failed call is answered with 500", recalled),
+			row(kinds{c.WebhookFailing}, kinds{c.APIErrors}, cluster, "a failed call is answered with 500", showing(assess.Recalled)),
 			row(kinds{c.WebhookSlow}, kinds{c.AdmissionSlow}, cluster, "writes wait for the webhook"),
 			row(kinds{c.WebhookSlow}, kinds{c.APISlow, c.StorageFailing}, cluster, "writes spend their time in the webhook", sometimes),
 			row(kinds{c.WebhookSlow}, kinds{c.SeatsExhausted}, cluster, "writes hold their seats while they wait", sometimes),

@@ -30,8 +30,6 @@ var (
 		}
 		return e.node != "" && e.node == p.source.node
 	}}
-	rejectsCertificate = ifEffect(func(_ *topology, _ *prediction, e *observation) bool { return e.Has(c.BadCertificate) })
-	inferred           = ifEffect(func(_ *topology, _ *prediction, e *observation) bool { return e.Has(c.Inferred) })
 	// looksDown matches a server that was only found not to respond. An exit, or its own node's word, is another fault.
 	looksDown = ifEffect(func(_ *topology, p *prediction, e *observation) bool {
 		o := p.source
