@@ -15,6 +15,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/controllers"
+	"github.com/ktriage/ktriage/collectors/webhooks"
 	"github.com/ktriage/ktriage/internal/judge/assess"
 	"github.com/ktriage/ktriage/internal/judge/load"
 )
@@ -29,7 +30,7 @@ var WritesRejected = &checks.Check{
 	Title:     "no controller's writes are rejected repeatedly",
 	Doc:       writesRejectedDoc,
 	Observes:  condition.WritesRejected,
-	Needs:     []collectors.Any{controllers.RejectedWrites, cluster.Clock, load.Attribution, apiserver.PolicyDenials, apiserver.HookCalls},
+	Needs:     []collectors.Any{controllers.RejectedWrites, cluster.Clock, load.Attribution, apiserver.PolicyDenials, apiserver.HookCalls, webhooks.Policies, webhooks.Configured, cluster.HowReached},
 	Remedies: []checks.Remedy{{
 		Title:   "show the object's events",
 		Command: "kubectl -n {ns} get events --field-selector involvedObject.name={obj}",
@@ -47,7 +48,7 @@ func writesRejected(p *checks.Pass) {
 	now := p.Now().Add(skew)
 	var due, over []controllers.RejectedWrite
 	for _, w := range writes {
-		if retries(w, now).Course().Phase == condition.PhaseEnded {
+		if retries(p, w, now).Course().Phase == condition.PhaseEnded {
 			over = append(over, w)
 		} else {
 			due = append(due, w)
@@ -65,7 +66,7 @@ func writesRejected(p *checks.Pass) {
 	found := map[string]*checks.Verdict{}
 	for _, w := range slices.Concat(due, over) {
 		if found[w.Object] == nil && len(found) < maxRejectedObjects {
-			found[w.Object] = assess.Date(reportRejected(p, w), retries(w, now))
+			found[w.Object] = assess.Date(reportRejected(p, w), retries(p, w, now))
 		}
 		if v := found[w.Object]; v != nil {
 			v.With(condition.Queue, w.Queue).With(condition.Owner, w.Kind+" "+w.Object).
@@ -75,8 +76,29 @@ func writesRejected(p *checks.Pass) {
 }
 
 // retries dates a write. The back-off doubles, so its last pause was half of the whole time.
-func retries(w controllers.RejectedWrite, now time.Time) assess.History {
-	return assess.History{Episodes: []assess.Episode{{First: w.First, Last: w.Last}}, Until: now, Rhythm: w.Last.Sub(w.First) / 2}
+// It ends with the policy or webhook that rejected it, not with its object: the next one would be rejected too.
+func retries(p *checks.Pass, w controllers.RejectedWrite, now time.Time) assess.History {
+	h := assess.History{Episodes: []assess.Episode{{First: w.First, Last: w.Last}}, Until: now, Rhythm: w.Last.Sub(w.First) / 2}
+	if w.Name != "" && deleted(p, w) {
+		h.Repair = "that " + string(w.By) + " no longer exists"
+	}
+	return h
+}
+
+// deleted reports whether the cluster's list lacks what rejected a write. Files may omit it.
+func deleted(p *checks.Pass, w controllers.RejectedWrite) bool {
+	if access, gap := checks.One(p, cluster.HowReached); gap != nil || access.Server == "" {
+		return false
+	}
+	switch w.By {
+	case controllers.ByPolicy:
+		all, gap := checks.One(p, webhooks.Policies)
+		return gap == nil && !slices.ContainsFunc(all, func(x webhooks.Policy) bool { return x.Name == w.Name })
+	case controllers.ByWebhook:
+		all, gap := checks.One(p, webhooks.Configured)
+		return gap == nil && !slices.ContainsFunc(all, func(x webhooks.Hook) bool { return x.Name == w.Name })
+	}
+	return false
 }
 
 func reportRejected(p *checks.Pass, w controllers.RejectedWrite) *checks.Verdict {
