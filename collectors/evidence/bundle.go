@@ -78,6 +78,10 @@ func (e *Evidence) placeLogs() {
 func (e *Evidence) findContainers() {
 	byName, byProgram := map[string]objectRef{}, map[interpret.Emitter]bool{}
 	ready := func(ref objectRef) bool { return e.health[ref] == healthy && e.restarts[ref] < restless }
+	// Restarts add up over a pod's life. A long log shows that the last one was long ago.
+	readyIn := func(l *logs.Log, ref objectRef) bool {
+		return ready(ref) || e.health[ref] == healthy && !l.Exited && l.Last.Sub(l.First) > logs.EpisodeGap
+	}
 	for ref := range e.health {
 		if ref.kind != podKind {
 			continue
@@ -95,19 +99,45 @@ func (e *Evidence) findContainers() {
 		l := &e.logs[i]
 		c := &l.Container
 		l.Ready = byProgram[interpret.Emitter(l.Role)]
+		if l.Role == "" && c.Namespace != "" && c.Pod == "" {
+			pods := e.podsWith(c.Namespace, c.Name)
+			l.Ready = len(pods) > 0 && !slices.ContainsFunc(pods, func(ref objectRef) bool { return !readyIn(l, ref) })
+		}
 		for part := range strings.FieldsFuncSeq(l.Path()+"/"+c.Pod, func(r rune) bool { return r == '/' || r == '_' }) {
 			ref, ok := byName[strings.TrimSuffix(part, "-previous")]
 			if own := (objectRef{podKind, c.Namespace, c.Pod}); ok && e.health[own] != unknownHealth {
 				ref = own
 			}
 			if ok && (part != c.Name || c.Pod == "") { // a manifest has the name of its container
-				c.Namespace, c.Pod, l.Ready = ref.namespace, ref.name, ready(ref)
-				// Restarts add up over a pod's life. A long log shows that the last one was long ago.
-				l.Ready = l.Ready || e.health[ref] == healthy && !l.Exited && l.Last.Sub(l.First) > logs.EpisodeGap
+				c.Namespace, c.Pod, l.Ready = ref.namespace, ref.name, readyIn(l, ref)
 			}
 		}
 		l.Stopped = e.stopped[c.ID[:min(len(c.ID), 12)]] || c.Known() && earlierRun().MatchString(l.Path())
 	}
+}
+
+// podsWith returns the pods of a namespace that have a container of that name.
+func (e *Evidence) podsWith(namespace, container string) (out []objectRef) {
+	u := unpacker{packs: &e.packs}
+	for _, o := range e.held("v1", "Pod") {
+		if o.GetNamespace() != namespace {
+			continue
+		}
+		if p := u.pod(o); p != nil && slices.ContainsFunc(p.Spec.Containers, func(c corev1.Container) bool { return c.Name == container }) {
+			out = append(out, objectRef{podKind, namespace, p.Name})
+		}
+	}
+	return out
+}
+
+// pod returns all fields of a pod, or nil if they cannot be read.
+func (u *unpacker) pod(o *object) *corev1.Pod {
+	whole := o.Object
+	if o.packed != nil {
+		whole, _ = u.read(o)
+	}
+	p, _ := whole.(*corev1.Pod)
+	return p
 }
 
 var earlierRun = lazyregexp.New(`(^|[-_./])(previous|exited)(\.insecure)?(\.(log|txt))?(\.gz)?$`)
@@ -126,11 +156,7 @@ func (e *Evidence) findHosts() {
 		if _, wanted := pods[ref]; !wanted {
 			continue
 		}
-		whole := o.Object
-		if o.packed != nil {
-			whole, _ = u.read(o) // a pod that cannot be read names no node
-		}
-		if p, ok := whole.(*corev1.Pod); ok && p != nil {
+		if p := u.pod(o); p != nil {
 			pods[ref] = p.Spec.NodeName
 		}
 	}

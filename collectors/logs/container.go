@@ -24,6 +24,7 @@ var layouts = lazyregexp.New(`(?:^|/)(?:` + strings.Join([]string{
 	`namespaces/(?<ns>[^/]+)/pods/(?<pod>[^/]+)/(?<name>[^/]+)/.*`,                       // must-gather
 	`(?:pods/logs|pod-?logs|pods)/(?<ns>[^/_]+)/(?<pod>[^/_]+)/(?:logs/)?(?<name>[^/]+)`, // troubleshoot, Sonobuoy, cluster-info dump
 	`kubernetes-logs/(?<ns>[^/]+)/(?<pod>[^/]+)`,                                         // talosctl support
+	`[\d.]{7,}/(?<ns>kube-system)/(?<name>[^/]+)`,                                        // talosctl support, older releases
 	`pod-?logs/(?:(?<ns>kube-system)-)?(?<pod>[^/]+)`,                                    // Rancher's log collector
 	`(?<name>[\w.-]+) \[(?<id>[0-9a-f]{12,})\]`,                                          // minikube logs
 }, "|") + `)$`)
