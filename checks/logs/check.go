@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
@@ -44,10 +43,7 @@ func run(p *checks.Pass, c *interpret.Check) {
 			silent = append(silent, &t.Logs[i])
 		}
 		for _, a := range found {
-			if why := deleted(p, a.reading); why != "" {
-				a.history.Repair, a.history.Relapses = why, 0
-				a.ended = a.history.Course().Phase == condition.PhaseEnded
-			}
+			a.checkSubject(p)
 			from := sourceOf(a.log, a.hit.Emitter)
 			if bySource[from] == nil {
 				sources = append(sources, from)

@@ -121,11 +121,11 @@ func (r reading) weigh() assessment {
 }
 
 // withoutEffect reports whether the objects of the input show the writer of a message to be unharmed. That settles
-// any message of an application, and one of an add-on that does not point at a cause. The control plane also
-// logs the trouble of others.
+// any message of an application, and one of an add-on that points neither at a cause nor at a node. The control
+// plane also logs the trouble of others.
 func (r reading) withoutEffect() bool {
 	l := r.log
-	return l.Ready && !r.Entry.Has(interpret.AddOn) && (!l.Container.System() || l.Role == "" && r.Precision() < condition.Suggests)
+	return l.Ready && !r.Entry.Has(interpret.AddOn) && (!l.Container.System() || l.Role == "" && r.Precision() < condition.Suggests && r.Entities["node"] == "")
 }
 
 // explainedBy returns the check that reports a bare connection error together with
