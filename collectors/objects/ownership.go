@@ -57,7 +57,7 @@ func stripOwnership(o Object) {
 		keep(path{"f:globalDefault"})
 	case *nodev1.RuntimeClass:
 		keep(path{"f:overhead"}, path{"f:scheduling"})
-	case *metav1.PartialObjectMetadata: // RBAC
+	case *RBAC:
 		keep(path{"f:rules"}, path{"f:subjects"})
 	default:
 		keep()

@@ -66,6 +66,8 @@ func Strip(o Object) {
 		if a := o.Status.Allocation; a != nil {
 			a.Devices.Config = nil
 		}
+	case *RBAC:
+		stripSubjects(o)
 	case *resourcev1.DeviceClass:
 		o.Spec.Config = nil
 	case *certificatesv1.CertificateSigningRequest:

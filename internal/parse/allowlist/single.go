@@ -6,7 +6,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// Metadata filters the metadata of an object that was fetched by name, as JSON. It returns any other body unchanged.
+// Metadata filters the metadata of an object that was fetched by name, as JSON, and the data of an add-on's ConfigMap.
+// It returns any other body unchanged.
 func Metadata(body []byte) []byte {
 	var object map[string]json.RawMessage
 	var meta metav1.ObjectMeta
@@ -18,6 +19,7 @@ func Metadata(body []byte) []byte {
 	}
 	// What has just been decoded can be encoded.
 	object["metadata"], _ = json.Marshal(Apply(&meta))
+	reduceAddon(meta, object)
 	body, _ = json.Marshal(object)
 	return body
 }

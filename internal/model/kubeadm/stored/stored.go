@@ -45,6 +45,8 @@ type Cluster struct {
 		} `json:"local,omitzero"`
 		External *ExternalEtcd `json:"external,omitempty"`
 	} `json:"etcd,omitzero"`
+
+	ControlPlaneEndpoint string `json:"controlPlaneEndpoint,omitempty"` // kube-proxy's server
 }
 
 // A Component is what is added to one static pod.
