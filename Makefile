@@ -194,6 +194,11 @@ lint:
 lint-long:
 	cd lab && $(GO) vet -tags grpcnotrace,k3s ./cmd/onebinary
 
+## Regenerate the table of upstream's default roles and bindings, through the Go module proxy.
+.PHONY: rbac-defaults
+rbac-defaults:
+	table=$$($(GO) run ./internal/dev/rbacgen) && echo "$$table" >internal/model/defaults/upstream.txt
+
 ## Regenerate docs/reference, the report schema, the log signatures, the RBAC manifests
 ## and the output shown in the docs.
 docs:

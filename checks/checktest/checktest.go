@@ -64,8 +64,8 @@ func Run(t *testing.T, pkg string, c *checks.Check) {
 			}
 		})
 	}
-	if _, ok := function.Of(c.Observes); ok {
-		seen["unknown"] = seen["outOfScope"] // which is how a function is not exercised
+	if _, ok := function.Of(c.Observes); ok || strings.HasPrefix(string(c.ID), "setup-") {
+		seen["unknown"] = seen["unknown"] || seen["outOfScope"] // which is how a function is not exercised, or a setting not compared
 	}
 	if !seen["ok"] || !seen["unknown"] || !seen["info"] && !seen["warning"] && !seen["critical"] {
 		t.Errorf("%s: its cases in %s must show ok, unknown and trouble; they show %v", c.ID, Dir(pkg, c), seen)

@@ -21,6 +21,7 @@ import (
 	"github.com/ktriage/ktriage/checks/pods"
 	"github.com/ktriage/ktriage/checks/probe"
 	"github.com/ktriage/ktriage/checks/scheduler"
+	"github.com/ktriage/ktriage/checks/setup"
 	"github.com/ktriage/ktriage/checks/topology"
 	"github.com/ktriage/ktriage/checks/webhooks"
 	"github.com/ktriage/ktriage/checks/workloads"
@@ -49,6 +50,7 @@ func All() []*checks.Check {
 		load.All,
 		probe.All,
 		functions.All,
+		setup.All,
 	)
 	slices.SortFunc(out, func(a, b *checks.Check) int { return strings.Compare(string(a.ID), string(b.ID)) })
 	return out

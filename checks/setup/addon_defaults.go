@@ -1,0 +1,323 @@
+package setup
+
+import (
+	"cmp"
+	_ "embed"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/advise/command"
+	"github.com/ktriage/ktriage/internal/advise/edit"
+	"github.com/ktriage/ktriage/internal/model/defaults"
+	"github.com/ktriage/ktriage/internal/model/kubeadm"
+)
+
+//go:embed addon_defaults.md
+var addonDefaultsDoc string
+
+// AddonDefaults follows the references of the DNS and kube-proxy add-ons, and compares their settings with kubeadm's.
+var AddonDefaults = &checks.Check{
+	ID:        "setup-addon-defaults",
+	Component: collectors.Cluster,
+	Title:     "the references of the DNS and kube-proxy add-ons resolve, and their settings are the defaults",
+	Doc:       addonDefaultsDoc,
+	Needs: []collectors.Any{
+		defaults.Addons, defaults.ByKubeadm, defaults.Configs, kubeadm.Stored, cluster.Clock, cluster.Instances, cluster.NodeSummary, cluster.WhatKind,
+	},
+	Remedies: []checks.Remedy{{
+		Title: "show the add-ons", Risk: checks.ReadOnly,
+		Command: "kubectl -n kube-system get deployments,daemonsets,services -l 'k8s-app in (kube-dns,kube-proxy)' -o wide",
+	}},
+	Run: func(p *checks.Pass) {
+		have, gap := checks.One(p, defaults.Addons)
+		if gap = cmp.Or(gap, have.Gap("Deployment", "DaemonSet", "Service", "ServiceAccount", "ConfigMap")); gap != nil {
+			notCompared(p, "", gap)
+			return
+		}
+		byKubeadm, _ := checks.One(p, defaults.ByKubeadm)
+		kind, _ := checks.One(p, cluster.WhatKind)
+		for _, a := range []addon{
+			{name: "coredns", app: "kube-dns", kind: "Deployment", serves: condition.ClusterDNSFails},
+			{name: "kube-proxy", app: "kube-proxy", kind: "DaemonSet", serves: condition.ServicesFail, program: condition.KubeProxy},
+		} {
+			a.p, a.have = p, have
+			a.kubeadm = byKubeadm && (a.name != "coredns" || kind.Distribution != cluster.Kubespray) // it installs its own
+			a.compare()
+		}
+	},
+}
+
+// An addon is the comparison of one add-on.
+type addon struct {
+	name    string // of kubeadm's workload, ServiceAccount, ConfigMap and phase
+	app     string // the label k8s-app
+	kind    string
+	serves  condition.Kind
+	program condition.Program
+
+	p       *checks.Pass
+	have    defaults.Objects
+	kubeadm bool
+	found   []*difference
+}
+
+type workload struct {
+	Ref objects.Ref
+	corev1.PodTemplateSpec
+	idle bool // it wants no pod
+}
+
+// ports returns those of all containers, and the first for UDP.
+func (w workload) ports() (all []corev1.ContainerPort, udp int32) {
+	for _, c := range w.Spec.Containers {
+		all = append(all, c.Ports...)
+	}
+	if i := slices.IndexFunc(all, func(p corev1.ContainerPort) bool { return p.Protocol == corev1.ProtocolUDP }); i >= 0 {
+		udp = all[i].ContainerPort
+	}
+	return all, udp
+}
+
+func (a *addon) compare() {
+	t := collectors.Target{Component: collectors.Cluster, Name: a.name}
+	svc := a.service()
+	all := a.workloads(svc)
+	own := defaults.InSystem(a.kind, a.name)
+	switch {
+	case len(all) > 0:
+	case svc != nil:
+		a.gone(own, "does not exist, and no other workload serves Service "+svc.Name)
+	case a.have.Get(defaults.InSystem("ServiceAccount", a.name)) != nil:
+		a.gone(own, "does not exist, but its ServiceAccount remains").Needed = false // as after a move to another implementation
+	default:
+		a.p.Nothing(t, "kube-system has no %s add-on", a.app)
+		return
+	}
+	active := slices.DeleteFunc(slices.Clone(all), func(w workload) bool { return w.idle })
+	if len(active) == 0 && len(all) > 0 {
+		active = all[:1]
+		a.idle(all[0])
+	}
+	for _, w := range active {
+		a.references(w)
+		if a.kubeadm && w.Ref == own {
+			a.settings(w)
+		}
+	}
+	switch {
+	case len(active) == 0 || a.name != "coredns":
+	case svc == nil:
+		a.gone(defaults.InSystem("Service", a.app), "does not exist, but "+active[0].Ref.String()+" does")
+	default:
+		a.routes(svc, active)
+	}
+	if slices.ContainsFunc(active, a.mountsConfig) && a.kubeadm {
+		a.config()
+	}
+	for _, d := range a.found {
+		d.report(a.p)
+	}
+	if len(a.found) == 0 {
+		a.p.OK(t, "the references of %s resolve", active[0].Ref)
+	}
+}
+
+// service is the DNS Service, or nil.
+func (a *addon) service() (svc *corev1.Service) {
+	for _, r := range a.have.Refs("Service") {
+		s := a.have.Get(r).(*corev1.Service)
+		if a.name == "coredns" && (r.Name == a.app || svc == nil && s.Spec.ClusterIP != corev1.ClusterIPNone &&
+			(strings.Contains(r.Name, a.name) || s.Labels["k8s-app"] == a.app) && slices.ContainsFunc(s.Spec.Ports, isDNS)) {
+			svc = s
+		}
+	}
+	return svc
+}
+
+func isDNS(p corev1.ServicePort) bool {
+	return p.Port == 53 && cmp.Or(p.Protocol, corev1.ProtocolUDP) == corev1.ProtocolUDP
+}
+
+func selects(svc *corev1.Service, w workload) bool {
+	return svc != nil && len(svc.Spec.Selector) > 0 && labels.SelectorFromSet(svc.Spec.Selector).Matches(labels.Set(w.Labels))
+}
+
+func (a *addon) workloads(svc *corev1.Service) (out []workload) {
+	nodes, _ := checks.One(a.p, cluster.NodeSummary)
+	for _, r := range a.have.Refs("Deployment", "DaemonSet") {
+		w := workload{Ref: r}
+		switch o := a.have.Get(r).(type) {
+		case *appsv1.Deployment:
+			w.PodTemplateSpec, w.idle = o.Spec.Template, o.Spec.Replicas != nil && *o.Spec.Replicas == 0
+		case *appsv1.DaemonSet:
+			w.PodTemplateSpec, w.idle = o.Spec.Template, nodes.Count > 0 && o.Status.DesiredNumberScheduled == 0 && o.Status.ObservedGeneration > 0
+		}
+		named := svc != nil && strings.Contains(r.Name, "dns")
+		_, udp := w.ports()
+		if r.Name == a.name || w.Labels["k8s-app"] == a.app || selects(svc, w) && (named || udp != 0) || named && udp == 53 && !w.Spec.HostNetwork {
+			out = append(out, w)
+		}
+	}
+	return out
+}
+
+// differs records a difference that the add-on cannot work with, unless the caller clears Needed.
+func (a *addon) differs(r objects.Ref, field, format string, args ...any) *difference {
+	d := &difference{ref: r, object: a.have.Get(r), field: field, text: fmt.Sprintf(format, args...), program: a.program}
+	d.Serves, d.Needed = []condition.Kind{a.serves}, true
+	a.found = append(a.found, d)
+	return d
+}
+
+func (a *addon) gone(r objects.Ref, text string) *difference {
+	d := a.differs(r, "", "%s", text)
+	d.repair = a.reinstall()
+	return d
+}
+
+func (a *addon) reinstall() []checks.Remedy {
+	r := checks.Remedy{Title: "restore the add-on from its manifest or chart, or with the cluster's installer", Risk: checks.Disruptive, Unless: onPurpose}
+	if a.kubeadm {
+		r.Title, r.Command = "install the add-on again with the cluster's configuration", "{kubeadm} init phase addon "+a.name+" --config {kubeadm-file}"
+		r.Where, r.Cost = effect.ControlPlaneNode, effect.Cost{GivesUp: "other changes to the add-on"}
+	}
+	return []checks.Remedy{r}
+}
+
+const podSpec = "spec.template.spec."
+
+var onLinux = map[string]string{corev1.LabelOSStable: "linux"}
+
+func (a *addon) idle(w workload) {
+	if w.Ref.Kind == "Deployment" {
+		d := a.differs(w.Ref, "replicas", "is scaled to 0 replicas%s", a.whereas("2"))
+		d.repair = d.edited("scale it up", change(edit.Set, "spec.replicas", 2))
+		return
+	}
+	d := a.differs(w.Ref, "nodeSelector", "selects no node with nodeSelector %s%s", labels.Set(w.Spec.NodeSelector), a.whereas(labels.Set(onLinux).String()))
+	d.repair = d.edited("run it on every Linux node", change(edit.Set, podSpec+"nodeSelector", onLinux))
+	if len(w.Spec.NodeSelector) == 0 || maps.Equal(w.Spec.NodeSelector, onLinux) {
+		d.field, d.text, d.repair = "affinity", "selects no node with its affinity and tolerations", a.reinstall()
+	}
+}
+
+// whereas gives kubeadm's value, on its clusters.
+func (a *addon) whereas(good string) string {
+	if !a.kubeadm {
+		return ""
+	}
+	return ", and kubeadm's has " + good
+}
+
+func (a *addon) mountsConfig(w workload) bool {
+	return slices.ContainsFunc(w.Spec.Volumes, func(v corev1.Volume) bool { return v.ConfigMap != nil && v.ConfigMap.Name == a.name })
+}
+
+func (a *addon) references(w workload) {
+	refer := func(kind, name, field, path string) {
+		missing := defaults.InSystem(kind, name)
+		if a.have.Get(missing) != nil || slices.ContainsFunc(a.found, func(d *difference) bool { return d.ref == missing }) {
+			return
+		}
+		var d *difference
+		if name != a.name && a.have.Get(defaults.InSystem(kind, a.name)) != nil && (kind != "ConfigMap" || !a.mountsConfig(w)) {
+			d = a.differs(w.Ref, field, "refers to %s %s, which does not exist; %[1]s %[3]s does", kind, name, a.name)
+			d.repair = d.edited("refer to "+a.name, change(edit.Set, podSpec+path, a.name))
+		} else if d = a.gone(missing, "does not exist, but "+w.Ref.String()+" refers to it"); kind == "ServiceAccount" && command.Usable(name) {
+			d.repair = []checks.Remedy{{
+				Title: "create it again", Command: "kubectl -n kube-system create serviceaccount " + command.Quote(name), Risk: checks.Safe,
+				Unless: onPurpose, Cost: effect.Cost{Confined: true, Undo: "delete the ServiceAccount"},
+			}, restart(w.Ref, "restart its pods, whose tokens belong to the deleted ServiceAccount")}
+		}
+		d.Words = [][]string{{strings.ToLower(kind), name, "not found"}}
+	}
+	refer("ServiceAccount", cmp.Or(w.Spec.ServiceAccountName, "default"), "serviceAccountName", "serviceAccountName")
+	for _, v := range w.Spec.Volumes {
+		if c := v.ConfigMap; c != nil && (c.Optional == nil || !*c.Optional) {
+			refer("ConfigMap", c.Name, "volume-"+v.Name, "volumes[name="+v.Name+"].configMap.name")
+		}
+	}
+}
+
+func restart(w objects.Ref, title string) checks.Remedy {
+	return checks.Remedy{
+		Title: title, Command: "kubectl -n kube-system rollout restart " + command.Quote(strings.ToLower(w.Kind)+"/"+w.Name),
+		Risk: checks.Disruptive, Then: true, Cost: effect.Harmless,
+	}
+}
+
+// settings compares a pod template with that in kubeadm's phases/addons/*/manifests.go, which is the same from 1.29 to 1.37.
+func (a *addon) settings(w workload) {
+	compare := func(field string, have, want any) {
+		if asJSON(have) == asJSON(want) || slices.ContainsFunc(a.found, func(d *difference) bool { return d.ref == w.Ref && d.field == field }) {
+			return
+		}
+		d := a.differs(w.Ref, field, "has %s %s%s", field, asJSON(have), a.whereas(asJSON(want)))
+		d.Needed = field == "hostNetwork" && a.name == "kube-proxy"
+		d.repair = d.edited("set kubeadm's "+field, change(edit.Set, podSpec+field, want))
+	}
+	compare("serviceAccountName", w.Spec.ServiceAccountName, a.name)
+	compare("nodeSelector", w.Spec.NodeSelector, onLinux)
+	compare("hostNetwork", w.Spec.HostNetwork, a.name == "kube-proxy")
+	tolerated := corev1.Toleration{Operator: corev1.TolerationOpExists}
+	if a.name == "coredns" {
+		compare("dnsPolicy", w.Spec.DNSPolicy, corev1.DNSDefault)
+		tolerated = corev1.Toleration{Key: "node-role.kubernetes.io/control-plane", Effect: corev1.TaintEffectNoSchedule}
+	}
+	if !slices.ContainsFunc(w.Spec.Tolerations, func(t corev1.Toleration) bool { return t.Key == "" || t.Key == tolerated.Key }) {
+		d := a.differs(w.Ref, "tolerations", "lacks the toleration %s, which kubeadm's has", asJSON(tolerated))
+		d.Needed = false
+		d.repair = d.edited("add the toleration", change(edit.Append, podSpec+"tolerations", tolerated))
+	}
+}
+
+// routes follows the DNS Service to its pods and their ports.
+func (a *addon) routes(svc *corev1.Service, all []workload) {
+	r, w := defaults.InSystem("Service", svc.Name), all[0]
+	if i := slices.IndexFunc(all, func(w workload) bool { return selects(svc, w) }); i >= 0 {
+		w = all[i]
+	} else {
+		good := w.Labels
+		if app := good["k8s-app"]; app != "" {
+			good = map[string]string{"k8s-app": app}
+		}
+		d := a.differs(r, "selector", "has the selector %q, which matches no DNS pod; those of %s have %s", labels.Set(svc.Spec.Selector), w.Ref, labels.Set(good))
+		d.repair = d.edited("select the DNS pods", change(edit.Set, "spec.selector", good))
+	}
+	ports, good := w.ports()
+	if good == 0 { // a container need not declare its ports
+		return
+	}
+	if !slices.ContainsFunc(svc.Spec.Ports, isDNS) {
+		d := a.differs(r, "ports", "has no port 53/UDP, to which pods send their queries")
+		op, path := edit.Append, "spec.ports"
+		if slices.ContainsFunc(svc.Spec.Ports, func(p corev1.ServicePort) bool { return p.Name == "dns" }) {
+			op, path = edit.Set, "spec.ports[name=dns]"
+		}
+		d.repair = d.edited("serve port 53", change(op, path, map[string]any{"name": "dns", "port": 53, "protocol": "UDP", "targetPort": good}))
+	}
+	var wrong []string
+	var changes []edit.Change
+	for i, p := range svc.Spec.Ports {
+		target := p.TargetPort.String()
+		if p.Port == 53 && !slices.ContainsFunc(ports, func(c corev1.ContainerPort) bool { return target == c.Name || target == fmt.Sprint(c.ContainerPort) }) {
+			wrong, changes = append(wrong, target), append(changes, change(edit.Set, fmt.Sprintf("spec.ports[%d].targetPort", i), good))
+		}
+	}
+	if changes != nil {
+		d := a.differs(r, "targetPort", "has targetPort %s, which no container of %s has; they serve DNS on %d", wrong[0], w.Ref, good)
+		d.repair = d.edited("send queries to the containers' port", changes...)
+	}
+}

@@ -1,0 +1,151 @@
+package setup
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/checktest"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/advise/edit"
+	"github.com/ktriage/ktriage/internal/model/defaults"
+	model "github.com/ktriage/ktriage/internal/model/setup"
+)
+
+func TestCases(t *testing.T) {
+	for _, c := range All {
+		t.Run(string(c.ID), func(t *testing.T) { checktest.Run(t, ".", c) })
+	}
+}
+
+// A breakage replaces pairs of texts in a healthy case. Without a summary it is no difference.
+type breakage struct {
+	replace         []string
+	summary, repair string
+	needed          bool
+}
+
+func (b breakage) run(t *testing.T, healthy string, c *checks.Check) (s model.Suspect) {
+	t.Helper()
+	for i := 0; i < len(b.replace); i += 2 {
+		if !strings.Contains(healthy, b.replace[i]) {
+			t.Fatalf("the case lacks %q", b.replace[i])
+		}
+	}
+	all := checktest.Findings(t, strings.NewReplacer(b.replace...).Replace(healthy), c)
+	got := slices.DeleteFunc(all, func(f checks.Finding) bool { return f.Status == checks.OK })
+	if b.summary == "" && len(got) == 0 {
+		return s
+	}
+	if len(got) != 1 || got[0].Status != checks.Info || got[0].Summary != b.summary {
+		t.Errorf("got %+v\nwant only %q", got, b.summary)
+		return s
+	}
+	r := got[0].Remedies[0]
+	if o, ok := r.Action.(*edit.Object); ok {
+		r.Command = strings.Join(o.Args(), " ")
+		for _, c := range o.Changes {
+			if _, err := c.Op.Parse(c.Name + "=" + c.Value); err != nil {
+				t.Errorf("%s: %v", r.Command, err)
+			}
+		}
+	}
+	if s, _ = model.SuspectOf(got[0]); !strings.Contains(r.Command, b.repair) || r.Unless == "" || s.Needed != b.needed {
+		t.Errorf("%s: got needed %v and the repair %s\nwant %v and a decision with %s", b.summary, s.Needed, r.Command, b.needed, b.repair)
+	}
+	return s
+}
+
+func TestAddonDifferences(t *testing.T) {
+	healthy, err := os.ReadFile("testdata/setup-addon-defaults/healthy.txtar")
+	if err != nil {
+		t.Fatal(err)
+	}
+	const edited = "; changed 2m ago by kubectl-edit"
+	for _, b := range []breakage{
+		{replace: []string{"{name: coredns, namespace: kube-system, generation", "{name: resolver, namespace: kube-system, generation"}},
+		{replace: []string{"name: kubeadm-config,", "name: other,", "dnsPolicy: Default", "dnsPolicy: None", "mode: iptables", "mode: ipvs"}},
+		{replace: []string{"https://10.0.0.10", "https://10.0.0.12"}},
+		{[]string{"replicas: 2", "replicas: 0", "generation: 2", "managedFields: [{manager: kubectl, subresource: scale}]"},
+			"Deployment kube-system/coredns is scaled to 0 replicas, and kubeadm's has 2; changed by kubectl", "--set spec.replicas=2", true},
+		{[]string{"selector: {k8s-app: kube-dns}", "selector: {k8s-app: kube-proxy}"},
+			`Service kube-system/kube-dns has the selector "k8s-app=kube-proxy", which matches no DNS pod; those of Deployment kube-system/coredns have k8s-app=kube-dns`,
+			`service/kube-dns -n kube-system --set spec.selector={"k8s-app":"kube-dns"}`, true},
+		{[]string{"targetPort: 53", "targetPort: 54"},
+			"Service kube-system/kube-dns has targetPort 54, which no container of Deployment kube-system/coredns has; they serve DNS on 53", "--set spec.ports[0].targetPort=53", true},
+		{[]string{"{name: kube-dns,", "{name: other,"},
+			"Service kube-system/kube-dns does not exist, but Deployment kube-system/coredns does", "init phase addon coredns", true},
+		{[]string{"metadata: {name: kube-proxy, namespace: kube-system} # account", ""},
+			"ServiceAccount kube-system/kube-proxy does not exist, but DaemonSet kube-system/kube-proxy refers to it", "create serviceaccount kube-proxy", true},
+		{[]string{"configMap: {name: coredns}", "configMap: {name: typo}"},
+			"Deployment kube-system/coredns refers to ConfigMap typo, which does not exist; ConfigMap coredns does", "volumes[name=config-volume].configMap.name=\"coredns\"", true},
+		{[]string{"linux}\nstatus", "plan9}\nstatus", "Scheduled: 4", "Scheduled: 0"},
+			"DaemonSet kube-system/kube-proxy selects no node with nodeSelector kubernetes.io/os=plan9, and kubeadm's has kubernetes.io/os=linux", `nodeSelector={"kubernetes.io/os":"linux"}`, true},
+		{[]string{"dnsPolicy: Default", "dnsPolicy: ClusterFirst"},
+			`Deployment kube-system/coredns has dnsPolicy "ClusterFirst", and kubeadm's has "Default"`, `dnsPolicy="Default"`, false},
+		{[]string{`    ready\n`, ""},
+			`ConfigMap kube-system/coredns key Corefile lacks the plugin "ready", which kubeadm's has` + edited, `loadbalance\n    ready\n}\n"`, true},
+		{[]string{"kubernetes cluster.local", "kubernetes other.local"},
+			`ConfigMap kube-system/coredns key Corefile has "kubernetes other.local in-addr.arpa ip6.arpa", and kubeadm's has "kubernetes cluster.local in-addr.arpa ip6.arpa"` + edited,
+			`ready\n    kubernetes cluster.local in-addr.arpa ip6.arpa {\n       pods insecure`, true},
+		{[]string{`    loop\n`, `    loop\n    etcd {\n credentials root hunter2\n }\n`},
+			`ConfigMap kube-system/coredns key Corefile has the plugin "etcd", which kubeadm's lacks` + edited, "kubectl -n kube-system edit configmap coredns", false},
+		{[]string{"mode: iptables", "mode: ipvs"},
+			`ConfigMap kube-system/kube-proxy key config.conf has mode: "ipvs", which kubeadm leaves unset`, `configSyncPeriod: 0s\nnodePortAddresses`, false},
+		{[]string{"10.0.0.10:6443", "10.0.0.10:6444"},
+			"ConfigMap kube-system/kube-proxy key kubeconfig.conf has the server https://10.0.0.10:6444, and kubeadm's has https://10.0.0.10:6443", `server: https://10.0.0.10:6443\n`, false},
+	} {
+		b.run(t, string(healthy), AddonDefaults)
+	}
+}
+
+// healthyRBAC is a kubeadm cluster with all defaults, one on each line.
+func healthyRBAC() string {
+	const api = "list kube:/apis/rbac.authorization.k8s.io/v1/"
+	lists := map[string]string{}
+	for _, d := range append(defaults.Upstream(37), defaults.Kubeadm(cluster.Release{Minor: 37}, func(string) bool { return true })...) {
+		o := objects.RBAC{Rules: d.Rules, Subjects: d.Subjects}
+		if o.Name, o.Namespace = d.Name, d.Namespace; d.Binding() {
+			o.RoleRef = objects.Ref{Kind: d.Role.Kind, Name: d.Role.Name}
+		}
+		query := "?labelSelector=kubernetes.io%2Fbootstrapping%3Drbac-defaults"
+		if d.Kubeadm {
+			query = "?fieldSelector=metadata.name%3D" + strings.ReplaceAll(d.Name, ":", "%3A")
+		}
+		for _, q := range []string{query, ""} {
+			lists[api+strings.ToLower(d.Kind)+"s"+q] += "---\n" + asJSON(o) + "\n"
+		}
+	}
+	text, _ := os.ReadFile("testdata/setup-addon-defaults/healthy.txtar")
+	for name, body := range lists {
+		text = append(text, "-- "+name+" --\n"+body...)
+	}
+	return string(text)
+}
+
+func TestRBACDifferences(t *testing.T) {
+	healthy := healthyRBAC()
+	s := breakage{[]string{`"endpoints","namespaces","pods","services"`, `"endpoints","namespaces","pods"`},
+		"ClusterRole system:coredns lacks the RBAC rule to list, watch services, which kubeadm's has",
+		`clusterrole/system:coredns --append rules={"apiGroups":[""],"resources":["services"],"verbs":["list","watch"]}`, true}.run(t, healthy, RBACDefaults)
+	if !slices.Equal(s.Serves, []condition.Kind{condition.ClusterDNSFails}) || asJSON(s.Words) != `[["system:serviceaccount:kube-system:coredns","services"]]` {
+		t.Errorf("got %+v", s)
+	}
+	const proxy = `{"kind":"ServiceAccount","namespace":"kube-system","name":"kube-proxy"}`
+	for _, b := range []breakage{
+		{},
+		{replace: []string{`{"name":"kubeadm:node-proxier"}`, `{"name":"renamed"}`}},
+		{[]string{proxy, ""}, "ClusterRoleBinding kubeadm:node-proxier lacks the RBAC subject ServiceAccount kube-system/kube-proxy, which kubeadm's has", "--append subjects=" + proxy, true},
+		{[]string{proxy, "", `{"name":"kubeadm:node-proxier"}`, `{"name":"other"}`},
+			"ClusterRoleBinding kubeadm:node-proxier does not exist; in kubeadm's default RBAC policy it binds ServiceAccount kube-system/kube-proxy to ClusterRole system:node-proxier",
+			"kubectl create clusterrolebinding kubeadm:node-proxier --clusterrole=system:node-proxier --serviceaccount=kube-system:kube-proxy --dry-run", true},
+		{[]string{`{"name":"system:controller:ttl-controller"},"rules"`, `{"name":"other"},"rules"`},
+			"ClusterRole system:controller:ttl-controller does not exist, but is in upstream's default RBAC policy", `kind: ClusterRole\nmetadata:\n  name: system:controller:ttl-controller\nrules:`, false},
+	} {
+		b.run(t, healthy, RBACDefaults)
+	}
+}

@@ -1,0 +1,88 @@
+package setup
+
+import (
+	"encoding/json"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/advise/edit"
+	model "github.com/ktriage/ktriage/internal/model/setup"
+)
+
+// A difference is how an API object departs from its default.
+type difference struct {
+	model.Suspect
+	ref     objects.Ref
+	object  metav1.Object // nil if it does not exist
+	field   string        // tells apart the differences of one object
+	text    string        // follows the object's name
+	program condition.Program
+	repair  []checks.Remedy
+}
+
+// report needs cluster.Clock.
+func (d difference) report(p *checks.Pass) {
+	d.Setting = strings.TrimSpace(d.ref.String() + " " + d.field)
+	summary := d.ref.String() + " " + d.text
+	if e := d.lastWrite(); e.Manager == "kubeadm" || e.Manager == string(condition.APIServer) {
+		// A removal leaves no entry. Only a ConfigMap's files always have their last writer's.
+		d.Original = !d.Needed && (d.ref.Kind == "ConfigMap" || d.object.GetGeneration() == 1)
+	} else if e.Manager != "" {
+		summary += "; changed"
+		if skew, _ := checks.One(p, cluster.Clock); e.Time != nil {
+			d.At = e.Time.Time
+			summary += " " + checks.Span(max(0, p.Now().Add(skew).Sub(d.At))) + " ago"
+		}
+		summary += " by " + e.Manager
+	}
+	name := strings.ToLower(d.ref.Kind) + "/" + d.ref.Name
+	if d.ref.Namespace != "" && d.ref.Namespace != metav1.NamespaceSystem {
+		name = d.ref.Namespace + "/" + name
+	}
+	t := collectors.Target{Component: collectors.Cluster, Name: strings.TrimSuffix(name+"/"+d.field, "/")}
+	d.Mark(p.Info(t, "%s", collectors.OneLine(summary, 400))).On(d.program, "").OnlyRemedy(d.repair...)
+}
+
+// lastWrite is the latest entry of managedFields that can have made the difference. That of kubectl scale has no time.
+func (d difference) lastWrite() (last metav1.ManagedFieldsEntry) {
+	if d.object == nil {
+		return last
+	}
+	for _, e := range d.object.GetManagedFields() {
+		if e.Subresource == "scale" && d.field == "replicas" {
+			return e
+		}
+		if e.Subresource == "" && (last.Time == nil || e.Time != nil && !e.Time.Before(last.Time)) {
+			last = e
+		}
+	}
+	return last
+}
+
+const onPurpose = "it was changed on purpose"
+
+// edited is the repair that makes changes to the object.
+func (d difference) edited(title string, changes ...edit.Change) []checks.Remedy {
+	action := &edit.Object{Resource: strings.ToLower(d.ref.Kind), Namespace: d.ref.Namespace, Name: d.ref.Name, Changes: changes, Owner: edit.OwnerOf(d.object)}
+	return []checks.Remedy{{Title: title, Action: action, Risk: checks.Disruptive, Unless: onPurpose, Cost: effect.Cost{Confined: d.Needed, Undo: effect.Journal}}}
+}
+
+func change(op edit.Op, path string, value any) edit.Change {
+	return edit.Change{Op: op, Name: path, Value: asJSON(value)}
+}
+
+func asJSON(value any) string {
+	b, _ := json.Marshal(value) // strings, numbers and API types
+	return string(b)
+}
+
+func notCompared(p *checks.Pass, name string, gap *collectors.Gap) {
+	p.Nothing(collectors.Target{Component: collectors.Cluster, Name: name}, "not compared: %s", collectors.OneLine(gap.Detail, 200))
+}

@@ -1,0 +1,255 @@
+package setup
+
+import (
+	"cmp"
+	_ "embed"
+	"fmt"
+	"slices"
+	"strings"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/collectors/rights"
+	"github.com/ktriage/ktriage/internal/advise/command"
+	"github.com/ktriage/ktriage/internal/advise/edit"
+	"github.com/ktriage/ktriage/internal/model/defaults"
+)
+
+//go:embed rbac_defaults.md
+var rbacDefaultsDoc string
+
+// RBACDefaults compares the default roles and bindings with those of Kubernetes and kubeadm.
+var RBACDefaults = &checks.Check{
+	ID:        "setup-rbac-defaults",
+	Component: collectors.Cluster,
+	Title:     "the default roles and bindings grant all that they were created with",
+	Doc:       rbacDefaultsDoc,
+	Needs:     []collectors.Any{defaults.Policy, defaults.RBAC, cluster.Clock},
+	Remedies: []checks.Remedy{{
+		Title: "list the default roles and bindings", Risk: checks.ReadOnly,
+		Command: "kubectl get clusterroles,clusterrolebindings -l kubernetes.io/bootstrapping=rbac-defaults",
+	}},
+	Run: rbacDefaults,
+}
+
+func rbacDefaults(p *checks.Pass) {
+	policy, policyGap := checks.One(p, defaults.Policy)
+	have, gap := checks.One(p, defaults.RBAC)
+	kinds := []string{"ClusterRole", "ClusterRoleBinding", "Role", "RoleBinding"}
+	if gap = cmp.Or(gap, policyGap); gap != nil || len(have.Refs(kinds...)) == 0 {
+		notCompared(p, "", cmp.Or(gap, have.Gap(kinds...), &collectors.Gap{Detail: "the cluster has no default role, so it does not use RBAC"}))
+		return
+	}
+	for _, kind := range kinds {
+		t := collectors.Target{Component: collectors.Cluster, Name: strings.ToLower(kind) + "s"}
+		if gap := have.Gap(kind); gap != nil {
+			notCompared(p, t.Name, gap)
+			continue
+		}
+		compared, differ := 0, false
+		for _, want := range policy {
+			if want.Kind != kind {
+				continue
+			}
+			compared++
+			if d := compareRBAC(want, have, policy); d.text != "" {
+				d.report(p)
+				differ = true
+			}
+		}
+		if !differ {
+			p.OK(t, "nothing is missing from %s", checks.Count(compared, "default "+kind))
+		}
+	}
+}
+
+// A use is the function that the holders of a role serve.
+type use struct {
+	serves  condition.Kind
+	program condition.Program
+	needed  bool
+}
+
+const controllerRole = "system:controller:"
+
+// uses has the roles without controllerRole. Any other controller serves reconcile, which can work without it.
+var uses = map[string]use{
+	"system:kube-scheduler":                          {condition.ScheduleFails, condition.Scheduler, true},
+	"system:volume-scheduler":                        {condition.ScheduleFails, condition.Scheduler, true},
+	"system::leader-locking-kube-scheduler":          {condition.ScheduleFails, condition.Scheduler, false},
+	"system:kube-controller-manager":                 {condition.ReconcileFails, condition.Controllers, true},
+	"system::leader-locking-kube-controller-manager": {condition.ReconcileFails, condition.Controllers, false},
+	"extension-apiserver-authentication-reader":      {condition.ReconcileFails, condition.Controllers, false},
+	"system:node-proxier":                            {condition.ServicesFail, condition.KubeProxy, true},
+	"system:coredns":                                 {condition.ClusterDNSFails, "", true},
+	"system:kubelet-api-admin":                       {condition.ReachKubeletsFails, "", true},
+	"deployment-controller":                          {condition.ReconcileFails, condition.Controllers, true},
+	"replicaset-controller":                          {condition.ReconcileFails, condition.Controllers, true},
+	"daemon-set-controller":                          {condition.ReconcileFails, condition.Controllers, true},
+	"statefulset-controller":                         {condition.ReconcileFails, condition.Controllers, true},
+	"job-controller":                                 {condition.ReconcileFails, condition.Controllers, true},
+	"generic-garbage-collector":                      {condition.ReconcileFails, condition.Controllers, true},
+	"namespace-controller":                           {condition.ReconcileFails, condition.Controllers, true},
+	"service-account-controller":                     {condition.StartPodsFails, condition.Controllers, true},
+	"root-ca-cert-publisher":                         {condition.StartPodsFails, condition.Controllers, true},
+	"endpointslice-controller":                       {condition.ServicesFail, condition.Controllers, true},
+	"endpoint-controller":                            {condition.ServicesFail, condition.Controllers, false},
+	"endpointslicemirroring-controller":              {condition.ServicesFail, condition.Controllers, false},
+}
+
+func useOf(want defaults.Default) use {
+	name, controller := strings.CutPrefix(want.Role.Name, controllerRole)
+	u, known := uses[name]
+	switch {
+	case controller && !known:
+		return use{condition.ReconcileFails, condition.Controllers, false}
+	case want.Binding() && want.Name == "system:node-proxier": // for a user that most installers replace with a ServiceAccount
+		return use{}
+	}
+	return u
+}
+
+// compareRBAC returns a difference without text if there is none.
+func compareRBAC(want defaults.Default, have defaults.Objects, policy []defaults.Default) difference {
+	u := useOf(want)
+	d := difference{ref: want.Ref, object: have.Get(want.Ref), program: u.program}
+	if d.Needed = u.needed; u.serves != "" {
+		d.Serves = []condition.Kind{u.serves}
+	}
+	whose := "upstream"
+	if want.Kubeadm {
+		whose = "kubeadm"
+	}
+	if want.Binding() {
+		d.compareBinding(want, have.Unbound(want), whose)
+		return d
+	}
+	var holders []objects.Ref
+	for _, b := range policy {
+		if b.Role == want.Ref {
+			holders = append(holders, b.Subjects...)
+		}
+	}
+	d.compareRole(want, holders, whose)
+	return d
+}
+
+func (d *difference) compareRole(want defaults.Default, holders []objects.Ref, whose string) {
+	role, exists := d.object.(*objects.RBAC)
+	if !exists {
+		d.text = "does not exist, but is in " + whose + "'s default RBAC policy"
+		d.Words = append(denials(holders), []string{"rbac.authorization.k8s.io", want.Name, "not found"})
+		d.repair = reconciled("create the role again", printRole(want), want.Ref)
+		return
+	}
+	var changes []edit.Change
+	var said []string
+	vital := false
+	for _, r := range defaults.Lacking(role.Rules, want.Rules) {
+		resource := slices.Concat(r.Resources, r.NonResourceURLs)[0]
+		changes = append(changes, change(edit.Append, "rules", r))
+		said = append(said, strings.Join(r.Verbs, ", ")+" "+rights.WithGroup(resource, strings.Join(r.APIGroups, "")))
+		if resource == "events" { // nothing depends on them
+			continue
+		}
+		vital = true
+		for _, s := range holders {
+			if user := defaults.User(s); user != "" {
+				d.Words = append(d.Words, []string{user, resource})
+			}
+		}
+	}
+	if changes == nil {
+		return
+	}
+	if !vital {
+		d.Serves, d.Needed, d.program = nil, false, ""
+	}
+	if len(said) > 3 {
+		said = append(said[:3], fmt.Sprintf("%d more", len(said)-3))
+	}
+	d.text = fmt.Sprintf("lacks the RBAC rule to %s, which %s's has", strings.Join(said, " and "), whose)
+	d.repair = d.edited("grant the missing permissions again", changes...)
+}
+
+func (d *difference) compareBinding(want defaults.Default, unbound []objects.Ref, whose string) {
+	if len(unbound) == 0 {
+		return
+	}
+	d.Words = denials(unbound)
+	var names []string
+	var changes []edit.Change
+	for _, s := range unbound {
+		names, changes = append(names, s.String()), append(changes, change(edit.Append, "subjects", s))
+	}
+	subjects := checks.List(names, 3)
+	switch b, exists := d.object.(*objects.RBAC); {
+	case !exists:
+		d.text = fmt.Sprintf("does not exist; in %s's default RBAC policy it binds %s to %s", whose, subjects, want.Role)
+		d.repair = reconciled("create the binding again", printBinding(want), want.Ref)
+	case b.RoleRef.Kind != want.Role.Kind || b.RoleRef.Name != want.Role.Name:
+		d.text = fmt.Sprintf("refers to the RBAC role %s, and %s's binds %s to %s", b.RoleRef.Name, whose, subjects, want.Role)
+		d.repair = reconciled("replace the binding, as its roleRef cannot be edited", printBinding(want), want.Ref)
+		d.repair[0].Cost = effect.Cost{GivesUp: "the binding's present role and subjects"}
+	default:
+		d.text = fmt.Sprintf("lacks the RBAC subject %s, which %s's has", subjects, whose)
+		d.repair = d.edited("bind the missing subjects again", changes...)
+	}
+}
+
+// denials are the words of any request that is denied to one of the subjects.
+func denials(subjects []objects.Ref) (words [][]string) {
+	for _, s := range subjects {
+		if user := defaults.User(s); user != "" {
+			words = append(words, []string{user, "forbidden"}, []string{user, "Forbidden"}, []string{user, "RBAC"})
+		}
+	}
+	return words
+}
+
+func reconciled(title, manifest string, r objects.Ref) []checks.Remedy {
+	return []checks.Remedy{{
+		Title: title, Command: manifest + " | kubectl auth reconcile -f -", Risk: checks.Disruptive, Unless: onPurpose,
+		Cost: effect.Cost{Confined: true, Undo: effect.Undo("delete " + r.String())},
+	}}
+}
+
+func printBinding(b defaults.Default) string {
+	line := fmt.Sprintf("kubectl create %s %s --%s=%s", strings.ToLower(b.Kind), b.Name, strings.ToLower(b.Role.Kind), b.Role.Name)
+	if b.Namespace != "" {
+		line += " -n " + b.Namespace
+	}
+	for _, s := range b.Subjects {
+		line += " --" + strings.ToLower(s.Kind) + "=" + strings.TrimPrefix(s.Namespace+":"+s.Name, ":")
+	}
+	return line + " --dry-run=client -o yaml"
+}
+
+// printRole writes YAML, because kubectl create cannot give resources different verbs.
+func printRole(r defaults.Default) string {
+	const label = "rbac.authorization.k8s.io/aggregate-to-"
+	type doc = map[string]any
+	meta := doc{"name": r.Name}
+	role := doc{"apiVersion": "rbac.authorization.k8s.io/v1", "kind": r.Kind, "metadata": meta, "rules": r.Rules}
+	if r.Namespace != "" {
+		meta["namespace"] = r.Namespace
+	}
+	if len(r.Rules) == 0 {
+		role["aggregationRule"] = doc{"clusterRoleSelectors": []doc{{"matchLabels": doc{label + r.Name: "true"}}}}
+	}
+	into, part := strings.CutPrefix(r.Name, "system:aggregate-to-")
+	if !part {
+		into = map[string]string{"view": "edit", "edit": "admin"}[r.Name]
+	}
+	if into != "" {
+		meta["labels"] = doc{label + into: "true"}
+	}
+	text, _ := yaml.Marshal(role) // strings, lists and maps
+	return "printf " + command.Quote(strings.ReplaceAll(string(text), "\n", `\n`))
+}
