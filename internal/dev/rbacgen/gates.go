@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// A gate is a role that depends on a feature gate, or its rule for these resources or this URL. Upstream's testdata has what the
+// A gate is a role that depends on a feature gate, its rule for these resources, or a URL in any role. Upstream's testdata has what the
 // default gates enable, so only the code tells.
 type gate struct{ role, resources string }
 
@@ -41,7 +41,7 @@ func readGates(dir string) (map[gate]bool, error) {
 				}
 				for _, l := range all[*ast.BasicLit](branch) {
 					if url := strings.Trim(l.Value, `"`); strings.HasPrefix(url, "/") {
-						gated[gate{role, url}] = true
+						gated[gate{resources: url}] = true
 					}
 				}
 				for _, call := range calls(branch, "Resources") {

@@ -104,7 +104,7 @@ func (t table) add(o object, minor int, gated map[gate]bool) {
 		lines = append(lines, "\t"+s.String())
 	}
 	for _, r := range o.Rules {
-		r.NonResourceURLs = slices.DeleteFunc(r.NonResourceURLs, func(url string) bool { return gated[gate{o.Metadata.Name, url}] })
+		r.NonResourceURLs = slices.DeleteFunc(r.NonResourceURLs, func(url string) bool { return gated[gate{resources: url}] })
 		if len(r.Resources)+len(r.NonResourceURLs) == 0 || gated[gate{o.Metadata.Name, set(r.Resources)}] {
 			continue
 		}
