@@ -1,16 +1,22 @@
 package setup
 
 import (
+	"bytes"
 	"os"
 	"slices"
 	"strings"
 	"testing"
 
+	"golang.org/x/tools/txtar"
+
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/checktest"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/advise/edit"
 	"github.com/ktriage/ktriage/internal/model/defaults"
 	model "github.com/ktriage/ktriage/internal/model/setup"
@@ -140,6 +146,9 @@ func TestRBACDifferences(t *testing.T) {
 		{},
 		{replace: []string{`{"name":"kubeadm:node-proxier"}`, `{"name":"renamed"}`}},
 		{[]string{proxy, ""}, "ClusterRoleBinding kubeadm:node-proxier lacks the RBAC subject ServiceAccount kube-system/kube-proxy, which kubeadm's has", "--append subjects=" + proxy, true},
+		{[]string{`{"kind":"Group","name":"system:nodes"}`, ""},
+			"ClusterRoleBinding kubeadm:node-autoapprove-certificate-rotation lacks the RBAC subject Group system:nodes, which kubeadm's has",
+			`subjects={"apiGroup":"rbac.authorization.k8s.io","kind":"Group","name":"system:nodes"}`, false},
 		{[]string{proxy, "", `{"name":"kubeadm:node-proxier"}`, `{"name":"other"}`},
 			"ClusterRoleBinding kubeadm:node-proxier does not exist; in kubeadm's default RBAC policy it binds ServiceAccount kube-system/kube-proxy to ClusterRole system:node-proxier",
 			"kubectl create clusterrolebinding kubeadm:node-proxier --clusterrole=system:node-proxier --serviceaccount=kube-system:kube-proxy --dry-run", true},
@@ -147,5 +156,35 @@ func TestRBACDifferences(t *testing.T) {
 			"ClusterRole system:controller:ttl-controller does not exist, but is in upstream's default RBAC policy", `kind: ClusterRole\nmetadata:\n  name: system:controller:ttl-controller\nrules:`, false},
 	} {
 		b.run(t, healthy, RBACDefaults)
+	}
+}
+
+func TestAReplayFindsTheSameDifferencesAndRepairs(t *testing.T) {
+	base, err := txtar.ParseFile("../checktest/testdata/kubeadm3.txtar")
+	if err != nil {
+		t.Fatal(err)
+	}
+	broken := strings.NewReplacer("10.0.0.10:6443", "10.0.0.10:1", "mode: iptables", "mode: ipvs", `    ready\n`, "", "targetPort: 53", "targetPort: 54",
+		`{"kind":"Group","name":"system:nodes"}`, `{"kind":"User","name":"alice@example.com"}`).Replace(healthyRBAC())
+	judge := func(src collectors.Source, o collectors.Options) []checks.Finding {
+		return checks.Run(collectors.Collect(t.Context(), src, checktest.Now, 0, o, checks.Facts(All)...).Snapshot, All)
+	}
+	var archive bytes.Buffer
+	recorder := capture.NewRecorder(&archive).Redacting(redact.New(false))
+	want := judge(capture.NewScript(checktest.Now, 0, base, txtar.Parse([]byte(broken))), collectors.Options{Recorder: recorder})
+	if err := recorder.Close(capture.Meta{StartedAt: checktest.Now}); err != nil {
+		t.Fatal(err)
+	}
+	recording, err := capture.Open(&archive)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := asJSON(judge(recording, collectors.Options{})); got != asJSON(want) || strings.Count(got, `"Status":"info"`) != 5 {
+		t.Errorf("got  %s\nwant %s, with 5 differences", got, asJSON(want))
+	}
+	have, _ := defaults.RBAC.One(collectors.Collect(t.Context(), recording, checktest.Now, 0, collectors.Options{}, defaults.RBAC).Snapshot)
+	binding := have.Get(objects.Ref{Kind: "ClusterRoleBinding", Name: "kubeadm:node-autoapprove-certificate-rotation"})
+	if got := asJSON(binding); binding == nil || strings.Contains(got, "alice") {
+		t.Errorf("got %s, want the binding without its user", got)
 	}
 }

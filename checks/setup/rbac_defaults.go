@@ -186,7 +186,11 @@ func (d *difference) compareBinding(want defaults.Default, unbound []objects.Ref
 	var names []string
 	var changes []edit.Change
 	for _, s := range unbound {
-		names, changes = append(names, s.String()), append(changes, change(edit.Append, "subjects", s))
+		var subject any = s
+		if s.Kind != "ServiceAccount" { // as the API server stores it
+			subject = map[string]string{"apiGroup": "rbac.authorization.k8s.io", "kind": s.Kind, "name": s.Name}
+		}
+		names, changes = append(names, s.String()), append(changes, change(edit.Append, "subjects", subject))
 	}
 	subjects := checks.List(names, 3)
 	switch b, exists := d.object.(*objects.RBAC); {
