@@ -17,6 +17,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/certificates"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
 //go:embed cert_refused.md
@@ -45,24 +46,6 @@ var CertRefused = &checks.Check{
 		},
 	},
 	Run: certRefused,
-}
-
-// pairs are who shows what to whom on a node.
-var pairs = []struct {
-	of    host.Role
-	cert  string
-	by    host.Role
-	ca    string
-	who   string
-	usage x509.ExtKeyUsage
-}{
-	{host.APIServer, "etcd-certfile", host.Etcd, "trusted-ca-file", "etcd", x509.ExtKeyUsageClientAuth},
-	{host.Etcd, "cert-file", host.APIServer, "etcd-cafile", "the API server", x509.ExtKeyUsageServerAuth},
-	{host.Etcd, "peer-cert-file", host.Etcd, "peer-trusted-ca-file", "an etcd peer", x509.ExtKeyUsageClientAuth},
-	{host.APIServer, "kubelet-client-certificate", host.APIServer, "client-ca-file", "the kubelet",
-		x509.ExtKeyUsageClientAuth},
-	{host.APIServer, "proxy-client-cert-file", host.APIServer, "requestheader-client-ca-file", "an aggregated API",
-		x509.ExtKeyUsageClientAuth},
 }
 
 // refused tells why a certificate would be refused by those that trust the CAs;
@@ -145,32 +128,32 @@ func certRefused(p *checks.Pass) {
 		return
 	}
 	any := false
-	for _, x := range pairs {
-		cert, ok1 := fs.Of(x.of, x.cert)
-		ca, ok2 := fs.Of(x.by, x.ca)
+	for _, x := range setup.Trusts {
+		cert, ok1 := fs.Of(host.Role(x.Of), x.Cert)
+		ca, ok2 := fs.Of(host.Role(x.By), x.CA)
 		if !ok1 || !ok2 || cert.Missing || ca.Missing {
 			continue
 		}
 		any = true
-		t := collectors.Target{Component: collectors.Host, Name: string(x.of) + "/" + x.cert, Node: nodeName(p)}
+		t := collectors.Target{Component: collectors.Host, Name: string(x.Of) + "/" + x.Cert, Node: nodeName(p)}
 		if u := cmp.Or(cert.Unread, ca.Unread); u != nil {
 			p.Unknown(t, u.Gap())
 			continue
 		}
-		if why := refused(cert.Certs, ca.Certs, x.usage, p.Now()); why != "" {
-			v := p.Critical(t, "%s does not trust %s: %s", x.who, cert.Path, why).
+		if why := refused(cert.Certs, ca.Certs, x.Usage, p.Now()); why != "" {
+			v := p.Critical(t, "%s does not trust %s: %s (--%s, verified by --%s=%s)", x.Who, cert.Path, why, x.Cert, x.CA, ca.Path).
 				Saw(host.Named, "trusted by", ca.Path, "", "").
-				With(condition.Role, string(x.of), string(x.by)).With(fileKey, cert.Path)
+				With(condition.Role, string(x.Of), string(x.By)).With(fileKey, cert.Path)
 			if renewable(fs, cert, ca, p.Now()) {
 				r := checks.Remedy{Title: "reissue the certificates and restart the components", Command: `{renew-certs}`, Risk: checks.Disruptive, Cost: effect.Harmless}
-				if x.of != host.Etcd && x.by != host.Etcd {
+				if x.Of != condition.Etcd && x.By != condition.Etcd {
 					r.Cost.Restarts = "the node's API server"
 				}
 				v.Remedy(r)
 			}
 			continue
 		}
-		if x.cert == "peer-cert-file" && wrongPeerName(p, t, cert) {
+		if x.Cert == "peer-cert-file" && wrongPeerName(p, t, cert) {
 			continue
 		}
 		p.OK(t, "%s is signed by %s", cert.Path, ca.Path).Saw(host.Named, "trusted by", ca.Path, "", "")

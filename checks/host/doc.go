@@ -42,6 +42,7 @@ var All = []*checks.Check{
 	PortTaken,
 	FileMissing,
 	CertRefused,
+	KeyMismatch,
 	KubeconfigStale,
 	ManifestDuplicate,
 	AddressMissing,

@@ -14,6 +14,7 @@ var All = []*checks.Check{
 	ComponentReplicas,
 	ColocatedZone,
 	FlagDrift,
+	FlagPair,
 	EndpointsMismatch,
 	VersionSkew,
 	VersionKnownBad,

@@ -36,8 +36,15 @@ type File struct {
 	Similar   string `json:"similar,omitempty"`   // an existing file of almost the same name, if it is missing
 	Server    string `json:"server,omitempty"`    // host:port of a kubeconfig's only cluster
 
+	// Keys identifies the public keys of half a key pair, by their SHA-256, separated by spaces. It is NoKeys if the file has none,
+	// and empty if it was not looked at.
+	Keys string `json:"keys,omitempty"`
+
 	Modified time.Time `json:"modified,omitzero"` // the file's mtime
 }
+
+// NoKeys is the Keys of a file without a key or certificate.
+const NoKeys = "none"
 
 // Of returns the file that a flag of a role names.
 func (f Files) Of(r Role, flag string) (File, bool) {

@@ -1,22 +1,31 @@
 package machine
 
 import (
+	"cmp"
+	"crypto"
+	"crypto/sha256"
+	"crypto/x509"
+	"encoding/pem"
 	"errors"
+	"fmt"
 	"io/fs"
 	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
 
+	"k8s.io/client-go/util/keyutil"
 	"sigs.k8s.io/yaml"
 
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/certificates"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/model/cmdline"
+	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
-// files inspects the files that the command lines name. It keeps certificates and
-// a kubeconfig's server address, and does not open key files.
+// files inspects the files that the command lines name. It keeps certificates, a kubeconfig's
+// server address, and of a private key only a digest of its public key.
 func (s *Source) files() host.Files {
 	var out host.Files
 	n := s.node()
@@ -81,8 +90,46 @@ func (s *Source) inspect(f host.File) host.File {
 	}
 	if err != nil {
 		f.Unread = new(missed(f.Path, err))
+	} else if !f.Empty && !f.Directory && setup.InKeyPair(condition.Program(f.Role), f.Flag) {
+		f.Keys = publicKeys(s.at(f.Path))
 	}
 	return f
+}
+
+// publicKeys returns nothing for a file that cannot be read, or whose kind of key it does not know.
+func publicKeys(file string) string {
+	b, err := readSome(file, smallFile)
+	if err != nil {
+		return ""
+	}
+	defer clear(b)
+	var ids []string
+	for block, rest := pem.Decode(b); block != nil; block, rest = pem.Decode(rest) {
+		if block.Type == "EC PARAMETERS" {
+			continue
+		}
+		der, err := x509.MarshalPKIXPublicKey(publicKey(block))
+		if clear(block.Bytes); err != nil {
+			return ""
+		}
+		ids = append(ids, fmt.Sprintf("%.8x", sha256.Sum256(der)))
+	}
+	return cmp.Or(strings.Join(ids, " "), host.NoKeys)
+}
+
+// publicKey returns nil for a block that is no certificate or key.
+func publicKey(block *pem.Block) any {
+	if cert, err := x509.ParseCertificate(block.Bytes); err == nil {
+		return cert.PublicKey
+	}
+	if key, err := x509.ParsePKIXPublicKey(block.Bytes); err == nil {
+		return key
+	}
+	key, _ := keyutil.ParsePrivateKeyPEM(pem.EncodeToMemory(block))
+	if signer, ok := key.(crypto.Signer); ok {
+		return signer.Public()
+	}
+	return nil
 }
 
 func isCertificateFlag(flag string) bool {

@@ -2,8 +2,11 @@
 package setup
 
 import (
+	"cmp"
+	"slices"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
@@ -23,11 +26,25 @@ type Suspect struct {
 	At time.Time
 	// Original is set if it has not changed since the cluster or the node was set up.
 	Original bool
+	Edit     Edit
 	// Words identify it in an error message: a message mentions it if it contains every word of one list.
 	Words [][]string
 }
 
+// An Edit says how a setting differs.
+type Edit string
+
+// The edits.
 const (
+	Altered Edit = ""
+	Removed Edit = "removed"
+	Added   Edit = "added"
+	Touched Edit = "touched" // only the time of the change is known
+	Custom  Edit = "custom"  // one of many additions, which are probably older than their file's last change
+)
+
+const (
+	editKey    c.Key = "setting-edit"
 	settingKey c.Key = "setting"
 	servesKey  c.Key = "serves"
 	wordsKey   c.Key = "mentioned-as"
@@ -40,7 +57,7 @@ const (
 
 // Mark makes a verdict the report of the suspect.
 func (s Suspect) Mark(v *checks.Verdict) *checks.Verdict {
-	v.Observes(c.ConfigChanged).With(settingKey, s.Setting).During(s.At, time.Time{})
+	v.Observes(c.ConfigChanged).With(settingKey, s.Setting).With(editKey, string(s.Edit)).During(s.At, time.Time{})
 	for _, k := range s.Serves {
 		v.With(servesKey, string(k))
 	}
@@ -63,6 +80,7 @@ func SuspectOf(f checks.Finding) (s Suspect, ok bool) {
 		return s, false
 	}
 	s = Suspect{Setting: names[0], Needed: f.Has(neededFlag), Original: f.Has(originalFlag), At: f.Observation.During.From}
+	s.Edit = Edit(cmp.Or(f.Values(editKey)...))
 	for _, k := range f.Values(servesKey) {
 		s.Serves = append(s.Serves, c.Kind(k))
 	}
@@ -70,4 +88,29 @@ func SuspectOf(f checks.Finding) (s Suspect, ok bool) {
 		s.Words = append(s.Words, strings.Split(words, wordSeparator))
 	}
 	return s, true
+}
+
+// MentionedIn reports whether a message refers to the suspect.
+func (s Suspect) MentionedIn(message string) bool {
+	return slices.ContainsFunc(s.Words, func(words []string) bool {
+		return !slices.ContainsFunc(words, func(w string) bool { return !HasWord(message, w) })
+	})
+}
+
+// HasWord reports whether a text contains a word, name or path other than as part of a longer one.
+func HasWord(text, word string) bool {
+	joins := func(b byte) bool {
+		return b == '-' || b == '_' || unicode.IsLetter(rune(b)) || unicode.IsDigit(rune(b))
+	}
+	for from := 0; word != ""; from++ {
+		i := strings.Index(text[from:], word)
+		if i < 0 {
+			break
+		}
+		from += i
+		if end := from + len(word); (from == 0 || !joins(text[from-1])) && (end == len(text) || !joins(text[end])) {
+			return true
+		}
+	}
+	return false
 }

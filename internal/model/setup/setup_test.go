@@ -1,0 +1,49 @@
+package setup
+
+import (
+	"reflect"
+	"testing"
+	"time"
+
+	"github.com/ktriage/ktriage/checks"
+	c "github.com/ktriage/ktriage/checks/condition"
+)
+
+func TestSuspectSurvivesItsFinding(t *testing.T) {
+	want := Suspect{
+		Setting: "Role a=b", Serves: []c.Kind{c.ReadsFail, c.WritesFail}, Needed: true, Original: true, Edit: Added,
+		At: time.Unix(1e9, 0), Words: [][]string{{"user x", "pods"}, {"y"}},
+	}
+	if got, ok := SuspectOf(checks.Finding(*want.Mark(&checks.Verdict{}))); !ok || !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v, want %+v", got, want)
+	}
+}
+
+func TestHasWord(t *testing.T) {
+	for text, want := range map[string]bool{
+		"--cert-file": true, "bad (--cert-file=x)": true, "--cert-files and --cert-file.": true,
+		"--peer--cert-file": false, "--cert-file-2": false, "": false,
+	} {
+		if HasWord(text, "--cert-file") != want {
+			t.Errorf("%q: want %t", text, want)
+		}
+	}
+}
+
+func TestServes(t *testing.T) {
+	for _, tt := range []struct {
+		program c.Program
+		setting string
+		serves  []c.Kind
+		needed  bool
+	}{
+		{c.APIServer, "--kubelet-client-key", []c.Kind{c.ReachKubeletsFails}, true},
+		{c.APIServer, "kubelet-timeout", []c.Kind{c.ReachKubeletsFails}, false},
+		{c.Kubelet, "clusterDNS", []c.Kind{c.ClusterDNSFails}, true},
+		{c.Scheduler, "client-ca-file", nil, false},
+	} {
+		if serves, needed := Serves(tt.program, tt.setting); !reflect.DeepEqual(serves, tt.serves) || needed != tt.needed {
+			t.Errorf("%s of %s: got %v, %t", tt.setting, tt.program, serves, needed)
+		}
+	}
+}
