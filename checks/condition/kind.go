@@ -63,7 +63,7 @@ const (
 	PodFailing        Kind = "pod-failing"        // its static pod crash-loops or fails probes
 	ConfigNotApplied  Kind = "config-not-applied" // it runs with other flags than its manifest has
 	ConfigDrift       Kind = "config-drift"       // instances have different flags
-	ConfigChanged     Kind = "config-changed"     // it fails since a change that its healthy siblings did not get
+	ConfigChanged     Kind = "config-changed"     // a setting differs from a good one, or does not resolve
 	EditUnfinished    Kind = "edit-unfinished"    // an edit of ktriage fix was neither verified nor restored
 	CPUHigh           Kind = "cpu-high"           // it uses all of its CPUs
 	MemoryHigh        Kind = "memory-high"

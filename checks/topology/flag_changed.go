@@ -3,50 +3,106 @@ package topology
 import (
 	"cmp"
 	"fmt"
-	"slices"
+	"path"
 	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/judge/origin/sibling"
+	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
-// Changed returns the finding of [FlagDrift] that an instance fails since a file was edited. The file is empty for a manifest
-// that is known by its mirror pod. It reports false if stored data or tokens depend on a difference: then the others may have to follow.
-func Changed(i *sibling.Instance, file string, at, now time.Time, ds []sibling.Difference) (checks.Finding, bool) {
-	ds = slices.DeleteFunc(slices.Clone(ds), func(d sibling.Difference) bool { return d.File != file })
+// Changed returns the advice of [FlagDrift] on a change, which the diagnosis may make the cause of a problem. It reports false
+// for a setting that only some instances have and that stored data or tokens depend on: then the others may have to follow.
+func Changed(x sibling.Change, now time.Time, undo ...checks.Remedy) (checks.Finding, bool) {
 	v := &checks.Verdict{
-		Check: FlagDrift.ID, Status: checks.Warning,
-		Target:  collectors.Target{Component: collectors.Topology, Name: fmt.Sprintf("%s/%s", i.Program, i.Node), Node: i.Node},
-		Summary: fmt.Sprintf("%s on %s fails since %s was changed %s ago", i.Program, i.Node, cmp.Or(file, "its manifest"), checks.Span(max(now.Sub(at), 0))),
+		Check: FlagDrift.ID, Status: checks.Info, Summary: describeChange(x, now),
+		Target: collectors.Target{Component: collectors.Topology, Name: fmt.Sprintf("%s/%s/%s", x.Program, strings.Join(x.Nodes, ","), settingID(x))},
 	}
-	undo := "undo the change"
-	if len(ds) > 0 {
-		v.Summary += ": " + ListDifferences(ds)
-		var names []string
-		for _, d := range ds {
-			names = append(names, d.Name)
-		}
-		undo = fmt.Sprintf("set %s as on %s", checks.List(names, 3), ds[0].Siblings[0])
+	if len(x.Nodes) == 1 {
+		v.Target.Node = x.Nodes[0]
+	} else {
+		v.With(condition.Node, x.Nodes...)
 	}
-	edit := checks.Remedy{Title: undo, Command: "vi {file}", Where: effect.Node, Risk: checks.Disruptive, Effect: effect.EditManifest}
+	s := setup.Suspect{Setting: x.Name, At: x.Changed, Edit: x.Edit, Words: mentions(x)}
+	s.Serves, s.Needed = setup.Serves(x.Program, cmp.Or(x.Flag, x.Name))
+	s.Needed = s.Needed && x.Edit == setup.Removed
+	s.Mark(v).On(x.Program, v.Target.Node).With("file", x.File).With(condition.Component, string(x.Program)).OnlyRemedy(undo...)
+	_, stateful := statefulFlag(strings.TrimPrefix(x.Name, "--"))
+	return FlagDrift.Complete(checks.Finding(*v)), !stateful || x.Others != ""
+}
+
+func settingID(x sibling.Change) string {
 	switch {
-	case file == "":
-		edit.Command = "vi {etc manifests/{component}.yaml}"
-	case i.Program == condition.Kubelet:
-		edit.Title, edit.Command, edit.Effect = edit.Title+", and restart the kubelet", "vi {file} && systemctl restart kubelet", effect.StartPods
-	case !strings.Contains(file, "/manifests/"):
-		edit.Title, edit.Command = fmt.Sprintf("restore {file}, and restart %s", i.Program), ""
+	case x.Aspect == sibling.Files:
+		return path.Base(x.File)
+	case x.Aspect == sibling.MountPaths, x.Aspect == sibling.HostPaths:
+		return "mount-" + path.Base(x.Name)
 	}
-	v.Observes(condition.ConfigChanged).On(i.Program, i.Node).Flag(condition.Inferred).During(at, time.Time{}).
-		With("file", file).With(condition.Component, string(i.Program)).OnlyRemedy(edit)
-	return FlagDrift.Complete(checks.Finding(*v)), !slices.ContainsFunc(ds, func(d sibling.Difference) bool {
-		_, stateful := statefulFlag(strings.TrimPrefix(d.Name, "--"))
-		return stateful
-	})
+	return strings.ReplaceAll(strings.TrimPrefix(x.Name, "--"), " ", "-")
+}
+
+func describeChange(x sibling.Change, now time.Time) string {
+	who, ago := fmt.Sprintf("%s on %s", x.Program, checks.List(x.Nodes, 3)), checks.Span(max(now.Sub(x.Changed), 0))
+	value, good := collectors.OneLine(x.Value, 120), collectors.OneLine(x.Others, 120)
+	source := checks.List(x.Siblings, 3)
+	var what string
+	switch {
+	case x.Edit == setup.Touched && x.Flag != "":
+		return fmt.Sprintf("%s, the --%s of %s, was changed %s ago", x.File, x.Flag, who, ago)
+	case x.Edit == setup.Touched:
+		return fmt.Sprintf("%s of %s was changed %s ago", x.File, who, ago)
+	case x.Aspect == sibling.MountPaths && x.Edit == setup.Removed:
+		what = fmt.Sprintf("has no volumeMount for %s, unlike %s", x.Name, source)
+	case x.Aspect == sibling.MountPaths:
+		what = fmt.Sprintf("has a volumeMount for %s, unlike %s", x.Name, source)
+	case x.Edit == setup.Removed && x.Others == sibling.IsSet:
+		what = fmt.Sprintf("has no %s, unlike %s", x.Name, source)
+	case x.Edit == setup.Removed:
+		what = fmt.Sprintf("has no %s, unlike %s (%s)", x.Name, source, good)
+	case x.Aspect == sibling.Flags:
+		what = fmt.Sprintf("has %s=%s (%s: %s)", x.Name, value, source, cmp.Or(good, "not set"))
+	default:
+		what = fmt.Sprintf("has %s as %s (%s: %s)", value, x.Name, source, cmp.Or(good, "not set"))
+	}
+	if x.Aspect == sibling.KubeletConfig {
+		return fmt.Sprintf("%s %s in %s, loaded %s ago", who, what, x.File, ago)
+	}
+	return fmt.Sprintf("%s %s; %s was changed %s ago", who, what, cmp.Or(x.File, "its manifest"), ago)
+}
+
+// mentions lists how an error would refer to a change: by the setting's name, or by the part of its value that is new.
+func mentions(x sibling.Change) (words [][]string) {
+	const distinctive = 6 // longer than a boolean or a port
+	all := []string{x.Name}
+	switch x.Aspect {
+	case sibling.Flags:
+		if name := strings.TrimPrefix(x.Name, "--"); strings.Count(name, "-") > 1 {
+			all = append(all, name)
+		}
+	case sibling.Files:
+		all = []string{x.File}
+	case sibling.HostPaths:
+		all = []string{x.Name[strings.Index(x.Name, "/"):]}
+	case sibling.Probes:
+		all = []string{strings.TrimSuffix(x.Name, "Probe") + " probe", strings.ToUpper(x.Name[:1]) + strings.TrimSuffix(x.Name[1:], "Probe") + " probe"}
+	}
+	for part := range strings.SplitSeq(strings.Trim(x.Value, "[]"), ",") {
+		if _, address, isURL := strings.Cut(part, "://"); isURL {
+			part = address
+		}
+		if len(part) >= distinctive && !setup.HasWord(x.Others, part) && x.Aspect != sibling.MountPaths && x.Edit != setup.Custom {
+			all = append(all, part)
+		}
+	}
+	for _, w := range all {
+		if len(w) >= distinctive {
+			words = append(words, []string{w})
+		}
+	}
+	return words
 }
 
 // ListDifferences describes the first few.

@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/judge/origin/sibling"
+	"github.com/ktriage/ktriage/internal/model/kubeadm"
 )
 
 //go:embed flag_drift.md
@@ -23,7 +24,7 @@ var FlagDrift = &checks.Check{
 	Title:     "replicas of each component have the same image and flags",
 	Doc:       flagDriftDoc,
 	Observes:  condition.ConfigDrift,
-	Needs:     []collectors.Any{cluster.Instances},
+	Needs:     []collectors.Any{cluster.Instances, kubeadm.Stored, kubeadm.StoredKubelet}, // the last two are for Changed
 	Remedies:  []checks.Remedy{compareFlags},
 	Run:       flagDrift,
 }

@@ -19,7 +19,6 @@ import (
 type suspect struct {
 	*sibling.Instance
 	differences []sibling.Difference
-	compared    bool
 	onset       time.Time // zero if unknown
 }
 
@@ -43,7 +42,7 @@ func suspectOf(r Result, fleet sibling.Fleet, p diagnose.Problem) (suspect, bool
 	if s.Instance == nil {
 		return s, false
 	}
-	s.differences, s.compared = fleet.Differences(s.Instance, func(node string) bool {
+	s.differences, _ = fleet.Differences(s.Instance, func(node string) bool {
 		return !slices.ContainsFunc(p.Siblings, func(f checks.Finding) bool { _, at := diagnose.Locate(f); return at == node })
 	})
 	for _, f := range p.Findings() {
@@ -57,16 +56,6 @@ func suspectOf(r Result, fleet sibling.Fleet, p diagnose.Problem) (suspect, bool
 	return s, true
 }
 
-// hasConfirmedCause reports whether any problem already says what is wrong with the instance.
-func (s suspect) hasConfirmedCause(d diagnose.Diagnosis) bool {
-	return slices.ContainsFunc(d.Problems, func(p diagnose.Problem) bool {
-		return p.Confidence == diagnose.Confirmed && slices.ContainsFunc(append([]checks.Finding{p.Root}, p.Siblings...), func(f checks.Finding) bool {
-			programs, node := diagnose.Locate(f)
-			return f.Status.Bad() && node == s.Node && slices.Equal(programs, []c.Program{s.Program})
-		})
-	})
-}
-
 // precedes reports whether a change was made at most that long before the failure. A crash loop dates only its last round,
 // and an earlier symptom can be an earlier fault's, so a recent change always counts.
 func (s suspect) precedes(change, now time.Time, within time.Duration) bool {
@@ -74,50 +63,8 @@ func (s suspect) precedes(change, now time.Time, within time.Duration) bool {
 	return !change.IsZero() && (now.Sub(change) < within || !s.onset.IsZero() && lead > -5*time.Second && lead < within)
 }
 
-// How long before a failure a change is taken for its cause: one that made the instance differ from its siblings, and any other.
-const (
-	differsWithin = time.Hour
-	editedWithin  = 2 * time.Minute
-)
-
-// blameChanges names a change as the cause of a problem that has no confirmed one.
-func (s Spec) blameChanges(r Result) Result {
-	if !slices.Contains(s.Checks, topology.FlagDrift) {
-		return r
-	}
-	changed := func(f checks.Finding) bool { return f.Observation.Kind == c.ConfigChanged }
-	if slices.ContainsFunc(r.Findings, changed) { // by single views, which knew less
-		r.Findings = slices.DeleteFunc(slices.Clone(r.Findings), changed)
-	}
-	r = s.diagnosed(r)
-	fleet, now, d := sibling.Read(r.entities()), r.Snapshot.At, r.Diagnosis
-	for _, p := range d.Problems {
-		x, ok := suspectOf(r, fleet, p)
-		if !ok || x.hasConfirmedCause(d) || p.Confidence == diagnose.Confirmed || diagnose.ConfidenceOf(p.Condition) == diagnose.Confirmed {
-			continue
-		}
-		recent := slices.DeleteFunc(slices.Clone(x.differences), func(d sibling.Difference) bool { return !x.precedes(d.Changed, now, differsWithin) })
-		file, at := x.LastChange()
-		unexplained := p.Root.Observation.Says == 0 && p.Root.Observation.Blames == ""
-		if len(recent) > 0 {
-			file, at = recent[0].File, recent[0].Changed
-		} else if file == "" || x.compared && x.Compares(file) || !unexplained || x.onset.IsZero() || !x.precedes(at, at.Add(differsWithin), editedWithin) {
-			continue
-		}
-		f, ok := topology.Changed(x.Instance, file, at, now, recent)
-		if !ok {
-			continue
-		}
-		// Only the model knows whether the change explains anything. If it does, this diagnosis is the run's.
-		next := s.diagnosed(r.merge(Result{Checks: []*checks.Check{topology.FlagDrift}, Findings: []checks.Finding{f}}, policy{keepGaps, sameTarget}))
-		if slices.ContainsFunc(next.Diagnosis.Problems, func(q diagnose.Problem) bool {
-			return q.Root.Check == f.Check && q.Root.Target.Is(f.Target) && len(q.Symptoms) > 0
-		}) {
-			r = next
-		}
-	}
-	return r
-}
+// differsWithin is how long before a failure a change is mentioned.
+const differsWithin = time.Hour
 
 // exitWithin is how long an exit is mentioned: the kubelet's longest back-off, twice.
 const exitWithin = 10 * time.Minute

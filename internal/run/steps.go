@@ -18,7 +18,7 @@ var judging = []step{
 	{revise: Spec.endEffects, diagnosis: true},
 	{revise: Spec.explainSpace, oneView: true},
 	{revise: Spec.isolate},
-	{revise: Spec.blameChanges},
+	{revise: Spec.listChanges},
 	{revise: Spec.groupPending, oneView: true},
 }
 

@@ -25,8 +25,10 @@ type pod struct {
 }
 
 // pods lists the static pods of the control plane.
-func pods(s *collectors.Snapshot) (out []pod) {
-	for _, i := range entity.Read(s).Instances {
+func pods(s *collectors.Snapshot) []pod { return podsOf(entity.Read(s)) }
+
+func podsOf(l *entity.List) (out []pod) {
+	for _, i := range l.Instances {
 		p := pod{component: string(i.Program), node: i.Node, name: i.StaticPod(), healthy: true}
 		for _, m := range i.Listed {
 			p.node, p.image, p.flags, p.mounts, p.memory, p.cpu = m.Node, m.Image, m.Flags, m.MountPaths, m.MemLimit, m.CPULimit

@@ -42,6 +42,9 @@ func (t *topology) assess(problems []Problem) {
 		p.Condition, p.Shared = o.cause(), t.shared(*p)
 		says, effect, rivals := t.precision(o), p.hasEffect(), t.rivals(o)
 		switch {
+		case o.blame != nil:
+			p.Confidence, p.Candidates = o.blame.confidence()
+			continue
 		case says == c.Restates:
 			p.Confidence = SymptomOnly
 		case !effect && !o.Logged && !o.Ended():

@@ -88,13 +88,14 @@ func (t *topology) group() Diagnosis {
 	}
 	tree := newTree(t.all, incoming)
 	t.explainFunctions(tree)
+	t.explainBySettings(tree)
 
 	var d Diagnosis
 	var roots []*observation
 	for _, o := range t.all {
 		switch {
 		case tree[o.index] != nil:
-		case o.Status.Bad() || o.subThreshold || o.Ended():
+		case o.Status.Bad() || o.subThreshold || o.blame != nil || o.Ended():
 			roots = append(roots, o)
 		case o.Status == checks.Unknown:
 			d.Unknown = append(d.Unknown, *o.Finding)
@@ -165,7 +166,7 @@ func (t *topology) edges() [][]edge {
 // siblings reports whether two roots are one fault on several targets. Different
 // programs that fail to run are different faults, and so are the workloads of different namespaces.
 func siblings(a, b *observation) bool {
-	return a.Check == b.Check && a.cause() == b.cause() && a.Ended() == b.Ended() && !assess.Apart(*a.Finding, *b.Finding) &&
+	return a.Check == b.Check && a.cause() == b.cause() && sameSetting(a, b) && a.Ended() == b.Ended() && !assess.Apart(*a.Finding, *b.Finding) &&
 		(!trait.Has(a.Kind, trait.PerProgram) || a.includes(b.programs...))
 }
 

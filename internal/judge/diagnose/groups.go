@@ -65,13 +65,18 @@ var (
 		c.DiscoveryFailing,
 	}
 
-	// changeEffects are what a change to one instance's configuration can do to it, and nothing says why.
-	changeEffects = slices.Concat(notServing, restarts, unreachable, failedProbes, storageErrors, kinds{
+	// clientFaults are what a client meets if its own settings or the server's are wrong.
+	clientFaults = slices.Concat(unreachable, denied, kinds{
+		c.CertUntrusted, c.CertNameMismatch, c.CredentialInvalid, c.SigningKeyChanged, c.AuthnFailing, c.TLSFailing, c.WatchFailing,
+		c.APIRemoved, c.NodeNotRegistered,
+	})
+	// changeEffects are what else a changed setting can do, as opposed to load, hardware or the network.
+	changeEffects = slices.Concat(notServing, restarts, failedProbes, storageErrors, undoneWork, kinds{
+		c.ConfigInvalid, c.ServiceProxyFailing, c.SandboxFailing, c.NoLeader, c.LeaseNotRenewed,
 		c.FatalError, c.KubeletDown, c.RuntimeDown, c.KubeletUnreachable, c.NodeNotReady, c.NodePressure, c.NodeLeaseStale,
 		c.PodsEvicted, c.EtcdNoLeader, c.PeerUnreachable, c.MemberStalled, c.EtcdSlow, c.EtcdRequestsFail, c.DBNearQuota,
 		c.SeatsExhausted, c.RequestsQueued, c.APFRejecting, c.APIThrottling, c.APITimeouts, c.APIErrors, c.APISlow, c.APIStalled,
-		c.AuthnFailing, c.AuthProviderFailing, c.AuthzWebhookSlow, c.AuditFailing, c.TLSFailing, c.ObjectUndecodable,
-		c.RequestsRejected, c.LeaseRequestsFail, c.LeaseLost,
+		c.AuthProviderFailing, c.AuthzWebhookSlow, c.AuditFailing, c.ObjectUndecodable, c.LeaseRequestsFail, c.LeaseLost,
 	})
 
 	// averaged are measured as a moving average, which outlasts its cause.

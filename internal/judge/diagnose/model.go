@@ -39,8 +39,6 @@ func model() []section {
 				"nothing starts its container", inContainer),
 			row(kinds{c.ProcessDown}, kinds{c.ProcessDown}, node, "the kubelet needs the container runtime",
 				seenOf(c.Runtime), to(c.Kubelet)),
-			row(kinds{c.ConfigChanged}, changeEffects, same, "it began after that change, and its siblings are healthy", sometimes),
-			row(kinds{c.ConfigChanged}, kinds{c.RuntimeDown}, node, "the kubelet's configuration names the runtime", seenOf(c.Kubelet), logged),
 			row(kinds{c.ProcessFrozen}, kinds{c.PortBlocked}, node, "its backlog of connections is full", showing(c.Inferred)),
 			row(kinds{c.ProcessFrozen}, notServing, same, "the process is stopped"),
 			row(kinds{c.ProcessRestarting}, kinds{c.ProcessDown}, same, "the process was down during the restart", earlier),

@@ -40,8 +40,9 @@ type observation struct {
 	c.Observation
 	scope
 	index        int
-	hypothetical bool // a candidate cause that no finding reports
-	subThreshold bool // within its alert threshold, but it accounts for a symptom
+	hypothetical bool   // a candidate cause that no finding reports
+	subThreshold bool   // within its alert threshold, but it accounts for a symptom
+	blame        *blame // set for a setting that explains a failure
 }
 
 // A topology indexes the observations of one run.

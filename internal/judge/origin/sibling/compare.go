@@ -47,8 +47,9 @@ func Common(flag, value string, own ...string) string {
 
 // A Difference is a setting on which the healthy siblings agree, and the instance does not. A value is empty if it is not set.
 type Difference struct {
+	Aspect              Aspect
 	Name, Value, Others string
-	Siblings            []string
+	Siblings            []string  // or "kubeadm"
 	File                string    // that has it; empty if it is known from the API only
 	Changed             time.Time // when that file was edited; zero if not since the node was set up
 }
@@ -76,10 +77,10 @@ func (f Fleet) Differences(i *Instance, healthy func(node string) bool) (out []D
 		}
 		for _, name := range slices.Sorted(maps.Keys(names)) {
 			mine, theirs := i.settings[a][name], others[0].settings[a][name]
-			if !i.standsOut(a, name, others) || (a == files || a == hostPaths) && (mine.value == "" || theirs.value == "") {
+			if !i.standsOut(a, name, others) || (a == Files || a == HostPaths) && (mine.value == "" || theirs.value == "") {
 				continue // a missing flag or mount is reported as that
 			}
-			d := Difference{Name: name, Value: mine.value, Others: theirs.value, File: cmp.Or(mine.file, file)}
+			d := Difference{Aspect: a, Name: name, Value: mine.value, Others: theirs.value, File: cmp.Or(mine.file, file)}
 			d.Changed = i.changes[d.File]
 			for _, o := range others {
 				d.Siblings = append(d.Siblings, o.Node)
@@ -92,15 +93,15 @@ func (f Fleet) Differences(i *Instance, healthy func(node string) bool) (out []D
 	return out, compared
 }
 
-func (i *Instance) standsOut(a aspect, name string, others []*Instance) bool {
+func (i *Instance) standsOut(a Aspect, name string, others []*Instance) bool {
 	flag := strings.TrimPrefix(name, "--")
-	perNode := slices.Contains(addressFlags, flag) || a == files || a == kubeletConfig
-	if a == flags && slices.Contains(identityFlags, flag) || perNode && len(others) < 2 {
+	perNode := slices.Contains(addressFlags, flag) || a == Files || a == KubeletConfig
+	if a == Flags && slices.Contains(identityFlags, flag) || perNode && len(others) < 2 {
 		return false // it takes two siblings to show that they have it in common
 	}
 	literal := func(x *Instance) string {
 		v := x.settings[a][name].value
-		if q, err := resource.ParseQuantity(v); a == container && err == nil {
+		if q, err := resource.ParseQuantity(v); a == Container && err == nil {
 			return q.String()
 		}
 		return v
@@ -123,11 +124,11 @@ func (i *Instance) LastChange() (file string, at time.Time) {
 	return file, at
 }
 
-// Compares reports whether the settings of a file are known, so that an edit which matters would show as a difference.
-func (i *Instance) Compares(file string) bool {
+// compares reports whether the settings of a file are known, so that an edit which matters would show as a difference.
+func (i *Instance) compares(file string) bool {
 	for a, settings := range i.settings {
 		for _, s := range settings {
-			if s.file == file && a != files {
+			if s.file == file && a != Files {
 				return true
 			}
 		}

@@ -1,5 +1,5 @@
-// Package sibling compares a failing instance with the healthy ones of its component: what differs, what changed last, and
-// who ended its process.
+// Package sibling compares an instance with the others of its component, and with what kubeadm would write: what differs, what
+// changed last, and who ended its process.
 package sibling
 
 import (
@@ -19,17 +19,18 @@ import (
 	"github.com/ktriage/ktriage/internal/model/entity"
 )
 
-// An aspect is a group of settings that a source has either whole or not at all.
-type aspect int
+// An Aspect is a group of settings that a source has either whole or not at all.
+type Aspect int
 
+// The aspects.
 const (
-	flags aspect = iota
-	container
-	mountPaths
-	hostPaths
-	probes
-	files
-	kubeletConfig
+	Flags Aspect = iota
+	Container
+	MountPaths
+	HostPaths
+	Probes
+	Files
+	KubeletConfig
 )
 
 // A setting is a value, and the file on the node that has it. That is empty if it is known from the API only.
@@ -41,10 +42,14 @@ type Instance struct {
 	Node    string
 
 	own      []string // its names and addresses
-	settings map[aspect]map[string]setting
+	settings map[Aspect]map[string]setting
 	// changes holds when each file was edited, if that was after the node was set up. The key "" is its mirror pod.
 	changes map[string]time.Time
-	exit    exit
+	readBy  map[string]string // the flag that names each file
+	started time.Time         // of its process; zero if unknown
+	// byKubeadm is set if its node has kubeadm's files.
+	byKubeadm bool
+	exit      exit
 }
 
 // A Fleet is every instance that any viewpoint knows.
@@ -85,13 +90,13 @@ func (f Fleet) Find(p condition.Program, node string) *Instance {
 }
 
 func (f *Fleet) add(p condition.Program, node string) *Instance {
-	i := &Instance{Program: p, Node: node, own: []string{node}, settings: map[aspect]map[string]setting{}, changes: map[string]time.Time{}}
+	i := &Instance{Program: p, Node: node, own: []string{node}, settings: map[Aspect]map[string]setting{}, changes: map[string]time.Time{}, readBy: map[string]string{}}
 	*f = append(*f, i)
 	return i
 }
 
 // set replaces an aspect. Empty values are not set.
-func (i *Instance) set(a aspect, file, prefix string, values map[string]string) {
+func (i *Instance) set(a Aspect, file, prefix string, values map[string]string) {
 	i.settings[a] = map[string]setting{}
 	for name, v := range values {
 		if v != "" {
@@ -101,12 +106,12 @@ func (i *Instance) set(a aspect, file, prefix string, values map[string]string) 
 }
 
 func (i *Instance) setContainer(file, image, cpu, memory string, mounts []string) {
-	i.set(container, file, "", map[string]string{"image": image, "CPU limit": cpu, "memory limit": memory})
+	i.set(Container, file, "", map[string]string{"image": image, "CPU limit": cpu, "memory limit": memory})
 	mounted := map[string]string{}
 	for _, path := range mounts {
 		mounted[i.anyNode(path)] = "mounted"
 	}
-	i.set(mountPaths, file, "", mounted)
+	i.set(MountPaths, file, "", mounted)
 }
 
 // anyNode replaces a directory that is named after the node.
@@ -126,10 +131,17 @@ func edited(times map[string]time.Time) map[string]time.Time {
 	return times
 }
 
+// rewritten reports whether a manifest is newer than one that an installer writes along with it. A joining node gets etcd's later.
+func rewritten(all []host.Manifest, m host.Manifest) bool {
+	const together = 10 * time.Second
+	kube := func(x host.Manifest) bool { return x.Role != "" && x.Role != host.Etcd && !x.Modified.IsZero() }
+	return kube(m) && slices.ContainsFunc(all, func(x host.Manifest) bool { return kube(x) && m.Modified.Sub(x.Modified) > together })
+}
+
 func (i *Instance) addPod(p entity.Listed) {
 	i.own = append(i.own, p.HostIP)
 	if len(p.Flags) > 0 && p.Image != "" {
-		i.set(flags, "", "--", p.Flags)
+		i.set(Flags, "", "--", p.Flags)
 		i.setContainer("", p.Image, p.CPULimit, p.MemLimit, p.MountPaths)
 	}
 	pods, _ := cluster.Instances.One(p.View)
@@ -157,9 +169,15 @@ func (i *Instance) addHost(n *entity.Host, manifest *host.Manifest) {
 		times[x.Path] = x.Modified
 	}
 	for _, x := range named.Configs {
-		times[x.Path] = x.Modified
+		times[x.Path], i.byKubeadm = x.Modified, i.byKubeadm || strings.HasSuffix(x.Path, "/kubeadm-flags.env")
+	}
+	if ps := n.Of(role); len(ps) > 0 {
+		i.started = ps[0].Started
 	}
 	times = edited(times)
+	if rewritten(n.Manifests, *m) {
+		times[m.Path] = m.Modified
+	}
 	uses := func(path string) {
 		if t, ok := times[path]; ok {
 			i.changes[path] = t
@@ -172,23 +190,24 @@ func (i *Instance) addHost(n *entity.Host, manifest *host.Manifest) {
 		uses(m.Path)
 		i.addManifest(*m, len(named.Configs) > 0)
 	case manifest == nil && len(n.Args(role)) > 0 && role != host.Runtime:
-		i.set(flags, "", "--", cluster.ParseFlags(n.Args(role)))
+		i.set(Flags, "", "--", cluster.ParseFlags(n.Args(role)))
 	}
 	contents := map[string]setting{}
 	for _, x := range named.Named {
 		if x.Role == role {
 			uses(x.Path)
+			i.readBy[x.Path] = x.Flag
 			describe(x, contents)
 		}
 	}
 	if len(contents) > 0 {
-		i.settings[files] = contents
+		i.settings[Files] = contents
 	}
 	for _, x := range named.Configs {
 		if x.Role == role {
 			uses(x.Path)
 			if x.Settings != nil {
-				i.set(kubeletConfig, x.Path, "", x.Settings)
+				i.set(KubeletConfig, x.Path, "", x.Settings)
 			}
 		}
 	}
@@ -197,24 +216,26 @@ func (i *Instance) addHost(n *entity.Host, manifest *host.Manifest) {
 
 // addManifest takes the settings of a static pod. An older capture has neither its CPU limit nor its probes.
 func (i *Instance) addManifest(m host.Manifest, complete bool) {
-	i.set(flags, m.Path, "--", cluster.ParseFlags(m.Args))
-	cpu := i.settings[container]["CPU limit"].value
+	i.set(Flags, m.Path, "--", cluster.ParseFlags(m.Args))
+	cpu := i.settings[Container]["CPU limit"].value
 	if complete {
 		cpu = m.CPULimit
-		i.set(probes, m.Path, "", m.Probes)
+		i.set(Probes, m.Path, "", m.Probes)
 	}
 	i.setContainer(m.Path, m.Image, cpu, m.MemoryLimit, m.MountPaths)
 	paths := map[string]string{}
 	for _, x := range m.Mounts {
 		paths[i.anyNode(x.Inside)] = x.Host
 	}
-	i.set(hostPaths, m.Path, "the hostPath of ", paths)
+	i.set(HostPaths, m.Path, "the hostPath of ", paths)
 }
+
+const serverOf = "the server of --"
 
 // describe adds what a file should have in common with its siblings' copies.
 func describe(x host.File, to map[string]setting) {
 	if x.Server != "" {
-		to["the server of --"+x.Flag] = setting{x.Server, x.Path}
+		to[serverOf+x.Flag] = setting{x.Server, x.Path}
 	}
 	certs, _ := certificates.Read([]byte(x.Certs))
 	switch {

@@ -1,0 +1,221 @@
+package diagnose
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/judge/function"
+	"github.com/ktriage/ktriage/internal/judge/trait"
+	"github.com/ktriage/ktriage/internal/model/setup"
+)
+
+// How long before a failure a change can be its cause (heuristics).
+const (
+	differsWithin    = time.Hour        // it made a setting differ from a good value
+	dependencyWithin = 10 * time.Minute // of what the failing program depends on
+	touchedWithin    = 2 * time.Minute  // nothing but its time is known
+	clockSlack       = 5 * time.Second
+
+	mostRivals = 2
+)
+
+// A blame is the diagnosis that a setting causes what is below it.
+type blame struct {
+	certain bool
+	rivals  []*observation
+}
+
+// A charge is the case against one setting for one failure.
+type charge struct {
+	*observation
+	suspect setup.Suspect
+
+	fault     bool // it is wrong in itself, and does not merely differ
+	mentioned bool // an error of the failure refers to it
+	served    bool // it serves a function that fails
+	located   bool // it belongs to the instance that fails
+}
+
+// edits are in the order of how often they break something.
+var edits = []setup.Edit{setup.Removed, setup.Altered, setup.Added, setup.Touched, setup.Custom}
+
+func (a charge) compare(b charge) int {
+	return cmp.Or(prefer(a.fault, b.fault), prefer(a.mentioned, b.mentioned), prefer(a.suspect.Edit != setup.Touched, b.suspect.Edit != setup.Touched),
+		prefer(a.served, b.served), prefer(a.located, b.located),
+		slices.Index(edits, a.suspect.Edit)-slices.Index(edits, b.suspect.Edit), b.suspect.At.Compare(a.suspect.At))
+}
+
+// proven reports whether more than time and place speak against the setting, which also rules out the rivals that have no more.
+func (a charge) proven() bool { return a.fault || a.mentioned && a.suspect.Edit != setup.Touched }
+
+// explainBySettings puts each failure below the setting that fits it best. Broken references come last, as a changed flag can
+// explain those in turn.
+func (t *topology) explainBySettings(tree tree) {
+	suspects := t.byKind[c.ConfigChanged]
+	if len(suspects) == 0 {
+		return
+	}
+	others := slices.DeleteFunc(slices.Clone(t.all), func(o *observation) bool { return o.Kind == c.ConfigChanged })
+	for _, root := range slices.Concat(others, suspects) {
+		if tree[root.index] != nil || !root.Status.Bad() || root.Over() {
+			continue
+		}
+		if charges := t.charges(root, suspects, tree); len(charges) > 0 {
+			tree[root.index] = charges[0].convict(root, charges[1:])
+		}
+	}
+}
+
+// charges lists the settings that can explain a root, the best first.
+func (t *topology) charges(root *observation, suspects []*observation, tree tree) (out []charge) {
+	signs := slices.DeleteFunc(slices.Clone(t.all), func(o *observation) bool { return !o.Status.Bad() || o.Over() || !tree.descends(o, root) })
+	failing := slices.DeleteFunc(slices.Clone(function.All), func(f function.Function) bool {
+		return !slices.ContainsFunc(signs, func(o *observation) bool { return t.subject(o).Shows(f).Bad() || t.subject(o).IsAddOnOf(f) })
+	})
+	for _, o := range suspects {
+		s, ok := setup.SuspectOf(*o.Finding)
+		if !ok || s.Original || tree.descends(o, root) {
+			continue
+		}
+		here := compatible(o.node, root.node) && (root.node == "" || o.Values(c.Node) == nil || slices.Contains(o.Values(c.Node), root.node))
+		x := charge{
+			observation: o, suspect: s, fault: o.Status.Bad(),
+			mentioned: slices.ContainsFunc(signs, func(e *observation) bool { return s.MentionedIn(e.Summary) }),
+			served:    slices.ContainsFunc(failing, func(f function.Function) bool { return slices.Contains(s.Serves, f.Failure()) }),
+			located:   here && len(o.programs) > 0 && slices.ContainsFunc(t.actors(root), func(p c.Program) bool { return o.includes(p) }),
+		}
+		if root.Kind == c.ConfigChanged {
+			if own, _ := setup.SuspectOf(*root.Finding); x.located && !x.fault && s.Edit != setup.Touched && (x.mentioned || s.Setting == own.Setting) {
+				x.mentioned, x.served = true, true
+				out = append(out, x)
+			}
+			continue
+		}
+		if trait.Has(root.cause(), trait.InManifest) && isAbout(root, s.Setting) {
+			return nil // it is about that setting already, and says what is wrong with it
+		}
+		if within := t.horizon(x, root, here); within > 0 && t.precedes(x, signs, within) {
+			out = append(out, x)
+		}
+	}
+	slices.SortStableFunc(out, charge.compare)
+	return out
+}
+
+// isAbout reports whether a finding names a setting. etcd writes its flags with one dash.
+func isAbout(o *observation, setting string) bool {
+	return setup.HasWord(o.Summary, setting) || strings.HasPrefix(setting, "--") && setup.HasWord(o.Summary, setting[1:])
+}
+
+func isFunction(o *observation) bool { _, is := function.Of(o.Kind); return is }
+
+// actors are the programs whose failure a root is.
+func (t *topology) actors(root *observation) []c.Program {
+	if isFunction(root) && root.Entity.Program == "" {
+		return trait.Programs(root.Kind)
+	}
+	return root.programs
+}
+
+// horizon returns how long before the failure the change may lie, or 0 if it is not on the failure's path.
+func (t *topology) horizon(x charge, root *observation, here bool) time.Duration {
+	harm, cause := trait.HarmOf(root.Kind), root.cause()
+	ownProcess := (harm == trait.Process || harm == trait.Container) && !isFunction(root) && len(root.programs) > 0 && !slices.Contains(root.programs, c.Workload)
+	client := slices.Contains(clientFaults, cause)
+	configurable := isFunction(root) && cause == root.Kind || client || slices.Contains(changeEffects, cause) ||
+		slices.ContainsFunc(function.All, func(f function.Function) bool {
+			return slices.Contains(x.suspect.Serves, f.Failure()) && t.subject(root).IsAddOnOf(f)
+		})
+	served := x.served && (here || !x.includes(c.Kubelet) || len(x.programs) == 0)
+	switch ofKubelet := here && slices.Contains(x.programs, c.Kubelet); {
+	case ownProcess && !x.located && !client && len(x.programs) > 0 && !(ofKubelet && x.served):
+		return 0 // another program's setting does not stop a process, unless it is the kubelet that runs it
+	case x.suspect.Edit == setup.Custom && !x.mentioned:
+		return 0
+	case x.mentioned && (served || x.located || client):
+		return differsWithin
+	case !configurable:
+		return 0
+	case x.suspect.Edit == setup.Touched:
+		if (served || x.located) && root.class() < trait.Specific && root.Says == 0 {
+			return touchedWithin
+		}
+	case served, x.located && (root.class() < trait.Specific || root.Logged || x.fault):
+		return differsWithin
+	case client && root.Logged && slices.Contains(x.programs, c.APIServer):
+		return dependencyWithin
+	}
+	return 0
+}
+
+// precedes reports whether the time of a change fits a failure. A crash loop dates only its last round, and an earlier symptom
+// can be an earlier fault's, so a recent change of a value counts whenever the failure began.
+func (t *topology) precedes(x charge, signs []*observation, within time.Duration) bool {
+	var onset time.Time
+	for _, o := range signs {
+		if from := o.During.From; !from.IsZero() && from.Before(t.latest) && (onset.IsZero() || from.Before(onset)) {
+			onset = from
+		}
+	}
+	at := x.suspect.At
+	lead := onset.Sub(at)
+	switch {
+	case x.fault, x.suspect.Needed && x.served:
+		return true
+	case at.IsZero():
+		return x.mentioned
+	case !onset.IsZero() && lead > -clockSlack && lead < within:
+		return true
+	case !x.mentioned && (x.suspect.Edit == setup.Touched || x.suspect.Edit == setup.Added && !onset.IsZero() && lead < -dependencyWithin):
+		return false // somebody may have reacted to the failure
+	}
+	return t.latest.Sub(at) < within
+}
+
+// convict makes a setting the cause of a root.
+func (x charge) convict(root *observation, others []charge) *edge {
+	first := x.blame == nil
+	if first {
+		x.blame, x.State = &blame{}, c.Present
+	}
+	var rivals []*observation
+	for _, other := range others {
+		if other.suspect.Setting != x.suspect.Setting && (!x.proven() || other.proven() && !x.fault) && len(rivals) < mostRivals {
+			rivals = append(rivals, other.observation)
+		}
+	}
+	certain := len(rivals) == 0 && (x.proven() || x.suspect.Needed && x.served)
+	if first || certain {
+		*x.blame = blame{certain, rivals}
+	}
+	because := "it was changed before that began"
+	switch {
+	case x.mentioned:
+		because = "the error refers to that setting"
+	case x.served:
+		because = "the function depends on that setting"
+	}
+	return &edge{x.observation, root, concurrent, 1, because}
+}
+
+// confidence also lists the other changes that could be the cause.
+func (b *blame) confidence() (Confidence, []Candidate) {
+	if b.certain {
+		return Confirmed, nil
+	}
+	var out []Candidate
+	for _, o := range b.rivals {
+		out = append(out, Candidate{Kind: c.ConfigChanged, Entity: o.Entity, Description: o.Summary})
+	}
+	return Likely, out
+}
+
+// sameSetting reports whether two findings are about the same setting, or about none.
+func sameSetting(a, b *observation) bool {
+	x, _ := setup.SuspectOf(*a.Finding)
+	y, _ := setup.SuspectOf(*b.Finding)
+	return x.Setting == y.Setting
+}

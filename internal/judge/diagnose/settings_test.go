@@ -1,0 +1,66 @@
+package diagnose
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestWhichSettingExplainsAFailure(t *testing.T) {
+	const (
+		now      = "seen:redundancy ok #from=10000; "
+		change   = "; ha-flag-drift /x@cp-1 info is=config-changed "
+		ofAPI    = change + "component=kube-apiserver "
+		justNow  = " #from=9900"
+		lastWeek = " #from=-600000"
+
+		noLogs   = "seen:reach-kubelets nodes/cp-1@cp-1 critical"
+		key      = ofAPI + "setting=--key serves=reach-kubelets-fails setting-edit=removed setting-needed"
+		types    = ofAPI + "setting=--types serves=reach-kubelets-fails"
+		apiDown  = "host-component-down /kube-apiserver@cp-1 role=kube-apiserver critical #from=9920"
+		etcdDown = "host-component-down /etcd@cp-1 role=etcd critical #from=9920"
+		denied   = "log:rbac-denied role=kube-controller-manager says=cause"
+		role     = "; ha-flag-drift /role info is=config-changed serves=reconcile-fails setting="
+	)
+	for _, tt := range []struct{ name, findings, says, want string }{
+		{"a difference alone", "seen:dns ok" + key + justNow, "", ""},
+		{"one that the function needs", noLogs + key + justNow, "", "--key confirmed"},
+		{"however old", noLogs + key + lastWeek, "", "--key confirmed"},
+		{"but not if the node was set up so", noLogs + key + justNow + " setting-original", "", "- symptom"},
+		{"one that serves it", noLogs + types + justNow, "", "--types likely"},
+		{"only if it is recent", noLogs + types + lastWeek, "", "- symptom"},
+		{"not one that serves another", "seen:dns critical" + key + justNow, "", "- symptom"},
+		{"a rival leaves doubt", noLogs + types + justNow + key + justNow, "", "--key likely 1"},
+		{"an error removes it", noLogs + types + " mentioned-as=DNSName" + justNow + key + justNow, "no DNSName matches", "--types confirmed"},
+		{"any setting of a process that is down", apiDown + ofAPI + "setting=--other" + justNow, "", "--other likely"},
+		{"but not of another node's", strings.Replace(apiDown, "cp-1", "cp-2", 1) + ofAPI + "setting=--other" + justNow, "", "- likely"},
+		{"nor of another program", etcdDown + ofAPI + "setting=--etcd-servers serves=reads-fail mentioned-as=10.0.0.1" + justNow, "10.0.0.1 refuses", "- likely"},
+		{"unless that is its kubelet", etcdDown + change + "component=kubelet setting=staticPodPath serves=reads-fail" + justNow, "", "staticPodPath likely"},
+		{"not a full disk", "host-disk-full /var@cp-1 critical failure" + ofAPI + "setting=--other" + justNow, "", "- confirmed"},
+		{"a flag that was added in response", "host-component-down /kube-apiserver@cp-1 role=kube-apiserver critical #from=8000" + ofAPI + "setting=--v setting-edit=added" + justNow, "", "- likely"},
+		{"one of many custom flags", apiDown + ofAPI + "setting=--audit setting-edit=custom" + justNow, "", "- likely"},
+		{"a file that was touched just before", apiDown + ofAPI + "setting=/f setting-edit=touched" + justNow, "", "/f likely"},
+		{"not ten minutes before", apiDown + ofAPI + "setting=/f setting-edit=touched #from=9320", "", "- likely"},
+		{"a known difference comes before it", apiDown + ofAPI + "setting=/f setting-edit=touched #from=9910" + ofAPI + "setting=--other" + justNow, "", "--other likely 1"},
+		{"a check that names the flag stays", "host-flag-refused /kube-apiserver@cp-1 role=kube-apiserver critical" + ofAPI + "setting=--port mentioned-as=--port" + justNow, "unknown flag: --port", "- confirmed"},
+		{"the server's flag for a client's error", "log:api-removed scheduler/cp-1 role=kube-scheduler says=cause #from=9930" + ofAPI + "setting=--emulated-version" + justNow, "", "--emulated-version likely"},
+		{"a deleted rule that the error names", denied + role + "a mentioned-as=alice" + role + "b mentioned-as=bob", "user bob is forbidden", "b confirmed"},
+		{"and none that it does not", denied + role + "a mentioned-as=alice", "user bob is forbidden", "- confirmed"},
+		{"a flag before the broken reference that it makes", "setup-key-mismatch /k@cp-1 critical is=config-changed role=kube-apiserver setting=--cert; " + apiDown +
+			ofAPI + "setting=--keyfile mentioned-as=--keyfile" + justNow, "--keyfile is not the key of --cert", "--keyfile confirmed"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			findings := parseAll(t, now+tt.findings)
+			findings[1].Summary = tt.says
+			var got []string
+			for _, p := range Diagnose(findings).Problems {
+				got = append(got, append(p.Root.Values("setting"), "-")[0], string(p.Confidence))
+				if n := len(p.Candidates); n > 0 && p.Root.Values("setting") != nil {
+					got = append(got, string(rune('0'+n)))
+				}
+			}
+			if s := strings.Join(got, " "); s != tt.want {
+				t.Errorf("got %q, want %q", s, tt.want)
+			}
+		})
+	}
+}

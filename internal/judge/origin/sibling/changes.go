@@ -1,0 +1,106 @@
+package sibling
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/model/setup"
+)
+
+// A Change is a difference that was made after its nodes were set up, or a file of which only that much is known.
+type Change struct {
+	Difference
+	Edit    setup.Edit
+	Program condition.Program
+	Nodes   []string // that have the same
+	Flag    string   // that names the file, if the change is to its content
+}
+
+// mostAdded is how many added settings of one instance can all be of its last edit.
+const mostAdded = 3
+
+// Changes lists those of all instances.
+func (f Fleet) Changes(s Stored) (out []Change) {
+	for _, i := range f {
+		for _, x := range f.changes(i, s) {
+			same := slices.IndexFunc(out, func(y Change) bool {
+				return y.Program == x.Program && y.Name == x.Name && y.Value == x.Value && y.Others == x.Others && y.Edit == x.Edit && x.Edit != setup.Touched
+			})
+			if same < 0 {
+				out = append(out, x)
+			} else {
+				out[same].Nodes = append(out[same].Nodes, i.Node)
+			}
+		}
+	}
+	return out
+}
+
+func (f Fleet) changes(i *Instance, s Stored) (out []Change) {
+	ds, compared := f.differences(i, s)
+	added := 0
+	for _, d := range ds {
+		x := Change{Difference: d, Program: i.Program, Nodes: []string{i.Node}}
+		switch {
+		case d.Aspect == Files:
+			x.Flag = i.readBy[d.File]
+		case d.Value == "":
+			x.Edit = setup.Removed
+		case d.Others == "":
+			x.Edit, added = setup.Added, added+1
+		}
+		out = append(out, x)
+	}
+	for n := range out {
+		if added > mostAdded && out[n].Edit == setup.Added {
+			out[n].Edit = setup.Custom
+		}
+	}
+	for _, file := range slices.Sorted(maps.Keys(i.changes)) {
+		explained := slices.ContainsFunc(out, func(x Change) bool { return x.File == file && x.Edit != setup.Custom })
+		if file != "" && !explained && !(compared && i.compares(file)) {
+			d := Difference{Aspect: Files, Name: file, File: file, Changed: i.changes[file]}
+			out = append(out, Change{d, setup.Touched, i.Program, []string{i.Node}, i.readBy[file]})
+		}
+	}
+	for n, x := range out {
+		if i.Program == condition.Kubelet && !i.started.IsZero() && x.Edit != setup.Touched { // it takes effect at a restart
+			out[n].Changed = i.started
+		}
+	}
+	return out
+}
+
+// differences compares an instance with the siblings that were not edited with it, or else with all, and then with kubeadm's output.
+func (f Fleet) differences(i *Instance, s Stored) (ds []Difference, compared bool) {
+	_, last := i.LastChange()
+	if last.IsZero() {
+		return nil, false
+	}
+	older := func(node string) bool {
+		_, at := f.Find(i.Program, node).LastChange()
+		return last.Sub(at) > setUp
+	}
+	if ds, compared = f.Differences(i, older); !compared {
+		ds, compared = f.Differences(i, func(string) bool { return true })
+	}
+	for _, d := range f.fromKubeadm(i, s) {
+		listed := slices.ContainsFunc(ds, func(x Difference) bool { return x.Name == d.Name })
+		usual := slices.ContainsFunc(f, func(o *Instance) bool {
+			flag := strings.TrimPrefix(d.Name, "--")
+			return o.Program == i.Program && o.settings[d.Aspect] != nil && o.changes[o.fileOf(d.Aspect)].IsZero() &&
+				Common(flag, o.settings[d.Aspect][d.Name].value, o.own...) == Common(flag, d.Value, i.own...)
+		})
+		if !listed && !usual {
+			ds = append(ds, d)
+		}
+	}
+	const startSlack = 5 * time.Second // a start time is derived from the boot time in whole seconds
+	return slices.DeleteFunc(ds, func(d Difference) bool {
+		unloaded := d.Aspect == KubeletConfig && !i.started.IsZero() && d.Changed.Sub(i.started) > startSlack
+		return d.Changed.IsZero() || unloaded
+	}), compared
+}

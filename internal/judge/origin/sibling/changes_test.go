@@ -1,0 +1,88 @@
+package sibling
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/model/kubeadm"
+)
+
+const manifestPath = "/etc/kubernetes/manifests/kube-apiserver.yaml"
+
+type flagEdit func(flags map[string]string)
+
+// addAPIServer adds an instance as kubeadm writes it. If there is an edit, it was made a minute ago.
+func addAPIServer(f *Fleet, n int, edit flagEdit) {
+	node, ip := fmt.Sprint("cp-", n), fmt.Sprint("10.0.0.", n)
+	pod, _ := kubeadm.Expected("kube-apiserver", 34, kubeadm.Config{}, kubeadm.Node{Name: node, Address: ip})
+	i := f.add(condition.APIServer, node)
+	i.own, i.byKubeadm = append(i.own, ip), true
+	if edit != nil {
+		edit(pod.Flags)
+		i.changes[manifestPath] = now.Add(-time.Minute)
+	}
+	m := host.Manifest{Path: manifestPath, Image: "kube-apiserver:v1.34.1", Args: []string{"kube-apiserver"}, Probes: pod.Probes}
+	for name, value := range pod.Flags {
+		m.Args = append(m.Args, "--"+name+"="+strings.ReplaceAll(value, kubeadm.Any, "own"))
+	}
+	for _, path := range slices.Sorted(maps.Keys(pod.Mounts)) {
+		m.MountPaths, m.Mounts = append(m.MountPaths, path), append(m.Mounts, host.Mount{Inside: path, Host: pod.Mounts[path]})
+	}
+	i.addManifest(m, true)
+}
+
+func TestChanges(t *testing.T) {
+	set := func(value string, names ...string) flagEdit {
+		return func(flags map[string]string) {
+			for _, name := range names {
+				if flags[name] = value; value == "" {
+					delete(flags, name)
+				}
+			}
+		}
+	}
+	noKey := set("", "kubelet-client-key")
+	for _, tt := range []struct {
+		name   string
+		edits  []flagEdit // of each node
+		stored Stored
+		want   string
+	}{
+		{"untouched", []flagEdit{nil}, Stored{}, ""},
+		{"one node", []flagEdit{noKey}, Stored{}, "removed --kubelet-client-key on [cp-1] unlike [kubeadm]"},
+		{"all nodes", []flagEdit{noKey, noKey}, Stored{}, "removed --kubelet-client-key on [cp-1 cp-2] unlike [kubeadm]"},
+		{"siblings come first", []flagEdit{noKey, nil}, Stored{}, "removed --kubelet-client-key on [cp-1] unlike [cp-2]"},
+		{"an address that is not the node's", []flagEdit{set("10.0.0.9", "advertise-address")}, Stored{}, " --advertise-address on [cp-1] unlike [kubeadm]"},
+		{"a value that depends on the unread configuration", []flagEdit{set("x", "service-account-issuer")}, Stored{}, "touched " + manifestPath + " on [cp-1] unlike []"},
+		{"another installer", []flagEdit{noKey}, Stored{Elsewhere: true}, "touched " + manifestPath + " on [cp-1] unlike []"},
+		{
+			"another layout", []flagEdit{set("/ssl/x", "client-ca-file", "etcd-cafile", "etcd-certfile", "etcd-keyfile", "tls-cert-file")}, Stored{},
+			"touched " + manifestPath + " on [cp-1] unlike []",
+		},
+		{
+			"many additions", []flagEdit{set("1", "a", "b", "c", "d")}, Stored{},
+			"custom --a on [cp-1] unlike [kubeadm]; custom --b on [cp-1] unlike [kubeadm]; custom --c on [cp-1] unlike [kubeadm]; " +
+				"custom --d on [cp-1] unlike [kubeadm]; touched " + manifestPath + " on [cp-1] unlike []",
+		},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			var f Fleet
+			for n, edit := range tt.edits {
+				addAPIServer(&f, n+1, edit)
+			}
+			var got []string
+			for _, x := range f.Changes(tt.stored) {
+				got = append(got, fmt.Sprintf("%s %s on %v unlike %v", x.Edit, x.Name, x.Nodes, x.Siblings))
+			}
+			if s := strings.Join(got, "; "); s != tt.want {
+				t.Errorf("got  %s\nwant %s", s, tt.want)
+			}
+		})
+	}
+}

@@ -1,0 +1,156 @@
+package sibling
+
+import (
+	"cmp"
+	"maps"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/model/kubeadm"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
+)
+
+// Stored is what the cluster says of how it was installed. Any of it may be unknown.
+type Stored struct {
+	Config  kubeadm.Config
+	Kubelet map[string]string
+	// Elsewhere is set if something other than kubeadm writes the manifests, although kubeadm's files may be there.
+	Elsewhere bool
+}
+
+// Kubeadm is the source of a difference from kubeadm's output.
+const Kubeadm = "kubeadm"
+
+// mostAltered is how many values can differ from kubeadm's before they show another way to set up a node, and not an edit.
+const mostAltered = 4
+
+// fromKubeadm compares an instance with what kubeadm would write for it.
+func (f Fleet) fromKubeadm(i *Instance, s Stored) (out []Difference) {
+	minor := f.minor(i)
+	if minor == 0 || s.Elsewhere || !s.Config.Known && !i.byKubeadm {
+		return nil
+	}
+	node := kubeadm.Node{Name: i.Node, Address: f.address(i)}
+	ignored := identityFlags
+	if node.Port = f.bindPort(node); node.Port == 0 {
+		ignored = append([]string{"secure-port"}, ignored...)
+	}
+	if i.Program == condition.Kubelet {
+		good := s.Kubelet
+		if good == nil {
+			good = kubeadm.Kubelet(minor, s.Config)
+		}
+		out = i.differsFrom(KubeletConfig, "", good, nil)
+	} else if pod, ok := kubeadm.Expected(string(i.Program), minor, s.Config, node); ok {
+		mounted := map[string]string{}
+		for path := range pod.Mounts {
+			mounted[path] = "mounted"
+		}
+		out = slices.Concat(i.differsFrom(Flags, "--", pod.Flags, slices.Concat(pod.Optional, ignored)), i.differsFrom(Probes, "", pod.Probes, nil),
+			i.differsFrom(MountPaths, "", mounted, nil), i.differsFrom(HostPaths, "the hostPath of ", pod.Mounts, nil))
+	}
+	altered := 0
+	for _, d := range out {
+		if d.Others != "" && d.Aspect != Probes {
+			altered++
+		}
+	}
+	if altered > mostAltered {
+		return nil
+	}
+	return out
+}
+
+// differsFrom compares one aspect, if the instance's is known.
+func (i *Instance) differsFrom(a Aspect, prefix string, good map[string]string, ignored []string) (out []Difference) {
+	own, known := i.settings[a]
+	if !known {
+		return nil
+	}
+	names := slices.Collect(maps.Keys(good))
+	for name := range own {
+		if a == Flags || a == KubeletConfig { // mounts depend on the host, and a missing one is reported as that
+			names = append(names, strings.TrimPrefix(name, prefix))
+		}
+	}
+	slices.Sort(names)
+	for _, name := range slices.Compact(names) {
+		value, want := own[prefix+name].value, good[name]
+		switch {
+		case slices.Contains(ignored, name), Common(name, value) == Common(name, want), redact.HasStandIn(value + want):
+		case want == kubeadm.Any && value != "", a == HostPaths && value == "", a == KubeletConfig && isZero(value) && isZero(want):
+		default:
+			d := Difference{Aspect: a, Name: prefix + name, Value: value, Others: want, Siblings: []string{Kubeadm}, File: i.fileOf(a)}
+			if d.Changed = i.changes[d.File]; want == kubeadm.Any {
+				d.Others = IsSet
+			}
+			out = append(out, d)
+		}
+	}
+	return out
+}
+
+// IsSet stands for a good value that is not known.
+const IsSet = "is set"
+
+// isZero reports whether a value is what kubeadm writes for a setting that has the kubelet's default.
+func isZero(value string) bool {
+	return slices.Contains([]string{"", "0", "0s", "false", "<nil>", "[]"}, value)
+}
+
+func (i *Instance) fileOf(a Aspect) string {
+	for _, s := range i.settings[a] {
+		return s.file
+	}
+	return ""
+}
+
+var imageMinor = lazyregexp.New(`:v1\.(\d{1,3})\.`)
+
+// minor is the Kubernetes version of an instance, or else of the API server beside it. It is 0 if unknown.
+func (f Fleet) minor(i *Instance) int {
+	for _, x := range []*Instance{i, f.Find(condition.APIServer, i.Node), f.Find(condition.Controllers, i.Node)} {
+		if x == nil {
+			continue
+		}
+		if m := imageMinor().FindStringSubmatch(x.settings[Container]["image"].value); m != nil {
+			n, _ := strconv.Atoi(m[1]) // the pattern admits only digits
+			return n
+		}
+	}
+	return 0
+}
+
+// bindPort returns the API server's port as kubeadm was given it, which it also wrote into the scheduler's kubeconfig. It is 0 if unknown.
+func (f Fleet) bindPort(n kubeadm.Node) int {
+	if scheduler := f.Find(condition.Scheduler, n.Name); scheduler != nil {
+		if server, err := netip.ParseAddrPort(scheduler.settings[Files][serverOf+"kubeconfig"].value); err == nil && server.Addr().String() == n.Address {
+			return int(server.Port())
+		}
+	}
+	return 0
+}
+
+// address returns the one that kubeadm was given for the node: of its own, the one that its settings have most often.
+func (f Fleet) address(i *Instance) string {
+	uses := map[string]int{}
+	for _, x := range f {
+		for _, a := range []Aspect{Flags, Probes} {
+			for _, s := range x.settings[a] {
+				for word := range strings.FieldsFuncSeq(s.value, func(r rune) bool { return strings.ContainsRune("/,=[]", r) }) {
+					host, _, _ := strings.Cut(word, ":")
+					for _, ip := range []string{word, host} {
+						if x.Node == i.Node && ip != i.Node && ip != "" && slices.Contains(i.own, ip) {
+							uses[ip]++
+						}
+					}
+				}
+			}
+		}
+	}
+	return cmp.Or(slices.SortedFunc(maps.Keys(uses), func(a, b string) int { return cmp.Or(uses[b]-uses[a], strings.Compare(a, b)) })...)
+}
