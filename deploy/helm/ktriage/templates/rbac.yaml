@@ -8,11 +8,11 @@ kind: ClusterRole
 metadata:
   name: {{ $name }}
 rules:
-# controllers-lagging, kcm-default-objects-missing
+# controllers-lagging, kcm-default-objects-missing, setup-addon-defaults, setup-rbac-defaults
 - apiGroups: [""]
   resources: ["configmaps"]
   verbs: ["list"]
-# apf-dump-waiting, apiserver-log-429, apiserver-log-apiservice, apiserver-log-audit and 131 more
+# apf-dump-waiting, apiserver-log-429, apiserver-log-apiservice, apiserver-log-audit and 132 more
 - apiGroups: [""]
   resources: ["events"]
   verbs: ["list"]
@@ -24,7 +24,7 @@ rules:
 - apiGroups: [""]
   resources: ["namespaces"]
   verbs: ["list"]
-# admission-blocks-control-plane, apf-catch-all-used, apf-inflight-near-limit, apf-leader-election-starved and 199 more
+# admission-blocks-control-plane, apf-catch-all-used, apf-inflight-near-limit, apf-leader-election-starved and 207 more
 - apiGroups: [""]
   resources: ["nodes"]
   verbs: ["list"]
@@ -36,7 +36,7 @@ rules:
 - apiGroups: [""]
   resources: ["persistentvolumes"]
   verbs: ["list"]
-# admission-blocks-control-plane, apf-catch-all-used, apf-dump-waiting, apf-inflight-near-limit and 324 more
+# admission-blocks-control-plane, apf-catch-all-used, apf-dump-waiting, apf-inflight-near-limit and 327 more
 - apiGroups: [""]
   resources: ["pods"]
   verbs: ["list"]
@@ -44,11 +44,11 @@ rules:
 - apiGroups: [""]
   resources: ["resourcequotas"]
   verbs: ["list"]
-# controllers-lagging, function-services, kcm-default-objects-missing
+# controllers-lagging, function-services, kcm-default-objects-missing, setup-addon-defaults, setup-rbac-defaults
 - apiGroups: [""]
   resources: ["serviceaccounts"]
   verbs: ["list"]
-# apiservice-cert, apiservice-unavailable, ccm-lb-pending, controllers-lagging and 9 more
+# apiservice-cert, apiservice-unavailable, ccm-lb-pending, controllers-lagging and 10 more
 - apiGroups: [""]
   resources: ["services"]
   verbs: ["list"]
@@ -60,11 +60,11 @@ rules:
 - apiGroups: ["admissionregistration.k8s.io"]
   resources: ["mutatingadmissionpolicybindings"]
   verbs: ["list"]
-# admission-blocks-control-plane, apiserver-log-webhook-closed, apiserver-log-webhook-open, apiservice-cert and 15 more
+# admission-blocks-control-plane, apiserver-log-webhook-closed, apiserver-log-webhook-open, apiservice-cert and 16 more
 - apiGroups: ["admissionregistration.k8s.io"]
   resources: ["mutatingwebhookconfigurations"]
   verbs: ["list"]
-# function-admit, function-dns, function-reconcile, function-schedule and 4 more
+# function-admit, function-dns, function-reconcile, function-schedule and 5 more
 - apiGroups: ["admissionregistration.k8s.io"]
   resources: ["validatingadmissionpolicies"]
   verbs: ["list"]
@@ -72,7 +72,7 @@ rules:
 - apiGroups: ["admissionregistration.k8s.io"]
   resources: ["validatingadmissionpolicybindings"]
   verbs: ["list"]
-# admission-blocks-control-plane, apiserver-log-webhook-closed, apiserver-log-webhook-open, apiservice-cert and 15 more
+# admission-blocks-control-plane, apiserver-log-webhook-closed, apiserver-log-webhook-open, apiservice-cert and 16 more
 - apiGroups: ["admissionregistration.k8s.io"]
   resources: ["validatingwebhookconfigurations"]
   verbs: ["list"]
@@ -84,11 +84,11 @@ rules:
 - apiGroups: ["apiregistration.k8s.io"]
   resources: ["apiservices"]
   verbs: ["list"]
-# controllers-lagging, daemonset-stuck, deployment-generation-lag, kcm-writes-rejected and 4 more
+# controllers-lagging, daemonset-stuck, deployment-generation-lag, kcm-writes-rejected and 5 more
 - apiGroups: ["apps"]
   resources: ["daemonsets"]
   verbs: ["list"]
-# apiserver-reconcile-loop, controllers-lagging, deployment-generation-lag, deployment-not-progressing and 9 more
+# apiserver-reconcile-loop, controllers-lagging, deployment-generation-lag, deployment-not-progressing and 10 more
 - apiGroups: ["apps"]
   resources: ["deployments"]
   verbs: ["list"]
@@ -120,7 +120,7 @@ rules:
 - apiGroups: ["certificates.k8s.io"]
   resources: ["certificatesigningrequests"]
   verbs: ["list"]
-# apiserver-identity-lease-stale, apiserver-storage-size-high, apiserver-unreachable, ccm-lb-pending and 101 more
+# apiserver-identity-lease-stale, apiserver-storage-size-high, apiserver-unreachable, ccm-lb-pending and 107 more
 - apiGroups: ["coordination.k8s.io"]
   resources: ["leases"]
   verbs: ["list"]
@@ -144,13 +144,21 @@ rules:
 - apiGroups: ["policy"]
   resources: ["poddisruptionbudgets"]
   verbs: ["list"]
-# the origin of a problem (optional)
+# setup-rbac-defaults, the origin of a problem (optional)
 - apiGroups: ["rbac.authorization.k8s.io"]
   resources: ["clusterrolebindings"]
   verbs: ["list"]
-# the origin of a problem (optional)
+# setup-rbac-defaults, the origin of a problem (optional)
 - apiGroups: ["rbac.authorization.k8s.io"]
   resources: ["clusterroles"]
+  verbs: ["list"]
+# setup-rbac-defaults
+- apiGroups: ["rbac.authorization.k8s.io"]
+  resources: ["rolebindings"]
+  verbs: ["list"]
+# setup-rbac-defaults
+- apiGroups: ["rbac.authorization.k8s.io"]
+  resources: ["roles"]
   verbs: ["list"]
 # ktriage pending, scheduler-unschedulable-pods
 - apiGroups: ["resource.k8s.io"]
@@ -188,7 +196,7 @@ rules:
 - apiGroups: ["storage.k8s.io"]
   resources: ["volumeattachments"]
   verbs: ["list"]
-# admission-blocks-control-plane, apf-catch-all-used, apf-dump-waiting, apf-inflight-near-limit and 315 more
+# admission-blocks-control-plane, apf-catch-all-used, apf-dump-waiting, apf-inflight-near-limit and 318 more
 - nonResourceURLs: ["/apis/config.openshift.io"]
   verbs: ["get"]
 # ktriage pending, pod-pending-no-condition, scheduler-unschedulable-pods
@@ -215,7 +223,7 @@ rules:
 # admission-blocks-control-plane, apf-catch-all-used, apf-inflight-near-limit, apf-leader-election-starved and 96 more
 - nonResourceURLs: ["/readyz"]
   verbs: ["get"]
-# admission-blocks-control-plane, apf-catch-all-used, apf-config-drift, apf-inflight-near-limit and 212 more
+# admission-blocks-control-plane, apf-catch-all-used, apf-config-drift, apf-inflight-near-limit and 220 more
 - nonResourceURLs: ["/version"]
   verbs: ["get"]
 ---
@@ -238,10 +246,30 @@ metadata:
   name: {{ $name }}
   namespace: kube-system
 rules:
+# setup-addon-defaults
+- apiGroups: [""]
+  resources: ["configmaps"]
+  resourceNames: ["coredns"]
+  verbs: ["get"]
 # ca-expiring, front-proxy-ca-broken, ktriage certs
 - apiGroups: [""]
   resources: ["configmaps"]
   resourceNames: ["extension-apiserver-authentication"]
+  verbs: ["get"]
+# setup-addon-defaults
+- apiGroups: [""]
+  resources: ["configmaps"]
+  resourceNames: ["kube-proxy"]
+  verbs: ["get"]
+# ha-flag-drift, setup-addon-defaults
+- apiGroups: [""]
+  resources: ["configmaps"]
+  resourceNames: ["kubeadm-config"]
+  verbs: ["get"]
+# ha-flag-drift
+- apiGroups: [""]
+  resources: ["configmaps"]
+  resourceNames: ["kubelet-config"]
   verbs: ["get"]
 # apf-dump-waiting, apiserver-log-429, apiserver-log-apiservice, apiserver-log-audit and 129 more
 - apiGroups: [""]
