@@ -110,8 +110,9 @@ func (o Outcome) despite(ignore func(report.Problem) bool) Outcome {
 	return o
 }
 
+// tolerates reports whether a run that waits for a repair accepts a problem. That includes the restarts that an outage has left behind.
 func (d DoctorOptions) tolerates(p report.Problem) bool {
-	return p.Status == checks.Warning && slices.Contains(d.Despite, string(p.Check))
+	return p.Status == checks.Warning && (slices.Contains(d.Despite, string(p.Check)) || d.Wait > 0 && p.Dormant && p.CauseEnded)
 }
 
 // skips reports whether there is no point in waiting for a problem. One between two episodes is not happening.

@@ -34,10 +34,12 @@ func TestUntil(t *testing.T) {
 }
 
 func TestDespite(t *testing.T) {
-	d := DoctorOptions{Despite: []string{"chronic"}}
+	d := DoctorOptions{Wait: time.Minute, Despite: []string{"chronic"}}
 	chronic, other := report.Problem{Check: "chronic", Status: checks.Warning}, report.Problem{Check: "other", Status: checks.Warning}
 	dormant := other
 	dormant.Dormant = true
+	aftermath := dormant
+	aftermath.CauseEnded = true
 	for _, tt := range []struct {
 		name             string
 		status           checks.Status
@@ -47,6 +49,7 @@ func TestDespite(t *testing.T) {
 		{"only the accepted warning is left", checks.Warning, []report.Problem{chronic}, checks.OK, checks.OK},
 		{"another is ongoing", checks.Warning, []report.Problem{chronic, other}, checks.Warning, checks.Warning},
 		{"another is dormant", checks.Warning, []report.Problem{chronic, dormant}, checks.Warning, checks.OK},
+		{"and its cause has ended", checks.Warning, []report.Problem{chronic, aftermath}, checks.OK, checks.OK},
 		{"something is unknown", checks.Unknown, []report.Problem{chronic}, checks.Unknown, checks.Unknown},
 		{"it has become critical", checks.Critical, []report.Problem{{Check: "chronic", Status: checks.Critical}}, checks.Critical, checks.Critical},
 	} {
