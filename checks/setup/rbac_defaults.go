@@ -86,6 +86,7 @@ var uses = map[string]use{
 	"system:kube-controller-manager":                 {condition.ReconcileFails, condition.Controllers, true},
 	"system::leader-locking-kube-controller-manager": {condition.ReconcileFails, condition.Controllers, false},
 	"extension-apiserver-authentication-reader":      {condition.ReconcileFails, condition.Controllers, false},
+	"system:discovery":                               {condition.ReconcileFails, "", true}, // of the garbage collector and the namespace controller
 	"system:node-proxier":                            {condition.ServicesFail, condition.KubeProxy, true},
 	"system:coredns":                                 {condition.ClusterDNSFails, "", true},
 	"system:kubelet-api-admin":                       {condition.ReachKubeletsFails, "", true},

@@ -14,12 +14,18 @@ import (
 	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
-// Changed returns the advice of [FlagDrift] on a change, which the diagnosis may make the cause of a problem. It reports false
+// Changed returns the finding of [FlagDrift] on a change, which the diagnosis may make the cause of a problem. It reports false
 // for a setting that only some instances have and that stored data or tokens depend on: then the others may have to follow.
 func Changed(x sibling.Change, now time.Time, undo ...checks.Remedy) (checks.Finding, bool) {
 	v := &checks.Verdict{
 		Check: FlagDrift.ID, Status: checks.Info, Summary: describeChange(x, now),
 		Target: collectors.Target{Component: collectors.Topology, Name: fmt.Sprintf("%s/%s/%s", x.Program, strings.Join(x.Nodes, ","), settingID(x))},
+	}
+	if x.Broken != "" {
+		v.Status, v.Summary = checks.Warning, x.Broken+": "+v.Summary
+	}
+	if x.Assumed {
+		v.Flag(condition.Inferred)
 	}
 	if len(x.Nodes) == 1 {
 		v.Target.Node = x.Nodes[0]

@@ -48,6 +48,7 @@ type Directory struct {
 	apiPort   int32
 	names     []string // that it may have
 	resolvers []Resolver
+	port53    []string // the addresses of all Services with that port
 }
 
 // servesDNS reports whether a namespace is one that distributions run cluster DNS in.
@@ -86,6 +87,12 @@ func (d *Directory) add(o *corev1.Service) {
 		d.apiPort = o.Spec.Ports[0].Port
 	}
 	i := slices.IndexFunc(o.Spec.Ports, func(p corev1.ServicePort) bool { return p.Port == dnsPort })
+	if i >= 0 {
+		d.port53 = append(d.port53, strings.Clone(o.Spec.ClusterIP))
+		for _, ip := range o.Spec.ClusterIPs {
+			d.port53 = append(d.port53, strings.Clone(ip))
+		}
+	}
 	named := strings.Contains(o.Name, "coredns") || strings.HasPrefix(o.Name, "kube-dns") || o.Name == "dns-default" || o.Labels["k8s-app"] == "kube-dns"
 	if i >= 0 && named && servesDNS(o.Namespace) && o.Spec.ClusterIP != corev1.ClusterIPNone {
 		d.resolvers = append(d.resolvers, Resolver{

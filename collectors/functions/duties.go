@@ -16,7 +16,7 @@ import (
 type Duty struct {
 	Failure               condition.Kind // of the function
 	Account               string         // a ServiceAccount in kube-system, or a user "system:…"
-	Verb, Group, Resource string
+	Verb, Group, Resource string         // or a path
 }
 
 const accountPrefix = "system:serviceaccount:kube-system:"
@@ -32,7 +32,7 @@ func (d Duty) User() string {
 // String is "create replicasets.apps".
 func (d Duty) String() string { return d.Verb + " " + rights.WithGroup(d.Resource, d.Group) }
 
-// controllerDuties are the writes that a controller makes only when it has work, so that an idle cluster shows no trace of their
+// controllerDuties are the requests that a controller makes only when it has work, so that an idle cluster shows no trace of their
 // denial. Source: k8s.io/kubernetes, plugin/pkg/auth/authorizer/rbac/bootstrappolicy/controller_policy.go.
 var controllerDuties = []Duty{
 	{condition.ReconcileFails, "deployment-controller", "create", "apps", "replicasets"},
@@ -43,6 +43,8 @@ var controllerDuties = []Duty{
 	{condition.ReconcileFails, "statefulset-controller", "create", "", "pods"},
 	{condition.ReconcileFails, "job-controller", "create", "", "pods"},
 	{condition.ReconcileFails, "generic-garbage-collector", "delete", "apps", "replicasets"},
+	{condition.ReconcileFails, "namespace-controller", "get", "", "/apis"},
+	{condition.ReconcileFails, "namespace-controller", "deletecollection", "", "configmaps"},
 	{condition.ReconcileFails, "namespace-controller", "update", "", "namespaces/finalize"},
 	{condition.StartPodsFails, "service-account-controller", "create", "", "serviceaccounts"},
 	{condition.StartPodsFails, "root-ca-cert-publisher", "create", "", "configmaps"},
@@ -83,6 +85,9 @@ var Denied = &collectors.Fact[[]Duty]{
 		for _, d := range duties(s) {
 			resource, sub, _ := strings.Cut(d.Resource, "/")
 			q := url.Values{"as": {d.User()}, "in": {"system:authenticated"}, "verb": {d.Verb}, "resource": {resource}}
+			if resource == "" {
+				q, sub = url.Values{"as": q["as"], "verb": q["verb"], "path": {d.Resource}}, ""
+			}
 			if d.User() != d.Account {
 				q["in"] = []string{"system:serviceaccounts", "system:serviceaccounts:kube-system", "system:authenticated"}
 			}

@@ -21,12 +21,17 @@ type Server struct {
 
 // FindServer returns a gap if there is no such way.
 func FindServer(ctx context.Context, src collectors.Source, at time.Time) (Server, *collectors.Gap) {
-	s := collectors.Collect(ctx, src, at, 0, collectors.Options{}, AtPods).Snapshot
+	server, gap := serverIn(collectors.Collect(ctx, src, at, 0, collectors.Options{}, AtPods).Snapshot)
+	server.src = src
+	return server, gap
+}
+
+func serverIn(s *collectors.Snapshot) (Server, *collectors.Gap) {
 	service, _ := AtService.Answers(s)
 	pods, _ := AtPods.Answers(s)
 	for _, a := range slices.Concat(service, pods) {
 		if a.Gap == nil && a.Value.Error == "" {
-			return Server{src, a.Target.Addr, strings.TrimPrefix(a.Value.Name, apiName)}, nil
+			return Server{addr: a.Target.Addr, domain: strings.TrimPrefix(a.Value.Name, apiName)}, nil
 		}
 	}
 	return Server{}, collectors.Gapf(collectors.OutOfScope, "this run did not get cluster DNS to resolve the Service kubernetes")
@@ -56,4 +61,11 @@ func query(server, name string, want netip.Addr) collectors.Request {
 		kind = "AAAA"
 	}
 	return collectors.Request{Verb: collectors.Get, URL: server + "/" + url.PathEscape(name) + "?type=" + kind}
+}
+
+// Resolved returns the domain in which the Service kubernetes has resolved, or "", and the addresses of the Services on port 53.
+func Resolved(s *collectors.Snapshot) (domain string, addresses []string) {
+	d, _ := directory.One(s)
+	server, _ := serverIn(s)
+	return server.domain, d.port53
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/advise/edit"
 	"github.com/ktriage/ktriage/internal/judge/origin/sibling"
 	"github.com/ktriage/ktriage/internal/model/entity"
@@ -36,36 +37,74 @@ func restoring(x sibling.Change) string {
 		source = "as kubeadm does"
 	}
 	switch {
+	case x.Others == "" && x.Aspect == sibling.Flags && guards(x.Name):
+		return "correct " + x.Name
 	case x.Others == "":
 		return "remove " + x.Name
+	case x.Theirs:
+		return fmt.Sprintf("set %s %s, but with this node's name and address", x.Name, source)
 	case x.Others == sibling.IsSet:
 		return fmt.Sprintf("set %s, %s", x.Name, source)
 	case x.Aspect == sibling.MountPaths:
 		return fmt.Sprintf("mount %s, %s", x.Name, source)
+	case x.Aspect == sibling.Flags && repeated(x):
+		return fmt.Sprintf("give %s each value that it has %s, one per flag, and remove none", x.Name, strings.Replace(strings.TrimPrefix(source, "as "), "kubeadm does", "with kubeadm", 1))
 	case x.Aspect == sibling.Flags:
 		return fmt.Sprintf("set %s=%s, %s", x.Name, x.Others, source)
 	}
 	return fmt.Sprintf("set %s to %s, %s", x.Name, x.Others, source)
 }
 
-func (p patient) undo(x sibling.Change) checks.Remedy {
+// guards reports whether a component can start without a flag, and then be less secure or run on other data.
+func guards(flag string) bool {
+	return weighty().MatchString(flag) || stateful(strings.TrimPrefix(flag, "--"))
+}
+
+// repeated reports whether a flag that does not split its value at commas may be given more than once.
+func repeated(x sibling.Change) bool {
 	name := strings.TrimPrefix(x.Name, "--")
+	return (name == "service-account-key-file" || name == "service-account-issuer" || name == "tls-sni-cert-key") && strings.Contains(x.Value+x.Others, ",")
+}
+
+// replaced lists the flags that a configuration file takes the place of. The API server does not start with both.
+var replaced = map[string]string{"authorization-config": "authorization-", "authentication-config": "oidc-"}
+
+// superseded reports whether a pod has the configuration file that replaces a flag, or the flags that such a file replaces.
+func (p patient) superseded(name string) bool {
+	for file, prefix := range replaced {
+		for other := range p.flags {
+			if other != name && (other == file && strings.HasPrefix(name, prefix) || name == file && strings.HasPrefix(other, prefix)) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+const onPurpose = "it was changed for a reason that still holds"
+
+func (p patient) undo(x sibling.Change) (r checks.Remedy) {
+	name := strings.TrimPrefix(x.Name, "--")
+	_, needed := setup.Serves(x.Program, name)
 	switch {
 	case x.Aspect != sibling.Flags || !plain(name):
-		return checks.Remedy{}
-	case x.Others == "":
-		r := p.edit(restoring(x), removeFlag(name))
-		r.Unless = "it was added for a reason that still holds"
-		return r
-	case !plain(x.Others), ownValue().MatchString(name) && x.Siblings[0] != sibling.Kubeadm, strings.HasSuffix(name, "-dir"):
-		return checks.Remedy{}
-	}
-	r := p.edit(restoring(x), setFlag(name, x.Others))
-	switch {
-	case x.Edit != setup.Removed && stateful(name):
-		r = borrowing(name, r)
-	case x.Edit != setup.Removed || x.Siblings[0] == sibling.Kubeadm && defaultFiles(p.component)[name] == "":
-		r.Unless = "it was changed for a reason that still holds"
+	case x.Others == "" && !guards(name):
+		r = p.edit(restoring(x), removeFlag(name))
+		if r.Unless = onPurpose; name == "emulated-version" {
+			r.Cost.GivesUp = "a rollback to the emulated version"
+		}
+	case p.superseded(name):
+		r = byHand(x)
+		r.Title = "go back to " + x.Name + " in place of what replaced it, or correct the latter; the API server does not start with both"
+	case !plain(x.Others), x.Theirs, repeated(x), strings.HasSuffix(name, "-dir"), stateful(name) && x.Edit == setup.Removed && !needed:
+	default:
+		r = p.edit(restoring(x), setFlag(name, x.Others))
+		switch {
+		case x.Edit != setup.Removed && stateful(name):
+			r = borrowing(name, r)
+		case x.Edit != setup.Removed || !needed:
+			r.Unless = onPurpose
+		}
 	}
 	return r
 }
@@ -73,14 +112,14 @@ func (p patient) undo(x sibling.Change) checks.Remedy {
 func undoKubelet(x sibling.Change) checks.Remedy {
 	change := edit.Change{Op: edit.Set, Name: x.Name, Value: x.Others}
 	switch {
-	case !plain(x.Name) || strings.Contains(x.Name, "eviction") || x.Others != "" && !plain(strings.Trim(x.Others, "[]")):
+	case !plain(x.Name) || x.Theirs || strings.Contains(x.Name, "eviction") || x.Others != "" && !plain(strings.Trim(x.Others, "[]")):
 		return checks.Remedy{}
 	case x.Others == "":
 		change = edit.Change{Op: edit.Remove, Name: x.Name}
 	}
 	return checks.Remedy{
 		Title: restoring(x), Action: &edit.File{Kind: edit.KubeletConfig, Changes: []edit.Change{change}},
-		Unless: "it was changed for a reason that still holds",
+		Unless: onPurpose,
 		Risk:   checks.Disruptive, Effect: effect.StartPods, Cost: effect.Cost{Undo: effect.Journal},
 	}
 }
@@ -92,6 +131,11 @@ func byHand(x sibling.Change) checks.Remedy {
 	}
 	if name := strings.TrimPrefix(x.Name, "--"); x.Aspect == sibling.HostPaths || strings.HasSuffix(name, "-dir") || stateful(cmp.Or(x.Flag, name)) {
 		r.Unless = "data or credentials that were written since depend on the present value"
+	}
+	for _, f := range cluster.StatefulFlags() {
+		if "--"+f.Name == x.Name && f.Caution != "" {
+			r.Title += "; " + f.Caution
+		}
 	}
 	switch {
 	case x.Aspect == sibling.Files && x.Flag != "":

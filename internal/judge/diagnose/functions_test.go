@@ -36,6 +36,8 @@ func TestFunctions(t *testing.T) {
 		{"a quota is no fault of a function", teamQuota, ""},
 		{"a controller lacks a permission", "log:rbac-denied role=kube-controller-manager", "reconcile=impaired"},
 		{"a client of the API server does", "log:rbac-denied role=kube-apiserver", ""},
+		{"a broken reference", "seen:dns ok; ha-flag-drift /x is=config-changed setting=clusterDNS serves=cluster-dns-fails", "dns=impaired"},
+		{"a difference", "seen:dns ok; ha-flag-drift /x info is=config-changed setting=clusterDNS serves=cluster-dns-fails", "dns=works"},
 		{"a node of three", "node-notready /n1; " + threeNodes, "start-pods=impaired n1:fails"},
 		{"a log of an hour without a leader", "log:etcd-no-leader role=etcd #from=0 #to=3600", "read=fails write=fails"},
 		{"an election", "log:etcd-no-leader role=etcd #from=0 #to=5", "read=impaired write=impaired"},

@@ -60,7 +60,7 @@ func (t *topology) explainBySettings(tree tree) {
 	}
 	others := slices.DeleteFunc(slices.Clone(t.all), func(o *observation) bool { return o.Kind == c.ConfigChanged })
 	for _, root := range slices.Concat(others, suspects) {
-		if tree[root.index] != nil || !root.Status.Bad() || root.Over() {
+		if tree[root.index] != nil || !root.active() {
 			continue
 		}
 		if charges := t.charges(root, suspects, tree); len(charges) > 0 {
@@ -71,7 +71,7 @@ func (t *topology) explainBySettings(tree tree) {
 
 // charges lists the settings that can explain a root, the best first.
 func (t *topology) charges(root *observation, suspects []*observation, tree tree) (out []charge) {
-	signs := slices.DeleteFunc(slices.Clone(t.all), func(o *observation) bool { return !o.Status.Bad() || o.Over() || !tree.descends(o, root) })
+	signs := slices.DeleteFunc(slices.Clone(t.all), func(o *observation) bool { return !o.active() || !tree.descends(o, root) })
 	failing := slices.DeleteFunc(slices.Clone(function.All), func(f function.Function) bool {
 		return !slices.ContainsFunc(signs, func(o *observation) bool { return t.subject(o).Shows(f).Bad() || t.subject(o).IsAddOnOf(f) })
 	})
@@ -109,6 +109,9 @@ func (t *topology) charges(root *observation, suspects []*observation, tree tree
 func isAbout(o *observation, setting string) bool {
 	return setup.HasWord(o.Summary, setting) || strings.HasPrefix(setting, "--") && setup.HasWord(o.Summary, setting[1:])
 }
+
+// active reports whether an observation is trouble now, or explains some.
+func (o *observation) active() bool { return (o.Status.Bad() || o.subThreshold) && !o.Over() }
 
 func isFunction(o *observation) bool { _, is := function.Of(o.Kind); return is }
 
@@ -187,7 +190,7 @@ func (x charge) convict(root *observation, others []charge) *edge {
 			rivals = append(rivals, other.observation)
 		}
 	}
-	certain := len(rivals) == 0 && (x.proven() || x.suspect.Needed && x.served)
+	certain := len(rivals) == 0 && (x.proven() || x.suspect.Needed && x.served) && (!x.Has(c.Inferred) || root.Kind == c.ConfigChanged)
 	if first || certain {
 		*x.blame = blame{certain, rivals}
 	}

@@ -45,6 +45,7 @@ func TestWhichSettingExplainsAFailure(t *testing.T) {
 		{"the server's flag for a client's error", "log:api-removed scheduler/cp-1 role=kube-scheduler says=cause #from=9930" + ofAPI + "setting=--emulated-version" + justNow, "", "--emulated-version likely"},
 		{"a deleted rule that the error names", denied + role + "a mentioned-as=alice" + role + "b mentioned-as=bob", "user bob is forbidden", "b confirmed"},
 		{"and none that it does not", denied + role + "a mentioned-as=alice", "user bob is forbidden", "- confirmed"},
+		{"a default that the cluster may never have had", apiDown + ofAPI + "setting=--etcd-servers mentioned-as=db inferred" + justNow, "db refuses", "--etcd-servers likely"},
 		{"a flag before the broken reference that it makes", "setup-key-mismatch /k@cp-1 critical is=config-changed role=kube-apiserver setting=--cert; " + apiDown +
 			ofAPI + "setting=--keyfile mentioned-as=--keyfile" + justNow, "--keyfile is not the key of --cert", "--keyfile confirmed"},
 	} {

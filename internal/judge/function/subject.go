@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/judge/trait"
+	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
 // lastingOutage is for how long a log must show an outage for it to count as one. An election
@@ -37,6 +38,9 @@ func (s Subject) Shows(f Function) State {
 	}
 	if !s.Status.Bad() || o.Over() || !s.concernsVerb(f) {
 		return Unknown
+	}
+	if broken, ok := setup.SuspectOf(s.Finding); ok && slices.Contains(broken.Serves, f.Failure()) {
+		return Impaired // a setting that merely differs is advice
 	}
 	switch bearing := trait.BearingOf(o.Kind, f.Failure()); {
 	case f == Redundancy && s.Redundant && s.runs(f) && (s.Down() && o.Kind != c.LeaseNotRenewed || o.Kind == c.ProcessDown || o.Kind == c.EtcdNoLeader):

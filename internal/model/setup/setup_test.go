@@ -47,3 +47,21 @@ func TestServes(t *testing.T) {
 		}
 	}
 }
+
+func TestUnresolvedDNS(t *testing.T) {
+	d := DNS{Domain: "cluster.local", Addresses: []string{"10.96.0.10"}, Services: "fd00::/108,10.96.0.0/12"}
+	for _, tt := range []struct {
+		setting, value string
+		broken         bool
+	}{
+		{"clusterDNS", "[10.96.0.10 8.8.8.8]", false}, {"clusterDNS", "[169.254.20.10]", false}, {"clusterDNS", "[10.96.0.53]", true}, {"clusterDNS", "", true},
+		{"clusterDomain", "cluster.local.", false}, {"clusterDomain", "", true}, {"clusterDomain", "k8s.example", true}, {"maxPods", "", false},
+	} {
+		if why := d.Unresolved(tt.setting, tt.value, nil); (why != "") != tt.broken {
+			t.Errorf("%s=%s: got %q", tt.setting, tt.value, why)
+		}
+		if why := (DNS{}).Unresolved(tt.setting, tt.value, nil); why != "" {
+			t.Errorf("%s=%s, and DNS was not seen to work: got %q", tt.setting, tt.value, why)
+		}
+	}
+}

@@ -17,6 +17,8 @@ type Change struct {
 	Program condition.Program
 	Nodes   []string // that have the same
 	Flag    string   // that names the file, if the change is to its content
+	// Broken says what the setting refers to and is not there. It is then a fault, and not only a difference.
+	Broken string
 }
 
 // mostAdded is how many added settings of one instance can all be of its last edit.
@@ -52,6 +54,9 @@ func (f Fleet) changes(i *Instance, s Stored) (out []Change) {
 		case d.Others == "":
 			x.Edit, added = setup.Added, added+1
 		}
+		if d.Aspect == KubeletConfig && i.onlySource(d.Name) {
+			x.Broken = s.DNS.Unresolved(d.Name, d.Value, i.own)
+		}
 		out = append(out, x)
 	}
 	for n := range out {
@@ -63,15 +68,26 @@ func (f Fleet) changes(i *Instance, s Stored) (out []Change) {
 		explained := slices.ContainsFunc(out, func(x Change) bool { return x.File == file && x.Edit != setup.Custom })
 		if file != "" && !explained && !(compared && i.compares(file)) {
 			d := Difference{Aspect: Files, Name: file, File: file, Changed: i.changes[file]}
-			out = append(out, Change{d, setup.Touched, i.Program, []string{i.Node}, i.readBy[file]})
+			out = append(out, Change{Difference: d, Edit: setup.Touched, Program: i.Program, Nodes: []string{i.Node}, Flag: i.readBy[file]})
 		}
 	}
 	for n, x := range out {
-		if i.Program == condition.Kubelet && !i.started.IsZero() && x.Edit != setup.Touched { // it takes effect at a restart
-			out[n].Changed = i.started
+		if i.Program != condition.Kubelet || i.started.IsZero() || x.Edit == setup.Touched {
+			continue
+		}
+		// It takes effect at a restart, but nothing says that this one was the first.
+		if out[n].Changed = i.started; x.Edit == setup.Added && i.started.Sub(x.Changed) > time.Hour {
+			out[n].Edit = setup.Custom
 		}
 	}
 	return out
+}
+
+// onlySource reports whether no flag or drop-in can override a DNS setting in the kubelet's configuration file.
+func (i *Instance) onlySource(setting string) bool {
+	flags := i.settings[Flags]
+	overriding := map[string]string{"clusterDNS": "--cluster-dns", "clusterDomain": "--cluster-domain"}[setting]
+	return len(flags) > 0 && flags[overriding].value == "" && flags["--config-dir"].value == ""
 }
 
 // differences compares an instance with the siblings that were not edited with it, or else with all, and then with kubeadm's output.
@@ -88,14 +104,17 @@ func (f Fleet) differences(i *Instance, s Stored) (ds []Difference, compared boo
 		ds, compared = f.Differences(i, func(string) bool { return true })
 	}
 	for _, d := range f.fromKubeadm(i, s) {
-		listed := slices.ContainsFunc(ds, func(x Difference) bool { return x.Name == d.Name })
+		listed := slices.IndexFunc(ds, func(x Difference) bool { return x.Name == d.Name })
 		usual := slices.ContainsFunc(f, func(o *Instance) bool {
 			flag := strings.TrimPrefix(d.Name, "--")
 			return o.Program == i.Program && o.settings[d.Aspect] != nil && o.changes[o.fileOf(d.Aspect)].IsZero() &&
 				Common(flag, o.settings[d.Aspect][d.Name].value, o.own...) == Common(flag, d.Value, i.own...)
 		})
-		if !listed && !usual {
+		switch {
+		case listed < 0 && !usual:
 			ds = append(ds, d)
+		case listed >= 0 && ds[listed].Theirs && Common("", d.Others, i.own...) == Common("", ds[listed].Others, f.Find(i.Program, ds[listed].Siblings[0]).own...):
+			ds[listed] = d // which has this node's address
 		}
 	}
 	const startSlack = 5 * time.Second // a start time is derived from the boot time in whole seconds

@@ -60,9 +60,10 @@ func TestChanges(t *testing.T) {
 		{"siblings come first", []flagEdit{noKey, nil}, Stored{}, "removed --kubelet-client-key on [cp-1] unlike [cp-2]"},
 		{"an address that is not the node's", []flagEdit{set("10.0.0.9", "advertise-address")}, Stored{}, " --advertise-address on [cp-1] unlike [kubeadm]"},
 		{"a value that depends on the unread configuration", []flagEdit{set("x", "service-account-issuer")}, Stored{}, "touched " + manifestPath + " on [cp-1] unlike []"},
+		{"an external etcd", []flagEdit{set("https://db:2379", "etcd-servers")}, Stored{}, "touched " + manifestPath + " on [cp-1] unlike []"},
 		{"another installer", []flagEdit{noKey}, Stored{Elsewhere: true}, "touched " + manifestPath + " on [cp-1] unlike []"},
 		{
-			"another layout", []flagEdit{set("/ssl/x", "client-ca-file", "etcd-cafile", "etcd-certfile", "etcd-keyfile", "tls-cert-file")}, Stored{},
+			"another layout", []flagEdit{set("/ssl/x", "client-ca-file", "proxy-client-cert-file", "proxy-client-key-file", "tls-cert-file", "tls-private-key-file")}, Stored{},
 			"touched " + manifestPath + " on [cp-1] unlike []",
 		},
 		{

@@ -52,6 +52,10 @@ type Difference struct {
 	Siblings            []string  // or "kubeadm"
 	File                string    // that has it; empty if it is known from the API only
 	Changed             time.Time // when that file was edited; zero if not since the node was set up
+	// Theirs is set if Others has a sibling's own name or address in it, and so is no value for this instance.
+	Theirs bool
+	// Assumed is set if Others is kubeadm's default, and the cluster's configuration could not be read.
+	Assumed bool
 }
 
 func (d Difference) String() string {
@@ -81,7 +85,7 @@ func (f Fleet) Differences(i *Instance, healthy func(node string) bool) (out []D
 				continue // a missing flag or mount is reported as that
 			}
 			d := Difference{Aspect: a, Name: name, Value: mine.value, Others: theirs.value, File: cmp.Or(mine.file, file)}
-			d.Changed = i.changes[d.File]
+			d.Changed, d.Theirs = i.changes[d.File], Common("", theirs.value, others[0].own...) != theirs.value
 			for _, o := range others {
 				d.Siblings = append(d.Siblings, o.Node)
 			}

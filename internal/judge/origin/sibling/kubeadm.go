@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/model/kubeadm"
+	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
@@ -20,6 +21,7 @@ type Stored struct {
 	Kubelet map[string]string
 	// Elsewhere is set if something other than kubeadm writes the manifests, although kubeadm's files may be there.
 	Elsewhere bool
+	DNS       setup.DNS
 }
 
 // Kubeadm is the source of a difference from kubeadm's output.
@@ -35,32 +37,56 @@ func (f Fleet) fromKubeadm(i *Instance, s Stored) (out []Difference) {
 		return nil
 	}
 	node := kubeadm.Node{Name: i.Node, Address: f.address(i)}
-	ignored := identityFlags
-	if node.Port = f.bindPort(node); node.Port == 0 {
-		ignored = append([]string{"secure-port"}, ignored...)
-	}
+	node.Port = f.bindPort(node)
+	ignored := f.unknowable(i, s, node)
 	if i.Program == condition.Kubelet {
 		good := s.Kubelet
 		if good == nil {
 			good = kubeadm.Kubelet(minor, s.Config)
 		}
-		out = i.differsFrom(KubeletConfig, "", good, nil)
+		out = i.differsFrom(KubeletConfig, "", good, ignored)
 	} else if pod, ok := kubeadm.Expected(string(i.Program), minor, s.Config, node); ok {
 		mounted := map[string]string{}
 		for path := range pod.Mounts {
-			mounted[path] = "mounted"
+			if path != pod.Flags["data-dir"] || !slices.Contains(ignored, "data-dir") {
+				mounted[path] = "mounted"
+			}
 		}
 		out = slices.Concat(i.differsFrom(Flags, "--", pod.Flags, slices.Concat(pod.Optional, ignored)), i.differsFrom(Probes, "", pod.Probes, nil),
 			i.differsFrom(MountPaths, "", mounted, nil), i.differsFrom(HostPaths, "the hostPath of ", pod.Mounts, nil))
 	}
 	altered := 0
-	for _, d := range out {
+	for n, d := range out {
+		out[n].Assumed = !s.Config.Known && d.Value != ""
 		if d.Others != "" && d.Aspect != Probes {
 			altered++
 		}
 	}
 	if altered > mostAltered {
 		return nil
+	}
+	return out
+}
+
+// unknowable lists the settings of an instance for which kubeadm's value is not known.
+func (f Fleet) unknowable(i *Instance, s Stored, n kubeadm.Node) []string {
+	// kubeadm sets the first three per node, and empties the others if the CA is external.
+	out := slices.Concat(identityFlags, []string{"containerRuntimeEndpoint", "resolvConf", "providerID"})
+	flag := func(name string) string { return i.settings[Flags]["--"+name].value }
+	if flag("cluster-signing-cert-file")+flag("cluster-signing-key-file") == "" {
+		out = append(out, "cluster-signing-cert-file", "cluster-signing-key-file")
+	}
+	if n.Port == 0 {
+		out = append(out, "secure-port")
+	}
+	if s.Config.Known {
+		return out
+	}
+	if f.Find(condition.Etcd, i.Node) == nil { // it is external
+		out = append(out, "etcd-servers", "etcd-cafile", "etcd-certfile", "etcd-keyfile")
+	}
+	if _, mounted := i.settings[MountPaths][flag("data-dir")]; mounted {
+		out = append(out, "data-dir")
 	}
 	return out
 }

@@ -1,0 +1,60 @@
+package repair
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/judge/origin/sibling"
+	"github.com/ktriage/ktriage/internal/model/setup"
+)
+
+func TestUndo(t *testing.T) {
+	const byHandOnly = ""
+	for _, tt := range []struct {
+		name, value, good string
+		has               string // another flag of the pod
+		command           string
+		decision          bool
+	}{
+		{"kubelet-client-key", "", "/pki/a.key", "", "--set-flag kubelet-client-key=/pki/a.key", false},
+		{"allow-privileged", "", "true", "", "--set-flag allow-privileged=true", true},
+		{"etcd-keyfile", "/pki/b.key", "/pki/a.key", "", "--set-flag etcd-keyfile=/pki/a.key", true},
+		{"service-account-signing-key-file", "/pki/b.key", "/pki/a.key", "", "--set-flag service-account-signing-key-file=/pki/a.key", true},
+		{"max-requests-inflight", "1", "", "", "--remove-flag max-requests-inflight", true},
+		{"authorization-config", "/authz.yaml", "", "", byHandOnly, true}, // the default is AlwaysAllow
+		{"authorization-mode", "", "Node,RBAC", "authorization-config", byHandOnly, true},
+		{"oidc-client-id", "", "k8s", "authentication-config", byHandOnly, true},
+		{"wal-dir", "/wal", "", "", byHandOnly, true},
+		{"quota-backend-bytes", "8589934592", "", "", byHandOnly, true},
+		{"data-dir", "/data", "/var/lib/etcd", "", byHandOnly, true},
+		{"encryption-provider-config", "", "/enc.yaml", "", byHandOnly, true},
+		{"token-auth-file", "", "/tokens.csv", "", byHandOnly, true},
+		{"service-account-key-file", "/a.pub", "/a.pub,/b.pub", "", byHandOnly, true},
+		{"service-account-issuer", "https://a,https://b", "https://a", "", byHandOnly, true},
+		{"advertise-address", "10.0.0.9", "theirs", "", byHandOnly, true},
+	} {
+		x := sibling.Change{Program: condition.APIServer, Nodes: []string{"cp-1"}}
+		x.Difference = sibling.Difference{
+			Aspect: sibling.Flags, Name: "--" + tt.name, Value: tt.value, Others: tt.good, Siblings: []string{"cp-2"}, Theirs: tt.good == "theirs",
+		}
+		if tt.value == "" {
+			x.Edit = setup.Removed
+		}
+		p := patient{pod: pod{component: "kube-apiserver", name: "kube-apiserver", node: "cp-1", flags: map[string]string{tt.has: "/x"}}}
+		r := p.undo(x)
+		if r.Title == "" {
+			r = byHand(x)
+		}
+		command := byHandOnly
+		if r.Action != nil {
+			command = strings.Join(r.Action.Args()[3:], " ")
+		}
+		if decision := r.Unless != "" || r.Cost.NeedsDecision(); command != tt.command || decision != tt.decision {
+			t.Errorf("--%s: got %q, decision %t (%s)", tt.name, command, decision, r.Title)
+		}
+		if r.Action == nil && (strings.HasPrefix(r.Title, "remove") || strings.Contains(r.Title, "theirs")) {
+			t.Errorf("--%s: got the title %q", tt.name, r.Title)
+		}
+	}
+}
