@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"sigs.k8s.io/yaml"
 
@@ -18,6 +19,7 @@ import (
 	"github.com/ktriage/ktriage/internal/advise/edit"
 	"github.com/ktriage/ktriage/internal/model/defaults"
 	"github.com/ktriage/ktriage/internal/model/kubeadm"
+	model "github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/parse/allowlist"
 )
 
@@ -36,6 +38,7 @@ func (a *addon) config() {
 		}
 		return
 	}
+	defer a.touched(len(a.found))
 	stored, _ := checks.One(a.p, kubeadm.Stored)
 	read := func(key string, compare func(file)) {
 		if f := (file{a, key, c.Files[key], stored}); strings.TrimSpace(f.text) == "" {
@@ -50,6 +53,20 @@ func (a *addon) config() {
 	}
 	read("config.conf", file.proxySettings)
 	read("kubeconfig.conf", file.proxyServer)
+}
+
+// touched records a recent edit of the ConfigMap if no difference has been found since the first n.
+func (a *addon) touched(n int) {
+	r := defaults.InSystem("ConfigMap", a.name)
+	e := difference{object: a.have.Get(r)}.lastWrite()
+	if len(a.found) > n || e.Time == nil || e.Manager == "kubeadm" || a.p.Now().Sub(e.Time.Time) > time.Hour {
+		return
+	}
+	d := a.differs(r, "", "was edited in a part that is not compared")
+	d.Needed, d.Edit = false, model.Touched
+	d.repair = append([]checks.Remedy{{
+		Title: "read it", Command: "kubectl -n kube-system get configmap " + a.name + " -o yaml", Risk: checks.ReadOnly,
+	}}, a.reinstall()...)
 }
 
 // differs records a difference, with the file's text after its repair if that is known.

@@ -43,7 +43,10 @@ func (b breakage) run(t *testing.T, healthy string, c *checks.Check) (s model.Su
 		}
 	}
 	all := checktest.Findings(t, strings.NewReplacer(b.replace...).Replace(healthy), c)
-	got := slices.DeleteFunc(all, func(f checks.Finding) bool { return f.Status == checks.OK })
+	got := slices.DeleteFunc(all, func(f checks.Finding) bool {
+		s, _ := model.SuspectOf(f)
+		return f.Status == checks.OK || s.Edit == model.Touched // which the healthy case has
+	})
 	if b.summary == "" && len(got) == 0 {
 		return s
 	}

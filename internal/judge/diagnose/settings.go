@@ -15,7 +15,7 @@ import (
 // How long before a failure a change can be its cause (heuristics).
 const (
 	differsWithin    = time.Hour        // it made a setting differ from a good value
-	dependencyWithin = 10 * time.Minute // of what the failing program depends on
+	dependencyWithin = 10 * time.Minute // of what the failing program or function depends on
 	touchedWithin    = 2 * time.Minute  // nothing but its time is known
 	clockSlack       = 5 * time.Second
 
@@ -143,7 +143,11 @@ func (t *topology) horizon(x charge, root *observation, here bool) time.Duration
 	case !configurable:
 		return 0
 	case x.suspect.Edit == setup.Touched:
-		if (served || x.located) && root.class() < trait.Specific && root.Says == 0 {
+		if root.class() == trait.Specific || root.Says > 0 {
+			return 0
+		} else if served && isFunction(root) {
+			return dependencyWithin
+		} else if served || x.located {
 			return touchedWithin
 		}
 	case served, x.located && (root.class() < trait.Specific || root.Logged || x.fault):
@@ -172,7 +176,7 @@ func (t *topology) precedes(x charge, signs []*observation, within time.Duration
 		return x.mentioned
 	case !onset.IsZero() && lead > -clockSlack && lead < within:
 		return true
-	case !x.mentioned && (x.suspect.Edit == setup.Touched || x.suspect.Edit == setup.Added && !onset.IsZero() && lead < -dependencyWithin):
+	case !x.mentioned && (x.suspect.Edit == setup.Touched && !(x.served && onset.IsZero()) || x.suspect.Edit == setup.Added && !onset.IsZero() && lead < -dependencyWithin):
 		return false // somebody may have reacted to the failure
 	}
 	return t.latest.Sub(at) < within

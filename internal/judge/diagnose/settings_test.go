@@ -40,6 +40,7 @@ func TestWhichSettingExplainsAFailure(t *testing.T) {
 		{"one of many custom flags", apiDown + ofAPI + "setting=--audit setting-edit=custom" + justNow, "", "- likely"},
 		{"a file that was touched just before", apiDown + ofAPI + "setting=/f setting-edit=touched" + justNow, "", "/f likely"},
 		{"not ten minutes before", apiDown + ofAPI + "setting=/f setting-edit=touched #from=9320", "", "- likely"},
+		{"a file that an undated failure of a function depends on", noLogs + types + " setting-edit=touched #from=9700", "", "--types likely"},
 		{"a known difference comes before it", apiDown + ofAPI + "setting=/f setting-edit=touched #from=9910" + ofAPI + "setting=--other" + justNow, "", "--other likely 1"},
 		{"a check that names the flag stays", "host-flag-refused /kube-apiserver@cp-1 role=kube-apiserver critical" + ofAPI + "setting=--port mentioned-as=--port" + justNow, "unknown flag: --port", "- confirmed"},
 		{"the server's flag for a client's error", "log:api-removed scheduler/cp-1 role=kube-scheduler says=cause #from=9930" + ofAPI + "setting=--emulated-version" + justNow, "", "--emulated-version likely"},
