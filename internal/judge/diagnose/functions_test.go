@@ -38,6 +38,7 @@ func TestFunctions(t *testing.T) {
 		{"a client of the API server does", "log:rbac-denied role=kube-apiserver", ""},
 		{"a broken reference", "seen:dns ok; ha-flag-drift /x is=config-changed setting=clusterDNS serves=cluster-dns-fails", "dns=impaired"},
 		{"a difference", "seen:dns ok; ha-flag-drift /x info is=config-changed setting=clusterDNS serves=cluster-dns-fails", "dns=works"},
+		{"a health check beside a success", "probed:reconcile ok; host-component-unhealthy /kube-controller-manager role=kube-controller-manager critical", "reconcile=impaired"},
 		{"a node of three", "node-notready /n1; " + threeNodes, "start-pods=impaired n1:fails"},
 		{"a log of an hour without a leader", "log:etcd-no-leader role=etcd #from=0 #to=3600", "read=fails write=fails"},
 		{"an election", "log:etcd-no-leader role=etcd #from=0 #to=5", "read=impaired write=impaired"},

@@ -86,9 +86,9 @@ func signsOf(f Function, subjects []Subject) (signs []sign) {
 		}
 	}
 	if slices.ContainsFunc(signs, func(s sign) bool { return s.state == Works }) {
-		// A message that has not ended is then about one client, or some requests.
+		// A message that has not ended is then about one client or some requests, and a failed health check about its port.
 		for i, s := range signs {
-			if s.Observation.Logged && s.state == Fails && !s.own {
+			if (s.Observation.Logged || s.Observation.Kind == c.ProcessUnhealthy) && s.state == Fails && !s.own {
 				signs[i].state = Impaired
 			}
 		}
