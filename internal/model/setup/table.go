@@ -31,7 +31,7 @@ var table = map[c.Program][]row{
 		serving("!kubelet-client-certificate !kubelet-client-key kubelet-* egress-selector-config-file", c.ReachKubeletsFails),
 	},
 	c.Controllers: {
-		serving("!kubeconfig controllers use-service-account-credentials leader-elect* kube-api-* concurrent-*", c.ReconcileFails),
+		serving("!kubeconfig !use-service-account-credentials controllers leader-elect* kube-api-* concurrent-*", c.ReconcileFails),
 		serving("root-ca-file allocate-node-cidrs cluster-cidr node-*", c.StartPodsFails),
 	},
 	c.Scheduler: {serving("!kubeconfig config leader-elect* kube-api-*", c.ScheduleFails)},
