@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 	"time"
 
@@ -14,9 +15,9 @@ import (
 	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
-// Changed returns the finding of [FlagDrift] on a change, which the diagnosis may make the cause of a problem. It reports false
+// OfChange returns the finding of [FlagDrift] on a change, which the diagnosis may make the cause of a problem. It reports false
 // for a setting that only some instances have and that stored data or tokens depend on: then the others may have to follow.
-func Changed(x sibling.Change, now time.Time, undo ...checks.Remedy) (checks.Finding, bool) {
+func OfChange(x sibling.Change, now time.Time, undo ...checks.Remedy) (checks.Finding, bool) {
 	v := &checks.Verdict{
 		Check: FlagDrift.ID, Status: checks.Info, Summary: describeChange(x, now),
 		Target: collectors.Target{Component: collectors.Topology, Name: fmt.Sprintf("%s/%s/%s", x.Program, strings.Join(x.Nodes, ","), settingID(x))},
@@ -38,6 +39,20 @@ func Changed(x sibling.Change, now time.Time, undo ...checks.Remedy) (checks.Fin
 	s.Mark(v).On(x.Program, v.Target.Node).With("file", x.File).With(condition.Component, string(x.Program)).OnlyRemedy(undo...)
 	_, stateful := statefulFlag(strings.TrimPrefix(x.Name, "--"))
 	return FlagDrift.Complete(checks.Finding(*v)), !stateful || x.Others != ""
+}
+
+// Changed is OfChange for the first of an instance's differences that is in a file, or else for the file.
+//
+// Deprecated: use [OfChange].
+func Changed(i *sibling.Instance, file string, at, now time.Time, ds []sibling.Difference) (checks.Finding, bool) {
+	x := sibling.Change{Program: i.Program, Nodes: []string{i.Node}}
+	if n := slices.IndexFunc(ds, func(d sibling.Difference) bool { return d.File == file }); n >= 0 {
+		x.Difference = ds[n]
+	} else {
+		x.Difference, x.Edit = sibling.Difference{Aspect: sibling.Files, Name: file, File: file}, setup.Touched
+	}
+	x.Changed = at
+	return OfChange(x, now)
 }
 
 func settingID(x sibling.Change) string {

@@ -24,7 +24,7 @@ var FlagDrift = &checks.Check{
 	Title:     "replicas of each component have the same image and flags",
 	Doc:       flagDriftDoc,
 	Observes:  condition.ConfigDrift,
-	Needs:     []collectors.Any{cluster.Instances, kubeadm.Stored, kubeadm.StoredKubelet}, // the last two are for Changed
+	Needs:     []collectors.Any{cluster.Instances, kubeadm.Stored, kubeadm.StoredKubelet}, // the last two are for OfChange
 	Remedies:  []checks.Remedy{compareFlags},
 	Run:       flagDrift,
 }

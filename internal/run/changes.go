@@ -24,7 +24,7 @@ func (s Spec) listChanges(r Result) Result {
 	trouble := slices.ContainsFunc(r.Findings, func(f checks.Finding) bool { return f.Status.Bad() })
 	all, found := r.entities(), Result{Checks: []*checks.Check{topology.FlagDrift}}
 	for _, x := range sibling.Read(all).Changes(r.stored()) {
-		if f, ok := topology.Changed(x, r.Snapshot.At, repair.Undo(all, x)); ok && (trouble || f.Status.Bad()) {
+		if f, ok := topology.OfChange(x, r.Snapshot.At, repair.Undo(all, x)); ok && (trouble || f.Status.Bad()) {
 			found.Findings = append(found.Findings, f)
 		}
 	}
