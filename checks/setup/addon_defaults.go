@@ -33,6 +33,7 @@ var AddonDefaults = &checks.Check{
 	Component: collectors.Cluster,
 	Title:     "the references of the DNS and kube-proxy add-ons resolve, and their settings are the defaults",
 	Doc:       addonDefaultsDoc,
+	Observes:  condition.ConfigChanged,
 	Needs: []collectors.Any{
 		defaults.Addons, defaults.ByKubeadm, defaults.Configs, kubeadm.Stored, cluster.Clock, cluster.Instances, cluster.NodeSummary, cluster.WhatKind,
 	},

@@ -30,6 +30,7 @@ var RBACDefaults = &checks.Check{
 	Component: collectors.Cluster,
 	Title:     "the default roles and bindings grant all that they were created with",
 	Doc:       rbacDefaultsDoc,
+	Observes:  condition.ConfigChanged,
 	Needs:     []collectors.Any{defaults.Policy, defaults.RBAC, cluster.Clock},
 	Remedies: []checks.Remedy{{
 		Title: "list the default roles and bindings", Risk: checks.ReadOnly,
