@@ -111,6 +111,8 @@ func model() []section {
 			row(slowMember, with(etcdErrors, c.StorageSlow, storageProbe, delayed), writePath,
 				"every write waits for that member"),
 			row(kinds{c.Defragmenting}, storageErrors, node, "a member serves nothing while it is defragmented"),
+			row(kinds{c.WALFsyncSlow}, kinds{c.ProcessUnhealthy}, same, "its health check is a read, which waits for the disk",
+				showing(c.Silent), ifCause(func(p *prediction) bool { return p.latency >= clientTimeout })),
 			row(kinds{c.WALFsyncSlow, c.MemberStalled}, kinds{electing}, writePath, "heartbeats are late"),
 			row(kinds{c.MemberStalled, c.PacketLoss, c.ProcessDown}, kinds{c.PeerLatencyHigh}, component, "one end of the link responds late",
 				from(c.Etcd), onThatLink),
