@@ -62,6 +62,9 @@ func (a *addon) touched(n int) {
 	if len(a.found) > n || e.Time == nil || e.Manager == "kubeadm" || a.p.Now().Sub(e.Time.Time) > time.Hour {
 		return
 	}
+	if e.Time.Sub(a.have.Get(r).GetCreationTimestamp().Time) <= time.Second {
+		return // it was installed, not edited
+	}
 	d := a.differs(r, "", "was edited in a part that is not compared")
 	d.Needed, d.Edit = false, model.Touched
 	d.repair = append([]checks.Remedy{{

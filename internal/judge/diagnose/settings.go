@@ -73,7 +73,9 @@ func (t *topology) explainBySettings(tree tree) {
 func (t *topology) charges(root *observation, suspects []*observation, tree tree) (out []charge) {
 	signs := slices.DeleteFunc(slices.Clone(t.all), func(o *observation) bool { return !o.active() || !tree.descends(o, root) })
 	failing := slices.DeleteFunc(slices.Clone(function.All), func(f function.Function) bool {
-		return !slices.ContainsFunc(signs, func(o *observation) bool { return t.subject(o).Shows(f).Bad() || t.subject(o).IsAddOnOf(f) })
+		// A function that fails because the root stops one that it needs says nothing about its own settings.
+		downstream := slices.ContainsFunc(function.All, func(g function.Function) bool { return f.Needs(g) && t.subject(root).Shows(g) == function.Fails })
+		return downstream || !slices.ContainsFunc(signs, func(o *observation) bool { return t.subject(o).Shows(f).Bad() || t.subject(o).IsAddOnOf(f) })
 	})
 	for _, o := range suspects {
 		s, ok := setup.SuspectOf(*o.Finding)
