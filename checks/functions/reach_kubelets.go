@@ -84,6 +84,9 @@ func reachKubelets(p *checks.Pass, t collectors.Target) string {
 			if r := reason.APIServer(b.Value.Failure); r.IsCertificate() {
 				v.Blames(r.Kind)
 			}
+			if b.Value.Status == 0 {
+				v.Flag(condition.Silent)
+			}
 		}
 	}
 	for _, g := range good {

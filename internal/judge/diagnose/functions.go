@@ -71,10 +71,16 @@ func (t *topology) link(o *observation, f function.Function, effect *observation
 		return shows
 	case slices.ContainsFunc(function.All, func(g function.Function) bool { return f.Needs(g) && asBad(g) }):
 		return needs
-	case s.OnPath(f):
+	case s.OnPath(f), t.timesOut(o, f, effect):
 		return onPath
 	}
 	return unlinked
+}
+
+// timesOut reports whether a delay in a function that f needs can be why a request of f got no response in time.
+func (t *topology) timesOut(o *observation, f function.Function, effect *observation) bool {
+	return effect.Has(c.Silent) && o.number(c.Latency) >= shortest[c.APISlow] &&
+		slices.ContainsFunc(function.All, func(g function.Function) bool { return f.Needs(g) && t.subject(o).Shows(g).Bad() })
 }
 
 // fits reports whether a condition on the path of a function can account for its failure: in place, time, size and kind.
@@ -105,6 +111,8 @@ func (t *topology) fits(o *observation, f function.Function, effect *observation
 		return false
 	case t.chronic(o) && !t.chronic(effect), fails && t.workedDespite(o, f, effect), o.Has(assess.Resumed):
 		return false
+	case t.timesOut(o, f, effect):
+		return true
 	case o.number(c.Latency) > 0 && (fails || effect.number(c.Latency) == 0):
 		return o.number(c.Latency) >= clientTimeout
 	case o.number(c.Latency) > 0:

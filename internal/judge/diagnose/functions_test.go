@@ -14,6 +14,7 @@ const (
 	teamQuota   = `replicaset-failedcreate controllers/dev/a blames=quota-exceeded "owner=Deployment dev/a" queue=replicaset #pods=2`
 	threeNodes  = "node-lease-stale /n1 ok; node-lease-stale /n2 ok; node-lease-stale /n3 ok"
 	busyHost    = "host-cpu-busy /cp-1@cp-1 chronic; etcd-apply-slow /cp-1"
+	slowReads   = "apiserver-read-latency-slo /cp-1 verb=GET #p99=3.9"
 	noScheduler = "scheduler-down /cp-1 critical"
 )
 
@@ -37,6 +38,7 @@ func TestFunctions(t *testing.T) {
 		{"a controller lacks a permission", "log:rbac-denied role=kube-controller-manager", "reconcile=impaired"},
 		{"a client of the API server does", "log:rbac-denied role=kube-apiserver", ""},
 		{"a broken reference", "seen:dns ok; ha-flag-drift /x is=config-changed setting=clusterDNS serves=cluster-dns-fails", "dns=impaired"},
+		{"one that running pods outlast", "seen:dns ok; setup-addon-defaults /x is=config-changed setting=m setting-of=m serves=cluster-dns-fails", "dns=works"},
 		{"a difference", "seen:dns ok; ha-flag-drift /x info is=config-changed setting=clusterDNS serves=cluster-dns-fails", "dns=works"},
 		{"a health check beside a success", "probed:reconcile ok; host-component-unhealthy /kube-controller-manager role=kube-controller-manager critical", "reconcile=impaired"},
 		{"a node of three", "node-notready /n1; " + threeNodes, "start-pods=impaired n1:fails"},
@@ -126,6 +128,9 @@ func TestWhatExplainsAFunction(t *testing.T) {
 		{"not what has ended", "log:webhook-failing says=cause ended; seen:admit critical", "seen:admit"},
 		{"not a delay that is too short", "etcd-wal-fsync-slow /cp-1 leader #p99=0.6; probed:write critical", "probed:write etcd-wal-fsync-slow"},
 		{"but one of that size", "etcd-wal-fsync-slow /cp-1 leader #p99=0.6; probed:write #p99=1.5", "etcd-wal-fsync-slow(probed:write)"},
+		{"slow reads, if a request timed out", slowReads + "; seen:reach-kubelets nodes/n1 silent", "apiserver-read-latency-slo(seen:reach-kubelets)"},
+		{"even on the only node", slowReads + "; seen:reach-kubelets nodes/n1 critical silent", "apiserver-read-latency-slo(seen:reach-kubelets)"},
+		{"but not if it was refused", slowReads + "; seen:reach-kubelets nodes/n1 critical", "seen:reach-kubelets apiserver-read-latency-slo"},
 		{"not another cause than it names", "apiserver-audit-errors /cp-1; probed:write critical blames=admission-denied", "probed:write apiserver-audit-errors"},
 		{"a message that names a cause", "log:rbac-denied role=kube-scheduler says=cause; seen:schedule critical", "log:rbac-denied(seen:schedule)"},
 		{"one that does not is its symptom", "log:watch-failing role=kube-scheduler says=failure; seen:schedule critical", "seen:schedule(log:watch-failing)"},
