@@ -5,12 +5,14 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
 //go:embed pod_network.md
@@ -54,6 +56,9 @@ func podNetwork(p *checks.Pass) {
 		return
 	}
 	pods, fine := *network.Pods, true
+	if pods.Unusable != nil {
+		suspectCNI(p, pods.Unusable)
+	}
 	for _, s := range pods.Off {
 		if effect := withoutSysctl[s.Name]; effect != "" && pods.Veths > 0 {
 			fine = false
@@ -76,6 +81,16 @@ func podNetwork(p *checks.Pass) {
 	case fine:
 		p.OK(self(p), "forwards the traffic of %s", checks.Count(pods.Veths, "pod interface"))
 	}
+}
+
+// suspectCNI gives advice, since the runtime may read another directory. An error about CNI makes it the cause, however old the file is.
+func suspectCNI(p *checks.Pass, f *host.CNIConfig) {
+	s := setup.Suspect{Setting: f.Path, Serves: []condition.Kind{condition.StartPodsFails}, Words: [][]string{{"CNI"}, {"cni"}}}
+	v := p.Info(placeNamed(p, "cni"), "the CNI configuration %s %s; modified %s ago", f.Path, f.Flaw, checks.Span(max(p.Now().Sub(f.Modified), time.Second)))
+	s.Mark(v).On(condition.Runtime, nodeName(p)).With(fileKey, f.Path).OnlyRemedy(listDirectory, checks.Remedy{
+		Title: "restore {file}: most network plugins write it when their pod on this node starts; if it is a leftover, move it out of its directory",
+		Risk:  checks.Disruptive, Where: effect.Node,
+	})
 }
 
 var (

@@ -1,6 +1,10 @@
 package host
 
-import "github.com/ktriage/ktriage/collectors/connection"
+import (
+	"time"
+
+	"github.com/ktriage/ktriage/collectors/connection"
+)
 
 // NetworkURL is answered by a Network.
 const NetworkURL = "host:/network"
@@ -26,6 +30,15 @@ type PodNetwork struct {
 	Off []Sysctl `json:"off,omitempty"`
 	// Reserved counts the addresses that the host-local IPAM plugin has handed out, by its directory for a network.
 	Reserved map[string]int `json:"reserved,omitempty"`
+	// Unusable is the first CNI configuration file, if the runtime cannot load it.
+	Unusable *CNIConfig `json:"unusable,omitempty"`
+}
+
+// A CNIConfig is a network configuration file that cannot be loaded. Its content is not kept.
+type CNIConfig struct {
+	Path     string    `json:"path"`
+	Flaw     string    `json:"flaw"` // follows the path in a sentence
+	Modified time.Time `json:"modified"`
 }
 
 // A Sysctl is a kernel parameter. File is the one that sets it to 0 at boot, if there is one.

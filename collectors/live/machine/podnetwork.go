@@ -28,7 +28,7 @@ func (s *Source) podNetwork(n host.Node) *host.PodNetwork {
 	if err != nil {
 		return nil
 	}
-	out := &host.PodNetwork{Reserved: s.reserved()}
+	out := &host.PodNetwork{Reserved: s.reserved(), Unusable: s.unusableCNI()}
 	needed := []string{host.ForwardIPv6}
 	if slices.ContainsFunc(n.Addresses, func(a string) bool {
 		ip, _ := netip.ParseAddr(a)

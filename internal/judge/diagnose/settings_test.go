@@ -18,6 +18,8 @@ func TestWhichSettingExplainsAFailure(t *testing.T) {
 		types    = ofAPI + "setting=--types serves=reach-kubelets-fails"
 		apiDown  = "host-component-down /kube-apiserver@cp-1 role=kube-apiserver critical #from=9920"
 		etcdDown = "host-component-down /etcd@cp-1 role=etcd critical #from=9920"
+		noCNI    = "log:cni-not-ready nodes/cp-1@cp-1 role=kubelet says=cause critical"
+		cniFile  = "; host-pod-network /cni@cp-1 info is=config-changed component=container-runtime setting=/cni serves=start-pods-fails mentioned-as=CNI"
 		denied   = "log:rbac-denied role=kube-controller-manager says=cause"
 		role     = "; ha-flag-drift /role info is=config-changed serves=reconcile-fails setting="
 	)
@@ -35,6 +37,8 @@ func TestWhichSettingExplainsAFailure(t *testing.T) {
 			"no object stops a kubelet", "host-kubelet-down /kubelet@cp-1 role=kubelet is=kubelet-down critical; seen:services nodes/cp-1@cp-1 critical; " +
 				"setup-changed /x info is=config-changed serves=services-fail setting=proxy setting-of=proxy" + justNow, "", "- likely",
 		},
+		{"an undated file that the error refers to", noCNI + cniFile, "no CNI network plugin is configured", "/cni confirmed"},
+		{"and not for another error of its program", "host-runtime-down /runtime@cp-1 critical" + cniFile, "containerd exits", "- likely"},
 		{"not one that serves another", "seen:dns critical" + key + justNow, "", "- symptom"},
 		{"a rival leaves doubt", noLogs + types + justNow + key + justNow, "", "--key likely 1"},
 		{"an error removes it", noLogs + types + " mentioned-as=DNSName" + justNow + key + justNow, "no DNSName matches", "--types confirmed"},

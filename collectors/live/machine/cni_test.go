@@ -1,0 +1,45 @@
+package machine
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+)
+
+func TestUnusableCNI(t *testing.T) {
+	const list = `{"name": "pods", "plugins": [{"type": "bridge"}]}`
+	for _, tt := range []struct {
+		name  string
+		files map[string]string
+		want  string
+	}{
+		{"no file", nil, ""},
+		{"a list", map[string]string{"10-a.conflist": list}, ""},
+		{"one plugin", map[string]string{"10-a.conf": `{"type": "bridge"}`}, ""},
+		{"only the first counts", map[string]string{"05.kubeconfig": "", "10-a.conflist": list, "20-b.conf": ""}, ""},
+		{"an empty file hides a good one", map[string]string{"05-b.conf": "\n", "10-a.conflist": list}, "/etc/cni/net.d/05-b.conf is empty"},
+		{"cut off", map[string]string{"10-a.conflist": list[:20]}, "/etc/cni/net.d/10-a.conflist is not valid JSON"},
+		{"one plugin as a list", map[string]string{"10-a.conflist": `{"type": "bridge"}`}, `/etc/cni/net.d/10-a.conflist lists no "plugins"`},
+		{"a list as one plugin", map[string]string{"10-a.conf": list}, `/etc/cni/net.d/10-a.conf has no "type"; a list of plugins needs the extension .conflist`},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			root := t.TempDir()
+			dir := filepath.Join(root, cniConfigs)
+			if err := os.MkdirAll(dir, 0o755); err != nil {
+				t.Fatal(err)
+			}
+			for name, text := range tt.files {
+				if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644); err != nil {
+					t.Fatal(err)
+				}
+			}
+			got := ""
+			if c := newSource(Config{Root: root}, nil).unusableCNI(); c != nil {
+				got = c.Path + " " + c.Flaw
+			}
+			if got != tt.want {
+				t.Errorf("got %q, want %q", got, tt.want)
+			}
+		})
+	}
+}
