@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
@@ -23,6 +22,7 @@ import (
 	"github.com/ktriage/ktriage/internal/model/defaults"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/kubeadm"
+	"github.com/ktriage/ktriage/internal/model/setup/graph"
 )
 
 //go:embed addon_defaults.md
@@ -51,11 +51,12 @@ var AddonDefaults = &checks.Check{
 		}
 		byKubeadm, _ := checks.One(p, defaults.ByKubeadm)
 		kind, _ := checks.One(p, cluster.WhatKind)
+		nodes, _ := checks.One(p, cluster.NodeSummary)
 		for _, a := range []addon{
 			{name: "coredns", app: "kube-dns", kind: "Deployment", serves: condition.ClusterDNSFails},
 			{name: "kube-proxy", app: "kube-proxy", kind: "DaemonSet", serves: condition.ServicesFail, program: condition.KubeProxy},
 		} {
-			a.p, a.have = p, have
+			a.p, a.have, a.graph = p, have, graph.Objects{Addons: have, HasNodes: nodes.Count > 0}
 			a.kubeadm = byKubeadm && (a.name != "coredns" || kind.Distribution != cluster.Kubespray) // it installs its own
 			a.compare()
 		}
@@ -72,25 +73,9 @@ type addon struct {
 
 	p       *checks.Pass
 	have    defaults.Objects
+	graph   graph.Objects
 	kubeadm bool
 	found   []*difference
-}
-
-type workload struct {
-	Ref objects.Ref
-	corev1.PodTemplateSpec
-	idle bool // it wants no pod
-}
-
-// ports returns those of all containers, and the first for UDP.
-func (w workload) ports() (all []corev1.ContainerPort, udp int32) {
-	for _, c := range w.Spec.Containers {
-		all = append(all, c.Ports...)
-	}
-	if i := slices.IndexFunc(all, func(p corev1.ContainerPort) bool { return p.Protocol == corev1.ProtocolUDP }); i >= 0 {
-		udp = all[i].ContainerPort
-	}
-	return all, udp
 }
 
 func (a *addon) compare() {
@@ -108,7 +93,7 @@ func (a *addon) compare() {
 		a.p.Nothing(t, "kube-system has no %s add-on", a.app)
 		return
 	}
-	active := slices.DeleteFunc(slices.Clone(all), func(w workload) bool { return w.idle })
+	active := slices.DeleteFunc(slices.Clone(all), func(w graph.Workload) bool { return w.Idle })
 	if len(active) == 0 && len(all) > 0 {
 		active = all[:1]
 		a.idle(all[0])
@@ -153,27 +138,13 @@ func isDNS(p corev1.ServicePort) bool {
 	return p.Port == 53 && cmp.Or(p.Protocol, corev1.ProtocolUDP) == corev1.ProtocolUDP
 }
 
-func selects(svc *corev1.Service, w workload) bool {
-	return svc != nil && len(svc.Spec.Selector) > 0 && labels.SelectorFromSet(svc.Spec.Selector).Matches(labels.Set(w.Labels))
-}
-
-func (a *addon) workloads(svc *corev1.Service) (out []workload) {
-	nodes, _ := checks.One(a.p, cluster.NodeSummary)
-	for _, r := range a.have.Refs("Deployment", "DaemonSet") {
-		w := workload{Ref: r}
-		switch o := a.have.Get(r).(type) {
-		case *appsv1.Deployment:
-			w.PodTemplateSpec, w.idle = o.Spec.Template, o.Spec.Replicas != nil && *o.Spec.Replicas == 0
-		case *appsv1.DaemonSet:
-			w.PodTemplateSpec, w.idle = o.Spec.Template, nodes.Count > 0 && o.Status.DesiredNumberScheduled == 0 && o.Status.ObservedGeneration > 0
-		}
-		named := svc != nil && strings.Contains(r.Name, "dns")
-		_, udp := w.ports()
-		if r.Name == a.name || w.Labels["k8s-app"] == a.app || selects(svc, w) && (named || udp != 0) || named && udp == 53 && !w.Spec.HostNetwork {
-			out = append(out, w)
-		}
-	}
-	return out
+func (a *addon) workloads(svc *corev1.Service) []graph.Workload {
+	return slices.DeleteFunc(a.graph.Workloads(), func(w graph.Workload) bool {
+		named := svc != nil && strings.Contains(w.Ref.Name, "dns")
+		_, udp := w.Ports()
+		serves := w.Behind(svc) && (named || udp != 0) || named && udp == 53 && !w.Spec.HostNetwork
+		return w.Ref.Name != a.name && w.Labels["k8s-app"] != a.app && !serves
+	})
 }
 
 // differs records a difference that the add-on cannot work with, unless the caller clears Needed.
@@ -203,7 +174,7 @@ const podSpec = "spec.template.spec."
 
 var onLinux = map[string]string{corev1.LabelOSStable: "linux"}
 
-func (a *addon) idle(w workload) {
+func (a *addon) idle(w graph.Workload) {
 	if w.Ref.Kind == "Deployment" {
 		d := a.differs(w.Ref, "replicas", "is scaled to 0 replicas%s", a.whereas("2"))
 		d.repair = d.edited("scale it up", change(edit.Set, "spec.replicas", 2))
@@ -224,32 +195,29 @@ func (a *addon) whereas(good string) string {
 	return ", and kubeadm's has " + good
 }
 
-func (a *addon) mountsConfig(w workload) bool {
+func (a *addon) mountsConfig(w graph.Workload) bool {
 	return slices.ContainsFunc(w.Spec.Volumes, func(v corev1.Volume) bool { return v.ConfigMap != nil && v.ConfigMap.Name == a.name })
 }
 
-func (a *addon) references(w workload) {
-	refer := func(kind, name, field, path string) {
-		missing := defaults.InSystem(kind, name)
-		if a.have.Get(missing) != nil || slices.ContainsFunc(a.found, func(d *difference) bool { return d.ref == missing }) {
-			return
+func (a *addon) references(w graph.Workload) {
+	for _, r := range a.graph.Dangling(w) {
+		kind, name := r.To.Kind, r.To.Name
+		if slices.ContainsFunc(a.found, func(d *difference) bool { return d.ref == r.To }) {
+			continue
 		}
 		var d *difference
 		if name != a.name && a.have.Get(defaults.InSystem(kind, a.name)) != nil && (kind != "ConfigMap" || !a.mountsConfig(w)) {
-			d = a.differs(w.Ref, field, "refers to %s %s, which does not exist; %[1]s %[3]s does", kind, name, a.name)
-			d.repair = d.edited("refer to "+a.name, change(edit.Set, podSpec+path, a.name))
-		} else if d = a.gone(missing, "does not exist, but "+w.Ref.String()+" refers to it"); kind == "ServiceAccount" && command.Usable(name) {
+			d = a.differs(w.Ref, r.Field, "refers to %s %s, which does not exist; %[1]s %[3]s does", kind, name, a.name)
+			d.repair = d.edited("refer to "+a.name, change(edit.Set, podSpec+r.Path, a.name))
+		} else if d = a.gone(r.To, "does not exist, but "+w.Ref.String()+" refers to it"); kind == "ServiceAccount" && command.Usable(name) {
 			d.repair = []checks.Remedy{{
 				Title: "create it again", Command: "kubectl -n kube-system create serviceaccount " + command.Quote(name), Risk: checks.Safe,
 				Unless: onPurpose, Cost: effect.Cost{Confined: true, Undo: "delete the ServiceAccount"},
 			}, restart(w.Ref, "restart its pods, whose tokens belong to the deleted ServiceAccount")}
 		}
 		d.Words = [][]string{{strings.ToLower(kind), name, "not found"}}
-	}
-	refer("ServiceAccount", cmp.Or(w.Spec.ServiceAccountName, "default"), "serviceAccountName", "serviceAccountName")
-	for _, v := range w.Spec.Volumes {
-		if c := v.ConfigMap; c != nil && (c.Optional == nil || !*c.Optional) {
-			refer("ConfigMap", c.Name, "volume-"+v.Name, "volumes[name="+v.Name+"].configMap.name")
+		if d.dangling = !w.Idle; d.dangling && w.Serving {
+			d.text += "; its running pods could not be replaced"
 		}
 	}
 }
@@ -262,7 +230,7 @@ func restart(w objects.Ref, title string) checks.Remedy {
 }
 
 // settings compares a pod template with that in kubeadm's phases/addons/*/manifests.go, which is the same from 1.29 to 1.37.
-func (a *addon) settings(w workload) {
+func (a *addon) settings(w graph.Workload) {
 	compare := func(field string, have, want any) {
 		if asJSON(have) == asJSON(want) || slices.ContainsFunc(a.found, func(d *difference) bool { return d.ref == w.Ref && d.field == field }) {
 			return
@@ -287,9 +255,9 @@ func (a *addon) settings(w workload) {
 }
 
 // routes follows the DNS Service to its pods and their ports.
-func (a *addon) routes(svc *corev1.Service, all []workload) {
+func (a *addon) routes(svc *corev1.Service, all []graph.Workload) {
 	r, w := defaults.InSystem("Service", svc.Name), all[0]
-	if i := slices.IndexFunc(all, func(w workload) bool { return selects(svc, w) }); i >= 0 {
+	if i := slices.IndexFunc(all, func(w graph.Workload) bool { return w.Behind(svc) }); i >= 0 {
 		w = all[i]
 	} else {
 		good := w.Labels
@@ -299,7 +267,7 @@ func (a *addon) routes(svc *corev1.Service, all []workload) {
 		d := a.differs(r, "selector", "has the selector %q, which matches no DNS pod; those of %s have %s", labels.Set(svc.Spec.Selector), w.Ref, labels.Set(good))
 		d.repair = d.edited("select the DNS pods", change(edit.Set, "spec.selector", good))
 	}
-	ports, good := w.ports()
+	ports, good := w.Ports()
 	if good == 0 { // a container need not declare its ports
 		return
 	}

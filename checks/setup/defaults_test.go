@@ -28,7 +28,7 @@ func TestCases(t *testing.T) {
 	}
 }
 
-// A breakage replaces pairs of texts in a healthy case. Without a summary it is no difference.
+// A breakage replaces pairs of texts in a healthy case. Without a summary it is no difference, and without "warning: " only advice.
 type breakage struct {
 	replace         []string
 	summary, repair string
@@ -50,7 +50,12 @@ func (b breakage) run(t *testing.T, healthy string, c *checks.Check) (s model.Su
 	if b.summary == "" && len(got) == 0 {
 		return s
 	}
-	if len(got) != 1 || got[0].Status != checks.Info || got[0].Summary != b.summary {
+	status := checks.Info
+	summary, fault := strings.CutPrefix(b.summary, "warning: ")
+	if fault {
+		status = checks.Warning
+	}
+	if len(got) != 1 || got[0].Status != status || got[0].Summary != summary {
 		t.Errorf("got %+v\nwant only %q", got, b.summary)
 		return s
 	}
@@ -92,9 +97,12 @@ func TestAddonDifferences(t *testing.T) {
 		{[]string{"{name: kube-dns,", "{name: other,"},
 			"Service kube-system/kube-dns does not exist, but Deployment kube-system/coredns does", "init phase addon coredns", true},
 		{[]string{"metadata: {name: kube-proxy, namespace: kube-system} # account", ""},
-			"ServiceAccount kube-system/kube-proxy does not exist, but DaemonSet kube-system/kube-proxy refers to it", "create serviceaccount kube-proxy", true},
+			"warning: ServiceAccount kube-system/kube-proxy does not exist, but DaemonSet kube-system/kube-proxy refers to it", "create serviceaccount kube-proxy", true},
+		{[]string{"metadata: {name: kube-proxy, namespace: kube-system} # account", "", "Scheduled: 4", "Scheduled: 4, numberReady: 4"},
+			"warning: ServiceAccount kube-system/kube-proxy does not exist, but DaemonSet kube-system/kube-proxy refers to it; its running pods could not be replaced",
+			"create serviceaccount kube-proxy", true},
 		{[]string{"configMap: {name: coredns}", "configMap: {name: typo}"},
-			"Deployment kube-system/coredns refers to ConfigMap typo, which does not exist; ConfigMap coredns does", "volumes[name=config-volume].configMap.name=\"coredns\"", true},
+			"warning: Deployment kube-system/coredns refers to ConfigMap typo, which does not exist; ConfigMap coredns does", "volumes[name=config-volume].configMap.name=\"coredns\"", true},
 		{[]string{"linux}\nstatus", "plan9}\nstatus", "Scheduled: 4", "Scheduled: 0"},
 			"DaemonSet kube-system/kube-proxy selects no node with nodeSelector kubernetes.io/os=plan9, and kubeadm's has kubernetes.io/os=linux", `nodeSelector={"kubernetes.io/os":"linux"}`, true},
 		{[]string{"dnsPolicy: Default", "dnsPolicy: ClusterFirst"},
@@ -147,17 +155,32 @@ func TestRBACDifferences(t *testing.T) {
 	if !slices.Equal(s.Serves, []condition.Kind{condition.ClusterDNSFails}) || asJSON(s.Words) != `[["system:serviceaccount:kube-system:coredns","services"]]` {
 		t.Errorf("got %+v", s)
 	}
-	const proxy = `{"kind":"ServiceAccount","namespace":"kube-system","name":"kube-proxy"}`
+	const (
+		proxy       = `{"kind":"ServiceAccount","namespace":"kube-system","name":"kube-proxy"}`
+		allBindings = "list kube:/apis/rbac.authorization.k8s.io/v1/clusterrolebindings"
+		permissive  = `{"metadata":{"name":"all"},"roleRef":{"kind":"ClusterRole","name":"cluster-admin"},"subjects":[{"kind":"Group","name":"system:serviceaccounts"}]}` + "\n"
+	)
 	for _, b := range []breakage{
 		{},
 		{replace: []string{`{"name":"kubeadm:node-proxier"}`, `{"name":"renamed"}`}},
-		{[]string{proxy, ""}, "ClusterRoleBinding kubeadm:node-proxier lacks the RBAC subject ServiceAccount kube-system/kube-proxy, which kubeadm's has", "--append subjects=" + proxy, true},
+		{[]string{proxy, ""}, "warning: ClusterRoleBinding kubeadm:node-proxier lacks the RBAC subject ServiceAccount kube-system/kube-proxy, which kubeadm's has", "--append subjects=" + proxy, true},
 		{[]string{`{"kind":"Group","name":"system:nodes"}`, ""},
 			"ClusterRoleBinding kubeadm:node-autoapprove-certificate-rotation lacks the RBAC subject Group system:nodes, which kubeadm's has",
 			`subjects={"apiGroup":"rbac.authorization.k8s.io","kind":"Group","name":"system:nodes"}`, false},
 		{[]string{proxy, "", `{"name":"kubeadm:node-proxier"}`, `{"name":"other"}`},
-			"ClusterRoleBinding kubeadm:node-proxier does not exist; in kubeadm's default RBAC policy it binds ServiceAccount kube-system/kube-proxy to ClusterRole system:node-proxier",
+			"warning: ClusterRoleBinding kubeadm:node-proxier does not exist; in kubeadm's default RBAC policy it binds ServiceAccount kube-system/kube-proxy to ClusterRole system:node-proxier",
 			"kubectl create clusterrolebinding kubeadm:node-proxier --clusterrole=system:node-proxier --serviceaccount=kube-system:kube-proxy --dry-run", true},
+		{[]string{proxy, "", "Scheduled: 4", "Scheduled: 0"}, // as after a move to another Service proxy
+			"ClusterRoleBinding kubeadm:node-proxier lacks the RBAC subject ServiceAccount kube-system/kube-proxy, which kubeadm's has", "--append subjects=" + proxy, true},
+		{[]string{proxy, "", "-- " + allBindings + " --\n", "-- " + allBindings + " --\n" + permissive},
+			"ClusterRoleBinding kubeadm:node-proxier lacks the RBAC subject ServiceAccount kube-system/kube-proxy, which kubeadm's has", "--append subjects=" + proxy, true},
+		{[]string{`{"name":"system:coredns"},"rules"`, `{"name":"other"},"rules"`},
+			"warning: ClusterRole system:coredns does not exist, but is in kubeadm's default RBAC policy", `name: system:coredns\nrules:`, true},
+		{[]string{`{"name":"system:controller:job-controller"},"rules"`, `{"name":"other"},"rules"`}, // the controller has no ServiceAccount here
+			"ClusterRole system:controller:job-controller does not exist, but is in upstream's default RBAC policy", `name: system:controller:job-controller\nrules:`, true},
+		{[]string{`{"name":"system:controller:job-controller"},"rules"`, `{"name":"other"},"rules"`,
+			"# account\n---", "# account\n---\nmetadata: {name: job-controller, namespace: kube-system}\n---"},
+			"warning: ClusterRole system:controller:job-controller does not exist, but is in upstream's default RBAC policy", `name: system:controller:job-controller\nrules:`, true},
 		{[]string{`{"name":"system:controller:ttl-controller"},"rules"`, `{"name":"other"},"rules"`},
 			"ClusterRole system:controller:ttl-controller does not exist, but is in upstream's default RBAC policy", `kind: ClusterRole\nmetadata:\n  name: system:controller:ttl-controller\nrules:`, false},
 	} {

@@ -25,6 +25,8 @@ type difference struct {
 	text    string        // follows the object's name
 	program condition.Program
 	repair  []checks.Remedy
+	// dangling is set if a reference that is in use does not resolve. That is a fault, while any other difference is advice.
+	dangling bool
 }
 
 // report needs cluster.Clock and healthy.Since.
@@ -48,7 +50,11 @@ func (d difference) report(p *checks.Pass) {
 		name = d.ref.Namespace + "/" + name
 	}
 	t := collectors.Target{Component: collectors.Cluster, Name: strings.TrimSuffix(name+"/"+d.field, "/")}
-	d.Mark(p.Info(t, "%s", collectors.OneLine(summary, 400))).On(d.program, "").OnlyRemedy(d.repair...)
+	status := checks.Info
+	if d.dangling {
+		status = checks.Warning
+	}
+	d.Mark(p.Judge(t, status, "%s", collectors.OneLine(summary, 400))).On(d.program, "").OnlyRemedy(d.repair...)
 }
 
 // lastWrite is the latest entry of managedFields that can have made the difference. That of kubectl scale has no time.

@@ -20,6 +20,7 @@ import (
 	"github.com/ktriage/ktriage/internal/advise/edit"
 	"github.com/ktriage/ktriage/internal/model/defaults"
 	"github.com/ktriage/ktriage/internal/model/healthy"
+	"github.com/ktriage/ktriage/internal/model/setup/graph"
 )
 
 //go:embed rbac_defaults.md
@@ -32,7 +33,7 @@ var RBACDefaults = &checks.Check{
 	Title:     "the default roles and bindings grant all that they were created with",
 	Doc:       rbacDefaultsDoc,
 	Observes:  condition.ConfigChanged,
-	Needs:     []collectors.Any{defaults.Policy, defaults.RBAC, cluster.Clock, healthy.Since},
+	Needs:     []collectors.Any{defaults.Policy, defaults.RBAC, defaults.Addons, cluster.NodeSummary, cluster.Clock, healthy.Since},
 	Remedies: []checks.Remedy{{
 		Title: "list the default roles and bindings", Risk: checks.ReadOnly,
 		Command: "kubectl get clusterroles,clusterrolebindings -l kubernetes.io/bootstrapping=rbac-defaults",
@@ -48,6 +49,9 @@ func rbacDefaults(p *checks.Pass) {
 		notCompared(p, "", cmp.Or(gap, have.Gap(kinds...), &collectors.Gap{Detail: "the cluster has no default role, so it does not use RBAC"}))
 		return
 	}
+	addons, _ := checks.One(p, defaults.Addons) // without them, no identity is known to be in use
+	nodes, _ := checks.One(p, cluster.NodeSummary)
+	g := graph.Objects{Addons: addons, RBAC: have, HasNodes: nodes.Count > 0}
 	for _, kind := range kinds {
 		t := collectors.Target{Component: collectors.Cluster, Name: strings.ToLower(kind) + "s"}
 		if gap := have.Gap(kind); gap != nil {
@@ -61,6 +65,7 @@ func rbacDefaults(p *checks.Pass) {
 			}
 			compared++
 			if d := compareRBAC(want, have, policy); d.text != "" {
+				d.dangling = d.Needed && withoutRole(g, want, policy)
 				d.report(p)
 				differ = true
 			}
@@ -116,6 +121,24 @@ func useOf(want defaults.Default) use {
 		return use{}
 	}
 	return u
+}
+
+// withoutRole reports whether a ServiceAccount in use has lost a default: its binding leads to no role, or it has no binding at all.
+// The controller manager creates a controller's ServiceAccount only if it uses it.
+func withoutRole(g graph.Objects, want defaults.Default, policy []defaults.Default) bool {
+	for _, b := range policy {
+		for _, s := range b.Subjects {
+			used := g.RunsAs(s) || strings.HasPrefix(b.Name, controllerRole) && g.Addons.Get(s) != nil
+			switch {
+			case !used:
+			case b.Ref == want.Ref && b.Kind == "ClusterRoleBinding" && !g.Bound(s, policy):
+				return true
+			case b.Role == want.Ref && g.RBAC.Get(b.Role) == nil && g.RBAC.Get(b.Ref) != nil:
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // compareRBAC returns a difference without text if there is none.

@@ -39,8 +39,8 @@ func (s Subject) Shows(f Function) State {
 	if !s.Status.Bad() || o.Over() || !s.concernsVerb(f) {
 		return Unknown
 	}
-	if broken, ok := setup.SuspectOf(s.Finding); ok && slices.Contains(broken.Serves, f.Failure()) {
-		return Impaired // a setting that merely differs is advice
+	if broken, ok := setup.SuspectOf(s.Finding); ok && broken.Object == "" && slices.Contains(broken.Serves, f.Failure()) {
+		return Impaired // a setting that merely differs is advice, and running pods outlast the objects that they refer to
 	}
 	switch bearing := trait.BearingOf(o.Kind, f.Failure()); {
 	case f == Redundancy && s.Redundant && s.runs(f) && (s.Down() && o.Kind != c.LeaseNotRenewed || o.Kind == c.ProcessDown || o.Kind == c.EtcdNoLeader):

@@ -1,5 +1,5 @@
-// Package graph resolves what the settings on a node refer to, as setup.Table describes them: setting → file → mount,
-// key → certificate → CA, and address → listener.
+// Package graph resolves the references of a control plane's setup. On a node, setup.Table describes them: setting → file → mount,
+// key → certificate → CA, and address → listener. [Objects] has those between API objects.
 package graph
 
 import (
