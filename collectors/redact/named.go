@@ -19,6 +19,11 @@ const (
 // named finds the value of the word s[from:to], if that is the name of a secret.
 func named(s string, from, to int) span {
 	name := s[from:to]
+	if value, ok := strings.CutPrefix(name, "-p"); ok {
+		if found := shortPassword(s, from, to); found.kind != "" || strings.HasPrefix(value, standInPrefix) {
+			return found
+		}
+	}
 	c := classify(name)
 	if c == harmless {
 		if name == "argument" {
@@ -28,7 +33,7 @@ func named(s string, from, to int) span {
 	}
 	how, at := bind(s, from, to)
 	if how == unbound {
-		return span{}
+		return inMarkup(s, from, to, c)
 	}
 	start, end, quoted := valueAt(s, at, how == assigned && quoteLength(s, to) > 0)
 	if !quoted && byteAt(s, from-1) == 0 && name[0] == '-' { // an argument, which may hold spaces

@@ -38,17 +38,18 @@ func TestEveryFormAtEveryDepthOfEscaping(t *testing.T) {
 
 func TestOnlyTheSecretIsReplaced(t *testing.T) {
 	for in, want := range map[string]string{
-		"postgres://k3s:PASSWORD@db:5432/k3s : dial tcp": "postgres://k3s:redacted-password@db:5432/k3s : dial tcp",
-		"smtp://a@example.com:changeme@mail:25":          "smtp://a@example.com:redacted-password@mail:25",
-		"etcdctl --user root:changeme get":               "etcdctl --user root:redacted-password get",
-		"--password changeme --port 1":                   "--password redacted-password --port 1",
-		"--password \\\n  changeme":                      "--password \\\n  redacted-password",
-		"args:\n- --token\n- changeme\n- --v=2":          "args:\n- --token\n- redacted-token\n- --v=2",
-		"db:\n  password: changeme\n  port: 1":           "db:\n  password: redacted-password\n  port: 1",
-		`password="a \"b\" c" user="d"`:                  `password="redacted-password" user="d"`,
-		"\x1b[31mpassword\x1b[0m=changeme a=b":           "\x1b[31mpassword\x1b[0m=redacted-password a=b",
-		`token=Change4me: "Change4me" is too short`:      `token=redacted-token: "redacted-token" is too short`,
-		"Authorization: Basic YTpiYw==":                  "Authorization: Basic redacted-token",
+		"postgres://k3s:PASSWORD@db:5432/k3s : dial tcp":     "postgres://k3s:redacted-password@db:5432/k3s : dial tcp",
+		"smtp://a@example.com:changeme@mail:25":              "smtp://a@example.com:redacted-password@mail:25",
+		"etcdctl --user root:changeme get":                   "etcdctl --user root:redacted-password get",
+		"--password changeme --port 1":                       "--password redacted-password --port 1",
+		"--password \\\n  changeme":                          "--password \\\n  redacted-password",
+		"args:\n- --token\n- changeme\n- --v=2":              "args:\n- --token\n- redacted-token\n- --v=2",
+		"db:\n  password: changeme\n  port: 1":               "db:\n  password: redacted-password\n  port: 1",
+		`password="a \"b\" c" user="d"`:                      `password="redacted-password" user="d"`,
+		"\x1b[31mpassword\x1b[0m=changeme a=b":               "\x1b[31mpassword\x1b[0m=redacted-password a=b",
+		`token=Change4me: "Change4me" is too short`:          `token=redacted-token: "redacted-token" is too short`,
+		"next=%2Fa%3Fuser%3Db%26password%3Dchangeme%26c%3D1": "next=%2Fa%3Fuser%3Db%26password%3Dredacted-password%26c%3D1",
+		"Authorization: Basic YTpiYw==":                      "Authorization: Basic redacted-token",
 	} {
 		if got := Text(in); got != want {
 			t.Errorf("%q\n got %q\nwant %q", in, got, want)
@@ -81,6 +82,8 @@ pod+https://controlplane0123456789a@kube-system/etcd-a:2381/metrics; arn:aws:sec
 kubectl --user system:admin get pods; kubectl create rolebinding a --user=system:kube-scheduler; docker run -u 1000:1000 a
 curl -H "Authorization: Bearer $TOKEN"; --token=$(cat f) --password <password> --token TOKEN; etcdctl --user root:$PW
 set ETCDCTL_PASSWORD or --etcd-password; the --token flag is required; --token or --token-file; PASS: Throughput is 150 writes/s
+mysql -p k3s; mysql -uroot -p -h db; mysql --port 3306 && docker run -p 8080:80 a; sshpass -f f ssh -p 2222 a; docker login r; mkdir -p a1/b2; kubectl logs mysql -p a
+login failed: kubectl patch a -p {}; <password></password> <token>${TOKEN}</token> <secret>db-credentials</secret>
 failed authorization: webhook denied the request; Authorization: Unauthorized; authorization.k8s.io/v1; "bypass=allowed"`) {
 		for _, s := range []string{s, strconv.Quote(s)} {
 			if got := Text(s); got != s {

@@ -39,6 +39,10 @@ func inURL(s string, colon int) span {
 	if port := skip(rest, n+1, isDigit); port > n+1 && port <= n+6 && strings.IndexByte("/?,;)", rest[port]) >= 0 {
 		return span{}
 	}
+	// An "@" and a "/" in the password make its end look like a host and a path.
+	if last := strings.LastIndexByte(rest, '@'); !strings.Contains(rest[at:last], "://") && !isDigest(rest[last+1:]) && !strings.Contains(rest[at:last], "?") {
+		at = last
+	}
 	host := rest[at:]
 	if i := strings.IndexAny(host, "/?,"); i >= 0 {
 		host = host[:i]

@@ -57,7 +57,10 @@ func All(r *rand.Rand) (all []Planted) {
 		"EnvVar{Name:DB_PASSWORD,Value:%,ValueFrom:nil,}", `{"name":"API_TOKEN","value":"%"}`, "- name: DB_PASSWORD\n  value: %\n",
 		"Authorization: Basic %", "Authorization: Bearer %", "map[Authorization:[Basic %]]", "X-Vault-Token: %", `"Cookie: sid=%"`,
 		`{"auths":{"r.example.com":{"auth":"%"}}}`, "client-key-data: %",
+		"docker login -u ci -p % r.example.com", "helm registry login r.example.com -p=%", "mysql -uroot -p% k3s", "sshpass -p % ssh cp-1",
+		"<password>%</password>", "<db:apiKey>%</db:apiKey>",
 		"hvs.%", "sha256~%", "glpat-%", "xoxb-%", "ya29.%")
+	add(with("@/"), "postgres://k3s:%@db:5432/k3s")
 	add(with("/+@"), "mysql://k3s:%@tcp(db:3306)/k3s")
 	add(with("&<,"), "password=%", "amqp://u:%@mq:5672")
 	add(with(" ;"), `password="%"`)
