@@ -107,6 +107,7 @@ critical, unknown, warning, ok.`,
 				defer store.Close()
 				d.Continue = store.Continue
 			}
+			defer a.noteUnreadInput(cmd, f.From)
 			outcome, err := a.Doctor(cmd.Context(), d)
 			// A program that asked for a document gets one even for unreadable input.
 			if err == nil || outcome.Report != nil && out.format != "text" {

@@ -2,6 +2,8 @@ package cli
 
 import (
 	"fmt"
+	"os"
+	"strings"
 
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/labels"
@@ -14,14 +16,16 @@ func (a *app) pending() *cobra.Command {
 	var f sourceFlags
 	var out form
 	var selector string
+	var pods []string
 	var short, allNamespaces bool
 	cmd := &cobra.Command{
-		Use:   "pending [POD]",
+		Use:   "pending [POD] [FILE...]",
 		Short: "Explain why pods are Pending, and suggest the smallest fix",
 		Long: `Group Pending pods, and pods that could not be created, by cause. For one POD
 (NAME or NAMESPACE/NAME), show every reason that each node rejects it, and the
 smallest changes that would schedule it. Each change is tested on a model of the
-scheduler and comes with its command.
+scheduler and comes with its command. A file such as pods.json or ./dump, or "-"
+for standard input, is read in place of a cluster, as with --from.
 
 Data that could not be read is listed, and nothing is concluded from it.
 
@@ -32,13 +36,14 @@ Exit codes: 0, or 3 if pods could not be listed.`,
   ktriage pending shop/web-5d4f8b6c9-x7k2p
   ktriage pending --from incident.tar.gz -o json`,
 		Args: func(cmd *cobra.Command, args []string) error {
-			if len(args) > 1 {
-				return usererr.Hint(usererr.Usagef("%s takes one pod, got %d", cmd.CommandPath(), len(args)),
+			var files []string
+			if pods, files = podsAndFiles(args); len(pods) > 1 {
+				return usererr.Hint(usererr.Usagef("%s takes one pod, got %d", cmd.CommandPath(), len(pods)),
 					"see "+cmd.CommandPath()+" --help")
 			}
-			return nil
+			return fileArgs(cmd, files)
 		},
-		RunE: func(cmd *cobra.Command, args []string) error {
+		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := out.check(); err != nil {
 				return err
 			}
@@ -50,11 +55,12 @@ Exit codes: 0, or 3 if pods could not be listed.`,
 			if want.Selector, err = labels.Parse(selector); err != nil {
 				return usererr.Usagef("-l %q is not a selector: %v", selector, err)
 			}
-			if len(args) == 1 {
-				if err := want.SetName(args[0]); err != nil {
+			if len(pods) == 1 {
+				if err := want.SetName(pods[0]); err != nil {
 					return err
 				}
 			}
+			defer a.noteUnreadInput(cmd, f.From)
 			doc, err := query.Pending(cmd.Context(), a.Env, f.options(), want)
 			if err != nil {
 				return err
@@ -74,4 +80,16 @@ Exit codes: 0, or 3 if pods could not be listed.`,
 	cmd.Flags().BoolVarP(&allNamespaces, "all-namespaces", "A", false, "all namespaces, which is the default; overrides -n")
 	out.add(cmd.Flags(), "text", "json", "yaml")
 	return cmd
+}
+
+// podsAndFiles sorts the arguments. A name without a dot stays a pod's even if a file has it, as a chart's directory may.
+func podsAndFiles(args []string) (pods, files []string) {
+	for _, arg := range args {
+		if _, err := os.Stat(arg); arg == "-" || err == nil && (strings.Contains(arg, ".") || arg[0] == '/' || strings.HasSuffix(arg, "/")) {
+			files = append(files, arg)
+		} else {
+			pods = append(pods, arg)
+		}
+	}
+	return pods, files
 }
