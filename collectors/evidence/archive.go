@@ -15,6 +15,7 @@ import (
 	"strings"
 
 	"github.com/klauspost/compress/zstd"
+	"github.com/mikelolasagasti/xz"
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 
@@ -29,10 +30,11 @@ const (
 	gzipped
 	zstandard
 	bzipped
+	xzipped
 	utf16Text // as PowerShell writes what it is to put into a file
 	tarFile
 	zipFile
-	unknownPacking // xz, 7z
+	sevenZip
 )
 
 func packed(head []byte) packing {
@@ -41,7 +43,7 @@ func packed(head []byte) packing {
 		what  packing
 	}{
 		{"\x1f\x8b", gzipped}, {"\x28\xb5\x2f\xfd", zstandard}, {"BZh", bzipped}, {"\xff\xfe", utf16Text}, {"\xfe\xff", utf16Text},
-		{"PK\x03\x04", zipFile}, {"PK\x05\x06", zipFile}, {"\xfd7zXZ\x00", unknownPacking}, {"7z\xbc\xaf\x27\x1c", unknownPacking},
+		{"PK\x03\x04", zipFile}, {"PK\x05\x06", zipFile}, {"\xfd7zXZ\x00", xzipped}, {"7z\xbc\xaf\x27\x1c", sevenZip},
 	} {
 		if bytes.HasPrefix(head, []byte(m.magic)) {
 			return m.what
@@ -54,8 +56,8 @@ func packed(head []byte) packing {
 	return plainFile
 }
 
-// maxWindow bounds what a zstd stream may ask to be kept: what zstd --long makes
-// is within it.
+// maxWindow bounds what a stream may ask to be kept: what zstd --long and xz -9
+// make is within it.
 const maxWindow = 128 << 20
 
 // unpack undoes what a stream is packed with.
@@ -73,6 +75,9 @@ func unpack(p packing, r io.Reader) (io.Reader, func(), error) {
 		return z, z.Close, nil
 	case bzipped:
 		return bzip2.NewReader(r), nothing, nil
+	case xzipped:
+		x, err := xz.NewReader(r, maxWindow)
+		return x, nothing, err
 	case utf16Text:
 		return transform.NewReader(r, unicode.UTF16(unicode.LittleEndian, unicode.ExpectBOM).NewDecoder()), nothing, nil
 	}
@@ -124,14 +129,14 @@ func (e *Evidence) take(in *input) (err error) {
 		return fmt.Errorf("archives are nested more than %d deep", maxDepth)
 	}
 	switch p {
-	case gzipped, zstandard, bzipped, utf16Text:
+	case gzipped, zstandard, bzipped, xzipped, utf16Text:
 		return e.takePacked(in, p)
 	case tarFile:
 		return e.takeTar(in)
 	case zipFile:
 		return e.takeZip(in)
-	case unknownPacking:
-		return errors.New("unsupported compression (xz, 7z): unpack it first")
+	case sevenZip:
+		return errors.New("7z archives are not supported: unpack it first")
 	}
 	switch etcdfile.RoleOf(in.name, head) {
 	case etcdfile.Auxiliary:
@@ -233,6 +238,9 @@ func (e *Evidence) takeZip(in *input) error {
 		}
 	}()
 	z, err := zip.NewReader(at, size)
+	if errors.Is(err, zip.ErrFormat) {
+		return e.takeCutZip(in, io.NewSectionReader(at, 0, size))
+	}
 	if err != nil {
 		return fmt.Errorf("read archive: %w", err)
 	}
@@ -245,7 +253,7 @@ func (e *Evidence) takeZip(in *input) error {
 			return e.broken(in, before, err)
 		}
 		name := in.within(f.Name)
-		if f.Flags&1 != 0 {
+		if f.Flags&zipEncrypted != 0 {
 			e.skip(name, "it is encrypted: unpack it with its password first")
 			continue
 		}

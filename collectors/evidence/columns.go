@@ -23,7 +23,7 @@ var layouts = []struct {
 
 // readAnyColumns reads a table. One of pods or nodes that yields no row must not pass for healthy.
 func (e *Evidence) readAnyColumns(in *input, text string) error {
-	text, unread := inUsualColumns(text)
+	text, unread := inUsualColumns(withoutWatchEvents(text))
 	before := len(e.messages)
 	err := e.readTable(in, text)
 	if named := in.doc.Command.Resource; unread != "" && len(e.messages) == before && strings.HasPrefix(unread, named) {

@@ -31,7 +31,7 @@ const (
 type limitError struct{ error }
 
 var (
-	errLongValue = limitError{fmt.Errorf("one value of it is over %d bytes", maxValue)}
+	errLongValue = limitError{fmt.Errorf("one value of it is over %d MiB; split it into several files", maxValue>>20)}
 	errOversized = limitError{errors.New("an object in it is larger than any that an API server stores")}
 )
 
@@ -143,7 +143,7 @@ func (in *input) text() ([]byte, error) {
 	case err != nil:
 		return nil, err
 	case len(b) > maxText:
-		return nil, limitError{fmt.Errorf("it is over %d bytes", maxText)}
+		return nil, limitError{fmt.Errorf("a table or description in it is over %d MiB; split it, or save the objects with -o json", maxText>>20)}
 	}
 	return b, nil
 }

@@ -25,6 +25,7 @@ func (f *textFile) startSection(text string) bool {
 	if m == nil {
 		return false
 	}
+	f.flushOrder()
 	if l := f.log.Log(); l.Lines > 0 {
 		f.sections = append(f.sections, l)
 	}

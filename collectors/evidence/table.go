@@ -2,6 +2,7 @@ package evidence
 
 import (
 	"cmp"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -65,6 +66,8 @@ func (e *Evidence) readTable(in *input, text string) error {
 			err = e.readNodeRow(in, m, shown{fields: cells(header, text)})
 		} else if row := cells(header, text); row["MEMBER"] != "" && row["DB SIZE"] != "" {
 			members = append(members, talosStatus(row))
+		} else if status := nodeStatuses[row["READY"]]; status != "" && in.listsNodes() {
+			err = e.readNodeRow(in, []string{text, row["NAME"], status, "", row["AGE"], row["VERSION"], ""}, shown{fields: row})
 		} else {
 			if !e.readOtherRow(in, number, row) {
 				in.search(n, text)
@@ -223,6 +226,14 @@ func newNode(name, roles string, s shown) *corev1.Node {
 		}
 	}
 	return n
+}
+
+// nodeStatuses has kubectl's STATUS for the value of a node's Ready condition, which custom columns show.
+var nodeStatuses = map[string]string{"True": "Ready", "False": "NotReady", "Unknown": "NotReady"}
+
+// listsNodes reports whether the command or else the file's name says that a table is of nodes.
+func (in *input) listsNodes() bool {
+	return kindName(cmp.Or(in.doc.Command.Resource, path.Base(in.file.name))) == nodeKind
 }
 
 func (e *Evidence) readNodeRow(in *input, m []string, s shown) error {

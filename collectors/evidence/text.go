@@ -31,6 +31,7 @@ var errNotRecognised = errors.New("no known format or error message")
 type textFile struct {
 	name       string
 	log        *logs.Reader
+	order      chronology
 	sections   []logs.Log   // the logs before it, in a file of several
 	inEvents   bool         // the last line was an event of a service
 	salvage    *logs.Reader // lines of well-formed JSON or YAML of no known kind
@@ -58,7 +59,10 @@ type textFile struct {
 
 // readText runs an unpacked file through the input pipeline.
 func (e *Evidence) readText(in *input, head []byte) error {
+	text, converted := asJournal(in.in, head)
 	switch {
+	case converted:
+		in.again = nil
 	case len(head) < headSize && len(bytes.TrimSpace(head)) == 0:
 		return errors.New("it is empty")
 	case isBinary(head):
@@ -67,7 +71,7 @@ func (e *Evidence) readText(in *input, head []byte) error {
 	f := &textFile{name: in.name, log: e.newLog(in.name), audit: &e.audit}
 	f.signs.tally, f.host.signs = &e.signs, &e.signs
 	defer f.signs.flush()
-	limit := &io.LimitedReader{R: io.TeeReader(in.in, &f.signs), N: maxLog}
+	limit := &io.LimitedReader{R: io.TeeReader(text, &f.signs), N: maxLog}
 	s := segment.NewScanner(limit, f.add)
 	err := e.readParts(in, f, s)
 	if f.flushRecords(); err != nil {
@@ -144,6 +148,7 @@ func (f *textFile) ofAnotherCluster(doc *segment.Document) bool {
 
 // finish keeps the file's log and lists what was not read. It returns an error if nothing was.
 func (e *Evidence) finish(f *textFile, cut error) error {
+	f.flushOrder()
 	if e.keepHostStates(f) {
 		f.documents++
 	}
@@ -251,7 +256,7 @@ func (f *textFile) add(l logline.Line) {
 		!f.quotedAt.IsZero() && !l.At.IsZero() && l.At.Sub(f.quotedAt) > maxApart: // the scheduler retries every five minutes
 		f.quoted = nil
 	}
-	f.log.AddLine(l)
+	f.addInOrder(l)
 }
 
 func (f *textFile) note(err error) {

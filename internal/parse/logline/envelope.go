@@ -287,8 +287,9 @@ func (l *Line) namesBeforeHeader(s string) (string, bool) {
 		}
 		column := strings.HasPrefix(s[len(w):], "\t")
 		s = trimLeft(rest)
-		if startsWithHeader(s) && (!isDigit(s[0]) || timeStartsLog(s)) || strings.HasSuffix(w, "]:") && isProgram(name) {
-			if i := strings.LastIndexByte(s, '\t'); column && i > 0 && digits(s[i+1:]) == len(s)-i-1 { // a further column
+		fluentd := column && !l.At.IsZero() && strings.HasPrefix(s, `{"`) // time, tag and record
+		if fluentd || startsWithHeader(s) && (!isDigit(s[0]) || timeStartsLog(s)) || strings.HasSuffix(w, "]:") && isProgram(name) {
+			if i := strings.LastIndexByte(s, '\t'); column && !fluentd && i > 0 && digits(s[i+1:]) == len(s)-i-1 { // a further column
 				s = s[:i]
 			}
 			*l = x

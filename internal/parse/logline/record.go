@@ -62,7 +62,7 @@ func (l *Line) SetField(name, value string) {
 			l.Emitter = "kube-" + value
 		}
 	case InstanceField:
-		l.Instance = value
+		l.Instance, l.Syslog = value, name == "_HOSTNAME"
 		if l.Emitter == "" {
 			l.Emitter = Program(value)
 		}

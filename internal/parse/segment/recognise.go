@@ -41,7 +41,7 @@ var (
 	etcdStatus     = lazyregexp.New(`^\S+:\d+/?, [0-9a-f]{1,16}, [^,]+, [^,]+(, [^,]+){0,4}, (true|false), `)
 	etcdLine       = lazyregexp.New(`^([0-9a-f]{1,16}, (un)?started, |\S+:\d+/?, \d+(, \d+)?$|memberID: ?\d+ +alarm: ?[A-Z]+$)`)
 	etcdHeader     = lazyregexp.New(`^[|│] *(ENDPOINT|ID) *[|│]`)
-	tableHeader    = lazyregexp.New(`^(NAMESPACE|NAME|LAST ?SEEN|NODE|CONTAINER)(\s+[A-Z(%][-A-Z_%()./:]*(\(\w+\))?)+$`)
+	tableHeader    = lazyregexp.New(`^(EVENT\s+NAME(SPACE)?|NAMESPACE|NAME|LAST ?SEEN|NODE|CONTAINER)(\s+[A-Z(%][-A-Z_%()./:]*(\(\w+\))?)+$`)
 	tableRow       = lazyregexp.New(`^(?:\S+\s+){1,2}\d+/\d+\s+[A-Z]\S+\s+\d+\s` + // pod
 		`|^\S+\s+(?:Not)?Ready\S*\s+\S+\s+` + age + `\s+v\d` + // node
 		`|^(?:\S+\s+)?` + age + `(?: \(x\d+ over \S+\))?\s+(?:Normal|Warning)\s+\w+\s`) // event
@@ -109,7 +109,7 @@ func recogniseByWord(first, rest, line string) Kind {
 		return Describe
 	case "Last":
 		return kindIf(strings.HasPrefix(rest, "State:"), Describe)
-	case "NAMESPACE", "NAME", "LAST", "LASTSEEN", "NODE", "CONTAINER":
+	case "EVENT", "NAMESPACE", "NAME", "LAST", "LASTSEEN", "NODE", "CONTAINER":
 		return kindIf(IsTableHeader(line), Table)
 	case "PriorityLevelName,":
 		return kindIf(strings.HasPrefix(rest, "ActiveQueues,"), PriorityLevels)
