@@ -5,4 +5,45 @@
 // itself means that a process ended or that its data is damaged: how many lines
 // make an outage, no source says. What stopped is advice: it explains, and does
 // not alarm.
+//
+// # When a line is a problem
+//
+// Times and counts decide, never the size of the input. Lines with no pause over ten minutes are one episode. An episode
+// is only advice in these cases:
+//
+//   - it is expected in a process's first two minutes (unless: it goes on for over 45 seconds, or until the process
+//     exits).
+//   - it lies in those minutes and the log goes on for a minute without it; in a bundle, undated kernel lines that more
+//     others follow (unless: it is damage or an alarm).
+//   - it is too small: see below (unless: its count is unknown: no tool collected the log, which starts at most five
+//     minutes before it and ends with it).
+//   - healthy clusters log it too, and retry with success (unless: its count is unknown, or it keeps repeating to the end
+//     of the log).
+//
+// An episode is large enough with this many lines:
+//
+//   - any: as many as ktriage explain CHECK gives; a burst within one second counts as one after a minute of silence.
+//   - delays below the entry's threshold, such as etcd requests under one second: 100 at a pace of one in 10 seconds, or a
+//     live log that repeats them at over half the threshold.
+//   - undated, of a running container, of the kernel or a start in a bundle, or a generic error that a dated log quotes:
+//     ten times as many; fewer kernel lines still explain a present symptom.
+//
+// Otherwise it is a problem until it has ended. Silence ends it when the same source goes on for this long:
+//
+//   - repeated at a steady pace (ten lines in a file, three in a live log): three times its longest recent pause, and at
+//     least 30 seconds.
+//   - a retried request: 2 minutes.
+//   - an Event whose object's status is unknown: 6 minutes.
+//   - any other, and delays: 10 minutes.
+//   - damage, or a split etcd: 1 hour.
+//   - an exit, or an etcd alarm: never, until the process has started again.
+//
+// The same source includes the next file of a rotated log and the log of the next container. In a bundle, a log counts as
+// silent until the bundle was collected. An error that returns three times after a line of recovery is recurring.
+//
+// A match counts in any log, but a check passes only on a log of its own component. If that log was cut short, the check
+// is unknown.
+//
+// In the output of df, a file system with 50 GiB free is not full, and a full one that holds no data of the kubelet, the
+// runtime or etcd is advice unless it explains DiskPressure. A unit fails once it has been starting for 10 minutes.
 package logs

@@ -1,5 +1,16 @@
 // Package functions declares the facts that show a function of the control plane at work: what the cluster did lately,
 // and a few reads that exercise what it does not do by itself. Nothing here writes.
+//
+// The requests and their bounds are:
+//
+//   - one byte of a kube-system pod's log: five Ready nodes, and two of them for each further API server; permission: get
+//     pods/log in kube-system.
+//   - the last 30 log lines of kube-proxy, and of one DNS pod if none is ready: the same nodes; permission: the same.
+//   - DNS queries over UDP to the DNS Service, and a TLS handshake with the Service kubernetes: only on a node or in a
+//     pod; permission: none.
+//   - DNS queries over TCP through a port-forward: two DNS pods, unless the Service has answered; permission:
+//     pods/portforward in kube-system.
+//   - access reviews for the scheduler, the controllers and the add-ons: 18; permission: create subjectaccessreviews.
 package functions
 
 import (

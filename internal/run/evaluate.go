@@ -1,5 +1,13 @@
 // Package run carries out one diagnosis: it collects facts from a source, runs
 // the checks, and collects more where the first findings call for it.
+//
+// # The window
+//
+// The window grows only if a finding would change to a warning or critical by 30 seconds, were its samples to continue at
+// their rate. It also grows while a warning is uncertain, or is a symptom whose cause may be among the findings with too
+// few samples; the trouble of one namespace is not. It grows in steps of 5 seconds, and stops as soon as none of this
+// holds or something is critical. An OK that rests on too few samples does not rule out a cause. Writes that pod creations
+// and deletions explain, as in a rollout, start no sampling of clients.
 package run
 
 import (

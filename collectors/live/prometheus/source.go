@@ -1,11 +1,3 @@
-// Package prometheus answers what metrics endpoints would say from what a
-// Prometheus, or one that speaks as it does, has scraped of them: now, and as long
-// ago as a run's window is.
-//
-// Checks notice nothing of it: they get the same families, and two looks at them
-// that lie five minutes or an hour apart instead of ten seconds. What Prometheus
-// does not have, or has not scraped for a while, is asked of the components
-// themselves, over a short window.
 package prometheus
 
 import (

@@ -1,5 +1,3 @@
-// Package activity finds what coincides with the episodes of a problem. Each source, such as a
-// log or a list of CronJobs, yields named activities with their runs, and Leads scores them alike.
 package activity
 
 import (

@@ -1,5 +1,3 @@
-// Package lookback finds trouble that happened before a run's window. It compares counters with
-// their earlier values, and judges counts rather than shares, so that a short stall is not averaged away.
 package lookback
 
 import (

@@ -1,4 +1,13 @@
 // Package prober carries out --probe. It is the only code of a diagnosis that writes to a cluster.
+//
+// The probe runs during the window, and polls, so a time can be too long by a third or 250 ms. A kubelet lists only its 50
+// largest images; if no pause image is listed, registry.k8s.io/pause:3.10 is tried. The canary's node affinity names up to
+// five existing nodes. It takes the lowest PriorityClass, or one that never preempts; if a default class leaves neither,
+// it uses only nodes without pods of lower priority, or is not created. Nor is it created if a dry run shows that
+// admission changes its PriorityClass or widens its affinity.
+//
+// A killed probe's objects are deleted by a later one once its time limit has passed, 200 seconds by default, by UID and
+// only if name and label agree. With five other canaries in the namespace, a probe creates nothing.
 package prober
 
 import (

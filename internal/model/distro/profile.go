@@ -1,5 +1,3 @@
-// Package distro describes Kubernetes distributions as data: how each is recognized, how it runs etcd, where it keeps
-// its files and which commands work on it. Other packages branch on these traits, not on a distribution's name.
 package distro
 
 import (

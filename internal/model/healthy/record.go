@@ -2,6 +2,17 @@
 //
 // A run is compared only in what both runs saw: a kind of object that both could list whole, or an aspect of an instance that both
 // could read. So a narrower role or viewpoint shows fewer changes, and never a removal that did not happen.
+//
+// The record has the flags, images, limits, mounts, probes and kubelet settings of the instances; the issuers and mtimes
+// of their files; the nodes' versions and roles; DaemonSets, quotas, admission, flow control, API extensions,
+// PriorityClasses and StorageClasses; the Deployments, Services, ServiceAccounts and ConfigMap names of kube-system;
+// digests of the default roles and bindings; rates and latencies; and the problems. It is redacted like a capture, and
+// leaves out a kind with over 250 objects.
+//
+// Only what both runs saw is compared, so run doctor --ssh once on a healthy cluster to record the nodes' files. Later
+// runs carry that along for 90 days. A run with --only is not recorded, and a change enters an existing record only after
+// ten minutes. A run in which another function is impaired replaces the record only after a week. A rate or latency is
+// listed if it is five times the usual one, and at least 20/s or 100ms.
 package healthy
 
 import (

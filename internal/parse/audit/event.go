@@ -1,5 +1,10 @@
 // Package audit reads Kubernetes audit events and attributes load and failures to
 // clients, in bounded memory. Request and response bodies are skipped unparsed.
+//
+// Counts are per calendar minute, so a burst in its first minute can stay below a threshold. Events have no response size,
+// so large LISTs are inferred from duration, and name no priority level, so a client is blamed for 429s only if its own
+// requests were queued or throttled. With --from, an event that a container runtime split over several lines is not
+// joined.
 package audit
 
 import (

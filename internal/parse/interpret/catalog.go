@@ -3,6 +3,12 @@
 //
 // What it knows is data: see catalog/README.md. A message is explained by the
 // operation that failed, the innermost error and the entities that they name.
+//
+// Any known error explains any known operation. A root cause (a removed flag, a corrupt WAL) comes before a failed
+// operation, and that before a symptom (a lost lease).
+//
+// A literal prefilter selects the few patterns that can match a line, so a larger catalogue costs little more. A message
+// that repeats is classified once.
 package interpret
 
 import (

@@ -1,10 +1,3 @@
-// Package segment splits text, as operators save or paste it, into log lines and
-// documents such as YAML, JSON, metrics and tables.
-//
-// Each line is normalised (colour codes, quoting, fences, prompts, margins) and unwrapped
-// (see package logline) before it is recognised, so any wrapper works with any
-// content. Whatever belongs to no document is a log line. The input is read once,
-// in bounded memory.
 package segment
 
 import (

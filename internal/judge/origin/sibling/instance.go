@@ -1,5 +1,3 @@
-// Package sibling compares an instance with the others of its component, with what kubeadm would write, and with the last
-// healthy run: what differs, what changed last, and who ended its process.
 package sibling
 
 import (

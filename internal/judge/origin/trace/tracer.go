@@ -1,6 +1,3 @@
-// Package trace follows a problem, or a group of pending pods, to the configuration
-// behind it. It reads only the objects that the problem points at, and produces no
-// findings: an object that cannot be read never makes a result unknown.
 package trace
 
 import (

@@ -1,5 +1,9 @@
 // Package html writes a report as one page that needs nothing else: no script, no
 // request, and a policy that lets a browser do neither.
+//
+// Episodes are drawn on one time axis, in a lane per instance; a component with more than seven shares one lane. A tall
+// mark is a cause, a flat one a symptom or message, a dashed one approximate, and one with an arrow ongoing. A bar is full
+// at the warning threshold.
 package html
 
 import (
