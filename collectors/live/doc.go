@@ -16,4 +16,7 @@
 // unless the user says so; never to a kubelet, whatever its certificate says. A
 // client certificate may be shown to anyone, since its key never leaves this
 // process.
+//
+// Lists are paginated protobuf with field selectors, and ConfigMaps and ServiceAccounts are listed as metadata.
+// resourceVersion=0 is never used, because servers before 1.34 then ignore the page size.
 package live

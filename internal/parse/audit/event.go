@@ -5,6 +5,10 @@
 // so large LISTs are inferred from duration, and name no priority level, so a client is blamed for 429s only if its own
 // requests were queued or throttled. With --from, an event that a container runtime split over several lines is not
 // joined.
+//
+// On a node, the log is the host's file for a path on a hostPath volume, the file as the process sees it for any other
+// path, and the container's log for "-", from which audit events are removed before other checks or a capture see it. For
+// k3s the flag comes from its command line or config.yaml. There, a burst that ended over 3 minutes ago is advice.
 package audit
 
 import (

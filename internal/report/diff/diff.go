@@ -2,6 +2,16 @@
 //
 // The law holds here too: trouble that was not looked for again, or of which
 // nothing can be known now, is not gone.
+//
+// The changes are:
+//
+//   - new: not in the earlier report.
+//   - worse, better: moved between warning and critical.
+//   - unseen: checked before but not now; counts as unknown.
+//   - gone: checked again and resolved.
+//   - seen: unknown before, ok now.
+//
+// A symptom that changed with its problem is grouped under it (of in JSON); -v lists each.
 package diff
 
 import (
