@@ -2,6 +2,9 @@
 // which thresholds, and what is known and left alone. A key that means nothing
 // is an error, with its line: a threshold that was mistyped is one that does not
 // work, and nobody would see.
+//
+// For compatibility, a suppression also matches the older targets of findings from logs, such as "nodes/kubelet" or
+// "leases/cp-1, before its restart".
 package config
 
 import (

@@ -14,8 +14,7 @@
 //   - a successor that keeps running (example: the next container has outlasted the crash loop: twice a short previous
 //     run, and at least 30 seconds).
 //   - a later measurement of the same entity (example: no alarm is raised; the address that refused connections answers).
-//   - silence of the same source (example: three times the error's own pause, and at least 30 seconds; package checks/logs
-//     has the details).
+//   - silence of the same source, for as long as package checks/logs describes.
 //
 // A cause that has ended explains only the effects that began with it, such as restarts. The problem then lasts as long as
 // they do.

@@ -29,6 +29,9 @@
 //
 // # Causes
 //
+// A condition is present if a warning or critical finding observes it, and absent if an ok finding with enough samples
+// does; a quiet log never makes it absent.
+//
 // Cause and symptom must agree on attributes such as the resource, status code or webhook. If both are dated, they must be
 // within 10 minutes of each other. A symptom with two possible causes goes to the one on the same entity; the other is
 // listed in alsoPossible.

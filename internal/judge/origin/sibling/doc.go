@@ -5,8 +5,8 @@
 //
 //   - what differs from the healthy instances: flags, image, limits, mount paths; with the nodes' views: also hostPaths,
 //     HTTP probes, CAs and issuers, kubeconfig servers, the kubelet's flags and configuration.
-//   - what changed last; with the nodes' views: the newest file that it uses, if that was edited after the node was set
-//     up.
+//   - what changed last, only with the nodes' views: the newest file that it uses, if that was edited after the node was
+//     set up.
 //   - who ended its process: the OOM killer, the kubelet after a failed probe, a signal; with the nodes' views: also the
 //     kubelet after a manifest change, and systemctl stop.
 //

@@ -26,6 +26,7 @@
 // doctor and pending leave out scheduling fixes that edit an injected value in the template.
 //
 // A run sends at most 60 lists in 3 seconds, most for a single object, and shows up to six origins per problem.
+// The method has these limits:
 //
 //   - Removing a field leaves no record. A list such as spec.taints has one manager, its last writer.
 //   - The first recorded symptom is the oldest condition or log line that was read. The real onset can be earlier. Metrics
