@@ -17,4 +17,13 @@
 // and never from the file that a plan was read from. Every event goes to a
 // Journal before the next thing is done, so that a run that was killed can be
 // taken up where it stood.
+//
+// etcd stores no timestamps, so a compaction needs a revision that an earlier run saw or that the API server's
+// compact_rev_key dates. A measured defragmentation rate replaces the estimate for two weeks. The keys under
+// /ktriage/defragmented/ hold the times for --min-interval. The journal has a snapshot's appended hash as sha256, and
+// that of the whole file as fileSHA256.
+//
+// Under an alarm, a run reads the lock key before each step, refuses if another run holds it, and takes it after the
+// disarm. A key whose lease has expired is ignored, as etcd cannot delete it under CORRUPT. An etcd belongs to the
+// selected cluster if the kube-system UID and the revisions of its Leases match.
 package remediate

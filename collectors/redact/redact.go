@@ -5,6 +5,16 @@
 //
 // It recognises the forms of secrets inside any format and any depth of JSON
 // escaping. JSON stays JSON, metrics stay metrics, and lines stay lines.
+//
+// A private key is masked with x, also in base64 or without its first line. Image digests, member IDs and etcd's
+// --initial-cluster-token are kept. Private keys, secret flags and log lines from nodes or files are redacted even with
+// --redact=false.
+//
+// The collectors reduce a capture further. It keeps the flags of etcd, the control plane and the kubelet; of k3s, RKE2,
+// k0s and the runtime only the program, subcommand and audit log path; and of a private key only a digest of the public
+// key. Of kubeadm-config it keeps what decides flags, mounts and probes; of kubelet-config all but staticPodURL and its
+// headers; of coredns and kube-proxy the configuration without comments or unknown arguments; and of RBAC bindings only
+// the cluster's own subjects.
 package redact
 
 import (

@@ -1,5 +1,25 @@
 // Package advise turns remedies into steps: what to do, where, under which conditions and at what cost. A step is
 // data. Its title and its command are rendered from it, and nothing reads them back.
+//
+// # Choice
+//
+//   - A confirmed cause or a risk gets the repair and its verification, after one read-only step if the repair needs a
+//     decision. Without a repair, it says why.
+//   - A likely cause gets the most decisive read-only step, a repair that is not dangerous, and the verification. A
+//     second read-only step replaces a repair that needs a decision.
+//   - A symptom gets up to three read-only steps. One whose result the run has seen is left out.
+//
+// A repair covers up to seven nodes with the same problem. It comes before a bypass, and a bypass before a deletion. A
+// step without a command, with a placeholder or on an unnamed node is a decision. Verification never passes despite a
+// check that the repaired problem had a finding of.
+//
+// # Writing a remedy
+//
+// List remedies in order of preference. A read-only remedy inspects and any other repairs, unless it declares a Role,
+// as a backup must. The title is only the imperative; the rest is data in checks.Remedy. A repair without a Cost is a
+// decision. A built-in remedy declares its effect unless a word implies it; a dangerous one must, if only as unrelated.
+// The tests of internal/advise/command and checks/logs render every remedy for every distribution, parse it as shell,
+// and check its risk, effect and place.
 package advise
 
 import (

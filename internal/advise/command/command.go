@@ -7,6 +7,11 @@
 //
 // starts with kubectl logs where the API servers are pods, with journalctl on k3s and with aws logs on EKS.
 // A template with a word that the cluster lacks is not offered there.
+//
+// Write a run of ktriage as a word, {ktriage fix etcd-defrag}, so that it gets the connection flags and its
+// preconditions. Where etcd is closed to clients, it becomes the distribution's own command or is left out. {sample
+// RESOURCE 500} reads the first objects of a large resource. Some words imply an effect, also in a user's rule. A
+// command is withheld if a name in it starts with a dash or has a control character.
 package command
 
 import (

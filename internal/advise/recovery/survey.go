@@ -7,6 +7,9 @@
 //   - No member is removed whose replacement visibly cannot start.
 //
 // A Survey is the evidence, and a Violation says what to do instead.
+//
+// Stores are compared by kube-system UID, revision, member IDs, the last 16 writes and the 200 objects that changed
+// last. Member records are matched by peer URL.
 package recovery
 
 import (

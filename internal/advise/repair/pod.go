@@ -1,5 +1,10 @@
 // Package repair works out the edit of a static pod manifest that removes a fault, whichever check reported it. It
 // takes the right value from healthy replicas or from kubeadm's defaults, and offers nothing if it would have to guess.
+//
+// An edit is a decision if it restarts the only working API server or etcd member, removes a flag for security, storage
+// or networking that no replica does without, changes one that stored data or credentials depend on, enables such a
+// flag on one replica, doubles a memory limit, changes etcd's image, changes a minor version during a possible upgrade,
+// or extends a --controllers list that may be deliberate.
 package repair
 
 import (

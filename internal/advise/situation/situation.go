@@ -1,5 +1,24 @@
 // Package situation fits remedies to what a run saw. It fills in their values, decides their conditions, and withholds
 // those whose precondition the evidence contradicts.
+//
+// A step is withheld by its effect:
+//
+//   - restore, if a member has a leader, an API server reaches etcd, or a majority responds without reporting that it
+//     has no leader. A sole member that started empty does not count.
+//   - remove-member, if it is the only member, or etcd has no quorum or would lose it.
+//   - rebuild-member, likewise, or if the other side started empty, etcd cannot start on the node, or the step has no
+//     guards and --initial-cluster lists only the member.
+//   - bootstrap-etcd, if other members exist.
+//   - All of those and change-membership, if the members form several clusters, except to rejoin the majority.
+//   - restart-member, if etcd would lose quorum.
+//   - regenerate-manifest, if a replica has an added flag that stored data or credentials depend on.
+//   - All of those, maintain-store and edit-manifest, during an unfinished recovery.
+//   - Whatever may start an etcd that has lost its data and lists only itself.
+//   - stop-listener, if a running control-plane component holds the port.
+//
+// A recipe is suggested only if its planner and guards accept what the diagnosis collected. Its command gets --etcd-via
+// exec, --allow-single-member or --allow-down where needed. Encryption settings, keys, issuers and CAs are added to
+// replicas that lack them, never dropped.
 package situation
 
 import (

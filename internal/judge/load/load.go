@@ -3,6 +3,17 @@
 // Metrics say which resources are busy, at no extra request. [Investigate] then
 // samples those: watches name objects and field managers, and dumps of API
 // Priority and Fairness (APF) name users.
+//
+// doctor samples a resource only if its metrics exceed what heartbeats, leader election and pod churn explain, or show
+// four spec changes or four rejected writes in 10 seconds, and never with --prometheus. Watches cover 8 resources, with
+// 10,000 events or 32 MiB each; lists stop at 20 pages or 32 MiB. Secrets are read as a table of names, because kubectl
+// apply copies their data into an annotation. Of a field that clients fight over, only numbers, booleans, images,
+// labels and quantities are shown. Slow fights are found only for a Deployment's replicas.
+//
+// managedFields record no deletes and resolve one second, so managers that write in the same second share the count.
+// Open watches are not listed, so a leak's user is known only while it opens more. Loops among Kubernetes' own
+// controllers are no findings. A resource's read rate is measured after compression; a reader's is estimated before it.
+// Without etcd's metrics, the projection assumes a quota of 2 GiB, or 8 GiB on EKS.
 package load
 
 import (

@@ -1,5 +1,7 @@
 // Package etcdexec makes etcd's gRPC calls by running etcdctl in a member's
 // container, so that no client key has to leave the node. It needs no shell.
+//
+// An ETCDCTL_* variable of the container that conflicts with a flag is removed with env -u.
 package etcdexec
 
 import (

@@ -1,4 +1,7 @@
 // Package sshnode runs ktriage on a node, as root, through the user's own ssh.
+//
+// A control-plane node also checks etcd, certificates and routes with its own admin credentials. It makes a whole run
+// if the workstation cannot list the nodes, and leaves the API alone under --budget.
 package sshnode
 
 import (

@@ -1,4 +1,8 @@
 // Package delivery stores and sends the report of a scheduled run.
+//
+// A stored state is unusable if it is damaged, of a later version, dated in the future or from another API server
+// address; lookBack.note then says so. A run that reaches nothing passes the state on. The state's announced field
+// records the episodes that were sent. A new episode is announced again unless its problem was active in both runs.
 package delivery
 
 import (

@@ -2,6 +2,35 @@
 // from every node, and the smallest changes that would get them there. Pods that
 // wait for the same are one group. It is pure; what it is told of comes from
 // facts.
+//
+// Groups are ordered by impact. Pods that began to wait at very different times are different groups. A pod is followed
+// to whatever must act for it (a provisioner, an autoscaler, the kubelet), whose Events go through the error
+// interpreter.
+//
+// A cause lists the first of these sets of nodes that is not empty: full, cordoned, down, blocked by other pods or
+// running the same template; tainted by an administrator; without the pod's label, device or volume; both tainted and
+// not selected; reserved for the control plane.
+//
+// Changes come in this order:
+//
+//   - Undo the origin: a rollout, or the webhook, policy, RuntimeClass or LimitRange that injected the constraint.
+//   - Provide what an unbound claim or the autoscaler needs.
+//   - Set maxSurge to 0, if a rollout waits for its own old pod.
+//   - Reopen a node: uncordon it, repair it, restore its label, or remove a taint that is new or on every worker.
+//   - Make the smallest edit that places all replicas, then one that places some.
+//   - Make room, add a node, or halve a request that fits an empty node.
+//   - Use nodes that are not meant for the pod, the control plane last.
+//
+// The model verifies the last four, with up to 200 replicas; pods with claims are simulated singly. Adding a node and
+// scaling down precede giving up a guarantee. Scaling down is not offered during a rollout, or if a StatefulSet would
+// lose a running pod. Cordons and the taints of node conditions are never tolerated. A StatefulSet's Pending pod is
+// deleted after an edit, as its controller would wait for it.
+//
+// Without the objects, the scheduler's message (1.14 and later) decides, by the clause of the nodes that got furthest.
+// Beside a volume's node affinity conflict, the other clauses decide.
+//
+// Identical pods are evaluated once: in BenchmarkGroups, 10,000 pods of 1,000 workloads on 5,000 nodes take 6.4s on two
+// cores.
 package pending
 
 import (

@@ -1,4 +1,7 @@
 // Package txn runs an edit as a transaction: preview, confirm, journal, apply, verify, and restore on failure.
+//
+// Standard error names each stage as "ktriage: edit ID: STAGE:": saved, applied, verifying, and after a failure
+// restoring and restored.
 package txn
 
 import (
