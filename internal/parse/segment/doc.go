@@ -24,7 +24,7 @@
 //     grep -n, aws logs tail, logcli, Grafana.
 //   - any prefix that lines share: pdsh, parallel --tag, cat -n, CI logs, the borders of k9s and Terraform.
 //   - strings in JSON: the results of Ansible and AWS Systems Manager, OpenTelemetry exports.
-//   - JSON lines: Docker, journalctl -o json, stern, logcli, AKS diagnostics.
+//   - JSON lines: Docker, journalctl -o json, stern, logcli, Fluentd, AKS diagnostics.
 //   - exports (logs only): CloudWatch, Cloud Logging, Azure Monitor, Loki, Elasticsearch; CSV with a time and a message
 //     column.
 package segment
