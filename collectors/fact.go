@@ -11,6 +11,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/metrics"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A Fact describes one kind of knowledge: whom to ask, what to ask, and how to
@@ -102,6 +103,9 @@ func (f *Fact[T]) Requires() []Any { return f.Needs }
 // needs. It is empty for a fact that is derived.
 func (f *Fact[T]) Requests(s *Snapshot) []Request { return requestsOf(f.prepare(s)) }
 
+// requestsOf is not inlined, or each type of fact would have two copies.
+//
+//go:noinline
 func requestsOf(j job) []Request {
 	var out []Request
 	for _, t := range j.tasks() {
@@ -115,27 +119,44 @@ func (f *Fact[T]) Type() reflect.Type { return reflect.TypeFor[T]() }
 
 // Values is Answers for who knows the fact's type only while it runs.
 func (f *Fact[T]) Values(s *Snapshot) ([]Answer[any], *Gap) {
-	as, gap := f.Answers(s)
-	var out []Answer[any]
-	for _, a := range as {
-		out = append(out, Answer[any]{a.Target, a.Value, a.Gap, a.FailedSample})
+	as, ok := s.answers[f.ID].([]Answer[T])
+	if !ok {
+		return nil, s.gapOf(f.ID)
 	}
-	return out, gap
+	return untyped(as), nil
+}
+
+// untyped converts an []Answer[T]. With reflection, the binary has one copy of it for all facts.
+func untyped(answers any) (out []Answer[any]) {
+	from := reflect.ValueOf(answers)
+	for i := range from.Len() {
+		out = append(out, Answer[any]{})
+		to := reflect.ValueOf(&out[i]).Elem()
+		for n := range to.NumField() {
+			to.Field(n).Set(from.Index(i).Field(n))
+		}
+	}
+	return out
 }
 
 // Answers returns what each target said, in target order, or a gap if it is
 // not even known whom to ask.
 func (f *Fact[T]) Answers(s *Snapshot) ([]Answer[T], *Gap) {
-	switch a := s.answers[f.ID].(type) {
-	case []Answer[T]:
-		return slices.Clone(a), nil
-	case *Gap:
-		return nil, a
+	if as, ok := s.answers[f.ID].([]Answer[T]); ok {
+		return slices.Clone(as), nil
+	}
+	return nil, s.gapOf(f.ID)
+}
+
+// gapOf says why a fact has no answers.
+func (s *Snapshot) gapOf(id string) *Gap {
+	if gap, ok := s.answers[id].(*Gap); ok {
+		return gap
 	}
 	if s.partial {
-		return nil, Gapf(Bug, "%s is read by a fact that does not need it", f.ID)
+		return Gapf(Bug, "%s is read by a fact that does not need it", id)
 	}
-	return nil, Gapf(NotAsked, "%s was not collected", f.ID)
+	return Gapf(NotAsked, "%s was not collected", id)
 }
 
 // Of returns what one target said.
@@ -226,7 +247,7 @@ func (j *anyJob) plan(s *Snapshot, whom func(*Snapshot) ([]Target, error), ask f
 		j.gap = AsGap(err, Bug)
 		return
 	}
-	slices.SortFunc(targets, CompareTargets)
+	order.Sort(targets, CompareTargets)
 	for _, t := range slices.CompactFunc(targets, Target.Is) {
 		p := &task{target: t}
 		if ask != nil {

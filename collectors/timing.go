@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A Timing is how long one of ktriage's own requests waited for its response.
@@ -36,6 +38,6 @@ func (c *Collection) apiTimings() []Timing {
 			out = append(out, t)
 		}
 	}
-	slices.SortFunc(out, func(a, b Timing) int { return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Elapsed, b.Elapsed)) })
+	order.Sort(out, func(a, b Timing) int { return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Elapsed, b.Elapsed)) })
 	return out
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 //go:embed queue_depth.md
@@ -58,7 +59,7 @@ func queueDepth(p *checks.Pass) {
 	for t, q := range leases.EachLeader(p, controllers.Elected, controllers.WorkQueues) {
 		l, _ := checks.Of(p, controllers.Elected.Leads, t)
 		deep := slices.DeleteFunc(slices.Clone(q.By), func(x controllers.Queue) bool { return x.Depth <= p.At(depthWarnAt) })
-		slices.SortFunc(deep, func(a, b controllers.Queue) int { return cmp.Compare(b.Depth, a.Depth) })
+		order.Sort(deep, func(a, b controllers.Queue) int { return cmp.Compare(b.Depth, a.Depth) })
 		grown := slices.DeleteFunc(slices.Clone(deep), func(x controllers.Queue) bool { return x.Depth < x.DepthBefore })
 		switch {
 		case len(deep) == 0:

@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/leases"
 	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 //go:embed mass_loss.md
@@ -75,7 +76,7 @@ func massLoss(p *checks.Pass) {
 			taken = append(taken, l)
 		}
 	}
-	slices.SortFunc(taken, func(a, b leases.Lease) int { return b.Acquired.Compare(a.Acquired) })
+	order.Sort(taken, func(a, b leases.Lease) int { return b.Acquired.Compare(a.Acquired) })
 	lost := burst(taken)
 	why := ""
 	if len(lost) == 0 {

@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/pods"
+	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 
@@ -57,7 +58,7 @@ func creatingStuck(p *checks.Pass) {
 		return
 	}
 	groups := c.By(pods.Starting)
-	slices.SortStableFunc(groups, func(a, b pods.Group) int { return -cmp.Compare(a.Past1h, b.Past1h) })
+	order.Stable(groups, func(a, b pods.Group) int { return -cmp.Compare(a.Past1h, b.Past1h) })
 	var why []string
 	for _, g := range groups {
 		if g.Past1h > 0 {

@@ -26,6 +26,7 @@ import (
 	"github.com/ktriage/ktriage/checks/webhooks"
 	"github.com/ktriage/ktriage/checks/workloads"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // All returns every check, sorted by ID. Retired IDs stay as comments with the
@@ -52,7 +53,7 @@ func All() []*checks.Check {
 		functions.All,
 		setup.All,
 	)
-	slices.SortFunc(out, func(a, b *checks.Check) int { return strings.Compare(string(a.ID), string(b.ID)) })
+	order.Sort(out, func(a, b *checks.Check) int { return strings.Compare(string(a.ID), string(b.ID)) })
 	return out
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/routes"
+	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 const (
@@ -51,7 +52,7 @@ func (m routeMap) links() (out []link) {
 			out = append(out, l)
 		}
 	}
-	slices.SortFunc(out, func(a, b link) int { return slices.Compare(a.ends[:], b.ends[:]) })
+	order.Sort(out, func(a, b link) int { return slices.Compare(a.ends[:], b.ends[:]) })
 	return out
 }
 
@@ -73,7 +74,7 @@ func reportLoss(p *checks.Pass, m routeMap) bool {
 				}
 			}
 		}
-		nodes := slices.SortedStableFunc(slices.Values(slices.Sorted(maps.Keys(own))), func(a, b string) int { return cmp.Compare(own[b], own[a]) })
+		nodes := order.SortedStable(slices.Values(slices.Sorted(maps.Keys(own))), func(a, b string) int { return cmp.Compare(own[b], own[a]) })
 		node, sum, others := nodes[0], link{}, []string{}
 		lossy = slices.DeleteFunc(lossy, func(l link) bool {
 			i := slices.Index(l.ends[:], node)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"net"
 	"net/url"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -13,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // Front is the API server as the kubeconfig names it: the only instance, one
@@ -161,7 +161,7 @@ func fleet(eps []endpoint, pods []cluster.Instance, nodes cluster.Nodes) []Insta
 	for _, i := range byName {
 		out = append(out, *i)
 	}
-	slices.SortFunc(out, func(a, b Instance) int { return strings.Compare(a.Name, b.Name) })
+	order.Sort(out, func(a, b Instance) int { return strings.Compare(a.Name, b.Name) })
 	return out
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/internal/model/cmdline"
 	"github.com/ktriage/ktriage/internal/model/distro"
 	"github.com/ktriage/ktriage/internal/model/etcdconf"
+	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A Role is what a process of the control plane is.
@@ -181,7 +182,7 @@ func foldInstances(*collectors.Snapshot, collectors.Target) collectors.Folder[[]
 			}
 		},
 		Done: func([]collectors.Answered) ([]Instance, error) {
-			slices.SortFunc(out, func(a, b Instance) int {
+			order.Sort(out, func(a, b Instance) int {
 				return strings.Compare(string(a.Role)+"/"+a.Pod, string(b.Role)+"/"+b.Pod)
 			})
 			return out, nil

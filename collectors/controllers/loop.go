@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A Loop is the objects of one kind: those that wait for their controller, and
@@ -132,7 +133,7 @@ func newLoopOf(id, doc, kind, queue string, needs []collectors.Any, look func(*c
 					if c, ok := k.(closer); ok {
 						c.close(&out, now)
 					}
-					slices.SortStableFunc(out.Held, func(a, b Held) int {
+					order.Stable(out.Held, func(a, b Held) int {
 						return cmp.Or(-cmp.Compare(rank(a), rank(b)), -cmp.Compare(a.Count, b.Count), cmp.Compare(a.By, b.By))
 					})
 					return out, nil

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
@@ -107,7 +108,7 @@ var Refused = &collectors.Fact[Refusals]{
 					return Refusals{}, gap
 				}
 				r.out.NoReplicaSets, r.out.NoDeployments = rs[0].Gap, rs[1].Gap
-				slices.SortStableFunc(r.out.By, func(a, b Refusal) int {
+				order.Stable(r.out.By, func(a, b Refusal) int {
 					return cmp.Or(-cmp.Compare(a.Missing, b.Missing), cmp.Compare(a.By, b.By), cmp.Compare(a.Name, b.Name))
 				})
 				return r.out, nil

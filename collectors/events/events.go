@@ -13,6 +13,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // All is the target of facts about Events as a whole.
@@ -132,7 +133,7 @@ func Old(f Filter) *collectors.Fact[Tally] {
 					for _, g := range by {
 						t.Groups = append(t.Groups, *g)
 					}
-					slices.SortFunc(t.Groups, func(a, b Group) int {
+					order.Sort(t.Groups, func(a, b Group) int {
 						return cmp.Or(cmp.Compare(b.N, a.N), strings.Compare(a.Namespace, b.Namespace), strings.Compare(a.Reason, b.Reason), strings.Compare(a.Type, b.Type))
 					})
 					return t, nil

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/parse/offline"
 )
 
@@ -79,7 +80,7 @@ func separate(ctx context.Context, parts []Part, o Options) ([]*Evidence, error)
 		return nil, &UnreadableError{Left: left}
 	}
 	// Files of one time may come in any order; what is told last is what is.
-	slices.SortStableFunc(pieces, func(a, b piece) int { return a.alone.At.Compare(b.alone.At) })
+	order.Stable(pieces, func(a, b piece) int { return a.alone.At.Compare(b.alone.At) })
 	var groups [][]piece
 	for _, p := range pieces {
 		n := len(groups) - 1

@@ -11,6 +11,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // All is the target of facts about the leases as a whole.
@@ -250,7 +251,7 @@ func newLook(at time.Time, by map[string]Lease) *Look {
 	for _, x := range by {
 		l.Leases = append(l.Leases, x)
 	}
-	slices.SortFunc(l.Leases, compare)
+	order.Sort(l.Leases, compare)
 	return l
 }
 

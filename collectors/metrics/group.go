@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 	"strconv"
+
+	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A Key tells to which group a series belongs; false leaves it out.
@@ -122,7 +124,7 @@ func sorted(by map[float64]float64) []Bucket {
 	for le, n := range by {
 		out = append(out, Bucket{le, n})
 	}
-	slices.SortFunc(out, func(a, b Bucket) int { return cmp.Compare(a.LE, b.LE) })
+	order.Sort(out, func(a, b Bucket) int { return cmp.Compare(a.LE, b.LE) })
 	return out
 }
 

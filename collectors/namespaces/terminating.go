@@ -10,6 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
@@ -76,7 +77,7 @@ func (d *Deleting) add(o *corev1.Namespace) {
 	}
 	d.Count++
 	d.Oldest = append(d.Oldest, newTerminating(o))
-	slices.SortFunc(d.Oldest, func(a, b Terminating) int {
+	order.Sort(d.Oldest, func(a, b Terminating) int {
 		return cmp.Or(a.Deleted.Compare(b.Deleted), cmp.Compare(a.Name, b.Name))
 	})
 	d.Oldest = d.Oldest[:min(len(d.Oldest), maxKept)]

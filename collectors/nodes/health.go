@@ -10,6 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A Node is one that is in trouble.
@@ -199,14 +200,14 @@ func virtualKubelet(o *corev1.Node) bool {
 // keep adds a node to those that are kept, the longest in trouble first.
 func keep(ns []Node, n Node) []Node {
 	ns = append(ns, n)
-	slices.SortFunc(ns, func(a, b Node) int { return cmp.Or(a.Since.Compare(b.Since), cmp.Compare(a.Name, b.Name)) })
+	order.Sort(ns, func(a, b Node) int { return cmp.Or(a.Since.Compare(b.Since), cmp.Compare(a.Name, b.Name)) })
 	return ns[:min(len(ns), maxKept)]
 }
 
 // latest is keep for those that changed last.
 func latest(ns []Node, n Node) []Node {
 	ns = append(ns, n)
-	slices.SortFunc(ns, func(a, b Node) int { return cmp.Or(b.Since.Compare(a.Since), cmp.Compare(a.Name, b.Name)) })
+	order.Sort(ns, func(a, b Node) int { return cmp.Or(b.Since.Compare(a.Since), cmp.Compare(a.Name, b.Name)) })
 	return ns[:min(len(ns), maxKept)]
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // The signers of kubelets' certificates.
@@ -75,7 +76,7 @@ var Requests = &collectors.Fact[Requested]{
 		return collectors.Folder[Requested]{
 			Add: func(_ int, o objects.Object) { out.add(o.(*certificatesv1.CertificateSigningRequest), now) },
 			Done: func([]collectors.Answered) (Requested, error) {
-				slices.SortFunc(out.By, func(a, b Queue) int { return cmp.Compare(a.Signer, b.Signer) })
+				order.Sort(out.By, func(a, b Queue) int { return cmp.Compare(a.Signer, b.Signer) })
 				return out, nil
 			},
 		}

@@ -15,6 +15,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // All is the target of facts about the pods as a whole.
@@ -225,7 +226,7 @@ func (g *Group) addDeployment(name string) {
 func (c *counter) census() Census {
 	out := c.out
 	out.Groups = joinWaves(c.by)
-	slices.SortFunc(out.Groups, func(a, b Group) int {
+	order.Sort(out.Groups, func(a, b Group) int {
 		return cmp.Or(cmp.Compare(b.Count, a.Count), strings.Compare(string(a.Cause), string(b.Cause)), strings.Compare(a.Key, b.Key),
 			strings.Compare(a.Example, b.Example))
 	})

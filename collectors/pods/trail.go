@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/leases"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
@@ -158,6 +159,6 @@ func remember(by map[string][]Told, key string, e *corev1.Event) {
 		return
 	}
 	all := append(by[key], t)
-	slices.SortStableFunc(all, func(a, b Told) int { return cmp.Or(b.Last.Compare(a.Last), cmp.Compare(a.Message, b.Message)) })
+	order.Stable(all, func(a, b Told) int { return cmp.Or(b.Last.Compare(a.Last), cmp.Compare(a.Message, b.Message)) })
 	by[strings.Clone(key)] = all[:min(len(all), maxTrailEvents)]
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // The annotations of a claim by which schedulers and the controller of volumes
@@ -117,7 +118,7 @@ func Makes(made map[string]Making, w Waiter) (claim string, m Making, ok bool) {
 // Releases before 1.35 write nothing of that into the pod.
 func (w Waiters) IgnoredGroups(made map[string]Making) []Group {
 	by := map[string]*Group{}
-	var order []*Group
+	var groups []*Group
 	for _, x := range w.Pods {
 		if _, _, ok := Makes(made, x); ok || x.Cause != Ignored || x.Deleting {
 			continue
@@ -125,7 +126,7 @@ func (w Waiters) IgnoredGroups(made map[string]Making) []Group {
 		t := by[x.Key]
 		if t == nil {
 			t = &Group{Cause: Ignored, Key: x.Key}
-			by[x.Key], order = t, append(order, t)
+			by[x.Key], groups = t, append(groups, t)
 		}
 		age := time.Duration(0)
 		if !x.Since.IsZero() {
@@ -136,10 +137,10 @@ func (w Waiters) IgnoredGroups(made map[string]Making) []Group {
 		}
 		t.addNamespace(x.Namespace)
 	}
-	out := make([]Group, 0, len(order))
-	for _, t := range order {
+	out := make([]Group, 0, len(groups))
+	for _, t := range groups {
 		out = append(out, *t)
 	}
-	slices.SortStableFunc(out, func(a, b Group) int { return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.Key, b.Key)) })
+	order.Stable(out, func(a, b Group) int { return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.Key, b.Key)) })
 	return out
 }

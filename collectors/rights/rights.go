@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A Right is one verb on one thing, as RBAC has it.
@@ -41,7 +42,7 @@ func Of(r collectors.Request) []Right {
 	for _, u := range append([]string{r.URL}, r.Or...) {
 		out = append(out, of(r.Verb, u)...)
 	}
-	slices.SortFunc(out, Compare)
+	order.Sort(out, Compare)
 	return slices.Compact(out)
 }
 
@@ -108,7 +109,7 @@ func ofPath(v collectors.Verb, path string) Right {
 // Reduce sorts rights and drops those that another covers.
 func Reduce(rs []Right) []Right {
 	rs = slices.Clone(rs)
-	slices.SortFunc(rs, Compare)
+	order.Sort(rs, Compare)
 	rs = slices.Compact(rs)
 	return slices.DeleteFunc(slices.Clone(rs), func(r Right) bool {
 		return slices.ContainsFunc(rs, func(o Right) bool { return o != r && o.Covers(r) })

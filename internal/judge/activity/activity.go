@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A Kind is a sort of activity.
@@ -60,13 +62,13 @@ func (a Activity) String() string {
 
 // Merge joins what several sources say about the same activity, and orders the result.
 func Merge(all []Activity) (out []Activity) {
-	order := func(a, b Activity) int {
+	byIdentity := func(a, b Activity) int {
 		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Node, b.Node))
 	}
-	for _, a := range slices.SortedStableFunc(slices.Values(all), order) {
+	for _, a := range order.SortedStable(slices.Values(all), byIdentity) {
 		n := len(out) - 1
 		switch {
-		case n < 0 || order(out[n], a) != 0:
+		case n < 0 || byIdentity(out[n], a) != 0:
 			a.Runs = slices.Clone(a.Runs)
 			out = append(out, a)
 		case out[n].Schedule != "":
@@ -96,7 +98,7 @@ func (r Run) overlaps(o Run) bool { return !r.From.After(o.To) && !o.From.After(
 
 // union sorts runs in place, and joins those that are at most a gap apart.
 func union(runs []Run, gap time.Duration) []Run {
-	slices.SortFunc(runs, func(a, b Run) int { return a.From.Compare(b.From) })
+	order.Sort(runs, func(a, b Run) int { return a.From.Compare(b.From) })
 	out := runs[:0]
 	for _, r := range runs {
 		if n := len(out) - 1; n >= 0 && r.From.Sub(out[n].To) <= gap {

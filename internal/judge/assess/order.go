@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // Chronic is the age from which trouble is not what brought the operator.
@@ -27,7 +29,7 @@ func Sort[T any](items []T, impact func(T) Impact, evidence func(a, b T) int) {
 	if evidence == nil {
 		evidence = func(T, T) int { return 0 }
 	}
-	slices.SortStableFunc(all, func(a, b ranked) int {
+	order.Stable(all, func(a, b ranked) int {
 		return cmp.Or(a.Level.Compare(b.Level), b.Function.Compare(a.Function), b.urgency-a.urgency, evidence(a.item, b.item), b.size()-a.size())
 	})
 	for i, x := range all {

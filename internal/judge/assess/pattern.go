@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 const (
@@ -151,7 +152,7 @@ func fit(episodes []Episode, period time.Duration, free bool) (best Pattern) {
 	for i, o := range all {
 		all[i].off = o.from(beat, period)
 	}
-	slices.SortStableFunc(all, func(a, b onset) int { return cmp.Compare(a.off.Abs(), b.off.Abs()) })
+	order.Stable(all, func(a, b onset) int { return cmp.Compare(a.off.Abs(), b.off.Abs()) })
 	for k := max(Recurrent, n-n/4); k <= n; k++ {
 		early, late, from, to := time.Duration(0), time.Duration(0), beat.at, beat.at
 		for _, o := range all[:k] {

@@ -8,12 +8,13 @@ import (
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/judge/assess"
 	"github.com/ktriage/ktriage/internal/judge/trait"
+	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // rank sorts problems by impact, then by severity and by how good their evidence is.
 func rank(problems []Problem) {
 	// Ties keep this order, which does not depend on the names or the order of input files.
-	slices.SortStableFunc(problems, func(a, b Problem) int {
+	order.Stable(problems, func(a, b Problem) int {
 		return cmp.Or(cmp.Compare(a.Root.Check, b.Root.Check), cmp.Compare(a.Root.Summary, b.Root.Summary))
 	})
 	assess.Sort(problems, func(p Problem) assess.Impact { return p.Impact }, func(a, b Problem) int {

@@ -57,6 +57,9 @@ func when(effects kinds, clauses ...clause) effectCase { return effectCase{effec
 
 func byEffect(cases ...effectCase) clause { return clause{cases: cases} }
 
+// row is not inlined: the model calls it hundreds of times.
+//
+//go:noinline
 func row(causes, effects kinds, via relation, because string, clauses ...clause) rule {
 	return chain([]kinds{causes, effects}, via, because, clauses...)
 }

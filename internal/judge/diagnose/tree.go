@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A tree holds the chosen cause of each observation, or nil for a root.
@@ -15,10 +16,10 @@ func newTree(all []*observation, incoming [][]edge) tree {
 	t := make(tree, len(all))
 	explained := slices.DeleteFunc(slices.Clone(all), func(o *observation) bool { return len(incoming[o.index]) == 0 })
 	// In a cycle, the observation that chooses last remains the root.
-	slices.SortStableFunc(explained, func(a, b *observation) int { return compareRoots(b, a) })
+	order.Stable(explained, func(a, b *observation) int { return compareRoots(b, a) })
 	for _, o := range explained {
 		edges := incoming[o.index]
-		slices.SortStableFunc(edges, func(a, b edge) int {
+		order.Stable(edges, func(a, b edge) int {
 			return cmp.Or(
 				cmp.Compare(b.strength, a.strength),
 				cmp.Compare(b.cause.class(), a.cause.class()),
@@ -84,6 +85,6 @@ func (t tree) depth(o *observation) (n int) {
 // byDepth lists the edges so that each effect comes after its cause.
 func (t tree) byDepth() []*edge {
 	edges := slices.DeleteFunc(slices.Clone(t), func(e *edge) bool { return e == nil })
-	slices.SortStableFunc(edges, func(a, b *edge) int { return cmp.Compare(t.depth(a.effect), t.depth(b.effect)) })
+	order.Stable(edges, func(a, b *edge) int { return cmp.Compare(t.depth(a.effect), t.depth(b.effect)) })
 	return edges
 }

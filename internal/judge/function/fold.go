@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // maxEvidence bounds the evidence of one function: each node of a large cluster can have a finding.
@@ -93,7 +94,7 @@ func signsOf(f Function, subjects []Subject) (signs []sign) {
 			}
 		}
 	}
-	slices.SortStableFunc(signs, func(a, b sign) int {
+	order.Stable(signs, func(a, b sign) int {
 		return cmp.Or(b.state.Compare(a.state), first(a.own, b.own), first(!a.Observation.Logged, !b.Observation.Logged),
 			first(!a.Partial, !b.Partial), b.Success().Compare(a.Success()))
 	})

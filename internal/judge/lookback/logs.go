@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/internal/model/chrono"
+	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 const (
@@ -141,7 +142,7 @@ func sum(a, b float64) float64 { return a + b }
 
 // join merges the episodes that overlap or, if their times are exact, are less than a pause apart.
 func join(all []Growth, pause time.Duration, count func(a, b float64) float64) (out []Growth) {
-	for _, g := range slices.SortedStableFunc(slices.Values(all), func(a, b Growth) int { return a.From.Compare(b.From) }) {
+	for _, g := range order.SortedStable(slices.Values(all), func(a, b Growth) int { return a.From.Compare(b.From) }) {
 		n := len(out) - 1
 		if n < 0 || g.From.After(out[n].To) && (g.Approximate || out[n].Approximate || g.From.Sub(out[n].To) >= pause) {
 			out = append(out, g)

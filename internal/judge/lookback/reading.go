@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/metrics"
+	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A Reading is the counters of one process at one time.
@@ -119,7 +120,7 @@ func ReadScrape(of collectors.Component, set *metrics.Set, at time.Time) []Readi
 }
 
 func inOrder(rs []Reading) []Reading {
-	return slices.SortedStableFunc(slices.Values(rs), func(a, b Reading) int {
+	return order.SortedStable(slices.Values(rs), func(a, b Reading) int {
 		return cmp.Or(a.At.Compare(b.At), collectors.CompareTargets(a.Instance, b.Instance))
 	})
 }

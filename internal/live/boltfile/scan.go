@@ -16,6 +16,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/keyspace"
 	"github.com/ktriage/ktriage/internal/model/etcdfile"
+	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 const (
@@ -74,7 +75,7 @@ func (s *scan) buckets(ctx context.Context, tx *bolt.Tx) error {
 			s.Largest = etcdfile.Share{Name: g.Resource, Count: g.Keys, Bytes: g.Bytes}
 		}
 	}
-	all := slices.SortedFunc(maps.Values(s.named), func(a, b etcdfile.Share) int {
+	all := order.Sorted(maps.Values(s.named), func(a, b etcdfile.Share) int {
 		return cmp.Or(cmp.Compare(b.Bytes, a.Bytes), cmp.Compare(a.Name, b.Name))
 	})
 	s.HistoryByKey = all[:min(len(all), maxListed)]

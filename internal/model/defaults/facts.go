@@ -15,6 +15,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/model/distro"
+	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/parse/allowlist"
 )
 
@@ -37,7 +38,7 @@ func (o Objects) Gap(kinds ...string) (gap *collectors.Gap) {
 
 // Refs lists the objects of some kinds, in order.
 func (o Objects) Refs(kinds ...string) []objects.Ref {
-	all := slices.SortedFunc(maps.Keys(o.byRef), func(a, b objects.Ref) int { return cmp.Compare(a.String(), b.String()) })
+	all := order.Sorted(maps.Keys(o.byRef), func(a, b objects.Ref) int { return cmp.Compare(a.String(), b.String()) })
 	return slices.DeleteFunc(all, func(r objects.Ref) bool { return !slices.Contains(kinds, r.Kind) })
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/internal/model/chrono"
+	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 const (
@@ -61,7 +62,7 @@ func (t table) prune() float64 {
 
 // heaviest returns the keys by falling weight.
 func (t table) heaviest() []key {
-	return slices.SortedFunc(maps.Keys(t), func(a, b key) int {
+	return order.Sorted(maps.Keys(t), func(a, b key) int {
 		return cmp.Or(cmp.Compare(t[b].weight, t[a].weight), cmp.Compare(b.minute, a.minute),
 			cmp.Compare(a.subject, b.subject), cmp.Compare(a.client.User, b.client.User),
 			cmp.Compare(a.client.Program, b.client.Program))
@@ -104,17 +105,17 @@ func (t table) bursts(recent time.Time) []Burst {
 		client  Client
 		subject string
 	}
-	var order []series
+	var listed []series
 	minutes := map[series][]Burst{}
 	for _, k := range t.heaviest() {
 		s := series{k.client, k.subject}
 		if minutes[s] == nil {
-			order = append(order, s)
+			listed = append(listed, s)
 		}
 		minutes[s] = append(minutes[s], t.burst(k))
 	}
 	var all []Burst
-	for _, s := range order {
+	for _, s := range listed {
 		peak := widen(minutes[s], 0)
 		peak.Past = peak.To.Before(recent)
 		all = append(all, peak)
@@ -123,7 +124,7 @@ func (t table) bursts(recent time.Time) []Burst {
 			all = append(all, widen(rest, i))
 		}
 	}
-	slices.SortStableFunc(all, func(a, b Burst) int { return cmp.Compare(b.Weight, a.Weight) })
+	order.Stable(all, func(a, b Burst) int { return cmp.Compare(b.Weight, a.Weight) })
 	type class struct{ past, builtIn bool }
 	kept := map[class]int{}
 	return slices.DeleteFunc(all, func(b Burst) bool {

@@ -39,7 +39,7 @@ func chart(marks []Mark, from, to time.Time) markup {
 		return el("text", class(t.class), attr{"x", x.percent(t.at)}, attr{"y", "13"}, t.label)
 	})
 	rows := each(lanes(marks), func(l lane) markup {
-		worstLast := slices.SortedStableFunc(slices.Values(l.marks), func(a, b Mark) int { return a.status.Severity() - b.status.Severity() })
+		worstLast := order.SortedStable(slices.Values(l.marks), func(a, b Mark) int { return a.status.Severity() - b.status.Severity() })
 		return el("div", class("lane"), el("span", class("target"), l.name),
 			el("svg", attr{"role", "img"}, attr{"aria-label", l.name + ": " + checks.Count(len(l.marks), "episode")}, attr{"width", "100%"}, attr{"height", fmt.Sprint(laneHeight)},
 				el("rect", class("slot"), attr{"width", "100%"}, attr{"height", "100%"}), grid, each(worstLast, x.draw)),
@@ -122,7 +122,7 @@ func lanes(marks []Mark) (out []lane) {
 		by[m.lane.Component][m.lane.String()] = append(by[m.lane.Component][m.lane.String()], m)
 	}
 	rank := func(c collectors.Component) uint { return uint(slices.Index(collectors.Components, c)) } // an unknown one is last
-	for _, c := range slices.SortedFunc(maps.Keys(by), func(a, b collectors.Component) int { return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a, b)) }) {
+	for _, c := range order.Sorted(maps.Keys(by), func(a, b collectors.Component) int { return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a, b)) }) {
 		if n := len(by[c]); n > maxLanes {
 			out = append(out, lane{fmt.Sprintf("%s (%d)", c, n), slices.DeleteFunc(slices.Clone(marks), func(m Mark) bool { return m.lane.Component != c })})
 			continue
