@@ -198,11 +198,14 @@ and host fsync-test write temporary data; report writes where its flags say.`,
 
 // noArgs is for commands that take none.
 func noArgs(cmd *cobra.Command, args []string) error {
-	if len(args) > 0 {
-		return usererr.Hint(usererr.Usagef("%s takes no argument, got %q", cmd.CommandPath(), args[0]),
-			"see "+cmd.CommandPath()+" --help")
+	if len(args) == 0 {
+		return nil
 	}
-	return nil
+	hint := "see " + cmd.CommandPath() + " --help"
+	if cmd.Flags().Lookup("from") != nil {
+		hint = "to read a file, use --from FILE; " + hint
+	}
+	return usererr.Hint(usererr.Usagef("%s takes no argument, got %q", cmd.CommandPath(), args[0]), hint)
 }
 
 // Commands are all commands, for who writes them down: completions, man pages. To

@@ -2,12 +2,14 @@ package cli
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/ktriage/ktriage/internal/advise/command"
 	"github.com/ktriage/ktriage/internal/advise/maintain"
 	"github.com/ktriage/ktriage/internal/cli/usererr"
+	"github.com/ktriage/ktriage/internal/report/render"
 	"github.com/ktriage/ktriage/internal/report/view/planview"
 )
 
@@ -30,6 +32,9 @@ Exit codes: 0 planned or nothing to do, 4 refused, 64 usage error.`,
 			r, err := recipe(args)
 			if err != nil {
 				return err
+			}
+			if slices.Contains(render.Formats(), out) {
+				a.Note("-o %s names a file here, not a format; -o - prints the plan as JSON", out)
 			}
 			if len(f.source.From) > 0 {
 				if out != "" {

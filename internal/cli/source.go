@@ -46,6 +46,9 @@ func (f *sourceFlags) add(fs *pflag.FlagSet, recordings bool) {
 // fileArgs is for commands whose arguments are the same as --from.
 func fileArgs(cmd *cobra.Command, files []string) error {
 	for _, file := range files {
+		if err := strayValue(cmd, file); err != nil {
+			return err
+		}
 		if err := cmd.Flags().Set("from", file); err != nil {
 			return usererr.Usage(err)
 		}

@@ -4,11 +4,15 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/advise/command"
 	"github.com/ktriage/ktriage/internal/cli/config"
 	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/remediate"
@@ -87,9 +91,21 @@ func flagError(cmd *cobra.Command, err error) error {
 	if unknown, ok := errors.AsType[*pflag.NotExistError](err); ok {
 		// A long flag with a single dash is read as a group of shorthands.
 		name := cmp.Or(unknown.GetSpecifiedShortnames(), unknown.GetSpecifiedName())
-		if meant := suggestFlag(cmd.Flags(), name); meant != "" {
+		switch meant, program := suggestFlag(cmd.Flags(), name), cmd.Root().CommandPath(); {
+		case name == "watch" || name == "w" || name == "follow":
+			hint = program + " watch reports problems as they come and go, and " + program + " top shows them live"
+		case name == "from" && meant != name:
+			hint = "to diagnose files, run " + program + " doctor FILE"
+		case meant != "":
 			hint = "did you mean --" + meant + "?"
 		}
+	}
+	if bad, ok := errors.AsType[*pflag.InvalidValueError](err); ok && bad.GetFlag().Value.Type() == "bool" {
+		name := "--" + bad.GetFlag().Name
+		if short := bad.GetFlag().Shorthand; short != "" {
+			name = "-" + short + " (" + name + ")"
+		}
+		err, hint = fmt.Errorf("%s is true or false, got %q", name, bad.GetValue()), "give the flag without a value"
 	}
 	return usererr.Usage(usererr.Hint(err, hint))
 }
@@ -107,4 +123,23 @@ func suggestFlag(fs *pflag.FlagSet, name string) string {
 		}
 	})
 	return config.Nearest(name, names)
+}
+
+// strayValue rejects an argument that is no file and seems to be meant for a flag.
+func strayValue(cmd *cobra.Command, arg string) error {
+	if _, err := os.Stat(arg); err == nil || arg == "demo" || arg == "-" || strings.Contains(arg, "/") {
+		return nil
+	}
+	fs, hint := cmd.Flags(), ""
+	switch {
+	case fs.Changed("verbose") && strings.Trim(arg, "0123456789") == "":
+		hint = "-v takes no level"
+	case fs.Lookup("only") != nil && slices.Contains(collectors.Components, collectors.Component(arg)):
+		hint = "did you mean --only " + arg + "?"
+	case fs.Lookup("ssh") != nil && fs.Changed("node"):
+		hint = "--node checks the machine that it runs on; for another, use --ssh=" + command.Quote(arg)
+	default:
+		return nil
+	}
+	return usererr.Hint(usererr.Usagef("%s: no such file or directory", arg), hint)
 }

@@ -90,27 +90,27 @@ func (env *Env) piece(ctx context.Context, name string) (*piece, error) {
 	st, err := os.Stat(name)
 	switch {
 	case err != nil && strings.Contains(name, "://"):
-		return nil, usererr.Hint(usererr.Usagef("--from %s: it is an address, not a file", name),
+		return nil, usererr.Hint(usererr.Usagef("%s: it is an address, not a file", name),
 			"fetch it first, or pipe it in: curl -L URL | "+env.Name+" doctor --from -")
 	case errors.Is(err, fs.ErrNotExist):
-		return nil, usererr.Hint(usererr.Usagef("--from: %w", err), "make one with: ktriage capture -o FILE.tar.gz")
+		return nil, usererr.Usagef("%s: no such file or directory", name)
 	case err != nil:
-		return nil, fmt.Errorf("--from: %w", err)
+		return nil, err
 	case st.IsDir():
 		root, err := os.OpenRoot(name)
 		if err != nil {
-			return nil, fmt.Errorf("--from: %w", err)
+			return nil, err
 		}
 		files, err := evidence.Dir(root.FS())
 		if err != nil {
 			root.Close()
-			return nil, fmt.Errorf("--from %s: %w", name, err)
+			return nil, fmt.Errorf("%s: %w", name, err)
 		}
 		return &piece{name: name, files: files, dir: true, close: func() { root.Close() }}, nil
 	}
 	file, err := os.Open(name)
 	if err != nil {
-		return nil, fmt.Errorf("--from: %w", err)
+		return nil, err
 	}
 	if !st.Mode().IsRegular() { // a pipe, as of <(kubectl …): it can be read once
 		context.AfterFunc(ctx, func() { file.Close() })
@@ -160,7 +160,7 @@ func isRecording(head []byte) bool {
 func recorded(name string, r io.Reader) (*piece, error) {
 	rec, err := capture.Open(r)
 	if err != nil {
-		return nil, usererr.Hint(fmt.Errorf("--from %s: %w", name, err),
+		return nil, usererr.Hint(fmt.Errorf("%s: %w", name, err),
 			"nothing was checked; take a capture with: ktriage capture -o FILE.tar.gz")
 	}
 	return &piece{name: name, rec: rec, close: func() {}}, nil

@@ -35,7 +35,7 @@ func (n *NodeOptions) validate(opts Options) error {
 	case n.Only && opts.Probe.On:
 		return usererr.Usagef("--probe needs the Kubernetes API and cannot be used with --node")
 	case n.Only && len(opts.From) > 0:
-		return usererr.Usagef("--node and --from cannot be used together")
+		return usererr.Usagef("--node checks this machine and cannot be used with files")
 	}
 	if n.Root == "" {
 		return nil

@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/internal/cli/lookup"
 	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/model/order"
+	"github.com/ktriage/ktriage/internal/parse/spelling"
 )
 
 // Checks returns the built-in checks and the user's rules.
@@ -83,6 +84,11 @@ func (c *Effective) Named(only []string) ([]*checks.Check, error) {
 // SuggestCheck returns a hint for a name that is neither a check nor a component.
 func (c *Effective) SuggestCheck(name string) string {
 	all := c.Checks()
+	for _, k := range all {
+		if spelling.Distance(name, string(k.Component)) == 1 {
+			return "did you mean " + string(k.Component) + "?"
+		}
+	}
 	if found := lookup.Search(all, strings.ReplaceAll(name, "-", " ")); len(found) > 0 {
 		return "did you mean " + string(found[0].ID) + "?"
 	}
