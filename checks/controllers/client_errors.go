@@ -169,10 +169,8 @@ func clientErrors(p *checks.Pass, e *leases.Elected) {
 func mayNot(p *checks.Pass, e *leases.Elected) string {
 	r, gap := checks.One(p, e.Rights)
 	switch {
-	case gap != nil:
+	case gap != nil, len(r.Denied) == 0:
 		return ""
-	case len(r.Denied) == 0:
-		return fmt.Sprintf("; its default user %s has all %d essential RBAC permissions", r.User, r.Asked)
 	case lacksAccounts(r):
 		return fmt.Sprintf("; --%s is not set, so all controllers act as %s, which may not %s", accountsFlag, r.User, checks.List(r.Denied, 3))
 	case len(r.Denied) == r.Asked:

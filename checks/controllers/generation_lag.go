@@ -65,7 +65,11 @@ func generationLag(p *checks.Pass) {
 			if behind >= stalled && kinds >= 2 {
 				s = checks.Critical
 			}
-			v := p.Judge(t, s, "not reconciled: observedGeneration of %s lags for up to %s (%s)", strings.Join(parts, ", "), checks.Span(oldest.Oldest), oldest.Example).
+			lag := "up to " + checks.Span(oldest.Oldest)
+			if oldest.Untimed() {
+				lag = "an unknown time"
+			}
+			v := p.Judge(t, s, "not reconciled: observedGeneration of %s lags for %s (%s)", strings.Join(parts, ", "), lag, oldest.Example).
 				Saw(controllers.Work, "behind", fmt.Sprint(behind), "0", "").
 				Saw(controllers.Work, "oldest", checks.Span(oldest.Oldest), checks.Span(controllers.Patience), "project default; a watch takes milliseconds").
 				Measure(condition.Objects, float64(behind)).Number("oldest", oldest.Oldest.Seconds())

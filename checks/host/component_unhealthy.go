@@ -101,6 +101,8 @@ func reportUnhealthy(p *checks.Pass, n host.Node, e host.Endpoint) {
 	}
 	if strings.Contains(e.Body, "[-]etcd") {
 		v.Blames(condition.EtcdUnreachable)
+	} else if strings.Contains(e.Body, "ALARM NOSPACE") {
+		v.Blames(condition.NoSpaceAlarm)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	_ "embed"
 	"fmt"
 	"path"
+	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -99,8 +100,8 @@ func cpuThrottled(p *checks.Pass) {
 				if worst > throttledWarn {
 					st = checks.Warning
 				}
-				p.Judge(t, st, "%s is CPU-throttled in %s of CFS periods by the limit of cgroup %s",
-					r, checks.Percent(worst), whose).
+				p.Judge(t, st, "%s is CPU-throttled in %s of CFS periods by %s",
+					r, checks.Percent(worst), cpuLimitOf(whose)).
 					Saw(host.Loads, "throttled", checks.Percent(worst), checks.Percent(throttledInfo),
 						"kubernetes-mixin CPUThrottlingHigh").
 					Saw(host.Loads, "group", whose, "", "").With(condition.Role, string(r)).
@@ -116,4 +117,12 @@ func cpuThrottled(p *checks.Pass) {
 	if !seen {
 		p.Nothing(self(p), "no control-plane component is running")
 	}
+}
+
+// cpuLimitOf names the limit of a cgroup. The path of a pod's has only IDs.
+func cpuLimitOf(cgroup string) string {
+	if _, below, _ := strings.Cut(cgroup, "kubepods"); strings.Contains(below, "/pod") || strings.Contains(below, "-pod") {
+		return "its pod's CPU limit"
+	}
+	return "the limit of cgroup " + cgroup
 }

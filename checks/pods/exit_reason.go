@@ -5,6 +5,7 @@ import (
 	_ "embed"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -89,7 +90,9 @@ func reportStartError(p *checks.Pass, i cluster.Instance, all []cluster.Instance
 	kind, why := startErrors[i.Waiting], reason.Kubelet(i.WaitingMessage)
 	why.Text = cmp.Or(why.Text, collectors.OneLine(i.WaitingMessage, maxMessage))
 	state := i.Waiting
-	if kind == condition.ImageUnavailable && i.Image != "" && why.Image != i.Image {
+	if usual := usualTag(i, all); kind == condition.ImageUnavailable && usual != "" {
+		why.Text = "its image tag is " + tagOf(i.Image) + ", but the Ready components run " + usual + why.Suffix()
+	} else if kind == condition.ImageUnavailable && i.Image != "" && why.Image != i.Image {
 		state += ", image " + i.Image
 	}
 	v := p.Judge(podTarget(i), severity(i, all), "%s cannot start (%s)%s", i.Role, state, why.Suffix()).
@@ -100,6 +103,27 @@ func reportStartError(p *checks.Pass, i cluster.Instance, all []cluster.Instance
 	if kind == condition.ImageUnavailable {
 		v.With(condition.Image, i.Image).Remedy(reason.ImageRemedies...)
 	}
+}
+
+// usualTag returns the image tag on which the Ready instances agree, if that of i differs. etcd has its own versions.
+func usualTag(i cluster.Instance, all []cluster.Instance) (usual string) {
+	for _, o := range all {
+		if !o.Ready || (o.Role == cluster.RoleEtcd) != (i.Role == cluster.RoleEtcd) {
+			continue
+		}
+		tag := tagOf(o.Image)
+		if tag == "" || tagOf(i.Image) == "" || tag == tagOf(i.Image) || usual != "" && tag != usual {
+			return ""
+		}
+		usual = tag
+	}
+	return usual
+}
+
+func tagOf(image string) string {
+	name, _, _ := strings.Cut(path.Base(image), "@")
+	_, tag, _ := strings.Cut(name, ":")
+	return tag
 }
 
 func reportExit(p *checks.Pass, i cluster.Instance, all []cluster.Instance, tail lastwords.Tail) {

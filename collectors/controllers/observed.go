@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"slices"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -24,7 +25,12 @@ type Backlog struct {
 	Undated int    // of which so many wait, and do not say since when
 	Oldest  time.Duration
 	Example string // namespace/name of the one that waits longest
+
+	untimed bool
 }
+
+// Untimed reports whether Example has a managedFields entry without a time, so that its last change may be later than Oldest says.
+func (b Backlog) Untimed() bool { return b.untimed }
 
 // Observed is whether the controllers notice changes and act on them.
 type Observed struct {
@@ -122,7 +128,9 @@ func (b *Backlog) behind(o objects.Object, now, since time.Time) {
 		return
 	}
 	b.Behind++
-	b.example(age, id(o))
+	if b.example(age, id(o)); b.Example == id(o) {
+		b.untimed = slices.ContainsFunc(o.GetManagedFields(), func(f metav1.ManagedFieldsEntry) bool { return f.Time == nil })
+	}
 }
 
 // example keeps the one that waits longest; of two, the first by name.
