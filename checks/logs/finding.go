@@ -19,9 +19,8 @@ import (
 )
 
 const (
-	refusedEntry = "dial-refused"
-	maxOthers    = 5 // further diagnoses listed as evidence
-	minRepeated  = 3 // unclassified errors of one template worth listing from a log that spans more than a few minutes
+	maxOthers   = 5 // further diagnoses listed as evidence
+	minRepeated = 3 // unclassified errors of one template worth listing from a log that spans more than a few minutes
 )
 
 // report makes one finding of a check's hits in the logs of one process. The first is the headline.
@@ -104,8 +103,6 @@ func attribute(v *checks.Verdict, topic collectors.Component, l *logs.Log, emitt
 // quietBefore is how far a log must go back before a message for that to be its first: twice the longest restart back-off.
 const quietBefore = 10 * time.Minute
 
-const dialTimeoutEntry = "dial-timeout"
-
 // attributes are the entities that the diagnosis engine compares between findings.
 var attributes = []struct {
 	entity string
@@ -145,11 +142,8 @@ func observe(v *checks.Verdict, l *logs.Log, a assessment) {
 	if a.Entry.Has(interpret.Split) {
 		v.Flag(condition.Split)
 	}
-	if a.hit.Error == refusedEntry || a.hit.Entry == refusedEntry {
-		v.Flag(condition.Refused)
-	}
-	if a.hit.Error == dialTimeoutEntry || a.hit.Entry == dialTimeoutEntry {
-		v.Flag(condition.DialTimeout)
+	for _, f := range a.Outcome(a.hit.Sample) {
+		v.Flag(f)
 	}
 	if !l.Exited && !a.hit.Last.IsZero() && a.hit.Last.Before(l.Start) {
 		v.Flag(condition.Previous)

@@ -42,11 +42,14 @@ func kubeletUnreachable(p *checks.Pass) {
 	for _, a := range answers {
 		node := cmp.Or(a.Target.Node, a.Target.Name)
 		t := collectors.Target{Component: collectors.Nodes, Name: node, Node: node}
-		switch why := kubeletFailure(a.Gap); {
+		switch why, outcome := kubeletFailure(a.Gap); {
 		case judged[node]:
 		case why != "":
-			p.Warn(t, "logs, exec and port-forward fail: %s", why).
+			v := p.Warn(t, "logs, exec and port-forward fail: %s", why).
 				Saw(scheduler.Forwarded, "error", a.Gap.Message, "", "")
+			for _, f := range outcome {
+				v.Flag(f)
+			}
 		case a.Gap != nil && a.Gap.Hop == collectors.HopKubelet:
 			p.Unknown(t, a.Gap)
 		case a.Gap == nil && a.Value:
@@ -66,19 +69,20 @@ func kubeletUnreachable(p *checks.Pass) {
 }
 
 // kubeletFailure says why the API server could not use a kubelet, or returns "".
-func kubeletFailure(g *collectors.Gap) string {
+func kubeletFailure(g *collectors.Gap) (string, []condition.Flag) {
+	denied := []condition.Flag{condition.Denied}
 	switch {
 	case g == nil || g.Hop == "":
-		return ""
+		return "", nil
 	case g.HTTPStatus == 401: // the API server has just accepted ours, to list the pods
-		return "the kubelet rejects the API server's client certificate (--kubelet-client-certificate) with 401 Unauthorized"
+		return "the kubelet rejects the API server's client certificate (--kubelet-client-certificate) with 401 Unauthorized", denied
 	case g.Hop == collectors.HopKubelet && g.HTTPStatus == 403:
-		return "the API server's user lacks RBAC permission for the kubelet API: " + g.Message
+		return "the API server's user lacks RBAC permission for the kubelet API: " + g.Message, denied
 	case g.Hop != collectors.HopKubelet && g.Hop != collectors.HopTunnel, g.HTTPStatus < 500:
-		return ""
+		return "", nil
 	}
 	if r, ok := interpret.Message(interpret.APIServer, g.Message); ok && r.Entry.Condition == condition.KubeletUnreachable {
-		return r.Headline()
+		return r.Headline(), r.Outcome(g.Message)
 	}
-	return ""
+	return "", nil
 }

@@ -48,6 +48,9 @@ func (x Situation) probe(c diagnose.Candidate) (checks.Remedy, bool) {
 		r.Title = "list the admission policies and webhooks"
 		r.Command = "kubectl get validatingadmissionpolicies,validatingwebhookconfigurations,mutatingwebhookconfigurations"
 		return r, true
+	case diagnose.ProbeAPIServices:
+		r.Title, r.Command = "list the unavailable APIServices", "kubectl get apiservices | grep -v True"
+		return r, true
 	case diagnose.ProbeEtcd:
 		r.Title, r.Command = "check the etcd members", "{ktriage etcd status}"
 	case diagnose.ProbeNode:

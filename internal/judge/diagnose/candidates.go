@@ -8,6 +8,7 @@ import (
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/model/entity"
+	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A Candidate is an unobserved condition that could explain a problem's root.
@@ -24,10 +25,11 @@ type Probe int
 
 // The probes.
 const (
-	ProbeLogs     Probe = iota // of the candidate's program
-	ProbeNode                  // host facts of the candidate's node
-	ProbeEtcd                  // the members' status and metrics
-	ProbeWebhooks              // admission configuration
+	ProbeLogs        Probe = iota // of the candidate's program
+	ProbeNode                     // host facts of the candidate's node
+	ProbeEtcd                     // the members' status and metrics
+	ProbeWebhooks                 // admission configuration
+	ProbeAPIServices              // the availability of aggregated APIs
 )
 
 // A suspect is a cause worth proposing. One without a program is proposed for the program of the problem's root.
@@ -83,13 +85,14 @@ type hypothesis struct {
 
 // candidates supposes each suspect in turn, and keeps those that are not ruled
 // out and would explain the root.
-func (t *topology) candidates(root *observation, tried map[hypothesis][]edge) []Candidate {
+func (t *topology) candidates(p Problem, tried map[hypothesis][]edge) []Candidate {
+	root := p.root
 	var out []Candidate
 	distance := map[Candidate]int{}
 	for _, s := range suspects {
 		h := hypothesis{s.kind, c.Entity{Program: cmp.Or(s.program, cmp.Or(root.programs...)), Node: root.node}}
 		known := s.program != "" || h.entity.Program == c.Kubelet || slices.Contains(entity.ControlPlane, h.entity.Program)
-		if !known || h.kind == root.cause() && root.includes(h.entity.Program) {
+		if !known || h.kind == root.cause() && root.includes(h.entity.Program) || p.contradicts(h) {
 			continue
 		}
 		supposed := origin(&observation{
@@ -104,11 +107,14 @@ func (t *topology) candidates(root *observation, tried map[hypothesis][]edge) []
 			continue
 		}
 		x := Candidate{h.kind, h.entity, s.description, s.probe, t.whyUnobserved(&supposed)}
+		if x.Probe == ProbeWebhooks && root.isRead() {
+			x.Probe = ProbeAPIServices
+		}
 		out, distance[x] = append(out, x), tried[h][i].steps
 	}
-	slices.SortStableFunc(out, func(a, b Candidate) int {
-		return cmp.Or(prefer(!root.quotesLogOf(a), !root.quotesLogOf(b)), prefer(a.Unobserved != "", b.Unobserved != ""),
-			cmp.Compare(distance[a], distance[b]))
+	order.Stable(out, func(a, b Candidate) int {
+		return cmp.Or(prefer(root.suggests(a), root.suggests(b)), prefer(!root.quotesLogOf(a), !root.quotesLogOf(b)),
+			prefer(a.Unobserved != "", b.Unobserved != ""), cmp.Compare(distance[a], distance[b]))
 	})
 	return out[:min(len(out), maxCandidates)]
 }
@@ -144,7 +150,7 @@ func (p Problem) Separators() []Candidate {
 		}
 		return n
 	}
-	return slices.SortedStableFunc(slices.Values(p.Candidates), func(a, b Candidate) int { return decides(b) - decides(a) })
+	return order.SortedStable(slices.Values(p.Candidates), func(a, b Candidate) int { return decides(b) - decides(a) })
 }
 
 // Concerns reports whether the log of a process could confirm the problem's cause.

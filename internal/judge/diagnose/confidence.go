@@ -59,7 +59,7 @@ func (t *topology) assess(problems []Problem) {
 		p.Recurring, p.Candidates = t.recurring(*p), rivals
 		// A message that suggests its cause has better next steps than the model.
 		if len(rivals) == 0 && o.Kind != c.FatalError && o.Says < c.Suggests {
-			p.Candidates = t.candidates(o, tried)
+			p.Candidates = t.candidates(*p, tried)
 		}
 	}
 }

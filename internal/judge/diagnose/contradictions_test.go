@@ -1,0 +1,42 @@
+package diagnose
+
+import (
+	"slices"
+	"testing"
+
+	c "github.com/ktriage/ktriage/checks/condition"
+)
+
+func TestCandidatesAgreeWithTheEvidence(t *testing.T) {
+	const down = "etcd-member-unreachable /cp-1 critical; static-pod-crashloop /kube-system/etcd-cp-1@cp-1 component=etcd "
+	for given, want := range map[string]struct{ has, lacks kinds }{
+		"log:lease-requests-fail says=failure":                      {kinds{c.NoSpaceAlarm}, nil},
+		"log:lease-requests-fail says=failure on-read":              {kinds{c.ProcessDown}, with(badBackend, c.NoSpaceAlarm, c.AdmissionDenied)},
+		"log:lease-requests-fail says=failure timed-out":            {kinds{c.WALFsyncSlow}, kinds{c.NoSpaceAlarm, c.AdmissionDenied}},
+		"log:lease-requests-fail says=failure refused":              {kinds{c.ProcessDown}, with(slowSuspects, c.NoSpaceAlarm)},
+		"log:lease-not-renewed says=failure timed-out":              {kinds{c.WALFsyncSlow}, nil},
+		"log:watch-failing says=failure denied role=kube-scheduler": {kinds{c.RBACDenied}, with(badBackend, c.NoSpaceAlarm, c.AdmissionDenied, c.ProcessDown)},
+		"node-kubelet-unreachable /cp-1 refused":                    {kinds{c.KubeletDown}, nil},
+		"node-kubelet-unreachable /cp-1 bad-certificate":            {kinds{c.ConfigInvalid}, kinds{c.KubeletDown, c.RuntimeDown, c.OOMKilled}},
+		down + "exitcode=137":                                       {kinds{c.ConfigInvalid}, kinds{c.OOMKilled, c.FatalError}},
+		down + "exitcode=2":                                         {kinds{c.FatalError}, kinds{c.OOMKilled, c.KubeletDown, c.RuntimeDown}},
+		"host-component-down /etcd critical role=etcd exitcode=137": {kinds{c.OOMKilled}, kinds{c.FatalError}},
+	} {
+		var got kinds
+		for _, x := range Diagnose(parseAll(t, given)).Problems[0].Candidates {
+			got = append(got, x.Kind)
+		}
+		for _, k := range slices.Concat(want.has, want.lacks) {
+			if slices.Contains(got, k) != slices.Contains(want.has, k) {
+				t.Errorf("%s: got %v, want %v and none of %v", given, got, want.has, want.lacks)
+			}
+		}
+	}
+}
+
+func TestAFailedReadIsNotNarrowedDownByAdmission(t *testing.T) {
+	got := Diagnose(parseAll(t, "log:discovery-failing says=failure role=kube-controller-manager")).Problems[0].Separators()
+	if len(got) == 0 || slices.ContainsFunc(got, func(x Candidate) bool { return x.Probe == ProbeWebhooks }) {
+		t.Errorf("got %+v, want candidates and no look at admission", got)
+	}
+}
