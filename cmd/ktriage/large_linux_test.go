@@ -1,12 +1,19 @@
 package main
 
 import (
+	"bytes"
+	"compress/gzip"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
+	"path/filepath"
+	"regexp"
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/ktriage/ktriage/internal/dev/tier"
 )
 
 // measure reports the CPU time and the peak resident memory of doctor on a file, and the CPU time
@@ -65,7 +72,7 @@ func BenchmarkLogs(b *testing.B) {
 					size += must(block(w, i))
 				}
 			})
-			measure(b, file, "grep", "-cE", "took too long|slow fdatasync|x509|connection refused|panic|leader changed|failed calling webhook|no space")
+			measure(b, file, "grep", "-cE", grepPatterns)
 		})
 	}
 	for _, l := range logs {
@@ -78,4 +85,31 @@ func BenchmarkLogs(b *testing.B) {
 		given := append(must(os.ReadFile(name)), '\n')
 		run("given", func(w io.Writer, _ int) (int, error) { return w.Write(given) })
 	}
+}
+
+const grepPatterns = "took too long|slow fdatasync|x509|connection refused|panic|leader changed|failed calling webhook|no space"
+
+// BenchmarkRealLogs reads the kubelet and API server logs of the corpus, joined and repeated to 100 MB.
+func BenchmarkRealLogs(b *testing.B) {
+	wanted := regexp.MustCompile(`(kubelet|apiserver).*\.log(\.gz)?$`)
+	var mix []byte
+	err := filepath.WalkDir(tier.Corpus(b, "whole"), func(name string, _ fs.DirEntry, err error) error {
+		if err != nil || !wanted.MatchString(filepath.Base(name)) {
+			return err
+		}
+		text := must(os.ReadFile(name))
+		if strings.HasSuffix(name, ".gz") {
+			text = must(io.ReadAll(must(gzip.NewReader(bytes.NewReader(text)))))
+		}
+		mix = append(append(mix, text...), '\n')
+		return nil
+	})
+	if err != nil || len(mix) == 0 {
+		b.Fatalf("found %d bytes of logs: %v", len(mix), err)
+	}
+	measure(b, generate(b, "a.log", func(w io.Writer) {
+		for size := 0; size < 100e6; {
+			size += must(w.Write(mix))
+		}
+	}), "grep", "-cE", grepPatterns)
 }

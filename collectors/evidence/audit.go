@@ -2,6 +2,7 @@ package evidence
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/internal/parse/audit"
@@ -64,5 +65,5 @@ func (a auditLines) Take(line string, number int) bool {
 	if a.file == nil {
 		return a.Starts(line)
 	}
-	return a.file.auditEvent(line, number)
+	return strings.IndexByte(line, '{') >= 0 && a.file.auditEvent(line, number)
 }

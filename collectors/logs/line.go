@@ -62,3 +62,19 @@ func Dated(t, ref time.Time) time.Time {
 	}
 	return out
 }
+
+// A calendar dates the lines of one log. It remembers the last day, as Dated is slow.
+type calendar struct{ day, shift int64 } // the day's start in the year 0, and what Dated added to it, in seconds
+
+// near is Dated with a reference half a year after last.
+func (c *calendar) near(t, last time.Time) time.Time {
+	const day = 24 * 60 * 60
+	const unambiguous = 180 * day
+	at := t.Unix()
+	if away := at + c.shift - last.Unix(); at >= c.day && at < c.day+day && -unambiguous < away && away < unambiguous {
+		return time.Unix(at+c.shift, int64(t.Nanosecond())).UTC()
+	}
+	out := Dated(t, last.Add(halfYear))
+	c.day, c.shift = t.Truncate(day*time.Second).Unix(), out.Unix()-at
+	return out
+}

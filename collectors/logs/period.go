@@ -41,7 +41,7 @@ func (r *Reader) noteTime(l *logline.Line) {
 	case l.At.IsZero():
 		return
 	case yearless(l.At) && last.After(time.Time{}):
-		l.At = Dated(l.At, last.Add(halfYear))
+		l.At = r.days.near(l.At, last)
 	case !yearless(l.At) && yearless(last):
 		r.adjustEarlierLines(func(t time.Time) time.Time { return Dated(t, l.At.Add(halfYear)) })
 	case yearless(l.At) && r.log.Year == 0:

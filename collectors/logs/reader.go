@@ -37,6 +37,7 @@ type Reader struct {
 	zone    time.Duration                // of times without a year
 	zoned   bool                         // the zone is known
 	period  period
+	days    calendar
 
 	hits        []*tracked
 	byKey       map[hitKey]*tracked

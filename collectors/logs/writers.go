@@ -70,10 +70,10 @@ func (r *Reader) noteRun(by interpret.Emitter, l *logline.Line, fatal bool) {
 		case h.Host != "" && l.Syslog && h.Host != l.Instance && !r.succeeds(l.Instance, h.Host):
 		case fatal:
 			h.resumed = time.Time{}
-		case l.At.IsZero() || h.Last.IsZero() || l.At.Sub(h.Last) < time.Second:
+		case l.At.IsZero() || h.Last.IsZero() || l.At.Unix() < h.Last.Unix()+2 && l.At.Sub(h.Last) < time.Second:
 		case h.resumed.IsZero():
 			h.resumed = l.At
-		default:
+		case l.At.Unix()-h.resumed.Unix() >= int64(h.Uptime/time.Second): // Sub is slow
 			h.Uptime = max(h.Uptime, l.At.Sub(h.resumed))
 		}
 	}

@@ -37,7 +37,8 @@ var phrases = sync.OnceValue(func() *phraseIndex {
 			all = append(all, label+"=") // as in describe output; without the sign, it may be in any chart's affinity
 		}
 		for _, s := range all {
-			for offset := len(s) - minPhrase; offset <= len(s)-gram; offset++ { // their starts are common words
+			first := rarest(s)
+			for offset := first; offset < first+gram; offset++ {
 				n := &x.buckets[hash(binary.LittleEndian.Uint32([]byte(s[offset:])))]
 				if *n == 0 {
 					*n, x.anchors = uint16(len(x.anchors)), append(x.anchors, nil)
@@ -49,14 +50,32 @@ var phrases = sync.OnceValue(func() *phraseIndex {
 	return x
 })
 
+// common is what the logs of every cluster are full of.
+const common = "/etc/kubernetes/ /var/lib/ .kubernetes.io/ .k8s.io/ kube-apiserver- kube-controller-manager /nodes/ /pods/ /secrets/ " +
+	"cluster version group resources service: config operator Starting Running internal system validate role certs for "
+
+// rarest returns the start of the minPhrase bytes of a phrase that stop the search least often.
+func rarest(s string) (start int) {
+	fewest := gram
+	for at := range len(s) - minPhrase + 1 {
+		n := 0
+		for i := at; i < at+gram; i++ {
+			if strings.Contains(common, s[i:i+gram]) {
+				n++
+			}
+		}
+		if n <= fewest {
+			start, fewest = at, n
+		}
+	}
+	return start
+}
+
 // Text counts the paths, names and versions in whole lines of any text.
 func (t *Tally) Text(b []byte) {
 	x := phrases()
-	for i := 0; i+gram <= len(b); i += gram {
+	for i := x.skip(b, 0); i+gram <= len(b); i = x.skip(b, i+gram) {
 		n := x.buckets[hash(binary.LittleEndian.Uint32(b[i:i+gram]))]
-		if n == 0 {
-			continue
-		}
 		for k := range x.anchors[n] {
 			if a := &x.anchors[n][k]; i >= a.offset && b[i-a.offset] == a.text[0] && bytes.HasPrefix(b[i-a.offset:], a.text) {
 				t.count(a.sign)
@@ -71,6 +90,20 @@ func (t *Tally) Text(b []byte) {
 		at += i
 		t.versionIn(b[max(0, at-100):at], b[at+1:min(len(b), at+30)])
 	}
+}
+
+// skip advances to the next position that may be in a phrase, or to the last few. It is the hot loop.
+func (x *phraseIndex) skip(b []byte, i int) int {
+	for ; i+2*gram <= len(b); i += 2 * gram {
+		w := binary.LittleEndian.Uint64(b[i : i+2*gram : i+2*gram])
+		if x.buckets[hash(uint32(w))] != 0 {
+			break
+		}
+		if x.buckets[hash(uint32(w>>32))] != 0 {
+			return i + gram
+		}
+	}
+	return i
 }
 
 // versionIn counts a Kubernetes version with a distribution's suffix. That of a client or of an image

@@ -197,13 +197,14 @@ func (a *attempt) run(s *step, i int) bool {
 			for a.in(s, end) {
 				end++
 			}
+			a.steps -= (end - i) / 8
 			for ; end > i && a.steps >= 0; end-- {
-				if a.run(s.next, end) {
+				if s.next.mayStart(a.text[end:]) && a.run(s.next, end) {
 					return true
 				}
 			}
 		case opEither:
-			if a.run(s.alt, i) {
+			if s.alt.mayStart(a.text[i:]) && a.run(s.alt, i) {
 				return true
 			}
 		case opSave:
@@ -220,6 +221,11 @@ func (a *attempt) run(s *step, i int) bool {
 		}
 	}
 	return false
+}
+
+// mayStart spares the call of run where a word differs in its first byte.
+func (s *step) mayStart(text string) bool {
+	return s.op != opWord || text != "" && text[0] == s.text[0]
 }
 
 func (a *attempt) in(s *step, i int) bool {

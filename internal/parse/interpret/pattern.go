@@ -223,14 +223,17 @@ func lowerWord(w uint64) uint64 {
 // lowerASCII keeps byte offsets, unlike strings.ToLower.
 func lowerASCII(s string) string {
 	b := append(make([]byte, 0, 512), s...) // on the stack, for most lines
-	rest := b
+	toLower(b)
+	return string(b)
+}
+
+func toLower(rest []byte) {
 	for ; len(rest) >= 8; rest = rest[8:] {
 		binary.LittleEndian.PutUint64(rest, lowerWord(binary.LittleEndian.Uint64(rest)))
 	}
 	for i, c := range rest {
 		rest[i] = lowerByte(c)
 	}
-	return string(b)
 }
 
 // Prefixes returns the lower-case literal with which each of the entry's patterns

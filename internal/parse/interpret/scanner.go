@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"unsafe"
 
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/redact"
@@ -97,6 +98,7 @@ type Scanner struct {
 	candidates       []int
 	matches, cleared []Match
 	repeats          repeats
+	lower            []byte // the current line
 }
 
 // Scan returns the readings of a line, the best first and one per check, and the
@@ -175,19 +177,19 @@ func (s *Scanner) classify(by Emitter, l *logline.Line) (matches, cleared []Matc
 func (s *Scanner) match(by Emitter, raw string) {
 	triggers, filter := index()
 	s.matches, s.cleared = s.matches[:0], s.cleared[:0]
-	if s.candidates = filter.find(raw, s.candidates[:0]); len(s.candidates) == 0 {
+	s.candidates = slices.DeleteFunc(filter.find(raw, s.candidates[:0]), func(id int) bool { return !triggers[id].entry.from(by) })
+	if len(s.candidates) == 0 {
 		return
 	}
 	text := unescape(raw)
-	lower := lowerASCII(text)
+	s.lower = append(s.lower[:0], text...)
+	toLower(s.lower)
+	lower := unsafe.String(unsafe.SliceData(s.lower), len(s.lower)) // only searched, and not kept
 	found := func(p *pattern) bool { return p.index(lower) != nil }
 	missing := func(p *pattern) bool { return !found(p) }
 	for _, id := range s.candidates {
 		t := triggers[id]
 		e := t.entry
-		if !e.from(by) {
-			continue
-		}
 		switch at, last := t.pattern.index(lower), len(s.matches)-1; {
 		case at == nil:
 		case t.clears:

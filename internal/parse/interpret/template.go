@@ -8,15 +8,20 @@ const maxTemplate = 160
 // AppendTemplate appends a message with its variable parts masked: words with a
 // digit or a slash, which are times, addresses, paths and generated names.
 func AppendTemplate(to []byte, message string) []byte {
-	for word := range strings.SplitSeq(message, " ") {
-		if len(to) >= maxTemplate {
-			break
+	for i := 0; i < len(message) && len(to) < maxTemplate; i++ {
+		start := i
+		for i < len(message) && message[i] != ' ' && message[i]-'/' > '9'-'/' {
+			i++
 		}
-		if strings.ContainsFunc(word, func(r rune) bool { return r >= '/' && r <= '9' }) {
-			word = "*"
-		}
-		if word != "" {
-			to = append(append(to, word[:min(len(word), maxTemplate)]...), ' ')
+		if i < len(message) && message[i] != ' ' {
+			to = append(to, '*', ' ')
+			rest := strings.IndexByte(message[i:], ' ')
+			if rest < 0 {
+				break
+			}
+			i += rest
+		} else if i > start {
+			to = append(append(to, message[start:min(i, start+maxTemplate)]...), ' ')
 		}
 	}
 	return to

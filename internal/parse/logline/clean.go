@@ -1,6 +1,7 @@
 package logline
 
 import (
+	"encoding/binary"
 	"strings"
 	"unicode/utf8"
 
@@ -25,7 +26,12 @@ func Clean(s string) string {
 		if !utf8.ValidString(s) {
 			s = strings.ToValidUTF8(strings.ReplaceAll(s, "\xa0\xa0", "  "), "?")
 		}
-		s = strings.Map(cleanRune, s)
+		for _, r := range s {
+			if (r < ' ' || r >= utf8.RuneSelf) && cleanRune(r) != r { // Map is slow, and most lines only have a µ
+				s = strings.Map(cleanRune, s)
+				break
+			}
+		}
 	}
 	if hasColourReset(s) {
 		s = mangledColour().ReplaceAllString(s, "")
@@ -49,16 +55,21 @@ func cleanRune(r rune) rune {
 	return r
 }
 
-// isPrintableASCII tests eight bytes at a time.
+// isPrintableASCII tests 32 bytes at a time, up to the first tab.
 func isPrintableASCII(s string) bool {
-	for ; len(s) >= 8; s = s[8:] {
-		w := uint64(s[0]) | uint64(s[1])<<8 | uint64(s[2])<<16 | uint64(s[3])<<24 |
-			uint64(s[4])<<32 | uint64(s[5])<<40 | uint64(s[6])<<48 | uint64(s[7])<<56
-		if (w|(w-0x2020202020202020))&0x8080808080808080 != 0 {
+	const size = 32
+	outside := func(s string) uint64 {
+		w := binary.LittleEndian.Uint64([]byte(s))
+		return w | (w - 0x2020202020202020)
+	}
+	i := 0
+	for ; i < len(s) && len(s) >= size; i += size {
+		at := min(i, len(s)-size) // the last piece overlaps
+		if p := s[at:][:size]; (outside(p[:8])|outside(p[8:16])|outside(p[16:24])|outside(p[24:]))&0x8080808080808080 != 0 {
 			break
 		}
 	}
-	for i := range len(s) {
+	for ; i < len(s); i++ {
 		if c := s[i]; c-' ' >= 0x60 && c != '\t' {
 			return false
 		}

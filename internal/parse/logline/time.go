@@ -79,8 +79,15 @@ func cutClock(year, month, day int, s string) (time.Time, string) {
 	if year > 2200 || month < 1 || month > 12 || day < 1 || day > 31 || h > 23 || m > 59 || sec > 60 {
 		return time.Time{}, rest
 	}
+	if year == 0 { // most lines; time.Date is several times slower
+		const yearZero = -62167219200
+		return time.Unix(yearZero+int64(((daysBefore[month]+day-1)*24+h)*3600+m*60+sec), int64(nanos)).UTC(), rest
+	}
 	return time.Date(year, time.Month(month), day, h, m, sec, nanos, time.UTC), rest
 }
+
+// daysBefore is by month, in a leap year as the year 0 is.
+var daysBefore = [...]int{1: 0, 31, 60, 91, 121, 152, 182, 213, 244, 274, 305, 335}
 
 var nanosPerDigit = [...]int{1e8, 1e7, 1e6, 1e5, 1e4, 1e3, 100, 10, 1}
 
@@ -155,7 +162,7 @@ func cutSyslog(s string) (time.Time, string, bool) {
 	}
 	month := 0
 	for m := time.January; m <= time.December; m++ {
-		if strings.EqualFold(name[:3], m.String()[:3]) {
+		if name[0]|0x20 == " jfmamjjasond"[m] && strings.EqualFold(name[:3], m.String()[:3]) {
 			month = int(m)
 			break
 		}

@@ -5,6 +5,7 @@ import (
 	"encoding/csv"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/parse/logline"
@@ -63,8 +64,8 @@ func recognise(line string) Kind {
 	case c == '{' && opens(line, `"}`), c == '[' && opens(line, "{]"):
 		return JSON
 	case c == '[':
-		return kindIf(healthLine().MatchString(line), Health)
-	case c == '"' && etcdField().MatchString(line):
+		return kindIf(len(line) > 2 && line[2] == ']' && healthLine().MatchString(line), Health)
+	case c == '"' && strings.HasPrefix(rest, ":") && etcdField().MatchString(line):
 		return EtcdFields
 	case strings.HasPrefix(line, "+--"), strings.HasPrefix(line, "┌─") && strings.Trim(line, "┌─┬┐") == "", (c == '|' || c == 0xe2) && etcdHeader().MatchString(line):
 		return EtcdTable
@@ -84,7 +85,8 @@ func recognise(line string) Kind {
 	case rest == "" || strings.ContainsAny(first, ":[("):
 		return none
 	case c >= 'A' && c <= 'Z':
-		return kindIf(describeRow().MatchString(line), Describe)
+		mayBeRow := first == "Normal" || first == "Warning" || first == "Type" || rest[0] == 'T' || rest[0] == 'F' || rest[0] == 'U'
+		return kindIf(mayBeRow && describeRow().MatchString(line), Describe)
 	}
 	mayBeRow := strings.Contains(rest, "/") || strings.Contains(rest, "Ready") || strings.Contains(rest, "Warning")
 	return kindIf(mayBeRow && tableRow().MatchString(line[:min(len(line), 300)]), Table)
@@ -127,7 +129,7 @@ func IsTableHeader(line string) bool { return tableHeader().MatchString(line) }
 // tableSeparator returns the field separator of a Table's header that was saved as CSV, or 0.
 func tableSeparator(header string) rune {
 	i := strings.IndexAny(header[:min(len(header), len(`"NAMESPACE",`))], ",;")
-	if i < 0 || !IsTableHeader(spaced(header, rune(header[i]))) {
+	if i < 0 || strings.ContainsFunc(header[:i], unicode.IsLower) || !IsTableHeader(spaced(header, rune(header[i]))) {
 		return 0
 	}
 	return rune(header[i])
