@@ -213,6 +213,13 @@ kubeadm-table:
 	$(GO) test ./internal/model/kubeadm -run TestTable -update
 	$(GO) test ./internal/model/kubeadm -update
 
+## Regenerate the table of the flags, feature gates and APIs of each release from upstream's source.
+## Then test it against each Kubernetes on conda-forge and each etcd of the lab.
+.PHONY: lifecycle-table
+lifecycle-table:
+	table=$$($(GO) run ./internal/dev/lifecyclegen) && echo "$$table" >internal/model/lifecycle/table.txt
+	$(GO) test $(TESTFLAGS) -timeout 30m ./internal/model/lifecycle -all
+
 ## Make the lab's recording of slow disks the embedded demo; make matrix RECORD=DIR renews the recordings.
 demo:
 	cp internal/integration/testdata/recordings/slow-fsync-150ms.tar.gz internal/run/demo.tar.gz
