@@ -131,7 +131,7 @@ func judgeEndpoint(p *checks.Pass, m routeMap, addr string, faults []routeFault)
 		})
 	if direct := b.addrs[m.ready()[0]]; direct != "" {
 		v.Remedy(checks.Remedy{
-			Title:   "until then, reach the API past the load balancer",
+			Title:   "until the load balancer is repaired, reach an API server directly",
 			Command: "kubectl --server " + command.Quote("https://"+direct) + " get --raw /readyz",
 			Risk:    checks.ReadOnly,
 		})

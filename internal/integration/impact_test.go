@@ -251,7 +251,7 @@ lastTimestamp: %[5]q
 	}
 }
 
-func TestSmallProblemsBelowAWorseOneTakeOneLine(t *testing.T) {
+func TestSmallProblemsBelowAWorseOneAreOnlyHeadlines(t *testing.T) {
 	quota := overQuota(2, threeDays, "dev")
 	both := quota + waitingPods(61, "web", allTainted, 4*time.Minute, "shop", "pay", "mail")
 	const details = "ktriage explain replicaset-failedcreate"
@@ -259,15 +259,16 @@ func TestSmallProblemsBelowAWorseOneTakeOneLine(t *testing.T) {
 		objects, flag string
 		want, not     []string
 	}{
-		{both, "-otext", []string{"impact: workloads blocked cluster-wide: 61 pods in 3 namespaces", "1 smaller problem",
-			"WARNING   controllers/dev/try-5d8f: FailedCreate"}, []string{details}},
-		{both, "-v", []string{details, "impact: limited: 2 pods in namespace dev"}, []string{"smaller problem"}},
-		{overQuota(2, time.Hour, "a", "b", "c", "d", "e"), "-otext", []string{"2 smaller problems"}, nil},
-		{quota, "-otext", []string{details}, []string{"smaller problem"}},
+		{both, "-otext", []string{"impact: workloads blocked cluster-wide: 61 pods in 3 namespaces", "2 problems",
+			"WARNING controllers/dev/try-5d8f: FailedCreate"}, []string{details}},
+		{both, "-v", []string{details, "impact: limited: 2 pods in namespace dev"}, nil},
+		{overQuota(2, time.Hour, "a", "b", "c", "d", "e"), "-otext", []string{"5 problems", "controllers/a/", "controllers/e/"}, nil},
+		{quota, "-otext", []string{details}, nil},
 		{both, "-omarkdown", []string{"## 1 smaller problem", "<summary>Details</summary>", details}, nil},
 		{both, "-ohtml", []string{`<details class="minor">`, "Impact: workloads blocked cluster-wide: 61 pods"}, nil},
 	} {
 		got, _ := onObjects(t, tt.objects, "doctor", tt.flag)
+		got = unwrapped(got)
 		for _, s := range tt.want {
 			if !strings.Contains(got, s) {
 				t.Errorf("%s: no %q in:\n%s", tt.flag, s, got)

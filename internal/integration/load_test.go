@@ -34,8 +34,8 @@ func TestLoadOfAHotObject(t *testing.T) {
 // The capture has three shell loops: kubectl annotate on a large ConfigMap, curl on a Secret, and server-side
 // apply on a Deployment, whose controller answers each write.
 func TestShellLoopsAreNamed(t *testing.T) {
-	for _, command := range []string{"doctor", "load"} {
-		_, out, _ := invoke(command, "--from", "testdata/load/shell-loops.tar.gz")
+	for _, command := range []string{"doctor -v", "load"} {
+		_, out, _ := invoke(append(strings.Fields(command), "--from", "testdata/load/shell-loops.tar.gz")...)
 		for _, want := range []string{
 			"kubectl-annotate (user kubernetes-admin) rewrites default/big 0.8 times per second (684 KiB each",
 			"user kubernetes-admin rewrites default/s 3.8 times",

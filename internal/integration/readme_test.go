@@ -13,39 +13,16 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/ktriage/ktriage/internal/cli"
+	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/render"
 )
 
 var update = flag.Bool("update", false, "rewrite golden files and the output shown in the docs")
 
-// demoParts select what the README shows of the first problem: its headline and impact, its
-// confidence and first command, and two of its symptoms.
-var demoParts = []*regexp.Regexp{
-	regexp.MustCompile(`(?m)^CRITICAL .*\n(?: {10}.*\n)*? {10}impact: .*\n(?: {11}.*\n)*`),
-	regexp.MustCompile(`(?m)^ {10}(?:confirmed|likely) cause.*\n(?: {10}.*\n)*? +\$ .*\n`),
-	regexp.MustCompile(`(?m)^ {10}explains .*\n(?: {10}- .*\n(?: {11}.*\n)*){1,2}`),
-}
-
-// demoExcerpt returns the demoParts of a report, with an ellipsis for each omission.
-func demoExcerpt(t *testing.T, text string) string {
-	t.Helper()
-	var b strings.Builder
-	for _, re := range demoParts {
-		part := re.FindString(text)
-		if part == "" {
-			t.Fatalf("nothing in the demo matches %s:\n%s", re, text)
-		}
-		b.WriteString(part + "          …\n")
-	}
-	return b.String()
-}
-
-// TestReadmeShowsWhatTheDemoPrints keeps the output in README real.
-func TestReadmeShowsWhatTheDemoPrints(t *testing.T) {
-	var out, errs bytes.Buffer
-	code := cli.Main(cli.Invocation{Args: []string{"ktriage", "doctor", "--from", "demo"}, Stdout: &out, Stderr: &errs, Getenv: func(string) string { return "" }, Now: func() time.Time { return time.Time{} }})
-	if code != cli.ExitCritical || errs.Len() > 0 {
-		t.Fatalf("exit code %d, standard error %q", code, errs.String())
-	}
+// TestReadmeShowsARealReport keeps the output in README real.
+func TestReadmeShowsARealReport(t *testing.T) {
+	var r report.Report
+	judgeRecording(t, recordingsDir+"kubeadm/kubelet-client-key.tar.gz", &r)
 	b, err := os.ReadFile("../../README.md")
 	if err != nil {
 		t.Fatal(err)
@@ -56,7 +33,7 @@ func TestReadmeShowsWhatTheDemoPrints(t *testing.T) {
 	if !ok || !ok2 {
 		t.Fatal("README.md has no place for the demonstration")
 	}
-	want := "```\n" + demoExcerpt(t, out.String()) + "```\n"
+	want := "```\n" + asText(t, &r, render.Options{}) + "```\n"
 	if *update {
 		if err := os.WriteFile("../../README.md", []byte(before+begin+want+end+after), 0o644); err != nil {
 			t.Fatal(err)
@@ -64,7 +41,7 @@ func TestReadmeShowsWhatTheDemoPrints(t *testing.T) {
 		return
 	}
 	if diff := cmp.Diff(want, shown); diff != "" {
-		t.Errorf("README.md shows other output (-demo +README); go test ./internal/integration -update:\n%s", diff)
+		t.Errorf("README.md shows other output (-report +README); go test ./internal/integration -update:\n%s", diff)
 	}
 }
 

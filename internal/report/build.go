@@ -97,7 +97,7 @@ func New(r Run) *Report {
 			subject, problem.Summary = all[slices.IndexFunc(all, func(f checks.Finding) bool { return f.Status.Bad() })], pastSummary(p.Root)
 		}
 		problem.setRecurrence(p, r.Activities)
-		problem.Impact, problem.Affected = p.Impact.Level, p.Impact.Affected
+		problem.Impact, problem.Affected = p.Impact.Level, rep.withKnown(p.Impact.Affected)
 		problem.advise(r, p, subject, byID[subject.Check], observed)
 		problem.Origins = r.Origins[diagnose.Hop{Check: p.Root.Check, Target: p.Root.Target}]
 		rep.Problems = append(rep.Problems, problem)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/judge/assess"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 )
 
@@ -20,6 +21,9 @@ type Candidate struct {
 // assess records how sure the diagnosis is. Without a confirmed cause it adds the candidates.
 func (p *Problem) assess(d diagnose.Problem) {
 	p.Condition, p.Confidence, p.Because = d.Condition, d.Confidence, d.Confidence.Label()
+	if d.Confidence == diagnose.Risk && d.Impact.Level == assess.Imminent {
+		p.Because += " yet"
+	}
 	if clients := d.RejectedClients(); len(clients) > 0 {
 		p.Summary += "; rejected with 401: " + checks.List(clients, 3)
 	}
@@ -30,7 +34,7 @@ func (p *Problem) assess(d diagnose.Problem) {
 		return
 	}
 	if d.Recurring != nil {
-		p.Summary += "; recurring in the log: " + d.Recurring.Summary
+		p.Summary += "; " + recurringLabel + d.Recurring.Summary
 	}
 	var descriptions []string
 	for _, x := range d.Candidates {

@@ -1,9 +1,12 @@
 package report
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/judge/assess"
 )
 
@@ -23,13 +26,17 @@ func (p Problem) Suffering() string {
 	label, a := impactLabels[p.Impact], p.Affected
 	var parts, names []string
 	for _, c := range a.Components {
-		names = append(names, string(c))
+		name := string(c)
+		switch n, of := a.PerComponent[c], a.Known[c]; {
+		case n > 0 && of >= n:
+			name += fmt.Sprintf(" %d of %d", n, of)
+		case n > 0:
+			name += " on " + checks.Count(n, "node")
+		}
+		names = append(names, name)
 	}
-	switch who := checks.List(names, 4); {
-	case a.Instances > 0:
-		parts = append(parts, checks.Count(a.Instances, "instance")+" of "+who)
-	case len(names) > 0:
-		parts = append(parts, who)
+	if len(names) > 0 {
+		parts = append(parts, checks.List(names, 4))
 	}
 	if a.Nodes > 0 {
 		parts = append(parts, checks.Count(a.Nodes, "node"))
@@ -50,6 +57,17 @@ func (p Problem) Suffering() string {
 		return label
 	}
 	return label + ": " + strings.Join(parts, "; ")
+}
+
+// withKnown adds how many instances the affected components have.
+func (r *Report) withKnown(a assess.Affected) assess.Affected {
+	known := map[condition.Program]int{}
+	for p := range a.PerComponent {
+		if x, ok := r.ReachedOf(cluster.Role(p).Component()); ok {
+			known[p], a.Known = x.Known, known
+		}
+	}
+	return a
 }
 
 // SplitMinor separates the last problems that are small beside the others: limited trouble

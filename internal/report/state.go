@@ -74,6 +74,23 @@ func ended(r Run, byID map[checks.ID]*checks.Check) (out []Problem) {
 	return out
 }
 
+// Course is When for a reader in a hurry. Of a problem that is present now it gives only the start, and
+// nothing if that is merely the start of the run.
+func (r *Report) Course(p Problem) string {
+	const slack = time.Minute
+	began := r.StartedAt
+	if r.Remembered {
+		began = began.Add(-time.Duration(r.WindowSeconds * float64(time.Second)))
+	}
+	switch {
+	case p.State != condition.PhaseOngoing, p.CauseEnded, !p.LastSeen.IsZero() && began.Sub(p.LastSeen) > slack:
+		return p.When()
+	case p.FirstSeen.IsZero(), !p.FirstSeen.Before(began.Truncate(time.Second)):
+		return ""
+	}
+	return fmt.Sprintf("ongoing since %s UTC, %s", p.FirstSeen.Format("Jan 02 15:04:05"), checks.Span(r.StartedAt.Sub(p.FirstSeen)))
+}
+
 // When states the problem's state, times and reason in one line. It is empty for an older report.
 func (p Problem) When() string {
 	const day, clock = "Jan 02 15:04:05", "15:04:05"

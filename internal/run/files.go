@@ -222,12 +222,15 @@ func (env *Env) ofLook(name string, e *evidence.Evidence) *Origin {
 	}
 }
 
-// few counts names and lists the first of them. They are the names of files,
+// few counts names, and lists them if they are few. They are the names of files,
 // which anybody may have chosen.
 func few(names []string) string {
-	const most = 8
+	const most = 4
+	if len(names) > most {
+		return fmt.Sprintf("%d files", len(names))
+	}
 	var out []string
-	for _, n := range names[:min(len(names), most)] {
+	for _, n := range names {
 		out = append(out, strings.Map(func(r rune) rune {
 			if r < ' ' || r == 0x7f || r >= 0x80 && r < 0xa0 {
 				return '?'
@@ -239,9 +242,5 @@ func few(names []string) string {
 	if len(names) == 1 {
 		noun = "file"
 	}
-	s := fmt.Sprintf("%d %s: %s", len(names), noun, strings.Join(out, ", "))
-	if len(names) > most {
-		s += fmt.Sprintf(" and %d more", len(names)-most)
-	}
-	return s
+	return fmt.Sprintf("%d %s: %s", len(names), noun, strings.Join(out, ", "))
 }

@@ -25,6 +25,10 @@ type Affected struct {
 	Pods       int         `json:"pods,omitempty"`
 	Namespaces int         `json:"namespaces,omitempty"`
 	Namespace  string      `json:"namespace,omitempty"` // if there is only one
+	// PerComponent divides the instances by component.
+	PerComponent map[c.Program]int `json:"perComponent,omitempty"`
+	// Known is how many instances each of those components has, if the run counted them.
+	Known map[c.Program]int `json:"known,omitempty"`
 }
 
 // wide reports whether so many pods and namespaces are the trouble of the whole cluster.
@@ -113,14 +117,17 @@ func count(all []Subject, levels []Level) (a Affected) {
 		}
 		if n := s.suffering(levels[i], all[0].harm() == trait.Service); n > 0 {
 			if n > worst {
-				worst, a.Components, instances = n, nil, nil
+				worst, a.Components, a.PerComponent, instances = n, nil, nil, nil
 			}
 			for _, p := range s.components() {
 				if n == worst {
 					a.Components = append(a.Components, p)
 				}
-				if n == worst && placed {
-					instances = append(instances, string(p)+"/"+s.Node)
+				if id := string(p) + "/" + s.Node; n == worst && placed && !slices.Contains(instances, id) {
+					if instances = append(instances, id); a.PerComponent == nil {
+						a.PerComponent = map[c.Program]int{}
+					}
+					a.PerComponent[p]++
 				}
 			}
 		}
@@ -132,7 +139,7 @@ func count(all []Subject, levels []Level) (a Affected) {
 		}
 	}
 	a.Components, namespaces = distinct(a.Components), distinct(namespaces)
-	a.Instances, a.Nodes, a.Namespaces = len(distinct(instances)), max(a.Nodes, len(distinct(nodes))), max(a.Namespaces, len(namespaces))
+	a.Instances, a.Nodes, a.Namespaces = len(instances), max(a.Nodes, len(distinct(nodes))), max(a.Namespaces, len(namespaces))
 	if a.Namespaces == 1 && len(namespaces) == 1 {
 		a.Namespace = namespaces[0]
 	}

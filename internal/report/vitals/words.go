@@ -8,6 +8,19 @@ import (
 	"github.com/ktriage/ktriage/checks"
 )
 
+// Label is the name for display, in the terms of iostat and PSI. Name itself is a metric label, and cannot change.
+func (v Vital) Label() string {
+	switch v.Name {
+	case "written a second":
+		return "written/s"
+	case "stalled 10 s":
+		return "PSI some avg10"
+	case "processors":
+		return "CPUs"
+	}
+	return v.Name
+}
+
 // String writes a vital's number with its unit, and what it rests on where that
 // is not the window or the moment.
 func (v Vital) String() string {

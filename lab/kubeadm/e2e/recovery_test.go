@@ -20,7 +20,7 @@ func testRecovery(t *testing.T, lab *kubeadm.Lab) {
 	must(t, lab.Nodes[1].Await(t.Context(), localEtcdctl+"etcdctl endpoint health"))
 	t.Run("doctor suggests it", func(t *testing.T) {
 		const exitCritical = 2
-		if !strings.Contains(ktriage(t, lab.Nodes[0], exitCritical, "doctor"), "ktriage fix etcd-member-replace --dry-run") {
+		if !strings.Contains(ktriage(t, lab.Nodes[0], exitCritical, "doctor", "-v"), "ktriage fix etcd-member-replace --dry-run") {
 			t.Error("the report does not lead to the recipe")
 		}
 	})

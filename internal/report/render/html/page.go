@@ -178,7 +178,7 @@ func problems(r *report.Report) markup {
 	major, _ := r.SplitMinor()
 	return each(r.Problems, func(p report.Problem) markup {
 		n++
-		whole := problem(n, p, r.StatusOf(p.Check, p.Target))
+		whole := problem(n, r, p)
 		if n > len(major) {
 			whole = el("details", class("minor"), el("summary", badge(p.Status), " ", target(p.Target), " ", p.Summary), nl, whole)
 		}
@@ -195,7 +195,9 @@ const (
 
 // problem tells what is wrong, by what that is told, what to do, and then all else:
 // in the order in which somebody reads who was just woken.
-func problem(n int, p report.Problem, own checks.Status) markup {
+func problem(n int, r *report.Report, p report.Problem) markup {
+	const longestHeadline = 200
+	h := r.Headline(p, func(s string) bool { return len(s) <= longestHeadline })
 	evidence := each(p.Evidence, func(e checks.Evidence) markup {
 		return el("tr", el("td", e.Field), el("td", el("b", e.Value)), el("td", e.Limit, when(e.Source != "", func() markup { return " " + el("small", e.Source) }))) + nl
 	})
@@ -203,11 +205,12 @@ func problem(n int, p report.Problem, own checks.Status) markup {
 		return el("li", badge(s.Status), " ", target(s.Target), " ", s.Summary, el("br"), el("small", "because ", s.Because)) + nl
 	})
 	also := func(a report.Also) markup { return el("li", target(a.Target), " ", a.Summary) + nl }
-	drawn := causeTree(p, own)
+	drawn := causeTree(p, r.StatusOf(p.Check, p.Target))
 	return el("section", class("problem", p.Status.String()), attr{"id", fmt.Sprintf("problem-%d", n)}, nl, lines(
-		el("h2", badge(p.Status), " ", target(p.Target), " ", p.Summary),
+		el("h2", badge(p.Status), " ", target(p.Target), " ", h.Text),
+		when(h.Text != p.Summary, func() markup { return el("p", el("small", "In full: ", p.Summary)) }),
 		when(p.Suffering() != "", func() markup { return el("p", "Impact: ", p.Suffering()) }),
-		when(p.When() != "", func() markup { return el("p", "State: ", p.When()) }),
+		when(r.Course(p) != "", func() markup { return el("p", "State: ", r.Course(p)) }),
 		when(report.Quote(p.Evidence) != "", func() markup { return el("pre", report.Quote(p.Evidence)) }),
 		decisive(p.Evidence),
 		leads(p),

@@ -66,7 +66,7 @@ func tableOf(r *report.Report, c collectors.Component, vs []vitals.Vital, before
 	numbers := map[at][]vitals.Vital{}
 	var names []string
 	for _, v := range vs {
-		name := strings.TrimSpace(v.Name + " " + v.Of)
+		name := strings.TrimSpace(v.Label() + " " + v.Of)
 		if !slices.Contains(names, name) {
 			names = append(names, name)
 		}

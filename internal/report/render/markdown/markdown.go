@@ -208,7 +208,7 @@ func numbers(b *bufio.Writer, vs []vitals.Vital) {
 	}
 	b.WriteString("\n## Vitals\n\n| | of | number |\n|---|---|---|\n")
 	for _, v := range vs {
-		name, value := strings.TrimSpace(v.Name+" "+v.Of), v.String()
+		name, value := strings.TrimSpace(v.Label()+" "+v.Of), v.String()
 		if v.Component == collectors.Leases {
 			name, value = "lease", v.Held()
 		}

@@ -14,33 +14,24 @@ import (
 )
 
 // symptoms writes what a problem explains: how the trouble spreads, in one line,
-// and the worst of what came of it. Verbose, it is all of it, as a tree with each
-// below what brings it about.
+// and a tree with each symptom below its cause.
 func (t *text) symptoms(p report.Problem) {
-	bad := slices.DeleteFunc(slices.Clone(p.Symptoms), func(s report.Symptom) bool { return !shown(p, s) })
 	var hops []string
 	for _, h := range p.Chain() {
 		hops = append(hops, term.Clean(string(h.Check)))
 	}
-	switch {
-	case len(bad) == 0:
-	case t.o.Verbose:
+	if len(listed(p)) > 0 {
 		if len(hops) > 0 {
 			t.wrapped(indent+"chain: ", indent+"       ", strings.Join(hops, " → "))
 		}
 		t.line(indent + "explains:")
 		t.tree(p, []int{0}, indent)
-	default:
-		t.line(indent + fmt.Sprintf("explains %s:", checks.Count(len(bad), "more finding")))
-		top := worst(bad, 3)
-		for _, s := range top {
-			t.wrapped(indent+"- ", indent+"  ", term.Clean(describe(s)))
-		}
-		if n := len(bad) - len(top); n > 0 {
-			t.line(indent + fmt.Sprintf("- %d more; -v shows the cause tree", n))
-		}
 	}
 	t.gaps(p.Symptoms)
+}
+
+func listed(p report.Problem) []report.Symptom {
+	return slices.DeleteFunc(slices.Clone(p.Symptoms), func(s report.Symptom) bool { return !shown(p, s) })
 }
 
 // shown reports whether a symptom is listed. Those that have ended are, if their problem is not happening either.
@@ -53,35 +44,6 @@ func describe(s report.Symptom) string {
 		return fmt.Sprintf("ended %s: %s", s.Target, summary)
 	}
 	return fmt.Sprintf("%s %s: %s", s.Status, s.Target, s.Summary)
-}
-
-// worst picks symptoms that tell the most: the worst of each component, then of
-// each check, then what is left; those that are worst first.
-func worst(ss []report.Symptom, most int) []report.Symptom {
-	severity := func(a, b report.Symptom) int { return b.Status.Severity() - a.Status.Severity() }
-	left := slices.Clone(ss)
-	order.Stable(left, severity)
-	var out []report.Symptom
-	for _, kind := range []func(report.Symptom) any{
-		func(s report.Symptom) any { return s.Target.Component },
-		func(s report.Symptom) any { return s.Check },
-		func(s report.Symptom) any { return s.Target },
-	} {
-		seen := map[any]bool{}
-		for _, s := range out {
-			seen[kind(s)] = true
-		}
-		left = slices.DeleteFunc(left, func(s report.Symptom) bool {
-			if len(out) == most || seen[kind(s)] {
-				return false
-			}
-			seen[kind(s)] = true
-			out = append(out, s)
-			return true
-		})
-	}
-	order.Stable(out, severity)
-	return out
 }
 
 // tree writes the symptoms whose direct cause is one of those, each with its own
@@ -136,10 +98,6 @@ func (t *text) gaps(ss []report.Symptom) {
 		total++
 	}
 	if total == 0 {
-		return
-	}
-	if !t.o.Verbose {
-		t.wrapped(indent, indent, fmt.Sprintf("%s unknown because of it", checks.Count(total, "finding")))
 		return
 	}
 	order.Stable(whys, func(a, b string) int { return len(by[b]) - len(by[a]) })

@@ -3,7 +3,6 @@ package text
 import (
 	"bytes"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
@@ -66,7 +65,7 @@ func TestManySymptomsAreCutShort(t *testing.T) {
 	if err := Write(&b, r, Options{}); err != nil {
 		t.Fatal(err)
 	}
-	if !strings.Contains(b.String(), "explains 180 more findings:") || !strings.Contains(b.String(), "- 177 more") {
+	if !strings.Contains(b.String(), "1 problem, 180 symptoms") || strings.Count(b.String(), "leases/") != 1 {
 		t.Errorf("180 symptoms of 6 checks are told as:\n%s", b.String())
 	}
 	b.Reset()
@@ -75,24 +74,5 @@ func TestManySymptomsAreCutShort(t *testing.T) {
 	}
 	if n := strings.Count(b.String(), "└"); n != 6 || !strings.Contains(b.String(), "x (and 29 more)") {
 		t.Errorf("%d lines for 180 symptoms of 6 checks:\n%s", n, b.String())
-	}
-}
-
-func TestTheWorstOfEachComponentIsToldFirst(t *testing.T) {
-	var ss []report.Symptom
-	for _, x := range []string{"etcd/a a warning", "etcd/b a critical", "etcd/c b critical", "leases/d c warning", "etcd/e a critical"} {
-		f := strings.Fields(x)
-		s := report.Symptom{Target: reporttest.Target(f[0]), Check: checks.ID(f[1]), Status: checks.Warning}
-		if f[2] == "critical" {
-			s.Status = checks.Critical
-		}
-		ss = append(ss, s)
-	}
-	var got []string
-	for _, s := range worst(ss, 4) {
-		got = append(got, s.Target.String())
-	}
-	if want := []string{"etcd/b", "etcd/c", "etcd/e", "leases/d"}; !slices.Equal(got, want) {
-		t.Errorf("told are %q, want %q", got, want)
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/ktriage/ktriage/internal/report/render/term"
 )
 
-// functions writes what works in one line, and one line for the functions that fail in the same way and place.
+// functions writes a line per state, and groups the functions that have it in the same place.
 // The problems below say why.
 func (t *text) functions(all []function.Status) {
 	for _, state := range []function.State{function.Fails, function.Impaired, function.Works, function.Unknown} {
@@ -30,16 +30,20 @@ func (t *text) functions(all []function.Status) {
 			}
 			labels[where] = append(labels[where], term.Clean(f.Name.Label()))
 		}
+		var groups []string
 		for _, where := range places {
 			note := where
-			if state == function.Unknown {
+			if state == function.Unknown && !t.oneScreen {
 				note = "not exercised; -v says why"
 			}
 			line := strings.Join(labels[where], ", ")
 			if note != "" {
 				line += " (" + term.Clean(note) + ")"
 			}
-			t.wrapped(t.functionState(state), indent, line)
+			groups = append(groups, line)
+		}
+		if len(groups) > 0 {
+			t.wrapped(t.functionState(state), indent, strings.Join(groups, " · "))
 		}
 	}
 }

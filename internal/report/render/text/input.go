@@ -17,7 +17,6 @@ import (
 const (
 	maxSkipped      = 3
 	maxUnclassified = 3
-	maxSample       = 240 // bytes of a log line
 )
 
 // fileHeader is the header of a run on files, which reach no component.
@@ -36,35 +35,58 @@ func (t *text) fileHeader(r *report.Report) {
 	if r.WindowSeconds > 0 {
 		parts = append(parts, fmt.Sprintf("%.0fs window", r.WindowSeconds))
 	}
-	parts = append(parts, fmt.Sprintf("took %.1fs", r.DurationSeconds))
+	if !t.oneScreen {
+		parts = append(parts, fmt.Sprintf("took %.1fs", r.DurationSeconds))
+	}
 	t.wrapped("", "  ", term.Clean(strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), " · ")))
 }
 
-// coverage writes what the files left unchecked, and what was not read.
-func (t *text) coverage(r *report.Report) {
-	skipped := r.SkippedInput()
-	if r.FromFiles() || len(skipped) > 0 {
-		t.line("")
+// skipped writes what was not read: without -v, the first few files and the number of the others.
+func (t *text) skipped(r *report.Report, most int) {
+	all := r.SkippedInput()
+	if len(all) > most {
+		most = 1
 	}
-	for i, s := range skipped {
-		if i == maxSkipped && !t.o.Verbose {
-			t.line(fmt.Sprintf("%sand %d more (-v lists them)", indent, len(skipped)-i))
-			break
+	for i, s := range all {
+		switch {
+		case t.o.Verbose:
+			t.wrapped(label("skipped", i), indent+"  ", term.Clean(s.String()))
+		case i < most:
+			if s.File = cutPath(s.File); len(all) > most {
+				s.Reason += fmt.Sprintf("; and %d more (-v lists them)", len(all)-most)
+			}
+			t.wrapped(label("skipped", i), indent+"  ", term.Clean(s.String()))
 		}
-		t.wrapped(label("skipped", i), indent+"  ", term.Clean(s.String()))
 	}
-	if !r.FromFiles() {
-		return
+	if t.oneScreen && r.Input != nil && r.Input.Incomplete {
+		t.wrapped(label("skipped", len(all)), indent, "the input was not read to its end")
 	}
+}
+
+// cutPath drops the leading directories of a long path.
+func cutPath(path string) string {
+	const longest = 50
+	rest := path
+	for len(rest) > longest && strings.Contains(rest, "/") {
+		_, rest, _ = strings.Cut(rest, "/")
+		path = "…/" + rest
+	}
+	return path
+}
+
+// coverage writes what the files left unchecked, and the first commands that would collect more.
+func (t *text) coverage(r *report.Report, commands int) {
 	line := r.Coverage()
 	if len(r.Input.Collect) > 0 {
 		line += "; these would add most:"
 	}
 	t.wrapped(label("coverage", 0), indent, line)
-	for _, command := range r.Input.Collect {
-		t.line(indent + "$ " + t.paint(color.FgCyan, term.Clean(command)))
+	for _, command := range r.Input.Collect[:commands] {
+		t.command(command)
 	}
 }
+
+func (t *text) command(s string) { t.line(indent + "$ " + t.paint(color.FgCyan, term.Clean(s))) }
 
 // label pads the name of a section for its first line, and is blank for the others.
 func label(name string, line int) string {
@@ -83,8 +105,9 @@ func (t *text) harmless(r *report.Report) {
 	for _, f := range r.Findings {
 		quotes := f.Check == interpret.UnclassifiedCheck || !r.HasPast() && len(r.Ended) == 0
 		if f.Status == checks.Info && quotes && report.Quote(f.Evidence) != "" && shown < maxUnclassified {
-			shown++
-			t.line("")
+			if shown++; shown == 1 {
+				t.line("")
+			}
 			t.wrapped(t.status(f.Status, 10), indent, term.Clean(f.Target.String()+": "+f.Summary))
 		}
 	}
@@ -93,7 +116,7 @@ func (t *text) harmless(r *report.Report) {
 // unclassified counts the errors that no check knows, and quotes the most frequent. Without
 // -v it does so only for files that show no problem, as the cause may then be among them.
 func (t *text) unclassified(r *report.Report) {
-	if !t.o.Verbose && (!r.FromFiles() || len(r.Problems) > 0) {
+	if !t.o.Verbose && !r.FromFiles() {
 		return
 	}
 	all, _ := r.Unclassified()
@@ -102,14 +125,16 @@ func (t *text) unclassified(r *report.Report) {
 			t.line(fmt.Sprintf("%sand in %s (-v lists them)", indent, checks.Count(len(all)-i, "more log")))
 			break
 		}
-		t.line("")
+		if i == 0 || t.o.Verbose {
+			t.line("")
+		}
 		t.wrapped(t.status(checks.Info, 10), indent,
 			fmt.Sprintf("%s: %s with an unclassified error:", term.Clean(u.Target.String()), checks.Count(u.Lines, "line")))
 		for j, sample := range u.Frequent {
 			if t.o.Verbose {
 				t.wrapped(indent+"- ", indent+"  ", term.Clean(sample))
-			} else if j < maxUnclassified {
-				t.wrapped(indent+"- ", indent+"  ", term.Clean(interpret.Shorten(sample, maxSample)))
+			} else if j == 0 || j < maxUnclassified && len(all) == 1 {
+				t.abridged(2, indent+"- ", indent+"  ", term.Clean(sample))
 			}
 		}
 	}

@@ -3,6 +3,7 @@ package text
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/fatih/color"
 
@@ -18,39 +19,50 @@ const (
 	maxEpisodes = 6
 )
 
-func (t *text) state(p report.Problem) {
-	if s := p.When(); s != "" {
-		t.wrapped(indent+"state:  ", indent+"        ", term.Clean(s))
+// recent is how long an ended problem of a cluster is listed without -v.
+const recent = 15 * time.Minute
+
+func stale(r *report.Report, p report.Problem) bool {
+	return !r.FromFiles() && !p.LastSeen.IsZero() && r.StartedAt.Sub(p.LastSeen) > recent
+}
+
+func (t *text) state(margin, when string, p report.Problem) {
+	below := term.Pad("", len(margin))
+	if when != "" {
+		t.wrapped(margin+"state: ", below+"       ", term.Clean(when))
 	}
 	if !p.KnownSince.IsZero() {
-		t.wrapped(indent, indent, "healthy runs have had it since "+healthy.Stamp(p.KnownSince))
+		t.wrapped(margin, below, "healthy runs have had it since "+healthy.Stamp(p.KnownSince))
 	}
 	for _, l := range p.Leads {
-		t.wrapped(indent, indent+"  ", report.LeadLabel+term.Clean(l.Summary))
+		t.wrapped(margin, below+"  ", report.LeadLabel+term.Clean(l.Summary))
 	}
 }
 
-// ended writes the problems that are over. Beside current ones, each takes one line.
+// ended writes the problems that are over. Without -v, those are the headlines of the recent ones, and the times of the last.
 func (t *text) ended(r *report.Report) {
+	head := t.paint(color.FgBlue, "ENDED") + "     "
 	for i, p := range r.Ended {
-		head, summary := t.paint(color.FgBlue, "ENDED")+"     ", term.Clean(p.Target.String()+": "+p.Summary)
 		switch {
-		case i == maxEnded && !t.o.Verbose:
-			t.line(fmt.Sprintf("%sand %d more (-v lists them)", indent, len(r.Ended)-i))
-			return
-		case len(r.Problems) > 0 && !t.o.Verbose:
-			if i == 0 {
-				t.line("")
-			}
-			t.line(head + cut(summary, max(10, t.width-len(indent))))
-		default:
+		case t.o.Verbose:
 			t.line("")
-			t.wrapped(head, indent, summary)
-			t.state(p)
+			t.wrapped(head, indent, term.Clean(p.Target.String()+": "+p.Summary))
+			t.state(indent, p.When(), p)
 			t.alsoOn(p.Also)
 			if !r.FromFiles() {
 				t.symptoms(p)
 			}
+		case i == maxEnded || stale(r, p):
+			if i > 0 { // the verdict names the last
+				t.line(fmt.Sprintf("%sand %d more (-v lists them)", indent, len(r.Ended)-i))
+			}
+			return
+		case i == 0:
+			t.line("")
+			t.headline(head, r, p)
+			t.state(margin+"- ", p.When(), p)
+		default:
+			t.headline(head, r, p)
 		}
 	}
 }
@@ -88,12 +100,12 @@ func (t *text) lookBack(r *report.Report) {
 	}
 }
 
-// timeline lists the episodes in logs. The ended and the recurring problems stand for it unless -v is given.
+// timeline lists the episodes in logs. The ended problems stand for it unless -v is given.
 func (t *text) timeline(r *report.Report) {
 	if !r.HasPast() {
 		return
 	}
-	if t.o.Verbose || len(r.Ended) == 0 && !slices.ContainsFunc(r.Problems, func(p report.Problem) bool { return len(p.Periods) > 2 }) {
+	if t.o.Verbose || len(r.Ended) == 0 {
 		t.episodes(r)
 	}
 	if flags := r.PastFlags(); flags != "" {

@@ -43,10 +43,7 @@ func (t *text) statusLine(s report.ComponentStatus, detail string) {
 	t.line(fmt.Sprintf("%-*s%s%s", nameWidth, "  "+term.Clean(string(s.Component)), t.status(s.Status, 10), cut(detail+counts, room)))
 }
 
-// screen is the number of lines of a small terminal.
-const screen = 24
-
-// verdict writes the totals and the worst problem. If its first command may have scrolled away, that follows again.
+// verdict writes the totals and the overall status.
 func (t *text) verdict(r *report.Report) {
 	if t.o.Verbose {
 		var per []string
@@ -58,7 +55,7 @@ func (t *text) verdict(r *report.Report) {
 	n, status := r.Totals, t.status(r.Status, 10)
 	switch {
 	case len(r.Problems) > 0:
-		t.worstProblem(r)
+		t.totals(r)
 	case r.Input != nil && r.Input.Incomplete:
 		t.wrapped(status, indent, "no problem found, but the input was not read to its end")
 	case n.OK+n.Info == 0:
@@ -89,24 +86,18 @@ func (t *text) lastProblem(r *report.Report) {
 	if n := r.Totals.Unknown; n > 0 {
 		s += ", but " + checks.Count(n, "finding") + " unknown"
 	}
-	s = fmt.Sprintf("%s%s; %s: %s: %s", s, andSuppressed(r.Totals)+unproven(r), r.Ago(p), p.Target, p.Summary)
+	s += andSuppressed(r.Totals) + unproven(r) + "; the last was " + r.Ago(p)
+	if t.brief && stale(r, p) {
+		s += ": " + t.divide(r, p).String() + " (-v shows details)"
+	}
 	t.wrapped(t.status(r.Status, 10), indent, term.Clean(s))
 }
 
-func (t *text) worstProblem(r *report.Report) {
-	p := slices.MaxFunc(r.Problems, func(a, b report.Problem) int { return a.Status.Severity() - b.Status.Severity() })
+func (t *text) totals(r *report.Report) {
 	n := r.Totals
-	totals := checks.Count(len(r.Problems), "problem")
-	if !t.excerpt {
-		totals += fmt.Sprintf("; findings: %d critical, %d warning, %d unknown, %d ok", n.Critical, n.Warning, n.Unknown, n.OK)
-	}
+	totals := fmt.Sprintf("%s; findings: %d critical, %d warning, %d unknown, %d ok", checks.Count(len(r.Problems), "problem"), n.Critical, n.Warning, n.Unknown, n.OK)
 	if totals += andSuppressed(n); r.Status == checks.Unknown {
 		totals += "; overall status unknown, as not all checks could run"
 	}
 	t.wrapped("", "  ", totals)
-	t.wrapped(t.status(p.Status, 10), indent, term.Clean(p.Target.String()+": "+p.Summary))
-	steps := p.Steps()
-	if i := slices.IndexFunc(steps, func(r report.Remedy) bool { return r.Command != "" }); i >= 0 && t.lines > screen {
-		t.remedies("next:  ", steps[:i+1])
-	}
 }

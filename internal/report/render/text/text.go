@@ -17,24 +17,38 @@ import (
 	"github.com/ktriage/ktriage/internal/report/render/term"
 )
 
-// Write writes the report: a header, the functions, the status of each component, the problems with
-// the most important first, what is unknown, the vitals and the totals. Colour is
-// never the only carrier of meaning.
+// Write writes the report. One with problems aims at one screen, unless it is verbose.
+// Colour is never the only carrier of meaning.
 func Write(w io.Writer, r *report.Report, o Options) error {
 	t := newText(w, o)
 	t.brief, t.statusLines = !o.Verbose, true
-	t.excerpt = t.brief && r.FromFiles() && r.Input.Excerpt && len(r.Problems) > 0
-	if r.FromFiles() {
-		t.fileHeader(r)
+	if t.oneScreen = t.brief && len(r.Problems) > 0; t.oneScreen {
+		t.screen(r)
+		if o.Advice {
+			t.advice(r)
+		}
+		t.sinceBaseline(r)
 	} else {
-		t.header(r)
+		t.sections(r)
+	}
+	return t.w.Flush()
+}
+
+// sections writes a header, the functions, the status of each component, the problems with
+// the most important first, what is unknown, the vitals and the totals.
+func (t *text) sections(r *report.Report) {
+	if t.title(r); !r.FromFiles() {
+		t.kind(r.Cluster)
 	}
 	t.functions(r.KnownFunctions())
 	if !r.FromFiles() || !r.Input.Excerpt {
 		t.components(r)
 	}
-	t.problems(r)
-	if o.Advice {
+	for _, p := range r.Problems {
+		t.line("")
+		t.problem(p)
+	}
+	if t.o.Advice {
 		t.advice(r)
 	} else {
 		t.harmless(r)
@@ -46,41 +60,57 @@ func Write(w io.Writer, r *report.Report, o Options) error {
 	t.lastHealthy(r)
 	t.unknown(r)
 	t.suppressed(r)
-	if vs := t.related(r); len(vs) > 0 && !t.excerpt {
+	if len(r.Vitals) > 0 {
 		t.line("")
-		t.vitals(vs)
+		t.vitals(r.Vitals)
 	}
-	if len(r.Waiting) > 0 && !t.excerpt {
+	if len(r.Waiting) > 0 {
 		t.line("")
 		t.waiting(r.Waiting, r.WithFlags("ktriage pending"))
 	}
-	if o.Verbose {
+	if t.o.Verbose {
 		t.all(r)
 	}
-	if r.Changes != nil {
+	t.sinceBaseline(r)
+	if r.FromFiles() || len(r.SkippedInput()) > 0 {
 		t.line("")
-		t.wrapped("", "  ", fmt.Sprintf("since %s, when it was %s:", stamp(r.Changes.From), r.Changes.From.Status))
-		t.changes(r.Changes)
 	}
-	t.coverage(r)
+	t.skipped(r, maxSkipped)
+	if r.FromFiles() {
+		t.coverage(r, len(r.Input.Collect))
+	}
 	if t.assumed || r.FromFiles() && r.Input.Assumes != "" {
 		t.wrapped(label("note", 0), indent, report.Assumption)
 	}
 	t.line("")
 	t.verdict(r)
-	return t.w.Flush()
+}
+
+func (t *text) sinceBaseline(r *report.Report) {
+	if r.Changes != nil {
+		t.line("")
+		t.wrapped("", "  ", fmt.Sprintf("since %s, when it was %s:", stamp(r.Changes.From), r.Changes.From.Status))
+		t.changes(r.Changes)
+	}
+}
+
+func (t *text) title(r *report.Report) {
+	if r.FromFiles() {
+		t.fileHeader(r)
+	} else {
+		t.header(r)
+	}
 }
 
 type text struct {
 	w     *bufio.Writer
 	o     Options
 	width int
-	lines int  // written so far
 	brief bool // tell the vitals that count most, and not all
 
 	assumed     bool // a command that was printed assumes a distribution
 	statusLines bool // they say what responded, so the header need not
-	excerpt     bool // the problems are all that a few files have to show
+	oneScreen   bool // rows are scarce
 }
 
 func newText(w io.Writer, o Options) *text {
@@ -88,7 +118,6 @@ func newText(w io.Writer, o Options) *text {
 }
 
 func (t *text) line(s string) {
-	t.lines++
 	t.w.WriteString(strings.TrimRight(s, " ") + "\n")
 }
 
@@ -131,12 +160,16 @@ func (t *text) header(r *report.Report) {
 	} else if !t.statusLines || len(c.Reached) == 0 && !r.Responded() {
 		parts = append(parts, cmp.Or(strings.Join(reached, " "), "nothing reached"))
 	}
-	parts = append(parts, fmt.Sprintf("%s, took %.1fs", term.Clean(r.WindowSummary()), r.DurationSeconds))
-	if r.Source != "live" && r.Source != "node" {
-		parts = append(parts, "from "+term.Clean(r.Source)+" of "+r.StartedAt.Format(time.RFC3339))
+	window := fmt.Sprintf("%s, took %.1fs", term.Clean(r.WindowSummary()), r.DurationSeconds)
+	switch at := r.StartedAt.Format(time.RFC3339); {
+	case r.Source == "live" || r.Source == "node":
+		parts = append(parts, window)
+	case t.oneScreen && !r.Remembered:
+		parts = append(parts, "captured "+at)
+	default:
+		parts = append(parts, window, "from "+term.Clean(r.Source)+" of "+at)
 	}
 	t.wrapped("", "  ", strings.Join(parts, " · "))
-	t.kind(c)
 }
 
 // kind tells what is different in a cluster of its kind, and by what it is taken
@@ -158,29 +191,6 @@ func (t *text) kind(c report.Cluster) {
 
 const indent = "          "
 
-// problems writes the problems, the minor ones in one line each.
-func (t *text) problems(r *report.Report) {
-	major, minor := r.SplitMinor()
-	if t.o.Verbose {
-		major, minor = r.Problems, nil
-	}
-	for _, p := range major {
-		t.line("")
-		t.problem(p)
-	}
-	if len(minor) > 0 {
-		t.line("")
-		t.wrapped("", "  ", fmt.Sprintf("%s (-v shows details):", checks.Count(len(minor), "smaller problem")))
-	}
-	for _, p := range minor {
-		t.headline(p)
-	}
-}
-
-func (t *text) headline(p report.Problem) {
-	t.line(t.status(p.Status, 10) + cut(term.Clean(p.Target.String()+": "+p.Summary), max(10, t.width-len(indent))))
-}
-
 // problem writes what is wrong, by what that is told, what to do, and what comes of
 // it, in the order in which somebody reads who was just woken.
 func (t *text) problem(p report.Problem) {
@@ -188,63 +198,64 @@ func (t *text) problem(p report.Problem) {
 	if s := p.Suffering(); s != "" {
 		t.wrapped(indent+"impact: ", indent+"        ", term.Clean(s))
 	}
-	t.state(p)
-	quote := report.Reference(p.Summary, p.Evidence)
-	if t.o.Verbose {
-		quote = report.Quote(p.Evidence)
-	}
-	if quote != "" {
+	t.state(indent, p.When(), p)
+	if quote := report.Quote(p.Evidence); quote != "" {
 		t.wrapped(indent+"> ", indent+"  ", term.Clean(quote))
 	}
 	for _, o := range p.Origins {
 		t.wrapped(indent, indent+"  ", term.Clean(o.String()))
 	}
-	evidence := p.Decisive()
-	if t.o.Verbose {
-		evidence = slices.DeleteFunc(slices.Clone(p.Evidence), report.IsQuote)
-	}
-	for _, e := range evidence {
+	for _, e := range slices.DeleteFunc(slices.Clone(p.Evidence), report.IsQuote) {
 		t.wrapped(indent+"- ", indent+"  ", t.evidence(e))
 	}
 	if p.Because != "" {
 		t.wrapped(indent, indent, term.Clean(p.Because))
 	}
-	t.remedies("next:  ", p.Steps())
-	if p.NoRepair != "" {
-		t.wrapped(indent, indent+"  ", "no repair: "+term.Clean(p.NoRepair))
-	}
-	if t.o.Verbose {
-		t.remedies("more:  ", p.OtherRemedies())
+	t.steps(indent, p)
+	for i, r := range p.OtherRemedies() {
+		if i == 0 {
+			t.line(indent + "other options:")
+		}
+		t.remedy(indent+"-  ", r)
 	}
 	t.alsoOn(p.Also)
 	t.symptoms(p)
-	if len(p.AlsoPossible) > 0 {
-		var names []string
-		for _, a := range p.AlsoPossible {
-			names = append(names, fmt.Sprintf("%s on %s", term.Clean(string(a.Check)), term.Clean(a.Target.String())))
-		}
-		t.wrapped(indent, indent, "other possible causes: "+checks.List(names, 3))
-	}
+	t.rivals(indent, p)
 	t.line(indent + t.paint(color.Faint, "check: "+term.Clean(p.Doc)))
 }
 
-func (t *text) remedies(label string, rs []report.Remedy) {
-	for i, r := range rs {
-		if i > 0 {
-			label = "       "
-		}
-		title := term.Clean(r.Title)
-		if caution := r.Caution(); caution != "" {
-			title += " (" + term.Clean(caution) + ")"
-		}
-		if r.Command == "" {
-			t.wrapped(indent+label, indent+"       ", title)
-			continue
-		}
-		t.assumed = t.assumed || r.Assumes != ""
-		t.wrapped(indent+label, indent+"       ", title+":")
-		t.line(indent + "       " + prompt(r) + t.paint(color.FgCyan, term.Clean(r.Command)))
+func (t *text) rivals(margin string, p report.Problem) {
+	var names []string
+	for _, a := range p.AlsoPossible {
+		names = append(names, fmt.Sprintf("%s on %s", term.Clean(string(a.Check)), term.Clean(a.Target.String())))
 	}
+	if len(names) > 0 {
+		t.wrapped(margin, term.Pad("", len(margin)), "other possible causes: "+checks.List(names, 3))
+	}
+}
+
+func (t *text) steps(margin string, p report.Problem) {
+	for i, r := range p.Steps() {
+		t.remedy(fmt.Sprintf("%s%d. ", margin, i+1), r)
+	}
+	if p.NoRepair != "" {
+		t.wrapped(margin, margin+"  ", "no repair: "+term.Clean(p.NoRepair))
+	}
+}
+
+// remedy writes a step. Its command stays on one line, however long, to be copied whole.
+func (t *text) remedy(label string, r report.Remedy) {
+	title, below := term.Clean(r.Title), strings.Repeat(" ", len(label))
+	if caution := r.Caution(); caution != "" {
+		title += " (" + term.Clean(caution) + ")"
+	}
+	if r.Command == "" {
+		t.wrapped(label, below, title)
+		return
+	}
+	t.assumed = t.assumed || r.Assumes != ""
+	t.wrapped(label, below, title+":")
+	t.line(below + prompt(r) + t.paint(color.FgCyan, term.Clean(r.Command)))
 }
 
 // prompt shows on which machine a command is to be typed.
@@ -255,7 +266,7 @@ func prompt(r report.Remedy) string {
 	return "$ "
 }
 
-// Problem writes one problem of a report, as Write does.
+// Problem writes one problem of a report in full.
 func Problem(p report.Problem, o Options) string {
 	var b strings.Builder
 	t := newText(&b, o)
@@ -273,12 +284,7 @@ func (t *text) evidence(e checks.Evidence) string {
 }
 
 func (t *text) alsoOn(as []report.Also) {
-	const most = 4
-	for i, a := range as {
-		if i == most && !t.o.Verbose {
-			t.line(indent + fmt.Sprintf("and on %d more", len(as)-most))
-			return
-		}
+	for _, a := range as {
 		t.wrapped(indent+"also ", indent+"     ", fmt.Sprintf("%s: %s", term.Clean(a.Target.String()), term.Clean(a.Summary)))
 	}
 }
@@ -296,15 +302,11 @@ func (t *text) advice(r *report.Report) {
 // unknown writes what is not known and nothing explains, grouped by what would
 // mend it: ten checks that lack one credential are one line.
 func (t *text) unknown(r *report.Report) {
-	lacks := r.Lacks()
-	if r.FromFiles() && !t.o.Verbose { // the line on coverage stands for what the files lack
-		lacks = slices.DeleteFunc(lacks, func(l report.Lack) bool { return l.Reason == collectors.NotAsked || l.Reason == collectors.Absent })
-	}
+	lacks := t.lacks(r)
 	if len(lacks) > 0 {
 		t.line("")
 	}
-	const mostAbsent = 6     // an old capture may lack dozens of requests
-	const longestCause = 200 // beyond it, a cause lists attempts; the hint says what to do
+	const mostAbsent = 6 // an old capture may lack dozens of requests
 	absent := 0
 	for _, l := range lacks {
 		if l.Reason == collectors.NotAsked && !t.o.Verbose {
@@ -312,24 +314,37 @@ func (t *text) unknown(r *report.Report) {
 				continue
 			}
 		}
-		ids, on := about(l.Findings)
-		cause := term.Clean(l.Detail)
-		if l.Remedy != "" && !t.o.Verbose && term.Columns(cause) > longestCause {
-			cause = term.Fit(cause, longestCause) + " -v has the rest"
-		}
-		if l.Reason != collectors.NotAsked {
-			cause = fmt.Sprintf("%s: %s: %s", checks.List(on, 2), term.Clean(string(l.Reason)), cause)
-		}
-		t.wrapped(t.status(checks.Unknown, 10), indent, fmt.Sprintf("%s (%s)", cause, checks.Count(len(ids), "check")))
-		if t.o.Verbose {
-			t.wrapped(indent+"checks: ", indent+"  ", checks.List(ids, 4))
-		}
-		if l.Remedy != "" {
-			t.wrapped(indent+"hint: ", indent+"      ", term.Clean(l.Remedy))
-		}
+		t.lack(l)
 	}
 	if absent > mostAbsent {
 		t.line(fmt.Sprintf("%sand %d more (-v lists them)", indent, absent-mostAbsent))
+	}
+}
+
+func (t *text) lacks(r *report.Report) []report.Lack {
+	lacks := r.Lacks()
+	if r.FromFiles() && !t.o.Verbose { // the line on coverage stands for what the files lack
+		lacks = slices.DeleteFunc(lacks, func(l report.Lack) bool { return l.Reason == collectors.NotAsked || l.Reason == collectors.Absent })
+	}
+	return lacks
+}
+
+func (t *text) lack(l report.Lack) {
+	const longestCause = 200 // beyond it, a cause lists attempts; the hint says what to do
+	ids, on := about(l.Findings)
+	cause := term.Clean(l.Detail)
+	if l.Remedy != "" && !t.o.Verbose && term.Columns(cause) > longestCause {
+		cause = term.Fit(cause, longestCause) + " -v has the rest"
+	}
+	if l.Reason != collectors.NotAsked {
+		cause = fmt.Sprintf("%s: %s: %s", checks.List(on, 2), term.Clean(string(l.Reason)), cause)
+	}
+	t.wrapped(t.status(checks.Unknown, 10), indent, fmt.Sprintf("%s (%s)", cause, checks.Count(len(ids), "check")))
+	if t.o.Verbose {
+		t.wrapped(indent+"checks: ", indent+"  ", checks.List(ids, 4))
+	}
+	if l.Remedy != "" {
+		t.wrapped(indent+"hint: ", indent+"      ", term.Clean(l.Remedy))
 	}
 }
 

@@ -47,23 +47,6 @@ func TestText(t *testing.T) {
 	golden(t, "color.txt", render(t, Options{Color: true}))
 }
 
-func TestFirstAndLastScreen(t *testing.T) {
-	lines := strings.Split(strings.TrimSpace(string(render(t, Options{}))), "\n")
-	top := reporttest.Sample().Problems[0]
-	screen := strings.Join(lines[:24], "\n")
-	for _, want := range []string{"  etcd        CRITICAL", "  apiserver   CRITICAL", top.Steps()[0].Command} {
-		if !strings.Contains(screen, want) {
-			t.Errorf("the first 24 lines lack %q:\n%s", want, screen)
-		}
-	}
-	last := strings.Join(strings.Fields(strings.Join(lines[len(lines)-5:], " ")), " ")
-	for _, want := range []string{"CRITICAL " + top.Target.String() + ": " + top.Summary, "$ " + top.Steps()[0].Command} {
-		if !strings.Contains(last, want) {
-			t.Errorf("the last lines lack %q: %s", want, last)
-		}
-	}
-}
-
 func TestTextFitsAndIsSafe(t *testing.T) {
 	for line := range strings.SplitSeq(string(render(t, Options{})), "\n") {
 		// A command is one line, to be copied whole.

@@ -29,25 +29,6 @@ func (t *text) vitals(vs []vitals.Vital) {
 	}
 }
 
-// related returns the vitals to show. With problems, those are of the components that a problem is about or whose
-// measurements crossed a threshold.
-func (t *text) related(r *report.Report) []vitals.Vital {
-	if !t.brief || len(r.Problems) == 0 {
-		return r.Vitals
-	}
-	shown := map[collectors.Component]bool{}
-	for _, p := range r.Problems {
-		shown[p.Component] = p.Component != collectors.Host // whose vitals say nothing about a bad flag or file
-	}
-	for _, f := range r.Findings {
-		measured := slices.ContainsFunc(f.Evidence, checks.Evidence.Crossed)
-		if f.Status.Bad() && measured && f.Component != collectors.Leases {
-			shown[f.Component] = true
-		}
-	}
-	return slices.DeleteFunc(slices.Clone(r.Vitals), func(v vitals.Vital) bool { return !shown[v.Component] })
-}
-
 // brief names the numbers that a report tells of a component unless it is to tell
 // all: what an operator asks for first.
 var brief = map[collectors.Component][]string{
@@ -163,19 +144,19 @@ func (t *text) numbers(label string, vs []vitals.Vital) {
 	for _, v := range vs {
 		switch {
 		case v.Of == "":
-			words = append(words, term.Clean(v.Name+" "+v.String()))
+			words = append(words, term.Clean(v.Label()+" "+v.String()))
 		case len(partNames) == 1: // one number by many parts: "qps GET 2/s, LIST 1/s"
 			word := term.Clean(v.Of + " " + v.String())
 			if len(parts) == 0 {
-				parts = []string{term.Clean(v.Name)}
-				word = term.Clean(v.Name) + " by part: " + word
+				parts = []string{term.Clean(v.Label())}
+				word = term.Clean(v.Label()) + " by part: " + word
 			}
 			byPart[parts[0]] = append(byPart[parts[0]], word)
 		default:
 			if !slices.Contains(parts, v.Of) {
 				parts = append(parts, v.Of)
 			}
-			byPart[v.Of] = append(byPart[v.Of], term.Clean(v.Name+" "+v.String()))
+			byPart[v.Of] = append(byPart[v.Of], term.Clean(v.Label()+" "+v.String()))
 		}
 	}
 	first := t.paint(color.Bold, label) + strings.Repeat(" ", max(1, labelWidth-term.Columns(label)))
@@ -235,7 +216,7 @@ func (t *text) table(label string, targets []string, vs []vitals.Vital) {
 		if v.Target.Name == "" {
 			continue
 		}
-		name := strings.TrimSpace(v.Name + " " + v.Of)
+		name := strings.TrimSpace(v.Label() + " " + v.Of)
 		if !slices.Contains(names, name) {
 			names = append(names, name)
 		}
@@ -267,6 +248,7 @@ func Vitals(r *report.Report, o Options) string {
 	var b strings.Builder
 	t := newText(&b, o)
 	t.header(r)
+	t.kind(r.Cluster)
 	if len(r.Vitals) > 0 {
 		t.line("")
 		t.vitals(r.Vitals)

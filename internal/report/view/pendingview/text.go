@@ -341,7 +341,9 @@ func (t *text) rest(tb pending.Table) {
 	t.line("NOT SEEN")
 	for _, u := range merge(tb.Unseen) {
 		s := string(u.Reason)
-		if u.Detail != "" {
+		if u.Kind == collectors.NotCaptured {
+			s = u.Detail
+		} else if u.Detail != "" {
 			s += ": " + u.Detail
 		}
 		if u.Remedy != "" {

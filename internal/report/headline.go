@@ -1,0 +1,200 @@
+package report
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
+)
+
+// A Headline is a problem's target and summary, divided for display. Every clause of the summary is in one of its parts.
+type Headline struct {
+	Subject string // the target, with its node; empty if Text names it
+	Text    string
+	Rest    string // the clauses that did not fit
+	Quote   string // the quoted message, if it did not fit
+}
+
+func (h Headline) String() string { return join(": ", h.Subject, h.Text) }
+
+// recurringLabel introduces the log message that says more about a problem than its own finding.
+const recurringLabel = "recurring in the log: "
+
+var (
+	// quotation matches a summary's own words, the message that it quotes with its count, and any later clauses.
+	quotation = lazyregexp.New(`^(.*?): (".*"(?: \([^()]*\))?)(; .*)?$`)
+	// aside matches a word and a parenthesis that gives no reason, and example one that only names an object.
+	aside   = lazyregexp.New(`(\S+) \([^():]*\)`)
+	example = lazyregexp.New(` \(([a-z0-9-]+/[a-z0-9.-]+)\)`)
+	// directories matches those of a long absolute path.
+	directories = lazyregexp.New(`(^|[ =(])(?:/[\w.-]+){2,}/`)
+	// domain matches a host name of at least four labels, and captures the first.
+	domain = lazyregexp.New(`^([a-z][a-z0-9-]*)(?:\.[a-z][a-z0-9-]*){3,}$`)
+)
+
+// Headline shortens a problem's summary until fits accepts it. It gives up, in this order: the quotation, what the
+// target and the summary repeat, the later clauses, directories and parentheses, and the end of the first clause.
+// A saved report has only the summary's text, so this follows its punctuation: "effect: mechanism: cause; further clause".
+func (r *Report) Headline(p Problem, fits func(string) bool) Headline {
+	h := Headline{Text: p.Summary}
+	long, short, node := r.subjects(p)
+	switch own, logged, ok := strings.Cut(p.Summary, "; "+recurringLabel); {
+	case ok && p.Confidence == diagnose.Likely:
+		h.Text, h.Rest = logged, own
+	case ok && !fits(long+": "+p.Summary): // it may be unrelated, so it keeps its label
+		h.Text, h.Rest = recurringLabel+logged, own
+	}
+	if h.Subject = long; fits(h.String()) {
+		return h
+	}
+	if m := quotation().FindStringSubmatch(h.Text); m != nil {
+		if h.Text, h.Quote = m[1]+m[3], m[2]; fits(h.String()) {
+			return h
+		}
+	}
+	// try reports whether a part of the text fits, and keeps it if so.
+	try := func(text, rest string) bool {
+		for _, subject := range []string{long, ShortName(short), unsaid(short, node, text)} {
+			if fits(join(": ", subject, text)) {
+				h.Subject, h.Text, h.Rest = subject, text, join("; ", rest, h.Rest)
+				return true
+			}
+		}
+		return false
+	}
+	clauses := splitOutside(h.Text, "; ")
+	for n := len(clauses); n > 0; n-- {
+		text, rest := strings.Join(clauses[:n], "; "), strings.Join(clauses[n:], "; ")
+		if try(text, rest) {
+			return h
+		}
+		if m := example().FindStringSubmatch(text); m != nil && try(strings.Replace(text, m[0], "", 1), join("; ", "such as "+m[1], rest)) {
+			return h
+		}
+	}
+	first, later := directories().ReplaceAllString(clauses[0], "$1…/"), strings.Join(clauses[1:], "; ")
+	if try(first, later) {
+		return h
+	}
+	for _, m := range aside().FindAllStringSubmatch(first, -1) {
+		if try(strings.Replace(first, m[0], m[1], 1), join("; ", m[0], later)) {
+			return h
+		}
+	}
+	if links := splitOutside(first, ": "); len(links) == 3 && try(links[0]+": "+links[2], join("; ", links[1], later)) {
+		return h
+	}
+	for _, sep := range []string{": ", " "} {
+		parts, more := splitOutside(first, sep), ""
+		if sep == " " {
+			parts, more = strings.Split(first, sep), "…"
+		}
+		for n := len(parts) - 1; n > 0; n-- {
+			text := strings.Join(parts[:n], sep)
+			if more == "" && fits(text+text) { // half of the room would stay empty
+				break
+			}
+			if more == "" && !strings.Contains(parts[n-1], " ") { // a lone word introduces what follows
+				continue
+			}
+			if try(text+more, join("; ", more+strings.Join(parts[n:], sep), later)) {
+				return h
+			}
+		}
+	}
+	return h
+}
+
+// subjects returns a problem's target, with the node if nothing else names it, and a shorter name for the same.
+func (r *Report) subjects(p Problem) (long string, short collectors.Target, node string) {
+	var f Finding
+	if i := slices.IndexFunc(r.Findings, func(f Finding) bool { return f.Check == p.Check && f.Target.Is(p.Target) }); i >= 0 {
+		f = r.Findings[i]
+	}
+	t := p.Target
+	for _, c := range r.Components {
+		for _, x := range c.Instances {
+			if x.Target.Is(f.Instance) {
+				node = x.Node
+			}
+		}
+	}
+	if t.Component == collectors.Host {
+		node = cmp.Or(f.Viewpoint, node)
+	}
+	if s := t.String(); !strings.Contains(s, "@") && !strings.Contains(s+" "+p.Summary, node) {
+		t.Of = node
+	}
+	long = t.String()
+	if t.Component == collectors.Pods && f.Instance.Name != "" { // a static pod
+		t = f.Instance
+	}
+	return long, t, node
+}
+
+// ShortName returns a target without the domain of the host that it is named after.
+func ShortName(t collectors.Target) string {
+	t.Name = domain().ReplaceAllString(t.Name, "$1")
+	return t.String()
+}
+
+// unsaid returns what a text leaves to be said about a target and its node.
+func unsaid(t collectors.Target, node, text string) string {
+	words := strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(` /,;:()"=`, r) })
+	said := func(name string) bool {
+		return slices.ContainsFunc(words, func(w string) bool { return strings.TrimLeft(w, "-") == name })
+	}
+	name, at, _ := strings.Cut(t.Name, "@")
+	node = cmp.Or(t.Of, at, node)
+	segments := strings.Split(name, "/")
+	named := said(segments[len(segments)-1])
+	switch t.Component {
+	case collectors.Host, collectors.Topology, collectors.Webhooks: // ktriage's own categories
+		if !named && name != "" {
+			return strings.TrimPrefix(ShortName(t), string(t.Component)+"/")
+		}
+	case collectors.APIServer, collectors.Etcd, collectors.Scheduler, collectors.Controllers:
+		if name == node {
+			named = slices.ContainsFunc(words, func(w string) bool { return cluster.Role(w).Component() == t.Component })
+			break
+		}
+		fallthrough
+	default:
+		named = named && strings.Contains(text, strings.Join(segments[max(0, len(segments)-2):], "/"))
+	}
+	switch {
+	case !named:
+		return ShortName(t)
+	case said(node):
+		return ""
+	}
+	return domain().ReplaceAllString(node, "$1")
+}
+
+// splitOutside splits s at the separators that are neither in parentheses nor in quotes.
+func splitOutside(s, sep string) (out []string) {
+	depth, quoted, start := 0, false, 0
+	for i := range len(s) {
+		switch {
+		case s[i] == '"':
+			quoted = !quoted
+		case quoted:
+		case s[i] == '(':
+			depth++
+		case s[i] == ')':
+			depth = max(0, depth-1)
+		case depth == 0 && strings.HasPrefix(s[i:], sep):
+			out, start = append(out, s[start:i]), i+len(sep)
+		}
+	}
+	return append(out, s[start:])
+}
+
+// join joins the parts that are not empty.
+func join(sep string, parts ...string) string {
+	return strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), sep)
+}

@@ -1,0 +1,47 @@
+package text
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/reporttest"
+)
+
+func written(t *testing.T, r *report.Report, o Options) string {
+	t.Helper()
+	var b strings.Builder
+	if err := Write(&b, r, o); err != nil {
+		t.Fatal(err)
+	}
+	return b.String()
+}
+
+func TestAFullScreenKeepsStepsAndWhatWasNotSeen(t *testing.T) {
+	r, command := reporttest.Sample(), "echo"+strings.Repeat(" word", 500)
+	r.Problems[0].Chosen = []report.Remedy{{Title: "wipe it", Command: command, Risk: checks.Dangerous, Decision: true}}
+	r.SetInput(report.Input{Incomplete: true, Skipped: []report.Skipped{{File: "pods.json", Reason: "truncated"}, {File: "b"}, {File: "c"}}})
+	got := written(t, r, Options{})
+	for _, want := range []string{
+		"1. wipe it (dangerous, your decision):", "$ " + command + "\n", "\nUNKNOWN ", "pods.json: truncated; and 2 more", "not read to its end", "\ncoverage ",
+	} {
+		if strings.Count(got, want) != 1 {
+			t.Errorf("want %.50q once in:\n%s", want, got)
+		}
+	}
+}
+
+func TestOnlyRecentEndedProblemsAreListed(t *testing.T) {
+	for ago, want := range map[time.Duration]bool{2 * time.Minute: true, 45 * time.Minute: false} {
+		r := reporttest.Sample()
+		r.Problems, r.Ended = nil, []report.Problem{{Target: reporttest.Target("etcd/a"), Summary: "stalled", LastSeen: r.StartedAt.Add(-ago)}}
+		if got := written(t, r, Options{}); strings.Contains(got, "ENDED") != want || strings.Count(got, "stalled") != 1 {
+			t.Errorf("%s ago: want it named once, and an ENDED line: %t\n%s", ago, want, got)
+		}
+		if got := written(t, r, Options{Verbose: true}); !strings.Contains(got, "ENDED") {
+			t.Errorf("%s ago: -v lacks it:\n%s", ago, got)
+		}
+	}
+}
