@@ -3,6 +3,6 @@ package condition
 // Flags that say how a request failed, beside Refused, DialTimeout and BadCertificate.
 const (
 	TimedOut Flag = "timed-out" // no response came in time
-	Denied   Flag = "denied"    // the server responded with 401 or 403
+	Denied   Flag = "denied"    // the server responded with 403 Forbidden
 	OnRead   Flag = "on-read"   // the request was a get, list or watch
 )

@@ -70,14 +70,13 @@ func kubeletUnreachable(p *checks.Pass) {
 
 // kubeletFailure says why the API server could not use a kubelet, or returns "".
 func kubeletFailure(g *collectors.Gap) (string, []condition.Flag) {
-	denied := []condition.Flag{condition.Denied}
 	switch {
 	case g == nil || g.Hop == "":
 		return "", nil
 	case g.HTTPStatus == 401: // the API server has just accepted ours, to list the pods
-		return "the kubelet rejects the API server's client certificate (--kubelet-client-certificate) with 401 Unauthorized", denied
+		return "the kubelet rejects the API server's client certificate (--kubelet-client-certificate) with 401 Unauthorized", []condition.Flag{condition.BadCertificate}
 	case g.Hop == collectors.HopKubelet && g.HTTPStatus == 403:
-		return "the API server's user lacks RBAC permission for the kubelet API: " + g.Message, denied
+		return "the API server's user lacks RBAC permission for the kubelet API: " + g.Message, []condition.Flag{condition.Denied}
 	case g.Hop != collectors.HopKubelet && g.Hop != collectors.HopTunnel, g.HTTPStatus < 500:
 		return "", nil
 	}

@@ -75,6 +75,8 @@ func (t *topology) precision(o *observation) c.Precision {
 		return min(says, c.Suggests)
 	case says == c.GivesReason && o.class() == trait.Symptom:
 		says = c.Restates // the reason is a symptom too
+	case says == c.GivesReason && o.cause() == c.FatalError && o.Logged && !o.Has(c.Fatal):
+		says = c.Restates // a recovered panic or the like, with no known error in it
 	}
 	if says == c.Restates && t.cutOff(o) {
 		return c.Suggests

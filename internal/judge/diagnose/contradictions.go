@@ -20,14 +20,14 @@ var (
 	stoppedSuspects = kinds{c.ConfigInvalid, c.FatalError, c.OOMKilled, c.KubeletDown, c.RuntimeDown, c.DiskFull, c.ProcessDown, c.QuorumLost}
 	routeSuspects   = kinds{c.EndpointWrong, c.NetworkBlocked, c.CNINotReady}
 
-	// failsWith lists the suspects that can make a request fail in each way. An expired certificate also
+	// failsWith lists the suspects that can make a request fail in each way. An expired certificate
 	// keeps an API server from etcd, so that it hangs or exits.
 	failsWith = map[c.Flag]kinds{
 		c.Refused:        slices.Concat(stoppedSuspects, routeSuspects, kinds{c.CertExpired, c.WebhookBackendMissing}),
 		c.DialTimeout:    slices.Concat(stoppedSuspects, routeSuspects, kinds{c.ProcessFrozen, c.WebhookBackendMissing}),
 		c.TimedOut:       slices.Concat(slowSuspects, stoppedSuspects, routeSuspects, kinds{c.CertExpired, c.WebhookBackendMissing}),
-		c.Denied:         {c.RBACDenied, c.AdmissionDenied, c.CertExpired, c.SigningKeyChanged, c.ConfigInvalid},
-		c.BadCertificate: {c.CertExpired, c.WebhookCertInvalid, c.EndpointWrong, c.ConfigInvalid},
+		c.Denied:         {c.RBACDenied, c.AdmissionDenied, c.ConfigInvalid},
+		c.BadCertificate: {c.WebhookCertInvalid, c.EndpointWrong, c.ConfigInvalid}, // the error names an expiry
 	}
 )
 

@@ -57,6 +57,8 @@ func TestConfidence(t *testing.T) {
 		"apiserver-relist-storm level=a; apf-requests-rejected /cp-1 level=a":        Confirmed,
 		"host-disk-full /etcd-data":                                                  Risk,
 		"host-disk-full /etcd-data failure":                                          Confirmed,
+		"log:fatal-error says=reason":                                                SymptomOnly,
+		"log:fatal-error says=reason fatal":                                          Likely,
 		"log:disk-failing says=cause":                                                Likely,
 		"log:disk-failing says=cause failure":                                        Confirmed,
 		"log:config-invalid says=suspect fatal failure":                              Likely,

@@ -338,6 +338,7 @@ func model() []section {
 			row(kinds{c.CertExpired}, kinds{c.CredentialInvalid}, same, "the kubelet discards an expired client certificate", seenOf(c.Kubelet)),
 			row(kinds{c.KubeletDown}, kinds{c.NodeNotReady, c.NodeLeaseStale, c.NodeNotRegistered, c.KubeletUnreachable}, node,
 				"the kubelet is not running"),
+			row(kinds{c.KubeletDown}, kinds{c.KubeletUnreachable}, cluster, "nothing listens on the kubelet's port", refusedByThatNode),
 			row(kinds{c.NodeRenamed}, kinds{c.NodeNotReady, c.NodeLeaseStale, c.NodeNotRegistered, c.RBACDenied}, node,
 				"the kubelet may not act for a node of that name", sometimes),
 			row(kinds{c.NodeRenamed}, kinds{c.PortInUse}, node, "the kubelet starts its static pods again under the new name", prerequisite),

@@ -24,3 +24,15 @@ func TestASlowDiskExplainsOnlyTheLogOfItsOwnNode(t *testing.T) {
 		}
 	}
 }
+
+func TestAStoppedKubeletExplainsOnlyRefusalsAtItsAddress(t *testing.T) {
+	nodes := entity.Nodes{{Name: "n1"}, {Name: "n2", Aliases: []string{"10.0.0.2"}}, {Name: "n3", Aliases: []string{"10.0.0.3"}}}
+	for failure, want := range map[string]int{
+		"refused address=10.0.0.2:10250": 1, "refused address=10.0.0.3:10250": 2, "dial-timeout address=10.0.0.2:10250": 2,
+	} {
+		d := Diagnose(parseAll(t, "host-kubelet-down /kubelet@n2 role=kubelet; log:kubelet-unreachable apiserver/n1@n1 "+failure), nodes...)
+		if len(d.Problems) != want {
+			t.Errorf("%s: got %d problems, want %d", failure, len(d.Problems), want)
+		}
+	}
+}

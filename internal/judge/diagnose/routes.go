@@ -1,6 +1,7 @@
 package diagnose
 
 import (
+	"net/netip"
 	"slices"
 
 	c "github.com/ktriage/ktriage/checks/condition"
@@ -39,3 +40,11 @@ var (
 		return behind && there && len(e.programs) > 0 && e.Target.Component != collectors.Host && len(e.Values(c.ExitCode)) == 0
 	})
 )
+
+// refusedByThatNode matches a refused connection, logged on any node, to an address that can be of the cause's node.
+var refusedByThatNode = ifEffect(func(t *topology, p *prediction, e *observation) bool {
+	return e.Logged && e.Has(c.Refused) && slices.ContainsFunc(e.Values(c.Address), func(address string) bool {
+		at, err := netip.ParseAddrPort(address)
+		return err == nil && !at.Addr().IsLoopback() && t.names.MayBeOne(p.source.node, at.Addr().String())
+	})
+})

@@ -12,7 +12,6 @@ import (
 var outcomes = map[string]condition.Flag{
 	"dial-refused": condition.Refused, "dial-timeout": condition.DialTimeout,
 	"deadline": condition.TimedOut, "tls-handshake-timeout": condition.TimedOut,
-	"unauthorized": condition.Denied, "status-unauthenticated": condition.Denied,
 }
 
 // readRequest matches how net/http, a reflector and leader election name a read.
