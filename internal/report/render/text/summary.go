@@ -86,7 +86,7 @@ func (t *text) lastProblem(r *report.Report) {
 	if n := r.Totals.Unknown; n > 0 {
 		s += ", but " + checks.Count(n, "finding") + " unknown"
 	}
-	s += andSuppressed(r.Totals) + unproven(r) + "; the last was " + r.Ago(p)
+	s += andSuppressed(r.Totals) + unproven(r) + "; a problem ended " + r.Ago(p)
 	if t.brief && stale(r, p) {
 		s += ": " + t.divide(r, p).String() + " (-v shows details)"
 	}
