@@ -58,7 +58,7 @@ func notReady(p *checks.Pass) {
 	var bad, waiting []nodes.Node
 	for _, n := range h.NotReady {
 		switch {
-		case n.Virtual || n.Cordoned && ready > 0:
+		case n.Virtual || n.Cordoned && ready > 0 && !n.ControlPlane: // a cordon does not relieve a node of its static pods
 		case readyGrace(h, n, at).Waiting():
 			waiting = append(waiting, n)
 		default:
