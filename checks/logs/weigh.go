@@ -97,6 +97,10 @@ func (r reading) weigh() assessment {
 		a.why = "the pod that logged it is Ready"
 		return a
 	}
+	if r.tenantsOwn() {
+		a.why = "it concerns one application, whose pods keep running"
+		return a
+	}
 	for _, s := range r.episodes() {
 		if a.why = r.excuse(s); a.why == "" {
 			a.episodes = append(a.episodes, s)
@@ -122,6 +126,11 @@ func (r reading) weigh() assessment {
 func (r reading) withoutEffect() bool {
 	l := r.log
 	return l.Ready && !r.Entry.Has(interpret.AddOn) && (!l.Container.System() || l.Role == "" && r.Precision() < condition.Suggests && r.Entities["node"] == "")
+}
+
+// tenantsOwn reports whether a control-plane log that nobody chose names a mistake in an application's autoscaling.
+func (r reading) tenantsOwn() bool {
+	return !r.log.Excerpt && r.log.Role != "" && r.Entry.Kind == interpret.Cause && r.Entry.Condition == condition.AutoscalingFailing
 }
 
 // reportedBy returns the check that says more about the same error: from the same lines or, for a bare

@@ -186,6 +186,8 @@ func (e *Evidence) readMembers(in *input, s *jsontree.Stream, v *envelope) error
 		case name == "items" && c == '[':
 			v.listed, e.list = true, !in.doc.Command.Filtered
 			return e.readItems(in, s, v)
+		case name == "Items" && c == '[' && v.rest["selfLink"] != nil:
+			return e.readInternalItems(in, s, v)
 		case export && c == '[':
 			v.read++
 			return e.readArray(in, s)

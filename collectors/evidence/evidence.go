@@ -37,6 +37,8 @@ type Evidence struct {
 	Excerpt bool
 	// Incomplete is set if reading ended early: at a timeout, a limit or a broken stream.
 	Incomplete bool
+	// LostObjects names the files with a list of nodes or pods that could not be read.
+	LostObjects []string
 
 	signs        distro.Tally
 	distribution *distro.Profile // nil if it is not known
@@ -73,6 +75,8 @@ type Evidence struct {
 	emptyLists   map[string]bool        // by resource
 	salvaged     []logs.Log             // found in JSON or YAML of no known kind
 	instances    []*instance
+	requests     []logRequest
+	runs         map[objectRef]podRun
 	hostStates   []*hostState
 	newest       time.Time // when the newest file that was read was written
 
@@ -119,7 +123,7 @@ func New(ctx context.Context, files []File, o Options) (*Evidence, error) {
 	e.health, e.claimUsers, e.emptyLists = map[objectRef]health{}, map[objectRef][]string{}, map[string]bool{}
 	e.since, e.until, e.stateful = o.Since, o.Until, map[int]bool{}
 	e.restarts, e.statusFiles = map[objectRef]int{}, map[interpret.Emitter]string{}
-	e.listings = map[repetition][]objectRef{}
+	e.listings, e.runs = map[repetition][]objectRef{}, map[objectRef]podRun{}
 	e.statusCount = map[interpret.Emitter]int{}
 	e.decoder = jsontree.Decoder{Keep: allowlist.Keeps, Limit: maxObjectSize}
 	e.audit.Since, e.audit.Until = o.Since, o.Until

@@ -18,7 +18,7 @@ import (
 // maxHostStates bounds what is kept of one file, and of all.
 const maxHostStates = 100_000
 
-// A hostState is what systemctl, df or free shows of one unit, one file system or a machine's memory.
+// A hostState is what systemctl, df or free shows of one unit, one file system or a machine's memory, or what several of a node's pods show together.
 type hostState struct {
 	tool    interpret.Emitter
 	subject string // a later state of the same subject and node replaces this one
@@ -28,6 +28,7 @@ type hostState struct {
 	node    string // empty if nothing tells
 	visit   int    // differs between states that may be of two machines without a name
 
+	object   objectRef             // if it is not the node
 	unit     *unitState            // of systemctl; it is judged when all files are read
 	entry    interpret.Measurement // of the others; empty within the limits
 	entities map[string]string
@@ -40,6 +41,7 @@ type hostReader struct {
 	command []string // the words at the last prompt
 	machine string   // where that command ran
 	visit   int
+	started bool // a command has started or restarted something
 
 	status  *hostState // of the systemctl status that is being read
 	answers int        // lines of systemctl is-active so far
@@ -80,6 +82,7 @@ func (h *hostReader) prompt(c segment.Command) {
 		h.visit++
 	}
 	h.signs.Command(h.command)
+	h.started = h.started || slices.ContainsFunc(h.command, func(w string) bool { return strings.HasSuffix(w, "start") || w == "--now" })
 	h.forgetRestarted()
 }
 
@@ -89,7 +92,7 @@ func (h *hostReader) elsewhere() bool {
 }
 
 func (h *hostReader) begin(machine string) {
-	*h = hostReader{signs: h.signs, states: h.states, command: h.command, machine: machine, visit: h.visit}
+	*h = hostReader{signs: h.signs, states: h.states, command: h.command, machine: machine, visit: h.visit, started: h.started}
 }
 
 // arguments returns the words after a program at the last prompt, up to the end of its command.
@@ -165,9 +168,6 @@ func (e *Evidence) keepHostStates(f *textFile) bool {
 
 // resolveHosts passes the states that are trouble to the error interpreter.
 func (e *Evidence) resolveHosts() {
-	if len(e.hostStates) == 0 {
-		return
-	}
 	read := map[[2]string]int{} // by file and tool
 	for _, s := range e.hostStates {
 		if s.unit == nil || s.unit.role != nil && s.unit.active != "" { // other units say nothing about the cluster
@@ -175,7 +175,13 @@ func (e *Evidence) resolveHosts() {
 		}
 	}
 	states := e.latestHostStates()
-	e.judgeUnits(states)
+	if len(states) > 0 {
+		e.judgeUnits(states)
+	}
+	for _, s := range slices.Concat(e.judgeLogRequests(), e.judgeRestarts()) {
+		read[[2]string{s.file, string(s.tool)}]++
+		states = append(states, s)
+	}
 	readers := map[[2]string]*logs.Reader{}
 	for _, s := range states {
 		if s.entry == "" {
@@ -189,6 +195,7 @@ func (e *Evidence) resolveHosts() {
 		if l.Entry, l.Entities = string(s.entry), &s.entities; s.node != "" {
 			l.Object, s.entities["node"] = objectRef{kind: nodeKind, name: s.node}.String(), s.node
 		}
+		l.Object = cmp.Or(s.object.String(), l.Object)
 		readers[key].AddLine(l)
 	}
 	for _, key := range slices.SortedFunc(maps.Keys(read), func(a, b [2]string) int { return slices.Compare(a[:], b[:]) }) {

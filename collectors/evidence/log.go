@@ -20,6 +20,7 @@ var fractionalZones = []time.Duration{-210, -150, 210, 270, 330, 345, 390, 570, 
 // dateLogs gives the logs their year and their zone, and finds the latest time in the evidence.
 func (e *Evidence) dateLogs(newest time.Time) {
 	e.giveYears(newest)
+	e.ignoreFastClock()
 	// An application's log may have been saved at any time, so it does not make the objects older.
 	var relevant []*logs.Log
 	for i := range e.logs {
@@ -48,6 +49,27 @@ func (e *Evidence) dateLogs(newest time.Time) {
 	e.noYear = e.noYear && known.After(e.observed)
 }
 
+// ignoreFastClock dates a bundle by its nodes' heartbeats and its containers' logs if those agree. An
+// object's time that is hours later was written by a machine whose clock was ahead.
+func (e *Evidence) ignoreFastClock() {
+	var beat, logged time.Time
+	for _, n := range e.nodes() {
+		for _, c := range n.Status.Conditions {
+			if c.LastHeartbeatTime.After(beat) {
+				beat = c.LastHeartbeatTime.Time
+			}
+		}
+	}
+	for i := range e.logs {
+		if l := &e.logs[i]; collected(l) && l.Last.After(logged) {
+			logged = l.Last
+		}
+	}
+	if !beat.IsZero() && logged.Sub(beat).Abs() <= logs.EpisodeGap && e.observed.Sub(beat) > time.Hour {
+		e.observed = beat
+	}
+}
+
 // clockOwner is the same for the logs whose local times are in one zone.
 func clockOwner(l *logs.Log) string {
 	if l.Clock == logs.HostClock {
@@ -71,6 +93,9 @@ func alignZone(group []*logs.Log, known time.Time) time.Time {
 		}
 	}
 	if latest.Clock == logs.HostClock && ahead > 0 {
+		if latest.Part != "" && ahead < eastmost { // it was saved with the other sections of its file
+			return known
+		}
 		return known.Add(beyondZone(ahead, eastmost))
 	}
 	return latest.Last

@@ -49,6 +49,9 @@ func Looks(ctx context.Context, parts []Part, o Options) ([]*Evidence, error) {
 		e.Left = slices.Insert(e.Left, 0, Skipped{"the order of the inputs in time", "the last one given counts as the latest: " + errors.Unwrap(ended).Error()})
 		return []*Evidence{e}, nil
 	}
+	if err == nil {
+		looks[len(looks)-1].LostObjects = e.LostObjects // a part may have nothing else
+	}
 	return looks, err
 }
 

@@ -33,7 +33,7 @@ func (f *textFile) addInOrder(l logline.Line) {
 	c := &f.order
 	switch {
 	case c.inOrder, len(c.held) == 0 && l.At.IsZero():
-		f.log.AddLine(l)
+		f.addToLog(l)
 		return
 	case c.size > maxReversed:
 		c.dropped++
@@ -87,7 +87,7 @@ func (f *textFile) flushOrder() {
 	for i := range slices.Backward(c.held) {
 		if i == 0 || c.newestFirst() && !c.held[i].At.IsZero() {
 			for _, l := range c.held[i:end] {
-				f.log.AddLine(l)
+				f.addToLog(l)
 			}
 			end = i
 		}

@@ -1,9 +1,13 @@
 package evidence
 
 import (
+	"slices"
 	"strings"
 
+	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
+	"github.com/ktriage/ktriage/internal/parse/logline"
+	"github.com/ktriage/ktriage/internal/parse/segment"
 )
 
 // maxSections bounds the logs that one file is split into. The rest stay one log.
@@ -16,8 +20,11 @@ var (
 	serviceEvent = lazyregexp.New(`^(EVENTS\s+)?\[[A-Z]\w+\]: .* \(\S+ ago\)$`)
 )
 
-// startSection begins a new log if the line is the header of one, and reports whether it is.
+// startSection begins a new log if the line is the header of one, and reports whether it is a header or a footer.
 func (f *textFile) startSection(text string) bool {
+	if strings.HasPrefix(text, "==== END logs for ") {
+		return true
+	}
 	if !strings.HasSuffix(text, "==") || len(f.sections) == maxSections {
 		return false
 	}
@@ -26,15 +33,46 @@ func (f *textFile) startSection(text string) bool {
 		return false
 	}
 	f.flushOrder()
-	if l := f.log.Log(); l.Lines > 0 {
+	if l := f.endLog(); l.Lines > 0 {
 		f.sections = append(f.sections, l)
 	}
 	title := m[1]
 	if title == "" {
 		title = "pods/" + m[3] + "/" + m[2]
+		namespace, pod, _ := strings.Cut(strings.Clone(m[3]), "/")
+		f.dumped = objectRef{podKind, namespace, pod}
+		f.documents++ // even if the log is empty
 	}
 	f.log = f.log.Next(strings.Clone(title))
 	return true
+}
+
+// prompt starts the output of a command.
+func (f *textFile) prompt(c segment.Command) {
+	if f.host.prompt(c); c.LogOf != f.logOf {
+		f.flushOrder()
+		f.logOf = strings.Clone(c.LogOf)
+	}
+}
+
+func (f *textFile) addToLog(l logline.Line) {
+	f.tails.Add(f.logOf, &l)
+	f.log.AddLine(l)
+}
+
+// endLog returns the log of the current section.
+func (f *textFile) endLog() logs.Log {
+	l := f.log.Log()
+	if !l.Period {
+		l.LastErrors = f.tails.LastErrors()
+	}
+	f.tails = logs.Tails{}
+	return l
+}
+
+// reportsError reports whether text without log headers has a known error, or any error of a known pod.
+func reportsError(l logs.Log) bool {
+	return len(l.Hits) > 0 || slices.ContainsFunc(l.LastErrors, func(e logs.LastError) bool { return e.Writer != "" || l.Container.Known() })
 }
 
 // superseded reports whether a line is an older event of a service whose newest one was read.

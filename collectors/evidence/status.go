@@ -65,8 +65,9 @@ func (e *Evidence) addCondition(in *input, ref objectRef, number int, c conditio
 
 // A containerState is a container's waiting or terminated state.
 type containerState struct {
-	Reason, Message string
-	ExitCode        int
+	Reason, Message       string
+	ExitCode              int
+	StartedAt, FinishedAt string
 }
 
 // addContainerState records why a container is not running. A termination message
@@ -104,7 +105,7 @@ type objectStatus struct {
 		Name             string
 		Ready            bool
 		RestartCount     int
-		State, LastState struct{ Waiting, Terminated containerState }
+		State, LastState struct{ Waiting, Running, Terminated containerState }
 	}
 }
 
@@ -171,6 +172,7 @@ func (e *Evidence) readStatus(in *input, o *anyObject, kind string, held bool) b
 	case ref.kind == podKind:
 		e.health[ref] = podHealth(s.Phase, o.Spec.NodeName != "", ready)
 		e.readPodStatus(in, ref, s)
+		e.notePodRun(in, ref, o)
 	}
 	return len(s.Conditions)+len(s.ContainerStatuses) > 0
 }

@@ -29,11 +29,12 @@ const slowStart = 10 * time.Minute
 // A unitState is what systemctl shows of a service.
 type unitState struct {
 	name    string
-	role    *unitRole   // nil if it is no part of a cluster
-	active  activeState // empty if the output does not say
-	missing bool        // it is not installed
-	wanted  bool        // it is enabled, or has run since the boot
-	exit    string      // how its process last failed: "status=1/FAILURE"
+	role    *unitRole     // nil if it is no part of a cluster
+	active  activeState   // empty if the output does not say
+	missing bool          // it is not installed
+	wanted  bool          // it is enabled, or has run since the boot
+	exit    string        // how its process last failed: "status=1/FAILURE"
+	uptime  time.Duration // at least; 0 if it is not known, or if the operator started it
 }
 
 // The formats are those of systemd's src/systemctl/systemctl-show.c and systemctl-list-units.c.
@@ -43,7 +44,7 @@ var (
 	unitNotFound = lazyregexp.New(`^Unit ([\w@.-]+)\.service could not be found`)
 	unitFile     = lazyregexp.New(`/([\w@.-]+)\.service;`)
 	activeField  = lazyregexp.New(`^(active|reloading|inactive|failed|activating|deactivating)\b(?: \(([a-z-]+)\))?`)
-	activeSince  = lazyregexp.New(`; (?:(\d+)min|\d+ ?(?:h|day|week|month|year)).* ago$`)
+	activeSince  = lazyregexp.New(`; (\d+) ?(ms|s|min|h|day|week|month|year).* ago$`)
 	failedExit   = lazyregexp.New(`\(code=\w+, ((?:status=[1-9]\d*|signal=)[\w/]*)\)$`)
 	setupExit    = lazyregexp.New(`^status=2[0-4]\d/[A-Z]`) // systemd's own codes, which the catalogue explains
 	// The failure of these is left to the catalogue.
@@ -111,6 +112,9 @@ func (h *hostReader) readStatusField(l *logline.Line, field, value string) bool 
 		return false
 	}
 	u := h.status.unit
+	if field == "Active" && strings.HasPrefix(value, "active (running)") && !h.started && (u.role != nil || relatedUnit().MatchString(u.name)) {
+		u.active, u.uptime = unitActive, activeFor(value)
+	}
 	if u.role == nil {
 		return !relatedUnit().MatchString(u.name) && slices.Contains([]string{"Loaded", "Active", "Process", "Main PID"}, field)
 	}
@@ -124,10 +128,8 @@ func (h *hostReader) readStatusField(l *logline.Line, field, value string) bool 
 			return false
 		}
 		u.active, u.wanted = stateOf(m[1], m[2]), u.wanted || strings.Contains(value, " since ")
-		if since := activeSince().FindStringSubmatch(value); since != nil && u.active == unitActivating && m[1] == "activating" {
-			if age, err := time.ParseDuration(since[1] + "m"); err != nil || age >= slowStart {
-				u.active = unitStuck
-			}
+		if u.active == unitActivating && m[1] == "activating" && activeFor(value) >= slowStart {
+			u.active = unitStuck
 		}
 		h.status.line, h.status.quote = l.Number, strings.Clone(clipMessage("Active: "+value))
 		return true
@@ -139,6 +141,18 @@ func (h *hostReader) readStatusField(l *logline.Line, field, value string) bool 
 		return m == nil || u.active == unitActive || !setupExit().MatchString(m[1])
 	}
 	return false
+}
+
+// activeFor returns for how long a unit has at least been in the state of its Active field, or 0.
+func activeFor(value string) time.Duration {
+	m := activeSince().FindStringSubmatch(value)
+	if m == nil {
+		return 0
+	}
+	if d, err := time.ParseDuration(m[1] + strings.TrimSuffix(m[2], "in")); err == nil {
+		return d
+	}
+	return 24 * time.Hour
 }
 
 // findUnit starts a status whose header was not pasted, if its unit file or the command names the unit.

@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/internal/parse/audit"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/parse/logline"
 	"github.com/ktriage/ktriage/internal/parse/needle"
 	"github.com/ktriage/ktriage/internal/parse/segment"
@@ -50,6 +51,10 @@ type textFile struct {
 	repeated   *body // the scrape that the next one repeats
 	host       hostReader
 	signs      signReader
+	tails      logs.Tails
+	logOf      string    // the pod whose log the last command prints
+	dumped     objectRef // the pod of the current section of a dump
+	requests   []logRequest
 
 	audit              *audit.Tally // shared by all files
 	auditFrom, auditTo time.Time
@@ -114,7 +119,7 @@ func isBinary(head []byte) bool {
 
 // readParts reads the documents of a file, or of a string in one of its documents.
 func (e *Evidence) readParts(in *input, f *textFile, s *segment.Scanner) error {
-	s.Filter, s.Prompt = auditLines{f}, f.host.prompt
+	s.Filter, s.Prompt = auditLines{f}, f.prompt
 	buffer := bufio.NewReaderSize(nil, headSize)
 	for n, doc := 0, s.Next(); doc != nil; n, doc = n+1, s.Next() {
 		if in.doc != nil {
@@ -168,8 +173,9 @@ func (e *Evidence) finish(f *textFile, cut error) error {
 		e.Incomplete = true
 		f.notes = append([]error{cut}, slices.DeleteFunc(f.notes, func(err error) bool { return errors.Is(err, cut) })...)
 	}
-	switch l := f.log.Log(); {
-	case f.recognised || len(l.Hits) > 0 || slices.ContainsFunc(f.sections, func(l logs.Log) bool { return len(l.Hits) > 0 }):
+	e.requests = append(e.requests, f.requests...)
+	switch l := f.endLog(); {
+	case f.recognised || reportsError(l) || slices.ContainsFunc(f.sections, reportsError):
 		l.Truncated, l.Emitters = cut != nil, append(l.Emitters, f.tools...)
 		if l.Period && l.Lines == 0 && len(f.sections) == 0 {
 			e.skip(f.name, "it has no line in the chosen period")
@@ -230,7 +236,7 @@ func (f *textFile) add(l logline.Line) {
 		return
 	}
 	if l.Format == logline.Text {
-		if l.Text = strings.TrimSpace(l.Text); l.Text == "" || f.startSection(l.Text) || f.superseded(l.Text) {
+		if l.Text = strings.TrimSpace(l.Text); l.Text == "" || f.startSection(l.Text) || f.superseded(l.Text) || f.readLogRequest(&l) {
 			return
 		}
 		if !f.recognised && len(f.notes) == 0 && isQueryResult(l.Text) {
@@ -274,6 +280,12 @@ func (in *input) search(n int, text string) {
 	in.file.add(l)
 }
 
+// These match a list of nodes or pods, in any client's spelling.
+var (
+	objectList = lazyregexp.New(`(?m)"[iI]tems" ?:|^[iI]tems:`)
+	nodeOrPod  = lazyregexp.New(`(?i)kind"?: ?"?(node|pod)(list)?\b"?,?\s*"?(metadata|apiVersion|items)|(node_?info|container_?statuses)"?:`)
+)
+
 // readPart reads one document. One that cannot be parsed is searched for errors.
 // It returns an error only if the rest of the file is not to be read.
 func (e *Evidence) readPart(in *input) error {
@@ -294,11 +306,15 @@ func (e *Evidence) readPart(in *input) error {
 			e.saw(in.doc.At)
 		}
 	}
+	structured := in.doc.Kind == segment.JSON || in.doc.Kind == segment.YAML
+	lost := err != nil && structured && objectList().Match(f.retained) && nodeOrPod().Match(f.retained)
+	if lost && !slices.Contains(e.LostObjects, f.name) {
+		e.LostObjects = append(e.LostObjects, f.name)
+	}
 	if err == nil || errors.As(err, new(limitError)) {
 		return err
 	}
 	io.CopyN(io.Discard, in.in, maxRetained) // an error ends the scanner too
-	structured := in.doc.Kind == segment.JSON || in.doc.Kind == segment.YAML
 	unknown := errors.Is(err, errNotRecognised)
 	switch {
 	case structured && audit.HasBodies(string(f.retained)): // never searched
@@ -317,7 +333,7 @@ func (e *Evidence) readPart(in *input) error {
 	if in.doc.Line > 2 { // not just after "---"
 		err = fmt.Errorf("document at line %d: %w", in.doc.Line, err)
 	}
-	if !unknown || len(f.retained) == maxRetained {
+	if !unknown || lost || len(f.retained) == maxRetained {
 		f.note(err)
 	}
 	return nil

@@ -3,6 +3,7 @@ package evidence
 import (
 	"slices"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -69,6 +70,12 @@ func (u *unitState) down() bool {
 	return !u.missing && slices.Contains([]activeState{unitInactive, unitFailed, unitRestarting, unitStuck}, u.active)
 }
 
+// restartedAlone reports whether a unit has only just started, unlike the oldest of its node. A
+// status is unlikely to catch those seconds unless the unit restarts all the time.
+func (u *unitState) restartedAlone(oldest time.Duration) bool {
+	return u.uptime > 0 && u.uptime < 10*time.Second && oldest >= 5*time.Minute
+}
+
 // used reports whether somebody meant the unit to run.
 func (u *unitState) used() bool { return !u.missing && (u.wanted || u.active != unitInactive) }
 
@@ -86,14 +93,18 @@ func (e *Evidence) judgeUnits(states []*hostState) {
 	for _, o := range e.held("v1", "Pod") {
 		c.sawPod(objectRef{podKind, o.GetNamespace(), o.GetName()})
 	}
+	longest := map[string]time.Duration{} // uptime, by node
 	for _, s := range states {
+		if s.unit != nil {
+			longest[s.node] = max(longest[s.node], s.unit.uptime)
+		}
 		if s.unit != nil && s.unit.role != nil {
 			c.units[s.node] = append(c.units[s.node], s.unit)
 		}
 	}
 	for _, s := range states {
 		u := s.unit
-		if u == nil || u.role == nil || !u.down() || !c.needs(s.node, u) {
+		if u == nil || u.role == nil || !u.down() && !u.restartedAlone(longest[s.node]) || !c.needs(s.node, u) {
 			continue
 		}
 		s.entities = map[string]string{"unit": u.name, "process": u.role.process, "effect": u.role.effect}
@@ -103,6 +114,8 @@ func (e *Evidence) judgeUnits(states []*hostState) {
 			if slices.Contains([]string{"etcd", "k3s", "rke2-server", "k0scontroller"}, u.name) { // to start it adds an etcd member
 				s.entry = interpret.MemberStopped
 			}
+		case unitActive:
+			s.entry, s.entities["uptime"] = interpret.UnitRestarted, u.uptime.String()
 		case unitStuck:
 			s.entry = interpret.UnitStuck
 		default:

@@ -52,6 +52,8 @@ type Log struct {
 
 	Unclassified int `json:"unclassified,omitempty"` // the lines of all unclassified errors
 
+	LastErrors []LastError `json:"lastErrors,omitempty"` // of a file
+
 	Activities []activity.Activity `json:"activities,omitempty"` // the jobs and maintenance that it shows
 }
 

@@ -16,6 +16,8 @@ type Input struct {
 	Skipped []Skipped `json:"skipped"`
 	// Incomplete is set if reading ended early. The status is then never ok.
 	Incomplete bool `json:"incomplete,omitempty"`
+	// LostObjects names the files with a list of nodes or pods that could not be read.
+	LostObjects []string `json:"lostObjects,omitempty"`
 	// Excerpt is set for a few chosen files, as opposed to a bundle.
 	Excerpt bool `json:"excerpt,omitempty"`
 	// WithCapture is set if the files supplement a capture.
@@ -66,6 +68,14 @@ func (r *Report) SkippedInput() []Skipped {
 		return nil
 	}
 	return r.Input.Skipped
+}
+
+// Caveat is what a reader must know before any problem, or "".
+func (r *Report) Caveat() string {
+	if r.Input == nil || len(r.Input.LostObjects) == 0 {
+		return ""
+	}
+	return "nodes or pods could not be read from " + checks.List(r.Input.LostObjects, 2) + ", so the diagnosis may miss the cause"
 }
 
 // Coverage says in one line how many checks the input allowed.

@@ -28,7 +28,7 @@ func (env *Env) describeInput(rep *report.Report, g *givenFiles) {
 	e := g.evidence
 	in := report.Input{
 		Read: e.Read, Skipped: skippedFiles(e.Left), Incomplete: e.Incomplete, Excerpt: e.Excerpt, WithCapture: g.withCapture,
-		Since: timeOrNil(g.since), Until: timeOrNil(g.until),
+		Since: timeOrNil(g.since), Until: timeOrNil(g.until), LostObjects: e.LostObjects,
 	}
 	if !g.withCapture && !g.began.IsZero() {
 		rep.DurationSeconds = env.Now().Sub(g.began).Round(time.Millisecond).Seconds()

@@ -20,6 +20,7 @@ var judging = []step{
 	{revise: Spec.isolate},
 	{revise: Spec.listChanges},
 	{revise: Spec.groupPending, oneView: true},
+	{revise: Spec.askOwners, diagnosis: true, oneView: true},
 }
 
 // describing adds evidence, remedies and origins to the problems, and changes none of them.

@@ -323,7 +323,7 @@ func model() []section {
 			row(kinds{c.PodsRejected, c.PodsUnschedulable}, kinds{c.WorkloadUnavailable}, cluster,
 				"its pods are rejected or unschedulable", share(c.Owner), everyOwner),
 			row(with(nodeDown, c.PodsUnschedulable, c.ExtenderFailing, c.PodsNotScheduled, c.PodsNotStarting),
-				kinds{c.WorkloadUnavailable}, cluster, "its pods are not running", enoughPods),
+				kinds{c.WorkloadUnavailable}, cluster, "its pods are not running", enoughPods, onThoseNodes),
 			chain([]kinds{{c.ExtenderFailing}, {c.SchedulerPluginSlow, c.SchedulerErrors}, {c.SchedulingSlow}}, same,
 				"scheduling attempts are slow or retried"),
 			row(kinds{c.RBACDenied, c.WatchFailing}, kinds{c.PodsUnschedulable}, cluster,

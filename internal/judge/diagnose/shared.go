@@ -17,6 +17,12 @@ type Shared struct {
 	Since time.Time
 }
 
+// A failure and the error of its owner carry the place of that error under these keys.
+const (
+	HasReason   c.Key = "has-reason"
+	GivesReason c.Key = "gives-reason"
+)
+
 // outages are the conditions in which something has stopped working, for a reason that they do not give.
 var outages = slices.Concat(notServing, restarts, unreachable, failedProbes, nodeDown, kinds{
 	c.FatalError, c.KubeletDown, c.RuntimeDown, c.KubeletUnreachable, c.NodeLeaseStale, c.NodePressure, c.LeaseLost,
@@ -59,10 +65,15 @@ func (o *observation) common(other *observation) string {
 }
 
 // join puts each root that names no cause of its own below a better root, if the two problems began together and
-// have something in common. The roots are sorted, the best first. It returns those that remain.
+// have something in common, or below the error of its owner. The roots are sorted, the best first. It returns those that remain.
 func (t tree) join(all, roots []*observation) []*observation {
 	var kept []*observation
 	for _, o := range roots {
+		for _, at := range o.Values(HasReason) {
+			if i := slices.IndexFunc(all, func(e *observation) bool { return slices.Contains(e.Values(GivesReason), at) }); i >= 0 && !t.descends(all[i], o) {
+				t[o.index] = &edge{all[i], o, coincident, 0, "that is the last error of the program that is responsible for it"}
+			}
+		}
 		for _, e := range all {
 			root := t.root(e)
 			if t[o.index] != nil || o.class() == trait.Specific || e.State != c.Present || !slices.Contains(kept, root) || siblings(root, o) || root.strays(o) {
@@ -70,6 +81,8 @@ func (t tree) join(all, roots []*observation) []*observation {
 			}
 			if what := o.common(e); what != "" {
 				t[o.index] = &edge{root, o, coincident, 0, "it began at the same time, and shares " + what}
+			} else if e.Kind == c.NodeNotReady && e.Has(c.Silent) && !e.Ended() && e.node != "" && e.node == o.node && slices.Contains(restarts, o.Kind) {
+				t[o.index] = &edge{root, o, coincident, 0, "its node has stopped reporting, so its status is stale"}
 			}
 		}
 		if t[o.index] == nil {

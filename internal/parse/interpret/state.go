@@ -25,6 +25,10 @@ const (
 	DiskLow       Measurement = "df-low"
 	DiskHigh      Measurement = "df-high"
 	MemoryLow     Measurement = "free-low"
+
+	UnitRestarted   Measurement = "systemctl-restarted"
+	PodRestarts     Measurement = "status-restarts"
+	LogRequestsFail Measurement = "kubelet-log-requests"
 )
 
 // startingPod is the age up to which a pod may be Pending or ContainerCreating.

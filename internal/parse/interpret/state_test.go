@@ -45,7 +45,8 @@ func TestTypedEntriesIgnoreTheDisplayText(t *testing.T) {
 	} {
 		check(logline.Line{State: &s}, want)
 	}
-	for _, m := range []Measurement{SlowFsync, SlowWrites, QueuedByAPF, UnitStopped, MemberStopped, UnitFailed, UnitStuck, DiskFull, DiskLow, DiskHigh, MemoryLow} {
+	for _, m := range []Measurement{SlowFsync, SlowWrites, QueuedByAPF, UnitStopped, MemberStopped, UnitFailed, UnitStuck, DiskFull, DiskLow, DiskHigh, MemoryLow,
+		UnitRestarted, PodRestarts, LogRequestsFail} {
 		check(logline.Line{Entry: string(m)}, string(m))
 	}
 	for _, e := range entries() {

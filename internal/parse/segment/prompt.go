@@ -16,6 +16,7 @@ type Command struct {
 	Namespace string // of kubectl get or describe
 	Resource  string // as typed: "po", "pvc"
 	Name      string
+	LogOf     string // the pod or workload of kubectl logs
 	Cluster   string // the context or kubeconfig that kubectl was given
 	Host      string // in the prompt
 	Text      string // as typed
@@ -140,6 +141,11 @@ func parseKubectl(words []string) Command {
 	case len(args) < 2:
 	case args[0] == "logs":
 		c.Emitter = programIn(args[1:])
+		pod := args[1]
+		if i := slices.Index(words, pod); len(args) > 2 && i > 0 && (words[i-1] == "-c" || words[i-1] == "--container") {
+			pod = args[2]
+		}
+		c.LogOf = literal(path.Base(pod))
 	case args[0] == "get" || args[0] == "describe":
 		resource, name, _ := strings.Cut(strings.Join(args[1:], "/"), "/")
 		c.Emitter, c.Resource, c.Name = "kubectl", literal(strings.ToLower(resource)), literal(name)

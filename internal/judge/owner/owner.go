@@ -1,0 +1,214 @@
+// Package owner finds the probable reason for a failure in the log of the program that is responsible for it.
+//
+// A pod, a unit or a component that fails is its own owner. A taint, a volume or a pod's network belongs to an add-on,
+// which is known by the name of its pod, container or file. The reason is the last new error of that log (logs.Tails),
+// which the catalogue need not know. An add-on's error does not count if it is from another node, or if the log has
+// since been silent for 10 minutes. A cluster can have several storage drivers, so unless somebody chose the log, the
+// failure must name the driver or the error must name the volume.
+package owner
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
+)
+
+// An addOn does work that other objects wait for.
+type addOn struct {
+	title   string
+	names   func() *regexp.Regexp
+	fails   []c.Kind
+	taints  []string // that it removes
+	several bool     // a cluster may have more than one
+	perNode bool     // each of its pods serves its own node
+}
+
+var addOns = []addOn{
+	{
+		title: "the cloud controller manager", names: lazyregexp.New(`cloud-(controller|provider|node-manager)|\b(ccm|cpi)\b`),
+		fails: []c.Kind{c.NodeUninitialized, c.CloudResourcePending}, taints: []string{"node.cloudprovider.kubernetes.io/uninitialized"},
+	},
+	{
+		title: "the storage driver", names: lazyregexp.New(`csi\b|provisioner|longhorn-manager`), several: true,
+		fails:  []c.Kind{c.VolumeFailing, c.ClaimPending, c.CSIDriverMissing},
+		taints: []string{"ebs.csi.aws.com/agent-not-ready", "efs.csi.aws.com/agent-not-ready"},
+	},
+	{
+		title: "the network plugin", names: lazyregexp.New(`\b(calico-node|canal|cilium|flannel|weave-net|aws-node|kindnet|antrea-agent|kube-router|ovnkube-node)\b`),
+		perNode: true,
+		fails:   []c.Kind{c.CNINotReady, c.CNIFailing}, taints: []string{"node.cilium.io/agent-not-ready", "node.kubernetes.io/network-unavailable"},
+	},
+}
+
+// ownFailures are the conditions whose reason is in the log of what fails.
+var ownFailures = []c.Kind{
+	c.PodFailing, c.PodsNotStarting, c.WorkloadUnavailable, c.ProcessDown, c.ProcessRestarting, c.ProcessUnhealthy, c.KubeletDown, c.RuntimeDown,
+}
+
+// A reason is the last error of an owner.
+type reason struct {
+	logs.LastError
+	log   *logs.Log
+	addOn string // its title; empty if the log is that of what fails
+}
+
+// referral is the end of a summary that sends the reader to a log, and quotes a status that the evidence has too.
+var referral = lazyregexp.New(`; its [a-z ]+ has the (reason|cause).*`)
+
+// nodeDNS breaks the deadlock of an add-on that needs CoreDNS, whose pods wait for the add-on to remove a taint.
+var nodeDNS = checks.Remedy{
+	Title: "set dnsPolicy: Default in its pod template, so that it uses the node's resolver", Risk: checks.Disruptive,
+	If: "CoreDNS is among the Pending pods, and the name is outside the cluster",
+}
+
+// Explain adds its owner's last error to the root of each problem. If a finding reports that error, it becomes the root's cause instead.
+func Explain(findings []checks.Finding, problems []diagnose.Problem, all []logs.Log) []checks.Finding {
+	findings = slices.Clone(findings)
+	for _, p := range problems {
+		i := slices.IndexFunc(findings, func(f checks.Finding) bool {
+			return f.Check == p.Root.Check && f.Target.Is(p.Root.Target) && f.Summary == p.Root.Summary
+		})
+		r, ok := reasonFor(p, all)
+		if i < 0 || !ok {
+			continue
+		}
+		root, at := &findings[i], r.place(r.Line)
+		switch j := slices.IndexFunc(findings, r.reportedBy); {
+		case j == i, j >= 0 && findings[j].Observation.Ended(), strings.Contains(root.Summary, r.Text):
+		case j >= 0 && findings[j].Status.Bad() && !slices.ContainsFunc(p.Findings(), r.reportedBy):
+			if r.addOn != "" && len(findings[j].Values(diagnose.GivesReason)) == 0 {
+				findings[j].Summary = r.addOn + " fails: " + findings[j].Summary
+				if o := findings[j].Observation; len(root.Values(c.Taint)) > 0 && cmp.Or(o.Blames, o.Kind) == c.DNSFailing {
+					findings[j].Remedies = append(slices.Clip(findings[j].Remedies), nodeDNS)
+				}
+			}
+			mark(&findings[j], diagnose.GivesReason, at)
+			mark(root, diagnose.HasReason, at)
+		default:
+			if r.addOn != "" {
+				root.Summary = fmt.Sprintf(`%s logs "%s", the probable reason for: %s`, r.addOn, r.Text, root.Summary)
+			} else {
+				root.Summary = fmt.Sprintf(`%s; the probable reason is in its log: "%s"`, referral().ReplaceAllString(root.Summary, ""), r.Text)
+			}
+			root.Evidence = append(slices.Clip(root.Evidence), checks.Evidence{Fact: logs.Seen.Name(), Target: root.Target, Field: "last error at", Value: at})
+		}
+	}
+	return findings
+}
+
+func mark(f *checks.Finding, key c.Key, value string) {
+	f.Marks = append(slices.Clip(f.Marks), string(key)+"="+value)
+}
+
+// reasonFor returns the last error of the owner of a problem's root, from the latest of its logs that has one.
+func reasonFor(p diagnose.Problem, all []logs.Log) (best reason, found bool) {
+	f := p.Root
+	if f.Has(c.Fatal) || p.Confidence == diagnose.Confirmed && p.Condition != c.CNINotReady { // the kubelet cannot tell why the plugin is missing
+		return best, false
+	}
+	programs, node := diagnose.Locate(f)
+	own := slices.Contains(ownFailures, f.Observation.Kind) && (f.Observation.Blames == "" || slices.Contains(ownFailures, f.Observation.Blames))
+	awaited := slices.IndexFunc(addOns, func(a addOn) bool {
+		return slices.Contains(a.fails, f.Observation.Kind) || slices.Contains(a.fails, f.Observation.Blames) ||
+			slices.ContainsFunc(f.Values(c.Taint), func(key string) bool { return slices.Contains(a.taints, key) })
+	})
+	for i := range all {
+		for _, e := range all[i].LastErrors {
+			r := reason{LastError: e, log: &all[i]}
+			switch {
+			case own && r.on(node) && r.isOf(f, programs):
+			case awaited >= 0 && (!addOns[awaited].perNode || r.on(node)) && addOns[awaited].wrote(r, f):
+				r.addOn = addOns[awaited].title
+			default:
+				continue
+			}
+			if !found || r.log.Last.After(best.log.Last) {
+				best, found = r, true
+			}
+		}
+	}
+	return best, found
+}
+
+func (r reason) place(line int) string { return fmt.Sprintf("%s:%d", r.log.Name, line) }
+
+// name is that of the pod, the program or the file.
+func (r reason) name() string {
+	file, _, _ := strings.Cut(path.Base(r.log.Path()), ".")
+	return cmp.Or(r.log.Container.Pod, r.Writer, r.log.Container.Name, file)
+}
+
+// on reports whether the error may have been written on a node.
+func (r reason) on(node string) bool {
+	short := func(name string) string { name, _, _ = strings.Cut(strings.ToLower(name), "."); return name }
+	host := cmp.Or(r.log.Host, r.Host)
+	return node == "" || host == "" || short(host) == short(node)
+}
+
+// podSuffix is what a controller appends to a workload's name.
+var podSuffix = lazyregexp.New(`(-[b-df-hj-np-tv-z2-9]{6,10})?-[a-z0-9]{5}$|-\d+$`)
+
+// isOf reports whether the pod, workload, unit or component of a finding wrote the error.
+func (r reason) isOf(f checks.Finding, programs []c.Program) bool {
+	name := r.name()
+	is := func(object, name string) bool {
+		namespace, short := path.Split(object)
+		return short == name && (namespace == "" || r.log.Container.Namespace == "" || namespace == r.log.Container.Namespace+"/")
+	}
+	if f.Target.Component == collectors.Pods && f.Target.Name != "" {
+		return is(f.Target.Name, name)
+	}
+	if owners := f.Values(c.Owner); len(owners) > 0 {
+		_, workload, _ := strings.Cut(owners[0], " ")
+		return !r.log.Ready && is(workload, podSuffix().ReplaceAllString(name, ""))
+	}
+	by := interpret.Emitter(r.log.Role)
+	if !r.log.Container.Known() {
+		by = interpret.EmitterNamed(name)
+	}
+	unit := cmp.Or(f.Values(assess.Unit)...)
+	return unit == name || by.Daemon() && len(programs) == 1 && by == interpret.EmitterNamed(string(programs[0]))
+}
+
+var volumeName = lazyregexp.New(`\b(pvc|vol)-[0-9a-f][0-9a-f-]{7,}`)
+
+// wrote reports whether an error is a current one of the add-on that a finding waits for.
+func (a addOn) wrote(r reason, f checks.Finding) bool {
+	l := r.log
+	if l.Role != "" || slices.Contains(l.Emitters, string(interpret.Kubelet)) && r.Writer == "" || r.Writer == string(interpret.Kubelet) ||
+		l.Ready && l.Stopped || !l.Last.IsZero() && l.End().Sub(l.Last) > logs.EpisodeGap {
+		return false
+	}
+	named := a.names().MatchString(r.name() + " " + l.Container.Name)
+	if !a.several {
+		return named
+	}
+	said := f.Summary
+	for _, e := range f.Evidence {
+		said += " " + e.Value
+	}
+	if volumes := volumeName().FindAllString(r.Text, -1); slices.ContainsFunc(volumes, func(v string) bool { return strings.Contains(said, v) }) {
+		return true
+	}
+	driver, _, _ := strings.Cut(strings.TrimPrefix(r.name(), "csi-"), "-")
+	return named && (l.Excerpt || strings.Contains(said, driver+".") || strings.Contains(said, "/"+driver))
+}
+
+// reportedBy reports whether a finding quotes the lines of the log that the error belongs to.
+func (r reason) reportedBy(f checks.Finding) bool {
+	return string(f.Check) == r.Check && slices.ContainsFunc(r.log.Hits, func(h logs.Hit) bool {
+		return h.ID == r.Check && slices.ContainsFunc(f.Evidence, func(e checks.Evidence) bool { return e.Value == r.place(h.Line) })
+	})
+}
