@@ -81,6 +81,7 @@ func header(r *report.Report, age string) markup {
 		el("p", class("meta"), reached),
 		el("p", class("meta"), span(at(r.StartedAt)), " ", span(fmt.Sprintf("%s, took %.1fs", r.WindowSummary(), r.DurationSeconds)), " ",
 			span(r.Source), " ", span("ktriage "+r.Tool.Version)),
+		when(r.Caveat() != "", func() markup { return el("p", r.Caveat()) }),
 		when(age != "", func() markup { return el("p", class("meta"), age) }),
 		totals(len(r.Problems), r.Totals)))
 }

@@ -98,6 +98,9 @@ func about(r *report.Report) []string {
 	}
 	if r.FromFiles() {
 		out = append(out, checks.Count(len(r.Input.Read), "file"))
+		if caveat := r.Caveat(); caveat != "" {
+			out = append(out, escape(caveat))
+		}
 	} else if r.Cluster.Mode == "node" {
 		out = append(out, "this node only")
 	} else if len(r.Cluster.Reached) == 0 && !r.Responded() {

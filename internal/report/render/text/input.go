@@ -39,6 +39,9 @@ func (t *text) fileHeader(r *report.Report) {
 		parts = append(parts, fmt.Sprintf("took %.1fs", r.DurationSeconds))
 	}
 	t.wrapped("", "  ", term.Clean(strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), " · ")))
+	if caveat := r.Caveat(); caveat != "" {
+		t.wrapped("UNKNOWN   ", "          ", term.Clean(caveat))
+	}
 }
 
 // skipped writes what was not read: without -v, the first few files and the number of the others.
