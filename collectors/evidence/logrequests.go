@@ -74,7 +74,7 @@ func (e *Evidence) judgeLogRequests() (states []*hostState) {
 		}
 		s := &hostState{
 			tool: interpret.Statuses, file: all[0].file, line: all[0].line, quote: all[0].quote, node: node,
-			entry: interpret.LogRequestsFail, entities: map[string]string{"pods": strconv.Itoa(len(all))},
+			entry: interpret.LogRequestsFail, entities: map[string]string{"pods": strconv.Itoa(len(all)), "process": string(interpret.Kubelet)},
 		}
 		if !answered("") { // all nodes share the tunnel
 			s.entities["agent"] = agent

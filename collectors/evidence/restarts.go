@@ -72,7 +72,7 @@ func (e *Evidence) judgeRestarts() (states []*hostState) {
 		}
 	}
 	runs := slices.DeleteFunc(slices.Collect(maps.Values(e.runs)), func(r podRun) bool {
-		return e.health[r.ref] != healthy || !r.keepsRestarting(e.At) || !oldest[r.node].Before(r.exited)
+		return e.health[r.ref] != healthy || !r.keepsRestarting(e.At) || !oldest[r.node].Before(r.exited.Add(-coinciding))
 	})
 	order.Sort(runs, func(a, b podRun) int { return cmp.Or(b.restarts-a.restarts, cmp.Compare(a.ref.name, b.ref.name)) })
 	for _, r := range runs {

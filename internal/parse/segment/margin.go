@@ -123,7 +123,7 @@ func (s *Scanner) learnMargin() bool {
 
 // isMessage tells the start of a message that is repeated, and that relays another one, from a margin.
 func isMessage(prefix string) bool {
-	const maxLabel = 3 // words before a colon
+	const maxLabel = 3                 // words before a colon
 	return prefix == "Request log " || // kubectl cluster-info dump goes on with "error: "
 		failure().MatchString(prefix) || logline.ParseClean(prefix+"x").Level != logline.NoLevel ||
 		strings.HasSuffix(prefix, ": ") && len(strings.Fields(prefix)) > maxLabel

@@ -95,7 +95,7 @@ func TestPrompts(t *testing.T) {
 		"kubectl describe po $POD --namespace=e":     {Emitter: "kubectl", Namespace: "e", Resource: "po", Filtered: true},
 		"$ kubectl get sc -l a=b":                    {Emitter: "kubectl", Resource: "sc", Filtered: true},
 		"$ kubectl get sc | head":                    {Emitter: "kubectl", Resource: "sc", Filtered: true},
-		"# kubectl logs -n etcd kube-scheduler-cp-1": {Emitter: "kube-scheduler", Namespace: "etcd"},
+		"# kubectl logs -n etcd kube-scheduler-cp-1": {Emitter: "kube-scheduler", Namespace: "etcd", LogOf: "kube-scheduler-cp-1"},
 		"$ kubectl --context f get no":               {Emitter: "kubectl", Resource: "no", Cluster: "f"},
 		"[root@box ~]# sudo kubeadm init":            {Emitter: "kubeadm", Host: "box"},
 	} {
