@@ -954,7 +954,7 @@ var Signatures = []Signature{
 		Means:   "kubeadm stops before changing anything when the host does not meet a requirement.",
 		Next:    "", NextTitle: "fix what the preflight check names, and run kubeadm again; never stop a running control plane or delete its files to pass a check", Changes: true,
 		Any:     []string{""},
-		Example: []string{"[ERROR IsPrivilegedUser]: user is not running as root"},
+		Example: []string{"[ERROR HTTPProxyCIDR]: unable to get first IP address"},
 		Match:   func() *regexp.Regexp { return patternOf("kubeadm-preflight") },
 	},
 	{
