@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/advise/edit"
+	"github.com/ktriage/ktriage/internal/model/lifecycle"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/parse/spelling"
 )
@@ -44,35 +45,6 @@ func (p patient) unknownFlag(name string) checks.Remedy {
 	return r
 }
 
-// renamed replaces a flag of etcd with its successor. etcd names only the first flag that it rejects, so the edit
-// covers the others that went in the same release.
-func (p patient) renamed(rejected string) (_ checks.Remedy, renamed bool) {
-	if flag, gate := successor(rejected); p.component != string(cluster.RoleEtcd) || flag+gate == "" {
-		return checks.Remedy{}, false
-	}
-	var changes []edit.Change
-	var titles []string
-	for _, name := range append([]string{rejected}, slices.DeleteFunc(p.flagNames(), func(x string) bool { return x == rejected })...) {
-		flag, gate := successor(name)
-		_, both := p.flags[flag]
-		on, err := strconv.ParseBool(p.flags[name])
-		switch {
-		case both:
-			changes, titles = append(changes, removeFlag(name)), append(titles, "--"+name+" by the --"+flag+" that is set")
-		case flag != "":
-			changes, titles = append(changes, edit.Change{Op: edit.RenameFlag, Name: name, Value: flag}), append(titles, "--"+name+" by --"+flag)
-		case gate != "" && err != nil: // only the manifest has its value
-			r := p.edit("replace --" + name + " by the feature gate " + gate + " in --feature-gates, with the same value")
-			r.Action = nil
-			return r, true
-		case gate != "":
-			changes = append(changes, removeFlag(name), edit.Change{Op: edit.SetGate, Name: gate, Value: strconv.FormatBool(on)})
-			titles = append(titles, "--"+name+" by the feature gate "+gate)
-		}
-	}
-	return p.edit("replace "+checks.List(titles, 2), changes...), true
-}
-
 // introducing makes an edit a decision if it puts a flag into effect that the replicas must have too. The first API server
 // to encrypt writes objects that the others cannot read.
 func (p patient) introducing(name string, r checks.Remedy) checks.Remedy {
@@ -90,26 +62,30 @@ func borrowing(name string, r checks.Remedy) checks.Remedy {
 	return r
 }
 
-// meant returns the only flag that the pod lacks and that a rejected name resembles, or "".
+// meant returns the only flag that the pod lacks and that a rejected name resembles, or "". Those of kubeadm and the
+// replicas come before the others of its release.
 func (p patient) meant(name string) string {
-	known := slices.Concat(strings.Fields(otherFlags[p.component]), slices.Collect(maps.Keys(defaultFiles(p.component))))
+	if _, ok := lifecycle.LookupFlag(lifecycle.Program(p.component), name); ok {
+		return "" // it is spelled as another release has it
+	}
+	usual := slices.Collect(maps.Keys(defaultFiles(p.component)))
 	for _, q := range p.replicas {
-		known = append(known, q.flagNames()...)
+		usual = append(usual, q.flagNames()...)
 	}
-	if p.component == string(cluster.RoleAPIServer) {
-		for _, f := range cluster.StatefulFlags() {
-			known = append(known, f.Name)
+	slices.Sort(usual)
+	for _, known := range [][]string{slices.Compact(usual), p.accepted()} {
+		known = slices.DeleteFunc(known, func(x string) bool {
+			return !plain(x) || x == name || "experimental-"+x != name && !typo(name, x) || opposite(name, x)
+		})
+		if len(known) == 0 {
+			continue
 		}
+		if known = slices.DeleteFunc(known, func(x string) bool { _, set := p.flags[x]; return set }); len(known) == 1 {
+			return known[0]
+		}
+		break
 	}
-	slices.Sort(known)
-	known = slices.DeleteFunc(slices.Compact(known), func(x string) bool {
-		_, set := p.flags[x]
-		return set || !plain(x) || "experimental-"+x != name && !typo(name, x) || opposite(name, x)
-	})
-	if len(known) != 1 {
-		return ""
-	}
-	return known[0]
+	return ""
 }
 
 // opposite reports whether two flags differ in that one sets a minimum and the other a maximum.

@@ -1,33 +1,78 @@
 package repair
 
 import (
+	"math"
 	"slices"
-	"strings"
+	"strconv"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/advise/edit"
+	"github.com/ktriage/ktriage/internal/model/lifecycle"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
-// graduated lists the flags of etcd that lost the prefix "experimental-", and gated those that became a feature gate.
-// Source: go.etcd.io/etcd/server/v3 v3.6.16, embed/config.go and features/etcd_features.go.
-var (
-	graduated = strings.Fields(`bootstrap-defrag-threshold-megabytes compact-hash-check-time compaction-batch-limit
-		compaction-sleep-interval corrupt-check-time distributed-tracing-address distributed-tracing-instance-id
-		distributed-tracing-sampling-rate distributed-tracing-service-name downgrade-check-time enable-distributed-tracing
-		max-learners memory-mlock peer-skip-client-san-verification snapshot-catchup-entries warning-apply-duration
-		warning-unary-request-duration watch-progress-notify-interval`)
-	gated = map[string]string{
-		"compact-hash-check-enabled": "CompactHashCheck", "initial-corrupt-check": "InitialCorruptCheck",
-		"enable-lease-checkpoint": "LeaseCheckpoint", "enable-lease-checkpoint-persist": "LeaseCheckpointPersist",
-		"stop-grpc-service-on-defrag": "StopGRPCServiceOnDefrag", "txn-mode-write-with-shared-buffer": "TxnModeWriteWithSharedBuffer",
+// renamed replaces a flag with its successor. A program names only the first flag that it rejects, so the edit
+// covers the others that went in the same release.
+func (p patient) renamed(rejected string) (_ checks.Remedy, renamed bool) {
+	if flag, gate := p.successor(rejected); flag+gate == "" {
+		return checks.Remedy{}, false
 	}
-)
+	var changes []edit.Change
+	var titles []string
+	for _, name := range append([]string{rejected}, slices.DeleteFunc(p.flagNames(), func(x string) bool { return x == rejected })...) {
+		flag, gate := p.successor(name)
+		_, both := p.flags[flag]
+		on, err := strconv.ParseBool(p.flags[name])
+		switch {
+		case both:
+			changes, titles = append(changes, removeFlag(name)), append(titles, "--"+name+" by the --"+flag+" that is set")
+		case flag != "":
+			changes, titles = append(changes, edit.Change{Op: edit.RenameFlag, Name: name, Value: flag}), append(titles, "--"+name+" by --"+flag)
+		case gate != "" && err != nil: // only the manifest has its value
+			r := p.edit("replace --" + name + " by the feature gate " + gate + " in --feature-gates, with the same value")
+			r.Action = nil
+			return r, true
+		case gate != "":
+			changes = append(changes, removeFlag(name), edit.Change{Op: edit.SetGate, Name: gate, Value: strconv.FormatBool(on)})
+			titles = append(titles, "--"+name+" by the feature gate "+gate)
+		}
+	}
+	return p.edit("replace "+checks.List(titles, 2), changes...), true
+}
 
-// successor returns the flag or the feature gate that took the place of a flag of etcd.
-func successor(name string) (flag, gate string) {
-	bare, experimental := strings.CutPrefix(name, "experimental-")
-	switch {
-	case !experimental:
-		return "", ""
-	case slices.Contains(graduated, bare):
-		return bare, ""
+// successor returns the flag or the feature gate that the pod's release has in place of a flag. After a rollback, that is the older name.
+func (p pod) successor(name string) (flag, gate string) {
+	minor := p.minor()
+	for _, f := range lifecycle.Flags(lifecycle.Program(p.component)) {
+		if f.Name == name && f.RemovedBy(minor) {
+			return f.RenamedTo, f.Gate
+		}
+		if f.RenamedTo == name && f.In(minor) && lifecycle.Covers(lifecycle.Program(p.component), minor) && !slices.Contains(p.accepted(), name) {
+			return f.Name, ""
+		}
 	}
-	return "", gated[bare]
+	return "", ""
+}
+
+// accepted returns the flags of the pod's release, or of the nearest one that is known.
+func (p pod) accepted() (names []string) {
+	minor := p.minor()
+	for _, f := range lifecycle.Flags(lifecycle.Program(p.component)) {
+		if f.In(minor) {
+			names = append(names, f.Name)
+		}
+	}
+	return names
+}
+
+var releaseTag = lazyregexp.New(`:v?[13]\.(\d{1,3})\.\d[^/]*$`)
+
+// minor returns the minor version in the tag of the image. An image without one counts as the newest.
+func (p pod) minor() int {
+	m := releaseTag().FindStringSubmatch(p.image)
+	if m == nil {
+		return math.MaxInt
+	}
+	minor, _ := strconv.Atoi(m[1]) // the pattern admits only digits
+	return minor
 }
