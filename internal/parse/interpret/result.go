@@ -30,6 +30,10 @@ func (m Match) Describe(l *logline.Line) Result {
 			parts = append(parts, render(e.say, r.Entities))
 		}
 	}
+	if releases := m.releases(); releases != "" { // in place of the entry's guess
+		what, _, _ := strings.Cut(parts[0], ": ")
+		parts[0] = what + ": " + releases
+	}
 	r.Diagnosis = strings.Join(parts, ": ")
 	if m.Operation != nil {
 		r.Diagnosis += "; as a result, " + render(m.Operation.say, r.Entities)

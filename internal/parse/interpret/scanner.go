@@ -52,6 +52,7 @@ type Match struct {
 
 	matched string // the text that identified the cause
 	class   string
+	by      Emitter
 }
 
 // Rank orders matches: causes before failed operations, and those before symptoms.
@@ -168,7 +169,7 @@ func (s *Scanner) classify(by Emitter, l *logline.Line) (matches, cleared []Matc
 		matches = append(matches, Match{Entry: Lookup("unclassified-event")})
 	}
 	for i := range matches {
-		matches[i].Fatal = fatal
+		matches[i].Fatal, matches[i].by = fatal, by
 	}
 	return matches, s.cleared
 }
