@@ -3,12 +3,14 @@ package etcd
 import (
 	_ "embed"
 	"fmt"
+	"slices"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/model/lifecycle"
 )
 
 //go:embed version_known_bad.md
@@ -62,8 +64,17 @@ var faults = []fault{
 	{etcd.Fixed{4: 34, 5: 16}, "a compaction may drop a deletion that it should keep", "etcd #18475", checks.Info},
 	{etcd.Fixed{4: 32, 5: 14}, "revisions may go back after a crash during a compaction", "etcd #17864", checks.Info},
 	{etcd.Fixed{5: 33, 6: 14, 7: 1}, "unbounded TLS handshakes exhaust it", "GHSA-6vch-q96h-7gc3", checks.Info},
-	{etcd.Fixed{5: 26}, "an upgrade to 3.6 may fail with too many learners", "etcd upgrade guide 3.6", checks.Info},
 	{etcd.Fixed{6: 4}, "it may not start after a learner was promoted", "etcd #20387", checks.Info},
+}
+
+// upgradeFaults has the fault of the patches from which etcd does not support an upgrade to the next minor version.
+func upgradeFaults(minor int) []fault {
+	floor, ok := lifecycle.EtcdFloor(minor + 1)
+	if !ok {
+		return nil
+	}
+	next := lifecycle.Etcd.Release(minor + 1)
+	return []fault{{etcd.Fixed{minor: floor.Patch}, "an upgrade to " + next + " may fail", "etcd upgrade guide " + next, checks.Info}}
 }
 
 // oldestKept is the first line that is still maintained: 3.4 ended in 2026.
@@ -78,7 +89,7 @@ func versionKnownBad(p *checks.Pass) {
 		}
 		var found []fault
 		fix := 0
-		for _, f := range faults {
+		for _, f := range slices.Concat(faults, upgradeFaults(v.Minor)) {
 			if f.good.Has(v) {
 				found = append(found, f)
 				fix = max(fix, f.good[v.Minor])
