@@ -162,10 +162,14 @@ func (b binary) checkFlags(exit, unknown string) {
 }
 
 // checkGates tries the settings that the table refuses (without -all, those that this release began to), and all others at once.
+// A gate that does not exist yet is tried only on the release before its first.
 func (b binary) checkGates() {
 	var on, off []string
 	refused := 0
 	for _, g := range Gates(b.program) {
+		if g.Name == "OrderedNamespaceDeletion" {
+			g.Added = 32 // it was backported to later patches of 1.30 and 1.31 than the packaged ones
+		}
 		set := func(value bool) string { return fmt.Sprintf("%s=%t", g.Name, value) }
 		refusal := "unrecognized feature gate: " + g.Name
 		if g.LockedIn(b.minor) {
@@ -173,7 +177,7 @@ func (b binary) checkGates() {
 		} else if g.In(b.minor) {
 			on, off = append(on, set(true)), append(off, set(false))
 		}
-		if g.Refuses(b.minor, !g.Value) && (*everything || g.Removed == b.minor || g.Locked == b.minor) {
+		if g.Refuses(b.minor, !g.Value) && (*everything && g.Added <= b.minor+1 || g.Removed == b.minor || g.Locked == b.minor) {
 			b.expect(false, refusal, "--version", "--feature-gates="+set(!g.Value))
 			refused++
 		}
