@@ -71,6 +71,9 @@ critical, unknown, warning, ok.`,
 					return usererr.Usagef("--despite: %q is not a check ID; ktriage checks lists them", id)
 				}
 			}
+			if f.Kube.Overrides.Context.Namespace != "" {
+				a.Note("-n does not filter the report; for the Pending pods of one namespace, use ktriage pending -n")
+			}
 			if err := f.ValidatePeriod(a.Now()); err != nil {
 				return err
 			}
