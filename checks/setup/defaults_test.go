@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"golang.org/x/tools/txtar"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/checktest"
@@ -215,5 +216,19 @@ func TestAReplayFindsTheSameDifferencesAndRepairs(t *testing.T) {
 	binding := have.Get(objects.Ref{Kind: "ClusterRoleBinding", Name: "kubeadm:node-autoapprove-certificate-rotation"})
 	if got := asJSON(binding); binding == nil || strings.Contains(got, "alice") {
 		t.Errorf("got %s, want the binding without its user", got)
+	}
+}
+
+func TestGatedRulesCountOnlyAfterAnEdit(t *testing.T) {
+	policy := defaults.Upstream(34)
+	want := policy[slices.IndexFunc(policy, func(d defaults.Default) bool { return d.Name == "system:kube-scheduler" && !d.Binding() })]
+	for manager, lacks := range map[string]bool{"kube-apiserver": false, "kubectl-edit": true} {
+		role := &objects.RBAC{Rules: want.Rules}
+		role.ManagedFields = []metav1.ManagedFieldsEntry{{Manager: manager}}
+		d := difference{object: role}
+		d.compareRole(want, []objects.Ref{{Kind: "User", Name: want.Name}}, "upstream")
+		if got := d.MentionedIn(`User "system:kube-scheduler" cannot list resource "deviceclasses"`); got != lacks || d.Needed {
+			t.Errorf("%s: got %q, needed %t; want the rule missed: %t", manager, d.text, d.Needed, lacks)
+		}
 	}
 }

@@ -177,7 +177,11 @@ func (d *difference) compareRole(want defaults.Default, holders []objects.Ref, w
 	var changes []edit.Change
 	var said []string
 	vital := false
-	for _, r := range defaults.Lacking(role.Rules, want.Rules) {
+	lacking := defaults.Lacking(role.Rules, want.Rules)
+	if last := d.lastWrite(); lacking == nil && last.Manager != "" && !byInstaller(last) {
+		lacking, d.Needed = defaults.Lacking(role.Rules, want.Gated), false // their feature gate may be off
+	}
+	for _, r := range lacking {
 		resource := slices.Concat(r.Resources, r.NonResourceURLs)[0]
 		changes = append(changes, change(edit.Append, "rules", r))
 		said = append(said, strings.Join(r.Verbs, ", ")+" "+rights.WithGroup(resource, strings.Join(r.APIGroups, "")))

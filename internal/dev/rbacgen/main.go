@@ -105,13 +105,16 @@ func (t table) add(o object, minor int, gated map[gate]bool) {
 	}
 	for _, r := range o.Rules {
 		r.NonResourceURLs = slices.DeleteFunc(r.NonResourceURLs, func(url string) bool { return gated[gate{resources: url}] })
-		if len(r.Resources)+len(r.NonResourceURLs) == 0 || gated[gate{o.Metadata.Name, set(r.Resources)}] {
+		if len(r.Resources)+len(r.NonResourceURLs) == 0 {
 			continue
 		}
 		for i, g := range r.APIGroups {
 			r.APIGroups[i] = cmp.Or(g, "core")
 		}
 		words := []string{set(r.Verbs), set(r.APIGroups, r.NonResourceURLs), set(r.Resources), set(r.ResourceNames)}
+		if gated[gate{o.Metadata.Name, set(r.Resources)}] {
+			words[0] = "gated " + words[0]
+		}
 		lines = append(lines, "\t"+strings.TrimSpace(strings.Join(words, " ")))
 	}
 	if t[name] == nil {

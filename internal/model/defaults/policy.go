@@ -14,6 +14,7 @@ import (
 
 // A table has a line "KIND [NAMESPACE/]NAME [ROLE]" for each object. Indented below it are a binding's subjects, or a role's
 // rules as "VERBS GROUPS RESOURCES [NAMES]" or "VERBS URLS". "@29-33" limits a line to those minor versions.
+// "gated" before a rule says that it depends on a feature gate which is on by default.
 var (
 	//go:embed upstream.txt
 	upstreamTable string
@@ -29,14 +30,15 @@ type Default struct {
 	objects.Ref
 	Kubeadm  bool
 	Rules    []objects.PolicyRule
-	Role     objects.Ref // of a binding; of a role, itself
+	Gated    []objects.PolicyRule // more rules, unless a feature gate is turned off
+	Role     objects.Ref          // of a binding; of a role, itself
 	Subjects []objects.Ref
 }
 
 // Binding reports whether it is one.
 func (d Default) Binding() bool { return d.Role != d.Ref }
 
-// Upstream returns the bootstrap policy of a minor version, without what depends on a feature gate. Beyond the table it is
+// Upstream returns the bootstrap policy of a minor version, without the roles that depend on a feature gate. Beyond the table it is
 // what the two nearest versions have in common.
 func Upstream(minor int) []Default {
 	switch {
@@ -87,6 +89,8 @@ func parse(table string, from, to int) (out []Default) {
 			out = append(out, d)
 		case out[len(out)-1].Binding():
 			out[len(out)-1].Subjects = append(out[len(out)-1].Subjects, ref(words))
+		case words[0] == "gated":
+			out[len(out)-1].Gated = append(out[len(out)-1].Gated, rule(words[1:]))
 		default:
 			out[len(out)-1].Rules = append(out[len(out)-1].Rules, rule(words))
 		}
