@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/functions"
 	"github.com/ktriage/ktriage/collectors/pods"
+	"github.com/ktriage/ktriage/internal/model/kubeadm"
 )
 
 //go:embed dns.md
@@ -27,7 +28,7 @@ var DNS = measure(&checks.Check{
 	Observes:  condition.ClusterDNSFails,
 	Needs: append([]collectors.Any{
 		functions.DNS, functions.AtService, functions.AtPods, functions.DNSErrors, functions.Pods, functions.From, functions.ProxyErrors, functions.Routed,
-		cluster.NodeSummary, cluster.WhatKind, cluster.Clock, pods.Waiting, pods.LateStarts,
+		cluster.NodeSummary, cluster.WhatKind, cluster.Clock, pods.Waiting, pods.LateStarts, kubeadm.StoredKubelet,
 	}, blockers...),
 	Remedies: []checks.Remedy{
 		{Title: "show the DNS workloads, their Service and its endpoints", Command: "kubectl -n kube-system get deployments,pods,services,endpointslices -l k8s-app=kube-dns -o wide", Risk: checks.ReadOnly},
@@ -102,6 +103,12 @@ func resolves(p *checks.Pass, t collectors.Target, r functions.Resolver) string 
 	dead := len(atPods) > 0 && !slices.ContainsFunc(atPods, func(a collectors.Answer[functions.Lookup]) bool { return !a.Gap.TargetFailed() })
 	// No NetworkPolicy keeps a node from its own pods.
 	local := !slices.ContainsFunc(r.Ready, func(e functions.Endpoint) bool { return e.Node != from.Node })
+	found := service
+	if serviceGap != nil && good >= 0 {
+		found = atPods[good].Value
+	}
+	kubelet, _ := checks.One(p, kubeadm.StoredKubelet)
+	domain := strings.TrimSuffix(kubelet["clusterDomain"], ".")
 	switch {
 	case serviceGap == nil && service.Error != "":
 		p.Judge(t, failing(good >= 0), "%s responds to a query for %s with %s", r.IP, service.Name, service.Error)
@@ -110,6 +117,8 @@ func resolves(p *checks.Pass, t collectors.Target, r functions.Resolver) string 
 		p.Judge(t, failing(good >= 0), "pod %s responds to a query for %s with %s", w.Target.Name, w.Value.Name, w.Value.Error)
 	case serviceGap.TargetFailed() && serviceGap.Kind != collectors.NoRoute && (dead || unrouted(p) || hasPath(p) && local):
 		p.Judge(t, failing(!dead && !local), "the DNS Service %s does not respond: %s", r.ID(), serviceGap.Detail).On("", from.Node)
+	case found.Name != found.Denied && found.Denied == "kubernetes.default.svc."+domain:
+		p.Warn(t, "cluster DNS resolves %s, but not the same name in %s, the clusterDomain in kubelet-config", found.Name, domain)
 	case blocked(p, t, condition.ClusterDNSFails, ""):
 	case serviceGap == nil:
 		works(p, t, "%s resolves %s", r.IP, service.Name).On("", from.Node)

@@ -186,6 +186,8 @@ type Response struct {
 type Lookup struct {
 	Name  string
 	Error string // empty if it resolves
+	// Denied is the expected name, if the server denied it and resolved another.
+	Denied string
 }
 
 var codes = map[int]string{0: "no record", 2: "SERVFAIL", 3: "NXDOMAIN", 5: "REFUSED"}
@@ -242,6 +244,7 @@ func lookups(id, whom string, needs collectors.Any, servers func(*collectors.Sna
 
 func (d Directory) readLookup(rs []collectors.Answered) (Lookup, error) {
 	var first Response
+	var denied string
 	for i, a := range rs {
 		var r Response
 		if a.Gap != nil {
@@ -252,17 +255,17 @@ func (d Directory) readLookup(rs []collectors.Answered) (Lookup, error) {
 		}
 		switch {
 		case i < len(d.names) && slices.Contains(r.Answers, d.API.String()):
-			return Lookup{Name: d.names[i]}, nil
+			return Lookup{Name: d.names[i], Denied: denied}, nil
 		case len(r.Answers) > 0 && strings.HasPrefix(r.Answers[0], apiName):
-			return Lookup{Name: strings.TrimSuffix(r.Answers[0], ".")}, nil
+			return Lookup{Name: strings.TrimSuffix(r.Answers[0], "."), Denied: denied}, nil
 		case i == 0:
-			first = r
+			first, denied = r, d.names[0]
 		}
 	}
 	if rs[0].Gap != nil {
 		return Lookup{}, rs[0].Gap
 	}
-	return Lookup{d.names[0], first.insteadOf(d.API)}, nil
+	return Lookup{Name: d.names[0], Error: first.insteadOf(d.API)}, nil
 }
 
 // insteadOf describes a response that lacks the address.
