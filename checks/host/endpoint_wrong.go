@@ -74,7 +74,11 @@ func endpointWrong(p *checks.Pass) {
 		if e.Setting == "readinessProbe" { // the kubelet restarts the container for the others
 			v.Status = checks.Warning
 		}
-		setup.Suspect{Setting: e.Setting}.Mark(v).OnlyRemedy(listPorts, checks.Remedy{
+		s := setup.Suspect{Setting: e.Setting, At: e.File.Modified}
+		for _, phrase := range setup.ProbePhrases(e.Setting) {
+			s.Words = append(s.Words, []string{phrase})
+		}
+		s.Mark(v).OnlyRemedy(listPorts, checks.Remedy{
 			Title: "correct the probe or the flag", Command: `vi {file}`, Where: effect.Node, Risk: checks.Disruptive, Effect: effect.EditManifest,
 		})
 	}

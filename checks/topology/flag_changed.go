@@ -111,7 +111,11 @@ func mentions(x sibling.Change) (words [][]string) {
 	case sibling.HostPaths:
 		all = []string{x.Name[strings.Index(x.Name, "/"):]}
 	case sibling.Probes:
-		all = []string{strings.TrimSuffix(x.Name, "Probe") + " probe", strings.ToUpper(x.Name[:1]) + strings.TrimSuffix(x.Name[1:], "Probe") + " probe"}
+		all = setup.ProbePhrases(x.Name)
+	case sibling.KubeletConfig:
+		all = append(all, setup.Phrase(x.Name))
+	case sibling.PodFields:
+		return [][]string{{x.Name[strings.LastIndexByte(x.Name, '.')+1:]}} // their values are common words
 	}
 	for part := range strings.SplitSeq(strings.Trim(x.Value, "[]"), ",") {
 		if _, address, isURL := strings.Cut(part, "://"); isURL {

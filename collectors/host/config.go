@@ -84,19 +84,20 @@ func KubeletSettings(config []byte) map[string]string {
 	delete(top, "staticPodURLHeader") // credentials
 	delete(top, "staticPodURL")
 	out := map[string]string{}
-	var add func(prefix string, m map[string]any)
-	add = func(prefix string, m map[string]any) {
-		for key, v := range m {
-			switch v := v.(type) {
-			case map[string]any:
-				add(prefix+key+".", v)
-			case float64:
-				out[prefix+key] = strconv.FormatFloat(v, 'f', -1, 64)
-			default:
-				out[prefix+key] = redact.Text(fmt.Sprint(v))
-			}
+	flatten(out, "", top)
+	return out
+}
+
+// flatten adds the values of a document, redacted, under their dotted paths.
+func flatten(out map[string]string, prefix string, m map[string]any) {
+	for key, v := range m {
+		switch v := v.(type) {
+		case map[string]any:
+			flatten(out, prefix+key+".", v)
+		case float64:
+			out[prefix+key] = strconv.FormatFloat(v, 'f', -1, 64)
+		default:
+			out[prefix+key] = redact.Text(fmt.Sprint(v))
 		}
 	}
-	add("", top)
-	return out
 }

@@ -14,7 +14,7 @@ import (
 )
 
 // A Manifest is a file from which the kubelet makes a static pod. It holds of it
-// what is judged: no environment, whose values may be secret.
+// what is judged: of the environment, whose values may be secret, only the names and Go's tuning.
 type Manifest struct {
 	Path    string   `json:"path"`
 	Broken  string   `json:"broken,omitempty"` // why the kubelet cannot make a pod of it
@@ -35,6 +35,9 @@ type Manifest struct {
 
 	Probes map[string]string `json:"probes,omitempty"` // host:port/path of each HTTP probe, by its field
 	Ports  map[string]string `json:"ports,omitempty"`  // the container's port numbers, by name
+	// Fields has the other settings of the pod and its container, as "spec.hostNetwork" or "livenessProbe.timeoutSeconds".
+	// Older captures have none.
+	Fields map[string]string `json:"fields,omitempty"`
 
 	Modified time.Time `json:"modified,omitzero"` // the file's mtime
 	// Variant is the same for those files of a node that have the same content, comments and layout aside. It is 0 if
@@ -152,7 +155,7 @@ func ParseManifest(path string, b []byte) Manifest {
 	case len(pod.Spec.Containers) == 0:
 		m.Broken = "the pod has no container"
 	}
-	for _, c := range pod.Spec.Containers {
+	for n, c := range pod.Spec.Containers {
 		args := slices.Concat(c.Command, c.Args)
 		if m.Broken == "" && (c.Name == "" || c.Image == "") {
 			m.Broken = "a container has no name or no image"
@@ -168,7 +171,7 @@ func ParseManifest(path string, b []byte) Manifest {
 			continue
 		}
 		m.Image, m.MemoryLimit, m.Mounts, m.MountPaths = c.Image, c.Resources.Limits["memory"], nil, nil
-		m.CPULimit, m.Probes, m.Ports = c.Resources.Limits["cpu"], nil, nil
+		m.CPULimit, m.Probes, m.Ports, m.Fields = c.Resources.Limits["cpu"], nil, nil, podFields(b, n)
 		for _, p := range c.Ports {
 			if m.Ports == nil {
 				m.Ports = map[string]string{}

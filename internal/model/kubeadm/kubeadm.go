@@ -44,6 +44,7 @@ type Pod struct {
 	Optional []string          // sorted flags that are not in Flags, and that kubeadm may have written, with any value
 	Mounts   map[string]string // hostPath by mountPath, without the CA directories that only some hosts have
 	Probes   map[string]string // as in host.Manifest: "host:port/path" by field
+	Fields   map[string]string // as in host.Manifest
 }
 
 // Expected returns the static pod that kubeadm 1.minor writes for "etcd", "kube-apiserver", "kube-controller-manager" or
@@ -54,7 +55,7 @@ func Expected(program string, minor int, cfg Config, n Node) (p Pod, ok bool) {
 	if len(sure) == 0 || program == kubelet || program == etcd && cfg.Etcd.External != nil {
 		return Pod{}, false
 	}
-	p = Pod{Flags: map[string]string{}, Mounts: map[string]string{}, Probes: map[string]string{}}
+	p = Pod{Flags: map[string]string{}, Mounts: map[string]string{}, Probes: map[string]string{}, Fields: map[string]string{}}
 	fill, volumes := variables(program, cfg, n), map[string]stored.Volume{}
 	for _, r := range sure {
 		switch value := fill(r.value); {
@@ -66,6 +67,8 @@ func Expected(program string, minor int, cfg Config, n Node) (p Pod, ok bool) {
 			volumes[r.name] = mounted(value)
 		case r.kind == probeRow:
 			p.Probes[r.name] = value
+		case r.kind == fieldRow:
+			p.Fields[r.name] = value
 		}
 	}
 	for _, r := range perhaps {

@@ -80,7 +80,7 @@ etcd: {local: {imageTag: 3.6.4-0, extraArgs: [{name: snapshot-count, value: "500
 						continue
 					}
 					m := host.ParseManifest(program, written[program])
-					want := Pod{Flags: cmdline.Values(m.Args), Mounts: map[string]string{}, Probes: m.Probes}
+					want := Pod{Flags: cmdline.Values(m.Args), Mounts: map[string]string{}, Probes: m.Probes, Fields: m.Fields}
 					for _, mount := range m.Mounts {
 						want.Mounts[mount.Inside] = mount.Host
 					}

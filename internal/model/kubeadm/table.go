@@ -21,6 +21,7 @@ const (
 	podSubnetRow kind = "flag-if-pod-subnet"
 	mountRow     kind = "mount" // named as its volume; the path is the same on the host and in the container
 	probeRow     kind = "probe"
+	fieldRow     kind = "field"
 	settingRow   kind = "setting" // of the kubelet
 )
 

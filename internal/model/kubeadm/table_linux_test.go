@@ -102,6 +102,9 @@ networking:
 			_, rest, _ := strings.Cut(value, ":")
 			out = append(out, row{program, probeRow, name, "{probed}:" + strings.Replace(general(rest), "2381", "{metrics-port}", 1)})
 		}
+		for name, value := range m.Fields {
+			out = append(out, row{program, fieldRow, name, value})
+		}
 		var pod corev1.Pod
 		must(t, yaml.Unmarshal(b, &pod))
 		for _, mount := range pod.Spec.Containers[0].VolumeMounts {

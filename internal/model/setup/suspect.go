@@ -131,3 +131,24 @@ func HasWord(text, word string) bool {
 	}
 	return false
 }
+
+// Phrase returns how an error would call a field of several words: "open files" for maxOpenFiles. It is empty for a single word.
+func Phrase(field string) string {
+	var b strings.Builder
+	for i, r := range field {
+		if i > 0 && unicode.IsUpper(r) && unicode.IsLower(rune(field[i-1])) {
+			b.WriteByte(' ')
+		}
+		b.WriteRune(unicode.ToLower(r))
+	}
+	if phrase := strings.TrimPrefix(b.String(), "max "); strings.Contains(phrase, " ") {
+		return phrase
+	}
+	return ""
+}
+
+// ProbePhrases returns how the kubelet calls a probe, given its field.
+func ProbePhrases(field string) []string {
+	phrase := cmp.Or(Phrase(field), "probe")
+	return []string{phrase, strings.ToUpper(phrase[:1]) + phrase[1:]}
+}

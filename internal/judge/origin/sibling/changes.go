@@ -46,13 +46,18 @@ func (f Fleet) Changes(s Stored) (out []Change) {
 
 func (f Fleet) changes(i *Instance, s Stored) (out []Change) {
 	ds, compared := f.differences(i, s)
+	ds = f.recall(i, s, ds)
+	// kubeadm's patches and timeouts set a pod's fields, and the cluster does not store them. Such a field is taken for the edit
+	// only if nothing else differs.
+	patched := func(d Difference) bool { return d.Aspect == PodFields && d.Assumed }
+	otherwise := slices.ContainsFunc(ds, func(d Difference) bool { return d.File == i.fileOf(PodFields) && !patched(d) && !d.usual })
 	added := 0
-	for _, d := range f.recall(i, s, ds) {
+	for _, d := range ds {
 		x := Change{Difference: d, Program: i.Program, Nodes: []string{i.Node}}
 		_, needed := setup.Serves(i.Program, d.Name)
 		x.Needed = needed && i.settings[Flags]["--"+setup.ReplacementOf(i.Program, d.Name).By].value == ""
 		switch {
-		case d.usual && !(d.Value == "" && x.Needed):
+		case d.usual && !(d.Value == "" && x.Needed), patched(d) && otherwise:
 			x.Edit = setup.Custom
 		case d.Aspect == Files:
 			x.Flag = i.readBy[d.File]

@@ -100,3 +100,23 @@ func TestAReplacedFlagIsNotNeeded(t *testing.T) {
 		}
 	}
 }
+
+func TestAPodFieldIsTheEditUnlessAFlagDiffers(t *testing.T) {
+	for want, edit := range map[string]flagEdit{
+		"removed spec.hostNetwork":                   func(map[string]string) {},
+		"added --profiling; custom spec.hostNetwork": func(flags map[string]string) { flags["profiling"] = "false" },
+	} {
+		var f Fleet
+		addAPIServer(&f, 1, edit)
+		pod, _ := kubeadm.Expected("kube-apiserver", 34, kubeadm.Config{}, kubeadm.Node{})
+		delete(pod.Fields, "spec.hostNetwork")
+		f[0].set(PodFields, manifestPath, "", pod.Fields)
+		var got []string
+		for _, x := range f.Changes(Stored{}) {
+			got = append(got, fmt.Sprint(x.Edit, " ", x.Name))
+		}
+		if s := strings.Join(got, "; "); s != want {
+			t.Errorf("got %q, want %q", s, want)
+		}
+	}
+}

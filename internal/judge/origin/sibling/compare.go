@@ -55,7 +55,7 @@ type Difference struct {
 	Changed             time.Time // when that file was edited; zero if not since the node was set up
 	// Theirs is set if Others has a sibling's own name or address in it, and so is no value for this instance.
 	Theirs bool
-	// Assumed is set if Others is kubeadm's default, and the cluster's configuration could not be read.
+	// Assumed is set if Others is kubeadm's default, and the cluster's configuration could not be read or does not cover it.
 	Assumed bool
 	// Healthy is the time of the last healthy run, if that had another value.
 	Healthy time.Time

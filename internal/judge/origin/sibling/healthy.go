@@ -18,6 +18,7 @@ import (
 // aspectNames are those of a stored record.
 var aspectNames = []string{
 	Flags: "flags", Container: "container", MountPaths: "mounts", HostPaths: "hostPaths", Probes: "probes", Files: "files", KubeletConfig: "configuration",
+	PodFields: "pod",
 }
 
 // Parts returns the settings of all instances, for the record of a run.

@@ -31,6 +31,7 @@ const (
 	Probes
 	Files
 	KubeletConfig
+	PodFields
 )
 
 // A setting is a value, and the file on the node that has it. That is empty if it is known from the API only.
@@ -230,6 +231,9 @@ func (i *Instance) addManifest(m host.Manifest, complete bool) {
 	if complete {
 		cpu = m.CPULimit
 		i.set(Probes, m.Path, "", m.Probes)
+	}
+	if m.Fields != nil {
+		i.set(PodFields, m.Path, "", m.Fields)
 	}
 	i.setContainer(m.Path, m.Image, cpu, m.MemoryLimit, m.MountPaths)
 	paths := map[string]string{}

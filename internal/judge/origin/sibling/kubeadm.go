@@ -34,6 +34,9 @@ const Kubeadm = "kubeadm"
 // mostAltered is how many values can differ from kubeadm's before they show another way to set up a node, and not an edit.
 const mostAltered = 4
 
+// proxyVariables are copied by kubeadm from its own environment.
+var proxyVariables = []string{"env.HTTP_PROXY", "env.HTTPS_PROXY", "env.NO_PROXY", "env.http_proxy", "env.https_proxy", "env.no_proxy"}
+
 // fromKubeadm compares an instance with what kubeadm would write for it.
 func (f Fleet) fromKubeadm(i *Instance, s Stored) (out []Difference) {
 	minor := f.minor(i)
@@ -57,12 +60,13 @@ func (f Fleet) fromKubeadm(i *Instance, s Stored) (out []Difference) {
 			}
 		}
 		out = slices.Concat(i.differsFrom(Flags, "--", pod.Flags, slices.Concat(pod.Optional, ignored)), i.differsFrom(Probes, "", pod.Probes, nil),
-			i.differsFrom(MountPaths, "", mounted, nil), i.differsFrom(HostPaths, "the hostPath of ", pod.Mounts, nil))
+			i.differsFrom(MountPaths, "", mounted, nil), i.differsFrom(HostPaths, "the hostPath of ", pod.Mounts, nil),
+			i.differsFrom(PodFields, "", pod.Fields, proxyVariables))
 	}
 	altered := 0
 	for n, d := range out {
-		out[n].Assumed = !s.Config.Known && d.Value != ""
-		if d.Others != "" && d.Aspect != Probes {
+		out[n].Assumed = !s.Config.Known && d.Value != "" || d.Aspect == PodFields
+		if d.Others != "" && d.Aspect != Probes && d.Aspect != PodFields {
 			altered++
 		}
 	}
@@ -103,7 +107,7 @@ func (i *Instance) differsFrom(a Aspect, prefix string, good map[string]string, 
 	}
 	names := slices.Collect(maps.Keys(good))
 	for name := range own {
-		if a == Flags || a == KubeletConfig { // mounts depend on the host, and a missing one is reported as that
+		if a == Flags || a == KubeletConfig || a == PodFields { // mounts depend on the host, and a missing one is reported as that
 			names = append(names, strings.TrimPrefix(name, prefix))
 		}
 	}

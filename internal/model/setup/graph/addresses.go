@@ -1,7 +1,6 @@
 package graph
 
 import (
-	"cmp"
 	"net"
 	"net/url"
 	"slices"
@@ -103,46 +102,6 @@ func (g *Graph) Addresses() (edges []*Edge) {
 		}
 	}
 	return edges
-}
-
-// Probes returns, for each static pod that runs by its present manifest, the first HTTP probe that leads to no listener.
-// A pod that does not run may have a sidecar that would answer it.
-func (g *Graph) Probes() (edges []*Edge) {
-	for _, r := range host.Components {
-		m, _ := g.Node.Manifest(r)
-		file := &host.File{Role: r, Path: m.Path, Modified: m.Modified}
-		for _, probe := range []string{"startupProbe", "livenessProbe", "readinessProbe"} {
-			addr, _, _ := strings.Cut(m.Probes[probe], "/")
-			colon := strings.LastIndexByte(addr, ':')
-			if colon < 0 || !g.Node.IsLocal(addr[:colon]) || len(g.Node.Of(r)) == 0 || g.newer(file) {
-				continue
-			}
-			addr = net.JoinHostPort(addr[:colon], cmp.Or(m.Ports[addr[colon+1:]], addr[colon+1:]))
-			e := &Edge{Program: r, Setting: probe, File: file, Server: r, Addrs: []string{addr}}
-			if g.connect(e, false); e.Broken() {
-				edges = append(edges, e.is(NoListener, "%s in %s goes to %s, where %s does not listen: it has %s", probe, m.Path, addr, r, g.probedFlags(r)))
-				break
-			}
-		}
-	}
-	return edges
-}
-
-// probedFlags describes the flags that say where a program answers its probes.
-func (g *Graph) probedFlags(r host.Role) string {
-	var flags []string
-	for i := range setup.Table {
-		if row := &setup.Table[i]; host.Role(row.Program) == r && (row.To == setup.Bind || row.To == setup.ProbeURLs) {
-			for _, name := range row.Names() {
-				if value := g.Node.Flag(r, name, ""); value != "" {
-					flags = append(flags, "--"+name+"="+value)
-				} else {
-					flags = append(flags, "no --"+name)
-				}
-			}
-		}
-	}
-	return strings.Join(flags, " and ")
 }
 
 // connect resolves an edge if one of its addresses is the server's by its flags, even if that is down, or has a listener that may

@@ -3,7 +3,7 @@
 //
 // A reference that does not resolve is a problem by itself, and names the setting and the file. On a node, ktriage follows
 // each setting to its file and mount, each key to its certificate, each certificate to the CA at the other end, each local
-// address and probe to its listener, and a kubelet's changed clusterDNS and clusterDomain to the cluster's DNS. If the
+// address to its listener, each probe to its listener and handler, and a kubelet's changed clusterDNS and clusterDomain to the cluster's DNS. If the
 // process still runs on what it loaded earlier, the problem is a risk: it "would not survive a restart", and the repair
 // restores the file without restarting anything. Through the API, it follows CoreDNS and kube-proxy to their
 // ServiceAccounts and ConfigMaps, and their identities and the core controllers' to a binding and its role. A DNS Service
