@@ -1,11 +1,13 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/redact"
@@ -62,11 +64,12 @@ func (r Result) setup() healthy.Setup {
 // during an incident.
 const settledAfter = time.Hour
 
-// newFirst moves the problems that the last healthy run had too behind those that have begun or grown since.
+// newFirst moves the problems that the last healthy run had too, or that are older than a harmful change, behind the new ones.
 func newFirst(problems []diagnose.Problem, last *healthy.Record, now time.Time) []diagnose.Problem {
-	if last == nil {
+	if last == nil && !slices.ContainsFunc(problems, func(p diagnose.Problem) bool { return p.Preexisting }) {
 		return problems
 	}
+	last = cmp.Or(last, &healthy.Record{})
 	var fresh, chronic []diagnose.Problem
 	for _, p := range problems {
 		known := p.Status() != checks.Critical
@@ -75,7 +78,9 @@ func newFirst(problems []diagnose.Problem, last *healthy.Record, now time.Time) 
 			settled := !p.Impact.Function.Bad() || now.Sub(was.Since) >= settledAfter
 			known = known && (!f.Status.Bad() || ok && settled && was.Status.Severity() >= f.Status.Severity())
 		}
-		if known || p.Impact.Level == assess.Risk || p.Impact.Dormant { // what does not fail now overtakes nothing
+		known = known || p.Preexisting && p.Status() != checks.Critical
+		idle := p.Impact.Level == assess.Risk && p.Condition != condition.ConfigChanged || p.Impact.Dormant
+		if known || idle { // what does not fail now overtakes nothing
 			chronic = append(chronic, p)
 		} else {
 			fresh = append(fresh, p)

@@ -86,6 +86,11 @@ func TestNewProblemsComeFirst(t *testing.T) {
 	load, fresh := problem("old", checks.Warning, assess.Degraded, function.Unknown), problem("new", checks.Warning, assess.Limited, function.Unknown)
 	grown, impairing := load, problem("old", checks.Warning, assess.Degraded, function.Impaired)
 	grown.Symptoms = []diagnose.Symptom{{Finding: checks.Finding{Check: "slow", Status: checks.Warning}}}
+	earlier := impairing
+	earlier.Preexisting = true
+	if got := newFirst([]diagnose.Problem{earlier, fresh}, nil, now); got[0].Root.Check != "new" {
+		t.Errorf("without a record: got %v, want what preceded the change last", got)
+	}
 	for name, tt := range map[string]struct {
 		first, second diagnose.Problem
 		known         time.Duration

@@ -36,6 +36,8 @@ type Problem struct {
 	Recurring *checks.Finding
 	// Shared is set if several of its failures began together and have something in common.
 	Shared Shared
+	// Preexisting is set if its root was there well before a recent change that has caused another problem.
+	Preexisting bool
 
 	root *observation
 }
@@ -72,6 +74,7 @@ func diagnose(findings []checks.Finding, nodes entity.Nodes) Diagnosis {
 		}
 		return true
 	})
+	t.markPreexisting(d.Problems)
 	t.assess(d.Problems)
 	t.assess(d.Ended)
 	for i := range d.Problems {

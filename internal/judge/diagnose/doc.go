@@ -73,7 +73,7 @@
 // problem if both hold:
 //
 //   - It is on the failure's path. It serves a function that fails, belongs to the instance that fails, or is named in the
-//     error. An API server's flag can also explain a client's error. A fault of hardware, load or the network is blamed
+//     error. A setting of the API server or etcd can also explain its client's error. A fault of hardware, load or the network is blamed
 //     only on a setting that its error names.
 //   - It came first: within an hour before the failure or the run; ten minutes for a client's error. If only the time of
 //     an edit is known, two minutes, or ten if a function that it serves fails. The kubelet's configuration counts from
@@ -83,6 +83,8 @@
 // well. Otherwise it is likely, with up to two rivals. Its repair undoes the difference, and is a decision unless it
 // restores a flag that the function cannot do without. It does not remove a flag whose name suggests that security, stored
 // data or issued credentials depend on it.
+//
+// Trouble below critical that was there ten minutes before such a change is listed after it.
 //
 // A flag that another replaces, as --service-account-signing-endpoint does the key files, is not one that a function
 // cannot do without. An added mount is no change of its own if a flag names a path in it.

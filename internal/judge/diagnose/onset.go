@@ -7,6 +7,7 @@ import (
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/judge/assess"
 	"github.com/ktriage/ktriage/internal/judge/trait"
+	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
 // chronicFor is how long a [c.Chronic] condition has held at least.
@@ -62,4 +63,28 @@ func (t *topology) preferNew(causes []edge) []edge {
 	return slices.DeleteFunc(causes, func(e edge) bool {
 		return e.steps > 0 && (t.began(e.cause) > age+aftermath || e.cause.Has(c.Chronic) && chronicFor > age+aftermath)
 	})
+}
+
+// markPreexisting compares the start of each problem with the latest change that is a problem's cause.
+func (t *topology) markPreexisting(problems []Problem) {
+	var changed time.Time
+	for _, p := range problems {
+		if s, ok := setup.SuspectOf(p.Root); ok && s.Edit != setup.Touched && s.At.After(changed) {
+			changed = s.At
+		}
+	}
+	ago := t.latest.Sub(changed)
+	if changed.IsZero() || ago > differsWithin {
+		return
+	}
+	for i, p := range problems {
+		age := t.began(p.root)
+		if first := p.Course().First; !first.IsZero() {
+			age = max(age, t.latest.Sub(first))
+		}
+		if p.root.Has(c.Chronic) {
+			age = max(age, chronicFor)
+		}
+		problems[i].Preexisting = p.root.Kind != c.ConfigChanged && age > max(ago, 0)+aftermath
+	}
 }

@@ -34,7 +34,7 @@ type charge struct {
 	*observation
 	suspect setup.Suspect
 
-	fault     bool // it is wrong in itself, and does not merely differ
+	fault     bool // it is wrong in itself, in a way that can cause this failure
 	mentioned bool // an error of the failure refers to it
 	served    bool // it serves a function that fails
 	located   bool // it belongs to the instance that fails
@@ -85,13 +85,14 @@ func (t *topology) charges(root *observation, suspects []*observation, tree tree
 		}
 		here := compatible(o.node, root.node) && (root.node == "" || o.Values(c.Node) == nil || slices.Contains(o.Values(c.Node), root.node))
 		x := charge{
-			observation: o, suspect: s, fault: o.Status.Bad(),
+			observation: o, suspect: s,
 			mentioned: slices.ContainsFunc(signs, func(e *observation) bool { return s.MentionedIn(e.Summary) }),
 			served:    slices.ContainsFunc(failing, func(f function.Function) bool { return slices.Contains(s.Serves, f.Failure()) }),
 			located:   here && len(o.programs) > 0 && slices.ContainsFunc(t.actors(root), func(p c.Program) bool { return o.includes(p) }),
 		}
+		x.fault = o.Status == checks.Critical || o.Status.Bad() && (x.served || x.mentioned)
 		if root.Kind == c.ConfigChanged {
-			if own, _ := setup.SuspectOf(*root.Finding); x.located && !x.fault && s.Edit != setup.Touched && (x.mentioned || s.Setting == own.Setting) {
+			if own, _ := setup.SuspectOf(*root.Finding); x.located && !o.Status.Bad() && s.Edit != setup.Touched && (x.mentioned || s.Setting == own.Setting) {
 				x.mentioned, x.served = true, true
 				out = append(out, x)
 			}
@@ -137,9 +138,10 @@ func (t *topology) horizon(x charge, root *observation, here bool) time.Duration
 			return slices.Contains(x.suspect.Serves, f.Failure()) && t.subject(root).IsAddOnOf(f)
 		})
 	served := x.served && (here || !x.includes(c.Kubelet) || len(x.programs) == 0)
+	ofServer := slices.ContainsFunc(servers(root, here), func(p c.Program) bool { return slices.Contains(x.programs, p) })
 	switch ofKubelet := here && slices.Contains(x.programs, c.Kubelet); {
-	case ownProcess && !x.located && !client && len(x.programs) > 0 && !(ofKubelet && x.served):
-		return 0 // another program's setting does not stop a process, unless it is the kubelet that runs it
+	case ownProcess && !x.located && !client && !ofServer && len(x.programs) > 0 && !(ofKubelet && x.served):
+		return 0 // another program's setting does not stop a process, unless that is its server or the kubelet that runs it
 	case x.suspect.Object != "" && !x.mentioned && (root.Kind == c.KubeletDown || root.Kind == c.RuntimeDown):
 		return 0 // no API object stops a service of the node
 	case x.suspect.Edit == setup.Custom && !x.mentioned:
@@ -158,10 +160,24 @@ func (t *topology) horizon(x charge, root *observation, here bool) time.Duration
 		}
 	case served, x.located && (root.class() < trait.Specific || root.Logged || x.fault):
 		return differsWithin
-	case client && root.Logged && slices.Contains(x.programs, c.APIServer):
+	case ofServer:
 		return dependencyWithin
 	}
 	return 0
+}
+
+// servers lists the programs whose settings, or the restart that applied them, can give a client this failure. The etcd member
+// counts only on the client's own node.
+func servers(root *observation, here bool) []c.Program {
+	switch cause := root.cause(); {
+	case here && cause == c.EtcdUnreachable, here && cause == c.StorageFailing:
+		return []c.Program{c.Etcd}
+	case here && cause == c.LeaseLost, here && cause == c.APIUnreachable && root.Logged:
+		return []c.Program{c.APIServer, c.Etcd}
+	case root.Logged && slices.Contains(clientFaults, cause):
+		return []c.Program{c.APIServer}
+	}
+	return nil
 }
 
 // precedes reports whether the time of a change fits a failure. A crash loop dates only its last round, and an earlier symptom

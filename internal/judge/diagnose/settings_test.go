@@ -20,6 +20,7 @@ func TestWhichSettingExplainsAFailure(t *testing.T) {
 		etcdDown = "host-component-down /etcd@cp-1 role=etcd critical #from=9920"
 		noCNI    = "log:cni-not-ready nodes/cp-1@cp-1 role=kubelet says=cause critical"
 		cniFile  = "; host-pod-network /cni@cp-1 info is=config-changed component=container-runtime setting=/cni serves=start-pods-fails mentioned-as=CNI"
+		noEtcd   = "log:etcd-unreachable apiserver/cp-1@cp-1 role=kube-apiserver says=suggests #from=9930"
 		denied   = "log:rbac-denied role=kube-controller-manager says=cause"
 		role     = "; ha-flag-drift /role info is=config-changed serves=reconcile-fails setting="
 	)
@@ -57,6 +58,9 @@ func TestWhichSettingExplainsAFailure(t *testing.T) {
 		{"a check that names the flag stays", "host-flag-refused /kube-apiserver@cp-1 role=kube-apiserver critical" + ofAPI + "setting=--port mentioned-as=--port" + justNow, "unknown flag: --port", "- confirmed"},
 		{"and so does one that says what is wrong with a touched file", "host-cert-refused /c@cp-1 role=kube-apiserver critical" + ofAPI + "setting=/f setting-edit=touched mentioned-as=/f" + justNow, "etcd does not trust /f", "- confirmed"},
 		{"the server's flag for a client's error", "log:api-removed scheduler/cp-1 role=kube-scheduler says=cause #from=9930" + ofAPI + "setting=--emulated-version" + justNow, "", "--emulated-version likely"},
+		{"etcd's for the API server's", noEtcd + change + "component=etcd setting=--snapshot-count" + justNow, "", "--snapshot-count likely"},
+		{"not another node's etcd", strings.ReplaceAll(noEtcd, "cp-1", "cp-2") + change + "component=etcd setting=--snapshot-count" + justNow, "", "- symptom"},
+		{"an old minor fault does not explain a crash", etcdDown + "; host-endpoint-wrong /p@cp-1 is=config-changed component=etcd setting=readinessProbe" + lastWeek, "", "- likely readinessProbe confirmed"},
 		{"a deleted rule that the error names", denied + role + "a mentioned-as=alice" + role + "b mentioned-as=bob", "user bob is forbidden", "b confirmed"},
 		{"and none that it does not", denied + role + "a mentioned-as=alice", "user bob is forbidden", "- confirmed"},
 		{"a default that the cluster may never have had", apiDown + ofAPI + "setting=--etcd-servers mentioned-as=db inferred" + justNow, "db refuses", "--etcd-servers likely"},
@@ -77,5 +81,25 @@ func TestWhichSettingExplainsAFailure(t *testing.T) {
 				t.Errorf("got %q, want %q", s, tt.want)
 			}
 		})
+	}
+}
+
+func TestTroubleFromBeforeAHarmfulChange(t *testing.T) {
+	const broken = "seen:redundancy ok #from=10000; ha-flag-drift /x@cp-1 is=config-changed component=kubelet setting=clusterDomain "
+	for findings, want := range map[string]bool{
+		"#from=9900; host-disk-full /var@cp-1 #from=7000": true,
+		"#from=9900; host-disk-full /var@cp-1 #from=9800": false,
+		"#from=9900; host-disk-full /var@cp-1":            false,
+		"#from=3000; host-disk-full /var@cp-1 #from=1000": false,
+	} {
+		problems := Diagnose(parseAll(t, broken+findings)).Problems
+		if len(problems) != 2 {
+			t.Fatalf("%s: got %d problems, want 2", findings, len(problems))
+		}
+		for _, p := range problems {
+			if p.Preexisting != (want && p.Root.Check == "host-disk-full") {
+				t.Errorf("%s: %s is preexisting: %t", findings, p.Root.Check, p.Preexisting)
+			}
+		}
 	}
 }
