@@ -83,6 +83,8 @@ func describeChange(x sibling.Change, now time.Time) string {
 		what = fmt.Sprintf("has no %s, unlike %s", x.Name, source)
 	case x.Value == "":
 		what = fmt.Sprintf("has no %s, unlike %s (%s)", x.Name, source, good)
+	case x.Aspect == sibling.Files && !x.Changed.IsZero():
+		return fmt.Sprintf("%s of %s was changed %s ago: %s is %s (%s: %s)", x.File, who, ago, x.Name, value, source, good)
 	case x.Aspect == sibling.Flags:
 		what = fmt.Sprintf("has %s=%s (%s: %s)", x.Name, value, source, cmp.Or(good, "not set"))
 	default:
@@ -115,7 +117,9 @@ func mentions(x sibling.Change) (words [][]string) {
 	case sibling.KubeletConfig:
 		all = append(all, setup.Phrase(x.Name))
 	case sibling.PodFields:
-		return [][]string{{x.Name[strings.LastIndexByte(x.Name, '.')+1:]}} // their values are common words
+		if all = []string{x.Name[strings.LastIndexByte(x.Name, '.')+1:]}; !strings.Contains(x.Value, ":") || strings.Contains(x.Value, ",") {
+			x.Value = "" // only a single address is more than a common word
+		}
 	}
 	for part := range strings.SplitSeq(strings.Trim(x.Value, "[]"), ",") {
 		if _, address, isURL := strings.Cut(part, "://"); isURL {

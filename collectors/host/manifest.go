@@ -14,7 +14,7 @@ import (
 )
 
 // A Manifest is a file from which the kubelet makes a static pod. It holds of it
-// what is judged: of the environment, whose values may be secret, only the names and Go's tuning.
+// what is judged: of the environment, whose values may be secret, only the names and Go's own variables.
 type Manifest struct {
 	Path    string   `json:"path"`
 	Broken  string   `json:"broken,omitempty"` // why the kubelet cannot make a pod of it

@@ -11,12 +11,15 @@ import (
 // SidecarsField is the entry of [Manifest.Fields] that names the pod's other containers.
 const SidecarsField = "sidecars"
 
+// Abridged reports whether an entry of [Manifest.Fields] may say less than the manifest, so that it cannot be restored from it.
+func Abridged(field string) bool { return field == SidecarsField || strings.HasPrefix(field, "env.") }
+
 // Only these fields are kept, as others can hold credentials.
 var (
 	specFields      = []string{"hostNetwork", "hostPID", "dnsPolicy", "restartPolicy", "runtimeClassName", "priorityClassName", "activeDeadlineSeconds", "nodeSelector", "securityContext"}
 	containerFields = []string{"securityContext", "workingDir"}
 	probeTimes      = []string{"initialDelaySeconds", "timeoutSeconds", "periodSeconds", "failureThreshold"}
-	tuningVariables = []string{"GOMAXPROCS", "GOMEMLIMIT", "GOGC", "GODEBUG"}
+	publicVariables = []string{"GOMAXPROCS", "GOMEMLIMIT", "GOGC", "GODEBUG", "HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY"}
 )
 
 // ProbeFields are a container's probes, in the order in which the kubelet acts on them.
@@ -58,8 +61,8 @@ func podFields(manifest []byte, n int) map[string]string {
 	}
 	for _, v := range list(own, "env") {
 		value := "a value"
-		if slices.Contains(tuningVariables, text(v, "name")) {
-			value = cmp.Or(text(v, "value"), value)
+		if given := text(v, "value"); slices.Contains(publicVariables, strings.ToUpper(text(v, "name"))) {
+			value = cmp.Or(given[strings.LastIndexByte(given, '@')+1:], value) // without a proxy's credentials
 		}
 		flatten(out, "env.", object{text(v, "name"): value})
 	}

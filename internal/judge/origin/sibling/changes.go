@@ -53,6 +53,9 @@ func (f Fleet) changes(i *Instance, s Stored) (out []Change) {
 	otherwise := slices.ContainsFunc(ds, func(d Difference) bool { return d.File == i.fileOf(PodFields) && !patched(d) && !d.usual })
 	added := 0
 	for _, d := range ds {
+		if d.Aspect == Files && slices.ContainsFunc(out, func(x Change) bool { return x.File == d.File && x.Value == d.Value }) {
+			continue // several flags name one file
+		}
 		x := Change{Difference: d, Program: i.Program, Nodes: []string{i.Node}}
 		_, needed := setup.Serves(i.Program, d.Name)
 		x.Needed = needed && i.settings[Flags]["--"+setup.ReplacementOf(i.Program, d.Name).By].value == ""

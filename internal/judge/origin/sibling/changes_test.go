@@ -120,3 +120,15 @@ func TestAPodFieldIsTheEditUnlessAFlagDiffers(t *testing.T) {
 		}
 	}
 }
+
+func TestAFileThatSeveralFlagsNameIsOneChange(t *testing.T) {
+	var f Fleet
+	for n, ca := range []string{"new", "old", "old"} {
+		addAPIServer(&f, n+1, nil)
+		f[n].set(Files, "/ca.crt", "the CA in --", map[string]string{"client-ca-file": ca, "kubelet-certificate-authority": ca})
+	}
+	f[0].changes["/ca.crt"] = now
+	if got := f.Changes(Stored{}); len(got) != 1 || got[0].File != "/ca.crt" {
+		t.Errorf("got %+v, want one change of /ca.crt", got)
+	}
+}

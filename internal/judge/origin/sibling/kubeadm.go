@@ -34,9 +34,6 @@ const Kubeadm = "kubeadm"
 // mostAltered is how many values can differ from kubeadm's before they show another way to set up a node, and not an edit.
 const mostAltered = 4
 
-// proxyVariables are copied by kubeadm from its own environment.
-var proxyVariables = []string{"env.HTTP_PROXY", "env.HTTPS_PROXY", "env.NO_PROXY", "env.http_proxy", "env.https_proxy", "env.no_proxy"}
-
 // fromKubeadm compares an instance with what kubeadm would write for it.
 func (f Fleet) fromKubeadm(i *Instance, s Stored) (out []Difference) {
 	minor := f.minor(i)
@@ -61,7 +58,7 @@ func (f Fleet) fromKubeadm(i *Instance, s Stored) (out []Difference) {
 		}
 		out = slices.Concat(i.differsFrom(Flags, "--", pod.Flags, slices.Concat(pod.Optional, ignored)), i.differsFrom(Probes, "", pod.Probes, nil),
 			i.differsFrom(MountPaths, "", mounted, nil), i.differsFrom(HostPaths, "the hostPath of ", pod.Mounts, nil),
-			i.differsFrom(PodFields, "", pod.Fields, proxyVariables))
+			i.differsFrom(PodFields, "", pod.Fields, nil))
 	}
 	altered := 0
 	for n, d := range out {
