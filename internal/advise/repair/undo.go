@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/advise/edit"
 	"github.com/ktriage/ktriage/internal/judge/origin/sibling"
 	"github.com/ktriage/ktriage/internal/model/entity"
@@ -48,6 +49,8 @@ func restoring(x sibling.Change) string {
 		return "remove the volumeMount of " + x.Name + ", and keep its files"
 	case x.Others == "":
 		return "remove " + x.Name
+	case x.Aspect == sibling.PodFields && host.Abridged(x.Name):
+		return fmt.Sprintf("restore %s %s, from a manifest or a backup that has it", x.Name, source)
 	case x.Theirs:
 		return fmt.Sprintf("set %s %s, but with this node's name and address", x.Name, source)
 	case x.Others == sibling.IsSet:
@@ -55,7 +58,7 @@ func restoring(x sibling.Change) string {
 	case x.Aspect == sibling.MountPaths:
 		return fmt.Sprintf("mount %s, %s", x.Name, source)
 	case x.Aspect == sibling.Flags && repeated(x):
-		return fmt.Sprintf("give %s each value that it has %s, one per flag, and remove none", x.Name, strings.Replace(strings.TrimPrefix(source, "as "), "kubeadm does", "with kubeadm", 1))
+		return fmt.Sprintf("give %s each value that it has %s, one per flag and before the others, and remove none", x.Name, strings.Replace(strings.TrimPrefix(source, "as "), "kubeadm does", "with kubeadm", 1))
 	case x.Aspect == sibling.Flags:
 		return fmt.Sprintf("set %s=%s, %s", x.Name, x.Others, source)
 	}
@@ -73,9 +76,11 @@ func mayBeProgress(x sibling.Change) bool {
 	return len(x.Siblings) > 0 && x.Siblings[0] == sibling.LastHealthy && x.Value != "" && (x.Aspect == sibling.KubeletConfig || guards(x.Name))
 }
 
-// repeated reports whether a flag has, or had, several occurrences.
+// repeated reports whether a flag has, or had, several occurrences, or needs them: tokens have been issued under both its values.
 func repeated(x sibling.Change) bool {
-	return setup.Repeatable(x.Name) && strings.Contains(x.Value+x.Others, ",")
+	row, needed := setup.Lookup(x.Program, x.Name)
+	both := needed && row.To == setup.Nothing && x.Value != "" && x.Others != ""
+	return setup.Repeatable(x.Name) && (both || strings.Contains(x.Value+x.Others, ","))
 }
 
 // conflict returns the replacement by which the pod would not start with one more flag. Its By is empty if there is none.
@@ -149,6 +154,12 @@ func byHand(x sibling.Change) checks.Remedy {
 	switch {
 	case x.Aspect == sibling.MountPaths && x.Others == "":
 		r.Unless = "a configuration file names a file or a socket in it"
+	case x.Aspect == sibling.PodFields:
+		if r.Title, r.Unless = "keep a copy of the manifest outside its directory, then "+r.Title, onPurpose; x.Name == host.SidecarsField {
+			r.Unless = "one of them is a KMS plugin or a proxy that the component needs"
+		}
+	case x.Aspect == sibling.Flags && repeated(x): // no value is lost
+		r.Unless = "the other values were retired on purpose"
 	case x.Aspect == sibling.HostPaths, strings.HasSuffix(x.Name, "-dir"), holdsState:
 		r.Unless = "data or credentials that were written since depend on the present value"
 	case mayBeProgress(x):

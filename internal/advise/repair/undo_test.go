@@ -36,6 +36,7 @@ func TestUndo(t *testing.T) {
 		{"encryption-provider-config", "", "/enc.yaml", "", byHandOnly, true},
 		{"token-auth-file", "", "/tokens.csv", "", byHandOnly, true},
 		{"service-account-key-file", "/a.pub", "/a.pub,/b.pub", "", byHandOnly, true},
+		{"service-account-issuer", "https://b", "https://a", "", byHandOnly, true},
 		{"service-account-issuer", "https://a,https://b", "https://a", "", byHandOnly, true},
 		{"advertise-address", "10.0.0.9", "theirs", "", byHandOnly, true},
 	} {
@@ -97,5 +98,18 @@ func TestAnAddedMountIsNotADirectoryToRemove(t *testing.T) {
 	x.Difference = sibling.Difference{Aspect: sibling.MountPaths, Name: "/run/kms", Value: "mounted", Siblings: []string{sibling.LastHealthy}}
 	if r := byHand(x); !strings.HasPrefix(r.Title, "remove the volumeMount of /run/kms") || r.Unless == "" {
 		t.Errorf("got %q, unless %q", r.Title, r.Unless)
+	}
+}
+
+func TestUndoOfAPodFieldIsADecisionWithoutPlaceholders(t *testing.T) {
+	for _, tt := range []struct{ name, value, good, title, unless string }{
+		{"spec.hostNetwork", "", "true", "set spec.hostNetwork to true, as on cp-2", onPurpose},
+		{"env.TOKEN", "", "a value", "restore env.TOKEN as on cp-2, from a manifest or a backup that has it", onPurpose},
+		{"sidecars", "kms", "", "remove sidecars", "KMS plugin"},
+	} {
+		r := byHand(sibling.Change{Difference: sibling.Difference{Aspect: sibling.PodFields, Name: tt.name, Value: tt.value, Others: tt.good, Siblings: []string{"cp-2"}}})
+		if r.Title != "keep a copy of the manifest outside its directory, then "+tt.title || !strings.Contains(r.Unless, tt.unless) {
+			t.Errorf("%s: got %q, unless %q", tt.name, r.Title, r.Unless)
+		}
 	}
 }
