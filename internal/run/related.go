@@ -75,6 +75,10 @@ func editsOf(p diagnose.Problem, recent []checks.Finding) []checks.Finding {
 // configures reports whether a changed setting belongs to the add-on or the instance that a problem is about.
 func configures(edit checks.Finding, p diagnose.Problem) bool {
 	x, _ := setup.SuspectOf(edit)
+	if x.Object == "" && x.Edit != setup.Touched && slices.Contains(x.Serves, c.AdmitFails) && p.Course().First.After(x.At) &&
+		(function.Subject{Finding: p.Root}).OnPath(function.StartPods) {
+		return true // admission can alter every new pod
+	}
 	if x.Object != "" {
 		return slices.ContainsFunc(function.All, func(g function.Function) bool {
 			return slices.Contains(x.Serves, g.Failure()) && function.Subject{Finding: p.Root}.IsAddOnOf(g)

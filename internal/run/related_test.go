@@ -84,3 +84,15 @@ func TestAProblemNamesTheNewDaemonSetOfItsClient(t *testing.T) {
 		}
 	}
 }
+
+func TestAnAdmissionChangeConcernsThePodsThatFailAfterIt(t *testing.T) {
+	now := time.Now()
+	plugins := sibling.Difference{Name: "--enable-admission-plugins", Value: "AlwaysPullImages", Changed: now}
+	edit, _ := topology.OfChange(sibling.Change{Program: c.APIServer, Nodes: []string{"cp-1"}, Difference: plugins}, now)
+	for after, want := range map[time.Duration]bool{time.Minute: true, -time.Minute: false} {
+		pull := checks.Finding{Observation: c.Observation{Kind: c.ImageUnavailable, Course: c.Course{First: now.Add(after)}}}
+		if got := configures(edit, diagnose.Problem{Root: pull}); got != want {
+			t.Errorf("a pull that fails %s after the change: got %t, want %t", after, got, want)
+		}
+	}
+}

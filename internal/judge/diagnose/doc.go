@@ -72,7 +72,7 @@
 // A setting on a node counts only if its file or mirror pod changed after the node was set up. It becomes the cause of a
 // problem if both hold:
 //
-//   - It is on the failure's path. It serves a function that fails, belongs to the instance that fails, or is named in the
+//   - It is on the failure's path. It serves a function that fails or whose pods wait, belongs to the instance that fails, or is named in the
 //     error. A setting of the API server or etcd can also explain its client's error. A fault of hardware, load or the network is blamed
 //     only on a setting that its error names.
 //   - It came first: within an hour before the failure or the run; ten minutes for a client's error. If only the time of

@@ -38,6 +38,7 @@ type charge struct {
 	mentioned bool // an error of the failure refers to it
 	served    bool // it serves a function that fails
 	located   bool // it belongs to the instance that fails
+	upstream  bool // it serves a function that has the root on its path, and that a failing one needs
 }
 
 // edits are in the order of how often they break something.
@@ -90,6 +91,10 @@ func (t *topology) charges(root *observation, suspects []*observation, tree tree
 			served:    slices.ContainsFunc(failing, func(f function.Function) bool { return slices.Contains(s.Serves, f.Failure()) }),
 			located:   here && len(o.programs) > 0 && slices.ContainsFunc(t.actors(root), func(p c.Program) bool { return o.includes(p) }),
 		}
+		x.upstream = slices.ContainsFunc(function.All, func(g function.Function) bool {
+			return slices.Contains(s.Serves, g.Failure()) && t.subject(root).OnPath(g) &&
+				slices.ContainsFunc(failing, func(f function.Function) bool { return f == g || f.Needs(g) })
+		})
 		x.fault = o.Status == checks.Critical || o.Status.Bad() && (x.served || x.mentioned)
 		if root.Kind == c.ConfigChanged {
 			if own, _ := setup.SuspectOf(*root.Finding); x.located && !o.Status.Bad() && s.Edit != setup.Touched && (x.mentioned || s.Setting == own.Setting) {
@@ -123,7 +128,7 @@ func isFunction(o *observation) bool { _, is := function.Of(o.Kind); return is }
 // actors are the programs whose failure a root is.
 func (t *topology) actors(root *observation) []c.Program {
 	if isFunction(root) && root.Entity.Program == "" {
-		return trait.Programs(root.Kind)
+		return slices.DeleteFunc(append(slices.Clone(trait.Programs(root.Kind)), c.APIServer), func(p c.Program) bool { return !root.servedBy(p) })
 	}
 	return root.programs
 }
@@ -146,8 +151,10 @@ func (t *topology) horizon(x charge, root *observation, here bool) time.Duration
 		return 0 // no API object stops a service of the node
 	case x.suspect.Edit == setup.Custom && !x.mentioned:
 		return 0
-	case x.mentioned && (served || x.located || client):
+	case x.mentioned && (served || x.located || client || ofServer):
 		return differsWithin
+	case !configurable && x.upstream && here && harm == trait.Workloads && root.class() < trait.Specific && x.suspect.Edit != setup.Touched:
+		return dependencyWithin
 	case !configurable:
 		return 0
 	case x.suspect.Edit == setup.Touched:
@@ -174,7 +181,7 @@ func servers(root *observation, here bool) []c.Program {
 		return []c.Program{c.Etcd}
 	case here && cause == c.LeaseLost, here && cause == c.APIUnreachable && root.Logged:
 		return []c.Program{c.APIServer, c.Etcd}
-	case root.Logged && slices.Contains(clientFaults, cause):
+	case root.Logged && slices.Contains(clientFaults, cause), cause == c.LoadBalancerFailing: // whose health check is a client
 		return []c.Program{c.APIServer}
 	}
 	return nil

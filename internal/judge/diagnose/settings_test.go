@@ -13,16 +13,19 @@ func TestWhichSettingExplainsAFailure(t *testing.T) {
 		justNow  = " #from=9900"
 		lastWeek = " #from=-600000"
 
-		noLogs   = "seen:reach-kubelets nodes/cp-1@cp-1 critical"
-		key      = ofAPI + "setting=--key serves=reach-kubelets-fails setting-edit=removed setting-needed"
-		types    = ofAPI + "setting=--types serves=reach-kubelets-fails"
-		apiDown  = "host-component-down /kube-apiserver@cp-1 role=kube-apiserver critical #from=9920"
-		etcdDown = "host-component-down /etcd@cp-1 role=etcd critical #from=9920"
-		noCNI    = "log:cni-not-ready nodes/cp-1@cp-1 role=kubelet says=cause critical"
-		cniFile  = "; host-pod-network /cni@cp-1 info is=config-changed component=container-runtime setting=/cni serves=start-pods-fails mentioned-as=CNI"
-		noEtcd   = "log:etcd-unreachable apiserver/cp-1@cp-1 role=kube-apiserver says=suggests #from=9930"
-		denied   = "log:rbac-denied role=kube-controller-manager says=cause"
-		role     = "; ha-flag-drift /role info is=config-changed serves=reconcile-fails setting="
+		noLogs    = "seen:reach-kubelets nodes/cp-1@cp-1 critical"
+		key       = ofAPI + "setting=--key serves=reach-kubelets-fails setting-edit=removed setting-needed"
+		types     = ofAPI + "setting=--types serves=reach-kubelets-fails"
+		apiDown   = "host-component-down /kube-apiserver@cp-1 role=kube-apiserver critical #from=9920"
+		etcdDown  = "host-component-down /etcd@cp-1 role=etcd critical #from=9920"
+		noCNI     = "log:cni-not-ready nodes/cp-1@cp-1 role=kubelet says=cause critical"
+		cniFile   = "; host-pod-network /cni@cp-1 info is=config-changed component=container-runtime setting=/cni serves=start-pods-fails mentioned-as=CNI"
+		noEtcd    = "log:etcd-unreachable apiserver/cp-1@cp-1 role=kube-apiserver says=suggests #from=9930"
+		noRoom    = "scheduler-unschedulable-pods pods owner=kube-system/coredns #from=9930"
+		reserved  = change + "component=kubelet setting=kubeReserved serves=start-pods-fails setting-edit=added"
+		noBackend = "ha-route-failing /load-balancer critical is=load-balancer-failing failure"
+		denied    = "log:rbac-denied role=kube-controller-manager says=cause"
+		role      = "; ha-flag-drift /role info is=config-changed serves=reconcile-fails setting="
 	)
 	for _, tt := range []struct{ name, findings, says, want string }{
 		{"a difference alone", "seen:dns ok" + key + justNow, "", ""},
@@ -58,6 +61,11 @@ func TestWhichSettingExplainsAFailure(t *testing.T) {
 		{"a check that names the flag stays", "host-flag-refused /kube-apiserver@cp-1 role=kube-apiserver critical" + ofAPI + "setting=--port mentioned-as=--port" + justNow, "unknown flag: --port", "- confirmed"},
 		{"and so does one that says what is wrong with a touched file", "host-cert-refused /c@cp-1 role=kube-apiserver critical" + ofAPI + "setting=/f setting-edit=touched mentioned-as=/f" + justNow, "etcd does not trust /f", "- confirmed"},
 		{"the server's flag for a client's error", "log:api-removed scheduler/cp-1 role=kube-scheduler says=cause #from=9930" + ofAPI + "setting=--emulated-version" + justNow, "", "--emulated-version likely"},
+		{"any setting of the program that carries a function out", noLogs + ofAPI + "setting=env.HTTPS_PROXY" + justNow, "", "env.HTTPS_PROXY likely"},
+		{"what leaves no room for a function's pods", noRoom + "; seen:dns critical" + reserved + justNow, "", "kubeReserved likely"},
+		{"but not for an application's", strings.Replace(noRoom, "kube-system/coredns", "shop/web", 1) + reserved + justNow, "", "- likely"},
+		{"what fails a load balancer's health check", noBackend + ofAPI + "setting=--anonymous-auth mentioned-as=--anonymous-auth" + justNow, "--anonymous-auth=false rejects it", "--anonymous-auth confirmed"},
+		{"but not any flag", noBackend + ofAPI + "setting=--other" + justNow, "", "- confirmed"},
 		{"etcd's for the API server's", noEtcd + change + "component=etcd setting=--snapshot-count" + justNow, "", "--snapshot-count likely"},
 		{"not another node's etcd", strings.ReplaceAll(noEtcd, "cp-1", "cp-2") + change + "component=etcd setting=--snapshot-count" + justNow, "", "- symptom"},
 		{"an old minor fault does not explain a crash", etcdDown + "; host-endpoint-wrong /p@cp-1 is=config-changed component=etcd setting=readinessProbe" + lastWeek, "", "- likely readinessProbe confirmed"},
