@@ -79,7 +79,11 @@ func (g *grouper) shortage(n fit.Group, s fit.Shortage) string {
 	nodes := n.Nodes[:min(len(n.Nodes), maxNodes)]
 	var top []string
 	for _, h := range g.holders(nodes, s.Name) {
-		top = append(top, fmt.Sprintf("%s (%s)", h.Workload, q(h.amount)))
+		who := h.String()
+		if h.Kind == "Node" { // which owns its mirror pods
+			who = "the static pods of " + h.Name
+		}
+		top = append(top, fmt.Sprintf("%s (%s)", who, q(h.amount)))
 	}
 	if len(top) == 0 {
 		return text
