@@ -14,6 +14,9 @@ import (
 // Slight marks a message about short delays that the run's metrics also count, and find within their threshold.
 const Slight c.Flag = "slight"
 
+// watchRetry is the longest back-off of client-go's reflector: 30 s, and as much jitter.
+const watchRetry = time.Minute
+
 // Refute ends the messages whose condition a later measurement of the same entity rules out.
 // The measurements began at a time, which is zero for loose files; same reports whether one is about a message's entity.
 //
@@ -61,6 +64,8 @@ func Refute(findings []checks.Finding, at time.Time, same func(message, measurem
 			x.Reason = "the present state rules it out"
 		case later && k == c.NoSpaceAlarm && !slices.ContainsFunc(measured[k], bad) && slices.ContainsFunc(measured[c.ProcessUnhealthy], withoutAlarm):
 			x.Reason = "etcd passes a health check that an alarm fails"
+		case later && f.Has(c.Denied) && f.Has(c.OnRead) && !x.Last.IsZero() && silence > watchRetry && !f.Has(c.Previous) && ruledOut(f, c.ProcessDown):
+			x.Reason = "the process would have retried and been denied again by now" // an API server denies requests while it starts
 		case f.Has(c.Ongoing): // its next line may be yet to come
 			continue
 		case later && k == c.ConversionFailing && len(measured[k]) == 0 && slices.ContainsFunc(findings, noConverter):

@@ -39,6 +39,9 @@ func TestRefute(t *testing.T) {
 		{"it stalls every hour", c.WALFsyncSlow, c.PhaseRecurring, "", time.Minute, []measurement{{c.WALFsyncSlow, checks.OK, "a"}}, false},
 		{"another node's disk is fast", c.WALFsyncSlow, c.PhaseOngoing, "", time.Minute, []measurement{{c.WALFsyncSlow, checks.OK, "b"}}, false},
 		{"the log contradicts the measurement", c.CertExpired, c.PhaseOngoing, c.Ongoing, time.Minute, []measurement{{c.CertExpired, checks.OK, "a"}}, false},
+		{"a denied watch was not retried", c.WatchFailing, c.PhaseOngoing, c.Ongoing, 70 * time.Second, []measurement{{c.ProcessDown, checks.OK, "a"}}, true},
+		{"its retry may be yet to come", c.WatchFailing, c.PhaseOngoing, c.Ongoing, 50 * time.Second, []measurement{{c.ProcessDown, checks.OK, "a"}}, false},
+		{"its process has exited", c.WatchFailing, c.PhaseOngoing, c.Ongoing, 70 * time.Second, []measurement{{c.ProcessDown, checks.Critical, "a"}}, false},
 		{"the kubelet runs again", c.ConfigInvalid, c.PhaseOngoing, c.Fatal, time.Minute, []measurement{{c.KubeletDown, checks.OK, "a"}}, true},
 		{"the address listens again", c.EtcdUnreachable, c.PhaseOngoing, c.Refused, time.Minute, []measurement{{c.ProcessDown, checks.OK, "b"}}, true},
 		{"another address does", c.EtcdUnreachable, c.PhaseOngoing, c.Refused, time.Minute, []measurement{{c.ProcessDown, checks.OK, "c"}}, false},
@@ -57,6 +60,9 @@ func TestRefute(t *testing.T) {
 		message := on(tt.kind, checks.Warning, "a")
 		message.Observation.Logged, message.Marks = true, []string{string(tt.flag), c.Address.Mark("b:2379")}
 		message.Observation.Course = c.Course{Phase: tt.phase, Last: now.Add(-tt.ago)}
+		if tt.kind == c.WatchFailing {
+			message.Marks = append(message.Marks, string(c.Denied), string(c.OnRead))
+		}
 		findings := []checks.Finding{message}
 		for _, m := range tt.measured {
 			findings = append(findings, on(m.kind, m.status, m.node))
