@@ -68,6 +68,8 @@ type Node struct {
 
 	// KubeletVersion is that of the installed kubelet. It is read only if a manifest has References, and may be empty.
 	KubeletVersion string `json:"kubeletVersion,omitempty"`
+	// CgroupVersion is 1, which includes the hybrid layout, or 2. It is 0 if unknown, as in older captures.
+	CgroupVersion int `json:"cgroupVersion,omitempty"`
 }
 
 // Edits is what the node's journal says of the edits of ktriage fix. It has no file's content.

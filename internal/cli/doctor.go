@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/advise/maintain"
 	"github.com/ktriage/ktriage/internal/cli/usererr"
+	"github.com/ktriage/ktriage/internal/judge/upgrade"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/run/delivery"
 )
@@ -19,7 +20,7 @@ func (a *app) doctor() *cobra.Command {
 	var sel selectFlags
 	var many fleetFlags
 	var nf nodeFlags
-	var failOn string
+	var failOn, upgradeTo string
 	var remember bool
 	var d run.DoctorOptions
 	cmd := &cobra.Command{
@@ -40,6 +41,9 @@ A run in which no function fails is recorded in the local state directory. Later
 runs say what has changed since, and put new problems before the ones it had.
 --last-healthy=false or KTRIAGE_LAST_HEALTHY=false turns that off.
 
+--upgrade-to reports instead what stands in the way of an upgrade: go (ok or
+warning), no-go (critical) or unknown.
+
 Exit codes: 0 ok, 1 warning, 2 critical, 3 unknown, 64 usage error. Precedence:
 critical, unknown, warning, ok.`,
 		Example: `  ktriage doctor
@@ -52,13 +56,19 @@ critical, unknown, warning, ok.`,
   ktriage doctor --node
   ktriage doctor --probe
   ktriage doctor --wait 5m
+  ktriage doctor --upgrade-to 1.35 --ssh
   ktriage doctor etcd.log kubelet.log
   ktriage doctor --from incident.tar.gz
   ktriage doctor --from must-gather.tar.gz --from etcd.log
   ktriage doctor --from monday.tar.gz --from tuesday.tar.gz`,
 		Args: fileArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			d.UpgradeTo = upgrade.MinorOf(upgradeTo)
 			switch {
+			case d.UpgradeTo == 0 && cmd.Flags().Changed("upgrade-to"):
+				return usererr.Usagef("--upgrade-to %q is not a Kubernetes version such as 1.35", upgradeTo)
+			case d.UpgradeTo != 0 && (len(sel.only)+len(d.Despite) > 0 || d.Baseline != ""):
+				return usererr.Usagef("--upgrade-to cannot be used with --only, --despite or --baseline")
 			case d.Wait < 0:
 				return usererr.Usagef("--wait %s is negative", d.Wait)
 			case d.Wait > 0 && (len(f.From) > 0 || many.asked()):
@@ -102,7 +112,7 @@ critical, unknown, warning, ok.`,
 				d.Journal = dir
 			}
 			d.Passes = func(o run.Outcome) bool { return doctorExit(o, bar) == nil }
-			if state.ConfigMap != "" {
+			if state.ConfigMap != "" && d.UpgradeTo == 0 { // the next diagnosis could not continue from its report
 				store, err := delivery.Open(cmd.Context(), a.Env, &f.Kube, &state)
 				if err != nil {
 					return err
@@ -135,6 +145,7 @@ critical, unknown, warning, ok.`,
 	cmd.Flags().StringVar(&failOn, "fail-on", "warning", "lowest `status` that gives a non-zero exit code: warning, unknown, critical or never")
 	cmd.Flags().StringVar(&d.Record, "record", "", "also save a capture of this run to `FILE`.tar.gz")
 	cmd.Flags().StringVar(&d.Baseline, "baseline", "", "compare with this report or capture `FILE`, in place of the last healthy run; only changes affect the exit code")
+	cmd.Flags().StringVar(&upgradeTo, "upgrade-to", "", "report what blocks an upgrade to this Kubernetes `version`, such as 1.35")
 	cmd.Flags().BoolVar(&remember, "last-healthy", true, "compare with the last healthy run, and record this one if it is healthy")
 	cmd.Flags().BoolVar(&d.Deep, "deep", false, deepUsage)
 	cmd.Flags().DurationVar(&d.Wait, "wait", 0, "repeat the run for up to this long, until no problem is ongoing; only the last report is printed")

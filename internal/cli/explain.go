@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/cli/lookup"
 	"github.com/ktriage/ktriage/internal/cli/usererr"
+	"github.com/ktriage/ktriage/internal/judge/upgrade"
 	"github.com/ktriage/ktriage/internal/report/render/term"
 	"github.com/ktriage/ktriage/remediate"
 )
@@ -46,7 +47,7 @@ Exit codes: 0 found, 64 no match.`,
 }
 
 func (a *app) explainQuery(query string) error {
-	all := a.Config.Checks()
+	all := slices.Concat(a.Config.Checks(), upgrade.Checks())
 	if i := slices.IndexFunc(all, func(c *checks.Check) bool { return string(c.ID) == query }); i >= 0 {
 		a.writePage(all[i], nil)
 		return nil
@@ -59,7 +60,7 @@ func (a *app) explainQuery(query string) error {
 		return err
 	}
 	alert, isAlert := lookup.FindAlert(query)
-	switch found := lookup.Search(all, query); {
+	switch found := lookup.Search(a.Config.Checks(), query); {
 	case len(found) == 0 && isAlert:
 		return usererr.Usagef("no check covers the alert %s: it is not about the control plane", alert.Name)
 	case len(found) == 0:

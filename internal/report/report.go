@@ -66,6 +66,8 @@ type Report struct {
 	LastHealthy *LastHealthy `json:"lastHealthy,omitempty"`
 	// Setup lets a later run be compared with this one. Its contents are not a contract.
 	Setup healthy.Setup `json:"setup,omitzero"`
+	// Upgrade is set by doctor --upgrade-to. Status, problems and findings are then those of the upgrade, and critical means a blocker.
+	Upgrade *Upgrade `json:"upgrade,omitempty"`
 	// Announced is what ktriage report and serve have reported so far, in this run or earlier ones.
 	Announced []Announcement `json:"announced,omitempty"`
 }

@@ -25,6 +25,8 @@ type DoctorOptions struct {
 	Baseline string      // saved report or capture to compare with; may be empty
 	Journal  journal.Dir // of the user's edits of objects; may be empty
 
+	UpgradeTo int // see Job
+
 	Wait    time.Duration // how long to repeat the run until it passes
 	Despite []string      // the checks whose warnings do not keep it from passing
 	Passes  func(Outcome) bool
@@ -74,11 +76,11 @@ func (env *Env) doctorOnce(ctx context.Context, d DoctorOptions, baseline *repor
 	}
 	defer o.Close()
 	j := Job{Checks: AtDepth(d.Checks, d.Deep || o.Deep, d.Named...), edits: env.unfinishedEdits(ctx, o, d)}
-	j.Memory, j.Partial = Keeps, len(d.Named) > 0
+	j.Memory, j.Partial, j.UpgradeTo = Keeps, len(d.Named) > 0, d.UpgradeTo
 	var then *report.Report
 	if baseline != nil {
 		j.Baseline = baseline.Baseline()
-	} else if o.Before != nil {
+	} else if o.Before != nil && d.UpgradeTo == 0 {
 		if then, _ = env.Diagnose(ctx, o.Before, j); o.Meta == nil || o.Meta.Episode == nil {
 			j.Baseline = then.Baseline()
 		}
@@ -100,6 +102,8 @@ func (env *Env) doctorOnce(ctx context.Context, d DoctorOptions, baseline *repor
 	}
 	out := Outcome{Report: rep, Status: rep.Status, NoData: o.Meta == nil && SawNothing(rep)}
 	switch {
+	case rep.Upgrade != nil: // --fail-on critical must not pass a cluster that was never reached
+		out.NoData = o.Meta == nil && rep.Upgrade.From == "" && rep.Status == checks.Unknown
 	case baseline != nil:
 		rep.Changes = diff.Compare(baseline, rep)
 		out.Status = rep.Changes.Status

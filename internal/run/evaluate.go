@@ -27,6 +27,7 @@ import (
 	"github.com/ktriage/ktriage/internal/judge/function"
 	"github.com/ktriage/ktriage/internal/judge/lookback"
 	"github.com/ktriage/ktriage/internal/judge/origin"
+	"github.com/ktriage/ktriage/internal/judge/upgrade"
 	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/report"
@@ -60,6 +61,7 @@ type Spec struct {
 	Probe *Probe
 
 	NoFollowUp bool // read no log that the user did not ask for
+	UpgradeTo  int  // see Job
 
 	Started         time.Time
 	Window, Timeout time.Duration
@@ -156,6 +158,9 @@ func (s Spec) primary(ctx context.Context) Result {
 		if s.Recorder != nil {
 			facts = append(facts, pending.Facts()...) // for ktriage pending --from
 		}
+	}
+	if s.UpgradeTo != 0 && !s.Node {
+		facts = append(facts, upgrade.Facts...)
 	}
 	opts := collectors.Options{Recorder: s.Recorder, Value: checks.Values(cs)}
 	if s.Observer != nil {

@@ -37,6 +37,8 @@ type Job struct {
 	Stored bool
 	// Partial is set if the user chose among the checks. Such a run does not show that the cluster is healthy.
 	Partial bool
+	// UpgradeTo, unless it is 0, makes the report one on the upgrade to that minor version.
+	UpgradeTo int
 
 	recorder *capture.Recorder
 	edits    []*journal.Entry
@@ -57,7 +59,7 @@ func (env *Env) Diagnose(ctx context.Context, o *Origin, j Job) (*report.Report,
 	if env.Remembers() {
 		spec.Healthy = cmp.Or(j.Baseline, memory.last)
 	}
-	spec.Forgetful = !env.Remembers()
+	spec.Forgetful, spec.UpgradeTo = !env.Remembers(), j.UpgradeTo
 	spec.Loose = o.files != nil && !o.files.withCapture
 	if o.past != nil {
 		spec.Past, wait = o.past, min(wait, shortWindow)
@@ -121,6 +123,9 @@ func (env *Env) Diagnose(ctx context.Context, o *Origin, j Job) (*report.Report,
 		rep.Focus(*m.Episode)
 	}
 	env.describeInput(rep, o.files)
+	if j.UpgradeTo != 0 {
+		rep = spec.upgradeReport(result, doc, rep)
+	}
 	return rep, m
 }
 

@@ -40,6 +40,11 @@ func (s *Source) readNode() host.Node {
 	n.Recovery, n.Edits = &recovery, s.edits()
 	_, err := os.Stat(s.at("/var/lib/kubelet/config.yaml"))
 	n.Kubelet = err == nil
+	for i, sign := range []string{"memory", "cgroup.controllers"} {
+		if _, err := os.Stat(filepath.Join(s.config.Sys, "fs/cgroup", sign)); err == nil {
+			n.CgroupVersion = i + 1
+		}
+	}
 	s.processes(&n)
 	s.manifests(&n)
 	if s.config.Root == "" && slices.ContainsFunc(n.Manifests, func(m host.Manifest) bool { return m.References != "" }) {

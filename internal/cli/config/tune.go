@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/judge/upgrade"
 	"github.com/ktriage/ktriage/internal/report"
 )
 
@@ -50,7 +51,7 @@ func (c *Config) Tune(p Part, all []*checks.Check) (Tuned, error) {
 		}
 	}
 	for _, s := range p.Suppressions {
-		if len(matching(s.Check, all)) == 0 {
+		if len(matching(s.Check, all))+len(matching(s.Check, upgrade.Checks())) == 0 {
 			fail(s.Line, "%s", noCheck(s.Check, all))
 			continue
 		}

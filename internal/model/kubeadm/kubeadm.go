@@ -112,6 +112,13 @@ func Kubelet(minor int, cfg Config) map[string]string {
 	return settings
 }
 
+// ExtraArgs returns the flags that the configuration adds to a program.
+func (c Config) ExtraArgs(program string) map[string]string {
+	p := Pod{Flags: map[string]string{}}
+	p.override(c.component(program).ExtraArgs)
+	return p.Flags
+}
+
 func (c Config) component(program string) stored.Component {
 	switch program {
 	case etcd:

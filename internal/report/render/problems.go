@@ -32,6 +32,7 @@ type digest struct {
 	Left          int              `json:"left,omitempty"`    // problems that are not listed, other than ended ones
 	Unknown       []string         `json:"unknown,omitempty"` // the main reasons why findings are unknown
 	Skipped       []report.Skipped `json:"skipped,omitempty"` // the first of the files that were not read
+	Upgrade       *report.Upgrade  `json:"upgrade,omitempty"`
 }
 
 type brief struct {
@@ -52,6 +53,9 @@ func Problems(w io.Writer, r *report.Report) error {
 	d := digest{
 		SchemaVersion: report.SchemaVersion, Kind: "ktriage.problems", Cluster: r.Cluster.Name, StartedAt: r.StartedAt, Status: r.Status, Totals: r.Totals,
 		Problems: briefs(r.Problems, mostProblems), Ended: briefs(r.Ended, mostEnded), Left: max(0, len(r.Problems)-mostProblems),
+	}
+	if r.Upgrade != nil { // its hops refer to every problem
+		d.Upgrade, d.Problems, d.Left = r.Upgrade, briefs(r.Problems, len(r.Problems)), 0
 	}
 	for _, l := range r.Lacks() {
 		if len(d.Unknown) < mostReasons {

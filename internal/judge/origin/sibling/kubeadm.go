@@ -34,11 +34,15 @@ const Kubeadm = "kubeadm"
 // mostAltered is how many values can differ from kubeadm's before they show another way to set up a node, and not an edit.
 const mostAltered = 4
 
-// fromKubeadm compares an instance with what kubeadm would write for it.
-func (f Fleet) fromKubeadm(i *Instance, s Stored) (out []Difference) {
+// Overwritten compares an instance with what kubeadm would write for it, and reports whether it could.
+func (f Fleet) Overwritten(p condition.Program, name string, s Stored) (out []Difference, compared bool) {
+	i := f.Find(p, name)
+	if i == nil {
+		return nil, false
+	}
 	minor := f.minor(i)
-	if minor == 0 || s.Elsewhere || !s.Config.Known && !i.byKubeadm {
-		return nil
+	if minor == 0 && (p != condition.Kubelet || s.Kubelet == nil) || s.Elsewhere || !s.Config.Known && !i.byKubeadm {
+		return nil, false
 	}
 	node := kubeadm.Node{Name: i.Node, Address: f.address(i)}
 	node.Port = f.bindPort(node)
@@ -60,6 +64,15 @@ func (f Fleet) fromKubeadm(i *Instance, s Stored) (out []Difference) {
 			i.differsFrom(MountPaths, "", mounted, nil), i.differsFrom(HostPaths, "the hostPath of ", pod.Mounts, nil),
 			i.differsFrom(PodFields, "", pod.Fields, nil))
 	}
+	return out, true
+}
+
+// fromKubeadm returns those differences, unless there are too many for an edit.
+func (f Fleet) fromKubeadm(i *Instance, s Stored) []Difference {
+	if f.minor(i) == 0 {
+		return nil
+	}
+	out, _ := f.Overwritten(i.Program, i.Node, s)
 	altered := 0
 	for n, d := range out {
 		out[n].Assumed = !s.Config.Known && d.Value != "" || d.Aspect == PodFields

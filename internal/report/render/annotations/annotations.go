@@ -66,6 +66,9 @@ func Write(w io.Writer, r *report.Report) error {
 	if len(skipped) > 0 {
 		command(out, "notice", "skipped input", skipped)
 	}
+	if r.Upgrade != nil {
+		command(out, "notice", "upgrade", []string{r.UpgradeLine()})
+	}
 	n := r.Totals
 	command(out, "notice", "ktriage", []string{fmt.Sprintf("%s: %s; %d critical, %d warning, %d unknown, %d ok", r.Status, checks.Count(len(r.Problems), "problem"), n.Critical, n.Warning, n.Unknown, n.OK)})
 	return out.Flush()

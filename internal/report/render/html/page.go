@@ -78,6 +78,7 @@ func header(r *report.Report, age string) markup {
 	}
 	return el("header", class(r.Status.String()), nl, lines(
 		el("h1", badge(r.Status), " ", named(c)),
+		when(r.Upgrade != nil, func() markup { return el("p", el("b", r.UpgradeLine())) }),
 		el("p", class("meta"), reached),
 		el("p", class("meta"), span(at(r.StartedAt)), " ", span(fmt.Sprintf("%s, took %.1fs", r.WindowSummary(), r.DurationSeconds)), " ",
 			span(r.Source), " ", span("ktriage "+r.Tool.Version)),

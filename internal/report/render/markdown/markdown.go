@@ -30,7 +30,7 @@ func Write(w io.Writer, r *report.Report) error {
 	} else if n.OK == 0 {
 		title = "nothing was checked"
 	}
-	fmt.Fprintf(b, "# %s %s: %s\n\n", mark(r.Status), cmp.Or(escape(r.Cluster.Name), "cluster"), title)
+	fmt.Fprintf(b, "# %s %s: %s\n\n", mark(r.Status), cmp.Or(escape(r.Cluster.Name), "cluster"), cmp.Or(escape(r.UpgradeLine()), title))
 	fmt.Fprintf(b, "%s\n\n", strings.Join(about(r), " · "))
 	fmt.Fprintf(b, "%d critical · %d warning · %d unknown · %d ok", n.Critical, n.Warning, n.Unknown, n.OK)
 	if n.Suppressed > 0 {

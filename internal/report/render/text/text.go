@@ -21,6 +21,9 @@ import (
 // Colour is never the only carrier of meaning.
 func Write(w io.Writer, r *report.Report, o Options) error {
 	t := newText(w, o)
+	if r.Upgrade != nil {
+		return t.upgrade(r)
+	}
 	t.brief, t.statusLines = !o.Verbose, true
 	if t.oneScreen = t.brief && len(r.Problems) > 0; t.oneScreen {
 		t.screen(r)

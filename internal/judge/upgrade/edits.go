@@ -1,0 +1,99 @@
+package upgrade
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/judge/origin/sibling"
+	"github.com/ktriage/ktriage/internal/model/kubeadm"
+	"github.com/ktriage/ktriage/internal/model/lifecycle"
+	"github.com/ktriage/ktriage/internal/model/mountpath"
+)
+
+// An overwrite is settings of a program that differ from what kubeadm will write, and what depends on them.
+type overwrite struct {
+	program              lifecycle.Program
+	settings, dependents string
+}
+
+func (p *pass) edits() {
+	if !p.byKubeadm {
+		p.skip("kubeadm does not write this cluster's manifests")
+		return
+	}
+	if _, gap := one(p, kubeadm.Stored); gap != nil {
+		p.unseen(now, "", "manual edits that kubeadm will overwrite", gap)
+		return
+	}
+	fleet := sibling.Read(p.entities)
+	var stateful, others groups[overwrite]
+	var uncompared []string
+	for _, i := range p.instances {
+		differences, compared := fleet.Overwritten(condition.Program(i.program), i.node, p.Stored)
+		if !compared && slices.Contains(controlPlane, i.program) && !slices.Contains(uncompared, i.node) {
+			uncompared = append(uncompared, i.node)
+		}
+		names := p.addedMounts(i)
+		for _, d := range differences {
+			if !p.isEdit(i, d) {
+				continue
+			}
+			all := cluster.StatefulFlags()
+			if n := slices.IndexFunc(all, func(f cluster.StatefulFlag) bool { return "--"+f.Name == d.Name }); n >= 0 && d.Value != "" {
+				stateful.add(overwrite{i.program, d.Name, all[n].Dependents}, i.node)
+			} else {
+				names = append(names, d.Name)
+			}
+		}
+		if len(names) > 0 {
+			others.add(overwrite{program: i.program, settings: strings.Join(names, ", ")}, i.node)
+		}
+	}
+	for x, nodes := range stateful.all {
+		p.overwritten(x, nodes, "/"+strings.TrimPrefix(x.settings, "--"), "; "+x.dependents+" depend on it, and may become unusable")
+	}
+	for x, nodes := range others.all {
+		p.overwritten(x, nodes, "", "")
+	}
+	if nodes := p.without(lifecycle.Kubelet, instance.seen); len(nodes) > 0 {
+		p.unseen(now, "kubelet", "manual edits of the kubelet's configuration", p.notSeenOn(nodes))
+	}
+	if len(uncompared) > 0 {
+		p.unseen(now, "", "manual edits that kubeadm will overwrite", lack("run kubeadm upgrade diff there", "not compared on %s", some(uncompared)))
+	}
+}
+
+func (p *pass) overwritten(x overwrite, nodes []string, suffix, harm string) {
+	keep := editStored(x.program, "add what must stay to kubeadm's extraArgs, and its files to extraVolumes")
+	if keep.Unless = "you pass it to kubeadm upgrade with --patches"; x.program == lifecycle.Kubelet {
+		keep.Title = "add what must stay to " + storeOf(x.program) + ", which all nodes share"
+	}
+	p.add(checks.Warning, now, fmt.Sprintf("%s/%s%s", x.program, nodes[0], suffix),
+		"kubeadm will overwrite what differs from its stored configuration in %s on %s: %s%s", x.program, some(nodes), x.settings, harm).first(keep)
+}
+
+// isEdit leaves out what another version of kubeadm wrote into etcd's manifest, and a flag that is already reported as removed.
+func (p *pass) isEdit(i instance, d sibling.Difference) bool {
+	name := strings.TrimPrefix(d.Name, "--")
+	if _, added := p.lasting(i)[name]; i.program == lifecycle.Etcd && (d.Aspect == sibling.Probes || d.Aspect == sibling.Flags && !added) {
+		return false
+	}
+	return d.Aspect != sibling.Flags || !slices.ContainsFunc(p.refusedFlag(i.program, name), func(r refusal) bool { return r.hop == p.Hops[0] })
+}
+
+// addedMounts lists the mounts that kubeadm does not know. It adds the CA directories that a host has by itself.
+func (p *pass) addedMounts(i instance) (names []string) {
+	pod, ok := kubeadm.Expected(string(i.program), p.From, p.Stored.Config, kubeadm.Node{})
+	known := append(slices.Collect(maps.Keys(pod.Mounts)), "/etc/pki")
+	for _, dir := range i.mounts {
+		if ok && !mountpath.Covered(known, dir) && !strings.HasSuffix(dir, "/ca-certificates") {
+			names = append(names, "the mount "+dir)
+		}
+	}
+	return names
+}

@@ -1,0 +1,101 @@
+package upgrade
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/host"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/judge/function"
+	"github.com/ktriage/ktriage/internal/model/entity"
+	"github.com/ktriage/ktriage/internal/model/lifecycle"
+)
+
+// restartChecks warn of a component that works only until it restarts, or whose manifest is not the one in effect.
+var restartChecks = []*checks.Check{
+	host.FileMissing, host.KeyMismatch, host.CertRefused, host.EndpointWrong, host.AddressMissing,
+	host.FlagsDiffer, host.ManifestDuplicate, host.RecoveryUnfinished, host.EditUnfinished,
+}
+
+func failsOnRestart(f checks.Finding) bool {
+	return f.Status.Bad() && slices.ContainsFunc(restartChecks, func(c *checks.Check) bool { return c.ID == f.Check })
+}
+
+var seeDiagnosis = checks.Remedy{Title: "read the diagnosis: repeat this command without --upgrade-to", Risk: checks.ReadOnly}
+
+func (p *pass) health() {
+	var blocking, lesser []checks.Finding
+	for _, problem := range p.Diagnosis.Problems {
+		root := problem.Root
+		if problem.Status() != checks.Critical && !slices.ContainsFunc(problem.Findings(), failsOnRestart) {
+			lesser = append(lesser, root)
+			continue
+		}
+		blocking = append(blocking, problem.Findings()...)
+		where := []string{root.Target.String()}
+		for _, f := range problem.Siblings {
+			where = append(where, f.Target.String())
+		}
+		p.add(checks.Critical, now, string(root.Check)+"/"+where[0], "%s: %s", some(where), root.Summary).
+			Problem = diagnose.Hop{Check: root.Check, Target: root.Target}
+	}
+	p.functions(blocking)
+	if len(blocking) == 0 {
+		p.replicas()
+	}
+	if len(lesser) > 0 {
+		p.add(checks.Warning, now, "problems", "the diagnosis has %s, first %s: %s", checks.Count(len(lesser), "warning"), lesser[0].Target, lesser[0].Summary).
+			first(seeDiagnosis)
+	}
+	if unknown := p.Diagnosis.Unknown; len(unknown) > 0 {
+		p.unseen(now, "diagnosis", checks.Count(len(unknown), "finding")+" of the diagnosis, first "+string(unknown[0].Check),
+			unknown[0].Gap.With(cmp.Or(unknown[0].Gap.Remedy, seeDiagnosis.Title)))
+	}
+	if nodes := p.without(lifecycle.APIServer, func(i instance) bool { return i.Host != nil }); len(nodes) > 0 && !p.kind.Managed() {
+		p.unseen(now, "restart", "the files that a restart loads", p.notSeenOn(nodes))
+	}
+}
+
+// functions reports those that no blocker accounts for. A cluster of one node never has redundancy, and can still be upgraded.
+func (p *pass) functions(blocking []checks.Finding) {
+	var unexercised []string
+	for _, f := range diagnose.Functions(p.Findings) {
+		status, verb := checks.Warning, "is impaired"
+		if f.State == function.Fails || len(f.Nodes) > 0 && f.Nodes[0].State == function.Fails {
+			status, verb = checks.Critical, "fails"
+		}
+		reported := len(f.Evidence) > 0 && slices.ContainsFunc(blocking, func(x checks.Finding) bool {
+			return x.Check == f.Evidence[0].Check && x.Target.Is(f.Evidence[0].Target)
+		})
+		if f.State.Bad() && !reported {
+			p.add(status, now, string(f.Name), "the function %q %s: %s", f.Name.Label(), verb, f.Summary).first(seeDiagnosis)
+		} else if f.State == function.Unknown && f.Name != function.Redundancy {
+			unexercised = append(unexercised, f.Name.Label())
+		}
+	}
+	if len(unexercised) > 0 {
+		p.unseen(now, "functions", "functions that were not seen to work",
+			lack("run against the live cluster, with --probe", "%s", strings.Join(unexercised, ", ")))
+	}
+}
+
+// replicas blocks on what is only a warning while the others work: an upgrade restarts those too.
+func (p *pass) replicas() {
+	var down groups[string]
+	for _, i := range p.instances {
+		if i.State() == entity.Down {
+			down.add(string(i.program)+" is down", i.node)
+		}
+	}
+	for _, m := range p.machines.all {
+		if m.controlPlane && m.unready {
+			down.add("kubelet is not Ready", m.name)
+		}
+	}
+	for what, nodes := range down.all {
+		p.add(checks.Critical, now, strings.Fields(what)[0], "%s on %s, and an upgrade restarts the other control-plane nodes", what, some(nodes)).
+			first(seeDiagnosis)
+	}
+}

@@ -1,0 +1,133 @@
+package upgrade
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/ktriage/ktriage/internal/advise/edit"
+	"github.com/ktriage/ktriage/internal/model/lifecycle"
+)
+
+// A refusal is a setting with which a program does not start.
+type refusal struct {
+	program            lifecycle.Program
+	name, setting, why string
+	hop                int         // 0 if it is not known whether any hop refuses it
+	change, provided   string      // what to do, and on which condition
+	edit               edit.Change // the same for ktriage fix, if today's version accepts the result
+}
+
+// releaseAt returns the minor version of a program after a hop.
+func (p *pass) releaseAt(program lifecycle.Program, hop int) int {
+	if program == lifecycle.Etcd {
+		return p.etcdAfter(hop).Minor
+	}
+	return hop
+}
+
+// refused completes r with the first hop that refuses it. It returns nothing if all accept it.
+func (p *pass) refused(r refusal, known bool, span lifecycle.Span, locked func(minor int) bool) []refusal {
+	if !known {
+		r.why = "it is not in ktriage's tables"
+		return []refusal{r}
+	}
+	for _, r.hop = range p.Hops {
+		switch minor := p.releaseAt(r.program, min(r.hop, lifecycle.Newest)); {
+		case !lifecycle.Covers(r.program, minor):
+			continue
+		case span.RemovedBy(minor):
+			r.why = r.program.Release(span.Removed) + " removes it, and does not start with it" + r.why
+		case !span.In(minor):
+			r.why = "it does not exist before " + r.program.Release(span.Added)
+		case locked != nil && locked(minor):
+			r.why = r.program.Release(minor) + " locks it to the other value, and does not start with this one"
+		default:
+			continue
+		}
+		return []refusal{r}
+	}
+	return nil
+}
+
+const unneeded = "nothing depends on it any more"
+
+func (p *pass) refusedFlags(program lifecycle.Program, flags map[string]string) (out []refusal) {
+	for _, name := range slices.Sorted(maps.Keys(flags)) {
+		out = append(out, p.refusedFlag(program, name)...)
+		for item := range strings.FieldsFuncSeq(strings.ReplaceAll(flags[name], " ", ""), func(r rune) bool { return r == ',' }) {
+			switch name {
+			case "feature-gates":
+				gate, value, _ := strings.Cut(item, "=")
+				out = append(out, p.refusedGate(program, strings.TrimPrefix(gate, "kube:"), value, edit.Change{Op: edit.RemoveGate, Name: gate})...)
+			case "enable-admission-plugins", "disable-admission-plugins", "admission-control":
+				r := refusal{program: program, name: item, setting: item + " in --" + name, change: "remove " + item + " from --" + name}
+				if name != "disable-admission-plugins" {
+					r.provided = "something else does the plugin's work"
+				}
+				span, known := lifecycle.LookupPlugin(item)
+				out = append(out, p.refused(r, known, span, nil)...)
+			}
+		}
+	}
+	return out
+}
+
+func (p *pass) refusedFlag(program lifecycle.Program, name string) []refusal {
+	f, known := lifecycle.LookupFlag(program, name)
+	r := refusal{program: program, name: name, setting: "--" + name}
+	var since int // the first release with its successor
+	switch {
+	case f.RenamedTo != "":
+		successor, _ := lifecycle.LookupFlag(program, f.RenamedTo)
+		since, r.change = successor.Added, fmt.Sprintf("rename --%s to --%s", name, f.RenamedTo)
+		r.edit = edit.Change{Op: edit.RenameFlag, Name: name, Value: f.RenamedTo}
+	case f.Gate != "":
+		successor, _ := lifecycle.LookupGate(program, f.Gate)
+		since, r.change = successor.Added, fmt.Sprintf("move the value of --%s to the feature gate %s", name, f.Gate)
+	default:
+		r.change, r.provided, r.edit = "remove --"+name, unneeded, edit.Change{Op: edit.RemoveFlag, Name: name}
+		if f.Note != "" {
+			r.why = fmt.Sprintf(" (%q)", f.Note)
+		}
+	}
+	if since > p.releaseAt(program, p.From) {
+		r.change, r.edit = fmt.Sprintf("with the upgrade to %s and not before, %s", program.Release(since), r.change), edit.Change{}
+	}
+	return p.refused(r, known, f.Span, nil)
+}
+
+func (p *pass) refusedGate(program lifecycle.Program, name, value string, remove edit.Change) []refusal {
+	if name == "AllAlpha" || name == "AllBeta" {
+		return nil
+	}
+	g, known := lifecycle.LookupGate(program, name)
+	on, err := strconv.ParseBool(value)
+	r := refusal{
+		program: program, name: remove.Name + "=" + value, setting: "the feature gate " + name + "=" + value,
+		change: "remove the feature gate " + name, edit: remove,
+	}
+	if on != g.Value {
+		r.provided = unneeded
+	} else if !g.LockedIn(p.releaseAt(program, p.From)) { // today's default may be the other value
+		r.provided = "that value is the running version's default, or " + unneeded
+	}
+	return p.refused(r, known && err == nil, g.Span, func(minor int) bool { return g.Refuses(minor, on) })
+}
+
+// refusedFields reads a KubeletConfiguration. The kubelet ignores a field that it does not know.
+func (p *pass) refusedFields(config map[string]string) (out []refusal) {
+	for _, field := range slices.Sorted(maps.Keys(config)) {
+		if gate, ok := strings.CutPrefix(field, "featureGates."); ok {
+			out = append(out, p.refusedGate(lifecycle.Kubelet, gate, config[field], edit.Change{Op: edit.Remove, Name: field})...)
+		} else if field == "apiVersion" {
+			r := refusal{program: lifecycle.Kubelet, name: field, setting: "a configuration of " + config[field]}
+			r.change = "convert it to " + strings.Join(lifecycle.ConfigVersions(lifecycle.Kubelet, p.to), " or ")
+			span, known := lifecycle.LookupConfig(lifecycle.Kubelet, config[field])
+			out = append(out, p.refused(r, known, span, nil)...)
+		}
+	}
+	return out
+}
