@@ -94,6 +94,7 @@ const (
 	Onset    Flag = "onset"    // its source goes back well before its first occurrence, so that is when it began
 	AtLeast  Flag = "at-least" // its Latency covers only a part of the delay
 	Dominant Flag = "dominant" // the client gives the API servers most of their work
+	Metadata Flag = "metadata" // the failing list is one that the garbage collector and the quota controller wait for
 )
 
 // A Quantity names a magnitude of a finding, in base units.

@@ -45,6 +45,7 @@ func run(p *checks.Pass, c *interpret.Check) {
 		for _, a := range found {
 			a.checkSubject(p)
 			from := sourceOf(a.log, a.hit.Emitter)
+			from.about = a.remote()
 			if bySource[from] == nil {
 				sources = append(sources, from)
 			}
@@ -58,6 +59,9 @@ func run(p *checks.Pass, c *interpret.Check) {
 	for _, from := range sources {
 		all := order(bySource[from])
 		of := names.target(all[0].topic(c), all[0].log, all[0].hit)
+		if node := from.about; node != "" {
+			of = collectors.Target{Component: collectors.Nodes, Name: node, Node: node}
+		}
 		if byTarget[of.String()] == nil {
 			targets = append(targets, of)
 		}
@@ -68,7 +72,10 @@ func run(p *checks.Pass, c *interpret.Check) {
 	}
 	targets, excess := mostImportant(targets, byTarget)
 	for i, of := range targets {
-		v := report(p, c, of, byTarget[of.String()])
+		all := byTarget[of.String()]
+		lists := describeLists(t, all)
+		v := report(p, c, of, all)
+		observeLists(v, all[0], lists)
 		if worst = max(worst, v.Status); i == 0 && excess > 0 {
 			v.Saw(logs.Seen, "also", fmt.Sprintf("%d more targets are not listed", excess), "", "")
 		}

@@ -41,6 +41,10 @@
 // The same source includes the next file of a rotated log and the log of the next container. In a bundle, a log counts as
 // silent until the bundle was collected. An error that returns three times after a line of recovery is recurring.
 //
+// A slow list of 4 MiB or 5,000 objects is large. Large lists are summed by resource and reported as a cause, unless they
+// mostly waited for raft, the disk was slow too, or they ran for under a quarter of the time in which requests were slow.
+// From 100 MiB they are a cause in any case.
+//
 // A match counts in any log, but a check passes only on a log of its own component. If that log was cut short, the check
 // is unknown.
 //

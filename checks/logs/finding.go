@@ -178,7 +178,7 @@ func observe(v *checks.Verdict, l *logs.Log, a assessment) {
 
 // node returns the node that a hit is about, or "".
 func (r reading) node() string {
-	if r.Entry.Has(interpret.Typed) {
+	if r.remote() != "" || r.Entry.Has(interpret.Typed) && (r.hit.Entities["node"] != "" || !interpret.Emitter(r.hit.Emitter).Daemon()) {
 		return cmp.Or(r.hit.Entities["node"], r.log.Node)
 	}
 	if _, err := netip.ParseAddr(r.log.Host); err == nil || r.hit.Object != "" || slices.Contains(r.log.Aliases, r.log.Host) { // other findings know nodes by name
@@ -218,6 +218,8 @@ func program(l *logs.Log, a assessment) condition.Program {
 		by = c.Logs[0] // others only relay its errors
 	}
 	switch kind, _ := a.Condition(); {
+	case a.remote() != "":
+		return condition.Kubelet
 	case kind == condition.RuntimeDown:
 		return condition.Runtime
 	case kind == condition.PodsNotScheduled:

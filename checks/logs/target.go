@@ -12,8 +12,16 @@ import (
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
-// A source is a process or, if that is not known, a host's lines in a file.
-type source struct{ writer, file, host string }
+// A source is a process or, if that is not known, a host's lines in a file. What it says about another node is kept apart.
+type source struct{ writer, file, host, about string }
+
+// remote returns the node that a hit is about in place of its writer, or "".
+func (r reading) remote() string {
+	if r.Entry.Has(interpret.Remote) {
+		return r.Entities["node"]
+	}
+	return ""
+}
 
 func sourceOf(l *logs.Log, emitter string) source {
 	if t, ok := l.Writer(emitter); ok {

@@ -66,7 +66,7 @@ func (a assessment) current() bool {
 func (a assessment) suspect() bool {
 	// The garbage collector keeps watching a deleted CRD for days, and nothing waits for that.
 	optional := a.Entities["optional"] != ""
-	return a.steady() && !optional && a.hit.Follows == "" && a.Entry.Trouble() && a.history.Repair == ""
+	return a.steady() && !optional && (!a.hit.Large() || a.status.Bad()) && a.hit.Follows == "" && a.Entry.Trouble() && a.history.Repair == ""
 }
 
 // byImportance orders the hits of one process: what it keeps logging, what else holds now, what
@@ -101,6 +101,14 @@ func (r reading) weigh() assessment {
 		a.why = "it concerns one application, whose pods keep running"
 		return a
 	}
+	if r.bystander() {
+		a.why = "other requests were slow without them"
+		return a
+	}
+	if r.unawaited() {
+		a.why = "no controller is seen to wait for it"
+		return a
+	}
 	for _, s := range r.episodes() {
 		if a.why = r.excuse(s); a.why == "" {
 			a.episodes = append(a.episodes, s)
@@ -133,11 +141,25 @@ func (r reading) tenantsOwn() bool {
 	return !r.log.Excerpt && r.log.Role != "" && r.Entry.Kind == interpret.Cause && r.Entry.Condition == condition.AutoscalingFailing
 }
 
+// unawaited reports whether a metadata informer has merely outlived its CRD.
+func (r reading) unawaited() bool {
+	kind, _ := r.Condition()
+	return r.Entities["optional"] != "" && kind == condition.APIRemoved && !slices.ContainsFunc(r.log.Hits, func(h logs.Hit) bool {
+		e := interpret.Lookup(h.Entry)
+		return h.Fatal || e != nil && e.Condition == condition.DiscoveryFailing && h.Entities["optional"] == ""
+	})
+}
+
 // reportedBy returns the check that says more about the same error: from the same lines or, for a bare
 // connection error, from other lines that name its address and the operation that it broke.
 func (r reading) reportedBy() string {
 	if r.hit.Follows != "" && r.Entry.Kind != interpret.Symptom {
 		return r.hit.Follows
+	}
+	for _, other := range r.log.Hits {
+		if r.Entry.Yields != "" && other.Entry == r.Entry.Yields && other.Count >= r.hit.Count && r.hit.Last.Sub(other.Last).Abs() < time.Second {
+			return other.ID
+		}
 	}
 	peer := r.hit.Entities["peer"]
 	if r.Entry.Kind != interpret.Error || r.Operation != nil || r.Fatal || peer == "" {
@@ -164,6 +186,8 @@ func (r reading) excuse(s logs.Span) string {
 	case stopsInstaller, r.hit.Holds && !r.Entry.Has(interpret.Frequent):
 	case r.passed(s) && !r.hit.Grave():
 		return "only early in the log, which went on without it"
+	case r.Error.Has(interpret.Race) && s.Count < manyLines && !r.persists(s):
+		return "a retry usually succeeds, and no object is seen to wait"
 	case r.tooFew(s):
 		return "too few to be a problem"
 	case r.Entry.Has(interpret.Transient) && (r.log.Ready && r.vague() || !r.open(s) && !r.persists(s)):

@@ -2,8 +2,10 @@ package evidence
 
 import (
 	"bytes"
+	"cmp"
 	"strings"
 
+	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/internal/model/distro"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/logline"
@@ -49,6 +51,7 @@ func (r *signReader) line(l *logline.Line) {
 
 // recognise adds what the objects and units show to the signs in the text, and decides on the distribution.
 func (e *Evidence) recognise() {
+	e.release = cmp.Or(e.release, logs.ServerVersion(e.logs))
 	if e.distribution != nil {
 		return
 	}

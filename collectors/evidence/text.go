@@ -175,7 +175,7 @@ func (e *Evidence) finish(f *textFile, cut error) error {
 	}
 	e.requests = append(e.requests, f.requests...)
 	switch l := f.endLog(); {
-	case f.recognised || reportsError(l) || slices.ContainsFunc(f.sections, reportsError):
+	case f.recognised || len(l.Versions) > 0 || reportsError(l) || slices.ContainsFunc(f.sections, reportsError):
 		l.Truncated, l.Emitters = cut != nil, append(l.Emitters, f.tools...)
 		if l.Period && l.Lines == 0 && len(f.sections) == 0 {
 			e.skip(f.name, "it has no line in the chosen period")

@@ -40,11 +40,20 @@ type tracked struct {
 	reached        time.Time        // the latest time in the log up to its last line
 	resumed        time.Time        // the first line of the process after its exit
 	pauses         [3]time.Duration // the latest of a second or more
+	forms          []byForm         // of each of Lists
 }
 
 // record counts a line under each of its readings.
 func (r *Reader) record(matches []interpret.Match, by interpret.Emitter, l *logline.Line) {
+	r.recordList(matches, by, l, nil)
+}
+
+// recordList is record for a line that may report a large list, which counts once however many lines do.
+func (r *Reader) recordList(matches []interpret.Match, by interpret.Emitter, l *logline.Line, large *interpret.List) {
 	took, redacted := duration(l.Text), false
+	if large != nil {
+		took = large.Took
+	}
 	for i := 0; i < len(matches); i++ {
 		m := matches[i]
 		p := r.processOf(by, l, m)
@@ -54,7 +63,7 @@ func (r *Reader) record(matches []interpret.Match, by interpret.Emitter, l *logl
 		}
 		key, h := r.find(key)
 		if quoted := h == nil || took > h.Worst; quoted && !redacted { // most lines are only counted
-			if redacted = true; interpret.Redact(l) {
+			if redacted = true; interpret.Redact(l) && !byFields(m, l) {
 				matches, _ = new(interpret.Scanner).Classify(by, l) // the caller still has the others
 				i--
 				continue
@@ -62,6 +71,14 @@ func (r *Reader) record(matches []interpret.Match, by interpret.Emitter, l *logl
 		}
 		if h == nil {
 			h = r.newHit(key)
+		}
+		if large != nil && !h.addList(*large, took) {
+			continue
+		}
+		if m.Entry.Has(interpret.Request) {
+			if q, ok := interpret.ListOf(l.Text); ok {
+				h.addList(q, took)
+			}
 		}
 		if h.Count == 0 || took > h.Worst {
 			d := m.Describe(l)

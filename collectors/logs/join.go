@@ -17,6 +17,7 @@ import (
 // a rotated or split log, or the log of the container that replaced it.
 func (t *Tally) join() {
 	t.Logs = slices.Clone(t.Logs)
+	t.compareVersions()
 	chains := map[string][]*Log{}
 	for i := range t.Logs {
 		if l := &t.Logs[i]; !slices.Contains(l.Emitters, string(interpret.Events)) {
@@ -161,5 +162,6 @@ func (h *Hit) prepend(earlier Hit) {
 		}
 	}
 	h.First, h.Count, h.Episodes = earlier.First, h.Count+earlier.Count, append(before, after...)
+	h.Lists = SumLists(earlier.Lists, h.Lists)
 	h.Worst, h.Bursts = max(h.Worst, earlier.Worst), slices.Concat(earlier.Bursts, h.Bursts)
 }

@@ -50,6 +50,7 @@ type Reader struct {
 	repeated    map[string]*Repeated
 	template    []byte
 	activities  activity.Tracker
+	fields      fields
 
 	lastError      logline.Line
 	lastErrorKnown bool // the catalogue has it
@@ -119,6 +120,7 @@ func (r *Reader) AddLine(l logline.Line) {
 	for _, m := range cleared {
 		r.clear(m, by, &l)
 	}
+	matches = r.readFields(matches, by, &l)
 	fatal := len(matches) > 0 && matches[0].Fatal
 	if !l.At.IsZero() {
 		r.dated, r.datedAt = l.At, r.log.Lines
@@ -246,7 +248,7 @@ func (r *Reader) Log() Log {
 		if h.Last.IsZero() {
 			h.Followed = l.Lines - t.lines
 		}
-		h.Episodes, h.Bursts = slices.Clone(h.Episodes), slices.Clone(h.Bursts)
+		h.Episodes, h.Bursts, h.Lists = slices.Clone(h.Episodes), slices.Clone(h.Bursts), SumLists(h.Lists)
 		if run := r.runs[t.process]; run != nil && (len(r.runs) > 1 || run.Exited != l.Exited) {
 			h.Run = new(*run)
 		}

@@ -39,6 +39,7 @@ type Log struct {
 	Start      time.Time  `json:"start,omitzero"`   // the last start of a process
 	Latest     string     `json:"latest,omitempty"` // the name of the last file that continues it, if one does
 	Recoveries []Recovery `json:"recoveries,omitempty"`
+	Versions   []Version  `json:"versions,omitempty"`
 
 	Container Container `json:"container,omitzero"`
 	Host      string    `json:"host,omitempty"`    // where a file was written, if it tells
@@ -87,6 +88,7 @@ type Hit struct {
 	Relapses  int               `json:"relapses,omitempty"` // how often it came back after recovery, in its last episode
 	Episodes  []Span            `json:"episodes,omitempty"` // oldest first
 	Bursts    []Burst           `json:"bursts,omitempty"`   // the same lines, divided at much shorter pauses
+	Lists     []Lists           `json:"lists,omitempty"`    // the LIST requests among them, the heaviest first
 
 	Lasted time.Duration `json:"lasted,omitempty"` // how long its object's status shows that it has held, if it does
 

@@ -25,7 +25,8 @@ leaks and object leaks. A kubeconfig is enough.
 It measures request rates for one --window. For a second one it watches the
 metadata of the most written resources and samples API Priority and Fairness.
 Secret data is never fetched. A ~ marks an estimate. Given an audit log, it
-shows the busiest minute of each heavy client.
+shows the busiest minute of each heavy client. Given the log of etcd or the API
+server, it sums the slow, large lists by resource.
 
 Exit codes: 0, 3 incomplete data, 64 usage error. To fail on a finding, use
 ktriage doctor.`,

@@ -212,6 +212,8 @@ func (s Subject) harm() trait.Harm {
 		return trait.Namespace
 	case h == trait.Risk && s.Has(c.Failure) && !s.Observation.Logged:
 		return trait.Service
+	case h == trait.Risk && s.Has(c.Dominant) && s.Observation.Logged: // only what was slow or failed is logged
+		return trait.Requests
 	case h == trait.Workloads && blamed == trait.Namespace:
 		return blamed
 	case h == trait.Container && s.controlPlane():

@@ -126,7 +126,7 @@ var table = map[c.Kind]row{
 	c.APIDegraded:         {Symptom, Service, Heterogeneous},
 	c.APIEndpointsEmpty:   {Symptom, Service, 0},
 	c.APILeaseStale:       {Symptom, Service, 0},
-	c.ExpensiveLists:      {Located, Risk, Latent},
+	c.ExpensiveLists:      {Located, Risk, Latent | Shared},
 	c.ListStorm:           {Specific, Requests, Latent},
 	c.WatchLeak:           {Specific, Requests, Latent},
 	c.SeatsExhausted:      {Located, Service, 0},

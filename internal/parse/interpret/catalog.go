@@ -63,9 +63,22 @@ const (
 	AddOn     Flag = "addon"     // written by an add-on that every namespace depends on
 	Retried   Flag = "retried"   // its writer tries again within seconds, so it repeats while it lasts
 	Relayed   Flag = "relayed"   // ignored in the status of a Node, which the node checks report
+	Request   Flag = "request"   // names an API request, so lists are counted by resource
+	Race      Flag = "race"      // an error that the next attempt usually does not meet
+	Remote    Flag = "remote"    // is about the kubelet of the node that it names, not about its writer
+	OwnSteps  Flag = "own-steps" // the remedies of its check do not apply
 )
 
-var flags = []Flag{Critical, Startup, Transient, Frequent, Exited, Routine, Root, Broad, Fallback, Typed, Split, AddOn, Retried, Relayed, Completes}
+var flags = []Flag{Critical, Startup, Transient, Frequent, Exited, Routine, Root, Broad, Fallback, Typed, Split, AddOn, Retried, Relayed, Completes, Request, Race, Remote, OwnSteps}
+
+// Writers limits who can write the messages of a check. By default any program can.
+type Writers string
+
+// The limits.
+const (
+	ClusterSoftware Writers = "cluster"    // not the other services in a host's journal
+	ComponentsOnly  Writers = "components" // not other pods
+)
 
 // A Risk says what a remedy can do. The values are those of checks.Risk.
 type Risk string
@@ -108,6 +121,7 @@ type Check struct {
 	ID, Component, Title, Why string
 
 	Logs      []Emitter // whose log it needs in order to pass; empty for any
+	Writers   Writers
 	Condition condition.Kind
 	Remedies  []Remedy
 	Entries   []*Entry
@@ -124,6 +138,7 @@ type Entry struct {
 	Emitters  []Emitter
 	Condition condition.Kind
 	Class     string
+	Yields    string // the ID of an entry
 	Wordings  []Wording
 	Remedies  []Remedy
 	Yes, No   []string

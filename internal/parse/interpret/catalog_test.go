@@ -29,6 +29,9 @@ func TestEntriesAreComplete(t *testing.T) {
 		if slices.ContainsFunc(e.Wordings, func(w Wording) bool { return w.Sources == nil }) {
 			t.Errorf("%s needs a source below its last match", e.ID)
 		}
+		if e.Yields != "" && Lookup(e.Yields) == nil {
+			t.Errorf("%s yields to the unknown entry %s", e.ID, e.Yields)
+		}
 		if len(Match{Entry: e}.Remedies()) == 0 {
 			t.Errorf("%s has no remedy that works without entities", e.ID)
 		}

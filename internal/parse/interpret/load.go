@@ -81,6 +81,10 @@ func (c *Check) set(key, value string) (err error) {
 		c.Why = value
 	case "condition":
 		c.Condition = condition.Kind(value)
+	case "writers":
+		if c.Writers = Writers(value); c.Writers != ClusterSoftware && c.Writers != ComponentsOnly {
+			return fmt.Errorf("unknown writers %q", value)
+		}
 	case "logs":
 		c.Logs, err = wordsOf(value, slices.Concat(emitters, hostTools))
 	default:
@@ -136,6 +140,8 @@ func (e *Entry) set(key, value string) (err error) {
 		e.Condition = condition.Kind(value)
 	case "class":
 		e.Class = value
+	case "yields":
+		e.Yields = value
 	case "as":
 		for _, p := range e.match {
 			p.class = cmp.Or(p.class, value)

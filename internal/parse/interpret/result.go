@@ -98,6 +98,8 @@ func render(say string, entities map[string]string) string {
 func (m Match) Remedies() []Remedy {
 	all := slices.Concat(m.Entry.Remedies, m.Entry.Check.Remedies)
 	switch {
+	case m.Entry.Has(OwnSteps):
+		all = m.Entry.Remedies
 	case m.Error == nil:
 	case m.Entry.Kind == Symptom:
 		all = slices.Concat(m.Error.Remedies, all)

@@ -49,6 +49,9 @@ func TestTypedEntriesIgnoreTheDisplayText(t *testing.T) {
 		UnitRestarted, PodRestarts, LogRequestsFail} {
 		check(logline.Line{Entry: string(m)}, string(m))
 	}
+	for _, m := range []Measurement{LargeEtcdRange, LargeAPIList, VersionNewer, VersionOlder, VersionOfTool, EtcdMinorSkipped, KubernetesMinorSkipped} {
+		check(logline.Line{Entry: string(m)}, string(m))
+	}
 	for _, e := range entries() {
 		if e.Has(Typed) && !tested[e.ID] {
 			t.Errorf("%s has no case", e.ID)

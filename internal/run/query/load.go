@@ -8,6 +8,7 @@ import (
 	patterns "github.com/ktriage/ktriage/checks/load"
 	files "github.com/ktriage/ktriage/checks/offline"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/internal/judge/load"
 	"github.com/ktriage/ktriage/internal/parse/audit"
 	"github.com/ktriage/ktriage/internal/parse/offline"
@@ -43,13 +44,17 @@ func Load(ctx context.Context, env *run.Env, src run.Options, opts LoadOptions) 
 	survey := spec.Investigate(ctx, snap, load.Options{Span: o.Window, Everything: true, Include: opts.Resources})
 	findings := checks.RunWith(load.With(snap, survey), patterns.All, env.Config.Tuning)
 	var audited *audit.Summary
+	var logged logs.Tally
 	if len(src.From) > 0 {
-		snap = collectors.Collect(ctx, o.Source, snap.At, 0, collectors.Options{Recorder: spec.Recorder}, offline.Audit).Snapshot
+		snap = collectors.Collect(ctx, o.Source, snap.At, 0, collectors.Options{Recorder: spec.Recorder}, offline.Audit, logs.Seen).Snapshot
+		logged, _ = logs.Seen.One(snap) // most inputs have no logs
 		if summary, gap := offline.Audit.One(snap); gap == nil {
 			audited, findings = &summary, append(findings, checks.RunWith(snap, auditChecks(), env.Config.Tuning)...)
 		}
 	}
-	return loadview.New(o.Name, survey, audited, findings, opts.Limit, env.Connection), keep()
+	doc := loadview.New(o.Name, survey, audited, findings, opts.Limit, env.Connection)
+	doc.AddLogs(logged, opts.Limit)
+	return doc, keep()
 }
 
 func auditChecks() []*checks.Check {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/internal/advise"
 	"github.com/ktriage/ktriage/internal/advise/command"
 	"github.com/ktriage/ktriage/internal/judge/load"
@@ -28,6 +29,7 @@ type Load struct {
 	Objects       []Row          `json:"objects"`
 	Readers       []Row          `json:"readers"`
 	Owners        []Owner        `json:"owners"`
+	Logged        []Logged       `json:"largeLists,omitempty"`
 	Database      *load.Database `json:"database,omitempty"`
 	Gaps          []load.Gap     `json:"gaps"`
 }
@@ -67,6 +69,12 @@ type Owner struct {
 	Resource string `json:"resource"`
 	sample.Family
 	AtLeast bool `json:"atLeast,omitempty"`
+}
+
+// Logged is the slow, large lists of a resource in the logs of one component.
+type Logged struct {
+	By collectors.Component `json:"loggedBy"`
+	logs.Lists
 }
 
 // requestCost ranks a request like so many bytes.
@@ -117,6 +125,21 @@ func New(source string, s *load.Survey, audited *audit.Summary, findings []check
 		return r.RequestBytes + r.GetBytes + r.ListVolume() + r.WatchBytes + requestCost*requests
 	})
 	return d
+}
+
+// AddLogs adds the large lists in component logs, with at most limit rows for each component unless that is 0.
+func (d *Load) AddLogs(t logs.Tally, limit int) {
+	add := func(by collectors.Component, sums []logs.Lists) {
+		for _, s := range sums[:min(len(sums), cmp.Or(limit, len(sums)))] {
+			d.Logged = append(d.Logged, Logged{by, s})
+		}
+	}
+	etcd, api := t.LargeLists()
+	add(collectors.Etcd, etcd)
+	add(collectors.APIServer, api)
+	if len(d.Logged) > 0 && len(d.Resources)+len(d.Writers)+len(d.Readers) == 0 {
+		d.Gaps = []load.Gap{{What: "writes and other reads", Gap: collectors.Gapf(collectors.OutOfScope, "logs show only slow requests")}}
+	}
 }
 
 // Complete reports whether nothing is missing but what is never read.

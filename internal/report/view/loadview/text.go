@@ -49,6 +49,15 @@ func (d *Load) Text() string {
 		}
 		return []string{o.Resource + " " + o.Origin.String(), cmp.Or(o.Manager, unattributed), count}
 	})
+	table(&out, d.Logged, 3, "LARGE LISTS,LOG,SLOWEST CLIENT,REQUESTS,BYTES,MAX OBJECTS,MAX TIME", func(l Logged) []string {
+		objects := "-"
+		if l.MostObjects > 0 {
+			objects = fmt.Sprint(l.MostObjects)
+		}
+		return []string{
+			l.Resource, string(l.By), cmp.Or(l.Client, unattributed), fmt.Sprint(l.Requests), bytes("", float64(l.Bytes)), objects, checks.Seconds(l.MostSeconds),
+		}
+	})
 	if d.Database != nil {
 		line("Database: %s", d.Database)
 	}
