@@ -1,6 +1,7 @@
 package upgrade
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -31,14 +32,17 @@ func (p *pass) edits() {
 		return
 	}
 	fleet := sibling.Read(p.entities)
-	var stateful, others groups[overwrite]
+	var stateful, others, patched, moved groups[overwrite]
 	var uncompared []string
 	for _, i := range p.instances {
 		differences, compared := fleet.Overwritten(condition.Program(i.program), i.node, p.Stored)
 		if !compared && slices.Contains(controlPlane, i.program) && !slices.Contains(uncompared, i.node) {
 			uncompared = append(uncompared, i.node)
 		}
-		names := p.addedMounts(i)
+		var names, fields []string // that kubeadm's configuration can hold, and that only a patch can
+		if names = p.addedMounts(i); i.program == lifecycle.Etcd {
+			names, fields = nil, names
+		}
 		for _, d := range differences {
 			if !p.isEdit(i, d) {
 				continue
@@ -46,13 +50,34 @@ func (p *pass) edits() {
 			all := cluster.StatefulFlags()
 			if n := slices.IndexFunc(all, func(f cluster.StatefulFlag) bool { return "--"+f.Name == d.Name }); n >= 0 && d.Value != "" {
 				stateful.add(overwrite{i.program, d.Name, all[n].Dependents}, i.node)
+			} else if p.locatesData(i, d) {
+				moved.add(overwrite{program: i.program, settings: d.String()}, i.node)
+			} else if d.Aspect == sibling.PodFields || d.Aspect == sibling.Probes {
+				fields = append(fields, d.Name)
 			} else {
 				names = append(names, d.Name)
 			}
 		}
+		if len(fields) > 0 {
+			patched.add(overwrite{program: i.program, settings: strings.Join(fields, ", ")}, i.node)
+		}
 		if len(names) > 0 {
 			others.add(overwrite{program: i.program, settings: strings.Join(names, ", ")}, i.node)
 		}
+	}
+	n := 0
+	for x, nodes := range moved.all {
+		n++
+		keep := editStored(x.program, "set etcd.local.dataDir to the data's directory on the host; if the nodes differ, or for a WAL directory, use --patches")
+		if x.program != lifecycle.Etcd {
+			keep.Title = "set etcd.external.endpoints to the present servers"
+		}
+		p.add(checks.Critical, now, fmt.Sprintf("%s/%s/data-%d", x.program, nodes[0], n),
+			"kubeadm would start %s on %s on stale or empty data: %s", x.program, some(nodes), x.settings).first(keep)
+	}
+	for x, nodes := range patched.all {
+		p.add(checks.Warning, now, fmt.Sprintf("%s/%s/pod", x.program, nodes[0]), "kubeadm may overwrite these fields of %s on %s: %s", x.program, some(nodes), x.settings).
+			first(checks.Remedy{Title: "pass what must stay to kubeadm upgrade with --patches", Unless: "kubeadm's extraEnvs or timeouts set it", Risk: checks.Safe})
 	}
 	for x, nodes := range stateful.all {
 		p.overwritten(x, nodes, "/"+strings.TrimPrefix(x.settings, "--"), "; "+x.dependents+" depend on it, and may become unusable")
@@ -70,6 +95,9 @@ func (p *pass) edits() {
 
 func (p *pass) overwritten(x overwrite, nodes []string, suffix, harm string) {
 	keep := editStored(x.program, "add what must stay to kubeadm's extraArgs, and its files to extraVolumes")
+	if x.program == lifecycle.Etcd { // it has no extraVolumes
+		keep.Title = "add what must stay to etcd.local.extraArgs"
+	}
 	if keep.Unless = "you pass it to kubeadm upgrade with --patches"; x.program == lifecycle.Kubelet {
 		keep.Title = "add what must stay to " + storeOf(x.program) + ", which all nodes share"
 	}
@@ -77,10 +105,19 @@ func (p *pass) overwritten(x overwrite, nodes []string, suffix, harm string) {
 		"kubeadm will overwrite what differs from its stored configuration in %s on %s: %s%s", x.program, some(nodes), x.settings, harm).first(keep)
 }
 
+// locatesData reports whether a difference is in where the cluster's data is, as after a restore to another directory.
+func (p *pass) locatesData(i instance, d sibling.Difference) bool {
+	if i.program != lifecycle.Etcd {
+		return d.Name == "--etcd-servers" && p.Stored.Config.Etcd.External != nil &&
+			!slices.ContainsFunc(strings.Split(d.Others, ","), func(server string) bool { return strings.Contains(d.Value, server) })
+	}
+	return d.Name == "--data-dir" || d.Name == "--wal-dir" || d.Aspect == sibling.HostPaths && d.Others == cmp.Or(p.Stored.Config.Etcd.Local.DataDir, "/var/lib/etcd")
+}
+
 // isEdit leaves out what another version of kubeadm wrote into etcd's manifest, and a flag that is already reported as removed.
 func (p *pass) isEdit(i instance, d sibling.Difference) bool {
 	name := strings.TrimPrefix(d.Name, "--")
-	if _, added := p.lasting(i)[name]; i.program == lifecycle.Etcd && (d.Aspect == sibling.Probes || d.Aspect == sibling.Flags && !added) {
+	if _, added := p.lasting(i)[name]; i.program == lifecycle.Etcd && (strings.Contains(d.Name, "Probe") || d.Aspect == sibling.Flags && !added && !p.locatesData(i, d)) {
 		return false
 	}
 	return d.Aspect != sibling.Flags || !slices.ContainsFunc(p.refusedFlag(i.program, name), func(r refusal) bool { return r.hop == p.Hops[0] })

@@ -60,7 +60,7 @@ func (p *pass) health() {
 
 // functions reports those that no blocker accounts for. A cluster of one node never has redundancy, and can still be upgraded.
 func (p *pass) functions(blocking []checks.Finding) {
-	var unexercised []string
+	var unexercised, idle []string
 	for _, f := range diagnose.Functions(p.Findings) {
 		status, verb := checks.Warning, "is impaired"
 		if f.State == function.Fails || len(f.Nodes) > 0 && f.Nodes[0].State == function.Fails {
@@ -71,9 +71,17 @@ func (p *pass) functions(blocking []checks.Finding) {
 		})
 		if f.State.Bad() && !reported {
 			p.add(status, now, string(f.Name), "the function %q %s: %s", f.Name.Label(), verb, f.Summary).first(seeDiagnosis)
-		} else if f.State == function.Unknown && f.Name != function.Redundancy {
+		} else if f.State == function.Unknown && (f.Name == function.Read || f.Name == function.Write) {
 			unexercised = append(unexercised, f.Name.Label())
+		} else if f.State == function.Unknown && f.Name != function.Redundancy {
+			idle = append(idle, f.Name.Label())
 		}
+	}
+	if len(unexercised) > 0 {
+		unexercised = append(unexercised, idle...)
+	} else if len(idle) > 0 { // as on any quiet cluster; their components were checked
+		p.add(checks.Warning, now, "functions", "functions that were not exercised: %s", strings.Join(idle, ", ")).
+			first(checks.Remedy{Title: "repeat this check with --probe", Risk: checks.Safe})
 	}
 	if len(unexercised) > 0 {
 		p.unseen(now, "functions", "functions that were not seen to work",

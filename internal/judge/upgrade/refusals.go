@@ -62,6 +62,22 @@ func (p *pass) refusedFlags(program lifecycle.Program, flags map[string]string) 
 			case "feature-gates":
 				gate, value, _ := strings.Cut(item, "=")
 				out = append(out, p.refusedGate(program, strings.TrimPrefix(gate, "kube:"), value, edit.Change{Op: edit.RemoveGate, Name: gate})...)
+			case "runtime-config":
+				if key, _, _ := strings.Cut(item, "="); slices.ContainsFunc(lifecycle.RemovedAPIs(), func(api lifecycle.API) bool {
+					return api.RemovedBy(p.to) && strings.HasPrefix(key+"/", api.Group+"/"+api.Version+"/")
+				}) {
+					out = append(out, refusal{
+						program: program, name: key, setting: key + " in --" + name,
+						why: "resources of that version are removed, and the API server does not start once the version itself is",
+					})
+				}
+			case "show-hidden-metrics-for-version":
+				if hop, stale := p.firstHop(func(hop int) bool { return MinorOf(item) != hop-1 }); stale {
+					out = append(out, refusal{
+						program: program, name: name, setting: "--" + name + "=" + item, hop: hop, why: fmt.Sprintf("1.%d accepts only 1.%d", hop, hop-1),
+						change: "remove --" + name, provided: unneeded, edit: edit.Change{Op: edit.RemoveFlag, Name: name},
+					})
+				}
 			case "enable-admission-plugins", "disable-admission-plugins", "admission-control":
 				r := refusal{program: program, name: item, setting: item + " in --" + name, change: "remove " + item + " from --" + name}
 				if name != "disable-admission-plugins" {
@@ -89,6 +105,9 @@ func (p *pass) refusedFlag(program lifecycle.Program, name string) []refusal {
 		since, r.change = successor.Added, fmt.Sprintf("move the value of --%s to the feature gate %s", name, f.Gate)
 	default:
 		r.change, r.provided, r.edit = "remove --"+name, unneeded, edit.Change{Op: edit.RemoveFlag, Name: name}
+		if program == lifecycle.Etcd && name == "enable-v2" {
+			r.provided = "the v2 keys are exported and deleted (etcd 3.6 does not start with any)"
+		}
 		if f.Note != "" {
 			r.why = fmt.Sprintf(" (%q)", f.Note)
 		}

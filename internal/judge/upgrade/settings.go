@@ -48,7 +48,7 @@ func (p *pass) settings() {
 			unseen.add(strings.Join(nodes, ","), string(program))
 		}
 	}
-	for _, r := range p.refusedFields(p.Stored.Kubelet) {
+	for _, r := range slices.Concat(p.refusedFields(p.Stored.Kubelet), p.doubledFlags()) {
 		found.add(r, stored)
 	}
 	for r, nodes := range found.all {
@@ -84,6 +84,24 @@ func (p *pass) lasting(i instance) map[string]string {
 		}
 	}
 	return flags
+}
+
+// doubledFlags lists etcd's extraArgs beside which kubeadm will write their successors. etcd exits on such a pair.
+func (p *pass) doubledFlags() (out []refusal) {
+	for _, name := range slices.Sorted(maps.Keys(p.Stored.Config.ExtraArgs(string(lifecycle.Etcd)))) {
+		f, _ := lifecycle.LookupFlag(lifecycle.Etcd, name)
+		hop, doubled := p.firstHop(func(hop int) bool {
+			pod, _ := kubeadm.Expected(string(lifecycle.Etcd), hop, p.Stored.Config, kubeadm.Node{})
+			return pod.Flags[f.RenamedTo] != "" || f.Gate != "" && strings.Contains(pod.Flags["feature-gates"], f.Gate+"=")
+		})
+		if doubled {
+			out = append(out, refusal{
+				program: lifecycle.Etcd, name: name + "/doubled", setting: "--" + name, hop: hop, change: "remove --" + name,
+				why: fmt.Sprintf("kubeadm 1.%d also writes its successor, and etcd does not start with both", hop),
+			})
+		}
+	}
+	return out
 }
 
 // refuse reports a setting once, with every place that has it.
