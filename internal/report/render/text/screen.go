@@ -117,7 +117,11 @@ func (l *layout) firstProblem(r *report.Report) {
 	}
 	if all := listed(p); len(all) > 0 {
 		s := slices.MaxFunc(all, func(a, b report.Symptom) int { return a.Status.Severity() - b.Status.Severity() })
-		l.detail(background, 0, "- ", "symptom: "+report.ShortName(s.Target)+": "+s.Summary)
+		weight := background
+		if p.Condition == condition.ConfigChanged { // the headline has only the change, and not what it broke
+			weight = deciding
+		}
+		l.detail(weight, 0, "- ", "symptom: "+report.ShortName(s.Target)+": "+s.Summary)
 	}
 	if state := func() { l.state(margin+"- ", r.Course(p), p) }; p.State == condition.PhaseRecurring || p.CauseEnded {
 		l.always(state)
