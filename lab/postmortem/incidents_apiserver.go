@@ -79,7 +79,7 @@ func apiServerIncidents() []Incident {
 				edit_pod kube-apiserver "s|^    - kube-apiserver\$|&\n    - --encryption-provider-config=$file|"`),
 		},
 		Effect: []Step{onNodes(`local_k get --raw /version
-			fails local_k get --raw /api/v1/secrets
+			fails timeout 10 kubectl --server=https://$(address):6443 get --raw /api/v1/secrets # it retries a 429 for minutes
 			logged kube-apiserver 'no matching (key|prefix)|unable to transform|failed to decrypt'`)},
 		Undo: []Step{
 			on("cp-1", `etcdctl del /registry/secrets/default/db-password; rm /shared/key2`),
