@@ -113,7 +113,7 @@ func Count[N int | int64 | int32 | float64](n N, noun string) string {
 		return s + " " + noun
 	}
 	switch {
-	case strings.HasSuffix(noun, "y") && !strings.HasSuffix(noun, "ey"):
+	case strings.HasSuffix(noun, "y") && !strings.HasSuffix(noun, "ey") && !strings.HasSuffix(noun, "ay"):
 		return s + " " + strings.TrimSuffix(noun, "y") + "ies"
 	case strings.HasSuffix(noun, "s"):
 		return s + " " + noun + "es"
