@@ -265,7 +265,7 @@ rules:
   resources: ["configmaps"]
   resourceNames: ["kubeadm-config"]
   verbs: ["get"]
-# ha-flag-drift
+# function-dns, ha-flag-drift
 - apiGroups: [""]
   resources: ["configmaps"]
   resourceNames: ["kubelet-config"]
