@@ -22,8 +22,7 @@ func TestPublishedScores(t *testing.T) {
 	postmortems := countGrades(goldenResults(t, golden+"postmortems/", faults.Postmortems()))
 	grades := countGrades(regression)
 	for _, tt := range []struct{ page, want string }{
-		{"README.md", fmt.Sprintf("the exact cause in %d, only a symptom in %d, missed %d.", grades[Exact], grades[SymptomOnly], grades[Missed])},
-		{"README.md", fmt.Sprintf("[%d regression faults]", grades[Exact]+grades[SymptomOnly]+grades[Missed])},
+		{"docs/validation/README.md", fmt.Sprintf("(fault-matrix.md)? | %d of %d |", grades[Exact], grades[Exact]+grades[SymptomOnly]+grades[Missed])},
 		{"docs/validation/fault-matrix.md", Summary(regression)},
 		{"docs/validation/fault-matrix-node.md", Summary(goldenResults(t, golden+"node/", faults.Node()))},
 		{"docs/validation/postmortems.md", fmt.Sprintf("All %d are exact", postmortems[Exact])},
