@@ -20,6 +20,9 @@ import (
 var weighty = lazyregexp.New(`encr|auth|admi|account|etcd|cert|key|ca-|tls|data|dir|initial|oidc|token|audit|cidr|range|url|config|anon|elect|name|` +
 	`addr|bind|listen|cipher|crl|polic|webhook|storage|prefix|quota`)
 
+// drastic matches the flags that turn a verification off, or lead to other data.
+var drastic = lazyregexp.New(`skip|insecure|auto-tls|always-allow|^etcd-prefix|overrides|^config-file|^discovery|cluster-token|^wal-dir`)
+
 // unknownFlag corrects a mistyped or renamed flag, or removes one that the component can do without.
 func (p patient) unknownFlag(name string) checks.Remedy {
 	if !plain(name) {
@@ -31,8 +34,15 @@ func (p patient) unknownFlag(name string) checks.Remedy {
 	if r, renamed := p.renamed(name); renamed {
 		return r
 	}
-	if meant := p.meant(name); meant != "" {
-		return p.introducing(meant, p.edit(fmt.Sprintf("correct --%s to --%s", name, meant), edit.Change{Op: edit.RenameFlag, Name: name, Value: meant}))
+	if meant := p.meant(name); meant != "" && !strings.HasPrefix(meant, "unsafe-") && !strings.HasPrefix(meant, "force-") {
+		r := p.edit(fmt.Sprintf("correct --%s to --%s", name, meant), edit.Change{Op: edit.RenameFlag, Name: name, Value: meant})
+		if drastic().MatchString(meant) {
+			r.If = "--" + meant + " is meant to take effect"
+			if p.component == string(cluster.RoleEtcd) { // ktriage fix does not change a member's data or cluster
+				r.Action = nil
+			}
+		}
+		return p.introducing(meant, r)
 	}
 	r := p.edit("remove --"+name, removeFlag(name))
 	// A replica proves that the rest suffices if it has no other flags.

@@ -159,7 +159,7 @@ func byHand(x sibling.Change) checks.Remedy {
 			r.Unless = "one of them is a KMS plugin or a proxy that the component needs"
 		}
 	case x.Aspect == sibling.Flags && repeated(x): // no value is lost
-		r.Unless = "the other values were retired on purpose"
+		r.Unless = "the missing values were retired on purpose, as after a key leak"
 	case x.Aspect == sibling.HostPaths, strings.HasSuffix(x.Name, "-dir"), holdsState:
 		r.Unless = "data or credentials that were written since depend on the present value"
 	case mayBeProgress(x):
