@@ -48,10 +48,10 @@ func (p *pass) edits() {
 				continue
 			}
 			all := cluster.StatefulFlags()
-			if n := slices.IndexFunc(all, func(f cluster.StatefulFlag) bool { return "--"+f.Name == d.Name }); n >= 0 && d.Value != "" {
-				stateful.add(overwrite{i.program, d.Name, all[n].Dependents}, i.node)
-			} else if p.locatesData(i, d) {
+			if p.locatesData(i, d) {
 				moved.add(overwrite{program: i.program, settings: d.String()}, i.node)
+			} else if n := slices.IndexFunc(all, func(f cluster.StatefulFlag) bool { return "--"+f.Name == d.Name }); n >= 0 && d.Value != "" {
+				stateful.add(overwrite{i.program, d.Name, all[n].Dependents}, i.node)
 			} else if d.Aspect == sibling.PodFields || d.Aspect == sibling.Probes {
 				fields = append(fields, d.Name)
 			} else {
@@ -68,9 +68,9 @@ func (p *pass) edits() {
 	n := 0
 	for x, nodes := range moved.all {
 		n++
-		keep := editStored(x.program, "set etcd.local.dataDir to the data's directory on the host; if the nodes differ, or for a WAL directory, use --patches")
+		keep := editStored(x.program, "set etcd.local.dataDir to the data's directory on the host; if the nodes differ, or for a WAL directory, use --patches and suppress this finding")
 		if x.program != lifecycle.Etcd {
-			keep.Title = "set etcd.external.endpoints to the present servers"
+			keep.Title = "store its present value: --etcd-servers and its TLS files under etcd.external, another flag in extraArgs"
 		}
 		p.add(checks.Critical, now, fmt.Sprintf("%s/%s/data-%d", x.program, nodes[0], n),
 			"kubeadm would start %s on %s on stale or empty data: %s", x.program, some(nodes), x.settings).first(keep)
@@ -105,18 +105,37 @@ func (p *pass) overwritten(x overwrite, nodes []string, suffix, harm string) {
 		"kubeadm will overwrite what differs from its stored configuration in %s on %s: %s%s", x.program, some(nodes), x.settings, harm).first(keep)
 }
 
-// locatesData reports whether a difference is in where the cluster's data is, as after a restore to another directory.
+// locatesData reports whether a difference would lead to other data, as after a restore to another directory.
 func (p *pass) locatesData(i instance, d sibling.Difference) bool {
-	if i.program != lifecycle.Etcd {
-		return d.Name == "--etcd-servers" && p.Stored.Config.Etcd.External != nil &&
-			!slices.ContainsFunc(strings.Split(d.Others, ","), func(server string) bool { return strings.Contains(d.Value, server) })
+	switch d.Name {
+	case "--etcd-servers":
+		kept := func(server string) bool { return strings.Contains(d.Value, server) }
+		stacked := p.Stored.Config.Etcd.External == nil && slices.ContainsFunc(p.of(lifecycle.Etcd), func(member instance) bool {
+			return slices.ContainsFunc(strings.FieldsFunc(member.flags["advertise-client-urls"], func(r rune) bool { return r == ',' }), kept)
+		})
+		return !stacked && !kept("//localhost:") && !slices.ContainsFunc(strings.Split(d.Others, ","), kept)
+	case "--etcd-prefix":
+		return cmp.Or(d.Value, "/registry") != cmp.Or(d.Others, "/registry")
+	case "--etcd-servers-overrides":
+		return strings.Count(d.Value, "#") > strings.Count(d.Value, "/events#")
+	case "--wal-dir":
+		return true
 	}
-	return d.Name == "--data-dir" || d.Name == "--wal-dir" || d.Aspect == sibling.HostPaths && d.Others == cmp.Or(p.Stored.Config.Etcd.Local.DataDir, "/var/lib/etcd")
+	want := cmp.Or(p.Stored.Config.Etcd.Local.DataDir, "/var/lib/etcd")
+	return i.program == lifecycle.Etcd && d.Others == want && !p.keepsDataDir(i)
+}
+
+// keepsDataDir reports whether etcd's data is where kubeadm expects it on the host, whatever its path in the container.
+func (p *pass) keepsDataDir(i instance) bool {
+	return i.Manifest != nil && i.Manifest.OnHost(i.flags["data-dir"]) == cmp.Or(p.Stored.Config.Etcd.Local.DataDir, "/var/lib/etcd")
 }
 
 // isEdit leaves out what another version of kubeadm wrote into etcd's manifest, and a flag that is already reported as removed.
 func (p *pass) isEdit(i instance, d sibling.Difference) bool {
 	name := strings.TrimPrefix(d.Name, "--")
+	if i.program == lifecycle.Etcd && p.keepsDataDir(i) && (name == "data-dir" || d.Name == p.Stored.Config.Etcd.Local.DataDir) {
+		return false
+	}
 	if _, added := p.lasting(i)[name]; i.program == lifecycle.Etcd && (strings.Contains(d.Name, "Probe") || d.Aspect == sibling.Flags && !added && !p.locatesData(i, d)) {
 		return false
 	}
@@ -128,7 +147,7 @@ func (p *pass) addedMounts(i instance) (names []string) {
 	pod, ok := kubeadm.Expected(string(i.program), p.From, p.Stored.Config, kubeadm.Node{})
 	known := append(slices.Collect(maps.Keys(pod.Mounts)), "/etc/pki")
 	for _, dir := range i.mounts {
-		if ok && !mountpath.Covered(known, dir) && !strings.HasSuffix(dir, "/ca-certificates") {
+		if ok && dir != i.flags["data-dir"] && !mountpath.Covered(known, dir) && !strings.HasSuffix(dir, "/ca-certificates") {
 			names = append(names, "the mount "+dir)
 		}
 	}
