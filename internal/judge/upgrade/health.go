@@ -58,6 +58,9 @@ func (p *pass) health() {
 	}
 }
 
+// needWork are the functions that a read-only run sees only while the cluster has something to do.
+var needWork = []function.Function{function.Admit, function.Schedule, function.Reconcile, function.StartPods, function.Services}
+
 // functions reports those that no blocker accounts for. A cluster of one node never has redundancy, and can still be upgraded.
 func (p *pass) functions(blocking []checks.Finding) {
 	var unexercised, idle []string
@@ -71,7 +74,7 @@ func (p *pass) functions(blocking []checks.Finding) {
 		})
 		if f.State.Bad() && !reported {
 			p.add(status, now, string(f.Name), "the function %q %s: %s", f.Name.Label(), verb, f.Summary).first(seeDiagnosis)
-		} else if f.State == function.Unknown && (f.Name == function.Read || f.Name == function.Write) {
+		} else if f.State == function.Unknown && f.Name != function.Redundancy && !slices.Contains(needWork, f.Name) {
 			unexercised = append(unexercised, f.Name.Label())
 		} else if f.State == function.Unknown && f.Name != function.Redundancy {
 			idle = append(idle, f.Name.Label())
