@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/entity"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
@@ -148,7 +149,7 @@ func unsaid(t collectors.Target, node, text string) string {
 	said := func(name string) bool {
 		return slices.ContainsFunc(words, func(w string) bool { return strings.TrimLeft(w, "-") == name })
 	}
-	name, at, _ := strings.Cut(t.Name, "@")
+	name, at := entity.CutViewpoint(t)
 	node = cmp.Or(t.Of, at, node)
 	segments := strings.Split(name, "/")
 	named := said(segments[len(segments)-1])

@@ -92,3 +92,9 @@ func InStore(t collectors.Target, store string) collectors.Target {
 	t.Name = strings.TrimPrefix(t.Name, store+"/")
 	return t
 }
+
+// CutViewpoint splits the name of a target from a saved report, which may end in "@" and the node that it was seen on.
+func CutViewpoint(t collectors.Target) (name, node string) {
+	name, node, _ = strings.Cut(t.Name, "@")
+	return name, node
+}

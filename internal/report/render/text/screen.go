@@ -32,7 +32,7 @@ func (t *text) screen(r *report.Report) {
 	l.either(background, func() { t.instances(r, false) }, func() { t.instances(r, true) })
 	l.blank()
 	l.firstProblem(r)
-	l.blank()
+	l.blocks = append(l.blocks, block{long: "\n", rank: deciding})
 	for _, p := range r.Problems[1:] {
 		l.always(func() { t.headline(t.status(p.Status, 10), r, p) })
 	}
@@ -144,7 +144,7 @@ func (l *layout) firstProblem(r *report.Report) {
 			l.wrapped(margin, hang, report.Assumption)
 		}
 	})
-	l.ifRoom(deciding, func() { l.line(margin + l.paint(color.Faint, "check: "+term.Clean(p.Doc))) })
+	l.always(func() { l.line(margin + l.paint(color.Faint, "check: "+term.Clean(p.Doc))) })
 }
 
 // detail adds a piece of evidence, which gets so many rows at least.
