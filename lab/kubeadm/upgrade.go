@@ -8,17 +8,60 @@ import (
 	"time"
 )
 
-// Upgrade takes the cluster to the next minor version, one node at a time, as "Upgrading kubeadm clusters" describes.
+// A Stage is a step of "Upgrading kubeadm clusters" on one node. One that has failed can be repeated.
+type Stage string
+
+const (
+	RunKubeadm     Stage = "kubeadm upgrade"
+	Drain          Stage = "drain"
+	ReplaceKubelet Stage = "replace the kubelet"
+	Uncordon       Stage = "uncordon"
+)
+
+// Stages lists them in order.
+func Stages() []Stage { return []Stage{RunKubeadm, Drain, ReplaceKubelet, Uncordon} }
+
+// An Upgrade is one in progress. Run each stage on each node, then call Finish.
+type Upgrade struct {
+	// ManifestTimeout is how long kubeadm waits for a static pod before it rolls back. Zero means kubeadm's default.
+	ManifestTimeout time.Duration
+
+	lab *Lab
+	to  Software
+}
+
+// Upgrade takes the cluster to the next minor version, one node at a time.
 func (l *Lab) Upgrade(ctx context.Context, line string, progress io.Writer) error {
-	to, err := FindRelease(line)
-	if err != nil {
-		return err
-	}
-	s, err := Install(ctx, to, progress)
+	u, err := l.PrepareUpgrade(ctx, line, progress)
 	if err != nil {
 		return err
 	}
 	start := time.Now()
+	for _, m := range l.Nodes {
+		for _, stage := range Stages() {
+			fmt.Fprintf(progress, "%4.0fs %s: %s\n", time.Since(start).Seconds(), m.Name, stage)
+			err := u.Run(ctx, m, stage)
+			if err != nil && stage == Drain { // an API server has just restarted
+				err = poll(ctx, waitLimit, func(ctx context.Context) error { return u.Run(ctx, m, stage) })
+			}
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return u.Finish(ctx)
+}
+
+// PrepareUpgrade installs the images and the kubeadm of the next minor version, and pins its etcd. It restarts nothing.
+func (l *Lab) PrepareUpgrade(ctx context.Context, line string, progress io.Writer) (*Upgrade, error) {
+	to, err := FindRelease(line)
+	if err != nil {
+		return nil, err
+	}
+	s, err := Install(ctx, to, progress)
+	if err != nil {
+		return nil, err
+	}
 	err = each(l.Nodes, func(m Machine) error {
 		if err := m.importImages(ctx, s); err != nil {
 			return err
@@ -26,53 +69,57 @@ func (l *Lab) Upgrade(ctx context.Context, line string, progress io.Writer) erro
 		return m.replacePrograms(ctx, s, "kubeadm")
 	})
 	if err != nil {
-		return err
+		return nil, err
 	}
 	// kubeadm keeps an etcd whose tag is pinned in its configuration.
-	err = l.Workstation.Run(ctx, fmt.Sprintf(`kubectl -n kube-system get configmap kubeadm-config -o yaml |
+	return &Upgrade{lab: l, to: s}, l.Workstation.Run(ctx, fmt.Sprintf(`kubectl -n kube-system get configmap kubeadm-config -o yaml |
 		sed 's/imageTag: %s/imageTag: %s/' | kubectl replace -f -`, l.release.etcdTag(), to.etcdTag()))
-	if err != nil {
-		return err
-	}
-	for i, m := range l.Nodes {
-		upgrade := "node"
-		if i == 0 {
-			upgrade = "apply --yes " + to.Kubernetes
+}
+
+// Run carries out a stage. Only Uncordon waits for the new kubelet.
+func (u *Upgrade) Run(ctx context.Context, m Machine, stage Stage) error {
+	version := u.to.release.Kubernetes
+	switch stage {
+	case RunKubeadm:
+		args := "node"
+		if m == u.lab.Nodes[0] {
+			args = "apply --yes " + version
 		}
-		fmt.Fprintf(progress, "%4.0fs %s: kubeadm upgrade %s\n", time.Since(start).Seconds(), m.Name, upgrade)
-		if err := m.Run(ctx, "kubeadm upgrade "+upgrade+" --skip-phases=addon/coredns"); err != nil {
+		if u.ManifestTimeout > 0 {
+			const write = "echo 'apiVersion: kubeadm.k8s.io/%s\nkind: UpgradeConfiguration\ntimeouts: {upgradeManifests: %s}' >upgrade.yaml"
+			if err := m.Run(ctx, fmt.Sprintf(write, u.to.release.configAPI, u.ManifestTimeout)); err != nil {
+				return err
+			}
+			args += " --config=upgrade.yaml"
+		}
+		return m.Run(ctx, "kubeadm upgrade "+args+" --skip-phases=addon/coredns")
+	case Drain:
+		return u.lab.Workstation.Run(ctx, "kubectl drain --ignore-daemonsets --timeout=1m "+m.Name)
+	case ReplaceKubelet:
+		if err := m.replacePrograms(ctx, u.to, "kubelet", "kubectl"); err != nil {
 			return err
 		}
-		fmt.Fprintf(progress, "%4.0fs %s: upgrade the kubelet\n", time.Since(start).Seconds(), m.Name)
-		if err := l.upgradeKubelet(ctx, m, s); err != nil {
-			return err
-		}
+		return m.Run(ctx, "systemctl restart kubelet")
+	case Uncordon:
+		return u.lab.Workstation.Await(ctx, fmt.Sprintf(`kubectl get node %[1]s | grep ' Ready.*%[2]s'; kubectl uncordon %[1]s`, m.Name, version))
 	}
-	l.release, l.Options.Kubernetes = to, line
+	return fmt.Errorf("no upgrade stage %q", stage)
+}
+
+// Finish upgrades CoreDNS and waits for the pods.
+func (u *Upgrade) Finish(ctx context.Context) error {
+	l, to := u.lab, u.to.release
+	l.release, l.Options.Kubernetes = to, to.Line()
 	if err := l.saveOptions(); err != nil {
 		return err
 	}
-	err = l.Workstation.Run(ctx, `kubectl -n kube-system set image deployment/coredns coredns=`+to.coreDNS+`
+	err := l.Workstation.Await(ctx, `kubectl -n kube-system set image deployment/coredns coredns=`+to.coreDNS+`
 		kubectl -n kube-system rollout status deployment/coredns --timeout=3m
 		kubectl -n kube-system rollout status daemonset/kube-proxy --timeout=3m`)
 	if err != nil {
 		return err
 	}
 	return l.awaitPods(ctx)
-}
-
-func (l *Lab) upgradeKubelet(ctx context.Context, m Machine, s Software) error {
-	if err := l.Workstation.Await(ctx, "kubectl drain --ignore-daemonsets --timeout=1m "+m.Name); err != nil {
-		return err
-	}
-	if err := m.replacePrograms(ctx, s, "kubelet", "kubectl"); err != nil {
-		return err
-	}
-	if err := m.Run(ctx, "systemctl restart kubelet"); err != nil {
-		return err
-	}
-	return l.Workstation.Await(ctx, fmt.Sprintf(`kubectl get node %[1]s | grep ' Ready.*%[2]s'; kubectl uncordon %[1]s`,
-		m.Name, s.release.Kubernetes))
 }
 
 // replacePrograms stands for the package manager. The programs that a machine boots with are mount points.

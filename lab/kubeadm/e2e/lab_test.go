@@ -24,6 +24,8 @@ var record = flag.String("record", "", "save each capture and its expectation in
 
 var patience = flag.Duration("patience", 4*time.Minute, "how long to repeat a healthy run that finds the host overloaded")
 
+var resume = flag.Bool("resume", false, "leave the cluster of a failed test running, and use one that was left; select one cluster with -run")
+
 // A view is a way to run doctor.
 type view struct {
 	name   string
@@ -59,8 +61,11 @@ func up(t testing.TB, o kubeadm.Options) *kubeadm.Lab {
 		t.Fatal("KTRIAGE_BIN does not name the ktriage to test")
 	}
 	dir := kubeadm.DefaultDir() + "-test"
-	must(t, kubeadm.Down(t.Context(), dir)) // left by a run that was killed
 	t.Cleanup(func() {
+		if *resume && t.Failed() {
+			t.Logf("the cluster stays in %s", dir)
+			return
+		}
 		ctx := context.WithoutCancel(t.Context())
 		if lab, err := kubeadm.Open(dir); err == nil && t.Failed() {
 			logs := filepath.Join(dir+"-logs", t.Name())
@@ -74,6 +79,10 @@ func up(t testing.TB, o kubeadm.Options) *kubeadm.Lab {
 		}
 		must(t, kubeadm.Down(ctx, dir))
 	})
+	if lab, err := kubeadm.Open(dir); err == nil && *resume {
+		return lab
+	}
+	must(t, kubeadm.Down(t.Context(), dir)) // left by a run that was killed
 	lab, err := kubeadm.Up(t.Context(), dir, o, t.Output())
 	must(t, err)
 	return lab
