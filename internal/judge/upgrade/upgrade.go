@@ -9,8 +9,10 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
@@ -117,7 +119,14 @@ func (p *pass) add(s checks.Status, hop int, name, format string, a ...any) *Ite
 }
 
 // first states the change to make before the hop.
-func (x *Item) first(rs ...checks.Remedy) { x.Remedies = append(x.Remedies, rs...) }
+func (x *Item) first(rs ...checks.Remedy) {
+	x.Remedies = append(x.Remedies, rs...)
+	for _, r := range rs {
+		if r.On != "" && !strings.Contains(r.On, ",") { // an edit needs no --ssh if ktriage ran on the finding's node
+			x.Marks = append(x.Marks, condition.Node.Mark(r.On))
+		}
+	}
+}
 
 func byHand(format string, a ...any) checks.Remedy {
 	return checks.Remedy{Title: fmt.Sprintf(format, a...), Risk: checks.Disruptive}
