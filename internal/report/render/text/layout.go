@@ -30,6 +30,8 @@ type block struct {
 type layout struct {
 	*text
 	blocks []block
+	// lent is the rows of later problems, which make the report longer and do not displace the first one's evidence.
+	lent int
 }
 
 func (l *layout) always(write func())         { l.either(deciding, write, write) }
@@ -57,7 +59,11 @@ func (l *layout) flush() {
 	for _, b := range l.blocks {
 		room -= term.Rows(b.short, l.width)
 	}
+	room += l.lent
 	for r := range ranks {
+		if r == deciding+1 {
+			room -= l.lent
+		}
 		for i, b := range l.blocks {
 			if more := term.Rows(b.long, l.width) - term.Rows(b.short, l.width); b.rank == r && more <= max(0, room) {
 				l.blocks[i].short, room = b.long, room-more

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/render/term"
@@ -35,6 +36,7 @@ func (t *text) screen(r *report.Report) {
 	l.blocks = append(l.blocks, block{long: "\n", rank: deciding})
 	for _, p := range r.Problems[1:] {
 		l.always(func() { t.headline(t.status(p.Status, 10), r, p) })
+		l.lent += term.Rows(l.blocks[len(l.blocks)-1].short, t.width)
 	}
 	l.unseen(r)
 	l.always(func() { t.lookBack(r) })
@@ -117,11 +119,13 @@ func (l *layout) firstProblem(r *report.Report) {
 	}
 	if all := listed(p); len(all) > 0 {
 		s := slices.MaxFunc(all, func(a, b report.Symptom) int { return a.Status.Severity() - b.Status.Severity() })
-		weight := background
+		weight, rows := background, 0
 		if p.Condition == condition.ConfigChanged { // the headline has only the change, and not what it broke
-			weight = deciding
+			if weight = deciding; s.Status == checks.Critical && p.Confidence != diagnose.Confirmed {
+				rows = 2
+			}
 		}
-		l.detail(weight, 0, "- ", "symptom: "+report.ShortName(s.Target)+": "+s.Summary)
+		l.detail(weight, rows, "- ", "symptom: "+report.ShortName(s.Target)+": "+s.Summary)
 	}
 	if state := func() { l.state(margin+"- ", r.Course(p), p) }; p.State == condition.PhaseRecurring || p.CauseEnded {
 		l.always(state)

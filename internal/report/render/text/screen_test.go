@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/reporttest"
 )
@@ -43,5 +44,18 @@ func TestOnlyRecentEndedProblemsAreListed(t *testing.T) {
 		if got := written(t, r, Options{Verbose: true}); !strings.Contains(got, "ENDED") {
 			t.Errorf("%s ago: -v lacks it:\n%s", ago, got)
 		}
+	}
+}
+
+func TestLaterProblemsDoNotDisplaceTheEvidence(t *testing.T) {
+	first := report.Problem{Status: checks.Critical, Summary: "a flag differs", Condition: condition.ConfigChanged,
+		Symptoms: []report.Symptom{{Status: checks.Warning, Summary: "the error that it causes"}}}
+	r := &report.Report{Problems: []report.Problem{first}}
+	for range screenRows {
+		r.Problems = append(r.Problems, report.Problem{Status: checks.Warning, Summary: "chronic trouble"})
+	}
+	var b strings.Builder
+	if err := Write(&b, r, Options{}); err != nil || !strings.Contains(b.String(), first.Symptoms[0].Summary) {
+		t.Errorf("got %v and no symptom:\n%s", err, &b)
 	}
 }
