@@ -199,7 +199,10 @@ var (
 	unlogged = ifEffect(func(_ *topology, _ *prediction, e *observation) bool { return !e.Logged || e.Has(assess.Recalled) })
 	// stillRuns excludes a process that exited or hangs, which the cause's own messages rule out.
 	stillRuns = ifEffect(func(_ *topology, p *prediction, e *observation) bool {
-		return e.Kind != c.ProcessDown || !p.source.hypothetical && compatible(p.source.node, e.node) && !e.Has(c.CrashLoop)
+		if e.Kind == c.PodFailing && (len(e.programs) == 0 || len(e.Values(c.ExitCode)) > 0) { // only its readiness probe fails
+			return false
+		}
+		return e.Kind != c.ProcessDown && e.Kind != c.PodFailing || !p.source.hypothetical && compatible(p.source.node, e.node) && !e.Has(c.CrashLoop)
 	})
 	asBlamed = ifEffect(func(_ *topology, p *prediction, e *observation) bool {
 		return p.source.Blames == "" || p.source.Blames == e.Kind

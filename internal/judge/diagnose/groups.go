@@ -62,7 +62,7 @@ var (
 
 	awaitsCaches = kinds{
 		c.NoLeader, c.LeaseNotRenewed, c.ProcessDown, c.PodsNotScheduled, c.NotReconciled, c.ControllersLagging,
-		c.DiscoveryFailing,
+		c.DiscoveryFailing, c.PodFailing,
 	}
 
 	// clientFaults are what a client meets if its own settings or the server's are wrong.
