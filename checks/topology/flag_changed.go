@@ -25,6 +25,9 @@ func OfChange(x sibling.Change, now time.Time, undo ...checks.Remedy) (checks.Fi
 	if x.Broken != "" {
 		v.Status, v.Summary = checks.Warning, x.Broken+": "+v.Summary
 	}
+	if x.Behind > 0 {
+		v.Summary = fmt.Sprintf("the upgrade to 1.%d is half-finished: %s", x.Behind, v.Summary)
+	}
 	if x.Assumed {
 		v.Flag(condition.Inferred)
 	}

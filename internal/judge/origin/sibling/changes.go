@@ -1,6 +1,7 @@
 package sibling
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -22,6 +23,8 @@ type Change struct {
 	Broken string
 	// Needed is set if the functions that the setting serves cannot do without it, and no other flag has taken its place.
 	Needed bool
+	// Behind is the minor version of the binary, if the setting makes it emulate another.
+	Behind int
 }
 
 // mostAdded is how many added settings of one instance can all be of its last edit.
@@ -68,6 +71,9 @@ func (f Fleet) changes(i *Instance, s Stored) (out []Change) {
 			x.Edit = setup.Removed
 		case d.Others == "":
 			x.Edit, added = setup.Added, added+1
+		}
+		if minor := f.minor(i); d.Name == "--emulated-version" && d.Value != "" && !setup.HasWord(d.Value, fmt.Sprint("1.", minor)) {
+			x.Behind = minor
 		}
 		if d.Aspect == KubeletConfig && i.onlySource(d.Name) {
 			x.Broken = s.DNS.Unresolved(d.Name, d.Value, i.own)

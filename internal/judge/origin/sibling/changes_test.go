@@ -132,3 +132,13 @@ func TestAFileThatSeveralFlagsNameIsOneChange(t *testing.T) {
 		t.Errorf("got %+v, want one change of /ca.crt", got)
 	}
 }
+
+func TestAnEmulatedVersionIsBehindItsBinary(t *testing.T) {
+	for value, want := range map[string]int{"1.33": 34, "kube=1.34": 0} {
+		var f Fleet
+		addAPIServer(&f, 1, func(flags map[string]string) { flags["emulated-version"] = value })
+		if got := f.Changes(Stored{}); len(got) != 1 || got[0].Behind != want {
+			t.Errorf("%s: got %+v, want it behind %d", value, got, want)
+		}
+	}
+}
