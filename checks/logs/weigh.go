@@ -186,7 +186,7 @@ func (r reading) excuse(s logs.Span) string {
 	case stopsInstaller, r.hit.Holds && !r.Entry.Has(interpret.Frequent):
 	case r.passed(s) && !r.hit.Grave():
 		return "only early in the log, which went on without it"
-	case r.Error.Has(interpret.Race) && s.Count < manyLines && !r.persists(s):
+	case r.Error.Has(interpret.Race) && !r.Entry.Has(interpret.Retried) && s.Count < manyLines && !r.persists(s): // else its lines are the retries
 		return "a retry usually succeeds, and no object is seen to wait"
 	case r.tooFew(s):
 		return "too few to be a problem"
