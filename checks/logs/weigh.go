@@ -89,24 +89,7 @@ func (r reading) weigh() assessment {
 	if !r.Entry.Trouble() {
 		return a
 	}
-	if by := r.reportedBy(); by != "" {
-		a.why = "reported by " + by
-		return a
-	}
-	if r.withoutEffect() {
-		a.why = "the pod that logged it is Ready"
-		return a
-	}
-	if r.tenantsOwn() {
-		a.why = "it concerns one application, whose pods keep running"
-		return a
-	}
-	if r.bystander() {
-		a.why = "other requests were slow without them"
-		return a
-	}
-	if r.unawaited() {
-		a.why = "no controller is seen to wait for it"
+	if a.why = r.excuseAll(); a.why != "" {
 		return a
 	}
 	for _, s := range r.episodes() {
@@ -126,6 +109,23 @@ func (r reading) weigh() assessment {
 		a.status = checks.Critical
 	}
 	return a
+}
+
+// excuseAll says why no episode of a hit is a problem, or returns "".
+func (r reading) excuseAll() string {
+	switch by := r.reportedBy(); {
+	case by != "":
+		return "reported by " + by
+	case r.withoutEffect():
+		return "the pod that logged it is Ready"
+	case r.tenantsOwn():
+		return "it concerns one application, whose pods keep running"
+	case r.bystander():
+		return "other requests were slow without them"
+	case r.unawaited():
+		return "no controller is seen to wait for it"
+	}
+	return ""
 }
 
 // withoutEffect reports whether the objects of the input show the writer of a message to be unharmed. That settles
