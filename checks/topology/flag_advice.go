@@ -51,7 +51,7 @@ func (d difference) remedy() checks.Remedy {
 	decide := func(format string, a ...any) checks.Remedy {
 		return checks.Remedy{Title: fmt.Sprintf(format, a...), Risk: checks.ReadOnly}
 	}
-	state, stateful := statefulFlag(d.flag)
+	state, stateful := cluster.LookupStatefulFlag(d.flag)
 	_, disputed := majority.Of(d.has, len(d.has), func(i cluster.Instance) string { return common(i, d.flag) })
 	var caution string
 	if state.Caution != "" {
@@ -78,15 +78,6 @@ func (d difference) remedy() checks.Remedy {
 		return edit("unless a change is being rolled out, on %s, make --%s match %s%s", names(d.odd), d.flag, names(d.most), caution)
 	}
 	return decide("no value of --%s has a majority: decide which is intended before you change an instance", d.flag)
-}
-
-func statefulFlag(name string) (cluster.StatefulFlag, bool) {
-	for _, f := range cluster.StatefulFlags() {
-		if f.Name == name {
-			return f, true
-		}
-	}
-	return cluster.StatefulFlag{}, false
 }
 
 // describe joins the first differences, and lists the flags of the others.

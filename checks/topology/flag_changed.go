@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/judge/origin/sibling"
 	"github.com/ktriage/ktriage/internal/model/setup"
 )
@@ -40,7 +41,7 @@ func OfChange(x sibling.Change, now time.Time, undo ...checks.Remedy) (checks.Fi
 	s.Serves, _ = setup.Serves(x.Program, cmp.Or(x.Flag, x.Name))
 	s.Needed = x.Needed && x.Edit == setup.Removed
 	s.Mark(v).On(x.Program, v.Target.Node).With("file", x.File).With(condition.Component, string(x.Program)).OnlyRemedy(undo...)
-	_, stateful := statefulFlag(strings.TrimPrefix(x.Name, "--"))
+	_, stateful := cluster.LookupStatefulFlag(strings.TrimPrefix(x.Name, "--"))
 	return FlagDrift.Complete(checks.Finding(*v)), !stateful || x.Others != ""
 }
 

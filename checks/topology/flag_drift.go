@@ -37,7 +37,7 @@ var behavioural = []string{
 }
 
 func weighty(flag string) bool {
-	_, stateful := statefulFlag(flag)
+	_, stateful := cluster.LookupStatefulFlag(flag)
 	return stateful || slices.Contains(behavioural, flag)
 }
 
@@ -124,7 +124,7 @@ func common(i cluster.Instance, flag string) string {
 	if !set {
 		return "\x00"
 	}
-	if state, _ := statefulFlag(flag); state.InTokens {
+	if state, _ := cluster.LookupStatefulFlag(flag); state.InTokens {
 		return v
 	}
 	return sibling.Common(flag, v, i.HostIP, i.Node, i.Pod)

@@ -63,6 +63,16 @@ func StatefulFlags() []StatefulFlag {
 	}
 }
 
+// LookupStatefulFlag finds one of [StatefulFlags] by its name without dashes.
+func LookupStatefulFlag(name string) (StatefulFlag, bool) {
+	for _, f := range StatefulFlags() {
+		if f.Name == name {
+			return f, true
+		}
+	}
+	return StatefulFlag{}, false
+}
+
 // AddedTo reports whether an instance has the flag beyond what kubeadm sets by default.
 func (f StatefulFlag) AddedTo(i Instance) bool {
 	value, set := i.Flags[f.Name]

@@ -159,17 +159,8 @@ func (p patient) align() checks.Remedy {
 }
 
 func stateful(name string) bool {
-	_, ok := statefulFlag(name)
+	_, ok := cluster.LookupStatefulFlag(name)
 	return ok
-}
-
-func statefulFlag(name string) (cluster.StatefulFlag, bool) {
-	for _, f := range cluster.StatefulFlags() {
-		if f.Name == name {
-			return f, true
-		}
-	}
-	return cluster.StatefulFlag{}, false
 }
 
 // defaultQPS holds the defaults of --kube-api-qps.

@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/advise/edit"
 	"github.com/ktriage/ktriage/internal/judge/origin/sibling"
@@ -100,7 +101,7 @@ const onPurpose = "it was changed for a reason that still holds"
 
 func (p patient) undo(x sibling.Change) (r checks.Remedy) {
 	name := strings.TrimPrefix(x.Name, "--")
-	_, holdsState := statefulFlag(name)
+	_, holdsState := cluster.LookupStatefulFlag(name)
 	replacement := p.conflict(name)
 	switch {
 	case x.Aspect != sibling.Flags || !plain(name), mayBeProgress(x):
@@ -150,7 +151,7 @@ func byHand(x sibling.Change) checks.Remedy {
 	if x.Edit != setup.Touched {
 		r.Title = restoring(x)
 	}
-	state, holdsState := statefulFlag(cmp.Or(x.Flag, strings.TrimPrefix(x.Name, "--")))
+	state, holdsState := cluster.LookupStatefulFlag(cmp.Or(x.Flag, strings.TrimPrefix(x.Name, "--")))
 	switch {
 	case x.Aspect == sibling.MountPaths && x.Others == "":
 		r.Unless = "a configuration file names a file or a socket in it"

@@ -47,14 +47,15 @@ func (p *pass) edits() {
 			if !p.isEdit(i, d) {
 				continue
 			}
-			all := cluster.StatefulFlags()
-			if p.locatesData(i, d) {
+			flag, holdsState := cluster.LookupStatefulFlag(strings.TrimPrefix(d.Name, "--"))
+			switch {
+			case p.locatesData(i, d):
 				moved.add(overwrite{program: i.program, settings: d.String()}, i.node)
-			} else if n := slices.IndexFunc(all, func(f cluster.StatefulFlag) bool { return "--"+f.Name == d.Name }); n >= 0 && d.Value != "" {
-				stateful.add(overwrite{i.program, d.Name, all[n].Dependents}, i.node)
-			} else if d.Aspect == sibling.PodFields || d.Aspect == sibling.Probes {
+			case d.Aspect == sibling.Flags && holdsState && d.Value != "":
+				stateful.add(overwrite{i.program, d.Name, flag.Dependents}, i.node)
+			case d.Aspect == sibling.PodFields, d.Aspect == sibling.Probes:
 				fields = append(fields, d.Name)
-			} else {
+			default:
 				names = append(names, d.Name)
 			}
 		}
@@ -133,11 +134,12 @@ func (p *pass) keepsDataDir(i instance) bool {
 // isEdit leaves out what another version of kubeadm wrote into etcd's manifest, and a flag that is already reported as removed.
 func (p *pass) isEdit(i instance, d sibling.Difference) bool {
 	name := strings.TrimPrefix(d.Name, "--")
-	if i.program == lifecycle.Etcd && p.keepsDataDir(i) && (name == "data-dir" || d.Name == p.Stored.Config.Etcd.Local.DataDir) {
-		return false
-	}
-	if _, added := p.lasting(i)[name]; i.program == lifecycle.Etcd && (strings.Contains(d.Name, "Probe") || d.Aspect == sibling.Flags && !added && !p.locatesData(i, d)) {
-		return false
+	if i.program == lifecycle.Etcd {
+		_, added := p.lasting(i)[name]
+		sameData := p.keepsDataDir(i) && (name == "data-dir" || d.Name == p.Stored.Config.Etcd.Local.DataDir)
+		if sameData || strings.Contains(d.Name, "Probe") || d.Aspect == sibling.Flags && !added && !p.locatesData(i, d) {
+			return false
+		}
 	}
 	return d.Aspect != sibling.Flags || !slices.ContainsFunc(p.refusedFlag(i.program, name), func(r refusal) bool { return r.hop == p.Hops[0] })
 }

@@ -54,7 +54,7 @@ func (f Fleet) changes(i *Instance, s Stored) (out []Change) {
 	// only if nothing else differs.
 	patched := func(d Difference) bool { return d.Aspect == PodFields && d.Assumed }
 	otherwise := slices.ContainsFunc(ds, func(d Difference) bool { return d.File == i.fileOf(PodFields) && !patched(d) && !d.usual })
-	added := 0
+	added, minor := 0, f.minor(i)
 	for _, d := range ds {
 		if d.Aspect == Files && slices.ContainsFunc(out, func(x Change) bool { return x.File == d.File && x.Value == d.Value }) {
 			continue // several flags name one file
@@ -72,7 +72,7 @@ func (f Fleet) changes(i *Instance, s Stored) (out []Change) {
 		case d.Others == "":
 			x.Edit, added = setup.Added, added+1
 		}
-		if minor := f.minor(i); d.Name == "--emulated-version" && d.Value != "" && !setup.HasWord(d.Value, fmt.Sprint("1.", minor)) {
+		if d.Name == "--emulated-version" && d.Value != "" && !setup.HasWord(d.Value, fmt.Sprint("1.", minor)) {
 			x.Behind = minor
 		}
 		if d.Aspect == KubeletConfig && i.onlySource(d.Name) {
