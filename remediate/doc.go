@@ -25,5 +25,40 @@
 //
 // Under an alarm, a run reads the lock key before each step, refuses if another run holds it, and takes it after the
 // disarm. A key whose lease has expired is ignored, as etcd cannot delete it under CORRUPT. An etcd belongs to the
-// selected cluster if the kube-system UID and the revisions of its Leases match.
+// selected cluster if the kube-system UID and the revisions of its Leases match. Every command compares them first, and
+// the outcome depends on how the etcd was found:
+//
+//   - on this machine: it is not used if the data differs. If no comparison is possible, it is used if the kubeconfig
+//     trusts this node's cluster CA, or if there is no kubeconfig.
+//   - through the selected cluster's pods: it is refused if the data differs, except that a restored copy is diagnosed
+//     but not changed. It is used if no comparison is possible.
+//   - from the user's endpoints: it is refused if the data differs, and used if no comparison is possible.
+//
+// # Guards and resumption
+//
+// A member may be at most 1,000 entries behind and must serve a read within 2s. The next leader may be at most 100
+// entries behind. Leases that were active in the last hour must still be renewed. Events, webhook configurations and
+// APIServices are changed only if they still match the saved copy. A plan of etcd-nospace notes the members' versions.
+//
+// The journal is synced before and after each action. An action whose exec stream was dropped is not retried. A resumed
+// run first checks whether the snapshot, defragmentation, leader transfer or removal succeeded; the other steps are
+// idempotent. Through exec, the alarms are listed just before a disarm, and a snapshot is verified in the member's pod.
+//
+// # Recovery
+//
+// The membership recipes and the restore runbook keep the invariants of package recovery as follows:
+//
+//   - The local database is compared with the cluster or the snapshot. After a compaction, only the current state of each
+//     key can be compared. If the cluster lacks one of the node's newest objects and nothing shows that it ever had it,
+//     ktriage names the key and asks for consent.
+//   - Members are collected from the running members, the node's manifests and databases, an unfinished plan, and the
+//     snapshot.
+//   - Membership does not change while a member runs outside the cluster. A restore stops the members that it leaves out,
+//     and does not switch while one of them listens. Their data is compared again when they rejoin.
+//
+// A replacement moves leadership and disarms CORRUPT where needed, and a step that waits says what for. It ends when the
+// new member votes, serves linearizable reads and has the others' KV hash. A removal requires that the leader has received
+// no traffic from the member for 3 seconds. A snapshot to restore must have the kube-system UID of the surviving data, or
+// else this node's cluster CA and peer URL. Each block of the runbook finds the data directory through the hostPath in
+// its node's etcd manifest. The node's files record how far a recovery got.
 package remediate

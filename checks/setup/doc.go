@@ -11,6 +11,9 @@
 //   - CoreDNS and kube-proxy: their own references, and kubeadm's settings; check: setup-addon-defaults.
 //   - all settings on nodes; admission, flow control, classes and add-ons: the last healthy run; check: ha-flag-drift,
 //     setup-changed.
+//
+// On a node, the comparison covers a static pod's flags, image, resources, mounts, probes, security context, sidecars and
+// the names of its environment variables.
 package setup
 
 import "github.com/ktriage/ktriage/checks"

@@ -19,4 +19,7 @@
 //
 // Lists are paginated protobuf with field selectors, and ConfigMaps and ServiceAccounts are listed as metadata.
 // resourceVersion=0 is never used, because servers before 1.34 then ignore the page size.
+//
+// An API request that fails before it is sent is retried twice on a new connection; on a control-plane node, the run then
+// falls back to the local API server. Routes are tested with TLS handshakes: 12 to the load balancer and 2 to each port.
 package live
