@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/internal/advise/command"
 	"github.com/ktriage/ktriage/internal/advise/edit"
 	"github.com/ktriage/ktriage/internal/advise/maintain"
+	"github.com/ktriage/ktriage/internal/advise/maintain/remoteedit"
 	"github.com/ktriage/ktriage/internal/advise/maintain/txn"
 	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/live/journal"
@@ -52,9 +53,11 @@ type editFlags struct {
 	recipeFlags
 	timeout time.Duration
 	changes []edit.Change
-	hosts   []string                   // of --ssh
-	peer    string                     // this host, as the near end of --ssh names it
-	ask     func(context.Context) bool // asks the near end
+	hosts   []string // of --ssh
+	peer    string   // this host, as the near end of --ssh names it
+	nearEnd *remoteedit.NearEnd
+
+	continueUnverified bool
 }
 
 func (f *editFlags) addTransaction(fs *pflag.FlagSet) {
@@ -110,11 +113,12 @@ func (a *app) runner(f *editFlags, dir journal.Dir) txn.Runner {
 	switch {
 	case f.yes:
 	case f.peer != "":
-		r.Confirm = f.ask
+		r.Confirm = f.nearEnd.Confirm
 	default:
 		r.Confirm = a.Confirm
 	}
 	if f.peer != "" {
+		r.OnVerified = f.nearEnd.Verified
 		r.UndoFlags = " --ssh=" + command.Quote(f.peer)
 	} else if f.source.HostRoot != "" {
 		r.UndoFlags = " --host-root " + command.Quote(f.source.HostRoot)

@@ -19,6 +19,8 @@ import (
 func (f *editFlags) addNodes(fs *pflag.FlagSet) {
 	fs.StringSliceVar(&f.hosts, "ssh", nil, "run on these `hosts`, one at a time, with ssh and sudo -n")
 	fs.BoolVar(&f.opts.AllowSmall, "allow-single-member", false, "restart a healthy etcd member with fewer than three voting members; all clients pause")
+	fs.BoolVar(&f.continueUnverified, "continue-unverified", false, "with --ssh, go on to the next host after a change that could not be verified")
+	_ = fs.SetAnnotation("continue-unverified", notASetting, []string{"true"})
 	fs.StringVar(&f.peer, remoteedit.PeerFlag, "", "be the far end of --ssh, on this `host`")
 	_ = fs.MarkHidden(remoteedit.PeerFlag)
 }
@@ -34,7 +36,7 @@ func (a *app) onNodes(cmd *cobra.Command, f *editFlags, args []string, local fun
 	case cmd.Flags().Changed("ssh") && len(f.hosts) == 0:
 		return usererr.Usagef("--ssh names no host")
 	case f.peer != "":
-		ctx, f.ask = remoteedit.Serve(ctx, &a.Console)
+		ctx, f.nearEnd = remoteedit.Serve(ctx, &a.Console)
 		err := local(ctx)
 		if errors.Is(err, txn.ErrNoChange) || errors.Is(err, errNoEdit) {
 			return coded{errors.New(err.Error()), remoteedit.ExitNothing}
@@ -51,5 +53,12 @@ func (a *app) onNodes(cmd *cobra.Command, f *editFlags, args []string, local fun
 			args = append(args, fmt.Sprint("--", name))
 		}
 	}
-	return edited(remoteedit.Run(ctx, a.Console, f.hosts, "fix "+cmd.Name(), args, f.dryRun || cmd.Flags().Changed("list")))
+	policy := remoteedit.Ask
+	switch {
+	case f.continueUnverified:
+		policy = remoteedit.Continue
+	case f.yes:
+		policy = remoteedit.Stop
+	}
+	return edited(remoteedit.Run(ctx, a.Console, f.hosts, "fix "+cmd.Name(), args, f.dryRun || cmd.Flags().Changed("list"), policy))
 }

@@ -76,7 +76,7 @@ func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
 					said = e.node.kubeletLog(ctx).About(name)
 				}
 				if own && d == txn.Forward && e.uncovers(said) {
-					return txn.Caveat(fmt.Sprintf("%s no longer fails on the edited flag, but on another: %s; run ktriage doctor again", name, said))
+					return notVerified(fmt.Sprintf("%s no longer fails on the edited flag, but on another: %s; run ktriage doctor again", name, said))
 				}
 				if own && exits >= maxExits && d == txn.Forward {
 					return fmt.Errorf("%s exited %d times%s", name, exits, prefixed(": ", said))
@@ -92,13 +92,15 @@ func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
 			last, since, processes = fmt.Errorf("the node had not stayed healthy for %s", e.node.steady), time.Now(), now
 		case time.Since(since) < e.node.steady:
 		case waiting != "":
-			return txn.Caveat(waiting)
+			return notVerified(waiting)
 		default:
 			return nil
 		}
 	}
 	return last
 }
+
+func notVerified(reasons ...string) error { return &txn.NotVerified{Reasons: reasons} }
 
 var rejectedFlag = lazyregexp.New(`(?:unknown flag: |flag provided but not defined: |invalid argument .* for ")--?([\w-]+)`)
 

@@ -35,6 +35,8 @@ const (
 	output   = "1 "
 	note     = "2 "
 	question = "? "
+	// verified is a whole line. A node with an older ktriage, which only checks liveness, never sends it.
+	verified = "! verified"
 )
 
 type tagged struct {
@@ -51,8 +53,28 @@ func (t tagged) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
+// A NearEnd is the operator's end of the connection, as the node sees it.
+type NearEnd struct {
+	out    io.Writer
+	answer <-chan string
+}
+
+// Confirm asks the operator.
+func (n *NearEnd) Confirm(ctx context.Context) bool {
+	fmt.Fprintln(n.out, question)
+	select {
+	case line := <-n.answer:
+		return line == "yes"
+	case <-ctx.Done():
+		return false
+	}
+}
+
+// Verified lets the rollout go on to the next node.
+func (n *NearEnd) Verified() { fmt.Fprintln(n.out, verified) }
+
 // Serve makes a console the far end's. The context ends with its standard input.
-func Serve(ctx context.Context, c *console.Console) (_ context.Context, confirm func(context.Context) bool) {
+func Serve(ctx context.Context, c *console.Console) (context.Context, *NearEnd) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	in, out, answer := bufio.NewScanner(c.Stdin), c.Stdout, make(chan string, 1)
 	c.Stdout, c.Stderr = tagged{out, output}, tagged{out, note}
@@ -64,30 +86,41 @@ func Serve(ctx context.Context, c *console.Console) (_ context.Context, confirm 
 		}
 		cancel(errors.New("the ssh session ended"))
 	}()
-	return ctx, func(ctx context.Context) bool {
-		fmt.Fprintln(out, question)
-		select {
-		case line := <-answer:
-			return line == "yes"
-		case <-ctx.Done():
-			return false
-		}
+	return ctx, &NearEnd{out, answer}
+}
+
+// A Policy says what a rollout does after a node on which the edit was not verified.
+type Policy int
+
+// The policies.
+const (
+	Ask Policy = iota
+	Stop
+	Continue
+)
+
+// allows reports whether the rollout may go from a host with an unverified edit to the next.
+func (p Policy) allows(ctx context.Context, c console.Console, host, next string) bool {
+	if p != Ask {
+		return p == Continue
 	}
+	c.Note("the change is not verified on %s; go on to %s all the same?", host, next)
+	return c.Confirm(ctx)
 }
 
 // Run runs a command on each host in turn, and stops at the first that fails.
-func Run(ctx context.Context, c console.Console, hosts []string, command string, args []string, readOnly bool) error {
+func Run(ctx context.Context, c console.Console, hosts []string, command string, args []string, readOnly bool, policy Policy) error {
 	self, _ := os.Executable() // a node that needs it reports the error
 	client := sshnode.Client{Binary: sshnode.BinaryAt(self, runtime.GOOS+"/"+runtime.GOARCH), Command: command}
 	c.Stdin = bufio.NewReader(c.Stdin) // one buffer for all the questions
-	var done, skipped []string
+	var done, skipped, unverified []string
 	for i, host := range hosts {
 		fmt.Fprintf(c.Stdout, "== %s\n", host)
 		client.Args = append(slices.Clone(args), "--"+PeerFlag+"="+host)
-		started := false
+		started, isVerified := false, false
 		exit, gap := client.Run(ctx, host, func(stdin io.WriteCloser, stdout io.Reader) error {
 			started = true
-			return relay(ctx, c, host, stdin, stdout)
+			return relay(ctx, c, host, stdin, stdout, func() { isVerified = true })
 		})
 		var err error
 		touched := true
@@ -99,7 +132,15 @@ func Run(ctx context.Context, c console.Console, hosts []string, command string,
 			err, touched = usererr.Hint(fmt.Errorf("%s: %w", host, gap), gap.Remedy), false
 		case exit.Code == 0:
 			done = append(done, host)
-			continue
+			if isVerified || readOnly {
+				continue
+			}
+			unverified = append(unverified, host)
+			if rest := hosts[i+1:]; len(rest) == 0 || policy.allows(ctx, c, host, rest[0]) {
+				continue
+			}
+			err = usererr.Hint(fmt.Errorf("the rollout stopped, because the change is not verified on %s", host),
+				"check what was not verified, then repeat the command with --continue-unverified and only --ssh="+strings.Join(hosts[i+1:], ","))
 		case exit.Code == ExitNothing:
 			c.Note("%s: skipped", host)
 			skipped = append(skipped, host)
@@ -123,7 +164,7 @@ func Run(ctx context.Context, c console.Console, hosts []string, command string,
 		return fmt.Errorf("there was nothing to do on %s", strings.Join(hosts, ", "))
 	}
 	if len(hosts) > 1 && !readOnly {
-		fmt.Fprintf(c.Stdout, "done: %s%s\n", strings.Join(done, ", "), list("skipped", skipped))
+		fmt.Fprintf(c.Stdout, "done: %s%s%s\n", strings.Join(done, ", "), list("not verified", unverified), list("skipped", skipped))
 	}
 	return nil
 }
@@ -136,7 +177,7 @@ func list(label string, hosts []string) string {
 }
 
 // relay shows what the node says, and asks its question. When the operator is gone, it makes the node restore.
-func relay(ctx context.Context, c console.Console, host string, stdin io.WriteCloser, stdout io.Reader) error {
+func relay(ctx context.Context, c console.Console, host string, stdin io.WriteCloser, stdout io.Reader, onVerified func()) error {
 	lines := bufio.NewScanner(stdout)
 	lines.Buffer(nil, 16<<20)
 	for lines.Scan() {
@@ -146,6 +187,8 @@ func relay(ctx context.Context, c console.Console, host string, stdin io.WriteCl
 			_, err = fmt.Fprintln(stdin, "yes")
 		case line == question:
 			stdin.Close()
+		case line == verified:
+			onVerified()
 		case strings.HasPrefix(line, note):
 			c.Note("%s: %s", host, strings.TrimPrefix(line[len(note):], "ktriage: "))
 		default:

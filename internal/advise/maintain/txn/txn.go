@@ -58,6 +58,14 @@ type Holder interface {
 	Hold(context.Context, Direction) error
 }
 
+// An Exerciser is a Target that is verified by making the cluster do work, before and after a write.
+type Exerciser interface {
+	// Baseline finds out what works before a write. It may create temporary objects, so it follows the confirmation.
+	Baseline(context.Context, Direction)
+	// Exercised describes what the last Verify saw work.
+	Exercised() []string
+}
+
 // A Preview is what the operator confirms.
 type Preview struct {
 	Diff  string   // from Diff; empty if nothing would change
@@ -84,10 +92,11 @@ func (f *Failure) Unwrap() error { return f.error }
 // Failed returns a Failure that was not restored.
 func Failed(err error) error { return &Failure{error: err} }
 
-// A Caveat is returned by Verify for an edit that is kept, although it could not be verified in full.
-type Caveat string
+// NotVerified is returned by Verify if nothing was seen to get worse, but something that the edit can break was not seen
+// to work. The edit is kept.
+type NotVerified struct{ Reasons []string }
 
-func (c Caveat) Error() string { return string(c) }
+func (n *NotVerified) Error() string { return strings.Join(n.Reasons, "; ") }
 
 // DefaultTimeout covers the kubelet's 20s between reads of its manifests, a pod's 30s grace period and a slow start.
 const DefaultTimeout = 3 * time.Minute
@@ -105,6 +114,8 @@ type Runner struct {
 	Timeout time.Duration // of each verification
 	// UndoFlags are appended to printed undo commands, as " --ssh=cp-1".
 	UndoFlags string
+	// OnVerified, if set, is called when an edit or undo has been verified.
+	OnVerified func()
 }
 
 // Run makes the edit that e describes with its Kind, Target, Scope, Items and Data.
@@ -142,18 +153,40 @@ func (r Runner) Run(ctx context.Context, e *journal.Entry, t Target) error {
 		r.stage(e, "verifying", fmt.Sprintf("for up to %s; Ctrl-C restores", r.timeout()))
 		err = r.verify(ctx, t, Forward)
 	}
-	outcome := "is verified"
-	if c, ok := errors.AsType[Caveat](err); ok {
-		outcome, err = "is applied, but not verified: "+clean(string(c)), nil
-	}
-	if err == nil {
+	unverified, _ := errors.AsType[*NotVerified](err)
+	if err == nil || unverified != nil {
 		err = r.mark(e, journal.Done)
 	}
 	if err != nil {
 		return r.revert(ctx, e, t, Back, journal.Restored, fmt.Errorf("the edit of %s failed: %w", e.Target, err))
 	}
-	fmt.Fprintf(r.Console.Stdout, "done: edit %s of %s %s\nto undo it: %s\n", e.ID, clean(e.Target), outcome, r.Console.Rename(r.undoCommand(e)))
+	outcome := "verified"
+	if unverified != nil {
+		outcome = "applied"
+	}
+	r.printOutcome(e, t, outcome, unverified)
+	fmt.Fprintf(r.Console.Stdout, "to undo it: %s\n", r.Console.Rename(r.undoCommand(e)))
 	return nil
+}
+
+// printOutcome reports an edit or undo that is kept, with what was and was not seen to work.
+func (r Runner) printOutcome(e *journal.Entry, t Target, outcome string, unverified *NotVerified) {
+	if unverified != nil {
+		outcome += ", but not verified:"
+		separator := " "
+		if len(unverified.Reasons) > 1 {
+			separator = "\n  - "
+		}
+		for _, reason := range unverified.Reasons {
+			outcome += separator + clean(reason)
+		}
+	} else if r.OnVerified != nil {
+		r.OnVerified()
+	}
+	fmt.Fprintf(r.Console.Stdout, "done: edit %s of %s is %s\n", e.ID, clean(e.Target), outcome)
+	if x, ok := t.(Exerciser); ok && len(x.Exercised()) > 0 {
+		fmt.Fprintf(r.Console.Stdout, "seen to work: %s\n", strings.Join(x.Exercised(), ", "))
+	}
 }
 
 // Admit refuses an edit of a target that has an unfinished one. Run calls it too.
@@ -188,10 +221,17 @@ func (r Runner) agree(ctx context.Context, e *journal.Entry, t Target, d Directi
 	if _, err := fmt.Fprint(r.Console.Stdout, text); err != nil || r.DryRun {
 		return nil, err
 	}
-	if r.Confirm != nil {
-		if !r.Confirm(ctx) {
-			return nil, ErrNotConfirmed
+	if r.Confirm != nil && !r.Confirm(ctx) {
+		return nil, ErrNotConfirmed
+	}
+	exerciser, exercises := t.(Exerciser)
+	if exercises {
+		exerciser.Baseline(ctx, d)
+		if ctx.Err() != nil {
+			return nil, fmt.Errorf("interrupted, and nothing was changed: %w", context.Cause(ctx))
 		}
+	}
+	if r.Confirm != nil || exercises { // time has passed
 		if _, err := t.Preview(ctx, d); err != nil {
 			return nil, err
 		}
@@ -213,7 +253,10 @@ func (r Runner) revert(ctx context.Context, e *journal.Entry, t Target, d Direct
 	wait, stop := interruptible(ctx)
 	defer stop()
 	outcome := "the previous content was restored, and the previous state is back"
-	if err := r.verify(wait, t, d); err != nil {
+	err := r.verify(wait, t, d)
+	if unverified, ok := errors.AsType[*NotVerified](err); ok {
+		outcome = "the previous content was restored, but not verified: " + unverified.Error()
+	} else if err != nil {
 		outcome = "the previous content was restored, but the previous state is not back: " + err.Error()
 	}
 	return &Failure{errors.Join(fmt.Errorf("%w\n%s", cause, outcome), r.mark(e, end)), true}

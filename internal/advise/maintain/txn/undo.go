@@ -54,13 +54,17 @@ func (r Runner) Undo(ctx context.Context, e *journal.Entry, t Target) error {
 	}
 	r.stage(e, "restored", "waiting for the state before the edit")
 	err = r.verify(ctx, t, Back)
+	unverified, kept := errors.AsType[*NotVerified](err)
+	if kept {
+		err = nil
+	}
 	if err != nil && ctx.Err() == nil && !was.Unfinished() {
 		return r.revert(ctx, e, t, Forward, was, fmt.Errorf("the undo of edit %s failed: %w", e.ID, err))
 	}
 	if err = errors.Join(err, r.mark(e, journal.Undone)); err != nil {
 		return &Failure{fmt.Errorf("the previous content of %s was restored, but not verified: %w", e.Target, err), true}
 	}
-	fmt.Fprintf(r.Console.Stdout, "done: edit %s of %s is undone\n", e.ID, clean(e.Target))
+	r.printOutcome(e, t, "undone", unverified)
 	return nil
 }
 
