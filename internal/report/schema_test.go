@@ -16,6 +16,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/judge/function"
+	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/diff"
 	"github.com/ktriage/ktriage/internal/report/render"
@@ -53,6 +54,9 @@ func schema(t *testing.T, closed bool) []byte {
 			}
 			if of == reflect.TypeFor[function.Status]() {
 				return "FunctionStatus" // Status is that of a finding
+			}
+			if of == reflect.TypeFor[healthy.Change]() {
+				return "SettingChange" // Change is that of a finding
 			}
 			return ""
 		},
