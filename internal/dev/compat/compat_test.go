@@ -28,6 +28,7 @@ var releases = []release{
 	{commit: "8ed5b38", run: "20261130T180902.932Z"},                // etcd-defrag
 	{commit: "8816147b", run: "20261225T054959.765Z", stoppedAt: 4}, // etcd-member-replace
 	{commit: "8e99a37a", run: "20261226T190654.298Z"},               // webhook-open
+	{commit: "05691949", run: "20261229T061244.588Z"},               // webhook-open
 }
 
 func (r release) file(name string) string { return "testdata/" + r.commit + "/" + name }
@@ -41,15 +42,38 @@ func eachRelease(t *testing.T, test func(*testing.T, release)) {
 // ktriage runs the program, requires the exit code and returns standard output.
 func ktriage(t *testing.T, want int, args ...string) string {
 	t.Helper()
+	return machine{}.ktriage(t, want, args...)
+}
+
+// A machine is the environment and the clock of a run.
+type machine struct {
+	variables map[string]string
+	ahead     time.Duration
+}
+
+func (m machine) ktriage(t *testing.T, want int, args ...string) string {
+	t.Helper()
 	var stdout, stderr bytes.Buffer
 	got := cli.Main(cli.Invocation{
 		Args: append([]string{"ktriage"}, args...), Stdin: strings.NewReader(""), Stdout: &stdout, Stderr: &stderr,
-		Getenv: func(string) string { return "" }, Now: time.Now,
+		Getenv: func(name string) string { return m.variables[name] }, Now: func() time.Time { return time.Now().Add(m.ahead) },
 	})
 	if got != want {
 		t.Fatalf("ktriage %q: got exit code %d, want %d\n%s", args, got, want, &stderr)
 	}
 	return stdout.String()
+}
+
+// kubeconfig writes one for a cluster, and returns its path.
+func kubeconfig(t *testing.T, cluster map[string]any) string {
+	t.Helper()
+	file := t.TempDir() + "/kubeconfig"
+	text := "current-context: compat\ncontexts: [{name: compat, context: {cluster: compat, user: admin}}]\n" +
+		"users: [{name: admin, user: {token: compat}}]\nclusters: [{name: compat, cluster: " + encode(t, cluster) + "}]\n"
+	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return file
 }
 
 func read(t *testing.T, file string) string {

@@ -1,6 +1,7 @@
 package compat
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"strings"
@@ -40,6 +41,12 @@ func TestCheckIDsAndThresholds(t *testing.T) {
 	})
 }
 
+// corrected has the rules of 05691949's schema that rejected its own reports, and their replacements.
+var corrected = map[string]string{
+	"/$defs/Changes/properties/settings/items/$ref = #/$defs/Change":    "/$defs/Changes/properties/settings/items/$ref = #/$defs/SettingChange",
+	"/$defs/LastHealthy/properties/changes/items/$ref = #/$defs/Change": "/$defs/LastHealthy/properties/changes/items/$ref = #/$defs/SettingChange",
+}
+
 func TestReportFields(t *testing.T) {
 	eachRelease(t, func(t *testing.T, r release) {
 		index := regexp.MustCompile(`/\d+`) // enumerations may grow anywhere
@@ -54,7 +61,7 @@ func TestReportFields(t *testing.T) {
 		}
 		have := rules("../../../docs/report.schema.json")
 		for rule := range rules(r.file("report.schema.json")) {
-			if !have[rule] {
+			if !have[cmp.Or(corrected[rule], rule)] {
 				t.Errorf("the report schema lost %s", rule)
 			}
 		}

@@ -14,12 +14,16 @@ import (
 	"github.com/ktriage/ktriage/internal/report/publish/deliver"
 )
 
-// lookingBack is the first release that stored a look-back state and had ktriage watch. While it watched, the etcd
+// Since the third, each release stores a look-back state and has ktriage watch. While it watched, the etcd
 // leader was moved five times. It wrote the ConfigMap before and after that.
-var lookingBack = release{commit: "8e99a37a"}
-
 func TestLookBackStateInAConfigMap(t *testing.T) {
-	m := decode[corev1.ConfigMap](t, read(t, lookingBack.file("configmap.json")))
+	for _, r := range releases[2:] {
+		t.Run(r.commit, func(t *testing.T) { testLookBackState(t, r) })
+	}
+}
+
+func testLookBackState(t *testing.T, r release) {
+	m := decode[corev1.ConfigMap](t, read(t, r.file("configmap.json")))
 	kept, err := deliver.Kept(&m)
 	if err != nil {
 		t.Fatal(err)
@@ -62,10 +66,20 @@ func TestCaptureOfWatch(t *testing.T) {
 		Problems []problem
 		Totals   struct{ Unknown int }
 	}
-	got := decode[report](t, ktriage(t, 3, "doctor", "--from", lookingBack.file("watch.tar.gz"), "-o", "json"))
-	// As that release replayed it. Its cluster had no nodes or pods, hence the unknowns.
-	want := problem{"etcd-leader-flapping", "etcd", "warning", "ended", "2026-12-26T19:06:16Z", "2026-12-26T19:06:22Z"}
-	if !slices.Equal(got.Problems, []problem{want}) || got.Totals.Unknown > 40 {
-		t.Errorf("got %+v, want %+v and at most 40 unknowns", got, want)
+	// As each release replayed it. Its cluster had no nodes or pods, hence the unknowns.
+	for commit, want := range map[string]struct {
+		problems []problem
+		unknowns int
+	}{
+		"8e99a37a": {[]problem{{"etcd-leader-flapping", "etcd", "warning", "ended", "2026-12-26T19:06:16Z", "2026-12-26T19:06:22Z"}}, 40},
+		"05691949": {[]problem{
+			{"etcd-leader-flapping", "etcd", "warning", "ended", "2026-12-29T06:11:45Z", "2026-12-29T06:12:13Z"},
+			{"apiserver-watch-cache-lag", "apiserver/10.0.0.1", "warning", "ongoing", "2026-12-29T06:12:02Z", "2026-12-29T06:12:12Z"},
+		}, 38},
+	} {
+		got := decode[report](t, ktriage(t, 3, "doctor", "--from", release{commit: commit}.file("watch.tar.gz"), "-o", "json"))
+		if !slices.Equal(got.Problems, want.problems) || got.Totals.Unknown > want.unknowns {
+			t.Errorf("%s: got %+v, want %+v and at most %d unknowns", commit, got, want.problems, want.unknowns)
+		}
 	}
 }

@@ -1,0 +1,113 @@
+package compat
+
+import (
+	"encoding/json"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"regexp"
+	"runtime"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/ktriage/ktriage/internal/advise/maintain/fileedit/nodetest"
+)
+
+// editing is the first release with edit journals. It finished one edit of each kind, and was killed while it verified another.
+var editing = release{commit: "05691949"}
+
+// copyOf copies a directory of fixtures. The path is short enough to hold a socket.
+func (r release) copyOf(t *testing.T, name string) string {
+	t.Helper()
+	dir, err := os.MkdirTemp("", name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { os.RemoveAll(dir) })
+	if err := os.CopyFS(dir, os.DirFS(r.file(name))); err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+// listAndUndo requires the edit of a target to be listed in a state, and undoes it.
+func listAndUndo(t *testing.T, state, target string, flags ...string) {
+	t.Helper()
+	listedAs := func(state string) (id string) {
+		list := ktriage(t, 0, append([]string{"fix", "undo", "--list"}, flags...)...)
+		row := regexp.MustCompile(`(?m)^(\w+) +\S+ +` + state + ` +` + target + `$`).FindStringSubmatch(list)
+		if row == nil {
+			t.Fatalf("the edit of %s is not listed as %s:\n%s", target, state, list)
+		}
+		return row[1]
+	}
+	ktriage(t, 0, append([]string{"fix", "undo", listedAs(state), "--yes"}, flags...)...)
+	listedAs("undone")
+}
+
+func TestJournalOfFileEdits(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("nodes run Linux")
+	}
+	t.Parallel()
+	for state, pod := range map[string]string{"done": "kube-scheduler", "unfinished": "kube-controller-manager"} {
+		t.Run(state, func(t *testing.T) {
+			t.Parallel()
+			node, err := nodetest.Start(editing.copyOf(t, "node"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer node.Close()
+			manifest := node.Root + "/etc/kubernetes/manifests/" + pod + ".yaml"
+			edited := read(t, manifest)
+			listAndUndo(t, state, "the "+pod+" manifest", "--host-root", node.Root, "--state-dir", t.TempDir())
+			if got, want := read(t, manifest), strings.Replace(edited, "--v=2", "--v=1", 1); got != want || got == edited {
+				t.Errorf("got\n%s\nwant\n%s", got, want)
+			}
+		})
+	}
+}
+
+// An objectStore serves and updates objects by their paths.
+type objectStore struct {
+	sync.Mutex
+	objects map[string]json.RawMessage
+}
+
+func (s *objectStore) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	s.Lock()
+	defer s.Unlock()
+	object, exists := s.objects[r.URL.Path]
+	if !exists {
+		object = []byte("{}") // health checks pass, and lists are empty
+	}
+	if r.Method == http.MethodPut {
+		object, _ = io.ReadAll(r.Body)
+		if !r.URL.Query().Has("dryRun") {
+			s.objects[r.URL.Path] = object
+		}
+	}
+	w.Header().Set("Content-Type", "application/json")
+	w.Write(object)
+}
+
+func TestJournalOfObjectEdits(t *testing.T) {
+	t.Parallel()
+	for state, name := range map[string]string{"done": "finished", "unfinished": "unfinished"} {
+		t.Run(state, func(t *testing.T) {
+			t.Parallel()
+			store := &objectStore{objects: decode[map[string]json.RawMessage](t, read(t, editing.file("objects.json")))}
+			server := httptest.NewServer(store)
+			defer server.Close()
+			listAndUndo(t, state, "ConfigMap shop/"+name, "--host-root", t.TempDir(), "--state-dir", editing.copyOf(t, "state"),
+				"--kubeconfig", kubeconfig(t, map[string]any{"server": server.URL}))
+			store.Lock()
+			defer store.Unlock()
+			if got := leaves(t, string(store.objects["/api/v1/namespaces/shop/configmaps/"+name]))["/data/mode"]; got != "old" {
+				t.Errorf("got mode %v, want old", got)
+			}
+		})
+	}
+}
