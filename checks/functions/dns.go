@@ -28,7 +28,7 @@ var DNS = measure(&checks.Check{
 	Observes:  condition.ClusterDNSFails,
 	Needs: append([]collectors.Any{
 		functions.DNS, functions.AtService, functions.AtPods, functions.DNSErrors, functions.Pods, functions.From, functions.ProxyErrors, functions.Routed,
-		cluster.NodeSummary, cluster.WhatKind, cluster.Clock, pods.Waiting, pods.LateStarts, kubeadm.StoredKubelet,
+		functions.ProviderDNS, cluster.NodeSummary, cluster.Clock, pods.Waiting, pods.LateStarts, kubeadm.StoredKubelet,
 	}, blockers...),
 	Remedies: []checks.Remedy{
 		{Title: "show the DNS workloads, their Service and its endpoints", Command: "kubectl -n kube-system get deployments,pods,services,endpointslices -l k8s-app=kube-dns -o wide", Risk: checks.ReadOnly},
@@ -42,11 +42,13 @@ func dns(p *checks.Pass, t collectors.Target) string {
 	r, gap := checks.One(p, functions.DNS)
 	a, _ := checks.One(p, functions.Pods)
 	nodes, nodesGap := checks.One(p, cluster.NodeSummary)
-	kind, _ := checks.One(p, cluster.WhatKind)
+	byProvider, _ := checks.One(p, functions.ProviderDNS)
 	t.Name = "dns"
 	switch {
 	case gap != nil:
 		return lacking("", gap)
+	case byProvider != "" && len(r.Ready) == 0:
+		return byProvider
 	case r.Name == "" && a.DNSPods > 0:
 		p.Critical(t, "kube-system has %s but no DNS Service", checks.Count(a.DNSPods, "DNS pod")).Remedy(restoreDNS)
 	case r.Name == "":
@@ -57,8 +59,6 @@ func dns(p *checks.Pass, t collectors.Target) string {
 		return lacking("the cluster has no nodes", nodesGap)
 	case now(p).Sub(r.Created) < settle:
 		return "the DNS Service has just been created"
-	case kind.Distribution == cluster.GKE && a.DNSPods == 0:
-		return "kube-dns has no pods, as with Cloud DNS for GKE"
 	case len(r.Unready) == 0 && a.Whole && a.DNSPods == 0 && r.Namespace == "kube-system":
 		p.Critical(t, "the DNS Service %s has no endpoints: no CoreDNS or kube-dns pod exists", r.ID()).Remedy(restoreDNS)
 	case len(r.Unready) == 0:

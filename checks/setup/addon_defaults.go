@@ -16,6 +16,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/collectors/functions"
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/internal/advise/command"
 	"github.com/ktriage/ktriage/internal/advise/edit"
@@ -37,7 +38,7 @@ var AddonDefaults = &checks.Check{
 	Observes:  condition.ConfigChanged,
 	Needs: []collectors.Any{
 		defaults.Addons, defaults.ByKubeadm, defaults.Configs, kubeadm.Stored, cluster.Clock, cluster.Instances, cluster.NodeSummary, cluster.WhatKind,
-		healthy.Since,
+		healthy.Since, functions.BuiltIn,
 	},
 	Remedies: []checks.Remedy{{
 		Title: "show the add-ons", Risk: checks.ReadOnly,
@@ -52,9 +53,10 @@ var AddonDefaults = &checks.Check{
 		byKubeadm, _ := checks.One(p, defaults.ByKubeadm)
 		kind, _ := checks.One(p, cluster.WhatKind)
 		nodes, _ := checks.One(p, cluster.NodeSummary)
+		builtIn, _ := checks.One(p, functions.BuiltIn)
 		for _, a := range []addon{
-			{name: "coredns", app: "kube-dns", kind: "Deployment", serves: condition.ClusterDNSFails},
-			{name: "kube-proxy", app: "kube-proxy", kind: "DaemonSet", serves: condition.ServicesFail, program: condition.KubeProxy},
+			{name: "coredns", app: "kube-dns", kind: "Deployment", serves: condition.ClusterDNSFails, builtIn: builtIn.DNS},
+			{name: "kube-proxy", app: "kube-proxy", kind: "DaemonSet", serves: condition.ServicesFail, program: condition.KubeProxy, builtIn: builtIn.Proxy},
 		} {
 			a.p, a.have, a.graph = p, have, graph.Objects{Addons: have, HasNodes: nodes.Count > 0}
 			a.kubeadm = byKubeadm && (a.name != "coredns" || kind.Distribution != cluster.Kubespray) // it installs its own
@@ -70,6 +72,7 @@ type addon struct {
 	kind    string
 	serves  condition.Kind
 	program condition.Program
+	builtIn bool // the provider does its work on every node
 
 	p       *checks.Pass
 	have    defaults.Objects
@@ -80,6 +83,10 @@ type addon struct {
 
 func (a *addon) compare() {
 	t := collectors.Target{Component: collectors.Cluster, Name: a.name}
+	if a.builtIn {
+		a.p.Nothing(t, "no node needs the %s add-on, as the provider does its work", a.app)
+		return
+	}
 	svc := a.service()
 	all := a.workloads(svc)
 	own := defaults.InSystem(a.kind, a.name)
@@ -124,10 +131,16 @@ func (a *addon) compare() {
 
 // service is the DNS Service, or nil.
 func (a *addon) service() (svc *corev1.Service) {
+	if a.name != "coredns" {
+		return nil
+	}
+	labelled := slices.DeleteFunc(a.graph.Workloads(), func(w graph.Workload) bool { return w.Labels["k8s-app"] != a.app })
 	for _, r := range a.have.Refs("Service") {
 		s := a.have.Get(r).(*corev1.Service)
-		if a.name == "coredns" && (r.Name == a.app || svc == nil && s.Spec.ClusterIP != corev1.ClusterIPNone &&
-			(strings.Contains(r.Name, a.name) || s.Labels["k8s-app"] == a.app) && slices.ContainsFunc(s.Spec.Ports, isDNS)) {
+		servesDNS := s.Spec.ClusterIP != corev1.ClusterIPNone && slices.ContainsFunc(s.Spec.Ports, isDNS)
+		selectsOtherPods := len(labelled) > 0 && !slices.ContainsFunc(labelled, func(w graph.Workload) bool { return w.Behind(s) })
+		resembles := s.Labels["k8s-app"] == a.app || r.Name == a.name || (strings.Contains(r.Name, a.name) && !selectsOtherPods)
+		if r.Name == a.app || (svc == nil && servesDNS && resembles) {
 			svc = s
 		}
 	}
@@ -142,8 +155,17 @@ func (a *addon) workloads(svc *corev1.Service) []graph.Workload {
 	return slices.DeleteFunc(a.graph.Workloads(), func(w graph.Workload) bool {
 		named := svc != nil && strings.Contains(w.Ref.Name, "dns")
 		_, udp := w.Ports()
-		serves := w.Behind(svc) && (named || udp != 0) || named && udp == 53 && !w.Spec.HostNetwork
+		lostItsService := named && udp == 53 && !w.Spec.HostNetwork && !a.hasOwnService(w, svc)
+		serves := (w.Behind(svc) && (named || udp != 0)) || lostItsService
 		return w.Ref.Name != a.name && w.Labels["k8s-app"] != a.app && !serves
+	})
+}
+
+// hasOwnService reports whether a workload answers queries at a Service other than that of cluster DNS, as a server of other zones does.
+func (a *addon) hasOwnService(w graph.Workload, clusterDNS *corev1.Service) bool {
+	return slices.ContainsFunc(a.have.Refs("Service"), func(r objects.Ref) bool {
+		s := a.have.Get(r).(*corev1.Service)
+		return s != clusterDNS && w.Behind(s) && slices.ContainsFunc(s.Spec.Ports, isDNS)
 	})
 }
 
@@ -229,7 +251,7 @@ func restart(w objects.Ref, title string) checks.Remedy {
 	}
 }
 
-// settings compares a pod template with that in kubeadm's phases/addons/*/manifests.go, which is the same from 1.29 to 1.37.
+// settings compares a pod template with kubeadm's.
 func (a *addon) settings(w graph.Workload) {
 	compare := func(field string, have, want any) {
 		if asJSON(have) == asJSON(want) || slices.ContainsFunc(a.found, func(d *difference) bool { return d.ref == w.Ref && d.field == field }) {
@@ -239,14 +261,17 @@ func (a *addon) settings(w graph.Workload) {
 		d.Needed = field == "hostNetwork" && a.name == "kube-proxy"
 		d.repair = d.edited("set kubeadm's "+field, change(edit.Set, podSpec+field, want))
 	}
-	compare("serviceAccountName", w.Spec.ServiceAccountName, a.name)
-	compare("nodeSelector", w.Spec.NodeSelector, onLinux)
-	compare("hostNetwork", w.Spec.HostNetwork, a.name == "kube-proxy")
-	tolerated := corev1.Toleration{Operator: corev1.TolerationOpExists}
+	good := defaults.KubeProxyPod()
 	if a.name == "coredns" {
-		compare("dnsPolicy", w.Spec.DNSPolicy, corev1.DNSDefault)
-		tolerated = corev1.Toleration{Key: "node-role.kubernetes.io/control-plane", Effect: corev1.TaintEffectNoSchedule}
+		good = defaults.CoreDNSPod()
 	}
+	compare("serviceAccountName", w.Spec.ServiceAccountName, good.ServiceAccountName)
+	compare("nodeSelector", w.Spec.NodeSelector, good.NodeSelector)
+	compare("hostNetwork", w.Spec.HostNetwork, good.HostNetwork)
+	if a.name == "coredns" {
+		compare("dnsPolicy", w.Spec.DNSPolicy, good.DNSPolicy)
+	}
+	tolerated := good.Tolerations[len(good.Tolerations)-1] // it admits the pods to control-plane nodes
 	if !slices.ContainsFunc(w.Spec.Tolerations, func(t corev1.Toleration) bool { return t.Key == "" || t.Key == tolerated.Key }) {
 		d := a.differs(w.Ref, "tolerations", "lacks the toleration %s, which kubeadm's has", asJSON(tolerated))
 		d.Needed = false

@@ -3,6 +3,7 @@ package functions
 import (
 	"net/netip"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -34,9 +35,12 @@ var Routed = &collectors.Fact[string]{
 var ProxyInstalled = &collectors.Fact[bool]{
 	ID:    "functions.proxy-installed",
 	Doc:   "whether kube-proxy has a ServiceAccount; asked only if no pod implements Services",
-	Needs: []collectors.Any{Pods},
+	Needs: []collectors.Any{Pods, BuiltIn},
 	Targets: func(s *collectors.Snapshot) ([]collectors.Target, error) {
-		if a, gap := Pods.One(s); gap != nil || a.Proxied || len(a.Nodes) == 0 {
+		a, gap := Pods.One(s)
+		builtIn, _ := BuiltIn.One(s)
+		sawNodeThatNeedsProxy := slices.ContainsFunc(a.Nodes, builtIn.needsProxyPod) || (a.Whole && len(a.Nodes) > 0 && !builtIn.Proxy)
+		if gap != nil || a.Proxied || !sawNodeThatNeedsProxy {
 			return nil, nil
 		}
 		return whole(s)

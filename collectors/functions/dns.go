@@ -18,6 +18,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/model/kubeadm"
 )
 
 const (
@@ -31,6 +32,7 @@ type Resolver struct {
 	Created             time.Time
 	Ready, Unready      []Endpoint
 	portName            string
+	match               dnsMatch
 }
 
 // ID is "namespace/name".
@@ -93,11 +95,11 @@ func (d *Directory) add(o *corev1.Service) {
 			d.port53 = append(d.port53, strings.Clone(ip))
 		}
 	}
-	named := strings.Contains(o.Name, "coredns") || strings.HasPrefix(o.Name, "kube-dns") || o.Name == "dns-default" || o.Labels["k8s-app"] == "kube-dns"
-	if i >= 0 && named && servesDNS(o.Namespace) && o.Spec.ClusterIP != corev1.ClusterIPNone {
+	match := matchOf(o)
+	if i >= 0 && (match != unrelated || strings.Contains(o.Name, "dns")) && servesDNS(o.Namespace) && o.Spec.ClusterIP != corev1.ClusterIPNone {
 		d.resolvers = append(d.resolvers, Resolver{
 			Namespace: strings.Clone(o.Namespace), Name: strings.Clone(o.Name), IP: strings.Clone(o.Spec.ClusterIP),
-			Created: o.CreationTimestamp.Time, portName: strings.Clone(o.Spec.Ports[i].Name),
+			Created: o.CreationTimestamp.Time, portName: strings.Clone(o.Spec.Ports[i].Name), match: match,
 		})
 	}
 }
@@ -126,28 +128,26 @@ var dnsSlices = &collectors.Fact[sliceList]{
 	},
 }
 
-// DNS is the DNS Service, or the zero value if there is none. Of several, as with NodeLocal DNSCache, it is the first with
-// ready endpoints.
+// DNS is the DNS Service, or the zero value if there is none.
 var DNS = &collectors.Fact[Resolver]{
 	ID:      "functions.dns",
 	Doc:     "the Service of cluster DNS and its endpoints",
-	Needs:   []collectors.Any{directory, dnsSlices},
+	Needs:   []collectors.Any{directory, dnsSlices, kubeadm.StoredKubelet},
 	Targets: whole,
-	Derive: func(s *collectors.Snapshot, _ collectors.Target) (best Resolver, _ error) {
+	Derive: func(s *collectors.Snapshot, _ collectors.Target) (Resolver, error) {
 		d, servicesGap := directory.One(s)
 		all, slicesGap := dnsSlices.One(s)
 		if gap := cmp.Or(servicesGap, slicesGap); gap != nil {
-			return best, gap
+			return Resolver{}, gap
 		}
-		for _, r := range d.resolvers {
+		candidates := slices.Clone(d.resolvers)
+		for i := range candidates {
 			for _, slice := range all.items {
-				r.add(slice)
-			}
-			if best.Name == "" || len(best.Ready) == 0 && len(r.Ready) > 0 {
-				best = r
+				candidates[i].add(slice)
 			}
 		}
-		return best, nil
+		kubelet, _ := kubeadm.StoredKubelet.One(s) // only kubeadm stores it
+		return chooseResolver(candidates, strings.Fields(strings.Trim(kubelet["clusterDNS"], "[]"))), nil
 	},
 }
 

@@ -98,6 +98,11 @@ type Activity struct {
 // proxies occur in the names of the pods that can implement Services.
 var proxies = []string{"proxy", "cilium", "anetd", "calico", "kube-router", "antrea", "ovn", "loxilb"}
 
+// MayImplementServices reports whether a pod is a kube-proxy, or belongs to a network plugin that can replace it.
+func MayImplementServices(p *corev1.Pod) bool {
+	return p.Spec.HostNetwork && slices.ContainsFunc(proxies, func(x string) bool { return strings.Contains(p.Name, x) })
+}
+
 // Pods reads all pods, or in a large cluster those of the sampled nodes.
 var Pods = &collectors.Fact[Activity]{
 	ID:      "functions.pods",
@@ -163,7 +168,7 @@ func (a *Activity) addSystem(p *corev1.Pod) {
 	if p.DeletionTimestamp != nil || p.Status.Phase == corev1.PodFailed || p.Status.Phase == corev1.PodSucceeded {
 		return
 	}
-	a.Proxied = a.Proxied || p.Spec.HostNetwork && slices.ContainsFunc(proxies, func(x string) bool { return strings.Contains(p.Name, x) })
+	a.Proxied = a.Proxied || MayImplementServices(p)
 	if p.Namespace != metav1.NamespaceSystem {
 		return
 	}

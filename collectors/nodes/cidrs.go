@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/model/nodekind"
 )
 
 // PodCIDRs maps each primary pod CIDR to the nodes that have it. It shares its list with cluster.nodes.
@@ -19,7 +20,7 @@ var PodCIDRs = &collectors.Fact[map[string][]string]{
 		holders := map[string][]string{}
 		return collectors.Folder[map[string][]string]{
 			Add: func(_ int, o objects.Object) {
-				if n := o.(*corev1.Node); n.Spec.PodCIDR != "" && !virtualKubelet(n) {
+				if n := o.(*corev1.Node); n.Spec.PodCIDR != "" && nodekind.Of(n) != nodekind.VirtualKubelet {
 					cidr := strings.Clone(n.Spec.PodCIDR)
 					holders[cidr] = append(holders[cidr], strings.Clone(n.Name))
 				}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/model/nodekind"
 	"github.com/ktriage/ktriage/internal/model/order"
 )
 
@@ -140,7 +141,7 @@ func (h *Health) add(o *corev1.Node) {
 	if known || len(h.Zones) < maxDistinct {
 		h.Zones[strings.Clone(zone)] = z
 	}
-	if virtualKubelet(o) {
+	if nodekind.Of(o) == nodekind.VirtualKubelet {
 		return // it says the version of something else
 	}
 	v := o.Status.NodeInfo.KubeletVersion
@@ -185,16 +186,9 @@ func newNode(o *corev1.Node, c corev1.NodeCondition) Node {
 	return Node{
 		Name: strings.Clone(o.Name), Since: c.LastTransitionTime.Time, Created: o.CreationTimestamp.Time, Undated: objects.Undated(o),
 		Silent: c.Status == corev1.ConditionUnknown, Cordoned: o.Spec.Unschedulable, ControlPlane: cp || master,
-		Virtual:   virtualKubelet(o) || o.Labels["eks.amazonaws.com/compute-type"] == "fargate",
+		Virtual:   nodekind.Of(o).IsVirtual(),
 		Condition: collectors.OneLine(string(c.Type), maxMessage), Message: collectors.OneLine(c.Message, maxMessage),
 	}
-}
-
-// virtualKubelet reports whether the node is one of virtual-kubelet's, by the
-// label and the taint that it gives them.
-func virtualKubelet(o *corev1.Node) bool {
-	return o.Labels["type"] == "virtual-kubelet" ||
-		slices.ContainsFunc(o.Spec.Taints, func(t corev1.Taint) bool { return t.Key == "virtual-kubelet.io/provider" })
 }
 
 // keep adds a node to those that are kept, the longest in trouble first.
