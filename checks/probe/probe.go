@@ -30,9 +30,7 @@ var All = []*checks.Check{
 		stages: stages{canary.Issued, canary.Authenticated}, proof: stages{canary.Authenticated},
 	}.judge),
 	check("probe-admit", "admission decides on the canary's objects", collectors.Webhooks, condition.AdmitFails, admit),
-	check("probe-schedule", "the canary's pod is scheduled", collectors.Scheduler, condition.ScheduleFails, path{
-		stages: stages{canary.Scheduled}, proof: stages{canary.Scheduled},
-	}.judge),
+	check("probe-schedule", "the canary's pod is scheduled", collectors.Scheduler, condition.ScheduleFails, schedule),
 	check("probe-reconcile", "the controllers create, count and collect the canary's pod", collectors.Controllers, condition.ReconcileFails, path{
 		stages: stages{canary.Created, canary.Available, canary.Collected}, proof: stages{canary.Created},
 	}.judge),
@@ -102,6 +100,18 @@ func (x path) judge(p *checks.Pass, t collectors.Target, r canary.Result) {
 		v.On(condition.Kubelet, r.Node).Saw(canary.Probe, "node", r.Node, "", "").Saw(canary.Probe, "image", r.Image, "", "")
 	}
 	show(v, steps)
+}
+
+// schedule also reports a preemption for the canary, which is harm done by the probe and no failure of the scheduler.
+func schedule(p *checks.Pass, t collectors.Target, r canary.Result) {
+	if r.PreemptedOn == "" {
+		path{stages: stages{canary.Scheduled}, proof: stages{canary.Scheduled}}.judge(p, t, r)
+		return
+	}
+	p.Warn(t, "probe: the scheduler preempted pods on node %s for the canary", r.PreemptedOn).Observes(condition.Hazard).OnlyRemedy(
+		checks.Remedy{Title: "list the preempted pods; one without a controller is not replaced", Command: "kubectl get events -A --field-selector reason=Preempted", Risk: checks.ReadOnly},
+		checks.Remedy{Title: "before the next probe, choose a --probe-namespace in which admission does not raise the priority of pods", Risk: checks.Safe},
+	)
 }
 
 // admit goes by every stage, since any write passes through admission.

@@ -94,3 +94,11 @@ func TestWithoutAResultNothingIsUnknown(t *testing.T) {
 		}
 	}
 }
+
+func TestAPreemptionIsAWarningButNoFailureToSchedule(t *testing.T) {
+	c := All[slices.IndexFunc(All, func(c *checks.Check) bool { return c.ID == "probe-schedule" })]
+	f := checktest.Findings(t, "-- get canary:/result --\n"+`{"preemptedOn": "n1"}`, c)[0]
+	if f.Status != checks.Warning || f.Observation.Kind != condition.Hazard || !strings.Contains(f.Summary, "node n1") {
+		t.Errorf("got %+v, want a warning about n1", f)
+	}
+}

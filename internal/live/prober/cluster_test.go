@@ -29,6 +29,8 @@ type cluster struct {
 	noCollector     bool
 	// mutate has pairs of texts that admission replaces in a dry run.
 	mutate []string
+	// admitPod has JSON fields that admission adds to the spec in a dry run of a pod.
+	admitPod string
 	// reject answers requests, by "METHOD resource", with a status and a message.
 	reject map[string]string
 	// before is called with each request, by the same name.
@@ -117,6 +119,9 @@ func (c *cluster) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		fmt.Sscan(c.reject[request], &code)
 		answer(code, metav1.Status{Message: c.reject[request][4:]})
 	case r.URL.Query().Has("dryRun") && r.Method == http.MethodPost:
+		if resource == "pods" && c.admitPod != "" {
+			body = []byte(strings.Replace(string(body), `"affinity"`, c.admitPod+`,"affinity"`, 1))
+		}
 		io.WriteString(w, strings.NewReplacer(c.mutate...).Replace(string(body)))
 	case r.URL.Query().Has("dryRun"), r.Method == http.MethodPatch:
 	case resource == "serviceaccounts":

@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	schedulingv1 "k8s.io/api/scheduling/v1"
 
+	"github.com/ktriage/ktriage/internal/model/nodekind"
 	"github.com/ktriage/ktriage/internal/model/order"
 )
 
@@ -25,6 +26,8 @@ type placement struct {
 	image, priorityClass string
 	// nodes are those it may run on. No new node can be among them, so no autoscaler adds one for it.
 	nodes []string
+	// harmlessPriority is a priority that no pod on those nodes is below.
+	harmlessPriority int32
 }
 
 func (p *probe) place(ctx context.Context) (placement, error) {
@@ -43,19 +46,29 @@ func (p *probe) place(ctx context.Context) (placement, error) {
 		return placement{}, skipf("the cluster has no nodes")
 	}
 	p.onNode = slices.ContainsFunc(nodes, func(n corev1.Node) bool { return n.Name == p.Node })
+	nodes = slices.DeleteFunc(nodes, func(n corev1.Node) bool { return nodekind.Of(&n).IsVirtual() })
+	if len(nodes) == 0 {
+		return placement{}, skipf("only virtual nodes were found, where the provider would allocate a machine for the canary")
+	}
 	at := chooseNodes(nodes, p.Image)
+	at.harmlessPriority = lowestPriority(classes)
 	class, priority, safe := choosePriority(classes)
 	if at.priorityClass = class; safe {
 		return at, nil
 	}
+	at.harmlessPriority = priority
 	at.nodes = slices.DeleteFunc(at.nodes, func(node string) bool {
-		running, err := list[corev1.Pod](ctx, p.api, "/api/v1/pods?resourceVersion=0&fieldSelector=spec.nodeName%3D"+node)
+		running, err := p.podsOn(ctx, node)
 		return err != nil || slices.ContainsFunc(running, func(o corev1.Pod) bool { return o.Spec.Priority == nil || *o.Spec.Priority < priority })
 	})
 	if len(at.nodes) == 0 {
 		return at, skipf("the default PriorityClass would let the canary preempt pods; it uses any class with preemptionPolicy: Never")
 	}
 	return at, nil
+}
+
+func (p *probe) podsOn(ctx context.Context, node string) ([]corev1.Pod, error) {
+	return list[corev1.Pod](ctx, p.api, "/api/v1/pods?resourceVersion=0&fieldSelector=spec.nodeName%3D"+node)
 }
 
 // chooseNodes prefers nodes that take pods, then those that list a pause image, then workers.
@@ -114,10 +127,7 @@ func pauseImages(n corev1.Node) []string {
 // returns the default's priority. Admission rejects a preemptionPolicy that differs from that of the pod's class.
 func choosePriority(classes []schedulingv1.PriorityClass) (class string, priority int32, safe bool) {
 	order.Sort(classes, func(a, b schedulingv1.PriorityClass) int { return cmp.Compare(a.Value, b.Value) })
-	var lowest int32 // a pod without a class has 0
-	if len(classes) > 0 {
-		lowest = min(0, classes[0].Value)
-	}
+	lowest := lowestPriority(classes)
 	harmless := func(c schedulingv1.PriorityClass) bool {
 		return c.Value == lowest || c.PreemptionPolicy != nil && *c.PreemptionPolicy == corev1.PreemptNever
 	}
@@ -129,4 +139,12 @@ func choosePriority(classes []schedulingv1.PriorityClass) (class string, priorit
 		return classes[i].Name, classes[i].Value, true
 	}
 	return "", usual.Value, harmless(usual)
+}
+
+// lowestPriority is the lowest that a pod can get. Without a class it gets 0.
+func lowestPriority(classes []schedulingv1.PriorityClass) (lowest int32) {
+	for _, c := range classes {
+		lowest = min(lowest, c.Value)
+	}
+	return lowest
 }

@@ -3,8 +3,8 @@
 // The probe runs during the window, and polls, so a time can be too long by a third or 250 ms. A kubelet lists only its 50
 // largest images; if no pause image is listed, registry.k8s.io/pause:3.10 is tried. The canary's node affinity names up to
 // five existing nodes. It takes the lowest PriorityClass, or one that never preempts; if a default class leaves neither,
-// it uses only nodes without pods of lower priority, or is not created. Nor is it created if a dry run shows that
-// admission changes its PriorityClass or widens its affinity.
+// it uses only nodes without pods of lower priority, or is not created. Nor is it created if a dry run of its Deployment
+// or pod shows that admission raises its priority, changes its scheduler or widens its affinity.
 //
 // A killed probe's objects are deleted by a later one once its time limit has passed, 200 seconds by default, by UID and
 // only if name and label agree. With five other canaries in the namespace, a probe creates nothing.
@@ -57,6 +57,7 @@ type Prober struct {
 	// Resolve asks the cluster's DNS for a Service. It returns a *collectors.Gap if it cannot ask.
 	Resolve func(ctx context.Context, namespace, service string, want netip.Addr) error
 
+	dial     func(context.Context, netip.AddrPort) error // nil for dialTCP
 	requests atomic.Int64
 }
 
@@ -74,6 +75,7 @@ type probe struct {
 	steps     map[canary.Stage]*step
 	result    canary.Result
 	token     string
+	placement placement
 	pod       string
 	clusterIP netip.Addr
 	onNode    bool // Node is registered, so it has a service proxy
@@ -121,7 +123,7 @@ func (pr *Prober) Run(ctx context.Context) canary.Result {
 	rand.Read(id)
 	p := &probe{Prober: pr, id: hex.EncodeToString(id), steps: map[canary.Stage]*step{}}
 	p.name = collectors.CanaryPrefix + p.id
-	p.result = canary.Result{Namespace: p.Namespace, Name: p.name}
+	p.result = canary.Result{Revision: canary.Revision, Namespace: p.Namespace, Name: p.name}
 	plan := p.plan()
 	for _, s := range plan {
 		p.steps[s.Stage] = s

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"strings"
 	"syscall"
 	"time"
 
@@ -14,12 +15,13 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/functions"
 	"github.com/ktriage/ktriage/internal/model/canary"
 )
 
 // Nothing listens in a pause container, so the most that a connection can get is a refusal. For podPort it comes from
 // the pod. emptyPort has no endpoints, so kube-proxy itself refuses, whatever NetworkPolicy the pod has.
-// A cluster IP that no proxy has programmed gives neither.
+// A cluster IP that no proxy has programmed gives neither. Other proxies treat emptyPort in their own ways.
 const (
 	podPort   = 8080
 	emptyPort = 8081
@@ -76,23 +78,60 @@ func (p *probe) reach(ctx context.Context) error {
 	case !p.done(canary.Endpoints):
 		patience, excuse = min(patience, briefly), "some proxies drop connections to a Service without endpoints"
 	}
-	err := p.await(ctx, patience, func() (err error) {
-		for _, port := range []uint16{podPort, emptyPort} {
-			var conn net.Conn
-			conn, err = (&net.Dialer{Timeout: dialTimeout}).DialContext(ctx, "tcp", netip.AddrPortFrom(p.clusterIP, port).String())
-			if err == nil {
-				return conn.Close()
-			}
-			if errors.Is(err, syscall.ECONNREFUSED) {
-				return nil
-			}
+	dial := dialTCP
+	if p.dial != nil {
+		dial = p.dial
+	}
+	var podErr, emptyErr error
+	err := p.await(ctx, patience, func() error {
+		if podErr = dial(ctx, netip.AddrPortFrom(p.clusterIP, podPort)); isAnswer(podErr) {
+			return nil
 		}
-		return pending(fmt.Sprintf("the service proxy has not programmed the canary's cluster IP: %v", err))
+		if emptyErr = dial(ctx, netip.AddrPortFrom(p.clusterIP, emptyPort)); isAnswer(emptyErr) {
+			return nil
+		}
+		return pending(fmt.Sprintf("the service proxy has not programmed the canary's cluster IP: %v", podErr))
 	}, nil)
+	switch {
+	case err == nil, excuse != "":
+	case isSocketRejection(emptyErr) && !isSocketRejection(podErr):
+		excuse = "its port without endpoints is rejected as by Cilium, and a NetworkPolicy may isolate the canary's pod"
+	case p.result.Node != p.Node && p.hasOtherProxy(ctx): // no NetworkPolicy keeps a node from its own pods
+		excuse = "this node runs no kube-proxy pod, its network plugin may replace that, and a NetworkPolicy may isolate the canary's pod"
+	}
 	if err != nil && excuse != "" {
 		return skipf("the canary's cluster IP did not answer, but %s", excuse)
 	}
 	return err
+}
+
+func dialTCP(ctx context.Context, to netip.AddrPort) error {
+	conn, err := (&net.Dialer{Timeout: dialTimeout}).DialContext(ctx, "tcp", to.String())
+	if err != nil {
+		return err
+	}
+	return conn.Close()
+}
+
+func isAnswer(err error) bool { return err == nil || errors.Is(err, syscall.ECONNREFUSED) }
+
+// isSocketRejection reports whether an error is what Cilium's socket load balancer returns for a port without backends:
+// EHOSTUNREACH, or EPERM where it cannot set the error number. A router or firewall would give it for both ports.
+func isSocketRejection(err error) bool {
+	return errors.Is(err, syscall.EHOSTUNREACH) || errors.Is(err, syscall.EPERM)
+}
+
+// hasOtherProxy reports whether this node has no kube-proxy pod, and a Ready pod of a network plugin that can replace it.
+func (p *probe) hasOtherProxy(ctx context.Context) (found bool) {
+	running, _ := p.podsOn(ctx, p.Node) // without them, the failure stands
+	for _, o := range running {
+		if strings.HasPrefix(o.Name, "kube-proxy") {
+			return false
+		}
+		isNetworkPlugin := functions.MayImplementServices(&o) && !strings.Contains(o.Name, "proxy") // unlike HAProxy
+		found = found || (isNetworkPlugin && podCondition(o, corev1.PodReady).Status == corev1.ConditionTrue)
+	}
+	return found
 }
 
 func (p *probe) resolve(ctx context.Context) error {

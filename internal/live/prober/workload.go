@@ -3,6 +3,7 @@ package prober
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -18,7 +19,10 @@ import (
 	"github.com/ktriage/ktriage/internal/model/canary"
 )
 
-const container = "canary"
+const (
+	container          = "canary"
+	gracePeriodSeconds = 1
+)
 
 func (p *probe) selector() map[string]string { return map[string]string{collectors.CanaryLabel: p.id} }
 
@@ -42,7 +46,7 @@ func (p *probe) deployment(at placement) *appsv1.Deployment {
 	return &appsv1.Deployment{ObjectMeta: p.meta(), Spec: appsv1.DeploymentSpec{
 		Selector: &metav1.LabelSelector{MatchLabels: p.selector()},
 		Template: corev1.PodTemplateSpec{ObjectMeta: template, Spec: corev1.PodSpec{
-			PriorityClassName: at.priorityClass, TerminationGracePeriodSeconds: new(int64(1)), EnableServiceLinks: new(false),
+			PriorityClassName: at.priorityClass, TerminationGracePeriodSeconds: new(int64(gracePeriodSeconds)), EnableServiceLinks: new(false),
 			NodeSelector: map[string]string{corev1.LabelOSStable: "linux"},
 			Affinity: &corev1.Affinity{NodeAffinity: &corev1.NodeAffinity{
 				RequiredDuringSchedulingIgnoredDuringExecution: &corev1.NodeSelector{NodeSelectorTerms: terms},
@@ -70,47 +74,19 @@ func (p *probe) deploy(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	p.result.Image = at.image
+	p.placement, p.result.Image = at, at.image
 	want := p.deployment(at)
 	var got appsv1.Deployment
 	if err := p.retry(ctx, func() error { return p.api.do(ctx, http.MethodPost, p.path(deployments)+"?dryRun=All", want, &got) }); err != nil {
 		return err
 	}
-	if a, b := want.Spec.Template.Spec, got.Spec.Template.Spec; a.PriorityClassName != b.PriorityClassName || !confined(b, at.nodes) {
-		return skipf("admission changes the canary's PriorityClass or node affinity, so it could preempt a pod or cause a scale-up")
+	if err := at.checkAdmitted(got.Spec.Template.Spec); err != nil {
+		return err
 	}
 	if err := p.tryPod(ctx, want.Spec.Template); err != nil {
 		return err
 	}
 	return p.create(ctx, deployments, want)
-}
-
-// confined reports whether each term of a pod's required node affinity names one of the nodes.
-func confined(pod corev1.PodSpec, nodes []string) bool {
-	if pod.Affinity == nil || pod.Affinity.NodeAffinity == nil || pod.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution == nil {
-		return false
-	}
-	for _, term := range pod.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution.NodeSelectorTerms {
-		if !slices.ContainsFunc(term.MatchFields, func(f corev1.NodeSelectorRequirement) bool {
-			return f.Operator == corev1.NodeSelectorOpIn && len(f.Values) == 1 && slices.Contains(nodes, f.Values[0])
-		}) {
-			return false
-		}
-	}
-	return true
-}
-
-// tryPod returns the refusal of a dry run of the pod. The ReplicaSet controller would retry a refused
-// one, which shows in its metrics as trouble. Any other error is left for the controller to meet.
-func (p *probe) tryPod(ctx context.Context, t corev1.PodTemplateSpec) error {
-	o := corev1.Pod{ObjectMeta: t.ObjectMeta, Spec: t.Spec}
-	o.Name = p.name
-	// Some policies refuse pods without a controller.
-	o.OwnerReferences = []metav1.OwnerReference{{APIVersion: "apps/v1", Kind: "ReplicaSet", Name: p.name, UID: "dry-run", Controller: new(true)}}
-	if err := p.api.do(ctx, http.MethodPost, p.path(pods)+"?dryRun=All", o, nil); err != nil && outcome(err) == canary.Refused {
-		return err
-	}
-	return nil
 }
 
 // awaitMine waits until look accepts the probe's objects of one resource.
@@ -132,6 +108,9 @@ func (p *probe) awaitPod(ctx context.Context, look func(corev1.Pod) error, expla
 		}
 		o := slices.MaxFunc(found, func(a, b corev1.Pod) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) })
 		p.pod, p.result.Node = o.Name, o.Spec.NodeName
+		if err := p.checkStored(o); err != nil {
+			return errors.Join(err, p.removeMine(ctx, deployments))
+		}
 		return look(o)
 	}, explain)
 }
@@ -185,8 +164,8 @@ func (p *probe) scheduled(ctx context.Context) error {
 			return nil
 		case c.Reason == corev1.PodReasonUnschedulable:
 			return skipf("the scheduler found no node for the canary: %s", c.Message)
-		case c.Reason == corev1.PodReasonSchedulingGated, o.Spec.SchedulerName != corev1.DefaultSchedulerName:
-			return skipf("admission gave the canary a scheduling gate or another scheduler")
+		case c.Reason == corev1.PodReasonSchedulingGated:
+			return skipf("admission gave the canary a scheduling gate")
 		default:
 			return pending("the canary's pod has no node" + quote(c.Message))
 		}
@@ -202,7 +181,10 @@ func (p *probe) scheduled(ctx context.Context) error {
 var imageReasons = []string{"ErrImageNeverPull", "ErrImagePull", "ImagePullBackOff", "InvalidImageName"}
 
 func (p *probe) ready(ctx context.Context) error {
-	return p.awaitPod(ctx, func(o corev1.Pod) error {
+	var last corev1.Pod
+	began := time.Now()
+	err := p.awaitPod(ctx, func(o corev1.Pod) error {
+		last = o
 		if podCondition(o, corev1.PodReady).Status == corev1.ConditionTrue {
 			return nil
 		}
@@ -215,11 +197,12 @@ func (p *probe) ready(ctx context.Context) error {
 			case c.Name != container:
 			case w != nil && slices.Contains(imageReasons, w.Reason), p.Image != "" && c.RestartCount > 0:
 				return skipf("node %s cannot run image %s; name one that it can with --probe-image", o.Spec.NodeName, p.result.Image)
-			case c.Ready && len(o.Spec.Containers)+len(o.Spec.ReadinessGates) > 1:
-				return skipf("the canary's container runs, but its pod waits for a container or readiness gate that admission added")
 			case w != nil:
 				state = strings.TrimSpace(w.Reason + " " + w.Message)
 			}
+		}
+		if err := waitsForInjectedContainer(o); err != nil && time.Since(began) >= injectedPatience {
+			return err
 		}
 		if len(o.Status.ContainerStatuses) == 0 && state == "" {
 			state = "the kubelet has reported no status"
@@ -228,6 +211,10 @@ func (p *probe) ready(ctx context.Context) error {
 	}, func() string {
 		return p.lastEvent(ctx, "Pod", p.pod) + p.rehearse(ctx, http.MethodPatch, pods, p.pod+"/status")
 	})
+	if err != nil && outcome(err) == canary.Failed {
+		return cmp.Or(waitsForInjectedContainer(last), waitsForInjectedVolume(last, p.eventsOf(ctx, "Pod", p.pod)), err)
+	}
+	return err
 }
 
 func (p *probe) available(ctx context.Context) error {
@@ -275,6 +262,8 @@ func (p *probe) terminated(ctx context.Context) error {
 			return nil
 		case len(found[0].Finalizers) > 0:
 			return skipf("admission gave the canary's pod a finalizer")
+		case found[0].DeletionGracePeriodSeconds != nil && *found[0].DeletionGracePeriodSeconds > max(gracePeriodSeconds, int64(p.Patience.Seconds()/2)):
+			return skipf("admission gave the canary's pod a termination grace period of %ds", *found[0].DeletionGracePeriodSeconds)
 		}
 		return pending("the canary's pod is still terminating")
 	}, func() string { return p.lastEvent(ctx, "Pod", p.pod) })
@@ -287,9 +276,15 @@ func podCondition(o corev1.Pod, t corev1.PodConditionType) corev1.PodCondition {
 	return corev1.PodCondition{}
 }
 
+// eventsOf returns an object's Events, or none if they cannot be read.
+func (p *probe) eventsOf(ctx context.Context, kind, name string) []corev1.Event {
+	found, _ := list[corev1.Event](ctx, p.api, p.path(events)+"?fieldSelector=involvedObject.kind%3D"+kind+",involvedObject.name%3D"+name)
+	return found
+}
+
 // lastEvent quotes an object's latest warning, or else its latest Event.
 func (p *probe) lastEvent(ctx context.Context, kind, name string) string {
-	found, _ := list[corev1.Event](ctx, p.api, p.path(events)+"?fieldSelector=involvedObject.kind%3D"+kind+",involvedObject.name%3D"+name)
+	found := p.eventsOf(ctx, kind, name)
 	if len(found) == 0 {
 		return ""
 	}

@@ -71,6 +71,9 @@ type Result struct {
 	Steps     []Step `json:"steps"`
 	Swept     int    `json:"swept,omitempty"` // objects of earlier probes that it deleted
 	Left      string `json:"left,omitempty"`  // why objects of its own may remain
+	// PreemptedOn is the node on which the scheduler preempted pods for the canary, despite the dry runs.
+	PreemptedOn string `json:"preemptedOn,omitempty"`
+	Revision    int    `json:"revision,omitempty"` // of the prober that decided the outcomes
 }
 
 // Step returns how a stage went. One that is not recorded was skipped.
@@ -97,6 +100,7 @@ var Probe = &collectors.Fact[Result]{
 		if err := json.Unmarshal(rs[0].Body, &r); err != nil {
 			return r, fmt.Errorf("read the result of the probe: %w", err)
 		}
+		r.migrate()
 		return r, nil
 	},
 }
