@@ -47,6 +47,12 @@ func (h history) table() (string, error) {
 			}
 		}
 	}
+	if newest.coreDNS != "" {
+		b.WriteString("[coredns installed]\n")
+		for _, r := range h {
+			fmt.Fprintf(&b, "%d tag=%s\n", r.minor, r.coreDNS)
+		}
+	}
 	return b.String(), nil
 }
 

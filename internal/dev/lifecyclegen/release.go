@@ -16,6 +16,7 @@ type release struct {
 	minor    int
 	sections map[string]section
 	etcd     map[string]string // versions, by their role
+	coreDNS  string            // the image tag that kubeadm installs
 }
 
 type section map[string]entry
@@ -70,6 +71,7 @@ func readKubernetes(version string) release {
 			delete(r.sections["configs kubeadm"], name)
 		}
 	}
+	r.coreDNS = s.name(s.value(kubeadm+"/constants", "CoreDNSVersion"))
 	r.etcd = map[string]string{
 		"installed": s.name(s.value(kubeadm+"/constants", "DefaultEtcdVersion")),
 		"external":  s.name(s.value(kubeadm+"/constants", "MinExternalEtcdVersion")),
@@ -93,7 +95,7 @@ func readEtcd(version string) release {
 	s := newSource(map[string]string{etcdServer: download(etcdServer, version), pkg: download(pkg, version)})
 	flags := s.flags(etcdServer+"/etcdmain", "newConfig")
 	maps.Copy(flags, s.elements(etcdServer+"/etcdmain", "ignored"))
-	r := release{minorOf(version), map[string]section{"flags etcd": flags}, map[string]string{}}
+	r := release{minor: minorOf(version), sections: map[string]section{"flags etcd": flags}, etcd: map[string]string{}}
 	if _, ok := flags["feature-gates"]; ok {
 		r.sections["gates etcd"] = s.gates("", r.minor)
 	}

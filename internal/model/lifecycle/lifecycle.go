@@ -203,3 +203,8 @@ func EtcdFloor(minor int) (EtcdVersion, bool) {
 }
 
 func (r row) etcd() EtcdVersion { return EtcdVersion{r.number("minor"), r.number("patch")} }
+
+// KubeadmCoreDNS returns the tag of the CoreDNS image that a release of kubeadm installs. Earlier patches may install an older one.
+func KubeadmCoreDNS(minor int) (tag string, ok bool) {
+	return find("coredns installed", strconv.Itoa(minor), func(r row) string { return r.get("tag") })
+}
