@@ -83,6 +83,13 @@ func TestUpgradeBlockers(t *testing.T) {
 		}
 		return []swap{{"poddisruptionbudgets", `"items":[`, `"items":[` + strings.Join(bodies, ",")}}
 	}
+	ownedBudget := func(apiVersion string, healthy int) []swap {
+		owner := `"ownerReferences":[{"apiVersion":"` + apiVersion + `","kind":"Owner","name":"orders","controller":true}],`
+		return append(budgets(fmt.Sprintf(`"status":{"expectedPods":1,"currentHealthy":%d,"desiredHealthy":1}`, healthy)),
+			swap{"poddisruptionbudgets", `"namespace":`, owner + `"namespace":`})
+	}
+	coreDNS := func(tag string) swap { return swap{"deployments", "coredns:v1.12.1", "coredns:" + tag} }
+	proxyOff := []swap{{"daemonsets", `"nodeSelector":{`, `"nodeSelector":{"proxy":"on",`}, {"daemonsets", `"desiredNumberScheduled":1`, `"desiredNumberScheduled":0`}}
 	selecting := func(labels string) string {
 		return `"spec":{"selector":{"matchLabels":{` + labels + `}}},"status":{"expectedPods":2,"currentHealthy":2,"disruptionsAllowed":1}`
 	}
@@ -164,8 +171,34 @@ func TestUpgradeBlockers(t *testing.T) {
 		{"a budget", "1.35", []swap{{"poddisruptionbudgets", `"items":[`,
 			`"items":[{"metadata":{"namespace":"shop","name":"db"},"status":{"expectedPods":1,"currentHealthy":1,"desiredHealthy":1}}`}}, 2, "would block a drain|shop/db"},
 		{"a file that a restart needs", "1.35", []swap{{host.FilesURL, `"flag":"etcd-cafile",`, `"flag":"etcd-cafile","missing":true,`}}, 2, "(--etcd-cafile) does not exist"},
-		{"encryption in the manifest alone", "1.35", []swap{apiServer("encryption-provider-config=/etc/kubernetes/pki/e.yaml")}, 1,
-			"on cp-1: --encryption-provider-config; encrypted objects depend on it"},
+		{"encryption in the manifest alone", "1.35", []swap{apiServer("encryption-provider-config=/etc/kubernetes/pki/e.yaml")}, 2,
+			"that encrypted objects depend on: --encryption-provider-config|to /etc/kubernetes/pki/e.yaml in apiServer.extraArgs"},
+		{"a second issuer", "1.35", []swap{apiServer("service-account-issuer=https://id.example")}, 2, "issued tokens depend on: --service-account-issuer|one entry for each"},
+		{"an earlier public key", "1.35", []swap{apiServer("service-account-key-file=/etc/old/sa.pub")}, 2, "mount /etc/old/sa.pub through apiServer.extraVolumes"},
+		{"a token file", "1.35", []swap{apiServer("token-auth-file=/etc/kubernetes/pki/t.csv")}, 2, "issued tokens depend on: --token-auth-file"},
+		{"OIDC", "1.35", []swap{apiServer("oidc-issuer-url=https://id.example"), apiServer("oidc-client-id=k")}, 2, "1 blocker|with the other --oidc-* flags"},
+		{"the default audience spelled out", "1.35", []swap{apiServer("api-audiences=https://kubernetes.default.svc.cluster.local")}, 1, "0 blockers"},
+		{"a stored audience that replaces the default", "1.35", []swap{config("kubeadm-config", `"apiServer":{"extraArgs":{"api-audiences":"vault"}}`)}, 2,
+			"remove api-audiences from apiServer.extraArgs"},
+		{"a Service CIDR that shrinks", "1.35", []swap{{"kubeadm-config", "10.96.0.0/12", "10.96.0.0/16"}}, 2, "1 blocker|networking.serviceSubnet"},
+		{"a Service CIDR that grows", "1.35", []swap{{"kubeadm-config", "10.96.0.0/12", "10.96.0.0/11"}}, 1, "0 blockers"},
+		{"keys from another directory", "1.35", []swap{{host.NodeURL, `"host":"/etc/kubernetes/pki"`, `"host":"/srv/pki"`}}, 2, "depend on: the hostPath of /etc/kubernetes/pki"},
+		{"a KMS sidecar", "1.35", []swap{apiServer("encryption-provider-config=/etc/kubernetes/pki/e.yaml"),
+			{host.NodeURL, `"pod":"kube-apiserver"`, `"pod":"kube-apiserver","fields":{"sidecars":"kms"}`}}, 2, "2 blockers|encrypted objects depend on: sidecars"},
+		{"an operator's budget", "1.35", ownedBudget("db.example.com/v1", 1), 1, "0 blockers|the operator of Owner orders (db.example.com/v1)"},
+		{"an operator's budget with a sick pod", "1.35", ownedBudget("db.example.com/v1", 0), 2, "0 of 1 pods are healthy"},
+		{"a budget of a built-in owner", "1.35", ownedBudget("apps/v1", 1), 2, "would block a drain"},
+		{"a newer CoreDNS", "1.35", []swap{coreDNS("v1.13.2")}, 2, "CoreDNS v1.13.2 is newer than kubeadm's v1.13.1"},
+		{"the target's CoreDNS", "1.35", []swap{coreDNS("v1.13.1")}, 0, "0 warnings"},
+		{"a vendor's CoreDNS", "1.35", []swap{coreDNS("v1.12.1-acme.2")}, 2, "is not a CoreDNS release"},
+		{"a CoreDNS that kubeadm leaves alone", "1.35", []swap{coreDNS("v1.13.2"), config("kubeadm-config", `"dns":{"disabled":true}`)}, 1, "--ignore-preflight-errors"},
+		{"more memory for CoreDNS", "1.35", []swap{{"deployments", "170Mi", "1Gi"}}, 1, "reset the resources of Deployment kube-system/coredns"},
+		{"kube-proxy on no node", "1.35", proxyOff, 1, "turn kube-proxy on again|nodeSelector|proxy.disabled: true"},
+		{"kube-proxy disabled for kubeadm too", "1.35", append(proxyOff, config("kubeadm-config", `"proxy":{"disabled":true}`)), 0, "0 warnings"},
+		{"kube-proxy under another name", "1.35", []swap{{"daemonsets", `"metadata":{"name":"kube-proxy"`, `"metadata":{"name":"own-proxy"`}}, 1, "will create DaemonSet kube-system/kube-proxy"},
+		{"a virtual kubelet", "1.35", []swap{worker("v1.19.10-vk"), {"kube:/api/v1/nodes", `"name":"w-1"`, `"name":"w-1","labels":{"type":"virtual-kubelet"}`}}, 0, "0 blockers"},
+		{"DNS that the provider runs", "1.35", []swap{{"kube:/api/v1/nodes", `"labels":{`, `"labels":{"eks.amazonaws.com/compute-type":"auto",`},
+			{"services", "kube-dns", "other"}}, 0, "0 blockers, 0 warnings, 0 unknown"},
 		{"encryption in extraArgs too", "1.35", []swap{apiServer("encryption-provider-config=/etc/kubernetes/pki/e.yaml"),
 			config("kubeadm-config", `"apiServer":{"extraArgs":{"encryption-provider-config":"/etc/kubernetes/pki/e.yaml"}}`)}, 0, "0 warnings"},
 		{"data that was restored to another directory", "1.35", []swap{{host.NodeURL, `"host":"/var/lib/etcd"`, `"host":"/var/lib/restored"`}}, 2,

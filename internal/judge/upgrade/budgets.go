@@ -3,6 +3,7 @@ package upgrade
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -18,6 +19,9 @@ type budget struct {
 	namespace, name string
 	requirements    []string // of its selector
 	refuses         string   // why it allows no eviction, or ""
+	// operator is the custom resource that controls a budget which refuses although its pods are healthy. Operators such as
+	// CloudNativePG use such a budget to delay an eviction until they have switched over.
+	operator string
 }
 
 // disruptionBudgets follows the Eviction API (k8s.io/kubernetes, pkg/registry/core/pod/storage/eviction.go).
@@ -43,9 +47,17 @@ var disruptionBudgets = listOf("/apis/policy/v1/", "poddisruptionbudgets", "whet
 			b.refuses = fmt.Sprintf("%d of %d pods are healthy, and it requires %d", s.CurrentHealthy, s.ExpectedPods, s.DesiredHealthy)
 		default:
 			b.refuses = "no eviction allowed though all pods are healthy"
+			if owner := metav1.GetControllerOf(pdb); owner != nil && isCustomResource(owner.APIVersion) {
+				b.operator = fmt.Sprintf("%s %s (%s)", owner.Kind, owner.Name, owner.APIVersion)
+			}
 		}
 		return b, true
 	})
+
+func isCustomResource(apiVersion string) bool {
+	group, _, _ := strings.Cut(apiVersion, "/")
+	return strings.Contains(group, ".") && !strings.HasSuffix(group, ".k8s.io")
+}
 
 // includes reports whether b certainly selects the pods of another budget. Selectors that only intersect are not seen.
 func (b budget) includes(other budget) bool {
@@ -60,10 +72,14 @@ func (p *pass) budgets() {
 	}
 	for _, b := range l.all {
 		change := "make it allow a disruption: repair or add replicas, or relax the budget"
-		if i := slices.IndexFunc(l.all, func(other budget) bool { return other.includes(b) }); i >= 0 && b.refuses == "" {
+		if i := slices.IndexFunc(l.all, func(other budget) bool { return other.includes(b) }); i >= 0 && (b.refuses == "" || b.operator != "") {
+			b.operator = "" // the Eviction API refuses a pod with two budgets, whatever they allow
 			b.refuses, change = l.all[i].name+" selects its pods too", "change the selectors, so that no pod has two budgets"
 		}
-		if name := b.namespace + "/" + b.name; b.refuses != "" {
+		if name := b.namespace + "/" + b.name; b.operator != "" {
+			p.add(checks.Warning, now, "pdb/"+name, "PodDisruptionBudget %s allows no eviction, so a drain waits until the operator of %s moves or releases its pods", name, b.operator).
+				first(checks.Remedy{Title: "follow that operator's procedure for node maintenance; a switchover needs a replica on another node", Risk: checks.Safe})
+		} else if b.refuses != "" {
 			p.add(checks.Critical, now, "pdb/"+name, "a PodDisruptionBudget would block a drain: %s (%s)", b.refuses, name).
 				first(workloads.PDBBlocking.Remedies[0], byHand("%s", change))
 		}

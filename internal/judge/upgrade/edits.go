@@ -9,17 +9,16 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/judge/origin/sibling"
 	"github.com/ktriage/ktriage/internal/model/kubeadm"
 	"github.com/ktriage/ktriage/internal/model/lifecycle"
 	"github.com/ktriage/ktriage/internal/model/mountpath"
 )
 
-// An overwrite is settings of a program that differ from what kubeadm will write, and what depends on them.
+// An overwrite is settings of a program that differ from what kubeadm will write.
 type overwrite struct {
-	program              lifecycle.Program
-	settings, dependents string
+	program  lifecycle.Program
+	settings string
 }
 
 func (p *pass) edits() {
@@ -32,7 +31,7 @@ func (p *pass) edits() {
 		return
 	}
 	fleet := sibling.Read(p.entities)
-	var stateful, others, patched groups[overwrite]
+	var others, patched groups[overwrite]
 	var fatal groups[loss]
 	var uncompared []string
 	for _, i := range p.instances {
@@ -41,19 +40,25 @@ func (p *pass) edits() {
 			uncompared = append(uncompared, i.node)
 		}
 		var names, fields []string // that kubeadm's configuration can hold, and that only a patch can
-		if names = p.addedMounts(i); i.program == lifecycle.Etcd {
-			names, fields = nil, names
+		for _, dir := range p.addedMounts(i) {
+			switch {
+			case isKMSPlugin(i, dir):
+				fatal.add(loss{i.program, dir, "without the mount " + dir + ", which seems to serve the KMS plugin that encrypted objects depend on",
+					"add the mount to apiServer.extraVolumes"}, i.node)
+			case i.program == lifecycle.Etcd:
+				fields = append(fields, "the mount "+dir)
+			default:
+				names = append(names, "the mount "+dir)
+			}
 		}
+		flags := rewriteOf(i, differences)
 		for _, d := range differences {
 			if !p.isEdit(i, d) {
 				continue
 			}
-			flag, holdsState := cluster.LookupStatefulFlag(strings.TrimPrefix(d.Name, "--"))
-			switch x, isFatal := p.lossOf(i, d); {
+			switch x, isFatal := p.lossOf(i, d, flags); {
 			case isFatal:
 				fatal.add(x, i.node)
-			case d.Aspect == sibling.Flags && holdsState && d.Value != "":
-				stateful.add(overwrite{i.program, d.Name, flag.Dependents}, i.node)
 			case d.Aspect == sibling.PodFields, d.Aspect == sibling.Probes:
 				fields = append(fields, d.Name)
 			default:
@@ -70,17 +75,14 @@ func (p *pass) edits() {
 	p.unmounted()
 	for x, nodes := range fatal.all {
 		p.add(checks.Critical, now, fmt.Sprintf("%s/%s/%s", x.program, nodes[0], path.Base(strings.TrimLeft(x.setting, "-"))),
-			"kubeadm would start %s on %s %s", x.program, some(nodes), x.outcome).first(editStored(x.program, x.change))
+			"kubeadm would start %s on %s %s", x.program, some(nodes), x.outcome).first(x.remedy())
 	}
 	for x, nodes := range patched.all {
 		p.add(checks.Warning, now, fmt.Sprintf("%s/%s/pod", x.program, nodes[0]), "kubeadm may overwrite these fields of %s on %s: %s", x.program, some(nodes), x.settings).
 			first(checks.Remedy{Title: "pass what must stay to kubeadm upgrade with --patches", Unless: "kubeadm's extraEnvs or timeouts set it", Risk: checks.Safe})
 	}
-	for x, nodes := range stateful.all {
-		p.overwritten(x, nodes, "/"+strings.TrimPrefix(x.settings, "--"), "; "+x.dependents+" depend on it, and may become unusable")
-	}
 	for x, nodes := range others.all {
-		p.overwritten(x, nodes, "", "")
+		p.overwritten(x, nodes)
 	}
 	if nodes := p.without(lifecycle.Kubelet, instance.seen); len(nodes) > 0 {
 		p.unseen(now, "kubelet", "manual edits of the kubelet's configuration", p.notSeenOn(nodes))
@@ -90,16 +92,16 @@ func (p *pass) edits() {
 	}
 }
 
-func (p *pass) overwritten(x overwrite, nodes []string, suffix, harm string) {
-	keep := editStored(x.program, "store the values that you want in kubeadm's extraArgs, except those that block, and their files in extraVolumes")
+func (p *pass) overwritten(x overwrite, nodes []string) {
+	keep := editStored(x.program, "store the values that you want in kubeadm's extraArgs, except those that a hop refuses, and their files in extraVolumes")
 	if x.program == lifecycle.Etcd { // it has no extraVolumes
 		keep.Title = "store the values that you want in etcd.local.extraArgs"
 	}
 	if keep.Unless = "you pass it to kubeadm upgrade with --patches"; x.program == lifecycle.Kubelet {
 		keep.Title = "store the values that you want in " + storeOf(x.program) + ", which all nodes share"
 	}
-	p.add(checks.Warning, now, fmt.Sprintf("%s/%s%s", x.program, nodes[0], suffix),
-		"kubeadm will overwrite what differs from its stored configuration in %s on %s: %s%s", x.program, some(nodes), x.settings, harm).first(keep)
+	p.add(checks.Warning, now, fmt.Sprintf("%s/%s", x.program, nodes[0]),
+		"kubeadm will overwrite what differs from its stored configuration in %s on %s: %s", x.program, some(nodes), x.settings).first(keep)
 }
 
 // isEdit leaves out what another version of kubeadm wrote into etcd's manifest, and a flag that is already reported as removed.
@@ -116,13 +118,13 @@ func (p *pass) isEdit(i instance, d sibling.Difference) bool {
 }
 
 // addedMounts lists the mounts that kubeadm does not know.
-func (p *pass) addedMounts(i instance) (names []string) {
+func (p *pass) addedMounts(i instance) (dirs []string) {
 	for _, dir := range i.mounts {
 		if dir != i.flags["data-dir"] && dir != "/etc/pki" && p.lacksMount(i.program, dir) {
-			names = append(names, "the mount "+dir)
+			dirs = append(dirs, dir)
 		}
 	}
-	return names
+	return dirs
 }
 
 // caDirectories are mounted where the host has them. Until 1.30, so was all of /etc/pki (cmd/kubeadm/app/phases/controlplane/volumes.go).

@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/internal/model/imagetag"
+	"github.com/ktriage/ktriage/internal/model/nodekind"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
@@ -38,7 +39,7 @@ var nodeVersions = listOf("/api/v1/", "nodes", "the Kubernetes versions of the n
 		unready: slices.ContainsFunc(n.Status.Conditions, func(c corev1.NodeCondition) bool {
 			return c.Type == corev1.NodeReady && c.Status != corev1.ConditionTrue
 		}),
-	}, true
+	}, nodekind.Of(n) != nodekind.VirtualKubelet // it has no kubelet, runtime or host to upgrade
 })
 
 var proxyVersions = listOf("/apis/apps/v1/", "daemonsets", "the versions of kube-proxy", true, func(o objects.Object) (listed, bool) {
@@ -121,11 +122,11 @@ func each[T any](p *pass, f *collectors.Fact[T]) (got []collectors.Answer[T], fi
 	return nil, cmp.Or(first, lack("", "not seen"))
 }
 
-var version = lazyregexp.New(`^v?1\.([1-9]\d?)(\.\d+([-+_].+)?)?$`)
+var kubernetesVersion = lazyregexp.New(`^v?1\.([1-9]\d?)(\.\d+([-+_].+)?)?$`)
 
 // MinorOf returns the minor version of 1.35 or v1.35.2, and 0 for anything that is not a Kubernetes version.
 func MinorOf(s string) (minor int) {
-	if m := version().FindStringSubmatch(s); m != nil {
+	if m := kubernetesVersion().FindStringSubmatch(s); m != nil {
 		minor, _ = strconv.Atoi(m[1]) // the pattern admits only digits
 	}
 	return minor

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/host"
+	"github.com/ktriage/ktriage/collectors/functions"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/function"
 	"github.com/ktriage/ktriage/internal/model/entity"
@@ -75,22 +76,48 @@ func (p *pass) functions(blocking []checks.Finding) {
 		})
 		if f.State.Bad() && !reported {
 			p.add(status, now, string(f.Name), "the function %q %s: %s", f.Name.Label(), verb, f.Summary).first(seeDiagnosis)
-		} else if f.State == function.Unknown && f.Name != function.Redundancy && !slices.Contains(needWork, f.Name) {
-			unexercised = append(unexercised, f.Name.Label())
-		} else if f.State == function.Unknown && f.Name != function.Redundancy {
-			idle = append(idle, f.Name.Label())
 		}
+		if f.State != function.Unknown || f.Name == function.Redundancy {
+			continue
+		}
+		switch why := p.runByProvider(f.Name); {
+		case why != "":
+			p.skipPart(string(f.Name), "the function %q is not checked: %s", f.Name.Label(), why)
+		case slices.Contains(needWork, f.Name):
+			idle = append(idle, f.Name.Label())
+		default:
+			unexercised = append(unexercised, f.Name.Label())
+		}
+	}
+	where := "on a control-plane node"
+	if p.kind.Managed() {
+		where = "in a pod of the cluster"
 	}
 	if len(unexercised) > 0 {
 		unexercised = append(unexercised, idle...)
 	} else if len(idle) > 0 { // as on any quiet cluster; their components were checked
 		p.add(checks.Warning, now, "functions", "functions that were not exercised: %s", strings.Join(idle, ", ")).
-			first(checks.Remedy{Title: "repeat this check on a control-plane node, with --probe", Risk: checks.Safe})
+			first(checks.Remedy{Title: "repeat this check " + where + ", with --probe", Risk: checks.Safe})
 	}
 	if len(unexercised) > 0 {
 		p.unseen(now, "functions", "functions that were not seen to work",
-			lack("run against the live cluster, with --probe", "%s", strings.Join(unexercised, ", ")))
+			lack("run "+where+", with --probe; ktriage doctor -v says what each function lacks", "%s", strings.Join(unexercised, ", ")))
 	}
+}
+
+// runByProvider says why a function is the provider's to run and upgrade, out of the API's sight. Otherwise it returns "".
+func (p *pass) runByProvider(f function.Function) (why string) {
+	switch builtIn, _ := one(p, functions.BuiltIn); {
+	case f == function.DNS:
+		why, _ = one(p, functions.ProviderDNS)
+	case f == function.Services && builtIn.Proxy:
+		why = "the provider routes Services on each node, outside of pods"
+	case f == function.ReachKubelets && builtIn.Proxy:
+		if pods, gap := one(p, functions.Pods); gap == nil && len(pods.Nodes) > 0 && len(pods.Running) == 0 {
+			why = "the provider runs the kubelets, and the sampled nodes have no kube-system pod whose log could be read"
+		}
+	}
+	return why
 }
 
 // replicas blocks on what is only a warning while the others work: an upgrade restarts those too.

@@ -14,17 +14,30 @@ import (
 	"github.com/ktriage/ktriage/internal/model/lifecycle"
 )
 
-// A loss is a manual edit without which a component does not serve its data.
+// A loss is a manual edit without which a component does not serve its data, or rejects issued credentials.
 type loss struct {
-	program                  lifecycle.Program
-	setting, outcome, change string
+	program          lifecycle.Program
+	setting, outcome string
+	change           string // to kubeadm's stored configuration; empty if only a patch can keep the edit
 }
 
-func (p *pass) lossOf(i instance, d sibling.Difference) (loss, bool) {
+func (x loss) remedy() checks.Remedy {
+	if x.change == "" {
+		return checks.Remedy{Title: "pass it to kubeadm upgrade with --patches, and suppress this finding", Risk: checks.Safe}
+	}
+	r := editStored(x.program, x.change)
+	r.Unless = "you pass it to kubeadm upgrade with --patches (then suppress this finding)"
+	return r
+}
+
+func (p *pass) lossOf(i instance, d sibling.Difference, r rewrite) (loss, bool) {
+	if x, lost := p.statefulLoss(i, d, r); lost {
+		return x, true
+	}
 	x := loss{i.program, d.Name, "on stale or empty data: " + d.String(),
 		"store its present value: --etcd-servers and its TLS files under etcd.external, another flag in extraArgs"}
 	if i.program == lifecycle.Etcd {
-		x.change = "set etcd.local.dataDir to the data's directory on the host; if the nodes differ, or for a WAL directory, use --patches and suppress this finding"
+		x.change = "set etcd.local.dataDir to the data's directory on the host; if the nodes differ, or for a WAL directory, only a patch will do"
 	}
 	if d.Name != "--quota-backend-bytes" {
 		return x, p.locatesData(i, d)

@@ -58,6 +58,7 @@ var rules = []rule{
 	{"upgrade-apis", collectors.APIServer, "no API that a hop removes is requested or has stored objects", (*pass).apis},
 	{"upgrade-nodes", collectors.Nodes, "each hop's kubelet accepts the cgroup version, container runtime and static pods", (*pass).nodes},
 	{"upgrade-manual-edits", collectors.Topology, "kubeadm would overwrite no manually edited setting", (*pass).edits},
+	{"upgrade-addons", collectors.Cluster, "kubeadm accepts CoreDNS's version, and would keep the placement, resources and volumes of CoreDNS and kube-proxy", (*pass).addons},
 	{"upgrade-drain", collectors.Cluster, "no PodDisruptionBudget or webhook obstructs a drain or a restart", (*pass).drain},
 	{"upgrade-snapshot", collectors.Etcd, "etcd has served a recent snapshot", (*pass).snapshot},
 }
@@ -148,8 +149,11 @@ func lack(remedy, format string, a ...any) *collectors.Gap {
 }
 
 // skip reports that the rule, or a part of it, does not apply.
-func (p *pass) skip(format string, a ...any) {
-	p.add(checks.OutOfScope, now, "", format, a...).Gap = collectors.Gapf(collectors.OutOfScope, format, a...)
+func (p *pass) skip(format string, a ...any) { p.skipPart("", format, a...) }
+
+// skipPart is skip for one of several parts, each with a target of its own.
+func (p *pass) skipPart(name, format string, a ...any) {
+	p.add(checks.OutOfScope, now, name, format, a...).Gap = collectors.Gapf(collectors.OutOfScope, format, a...)
 }
 
 // firstHop returns the first hop for which breaks holds.

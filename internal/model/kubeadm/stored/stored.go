@@ -22,7 +22,7 @@ const (
 	KubeletKey = "kubelet"
 )
 
-// Cluster holds the fields of a ClusterConfiguration that decide flags, mounts and probes. Captures keep no others:
+// Cluster holds the fields of a ClusterConfiguration that decide flags, mounts, probes and add-ons. Captures keep no others:
 // extraEnvs, above all, may hold credentials.
 type Cluster struct {
 	APIVersion      string `json:"apiVersion"`
@@ -47,6 +47,15 @@ type Cluster struct {
 	} `json:"etcd,omitzero"`
 
 	ControlPlaneEndpoint string `json:"controlPlaneEndpoint,omitempty"` // kube-proxy's server
+
+	DNS   Addon `json:"dns,omitzero"`
+	Proxy Addon `json:"proxy,omitzero"`
+}
+
+// An Addon says how kubeadm installs CoreDNS or kube-proxy. Captures of earlier releases lack it.
+type Addon struct {
+	Disabled bool   `json:"disabled,omitempty"`
+	ImageTag string `json:"imageTag,omitempty"`
 }
 
 // A Component is what is added to one static pod.
