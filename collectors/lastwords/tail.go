@@ -128,7 +128,7 @@ func (t Tail) Says(want Cause) (string, bool) {
 	return "", false
 }
 
-const maxQuoted = 220
+const maxQuoted = 600
 
 // grpcError is what a client of etcd met, within what it says around it.
 var grpcError = lazyregexp.New(`desc = "(.+?)"`)

@@ -19,7 +19,7 @@ func TestTheLastWordsOfAService(t *testing.T) {
 		{"a long chain of errors", []string{"Error: " + strings.Repeat("failed to load, ", 50) + "no such file"}, "…no such file"},
 	} {
 		got := Tail{Lines: c.lines}.Died()
-		if end, long := strings.CutPrefix(c.want, "…"); got != c.want && !(long && strings.HasSuffix(got, end) && len(got) < 300) {
+		if end, long := strings.CutPrefix(c.want, "…"); got != c.want && !(long && strings.HasSuffix(got, end) && len(got) <= maxQuoted+len("…")) {
 			t.Errorf("%s: %q, want %q", c.name, got, c.want)
 		}
 	}

@@ -46,3 +46,6 @@ func (p *Problem) assess(d diagnose.Problem) {
 		p.Because += "; not ruled out: " + strings.Join(descriptions, ", ")
 	}
 }
+
+// recurringLabel introduces the log message that says more about a problem than its own finding.
+const recurringLabel = "recurring in the log: "

@@ -1,43 +1,30 @@
 package report_test
 
 import (
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/judge/assess"
-	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/reporttest"
 )
 
 func TestHeadline(t *testing.T) {
 	r := &report.Report{Findings: []report.Finding{{Target: reporttest.Target("host/disk"), Viewpoint: "cp-2"}}}
-	for _, tt := range []struct{ name, target, summary, want, rest, quote string }{
-		{"what fits stays", "etcd/a", `exits: "no space"`, `etcd/a: exits: "no space"`, "", ""},
-		{"the node is added", "host/disk", "is full", "host/disk@cp-2 is full", "", ""},
-		{"the quotation goes first", "etcd/a", `exits: "open: "wal"; no space left on the device at all" (2 lines); twice`,
-			"etcd/a: exits; twice", "", `"open: "wal"; no space left on the device at all" (2 lines)`},
-		{"the name is shortened before the message", "etcd/m-0.zone.corp.example.com", "was removed from the cluster", "etcd/m-0 was removed from the cluster", "", ""},
-		{"a repeated name is dropped", "webhooks/validatingadmissionpolicy/freeze", "policy freeze denies writes", "policy freeze denies writes", "", ""},
-		{"a parenthesis is not split", "etcd/a", "slow disk (p99 1s; 9 samples); all writes are delayed", "etcd/a: slow disk (p99 1s; 9 samples)", "all writes are delayed", ""},
-		{"an example makes room for the cause", "pods", "2 pending (shop/web-5d8f7-abcde); class fast is missing", "pods: 2 pending; class fast is missing", "such as shop/web-5d8f7-abcde", ""},
-		{"directories do", "etcd/a", "/etc/kubernetes/manifests/etcd.yaml has tabs", "etcd/a: …/etcd.yaml has tabs", "", ""},
-		{"a digest does", "pods", "image a@sha256:" + strings.Repeat("0", 64) + " cannot be pulled", "pods: image a@sha256:… cannot be pulled", "", ""},
-		{"the mechanism does", "nodes/a", "logs fail: the kubelet cannot be reached: CA mismatch", "nodes/a: logs fail: CA mismatch", "the kubelet cannot be reached", ""},
-		{"a synonym is dropped", "etcd/a", "large LIST (range) requests slow all of it down", "etcd/a: large LIST requests slow all of it down", "", ""},
-		{"the good value moves whole", "etcd/a", "has --data-dir=/mnt/restored (the last healthy run: /etcd)", "etcd/a: has --data-dir=/mnt/restored", "(the last healthy run: /etcd)", ""},
-		{"a conjunction ends it", "etcd/a", "the plugin is disabled or broken, or the runtime is old", "etcd/a: the plugin is disabled or broken", "or the runtime is old", ""},
-		{"the target is said once", "apiserver/apiservice/v1.a", "apiservice/v1.a: is down", "apiservice/v1.a: is down", "", ""},
-		{"a gloss does not replace what it explains", "etcd/a", "no peer: connection refused by 10.0.0.2: it is down", "etcd/a: no peer: connection refused by 10.0.0.2", "it is down", ""},
-		{"the program is said once", "scheduler/kube-scheduler", "kube-scheduler exits: bad flag", "kube-scheduler exits: bad flag", "", ""},
-		{"the writer is said once", "scheduler/a", "kube-scheduler: cannot list nodes", "scheduler/a: cannot list nodes", "", ""},
-		{"the log's reason leads", "scheduler/a", "2 errors; recurring in the log: forbidden", "scheduler/a: forbidden", "2 errors", ""},
+	const taint = "1 pod unschedulable for up to 9m: insufficient memory on 4 of 7 nodes, untolerated taint {pools.platform.example.com/reserved-for: batch} on 3"
+	const message = `exits: "mkdir /var/lib/etcd/member/wal: no space left on device; giving up" (2 lines); twice`
+	for _, tt := range []struct{ name, target, summary, want string }{
+		{"punctuation in data divides nothing", "pods", taint, "pods: " + taint},
+		{"a quotation and its path stay", "etcd/a", message, "etcd/a: " + message},
+		{"the node is added", "host/disk", "is full", "host/disk@cp-2 is full"},
+		{"the target is said once", "apiserver/apiservice/v1.a", "apiservice/v1.a: is down", "apiservice/v1.a: is down"},
+		{"a setting is said once", "topology/etcd/data-dir", "etcd has --data-dir=/mnt", "etcd has --data-dir=/mnt"},
+		{"the program is said once", "scheduler/kube-scheduler", "kube-scheduler exits: bad flag", "kube-scheduler exits: bad flag"},
+		{"the writer is said once", "scheduler/a", "kube-scheduler: cannot list nodes", "scheduler/a: cannot list nodes"},
 	} {
-		p := report.Problem{Target: reporttest.Target(tt.target), Summary: tt.summary, Confidence: diagnose.Likely}
-		if h := r.Headline(p, func(s string) bool { return len(s) <= 50 }); h.String() != tt.want || h.Rest != tt.rest || h.Quote != tt.quote {
-			t.Errorf("%s: got %q, %q, %q", tt.name, h, h.Rest, h.Quote)
+		if got := r.Headline(report.Problem{Target: reporttest.Target(tt.target), Summary: tt.summary}); got != tt.want {
+			t.Errorf("%s: got %q, want %q", tt.name, got, tt.want)
 		}
 	}
 }

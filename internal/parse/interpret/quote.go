@@ -8,8 +8,10 @@ import (
 )
 
 const (
-	// maxQuote is how much of an error chain fits in a headline.
-	maxQuote = 200
+	// briefQuote is the length above which an error chain loses the whole links and clauses before the deciding one.
+	briefQuote = 200
+	// maxQuote bounds the rest, which can be the dump of an object.
+	maxQuote = 600
 	// minInnermost is the room that the end of a chain keeps beside a long deciding clause.
 	minInnermost = 60
 	ellipsis     = "…"
@@ -22,18 +24,28 @@ func quote(l *logline.Line, matched string) string {
 	first, last := phrases[0], phrases[len(phrases)-1]
 	raw, _, _ := strings.Cut(strings.Trim(matched, `: "`), ": ")
 	links := Chain(redact.Text(sentence(l, raw)))
-	size := len(strings.Join(links, ": "))
-	for len(links) > 1 && size > maxQuote && (first == "" || !strings.Contains(links[0], first)) {
-		size -= len(links[0]) + len(": ")
+	whole := strings.Join(links, ": ")
+	start := 0
+	for len(links) > 1 && len(whole)-start > briefQuote && (first == "" || !strings.Contains(links[0], first)) {
+		start += len(links[0]) + len(": ")
 		links = links[1:]
 	}
-	s := strings.Join(links, ": ")
-	if len(s) > maxQuote {
+	s := whole[start:]
+	if len(s) > briefQuote {
 		from := max(0, strings.Index(s, first))
 		to := from + max(0, strings.Index(s[from:], last)) + len(last)
 		s = abridge(s, from, min(to, len(s)))
 	}
+	if len(whole) <= maxQuote && balanced(whole) && !balanced(s) { // the cut fell inside a list or a quotation
+		s = whole
+	}
 	return strings.Clone(strings.ToValidUTF8(s, ""))
+}
+
+// balanced reports whether every bracket and quotation mark has a partner.
+func balanced(s string) bool {
+	paired := func(opening, closing string) bool { return strings.Count(s, opening) == strings.Count(s, closing) }
+	return paired("(", ")") && paired("[", "]") && paired("{", "}") && strings.Count(s, `"`)%2 == 0
 }
 
 // abridge cuts a text to maxQuote bytes, between words and outside s[from:to].

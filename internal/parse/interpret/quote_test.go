@@ -34,7 +34,7 @@ func TestTheQuoteKeepsTheDecidingClauseAndTheInnermostError(t *testing.T) {
 	for n := range 60 {
 		for _, separator := range []string{" ", ", ", ": ", "; "} {
 			var filler string
-			for i := range n {
+			for i := range 2 * n {
 				filler += "word" + strings.Repeat("s", i%3) + separator
 			}
 			for _, text := range []string{
@@ -61,5 +61,12 @@ func TestOfTwoEqualErrorsTheInnerOneDecides(t *testing.T) {
 		if byDepth(ms, text); ms[0].Entry != want {
 			t.Errorf("%s: %q decides", text, ms[0].matched)
 		}
+	}
+}
+
+func TestALongClauseIsQuotedWhole(t *testing.T) {
+	clause := "no space left on device while writing /var/lib/" + strings.Repeat("directory/", 25) + "file"
+	if r, _ := Message("", header+clause); r.Quote != clause {
+		t.Errorf("got %q, want %q", r.Quote, clause)
 	}
 }

@@ -198,8 +198,6 @@ const (
 // problem tells what is wrong, by what that is told, what to do, and then all else:
 // in the order in which somebody reads who was just woken.
 func problem(n int, r *report.Report, p report.Problem) markup {
-	const longestHeadline = 200
-	h := r.Headline(p, func(s string) bool { return len(s) <= longestHeadline })
 	evidence := each(p.Evidence, func(e checks.Evidence) markup {
 		return el("tr", el("td", e.Field), el("td", el("b", e.Value)), el("td", e.Limit, when(e.Source != "", func() markup { return " " + el("small", e.Source) }))) + nl
 	})
@@ -209,8 +207,7 @@ func problem(n int, r *report.Report, p report.Problem) markup {
 	also := func(a report.Also) markup { return el("li", target(a.Target), " ", a.Summary) + nl }
 	drawn := causeTree(p, r.StatusOf(p.Check, p.Target))
 	return el("section", class("problem", p.Status.String()), attr{"id", fmt.Sprintf("problem-%d", n)}, nl, lines(
-		el("h2", badge(p.Status), " ", target(p.Target), " ", h.Text),
-		when(h.Text != p.Summary, func() markup { return el("p", el("small", "In full: ", p.Summary)) }),
+		el("h2", badge(p.Status), " ", target(p.Target), " ", p.Summary),
 		when(p.Suffering() != "", func() markup { return el("p", "Impact: ", p.Suffering()) }),
 		when(r.Course(p) != "", func() markup { return el("p", "State: ", r.Course(p)) }),
 		when(report.Quote(p.Evidence) != "", func() markup { return el("pre", report.Quote(p.Evidence)) }),

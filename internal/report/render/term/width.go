@@ -75,11 +75,3 @@ func Fold(s string, columns int) []string {
 	}
 	return out
 }
-
-// Rows returns how many rows a text takes on a terminal, which folds the lines that are too long.
-func Rows(s string, columns int) (n int) {
-	for line := range strings.Lines(s) {
-		n += 1 + max(0, Columns(line)-1)/max(1, columns)
-	}
-	return n
-}

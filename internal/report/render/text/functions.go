@@ -33,7 +33,7 @@ func (t *text) functions(all []function.Status) {
 		var groups []string
 		for _, where := range places {
 			note := where
-			if state == function.Unknown && !t.oneScreen {
+			if state == function.Unknown && !t.isOverview {
 				note = "not exercised; -v says why"
 			}
 			line := strings.Join(labels[where], ", ")

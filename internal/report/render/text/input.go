@@ -35,7 +35,7 @@ func (t *text) fileHeader(r *report.Report) {
 	if r.WindowSeconds > 0 {
 		parts = append(parts, fmt.Sprintf("%.0fs window", r.WindowSeconds))
 	}
-	if !t.oneScreen {
+	if !t.isOverview {
 		parts = append(parts, fmt.Sprintf("took %.1fs", r.DurationSeconds))
 	}
 	t.wrapped("", "  ", term.Clean(strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), " · ")))
@@ -45,8 +45,8 @@ func (t *text) fileHeader(r *report.Report) {
 }
 
 // skipped writes what was not read: without -v, the first few files and the number of the others.
-func (t *text) skipped(r *report.Report, most int) {
-	all := r.SkippedInput()
+func (t *text) skipped(r *report.Report) {
+	all, most := r.SkippedInput(), maxSkipped
 	if len(all) > most {
 		most = 1
 	}
@@ -55,36 +55,25 @@ func (t *text) skipped(r *report.Report, most int) {
 		case t.o.Verbose:
 			t.wrapped(label("skipped", i), indent+"  ", term.Clean(s.String()))
 		case i < most:
-			if s.File = cutPath(s.File); len(all) > most {
+			if len(all) > most {
 				s.Reason += fmt.Sprintf("; and %d more (-v lists them)", len(all)-most)
 			}
 			t.wrapped(label("skipped", i), indent+"  ", term.Clean(s.String()))
 		}
 	}
-	if t.oneScreen && r.Input != nil && r.Input.Incomplete {
+	if t.isOverview && r.Input != nil && r.Input.Incomplete {
 		t.wrapped(label("skipped", len(all)), indent, "the input was not read to its end")
 	}
 }
 
-// cutPath drops the leading directories of a long path.
-func cutPath(path string) string {
-	const longest = 50
-	rest := path
-	for len(rest) > longest && strings.Contains(rest, "/") {
-		_, rest, _ = strings.Cut(rest, "/")
-		path = "…/" + rest
-	}
-	return path
-}
-
-// coverage writes what the files left unchecked, and the first commands that would collect more.
-func (t *text) coverage(r *report.Report, commands int) {
+// coverage writes what the files left unchecked, and the commands that would collect more.
+func (t *text) coverage(r *report.Report) {
 	line := r.Coverage()
 	if len(r.Input.Collect) > 0 {
 		line += "; these would add most:"
 	}
 	t.wrapped(label("coverage", 0), indent, line)
-	for _, command := range r.Input.Collect[:commands] {
+	for _, command := range r.Input.Collect {
 		t.command(command)
 	}
 }
@@ -134,10 +123,8 @@ func (t *text) unclassified(r *report.Report) {
 		t.wrapped(t.status(checks.Info, 10), indent,
 			fmt.Sprintf("%s: %s with an unclassified error:", term.Clean(u.Target.String()), checks.Count(u.Lines, "line")))
 		for j, sample := range u.Frequent {
-			if t.o.Verbose {
+			if t.o.Verbose || j == 0 || (j < maxUnclassified && len(all) == 1) {
 				t.wrapped(indent+"- ", indent+"  ", term.Clean(sample))
-			} else if j == 0 || j < maxUnclassified && len(all) == 1 {
-				t.abridged(2, indent+"- ", indent+"  ", term.Clean(sample))
 			}
 		}
 	}

@@ -32,15 +32,11 @@ func (t *text) components(r *report.Report) {
 
 func (t *text) statusLine(s report.ComponentStatus, detail string) {
 	const nameWidth = 14
-	room := max(10, t.width-nameWidth-10)
 	if detail != "" {
 		detail = term.Clean(detail) + " · "
 	}
-	counts := s.Totals.Counts()
-	for term.Columns(detail+counts) > room && strings.Contains(counts, ", ") { // the least important is last
-		counts = counts[:strings.LastIndex(counts, ", ")]
-	}
-	t.line(fmt.Sprintf("%-*s%s%s", nameWidth, "  "+term.Clean(string(s.Component)), t.status(s.Status, 10), cut(detail+counts, room)))
+	head := term.Pad("  "+term.Clean(string(s.Component)), nameWidth) + t.status(s.Status, 10)
+	t.wrapped(head, term.Pad("", term.Columns(head)), detail+s.Totals.Counts())
 }
 
 // verdict writes the totals and the overall status.
@@ -88,7 +84,7 @@ func (t *text) lastProblem(r *report.Report) {
 	}
 	s += andSuppressed(r.Totals) + unproven(r) + "; a problem ended " + r.Ago(p)
 	if t.brief && stale(r, p) {
-		s += ": " + t.divide(r, p).String() + " (-v shows details)"
+		s += ": " + r.Headline(p) + " (-v shows details)"
 	}
 	t.wrapped(t.status(r.Status, 10), indent, term.Clean(s))
 }

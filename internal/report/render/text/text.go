@@ -17,7 +17,7 @@ import (
 	"github.com/ktriage/ktriage/internal/report/render/term"
 )
 
-// Write writes the report. One with problems aims at one screen, unless it is verbose.
+// Write writes the report. One with problems is an overview, unless it is verbose.
 // Colour is never the only carrier of meaning.
 func Write(w io.Writer, r *report.Report, o Options) error {
 	t := newText(w, o)
@@ -25,8 +25,8 @@ func Write(w io.Writer, r *report.Report, o Options) error {
 		return t.upgrade(r)
 	}
 	t.brief, t.statusLines = !o.Verbose, true
-	if t.oneScreen = t.brief && len(r.Problems) > 0; t.oneScreen {
-		t.screen(r)
+	if t.isOverview = t.brief && len(r.Problems) > 0; t.isOverview {
+		t.overview(r)
 		if o.Advice {
 			t.advice(r)
 		}
@@ -77,9 +77,9 @@ func (t *text) sections(r *report.Report) {
 	if r.FromFiles() || len(r.SkippedInput()) > 0 {
 		t.line("")
 	}
-	t.skipped(r, maxSkipped)
+	t.skipped(r)
 	if r.FromFiles() {
-		t.coverage(r, len(r.Input.Collect))
+		t.coverage(r)
 	}
 	if t.assumed || r.FromFiles() && r.Input.Assumes != "" {
 		t.wrapped(label("note", 0), indent, report.Assumption)
@@ -112,7 +112,7 @@ type text struct {
 
 	assumed     bool // a command that was printed assumes a distribution
 	statusLines bool // they say what responded, so the header need not
-	oneScreen   bool // rows are scarce
+	isOverview  bool // only the first problem has its details
 	gap         bool // an empty line goes before the next one
 }
 
@@ -121,10 +121,10 @@ func newText(w io.Writer, o Options) *text {
 }
 
 func (t *text) line(s string) {
-	if t.gap {
-		t.gap = false
+	if t.gap && s != "" {
 		t.w.WriteByte('\n')
 	}
+	t.gap = false
 	t.w.WriteString(strings.TrimRight(s, " ") + "\n")
 }
 
@@ -171,7 +171,7 @@ func (t *text) header(r *report.Report) {
 	switch at := r.StartedAt.Format(time.RFC3339); {
 	case r.Source == "live" || r.Source == "node":
 		parts = append(parts, window)
-	case t.oneScreen && !r.Remembered:
+	case t.isOverview && !r.Remembered:
 		parts = append(parts, "captured "+at)
 	default:
 		parts = append(parts, window, "from "+term.Clean(r.Source)+" of "+at)
@@ -337,12 +337,8 @@ func (t *text) lacks(r *report.Report) []report.Lack {
 }
 
 func (t *text) lack(l report.Lack) {
-	const longestCause = 200 // beyond it, a cause lists attempts; the hint says what to do
 	ids, on := about(l.Findings)
 	cause := term.Clean(l.Detail)
-	if l.Remedy != "" && !t.o.Verbose && term.Columns(cause) > longestCause {
-		cause = term.Fit(cause, longestCause) + " -v has the rest"
-	}
 	if l.Reason != collectors.NotAsked {
 		cause = fmt.Sprintf("%s: %s: %s", checks.List(on, 2), term.Clean(string(l.Reason)), cause)
 	}

@@ -20,13 +20,13 @@ func written(t *testing.T, r *report.Report, o Options) string {
 	return b.String()
 }
 
-func TestAFullScreenKeepsStepsAndWhatWasNotSeen(t *testing.T) {
+func TestALongReportKeepsStepsAndWhatWasNotSeen(t *testing.T) {
 	r, command := reporttest.Sample(), "echo"+strings.Repeat(" word", 500)
 	r.Problems[0].Chosen = []report.Remedy{{Title: "wipe it", Command: command, Risk: checks.Dangerous, Decision: true}}
-	r.SetInput(report.Input{Incomplete: true, Skipped: []report.Skipped{{File: "pods.json", Reason: "truncated"}, {File: "b"}, {File: "c"}}})
+	r.SetInput(report.Input{Incomplete: true, Skipped: []report.Skipped{{File: "pods.json", Reason: "truncated"}, {File: "b"}, {File: "c"}, {File: "d"}}})
 	got := written(t, r, Options{})
 	for _, want := range []string{
-		"1. wipe it (dangerous, your decision):", "$ " + command + "\n", "\nUNKNOWN ", "pods.json: truncated; and 2 more", "not read to its end", "\ncoverage ",
+		"1. wipe it (dangerous, your decision):", "$ " + command + "\n", "\nUNKNOWN ", "pods.json: truncated; and 3 more", "not read to its end", "\ncoverage ",
 	} {
 		if strings.Count(got, want) != 1 {
 			t.Errorf("want %.50q once in:\n%s", want, got)
@@ -51,11 +51,23 @@ func TestLaterProblemsDoNotDisplaceTheEvidence(t *testing.T) {
 	first := report.Problem{Status: checks.Critical, Summary: "a flag differs", Condition: condition.ConfigChanged,
 		Symptoms: []report.Symptom{{Status: checks.Warning, Summary: "the error that it causes"}}}
 	r := &report.Report{Problems: []report.Problem{first}}
-	for range screenRows {
+	for range 30 {
 		r.Problems = append(r.Problems, report.Problem{Status: checks.Warning, Summary: "chronic trouble"})
 	}
 	var b strings.Builder
 	if err := Write(&b, r, Options{}); err != nil || !strings.Contains(b.String(), first.Symptoms[0].Summary) {
 		t.Errorf("got %v and no symptom:\n%s", err, &b)
+	}
+}
+
+func TestHeadlinesAreWholeAtEveryWidth(t *testing.T) {
+	const summary = `no sandbox on the nodes with taint {pools.example.com/reserved-for: batch}: "setup of the network failed: ` +
+		`mkdir /var/lib/plugin/networks/pods: read-only file system; will retry" (12 lines); 3 pods wait (shop/web-0)`
+	p := report.Problem{Status: checks.Critical, Target: reporttest.Target("pods"), Summary: summary}
+	for width := 20; width <= 200; width += 15 {
+		got := written(t, &report.Report{Problems: []report.Problem{p, p}}, Options{Width: width})
+		if strings.Count(strings.Join(strings.Fields(got), " "), "CRITICAL pods: "+summary) != 2 {
+			t.Errorf("width %d: want both headlines whole:\n%s", width, got)
+		}
 	}
 }
