@@ -145,6 +145,9 @@ func observe(v *checks.Verdict, l *logs.Log, a assessment) {
 	if a.hit.Aged && l.Excerpt {
 		v.Flag(assess.Floating)
 	}
+	if a.Entry.Has(interpret.Witness) {
+		v.Flag(assess.Witness)
+	}
 	if a.Entry.Has(interpret.Split) {
 		v.Flag(condition.Split)
 	}

@@ -41,6 +41,7 @@ func (c Choice) Steps() []Step {
 	case located && (decided || len(best) > 1 && len(best[0].Line.Blanks) == 0): // a look would fill in the blanks
 		return slices.Concat(best, end)
 	case located && len(repairs) > 1 && (len(looks) == 0 || best[0].Conditional() && repairs[1][0].Conditional()):
+		repairs[1][0].Alternative = true
 		return slices.Concat(best, repairs[1], end)
 	case located, c.Certainty == Likely && (decided || len(looks) < 2):
 		return slices.Concat(first(looks, 1), best, end)

@@ -32,11 +32,11 @@ func TestChoose(t *testing.T) {
 		{Located, "look peek fix edit", "fix verify"},
 		{Located, "edit seen look peek", "look edit verify"},
 		{Located, "look wipe", "look wipe verify"},
-		{Located, "seen edit fix", "edit fix verify"},
+		{Located, "seen edit fix", "edit or fix verify"},
 		{Located, "look peek more log", "look peek more"},
 		{Located, "look edit then last fix", "edit then last verify"},
 		{Located, "look blank then", "look blank then verify"},
-		{Located, "look if-a if-b", "if-a if-b verify"},
+		{Located, "look if-a if-b", "if-a or if-b verify"},
 		{Likely, "look peek fix", "look fix verify"},
 		{Likely, "look peek more edit", "look peek edit"},
 		{Likely, "look peek edit then", "look peek edit then"},
@@ -52,6 +52,9 @@ func TestChoose(t *testing.T) {
 		}
 		var got []string
 		for _, s := range c.Steps() {
+			if s.Alternative {
+				got = append(got, "or")
+			}
 			got = append(got, s.What)
 		}
 		if strings.Join(got, " ") != tc.want {

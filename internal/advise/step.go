@@ -49,7 +49,9 @@ type Step struct {
 	Needs []Precondition
 	// Then says that it completes the step before it.
 	Then bool
-	Cost effect.Cost
+	// Alternative says that it is taken instead of the repair before it.
+	Alternative bool
+	Cost        effect.Cost
 	// Source says where a lasting change is made, if a distribution or a tool would revert this one.
 	Source string
 	// Flagged says that its remedy asks for a decision without giving a reason.
@@ -97,6 +99,9 @@ func (s Step) Conditional() bool {
 	return slices.ContainsFunc(s.Needs, func(p Precondition) bool { return !p.Unless })
 }
 
+// AlternativeLabel starts the title of an alternative.
+const AlternativeLabel = "alternatively, "
+
 // Title returns the step as a sentence.
 func (s Step) Title() string {
 	var before []string
@@ -112,6 +117,9 @@ func (s Step) Title() string {
 	parts := []string{strings.Join(append(before, s.What), ", ")}
 	if s.Then {
 		parts[0] = "then " + parts[0]
+	}
+	if s.Alternative {
+		parts[0] = AlternativeLabel + parts[0]
 	}
 	add(&parts, "this restarts ", s.Cost.Restarts)
 	add(&parts, "this gives up ", s.Cost.GivesUp)

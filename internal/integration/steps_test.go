@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/internal/advise"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/render"
 )
 
 // TestStepsOfEveryCapture holds the steps and the evidence of all problems to the rules of docs/suggested-commands.md.
@@ -104,5 +105,18 @@ func TestStepsFitTheFault(t *testing.T) {
 				t.Errorf("want %s and no %q in:\n%s", tc.want, tc.forbid, got)
 			}
 		})
+	}
+}
+
+func TestRecoveryStepsDoNotConflict(t *testing.T) {
+	for _, tc := range []struct{ capture, want, forbid string }{
+		{"kubeadm/db-corrupted", `1\. .*etcd-member-replace 2\. alternatively, `, "not suggested: rebuilding"},
+		{"postmortems/pm2-etcd-member-removed", `seen by etcd/cp-1, etcd/cp-2 .*etcd-member-replace 2\. alternatively, `, "also on"},
+	} {
+		var r report.Report
+		judgeRecording(t, recordingsDir+tc.capture+".tar.gz", &r)
+		if got := unwrapped(asText(t, &r, render.Options{})); !regexp.MustCompile(tc.want).MatchString(got) || strings.Contains(got, tc.forbid) {
+			t.Errorf("%s: want %s and no %q in:\n%s", tc.capture, tc.want, tc.forbid, got)
+		}
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/advise/command"
 	"github.com/ktriage/ktriage/internal/judge/activity"
+	"github.com/ktriage/ktriage/internal/judge/assess"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/origin"
 	"github.com/ktriage/ktriage/internal/model/healthy"
@@ -188,7 +189,9 @@ func newProblem(p diagnose.Problem, c *checks.Check) Problem {
 	return out
 }
 
-func also(f checks.Finding) Also { return Also{f.Check, f.Target, f.Status, f.Summary} }
+func also(f checks.Finding) Also {
+	return Also{f.Check, f.Target, f.Status, f.Summary, f.Has(assess.Witness)}
+}
 
 func newCluster(r Run, instances roster) Cluster {
 	s := r.Snapshot

@@ -35,6 +35,8 @@ type Remedy struct {
 	Placeholders []string `json:"placeholders,omitempty"`
 	// Then is set if it completes the step before it.
 	Then bool `json:"then,omitempty"`
+	// Alternative is set if it is taken instead of the repair before it.
+	Alternative bool `json:"alternative,omitempty"`
 	// Restarts names what works now and restarts, GivesUp what is lost, and Undo how the change is taken back.
 	Restarts string      `json:"restarts,omitempty"`
 	GivesUp  string      `json:"givesUp,omitempty"`
@@ -46,7 +48,7 @@ func NewRemedy(s advise.Step) Remedy {
 	r := Remedy{
 		Title: s.Title(), Command: s.Line.Text, Risk: s.Risk, Recipe: s.Recipe, Role: s.Role,
 		Manual: s.Manual(), Decision: s.NeedsDecision(), Nodes: s.Place.Nodes, Then: s.Then, Placeholders: s.Line.Blanks,
-		Restarts: s.Cost.Restarts, GivesUp: s.Cost.GivesUp, Undo: s.Cost.Undo,
+		Restarts: s.Cost.Restarts, GivesUp: s.Cost.GivesUp, Undo: s.Cost.Undo, Alternative: s.Alternative,
 	}
 	if s.Place.OnNode() {
 		if r.Place = s.Place.Kind; len(r.Nodes) == 1 {
@@ -105,6 +107,9 @@ func (p Problem) Steps() []Remedy {
 func (p Problem) OtherRemedies() []Remedy {
 	steps := p.Steps()
 	return slices.DeleteFunc(slices.Clone(p.Remedies), func(r Remedy) bool {
-		return slices.ContainsFunc(steps, func(s Remedy) bool { return s.Command == r.Command && (r.Command != "" || s.Title == r.Title) })
+		return slices.ContainsFunc(steps, func(s Remedy) bool {
+			sameTitle := s.Title == r.Title || s.Title == advise.AlternativeLabel+r.Title
+			return s.Command == r.Command && (r.Command != "" || sameTitle)
+		})
 	})
 }

@@ -176,6 +176,16 @@ type Also struct {
 	Target  collectors.Target `json:"target"`
 	Status  checks.Status     `json:"status"`
 	Summary string            `json:"summary"`
+	// Witness is set if the target only reports the trouble of a peer.
+	Witness bool `json:"witness,omitempty"`
+}
+
+// Label returns the words that introduce the target below its problem.
+func (a Also) Label() string {
+	if a.Witness {
+		return "seen by"
+	}
+	return "also"
 }
 
 // A Symptom is a finding that the problem explains.

@@ -51,6 +51,8 @@ type RunEvidence struct {
 type Veto struct {
 	What, Why string
 	Instead   checks.Remedy // zero if the problem's other remedies suffice
+	// OnlyByHand says that the recipe for the same repair removes the danger.
+	OnlyByHand bool
 }
 
 // ReviewAdvice returns the veto against a remedy whose precondition the evidence contradicts.
@@ -74,7 +76,9 @@ func ReviewAdvice(a Advice, e RunEvidence) (v Veto, vetoed bool) {
 	default:
 		v = e.reviewEtcdAdvice(a)
 	}
-	v.What = what
+	if v.What = what; v.OnlyByHand {
+		v.What += " by hand"
+	}
 	return v, v.Why != ""
 }
 
@@ -104,7 +108,7 @@ func (e RunEvidence) reviewEtcdAdvice(a Advice) Veto {
 		case e.Obstacle != "":
 			return Veto{Why: "its replacement cannot start: " + e.Obstacle}
 		case e.ListsItself && !a.Guarded:
-			return Veto{Why: "its --initial-cluster lists only itself, so without its data it would start a second cluster"}
+			return Veto{Why: "its --initial-cluster lists only itself, so without its data it would start a second cluster", OnlyByHand: true}
 		}
 	}
 	return Veto{}

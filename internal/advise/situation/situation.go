@@ -77,6 +77,7 @@ func (x Situation) Edits() []checks.Remedy {
 func (x Situation) Steps(rs []checks.Remedy) (steps []advise.Step, vetoes []recovery.Veto) {
 	e := runEvidence(x.Snapshot, x.Findings, x.Finding, x.At.Known["component"])
 	known := decided(x.Snapshot, x.Finding, e)
+	var withheld []withheldStep
 	begun := false // the repair that a remedy with Then completes was offered
 	for _, r := range rs {
 		holds, sure := known[r.When]
@@ -86,9 +87,7 @@ func (x Situation) Steps(rs []checks.Remedy) (steps []advise.Step, vetoes []reco
 		s, ok := x.Step(r)
 		if ok = ok && (holds || !sure) && (begun || !r.Then); ok {
 			if v, vetoed := x.review(&s, e); vetoed {
-				if !slices.Contains(vetoes, v) {
-					vetoes = append(vetoes, v)
-				}
+				withheld = append(withheld, withheldStep{s, v})
 				if instead, applies := x.Step(v.Instead); applies && v.Instead.Title != "" {
 					steps = advise.Add(steps, instead)
 				}
@@ -102,6 +101,8 @@ func (x Situation) Steps(rs []checks.Remedy) (steps []advise.Step, vetoes []reco
 			begun = ok
 		}
 	}
+	steps = withoutManualForms(steps, withheld)
+	vetoes = vetoesToReport(steps, withheld)
 	if x.At.Kind.Managed() && len(rs) > 0 && len(steps) == 0 {
 		s, _ := x.Step(checks.Remedy{
 			Title:   "only " + x.At.Kind.Keeper() + " can investigate further: send this report to its support",

@@ -66,10 +66,11 @@ const (
 	Request   Flag = "request"   // names an API request, so lists are counted by resource
 	Race      Flag = "race"      // an error that the next attempt usually does not meet
 	Remote    Flag = "remote"    // is about the kubelet of the node that it names, not about its writer
+	Witness   Flag = "witness"   // is about a peer of its writer, which may itself be healthy
 	OwnSteps  Flag = "own-steps" // the remedies of its check do not apply
 )
 
-var flags = []Flag{Critical, Startup, Transient, Frequent, Exited, Routine, Root, Broad, Fallback, Typed, Split, AddOn, Retried, Relayed, Completes, Request, Race, Remote, OwnSteps}
+var flags = []Flag{Critical, Startup, Transient, Frequent, Exited, Routine, Root, Broad, Fallback, Typed, Split, AddOn, Retried, Relayed, Completes, Request, Race, Remote, Witness, OwnSteps}
 
 // Writers limits who can write the messages of a check. By default any program can.
 type Writers string

@@ -215,10 +215,10 @@ func problem(n int, r *report.Report, p report.Problem) markup {
 		leads(p),
 		each(p.Origins, func(o origin.Origin) markup { return el("p", o.String()) }),
 		when(len(p.Also) > 0, func() markup {
-			return el("p", "The same on:") + nl + el("ul", class("also"), nl, each(p.Also[:min(mostAlso, len(p.Also))], also))
+			return el("p", "Also reported by:") + nl + el("ul", class("also"), nl, each(p.Also[:min(mostAlso, len(p.Also))], also))
 		}),
 		when(len(p.Also) > mostAlso, func() markup {
-			return el("details", el("summary", fmt.Sprintf("and on %d more", len(p.Also)-mostAlso)), el("ul", class("also"), nl, each(p.Also[mostAlso:], also)))
+			return el("details", el("summary", fmt.Sprintf("and by %d more", len(p.Also)-mostAlso)), el("ul", class("also"), nl, each(p.Also[mostAlso:], also)))
 		}),
 		when(p.Because != "", func() markup { return el("p", sentence(p.Because)) }),
 		when(len(p.Steps()) > 0, func() markup {

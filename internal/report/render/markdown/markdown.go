@@ -132,7 +132,7 @@ func problem(b *bufio.Writer, p report.Problem) {
 		fmt.Fprintf(b, "- %s\n", line)
 	}
 	for _, a := range p.Also {
-		fmt.Fprintf(b, "- also %s: %s\n", escape(a.Target.String()), escape(a.Summary))
+		fmt.Fprintf(b, "- %s %s: %s\n", a.Label(), escape(a.Target.String()), escape(a.Summary))
 	}
 	if hops := p.Chain(); len(hops) > 0 {
 		var ids []string

@@ -90,13 +90,7 @@ func (t *text) firstProblem(r *report.Report) {
 	for _, e := range p.Decisive() {
 		t.detail("- ", t.evidence(e))
 	}
-	if len(p.Also) > 0 {
-		var names []string
-		for _, a := range p.Also {
-			names = append(names, report.ShortName(a.Target))
-		}
-		t.detail("- ", "also on "+checks.List(slices.Compact(names), 3))
-	}
+	t.otherTargets(p.Also)
 	if all := listed(p); len(all) > 0 {
 		worst := slices.MaxFunc(all, func(a, b report.Symptom) int { return a.Status.Severity() - b.Status.Severity() })
 		t.detail("- ", "symptom: "+report.ShortName(worst.Target)+": "+worst.Summary)
@@ -113,6 +107,24 @@ func (t *text) firstProblem(r *report.Report) {
 		t.wrapped(margin, hang, report.Assumption)
 	}
 	t.line(margin + t.paint(color.Faint, "check: "+term.Clean(p.Doc)))
+}
+
+// otherTargets names those that have the problem too, and those that only report it.
+func (t *text) otherTargets(all []report.Also) {
+	var affected, witnesses []string
+	for _, a := range all {
+		if a.Witness {
+			witnesses = append(witnesses, report.ShortName(a.Target))
+		} else {
+			affected = append(affected, report.ShortName(a.Target))
+		}
+	}
+	if len(affected) > 0 {
+		t.detail("- ", "also on "+checks.List(slices.Compact(affected), 3))
+	}
+	if len(witnesses) > 0 {
+		t.detail("- ", "seen by "+checks.List(slices.Compact(witnesses), 3))
+	}
 }
 
 // detail writes a field of the first problem, unless it is empty.

@@ -292,7 +292,8 @@ func (t *text) evidence(e checks.Evidence) string {
 
 func (t *text) alsoOn(as []report.Also) {
 	for _, a := range as {
-		t.wrapped(indent+"also ", indent+"     ", fmt.Sprintf("%s: %s", term.Clean(a.Target.String()), term.Clean(a.Summary)))
+		head := indent + a.Label() + " "
+		t.wrapped(head, term.Pad("", len(head)), fmt.Sprintf("%s: %s", term.Clean(a.Target.String()), term.Clean(a.Summary)))
 	}
 }
 
