@@ -26,11 +26,12 @@ func (s Spec) listChanges(r Result) Result {
 	}
 	trouble := slices.ContainsFunc(r.Findings, func(f checks.Finding) bool { return f.Status.Bad() })
 	all, found := r.entities(), Result{Checks: []*checks.Check{topology.FlagDrift}}
-	for _, x := range sibling.Read(all).Changes(r.stored()) {
+	changes := sibling.Read(all).Changes(r.stored())
+	for _, x := range changes {
 		if !trouble && x.Broken == "" && !x.Pending {
 			continue
 		}
-		if f, ok := topology.OfChange(x, r.Snapshot.At, repair.Undo(all, x)); ok {
+		if f, ok := topology.OfChange(x, r.Snapshot.At, repair.Undo(all, x, changes...)); ok {
 			found.Findings = append(found.Findings, f)
 		}
 	}

@@ -3,6 +3,7 @@ package repair
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
@@ -17,8 +18,13 @@ import (
 	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
-// Undo returns the remedy that takes a change back on all of its nodes. Where the good value is unknown, it opens an editor.
-func Undo(l *entity.List, x sibling.Change) checks.Remedy {
+// Undo returns the remedy that takes a change back on all of its nodes, together with those of the run's other changes that
+// belong to it. Where the good value is unknown, it opens an editor.
+func Undo(l *entity.List, x sibling.Change, others ...sibling.Change) checks.Remedy {
+	return undoTogether(x, others, func(y sibling.Change) checks.Remedy { return undoOne(l, y) })
+}
+
+func undoOne(l *entity.List, x sibling.Change) checks.Remedy {
 	var r checks.Remedy
 	if x.Aspect == sibling.KubeletConfig {
 		r = undoKubelet(x)
@@ -27,6 +33,9 @@ func Undo(l *entity.List, x sibling.Change) checks.Remedy {
 	}
 	if r.Title == "" {
 		r = byHand(x)
+	}
+	if c, lowers := lowersCapacity(x); lowers { // the run does not measure what is in use, so there is nothing to paste
+		r.Action, r.Command, r.If, r.Cost = nil, "", c.precondition(x), effect.Cost{}
 	}
 	r.On = strings.Join(x.Nodes, ",")
 	return r
@@ -68,7 +77,9 @@ func restoring(x sibling.Change) string {
 
 // guards reports whether a component can start without a flag, and then be less secure or run on other data.
 func guards(flag string) bool {
-	return weighty().MatchString(flag) || stateful(strings.TrimPrefix(flag, "--"))
+	name := strings.TrimPrefix(flag, "--")
+	isTiming := slices.Contains(leaseTimings, name) || slices.Contains(raftTimings, name)
+	return (weighty().MatchString(flag) && !isTiming) || stateful(name)
 }
 
 // mayBeProgress reports whether only the last healthy run speaks for the old value of a weighty flag or of a kubelet setting. The

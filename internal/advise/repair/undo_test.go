@@ -3,9 +3,12 @@ package repair
 import (
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/judge/origin/sibling"
+	"github.com/ktriage/ktriage/internal/model/entity"
 	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
@@ -110,6 +113,66 @@ func TestUndoOfAPodFieldIsADecisionWithoutPlaceholders(t *testing.T) {
 		r := byHand(sibling.Change{Difference: sibling.Difference{Aspect: sibling.PodFields, Name: tt.name, Value: tt.value, Others: tt.good, Siblings: []string{"cp-2"}}})
 		if r.Title != "keep a copy of the manifest outside its directory, then "+tt.title || !strings.Contains(r.Unless, tt.unless) {
 			t.Errorf("%s: got %q, unless %q", tt.name, r.Title, r.Unless)
+		}
+	}
+}
+
+func TestSettingsThatChangedTogetherAreUndoneTogether(t *testing.T) {
+	added := func(name string) sibling.Change {
+		return sibling.Change{Edit: setup.Added, Nodes: []string{"cp-1", "cp-2"},
+			Difference: sibling.Difference{Aspect: sibling.Flags, Name: "--" + name, Value: "300s", Siblings: []string{sibling.Kubeadm}}}
+	}
+	recorded := func(x sibling.Change) sibling.Change {
+		x.Healthy, x.Siblings = time.Unix(1, 0), []string{sibling.LastHealthy}
+		return x
+	}
+	on := func(node string, x sibling.Change) sibling.Change { x.Nodes = []string{node}; return x }
+	lease, renew, unrelated := added("leader-elect-lease-duration"), added("leader-elect-renew-deadline"), added("min-resync-period")
+	const alone, both = "--remove-flag leader-elect-lease-duration", "--remove-flag leader-elect-lease-duration --remove-flag leader-elect-renew-deadline"
+	for _, tt := range []struct {
+		name           string
+		blamed, other  sibling.Change
+		command, title string
+	}{
+		{"dependent flags", lease, renew, both, "in the same edit, remove --leader-elect-renew-deadline"},
+		{"any flags since the healthy run", recorded(lease), recorded(unrelated), alone + " --remove-flag min-resync-period", "in the same edit"},
+		{"a flag of unknown age is only named", lease, unrelated, alone, "this keeps --min-resync-period"},
+		{"so is one that data depends on", recorded(lease), recorded(added("encryption-provider-config")), alone, "this keeps --encryption"},
+		{"another node's flag stays", lease, on("cp-3", renew), alone, "remove --leader-elect-lease-duration"},
+		{"no command undoes half", lease, on("cp-2", renew), "", "in the same edit, remove --leader-elect-renew-deadline"},
+	} {
+		r := undoTogether(tt.blamed, []sibling.Change{tt.blamed, tt.other}, func(x sibling.Change) checks.Remedy {
+			return patient{pod: pod{name: "kube-controller-manager"}}.undo(x)
+		})
+		command := ""
+		if r.Action != nil {
+			command = strings.Join(r.Action.Args()[3:], " ")
+		}
+		if command != tt.command || !strings.Contains(r.Title, tt.title) {
+			t.Errorf("%s: got %q (%s), want %q (%s)", tt.name, command, r.Title, tt.command, tt.title)
+		}
+	}
+}
+
+func TestNoCommandLowersACapacity(t *testing.T) {
+	for _, tt := range []struct{ name, value, good, condition string }{
+		{"maxPods", "300", "", "at most 110 pods"},
+		{"maxPods", "", "40", "at most 40 pods"},
+		{"maxPods", "9", "", ""},
+		{"podsPerCore", "0", "10", "at most 10 pods per CPU core"},
+		{"podsPerCore", "4", "", ""},
+		{"kubeReserved.memory", "500Mi", "2Gi", "reserve 2Gi"},
+		{"kubeReserved.memory", "60Gi", "2Gi", ""},
+		{"--quota-backend-bytes", "8589934592", "4294967296", "smaller than 4294967296"},
+	} {
+		x := sibling.Change{Program: condition.Kubelet, Nodes: []string{"cp-1"}}
+		x.Difference = sibling.Difference{Aspect: sibling.KubeletConfig, Name: tt.name, Value: tt.value, Others: tt.good, Siblings: []string{"cp-2"}}
+		if strings.HasPrefix(tt.name, "--") {
+			x.Program, x.Aspect = condition.Etcd, sibling.Flags
+		}
+		r := Undo(&entity.List{}, x)
+		if hasCommand := r.Action != nil || r.Command != ""; hasCommand != (tt.condition == "") || !strings.Contains(r.If, tt.condition) {
+			t.Errorf("%s from %q to %q: got %+v, want the condition %q", tt.name, tt.value, tt.good, r, tt.condition)
 		}
 	}
 }
