@@ -20,8 +20,9 @@ func (a *app) fixObject() *cobra.Command {
 		Short: "Edit or delete an API object, verify, and restore it on failure",
 		Long: `Show the diff of a server-side dry run, ask, and apply it unless the object has
 changed. The changed fields are restored if the change does not hold, a rollout
-fails, or something that worked stops working. --delete takes only
-configuration that has no dependents.
+fails, or something that worked stops working, unless data may have been
+migrated. The preview says if an undo restores only the text. --delete takes
+only configuration that has no dependents.
 
 ` + editExitCodes,
 		Example: `  ktriage fix object deployment/web -n shop --set spec.replicas=0

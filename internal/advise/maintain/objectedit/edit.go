@@ -33,6 +33,9 @@ type Edit struct {
 	floor     int      // the replicas that must be available after going back
 	rollout   *rollout
 	withdrawn string // the revision of a StatefulSet that was taken back
+
+	earlierPods map[types.UID]bool // from before the latest write; nil unless that may start a migration
+	ranOnData   string             // a pod that has run since
 }
 
 // A record is what the journal keeps for an undo.
@@ -181,6 +184,11 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 				}
 			}
 		}
+		for _, note := range []string{x.migrationNote(d), x.undoLimit()} {
+			if note != "" {
+				p.Notes = append(p.Notes, note)
+			}
+		}
 		if note := edit.OwnerOf(meta(now)).Note(); note != "" && d == txn.Forward {
 			p.Notes = append(p.Notes, note)
 		}
@@ -226,6 +234,7 @@ func (e *Edit) Write(ctx context.Context, d txn.Direction) error {
 			}
 		}
 	}
+	e.rememberPods(ctx)
 	for i, x := range objects {
 		result, err := e.put(ctx, x, d, strict)
 		switch {

@@ -57,7 +57,7 @@ func newServer(t *testing.T) *server {
 		"/readyz": "{}",
 		"/apis":   "{groups: [{name: metrics.k8s.io, versions: [{version: v1beta1}]}, {name: apps, versions: [{version: v1}]}]}",
 		"/api/v1": `{resources: [{name: configmaps, kind: ConfigMap, namespaced: true, shortNames: [cm]}, {name: secrets, kind: Secret, namespaced: true},
-			{name: namespaces, kind: Namespace}, {name: pods, kind: Pod, namespaced: true, verbs: [list, delete]}]}`,
+			{name: services, kind: Service, namespaced: true}, {name: nodes, kind: Node}, {name: namespaces, kind: Namespace}, {name: pods, kind: Pod, namespaced: true, verbs: [list, delete]}]}`,
 		"/apis/apps/v1":                      "{resources: [{name: deployments, singularName: deployment, kind: Deployment, namespaced: true, shortNames: [deploy]}]}",
 		"/api/v1/namespaces/kube-system":     "{kind: Namespace}",
 		settings:                             "{kind: ConfigMap, data: {mode: old, other: x}}",

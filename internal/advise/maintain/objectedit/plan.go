@@ -104,6 +104,9 @@ func (c *Cluster) change(ctx context.Context, x *object, changes []edit.Change) 
 	if x.After, err = c.put(ctx, x, txn.Forward, dryRun); err != nil {
 		return fmt.Errorf("dry run: %w", err)
 	}
+	if loss := lossFrom(x.Before, x.After); loss != "" {
+		return fmt.Errorf("this edit %s, which cannot be undone; use kubectl if that is intended", loss)
+	}
 	for _, ch := range changes {
 		p, _ := field.Parse(ch.Name) // Apply has parsed it
 		before, _ := p.Get(x.Before)

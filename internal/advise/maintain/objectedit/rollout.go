@@ -97,9 +97,10 @@ func (a api) startRollout(ctx context.Context, w *workload) (*rollout, error) {
 
 // progress is the state of a rollout.
 type progress struct {
-	ready   int    // new pods
-	waiting string // what is incomplete; empty once nothing is
-	err     error  // why it cannot stay like this
+	ready    int    // new pods
+	waiting  string // what is incomplete; empty once nothing is
+	complete bool   // all replicas are updated and available
+	err      error  // why it cannot stay like this
 }
 
 // follow judges the workload as it is now.
@@ -119,6 +120,7 @@ func (a api) follow(ctx context.Context, r *rollout, w *workload) (p progress) {
 	case err != nil:
 		p.err = err
 	case w.complete() && len(unready) == 0:
+		p.complete = true
 		return p
 	case len(unready) > 0 && (p.ready == 0 || len(unready) > len(r.unready)):
 		p.err = errors.New("new pods are not ready: " + checks.List(unready, 2))

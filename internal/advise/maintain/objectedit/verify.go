@@ -24,16 +24,18 @@ func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
 		well, calm, advanced = start, start, start // the last time with any trouble, without worse signs, with a new ready pod
 		last                 = progress{err: errors.New("the API server has not answered")}
 		worse                error
+		seen                 signs
 		most                 int
 	)
 	for ctx.Err() == nil {
 		p := e.check(ctx, d)
-		bad := e.observe(ctx, e.Objects[0], false).worse(e.expected)
+		_ = e.watchData(ctx) // Hold looks again, and reports the error
+		current := e.observe(ctx, e.Objects[0], false)
 		if ctx.Err() != nil {
 			break // these requests were cut short
 		}
 		now := time.Now()
-		if last, worse = p, bad; p.ready > most {
+		if last, seen, worse = p, current, current.worse(e.expected); p.ready > most {
 			most, advanced = p.ready, now
 		}
 		if p.err != nil || worse != nil {
@@ -48,7 +50,7 @@ func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
 		case now.Sub(calm) >= 2*settle && d == txn.Forward:
 			return worse
 		case p.waiting == "" && now.Sub(well) >= settle, min(now.Sub(well), now.Sub(advanced)) >= 3*settle:
-			return e.accept(p.waiting)
+			return e.accept(ctx, d, last, seen)
 		}
 		select {
 		case <-ctx.Done():
@@ -56,19 +58,53 @@ func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
 		}
 	}
 	if worse == nil && most > 0 && last.ready == most && time.Since(advanced) < time.Since(start)/3 && last.waiting != "" {
-		return e.accept("the rollout is still advancing, with " + checks.Count(most, "new pod") + " ready; kubectl rollout status follows the rest")
+		last.waiting = "the rollout is still advancing, with " + checks.Count(most, "new pod") + " ready; kubectl rollout status follows the rest"
+		return e.accept(ctx, d, last, seen)
 	}
 	if err := cmp.Or(last.err, worse); err != nil {
 		return err
 	}
-	return e.accept(last.waiting)
+	return e.accept(ctx, d, last, seen)
 }
 
-func (e *Edit) accept(reservation string) error {
-	if reservation != "" {
-		e.note("edit %s: %s", e.Entry.ID, reservation)
+// accept keeps a write after which nothing got worse. It counts as verified only if what it changed was seen to work.
+func (e *Edit) accept(ctx context.Context, d txn.Direction, p progress, seen signs) error {
+	x, reason := e.Objects[0], ""
+	if d == txn.Forward {
+		if limit := e.UndoLimit(ctx); limit != "" {
+			e.note("edit %s: %s", e.Entry.ID, limit)
+		}
+		reason = cmp.Or(p.waiting, x.notExercised(p, seen))
+	} else if fields := x.uncertainFields(); len(fields) > 0 {
+		reason = "the text of " + checks.List(fields, 3) + " is back, but effects of the edit may remain"
+	}
+	if reason != "" {
+		return &txn.NotVerified{Reasons: []string{reason}}
 	}
 	return nil
+}
+
+// notExercised says what of an edit was not seen to work, or returns "". The signs sample only a few requests, so they
+// can show that an edit of admission, RBAC or a ConfigMap is wrong, but not that it is right.
+func (x *object) notExercised(p progress, seen signs) string {
+	const prefix = "nothing was seen to get worse, but ktriage has not exercised what depends on "
+	if x.Before == nil || x.After == nil {
+		return prefix + "this " + meta(x.either()).GetKind()
+	}
+	var exercised []string
+	if p.complete {
+		exercised = append(exercised, "spec.replicas")
+	}
+	if p.complete && p.ready > 0 {
+		exercised = append(exercised, "spec.template", "spec.paused", "spec.strategy", "spec.updateStrategy", "spec.minReadySeconds")
+	}
+	if err, known := seen["APIService "+meta(x.After).GetName()]; known && err == nil && kindOf(x.After) == "APIService.apiregistration.k8s.io" {
+		exercised = append(exercised, "spec.service") // its availability check does not verify the caBundle
+	}
+	if fields := x.changedOutside(exercised...); len(fields) > 0 {
+		return prefix + checks.List(fields, 3)
+	}
+	return ""
 }
 
 // check looks at the edited objects themselves.
