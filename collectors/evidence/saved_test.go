@@ -47,7 +47,7 @@ func TestALogSavedNewestFirst(t *testing.T) {
 
 func TestAPanicInALogReversedLineByLine(t *testing.T) {
 	started := []string{"I0506 07:00:00.000000 7 server.go:1] \"Started kubelet\"\n", "I0506 07:01:00.000000 7 a.go:1] a\n", "I0506 07:30:00.000000 7 a.go:1] b\n"}
-	for _, frames := range []int{1, linesToDecide - 3, 2 * linesToDecide} {
+	for _, frames := range []int{1, 2000} {
 		log := slices.Concat(started, []string{"panic: runtime error: index out of range [1] with length 1\n", "goroutine 1 [running]:\n"},
 			slices.Repeat([]string{"main.main()\n"}, frames))
 		slices.Reverse(log)
@@ -65,32 +65,6 @@ func TestALogAcrossNewYearInEitherOrder(t *testing.T) {
 			t.Errorf("%q: runs from %s to %s, with the error at %s", log, l.First, l.Last, l.Hits[0].Last)
 		}
 		slices.Reverse(log)
-	}
-}
-
-func TestWhichLogsAreNewestFirst(t *testing.T) {
-	for _, tt := range []struct {
-		name    string
-		seconds []float64
-		want    bool
-	}{
-		{"in order", []float64{1, 2, 3}, false},
-		{"reversed", []float64{3, 2, 2, 1}, true},
-		{"whole seconds beside exact times", []float64{3, 3.5, 2.5, 2, 1.5}, true},
-		{"a later excerpt before an earlier one", []float64{8, 9, 1, 2}, false},
-		{"each within a second", []float64{9, 9, 1, 1}, false},
-		{"writers that overtake each other", []float64{2.2, 2.1, 3.2, 3.1, 4}, false},
-		{"those in a short reversed log", []float64{60, 58, 59, 57, 55, 56, 30, 1}, true},
-		{"those in two excerpts", []float64{8.2, 8.1, 9.1, 1.2, 1.1, 2.1}, false},
-		{"three excerpts", []float64{20, 21, 10, 11, 1, 2}, false},
-	} {
-		var c chronology
-		for _, s := range tt.seconds {
-			c.step(time.Unix(1e9, int64(s*1e9)))
-		}
-		if c.newestFirst() != tt.want {
-			t.Errorf("%s: got %+v", tt.name, c)
-		}
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/parse/logline"
 	"github.com/ktriage/ktriage/internal/parse/segment"
@@ -32,7 +33,7 @@ func (f *textFile) startSection(text string) bool {
 	if m == nil {
 		return false
 	}
-	f.flushOrder()
+	f.sorter.Flush()
 	if l := f.endLog(); l.Lines > 0 {
 		f.sections = append(f.sections, l)
 	}
@@ -47,16 +48,26 @@ func (f *textFile) startSection(text string) bool {
 	return true
 }
 
-// prompt starts the output of a command.
+// A printedLog is the log that a command prints, as far as the command tells.
+type printedLog struct{ cluster, machine, namespace, pod, program string }
+
+// prompt starts the output of a command. Outputs of one log, as with and without --previous, are sorted together.
 func (f *textFile) prompt(c segment.Command) {
 	f.host.prompt(c)
-	f.flushOrder() // each command has its own order
-	f.logOf = strings.Clone(c.LogOf)
-	f.log.Prompt(logs.Container{Namespace: strings.Clone(c.Namespace), Pod: f.logOf})
+	printed := printedLog{strings.Clone(c.Cluster), f.host.machine, strings.Clone(c.Namespace), strings.Clone(c.LogOf), strings.Clone(c.Emitter)}
+	if identified := printed.pod != "" || interpret.EmitterNamed(printed.program).Daemon(); identified && printed == f.printed {
+		f.sorter.StartOutput()
+	} else {
+		f.sorter.Flush()
+	}
+	f.printed = printed
+	f.log.Prompt(logs.Container{Namespace: printed.namespace, Pod: printed.pod})
 }
 
+// addToLog receives the lines in the order of their times.
 func (f *textFile) addToLog(l logline.Line) {
-	f.tails.Add(f.logOf, &l)
+	f.noteSchedulerMessage(&l)
+	f.tails.Add(f.printed.pod, &l)
 	f.log.AddLine(l)
 }
 

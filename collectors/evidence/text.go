@@ -16,6 +16,7 @@ import (
 	"github.com/ktriage/ktriage/internal/parse/audit"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/parse/logline"
+	"github.com/ktriage/ktriage/internal/parse/logsort"
 	"github.com/ktriage/ktriage/internal/parse/needle"
 	"github.com/ktriage/ktriage/internal/parse/segment"
 )
@@ -36,7 +37,7 @@ var (
 type textFile struct {
 	name       string
 	log        *logs.Reader
-	order      chronology
+	sorter     logsort.Sorter
 	sections   []logs.Log   // the logs before it, in a file of several
 	inEvents   bool         // the last line was an event of a service
 	salvage    *logs.Reader // lines of well-formed JSON or YAML of no known kind
@@ -56,8 +57,8 @@ type textFile struct {
 	host       hostReader
 	signs      signReader
 	tails      logs.Tails
-	logOf      string    // the pod whose log the last command prints
-	dumped     objectRef // the pod of the current section of a dump
+	printed    printedLog // by the last command
+	dumped     objectRef  // the pod of the current section of a dump
 	requests   []logRequest
 
 	audit              *audit.Tally // shared by all files
@@ -78,6 +79,7 @@ func (e *Evidence) readText(in *input, head []byte) error {
 		return errNotText
 	}
 	f := &textFile{name: in.name, log: e.newLog(in.name), audit: &e.audit}
+	f.sorter.Emit = f.addToLog
 	f.signs.tally, f.host.signs = &e.signs, &e.signs
 	e.signs.File(f.name)
 	defer f.signs.flush()
@@ -158,7 +160,9 @@ func (f *textFile) ofAnotherCluster(doc *segment.Document) bool {
 
 // finish keeps the file's log and lists what was not read. It returns an error if nothing was.
 func (e *Evidence) finish(f *textFile, cut error) error {
-	f.flushOrder()
+	if f.sorter.Flush(); f.sorter.Late > 0 {
+		f.note(fmt.Errorf("it is too large to sort by time, and %d older lines were read after newer ones; pass its pieces as separate files, each oldest line first", f.sorter.Late))
+	}
 	if e.keepHostStates(f) {
 		f.documents++
 	}
@@ -259,15 +263,19 @@ func (f *textFile) add(l logline.Line) {
 			f.firstLine = collectors.OneLine(l.Text, 60)
 		}
 	}
+	f.sorter.Add(&l)
+}
+
+// noteSchedulerMessage keeps the last message about an unschedulable pod, until a later line shows that it is over.
+func (f *textFile) noteSchedulerMessage(l *logline.Line) {
 	switch {
 	case nodesAvailable.In(l.Text):
-		f.quoted, f.quotedAt = quotedSchedulerMessage(f.name, l), l.At
+		f.quoted, f.quotedAt = quotedSchedulerMessage(f.name, *l), l.At
 	case f.quoted == nil:
 	case podBound.In(l.Text),
 		!f.quotedAt.IsZero() && !l.At.IsZero() && l.At.Sub(f.quotedAt) > maxApart: // the scheduler retries every five minutes
 		f.quoted = nil
 	}
-	f.addInOrder(l)
 }
 
 func (f *textFile) note(err error) {
