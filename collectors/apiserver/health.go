@@ -83,7 +83,7 @@ func isStatus(body []byte) bool {
 // excerpt is the beginning of a body in one line.
 func excerpt(body []byte) string {
 	const most = 80
-	s := strings.Join(strings.Fields(strings.ToValidUTF8(redact.Text(string(body[:min(len(body), 4096)])), "?")), " ")
+	s := strings.Join(strings.Fields(strings.ToValidUTF8(redact.Quote(string(body[:min(len(body), 4096)])), "?")), " ")
 	if r := []rune(s); len(r) > most {
 		s = string(r[:most]) + "…"
 	}

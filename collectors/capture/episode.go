@@ -9,6 +9,8 @@ import (
 	"io"
 	"strings"
 	"time"
+
+	"github.com/ktriage/ktriage/collectors"
 )
 
 // An Episode describes a capture that ktriage watch saved. Its untagged requests
@@ -65,6 +67,7 @@ func (r *Recorder) copy(archive []byte, tag string) (*Meta, error) {
 	if err != nil {
 		return nil, err
 	}
+	var asked collectors.Request // a body follows its header
 	for in := tar.NewReader(gz); ; {
 		file, err := in.Next()
 		if err != nil {
@@ -78,13 +81,14 @@ func (r *Recorder) copy(archive []byte, tag string) (*Meta, error) {
 			var m Meta
 			return &m, json.Unmarshal(b, &m)
 		case strings.HasSuffix(file.Name, ".body"):
-			r.write(r.name()+".body", b)
+			r.write(r.name()+".body", b, syntaxOf(asked, b))
 			continue
 		}
 		var h header
 		if err := json.Unmarshal(b, &h); err != nil {
 			return nil, err
 		}
+		asked = collectors.Request{Verb: h.Verb, URL: h.URL}
 		if tag != "" {
 			h.Or = append(h.Or, tag)
 		}

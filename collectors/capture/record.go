@@ -29,7 +29,8 @@ type Recorder struct {
 	next int
 	err  error // the first error; nothing is written after it
 
-	redactor *redact.Redactor // nil: nothing but private keys is replaced
+	redactor *redact.Redactor // nil: only private keys and the user's patterns are replaced
+	patterns *redact.Redactor // numbers the stand-ins in that case
 	most     int64            // bytes of bodies; 0 for as many as come
 	size     int64
 	left     int
@@ -52,7 +53,7 @@ func (r *Recorder) AtMost(n int64) *Recorder {
 // NewRecorder starts an archive (tar, gzipped) on w.
 func NewRecorder(w io.Writer) *Recorder {
 	gz := gzip.NewWriter(w)
-	return &Recorder{gz: gz, tar: tar.NewWriter(gz)}
+	return &Recorder{gz: gz, tar: tar.NewWriter(gz), patterns: redact.New(false)}
 }
 
 // Left counts the replies that did not fit.
@@ -93,7 +94,7 @@ func (r *Recorder) Record(req collectors.Request, page int, reply *collectors.Re
 	r.next++
 	r.file(r.name()+".json", h)
 	if reply != nil {
-		r.write(r.name()+".body", body)
+		r.write(r.name()+".body", body, syntaxOf(req, body))
 	}
 }
 
@@ -139,17 +140,17 @@ func (r *Recorder) file(name string, v any) {
 		r.err = errors.Join(r.err, err)
 		return
 	}
-	r.write(name, append(b, '\n'))
+	r.write(name, append(b, '\n'), redact.JSON)
 }
 
-func (r *Recorder) write(name string, b []byte) {
+func (r *Recorder) write(name string, b []byte, syntax redact.Syntax) {
 	if r.err != nil {
 		return
 	}
 	if r.redactor != nil {
-		b = r.redactor.Bytes(b)
+		b = r.redactor.Document(b, syntax)
 	} else {
-		b = redact.WithoutKeys(b)
+		b = r.patterns.Custom(redact.WithoutKeys(b), syntax)
 	}
 	if r.err = r.tar.WriteHeader(&tar.Header{Name: name, Mode: 0o600, Size: int64(len(b))}); r.err == nil {
 		_, r.err = r.tar.Write(b)

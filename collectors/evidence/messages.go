@@ -132,7 +132,7 @@ func (m *message) stage() health {
 
 func clipMessage(s string) string {
 	const half = 2000 // an error chain ends with its cause
-	if s = redact.Text(s); len(s) > 2*half {
+	if s = redact.Quote(s); len(s) > 2*half {
 		s = s[:half] + "…" + s[len(s)-half:]
 	}
 	return strings.Join(strings.Fields(logline.Clean(s)), " ")

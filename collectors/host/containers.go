@@ -122,7 +122,7 @@ func fields(msg []byte, f func(n protowire.Number, v uint64, b []byte)) error {
 }
 
 func text(b []byte) string {
-	s := redact.Text(string(b))
+	s := redact.Prose(string(b))
 	return strings.ToValidUTF8(s[:min(len(s), maxText)], "?")
 }
 

@@ -156,7 +156,7 @@ func CutLine(s string) string { return cut(s, maxLine) }
 // cut redacts a text, and takes out the middle of a long one: the end of a chain
 // of errors tells most.
 func cut(s string, most int) string {
-	if s = redact.Text(s); len(s) <= most {
+	if s = redact.Quote(s); len(s) <= most {
 		return s
 	}
 	return strings.ToValidUTF8(s[:most/3], "") + "…" + strings.ToValidUTF8(s[len(s)-most*2/3:], "")
@@ -167,7 +167,7 @@ func Read(path string, b []byte) Tail {
 	t := Tail{Path: path}
 	fatal := "" // kept even above a long stack trace or usage text
 	for line := range strings.Lines(string(b)) {
-		l := logs.Parse([]byte(redact.Text(strings.TrimRight(line, "\r\n"))))
+		l := logs.Parse([]byte(redact.Quote(strings.TrimRight(line, "\r\n"))))
 		if strings.TrimSpace(l.Text) == "" {
 			continue
 		}

@@ -106,7 +106,7 @@ func (w *tail) lastError() (LastError, bool) {
 		return cmp.Or(cmp.Compare(b.level, a.level), chronic[a.index]-chronic[b.index], b.index-a.index)
 	})
 	for _, k := range recent {
-		l := logline.Parse(redact.Text(string(k.text)))
+		l := logline.Parse(redact.Quote(string(k.text)))
 		matches, _ := new(interpret.Scanner).Scan(interpret.EmitterNamed(w.writer), &l)
 		if interpret.ByKubectl(l.Text) || interpret.EndsStream(l.Text) || len(matches) > 0 && !matches[0].Entry.Trouble() {
 			continue

@@ -218,7 +218,7 @@ func (r *Reader) unclassified(l *logline.Line) {
 
 func sample(l *logline.Line) string {
 	clean := *l
-	clean.Text = redact.Text(l.Text) // while its quotes are still escaped
+	clean.Text = redact.Quote(l.Text) // while its quotes are still escaped
 	return strings.Clone(interpret.Shorten(lineOf(clean).Text, maxSample))
 }
 

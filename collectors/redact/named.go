@@ -66,7 +66,7 @@ func named(s string, from, to int) span {
 	case password:
 		secret = how >= argument && (len(v) >= 4 || name[0] == '-') ||
 			how == colon && len(v) >= 6 && looksGenerated(v) && !isLocation(v) && !hasSuffixFold(name, "pass") ||
-			how == prose && (strings.EqualFold(name, "password") || name == "requirepass" || name == "masterauth") && (quoted || len(v) >= 8 && looksGenerated(v) && !isLocation(v))
+			how == prose && (strings.EqualFold(name, "password") || name == "requirepass" || name == "masterauth" || name == "auth_pass") && (quoted || len(v) >= 8 && looksGenerated(v) && !isLocation(v))
 	case token:
 		if strings.HasPrefix(s[start:], "jwt,") { // etcd's --auth-token
 			break

@@ -1,5 +1,6 @@
 // Package redact removes credentials from text: private keys, tokens and passwords.
-// Text, Args, Value and Messages serve findings and reports. A Redactor serves a
+// Text and Args find them by their names and shapes. Quote, for what other programs wrote, also masks
+// Secret data and random strings. Value, Messages and Output apply these to structures. A Redactor serves a
 // capture: it also replaces e-mail addresses and, on request, public IP addresses,
 // and numbers its stand-ins so that equal values stay equal.
 //

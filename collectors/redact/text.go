@@ -16,8 +16,13 @@ func Text(s string) string {
 	if namesKey(s) {
 		s = string(WithoutKeys([]byte(s)))
 	}
-	return replace(s, func(k Kind, _ string) string { return standInPrefix + string(k) })
+	return replace(s, unnumbered)
 }
+
+// A standInFunc returns what replaces a secret.
+type standInFunc func(k Kind, value string) string
+
+func unnumbered(k Kind, _ string) string { return standInPrefix + string(k) }
 
 // Args is Text for a command line, in which a flag and its value may be two
 // arguments. It returns args itself if they hold no secret.
@@ -35,11 +40,11 @@ func Args(args []string) []string {
 	return args
 }
 
-// Lines is Text for consecutive lines, which a private key or a YAML field may span.
+// Lines is Quote for consecutive lines, which a private key or a YAML field may span.
 // It returns lines itself if they hold no secret.
 func Lines(lines []string) []string {
 	text := strings.Join(lines, "\n")
-	if clean := Text(text); clean != text {
+	if clean := Quote(text); clean != text {
 		return strings.Split(clean, "\n")
 	}
 	return lines
@@ -57,12 +62,16 @@ type span struct {
 }
 
 // replace substitutes standIn's result for each credential.
-func replace(s string, standIn func(k Kind, value string) string) string {
+func replace(s string, standIn standInFunc) string {
 	spans := find(s, maxDecodings)
+	return substitute(s, append(spans, repeats(s, spans)...), standIn)
+}
+
+// substitute replaces spans, which may overlap and be in any order.
+func substitute(s string, spans []span, standIn standInFunc) string {
 	if len(spans) == 0 {
 		return s
 	}
-	spans = append(spans, repeats(s, spans)...)
 	slices.SortStableFunc(spans, func(a, b span) int { return a.from - b.from })
 	var b strings.Builder
 	done := 0

@@ -6,7 +6,8 @@ import (
 	"sync"
 )
 
-// Value returns v with Text applied to every string that its exported fields lead to.
+// Value returns v with Text applied to every string that its exported fields lead to, and Quote
+// to those of the fields that hold messages.
 // It copies what it changes, so v may share memory with others. v must have no cycle.
 func Value[T any](v T) T { return walk(v, everything) }
 
@@ -14,13 +15,50 @@ func Value[T any](v T) T { return walk(v, everything) }
 // objects. It skips all else, and so is cheap enough for every object of a list.
 func Messages[T any](v T) T { return walk(v, messages) }
 
-// A scope says which strings are redacted.
+// Output is Value for a finished document, and also masks the registered patterns in all its strings.
+func Output[T any](v T) T {
+	if len(registered()) > 0 {
+		v = walk(v, custom)
+	}
+	return Value(v)
+}
+
+// A scope says which strings are redacted, and how.
 type scope int
 
 const (
-	everything scope = iota
-	messages
+	everything scope = iota // with Text
+	quotations              // with Quote
+	sentences               // with Prose
+	custom                  // with Custom
+	messages                // none, until a field that holds a message
 )
+
+func (in scope) redactString(v reflect.Value) string {
+	switch s := v.String(); {
+	case in == quotations:
+		return Quote(s)
+	case in == sentences:
+		return Prose(s)
+	case in != custom:
+		return Text(s)
+	case v.Type().PkgPath() != "": // a check ID or another constant
+		return s
+	default:
+		return Custom(s)
+	}
+}
+
+// ofField returns the scope within a field of that name.
+func (in scope) ofField(name string) scope {
+	switch {
+	case in != custom && (name == "Message" || name == "Note"):
+		return quotations
+	case in == everything && (name == "Summary" || name == "Evidence" || name == "Detail"):
+		return sentences
+	}
+	return in
+}
 
 func walk[T any](v T, in scope) T {
 	if clean, changed := in.redact(reflect.ValueOf(&v).Elem()); changed {
@@ -44,7 +82,7 @@ func (in scope) redact(v reflect.Value) (out reflect.Value, changed bool) {
 	}
 	switch v.Kind() {
 	case reflect.String:
-		if s := Text(v.String()); s != v.String() {
+		if s := in.redactString(v); s != v.String() {
 			own()
 			out.SetString(s)
 		}
@@ -127,8 +165,8 @@ func (in scope) findFields(t reflect.Type, outer []reflect.Type) (fields []field
 				fields = append(fields, field{append([]int{i}, promoted.index...), promoted.in})
 			}
 		case !f.IsExported():
-		case f.Name == "Message" || f.Name == "Note":
-			fields = append(fields, field{f.Index, everything})
+		case in.ofField(f.Name) != in:
+			fields = append(fields, field{f.Index, in.ofField(f.Name)})
 		case in.reaches(f.Type, outer):
 			fields = append(fields, field{f.Index, in})
 		}
@@ -140,7 +178,7 @@ func (in scope) findFields(t reflect.Type, outer []reflect.Type) (fields []field
 func (in scope) reaches(t reflect.Type, outer []reflect.Type) bool {
 	switch t.Kind() {
 	case reflect.String, reflect.Map:
-		return in == everything
+		return in != messages
 	case reflect.Interface:
 		return true
 	case reflect.Pointer, reflect.Slice, reflect.Array:

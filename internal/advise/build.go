@@ -50,10 +50,11 @@ func Build(at command.Place, r checks.Remedy) (Step, bool) {
 // a stand-in, which would then replace the real value.
 func render(at command.Place, r checks.Remedy) (command.Line, bool) {
 	if r.Action == nil {
-		return at.Render(r.Command)
+		line, ok := at.Render(r.Command)
+		return line, ok && redact.Custom(line.Text) == line.Text
 	}
 	line, ok := at.Call(r.Action.Args())
-	return line, ok && !redact.HasStandIn(redact.Text(line.Text))
+	return line, ok && !redact.HasStandIn(redact.Output(line.Text))
 }
 
 func placeOf(at command.Place, r checks.Remedy, line command.Line) Place {

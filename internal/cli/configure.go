@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/cli/config"
 	"github.com/ktriage/ktriage/internal/cli/config/settings"
 	"github.com/ktriage/ktriage/internal/run"
@@ -34,6 +35,8 @@ func (a *app) configure(cmd *cobra.Command) (err error) {
 	if a.Config, err = settings.Load(file, a.Getenv); err != nil {
 		return err
 	}
+	a.unregisterPatterns()
+	a.unregisterPatterns = redact.Register(a.Config.Patterns())
 	a.setBy = map[string]string{}
 	// These two select the section of the file that applies to the rest.
 	if err := a.applySettings(fs, "kubeconfig", "context"); err != nil {

@@ -56,6 +56,7 @@ func Main(in Invocation) int {
 
 func execute(ctx context.Context, in Invocation) int {
 	a := newApp(in)
+	defer func() { a.unregisterPatterns() }()
 	args := in.Args[1:]
 	if strings.TrimSuffix(filepath.Base(in.Args[0]), ".exe") == plugin {
 		args = append([]string{cobra.ShellCompRequestCmd}, args...)
@@ -93,10 +94,12 @@ type app struct {
 	*run.Env
 	in    Invocation
 	setBy map[string]string // by flag name: the flag, variable or line that set it
+
+	unregisterPatterns func()
 }
 
 func newApp(in Invocation) *app {
-	return &app{in: in, Env: &run.Env{Version: version(), Console: console.Console{
+	return &app{in: in, unregisterPatterns: func() {}, Env: &run.Env{Version: version(), Console: console.Console{
 		Stdin: in.Stdin, Stdout: in.Stdout, Stderr: in.Stderr, StdoutTTY: in.StdoutTTY, StderrTTY: in.StderrTTY,
 		Getenv: in.Getenv, Now: in.Now, Name: programName(in.Args[0]),
 	}}}

@@ -89,19 +89,19 @@ func (f *form) write(a *app, doc any, text func(wide bool) string) error {
 	var out []byte
 	switch f.format {
 	case "json":
-		b, err := render.ToJSON(redact.Value(doc))
+		b, err := render.ToJSON(redact.Output(doc))
 		if err != nil {
 			return err
 		}
 		out = b
 	case "yaml":
-		b, err := render.ToYAML(redact.Value(doc))
+		b, err := render.ToYAML(redact.Output(doc))
 		if err != nil {
 			return err
 		}
 		out = b
 	default:
-		out = []byte(redact.Text(text(f.format == "wide")))
+		out = []byte(redact.Output(text(f.format == "wide")))
 	}
 	if _, err := a.Stdout.Write(out); err != nil {
 		return fmt.Errorf("write: %w", err)

@@ -339,6 +339,24 @@ func TestNoSecretReachesAnyOutput(t *testing.T) {
 	}
 }
 
+// A secret without a name is masked wherever another program's text is quoted. Flags, annotations and user names are no such text.
+func TestNoRandomStringIsQuoted(t *testing.T) {
+	planted := secrettest.Planted{Secret: "q7ZxKp2vB9wTj4Hn8Rm3"}
+	for _, source := range secretSources {
+		if slices.Contains([]string{"control-plane flags", "manifest", "command line", "annotation", "audit log"}, source.name) {
+			continue
+		}
+		t.Run(source.name, func(t *testing.T) {
+			t.Parallel()
+			for name, text := range reportAndCapture(t, source.open(t, "cannot reach "+carrier+" with "+planted.Secret)) {
+				if part := secrettest.Leak(text, planted); part != "" {
+					t.Errorf("%s holds %q", name, part)
+				}
+			}
+		})
+	}
+}
+
 func TestAFatalLineIsQuotedEverywhereWithoutItsPassword(t *testing.T) {
 	p := secrettest.All(rand.New(rand.NewPCG(1, 2)))[0]
 	out := everyOutput(t, secretSources[0].open(t, carrier+" "+p.Text))

@@ -125,7 +125,7 @@ func New(r Run) *Report {
 	rep.raiseCauses()
 	rep.Setup = r.Setup
 	rep.compare(r.Healthy)
-	rep = redact.Value(rep) // for what is in no finding: origins, the timeline, vitals
+	rep = redact.Output(rep) // for what is in no finding: origins, the timeline, vitals
 	rep.connect(r.Connection)
 	return rep
 }

@@ -41,7 +41,7 @@ func (s Skipped) String() string { return s.File + ": " + s.Reason }
 
 // SetInput adds the files to a finished report.
 func (r *Report) SetInput(in Input) {
-	in = redact.Value(in)
+	in = redact.Output(in)
 	r.Input = &in
 	if in.Incomplete && r.Status.Severity() < checks.Unknown.Severity() {
 		r.Status = checks.Unknown
@@ -50,7 +50,7 @@ func (r *Report) SetInput(in Input) {
 
 // Unreadable is the report of a run that could read none of its input.
 func Unreadable(version, source string, at time.Time, skipped []Skipped) *Report {
-	source, skipped = redact.Text(source), redact.Value(skipped)
+	source, skipped = redact.Output(source), redact.Output(skipped)
 	return &Report{
 		SchemaVersion: SchemaVersion, Tool: Tool{version}, Source: source, StartedAt: at.UTC(), Status: checks.Unknown,
 		Cluster: Cluster{Mode: "nothing", Distribution: "unknown", Reached: []Reached{}},

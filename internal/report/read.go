@@ -60,7 +60,7 @@ func Read(in io.Reader) (*Report, error) {
 	if err := r.mend(); err != nil {
 		return nil, fmt.Errorf("read report: %w", err)
 	}
-	return redact.Value(&r), nil // older versions redacted nothing
+	return redact.Output(&r), nil // older versions redacted nothing
 }
 
 // mend fills in what New always sets, and refuses what it never makes.

@@ -112,7 +112,7 @@ func ForUpgrade(diagnosis *Report, r Run, a upgrade.Assessment) *Report {
 			h.Problems, rep.Problems = append(h.Problems, len(rep.Problems)), append(rep.Problems, obstacle(diagnosis, r, x))
 		}
 	}
-	rep.Problems, rep.Findings = redact.Value(rep.Problems), redact.Value(rep.Findings)
+	rep.Problems, rep.Findings = redact.Output(rep.Problems), redact.Output(rep.Findings)
 	rep.connect(r.Connection)
 	return &rep
 }

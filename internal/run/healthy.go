@@ -40,7 +40,7 @@ func (s Spec) isOf(ctx context.Context, server string) bool {
 		src, _ = s.open(companionTag, s.Companion)
 	}
 	own, _ := cluster.HowReached.One(collectors.Collect(ctx, src, s.Started, 0, collectors.Options{}, cluster.HowReached).Snapshot)
-	return own.Server == "" || redact.Text(own.Server) == server
+	return own.Server == "" || redact.Output(own.Server) == redact.Output(server)
 }
 
 // lastHealthy returns the newest record that a viewpoint was given, or nil.

@@ -26,6 +26,8 @@ type Config struct {
 	Contexts []Context
 	// Rules are checks of the user's own, for all clusters.
 	Rules []Rule
+	// Patterns are masked in reports and captures, for all clusters.
+	Patterns []Pattern
 }
 
 // A Context is what holds for some clusters only.

@@ -198,6 +198,8 @@ func (p *parser) file0(c *Config, n *yaml.Node) {
 			p.fields(value, "a context", p.part(&x.Part, false)...)
 			c.Contexts = append(c.Contexts, x)
 		})
+	}}, field{"redact", func(n *yaml.Node) {
+		c.Patterns = p.redaction(n)
 	}}, field{"rules", func(n *yaml.Node) {
 		p.items(n, "rules", func(n *yaml.Node) {
 			r := p.rule(n)

@@ -36,7 +36,7 @@ func (c *Console) Rename(text string) string {
 // Note writes a message to standard error. It redacts it and escapes control
 // characters, since the text may come from a cluster or an untrusted file.
 func (c *Console) Note(format string, args ...any) {
-	text := c.Rename(redact.Text(fmt.Sprintf(format, args...)))
+	text := c.Rename(redact.Output(fmt.Sprintf(format, args...)))
 	lines := strings.Split(text, "\n")
 	for i := range lines {
 		lines[i] = term.Clean(lines[i])

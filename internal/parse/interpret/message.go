@@ -13,7 +13,7 @@ import (
 // Message interprets a termination message, a status condition or other text of
 // one or more lines. It returns the best-ranked trouble, and false if there is none.
 func Message(by Emitter, text string) (Result, bool) {
-	return best(by, parseLines(strings.Split(redact.Text(text), "\n")), func(Match) bool { return true })
+	return best(by, parseLines(strings.Split(redact.Quote(text), "\n")), func(Match) bool { return true })
 }
 
 // ExitWindow is how long before an exit the line that explains it can be. A component waits up to 30 s for etcd or

@@ -118,7 +118,7 @@ func (s *Scanner) Scan(by Emitter, l *logline.Line) (matches, cleared []Match) {
 // Redact removes the secrets of a line, and reports whether it had any.
 func Redact(l *logline.Line) bool {
 	text, state := l.Text, l.State
-	if l.Text = redact.Text(text); state != nil {
+	if l.Text = redact.Quote(text); state != nil {
 		l.State = redact.Value(state)
 	}
 	return l.Text != text || l.State != state

@@ -112,7 +112,7 @@ func ParseClean(s string) Line {
 		}
 	}
 	if len(s) > MaxLength {
-		s = redact.Text(s)
+		s = redact.Quote(s)
 	}
 	if len(s) > MaxLength { // an error chain ends with its cause
 		s = strings.ToValidUTF8(s[:MaxLength/2]+"…"+s[len(s)-MaxLength/2+len("…"):], "")

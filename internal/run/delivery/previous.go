@@ -41,8 +41,8 @@ func (d *Delivery) diagnose(ctx context.Context, o *run.Origin, j run.Job, diagn
 	live, note := o.Meta == nil, ""
 	if live { // files have no gap, and a capture has its own state
 		access, _ := cluster.HowReached.One(collectors.Collect(ctx, o.Source, d.env.Now(), 0, collectors.Options{}, cluster.HowReached).Snapshot)
-		j.Previous, note = d.previous(redact.Text(access.Server), d.env.Now())
-		j.Stored, j.Healthy = true, d.lastHealthy(redact.Text(access.Server), d.env.Now())
+		j.Previous, note = d.previous(redact.Output(access.Server), d.env.Now())
+		j.Stored, j.Healthy = true, d.lastHealthy(redact.Output(access.Server), d.env.Now())
 		if d.to.bestEffort {
 			d.deferred = note
 		} else if note != "" {

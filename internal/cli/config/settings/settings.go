@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/cli/config"
 	"github.com/ktriage/ktriage/internal/cli/config/ownrules"
 	"github.com/ktriage/ktriage/internal/cli/usererr"
@@ -89,6 +90,14 @@ func (c *Effective) Apply(flag string, set func(string) error) (from string, err
 		return c.file.At(s.Line), nil
 	}
 	return "", nil
+}
+
+// Patterns returns the user's patterns for secrets.
+func (c *Effective) Patterns() (patterns []redact.Pattern) {
+	for _, p := range c.file.Patterns {
+		patterns = append(patterns, p.Pattern)
+	}
+	return patterns
 }
 
 // LogsDisabled reports whether the environment or the file sets logs to false.

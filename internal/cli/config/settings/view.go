@@ -21,6 +21,8 @@ type View struct {
 	Thresholds   []thresholdDoc       `json:"thresholds"`
 	Suppressions []report.Suppression `json:"suppressions"`
 	Rules        []ruleDoc            `json:"rules"`
+	// RedactPatterns has the place of each pattern. Its text may spell out a secret.
+	RedactPatterns []string `json:"redactPatterns,omitempty"`
 }
 
 type ruleDoc struct {
@@ -55,6 +57,9 @@ func (c *Effective) View(flags []Setting, now time.Time, every bool) View {
 	}
 	for i, k := range c.own { // in the file's order
 		doc.Rules = append(doc.Rules, ruleDoc{k.ID, k.Title, k.Needs[0].Name(), k.Deep, c.file.At(c.file.Rules[i].Line)})
+	}
+	for _, p := range c.file.Patterns {
+		doc.RedactPatterns = append(doc.RedactPatterns, c.file.At(p.Line))
 	}
 	for _, f := range flags {
 		name, value, from := f.Name, f.Value, f.From
@@ -139,6 +144,9 @@ func (d View) Text() string {
 			deep = ", on demand only (--deep, or --only " + string(r.ID) + ")"
 		}
 		fmt.Fprintf(&b, "  %s: %s%s  %s\n", r.ID, r.Title, deep, r.From)
+	}
+	if len(d.RedactPatterns) > 0 {
+		fmt.Fprintf(&b, "\nREDACTION PATTERNS\n  %s\n", strings.Join(d.RedactPatterns, "\n  "))
 	}
 	if len(d.Off) > 0 {
 		b.WriteString("\nTURNED OFF\n")

@@ -88,7 +88,7 @@ func (e *Exporter) Ended(r *report.Report, err error) {
 	defer e.mu.Unlock()
 	if err != nil {
 		e.failed++
-		e.why = errors.New(redact.Text(err.Error()))
+		e.why = errors.New(redact.Quote(err.Error()))
 		return
 	}
 	e.last = &look{began: e.began, rep: r, json: b.Bytes(), past: e.past}

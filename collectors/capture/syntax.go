@@ -1,0 +1,28 @@
+package capture
+
+import (
+	"bytes"
+	"encoding/json"
+	"strings"
+
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/redact"
+)
+
+// syntaxOf says how the body of a reply is redacted.
+func syntaxOf(req collectors.Request, body []byte) redact.Syntax {
+	path, _, _ := strings.Cut(req.URL, "?")
+	switch {
+	case req.Verb == collectors.Greet:
+		return redact.Opaque
+	case req.Verb == collectors.Scrape, strings.Contains(path, "/configmaps"):
+		return redact.Settings
+	case strings.HasSuffix(path, "/log"): // whose lines may be JSON
+		return redact.PlainText
+	case json.Valid(body):
+		return redact.JSON
+	case bytes.IndexByte(body, 0) >= 0:
+		return redact.Opaque
+	}
+	return redact.PlainText
+}
