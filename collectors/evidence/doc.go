@@ -90,7 +90,8 @@
 //
 // klog and syslog lines have no year: it comes from an envelope, the text or another file, or else is guessed and not
 // shown. A relative --since without --until reads the input twice. Once --timeout has ended the reading, diagnosing what
-// was read takes a fraction of that for logs and lists, and as long again for tens of thousands of small files that are
+// was read takes a fraction of that for lists, a few seconds for the log lines that were held
+// for sorting, and as long again for tens of thousands of small files that are
 // all errors.
 //
 // # Limits
