@@ -49,7 +49,11 @@ func (c candidate) isIdentifier(s string) bool {
 	}
 	nearest, distance := nearestLabel(before)
 	if c.alphabet == mixedCase {
-		return nearest == idLabel && distance == 0
+		labelled := nearest == idLabel && distance == 0
+		prefix, _, hyphenated := strings.Cut(lead, "-")
+		generatedName := hyphenated && all(lead, isBase64URL) && labels[prefix] >= idLabel && nearest != secretLabel // node-csr-HASH
+		// No ID has these symbols: it is a password in the wrong field.
+		return (labelled || generatedName) && !strings.ContainsAny(s[c.from:c.to], passwordSymbols+"~")
 	}
 	_, address, inURL := strings.Cut(lead, "://")
 	inURLPath := inURL && strings.HasPrefix(lead, "http") && strings.Contains(address, "/")
@@ -62,7 +66,7 @@ func (c candidate) isIdentifier(s string) bool {
 		return nearest >= idLabel && distance == 0
 	case inURL: // a host, or containerd://ID
 		return !strings.HasPrefix(after, "@") && !strings.HasPrefix(after, ":"+standInPrefix)
-	case isPartOfName(before, lead, after), nearest >= idLabel && distance == 0:
+	case isPartOfName(before, lead, after), hasIDFormat(s[c.from:c.to]), nearest >= idLabel && distance == 0:
 		return true
 	case c.alphabet != hexadecimal || nearest == secretLabel:
 		return false
@@ -70,6 +74,13 @@ func (c candidate) isIdentifier(s string) bool {
 	const containerIDLength = 64
 	wasShortened := strings.HasSuffix(before, "…") || strings.HasPrefix(after, "…") // after it was judged whole
 	return wasShortened || nearest >= idLabel || (c.to-c.from == containerIDLength && mentionsContainers(before+after))
+}
+
+// hasIDFormat recognises the IDs that need no label: a ULID, which starts with its time, and the WWID of a SCSI disk.
+func hasIDFormat(v string) bool {
+	isULID := len(v) == 26 && strings.HasPrefix(v, "01") && all(v, isVariable) && !strings.ContainsAny(v, "ILOU")
+	isWWID := len(v) == 33 && strings.HasPrefix(v, "36") && all(v, isHex)
+	return isULID || isWWID
 }
 
 // leadOf returns the part of a name, path or URL that a text ends with.

@@ -139,6 +139,8 @@ func bind(s string, from, to int) (binding, int) {
 	switch c := byteAt(s, at); {
 	case c == '=' && byteAt(s, at+1) == '>':
 		return assigned, skip(s, at+2, isBlank)
+	case c == '=' && byteAt(s, at+1) == '\\' && strings.HasSuffix(s[:afterBackslashes(s, at+1)], "u003e"): // the same in JSON
+		return assigned, skip(s, afterBackslashes(s, at+1), isBlank)
 	case c == '=' && byteAt(s, at+1) == '=':
 		return unbound, 0
 	case c == '=' && at > i:
@@ -147,17 +149,11 @@ func bind(s string, from, to int) (binding, int) {
 		return assigned, at + 1
 	case c == ':' && quote > 0:
 		// Without a quote follows a number, or the next link of `secret "a-token": error`.
-		if at = skip(s, at+1, isBlank); byteAt(s, at) == '[' {
-			at++
-		}
-		if quoteLength(s, at) > 0 {
+		if at = afterListOpening(s, skip(s, at+1, isBlank)); quoteLength(s, at) > 0 {
 			return assigned, at
 		}
 	case c == ':' && at == i && byteAt(s, from-1) != '/' && (byteAt(s, from-1) != ':' || isBlank(byteAt(s, at+1))):
-		if at = skip(s, at+1, isBlank); byteAt(s, at) == '[' { // Go's http.Header
-			at++
-		}
-		return colon, at
+		return colon, afterListOpening(s, skip(s, at+1, isBlank))
 	case c == ',' && quote > 0 && isFlag: // in a JSON array
 		at = skipSpace(s, at+1)
 		if _, end, quoted := valueAt(s, at, true); quoted && byteAt(s, end+quote) != ':' { // not the next key
@@ -182,6 +178,16 @@ func bind(s string, from, to int) (binding, int) {
 		return prose, at
 	}
 	return unbound, 0
+}
+
+// afterListOpening skips the start of a list, as JSON and Go print the values of an HTTP header.
+func afterListOpening(s string, i int) int {
+	for _, opening := range [...]string{"[]string{", "["} {
+		if strings.HasPrefix(s[i:], opening) {
+			return i + len(opening)
+		}
+	}
+	return i
 }
 
 // skipSpace skips white space, escaped or not, and a shell's line continuations.
@@ -226,6 +232,10 @@ func valueField(s string, from, to int) int {
 func credentials(s string, from, to int, quoted bool) span {
 	scheme := skip(s, from, isBase64URL)
 	known := slices.Contains([]string{"basic", "bearer", "token", "negotiate", "ntlm", "apikey"}, strings.ToLower(s[from:scheme]))
+	if !known && isUpper(byteAt(s, from)) && all(s[from:scheme], isLetter) && byteAt(s, scheme) == ' ' { // a vendor's own scheme
+		next := s[scheme+1 : bareEnd(s, scheme+1)]
+		known = len(next) >= minRandom && (startsWithUUID(next) || textureOf(next).isRandom())
+	}
 	if known && byteAt(s, scheme) == ' ' {
 		if from = skip(s, scheme, isBlank); !quoted {
 			to = bareEnd(s, from)

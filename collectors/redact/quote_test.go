@@ -59,6 +59,11 @@ vendor_«<hex32>» was refused
 cannot decode «q7Zx/Kp2+vB9wTj4/Hn8Rm3c+Yf6Ld==» here
 login with «k7#Qx!9vZp2$» failed
 secret_id=«<uuid>»; API key «<uuid>»
+map[string][]string{"X-Shop-Token":[]string{"«<uuid>»"}}
+{"Authorization"=>"Vendor «<uuid>»"}
+no client with ID '«x7Q~<mixed>»'
+unlock '«Bl4ckB1rd7x9*»'
+node-token-«<mixed>»
 auth_pass «vrrp4lab»`)
 }
 
@@ -87,6 +92,8 @@ Get "https://<hex32>.gr7.eu-west-1.eks.amazonaws.com/api/v1/namespaces/a/pods/<l
 open /var/lib/docker/overlay2/<hex64>/merged, /tmp/<mixed>/a
 apiserver-<lower>_<uuid> csi-<hex64> ocid1.volume.oc1.phx.<lower>
 secrets "<lower>" not found
+approve node-csr-<mixed>
+skipped 01HQ7ZXK2VB9WTJ4HN8RM3CYF6; lost 36001405f3c9a527be04d86a1c490e2d5
 unknown kid "x7Q_<mixed>"; request ID: <mixed>
 KUBE-SVC-X4QZ7KJW2VBN5HGF Standard_NC24ads_A100_v4 TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256
 x509.ParsePKCS8PrivateKey CSIMigrationvSphere (*http2ClientConn).RoundTrip Convert_v1beta1_CSIDriver_To_v1 AmazonEKSVPCCNIRole

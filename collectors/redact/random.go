@@ -161,7 +161,7 @@ func mixedCaseCandidate(s string, c candidate, from, to int) (candidate, bool) {
 	if padded {
 		c.to = padding
 	}
-	hasSymbols := t.digits > 0 && (padded || strings.ContainsAny(strings.Trim(text, "*$"), passwordSymbols))
+	hasSymbols := t.digits > 0 && (padded || strings.ContainsAny(strings.TrimLeft(text, "*$"), passwordSymbols))
 	hasLongRuns := 4*t.pairs >= 3*t.length() // unlike Standard_NC24ads_A100_v4
 	long := (t.length() >= minRandom && hasLongRuns) || (c.to-c.from >= minWithSymbols && hasSymbols)
 	return c, long && t.mixesCase() && t.isRandom()
