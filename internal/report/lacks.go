@@ -34,7 +34,7 @@ func (r *Report) Lacks() []Lack {
 		if f.Status != checks.Unknown || f.Explained || f.Gap == nil {
 			continue
 		}
-		k := key{reason: f.Gap.Reason, remedy: f.Gap.Remedy}
+		k := key{reason: f.Gap.Reason, remedy: hintFor(f.Gap)}
 		if k.remedy == "" {
 			k.detail = f.Gap.Detail
 		}
@@ -47,7 +47,7 @@ func (r *Report) Lacks() []Lack {
 		if !ok {
 			i = len(out)
 			at[k] = i
-			out = append(out, Lack{Reason: f.Gap.Reason, Detail: f.Gap.Detail, Right: f.Gap.Right, Remedy: f.Gap.Remedy})
+			out = append(out, Lack{Reason: f.Gap.Reason, Detail: f.Gap.Detail, Right: f.Gap.Right, Remedy: k.remedy})
 		}
 		if k.reason == collectors.Canceled && f.Gap.Detail != out[i].Detail {
 			out[i].Detail = k.detail
@@ -55,6 +55,15 @@ func (r *Report) Lacks() []Lack {
 		out[i].Findings = append(out[i].Findings, f)
 	}
 	return whole(r.rights(out), noAnswer, silent)
+}
+
+// hintFor returns a gap's remedy. Collectors, and so stored captures, take every 401 for a rejection of the user. The API
+// server names the resource only in one that it relays from a kubelet.
+func hintFor(g *collectors.Gap) string {
+	if g.Reason == collectors.Unauthorized && strings.Contains(g.Message, " pods/log ") {
+		return "the kubelet did not accept the API server's client certificate"
+	}
+	return g.Remedy
 }
 
 func whyCanceled(g *collectors.Gap) string {

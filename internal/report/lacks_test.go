@@ -73,3 +73,15 @@ func TestWhatWasNotAskedInTimeIsOneLack(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestAKubeletsRejectionIsNotBlamedOnTheUser(t *testing.T) {
+	for message, want := range map[string]string{
+		"Unauthorized": "kubeconfig",
+		"the server has asked for the client to provide credentials ( pods/log web-0)": "kubelet",
+	} {
+		r := Report{Findings: []Finding{unknown("a", &collectors.Gap{Reason: collectors.Unauthorized, Message: message, Remedy: "renew the kubeconfig"})}}
+		if got := r.Lacks()[0].Remedy; !strings.Contains(got, want) {
+			t.Errorf("%s: got %q, want a hint about the %s", message, got, want)
+		}
+	}
+}
