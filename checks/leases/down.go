@@ -29,6 +29,7 @@ func Down(p *checks.Pass, e, neighbour *leases.Elected) {
 		election.found = false
 	}
 	ways := reached(p, e, neighbour)
+	renewing := election.fresh()
 	var states []state
 	var unseen []collectors.Answer[struct{}]
 	for _, a := range instances {
@@ -41,7 +42,10 @@ func Down(p *checks.Pass, e, neighbour *leases.Elected) {
 			unseen = append(unseen, collectors.Answer[struct{}]{Target: a.Target, Gap: gap})
 			continue
 		}
-		s := judge(a.Value, h, gap, election.holds(a.Value), ways[a.Target.Node], p.Now())
+		if election.outlives(a.Value, gap) {
+			renewing = false
+		}
+		s := judge(a.Value, h, gap, renewing && election.holds(a.Value), ways[a.Target.Node], p.Now())
 		if s.is == dead && s.ready && gap != nil {
 			// It listens before it serves, and /healthz was asked at the start of the window.
 			if claim, gap := checks.Of(p, e.Claims, a.Target); gap == nil && claim.Uptime > 0 && claim.Uptime < assess.ShortRun {
@@ -59,7 +63,7 @@ func Down(p *checks.Pass, e, neighbour *leases.Elected) {
 		p.Unknown(u.Target, u.Gap)
 	}
 	up := count(states, alive)
-	if len(states) > 0 && up == 0 && !election.fresh() && (count(states, doubtful) == 0 || election.expired()) {
+	if len(states) > 0 && up == 0 && !renewing && (count(states, doubtful) == 0 || election.expired()) {
 		assess.Since(p.Critical(e.Self(), "%s%s", none(states), election.words()), downSince(states)).
 			Saw(e.Instances, "healthy", "0", fmt.Sprintf("of %d", len(states)), downSource).
 			Saw(leases.Leases, "lease", election.short(), "", "").

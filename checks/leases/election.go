@@ -34,6 +34,13 @@ func (el election) holds(i cluster.Instance) bool {
 	return el.fresh() && el.lease.HeldBy(i)
 }
 
+// outlives reports whether the process that last renewed the lease has exited, and none listens in its place.
+// The lease then stays fresh for up to its duration.
+func (el election) outlives(i cluster.Instance, health *collectors.Gap) bool {
+	restarted := i.Started.After(el.lease.Renewed)
+	return el.holds(i) && refusesConnections(i, health) && (!i.Ready || restarted)
+}
+
 // short says what the lease is, without a verdict.
 func (el election) short() string {
 	switch {

@@ -38,7 +38,7 @@ type state struct {
 // old; then that it alone does not answer where others on its node do.
 func judge(i cluster.Instance, h leases.Health, gap *collectors.Gap, holds, wayWorks bool, now time.Time) state {
 	s := state{ready: i.Ready, since: i.Unready}
-	refuses := boundToLoopback(i) && gap.TargetFailed() && gap.Kind == collectors.ConnRefused
+	refuses := refusesConnections(i, gap)
 	if gap == nil {
 		s.health = fmt.Sprint(h.Status)
 	} else {
@@ -59,7 +59,7 @@ func judge(i cluster.Instance, h leases.Health, gap *collectors.Gap, holds, wayW
 		if len(h.Failing) > 0 {
 			s.why += ": " + checks.List(h.Failing, 3) + " failed"
 		}
-	case holds && (i.Ready || !refuses): // a lease outlives its holder by up to its duration
+	case holds:
 		s.is, s.why = alive, fmt.Sprintf("holds the leader lease; /healthz: %s", gap.Reason)
 	case i.ReadinessStale, i.Ready && (gap.Hop == collectors.HopKubelet || gap.Hop == collectors.HopRuntime):
 		s.unseen = gap
@@ -81,6 +81,10 @@ func judge(i cluster.Instance, h leases.Health, gap *collectors.Gap, holds, wayW
 		s.why = fmt.Sprintf("its pod is ready; /healthz: %s", gap.Reason)
 	}
 	return s
+}
+
+func refusesConnections(i cluster.Instance, health *collectors.Gap) bool {
+	return boundToLoopback(i) && health.TargetFailed() && health.Kind == collectors.ConnRefused
 }
 
 func podTrouble(i cluster.Instance) string {
