@@ -6,7 +6,8 @@
 // signal that a restart produces is ignored if it begins between a minute before and 20 seconds after a start of etcd or
 // an API server, and is soon over. Undated growth around a start is ignored as far as that time can account for it. Lines
 // that report only a signal's effects date the signals of etcd and of slow webhooks only if the counter is known to have
-// grown within the period.
+// grown within the period. Slow applies have many causes, so they date slow fsyncs and commits only if the log covers the
+// whole growth and has a single burst of them.
 //
 // Each signal becomes a dated finding of the check that measures it, and is diagnosed like any other. Disabling or
 // suppressing that check also applies to the past. The limits are heuristics and are not configurable. Smaller episodes

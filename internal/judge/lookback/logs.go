@@ -29,7 +29,7 @@ func (s *State) Concerns(i cluster.Instance, since time.Time) bool {
 		if sig == nil {
 			return false
 		}
-		own := wrote(i.Process(), x.Instance) && len(sig.lines)+len(sig.effects) > 0
+		own := wrote(i.Process(), x.Instance) && len(sig.lines)+len(sig.effects)+len(sig.ambiguous) > 0
 		return slices.ContainsFunc(x.Episodes, func(g Growth) bool {
 			// Trouble anywhere in the control plane can begin in etcd.
 			return g.To.After(since) && (own && (g.Count >= sig.least || sig.longest > 0) || sig.matters(g) && (i.Role == cluster.RoleEtcd || wrote(i.Process(), x.Instance)))
@@ -51,6 +51,8 @@ func (s *State) Date(t logs.Tally, limit time.Duration) *State {
 			return !mild || b.Count >= stormLines && b.Last.Sub(b.First) >= stormFor
 		}))
 		x.dateByEffects(x.bursts(t, sig.effects, func(b logs.Burst, _ bool) bool { return b.Count >= fewLines }), limit)
+		longEnough := func(b logs.Burst, _ bool) bool { return b.Count >= fewLines && b.Worst.Seconds() >= sig.Above }
+		x.dateByEffects(x.soleBursts(x.bursts(t, sig.ambiguous, longEnough), t), limit)
 	}
 	return s.tidy()
 }
@@ -79,6 +81,22 @@ func (x Series) bursts(t logs.Tally, kinds []c.Kind, keep func(b logs.Burst, mil
 		}
 	}
 	return join(out, sig.pause(), math.Max)
+}
+
+// soleBursts returns the bursts that are the only time at which an episode can have happened: the log goes back to the
+// episode's start, and has no other. Nothing says how a count is divided among several.
+func (x Series) soleBursts(bursts []Growth, t logs.Tally) (out []Growth) {
+	for _, g := range x.Episodes {
+		within := slices.DeleteFunc(slices.Clone(bursts), func(b Growth) bool { return !g.overlaps(b, 0) })
+		covered := slices.ContainsFunc(t.Logs, func(l logs.Log) bool {
+			writer, _ := l.Writer(string(cluster.RoleEtcd))
+			return wrote(writer, x.Instance) && !l.First.IsZero() && l.First.Sub(g.From) <= startup
+		})
+		if g.Approximate && covered && len(within) == 1 && !slices.Contains(out, within[0]) {
+			out = append(out, within[0])
+		}
+	}
+	return out
 }
 
 func (x *Series) dateByLines(bursts []Growth) {

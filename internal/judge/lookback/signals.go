@@ -51,6 +51,8 @@ type Signal struct {
 	shared bool
 	// lines are the conditions of log lines that report it; effects those of lines that it leads to.
 	lines, effects []c.Kind
+	// ambiguous are effects that have other common causes: slow applies also come from CPU starvation and slow peers.
+	ambiguous []c.Kind
 	// implied is set if each line of an effect stands for an occurrence.
 	implied bool
 }
@@ -70,11 +72,11 @@ var Signals = []*Signal{{
 }, {
 	ID: "wal-fsync-256ms", Component: collectors.Etcd, Family: walFsync, Above: 0.256,
 	check: "etcd-wal-fsync-slow", kind: c.WALFsyncSlow, diagnosis: "slow disk: ", noun: "WAL fsync", says: "%[1]s took over 256ms",
-	least: 20, outOf: walFsync + "_count", effects: []c.Kind{c.EtcdSlow},
+	least: 20, outOf: walFsync + "_count", ambiguous: []c.Kind{c.EtcdSlow},
 }, {
 	ID: "backend-commit-1s", Component: collectors.Etcd, Family: "etcd_disk_backend_commit_duration_seconds", Above: 1.024,
 	check: "etcd-backend-commit-slow", kind: c.BackendCommitSlow, noun: "backend commit", says: "%[1]s took over 1s",
-	least: 3, restarts: true, effects: []c.Kind{c.WALFsyncSlow, c.EtcdSlow},
+	least: 3, restarts: true, effects: []c.Kind{c.WALFsyncSlow}, ambiguous: []c.Kind{c.EtcdSlow},
 }, {
 	ID: "late-heartbeats", Component: collectors.Etcd, Family: "etcd_server_heartbeat_send_failures_total",
 	check: "etcd-heartbeat-failures", kind: c.MemberStalled, diagnosis: "member stalled: ", noun: "heartbeat", says: "sent %[1]s late",
