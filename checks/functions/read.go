@@ -49,6 +49,9 @@ func read(p *checks.Pass, t collectors.Target) string {
 	case judged:
 	case nodesGap == nil:
 		works(p, t, "the nodes were listed")
+	case deniesAdministrator(p, nodesGap):
+		p.Critical(t, "the API server denies reads to kubeadm's administrator: %s", collectors.OneLine(nodesGap.Message, 300)).
+			On(condition.APIServer, "").Flag(condition.Denied).OnlyRemedy(administratorRemedies...)
 	default:
 		return lacking("", nodesGap)
 	}

@@ -18,7 +18,7 @@ func TestKubeadmReports(t *testing.T) {
 		{"healthy-workstation", 0, "kubeadm v1.34.3"},
 		{"healthy-host", 0, "without the API"},
 		{"kubelet-stopped", 2, "kubeadm v1.34.3"}, // host checks do not hide the cluster's identity
-		{"data-dir-emptied-workstation", 3, "super-admin.conf"},
+		{"data-dir-emptied-workstation", 2, "super-admin.conf"},
 	} {
 		var out bytes.Buffer
 		exit := cli.Main(cli.Invocation{

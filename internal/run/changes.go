@@ -31,11 +31,19 @@ func (s Spec) listChanges(r Result) Result {
 		if !trouble && x.Broken == "" && !x.Pending {
 			continue
 		}
-		if f, ok := topology.OfChange(x, r.Snapshot.At, repair.Undo(all, x, changes...)); ok {
+		if f, ok := topology.OfChange(x, r.Snapshot.At, repair.Undo(all, x, changes...)); ok || hidesObjects(x, r.Findings) {
 			found.Findings = append(found.Findings, f)
 		}
 	}
 	return r.merge(found, policy{keepGaps, sameTarget})
+}
+
+// hidesObjects reports whether a change moved the API server's keys in etcd, and even the administrator's binding is gone.
+// Without that sign, an added flag that stored data depends on is no suspect, as its removal would hide the data.
+func hidesObjects(x sibling.Change, findings []checks.Finding) bool {
+	return x.Name == "--etcd-prefix" && slices.ContainsFunc(findings, func(f checks.Finding) bool {
+		return f.Observation.Kind == c.ReadsFail && f.Has(c.Denied)
+	})
 }
 
 // oncePerObject keeps, of what the defaults and the last healthy run say of an object, the one that says more. The defaults have a repair.

@@ -1,0 +1,33 @@
+package functions
+
+import (
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/cluster"
+)
+
+// deniesAdministrator reports whether a request with the certificate of kubeadm's admin.conf was forbidden. That user is bound
+// to cluster-admin, so unlike anybody else's denial, this one shows that the API server has lost the binding or ignores it.
+func deniesAdministrator(p *checks.Pass, gap *collectors.Gap) bool {
+	access, _ := checks.One(p, cluster.HowReached)
+	return gap.HTTPStatus == 403 && gap.Hop == "" && strings.Contains(gap.Message, `User "kubernetes-admin" cannot`) && validClient(access, p)
+}
+
+var administratorRemedies = []checks.Remedy{
+	{
+		Title:   "on the first control-plane node, see whether only the ClusterRoleBinding is missing, or the cluster's other objects too",
+		Command: "kubectl --kubeconfig {etc super-admin.conf} get namespaces,clusterrolebindings",
+		Risk:    checks.ReadOnly,
+		Where:   effect.ControlPlaneNode,
+	},
+	{
+		Title:   "show where the API server stores objects, and how it authorizes requests",
+		Command: "grep -E 'etcd-servers|etcd-prefix|authorization-' {etc manifests/kube-apiserver.yaml}",
+		Risk:    checks.ReadOnly,
+		Where:   effect.ControlPlaneNode,
+	},
+	{Title: "recreate the ClusterRoleBinding kubeadm:cluster-admins", If: "nothing else is missing", Risk: checks.Disruptive},
+}
