@@ -102,7 +102,7 @@ func blocked(p *checks.Pass, t collectors.Target, failure condition.Kind, by con
 	denied, _ := checks.One(p, functions.Denied)
 	if i := slices.IndexFunc(denied, func(d functions.Duty) bool { return d.Failure == failure }); i >= 0 {
 		d := denied[i]
-		v := p.Warn(t, "%s lacks the RBAC permission to %s", d.User(), d).On(by, "").With(condition.Resource, d.Resource).Blames(condition.RBACDenied)
+		v := p.Judge(t, deniedStatus(p, d), "%s lacks the RBAC permission to %s", d.User(), d).On(by, "").With(condition.Resource, d.Resource).Blames(condition.RBACDenied)
 		if command.Usable(d.User()) {
 			v.OnlyRemedy(checks.Remedy{Title: "list what it may do", Command: "kubectl auth can-i --list --as=" + command.Quote(d.User()), Risk: checks.ReadOnly},
 				checks.Remedy{Title: "restore the rule in its ClusterRole, or the ClusterRoleBinding", Risk: checks.Disruptive})
@@ -111,9 +111,24 @@ func blocked(p *checks.Pass, t collectors.Target, failure condition.Kind, by con
 	}
 	for _, w := range duties {
 		if how, policy := w.rejected(p); how != "" && w.failure == failure {
-			p.Warn(t, "%s", how).With(condition.Resource, w.resource).With(condition.Policy, policy)
+			p.Judge(t, w.rejectedStatus(p, policy), "%s", how).With(condition.Resource, w.resource).With(condition.Policy, policy)
 			return true
 		}
 	}
 	return false
+}
+
+// deniedStatus is critical if the scheduler may bind no pod, and none is bound under another identity.
+// The other functions are shared among identities, so one denial leaves a part of them working.
+func deniedStatus(p *checks.Pass, d functions.Duty) checks.Status {
+	bound, _ := writes(p, create, "pods/binding", "2")
+	return failing(d.Failure != condition.ScheduleFails || bound > 0)
+}
+
+// rejectedStatus is critical if the policy denies, without exception, a write that every new pod needs.
+func (d duty) rejectedStatus(p *checks.Pass, policy string) checks.Status {
+	policies, _ := checks.One(p, functions.Policies)
+	total := slices.ContainsFunc(policies, func(x functions.Policy) bool { return x.Name == policy && x.Total })
+	everyPodNeedsIt := d.operation == create && (d.resource == "pods" || d.resource == "pods/binding")
+	return failing(!total || !everyPodNeedsIt)
 }

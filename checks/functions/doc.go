@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/functions"
+	"github.com/ktriage/ktriage/internal/judge/function"
 )
 
 // All lists the checks of this package.
@@ -84,6 +85,6 @@ func lately(p *checks.Pass, t collectors.Target, l functions.Latest, gap *collec
 	case l.At.Before(lastStart(p, append(path, cluster.RoleAPIServer)...)):
 		return fmt.Sprintf("no pod was %s since the control plane last restarted; %s", done, byProbe)
 	}
-	p.OK(t, "pod %s was %s %s ago", l.Pod, done, checks.Span(age)).During(l.At, l.At)
+	p.OK(t, "pod %s was %s %s ago", l.Pod, done, checks.Span(age)).During(l.At, l.At).Flag(function.BeforeRun)
 	return ""
 }

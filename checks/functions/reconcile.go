@@ -2,11 +2,15 @@ package functions
 
 import (
 	_ "embed"
+	"fmt"
+	"slices"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/functions"
 )
 
@@ -20,12 +24,15 @@ var Reconcile = measure(&checks.Check{
 	Title:     "the controllers act on changes",
 	Doc:       reconcileDoc,
 	Observes:  condition.ReconcileFails,
-	Needs:     append([]collectors.Any{functions.Pods, cluster.Clock, cluster.Instances}, blockers...),
+	Needs:     append([]collectors.Any{functions.Pods, controllers.Work, cluster.Clock, cluster.Instances}, blockers...),
 	Remedies: []checks.Remedy{
 		{Title: "show the warning Events", Command: "kubectl get events -A --field-selector type=Warning", Risk: checks.ReadOnly},
 		{Title: "read the controller manager's log", Command: "{logs kube-controller-manager}", Risk: checks.ReadOnly},
 	},
 }, reconcile)
+
+// manyChanges is how many unseen changes are a backlog, and not the back-off of single objects (heuristic).
+const manyChanges = 10
 
 func reconcile(p *checks.Pass, t collectors.Target) string {
 	if blocked(p, t, condition.ReconcileFails, condition.Controllers) {
@@ -33,5 +40,23 @@ func reconcile(p *checks.Pass, t collectors.Target) string {
 	}
 	// A status update is no success, because a controller that cannot create pods writes one too.
 	a, gap := checks.One(p, functions.Pods)
+	work, _ := checks.One(p, controllers.Work)
+	// deployment-generation-lag reports the changes that have waited for over a minute.
+	reported := slices.ContainsFunc(work.Generations, func(b controllers.Backlog) bool { return b.Behind > 0 })
+	restarting := now(p).Sub(lastStart(p, cluster.RoleControllers, cluster.RoleAPIServer)) < controllers.Patience
+	if late := changedBefore(work.Recent, now(p).Add(-sharedSettle)); len(late) >= manyChanges && !reported && !restarting {
+		p.Warn(t, "%s have waited over %s for their controller, such as %s %s",
+			checks.Count(len(late), "new or changed workload"), checks.Span(sharedSettle), late[0].Kind, late[0].Name)
+		return ""
+	}
+	for _, x := range changedBefore(work.Recent, now(p).Add(-inFlight)) {
+		if !a.Created.At.After(x.At) {
+			return fmt.Sprintf("%s %s has waited %s for its controller", x.Kind, x.Name, checks.Span(now(p).Sub(x.At)))
+		}
+	}
 	return lately(p, t, a.Created, gap, "created by its controller", cluster.RoleControllers)
+}
+
+func changedBefore(all []controllers.Change, limit time.Time) []controllers.Change {
+	return slices.DeleteFunc(slices.Clone(all), func(x controllers.Change) bool { return !x.At.Before(limit) })
 }

@@ -2,6 +2,8 @@ package functions
 
 import (
 	_ "embed"
+	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -25,7 +27,7 @@ var StartPods = measure(&checks.Check{
 	Title:     "the kubelets start the pods that are bound to them",
 	Doc:       startPodsDoc,
 	Observes:  condition.StartPodsFails,
-	Needs:     append([]collectors.Any{functions.Pods, pods.Waiting, pods.LateStarts, cluster.Clock, cluster.Instances}, blockers...),
+	Needs:     append([]collectors.Any{functions.Pods, pods.Waiting, pods.LateStarts, cluster.Clock, cluster.Instances, cluster.NodeSummary}, blockers...),
 	Remedies: []checks.Remedy{
 		{Title: "explain the pending pods", Command: "ktriage pending", Risk: checks.ReadOnly},
 		{Title: "show the warning Events of pods", Command: "kubectl get events -A --field-selector type=Warning,involvedObject.kind=Pod", Risk: checks.ReadOnly},
@@ -42,30 +44,87 @@ func startPods(p *checks.Pass, t collectors.Target) string {
 	a, gap := checks.One(p, functions.Pods)
 	waiting, _ := checks.One(p, pods.Waiting)
 	events, _ := checks.One(p, pods.LateStarts)
+	failed := failedStarts(a, waiting, events)
 	var stuck []string
+	var newer []pods.Waiter // than the last start on any node
+	for _, node := range slices.Sorted(maps.Keys(failed)) {
+		first := longestWaiting(failed[node])
+		age := waiting.At.Sub(first.Since)
+		if age >= settle || (age >= sharedSettle && first.Cause == pods.Starting && independentFailures(failed[node], events)) {
+			stuck = append(stuck, node)
+		}
+		if age >= inFlight && !a.Started.At.After(first.Since) {
+			newer = append(newer, first)
+		}
+	}
+	everywhere := failsOnEveryNode(p, a, stuck, failed, events)
+	for _, node := range stuck[:min(len(stuck), mostNodes)] {
+		w := longestWaiting(failed[node])
+		told, why := events[w.ID()], "its kubelet has not acknowledged it"
+		if w.Cause == pods.Starting {
+			why = told.Reason + ": " + told.Message
+		}
+		v := p.Judge(nodeTarget(node), failing(!everywhere), "no pod has started on this node since %s was bound to it %s ago: %s",
+			w.ID(), checks.Span(waiting.At.Sub(w.Since)), why)
+		reason.Kubelet(told.Message).Explain(v.On(condition.Kubelet, node).During(w.Since, time.Time{}))
+	}
+	var unexercised string
+	switch {
+	case len(newer) > 0:
+		w := longestWaiting(newer)
+		unexercised = fmt.Sprintf("no pod has started since %s was bound to %s %s ago", w.ID(), w.Node, checks.Span(waiting.At.Sub(w.Since)))
+	case !everywhere:
+		unexercised = lately(p, t, a.Started, gap, "started")
+	}
+	if len(stuck) > 0 {
+		return ""
+	}
+	return unexercised
+}
+
+// failedStarts lists by node the pods that were bound after its last start, and wait for something that every pod needs.
+func failedStarts(a functions.Activity, waiting pods.Waiters, events map[string]pods.Told) map[string][]pods.Waiter {
+	failed := map[string][]pods.Waiter{}
 	for _, w := range waiting.Pods {
 		started, seen := a.StartedOn[w.Node]
-		age := waiting.At.Sub(w.Since)
-		if !seen && !slices.Contains(a.Nodes, w.Node) || w.Deleting || age < settle || started.After(w.Since) || slices.Contains(stuck, w.Node) {
-			continue
+		inSight := seen || slices.Contains(a.Nodes, w.Node)
+		heldByNode := w.Cause == pods.NotStarted || (w.Cause == pods.Starting && everyPodsFault(events[w.ID()]))
+		if inSight && heldByNode && !w.Deleting && !started.After(w.Since) {
+			failed[w.Node] = append(failed[w.Node], w)
 		}
-		told, why := events[w.ID()], "its kubelet has not acknowledged it"
-		switch {
-		case len(stuck) == mostNodes:
-			continue
-		case w.Cause == pods.Starting && everyPodsFault(told):
-			why = told.Reason + ": " + told.Message
-		case w.Cause != pods.NotStarted:
-			continue
+	}
+	return failed
+}
+
+// failsOnEveryNode reports whether most of the nodes that take ordinary pods are stuck, and none of the others has started
+// a pod since. One workload's errors do not show that: its sandbox can fail for its own RuntimeClass, sysctls or network.
+func failsOnEveryNode(p *checks.Pass, a functions.Activity, stuck []string, failed map[string][]pods.Waiter, events map[string]pods.Told) bool {
+	nodes, gap := checks.One(p, cluster.NodeSummary)
+	reserved := func(node string) bool {
+		return slices.Contains(nodes.ControlPlane, node) && !slices.Contains(nodes.Open, node)
+	}
+	stuck = slices.DeleteFunc(slices.Clone(stuck), reserved)
+	if ordinary := nodes.Count - len(nodes.ControlPlane) + len(nodes.Open); gap != nil || 2*len(stuck) <= ordinary {
+		return false
+	}
+	var attempts []pods.Waiter
+	for _, node := range stuck {
+		attempts = append(attempts, failed[node]...)
+	}
+	first := longestWaiting(attempts)
+	for node, started := range a.StartedOn {
+		if started.After(first.Since) && !reserved(node) && !slices.Contains(stuck, node) {
+			return false
 		}
-		stuck = append(stuck, w.Node)
-		v := p.Warn(nodeTarget(w.Node), "no pod has started on this node since %s was bound to it %s ago: %s", w.ID(), checks.Span(age), why)
-		reason.Kubelet(told.Message).Explain(v.On(condition.Kubelet, w.Node).During(w.Since, time.Time{}))
 	}
-	if why := lately(p, t, a.Started, gap, "started"); len(stuck) == 0 {
-		return why
-	}
-	return ""
+	return first.Cause == pods.NotStarted || independentFailures(attempts, events)
+}
+
+// independentFailures reports whether neither one pod template nor one namespace's token and root CA explain all failures.
+func independentFailures(all []pods.Waiter, events map[string]pods.Told) bool {
+	return ofSeveralWorkloads(all) && slices.ContainsFunc(all, func(w pods.Waiter) bool {
+		return w.Namespace != all[0].Namespace || events[w.ID()].Reason != "FailedMount"
+	})
 }
 
 // everyPodsFault reports whether an Event is about what all pods need, unlike an image or a volume of their own.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/internal/autoscaler"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/pods"
@@ -37,7 +38,7 @@ func preempted(p *checks.Pass, groups []pods.Group) (rest []pods.Group, found bo
 		explain(p, group)
 		g, d := group[0], displacers[name]
 		grace := graceOf(g, firm)
-		grace.Futile = autoscaler(p, g) == ""
+		grace.Futile = autoscaler.For(p, g.Example) == ""
 		v := grace.Apply(p.Warn(collectors.Target{Component: collectors.Pods, Name: "preempted-by/" + d.Name()},
 			"%s: %s unschedulable%s: %s", d, checks.Count(g.Count, "pod"), upTo(g), headline(p, g, blocker{}))).
 			Blames(condition.PodsPreempted).Measure(condition.Pods, float64(g.Count)).With(pending.ExamplePod, g.Example).

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/internal/autoscaler"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/controllers"
@@ -83,7 +84,7 @@ func unschedulable(p *checks.Pass) {
 	}
 	sortByImpact(p, groups)
 	head := groups[0]
-	waits := autoscaler(p, head)
+	waits := autoscaler.For(p, head.Example)
 	grace := placementGrace(p, head, waits != "")
 	explain(p, groups)
 	behind := blockerOf(p, groups[0])
@@ -125,7 +126,7 @@ func unschedulable(p *checks.Pass) {
 func sortByImpact(p *checks.Pass, groups []pods.Group) {
 	var due, waiting []pods.Group
 	for _, g := range groups {
-		if placementGrace(p, g, autoscaler(p, g) != "").Waiting() {
+		if placementGrace(p, g, autoscaler.For(p, g.Example) != "").Waiting() {
 			waiting = append(waiting, g)
 		} else {
 			due = append(due, g)

@@ -72,7 +72,7 @@ func vapErrors(p *checks.Pass) {
 		switch quoted := quotedPolicyError(p, x.Name); {
 		case quoted != "" && x.Closed:
 			p.Warn(t, "cannot be evaluated: %s; %s", quoted, effect).
-				Saw(controllers.Refused, "error", quoted, "", "").With(condition.Policy, x.Name).Remedy(correctPolicy, skipPolicy(x))
+				Saw(controllers.Refused, "error", quoted, "", "").With(condition.Policy, x.Name).Flag(condition.Failure).Remedy(correctPolicy, skipPolicy(x))
 		case g.Window > 0 && g.Window <= maybeDenials["policy "+x.Name] && len(x.Warnings) == 0:
 			p.Info(t, "%s failed in %s; the API server counts denials and evaluation errors alike",
 				checks.Count(g.Window, "validation"), checks.Span(elapsed)).
@@ -85,7 +85,7 @@ func vapErrors(p *checks.Pass) {
 			if !x.Closed {
 				v.OnlyRemedy(showPolicy, countPolicyErrors)
 			} else {
-				v.Remedy(correctPolicy, skipPolicy(x))
+				v.Flag(condition.Failure).Remedy(correctPolicy, skipPolicy(x))
 			}
 		case len(x.Warnings) > 0:
 			p.Info(t, "type checking warns about %s: %s", checks.Count(len(x.Warnings), "expression"), effect).

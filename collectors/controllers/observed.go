@@ -40,6 +40,14 @@ type Observed struct {
 	// Scales is ReplicaSets whose number of pods is not what they ask for,
 	// although nothing was rejected and nobody has written them for a while.
 	Scales Backlog
+	// Recent lists the changes that no controller has seen, and that are not older than Patience.
+	Recent []Change
+}
+
+// A Change is the last edit of a workload's spec, or its creation.
+type Change struct {
+	Kind, Name string // "Deployment", namespace/name
+	At         time.Time
 }
 
 // Work looks at what the workload controllers have got done.
@@ -94,7 +102,11 @@ func (w *watcher) add(request int, o objects.Object) {
 		seen = o.Status.ObservedGeneration
 	}
 	if seen < o.GetGeneration() {
-		b.behind(o, w.now, changed(o, false))
+		at := changed(o, false)
+		b.behind(o, w.now, at)
+		if w.now.Sub(at) <= Patience {
+			w.out.Recent = append(w.out.Recent, Change{b.Kind, id(o), at})
+		}
 	}
 }
 

@@ -58,17 +58,25 @@ func Fold(subjects []Subject) []Status {
 	}
 	for i, x := range out {
 		blocks := func(needed Status) bool { return needed.State == Fails && x.Name.Needs(needed.Name) }
-		if j := slices.IndexFunc(out, blocks); j >= 0 && x.State == Works && predates(x.LastSuccess, out[j].Name, subjects) {
-			out[i].State, out[i].Summary = Unknown, "no success since "+out[j].Name.Label()+", which it needs, began to fail"
+		if j := slices.IndexFunc(out, blocks); j >= 0 && x.State == Works && predates(x, out[j].Name, subjects) {
+			out[i].State, out[i].Summary = Unknown, "no success is known since "+out[j].Name.Label()+", which it needs, began to fail"
 		}
 	}
 	return out
 }
 
-// predates reports whether a success is known to be older than the failure of a function.
-func predates(success time.Time, f Function, subjects []Subject) bool {
-	return !success.IsZero() && slices.ContainsFunc(subjects, func(s Subject) bool {
-		return s.Shows(f) == Fails && success.Before(s.Observation.During.From)
+// predates reports whether a failure of the needed function is newer than every success of x. A measured failure with no
+// known start is as new as the run.
+func predates(x Status, needed Function, subjects []Subject) bool {
+	workedInRun := slices.ContainsFunc(subjects, func(s Subject) bool { return s.Shows(x.Name) == Works && !s.Has(BeforeRun) })
+	return !x.LastSuccess.IsZero() && slices.ContainsFunc(subjects, func(s Subject) bool {
+		if s.Shows(needed) != Fails {
+			return false
+		}
+		if began := s.Observation.During.From; !began.IsZero() {
+			return x.LastSuccess.Before(began)
+		}
+		return !workedInRun && !s.Observation.Logged
 	})
 }
 
@@ -86,18 +94,31 @@ func signsOf(f Function, subjects []Subject) (signs []sign) {
 			signs = append(signs, s)
 		}
 	}
-	if slices.ContainsFunc(signs, func(s sign) bool { return s.state == Works }) {
-		// A message that has not ended is then about one client or some requests, and a failed health check about its port.
-		for i, s := range signs {
-			if (s.Observation.Logged || s.Observation.Kind == c.ProcessUnhealthy) && s.state == Fails && !s.own {
-				signs[i].state = Impaired
-			}
-		}
-	}
+	signs = weighAgainstSuccesses(signs)
 	order.Stable(signs, func(a, b sign) int {
 		return cmp.Or(b.state.Compare(a.state), first(a.own, b.own), first(!a.Observation.Logged, !b.Observation.Logged),
 			first(!a.Partial, !b.Partial), b.Success().Compare(a.Success()))
 	})
+	return signs
+}
+
+// weighAgainstSuccesses discounts the indirect signs of failure that a success contradicts. If the function has worked since
+// it began, a message is about one client or some requests, and a failed health check about its port.
+func weighAgainstSuccesses(signs []sign) []sign {
+	successes := slices.DeleteFunc(slices.Clone(signs), func(s sign) bool { return s.state != Works })
+	if len(successes) == 0 {
+		return signs
+	}
+	signs = slices.DeleteFunc(signs, func(s sign) bool { return s.Has(SinceStartup) })
+	for i, s := range signs {
+		indirect := !s.own && (s.Observation.Logged || s.Observation.Kind == c.ProcessUnhealthy)
+		workedSince := slices.ContainsFunc(successes, func(success sign) bool {
+			return !success.Has(BeforeRun) || !success.Success().Before(s.Observation.During.From)
+		})
+		if indirect && s.state == Fails && (workedSince || s.Confined()) {
+			signs[i].state = Impaired
+		}
+	}
 	return signs
 }
 

@@ -15,6 +15,15 @@ import (
 // takes seconds, and a restart of every member about a minute (heuristic).
 const lastingOutage = 2 * time.Minute
 
+// SinceStartup marks a finding that rests on what a process has counted since it started. The trouble may be long over.
+const SinceStartup c.Flag = "since-startup"
+
+// BeforeRun marks a success that an object's timestamp shows, as opposed to one that the run saw happen.
+const BeforeRun c.Flag = "before-run"
+
+// NoNodeFits marks a failure of scheduling in which the scheduler tries the pods, and every node rejects them.
+const NoNodeFits c.Flag = "no-node-fits"
+
 // A Subject is a finding with its place in the cluster.
 type Subject struct {
 	checks.Finding
@@ -51,6 +60,8 @@ func (s Subject) Shows(f Function) State {
 		return Unknown // the other instances do the work
 	case f != Redundancy && s.Down() && s.runs(f), bearing == trait.Stops && s.total():
 		return Fails
+	case f == Admit && o.Kind == c.AdmissionDenied && s.Has(c.Failure) && !o.Logged:
+		return Impaired // the policy rejects requests because it is broken
 	case bearing >= trait.Impairs, o.Kind == c.RBACDenied && (f == Schedule || f == Reconcile) && s.runs(f) && !s.Confined():
 		return Impaired
 	}

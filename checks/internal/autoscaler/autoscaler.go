@@ -1,4 +1,5 @@
-package pods
+// Package autoscaler finds what may add nodes to a cluster.
+package autoscaler
 
 import (
 	"slices"
@@ -13,13 +14,13 @@ import (
 // none.
 var autoscalers = []string{"cluster-autoscaler", "karpenter-leader-election"}
 
-// autoscaler names what may add nodes for pods that wait, or returns "".
-func autoscaler(p *checks.Pass, g pods.Group) string {
+// For names what may add a node for a pod that waits, or returns "". It needs cluster.WhatKind, leases.Leases and pods.ScaleUps.
+func For(p *checks.Pass, pod string) string {
 	if k, gap := checks.One(p, cluster.WhatKind); gap == nil && k.Managed() && !k.Away {
 		return string(k.Distribution) // which may do so without a trace in the cluster
 	}
 	h, gap := checks.One(p, leases.Leases)
-	if events, _ := checks.One(p, pods.ScaleUps); gap != nil && events.AddsNode(g.Example) {
+	if events, _ := checks.One(p, pods.ScaleUps); gap != nil && events.AddsNode(pod) {
 		return "a node autoscaler"
 	}
 	for _, l := range h.Leases {
