@@ -74,8 +74,8 @@ func decodeErrors(p *checks.Pass) {
 		default:
 			v = p.OK(t, "no decode or decryption errors since startup")
 		}
-		if now == 0 {
-			assess.Date(v, assess.History{})
+		if i.Broken != "" {
+			assess.Measured(v, checks.OverLifetime)
 		}
 		if verdict == checks.Info && decode.Lifetime+crypt.Lifetime > 0 {
 			v.TooFew()

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/inventory"
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/judge/function"
 )
 
 // A subject is what views can agree or disagree on. The past is a subject of its own.
@@ -126,6 +127,9 @@ func choose(all []account, views []View) account {
 	if slices.ContainsFunc(trusted, func(a account) bool { return a.worst().Gap == nil && !a.worst().Observation.Logged }) {
 		all = trusted
 	}
+	if slices.ContainsFunc(all, account.decidesPresent) {
+		all = slices.DeleteFunc(slices.Clone(all), func(a account) bool { return a.worst().Has(function.SinceStartup) })
+	}
 	best := slices.MaxFunc(all, func(a, b account) int { return weight(a.worst().Status) - weight(b.worst().Status) })
 	if f := best.worst(); !f.Status.Bad() || f.Observation.Logged || isRecalled(f) {
 		return best
@@ -143,6 +147,13 @@ func choose(all []account, views []View) account {
 		f.Summary += "; that is seen from " + viewpointName(f.Viewpoint) + ", while it responds to " + viewpointName(fine[0].view.Node)
 	}
 	return best
+}
+
+// decidesPresent reports whether the view measured enough in its window to replace another view's counts since startup.
+// A thin window has some slow samples, which support those counts.
+func (a account) decidesPresent() bool {
+	f := a.worst()
+	return f.Gap == nil && !f.Has(function.SinceStartup) && (f.Status.Bad() || !f.Thin)
 }
 
 // simultaneous reports whether the windows of two accounts overlap.

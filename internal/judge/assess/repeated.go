@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/judge/function"
 )
 
 // Repeated is the history of a source that keeps only a count with the first and
@@ -24,10 +25,10 @@ func Repeated(first, last time.Time, count int) History {
 }
 
 // Measured dates a verdict on metrics. One that rests on the lifetime of a process,
-// because there is no second sample, is undated.
+// because there is no second sample, is undated, and marked [function.SinceStartup].
 func Measured(v *checks.Verdict, b checks.Basis) *checks.Verdict {
 	if b == checks.OverLifetime {
-		return Date(v, History{})
+		return Date(v.Flag(function.SinceStartup), History{})
 	}
 	return v
 }

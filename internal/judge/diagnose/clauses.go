@@ -349,3 +349,15 @@ var (
 
 // presented excludes a credential that is presumed from an expired certificate: its owner exits and presents nothing.
 var presented = ifCause(func(p *prediction) bool { return p.kind != c.CredentialInvalid || p.steps == 0 })
+
+// stallsWithoutDisk reports whether the disk of an observation's node measures as fast, while a program there that uses
+// no disk does not respond. The disk's own latency is not enough: it leaves out a cgroup's I/O limit.
+func stallsWithoutDisk(t *topology, _ *prediction, e *observation) bool {
+	diskIs := func(state c.State) bool {
+		return slices.ContainsFunc(t.byKind[c.DiskSlow], func(o *observation) bool { return o.node == e.node && o.State == state })
+	}
+	return diskIs(c.Absent) && !diskIs(c.Present) && slices.ContainsFunc(t.present(c.ProcessUnhealthy), func(o *observation) bool {
+		diskless := slices.Contains(o.programs, c.Scheduler) || slices.Contains(o.programs, c.Controllers)
+		return diskless && o.node == e.node && o.Has(c.Silent)
+	})
+}

@@ -71,7 +71,7 @@ func (t *topology) precision(o *observation) c.Precision {
 		says = [...]c.Precision{trait.Symptom: c.Restates, trait.Located: c.Suggests, trait.Specific: c.NamesCause}[o.class()]
 	}
 	switch {
-	case o.subThreshold, o.Has(c.Inferred):
+	case o.subThreshold, o.Has(c.Inferred), t.onlySinceStartup(o):
 		return min(says, c.Suggests)
 	case says == c.GivesReason && o.class() == trait.Symptom:
 		says = c.Restates // the reason is a symptom too

@@ -106,7 +106,7 @@ func (t *topology) group() Diagnosis {
 			d.Rest = append(d.Rest, *o.Finding)
 		}
 	}
-	slices.SortStableFunc(roots, compareRoots)
+	t.sortRoots(roots, tree)
 	roots = tree.join(t.all, roots)
 	problemOf := map[*observation]int{}
 	for _, o := range roots {
@@ -155,7 +155,7 @@ func (t *topology) edges() [][]edge {
 	}
 	for _, o := range t.all {
 		if o.State == c.Present {
-			add(slices.Concat(t.effects(o), t.duplicates(o), t.wrappers(o), t.gaps(o)))
+			add(slices.Concat(t.supportedEffects(o), t.duplicates(o), t.wrappers(o), t.gaps(o)))
 		} else if o.subThreshold {
 			add(t.effects(o))
 		}

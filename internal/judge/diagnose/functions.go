@@ -95,6 +95,10 @@ func (t *topology) fits(o *observation, f function.Function, effect *observation
 		return false
 	case sameSubject(o, effect):
 		return true
+	case effect.Has(function.NoNodeFits):
+		return o.Kind == c.PodsUnschedulable // the scheduler itself works
+	case !there && t.onlySinceStartup(o):
+		return false
 	case trait.ClassOf(effect.Blames) == trait.Specific && !tree.passes(o, effect.Blames):
 		return false
 	case !timely(o, effect), t.predates(effect, o), o.strays(effect):

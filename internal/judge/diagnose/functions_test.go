@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/judge/function"
 )
 
@@ -47,6 +48,12 @@ func TestFunctions(t *testing.T) {
 		{"a message that has ended", "log:etcd-no-leader role=etcd #from=0 #to=3600 ended", ""},
 		{"one client's way to a server that responds", "log:api-unreachable role=kubelet; apiserver-unreachable /cp-1 ok", ""},
 		{"a success from before what it needs failed", "seen:schedule ok #from=0; etcd-nospace-alarm critical #from=600", "write=fails"},
+		{"a success before the run, while what it needs fails now", "seen:schedule ok before-run #from=0; etcd-nospace-alarm critical", "write=fails"},
+		{"a crash after the last success", "seen:schedule ok before-run #from=0; log:process-restarting role=kube-scheduler #from=60 #to=240", "schedule=fails"},
+		{"a success during the crashes", "seen:schedule ok before-run #from=200; log:process-restarting role=kube-scheduler #from=60 #to=240", "schedule=impaired"},
+		{"a broken policy", "seen:admit ok; vap-errors /p policy=p " + string(c.Failure), "admit=impaired"},
+		{"one that is skipped", "seen:admit ok; vap-errors /p policy=p", "admit=works"},
+		{"slow writes at some time since startup", "seen:write ok; apiserver-write-latency-slo verb=PUT since-startup", "write=works"},
 		{"a success since", "seen:dns ok #from=900; etcd-nospace-alarm critical #from=600", "write=fails dns=works"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -129,6 +136,7 @@ func TestWhatExplainsAFunction(t *testing.T) {
 			"seen:services etcd-member-unreachable",
 		},
 		{"not a restart that is over", "kcm-restarts /cp-1 resumed; seen:reconcile critical", "seen:reconcile kcm-restarts"},
+		{"full nodes, even for one namespace", "scheduler-unschedulable-pods namespace=shop; seen:schedule critical no-node-fits", "scheduler-unschedulable-pods(seen:schedule)"},
 		{"not what has ended", "log:webhook-failing says=cause ended; seen:admit critical", "seen:admit"},
 		{"not a delay that is too short", "etcd-wal-fsync-slow /cp-1 leader #p99=0.6; probed:write critical", "probed:write etcd-wal-fsync-slow"},
 		{"but one of that size", "etcd-wal-fsync-slow /cp-1 leader #p99=0.6; probed:write #p99=1.5", "etcd-wal-fsync-slow(probed:write)"},
@@ -156,5 +164,13 @@ func TestAnUnexplainedFunctionHasTheLastErrorOnItsPath(t *testing.T) {
 	}
 	if !p.Concerns("kube-scheduler", "cp-1") || p.Concerns("etcd", "cp-1") {
 		t.Error("want the scheduler's log to be read, and not etcd's")
+	}
+}
+
+func TestTheSiblingWithACriticalEffectHeadsTheProblem(t *testing.T) {
+	p := Diagnose(parseAll(t, "host-cpu-busy /cp-1@cp-1; host-cpu-busy /cp-2@cp-2; "+
+		"host-component-unhealthy /kube-scheduler@cp-2 role=kube-scheduler silent critical")).Problems[0]
+	if p.Root.Target.Name != "cp-2" || len(p.Siblings) != 1 {
+		t.Errorf("got %s with %d siblings, want host/cp-2 with one", p.Root.Target, len(p.Siblings))
 	}
 }

@@ -19,6 +19,8 @@ func model() []section {
 				kinds{c.MemberStalled, c.EtcdSlow, c.MemberLagging, c.APIStalled, c.APISlow}, hosted, "the process does not get to run in time", own),
 			row(kinds{c.CPUThrottled}, kinds{c.WALFsyncSlow, c.BackendCommitSlow}, same,
 				"the measured time includes the wait for the next CPU quota", from(c.Etcd)),
+			row(kinds{c.CPUStarved}, kinds{c.WALFsyncSlow, c.BackendCommitSlow}, hosted,
+				"the measured time includes the wait for a CPU", ifEffect(stallsWithoutDisk)),
 			row(kinds{c.CPUThrottled}, kinds{c.CPUStarved}, hosted, "a throttled process waits in the run queue"),
 			row(kinds{c.CPUStarved, c.CPUThrottled, c.MemoryLow, c.IOWait, c.DiskSlow, c.DiskFailing, c.DiskRemote},
 				kinds{c.ProcessUnhealthy, c.EtcdNoLeader}, hosted, "it gets too little CPU, memory or I/O to respond", showing(c.Silent)),

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/judge/assess"
 	"github.com/ktriage/ktriage/internal/judge/trait"
@@ -52,6 +53,23 @@ func bySpecificity(a, b *observation) int {
 
 // compareRoots orders observations by how well each would head a problem.
 func compareRoots(a, b *observation) int {
+	return cmp.Or(compareEvidence(a, b), cmp.Compare(a.index, b.index))
+}
+
+// sortRoots orders roots as compareRoots does. Of equals, one with a critical effect on its node heads its siblings.
+func (t *topology) sortRoots(roots []*observation, tree tree) {
+	critical := map[*observation]bool{}
+	for _, o := range t.all {
+		if o.Status == checks.Critical && o.node != "" && o.node == tree.root(o).node {
+			critical[tree.root(o)] = true
+		}
+	}
+	slices.SortStableFunc(roots, func(a, b *observation) int {
+		return cmp.Or(compareEvidence(a, b), prefer(critical[a], critical[b]), cmp.Compare(a.index, b.index))
+	})
+}
+
+func compareEvidence(a, b *observation) int {
 	return cmp.Or(
 		bySpecificity(a, b),
 		cmp.Compare(b.Status.Severity(), a.Status.Severity()),
@@ -59,7 +77,6 @@ func compareRoots(a, b *observation) int {
 		prefer(a.Has(c.WritePath), b.Has(c.WritePath)),
 		prefer(a.node != "", b.node != ""),                             // an instance says more than the address that it shares
 		prefer(len(a.Values(c.Image)) > 0, len(b.Values(c.Image)) > 0), // the runtime logs a failed pull without its image
-		cmp.Compare(a.index, b.index),
 	)
 }
 
