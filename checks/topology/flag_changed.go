@@ -39,6 +39,7 @@ func OfChange(x sibling.Change, now time.Time, undo ...checks.Remedy) (checks.Fi
 	}
 	s := setup.Suspect{Setting: x.Name, At: x.Changed, Healthy: x.Healthy, Edit: x.Edit, Words: mentions(x)}
 	s.Serves, _ = setup.Serves(x.Program, cmp.Or(x.Flag, x.Name))
+	s.Limit, s.Raised = setup.LimitOf(x.Program, x.Name, x.Others, x.Value)
 	s.Needed = x.Needed && x.Edit == setup.Removed
 	if x.Pending { // it explains nothing yet
 		v.Observes(condition.Hazard).Flag(setup.Unloaded)

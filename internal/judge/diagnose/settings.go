@@ -37,6 +37,7 @@ type charge struct {
 
 	fault     bool // it is wrong in itself, in a way that can cause this failure
 	mentioned bool // an error of the failure refers to it
+	reached   bool // it lowered a limit at which the failing work waits
 	served    bool // it serves a function that fails
 	located   bool // it belongs to the instance that fails
 	upstream  bool // it serves a function that has the root on its path, and that a failing one needs
@@ -46,8 +47,9 @@ type charge struct {
 var edits = []setup.Edit{setup.Removed, setup.Altered, setup.Added, setup.Touched, setup.Custom}
 
 func (a charge) compare(b charge) int {
-	return cmp.Or(prefer(a.fault, b.fault), prefer(a.mentioned, b.mentioned), prefer(a.suspect.Edit != setup.Touched, b.suspect.Edit != setup.Touched),
-		prefer(a.served, b.served), prefer(a.located, b.located),
+	return cmp.Or(prefer(a.fault, b.fault), prefer(a.mentioned, b.mentioned), prefer(a.reached, b.reached),
+		prefer(a.suspect.Edit != setup.Touched, b.suspect.Edit != setup.Touched),
+		prefer(a.served, b.served), prefer(a.located, b.located), prefer(!a.suspect.Peripheral, !b.suspect.Peripheral),
 		slices.Index(edits, a.suspect.Edit)-slices.Index(edits, b.suspect.Edit), b.suspect.At.Compare(a.suspect.At))
 }
 
@@ -89,6 +91,7 @@ func (t *topology) charges(root *observation, suspects []*observation, tree tree
 		x := charge{
 			observation: o, suspect: s,
 			mentioned: slices.ContainsFunc(signs, func(e *observation) bool { return s.MentionedIn(e.Summary) }),
+			reached:   here && reachesLimit(s, []*observation{root}),
 			served:    slices.ContainsFunc(failing, func(f function.Function) bool { return slices.Contains(s.Serves, f.Failure()) }),
 			located:   here && len(o.programs) > 0 && slices.ContainsFunc(t.actors(root), func(p c.Program) bool { return o.includes(p) }),
 		}
@@ -153,6 +156,10 @@ func (t *topology) horizon(x charge, root *observation, here bool) time.Duration
 		return 0 // no API object stops a service of the node
 	case x.suspect.Edit == setup.Custom && !x.mentioned:
 		return 0
+	case x.reached:
+		return differsWithin
+	case !x.mentioned && !(ownProcess && x.located) && t.limitHasRoom(x.suspect):
+		return 0
 	case x.mentioned && (served || x.located || client || ofServer):
 		return differsWithin
 	case !configurable && x.upstream && here && harm == trait.Workloads && root.class() < trait.Specific && x.suspect.Edit != setup.Touched:
@@ -201,7 +208,7 @@ func (t *topology) precedes(x charge, root *observation, signs []*observation, w
 	}
 	at := x.suspect.At
 	lead, healthy := onset.Sub(at), x.suspect.Healthy
-	untried := !healthy.IsZero() && x.suspect.Edit != setup.Touched && (t.latest.Sub(healthy) < within || x.mentioned || x.served && root.Status == checks.Critical)
+	untried := !healthy.IsZero() && x.suspect.Edit != setup.Touched && (t.latest.Sub(healthy) < within || x.mentioned || x.reached || x.served && root.Status == checks.Critical)
 	switch {
 	case x.fault, x.suspect.Needed && x.served:
 		return true
@@ -235,6 +242,8 @@ func (x charge) convict(root *observation, others []charge) *edge {
 	switch {
 	case x.mentioned:
 		because = "the error refers to that setting"
+	case x.reached:
+		because = "the limit that it sets is reached"
 	case x.served:
 		because = "the function depends on that setting"
 	}

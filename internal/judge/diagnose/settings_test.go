@@ -23,11 +23,19 @@ func TestWhichSettingExplainsAFailure(t *testing.T) {
 		noEtcd    = "log:etcd-unreachable apiserver/cp-1@cp-1 role=kube-apiserver says=suggests #from=9930"
 		noRoom    = "scheduler-unschedulable-pods pods owner=kube-system/coredns #from=9930"
 		reserved  = change + "component=kubelet setting=kubeReserved serves=start-pods-fails setting-edit=added"
+		maxPods   = change + "component=kubelet setting=maxPods serves=start-pods-fails setting-limit=pods-per-node"
+		full      = "scheduler-unschedulable-pods pods owner=shop/web limit-reached=pods-per-node #from=9930"
+		noStart   = "seen:start-pods nodes/cp-1@cp-1 critical"
 		noBackend = "ha-route-failing /load-balancer critical is=load-balancer-failing failure"
 		denied    = "log:rbac-denied role=kube-controller-manager says=cause"
 		role      = "; ha-flag-drift /role info is=config-changed serves=reconcile-fails setting="
 	)
 	for _, tt := range []struct{ name, findings, says, want string }{
+		{"a limit that is reached", full + maxPods + justNow, "", "maxPods likely"},
+		{"unless it was raised", full + maxPods + " setting-raised" + justNow, "", "- likely"},
+		{"not a limit with room", noStart + "; scheduler-unschedulable-pods pods ok" + maxPods + justNow, "", "- symptom"},
+		{"a lowered limit whose use is unknown", noStart + maxPods + justNow, "", "maxPods likely"},
+		{"a peripheral setting comes last", noLogs + types + " setting-peripheral" + justNow + ofAPI + "setting=--other serves=reach-kubelets-fails" + justNow, "", "--other likely 1"},
 		{"a difference alone", "seen:dns ok" + key + justNow, "", ""},
 		{"one that the function needs", noLogs + key + justNow, "", "--key confirmed"},
 		{"however old", noLogs + key + lastWeek, "", "--key confirmed"},

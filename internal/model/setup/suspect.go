@@ -33,6 +33,13 @@ type Suspect struct {
 	// Recalled is set if only the last healthy run speaks against it. No default gives a repair then.
 	Recalled bool
 	Edit     Edit
+	// Limit is the capacity that it bounds, if any. Raised is set if the change allows no less than before.
+	Limit  Limit
+	Raised bool
+	// Peripheral is set if its functions depend on it only for requests that their checks do not make.
+	Peripheral bool
+	// Content is how an object differs from its default in this setting. The record of a healthy run keeps it.
+	Content string
 	// Words identify it in an error message: a message mentions it if it contains every word of one list.
 	Words [][]string
 }
@@ -56,10 +63,14 @@ const (
 	wordsKey   c.Key = "mentioned-as"
 	objectKey  c.Key = "setting-of"
 	healthyKey c.Key = "healthy-at"
+	limitKey   c.Key = "setting-limit"
+	contentKey c.Key = "setting-content"
 
-	neededFlag   c.Flag = "setting-needed"
-	originalFlag c.Flag = "setting-original"
-	recalledFlag c.Flag = "setting-recalled"
+	neededFlag     c.Flag = "setting-needed"
+	originalFlag   c.Flag = "setting-original"
+	recalledFlag   c.Flag = "setting-recalled"
+	raisedFlag     c.Flag = "setting-raised"
+	peripheralFlag c.Flag = "setting-peripheral"
 
 	wordSeparator = "\x1f"
 )
@@ -85,7 +96,13 @@ func (s Suspect) Mark(v *checks.Verdict) *checks.Verdict {
 	if s.Recalled {
 		v.Flag(recalledFlag)
 	}
-	return v
+	if s.Raised {
+		v.Flag(raisedFlag)
+	}
+	if s.Peripheral {
+		v.Flag(peripheralFlag)
+	}
+	return v.With(limitKey, string(s.Limit)).With(contentKey, s.Content)
 }
 
 // SuspectOf reads what Mark wrote.
@@ -95,6 +112,8 @@ func SuspectOf(f checks.Finding) (s Suspect, ok bool) {
 		return s, false
 	}
 	s = Suspect{Setting: names[0], Needed: f.Has(neededFlag), Original: f.Has(originalFlag), Recalled: f.Has(recalledFlag)}
+	s.Limit, s.Raised = Limit(cmp.Or(f.Values(limitKey)...)), f.Has(raisedFlag)
+	s.Content, s.Peripheral = cmp.Or(f.Values(contentKey)...), f.Has(peripheralFlag)
 	s.At = f.Observation.During.From
 	s.Edit, s.Object = Edit(cmp.Or(f.Values(editKey)...)), cmp.Or(f.Values(objectKey)...)
 	s.Healthy, _ = time.Parse(time.RFC3339, cmp.Or(f.Values(healthyKey)...)) // most have none

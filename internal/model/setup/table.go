@@ -145,7 +145,7 @@ var Table = []Row{
 	{c.Kubelet, "!staticPodPath pod-manifest-path", []c.Kind{c.ReadsFail, c.ScheduleFails, c.ReconcileFails}, Ref{}},
 	{c.Kubelet, "!kubeconfig", pods, Ref{To: Kubeconfig}},
 	{c.Kubelet, "!config", pods, Ref{To: AnyFile}},
-	{c.Kubelet, "cgroupDriver cgroup-driver containerRuntimeEndpoint container-runtime-endpoint hostname-override maxPods " +
+	{c.Kubelet, "cgroupDriver cgroup-driver containerRuntimeEndpoint container-runtime-endpoint hostname-override maxPods max-pods podsPerCore pods-per-core " +
 		"eviction* kubeReserved* systemReserved* nodeStatusUpdateFrequency nodeLeaseDurationSeconds", pods, Ref{}},
 	{c.Kubelet, "resolv-conf resolvConf", dns, Ref{To: AnyFile, Loads: EachUse}},
 	{c.Kubelet, "!clusterDNS !clusterDomain cluster-dns cluster-domain", dns, Ref{}},
