@@ -18,6 +18,8 @@ import (
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/collectors/scheduler"
 	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/healthy"
+	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 
@@ -107,7 +109,10 @@ func unschedulable(p *checks.Pass) {
 	if exampleOf(p, groups[0]).Said.LacksClaim() {
 		v.With(condition.Resource, "persistentvolumeclaims")
 	}
-	v.With(pending.ExamplePod, head.Example)
+	v.With(pending.ExamplePod, head.Example).With(healthy.Affected, unschedulableWorkloads(p)...)
+	if waitsForPodLimit(head) {
+		v.With(setup.Reached, string(setup.PodsPerNode))
+	}
 	for _, held := range bySchedulers(p) {
 		v.Saw(scheduler.Pending, "unschedulable, by "+held.name, fmt.Sprint(held.n), "", "")
 	}

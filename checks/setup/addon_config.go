@@ -146,6 +146,7 @@ func (f file) corefile() {
 		} else if p := plugins[i]; p.args != want.args && (want.name != "kubernetes" || domain != "") {
 			line := "    " + good + strings.Repeat(" {", min(1, p.to-p.from-1)) + "\n"
 			d = f.differs(want.name, with(p.from, p.from+1, line), "has %q%s", strings.TrimSpace(p.name+" "+p.args), f.whereas(fmt.Sprintf("%q", good)))
+			d.block = strings.Join(lines[p.from+1:p.to], "")
 			d.Needed = want.name == "kubernetes" && p.args != "" && !slices.Contains(strings.Fields(p.args), domain)
 		}
 		plugins = slices.DeleteFunc(plugins, func(p directive) bool { return p.name == want.name })
@@ -154,6 +155,7 @@ func (f file) corefile() {
 		}
 		if d.Words = [][]string{{"plugin/" + want.name}}; want.name == "forward" {
 			d.Words = append(d.Words, []string{"plugin/loop"})
+			d.Peripheral = true // names of the cluster are not forwarded
 		}
 		if want.minor {
 			d.Serves = nil
@@ -163,6 +165,7 @@ func (f file) corefile() {
 	for _, p := range plugins {
 		if !seen[p.name] {
 			d := f.differs(p.name, with(p.from, p.to, ""), "has the plugin %q, which kubeadm's lacks", strings.TrimSpace(p.name+" "+p.args))
+			d.block = strings.Join(lines[p.from+1:p.to], "")
 			d.Needed, d.Words = false, [][]string{{"plugin/" + p.name}, {"Unknown directive", p.name}}
 		}
 		seen[p.name] = true

@@ -95,15 +95,26 @@ func reportChanges(p *checks.Pass, all []healthy.Change) bool {
 	return true
 }
 
-// recall compares a difference from the defaults with the last healthy run.
-func (d *difference) recall(p *checks.Pass) {
-	h, _ := checks.One(p, healthy.Since)
+// recordedIn returns the object as the last healthy run saw it, if it had this very difference then.
+func (d *difference) recordedIn(h healthy.History) *healthy.Part {
+	if h.Record == nil {
+		return nil
+	}
+	part := h.Record.Setup.Find(d.ref.Kind, strings.TrimPrefix(d.ref.Namespace+"/"+d.ref.Name, "/"), "")
+	if part == nil || part.Customized[d.Setting] != d.Content {
+		return nil
+	}
+	return part
+}
+
+// recall compares a difference from the defaults with the last healthy run. recorded may be nil.
+func (d *difference) recall(h healthy.History, recorded *healthy.Part) {
 	if !slices.Contains(h.Kinds, d.ref.Kind) {
 		return
 	}
-	if i := slices.IndexFunc(h.Changes, func(c healthy.Change) bool { return c.Subject() == d.Object }); i >= 0 {
+	if i := slices.IndexFunc(h.Changes, func(c healthy.Change) bool { return c.Subject() == d.Object }); i >= 0 && recorded == nil {
 		d.Healthy = h.Changes[i].After
-	} else if !d.Needed && !d.At.IsZero() && h.Record.Vouches(nil, d.At) {
+	} else if !d.Needed && !d.At.IsZero() && h.Record.VouchesSince(recorded, d.Serves, d.At) {
 		d.Edit = model.Custom
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/internal/advise/edit"
+	"github.com/ktriage/ktriage/internal/model/healthy"
 	model "github.com/ktriage/ktriage/internal/model/setup"
 )
 
@@ -23,6 +24,7 @@ type difference struct {
 	object  metav1.Object // nil if it does not exist
 	field   string        // tells apart the differences of one object
 	text    string        // follows the object's name
+	block   string        // the lines of a file that text leaves out
 	program condition.Program
 	repair  []checks.Remedy
 	// dangling is set if a reference that is in use does not resolve. That is a fault, while any other difference is advice.
@@ -33,9 +35,15 @@ type difference struct {
 func (d difference) report(p *checks.Pass) {
 	d.Setting, d.Object = strings.TrimSpace(d.ref.String()+" "+d.field), d.ref.String()
 	summary := d.ref.String() + " " + d.text
+	d.Content = healthy.Value("content", strings.Join(strings.Fields(d.text+" "+d.block), " "))
+	history, _ := checks.One(p, healthy.Since)
+	recorded := d.recordedIn(history)
 	if e := d.lastWrite(); byInstaller(e) {
 		// A removal leaves no entry. Only a ConfigMap's files always have their last writer's.
 		d.Original = !d.Needed && (d.ref.Kind == "ConfigMap" || d.object.GetGeneration() == 1)
+	} else if recorded != nil && e.Time != nil && e.Time.After(recorded.Changed) { // that write was of another setting
+		d.At = recorded.Changed
+		summary += "; the last healthy run had that too"
 	} else if e.Manager != "" {
 		summary += "; changed"
 		if skew, _ := checks.One(p, cluster.Clock); e.Time != nil {
@@ -44,7 +52,7 @@ func (d difference) report(p *checks.Pass) {
 		}
 		summary += " by " + e.Manager
 	}
-	d.recall(p)
+	d.recall(history, recorded)
 	name := strings.ToLower(d.ref.Kind) + "/" + d.ref.Name
 	if d.ref.Namespace != "" && d.ref.Namespace != metav1.NamespaceSystem {
 		name = d.ref.Namespace + "/" + name

@@ -91,6 +91,7 @@ func New(r Run) *Report {
 	for _, p := range d.Problems {
 		problem := newProblem(p, byID[p.Root.Check])
 		problem.setState(p.Course(), r)
+		problem.KnownSince = r.Healthy.KnownSince(p.Findings(), rep.StartedAt)
 		problem.CauseEnded = p.Root.Observation.Ended()
 		subject := p.Root
 		if p.Root.Observation.Ended() { // only its effects are left to repair
@@ -124,6 +125,7 @@ func New(r Run) *Report {
 	rep.Components = summarize(rep.Findings, instances)
 	rep.raiseCauses()
 	rep.Setup = r.Setup
+	rep.observe(r)
 	rep.compare(r.Healthy)
 	rep = redact.Output(rep) // for what is in no finding: origins, the timeline, vitals
 	rep.connect(r.Connection)

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -41,19 +42,37 @@ func (r *Report) compare(last *healthy.Record) {
 		return
 	}
 	r.LastHealthy = &LastHealthy{At: last.At, Changes: last.Changes(r.Record())}
-	for i, p := range r.Problems {
-		if was, ok := last.Knows(p.Check, p.Target.String()); ok {
-			r.Problems[i].KnownSince = was.Since
+}
+
+// observe keeps what the record of a run needs. Loose files are never recorded.
+func (r *Report) observe(run Run) {
+	if r.Cluster.Server == "" {
+		return
+	}
+	for _, view := range append([]*collectors.Snapshot{run.Snapshot, cmp.Or(run.Views[""], run.Snapshot)}, run.views()...) {
+		if all := healthy.LatenciesIn(view); len(all) > len(r.Observed.Latencies) {
+			r.Observed.Latencies = all
+		}
+	}
+	r.Observed.OnNodes = slices.ContainsFunc(run.Findings, func(f checks.Finding) bool { return healthy.IsOnNode(f) && f.Status == checks.OK })
+	for _, p := range run.Diagnosis.Problems {
+		for _, f := range p.Findings() {
+			if f.Status.Bad() {
+				r.Observed.Problems = append(r.Observed.Problems, healthy.KnownOf(f, r.StartedAt))
+			}
 		}
 	}
 }
 
 // Record describes the run, healthy or not. That of an older report has no setup.
 func (r *Report) Record() *healthy.Record {
-	out := &healthy.Record{Version: healthy.Version, At: r.StartedAt, Setup: r.Setup}
+	out := &healthy.Record{Version: healthy.Version, At: r.StartedAt, Setup: r.Setup, Typical: r.Observed.Latencies, Faulty: r.faulty()}
+	out.Worked, out.OnNodes = map[function.Function]time.Time{}, r.Observed.OnNodes
 	for _, f := range r.Functions {
 		if f.State.Bad() {
 			out.Impaired = append(out.Impaired, string(f.Name))
+		} else if f.State == function.Works {
+			out.Worked[f.Name] = cmp.Or(f.LastSuccess, r.StartedAt)
 		}
 	}
 	know := func(check checks.ID, t collectors.Target, s checks.Status) {
@@ -70,6 +89,9 @@ func (r *Report) Record() *healthy.Record {
 			know(s.Check, s.Target, s.Status)
 		}
 	}
+	if r.Observed.Problems != nil { // the same, with their details
+		out.Problems = r.Observed.Problems
+	}
 	for _, v := range r.Vitals {
 		if v.Basis == checks.OverWindow && (v.Unit == "s" || v.Unit == "1/s") && (v.Of == "" || v.Component == collectors.APIServer) {
 			out.Usual = append(out.Usual, healthy.Rate{Target: v.Target, Name: strings.TrimSpace(v.Name + " " + v.Of), Value: v.Value, Latency: v.Unit == "s"})
@@ -78,15 +100,21 @@ func (r *Report) Record() *healthy.Record {
 	return out
 }
 
-// Healthy reports whether the run can be the record of a healthy one: reads were seen to work, no function failed, nothing
-// is critical, and no setting is at fault.
-func (r *Report) Healthy() bool {
+// Functioning reports whether reads were seen to work and no function failed.
+func (r *Report) Functioning() bool {
 	reads := slices.ContainsFunc(r.Functions, func(f function.Status) bool { return f.Name == function.Read && f.State != function.Unknown })
-	fails := slices.ContainsFunc(r.Functions, func(f function.Status) bool { return f.State == function.Fails })
-	return reads && !fails && !slices.ContainsFunc(r.Problems, func(p Problem) bool {
+	return reads && !slices.ContainsFunc(r.Functions, func(f function.Status) bool { return f.State == function.Fails })
+}
+
+// faulty reports whether a problem is critical, or a setting is at fault.
+func (r *Report) faulty() bool {
+	return slices.ContainsFunc(r.Problems, func(p Problem) bool {
 		return p.Status == checks.Critical || p.Condition == condition.ConfigChanged || trait.Has(p.Condition, trait.InManifest)
 	})
 }
+
+// Healthy reports whether the run can be a baseline.
+func (r *Report) Healthy() bool { return r.Functioning() && !r.faulty() }
 
 // Baseline returns the record of a run that the user named, or nil if that run was not healthy. An older report has only its problems.
 func (r *Report) Baseline() *healthy.Record {

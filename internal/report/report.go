@@ -66,6 +66,8 @@ type Report struct {
 	LastHealthy *LastHealthy `json:"lastHealthy,omitempty"`
 	// Setup lets a later run be compared with this one. Its contents are not a contract.
 	Setup healthy.Setup `json:"setup,omitzero"`
+	// Observed does the same for its problems and latencies. Its contents are not a contract.
+	Observed healthy.Observed `json:"observed,omitzero"`
 	// Upgrade is set by doctor --upgrade-to. Status, problems and findings are then those of the upgrade, and critical means a blocker.
 	Upgrade *Upgrade `json:"upgrade,omitempty"`
 	// Announced is what ktriage report and serve have reported so far, in this run or earlier ones.
@@ -134,7 +136,7 @@ type Problem struct {
 	Episodes  int       `json:"episodes,omitempty"`
 	// Periods are the dated episodes of the cause, oldest first.
 	Periods []Period `json:"periods,omitempty"`
-	// KnownSince is set if the last healthy run had the problem too. It is when healthy runs first had it.
+	// KnownSince is set if the last healthy run had the problem too, with the same cause and workloads. It is when healthy runs first had it.
 	KnownSince time.Time `json:"knownSince,omitzero"`
 	// Dormant is set if a recurring problem is between two episodes.
 	Dormant bool `json:"dormant,omitempty"`

@@ -50,7 +50,7 @@ func hidesObjects(x sibling.Change, findings []checks.Finding) bool {
 func oncePerObject(findings []checks.Finding) []checks.Finding {
 	var suspects []setup.Suspect
 	for _, f := range findings {
-		if x, ok := setup.SuspectOf(f); ok && x.Object != "" {
+		if x, ok := setup.SuspectOf(f); ok && x.Object != "" && x.Edit != setup.Custom { // which says nothing about the last edit
 			suspects = append(suspects, x)
 		}
 	}

@@ -1,7 +1,6 @@
 package run
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -15,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/origin/sibling"
 	"github.com/ktriage/ktriage/internal/model/healthy"
+	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
 // withHealthy returns the run's source, which also answers with its record of a healthy run. A replay that is given none has its capture's.
@@ -45,18 +45,41 @@ func (s Spec) isOf(ctx context.Context, server string) bool {
 
 // lastHealthy returns the newest record that a viewpoint was given, or nil.
 func (r Result) lastHealthy() (last *healthy.Record) {
+	objects := r.recordedObjects()
 	for _, view := range r.viewpoints() {
-		if given, gap := healthy.Given.One(view); gap == nil {
+		if given, gap := healthy.Given.One(view); gap == nil && !given.IsOfAnotherCluster(objects) {
 			last = healthy.Newest(last, given)
 		}
 	}
 	return last
 }
 
+// recordedObjects returns the API objects of the viewpoint that could list the most kinds.
+func (r Result) recordedObjects() (most healthy.Setup) {
+	for _, view := range r.viewpoints() {
+		if s, _ := healthy.Objects.One(view); len(s.Kinds) > len(most.Kinds) {
+			most = s
+		}
+	}
+	return most
+}
+
 // setup returns how the cluster is set up, as far as the run saw it.
 func (r Result) setup() healthy.Setup {
-	s, _ := healthy.Objects.One(r.Snapshot)
+	s := r.recordedObjects()
 	s.Parts = append(slices.Clone(s.Parts), sibling.Read(r.entities()).Parts()...)
+	customized := map[string]map[string]string{} // by object and setting
+	for _, f := range r.Findings {
+		if x, _ := setup.SuspectOf(f); x.Content != "" && x.Edit != setup.Touched {
+			if customized[x.Object] == nil {
+				customized[x.Object] = map[string]string{}
+			}
+			customized[x.Object][x.Setting] = x.Content
+		}
+	}
+	for i, p := range s.Parts {
+		s.Parts[i].Customized = customized[p.Kind+" "+p.Name]
+	}
 	return s
 }
 
@@ -69,16 +92,11 @@ func newFirst(problems []diagnose.Problem, last *healthy.Record, now time.Time) 
 	if last == nil && !slices.ContainsFunc(problems, func(p diagnose.Problem) bool { return p.Preexisting }) {
 		return problems
 	}
-	last = cmp.Or(last, &healthy.Record{})
 	var fresh, chronic []diagnose.Problem
 	for _, p := range problems {
-		known := p.Status() != checks.Critical
-		for _, f := range p.Findings() {
-			was, ok := last.Knows(f.Check, f.Target.String())
-			settled := !p.Impact.Function.Bad() || now.Sub(was.Since) >= settledAfter
-			known = known && (!f.Status.Bad() || ok && settled && was.Status.Severity() >= f.Status.Severity())
-		}
-		known = known || p.Preexisting && p.Status() != checks.Critical
+		since := last.KnownSince(p.Findings(), now)
+		settled := !since.IsZero() && (!p.Impact.Function.Bad() || now.Sub(since) >= settledAfter)
+		known := (settled || p.Preexisting) && p.Status() != checks.Critical
 		idle := p.Impact.Level == assess.Risk && p.Condition != condition.ConfigChanged || p.Impact.Dormant
 		if known || idle { // what does not fail now overtakes nothing
 			chronic = append(chronic, p)

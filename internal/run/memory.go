@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -68,6 +67,7 @@ const (
 const maxRecord = 16 << 20
 
 // A recordFile is named after its cluster's CA and API server, which are known while the cluster is down.
+// If several clusters share those, the files of all but the first have a suffix.
 type recordFile struct {
 	dir, ca, server string
 	node            string // on which ktriage runs; may be empty
@@ -85,7 +85,7 @@ func (env *Env) recordFile(ctx context.Context, o *Origin) (f recordFile, err er
 		access, _ := cluster.HowReached.One(s)
 		cas, f.server = identityIn(s).cas, access.Server
 	}
-	if node != nil && (f.server == "" || !exists(f.named(cas).path())) {
+	if node != nil {
 		id := identityIn(collectors.Collect(ctx, node, env.Now(), 0, collectors.Options{}, host.Nodes, inventory.Files).Snapshot)
 		if f.node = id.node; api == nil {
 			cas = id.cas
@@ -99,31 +99,77 @@ func (f recordFile) named(cas []string) recordFile {
 	return f
 }
 
-func (f recordFile) path() string {
-	return filepath.Join(f.dir, f.ca+"-"+shortDigest(f.server)+".json")
+func (f recordFile) stem() string { return filepath.Join(f.dir, f.ca+"-"+shortDigest(f.server)) }
+
+func (f recordFile) path() string { return f.stem() + ".json" }
+
+// newPath returns where the first record of a cluster goes.
+func (f recordFile) newPath(r *healthy.Record) string {
+	if other, err := readRecord(f.path(), r.At.Add(time.Hour)); err != nil || other.Identity.Matches(r.Identity) {
+		return f.path()
+	}
+	return f.stem() + "-" + shortDigest(cmp.Or(r.Identity.UID, strings.Join(r.Identity.Contexts, ""))) + ".json"
 }
 
 func shortDigest(s string) string { return fmt.Sprintf("%.6x", sha256.Sum256([]byte(s))) }
 
-func exists(path string) bool { _, err := os.Stat(path); return err == nil }
+// identifyTimeout is how long an API server that hangs may delay the run. The context then identifies the cluster.
+const identifyTimeout = 2 * time.Second
 
-// read returns the record, or nil. A node that is checked without its usual API server takes the newest one of its CA that has the node.
-func (f recordFile) read(now time.Time) (newest *healthy.Record, err error) {
-	newest, err = readRecord(f.path(), now)
-	if !errors.Is(err, fs.ErrNotExist) {
-		return newest, err
+func (env *Env) clusterIdentity(ctx context.Context, o *Origin) healthy.Identity {
+	api, _ := o.Views()
+	if api == nil {
+		return healthy.Identity{}
 	}
+	facts := []collectors.Any{cluster.HowReached}
+	if !o.Node { // the API server is not known to be down
+		facts = append(facts, healthy.ClusterUID)
+	}
+	ctx, cancel := context.WithTimeout(ctx, identifyTimeout)
+	defer cancel()
+	s := collectors.Collect(ctx, api, env.Now(), 0, collectors.Options{}, facts...).Snapshot
+	access, _ := cluster.HowReached.One(s)
+	uid, _ := healthy.ClusterUID.One(s)
+	return healthy.Identity{UID: uid, Contexts: []string{shortDigest(access.Context)}}
+}
+
+// read returns the record of a cluster and its path, or nil. A record without an identity is taken if no other matches.
+// A node that is checked without its usual API server, or whose etcd has lost the UID with its data, takes the newest
+// record of its CA that has the node. That one has no path, as it is not this run's to replace.
+func (f recordFile) read(id healthy.Identity, now time.Time) (own *healthy.Record, path string, err error) {
+	var unidentified, ofNode *healthy.Record
 	entries, _ := os.ReadDir(f.dir) // there may be none yet
 	for _, e := range entries {
-		if f.node == "" || !strings.HasPrefix(e.Name(), f.ca+"-") {
+		if !strings.HasPrefix(e.Name(), f.ca+"-") || filepath.Ext(e.Name()) != ".json" {
 			continue
 		}
-		r, _ := readRecord(filepath.Join(f.dir, e.Name()), now) // it may be another cluster's
-		if r != nil && slices.ContainsFunc(r.Setup.Parts, func(p healthy.Part) bool { return p.Aspect != "" && p.Name == f.node }) {
-			newest = healthy.Newest(newest, r)
+		file := filepath.Join(f.dir, e.Name())
+		sameServer := strings.HasPrefix(file, f.stem())
+		if !sameServer && f.node == "" {
+			continue
+		}
+		switch r, unreadable := readRecord(file, now); {
+		case unreadable != nil:
+			if sameServer {
+				err = unreadable
+			}
+		case sameServer && r.Identity.Matches(id):
+			if healthy.Newest(own, r) == r {
+				own, path = r, file
+			}
+		case file == f.path() && r.Identity.IsZero():
+			unidentified = r
+		case f.node != "" && slices.ContainsFunc(r.Setup.Parts, func(p healthy.Part) bool { return p.Aspect != "" && p.Name == f.node }):
+			ofNode = healthy.Newest(ofNode, r)
 		}
 	}
-	return newest, nil
+	switch {
+	case own != nil:
+		return own, path, nil
+	case unidentified != nil:
+		return unidentified, f.path(), nil
+	}
+	return ofNode, "", err
 }
 
 func readRecord(path string, now time.Time) (*healthy.Record, error) {
@@ -146,33 +192,45 @@ func readRecord(path string, now time.Time) (*healthy.Record, error) {
 	return r, nil
 }
 
-func (f recordFile) write(r *healthy.Record) error {
+// write replaces the record at a path, or adds one if that is empty.
+func (f recordFile) write(r *healthy.Record, path string) error {
+	if path == "" {
+		path = f.newPath(r)
+	}
 	b, err := json.Marshal(redact.Value(r))
 	if err == nil {
 		err = os.MkdirAll(f.dir, 0o700)
 	}
 	if err == nil {
-		err = journal.WriteFile(f.path(), b)
+		err = journal.WriteFile(path, b)
 	}
 	return err
 }
 
 // A recollection is the record that a run starts with, and what becomes of it.
 type recollection struct {
-	last *healthy.Record // the newest of the job's and the local one; may be nil
-	file recordFile
-	note string
+	last    *healthy.Record // the newest of the job's and the local one; may be nil
+	file    recordFile
+	path    string // of the local record; may be empty
+	cluster healthy.Identity
+	note    string
 }
 
 func (env *Env) recollect(ctx context.Context, o *Origin, j Job) recollection {
 	m := recollection{last: j.Healthy}
-	if j.Memory == Forgets || o.Meta != nil || !env.Remembers() {
+	if (j.Memory == Forgets && !j.Stored) || o.Meta != nil || !env.Remembers() {
+		return m
+	}
+	if m.cluster = env.clusterIdentity(ctx, o); m.last != nil && m.last.Identity.Contradicts(m.cluster) {
+		m.last = nil
+	}
+	if j.Memory == Forgets {
 		return m
 	}
 	var local *healthy.Record
 	var err error
 	if m.file, err = env.recordFile(ctx, o); err == nil {
-		local, err = m.file.read(env.Now())
+		local, m.path, err = m.file.read(m.cluster, env.Now())
 	}
 	switch m.last = healthy.Newest(m.last, local); {
 	case err != nil && m.last == nil:
@@ -186,14 +244,19 @@ func (env *Env) recollect(ctx context.Context, o *Origin, j Job) recollection {
 // remember stores the record that follows a live run, and says in the report if there was none to compare with.
 func (env *Env) remember(ctx context.Context, m recollection, j Job, rep *report.Report) {
 	h, next := *cmp.Or(rep.LastHealthy, &report.LastHealthy{Note: m.note}), m.last
-	if rep.Healthy() && env.Remembers() && !j.Partial && ctx.Err() == nil {
-		next = m.last.Succeed(rep.Record())
+	if rep.Functioning() && env.Remembers() && !j.Partial && ctx.Err() == nil {
+		if m.last != nil && (m.last.Identity.Contradicts(m.cluster) || m.last.IsOfAnotherCluster(rep.Setup)) {
+			m.last, m.path = nil, ""
+		}
+		if next = m.last.Succeed(rep.Record()); next != m.last {
+			next.Identity = next.Identity.With(m.cluster)
+		}
 	}
 	if j.Stored {
 		h.Record = next
 	}
 	if j.Memory == Keeps && next != m.last && m.file.dir != "" {
-		if err := m.file.write(next); err != nil && !j.Stored {
+		if err := m.file.write(next, m.path); err != nil && !j.Stored {
 			env.Note("this healthy run is not recorded: %v; set XDG_STATE_HOME to a writable directory, or %s=false", err, HealthyVariable)
 		}
 	}

@@ -62,7 +62,10 @@ func (r *Record) Compare(later Setup) (out []Change) {
 	had, has := r.Setup.index(), later.index()
 	add := func(old, p *Part, c Change) {
 		c.Kind, c.Name, c.Aspect, c.After = p.Kind, p.Name, p.Aspect, r.SeenAt(old)
-		if c.Action != Deleted && p.Changed.After(c.After.Add(-Probation)) {
+		if c.Action == Created && !p.Changed.IsZero() && p.Changed.Before(c.After.Add(-Probation)) {
+			c.After = p.Changed // healthy runs have left it out as unproven
+		}
+		if c.Action != Deleted && c.Setting != allocatablePods && p.Changed.After(c.After.Add(-Probation)) { // a status write is not dated
 			c.At, c.By = p.Changed, p.By
 		}
 		c.Summary = c.describe()
@@ -83,7 +86,20 @@ func (r *Record) Compare(later Setup) (out []Change) {
 			add(p, p, Change{Action: Deleted})
 		}
 	}
-	return out
+	return withoutExplainedEdits(out)
+}
+
+// datedByFile names, for the aspects that are read only from one file, that file. Their time is its mtime, which
+// also shows an edit of a field that is not recorded.
+var datedByFile = map[string]string{"hostPaths": "its manifest", "configuration": "its configuration file"}
+
+// withoutExplainedEdits drops the modification of such a file if a setting is known to have changed with it.
+func withoutExplainedEdits(all []Change) []Change {
+	return slices.DeleteFunc(slices.Clone(all), func(edit Change) bool {
+		return edit.Action == Edited && datedByFile[edit.Aspect] != "" && slices.ContainsFunc(all, func(c Change) bool {
+			return c.Action == Altered && c.Subject() == edit.Subject() && c.At.Equal(edit.At)
+		})
+	})
 }
 
 func differences(old, p *Part) (out []Change) {
@@ -91,11 +107,17 @@ func differences(old, p *Part) (out []Change) {
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {
 		was, is := old.Values[name], p.Values[name]
+		if (name == taints || name == allocatablePods) && (was == "" || is == "") {
+			continue
+		}
 		if readable := was == "" || is == "" || !IsRedacted(was) && !IsRedacted(is); readable && was != is && name != Revision && name != "" {
 			out = append(out, Change{Action: Altered, Setting: name, Old: was, New: is})
 		}
 	}
-	if was, is := old.Values[Revision], p.Values[Revision]; len(out) == 0 && was != is && was != "" && is != "" {
+	was, is := old.Values[Revision], p.Values[Revision]
+	revised := was != is && was != "" && is != ""
+	rewritten := datedByFile[p.Aspect] != "" && !old.Changed.IsZero() && p.Changed.Sub(old.Changed) >= time.Second
+	if len(out) == 0 && (revised || rewritten) {
 		out = append(out, Change{Action: Edited})
 	}
 	return out
@@ -129,7 +151,7 @@ func (c Change) describe() string {
 	show := func(v string) string { return collectors.OneLine(cmp.Or(v, "not set"), 120) }
 	switch {
 	case c.Action == Edited && c.Aspect != "":
-		return fmt.Sprintf("%s: %s was modified", c.Subject(), c.Aspect)
+		return fmt.Sprintf("%s: %s was modified", c.Subject(), cmp.Or(datedByFile[c.Aspect], c.Aspect))
 	case c.Action != Altered:
 		return fmt.Sprintf("%s was %s", c.Subject(), c.Action)
 	case IsDigest(c.Old) && IsDigest(c.New):

@@ -168,7 +168,8 @@ var Since = &collectors.Fact[History]{
 	Targets: collectors.Single(cluster.Self),
 	Derive: func(s *collectors.Snapshot, _ collectors.Target) (h History, _ error) {
 		now, _ := Objects.One(s)
-		if h.Record, _ = Given.One(s); h.Record != nil {
+		if given, _ := Given.One(s); given != nil && !given.IsOfAnotherCluster(now) {
+			h.Record = given
 			h.Changes = h.Record.Compare(now)
 			h.Kinds = slices.DeleteFunc(slices.Clone(now.Kinds), func(k string) bool { return !slices.Contains(h.Record.Setup.Kinds, k) })
 		}

@@ -10,15 +10,19 @@ import (
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/judge/function"
 )
 
 var t0 = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 
 func record(after time.Duration, kinds string, parts ...Part) *Record {
-	return &Record{Version: Version, At: t0.Add(after), Setup: Setup{strings.Fields(kinds), parts}}
+	worked := map[function.Function]time.Time{function.Schedule: t0.Add(after)}
+	return &Record{Version: Version, At: t0.Add(after), Worked: worked, Setup: Setup{strings.Fields(kinds), parts}}
 }
 
 func class(name, value string, changed time.Duration) Part {
@@ -119,8 +123,8 @@ func TestAnUpgradeDropsTheNodesUnseenSettings(t *testing.T) {
 
 func TestAProblemKeepsItsFirstTime(t *testing.T) {
 	first, second := record(0, ""), record(day, "")
-	first.Problems, second.Problems = []Known{{Check: "a", Since: t0}}, []Known{{Check: "a", Since: second.At}, {Check: "b", Since: second.At}}
-	if got, want := first.Succeed(second).Problems, []Known{{Check: "a", Since: t0}, {Check: "b", Since: second.At}}; !cmp.Equal(got, want) {
+	first.Problems, second.Problems = []Known{{Check: "a", Since: t0}, {Check: "b", Since: t0}}, []Known{{Check: "a", Since: second.At}}
+	if got, want := first.Succeed(second).Problems, []Known{{Check: "a", Since: t0}}; !cmp.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }
@@ -163,7 +167,7 @@ func TestDecode(t *testing.T) {
 		"setup":{"kinds":["PriorityClass"],"parts":[{"kind":"etcd","name":"cp-1","aspect":"flags","values":{"--quota":"8"}}]},
 		"problems":[{"check":"a","target":"etcd/cp-1","status":"warning","since":"2026-03-01T12:00:00Z"}],
 		"usual":[{"target":"etcd/cp-1","name":"fsync p99","value":0.002,"latency":true}]}`))
-	if _, known := r.Knows("a", "etcd/cp-1"); err != nil || !known || !cmp.Equal(r.Setup, record(0, "PriorityClass", flags("8")).Setup) || !r.Usual[0].Latency {
+	if _, known := r.Knows(Known{Check: "a", Target: "etcd/cp-1", Status: checks.Warning}); err != nil || !known || !cmp.Equal(r.Setup, record(0, "PriorityClass", flags("8")).Setup) || !r.Usual[0].Latency {
 		t.Errorf("got %+v, %v", r, err)
 	}
 	if _, err := Decode([]byte(`{"version":2}`)); err == nil || !strings.Contains(err.Error(), "version is 2") {
@@ -177,5 +181,44 @@ func TestARedactedValueIsComparedByItsPresence(t *testing.T) {
 		if is := flags(value); len(differences(&was, &is)) != want {
 			t.Errorf("%q: got %+v, want %d changes", value, differences(&was, &is), want)
 		}
+	}
+}
+
+func TestAnEditOfAnUnrecordedFieldIsAChange(t *testing.T) {
+	manifest := func(quota string, modified time.Duration) []Part {
+		f := flags(quota)
+		f.Changed = t0.Add(modified)
+		return []Part{f, {Kind: "etcd", Name: "cp-1", Aspect: "hostPaths", Changed: f.Changed}}
+	}
+	for want, later := range map[string][]Part{
+		"": manifest("8", -day),
+		"etcd on cp-1: its manifest was modified, at 2026-03-01 13:00:00 UTC": manifest("8", time.Hour),
+		"etcd on cp-1: --quota is 9 (it was 8), at 2026-03-01 13:00:00 UTC":   manifest("9", time.Hour),
+	} {
+		if got := strings.Join(told(record(0, "", manifest("8", -day)...).Compare(Setup{Parts: later})), "; "); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestANodesTaintsAndPodLimit(t *testing.T) {
+	node := func(pods string, keys ...string) Part {
+		n := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "w-1"}}
+		n.Status.Allocatable = corev1.ResourceList{corev1.ResourcePods: resource.MustParse(pods)}
+		for _, key := range keys {
+			n.Spec.Taints = append(n.Spec.Taints, corev1.Taint{Key: key, Effect: corev1.TaintEffectNoSchedule})
+		}
+		return partOf("Node", n)
+	}
+	later := Setup{Parts: []Part{node("12", "repair", corev1.TaintNodeNotReady)}}
+	want := []string{
+		"Node w-1: spec.taints is [repair:NoSchedule] (it was []), after 2026-03-01 12:00:00 UTC",
+		"Node w-1: status.allocatable.pods is 12 (it was 110), after 2026-03-01 12:00:00 UTC",
+	}
+	if diff := cmp.Diff(want, told(record(0, "", node("110")).Compare(later))); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+	if got := record(0, "", Part{Kind: "Node", Name: "w-1"}).Compare(later); len(got) > 0 {
+		t.Errorf("got %v since a record that has neither", told(got))
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/model/nodetaint"
 	"github.com/ktriage/ktriage/internal/parse/allowlist"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
@@ -69,6 +70,10 @@ func partOf(kind string, o objects.Object) Part {
 		info := o.Status.NodeInfo
 		p.set("", map[string]any{kubeletVersion: info.KubeletVersion, "containerRuntimeVersion": info.ContainerRuntimeVersion, "osImage": info.OSImage})
 		p.set("spec.unschedulable", o.Spec.Unschedulable)
+		p.set(taints, operatorTaints(o))
+		if n, ok := o.Status.Allocatable[corev1.ResourcePods]; ok {
+			p.set(allocatablePods, n.String())
+		}
 		for label := range o.Labels {
 			if strings.HasPrefix(label, "node-role.kubernetes.io/") {
 				p.set("label "+label, "set")
@@ -89,6 +94,24 @@ func partOf(kind string, o objects.Object) Part {
 		p.set("", fields)
 	}
 	return p
+}
+
+// The settings of a node that older records lack. Their absence means that they are unknown.
+const (
+	taints          = "spec.taints"
+	allocatablePods = "status.allocatable.pods"
+)
+
+// operatorTaints lists the taints that keep pods off a node and that no controller manages.
+func operatorTaints(n *corev1.Node) string {
+	var all []string
+	for _, t := range n.Spec.Taints {
+		if t.Effect != corev1.TaintEffectPreferNoSchedule && t.Key != corev1.TaintNodeUnschedulable && !nodetaint.Managed(t.Key) {
+			all = append(all, t.ToString())
+		}
+	}
+	slices.Sort(all)
+	return "[" + strings.Join(all, ", ") + "]"
 }
 
 // unrecorded are the fields of a pod template that carry its hash, or free text.

@@ -4,14 +4,14 @@
 // could read. So a narrower role or viewpoint shows fewer changes, and never a removal that did not happen.
 //
 // The record has the flags, images, limits, mounts, probes and kubelet settings of the instances; the issuers and mtimes
-// of their files; the nodes' versions and roles; DaemonSets, quotas, admission, flow control, API extensions,
+// of their files; the nodes' versions, roles, taints and pod limits; DaemonSets, quotas, admission, flow control, API extensions,
 // PriorityClasses and StorageClasses; the Deployments, Services, ServiceAccounts and ConfigMap names of kube-system;
 // digests of the default roles and bindings; rates and latencies; and the problems. It is redacted like a capture, and
 // leaves out a kind with over 250 objects.
 //
 // Only what both runs saw is compared, so run doctor --ssh once on a healthy cluster to record the nodes' files. Later
 // runs carry that along for 90 days. A run with --only is not recorded, and a change enters an existing record only after
-// ten minutes. A run in which another function is impaired replaces the record only after a week. A rate or latency is
+// ten minutes and a success of each function that it serves. A run with a new problem does not replace the record. A rate or latency is
 // listed if it is five times the usual one, and at least 20/s or 100ms.
 package healthy
 
@@ -19,10 +19,9 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"slices"
 	"time"
 
-	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/judge/function"
 )
 
 // Version is that of a stored [Record]. Within it, fields are only added.
@@ -33,34 +32,31 @@ type Record struct {
 	Version int       `json:"version"`
 	At      time.Time `json:"at"`
 	// Server is set in a baseline, which may be another cluster's.
-	Server string `json:"server,omitempty"`
-	Setup  Setup  `json:"setup"`
+	Server   string   `json:"server,omitempty"`
+	Identity Identity `json:"identity,omitzero"`
+	Setup    Setup    `json:"setup"`
 	// Impaired lists the functions that did not fully work.
 	Impaired []string `json:"impaired,omitempty"`
 	Problems []Known  `json:"problems,omitempty"`
 	// Usual has the rates and latencies.
 	Usual []Rate `json:"usual,omitempty"`
+	// Typical has the mean latencies, averaged over the healthy runs. Older records have none.
+	Typical []Latency `json:"typical,omitempty"`
+	// Worked has the latest success of each function in a healthy run. Older records have none.
+	Worked map[function.Function]time.Time `json:"worked,omitempty"`
+	// Faulty is set if a problem was critical or a broken setting.
+	Faulty bool `json:"faulty,omitempty"`
+	// OnNodes is set if the run also looked at a node from within.
+	OnNodes bool `json:"onNodes,omitempty"`
+	// Incident is set while later runs have new problems.
+	Incident Incident `json:"incident,omitzero"`
 }
 
-// A Known is a finding that was a problem, or part of one.
-type Known struct {
-	Check  checks.ID     `json:"check"`
-	Target string        `json:"target"`
-	Status checks.Status `json:"status"`
-	// Since is the first of the consecutive records that have it.
-	Since time.Time `json:"since"`
-}
-
-// Knows returns a finding as the record has it. The record may be nil.
-func (r *Record) Knows(check checks.ID, target string) (Known, bool) {
-	if r != nil {
-		for _, k := range r.Problems {
-			if k.Check == check && k.Target == target {
-				return k, true
-			}
-		}
-	}
-	return Known{}, false
+// Observed is what the record of a run needs and the rest of its report lacks.
+type Observed struct {
+	Problems  []Known   `json:"problems,omitempty"`
+	Latencies []Latency `json:"latencies,omitempty"`
+	OnNodes   bool      `json:"onNodes,omitempty"`
 }
 
 // Decode reads a stored record.
@@ -82,70 +78,10 @@ func (r *Record) Err() error {
 
 // Newest returns the later of two records, either of which may be nil.
 func Newest(a, b *Record) *Record {
-	if a == nil || b != nil && b.At.After(a.At) {
+	if a == nil || (b != nil && cmp.Or(b.At.Compare(a.At), b.Incident.At.Compare(a.Incident.At)) > 0) {
 		return b
 	}
 	return a
-}
-
-// The periods are heuristics.
-const (
-	// Probation is how long a change may take to show its harm: a rollout, a token's expiry, the kubelet's back-off.
-	Probation = 10 * time.Minute
-	// patience is how long a function must be impaired for that to count as the cluster's usual state.
-	patience = 7 * 24 * time.Hour
-	// memory is how long a part is carried along that no run has seen.
-	memory = 90 * 24 * time.Hour
-)
-
-// Succeed returns the record that follows r after a run, which is nil unless it was healthy. r may be nil too.
-// It keeps what that run could not see, and the earlier values of what has changed too recently to be trusted.
-func (r *Record) Succeed(run *Record) *Record {
-	if r == nil || run == nil {
-		return Newest(r, run)
-	}
-	worse := slices.ContainsFunc(run.Impaired, func(f string) bool { return !slices.Contains(r.Impaired, f) })
-	if worse && run.At.Sub(r.At) < patience || run.At.Before(r.At) {
-		return r
-	}
-	next, had, has := *run, r.Setup.index(), run.Setup.index()
-	next.Setup, next.Problems = Setup{Kinds: slices.Clone(run.Setup.Kinds)}, slices.Clone(run.Problems)
-	for i, k := range next.Problems {
-		if was, ok := r.Knows(k.Check, k.Target); ok {
-			next.Problems[i].Since = was.Since
-		}
-	}
-	carry := func(p Part) {
-		if p.Seen.IsZero() {
-			p.Seen = r.At
-		}
-		next.Setup.Parts = append(next.Setup.Parts, p)
-	}
-	for _, p := range run.Setup.Parts {
-		old := had[p.key()]
-		switch recent := run.At.Sub(p.Changed) < Probation; {
-		case recent && old != nil && len(differences(old, &p)) > 0:
-			carry(*old)
-		case recent && old == nil && r.Setup.lists(&p):
-		default:
-			next.Setup.Parts = append(next.Setup.Parts, p)
-		}
-	}
-	upgraded := Upgraded(r.Compare(next.Setup))
-	for _, p := range r.Setup.Parts {
-		switch {
-		case has[p.key()] != nil, p.Aspect != "" && slices.Contains(upgraded, p.Name): // its settings are another version's
-		case run.Setup.lists(&p):
-			if p.Missed = cmp.Or(p.Missed, run.At); run.At.Sub(p.Missed) < Probation {
-				carry(p)
-			}
-		case run.At.Sub(r.SeenAt(&p)) < memory:
-			if carry(p); p.Aspect == "" && !slices.Contains(next.Setup.Kinds, p.Kind) {
-				next.Setup.Kinds = append(next.Setup.Kinds, p.Kind)
-			}
-		}
-	}
-	return &next
 }
 
 // SeenAt returns when a part of the record last had its values in a healthy run. The part may be nil.
@@ -154,9 +90,4 @@ func (r *Record) SeenAt(p *Part) time.Time {
 		return p.Seen
 	}
 	return r.At
-}
-
-// Vouches reports whether a setting that was last changed at a time, which may be zero, has proved harmless by being in the record.
-func (r *Record) Vouches(p *Part, changed time.Time) bool {
-	return len(r.Impaired) == 0 && r.SeenAt(p).Sub(changed) >= Probation
 }

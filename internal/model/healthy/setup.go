@@ -21,6 +21,8 @@ type Part struct {
 	Aspect string `json:"aspect,omitempty"`
 	// Values are redacted. A long one is replaced by its digest.
 	Values map[string]string `json:"values,omitempty"`
+	// Customized has each setting in which an object differed from its default, and how. Older records have none.
+	Customized map[string]string `json:"customized,omitempty"`
 	// Changed is when its file or object was last written, and By the field manager, as far as they are known.
 	Changed time.Time `json:"changed,omitzero"`
 	By      string    `json:"by,omitempty"`

@@ -78,7 +78,7 @@ func (f Fleet) recall(i *Instance, s Stored, ds []Difference) []Difference {
 	for n, d := range ds {
 		was := r.Setup.Find(string(i.Program), i.Node, aspectNames[d.Aspect])
 		same := was != nil && was.Values[d.Name] == healthy.Value(d.Name, d.Value)
-		ds[n].usual = same && d.Aspect != Files && r.Vouches(was, was.Changed) // a file may not have been loaded then
+		ds[n].usual = same && d.Aspect != Files && r.Vouches(was, d.Name) // a file may not have been loaded then
 		if same && d.Aspect != Files && !was.Changed.IsZero() && was.Changed.Before(d.Changed) {
 			ds[n].Changed = was.Changed // the file's later edit was of another setting
 		}
