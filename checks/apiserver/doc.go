@@ -16,6 +16,7 @@ var All = []*checks.Check{
 	FiveXXRatio,
 	WriteLatencySLO,
 	ReadLatencySLO,
+	LatencyRise,
 	EtcdLatency,
 	RequestsRejected,
 	InflightNearLimit,
