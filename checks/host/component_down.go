@@ -26,7 +26,7 @@ var ComponentDown = &checks.Check{
 	Title:     "every control-plane component is running",
 	Doc:       componentDownDoc,
 	Observes:  condition.ProcessDown,
-	Needs:     []collectors.Any{host.Nodes, host.Ends, host.Containers, host.Health},
+	Needs:     []collectors.Any{host.Nodes, host.Ends, host.Containers, host.Health, host.Storage},
 	Remedies: []checks.Remedy{
 		{Title: "read its log", Command: `{container-log {component} 200}`, Risk: checks.ReadOnly},
 		{
@@ -123,6 +123,10 @@ func predatesBoot(n host.Node, c host.Container) bool {
 }
 
 func reportDown(p *checks.Pass, n host.Node, r host.Role) {
+	if u, ok := n.Unit(r); ok {
+		reportUnitDown(p, n, u)
+		return
+	}
 	ends, _ := checks.One(p, host.Ends)
 	runtime, _ := checks.One(p, host.Containers)
 	last, ended := runtime.Ended(r)

@@ -59,7 +59,7 @@ func componentUnhealthy(p *checks.Pass) {
 			if r == host.Etcd && own[0].Status == success && strings.HasSuffix(own[0].URL, "/health") {
 				v.Flag(condition.NoAlarm)
 			}
-		case r == host.Etcd && len(n.Args(r)) > 0:
+		case r == host.Etcd && n.HasEtcd():
 			p.Nothing(t, "etcd has no plain HTTP URL in --listen-metrics-urls")
 		}
 	}

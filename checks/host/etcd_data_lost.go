@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/model/provenance"
 	"github.com/ktriage/ktriage/internal/model/staticetcd"
 	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
 )
@@ -92,8 +93,16 @@ func etcdDataLost(p *checks.Pass) {
 		return
 	}
 	if wouldStartEmpty(n, disks) {
-		reportMissingData(p, m, disks.Emptied)
-		return
+		switch n.EtcdDataDir().Kind() {
+		case provenance.Observed:
+			reportMissingData(p, m, disks.Emptied)
+			return
+		case provenance.Assumed: // no cause, but reason enough to withhold the steps that would start etcd
+			gap := collectors.Gapf(collectors.Absent, "etcd's data directory is not known, and the default, %s, has no data", disks.Emptied.Path)
+			p.Unknown(t, gap.With("find etcd's data before you start it: ktriage explain host-etcd-data-lost")).
+				With(condition.Role, string(host.Etcd)).With(manifestKey, m.Path).Flag(condition.StartsEmpty)
+			return
+		}
 	}
 	peers, _ := checks.One(p, host.Peers)
 	switch data := disks.Etcd; {
@@ -125,8 +134,8 @@ func wouldStartEmpty(n host.Node, disks host.Disks) bool {
 
 func reportMissingData(p *checks.Pass, m host.Manifest, data *host.EtcdData) {
 	next := "its manifest lists no other member, so starting it would create an empty cluster"
-	if len(m.Args) == 0 {
-		next = "if its manifest uses that directory and lists no other member, starting it would create an empty cluster"
+	if m.Path == "" {
+		next = "its unit lists no other member, so starting it would create an empty cluster"
 	}
 	v := p.Critical(roleTarget(p, host.Etcd), "etcd's data is missing from %s on a node that was set up %s ago; %s",
 		data.Path, checks.Span(p.Now().Sub(data.Bootstrapped)), next).
@@ -136,7 +145,5 @@ func reportMissingData(p *checks.Pass, m host.Manifest, data *host.EtcdData) {
 	if recovery.Then = m.Path != ""; recovery.Then {
 		v.Remedy(holdEtcd)
 	}
-	if v.Remedy(recovery); len(m.Args) == 0 {
-		v.Flag(condition.Inferred)
-	}
+	v.Remedy(recovery)
 }

@@ -70,7 +70,7 @@ func etcdNoLeader(p *checks.Pass) {
 		return
 	}
 	t := roleTarget(p, host.Etcd)
-	if len(n.Args(host.Etcd)) == 0 {
+	if !n.HasEtcd() {
 		p.Nothing(t, "this node runs no etcd")
 		return
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/lastwords"
 	"github.com/ktriage/ktriage/internal/model/setup/graph"
+	"github.com/ktriage/ktriage/internal/parse/systemd"
 )
 
 //go:embed flag_refused.md
@@ -25,7 +26,7 @@ var FlagRefused = &checks.Check{
 	Title:     "no control-plane component rejects its flags",
 	Doc:       flagRefusedDoc,
 	Observes:  condition.ConfigInvalid,
-	Needs:     []collectors.Any{host.Nodes, host.Ends},
+	Needs:     []collectors.Any{host.Nodes, host.Ends, host.Storage},
 	Remedies: []checks.Remedy{
 		{Title: "correct the flag; the kubelet restarts the pod", Command: `vi {manifest}`, Risk: checks.Disruptive, Where: effect.Node, Effect: effect.EditManifest},
 		{
@@ -63,6 +64,10 @@ func flagRefused(p *checks.Pass) {
 			continue
 		}
 		t := roleTarget(p, r)
+		unit, isUnit := n.Unit(r)
+		if isUnit { // the journal has its earlier runs too
+			tail.Lines = systemd.LastRun(unit.Name, tail.Lines).Output
+		}
 		cause, line := tail.End()
 		if cause != lastwords.BadFlag || graph.Stable(&n, r, p.Now()) {
 			p.OK(t, "no flag error at the end of its log").Saw(host.Ends, "log", tail.Path, "", "").
@@ -70,8 +75,11 @@ func flagRefused(p *checks.Pass) {
 			continue
 		}
 		m, _ := n.Manifest(r)
-		p.Critical(t, "%s rejects its flags: %s", r, strings.TrimPrefix(oneLine(line), "Error: ")).
+		v := p.Critical(t, "%s rejects its flags: %s", r, strings.TrimPrefix(oneLine(line), "Error: ")).
 			Saw(host.Ends, "log", tail.Path, "", "").With(condition.Role, string(r)).With(manifestKey, m.Path).
 			With(reason.Exit(r, "", []string{line}).Setting())
+		if isUnit {
+			offerUnitSteps(p, v, unit, systemd.Exited)
+		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/model/cmdline"
+	"github.com/ktriage/ktriage/internal/model/provenance"
 )
 
 //go:embed flags_differ.md
@@ -51,7 +52,11 @@ func flagsDiffer(p *checks.Pass) {
 			continue
 		}
 		any = true
-		diff := differ(m.Args, ps[0].Args)
+		diff, redacted := differ(m.Args, ps[0].Args)
+		if len(diff) == 0 && len(redacted) > 0 {
+			p.OK(roleTarget(p, r), "running flags match the manifest; not compared, as redacted: %s", checks.List(redacted, 3))
+			continue
+		}
 		if len(diff) == 0 {
 			p.OK(roleTarget(p, r), "running flags match the manifest").Saw(host.Nodes, "flags", "", "", "")
 			continue
@@ -64,20 +69,21 @@ func flagsDiffer(p *checks.Pass) {
 	}
 }
 
-// differ lists the flags in which two command lines differ.
-func differ(want, got []string) []string {
+// differ lists the flags in which two command lines differ, and those that cannot be compared.
+func differ(want, got []string) (out, redacted []string) {
 	want, got = redact.Args(want), redact.Args(got) // an older capture has the values of secret flags
 	a, b := cmdline.Values(want), cmdline.Values(got)
-	var out []string
 	for name, v := range a {
 		if strings.Contains(v, "$(") {
 			continue // the kubelet fills it in
 		}
 		w, ok := b[name]
-		switch {
+		switch result := provenance.Compare(provenance.OfSetting(v), provenance.OfSetting(w)); {
 		case !ok:
 			out = append(out, fmt.Sprintf("--%s=%s is not set", name, v))
-		case v != w:
+		case result == provenance.Undecided:
+			redacted = append(redacted, "--"+name)
+		case result == provenance.Different:
 			out = append(out, fmt.Sprintf("--%s is %s, not %s", name, w, v))
 		}
 	}
@@ -87,5 +93,6 @@ func differ(want, got []string) []string {
 		}
 	}
 	slices.Sort(out)
-	return out
+	slices.Sort(redacted)
+	return out, redacted
 }

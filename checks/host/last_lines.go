@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/reason"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/parse/logline"
 )
 
@@ -15,6 +16,7 @@ import (
 // log comes before the kubelet's, unless that log is of a pod that has been replaced.
 func downReason(r host.Role, ends host.Tails, last host.Container) reason.Reason {
 	tail, _ := ends.Of(r)
+	tail.Lines = withoutSupervisor(tail.Lines)
 	kubelet, _ := ends.Of(host.Kubelet)
 	own, start := reason.Exit(r, strconv.Itoa(int(last.Exit)), tail.Lines), startError(r, kubelet)
 	replaced := strings.Contains(start, "podUID=") && !strings.Contains(start, podUID(tail.Path))
@@ -29,6 +31,14 @@ func downReason(r host.Role, ends host.Tails, last host.Container) reason.Reason
 		return quote("last log line", tail.Lines[len(tail.Lines)-1])
 	}
 	return reason.Reason{}
+}
+
+// supervisorLine matches what k0s logs under a component's name: its restarts and exits, and the envelope of an empty line.
+var supervisorLine = lazyregexp.New(`^(respawning in \S+|Restarted \(\d+\))$|^time="[^"]+" level=\w+ (msg="Failed to wait for process" )?component=`)
+
+// withoutSupervisor returns the lines that the component wrote itself.
+func withoutSupervisor(lines []string) []string {
+	return slices.DeleteFunc(slices.Clone(lines), supervisorLine().MatchString)
 }
 
 // startErrors mark the kubelet's errors about starting a pod. Its other errors about a

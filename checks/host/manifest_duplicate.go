@@ -98,8 +98,12 @@ func reportDuplicates(p *checks.Pass, n host.Node, ms []host.Manifest) {
 // runningManifest returns the manifest whose flags the process has, unless a different one has them too.
 func runningManifest(n host.Node, ms []host.Manifest) (running host.Manifest, known bool) {
 	for _, m := range ms {
-		switch ps := n.Of(m.Role); {
-		case len(ps) != 1 || len(differ(m.Args, ps[0].Args)) > 0:
+		ps := n.Of(m.Role)
+		if len(ps) != 1 {
+			continue
+		}
+		switch differences, _ := differ(m.Args, ps[0].Args); {
+		case len(differences) > 0:
 		case !known:
 			running, known = m, true
 		case m.Variant == 0 || m.Variant != running.Variant:

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	_ "embed"
 	"slices"
-	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -72,6 +71,7 @@ func manifestMissing(p *checks.Pass) {
 	for _, r := range host.Components {
 		t := roleTarget(p, r)
 		m, there := n.Manifest(r)
+		_, isUnit := n.Unit(r)
 		status := checks.Warning
 		if r == host.Etcd || r == host.APIServer {
 			status = checks.Critical
@@ -87,8 +87,13 @@ func manifestMissing(p *checks.Pass) {
 			p.Nothing(t, "the API server uses an external etcd")
 		case r == host.Etcd && distro.Named(string(n.Distribution)).Etcd.Datastore == distro.EtcdOnHost:
 			p.Nothing(t, "%s does not run etcd as a static pod", n.Distribution)
-		case len(n.Of(r)) > 0 && strings.HasSuffix(n.Of(r)[0].Cgroup, "/"+string(r)+".service"):
+		case isUnit:
 			p.Nothing(t, "%s runs as a systemd service", r)
+		case r == host.Etcd && !n.ExpectsEtcdPod() && len(n.Of(r)) > 0:
+			p.Nothing(t, "the API server uses an external etcd on this node")
+		case r == host.Etcd && !n.ExpectsEtcdPod():
+			p.Unknown(t, collectors.Gapf(collectors.Absent, "the API server uses an etcd on this node, but no manifest, systemd unit or process of it was found").
+				With("start etcd in the way that it was installed"))
 		case len(n.Of(r)) > 0:
 			p.Warn(t, "%s is running without a manifest in %s; the kubelet will not restart it", r, n.Folder).
 				Saw(host.Nodes, "manifest", "", "", "")

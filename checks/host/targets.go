@@ -44,7 +44,7 @@ func roleMarks(n host.Node, r host.Role) []string {
 		return out
 	}
 	for _, x := range host.Components {
-		if x != host.Etcd || len(n.Args(x)) > 0 {
+		if x != host.Etcd || n.HasEtcd() {
 			out = append(out, "role="+string(x))
 		}
 	}

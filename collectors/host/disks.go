@@ -12,6 +12,7 @@ type Disks struct {
 	Etcd   *EtcdData `json:"etcd,omitempty"`
 	Missed []Missed  `json:"missed,omitempty"`
 	// Emptied is set, with its Path and Bootstrapped, if etcd's data directory has neither a database nor a WAL.
+	// [Node.EtcdDataDir] says whether that directory is known to be etcd's.
 	Emptied *EtcdData `json:"emptied,omitempty"`
 }
 

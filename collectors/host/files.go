@@ -1,6 +1,10 @@
 package host
 
-import "time"
+import (
+	"time"
+
+	"github.com/ktriage/ktriage/collectors"
+)
 
 // Files are those that the control plane's command lines name.
 type Files struct {
@@ -76,4 +80,14 @@ var Flags = map[Role][]string{
 }
 
 // Named is what of these is there.
-var Named = fact[Files]("host.files", "the files that the control plane's command lines name: whether they are there, and the certificates in them", FilesURL)
+var Named = &collectors.Fact[Files]{
+	ID:      "host.files",
+	Doc:     "the files that the control plane's command lines name: whether they are there, and the certificates in them",
+	Needs:   []collectors.Any{reportedNode},
+	Targets: collectors.Single(Self),
+	Ask: func(*collectors.Snapshot, collectors.Target) []collectors.Request {
+		return []collectors.Request{{Verb: collectors.Get, URL: FilesURL}}
+	},
+	Partial: true,
+	Fold:    foldFiles,
+}

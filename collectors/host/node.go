@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/model/cmdline"
 	"github.com/ktriage/ktriage/internal/model/order"
@@ -70,6 +71,11 @@ type Node struct {
 	KubeletVersion string `json:"kubeletVersion,omitempty"`
 	// CgroupVersion is 1, which includes the hybrid layout, or 2. It is 0 if unknown, as in older captures.
 	CgroupVersion int `json:"cgroupVersion,omitempty"`
+
+	// Units are the installed systemd services of the components. [Node.Unit] says which are expected to run.
+	Units []Unit `json:"units,omitempty"`
+	// UnitsRead says that unit files were looked for. It is false in older captures.
+	UnitsRead bool `json:"unitsRead,omitempty"`
 }
 
 // Edits is what the node's journal says of the edits of ktriage fix. It has no file's content.
@@ -181,24 +187,6 @@ func byName(pod string, a, b Manifest) int {
 	return cmp.Or(rank(a)-rank(b), len(a.Path)-len(b.Path))
 }
 
-// Args is the command line of a role: of its process or, if it does not run, of
-// its manifest. So it is where several run and nobody can tell which of them is the
-// node's: the others may be of clusters within this one, with files of their own.
-func (n Node) Args(r Role) []string {
-	ps := n.Of(r)
-	if len(ps) > 1 && !ps[0].Placed || len(ps) == 0 {
-		m, planned := n.Manifest(r)
-		if !planned && r == Etcd && n.Service != nil {
-			return n.Service.Etcd
-		}
-		if !planned && r == Etcd && n.EtcdUnit != nil {
-			return n.EtcdUnit.Args
-		}
-		return m.Args
-	}
-	return ps[0].Args
-}
-
 // Flag is the value of a flag of a role, or what it is by default.
 func (n Node) Flag(r Role, name, otherwise string) string {
 	if v, ok := cmdline.Lookup(n.Args(r), name); ok {
@@ -216,10 +204,10 @@ func (n Node) ProcessName(r Role) string {
 }
 
 // IsControlPlane reports whether the node is to run a part of a control plane:
-// there is a manifest or a process of one.
+// there is a manifest, a unit or a process of one.
 func (n Node) IsControlPlane() bool {
 	for _, r := range Components {
-		if len(n.Of(r)) > 0 {
+		if _, isUnit := n.Unit(r); isUnit || len(n.Of(r)) > 0 {
 			return true
 		}
 	}
@@ -274,7 +262,17 @@ func hostsIn(value string) []string {
 }
 
 // Nodes is what runs on the node, and what should.
-var Nodes = fact[Node]("host.node", "the node's static pod manifests, the processes of its control plane, and the ports that are listened on", NodeURL)
+var Nodes = &collectors.Fact[Node]{
+	ID:      "host.node",
+	Doc:     "the node's static pod manifests and systemd units, the processes of its control plane, and the ports that are listened on",
+	Needs:   []collectors.Any{reportedNode},
+	Targets: collectors.Single(Self),
+	Ask:     askJournal,
+	Partial: true,
+	Fold:    foldNode,
+}
+
+var reportedNode = fact[Node]("host.reported-node", "the node as it was read, which has no systemd units in an older capture", NodeURL)
 
 // ParseStat reads /proc/PID/stat: the state, and the start in clock ticks since
 // the machine started.

@@ -33,7 +33,7 @@ type Service struct {
 	Port         string               `json:"port,omitempty"`     // of an API server that is part of it
 	Address      string               `json:"address,omitempty"`  // of the node, if its configuration names it
 	// Etcd is the command line that the etcd of the node has, or would have; none if it
-	// has no etcd, or one whose own process tells it.
+	// has no etcd, or one whose own process tells it. It may be made up: read it with [Node.CommandLine].
 	Etcd []string `json:"etcd,omitempty"`
 	// Data is where the node keeps what it stores elsewhere than in etcd.
 	Data string `json:"data,omitempty"`
@@ -145,6 +145,9 @@ func (n Node) Planned(r Role) (by string, ok bool) {
 	}
 	if r == Etcd && n.EtcdUnit != nil {
 		return n.EtcdUnit.File, true
+	}
+	if u, ok := n.Unit(r); ok {
+		return cmp.Or(cmp.Or(u.Files...), u.Name), true
 	}
 	if n.Service == nil { // on kops, only the API server's flags show that etcd belongs here
 		if api, ok := n.Manifest(APIServer); ok && r == Etcd && n.UsesLocalEtcd() &&

@@ -132,7 +132,9 @@ func TestNothingStartsAnEtcdThatHasLostItsData(t *testing.T) {
 					offered = offered || slices.ContainsFunc(p.Remedies, func(x report.Remedy) bool { return x.Command == c.starts })
 					t.Log(p.Check, ": ", p.Because, changes(p))
 				}
-				if first := r.Problems[0].Check; (first == "host-etcd-data-lost") != hadData || offered == hadData {
+				// Without a readable manifest the data directory is assumed. That withholds the step, and is no cause.
+				dirObserved := !strings.Contains(c.starts, manifest)
+				if first := r.Problems[0].Check; (first == "host-etcd-data-lost") != (hadData && dirObserved) || offered == hadData {
 					t.Errorf("the first problem is %s; %q is offered: %t", first, c.starts, offered)
 				}
 			})

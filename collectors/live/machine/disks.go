@@ -67,20 +67,20 @@ func (s *Source) disks(ctx context.Context) (host.Disks, *collectors.Gap) {
 	return d, nil
 }
 
-// dataDir is where etcd has its data, as the node names it; empty if no etcd
-// runs here.
+// dataDir is where etcd has its data, as the node names it; empty if no etcd runs here. An assumed directory counts only
+// if a member is found in it.
 func (s *Source) dataDir(n host.Node) string {
-	m, planned := n.Manifest(host.Etcd)
-	if dir := n.Flag(host.Etcd, "data-dir", ""); dir != "" {
-		if planned {
-			return m.OnHost(dir)
-		}
-		return dir
+	dir := n.EtcdDataDir()
+	if observed, ok := dir.Evidence(); ok {
+		return observed
 	}
-	if planned {
-		return "/var/lib/etcd"
+	if _, planned := n.Planned(host.Etcd); dir.Hint() == "" || (!planned && !n.HasEtcd()) {
+		return ""
 	}
-	return ""
+	if _, err := os.Stat(s.at(filepath.Join(dir.Hint(), "member"))); os.IsNotExist(err) {
+		return ""
+	}
+	return dir.Hint()
 }
 
 func (s *Source) place(ctx context.Context, mounts []host.MountLine, path, what string) (host.Place, error) {

@@ -45,14 +45,15 @@ func initialized(member string, created time.Time, snapDir []fs.DirEntry) time.T
 	return created
 }
 
-// emptied describes the directory in which etcd's static pod would start, if that certainly holds no member. Without
-// a manifest it is kubeadm's default, provided that exists: the kubelet creates it for the pod.
+// emptied describes the directory in which etcd would start, if that certainly holds no member. An assumed directory
+// must exist: the kubelet creates it for the pod.
 func (s *Source) emptied(n host.Node) *host.EtcdData {
 	exists := func(file string) bool {
 		_, err := os.Stat(s.at(file))
 		return !errors.Is(err, fs.ErrNotExist)
 	}
-	dir, wal := "/var/lib/etcd", ""
+	dataDir := n.EtcdDataDir()
+	dir, wal := dataDir.Hint(), n.Flag(host.Etcd, "wal-dir", "")
 	if m, planned := n.Manifest(host.Etcd); planned && m.Broken == "" {
 		inside, _ := m.Flag("data-dir")
 		if !filepath.IsAbs(inside) || m.Unmounted(inside) || m.OnOtherVolume(inside) {
@@ -60,7 +61,7 @@ func (s *Source) emptied(n host.Node) *host.EtcdData {
 		}
 		wal, _ = m.Flag("wal-dir")
 		dir, wal = m.OnHost(inside), m.OnHost(wal)
-	} else if !exists(dir) || len(n.Args(host.Etcd)) > 0 && !planned || !n.UsesLocalEtcd() {
+	} else if _, observed := dataDir.Evidence(); !observed && (dir == "" || !exists(dir) || !n.UsesLocalEtcd()) {
 		return nil
 	}
 	logs, err := os.ReadDir(s.at(cmp.Or(wal, filepath.Join(dir, "member/wal"))))

@@ -36,7 +36,7 @@ func EtcdSettings(c Config) (all []map[string]string) {
 			add(args)
 		}
 	}
-	if n.Service != nil && n.Service.Role.Whole() {
+	if n.Service != nil && n.Service.Role.Whole() && len(n.Args(host.Etcd)) > 0 {
 		add(n.Service.Etcd)
 	}
 	return all

@@ -301,7 +301,7 @@ func (s *Source) signatures() logs.Tally {
 		if last == nil && len(service.Of(string(r)).Lines) > 0 {
 			continue // it was read with the service's
 		}
-		if last == nil && r == host.Etcd && len(n.Args(r)) > 0 { // a host service
+		if _, isUnit := n.Unit(r); last == nil && (isUnit || (r == host.Etcd && n.HasEtcd())) { // a host service
 			if journal, _ := s.unit(r, signatureLines); len(journal.Lines) > 0 {
 				add(string(r), roles[r], journal.Lines, journal.Times)
 				continue

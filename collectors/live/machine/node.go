@@ -51,6 +51,10 @@ func (s *Source) readNode() host.Node {
 		n.KubeletVersion = kubeletVersion("/usr/bin/kubelet", "/usr/local/bin/kubelet") // not PATH: this runs as root
 	}
 	s.configureEtcd(&n)
+	s.units(&n)
+	if _, isUnit := n.Unit(host.APIServer); isUnit { // such a node needs no static pod directory
+		n.Missed = slices.DeleteFunc(n.Missed, func(m host.Missed) bool { return m.What == "manifests" && m.Reason == collectors.Absent })
+	}
 	s.listeners(&n)
 	if addrs, err := net.InterfaceAddrs(); err == nil {
 		for _, a := range addrs {

@@ -31,7 +31,7 @@ const (
 // peers looks whether the other members of the node's etcd can be reached.
 func (s *Source) peers(ctx context.Context) ([]host.Peer, *collectors.Gap) {
 	n := s.node()
-	if len(n.Args(host.Etcd)) == 0 {
+	if !n.HasEtcd() {
 		return nil, collectors.Gapf(collectors.OutOfScope, "this node runs no etcd")
 	}
 	if !n.InItsNetwork() {

@@ -65,7 +65,11 @@ func (s *Source) etcdIn(dir string) []string {
 	if _, err := os.Stat(s.at(path.Join(dir, "member"))); err != nil {
 		return nil
 	}
-	return s.configured([]string{string(host.Etcd), "--data-dir=" + dir, "--config-file=" + path.Join(dir, "config")}, host.Manifest{})
+	file := path.Join(dir, "config")
+	if args, ok := s.configFile(file); ok {
+		return withDefaults(args, []string{"--data-dir=" + dir, "--config-file=" + file})
+	}
+	return []string{string(host.Etcd), "--data-dir=" + dir}
 }
 
 // profile returns the distribution of this control-plane node; nil on another machine.

@@ -45,6 +45,9 @@ func (s *Source) unit(r host.Role, most int) (host.Tail, error) {
 			program = app
 		}
 	}
+	if u, ok := s.node().Unit(r); ok {
+		name = strings.TrimSuffix(u.Name, ".service")
+	}
 	t, err := s.journal(r, most, "_SYSTEMD_UNIT="+name+".service", "UNIT="+name+".service")
 	if len(t.Lines) > 0 {
 		return t, nil

@@ -32,6 +32,8 @@ type RunEvidence struct {
 	// its kubelet would not start it.
 	StartsEmpty string
 	NoManifest  bool
+	// DataDirAssumed says that only the default data directory was found empty there, and etcd may use another.
+	DataDirAssumed bool
 
 	Quorum     string // shows that a majority of the members works
 	QuorumLost bool
@@ -58,7 +60,11 @@ type Veto struct {
 // ReviewAdvice returns the veto against a remedy whose precondition the evidence contradicts.
 func ReviewAdvice(a Advice, e RunEvidence) (v Veto, vetoed bool) {
 	if a.StartsEmptyEtcd {
-		return Veto{What: "a repair that lets etcd start on " + e.StartsEmpty, Why: "its data is missing, and it would create an empty cluster"}, true
+		v = Veto{What: "a repair that lets etcd start on " + e.StartsEmpty, Why: "its data is missing, and it would create an empty cluster"}
+		if e.DataDirAssumed {
+			v.Why, v.Instead = "its default data directory has no data, so it may create an empty cluster", findDataFirst
+		}
+		return v, true
 	}
 	what, gated := effectNames[a.Effect]
 	switch {
@@ -148,6 +154,11 @@ var effectNames = map[effect.Kind]string{
 
 // The remedies that take the place of withheld ones.
 var (
+	findDataFirst = checks.Remedy{
+		Title:   "etcd's default data directory has no data: read how to find or restore it before etcd starts",
+		Command: "ktriage explain host-etcd-data-lost",
+		Risk:    checks.ReadOnly, Role: checks.Repair,
+	}
 	compareClusters = checks.Remedy{
 		Title:   "read how to rejoin the members without losing the newer data",
 		Command: "ktriage explain etcd-split-brain",

@@ -47,9 +47,11 @@ func runEvidence(s *collectors.Snapshot, all []checks.Finding, root checks.Findi
 	for _, f := range present {
 		if _, on := diagnose.Locate(f); f.Observation.Kind == condition.DataLost && !f.Observation.Logged {
 			e.Emptied, e.EmptiedElsewhere = true, e.EmptiedElsewhere || on != node
-			if f.Has(condition.StartsEmpty) {
-				e.StartsEmpty, e.NoManifest = on, len(f.Values("manifest")) == 0
-			}
+		}
+	}
+	for _, f := range all {
+		if store == "" && f.Has(condition.StartsEmpty) {
+			e.StartsEmpty, e.NoManifest, e.DataDirAssumed = f.Target.Node, len(f.Values("manifest")) == 0, f.Status == checks.Unknown
 		}
 	}
 	if store == "" { // the facts are about the main etcd

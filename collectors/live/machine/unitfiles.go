@@ -1,0 +1,133 @@
+package machine
+
+import (
+	"errors"
+	"io/fs"
+	"maps"
+	"os"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/model/cmdline"
+	"github.com/ktriage/ktriage/internal/model/etcdconf"
+	"github.com/ktriage/ktriage/internal/parse/systemd"
+)
+
+// unitDirectories are those of systemd's load path that hold services, in order of precedence (systemd.unit(5)).
+var unitDirectories = []string{
+	"/run/systemd/transient", "/etc/systemd/system", "/run/systemd/system", "/run/systemd/generator",
+	"/usr/local/lib/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system",
+}
+
+// units finds the service of each component that has no other supervisor: the one that is named after it, or else the only
+// enabled one that executes it.
+func (s *Source) units(n *host.Node) {
+	n.UnitsRead = true
+	roles := slices.DeleteFunc(slices.Clone(host.Components), func(r host.Role) bool {
+		_, inPod := n.Manifest(r)
+		return inPod || n.Service != nil
+	})
+	if len(roles) == 0 {
+		return
+	}
+	enabled := s.enabledServices()
+	executing := map[host.Role][]string{}
+	for name := range enabled {
+		unit, _, _ := s.loadUnit(name)
+		role := host.RoleOf(unit.Program())
+		executing[role] = append(executing[role], name)
+	}
+	for _, r := range roles {
+		u := s.readUnit(r, string(r)+".service")
+		if len(u.Files) == 0 && len(executing[r]) == 1 {
+			u = s.readUnit(r, executing[r][0])
+		}
+		running := slices.ContainsFunc(n.Of(r), func(p host.Process) bool { return p.UnitName() == u.Name })
+		if u.Disabled = !enabled[u.Name]; running || len(u.Files) > 0 {
+			n.Units = append(n.Units, u)
+		}
+	}
+}
+
+// enabledServices returns those that another unit wants or requires through a link, as systemctl enable makes it.
+func (s *Source) enabledServices() map[string]bool {
+	enabled := map[string]bool{}
+	for _, dir := range unitDirectories {
+		for _, links := range s.namesIn(dir, ".wants", ".requires") {
+			for _, name := range s.namesIn(path.Join(dir, links), ".service") {
+				enabled[name] = true
+			}
+		}
+	}
+	return enabled
+}
+
+// namesIn lists the entries of a directory that have one of some extensions.
+func (s *Source) namesIn(dir string, extensions ...string) (names []string) {
+	entries, _ := os.ReadDir(s.at(dir)) // most of the load path does not exist
+	for _, e := range entries {
+		if slices.Contains(extensions, path.Ext(e.Name())) {
+			names = append(names, e.Name())
+		}
+	}
+	return names
+}
+
+// loadUnit parses a unit file and its drop-ins. It returns no files if there is no such unit.
+func (s *Source) loadUnit(name string) (unit systemd.Unit, files []string, complete bool) {
+	dropIns := map[string]string{}
+	for _, dir := range slices.Backward(unitDirectories) {
+		file := path.Join(dir, name)
+		if _, err := os.Lstat(s.at(file)); err == nil {
+			files = []string{file}
+		}
+		for _, dropIn := range s.namesIn(file+".d", ".conf") {
+			dropIns[dropIn] = path.Join(file+".d", dropIn)
+		}
+	}
+	if len(files) == 0 {
+		return unit, nil, false
+	}
+	for _, dropIn := range slices.Sorted(maps.Keys(dropIns)) {
+		files = append(files, dropIns[dropIn])
+	}
+	var contents []string
+	for _, file := range files {
+		if b, err := readSome(s.at(file), smallFile); err == nil {
+			contents = append(contents, string(b))
+		}
+	}
+	return systemd.ParseUnit(name, contents...), files, len(contents) == len(files)
+}
+
+// readUnit keeps only etcd's known variables of a unit's environment, which can hold credentials.
+func (s *Source) readUnit(r host.Role, name string) host.Unit {
+	unit, files, complete := s.loadUnit(name)
+	hostname, _ := readSome(s.at("/etc/hostname"), procFile) // without it, a unit that uses %H is incomplete
+	service := unit.Resolve(strings.TrimSpace(string(hostname)), func(file string) ([]byte, error) { return readSome(s.at(file), smallFile) })
+	u := host.Unit{Role: r, Name: name, Files: append(files, service.EnvironmentFiles...), Incomplete: !complete || service.Incomplete}
+	if len(files) > 0 {
+		target, _ := os.Readlink(s.at(files[0]))
+		u.Masked = target == "/dev/null"
+	}
+	if host.RoleOf(unit.Program()) != r { // a script or a container runtime starts it
+		return u
+	}
+	if u.Args = keptArgs(r, service.Command); r != host.Etcd {
+		return u
+	}
+	u.Args = withDefaults(u.Args, etcdconf.Args(service.Environment))
+	if file, ok := cmdline.Lookup(u.Args, "config-file"); ok { // etcd then ignores all other flags and variables
+		if _, err := os.Stat(s.at(file)); !errors.Is(err, fs.ErrNotExist) {
+			u.Files = append(u.Files, file)
+		}
+		if args, read := s.configFile(file); read {
+			u.Args = keptArgs(r, append(args, "--config-file="+file))
+		} else {
+			u.Incomplete = true
+		}
+	}
+	return u
+}

@@ -1,0 +1,61 @@
+package systemd
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
+)
+
+// An Outcome is how a run of a service ended.
+type Outcome int
+
+// The outcomes.
+const (
+	NotLogged  Outcome = iota
+	Stopped            // on request, or by an exit that systemd counts as a success
+	Exited             // by itself, with an error
+	Killed             // by a signal
+	NotStarted         // systemd could not execute the program
+)
+
+// A Run is one start of a service.
+type Run struct {
+	Outcome Outcome
+	Detail  string   // systemd's message about a failure
+	Output  []string // what the program wrote
+}
+
+// jobMessage matches systemd's messages about start and stop jobs. Older releases give the unit's description without its name.
+var jobMessage = lazyregexp.New(`^(Starting|Started|Stopping|Stopped|Failed to start) .*\.$`)
+
+// setupFailures start the messages about a process that systemd could not set up.
+var setupFailures = []string{"Failed at step ", "Failed to load environment files"}
+
+// LastRun returns the latest run in the journal of a unit.
+func LastRun(unit string, lines []string) (run Run) {
+	for _, line := range lines {
+		message, bySystemd := strings.CutPrefix(line, unit+": ")
+		startsWith := func(prefix string) bool { return strings.HasPrefix(message, prefix) }
+		switch {
+		case jobMessage().MatchString(line):
+			if startsWith("Start") && run.Outcome != NotLogged {
+				run = Run{}
+			} else if startsWith("Stopping") && run.Outcome == NotLogged {
+				run.Outcome = Stopped
+			}
+		case !bySystemd:
+			run.Output = append(run.Output, line)
+		case slices.ContainsFunc(setupFailures, startsWith):
+			run = Run{Outcome: NotStarted, Detail: message}
+		case run.Outcome != NotLogged: // the first message decides: a program that is told to stop may exit with an error
+		case startsWith("Main process exited, code=exited"):
+			run.Outcome, run.Detail = Exited, message
+		case startsWith("Main process exited"), startsWith("Failed with result"):
+			run.Outcome, run.Detail = Killed, message
+		case startsWith("Deactivated successfully"), startsWith("Succeeded"):
+			run.Outcome = Stopped
+		}
+	}
+	return run
+}
