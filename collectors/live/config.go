@@ -52,6 +52,8 @@ type Config struct {
 
 	// LocalEtcds returns the settings of the etcd processes on this machine, by flag name. It may be nil.
 	LocalEtcds func() []map[string]string
+	// LocalAPIServer returns the flags of the API server on this machine, by name. It may be nil.
+	LocalAPIServer func() map[string]string
 
 	Getenv func(string) string // os.Getenv if nil
 }

@@ -67,6 +67,10 @@ type keyring struct {
 
 	profile *distro.Profile // whose usual place it is; may be nil
 	usual   bool            // it was found by the profile, not by a pod's flag
+
+	// These are set if it is that of this machine's API server.
+	servers   []string // its --etcd-servers
+	clusterCA string   // its --client-ca-file
 }
 
 // findEtcd looks for what the run has for etcd: flags, the environment, then,
@@ -96,6 +100,9 @@ func (c Config) findEtcd(hints url.Values) etcdAccess {
 	local := false
 	if hints != nil && !explicit {
 		local = a.useAny(c.hinted(hints)) || a.useUsual(c.usual())
+	}
+	if noPodsKnown := hints != nil && len(hints) == 0; noPodsKnown && !explicit && !local {
+		a.useLocalAPIServer(c)
 	}
 	skip, _ := strconv.ParseBool(c.Getenv("ETCDCTL_INSECURE_SKIP_TLS_VERIFY")) // anything else is no
 	if c.Etcd.InsecureSkipVerify || skip {
@@ -142,6 +149,7 @@ func (a *etcdAccess) setEndpoints(c Config, hints url.Values, local bool) {
 	if len(hints) == 0 {
 		choices = append(choices, choice{"an earlier member list", etcd.FromCluster, split(c.Etcd.Fallback)})
 	}
+	choices = append(choices, choice{localServerFlags, etcd.FromNode, a.files.servers})
 	if port := a.files.port(c.Etcd.Store); port != "" {
 		from, addr := "the usual address on a node with such files", "https://127.0.0.1:"+port
 		if own := c.ownEtcd(a.files.profile, port); own != "" && own != addr {

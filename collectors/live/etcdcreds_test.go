@@ -194,3 +194,20 @@ func TestCredentialsThatWereFoundAreUsedFromThenOn(t *testing.T) {
 		t.Error(gap)
 	}
 }
+
+func TestTheLocalAPIServerShowsTheWayToEtcd(t *testing.T) {
+	ca := newAuthority(t, "etcd")
+	client := ca.issue(t)
+	const server = "https://192.0.2.7:2379"
+	c := Config{Getenv: noEnv, HostRoot: t.TempDir(), LocalAPIServer: func() map[string]string {
+		return map[string]string{"etcd-servers": server, "etcd-cafile": "/srv/ca.pem", "etcd-certfile": "/srv/c.pem", "etcd-keyfile": "/srv/k.pem"}
+	}}
+	write(t, c.HostRoot, map[string][]byte{"srv/ca.pem": ca.pem, "srv/c.pem": client.cert, "srv/k.pem": client.key})
+	if a := c.findEtcd(url.Values{}); !a.credentials || strings.Join(a.endpoints, ",") != server || a.origin != "node" {
+		t.Errorf("got endpoints %v of origin %s, credentials: %t", a.endpoints, a.origin, a.credentials)
+	}
+	c.Etcd.Store = "events"
+	if a := c.findEtcd(url.Values{}); len(a.endpoints) > 0 {
+		t.Errorf("got the main etcd's endpoints %v for a separate one", a.endpoints)
+	}
+}

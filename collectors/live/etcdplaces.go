@@ -26,6 +26,25 @@ func (c Config) usual() (out []keyring) {
 	return out
 }
 
+const localServerFlags = "the flags of this machine's API server"
+
+// useLocalAPIServer takes the way to the main etcd from the API server on this machine.
+func (a *etcdAccess) useLocalAPIServer(c Config) {
+	if c.LocalAPIServer == nil || c.Etcd.Store != "" {
+		return
+	}
+	flags := c.LocalAPIServer()
+	k := keyring{
+		from: localServerFlags, root: c.HostRoot, ca: flags["etcd-cafile"], cert: flags["etcd-certfile"], key: flags["etcd-keyfile"],
+		servers: split([]string{flags["etcd-servers"]}), clusterCA: flags["client-ca-file"],
+	}
+	if k.ca == "" && k.cert == "" { // it uses no TLS
+		a.files = k
+		return
+	}
+	a.use(k)
+}
+
 // home is the directory of a distribution's files on this machine.
 func (c Config) home(p *distro.Profile) string {
 	home, _ := host.ReadConfig(p.Node.Config, func(name string) []byte {

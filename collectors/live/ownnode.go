@@ -23,6 +23,9 @@ func (s *Source) selectsOwnNode(found keyring) bool {
 	if p := found.profile; p != nil {
 		files = append([]string{distro.Path(s.config.home(p), p.Node.CA)}, files...)
 	}
+	if found.clusterCA != "" {
+		files = []string{found.clusterCA}
+	}
 	for _, file := range files {
 		own, err := readSmall(found.root, file)
 		if cas := certificates(own); err == nil && len(cas) > 0 && len(trusted) > 0 {

@@ -13,6 +13,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors/live/machine"
 	"github.com/ktriage/ktriage/internal/cli/config"
 	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/model/distro"
@@ -134,8 +135,11 @@ func (k *Kubeconfig) Rereadable() bool {
 // localNode reports whether this machine is a control-plane node of the selected
 // cluster, and its name there.
 func (k *Kubeconfig) localNode() (Membership, string) {
-	if !isControlPlane() || !k.Rereadable() {
+	if !k.Rereadable() {
 		return Foreign, ""
+	}
+	if !isControlPlane() {
+		return k.localAPIServer(machine.Config{})
 	}
 	c, err := k.ToRESTConfig()
 	if err != nil {

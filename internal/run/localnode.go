@@ -1,6 +1,7 @@
 package run
 
 import (
+	"crypto/x509"
 	"net"
 	"net/url"
 	"os"
@@ -11,6 +12,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/cert"
 
+	"github.com/ktriage/ktriage/collectors/live/machine"
 	"github.com/ktriage/ktriage/internal/model/clusterca"
 	"github.com/ktriage/ktriage/internal/model/distro"
 )
@@ -29,10 +31,7 @@ const (
 // node whose file system is at root. It sends no request, so it works during an
 // outage. The name is the one in the kubelet's certificate, if that is readable.
 func LocalNode(root string, kube *rest.Config) (m Membership, name string) {
-	trusted, err := cert.ParseCertsPEM(kube.CAData)
-	if err != nil {
-		trusted, _ = cert.CertsFromFile(kube.CAFile) // without one, nothing matches
-	}
+	trusted := trustedCAs(kube)
 	for _, p := range distro.All {
 		if p.Node.CA == "" {
 			continue
@@ -49,6 +48,38 @@ func LocalNode(root string, kube *rest.Config) (m Membership, name string) {
 		}
 	}
 	return m, ""
+}
+
+// localAPIServer is LocalNode for a machine without the files of a known distribution. It is a control-plane node if it has an
+// API server, whose flags name the certificates to compare.
+func (k *Kubeconfig) localAPIServer(c machine.Config) (m Membership, name string) {
+	flags, found := machine.APIServerFlags(c)
+	if !found {
+		return Foreign, ""
+	}
+	kube, err := k.ToRESTConfig()
+	if err != nil {
+		return Unproven, ""
+	}
+	trusted := trustedCAs(kube)
+	clientCAs, _ := cert.CertsFromFile(filepath.Join(c.Root, flags["client-ca-file"])) // without one, nothing matches
+	serving, _ := cert.CertsFromFile(filepath.Join(c.Root, flags["tls-cert-file"]))
+	signedServing := func(ca *x509.Certificate) bool { return len(serving) > 0 && serving[0].CheckSignatureFrom(ca) == nil }
+	switch compared := len(trusted) > 0 && len(clientCAs)+len(serving) > 0; {
+	case clusterca.Same(trusted, clientCAs), slices.ContainsFunc(trusted, signedServing):
+		return Member, kubeletName(filepath.Join(c.Root, distro.Kubeadm.Node.KubeletCert))
+	case !compared && isLocal(kube.Host):
+		return Unproven, ""
+	}
+	return Foreign, ""
+}
+
+func trustedCAs(kube *rest.Config) []*x509.Certificate {
+	trusted, err := cert.ParseCertsPEM(kube.CAData)
+	if err != nil {
+		trusted, _ = cert.CertsFromFile(kube.CAFile) // without one, nothing matches
+	}
+	return trusted
 }
 
 func kubeletName(file string) string {

@@ -7,6 +7,8 @@ import (
 
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/cert"
+
+	"github.com/ktriage/ktriage/collectors/live/machine"
 )
 
 // issue writes a certificate with a new key, and returns it.
@@ -50,6 +52,35 @@ func TestLocalNode(t *testing.T) {
 		got, node := LocalNode(tt.root, &rest.Config{Host: tt.server, TLSClientConfig: rest.TLSClientConfig{CAData: tt.ca}})
 		if got != tt.want || node != tt.node {
 			t.Errorf("%s: got %v %q, want %v %q", tt.name, got, node, tt.want, tt.node)
+		}
+	}
+}
+
+func TestAnAPIServerUnitMakesAControlPlaneNode(t *testing.T) {
+	root := t.TempDir()
+	own, other := filepath.Join(root, "srv/ca.pem"), filepath.Join(root, "other.pem")
+	issue(t, "kubernetes", own)
+	issue(t, "kubernetes", other)
+	const unit = "[Service]\nExecStart=/opt/kube-apiserver --client-ca-file=/srv/ca.pem\n"
+	for file, text := range map[string]string{
+		"etc/systemd/system/kube-apiserver.service": unit, "etc/systemd/system/multi-user.target.wants/kube-apiserver.service": unit, "kubeconfig": "",
+	} {
+		if err := cert.WriteCert(filepath.Join(root, file), []byte(text)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, tt := range []struct {
+		name, root, ca string
+		want           Membership
+	}{
+		{"its CA", root, own, Member},
+		{"another cluster's CA", root, other, Foreign},
+		{"no API server", t.TempDir(), own, Foreign},
+	} {
+		k := Kubeconfig{File: filepath.Join(root, "kubeconfig")}
+		k.Overrides.ClusterInfo.Server, k.Overrides.ClusterInfo.CertificateAuthority = "https://lb.example:6443", tt.ca
+		if got, _ := k.localAPIServer(machine.Config{Root: tt.root}); got != tt.want {
+			t.Errorf("%s: got %v, want %v", tt.name, got, tt.want)
 		}
 	}
 }

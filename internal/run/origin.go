@@ -93,6 +93,12 @@ func (env *Env) Connect(opts Options) (*Origin, error) {
 		Logs: opts.logBounds(), RequestTimeout: request, MaxInFlight: opts.MaxInFlight, QPS: opts.QPS,
 		Budget: opts.Budget, HostRoot: opts.HostRoot, Getenv: env.Getenv,
 		LocalEtcds: func() []map[string]string { return machine.EtcdSettings(machine.Config{Root: opts.HostRoot}) },
+		LocalAPIServer: func() (flags map[string]string) {
+			if membership != Foreign {
+				flags, _ = machine.APIServerFlags(machine.Config{Root: opts.HostRoot})
+			}
+			return flags
+		},
 	})
 	if err != nil {
 		return nil, err
