@@ -108,7 +108,7 @@ func (p *planner) defragment(chosen []MemberState, why string) error {
 		if leaders := colocatedLeaders(members, held, m.Name); len(leaders) > 0 {
 			s.Effect += fmt.Sprintf("; the leaders on its node (%s) exit if the pause exceeds %s", checks.List(leaders, 3), DefaultMaxStall)
 		}
-		if _, gap := etcd.DataDisk.Of(p.snap, target(m.Name)); gap != nil {
+		if disk, gap := etcd.DataDisk.Of(p.snap, target(m.Name)); gap != nil || disk.Assumed {
 			p.note("free disk space on %s is not checked from here: the copy needs up to %s", m.Name, checks.Bytes(int64(diskMargin*float64(db.InUse))))
 		}
 		p.add(s)

@@ -132,6 +132,8 @@ func (g *gate) disk(name string) *checks.Check {
 			p.Unknown(target(name), gap)
 		case float64(d.Free) < diskMargin*float64(st.DBSizeInUse):
 			p.Warn(target(name), "has %s free on its disk, the copy needs %s", checks.Bytes(d.Free), checks.Bytes(int64(diskMargin*float64(st.DBSizeInUse))))
+		case d.Assumed:
+			p.Info(target(name), "free disk space is unknown: its --data-dir cannot be read")
 		default:
 			p.OK(target(name), "has %s free on its disk", checks.Bytes(d.Free))
 		}

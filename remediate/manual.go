@@ -44,7 +44,7 @@ func (p *planner) etcdctl(member string) etcdctl {
 	c := etcdctl{flags: append([]string{"--endpoints=" + endpoint}, access.Etcdctl...)}
 	mounted := slices.ContainsFunc(c.flags, func(f string) bool { return strings.HasPrefix(f, "--key="+kubeadmPKI) })
 	if (access.Origin == etcd.FromNode || p.Recipe == replaceID) && mounted && access.User == "" {
-		c.exec, c.dataDir = "crictl exec $(crictl ps -q "+distro.Containers(distro.System, "etcd")+") ", "/var/lib/etcd"
+		c.exec, c.dataDir = "crictl exec $(crictl ps -q "+distro.Containers(distro.System, "etcd")+") ", etcd.DataDir(p.snap, target(member)).Hint()
 		if p.Recipe == replaceID { // the local container is the dead one
 			c.where = "   # on the node of " + member
 		}

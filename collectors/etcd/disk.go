@@ -1,18 +1,20 @@
 package etcd
 
 import (
-	"cmp"
 	"encoding/json"
 	"net"
 	"net/url"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/model/provenance"
 )
 
 // A Disk is the file system that holds a member's database, in bytes.
 type Disk struct {
 	Free int64 `json:"free"` // that root may still use
 	Size int64 `json:"size"`
+	// Assumed says that the member's data directory is not known, and this is the disk of the default one.
+	Assumed bool `json:"-"`
 }
 
 // DataDisk is the file system under each member's database, of those members
@@ -25,12 +27,22 @@ var DataDisk = &collectors.Fact[Disk]{
 	Ask: func(s *collectors.Snapshot, t collectors.Target) []collectors.Request {
 		m := member(s, t)
 		host, _, _ := net.SplitHostPort(m.Client)
-		flags, _ := CommandLines.Of(s, t)
-		dir := cmp.Or(flags["data-dir"], "/var/lib/etcd")
+		dir := DataDir(s, t).Hint()
 		return []collectors.Request{{Verb: collectors.Get, URL: "config:" + (&url.URL{Path: "/disk/" + host + dir}).EscapedPath()}}
 	},
-	Read: func(rs []collectors.Answered) (d Disk, err error) {
-		err = json.Unmarshal(rs[0].Body, &d)
-		return d, err
+	Fold: func(s *collectors.Snapshot, t collectors.Target) collectors.Folder[Disk] {
+		return collectors.Folder[Disk]{Done: func(rs []collectors.Answered) (d Disk, err error) {
+			err = json.Unmarshal(rs[0].Body, &d)
+			d.Assumed = DataDir(s, t).Kind() != provenance.Observed
+			return d, err
+		}}
 	},
+}
+
+// DataDir returns a member's --data-dir, or assumes kubeadm's default. A fact that uses it needs CommandLines.
+func DataDir(s *collectors.Snapshot, member collectors.Target) provenance.Value[string] {
+	if flags, _ := CommandLines.Of(s, member); flags["data-dir"] != "" {
+		return provenance.OfSetting(flags["data-dir"])
+	}
+	return provenance.Assume("/var/lib/etcd")
 }
