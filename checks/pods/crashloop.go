@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/collectors/etcd"
 )
 
 //go:embed crashloop.md
@@ -52,12 +53,6 @@ func crashloop(p *checks.Pass) {
 		return
 	}
 	bad, most := false, int32(0)
-	ready := map[cluster.Role]int{}
-	for _, i := range is {
-		if i.Ready {
-			ready[i.Role]++
-		}
-	}
 	for _, i := range is {
 		most = max(most, i.Restarts)
 		if i.Waiting != "CrashLoopBackOff" {
@@ -69,14 +64,24 @@ func crashloop(p *checks.Pass) {
 			last = ", last terminated with " + i.LastExit
 		}
 		p.Judge(podTarget(i), severity(i, is), "CrashLoopBackOff: %s%s; %d other %s Ready",
-			checks.Count(i.Restarts, "restart"), last, ready[i.Role], i.Role).
+			checks.Count(i.Restarts, "restart"), last, readyReplicas(i, is), i.Role).
 			Saw(cluster.Instances, "waiting", i.Waiting, "", "kubernetes-mixin KubePodCrashLooping").
 			Saw(cluster.Instances, "restarts", fmt.Sprint(i.Restarts), "", "").
-			Mark("component="+string(i.Role)).Mark("exit="+i.LastExit).With(condition.ExitCode, i.LastExitCode)
+			Mark("component="+string(i.Role)).Mark("exit="+i.LastExit).With(condition.ExitCode, i.LastExitCode).With(etcd.StoreMark, i.Store)
 	}
 	if !bad {
 		p.OK(all, "%s, none in CrashLoopBackOff; at most %s",
 			checks.Count(len(is), "control-plane pod"), checks.Count(most, "restart")).
 			Saw(cluster.Instances, "restarts", fmt.Sprint(most), "", "")
 	}
+}
+
+// readyReplicas counts the Ready instances that can take the place of one.
+func readyReplicas(i cluster.Instance, all []cluster.Instance) (n int) {
+	for _, other := range all {
+		if other.Ready && other.Role == i.Role && other.Store == i.Store {
+			n++
+		}
+	}
+	return n
 }

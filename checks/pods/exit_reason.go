@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/reason"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/lastwords"
 	"github.com/ktriage/ktriage/internal/judge/assess"
 	"github.com/ktriage/ktriage/internal/model/imagetag"
@@ -96,7 +97,7 @@ func reportStartError(p *checks.Pass, i cluster.Instance, all []cluster.Instance
 		state += ", image " + i.Image
 	}
 	v := p.Judge(podTarget(i), severity(i, all), "%s cannot start (%s)%s", i.Role, state, why.Suffix()).
-		Saw(cluster.Instances, "waiting", i.Waiting, "", "").Observes(kind).With(condition.Component, string(i.Role)).
+		Saw(cluster.Instances, "waiting", i.Waiting, "", "").Observes(kind).With(condition.Component, string(i.Role)).With(etcd.StoreMark, i.Store).
 		OnlyRemedy(checks.Remedy{
 			Title: "show the pod's state and events", Command: "kubectl -n {ns} describe pod {obj}", Risk: checks.ReadOnly,
 		})
@@ -140,12 +141,12 @@ func reportExit(p *checks.Pass, i cluster.Instance, all []cluster.Instance, tail
 		v = p.OK(t, "exited with %s, with no configuration or data error%s", i.LastExit, why.Suffix())
 	}
 	v.Saw(lastwords.Ended, "last exit", i.LastExit, "", "").Mark("lastwords").
-		With(condition.Component, string(i.Role)).With(condition.ExitCode, i.LastExitCode)
+		With(condition.Component, string(i.Role)).With(etcd.StoreMark, i.Store).With(condition.ExitCode, i.LastExitCode)
 }
 
 // severity is critical if no other instance of the component is Ready.
 func severity(i cluster.Instance, all []cluster.Instance) checks.Status {
-	if slices.ContainsFunc(all, func(o cluster.Instance) bool { return o.Role == i.Role && o.Ready }) {
+	if readyReplicas(i, all) > 0 {
 		return checks.Warning
 	}
 	return checks.Critical

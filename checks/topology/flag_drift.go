@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/judge/origin/sibling"
 	"github.com/ktriage/ktriage/internal/model/kubeadm"
+	"github.com/ktriage/ktriage/internal/model/provenance"
 )
 
 //go:embed flag_drift.md
@@ -48,11 +49,11 @@ func flagDrift(p *checks.Pass) {
 	}
 	for _, r := range slices.Sorted(maps.Keys(by)) {
 		is, t := by[r], target(string(r))
-		if len(is) < 2 {
+		if is = slices.DeleteFunc(is, func(i cluster.Instance) bool { return i.Store != "" }); len(is) < 2 {
 			p.Nothing(t, "there is one %s", r)
 			continue
 		}
-		differ := drift(is)
+		differ, redacted := drift(is)
 		heavy := slices.DeleteFunc(slices.Clone(differ), func(f string) bool { return !weighty(f) })
 		images := map[string]bool{}
 		for _, i := range is {
@@ -67,6 +68,8 @@ func flagDrift(p *checks.Pass) {
 			v = p.Info(t, "%s differ: %s", checks.Count(len(is), "instance"), describe(is, differ))
 		case len(images) > 1:
 			v = p.Info(t, "%s run %s: an upgrade is in progress or unfinished", checks.Count(len(is), "instance"), describeImages(is))
+		case len(redacted) > 0:
+			v = p.OK(t, "%s with the same image and flags; not compared, as redacted: --%s", checks.Count(len(is), "instance"), strings.Join(redacted, ", --"))
 		default:
 			v = p.OK(t, "%s with the same image and flags", checks.Count(len(is), "instance"))
 		}
@@ -95,28 +98,38 @@ func describeImages(is []cluster.Instance) string {
 }
 
 // drift lists the flags in which instances differ, where what is each one's own
-// is left out: its names and addresses.
-func drift(is []cluster.Instance) []string {
+// is left out: its names and addresses. It also lists those that cannot be compared.
+func drift(is []cluster.Instance) (differ, redacted []string) {
 	names := map[string]bool{}
 	for _, i := range is {
 		for f := range i.Flags {
 			names[f] = true
 		}
 	}
-	var out []string
 	for _, f := range slices.Sorted(maps.Keys(names)) {
 		if sibling.OwnFlag(f) {
 			continue
 		}
-		values := map[string]bool{}
+		var values []provenance.Value[string]
 		for _, i := range is {
-			values[common(i, f)] = true
+			values = append(values, comparableValue(i, f))
 		}
-		if len(values) > 1 {
-			out = append(out, f)
+		switch result := provenance.Compare(values...); {
+		case result == provenance.Different, len(compare(is, f).lacks) > 0:
+			differ = append(differ, f)
+		case result == provenance.Undecided:
+			redacted = append(redacted, f)
 		}
 	}
-	return out
+	return differ, redacted
+}
+
+// comparableValue returns a flag's value without the instance's own names.
+func comparableValue(i cluster.Instance, flag string) provenance.Value[string] {
+	if v := provenance.OfSetting(i.Flags[flag]); v.Kind() != provenance.Observed {
+		return v
+	}
+	return provenance.Observe(common(i, flag))
 }
 
 func common(i cluster.Instance, flag string) string {

@@ -35,6 +35,7 @@ func TestParseFlags(t *testing.T) {
 // documented to have, or was seen with: docs/kinds.md names where.
 func TestIdentify(t *testing.T) {
 	cp := []string{"cp-1"}
+	unlocated := Identity{Distribution: Other, Unlocated: true, Evidence: "its nodes, none of which has the role control-plane or runs a pod of it"}
 	for _, tc := range []struct {
 		git   string
 		nodes Nodes
@@ -46,9 +47,10 @@ func TestIdentify(t *testing.T) {
 		{git: "v1.33.1-gke.1", nodes: Nodes{Count: 3, ControlPlane: cp}, want: Identity{Distribution: Kubeadm, Evidence: "the role control-plane of cp-1", Assumed: true}},
 		{git: "v1.33.1-gke.1234", nodes: Nodes{Count: 3}, want: Identity{Distribution: GKE, Evidence: "its version v1.33.1-gke.1234"}},
 		{git: "v1.33.1", nodes: Nodes{Count: 3, Mark: "kubernetes.azure.com/cluster", Marked: AKS, Provider: "azure"}, want: Identity{Distribution: AKS, Evidence: "the label kubernetes.azure.com/cluster of its nodes"}},
-		{git: "v1.33.1", nodes: Nodes{Count: 3, Provider: "azure"}, want: Identity{Distribution: AKS, Evidence: "the providerID of its nodes, azure://"}},
+		{git: "v1.33.1", nodes: Nodes{Count: 3, Provider: "azure"}, want: unlocated},
 		{git: "v1.33.1", nodes: Nodes{Count: 3, Provider: "azure", ControlPlane: cp}, want: Identity{Distribution: Kubeadm, Evidence: "the role control-plane of cp-1", Assumed: true}},
-		{git: "v1.33.1", nodes: Nodes{Count: 3, Provider: "digitalocean"}, want: Identity{Distribution: Other, Away: true, Evidence: "its nodes of digitalocean, none of which has the role control-plane or runs a pod of it"}},
+		{git: "v1.33.1", nodes: Nodes{Count: 3, Provider: "digitalocean"}, want: unlocated},
+		{git: "v1.33.1", nodes: Nodes{Count: 3}, want: unlocated},
 		{git: "v1.33.1", nodes: Nodes{Count: 3}, pods: []Instance{{Pod: "etcd-a"}}, want: Identity{Distribution: Kubeadm, Evidence: "the pods of its control plane, etcd-a among them"}},
 		{git: "v1.33.1+k3s1", nodes: Nodes{Count: 1}, want: Identity{Distribution: K3s, Embedded: true, SQL: true, Evidence: "its version v1.33.1+k3s1, and no node has the role etcd"}},
 		{git: "v1.33.1+k3s1", nodes: Nodes{Count: 3, EtcdRole: true}, want: Identity{Distribution: K3s, Embedded: true, Evidence: "its version v1.33.1+k3s1"}},

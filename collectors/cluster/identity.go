@@ -37,8 +37,7 @@ type Identity struct {
 	Distribution Distribution
 	// Evidence is by what that is told, to follow "by".
 	Evidence string
-	// Away says that the control plane runs on none of the cluster's nodes, and
-	// that it is not known who keeps it.
+	// Away says that a provider without a profile runs the control plane, outside the cluster.
 	Away bool
 	// Embedded says that scheduler and controller manager run inside another
 	// process and have no pods: k3s, microk8s.
@@ -47,6 +46,8 @@ type Identity struct {
 	SQL bool
 	// Assumed says that nothing identifies the distribution, and that it is treated as kubeadm.
 	Assumed bool
+	// Unlocated says that no node or pod shows where the control plane runs, and nothing shows that a provider runs it.
+	Unlocated bool
 }
 
 func (i Identity) profile() *distro.Profile { return distro.Named(string(i.Distribution)) }
@@ -58,7 +59,7 @@ func (i Identity) Managed() bool {
 
 // Podless reports whether the control plane has no pods that are to be seen.
 func (i Identity) Podless() bool {
-	return i.Managed() || i.Embedded || i.profile().Hosting == distro.Processes
+	return i.Managed() || i.Unlocated || i.Embedded || i.profile().Hosting == distro.Processes
 }
 
 // Shared reports whether its nodes are parts of one machine, on which others work
@@ -87,6 +88,9 @@ func (i Identity) Keeper() string {
 const onServer = "run ktriage as root on an etcd node to find the client certificate, or set --etcd-endpoints, " +
 	"--etcd-cacert, --etcd-cert, --etcd-key"
 
+const locateEtcd = "run ktriage as root where the API server runs, or set --etcd-endpoints, --etcd-cacert, --etcd-cert, --etcd-key; " +
+	"if a provider runs it, set --distribution " + distro.Hosted
+
 // hides says why no pod of a role is to be seen in such a cluster; nil if there
 // should be one.
 func (i Identity) hides(r Role) *collectors.Gap {
@@ -95,6 +99,10 @@ func (i Identity) hides(r Role) *collectors.Gap {
 		return nil
 	case i.Managed():
 		return collectors.Gapf(collectors.OutOfScope, "%s keeps the %s to itself", i.Keeper(), r).Of(collectors.Hidden)
+	case i.Unlocated && r == RoleEtcd:
+		return collectors.Gapf(collectors.Absent, "etcd has no pod, and nothing shows that a provider runs it").With(locateEtcd)
+	case i.Unlocated:
+		return collectors.Gapf(collectors.OutOfScope, "the %s has no pod, so it cannot be reached", r).Of(collectors.Hidden)
 	case i.SQL && r == RoleEtcd:
 		return collectors.Gapf(collectors.OutOfScope, "%s uses a datastore other than etcd", i.Distribution)
 	case i.Embedded && r != RoleEtcd:
@@ -116,6 +124,8 @@ func (i Identity) Means() string {
 	switch {
 	case i.Managed() && i.profile().Note == "":
 		return "etcd, scheduler and controller manager are kept by " + i.Keeper() + " and not checked"
+	case i.Unlocated:
+		return "the control plane has no pods, and nothing shows that a provider runs it"
 	case i.Embedded && i.SQL:
 		return "there is no etcd, and all components are one process with one set of metrics"
 	case i.Embedded:
@@ -151,7 +161,7 @@ var openShift = &collectors.Fact[bool]{
 var WhatKind = &collectors.Fact[Identity]{
 	ID:      "cluster.identity",
 	Doc:     "the Kubernetes distribution and how it was detected",
-	Needs:   []collectors.Any{Version, NodeSummary, openShift, Instances, HowReached},
+	Needs:   []collectors.Any{Version, certificateNames, NodeSummary, openShift, Instances, HowReached},
 	Targets: collectors.Single(Self),
 	Derive: func(s *collectors.Snapshot, _ collectors.Target) (Identity, error) {
 		n, _ := NodeSummary.One(s) // a user who may not list nodes still gets what the version tells
@@ -163,13 +173,15 @@ var WhatKind = &collectors.Fact[Identity]{
 			}
 			return i, nil
 		}
-		if a, _ := HowReached.One(s); a.Distribution != "" {
+		if a, _ := HowReached.One(s); a.Distribution == distro.Hosted {
+			return Identity{Distribution: a.Distribution, Away: true, Evidence: "--distribution"}, nil
+		} else if a.Distribution != "" {
 			return identityOf(distro.Named(string(a.Distribution)), "--distribution", n), nil
 		}
 		v, gap := Version.One(s)
 		if gap != nil {
 			return Identity{}, gap
 		}
-		return identify(v, n, pods), nil
+		return identify(v, n, pods, serverNames(s)...), nil
 	},
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/ktriage/ktriage/internal/model/distro"
 	"github.com/ktriage/ktriage/internal/model/etcdconf"
 	"github.com/ktriage/ktriage/internal/model/order"
+	"github.com/ktriage/ktriage/internal/model/provenance"
 )
 
 // A Role is what a process of the control plane is.
@@ -78,6 +79,9 @@ type Instance struct {
 	// EtcdctlEnv holds the ETCDCTL_* variables of etcd's container that set etcdctl's endpoints, TLS files, output
 	// format or timeout. The value of one that comes from a ConfigMap or Secret is empty.
 	EtcdctlEnv map[string]string
+
+	// Store names the separate etcd that it is a member of, by its resource if that is known: "events". It is empty for the main etcd.
+	Store string
 }
 
 // LooseLabel marks the pods that a Source of loose evidence hands out: those
@@ -185,6 +189,7 @@ func foldInstances(*collectors.Snapshot, collectors.Target) collectors.Folder[[]
 			order.Sort(out, func(a, b Instance) int {
 				return strings.Compare(string(a.Role)+"/"+a.Pod, string(b.Role)+"/"+b.Pod)
 			})
+			markSeparateEtcds(out)
 			return out, nil
 		},
 	}
@@ -293,7 +298,13 @@ func exit(t *corev1.ContainerStateTerminated) string {
 }
 
 // ParseFlags returns the value that a component uses for each flag of its command line, or of the script that starts it.
-func ParseFlags(command []string) map[string]string { return cmdline.Values(command) }
+func ParseFlags(command []string) map[string]string {
+	flags := cmdline.Values(command)
+	for name, value := range flags {
+		flags[name] = provenance.OfSetting(value).Hint() // with one form of stand-in, whichever release made the capture
+	}
+	return flags
+}
 
 // InRole returns the instances of a role, or a gap that says why none is
 // known. That there are none to see in a cluster that hides or embeds them is

@@ -24,6 +24,8 @@ type Nodes struct {
 	Marked       Distribution      // which
 	Zones        map[string]string // of the nodes of the control plane; empty for one without a zone
 	Open         []string          // nodes of the control plane that keep no ordinary pod away
+
+	ProviderLabel string // a node label that a managed service sets; empty if none has one
 }
 
 // NodeSummary counts the nodes and names those of the control plane.
@@ -63,6 +65,13 @@ func (n *Nodes) add(o *corev1.Node) {
 		for _, label := range p.Signs.NodeLabels {
 			if _, ok := o.Labels[label]; ok && n.Mark == "" {
 				n.Mark, n.Marked = label, Distribution(p.Name)
+			}
+		}
+	}
+	if n.ProviderLabel == "" {
+		for label := range o.Labels {
+			if distro.IsProviderLabel(label) {
+				n.ProviderLabel = max(n.ProviderLabel, label) // the same one in every run
 			}
 		}
 	}

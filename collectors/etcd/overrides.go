@@ -131,6 +131,10 @@ func selectedPods(s *collectors.Snapshot) ([]cluster.Instance, *collectors.Gap) 
 	pods, gap := cluster.InRole(s, cluster.RoleEtcd)
 	store := SelectedStore(s)
 	if store == "" {
+		pods = slices.DeleteFunc(pods, func(p cluster.Instance) bool { return p.Store != "" })
+		if gap == nil && len(pods) == 0 {
+			gap = collectors.Gapf(collectors.Absent, "only a separate etcd has control-plane pods")
+		}
 		return pods, gap
 	}
 	access, _ := HowReached.One(s)

@@ -27,7 +27,7 @@ func distribution(r Run) cluster.Identity {
 		}
 		return kind
 	case given != "" && kind.Distribution != given && kind.Distribution != cluster.OpenShift:
-		return cluster.Identity{Distribution: given, Evidence: "--distribution"}
+		return cluster.Identity{Distribution: given, Evidence: "--distribution", Away: given == distro.Hosted}
 	case given != "", distro.Named(string(kind.Distribution)) != distro.Kubeadm:
 		return kind
 	case n.Distribution != "":

@@ -36,6 +36,10 @@ type Place struct {
 	Etcd string
 	// ExternalEtcd says that etcd is a host service, while the rest of the control plane runs in pods.
 	ExternalEtcd bool
+	// Units holds the systemd services of the node's components, and EtcdData etcd's data directory there, as far as they were
+	// observed. They need no quoting.
+	Units    map[string]string
+	EtcdData string
 	// Known holds the values that the target does not provide, by the names of [Values].
 	Known map[string]string
 	// Moved maps a distribution's default directories to their actual location.
@@ -241,7 +245,7 @@ func (p Place) profile() *distro.Profile { return distro.Named(string(p.Kind.Dis
 func (p Place) situation() distro.Situation {
 	return distro.Situation{
 		Hosted: p.Kind.Away, SQL: p.Kind.SQL, ExternalEtcd: p.ExternalEtcd, OnNode: p.OnNode,
-		SeparateEtcd: p.value(etcdStore) != "",
+		SeparateEtcd: p.value(etcdStore) != "", Unlocated: p.Kind.Unlocated, Units: p.Units, EtcdData: p.EtcdData,
 	}
 }
 

@@ -84,6 +84,9 @@ func addMembers(e *recovery.RunEvidence, s *collectors.Snapshot, root checks.Fin
 	pods, _ := cluster.Instances.One(s)
 	elsewhere := map[string]bool{}
 	for _, i := range pods {
+		if i.Store != "" {
+			continue
+		}
 		if i.Role == cluster.RoleEtcd && i.Node == node {
 			e.ListsItself = e.ListsItself || listsOneMember(i.Flag("initial-cluster", ""))
 		} else if i.Role == cluster.RoleEtcd && node != "" && !i.MadeUp {

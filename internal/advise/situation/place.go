@@ -42,7 +42,7 @@ func (r Run) place(f checks.Finding) command.Place {
 	pods, _ := cluster.Instances.One(s)
 	for _, i := range slices.Backward(pods) {
 		// Prefer running etcdctl in a member other than the one in trouble.
-		if i.Role == cluster.RoleEtcd && i.Ready && (p.Etcd == "" || i.Name() != f.Target.Name) {
+		if i.Role == cluster.RoleEtcd && i.Store == "" && i.Ready && (p.Etcd == "" || i.Name() != f.Target.Name) {
 			p.Etcd = i.Pod
 		}
 	}
@@ -53,6 +53,7 @@ func (r Run) place(f checks.Finding) command.Place {
 	values(p.Known).addEtcdURLs(p, n, pods)
 	p.ExternalEtcd = len(pods) > 0 &&
 		!slices.ContainsFunc(pods, func(i cluster.Instance) bool { return i.Role == cluster.RoleEtcd || i.Loose })
+	addNodeLayout(&p, n)
 	return p
 }
 
@@ -211,7 +212,7 @@ func (v values) addEtcdURLs(p command.Place, n host.Node, pods []cluster.Instanc
 			v.add("etcd-metrics-url", u+"/metrics")
 		}
 	}
-	pods = slices.DeleteFunc(slices.Clone(pods), func(i cluster.Instance) bool { return i.Role != cluster.RoleEtcd })
+	pods = slices.DeleteFunc(slices.Clone(pods), func(i cluster.Instance) bool { return i.Role != cluster.RoleEtcd || i.Store != "" })
 	if i := slices.IndexFunc(pods, func(i cluster.Instance) bool { return i.Pod == p.Etcd }); i >= 0 && !p.OnNode {
 		client(pods[i].Flag("listen-client-urls", ""))
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/judge/function"
 	"github.com/ktriage/ktriage/internal/model/entity"
@@ -28,12 +29,10 @@ func Diagnose(findings []checks.Finding, nodes ...entity.Node) Diagnosis {
 // Functions returns the status of each function of the control plane.
 func Functions(findings []checks.Finding) []function.Status {
 	var subjects []function.Subject
-	for i, store := range byStore(findings) {
+	for _, store := range byStore(findings) {
 		t := newTopology(store)
 		for _, o := range t.all {
-			s := t.subject(o)
-			s.Partial = s.Partial || i > 0
-			subjects = append(subjects, s)
+			subjects = append(subjects, t.subject(o))
 		}
 	}
 	return function.Fold(subjects)
@@ -42,8 +41,18 @@ func Functions(findings []checks.Finding) []function.Status {
 // byStore divides findings by the etcd that they are about. The main one comes first, with all other findings.
 func byStore(findings []checks.Finding) (out [][]checks.Finding) {
 	stores := map[string][]checks.Finding{"": nil}
+	storeOfPod := map[string]string{} // not every check that reports a member's pod knows its etcd
+	for _, f := range findings {
+		if store := etcd.MarkedStore(f.Marks); store != "" && f.Target.Component == collectors.Pods {
+			storeOfPod[f.Target.Name] = store
+		}
+	}
 	for _, f := range findings {
 		store := etcd.MarkedStore(f.Marks)
+		if store == "" && storeOfPod[f.Target.Name] != "" {
+			store = storeOfPod[f.Target.Name]
+			f.Marks = append(slices.Clone(f.Marks), etcd.StoreMark+"="+store)
+		}
 		stores[store] = append(stores[store], f)
 	}
 	for _, store := range slices.Sorted(maps.Keys(stores)) {

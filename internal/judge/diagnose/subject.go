@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/judge/function"
 	"github.com/ktriage/ktriage/internal/judge/trait"
 )
@@ -20,6 +21,7 @@ func (t *topology) place(f *checks.Finding, s scope) function.Subject {
 	if f.Gap == nil && f.Status != checks.OK {
 		x.Redundant, x.Partial = t.redundant(f, s), t.partial(f, s)
 	}
+	x.Partial = x.Partial || etcd.MarkedStore(f.Marks) != ""
 	return x
 }
 

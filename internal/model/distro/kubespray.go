@@ -22,6 +22,7 @@ var kubespray = &Profile{
 	},
 	Commands: over(Words{
 		"etcdctl":      "etcdctl.sh",
+		"etcd-data":    "/var/lib/etcd",
 		"args etcd":    "grep ^ETCD_ /etc/etcd.env",
 		"flags etcd":   "vi /etc/etcd.env && systemctl restart etcd # as ETCD_* variables: {2}",
 		"etc pki/etcd": "/etc/ssl/etcd/ssl",

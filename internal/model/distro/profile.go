@@ -19,11 +19,12 @@ func Named(name string) *Profile {
 	return Kubeadm
 }
 
-// Names lists the names of the profiles, sorted.
+// Names lists the names of the profiles and Hosted, sorted.
 func Names() (names []string) {
 	for _, p := range All {
 		names = append(names, p.Name)
 	}
+	names = append(names, Hosted)
 	slices.Sort(names)
 	return names
 }

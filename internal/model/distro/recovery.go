@@ -4,7 +4,7 @@ import "strings"
 
 // recoveryWords offers ktriage's own recovery where etcd is an unmodified kubeadm static pod.
 func (p *Profile) recoveryWords(s Situation) Words {
-	if p.Hosting != StaticPods || p.Commands != nil || s.ExternalEtcd || s.SeparateEtcd || s.SQL {
+	if p.Hosting != StaticPods || p.Commands != nil || s.ExternalEtcd || s.Unlocated || s.SeparateEtcd || s.SQL {
 		return Words{"remove-corrupt-member": "{etcdctl} member remove {corrupt-member}", "rejoin-guide": "{ktriage explain etcd-split-brain}"}
 	}
 	return Words{

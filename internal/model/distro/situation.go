@@ -7,6 +7,10 @@ type Situation struct {
 	ExternalEtcd bool // the control plane has pods, but etcd has none
 	SeparateEtcd bool // the command is about an etcd of --etcd-servers-overrides
 	OnNode       bool // the API server may be down
+	Unlocated    bool // the control plane has no pods, and no provider is known to run it
+
+	Units    map[string]string // the systemd services of the node's components
+	EtcdData string            // etcd's data directory on the node, if it was observed
 }
 
 // Words returns the definitions that apply in a situation, the most specific first.
@@ -18,9 +22,19 @@ func (p *Profile) Words(s Situation) []Words {
 	if s.SQL || p.Etcd.Datastore == SQL || s.SeparateEtcd {
 		out = append(out, noEtcd)
 	}
+	if s.EtcdData != "" {
+		out = append(out, Words{"etcd-data": s.EtcdData})
+	}
+	if p.Commands == nil {
+		for component, unit := range s.Units {
+			out = append(out, unitWords(component, unit))
+		}
+	}
 	switch {
 	case s.Hosted:
 		return nil
+	case s.Unlocated, p.Commands == nil && s.Units["kube-apiserver"] != "":
+		return append(out, kubeletService, anyMachine)
 	case p.Hosting != StaticPods:
 		return append(out, p.Commands)
 	case s.ExternalEtcd && p.Commands == nil:
@@ -49,23 +63,37 @@ var kubeletService = over(Words{
 }, without("of kubelet", "args kubelet", "flags kubelet", "kubeadm-manifest kubelet"))
 
 // externalEtcd applies where etcd is a systemd service, whose files could be anywhere.
-var externalEtcd = over(etcdUnit("etcd"), Words{
-	"args etcd":  onNode["args"],
-	"flags etcd": "systemctl edit --full etcd && systemctl restart etcd # {2}",
-}, without("of etcd", "etcdctl", "etcd-metrics", "kubeadm-manifest etcd",
-	"etc manifests/etcd.yaml", "etc pki/etcd/peer.crt"))
+var externalEtcd = unitWords("etcd", "etcd")
 
-func etcdUnit(unit string) Words {
+// unitWords defines the words for a component that is a systemd service, and removes those of its static pod.
+func unitWords(component, unit string) Words {
+	words := over(unitControl(component, unit), Words{
+		"args " + component:  onNode["args"],
+		"flags " + component: "systemctl edit --full " + unit + " && systemctl restart " + unit + " # {2}",
+	}, without("of "+component, "kubeadm-manifest "+component, "etc manifests/"+component+".yaml"))
+	if component == "etcd" {
+		return over(words, without("etcdctl", "etcd-metrics", "etcd-data", "etc pki/etcd/peer.crt"))
+	}
+	return words
+}
+
+func etcdUnit(unit string) Words { return unitControl("etcd", unit) }
+
+func unitControl(component, unit string) Words {
 	journal := "journalctl -u " + unit
 	return Words{
-		"logs etcd":          journal + " --since -{2}",
-		"log etcd":           journal + " -n {2}",
-		"ended etcd":         journal + " -n 50",
-		"container-log etcd": journal + " -n {2}",
-		"containers etcd":    "systemctl status " + unit + " --no-pager",
-		"restart etcd":       "systemctl restart " + unit,
+		"logs " + component:          journal + " --since -{2}",
+		"log " + component:           journal + " -n {2}",
+		"ended " + component:         journal + " -n 50",
+		"container-log " + component: journal + " -n {2}",
+		"containers " + component:    "systemctl status " + unit + " --no-pager",
+		"restart " + component:       "systemctl restart " + unit,
 	}
 }
+
+// anyMachine holds the words that depend on neither kubeadm's files nor static pods.
+var anyMachine = over(Words{"args": onNode["args"]}, Vocabulary.only(
+	"process", "pid", "kubelet", "kubelet-log", "kubelet-status", "start-kubelet", "crictl", "journalctl", "load", "disk-io", "memory-use"))
 
 // noEtcd removes the words that address the main etcd.
 var noEtcd = without("etcdctl", "etcd-metrics", "of etcd", "args etcd", "logs etcd", "log etcd", "ended etcd",

@@ -51,6 +51,14 @@ func without(words ...string) Words {
 	return d
 }
 
+func (d Words) only(words ...string) Words {
+	kept := make(Words, len(words))
+	for _, w := range words {
+		kept[w] = d[w]
+	}
+	return kept
+}
+
 // over merges definitions; the first wins.
 func over(ds ...Words) Words {
 	size := 0

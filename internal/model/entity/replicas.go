@@ -81,7 +81,7 @@ func (l *List) addMembers(s *collectors.Snapshot) {
 	stacked := slices.ContainsFunc(list.Members, func(m etcd.Member) bool { return m.Pod != "" })
 	for _, i := range pods {
 		listed := func(p *Instance) bool { return p.Pod == i.Pod || p.Node == i.Node || p.ip == i.HostIP }
-		if stacked && i.Role == cluster.RoleEtcd && i.Waiting != "" && !slices.ContainsFunc(l.Of(collectors.Etcd), listed) {
+		if stacked && i.Role == cluster.RoleEtcd && i.Store == "" && i.Waiting != "" && !slices.ContainsFunc(l.Of(collectors.Etcd), listed) {
 			p := l.add(i.Process())
 			p.Pod = i.Pod
 			p.Observe(Down)

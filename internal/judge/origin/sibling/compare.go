@@ -12,8 +12,9 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/order"
+	"github.com/ktriage/ktriage/internal/model/provenance"
 )
 
 // Flags that are each instance's own. The addresses among them still follow one pattern on most clusters.
@@ -53,7 +54,7 @@ type Difference struct {
 	Siblings            []string  // or "kubeadm", or the healthy run
 	File                string    // that has it; empty if it is known from the API only
 	Changed             time.Time // when that file was edited; zero if not since the node was set up
-	// Theirs is set if Others has a sibling's own name or address in it, and so is no value for this instance.
+	// Theirs is set if Others has a sibling's own name or address in it, or a stand-in, and so is no value for this instance.
 	Theirs bool
 	// Assumed is set if Others is kubeadm's default, and the cluster's configuration could not be read or does not cover it.
 	Assumed bool
@@ -90,7 +91,7 @@ func (f Fleet) Differences(i *Instance, healthy func(node string) bool) (out []D
 				continue // a missing flag or mount is reported as that
 			}
 			d := Difference{Aspect: a, Name: name, Value: mine.value, Others: theirs.value, File: cmp.Or(mine.file, file)}
-			d.Changed, d.Theirs = i.changes[d.File], Common("", theirs.value, others[0].own...) != theirs.value
+			d.Changed, d.Theirs = i.changes[d.File], !isTransferable(theirs.value, others[0])
 			for _, o := range others {
 				d.Siblings = append(d.Siblings, o.Node)
 			}
@@ -119,8 +120,19 @@ func (i *Instance) standsOut(a Aspect, name string, others []*Instance) bool {
 	agree := func(value func(*Instance) string) bool {
 		return !slices.ContainsFunc(others, func(o *Instance) bool { return value(o) != value(others[0]) })
 	}
-	return (agree(literal) || agree(pattern)) && !redact.HasStandIn(literal(i)+literal(others[0])) &&
+	return (agree(literal) || agree(pattern)) && differ(literal(i), literal(others[0])) &&
 		!slices.ContainsFunc(others, func(o *Instance) bool { return literal(o) == literal(i) || pattern(o) == pattern(i) })
+}
+
+// differ reports whether two values of a setting are known to differ. A redacted one is not.
+func differ(a, b string) bool {
+	return provenance.Compare(provenance.OfSetting(a), provenance.OfSetting(b)) == provenance.Different
+}
+
+// isTransferable reports whether a sibling's value can be given to another instance. It cannot if it has the sibling's own name or
+// address, or a capture's stand-in for an IP or e-mail address.
+func isTransferable(value string, sibling *Instance) bool {
+	return Common("", value, sibling.own...) == value && !healthy.IsRedacted(value)
 }
 
 // LastChange returns the file of the instance that was edited last, and when. The file is empty if only the mirror pod shows it.

@@ -64,7 +64,7 @@ type Fleet []*Instance
 func Read(l *entity.List) (f Fleet) {
 	for _, e := range l.Instances {
 		node := e.Node
-		pods := slices.DeleteFunc(slices.Clone(e.Listed), func(p entity.Listed) bool { return p.MadeUp || p.Node == "" || p.Name() != p.Node })
+		pods := slices.DeleteFunc(slices.Clone(e.Listed), func(p entity.Listed) bool { return p.MadeUp || p.Store != "" || p.Node == "" || p.Name() != p.Node })
 		role := host.Role(e.Program)
 		local := e.Host != nil && (e.Manifest != nil || !slices.Contains(host.Components, role) || len(e.Host.Of(role)) > 0)
 		if len(pods) > 0 {

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/imagetag"
 	"github.com/ktriage/ktriage/internal/model/kubeadm"
@@ -124,7 +123,7 @@ func (i *Instance) differsFrom(a Aspect, prefix string, good map[string]string, 
 	for _, name := range slices.Compact(names) {
 		value, want := own[prefix+name].value, good[name]
 		switch {
-		case slices.Contains(ignored, name), Common(name, value) == Common(name, want), redact.HasStandIn(value + want):
+		case slices.Contains(ignored, name), !differ(Common(name, value), Common(name, want)):
 		case want == kubeadm.Any && value != "", a == HostPaths && value == "":
 		case a == KubeletConfig && setup.LeavesDefault(name, value) && setup.LeavesDefault(name, want):
 		default:
