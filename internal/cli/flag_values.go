@@ -3,6 +3,7 @@ package cli
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -139,7 +140,7 @@ func (distributionValue) Type() string     { return "string" }
 func (v distributionValue) String() string { return *v.name }
 
 func (v distributionValue) Set(s string) error {
-	if s = strings.ToLower(s); s != "" && distro.Named(s).Name != s {
+	if s = strings.ToLower(s); s != "" && !slices.Contains(distro.Names(), s) {
 		return errors.New("must be one of " + strings.Join(distro.Names(), ", "))
 	}
 	*v.name = s
