@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/internal/advise/command"
 	"github.com/ktriage/ktriage/internal/advise/edit"
 	"github.com/ktriage/ktriage/internal/advise/maintain"
+	"github.com/ktriage/ktriage/internal/advise/maintain/exercise"
 	"github.com/ktriage/ktriage/internal/advise/maintain/remoteedit"
 	"github.com/ktriage/ktriage/internal/advise/maintain/txn"
 	"github.com/ktriage/ktriage/internal/cli/usererr"
@@ -34,7 +35,7 @@ func (a *app) editCommands() []*cobra.Command {
 func (a *app) openEdit(ctx context.Context, f *editFlags, e *journal.Entry) (txn.Target, error) {
 	switch e.Kind {
 	case journal.File:
-		return f.node().Open(e)
+		return a.editedNode(f).Open(e)
 	case journal.Object:
 		c, _, err := maintain.OpenCluster(ctx, a.Env, &f.source.Kube, f.stateDir)
 		if err != nil {
@@ -45,8 +46,9 @@ func (a *app) openEdit(ctx context.Context, f *editFlags, e *journal.Entry) (txn
 	return nil, fmt.Errorf("edit %s is of the unknown kind %q", e.ID, e.Kind)
 }
 
-const editExitCodes = `Exit codes: 0 done, 4 refused with nothing changed, 5 failed (the message says
-whether the previous content was restored), 64 usage error.`
+const editExitCodes = `Exit codes: 0 done (the message says whether it is verified), 4 refused with
+nothing changed, 5 failed or stopped (the message says whether the previous
+content was restored), 64 usage error.`
 
 // editFlags are the flags of the subcommands of fix. Those that reach a cluster call addReach, which has --dry-run.
 type editFlags struct {
@@ -58,6 +60,7 @@ type editFlags struct {
 	nearEnd *remoteedit.NearEnd
 
 	continueUnverified bool
+	skip               []exercise.Name
 }
 
 func (f *editFlags) addTransaction(fs *pflag.FlagSet) {

@@ -18,6 +18,10 @@ Run it as root on the node, or add --ssh to edit nodes one at a time. The
 previous content is restored if the instance does not become healthy, if
 something that worked stops working, or on Ctrl-C.
 
+The functions that the edit can break are exercised before and after it, which
+may create a temporary ConfigMap and Deployment. If one cannot be exercised,
+the edit is kept as "not verified", and --ssh asks before the next node.
+
 ` + editExitCodes
 
 func (a *app) fixManifest() *cobra.Command {
@@ -84,7 +88,7 @@ func (a *app) fixFile(kind edit.Kind, cmd *cobra.Command, ops ...edit.Op) *cobra
 }
 
 func (a *app) editFile(ctx context.Context, f *editFlags, file *edit.File) error {
-	node, r := f.node(), a.runner(f, maintain.FileJournal(f.source.HostRoot))
+	node, r := a.editedNode(f), a.runner(f, maintain.FileJournal(f.source.HostRoot))
 	// Before the plan, which finds nothing to change once a killed edit has written the file.
 	if err := r.Admit(&journal.Entry{Target: node.Target(file)}); err != nil {
 		return err
@@ -102,8 +106,8 @@ func (a *app) editFile(ctx context.Context, f *editFlags, file *edit.File) error
 	return nil
 }
 
-func (f *editFlags) node() *fileedit.Node {
+func (a *app) editedNode(f *editFlags) *fileedit.Node {
 	n := fileedit.Inspect(f.source.HostRoot)
-	n.AllowSmall = f.opts.AllowSmall
+	n.AllowSmall, n.Skip, n.Note = f.opts.AllowSmall, f.skip, a.Note
 	return n
 }

@@ -5,10 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/ktriage/ktriage/internal/advise/maintain/exercise"
 	"github.com/ktriage/ktriage/internal/advise/maintain/remoteedit"
 	"github.com/ktriage/ktriage/internal/advise/maintain/txn"
 	"github.com/ktriage/ktriage/internal/cli/usererr"
@@ -21,8 +23,20 @@ func (f *editFlags) addNodes(fs *pflag.FlagSet) {
 	fs.BoolVar(&f.opts.AllowSmall, "allow-single-member", false, "restart a healthy etcd member with fewer than three voting members; all clients pause")
 	fs.BoolVar(&f.continueUnverified, "continue-unverified", false, "with --ssh, go on to the next host after a change that could not be verified")
 	_ = fs.SetAnnotation("continue-unverified", notASetting, []string{"true"})
+	fs.Func("skip-exercise", "do not run the exercises with these `names`, as for an edit that is meant to stop one; it then ends as not verified", f.addSkipped)
+	_ = fs.SetAnnotation("skip-exercise", notASetting, []string{"true"})
 	fs.StringVar(&f.peer, remoteedit.PeerFlag, "", "be the far end of --ssh, on this `host`")
 	_ = fs.MarkHidden(remoteedit.PeerFlag)
+}
+
+func (f *editFlags) addSkipped(names string) error {
+	for name := range strings.SplitSeq(names, ",") {
+		if !slices.Contains(exercise.Names(), exercise.Name(name)) {
+			return fmt.Errorf("want one of %v", exercise.Names())
+		}
+		f.skip = append(f.skip, exercise.Name(name))
+	}
+	return nil
 }
 
 // onNodes calls local, here or on each host of --ssh. args are the command's own arguments and flags.
@@ -52,6 +66,9 @@ func (a *app) onNodes(cmd *cobra.Command, f *editFlags, args []string, local fun
 		if on, _ := cmd.Flags().GetBool(name); on {
 			args = append(args, fmt.Sprint("--", name))
 		}
+	}
+	for _, name := range f.skip {
+		args = append(args, "--skip-exercise="+string(name))
 	}
 	policy := remoteedit.Ask
 	switch {

@@ -13,6 +13,8 @@ import (
 // A Sandbox is a pod that the kubelet runs. A changed manifest gets a new one.
 type Sandbox struct {
 	ID, Namespace, Name string
+	UID                 string
+	Static              bool        // it comes from a manifest
 	Containers          []Container // newest first
 }
 
@@ -22,8 +24,8 @@ type Container struct {
 	Running, Exited bool
 }
 
-// StaticPods returns the ready sandboxes of the pods that come from manifests, newest first.
-func (c Conn) StaticPods(ctx context.Context) (pods []Sandbox, err error) {
+// Pods returns the ready sandboxes, newest first.
+func (c Conn) Pods(ctx context.Context) (pods []Sandbox, err error) {
 	sandboxes, err := c.Call(ctx, "ListPodSandbox", nil)
 	if err != nil {
 		return nil, err
@@ -31,10 +33,11 @@ func (c Conn) StaticPods(ctx context.Context) (pods []Sandbox, err error) {
 	list, err := c.Call(ctx, "ListContainers", nil)
 	containers := message(list).newestFirst(7)
 	for _, s := range message(sandboxes).newestFirst(4) {
-		if s.number(3) != 0 || s.entry(6, "kubernetes.io/config.source") != "file" {
+		if s.number(3) != 0 {
 			continue
 		}
 		pod := Sandbox{ID: string(s.one(1)), Name: string(s.one(2).one(1)), Namespace: string(s.one(2).one(3))}
+		pod.UID, pod.Static = string(s.one(2).one(2)), s.entry(6, "kubernetes.io/config.source") == "file"
 		for _, m := range containers {
 			if string(m.one(2)) == pod.ID {
 				pod.Containers = append(pod.Containers, Container{string(m.one(1)), string(m.one(3).one(1)), m.number(6) == 1, m.number(6) == 2})

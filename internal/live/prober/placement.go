@@ -33,8 +33,12 @@ type placement struct {
 func (p *probe) place(ctx context.Context) (placement, error) {
 	var nodes []corev1.Node
 	var classes []schedulingv1.PriorityClass
+	candidates := "/api/v1/nodes?limit=100"
+	if p.OnlyNode != "" {
+		candidates = "/api/v1/nodes?fieldSelector=metadata.name%3D" + p.OnlyNode
+	}
 	err := p.retry(ctx, func() (err error) {
-		if nodes, err = list[corev1.Node](ctx, p.api, "/api/v1/nodes?limit=100"); err == nil {
+		if nodes, err = list[corev1.Node](ctx, p.api, candidates); err == nil {
 			classes, err = list[schedulingv1.PriorityClass](ctx, p.api, "/apis/scheduling.k8s.io/v1/priorityclasses")
 		}
 		return err

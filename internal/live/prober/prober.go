@@ -18,6 +18,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/netip"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -48,6 +49,10 @@ func (o Options) Lifetime() time.Duration { return slowStages*o.Patience + clean
 type Prober struct {
 	Options
 	Config func() (*rest.Config, error)
+
+	// Stages, if set, are the only ones that run. OnlyNode, if set, is the only node that the canary may run on.
+	Stages   []canary.Stage
+	OnlyNode string
 
 	// Node is the node of the cluster that this process runs on, and InPod says that it runs in a
 	// pod of it. Anywhere else a cluster IP may be somebody else's address, and is not dialled.
@@ -92,6 +97,9 @@ type step struct {
 func (p *probe) plan() []*step {
 	type stages = []canary.Stage
 	s := func(stage canary.Stage, run func(context.Context) error, needs stages, after ...canary.Stage) *step {
+		if p.Stages != nil && !slices.Contains(p.Stages, stage) {
+			run = func(context.Context) error { return skipf("the probe did not include this stage") }
+		}
 		return &step{canary.Step{Stage: stage}, needs, after, run, make(chan struct{})}
 	}
 	return []*step{

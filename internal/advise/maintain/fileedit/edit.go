@@ -12,11 +12,13 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/advise/edit"
 	"github.com/ktriage/ktriage/internal/advise/edit/content"
+	"github.com/ktriage/ktriage/internal/advise/maintain/exercise"
 	"github.com/ktriage/ktriage/internal/advise/maintain/txn"
 	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/live/cri"
@@ -39,6 +41,11 @@ type Edit struct {
 	stale      map[string]bool // the sandboxes and processes that the last write has to replace
 	rejected   string          // the flag on which the instance exited before the edit
 	served     bool            // an instance was healthy with the new content
+
+	unknownFlag string    // rejected, if the program has no such flag
+	began       time.Time // before the first write
+	session     exercise.Session
+	working     []string // what the last verification saw work
 }
 
 // A record is the Data of a journal entry.
@@ -51,6 +58,7 @@ type record struct {
 	AllowSmall bool                  `json:"allowSmall,omitempty"`
 	Healthy    []string              `json:"healthy"`           // the parts that worked before the edit
 	Sandbox    string                `json:"sandbox,omitempty"` // of the pod before the edit
+	Worked     []exercise.Name       `json:"worked,omitempty"`  // the exercises that passed before the edit
 }
 
 // Open returns the edit of a journal entry.
@@ -158,7 +166,10 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 	e.before = e.observe(ctx, d)
 	if d == txn.Forward {
 		e.Healthy, e.Sandbox, e.Entry.Encrypts = e.before.healthy(), e.before[e.Pod].sandbox, e.encrypts()
-		e.rejected = cmp.Or(e.lastRejected(ctx), e.rejected)
+		e.noteRejectedFlag(ctx)
+		if err := e.checkOverrides(); err != nil {
+			return p, err
+		}
 		if e.Entry.Data, err = json.Marshal(e.record); err != nil {
 			return p, err
 		}
@@ -166,8 +177,12 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 		return txn.Preview{Notes: []string{"the files have their previous content; this only ends the edit"}}, nil
 	}
 	notes, err := e.guard(ctx, d)
-	p.Notes = slices.Concat(p.Notes, notes, e.dependents(d))
-	return p, errors.Join(err, e.checkEtcd(e.before, d))
+	warnings, exceeded := e.checkLimits(ctx, d)
+	if exceeded != nil && e.unfinished && !e.readersAreHealthy() { // there must be a way back from a broken edit
+		warnings, exceeded = []string{"WARNING: " + exceeded.Error()}, nil
+	}
+	p.Notes = slices.Concat(p.Notes, notes, e.exercisePlan(d).Notes(), warnings, e.dependents(d))
+	return p, errors.Join(err, exceeded, e.checkEtcd(e.before, d))
 }
 
 func prefixed(prefix, s string) string {
@@ -215,7 +230,7 @@ func (e *Edit) guard(ctx context.Context, d txn.Direction) (notes []string, err 
 		case in.pod.Role() == host.APIServer && in.ok() && !e.node.otherAPIServer(ctx, in.pod):
 			notes = append(notes, "WARNING: no other working API server was found; the Kubernetes API is down until this one is back")
 		case len(probes(in.pod)) == 0:
-			notes = append(notes, name+" has no HTTP probe, so it is only verified to keep running")
+			notes = append(notes, name+" has no HTTP probe, so it counts as healthy while it runs")
 		}
 	}
 	return notes, err

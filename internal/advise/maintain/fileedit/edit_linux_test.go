@@ -17,6 +17,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/live/machine"
 	"github.com/ktriage/ktriage/internal/advise/edit"
+	"github.com/ktriage/ktriage/internal/advise/maintain/exercise"
 	"github.com/ktriage/ktriage/internal/advise/maintain/fileedit/nodetest"
 	"github.com/ktriage/ktriage/internal/advise/maintain/txn"
 	"github.com/ktriage/ktriage/internal/cli/console"
@@ -37,6 +38,9 @@ type rig struct {
 	at         map[string]func() error // called when a stage is announced
 	allowSmall bool
 	restarts   int // of the kubelet
+
+	skip        []exercise.Name
+	kubeletArgs []string
 }
 
 func newRig(t *testing.T) *rig {
@@ -72,7 +76,8 @@ func (s stages) Write(b []byte) (int, error) {
 
 func (r *rig) node() *Node {
 	n := Inspect(r.Root)
-	n.steady, n.poll, n.AllowSmall = 0, time.Millisecond, r.allowSmall
+	n.steady, n.poll, n.AllowSmall = 0, 50*time.Millisecond, r.allowSmall
+	n.maxWait, n.Skip, n.kubeletArgs = 3*time.Second, r.skip, r.kubeletArgs
 	n.systemctl = func(_ context.Context, args ...string) (string, error) {
 		if args[0] == "restart" {
 			r.restarts++

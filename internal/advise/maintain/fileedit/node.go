@@ -16,6 +16,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/live/machine"
 	"github.com/ktriage/ktriage/internal/advise/edit/content"
+	"github.com/ktriage/ktriage/internal/advise/maintain/exercise"
 	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/live/cri"
 	"github.com/ktriage/ktriage/internal/live/etcdnode"
@@ -27,15 +28,21 @@ import (
 type Node struct {
 	// AllowSmall permits restarting a healthy member of an etcd cluster with fewer than three.
 	AllowSmall bool
+	// Skip lists exercises that are not to be run.
+	Skip []exercise.Name
+	// Note, if set, reports progress.
+	Note func(format string, a ...any)
 
 	root                   etcdnode.Root
 	found                  host.Node
-	manifests              string // the directory
-	kubeletConfig, kubelet string // the kubelet's configuration and kubeconfig
-	socket                 string // of the container runtime
+	manifests              string   // the directory
+	kubeletConfig, kubelet string   // the kubelet's configuration and kubeconfig
+	kubeletArgs            []string // empty if it does not run
+	socket                 string   // of the container runtime
 
 	// steady is how long everything must stay healthy. A leader that cannot renew its lease exits after 10s.
 	steady, poll time.Duration
+	maxWait      time.Duration // for an exercise to pass; 0 leaves that to the exercise
 	systemctl    func(context.Context, ...string) (string, error)
 }
 
@@ -45,6 +52,7 @@ func Inspect(root string) *Node {
 	n.found, n.socket = machine.Describe(machine.Config{Root: root})
 	n.kubeletConfig = n.found.Flag(host.Kubelet, "config", "/var/lib/kubelet/config.yaml")
 	n.kubelet = n.found.Flag(host.Kubelet, "kubeconfig", unfinished.ConfigDir+"/kubelet.conf")
+	n.kubeletArgs = n.found.Args(host.Kubelet)
 	n.manifests = path.Clean(n.found.Folder)
 	if root != "" {
 		n.systemctl = nil // it would address the wrong machine

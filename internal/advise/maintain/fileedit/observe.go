@@ -136,10 +136,10 @@ func (n *Node) instances(ctx context.Context, pods ...*content.Pod) ([]part, err
 		parts[i].pod = p
 	}
 	return parts, n.runtime(func(conn cri.Conn) error {
-		sandboxes, err := conn.StaticPods(ctx)
+		sandboxes, err := conn.Pods(ctx)
 		for _, s := range sandboxes {
 			i := slices.IndexFunc(pods, func(p *content.Pod) bool {
-				return s.Name == p.Name+"-"+n.nodeName(sandboxes) && s.Namespace == cmp.Or(p.Namespace, "default")
+				return s.Static && s.Name == p.Name+"-"+n.nodeName(sandboxes) && s.Namespace == cmp.Or(p.Namespace, "default")
 			})
 			if i < 0 || parts[i].sandbox != "" {
 				continue
@@ -156,8 +156,17 @@ func (n *Node) instances(ctx context.Context, pods ...*content.Pod) ([]part, err
 	})
 }
 
+// sandboxes returns all pods that run on the node.
+func (n *Node) sandboxes(ctx context.Context) (all []cri.Sandbox, err error) {
+	ctx, cancel := context.WithTimeout(ctx, 2*askWithin)
+	defer cancel()
+	err = n.runtime(func(conn cri.Conn) (err error) { all, err = conn.Pods(ctx); return err })
+	return all, err
+}
+
 // nodeName returns what the kubelet appends to the names of static pods. A prefix would take etcd-events for etcd.
 func (n *Node) nodeName(sandboxes []cri.Sandbox) string {
+	sandboxes = slices.DeleteFunc(slices.Clone(sandboxes), func(s cri.Sandbox) bool { return !s.Static })
 	name := strings.ToLower(n.found.Flag(host.Kubelet, "hostname-override", n.found.Name))
 	for _, s := range sandboxes {
 		if strings.HasSuffix(s.Name, "-"+name) {
@@ -183,10 +192,10 @@ func startedWith(args []string, pod *content.Pod) bool {
 	return args == nil || slices.EqualFunc(args, want, func(a, w string) bool { return a == w || strings.Contains(w, "$") })
 }
 
-// probes returns the HTTP requests of the kubelet's liveness and readiness probes.
+// probes returns the HTTP requests of the kubelet's startup, liveness and readiness probes.
 func probes(pod *content.Pod) (requests []*http.Request) {
 	c := pod.Container()
-	for _, p := range []*corev1.Probe{c.LivenessProbe, c.ReadinessProbe} {
+	for _, p := range []*corev1.Probe{c.LivenessProbe, c.ReadinessProbe, c.StartupProbe} {
 		if p == nil || p.HTTPGet == nil || !pod.Spec.HostNetwork {
 			continue
 		}
@@ -316,6 +325,10 @@ func send(ctx context.Context, t http.RoundTripper, r *http.Request) ([]byte, er
 	if resp.StatusCode >= http.StatusBadRequest {
 		_, failed, _ := strings.Cut(string(body), "[-]") // the first failed check
 		failed, _, _ = strings.Cut(failed, "\n")
+		var etcdHealth struct{ Health, Reason string }
+		if json.Unmarshal(body, &etcdHealth) == nil && etcdHealth.Health != "" {
+			failed = etcdHealth.Reason
+		}
 		return nil, fmt.Errorf("%s returns %s%s", r.URL.Redacted(), resp.Status, prefixed(": ", failed))
 	}
 	return body, err

@@ -25,10 +25,50 @@ import (
 // maxExits ends the wait early. One or two exits can be bad luck, such as a port that is still in use.
 const maxExits = 3
 
-// Verify implements txn.Target.
+// Verify implements txn.Target. The node must be healthy before the exercises, and have the same processes after them.
 func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
 	last := errors.New("nothing could be observed")
-	var since time.Time
+	for {
+		e.working = nil
+		healthy, since, err := e.awaitHealthy(ctx, d, last)
+		if err != nil {
+			return err
+		}
+		verdict := e.verifyFunctions(ctx, d, healthy, since)
+		if errors.Is(ctx.Err(), context.Canceled) || (verdict != nil && !errors.As(verdict, new(*txn.NotVerified))) {
+			return verdict
+		}
+		if last = e.checkUnchanged(context.WithoutCancel(ctx), d, healthy); last == nil {
+			return verdict
+		}
+	}
+}
+
+// checkUnchanged returns an error if the files, or a part that was healthy in a view, are no longer as they were.
+func (e *Edit) checkUnchanged(ctx context.Context, d txn.Direction, healthy view) error {
+	if e.isOverwritten(ctx, d) {
+		return txn.ErrChanged
+	}
+	now := e.observe(ctx, d)
+	for _, name := range e.needed(d, healthy) {
+		switch {
+		case !now[name].ok():
+			return fmt.Errorf("%s is not healthy: %s", name, cmp.Or(now[name].problem, "it is gone"))
+		case now[name].process != healthy[name].process:
+			return fmt.Errorf("%s restarted during the exercises", name)
+		}
+	}
+	return nil
+}
+
+func (e *Edit) isOverwritten(ctx context.Context, d txn.Direction) bool {
+	s, err := e.State(ctx)
+	return err == nil && (s == txn.Changed || (d == txn.Forward && s != txn.After))
+}
+
+// awaitHealthy waits until the needed parts have restarted and stayed healthy, and returns since when they have.
+// It returns last if there is no time to look.
+func (e *Edit) awaitHealthy(ctx context.Context, d txn.Direction, last error) (_ view, since time.Time, _ error) {
 	var processes, quote string
 	exited := map[string]bool{}
 	for ; ctx.Err() == nil; sleep(ctx, e.node.poll) {
@@ -36,8 +76,8 @@ func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
 		if ctx.Err() != nil {
 			break
 		}
-		if s, err := e.State(ctx); err == nil && (s == txn.Changed || d == txn.Forward && s != txn.After) {
-			return txn.ErrChanged
+		if e.isOverwritten(ctx, d) {
+			return nil, since, txn.ErrChanged
 		}
 		waiting, now, exits := "", "", 0
 		var problem error
@@ -76,10 +116,10 @@ func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
 					said = e.node.kubeletLog(ctx).About(name)
 				}
 				if own && d == txn.Forward && e.uncovers(said) {
-					return notVerified(fmt.Sprintf("%s no longer fails on the edited flag, but on another: %s; run ktriage doctor again", name, said))
+					return nil, since, notVerified(fmt.Sprintf("%s no longer fails on the edited flag, but on another: %s; run ktriage doctor again", name, said))
 				}
 				if own && exits >= maxExits && d == txn.Forward {
-					return fmt.Errorf("%s exited %d times%s", name, exits, prefixed(": ", said))
+					return nil, since, fmt.Errorf("%s exited %d times%s", name, exits, prefixed(": ", said))
 				}
 				problem = fmt.Errorf("%w%s", problem, prefixed("; last error: ", said))
 			}
@@ -92,12 +132,12 @@ func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
 			last, since, processes = fmt.Errorf("the node had not stayed healthy for %s", e.node.steady), time.Now(), now
 		case time.Since(since) < e.node.steady:
 		case waiting != "":
-			return notVerified(waiting)
+			return nil, since, notVerified(waiting)
 		default:
-			return nil
+			return v, since, nil
 		}
 	}
-	return last
+	return nil, since, last
 }
 
 func notVerified(reasons ...string) error { return &txn.NotVerified{Reasons: reasons} }
@@ -113,14 +153,16 @@ func (e *Edit) uncovers(lastError string) bool {
 		e.rejected != "" && e.rejected != m[1]
 }
 
-// lastRejected returns the flag on which the pod's container last exited, or "".
-func (e *Edit) lastRejected(ctx context.Context) string {
+// noteRejectedFlag remembers the flag on which the pod's container last exited.
+func (e *Edit) noteRejectedFlag(ctx context.Context) {
 	if in := e.before[e.Pod]; !in.ok() && len(in.runs) > 0 {
 		if m := rejectedFlag().FindStringSubmatch(e.node.lastError(ctx, in.runs[0])); m != nil {
-			return m[1]
+			e.rejected = m[1]
+			if !strings.HasPrefix(m[0], "invalid argument") {
+				e.unknownFlag = m[1]
+			}
 		}
 	}
-	return ""
 }
 
 func sleep(ctx context.Context, d time.Duration) {

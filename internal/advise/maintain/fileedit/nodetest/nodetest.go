@@ -1,7 +1,8 @@
 // Package nodetest runs the static pods of a directory tree as a kubelet and its container runtime would, without processes.
 //
 // A pod's flags script it: with --crash its container exits (on --first, if it has that too), with --unready its probe fails, with --break=POD that
-// pod's probe fails, and with --ignored the kubelet keeps the earlier pod.
+// pod's probe fails, and with --ignored the kubelet keeps the earlier pod. With --fill, etcd raises NOSPACE for good.
+// The API server follows a few real settings: see serveAPI.
 package nodetest
 
 import (
@@ -34,7 +35,10 @@ type Node struct {
 	mu       sync.Mutex
 	serial   int
 	pods     map[string]*pod
-	members  []bool // the health of the other etcd members
+	members  []bool                       // the health of the other etcd members
+	stored   map[string][]json.RawMessage // by the path of their collection
+	leader   string
+	alarm    bool
 }
 
 type pod struct {
@@ -46,7 +50,7 @@ func (p *pod) has(flag string) bool { return slices.Contains(p.Args(), flag) }
 
 // Start writes a node's files below root, with a healthy pod for each name, and serves it.
 func Start(root string, names ...string) (*Node, error) {
-	n := &Node{Root: root, pods: map[string]*pod{}}
+	n := &Node{Root: root, pods: map[string]*pod{}, stored: map[string][]json.RawMessage{}, leader: "cp-1"}
 	if err := n.Write("/run/containerd/config", ""); err != nil {
 		return nil, err
 	}
@@ -57,13 +61,15 @@ func Start(root string, names ...string) (*Node, error) {
 	server := grpc.NewServer()
 	runtimeapi.RegisterRuntimeServiceServer(server, n)
 	go server.Serve(l)
-	n.web, n.api = httptest.NewServer(n), httptest.NewTLSServer(n)
+	n.web, n.api = httptest.NewServer(n), httptest.NewTLSServer(http.HandlerFunc(n.serveAPI))
 	n.Close = func() { server.Stop(); n.web.Close(); n.api.Close() }
 	kubeconfig := "clusters:\n- name: c\n  cluster:\n    insecure-skip-tls-verify: true\n    server: " + n.api.URL +
 		"\ncontexts:\n- {name: c, context: {cluster: c, user: u}}\ncurrent-context: c\nusers:\n- {name: u, user: {token: hunter2}}\n"
 	for file, text := range map[string]string{
 		"/etc/hostname": "cp-1", "/var/lib/etcd/member/wal/0.wal": "",
 		"/etc/kubernetes/kubelet.conf": kubeconfig, "/etc/kubernetes/scheduler.conf": kubeconfig,
+		"/etc/kubernetes/admin.conf": strings.Replace(kubeconfig, "hunter2", adminToken, 1),
+		"/var/lib/kubelet/pods/web-uid/volumes/kubernetes.io~projected/kube-api-access-x/token": podToken,
 		"/var/lib/kubelet/config.yaml": fmt.Sprintf("kind: KubeletConfiguration\nhealthzPort: %d\n", n.port()),
 		"/var/log/first.log":           "2026-01-02T03:04:05.000000000Z stderr F Error: unknown flag: --first\n",
 		"/var/log/crash.log":           "2026-01-02T03:04:05.000000000Z stderr F Error: unknown flag: --crash\n",
@@ -78,7 +84,7 @@ func Start(root string, names ...string) (*Node, error) {
 
 func (n *Node) port() int { return n.web.Listener.Addr().(*net.TCPAddr).Port }
 
-// API returns the URL of the API server, which accepts any path below it but /wrong.
+// API returns the URL of the API server, which also serves below /right, and fails below /wrong.
 func (n *Node) API() string { return n.api.URL }
 
 // Write writes a file of the node.
@@ -92,9 +98,10 @@ func (n *Node) Manifest(name string, flags ...string) string {
 	program := strings.TrimSuffix(name, "-events")
 	switch program {
 	case "etcd":
-		flags = append(flags, "--name=cp-1", "--data-dir=/var/lib/etcd", "--initial-advertise-peer-urls="+n.web.URL)
+		flags = append(flags, "--name=cp-1", "--data-dir=/var/lib/etcd", "--initial-advertise-peer-urls="+n.web.URL,
+			"--listen-client-urls="+n.web.URL, "--listen-metrics-urls="+n.web.URL)
 	case "kube-apiserver":
-		flags = append(flags, "--etcd-servers="+n.web.URL)
+		flags = append(flags, "--etcd-servers="+n.web.URL, fmt.Sprint("--secure-port=", n.api.Listener.Addr().(*net.TCPAddr).Port))
 	case "kube-scheduler":
 		flags = append(flags, "--kubeconfig=/etc/kubernetes/scheduler.conf")
 	}
@@ -141,7 +148,9 @@ func (n *Node) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	for i, healthy := range n.members {
 		members = append(members, map[string]any{"name": fmt.Sprint("cp-", i+2), "clientURLs": []string{fmt.Sprint(n.web.URL, "/", healthy)}})
 	}
-	if failed {
+	if kind == "health" && n.alarm {
+		http.Error(w, `{"health":"false","reason":"ALARM NOSPACE"}`, http.StatusServiceUnavailable)
+	} else if failed {
 		http.Error(w, "[-]ping failed", http.StatusInternalServerError)
 	} else if kind == "members" {
 		json.NewEncoder(w).Encode(members)
@@ -165,6 +174,7 @@ func (n *Node) sync() {
 		} else {
 			p.sandbox = n.id()
 		}
+		n.alarm = n.alarm || p.Flag("fill") != ""
 		if p.container == "" || p.has("--crash") {
 			p.container = n.id()
 		}
@@ -177,7 +187,9 @@ func (n *Node) ListPodSandbox(context.Context, *runtimeapi.ListPodSandboxRequest
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.sync()
-	out := new(runtimeapi.ListPodSandboxResponse)
+	out := &runtimeapi.ListPodSandboxResponse{Items: []*runtimeapi.PodSandbox{
+		{Id: "web", Metadata: &runtimeapi.PodSandboxMetadata{Name: "web", Namespace: "shop", Uid: "web-uid"}},
+	}}
 	for _, p := range n.pods {
 		out.Items = append(out.Items, &runtimeapi.PodSandbox{
 			Id: p.sandbox, Metadata: &runtimeapi.PodSandboxMetadata{Name: p.Name + "-cp-1", Namespace: p.Namespace},
@@ -220,6 +232,12 @@ func (n *Node) ContainerStatus(_ context.Context, in *runtimeapi.ContainerStatus
 		}
 	}
 	return nil, errors.New("no such container")
+}
+
+// ContainerStats gives every container a working set of 300 MiB.
+func (n *Node) ContainerStats(context.Context, *runtimeapi.ContainerStatsRequest) (*runtimeapi.ContainerStatsResponse, error) {
+	memory := &runtimeapi.MemoryUsage{WorkingSetBytes: &runtimeapi.UInt64Value{Value: 300 << 20}}
+	return &runtimeapi.ContainerStatsResponse{Stats: &runtimeapi.ContainerStats{Memory: memory}}, nil
 }
 
 // StopContainer implements the runtime service.

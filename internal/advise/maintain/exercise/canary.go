@@ -1,0 +1,49 @@
+package exercise
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/rest"
+
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/live/prober"
+	"github.com/ktriage/ktriage/internal/model/canary"
+)
+
+// stagePatience is for one stage of the canary, which takes a second or two on a healthy cluster.
+const stagePatience = 20 * time.Second
+
+// runCanary runs some stages of the canary of doctor --probe.
+func (s *Session) runCanary(ctx context.Context, t Target, stages []canary.Stage) canary.Result {
+	p := prober.Prober{
+		Options: prober.Options{Namespace: metav1.NamespaceDefault, Patience: s.limit(stagePatience)},
+		Config:  func() (*rest.Config, error) { return t.config(Admin) },
+		Stages:  append(stages, canary.Swept),
+	}
+	if t.PinCanary {
+		p.OnlyNode = t.Node
+	}
+	result := p.Run(ctx)
+	if result.Left != "" && s.Note != nil {
+		s.Note("objects with the label %s may remain in namespace %s, until the next edit or probe: %s", collectors.CanaryLabel, result.Namespace, result.Left)
+	}
+	return result
+}
+
+// canaryResult returns the result of the first stage that is not done.
+func canaryResult(result canary.Result, stages []canary.Stage) error {
+	for _, stage := range stages {
+		switch step := result.Step(stage); step.Outcome {
+		case canary.Done:
+		case canary.Skipped:
+			return unavailable{errors.New(step.Detail)}
+		default:
+			return fmt.Errorf("%s: %s", stage, step.Detail)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,162 @@
+package exercise
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/ktriage/ktriage/internal/model/canary"
+)
+
+// A Session runs the exercises of one edit, and remembers what it saw before the write.
+type Session struct {
+	// Poll is the pause between attempts. MaxWait, if set, shortens every wait.
+	Poll, MaxWait time.Duration
+	// Note, if set, tells the operator of objects that could not be deleted.
+	Note func(format string, a ...any)
+
+	before     map[Name]error
+	restarted  time.Time // zero before the write
+	aggregated []string
+	pods       map[types.UID]podState
+}
+
+// Baseline runs each exercise once, and returns those that work.
+func (s *Session) Baseline(ctx context.Context, t Target, names []Name) (working []Name) {
+	s.before = s.round(ctx, t, selected(names))
+	for _, d := range selected(names) {
+		if s.before[d.name] == nil {
+			working = append(working, d.name)
+		}
+	}
+	return working
+}
+
+// A Verdict is what the exercises showed after a write.
+type Verdict struct {
+	// Regression is set if something worked before and does not now. The other fields are then incomplete.
+	Regression *Regression
+	// Unverified says what was not seen to work, and why.
+	Unverified []string
+	// Working has the titles of the exercises that passed.
+	Working []string
+}
+
+// A Regression is an exercise that a write has broken.
+type Regression struct {
+	Name  Name
+	title string
+	cause error
+}
+
+func (r *Regression) Error() string {
+	return fmt.Sprintf("%s worked before, and now fails: %v", r.title, r.cause)
+}
+
+// Verify runs a plan on processes that have been running since a time.
+func (s *Session) Verify(ctx context.Context, t Target, plan Plan, restarted time.Time) Verdict {
+	s.restarted = restarted
+	verdict := Verdict{Unverified: slices.Clone(plan.Unseen)}
+	for _, current := range []phase{requests, workload, aftermath} {
+		group := slices.DeleteFunc(selected(plan.Names()), func(d definition) bool {
+			// The edit is not about it, and cannot make it worse.
+			irrelevant := failed(s.before[d.name]) && !slices.Contains(plan.Required, d.name)
+			return d.phase != current || irrelevant
+		})
+		results, regression := s.settle(ctx, t, group)
+		if regression != nil {
+			return Verdict{Regression: regression}
+		}
+		for _, d := range group {
+			switch result := results[d.name]; {
+			case result == nil:
+				verdict.Working = append(verdict.Working, d.title)
+			case failed(result):
+				verdict.Unverified = append(verdict.Unverified, fmt.Sprintf("%s fails, and was not seen to work before: %v", d.title, result))
+			case slices.Contains(plan.Required, d.name) || (s.workedBefore(d.name) && d.name != Leadership):
+				verdict.Unverified = append(verdict.Unverified, fmt.Sprintf("%s was not exercised: %v", d.title, result))
+			}
+		}
+	}
+	return verdict
+}
+
+func (s *Session) workedBefore(name Name) bool {
+	result, tried := s.before[name]
+	return tried && result == nil
+}
+
+// settle repeats each exercise while it may still be recovering from the restart. It ends at the first regression.
+func (s *Session) settle(ctx context.Context, t Target, pending []definition) (map[Name]error, *Regression) {
+	results := map[Name]error{}
+	for _, d := range pending {
+		results[d.name] = Unavailable("--timeout has passed")
+	}
+	for began := time.Now(); len(pending) > 0; {
+		if ctx.Err() == nil {
+			latest := s.round(ctx, t, pending)
+			// A request that the timeout cut short shows nothing, and having no answer does not undo a failure.
+			maps.DeleteFunc(latest, func(name Name, result error) bool {
+				return result != nil && (ctx.Err() != nil || (!failed(result) && failed(results[name])))
+			})
+			maps.Copy(results, latest)
+		}
+		var again []definition
+		for _, d := range pending {
+			result := results[d.name]
+			isLate := ctx.Err() != nil || time.Since(began) >= s.limit(d.settles)
+			mayRecover := failed(result) || (result != nil && s.workedBefore(d.name) && d.name != Leadership)
+			switch {
+			case isLate && failed(result) && s.workedBefore(d.name):
+				return nil, &Regression{d.name, d.title, result}
+			case !isLate && mayRecover:
+				again = append(again, d)
+			}
+		}
+		if pending = again; len(pending) > 0 {
+			select {
+			case <-ctx.Done():
+			case <-time.After(s.Poll):
+			}
+		}
+	}
+	return results, nil
+}
+
+func (s *Session) limit(wait time.Duration) time.Duration {
+	if s.MaxWait > 0 {
+		return min(wait, s.MaxWait)
+	}
+	return wait
+}
+
+// round runs exercises once, all at the same time. They share one canary.
+func (s *Session) round(ctx context.Context, t Target, group []definition) map[Name]error {
+	var stages []canary.Stage
+	for _, d := range group {
+		stages = append(stages, d.stages...)
+	}
+	probe := sync.OnceValue(func() canary.Result { return s.runCanary(ctx, t, stages) })
+	errs := make([]error, len(group))
+	var wg sync.WaitGroup
+	for i, d := range group {
+		wg.Go(func() {
+			if d.run != nil {
+				errs[i] = d.run(s, ctx, t)
+			} else {
+				errs[i] = canaryResult(probe(), d.stages)
+			}
+		})
+	}
+	wg.Wait()
+	results := map[Name]error{}
+	for i, d := range group {
+		results[d.name] = errs[i]
+	}
+	return results
+}

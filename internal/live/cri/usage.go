@@ -1,0 +1,30 @@
+package cri
+
+import (
+	"context"
+	"errors"
+	"fmt"
+)
+
+// WorkingSet returns the bytes of memory that a running container uses.
+func (c Conn) WorkingSet(ctx context.Context, id string) (uint64, error) {
+	b, err := c.Call(ctx, "ContainerStats", request(id, 0))
+	used := message(b).one(1).one(3).one(2).number(1) // stats.memory.working_set_bytes.value
+	if err == nil && used == 0 {
+		err = errors.New("no memory statistics")
+	}
+	return used, err
+}
+
+// ImageFilesystem returns a directory on the file system that holds the images.
+func (c Conn) ImageFilesystem(ctx context.Context) (string, error) {
+	var b []byte
+	if err := c.Invoke(ctx, "/runtime.v1.ImageService/ImageFsInfo", []byte(nil), &b); err != nil {
+		return "", fmt.Errorf("ImageFsInfo: %w", err)
+	}
+	dir := string(message(b).one(1).one(2).one(1)) // image_filesystems.fs_id.mountpoint
+	if dir == "" {
+		return "", errors.New("no image file system")
+	}
+	return dir, nil
+}
