@@ -126,6 +126,12 @@ GENERATEFLAGS ?=
 generated: build
 	cd lab && $(GO) run ./cmd/lab generate -seed $(SEED) -breaking $(BREAKING) $(if $(BEFORE),-ktriage before=$(abspath $(BEFORE))) -ktriage $(CURDIR)/$(BIN) $(if $(DURING),-for $(DURING)) $(GENERATEFLAGS) -o ../docs/validation/generated.md
 
+## Make seeded changes with ktriage fix, and fail if one is both verified and broken. Writes docs/validation/edits.md.
+## It takes SEED, BREAKING, DURING and GENERATEFLAGS.
+.PHONY: generated-edits
+generated-edits: build
+	cd lab && $(GO) run ./cmd/lab generate -fix -seed $(SEED) -breaking $(BREAKING) -ktriage $(CURDIR)/$(BIN) $(if $(DURING),-for $(DURING)) $(GENERATEFLAGS) -o ../docs/validation/edits.md
+
 ## Compare ktriage pending with the real kube-scheduler, and apply the changes that it proposes.
 ## Writes docs/validation/pending-differential.md.
 ##   CASES=2000         pods behind a real API server; the scheduler as a library gets ten times as many

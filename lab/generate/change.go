@@ -77,6 +77,8 @@ type Change struct {
 	Restart []string
 	// Recreate has the label selectors of the pods in kube-system that have to read it.
 	Recreate []string
+	// Fix has the arguments of ktriage fix that make the same change, if it can.
+	Fix []string
 }
 
 // A NodeFile is a regular file on a node.

@@ -54,7 +54,13 @@ func (n Node) flagChanges(seed Seed) []Change {
 		for i, arg := range p.Pod.Spec.Containers[0].Command {
 			if strings.HasPrefix(arg, "--") {
 				add(p.program(), arg, func(l Label, args ...string) Change {
-					return n.editPod(l, p, func(c *corev1.Container) { c.Command = slices.Replace(c.Command, i, i+1, args...) })
+					change := n.editPod(l, p, func(c *corev1.Container) { c.Command = slices.Replace(c.Command, i, i+1, args...) })
+					name, _, _ := strings.Cut(arg[2:], "=")
+					change.Fix = []string{"manifest", p.program(), "--remove-flag", name}
+					if len(args) > 0 {
+						change.Fix = []string{"manifest", p.program(), "--set-flag", args[0][2:]}
+					}
+					return change
 				})
 			}
 		}
@@ -145,12 +151,19 @@ func (n Node) settingChanges(seed Seed) []Change {
 		}
 		if !s.unset() {
 			l := label(KubeletSetting, name+"/drop", "the kubelet without "+name, names)
-			out = append(out, n.rewrite(l, file, s.without(text), kubelet))
+			change := n.rewrite(l, file, s.without(text), kubelet)
+			change.Fix = []string{"kubelet-config", "--remove", s.fieldPath()}
+			out = append(out, change)
 		}
 		if values := wrongValues(name, s.text(), n.siblings); len(values) > 0 {
 			wrong := pick(seed, name, values)
 			l := label(KubeletSetting, name+"/alter", fmt.Sprintf("the kubelet with %s: %s, not %s", name, wrong, s.text()), names)
-			out = append(out, n.rewrite(l, file, s.with(text, wrong), kubelet))
+			change := n.rewrite(l, file, s.with(text, wrong), kubelet)
+			if _, isString := s.value.(string); isString {
+				wrong = strconv.Quote(wrong)
+			}
+			change.Fix = []string{"kubelet-config", "--set", s.fieldPath() + "=" + wrong}
+			out = append(out, change)
 		}
 	}
 	return out

@@ -44,6 +44,10 @@ func (b *Bench) installBuilds(ctx context.Context) error {
 		if err := errors.Join(os.MkdirAll(b.lab.Shared(s.ID), 0o755), os.WriteFile(b.lab.Shared(s.ID+"/ktriage"), s.binary, 0o755)); err != nil {
 			return err
 		}
+		if b.Run.ThroughFix {
+			b.subjects = append(b.subjects, s)
+			continue
+		}
 		help, err := b.lab.Nodes[0].Output(ctx, s.program()+" doctor --help")
 		if err != nil {
 			return err

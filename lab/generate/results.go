@@ -41,6 +41,8 @@ type Series struct {
 	Nodes int  `json:"nodes"`
 	// Chronic is set if the cluster has trouble that stays.
 	Chronic bool `json:"chronic,omitempty"`
+	// ThroughFix is set if ktriage fix makes the changes, and is graded in the place of doctor.
+	ThroughFix bool `json:"throughFix,omitempty"`
 }
 
 // dir holds the series' results, reports and captures.
@@ -48,6 +50,9 @@ func (s Series) dir(root string) string {
 	name := fmt.Sprintf("seed-%d-nodes-%d", s.Seed, s.Nodes)
 	if s.Chronic {
 		name += "-chronic"
+	}
+	if s.ThroughFix {
+		name += "-fix"
 	}
 	return filepath.Join(root, name)
 }
@@ -59,6 +64,8 @@ type Trial struct {
 	// Transient is set if probes failed at first and none failed twice. Such a trial is neither breaking nor harmless.
 	Transient bool            `json:"transient,omitempty"`
 	Answers   map[Mode]Answer `json:"answers"`
+	// Edit is set in a series that goes through ktriage fix.
+	Edit *EditResult `json:"edit,omitempty"`
 	// Seconds includes the recovery.
 	Seconds int `json:"seconds"`
 }

@@ -107,6 +107,9 @@ func (r *Run) take(changes []Change) (Change, bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, c := range r.Seed.Order(changes, r.Kinds) {
+		if r.ThroughFix && c.Fix == nil {
+			continue
+		}
 		if !r.taken[c.ID] && !r.done(c.ID) && (r.Match == nil || r.Match.MatchString(c.ID)) {
 			r.taken[c.ID] = true
 			return c, true

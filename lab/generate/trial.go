@@ -13,6 +13,9 @@ const diagnoseAfter = 50 * time.Second
 // Try implements [Cluster]. If the cluster does not recover, the trials stand and Ready replaces it.
 func (b *Bench) Try(ctx context.Context, c Change) ([]Trial, error) {
 	fmt.Fprintf(b.Log, "%s: %s\n", c.ID, c.Doc)
+	if b.Run.ThroughFix {
+		return b.tryEdit(ctx, c)
+	}
 	start := time.Now()
 	b.healthy = false
 	if err := b.apply(ctx, c); err != nil {

@@ -26,6 +26,7 @@ func generateCommand(ctx context.Context, args []string) error {
 	flags.Uint64Var((*uint64)(&run.Seed), "seed", 1, "fixes the order of the changes, and their values")
 	flags.IntVar(&run.Nodes, "nodes", 1, "control-plane nodes of each cluster: 1 or 3")
 	flags.BoolVar(&run.Chronic, "chronic", false, "keep chronic trouble in the cluster: an unschedulable pod, a full quota and a stuck namespace")
+	flags.BoolVar(&run.ThroughFix, "fix", false, "make the changes of flags and kubelet settings with ktriage fix, and grade its verification")
 	flags.IntVar(&run.Breaking, "breaking", 40, "stop once the results have this many breaking changes; 0 tries all")
 	during := flags.Duration("for", 0, "start no trial after this long")
 	labs := flags.Int("labs", 2, "how many clusters to use at once; 0 only writes the table")
@@ -54,6 +55,8 @@ func generateCommand(ctx context.Context, args []string) error {
 		return fmt.Errorf("%w: -labs and -breaking cannot be negative", errUsage)
 	case bench.Quick && bench.Idle > 0:
 		return fmt.Errorf("%w: -quick leaves out the run that -idle waits for", errUsage)
+	case run.ThroughFix && (run.Nodes != 1 || len(binaries) > 1):
+		return fmt.Errorf("%w: -fix takes one node and one binary", errUsage)
 	case run.Nodes != 1 && run.Nodes != 3:
 		return fmt.Errorf("%w: -nodes must be 1 or 3", errUsage)
 	}
@@ -88,8 +91,13 @@ func generateCommand(ctx context.Context, args []string) error {
 	for _, b := range benches {
 		err = errors.Join(err, b.Close(ctx))
 	}
+	table := generate.Markdown
+	if run.ThroughFix && len(results) > 0 {
+		table = func(results []*generate.Results) string { return results[0].EditTable() }
+		err = errors.Join(err, results[0].CheckEdits())
+	}
 	if *out != "" && len(results) > 0 && len(results[0].Trials) > 0 {
-		err = errors.Join(err, os.WriteFile(*out, []byte(generate.Markdown(results)), 0o644))
+		err = errors.Join(err, os.WriteFile(*out, []byte(table(results)), 0o644))
 	} else if *out != "" && err == nil {
 		err = fmt.Errorf("no table: %s has no trials of this seed and binary", run.Dir)
 	}
