@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -9,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/internal/advise/edit"
 	"github.com/ktriage/ktriage/internal/advise/maintain"
 	"github.com/ktriage/ktriage/internal/advise/maintain/fileedit"
+	"github.com/ktriage/ktriage/internal/advise/maintain/txn"
 	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/live/journal"
 )
@@ -94,6 +96,10 @@ func (a *app) editFile(ctx context.Context, f *editFlags, file *edit.File) error
 		return err
 	}
 	e, err := node.Plan(ctx, file)
+	// Repeating a rollout that has stopped does not get it past this node.
+	if errors.Is(err, txn.ErrNoChange) && f.nearEnd != nil && !r.IsUnverified(node.Target(file)) {
+		f.nearEnd.Verified()
+	}
 	if err != nil {
 		return err
 	}

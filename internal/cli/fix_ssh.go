@@ -52,6 +52,9 @@ func (a *app) onNodes(cmd *cobra.Command, f *editFlags, args []string, local fun
 	case f.peer != "":
 		ctx, f.nearEnd = remoteedit.Serve(ctx, &a.Console)
 		err := local(ctx)
+		if errors.Is(err, errNoEdit) {
+			f.nearEnd.Verified()
+		}
 		if errors.Is(err, txn.ErrNoChange) || errors.Is(err, errNoEdit) {
 			return coded{errors.New(err.Error()), remoteedit.ExitNothing}
 		}

@@ -69,6 +69,8 @@ type Entry struct {
 	// Encrypts says that the new content may have encrypted objects which the previous one cannot read.
 	Encrypts bool   `json:"encrypts,omitempty"`
 	Items    []Item `json:"items"`
+	// Unverified says that the edit is done, but was not verified.
+	Unverified bool `json:"unverified,omitempty"`
 	// Data is what else the kind needs for an undo.
 	Data json.RawMessage `json:"data,omitempty"`
 

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/model/imagetag"
 )
 
 // The duties of a program, as exercises.
@@ -60,6 +61,10 @@ func (r rule) when(only func(Change) bool) rule {
 
 func isAdded(c Change) bool { return c.From == "" }
 
+func isReplaced(c Change) bool { return c.From != "" && c.To != "" }
+
+func keepsMinorVersion(c Change) bool { return imagetag.Minor(c.From) == imagetag.Minor(c.To) }
+
 // hasBuiltInAuthorizers is false if a webhook or a policy file may authorize users whose credentials the node lacks.
 func hasBuiltInAuthorizers(c Change) bool {
 	return !strings.Contains(c.From+c.To, "Webhook") && !strings.Contains(c.From+c.To, "ABAC")
@@ -76,9 +81,11 @@ func rulesOf(program host.Role) []rule {
 	rules := []rule{
 		// These affect no function of a process that runs and passes its probes.
 		covers("--v --vmodule --log-level --log-format --logging-format --log-flush-frequency --profiling --contention-profiling " +
-			"--enable-pprof --metrics --listen-metrics-urls --audit-log-max* logging.* healthzPort healthzBindAddress enableProfilingHandler " +
-			"container.livenessProbe.httpGet.* container.readinessProbe.httpGet.* container.startupProbe.httpGet.*"),
-		covers("--kubeconfig container.image", main...),
+			"--enable-pprof --metrics --listen-metrics-urls --audit-log-max* logging.* healthzPort healthzBindAddress enableProfilingHandler"),
+		// Without its host, the kubelet would send a probe elsewhere than ktriage does.
+		covers("container.livenessProbe.httpGet.* container.readinessProbe.httpGet.* container.startupProbe.httpGet.*").when(isReplaced),
+		covers("--kubeconfig", main...),
+		covers("container.image", main...).when(keepsMinorVersion),
 		covers("container.volumeMounts* spec.volumes*", main...).when(isAdded),
 		limit("container.resources.limits.*", "", main...),
 	}
@@ -89,7 +96,8 @@ func rulesOf(program host.Role) []rule {
 			covers("--client-ca-file", Read, Identities),
 			covers("--tls-cert-file --tls-private-key-file --advertise-address", Read, Identities, APIEndpoint),
 			covers("--authorization-mode", Read, Write, Identities, Denial, Reconcile, StartPods).when(hasBuiltInAuthorizers),
-			covers("--service-account-key-file --service-account-signing-key-file --service-account-issuer --api-audiences", EarlierTokens, NewToken),
+			// The issuer, audience and signing key also decide whether other API servers accept this one's tokens.
+			covers("--service-account-key-file", EarlierTokens, NewToken),
 			covers("--enable-admission-plugins", Write, Identities, Admit, StartPods),
 			covers("--kubelet-client-certificate --kubelet-client-key", PodLogs),
 			covers("--proxy-client-cert-file --proxy-client-key-file --enable-aggregator-routing", Aggregation),

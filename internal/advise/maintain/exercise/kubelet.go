@@ -97,19 +97,22 @@ func (s *Session) runningPods(ctx context.Context, t Target) error {
 	case s.pods == nil:
 		return Unavailable("they could not be listed before the edit")
 	}
+	var doubt error
 	for _, pod := range pods {
-		was := s.pods[pod.UID]
+		was, existed := s.pods[pod.UID]
 		_, ready := readySince(pod)
 		hasEnded := pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed
 		switch {
 		case pod.DeletionTimestamp != nil || pod.Labels[collectors.CanaryLabel] != "":
+		case stateOf(pod).rejected && !existed:
+			doubt = Unavailable("the new pod %s/%s has failed, perhaps for a reason of its own: %s", pod.Namespace, pod.Name, pod.Status.Reason)
 		case stateOf(pod).rejected && !was.rejected:
 			return fmt.Errorf("pod %s/%s has failed: %s: %s", pod.Namespace, pod.Name, pod.Status.Reason, pod.Status.Message)
 		case was.stable && !ready && !hasEnded:
 			return fmt.Errorf("pod %s/%s is no longer Ready", pod.Namespace, pod.Name)
 		}
 	}
-	return nil
+	return doubt
 }
 
 // maxLogAttempts allows for pods whose status is out of date.

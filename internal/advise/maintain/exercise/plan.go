@@ -51,6 +51,12 @@ func For(program host.Role, changes []Change) Plan {
 	return plan
 }
 
+// ForRepair returns the plan for a program that was down, whose unchanged settings have not been seen to work either.
+// It need not take the lead from an instance that works.
+func ForRepair(program host.Role) Plan {
+	return Plan{Required: slices.DeleteFunc(dutiesOf(program).main, func(name Name) bool { return name == Leadership })}
+}
+
 // isLowered reports whether a limit may have become tighter. An empty default is no limit.
 func isLowered(change Change, byDefault string) bool {
 	if cmp.Or(change.To, byDefault) == "" {

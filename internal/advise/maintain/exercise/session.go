@@ -29,8 +29,12 @@ type Session struct {
 // Baseline runs each exercise once, and returns those that work.
 func (s *Session) Baseline(ctx context.Context, t Target, names []Name) (working []Name) {
 	s.before = s.round(ctx, t, selected(names))
+	// A kubelet that is down or under pressure rejects and evicts pods whatever the edit does.
+	if !s.workedBefore(NodeReady) {
+		delete(s.before, RunningPods)
+	}
 	for _, d := range selected(names) {
-		if s.before[d.name] == nil {
+		if s.workedBefore(d.name) {
 			working = append(working, d.name)
 		}
 	}
@@ -63,11 +67,7 @@ func (s *Session) Verify(ctx context.Context, t Target, plan Plan, restarted tim
 	s.restarted = restarted
 	verdict := Verdict{Unverified: slices.Clone(plan.Unseen)}
 	for _, current := range []phase{requests, workload, aftermath} {
-		group := slices.DeleteFunc(selected(plan.Names()), func(d definition) bool {
-			// The edit is not about it, and cannot make it worse.
-			irrelevant := failed(s.before[d.name]) && !slices.Contains(plan.Required, d.name)
-			return d.phase != current || irrelevant
-		})
+		group := slices.DeleteFunc(selected(plan.Names()), func(d definition) bool { return d.phase != current })
 		results, regression := s.settle(ctx, t, group)
 		if regression != nil {
 			return Verdict{Regression: regression}
@@ -77,7 +77,7 @@ func (s *Session) Verify(ctx context.Context, t Target, plan Plan, restarted tim
 			case result == nil:
 				verdict.Working = append(verdict.Working, d.title)
 			case failed(result):
-				verdict.Unverified = append(verdict.Unverified, fmt.Sprintf("%s fails, and was not seen to work before: %v", d.title, result))
+				verdict.Unverified = append(verdict.Unverified, fmt.Sprintf("%s fails: %v", d.title, result))
 			case slices.Contains(plan.Required, d.name) || (s.workedBefore(d.name) && d.name != Leadership):
 				verdict.Unverified = append(verdict.Unverified, fmt.Sprintf("%s was not exercised: %v", d.title, result))
 			}

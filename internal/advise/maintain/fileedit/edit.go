@@ -178,7 +178,7 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 	}
 	notes, err := e.guard(ctx, d)
 	warnings, exceeded := e.checkLimits(ctx, d)
-	if exceeded != nil && e.unfinished && !e.readersAreHealthy() { // there must be a way back from a broken edit
+	if exceeded != nil && e.unfinished && !e.readersAreHealthy(e.before) { // there must be a way back from a broken edit
 		warnings, exceeded = []string{"WARNING: " + exceeded.Error()}, nil
 	}
 	p.Notes = slices.Concat(p.Notes, notes, e.exercisePlan(d).Notes(), warnings, e.dependents(d))

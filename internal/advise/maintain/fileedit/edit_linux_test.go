@@ -292,6 +292,7 @@ func TestUndoReturnsToABrokenState(t *testing.T) {
 		before := r.files()
 		r.must(r.fix("manifest kube-scheduler " + command))
 		r.must(r.undo())
+		r.says("is undone, but not verified: kube-scheduler is not healthy, as before the edit")
 		r.has(before)
 	}
 }

@@ -21,8 +21,8 @@ import (
 	"github.com/ktriage/ktriage/internal/advise/maintain/txn"
 	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/live/journal"
+	"github.com/ktriage/ktriage/internal/model/imagetag"
 	"github.com/ktriage/ktriage/internal/model/mountpath"
-	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 // identityFlags decide which data a member starts on, and which cluster it takes part in.
@@ -52,16 +52,23 @@ func checkMember(old, pod *content.Pod) error {
 	return nil
 }
 
-var minorTag = lazyregexp.New(`:v?(\d+\.\d+)\.[^/]*$`)
+// changesMinorVersion compares the tags of two pods' images.
+func changesMinorVersion(old, pod *content.Pod) bool {
+	if old == nil || pod == nil {
+		return false
+	}
+	was, is := imagetag.Minor(old.Container().Image), imagetag.Minor(pod.Container().Image)
+	return was != 0 && is != 0 && was != is
+}
 
 // checkVersion refuses to move a member that has run to another minor version: once the cluster's version has followed, the
 // previous image refuses the data.
 func checkVersion(old, pod *content.Pod) error {
-	was, is := minorTag().FindStringSubmatch(old.Container().Image), minorTag().FindStringSubmatch(pod.Container().Image)
-	if old.Role() != host.Etcd || was == nil || is == nil || was[1] == is[1] {
+	if old.Role() != host.Etcd || !changesMinorVersion(old, pod) {
 		return nil
 	}
-	return usererr.Hint(fmt.Errorf("etcd would go from %s to %s, which restoring the manifest cannot undo", was[1], is[1]),
+	was, is := imagetag.Minor(old.Container().Image), imagetag.Minor(pod.Container().Image)
+	return usererr.Hint(fmt.Errorf("etcd would go from 3.%d to 3.%d, which restoring the manifest cannot undo", was, is),
 		"use kubeadm upgrade, or etcd's downgrade procedure")
 }
 

@@ -30,12 +30,20 @@ func (e *Edit) exercisePlan(d txn.Direction) (plan exercise.Plan) {
 	if d == txn.Back {
 		// Which instance leads is a matter of chance.
 		plan.Required = slices.DeleteFunc(slices.Clone(e.Worked), func(name exercise.Name) bool { return name == exercise.Leadership })
+		if e.undo && !e.unfinished { // the cluster has moved on, and an older journal lists no exercises
+			for _, reader := range e.readers(e.before) {
+				plan.Watched = append(plan.Watched, exercise.For(e.before.role(reader), e.changes(d)).Names()...)
+			}
+		}
 		return plan.Without(e.node.Skip)
 	}
 	// Nothing depends on a flag that the program does not have.
 	changes := slices.DeleteFunc(e.changes(d), func(c exercise.Change) bool { return c.To == "" && c.Setting == "--"+e.unknownFlag })
 	for _, reader := range e.readers(e.before) {
 		plan = plan.Join(exercise.For(e.before.role(reader), changes))
+		if !e.before[reader].ok() || (e.Kind == edit.Manifest && e.pod(txn.Back) == nil) {
+			plan = plan.Join(exercise.ForRepair(e.before.role(reader)))
+		}
 	}
 	for _, change := range changes {
 		if source := e.overriddenBy(change); source != "" {
@@ -86,8 +94,8 @@ func storesIn(apiServer, member *content.Pod) bool {
 	})
 }
 
-func (e *Edit) readersAreHealthy() bool {
-	return !slices.ContainsFunc(e.readers(e.before), func(name string) bool { return !e.before[name].ok() })
+func (e *Edit) readersAreHealthy(v view) bool {
+	return !slices.ContainsFunc(e.readers(v), func(name string) bool { return !v[name].ok() })
 }
 
 // Baseline implements txn.Exerciser.
@@ -95,8 +103,11 @@ func (e *Edit) Baseline(ctx context.Context, d txn.Direction) {
 	e.began = time.Now()
 	e.session = exercise.Session{Poll: 2 * e.node.poll, MaxWait: e.node.maxWait, Note: e.node.Note}
 	names := e.exercisePlan(d).Names()
+	if d == txn.Back { // the undo of a repair is allowed to break again what that repaired
+		names = e.exercisePlan(d).Required
+	}
 	// A repair does not wait for exercises that are bound to fail.
-	if !e.readersAreHealthy() || e.unfinished {
+	if isDown := !e.readersAreHealthy(e.before) && !e.readersAreHealthy(e.observe(ctx, d)); isDown || e.unfinished {
 		names = slices.DeleteFunc(names, func(name exercise.Name) bool { return name != exercise.RunningPods })
 	}
 	if len(names) > 0 && e.node.Note != nil {
@@ -115,6 +126,9 @@ func (e *Edit) Exercised() []string { return e.working }
 func (e *Edit) verifyFunctions(ctx context.Context, d txn.Direction, v view, since time.Time) error {
 	if e.Kind == edit.KubeletConfig && len(e.node.kubeletArgs) == 0 { // it was down, so its flags were not known
 		e.node.kubeletArgs = Inspect(string(e.node.root)).kubeletArgs
+	}
+	if e.undo && !e.readersAreHealthy(v) {
+		return notVerified(strings.Join(e.readers(v), ", ") + " is not healthy, as before the edit")
 	}
 	verdict := e.session.Verify(ctx, e.target(ctx, d, v), e.exercisePlan(d), since)
 	e.working = verdict.Working

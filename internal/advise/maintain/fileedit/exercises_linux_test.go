@@ -64,8 +64,8 @@ func TestAnAlarmThatOutlastsTheRestoreIsReported(t *testing.T) {
 func TestOnlyWhatWasExercisedIsVerified(t *testing.T) {
 	const raise = "manifest kube-scheduler --set-flag kube-api-qps=100"
 	standby := func(r *rig) { r.SetLeader("cp-2") }
-	withFlag := func(pod, flag string) func(*rig) {
-		return func(r *rig) { r.must(r.Write(manifests+pod+".yaml", r.Manifest(pod, flag))) }
+	withFlag := func(pod string, flags ...string) func(*rig) {
+		return func(r *rig) { r.must(r.Write(manifests+pod+".yaml", r.Manifest(pod, flags...))) }
 	}
 	for _, c := range []struct {
 		name          string
@@ -80,8 +80,11 @@ func TestOnlyWhatWasExercisedIsVerified(t *testing.T) {
 		{"a misspelled field", nil, "kubelet-config --set maxPod=200", "but not verified: no exercise covers all that depends on maxPod"},
 		{"a flag set as a field", nil, "manifest kube-apiserver --append spec.containers[0].command=--oidc-client-id=x", "depends on --oidc-client-id\n"},
 		{"another etcd's writes", withFlag("kube-apiserver", "--etcd-servers=https://127.0.0.1:1"), "manifest etcd --set-image new", "but not verified: no API server"},
-		{"a function that failed before", withFlag("kube-scheduler", "--idle"), raise, "but not verified: scheduling a pod fails, and was not seen to work before"},
-		{"the repair of a wrong audience", withFlag("kube-apiserver", "--api-audiences=vault"), "manifest kube-apiserver --remove-flag api-audiences", "is verified"},
+		{"a function that failed before", withFlag("kube-scheduler", "--idle"), raise, "but not verified: scheduling a pod fails:"},
+		{"the repair of a wrong audience", withFlag("kube-apiserver", "--api-audiences=vault"), "manifest kube-apiserver --remove-flag api-audiences", "accepting the tokens of running pods, accepting a new token"},
+		{"a repair that uncovers another fault", withFlag("kube-scheduler", "--idle", "--crash"), "manifest kube-scheduler --remove-flag crash", "scheduling a pod fails"},
+		{"an alarm that the edit is not about", withFlag("etcd", "--fill"), "manifest etcd --set-flag log-level=debug", "ALARM NOSPACE"},
+		{"a probe without its host", nil, "manifest kube-scheduler --remove spec.containers[0].readinessProbe.httpGet.host", "but not verified"},
 		{
 			"no credentials", func(r *rig) { r.must(os.Remove(r.Root + "/etc/kubernetes/admin.conf")) },
 			raise, "scheduling a pod was not exercised: this node has no /etc/kubernetes/admin.conf",
@@ -112,7 +115,7 @@ func TestThePreviewAnnouncesTheExercises(t *testing.T) {
 	r.runner.Confirm = func(context.Context) bool { return false }
 	r.fails(r.fix("manifest kube-apiserver --set-flag api-audiences=vault"), "not confirmed")
 	r.says("WARNING: issued tokens may depend on the default that --api-audiences replaces")
-	r.says("it creates and deletes a ConfigMap in namespace default")
+	r.says("it creates and deletes a ConfigMap and a Deployment of one pod in namespace default")
 }
 
 func TestAnImageThatRanOnDataIsNotRestored(t *testing.T) {

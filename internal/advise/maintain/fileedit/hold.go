@@ -49,6 +49,11 @@ func (e *Edit) Hold(ctx context.Context, d txn.Direction) error {
 	if err := e.checkEtcd(v, d); err != nil {
 		return fmt.Errorf("%w; end this edit with --keep, and correct the file with another", err)
 	}
+	if e.readersAreHealthy(v) { // the use may have grown into a raised limit
+		if _, err := e.checkLimits(ctx, d); err != nil {
+			return fmt.Errorf("%w; end this edit with --keep, and correct the file with another", err)
+		}
+	}
 	for _, name := range v.names() {
 		in := v[name]
 		own := slices.Contains(e.readers(v), name) && e.pod(!d) != nil && !e.stale[in.sandbox] // it has the content that is to go
@@ -57,6 +62,8 @@ func (e *Edit) Hold(ctx context.Context, d txn.Direction) error {
 		switch {
 		case d == txn.Back && name == e.Pod && e.encrypts() && (e.served || mayServe):
 			return fmt.Errorf("%s has run with the new --%s, and could not read what it may have encrypted without it", name, encryption)
+		case d == txn.Back && name == e.Pod && e.served && v.role(name) == host.APIServer && changesMinorVersion(e.pod(d), e.pod(!d)):
+			return fmt.Errorf("another minor version of %s has served, and may have stored objects that the previous one cannot read", name)
 		case d == txn.Back && own && len(in.runs) > 0 && e.migratedDirectory() != "":
 			return fmt.Errorf("the new image of %s has run, and may have migrated the data in %s", name, e.migratedDirectory())
 		case in.running && (own || e.restartsPods()) && in.pod != nil && in.pod.Role() == host.Etcd:

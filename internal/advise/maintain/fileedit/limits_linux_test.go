@@ -52,6 +52,13 @@ func TestAnUndoKeepsALimitThatIsNowNeeded(t *testing.T) {
 	r.fails(r.undo(), "etcd would raise NOSPACE")
 }
 
+func TestARestoreKeepsALimitThatIsNowNeeded(t *testing.T) {
+	r := newRig(t)
+	r.must(r.fix("kubelet-config --set maxPods=5"))
+	r.at["verifying"] = func() error { return r.Write(manifests+"sixth.yaml", r.Manifest("sixth")) }
+	r.fails(r.fix("kubelet-config --set maxPods=9 --set enableServer=false"), "NOT restored: maxPods: the node would take 5 pods and runs 6")
+}
+
 func TestTheFirstEvictionThresholdDropsTheDefaults(t *testing.T) {
 	r := newRig(t)
 	r.previews(`kubelet-config --set evictionHard["memory.available"]=1Mi`, "")

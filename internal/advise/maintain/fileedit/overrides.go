@@ -127,7 +127,7 @@ func (e *Edit) overriddenBy(change exercise.Change) string {
 // that is down: it may be unable to parse the value that it would ignore.
 func (e *Edit) checkOverrides() error {
 	for _, change := range e.changes(txn.Forward) {
-		if source := e.overriddenBy(change); source != "" && change.To != "" && e.readersAreHealthy() {
+		if source := e.overriddenBy(change); source != "" && change.To != "" && e.readersAreHealthy(e.before) {
 			return usererr.Hint(fmt.Errorf("%s would have no effect: %s overrides it", change.Setting, source), "make the change there")
 		}
 	}

@@ -70,7 +70,7 @@ func (n *NearEnd) Confirm(ctx context.Context) bool {
 	}
 }
 
-// Verified lets the rollout go on to the next node.
+// Verified says that the node has no unverified change, which lets the rollout go on.
 func (n *NearEnd) Verified() { fmt.Fprintln(n.out, verified) }
 
 // Serve makes a console the far end's. The context ends with its standard input.
@@ -130,8 +130,13 @@ func Run(ctx context.Context, c console.Console, hosts []string, command string,
 				"a node that loses the connection restores by itself; check with ktriage fix undo --list --ssh="+host)
 		case gap != nil:
 			err, touched = usererr.Hint(fmt.Errorf("%s: %w", host, gap), gap.Remedy), false
-		case exit.Code == 0:
-			done = append(done, host)
+		case exit.Code == 0 || exit.Code == ExitNothing:
+			if touched = exit.Code == 0; touched {
+				done = append(done, host)
+			} else {
+				c.Note("%s: skipped", host)
+				skipped = append(skipped, host)
+			}
 			if isVerified || readOnly {
 				continue
 			}
@@ -141,10 +146,6 @@ func Run(ctx context.Context, c console.Console, hosts []string, command string,
 			}
 			err = usererr.Hint(fmt.Errorf("the rollout stopped, because the change is not verified on %s", host),
 				"check what was not verified, then repeat the command with --continue-unverified and only --ssh="+strings.Join(hosts[i+1:], ","))
-		case exit.Code == ExitNothing:
-			c.Note("%s: skipped", host)
-			skipped = append(skipped, host)
-			continue
 		case exit.Code == exitRefused || exit.Code == exitUsage:
 			err, touched = fmt.Errorf("nothing was changed on %s", host), false
 		default:

@@ -155,6 +155,7 @@ func (r Runner) Run(ctx context.Context, e *journal.Entry, t Target) error {
 	}
 	unverified, _ := errors.AsType[*NotVerified](err)
 	if err == nil || unverified != nil {
+		e.Unverified = unverified != nil
 		err = r.mark(e, journal.Done)
 	}
 	if err != nil {
@@ -201,6 +202,17 @@ func (r Runner) Admit(e *journal.Entry) error {
 		}
 	}
 	return nil
+}
+
+// IsUnverified reports whether the newest edit of a target that is still in effect was kept without being verified.
+func (r Runner) IsUnverified(target string) (unverified bool) {
+	all, _ := r.Journal.Entries() // undo and doctor report an unreadable entry
+	for _, e := range all {
+		if e.Target == target && e.Stage.InEffect() {
+			unverified = e.Unverified || e.Stage == journal.Kept
+		}
+	}
+	return unverified
 }
 
 // agree shows the preview, asks and locks the journal. Without unlock, the transaction ends here.
