@@ -31,6 +31,7 @@ func TestOneNode(t *testing.T) {
 			t.Errorf("got %q, want %q", r.Outcome, repair.Repaired)
 		}
 	})
+	t.Run("verified edit", func(t *testing.T) { testVerified(t, lab, "kubelet-config --set maxPods=120") })
 	t.Run("wrong edit", func(t *testing.T) { wrongManifest.testRollback(t, lab) })
 	t.Run("killed edit", func(t *testing.T) {
 		wrongManifest.testKill(t, lab, "verifying")

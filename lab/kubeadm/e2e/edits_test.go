@@ -56,6 +56,7 @@ func TestEdits(t *testing.T) {
 			t.Run(e.kind(), func(t *testing.T) { e.testRollback(t, lab) })
 		}
 	})
+	t.Run("functions", func(t *testing.T) { testEditedFunctions(t, lab) })
 	t.Run("kill", func(t *testing.T) {
 		var wg sync.WaitGroup // the object has another journal, and needs neither the scheduler nor the kubelet
 		for _, edits := range [][]wrongEdit{ofFiles, {wrongObject}} {
