@@ -12,10 +12,10 @@ STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 build:
 	CGO_ENABLED=0 $(GO) build -tags grpcnotrace -trimpath -ldflags '-s -w' -o $(BIN) ./cmd/ktriage
 
-## Fail if the binary is larger than MAXSIZE bytes.
-MAXSIZE := 60000000
+## Fail if the gzipped binary is larger than MAXSIZE bytes. --ssh copies it to nodes that lack it.
+MAXSIZE := 30000000
 size: build
-	@size=$$(wc -c < $(BIN)); echo "$(BIN): $$size bytes of at most $(MAXSIZE)"; test $$size -le $(MAXSIZE)
+	@size=$$(gzip -c $(BIN) | wc -c); echo "$(BIN): $$size gzipped bytes of at most $(MAXSIZE)"; test $$size -le $(MAXSIZE)
 
 ## Run the tests that need only Go or, with ALL_TIERS=1, those of every tier.
 ## TESTFLAGS is passed to go test, here and in the other test targets.
@@ -27,7 +27,7 @@ test:
 ## Run everything that is too slow for CI. A failed suite does not stop the next.
 .PHONY: test-long
 test-long:
-	$(MAKE) -j1 --keep-going lint-long test-properties test-race-long e2e-long e2e-kubeadm-long
+	$(MAKE) -j1 --keep-going lint-long compat-all test-properties test-race test-race-long e2e-long e2e-kubeadm-long
 
 ## Run the property tests on every input, with SEED. make test runs a sample.
 SEED ?= 1
@@ -53,9 +53,17 @@ test-race-long: CONCURRENT := ./internal/integration
 test-race test-race-long:
 	CGO_ENABLED=1 KTRIAGE_TEST_TIER=etcd,ssh $(GO) test $(TESTFLAGS) -race -short -timeout 30m $(CONCURRENT)
 
-## Compare the exported Go API with each release.
+## Compare the exported Go API with the newest release, which is compatible with the others, or with all.
+.PHONY: compat-all
 compat:
 	.ci/apidiff
+compat-all:
+	.ci/apidiff all
+
+## Test the labs' own code, and their grades of the recordings, without a cluster.
+.PHONY: test-lab
+test-lab:
+	cd lab && $(GO) test $(TESTFLAGS) -short $$($(GO) list ./... | grep -vE '/(e2e|chaos|recovery)$$')
 
 ## Run the demo from a clone, the release archive and the deb.
 .PHONY: test-install
@@ -191,14 +199,14 @@ lint:
 	@out=$$(gofmt -l cmd checks collectors remediate internal lab); test -z "$$out" || { echo "gofmt: $$out"; exit 1; }
 	$(GO) vet ./...
 	cd lab && $(GO) vet -tags grpcnotrace,kubeadm ./...
-	cd lab/pending && $(GO) vet ./...
 	$(GO) run $(STATICCHECK) ./...
 	cd lab && $(GO) run $(STATICCHECK) -tags grpcnotrace,kubeadm ./kubeadm/... ./matrix ./repair ./generate ./postmortem ./faults ./cmd/lab ./e2e ./chaos ./recovery
 
-## Vet the one package that imports all of Kubernetes.
+## Vet the packages that import Kubernetes' own servers.
 .PHONY: lint-long
 lint-long:
 	cd lab && $(GO) vet -tags grpcnotrace,k3s ./cmd/onebinary
+	cd lab/pending && $(GO) vet ./...
 
 ## Regenerate the table of upstream's default roles and bindings, through the Go module proxy.
 .PHONY: rbac-defaults
