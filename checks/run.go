@@ -6,7 +6,6 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/redact"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // Run judges the snapshot by each check, in the order given. Every check
@@ -28,7 +27,7 @@ func RunWith(s *collectors.Snapshot, checks []*Check, t Tuning) []Finding {
 		}
 		p.attribute()
 		p.attachFailedSamples()
-		order.Stable(p.findings, func(a, b *Finding) int { return collectors.CompareTargets(a.Target, b.Target) })
+		slices.SortStableFunc(p.findings, func(a, b *Finding) int { return collectors.CompareTargets(a.Target, b.Target) })
 		for _, f := range p.findings {
 			out = append(out, redacted(c.Complete(*f)))
 		}

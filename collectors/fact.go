@@ -11,7 +11,6 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/metrics"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A Fact describes one kind of knowledge: whom to ask, what to ask, and how to
@@ -103,9 +102,6 @@ func (f *Fact[T]) Requires() []Any { return f.Needs }
 // needs. It is empty for a fact that is derived.
 func (f *Fact[T]) Requests(s *Snapshot) []Request { return requestsOf(f.prepare(s)) }
 
-// requestsOf is not inlined, or each type of fact would have two copies.
-//
-//go:noinline
 func requestsOf(j job) []Request {
 	var out []Request
 	for _, t := range j.tasks() {
@@ -247,7 +243,7 @@ func (j *anyJob) plan(s *Snapshot, whom func(*Snapshot) ([]Target, error), ask f
 		j.gap = AsGap(err, Bug)
 		return
 	}
-	order.Sort(targets, CompareTargets)
+	slices.SortFunc(targets, CompareTargets)
 	for _, t := range slices.CompactFunc(targets, Target.Is) {
 		p := &task{target: t}
 		if ask != nil {

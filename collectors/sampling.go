@@ -4,8 +4,6 @@ import (
 	"maps"
 	"slices"
 	"time"
-
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A Sampling says where one instance's metrics came from and what time they span.
@@ -33,5 +31,5 @@ func (c *Collection) samplings() []Sampling {
 			}
 		}
 	}
-	return order.Sorted(maps.Values(found), func(a, b Sampling) int { return CompareTargets(a.Target, b.Target) })
+	return slices.SortedFunc(maps.Values(found), func(a, b Sampling) int { return CompareTargets(a.Target, b.Target) })
 }

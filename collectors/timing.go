@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A Timing is how long one of ktriage's own requests waited for its response.
@@ -38,6 +36,6 @@ func (c *Collection) apiTimings() []Timing {
 			out = append(out, t)
 		}
 	}
-	order.Sort(out, func(a, b Timing) int { return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Elapsed, b.Elapsed)) })
+	slices.SortFunc(out, func(a, b Timing) int { return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Elapsed, b.Elapsed)) })
 	return out
 }

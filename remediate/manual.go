@@ -8,7 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
-	"github.com/ktriage/ktriage/internal/advise/command"
+	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/model/distro"
 )
 

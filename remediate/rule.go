@@ -7,7 +7,7 @@ import (
 	"github.com/google/cel-go/cel"
 
 	"github.com/ktriage/ktriage/collectors/etcd"
-	"github.com/ktriage/ktriage/internal/cli/config/expr"
+	"github.com/ktriage/ktriage/internal/parse/expr"
 )
 
 // A Rule says of a database whether it is worth a defragmentation.

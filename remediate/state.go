@@ -9,7 +9,6 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // stateFacts lists what a State is read from.
@@ -73,7 +72,7 @@ func ReadState(s *collectors.Snapshot) (State, error) {
 	}
 	_, gap = cluster.Halted.One(s)
 	st.Kubernetes = gap == nil
-	order.Sort(st.Members, func(a, b MemberState) int { return cmp.Compare(a.Name, b.Name) })
+	slices.SortFunc(st.Members, func(a, b MemberState) int { return cmp.Compare(a.Name, b.Name) })
 	slices.Sort(st.Alarms)
 	slices.Sort(st.Down)
 	return st, nil

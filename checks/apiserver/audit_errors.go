@@ -10,7 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed audit_errors.md
@@ -64,7 +64,7 @@ func auditErrors(p *checks.Pass) {
 			v := p.Warn(t, "%s lost and %s rejected since startup; current rate unknown: %s",
 				checks.Count(lost.Lifetime, "audit event"), checks.Count(a.Rejected.Lifetime, "request"), a.Broken).
 				Saw(apiserver.Audits, "lost", checks.Count(lost.Lifetime, "event"), "0", auditSource)
-			assess.Measured(v, checks.OverLifetime)
+			timeline.Measured(v, checks.OverLifetime)
 		case lost.Lifetime+a.Rejected.Lifetime > 0:
 			p.Info(t, "no audit event lost %s; %.0f lost and %s rejected since startup", span, lost.Lifetime, checks.Count(a.Rejected.Lifetime, "request"))
 		case a.Events.Lifetime == 0:

@@ -9,7 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/metrics"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed auth_failures.md
@@ -70,7 +70,7 @@ func authFailures(p *checks.Pass) {
 		v := p.Judge(t, s, "authentication failed in %s %s", shareOf(k, n, "attempt"), when).
 			Saw(apiserver.Accesses, "not accepted", percent(k/n), percent(p.At(refusedShareAt)), refusedSource).Number("share", k/n)
 		if a.Elapsed == 0 {
-			assess.Measured(v, checks.OverLifetime)
+			timeline.Measured(v, checks.OverLifetime)
 		}
 		if s == checks.OK && a.Elapsed > 0 {
 			v.Sampled(n, k, p.At(refusedShareAt))

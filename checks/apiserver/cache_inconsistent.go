@@ -8,7 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed cache_inconsistent.md
@@ -57,7 +57,7 @@ func cacheInconsistent(p *checks.Pass) {
 			v := p.Warn(t, "watch cache of %s was inconsistent with etcd %s since startup, but not in the window", resource, checks.Count(bad.Lifetime, "time")).
 				Saw(apiserver.StoreIntegrity, "inconsistent "+resource, fmt.Sprintf("%.0f", bad.Lifetime), "0", consistencySource).
 				With(condition.Resource, resource)
-			assess.Measured(v, checks.OverLifetime)
+			timeline.Measured(v, checks.OverLifetime)
 		case i.Checked.Lifetime == 0:
 			p.Nothing(t, "no cache has been checked yet")
 		default:

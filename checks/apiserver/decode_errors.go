@@ -12,7 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/metrics"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed decode_errors.md
@@ -75,7 +75,7 @@ func decodeErrors(p *checks.Pass) {
 			v = p.OK(t, "no decode or decryption errors since startup")
 		}
 		if i.Broken != "" {
-			assess.Measured(v, checks.OverLifetime)
+			timeline.Measured(v, checks.OverLifetime)
 		}
 		if verdict == checks.Info && decode.Lifetime+crypt.Lifetime > 0 {
 			v.TooFew()

@@ -9,7 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed encryption_kms.md
@@ -78,7 +78,7 @@ func encryptionKMS(p *checks.Pass) {
 			continue
 		default:
 			v = p.Judge(t, j.Status, "KMS latency: %s", j)
-			assess.Measured(v, j.Basis)
+			timeline.Measured(v, j.Basis)
 			v.SampledLatency(j)
 		}
 		v.Saw(apiserver.Encryptions, "failed", fmt.Sprintf("%.0f", failed.Window), "0", kmsSource).

@@ -9,7 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/metrics"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed error_budget_burn.md
@@ -86,7 +86,7 @@ func errorBudgetBurn(p *checks.Pass) {
 		v := p.Judge(t, s, "%s", words).
 			Saw(apiserver.Requests, "failed or slow", fmt.Sprintf("%.0f of %.0f", bad, total), checks.Percent(limit), budgetSource).
 			Number("burn", bad/total/0.01).Number("failed", failed).Number("slow", slow)
-		assess.Measured(v, basis)
+		timeline.Measured(v, basis)
 		if s == checks.OK {
 			v.Sampled(total, bad, p.At(burnWarnAt))
 		}

@@ -12,7 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/metrics"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed etcd_errors.md
@@ -67,7 +67,7 @@ func etcdErrors(p *checks.Pass) {
 			Saw(apiserver.StoreErrors, "failed", checks.Percent(k/n), checks.Percent(p.At(storeErrorsWarnAt)), storeErrorsSource).
 			Measure(condition.Ratio, k/n).Number("errors", k)
 		if c.Window == 0 {
-			assess.Measured(v, checks.OverLifetime)
+			timeline.Measured(v, checks.OverLifetime)
 		}
 		if op != "" {
 			v.With(condition.Operation, op)

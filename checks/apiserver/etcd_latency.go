@@ -12,7 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/cluster"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed etcd_latency.md
@@ -76,7 +76,7 @@ func etcdLatency(p *checks.Pass) {
 		f := p.Judge(t, v.Status, "%s request latency: %s%s", store, v, slowOp(s, v)).
 			Saw(apiserver.StoreLatency, "get, create, update, delete above "+checks.BucketName(v.Edge), checks.Percent(v.Above/v.Count), checks.Percent(v.Limit.Share), v.Limit.Source).
 			Measure(condition.Latency, v.P99.Value).Number("count", v.Count)
-		assess.Measured(f, v.Basis)
+		timeline.Measured(f, v.Basis)
 		wanted(p, f, v)
 		f.SampledLatency(v, lists)
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/culprit"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
-	"github.com/ktriage/ktriage/internal/judge/load"
+	"github.com/ktriage/ktriage/internal/model/load"
 )
 
 //go:embed event_flood.md

@@ -10,7 +10,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/metrics"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed five_xx_ratio.md
@@ -88,7 +88,7 @@ func fiveXXRatio(p *checks.Pass) {
 		v := p.Judge(t, status, "%s returned 5xx %s%s", shareOf(k, n, "request"), span, mostly(top, errors)).
 			Saw(apiserver.Requests, "5xx", checks.Percent(k/n), checks.Percent(limit), source).
 			Measure(condition.Ratio, k/n).Number("errors", k)
-		assess.Measured(v, basis)
+		timeline.Measured(v, basis)
 		if status != checks.OK {
 			v.With(condition.Code, top.Code).With(condition.Verb, top.Verb).
 				With(condition.Resource, path.Join(top.Resource, top.Subresource))

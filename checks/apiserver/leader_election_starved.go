@@ -7,7 +7,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed leader_election_starved.md
@@ -69,7 +69,7 @@ func leaderElectionStarved(p *checks.Pass) {
 			f := p.Judge(t, v.Status, "APF queue wait for lease requests: %s", v).
 				Saw(apiserver.Fairness, "waits above "+checks.BucketName(v.Edge), checks.Percent(v.Above/v.Count), checks.Percent(v.Limit.Share), v.Limit.Source).
 				Measure(condition.Latency, v.P99.Value).Number("rejected", refused).With(condition.Level, leaderElection)
-			assess.Measured(f, v.Basis)
+			timeline.Measured(f, v.Basis)
 			f.SampledLatency(v)
 		}
 	}

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	_ "embed"
 	"fmt"
+	"slices"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 //go:embed object_count_high.md
@@ -114,7 +114,7 @@ func objectCountHigh(p *checks.Pass) {
 			Measure(condition.Objects, float64(total))
 		return
 	}
-	order.Sort(beyond, func(a, b over) int {
+	slices.SortFunc(beyond, func(a, b over) int {
 		ratio := func(o over) float64 { return float64(o.n) / float64(o.limit) }
 		return cmp.Or(cmp.Compare(ratio(b), ratio(a)), cmp.Compare(a.resource, b.resource))
 	})

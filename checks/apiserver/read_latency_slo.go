@@ -7,7 +7,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed read_latency_slo.md
@@ -57,7 +57,7 @@ func readLatencySLO(p *checks.Pass) {
 		}
 		f := p.Judge(t, worst.Status, "%s", summary).
 			Saw(apiserver.Latency, "read from", l.Family, "", "").Number("count", single.Count+many.Count)
-		assess.Measured(f, worst.Basis)
+		timeline.Measured(f, worst.Basis)
 		for _, x := range []struct {
 			name string
 			v    checks.LatencyVerdict

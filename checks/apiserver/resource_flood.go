@@ -11,7 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/culprit"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
-	"github.com/ktriage/ktriage/internal/judge/load"
+	"github.com/ktriage/ktriage/internal/model/load"
 )
 
 //go:embed resource_flood.md

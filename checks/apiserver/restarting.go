@@ -10,7 +10,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/cluster"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed restarting.md
@@ -84,7 +84,7 @@ func restarting(p *checks.Pass) {
 			v := p.Warn(t, "restarted %s ago, %s in total%s", checks.Span(up), checks.Count(pod.Restarts, "restart"), last(pod)).
 				SawFloor(apiserver.Instances, "running for", checks.Span(up), checks.Span(p.Span(restartedWithinAt)), restartSource).
 				Number("uptime", up.Seconds()).Number("restarts", float64(pod.Restarts))
-			assess.Date(v, assess.RestartsOf(pod, now).History())
+			timeline.Date(v, timeline.RestartsOf(pod, now).History())
 		default:
 			p.OK(t, "running for %s, %s in total%s", checks.Span(up), checks.Count(pod.Restarts, "restart"), last(pod)).
 				Number("uptime", up.Seconds()).Number("restarts", float64(pod.Restarts))

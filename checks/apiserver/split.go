@@ -2,13 +2,13 @@ package apiserver
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/metrics"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 type timePart struct {
@@ -29,7 +29,7 @@ func split(p *checks.Pass, v *checks.Verdict, delay float64, counts func(timePar
 		{"APF wait", condition.InQueue, s.Queue}, {"admission webhooks", condition.InAdmission, s.Admission},
 		{"etcd", condition.InStorage, s.Storage}, {"the API server itself", condition.InServer, s.Rest()},
 	}
-	order.Stable(parts, func(a, b timePart) int { return cmp.Compare(b.seconds, a.seconds) })
+	slices.SortStableFunc(parts, func(a, b timePart) int { return cmp.Compare(b.seconds, a.seconds) })
 	var words []string
 	total, largest := s.Queue+s.Admission+s.Storage+s.Rest(), 0.0
 	for _, x := range parts {

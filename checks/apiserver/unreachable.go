@@ -11,7 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed unreachable.md
@@ -97,7 +97,7 @@ func judgeInstance(p *checks.Pass, a apiserver.Attempt, all []apiserver.Attempt,
 			Saw(apiserver.Attempts, "attempt", a.Detail, "an answer", "").Mark("outcome="+a.Outcome.String()).
 			Blames(blamed[a.Outcome]).
 			With(condition.Address, a.Instance.Address())
-		assess.Since(v, a.Instance.Pod.Unready)
+		timeline.Since(v, a.Instance.Pod.Unready)
 		if a.Outcome == apiserver.Refused {
 			v.Flag(condition.Refused)
 		}

@@ -7,7 +7,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed wait_latency.md
@@ -71,7 +71,7 @@ func waitLatency(p *checks.Pass) {
 			Saw(apiserver.Fairness, of+" waits above "+checks.BucketName(worst.Edge), checks.Percent(worst.Above/worst.Count), checks.Percent(worst.Limit.Share), worst.Limit.Source).
 			Measure(condition.Latency, worst.P99.Value).Measure(condition.Mean, mean).
 			Number("count", worst.Count).With(condition.Level, of)
-		assess.Measured(v, worst.Basis)
+		timeline.Measured(v, worst.Basis)
 		v.SampledLatency(levels...)
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed watch_cache_lag.md
@@ -70,7 +70,7 @@ func watchCacheLag(p *checks.Pass) {
 		v := p.Judge(t, j.Status, "watch cache read wait: %s", j).
 			Saw(apiserver.WatchCaches, "wait p99", checks.Quantile(j.P99), checks.Seconds(j.Limit.Seconds), j.Limit.Source).
 			Measure(condition.Latency, j.P99.Value)
-		assess.Measured(v, j.Basis)
+		timeline.Measured(v, j.Basis)
 		v.SampledLatency(j)
 	}
 }

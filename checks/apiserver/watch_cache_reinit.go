@@ -12,7 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/metrics"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed watch_cache_reinit.md
@@ -69,7 +69,7 @@ func watchCacheReinit(p *checks.Pass) {
 		in := "in " + checks.Span(c.Elapsed)
 		var v *checks.Verdict
 		switch {
-		case assess.Grace{Age: c.Uptime, Undated: c.Uptime == 0, Wait: reinitAfter}.Waiting():
+		case timeline.Grace{Age: c.Uptime, Undated: c.Uptime == 0, Wait: reinitAfter}.Waiting():
 			p.Nothing(t, "started %s ago and is still initializing its watch caches", checks.Span(c.Uptime))
 			continue
 		case len(failed) > 0:

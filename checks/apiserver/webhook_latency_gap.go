@@ -9,7 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/metrics"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed webhook_latency_gap.md
@@ -82,7 +82,7 @@ func webhookLatencyGap(p *checks.Pass) {
 			Saw(apiserver.WriteWait, "pushed over "+checks.BucketName(edge), fmt.Sprintf("%.0f of %.0f", pushed, whole.Count), checks.Percent(gapShare), gapSource).
 			Number("gap", slow.Value-quick.Value).Number("wait", wait).Measure(condition.Latency, slow.Value-quick.Value)
 		if w.Whole.Elapsed == 0 {
-			assess.Measured(v, checks.OverLifetime)
+			timeline.Measured(v, checks.OverLifetime)
 		}
 		if status == checks.OK {
 			v.Sampled(whole.Count, pushed, gapShare)

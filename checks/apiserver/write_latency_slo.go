@@ -8,7 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed write_latency_slo.md
@@ -72,7 +72,7 @@ func writeLatencySLO(p *checks.Pass) {
 			Saw(apiserver.Latency, "writes above "+checks.BucketName(v.Edge), checks.Percent(v.Above/v.Count), checks.Percent(v.Limit.Share), v.Limit.Source).
 			Saw(apiserver.Latency, "read from", l.Family, "", "").
 			Measure(condition.Latency, v.P99.Value).Number("share", v.Above/v.Count).Number("count", v.Count)
-		assess.Measured(f, v.Basis)
+		timeline.Measured(f, v.Basis)
 		f.SampledLatency(v)
 		splitSLI(p, f, l, l.Writes.All.Window, v, true)
 		if op, _, _, ok := l.Writes.Worst(v.Edge, v.Basis == checks.OverWindow); ok && v.Status != checks.OK {

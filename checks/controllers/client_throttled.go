@@ -10,7 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks/leases"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed client_throttled.md
@@ -54,7 +54,7 @@ func clientThrottled(p *checks.Pass) {
 			Saw(controllers.Elected.Throttle, "p99", checks.Quantile(v.P99), checks.Seconds(throttleLimit.Seconds), throttleLimit.Source).
 			Saw(controllers.Elected.Throttle, "above the limit", fmt.Sprintf("%.0f of %.0f", v.Above, v.Count), checks.Percent(throttleLimit.Share), "").
 			Measure(condition.Latency, v.P99.Value)
-		assess.Measured(out, v.Basis)
+		timeline.Measured(out, v.Basis)
 		out.SampledLatency(v)
 	}
 }

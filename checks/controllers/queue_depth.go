@@ -12,8 +12,7 @@ import (
 	"github.com/ktriage/ktriage/checks/leases"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
-	"github.com/ktriage/ktriage/internal/judge/assess"
-	"github.com/ktriage/ktriage/internal/model/order"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed queue_depth.md
@@ -59,7 +58,7 @@ func queueDepth(p *checks.Pass) {
 	for t, q := range leases.EachLeader(p, controllers.Elected, controllers.WorkQueues) {
 		l, _ := checks.Of(p, controllers.Elected.Leads, t)
 		deep := slices.DeleteFunc(slices.Clone(q.By), func(x controllers.Queue) bool { return x.Depth <= p.At(depthWarnAt) })
-		order.Sort(deep, func(a, b controllers.Queue) int { return cmp.Compare(b.Depth, a.Depth) })
+		slices.SortFunc(deep, func(a, b controllers.Queue) int { return cmp.Compare(b.Depth, a.Depth) })
 		grown := slices.DeleteFunc(slices.Clone(deep), func(x controllers.Queue) bool { return x.Depth < x.DepthBefore })
 		switch {
 		case len(deep) == 0:
@@ -87,7 +86,7 @@ func queueDepth(p *checks.Pass) {
 
 // initialSync reports whether a leader is inside the grace period after its election.
 func initialSync(led time.Duration) bool {
-	return assess.Grace{Age: cmp.Or(led, assess.UnknownAge), Wait: settling}.Waiting()
+	return timeline.Grace{Age: cmp.Or(led, timeline.UnknownAge), Wait: settling}.Waiting()
 }
 
 // andOthers names further queues that are as bad.

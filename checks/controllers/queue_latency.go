@@ -4,13 +4,13 @@ import (
 	"cmp"
 	_ "embed"
 	"fmt"
+	"slices"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/leases"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 //go:embed queue_latency.md
@@ -74,7 +74,7 @@ func queueLatency(p *checks.Pass) {
 		}
 		switch {
 		case len(bad) > 0:
-			order.Sort(bad, func(a, b judged) int { return cmp.Compare(b.Above, a.Above) })
+			slices.SortFunc(bad, func(a, b judged) int { return cmp.Compare(b.Above, a.Above) })
 			var names []controllers.Queue
 			for _, b := range bad[1:] {
 				names = append(names, controllers.Queue{Name: b.name})

@@ -13,7 +13,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 
@@ -84,7 +84,7 @@ func failedCreate(p *checks.Pass) {
 			v := p.Judge(t, s, "FailedCreate: %s of %s not created%s: %s", checks.Count(x.Missing, "pod"), checks.Count(x.Objects, "ReplicaSet"), since, cause).
 				Saw(controllers.Refused, "ReplicaFailure", x.Message, "", "").
 				Measure(condition.Pods, float64(x.Missing)).Measure(condition.Objects, float64(x.Objects)).Mark("by=" + string(x.By))
-			assess.Grace{Age: x.Oldest, Undated: x.Undated, Wait: moment, Futile: !slices.Contains(passing, x.By)}.Apply(v)
+			timeline.Grace{Age: x.Oldest, Undated: x.Undated, Wait: moment, Futile: !slices.Contains(passing, x.By)}.Apply(v)
 			rejectedBy(v, x.By).With(condition.Queue, "replicaset")
 			if namespace, _, _ := strings.Cut(x.Example, "/"); len(x.Owners) == 0 {
 				v.With(condition.Namespace, namespace)

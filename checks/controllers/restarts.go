@@ -12,7 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/leases"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed restarts.md
@@ -45,9 +45,9 @@ const (
 )
 
 // isLooping reports whether a controller manager keeps exiting soon after it starts.
-func isLooping(i cluster.Instance, h assess.History) bool {
-	return h.Course().Phase == condition.PhaseRecurring && 0 < i.LastRan && i.LastRan < assess.ShortRun &&
-		!i.Started.IsZero() && h.Until.Sub(i.Started) < assess.ShortRun
+func isLooping(i cluster.Instance, h timeline.History) bool {
+	return h.Course().Phase == condition.PhaseRecurring && 0 < i.LastRan && i.LastRan < timeline.ShortRun &&
+		!i.Started.IsZero() && h.Until.Sub(i.Started) < timeline.ShortRun
 }
 
 func restarts(p *checks.Pass) {
@@ -58,7 +58,7 @@ func restarts(p *checks.Pass) {
 	}
 	known, _ := checks.All(p, controllers.Elected.Instances)
 	works := slices.ContainsFunc(known, func(a collectors.Answer[cluster.Instance]) bool {
-		return !a.Value.Started.IsZero() && now.Sub(a.Value.Started) >= assess.ShortRun
+		return !a.Value.Started.IsZero() && now.Sub(a.Value.Started) >= timeline.ShortRun
 	})
 	for t, i := range checks.Each(p, controllers.Elected.Instances) {
 		last := ""
@@ -66,7 +66,7 @@ func restarts(p *checks.Pass) {
 			last = ", last exit " + i.LastExit
 		}
 		n := checks.Count(i.Restarts, "restart")
-		history := assess.RestartsOf(i, now).History()
+		history := timeline.RestartsOf(i, now).History()
 		var v *checks.Verdict
 		switch {
 		case i.Waiting == "CrashLoopBackOff":
@@ -78,12 +78,12 @@ func restarts(p *checks.Pass) {
 				s, only = checks.Warning, ""
 			}
 			v = p.Judge(t, s, "crash looping: the previous run lasted %s (%s%s)%s", checks.Span(i.LastRan), n, last, only).
-				SawFloor(controllers.Elected.Instances, "last run", checks.Span(i.LastRan), checks.Span(assess.ShortRun), "heuristic").
+				SawFloor(controllers.Elected.Instances, "last run", checks.Span(i.LastRan), checks.Span(timeline.ShortRun), "heuristic").
 				Flag(condition.CrashLoop)
-			assess.Date(v, history)
+			timeline.Date(v, history)
 		case i.Restarts > 0 && !i.Started.IsZero() && now.Sub(i.Started) < restartRecent:
 			v = p.Warn(t, "restarted %s ago (%s%s)", checks.Span(max(0, now.Sub(i.Started))), n, last)
-			assess.Date(v, history)
+			timeline.Date(v, history)
 		case i.MadeUp:
 			p.Unknown(t, collectors.Gapf(collectors.NotAsked, "the input does not include its pod"))
 			continue

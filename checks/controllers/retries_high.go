@@ -13,7 +13,6 @@ import (
 	"github.com/ktriage/ktriage/collectors/controllers"
 	collected "github.com/ktriage/ktriage/collectors/leases"
 	"github.com/ktriage/ktriage/collectors/metrics"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 //go:embed retries_high.md
@@ -123,7 +122,7 @@ func retriesHigh(p *checks.Pass) {
 			p.Unknown(t, unseen)
 			continue
 		}
-		order.Sort(bad, func(a, b controllers.Queue) int { return cmp.Compare(b.Adds, a.Adds) })
+		slices.SortFunc(bad, func(a, b controllers.Queue) int { return cmp.Compare(b.Adds, a.Adds) })
 		x := bad[0]
 		v := p.Warn(t, "controller %s retries %s of its work (%.1f of %.1f/s)%s", x.Name, checks.Percent(min(1, x.Retries/x.Adds)), q.Rate(x.Retries), q.Rate(x.Adds), andOthers(bad[1:])).
 			Measure(condition.Ratio, x.Retries/x.Adds)

@@ -11,7 +11,6 @@ import (
 	"github.com/ktriage/ktriage/checks/leases"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 //go:embed stuck_worker.md
@@ -55,7 +54,7 @@ const (
 func stuckWorker(p *checks.Pass) {
 	for t, q := range leases.EachLeader(p, controllers.Elected, controllers.WorkQueues) {
 		slow := slices.DeleteFunc(slices.Clone(q.By), func(x controllers.Queue) bool { return x.Longest <= stuckWarn })
-		order.Sort(slow, func(a, b controllers.Queue) int { return cmp.Compare(b.Longest, a.Longest) })
+		slices.SortFunc(slow, func(a, b controllers.Queue) int { return cmp.Compare(b.Longest, a.Longest) })
 		if len(slow) == 0 {
 			x := slices.MaxFunc(q.By, func(a, b controllers.Queue) int { return cmp.Compare(a.Longest, b.Longest) })
 			p.OK(t, "the longest-running worker of %s is at %s", checks.Count(len(q.By), "queue"), checks.Seconds(x.Longest.Seconds())).

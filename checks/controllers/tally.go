@@ -7,7 +7,7 @@ import (
 	"github.com/ktriage/ktriage/checks/leases"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 // A counter is one of a controller manager's that is good at zero.
@@ -35,7 +35,7 @@ func count(p *checks.Pass, c counter) {
 		case n.Window > 0:
 			v := p.Judge(t, c.status, "%.0f %s in %s (%.0f since it started)", n.Window, c.what, checks.Span(x.Elapsed), n.Lifetime).
 				Saw(controllers.Tallies, c.field, fmt.Sprint(n.Window), "0", c.source).Number("count", n.Window)
-			assess.Grace{Count: int(n.Lifetime), Retries: int(c.lasting) - 1}.Apply(v)
+			timeline.Grace{Count: int(n.Lifetime), Retries: int(c.lasting) - 1}.Apply(v)
 		default:
 			p.OK(t, "0 %s in %s (%.0f since it started)", c.what, checks.Span(x.Elapsed), n.Lifetime).
 				Saw(controllers.Tallies, c.field, "0", "0", c.source)

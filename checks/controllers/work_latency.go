@@ -11,7 +11,6 @@ import (
 	"github.com/ktriage/ktriage/checks/leases"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 //go:embed work_latency.md
@@ -64,7 +63,7 @@ func workLatency(p *checks.Pass) {
 		}
 		switch {
 		case len(bad) > 0:
-			order.Sort(bad, func(a, b controllers.Queue) int { return cmp.Compare(words[b.Name].Above, words[a.Name].Above) })
+			slices.SortFunc(bad, func(a, b controllers.Queue) int { return cmp.Compare(words[b.Name].Above, words[a.Name].Above) })
 			x := words[bad[0].Name]
 			v := p.Warn(t, "slow syncs in controller %s: %s%s", bad[0].Name, x, andOthers(bad[1:])).
 				Measure(condition.Latency, x.P99.Value)

@@ -16,8 +16,8 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/webhooks"
-	"github.com/ktriage/ktriage/internal/judge/assess"
-	"github.com/ktriage/ktriage/internal/judge/load"
+	"github.com/ktriage/ktriage/internal/model/load"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed writes_rejected.md
@@ -66,7 +66,7 @@ func writesRejected(p *checks.Pass) {
 	found := map[string]*checks.Verdict{}
 	for _, w := range slices.Concat(due, over) {
 		if found[w.Object] == nil && len(found) < maxRejectedObjects {
-			found[w.Object] = assess.Date(reportRejected(p, w), retries(p, w, now))
+			found[w.Object] = timeline.Date(reportRejected(p, w), retries(p, w, now))
 		}
 		if v := found[w.Object]; v != nil {
 			v.With(condition.Queue, w.Queue).With(condition.Owner, w.Kind+" "+w.Object).
@@ -77,8 +77,8 @@ func writesRejected(p *checks.Pass) {
 
 // retries dates a write. The back-off doubles, so its last pause was half of the whole time.
 // It ends with the policy or webhook that rejected it, not with its object: the next one would be rejected too.
-func retries(p *checks.Pass, w controllers.RejectedWrite, now time.Time) assess.History {
-	h := assess.History{Episodes: []assess.Episode{{First: w.First, Last: w.Last}}, Until: now, Rhythm: w.Last.Sub(w.First) / 2}
+func retries(p *checks.Pass, w controllers.RejectedWrite, now time.Time) timeline.History {
+	h := timeline.History{Episodes: []timeline.Episode{{First: w.First, Last: w.Last}}, Until: now, Rhythm: w.Last.Sub(w.First) / 2}
 	if w.Name != "" && deleted(p, w) {
 		h.Repair = "that " + string(w.By) + " no longer exists"
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed defrag_inflight.md
@@ -51,9 +51,9 @@ func defragInflight(p *checks.Pass) {
 		switch {
 		case d.Now && d.Before:
 			v = p.Warn(m, "defragmentation has blocked requests for at least %s%s", checks.Span(d.Watched), role)
-			assess.Grace{Age: d.Watched, Wait: defragTime}.Apply(v)
+			timeline.Grace{Age: d.Watched, Wait: defragTime}.Apply(v)
 		case d.Now:
-			v = assess.Grace{Wait: defragTime}.Apply(p.Warn(m, "defragmentation in progress, blocking requests%s", role))
+			v = timeline.Grace{Wait: defragTime}.Apply(p.Warn(m, "defragmentation in progress, blocking requests%s", role))
 		case d.Before:
 			v = p.Info(m, "defragmentation finished during the window")
 		default:

@@ -11,7 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/metrics"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed grpc_failures.md
@@ -125,7 +125,7 @@ func grpcFailures(p *checks.Pass) {
 		v.Saw(etcd.AnswerMetrics, worst+" failed", fmt.Sprintf("%.0f of %.0f", k, n), checks.Percent(limit), source).
 			Number("failed", bad).With(condition.Code, code).Mark("method=" + worst)
 		if a.Elapsed == 0 {
-			assess.Measured(v, checks.OverLifetime)
+			timeline.Measured(v, checks.OverLifetime)
 		}
 		if status == checks.OK && a.Elapsed > 0 && n/seconds >= failuresRate {
 			v.Sampled(n, k, p.At(failuresWarnAt))

@@ -9,7 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/metrics"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 // A judged is a latency with its verdict.
@@ -59,7 +59,7 @@ func (j judged) evidence(v *checks.Verdict, f collectors.Any) {
 	v.Saw(f, "p99", checks.Quantile(j.P99), checks.Seconds(j.Limit.Seconds), j.Limit.Source).
 		Saw(f, "above "+checks.BucketName(j.Edge), fmt.Sprintf("%.0f of %.0f", j.Above, j.Count), checks.Percent(j.Limit.Share), j.Limit.Source).
 		Measure(condition.Latency, j.P99.Value)
-	assess.Measured(v, j.Basis)
+	timeline.Measured(v, j.Basis)
 	if j.Thin {
 		v.TooFewBy(j.Shortfall)
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed learner_stuck.md
@@ -70,7 +70,7 @@ func learnerStuck(p *checks.Pass) {
 		}
 		v := p.Warn(x.Target(), "learner not promoted after running for %s", checks.Span(sv.Uptime)).
 			Saw(etcd.ServerMetrics, "uptime", checks.Span(sv.Uptime), checks.Span(p.Span(learnerTimeAt)), learnerSource)
-		assess.Grace{Age: sv.Uptime, Wait: p.Span(learnerTimeAt)}.Apply(v)
+		timeline.Grace{Age: sv.Uptime, Wait: p.Span(learnerTimeAt)}.Apply(v)
 	}
 	if learners+unsure == 0 {
 		p.OK(etcd.Cluster, "%s, no learner", checks.Count(len(m.Members), "member"))

@@ -11,7 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed member_unreachable.md
@@ -66,7 +66,7 @@ func memberUnreachable(p *checks.Pass) {
 				v.Flag(condition.Hangs)
 			}
 			if !c.Since.IsZero() {
-				assess.Since(v, c.Since).Saw(etcd.Reached, "down", "since "+c.Since.UTC().Format(time.RFC3339), "", "").
+				timeline.Since(v, c.Since).Saw(etcd.Reached, "down", "since "+c.Since.UTC().Format(time.RFC3339), "", "").
 					Measure(condition.Lost, p.Now().Sub(c.Since).Seconds())
 			}
 		default:

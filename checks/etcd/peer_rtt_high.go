@@ -15,7 +15,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/metrics"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed peer_rtt_high.md
@@ -198,7 +198,7 @@ func peerRTTHigh(p *checks.Pass) {
 				v.With(condition.Peer, x.peer)
 			}
 		}
-		assess.Measured(v, t.Basis)
+		timeline.Measured(v, t.Basis)
 		if t.status != checks.OK && (t.Basis == checks.OverLifetime || t.young > 0) {
 			v.TooFewBy(math.Inf(1))
 			if t.limit.Status.Bad() {

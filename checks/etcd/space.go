@@ -10,8 +10,8 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/etcd"
-	"github.com/ktriage/ktriage/internal/judge/load"
-	"github.com/ktriage/ktriage/internal/judge/load/sample"
+	"github.com/ktriage/ktriage/internal/model/load"
+	"github.com/ktriage/ktriage/internal/model/load/sample"
 )
 
 const (

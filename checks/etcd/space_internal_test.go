@@ -5,11 +5,11 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/collectors/etcd"
-	"github.com/ktriage/ktriage/internal/advise"
-	"github.com/ktriage/ktriage/internal/advise/command"
-	"github.com/ktriage/ktriage/internal/advise/command/commandtest"
-	"github.com/ktriage/ktriage/internal/judge/load"
-	"github.com/ktriage/ktriage/internal/judge/load/sample"
+	"github.com/ktriage/ktriage/internal/model/advice"
+	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/model/command/commandtest"
+	"github.com/ktriage/ktriage/internal/model/load"
+	"github.com/ktriage/ktriage/internal/model/load/sample"
 )
 
 func TestTheRemedyFitsWhatHoldsTheSpace(t *testing.T) {
@@ -71,9 +71,9 @@ func TestTheRemedyFitsWhatHoldsTheSpace(t *testing.T) {
 		"an alarm that needs no loss": {with(db(890, helm("shop", "web", 800, 600)), alarm), "Helm", []string{"ktriage fix etcd-nospace"}},
 	} {
 		var got []string
-		var steps []advise.Step
+		var steps []advice.Step
 		for _, r := range tt.remedies() {
-			s, _ := advise.Build(command.Place{}, r)
+			s, _ := advice.Build(command.Place{}, r)
 			if got, steps = append(got, s.Line.Text), append(steps, s); s.Line.Text != "" {
 				if err := commandtest.LintEverywhere(r); err != nil {
 					t.Errorf("%s: %v", name, err)

@@ -9,8 +9,8 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/checks/internal/culprit"
 	"github.com/ktriage/ktriage/collectors/etcd"
-	"github.com/ktriage/ktriage/internal/judge/load"
-	"github.com/ktriage/ktriage/internal/judge/load/sample"
+	"github.com/ktriage/ktriage/internal/model/load"
+	"github.com/ktriage/ktriage/internal/model/load/sample"
 )
 
 var (

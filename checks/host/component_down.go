@@ -12,7 +12,7 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/reason"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
@@ -99,12 +99,12 @@ func reportRunning(p *checks.Pass, n host.Node, r host.Role) {
 		Saw(host.Containers, "attempt", fmt.Sprint(last.Attempt+1), "", "the kubelet resets its back-off after 10m").
 		Observes(condition.ProcessRestarting).With(condition.Role, string(r)).
 		With(condition.ExitCode, fmt.Sprint(last.Exit))
-	assess.Date(v, restarts(p, n, r, last).History())
+	timeline.Date(v, restarts(p, n, r, last).History())
 }
 
 // restarts describes a component's previous container and its present process.
-func restarts(p *checks.Pass, n host.Node, r host.Role, last host.Container) assess.Restarts {
-	x := assess.Restarts{Count: last.Attempt + 1, Exited: last.Finished, Now: p.Now()}
+func restarts(p *checks.Pass, n host.Node, r host.Role, last host.Container) timeline.Restarts {
+	x := timeline.Restarts{Count: last.Attempt + 1, Exited: last.Finished, Now: p.Now()}
 	x.Orderly = last.Reason != "OOMKilled" && (last.Exit == 0 || last.Exit == 143)
 	if !last.Started.IsZero() {
 		x.Ran = last.Finished.Sub(last.Started)
@@ -151,7 +151,7 @@ func reportDown(p *checks.Pass, n host.Node, r host.Role) {
 		v.Saw(host.Containers, "last exit", fmt.Sprintf("%d %s", last.Exit, last.Reason), "0", "").
 			With(condition.ExitCode, fmt.Sprint(last.Exit))
 		if last.Attempt == 0 {
-			assess.Since(v, last.Finished)
+			timeline.Since(v, last.Finished)
 		}
 	}
 	if last.Message != "" {

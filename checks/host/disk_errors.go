@@ -10,7 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed disk_errors.md
@@ -44,13 +44,13 @@ func diskErrors(p *checks.Pass) {
 	case k.From == "" && len(k.Missed) > 0:
 		p.Unknown(t, k.Missed[0].Gap())
 	case len(k.Disk) > 0:
-		history := assess.History{Until: p.Now(), Rhythm: time.Minute, Standing: k.Damaged}
+		history := timeline.History{Until: p.Now(), Rhythm: time.Minute, Standing: k.Damaged}
 		for _, e := range k.DiskErrors {
-			history.Episodes = append(history.Episodes, assess.Episode{First: e.First, Last: e.Last})
+			history.Episodes = append(history.Episodes, timeline.Episode{First: e.First, Last: e.Last})
 		}
 		v := p.Warn(t, "disk or file system error in the kernel log: %s", k.Disk[len(k.Disk)-1]).
 			Saw(host.Kernels, "disk", fmt.Sprint(len(k.Disk)), "0", "the kernel's log")
-		assess.Date(v, history)
+		timeline.Date(v, history)
 	default:
 		p.OK(t, "no disk errors in the kernel log").Saw(host.Kernels, "disk", "0", "0", "")
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
@@ -87,7 +87,7 @@ func oom(p *checks.Pass) {
 		case inCgroup > 0:
 			v := p.Warn(t, "%s OOM-killed in the cgroup of the running %s", checks.Count(inCgroup, "process"), r).
 				Saw(host.Nodes, "kills", fmt.Sprint(inCgroup), "0", "memory.events")
-			assess.Date(v, assess.History{})
+			timeline.Date(v, timeline.History{})
 		case gap != nil:
 			p.Unknown(t, gap)
 		default:
@@ -116,18 +116,18 @@ func reportKills(p *checks.Pass, n host.Node, r host.Role, kills []host.Kill) *c
 	if last.Machine {
 		v.Flag(condition.NodeMemory)
 	}
-	return assess.Date(v, history).With(condition.Role, string(r)).With(manifestKey, manifest)
+	return timeline.Date(v, history).With(condition.Role, string(r)).With(manifestKey, manifest)
 }
 
 // killHistory dates the kills, oldest first. Those of one crash loop are one episode. A
 // healthy process ends it, unless separate episodes show that the kills come back.
-func killHistory(p *checks.Pass, n host.Node, r host.Role, kills []host.Kill) assess.History {
-	var episodes []assess.Episode
+func killHistory(p *checks.Pass, n host.Node, r host.Role, kills []host.Kill) timeline.History {
+	var episodes []timeline.Episode
 	for _, k := range kills {
 		if i := len(episodes) - 1; i >= 0 && k.At.Sub(episodes[i].Last) < backOff {
 			episodes[i].Last = k.At
 		} else {
-			episodes = append(episodes, assess.Episode{First: k.At, Last: k.At})
+			episodes = append(episodes, timeline.Episode{First: k.At, Last: k.At})
 		}
 	}
 	at := kills[len(kills)-1].At
@@ -143,7 +143,7 @@ func killHistory(p *checks.Pass, n host.Node, r host.Role, kills []host.Kill) as
 	x.Count, x.Orderly = max(x.Count, len(kills)), false
 	h := x.History()
 	h.Episodes, h.Earlier, h.Standing = episodes, 0, h.Repair == ""
-	if len(episodes) >= assess.Recurrent {
+	if len(episodes) >= timeline.Recurrent {
 		h.Repair = ""
 	}
 	return h

@@ -11,7 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/certificates"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/advise/command"
+	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/model/setup/graph"
 )
 

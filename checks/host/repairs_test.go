@@ -14,9 +14,9 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/checktest"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/advise"
-	"github.com/ktriage/ktriage/internal/advise/command"
-	"github.com/ktriage/ktriage/internal/advise/command/commandtest"
+	"github.com/ktriage/ktriage/internal/model/advice"
+	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/model/command/commandtest"
 )
 
 func TestARepairNeedsItsEvidence(t *testing.T) {
@@ -182,7 +182,7 @@ func TestAFailedReissueKeepsThePeerCertificate(t *testing.T) {
 }
 
 // stepOf returns a remedy as a run on cp-1 shows it.
-func stepOf(r checks.Remedy) advise.Step {
-	s, _ := advise.Build(command.Place{Known: map[string]string{"node": "cp-1", "address": "10.0.0.7", "file": "/f"}}, r)
+func stepOf(r checks.Remedy) advice.Step {
+	s, _ := advice.Build(command.Place{Known: map[string]string{"node": "cp-1", "address": "10.0.0.7", "file": "/f"}}, r)
 	return s
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/impact"
 )
 
 //go:embed runtime_down.md
@@ -54,7 +54,7 @@ func runtimeDown(p *checks.Pass) {
 		p.Critical(t, "container runtime is down at %s: %s; containers cannot be started or restarted",
 			r.Socket, oneLine(r.Failed)).
 			Saw(host.Containers, "answer", oneLine(r.Failed), "", "").With(condition.Role, string(host.Runtime)).
-			With(assess.Unit, runtimeUnit(n, r.Socket))
+			With(impact.Unit, runtimeUnit(n, r.Socket))
 	default:
 		p.OK(t, "%s %s responds and lists %s",
 			r.Name, r.Version, checks.Count(len(r.Containers), "control-plane container")).

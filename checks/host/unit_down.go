@@ -8,7 +8,8 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/checks/internal/reason"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/impact"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 	"github.com/ktriage/ktriage/internal/parse/systemd"
 )
 
@@ -31,7 +32,7 @@ func reportUnitDown(p *checks.Pass, n host.Node, u host.Unit) {
 	if run.Outcome == systemd.Stopped {
 		v.Observation.Says = condition.NamesCause
 		if !tail.Last.IsZero() {
-			assess.Since(v, tail.Last)
+			timeline.Since(v, tail.Last)
 		}
 	}
 }
@@ -75,5 +76,5 @@ func offerUnitSteps(p *checks.Pass, v *checks.Verdict, u host.Unit, outcome syst
 			start.If = "its data directory is in place"
 		}
 	}
-	v.With(assess.Unit, u.Name).OnlyRemedy(look, start)
+	v.With(impact.Unit, u.Name).OnlyRemedy(look, start)
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/leases"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 // DownNeeds are the facts that Down reads: those of the component, and of a
@@ -48,7 +48,7 @@ func Down(p *checks.Pass, e, neighbour *leases.Elected) {
 		s := judge(a.Value, h, gap, renewing && election.holds(a.Value), ways[a.Target.Node], p.Now())
 		if s.is == dead && s.ready && gap != nil {
 			// It listens before it serves, and /healthz was asked at the start of the window.
-			if claim, gap := checks.Of(p, e.Claims, a.Target); gap == nil && claim.Uptime > 0 && claim.Uptime < assess.ShortRun {
+			if claim, gap := checks.Of(p, e.Claims, a.Target); gap == nil && claim.Uptime > 0 && claim.Uptime < timeline.ShortRun {
 				s.is, s.why = alive, "it started "+checks.Span(claim.Uptime)+" ago, and serves its metrics; /healthz: "+s.health
 			}
 		}
@@ -64,7 +64,7 @@ func Down(p *checks.Pass, e, neighbour *leases.Elected) {
 	}
 	up := count(states, alive)
 	if len(states) > 0 && up == 0 && !renewing && (count(states, doubtful) == 0 || election.expired()) {
-		assess.Since(p.Critical(e.Self(), "%s%s", none(states), election.words()), downSince(states)).
+		timeline.Since(p.Critical(e.Self(), "%s%s", none(states), election.words()), downSince(states)).
 			Saw(e.Instances, "healthy", "0", fmt.Sprintf("of %d", len(states)), downSource).
 			Saw(leases.Leases, "lease", election.short(), "", "").
 			Number("instances", float64(len(states))).Mark(marks(states)...)
@@ -85,7 +85,7 @@ func Down(p *checks.Pass, e, neighbour *leases.Elected) {
 		}
 		v.Number("healthy", float64(up)).Number("instances", float64(len(states)))
 		if s.is == dead {
-			assess.Since(v, s.since).Mark(s.marks...)
+			timeline.Since(v, s.since).Mark(s.marks...)
 		}
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/leases"
 	"github.com/ktriage/ktriage/collectors/scheduler"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed expired.md
@@ -100,7 +100,7 @@ func expired(p *checks.Pass) {
 			Saw(leases.Leases, "renewed", ago(age)+" ago", l.Duration.String(), leaseSource).
 			Saw(leases.Leases, "holder", l.Holder, "", "").
 			Number("age", age.Seconds()).Number("duration", l.Duration.Seconds()).With(condition.Holder, l.Host())
-		assess.Since(v, h.At.Add(-age))
+		timeline.Since(v, h.At.Add(-age))
 		if l.Core() {
 			v.Mark("core").With(condition.Component, l.Name)
 		}

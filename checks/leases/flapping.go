@@ -9,7 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/leases"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed flapping.md
@@ -58,8 +58,8 @@ func flapping(p *checks.Pass) {
 		since := max(0, h.At.Sub(l.Acquired))
 		perHour, span := rate(l, h.At)
 		status := checks.OK
-		history := assess.History{
-			Episodes: []assess.Episode{{First: l.Acquired, Last: l.Acquired}}, Earlier: max(0, l.Transitions-1),
+		history := timeline.History{
+			Episodes: []timeline.Episode{{First: l.Acquired, Last: l.Acquired}}, Earlier: max(0, l.Transitions-1),
 			Until: h.At, Rhythm: span / time.Duration(max(1, l.Transitions)),
 		}
 		words := fmt.Sprintf("%s has led for %s; the lease %s", l.Host(), ago(since), changed(l.Transitions))
@@ -80,7 +80,7 @@ func flapping(p *checks.Pass) {
 			Saw(leases.Leases, "changes an hour", fmt.Sprintf("%.2g", perHour), fmt.Sprint(often), changeSource).
 			Number("since", since.Seconds()).With(condition.Component, l.Name)
 		if status.Bad() {
-			assess.Date(v, history)
+			timeline.Date(v, history)
 		}
 	}
 	if !some {

@@ -11,8 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/leases"
-	"github.com/ktriage/ktriage/internal/judge/assess"
-	"github.com/ktriage/ktriage/internal/model/order"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed mass_loss.md
@@ -76,7 +75,7 @@ func massLoss(p *checks.Pass) {
 			taken = append(taken, l)
 		}
 	}
-	order.Sort(taken, func(a, b leases.Lease) int { return b.Acquired.Compare(a.Acquired) })
+	slices.SortFunc(taken, func(a, b leases.Lease) int { return b.Acquired.Compare(a.Acquired) })
 	lost := burst(taken)
 	why := ""
 	if len(lost) == 0 {
@@ -101,8 +100,8 @@ func massLoss(p *checks.Pass) {
 	}
 	v := p.Judge(leases.All, status, "%d leases changed holder within %s, %s ago: %s%s", len(lost), ago(lost[0].Acquired.Sub(lost[len(lost)-1].Acquired)), ago(when), checks.List(names, 3), why).
 		Number("leases", float64(len(lost))).Number("ago", when.Seconds())
-	assess.Date(v, assess.History{
-		Episodes: []assess.Episode{{First: lost[len(lost)-1].Acquired, Last: lost[0].Acquired}}, Until: h.At,
+	timeline.Date(v, timeline.History{
+		Episodes: []timeline.Episode{{First: lost[len(lost)-1].Acquired, Last: lost[0].Acquired}}, Until: h.At,
 	})
 	for _, l := range lost[:min(len(lost), 10)] {
 		v.Saw(leases.Leases, l.ID(), "acquired "+l.Acquired.UTC().Format(time.RFC3339), "", "")

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/advise/command/commandtest"
-	"github.com/ktriage/ktriage/internal/advise/edit"
-	"github.com/ktriage/ktriage/internal/judge/load"
-	"github.com/ktriage/ktriage/internal/judge/load/sample"
+	"github.com/ktriage/ktriage/internal/model/command/commandtest"
+	"github.com/ktriage/ktriage/internal/model/edit"
+	"github.com/ktriage/ktriage/internal/model/load"
+	"github.com/ktriage/ktriage/internal/model/load/sample"
 )
 
 func TestPatterns(t *testing.T) {

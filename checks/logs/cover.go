@@ -10,8 +10,8 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/logs"
-	"github.com/ktriage/ktriage/internal/judge/assess"
-	"github.com/ktriage/ktriage/internal/judge/trait"
+	"github.com/ktriage/ktriage/internal/model/impact"
+	"github.com/ktriage/ktriage/internal/model/trait"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
@@ -28,7 +28,7 @@ func headByImpact(all []assessment) {
 		}
 	}
 	peers := slices.Clone(all[:n])
-	assess.Sort(all[:min(n, maxHeads)], func(a assessment) assess.Impact { w, _ := sharing(a, peers); return w.Impact() },
+	impact.Sort(all[:min(n, maxHeads)], func(a assessment) impact.Impact { w, _ := sharing(a, peers); return w.Impact() },
 		func(a, b assessment) int { return b.Rank() - a.Rank() })
 }
 
@@ -63,7 +63,7 @@ func sharedNode(all []assessment) string {
 }
 
 // sharing counts the objects that have the trouble of one hit.
-func sharing(head assessment, all []assessment) (w assess.Waiters, nodes int) {
+func sharing(head assessment, all []assessment) (w impact.Waiters, nodes int) {
 	// The first message may be younger than the trouble, so its age tells only what is chronic.
 	if first := head.hit.First; !first.IsZero() && head.log.At.After(first) && head.hit.Object != "" {
 		w.Lasted = head.log.At.Sub(first).Truncate(24 * time.Hour)

@@ -13,8 +13,9 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/logs"
-	"github.com/ktriage/ktriage/internal/judge/assess"
-	"github.com/ktriage/ktriage/internal/judge/trait"
+	"github.com/ktriage/ktriage/internal/model/impact"
+	"github.com/ktriage/ktriage/internal/model/timeline"
+	"github.com/ktriage/ktriage/internal/model/trait"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
@@ -75,7 +76,7 @@ func report(p *checks.Pass, c *interpret.Check, t collectors.Target, all []asses
 	}
 	observe(v, l, a)
 	cover(v, all)
-	return assess.Date(v, a.history)
+	return timeline.Date(v, a.history)
 }
 
 // gist is the diagnosis and the quoted error without its outermost wrapper, by which callers log one error twice.
@@ -115,7 +116,7 @@ var attributes = []struct {
 	key    condition.Key
 }{
 	{"peer", condition.Address}, {"path", condition.Path}, {"image", condition.Image}, {"webhook", condition.Webhook},
-	{"api", condition.GroupVersion}, {"port", condition.Port}, {"unit", assess.Unit}, {"object", assess.Object},
+	{"api", condition.GroupVersion}, {"port", condition.Port}, {"unit", impact.Unit}, {"object", impact.Object},
 }
 
 // observe tells the diagnosis engine what the finding shows.
@@ -143,10 +144,10 @@ func observe(v *checks.Verdict, l *logs.Log, a assessment) {
 		v.Flag(condition.Onset)
 	}
 	if a.hit.Aged && l.Excerpt {
-		v.Flag(assess.Floating)
+		v.Flag(timeline.Floating)
 	}
 	if a.Entry.Has(interpret.Witness) {
-		v.Flag(assess.Witness)
+		v.Flag(impact.Witness)
 	}
 	if a.Entry.Has(interpret.Split) {
 		v.Flag(condition.Split)

@@ -7,7 +7,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/logs"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
@@ -41,20 +41,20 @@ const (
 )
 
 // history collects what a log says about when a hit's episodes were, and about their end.
-func (r reading) history(episodes []logs.Span) assess.History {
+func (r reading) history(episodes []logs.Span) timeline.History {
 	l, h := r.log, r.hit
-	x := assess.History{Until: l.EndOf(h), Rhythm: r.rhythm(), Relapses: h.Relapses, Repair: h.Repair}
+	x := timeline.History{Until: l.EndOf(h), Rhythm: r.rhythm(), Relapses: h.Relapses, Repair: h.Repair}
 	for _, s := range episodes {
 		if !s.Last.IsZero() {
-			x.Episodes = append(x.Episodes, assess.Episode{First: s.First, Last: s.Last})
+			x.Episodes = append(x.Episodes, timeline.Episode{First: s.First, Last: s.Last})
 		}
 	}
-	if stalls := r.stalls(x.Episodes); len(stalls) >= assess.Recurrent {
-		x.Episodes, x.Hold, x.Paused = stalls, assess.StallHold, r.silence() > stallOver
+	if stalls := r.stalls(x.Episodes); len(stalls) >= timeline.Recurrent {
+		x.Episodes, x.Hold, x.Paused = stalls, timeline.StallHold, r.silence() > stallOver
 	} else if len(stalls) > 0 && l.Node != "" && r.Entry.Kind == interpret.Cause { // read live: it would have been logged since
 		x.Episodes, x.Paused = stalls, r.silence() > max(stallOver, 2*h.Pause)
 	} else if storm, ok := r.storm(); ok {
-		x.Episodes, x.Paused = []assess.Episode{storm}, true
+		x.Episodes, x.Paused = []timeline.Episode{storm}, true
 	}
 	switch {
 	case l.Period && !h.AtStart && x.Hold > 0:
@@ -85,33 +85,33 @@ func (r reading) history(episodes []logs.Span) assess.History {
 
 // stalls divides the episodes of a delay at its short pauses. An error may pause because
 // its client backs off, but a delay that is not logged did not happen.
-func (r reading) stalls(episodes []assess.Episode) []assess.Episode {
+func (r reading) stalls(episodes []timeline.Episode) []timeline.Episode {
 	h := r.hit
 	if h.Worst < logs.Delay || h.Mild() || h.Holds || r.latched() {
 		return nil
 	}
-	var all []assess.Episode
+	var all []timeline.Episode
 	for _, b := range h.Bursts {
-		within := func(e assess.Episode) bool { return !b.Last.Before(e.First) && !b.Last.After(e.Last) }
+		within := func(e timeline.Episode) bool { return !b.Last.Before(e.First) && !b.Last.After(e.Last) }
 		if b.Count >= r.Entry.Few && slices.ContainsFunc(episodes, within) {
-			all = append(all, assess.Episode{First: b.First, Last: b.Last})
+			all = append(all, timeline.Episode{First: b.First, Last: b.Last})
 		}
 	}
 	if len(all) == 0 || h.Last.Sub(all[len(all)-1].Last) > logs.ErrorPause {
 		return nil
 	}
-	return assess.Group(all)
+	return timeline.Group(all)
 }
 
 // storm returns the one burst that holds most of a live log's slight delays, if it is over.
 // Healthy members log a few now and then, and those do not prolong it.
-func (r reading) storm() (assess.Episode, bool) {
+func (r reading) storm() (timeline.Episode, bool) {
 	if r.log.Node == "" || !r.hit.Mild() || len(r.hit.Bursts) == 0 {
-		return assess.Episode{}, false
+		return timeline.Episode{}, false
 	}
 	b := slices.MaxFunc(r.hit.Bursts, func(a, b logs.Burst) int { return a.Count - b.Count })
 	again := slices.ContainsFunc(r.hit.Bursts, func(x logs.Burst) bool { return x.First.After(b.Last) && x.Last.Sub(x.First) > logs.DelayPause })
-	return assess.Episode{First: b.First, Last: b.Last}, !again && 2*b.Count > r.hit.Count && r.log.EndOf(r.hit).Sub(b.Last) > stallOver
+	return timeline.Episode{First: b.First, Last: b.Last}, !again && 2*b.Count > r.hit.Count && r.log.EndOf(r.hit).Sub(b.Last) > stallOver
 }
 
 // rhythm is the longest pause to expect between a hit's lines while its condition lasts.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ktriage/ktriage/internal/advise"
-	"github.com/ktriage/ktriage/internal/advise/command"
+	"github.com/ktriage/ktriage/internal/model/advice"
+	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
@@ -97,7 +97,7 @@ func writeRemedies(b *strings.Builder, rs []interpret.Remedy) {
 	for _, r := range rs {
 		text := r.ForCheck()
 		text.Command = ""
-		step, _ := advise.Build(command.Place{}, text)
+		step, _ := advice.Build(command.Place{}, text)
 		title := step.Title()
 		fmt.Fprintf(b, "\n%s%s.\n", strings.ToUpper(title[:1]), title[1:])
 		_, complete := r.Fill(nil)

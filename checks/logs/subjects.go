@@ -12,8 +12,8 @@ import (
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/collectors/webhooks"
-	"github.com/ktriage/ktriage/internal/judge/assess"
-	"github.com/ktriage/ktriage/internal/judge/trait"
+	"github.com/ktriage/ktriage/internal/model/timeline"
+	"github.com/ktriage/ktriage/internal/model/trait"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
@@ -109,7 +109,7 @@ func kubeletReports(p *checks.Pass, _ string, r reading) string {
 	beats, _ := checks.One(p, heartbeats)
 	s := r.last()
 	gap := max(shortBackoff, 3*s.Last.Sub(s.First)/time.Duration(max(1, s.Count-1)))
-	if interpret.Emitter(r.hit.Emitter) == interpret.Kubelet && len(r.episodes()) < assess.Recurrent && r.precedes(beats[r.node()], gap) {
+	if interpret.Emitter(r.hit.Emitter) == interpret.Kubelet && len(r.episodes()) < timeline.Recurrent && r.precedes(beats[r.node()], gap) {
 		return "the kubelet has since reported its node Ready"
 	}
 	return ""
@@ -126,7 +126,7 @@ func stallPassed(p *checks.Pass, _ string, r reading) string {
 			return h.Count >= frequent
 		}
 		long := func(b logs.Burst) bool { return b.Last.Sub(b.First) >= clientTimeout }
-		return h.Worst >= logs.Delay && (len(h.Bursts) >= assess.Recurrent || slices.ContainsFunc(h.Bursts, long))
+		return h.Worst >= logs.Delay && (len(h.Bursts) >= timeline.Recurrent || slices.ContainsFunc(h.Bursts, long))
 	}
 	beats, _ := checks.One(p, heartbeats)
 	if r.log.Node != "" || r.hit.Worst < logs.Delay || r.silence() <= logs.DelayPause ||

@@ -8,7 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/logs"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
@@ -39,7 +39,7 @@ type assessment struct {
 	status   checks.Status // while it lasted
 	why      string        // it is only advice
 	episodes []logs.Span   // those that were a problem
-	history  assess.History
+	history  timeline.History
 	ended    bool // by its history, which is too costly to ask in each comparison
 }
 
@@ -202,10 +202,10 @@ func (r reading) excuse(s logs.Span) string {
 func (r reading) starting(s logs.Span) bool {
 	l, startup, lasted := r.log, r.Entry.Has(interpret.Startup), s.Last.Sub(s.First)
 	if r.isEvent() {
-		young := assess.Grace{Age: l.At.Sub(s.First), Wait: backoff / 2, Count: s.Count, Retries: steadyLines - 1}
+		young := timeline.Grace{Age: l.At.Sub(s.First), Wait: backoff / 2, Count: s.Count, Retries: steadyLines - 1}
 		return startup && r.hit.Aged && !s.Last.IsZero() && young.Waiting()
 	}
-	waiting := assess.Grace{Age: lasted, Wait: startupWait, Futile: l.Exited}.Waiting()
+	waiting := timeline.Grace{Age: lasted, Wait: startupWait, Futile: l.Exited}.Waiting()
 	return (startup || r.Entry.Kind == interpret.Symptom) && r.atStart(s) && (waiting || r.silenceAfter(s) > min(backoff, shortBackoff+lasted))
 }
 
@@ -292,7 +292,7 @@ func (r reading) persists(s logs.Span) bool {
 	}
 	l, h := r.log, r.hit
 	switch {
-	case len(h.Episodes) >= assess.Recurrent && !r.vague() && r.silence() <= backoff:
+	case len(h.Episodes) >= timeline.Recurrent && !r.vague() && r.silence() <= backoff:
 		return true
 	case !s.Last.Equal(h.Last), s.Count < steadyLines, r.silence() > max(backoff/2, 3*r.rhythm()):
 		return false

@@ -12,7 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/namespaces"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed stuck.md
@@ -97,12 +97,12 @@ func stuck(p *checks.Pass) {
 	}
 }
 
-func grace(n namespaces.Terminating, now time.Time) assess.Grace {
-	return assess.Grace{Age: max(0, now.Sub(n.Deleted)), Undated: n.Undated, Wait: patience[n.By]}
+func grace(n namespaces.Terminating, now time.Time) timeline.Grace {
+	return timeline.Grace{Age: max(0, now.Sub(n.Deleted)), Undated: n.Undated, Wait: patience[n.By]}
 }
 
 // report warns of one namespace, with what ties it to the cause.
-func report(p *checks.Pass, n namespaces.Terminating, g assess.Grace) {
+func report(p *checks.Pass, n namespaces.Terminating, g timeline.Grace) {
 	age := g.Age
 	t := collectors.Target{Component: collectors.Controllers, Name: n.Name}
 	v := p.Warn(t, "namespace Terminating for %s: %s", checks.Span(age), holds(n)).

@@ -9,7 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/nodes"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed lease_stale.md
@@ -73,7 +73,7 @@ func leaseStale(p *checks.Pass) {
 				checks.Span(b.Age), checks.Span(limit)).
 				Saw(nodes.Leases, "age", checks.Span(b.Age), checks.Span(limit), graceSource).
 				Number("age", b.Age.Seconds()).Mark("node=" + b.Node)
-			assess.Since(v, p.Now().Add(-b.Age))
+			timeline.Since(v, p.Now().Add(-b.Age))
 		}
 	}
 }

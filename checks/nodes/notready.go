@@ -14,7 +14,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/nodes"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed notready.md
@@ -82,15 +82,15 @@ func notReady(p *checks.Pass) {
 }
 
 // conditionGrace is the grace period of a node that joins the cluster, or whose kubelet restarts.
-func conditionGrace(n nodes.Node, at time.Time) assess.Grace {
+func conditionGrace(n nodes.Node, at time.Time) timeline.Grace {
 	if age := at.Sub(n.Created); age < joins {
-		return assess.Grace{Age: age, Undated: n.Undated, Wait: joins}
+		return timeline.Grace{Age: age, Undated: n.Undated, Wait: joins}
 	}
-	return assess.Grace{Age: at.Sub(n.Since), Undated: n.Undated, Wait: settles}
+	return timeline.Grace{Age: at.Sub(n.Since), Undated: n.Undated, Wait: settles}
 }
 
 // readyGrace does not wait for a silent node, or when pods have nowhere else to run.
-func readyGrace(h nodes.Health, n nodes.Node, at time.Time) assess.Grace {
+func readyGrace(h nodes.Health, n nodes.Node, at time.Time) timeline.Grace {
 	g := conditionGrace(n, at)
 	g.Futile = n.Silent || h.Workers.Outage() || h.Failing+h.Unreported == h.All
 	return g

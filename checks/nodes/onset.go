@@ -11,8 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/nodes"
-	"github.com/ktriage/ktriage/internal/judge/assess"
-	"github.com/ktriage/ktriage/internal/model/order"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 // simultaneous is how far apart the Ready conditions of nodes that fail at once can change: each kubelet
@@ -45,6 +44,6 @@ func onset(v *checks.Verdict, h nodes.Health, failing []nodes.Node) {
 		}
 		return 1
 	}
-	order.Stable(shared, func(a, b string) int { return cmp.Or(h.Labels[a]-h.Labels[b], custom(a)-custom(b)) })
-	assess.Since(v, cohort[0].Since).With(condition.Label, shared...)
+	slices.SortStableFunc(shared, func(a, b string) int { return cmp.Or(h.Labels[a]-h.Labels[b], custom(a)-custom(b)) })
+	timeline.Since(v, cohort[0].Since).With(condition.Label, shared...)
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/nodes"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed pressure.md
@@ -61,8 +61,8 @@ func pressure(p *checks.Pass) {
 		return
 	}
 	at := now(p)
-	grace := func(ns []nodes.Node) assess.Grace { // the first has been under pressure longest
-		return assess.Grace{
+	grace := func(ns []nodes.Node) timeline.Grace { // the first has been under pressure longest
+		return timeline.Grace{
 			Age: at.Sub(ns[0].Since), Undated: ns[0].Undated, Wait: p.Span(pressedAt),
 			Futile: h.Workers.Outage() || slices.ContainsFunc(ns, func(n nodes.Node) bool { return n.ControlPlane }),
 		}

@@ -10,7 +10,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/nodes"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed uninitialized.md
@@ -77,14 +77,14 @@ func uninitialized(p *checks.Pass) {
 		return
 	}
 	age, duration := p.Now().Add(skew).Sub(w.Oldest), ""
-	if age != assess.UnknownAge {
+	if age != timeline.UnknownAge {
 		duration = ", for up to " + checks.Span(age)
 	}
 	v := p.Warn(nodes.All, "%s %s for the cloud controller manager to remove the uninitialized taint%s: %s",
 		of, verb, duration, checks.List(w.Names, 3)).
 		Saw(nodes.Uninitialized, "waiting", fmt.Sprint(w.Count), "0", "").Number("nodes", float64(w.Count))
-	if age != assess.UnknownAge {
+	if age != timeline.UnknownAge {
 		v.Saw(nodes.Uninitialized, "oldest", checks.Span(age), checks.Span(p.Span(uninitializedWarnAt)), uninitializedSource)
 	}
-	assess.Grace{Age: age, Undated: w.Undated > 0, Wait: p.Span(uninitializedWarnAt)}.Apply(v)
+	timeline.Grace{Age: age, Undated: w.Undated > 0, Wait: p.Span(uninitializedWarnAt)}.Apply(v)
 }

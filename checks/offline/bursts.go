@@ -9,7 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 	"github.com/ktriage/ktriage/internal/parse/audit"
 	"github.com/ktriage/ktriage/internal/parse/offline"
 )
@@ -46,10 +46,10 @@ func (o *offenders) add(b audit.Burst, kind condition.Kind, format string, a ...
 }
 
 // history dates a burst, which is known by the minute.
-func (o offender) history(s audit.Summary) assess.History {
-	h := assess.Repeated(o.From, o.To.Add(-time.Minute), int(o.Minutes))
-	h.Episodes = []assess.Episode{{First: o.From, Last: o.To}}
-	if h.Until = s.End(); h.Earlier+1 < assess.Recurrent {
+func (o offender) history(s audit.Summary) timeline.History {
+	h := timeline.Repeated(o.From, o.To.Add(-time.Minute), int(o.Minutes))
+	h.Episodes = []timeline.Episode{{First: o.From, Last: o.To}}
+	if h.Until = s.End(); h.Earlier+1 < timeline.Recurrent {
 		h.Rhythm = 20 * time.Second // one quiet minute ends an unbroken burst
 	}
 	return h
@@ -66,7 +66,7 @@ func (o offenders) report(p *checks.Pass, s audit.Summary, none string) {
 	}
 	const minute = "2006-01-02 15:04 UTC"
 	first := o[max(0, slices.IndexFunc(o, func(x offender) bool { return x.history(s).Course().Phase != condition.PhaseEnded }))]
-	v := assess.Date(p.Warn(auditTarget, "%s", first.text), first.history(s)).Flag(condition.Inferred)
+	v := timeline.Date(p.Warn(auditTarget, "%s", first.text), first.history(s)).Flag(condition.Inferred)
 	v.Observes(first.kind).Saw(offline.Audit, "peak", first.Peak.Format(minute), "", "")
 	if first.kind == condition.ExpensiveLists || first.kind == condition.WriteFlood {
 		resource, _, _ := strings.Cut(first.Subject, " ")

@@ -12,7 +12,6 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/pods"
-	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 
@@ -58,7 +57,7 @@ func creatingStuck(p *checks.Pass) {
 		return
 	}
 	groups := c.By(pods.Starting)
-	order.Stable(groups, func(a, b pods.Group) int { return -cmp.Compare(a.Past1h, b.Past1h) })
+	slices.SortStableFunc(groups, func(a, b pods.Group) int { return -cmp.Compare(a.Past1h, b.Past1h) })
 	var why []string
 	for _, g := range groups {
 		if g.Past1h > 0 {

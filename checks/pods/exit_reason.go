@@ -14,9 +14,9 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/lastwords"
-	"github.com/ktriage/ktriage/internal/judge/assess"
 	"github.com/ktriage/ktriage/internal/model/imagetag"
 	"github.com/ktriage/ktriage/internal/model/mountpath"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed exit_reason.md
@@ -135,7 +135,7 @@ func reportExit(p *checks.Pass, i cluster.Instance, all []cluster.Instance, tail
 		v = why.Explain(p.Warn(t, "%s exited%s", i.Role, why.Suffix()))
 		if !i.Started.IsZero() {
 			skew, _ := checks.One(p, cluster.Clock)
-			assess.Date(v, assess.RestartsOf(i, p.Now().Add(skew)).History())
+			timeline.Date(v, timeline.RestartsOf(i, p.Now().Add(skew)).History())
 		}
 	default:
 		v = p.OK(t, "exited with %s, with no configuration or data error%s", i.LastExit, why.Suffix())

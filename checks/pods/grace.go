@@ -12,13 +12,13 @@ import (
 	"github.com/ktriage/ktriage/collectors/placement"
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/internal/fit"
-	"github.com/ktriage/ktriage/internal/judge/assess"
 	"github.com/ktriage/ktriage/internal/model/nodetaint"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 // graceOf is the grace period of the pod that has waited longest in a group.
-func graceOf(g pods.Group, wait time.Duration) assess.Grace {
-	return assess.Grace{Age: g.Oldest, Undated: g.Undated > 0, Wait: wait}
+func graceOf(g pods.Group, wait time.Duration) timeline.Grace {
+	return timeline.Grace{Age: g.Oldest, Undated: g.Undated > 0, Wait: wait}
 }
 
 // overdue is how many pods of a group to report, given how many are known to be late.
@@ -42,7 +42,7 @@ func upTo(g pods.Group) string {
 
 // placementGrace is the grace period of unschedulable pods. It is longer, and
 // applies to more reasons, if an autoscaler may add a node.
-func placementGrace(p *checks.Pass, g pods.Group, autoscaled bool) assess.Grace {
+func placementGrace(p *checks.Pass, g pods.Group, autoscaled bool) timeline.Grace {
 	grace := graceOf(g, brief)
 	if autoscaled {
 		grace.Wait = firm

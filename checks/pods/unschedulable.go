@@ -17,8 +17,8 @@ import (
 	"github.com/ktriage/ktriage/collectors/placement"
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/collectors/scheduler"
-	"github.com/ktriage/ktriage/internal/judge/assess"
 	"github.com/ktriage/ktriage/internal/model/healthy"
+	"github.com/ktriage/ktriage/internal/model/impact"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
@@ -137,13 +137,13 @@ func sortByImpact(p *checks.Pass, groups []pods.Group) {
 			due = append(due, g)
 		}
 	}
-	assess.Sort(due, func(g pods.Group) assess.Impact { return waitersOf(g).Impact() }, nil)
+	impact.Sort(due, func(g pods.Group) impact.Impact { return waitersOf(g).Impact() }, nil)
 	copy(groups, append(due, waiting...))
 }
 
-func waitersOf(g pods.Group) assess.Waiters {
+func waitersOf(g pods.Group) impact.Waiters {
 	open := func(r pods.Reason) bool { return !r.Kind.ClosesNode() }
-	return assess.Waiters{
+	return impact.Waiters{
 		Pods: g.Count, Namespaces: g.Namespaces, Lasted: g.Newest,
 		EveryNodeClosed: len(g.Reasons) > 0 && !slices.ContainsFunc(g.Reasons, open),
 	}

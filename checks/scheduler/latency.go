@@ -9,7 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/metrics"
 	"github.com/ktriage/ktriage/collectors/scheduler"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 func latency(p *checks.Pass, f *collectors.Fact[metrics.Latency], what string, limit checks.Limit) {
@@ -23,7 +23,7 @@ func latency(p *checks.Pass, f *collectors.Fact[metrics.Latency], what string, l
 			Saw(f, "p99", checks.Quantile(v.P99), checks.Seconds(limit.Seconds), limit.Source).
 			Saw(f, "above the limit", fmt.Sprintf("%.0f of %.0f", v.Above, v.Count), checks.Percent(limit.Share), "").
 			Measure(condition.Latency, v.P99.Value).Mark(string(v.Basis))
-		assess.Measured(out, v.Basis)
+		timeline.Measured(out, v.Basis)
 		out.SampledLatency(v)
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/advise/edit"
+	"github.com/ktriage/ktriage/internal/model/edit"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	model "github.com/ktriage/ktriage/internal/model/setup"
 )

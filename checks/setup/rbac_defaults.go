@@ -16,9 +16,9 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/collectors/rights"
-	"github.com/ktriage/ktriage/internal/advise/command"
-	"github.com/ktriage/ktriage/internal/advise/edit"
+	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/model/defaults"
+	"github.com/ktriage/ktriage/internal/model/edit"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/setup/graph"
 )

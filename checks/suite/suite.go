@@ -26,7 +26,6 @@ import (
 	"github.com/ktriage/ktriage/checks/webhooks"
 	"github.com/ktriage/ktriage/checks/workloads"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // All returns every check, sorted by ID. Retired IDs stay as comments with the
@@ -53,7 +52,7 @@ func All() []*checks.Check {
 		functions.All,
 		setup.All,
 	)
-	order.Sort(out, func(a, b *checks.Check) int { return strings.Compare(string(a.ID), string(b.ID)) })
+	slices.SortFunc(out, func(a, b *checks.Check) int { return strings.Compare(string(a.ID), string(b.ID)) })
 	return out
 }
 

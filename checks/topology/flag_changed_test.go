@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/judge/origin/sibling"
 	"github.com/ktriage/ktriage/internal/model/setup"
+	"github.com/ktriage/ktriage/internal/model/sibling"
 )
 
 func TestOnlyADistinctiveValueTiesAFlagToAnError(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/topology"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed probe_failing.md
@@ -63,8 +63,8 @@ func isStarting(e topology.Probe, i cluster.Instance) bool {
 }
 
 // probeHistory dates an Event. Failures that lie far apart on average are separate episodes.
-func probeHistory(e topology.Probe, i cluster.Instance, now time.Time) assess.History {
-	h := assess.Repeated(e.First, e.Last, int(e.Count))
+func probeHistory(e topology.Probe, i cluster.Instance, now time.Time) timeline.History {
+	h := timeline.Repeated(e.First, e.Last, int(e.Count))
 	h.Until, h.Rhythm, h.Standing = now, max(h.Rhythm, probeTimeout), !i.Ready
 	return h
 }
@@ -100,7 +100,7 @@ func probeFailing(p *checks.Pass) {
 				if strings.HasSuffix(e.Message, "statuscode: 401") && i.Flag("anonymous-auth", "") == "false" {
 					reason.AnonymousOff(v)
 				}
-				assess.Date(v, probeHistory(e, i, p.Now()))
+				timeline.Date(v, probeHistory(e, i, p.Now()))
 				break
 			}
 		}

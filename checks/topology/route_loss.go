@@ -12,7 +12,6 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/routes"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 const (
@@ -52,7 +51,7 @@ func (m routeMap) links() (out []link) {
 			out = append(out, l)
 		}
 	}
-	order.Sort(out, func(a, b link) int { return slices.Compare(a.ends[:], b.ends[:]) })
+	slices.SortFunc(out, func(a, b link) int { return slices.Compare(a.ends[:], b.ends[:]) })
 	return out
 }
 
@@ -74,7 +73,7 @@ func reportLoss(p *checks.Pass, m routeMap) bool {
 				}
 			}
 		}
-		nodes := order.SortedStable(slices.Values(slices.Sorted(maps.Keys(own))), func(a, b string) int { return cmp.Compare(own[b], own[a]) })
+		nodes := slices.SortedStableFunc(slices.Values(slices.Sorted(maps.Keys(own))), func(a, b string) int { return cmp.Compare(own[b], own[a]) })
 		node, sum, others := nodes[0], link{}, []string{}
 		lossy = slices.DeleteFunc(lossy, func(l link) bool {
 			i := slices.Index(l.ends[:], node)

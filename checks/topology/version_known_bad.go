@@ -13,7 +13,6 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/model/imagetag"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 //go:embed version_known_bad.md
@@ -93,7 +92,7 @@ func versionKnownBad(p *checks.Pass) {
 			p.Nothing(t, "its image tags contain no version")
 			continue
 		}
-		for _, v := range order.Sorted(maps.Keys(runs), older) {
+		for _, v := range slices.SortedFunc(maps.Keys(runs), older) {
 			if len(runs) > 1 {
 				t.Name = string(r) + " " + v.Git
 			}

@@ -11,7 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/reason"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/webhooks"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed apiservice_unavailable.md
@@ -89,7 +89,7 @@ func apiServiceUnavailable(p *checks.Pass) {
 					Risk:    checks.ReadOnly,
 				}, restoreExtension)
 			}
-			assess.Grace{Age: age, Undated: e.Undated, Wait: settles, Futile: slices.Contains(definite, e.Reason)}.Apply(v)
+			timeline.Grace{Age: age, Undated: e.Undated, Wait: settles, Futile: slices.Contains(definite, e.Reason)}.Apply(v)
 		}
 		if strings.HasSuffix(e.Message, ": 401") || strings.Contains(e.Message, "Unauthorized") {
 			v.With(condition.Code, "401")

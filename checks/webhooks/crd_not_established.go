@@ -8,7 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/webhooks"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed crd_not_established.md
@@ -65,12 +65,12 @@ func crdNotEstablished(p *checks.Pass) {
 			continue
 		}
 		duration := ""
-		if age != assess.UnknownAge {
+		if age != timeline.UnknownAge {
 			duration = " for " + checks.Span(age)
 		}
 		v := p.Warn(t, "not Established%s: %s", duration, x.Refused).Flag(condition.Failure).
 			Saw(webhooks.Defined, "condition", x.Refused, "Established", "")
-		assess.Grace{Age: age, Undated: x.Undated, Wait: establishes}.Apply(v)
+		timeline.Grace{Age: age, Undated: x.Undated, Wait: establishes}.Apply(v)
 	}
 	if bad == 0 {
 		p.OK(webhooks.All, "%s: all are established", checks.Count(d.All, "CustomResourceDefinition"))

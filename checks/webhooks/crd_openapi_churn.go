@@ -5,6 +5,7 @@ import (
 	_ "embed"
 	"fmt"
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -13,7 +14,6 @@ import (
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/metrics"
 	"github.com/ktriage/ktriage/collectors/webhooks"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 //go:embed crd_openapi_churn.md
@@ -56,7 +56,7 @@ func crdOpenAPIChurn(p *checks.Pass) {
 		p.Unknown(webhooks.All, collectors.Gapf(collectors.Absent, "the CRD update rate needs a second sample"))
 		return
 	}
-	names := order.Sorted(maps.Keys(by), func(a, b string) int { return cmp.Or(cmp.Compare(by[b].Window, by[a].Window), cmp.Compare(a, b)) })
+	names := slices.SortedFunc(maps.Keys(by), func(a, b string) int { return cmp.Or(cmp.Compare(by[b].Window, by[a].Window), cmp.Compare(a, b)) })
 	instances, _ := checks.All(p, apiserver.Republished)
 	bad := 0
 	for _, n := range names {

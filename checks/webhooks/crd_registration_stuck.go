@@ -10,7 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/webhooks"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed crd_registration_stuck.md
@@ -70,7 +70,7 @@ func crdRegistrationStuck(p *checks.Pass) {
 		}
 		v := p.Critical(t, words, d.Served[name]).Saw(webhooks.Defined, "established", d.Served[name], "", "").
 			With(condition.Group, name)
-		assess.Grace{Age: p.Now().Sub(d.Newest[name]), Wait: registers}.Apply(v)
+		timeline.Grace{Age: p.Now().Sub(d.Newest[name]), Wait: registers}.Apply(v)
 	}
 	if bad == 0 {
 		p.OK(webhooks.All, "all groups and versions of %s are registered", checks.Count(d.All, "CustomResourceDefinition"))

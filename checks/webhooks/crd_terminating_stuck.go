@@ -11,7 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/webhooks"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed crd_terminating_stuck.md
@@ -68,7 +68,7 @@ func crdTerminatingStuck(p *checks.Pass) {
 				Saw(apiserver.Requests, "rejected", checks.Count(n, "request"), "", "").With(condition.Group, group)
 			continue
 		}
-		grace, state := assess.Grace{Age: age, Undated: x.Undated, Wait: goesAway}, "stuck Terminating"
+		grace, state := timeline.Grace{Age: age, Undated: x.Undated, Wait: goesAway}, "stuck Terminating"
 		if age < goesAway {
 			state = "Terminating"
 		}

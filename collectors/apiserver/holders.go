@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A Holder is who has requests executed or waiting in a priority level.
@@ -129,7 +128,7 @@ func readHolders(body []byte) (Holders, error) {
 		}
 		out = append(out, *h)
 	}
-	order.Sort(out, func(a, b Holder) int {
+	slices.SortFunc(out, func(a, b Holder) int {
 		return cmp.Or(-cmp.Compare(a.Seats, b.Seats), cmp.Compare(a.Level, b.Level), cmp.Compare(a.Schema, b.Schema), cmp.Compare(a.Flow, b.Flow), cmp.Compare(a.User, b.User))
 	})
 	return out, nil

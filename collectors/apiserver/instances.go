@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"net"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -12,7 +13,6 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // Front is the API server as the kubeconfig names it: the only instance, one
@@ -161,7 +161,7 @@ func fleet(eps []endpoint, pods []cluster.Instance, nodes cluster.Nodes) []Insta
 	for _, i := range byName {
 		out = append(out, *i)
 	}
-	order.Sort(out, func(a, b Instance) int { return strings.Compare(a.Name, b.Name) })
+	slices.SortFunc(out, func(a, b Instance) int { return strings.Compare(a.Name, b.Name) })
 	return out
 }
 

@@ -3,10 +3,10 @@ package apiserver
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A Part is what one resource has of something.
@@ -118,6 +118,6 @@ func most(by map[string]float64) []Part {
 	for of, rate := range by {
 		out = append(out, Part{of, rate})
 	}
-	order.Sort(out, func(a, b Part) int { return cmp.Or(-cmp.Compare(a.PerSecond, b.PerSecond), cmp.Compare(a.Of, b.Of)) })
+	slices.SortFunc(out, func(a, b Part) int { return cmp.Or(-cmp.Compare(a.PerSecond, b.PerSecond), cmp.Compare(a.Of, b.Of)) })
 	return out[:min(len(out), maxParts)]
 }

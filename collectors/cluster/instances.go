@@ -14,7 +14,6 @@ import (
 	"github.com/ktriage/ktriage/internal/model/cmdline"
 	"github.com/ktriage/ktriage/internal/model/distro"
 	"github.com/ktriage/ktriage/internal/model/etcdconf"
-	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/model/provenance"
 )
 
@@ -186,7 +185,7 @@ func foldInstances(*collectors.Snapshot, collectors.Target) collectors.Folder[[]
 			}
 		},
 		Done: func([]collectors.Answered) ([]Instance, error) {
-			order.Sort(out, func(a, b Instance) int {
+			slices.SortFunc(out, func(a, b Instance) int {
 				return strings.Compare(string(a.Role)+"/"+a.Pod, string(b.Role)+"/"+b.Pod)
 			})
 			markSeparateEtcds(out)

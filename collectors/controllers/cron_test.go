@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/judge/activity"
+	"github.com/ktriage/ktriage/internal/model/activity"
 )
 
 func TestTimesThatWentBy(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"github.com/robfig/cron/v3"
 	batchv1 "k8s.io/api/batch/v1"
 
-	"github.com/ktriage/ktriage/internal/judge/activity"
+	"github.com/ktriage/ktriage/internal/model/activity"
 )
 
 // long is how long a Job may be at work before that is worth a word.

@@ -9,7 +9,6 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A Loop is the objects of one kind: those that wait for their controller, and
@@ -133,7 +132,7 @@ func newLoopOf(id, doc, kind, queue string, needs []collectors.Any, look func(*c
 					if c, ok := k.(closer); ok {
 						c.close(&out, now)
 					}
-					order.Stable(out.Held, func(a, b Held) int {
+					slices.SortStableFunc(out.Held, func(a, b Held) int {
 						return cmp.Or(-cmp.Compare(rank(a), rank(b)), -cmp.Compare(a.Count, b.Count), cmp.Compare(a.By, b.By))
 					})
 					return out, nil

@@ -8,7 +8,6 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/leases"
 	"github.com/ktriage/ktriage/collectors/metrics"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A Queue is one controller's queue of objects to look at.
@@ -42,7 +41,7 @@ func (q Queues) Rate(n float64) float64 {
 // Busiest returns the queues that were added to most over the window, at most n.
 func (q Queues) Busiest(n int) []Queue {
 	out := slices.Clone(q.By)
-	order.Stable(out, func(a, b Queue) int { return cmp.Compare(b.Adds, a.Adds) })
+	slices.SortStableFunc(out, func(a, b Queue) int { return cmp.Compare(b.Adds, a.Adds) })
 	out = slices.DeleteFunc(out, func(x Queue) bool { return x.Adds == 0 })
 	return out[:min(n, len(out))]
 }

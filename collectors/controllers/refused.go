@@ -13,7 +13,6 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
@@ -108,7 +107,7 @@ var Refused = &collectors.Fact[Refusals]{
 					return Refusals{}, gap
 				}
 				r.out.NoReplicaSets, r.out.NoDeployments = rs[0].Gap, rs[1].Gap
-				order.Stable(r.out.By, func(a, b Refusal) int {
+				slices.SortStableFunc(r.out.By, func(a, b Refusal) int {
 					return cmp.Or(-cmp.Compare(a.Missing, b.Missing), cmp.Compare(a.By, b.By), cmp.Compare(a.Name, b.Name))
 				})
 				return r.out, nil

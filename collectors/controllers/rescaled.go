@@ -16,7 +16,6 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/events"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
@@ -73,7 +72,7 @@ var restlessDeployments = &collectors.Fact[[]restless]{
 				}
 			},
 			Done: func([]collectors.Answered) ([]restless, error) {
-				order.Stable(out, func(a, b restless) int { return cmp.Compare(b.pace, a.pace) })
+				slices.SortStableFunc(out, func(a, b restless) int { return cmp.Compare(b.pace, a.pace) })
 				return out, nil
 			},
 		}
@@ -251,7 +250,7 @@ func (l *scalingLog) repeated(object string) []move {
 	moves := slices.DeleteFunc(slices.Collect(maps.Keys(l.moves)), func(m move) bool {
 		return m.object != object || m.set == "" || l.moves[m].count < rescaledAtLeast
 	})
-	order.Sort(moves, func(a, b move) int {
+	slices.SortFunc(moves, func(a, b move) int {
 		return cmp.Or(l.moves[b].count-l.moves[a].count, cmp.Compare(a.set, b.set), a.to-b.to, a.from-b.from)
 	})
 	return moves

@@ -14,7 +14,6 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A Short is a workload that has fewer pods than it wants. That alone is nothing
@@ -208,7 +207,7 @@ var RefusedPods = &collectors.Fact[[]RefusedPod]{
 				for _, x := range by {
 					out = append(out, x)
 				}
-				order.Sort(out, func(a, b RefusedPod) int {
+				slices.SortFunc(out, func(a, b RefusedPod) int {
 					return cmp.Or(strings.Compare(a.Namespace, b.Namespace), strings.Compare(a.Kind, b.Kind), strings.Compare(a.Name, b.Name))
 				})
 				return out, nil

@@ -1,12 +1,12 @@
 package controllers
 
 import (
+	"slices"
 	"time"
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/leases"
 	"github.com/ktriage/ktriage/collectors/metrics"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A Tally is what a controller manager counts of its controllers' work, apart
@@ -86,7 +86,7 @@ var Tallies = leases.WindowFact(Elected, "tally", "eviction, garbage collection,
 			}
 			t.Informers = append(t.Informers, i)
 		}
-		order.Stable(t.Informers, func(a, b Informer) int { return int(b.Queued - a.Queued) })
+		slices.SortStableFunc(t.Informers, func(a, b Informer) int { return int(b.Queued - a.Queued) })
 		return t, nil
 	},
 	metrics.Select{Name: "workqueue_depth", By: []string{"name"}},

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A Faction is the members that belong to one of several clusters.
@@ -33,7 +32,7 @@ var Factions = &collectors.Fact[[]Faction]{
 		if len(fs) < 2 {
 			return nil, nil
 		}
-		order.Stable(fs, func(a, b Faction) int { return cmp.Compare(len(b.Members), len(a.Members)) })
+		slices.SortStableFunc(fs, func(a, b Faction) int { return cmp.Compare(len(b.Members), len(a.Members)) })
 		return fs, nil
 	},
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // StoreMark is the name of the mark that says which separate etcd a finding is about.
@@ -86,7 +85,7 @@ func OverrideTargets(s *collectors.Snapshot) (out []collectors.Target, _ error) 
 			out = append(out, collectors.Target{Component: collectors.Etcd, Name: name, Addr: strings.Join(urls, ",")})
 		}
 	}
-	order.Sort(out, collectors.CompareTargets)
+	slices.SortFunc(out, collectors.CompareTargets)
 	return out, nil
 }
 

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/collectors/metrics"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A Call is how long one kind of request takes in a member.
@@ -63,7 +62,7 @@ func readCalls(w metrics.Window) (Calls, error) {
 			}
 		}
 		if len(c.By) > 0 {
-			order.Sort(c.By, func(a, b Call) int { return cmp.Compare(a.Method, b.Method) })
+			slices.SortFunc(c.By, func(a, b Call) int { return cmp.Compare(a.Method, b.Method) })
 			return c, nil
 		}
 	}

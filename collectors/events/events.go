@@ -13,7 +13,6 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // All is the target of facts about Events as a whole.
@@ -133,7 +132,7 @@ func Old(f Filter) *collectors.Fact[Tally] {
 					for _, g := range by {
 						t.Groups = append(t.Groups, *g)
 					}
-					order.Sort(t.Groups, func(a, b Group) int {
+					slices.SortFunc(t.Groups, func(a, b Group) int {
 						return cmp.Or(cmp.Compare(b.N, a.N), strings.Compare(a.Namespace, b.Namespace), strings.Compare(a.Reason, b.Reason), strings.Compare(a.Type, b.Type))
 					})
 					return t, nil

@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/parse/jsontree"
 	"github.com/ktriage/ktriage/internal/parse/logline"
 	"github.com/ktriage/ktriage/internal/parse/segment"
@@ -33,7 +32,7 @@ func (f *textFile) addRecord(l logline.Line) {
 }
 
 func (f *textFile) flushRecords() {
-	order.Stable(f.records, func(a, b logline.Line) int { return a.At.Compare(b.At) })
+	slices.SortStableFunc(f.records, func(a, b logline.Line) int { return a.At.Compare(b.At) })
 	for _, l := range f.records {
 		f.add(l)
 	}

@@ -14,7 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/judge/activity"
+	"github.com/ktriage/ktriage/internal/model/activity"
 	"github.com/ktriage/ktriage/internal/model/kubeadm/stored"
 	"github.com/ktriage/ktriage/internal/parse/jsontree"
 )

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/parse/offline"
 )
 
@@ -83,7 +82,7 @@ func separate(ctx context.Context, parts []Part, o Options) ([]*Evidence, error)
 		return nil, &UnreadableError{Left: left}
 	}
 	// Files of one time may come in any order; what is told last is what is.
-	order.Stable(pieces, func(a, b piece) int { return a.alone.At.Compare(b.alone.At) })
+	slices.SortStableFunc(pieces, func(a, b piece) int { return a.alone.At.Compare(b.alone.At) })
 	var groups [][]piece
 	for _, p := range pieces {
 		n := len(groups) - 1

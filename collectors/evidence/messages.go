@@ -14,7 +14,6 @@ import (
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/collectors/redact"
-	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/logline"
 )
@@ -175,7 +174,7 @@ func (e *Evidence) resolveMessages() {
 			m.At, m.first = e.At.Add(-m.age), e.At.Add(-max(m.age, m.span))
 		}
 	}
-	order.Stable(e.messages, func(a, b message) int { return a.At.Compare(b.At) })
+	slices.SortStableFunc(e.messages, func(a, b message) int { return a.At.Compare(b.At) })
 	e.settle()
 	e.deriveRefusals()
 	judged := e.derivePods()

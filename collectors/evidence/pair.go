@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"time"
-
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 const (
@@ -59,7 +57,7 @@ func (e *Evidence) pair() {
 // pairOf returns the latest of several bodies of one process, with the one
 // before it. Its processor time orders them: it only grows.
 func (e *Evidence) pairOf(group []*body) *body {
-	order.Stable(group, func(a, b *body) int { return cmp.Compare(a.cpu, b.cpu) })
+	slices.SortStableFunc(group, func(a, b *body) int { return cmp.Compare(a.cpu, b.cpu) })
 	last, rest := group[len(group)-1], group[:len(group)-1]
 	for _, b := range rest {
 		switch apart := last.at.Sub(b.at); {

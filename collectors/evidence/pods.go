@@ -11,7 +11,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/parse/logline"
 )
@@ -190,7 +189,7 @@ func (e *Evidence) linkClaims(p *corev1.Pod, claims map[objectRef]bool) {
 		return
 	}
 	var possible []objectRef
-	for _, c := range order.Sorted(maps.Keys(claims), func(a, b objectRef) int { return cmp.Compare(a.name, b.name) }) {
+	for _, c := range slices.SortedFunc(maps.Keys(claims), func(a, b objectRef) int { return cmp.Compare(a.name, b.name) }) {
 		switch users := e.claimUsers[c]; {
 		case p.Namespace != "" && c.namespace != p.Namespace:
 		case slices.Contains(users, p.Name) || strings.HasSuffix(c.name, "-"+p.Name): // as a StatefulSet names them

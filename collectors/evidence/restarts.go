@@ -11,7 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/duration"
 
 	"github.com/ktriage/ktriage/internal/model/addon"
-	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
@@ -74,7 +73,7 @@ func (e *Evidence) judgeRestarts() (states []*hostState) {
 	runs := slices.DeleteFunc(slices.Collect(maps.Values(e.runs)), func(r podRun) bool {
 		return e.health[r.ref] != healthy || !r.keepsRestarting(e.At) || !oldest[r.node].Before(r.exited.Add(-coinciding))
 	})
-	order.Sort(runs, func(a, b podRun) int { return cmp.Or(b.restarts-a.restarts, cmp.Compare(a.ref.name, b.ref.name)) })
+	slices.SortFunc(runs, func(a, b podRun) int { return cmp.Or(b.restarts-a.restarts, cmp.Compare(a.ref.name, b.ref.name)) })
 	for _, r := range runs {
 		s := &hostState{
 			tool: interpret.Statuses, file: r.file, line: r.line, node: r.node, object: r.ref, entry: interpret.PodRestarts,

@@ -14,7 +14,6 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // The sample of nodes: so many of the control plane, and so many in all.
@@ -47,7 +46,7 @@ var sample = &collectors.Fact[[]string]{
 				}
 			},
 			Done: func([]collectors.Answered) ([]string, error) {
-				order.Stable(others, func(a, b string) int { // by name, all would be of one pool
+				slices.SortStableFunc(others, func(a, b string) int { // by name, all would be of one pool
 					return cmp.Compare(crc32.ChecksumIEEE([]byte(a)), crc32.ChecksumIEEE([]byte(b)))
 				})
 				return slices.Concat(control, others[:min(len(others), sampledNodes-len(control))]), nil

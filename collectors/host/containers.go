@@ -9,7 +9,6 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/ktriage/ktriage/collectors/redact"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A ContainerRuntime is what runs the node's containers, and what it knows of
@@ -55,7 +54,7 @@ func (r ContainerRuntime) Of(role Role) []Container {
 			out = append(out, c)
 		}
 	}
-	order.Stable(out, func(a, b Container) int { return b.Created.Compare(a.Created) })
+	slices.SortStableFunc(out, func(a, b Container) int { return b.Created.Compare(a.Created) })
 	return out
 }
 

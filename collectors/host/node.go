@@ -15,7 +15,6 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/model/cmdline"
-	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
 )
 
@@ -166,7 +165,7 @@ func (n Node) Duplicates() (out [][]Manifest) {
 	}
 	for _, pod := range slices.Sorted(maps.Keys(byPod)) {
 		if ms := byPod[pod]; len(ms) > 1 {
-			order.Stable(ms, func(a, b Manifest) int { return byName(a.Pod, a, b) })
+			slices.SortStableFunc(ms, func(a, b Manifest) int { return byName(a.Pod, a, b) })
 			out = append(out, ms)
 		}
 	}

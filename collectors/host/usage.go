@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // UsageURL is answered by a History.
@@ -173,14 +172,14 @@ func (u Usage) ByDisk() []User {
 		}
 		return min(x.Bytes(), 1)
 	}
-	return order.SortedStable(slices.Values(u.Users), func(a, b User) int {
+	return slices.SortedStableFunc(slices.Values(u.Users), func(a, b User) int {
 		return cmp.Or(cmp.Compare(rank(b), rank(a)), cmp.Compare(b.Bytes(), a.Bytes()))
 	})
 }
 
 // ByCPU returns the users in the order of their CPU time.
 func (u Usage) ByCPU() []User {
-	return order.SortedStable(slices.Values(u.Users), func(a, b User) int { return cmp.Compare(b.CPU, a.CPU) })
+	return slices.SortedStableFunc(slices.Values(u.Users), func(a, b User) int { return cmp.Compare(b.CPU, a.CPU) })
 }
 
 // Usage is who used the disks and CPUs in the window. Older captures have only the writes of processes that outlasted it.

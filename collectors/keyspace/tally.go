@@ -1,9 +1,8 @@
 package keyspace
 
 import (
+	"slices"
 	"strings"
-
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A Tally sums up keys that arrive in any order, as they do from a database file.
@@ -21,7 +20,7 @@ func (t *Tally) Add(key []byte, valueBytes, version int64) {
 
 // Usage returns the sums.
 func (t *Tally) Usage() *Usage {
-	order.Sort(t.s.out.Groups, func(a, b *Counted) int { return strings.Compare(a.Prefix, b.Prefix) })
+	slices.SortFunc(t.s.out.Groups, func(a, b *Counted) int { return strings.Compare(a.Prefix, b.Prefix) })
 	return t.s.out
 }
 

@@ -1,13 +1,13 @@
 package leases
 
 import (
+	"slices"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // An Identity is the lease by which an API server says that it is alive.
@@ -42,7 +42,7 @@ var Identities = &collectors.Fact[[]Identity]{
 				for n, t := range renewed {
 					out = append(out, Identity{n, rs[0].Date.Sub(t)})
 				}
-				order.Sort(out, func(a, b Identity) int { return int(b.Age - a.Age) })
+				slices.SortFunc(out, func(a, b Identity) int { return int(b.Age - a.Age) })
 				return out, nil
 			},
 		}

@@ -11,7 +11,6 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // All is the target of facts about the leases as a whole.
@@ -251,7 +250,7 @@ func newLook(at time.Time, by map[string]Lease) *Look {
 	for _, x := range by {
 		l.Leases = append(l.Leases, x)
 	}
-	order.Sort(l.Leases, compare)
+	slices.SortFunc(l.Leases, compare)
 	return l
 }
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/judge/load/sample"
+	"github.com/ktriage/ktriage/internal/model/load/sample"
 )
 
 func samplingSource(t *testing.T, h http.HandlerFunc) *Source {

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/judge/load/sample"
+	"github.com/ktriage/ktriage/internal/model/load/sample"
 )
 
 // A Source asks a live cluster. It is safe for use by several goroutines.

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors/redact"
-	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/logline"
 	"github.com/ktriage/ktriage/internal/parse/needle"
@@ -102,7 +101,7 @@ func (w *tail) lastError() (LastError, bool) {
 			chronic[k.index] = 1
 		}
 	}
-	order.Sort(recent, func(a, b keptError) int {
+	slices.SortFunc(recent, func(a, b keptError) int {
 		return cmp.Or(cmp.Compare(b.level, a.level), chronic[a.index]-chronic[b.index], b.index-a.index)
 	})
 	for _, k := range recent {

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/logline"
 )
@@ -48,7 +47,7 @@ func SumLists(parts ...[]Lists) (out []Lists) {
 	}
 	const objectSize = 1 << 10 // where no line gives the bytes
 	weight := func(s Lists) int64 { return cmp.Or(s.Bytes, int64(s.Requests)*max(1, s.MostObjects*objectSize)) }
-	order.Stable(out, func(a, b Lists) int { return cmp.Compare(weight(b), weight(a)) })
+	slices.SortStableFunc(out, func(a, b Lists) int { return cmp.Compare(weight(b), weight(a)) })
 	return out
 }
 

@@ -5,8 +5,6 @@ import (
 	"math"
 	"slices"
 	"strconv"
-
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A Key tells to which group a series belongs; false leaves it out.
@@ -124,7 +122,7 @@ func sorted(by map[float64]float64) []Bucket {
 	for le, n := range by {
 		out = append(out, Bucket{le, n})
 	}
-	order.Sort(out, func(a, b Bucket) int { return cmp.Compare(a.LE, b.LE) })
+	slices.SortFunc(out, func(a, b Bucket) int { return cmp.Compare(a.LE, b.LE) })
 	return out
 }
 

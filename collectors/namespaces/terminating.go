@@ -10,7 +10,6 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
@@ -77,7 +76,7 @@ func (d *Deleting) add(o *corev1.Namespace) {
 	}
 	d.Count++
 	d.Oldest = append(d.Oldest, newTerminating(o))
-	order.Sort(d.Oldest, func(a, b Terminating) int {
+	slices.SortFunc(d.Oldest, func(a, b Terminating) int {
 		return cmp.Or(a.Deleted.Compare(b.Deleted), cmp.Compare(a.Name, b.Name))
 	})
 	d.Oldest = d.Oldest[:min(len(d.Oldest), maxKept)]

@@ -11,7 +11,6 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/internal/model/nodekind"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A Node is one that is in trouble.
@@ -194,14 +193,14 @@ func newNode(o *corev1.Node, c corev1.NodeCondition) Node {
 // keep adds a node to those that are kept, the longest in trouble first.
 func keep(ns []Node, n Node) []Node {
 	ns = append(ns, n)
-	order.Sort(ns, func(a, b Node) int { return cmp.Or(a.Since.Compare(b.Since), cmp.Compare(a.Name, b.Name)) })
+	slices.SortFunc(ns, func(a, b Node) int { return cmp.Or(a.Since.Compare(b.Since), cmp.Compare(a.Name, b.Name)) })
 	return ns[:min(len(ns), maxKept)]
 }
 
 // latest is keep for those that changed last.
 func latest(ns []Node, n Node) []Node {
 	ns = append(ns, n)
-	order.Sort(ns, func(a, b Node) int { return cmp.Or(b.Since.Compare(a.Since), cmp.Compare(a.Name, b.Name)) })
+	slices.SortFunc(ns, func(a, b Node) int { return cmp.Or(b.Since.Compare(a.Since), cmp.Compare(a.Name, b.Name)) })
 	return ns[:min(len(ns), maxKept)]
 }
 

@@ -11,7 +11,6 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A Heartbeat is the lease of one node.
@@ -88,7 +87,7 @@ var Leases = &collectors.Fact[Heartbeats]{
 						h.Late = append(h.Late, Heartbeat{n, age})
 					}
 				}
-				order.Sort(h.Late, func(a, b Heartbeat) int { return cmp.Or(-cmp.Compare(a.Age, b.Age), cmp.Compare(a.Node, b.Node)) })
+				slices.SortFunc(h.Late, func(a, b Heartbeat) int { return cmp.Or(-cmp.Compare(a.Age, b.Age), cmp.Compare(a.Node, b.Node)) })
 				return h, nil
 			},
 		}

@@ -11,7 +11,6 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // The signers of kubelets' certificates.
@@ -83,7 +82,7 @@ var Requests = &collectors.Fact[Requested]{
 		return collectors.Folder[Requested]{
 			Add: func(_ int, o objects.Object) { out.add(o.(*certificatesv1.CertificateSigningRequest), now) },
 			Done: func([]collectors.Answered) (Requested, error) {
-				order.Sort(out.By, func(a, b Queue) int { return cmp.Compare(a.Signer, b.Signer) })
+				slices.SortFunc(out.By, func(a, b Queue) int { return cmp.Compare(a.Signer, b.Signer) })
 				return out, nil
 			},
 		}

@@ -9,7 +9,6 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A Taint is one that keeps pods away, and how many nodes have it.
@@ -36,7 +35,7 @@ var Taints = &collectors.Fact[[]Taint]{
 				for t, n := range by {
 					out = append(out, Taint{t, n})
 				}
-				order.Sort(out, func(a, b Taint) int {
+				slices.SortFunc(out, func(a, b Taint) int {
 					return cmp.Or(cmp.Compare(b.Nodes, a.Nodes), cmp.Compare(a.Key, b.Key), cmp.Compare(a.Value, b.Value), cmp.Compare(a.Effect, b.Effect))
 				})
 				return out, nil

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/internal/model/nodetaint"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A Reason is why a number of nodes do not take a pod.
@@ -181,7 +180,7 @@ func tally(s string) []Reason {
 	}
 	reasons = particular(reasons)
 	all := slices.Clone(reasons)
-	order.Stable(reasons, func(a, b Reason) int {
+	slices.SortStableFunc(reasons, func(a, b Reason) int {
 		return cmp.Or(cmp.Compare(a.rank(all), b.rank(all)), cmp.Compare(b.Nodes, a.Nodes))
 	})
 	return reasons

@@ -15,7 +15,6 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // All is the target of facts about the pods as a whole.
@@ -226,7 +225,7 @@ func (g *Group) addDeployment(name string) {
 func (c *counter) census() Census {
 	out := c.out
 	out.Groups = joinWaves(c.by)
-	order.Sort(out.Groups, func(a, b Group) int {
+	slices.SortFunc(out.Groups, func(a, b Group) int {
 		return cmp.Or(cmp.Compare(b.Count, a.Count), strings.Compare(string(a.Cause), string(b.Cause)), strings.Compare(a.Key, b.Key),
 			strings.Compare(a.Example, b.Example))
 	})

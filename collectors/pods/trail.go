@@ -11,7 +11,6 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/leases"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
@@ -159,6 +158,6 @@ func remember(by map[string][]Told, key string, e *corev1.Event) {
 		return
 	}
 	all := append(by[key], t)
-	order.Stable(all, func(a, b Told) int { return cmp.Or(b.Last.Compare(a.Last), cmp.Compare(a.Message, b.Message)) })
+	slices.SortStableFunc(all, func(a, b Told) int { return cmp.Or(b.Last.Compare(a.Last), cmp.Compare(a.Message, b.Message)) })
 	by[strings.Clone(key)] = all[:min(len(all), maxTrailEvents)]
 }

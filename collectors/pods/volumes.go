@@ -10,7 +10,6 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // The annotations of a claim by which schedulers and the controller of volumes
@@ -141,6 +140,6 @@ func (w Waiters) IgnoredGroups(made map[string]Making) []Group {
 	for _, t := range groups {
 		out = append(out, *t)
 	}
-	order.Stable(out, func(a, b Group) int { return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.Key, b.Key)) })
+	slices.SortStableFunc(out, func(a, b Group) int { return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.Key, b.Key)) })
 	return out
 }

@@ -5,8 +5,6 @@ import (
 	"maps"
 	"slices"
 	"time"
-
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // waveGap is the least pause between two waves of pods that wait for the same: a rollout takes its next step sooner.
@@ -23,7 +21,7 @@ type groupKey struct {
 
 // joinWaves returns one group for each cause and wave.
 func joinWaves(by map[groupKey]*Group) (out []Group) {
-	keys := order.Sorted(maps.Keys(by), func(a, b groupKey) int { return cmp.Or(cmp.Compare(a.cause, b.cause), b.age-a.age) })
+	keys := slices.SortedFunc(maps.Keys(by), func(a, b groupKey) int { return cmp.Or(cmp.Compare(a.cause, b.cause), b.age-a.age) })
 	for i, k := range keys {
 		g := by[k]
 		if i == 0 || keys[i-1].cause != k.cause || apart(out[len(out)-1].Newest, g.Oldest) {
@@ -53,7 +51,7 @@ func (w Waiters) numberWaves() {
 		}
 	}
 	for _, all := range by {
-		order.Sort(all, func(a, b *Waiter) int { return b.Since.Compare(a.Since) })
+		slices.SortFunc(all, func(a, b *Waiter) int { return b.Since.Compare(a.Since) })
 		for i, x := range all[1:] {
 			if x.Wave = all[i].Wave; apart(w.At.Sub(x.Since), w.At.Sub(all[i].Since)) {
 				x.Wave++

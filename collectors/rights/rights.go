@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A Right is one verb on one thing, as RBAC has it.
@@ -42,7 +41,7 @@ func Of(r collectors.Request) []Right {
 	for _, u := range append([]string{r.URL}, r.Or...) {
 		out = append(out, of(r.Verb, u)...)
 	}
-	order.Sort(out, Compare)
+	slices.SortFunc(out, Compare)
 	return slices.Compact(out)
 }
 
@@ -109,7 +108,7 @@ func ofPath(v collectors.Verb, path string) Right {
 // Reduce sorts rights and drops those that another covers.
 func Reduce(rs []Right) []Right {
 	rs = slices.Clone(rs)
-	order.Sort(rs, Compare)
+	slices.SortFunc(rs, Compare)
 	rs = slices.Compact(rs)
 	return slices.DeleteFunc(slices.Clone(rs), func(r Right) bool {
 		return slices.ContainsFunc(rs, func(o Right) bool { return o != r && o.Covers(r) })

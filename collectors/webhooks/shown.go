@@ -7,7 +7,6 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/certificates"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A Door is where the API server calls something: a port of a Service. It is
@@ -76,6 +75,6 @@ func Called(s *collectors.Snapshot) []Service {
 		out = append(out, e.Service)
 	}
 	out = slices.DeleteFunc(out, func(x Service) bool { return x.Name == "" })
-	order.Sort(out, func(a, b Service) int { return cmp.Or(cmp.Compare(a.ID(), b.ID()), cmp.Compare(a.Port, b.Port)) })
+	slices.SortFunc(out, func(a, b Service) int { return cmp.Or(cmp.Compare(a.ID(), b.ID()), cmp.Compare(a.Port, b.Port)) })
 	return slices.Compact(out)
 }

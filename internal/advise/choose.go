@@ -1,3 +1,4 @@
+// Package advise chooses the steps that a report shows for a problem.
 package advise
 
 import (
@@ -5,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/model/advice"
 )
 
 // MostSteps is how many steps are chosen at most. The parts of one repair count as one.
@@ -23,20 +25,20 @@ const (
 // A Choice is what the steps of a problem are chosen from.
 type Choice struct {
 	Certainty Certainty
-	Options   []Step // in order of preference
-	Verify    Step   // may be zero; an option with that role takes its place
+	Options   []advice.Step // in order of preference
+	Verify    advice.Step   // may be zero; an option with that role takes its place
 	// Seen, if set, reports whether a look would only show what the run saw.
-	Seen func(Step) bool
+	Seen func(advice.Step) bool
 }
 
 // Steps returns what to do, in order.
-func (c Choice) Steps() []Step {
+func (c Choice) Steps() []advice.Step {
 	looks, repairs, end := c.sort()
 	if len(repairs) == 0 {
 		return first(looks, MostSteps)
 	}
 	best := repairs[0]
-	decided := !slices.ContainsFunc(best, Step.NeedsDecision)
+	decided := !slices.ContainsFunc(best, advice.Step.NeedsDecision)
 	switch located := c.Certainty == Located; {
 	case located && (decided || len(best) > 1 && len(best[0].Line.Blanks) == 0): // a look would fill in the blanks
 		return slices.Concat(best, end)
@@ -52,14 +54,14 @@ func (c Choice) Steps() []Step {
 }
 
 // sort separates the useful looks, the repairs with their parts, and the verification.
-func (c Choice) sort() (looks []Step, repairs [][]Step, end []Step) {
+func (c Choice) sort() (looks []advice.Step, repairs [][]advice.Step, end []advice.Step) {
 	verify := c.Verify
 	for _, s := range c.Options {
-		switch i := slices.IndexFunc(looks, func(x Step) bool { return x.subject() == s.subject() }); {
+		switch i := slices.IndexFunc(looks, func(x advice.Step) bool { return subjectOf(x) == subjectOf(s) }); {
 		case s.Then && len(repairs) > 0:
 			repairs[len(repairs)-1] = append(repairs[len(repairs)-1], s)
 		case s.Role == checks.Repair:
-			repairs = append(repairs, []Step{s})
+			repairs = append(repairs, []advice.Step{s})
 		case s.Role == checks.Verify:
 			verify = s
 		case i < 0:
@@ -69,7 +71,7 @@ func (c Choice) sort() (looks []Step, repairs [][]Step, end []Step) {
 		}
 	}
 	if verify.Line.Text != "" {
-		end = []Step{verify}
+		end = []advice.Step{verify}
 	}
 	if c.Seen == nil {
 		return looks, repairs, end
@@ -81,6 +83,6 @@ func (c Choice) sort() (looks []Step, repairs [][]Step, end []Step) {
 }
 
 // subject names what a look shows, so that two ways to read one log count once.
-func (s Step) subject() string { return cmp.Or(s.Line.Log, s.Line.Text, s.What) }
+func subjectOf(s advice.Step) string { return cmp.Or(s.Line.Log, s.Line.Text, s.What) }
 
-func first(steps []Step, n int) []Step { return slices.Clip(steps[:min(n, len(steps))]) }
+func first(steps []advice.Step, n int) []advice.Step { return slices.Clip(steps[:min(n, len(steps))]) }

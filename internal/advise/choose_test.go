@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/internal/model/advice"
 )
 
 func TestChoose(t *testing.T) {
@@ -20,7 +21,7 @@ func TestChoose(t *testing.T) {
 		"blank":  {Command: "cat {snapshot}", Risk: checks.Disruptive},
 		"verify": {Command: "true", Risk: checks.ReadOnly, Role: checks.Verify},
 	}
-	step := func(name string) Step {
+	step := func(name string) advice.Step {
 		r := all[name]
 		r.Title = name
 		return build(t, workstation, r)
@@ -46,7 +47,7 @@ func TestChoose(t *testing.T) {
 		{Symptom, "log status", "status"},
 		{Symptom, "seen", "seen"},
 	} {
-		c := Choice{Certainty: tc.certainty, Verify: step("verify"), Seen: func(s Step) bool { return s.What == "seen" }}
+		c := Choice{Certainty: tc.certainty, Verify: step("verify"), Seen: func(s advice.Step) bool { return s.What == "seen" }}
 		for name := range strings.FieldsSeq(tc.given) {
 			c.Options = append(c.Options, step(name))
 		}

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/cli/config/ownrules"
+	"github.com/ktriage/ktriage/internal/config/ownrules"
 	"github.com/ktriage/ktriage/internal/parse/allowlist"
 )
 

@@ -9,8 +9,8 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/cli/lookup"
-	"github.com/ktriage/ktriage/internal/cli/usererr"
+	"github.com/ktriage/ktriage/internal/config/lookup"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 // A listedCheck is an element of checks -o json.

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/ktriage/ktriage/internal/cli/config/ownrules"
+	"github.com/ktriage/ktriage/internal/config/ownrules"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/run/query"
 	"github.com/ktriage/ktriage/remediate"

@@ -5,8 +5,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ktriage/ktriage/internal/cli/config"
-	"github.com/ktriage/ktriage/internal/cli/config/settings"
+	"github.com/ktriage/ktriage/internal/config"
+	"github.com/ktriage/ktriage/internal/config/settings"
 )
 
 func (a *app) config() *cobra.Command {

@@ -7,8 +7,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/ktriage/ktriage/collectors/redact"
-	"github.com/ktriage/ktriage/internal/cli/config"
-	"github.com/ktriage/ktriage/internal/cli/config/settings"
+	"github.com/ktriage/ktriage/internal/config"
+	"github.com/ktriage/ktriage/internal/config/settings"
 	"github.com/ktriage/ktriage/internal/run"
 )
 

@@ -3,9 +3,9 @@ package cli
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/report/diff"
 	"github.com/ktriage/ktriage/internal/report/render"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 func (a *app) diff() *cobra.Command {

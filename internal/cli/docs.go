@@ -4,8 +4,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/ktriage/ktriage/internal/cli/usererr"
-	"github.com/ktriage/ktriage/internal/dev/docgen"
+	"github.com/ktriage/ktriage/internal/cli/docgen"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 // docs writes what the documentation has from the code. It is for ktriage's

@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/ktriage/ktriage/internal/dev/docgen"
+	"github.com/ktriage/ktriage/internal/cli/docgen"
 )
 
 func TestDocsAreUpToDate(t *testing.T) {

@@ -7,11 +7,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/advise/maintain"
-	"github.com/ktriage/ktriage/internal/cli/usererr"
-	"github.com/ktriage/ktriage/internal/judge/upgrade"
+	"github.com/ktriage/ktriage/internal/advise/upgrade"
+	"github.com/ktriage/ktriage/internal/maintain"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/run/delivery"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 func (a *app) doctor() *cobra.Command {

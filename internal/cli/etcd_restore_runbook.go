@@ -5,9 +5,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ktriage/ktriage/internal/advise/maintain"
 	"github.com/ktriage/ktriage/internal/advise/restore"
-	"github.com/ktriage/ktriage/internal/cli/usererr"
+	"github.com/ktriage/ktriage/internal/maintain"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 func (a *app) etcdRestoreRunbook() *cobra.Command {

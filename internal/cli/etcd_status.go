@@ -7,8 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/run/query"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 func (a *app) etcdStatus() *cobra.Command {

@@ -7,9 +7,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/report/view/etcdview"
 	"github.com/ktriage/ktriage/internal/run/query"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 func (a *app) etcdTop() *cobra.Command {

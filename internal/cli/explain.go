@@ -8,10 +8,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/cli/lookup"
-	"github.com/ktriage/ktriage/internal/cli/usererr"
-	"github.com/ktriage/ktriage/internal/judge/upgrade"
-	"github.com/ktriage/ktriage/internal/report/render/term"
+	"github.com/ktriage/ktriage/internal/advise/upgrade"
+	"github.com/ktriage/ktriage/internal/config/lookup"
+	"github.com/ktriage/ktriage/internal/ui/term"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate"
 )
 

@@ -5,9 +5,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ktriage/ktriage/internal/cli/config"
-	"github.com/ktriage/ktriage/internal/cli/config/ownrules"
-	"github.com/ktriage/ktriage/internal/cli/usererr"
+	"github.com/ktriage/ktriage/internal/config"
+	"github.com/ktriage/ktriage/internal/config/ownrules"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 func (a *app) facts() *cobra.Command {

@@ -9,14 +9,14 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/ktriage/ktriage/internal/advise/command"
-	"github.com/ktriage/ktriage/internal/advise/edit"
-	"github.com/ktriage/ktriage/internal/advise/maintain"
-	"github.com/ktriage/ktriage/internal/advise/maintain/exercise"
-	"github.com/ktriage/ktriage/internal/advise/maintain/remoteedit"
-	"github.com/ktriage/ktriage/internal/advise/maintain/txn"
-	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/live/journal"
+	"github.com/ktriage/ktriage/internal/maintain"
+	"github.com/ktriage/ktriage/internal/maintain/exercise"
+	"github.com/ktriage/ktriage/internal/maintain/remoteedit"
+	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/model/edit"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 // editCommands are the subcommands of fix.

@@ -7,10 +7,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ktriage/ktriage/internal/advise/edit"
-	"github.com/ktriage/ktriage/internal/advise/maintain"
-	"github.com/ktriage/ktriage/internal/advise/maintain/objectedit"
-	"github.com/ktriage/ktriage/internal/cli/usererr"
+	"github.com/ktriage/ktriage/internal/maintain"
+	"github.com/ktriage/ktriage/internal/maintain/objectedit"
+	"github.com/ktriage/ktriage/internal/model/edit"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 func (a *app) fixObject() *cobra.Command {

@@ -10,11 +10,11 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/ktriage/ktriage/internal/advise/maintain/exercise"
-	"github.com/ktriage/ktriage/internal/advise/maintain/remoteedit"
-	"github.com/ktriage/ktriage/internal/advise/maintain/txn"
-	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/live/sshnode"
+	"github.com/ktriage/ktriage/internal/maintain/exercise"
+	"github.com/ktriage/ktriage/internal/maintain/remoteedit"
+	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 // addNodes adds the flags of what edits a node's files.

@@ -12,11 +12,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ktriage/ktriage/internal/advise/maintain"
-	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/live/journal"
-	"github.com/ktriage/ktriage/internal/model/order"
-	"github.com/ktriage/ktriage/internal/report/render/term"
+	"github.com/ktriage/ktriage/internal/maintain"
+	"github.com/ktriage/ktriage/internal/ui/term"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 func (a *app) fixUndo() *cobra.Command {
@@ -90,7 +89,7 @@ func (a *app) journaled(f *editFlags) (all []journaledEdit) {
 			all = append(all, journaledEdit{e, dir})
 		}
 	}
-	order.Stable(all, func(x, y journaledEdit) int { return y.Created.Compare(x.Created) })
+	slices.SortStableFunc(all, func(x, y journaledEdit) int { return y.Created.Compare(x.Created) })
 	return all
 }
 

@@ -9,10 +9,10 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/ktriage/ktriage/internal/cli/config"
-	"github.com/ktriage/ktriage/internal/cli/usererr"
+	"github.com/ktriage/ktriage/internal/config"
 	"github.com/ktriage/ktriage/internal/run/delivery"
 	"github.com/ktriage/ktriage/internal/run/fleet"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 // fleetFlags say which clusters are judged side by side.

@@ -6,9 +6,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ktriage/ktriage/internal/cli/usererr"
-	"github.com/ktriage/ktriage/internal/judge/load"
+	"github.com/ktriage/ktriage/internal/model/load"
 	"github.com/ktriage/ktriage/internal/run/query"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 func (a *app) load() *cobra.Command {

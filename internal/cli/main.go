@@ -1,5 +1,5 @@
 // Package cli is the command line: flags, help and exit codes, one file per command.
-// The work is done by internal/run and internal/advise/maintain.
+// The work is done by internal/run and internal/maintain.
 package cli
 
 import (
@@ -18,9 +18,9 @@ import (
 	"golang.org/x/term"
 
 	"github.com/ktriage/ktriage/collectors/live"
-	"github.com/ktriage/ktriage/internal/cli/console"
-	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/run"
+	"github.com/ktriage/ktriage/internal/ui/console"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 // An Invocation is one start of the program with all that it touches.

@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/labels"
 
-	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/run/query"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 func (a *app) pending() *cobra.Command {

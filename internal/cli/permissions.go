@@ -7,11 +7,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ktriage/ktriage/internal/cli/permissions"
-	"github.com/ktriage/ktriage/internal/cli/usererr"
+	"github.com/ktriage/ktriage/internal/config/permissions"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/run/delivery"
 	"github.com/ktriage/ktriage/internal/run/query"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 func (a *app) permissions() *cobra.Command {

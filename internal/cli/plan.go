@@ -6,11 +6,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ktriage/ktriage/internal/advise/command"
-	"github.com/ktriage/ktriage/internal/advise/maintain"
-	"github.com/ktriage/ktriage/internal/cli/usererr"
+	"github.com/ktriage/ktriage/internal/maintain"
+	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/report/render"
 	"github.com/ktriage/ktriage/internal/report/view/planview"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 func (a *app) plan() *cobra.Command {

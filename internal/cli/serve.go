@@ -6,8 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/run/serve"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 // serve runs again and again, and shows what came of it.

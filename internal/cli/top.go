@@ -6,9 +6,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ktriage/ktriage/collectors/live"
-	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/run/top"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 func (a *app) top() *cobra.Command {

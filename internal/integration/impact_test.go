@@ -14,7 +14,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/cli"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/impact"
 	"github.com/ktriage/ktriage/internal/report"
 )
 
@@ -127,68 +127,68 @@ func TestImpactOrdersWorkloadTrouble(t *testing.T) {
 		name, objects string
 		headline      string // in the first problem of doctor
 		cause         string // in the first cause of pending
-		impact        assess.Level
-		affected      assess.Affected
+		impact        impact.Level
+		affected      impact.Affected
 	}{
 		{
 			"a taint that evicted every workload precedes a quota",
 			overQuota(2, time.Minute, "dev") + waitingPods(1, "gpu", noSuchNode, threeDays, "dev") +
 				waitingPods(61, "web", allTainted, 4*time.Minute, everywhere...),
 			"61 pods unschedulable for up to 4m: untolerated taint {maintenance", "maintenance",
-			assess.Blocking, assess.Affected{Pods: 61, Namespaces: 5},
+			impact.Blocking, impact.Affected{Pods: 61, Namespaces: 5},
 		},
 		{
 			"closed nodes block the cluster even if its pods are in one namespace",
 			overQuota(2, time.Minute, "dev") + waitingPods(61, "web", allTainted, 4*time.Minute, "shop"),
-			"61 pods unschedulable", "maintenance", assess.Blocking, assess.Affected{Pods: 61, Namespaces: 1, Namespace: "shop"},
+			"61 pods unschedulable", "maintenance", impact.Blocking, impact.Affected{Pods: 61, Namespaces: 1, Namespace: "shop"},
 		},
 		{
 			"one workload without a toleration does not",
 			waitingPods(2, "web", allTainted, 4*time.Minute, "shop"),
-			"2 pods unschedulable", "maintenance", assess.Limited, assess.Affected{Pods: 2, Namespaces: 1, Namespace: "shop"},
+			"2 pods unschedulable", "maintenance", impact.Limited, impact.Affected{Pods: 2, Namespaces: 1, Namespace: "shop"},
 		},
 		{
 			"a full cluster blocks workloads",
 			waitingPods(12, "web", noCPU, 10*time.Minute, everywhere...),
-			"insufficient cpu", "cpu", assess.Blocking, assess.Affected{Pods: 12, Namespaces: 5},
+			"insufficient cpu", "cpu", impact.Blocking, impact.Affected{Pods: 12, Namespaces: 5},
 		},
 		{
 			"quotas of one name in many namespaces are each their own",
 			overQuota(5, time.Hour, everywhere...),
-			`quota "team"`, "team", assess.Limited, assess.Affected{Pods: 5, Namespaces: 1, Namespace: "mail"},
+			`quota "team"`, "team", impact.Limited, impact.Affected{Pods: 5, Namespaces: 1, Namespace: "mail"},
 		},
 		{
 			"a new quota failure is not filed under a chronic one",
 			overQuota(3, threeDays, "dev") + overQuota(2, time.Minute, "shop"),
-			"2 pods of 1 ReplicaSet", "team", assess.Limited, assess.Affected{Pods: 2, Namespaces: 1, Namespace: "shop"},
+			"2 pods of 1 ReplicaSet", "team", impact.Limited, impact.Affected{Pods: 2, Namespaces: 1, Namespace: "shop"},
 		},
 		{
 			"DNS precedes a larger application",
 			waitingPods(8, "web", noSuchNode, 10*time.Minute, "shop") + waitingPods(2, "coredns", noCPU, time.Hour, "kube-system"),
 			"2 pods unschedulable for up to 1h: insufficient cpu", "cpu",
-			assess.Degraded, assess.Affected{Pods: 2, Namespaces: 1, Namespace: "kube-system"},
+			impact.Degraded, impact.Affected{Pods: 2, Namespaces: 1, Namespace: "kube-system"},
 		},
 		{
 			"new trouble precedes larger chronic trouble in another namespace",
 			overQuota(20, threeDays, "dev") + waitingPods(5, "gpu", noSuchNode, threeDays, "dev") +
 				waitingPods(2, "web", noCPU, 10*time.Minute, "shop"),
 			"2 pods unschedulable for up to 10m: insufficient cpu", "cpu",
-			assess.Limited, assess.Affected{Pods: 2, Namespaces: 1, Namespace: "shop"},
+			impact.Limited, impact.Affected{Pods: 2, Namespaces: 1, Namespace: "shop"},
 		},
 		{
 			"and trouble that is only somewhat older",
 			overQuota(3, 40*time.Minute, "dev") + waitingPods(2, "web", noCPU, 10*time.Minute, "shop"),
-			"insufficient cpu", "cpu", assess.Limited, assess.Affected{Pods: 2, Namespaces: 1, Namespace: "shop"},
+			"insufficient cpu", "cpu", impact.Limited, impact.Affected{Pods: 2, Namespaces: 1, Namespace: "shop"},
 		},
 		{
 			"but not much larger trouble",
 			waitingPods(6, "web", noCPU, time.Hour, "shop") + waitingPods(1, "gpu", noSuchNode, time.Minute, "dev"),
-			"6 pods unschedulable", "cpu", assess.Limited, assess.Affected{Pods: 6, Namespaces: 1, Namespace: "shop"},
+			"6 pods unschedulable", "cpu", impact.Limited, impact.Affected{Pods: 6, Namespaces: 1, Namespace: "shop"},
 		},
 		{
 			"many pods of one namespace precede a few of another",
 			overQuota(2, time.Minute, "dev") + waitingPods(30, "web", noCPU, time.Hour, "shop"),
-			"30 pods unschedulable", "cpu", assess.Limited, assess.Affected{Pods: 30, Namespaces: 1, Namespace: "shop"},
+			"30 pods unschedulable", "cpu", impact.Limited, impact.Affected{Pods: 30, Namespaces: 1, Namespace: "shop"},
 		},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -204,7 +204,7 @@ func TestImpactOrdersWorkloadTrouble(t *testing.T) {
 			if d := cmp.Diff(tt.affected, p.Affected); d != "" {
 				t.Errorf("affected (-want +got):\n%s", d)
 			}
-			critical := tt.impact == assess.Blocking
+			critical := tt.impact == impact.Blocking
 			if (p.Status == checks.Critical) != critical || (exit == 2) != critical || (r.Totals.Critical > 0) != critical {
 				t.Errorf("got status %s, exit code %d and %+v, want critical: %v", p.Status, exit, r.Totals, critical)
 			}
@@ -245,7 +245,7 @@ lastTimestamp: %[5]q
 	if err != nil || len(r.Problems) == 0 {
 		t.Fatalf("got no problem (%v):\n%s", err, text)
 	}
-	want := assess.Affected{Pods: 4, Namespaces: 1, Namespace: "shop"}
+	want := impact.Affected{Pods: 4, Namespaces: 1, Namespace: "shop"}
 	if p := r.Problems[0]; !cmp.Equal(p.Affected, want) {
 		t.Errorf("got %q with %+v, want %+v", p.Summary, p.Affected, want)
 	}

@@ -25,13 +25,13 @@ import (
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/live/machine"
 	"github.com/ktriage/ktriage/collectors/redact"
-	"github.com/ktriage/ktriage/internal/cli/console"
 	"github.com/ktriage/ktriage/internal/dev/secrettest"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/publish/exporter"
 	"github.com/ktriage/ktriage/internal/report/render"
 	"github.com/ktriage/ktriage/internal/run"
+	"github.com/ktriage/ktriage/internal/ui/console"
 )
 
 // carrier is a word of the text around a secret. It shows that the text got as far as the secret could have.

@@ -10,10 +10,11 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/advise"
-	"github.com/ktriage/ktriage/internal/advise/command"
 	"github.com/ktriage/ktriage/internal/advise/recovery"
 	"github.com/ktriage/ktriage/internal/advise/situation"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/advice"
+	"github.com/ktriage/ktriage/internal/model/command"
 )
 
 // mostCovered is the most nodes that one repair covers: the largest etcd cluster that its documentation advises.
@@ -28,7 +29,7 @@ func (p *Problem) advise(r Run, d diagnose.Problem, subject checks.Finding, c *c
 		for _, f := range d.Siblings {
 			if f.Check == subject.Check && f.Status.Bad() {
 				others, _ := r.options(r.situation(f, all), c)
-				options = advise.Cover(x.At, options, others)
+				options = advice.Cover(x.At, options, others)
 			}
 		}
 	}
@@ -51,7 +52,7 @@ func (p *Problem) advise(r Run, d diagnose.Problem, subject checks.Finding, c *c
 	}
 	p.Chosen = newRemedies(advise.Choice{
 		Certainty: p.certainty(), Options: options, Verify: r.verifyStep(x, c, unrelated(r.Diagnosis, d)),
-		Seen: func(s advise.Step) bool { return p.saw(x, s) },
+		Seen: func(s advice.Step) bool { return p.saw(x, s) },
 	}.Steps())
 	if p.Confidence == diagnose.Confirmed && !slices.ContainsFunc(p.Chosen, func(x Remedy) bool { return x.Role == checks.Repair }) {
 		switch kind := x.At.Kind; {
@@ -69,7 +70,7 @@ func (p *Problem) advise(r Run, d diagnose.Problem, subject checks.Finding, c *c
 const narrowing = "to narrow it down"
 
 // options returns the steps that a check offers for a finding.
-func (r Run) options(x situation.Situation, c *checks.Check) ([]advise.Step, []recovery.Veto) {
+func (r Run) options(x situation.Situation, c *checks.Check) ([]advice.Step, []recovery.Veto) {
 	switch {
 	case c == nil:
 		return nil, nil
@@ -80,7 +81,7 @@ func (r Run) options(x situation.Situation, c *checks.Check) ([]advise.Step, []r
 }
 
 // withholdDangerous removes the dangerous steps, with their further parts, unless the cause is confirmed and present.
-func (p *Problem) withholdDangerous(d diagnose.Problem, steps []advise.Step) (kept []advise.Step, withheld bool) {
+func (p *Problem) withholdDangerous(d diagnose.Problem, steps []advice.Step) (kept []advice.Step, withheld bool) {
 	until, confirmed := "until the cause is confirmed", d.Confidence == diagnose.Confirmed
 	if confirmed {
 		if until = "because the cause may not be present now"; p.State != condition.PhaseRecurring && !d.Root.Observation.Ended() {
@@ -133,7 +134,7 @@ var verification = checks.Remedy{
 }
 
 // verifyStep returns the run that would find the problem again.
-func (r Run) verifyStep(x situation.Situation, c *checks.Check, despite []string) advise.Step {
+func (r Run) verifyStep(x situation.Situation, c *checks.Check, despite []string) advice.Step {
 	v, at := verification, x.At
 	if len(despite) > 0 {
 		v.Command += " --despite " + strings.Join(despite, ",")
@@ -149,12 +150,12 @@ func (r Run) verifyStep(x situation.Situation, c *checks.Check, despite []string
 	} else if r.Source != "live" && r.Source != "node" && x.Finding.Target.Component == collectors.Host {
 		v.On = at.Value("node") // a live run is repeated where it ran, and what a capture saw on a node takes a run there
 	}
-	s, _ := advise.Build(at, v)
+	s, _ := advice.Build(at, v)
 	return s
 }
 
 // saw reports whether a look would only show what the run has seen.
-func (p *Problem) saw(x situation.Situation, s advise.Step) bool {
+func (p *Problem) saw(x situation.Situation, s advice.Step) bool {
 	switch {
 	case slices.ContainsFunc(s.Line.Calls, func(c command.Call) bool { return c.Is("etcd", "status") && !c.Has("hash") }):
 		return x.At.EtcdReached
@@ -170,6 +171,6 @@ func (p *Problem) saw(x situation.Situation, s advise.Step) bool {
 	return p.Confidence == diagnose.Confirmed && s.Line.Log != "" && strings.Contains(p.Summary, `: "`)
 }
 
-func checksNode(s advise.Step) bool {
+func checksNode(s advice.Step) bool {
 	return slices.ContainsFunc(s.Line.Calls, func(c command.Call) bool { return c.Is("doctor") && c.Has("node") })
 }

@@ -10,12 +10,12 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/redact"
-	"github.com/ktriage/ktriage/internal/advise/command"
-	"github.com/ktriage/ktriage/internal/judge/activity"
-	"github.com/ktriage/ktriage/internal/judge/assess"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/judge/origin"
+	"github.com/ktriage/ktriage/internal/model/activity"
+	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/model/healthy"
+	"github.com/ktriage/ktriage/internal/model/impact"
+	"github.com/ktriage/ktriage/internal/model/origin"
 	"github.com/ktriage/ktriage/internal/report/vitals"
 )
 
@@ -76,7 +76,7 @@ func New(r Run) *Report {
 		Vitals: append([]vitals.Vital{}, r.Vitals...), Waiting: r.Waiting, Cost: r.Cost,
 		Problems: []Problem{}, Findings: []Finding{}, Suppressions: r.Suppressions, Off: r.Off, LookBack: r.LookBack,
 	}
-	rep.Cluster, rep.Timeline = newCluster(r, instances), timeline(r)
+	rep.Cluster, rep.Timeline = newCluster(r, instances), episodesOf(r)
 	rep.Viewpoints = r.viewpoints()
 	rep.setWindows(r.Snapshot.Samplings())
 	byID := map[checks.ID]*checks.Check{}
@@ -192,7 +192,7 @@ func newProblem(p diagnose.Problem, c *checks.Check) Problem {
 }
 
 func also(f checks.Finding) Also {
-	return Also{f.Check, f.Target, f.Status, f.Summary, f.Has(assess.Witness)}
+	return Also{f.Check, f.Target, f.Status, f.Summary, f.Has(impact.Witness)}
 }
 
 func newCluster(r Run, instances roster) Cluster {

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/judge/function"
+	"github.com/ktriage/ktriage/internal/model/function"
 )
 
 // KnownFunctions returns the functions to show. Those are none if no check looked at any, and for

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/impact"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/reporttest"
 )
@@ -48,7 +48,7 @@ func TestCourseNeedsARealStart(t *testing.T) {
 }
 
 func TestImpactCountsEachComponent(t *testing.T) {
-	p := report.Problem{Impact: assess.Degraded, Affected: assess.Affected{
+	p := report.Problem{Impact: impact.Degraded, Affected: impact.Affected{
 		Components:   []condition.Program{"etcd", "kube-apiserver", "kube-scheduler"},
 		PerComponent: map[condition.Program]int{"etcd": 2, "kube-apiserver": 1}, Known: map[condition.Program]int{"etcd": 3},
 	}}

@@ -7,20 +7,20 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/cluster"
-	"github.com/ktriage/ktriage/internal/judge/assess"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/judge/function"
+	"github.com/ktriage/ktriage/internal/model/function"
+	"github.com/ktriage/ktriage/internal/model/impact"
 )
 
-var impactLabels = map[assess.Level]string{
-	assess.Risk:         "none yet",
-	assess.Limited:      "limited",
-	assess.Imminent:     "failure imminent",
-	assess.Unmeasured:   "extent unknown",
-	assess.Degraded:     "cluster degraded",
-	assess.Blocking:     "workloads blocked cluster-wide",
-	assess.Unavailable:  "control plane unavailable",
-	assess.Inconsistent: "etcd inconsistent (repair this first)",
+var impactLabels = map[impact.Level]string{
+	impact.Risk:         "none yet",
+	impact.Limited:      "limited",
+	impact.Imminent:     "failure imminent",
+	impact.Unmeasured:   "extent unknown",
+	impact.Degraded:     "cluster degraded",
+	impact.Blocking:     "workloads blocked cluster-wide",
+	impact.Unavailable:  "control plane unavailable",
+	impact.Inconsistent: "etcd inconsistent (repair this first)",
 }
 
 // Suffering states the problem's impact and what it affects in one line. It is empty for an older report.
@@ -63,13 +63,13 @@ func (p Problem) Suffering() string {
 
 // doubtHarmless withdraws the claim that nothing fails yet, if nothing was seen to work either.
 func (p *Problem) doubtHarmless(functions []function.Status) {
-	if p.Impact == assess.Risk && p.Confidence == diagnose.Risk && len(FunctionsIn(functions, function.Unknown)) == len(functions) {
-		p.Impact, p.Because = assess.Unmeasured, "risk: the input does not show whether anything fails"
+	if p.Impact == impact.Risk && p.Confidence == diagnose.Risk && len(FunctionsIn(functions, function.Unknown)) == len(functions) {
+		p.Impact, p.Because = impact.Unmeasured, "risk: the input does not show whether anything fails"
 	}
 }
 
 // withKnown adds how many instances the affected components have.
-func (r *Report) withKnown(a assess.Affected) assess.Affected {
+func (r *Report) withKnown(a impact.Affected) impact.Affected {
 	known := map[condition.Program]int{}
 	for p := range a.PerComponent {
 		if x, ok := r.ReachedOf(cluster.Role(p).Component()); ok {
@@ -91,10 +91,10 @@ func (r *Report) SplitMinor() (major, minor []Problem) {
 
 func (r *Report) isMinor(i int) bool {
 	const mostAlike = 3 // small problems in full where there is nothing worse
-	small := func(p Problem) bool { return p.Impact == assess.Limited || p.Impact == assess.Risk }
+	small := func(p Problem) bool { return p.Impact == impact.Limited || p.Impact == impact.Risk }
 	first, p := r.Problems[0], r.Problems[i]
 	// Messages of unmeasured impact may be noise, and must not hide what is known to fail.
-	worse := first.Impact.Compare(p.Impact) < 0 && (first.Impact != assess.Unmeasured || first.Status == checks.Critical)
+	worse := first.Impact.Compare(p.Impact) < 0 && (first.Impact != impact.Unmeasured || first.Status == checks.Critical)
 	if !small(p) || !worse && i < mostAlike {
 		return false
 	}

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/judge/assess"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/judge/lookback"
+	"github.com/ktriage/ktriage/internal/model/lookback"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 // A LookBack describes what a run knows of the time before its window.
@@ -30,15 +30,15 @@ func superseded(f checks.Finding, all []checks.Finding, d diagnose.Diagnosis) bo
 	twin := false
 	for i := range all { // by index: this runs for every pair of findings, and they are large
 		g := &all[i]
-		twin = twin || g.Check == f.Check && g.Target.Is(f.Target) && g.Has(assess.Recalled) != f.Has(assess.Recalled)
+		twin = twin || g.Check == f.Check && g.Target.Is(f.Target) && g.Has(timeline.Recalled) != f.Has(timeline.Recalled)
 	}
 	if !twin {
 		return false
 	}
 	counts := slices.ContainsFunc(d.Problems, func(p diagnose.Problem) bool {
-		return slices.ContainsFunc(p.Findings(), func(g checks.Finding) bool { return same(g) && !g.Has(assess.Recalled) })
+		return slices.ContainsFunc(p.Findings(), func(g checks.Finding) bool { return same(g) && !g.Has(timeline.Recalled) })
 	})
-	return counts == f.Has(assess.Recalled)
+	return counts == f.Has(timeline.Recalled)
 }
 
 // Ago says when a problem was last seen, from the end of the run: "2m ago", or "in the last 15m" if that is not known exactly.

@@ -5,7 +5,8 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/internal/advise"
-	"github.com/ktriage/ktriage/internal/advise/command"
+	"github.com/ktriage/ktriage/internal/model/advice"
+	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
@@ -50,15 +51,15 @@ var (
 	program  = lazyregexp.New(`kube-(apiserver|scheduler|controller-manager)|etcd|kubelet`)
 )
 
-func oldStep(r Remedy) advise.Step {
-	s := advise.Step{
+func oldStep(r Remedy) advice.Step {
+	s := advice.Step{
 		What: r.Title, Role: r.Role.Or(r.Risk), Risk: r.Risk, Then: strings.HasPrefix(r.Title, "then "),
 		Line:    command.Line{Text: r.Command, Status: strings.Contains(r.Command, "; ")},
 		Flagged: r.Manual || r.Command == "" || choice().MatchString(r.Title) || editor().MatchString(r.Command),
 	}
 	s.Cost.Confined, s.Cost.Undo = true, "unknown" // those releases stated no cost
 	if strings.HasPrefix(r.Title, "if ") {
-		s.Needs = []advise.Precondition{{Clause: r.Title}}
+		s.Needs = []advice.Precondition{{Clause: r.Title}}
 	}
 	if readsLog().MatchString(r.Command) {
 		if s.Line.Log = program().FindString(r.Command); strings.Contains(r.Command, "-u kubelet") {

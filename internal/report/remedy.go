@@ -7,7 +7,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/cluster"
-	"github.com/ktriage/ktriage/internal/advise"
+	"github.com/ktriage/ktriage/internal/model/advice"
 )
 
 // A Remedy is one suggested step.
@@ -44,7 +44,7 @@ type Remedy struct {
 }
 
 // NewRemedy renders a step.
-func NewRemedy(s advise.Step) Remedy {
+func NewRemedy(s advice.Step) Remedy {
 	r := Remedy{
 		Title: s.Title(), Command: s.Line.Text, Risk: s.Risk, Recipe: s.Recipe, Role: s.Role,
 		Manual: s.Manual(), Decision: s.NeedsDecision(), Nodes: s.Place.Nodes, Then: s.Then, Placeholders: s.Line.Blanks,
@@ -61,7 +61,7 @@ func NewRemedy(s advise.Step) Remedy {
 	return r
 }
 
-func newRemedies(steps []advise.Step) []Remedy {
+func newRemedies(steps []advice.Step) []Remedy {
 	out := []Remedy{}
 	for _, s := range steps {
 		out = append(out, NewRemedy(s))
@@ -108,7 +108,7 @@ func (p Problem) OtherRemedies() []Remedy {
 	steps := p.Steps()
 	return slices.DeleteFunc(slices.Clone(p.Remedies), func(r Remedy) bool {
 		return slices.ContainsFunc(steps, func(s Remedy) bool {
-			sameTitle := s.Title == r.Title || s.Title == advise.AlternativeLabel+r.Title
+			sameTitle := s.Title == r.Title || s.Title == advice.AlternativeLabel+r.Title
 			return s.Command == r.Command && (r.Command != "" || sameTitle)
 		})
 	})

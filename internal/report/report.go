@@ -6,11 +6,11 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/judge/assess"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/judge/function"
-	"github.com/ktriage/ktriage/internal/judge/origin"
+	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/healthy"
+	"github.com/ktriage/ktriage/internal/model/impact"
+	"github.com/ktriage/ktriage/internal/model/origin"
 	"github.com/ktriage/ktriage/internal/report/vitals"
 )
 
@@ -146,8 +146,8 @@ type Problem struct {
 	Leads []Lead `json:"leads,omitempty"`
 	// Impact is "risk", "limited", "imminent", "unmeasured", "degraded", "blocking", "unavailable" or
 	// "inconsistent", from the least to the worst. Ended problems and older reports have none.
-	Impact   assess.Level    `json:"impact,omitempty"`
-	Affected assess.Affected `json:"affected,omitzero"`
+	Impact   impact.Level    `json:"impact,omitempty"`
+	Affected impact.Affected `json:"affected,omitzero"`
 	// Origins are the configuration objects behind the cause, with who changed them and when.
 	Origins []origin.Origin `json:"origins,omitempty"`
 	// Condition is the kind of fault, whichever check observed it: see causes.md.

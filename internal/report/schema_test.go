@@ -15,7 +15,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/judge/function"
+	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/diff"
@@ -80,7 +80,7 @@ func schema(t *testing.T, closed bool) []byte {
 	}
 	// Comments are looked for below the working directory only.
 	t.Chdir("../..")
-	for _, dir := range []string{"internal/report", "internal/report/vitals", "internal/judge/diagnose", "internal/judge/function", "internal/judge/origin", "internal/judge/lookback", "checks", "collectors"} {
+	for _, dir := range []string{"internal/report", "internal/report/vitals", "internal/judge/diagnose", "internal/model/function", "internal/model/origin", "internal/model/lookback", "checks", "collectors"} {
 		if err := r.AddGoComments("github.com/ktriage/ktriage", "./"+dir, jsonschema.WithFullComment()); err != nil {
 			t.Fatal(err)
 		}

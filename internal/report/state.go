@@ -3,13 +3,13 @@ package report
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/judge/assess"
-	"github.com/ktriage/ktriage/internal/model/order"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 // A Period is one episode of a problem or a symptom.
@@ -26,7 +26,7 @@ func periods(fs ...checks.Finding) (out []Period) {
 	for _, f := range fs {
 		all = append(all, f.Episodes...)
 	}
-	order.Stable(all, func(a, b condition.Interval) int { return a.From.Compare(b.From) })
+	slices.SortStableFunc(all, func(a, b condition.Interval) int { return a.From.Compare(b.From) })
 	for _, x := range all {
 		p := Period{cmp.Or(x.From, x.To).UTC().Truncate(time.Second), x.To.UTC().Truncate(time.Second), x.Approximate}
 		switch n := len(out) - 1; {
@@ -55,7 +55,7 @@ func (p *Problem) setState(x condition.Course, r Run) {
 
 // pastSummary is the summary of a finding that has ended, without the reason why.
 func pastSummary(f checks.Finding) string {
-	return inPast(strings.TrimSuffix(f.Summary, assess.EndedSuffix+f.Observation.Course.Reason))
+	return inPast(strings.TrimSuffix(f.Summary, timeline.EndedSuffix+f.Observation.Course.Reason))
 }
 
 // ended lists the problems that are over, in the past tense and the latest first.
@@ -70,7 +70,7 @@ func ended(r Run, byID map[checks.ID]*checks.Check) (out []Problem) {
 		p.setRecurrence(d, r.Activities)
 		out = append(out, p)
 	}
-	order.Stable(out, func(a, b Problem) int { return b.LastSeen.Compare(a.LastSeen) })
+	slices.SortStableFunc(out, func(a, b Problem) int { return b.LastSeen.Compare(a.LastSeen) })
 	return out
 }
 

@@ -9,7 +9,6 @@ import (
 	logchecks "github.com/ktriage/ktriage/checks/logs"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/logs"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // An Episode is a period in which logs or events reported one problem.
@@ -29,8 +28,8 @@ type Episode struct {
 // maxEpisodes bounds the timeline; the latest are kept.
 const maxEpisodes = 200
 
-// timeline merges the episodes in which several logs report the same at the same time.
-func timeline(r Run) []Episode {
+// episodesOf merges the episodes in which several logs report the same at the same time.
+func episodesOf(r Run) []Episode {
 	tally, gap := logs.Seen.One(r.Snapshot)
 	if gap != nil {
 		return nil
@@ -79,9 +78,9 @@ func (r *Report) HasPast() bool {
 // LargestEpisodes returns up to n episodes, chosen by their number of lines, in order of time.
 func (r *Report) LargestEpisodes(n int) []Episode {
 	out := slices.Clone(r.Timeline)
-	order.Stable(out, func(a, b Episode) int { return cmp.Compare(b.Lines, a.Lines) })
+	slices.SortStableFunc(out, func(a, b Episode) int { return cmp.Compare(b.Lines, a.Lines) })
 	out = out[:min(n, len(out))]
-	order.Stable(out, func(a, b Episode) int { return a.First.Compare(b.First) })
+	slices.SortStableFunc(out, func(a, b Episode) int { return a.First.Compare(b.First) })
 	return out
 }
 

@@ -1,12 +1,12 @@
 package report
 
 import (
+	"slices"
 	"strconv"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/logs"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // Unclassified is the errors of one log that no check knows.
@@ -33,6 +33,6 @@ func (r *Report) Unclassified() (all []Unclassified, lines int) {
 			all, lines = append(all, u), lines+u.Lines
 		}
 	}
-	order.Stable(all, func(a, b Unclassified) int { return b.Lines - a.Lines })
+	slices.SortStableFunc(all, func(a, b Unclassified) int { return b.Lines - a.Lines })
 	return all, lines
 }

@@ -8,8 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/redact"
-	"github.com/ktriage/ktriage/internal/judge/upgrade"
-	"github.com/ktriage/ktriage/internal/model/order"
+	"github.com/ktriage/ktriage/internal/advise/upgrade"
 	"github.com/ktriage/ktriage/internal/report/vitals"
 )
 
@@ -90,7 +89,7 @@ func ForUpgrade(diagnosis *Report, r Run, a upgrade.Assessment) *Report {
 			Check: f.Check, Component: f.Target.Component, Target: f.Target, Status: f.Status, Summary: f.Summary, Gap: f.Gap, Suppressed: r.Suppressed[i],
 		})
 	}
-	order.Stable(counted, func(x, y *upgrade.Item) int { return cmp.Or(y.Status.Severity()-x.Status.Severity(), x.Hop-y.Hop) })
+	slices.SortStableFunc(counted, func(x, y *upgrade.Item) int { return cmp.Or(y.Status.Severity()-x.Status.Severity(), x.Hop-y.Hop) })
 	rep.Status = checks.Worst(all)
 	incomplete := rep.Input != nil && rep.Input.Incomplete
 	if incomplete && rep.Status != checks.Critical {

@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/diff"
-	"github.com/ktriage/ktriage/internal/report/render/term"
+	"github.com/ktriage/ktriage/internal/ui/term"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 // DoctorOptions describe one ktriage doctor.

@@ -11,8 +11,8 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/host"
-	"github.com/ktriage/ktriage/internal/cli/console"
 	"github.com/ktriage/ktriage/internal/live/journal"
+	"github.com/ktriage/ktriage/internal/ui/console"
 )
 
 func TestDoctorNamesOnlyThisClustersUnfinishedEdits(t *testing.T) {

@@ -3,9 +3,9 @@ package run
 import (
 	"io"
 
-	"github.com/ktriage/ktriage/internal/advise/command"
-	"github.com/ktriage/ktriage/internal/cli/config/settings"
-	"github.com/ktriage/ktriage/internal/cli/console"
+	"github.com/ktriage/ktriage/internal/config/settings"
+	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/ui/console"
 )
 
 // An Env is what all runs of one invocation share.

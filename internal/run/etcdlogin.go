@@ -7,8 +7,8 @@ import (
 	"golang.org/x/term"
 
 	"github.com/ktriage/ktriage/collectors/live"
-	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/live/etcdauth"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 // resolveEtcd rejects etcd flags that contradict each other, and completes the user and password.

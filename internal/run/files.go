@@ -12,8 +12,8 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/evidence"
-	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/live/boltfile"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 // openFiles opens the origin that --from names, once or several times. Reading ends with

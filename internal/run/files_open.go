@@ -16,7 +16,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/evidence"
-	"github.com/ktriage/ktriage/internal/cli/usererr"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 // demo is a recording of a sick cluster: the disks under etcd are slow.

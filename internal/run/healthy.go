@@ -10,11 +10,11 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/redact"
-	"github.com/ktriage/ktriage/internal/judge/assess"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/judge/origin/sibling"
 	"github.com/ktriage/ktriage/internal/model/healthy"
+	"github.com/ktriage/ktriage/internal/model/impact"
 	"github.com/ktriage/ktriage/internal/model/setup"
+	"github.com/ktriage/ktriage/internal/model/sibling"
 )
 
 // withHealthy returns the run's source, which also answers with its record of a healthy run. A replay that is given none has its capture's.
@@ -97,7 +97,7 @@ func newFirst(problems []diagnose.Problem, last *healthy.Record, now time.Time) 
 		since := last.KnownSince(p.Findings(), now)
 		settled := !since.IsZero() && (!p.Impact.Function.Bad() || now.Sub(since) >= settledAfter)
 		known := (settled || p.Preexisting) && p.Status() != checks.Critical
-		idle := p.Impact.Level == assess.Risk && p.Condition != condition.ConfigChanged || p.Impact.Dormant
+		idle := p.Impact.Level == impact.Risk && p.Condition != condition.ConfigChanged || p.Impact.Dormant
 		if known || idle { // what does not fail now overtakes nothing
 			chronic = append(chronic, p)
 		} else {

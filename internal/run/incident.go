@@ -13,9 +13,8 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/inventory"
-	"github.com/ktriage/ktriage/internal/cli/usererr"
-	"github.com/ktriage/ktriage/internal/model/order"
-	"github.com/ktriage/ktriage/internal/report/render/term"
+	"github.com/ktriage/ktriage/internal/ui/term"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 // A nodeCapture is another node's view of an origin's incident.
@@ -160,7 +159,7 @@ func incidents(ctx context.Context, recs []*piece) (out [][]sighting, err error)
 		ahead, dated := p.rec.Ahead()
 		all = append(all, sighting{p, identify(ctx, p.rec), significant(ahead), dated})
 	}
-	order.Sort(all, func(a, b sighting) int {
+	slices.SortFunc(all, func(a, b sighting) int {
 		return cmp.Or(b.end().Compare(a.end()), cmp.Compare(a.node, b.node), cmp.Compare(a.name, b.name))
 	})
 	for _, x := range all {
@@ -186,7 +185,7 @@ func incidents(ctx context.Context, recs []*piece) (out [][]sighting, err error)
 // ofIncident returns the origin of the captures of one incident. Commands that read one
 // viewpoint get the one that asked the API.
 func (env *Env) ofIncident(xs []sighting, open func(*piece) (*Origin, error)) (*Origin, error) {
-	order.Sort(xs, func(a, b sighting) int {
+	slices.SortFunc(xs, func(a, b sighting) int {
 		return cmp.Or(firstIf(a.node == "")-firstIf(b.node == ""), firstIf(!a.rec.Meta.Node)-firstIf(!b.rec.Meta.Node), cmp.Compare(a.node, b.node))
 	})
 	base := xs[0]
@@ -228,7 +227,7 @@ func (env *Env) ofIncident(xs []sighting, open func(*piece) (*Origin, error)) (*
 // distinct sorts nodes and keeps one entry of each, a capture rather than a gap. It drops the run's own node.
 func distinct(nodes []nodeCapture, own string) []nodeCapture {
 	nodes = slices.DeleteFunc(slices.Clone(nodes), func(n nodeCapture) bool { return own != "" && n.Name == own })
-	order.Stable(nodes, func(a, b nodeCapture) int {
+	slices.SortStableFunc(nodes, func(a, b nodeCapture) int {
 		return cmp.Or(cmp.Compare(a.Name, b.Name), firstIf(a.rec != nil)-firstIf(b.rec != nil))
 	})
 	return slices.CompactFunc(nodes, func(a, b nodeCapture) bool { return a.Name == b.Name })

@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/internal/judge/assess"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 	"github.com/ktriage/ktriage/internal/report"
 )
 
@@ -36,7 +37,7 @@ func (Spec) endEffects(r Result) Result {
 	for _, p := range r.Diagnosis.Problems {
 		for i, f := range r.Findings {
 			is := func(s diagnose.Symptom) bool { return s.Check == f.Check && s.Target.Is(f.Target) }
-			if p.Root.Observation.Over() && !p.Root.Has(assess.Weak) && slices.ContainsFunc(p.Symptoms, is) {
+			if p.Root.Observation.Over() && !p.Root.Has(timeline.Weak) && slices.ContainsFunc(p.Symptoms, is) {
 				assess.EndWith(&r.Findings[i], p.Root.Observation.Course)
 			}
 		}

@@ -14,9 +14,9 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/live/machine"
-	"github.com/ktriage/ktriage/internal/cli/config"
-	"github.com/ktriage/ktriage/internal/cli/usererr"
+	"github.com/ktriage/ktriage/internal/config"
 	"github.com/ktriage/ktriage/internal/model/distro"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 // A Kubeconfig selects a cluster and credentials as kubectl's flags do.

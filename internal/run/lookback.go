@@ -9,9 +9,9 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/logs"
-	"github.com/ktriage/ktriage/internal/judge/assess"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/judge/lookback"
+	"github.com/ktriage/ktriage/internal/model/lookback"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 	"github.com/ktriage/ktriage/internal/report"
 )
 
@@ -57,7 +57,7 @@ func (s Spec) lookBack(r Result, read *collectors.Snapshot) (_ Result, slight []
 	return r, slight
 }
 
-func isRecalled(f checks.Finding) bool { return f.Has(assess.Recalled) }
+func isRecalled(f checks.Finding) bool { return f.Has(timeline.Recalled) }
 
 // dropEarlierEffects drops the recalled effects of trouble that goes on. Its present effects say more.
 func (Spec) dropEarlierEffects(r Result) Result {

@@ -13,12 +13,12 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
-	"github.com/ktriage/ktriage/internal/cli/console"
-	"github.com/ktriage/ktriage/internal/judge/assess"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/judge/function"
+	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/healthy"
+	"github.com/ktriage/ktriage/internal/model/impact"
 	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/ui/console"
 )
 
 func noVariables(string) string { return "" }
@@ -83,11 +83,11 @@ func TestANodeFindsTheRecordOfItsCluster(t *testing.T) {
 
 func TestNewProblemsComeFirst(t *testing.T) {
 	now := time.Now()
-	problem := func(id checks.ID, s checks.Status, level assess.Level, f function.State) diagnose.Problem {
-		return diagnose.Problem{Root: checks.Finding{Check: id, Status: s}, Impact: assess.Impact{Level: level, Function: f}}
+	problem := func(id checks.ID, s checks.Status, level impact.Level, f function.State) diagnose.Problem {
+		return diagnose.Problem{Root: checks.Finding{Check: id, Status: s}, Impact: impact.Impact{Level: level, Function: f}}
 	}
-	load, fresh := problem("old", checks.Warning, assess.Degraded, function.Unknown), problem("new", checks.Warning, assess.Limited, function.Unknown)
-	grown, impairing := load, problem("old", checks.Warning, assess.Degraded, function.Impaired)
+	load, fresh := problem("old", checks.Warning, impact.Degraded, function.Unknown), problem("new", checks.Warning, impact.Limited, function.Unknown)
+	grown, impairing := load, problem("old", checks.Warning, impact.Degraded, function.Impaired)
 	grown.Symptoms = []diagnose.Symptom{{Finding: checks.Finding{Check: "slow", Status: checks.Warning}}}
 	earlier := impairing
 	earlier.Preexisting = true
@@ -100,8 +100,8 @@ func TestNewProblemsComeFirst(t *testing.T) {
 		want          checks.ID
 	}{
 		"a chronic problem yields":             {load, fresh, time.Minute, "new"},
-		"not to a risk":                        {load, problem("new", checks.Warning, assess.Risk, function.Unknown), time.Minute, "old"},
-		"nor if it is critical":                {problem("old", checks.Critical, assess.Degraded, function.Unknown), fresh, time.Minute, "old"},
+		"not to a risk":                        {load, problem("new", checks.Warning, impact.Risk, function.Unknown), time.Minute, "old"},
+		"nor if it is critical":                {problem("old", checks.Critical, impact.Degraded, function.Unknown), fresh, time.Minute, "old"},
 		"nor if it has a new symptom":          {grown, fresh, time.Minute, "old"},
 		"an incident's first run does not age": {impairing, fresh, time.Minute, "old"},
 		"a day of impairment does":             {impairing, fresh, 24 * time.Hour, "new"},

@@ -12,7 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/live"
 	"github.com/ktriage/ktriage/collectors/live/machine"
-	"github.com/ktriage/ktriage/internal/cli/usererr"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 // NodeOptions say when the local node is checked instead of the cluster.

@@ -6,7 +6,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/live"
 	"github.com/ktriage/ktriage/collectors/live/prometheus"
 	"github.com/ktriage/ktriage/collectors/logs"
-	"github.com/ktriage/ktriage/internal/cli/usererr"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 // Options select a source and bound what is collected from it.

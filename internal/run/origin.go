@@ -10,10 +10,10 @@ import (
 	"github.com/ktriage/ktriage/collectors/live"
 	"github.com/ktriage/ktriage/collectors/live/machine"
 	"github.com/ktriage/ktriage/collectors/live/prometheus"
-	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/live/etcdnode"
 	"github.com/ktriage/ktriage/internal/live/prober"
 	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 // An Origin is an open source: a cluster, the local node, a capture or files.

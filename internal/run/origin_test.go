@@ -8,8 +8,8 @@ import (
 
 	"github.com/ktriage/ktriage/checks/suite"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/cli/config/settings"
-	"github.com/ktriage/ktriage/internal/cli/console"
+	"github.com/ktriage/ktriage/internal/config/settings"
+	"github.com/ktriage/ktriage/internal/ui/console"
 )
 
 func (s *stage) env() *Env {

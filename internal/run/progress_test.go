@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/judge/function"
+	"github.com/ktriage/ktriage/internal/model/function"
 )
 
 func TestProgressTellsEachStateOfAFunctionOnce(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/redact"
-	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 // RecordOptions say where a capture is written and what it keeps.

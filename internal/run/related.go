@@ -7,10 +7,9 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/judge/function"
-	"github.com/ktriage/ktriage/internal/judge/origin"
+	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/healthy"
-	"github.com/ktriage/ktriage/internal/model/order"
+	"github.com/ktriage/ktriage/internal/model/origin"
 	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
@@ -48,7 +47,7 @@ func recentEdits(findings []checks.Finding, now time.Time) []checks.Finding {
 		x, ok := setup.SuspectOf(f)
 		return !ok || x.Original || now.Sub(x.At) > recentWithin
 	})
-	order.Stable(out, func(a, b checks.Finding) int { return b.Observation.During.From.Compare(a.Observation.During.From) })
+	slices.SortStableFunc(out, func(a, b checks.Finding) int { return b.Observation.During.From.Compare(a.Observation.During.From) })
 	return out
 }
 

@@ -12,10 +12,10 @@ import (
 	"github.com/ktriage/ktriage/checks/topology"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/judge/origin"
-	"github.com/ktriage/ktriage/internal/judge/origin/sibling"
 	"github.com/ktriage/ktriage/internal/model/healthy"
+	"github.com/ktriage/ktriage/internal/model/origin"
 	"github.com/ktriage/ktriage/internal/model/setup"
+	"github.com/ktriage/ktriage/internal/model/sibling"
 )
 
 func TestASpecificErrorNamesTheRecentChangesOfItsInstance(t *testing.T) {

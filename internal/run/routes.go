@@ -13,8 +13,8 @@ import (
 	"github.com/ktriage/ktriage/collectors/routes"
 	"github.com/ktriage/ktriage/collectors/webhooks"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/judge/trait"
 	"github.com/ktriage/ktriage/internal/model/entity"
+	"github.com/ktriage/ktriage/internal/model/trait"
 )
 
 // viewpoints returns the facts of each view, the best first.

@@ -10,8 +10,8 @@ import (
 	"os"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 // ReadRun is ReadReport, and diagnoses a file that is an archive.

@@ -11,8 +11,8 @@ import (
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/topology"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/judge/origin"
-	"github.com/ktriage/ktriage/internal/judge/origin/sibling"
+	"github.com/ktriage/ktriage/internal/model/origin"
+	"github.com/ktriage/ktriage/internal/model/sibling"
 )
 
 // A suspect is the one instance that a problem is about.

@@ -22,10 +22,10 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/live"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/live/sshnode"
-	"github.com/ktriage/ktriage/internal/report/render/term"
+	"github.com/ktriage/ktriage/internal/ui/term"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 // SSHOptions say which nodes are captured over SSH.

@@ -12,8 +12,8 @@ import (
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/judge/origin"
-	"github.com/ktriage/ktriage/internal/judge/origin/trace"
+	"github.com/ktriage/ktriage/internal/judge/trace"
+	"github.com/ktriage/ktriage/internal/model/origin"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 

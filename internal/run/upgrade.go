@@ -2,7 +2,7 @@ package run
 
 import (
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/judge/upgrade"
+	"github.com/ktriage/ktriage/internal/advise/upgrade"
 	"github.com/ktriage/ktriage/internal/report"
 )
 

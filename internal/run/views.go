@@ -12,8 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/judge/origin"
-	"github.com/ktriage/ktriage/internal/model/order"
+	"github.com/ktriage/ktriage/internal/model/origin"
 )
 
 // A View is the result of one viewpoint, before it is combined with the others.
@@ -98,7 +97,7 @@ func ranked(views []View) []View {
 			return v.Node == "" && gap != nil && !slices.ContainsFunc(v.Findings, func(f checks.Finding) bool { return f.Status.Bad() })
 		})
 	}
-	order.Sort(views, func(a, b View) int {
+	slices.SortFunc(views, func(a, b View) int {
 		return cmp.Or(
 			firstIf(a.sawCluster())-firstIf(b.sawCluster()),
 			firstIf(a.Node == "")-firstIf(b.Node == ""),

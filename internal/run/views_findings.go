@@ -13,7 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/inventory"
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/judge/function"
+	"github.com/ktriage/ktriage/internal/model/function"
 )
 
 // A subject is what views can agree or disagree on. The past is a subject of its own.

@@ -5,11 +5,11 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 func TestAWindowReplacesAnotherViewsCountsSinceStartup(t *testing.T) {
-	lifetime := checks.Finding(*assess.Measured(&checks.Verdict{Status: checks.Warning}, checks.OverLifetime))
+	lifetime := checks.Finding(*timeline.Measured(&checks.Verdict{Status: checks.Warning}, checks.OverLifetime))
 	for _, tt := range []struct {
 		name   string
 		window checks.Finding

@@ -20,10 +20,10 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/evidence"
-	"github.com/ktriage/ktriage/internal/cli/console"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/live/sshnode"
 	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/ui/console"
 )
 
 // Each directory has the simultaneous captures of a workstation and three kubeadm nodes.

@@ -6,9 +6,9 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/judge/assess"
-	"github.com/ktriage/ktriage/internal/judge/function"
-	"github.com/ktriage/ktriage/internal/judge/trait"
+	"github.com/ktriage/ktriage/internal/model/function"
+	"github.com/ktriage/ktriage/internal/model/impact"
+	"github.com/ktriage/ktriage/internal/model/trait"
 )
 
 // MaxWindow is how far the window grows while a finding has too few samples.
@@ -30,7 +30,7 @@ func NeedsSamples(fs []checks.Finding, window time.Duration) bool {
 		case f.Status == checks.Critical:
 			return false
 		case !f.Status.Bad(), o.Logged, trait.Has(o.Kind, trait.Instant), trait.Has(o.Kind, trait.Latent):
-		case trait.HarmOf(o.Kind) == trait.Namespace, assess.Local(function.Subject{Finding: f}): // no delay of the control plane explains one namespace's trouble
+		case trait.HarmOf(o.Kind) == trait.Namespace, impact.Local(function.Subject{Finding: f}): // no delay of the control plane explains one namespace's trouble
 		case trait.ClassOf(o.Kind) == trait.Specific:
 			cause = true
 		default:

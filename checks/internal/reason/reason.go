@@ -9,8 +9,8 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
-	"github.com/ktriage/ktriage/internal/advise/command"
-	"github.com/ktriage/ktriage/internal/judge/trait"
+	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/model/trait"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/ktriage/ktriage/internal/judge/activity"
+	"github.com/ktriage/ktriage/internal/model/activity"
 )
 
 func TestActivitiesComeFromTheJournalOrSyslog(t *testing.T) {

@@ -15,7 +15,6 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/parse/audit"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/parse/offline"
@@ -118,7 +117,7 @@ func rotations(path string, since time.Time) ([]logFile, error) {
 			files = append(files, logFile{path: dir + e.Name(), at: st.ModTime()})
 		}
 	}
-	order.Sort(files, func(a, b logFile) int { return b.at.Compare(a.at) })
+	slices.SortFunc(files, func(a, b logFile) int { return b.at.Compare(a.at) })
 	return files, err
 }
 

@@ -17,7 +17,6 @@ import (
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/lastwords"
 	"github.com/ktriage/ktriage/collectors/logs"
-	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/parse/audit"
 	"github.com/ktriage/ktriage/internal/parse/logline"
 )
@@ -87,7 +86,7 @@ func (s *Source) logFiles() ([]logFile, []host.Missed) {
 	if more := s.otherLogs(out); len(more) > 0 {
 		out, miss = append(out, more...), nil
 	}
-	order.Sort(out, func(a, b logFile) int { return a.at.Compare(b.at) })
+	slices.SortFunc(out, func(a, b logFile) int { return a.at.Compare(b.at) })
 	// A changed manifest makes another pod. What the one before said is over.
 	newest := map[host.Role]string{}
 	for _, f := range out {

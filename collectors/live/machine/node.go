@@ -21,7 +21,6 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/redact"
-	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
 )
 
@@ -345,7 +344,7 @@ func (s *Source) listeners(n *host.Node) {
 	for _, l := range byInode {
 		n.Listeners = append(n.Listeners, l)
 	}
-	order.Sort(n.Listeners, func(a, b host.Listener) int {
+	slices.SortFunc(n.Listeners, func(a, b host.Listener) int {
 		if a.Port != b.Port {
 			return a.Port - b.Port
 		}

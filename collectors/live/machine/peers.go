@@ -17,7 +17,6 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/model/staticetcd"
 )
 
@@ -45,7 +44,7 @@ func (s *Source) peers(ctx context.Context) ([]host.Peer, *collectors.Gap) {
 		}
 		out = append(out, host.Peer{Name: name, Addr: p.Host})
 	}
-	order.Sort(out, func(a, b host.Peer) int { return strings.Compare(a.Name+a.Addr, b.Name+b.Addr) })
+	slices.SortFunc(out, func(a, b host.Peer) int { return strings.Compare(a.Name+a.Addr, b.Name+b.Addr) })
 	var wg sync.WaitGroup
 	for i := range out {
 		wg.Go(func() { out[i].Failed = reach(ctx, out[i].Addr) })

@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
@@ -132,7 +131,7 @@ func (s *Sampler) cgroupUsers(before, now map[host.Owner]cgroupCounters) []host.
 		return nil
 	}
 	var out []host.User
-	for _, o := range order.Sorted(maps.Keys(now), func(a, b host.Owner) int { return cmp.Compare(a.Pod+a.Unit, b.Pod+b.Unit) }) {
+	for _, o := range slices.SortedFunc(maps.Keys(now), func(a, b host.Owner) int { return cmp.Compare(a.Pod+a.Unit, b.Pod+b.Unit) }) {
 		c, then := now[o], before[o]
 		if c.cpu < then.cpu { // a restarted unit has a new cgroup
 			then = cgroupCounters{}

@@ -11,7 +11,6 @@ import (
 	"syscall"
 
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // counters are those of a process. When it reaps a child, the kernel adds the child's I/O to its own, and
@@ -83,7 +82,7 @@ func (s *Sampler) readProcesses() processTable {
 		}
 		return s.processes.newest + 1
 	}
-	order.Stable(pids, func(a, b int) int { return cmp.Compare(start(a), start(b)) })
+	slices.SortStableFunc(pids, func(a, b int) int { return cmp.Compare(start(a), start(b)) })
 	t := processTable{byPID: make(map[int]*process, len(pids)), blind: host.Blind{Confined: true}}
 	for _, pid := range pids {
 		dir := s.node.config.Proc + "/" + strconv.Itoa(pid)
@@ -285,7 +284,7 @@ const maxWriters = 200
 
 // writers lists the processes that have written to disks, by PID.
 func (t processTable) writers() map[string]host.Writer {
-	all := order.Sorted(slices.Values(t.list), func(a, b *process) int { return cmp.Compare(b.total.written, a.total.written) })
+	all := slices.SortedFunc(slices.Values(t.list), func(a, b *process) int { return cmp.Compare(b.total.written, a.total.written) })
 	out := map[string]host.Writer{}
 	for _, p := range all[:min(len(all), maxWriters)] {
 		if p.total.written > 0 {

@@ -14,7 +14,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/judge/activity"
+	"github.com/ktriage/ktriage/internal/model/activity"
 	"github.com/ktriage/ktriage/internal/parse/offline"
 )
 

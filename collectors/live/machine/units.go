@@ -15,7 +15,6 @@ import (
 	"github.com/ktriage/ktriage/collectors/lastwords"
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/collectors/redact"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // The places of the journal, and of those who write its lines, or their own, to
@@ -122,7 +121,7 @@ func (s *Source) journal(r host.Role, most int, matches ...string) (host.Tail, e
 			}
 		}
 	}
-	order.Sort(files, func(a, b file) int { return b.at.Compare(a.at) })
+	slices.SortFunc(files, func(a, b file) int { return b.at.Compare(a.at) })
 	t := host.Tail{Role: r}
 	for _, f := range first(files, maxJournals) {
 		lines, err := s.lastOf(f.path, most, matches...)

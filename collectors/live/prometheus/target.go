@@ -15,7 +15,6 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/internal/scraped"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A role is a component of the control plane, as far as its metrics tell it from
@@ -243,7 +242,7 @@ func (s *Source) roster(ctx context.Context, r role) ([]*target, *collectors.Gap
 		return nil, collectors.Gapf(collectors.NotAsked, "%s has %d clusters, by their label cluster: %s", s.name, len(names), strings.Join(names[:min(len(names), 5)], ", ")).
 			With(fmt.Sprintf("select the cluster: --prometheus-match 'cluster=%q'", names[len(names)-1]))
 	}
-	order.Sort(out, func(a, b *target) int { return strings.Compare(a.matchers(), b.matchers()) })
+	slices.SortFunc(out, func(a, b *target) int { return strings.Compare(a.matchers(), b.matchers()) })
 	return out, nil
 }
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ktriage/ktriage/internal/advise/command"
+	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/model/etcdfile"
 	"github.com/ktriage/ktriage/internal/model/staticetcd"
 	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"

@@ -20,7 +20,6 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/model/etcdfile"
-	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/model/staticetcd"
 )
 
@@ -159,7 +158,7 @@ func (s Survey) isLocal(v View) bool { return s.OnNode && s.Node.HasURL(s.PeerOf
 // first, and of each the member that is furthest ahead, another than the local one if possible.
 func (s Survey) Working() (clusters []View) {
 	views := slices.Clone(s.Views)
-	order.Stable(views, func(a, b View) int {
+	slices.SortStableFunc(views, func(a, b View) int {
 		return cmp.Or(cmp.Compare(len(b.Members), len(a.Members)), falseFirst(s.isLocal(a), s.isLocal(b)), cmp.Compare(b.Revision, a.Revision))
 	})
 	for _, v := range views {

@@ -8,7 +8,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/resource"
 
-	"github.com/ktriage/ktriage/internal/judge/origin/sibling"
+	"github.com/ktriage/ktriage/internal/model/sibling"
 )
 
 // A capacity is a setting that stops what runs if it leaves less room than is in use.

@@ -13,7 +13,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
-	"github.com/ktriage/ktriage/internal/advise/edit"
+	"github.com/ktriage/ktriage/internal/model/edit"
 	"github.com/ktriage/ktriage/internal/model/imagetag"
 	"github.com/ktriage/ktriage/internal/model/mountpath"
 	"github.com/ktriage/ktriage/internal/model/setup/graph"

@@ -15,7 +15,6 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/model/cmdline"
 	"github.com/ktriage/ktriage/internal/model/entity"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A pod is what a run knows of a control-plane static pod, from its node or from its mirror pod.
@@ -48,7 +47,7 @@ func podsOf(l *entity.List) (out []pod) {
 			out = append(out, p)
 		}
 	}
-	order.Stable(out, func(a, b pod) int { return cmp.Compare(a.node, b.node) })
+	slices.SortStableFunc(out, func(a, b pod) int { return cmp.Compare(a.node, b.node) })
 	return out
 }
 

@@ -7,7 +7,7 @@ import (
 	"strconv"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/advise/edit"
+	"github.com/ktriage/ktriage/internal/model/edit"
 	"github.com/ktriage/ktriage/internal/model/imagetag"
 	"github.com/ktriage/ktriage/internal/model/lifecycle"
 )

@@ -10,12 +10,12 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/advise"
-	"github.com/ktriage/ktriage/internal/advise/command"
-	"github.com/ktriage/ktriage/internal/advise/command/commandtest"
-	"github.com/ktriage/ktriage/internal/advise/edit"
-	"github.com/ktriage/ktriage/internal/advise/edit/content"
+	"github.com/ktriage/ktriage/internal/model/advice"
 	"github.com/ktriage/ktriage/internal/model/cmdline"
+	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/model/command/commandtest"
+	"github.com/ktriage/ktriage/internal/model/edit"
+	"github.com/ktriage/ktriage/internal/model/edit/content"
 	"github.com/ktriage/ktriage/internal/model/setup/graph"
 )
 
@@ -175,7 +175,7 @@ func TestEdits(t *testing.T) {
 				}
 				return
 			}
-			if s, _ := advise.Build(command.Place{}, r); s.NeedsDecision() != tc.manual || r.On != "cp-1" {
+			if s, _ := advice.Build(command.Place{}, r); s.NeedsDecision() != tc.manual || r.On != "cp-1" {
 				t.Errorf("got decision=%t on %q", s.NeedsDecision(), r.On)
 			}
 			if err := commandtest.LintEverywhere(r); err != nil {

@@ -11,11 +11,11 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/advise/edit"
-	"github.com/ktriage/ktriage/internal/judge/origin/sibling"
+	"github.com/ktriage/ktriage/internal/model/edit"
 	"github.com/ktriage/ktriage/internal/model/entity"
 	record "github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/setup"
+	"github.com/ktriage/ktriage/internal/model/sibling"
 )
 
 // Undo returns the remedy that takes a change back on all of its nodes, together with those of the run's other changes that

@@ -8,12 +8,11 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/etcd"
-	"github.com/ktriage/ktriage/internal/advise/command"
 	"github.com/ktriage/ktriage/internal/advise/recovery"
-	"github.com/ktriage/ktriage/internal/cli/usererr"
+	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/model/etcdfile"
-	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/model/staticetcd"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 // chooseMembers divides every member that any source names into those that are restored and those that are left out.
@@ -38,8 +37,8 @@ func (r *Runbook) chooseMembers(chosen []string) error {
 	}
 	byLabel := func(a, b staticetcd.Peer) int { return cmp.Compare(a.Label(), b.Label()) }
 	r.LeftOut = slices.DeleteFunc(known, func(p staticetcd.Peer) bool { return hasPeer(r.Members, p) })
-	order.Sort(r.Members, byLabel)
-	order.Sort(r.LeftOut, byLabel)
+	slices.SortFunc(r.Members, byLabel)
+	slices.SortFunc(r.LeftOut, byLabel)
 	for _, m := range r.LeftOut {
 		if err := (staticetcd.Peer{Name: "any", URLs: m.URLs}).Validate(); err != nil {
 			return fmt.Errorf("a member that is left out cannot be accounted for: %w", err)

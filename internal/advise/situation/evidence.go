@@ -13,8 +13,8 @@ import (
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/advise/recovery"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/judge/trait"
 	"github.com/ktriage/ktriage/internal/model/staticetcd"
+	"github.com/ktriage/ktriage/internal/model/trait"
 )
 
 // runEvidence collects what bears on the remedies of a root finding. A suppressed finding still counts: it is no less

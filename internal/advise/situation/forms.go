@@ -5,24 +5,24 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
-	"github.com/ktriage/ktriage/internal/advise"
 	"github.com/ktriage/ktriage/internal/advise/recovery"
+	"github.com/ktriage/ktriage/internal/model/advice"
 )
 
 // A withheldStep is a step that the evidence speaks against.
 type withheldStep struct {
-	step advise.Step
+	step advice.Step
 	veto recovery.Veto
 }
 
 // sameRepair reports whether two steps are forms of one repair, such as a recipe and its manual procedure. The other
 // effects each cover several different repairs.
-func sameRepair(a, b advise.Step) bool {
+func sameRepair(a, b advice.Step) bool {
 	return a.Line.Effect == b.Line.Effect && slices.Contains([]effect.Kind{effect.Restore, effect.RemoveMember, effect.RebuildMember}, a.Line.Effect)
 }
 
 // withoutManualForms removes the steps, with their further parts, that would make a withheld repair without its guards.
-func withoutManualForms(steps []advise.Step, withheld []withheldStep) (kept []advise.Step) {
+func withoutManualForms(steps []advice.Step, withheld []withheldStep) (kept []advice.Step) {
 	dropping := false
 	for _, s := range steps {
 		bypasses := len(s.Line.Calls) == 0 && slices.ContainsFunc(withheld, func(w withheldStep) bool { return sameRepair(s, w.step) })
@@ -39,9 +39,9 @@ func withoutManualForms(steps []advise.Step, withheld []withheldStep) (kept []ad
 
 // vetoesToReport lists each veto once. It leaves out one against the manual form of a repair whose recipe is suggested,
 // which would read as advice against that step.
-func vetoesToReport(steps []advise.Step, withheld []withheldStep) (vetoes []recovery.Veto) {
+func vetoesToReport(steps []advice.Step, withheld []withheldStep) (vetoes []recovery.Veto) {
 	for _, w := range withheld {
-		replaced := w.veto.OnlyByHand && slices.ContainsFunc(steps, func(s advise.Step) bool { return sameRepair(s, w.step) })
+		replaced := w.veto.OnlyByHand && slices.ContainsFunc(steps, func(s advice.Step) bool { return sameRepair(s, w.step) })
 		if !replaced && !slices.Contains(vetoes, w.veto) {
 			vetoes = append(vetoes, w.veto)
 		}

@@ -5,23 +5,23 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
-	"github.com/ktriage/ktriage/internal/advise"
-	"github.com/ktriage/ktriage/internal/advise/command"
 	"github.com/ktriage/ktriage/internal/advise/recovery"
+	"github.com/ktriage/ktriage/internal/model/advice"
+	"github.com/ktriage/ktriage/internal/model/command"
 )
 
 func TestTheFormsOfARepairAgree(t *testing.T) {
-	manual := advise.Step{What: "by hand", Role: checks.Repair, Line: command.Line{Effect: effect.RebuildMember}}
+	manual := advice.Step{What: "by hand", Role: checks.Repair, Line: command.Line{Effect: effect.RebuildMember}}
 	recipe := manual
 	recipe.Line.Calls = []command.Call{{"fix", "etcd-member-replace"}}
-	then, other := advise.Step{What: "then", Role: checks.Repair, Then: true}, advise.Step{What: "other", Role: checks.Repair}
-	if got := withoutManualForms([]advise.Step{manual, then, other}, []withheldStep{{step: recipe}}); len(got) != 1 || got[0].What != "other" {
+	then, other := advice.Step{What: "then", Role: checks.Repair, Then: true}, advice.Step{What: "other", Role: checks.Repair}
+	if got := withoutManualForms([]advice.Step{manual, then, other}, []withheldStep{{step: recipe}}); len(got) != 1 || got[0].What != "other" {
 		t.Errorf("beside a withheld recipe: got %+v, want only the other repair", got)
 	}
 
 	veto, _ := recovery.ReviewAdvice(recovery.Advice{Effect: effect.RebuildMember}, recovery.RunEvidence{ListsItself: true})
 	withheld := []withheldStep{{manual, veto}}
-	if got := vetoesToReport(withoutManualForms([]advise.Step{recipe}, withheld), withheld); len(got) > 0 {
+	if got := vetoesToReport(withoutManualForms([]advice.Step{recipe}, withheld), withheld); len(got) > 0 {
 		t.Errorf("beside the recipe: got %+v, want no veto", got)
 	}
 	if got := vetoesToReport(nil, withheld); len(got) != 1 || got[0].What != "rebuilding a member by hand" {

@@ -8,16 +8,16 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
-	"github.com/ktriage/ktriage/internal/advise"
 	"github.com/ktriage/ktriage/internal/advise/recovery"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/advice"
 )
 
 // keepSettings is added where the run cannot see which flags a regenerated manifest would lose.
 const keepSettings = "; first add to that configuration any encryption, service account and etcd flags that were set by hand"
 
 // review returns the veto against a step, or completes the step.
-func (x Situation) review(s *advise.Step, e recovery.RunEvidence) (recovery.Veto, bool) {
+func (x Situation) review(s *advice.Step, e recovery.RunEvidence) (recovery.Veto, bool) {
 	a := recovery.Advice{
 		Effect: s.Line.Effect, Guarded: len(s.Line.Calls) > 0,
 		Continues: x.Finding.Observation.Kind == condition.RecoveryUnfinished, StartsEmptyEtcd: x.startsEmptyEtcd(*s, e),
@@ -44,7 +44,7 @@ func (x Situation) review(s *advise.Step, e recovery.RunEvidence) (recovery.Veto
 
 // startsEmptyEtcd reports whether a step may start an etcd that has lost its data. Besides its effect, the problem counts:
 // systemd and the kubelet keep retrying, so removing whatever stops etcd, the kubelet or the runtime starts etcd too.
-func (x Situation) startsEmptyEtcd(s advise.Step, e recovery.RunEvidence) bool {
+func (x Situation) startsEmptyEtcd(s advice.Step, e recovery.RunEvidence) bool {
 	programs, node := diagnose.Locate(x.Finding)
 	if e.StartsEmpty == "" || !x.mayActOn(s, e.StartsEmpty) || s.Role != checks.Repair || x.Finding.Has(condition.StartsEmpty) {
 		return false
@@ -67,7 +67,7 @@ func (x Situation) startsEmptyEtcd(s advise.Step, e recovery.RunEvidence) bool {
 }
 
 // mayActOn reports whether a step may act on a node.
-func (x Situation) mayActOn(s advise.Step, node string) bool {
+func (x Situation) mayActOn(s advice.Step, node string) bool {
 	_, own := diagnose.Locate(x.Finding)
 	return slices.Contains(s.Place.Nodes, node) ||
 		len(s.Place.Nodes) == 0 && (own == "" || own == node || s.Place.OnNode() && s.Place.Kind != effect.Node)

@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/advise/command"
+	"github.com/ktriage/ktriage/internal/model/command"
 )
 
 // addNodeLayout replaces the distribution's defaults by what was observed on the node that the commands are about.

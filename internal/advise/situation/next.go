@@ -10,20 +10,20 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/advise"
-	"github.com/ktriage/ktriage/internal/advise/command"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/judge/trait"
+	"github.com/ktriage/ktriage/internal/model/advice"
+	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/model/trait"
 )
 
 // Next returns the look that best separates the candidates of a problem whose cause is not confirmed.
-func (x Situation) Next(d diagnose.Problem, options []advise.Step) (advise.Step, bool) {
+func (x Situation) Next(d diagnose.Problem, options []advice.Step) (advice.Step, bool) {
 	if d.Confidence == diagnose.Confirmed {
-		return advise.Step{}, false
+		return advice.Step{}, false
 	}
 	// kubectl cannot read the logs of an API server that the evidence shows to be failing.
 	x.At.OnNode, x.Access = x.At.OnNode || trait.Has(d.Condition, trait.APIOutage), ""
-	var probes []advise.Step
+	var probes []advice.Step
 	for _, c := range d.Separators() {
 		if r, ok := x.probe(c); ok {
 			if s, ok := x.Step(r); ok {
@@ -36,7 +36,7 @@ func (x Situation) Next(d diagnose.Problem, options []advise.Step) (advise.Step,
 			return s, true
 		}
 	}
-	return advise.Step{}, false
+	return advice.Step{}, false
 }
 
 // probe returns the command that decides a candidate, if the operator can run it.
@@ -73,19 +73,19 @@ func (x Situation) probe(c diagnose.Candidate) (checks.Remedy, bool) {
 }
 
 // OverSSH returns the one run that takes the place of a look at a node, if this run saw none from within.
-func (x Situation) OverSSH(d diagnose.Problem, next advise.Step) (advise.Step, bool) {
+func (x Situation) OverSSH(d diagnose.Problem, next advice.Step) (advice.Step, bool) {
 	access, _ := cluster.HowReached.One(x.Snapshot)
 	_, away := host.Nodes.One(x.Snapshot)
 	noSSH := x.Kind.Managed() || x.Kind.Distribution == cluster.Talos
 	if x.Merged || away == nil || access.Server == "" || noSSH || len(d.Candidates) == 0 {
-		return advise.Step{}, false
+		return advice.Step{}, false
 	}
 	_, unlisted := cluster.NodeSummary.One(x.Snapshot)
 	onNode := func(c diagnose.Candidate) bool { // the way to etcd leads through the API server
 		return c.Probe == diagnose.ProbeNode || c.Probe == diagnose.ProbeEtcd && unlisted != nil && !x.At.EtcdReached
 	}
 	if !next.Place.OnNode() && !slices.ContainsFunc(d.Candidates, onNode) {
-		return advise.Step{}, false
+		return advice.Step{}, false
 	}
 	r := checks.Remedy{Title: "also collect on the nodes, over SSH", Command: "ktriage doctor --ssh", Risk: checks.ReadOnly}
 	if unlisted != nil {

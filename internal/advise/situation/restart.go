@@ -8,20 +8,20 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/advise"
-	"github.com/ktriage/ktriage/internal/advise/edit"
+	"github.com/ktriage/ktriage/internal/model/advice"
+	"github.com/ktriage/ktriage/internal/model/edit"
 	"github.com/ktriage/ktriage/internal/model/setup/graph"
 )
 
 // survivesRestart returns the preconditions of a step that restarts a process whose files broke after it had loaded them.
-func (x Situation) survivesRestart(s advise.Step) (needs []advise.Precondition) {
+func (x Situation) survivesRestart(s advice.Step) (needs []advice.Precondition) {
 	for _, f := range x.Findings {
 		program, files := graph.StaleOf(f)
 		if program == "" || s.Role != checks.Repair || !x.restarts(s, program, f.Target.Node) {
 			continue
 		}
 		for _, file := range files {
-			p := advise.Precondition{Clause: fmt.Sprintf("%s on %s has yet to be restored (%s would not survive the restart)", file, f.Target.Node, program), Unless: true}
+			p := advice.Precondition{Clause: fmt.Sprintf("%s on %s has yet to be restored (%s would not survive the restart)", file, f.Target.Node, program), Unless: true}
 			if !slices.Contains(needs, p) {
 				needs = append(needs, p)
 			}
@@ -31,7 +31,7 @@ func (x Situation) survivesRestart(s advise.Step) (needs []advise.Precondition) 
 }
 
 // restarts reports whether a step may restart a program on a node.
-func (x Situation) restarts(s advise.Step, program, node string) bool {
+func (x Situation) restarts(s advice.Step, program, node string) bool {
 	if s.Line.Effect == effect.Restore { // it stops the control plane on every node
 		return true
 	}

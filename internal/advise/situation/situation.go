@@ -28,10 +28,10 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
-	"github.com/ktriage/ktriage/internal/advise"
-	"github.com/ktriage/ktriage/internal/advise/command"
 	"github.com/ktriage/ktriage/internal/advise/recovery"
 	"github.com/ktriage/ktriage/internal/advise/repair"
+	"github.com/ktriage/ktriage/internal/model/advice"
+	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/model/setup/graph"
 )
 
@@ -74,7 +74,7 @@ func (x Situation) Edits() []checks.Remedy {
 }
 
 // Steps returns the steps for the remedies that the evidence allows, and why it withholds the others.
-func (x Situation) Steps(rs []checks.Remedy) (steps []advise.Step, vetoes []recovery.Veto) {
+func (x Situation) Steps(rs []checks.Remedy) (steps []advice.Step, vetoes []recovery.Veto) {
 	e := runEvidence(x.Snapshot, x.Findings, x.Finding, x.At.Known["component"])
 	known := decided(x.Snapshot, x.Finding, e)
 	var withheld []withheldStep
@@ -89,13 +89,13 @@ func (x Situation) Steps(rs []checks.Remedy) (steps []advise.Step, vetoes []reco
 			if v, vetoed := x.review(&s, e); vetoed {
 				withheld = append(withheld, withheldStep{s, v})
 				if instead, applies := x.Step(v.Instead); applies && v.Instead.Title != "" {
-					steps = advise.Add(steps, instead)
+					steps = advice.Add(steps, instead)
 				}
 				ok = false
 			}
 		}
 		if ok {
-			steps = advise.Add(steps, s)
+			steps = advice.Add(steps, s)
 		}
 		if r.Role.Or(r.Risk) == checks.Repair {
 			begun = ok
@@ -114,8 +114,8 @@ func (x Situation) Steps(rs []checks.Remedy) (steps []advise.Step, vetoes []reco
 }
 
 // Step returns the step for one remedy, with the flags that ktriage needs here. It withholds nothing.
-func (x Situation) Step(r checks.Remedy) (advise.Step, bool) {
-	s, ok := advise.Build(x.At, r)
+func (x Situation) Step(r checks.Remedy) (advice.Step, bool) {
+	s, ok := advice.Build(x.At, r)
 	if !ok || r == checks.ReadLogs && x.LogsRead {
 		return s, false
 	}
@@ -134,5 +134,5 @@ func (x Situation) Step(r checks.Remedy) (advise.Step, bool) {
 		}
 		return f.Flags
 	}
-	return advise.Build(at, r)
+	return advice.Build(at, r)
 }

@@ -23,12 +23,12 @@ const module = "github.com/ktriage/ktriage"
 
 // orchestrates reports whether a package may import a live package. The helpers below internal/cli may not.
 func orchestrates(path string) bool {
-	return strings.TrimPrefix(path, module+"/") == "internal/cli" || under(path, []string{"internal/run", "internal/advise/maintain"})
+	return strings.TrimPrefix(path, module+"/") == "internal/cli" || under(path, []string{"internal/run", "internal/maintain"})
 }
 
 // local lists the other packages that may touch files or serve HTTP.
 var local = []string{
-	"cmd", "internal/cli/config/settings", "internal/dev", "internal/parse/lazyregexp",
+	"cmd", "internal/cli/docgen", "internal/config/settings", "internal/dev", "internal/parse/lazyregexp",
 	"internal/report/publish/exporter", "internal/report/publish/runs", "internal/report/view/tui",
 }
 

@@ -12,7 +12,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/ktriage/ktriage/internal/advise/maintain/fileedit/nodetest"
+	"github.com/ktriage/ktriage/internal/maintain/fileedit/nodetest"
 )
 
 // editing is the first release with edit journals. It finished one edit of each kind, and was killed while it verified another.

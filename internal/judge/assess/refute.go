@@ -7,12 +7,11 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/judge/function"
-	"github.com/ktriage/ktriage/internal/judge/trait"
+	"github.com/ktriage/ktriage/internal/model/function"
+	"github.com/ktriage/ktriage/internal/model/impact"
+	"github.com/ktriage/ktriage/internal/model/timeline"
+	"github.com/ktriage/ktriage/internal/model/trait"
 )
-
-// Slight marks a message about short delays that the run's metrics also count, and find within their threshold.
-const Slight c.Flag = "slight"
 
 // watchRetry is the longest back-off of client-go's reflector: 30 s, and as much jitter.
 const watchRetry = time.Minute
@@ -52,13 +51,13 @@ func Refute(findings []checks.Finding, at time.Time, same func(message, measurem
 		silence := at.Sub(x.Last) // an undated line that was read from its node is older than the run
 		later := !at.IsZero() && silence >= 0 && (!x.Last.IsZero() || f.Observation.Entity.Node != "")
 		// Damage to the data outlasts a restart.
-		restarted := f.Has(c.Previous) && !f.Has(c.Split) && (f.Has(c.Fatal) || f.Status != checks.Critical) && (at.IsZero() || silence > settle)
-		exited := later && silence > settle && (f.Has(c.Fatal) || k == c.ProcessRestarting)
+		restarted := f.Has(c.Previous) && !f.Has(c.Split) && (f.Has(c.Fatal) || f.Status != checks.Critical) && (at.IsZero() || silence > timeline.Settle)
+		exited := later && silence > timeline.Settle && (f.Has(c.Fatal) || k == c.ProcessRestarting)
 		switch {
-		case !f.Observation.Logged || !f.Status.Bad() || f.Has(Recalled):
+		case !f.Observation.Logged || !f.Status.Bad() || f.Has(timeline.Recalled):
 			continue
 		case !at.IsZero() && x.Last.After(at) && x.Phase != c.PhaseRecurring && slight(f) && withinLimits(f, measured[k], same):
-			f.Marks = append(slices.Clone(f.Marks), string(Slight))
+			f.Marks = append(slices.Clone(f.Marks), string(impact.Slight))
 			continue
 		case later && trait.Has(k, trait.Refutable) && ruledOut(f, k):
 			x.Reason = "the present state rules it out"
@@ -75,12 +74,12 @@ func Refute(findings []checks.Finding, at time.Time, same func(message, measurem
 		case x.Phase == c.PhaseRecurring:
 			if later && !f.Has(c.Fatal) && !trait.Has(k, trait.Heterogeneous) && ruledOut(f, k) {
 				x.Dormant = true
-				set(f, x)
+				timeline.SetCourse(f, x)
 			}
 			continue
 		case (restarted || exited) && ruledOut(f, c.ProcessDown, c.KubeletDown, c.ProcessRestarting, c.ProcessUnhealthy):
 			x.Reason = "the process has since started and is healthy"
-		case !later || silence <= settle || f.Status == checks.Critical:
+		case !later || silence <= timeline.Settle || f.Status == checks.Critical:
 			continue
 		case f.Has(c.Refused) && !f.Has(c.Fatal) && slices.ContainsFunc(measured[c.ProcessDown], answersAt(f.Values(c.Address))):
 			x.Reason = "that address answers again"
@@ -90,16 +89,16 @@ func Refute(findings []checks.Finding, at time.Time, same func(message, measurem
 			continue
 		}
 		x.Phase = c.PhaseEnded
-		set(f, x)
+		timeline.SetCourse(f, x)
 	}
 	return out
 }
 
 // EndBySuccess ends a message about a function that worked some time after it. One that recurs is expected back.
 func EndBySuccess(f *checks.Finding, g function.Function, at time.Time) {
-	if x := f.Observation.Course; x.Phase == c.PhaseOngoing && !f.Has(Floating) && !x.Last.IsZero() && at.Sub(x.Last) > settle {
+	if x := f.Observation.Course; x.Phase == c.PhaseOngoing && !f.Has(timeline.Floating) && !x.Last.IsZero() && at.Sub(x.Last) > timeline.Settle {
 		x.Phase, x.Reason = c.PhaseEnded, "the function "+g.Label()+" has worked since"
-		set(f, x)
+		timeline.SetCourse(f, x)
 	}
 }
 
@@ -131,7 +130,7 @@ func EndCreations(findings []checks.Finding, complete func(workload string) bool
 		if by := f.Values(c.Creator); len(by) == 1 && f.Status.Bad() && f.Observation.Course.Phase != c.PhaseRecurring && complete(by[0]) {
 			x := f.Observation.Course
 			x.Phase, x.Reason = c.PhaseEnded, "its workload lacks no pods now"
-			set(f, x)
+			timeline.SetCourse(f, x)
 		}
 	}
 	return out
@@ -157,8 +156,8 @@ func EndWith(f *checks.Finding, cause c.Course) {
 	if x.Dormant && cause.Dormant {
 		return
 	}
-	if f.Observation.Logged && f.Status.Bad() && !f.Has(c.Fatal) && !x.Last.IsZero() && x.Last.Sub(cause.Last) <= settle {
+	if f.Observation.Logged && f.Status.Bad() && !f.Has(c.Fatal) && !x.Last.IsZero() && x.Last.Sub(cause.Last) <= timeline.Settle {
 		x.Phase, x.Reason = c.PhaseEnded, "it stopped with its cause"
-		set(f, x)
+		timeline.SetCourse(f, x)
 	}
 }

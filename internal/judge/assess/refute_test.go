@@ -8,6 +8,7 @@ import (
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
+	"github.com/ktriage/ktriage/internal/model/impact"
 )
 
 func TestRefute(t *testing.T) {
@@ -121,7 +122,7 @@ func TestMetricsJudgeTheSlightDelaysOfTheirWindow(t *testing.T) {
 		}}
 		metric := checks.Finding{Status: tt.measured, Observation: c.Observation{Kind: c.EtcdSlow}}
 		got := Refute([]checks.Finding{message, metric}, now, func(_, _ *checks.Finding) bool { return true })
-		if got[0].Has(Slight) != tt.slight || got[0].Status != checks.Warning {
+		if got[0].Has(impact.Slight) != tt.slight || got[0].Status != checks.Warning {
 			t.Errorf("%+v: got %s with marks %v", tt, got[0].Status, got[0].Marks)
 		}
 	}

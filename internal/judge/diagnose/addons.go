@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ktriage/ktriage/internal/judge/assess"
-	"github.com/ktriage/ktriage/internal/judge/function"
 	"github.com/ktriage/ktriage/internal/model/entity"
+	"github.com/ktriage/ktriage/internal/model/function"
+	"github.com/ktriage/ktriage/internal/model/impact"
 )
 
 var (
@@ -18,7 +18,7 @@ var (
 	// that generate a webhook's certificate after its Secret.
 	namedAfterObject = clause{observed: true, masks: true, identifies: true, effect: func(_ *topology, p *prediction, e *observation) bool {
 		pod := entity.Of(p.source.Target).Base()
-		return p.steps == 1 && slices.ContainsFunc(e.Values(assess.Object), func(object string) bool {
+		return p.steps == 1 && slices.ContainsFunc(e.Values(impact.Object), func(object string) bool {
 			return strings.HasPrefix(pod, object+"-create") || strings.HasPrefix(pod, object+"-patch")
 		})
 	}}

@@ -8,7 +8,6 @@ import (
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/model/entity"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A Candidate is an unobserved condition that could explain a problem's root.
@@ -112,7 +111,7 @@ func (t *topology) candidates(p Problem, tried map[hypothesis][]edge) []Candidat
 		}
 		out, distance[x] = append(out, x), tried[h][i].steps
 	}
-	order.Stable(out, func(a, b Candidate) int {
+	slices.SortStableFunc(out, func(a, b Candidate) int {
 		return cmp.Or(prefer(root.suggests(a), root.suggests(b)), prefer(!root.quotesLogOf(a), !root.quotesLogOf(b)),
 			prefer(a.Unobserved != "", b.Unobserved != ""), cmp.Compare(distance[a], distance[b]))
 	})
@@ -150,7 +149,7 @@ func (p Problem) Separators() []Candidate {
 		}
 		return n
 	}
-	return order.SortedStable(slices.Values(p.Candidates), func(a, b Candidate) int { return decides(b) - decides(a) })
+	return slices.SortedStableFunc(slices.Values(p.Candidates), func(a, b Candidate) int { return decides(b) - decides(a) })
 }
 
 // Concerns reports whether the log of a process could confirm the problem's cause.

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	c "github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/judge/trait"
+	"github.com/ktriage/ktriage/internal/model/trait"
 )
 
 // cause is the most specific condition that an observation reports.

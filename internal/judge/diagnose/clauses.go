@@ -8,7 +8,8 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/impact"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 // inFlight is how many seconds a request can outlive the etcd member that held
@@ -177,7 +178,7 @@ var (
 	logged = ifEffect(func(_ *topology, _ *prediction, e *observation) bool { return e.Logged })
 	// inContainer excludes a process that systemd starts.
 	inContainer = ifEffect(func(_ *topology, _ *prediction, e *observation) bool {
-		return !e.Logged || len(e.Values(assess.Unit)) == 0
+		return !e.Logged || len(e.Values(impact.Unit)) == 0
 	})
 	// refusedThere matches kubectl's error in the same terminal session. A kubelet's own says nothing about the node's role.
 	refusedThere = ifEffect(func(_ *topology, p *prediction, e *observation) bool {
@@ -193,10 +194,10 @@ var (
 	})
 	// meanwhile matches failed probes at the time of the cause. A crash loop has no such times.
 	meanwhile = ifEffect(func(_ *topology, p *prediction, e *observation) bool {
-		return !e.During.From.IsZero() && near(p.source.During, e.During) && len(e.Values(c.ExitCode)) == 0 && (!e.Logged || e.Has(assess.Recalled))
+		return !e.During.From.IsZero() && near(p.source.During, e.During) && len(e.Values(c.ExitCode)) == 0 && (!e.Logged || e.Has(timeline.Recalled))
 	})
 	// unlogged excludes what a process logged itself.
-	unlogged = ifEffect(func(_ *topology, _ *prediction, e *observation) bool { return !e.Logged || e.Has(assess.Recalled) })
+	unlogged = ifEffect(func(_ *topology, _ *prediction, e *observation) bool { return !e.Logged || e.Has(timeline.Recalled) })
 	// stillRuns excludes a process that exited or hangs, which the cause's own messages rule out.
 	stillRuns = ifEffect(func(_ *topology, p *prediction, e *observation) bool {
 		if e.Kind == c.PodFailing && (len(e.programs) == 0 || len(e.Values(c.ExitCode)) > 0) { // only its readiness probe fails

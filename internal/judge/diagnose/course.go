@@ -7,8 +7,8 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/judge/assess"
-	"github.com/ktriage/ktriage/internal/judge/trait"
+	"github.com/ktriage/ktriage/internal/model/timeline"
+	"github.com/ktriage/ktriage/internal/model/trait"
 )
 
 const (
@@ -31,23 +31,23 @@ func timely(cause, effect *observation) bool {
 	switch {
 	case effect.Over() && !to.To.IsZero() && slices.ContainsFunc(cause.Episodes, func(e c.Interval) bool { return !e.To.IsZero() && near(e, to) }):
 		return true // it came with one of the cause's episodes, perhaps not the latest
-	case cause.Over() && cause.Has(assess.Recalled) && !effect.Logged && slices.Contains(averaged, effect.Kind):
+	case cause.Over() && cause.Has(timeline.Recalled) && !effect.Logged && slices.Contains(averaged, effect.Kind):
 		ago, dated := cause.Measured(c.Lost)
 		return dated && ago <= echo.Seconds()
 	case apart(to.To, from.From, aftermath):
 		return false
-	case !cause.Over() && effect.Has(assess.Recalled) && effect.class() > trait.Symptom && effect.Over() && from.From.IsZero():
+	case !cause.Over() && effect.Has(timeline.Recalled) && effect.class() > trait.Symptom && effect.Over() && from.From.IsZero():
 		return false // a fault of its own, which nothing shows to have had this cause at the time
-	case effect.Has(assess.Recalled) && effect.Over() && !from.From.IsZero():
+	case effect.Has(timeline.Recalled) && effect.Over() && !from.From.IsZero():
 		return near(from, to)
-	case !cause.Over(), cause.Observation.Course.Dormant && !cause.Has(assess.Recalled) && effect.Logged && !effect.Over():
+	case !cause.Over(), cause.Observation.Course.Dormant && !cause.Has(timeline.Recalled) && effect.Logged && !effect.Over():
 		// A process that exited logs nothing more, and may have stayed down.
 		return cause.Has(c.Fatal) || !apart(from.To, to.From, aftermath)
 	case effect.Over():
 		return !apart(from.To, to.From, reaction) && !apart(to.To, from.From, reaction)
-	case cause.Has(assess.Weak) && (from.Approximate || !effect.Has(c.Fatal) && !trait.Has(effect.Kind, trait.Lingering)):
+	case cause.Has(timeline.Weak) && (from.Approximate || !effect.Has(c.Fatal) && !trait.Has(effect.Kind, trait.Lingering)):
 		return false
-	case from.To.IsZero() || to.From.IsZero() || cause.Has(assess.Floating) != effect.Has(assess.Floating) || apart(to.From, from.From, reaction):
+	case from.To.IsZero() || to.From.IsZero() || cause.Has(timeline.Floating) != effect.Has(timeline.Floating) || apart(to.From, from.From, reaction):
 		return false // what is over explains only what is known to have begun with it
 	case trait.Has(effect.Kind, trait.Lingering):
 		return !apart(from.To, to.From, reaction)
@@ -63,7 +63,7 @@ func (p Problem) Course() c.Course {
 	}
 	for _, s := range p.Symptoms {
 		phase := cmp.Or(s.Observation.Course.Phase, c.PhaseOngoing)
-		dormant := s.Observation.Course.Dormant || phase == c.PhaseRecurring && s.Has(assess.Resumed)
+		dormant := s.Observation.Course.Dormant || phase == c.PhaseRecurring && s.Has(timeline.Resumed)
 		switch {
 		case !s.Status.Bad():
 		case x.Dormant:

@@ -5,14 +5,14 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 func TestRestartsAreDormantOnceTheirCauseHasEndedAndTheProcessIsHealthy(t *testing.T) {
 	for _, healthy := range []bool{false, true} {
 		restarts := checks.Finding{Status: checks.Warning, Observation: c.Observation{Course: c.Course{Phase: c.PhaseRecurring}}}
 		if healthy {
-			restarts.Marks = []string{string(assess.Resumed)}
+			restarts.Marks = []string{string(timeline.Resumed)}
 		}
 		p := Problem{Symptoms: []Symptom{{Finding: restarts}}}
 		p.Root.Observation.Course.Phase = c.PhaseEnded

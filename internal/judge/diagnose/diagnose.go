@@ -6,9 +6,9 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/judge/assess"
-	"github.com/ktriage/ktriage/internal/judge/trait"
 	"github.com/ktriage/ktriage/internal/model/entity"
+	"github.com/ktriage/ktriage/internal/model/impact"
+	"github.com/ktriage/ktriage/internal/model/trait"
 )
 
 // A Diagnosis is the outcome of a run. Every finding is in Problems, Unknown or Rest.
@@ -29,7 +29,7 @@ type Problem struct {
 
 	Condition  c.Kind // of the root, or the cause that the root's evidence names
 	Confidence Confidence
-	Impact     assess.Impact // of the root and all that it explains
+	Impact     impact.Impact // of the root and all that it explains
 	// Candidates could explain a root that is not Confirmed, the nearest first.
 	Candidates []Candidate
 	// Recurring is an error that the process of such a root keeps logging, or nil.
@@ -148,7 +148,7 @@ func (t *topology) edges() [][]edge {
 	incoming := make([][]edge, len(t.all))
 	add := func(edges []edge) {
 		for _, e := range edges {
-			if !t.predates(e.effect, e.cause) && !e.cause.strays(e.effect) && !assess.Beyond(*e.cause.Finding, *e.effect.Finding) {
+			if !t.predates(e.effect, e.cause) && !e.cause.strays(e.effect) && !impact.Beyond(*e.cause.Finding, *e.effect.Finding) {
 				incoming[e.effect.index] = append(incoming[e.effect.index], e)
 			}
 		}
@@ -169,7 +169,7 @@ func (t *topology) edges() [][]edge {
 // siblings reports whether two roots are one fault on several targets. Different
 // programs that fail to run are different faults, and so are the workloads of different namespaces.
 func siblings(a, b *observation) bool {
-	return a.Check == b.Check && a.cause() == b.cause() && sameSetting(a, b) && a.Ended() == b.Ended() && !assess.Apart(*a.Finding, *b.Finding) &&
+	return a.Check == b.Check && a.cause() == b.cause() && sameSetting(a, b) && a.Ended() == b.Ended() && !impact.Apart(*a.Finding, *b.Finding) &&
 		(!trait.Has(a.Kind, trait.PerProgram) || a.includes(b.programs...))
 }
 

@@ -6,9 +6,10 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/judge/assess"
-	"github.com/ktriage/ktriage/internal/judge/function"
-	"github.com/ktriage/ktriage/internal/judge/trait"
+	"github.com/ktriage/ktriage/internal/model/function"
+	"github.com/ktriage/ktriage/internal/model/impact"
+	"github.com/ktriage/ktriage/internal/model/timeline"
+	"github.com/ktriage/ktriage/internal/model/trait"
 )
 
 // A link says how a condition bears on the failure of a function.
@@ -111,9 +112,9 @@ func (t *topology) fits(o *observation, f function.Function, effect *observation
 		return false // other instances do its work
 	case cause.Shows(f).Compare(t.subject(effect).Shows(f)) >= 0:
 		return true
-	case !cause.IsAddOnOf(f) && (assess.Local(cause) || assess.Local(root)):
+	case !cause.IsAddOnOf(f) && (impact.Local(cause) || impact.Local(root)):
 		return false
-	case t.chronic(o) && !t.chronic(effect), fails && t.workedDespite(o, f, effect), o.Has(assess.Resumed):
+	case t.chronic(o) && !t.chronic(effect), fails && t.workedDespite(o, f, effect), o.Has(timeline.Resumed):
 		return false
 	case t.timesOut(o, f, effect):
 		return true
@@ -140,7 +141,7 @@ func (t tree) passes(o *observation, k c.Kind) bool {
 // chronic reports whether a condition has held for so long that it is not what brought the operator.
 func (t *topology) chronic(o *observation) bool {
 	from := cmp.Or(o.Observation.Course.First, o.During.From)
-	return max(o.number(c.Lasted), o.number(c.Age)) >= assess.Chronic.Seconds() || !from.IsZero() && t.latest.Sub(from) >= assess.Chronic
+	return max(o.number(c.Lasted), o.number(c.Age)) >= impact.Chronic.Seconds() || !from.IsZero() && t.latest.Sub(from) >= impact.Chronic
 }
 
 // workedDespite reports whether a function succeeded, at the place of its failure, long after a condition began.
@@ -170,7 +171,7 @@ func (t *topology) adoptMessages(f function.Function, failure *observation, tree
 func (t *topology) lastError(f function.Function, failure *observation) *checks.Finding {
 	found := slices.DeleteFunc(slices.Clone(t.all), func(o *observation) bool {
 		return !o.Logged || o == failure || !o.Status.Bad() && !o.Has(c.Ongoing) || o.Over() || !t.subject(o).OnPath(f) ||
-			!compatible(o.node, failure.node) || assess.Local(t.subject(o))
+			!compatible(o.node, failure.node) || impact.Local(t.subject(o))
 	})
 	if len(found) == 0 {
 		return nil

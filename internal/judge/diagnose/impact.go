@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/impact"
 )
 
 // weigh sets the impact of a problem, and by that the severity of its findings.
@@ -16,12 +16,12 @@ func (t *topology) weigh(p *Problem) {
 	for i := range p.Symptoms {
 		findings = append(findings, &p.Symptoms[i].Finding)
 	}
-	var subjects []assess.Subject
+	var subjects []impact.Subject
 	for _, f := range findings {
-		subjects = append(subjects, assess.Subject{Subject: t.place(f, locate(f))})
+		subjects = append(subjects, impact.Subject{Subject: t.place(f, locate(f))})
 	}
 	var statuses []checks.Status
-	p.Impact, statuses = assess.ImpactOf(subjects)
+	p.Impact, statuses = impact.Of(subjects)
 	p.Impact.Dormant = p.Course().Dormant
 	for i, f := range findings {
 		f.Status = statuses[i]

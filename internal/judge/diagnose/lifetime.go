@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	c "github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/judge/function"
+	"github.com/ktriage/ktriage/internal/model/function"
 )
 
 // current reports whether an observation is trouble that is known to hold now.

@@ -3,7 +3,7 @@ package diagnose
 import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/judge/trait"
+	"github.com/ktriage/ktriage/internal/model/trait"
 )
 
 // Locate returns the programs and the node that a finding is about, as far as it says.

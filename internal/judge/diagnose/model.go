@@ -5,7 +5,7 @@ import (
 
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/connection"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 // model is the table of causes and effects. A row has the causes, the effects,
@@ -252,7 +252,7 @@ func model() []section {
 			row(kinds{c.WebhookFailing, c.WebhookSkipped}, kinds{c.WebhookSlow}, same, "failing calls run into the timeout"),
 			row(with(brokenWebhook, c.ConversionFailing), with(listErrors, c.ObjectUndecodable), cluster,
 				"requests that need the webhook fail", intercepted, share(c.Resource), onWrites),
-			row(kinds{c.WebhookFailing}, kinds{c.APIErrors}, cluster, "a failed call is answered with 500", showing(assess.Recalled)),
+			row(kinds{c.WebhookFailing}, kinds{c.APIErrors}, cluster, "a failed call is answered with 500", showing(timeline.Recalled)),
 			row(kinds{c.WebhookSlow}, kinds{c.AdmissionSlow}, cluster, "writes wait for the webhook"),
 			row(kinds{c.WebhookSlow}, kinds{c.APISlow, c.StorageFailing}, cluster, "writes spend their time in the webhook", sometimes),
 			row(kinds{c.WebhookSlow}, kinds{c.SeatsExhausted}, cluster, "writes hold their seats while they wait", sometimes),

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	c "github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/judge/assess"
-	"github.com/ktriage/ktriage/internal/judge/trait"
 	"github.com/ktriage/ktriage/internal/model/setup"
+	"github.com/ktriage/ktriage/internal/model/timeline"
+	"github.com/ktriage/ktriage/internal/model/trait"
 )
 
 // chronicFor is how long a [c.Chronic] condition has held at least.
@@ -29,7 +29,7 @@ func (t *topology) predates(symptom, cause *observation) bool {
 	case aged && cause.Has(c.InGrace):
 		return t.age(symptom).Seconds() > cause.number(c.Age)+reaction.Seconds()
 	case cause.Has(c.Onset) && !first.IsZero():
-		return t.age(symptom) > t.latest.Sub(first)+aftermath && !symptom.Has(assess.Floating)
+		return t.age(symptom) > t.latest.Sub(first)+aftermath && !symptom.Has(timeline.Floating)
 	}
 	return aged && t.age(symptom) > t.age(cause)+aftermath
 }

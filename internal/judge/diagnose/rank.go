@@ -7,18 +7,17 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/judge/assess"
-	"github.com/ktriage/ktriage/internal/judge/trait"
-	"github.com/ktriage/ktriage/internal/model/order"
+	"github.com/ktriage/ktriage/internal/model/impact"
+	"github.com/ktriage/ktriage/internal/model/trait"
 )
 
 // rank sorts problems by impact, then by severity and by how good their evidence is.
 func rank(problems []Problem) {
 	// Ties keep this order, which does not depend on the names or the order of input files.
-	order.Stable(problems, func(a, b Problem) int {
+	slices.SortStableFunc(problems, func(a, b Problem) int {
 		return cmp.Or(cmp.Compare(a.Root.Check, b.Root.Check), cmp.Compare(a.Root.Summary, b.Root.Summary))
 	})
-	assess.Sort(problems, func(p Problem) assess.Impact { return p.Impact }, func(a, b Problem) int {
+	impact.Sort(problems, func(p Problem) impact.Impact { return p.Impact }, func(a, b Problem) int {
 		return cmp.Or(
 			b.Status().Severity()-a.Status().Severity(),
 			slices.Index(confidences, a.Confidence)-slices.Index(confidences, b.Confidence),

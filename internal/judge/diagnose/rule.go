@@ -6,8 +6,8 @@ import (
 	"sync"
 
 	c "github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/judge/function"
-	"github.com/ktriage/ktriage/internal/judge/trait"
+	"github.com/ktriage/ktriage/internal/model/function"
+	"github.com/ktriage/ktriage/internal/model/trait"
 )
 
 type kinds = []c.Kind
@@ -57,9 +57,6 @@ func when(effects kinds, clauses ...clause) effectCase { return effectCase{effec
 
 func byEffect(cases ...effectCase) clause { return clause{cases: cases} }
 
-// row is not inlined: the model calls it hundreds of times.
-//
-//go:noinline
 func row(causes, effects kinds, via relation, because string, clauses ...clause) rule {
 	return chain([]kinds{causes, effects}, via, because, clauses...)
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/judge/assess"
-	"github.com/ktriage/ktriage/internal/judge/trait"
+	"github.com/ktriage/ktriage/internal/model/trait"
 )
 
 // Shared is what several failures that began together have in common.

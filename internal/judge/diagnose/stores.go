@@ -7,8 +7,9 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
-	"github.com/ktriage/ktriage/internal/judge/function"
+	"github.com/ktriage/ktriage/internal/judge/assess"
 	"github.com/ktriage/ktriage/internal/model/entity"
+	"github.com/ktriage/ktriage/internal/model/function"
 )
 
 // Diagnose groups findings into problems. Each etcd of --etcd-servers-overrides is diagnosed by itself: its quorum,
@@ -35,7 +36,7 @@ func Functions(findings []checks.Finding) []function.Status {
 			subjects = append(subjects, t.subject(o))
 		}
 	}
-	return function.Fold(subjects)
+	return assess.Functions(subjects)
 }
 
 // byStore divides findings by the etcd that they are about. The main one comes first, with all other findings.

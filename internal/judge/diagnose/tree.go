@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	c "github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A tree holds the chosen cause of each observation, or nil for a root.
@@ -16,10 +15,10 @@ func newTree(all []*observation, incoming [][]edge) tree {
 	t := make(tree, len(all))
 	explained := slices.DeleteFunc(slices.Clone(all), func(o *observation) bool { return len(incoming[o.index]) == 0 })
 	// In a cycle, the observation that chooses last remains the root.
-	order.Stable(explained, func(a, b *observation) int { return compareRoots(b, a) })
+	slices.SortStableFunc(explained, func(a, b *observation) int { return compareRoots(b, a) })
 	for _, o := range explained {
 		edges := incoming[o.index]
-		order.Stable(edges, func(a, b edge) int {
+		slices.SortStableFunc(edges, func(a, b edge) int {
 			return cmp.Or(
 				cmp.Compare(b.strength, a.strength),
 				cmp.Compare(b.cause.class(), a.cause.class()),
@@ -85,6 +84,6 @@ func (t tree) depth(o *observation) (n int) {
 // byDepth lists the edges so that each effect comes after its cause.
 func (t tree) byDepth() []*edge {
 	edges := slices.DeleteFunc(slices.Clone(t), func(e *edge) bool { return e == nil })
-	order.Stable(edges, func(a, b *edge) int { return cmp.Compare(t.depth(a.effect), t.depth(b.effect)) })
+	slices.SortStableFunc(edges, func(a, b *edge) int { return cmp.Compare(t.depth(a.effect), t.depth(b.effect)) })
 	return edges
 }

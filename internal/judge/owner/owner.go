@@ -19,8 +19,8 @@ import (
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/logs"
-	"github.com/ktriage/ktriage/internal/judge/assess"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/impact"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
@@ -178,7 +178,7 @@ func (r reason) isOf(f checks.Finding, programs []c.Program) bool {
 	if !r.log.Container.Known() {
 		by = interpret.EmitterNamed(name)
 	}
-	unit := cmp.Or(f.Values(assess.Unit)...)
+	unit := cmp.Or(f.Values(impact.Unit)...)
 	return unit == name || by.Daemon() && len(programs) == 1 && by == interpret.EmitterNamed(string(programs[0]))
 }
 

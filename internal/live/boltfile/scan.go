@@ -16,7 +16,6 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/keyspace"
 	"github.com/ktriage/ktriage/internal/model/etcdfile"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 const (
@@ -75,7 +74,7 @@ func (s *scan) buckets(ctx context.Context, tx *bolt.Tx) error {
 			s.Largest = etcdfile.Share{Name: g.Resource, Count: g.Keys, Bytes: g.Bytes}
 		}
 	}
-	all := order.Sorted(maps.Values(s.named), func(a, b etcdfile.Share) int {
+	all := slices.SortedFunc(maps.Values(s.named), func(a, b etcdfile.Share) int {
 		return cmp.Or(cmp.Compare(b.Bytes, a.Bytes), cmp.Compare(a.Name, b.Name))
 	})
 	s.HistoryByKey = all[:min(len(all), maxListed)]

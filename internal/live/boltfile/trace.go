@@ -10,7 +10,6 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/keyspace"
 	"github.com/ktriage/ktriage/internal/model/etcdfile"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // Trace looks for another database's writes, the newest first, in a file.
@@ -95,6 +94,6 @@ func (r *recent) writes() []etcdfile.Write {
 }
 
 func createdLast(writes []etcdfile.Write) []etcdfile.Write {
-	order.Sort(writes, func(a, b etcdfile.Write) int { return cmp.Compare(b.Created, a.Created) })
+	slices.SortFunc(writes, func(a, b etcdfile.Write) int { return cmp.Compare(b.Created, a.Created) })
 	return writes[:min(len(writes), maxRecent)]
 }

@@ -4,10 +4,9 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"slices"
 
 	"google.golang.org/protobuf/encoding/protowire"
-
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A Sandbox is a pod that the kubelet runs. A changed manifest gets a new one.
@@ -126,6 +125,6 @@ func (m message) entry(field protowire.Number, key string) string {
 // newestFirst returns the items of a list by the field that has their creation time.
 func (m message) newestFirst(created protowire.Number) []message {
 	items := m.all(1)
-	order.Sort(items, func(a, b message) int { return cmp.Compare(b.number(created), a.number(created)) })
+	slices.SortFunc(items, func(a, b message) int { return cmp.Compare(b.number(created), a.number(created)) })
 	return items
 }

@@ -14,8 +14,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // NodeDir holds the edits of a node's files. It is fixed, so that doctor finds them.
@@ -131,7 +129,7 @@ func (d Dir) Entries() ([]*Entry, error) {
 	for _, e := range all {
 		e.Running = e.Stage.Unfinished() && slices.Contains(running, e.ID)
 	}
-	order.Stable(all, func(a, b *Entry) int { return a.Created.Compare(b.Created) })
+	slices.SortStableFunc(all, func(a, b *Entry) int { return a.Created.Compare(b.Created) })
 	return all, err
 }
 

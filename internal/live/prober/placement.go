@@ -11,7 +11,6 @@ import (
 	schedulingv1 "k8s.io/api/scheduling/v1"
 
 	"github.com/ktriage/ktriage/internal/model/nodekind"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 const (
@@ -130,7 +129,7 @@ func pauseImages(n corev1.Node) []string {
 // choosePriority returns a class with which a pod preempts nothing, "" for the default. If there is none, it
 // returns the default's priority. Admission rejects a preemptionPolicy that differs from that of the pod's class.
 func choosePriority(classes []schedulingv1.PriorityClass) (class string, priority int32, safe bool) {
-	order.Sort(classes, func(a, b schedulingv1.PriorityClass) int { return cmp.Compare(a.Value, b.Value) })
+	slices.SortFunc(classes, func(a, b schedulingv1.PriorityClass) int { return cmp.Compare(a.Value, b.Value) })
 	lowest := lowestPriority(classes)
 	harmless := func(c schedulingv1.PriorityClass) bool {
 		return c.Value == lowest || c.PreemptionPolicy != nil && *c.PreemptionPolicy == corev1.PreemptNever

@@ -15,7 +15,6 @@ import (
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/model/distro"
-	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/parse/allowlist"
 )
 
@@ -38,7 +37,7 @@ func (o Objects) Gap(kinds ...string) (gap *collectors.Gap) {
 
 // Refs lists the objects of some kinds, in order.
 func (o Objects) Refs(kinds ...string) []objects.Ref {
-	all := order.Sorted(maps.Keys(o.byRef), func(a, b objects.Ref) int { return cmp.Compare(a.String(), b.String()) })
+	all := slices.SortedFunc(maps.Keys(o.byRef), func(a, b objects.Ref) int { return cmp.Compare(a.String(), b.String()) })
 	return slices.DeleteFunc(all, func(r objects.Ref) bool { return !slices.Contains(kinds, r.Kind) })
 }
 

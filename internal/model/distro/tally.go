@@ -5,8 +5,6 @@ import (
 	"path"
 	"slices"
 	"strings"
-
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // The weight of a sign. What a cluster says of itself outweighs what text mentions, and each of
@@ -155,7 +153,7 @@ func (t *Tally) Command(words []string) {
 // no sign, or if two distributions have as much.
 func (t *Tally) Best() (best *Profile, evidence string) {
 	weights, strongest := map[*Profile]int{}, map[*Profile]sign{}
-	for _, s := range order.Sorted(maps.Keys(t.signs), func(a, b sign) int { return strings.Compare(a.evidence, b.evidence) }) {
+	for _, s := range slices.SortedFunc(maps.Keys(t.signs), func(a, b sign) int { return strings.Compare(a.evidence, b.evidence) }) {
 		p := s.of
 		if t.SelfHosted && p.Hosting == Provider || !t.SelfHosted && p.Signs.SelfHosted ||
 			t.staticPods && p.Hosting != StaticPods && s.weight < serverFlag {

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"slices"
-
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A Write is one revision of a key.
@@ -52,7 +50,7 @@ const LatestWrites = 16
 // Witnesses returns the writes by which the database is recognised in another store, the newest first.
 func (db Identified) Witnesses() []Write {
 	writes := slices.Concat(db.Latest, db.Recent)
-	order.Sort(writes, func(a, b Write) int { return cmp.Or(cmp.Compare(b.Revision, a.Revision), cmp.Compare(a.Key, b.Key)) })
+	slices.SortFunc(writes, func(a, b Write) int { return cmp.Or(cmp.Compare(b.Revision, a.Revision), cmp.Compare(a.Key, b.Key)) })
 	return slices.Compact(writes)
 }
 

@@ -21,7 +21,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/judge/function"
+	"github.com/ktriage/ktriage/internal/model/function"
 )
 
 // Version is that of a stored [Record]. Within it, fields are only added.

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	c "github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/judge/trait"
+	"github.com/ktriage/ktriage/internal/model/trait"
 )
 
 // steering lists the kinds of API object of which each one serves a function.

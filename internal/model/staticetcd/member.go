@@ -14,8 +14,8 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/advise/command"
 	"github.com/ktriage/ktriage/internal/model/cmdline"
+	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/judge/activity"
+	"github.com/ktriage/ktriage/internal/model/activity"
 )
 
 // A client's minute is a burst if it has this many requests, and this many times those of its median minute.

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/internal/model/chrono"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 const (
@@ -62,7 +61,7 @@ func (t table) prune() float64 {
 
 // heaviest returns the keys by falling weight.
 func (t table) heaviest() []key {
-	return order.Sorted(maps.Keys(t), func(a, b key) int {
+	return slices.SortedFunc(maps.Keys(t), func(a, b key) int {
 		return cmp.Or(cmp.Compare(t[b].weight, t[a].weight), cmp.Compare(b.minute, a.minute),
 			cmp.Compare(a.subject, b.subject), cmp.Compare(a.client.User, b.client.User),
 			cmp.Compare(a.client.Program, b.client.Program))
@@ -124,7 +123,7 @@ func (t table) bursts(recent time.Time) []Burst {
 			all = append(all, widen(rest, i))
 		}
 	}
-	order.Stable(all, func(a, b Burst) int { return cmp.Compare(b.Weight, a.Weight) })
+	slices.SortStableFunc(all, func(a, b Burst) int { return cmp.Compare(b.Weight, a.Weight) })
 	type class struct{ past, builtIn bool }
 	kept := map[class]int{}
 	return slices.DeleteFunc(all, func(b Burst) bool {

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/judge/activity"
+	"github.com/ktriage/ktriage/internal/model/activity"
 	"github.com/ktriage/ktriage/internal/model/chrono"
 )
 

@@ -11,7 +11,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/parse/logline"
 )
 
@@ -144,7 +143,7 @@ func (s *Sorter) sortedIndexes() []int32 {
 		}
 	}
 	if !sorted {
-		order.Stable(indexes, func(a, b int32) int { return s.entries[a].compare(s.entries[b].key) })
+		slices.SortStableFunc(indexes, func(a, b int32) int { return s.entries[a].compare(s.entries[b].key) })
 	}
 	return indexes
 }

@@ -10,7 +10,7 @@ import (
 	"encoding/json"
 
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/judge/activity"
+	"github.com/ktriage/ktriage/internal/model/activity"
 	"github.com/ktriage/ktriage/internal/model/etcdfile"
 	"github.com/ktriage/ktriage/internal/parse/audit"
 )

@@ -21,7 +21,6 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/report"
 )
 
@@ -88,7 +87,7 @@ func Compare(from, to *report.Report) *report.Changes {
 			out.Changes = append(out.Changes, c)
 		}
 	}
-	order.Sort(out.Changes, compare)
+	slices.SortFunc(out.Changes, compare)
 	fold(out.Changes, from, to)
 	out.Status, out.Settings = status(to, out.Changes), from.Record().Changes(to.Record())
 	return out

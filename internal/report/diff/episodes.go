@@ -9,7 +9,6 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/report"
 )
 
@@ -59,7 +58,7 @@ func Announced(from, to *report.Report) []report.Announcement {
 	maps.DeleteFunc(after, func(k key, a report.Announcement) bool {
 		return !listed[k] && to.StartedAt.Sub(a.Until) > remembered
 	})
-	out := order.Sorted(maps.Values(after), func(a, b report.Announcement) int {
+	out := slices.SortedFunc(maps.Values(after), func(a, b report.Announcement) int {
 		return cmp.Or(b.Until.Compare(a.Until), cmp.Compare(a.Check, b.Check), cmp.Compare(a.Target.String(), b.Target.String()))
 	})
 	return out[:min(len(out), maxAnnounced)]

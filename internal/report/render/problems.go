@@ -7,8 +7,8 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/judge/assess"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/impact"
 	"github.com/ktriage/ktriage/internal/report"
 )
 
@@ -42,7 +42,7 @@ type brief struct {
 	Summary    string              `json:"summary"`
 	State      condition.Phase     `json:"state,omitempty"`
 	LastSeen   time.Time           `json:"lastSeen,omitzero"`
-	Impact     assess.Level        `json:"impact,omitempty"`
+	Impact     impact.Level        `json:"impact,omitempty"`
 	Confidence diagnose.Confidence `json:"confidence,omitempty"`
 	Steps      []report.Remedy     `json:"steps,omitempty"`
 	NoRepair   string              `json:"noRepair,omitempty"`

@@ -4,11 +4,11 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/ktriage/ktriage/internal/cli/permissions"
-	"github.com/ktriage/ktriage/internal/cli/usererr"
+	"github.com/ktriage/ktriage/internal/config/permissions"
 	"github.com/ktriage/ktriage/internal/report/publish/deliver"
 	sender "github.com/ktriage/ktriage/internal/report/publish/deliver/live"
 	"github.com/ktriage/ktriage/internal/run"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 	writer "github.com/ktriage/ktriage/remediate/live"
 )
 

@@ -9,10 +9,10 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/validation"
 
-	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/publish/deliver"
 	"github.com/ktriage/ktriage/internal/run"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 	writer "github.com/ktriage/ktriage/remediate/live"
 )
 

@@ -12,11 +12,10 @@ import (
 	"sync"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/cli/console"
-	"github.com/ktriage/ktriage/internal/cli/usererr"
-	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/run"
+	"github.com/ktriage/ktriage/internal/ui/console"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 // Options select the clusters and say what is written about them.
@@ -107,7 +106,7 @@ func (o Options) Run(c *console.Console, names []string, doctor Doctor) (*Fleet,
 		})
 	}
 	wait.Wait()
-	order.Stable(doc.Clusters, func(a, b Member) int {
+	slices.SortStableFunc(doc.Clusters, func(a, b Member) int {
 		return cmp.Or(cmp.Compare(b.Status.Severity(), a.Status.Severity()),
 			cmp.Compare(b.count(checks.Critical), a.count(checks.Critical)), cmp.Compare(a.Context, b.Context))
 	})

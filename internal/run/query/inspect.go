@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors/capture"
-	"github.com/ktriage/ktriage/internal/cli/usererr"
-	"github.com/ktriage/ktriage/internal/report/render/term"
 	"github.com/ktriage/ktriage/internal/report/view/captureview"
 	"github.com/ktriage/ktriage/internal/run"
+	"github.com/ktriage/ktriage/internal/ui/term"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 // Inspect prints the contents and redactions of a capture.

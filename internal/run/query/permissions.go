@@ -3,7 +3,7 @@ package query
 import (
 	"context"
 
-	"github.com/ktriage/ktriage/internal/cli/permissions"
+	"github.com/ktriage/ktriage/internal/config/permissions"
 	"github.com/ktriage/ktriage/internal/run"
 )
 

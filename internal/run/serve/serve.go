@@ -12,11 +12,11 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/cli/usererr"
 	"github.com/ktriage/ktriage/internal/report/publish/exporter"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/run/delivery"
 	"github.com/ktriage/ktriage/internal/run/loop"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 const (

@@ -10,12 +10,11 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/rounds"
-	"github.com/ktriage/ktriage/internal/cli/usererr"
-	"github.com/ktriage/ktriage/internal/model/order"
-	"github.com/ktriage/ktriage/internal/report/render/term"
 	"github.com/ktriage/ktriage/internal/report/view/board"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/run/loop"
+	"github.com/ktriage/ktriage/internal/ui/term"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 // Options describe one ktriage top.
@@ -98,7 +97,7 @@ func openAll(ctx context.Context, env *run.Env, opts run.Options) ([]*run.Origin
 		}
 		out = append(out, inOrder(o)...)
 	}
-	order.Stable(out, func(x, y *run.Origin) int { return x.Meta.StartedAt.Compare(y.Meta.StartedAt) })
+	slices.SortStableFunc(out, func(x, y *run.Origin) int { return x.Meta.StartedAt.Compare(y.Meta.StartedAt) })
 	return out, nil
 }
 

@@ -7,10 +7,10 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/ktriage/ktriage/collectors/capture"
-	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
@@ -72,7 +72,7 @@ func (f folder) prune(newest string) error {
 			others = append(others, info)
 		}
 	}
-	order.Stable(others, func(a, b fs.FileInfo) int { return a.ModTime().Compare(b.ModTime()) })
+	slices.SortStableFunc(others, func(a, b fs.FileInfo) int { return a.ModTime().Compare(b.ModTime()) })
 	for _, old := range others[:max(0, len(others)+1-f.keep)] {
 		err = errors.Join(err, os.Remove(filepath.Join(f.dir, old.Name())))
 	}

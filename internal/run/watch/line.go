@@ -10,9 +10,9 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 	"github.com/ktriage/ktriage/internal/report"
-	"github.com/ktriage/ktriage/internal/report/render/term"
+	"github.com/ktriage/ktriage/internal/ui/term"
 )
 
 // A line is an event as it is printed. Its JSON fields are a contract.
@@ -38,7 +38,7 @@ type line struct {
 func newLine(e event, now time.Time) line {
 	second := func(t time.Time) time.Time { return t.UTC().Truncate(time.Second) }
 	p := e.best
-	p.Summary, _, _ = strings.Cut(p.Summary, assess.EndedSuffix)
+	p.Summary, _, _ = strings.Cut(p.Summary, timeline.EndedSuffix)
 	l := line{
 		Time: second(now), Event: e.kind, Check: p.Check, Target: p.Target.String(), Condition: p.Condition,
 		Status: p.Status, Summary: p.Summary, From: second(e.span.From), Approximate: e.span.Approximate, initial: e.initial,

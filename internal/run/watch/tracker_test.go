@@ -11,9 +11,9 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/judge/assess"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/judge/function"
+	"github.com/ktriage/ktriage/internal/model/function"
+	"github.com/ktriage/ktriage/internal/model/impact"
 	"github.com/ktriage/ktriage/internal/report"
 )
 
@@ -34,7 +34,7 @@ func finding(check checks.ID, s checks.Status) part {
 
 func ok(check checks.ID) part { return finding(check, checks.OK) }
 
-func problem(check checks.ID, c diagnose.Confidence, impact assess.Level, symptoms ...checks.ID) part {
+func problem(check checks.ID, c diagnose.Confidence, impact impact.Level, symptoms ...checks.ID) part {
 	return func(r *report.Report) {
 		p := report.Problem{Check: check, Target: member, Status: checks.Warning, State: condition.PhaseOngoing, Confidence: c, Impact: impact}
 		finding(check, checks.Warning)(r)
@@ -47,7 +47,7 @@ func problem(check checks.ID, c diagnose.Confidence, impact assess.Level, sympto
 }
 
 func cause(check checks.ID, symptoms ...checks.ID) part {
-	return problem(check, diagnose.Likely, assess.Degraded, symptoms...)
+	return problem(check, diagnose.Likely, impact.Degraded, symptoms...)
 }
 
 // stalls of 5 s that began at these times, as the look-back reports them.
@@ -86,9 +86,9 @@ func TestEpisodes(t *testing.T) {
 			change(&r.Problems[len(r.Problems)-1])
 		}
 	}
-	restarts := with(problem("restarts", diagnose.SymptomOnly, assess.Limited), func(p *report.Problem) { p.Condition = condition.ProcessRestarting })
+	restarts := with(problem("restarts", diagnose.SymptomOnly, impact.Limited), func(p *report.Problem) { p.Condition = condition.ProcessRestarting })
 	symptom := func(check checks.ID, k condition.Kind) part {
-		return with(problem(check, diagnose.SymptomOnly, assess.Degraded), func(p *report.Problem) { p.Condition = k })
+		return with(problem(check, diagnose.SymptomOnly, impact.Degraded), func(p *report.Problem) { p.Condition = k })
 	}
 	notReady := symptom("readyz", condition.APINotReady)
 	disk := with(cause("fsync-log"), func(p *report.Problem) { p.Condition, p.Component = condition.WALFsyncSlow, collectors.Etcd })
@@ -106,7 +106,7 @@ func TestEpisodes(t *testing.T) {
 		nil,
 	}, {
 		"a chronic problem is printed once",
-		[]*diagnosis{d(0, problem("cert", diagnose.Risk, assess.Risk)), d(130, problem("cert", diagnose.Risk, assess.Risk))},
+		[]*diagnosis{d(0, problem("cert", diagnose.Risk, impact.Risk)), d(130, problem("cert", diagnose.Risk, impact.Risk))},
 		[]string{"0 present cert 0-10 [0]"},
 	}, {
 		"a problem that returns within a minute is one episode",
@@ -140,7 +140,7 @@ func TestEpisodes(t *testing.T) {
 		[]string{"0 present fsync 0-10 [0]", "205 started fsync 200-205 [205]", "exit ended fsync 200-205 [205]"},
 	}, {
 		"the end names a cause that was found later",
-		[]*diagnosis{d(0), d(100, problem("5xx", diagnose.SymptomOnly, assess.Degraded)), d(130, cause("disk", "5xx")), d(160, ok("disk"), ok("5xx"))},
+		[]*diagnosis{d(0), d(100, problem("5xx", diagnose.SymptomOnly, impact.Degraded)), d(130, cause("disk", "5xx")), d(160, ok("disk"), ok("5xx"))},
 		[]string{"100 started 5xx 100-110 [100]", "exit ended disk 100-160 [130]"},
 	}, {
 		"a stall that shows only after its outage is that outage's cause",
@@ -168,9 +168,9 @@ func TestEpisodes(t *testing.T) {
 	}, {
 		"a side effect that keeps doing harm is announced",
 		[]*diagnosis{
-			d(0), d(100, cause("down")), d(130, ok("down"), problem("no-leader", diagnose.SymptomOnly, assess.Unavailable)),
-			d(190, ok("down"), problem("no-leader", diagnose.SymptomOnly, assess.Unavailable)),
-			d(320, problem("no-leader", diagnose.SymptomOnly, assess.Unavailable)),
+			d(0), d(100, cause("down")), d(130, ok("down"), problem("no-leader", diagnose.SymptomOnly, impact.Unavailable)),
+			d(190, ok("down"), problem("no-leader", diagnose.SymptomOnly, impact.Unavailable)),
+			d(320, problem("no-leader", diagnose.SymptomOnly, impact.Unavailable)),
 		},
 		[]string{"100 started down 100-110 [100]", "190 ended down 100-130 [100]", "320 started no-leader 130-330 [320]", "exit open no-leader 130-330 [320]"},
 	}, {
@@ -203,7 +203,7 @@ func TestEpisodes(t *testing.T) {
 		"an outage is announced although a warning from the start is just ending",
 		[]*diagnosis{
 			d(0, cause("heartbeats")),
-			d(60, ok("heartbeats"), with(problem("5xx", diagnose.SymptomOnly, assess.Unavailable), func(p *report.Problem) { p.Status = checks.Critical })),
+			d(60, ok("heartbeats"), with(problem("5xx", diagnose.SymptomOnly, impact.Unavailable), func(p *report.Problem) { p.Status = checks.Critical })),
 		},
 		[]string{"0 present heartbeats 0-10 [0]", "60 started 5xx 60-70 [60]", "exit ended heartbeats 0-60 [0]", "exit open 5xx 60-70 [60]"},
 	}, {

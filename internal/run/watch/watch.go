@@ -14,12 +14,12 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/cluster"
-	"github.com/ktriage/ktriage/internal/cli/usererr"
-	"github.com/ktriage/ktriage/internal/judge/lookback"
 	"github.com/ktriage/ktriage/internal/model/healthy"
+	"github.com/ktriage/ktriage/internal/model/lookback"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/run/loop"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 const (

@@ -21,10 +21,10 @@ import (
 	"github.com/ktriage/ktriage/checks/suite"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
-	"github.com/ktriage/ktriage/internal/cli/console"
 	"github.com/ktriage/ktriage/internal/model/chrono"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/run"
+	"github.com/ktriage/ktriage/internal/ui/console"
 )
 
 // A stage plays captures of the lab as a live cluster: a healthy one, and a fault between two times.

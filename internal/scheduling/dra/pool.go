@@ -9,8 +9,6 @@ import (
 	resourcev1 "k8s.io/api/resource/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
-
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A pool is what a node reaches of one. Nothing is allocated from one that its driver
@@ -107,7 +105,7 @@ func (v *Inventory) poolsFor(n *v1.Node) ([]*pool, error) {
 		}
 		out = append(out, v.pool(id, of, others))
 	}
-	order.Sort(out, func(a, b *pool) int {
+	slices.SortFunc(out, func(a, b *pool) int {
 		if a.bindsLater != b.bindsLater {
 			if b.bindsLater {
 				return -1
@@ -122,7 +120,7 @@ func (v *Inventory) poolsFor(n *v1.Node) ([]*pool, error) {
 // pool makes one of the slices that the node reaches. The others tell of counters too,
 // and of devices that consume them.
 func (v *Inventory) pool(id poolID, of, others []*resourcev1.ResourceSlice) *pool {
-	order.Sort(of, func(a, b *resourcev1.ResourceSlice) int { return cmp.Compare(a.Name, b.Name) })
+	slices.SortFunc(of, func(a, b *resourcev1.ResourceSlice) int { return cmp.Compare(a.Name, b.Name) })
 	p := &pool{poolID: id, left: map[counter]*resource.Quantity{}}
 	bad := &pool{poolID: id, invalid: true}
 	all := slices.Concat(of, others)

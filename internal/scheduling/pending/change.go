@@ -12,10 +12,10 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/advise"
-	"github.com/ktriage/ktriage/internal/advise/command"
-	"github.com/ktriage/ktriage/internal/advise/edit"
 	"github.com/ktriage/ktriage/internal/fit"
+	"github.com/ktriage/ktriage/internal/model/advice"
+	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/model/edit"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
@@ -217,7 +217,7 @@ func (c Change) settled() Change {
 	c.Restarts, c.GivesUp, c.Undo = c.Cost.Restarts, c.Cost.GivesUp, c.Cost.Undo
 	c.Title, c.Commands, c.Manual = c.Summary, []string{}, false
 	for _, r := range slices.Concat(c.looks(), c.remedies()) {
-		s, ok := advise.Build(command.Place{}, r)
+		s, ok := advice.Build(command.Place{}, r)
 		if s.Line.Text != "" {
 			c.Commands = append(c.Commands, s.Line.Text)
 		}

@@ -15,9 +15,9 @@ import (
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/collectors/placement"
 	"github.com/ktriage/ktriage/collectors/pods"
-	"github.com/ktriage/ktriage/internal/advise"
-	"github.com/ktriage/ktriage/internal/advise/command"
 	"github.com/ktriage/ktriage/internal/fit"
+	"github.com/ktriage/ktriage/internal/model/advice"
+	"github.com/ktriage/ktriage/internal/model/command"
 )
 
 func changeOf(s subject, edits ...fit.Edit) Change {
@@ -138,9 +138,9 @@ func TestAdmit(t *testing.T) {
 			set := &appsv1.StatefulSet{}
 			set.Spec.Template.Spec.Containers, set.Status.ReadyReplicas = c.containers, 2
 			g.Changes = g.Weigh(func(Workload) objects.Object { return set })
-			var got advise.Step
+			var got advice.Step
 			if rs := g.Admit(); len(rs) > 0 {
-				got, _ = advise.Build(command.Place{}, rs[0])
+				got, _ = advice.Build(command.Place{}, rs[0])
 			}
 			if got.Line.Text != c.want || !strings.Contains(got.Title(), c.says) || c.want != "" && !got.NeedsDecision() {
 				t.Errorf("got %q: %s", got.Title(), got.Line.Text)

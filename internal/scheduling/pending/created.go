@@ -17,8 +17,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/collectors/pods"
-	"github.com/ktriage/ktriage/internal/advise/edit"
-	"github.com/ktriage/ktriage/internal/model/order"
+	"github.com/ktriage/ktriage/internal/model/edit"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/scheduling/podedit"
 )
@@ -107,7 +106,7 @@ func notCreated(in Input, example string) []Group {
 		x.Changes = x.Weigh(unread)
 		out = append(out, *x)
 	}
-	order.Stable(out, func(a, b Group) int { return cmp.Compare(b.Pods, a.Pods) })
+	slices.SortStableFunc(out, func(a, b Group) int { return cmp.Compare(b.Pods, a.Pods) })
 	return out
 }
 

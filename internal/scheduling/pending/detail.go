@@ -13,7 +13,6 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/internal/fit"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // detail describes the obstacles on the nearest candidate, and names what holds its capacity.
@@ -122,7 +121,7 @@ func (g *grouper) sum(nodes []string, weight func(fit.Resident) int64) (out []ho
 	for w, n := range sums {
 		out = append(out, holding{w, n})
 	}
-	order.Sort(out, func(a, b holding) int {
+	slices.SortFunc(out, func(a, b holding) int {
 		return cmp.Or(cmp.Compare(b.amount, a.amount), strings.Compare(a.String(), b.String()))
 	})
 	return out[:min(len(out), 3)]

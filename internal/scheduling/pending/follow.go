@@ -12,8 +12,8 @@ import (
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/collectors/pods"
-	"github.com/ktriage/ktriage/internal/advise"
-	"github.com/ktriage/ktriage/internal/advise/command"
+	"github.com/ktriage/ktriage/internal/model/advice"
+	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
@@ -164,7 +164,7 @@ func (b *Blocker) fix() string {
 	}
 	for _, r := range b.result.Remedies() {
 		if r.Risk == interpret.Disruptive {
-			s, _ := advise.Build(command.Place{}, checks.Remedy{Title: r.Title, If: r.If, Unless: r.Unless, When: r.When})
+			s, _ := advice.Build(command.Place{}, checks.Remedy{Title: r.Title, If: r.If, Unless: r.Unless, When: r.When})
 			return s.Title()
 		}
 	}

@@ -10,22 +10,21 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/pods"
-	"github.com/ktriage/ktriage/internal/judge/assess"
-	"github.com/ktriage/ktriage/internal/model/order"
+	"github.com/ktriage/ktriage/internal/model/impact"
 )
 
 // sortGroups orders groups as a report orders problems. Those that need nobody's help come last.
 func sortGroups(groups []Group) {
-	order.Stable(groups, func(a, b Group) int { return strings.Compare(a.key, b.key) })
-	assess.Sort(groups, Group.impact, func(a, b Group) int { return patience[a.Turn] - patience[b.Turn] })
+	slices.SortStableFunc(groups, func(a, b Group) int { return strings.Compare(a.key, b.key) })
+	impact.Sort(groups, Group.impact, func(a, b Group) int { return patience[a.Turn] - patience[b.Turn] })
 }
 
 // patience has the turns in which pods move on by themselves, or are held on purpose.
 var patience = map[Turn]int{Scheduler: 1, Preemption: 1, Starting: 1, Gate: 2, Deletion: 3}
 
 // Waiters describes the group's pods for an assessment of their impact.
-func (g Group) Waiters() assess.Waiters {
-	w := assess.Waiters{Pods: g.Pods, Lasted: g.Oldest.Duration()}
+func (g Group) Waiters() impact.Waiters {
+	w := impact.Waiters{Pods: g.Pods, Lasted: g.Oldest.Duration()}
 	if g.Turn == Starting && !g.Since.IsZero() { // an old pod does not make a new outage chronic
 		w.Lasted -= g.span.latest.Sub(g.Since)
 	}
@@ -41,14 +40,14 @@ func (g Group) Waiters() assess.Waiters {
 	return w
 }
 
-func (g Group) impact() assess.Impact {
+func (g Group) impact() impact.Impact {
 	x := g.Waiters().Impact()
 	switch {
 	case g.Failing() && !g.Grace().Waiting():
 	case patience[g.Turn] > 0:
-		x.Level = assess.Risk
+		x.Level = impact.Risk
 	case g.Turn == NoScheduler && g.pod.Scheduler == corev1.DefaultSchedulerName:
-		x.Level = assess.Unavailable
+		x.Level = impact.Unavailable
 	}
 	return x
 }

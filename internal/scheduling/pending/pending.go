@@ -50,8 +50,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/placement"
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/internal/fit"
-	"github.com/ktriage/ktriage/internal/judge/origin"
-	"github.com/ktriage/ktriage/internal/model/order"
+	"github.com/ktriage/ktriage/internal/model/origin"
 )
 
 // A Turn is who has to act next.
@@ -435,7 +434,7 @@ func workloads(owners map[Workload]int) ([]Workload, int) {
 		o.Pods = n
 		out = append(out, o)
 	}
-	order.Sort(out, func(a, b Workload) int {
+	slices.SortFunc(out, func(a, b Workload) int {
 		return cmp.Or(cmp.Compare(b.Pods, a.Pods), strings.Compare(a.Namespace, b.Namespace), strings.Compare(a.Name, b.Name), strings.Compare(a.Kind, b.Kind))
 	})
 	more := max(0, len(out)-maxWorkloads)

@@ -9,7 +9,6 @@ import (
 
 	"github.com/ktriage/ktriage/internal/fit"
 	"github.com/ktriage/ktriage/internal/model/nodetaint"
-	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/scheduling/podedit"
 )
 
@@ -41,7 +40,7 @@ func (g *grouper) proved(x *Group, s subject) (out []Change) {
 		x.Evidence = append(x.Evidence, "no change is proposed: "+ways.None)
 	}
 	cs := slices.Clone(ways.Changes)
-	order.Stable(cs, func(a, b fit.Change) int { return cmp.Compare(g.merit(*x, s, a), g.merit(*x, s, b)) })
+	slices.SortStableFunc(cs, func(a, b fit.Change) int { return cmp.Compare(g.merit(*x, s, a), g.merit(*x, s, b)) })
 	sorts := map[string]int{}
 	for _, c := range cs {
 		var sort []string

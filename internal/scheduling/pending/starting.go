@@ -9,7 +9,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/pods"
-	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
@@ -144,8 +144,8 @@ func (g *grouper) starting(x *Group, w pods.Waiter) {
 func (g Group) Failing() bool { return g.stall.grace > 0 }
 
 // Grace is how long a failing group may take to start by itself.
-func (g Group) Grace() assess.Grace {
-	return assess.Grace{Age: g.Oldest.Duration(), Undated: g.pod.Undated, Wait: g.stall.grace}
+func (g Group) Grace() timeline.Grace {
+	return timeline.Grace{Age: g.Oldest.Duration(), Undated: g.pod.Undated, Wait: g.stall.grace}
 }
 
 // Blames returns the condition that keeps a failing group from starting, or "".

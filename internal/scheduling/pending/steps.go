@@ -10,7 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/internal/fit"
-	"github.com/ktriage/ktriage/internal/judge/origin"
+	"github.com/ktriage/ktriage/internal/model/origin"
 )
 
 // ExamplePod is the attribute with which a finding names the pod, as namespace/name, whose steps it takes.

@@ -16,9 +16,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 
-	"github.com/ktriage/ktriage/internal/advise/edit"
 	"github.com/ktriage/ktriage/internal/fit"
-	"github.com/ktriage/ktriage/internal/model/order"
+	"github.com/ktriage/ktriage/internal/model/edit"
 )
 
 // Is reports whether an edit is of the Pending pod's own spec.
@@ -35,7 +34,7 @@ func Is(e fit.Edit) bool {
 func Changes(pod *corev1.Pod, edits []fit.Edit) (out []edit.Change, ok bool) {
 	edits = slices.DeleteFunc(slices.Clone(edits), func(e fit.Edit) bool { return !Is(e) })
 	// The last term is removed first, so that the others keep their positions.
-	order.Stable(edits, func(a, b fit.Edit) int { return cmp.Compare(b.Index, a.Index) })
+	slices.SortStableFunc(edits, func(a, b fit.Edit) int { return cmp.Compare(b.Index, a.Index) })
 	for _, e := range edits {
 		cs := changes(pod, e)
 		if len(cs) == 0 {

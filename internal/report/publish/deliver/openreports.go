@@ -4,9 +4,8 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/report"
-	"github.com/ktriage/ktriage/internal/report/render/term"
+	"github.com/ktriage/ktriage/internal/ui/term"
 )
 
 // A ReportAPI is an API by which clusters keep reports of policies.
@@ -91,7 +90,7 @@ func ForReports(api ReportAPI, r *report.Report) PolicyReport {
 		out.Source = manager
 	}
 	fs := slices.Clone(r.Findings)
-	order.Stable(fs, func(a, b report.Finding) int { return b.Status.Severity() - a.Status.Severity() })
+	slices.SortStableFunc(fs, func(a, b report.Finding) int { return b.Status.Severity() - a.Status.Severity() })
 	for _, f := range fs {
 		k := results[f.Status]
 		out.Summary[k.result]++

@@ -10,9 +10,8 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/judge/assess"
 	"github.com/ktriage/ktriage/internal/model/chrono"
-	"github.com/ktriage/ktriage/internal/model/order"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 // The chart's horizontal positions are percentages, so it fits any width while its
@@ -39,7 +38,7 @@ func chart(marks []Mark, from, to time.Time) markup {
 		return el("text", class(t.class), attr{"x", x.percent(t.at)}, attr{"y", "13"}, t.label)
 	})
 	rows := each(lanes(marks), func(l lane) markup {
-		worstLast := order.SortedStable(slices.Values(l.marks), func(a, b Mark) int { return a.status.Severity() - b.status.Severity() })
+		worstLast := slices.SortedStableFunc(slices.Values(l.marks), func(a, b Mark) int { return a.status.Severity() - b.status.Severity() })
 		return el("div", class("lane"), el("span", class("target"), l.name),
 			el("svg", attr{"role", "img"}, attr{"aria-label", l.name + ": " + checks.Count(len(l.marks), "episode")}, attr{"width", "100%"}, attr{"height", fmt.Sprint(laneHeight)},
 				el("rect", class("slot"), attr{"width", "100%"}, attr{"height", "100%"}), grid, each(worstLast, x.draw)),
@@ -100,7 +99,7 @@ func merged(marks []Mark) (out []Mark) {
 	for _, ms := range by {
 		out = append(out, ms...)
 	}
-	order.Sort(out, func(a, b Mark) int {
+	slices.SortFunc(out, func(a, b Mark) int {
 		return cmp.Or(a.From.Compare(b.From), a.To.Compare(b.To), cmp.Compare(a.where.String(), b.where.String()), cmp.Compare(a.check, b.check), cmp.Compare(a.When(), b.When()))
 	})
 	return out
@@ -122,7 +121,7 @@ func lanes(marks []Mark) (out []lane) {
 		by[m.lane.Component][m.lane.String()] = append(by[m.lane.Component][m.lane.String()], m)
 	}
 	rank := func(c collectors.Component) uint { return uint(slices.Index(collectors.Components, c)) } // an unknown one is last
-	for _, c := range order.Sorted(maps.Keys(by), func(a, b collectors.Component) int { return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a, b)) }) {
+	for _, c := range slices.SortedFunc(maps.Keys(by), func(a, b collectors.Component) int { return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a, b)) }) {
 		if n := len(by[c]); n > maxLanes {
 			out = append(out, lane{fmt.Sprintf("%s (%d)", c, n), slices.DeleteFunc(slices.Clone(marks), func(m Mark) bool { return m.lane.Component != c })})
 			continue
@@ -142,7 +141,7 @@ func (l lane) caption() string {
 			first = m
 		}
 	}
-	s, _, _ := strings.Cut(first.summary, assess.EndedSuffix)
+	s, _, _ := strings.Cut(first.summary, timeline.EndedSuffix)
 	if first.lane.Component == changesLane {
 		return checks.Count(len(others), "change") + "; the last: " + s
 	}

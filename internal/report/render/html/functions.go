@@ -1,7 +1,7 @@
 package html
 
 import (
-	"github.com/ktriage/ktriage/internal/judge/function"
+	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/report"
 )
 

@@ -20,9 +20,8 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/suite"
-	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/report"
-	"github.com/ktriage/ktriage/internal/report/render/term"
+	"github.com/ktriage/ktriage/internal/ui/term"
 )
 
 //go:embed page.css
@@ -107,9 +106,9 @@ func groups(r *report.Report) []group {
 	worst := func(g group) int {
 		return slices.MaxFunc(g.Findings, func(a, b report.Finding) int { return a.Status.Severity() - b.Status.Severity() }).Status.Severity()
 	}
-	order.Stable(out, func(a, b group) int { return worst(b) - worst(a) })
+	slices.SortStableFunc(out, func(a, b group) int { return worst(b) - worst(a) })
 	for i := range out {
-		order.Stable(out[i].Findings, func(a, b report.Finding) int { return b.Status.Severity() - a.Status.Severity() })
+		slices.SortStableFunc(out[i].Findings, func(a, b report.Finding) int { return b.Status.Severity() - a.Status.Severity() })
 		for _, s := range []checks.Status{checks.Critical, checks.Warning, checks.Unknown, checks.Info, checks.Suppressed, checks.OK, checks.OutOfScope} {
 			n := 0
 			for _, f := range out[i].Findings {

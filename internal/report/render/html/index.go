@@ -8,11 +8,10 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/diff"
-	"github.com/ktriage/ktriage/internal/report/render/term"
 	"github.com/ktriage/ktriage/internal/report/vitals"
+	"github.com/ktriage/ktriage/internal/ui/term"
 )
 
 // A Run is one of several runs, as the page over time tells it.
@@ -229,7 +228,7 @@ func components(runs []Run) []component {
 		})
 	}
 	for _, c := range out { // the same of all members one below the other
-		order.Stable(c.Rows, func(a, b over) int { return a.kind - b.kind })
+		slices.SortStableFunc(c.Rows, func(a, b over) int { return a.kind - b.kind })
 	}
 	return out
 }

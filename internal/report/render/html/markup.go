@@ -5,7 +5,7 @@ import (
 	"html"
 	"strings"
 
-	"github.com/ktriage/ktriage/internal/report/render/term"
+	"github.com/ktriage/ktriage/internal/ui/term"
 )
 
 // Pages are made by functions and not by html/template: that calls methods by

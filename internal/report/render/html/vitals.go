@@ -8,8 +8,8 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/report"
-	"github.com/ktriage/ktriage/internal/report/render/term"
 	"github.com/ktriage/ktriage/internal/report/vitals"
+	"github.com/ktriage/ktriage/internal/ui/term"
 )
 
 // A table is the numbers of one component: a row a number, a column a target.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
-	"github.com/ktriage/ktriage/internal/report/render/term"
+	"github.com/ktriage/ktriage/internal/ui/term"
 )
 
 // special are the characters that mean something to Markdown within a line, or to

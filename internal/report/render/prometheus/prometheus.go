@@ -14,10 +14,9 @@ import (
 	"github.com/prometheus/common/expfmt"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/judge/function"
-	"github.com/ktriage/ktriage/internal/model/order"
+	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/report"
-	"github.com/ktriage/ktriage/internal/report/render/term"
+	"github.com/ktriage/ktriage/internal/ui/term"
 )
 
 var statuses = []checks.Status{checks.Critical, checks.Warning, checks.Unknown, checks.Info, checks.Suppressed, checks.OK, checks.OutOfScope}
@@ -133,7 +132,7 @@ func (fs *families) episodes(r *report.Report) {
 	dated := slices.DeleteFunc(slices.Concat(r.Problems, r.Ended), func(p report.Problem) bool { return len(p.Times()) == 0 })
 	last := func(p report.Problem) time.Time { return p.Times()[len(p.Times())-1].To }
 	// Of two problems with one check and target, the first has the series.
-	order.Stable(dated, func(a, b report.Problem) int { return last(b).Compare(last(a)) })
+	slices.SortStableFunc(dated, func(a, b report.Problem) int { return last(b).Compare(last(a)) })
 	for _, p := range dated {
 		labels := []string{"check", string(p.Check), "component", string(p.Component), "target", p.Target.String()}
 		fs.add("ktriage_problem_last_seen_timestamp_seconds", "When the last episode of a problem ended, or was last seen, in seconds since 1970.", float64(last(p).Unix()), labels...)
@@ -206,7 +205,7 @@ func unique(ms []*dto.Metric) []*dto.Metric {
 		for _, l := range m.Label {
 			words = append(words, l.GetName()+"\x00"+l.GetValue())
 		}
-		order.Sort(words, cmp.Compare[string])
+		slices.SortFunc(words, cmp.Compare[string])
 		k := strings.Join(words, "\x01")
 		defer func() { seen[k] = true }()
 		return seen[k]

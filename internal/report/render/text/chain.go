@@ -7,10 +7,9 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/judge/assess"
-	"github.com/ktriage/ktriage/internal/model/order"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 	"github.com/ktriage/ktriage/internal/report"
-	"github.com/ktriage/ktriage/internal/report/render/term"
+	"github.com/ktriage/ktriage/internal/ui/term"
 )
 
 // symptoms writes what a problem explains: how the trouble spreads, in one line,
@@ -40,7 +39,7 @@ func shown(p report.Problem, s report.Symptom) bool {
 }
 
 func describe(s report.Symptom) string {
-	if summary, _, ended := strings.Cut(s.Summary, assess.EndedSuffix); ended {
+	if summary, _, ended := strings.Cut(s.Summary, timeline.EndedSuffix); ended {
 		return fmt.Sprintf("ended %s: %s", s.Target, summary)
 	}
 	return fmt.Sprintf("%s %s: %s", s.Status, s.Target, s.Summary)
@@ -100,7 +99,7 @@ func (t *text) gaps(ss []report.Symptom) {
 	if total == 0 {
 		return
 	}
-	order.Stable(whys, func(a, b string) int { return len(by[b]) - len(by[a]) })
+	slices.SortStableFunc(whys, func(a, b string) int { return len(by[b]) - len(by[a]) })
 	t.line(indent + fmt.Sprintf("unknown because of it: %s", checks.Count(total, "finding")))
 	for _, why := range whys {
 		on := slices.Compact(slices.Sorted(slices.Values(by[why])))

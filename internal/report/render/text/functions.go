@@ -5,9 +5,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/judge/function"
+	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/report"
-	"github.com/ktriage/ktriage/internal/report/render/term"
+	"github.com/ktriage/ktriage/internal/ui/term"
 )
 
 // functions writes a line per state, and groups the functions that have it in the same place.

@@ -9,8 +9,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/ktriage/ktriage/internal/report/render/term"
 	"github.com/ktriage/ktriage/internal/report/reporttest"
+	"github.com/ktriage/ktriage/internal/ui/term"
 )
 
 var update = flag.Bool("update", false, "write what is rendered into testdata")

@@ -11,8 +11,8 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/report"
-	"github.com/ktriage/ktriage/internal/report/render/term"
 	"github.com/ktriage/ktriage/internal/report/vitals"
+	"github.com/ktriage/ktriage/internal/ui/term"
 )
 
 // vitals writes what each component is doing: what there is one of in a few

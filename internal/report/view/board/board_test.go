@@ -14,9 +14,9 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/report/render/term"
 	"github.com/ktriage/ktriage/internal/report/reporttest"
 	"github.com/ktriage/ktriage/internal/report/vitals"
+	"github.com/ktriage/ktriage/internal/ui/term"
 )
 
 var update = flag.Bool("update", false, "write the frames into testdata")

@@ -9,8 +9,8 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/report"
-	"github.com/ktriage/ktriage/internal/report/render/term"
 	"github.com/ktriage/ktriage/internal/report/render/text"
+	"github.com/ktriage/ktriage/internal/ui/term"
 )
 
 // A View is how the Board is looked at.

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/netip"
+	"slices"
 	"strings"
 	"time"
 
@@ -15,7 +16,6 @@ import (
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/redact"
-	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
@@ -66,7 +66,7 @@ func Write(b *strings.Builder, file string, rec *capture.Recording) {
 	for _, p := range portions {
 		all = append(all, p)
 	}
-	order.Sort(all, func(a, b *portion) int { return cmp.Or(b.bytes-a.bytes, cmp.Compare(a.what, b.what)) })
+	slices.SortFunc(all, func(a, b *portion) int { return cmp.Or(b.bytes-a.bytes, cmp.Compare(a.what, b.what)) })
 	b.WriteString("\nit holds:\n")
 	for _, p := range all {
 		fmt.Fprintf(b, "  %-44s %9s", p.what, checks.Bytes(int64(p.bytes)))

@@ -18,7 +18,6 @@ import (
 	"github.com/ktriage/ktriage/collectors/inventory"
 	"github.com/ktriage/ktriage/collectors/nodes"
 	"github.com/ktriage/ktriage/collectors/webhooks"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // The kinds of rows.
@@ -95,7 +94,7 @@ func Read(s *collectors.Snapshot) Table {
 	t.called(s)
 	t.files(s)
 	t.rest(s)
-	order.Stable(t.Rows, func(a, b Row) int {
+	slices.SortStableFunc(t.Rows, func(a, b Row) int {
 		return cmp.Or(a.NotAfter.Compare(b.NotAfter), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Of, b.Of))
 	})
 	return t

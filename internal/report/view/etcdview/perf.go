@@ -11,7 +11,6 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/metrics"
-	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/remediate"
 )
 
@@ -116,7 +115,7 @@ func NewPerf(s *collectors.Snapshot, source string, series *collectors.Fact[etcd
 	for _, t := range ts {
 		d.Members = append(d.Members, d.member(s, t, series))
 	}
-	order.Sort(d.Members, func(a, b PerfMember) int { return cmp.Compare(a.Name, b.Name) })
+	slices.SortFunc(d.Members, func(a, b PerfMember) int { return cmp.Compare(a.Name, b.Name) })
 	var worst []checks.Finding
 	if !loaded {
 		worst = d.readings()

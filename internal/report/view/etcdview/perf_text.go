@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/remediate"
 )
 
@@ -80,7 +79,7 @@ func (d *Perf) verdicts(b *strings.Builder) {
 		}
 	}
 	lines = foldUnknown(lines)
-	order.Stable(lines, func(x, y PerfFinding) int { return y.Status.Severity() - x.Status.Severity() })
+	slices.SortStableFunc(lines, func(x, y PerfFinding) int { return y.Status.Severity() - x.Status.Severity() })
 	if len(lines)+good > 0 {
 		b.WriteString("\n")
 	}

@@ -11,7 +11,6 @@ import (
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // SchemaVersion is of the JSON documents. Within it, fields are only added.
@@ -131,7 +130,7 @@ func NewStatus(s *collectors.Snapshot, source string, deep bool, findings []chec
 		d.Members = append(d.Members, d.member(s, x))
 	}
 	d.compare(s)
-	order.Sort(d.Members, func(a, b Member) int { return cmp.Compare(a.Name, b.Name) })
+	slices.SortFunc(d.Members, func(a, b Member) int { return cmp.Compare(a.Name, b.Name) })
 	if a, gap := etcd.RaisedAlarms.One(s); gap != nil {
 		d.gap("etcd", "alarms", gap)
 	} else {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ktriage/ktriage/internal/report/render/term"
+	"github.com/ktriage/ktriage/internal/ui/term"
 )
 
 // width is how many columns a text has that is not asked to be wide.

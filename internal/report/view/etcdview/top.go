@@ -11,7 +11,6 @@ import (
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/keyspace"
 	"github.com/ktriage/ktriage/internal/model/etcdfile"
-	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A Top is what fills the store, and what is written to it.
@@ -188,7 +187,7 @@ func (d *Top) Sort(by string, limit int) (left int) {
 		}
 		return p(g.Bytes)
 	}
-	order.Stable(d.Groups, func(a, b TopGroup) int {
+	slices.SortStableFunc(d.Groups, func(a, b TopGroup) int {
 		return cmp.Or(cmp.Compare(val(b), val(a)), cmp.Compare(b.Keys, a.Keys))
 	})
 	if limit > 0 {

@@ -10,11 +10,10 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/logs"
-	"github.com/ktriage/ktriage/internal/advise"
-	"github.com/ktriage/ktriage/internal/advise/command"
-	"github.com/ktriage/ktriage/internal/judge/load"
-	"github.com/ktriage/ktriage/internal/judge/load/sample"
-	"github.com/ktriage/ktriage/internal/model/order"
+	"github.com/ktriage/ktriage/internal/model/advice"
+	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/model/load"
+	"github.com/ktriage/ktriage/internal/model/load/sample"
 	"github.com/ktriage/ktriage/internal/parse/audit"
 	"github.com/ktriage/ktriage/internal/report"
 )
@@ -149,10 +148,10 @@ func (d *Load) Complete() bool {
 
 func (d *Load) addFinding(f checks.Finding, conn command.Connection) {
 	out := Finding{f.Check, f.Target, f.Status, f.Summary, f.Evidence, []report.Remedy{}}
-	var steps []advise.Step
+	var steps []advice.Step
 	for _, r := range f.Remedies {
-		if s, ok := advise.Build(command.Place{Target: f.Target, Connection: conn, Away: true}, r); ok {
-			steps = advise.Add(steps, s)
+		if s, ok := advice.Build(command.Place{Target: f.Target, Connection: conn, Away: true}, r); ok {
+			steps = advice.Add(steps, s)
 		}
 	}
 	for _, s := range steps {
@@ -247,6 +246,6 @@ func split(s *load.Survey, total Row, verbs ...string) (rows []Row) {
 }
 
 func top[T any](rows []T, limit int, weight func(T) float64) []T {
-	order.Stable(rows, func(a, b T) int { return cmp.Compare(weight(b), weight(a)) })
+	slices.SortStableFunc(rows, func(a, b T) int { return cmp.Compare(weight(b), weight(a)) })
 	return append([]T{}, rows[:min(len(rows), cmp.Or(limit, len(rows)))]...)
 }

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/report/render/term"
+	"github.com/ktriage/ktriage/internal/ui/term"
 )
 
 // Text renders the document for a terminal.

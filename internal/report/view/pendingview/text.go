@@ -10,8 +10,8 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/internal/fit"
-	"github.com/ktriage/ktriage/internal/report/render/term"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
+	"github.com/ktriage/ktriage/internal/ui/term"
 )
 
 // width is that of a terminal on which nobody has touched anything.

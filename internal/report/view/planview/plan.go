@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/advise/command"
-	"github.com/ktriage/ktriage/internal/report/render/term"
+	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/ui/term"
 	"github.com/ktriage/ktriage/remediate"
 )
 

@@ -7,8 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/suite"
-	"github.com/ktriage/ktriage/internal/advise/command"
-	"github.com/ktriage/ktriage/internal/model/order"
+	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/remediate"
 )
@@ -56,7 +55,7 @@ func WriteRecipes(w io.Writer, c command.Connection, rep *report.Report) {
 	found := false
 	// Whoever takes the first is to cure a cause, not what it brings about.
 	recipes := slices.Clone(remediate.Recipes)
-	order.Stable(recipes, func(a, b *remediate.Recipe) int {
+	slices.SortStableFunc(recipes, func(a, b *remediate.Recipe) int {
 		after := func(r *remediate.Recipe) int {
 			if len(by[r.ID]) > 0 && by[r.ID][0].cause == "" {
 				return 0

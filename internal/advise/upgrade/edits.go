@@ -1,0 +1,141 @@
+package upgrade
+
+import (
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/model/kubeadm"
+	"github.com/ktriage/ktriage/internal/model/lifecycle"
+	"github.com/ktriage/ktriage/internal/model/mountpath"
+	"github.com/ktriage/ktriage/internal/model/sibling"
+)
+
+// An overwrite is settings of a program that differ from what kubeadm will write.
+type overwrite struct {
+	program  lifecycle.Program
+	settings string
+}
+
+func (p *pass) edits() {
+	if !p.byKubeadm {
+		p.skip("kubeadm does not write this cluster's manifests")
+		return
+	}
+	if _, gap := one(p, kubeadm.Stored); gap != nil {
+		p.unseen(now, "", "manual edits that kubeadm will overwrite", gap)
+		return
+	}
+	fleet := sibling.Read(p.entities)
+	var others, patched groups[overwrite]
+	var fatal groups[loss]
+	var uncompared []string
+	for _, i := range p.instances {
+		differences, compared := fleet.Overwritten(condition.Program(i.program), i.node, p.Stored)
+		if !compared && slices.Contains(controlPlane, i.program) && !slices.Contains(uncompared, i.node) {
+			uncompared = append(uncompared, i.node)
+		}
+		var names, fields []string // that kubeadm's configuration can hold, and that only a patch can
+		for _, dir := range p.addedMounts(i) {
+			switch {
+			case isKMSPlugin(i, dir):
+				fatal.add(loss{i.program, dir, "without the mount " + dir + ", which seems to serve the KMS plugin that encrypted objects depend on",
+					"add the mount to apiServer.extraVolumes"}, i.node)
+			case i.program == lifecycle.Etcd:
+				fields = append(fields, "the mount "+dir)
+			default:
+				names = append(names, "the mount "+dir)
+			}
+		}
+		flags := rewriteOf(i, differences)
+		for _, d := range differences {
+			if !p.isEdit(i, d) {
+				continue
+			}
+			switch x, isFatal := p.lossOf(i, d, flags); {
+			case isFatal:
+				fatal.add(x, i.node)
+			case d.Aspect == sibling.PodFields, d.Aspect == sibling.Probes:
+				fields = append(fields, d.Name)
+			default:
+				names = append(names, d.String())
+			}
+		}
+		if len(fields) > 0 {
+			patched.add(overwrite{program: i.program, settings: strings.Join(fields, ", ")}, i.node)
+		}
+		if len(names) > 0 {
+			others.add(overwrite{program: i.program, settings: strings.Join(names, ", ")}, i.node)
+		}
+	}
+	p.unmounted()
+	for x, nodes := range fatal.all {
+		p.add(checks.Critical, now, fmt.Sprintf("%s/%s/%s", x.program, nodes[0], path.Base(strings.TrimLeft(x.setting, "-"))),
+			"kubeadm would start %s on %s %s", x.program, some(nodes), x.outcome).first(x.remedy())
+	}
+	for x, nodes := range patched.all {
+		p.add(checks.Warning, now, fmt.Sprintf("%s/%s/pod", x.program, nodes[0]), "kubeadm may overwrite these fields of %s on %s: %s", x.program, some(nodes), x.settings).
+			first(checks.Remedy{Title: "pass what must stay to kubeadm upgrade with --patches", Unless: "kubeadm's extraEnvs or timeouts set it", Risk: checks.Safe})
+	}
+	for x, nodes := range others.all {
+		p.overwritten(x, nodes)
+	}
+	if nodes := p.without(lifecycle.Kubelet, instance.seen); len(nodes) > 0 {
+		p.unseen(now, "kubelet", "manual edits of the kubelet's configuration", p.notSeenOn(nodes))
+	}
+	if len(uncompared) > 0 {
+		p.unseen(now, "", "manual edits that kubeadm will overwrite", lack("run kubeadm upgrade diff there", "not compared on %s", some(uncompared)))
+	}
+}
+
+func (p *pass) overwritten(x overwrite, nodes []string) {
+	keep := editStored(x.program, "store the values that you want in kubeadm's extraArgs, except those that a hop refuses, and their files in extraVolumes")
+	if x.program == lifecycle.Etcd { // it has no extraVolumes
+		keep.Title = "store the values that you want in etcd.local.extraArgs"
+	}
+	if keep.Unless = "you pass it to kubeadm upgrade with --patches"; x.program == lifecycle.Kubelet {
+		keep.Title = "store the values that you want in " + storeOf(x.program) + ", which all nodes share"
+	}
+	p.add(checks.Warning, now, fmt.Sprintf("%s/%s", x.program, nodes[0]),
+		"kubeadm will overwrite what differs from its stored configuration in %s on %s: %s", x.program, some(nodes), x.settings).first(keep)
+}
+
+// isEdit leaves out what another version of kubeadm wrote into etcd's manifest, and a flag that is already reported as removed.
+func (p *pass) isEdit(i instance, d sibling.Difference) bool {
+	name := strings.TrimPrefix(d.Name, "--")
+	if i.program == lifecycle.Etcd {
+		_, added := p.lasting(i)[name]
+		sameData := p.keepsDataDir(i) && (name == "data-dir" || d.Name == p.Stored.Config.Etcd.Local.DataDir)
+		if sameData || strings.Contains(d.Name, "Probe") || d.Aspect == sibling.Flags && !added && !p.locatesData(i, d) {
+			return false
+		}
+	}
+	return d.Aspect != sibling.Flags || !slices.ContainsFunc(p.refusedFlag(i.program, name), func(r refusal) bool { return r.hop == p.Hops[0] })
+}
+
+// addedMounts lists the mounts that kubeadm does not know.
+func (p *pass) addedMounts(i instance) (dirs []string) {
+	for _, dir := range i.mounts {
+		if dir != i.flags["data-dir"] && dir != "/etc/pki" && p.lacksMount(i.program, dir) {
+			dirs = append(dirs, dir)
+		}
+	}
+	return dirs
+}
+
+// caDirectories are mounted where the host has them. Until 1.30, so was all of /etc/pki (cmd/kubeadm/app/phases/controlplane/volumes.go).
+var caDirectories = []string{"/etc/pki/ca-trust", "/etc/pki/tls/certs", "/etc/ca-certificates", "/usr/share/ca-certificates", "/usr/local/share/ca-certificates"}
+
+// lacksMount reports whether the pod that kubeadm will write has no mount for a path.
+func (p *pass) lacksMount(program lifecycle.Program, name string) bool {
+	pod, ok := kubeadm.Expected(string(program), p.From, p.Stored.Config, kubeadm.Node{})
+	mounts := slices.AppendSeq(slices.Clone(caDirectories), maps.Keys(pod.Mounts))
+	if p.to <= 30 {
+		mounts = append(mounts, "/etc/pki")
+	}
+	return ok && !mountpath.Covered(mounts, name)
+}

@@ -1,0 +1,98 @@
+package upgrade
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/model/lifecycle"
+	"github.com/ktriage/ktriage/internal/model/sibling"
+)
+
+// A loss is a manual edit without which a component does not serve its data, or rejects issued credentials.
+type loss struct {
+	program          lifecycle.Program
+	setting, outcome string
+	change           string // to kubeadm's stored configuration; empty if only a patch can keep the edit
+}
+
+func (x loss) remedy() checks.Remedy {
+	if x.change == "" {
+		return checks.Remedy{Title: "pass it to kubeadm upgrade with --patches, and suppress this finding", Risk: checks.Safe}
+	}
+	r := editStored(x.program, x.change)
+	r.Unless = "you pass it to kubeadm upgrade with --patches (then suppress this finding)"
+	return r
+}
+
+func (p *pass) lossOf(i instance, d sibling.Difference, r rewrite) (loss, bool) {
+	if x, lost := p.statefulLoss(i, d, r); lost {
+		return x, true
+	}
+	x := loss{i.program, d.Name, "on stale or empty data: " + d.String(),
+		"store its present value: --etcd-servers and its TLS files under etcd.external, another flag in extraArgs"}
+	if i.program == lifecycle.Etcd {
+		x.change = "set etcd.local.dataDir to the data's directory on the host; if the nodes differ, or for a WAL directory, only a patch will do"
+	}
+	if d.Name != "--quota-backend-bytes" {
+		return x, p.locatesData(i, d)
+	}
+	x.outcome, x.change = "with a database near or above its quota: "+d.String(), "store its present value in etcd.local.extraArgs"
+	quota, _ := strconv.ParseInt(d.Others, 10, 64) // 0, the default, if it is not set
+	sizes, gap := each(p, etcd.DB)
+	for _, a := range sizes {
+		if a.Target.Is(i.Target) {
+			return x, quota >= 0 && float64(a.Value.Size) >= nearQuota*float64(cmp.Or(quota, etcd.DefaultQuota))
+		}
+	}
+	p.unseen(now, "etcd/"+i.node+"/size", "whether the database on "+i.node+" fits kubeadm's quota", cmp.Or(gap, lack("", "its size was not seen")))
+	return x, false
+}
+
+// nearQuota is the share of its quota from which a database may fill it soon after the upgrade (heuristic).
+const nearQuota = 0.8
+
+// locatesData reports whether a difference would lead to other data, as after a restore to another directory.
+func (p *pass) locatesData(i instance, d sibling.Difference) bool {
+	switch d.Name {
+	case "--etcd-servers":
+		kept := func(server string) bool { return strings.Contains(d.Value, server) }
+		stacked := p.Stored.Config.Etcd.External == nil && slices.ContainsFunc(p.of(lifecycle.Etcd), func(member instance) bool {
+			return slices.ContainsFunc(strings.FieldsFunc(member.flags["advertise-client-urls"], func(r rune) bool { return r == ',' }), kept)
+		})
+		return !stacked && !kept("//localhost:") && !slices.ContainsFunc(strings.Split(d.Others, ","), kept)
+	case "--etcd-prefix":
+		return cmp.Or(d.Value, "/registry") != cmp.Or(d.Others, "/registry")
+	case "--etcd-servers-overrides":
+		return strings.Count(d.Value+d.Others, "#") > strings.Count(d.Value+d.Others, "/events#")
+	case "--wal-dir":
+		return true
+	}
+	want := cmp.Or(p.Stored.Config.Etcd.Local.DataDir, "/var/lib/etcd")
+	return i.program == lifecycle.Etcd && d.Others == want && !p.keepsDataDir(i)
+}
+
+// keepsDataDir reports whether etcd's data is where kubeadm expects it on the host, whatever its path in the container.
+func (p *pass) keepsDataDir(i instance) bool {
+	return i.Manifest != nil && i.Manifest.OnHost(i.flags["data-dir"]) == cmp.Or(p.Stored.Config.Etcd.Local.DataDir, "/var/lib/etcd")
+}
+
+// unmounted reports the files in kubeadm's extraArgs that its extraVolumes do not mount.
+func (p *pass) unmounted() {
+	for _, program := range controlPlane {
+		flags := p.Stored.Config.ExtraArgs(string(program))
+		for _, name := range slices.Sorted(maps.Keys(flags)) {
+			if file := flags[name]; host.IsInputFile(name, file) && p.lacksMount(program, file) {
+				mount := editStored(program, "mount it through extraVolumes, or remove the flag if no manifest has it")
+				mount.Unless = "--patches mounts it (then suppress this finding)"
+				p.add(checks.Critical, now, string(program)+"/"+name,
+					"kubeadm would start %s with --%s=%s from its extraArgs, but no extraVolumes entry mounts that file", program, name, file).first(mount)
+			}
+		}
+	}
+}

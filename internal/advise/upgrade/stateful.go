@@ -1,0 +1,153 @@
+package upgrade
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"net/netip"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/model/lifecycle"
+	"github.com/ktriage/ktriage/internal/model/mountpath"
+	"github.com/ktriage/ktriage/internal/model/setup"
+	"github.com/ktriage/ktriage/internal/model/sibling"
+)
+
+// oidcFlags decide which of an issuer's tokens are accepted, and as whom.
+var oidcFlags = []string{"oidc-client-id", "oidc-ca-file", "oidc-signing-algs", "oidc-username-claim", "oidc-username-prefix", "oidc-groups-claim", "oidc-groups-prefix"}
+
+var oidcDefaults = map[string]string{"oidc-username-claim": "sub", "oidc-signing-algs": "RS256"}
+
+// dependentsOf names the stored data or credentials that depend on a flag of a program, or returns "".
+func dependentsOf(program lifecycle.Program, flag string) string {
+	servesOnlyMetrics := program == lifecycle.ControllerManager || program == lifecycle.Scheduler
+	switch {
+	case servesOnlyMetrics && (strings.HasSuffix(flag, "client-ca-file") || flag == "service-cluster-ip-range"):
+		return "" // the API server's flag of that name is the one that counts
+	case flag == "service-account-signing-endpoint", slices.Contains(oidcFlags, flag):
+		return "issued tokens"
+	}
+	f, _ := cluster.LookupStatefulFlag(flag)
+	return f.Dependents
+}
+
+// A rewrite is the flags of an instance before and after kubeadm writes its manifest.
+type rewrite struct{ before, after map[string]string }
+
+func rewriteOf(i instance, differences []sibling.Difference) rewrite {
+	r := rewrite{i.flags, map[string]string{}}
+	maps.Copy(r.after, i.flags)
+	for _, d := range differences {
+		if d.Aspect == sibling.Flags {
+			r.after[strings.TrimPrefix(d.Name, "--")] = d.Others
+		}
+	}
+	return r
+}
+
+// locksOut reports whether something that a stateful flag accepts today would no longer be accepted.
+func (r rewrite) locksOut(flag string) bool {
+	before, after := r.before[flag], r.after[flag]
+	switch {
+	case flag == "etcd-prefix", flag == "etcd-servers-overrides":
+		return false // locatesData decides
+	case flag == "api-audiences":
+		before, after = cmp.Or(before, r.before["service-account-issuer"]), cmp.Or(after, r.after["service-account-issuer"])
+	case flag == "cluster-cidr" && r.before["allocate-node-cidrs"] != "true":
+		return false
+	case flag == "service-account-private-key-file":
+		return false // issued tokens depend on the API server's public keys
+	case flag == "service-account-signing-key-file": // likewise, but those must include the new key's
+		publicKeys := strings.Split(r.after["service-account-key-file"], ",")
+		return before != "" && after != "" && !slices.Contains(publicKeys, after) && !slices.Contains(publicKeys, strings.TrimSuffix(after, ".key")+".pub")
+	case strings.HasPrefix(flag, "oidc-") && r.after["authentication-config"] != "":
+		return false // the stored configuration moves them to that file
+	case slices.Contains(oidcFlags, flag) && r.after["oidc-issuer-url"] == "":
+		return false // the loss of the issuer covers it
+	case after == "" && before == oidcDefaults[flag]:
+		return false // it spells out the default
+	}
+	if before == "" || after == sibling.IsSet {
+		return false
+	}
+	for entry := range strings.SplitSeq(before, ",") {
+		if !slices.ContainsFunc(strings.Split(after, ","), func(kept string) bool { return covers(kept, entry) }) {
+			return true
+		}
+	}
+	return false
+}
+
+// covers reports whether two entries of a list are equal, or the first is a CIDR that contains the second.
+func covers(kept, entry string) bool {
+	outer, outerErr := netip.ParsePrefix(kept)
+	inner, innerErr := netip.ParsePrefix(entry)
+	return kept == entry || (outerErr == nil && innerErr == nil && outer.Bits() <= inner.Bits() && outer.Contains(inner.Addr()))
+}
+
+// extraArgsFields are the parts of the ClusterConfiguration that have each program's extraArgs.
+var extraArgsFields = map[lifecycle.Program]string{
+	lifecycle.APIServer: "apiServer", lifecycle.ControllerManager: "controllerManager", lifecycle.Scheduler: "scheduler", lifecycle.Etcd: "etcd.local",
+}
+
+// statefulLoss reports whether a difference takes away something that stored data or credentials depend on: a flag, the
+// directory of its file, or a KMS plugin.
+func (p *pass) statefulLoss(i instance, d sibling.Difference, r rewrite) (loss, bool) {
+	lossFor := func(dependents, change string) (loss, bool) {
+		return loss{i.program, d.Name, "without a setting that " + dependents + " depend on: " + d.String(), change}, true
+	}
+	switch d.Aspect {
+	case sibling.Flags:
+		flag := strings.TrimPrefix(d.Name, "--")
+		if dependents := dependentsOf(i.program, flag); dependents != "" && r.locksOut(flag) {
+			return lossFor(dependents, p.howToKeep(i.program, flag, d.Value))
+		}
+	case sibling.HostPaths:
+		for _, flag := range slices.Sorted(maps.Keys(i.flags)) {
+			dependents, file := dependentsOf(i.program, flag), i.flags[flag]
+			if dependents != "" && path.IsAbs(file) && i.Manifest != nil && mountpath.Covered([]string{d.Value}, i.Manifest.OnHost(file)) {
+				return lossFor(dependents, "store that directory in extraVolumes or certificatesDir, or copy its files to "+d.Others+" and suppress this finding")
+			}
+		}
+	case sibling.KubeletConfig:
+		if d.Name == "authentication.x509.clientCAFile" && d.Value != "" && i.flags["client-ca-file"] == "" {
+			return lossFor("issued certificates", "store its present value in "+storeOf(i.program)+", which all nodes share")
+		}
+	case sibling.PodFields:
+		if d.Name == "sidecars" && isKMSPlugin(i, d.Value) {
+			return lossFor("encrypted objects", "")
+		}
+	}
+	return loss{}, false
+}
+
+// isKMSPlugin goes by the name of a mount or sidecar. The encryption configuration names the socket, but holds keys and is not captured.
+func isKMSPlugin(i instance, name string) bool {
+	return i.flags["encryption-provider-config"] != "" && strings.Contains(strings.ToLower(name), "kms")
+}
+
+func (p *pass) howToKeep(program lifecycle.Program, flag, value string) string {
+	field := extraArgsFields[program]
+	change := fmt.Sprintf("set %s to %s in %s.extraArgs", flag, value, field)
+	switch {
+	case value == "":
+		return fmt.Sprintf("remove %s from %s.extraArgs", flag, field)
+	case flag == "service-cluster-ip-range":
+		return "set networking.serviceSubnet, and any " + flag + " in extraArgs, to " + value
+	case flag == "cluster-cidr":
+		return "set networking.podSubnet, and any " + flag + " in extraArgs, to " + value
+	case flag == "oidc-issuer-url":
+		change += ", with the other --oidc-* flags"
+	case setup.Repeatable(flag) && strings.Contains(value, ","):
+		change += ", as one entry for each value, in that order"
+	}
+	for file := range strings.SplitSeq(value, ",") {
+		if program != lifecycle.Etcd && path.IsAbs(file) && p.lacksMount(program, file) {
+			change += fmt.Sprintf(", and mount %s through %s.extraVolumes", file, field)
+		}
+	}
+	return change
+}

@@ -1,0 +1,27 @@
+package permissions
+
+import (
+	"strings"
+
+	"github.com/ktriage/ktriage/internal/ui/usererr"
+)
+
+// ParseSubject parses the value of --for. It returns nil for an empty one.
+func ParseSubject(s string) (*Subject, error) {
+	if s == "" {
+		return nil, nil
+	}
+	kind, name, ok := strings.Cut(s, ":")
+	switch kind = strings.ToLower(kind); {
+	case !ok || name == "":
+	case kind == "user":
+		return &Subject{Kind: "User", Name: name}, nil
+	case kind == "group":
+		return &Subject{Kind: "Group", Name: name}, nil
+	case kind == "serviceaccount":
+		if ns, name, ok := strings.Cut(name, "/"); ok && ns != "" && name != "" {
+			return &Subject{Kind: "ServiceAccount", Namespace: ns, Name: name}, nil
+		}
+	}
+	return nil, usererr.Usagef("--for %q: want serviceaccount:NAMESPACE/NAME, user:NAME or group:NAME", s)
+}

@@ -1,0 +1,129 @@
+package assess
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/model/function"
+)
+
+// maxEvidence bounds the evidence of one function: each node of a large cluster can have a finding.
+const maxEvidence = 10
+
+type sign struct {
+	*function.Subject
+	state function.State
+	own   bool // it is a measurement of the function
+}
+
+// Functions returns the status of every function, in the order of [function.All].
+func Functions(subjects []function.Subject) []function.Status {
+	out := make([]function.Status, len(function.All))
+	for i, f := range function.All {
+		out[i] = fold(f, signsOf(f, subjects))
+	}
+	for i, x := range out {
+		blocks := func(needed function.Status) bool { return needed.State == function.Fails && x.Name.Needs(needed.Name) }
+		if j := slices.IndexFunc(out, blocks); j >= 0 && x.State == function.Works && predates(x, out[j].Name, subjects) {
+			out[i].State, out[i].Summary = function.Unknown, "no success is known since "+out[j].Name.Label()+", which it needs, began to fail"
+		}
+	}
+	return out
+}
+
+// predates reports whether a failure of the needed function is newer than every success of x. A measured failure with no
+// known start is as new as the run.
+func predates(x function.Status, needed function.Function, subjects []function.Subject) bool {
+	workedInRun := slices.ContainsFunc(subjects, func(s function.Subject) bool { return s.Shows(x.Name) == function.Works && !s.Has(function.BeforeRun) })
+	return !x.LastSuccess.IsZero() && slices.ContainsFunc(subjects, func(s function.Subject) bool {
+		if s.Shows(needed) != function.Fails {
+			return false
+		}
+		if began := s.Observation.During.From; !began.IsZero() {
+			return x.LastSuccess.Before(began)
+		}
+		return !workedInRun && !s.Observation.Logged
+	})
+}
+
+// signsOf lists the findings that say something about a function, the most decisive first.
+func signsOf(f function.Function, subjects []function.Subject) (signs []sign) {
+	responds := slices.ContainsFunc(subjects, func(s function.Subject) bool {
+		return s.Observation.Kind == c.ProcessDown && s.Observation.State == c.Absent && slices.Contains(s.Programs, c.APIServer)
+	})
+	for i := range subjects {
+		if responds && subjects[i].Observation.Kind == c.APIUnreachable {
+			continue // it is that client's trouble
+		}
+		s := sign{&subjects[i], subjects[i].Shows(f), subjects[i].Observation.Kind == f.Failure()}
+		if s.own || s.state != function.Unknown {
+			signs = append(signs, s)
+		}
+	}
+	signs = weighAgainstSuccesses(signs)
+	slices.SortStableFunc(signs, func(a, b sign) int {
+		return cmp.Or(b.state.Compare(a.state), first(a.own, b.own), first(!a.Observation.Logged, !b.Observation.Logged),
+			first(!a.Partial, !b.Partial), b.Success().Compare(a.Success()))
+	})
+	return signs
+}
+
+// weighAgainstSuccesses discounts the indirect signs of failure that a success contradicts. If the function has worked since
+// it began, a message is about one client or some requests, and a failed health check about its port.
+func weighAgainstSuccesses(signs []sign) []sign {
+	successes := slices.DeleteFunc(slices.Clone(signs), func(s sign) bool { return s.state != function.Works })
+	if len(successes) == 0 {
+		return signs
+	}
+	signs = slices.DeleteFunc(signs, func(s sign) bool { return s.Has(function.SinceStartup) })
+	for i, s := range signs {
+		indirect := !s.own && (s.Observation.Logged || s.Observation.Kind == c.ProcessUnhealthy)
+		workedSince := slices.ContainsFunc(successes, func(success sign) bool {
+			return !success.Has(function.BeforeRun) || !success.Success().Before(s.Observation.During.From)
+		})
+		if indirect && s.state == function.Fails && (workedSince || s.Confined()) {
+			signs[i].state = function.Impaired
+		}
+	}
+	return signs
+}
+
+func fold(f function.Function, signs []sign) function.Status {
+	x := function.Status{Name: f, State: function.Unknown, Summary: "no check measured it"}
+	if len(signs) == 0 {
+		return x
+	}
+	x.State, x.Summary = signs[0].Overall(signs[0].state), signs[0].Summary
+	for _, s := range signs {
+		if state := s.Overall(s.state); state.Compare(x.State) > 0 {
+			x.State, x.Summary = state, s.Summary
+		}
+		if s.Success().After(x.LastSuccess) {
+			x.LastSuccess = s.Success().UTC().Truncate(time.Second)
+		}
+		listed := func(n function.NodeStatus) bool { return n.Node == s.Node }
+		if s.Node != "" && s.state != function.Unknown && !slices.ContainsFunc(x.Nodes, listed) {
+			x.Nodes = append(x.Nodes, function.NodeStatus{Node: s.Node, State: s.state, Summary: s.Summary})
+		}
+		if len(x.Evidence) < maxEvidence {
+			x.Evidence = append(x.Evidence, function.Sign{Check: s.Check, Target: s.Target, State: s.state, Summary: s.Summary})
+		}
+	}
+	if len(x.Nodes) > 0 && !x.Nodes[0].State.Bad() {
+		x.Nodes = nil
+	}
+	return x
+}
+
+// first orders true before false.
+func first(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case a:
+		return -1
+	}
+	return 1
+}

@@ -1,0 +1,161 @@
+package trace
+
+import (
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strconv"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	resourcehelper "k8s.io/component-helpers/resource"
+
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/fit"
+	"github.com/ktriage/ktriage/internal/model/origin"
+	"github.com/ktriage/ktriage/internal/scheduling/pending"
+)
+
+// A rollout is the change of a Deployment's template that brought what blocks a pod.
+type rollout struct {
+	from, to *appsv1.ReplicaSet
+	what     string // "raised the cpu request from 1 to 64"
+	ready    int    // pods, of all revisions
+}
+
+// recreated is how soon after its ReplicaSet a pod must have been created to date from the rollout.
+const recreated = 2 * time.Minute
+
+func revision(rs *appsv1.ReplicaSet) int {
+	n, _ := strconv.Atoi(rs.Annotations["deployment.kubernetes.io/revision"]) // 0 if it has none
+	return n
+}
+
+// revisions returns the ReplicaSets of the pod's Deployment, the newest first.
+func (p *admitted) revisions(g pending.Group) (all []*appsv1.ReplicaSet) {
+	if g.Pod().Owner.Kind != "Deployment" {
+		return nil
+	}
+	for _, o := range p.t.list(replicaSet, p.Namespace, "").items {
+		rs := o.(*appsv1.ReplicaSet)
+		if owner := metav1.GetControllerOf(rs); owner != nil && owner.Name == g.Pod().Owner.Name && revision(rs) > 0 {
+			all = append(all, rs)
+		}
+	}
+	slices.SortFunc(all, func(a, b *appsv1.ReplicaSet) int { return revision(b) - revision(a) })
+	return all
+}
+
+// rollout compares the pod's ReplicaSet with the last one that worked. A rollout that has
+// ever completed is not blamed, as undoing it would take back a version that runs.
+func (p *admitted) rollout(g pending.Group) (r rollout, ok bool) {
+	ref := metav1.GetControllerOf(p.Pod)
+	all := p.revisions(g)
+	if ref == nil || len(all) < 2 || all[0].Name != ref.Name {
+		return r, false
+	}
+	r.to = all[0]
+	older := all[1:]
+	for _, rs := range all {
+		r.ready += int(rs.Status.ReadyReplicas)
+	}
+	if i := slices.IndexFunc(older, func(rs *appsv1.ReplicaSet) bool { return rs.Status.ReadyReplicas > 0 }); i >= 0 {
+		r.from = older[i]
+	} else if r.to.Status.ReadyReplicas == 0 && p.CreationTimestamp.Sub(r.to.CreationTimestamp.Time) < recreated {
+		r.from = older[0]
+	} else {
+		return r, false
+	}
+	r.what = p.changed(g, &r.from.Spec.Template.Spec, &r.to.Spec.Template.Spec)
+	return r, r.what != ""
+}
+
+func (r rollout) origin(g pending.Group) origin.Origin {
+	return origin.Origin{
+		Kind: "Deployment", Namespace: r.to.Namespace, Name: g.Pod().Owner.Name,
+		Effect: fmt.Sprintf("%s in revision %d", r.what, revision(r.to)),
+	}
+}
+
+// changed says how two templates differ in what blocks the pod, or returns "".
+func (p *admitted) changed(g pending.Group, from, to *corev1.PodSpec) string {
+	name := g.Pod().Container
+	switch before, after := container(from, name), container(to, name); {
+	case g.Turn == pending.NoScheduler && from.SchedulerName != to.SchedulerName:
+		return "set schedulerName " + to.SchedulerName
+	case g.Turn == pending.Gate && len(from.SchedulingGates) < len(to.SchedulingGates):
+		return "added a scheduling gate"
+	case g.Turn != pending.Starting:
+	case (g.Blames() == condition.ImageUnavailable || g.Pod().Init) && before.Image != after.Image:
+		return "set the image of " + name + " to " + after.Image
+	case g.Pod().Init && !slices.Equal(slices.Concat(before.Command, before.Args), slices.Concat(after.Command, after.Args)):
+		return "changed the command of " + name
+	case g.Blames() == condition.ObjectMissing && refers(to, g.Lacks()) && !refers(from, g.Lacks()):
+		return "added the reference to " + g.Lacks()
+	}
+	for _, f := range p.failures(g) {
+		if what := changedConstraint(f, from, to); what != "" && g.Turn == pending.Unschedulable {
+			return what
+		}
+	}
+	return ""
+}
+
+func changedConstraint(f fit.Failure, from, to *corev1.PodSpec) string {
+	request := func(s *corev1.PodSpec) int64 {
+		name := corev1.ResourceName(f.Resource.Name)
+		s = s.DeepCopy()
+		for i, c := range s.Containers { // a pod's request defaults to its limit
+			if _, ok := c.Resources.Requests[name]; !ok {
+				s.Containers[i].Resources.Requests = corev1.ResourceList{name: c.Resources.Limits[name]}
+			}
+		}
+		return amount(name, resourcehelper.PodRequests(&corev1.Pod{Spec: *s}, resourcehelper.PodResourcesOptions{})[name])
+	}
+	switch {
+	case f.Resource != nil && request(to) > request(from) && request(to)-request(from) >= f.Resource.ShortBy:
+		name := f.Resource.Name
+		return fmt.Sprintf("raised the %s request from %s to %s", name, fit.Quantity(name, request(from)), fit.Quantity(name, request(to)))
+	case f.Taint != nil && tolerates(from, f.Taint.Key) && !tolerates(to, f.Taint.Key):
+		return "removed the toleration of " + f.Taint.Key
+	case f.Term != nil && f.Term.Of == nodeSelector && !maps.Equal(from.NodeSelector, to.NodeSelector):
+		return "changed the nodeSelector"
+	case f.Term != nil && !reflect.DeepEqual(constraint(from, f.Term.Of), constraint(to, f.Term.Of)):
+		return "changed the " + f.Term.Of
+	case f.Spread != nil && !reflect.DeepEqual(from.TopologySpreadConstraints, to.TopologySpreadConstraints):
+		return "changed the " + spread
+	case f.Volume != nil && f.Volume.Claim != "" && refers(to, f.Volume.Claim) && !refers(from, f.Volume.Claim):
+		return "added the reference to " + f.Volume.Claim
+	}
+	return ""
+}
+
+func tolerates(s *corev1.PodSpec, key string) bool {
+	return slices.ContainsFunc(s.Tolerations, func(t corev1.Toleration) bool { return t.Key == key })
+}
+
+// refers reports whether a spec uses a ConfigMap, Secret or claim of that name.
+func refers(s *corev1.PodSpec, name string) bool {
+	for _, v := range s.Volumes {
+		if v.ConfigMap != nil && v.ConfigMap.Name == name || v.Secret != nil && v.Secret.SecretName == name ||
+			v.PersistentVolumeClaim != nil && v.PersistentVolumeClaim.ClaimName == name {
+			return true
+		}
+	}
+	for _, c := range containers(s) {
+		for _, e := range c.EnvFrom {
+			if e.ConfigMapRef != nil && e.ConfigMapRef.Name == name || e.SecretRef != nil && e.SecretRef.Name == name {
+				return true
+			}
+		}
+		for _, e := range c.Env {
+			if v := e.ValueFrom; v != nil && (v.ConfigMapKeyRef != nil && v.ConfigMapKeyRef.Name == name || v.SecretKeyRef != nil && v.SecretKeyRef.Name == name) {
+				return true
+			}
+		}
+	}
+	return false
+}

@@ -1,0 +1,137 @@
+package trace
+
+import (
+	"context"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/model/origin"
+)
+
+const (
+	maxRequests = 60
+	maxOrigins  = 6 // of one problem or group
+)
+
+// A Tracer reads each object at most once. It is not safe for concurrent use.
+type Tracer struct {
+	snap  *collectors.Snapshot
+	fetch func(*collectors.Fact[[]objects.Object]) listing
+	lists map[string]listing
+}
+
+type listing struct {
+	items []objects.Object
+	gap   *collectors.Gap
+}
+
+// New returns a Tracer for the problems of snap. It sends no request once ctx is done.
+func New(ctx context.Context, src collectors.Source, opts collectors.Options, snap *collectors.Snapshot) *Tracer {
+	return &Tracer{snap: snap, lists: map[string]listing{}, fetch: func(f *collectors.Fact[[]objects.Object]) listing {
+		items, gap := f.One(collectors.Collect(ctx, src, snap.At, 0, opts, f).Snapshot)
+		return listing{items, gap}
+	}}
+}
+
+// list reads the objects of a kind. Namespace and name may be empty.
+func (t *Tracer) list(k kind, namespace, name string) listing {
+	if _, ok := objects.Of(k.apiVersion, k.name); !ok {
+		return listing{gap: collectors.Gapf(collectors.OutOfScope, "ktriage does not read %s objects", k.name)}
+	}
+	f := fact(k, namespace, name)
+	l, ok := t.lists[f.ID]
+	if !ok && len(t.lists) >= maxRequests {
+		return listing{gap: collectors.Gapf(collectors.NotAsked, "over the limit of %d requests", maxRequests)}
+	}
+	if !ok {
+		l = t.fetch(f)
+		t.lists[f.ID] = l
+	}
+	return l
+}
+
+// get returns nil if the object does not exist or cannot be read.
+func (t *Tracer) get(k kind, namespace, name string) objects.Object {
+	if name != "" {
+		if l := t.list(k, namespace, name); len(l.items) > 0 {
+			return l.items[0]
+		}
+	}
+	return nil
+}
+
+// field returns the origin of one object's field, if the object can be read.
+func (t *Tracer) field(k kind, namespace, name, field, effect string) []origin.Origin {
+	if o := t.get(k, namespace, name); o != nil {
+		return []origin.Origin{k.origin(o, field, effect)}
+	}
+	return nil
+}
+
+// fact selects even a single object with a list, which needs no RBAC verb beyond those of the checks.
+func fact(k kind, namespace, name string) *collectors.Fact[[]objects.Object] {
+	known, _ := objects.Of(k.apiVersion, k.name)
+	path := known.Path()
+	if namespace != "" {
+		path = strings.TrimSuffix(path, known.Resource) + "namespaces/" + url.PathEscape(namespace) + "/" + known.Resource
+	}
+	if name != "" {
+		path += "?fieldSelector=" + url.QueryEscape("metadata.name="+name)
+	}
+	return &collectors.Fact[[]objects.Object]{
+		ID:      "origin " + path,
+		Targets: collectors.Single(collectors.Target{Component: collectors.Cluster}),
+		Ask: func(*collectors.Snapshot, collectors.Target) []collectors.Request {
+			return []collectors.Request{{Verb: collectors.List, URL: "kube:" + path}}
+		},
+		Fold: func(*collectors.Snapshot, collectors.Target) collectors.Folder[[]objects.Object] {
+			var items []objects.Object
+			others := false // files answer with all that they hold, which need not be all there is
+			return collectors.Folder[[]objects.Object]{
+				Add: func(_ int, o objects.Object) {
+					if o.GetNamespace() == namespace && (name == "" || o.GetName() == name) {
+						items = append(items, o) // no other fact shares this list
+					} else {
+						others = true
+					}
+				},
+				Done: func([]collectors.Answered) ([]objects.Object, error) {
+					if others && len(items) == 0 {
+						return nil, collectors.Gapf(collectors.NotAsked, "%s is not in the input", path)
+					}
+					return items, nil
+				},
+			}
+		},
+	}
+}
+
+// finish dates the origins, and drops repeats and those that say nothing.
+func (t *Tracer) finish(found []origin.Origin, symptom time.Time) (out []origin.Origin) {
+	now, _ := cluster.Now(t.snap)
+	if now.IsZero() {
+		now = t.snap.At
+	}
+	for _, o := range found {
+		if o.Summary == "" {
+			o = o.Dated(symptom, now)
+		}
+		repeated := slices.ContainsFunc(out, func(x origin.Origin) bool {
+			return x.Kind == o.Kind && x.Namespace == o.Namespace && x.Name == o.Name && x.Effect == o.Effect
+		})
+		if !repeated && (o.Effect != "" || o.Action != "") && len(out) < maxOrigins {
+			out = append(out, o)
+		}
+	}
+	return out
+}
+
+func newestFirst(found []origin.Origin) []origin.Origin {
+	slices.SortStableFunc(found, func(a, b origin.Origin) int { return b.Time.Compare(a.Time) })
+	return found
+}

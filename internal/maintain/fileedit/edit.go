@@ -1,0 +1,366 @@
+package fileedit
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/live/cri"
+	"github.com/ktriage/ktriage/internal/live/journal"
+	"github.com/ktriage/ktriage/internal/maintain/exercise"
+	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/model/cmdline"
+	"github.com/ktriage/ktriage/internal/model/edit"
+	"github.com/ktriage/ktriage/internal/model/edit/content"
+	"github.com/ktriage/ktriage/internal/model/setup"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
+)
+
+// An Edit is a change of one file, with the removal of its copies.
+type Edit struct {
+	Entry *journal.Entry
+	record
+
+	node       *Node
+	after      map[string][]byte // by file; nil if it is removed
+	notes      []string
+	undo       bool            // it was opened from the journal,
+	unfinished bool            // and was killed
+	before     view            // at the last preview
+	stale      map[string]bool // the sandboxes and processes that the last write has to replace
+	rejected   string          // the flag on which the instance exited before the edit
+	served     bool            // an instance was healthy with the new content
+
+	unknownFlag string    // rejected, if the program has no such flag
+	began       time.Time // before the first write
+	session     exercise.Session
+	working     []string // what the last verification saw work
+}
+
+// A record is the Data of a journal entry.
+type record struct {
+	Kind       edit.Kind             `json:"kind"`
+	Pod        string                `json:"pod,omitempty"`
+	Main       string                `json:"main"`    // the file that has the new content
+	Running    string                `json:"running"` // the file that was in effect
+	Attributes map[string]attributes `json:"attributes"`
+	AllowSmall bool                  `json:"allowSmall,omitempty"`
+	Healthy    []string              `json:"healthy"`           // the parts that worked before the edit
+	Sandbox    string                `json:"sandbox,omitempty"` // of the pod before the edit
+	Worked     []exercise.Name       `json:"worked,omitempty"`  // the exercises that passed before the edit
+}
+
+// Open returns the edit of a journal entry.
+func (n *Node) Open(entry *journal.Entry) (*Edit, error) {
+	e := &Edit{Entry: entry, node: n, after: map[string][]byte{}, undo: true, unfinished: entry.Stage.Unfinished()}
+	if err := json.Unmarshal(entry.Data, &e.record); err != nil {
+		return nil, fmt.Errorf("read edit %s: %w", entry.ID, err)
+	}
+	e.AllowSmall = e.AllowSmall || n.AllowSmall
+	for _, it := range entry.Items {
+		b, err := n.read(it.Name)
+		if err != nil {
+			return nil, err
+		}
+		e.after[it.Name] = b
+	}
+	return e, n.editable()
+}
+
+func digest(content []byte) string {
+	if content == nil {
+		return ""
+	}
+	return journal.Digest(content)
+}
+
+// State implements txn.Target.
+func (e *Edit) State(context.Context) (txn.State, error) {
+	before, after := true, true
+	for _, it := range e.Entry.Items {
+		b, err := e.node.read(it.Name)
+		old, written := b != nil && bytes.Equal(b, it.Before), digest(b) == it.After
+		if err != nil || !old && !written {
+			return txn.Changed, err
+		}
+		before, after = before && old, after && written
+	}
+	switch {
+	case before:
+		return txn.Before, nil
+	case after:
+		return txn.After, nil
+	}
+	return txn.Partly, nil
+}
+
+// effective returns the content that is in effect after a write in a direction.
+func (e *Edit) effective(d txn.Direction) []byte {
+	if d == txn.Forward {
+		return e.after[e.Main]
+	}
+	if i := slices.IndexFunc(e.Entry.Items, func(it journal.Item) bool { return it.Name == e.Running }); i >= 0 {
+		return e.Entry.Items[i].Before
+	}
+	return e.after[e.Main]
+}
+
+// pod returns the pod of a manifest edit in a direction, or nil if it is invalid.
+func (e *Edit) pod(d txn.Direction) *content.Pod {
+	p, _ := content.ParsePod(e.effective(d))
+	return p
+}
+
+// readers returns the parts that have to restart with the file.
+func (e *Edit) readers(v view) (names []string) {
+	switch {
+	case e.Kind == edit.Manifest:
+		return []string{e.Pod}
+	case e.Main == e.node.kubeletConfig || e.Main == e.node.kubelet:
+		return []string{kubelet}
+	}
+	for _, name := range v.names() {
+		if p := v[name].pod; p != nil && p.Namespace == "kube-system" &&
+			slices.ContainsFunc(cmdline.Parse(p.Args()), func(f cmdline.Flag) bool { return p.OnNode(f.Value) == e.Main }) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// Preview implements txn.Target.
+func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err error) {
+	p.Notes = slices.Clone(e.notes)
+	for _, it := range e.Entry.Items {
+		switch now := e.after[it.Name]; {
+		case d == txn.Back && e.staysOut(it):
+			p.Notes = append(p.Notes, "leaves the copy "+it.Name+" out: it could start etcd as a new cluster")
+		case d == txn.Back && now == nil:
+			p.Diff += txn.Diff(e.Main, e.after[e.Main], it.Name, it.Before)
+			p.Notes = append(p.Notes, "puts the copy "+it.Name+" back")
+		case d == txn.Back:
+			p.Diff += txn.Diff(it.Name, now, it.Name, it.Before)
+		case now == nil && it.Name == e.Running: // what changes for the pod
+			p.Diff += txn.Diff(it.Name, it.Before, e.Main, e.after[e.Main])
+			p.Notes = append(p.Notes, "moves "+it.Name+" out of the directory")
+		case now == nil:
+			differences := txn.Diff(e.Running, e.effective(txn.Back), it.Name, it.Before)
+			p.Notes = append(p.Notes, "moves the copy "+it.Name+" out of the directory; "+
+				cmp.Or(strings.TrimSuffix(prefixed("it differs, and this is not applied:\n", differences), "\n"), "it is identical"))
+		default:
+			p.Diff += txn.Diff(it.Name, it.Before, it.Name, now)
+		}
+	}
+	p.Changes = true
+	e.before = e.observe(ctx, d)
+	if d == txn.Forward {
+		e.Healthy, e.Sandbox, e.Entry.Encrypts = e.before.healthy(), e.before[e.Pod].sandbox, e.encrypts()
+		e.noteRejectedFlag(ctx)
+		if err := e.checkOverrides(); err != nil {
+			return p, err
+		}
+		if e.Entry.Data, err = json.Marshal(e.record); err != nil {
+			return p, err
+		}
+	} else if s, _ := e.State(ctx); s == txn.Before && e.Kind == edit.Manifest {
+		return txn.Preview{Notes: []string{"the files have their previous content; this only ends the edit"}}, nil
+	}
+	notes, err := e.guard(ctx, d)
+	warnings, exceeded := e.checkLimits(ctx, d)
+	if exceeded != nil && e.unfinished && !e.readersAreHealthy(e.before) { // there must be a way back from a broken edit
+		warnings, exceeded = []string{"WARNING: " + exceeded.Error()}, nil
+	}
+	p.Notes = slices.Concat(p.Notes, notes, e.exercisePlan(d).Notes(), warnings, e.dependents(d))
+	return p, errors.Join(err, exceeded, e.checkEtcd(e.before, d))
+}
+
+func prefixed(prefix, s string) string {
+	if s == "" {
+		return ""
+	}
+	return prefix + s
+}
+
+// guard says what a write restarts, and refuses one that is unsafe or could not be verified.
+func (e *Edit) guard(ctx context.Context, d txn.Direction) (notes []string, err error) {
+	v, readers := e.before, e.readers(e.before)
+	ofKubelet := slices.Contains(readers, kubelet)
+	switch {
+	case ofKubelet && e.node.systemctl == nil:
+		return nil, usererr.Hint(errors.New("the kubelet cannot be restarted under --host-root"), "run it on the node itself, or with --ssh=HOST")
+	case d == txn.Forward && !ofKubelet && len(readers) > 0:
+		for _, needed := range []string{runtime, kubelet} {
+			if problem := v[needed].problem; problem != "" {
+				return nil, usererr.Hint(fmt.Errorf("the edit could not take effect: %s: %s", needed, problem), "repair that first; ktriage doctor on this node shows how")
+			}
+		}
+	}
+	for _, name := range readers {
+		if in := v[name]; in.ok() {
+			notes = append(notes, "restarts "+name+", which is healthy")
+		} else {
+			notes = append(notes, "restarts "+name+", which is not healthy")
+		}
+	}
+	for _, name := range v.names() {
+		in := v[name]
+		if e.Pod == name && e.pod(d) != nil && !in.running {
+			in.pod = e.pod(d)
+		}
+		restarts := slices.Contains(readers, name) || ofKubelet && e.restartsPods()
+		if restarts && in.running && in.pod != nil {
+			err = errors.Join(err, e.checkInputs(in.pod, d))
+		}
+		switch {
+		case in.pod == nil, !restarts:
+		case in.pod.Role() == host.Etcd && in.running:
+			note, refusal := e.node.checkQuorum(ctx, in, e.AllowSmall, d)
+			notes, err = append(notes, note), errors.Join(err, refusal)
+		case in.pod.Role() == host.APIServer && in.ok() && !e.node.otherAPIServer(ctx, in.pod):
+			notes = append(notes, "WARNING: no other working API server was found; the Kubernetes API is down until this one is back")
+		case len(probes(in.pod)) == 0:
+			notes = append(notes, name+" has no HTTP probe, so it counts as healthy while it runs")
+		}
+	}
+	return notes, err
+}
+
+// checkInputs refuses to restart a pod that has lost a file which it will need again. Its process may hold the only copy of
+// the content, and restoring the edited file would not bring that back.
+func (e *Edit) checkInputs(running *content.Pod, d txn.Direction) error {
+	next, program := running, condition.Program(running.Name)
+	if running.Name == e.Pod {
+		next = cmp.Or(e.pod(d), running)
+	}
+	for _, f := range cmdline.Effective(running.Args()) {
+		file := running.OnNode(f.Value)
+		needed := f.Name == encryption && next.Flag(encryption) == "" || // the stored objects need it
+			slices.ContainsFunc(cmdline.Effective(next.Args()), func(g cmdline.Flag) bool { return next.OnNode(g.Value) == file })
+		if file == "" || !needed || !host.IsInputFile(f.Name, f.Value) || setup.Ignored(program, f.Name, next.Flag) {
+			continue
+		}
+		if err := e.node.loadable(file, setup.IsCredential(program, f.Name, file)); err != nil {
+			return usererr.Hint(fmt.Errorf("%s would not survive a restart: --%s: %w", running.Name, f.Name, err),
+				"restore that file first; the running process may hold the only copy of its content")
+		}
+	}
+	return nil
+}
+
+// restartsPods reports whether the edit changes a setting on which the kubelet's running pods depend.
+func (e *Edit) restartsPods() bool {
+	return e.Kind == edit.KubeletConfig && slices.ContainsFunc(
+		[]string{"staticPodPath", "cgroupDriver", "cgroupRoot", "cgroupsPerQOS"}, func(key string) bool {
+			return host.Setting(e.effective(txn.Back), key) != host.Setting(e.effective(txn.Forward), key)
+		})
+}
+
+// Write implements txn.Target.
+func (e *Edit) Write(ctx context.Context, d txn.Direction) error {
+	n := e.node
+	v := e.observe(ctx, d)
+	state, err := e.State(ctx)
+	if err != nil {
+		return err
+	}
+	if state == txn.Changed || d == txn.Forward && state != txn.Before {
+		return txn.ErrChanged
+	}
+	e.stale = map[string]bool{}
+	for _, name := range e.readers(v) {
+		if e.Kind != edit.Manifest {
+			e.stale[v[name].process] = true
+		} else if state != txn.Before || d == txn.Forward {
+			// The kubelet may not have seen the other content, and then keeps the pod.
+			e.stale[v[name].sandbox] = e.pod(!d) != nil && !same(e.pod(d), e.pod(!d)) && (d == txn.Forward || v[name].sandbox != e.Sandbox)
+		}
+	}
+	for _, it := range e.Entry.Items {
+		os.Remove(journal.Temporary(n.resolve(it.Name))) // of a killed edit
+	}
+	if d == txn.Forward {
+		err = e.writeNew()
+	} else if state != txn.Before {
+		// In the kubelet's order, so that the same file wins as before.
+		for _, it := range e.Entry.Items {
+			if !e.staysOut(it) {
+				err = errors.Join(err, n.write(it.Name, it.Before, e.Attributes[it.Name]))
+			}
+		}
+	}
+	if err != nil || e.Kind == edit.Manifest {
+		return err
+	}
+	for _, name := range e.readers(v) {
+		err = errors.Join(err, n.restart(ctx, name, v[name]))
+	}
+	if err != nil && d == txn.Back {
+		return fmt.Errorf("the file has its previous content, but what reads it was not restarted: %w", err)
+	}
+	return err
+}
+
+// writeNew writes the main file before it removes a copy, so that a stale file never stands alone, and again afterwards:
+// the kubelet stops a pod when any of its files is removed.
+func (e *Edit) writeNew() error {
+	saved := e.node.root.Path(path.Join(journal.NodeDir, e.Entry.ID))
+	err := os.MkdirAll(saved, 0o700)
+	for _, it := range e.Entry.Items {
+		if err == nil { // for a restore without ktriage
+			err = journal.Replace(filepath.Join(saved, path.Base(it.Name)), it.Before, nil)
+		}
+	}
+	main := func() error { return e.node.write(e.Main, e.after[e.Main], e.Attributes[e.Main]) }
+	if err == nil && len(e.Entry.Items) > 1 {
+		err = main()
+	}
+	for _, it := range e.Entry.Items {
+		if err == nil && it.Name != e.Main {
+			err = e.node.write(it.Name, nil, attributes{})
+		}
+	}
+	if err != nil {
+		return err
+	}
+	return main()
+}
+
+// restart also removes the container's earlier runs. With one left, the kubelet's back-off could last five minutes.
+func (n *Node) restart(ctx context.Context, name string, in part) error {
+	if name == kubelet {
+		_, _ = n.systemctl(ctx, "reset-failed", "kubelet") // or a start limit could refuse the restart
+		_, err := n.systemctl(ctx, "restart", "kubelet")
+		return err
+	}
+	return n.runtime(func(conn cri.Conn) (err error) {
+		for _, c := range slices.Backward(in.runs) {
+			if c.Running {
+				err = conn.Stop(ctx, c.ID, 30)
+			}
+			_ = conn.Remove(ctx, c.ID) // the kubelet may be quicker
+		}
+		return err
+	})
+}
+
+// Reminder says what would revert the edit, or "".
+func (e *Edit) Reminder() string {
+	switch {
+	case e.Kind == edit.KubeletConfig:
+		return "kubeadm upgrade overwrites this edit, unless the ConfigMap kube-system/kubelet-config or a kubeadm patch has it too"
+	case e.Kind == edit.Manifest && e.pod(txn.Forward).Role() != "" && e.pod(txn.Back) != nil && !same(e.pod(txn.Back), e.pod(txn.Forward)):
+		return "kubeadm upgrade overwrites this edit, unless the ClusterConfiguration (ConfigMap kube-system/kubeadm-config) or a kubeadm patch has it too"
+	}
+	return ""
+}

@@ -1,0 +1,255 @@
+package fileedit
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net/http"
+	"os"
+	"path"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/live/journal"
+	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/model/edit"
+	"github.com/ktriage/ktriage/internal/model/edit/content"
+	"github.com/ktriage/ktriage/internal/model/imagetag"
+	"github.com/ktriage/ktriage/internal/model/mountpath"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
+)
+
+// identityFlags decide which data a member starts on, and which cluster it takes part in.
+var identityFlags = []string{
+	"data-dir", "wal-dir", "name", "config-file", "initial-cluster", "initial-cluster-state", "initial-cluster-token",
+	"initial-advertise-peer-urls", "discovery", "discovery-srv", "discovery-endpoints", "discovery-token", "force-new-cluster",
+}
+
+// checkMember refuses a change that could start etcd on other data. Restoring the manifest would not undo that.
+func checkMember(old, pod *content.Pod) error {
+	if old == nil || old.Role() != host.Etcd && pod.Role() != host.Etcd {
+		return nil
+	}
+	refuse := func(what string) error {
+		return usererr.Hint(fmt.Errorf("%s would change, which could start etcd on other data or in another cluster", what),
+			"to rebuild a member, use ktriage fix etcd-member-replace; to restore a snapshot, ktriage etcd restore-runbook")
+	}
+	for _, flag := range identityFlags {
+		was, is := setting(old, flag), setting(pod, flag)
+		if was != is && (flag != "force-new-cluster" || is != "" && is != "false") {
+			return refuse("--" + flag)
+		}
+	}
+	if !reflect.DeepEqual(storage(old), storage(pod)) {
+		return refuse("the volume of the data directory")
+	}
+	return nil
+}
+
+// changesMinorVersion compares the tags of two pods' images.
+func changesMinorVersion(old, pod *content.Pod) bool {
+	if old == nil || pod == nil {
+		return false
+	}
+	was, is := imagetag.Minor(old.Container().Image), imagetag.Minor(pod.Container().Image)
+	return was != 0 && is != 0 && was != is
+}
+
+// checkVersion refuses to move a member that has run to another minor version: once the cluster's version has followed, the
+// previous image refuses the data.
+func checkVersion(old, pod *content.Pod) error {
+	if old.Role() != host.Etcd || !changesMinorVersion(old, pod) {
+		return nil
+	}
+	was, is := imagetag.Minor(old.Container().Image), imagetag.Minor(pod.Container().Image)
+	return usererr.Hint(fmt.Errorf("etcd would go from 3.%d to 3.%d, which restoring the manifest cannot undo", was, is),
+		"use kubeadm upgrade, or etcd's downgrade procedure")
+}
+
+// setting returns the value of one of etcd's flags, or of its environment variable.
+func setting(pod *content.Pod, flag string) string {
+	for _, v := range pod.Container().Env {
+		if v.Name == "ETCD_"+strings.ToUpper(strings.ReplaceAll(flag, "-", "_")) {
+			return cmp.Or(pod.Flag(flag), v.Value, v.ValueFrom.String())
+		}
+	}
+	return pod.Flag(flag)
+}
+
+// storage maps etcd's directories, and the mounts below them, to the node's.
+func storage(pod *content.Pod) map[string]string {
+	dirs := map[string]string{"": pod.Container().WorkingDir}
+	for _, dir := range []string{cmp.Or(setting(pod, "data-dir"), "/"), setting(pod, "wal-dir"), setting(pod, "config-file")} {
+		for _, m := range pod.Container().VolumeMounts {
+			if path.IsAbs(dir) && mountpath.Covered([]string{dir}, m.MountPath) {
+				dirs[m.MountPath] = pod.OnNode(m.MountPath)
+			}
+		}
+		dirs[dir] += pod.OnNode(dir)
+	}
+	return dirs
+}
+
+// checkStart refuses a pod that would start etcd as a new cluster.
+func (n *Node) checkStart(pod *content.Pod) error {
+	if pod == nil || pod.Role() != host.Etcd {
+		return nil
+	}
+	if force := setting(pod, "force-new-cluster"); force != "" && force != "false" {
+		return fmt.Errorf("%s would start with --force-new-cluster, and leave its cluster", pod.Name)
+	}
+	return n.checkData(pod)
+}
+
+// checkEtcd refuses a write after which any etcd of the node could start on other data, or on none.
+func (e *Edit) checkEtcd(v view, d txn.Direction) (err error) {
+	n := e.node
+	switch readers := e.readers(v); {
+	case e.Kind == edit.Manifest:
+		err = n.checkStart(e.pod(d))
+		for _, it := range e.Entry.Items {
+			if copied, _ := content.ParsePod(it.Before); d == txn.Back && it.Name != e.Running && !e.staysOut(it) { // the kubelet may run any copy
+				err = cmp.Or(err, n.checkStart(copied))
+			}
+		}
+		if from, to := e.pod(!d), e.pod(d); d == txn.Back && from != nil && to != nil && (e.undo || e.served) {
+			err = cmp.Or(err, checkVersion(from, to))
+		}
+	case slices.Contains(readers, kubelet):
+		dir := n.manifests
+		if e.Kind == edit.KubeletConfig {
+			dir = path.Clean(cmp.Or(host.Setting(e.effective(d), "staticPodPath"), dir))
+		}
+		// A restore only brings back the kubelet that was starting these pods before the edit.
+		revives := !v[kubelet].ok() && (d == txn.Forward || !slices.Contains(e.Healthy, kubelet))
+		files, _ := n.readManifests(dir) // the kubelet starts none that cannot be read
+		for _, m := range files {
+			if m.pod == nil {
+				continue
+			}
+			in := v[m.pod.Name]
+			if e.restartsPods() || !in.running && revives {
+				err = cmp.Or(err, n.checkStart(m.pod))
+			}
+			if dir != n.manifests && in.pod != nil {
+				err = cmp.Or(err, checkMember(in.pod, m.pod), checkVersion(in.pod, m.pod))
+			}
+		}
+	}
+	return err
+}
+
+// staysOut reports whether a restore leaves out a removed copy, because it could start etcd as a new cluster.
+func (e *Edit) staysOut(it journal.Item) bool {
+	copied, _ := content.ParsePod(it.Before)
+	return it.After == "" && it.Name != e.Running && e.node.checkStart(copied) != nil
+}
+
+// checkData refuses to start a member that would found a new, empty cluster.
+func (n *Node) checkData(pod *content.Pod) error {
+	dir := pod.OnNode(cmp.Or(setting(pod, "wal-dir"), path.Join(setting(pod, "data-dir"), "member/wal")))
+	files, err := os.ReadDir(n.resolve(dir))
+	hasWAL := slices.ContainsFunc(files, func(f fs.DirEntry) bool { return path.Ext(f.Name()) == ".wal" })
+	if dir == "" || hasWAL || err != nil && !errors.Is(err, fs.ErrNotExist) || setting(pod, "initial-cluster-state") == "existing" {
+		return nil
+	}
+	return usererr.Hint(fmt.Errorf("the edit would start %s without data, as a new, empty cluster: %s has no WAL file", pod.Name, dir),
+		"ktriage doctor on this node shows how to recover the member")
+}
+
+// A member is as etcd's peer port lists it.
+type member struct {
+	Name                 string
+	PeerURLs, ClientURLs []string
+	IsLearner            bool
+	self                 bool
+}
+
+func (m member) label(pod *content.Pod) string {
+	return pod.Name + " member " + cmp.Or(m.Name, strings.Join(m.PeerURLs, ","))
+}
+
+// asPeer returns a transport with the member's peer certificate, which kubeadm also makes valid for clients.
+func (n *Node) asPeer(pod *content.Pod) http.RoundTripper {
+	pair, err := tls.LoadX509KeyPair(n.resolve(pod.OnNode(setting(pod, "peer-cert-file"))), n.resolve(pod.OnNode(setting(pod, "peer-key-file"))))
+	if err != nil {
+		return direct(nil)
+	}
+	return direct([]tls.Certificate{pair})
+}
+
+func (n *Node) members(ctx context.Context, pod *content.Pod) (members []member, err error) {
+	own, _, _ := strings.Cut(setting(pod, "initial-advertise-peer-urls"), ",")
+	b, err := get(ctx, n.asPeer(pod), own+"/members")
+	if err == nil {
+		err = json.Unmarshal(b, &members)
+	}
+	for i, m := range members {
+		members[i].self = slices.Contains(m.PeerURLs, own) || m.Name != "" && m.Name == setting(pod, "name")
+	}
+	if err == nil && !slices.ContainsFunc(members, func(m member) bool { return m.self }) {
+		return nil, errors.New("the member list lacks this member")
+	}
+	return members, err
+}
+
+// memberHealth makes a member do a linearizable read. A full database does not keep it from voting.
+func (n *Node) memberHealth(ctx context.Context, pod *content.Pod, m member) error {
+	if len(m.ClientURLs) == 0 {
+		return errors.New("it has never started")
+	}
+	_, err := get(ctx, n.asPeer(pod), m.ClientURLs[0]+"/health?exclude=NOSPACE")
+	return err
+}
+
+// others counts the voters, and returns the other voters that fail a test.
+func others(members []member, test func(member) bool) (voters, good int, bad []string) {
+	for _, m := range members {
+		if m.IsLearner {
+			continue
+		}
+		if voters++; !m.self && test(m) {
+			good++
+		} else if !m.self {
+			bad = append(bad, cmp.Or(m.Name, strings.Join(m.PeerURLs, ",")))
+		}
+	}
+	return voters, good, bad
+}
+
+var errCostsQuorum = errors.New("restarting this etcd member would cost quorum")
+
+// checkQuorum refuses to restart a running member that the cluster needs.
+func (n *Node) checkQuorum(ctx context.Context, in part, allowSmall bool, d txn.Direction) (note string, err error) {
+	members, err := n.members(ctx, in.pod)
+	if err != nil {
+		// Its probe may fail while it serves, so it counts as down only if its client port does too.
+		own := member{ClientURLs: strings.Split(setting(in.pod, "advertise-client-urls"), ",")}
+		if !in.ok() && n.memberHealth(ctx, in.pod, own) != nil {
+			return "this etcd member is already down", nil
+		}
+		return "", fmt.Errorf("cannot tell whether etcd keeps quorum without this member: %w", err)
+	}
+	healthy := func(m member) bool { return n.memberHealth(ctx, in.pod, m) == nil }
+	voters, good, bad := others(members, healthy)
+	switch {
+	case good > voters/2:
+		return fmt.Sprintf("etcd keeps quorum: %d of %d voting members are healthy without this one", good, voters), nil
+	// Members that all seem down beside a passing probe may only refuse our certificate. An edit has shown that they do not.
+	case good == 0 && (!in.ok() || d == txn.Back) && !slices.ContainsFunc(members, healthy):
+		return "etcd has no healthy member, so the restart costs no quorum", nil
+	case len(bad) > 0:
+		return "", usererr.Hint(fmt.Errorf("%w: of %d voting members, %s not healthy",
+			errCostsQuorum, voters, strings.Join(bad, " and ")+map[bool]string{true: " is", false: " are"}[len(bad) == 1]), "repair that first; ktriage etcd status shows the members")
+	case !allowSmall:
+		return "", usererr.Hint(fmt.Errorf("etcd has fewer than three voting members (%d), so it is down while this one restarts", voters),
+			"add --allow-single-member to accept that")
+	}
+	return "WARNING: etcd, and so the Kubernetes API, is down until this member is back", nil
+}

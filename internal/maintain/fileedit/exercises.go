@@ -1,0 +1,242 @@
+package fileedit
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/url"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/client-go/rest"
+
+	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/maintain/exercise"
+	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/model/edit"
+	"github.com/ktriage/ktriage/internal/model/edit/content"
+	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
+)
+
+// exercisePlan returns how a write is verified. Going back, it expects no more than worked before the edit.
+func (e *Edit) exercisePlan(d txn.Direction) (plan exercise.Plan) {
+	if d == txn.Back {
+		// Which instance leads is a matter of chance.
+		plan.Required = slices.DeleteFunc(slices.Clone(e.Worked), func(name exercise.Name) bool { return name == exercise.Leadership })
+		if e.undo && !e.unfinished { // the cluster has moved on, and an older journal lists no exercises
+			for _, reader := range e.readers(e.before) {
+				plan.Watched = append(plan.Watched, exercise.For(e.before.role(reader), e.changes(d)).Names()...)
+			}
+		}
+		return plan.Without(e.node.Skip)
+	}
+	// Nothing depends on a flag that the program does not have.
+	changes := slices.DeleteFunc(e.changes(d), func(c exercise.Change) bool { return c.To == "" && c.Setting == "--"+e.unknownFlag })
+	for _, reader := range e.readers(e.before) {
+		plan = plan.Join(exercise.For(e.before.role(reader), changes))
+		if !e.before[reader].ok() || (e.Kind == edit.Manifest && e.pod(txn.Back) == nil) {
+			plan = plan.Join(exercise.ForRepair(e.before.role(reader)))
+		}
+	}
+	for _, change := range changes {
+		if source := e.overriddenBy(change); source != "" {
+			plan.Unseen = append(plan.Unseen, fmt.Sprintf("%s overrides %s", source, change.Setting))
+		}
+	}
+	if e.Main == e.node.kubeconfigOf(exercise.Admin) {
+		plan.Required = append(plan.Required, exercise.Read)
+	}
+	if e.before.role(e.Pod) == host.Etcd && len(plan.Required) > 0 && !storesIn(e.before.apiServer(), e.pod(d)) {
+		plan.Unseen = append(plan.Unseen, "no API server on this node stores its objects through this etcd member alone")
+	}
+	return plan.Without(e.node.Skip)
+}
+
+func (v view) role(name string) host.Role {
+	switch {
+	case name == kubelet:
+		return host.Kubelet
+	case v[name].pod != nil:
+		return v[name].pod.Role()
+	}
+	return ""
+}
+
+func (v view) apiServer() *content.Pod {
+	for _, name := range v.names() {
+		if v.role(name) == host.APIServer {
+			return v[name].pod
+		}
+	}
+	return nil
+}
+
+// storesIn reports whether every request of an API server goes to an etcd member.
+func storesIn(apiServer, member *content.Pod) bool {
+	if apiServer == nil || member == nil {
+		return false
+	}
+	server, err := url.Parse(apiServer.Flag("etcd-servers"))
+	if err != nil || strings.Contains(apiServer.Flag("etcd-servers"), ",") {
+		return false
+	}
+	isLocal := server.Hostname() == "localhost" || net.ParseIP(server.Hostname()).IsLoopback()
+	urls := strings.Split(setting(member, "listen-client-urls")+","+setting(member, "advertise-client-urls"), ",")
+	return slices.ContainsFunc(urls, func(u string) bool {
+		return u == server.String() || (isLocal && strings.HasSuffix(u, ":"+server.Port()))
+	})
+}
+
+func (e *Edit) readersAreHealthy(v view) bool {
+	return !slices.ContainsFunc(e.readers(v), func(name string) bool { return !v[name].ok() })
+}
+
+// Baseline implements txn.Exerciser.
+func (e *Edit) Baseline(ctx context.Context, d txn.Direction) {
+	e.began = time.Now()
+	e.session = exercise.Session{Poll: 2 * e.node.poll, MaxWait: e.node.maxWait, Note: e.node.Note}
+	names := e.exercisePlan(d).Names()
+	if d == txn.Back { // the undo of a repair is allowed to break again what that repaired
+		names = e.exercisePlan(d).Required
+	}
+	// A repair does not wait for exercises that are bound to fail.
+	if isDown := !e.readersAreHealthy(e.before) && !e.readersAreHealthy(e.observe(ctx, d)); isDown || e.unfinished {
+		names = slices.DeleteFunc(names, func(name exercise.Name) bool { return name != exercise.RunningPods })
+	}
+	if len(names) > 0 && e.node.Note != nil {
+		e.node.Note("checking what works before the change")
+	}
+	worked := e.session.Baseline(ctx, e.target(ctx, !d, e.before), names)
+	if d == txn.Forward {
+		e.Worked = worked
+	}
+}
+
+// Exercised implements txn.Exerciser.
+func (e *Edit) Exercised() []string { return e.working }
+
+// verifyFunctions exercises processes that have been healthy since a time.
+func (e *Edit) verifyFunctions(ctx context.Context, d txn.Direction, v view, since time.Time) error {
+	if e.Kind == edit.KubeletConfig && len(e.node.kubeletArgs) == 0 { // it was down, so its flags were not known
+		e.node.kubeletArgs = Inspect(string(e.node.root)).kubeletArgs
+	}
+	if e.undo && !e.readersAreHealthy(v) {
+		return notVerified(strings.Join(e.readers(v), ", ") + " is not healthy, as before the edit")
+	}
+	verdict := e.session.Verify(ctx, e.target(ctx, d, v), e.exercisePlan(d), since)
+	e.working = verdict.Working
+	switch {
+	case verdict.Regression != nil:
+		return usererr.Hint(verdict.Regression, "if that is intended, add --skip-exercise="+string(verdict.Regression.Name))
+	case len(verdict.Unverified) > 0:
+		return notVerified(verdict.Unverified...)
+	}
+	return nil
+}
+
+// target describes the node with the content of a direction, of which v is a view.
+func (e *Edit) target(ctx context.Context, d txn.Direction, v view) exercise.Target {
+	n := e.node
+	sandboxes, _ := n.sandboxes(ctx) // the host name is the default
+	t := exercise.Target{Node: n.nodeName(sandboxes), Hostname: n.found.Name, Kubeconfig: n.identity, PodTokens: e.podTokens}
+	t.EtcdAlarms = func(ctx context.Context) error { return n.etcdAlarms(ctx, e.pod(d)) }
+	t.EtcdPeers = func(ctx context.Context) error { return n.etcdPeers(ctx, e.pod(d)) }
+	for _, reader := range e.readers(v) {
+		switch role := v.role(reader); role {
+		case host.APIServer, host.Etcd:
+			t.APIServer, t.Advertised = addressesOf(v.apiServer())
+		case host.Scheduler, host.Controllers:
+			t.Lease = cmp.Or(v[reader].pod.Flag("leader-elect-resource-name"), string(role))
+		case host.Kubelet:
+			t.PinCanary, t.ClusterDomain = true, e.kubeletValue(d, "clusterDomain")
+			t.ClusterDNS = strings.FieldsFunc(e.kubeletValue(d, "clusterDNS"), func(r rune) bool { return r == ',' })
+		}
+	}
+	return t
+}
+
+// addressesOf returns where an API server listens, and what it advertises. The latter can be a virtual IP of another node.
+func addressesOf(apiServer *content.Pod) (local, advertised string) {
+	if apiServer == nil {
+		return "", ""
+	}
+	bound, port := net.ParseIP(apiServer.Flag("bind-address")), cmp.Or(apiServer.Flag("secure-port"), "6443")
+	if bound == nil || bound.IsUnspecified() {
+		bound = net.IPv4(127, 0, 0, 1)
+	}
+	if ip := net.ParseIP(apiServer.Flag("advertise-address")); ip != nil && !ip.IsUnspecified() {
+		advertised = net.JoinHostPort(ip.String(), port)
+	}
+	return net.JoinHostPort(bound.String(), port), advertised
+}
+
+func (n *Node) kubeconfigOf(identity exercise.Identity) string {
+	if identity == exercise.Kubelet {
+		return n.kubelet
+	}
+	return path.Join(unfinished.ConfigDir, string(identity)+".conf")
+}
+
+func (n *Node) identity(identity exercise.Identity) (*rest.Config, error) {
+	file := n.kubeconfigOf(identity)
+	if !n.root.Exists(file) {
+		return nil, exercise.Unavailable("this node has no %s", file)
+	}
+	return n.restConfig(file)
+}
+
+// maxTokens bounds the TokenReviews of one attempt.
+const maxTokens = 10
+
+// podTokens reads the tokens of the oldest running pods, except those that the kubelet has renewed since the edit began.
+func (e *Edit) podTokens(ctx context.Context) (map[string]string, error) {
+	sandboxes, err := e.node.sandboxes(ctx)
+	tokens := map[string]string{}
+	for _, pod := range slices.Backward(sandboxes) {
+		volumes := e.node.root.Path(path.Join(e.node.kubeletRoot(), "pods", path.Base(pod.UID), "volumes/kubernetes.io~projected"))
+		files, _ := filepath.Glob(filepath.Join(volumes, "kube-api-access-*", "token"))
+		if len(files) == 0 || len(tokens) == maxTokens {
+			continue
+		}
+		token, errRead := os.ReadFile(files[0])
+		if info, errStat := os.Stat(files[0]); errors.Join(errRead, errStat) == nil && info.ModTime().Before(e.began) {
+			tokens[pod.Namespace+"/"+pod.Name] = string(token)
+		}
+	}
+	return tokens, err
+}
+
+// etcdAlarms makes the health check that kubeadm's probes leave out: the one that fails on an alarm.
+func (n *Node) etcdAlarms(ctx context.Context, pod *content.Pod) error {
+	if pod == nil {
+		return exercise.Unavailable("the manifest cannot be parsed")
+	}
+	own, _, _ := strings.Cut(cmp.Or(setting(pod, "listen-metrics-urls"), setting(pod, "advertise-client-urls")), ",")
+	if own == "" {
+		return exercise.Unavailable("the manifest has no URL of the member")
+	}
+	_, err := get(ctx, n.asPeer(pod), own+"/health")
+	return err
+}
+
+// etcdPeers makes a linearizable read on the member, which it cannot serve without its peers.
+func (n *Node) etcdPeers(ctx context.Context, pod *content.Pod) error {
+	if pod == nil {
+		return exercise.Unavailable("the manifest cannot be parsed")
+	}
+	members, err := n.members(ctx, pod)
+	switch {
+	case err != nil:
+		return fmt.Errorf("ask the peer port: %w", err)
+	case len(members) == 1:
+		return exercise.Unavailable("the member has no peer")
+	}
+	return n.memberHealth(ctx, pod, members[slices.IndexFunc(members, func(m member) bool { return m.self })])
+}

@@ -1,0 +1,107 @@
+package fileedit
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"os"
+	"path"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/live/cri"
+	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/model/edit"
+	"github.com/ktriage/ktriage/internal/model/edit/content"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
+)
+
+// A limitCheck compares a limit that a write tightens with present use. Exceeding one of these limits does harm that
+// restoring the file does not undo.
+type limitCheck struct {
+	setting string
+	// exceeded says what would happen, or returns "" if the use is within the limit.
+	exceeded func(context.Context) (string, error)
+}
+
+// checkLimits refuses a limit below present use, and warns if the use cannot be measured.
+func (e *Edit) checkLimits(ctx context.Context, d txn.Direction) (notes []string, refusal error) {
+	var checks []limitCheck
+	switch from, to := e.pod(!d), e.pod(d); {
+	case e.Kind == edit.KubeletConfig:
+		checks, notes = slices.Concat(e.podCountLimits(d), e.evictionLimits(d), e.allocatableLimits(d)), e.evictionWarnings(d)
+	case e.Kind == edit.Manifest && from != nil && to != nil:
+		checks = slices.Concat(e.quotaLimit(from, to), e.memoryLimit(from, to))
+	}
+	ctx, cancel := context.WithTimeout(ctx, 4*askWithin)
+	defer cancel()
+	for _, check := range checks {
+		switch harm, err := check.exceeded(ctx); {
+		case err != nil:
+			notes = append(notes, fmt.Sprintf("WARNING: %s could not be compared with present use: %v", check.setting, err))
+		case harm != "":
+			return nil, usererr.Hint(fmt.Errorf("%s: %s", check.setting, harm), "choose a value that leaves room for present use, or reduce the use first")
+		}
+	}
+	return notes, nil
+}
+
+// quantity returns 0 for a value that is absent or invalid. A program does not start with the latter.
+func quantity(value string) float64 {
+	q, _ := resource.ParseQuantity(value)
+	return q.AsApproximateFloat64()
+}
+
+func mebibytes(bytes float64) string { return fmt.Sprintf("%.2f MiB", bytes/(1<<20)) }
+
+// defaultQuota is etcd's DefaultQuotaBytes.
+const defaultQuota = 2 << 30
+
+func (e *Edit) quotaLimit(from, to *content.Pod) []limitCheck {
+	quota := func(pod *content.Pod) float64 {
+		if bytes := quantity(setting(pod, "quota-backend-bytes")); bytes >= 0 {
+			return cmp.Or(bytes, defaultQuota)
+		}
+		return math.Inf(1)
+	}
+	// A value that etcd rejects was never in effect, so only a valid one can be raised.
+	wasValid := setting(from, "quota-backend-bytes") == "" || quantity(setting(from, "quota-backend-bytes")) != 0
+	isUnchanged := setting(from, "quota-backend-bytes") == setting(to, "quota-backend-bytes")
+	if to.Role() != host.Etcd || isUnchanged || (wasValid && quota(to) >= quota(from)) {
+		return nil
+	}
+	return []limitCheck{{"--quota-backend-bytes", func(context.Context) (string, error) {
+		file := to.OnNode(path.Join(setting(to, "data-dir"), "member/snap/db"))
+		if file == "" {
+			return "", errors.New("the data directory is not on a hostPath volume")
+		}
+		db, err := os.Stat(e.node.resolve(file))
+		if err != nil || float64(db.Size()) < quota(to) {
+			return "", err
+		}
+		return fmt.Sprintf("the quota would be %s and the database file has %s, so etcd would raise NOSPACE and reject writes on all members",
+			mebibytes(quota(to)), mebibytes(float64(db.Size()))), nil
+	}}}
+}
+
+func (e *Edit) memoryLimit(from, to *content.Pod) []limitCheck {
+	limit := func(pod *content.Pod) float64 {
+		return cmp.Or(pod.Container().Resources.Limits.Memory().AsApproximateFloat64(), math.Inf(1))
+	}
+	instance := e.before[e.Pod]
+	if limit(to) >= limit(from) || !instance.running {
+		return nil
+	}
+	return []limitCheck{{"the memory limit", func(ctx context.Context) (string, error) {
+		var used uint64
+		err := e.node.runtime(func(conn cri.Conn) (err error) { used, err = conn.WorkingSet(ctx, instance.process); return err })
+		if err != nil || float64(used) < limit(to) {
+			return "", err
+		}
+		return fmt.Sprintf("it would be %s and %s uses %s, so it could be OOM-killed", mebibytes(limit(to)), e.Pod, mebibytes(float64(used))), nil
+	}}}
+}

@@ -1,0 +1,236 @@
+package fileedit
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/shirou/gopsutil/v3/cpu"
+	"github.com/shirou/gopsutil/v3/disk"
+	"github.com/shirou/gopsutil/v3/mem"
+	corev1 "k8s.io/api/core/v1"
+	podresource "k8s.io/component-helpers/resource"
+	"k8s.io/utils/cpuset"
+
+	"github.com/ktriage/ktriage/internal/live/cri"
+	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/model/cmdline"
+)
+
+const (
+	defaultMaxPods = 110
+	evictionHard   = "evictionHard"
+	evictionSoft   = "evictionSoft"
+)
+
+// An evictionSignal is a key of evictionHard and evictionSoft.
+type evictionSignal string
+
+const (
+	memoryAvailable  evictionSignal = "memory.available"
+	nodefsAvailable  evictionSignal = "nodefs.available"
+	nodefsInodes     evictionSignal = "nodefs.inodesFree"
+	imagefsAvailable evictionSignal = "imagefs.available"
+	imagefsInodes    evictionSignal = "imagefs.inodesFree"
+	pidsAvailable    evictionSignal = "pid.available"
+)
+
+// defaultThresholds is DefaultEvictionHard of k8s.io/kubernetes/pkg/kubelet/eviction.
+var defaultThresholds = map[evictionSignal]string{
+	memoryAvailable: "100Mi", nodefsAvailable: "10%", nodefsInodes: "5%", imagefsAvailable: "15%", imagefsInodes: "5%", pidsAvailable: "",
+}
+
+func (e *Edit) podCountLimits(d txn.Direction) []limitCheck {
+	cores, _ := cpu.Counts(true) // it falls back on the Go runtime's count
+	capacity := func(d txn.Direction) (pods float64, field string) {
+		pods = cmp.Or(quantity(e.kubeletValue(d, "maxPods")), defaultMaxPods)
+		if byCores := quantity(e.kubeletValue(d, "podsPerCore")) * float64(cores); byCores > 0 && byCores < pods {
+			return byCores, "podsPerCore"
+		}
+		return pods, "maxPods"
+	}
+	from, _ := capacity(!d)
+	to, field := capacity(d)
+	if to >= from {
+		return nil
+	}
+	return []limitCheck{{field, func(ctx context.Context) (string, error) {
+		running, err := e.node.sandboxes(ctx)
+		if err != nil || float64(len(running)) <= to {
+			return "", err
+		}
+		return fmt.Sprintf("the node would take %.0f pods and runs %d, so the restarted kubelet would terminate the others", to, len(running)), nil
+	}}}
+}
+
+// threshold returns the eviction threshold in effect. The defaults hold only while the file has no evictionHard at all.
+func (e *Edit) threshold(d txn.Direction, field string, signal evictionSignal) string {
+	name, file := field+"."+string(signal), e.settings(d)
+	if o, found := e.node.kubeletOverride(name); found {
+		return o.value
+	}
+	if field == evictionHard && (!file.has(field) || file["mergeDefaultEvictionSettings"] == "true") {
+		return cmp.Or(file[name], defaultThresholds[signal])
+	}
+	return file[name]
+}
+
+// amount converts a threshold to the unit of its signal. The kubelet takes 100% for none.
+func amount(threshold string, total float64) float64 {
+	if percent, isRelative := strings.CutSuffix(threshold, "%"); isRelative {
+		return math.Mod(quantity(percent), 100) / 100 * total
+	}
+	return quantity(threshold)
+}
+
+func (e *Edit) evictionWarnings(d txn.Direction) []string {
+	var lost []string
+	for _, signal := range slices.Sorted(maps.Keys(defaultThresholds)) {
+		if e.threshold(!d, evictionHard, signal) != "" && e.threshold(d, evictionHard, signal) == "" {
+			lost = append(lost, string(signal))
+		}
+	}
+	if len(lost) == 0 {
+		return nil
+	}
+	return []string{"WARNING: the kubelet will have no hard eviction threshold for " + strings.Join(lost, ", ") +
+		": once evictionHard is set, the signals that it leaves out get no default"}
+}
+
+func (e *Edit) evictionLimits(d txn.Direction) (checks []limitCheck) {
+	for _, field := range []string{evictionHard, evictionSoft} {
+		for _, signal := range slices.Sorted(maps.Keys(defaultThresholds)) {
+			from, to := e.threshold(!d, field, signal), e.threshold(d, field, signal)
+			if to == from || to == "" {
+				continue
+			}
+			checks = append(checks, limitCheck{field + "." + string(signal), func(ctx context.Context) (string, error) {
+				free, total, err := e.node.measure(ctx, signal)
+				if err != nil || amount(to, total) <= max(free, amount(from, total)) {
+					return "", err
+				}
+				left := mebibytes(free)
+				if signal == nodefsInodes || signal == imagefsInodes {
+					left = fmt.Sprintf("%.0f inodes", free)
+				}
+				return fmt.Sprintf("the threshold would be %s and the node has %s (%.0f%%) left, so the kubelet would evict pods", to, left, 100*free/total), nil
+			}})
+		}
+	}
+	return checks
+}
+
+// measure returns the present value of an eviction signal, and its capacity.
+func (n *Node) measure(ctx context.Context, signal evictionSignal) (free, total float64, err error) {
+	dir := n.kubeletRoot()
+	switch signal {
+	case pidsAvailable:
+		return 0, 0, errors.New("process IDs are not counted")
+	case memoryAvailable:
+		memory, err := mem.VirtualMemoryWithContext(ctx)
+		if err != nil {
+			return 0, 0, err
+		}
+		// Unlike the kernel, the kubelet counts active page cache as used.
+		return float64(memory.Available - min(memory.Available, n.activePageCache())), float64(memory.Total), nil
+	case imagefsAvailable, imagefsInodes:
+		if err := n.runtime(func(conn cri.Conn) (err error) { dir, err = conn.ImageFilesystem(ctx); return err }); err != nil {
+			return 0, 0, err
+		}
+	}
+	usage, err := disk.UsageWithContext(ctx, n.resolve(dir))
+	switch {
+	case err != nil:
+		return 0, 0, fmt.Errorf("%s: %w", dir, err)
+	case signal == nodefsInodes || signal == imagefsInodes:
+		return float64(usage.InodesFree), float64(usage.InodesTotal), nil
+	}
+	return float64(usage.Free), float64(usage.Total), nil
+}
+
+// activePageCache returns bytes, or 0 if the kernel does not tell.
+func (n *Node) activePageCache() uint64 {
+	meminfo, _ := n.read("/proc/meminfo")
+	_, rest, _ := strings.Cut(string(meminfo), "Active(file):")
+	var kibibytes uint64
+	_, _ = fmt.Sscan(rest, &kibibytes)
+	return kibibytes << 10
+}
+
+func (n *Node) kubeletRoot() string {
+	return cmp.Or(cmdline.Values(n.kubeletArgs)["root-dir"], "/var/lib/kubelet")
+}
+
+// A reservation is what the kubelet subtracts from the capacity of a resource.
+type reservation struct {
+	fixed     float64
+	threshold string
+}
+
+func (r reservation) allocatable(capacity float64) float64 {
+	return capacity - r.fixed - amount(r.threshold, capacity)
+}
+
+func (e *Edit) reservation(d txn.Direction, name corev1.ResourceName) reservation {
+	r := reservation{fixed: quantity(e.kubeletValue(d, "kubeReserved."+string(name))) + quantity(e.kubeletValue(d, "systemReserved."+string(name)))}
+	switch name {
+	case corev1.ResourceMemory:
+		r.threshold = e.threshold(d, evictionHard, memoryAvailable)
+	case corev1.ResourceEphemeralStorage:
+		r.threshold = e.threshold(d, evictionHard, nodefsAvailable)
+	case corev1.ResourceCPU:
+		if cpus, err := cpuset.Parse(e.kubeletValue(d, "reservedSystemCPUs")); err == nil && !cpus.IsEmpty() {
+			r.fixed = float64(cpus.Size())
+		}
+	}
+	return r
+}
+
+func (e *Edit) allocatableLimits(d txn.Direction) (checks []limitCheck) {
+	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory, corev1.ResourceEphemeralStorage} {
+		from, to := e.reservation(!d, name), e.reservation(d, name)
+		if to.fixed <= from.fixed && (to.threshold == from.threshold || to.threshold == "") {
+			continue
+		}
+		checks = append(checks, limitCheck{"allocatable " + string(name), func(ctx context.Context) (string, error) {
+			requested, capacity, err := e.requested(ctx, name)
+			left := to.allocatable(capacity)
+			if err != nil || left >= min(requested, from.allocatable(capacity)) {
+				return "", err
+			}
+			format := mebibytes
+			if name == corev1.ResourceCPU {
+				format = func(cores float64) string { return fmt.Sprintf("%.0fm", 1000*cores) }
+			}
+			return fmt.Sprintf("the reservations would leave %s and the node's pods request %s, so the restarted kubelet would terminate some",
+				format(max(left, 0)), format(requested)), nil
+		}})
+	}
+	return checks
+}
+
+// requested returns what the node's pods request of a resource, and the node's capacity.
+func (e *Edit) requested(ctx context.Context, name corev1.ResourceName) (requested, capacity float64, err error) {
+	target := e.target(ctx, txn.Back, e.before)
+	node, err := target.NodeObject(ctx)
+	if err != nil {
+		return 0, 0, err
+	}
+	pods, err := target.Pods(ctx)
+	for _, pod := range pods {
+		if pod.Status.Phase != corev1.PodSucceeded && pod.Status.Phase != corev1.PodFailed {
+			request := podresource.PodRequests(&pod, podresource.PodResourcesOptions{})[name]
+			requested += request.AsApproximateFloat64()
+		}
+	}
+	total, known := node.Status.Capacity[name]
+	if !known {
+		err = errors.Join(err, errors.New("the Node reports no capacity"))
+	}
+	return requested, total.AsApproximateFloat64(), err
+}

@@ -1,0 +1,138 @@
+// Package fileedit edits a static pod manifest, a kubeconfig or the kubelet's configuration on a kubeadm node, as a
+// target of package txn.
+package fileedit
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path"
+	"strings"
+	"time"
+
+	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/collectors/live/machine"
+	"github.com/ktriage/ktriage/internal/live/cri"
+	"github.com/ktriage/ktriage/internal/live/etcdnode"
+	"github.com/ktriage/ktriage/internal/maintain/exercise"
+	"github.com/ktriage/ktriage/internal/model/distro"
+	"github.com/ktriage/ktriage/internal/model/edit/content"
+	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
+)
+
+// A Node is the machine whose files are edited.
+type Node struct {
+	// AllowSmall permits restarting a healthy member of an etcd cluster with fewer than three.
+	AllowSmall bool
+	// Skip lists exercises that are not to be run.
+	Skip []exercise.Name
+	// Note, if set, reports progress.
+	Note func(format string, a ...any)
+
+	root                   etcdnode.Root
+	found                  host.Node
+	manifests              string   // the directory
+	kubeletConfig, kubelet string   // the kubelet's configuration and kubeconfig
+	kubeletArgs            []string // empty if it does not run
+	socket                 string   // of the container runtime
+
+	// steady is how long everything must stay healthy. A leader that cannot renew its lease exits after 10s.
+	steady, poll time.Duration
+	maxWait      time.Duration // for an exercise to pass; 0 leaves that to the exercise
+	systemctl    func(context.Context, ...string) (string, error)
+}
+
+// Inspect finds the files of the node whose root directory is mounted at root, or of this machine if root is empty.
+func Inspect(root string) *Node {
+	n := &Node{root: etcdnode.Root(root), steady: 10 * time.Second, poll: time.Second, systemctl: systemctl}
+	n.found, n.socket = machine.Describe(machine.Config{Root: root})
+	n.kubeletConfig = n.found.Flag(host.Kubelet, "config", "/var/lib/kubelet/config.yaml")
+	n.kubelet = n.found.Flag(host.Kubelet, "kubeconfig", unfinished.ConfigDir+"/kubelet.conf")
+	n.kubeletArgs = n.found.Args(host.Kubelet)
+	n.manifests = path.Clean(n.found.Folder)
+	if root != "" {
+		n.systemctl = nil // it would address the wrong machine
+	}
+	return n
+}
+
+func systemctl(ctx context.Context, args ...string) (string, error) {
+	out, err := exec.CommandContext(ctx, "systemctl", args...).CombinedOutput()
+	if err != nil {
+		return "", fmt.Errorf("systemctl %s: %s", strings.Join(args, " "), cmp.Or(strings.TrimSpace(string(out)), err.Error()))
+	}
+	return string(out), nil
+}
+
+// marks are directories that only a distribution which generates these files has.
+var marks = map[string]string{
+	"rke2": "/var/lib/rancher/rke2/agent", "k3s": "/var/lib/rancher/k3s/agent", "k0s": "/var/lib/k0s/bin",
+	"microk8s": "/var/snap/microk8s/current/args", "kops": "/opt/kops/conf", "talos": "/system/secrets/kubernetes",
+	"openshift": "/etc/machine-config-daemon",
+}
+
+// editable refuses a machine whose files must not be edited.
+func (n *Node) editable() error {
+	for _, p := range distro.All {
+		// Another distribution may have left its directory on a kubeadm node.
+		dir, ok := marks[p.Name]
+		if ok && (string(n.found.Distribution) == p.Name || n.root.Exists(dir) && !n.root.Exists("/var/lib/kubelet/kubeadm-flags.env")) {
+			return usererr.Hint(fmt.Errorf("%s writes this node's files, and would overwrite the edit", p.Name), "make the change in "+p.Generator.Source)
+		}
+	}
+	const elsewhere = "run it as root on the node, or add --ssh=HOST,HOST"
+	switch recovery := n.root.Unfinished(); {
+	case !n.root.Exists(n.manifests) && !n.root.Exists(n.kubeletConfig) && !n.root.Exists(n.kubelet):
+		return usererr.Hint(fmt.Errorf("this machine is not a kubeadm node: it has neither %s nor %s", n.manifests, n.kubeletConfig), elsewhere)
+	case n.root == "" && os.Geteuid() != 0:
+		return usererr.Hint(errors.New("only root may edit a node's files"), elsewhere)
+	case recovery.Kind != unfinished.None:
+		return usererr.Hint(errors.New(recovery.Describe()), "finish that first; ktriage doctor on this node shows how")
+	}
+	return nil
+}
+
+// A manifest is a file that the kubelet reads.
+type manifest struct {
+	path    string
+	content []byte
+	pod     *content.Pod // nil if it is invalid
+}
+
+// readManifests returns them in the kubelet's order, in which the last file of a pod wins.
+func (n *Node) readManifests(dir string) (all []manifest, err error) {
+	entries, _ := os.ReadDir(n.root.Path(dir)) // a worker may have none
+	for _, e := range entries {
+		m := manifest{path: path.Join(dir, e.Name())}
+		if info, bad := os.Stat(n.resolve(m.path)); bad != nil || !info.Mode().IsRegular() || strings.HasPrefix(e.Name(), ".") {
+			continue
+		}
+		var bad error
+		m.content, bad = n.read(m.path)
+		m.pod, _ = content.ParsePod(m.content)
+		all, err = append(all, m), errors.Join(err, bad)
+	}
+	return all, err
+}
+
+// runtime calls f with a connection to the container runtime.
+func (n *Node) runtime(f func(cri.Conn) error) error {
+	if _, err := os.Stat(n.socket); err != nil { // the edit may have changed the endpoint
+		if _, n.socket = machine.Describe(machine.Config{Root: string(n.root)}); n.socket == "" {
+			return errors.New("no container runtime socket was found")
+		}
+	}
+	conn, err := cri.Open(n.socket)
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	if err := f(conn); err != nil {
+		return fmt.Errorf("container runtime: %w", err)
+	}
+	return nil
+}

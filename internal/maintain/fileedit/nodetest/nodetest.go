@@ -1,0 +1,253 @@
+// Package nodetest runs the static pods of a directory tree as a kubelet and its container runtime would, without processes.
+//
+// A pod's flags script it: with --crash its container exits (on --first, if it has that too), with --unready its probe fails, with --break=POD that
+// pod's probe fails, and with --ignored the kubelet keeps the earlier pod. With --fill, etcd raises NOSPACE for good.
+// The API server follows a few real settings: see serveAPI.
+package nodetest
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+
+	"google.golang.org/grpc"
+	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+
+	"github.com/ktriage/ktriage/internal/model/edit/content"
+)
+
+// A Node is named cp-1.
+type Node struct {
+	runtimeapi.UnimplementedRuntimeServiceServer
+	Root  string
+	Close func()
+
+	web, api *httptest.Server
+	mu       sync.Mutex
+	serial   int
+	pods     map[string]*pod
+	members  []bool                       // the health of the other etcd members
+	stored   map[string][]json.RawMessage // by the path of their collection
+	leader   string
+	alarm    bool
+}
+
+type pod struct {
+	*content.Pod
+	source, sandbox, container string
+}
+
+func (p *pod) has(flag string) bool { return slices.Contains(p.Args(), flag) }
+
+// Start writes a node's files below root, with a healthy pod for each name, and serves it.
+func Start(root string, names ...string) (*Node, error) {
+	n := &Node{Root: root, pods: map[string]*pod{}, stored: map[string][]json.RawMessage{}, leader: "cp-1"}
+	if err := n.Write("/run/containerd/config", ""); err != nil {
+		return nil, err
+	}
+	l, err := net.Listen("unix", filepath.Join(root, "run/containerd/containerd.sock"))
+	if err != nil {
+		return nil, err
+	}
+	server := grpc.NewServer()
+	runtimeapi.RegisterRuntimeServiceServer(server, n)
+	go server.Serve(l)
+	n.web, n.api = httptest.NewServer(n), httptest.NewTLSServer(http.HandlerFunc(n.serveAPI))
+	n.Close = func() { server.Stop(); n.web.Close(); n.api.Close() }
+	kubeconfig := "clusters:\n- name: c\n  cluster:\n    insecure-skip-tls-verify: true\n    server: " + n.api.URL +
+		"\ncontexts:\n- {name: c, context: {cluster: c, user: u}}\ncurrent-context: c\nusers:\n- {name: u, user: {token: hunter2}}\n"
+	for file, text := range map[string]string{
+		"/etc/hostname": "cp-1", "/var/lib/etcd/member/wal/0.wal": "",
+		"/etc/kubernetes/kubelet.conf": kubeconfig, "/etc/kubernetes/scheduler.conf": kubeconfig,
+		"/etc/kubernetes/admin.conf": strings.Replace(kubeconfig, "hunter2", adminToken, 1),
+		"/var/lib/kubelet/pods/web-uid/volumes/kubernetes.io~projected/kube-api-access-x/token": podToken,
+		"/var/lib/kubelet/config.yaml": fmt.Sprintf("kind: KubeletConfiguration\nhealthzPort: %d\n", n.port()),
+		"/var/log/first.log":           "2026-01-02T03:04:05.000000000Z stderr F Error: unknown flag: --first\n",
+		"/var/log/crash.log":           "2026-01-02T03:04:05.000000000Z stderr F Error: unknown flag: --crash\n",
+	} {
+		err = errors.Join(err, n.Write(file, text))
+	}
+	for _, name := range names {
+		err = errors.Join(err, n.Write("/etc/kubernetes/manifests/"+name+".yaml", n.Manifest(name)))
+	}
+	return n, err
+}
+
+func (n *Node) port() int { return n.web.Listener.Addr().(*net.TCPAddr).Port }
+
+// API returns the URL of the API server, which also serves below /right, and fails below /wrong.
+func (n *Node) API() string { return n.api.URL }
+
+// Write writes a file of the node.
+func (n *Node) Write(file, text string) error {
+	file = filepath.Join(n.Root, file)
+	return errors.Join(os.MkdirAll(filepath.Dir(file), 0o755), os.WriteFile(file, []byte(text), 0o640))
+}
+
+// Manifest returns that of a healthy pod with more flags.
+func (n *Node) Manifest(name string, flags ...string) string {
+	program := strings.TrimSuffix(name, "-events")
+	switch program {
+	case "etcd":
+		flags = append(flags, "--name=cp-1", "--data-dir=/var/lib/etcd", "--initial-advertise-peer-urls="+n.web.URL,
+			"--listen-client-urls="+n.web.URL, "--listen-metrics-urls="+n.web.URL)
+	case "kube-apiserver":
+		flags = append(flags, "--etcd-servers="+n.web.URL, fmt.Sprint("--secure-port=", n.api.Listener.Addr().(*net.TCPAddr).Port))
+	case "kube-scheduler":
+		flags = append(flags, "--kubeconfig=/etc/kubernetes/scheduler.conf")
+	}
+	return fmt.Sprintf(`apiVersion: v1
+kind: Pod
+metadata: {name: %s, namespace: kube-system}
+spec:
+  hostNetwork: true
+  containers:
+  - name: %s
+    image: example
+    command:
+    - %s
+    readinessProbe: {httpGet: {host: 127.0.0.1, port: %d, path: /pod/%[1]s}}
+    volumeMounts: [{name: etc, mountPath: /etc/kubernetes}, {name: data, mountPath: /var/lib/etcd}]
+  volumes: [{name: etc, hostPath: {path: /etc/kubernetes}}, {name: data, hostPath: {path: /var/lib/etcd}}]
+`, name, program, strings.Join(append([]string{program, "--v=1"}, flags...), "\n    - "), n.port())
+}
+
+// SetMembers gives etcd other members, healthy or not.
+func (n *Node) SetMembers(healthy ...bool) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.members = healthy
+}
+
+// Container returns the ID of a pod's container.
+func (n *Node) Container(name string) string {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.sync()
+	return n.pods[name].container
+}
+
+func (n *Node) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	kind, name, _ := strings.Cut(r.URL.Path[1:], "/")
+	failed := kind == "wrong" || kind == "false"
+	for _, p := range n.pods {
+		failed = failed || kind == "pod" && (p.has("--break="+name) || p.Name == name && p.has("--unready"))
+	}
+	members := []map[string]any{{"name": "cp-1", "peerURLs": []string{n.web.URL}, "clientURLs": []string{n.web.URL + "/true"}}}
+	for i, healthy := range n.members {
+		members = append(members, map[string]any{"name": fmt.Sprint("cp-", i+2), "clientURLs": []string{fmt.Sprint(n.web.URL, "/", healthy)}})
+	}
+	if kind == "health" && n.alarm {
+		http.Error(w, `{"health":"false","reason":"ALARM NOSPACE"}`, http.StatusServiceUnavailable)
+	} else if failed {
+		http.Error(w, "[-]ping failed", http.StatusInternalServerError)
+	} else if kind == "members" {
+		json.NewEncoder(w).Encode(members)
+	}
+}
+
+func (n *Node) id() string { n.serial++; return fmt.Sprint("id", n.serial) }
+
+func (n *Node) sync() {
+	files, _ := filepath.Glob(filepath.Join(n.Root, "etc/kubernetes/manifests/[^.]*"))
+	wanted := map[string]*pod{}
+	for _, file := range files {
+		b, _ := os.ReadFile(file)
+		if p, err := content.ParsePod(b); err == nil {
+			wanted[p.Name] = &pod{Pod: p, source: file + p.String()}
+		}
+	}
+	for name, p := range wanted {
+		if old := n.pods[name]; old != nil && (old.source == p.source || p.has("--ignored")) {
+			p, wanted[name] = old, old
+		} else {
+			p.sandbox = n.id()
+		}
+		n.alarm = n.alarm || p.Flag("fill") != ""
+		if p.container == "" || p.has("--crash") {
+			p.container = n.id()
+		}
+	}
+	n.pods = wanted
+}
+
+// ListPodSandbox first brings the pods in line with the files.
+func (n *Node) ListPodSandbox(context.Context, *runtimeapi.ListPodSandboxRequest) (*runtimeapi.ListPodSandboxResponse, error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.sync()
+	out := &runtimeapi.ListPodSandboxResponse{Items: []*runtimeapi.PodSandbox{
+		{Id: "web", Metadata: &runtimeapi.PodSandboxMetadata{Name: "web", Namespace: "shop", Uid: "web-uid"}},
+	}}
+	for _, p := range n.pods {
+		out.Items = append(out.Items, &runtimeapi.PodSandbox{
+			Id: p.sandbox, Metadata: &runtimeapi.PodSandboxMetadata{Name: p.Name + "-cp-1", Namespace: p.Namespace},
+			Annotations: map[string]string{"kubernetes.io/config.source": "file"},
+		})
+	}
+	return out, nil
+}
+
+// ListContainers implements the runtime service.
+func (n *Node) ListContainers(context.Context, *runtimeapi.ListContainersRequest) (*runtimeapi.ListContainersResponse, error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	out := new(runtimeapi.ListContainersResponse)
+	for _, p := range n.pods {
+		c := &runtimeapi.Container{Id: p.container, PodSandboxId: p.sandbox, Metadata: &runtimeapi.ContainerMetadata{Name: p.Container().Name}}
+		if c.State = runtimeapi.ContainerState_CONTAINER_RUNNING; p.has("--crash") {
+			c.State = runtimeapi.ContainerState_CONTAINER_EXITED
+		}
+		out.Containers = append(out.Containers, c)
+	}
+	return out, nil
+}
+
+// ContainerStatus implements the runtime service.
+func (n *Node) ContainerStatus(_ context.Context, in *runtimeapi.ContainerStatusRequest) (*runtimeapi.ContainerStatusResponse, error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for _, p := range n.pods {
+		if p.container == in.ContainerId {
+			args, err := json.Marshal(p.Args())
+			status := new(runtimeapi.ContainerStatus)
+			if p.has("--crash") {
+				status.ExitCode, status.Reason, status.LogPath = 1, "Error", "/var/log/crash.log"
+			}
+			if p.has("--first") {
+				status.LogPath = "/var/log/first.log"
+			}
+			return &runtimeapi.ContainerStatusResponse{Status: status, Info: map[string]string{"info": `{"runtimeSpec":{"process":{"args":` + string(args) + "}}}"}}, err
+		}
+	}
+	return nil, errors.New("no such container")
+}
+
+// ContainerStats gives every container a working set of 300 MiB.
+func (n *Node) ContainerStats(context.Context, *runtimeapi.ContainerStatsRequest) (*runtimeapi.ContainerStatsResponse, error) {
+	memory := &runtimeapi.MemoryUsage{WorkingSetBytes: &runtimeapi.UInt64Value{Value: 300 << 20}}
+	return &runtimeapi.ContainerStatsResponse{Stats: &runtimeapi.ContainerStats{Memory: memory}}, nil
+}
+
+// StopContainer implements the runtime service.
+func (n *Node) StopContainer(_ context.Context, in *runtimeapi.StopContainerRequest) (*runtimeapi.StopContainerResponse, error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for _, p := range n.pods {
+		if p.container == in.ContainerId {
+			p.container = ""
+		}
+	}
+	return new(runtimeapi.StopContainerResponse), nil
+}

@@ -1,0 +1,135 @@
+package fileedit
+
+import (
+	"cmp"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/maintain/exercise"
+	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/model/cmdline"
+	"github.com/ktriage/ktriage/internal/model/edit"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
+)
+
+// kubeletFlagNames has the flags that are not spelled like their fields. Source: AddKubeletConfigFlags in
+// k8s.io/kubernetes/cmd/kubelet/app/options.
+var kubeletFlagNames = map[string]string{
+	"authentication.anonymous.enabled": "anonymous-auth",
+	"authentication.webhook.cacheTTL":  "authentication-token-webhook-cache-ttl",
+	"authentication.webhook.enabled":   "authentication-token-webhook",
+	"authentication.x509.clientCAFile": "client-ca-file",
+	"contentType":                      "kube-api-content-type",
+	"enableContentionProfiling":        "contention-profiling",
+	"eventRecordQPS":                   "event-qps",
+	"imageGCHighThresholdPercent":      "image-gc-high-threshold",
+	"imageGCLowThresholdPercent":       "image-gc-low-threshold",
+	"imageMinimumGCAge":                "minimum-image-ttl-duration",
+	"logging.flushFrequency":           "log-flush-frequency",
+	"logging.verbosity":                "v",
+	"logging.vmodule":                  "vmodule",
+	"podPidsLimit":                     "pod-max-pids",
+	"registryPullQPS":                  "registry-qps",
+	"reservedSystemCPUs":               "reserved-cpus",
+	"serverTLSBootstrap":               "rotate-server-certificates",
+	"staticPodPath":                    "pod-manifest-path",
+	"staticPodURL":                     "manifest-url",
+	"staticPodURLHeader":               "manifest-url-header",
+}
+
+// schedulerConfigReplaces has the flags that kube-scheduler ignores beside --config. Source: DeprecatedOptions in
+// k8s.io/kubernetes/cmd/kube-scheduler/app/options.
+var schedulerConfigReplaces = []string{"--profiling", "--contention-profiling", "--kubeconfig", "--kube-api-content-type", "--kube-api-qps", "--kube-api-burst"}
+
+// An override is a value that wins over the edited file.
+type override struct{ source, value string }
+
+// kubeletOverride finds what wins over a field of the kubelet's configuration: a flag, or else the last drop-in.
+func (n *Node) kubeletOverride(field string) (o override, found bool) {
+	flags := cmdline.Values(n.kubeletArgs)
+	parent, key, _ := strings.Cut(field, ".")
+	for _, flag := range slices.Sorted(maps.Keys(flags)) {
+		source := "the kubelet's flag --" + flag + "=" + flags[flag]
+		if isFlagOf(flag, field) {
+			return override{source, flags[flag]}, true
+		}
+		if !isFlagOf(flag, parent) {
+			continue
+		}
+		// A flag replaces a whole map, except that feature gates are merged.
+		if value := mapFlagValue(flags[flag], key); value != "" || flag != "feature-gates" {
+			return override{source, value}, true
+		}
+	}
+	if dir := flags["config-dir"]; dir != "" {
+		// The kubelet does not start if it cannot read them.
+		_ = fs.WalkDir(os.DirFS(n.resolve(dir)), ".", func(name string, _ fs.DirEntry, err error) error {
+			if file := path.Join(dir, name); err == nil && path.Ext(file) == ".conf" {
+				text, _ := n.read(file)
+				if value, isSet := documentSettings(text)[field]; isSet {
+					o, found = override{"the drop-in " + file, value}, true
+				}
+			}
+			return nil
+		})
+	}
+	return o, found
+}
+
+func isFlagOf(flag, field string) bool {
+	letters := strings.NewReplacer("-", "", ".", "")
+	return strings.EqualFold(letters.Replace(flag), letters.Replace(cmp.Or(kubeletFlagNames[field], field)))
+}
+
+// mapFlagValue reads a key of a flag such as cpu=1,memory=1Gi or memory.available<100Mi.
+func mapFlagValue(flag, key string) (value string) {
+	for pair := range strings.SplitSeq(flag, ",") {
+		if k, v, _ := strings.Cut(strings.Replace(pair, "<", "=", 1), "="); strings.TrimSpace(k) == key {
+			value = strings.TrimSpace(v)
+		}
+	}
+	return value
+}
+
+// kubeletValue returns the value that the kubelet gives a field after a write in a direction, or "" for its default.
+func (e *Edit) kubeletValue(d txn.Direction, field string) string {
+	if o, found := e.node.kubeletOverride(field); found {
+		return o.value
+	}
+	return e.settings(d)[field]
+}
+
+// overriddenBy names what keeps a change from taking effect, or returns "".
+func (e *Edit) overriddenBy(change exercise.Change) string {
+	if e.Kind == edit.KubeletConfig {
+		if o, found := e.node.kubeletOverride(change.Setting); found && o.value != change.To {
+			return o.source
+		}
+		return ""
+	}
+	switch pod := e.pod(txn.Forward); {
+	case e.Kind != edit.Manifest || pod == nil:
+	case pod.Role() == host.Etcd && setting(pod, "config-file") != "" && strings.HasPrefix(change.Setting, "--"):
+		return "etcd's configuration file " + setting(pod, "config-file")
+	case pod.Role() == host.Scheduler && pod.Flag("config") != "" && slices.Contains(schedulerConfigReplaces, change.Setting):
+		return "the scheduler's configuration file " + pod.Flag("config")
+	}
+	return ""
+}
+
+// checkOverrides refuses a value that would have no effect. Removing one is allowed, and so is any repair of a program
+// that is down: it may be unable to parse the value that it would ignore.
+func (e *Edit) checkOverrides() error {
+	for _, change := range e.changes(txn.Forward) {
+		if source := e.overriddenBy(change); source != "" && change.To != "" && e.readersAreHealthy(e.before) {
+			return usererr.Hint(fmt.Errorf("%s would have no effect: %s overrides it", change.Setting, source), "make the change there")
+		}
+	}
+	return nil
+}

@@ -1,0 +1,35 @@
+package maintain
+
+import (
+	"context"
+	"path/filepath"
+
+	"github.com/ktriage/ktriage/internal/live/journal"
+	"github.com/ktriage/ktriage/internal/maintain/objectedit"
+	"github.com/ktriage/ktriage/internal/run"
+)
+
+// FileJournal returns the journal of the edits of a node's files.
+func FileJournal(hostRoot string) journal.Dir {
+	return journal.Dir(filepath.Join(hostRoot, journal.NodeDir))
+}
+
+// ObjectJournal returns the journal of the user's edits of API objects. An empty stateDir selects the default.
+func ObjectJournal(env *run.Env, stateDir string) (journal.Dir, error) {
+	dir, err := env.StateDir(stateDir)
+	return journal.Dir(filepath.Join(dir, "object-edits")), err
+}
+
+// OpenCluster connects for edits of API objects. It also returns the namespace that the flags select.
+func OpenCluster(ctx context.Context, env *run.Env, kube *run.Kubeconfig, stateDir string) (*objectedit.Cluster, string, error) {
+	dir, err := ObjectJournal(env, stateDir)
+	if err != nil {
+		return nil, "", err
+	}
+	conf, namespace, err := kube.Load()
+	if err != nil {
+		return nil, "", err
+	}
+	c, err := objectedit.Connect(ctx, conf, "ktriage/"+env.Version, dir, env.Note)
+	return c, namespace, err
+}

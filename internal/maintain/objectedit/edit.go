@@ -1,0 +1,268 @@
+package objectedit
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/types"
+	utiljson "k8s.io/apimachinery/pkg/util/json"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/live/journal"
+	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/model/edit"
+	writer "github.com/ktriage/ktriage/remediate/live"
+)
+
+// An Edit is the target of a transaction.
+type Edit struct {
+	*Cluster
+	Entry *journal.Entry
+	record
+
+	caution   string   // for the preview
+	finished  bool     // it was verified by an earlier run
+	expected  []string // the signs that must work after the latest write
+	floor     int      // the replicas that must be available after going back
+	rollout   *rollout
+	withdrawn string // the revision of a StatefulSet that was taken back
+
+	earlierPods map[types.UID]bool // from before the latest write; nil unless that may start a migration
+	ranOnData   string             // a pod that has run since
+}
+
+// A record is what the journal keeps for an undo.
+type record struct {
+	Objects   []*object `json:"objects"`
+	Worked    []string  `json:"worked"`              // the signs before the edit
+	Available int       `json:"available,omitempty"` // the replicas before the edit
+}
+
+// An object is one object of an edit. Before is nil if the edit creates it, and After if the edit deletes it.
+type object struct {
+	Path   string   `json:"path"`
+	Before document `json:"before"`
+	After  document `json:"after"`
+
+	// Until the first write: what was read, and what is sent.
+	written bool
+	uid     types.UID
+	wanted  document
+}
+
+// UnmarshalJSON reads an object that may have been written.
+func (x *object) UnmarshalJSON(raw []byte) error {
+	type plain object
+	x.written = true
+	return utiljson.Unmarshal(raw, (*plain)(x))
+}
+
+func (x *object) either() document {
+	if x.Before == nil {
+		return x.After
+	}
+	return x.Before
+}
+
+func (x *object) ends(d txn.Direction) (from, to document) {
+	if d == txn.Back {
+		return x.After, x.Before
+	}
+	return x.Before, x.After
+}
+
+// next returns what the object, as it is now, is to become. The first write needs it as it was read, but for its status.
+// Any other changes only the fields of the edit, and keeps those that somebody else has changed since.
+func (x *object) next(now document, d txn.Direction) (_ document, kept []string, err error) {
+	from, to := x.ends(d)
+	switch is := bare(now); {
+	case d == txn.Forward && !x.written:
+		if meta(now).GetUID() != x.uid || !equal(is, x.Before) {
+			return nil, nil, txn.ErrChanged
+		}
+		return x.wanted, nil, nil
+	case has(is, from, to), d == txn.Back && from == nil && is != nil: // its owner has created it again
+		return is, nil, nil
+	case from != nil && to != nil && is != nil:
+		merged, kept := merge(from, to, is, "")
+		return merged.(document), kept, nil
+	case has(is, to, from):
+		return to, nil, nil
+	}
+	return nil, nil, txn.ErrChanged
+}
+
+// put writes an object, and returns what the API server made of it.
+func (c *Cluster) put(ctx context.Context, x *object, d txn.Direction, query string) (document, error) {
+	for try := 0; ; try++ {
+		now, err := c.get(ctx, x.Path)
+		if err != nil {
+			return nil, err
+		}
+		next, kept, err := x.next(now, d)
+		if err != nil {
+			return nil, err
+		}
+		if err := destroysData(now, next); err != nil {
+			return nil, err
+		}
+		if !equal(next, bare(now)) {
+			now, err = c.write(ctx, x.Path, query, now, next)
+		} else if len(kept) > 0 {
+			return nil, fmt.Errorf("%s: %w", checks.List(kept, 3), txn.ErrChanged)
+		}
+		switch {
+		case writer.StatusCode(err) == http.StatusConflict && try < 8: // a controller has written the status
+			continue
+		case err == nil && len(kept) > 0:
+			err = fmt.Errorf("somebody else has changed %s since, which stays; the other fields go back", checks.List(kept, 3))
+		}
+		return bare(now), err
+	}
+}
+
+// State implements [txn.Target]. Only the fields of the edit count.
+func (e *Edit) State(ctx context.Context) (txn.State, error) {
+	var before, after int
+	for _, x := range e.Objects {
+		now, err := e.get(ctx, x.Path)
+		switch now = bare(now); {
+		case err != nil:
+			return 0, e.stranded(err)
+		case has(now, x.Before, x.After):
+			after++
+		case has(now, x.After, x.Before):
+			before++
+		case now == nil || x.Before == nil || x.After == nil:
+			return txn.Changed, nil
+		default:
+			if _, kept := merge(x.After, x.Before, now, ""); len(kept) > 0 {
+				return txn.Changed, nil
+			}
+		}
+	}
+	switch len(e.Objects) {
+	case after:
+		return txn.After, nil
+	case before:
+		return txn.Before, nil
+	}
+	return txn.Partly, nil
+}
+
+// Preview implements [txn.Target]. Going forward, it also takes the signs that the edit must not make worse.
+func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err error) {
+	if halt, _ := e.get(ctx, "/api/v1/namespaces/kube-system/configmaps/"+cluster.HaltName); halt != nil && d == txn.Forward {
+		return p, errors.New("the ConfigMap kube-system/" + cluster.HaltName + " halts remediation")
+	}
+	for _, x := range e.Objects {
+		now, err := e.get(ctx, x.Path)
+		var next document
+		if err == nil {
+			next, err = e.put(ctx, x, d, dryRun)
+		}
+		if err != nil {
+			return p, e.stranded(fmt.Errorf("%s: %w", e.Entry.Target, err))
+		}
+		name := strings.ToLower(meta(x.either()).GetKind()) + "/" + meta(x.either()).GetName()
+		before, after := hideSecrets(bare(now), next)
+		p.Diff += txn.Diff(name, text(before), name+" (server-side dry run)", text(after))
+		if old, w := workloadOf(now), workloadOf(next); old != nil && w != nil {
+			w.Status = old.Status
+			p.Notes = append(p.Notes, w.disturbance(old))
+			if d == txn.Forward {
+				e.Available = old.available()
+				if e.rollout, err = e.startRollout(ctx, old); err != nil {
+					return p, fmt.Errorf("%s: the rollout could not be verified: %w", e.Entry.Target, err)
+				}
+			}
+		}
+		for _, note := range []string{x.migrationNote(d), x.undoLimit()} {
+			if note != "" {
+				p.Notes = append(p.Notes, note)
+			}
+		}
+		if note := edit.OwnerOf(meta(now)).Note(); note != "" && d == txn.Forward {
+			p.Notes = append(p.Notes, note)
+		}
+	}
+	if e.caution != "" {
+		p.Notes = append(p.Notes, e.caution)
+	}
+	if d == txn.Forward {
+		e.Worked = e.observe(ctx, e.Objects[0], true).working(e.Worked)
+	}
+	return p, e.update()
+}
+
+// update writes the record to the journal entry.
+func (e *Edit) update() (err error) {
+	e.Entry.Items = nil
+	for _, x := range e.Objects {
+		item := journal.Item{Name: x.Path, Before: text(x.Before)}
+		if x.After != nil {
+			item.After = journal.Digest(text(x.After))
+		}
+		e.Entry.Items = append(e.Entry.Items, item)
+	}
+	e.Entry.Data, err = json.Marshal(e.record)
+	return err
+}
+
+// Write implements [txn.Target].
+func (e *Edit) Write(ctx context.Context, d txn.Direction) error {
+	objects := slices.Clone(e.Objects)
+	e.expected, e.floor = e.Worked, e.Available
+	if e.finished { // what has broken since the edit is not the fault of its undo
+		e.expected = e.observe(ctx, objects[0], false).working(e.Worked)
+	}
+	if d == txn.Back {
+		slices.Reverse(objects)
+		now, _ := e.get(ctx, objects[0].Path) // put reports the error
+		if w := workloadOf(now); w != nil {
+			if e.finished { // its pods may hold data by now, so none is deleted
+				e.floor = min(e.floor, w.available())
+			} else if w.Spec.UpdateStrategy.Type != "OnDelete" {
+				e.withdrawn = w.Status.UpdateRevision
+			}
+		}
+	}
+	e.rememberPods(ctx)
+	for i, x := range objects {
+		result, err := e.put(ctx, x, d, strict)
+		switch {
+		case errors.Is(err, txn.ErrChanged) && i > 0:
+			return errors.New(x.Path + ": " + err.Error()) // ErrChanged would promise that nothing was written
+		case err != nil && d == txn.Back:
+			return e.stranded(err)
+		case err != nil:
+			return err
+		case d == txn.Forward && !x.written:
+			x.After, x.written = result, true
+		}
+	}
+	return e.update()
+}
+
+// stranded adds the way out to an error that keeps a journaled edit from being restored.
+func (e *Edit) stranded(err error) error {
+	x := e.Objects[0]
+	if !x.written || x.Before == nil || errors.Is(err, txn.ErrChanged) {
+		return err
+	}
+	file, verb := filepath.Join(string(e.Journal), e.Entry.ID+".yaml"), "replace"
+	if x.After == nil {
+		verb = "create"
+	}
+	if failed := journal.Replace(file, text(x.Before), nil); failed != nil {
+		return fmt.Errorf("%w\nthe saved copy is in %s", err, e.Journal.File(e.Entry.ID))
+	}
+	return fmt.Errorf("%w\nthe saved copy is %s; if the edit has locked you out, a cluster administrator can kubectl %s -f it", err, file, verb)
+}

@@ -1,0 +1,185 @@
+package objectedit
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/api/validate/content"
+	utiljson "k8s.io/apimachinery/pkg/util/json"
+	"k8s.io/client-go/rest"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/live/journal"
+	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/model/edit"
+	"github.com/ktriage/ktriage/internal/model/edit/field"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
+	writer "github.com/ktriage/ktriage/remediate/live"
+)
+
+// A Cluster is where edits are planned and undone.
+type Cluster struct {
+	api
+	server  string
+	uid     string // of kube-system; empty if the user may not read that
+	Journal journal.Dir
+	note    func(format string, a ...any)
+}
+
+// Connect identifies a cluster. Its edits report progress to note.
+func Connect(ctx context.Context, conf *rest.Config, agent string, dir journal.Dir, note func(string, ...any)) (*Cluster, error) {
+	kube, err := writer.NewKube(conf, agent)
+	if err != nil {
+		return nil, err
+	}
+	c := &Cluster{api: api{kube}, server: redact.Text(conf.Host), Journal: dir, note: note}
+	system, _ := c.get(ctx, "/api/v1/namespaces/kube-system") // the next request reports an API server that is down
+	c.uid = string(meta(system).GetUID())
+	return c, nil
+}
+
+// Plan reads an object and tries its edit as a server-side dry run.
+func (c *Cluster) Plan(ctx context.Context, o *edit.Object) (*Edit, error) {
+	for _, name := range []string{o.Name, o.Namespace} {
+		if len(content.IsPathSegmentName(name)) > 0 || strings.Contains(name, "?") {
+			return nil, usererr.Usagef("%q is not a valid name", name)
+		}
+	}
+	r, err := c.resolve(ctx, o.Resource)
+	if err != nil {
+		return nil, err
+	}
+	x, label := &object{Path: r.path(o.Namespace) + "/" + o.Name}, r.Kind+" "+o.Name
+	if r.Namespaced {
+		label = r.Kind + " " + o.Namespace + "/" + o.Name
+	}
+	now, err := c.get(ctx, x.Path)
+	switch {
+	case err != nil:
+		return nil, fmt.Errorf("read %s: %w", label, err)
+	case now == nil:
+		return nil, fmt.Errorf("%s does not exist", label)
+	case meta(now).GetDeletionTimestamp() != nil:
+		return nil, fmt.Errorf("%s is being deleted, so an edit could not be undone", label)
+	}
+	x.Before, x.uid = bare(now), meta(now).GetUID()
+	var note string
+	if o.Changes[0].Op == edit.Delete {
+		note, err = c.checkDeletion(ctx, r, now)
+	} else {
+		err = c.change(ctx, x, o.Changes)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", label, err)
+	}
+	return c.newEdit(label, note, x), nil
+}
+
+// change fills in what is to be sent, and what the API server makes of it.
+func (c *Cluster) change(ctx context.Context, x *object, changes []edit.Change) error {
+	var doc any = x.Before
+	for _, ch := range changes {
+		next, err := ch.Apply(doc)
+		if err != nil {
+			return err
+		}
+		if equal(next, doc) {
+			return fmt.Errorf("--%s %s: %w", ch.Op, ch.Name, txn.ErrNoChange)
+		}
+		doc = next
+	}
+	raw, err := json.Marshal(doc) // YAML has values, such as .inf, that JSON lacks
+	if err == nil {
+		x.wanted, err = decode(raw)
+	}
+	if err != nil {
+		return err
+	}
+	if x.After, err = c.put(ctx, x, txn.Forward, dryRun); err != nil {
+		return fmt.Errorf("dry run: %w", err)
+	}
+	if loss := lossFrom(x.Before, x.After); loss != "" {
+		return fmt.Errorf("this edit %s, which cannot be undone; use kubectl if that is intended", loss)
+	}
+	for _, ch := range changes {
+		p, _ := field.Parse(ch.Name) // Apply has parsed it
+		before, _ := p.Get(x.Before)
+		after, _ := p.Get(x.After)
+		if equal(before, after) && p[0].Key != "stringData" { // which becomes a Secret's data
+			return fmt.Errorf("--%s %s: the API server drops this change, or the field has that value already", ch.Op, ch.Name)
+		}
+	}
+	return nil
+}
+
+// The objects of a throttle. The precedence is after every default FlowSchema of Kubernetes' own components (up to
+// 900), and before service-accounts (9000).
+const (
+	flowControl   = "flowcontrol.apiserver.k8s.io/v1"
+	throttleLevel = `{"kind":"PriorityLevelConfiguration","spec":{"type":"Limited","limited":{"nominalConcurrencyShares":1,
+		"borrowingLimitPercent":0,"limitResponse":{"type":"Queue","queuing":{"queues":1,"handSize":1,"queueLengthLimit":50}}}}}`
+	throttleSchema = `{"kind":"FlowSchema","spec":{"matchingPrecedence":1000,"priorityLevelConfiguration":{"name":%s},
+		"rules":[{"subjects":[{"kind":"User","user":{"name":%s}}],
+		"resourceRules":[{"verbs":%s,"apiGroups":%s,"resources":%s,"namespaces":["*"],"clusterScope":true}]}]}}`
+)
+
+// PlanThrottle plans the creation of a priority level and its FlowSchema.
+func (c *Cluster) PlanThrottle(ctx context.Context, t *edit.Throttle) (*Edit, error) {
+	if edit.SystemUser(t.User) {
+		return nil, fmt.Errorf("%s is a system component: throttling it can cause an outage", t.User)
+	}
+	r, err := c.resolve(ctx, t.Resource)
+	if err != nil {
+		return nil, err
+	}
+	groups := []string{r.version.Group}
+	if r.Name == "events" && slices.Contains([]string{"", "events.k8s.io"}, r.version.Group) {
+		groups = []string{"", "events.k8s.io"} // both serve them
+	}
+	var values []any
+	for _, v := range []any{t.Name(), t.User, t.Verbs, groups, []string{r.Name, r.Name + "/status"}} {
+		raw, _ := json.Marshal(v) // strings
+		values = append(values, raw)
+	}
+	var objects []*object
+	for _, manifest := range []string{throttleLevel, fmt.Sprintf(throttleSchema, values...)} {
+		x := new(object)
+		x.wanted, _ = decode([]byte(manifest)) // constant, but for the quoted values
+		m := meta(x.wanted)
+		m.SetAPIVersion(flowControl)
+		m.SetName(t.Name())
+		x.Path = "/apis/" + flowControl + "/" + strings.ToLower(m.GetKind()) + "s/" + t.Name()
+		if x.After, err = c.put(ctx, x, txn.Forward, dryRun); errors.Is(err, txn.ErrChanged) {
+			return nil, fmt.Errorf("%s %s exists: %w", m.GetKind(), t.Name(), txn.ErrNoChange)
+		} else if err != nil {
+			return nil, fmt.Errorf("%s %s: dry run: %w", m.GetKind(), t.Name(), err)
+		}
+		objects = append(objects, x)
+	}
+	note := fmt.Sprintf("%s requests of %s for %s queue for a few seats, and get 429 once 50 wait", checks.List(t.Verbs, 8), t.User, r)
+	return c.newEdit("FlowSchema and priority level "+t.Name(), note, objects...), nil
+}
+
+func (c *Cluster) newEdit(label, note string, objects ...*object) *Edit {
+	e := &Edit{Cluster: c, record: record{Objects: objects}, caution: note}
+	e.Entry = &journal.Entry{Kind: journal.Object, Target: label, Scope: cmp.Or(c.uid, c.server), Server: c.server}
+	return e
+}
+
+// Open returns a journaled edit, to undo it.
+func (c *Cluster) Open(entry *journal.Entry) (*Edit, error) {
+	e := &Edit{Cluster: c, Entry: entry, finished: !entry.Stage.Unfinished()}
+	if err := utiljson.Unmarshal(entry.Data, &e.record); err != nil || len(e.Objects) == 0 || slices.Contains(e.Objects, nil) {
+		return nil, fmt.Errorf("%s does not describe an edit of an object", c.Journal.File(entry.ID))
+	}
+	if !entry.Concerns(c.uid, c.server) {
+		return nil, usererr.Hint(fmt.Errorf("edit %s was made on another cluster, at %s", entry.ID, entry.Server), "select it with --context or --kubeconfig")
+	}
+	return e, nil
+}

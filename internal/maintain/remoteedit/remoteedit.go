@@ -1,0 +1,203 @@
+// Package remoteedit runs an edit on nodes through ssh. The node makes the whole transaction, and restores when its
+// standard input ends. It sends lines that begin with a tag, and gets only the answer to its question.
+package remoteedit
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"runtime"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/live/sshnode"
+	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/ui/console"
+	"github.com/ktriage/ktriage/internal/ui/term"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
+)
+
+// PeerFlag makes ktriage the far end. Its value is the host, for the commands that it prints.
+const PeerFlag = "ssh-host"
+
+// ExitNothing is the far end's exit code if there is nothing to do on the node.
+const ExitNothing = 6
+
+// The far end's exit codes for an edit that changed nothing.
+const exitRefused, exitUsage = 4, 64
+
+// The tags.
+const (
+	output   = "1 "
+	note     = "2 "
+	question = "? "
+	// verified is a whole line. A node with an older ktriage, which only checks liveness, never sends it.
+	verified = "! verified"
+)
+
+type tagged struct {
+	to  io.Writer
+	tag string
+}
+
+func (t tagged) Write(b []byte) (int, error) {
+	for line := range strings.Lines(string(b)) {
+		if _, err := io.WriteString(t.to, t.tag+strings.TrimSuffix(line, "\n")+"\n"); err != nil {
+			return 0, err
+		}
+	}
+	return len(b), nil
+}
+
+// A NearEnd is the operator's end of the connection, as the node sees it.
+type NearEnd struct {
+	out    io.Writer
+	answer <-chan string
+}
+
+// Confirm asks the operator.
+func (n *NearEnd) Confirm(ctx context.Context) bool {
+	fmt.Fprintln(n.out, question)
+	select {
+	case line := <-n.answer:
+		return line == "yes"
+	case <-ctx.Done():
+		return false
+	}
+}
+
+// Verified says that the node has no unverified change, which lets the rollout go on.
+func (n *NearEnd) Verified() { fmt.Fprintln(n.out, verified) }
+
+// Serve makes a console the far end's. The context ends with its standard input.
+func Serve(ctx context.Context, c *console.Console) (context.Context, *NearEnd) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	in, out, answer := bufio.NewScanner(c.Stdin), c.Stdout, make(chan string, 1)
+	c.Stdout, c.Stderr = tagged{out, output}, tagged{out, note}
+	go func() { // ends with the input, or the program
+		if in.Scan() {
+			answer <- in.Text()
+		}
+		for in.Scan() {
+		}
+		cancel(errors.New("the ssh session ended"))
+	}()
+	return ctx, &NearEnd{out, answer}
+}
+
+// A Policy says what a rollout does after a node on which the edit was not verified.
+type Policy int
+
+// The policies.
+const (
+	Ask Policy = iota
+	Stop
+	Continue
+)
+
+// allows reports whether the rollout may go from a host with an unverified edit to the next.
+func (p Policy) allows(ctx context.Context, c console.Console, host, next string) bool {
+	if p != Ask {
+		return p == Continue
+	}
+	c.Note("the change is not verified on %s; go on to %s all the same?", host, next)
+	return c.Confirm(ctx)
+}
+
+// Run runs a command on each host in turn, and stops at the first that fails.
+func Run(ctx context.Context, c console.Console, hosts []string, command string, args []string, readOnly bool, policy Policy) error {
+	self, _ := os.Executable() // a node that needs it reports the error
+	client := sshnode.Client{Binary: sshnode.BinaryAt(self, runtime.GOOS+"/"+runtime.GOARCH), Command: command}
+	c.Stdin = bufio.NewReader(c.Stdin) // one buffer for all the questions
+	var done, skipped, unverified []string
+	for i, host := range hosts {
+		fmt.Fprintf(c.Stdout, "== %s\n", host)
+		client.Args = append(slices.Clone(args), "--"+PeerFlag+"="+host)
+		started, isVerified := false, false
+		exit, gap := client.Run(ctx, host, func(stdin io.WriteCloser, stdout io.Reader) error {
+			started = true
+			return relay(ctx, c, host, stdin, stdout, func() { isVerified = true })
+		})
+		var err error
+		touched := true
+		switch {
+		case gap != nil && started && gap.Reason != collectors.Forbidden:
+			err = usererr.Hint(fmt.Errorf("the outcome on %s is not known: %w", host, gap),
+				"a node that loses the connection restores by itself; check with ktriage fix undo --list --ssh="+host)
+		case gap != nil:
+			err, touched = usererr.Hint(fmt.Errorf("%s: %w", host, gap), gap.Remedy), false
+		case exit.Code == 0 || exit.Code == ExitNothing:
+			if touched = exit.Code == 0; touched {
+				done = append(done, host)
+			} else {
+				c.Note("%s: skipped", host)
+				skipped = append(skipped, host)
+			}
+			if isVerified || readOnly {
+				continue
+			}
+			unverified = append(unverified, host)
+			if rest := hosts[i+1:]; len(rest) == 0 || policy.allows(ctx, c, host, rest[0]) {
+				continue
+			}
+			err = usererr.Hint(fmt.Errorf("the rollout stopped, because the change is not verified on %s", host),
+				"check what was not verified, then repeat the command with --continue-unverified and only --ssh="+strings.Join(hosts[i+1:], ","))
+		case exit.Code == exitRefused || exit.Code == exitUsage:
+			err, touched = fmt.Errorf("nothing was changed on %s", host), false
+		default:
+			err = usererr.Hint(fmt.Errorf("failed on %s (exit code %d)%s", host, exit.Code, strings.TrimRight("\n"+exit.Stderr, "\n")),
+				"ktriage fix undo --list --ssh="+host+" shows the state of its edits")
+		}
+		if readOnly {
+			done, touched = nil, false
+		}
+		err = fmt.Errorf("%w%s%s%s", err, list("done", done), list("skipped", skipped), list("not tried", hosts[i+1:]))
+		if touched || len(done) > 0 {
+			return txn.Failed(err)
+		}
+		return err
+	}
+	if len(done) == 0 {
+		return fmt.Errorf("there was nothing to do on %s", strings.Join(hosts, ", "))
+	}
+	if len(hosts) > 1 && !readOnly {
+		fmt.Fprintf(c.Stdout, "done: %s%s%s\n", strings.Join(done, ", "), list("not verified", unverified), list("skipped", skipped))
+	}
+	return nil
+}
+
+func list(label string, hosts []string) string {
+	if len(hosts) == 0 {
+		return ""
+	}
+	return "; " + label + ": " + strings.Join(hosts, ", ")
+}
+
+// relay shows what the node says, and asks its question. When the operator is gone, it makes the node restore.
+func relay(ctx context.Context, c console.Console, host string, stdin io.WriteCloser, stdout io.Reader, onVerified func()) error {
+	lines := bufio.NewScanner(stdout)
+	lines.Buffer(nil, 16<<20)
+	for lines.Scan() {
+		var err error
+		switch line := lines.Text(); {
+		case line == question && c.Confirm(ctx):
+			_, err = fmt.Fprintln(stdin, "yes")
+		case line == question:
+			stdin.Close()
+		case line == verified:
+			onVerified()
+		case strings.HasPrefix(line, note):
+			c.Note("%s: %s", host, strings.TrimPrefix(line[len(note):], "ktriage: "))
+		default:
+			_, err = fmt.Fprintln(c.Stdout, c.Rename(term.Clean(strings.TrimPrefix(line, output))))
+		}
+		if err != nil {
+			stdin.Close()
+		}
+	}
+	return lines.Err()
+}

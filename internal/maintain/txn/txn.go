@@ -1,0 +1,332 @@
+// Package txn runs an edit as a transaction: preview, confirm, journal, apply, verify, and restore on failure.
+//
+// Standard error names each stage as "ktriage: edit ID: STAGE:": saved, applied, verifying, and after a failure
+// restoring and restored.
+package txn
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/ktriage/ktriage/internal/live/journal"
+	"github.com/ktriage/ktriage/internal/ui/console"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
+)
+
+// A Direction says which content a target is to get.
+type Direction bool
+
+// The directions.
+const (
+	Forward Direction = true  // the new content
+	Back    Direction = false // the saved content
+)
+
+// A State says which content a target has.
+type State int
+
+// The states.
+const (
+	Changed State = iota // by someone else: neither the saved nor the new content
+	Before
+	After
+	Partly // some items are written
+)
+
+// A Target is what one journal entry edits. It may update the entry, which is saved before Write and after it.
+type Target interface {
+	// State reads the target. A target that was opened for an undo keeps what it finds as its new content.
+	State(context.Context) (State, error)
+	// Preview changes nothing, and returns an error if the change is not safe now. It is called again after the question.
+	Preview(context.Context, Direction) (Preview, error)
+	// Write fails with ErrChanged, and writes nothing, if someone else has changed the target. Going back, it accepts
+	// a target that has the saved content already.
+	Write(context.Context, Direction) error
+	// Verify waits, at most until the context ends, for the written content to take effect with nothing getting worse.
+	// Going back, it expects no more than worked before the edit. Its error says what was still wrong.
+	Verify(context.Context, Direction) error
+}
+
+// A Holder is a Target on which an automatic restore can do more harm than the failed edit.
+type Holder interface {
+	// Hold returns why the target must stay as it is, and not be written in a direction without the operator.
+	Hold(context.Context, Direction) error
+}
+
+// An Exerciser is a Target that is verified by making the cluster do work, before and after a write.
+type Exerciser interface {
+	// Baseline finds out what works before a write. It may create temporary objects, so it follows the confirmation.
+	Baseline(context.Context, Direction)
+	// Exercised describes what the last Verify saw work.
+	Exercised() []string
+}
+
+// A Preview is what the operator confirms.
+type Preview struct {
+	Diff  string   // from Diff; empty if nothing would change
+	Notes []string // what restarts, and warnings
+	// Changes says that there is a change even if Diff is empty.
+	Changes bool
+}
+
+// Errors that leave the target as it was.
+var (
+	ErrNoChange     = errors.New("the edit would change nothing")
+	ErrChanged      = errors.New("changed by someone else since it was read")
+	ErrNotConfirmed = errors.New("not confirmed: nothing was changed")
+)
+
+// A Failure is an error after the target was written to. Every other error has changed nothing.
+type Failure struct {
+	error
+	Restored bool
+}
+
+func (f *Failure) Unwrap() error { return f.error }
+
+// Failed returns a Failure that was not restored.
+func Failed(err error) error { return &Failure{error: err} }
+
+// NotVerified is returned by Verify if nothing was seen to get worse, but something that the edit can break was not seen
+// to work. The edit is kept.
+type NotVerified struct{ Reasons []string }
+
+func (n *NotVerified) Error() string { return strings.Join(n.Reasons, "; ") }
+
+// DefaultTimeout covers the kubelet's 20s between reads of its manifests, a pod's 30s grace period and a slow start.
+const DefaultTimeout = 3 * time.Minute
+
+// writeTimeout exceeds the 90s that systemd gives a service to stop.
+const writeTimeout = 2 * time.Minute
+
+// A Runner runs the transactions of one journal.
+type Runner struct {
+	Console console.Console
+	Journal journal.Dir
+	// Confirm asks the operator. Nil stands for yes.
+	Confirm func(context.Context) bool
+	DryRun  bool
+	Timeout time.Duration // of each verification
+	// UndoFlags are appended to printed undo commands, as " --ssh=cp-1".
+	UndoFlags string
+	// OnVerified, if set, is called when an edit or undo has been verified.
+	OnVerified func()
+}
+
+// Run makes the edit that e describes with its Kind, Target, Scope, Items and Data.
+func (r Runner) Run(ctx context.Context, e *journal.Entry, t Target) error {
+	if err := r.Admit(e); err != nil {
+		return err
+	}
+	e.ID = r.Journal.NewID()
+	unlock, err := r.agree(ctx, e, t, Forward)
+	if unlock == nil {
+		return err
+	}
+	defer unlock()
+	if err := r.Admit(e); err != nil {
+		return err
+	}
+	ctx, release := r.guard(ctx)
+	defer release()
+	e.Created = r.Console.Now().UTC()
+	if err := r.mark(e, journal.Applying); err != nil {
+		return err
+	}
+	r.stage(e, "saved", "the previous content is in "+r.Journal.File(e.ID))
+	if err = context.Cause(ctx); err == nil {
+		err = write(ctx, t, Forward)
+	}
+	if err != nil && (errors.Is(err, ErrChanged) || untouched(ctx, t)) {
+		return errors.Join(fmt.Errorf("%s was not edited: %w", e.Target, err), os.Remove(r.Journal.File(e.ID)))
+	}
+	if err == nil {
+		r.stage(e, "applied", e.Target)
+		err = r.mark(e, journal.Verifying)
+	}
+	if err == nil {
+		r.stage(e, "verifying", fmt.Sprintf("for up to %s; Ctrl-C restores", r.timeout()))
+		err = r.verify(ctx, t, Forward)
+	}
+	unverified, _ := errors.AsType[*NotVerified](err)
+	if err == nil || unverified != nil {
+		e.Unverified = unverified != nil
+		err = r.mark(e, journal.Done)
+	}
+	if err != nil {
+		return r.revert(ctx, e, t, Back, journal.Restored, fmt.Errorf("the edit of %s failed: %w", e.Target, err))
+	}
+	outcome := "verified"
+	if unverified != nil {
+		outcome = "applied"
+	}
+	r.printOutcome(e, t, outcome, unverified)
+	fmt.Fprintf(r.Console.Stdout, "to undo it: %s\n", r.Console.Rename(r.undoCommand(e)))
+	return nil
+}
+
+// printOutcome reports an edit or undo that is kept, with what was and was not seen to work.
+func (r Runner) printOutcome(e *journal.Entry, t Target, outcome string, unverified *NotVerified) {
+	if unverified != nil {
+		outcome += ", but not verified:"
+		separator := " "
+		if len(unverified.Reasons) > 1 {
+			separator = "\n  - "
+		}
+		for _, reason := range unverified.Reasons {
+			outcome += separator + clean(reason)
+		}
+	} else if r.OnVerified != nil {
+		r.OnVerified()
+	}
+	fmt.Fprintf(r.Console.Stdout, "done: edit %s of %s is %s\n", e.ID, clean(e.Target), outcome)
+	if x, ok := t.(Exerciser); ok && len(x.Exercised()) > 0 {
+		fmt.Fprintf(r.Console.Stdout, "seen to work: %s\n", strings.Join(x.Exercised(), ", "))
+	}
+}
+
+// Admit refuses an edit of a target that has an unfinished one. Run calls it too.
+func (r Runner) Admit(e *journal.Entry) error {
+	all, _ := r.Journal.Entries() // undo and doctor report an unreadable entry
+	for _, old := range all {
+		switch {
+		case old.Running:
+			return fmt.Errorf("another edit (%s, of %s) is running", old.ID, old.Target)
+		case old.Stage.Unfinished() && old.Target == e.Target && old.Scope == e.Scope:
+			return usererr.Hint(fmt.Errorf("edit %s of %s is unfinished", old.ID, old.Target), r.endHint(old))
+		}
+	}
+	return nil
+}
+
+// IsUnverified reports whether the newest edit of a target that is still in effect was kept without being verified.
+func (r Runner) IsUnverified(target string) (unverified bool) {
+	all, _ := r.Journal.Entries() // undo and doctor report an unreadable entry
+	for _, e := range all {
+		if e.Target == target && e.Stage.InEffect() {
+			unverified = e.Unverified || e.Stage == journal.Kept
+		}
+	}
+	return unverified
+}
+
+// agree shows the preview, asks and locks the journal. Without unlock, the transaction ends here.
+func (r Runner) agree(ctx context.Context, e *journal.Entry, t Target, d Direction) (unlock func(), err error) {
+	p, err := t.Preview(ctx, d)
+	if err != nil {
+		return nil, err
+	}
+	if p.Diff == "" && !p.Changes && d == Forward {
+		return nil, fmt.Errorf("%s: %w", e.Target, ErrNoChange)
+	}
+	text := p.Diff
+	for _, n := range p.Notes {
+		for line := range strings.SplitSeq(n, "\n") {
+			text += clean(line) + "\n"
+		}
+	}
+	if _, err := fmt.Fprint(r.Console.Stdout, text); err != nil || r.DryRun {
+		return nil, err
+	}
+	if r.Confirm != nil && !r.Confirm(ctx) {
+		return nil, ErrNotConfirmed
+	}
+	exerciser, exercises := t.(Exerciser)
+	if exercises {
+		exerciser.Baseline(ctx, d)
+		if ctx.Err() != nil {
+			return nil, fmt.Errorf("interrupted, and nothing was changed: %w", context.Cause(ctx))
+		}
+	}
+	if r.Confirm != nil || exercises { // time has passed
+		if _, err := t.Preview(ctx, d); err != nil {
+			return nil, err
+		}
+	}
+	return r.Journal.Lock(e.ID)
+}
+
+// revert takes the target back to where the transaction found it, whatever has ended ctx.
+func (r Runner) revert(ctx context.Context, e *journal.Entry, t Target, d Direction, end journal.Stage, cause error) error {
+	if why := hold(ctx, t, d); why != nil {
+		return &Failure{error: usererr.Hint(fmt.Errorf("%w\nthe edit stays unfinished, and was NOT restored: %w", cause, why), r.endHint(e))}
+	}
+	r.stage(e, "restoring", cause.Error())
+	_ = r.mark(e, journal.Restoring) // a full disk must not prevent the restore
+	if err := write(ctx, t, d); err != nil {
+		return &Failure{error: usererr.Hint(fmt.Errorf("%w\nthe previous content was NOT restored: %w", cause, err), r.endHint(e))}
+	}
+	r.stage(e, "restored", "waiting for the previous state")
+	wait, stop := interruptible(ctx)
+	defer stop()
+	outcome := "the previous content was restored, and the previous state is back"
+	err := r.verify(wait, t, d)
+	if unverified, ok := errors.AsType[*NotVerified](err); ok {
+		outcome = "the previous content was restored, but not verified: " + unverified.Error()
+	} else if err != nil {
+		outcome = "the previous content was restored, but the previous state is not back: " + err.Error()
+	}
+	return &Failure{errors.Join(fmt.Errorf("%w\n%s", cause, outcome), r.mark(e, end)), true}
+}
+
+func hold(ctx context.Context, t Target, d Direction) error {
+	h, ok := t.(Holder)
+	if !ok {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), writeTimeout)
+	defer cancel()
+	return h.Hold(ctx, d)
+}
+
+// write is not interrupted: its outcome would be unknown.
+func write(ctx context.Context, t Target, d Direction) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), writeTimeout)
+	defer cancel()
+	return t.Write(ctx, d)
+}
+
+func untouched(ctx context.Context, t Target) bool {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), writeTimeout)
+	defer cancel()
+	s, err := t.State(ctx)
+	return err == nil && s == Before
+}
+
+func (r Runner) verify(ctx context.Context, t Target, d Direction) error {
+	limited, cancel := context.WithTimeout(ctx, r.timeout())
+	defer cancel()
+	err := t.Verify(limited, d)
+	switch {
+	case ctx.Err() != nil:
+		return fmt.Errorf("interrupted (%w)", context.Cause(ctx))
+	case err != nil && limited.Err() != nil:
+		return fmt.Errorf("after %s, %w", r.timeout(), err)
+	}
+	return err
+}
+
+func (r Runner) timeout() time.Duration { return cmp.Or(r.Timeout, DefaultTimeout) }
+
+func (r Runner) mark(e *journal.Entry, s journal.Stage) error {
+	e.Stage = s
+	if err := r.Journal.Save(e); err != nil {
+		return fmt.Errorf("write the journal: %w", err)
+	}
+	return nil
+}
+
+func (r Runner) stage(e *journal.Entry, name, detail string) {
+	r.Console.Note("edit %s: %s: %s", e.ID, name, detail)
+}
+
+func (r Runner) undoCommand(e *journal.Entry) string { return "ktriage fix undo " + e.ID + r.UndoFlags }
+
+func (r Runner) endHint(e *journal.Entry) string {
+	return "restore the previous content with " + r.undoCommand(e) + ", or add --keep to leave things as they are"
+}

@@ -1,0 +1,107 @@
+package txn
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/ktriage/ktriage/internal/live/journal"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
+)
+
+// Undo restores what an edit replaced. If that breaks what worked before the edit, a finished edit is put back.
+func (r Runner) Undo(ctx context.Context, e *journal.Entry, t Target) error {
+	if err := r.current(e); err != nil {
+		return err
+	}
+	was := e.Stage
+	if !was.Unfinished() {
+		if err := r.Admit(e); err != nil {
+			return err
+		}
+	}
+	switch s, err := t.State(ctx); {
+	case err != nil:
+		return err
+	case s == Changed && was.Unfinished():
+		return usererr.Hint(fmt.Errorf("%s has changed since edit %s", e.Target, e.ID),
+			"to end the edit and leave it as it is: "+r.undoCommand(e)+" --keep")
+	case s != After && !was.Unfinished():
+		return usererr.Hint(fmt.Errorf("%s has changed since edit %s", e.Target, e.ID),
+			"undo later edits first; the previous content is in "+r.Journal.File(e.ID)+", base64-encoded")
+	}
+	unlock, err := r.agree(ctx, e, t, Back)
+	if err != nil && was.Unfinished() && !errors.Is(err, ErrNotConfirmed) {
+		return fmt.Errorf("%w\nto end the edit and leave it as it is: %s --keep", err, r.undoCommand(e))
+	} else if unlock == nil {
+		return err
+	}
+	defer unlock()
+	if err := r.current(e); err != nil {
+		return err
+	}
+	ctx, release := r.guard(ctx)
+	defer release()
+	if err := r.mark(e, journal.Restoring); err != nil {
+		return err
+	}
+	r.stage(e, "restoring", e.Target)
+	if err = write(ctx, t, Back); errors.Is(err, ErrChanged) {
+		return errors.Join(fmt.Errorf("%s was not restored: %w", e.Target, err), r.mark(e, was))
+	} else if err != nil {
+		return &Failure{error: usererr.Hint(fmt.Errorf("%s was NOT restored: %w", e.Target, err), r.endHint(e))}
+	}
+	r.stage(e, "restored", "waiting for the state before the edit")
+	err = r.verify(ctx, t, Back)
+	unverified, kept := errors.AsType[*NotVerified](err)
+	if kept {
+		err = nil
+	}
+	if err != nil && ctx.Err() == nil && !was.Unfinished() {
+		return r.revert(ctx, e, t, Forward, was, fmt.Errorf("the undo of edit %s failed: %w", e.ID, err))
+	}
+	if err = errors.Join(err, r.mark(e, journal.Undone)); err != nil {
+		return &Failure{fmt.Errorf("the previous content of %s was restored, but not verified: %w", e.Target, err), true}
+	}
+	r.printOutcome(e, t, "undone", unverified)
+	return nil
+}
+
+// Keep ends an unfinished edit and leaves its target as it is.
+func (r Runner) Keep(e *journal.Entry) error {
+	if !e.Stage.Unfinished() {
+		return fmt.Errorf("edit %s is not unfinished: it is %s", e.ID, e.Stage)
+	}
+	if r.DryRun {
+		fmt.Fprintf(r.Console.Stdout, "would end edit %s and leave %s as it is\n", e.ID, clean(e.Target))
+		return nil
+	}
+	unlock, err := r.Journal.Lock(e.ID)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	if err := r.current(e); err != nil {
+		return err
+	}
+	if err := r.mark(e, journal.Kept); err != nil {
+		return err
+	}
+	fmt.Fprintf(r.Console.Stdout, "done: edit %s is ended; %s stays as it is, unverified\n", e.ID, clean(e.Target))
+	return nil
+}
+
+// current refuses an entry that is running or undone, or that another process has ended since it was read.
+func (r Runner) current(e *journal.Entry) error {
+	all, _ := r.Journal.Entries()
+	switch {
+	case e.Running:
+		return fmt.Errorf("edit %s is still running", e.ID)
+	case !e.Stage.InEffect():
+		return fmt.Errorf("edit %s is already %s", e.ID, e.Stage)
+	case !slices.ContainsFunc(all, func(x *journal.Entry) bool { return x.ID == e.ID && x.Stage == e.Stage }):
+		return fmt.Errorf("edit %s was ended by another process", e.ID)
+	}
+	return nil
+}
