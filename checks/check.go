@@ -105,7 +105,7 @@ type Finding struct {
 	Check    ID
 	Target   collectors.Target
 	Status   Status
-	Summary  string          // one line: what, how much, of what limit
+	Summary  string          // the Description in one line
 	Gap      *collectors.Gap // set if and only if Status is Unknown or OutOfScope
 	Evidence []Evidence
 	// Numbers are measurements in base units (seconds, bytes, ratios), by
@@ -133,6 +133,8 @@ type Finding struct {
 	Formerly []collectors.Target
 	// Viewpoint is the node that it was observed from, in a run with several viewpoints. It is empty for the workstation.
 	Viewpoint string
+
+	Description
 }
 
 // Marked reports whether the finding carries a mark.

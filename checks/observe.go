@@ -94,6 +94,8 @@ func (c *Check) RemediesFor(f Finding) []Remedy {
 // Complete fills in a finding's observation from its status and from what the
 // check declares. [Run] does so for every finding.
 func (c *Check) Complete(f Finding) Finding {
+	f.Description = f.Described()
+	f.Summary = f.Sentence()
 	o := &f.Observation
 	o.Kind = cmp.Or(o.Kind, c.Observes)
 	o.Logged = o.Logged || c.Logged

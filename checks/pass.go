@@ -72,9 +72,9 @@ func (p *Pass) Nothing(t collectors.Target, format string, a ...any) *Verdict {
 
 func (p *Pass) report(t collectors.Target, s Status, g *collectors.Gap, format string, a ...any) *Verdict {
 	p.owed = slices.DeleteFunc(p.owed, t.Is)
-	f := &Finding{Check: p.check.ID, Target: t, Status: s, Gap: g, Summary: fmt.Sprintf(format, a...)}
+	f := &Finding{Check: p.check.ID, Target: t, Status: s, Gap: g}
 	p.findings = append(p.findings, f)
-	return (*Verdict)(f)
+	return f.Revise().WithCause(format, a...)
 }
 
 // A Verdict is a finding that is still being given its evidence.

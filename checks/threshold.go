@@ -3,6 +3,7 @@ package checks
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -169,6 +170,9 @@ func (p *Pass) attribute() {
 		for i := range f.Evidence {
 			if from := movedOf(moved, f.Evidence[i], p.check.Thresholds); from != "" {
 				f.Evidence[i].Source, said[from] = from, true
+				if j := slices.IndexFunc(f.Measurements, func(m Measurement) bool { return m.Field == f.Evidence[i].Field }); j >= 0 {
+					f.Measurements[j].Source = from
+				}
 			}
 		}
 		for _, t := range p.check.Thresholds { // what no evidence shows is told all the same

@@ -52,9 +52,9 @@ func (in scope) redactString(v reflect.Value) string {
 // ofField returns the scope within a field of that name.
 func (in scope) ofField(name string) scope {
 	switch {
-	case in != custom && (name == "Message" || name == "Note"):
+	case in != custom && (name == "Message" || name == "Note" || name == "Quotes"):
 		return quotations
-	case in == everything && (name == "Summary" || name == "Evidence" || name == "Detail"):
+	case in == everything && (name == "Summary" || name == "Evidence" || name == "Detail" || name == "Description"):
 		return sentences
 	}
 	return in

@@ -172,7 +172,7 @@ func SetCourse(f *checks.Finding, x c.Course) {
 	switch f.Observation.Course = x; {
 	case x.Phase == c.PhaseEnded:
 		f.Status, f.Observation.State, f.Observation.Course.Dormant = checks.Info, c.Unobserved, false
-		f.Summary += EndedSuffix + x.Reason
+		f.Revise().Note(checks.NoteEnding, "ended: %s", x.Reason)
 	case x.Dormant:
 		f.Status = checks.Warning
 	}
