@@ -14,9 +14,11 @@ var (
 	providerLabelPrefixes = []string{
 		"eks.amazonaws.com/", "cloud.google.com/gke-", "kubernetes.azure.com/agentpool",
 		"doks.digitalocean.com/", "lke.linode.com/", "vke.vultr.com/", "k8s.scaleway.com/kapsule", "k8s.scaleway.com/pool",
-		"node.exoscale.net/nodepool-id", "kubernetes.civo.com/", "node.k8s.ovh/", "oke.oraclecloud.com/", "ibm-cloud.kubernetes.io/worker-",
-		"ack.aliyun.com", "alibabacloud.com/nodepool-id", "tke.cloud.tencent.com/", "cce.cloud.com/", "yandex.cloud/node-group-id",
-		"worker.gardener.cloud/", "hypershift.openshift.io/", "vcluster.loft.sh/",
+		"node.exoscale.net/nodepool-id", "kubernetes.civo.com/", "node.k8s.ovh/", "oke.oraclecloud.com/", "ibm-cloud.kubernetes.io/worker-pool-",
+		"tke.cloud.tencent.com/", "cce.cloud.com/", "yandex.cloud/node-group-id", "cluster.vke.volcengine.com/", "ncloud.com/nks-nodepool",
+		"mcs.mail.ru/mcs-nodepool", "cloud.ionos.com/nodepool-name", "kaas.infomaniak.cloud/instance-pool", "nodepool.ngpc.rxt.io/",
+		"nebius.com/node-group-id", "compute.coreweave.com/node-pool", "crusoe.ai/nodepool.",
+		"worker.gardener.cloud/", "hypershift.openshift.io/nodePool", "vcluster.loft.sh/",
 	}
 	providerVersions = []string{"+IKS", "-aliyun", "-tke.", "-CCE", "-vke."}
 	providerDomains  = []string{

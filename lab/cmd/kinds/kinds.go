@@ -85,7 +85,10 @@ var kinds = []kind{
 		name: "aks", distribution: "aks", providerID: "azure:///subscriptions/example/", away: true, podless: true, noEtcd: true, elects: true,
 		labels: map[string]string{"kubernetes.azure.com/cluster": "MC_example"}, faults: provided,
 	},
-	{name: "managed", distribution: "unknown", providerID: "digitalocean://", away: true, podless: true, noEtcd: true, elects: true, faults: provided},
+	{
+		name: "managed", distribution: "unknown", providerID: "digitalocean://", away: true, podless: true, noEtcd: true, elects: true,
+		labels: map[string]string{"doks.digitalocean.com/node-pool": "default"}, faults: provided,
+	},
 }
 
 // isServer reports whether a node is one of the control plane.
