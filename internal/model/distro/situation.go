@@ -24,6 +24,9 @@ func (p *Profile) Words(s Situation) []Words {
 	}
 	if s.EtcdData != "" {
 		out = append(out, Words{"etcd-data": s.EtcdData})
+		if s.EtcdData != Vocabulary["etcd-data"] { // kubeadm may not know that directory, and would start etcd on another
+			out = append(out, without("kubeadm-manifest etcd"))
+		}
 	}
 	if p.Commands == nil {
 		for component, unit := range s.Units {
