@@ -23,7 +23,7 @@ func (r *Result) migrate() {
 		default:
 			continue
 		}
-		r.Steps[i].Outcome, r.Steps[i].Detail = Skipped, doubt
+		r.Steps[i].Outcome, r.Steps[i].Detail = Skipped, doubt+"; it recorded: "+s.Detail
 	}
 }
 
