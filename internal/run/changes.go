@@ -2,6 +2,7 @@ package run
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
@@ -41,7 +42,9 @@ func (s Spec) listChanges(r Result) Result {
 // hidesObjects reports whether a change moved the API server's keys in etcd, and even the administrator's binding is gone.
 // Without that sign, an added flag that stored data depends on is no suspect, as its removal would hide the data.
 func hidesObjects(x sibling.Change, findings []checks.Finding) bool {
-	return x.Name == "--etcd-prefix" && slices.ContainsFunc(findings, func(f checks.Finding) bool {
+	flag, stateful := cluster.LookupStatefulFlag(strings.TrimPrefix(x.Name, "--"))
+	selectsData := stateful && flag.Spread == cluster.Unique && x.Program == c.APIServer
+	return selectsData && slices.ContainsFunc(findings, func(f checks.Finding) bool {
 		return f.Observation.Kind == c.ReadsFail && f.Has(c.Denied)
 	})
 }
