@@ -11,7 +11,7 @@ rules:
 - apiGroups: [""]
   resources: ["configmaps"]
   verbs: ["list"]
-# apf-dump-waiting, apiserver-log-429, apiserver-log-apiservice, apiserver-log-audit and 132 more
+# apf-dump-waiting, apiserver-log-429, apiserver-log-apiservice, apiserver-log-audit and 133 more
 - apiGroups: [""]
   resources: ["events"]
   verbs: ["list"]
@@ -23,7 +23,7 @@ rules:
 - apiGroups: [""]
   resources: ["namespaces"]
   verbs: ["list"]
-# admission-blocks-control-plane, apf-catch-all-used, apf-inflight-near-limit, apf-leader-election-starved and 214 more
+# admission-blocks-control-plane, apf-catch-all-used, apf-inflight-near-limit, apf-leader-election-starved and 215 more
 - apiGroups: [""]
   resources: ["nodes"]
   verbs: ["list"]
@@ -35,7 +35,7 @@ rules:
 - apiGroups: [""]
   resources: ["persistentvolumes"]
   verbs: ["list"]
-# admission-blocks-control-plane, apf-catch-all-used, apf-dump-waiting, apf-inflight-near-limit and 328 more
+# admission-blocks-control-plane, apf-catch-all-used, apf-dump-waiting, apf-inflight-near-limit and 329 more
 - apiGroups: [""]
   resources: ["pods"]
   verbs: ["list"]
@@ -83,19 +83,19 @@ rules:
 - apiGroups: ["apiregistration.k8s.io"]
   resources: ["apiservices"]
   verbs: ["list"]
-# controllers-lagging, daemonset-stuck, deployment-generation-lag, kcm-writes-rejected and 7 more
+# controllers-lagging, daemonset-stuck, deployment-generation-lag, function-reconcile and 8 more
 - apiGroups: ["apps"]
   resources: ["daemonsets"]
   verbs: ["list"]
-# apiserver-reconcile-loop, controllers-lagging, deployment-generation-lag, deployment-not-progressing and 12 more
+# apiserver-reconcile-loop, controllers-lagging, deployment-generation-lag, deployment-not-progressing and 13 more
 - apiGroups: ["apps"]
   resources: ["deployments"]
   verbs: ["list"]
-# controllers-lagging, deployment-generation-lag, deployment-not-progressing, gc-orphans and 9 more
+# controllers-lagging, deployment-generation-lag, deployment-not-progressing, function-reconcile and 10 more
 - apiGroups: ["apps"]
   resources: ["replicasets"]
   verbs: ["list"]
-# controllers-lagging, deployment-generation-lag, kcm-writes-rejected, ktriage pending and 4 more
+# controllers-lagging, deployment-generation-lag, function-reconcile, kcm-writes-rejected and 5 more
 - apiGroups: ["apps"]
   resources: ["statefulsets"]
   verbs: ["list"]
@@ -119,11 +119,11 @@ rules:
 - apiGroups: ["certificates.k8s.io"]
   resources: ["certificatesigningrequests"]
   verbs: ["list"]
-# apiserver-identity-lease-stale, apiserver-log-slow-trace, apiserver-storage-size-high, apiserver-unreachable and 113 more
+# apiserver-identity-lease-stale, apiserver-log-slow-trace, apiserver-storage-size-high, apiserver-unreachable and 114 more
 - apiGroups: ["coordination.k8s.io"]
   resources: ["leases"]
   verbs: ["list"]
-# admission-blocks-control-plane, apf-catch-all-used, apf-inflight-near-limit, apf-leader-election-starved and 101 more
+# admission-blocks-control-plane, apf-catch-all-used, apf-inflight-near-limit, apf-leader-election-starved and 102 more
 - apiGroups: ["discovery.k8s.io"]
   resources: ["endpointslices"]
   verbs: ["list"]
@@ -195,7 +195,7 @@ rules:
 - apiGroups: ["storage.k8s.io"]
   resources: ["volumeattachments"]
   verbs: ["list"]
-# admission-blocks-control-plane, apf-catch-all-used, apf-dump-waiting, apf-inflight-near-limit and 319 more
+# admission-blocks-control-plane, apf-catch-all-used, apf-dump-waiting, apf-inflight-near-limit and 320 more
 - nonResourceURLs: ["/apis/config.openshift.io"]
   verbs: ["get"]
 # ktriage pending, pod-pending-no-condition, scheduler-unschedulable-pods
@@ -213,16 +213,16 @@ rules:
 # apiserver-livez-failing
 - nonResourceURLs: ["/livez"]
   verbs: ["get"]
-# admission-blocks-control-plane, apf-catch-all-used, apf-inflight-near-limit, apf-leader-election-starved and 111 more
+# admission-blocks-control-plane, apf-catch-all-used, apf-inflight-near-limit, apf-leader-election-starved and 112 more
 - nonResourceURLs: ["/metrics"]
   verbs: ["get"]
 # ktriage certs, sa-signing-key-mismatch
 - nonResourceURLs: ["/openid/v1/jwks"]
   verbs: ["get"]
-# admission-blocks-control-plane, apf-catch-all-used, apf-inflight-near-limit, apf-leader-election-starved and 96 more
+# admission-blocks-control-plane, apf-catch-all-used, apf-inflight-near-limit, apf-leader-election-starved and 97 more
 - nonResourceURLs: ["/readyz"]
   verbs: ["get"]
-# admission-blocks-control-plane, apf-catch-all-used, apf-config-drift, apf-inflight-near-limit and 227 more
+# admission-blocks-control-plane, apf-catch-all-used, apf-config-drift, apf-inflight-near-limit and 228 more
 - nonResourceURLs: ["/version"]
   verbs: ["get"]
 ---
@@ -265,7 +265,7 @@ rules:
   resources: ["configmaps"]
   resourceNames: ["kubeadm-config"]
   verbs: ["get"]
-# function-dns, ha-flag-drift
+# function-dns, function-services, ha-flag-drift
 - apiGroups: [""]
   resources: ["configmaps"]
   resourceNames: ["kubelet-config"]
@@ -274,7 +274,7 @@ rules:
 - apiGroups: [""]
   resources: ["pods/log"]
   verbs: ["get"]
-# admission-blocks-control-plane, apf-catch-all-used, apf-inflight-near-limit, apf-leader-election-starved and 161 more
+# admission-blocks-control-plane, apf-catch-all-used, apf-inflight-near-limit, apf-leader-election-starved and 162 more
 - apiGroups: [""]
   resources: ["pods/portforward"]
   verbs: ["create", "get"]
