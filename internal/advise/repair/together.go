@@ -49,24 +49,19 @@ func mayShareEdit(x, y sibling.Change) bool {
 	return isSetting && sameFile && sameNode && !isOlder && x.Name != y.Name
 }
 
-// undoTogether extends the undo of x to the settings that depend on it, and to those that changed with it since the last
-// healthy run. A file has one time for all of its settings, so any other difference may be old and deliberate: it is only named.
+// undoTogether extends the undo of x to the settings that depend on it. A file has one modification time for all of its
+// settings, so any other difference may come from a separate, deliberate edit: it is only named.
 func undoTogether(x sibling.Change, others []sibling.Change, undo func(sibling.Change) checks.Remedy) checks.Remedy {
 	others = slices.DeleteFunc(slices.Clone(others), func(y sibling.Change) bool { return !mayShareEdit(x, y) })
 	hasCommand := func(y sibling.Change) bool {
 		onAllNodes := !slices.ContainsFunc(x.Nodes, func(node string) bool { return !slices.Contains(y.Nodes, node) })
 		return onAllNodes && undo(y).Action != nil
 	}
-	// Nor may the undo take half of another group.
-	canJoin := func(y sibling.Change) bool {
-		ready := func(z sibling.Change) bool { return !z.Healthy.IsZero() && hasCommand(z) }
-		return ready(y) && !slices.ContainsFunc(others, func(z sibling.Change) bool { return dependOnEachOther(y.Name, z.Name) && !ready(z) })
-	}
 	var joined []sibling.Change
 	var left []string
 	for _, y := range others {
 		switch {
-		case dependOnEachOther(x.Name, y.Name), !x.Healthy.IsZero() && canJoin(y):
+		case dependOnEachOther(x.Name, y.Name):
 			joined = append(joined, y)
 		case y.Edit != setup.Custom && !slices.Contains(left, y.Name):
 			left = append(left, y.Name)
@@ -75,7 +70,7 @@ func undoTogether(x sibling.Change, others []sibling.Change, undo func(sibling.C
 	r := undo(x)
 	if r.Action != nil && slices.ContainsFunc(joined, func(y sibling.Change) bool { return !hasCommand(y) }) {
 		manual := byHand(x)
-		manual.On, manual.Unless = r.On, cmp.Or(manual.Unless, r.Unless)
+		manual.On, manual.If, manual.Unless = r.On, r.If, cmp.Or(manual.Unless, r.Unless)
 		r = manual
 	}
 	for i, y := range joined {
@@ -85,6 +80,7 @@ func undoTogether(x sibling.Change, others []sibling.Change, undo func(sibling.C
 		}
 		r.Title += conjunction + restoring(y)
 		r.Unless, r.Cost.GivesUp = addClause(r.Unless, " or ", part.Unless), addClause(r.Cost.GivesUp, " and ", part.Cost.GivesUp)
+		r.If = addClause(r.If, " and ", part.If)
 		if file, ok := r.Action.(*edit.File); ok {
 			file.Changes = append(file.Changes, part.Action.(*edit.File).Changes...)
 		}

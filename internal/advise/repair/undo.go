@@ -34,8 +34,11 @@ func undoOne(l *entity.List, x sibling.Change) checks.Remedy {
 	if r.Title == "" {
 		r = byHand(x)
 	}
-	if c, lowers := lowersCapacity(x); lowers { // the run does not measure what is in use, so there is nothing to paste
-		r.Action, r.Command, r.If, r.Cost = nil, "", c.precondition(x), effect.Cost{}
+	if c, lowers := lowersCapacity(x); lowers {
+		r.If = c.precondition(x)
+		if r.Action == nil || !c.guarded { // nothing would measure what is in use, so there is nothing to paste
+			r.Action, r.Command, r.Cost = nil, "", effect.Cost{}
+		}
 	}
 	r.On = strings.Join(x.Nodes, ",")
 	return r

@@ -117,7 +117,7 @@ func TestUndoOfAPodFieldIsADecisionWithoutPlaceholders(t *testing.T) {
 	}
 }
 
-func TestSettingsThatChangedTogetherAreUndoneTogether(t *testing.T) {
+func TestOnlyDependentSettingsAreUndoneTogether(t *testing.T) {
 	added := func(name string) sibling.Change {
 		return sibling.Change{Edit: setup.Added, Nodes: []string{"cp-1", "cp-2"},
 			Difference: sibling.Difference{Aspect: sibling.Flags, Name: "--" + name, Value: "300s", Siblings: []string{sibling.Kubeadm}}}
@@ -135,7 +135,7 @@ func TestSettingsThatChangedTogetherAreUndoneTogether(t *testing.T) {
 		command, title string
 	}{
 		{"dependent flags", lease, renew, both, "in the same edit, remove --leader-elect-renew-deadline"},
-		{"any flags since the healthy run", recorded(lease), recorded(unrelated), alone + " --remove-flag min-resync-period", "in the same edit"},
+		{"another change since the healthy run stays", recorded(lease), recorded(added("node-eviction-rate")), alone, "this keeps --node-eviction-rate"},
 		{"a flag of unknown age is only named", lease, unrelated, alone, "this keeps --min-resync-period"},
 		{"so is one that data depends on", recorded(lease), recorded(added("encryption-provider-config")), alone, "this keeps --encryption"},
 		{"another node's flag stays", lease, on("cp-3", renew), alone, "remove --leader-elect-lease-duration"},
@@ -154,24 +154,36 @@ func TestSettingsThatChangedTogetherAreUndoneTogether(t *testing.T) {
 	}
 }
 
-func TestNoCommandLowersACapacity(t *testing.T) {
-	for _, tt := range []struct{ name, value, good, condition string }{
-		{"maxPods", "300", "", "at most 110 pods"},
-		{"maxPods", "", "40", "at most 40 pods"},
-		{"maxPods", "9", "", ""},
-		{"podsPerCore", "0", "10", "at most 10 pods per CPU core"},
-		{"podsPerCore", "4", "", ""},
-		{"kubeReserved.memory", "500Mi", "2Gi", "reserve 2Gi"},
-		{"kubeReserved.memory", "60Gi", "2Gi", ""},
-		{"--quota-backend-bytes", "8589934592", "4294967296", "smaller than 4294967296"},
+func TestOnlyAGuardedCommandLowersACapacity(t *testing.T) {
+	for _, tt := range []struct {
+		name, value, good, condition string
+		command                      bool
+	}{
+		{"maxPods", "300", "", "at most 110 pods", true},
+		{"maxPods", "", "40", "at most 40 pods", true},
+		{"maxPods", "9", "", "", true},
+		{"podsPerCore", "0", "10", "at most 10 pods per CPU core", true},
+		{"podsPerCore", "4", "", "", true},
+		{"kubeReserved.memory", "500Mi", "2Gi", "reserve 2Gi", true},
+		{"kubeReserved.memory", "60Gi", "2Gi", "", true},
+		{"kubeReserved.pid", "100", "1000", "reserve 1000", false},
+		{"evictionHard.nodefs.available", "2%", "", "threshold 10%", false},
+		{"evictionHard.nodefs.available", "99%", "", "", true},
+		{"evictionHard.nodefs.available", "900Gi", "0%", "", true},
+		{"evictionSoft.memory.available", "1Gi", "20%", "threshold 20%", false},
+		{"--quota-backend-bytes", "8589934592", "4294967296", "smaller than 4294967296", false}, // its pod is not known
 	} {
 		x := sibling.Change{Program: condition.Kubelet, Nodes: []string{"cp-1"}}
 		x.Difference = sibling.Difference{Aspect: sibling.KubeletConfig, Name: tt.name, Value: tt.value, Others: tt.good, Siblings: []string{"cp-2"}}
 		if strings.HasPrefix(tt.name, "--") {
 			x.Program, x.Aspect = condition.Etcd, sibling.Flags
 		}
+		x.File = "/etc/kubernetes/manifests/etcd.yaml"
+		if x.Program == condition.Kubelet {
+			x.File = "/var/lib/kubelet/config.yaml"
+		}
 		r := Undo(&entity.List{}, x)
-		if hasCommand := r.Action != nil || r.Command != ""; hasCommand != (tt.condition == "") || !strings.Contains(r.If, tt.condition) {
+		if hasCommand := r.Action != nil || r.Command != ""; hasCommand != tt.command || (r.If == "") != (tt.condition == "") || !strings.Contains(r.If, tt.condition) {
 			t.Errorf("%s from %q to %q: got %+v, want the condition %q", tt.name, tt.value, tt.good, r, tt.condition)
 		}
 	}
