@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -34,16 +35,26 @@ func (s *Session) runCanary(ctx context.Context, t Target, stages []canary.Stage
 	return result
 }
 
-// canaryResult returns the result of the first stage that is not done.
-func canaryResult(result canary.Result, stages []canary.Stage) error {
+// needLeader has the stages that wait while a restarted controller manager or scheduler acquires its Lease.
+var needLeader = []canary.Stage{canary.Created, canary.Scheduled, canary.Collected}
+
+// canaryResult returns the result of the first stage that failed, or else of the first that was skipped.
+func (s *Session) canaryResult(result canary.Result, stages []canary.Stage) error {
+	var skipped error
 	for _, stage := range stages {
 		switch step := result.Step(stage); step.Outcome {
 		case canary.Done:
 		case canary.Skipped:
-			return unavailable{errors.New(step.Detail)}
+			if skipped == nil {
+				skipped = unavailable{errors.New(step.Detail)}
+			}
 		default:
-			return fmt.Errorf("%s: %s", stage, step.Detail)
+			err := fmt.Errorf("%s: %s", stage, step.Detail)
+			if slices.Contains(needLeader, stage) && step.Seconds >= s.limit(stagePatience).Seconds() {
+				return overdue{err}
+			}
+			return err
 		}
 	}
-	return nil
+	return skipped
 }

@@ -111,5 +111,9 @@ type unavailable struct{ error }
 // Unavailable returns the error of an exercise that could not be made.
 func Unavailable(format string, a ...any) error { return unavailable{fmt.Errorf(format, a...)} }
 
+// overdue is the error of an exercise that met no error, but still waits for a component to act. After a restart that is
+// normal until the exercise has had its time to settle.
+type overdue struct{ error }
+
 // failed reports whether the result of an exercise shows that something does not work.
 func failed(result error) bool { return result != nil && !errors.As(result, new(unavailable)) }

@@ -35,7 +35,7 @@ func (s *Session) nodeReady(ctx context.Context, t Target) error {
 		return err
 	}
 	if !s.isRenewed(lease) {
-		return errors.New("the kubelet has not renewed its Lease")
+		return overdue{errors.New("the kubelet has not renewed its Lease")}
 	}
 	node, err := t.NodeObject(ctx)
 	for _, c := range node.Status.Conditions {

@@ -2,6 +2,7 @@ package exercise
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -109,9 +110,12 @@ func (s *Session) settle(ctx context.Context, t Target, pending []definition) (m
 		var again []definition
 		for _, d := range pending {
 			result := results[d.name]
-			isLate := ctx.Err() != nil || time.Since(began) >= s.limit(d.settles)
+			hadItsTime := time.Since(began) >= s.limit(d.settles)
+			isLate := ctx.Err() != nil || hadItsTime
 			mayRecover := failed(result) || (result != nil && s.workedBefore(d.name) && d.name != Leadership)
 			switch {
+			case isLate && !hadItsTime && errors.As(result, new(overdue)):
+				results[d.name] = Unavailable("--timeout passed while it was still settling: %v", result)
 			case isLate && failed(result) && s.workedBefore(d.name):
 				return nil, &Regression{d.name, d.title, result}
 			case !isLate && mayRecover:
@@ -149,7 +153,7 @@ func (s *Session) round(ctx context.Context, t Target, group []definition) map[N
 			if d.run != nil {
 				errs[i] = d.run(s, ctx, t)
 			} else {
-				errs[i] = canaryResult(probe(), d.stages)
+				errs[i] = s.canaryResult(probe(), d.stages)
 			}
 		})
 	}

@@ -46,13 +46,15 @@ func (e *Edit) migratedDirectory() string {
 // Hold implements txn.Holder.
 func (e *Edit) Hold(ctx context.Context, d txn.Direction) error {
 	v := e.observe(ctx, d)
-	if err := e.checkEtcd(v, d); err != nil {
-		return fmt.Errorf("%w; end this edit with --keep, and correct the file with another", err)
+	refusal := e.checkEtcd(v, d)
+	if refusal == nil && e.readersAreHealthy(v) { // the use may have grown into a raised limit
+		_, refusal = e.checkLimits(ctx, d)
 	}
-	if e.readersAreHealthy(v) { // the use may have grown into a raised limit
-		if _, err := e.checkLimits(ctx, d); err != nil {
-			return fmt.Errorf("%w; end this edit with --keep, and correct the file with another", err)
-		}
+	switch {
+	case refusal != nil && d == txn.Back:
+		return fmt.Errorf("%w; end this edit with --keep, and correct the file with another", refusal)
+	case refusal != nil:
+		return refusal
 	}
 	for _, name := range v.names() {
 		in := v[name]

@@ -234,7 +234,7 @@ func (e *Edit) Write(ctx context.Context, d txn.Direction) error {
 			}
 		}
 	}
-	e.rememberPods(ctx)
+	e.rememberPods(ctx, d)
 	for i, x := range objects {
 		result, err := e.put(ctx, x, d, strict)
 		switch {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
@@ -11,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/model/mountpath"
 )
 
 // Hold implements [txn.Holder]. It leaves a rollback to the operator if that has a loss of its own, or may start the
@@ -23,9 +25,11 @@ func (e *Edit) Hold(ctx context.Context, d txn.Direction) error {
 	if field := x.versionField(); field != "" {
 		return fmt.Errorf("data may have been migrated since %s changed", field)
 	}
-	switch err := e.watchData(ctx); {
+	switch starting, err := e.watchData(ctx); {
 	case e.ranOnData != "":
-		return fmt.Errorf("pod %s has run with the changed template on a persistent volume, and may have migrated its data or still be doing so; read its log first", e.ranOnData)
+		return fmt.Errorf("pod %s has run on a persistent volume since the change, and may have migrated its data or still be doing so; read its log first", e.ranOnData)
+	case starting != "":
+		return fmt.Errorf("pod %s is bound to a node, and may have started to migrate its data before its status shows that; read its events and log first", starting)
 	case err != nil:
 		return fmt.Errorf("a pod may have migrated its data: %w", err)
 	}
@@ -35,7 +39,7 @@ func (e *Edit) Hold(ctx context.Context, d txn.Direction) error {
 // migrationNote warns of a migration in the preview. It is empty if the edit cannot start one that ktriage knows of.
 func (x *object) migrationNote(d txn.Direction) string {
 	switch {
-	case !x.changesProgramOnData() && x.versionField() == "":
+	case !x.changesProgramOnData(txn.Forward) && x.versionField() == "":
 		return ""
 	case d == txn.Back:
 		return "data may have been migrated since the edit: the undo stops a migration that still runs, and the previous version may not read the data"
@@ -58,10 +62,15 @@ func (x *object) versionField() string {
 	return ""
 }
 
-// changesProgramOnData reports whether the edit may change what a workload's pods do to a persistent volume.
-func (x *object) changesProgramOnData() bool {
+// changesProgramOnData reports whether a write may change what a workload's pods do to a persistent volume.
+func (x *object) changesProgramOnData(d txn.Direction) bool {
+	from, to := x.ends(d)
+	old, w := workloadOf(from), workloadOf(to)
+	if old == nil || w == nil {
+		return false
+	}
 	changesProgram := slices.ContainsFunc(x.uncertainFields(), func(field string) bool { return within(field, "spec.template") })
-	return changesProgram && workloadOf(x.Before) != nil && (writesPersistentVolume(x.Before) || writesPersistentVolume(x.After))
+	return (changesProgram || w.releasesTemplate(old)) && (writesPersistentVolume(x.Before) || writesPersistentVolume(x.After))
 }
 
 // writesPersistentVolume reports whether a workload's containers can write to a volume that outlives their pod.
@@ -87,31 +96,59 @@ func writesPersistentVolume(d document) bool {
 	return slices.ContainsFunc(pod.Volumes, func(v corev1.Volume) bool {
 		endsWithPod := v.EmptyDir != nil || v.Ephemeral != nil
 		isCopy := v.ConfigMap != nil || v.Secret != nil || v.Projected != nil || v.DownwardAPI != nil || v.Image != nil
-		isRuntimeState := v.HostPath != nil && (strings.HasPrefix(v.HostPath.Path, "/run/") || strings.HasPrefix(v.HostPath.Path, "/var/run/"))
-		return writable[v.Name] && !endsWithPod && !isCopy && !isRuntimeState
+		belongsToNode := v.HostPath != nil && isNodePath(v.HostPath.Path)
+		return writable[v.Name] && !endsWithPod && !isCopy && !belongsToNode
 	})
 }
 
+// nodeDirectories hold the system's files, logs, and state that a network plugin rebuilds.
+var nodeDirectories = []string{
+	"/run", "/var/run", "/proc", "/sys", "/dev/net", "/boot", "/etc", "/lib", "/lib64",
+	"/usr/bin", "/usr/lib", "/usr/libexec", "/usr/src", "/usr/local/bin", "/home/kubernetes",
+	"/var/log", "/var/lib/docker/containers", "/var/lib/calico", "/var/lib/cilium",
+}
+
+// isNodePath reports whether a hostPath is one that node agents mount, and that has no application's data.
+// A device below /dev can be a data disk.
+func isNodePath(hostPath string) bool {
+	// Distributions move these two directories, but keep their names.
+	isKubeletOrCNI := slices.ContainsFunc(strings.Split(hostPath, "/"), func(name string) bool { return name == "kubelet" || name == "cni" })
+	return isKubeletOrCNI || path.Clean(hostPath) == "/dev" || mountpath.Covered(nodeDirectories, hostPath)
+}
+
 // rememberPods records which pods exist before a write that may start a migration.
-func (e *Edit) rememberPods(ctx context.Context) {
-	if x := e.Objects[0]; x.changesProgramOnData() {
+func (e *Edit) rememberPods(ctx context.Context, d txn.Direction) {
+	if x := e.Objects[0]; x.changesProgramOnData(d) {
 		e.earlierPods = map[types.UID]bool{}
 		// After an error, earlier pods count as new ones, which can only prevent a rollback.
 		_ = e.eachPod(ctx, workloadOf(x.Before), func(p *corev1.Pod) { e.earlierPods[p.UID] = true })
 	}
 }
 
+// cannotStart has the reasons of a container that waits for a usable image or configuration.
+var cannotStart = []string{"ErrImagePull", "ImagePullBackOff", "ErrImageNeverPull", "InvalidImageName", "ImageInspectError", "CreateContainerConfigError"}
+
 // watchData records a pod that has started a container since such a write. It may be gone by the time of a rollback.
-func (e *Edit) watchData(ctx context.Context) error {
+// A pod's status lags behind its containers, so it also returns a new pod that has a node and shows no reason not to start.
+func (e *Edit) watchData(ctx context.Context) (starting string, err error) {
 	if e.earlierPods == nil || e.ranOnData != "" {
-		return nil
+		return "", nil
 	}
-	return e.eachPod(ctx, workloadOf(e.Objects[0].Before), func(p *corev1.Pod) {
-		hasRun := slices.ContainsFunc(slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses), func(c corev1.ContainerStatus) bool {
+	err = e.eachPod(ctx, workloadOf(e.Objects[0].Before), func(p *corev1.Pod) {
+		containers := slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses)
+		hasRun := slices.ContainsFunc(containers, func(c corev1.ContainerStatus) bool {
 			return c.State.Running != nil || c.State.Terminated != nil || c.LastTerminationState.Terminated != nil || c.RestartCount > 0
 		})
-		if (hasRun || p.Status.Phase == corev1.PodRunning) && !e.earlierPods[p.UID] {
+		isBlocked := slices.ContainsFunc(containers, func(c corev1.ContainerStatus) bool {
+			return c.State.Waiting != nil && slices.Contains(cannotStart, c.State.Waiting.Reason)
+		})
+		switch {
+		case e.earlierPods[p.UID]:
+		case hasRun || p.Status.Phase == corev1.PodRunning:
 			e.ranOnData = p.Name
+		case p.Spec.NodeName != "" && !isBlocked:
+			starting = p.Name
 		}
 	})
+	return starting, err
 }

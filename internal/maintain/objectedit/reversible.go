@@ -103,8 +103,7 @@ func (x *object) undoLimit() string {
 	return ""
 }
 
-// UndoLimit says why an undo of the applied edit may not bring the previous state back, or returns "". It tries the undo
-// as a dry run, which finds what validation rules and webhooks forbid.
+// UndoLimit implements [txn.UndoLimiter]. It tries the undo as a dry run, which finds what validation rules and webhooks forbid.
 func (e *Edit) UndoLimit(ctx context.Context) string {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), glance)
 	defer cancel()

@@ -26,7 +26,10 @@ type workload struct {
 		Paused         bool
 		Selector       *metav1.LabelSelector
 		Template       any
-		UpdateStrategy struct{ Type string }
+		UpdateStrategy struct {
+			Type          string
+			RollingUpdate struct{ Partition int }
+		}
 
 		PersistentVolumeClaimRetentionPolicy struct{ WhenScaled string }
 	}
@@ -51,9 +54,20 @@ func (w *workload) available() int { return w.Status.AvailableReplicas + w.Statu
 
 func (w *workload) desired() int { return *cmp.Or(w.Spec.Replicas, &w.Status.DesiredNumberScheduled) }
 
+func (w *workload) updated() int { return w.Status.UpdatedReplicas + w.Status.UpdatedNumberScheduled }
+
+func (w *workload) existing() int { return w.Status.Replicas + w.Status.CurrentNumberScheduled }
+
 func (w *workload) complete() bool {
-	s := w.Status
-	return w.available() >= w.desired() && s.UpdatedReplicas+s.UpdatedNumberScheduled >= w.desired() && s.Replicas+s.CurrentNumberScheduled <= w.desired()
+	return w.available() >= w.desired() && w.updated() >= w.desired() && w.existing() <= w.desired()
+}
+
+// releasesTemplate reports whether pods may start with a template that old had, but kept from running.
+func (w *workload) releasesTemplate(old *workload) bool {
+	was, is := old.Spec.UpdateStrategy, w.Spec.UpdateStrategy
+	resumes := (old.Spec.Paused && !w.Spec.Paused) || (was.Type == "OnDelete" && is.Type != "OnDelete")
+	scalesFromZero := old.desired() == 0 && w.desired() > 0
+	return resumes || scalesFromZero || is.RollingUpdate.Partition < was.RollingUpdate.Partition
 }
 
 // rolls reports whether the controller replaces the pods of old.

@@ -23,13 +23,13 @@ func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
 		start                = time.Now()
 		well, calm, advanced = start, start, start // the last time with any trouble, without worse signs, with a new ready pod
 		last                 = progress{err: errors.New("the API server has not answered")}
-		worse                error
+		worse, lastProblem   error
 		seen                 signs
 		most                 int
 	)
 	for ctx.Err() == nil {
 		p := e.check(ctx, d)
-		_ = e.watchData(ctx) // Hold looks again, and reports the error
+		_, _ = e.watchData(ctx) // Hold looks again, and reports the error
 		current := e.observe(ctx, e.Objects[0], false)
 		if ctx.Err() != nil {
 			break // these requests were cut short
@@ -39,7 +39,7 @@ func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
 			most, advanced = p.ready, now
 		}
 		if p.err != nil || worse != nil {
-			well = now
+			well, lastProblem = now, cmp.Or(p.err, worse)
 		}
 		if worse == nil || p.waiting != "" { // a rollout may interrupt what its pods serve
 			calm = now
@@ -50,7 +50,7 @@ func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
 		case now.Sub(calm) >= 2*settle && d == txn.Forward:
 			return worse
 		case p.waiting == "" && now.Sub(well) >= settle, min(now.Sub(well), now.Sub(advanced)) >= 3*settle:
-			return e.accept(ctx, d, last, seen)
+			return e.accept(d, last, seen)
 		}
 		select {
 		case <-ctx.Done():
@@ -58,24 +58,26 @@ func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
 		}
 	}
 	if worse == nil && most > 0 && last.ready == most && time.Since(advanced) < time.Since(start)/3 && last.waiting != "" {
-		last.waiting = "the rollout is still advancing, with " + checks.Count(most, "new pod") + " ready; kubectl rollout status follows the rest"
-		return e.accept(ctx, d, last, seen)
+		last.waiting = "the rollout is still advancing; kubectl rollout status follows the rest"
+		return e.accept(d, last, seen)
 	}
 	if err := cmp.Or(last.err, worse); err != nil {
 		return err
 	}
-	return e.accept(ctx, d, last, seen)
+	// One good sample proves nothing: a pod in a crash loop is ready for moments.
+	reason := cmp.Or(last.waiting, fmt.Sprintf("--timeout passed before it had stayed healthy for %s", settle))
+	if lastProblem != nil {
+		reason += "; the last problem was: " + lastProblem.Error()
+	}
+	return &txn.NotVerified{Reasons: []string{reason}}
 }
 
 // accept keeps a write after which nothing got worse. It counts as verified only if what it changed was seen to work.
-func (e *Edit) accept(ctx context.Context, d txn.Direction, p progress, seen signs) error {
-	x, reason := e.Objects[0], ""
+func (e *Edit) accept(d txn.Direction, p progress, seen signs) error {
+	x, reason := e.Objects[0], p.waiting
 	if d == txn.Forward {
-		if limit := e.UndoLimit(ctx); limit != "" {
-			e.note("edit %s: %s", e.Entry.ID, limit)
-		}
-		reason = cmp.Or(p.waiting, x.notExercised(p, seen))
-	} else if fields := x.uncertainFields(); len(fields) > 0 {
+		reason = cmp.Or(reason, x.notExercised(p, seen))
+	} else if fields := x.uncertainFields(); len(fields) > 0 && reason == "" {
 		reason = "the text of " + checks.List(fields, 3) + " is back, but effects of the edit may remain"
 	}
 	if reason != "" {
@@ -135,5 +137,9 @@ func (e *Edit) check(ctx context.Context, d txn.Direction) progress {
 	if want := min(e.floor, w.desired()); w.available() < want && err == nil {
 		err = fmt.Errorf("%d replicas are available, and %d were before the edit", w.available(), want)
 	}
-	return progress{err: err}
+	p := progress{err: err, ready: min(w.updated(), w.available())}
+	if err == nil && !w.complete() { // the available pods may be those that were to be replaced
+		p.waiting = fmt.Sprintf("the rollout is incomplete: %d of %d replicas are updated, with %d of %d pods available", w.updated(), w.desired(), w.available(), w.existing())
+	}
+	return p
 }

@@ -3,6 +3,8 @@ package txn
 import (
 	"strings"
 	"testing"
+
+	"github.com/ktriage/ktriage/collectors/redact"
 )
 
 func TestDiffIsSafeToPrint(t *testing.T) {
@@ -16,5 +18,16 @@ func TestDiffIsSafeToPrint(t *testing.T) {
 	}
 	if got := Diff("a", []byte(before), "a", []byte(before)); got != "" {
 		t.Errorf("got %q for equal contents", got)
+	}
+}
+
+func TestDiffMasksTheUsersPatterns(t *testing.T) {
+	pattern, err := redact.CompilePattern(`acme-\d+`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer redact.Register([]redact.Pattern{pattern})()
+	if got := Diff("a", []byte("licence: acme-1\n"), "a", []byte("licence: acme-2\n")); strings.Contains(got, "acme") || !strings.Contains(got, "+licence: ") {
+		t.Errorf("want a changed line without its value, got\n%s", got)
 	}
 }

@@ -58,6 +58,12 @@ type Holder interface {
 	Hold(context.Context, Direction) error
 }
 
+// An UndoLimiter is a Target whose previous content may not bring its previous state back.
+type UndoLimiter interface {
+	// UndoLimit says what an undo of the applied edit cannot do. It is empty for a reversible edit.
+	UndoLimit(context.Context) string
+}
+
 // An Exerciser is a Target that is verified by making the cluster do work, before and after a write.
 type Exerciser interface {
 	// Baseline finds out what works before a write. It may create temporary objects, so it follows the confirmation.
@@ -150,7 +156,7 @@ func (r Runner) Run(ctx context.Context, e *journal.Entry, t Target) error {
 		err = r.mark(e, journal.Verifying)
 	}
 	if err == nil {
-		r.stage(e, "verifying", fmt.Sprintf("for up to %s; Ctrl-C restores", r.timeout()))
+		r.stage(e, "verifying", fmt.Sprintf("for up to %s; Ctrl-C restores, unless a restore is unsafe by then", r.timeout()))
 		err = r.verify(ctx, t, Forward)
 	}
 	unverified, _ := errors.AsType[*NotVerified](err)
@@ -159,15 +165,30 @@ func (r Runner) Run(ctx context.Context, e *journal.Entry, t Target) error {
 		err = r.mark(e, journal.Done)
 	}
 	if err != nil {
-		return r.revert(ctx, e, t, Back, journal.Restored, fmt.Errorf("the edit of %s failed: %w", e.Target, err))
+		cause := fmt.Errorf("the edit of %s failed: %w", e.Target, err)
+		if why := hold(ctx, t, Back); why != nil {
+			return &Failure{error: usererr.Hint(fmt.Errorf("%w\nthe edit stays unfinished, and was NOT restored: %w", cause, why), r.endHint(e))}
+		}
+		return r.revert(ctx, e, t, Back, journal.Restored, cause)
 	}
 	outcome := "verified"
 	if unverified != nil {
 		outcome = "applied"
 	}
 	r.printOutcome(e, t, outcome, unverified)
-	fmt.Fprintf(r.Console.Stdout, "to undo it: %s\n", r.Console.Rename(r.undoCommand(e)))
+	r.printUndo(ctx, e, t)
 	return nil
+}
+
+// printUndo prints the undo command, after what it cannot do.
+func (r Runner) printUndo(ctx context.Context, e *journal.Entry, t Target) {
+	lead := "to undo it"
+	if limiter, ok := t.(UndoLimiter); ok {
+		if limit := limiter.UndoLimit(ctx); limit != "" {
+			lead = clean(limit) + "\nto try an undo anyway"
+		}
+	}
+	fmt.Fprintf(r.Console.Stdout, "%s: %s\n", lead, r.Console.Rename(r.undoCommand(e)))
 }
 
 // printOutcome reports an edit or undo that is kept, with what was and was not seen to work.
@@ -253,23 +274,24 @@ func (r Runner) agree(ctx context.Context, e *journal.Entry, t Target, d Directi
 
 // revert takes the target back to where the transaction found it, whatever has ended ctx.
 func (r Runner) revert(ctx context.Context, e *journal.Entry, t Target, d Direction, end journal.Stage, cause error) error {
-	if why := hold(ctx, t, d); why != nil {
-		return &Failure{error: usererr.Hint(fmt.Errorf("%w\nthe edit stays unfinished, and was NOT restored: %w", cause, why), r.endHint(e))}
+	content, state := "the previous content", "the previous state"
+	if d == Forward {
+		content, state = "the edited content", "the state before the undo"
 	}
 	r.stage(e, "restoring", cause.Error())
 	_ = r.mark(e, journal.Restoring) // a full disk must not prevent the restore
 	if err := write(ctx, t, d); err != nil {
-		return &Failure{error: usererr.Hint(fmt.Errorf("%w\nthe previous content was NOT restored: %w", cause, err), r.endHint(e))}
+		return &Failure{error: usererr.Hint(fmt.Errorf("%w\n%s was NOT restored: %w", cause, content, err), r.endHint(e))}
 	}
-	r.stage(e, "restored", "waiting for the previous state")
+	r.stage(e, "restored", "waiting for "+state)
 	wait, stop := interruptible(ctx)
 	defer stop()
-	outcome := "the previous content was restored, and the previous state is back"
+	outcome := content + " was restored, and " + state + " is back"
 	err := r.verify(wait, t, d)
 	if unverified, ok := errors.AsType[*NotVerified](err); ok {
-		outcome = "the previous content was restored, but not verified: " + unverified.Error()
+		outcome = content + " was restored, but not verified: " + unverified.Error()
 	} else if err != nil {
-		outcome = "the previous content was restored, but the previous state is not back: " + err.Error()
+		outcome = content + " was restored, but " + state + " is not back: " + err.Error()
 	}
 	return &Failure{errors.Join(fmt.Errorf("%w\n%s", cause, outcome), r.mark(e, end)), true}
 }

@@ -10,7 +10,8 @@ import (
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
-// Undo restores what an edit replaced. If that breaks what worked before the edit, a finished edit is put back.
+// Undo restores what an edit replaced. If that breaks what worked before the edit, a finished edit is put back,
+// unless the target holds.
 func (r Runner) Undo(ctx context.Context, e *journal.Entry, t Target) error {
 	if err := r.current(e); err != nil {
 		return err
@@ -59,7 +60,13 @@ func (r Runner) Undo(ctx context.Context, e *journal.Entry, t Target) error {
 		err = nil
 	}
 	if err != nil && ctx.Err() == nil && !was.Unfinished() {
-		return r.revert(ctx, e, t, Forward, was, fmt.Errorf("the undo of edit %s failed: %w", e.ID, err))
+		cause := fmt.Errorf("the undo of edit %s failed: %w", e.ID, err)
+		if why := hold(ctx, t, Forward); why != nil {
+			held := fmt.Errorf("%w\nthe undo stays in place, and the edit was NOT put back: %w", cause, why)
+			return &Failure{usererr.Hint(errors.Join(held, r.mark(e, journal.Undone)),
+				"to get the edit back once that is safe, repeat the ktriage fix command that made it"), true}
+		}
+		return r.revert(ctx, e, t, Forward, was, cause)
 	}
 	if err = errors.Join(err, r.mark(e, journal.Undone)); err != nil {
 		return &Failure{fmt.Errorf("the previous content of %s was restored, but not verified: %w", e.Target, err), true}
