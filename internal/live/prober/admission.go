@@ -12,7 +12,7 @@ import (
 )
 
 // tryPod makes a dry run of the pod, and returns an error unless the Deployment may be created. The ReplicaSet controller would
-// retry a refused pod, which shows in its metrics as trouble. An error that the controller will get too is left for it to meet.
+// retry a refused pod, which shows in its metrics as trouble. An error that the controller would get too fails pod creation.
 func (p *probe) tryPod(ctx context.Context, t corev1.PodTemplateSpec) error {
 	o := corev1.Pod{ObjectMeta: t.ObjectMeta, Spec: t.Spec}
 	o.Name = p.name
@@ -32,7 +32,8 @@ func (p *probe) tryPod(ctx context.Context, t corev1.PodTemplateSpec) error {
 	case outcome(err) == canary.Refused:
 		return err
 	case failsForAnyClient:
-		return nil
+		p.podFailure = failf("in a dry run, %v", lastErr)
+		return skipf("the dry run of the canary's pod failed")
 	}
 	return skipf("without a dry run of its pod, it is not known whether the canary could preempt another: %v", err)
 }

@@ -77,13 +77,14 @@ type probe struct {
 	id, name string
 	wrote    atomic.Bool // a request may have created an object
 
-	steps     map[canary.Stage]*step
-	result    canary.Result
-	token     string
-	placement placement
-	pod       string
-	clusterIP netip.Addr
-	onNode    bool // Node is registered, so it has a service proxy
+	steps      map[canary.Stage]*step
+	result     canary.Result
+	token      string
+	placement  placement
+	pod        string
+	podFailure error // of the pod's dry run; no Deployment was created
+	clusterIP  netip.Addr
+	onNode     bool // Node is registered, so it has a service proxy
 }
 
 // A step runs once those of needs are done, and those of after have ended in any way.
@@ -165,8 +166,9 @@ func (p *probe) take(ctx context.Context, s *step) {
 		<-p.steps[stage].ended
 	}
 	s.Start = time.Now().UTC()
+	failedInDryRun := s.Stage == canary.Created && p.podFailure != nil
 	for _, stage := range s.needs {
-		if !p.done(stage) {
+		if !p.done(stage) && !failedInDryRun {
 			s.Outcome, s.Detail, s.Inherited = canary.Skipped, p.obstacle(stage), true
 			return
 		}

@@ -40,7 +40,7 @@ func TestOutcomes(t *testing.T) {
 			canary.Deployed, canary.Refused, "a.example"},
 		{"a policy denies the ConfigMap", &cluster{reject: map[string]string{"POST configmaps": "422 " + denied}}, canary.Written, canary.Refused, "'no'"},
 		{"a policy denies a dry run of the pod", &cluster{reject: map[string]string{"POST pods": "422 " + denied}}, canary.Deployed, canary.Refused, "'no'"},
-		{"only the dry run of the pod fails", &cluster{reject: map[string]string{"POST pods": webhookDown}}, canary.Ready, canary.Done, ""},
+		{"a webhook for pods is down", &cluster{reject: map[string]string{"POST pods": webhookDown}}, canary.Created, canary.Failed, "failed calling webhook"},
 		{"the user may not list", &cluster{reject: map[string]string{
 			"GET deployments": `403 deployments.apps is forbidden: User "a" cannot list resource "deployments" in API group "apps" in the namespace "default"`,
 		}}, canary.Written, canary.Skipped, "ktriage permissions --probe"},

@@ -26,6 +26,7 @@ func TestACanaryThatCouldDisturbIsNotCreated(t *testing.T) {
 		{"another scheduler", &cluster{admitPod: `"schedulerName":"batch"`}, false},
 		{"a fixed node", &cluster{admitPod: `"nodeName":"n2"`}, false},
 		{"no permission for the dry run", &cluster{reject: map[string]string{"POST pods": forbidden}}, false},
+		{"a webhook that is down", &cluster{reject: map[string]string{"POST pods": webhookDown}}, false},
 		{"a webhook without dry runs", &cluster{reject: map[string]string{"POST pods": `400 admission webhook "a.example" does not support dry run`}}, false},
 	} {
 		r := test.cluster.prober(t).Run(t.Context())

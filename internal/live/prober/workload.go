@@ -116,6 +116,9 @@ func (p *probe) awaitPod(ctx context.Context, look func(corev1.Pod) error, expla
 }
 
 func (p *probe) created(ctx context.Context) error {
+	if p.podFailure != nil {
+		return p.podFailure
+	}
 	return awaitMine(ctx, p, pods, func(found []corev1.Pod) error {
 		if len(found) > 0 {
 			return nil
