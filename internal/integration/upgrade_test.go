@@ -88,6 +88,15 @@ func TestUpgradeBlockers(t *testing.T) {
 		return append(budgets(fmt.Sprintf(`"status":{"expectedPods":1,"currentHealthy":%d,"desiredHealthy":1}`, healthy)),
 			swap{"poddisruptionbudgets", `"namespace":`, owner + `"namespace":`})
 	}
+	stored := func(args string) swap { return config("kubeadm-config", `"apiServer":{"extraArgs":{`+args+`}}`) }
+	oidc := func(added string) []swap {
+		return []swap{apiServer("oidc-issuer-url=https://id.example"), apiServer("oidc-groups-claim=g"),
+			stored(`"oidc-issuer-url":"https://id.example","oidc-groups-claim":"g",` + added)}
+	}
+	encrypted := func(more ...swap) []swap {
+		return append(more, apiServer("encryption-provider-config=/etc/kubernetes/pki/e.yaml"), stored(`"encryption-provider-config":"/etc/kubernetes/pki/e.yaml"`))
+	}
+	vaultMount := swap{host.NodeURL, `"/usr/share/ca-certificates"`, `"/run/vault"`}
 	coreDNS := func(tag string) swap { return swap{"deployments", "coredns:v1.12.1", "coredns:" + tag} }
 	proxyOff := []swap{{"daemonsets", `"nodeSelector":{`, `"nodeSelector":{"proxy":"on",`}, {"daemonsets", `"desiredNumberScheduled":1`, `"desiredNumberScheduled":0`}}
 	selecting := func(labels string) string {
@@ -177,6 +186,19 @@ func TestUpgradeBlockers(t *testing.T) {
 		{"an earlier public key", "1.35", []swap{apiServer("service-account-key-file=/etc/old/sa.pub")}, 2, "mount /etc/old/sa.pub through apiServer.extraVolumes"},
 		{"a token file", "1.35", []swap{apiServer("token-auth-file=/etc/kubernetes/pki/t.csv")}, 2, "issued tokens depend on: --token-auth-file"},
 		{"OIDC", "1.35", []swap{apiServer("oidc-issuer-url=https://id.example"), apiServer("oidc-client-id=k")}, 2, "1 blocker|with the other --oidc-* flags"},
+		{"an added username claim", "1.35", oidc(`"oidc-username-claim":"email"`), 2, "remove oidc-username-claim from"},
+		{"an added username prefix", "1.35", oidc(`"oidc-username-prefix":"-"`), 2, "remove oidc-username-prefix from"},
+		{"an added groups prefix", "1.35", oidc(`"oidc-groups-prefix":"id:"`), 2, "remove oidc-groups-prefix from"},
+		{"added OIDC defaults", "1.35", oidc(`"oidc-username-claim":"sub","oidc-username-prefix":"https://id.example#"`), 1, "0 blockers"},
+		{"OIDC that is new", "1.35", []swap{stored(`"oidc-issuer-url":"https://id.example","oidc-username-claim":"email"`)}, 1, "0 blockers"},
+		{"an authorization file", "1.35", []swap{{host.NodeURL, "--authorization-mode=Node,RBAC", "--authorization-config=/etc/kubernetes/pki/a.yaml"}}, 2,
+			"granted permissions depend on: --authorization-config"},
+		{"a Webhook authorizer", "1.35", []swap{{host.NodeURL, "=Node,RBAC", "=Node,RBAC,Webhook"}}, 2, "set authorization-mode to Node,RBAC,Webhook"},
+		{"an authorizer that is new", "1.35", []swap{stored(`"authorization-mode":"Node,RBAC,Webhook"`)}, 1, "0 blockers"},
+		{"any sidecar beside encryption", "1.35", encrypted(swap{host.NodeURL, `"pod":"kube-apiserver"`, `"pod":"kube-apiserver","fields":{"sidecars":"vault"}`}), 3,
+			"would drop the sidecar vault"},
+		{"an unexplained mount beside encryption", "1.35", encrypted(vaultMount), 3, "would drop the mount /run/vault"},
+		{"a mount that a flag explains", "1.35", encrypted(vaultMount, apiServer("audit-log-path=/run/vault/audit.log")), 1, "0 unknown"},
 		{"the default audience spelled out", "1.35", []swap{apiServer("api-audiences=https://kubernetes.default.svc.cluster.local")}, 1, "0 blockers"},
 		{"a stored audience that replaces the default", "1.35", []swap{config("kubeadm-config", `"apiServer":{"extraArgs":{"api-audiences":"vault"}}`)}, 2,
 			"remove api-audiences from apiServer.extraArgs"},
@@ -282,6 +304,7 @@ items:
 	}{
 		{"1.33", []string{write(fmt.Sprintf(manifest, "--cloud-provider="))}, 2, "on its node: 1.33 removes it"},
 		{"1.33", []string{write(configMap)}, 2, "--cloud-provider in kubeadm's extraArgs: 1.33 removes it"},
+		{"1.33", []string{write(configMap)}, 2, "warning: CoreDNS and kube-proxy were not compared"},
 		{"1.33", []string{write(fmt.Sprintf(manifest, "--v=2"))}, 3, "0 blockers"},
 		{"1.35", []string{write(fmt.Sprintf(webhook, "w-1"))}, 2, "one drain can evict them all"},
 		{"1.35", []string{write(fmt.Sprintf(webhook, "w-2"))}, 3, "warning: webhooks/validatingwebhookconfiguration/guard: it intercepts"},
@@ -298,6 +321,17 @@ items:
 	}
 	if _, got := upgradeTo(t, "1.37", recordingsDir+"eks.tar.gz"); strings.Contains(got, "etcd") || strings.Contains(got, "--ssh") {
 		t.Errorf("a managed cluster is asked for what its provider keeps:\n%s", got)
+	}
+}
+
+func TestUpgradeDoesNotAssumeCloudDNS(t *testing.T) {
+	file, withoutDNS := filepath.Join(t.TempDir(), "capture.tar.gz"), strings.NewReplacer("kube-dns", "some-app", "coredns", "someapp")
+	err := rerecord(recordingsDir+"gke.tar.gz", file, func(_ map[string]any, body []byte) []byte { return []byte(withoutDNS.Replace(string(body))) })
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, got := upgradeTo(t, "1.37", file); !strings.Contains(got, "warning: cluster DNS was not seen to work") {
+		t.Errorf("got no warning of DNS in\n%s", got)
 	}
 }
 

@@ -46,7 +46,11 @@ func (p *pass) addons() {
 	have, gap := one(p, defaults.Addons)
 	config, configGap := one(p, kubeadm.Stored)
 	if gap = cmp.Or(gap, configGap, have.Gap("Deployment", "DaemonSet", "ConfigMap")); gap != nil {
-		p.skip("CoreDNS and kube-proxy are not checked: %s", gap.Detail)
+		// An unknown would change the verdict for roles and captures that do not include the add-ons.
+		p.add(checks.Warning, now, "", "CoreDNS and kube-proxy were not compared with what kubeadm will install: %s", gap.Detail).first(checks.Remedy{
+			Title: "note any edits of them, which kubeadm will reset", Risk: checks.ReadOnly,
+			Command: "kubectl -n kube-system get deployment/coredns daemonset/kube-proxy --ignore-not-found -o yaml",
+		})
 		return
 	}
 	hasConfigMap := func(name string) bool { return have.Get(defaults.InSystem("ConfigMap", name)) != nil }

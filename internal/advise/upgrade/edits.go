@@ -51,6 +51,11 @@ func (p *pass) edits() {
 				names = append(names, "the mount "+dir)
 			}
 		}
+		if parts := p.possibleKMSPlugins(i, differences); len(parts) > 0 {
+			p.unseen(now, fmt.Sprintf("%s/%s/kms-plugin", i.program, i.node), "whether encrypted objects stay readable on "+i.node, lack(
+				"look for a kms provider in "+i.flags["encryption-provider-config"]+"; keep what its endpoint needs with extraVolumes or --patches, then suppress this finding",
+				"kubeadm would drop %s, which a KMS plugin may need", strings.Join(parts, " and ")))
+		}
 		flags := rewriteOf(i, differences)
 		for _, d := range differences {
 			if !p.isEdit(i, d) {

@@ -66,6 +66,7 @@ var needWork = []function.Function{function.Admit, function.Schedule, function.R
 // functions reports those that no blocker accounts for. A cluster of one node never has redundancy, and can still be upgraded.
 func (p *pass) functions(blocking []checks.Finding) {
 	var unexercised, idle []string
+	assumedDNS, _ := one(p, functions.ProviderDNS)
 	for _, f := range diagnose.Functions(p.Findings) {
 		status, verb := checks.Warning, "is impaired"
 		if f.State == function.Fails || len(f.Nodes) > 0 && f.Nodes[0].State == function.Fails {
@@ -83,6 +84,9 @@ func (p *pass) functions(blocking []checks.Finding) {
 		switch why := p.runByProvider(f.Name); {
 		case why != "":
 			p.skipPart(string(f.Name), "the function %q is not checked: %s", f.Name.Label(), why)
+		case f.Name == function.DNS && assumedDNS != "": // a broken kube-dns looks the same
+			p.add(checks.Warning, now, string(f.Name), "cluster DNS was not seen to work: %s, but nothing confirms that the provider runs it", assumedDNS).
+				first(checks.Remedy{Title: "resolve kubernetes.default in a pod of the cluster", Risk: checks.ReadOnly})
 		case slices.Contains(needWork, f.Name):
 			idle = append(idle, f.Name.Label())
 		default:
@@ -108,7 +112,7 @@ func (p *pass) functions(blocking []checks.Finding) {
 // runByProvider says why a function is the provider's to run and upgrade, out of the API's sight. Otherwise it returns "".
 func (p *pass) runByProvider(f function.Function) (why string) {
 	switch builtIn, _ := one(p, functions.BuiltIn); {
-	case f == function.DNS:
+	case f == function.DNS && builtIn.DNS:
 		why, _ = one(p, functions.ProviderDNS)
 	case f == function.Services && builtIn.Proxy:
 		why = "the provider routes Services on each node, outside of pods"

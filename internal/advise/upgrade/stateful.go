@@ -19,7 +19,24 @@ import (
 // oidcFlags decide which of an issuer's tokens are accepted, and as whom.
 var oidcFlags = []string{"oidc-client-id", "oidc-ca-file", "oidc-signing-algs", "oidc-username-claim", "oidc-username-prefix", "oidc-groups-claim", "oidc-groups-prefix"}
 
-var oidcDefaults = map[string]string{"oidc-username-claim": "sub", "oidc-signing-algs": "RS256"}
+// authorizerFlags select and configure the API server's authorizers.
+var authorizerFlags = []string{"authorization-config", "authorization-mode", "authorization-webhook-config-file", "authorization-policy-file"}
+
+// effectiveOIDC returns the value in effect of one of oidcFlags. Source: k8s.io/kubernetes, pkg/kubeapiserver/options/authentication.go.
+func effectiveOIDC(flags map[string]string, flag string) string {
+	switch value := flags[flag]; {
+	case flag == "oidc-username-claim":
+		return cmp.Or(value, "sub")
+	case flag == "oidc-signing-algs":
+		return cmp.Or(value, "RS256")
+	case flag == "oidc-username-prefix" && value == "-":
+		return ""
+	case flag == "oidc-username-prefix" && value == "" && flags["oidc-username-claim"] != "email":
+		return flags["oidc-issuer-url"] + "#"
+	default:
+		return value
+	}
+}
 
 // dependentsOf names the stored data or credentials that depend on a flag of a program, or returns "".
 func dependentsOf(program lifecycle.Program, flag string) string {
@@ -29,6 +46,8 @@ func dependentsOf(program lifecycle.Program, flag string) string {
 		return "" // the API server's flag of that name is the one that counts
 	case flag == "service-account-signing-endpoint", slices.Contains(oidcFlags, flag):
 		return "issued tokens"
+	case program == lifecycle.APIServer && slices.Contains(authorizerFlags, flag):
+		return "granted permissions"
 	}
 	f, _ := cluster.LookupStatefulFlag(flag)
 	return f.Dependents
@@ -67,8 +86,16 @@ func (r rewrite) locksOut(flag string) bool {
 		return false // the stored configuration moves them to that file
 	case slices.Contains(oidcFlags, flag) && r.after["oidc-issuer-url"] == "":
 		return false // the loss of the issuer covers it
-	case after == "" && before == oidcDefaults[flag]:
-		return false // it spells out the default
+	case slices.Contains(oidcFlags, flag) && r.before["oidc-issuer-url"] == "":
+		return false // no token is accepted today
+	case flag == "oidc-groups-prefix" && r.before["oidc-groups-claim"] == "":
+		return false // there are no groups to rename
+	case flag == "oidc-username-prefix", flag == "oidc-groups-prefix": // an added prefix also renames the subjects of role bindings
+		return after != sibling.IsSet && effectiveOIDC(r.before, flag) != effectiveOIDC(r.after, flag)
+	case slices.Contains(oidcFlags, flag):
+		before, after = effectiveOIDC(r.before, flag), effectiveOIDC(r.after, flag)
+	case slices.Contains(authorizerFlags, flag) && r.before["authorization-config"] == "" && r.after["authorization-config"] != "":
+		return false // the stored configuration moves them to that file
 	}
 	if before == "" || after == sibling.IsSet {
 		return false
@@ -127,6 +154,26 @@ func (p *pass) statefulLoss(i instance, d sibling.Difference, r rewrite) (loss, 
 // isKMSPlugin goes by the name of a mount or sidecar. The encryption configuration names the socket, but holds keys and is not captured.
 func isKMSPlugin(i instance, name string) bool {
 	return i.flags["encryption-provider-config"] != "" && strings.Contains(strings.ToLower(name), "kms")
+}
+
+// possibleKMSPlugins lists the lost sidecars and mounts that may serve a KMS plugin, although their names do not say so.
+func (p *pass) possibleKMSPlugins(i instance, differences []sibling.Difference) (parts []string) {
+	if i.flags["encryption-provider-config"] == "" {
+		return nil
+	}
+	values := strings.Split(strings.Join(slices.Collect(maps.Values(i.flags)), ","), ",")
+	for _, dir := range p.addedMounts(i) {
+		servesFlag := slices.ContainsFunc(values, func(value string) bool { return mountpath.Covered([]string{dir}, value) })
+		if !servesFlag && !isKMSPlugin(i, dir) {
+			parts = append(parts, "the mount "+dir)
+		}
+	}
+	for _, d := range differences {
+		if d.Aspect == sibling.PodFields && d.Name == "sidecars" && d.Value != "" && !isKMSPlugin(i, d.Value) {
+			parts = append(parts, "the sidecar "+d.Value)
+		}
+	}
+	return parts
 }
 
 func (p *pass) howToKeep(program lifecycle.Program, flag, value string) string {
