@@ -63,7 +63,7 @@ func (*Session) denial(ctx context.Context, t Target) error {
 
 // earlierTokens reviews the tokens that pods hold. One that is issued just before the edit would not do: if the edit
 // repairs a wrong issuer or audience, that token is rightly rejected afterwards.
-func (*Session) earlierTokens(ctx context.Context, t Target) error {
+func (s *Session) earlierTokens(ctx context.Context, t Target) error {
 	tokens, err := t.PodTokens(ctx)
 	if err != nil {
 		return Unavailable("find the tokens: %w", err)
@@ -71,6 +71,7 @@ func (*Session) earlierTokens(ctx context.Context, t Target) error {
 	if len(tokens) == 0 {
 		return Unavailable("no pod on this node has a token from before the edit")
 	}
+	reviews := map[string]error{}
 	for _, pod := range slices.Sorted(maps.Keys(tokens)) {
 		var reply struct {
 			Status struct {
@@ -82,11 +83,32 @@ func (*Session) earlierTokens(ctx context.Context, t Target) error {
 		if err := t.request(ctx, Kubelet, http.MethodPost, "/apis/authentication.k8s.io/v1/tokenreviews", review, &reply); err != nil {
 			return Unavailable("create a TokenReview: %w", err)
 		}
-		if !reply.Status.Authenticated {
-			return fmt.Errorf("the token of pod %s is rejected: %s", pod, cmp.Or(reply.Status.Error, "not authenticated"))
+		if reviews[pod] = nil; !reply.Status.Authenticated {
+			reviews[pod] = fmt.Errorf("the token of pod %s is rejected: %s", pod, cmp.Or(reply.Status.Error, "not authenticated"))
 		}
 	}
-	return nil
+	return s.judgeTokens(reviews)
+}
+
+// judgeTokens compares each pod's token with its own review before the write. A deleted pod that is still stopping has a
+// rejected token, which must not hide what the write does to the others.
+func (s *Session) judgeTokens(reviews map[string]error) error {
+	if s.restarted.IsZero() {
+		if s.tokens = reviews; slices.Contains(slices.Collect(maps.Values(reviews)), nil) {
+			return nil
+		}
+	}
+	var rejectedAsBefore error
+	for _, pod := range slices.Sorted(maps.Keys(reviews)) {
+		switch rejection := reviews[pod]; {
+		case rejection == nil:
+		case s.tokens[pod] != nil && s.workedBefore(EarlierTokens):
+			rejectedAsBefore = Unavailable("as before the edit, %w", rejection)
+		default:
+			return rejection
+		}
+	}
+	return rejectedAsBefore
 }
 
 // aggregation asks for the aggregated APIs that were available when it first ran.

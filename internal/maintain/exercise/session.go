@@ -24,12 +24,15 @@ type Session struct {
 	before     map[Name]error
 	restarted  time.Time // zero before the write
 	aggregated []string
+	tokens     map[string]error // by pod
 	pods       map[types.UID]podState
 }
 
-// Baseline runs each exercise once, and returns those that work.
+// Baseline returns the exercises that work. A request gets a second attempt: one error must not cost the edit its rollback.
 func (s *Session) Baseline(ctx context.Context, t Target, names []Name) (working []Name) {
 	s.before = s.round(ctx, t, selected(names))
+	again := slices.DeleteFunc(selected(names), func(d definition) bool { return d.phase != requests || s.workedBefore(d.name) })
+	maps.Copy(s.before, s.round(ctx, t, again))
 	// A kubelet that is down or under pressure rejects and evicts pods whatever the edit does.
 	if !s.workedBefore(NodeReady) {
 		delete(s.before, RunningPods)
