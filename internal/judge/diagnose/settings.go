@@ -65,7 +65,8 @@ func (t *topology) explainBySettings(tree tree) {
 	}
 	others := slices.DeleteFunc(slices.Clone(t.all), func(o *observation) bool { return o.Kind == c.ConfigChanged })
 	for _, root := range slices.Concat(others, suspects) {
-		if tree[root.index] != nil || !root.active() {
+		// An unfinished edit made the change, and no other edit is accepted until it is undone.
+		if tree[root.index] != nil || !root.active() || root.Kind == c.EditUnfinished {
 			continue
 		}
 		if charges := t.charges(root, suspects, tree); len(charges) > 0 {

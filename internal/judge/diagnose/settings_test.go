@@ -59,6 +59,7 @@ func TestWhichSettingExplainsAFailure(t *testing.T) {
 		{"nor of another program", etcdDown + ofAPI + "setting=--etcd-servers serves=reads-fail mentioned-as=10.0.0.1" + justNow, "10.0.0.1 refuses", "- likely"},
 		{"unless that is its kubelet", etcdDown + change + "component=kubelet setting=staticPodPath serves=reads-fail" + justNow, "", "staticPodPath likely"},
 		{"not one of a function that fails in turn", "seen:start-pods critical; seen:dns critical" + role + "Corefile serves=cluster-dns-fails" + justNow, "", "- symptom"},
+		{"not the unfinished edit that made it", "host-edit-unfinished /kube-apiserver@cp-1 role=kube-apiserver; " + apiDown + ofAPI + "setting=--other mentioned-as=Nobody" + justNow, "unknown mode Nobody", "- confirmed"},
 		{"not a full disk", "host-disk-full /var@cp-1 critical failure" + ofAPI + "setting=--other" + justNow, "", "- confirmed"},
 		{"a flag that was added in response", "host-component-down /kube-apiserver@cp-1 role=kube-apiserver critical #from=8000" + ofAPI + "setting=--v setting-edit=added" + justNow, "", "- likely"},
 		{"one of many custom flags", apiDown + ofAPI + "setting=--audit setting-edit=custom" + justNow, "", "- likely"},
