@@ -55,22 +55,27 @@ func aborts(p *checks.Pass) {
 		var v *checks.Verdict
 		switch {
 		case a.Elapsed == 0 && panics.Lifetime > 0:
-			v = p.Info(t, "%s panicked after timing out since startup; current rate unknown: %s", checks.Count(panics.Lifetime, "request"), a.Broken)
+			v = p.Info(t, "%s panicked after timing out since startup", checks.Count(panics.Lifetime, "request")).
+				Note(checks.NoteCaveat, rateUnknown, a.Broken)
 		case a.Elapsed == 0:
 			v = p.OK(t, "%.0f of %s aborted since startup", a.Aborted.Lifetime, checks.Count(a.Requests.Lifetime, "request"))
 		case panics.Window > 0:
 			v = p.Warn(t, "%s panicked %s", checks.Count(panics.Window, "request"), in).Mark("panic")
 		case metrics.Exceeds(a.Requests.Window, a.Aborted.Window, p.At(abortsShareAt)):
-			v = p.Warn(t, "%.0f of %s aborted %s%s", a.Aborted.Window, checks.Count(a.Requests.Window, "request"), in, mostAborted(a)).Mark("aborted")
+			v = p.Warn(t, "%.0f of %s aborted %s", a.Aborted.Window, checks.Count(a.Requests.Window, "request"), in).
+				Note(checks.NoteReason, "%s", mostAborted(a)).Mark("aborted")
 		case pending.Window > 0:
 			v = p.Warn(t, "%s kept running after timing out %s", checks.Count(pending.Window, "request"), in).Mark("pending")
 		case a.Aborted.Window > 0:
-			v = p.Info(t, "%.0f of %s aborted %s%s", a.Aborted.Window, checks.Count(a.Requests.Window, "request"), in, mostAborted(a))
+			v = p.Info(t, "%.0f of %s aborted %s", a.Aborted.Window, checks.Count(a.Requests.Window, "request"), in).
+				Note(checks.NoteReason, "%s", mostAborted(a))
 		default:
 			v = p.OK(t, "no request aborted %s, %.0f since startup", in, a.Aborted.Lifetime)
 		}
-		v.Saw(apiserver.AbortMetrics, "cut off", fmt.Sprintf("%.0f", a.Aborted.Window), checks.Percent(p.At(abortsShareAt)), abortsSource).
-			Saw(apiserver.AbortMetrics, "hanging, panicked", fmt.Sprintf("%.0f, %.0f", pending.Window, panics.Window), "0", abortsSource).
+		aborted := checks.RatioOf(a.Aborted.Window/max(1, a.Requests.Window)).As("%.0f", a.Aborted.Window)
+		v.SawAmount(apiserver.AbortMetrics, "cut off", aborted, checks.RatioOf(p.At(abortsShareAt)), abortsSource).
+			SawAmount(apiserver.AbortMetrics, "hanging, panicked",
+				checks.CountOf(pending.Window+panics.Window).As("%.0f, %.0f", pending.Window, panics.Window), checks.CountOf(0), abortsSource).
 			Number("aborted", a.Aborted.Window).Number("pending", pending.Window)
 	}
 }
@@ -87,5 +92,5 @@ func mostAborted(a apiserver.Aborts) string {
 	if most == 0 {
 		return ""
 	}
-	return fmt.Sprintf("; most: %s (%.0f)", top, most)
+	return fmt.Sprintf("most often aborted: %s (%.0f)", top, most)
 }

@@ -55,18 +55,21 @@ func auditErrors(p *checks.Pass) {
 		switch {
 		case a.Rejected.Window > 0:
 			p.Critical(t, "%s rejected %s because the audit event could not be written", checks.Count(a.Rejected.Window, "request"), span).
-				Saw(apiserver.Audits, "refused", checks.Count(a.Rejected.Window, "request"), "0", auditRefusedSource).Number("refused", a.Rejected.Window)
+				SawAmount(apiserver.Audits, "refused", countWithNoun(a.Rejected.Window, "request"), checks.CountOf(0), auditRefusedSource).Number("refused", a.Rejected.Window)
 		case lost.Window > 0:
 			p.Warn(t, "%s lost %s by plugin %s", checks.Count(lost.Window, "audit event"), span, plugins).
-				Saw(apiserver.Audits, "lost", checks.Count(lost.Window, "event"), "0", auditSource).
+				SawAmount(apiserver.Audits, "lost", countWithNoun(lost.Window, "event"), checks.CountOf(0), auditSource).
 				Measure(condition.Lost, lost.Window)
 		case a.Elapsed == 0 && lost.Lifetime+a.Rejected.Lifetime > 0:
-			v := p.Warn(t, "%s lost and %s rejected since startup; current rate unknown: %s",
-				checks.Count(lost.Lifetime, "audit event"), checks.Count(a.Rejected.Lifetime, "request"), a.Broken).
-				Saw(apiserver.Audits, "lost", checks.Count(lost.Lifetime, "event"), "0", auditSource)
+			v := p.Warn(t, "%s lost and %s rejected since startup",
+				checks.Count(lost.Lifetime, "audit event"), checks.Count(a.Rejected.Lifetime, "request")).
+				Note(checks.NoteCaveat, rateUnknown, a.Broken).
+				SawAmount(apiserver.Audits, "lost", countWithNoun(lost.Lifetime, "event"), checks.CountOf(0), auditSource)
 			timeline.Measured(v, checks.OverLifetime)
 		case lost.Lifetime+a.Rejected.Lifetime > 0:
-			p.Info(t, "no audit event lost %s; %.0f lost and %s rejected since startup", span, lost.Lifetime, checks.Count(a.Rejected.Lifetime, "request"))
+			p.Info(t, "%s lost and %s rejected since startup",
+				checks.Count(lost.Lifetime, "audit event"), checks.Count(a.Rejected.Lifetime, "request")).
+				Note(checks.NoteCaveat, "no audit event lost %s", span)
 		case a.Events.Lifetime == 0:
 			p.OK(t, "no audit events since startup: auditing is off, or the policy matches nothing")
 		default:

@@ -68,7 +68,7 @@ func authFailures(p *checks.Pass) {
 			}
 		}
 		v := p.Judge(t, s, "authentication failed in %s %s", shareOf(k, n, "attempt"), when).
-			Saw(apiserver.Accesses, "not accepted", percent(k/n), percent(p.At(refusedShareAt)), refusedSource).Number("share", k/n)
+			SawAmount(apiserver.Accesses, "not accepted", roundedRatio(k/n), roundedRatio(p.At(refusedShareAt)), refusedSource).Number("share", k/n)
 		if a.Elapsed == 0 {
 			timeline.Measured(v, checks.OverLifetime)
 		}

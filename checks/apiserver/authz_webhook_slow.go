@@ -50,7 +50,7 @@ func authzWebhookSlow(p *checks.Pass) {
 			p.Nothing(t, "no authorization webhook, or no metrics for it before 1.31")
 			continue
 		}
-		worst, words := checks.OK, ""
+		worst, worstName, words := checks.OK, "", ""
 		var rest []string
 		var p99 float64
 		var latencies []checks.LatencyVerdict
@@ -68,33 +68,34 @@ func authzWebhookSlow(p *checks.Pass) {
 				continue
 			}
 			latencies = append(latencies, j)
-			if words == "" || s.Severity() > worst.Severity() {
-				worst, words, p99 = s, what, j.P99.Value
+			if len(latencies) == 1 || s.Severity() > worst.Severity() {
+				worst, worstName, words, p99 = s, name, what, j.P99.Value
 			} else {
 				rest = append(rest, name)
 			}
 		}
-		if words == "" {
+		if len(latencies) == 0 {
 			p.Nothing(t, "no authorization webhook calls in the window")
 			continue
 		}
+		v := p.Judge(t, worst, "%s", words).
+			About(condition.Ref{Kind: condition.RefWebhook, Program: condition.APIServer, Node: t.Node, Name: worstName}).
+			SawAmount(apiserver.Accesses, "p99", checks.SecondsOf(p99), checks.SecondsOf(authzSlow), authzSource).
+			SawAmount(apiserver.Accesses, "passed", checks.CountOf(opened), checks.CountOf(0), authzSource).Measure(condition.Latency, p99)
 		if opened > 0 {
-			worst = checks.Warning
-			words += fmt.Sprintf("; %s failed open", checks.Count(opened, "request"))
+			if worst == checks.OK { // the count is over all webhooks
+				v.About(condition.Ref{}).WithCause("authorization webhooks failed open for %s", checks.Count(opened, "request")).
+					Note(checks.NoteDetail, "%s", words)
+			} else {
+				v.WithEffect("%s failed open", checks.Count(opened, "request"))
+			}
+			v.Status = checks.Warning
 		}
-		v := p.Judge(t, worst, "%s%s", words, also(rest)).
-			Saw(apiserver.Accesses, "p99", checks.Seconds(p99), checks.Seconds(authzSlow), authzSource).
-			Saw(apiserver.Accesses, "passed", fmt.Sprintf("%.0f", opened), "0", authzSource).Measure(condition.Latency, p99)
-		if worst == checks.OK {
+		if len(rest) > 0 {
+			v.Note(checks.NoteDetail, "also called: %s", checks.List(rest, 3))
+		}
+		if v.Status == checks.OK {
 			v.SampledLatency(latencies...)
 		}
 	}
-}
-
-// also names the other webhooks that were asked.
-func also(names []string) string {
-	if len(names) == 0 {
-		return ""
-	}
-	return "; also called: " + checks.List(names, 3)
 }

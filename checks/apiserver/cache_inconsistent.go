@@ -2,7 +2,6 @@ package apiserver
 
 import (
 	_ "embed"
-	"fmt"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -50,12 +49,13 @@ func cacheInconsistent(p *checks.Pass) {
 		case !i.Checks:
 			p.Nothing(t, "no cache consistency checks yet (added in 1.33, on by default from 1.34)")
 		case bad.Window > 0:
-			p.Critical(t, "watch cache of %s was inconsistent with etcd in the window, and %s since startup", resource, checks.Count(bad.Lifetime, "time")).
-				Saw(apiserver.StoreIntegrity, "inconsistent "+resource, fmt.Sprintf("%.0f", bad.Lifetime), "0", consistencySource).
+			p.Critical(t, "watch cache of %s was inconsistent with etcd in the window", resource).
+				Note(checks.NoteTime, "%s failed since startup", checks.Count(bad.Lifetime, "consistency check")).
+				SawAmount(apiserver.StoreIntegrity, "inconsistent "+resource, checks.CountOf(bad.Lifetime), checks.CountOf(0), consistencySource).
 				With(condition.Resource, resource)
 		case bad.Lifetime > 0: // it may have been mended by a cache that started over
 			v := p.Warn(t, "watch cache of %s was inconsistent with etcd %s since startup, but not in the window", resource, checks.Count(bad.Lifetime, "time")).
-				Saw(apiserver.StoreIntegrity, "inconsistent "+resource, fmt.Sprintf("%.0f", bad.Lifetime), "0", consistencySource).
+				SawAmount(apiserver.StoreIntegrity, "inconsistent "+resource, checks.CountOf(bad.Lifetime), checks.CountOf(0), consistencySource).
 				With(condition.Resource, resource)
 			timeline.Measured(v, checks.OverLifetime)
 		case i.Checked.Lifetime == 0:

@@ -70,6 +70,6 @@ func catchAllUsed(p *checks.Pass) {
 			s = checks.Info
 		}
 		p.Judge(t, s, "%s fell through to catch-all %s", shareOf(fallen, all, "request"), when).
-			Saw(apiserver.Fairness, "in catch-all", percent(fallen/all), percent(p.At(catchAllShareAt)), catchAllSource).Number("share", fallen/all)
+			SawAmount(apiserver.Fairness, "in catch-all", roundedRatio(fallen/all), roundedRatio(p.At(catchAllShareAt)), catchAllSource).Number("share", fallen/all)
 	}
 }

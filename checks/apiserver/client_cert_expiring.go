@@ -2,7 +2,6 @@ package apiserver
 
 import (
 	_ "embed"
-	"fmt"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -92,9 +91,9 @@ func clientCertExpiring(p *checks.Pass) {
 		if expired > 0 {
 			v.Observes(condition.ClientCertExpired).Mark("expired")
 		}
-		v.Saw(apiserver.ClientCertificates, "within 7 days", checks.Percent(week/h.Count), checks.Percent(p.At(certShareAt)), certSource).
-			Saw(apiserver.ClientCertificates, "within 1 day", checks.Percent(soon/h.Count), checks.Percent(p.At(certShareAt)), certSource).
-			Saw(apiserver.ClientCertificates, "expired", fmt.Sprintf("%.0f", expired), "0", certSource).
+		v.SawAmount(apiserver.ClientCertificates, "within 7 days", checks.RatioOf(week/h.Count), checks.RatioOf(p.At(certShareAt)), certSource).
+			SawAmount(apiserver.ClientCertificates, "within 1 day", checks.RatioOf(soon/h.Count), checks.RatioOf(p.At(certShareAt)), certSource).
+			SawAmount(apiserver.ClientCertificates, "expired", checks.CountOf(expired), checks.CountOf(0), certSource).
 			Number("week", week/h.Count).Number("day", soon/h.Count).Number("expired", expired)
 	}
 }

@@ -64,14 +64,19 @@ func compactionInterval(p *checks.Pass) {
 			p.Unknown(t, collectors.Gapf(collectors.Malformed, "--etcd-compaction-interval=%q is not a duration", given))
 			continue
 		case every == 0:
-			v = p.Info(t, "etcd compaction is disabled: the database will grow unless another API server or etcd compacts it")
+			v = p.Info(t, "etcd compaction is disabled").
+				WithEffect("the database will grow unless another API server or etcd compacts it")
 		case every < compactionDefault:
-			v = p.Info(t, "etcd compaction interval is only %s: older watches and paginated lists must restart", checks.Span(every))
+			v = p.Info(t, "etcd compaction interval is only %s", checks.Span(every)).
+				WithEffect("older watches and paginated lists must restart")
 		case every >= compactionMost:
-			v = p.Info(t, "etcd compaction interval is %s: etcd retains up to twice that much history", checks.Span(every))
+			v = p.Info(t, "etcd compaction interval is %s", checks.Span(every)).
+				WithEffect("etcd retains up to %s of history", checks.Span(2*every))
 		default:
 			v = p.OK(t, "etcd compaction interval is %s", checks.Span(every))
 		}
-		v.Saw(apiserver.CommandLines, "--etcd-compaction-interval, by "+f.By, given, compactionDefault.String(), compactionSource)
+		v.With(condition.FlagName, "etcd-compaction-interval").
+			SawAmount(apiserver.CommandLines, "--etcd-compaction-interval, by "+f.By,
+				checks.SpanOf(every).As("%s", given), checks.SpanOf(compactionDefault).As("%s", compactionDefault), compactionSource)
 	}
 }

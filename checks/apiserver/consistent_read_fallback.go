@@ -58,6 +58,6 @@ func consistentReadFallback(p *checks.Pass) {
 			}
 		}
 		p.Judge(t, s, "%s fell back to etcd %s because of a stale watch cache", shareOf(k, n, "consistent read"), when).
-			Saw(apiserver.WatchCaches, "to etcd", percent(k/n), percent(p.At(fallbackShareAt)), fallbackSource).Number("share", k/n)
+			SawAmount(apiserver.WatchCaches, "to etcd", roundedRatio(k/n), roundedRatio(p.At(fallbackShareAt)), fallbackSource).Number("share", k/n)
 	}
 }

@@ -55,22 +55,24 @@ func decodeErrors(p *checks.Pass) {
 		// at most or twice that (k8s.io/apiserver, cacher.go): if a full window
 		// has nothing, it is most likely over, as after a conversion webhook was
 		// away.
-		verdict, when := checks.Info, "; none in the window"
+		verdict, role, when := checks.Info, checks.NoteCaveat, "no such error in the window"
 		switch {
 		case now > 0:
-			verdict, when = checks.Warning, fmt.Sprintf("; %.0f of them in the window", now)
+			verdict, role, when = checks.Warning, checks.NoteTime, checks.Count(now, "error")+" in the window"
 		case i.Broken != "":
-			verdict, when = checks.Warning, "; current rate unknown: "+i.Broken
+			verdict, when = checks.Warning, fmt.Sprintf(rateUnknown, i.Broken)
 		}
 		var v *checks.Verdict
 		switch {
 		case decode.Lifetime > 0:
-			v = p.Judge(t, verdict, "%.0f storage decode errors since startup, mostly %s%s", decode.Lifetime, resource, when).
-				Saw(apiserver.StoreIntegrity, "undecodable "+resource, fmt.Sprintf("%.0f", decode.Lifetime), "0", decodeSource).
+			v = p.Judge(t, verdict, "%.0f storage decode errors since startup, mostly %s", decode.Lifetime, resource).
+				Note(role, "%s", when).
+				SawAmount(apiserver.StoreIntegrity, "undecodable "+resource, checks.CountOf(decode.Lifetime), checks.CountOf(0), decodeSource).
 				With(condition.Resource, resource)
 		case crypt.Lifetime > 0:
-			v = p.Judge(t, verdict, "%.0f failed encryptions or decryptions since the process started, status %s%s", crypt.Lifetime, status, when).
-				Saw(apiserver.StoreIntegrity, "transformations "+status, fmt.Sprintf("%.0f", crypt.Lifetime), "0", decodeSource).Mark("encryption")
+			v = p.Judge(t, verdict, "%.0f failed encryptions or decryptions since the process started, status %s", crypt.Lifetime, status).
+				Note(role, "%s", when).
+				SawAmount(apiserver.StoreIntegrity, "transformations "+status, checks.CountOf(crypt.Lifetime), checks.CountOf(0), decodeSource).Mark("encryption")
 		default:
 			v = p.OK(t, "no decode or decryption errors since startup")
 		}

@@ -2,7 +2,6 @@ package apiserver
 
 import (
 	_ "embed"
-	"fmt"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -67,12 +66,14 @@ func encryptionKMS(p *checks.Pass) {
 		var v *checks.Verdict
 		switch {
 		case e.Elapsed == 0 && failed.Lifetime > 0:
-			v = p.Info(t, "%s to KMS failed since startup, mostly %s; current rate unknown: %s", checks.Count(failed.Lifetime, "call"), code, e.Broken)
+			v = p.Info(t, "%s to KMS failed since startup, mostly %s", checks.Count(failed.Lifetime, "call"), code).
+				Note(checks.NoteCaveat, rateUnknown, e.Broken)
 		case failed.Window > 0:
 			v = p.Warn(t, "%.0f of %s to KMS failed %s, mostly %s", failed.Window, checks.Count(failed.Window+e.Done.Window, "call"), in, code).
 				With(condition.Code, code)
 		case e.Reloads.Window > 0:
-			v = p.Warn(t, "encryption configuration reload failed %s (%s); the old one stays in effect", in, checks.Count(e.Reloads.Window, "time")).Mark("reload")
+			v = p.Warn(t, "encryption configuration reload failed %s (%s)", in, checks.Count(e.Reloads.Window, "time")).
+				WithEffect("the old configuration stays in effect").Mark("reload")
 		case j.Status == checks.Unknown:
 			p.Nothing(t, "no KMS calls in the window; %s since startup", checks.Count(e.Done.Lifetime, "call"))
 			continue
@@ -81,8 +82,8 @@ func encryptionKMS(p *checks.Pass) {
 			timeline.Measured(v, j.Basis)
 			v.SampledLatency(j)
 		}
-		v.Saw(apiserver.Encryptions, "failed", fmt.Sprintf("%.0f", failed.Window), "0", kmsSource).
-			Saw(apiserver.Encryptions, "p99", checks.Quantile(j.P99), checks.Seconds(p.At(kmsSlowAt)), kmsSource).
+		v.SawAmount(apiserver.Encryptions, "failed", checks.CountOf(failed.Window), checks.CountOf(0), kmsSource).
+			SawAmount(apiserver.Encryptions, "p99", quantileOf(j.P99), checks.SecondsOf(p.At(kmsSlowAt)), kmsSource).
 			Number("failed", failed.Window).Measure(condition.Latency, j.P99.Value)
 	}
 }

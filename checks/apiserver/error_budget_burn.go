@@ -2,7 +2,6 @@ package apiserver
 
 import (
 	_ "embed"
-	"fmt"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -79,16 +78,14 @@ func errorBudgetBurn(p *checks.Pass) {
 		case metrics.Exceeds(total, bad, p.At(burnWarnAt)):
 			s = checks.Warning
 		}
-		words := fmt.Sprintf("%.0f failed and %.0f slow of %s %s", failed, slow, checks.Count(total, "request"), when)
-		if s != checks.OK {
-			words += fmt.Sprintf(": error budget burn rate %.1f (99%% SLO)", bad/total/0.01)
-		}
-		v := p.Judge(t, s, "%s", words).
-			Saw(apiserver.Requests, "failed or slow", fmt.Sprintf("%.0f of %.0f", bad, total), checks.Percent(limit), budgetSource).
+		v := p.Judge(t, s, "%.0f failed and %.0f slow of %s %s", failed, slow, checks.Count(total, "request"), when).
+			SawAmount(apiserver.Requests, "failed or slow", fractionOf(bad, total), checks.RatioOf(limit), budgetSource).
 			Number("burn", bad/total/0.01).Number("failed", failed).Number("slow", slow)
 		timeline.Measured(v, basis)
 		if s == checks.OK {
 			v.Sampled(total, bad, p.At(burnWarnAt))
+		} else {
+			v.WithEffect("error budget burn rate %.1f (99%% SLO)", bad/total/0.01)
 		}
 	}
 }

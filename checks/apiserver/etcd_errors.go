@@ -63,8 +63,9 @@ func etcdErrors(p *checks.Pass) {
 			status = checks.Warning
 		}
 		op, most := mostErrors(c)
-		v := p.Judge(t, status, "%s failed %s%s", shareOf(k, n, kind.Store()+" call"), note, most).
-			Saw(apiserver.StoreErrors, "failed", checks.Percent(k/n), checks.Percent(p.At(storeErrorsWarnAt)), storeErrorsSource).
+		v := p.Judge(t, status, "%s failed %s", shareOf(k, n, kind.Store()+" call"), note).
+			Note(checks.NoteReason, "%s", most).
+			SawAmount(apiserver.StoreErrors, "failed", checks.RatioOf(k/n), checks.RatioOf(p.At(storeErrorsWarnAt)), storeErrorsSource).
 			Measure(condition.Ratio, k/n).Number("errors", k)
 		if c.Window == 0 {
 			timeline.Measured(v, checks.OverLifetime)
@@ -93,5 +94,5 @@ func mostErrors(c apiserver.StoreCount) (operation, words string) {
 	if worst == "" {
 		return "", ""
 	}
-	return worst, fmt.Sprintf("; most: %s (%.0f)", worst, most)
+	return worst, fmt.Sprintf("most frequent: %s (%.0f)", worst, most)
 }

@@ -64,8 +64,10 @@ func etcdLatency(p *checks.Pass) {
 			p.Nothing(t, "no call to %s in the window", store)
 			continue
 		case lists.Status > v.Status:
-			f := p.Judge(t, lists.Status, "%s list latency: %s; single-key requests: %s", store, lists, v).
-				Saw(apiserver.StoreLatency, "lists above "+checks.BucketName(lists.Edge), checks.Percent(lists.Above/lists.Count), checks.Percent(lists.Limit.Share), lists.Limit.Source).
+			f := p.Judge(t, lists.Status, "%s list latency: %s", store, lists).
+				Note(checks.NoteDetail, "single-key requests: %s", v).
+				SawAmount(apiserver.StoreLatency, "lists above "+checks.BucketName(lists.Edge),
+					checks.RatioOf(lists.Above/lists.Count), checks.RatioOf(lists.Limit.Share), lists.Limit.Source).
 				Measure(condition.Latency, v.P99.Value).Flag(condition.AtLeast).Number("p99 lists", lists.P99.Value)
 			if lists.Status != checks.OK {
 				f.Mark("lists")
@@ -73,8 +75,10 @@ func etcdLatency(p *checks.Pass) {
 			wanted(p, f, lists)
 			continue
 		}
-		f := p.Judge(t, v.Status, "%s request latency: %s%s", store, v, slowOp(s, v)).
-			Saw(apiserver.StoreLatency, "get, create, update, delete above "+checks.BucketName(v.Edge), checks.Percent(v.Above/v.Count), checks.Percent(v.Limit.Share), v.Limit.Source).
+		f := p.Judge(t, v.Status, "%s request latency: %s", store, v).
+			Note(checks.NoteDetail, "%s", slowOp(s, v)).
+			SawAmount(apiserver.StoreLatency, "get, create, update, delete above "+checks.BucketName(v.Edge),
+				checks.RatioOf(v.Above/v.Count), checks.RatioOf(v.Limit.Share), v.Limit.Source).
 			Measure(condition.Latency, v.P99.Value).Number("count", v.Count)
 		timeline.Measured(f, v.Basis)
 		wanted(p, f, v)
@@ -110,5 +114,5 @@ func slowOp(s apiserver.Store, v checks.LatencyVerdict) string {
 	if worst == "" || v.Above == 0 {
 		return ""
 	}
-	return fmt.Sprintf("; most: %s (%.0f of %.0f)", worst, most, of)
+	return fmt.Sprintf("most often slow: %s (%.0f of %.0f)", worst, most, of)
 }

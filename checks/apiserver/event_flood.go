@@ -2,7 +2,6 @@ package apiserver
 
 import (
 	_ "embed"
-	"fmt"
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
@@ -77,9 +76,12 @@ func eventFlood(p *checks.Pass) {
 	if events > p.At(eventRateAt) || events-load.WritesPerPod*churn >= eventRateForShare && events/writes > p.At(eventShareAt) {
 		status = checks.Warning
 	}
-	v := p.Judge(t, status, "%.1f Event writes per second, %s of all writes%s", events, checks.Percent(events/writes), note).
-		Saw(apiserver.Requests, "events a second", fmt.Sprintf("%.1f", events), fmt.Sprintf("%.0f", p.At(eventRateAt)), eventSource).
-		Saw(apiserver.Requests, "share of writes", checks.Percent(events/writes), checks.Percent(p.At(eventShareAt))+fmt.Sprintf(" from %.0f/s on", eventRateForShare), eventSource).
+	shareLimit := checks.RatioOf(p.At(eventShareAt))
+	shareLimit = shareLimit.As("%s from %.0f/s on", shareLimit, eventRateForShare)
+	v := p.Judge(t, status, "%.1f Event writes per second, %s of all writes", events, checks.Percent(events/writes)).
+		Note(checks.NoteCaveat, "%s", note).
+		SawAmount(apiserver.Requests, "events a second", rateAs("%.1f", events), rateAs("%.0f", p.At(eventRateAt)), eventSource).
+		SawAmount(apiserver.Requests, "share of writes", checks.RatioOf(events/writes), shareLimit, eventSource).
 		Number("rate", events).Number("share", events/writes).With(condition.Resource, "events")
 	culprit.Flood(p, v, "events")
 }

@@ -2,7 +2,6 @@ package apiserver
 
 import (
 	_ "embed"
-	"fmt"
 	"maps"
 	"slices"
 
@@ -73,7 +72,8 @@ func expensiveLists(p *checks.Pass) {
 			worst = l.By[name] // as the server counted
 			rate = worst.Fetched.Window / l.Elapsed.Seconds()
 			p.Warn(t, "%s of %s read %.0f objects from etcd %s and returned %.0f", checks.Count(worst.Lists.Window, "list"), name, worst.Fetched.Window, in, worst.Returned.Window).
-				Saw(apiserver.ListMetrics, "read", fmt.Sprintf("%.0f/s", rate), fmt.Sprintf("%.0f/s, and %.0f times what is returned", p.At(listsRateAt), p.At(listsRatioAt)), listsSource).
+				SawAmount(apiserver.ListMetrics, "read",
+					rateAs("%.0f/s", rate), checks.RateOf(p.At(listsRateAt)).As("%.0f/s, and %.0f times what is returned", p.At(listsRateAt), p.At(listsRatioAt)), listsSource).
 				Number("fetched", worst.Fetched.Window).Number("returned", worst.Returned.Window).With(condition.Resource, name)
 			continue
 		}

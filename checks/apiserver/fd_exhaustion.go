@@ -2,7 +2,6 @@ package apiserver
 
 import (
 	_ "embed"
-	"fmt"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -61,8 +60,8 @@ func fdExhaustion(p *checks.Pass) {
 		used := x.OpenFDs / x.MaxFDs
 		status, limit := checks.Level(used, p.At(fdWarnAt), p.At(fdCriticalAt))
 		p.Judge(t, status, "%.0f of %.0f file descriptors are open (%s)", x.OpenFDs, x.MaxFDs, percent(used)).
-			Saw(apiserver.Processes, "open/max", checks.Percent(used), checks.Percent(limit), fdSource).
-			Saw(apiserver.Processes, "open", fmt.Sprintf("%.0f", x.OpenFDs), fmt.Sprintf("%.0f", x.MaxFDs), "process_max_fds").
+			SawAmount(apiserver.Processes, "open/max", checks.RatioOf(used), checks.RatioOf(limit), fdSource).
+			SawAmount(apiserver.Processes, "open", checks.CountOf(x.OpenFDs), checks.CountOf(x.MaxFDs), "process_max_fds").
 			Measure(condition.Used, used)
 	}
 }

@@ -2,7 +2,6 @@ package apiserver
 
 import (
 	_ "embed"
-	"fmt"
 	"path"
 
 	"github.com/ktriage/ktriage/checks"
@@ -79,14 +78,16 @@ func fiveXXRatio(p *checks.Pass) {
 		span := over(tr.Elapsed, tr.Uptime)
 		top, errors := most(tr, apiserver.Row.Failed)
 		if broken, of := brokenOperation(tr); status == checks.OK && broken.Code != "" {
-			p.Warn(t, "%.0f of %.0f %s returned %s %s; %s of all requests returned 5xx", broken.Window, of, broken.Operation, broken.Code, span, checks.Percent(k/n)).
-				Saw(apiserver.Requests, broken.Operation.String(), checks.Percent(broken.Window/of), checks.Percent(operationBroken), "").
+			p.Warn(t, "%.0f of %.0f %s returned %s %s", broken.Window, of, broken.Operation, broken.Code, span).
+				Note(checks.NoteDetail, "%s of all requests returned 5xx", checks.Percent(k/n)).
+				SawAmount(apiserver.Requests, broken.Operation.String(), checks.RatioOf(broken.Window/of), checks.RatioOf(operationBroken), "").
 				Measure(condition.Ratio, k/n).With(condition.Code, broken.Code).
 				With(condition.Resource, path.Join(broken.Resource, broken.Subresource)).With(condition.Verb, broken.Verb)
 			continue
 		}
-		v := p.Judge(t, status, "%s returned 5xx %s%s", shareOf(k, n, "request"), span, mostly(top, errors)).
-			Saw(apiserver.Requests, "5xx", checks.Percent(k/n), checks.Percent(limit), source).
+		v := p.Judge(t, status, "%s returned 5xx %s", shareOf(k, n, "request"), span).
+			Note(checks.NoteReason, "%s", mostly(top, errors)).
+			SawAmount(apiserver.Requests, "5xx", checks.RatioOf(k/n), checks.RatioOf(limit), source).
 			Measure(condition.Ratio, k/n).Number("errors", k)
 		timeline.Measured(v, basis)
 		if status != checks.OK {
@@ -96,7 +97,7 @@ func fiveXXRatio(p *checks.Pass) {
 			v.Sampled(n, k, p.At(errorsWarnAt))
 		}
 		if passed, _ := count(tr, func(r apiserver.Row) bool { return !r.Ordinary() && !r.Health() && r.Failed() }); passed > 0 {
-			v.Saw(apiserver.Requests, "5xx of long-running and aggregated requests, not judged", fmt.Sprintf("%.0f", passed), "", "")
+			v.SawAmount(apiserver.Requests, "5xx of long-running and aggregated requests, not judged", checks.CountOf(passed), checks.NoLimit, "")
 		}
 	}
 }

@@ -39,7 +39,7 @@ func watched(p *checks.Pass, t collectors.Target) (known []apiserver.Traffic, of
 	case len(known) == 0:
 		p.Unknown(t, gap)
 	case len(known) < len(answers):
-		of = fmt.Sprintf(", at %d of %d instances", len(known), len(answers))
+		of = fmt.Sprintf("measured at %d of %d instances", len(known), len(answers))
 	}
 	return known, of
 }

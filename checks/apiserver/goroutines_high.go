@@ -52,12 +52,12 @@ func goroutinesHigh(p *checks.Pass) {
 		var v *checks.Verdict
 		switch {
 		case last > limit && l.Elapsed > 0 && first > limit && last > goroutinesGrow*first:
-			v = p.Warn(t, "%s; %.0f more than %s before", words, last-first, checks.Span(l.Elapsed))
+			v = p.Warn(t, "%s", words).Note(checks.NoteTime, "%.0f more goroutines than %s before", last-first, checks.Span(l.Elapsed))
 		case last > limit:
 			v = p.Info(t, "%s", words)
 		default:
 			v = p.OK(t, "%s", words)
 		}
-		v.Saw(apiserver.Loads, "goroutines", fmt.Sprintf("%.0f, %.0f", first, last), fmt.Sprintf("%.0f", limit), goroutineSource).Number("goroutines", last)
+		v.SawAmount(apiserver.Loads, "goroutines", checks.CountOf(last).As("%.0f, %.0f", first, last), checks.CountOf(limit), goroutineSource).Number("goroutines", last)
 	}
 }

@@ -36,6 +36,8 @@ var InflightNearLimit = &checks.Check{
 	Run:        inflightNearLimit,
 }
 
+var inflightFlags = []string{"max-requests-inflight", "max-mutating-requests-inflight"}
+
 var raiseInflight = checks.Remedy{
 	Title:   "raise both limits",
 	Command: "{flags kube-apiserver --max-requests-inflight, --max-mutating-requests-inflight}",
@@ -99,14 +101,14 @@ func inflightNearLimit(p *checks.Pass) {
 		case used >= p.At(inflightAdviceAt) && told && reading+mutating < defaultReading+defaultMutating:
 			status, limit = checks.Info, p.At(inflightAdviceAt)
 		}
-		whence := ""
-		if status != checks.OK && told {
-			whence = chosen(reading, mutating)
-		}
-		p.Judge(t, status, "%.0f of %.0f %s in flight (%s)%s", worst.n, worst.limit, worst.what, checks.Percent(used), whence).
-			Saw(apiserver.Fairness, "in flight", fmt.Sprintf("%.0f", worst.n), checks.Percent(limit)+fmt.Sprintf(" of %.0f", worst.limit), inflightSource).
-			Saw(apiserver.Fairness, "limit", fmt.Sprintf("%.0f", worst.limit), "", worst.from).
+		threshold := checks.CountOf(limit*worst.limit).As("%s of %.0f", checks.Percent(limit), worst.limit)
+		v := p.Judge(t, status, "%.0f of %.0f %s in flight (%s)", worst.n, worst.limit, worst.what, checks.Percent(used)).
+			SawAmount(apiserver.Fairness, "in flight", checks.CountOf(worst.n), threshold, inflightSource).
+			SawAmount(apiserver.Fairness, "limit", checks.CountOf(worst.limit), checks.NoLimit, worst.from).
 			Measure(condition.Used, used).Number("inflight", all)
+		if status != checks.OK && told {
+			v.Note(checks.NoteReason, "%s", chosen(reading, mutating)).With(condition.FlagName, inflightFlags...)
+		}
 	}
 }
 
@@ -118,13 +120,14 @@ func rejectsAtLimit(p *checks.Pass, t collectors.Target) bool {
 	if gap != nil || basis != checks.OverWindow || n < inflightRejections {
 		return false
 	}
-	flags := " by --max-requests-inflight or --max-mutating-requests-inflight"
+	flags := "the limit is set by --max-requests-inflight or --max-mutating-requests-inflight"
 	if reading, mutating, told := limits(p, t); told && (reading != defaultReading || mutating != defaultMutating) {
 		flags = chosen(reading, mutating)
 	}
-	p.Warn(t, "in-flight limit reached with APF disabled: %s rejected (429) in %s%s",
-		checks.Count(n, "request"), checks.Span(terminated.Elapsed), flags).
-		Saw(apiserver.Terminations, "rejected", fmt.Sprintf("%.0f", n), fmt.Sprint(inflightRejections), inflightSource).
+	p.Warn(t, "in-flight limit reached with APF disabled: %s rejected (429) in %s",
+		checks.Count(n, "request"), checks.Span(terminated.Elapsed)).
+		Note(checks.NoteReason, "%s", flags).With(condition.FlagName, inflightFlags...).
+		SawAmount(apiserver.Terminations, "rejected", checks.CountOf(n), checks.CountOf(inflightRejections), inflightSource).
 		Observes(condition.APFRejecting).OnlyRemedy(raiseInflight)
 	return true
 }
@@ -139,7 +142,7 @@ func chosen(reading, mutating float64) string {
 	case all > defaultReading+defaultMutating:
 		words = fmt.Sprintf("above the default total of %d", defaultReading+defaultMutating)
 	}
-	return fmt.Sprintf("; --max-requests-inflight=%.0f, --max-mutating-requests-inflight=%.0f, %s", reading, mutating, words)
+	return fmt.Sprintf("--max-requests-inflight=%.0f, --max-mutating-requests-inflight=%.0f, %s", reading, mutating, words)
 }
 
 // limits are those on an instance's command line. Where the instance cannot be

@@ -86,7 +86,7 @@ func instanceSkew(p *checks.Pass) {
 			s = checks.Warning
 		}
 		p.Judge(t, s, "%s failed or were slow, against %s on the other instances", shareOf(own.n, own.total, "request"), percent(others.share())).
-			Saw(apiserver.Requests, "failed or over 1 s", percent(own.share()), percent(limit), skewSource).
+			SawAmount(apiserver.Requests, "failed or over 1 s", roundedRatio(own.share()), roundedRatio(limit), skewSource).
 			Number("share", own.share()).Number("others", others.share())
 	}
 }

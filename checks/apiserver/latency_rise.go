@@ -114,7 +114,7 @@ func compareLatencies(p *checks.Pass, record *healthy.Record, t collectors.Targe
 	case len(risen) > 0:
 		v := p.Warn(t, "requests are slow: %s", describeLatencies(risen))
 		for _, c := range risen {
-			v.With(condition.Verb, c.verb).Saw(apiserver.Latency, "mean "+string(c.function), checks.Seconds(c.mean()), checks.Seconds(c.limit), riseSource)
+			v.With(condition.Verb, c.verb).SawAmount(apiserver.Latency, "mean "+string(c.function), checks.SecondsOf(c.mean()), checks.SecondsOf(c.limit), riseSource)
 		}
 		first := risen[0]
 		slow, edge := first.window.Above(first.limit / 2)

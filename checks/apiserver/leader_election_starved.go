@@ -61,13 +61,14 @@ func leaderElectionStarved(p *checks.Pass) {
 		switch {
 		case refused > 0 && v.Status != checks.Critical:
 			p.Warn(t, "APF rejected %s for leases in %s (%.0f executed)", checks.Count(refused, "request"), checks.Span(f.Elapsed), l.Dispatched.Window).
-				Saw(apiserver.Fairness, "rejected", checks.Count(refused, "request"), "0", "leader election: each renewal counts").
+				SawAmount(apiserver.Fairness, "rejected", countWithNoun(refused, "request"), checks.CountOf(0), "leader election: each renewal counts").
 				Number("rejected", refused).With(condition.Level, leaderElection).Measure(condition.Latency, v.P99.Value)
 		case v.Status == checks.Unknown:
 			p.Nothing(t, "no request for a lease in the window")
 		default:
 			f := p.Judge(t, v.Status, "APF queue wait for lease requests: %s", v).
-				Saw(apiserver.Fairness, "waits above "+checks.BucketName(v.Edge), checks.Percent(v.Above/v.Count), checks.Percent(v.Limit.Share), v.Limit.Source).
+				SawAmount(apiserver.Fairness, "waits above "+checks.BucketName(v.Edge),
+					checks.RatioOf(v.Above/v.Count), checks.RatioOf(v.Limit.Share), v.Limit.Source).
 				Measure(condition.Latency, v.P99.Value).Number("rejected", refused).With(condition.Level, leaderElection)
 			timeline.Measured(f, v.Basis)
 			f.SampledLatency(v)

@@ -27,7 +27,7 @@ func eachFairness(p *checks.Pass) iter.Seq2[collectors.Target, apiserver.FlowCon
 // does not explain it.
 const fewHeld = 0.25
 
-// filler says whose requests fill a level, as a clause to append to a summary;
+// filler says whose requests fill a level, as a note;
 // empty where the dump of requests is not to be had, or has nobody to name. It
 // is a look of its own, so it may show another moment than the numbers before
 // it.
@@ -37,7 +37,7 @@ func filler(p *checks.Pass, t collectors.Target, level string) string {
 		return ""
 	}
 	most, all := holders.Of(level)
-	const dump = "; in the request dump,"
+	const dump = "in the request dump,"
 	switch {
 	case all == 0:
 		return ""

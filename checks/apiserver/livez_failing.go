@@ -48,15 +48,19 @@ func livezFailing(p *checks.Pass) {
 			continue
 		}
 		process, _ := checks.Of(p, apiserver.Processes, t)
-		status, note := checks.Critical, "; the kubelet will restart it if this continues"
-		switch {
-		case process.Uptime > 0 && process.Uptime < starting:
-			status, note = checks.Warning, ", "+checks.Span(process.Uptime)+" after startup"
-		case alive > 0 || len(answers) < len(fleet.Known):
-			status = checks.Warning // the others go on serving, or nothing is known of them
+		justStarted := process.Uptime > 0 && process.Uptime < starting
+		othersMayServe := alive > 0 || len(answers) < len(fleet.Known)
+		status := checks.Critical
+		if justStarted || othersMayServe {
+			status = checks.Warning
 		}
-		v := p.Judge(t, status, "/livez failing: %s%s", failed(h), note).Number("failed", float64(len(h.Failed))).
+		v := p.Judge(t, status, "/livez failing: %s", failed(h)).Number("failed", float64(len(h.Failed))).
 			Saw(apiserver.Livez, "failed", checks.List(h.Failed, 10), "none", "kube-apiserver: /livez")
+		if justStarted {
+			v.Note(checks.NoteCaveat, "checked %s after startup", checks.Span(process.Uptime))
+		} else {
+			v.WithEffect("the kubelet will restart it if this continues")
+		}
 		for _, f := range h.Failed[:min(10, len(h.Failed))] {
 			v.With(condition.HealthCheck, f)
 		}

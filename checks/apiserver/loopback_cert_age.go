@@ -71,14 +71,17 @@ func loopbackCertAge(p *checks.Pass) {
 			// It should have failed by now. That it has not shows that its life
 			// is another: a backport to a patch release is not known here.
 			p.Warn(t, "uptime of %s exceeds the expected lifetime of the loopback certificate (%s)", checks.Span(x.Uptime), checks.Span(life)).
-				Saw(apiserver.Processes, "uptime", checks.Span(x.Uptime), checks.Span(life), loopbackSource)
+				SawAmount(apiserver.Processes, "uptime", checks.SpanOf(x.Uptime), checks.SpanOf(life), loopbackSource)
 			continue
 		case left < p.Span(loopbackCriticalAt):
 			status, limit = checks.Critical, p.Span(loopbackCriticalAt)
 		case left < p.Span(loopbackWarnAt):
 			status = checks.Warning
 		}
-		p.Judge(t, status, "uptime is %s; the loopback certificate expires in %s", checks.Span(x.Uptime), checks.Span(left)).
-			SawFloor(apiserver.Processes, "left", checks.Span(left), checks.Span(limit), loopbackSource).Number("left", left.Seconds())
+		p.Judge(t, status, "the loopback certificate expires in %s", checks.Span(left)).
+			Note(checks.NoteReason, "uptime is %s", checks.Span(x.Uptime)).
+			Record(apiserver.Processes, checks.Measurement{
+				Field: "left", Value: checks.SpanOf(left), Limit: checks.SpanOf(limit), Floor: true, Source: loopbackSource,
+			}).Number("left", left.Seconds())
 	}
 }

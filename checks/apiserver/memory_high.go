@@ -70,8 +70,9 @@ func memoryHigh(p *checks.Pass) {
 		if x.Memory > p.At(memoryWarnAt)*node {
 			s = checks.Warning
 		}
+		limit := checks.BytesOf(p.At(memoryWarnAt)*node).As("%s of the node", checks.Percent(p.At(memoryWarnAt)))
 		p.Judge(t, s, "memory usage is %s, %s of the node's %s", checks.Bytes(int64(x.Memory)), checks.Percent(x.Memory/node), checks.Bytes(int64(node))).
-			Saw(apiserver.Processes, "resident", checks.Bytes(int64(x.Memory)), checks.Percent(p.At(memoryWarnAt))+" of the node", memorySource).
+			SawAmount(apiserver.Processes, "resident", checks.BytesOf(x.Memory), limit, memorySource).
 			Measure(condition.Used, x.Memory/node)
 	}
 }

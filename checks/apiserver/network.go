@@ -1,6 +1,7 @@
 package apiserver
 
 import (
+	"cmp"
 	"net"
 	"net/netip"
 	"net/url"
@@ -23,22 +24,22 @@ func neighbours(a apiserver.Attempt, all []apiserver.Attempt) string {
 	return ""
 }
 
-// etcdBeside tells whether a member of etcd answered in the network of the
+// etcdBeside names a member of etcd that answered in the network of the
 // server: then that network can be reached from here.
-func etcdBeside(p *checks.Pass, server string) (name, words string) {
+func etcdBeside(p *checks.Pass, server string) string {
 	u, err := url.Parse(server)
 	if err != nil {
-		return "", ""
+		return ""
 	}
 	members, _ := checks.One(p, etcd.Members)
 	for _, m := range members.Members {
 		host, _, _ := net.SplitHostPort(m.Client)
 		_, gap := checks.Of(p, etcd.Status, collectors.Target{Component: collectors.Etcd, Name: m.Name})
 		if gap == nil && sameNetwork(u.Hostname(), host) {
-			return m.Name, "; etcd member " + m.Name + " in the same network responds"
+			return cmp.Or(m.Name, m.Client)
 		}
 	}
-	return "", ""
+	return ""
 }
 
 // sameNetwork reports whether two addresses are so close that who reaches one

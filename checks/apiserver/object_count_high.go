@@ -107,10 +107,11 @@ func objectCountHigh(p *checks.Pass) {
 	}
 	note := ""
 	if len(uncounted) > 0 {
-		note = fmt.Sprintf("; %s could not be counted", checks.Count(len(uncounted), "resource"))
+		note = fmt.Sprintf("%s could not be counted", checks.Count(len(uncounted), "resource"))
 	}
 	if len(beyond) == 0 {
-		p.OK(t, "%d objects; most are %s (%d of at most %d)%s", total, top.resource, top.n, top.limit, note).
+		p.OK(t, "%d objects; most are %s (%d of at most %d)", total, top.resource, top.n, top.limit).
+			Note(checks.NoteCaveat, "%s", note).
 			Measure(condition.Objects, float64(total))
 		return
 	}
@@ -118,13 +119,19 @@ func objectCountHigh(p *checks.Pass) {
 		ratio := func(o over) float64 { return float64(o.n) / float64(o.limit) }
 		return cmp.Or(cmp.Compare(ratio(b), ratio(a)), cmp.Compare(a.resource, b.resource))
 	})
-	worst, more := beyond[0], ""
-	if len(beyond) > 1 {
-		more = fmt.Sprintf("; %s more over its limit", checks.Count(len(beyond)-1, "resource"))
+	worst := beyond[0]
+	v := p.Warn(t, "too many objects: %d %s (Kubernetes is tested up to %d)", worst.n, worst.resource, worst.limit).
+		About(condition.Ref{Kind: condition.RefResource, Name: worst.resource})
+	var others []string
+	for _, o := range beyond[1:] {
+		others = append(others, fmt.Sprintf("%d %s", o.n, o.resource))
 	}
-	v := p.Warn(t, "too many objects: %d %s (Kubernetes is tested up to %d)%s%s", worst.n, worst.resource, worst.limit, more, note)
+	if len(others) > 0 {
+		v.Note(checks.NoteReason, "also above the tested number: %s", checks.List(others, 4))
+	}
+	v.Note(checks.NoteCaveat, "%s", note)
 	for _, o := range beyond[:min(5, len(beyond))] {
-		v.Saw(apiserver.ObjectCounts, o.resource, fmt.Sprint(o.n), fmt.Sprint(o.limit), objectsSource).
+		v.SawAmount(apiserver.ObjectCounts, o.resource, checks.CountOf(o.n), checks.CountOf(o.limit), objectsSource).
 			With(condition.Resource, o.resource)
 	}
 	v.Measure(condition.Objects, float64(total))

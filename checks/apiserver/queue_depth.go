@@ -43,7 +43,7 @@ func queueDepth(p *checks.Pass) {
 				worst = l
 			}
 		}
-		status, when := checks.Warning, fmt.Sprintf("%.0f were queued %s earlier", worst.Queued[0], checks.Span(f.Elapsed))
+		status, role, when := checks.Warning, checks.NoteTime, fmt.Sprintf("%.0f were queued %s earlier", worst.Queued[0], checks.Span(f.Elapsed))
 		switch {
 		case worst.Name == "" && all == 0:
 			p.OK(t, "no requests in APF queues").Number("queued", 0)
@@ -52,10 +52,12 @@ func queueDepth(p *checks.Pass) {
 			p.OK(t, "%s in an APF queue that was empty %s earlier", waiting(all), checks.Span(f.Elapsed)).Number("queued", all)
 			continue
 		case f.Elapsed == 0: // a moment
-			status, when = checks.Info, "duration unknown"
+			status, role, when = checks.Info, checks.NoteCaveat, "duration unknown"
 		}
-		p.Judge(t, status, "%s in the APF queue of priority level %s (%.0f seats); %s%s", waiting(worst.Queued[1]), worst.Name, worst.Seats, when, filler(p, t, worst.Name)).
-			Saw(apiserver.Fairness, worst.Name+" queued", fmt.Sprintf("%.0f, %.0f", worst.Queued[0], worst.Queued[1]), "0 in either sample", queueSource).
+		p.Judge(t, status, "%s in the APF queue of priority level %s (%.0f seats)", waiting(worst.Queued[1]), worst.Name, worst.Seats).
+			Note(role, "%s", when).Note(checks.NoteReason, "%s", filler(p, t, worst.Name)).
+			SawAmount(apiserver.Fairness, worst.Name+" queued",
+				checks.CountOf(min(worst.Queued[0], worst.Queued[1])).As("%.0f, %.0f", worst.Queued[0], worst.Queued[1]), checks.CountOf(0).As("0 in either sample"), queueSource).
 			Number("queued", worst.Queued[1]).Number("seats", worst.Seats).With(condition.Level, worst.Name)
 	}
 }

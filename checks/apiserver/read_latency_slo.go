@@ -48,15 +48,16 @@ func readLatencySLO(p *checks.Pass) {
 			p.Nothing(t, "no read request in the window")
 			continue
 		}
-		summary := what + ": " + worst.String() + slowest(l, of, worst)
-		if worst.Status == checks.OK {
-			summary = both(single, many)
-			if l.Whole {
-				summary += withWaitRemark
-			}
-		}
-		f := p.Judge(t, worst.Status, "%s", summary).
+		f := p.Judge(t, worst.Status, "%s: %s", what, worst).
 			Saw(apiserver.Latency, "read from", l.Family, "", "").Number("count", single.Count+many.Count)
+		if worst.Status == checks.OK {
+			f.WithCause("%s", both(single, many))
+		} else {
+			f.Note(checks.NoteReason, "%s", slowest(of, worst))
+		}
+		if l.Whole {
+			f.Note(checks.NoteCaveat, withWaitRemark)
+		}
 		timeline.Measured(f, worst.Basis)
 		for _, x := range []struct {
 			name string
@@ -65,7 +66,8 @@ func readLatencySLO(p *checks.Pass) {
 			if x.v.Status == checks.Unknown {
 				continue
 			}
-			f.Saw(apiserver.Latency, x.name+" above "+checks.BucketName(x.v.Edge), checks.Percent(x.v.Above/x.v.Count), checks.Percent(x.v.Limit.Share), x.v.Limit.Source).
+			f.SawAmount(apiserver.Latency, x.name+" above "+checks.BucketName(x.v.Edge),
+				checks.RatioOf(x.v.Above/x.v.Count), checks.RatioOf(x.v.Limit.Share), x.v.Limit.Source).
 				Number("p99 "+x.name, x.v.P99.Value)
 			f.SampledLatency(x.v)
 		}

@@ -57,7 +57,7 @@ func readyzCheckFailing(p *checks.Pass) {
 	all := failing == len(answers) && len(answers) >= len(fleet.Known) && len(fleet.Known) > 0
 	for t, h := range eachHealth(p, apiserver.Readyz) {
 		n := len(h.Passed) + len(h.Failed)
-		status, note := checks.Warning, ""
+		status, role, note := checks.Warning, checks.NoteCaveat, ""
 		process, _ := checks.Of(p, apiserver.Processes, t)
 		switch {
 		case h.OK:
@@ -68,18 +68,18 @@ func readyzCheckFailing(p *checks.Pass) {
 				Saw(apiserver.Readyz, "failed", "shutdown", "none", "kube-apiserver: /readyz")
 			continue
 		case process.Uptime > 0 && process.Uptime < starting:
-			note = ", " + checks.Span(process.Uptime) + " after startup"
+			note = "checked " + checks.Span(process.Uptime) + " after startup"
 		case all:
 			status = checks.Critical
 		case t.Name == "" && len(fleet.Known) != 1:
-			note = ", on the instance that responded"
+			note = "checked only on the instance that responded"
 		}
 		if all && len(answers) > 1 && status == checks.Critical {
-			note = ", on every instance"
+			role, note = checks.NoteDetail, "/readyz fails on every instance"
 		}
-		v := p.Judge(t, status, "not ready: %s%s", failed(h), note).Number("failed", float64(len(h.Failed))).
+		v := p.Judge(t, status, "not ready: %s", failed(h)).Note(role, "%s", note).Number("failed", float64(len(h.Failed))).
 			Saw(apiserver.Readyz, "failed", checks.List(h.Failed, 10), "none", "kube-apiserver: /readyz").
-			Saw(apiserver.Readyz, "passed", checks.Count(len(h.Passed), "check"), "", "")
+			SawAmount(apiserver.Readyz, "passed", countWithNoun(len(h.Passed), "check"), checks.NoLimit, "")
 		for _, f := range h.Failed[:min(n, 10, len(h.Failed))] {
 			v.With(condition.HealthCheck, f)
 		}

@@ -66,7 +66,8 @@ func requestsRejected(p *checks.Pass) {
 		}
 		switch {
 		case f.Elapsed == 0 && ever > 0:
-			p.Info(t, "APF rejected %.0f requests since startup; current rate unknown: %s", ever, f.Broken)
+			p.Info(t, "APF rejected %.0f requests since startup", ever).
+				Note(checks.NoteCaveat, rateUnknown, f.Broken)
 		case f.Elapsed == 0:
 			p.OK(t, "no request rejected since the process started")
 		case now == 0 && ever == 0:
@@ -74,14 +75,23 @@ func requestsRejected(p *checks.Pass) {
 		case now == 0:
 			p.OK(t, "no request rejected in %s; %.0f since the process started", checks.Span(f.Elapsed), ever)
 		default:
-			note := ""
+			effect := ""
 			if system > 0 {
-				note = fmt.Sprintf("; %.0f from the control plane", system)
+				effect = fmt.Sprintf("%.0f of the rejected requests came from the control plane", system)
+			}
+			seats := checks.Measurement{
+				Field: level.Name + " seats", Value: checks.CountOf(level.Executing[1]), Limit: checks.CountOf(level.Seats), Source: "apiserver_flowcontrol_*",
+			}
+			if seats.Crossed() {
+				seats.Label = "seats in use at level " + level.Name
 			}
 			// No public source: it ends at warning.
-			v := p.Warn(t, "APF rejected %.0f requests (429) in %s%s; most: %.0f at level %s, schema %s (%s)%s", now, checks.Span(f.Elapsed), note, worst, level.Name, how.Schema, how.Reason, filler(p, t, level.Name)).
-				Saw(apiserver.Fairness, "rejected", fmt.Sprintf("%.1f/s", now/f.Elapsed.Seconds()), "0", "project default").
-				Saw(apiserver.Fairness, level.Name+" seats", fmt.Sprintf("%.0f", level.Executing[1]), fmt.Sprintf("%.0f", level.Seats), "apiserver_flowcontrol_*").
+			v := p.Warn(t, "APF rejected %.0f requests (429) in %s", now, checks.Span(f.Elapsed)).
+				WithEffect("%s", effect).
+				Note(checks.NoteReason, "most rejections: %.0f at level %s, schema %s (%s)", worst, level.Name, how.Schema, how.Reason).
+				Note(checks.NoteReason, "%s", filler(p, t, level.Name)).
+				SawAmount(apiserver.Fairness, "rejected", checks.RateOf(now/f.Elapsed.Seconds()), rateAs("%.0f", 0), "project default").
+				Record(apiserver.Fairness, seats).
 				Number("rejected", now).Number("rate", now/f.Elapsed.Seconds()).
 				With(condition.Level, level.Name).Mark("schema=" + how.Schema)
 			if system > 0 {

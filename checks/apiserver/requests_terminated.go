@@ -52,7 +52,7 @@ const (
 
 var (
 	terminatedWarnAt = checks.NewThreshold("warn", checks.InRatio, terminatedWarn, "of all requests that are terminated", terminatedSource)
-	timedOutWarnAt   = checks.NewThreshold("timed-out", checks.InRatio, timedOutWarn, "of all requests that time out", terminatedSource)
+	timedOutWarnAt   = checks.NewThreshold("timed-out", checks.InRatio, timedOutWarn, "of all requests that time out", timedOutSource)
 )
 
 func requestsTerminated(p *checks.Pass) {
@@ -82,15 +82,17 @@ func requestsTerminated(p *checks.Pass) {
 			status, limit, source = checks.Warning, p.At(timedOutWarnAt), timedOutSource
 		case metrics.Exceeds(writes, lateWrites, p.At(timedOutWarnAt)): // reads and probes would dilute them
 			top, errors := most(tr, write)
-			p.Warn(t, "%s timed out %s%s", shareOf(lateWrites, writes, "write"), over(tr.Elapsed, tr.Uptime), mostly(top, errors)).
-				Saw(apiserver.Terminations, "504/writes", checks.Percent(lateWrites/writes), checks.Percent(p.At(timedOutWarnAt)), timedOutSource).
+			p.Warn(t, "%s timed out %s", shareOf(lateWrites, writes, "write"), over(tr.Elapsed, tr.Uptime)).
+				Note(checks.NoteReason, "%s", mostly(top, errors)).
+				SawAmount(apiserver.Terminations, "504/writes", checks.RatioOf(lateWrites/writes), checks.RatioOf(p.At(timedOutWarnAt)), timedOutSource).
 				Measure(condition.Ratio, lateWrites/writes).With(condition.Code, "504")
 			continue
 		}
 		top, errors := most(tr, any)
-		v := p.Judge(t, status, "%s terminated %s%s", shareOf(k, max(n, k), "request"), over(tr.Elapsed, tr.Uptime), mostly(top, errors)).
-			Saw(apiserver.Terminations, "cut short/(all+cut short)", checks.Percent(k/(n+k)), checks.Percent(limit), source).
-			Saw(apiserver.Terminations, "504/(all+cut short)", checks.Percent(late/(n+k)), checks.Percent(p.At(timedOutWarnAt)), timedOutSource).
+		v := p.Judge(t, status, "%s terminated %s", shareOf(k, max(n, k), "request"), over(tr.Elapsed, tr.Uptime)).
+			Note(checks.NoteReason, "%s", mostly(top, errors)).
+			SawAmount(apiserver.Terminations, "cut short/(all+cut short)", checks.RatioOf(k/(n+k)), checks.RatioOf(limit), source).
+			SawAmount(apiserver.Terminations, "504/(all+cut short)", checks.RatioOf(late/(n+k)), checks.RatioOf(p.At(timedOutWarnAt)), timedOutSource).
 			Measure(condition.Ratio, k/(n+k)).Number("timed out", late/(n+k)).With(condition.Code, top.Code)
 		if status == checks.OK {
 			v.Sampled(n+k, k, p.At(terminatedWarnAt)).Sampled(n+k, late, p.At(timedOutWarnAt))

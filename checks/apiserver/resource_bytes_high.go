@@ -67,7 +67,9 @@ func resourceBytesHigh(p *checks.Pass) {
 			s = checks.Warning
 		}
 		p.Judge(t, s, "%s use %s of %s in total", most, checks.Bytes(by[most]), checks.Bytes(all)).
-			Saw(apiserver.ResourceBytes, most, checks.Bytes(by[most]), checks.Bytes(p.Whole(bytesWarnAt)), bytesSource).
+			Record(apiserver.ResourceBytes, checks.Measurement{
+				Field: most, Label: "estimated size", Value: checks.BytesOf(by[most]), Limit: checks.BytesOf(p.Whole(bytesWarnAt)), Source: bytesSource,
+			}).
 			Number("bytes", float64(by[most])).With(condition.Resource, most)
 	}
 }

@@ -127,17 +127,20 @@ func resourceFlood(p *checks.Pass) {
 		}
 	}
 	if top.written == 0 {
-		p.OK(t, "%.1f writes per second, none to operator-managed resources%s", writes, note)
+		p.OK(t, "%.1f writes per second, none to operator-managed resources", writes).Note(checks.NoteCaveat, "%s", note)
 		return
 	}
-	rate := fmt.Sprintf("%s: %.1f writes per second, %s of all writes%s", top.resource, top.written, checks.Percent(top.share), note)
+	rate := fmt.Sprintf("%s: %.1f writes per second, %s of all writes", top.resource, top.written, checks.Percent(top.share))
 	if top.written < p.At(floodRateAt) || top.share < p.At(floodShareAt) {
-		p.OK(t, "%s", rate).Number("rate", top.written)
+		p.OK(t, "%s", rate).Note(checks.NoteCaveat, "%s", note).Number("rate", top.written)
 		return
 	}
-	v := p.Warn(t, "%s; %.0f created and %.0f deleted in %s%s", rate, top.made, top.taken, checks.Seconds(elapsed), stored(p, top.resource)).
-		Saw(apiserver.Requests, "writes a second", fmt.Sprintf("%.1f", top.written), fmt.Sprintf("%.0f", p.At(floodRateAt)), floodSource).
-		Saw(apiserver.Requests, "share of writes", checks.Percent(top.share), checks.Percent(p.At(floodShareAt)), floodSource).
+	v := p.Warn(t, "%s", rate).
+		Note(checks.NoteCaveat, "%s", note).
+		Note(checks.NoteDetail, "%.0f created and %.0f deleted in %s", top.made, top.taken, checks.Seconds(elapsed)).
+		Note(checks.NoteDetail, "%s", stored(p, top.resource)).
+		SawAmount(apiserver.Requests, "writes a second", rateAs("%.1f", top.written), rateAs("%.0f", p.At(floodRateAt)), floodSource).
+		SawAmount(apiserver.Requests, "share of writes", checks.RatioOf(top.share), checks.RatioOf(p.At(floodShareAt)), floodSource).
 		With(condition.Resource, top.resource).Number("rate", top.written).Number("share", top.share)
 	culprit.Flood(p, v, top.resource)
 }
@@ -158,5 +161,5 @@ func stored(p *checks.Pass, resource string) string {
 	if n == 0 {
 		return ""
 	}
-	return fmt.Sprintf("; %d of %d objects stored, by the last count", n, all)
+	return fmt.Sprintf("%s are %d of %d objects stored, by the last count", resource, n, all)
 }

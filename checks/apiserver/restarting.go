@@ -71,22 +71,28 @@ func restarting(p *checks.Pass) {
 		up := now.Sub(pod.Started)
 		switch {
 		case pod.Waiting == crashLoop && running == 0:
-			p.Critical(t, "CrashLoopBackOff: %s%s, and no other instance is running", checks.Count(pod.Restarts, "restart"), last(pod)).
+			p.Critical(t, "CrashLoopBackOff: %s", checks.Count(pod.Restarts, "restart")).
+				WithEffect("no other instance is running").Note(checks.NoteReason, "%s", last(pod)).
 				Saw(apiserver.Instances, "waiting", pod.Waiting, "running", restartSource).Mark("crash-loop")
 		case pod.Waiting == crashLoop:
-			p.Warn(t, "CrashLoopBackOff: %s%s", checks.Count(pod.Restarts, "restart"), last(pod)).
+			p.Warn(t, "CrashLoopBackOff: %s", checks.Count(pod.Restarts, "restart")).
+				Note(checks.NoteReason, "%s", last(pod)).
 				Saw(apiserver.Instances, "waiting", pod.Waiting, "running", restartSource).Mark("crash-loop")
 		case pod.Started.IsZero() && pod.Waiting != "":
 			p.Warn(t, "container is not running: %s", pod.Waiting).Saw(apiserver.Instances, "waiting", pod.Waiting, "running", restartSource)
 		case pod.Started.IsZero():
 			p.Unknown(t, collectors.Gapf(collectors.Absent, "the pod reports no container start time"))
 		case pod.Restarts > 0 && up < p.Span(restartedWithinAt):
-			v := p.Warn(t, "restarted %s ago, %s in total%s", checks.Span(up), checks.Count(pod.Restarts, "restart"), last(pod)).
-				SawFloor(apiserver.Instances, "running for", checks.Span(up), checks.Span(p.Span(restartedWithinAt)), restartSource).
+			v := p.Warn(t, "restarted %s ago, %s in total", checks.Span(up), checks.Count(pod.Restarts, "restart")).
+				Note(checks.NoteReason, "%s", last(pod)).
+				Record(apiserver.Instances, checks.Measurement{
+					Field: "running for", Value: checks.SpanOf(up), Limit: checks.SpanOf(p.Span(restartedWithinAt)), Floor: true, Source: restartSource,
+				}).
 				Number("uptime", up.Seconds()).Number("restarts", float64(pod.Restarts))
 			timeline.Date(v, timeline.RestartsOf(pod, now).History())
 		default:
-			p.OK(t, "running for %s, %s in total%s", checks.Span(up), checks.Count(pod.Restarts, "restart"), last(pod)).
+			p.OK(t, "running for %s, %s in total", checks.Span(up), checks.Count(pod.Restarts, "restart")).
+				Note(checks.NoteReason, "%s", last(pod)).
 				Number("uptime", up.Seconds()).Number("restarts", float64(pod.Restarts))
 		}
 	}
@@ -97,7 +103,8 @@ func restarting(p *checks.Pass) {
 func byProcess(p *checks.Pass) {
 	for t, x := range checks.Each(p, apiserver.Processes) {
 		if x.Uptime < p.Span(restartedWithinAt) {
-			p.Info(t, "started %s ago; the reason is unknown, since its pod is not visible", checks.Span(x.Uptime)).Number("uptime", x.Uptime.Seconds())
+			p.Info(t, "started %s ago", checks.Span(x.Uptime)).
+				Note(checks.NoteCaveat, "the reason is unknown, since its pod is not visible").Number("uptime", x.Uptime.Seconds())
 			continue
 		}
 		p.OK(t, "running for %s", checks.Span(x.Uptime)).Number("uptime", x.Uptime.Seconds())
@@ -109,5 +116,5 @@ func last(pod cluster.Instance) string {
 	if pod.LastExit == "" {
 		return ""
 	}
-	return ", last exit " + pod.LastExit
+	return "last exit " + pod.LastExit
 }

@@ -82,8 +82,11 @@ func seatsExhausted(p *checks.Pass) {
 		if f.Elapsed == 0 { // one look is a moment
 			status, looks = checks.Info, "in the only sample"
 		}
-		p.Judge(t, status, "APF priority level %s has %.0f of %.0f seats in use %s; %s%s", full.Name, full.Executing[1], full.Seats, looks, waiting(full.Queued[1]), filler(p, t, full.Name)).
-			Saw(apiserver.Fairness, full.Name+" seats", fmt.Sprintf("%.0f, %.0f", full.Executing[0], full.Executing[1]), fmt.Sprintf("%s of %.0f", checks.Percent(p.At(seatsWarnAt)), full.Seats), seatsSource).
+		inUse := checks.CountOf(min(full.Executing[0], full.Executing[1])).As("%.0f, %.0f", full.Executing[0], full.Executing[1])
+		limit := checks.CountOf(p.At(seatsWarnAt)*full.Seats).As("%s of %.0f", checks.Percent(p.At(seatsWarnAt)), full.Seats)
+		p.Judge(t, status, "APF priority level %s has %.0f of %.0f seats in use %s", full.Name, full.Executing[1], full.Seats, looks).
+			WithEffect("%s", waiting(full.Queued[1])).Note(checks.NoteReason, "%s", filler(p, t, full.Name)).
+			SawAmount(apiserver.Fairness, full.Name+" seats", inUse, limit, seatsSource).
 			Measure(condition.Used, full.Executing[1]/full.Seats).Number("queued", full.Queued[1]).
 			With(condition.Level, full.Name)
 	}

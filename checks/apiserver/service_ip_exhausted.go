@@ -72,18 +72,21 @@ func serviceIPExhausted(p *checks.Pass) {
 		if left < p.At(poolWarnAt) {
 			s = checks.Warning
 		}
-		note := ""
+		effect := ""
 		for _, name := range slices.Sorted(maps.Keys(pools)) {
 			if n := pools[name].Failed.Window; n > 0 && pools[name].Free == 0 {
-				s, note = checks.Warning, fmt.Sprintf("; allocation failed for %s in the window", checks.Count(n, "Service"))
+				s, effect = checks.Warning, fmt.Sprintf("allocation failed for %s in the window", checks.Count(n, "Service"))
 			}
 		}
 		diagnosis := ""
 		if x.Free == 0 {
 			diagnosis = "range is full: " // as the API server's error has it
 		}
-		v := p.Judge(t, s, "%s%.0f of %.0f %s are left%s", diagnosis, x.Free, x.Free+x.Used, pool(worst), note).
-			SawFloor(apiserver.ServicePools, "left", checks.Percent(left), checks.Percent(p.At(poolWarnAt)), poolSource).Number("left", left)
+		v := p.Judge(t, s, "%s%.0f of %.0f %s are left", diagnosis, x.Free, x.Free+x.Used, pool(worst)).
+			WithEffect("%s", effect).
+			Record(apiserver.ServicePools, checks.Measurement{
+				Field: "left", Value: checks.RatioOf(left), Limit: checks.RatioOf(p.At(poolWarnAt)), Floor: true, Source: poolSource,
+			}).Number("left", left)
 		if s.Bad() && x.Free > 0 {
 			v.Observes(condition.Hazard)
 		}

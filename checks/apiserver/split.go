@@ -35,7 +35,7 @@ func split(p *checks.Pass, v *checks.Verdict, delay float64, counts func(timePar
 	for _, x := range parts {
 		words, largest = append(words, x.name+" "+checks.Percent(x.seconds/total)), max(largest, counts(x))
 	}
-	v.Summary += "; " + checks.Percent(parts[0].seconds/total) + " of all request time is in " + parts[0].name
+	v.Note(checks.NoteReason, "%s of all request time is in %s", checks.Percent(parts[0].seconds/total), parts[0].name)
 	v.Saw(apiserver.RequestTime, "request time", strings.Join(words, ", "), "", "")
 	for _, x := range parts {
 		if largest > 0 {

@@ -56,19 +56,21 @@ func stalled(p *checks.Pass) {
 	_, versionGap := checks.One(p, cluster.Version)
 	switch {
 	case hangs(versionGap) && hangs(gap) && slowest < stallPause:
-		p.Critical(t, "API server passes its health check, but even /version and /metrics time out: "+
-			"requests probably wait for an APF seat or an authorization webhook; a system:masters kubeconfig bypasses both").
+		p.Critical(t, "API server passes its health check, but even /version and /metrics time out").
+			Quote(checks.Quote{Text: versionGap.Detail, Paraphrased: true}).Flag(condition.TimedOut).
+			Note(checks.NoteReason, "requests probably wait for an APF seat or an authorization webhook").
+			Note(checks.NoteReason, "a system:masters kubeconfig bypasses APF and authorization webhooks").
 			Saw(cluster.Version, "attempt", versionGap.Detail, "a response", "").Flag(condition.Inferred)
 	case pauses < stallCount:
 		p.OK(t, "no repeated pauses: ktriage's own requests took %s", took)
 	case gap != nil:
 		p.Unknown(t, gap)
 	case recorded >= float64(slow) || 2*recorded*float64(len(timings)) > float64(slow)*all:
-		p.Info(t, "ktriage's own requests took %s, and the server's metrics show slow requests too", took)
+		p.Info(t, "ktriage's own requests took %s", took).Note(checks.NoteDetail, "the server's metrics show slow requests too")
 	default:
-		p.Warn(t, "API server or the path to it stalls: %d of %d requests from ktriage took over 1s (%s), but its metrics show %.0f",
-			slow, len(timings), took, recorded).
-			Saw(apiserver.Latency, "separate pauses", fmt.Sprint(pauses), fmt.Sprint(stallCount), stallSource).
+		p.Warn(t, "API server or the path to it stalls: %d of %d requests from ktriage took over 1s (%s)", slow, len(timings), took).
+			Note(checks.NoteReason, "the server's own metrics show %s over 1s", checks.Count(recorded, "request")).
+			SawAmount(apiserver.Latency, "separate pauses", checks.CountOf(pauses), checks.CountOf(stallCount), stallSource).
 			Measure(condition.Latency, slowest.Seconds()).Flag(condition.Inferred)
 	}
 }

@@ -91,13 +91,16 @@ func storageSizeHigh(p *checks.Pass) {
 	quota, from := limitOf(p)
 	also := besides(others)
 	if quota <= 0 {
-		p.OK(t, "database size is %s; its quota is unknown%s", checks.Bytes(size), also).Saw(apiserver.StorageSize, store, checks.Bytes(size), "", from)
+		p.OK(t, "database size is %s", checks.Bytes(size)).
+			Note(checks.NoteCaveat, "its quota is unknown").Note(checks.NoteDetail, "%s", also).
+			SawAmount(apiserver.StorageSize, store, checks.BytesOf(size), checks.NoLimit, from)
 		return
 	}
 	used := float64(size) / float64(quota)
 	status, limit := checks.Level(used, p.At(sizeWarnAt), p.At(sizeCriticalAt))
-	p.Judge(t, status, "the database fills %s of %s, %s%s", percent(used), checks.Bytes(quota), from, also).
-		Saw(apiserver.StorageSize, store, checks.Percent(used), checks.Percent(limit), sizeSource).
+	p.Judge(t, status, "the database fills %s of %s, %s", percent(used), checks.Bytes(quota), from).
+		About(condition.Ref{Kind: condition.RefProcess, Program: condition.Etcd}).Note(checks.NoteDetail, "%s", also).
+		SawAmount(apiserver.StorageSize, store, checks.RatioOf(used), checks.RatioOf(limit), sizeSource).
 		Measure(condition.Used, used).Number("size", float64(size))
 }
 
@@ -111,7 +114,7 @@ func besides(stores map[string]int64) string {
 	if len(out) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("; %s in a separate etcd with an unknown quota", checks.List(out, 3))
+	return fmt.Sprintf("%s in a separate etcd with an unknown quota", checks.List(out, 3))
 }
 
 // limitOf is the smallest quota that is known of the database, and where it is

@@ -2,7 +2,6 @@ package apiserver
 
 import (
 	_ "embed"
-	"fmt"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -40,7 +39,7 @@ const (
 	cutOffSource   = "heuristic"
 )
 
-var terminatedRateAt = checks.NewThreshold("warn", checks.InRate, terminatedRate, "watches closed for being slow", terminatedSource)
+var terminatedRateAt = checks.NewThreshold("warn", checks.InRate, terminatedRate, "watches closed for being slow", cutOffSource)
 
 func terminatedWatchers(p *checks.Pass) {
 	for t, c := range checks.Each(p, apiserver.WatchCaches) {
@@ -57,7 +56,8 @@ func terminatedWatchers(p *checks.Pass) {
 		if n >= terminatedFew && n/c.Elapsed.Seconds() > p.At(terminatedRateAt) {
 			s = checks.Warning
 		}
-		p.Judge(t, s, "%s terminated as too slow in %s, %.0f since startup", checks.Count(n, "watcher"), checks.Span(c.Elapsed), c.Terminated.Lifetime).
-			Saw(apiserver.WatchCaches, "cut off", fmt.Sprintf("%.1f/s", n/c.Elapsed.Seconds()), fmt.Sprintf("%.0f/s", p.At(terminatedRateAt)), cutOffSource).Number("count", n)
+		p.Judge(t, s, "%s terminated as too slow in %s", checks.Count(n, "watcher"), checks.Span(c.Elapsed)).
+			Note(checks.NoteDetail, "%.0f terminated since startup", c.Terminated.Lifetime).
+			SawAmount(apiserver.WatchCaches, "cut off", checks.RateOf(n/c.Elapsed.Seconds()), rateAs("%.0f/s", p.At(terminatedRateAt)), cutOffSource).Number("count", n)
 	}
 }

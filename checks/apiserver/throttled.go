@@ -63,8 +63,9 @@ func throttled(p *checks.Pass) {
 			status = checks.Info
 		}
 		top, errors := most(tr, apiserver.Row.Throttled)
-		v := p.Judge(t, status, "%s throttled (429) %s%s", shareOf(k, n, "request"), over(tr.Elapsed, tr.Uptime), mostly(top, errors)).
-			Saw(apiserver.Requests, "429", checks.Percent(k/n), checks.Percent(p.At(throttledWarnAt)), throttledSource).
+		v := p.Judge(t, status, "%s throttled (429) %s", shareOf(k, n, "request"), over(tr.Elapsed, tr.Uptime)).
+			Note(checks.NoteReason, "%s", mostly(top, errors)).
+			SawAmount(apiserver.Requests, "429", checks.RatioOf(k/n), checks.RatioOf(p.At(throttledWarnAt)), throttledSource).
 			Measure(condition.Ratio, k/n).Number("throttled", k)
 		if status != checks.OK {
 			v.With(condition.Resource, top.Resource).With(condition.Verb, top.Verb)

@@ -2,7 +2,6 @@ package apiserver
 
 import (
 	_ "embed"
-	"fmt"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -58,7 +57,8 @@ func tlsHandshakeErrors(p *checks.Pass) {
 		if n >= handshakeFew && rate > p.At(handshakeRateAt) {
 			s = checks.Warning
 		}
-		p.Judge(t, s, "TLS: %s failed in %s, %.0f since startup", checks.Count(n, "handshake"), checks.Span(a.Elapsed), a.Handshakes.Lifetime).
-			Saw(apiserver.Accesses, "failed", fmt.Sprintf("%.1f/s", rate), fmt.Sprintf("%.0f/s", p.At(handshakeRateAt)), handshakeSource).Number("rate", rate)
+		p.Judge(t, s, "TLS: %s failed in %s", checks.Count(n, "handshake"), checks.Span(a.Elapsed)).
+			Note(checks.NoteDetail, "%.0f failed since startup", a.Handshakes.Lifetime).
+			SawAmount(apiserver.Accesses, "failed", checks.RateOf(rate), rateAs("%.0f/s", p.At(handshakeRateAt)), handshakeSource).Number("rate", rate)
 	}
 }

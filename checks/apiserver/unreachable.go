@@ -93,8 +93,8 @@ func judgeInstance(p *checks.Pass, a apiserver.Attempt, all []apiserver.Attempt,
 	case a.Outcome.Reached():
 		p.OK(t, "responds at %s%s", a.Instance.Address(), after(a.Took)).Number("took", a.Took).With(condition.Address, a.Instance.Address())
 	case a.Outcome.Down():
-		v := p.Judge(t, status, "unreachable at %s: %s; %s", a.Instance.Address(), a.Outcome, others).
-			Saw(apiserver.Attempts, "attempt", a.Detail, "an answer", "").Mark("outcome="+a.Outcome.String()).
+		v := p.Judge(t, status, "unreachable at %s: %s", a.Instance.Address(), a.Outcome).Note(checks.NoteCaveat, "%s", others)
+		recordFailure(v, a).Mark("outcome="+a.Outcome.String()).
 			Blames(blamed[a.Outcome]).
 			With(condition.Address, a.Instance.Address())
 		timeline.Since(v, a.Instance.Pod.Unready)
@@ -104,14 +104,15 @@ func judgeInstance(p *checks.Pass, a apiserver.Attempt, all []apiserver.Attempt,
 	case a.Outcome == apiserver.NoWay && neighbours(a, all) != "":
 		listed := ""
 		if a.Instance.Listed {
-			listed = "; it is still an endpoint of the kubernetes Service"
+			listed = a.Instance.Address() + " is still an endpoint of the kubernetes Service"
 		}
-		p.Judge(t, status, "unreachable at %s: %s, unlike %s in the same network%s", a.Instance.Address(), a.Outcome, neighbours(a, all), listed).
-			Saw(apiserver.Attempts, "attempt", a.Detail, "an answer", "").Mark("outcome="+a.Outcome.String()).
+		v := p.Judge(t, status, "unreachable at %s: %s, unlike %s in the same network", a.Instance.Address(), a.Outcome, neighbours(a, all)).
+			WithEffect("%s", listed)
+		recordFailure(v, a).Mark("outcome="+a.Outcome.String()).
 			Blames(blamed[a.Outcome]).
 			With(condition.Address, a.Instance.Address())
 	case a.Instance.Pod.ReportedUnready():
-		p.Judge(t, status, "pod is not ready%s, and is unreachable from here; %s", why(a.Instance.Pod), others).
+		p.Judge(t, status, "pod is not ready%s, and is unreachable from here", why(a.Instance.Pod)).Note(checks.NoteCaveat, "%s", others).
 			Saw(apiserver.Attempts, "pod", cmp.Or(a.Instance.Pod.Waiting, "not ready"), "ready", "").Mark("pod-not-ready")
 	default:
 		return false
@@ -122,29 +123,38 @@ func judgeInstance(p *checks.Pass, a apiserver.Attempt, all []apiserver.Attempt,
 // judgeFront judges the address that the kubeconfig names.
 func judgeFront(p *checks.Pass, t collectors.Target, a apiserver.Attempt, fleet apiserver.Fleet, elsewhere, unseen []string) {
 	_, versionGap := checks.One(p, cluster.Version)
-	_, etcdAnswers := etcdBeside(p, fleet.Server)
+	etcdMember := etcdBeside(p, fleet.Server)
 	server := cmp.Or(fleet.Server, "the kubeconfig's address")
 	switch {
 	case a.Outcome == apiserver.Answered:
-		p.OK(t, "responds at %s%s%s", server, after(a.Took), reservation(fleet, elsewhere, unseen)).Number("took", a.Took).
+		p.OK(t, "responds at %s%s", server, after(a.Took)).
+			Note(checks.NoteCaveat, "%s", reservation(fleet, elsewhere, unseen)).Number("took", a.Took).
 			With(condition.Address, fleet.Address())
 	case a.Outcome == apiserver.Denied:
 		p.Unknown(t, &collectors.Gap{Reason: a.Gap.Reason, Detail: "responds at " + server + ", but rejects the credentials: " + a.Detail, Remedy: cmp.Or(a.Gap.Remedy, "renew the credentials; to see which are in use: kubectl auth whoami")})
 	case a.Outcome.Down() && versionGap == nil:
-		p.Warn(t, "intermittently unreachable at %s: %s", server, a.Outcome).Saw(apiserver.Attempts, "attempt", a.Detail, "an answer", "")
+		recordFailure(p.Warn(t, "intermittently unreachable at %s: %s", server, a.Outcome), a)
 	case len(elsewhere) > 0 && (a.Outcome.Down() || a.Outcome == apiserver.NoWay):
-		p.Warn(t, "unreachable at %s: %s, while %s %s directly", server, a.Outcome, checks.List(elsewhere, 3), verb(len(elsewhere), "answers", "answer")).
-			Saw(apiserver.Attempts, "attempt", a.Detail, "an answer", "").Mark("load-balancer")
-	case a.Outcome.Down() || a.Outcome == apiserver.NoWay && etcdAnswers != "":
-		v := p.Critical(t, "unreachable at %s: %s%s", server, a.Outcome, etcdAnswers).
-			Saw(apiserver.Attempts, "attempt", a.Detail, "an answer", "").Mark("outcome=" + a.Outcome.String()).
+		v := p.Warn(t, "unreachable at %s: %s, while %s %s directly", server, a.Outcome, checks.List(elsewhere, 3), verb(len(elsewhere), "answers", "answer"))
+		recordFailure(v, a).Mark("load-balancer")
+	case a.Outcome.Down() || a.Outcome == apiserver.NoWay && etcdMember != "":
+		v := p.Critical(t, "unreachable at %s: %s", server, a.Outcome)
+		recordFailure(v, a).Mark("outcome=" + a.Outcome.String()).
 			Blames(blamed[a.Outcome])
-		if etcdAnswers != "" {
-			v.Mark("etcd-answers")
+		if etcdMember != "" {
+			v.Note(checks.NoteDetail, "etcd member %s in the same network responds", etcdMember).Mark("etcd-answers")
 		}
 	default:
 		p.Unknown(t, notSeen(a, server))
 	}
+}
+
+// recordFailure adds the error of a failed attempt to a verdict whose cause states the outcome.
+func recordFailure(v *checks.Verdict, a apiserver.Attempt) *checks.Verdict {
+	if a.Outcome == apiserver.Silent {
+		v.Flag(condition.TimedOut)
+	}
+	return v.Quote(checks.Quote{Text: a.Detail, Paraphrased: true}).Saw(apiserver.Attempts, "attempt", a.Detail, "an answer", "")
 }
 
 // notSeen says why an attempt says nothing about the API server.
@@ -174,13 +184,13 @@ func after(seconds float64) string {
 func reservation(f apiserver.Fleet, elsewhere, unseen []string) string {
 	switch {
 	case f.Hidden != nil && f.Hidden.Reason == collectors.OutOfScope:
-		return "; " + f.Hidden.Detail
+		return f.Hidden.Detail
 	case f.Hidden != nil:
-		return "; the instances could not be listed: " + string(f.Hidden.Reason)
+		return "the instances could not be listed: " + string(f.Hidden.Reason)
 	case len(unseen) > 0 && len(elsewhere) == 0:
-		return "; behind it are " + checks.List(unseen, 4) + ", which cannot be queried individually from here"
+		return "behind it are " + checks.List(unseen, 4) + ", which cannot be queried individually from here"
 	case len(unseen) > 0:
-		return "; " + checks.List(unseen, 4) + " cannot be reached from here"
+		return checks.List(unseen, 4) + " cannot be reached from here"
 	}
 	return ""
 }

@@ -81,7 +81,8 @@ func versionEOL(p *checks.Pass) {
 	case !known && v.Minor >= oldestKnown:
 		p.OK(t, "%s is newer than ktriage's end-of-life table", v.Git)
 	case !known && p.Now().After(oldest):
-		p.Info(t, "%s is end of life: even 1.%d lost support on %s", v.Git, oldestKnown, oldest.Format(time.DateOnly)).
+		p.Info(t, "%s is end of life", v.Git).
+			Note(checks.NoteDetail, "even 1.%d lost support on %s", oldestKnown, oldest.Format(time.DateOnly)).
 			Saw(cluster.Version, "version", v.Git, "a supported minor version", eolSource)
 	case !known:
 		p.Nothing(t, "%s is older than ktriage's end-of-life table", v.Git)

@@ -67,8 +67,10 @@ func waitLatency(p *checks.Pass) {
 		if worst.Status != checks.OK {
 			whose = filler(p, t, of)
 		}
-		v := p.Judge(t, worst.Status, "APF queue wait is longest at priority level %s: %s%s", of, worst, whose).
-			Saw(apiserver.Fairness, of+" waits above "+checks.BucketName(worst.Edge), checks.Percent(worst.Above/worst.Count), checks.Percent(worst.Limit.Share), worst.Limit.Source).
+		v := p.Judge(t, worst.Status, "APF queue wait is longest at priority level %s: %s", of, worst).
+			Note(checks.NoteReason, "%s", whose).
+			SawAmount(apiserver.Fairness, of+" waits above "+checks.BucketName(worst.Edge),
+				checks.RatioOf(worst.Above/worst.Count), checks.RatioOf(worst.Limit.Share), worst.Limit.Source).
 			Measure(condition.Latency, worst.P99.Value).Measure(condition.Mean, mean).
 			Number("count", worst.Count).With(condition.Level, of)
 		timeline.Measured(v, worst.Basis)

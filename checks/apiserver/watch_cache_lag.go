@@ -68,7 +68,7 @@ func watchCacheLag(p *checks.Pass) {
 			continue
 		}
 		v := p.Judge(t, j.Status, "watch cache read wait: %s", j).
-			Saw(apiserver.WatchCaches, "wait p99", checks.Quantile(j.P99), checks.Seconds(j.Limit.Seconds), j.Limit.Source).
+			SawAmount(apiserver.WatchCaches, "wait p99", quantileOf(j.P99), checks.SecondsOf(j.Limit.Seconds), j.Limit.Source).
 			Measure(condition.Latency, j.P99.Value)
 		timeline.Measured(v, j.Basis)
 		v.SampledLatency(j)

@@ -2,7 +2,6 @@ package apiserver
 
 import (
 	_ "embed"
-	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -82,6 +81,6 @@ func watchCacheReinit(p *checks.Pass) {
 		for _, r := range slices.Concat(again, failed) {
 			v.With(condition.Resource, r)
 		}
-		v.Saw(apiserver.WatchCaches, "filled anew", fmt.Sprint(len(again)+len(failed)), "0", reinitSource)
+		v.SawAmount(apiserver.WatchCaches, "filled anew", checks.CountOf(len(again)+len(failed)), checks.CountOf(0), reinitSource)
 	}
 }

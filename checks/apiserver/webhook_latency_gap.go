@@ -2,7 +2,6 @@ package apiserver
 
 import (
 	_ "embed"
-	"fmt"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -55,7 +54,7 @@ func webhookLatencyGap(p *checks.Pass) {
 	for t, w := range checks.Each(p, apiserver.WriteWait) {
 		whole, without, note := w.Whole.Window, w.Without.Window, ""
 		if w.Whole.Elapsed == 0 {
-			whole, without, note = w.Whole.Lifetime, w.Without.Lifetime, ", since the process started"
+			whole, without, note = w.Whole.Lifetime, w.Without.Lifetime, "measured since the process started"
 		}
 		slow, ok := whole.Quantile(0.99)
 		quick, ok2 := without.Quantile(0.99)
@@ -76,10 +75,12 @@ func webhookLatencyGap(p *checks.Pass) {
 		if slow.Value-quick.Value > p.At(gapWarnAt) && metrics.Exceeds(whole.Count, pushed, gapShare) || wait > p.At(gapWarnAt) && whole.Count >= gapWrites {
 			status = checks.Warning
 		}
-		v := p.Judge(t, status, "write latency p99 is %s, and %s without webhooks and queueing; they add %s on average over %.0f writes%s",
-			checks.Quantile(slow), checks.Quantile(quick), checks.Seconds(wait), whole.Count, note).
-			Saw(apiserver.WriteWait, "gap of the p99s", checks.Seconds(slow.Value-quick.Value), checks.Seconds(p.At(gapWarnAt)), gapSource).
-			Saw(apiserver.WriteWait, "pushed over "+checks.BucketName(edge), fmt.Sprintf("%.0f of %.0f", pushed, whole.Count), checks.Percent(gapShare), gapSource).
+		v := p.Judge(t, status, "write latency p99 is %s, and %s without webhooks and queueing", boundedQuantile(whole, slow), boundedQuantile(without, quick)).
+			Note(checks.NoteReason, "webhooks and queueing add %s on average over %s", checks.Seconds(wait), checks.Count(whole.Count, "write")).
+			Note(checks.NoteCaveat, "%s", note).
+			SawAmount(apiserver.WriteWait, "gap of the p99s", checks.SecondsOf(slow.Value-quick.Value), checks.SecondsOf(p.At(gapWarnAt)), gapSource).
+			SawAmount(apiserver.WriteWait, "pushed over "+checks.BucketName(edge),
+				fractionOf(pushed, whole.Count), checks.RatioOf(gapShare), gapSource).
 			Number("gap", slow.Value-quick.Value).Number("wait", wait).Measure(condition.Latency, slow.Value-quick.Value)
 		if w.Whole.Elapsed == 0 {
 			timeline.Measured(v, checks.OverLifetime)
@@ -94,4 +95,12 @@ func webhookLatencyGap(p *checks.Pass) {
 			return 0
 		})
 	}
+}
+
+// boundedQuantile formats a quantile of h. Within the lowest bucket, only that bucket's upper bound is known.
+func boundedQuantile(h metrics.Histogram, q metrics.Quantile) string {
+	if lowest := h.Buckets[0].LE; !q.Beyond && q.Value < lowest {
+		return "<" + checks.Seconds(lowest)
+	}
+	return checks.Quantile(q)
 }

@@ -9,6 +9,9 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 )
 
+// rateUnknown is the caveat of a count since startup. Its argument says why there is no second sample.
+const rateUnknown = "current rate unknown: %s"
+
 // target is an instance as a thing that is judged.
 func target(i apiserver.Instance) collectors.Target {
 	return collectors.Target{Component: collectors.APIServer, Name: i.Name, Node: i.Node}

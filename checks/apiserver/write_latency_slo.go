@@ -48,7 +48,7 @@ const (
 	sloSource      = "Kubernetes SLO, API call latency"
 	burnShare      = 0.144 // as errorsCritical: slow requests burn the same budget
 	burnSource     = errorsCriticalSource
-	withWaitRemark = ", webhooks and queueing included"
+	withWaitRemark = "measured with webhooks and queueing included"
 )
 
 var writeSLOAt = checks.NewThreshold("write", checks.InSeconds, writeSLO, "p99 write latency", sloSource)
@@ -68,10 +68,15 @@ func writeLatencySLO(p *checks.Pass) {
 			p.Nothing(t, "no write request in the window")
 			continue
 		}
-		f := p.Judge(t, v.Status, "write latency: %s%s", v, slowest(l, l.Writes, v)).
-			Saw(apiserver.Latency, "writes above "+checks.BucketName(v.Edge), checks.Percent(v.Above/v.Count), checks.Percent(v.Limit.Share), v.Limit.Source).
+		f := p.Judge(t, v.Status, "write latency: %s", v).
+			Note(checks.NoteDetail, "%s", slowest(l.Writes, v)).
+			SawAmount(apiserver.Latency, "writes above "+checks.BucketName(v.Edge),
+				checks.RatioOf(v.Above/v.Count), checks.RatioOf(v.Limit.Share), v.Limit.Source).
 			Saw(apiserver.Latency, "read from", l.Family, "", "").
 			Measure(condition.Latency, v.P99.Value).Number("share", v.Above/v.Count).Number("count", v.Count)
+		if l.Whole {
+			f.Note(checks.NoteCaveat, withWaitRemark)
+		}
 		timeline.Measured(f, v.Basis)
 		f.SampledLatency(v)
 		splitSLI(p, f, l, l.Writes.All.Window, v, true)
@@ -81,19 +86,14 @@ func writeLatencySLO(p *checks.Pass) {
 	}
 }
 
-// slowest names the operation that has most of the slow requests, if there are
-// any, and says what the durations include.
-func slowest(l apiserver.Latencies, d apiserver.Durations, v checks.LatencyVerdict) string {
-	s := ""
+// slowest names the operation that has most of the slow requests, if there are any.
+func slowest(d apiserver.Durations, v checks.LatencyVerdict) string {
 	if op, above, x, ok := d.Worst(v.Edge, v.Basis == checks.OverWindow); ok && v.Above > 0 {
 		n := x.Window.Count
 		if v.Basis == checks.OverLifetime {
 			n = x.Lifetime.Count
 		}
-		s = fmt.Sprintf("; most: %s (%.0f of %.0f)", op, above, n)
+		return fmt.Sprintf("most often slow: %s (%.0f of %.0f)", op, above, n)
 	}
-	if l.Whole {
-		s += withWaitRemark
-	}
-	return s
+	return ""
 }
