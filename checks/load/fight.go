@@ -114,7 +114,8 @@ func (f fight) writer(x sample.Side) string {
 	return cmp.Or(x.Manager, "an unidentified client")
 }
 
-func (f fight) summary() string {
+// warn reports who fights over the field, how often, and with which values.
+func (f fight) warn(p *checks.Pass) *checks.Verdict {
 	a, b := f.Sides[0], f.Sides[1]
 	who, pace := f.writer(a)+" and "+f.writer(b), f.pace
 	if f.rate > 0 {
@@ -127,14 +128,15 @@ func (f fight) summary() string {
 			who = "unidentified clients"
 		}
 	}
-	text := fmt.Sprintf("reconcile loop: %s keep overwriting each other's %s in %s, %s", who, f.Field, f.object, pace)
+	v := p.Warn(target(f.resource, f.object.String()), "reconcile loop: %s keep overwriting each other's %s in %s", who, f.Field, f.object).
+		About(objectRef(f.resource, f.object)).Note(checks.NoteTime, "overwritten %s", pace)
 	switch {
 	case values(a) == values(b): // unknown or withheld
-		return text
+		return v
 	case a.Manager == b.Manager:
-		return fmt.Sprintf("%s: it alternates between %s and %s", text, values(a), values(b))
+		return v.Note(checks.NoteReason, "the value alternates between %s and %s", values(a), values(b))
 	}
-	return fmt.Sprintf("%s: %s sets %s, %s sets %s", text, f.writer(a), values(a), f.writer(b), values(b))
+	return v.Note(checks.NoteReason, "%s sets %s, %s sets %s", f.writer(a), values(a), f.writer(b), values(b))
 }
 
 func (f fight) report(p *checks.Pass, s *load.Survey, r *load.Resource) *checks.Verdict {
@@ -142,9 +144,9 @@ func (f fight) report(p *checks.Pass, s *load.Survey, r *load.Resource) *checks.
 	if f.Sides[0].Manager > f.Sides[1].Manager {
 		f.Sides[0], f.Sides[1] = f.Sides[1], f.Sides[0]
 	}
-	v := p.Warn(target(f.resource, f.object.String()), "%s", f.summary()).With(condition.Resource, f.resource).Flag(condition.Failure)
+	v := f.warn(p).With(condition.Resource, f.resource).Flag(condition.Failure)
 	if f.rate > 0 {
-		saw(p, v, "writes", perSecond(f.rate), loopRate)
+		saw(p, v, "writes", checks.RateOf(f.rate), loopRate)
 		size, _ := r.Size(f.object)
 		project(v, s.Database, size*f.rate)
 	}
@@ -160,7 +162,7 @@ func (f fight) report(p *checks.Pass, s *load.Survey, r *load.Resource) *checks.
 		users = append(users, culprit.Name(s, load.Client{User: c.User}))
 	}
 	if f.Sides[0].Manager == f.Sides[1].Manager && len(users) > 0 {
-		v.Summary += "; sent by " + checks.List(users, 3)
+		v.Note(checks.NoteReason, "the writes are sent by %s", checks.List(users, 3))
 	}
 	for _, side := range f.Sides {
 		if len(users) < 2 {

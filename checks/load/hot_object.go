@@ -49,16 +49,16 @@ func findHotObjects(p *checks.Pass, s *load.Survey, r *load.Resource) bool {
 			continue
 		}
 		v := p.Warn(target(r.Name, ref.String()), "hot object: %s rewrites %s %.1f times per second%s",
-			culprit.Name(s, c), ref, rate, volume(size, measured, rate))
+			culprit.Name(s, c), ref, rate, volume(size, measured, rate)).About(objectRef(r.Name, ref))
 		// Their watch has no namespaces, and operators copy a pull secret or certificate into each.
 		if r.Name == "secrets" && c.Seen < 2 && !large {
 			v.Status = checks.Info
-			v.Summary += ", unless these are Secrets of one name in several namespaces"
+			v.Note(checks.NoteCaveat, "these may be Secrets of one name in several namespaces")
 		}
 		if large {
-			saw(p, v, "written per second", bytes(size*rate), hotBytes)
+			saw(p, v, "written per second", checks.BytesOf(size*rate), hotBytes)
 		} else {
-			saw(p, v, "writes", perSecond(rate), hotRate)
+			saw(p, v, "writes", checks.RateOf(rate), hotRate)
 		}
 		project(v, s.Database, size*rate)
 		culprit.Blame(v, s, r, c, load.WriteVerbs...)
@@ -89,8 +89,8 @@ func findUnwatchedHotObject(p *checks.Pass, s *load.Survey, r *load.Resource) bo
 	}
 	size, _ := r.Size(ref)
 	v := p.Warn(target(r.Name, ref.String()), "hot object: %s rewrites %s up to %.1f times per second%s",
-		culprit.Name(s, c), ref, rate, volume(size, false, rate)).Flag(condition.Inferred)
-	saw(p, v, "updates of "+r.Name, perSecond(rate), hotRate)
+		culprit.Name(s, c), ref, rate, volume(size, false, rate)).About(objectRef(r.Name, ref)).Flag(condition.Inferred)
+	saw(p, v, "updates of "+r.Name, checks.RateOf(rate), hotRate)
 	project(v, s.Database, size*rate)
 	culprit.Blame(v, s, r, c, load.WriteVerbs...)
 	showManagers(v, r, ref)

@@ -2,13 +2,14 @@
 package load
 
 import (
-	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/internal/culprit"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/internal/model/load"
 	"github.com/ktriage/ktriage/internal/model/load/sample"
 )
@@ -78,11 +79,31 @@ func target(prefix, name string) collectors.Target {
 
 func bytes(n float64) string { return checks.Bytes(int64(n)) }
 
-func perSecond(rate float64) string { return fmt.Sprintf("%.1f/s", rate) }
+// objectRef names an object of a resource such as "deployments.apps". Where the kind is
+// unknown, as for a custom resource, the resource's name stands for it.
+func objectRef(resource string, o sample.Ref) condition.Ref {
+	path := "/api/v1/" + resource
+	if plural, group, ok := strings.Cut(resource, "."); ok {
+		path = "/apis/" + group + "/v1/" + plural
+	}
+	ref := condition.Ref{Kind: condition.RefKind(resource), Namespace: o.Namespace, Name: o.Name}
+	if kind, ok := objects.ForPath(path); ok {
+		ref.Kind = condition.RefKind(kind.Name)
+	} else if resource == "secrets" { // package objects never reads them
+		ref.Kind = "Secret"
+	}
+	return ref
+}
+
+// resourceRef names all objects of a resource.
+func resourceRef(r *load.Resource) condition.Ref {
+	return condition.Ref{Kind: condition.RefResource, Name: r.Name}
+}
 
 // saw adds a measurement and its threshold as evidence.
-func saw(p *checks.Pass, v *checks.Verdict, field, value string, t *checks.Threshold) {
-	v.Saw(load.Attribution, field, value, t.Unit.Format(p.At(t)), ownChoice)
+func saw(p *checks.Pass, v *checks.Verdict, field string, value checks.Amount, t *checks.Threshold) {
+	limit := checks.Amount{Number: p.At(t), Unit: t.Unit, Text: t.Unit.Format(p.At(t))}
+	v.SawAmount(load.Attribution, field, value, limit, ownChoice)
 }
 
 // lasting returns the objects that were written through most of the watch.
@@ -105,11 +126,14 @@ func project(v *checks.Verdict, d load.Database, rate float64) {
 		v.Flag(condition.Most)
 	}
 	if d.History(rate) >= d.Quota/50 || d.FullIn > 0 {
-		v.Summary += "; " + d.Outlook()
+		v.WithEffect("%s", d.Outlook())
 	}
 	if !d.QuotaAssumed && d.Measured && d.History(min(rate, d.WriteRate)) >= d.Quota {
 		v.Status = checks.Critical
-		v.Saw(load.Attribution, "revision history", bytes(d.History(rate)), bytes(d.Quota), "etcd --quota-backend-bytes")
+		v.Record(load.Attribution, checks.Measurement{
+			Field: "revision history", Label: "projected revision history",
+			Value: checks.BytesOf(d.History(rate)), Limit: checks.BytesOf(d.Quota), Source: "etcd --quota-backend-bytes",
+		})
 	}
 }
 

@@ -7,6 +7,9 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/internal/culprit"
+	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/model/command/commandtest"
 	"github.com/ktriage/ktriage/internal/model/edit"
 	"github.com/ktriage/ktriage/internal/model/load"
@@ -73,14 +76,14 @@ func TestPatterns(t *testing.T) {
 		"recreation": {writing(0, sample.Object{Creates: 10, Deletes: 10, Managers: counts{"op": 10}}),
 			"reconcile loop: shop/state is deleted and op creates it again, 2.0 times per second"},
 		"a sweep": {writing(1024, slices.Repeat([]sample.Object{updates("op", 4)}, 40)...),
-			"reconcile loop: op keeps rewriting at least 40 widgets, such as shop/state: 32 writes per second"},
+			"reconcile loop: op keeps rewriting at least 40 widgets: 32 writes per second; one of the objects is shop/state"},
 		"a migration": {writing(1024, slices.Repeat([]sample.Object{updates("op", 1)}, 200)...), ""},
 		"conflicts": {cluster{
 			rates: series{requests("PUT", "widgets", 409): 8}, watches: watches{"widgets": watch()}, seen: seen("ci", "update", "widgets", 4),
 		}, "reconcile loop: user ci sends 8.0 writes per second to shop/state that fail with 409 Conflict"},
 
 		"large lists": {listing(operator, 1, 1024, 1024),
-			"relist storm: Deployment shop/op lists pods 1.0 times per second (1024 objects/s, 4.0 MiB/s)"},
+			"relist storm: Deployment shop/op lists pods 1.0 times per second; the API server returns 1024 objects/s, 4.0 MiB/s"},
 		"a paginated backup":  {listing(operator, 5, 500, 100_000), ""},
 		"namespace deletion":  {listing("system:serviceaccount:kube-system:namespace-controller", 50, 0, 10), ""},
 		"a burst of lists":    {cluster{rates: series{requests("LIST", "pods", 200): 99}, burst: true}, ""},
@@ -88,7 +91,7 @@ func TestPatterns(t *testing.T) {
 		"streaming lists": {cluster{seen: seen("ci", "watch", "pods", 9), rates: series{
 			requests("WATCH", "pods", 200): 4, `apiserver_init_events_total{resource="pods"}`: 2048,
 			`apiserver_watch_events_sizes_count{resource="pods"}`: 2048, `apiserver_watch_events_sizes_sum{resource="pods"}`: 2 << 20,
-		}}, "relist storm: user ci streams all pods 4.0 times per second (2048 objects/s, 2.0 MiB/s)"},
+		}}, "relist storm: user ci streams all pods 4.0 times per second; the API server returns 2048 objects/s, 2.0 MiB/s"},
 
 		"growing watches": {cluster{rates: series{open: 10}, seen: seen("ci", "watch", "pods", 3)},
 			"watch leak: 150 watches of pods are open, and user ci adds 10.0 per second"},
@@ -180,5 +183,33 @@ func TestFlowSchemaIsOfferedOnlyWhereItHelps(t *testing.T) {
 		if got != tt.want {
 			t.Errorf("%+v: got %+v", tt, findings[0].Remedies)
 		}
+	}
+}
+
+func TestObjectRefHasTheKind(t *testing.T) {
+	for resource, kind := range map[string]condition.RefKind{
+		"configmaps": "ConfigMap", "secrets": "Secret", deployments: "Deployment", "jobs.example.com": "jobs.example.com",
+	} {
+		want := condition.Ref{Kind: kind, Namespace: "shop", Name: "state"}
+		if got := objectRef(resource, object); got != want {
+			t.Errorf("%s: got %+v, want %+v", resource, got, want)
+		}
+	}
+}
+
+// The client writes 80 times per second during the watch, which is more than all clients did in the window.
+func TestFloodTakesPartAndWholeFromOneSample(t *testing.T) {
+	c := cluster{
+		rates:   series{requests("POST", "widgets", 201): 60},
+		watches: map[string]sample.Changes{"widgets": {Seconds: 5, Events: 410, Managers: counts{"op": 400, "other": 10}}},
+	}
+	flood := &checks.Check{ID: "flood", Needs: needs, Run: func(p *checks.Pass) {
+		culprit.Flood(p, p.Warn(target("create", "widgets"), "60 writes per second"), "widgets")
+	}}
+	snap := collectors.Collect(t.Context(), c, now, 10*time.Second, collectors.Options{}, load.Attribution).Snapshot
+	snap = load.With(snap, load.Investigate(t.Context(), snap, load.Options{Source: c}))
+	want := []checks.Note{{Role: checks.NoteReason, Text: "op made 400 of the 410 changes in a sample of 5s"}}
+	if got := checks.Run(snap, []*checks.Check{flood}); len(got) != 1 || !slices.Equal(got[0].Notes, want) {
+		t.Errorf("got %+v, want the notes %+v", got, want)
 	}
 }

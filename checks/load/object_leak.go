@@ -75,21 +75,23 @@ func findObjectLeak(p *checks.Pass, s *load.Survey, r *load.Resource) bool {
 }
 
 func reportLeak(p *checks.Pass, s *load.Survey, r *load.Resource, f sample.Family, growth float64) {
-	c, count := load.Client{Manager: f.Manager}, fmt.Sprint(f.Count)
+	c, count := load.Client{Manager: f.Manager}, checks.CountOf(f.Count)
 	pace := " over " + checks.Span(f.Newest.Sub(f.Oldest))
 	if growth > 0 {
 		c, pace = s.Writer(r, f.Manager), fmt.Sprintf(" and adds %.1f per second", growth)
 	}
 	if r.Stock.Truncated {
-		count = "at least " + count
+		count = count.As("at least %d", f.Count)
 	}
-	v := p.Warn(target("create", r.Name), "object leak: %s has created %s %s %s%s", culprit.Name(s, c), count, r.Name, f.Origin, pace)
+	cause := fmt.Sprintf("object leak: %s has created %s %s %s%s", culprit.Name(s, c), count, r.Name, f.Origin, pace)
+	v := p.Warn(target("create", r.Name), "%s", cause).About(resourceRef(r))
 	if growth == 0 {
 		v.Flag(condition.Inferred)
 		days := f.Newest.Sub(f.Oldest).Hours() / 24
 		large := r.Stock.Truncated || s.Database.Quota > 0 && r.Before.StoredBytes >= s.Database.Quota/10
 		if float64(f.Count) < leakPerDay*days && !large {
-			v.Status, v.Summary = checks.Info, "possible "+v.Summary
+			v.Status = checks.Info
+			v.WithCause("possible %s", cause)
 		}
 	}
 	saw(p, v, "objects", count, leakCount)

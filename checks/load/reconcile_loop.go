@@ -115,7 +115,8 @@ func findObjectLoop(p *checks.Pass, s *load.Survey, r *load.Resource, o sample.O
 	default:
 		return false
 	}
-	saw(p, v, "writes", perSecond(rate), loopRate)
+	v.About(objectRef(r.Name, o.Ref))
+	saw(p, v, "writes", checks.RateOf(rate), loopRate)
 	project(v, s.Database, size*rate)
 	if o.Deletes == 0 {
 		showManagers(v, r, o.Ref)
@@ -133,13 +134,15 @@ func findFutileWrites(p *checks.Pass, s *load.Survey, r *load.Resource) bool {
 	if r.During.Conflicts > r.Futile()/2 {
 		outcome = "fail with 409 Conflict"
 	}
+	subject := objectRef(r.Name, ref)
 	if ref.Name == "" {
-		ref.Name = "*"
+		subject, ref.Name = resourceRef(r), "*"
 	}
 	v := p.Warn(target(r.Name, ref.String()), "reconcile loop: %s sends %.1f writes per second to %s that %s",
-		culprit.Name(s, c), r.Futile(), ref, outcome)
-	saw(p, v, "writes without a change", perSecond(r.Futile()), loopRate)
-	v.Saw(load.Attribution, "request bodies", bytes(r.During.RequestBytes)+"/s", "", "")
+		culprit.Name(s, c), r.Futile(), ref, outcome).About(subject)
+	saw(p, v, "writes without a change", checks.RateOf(r.Futile()), loopRate)
+	v.SawAmount(load.Attribution, "request bodies",
+		checks.BytesOf(r.During.RequestBytes).As("%s/s", bytes(r.During.RequestBytes)), checks.NoLimit, "")
 	culprit.Blame(v, s, r, c, load.WriteVerbs...)
 	return true
 }
@@ -163,9 +166,10 @@ func findSweep(p *checks.Pass, s *load.Survey, r *load.Resource) bool {
 		return false
 	}
 	c := s.Writer(r, manager)
-	v := p.Warn(target("update", r.Name), "reconcile loop: %s keeps rewriting at least %d %s, such as %s: %.0f writes per second",
-		culprit.Name(s, c), len(objects), r.Name, objects[0].Ref, rate)
-	saw(p, v, "repeated writes", perSecond(rate), sweepRate)
+	v := p.Warn(target("update", r.Name), "reconcile loop: %s keeps rewriting at least %d %s: %.0f writes per second",
+		culprit.Name(s, c), len(objects), r.Name, rate).
+		About(resourceRef(r)).Note(checks.NoteReason, "one of the objects is %s", objects[0].Ref)
+	saw(p, v, "repeated writes", checks.RateOf(rate), sweepRate)
 	project(v, s.Database, written)
 	culprit.Blame(v, s, r, c, load.WriteVerbs...)
 	return true

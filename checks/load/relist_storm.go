@@ -2,7 +2,6 @@ package load
 
 import (
 	_ "embed"
-	"fmt"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -71,15 +70,16 @@ func findRelistStorm(p *checks.Pass, s *load.Survey, r *load.Resource) bool {
 	if !r.Suspicion.Lists || load.SystemUser(c.User) || rate*least < p.At(listRate)+agents && !heavy {
 		return false
 	}
-	v := p.Warn(target("list", r.Name), "relist storm: %s %s %s %.1f times per second (%.0f objects/s, %s/s)",
-		culprit.Name(s, c), how, r.Name, rate*share, objects*share, bytes(max(read, r.During.StreamVolume())*share))
-	saw(p, v, "requests", perSecond(rate*share), listRate)
-	saw(p, v, "listed per second", bytes(read*share), listBytes)
+	v := p.Warn(target("list", r.Name), "relist storm: %s %s %s %.1f times per second", culprit.Name(s, c), how, r.Name, rate*share).
+		About(resourceRef(r)).
+		WithEffect("the API server returns %.0f objects/s, %s/s", objects*share, bytes(max(read, r.During.StreamVolume())*share))
+	saw(p, v, "requests", checks.RateOf(rate*share), listRate)
+	saw(p, v, "listed per second", checks.BytesOf(read*share), listBytes)
 	if t := r.During; t.Listed > 0 {
-		v.Saw(load.Attribution, "served from the watch cache", checks.Percent(t.FromCache/t.Listed), "", "")
+		v.SawAmount(load.Attribution, "served from the watch cache", checks.RatioOf(t.FromCache/t.Listed), checks.NoLimit, "")
 	}
 	if n := r.During.RejectedLists; n > 0 {
-		v.Summary += fmt.Sprintf("; %s get 429", checks.Percent(n/(n+r.During.Lists)))
+		v.Note(checks.NoteDetail, "%s of the lists get 429", checks.Percent(n/(n+r.During.Lists)))
 		v.With(condition.Level, c.Level)
 	}
 	culprit.Blame(v, s, r, c, verb)

@@ -2,7 +2,6 @@ package load
 
 import (
 	_ "embed"
-	"fmt"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -41,16 +40,22 @@ func findWatchLeak(p *checks.Pass, s *load.Survey, r *load.Resource) bool {
 	if !r.Suspicion.Watches || kubelets || !growing && r.During.Watches < load.StandingWatches*r.UsualWatches {
 		return false
 	}
-	v := p.Warn(target("watch", r.Name), "watch leak: %.0f watches of %s are open", r.During.Watches, r.Name)
+	t := target("watch", r.Name)
+	var v *checks.Verdict
 	if growing {
-		v.Summary += fmt.Sprintf(", and %s adds %.1f per second", culprit.Name(s, c), growth)
+		v = p.Warn(t, "watch leak: %.0f watches of %s are open, and %s adds %.1f per second", r.During.Watches, r.Name, culprit.Name(s, c), growth)
 	} else {
-		v.Summary += ", from " + culprit.Name(s, c)
+		v = p.Warn(t, "watch leak: %.0f watches of %s are open, from %s", r.During.Watches, r.Name, culprit.Name(s, c))
 	}
-	saw(p, v, "growth", perSecond(growth), watchGrowth)
-	v.Saw(load.Attribution, "usual for this cluster's size", fmt.Sprintf("up to %.0f", r.UsualWatches), "", "")
+	v.About(resourceRef(r))
+	saw(p, v, "growth", checks.RateOf(growth), watchGrowth)
+	v.Record(load.Attribution, checks.Measurement{
+		Field: "usual for this cluster's size", Label: "usual watches for this cluster's size",
+		Value: checks.CountOf(r.UsualWatches).As("up to %.0f", r.UsualWatches),
+	})
 	if candidates := s.PossibleWatchers(r); c.User == "" && len(candidates) > 0 {
-		v.Saw(load.Attribution, "busy enough to be the client", checks.List(candidates, 5), "", "")
+		v.Saw(load.Attribution, "busy enough to be the client", checks.List(candidates, 5), "", "").
+			Note(checks.NoteReason, "busy enough to be the client: %s", checks.List(candidates, 5))
 	}
 	culprit.Blame(v, s, r, c, "watch")
 	return true

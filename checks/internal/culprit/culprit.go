@@ -140,9 +140,11 @@ func Flood(p *checks.Pass, v *checks.Verdict, resource string) {
 	switch c := s.Writer(r, manager); {
 	case load.SystemManager(manager) && podsExplain:
 		v.Status = checks.OK
-		v.Summary += "; Kubernetes writes them while it starts and stops pods"
+		v.Note(checks.NoteReason, "Kubernetes writes them while it starts and stops pods")
 	case n > 0 && r.Futile() == 0:
-		v.Summary += fmt.Sprintf("; %.1f/s from %s", r.Rate(n), Name(s.Survey, c))
+		// The watch follows the metrics window, so its rate is not a part of the finding's.
+		v.Note(checks.NoteReason, "%s made %d of the %s in a sample of %s",
+			Name(s.Survey, c), n, checks.Count(r.Changes.Events, "change"), checks.Seconds(r.Changes.Seconds))
 		Blame(v, s.Survey, r, c, load.WriteVerbs...)
 	}
 }
