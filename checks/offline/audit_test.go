@@ -116,7 +116,7 @@ func TestAuditPatterns(t *testing.T) {
 		"warning " + strings.Replace(hotFinding, "200", "190", 1):             {peak, slower},
 		"warning op (app) churns events: up to 3000 writes a minute for 5 minutes": {
 			{user: "op", verb: "create", resource: "events", name: "#", perMinute: 3000, minutes: 5}},
-		"warning hog (app) took 100% of server time to list pods while 100 requests were throttled (429) in a minute, " +
+		"warning hog (app) took 100% of server time to list pods; 100 requests were throttled (429) in a minute, " +
 			"90 of them from victim (app)\nwarning hog (app) repeats expensive LISTs of pods: 60 in a minute, " +
 			checks.Seconds(2) + " on average": {
 			{user: "hog", verb: "list", resource: "pods", perMinute: 60, start: 4, took: 3 * time.Second,

@@ -51,11 +51,13 @@ func judgeThrottling(p *checks.Pass, s audit.Summary) {
 		if t.Rejected.Requests > 0 {
 			text += fmt.Sprintf(", %d of them from %s", t.Rejected.Requests, t.Rejected.Client)
 		}
+		o := offender{Burst: t.All, kind: condition.APFRejecting, cause: text}
 		// A client that does not even keep one seat busy is no culprit, whatever its share.
 		if b := t.Busiest; b.Held > 0 && perSecond(b) >= 1 && t.Seconds >= b.Weight && b.Weight >= t.Seconds/3 {
-			text = fmt.Sprintf("%s took %s of server time to %s while %s", b.Client, checks.Percent(b.Weight/t.Seconds), b.Subject, text)
+			o.cause = fmt.Sprintf("%s took %s of server time to %s", b.Client, checks.Percent(b.Weight/t.Seconds), b.Subject)
+			o.effect = text
 		}
-		found.add(t.All, condition.APFRejecting, "%s", text)
+		found = append(found, o)
 	}
 	found.report(p, s, "no burst of 429s")
 }

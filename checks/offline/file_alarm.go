@@ -38,11 +38,12 @@ func judgeAlarms(p *checks.Pass, t collectors.Target, s etcdfile.Summary) {
 	case len(s.Alarms) == 0:
 		p.OK(t, "no alarm is stored")
 	case corrupt >= 0:
-		p.Critical(t, "stored alarm %s: its data differed from that of its peers", s.Alarms[corrupt]).
+		p.Critical(t, "stored alarm %s", s.Alarms[corrupt]).About(fileRef(s)).
+			Note(checks.NoteReason, "the member's data differed from that of its peers").
 			Observes(condition.DataCorrupt)
 	default:
-		p.Critical(t, "stored alarm %s: of %s, %s and %s is free pages",
-			s.Alarms[0], checks.Bytes(s.Allocated), largestUse(s), checks.Bytes(s.Allocated-s.InUse)).
+		p.Critical(t, "stored alarm %s", s.Alarms[0]).About(fileRef(s)).
+			Note(checks.NoteReason, "of %s, %s and %s is free pages", checks.Bytes(s.Allocated), largestUse(s), checks.Bytes(s.Allocated-s.InUse)).
 			Observes(condition.NoSpaceAlarm)
 	}
 }

@@ -32,7 +32,7 @@ var fileIntegrity = &checks.Check{
 
 func judgeIntegrity(p *checks.Pass, t collectors.Target, s etcdfile.Summary) {
 	if s.Damage != "" {
-		p.Critical(t, "database file is corrupt: %s", s.Damage).Observes(condition.DataCorrupt)
+		p.Critical(t, "database file is corrupt: %s", s.Damage).About(fileRef(s)).Observes(condition.DataCorrupt)
 		return
 	}
 	checksum := "no checksum to verify"

@@ -36,7 +36,7 @@ func judgeObjects(p *checks.Pass, t collectors.Target, s etcdfile.Summary) {
 	switch {
 	case len(s.UndecodableKeys) > 0:
 		v := p.Warn(t, "stored object %q cannot be decoded (%d of %s)", s.UndecodableKeys[0], s.Undecodable,
-			checks.Count(s.Objects, "object")).Observes(condition.ObjectUndecodable).Blames(condition.DataCorrupt)
+			checks.Count(s.Objects, "object")).About(fileRef(s)).Observes(condition.ObjectUndecodable).Blames(condition.DataCorrupt)
 		for _, key := range s.UndecodableKeys {
 			resource, _ := keyspace.ResourceOf(key)
 			v.With(condition.Resource, resource).Saw(offline.Databases, "key", strconv.Quote(key), "", "")

@@ -2,10 +2,16 @@ package offline
 
 import (
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/model/etcdfile"
 	"github.com/ktriage/ktriage/internal/parse/offline"
 )
+
+// fileRef names the snapshot or database file.
+func fileRef(s etcdfile.Summary) condition.Ref {
+	return condition.Ref{Kind: condition.RefFile, Program: condition.Etcd, Name: s.Name}
+}
 
 type fileRule func(*checks.Pass, collectors.Target, etcdfile.Summary)
 
