@@ -1,0 +1,53 @@
+package threshold
+
+import (
+	"slices"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/metrics"
+	"github.com/ktriage/ktriage/internal/model/timeline"
+)
+
+// A Latency is a histogram that [checks.JudgeLatency] compares with limits.
+type Latency struct {
+	Input  Input[metrics.Latency]
+	Limits []checks.Limit // worst first
+	Name   string         // begins the cause: "scheduling attempt latency"
+	Idle   string         // reported if there are no observations to judge
+	// WindowOnly prevents a verdict on the process's lifetime when there is only one sample.
+	WindowOnly bool
+}
+
+// NewLatency completes a check that judges a latency histogram.
+func NewLatency(c checks.Check, l Latency) *checks.Check {
+	var thresholds []*checks.Threshold
+	for _, limit := range slices.Backward(l.Limits) {
+		thresholds = append(thresholds, limit.At)
+	}
+	return l.Input.complete(c, l.judge, thresholds...)
+}
+
+func (l Latency) judge(p *checks.Pass, t collectors.Target, histogram metrics.Latency) {
+	result := checks.JudgeLatency(histogram, p.Limits(l.Limits)...)
+	overLifetime := result.Basis == checks.OverLifetime
+	if result.Status == checks.Unknown || (l.WindowOnly && overLifetime) {
+		p.Nothing(t, "%s", l.Idle)
+		return
+	}
+	period := ""
+	if overLifetime {
+		period = " since the process started"
+	}
+	limit := checks.SecondsOf(result.Limit.Seconds)
+	v := p.Judge(t, result.Status, "%s: p99 %s%s (threshold %s)", l.Name, FormatP99(histogram, result), period, limit).
+		Note(checks.NoteDetail, "%.0f of %.0f samples above %s", result.Above, result.Count, checks.Seconds(result.Edge)).
+		SawAmount(l.Input.Fact, "p99", QuantileOf(result.P99), limit, result.Limit.Source).
+		SawAmount(l.Input.Fact, "above the limit", ShareOf(result.Above, result.Count), checks.RatioOf(result.Limit.Share), "").
+		Measure(condition.Latency, result.P99.Value)
+	if !l.WindowOnly {
+		timeline.Measured(v.Mark(string(result.Basis)), result.Basis)
+	}
+	v.SampledLatency(result)
+}
