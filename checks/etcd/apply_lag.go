@@ -2,7 +2,6 @@ package etcd
 
 import (
 	_ "embed"
-	"fmt"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -50,18 +49,21 @@ var (
 func applyLag(p *checks.Pass) {
 	for m, h := range checks.Each(p, etcd.HowFar) {
 		lag := h.Committed - h.Applied
-		s, limit, what := checks.OK, p.Whole(applyLagWarnAt), ""
+		s, limit := checks.OK, p.Whole(applyLagWarnAt)
 		switch {
 		case lag > p.Whole(applyLagCriticalAt):
-			s, limit, what = checks.Critical, p.Whole(applyLagCriticalAt), ": at 5000 the member rejects requests"
+			s, limit = checks.Critical, p.Whole(applyLagCriticalAt)
 		case lag > p.Whole(applyLagWarnAt):
 			s = checks.Warning
 		}
-		if h.Looks > 1 && s != checks.OK {
-			what += fmt.Sprintf("; %d at the first sample", h.FirstCommitted-h.FirstApplied)
-		}
-		p.Judge(m, s, "apply lag: %s committed but not applied%s", checks.Count(max(0, lag), "entry"), what).
-			Saw(h.By, "committed - applied", fmt.Sprint(lag), fmt.Sprint(limit), applyLagSource).
+		v := p.Judge(m, s, "apply lag: %s committed but not applied", checks.Count(max(0, lag), "entry")).
+			SawAmount(h.By, "committed - applied", checks.CountOf(lag), checks.CountOf(limit), applyLagSource).
 			Number("lag", float64(lag))
+		if s == checks.Critical {
+			v.WithEffect("at 5000 the member rejects requests")
+		}
+		if h.Looks > 1 && s != checks.OK {
+			v.Note(checks.NoteDetail, "the lag was %d at the first sample", max(0, h.FirstCommitted-h.FirstApplied))
+		}
 	}
 }

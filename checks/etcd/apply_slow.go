@@ -3,12 +3,12 @@ package etcd
 import (
 	"cmp"
 	_ "embed"
-	"fmt"
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/checks/internal/threshold"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/metrics"
@@ -60,20 +60,23 @@ func applySlow(p *checks.Pass) {
 		var v *checks.Verdict
 		switch {
 		case slow >= least && metrics.Exceeds(done, slow, applySlowShare):
-			why, mark := short(p, m)
-			v = marked(p.Warn(m, "slow apply: %s took over 100ms %s (%s applied)%s", checks.Count(slow, "request"), in, checks.Count(done, "entry"), why), mark)
+			v = p.Warn(m, "slow apply: %s took over 100ms %s", checks.Count(slow, "request"), in)
+			findBottleneck(p, m).addTo(v)
 		case slow > 0:
-			v = p.Info(m, "%s took over 100ms %s (%s applied)", checks.Count(slow, "request"), in, checks.Count(done, "entry"))
+			v = p.Info(m, "%s took over 100ms %s", checks.Count(slow, "request"), in)
 			if !metrics.Excludes(done, slow, applySlowShare) {
 				v.TooFewBy(max(least/slow, metrics.Shortfall(done, slow, applySlowShare)))
 			}
 		default:
 			v = p.OK(m, "no request took over 100ms %s; %s applied", in, checks.Count(done, "entry"))
 		}
-		v.Saw(etcd.ApplyMetrics, "over 100 ms", fmt.Sprintf("%.0f of %.0f", slow, done), checks.Percent(applySlowShare), applySlowSource).
+		if slow > 0 {
+			v.Note(checks.NoteDetail, "%s applied meanwhile, not counting reads", checks.Count(done, "entry"))
+		}
+		v.SawAmount(etcd.ApplyMetrics, "over 100 ms", threshold.ShareOf(slow, done), checks.RatioOf(applySlowShare), applySlowSource).
 			Number("slow", slow).Number("applied", done)
 		if q, ok := a.Duration.Window.Quantile(0.99); ok {
-			v.Saw(etcd.ApplyMetrics, "apply p99", checks.Quantile(q), "", "").Measure(condition.Latency, q.Value).
+			v.SawAmount(etcd.ApplyMetrics, "apply p99", threshold.QuantileOf(q), checks.NoLimit, "").Measure(condition.Latency, q.Value).
 				Flag(condition.AtLeast) // a request also waits for raft, and for those before it
 		}
 		if v.Status.Bad() {

@@ -56,11 +56,22 @@ func autoCompactionConflict(p *checks.Pass) {
 		case revisions > 0:
 			v = p.Info(m, "auto-compaction keeps %d revisions, in addition to the API server's compaction", revisions)
 		case keeps < retentionLeast:
-			v = p.Warn(m, "auto-compaction keeps only %s of history; the API server expects %s", checks.Span(keeps), checks.Span(retentionLeast))
+			v = p.Warn(m, "auto-compaction keeps only %s of history", checks.Span(keeps)).
+				Note(checks.NoteReason, "the API server expects %s of history", checks.Span(retentionLeast))
 		default:
 			v = p.Info(m, "auto-compaction keeps %s of history, which duplicates the API server's compaction", checks.Span(keeps))
 		}
-		v.SawFloor(etcd.CommandLines, "--auto-compaction-retention", given, checks.Span(retentionLeast), retentionSource)
+		if keeps > 0 {
+			v.Record(etcd.CommandLines, checks.Measurement{
+				Field: "--auto-compaction-retention", Value: checks.SpanOf(keeps).As("%s", given),
+				Limit: checks.SpanOf(retentionLeast), Floor: true, Source: retentionSource,
+			})
+		} else { // off, or a number of revisions
+			v.SawFloor(etcd.CommandLines, "--auto-compaction-retention", given, checks.Span(retentionLeast), retentionSource)
+		}
+		if v.Status != checks.OK {
+			v.With(condition.FlagName, "auto-compaction-retention")
+		}
 	}
 }
 

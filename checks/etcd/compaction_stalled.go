@@ -106,10 +106,6 @@ func longestRunning(p *checks.Pass) (longest time.Duration) {
 
 func compactionStalled(p *checks.Pass) {
 	due, off := compactionDue(p)
-	why := ""
-	if off {
-		why = "; compaction is disabled on every API server (--etcd-compaction-interval=0)"
-	}
 	running := longestRunning(p)
 	for m, h := range checks.Each(p, etcd.HistoryMetrics) {
 		kept := h.Revision - max(0, h.Compacted)
@@ -125,11 +121,13 @@ func compactionStalled(p *checks.Pass) {
 			v = p.OK(m, "no compaction yet in the %s since it started", checks.Span(h.Uptime))
 		case (h.SinceCompaction < 0 || h.SinceCompaction > due) && !off && running > 0 && running <= due:
 			// An API server does not compact in its first interval, and only records a revision at its end.
-			v = p.Info(m, "no compaction since the API servers started, at most %s ago; the first comes after two intervals", checks.Span(running))
+			v = p.Info(m, "no compaction since the API servers started, at most %s ago", checks.Span(running)).
+				Note(checks.NoteCaveat, "the first compaction comes after two intervals")
 		case h.SinceCompaction < 0:
-			v = p.Warn(m, "no compaction in the %s since it started%s", checks.Span(h.Uptime), why)
+			v = p.Warn(m, "no compaction in the %s since it started", checks.Span(h.Uptime))
 		case h.SinceCompaction > due:
-			v = p.Warn(m, "compaction stalled: last run %s ago; %s retained%s", checks.Span(h.SinceCompaction), checks.Count(kept, "revision"), why)
+			v = p.Warn(m, "compaction stalled: last run %s ago", checks.Span(h.SinceCompaction)).
+				Note(checks.NoteDetail, "%s retained", checks.Count(kept, "revision"))
 		default:
 			v = p.OK(m, "last compaction %s ago; %s retained", checks.Span(h.SinceCompaction), checks.Count(kept, "revision"))
 		}
@@ -137,10 +135,11 @@ func compactionStalled(p *checks.Pass) {
 		if age < 0 {
 			age = h.Uptime
 		}
-		v.Saw(etcd.HistoryMetrics, "since the last compaction", checks.Span(age), checks.Span(due), compactionSource).
+		v.SawAmount(etcd.HistoryMetrics, "since the last compaction", checks.SpanOf(age), checks.SpanOf(due), compactionSource).
 			Number("age", age.Seconds()).Number("kept", float64(kept))
 		if off && v.Status.Bad() {
-			v.Mark(compactionOff).OnlyRemedy(enableCompaction, compactOnce)
+			v.Note(checks.NoteReason, "compaction is disabled on every API server (--etcd-compaction-interval=0)").
+				With(condition.FlagName, "etcd-compaction-interval").Mark(compactionOff).OnlyRemedy(enableCompaction, compactOnce)
 		}
 	}
 }

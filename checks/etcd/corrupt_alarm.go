@@ -43,5 +43,7 @@ var CorruptAlarm = &checks.Check{
 }
 
 func corruptAlarm(p *checks.Pass) {
-	alarm(p, etcd.Corrupt, "members hold different data, and etcd rejects all reads and writes", "etcd documentation, data corruption")
+	if v := alarm(p, etcd.Corrupt, "etcd documentation, data corruption"); v.Status.Bad() {
+		v.WithCause("%s: members hold different data", v.Cause).WithEffect("etcd rejects all reads and writes")
+	}
 }

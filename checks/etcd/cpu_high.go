@@ -74,7 +74,8 @@ func cpuHigh(p *checks.Pass) {
 			s = checks.Warning
 		}
 		v := p.Judge(m, s, "CPU usage is %s of %s cores over %s", cores(used), cores(of), checks.Seconds(x.CPU.Elapsed)).
-			Saw(etcd.ProcessMetrics, "processor time", cores(used), checks.Percent(fullShare)+" of "+cores(of), cpuSource).
+			SawAmount(etcd.ProcessMetrics, "processor time", checks.CountOf(used).As("%s", cores(used)),
+				checks.CountOf(fullShare*of).As("%s of %s", checks.Percent(fullShare), cores(of)), cpuSource).
 			Measure(condition.Used, used/of)
 		if s.Bad() {
 			loaded(p, v, m)
@@ -97,12 +98,13 @@ func reportLimit(p *checks.Pass, m collectors.Target, used float64, measured boo
 	var v *checks.Verdict
 	switch {
 	case measured && used >= fullShare*limit:
-		v = p.Warn(m, "etcd is throttled by its CPU limit of %s: it uses %s of it", pods[i].CPULimit, checks.Percent(used/limit))
+		v = p.Warn(m, "is throttled by its CPU limit of %s: it uses %s of it", pods[i].CPULimit, checks.Percent(used/limit))
 	case limit < leastCores:
-		v = p.Warn(m, "etcd has a CPU limit of %s, below the 100m that kubeadm requests for it", pods[i].CPULimit).
+		v = p.Warn(m, "has a CPU limit of %s, below the 100m that kubeadm requests for it", pods[i].CPULimit).
 			Flag(condition.Inferred)
 	case measured && used >= burstShare*limit:
-		v = p.Info(m, "etcd uses %s of its CPU limit of %s, so bursts may be throttled", checks.Percent(used/limit), pods[i].CPULimit).
+		v = p.Info(m, "uses %s of its CPU limit of %s", checks.Percent(used/limit), pods[i].CPULimit).
+			WithEffect("bursts may be throttled").
 			Flag(condition.Inferred)
 	default:
 		return false

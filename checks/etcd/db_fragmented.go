@@ -55,13 +55,14 @@ func dbFragmented(p *checks.Pass) {
 		case free < p.At(fragmentedShareAt) || db.Size < p.Whole(fragmentedSizeAt) && !pressed:
 			v = p.OK(m, "database is %s fragmented (size %s)", checks.Percent(free), checks.Bytes(db.Size))
 		case pressed:
-			v = p.Warn(m, "database is %s fragmented (size %s) and fills %s of its quota; defragmenting would leave %s",
-				checks.Percent(free), checks.Bytes(db.Size), checks.Percent(used), checks.Percent(float64(db.InUse)/float64(db.Quota)))
+			v = p.Warn(m, "database is %s fragmented (size %s) and fills %s of its quota", checks.Percent(free), checks.Bytes(db.Size), checks.Percent(used)).
+				Note(checks.NoteDetail, "defragmenting would leave %s of the quota in use", checks.Percent(float64(db.InUse)/float64(db.Quota)))
 		default:
-			v = p.Info(m, "database is %s fragmented (size %s); harmless this far below the quota", checks.Percent(free), checks.Bytes(db.Size))
+			v = p.Info(m, "database is %s fragmented (size %s)", checks.Percent(free), checks.Bytes(db.Size)).
+				Note(checks.NoteCaveat, "fragmentation is harmless this far below the quota")
 		}
-		v.Saw(etcd.DB, "free pages", checks.Percent(free), checks.Percent(p.At(fragmentedShareAt)), fragmentedSource).
-			Saw(etcd.DB, "size", checks.Bytes(db.Size), checks.Bytes(p.Whole(fragmentedSizeAt)), fragmentedSource).
+		v.SawAmount(etcd.DB, "free pages", checks.RatioOf(free), checks.RatioOf(p.At(fragmentedShareAt)), fragmentedSource).
+			SawAmount(etcd.DB, "size", checks.BytesOf(db.Size), checks.BytesOf(p.Whole(fragmentedSizeAt)), fragmentedSource).
 			Number("free", free).Measure(condition.Used, used)
 	}
 }

@@ -2,7 +2,6 @@ package etcd
 
 import (
 	_ "embed"
-	"fmt"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -66,14 +65,17 @@ func dbGrowth(p *checks.Pass) {
 		var v *checks.Verdict
 		switch full, ok := untilFull(w, room); {
 		case history >= room && rate > 0:
-			v = p.Warn(m, "write rate is %s/s: %s of revision history will not fit in the %s left below the quota", checks.Bytes(int64(rate)), checks.Span(retained), checks.Bytes(int64(room))).
-				Saw(etcd.WriteMetrics, "written", checks.Bytes(int64(history))+" in "+checks.Span(retained), checks.Bytes(int64(room)), retainedSource)
+			v = p.Warn(m, "write rate is %s/s: %s of revision history will not fit in the %s left below the quota", checks.Bytes(int64(rate)), checks.Span(retained), checks.BytesOf(max(0, room))).
+				SawAmount(etcd.WriteMetrics, "written", checks.BytesOf(history).As("%s in %s", checks.BytesOf(history), checks.Span(retained)), checks.BytesOf(room), retainedSource)
 		case ok && full <= p.Span(growthHorizonAt):
-			v = p.Warn(m, "database growing fast: %.0f new keys in %s (%s/s); the %s left below the quota will be full in %s", w.New(), checks.Seconds(w.Bytes.Elapsed), checks.Bytes(int64(w.New()*keySize(w)/w.Bytes.Elapsed)), checks.Bytes(int64(room)), checks.Span(full)).
-				SawFloor(etcd.WriteMetrics, "full in", checks.Span(full), checks.Span(p.Span(growthHorizonAt)), growthSource).Number("full", full.Seconds()).TooFew() // a burst may be over soon
+			v = p.Warn(m, "database growing fast: %.0f new keys in %s (%s/s)", w.New(), checks.Seconds(w.Bytes.Elapsed), checks.Bytes(int64(w.New()*keySize(w)/w.Bytes.Elapsed))).
+				WithEffect("the %s left below the quota will be full in %s", checks.Bytes(int64(room)), checks.Span(full)).
+				Record(etcd.WriteMetrics, checks.Measurement{
+					Field: "full in", Value: checks.SpanOf(full), Limit: checks.SpanOf(p.Span(growthHorizonAt)), Floor: true, Source: growthSource,
+				}).Number("full", full.Seconds()).TooFew() // a burst may be over soon
 		default:
 			v = p.OK(m, "write rate is %s/s, %.0f new keys in %s; %s left below the quota", checks.Bytes(int64(rate)), max(0, w.New()), checks.Seconds(w.Bytes.Elapsed), checks.Bytes(int64(max(0, room)))).
-				Saw(etcd.WriteMetrics, "new keys", fmt.Sprintf("%.0f", w.New()), "", growthSource)
+				SawAmount(etcd.WriteMetrics, "new keys", checks.CountOf(w.New()), checks.NoLimit, growthSource)
 		}
 		v.Number("rate", rate).Number("new", w.New())
 		if v.Status.Bad() {

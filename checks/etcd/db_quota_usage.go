@@ -61,16 +61,13 @@ func dbQuotaUsage(p *checks.Pass) {
 		case used >= p.At(quotaNoteAt):
 			s, limit = checks.Info, p.At(quotaNoteAt)
 		}
-		free := ""
-		if s != checks.OK {
-			free = ", of which " + checks.Bytes(db.Free()) + " are free pages"
-		}
-		v := p.Judge(m, s, "database fills %s of its %s quota%s", checks.Percent(used), checks.Bytes(db.Quota), free).
-			Saw(etcd.DB, "size/quota", checks.Percent(used), checks.Percent(limit), quotaSource).
-			Saw(etcd.DB, "size", checks.Bytes(db.Size), checks.Bytes(db.Quota), db.QuotaFrom).
-			Saw(etcd.DB, "in use", checks.Bytes(db.InUse), "", "").
+		v := p.Judge(m, s, "database fills %s of its %s quota", checks.Percent(used), checks.Bytes(db.Quota)).
+			SawAmount(etcd.DB, "size/quota", checks.RatioOf(used), checks.RatioOf(limit), quotaSource).
+			SawAmount(etcd.DB, "size", checks.BytesOf(db.Size), checks.BytesOf(db.Quota), db.QuotaFrom).
+			SawAmount(etcd.DB, "in use", checks.BytesOf(db.InUse), checks.NoLimit, "").
 			Measure(condition.Used, used).Number("free", float64(db.Free())/float64(max(1, db.Size)))
 		if s != checks.OK {
+			v.Note(checks.NoteDetail, "%s are free pages", checks.Bytes(db.Free()))
 			bySize(v, db)
 		}
 	}

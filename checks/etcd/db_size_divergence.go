@@ -82,7 +82,7 @@ func dbSizeDivergence(p *checks.Pass) {
 		} else {
 			v = p.OK(m, "database size is %s; the other members' median is %s", checks.Bytes(db.Size), checks.Bytes(median))
 		}
-		v.Saw(etcd.DB, "size", checks.Bytes(db.Size), checks.Bytes(int64(p.At(divergenceRatioAt)*float64(median))), divergenceSource).
+		v.SawAmount(etcd.DB, "size", checks.BytesOf(db.Size), checks.BytesOf(p.At(divergenceRatioAt)*float64(median)), divergenceSource).
 			Measure(condition.Ratio, ratio)
 	}
 }

@@ -43,23 +43,22 @@ const (
 func defragInflight(p *checks.Pass) {
 	for m, d := range checks.Each(p, etcd.DefragMetrics) {
 		sv, _ := checks.Of(p, etcd.ServerMetrics, m)
-		role := ""
-		if sv.IsLeader {
-			role = "; it is the leader, so writes are blocked too"
-		}
 		var v *checks.Verdict
 		switch {
 		case d.Now && d.Before:
-			v = p.Warn(m, "defragmentation has blocked requests for at least %s%s", checks.Span(d.Watched), role)
+			v = p.Warn(m, "defragmentation has blocked requests for at least %s", checks.Span(d.Watched))
 			timeline.Grace{Age: d.Watched, Wait: defragTime}.Apply(v)
 		case d.Now:
-			v = timeline.Grace{Wait: defragTime}.Apply(p.Warn(m, "defragmentation in progress, blocking requests%s", role))
+			v = timeline.Grace{Wait: defragTime}.Apply(p.Warn(m, "defragmentation in progress, blocking requests"))
 		case d.Before:
 			v = p.Info(m, "defragmentation finished during the window")
 		default:
 			v = p.OK(m, "is not being defragmented")
 		}
 		v.Saw(etcd.DefragMetrics, "in flight", fmt.Sprint(d.Now), "", defragSource)
+		if sv.IsLeader && d.Now {
+			v.WithEffect("it is the leader, so writes are blocked too")
+		}
 		if sv.IsLeader {
 			v.Flag(condition.Leader)
 		}

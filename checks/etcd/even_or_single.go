@@ -53,7 +53,8 @@ func evenOrSingle(p *checks.Pass) {
 		p.Unknown(etcd.Cluster, g.With(etcd.Remedy))
 		return
 	case n == 1:
-		v = p.Info(etcd.Cluster, "single voting member: its failure takes down the control plane")
+		v = p.Info(etcd.Cluster, "single voting member").
+			WithEffect("that member's failure takes down the control plane")
 	case n%2 == 0:
 		v = p.Warn(etcd.Cluster, "even member count: %s tolerate %s, no better than one member fewer", voters(n), mayFail(may))
 	case n > mostVoters:
@@ -61,7 +62,7 @@ func evenOrSingle(p *checks.Pass) {
 	default:
 		v = p.OK(etcd.Cluster, "%s tolerate %s", voters(n), mayFail(may))
 	}
-	v.Saw(etcd.Votes, "voters", fmt.Sprint(n), fmt.Sprint(mostVoters), votersSource).Measure(condition.Voters, float64(n))
+	v.SawAmount(etcd.Votes, "voters", checks.CountOf(n), checks.CountOf(mostVoters), votersSource).Measure(condition.Voters, float64(n))
 }
 
 func mayFail(n int) string {

@@ -2,10 +2,12 @@ package etcd
 
 import (
 	_ "embed"
+	"fmt"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/checks/internal/threshold"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 )
@@ -14,13 +16,12 @@ import (
 var fdExhaustionDoc string
 
 // FDExhaustion looks for members that are about to run out of file descriptors.
-var FDExhaustion = &checks.Check{
+var FDExhaustion = threshold.NewGauge(checks.Check{
 	ID:        "etcd-fd-exhaustion",
 	Component: collectors.Etcd,
 	Title:     "every etcd member has file descriptors to spare",
 	Doc:       fdExhaustionDoc,
 	Observes:  condition.LimitReached,
-	Needs:     []collectors.Any{etcd.OpenFiles},
 	Remedies: []checks.Remedy{
 		{
 			Title:   "count connections by remote address",
@@ -39,28 +40,17 @@ var FDExhaustion = &checks.Check{
 			Risk:  checks.Disruptive,
 		},
 	},
-	Thresholds: []*checks.Threshold{fdWarnAt, fdCriticalAt},
-	Run:        fdExhaustion,
-}
+}, threshold.Gauge[etcd.Descriptors]{
+	Input:    threshold.Each(etcd.OpenFiles),
+	Field:    "open",
+	Value:    func(d etcd.Descriptors) float64 { return d.Open / d.Limit },
+	Warn:     checks.NewThreshold("warn", checks.InRatio, 0.70, "of the file descriptor limit", fdSource),
+	Critical: checks.NewThreshold("critical", checks.InRatio, 0.90, "of the file descriptor limit", fdSource),
+	Cause: func(d etcd.Descriptors) string {
+		return fmt.Sprintf("%.0f of %.0f file descriptors are open (%s)", d.Open, d.Limit, checks.Percent(d.Open/d.Limit))
+	},
+})
 
 // Source: node_exporter's mixin, NodeFileDescriptorLimit, warns at 70% and is
 // critical at 90%. etcd itself logs a warning from 80% on.
-const (
-	fdWarn     = 0.70
-	fdCritical = 0.90
-	fdSource   = "node-mixin NodeFileDescriptorLimit"
-)
-
-var (
-	fdWarnAt     = checks.NewThreshold("warn", checks.InRatio, fdWarn, "of the file descriptor limit", fdSource)
-	fdCriticalAt = checks.NewThreshold("critical", checks.InRatio, fdCritical, "of the file descriptor limit", fdSource)
-)
-
-func fdExhaustion(p *checks.Pass) {
-	for m, d := range checks.Each(p, etcd.OpenFiles) {
-		used := d.Open / d.Limit
-		s, limit := checks.Level(used, p.At(fdWarnAt), p.At(fdCriticalAt))
-		p.Judge(m, s, "%.0f of %.0f file descriptors are open (%s)", d.Open, d.Limit, checks.Percent(used)).
-			Saw(etcd.OpenFiles, "open", checks.Percent(used), checks.Percent(limit), fdSource)
-	}
-}
+const fdSource = "node-mixin NodeFileDescriptorLimit"

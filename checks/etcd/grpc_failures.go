@@ -3,11 +3,11 @@ package etcd
 import (
 	"cmp"
 	_ "embed"
-	"fmt"
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/internal/threshold"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/metrics"
@@ -122,7 +122,7 @@ func grpcFailures(p *checks.Pass) {
 		if status == checks.Critical {
 			limit, source = p.At(failuresCriticalAt), failuresCriticalSource
 		}
-		v.Saw(etcd.AnswerMetrics, worst+" failed", fmt.Sprintf("%.0f of %.0f", k, n), checks.Percent(limit), source).
+		v.SawAmount(etcd.AnswerMetrics, worst+" failed", threshold.ShareOf(k, n), checks.RatioOf(limit), source).
 			Number("failed", bad).With(condition.Code, code).Mark("method=" + worst)
 		if a.Elapsed == 0 {
 			timeline.Measured(v, checks.OverLifetime)

@@ -78,14 +78,11 @@ func grpcSlow(p *checks.Pass) {
 			p.Nothing(m, "no requests in the window")
 			continue
 		}
-		why, mark := "", ""
-		if worst.Status.Bad() && worst.Basis == checks.OverWindow {
-			why, mark = short(p, m)
-		}
-		v := marked(p.Judge(m, worst.Status, "%s latency %s%s", method, worst, why), mark).Mark("method=" + method)
+		v := p.Judge(m, worst.Status, "%s latency %s", method, worst).Mark("method=" + method)
 		v.Saw(etcd.CallMetrics, "told by", c.Family, "", "")
 		worst.evidence(v, etcd.CallMetrics)
 		if worst.Status.Bad() && worst.Basis == checks.OverWindow {
+			findBottleneck(p, m).addTo(v)
 			splitWrite(p, v, m)
 			loaded(p, v, m)
 		}

@@ -88,7 +88,8 @@ func hashDivergence(p *checks.Pass) {
 		case most:
 			v = p.OK(m, "hash %08x at revision %d matches %s", h.Hash, h.Revision, checks.Count(same, "other member"))
 		case differ == 1 && same == 0:
-			v = p.Critical(m, "data inconsistent with the other member at revision %d: hash %08x against %08x; with two members, either may be wrong", h.Revision, h.Hash, against.Hash)
+			v = p.Critical(m, "data inconsistent with the other member at revision %d: hash %08x against %08x", h.Revision, h.Hash, against.Hash).
+				Note(checks.NoteCaveat, "with two members, either may be wrong")
 		default:
 			v = p.Critical(m, "data inconsistent with %s at revision %d: hash %08x against %08x", checks.Count(differ, "other member"), h.Revision, h.Hash, against.Hash)
 		}

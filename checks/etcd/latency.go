@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/internal/threshold"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/metrics"
@@ -35,13 +36,13 @@ func judge(l metrics.Latency, limits []checks.Limit) judged {
 
 // String reports the p99 against its threshold.
 func (j judged) String() string {
-	s := fmt.Sprintf("p99 is %s (threshold %s; %.0f of %.0f samples above %s %s)",
-		checks.Quantile(j.P99), checks.Seconds(j.Limit.Seconds), j.Above, j.Count, checks.Seconds(j.Edge), j.during())
-	if j.Thin && !j.Status.Bad() {
-		s += ", too few samples to rule out worse"
+	if j.Basis == checks.OverLifetime {
+		return fmt.Sprintf("p99 is %s %s (threshold %s)", j.formatP99(), j.during(), checks.Seconds(j.Limit.Seconds))
 	}
-	return s
+	return fmt.Sprintf("p99 is %s (threshold %s)", j.formatP99(), checks.Seconds(j.Limit.Seconds))
 }
+
+func (j judged) formatP99() string { return threshold.FormatP99(j.Latency, j.LatencyVerdict) }
 
 // during says what time the verdict is about: "in 10 s", "since startup 3d ago".
 func (j judged) during() string {
@@ -56,9 +57,17 @@ func (j judged) during() string {
 
 // evidence gives a finding what the verdict rests on.
 func (j judged) evidence(v *checks.Verdict, f collectors.Any) {
-	v.Saw(f, "p99", checks.Quantile(j.P99), checks.Seconds(j.Limit.Seconds), j.Limit.Source).
-		Saw(f, "above "+checks.BucketName(j.Edge), fmt.Sprintf("%.0f of %.0f", j.Above, j.Count), checks.Percent(j.Limit.Share), j.Limit.Source).
+	v.SawAmount(f, "p99", threshold.QuantileOf(j.P99), checks.SecondsOf(j.Limit.Seconds), j.Limit.Source).
+		SawAmount(f, "above "+checks.BucketName(j.Edge), threshold.ShareOf(j.Above, j.Count), checks.RatioOf(j.Limit.Share), j.Limit.Source).
 		Measure(condition.Latency, j.P99.Value)
+	samples := fmt.Sprintf("%.0f of %.0f samples above %s", j.Above, j.Count, checks.Seconds(j.Edge))
+	if j.Basis == checks.OverWindow {
+		samples += " " + j.during()
+	}
+	v.Note(checks.NoteDetail, "%s", samples)
+	if j.Thin && !j.Status.Bad() {
+		v.Note(checks.NoteCaveat, "too few samples to rule out worse")
+	}
 	timeline.Measured(v, j.Basis)
 	if j.Thin {
 		v.TooFewBy(j.Shortfall)
@@ -126,18 +135,19 @@ func (w *writePath) on(m collectors.Target) bool {
 	return w.leader[m.Name] || !w.loose && w.voters-len(w.slow) < w.voters/2+1
 }
 
-func (w *writePath) note(m collectors.Target) string {
+// effect describes how a slow member affects writes.
+func (w *writePath) effect(m collectors.Target) string {
 	switch {
 	case w.learner[m.Name]:
-		return "; as a learner it does not slow writes"
+		return "as a learner it does not slow writes"
 	case w.leader[m.Name]:
-		return " on the leader; all writes are delayed"
+		return "all writes are delayed"
 	case w.loose:
-		return "; the impact on writes is unknown"
+		return "the impact on writes is unknown"
 	case w.on(m):
-		return fmt.Sprintf("; %d of %d voters are slow, so writes are delayed", len(w.slow), w.voters)
+		return fmt.Sprintf("%d of %d voters are slow, so writes are delayed", len(w.slow), w.voters)
 	}
-	return "; only requests sent to this member wait, since a majority is faster"
+	return "only requests sent to this member wait, since a majority is faster"
 }
 
 func (w *writePath) mark(v *checks.Verdict, m collectors.Target) {

@@ -99,13 +99,14 @@ func leaderFlapping(p *checks.Pass) {
 	var v *checks.Verdict
 	switch {
 	case now.Delta >= p.At(flappingChangesAt):
-		v = p.Warn(etcd.Cluster, "the leader changed %s in %s; each election pauses writes", checks.Times(now.Delta), window)
+		v = p.Warn(etcd.Cluster, "the leader changed %s in %s", checks.Times(now.Delta), window).
+			WithEffect("each election pauses writes")
 	case ever.Uptime >= unrestUptime.Seconds() && ever.Total-1 >= unrestChanges && (ever.Total-1)/(ever.Uptime/3600) > unrestAnHour:
 		v = p.Info(etcd.Cluster, "the leader did not change in %s, but often before: %s", window, past)
 	default:
 		v = p.OK(etcd.Cluster, "the leader did not change in %s; %s", window, past)
 	}
-	v.Saw(etcd.LeaderChanges, "changes in "+checks.BucketName(now.Elapsed), fmt.Sprint(now.Delta), fmt.Sprint(p.At(flappingChangesAt)), flappingSource).
+	v.SawAmount(etcd.LeaderChanges, "changes in "+checks.BucketName(now.Elapsed), checks.CountOf(now.Delta), checks.CountOf(p.At(flappingChangesAt)), flappingSource).
 		Saw(etcd.LeaderChanges, "changes", past, "", "").
 		Measure(condition.Changes, now.Delta).Number("window", now.Elapsed)
 }

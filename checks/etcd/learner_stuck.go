@@ -65,11 +65,12 @@ func learnerStuck(p *checks.Pass) {
 		learners++
 		sv, _ := checks.Of(p, etcd.ServerMetrics, x.Target())
 		if sv.Uptime == 0 {
-			p.Warn(x.Target(), "learner not promoted; its age is unknown")
+			p.Warn(x.Target(), "learner not promoted").
+				Note(checks.NoteCaveat, "its age is unknown")
 			continue
 		}
 		v := p.Warn(x.Target(), "learner not promoted after running for %s", checks.Span(sv.Uptime)).
-			Saw(etcd.ServerMetrics, "uptime", checks.Span(sv.Uptime), checks.Span(p.Span(learnerTimeAt)), learnerSource)
+			SawAmount(etcd.ServerMetrics, "uptime", checks.SpanOf(sv.Uptime), checks.SpanOf(p.Span(learnerTimeAt)), learnerSource)
 		timeline.Grace{Age: sv.Uptime, Wait: p.Span(learnerTimeAt)}.Apply(v)
 	}
 	if learners+unsure == 0 {

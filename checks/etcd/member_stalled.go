@@ -63,10 +63,10 @@ func memberStalled(p *checks.Pass) {
 				checks.Seconds(slowest.Seconds()), checks.Seconds(rtt))
 			continue
 		}
-		p.Judge(m, status, "member pauses, probably CPU starvation: peer RTT to it is %s, and ktriage's requests took %s to %s",
-			checks.Seconds(rtt), checks.Seconds(fastest.Seconds()), checks.Seconds(slowest.Seconds())).
-			Saw(etcd.ScrapeTimes, "slowest response", checks.Seconds(slowest.Seconds()), checks.Seconds(stallPause.Seconds()), stallSource).
-			Saw(etcd.PeerMetrics, "peer RTT to it", checks.Seconds(rtt), checks.Seconds(rttWarn), rttSource).
+		p.Judge(m, status, "member pauses, probably CPU starvation: peer RTT to it is %s", checks.Seconds(rtt)).
+			Note(checks.NoteDetail, "ktriage's requests took %s to %s", checks.Seconds(fastest.Seconds()), checks.Seconds(slowest.Seconds())).
+			SawAmount(etcd.ScrapeTimes, "slowest response", checks.SecondsOf(slowest.Seconds()), checks.SecondsOf(stallPause.Seconds()), stallSource).
+			SawAmount(etcd.PeerMetrics, "peer RTT to it", checks.SecondsOf(rtt), checks.SecondsOf(rttWarn), rttSource).
 			Measure(condition.Latency, slowest.Seconds()).Measure(condition.Mean, rtt).Flag(condition.Inferred)
 	}
 }

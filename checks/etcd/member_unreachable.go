@@ -61,7 +61,7 @@ func memberUnreachable(p *checks.Pass) {
 			p.OK(m, "responds with %s", c.By).
 				Saw(etcd.Reached, "answered with", c.By, "", "").With(condition.Address, addresses[m.Name])
 		case c.Down != "":
-			v := memberDown(p, m, q, slices.Contains(q.Down, m.Name), "is down: "+c.Down)
+			v := memberDown(p, m, q, slices.Contains(q.Down, m.Name), c.Symptom).Quoting(c.Failure)
 			if c.Hangs {
 				v.Flag(condition.Hangs)
 			}
@@ -76,26 +76,29 @@ func memberUnreachable(p *checks.Pass) {
 	who, _ := checks.One(p, etcd.WhoIsWho)
 	for _, id := range who.Extra {
 		if name := fmt.Sprintf("%x", id); slices.Contains(q.Down, name) {
-			memberDown(p, collectors.Target{Component: collectors.Etcd, Name: name}, q, true, "is down: it is still a member, but has no pod and no peer connections")
+			memberDown(p, collectors.Target{Component: collectors.Etcd, Name: name}, q, true, "it is still a member, but has no pod and no peer connections")
 		}
 	}
 }
 
-func memberDown(p *checks.Pass, m collectors.Target, q etcd.Quorum, votes bool, what string) *checks.Verdict {
-	status, then := checks.Warning, ""
+func memberDown(p *checks.Pass, m collectors.Target, q etcd.Quorum, votes bool, symptom string) *checks.Verdict {
+	var tolerance string
+	status := checks.Warning
 	switch spare := q.Spare(); {
 	case !votes:
-		what, then = what+"; it is a non-voting member", ""
+		tolerance = "it is a non-voting member"
 	case spare > 1:
-		then = fmt.Sprintf(": %d more may fail", spare)
+		tolerance = fmt.Sprintf("%d more may fail", spare)
 	case spare == 1:
-		then = ": one more may fail"
+		tolerance = "one more may fail"
 	case spare == 0:
-		status, then = checks.Critical, ": one more failure stops all writes"
+		status, tolerance = checks.Critical, "one more failure stops all writes"
 	default:
-		status, then = checks.Critical, ": quorum is lost"
+		status, tolerance = checks.Critical, "quorum is lost"
 	}
-	return p.Judge(m, status, "%s; %s%s", what, q, then).
-		SawFloor(etcd.Votes, "voters that answer", fmt.Sprint(len(q.Answer)), fmt.Sprint(q.Need()), membersSource).
+	return p.Judge(m, status, "is down: %s", symptom).WithEffect("%s: %s", q, tolerance).
+		Record(etcd.Votes, checks.Measurement{
+			Field: "voters that answer", Value: checks.CountOf(len(q.Answer)), Limit: checks.CountOf(q.Need()), Floor: true, Source: membersSource,
+		}).
 		Measure(condition.Spare, float64(q.Spare()))
 }

@@ -59,7 +59,7 @@ func memoryHigh(p *checks.Pass) {
 			if gap == nil {
 				gap = collectors.Gapf(collectors.Absent, "its node does not report memory capacity")
 			}
-			p.Unknown(m, gap).Saw(etcd.ProcessMetrics, "resident", checks.Bytes(int64(x.Memory)), "", "")
+			p.Unknown(m, gap).SawAmount(etcd.ProcessMetrics, "resident", checks.BytesOf(x.Memory), checks.NoLimit, "")
 			continue
 		}
 		db, dbGap := checks.Of(p, etcd.DB, m)
@@ -72,8 +72,10 @@ func memoryHigh(p *checks.Pass) {
 		if own > p.At(memoryWarnAt)*node {
 			s = checks.Warning
 		}
+		// The resident size includes the mapped database, so its limit does too.
+		limit := checks.BytesOf(p.At(memoryWarnAt)*node+x.Memory-own).As("%s of the node", checks.Percent(p.At(memoryWarnAt)))
 		p.Judge(m, s, "memory usage is %s%s, %s of the node's %s", checks.Bytes(int64(own)), note, checks.Percent(own/node), checks.Bytes(int64(node))).
-			Saw(etcd.ProcessMetrics, "resident", checks.Bytes(int64(x.Memory)), checks.Percent(p.At(memoryWarnAt))+" of the node", memorySource).
+			SawAmount(etcd.ProcessMetrics, "resident", checks.BytesOf(x.Memory), limit, memorySource).
 			Measure(condition.Used, own/node)
 	}
 }

@@ -85,9 +85,11 @@ func noLeader(p *checks.Pass) {
 			// An election takes a second or two: look longer before it is more.
 			v = p.Warn(m, "lost its leader during the window, and no member has one").TooFew()
 		case !q.Impossible():
-			v = p.Warn(m, "has no leader; the unreachable members may have one")
+			v = p.Warn(m, "has no leader").
+				Note(checks.NoteCaveat, "the unreachable members may have a leader")
 		default:
-			v = p.Critical(m, "has no leader, nor has any reachable member: writes and linearizable reads fail")
+			v = p.Critical(m, "has no leader, nor has any reachable member").
+				WithEffect("writes and linearizable reads fail")
 		}
 		v.Saw(r.By, "has a leader", fmt.Sprint(r.HasLeader), "true", noLeaderSource)
 	}

@@ -27,7 +27,9 @@ var NoSpaceAlarm = &checks.Check{
 
 func nospaceAlarm(p *checks.Pass) {
 	nospaceInOverrides(p)
-	alarm(p, etcd.NoSpace, "etcd rejects writes until the alarm is disarmed, even below quota"+howFull(p), "etcd documentation, maintenance")
+	if v := alarm(p, etcd.NoSpace, "etcd documentation, maintenance"); v.Status.Bad() {
+		v.WithEffect("etcd rejects writes until the alarm is disarmed, even below quota").Note(checks.NoteReason, "%s", howFull(p))
+	}
 }
 
 // nospaceInOverrides covers the separate etcds, which often need other credentials.
@@ -40,7 +42,9 @@ func nospaceInOverrides(p *checks.Pass) {
 				"this separate etcd was not checked (%s); select it with --etcd-endpoints %s", s.Gap.Reason, s.Target.Addr).
 				Of(collectors.Hidden))
 		case raised:
-			p.Critical(s.Target, "NOSPACE is raised in the separate etcd at %s: writes of %s are rejected", s.Target.Addr, s.Target.Name).
+			p.Critical(s.Target, "NOSPACE is raised in the separate etcd at %s", s.Target.Addr).
+				WithEffect("writes of %s are rejected", s.Target.Name).
+				About(condition.Ref{Kind: condition.RefResource, Program: condition.Etcd, Name: s.Target.Name}).
 				Saw(etcd.OverrideAlarms, "alarms", etcd.NoSpace, "none", "").With(etcd.StoreMark, s.Target.Name)
 		default:
 			p.OK(s.Target, "NOSPACE is not raised in the separate etcd at %s", s.Target.Addr).With(etcd.StoreMark, s.Target.Name)
@@ -68,26 +72,25 @@ func howFull(p *checks.Pass) string {
 	case known == 0:
 		return ""
 	case checks.Percent(least) == checks.Percent(most):
-		return fmt.Sprintf(" (%s of the quota)", checks.Percent(most))
+		return fmt.Sprintf("the database is at %s of the quota", checks.Percent(most))
 	}
-	return fmt.Sprintf(" (%s to %s of the quota)", checks.Percent(least), checks.Percent(most))
+	return fmt.Sprintf("the databases are at %s to %s of the quota", checks.Percent(least), checks.Percent(most))
 }
 
-// alarm judges whether an alarm is raised, and says what that means.
-func alarm(p *checks.Pass, name, means, source string) {
+// alarm judges whether an alarm is raised.
+func alarm(p *checks.Pass, name, source string) *checks.Verdict {
 	a, gap := checks.One(p, etcd.RaisedAlarms)
 	if gap != nil {
-		p.Unknown(etcd.Cluster, gap)
-		return
+		return p.Unknown(etcd.Cluster, gap)
 	}
 	members, raised := a.Of(name)
 	switch {
 	case raised:
-		p.Critical(etcd.Cluster, "%s is raised%s: %s", name, by(members), means).Saw(a.From, "alarms", name, "none", source)
+		return p.Critical(etcd.Cluster, "%s is raised%s", name, by(members)).Saw(a.From, "alarms", name, "none", source)
 	case a.Hidden:
-		p.Unknown(etcd.Cluster, collectors.Gapf(collectors.Absent, "another alarm is raised, and the health endpoint reports only one").With(etcd.Remedy))
+		return p.Unknown(etcd.Cluster, collectors.Gapf(collectors.Absent, "another alarm is raised, and the health endpoint reports only one").With(etcd.Remedy))
 	default:
-		p.OK(etcd.Cluster, "%s is not raised", name).Saw(a.From, "alarms", "none", "none", source)
+		return p.OK(etcd.Cluster, "%s is not raised", name).Saw(a.From, "alarms", "none", "none", source)
 	}
 }
 

@@ -2,7 +2,6 @@ package etcd
 
 import (
 	_ "embed"
-	"fmt"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -48,12 +47,16 @@ func openReadTxns(p *checks.Pass) {
 		case g.Least() > p.At(openReadsWarnAt):
 			s = checks.Info
 		}
-		first := ""
-		if g.Looks > 1 {
-			first = fmt.Sprintf(", %.0f at the first sample", g.First)
-		}
-		p.Judge(m, s, "%s open%s", checks.Count(g.Last, "read transaction"), first).
-			Saw(etcd.OpenReads, "open", fmt.Sprintf("%.0f, %.0f", g.First, g.Last), fmt.Sprintf("%.0f", p.At(openReadsWarnAt)), openReadsSource).
+		v := p.Judge(m, s, "%s open", checks.Count(g.Last, "read transaction")).
+			SawAmount(etcd.OpenReads, "open", bothSamples(g), checks.CountOf(p.At(openReadsWarnAt)), openReadsSource).
 			Number("open", g.Last)
+		if g.Looks > 1 {
+			v.Note(checks.NoteDetail, "%.0f open at the first sample", g.First)
+		}
 	}
+}
+
+// bothSamples is the lower sample of a gauge, printed as both: "1200, 1350".
+func bothSamples(g etcd.Gauge) checks.Amount {
+	return checks.CountOf(g.Least()).As("%.0f, %.0f", g.First, g.Last)
 }

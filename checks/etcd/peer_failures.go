@@ -89,8 +89,17 @@ func peerFailures(p *checks.Pass) {
 		case !watched:
 			p.Unknown(m, collectors.Gapf(collectors.NotAsked, "%.0f failures since startup; current rate unknown: %s", ever, why))
 		case unsent >= unsentFew && unsent/elapsed > p.At(unsentWarnAt) || lost >= unsentFew:
-			p.Warn(m, "peer connection failing: %.0f messages to %s were not sent in %s; disconnected %s", unsent, name(worst), checks.Seconds(elapsed), checks.Times(lost)).
-				Saw(etcd.PeerFailures, "not sent", fmt.Sprintf("%.2f/s", unsent/elapsed), fmt.Sprintf("%g/s", p.At(unsentWarnAt)), unsentSource).
+			var v *checks.Verdict
+			if unsent == 0 {
+				v = p.Warn(m, "peer connection failing: disconnected %s from %s in %s", checks.Times(lost), name(worst), checks.Seconds(elapsed))
+			} else {
+				v = p.Warn(m, "peer connection failing: %.0f messages to %s were not sent in %s", unsent, name(worst), checks.Seconds(elapsed))
+				if lost > 0 {
+					v.Note(checks.NoteDetail, "disconnected %s", checks.Times(lost))
+				}
+			}
+			rate, limit := unsent/elapsed, p.At(unsentWarnAt)
+			v.SawAmount(etcd.PeerFailures, "not sent", checks.RateOf(rate).As("%.2f/s", rate), checks.RateOf(limit).As("%g/s", limit), unsentSource).
 				Number("unsent", unsent).Measure(condition.Lost, lost).With(condition.Peer, name(worst))
 		case unsent+lost > 0:
 			counted := lost

@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/checks/internal/threshold"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/metrics"
@@ -182,16 +183,14 @@ func peerRTTHigh(p *checks.Pass) {
 		t := slices.MaxFunc(all, func(a, b trip) int {
 			return cmp.Or(cmp.Compare(a.status.Severity(), b.status.Severity()), cmp.Compare(a.median.Value, b.median.Value))
 		})
-		but := ""
-		if t.young > 0 {
-			but = fmt.Sprintf("; one of the two started %s ago, so a slow first probe may inflate this", checks.Span(t.young))
-		}
-		v := p.Judge(m, t.status, "peer RTT to %s is %s (median of %.0f samples %s)%s", t.peer, checks.Quantile(t.median), t.Count, t.during(), but).
-			Saw(etcd.PeerMetrics, "to "+t.peer, checks.Quantile(t.median), checks.Seconds(t.limit.Seconds), t.limit.Source).
-			Saw(etcd.PeerMetrics, "above "+checks.BucketName(t.edge), fmt.Sprintf("%.0f of %.0f", t.above, t.Count), checks.Percent(t.limit.Share), t.limit.Source).
+		v := p.Judge(m, t.status, "peer RTT to %s is %s (median of %.0f samples %s)", t.peer, checks.Quantile(t.median), t.Count, t.during()).
+			SawAmount(etcd.PeerMetrics, "to "+t.peer, threshold.QuantileOf(t.median), checks.SecondsOf(t.limit.Seconds), t.limit.Source).
+			SawAmount(etcd.PeerMetrics, "above "+checks.BucketName(t.edge), threshold.ShareOf(t.above, t.Count), checks.RatioOf(t.limit.Share), t.limit.Source).
 			Number("median", t.median.Value)
 		if t.young == 0 {
 			v.Measure(condition.Mean, t.median.Value)
+		} else {
+			v.Note(checks.NoteCaveat, "one of the two members started %s ago, so a slow first probe may inflate the RTT", checks.Span(t.young))
 		}
 		for _, x := range all {
 			if x.status != checks.OK {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/internal/threshold"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 )
@@ -13,19 +14,22 @@ import (
 var proposalsFailedDoc string
 
 // ProposalsFailed looks for writes that were not agreed on.
-var ProposalsFailed = &checks.Check{
+var ProposalsFailed = threshold.NewCounter(checks.Check{
 	ID:        "etcd-proposals-failed",
 	Component: collectors.Etcd,
 	Title:     "no raft proposals fail",
 	Doc:       proposalsFailedDoc,
 	Observes:  condition.EtcdRequestsFail,
-	Needs:     []collectors.Any{etcd.ProposalMetrics},
 	Remedies: []checks.Remedy{
 		{Title: "check the leader and each member's raft index", Command: "{ktriage etcd status}", Risk: checks.ReadOnly},
 	},
-	Thresholds: []*checks.Threshold{failedWarnAt},
-	Run:        proposalsFailed,
-}
+}, threshold.Counter[etcd.Proposals]{
+	Input:  threshold.Each(etcd.ProposalMetrics),
+	Growth: func(p etcd.Proposals) etcd.Growth { return p.Failed },
+	Warn:   checks.NewThreshold("warn", checks.InNumber, failedWarn, "proposals that failed in the window", failedSource),
+	None:   "no raft proposal failed",
+	Some:   func(n float64) string { return checks.Count(n, "write") + " failed to commit (raft proposals)" },
+})
 
 const (
 	// A client that gives up counts as a failure as well, so that one or two
@@ -34,12 +38,3 @@ const (
 	failedWarn   = 5
 	failedSource = "etcd-mixin etcdHighNumberOfFailedProposals: 5 a second"
 )
-
-var failedWarnAt = checks.NewThreshold("warn", checks.InNumber, failedWarn, "proposals that failed in the window", failedSource)
-
-func proposalsFailed(p *checks.Pass) {
-	for m, pr := range checks.Each(p, etcd.ProposalMetrics) {
-		judgeGrowth(p, m, etcd.ProposalMetrics, pr.Failed, p.At(failedWarnAt), failedSource,
-			"no raft proposal failed", func(n float64) string { return checks.Count(n, "write") + " failed to commit (raft proposals)" }, "")
-	}
-}

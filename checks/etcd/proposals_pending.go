@@ -2,7 +2,6 @@ package etcd
 
 import (
 	_ "embed"
-	"fmt"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -49,7 +48,7 @@ func proposalsPending(p *checks.Pass) {
 		default:
 			v = p.OK(m, "%s pending", wait(pr.Pending))
 		}
-		v.Saw(etcd.ProposalMetrics, "pending", fmt.Sprint(pr.Pending), fmt.Sprint(p.Whole(pendingWarnAt)), pendingSource).
+		v.SawAmount(etcd.ProposalMetrics, "pending", checks.CountOf(pr.Pending), checks.CountOf(p.Whole(pendingWarnAt)), pendingSource).
 			Number("pending", float64(pr.Pending))
 	}
 }

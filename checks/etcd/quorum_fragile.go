@@ -53,7 +53,8 @@ func quorumFragile(p *checks.Pass) {
 		p.Nothing(etcd.Cluster, "%s: quorum is already lost", q)
 		return
 	case spare == 0 && len(q.Down) > 0:
-		v = p.Warn(etcd.Cluster, "%s: one more failure stops all writes; down: %s", q, checks.List(q.Down, 4))
+		v = p.Warn(etcd.Cluster, "%s: one more failure stops all writes", q).
+			Note(checks.NoteReason, "down: %s", checks.List(q.Down, 4))
 	case len(q.Unsure) >= spare && len(q.Unsure) > 0:
 		g := *q.Gap
 		g.Detail = fmt.Sprintf("%s; the state of %s is unknown: %s", q, checks.List(q.Unsure, 4), g.Detail)
@@ -64,7 +65,9 @@ func quorumFragile(p *checks.Pass) {
 	default:
 		v = p.OK(etcd.Cluster, "%s: %d may fail", q, spare)
 	}
-	v.SawFloor(etcd.Votes, "voters that may fail", fmt.Sprint(spare), "1", "heuristic").
+	v.Record(etcd.Votes, checks.Measurement{
+		Field: "voters that may fail", Value: checks.CountOf(spare), Limit: checks.CountOf(1), Floor: true, Source: "heuristic",
+	}).
 		Measure(condition.Spare, float64(spare)).Measure(condition.Down, float64(len(q.Down)))
 }
 

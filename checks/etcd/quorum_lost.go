@@ -72,12 +72,16 @@ func quorumLost(p *checks.Pass) {
 	case q.Witness != "":
 		v = p.OK(etcd.Cluster, "has quorum: %s", q.Witness)
 	case down:
-		v = p.Critical(etcd.Cluster, "quorum lost: %s; writes and linearizable reads fail; down: %s", q, checks.List(q.Down, 4))
+		v = p.Critical(etcd.Cluster, "quorum lost: %s", q).
+			WithEffect("writes and linearizable reads fail").
+			Note(checks.NoteReason, "down: %s", checks.List(q.Down, 4))
 	case q.Reader != "":
 		v = p.OK(etcd.Cluster, "%s; %s served a linearizable read, which proves quorum", q, q.Reader)
 	case q.Impossible():
-		v = p.Critical(etcd.Cluster, "quorum lost: %s; writes and linearizable reads fail; no leader: %s; no response: %s",
-			q, checks.List(q.Leaderless, 4), checks.List(slices.Concat(q.Down, q.Silent, q.Unsure), 4))
+		v = p.Critical(etcd.Cluster, "quorum lost: %s", q).
+			WithEffect("writes and linearizable reads fail").
+			Note(checks.NoteReason, "no leader: %s", checks.List(q.Leaderless, 4)).
+			Note(checks.NoteReason, "no response: %s", checks.List(slices.Concat(q.Down, q.Silent, q.Unsure), 4))
 	default:
 		g := collectors.Gap{Reason: collectors.NotAsked, Detail: "no voting member responded"}
 		if q.Gap != nil {
@@ -87,7 +91,9 @@ func quorumLost(p *checks.Pass) {
 		p.Unknown(etcd.Cluster, &g)
 		return
 	}
-	v.SawFloor(etcd.Votes, "voters that answer", fmt.Sprint(len(q.Answer)), fmt.Sprint(q.Need()), quorumSource).
+	v.Record(etcd.Votes, checks.Measurement{
+		Field: "voters that answer", Value: checks.CountOf(len(q.Answer)), Limit: checks.CountOf(q.Need()), Floor: true, Source: quorumSource,
+	}).
 		Number("answer", float64(len(q.Answer))).Number("need", float64(q.Need())).
 		Measure(condition.Voters, float64(q.Voters))
 }

@@ -2,6 +2,7 @@ package etcd
 
 import (
 	_ "embed"
+	"math"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -58,23 +59,27 @@ func quotaDefault(p *checks.Pass) {
 			p.Unknown(m, collectors.Gapf(collectors.Absent, "the quota is unknown without metrics before etcd 3.6.6"))
 			continue
 		case len(quotas) > 1:
-			v = p.Warn(m, "quota is %s, which differs from other members", quotaText(db.Quota))
+			v = p.Warn(m, "quota is %s, which differs from other members", quotaOf(db))
 		case db.Quota < 0:
 			v = p.Warn(m, "no quota: the database (%s) can fill the disk", checks.Bytes(db.Size))
 		case db.Quota > quotaMost:
 			v = p.Warn(m, "quota is %s, above the %s that etcd supports", checks.Bytes(db.Quota), checks.Bytes(quotaMost))
 		case db.Quota == etcd.DefaultQuota && db.Size > quotaDefaultNear:
-			v = p.Info(m, "quota is the default %s and the database size is %s; the quota can be raised to %s", checks.Bytes(db.Quota), checks.Bytes(db.Size), checks.Bytes(quotaMost))
+			v = p.Info(m, "quota is the default %s and the database size is %s", checks.Bytes(db.Quota), checks.Bytes(db.Size)).
+				Note(checks.NoteDetail, "the quota can be raised to %s", checks.Bytes(quotaMost))
 		default:
 			v = p.OK(m, "quota is %s; database size is %s", checks.Bytes(db.Quota), checks.Bytes(db.Size))
 		}
-		v.Saw(etcd.DB, "quota", quotaText(db.Quota), checks.Bytes(quotaMost), quotaLimitSource)
+		v.SawAmount(etcd.DB, "quota", quotaOf(db), checks.BytesOf(quotaMost), quotaLimitSource)
+		if v.Status != checks.OK {
+			v.With(condition.FlagName, "quota-backend-bytes")
+		}
 	}
 }
 
-func quotaText(n int64) string {
-	if n < 0 {
-		return "unlimited"
+func quotaOf(db etcd.Space) checks.Amount {
+	if db.Quota < 0 {
+		return checks.Amount{Number: math.Inf(1), Unit: checks.InBytes, Text: "unlimited"}
 	}
-	return checks.Bytes(n)
+	return checks.BytesOf(db.Quota)
 }

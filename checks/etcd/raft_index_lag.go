@@ -2,7 +2,6 @@ package etcd
 
 import (
 	_ "embed"
-	"fmt"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -76,7 +75,8 @@ func raftIndexLag(p *checks.Pass) {
 		var v *checks.Verdict
 		switch {
 		case lag > p.Whole(lagCriticalAt) && h.Looks > 1 && before > p.Whole(lagCriticalAt) && lag > before/2:
-			v = p.Critical(m, "raft index is %d entries behind (%d at the first sample): it needs a full snapshot", lag, before)
+			v = p.Critical(m, "raft index is %d entries behind (%d at the first sample)", lag, before).
+				WithEffect("it needs a full snapshot")
 		case lag > p.Whole(lagWarnAt) && h.Looks > 1 && before > lag:
 			v = p.Warn(m, "raft index is %d entries behind and catching up (%d at the first sample)", lag, before)
 		case lag > p.Whole(lagWarnAt) && h.Looks > 1 && before > p.Whole(lagWarnAt):
@@ -86,6 +86,6 @@ func raftIndexLag(p *checks.Pass) {
 		default:
 			v = p.OK(m, "raft index is %s behind", checks.Count(lag, "entry"))
 		}
-		v.Saw(h.By, "entries behind", fmt.Sprint(lag), fmt.Sprint(p.Whole(lagWarnAt)), lagSource).Number("lag", float64(lag))
+		v.SawAmount(h.By, "entries behind", checks.CountOf(lag), checks.CountOf(p.Whole(lagWarnAt)), lagSource).Number("lag", float64(lag))
 	}
 }

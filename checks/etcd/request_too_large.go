@@ -80,21 +80,22 @@ func requestTooLarge(p *checks.Pass) {
 	}
 	note := ""
 	if watched < len(answers) {
-		note = fmt.Sprintf(", at %d of %d members", watched, len(answers))
+		note = fmt.Sprintf("counted at %d of %d members", watched, len(answers))
 	}
 	in := "in " + checks.Seconds(sum.Elapsed)
 	if sum.Delta == 0 {
-		p.OK(etcd.Cluster, "no write rejected as too large %s; %.0f since startup%s", in, sum.Total, note).
-			Saw(etcd.InvalidWrites, "in "+checks.BucketName(sum.Elapsed), "0", fmt.Sprint(p.At(refusedWarnAt)), refusedSource)
+		p.OK(etcd.Cluster, "no write rejected as too large %s; %.0f since startup", in, sum.Total).Note(checks.NoteCaveat, "%s", note).
+			SawAmount(etcd.InvalidWrites, "in "+checks.BucketName(sum.Elapsed), checks.CountOf(0), checks.CountOf(p.At(refusedWarnAt)), refusedSource)
 		return
 	}
 	status := checks.Info
 	if sum.Delta >= p.At(refusedWarnAt) {
 		status = checks.Warning
 	}
-	worst, then := refusedOperation(p)
-	v := p.Judge(etcd.Cluster, status, "request is too large: %s rejected %s%s%s", checks.Count(sum.Delta, "write attempt"), in, then, note).
-		Saw(etcd.InvalidWrites, "in "+checks.BucketName(sum.Elapsed), fmt.Sprintf("%.0f", sum.Delta), fmt.Sprint(p.At(refusedWarnAt)), refusedSource).
+	worst, operation := refusedOperation(p)
+	v := p.Judge(etcd.Cluster, status, "request is too large: %s rejected %s", checks.Count(sum.Delta, "write attempt"), in).
+		Note(checks.NoteReason, "%s", operation).Note(checks.NoteCaveat, "%s", note).
+		SawAmount(etcd.InvalidWrites, "in "+checks.BucketName(sum.Elapsed), checks.CountOf(sum.Delta), checks.CountOf(p.At(refusedWarnAt)), refusedSource).
 		Number("count", sum.Delta).Number("window", sum.Elapsed)
 	if status == checks.Info {
 		v.TooFewBy(p.At(refusedWarnAt) / sum.Delta)
@@ -120,7 +121,7 @@ func refusedOperation(p *checks.Pass) (worst apiserver.Row, words string) {
 		}
 	}
 	if worst.Window > 0 {
-		words = fmt.Sprintf("; most HTTP 500s: %s (%.0f)", worst.Operation, worst.Window)
+		words = fmt.Sprintf("most HTTP 500s: %s (%.0f)", worst.Operation, worst.Window)
 	}
 	return worst, words
 }

@@ -106,7 +106,7 @@ func revisionDivergence(p *checks.Pass) {
 			v = p.OK(m, "revision %d is consistent with %s", s.Revision, checks.Count(others, "other member"))
 		}
 		d := apart(worst.own, worst.peer)
-		v.Saw(worst.own.By, "revisions apart beyond the log", fmt.Sprint(d), fmt.Sprint(worst.slack), revisionSource).Number("apart", float64(d))
+		v.SawAmount(worst.own.By, "revisions apart beyond the log", checks.CountOf(d), checks.CountOf(worst.slack), revisionSource).Number("apart", float64(d))
 	}
 }
 

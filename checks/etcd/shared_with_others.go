@@ -60,7 +60,7 @@ func sharedWithOthers(p *checks.Pass) {
 		var v *checks.Verdict
 		switch {
 		case tie:
-			v = p.Warn(m, "%s; the members differ", words)
+			v = p.Warn(m, "the members differ in timing: this one has %s", words)
 		case t != most:
 			v = p.Warn(m, "%s, where the others have %s and %s", words, checks.Seconds(most.heartbeat.Seconds()), checks.Seconds(most.election.Seconds()))
 		case len(answers) == 1:
@@ -70,6 +70,9 @@ func sharedWithOthers(p *checks.Pass) {
 			continue
 		default:
 			v = p.OK(m, "%s, as in %d of %s", words, len(by[t])-1, checks.Count(len(answers)-1, "other member"))
+		}
+		if v.Status.Bad() {
+			v.With(condition.FlagName, "heartbeat-interval", "election-timeout")
 		}
 		v.Saw(etcd.CommandLines, "--heartbeat-interval, --election-timeout", t.heartbeat.String()+", "+t.election.String(), "the same in all", timingSource)
 	}

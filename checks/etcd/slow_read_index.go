@@ -44,21 +44,34 @@ func slowReadIndex(p *checks.Pass) {
 			p.OK(m, "no slow ReadIndex requests %s; %.0f since startup", in, x.Slow.Total)
 			continue
 		}
-		why, mark := short(p, m)
-		v := marked(p.Warn(m, "slow linearizable reads: ReadIndex took over a second %s %s and failed %s%s", checks.Times(x.Slow.Delta), in, checks.Times(x.Failed.Delta), why), mark).
-			Saw(etcd.ReadIndexes, "slow", fmt.Sprintf("%.0f", x.Slow.Delta), "0", readIndexSource).
-			Saw(etcd.ReadIndexes, "failed", fmt.Sprintf("%.0f", x.Failed.Delta), "0", readIndexSource).
+		symptom := describeReadIndexes(x.Slow.Delta, x.Failed.Delta, in)
+		v := p.Warn(m, "%s", symptom).
+			SawAmount(etcd.ReadIndexes, "slow", checks.CountOf(x.Slow.Delta), checks.CountOf(0), readIndexSource).
+			SawAmount(etcd.ReadIndexes, "failed", checks.CountOf(x.Failed.Delta), checks.CountOf(0), readIndexSource).
 			Number("slow", x.Slow.Delta).Number("failed", x.Failed.Delta)
 		splitWrite(p, v, m)
 		loaded(p, v, m)
-		if mark == "" && x.Failed.Delta == 0 && waitsForNetwork(p, m) {
-			v.Summary = "probably packet loss: only this follower waits for the leader, and neither its disk nor its CPU accounts for that; " + v.Summary
+		b := findBottleneck(p, m)
+		if b.kind == noBottleneck && x.Failed.Delta == 0 && waitsForNetwork(p, m) {
+			v.WithCause("probably packet loss: only this follower waits for the leader").WithEffect("%s", symptom).
+				Note(checks.NoteReason, "neither its disk nor its CPU accounts for the wait")
 			v.Observes(condition.PacketLoss).Flag(condition.Inferred).OnlyRemedy(checks.Remedy{
 				Title:   "show the retransmissions of etcd's peer connections, and the interfaces' drops",
 				Command: "ss -tin '( sport = :2380 or dport = :2380 )'; ip -s link", Risk: checks.ReadOnly, Where: effect.Node,
 			})
 		}
+		b.addTo(v)
 	}
+}
+
+func describeReadIndexes(slow, failed float64, window string) string {
+	switch {
+	case slow == 0:
+		return fmt.Sprintf("failing linearizable reads: ReadIndex failed %s %s", checks.Times(failed), window)
+	case failed == 0:
+		return fmt.Sprintf("slow linearizable reads: ReadIndex took over a second %s %s", checks.Times(slow), window)
+	}
+	return fmt.Sprintf("slow linearizable reads: ReadIndex took over a second %s %s and failed %s", checks.Times(slow), window, checks.Times(failed))
 }
 
 // prompt is the p99 of a step, in seconds, below which even several of them in a row do not make a slow ReadIndex.

@@ -2,7 +2,6 @@ package etcd
 
 import (
 	_ "embed"
-	"fmt"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -44,7 +43,8 @@ func snapshotTransfer(p *checks.Pass) {
 		case failed > 0:
 			v = p.Warn(m, "snapshot transfer failing: sending failed %s and receiving %s in %s", checks.Times(s.Sent.Delta), checks.Times(s.Received.Delta), checks.Seconds(s.Sent.Elapsed))
 		case s.Applying > 0:
-			v = p.Info(m, "is applying a snapshot from the leader; do not defragment it now").Mark("applying")
+			v = p.Info(m, "is applying a snapshot from the leader").
+				Note(checks.NoteCaveat, "do not defragment this member now").Mark("applying")
 		case s.Sending > 0:
 			v = p.Info(m, "is sending a snapshot to %s that fell behind", checks.Count(s.Sending, "member")).Mark("sending")
 		case s.Receiving > 0:
@@ -55,7 +55,7 @@ func snapshotTransfer(p *checks.Pass) {
 		default:
 			v = p.OK(m, "no snapshot transfer in flight; %.0f failed since startup", ever)
 		}
-		v.Saw(etcd.SnapshotMetrics, "failed", fmt.Sprintf("%.0f", failed), "0", transferSource).
-			Saw(etcd.SnapshotMetrics, "under way", fmt.Sprintf("%.0f", s.Sending+s.Receiving+s.Applying), "", "")
+		v.SawAmount(etcd.SnapshotMetrics, "failed", checks.CountOf(failed), checks.CountOf(0), transferSource).
+			SawAmount(etcd.SnapshotMetrics, "under way", checks.CountOf(s.Sending+s.Receiving+s.Applying), checks.NoLimit, "")
 	}
 }

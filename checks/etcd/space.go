@@ -126,7 +126,7 @@ func ExplainSpace(findings []checks.Finding, snap *collectors.Snapshot, c load.C
 		if !LacksSpace(f) && !(stalled(f) && d.holder() == oldRevisions) {
 			continue
 		}
-		v := (*checks.Verdict)(&findings[i])
+		v := findings[i].Revise()
 		// A small database says nothing about what will fill it, or what raised the alarm.
 		if f.Observation.Kind != condition.DBLarge && float64(d.Size) < worthwhile*float64(d.Quota) {
 			continue
@@ -136,11 +136,23 @@ func ExplainSpace(findings []checks.Finding, snap *collectors.Snapshot, c load.C
 			continue
 		}
 		if d.holder() != freePages || f.Observation.Kind == condition.NoSpaceAlarm { // each member gives its own free pages
-			v.Summary += "; " + d.describe()
+			d.addNotes(v)
 		}
 		v.Remedies, v.OwnRemediesOnly = d.remedies(), true
 	}
 	return findings
+}
+
+// addNotes names the holder of the space and, for old revisions, the object that is rewritten most.
+func (d filling) addNotes(v *checks.Verdict) {
+	v.Note(checks.NoteReason, "%s", d.describe())
+	if h, ok := d.hotObject(); ok && d.holder() == oldRevisions {
+		text := fmt.Sprintf("%s %s has been written %d times", h.Resource, sample.Ref{Namespace: h.Namespace, Name: h.Name}, h.Count)
+		if h.Manager != "" {
+			text += ", last by " + h.Manager
+		}
+		v.Note(checks.NoteReason, "%s", text)
+	}
 }
 
 func (d filling) describe() string {
@@ -179,12 +191,6 @@ func (d filling) describeHistory() string {
 	if !d.Scanned {
 		text = fmt.Sprintf("%s probably hold about %s (%s): the API server estimates only %s of live objects",
 			what, checks.Bytes(d.history()), d.share(d.history()), checks.Bytes(d.Live))
-	}
-	if h, ok := d.hotObject(); ok {
-		text += fmt.Sprintf("; %s %s has been written %d times", h.Resource, sample.Ref{Namespace: h.Namespace, Name: h.Name}, h.Count)
-		if h.Manager != "" {
-			text += ", last by " + h.Manager
-		}
 	}
 	return text
 }

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/model/advice"
 	"github.com/ktriage/ktriage/internal/model/command"
@@ -90,8 +91,10 @@ func TestTheRemedyFitsWhatHoldsTheSpace(t *testing.T) {
 		if want := strings.Join(append(tt.steps, "ktriage etcd status"), "\n"); strings.Join(got, "\n") != want {
 			t.Errorf("%s: got\n%s\nwant\n%s", name, strings.Join(got, "\n"), want)
 		}
-		if !strings.Contains(tt.describe(), tt.says) {
-			t.Errorf("%s: got %q, want %q in it", name, tt.describe(), tt.says)
+		var v checks.Verdict
+		tt.addNotes(&v)
+		if !strings.Contains(v.Sentence(), tt.says) {
+			t.Errorf("%s: got %q, want %q in it", name, v.Sentence(), tt.says)
 		}
 	}
 	if d := with(db(880, small), func(d *filling) { d.Complete = false }); d.holder() != unknownHolder {

@@ -44,7 +44,7 @@ func splitBrain(p *checks.Pass) {
 		}
 		p.Critical(etcd.Cluster, "split brain: %s are separate etcd clusters", strings.Join(sides, " and ")).
 			Observes(condition.MembershipMismatch).Flag(condition.Split).
-			Saw(etcd.Factions, "clusters", fmt.Sprint(len(factions)), "1", "").
+			SawAmount(etcd.Factions, "clusters", checks.CountOf(len(factions)), checks.CountOf(1), "").
 			OnlyRemedy(rejoinSteps(m, factions, m.Listed && access.Origin == etcd.Named)...)
 	case m.Lists < 2:
 		p.Nothing(etcd.Cluster, "fewer than two endpoints returned a member list to compare")

@@ -100,9 +100,10 @@ func versionKnownBad(p *checks.Pass) {
 		case len(found) > 0:
 			more := ""
 			if len(found) > 1 {
-				more = fmt.Sprintf(", and %s", checks.Count(len(found)-1, "more bug"))
+				more = fmt.Sprintf("this version has %s", checks.Count(len(found)-1, "more bug"))
 			}
-			p.Judge(m, found[0].status, "runs %s: %s%s; fixed in 3.%d.%d", r.Version, found[0].what, more, v.Minor, fix).
+			p.Judge(m, found[0].status, "runs %s: %s", r.Version, found[0].what).
+				Note(checks.NoteDetail, "%s", more).Note(checks.NoteReason, "fixed in 3.%d.%d", v.Minor, fix).
 				Saw(r.By, "version", r.Version, fmt.Sprintf("3.%d.%d", v.Minor, found[0].good[v.Minor]), found[0].source).
 				Number("faults", float64(len(found)))
 		case old:

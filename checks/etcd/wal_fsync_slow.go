@@ -84,15 +84,20 @@ func walFsyncSlow(p *checks.Pass) {
 			p.Nothing(m, "no WAL writes %s", j.during())
 			continue
 		}
-		status, diagnosis, note := j.Status, "", ""
-		if status.Bad() {
-			diagnosis, note = "slow disk: ", w.note(m)
-			if !w.on(m) || kind.Shared() {
-				// The others make a majority without it; or it is a laptop's disk.
-				status = min(status, checks.Warning)
-			}
+		status := j.Status
+		if !w.on(m) || kind.Shared() {
+			// The others make a majority without it; or it is a laptop's disk.
+			status = min(status, checks.Warning)
 		}
-		v := p.Judge(m, status, "%sWAL fsync %s%s", diagnosis, j, note)
+		var v *checks.Verdict
+		switch {
+		case !status.Bad():
+			v = p.Judge(m, status, "WAL fsync %s", j)
+		case w.leader[m.Name]:
+			v = p.Judge(m, status, "slow disk: WAL fsync %s on the leader", j).WithEffect("%s", w.effect(m))
+		default:
+			v = p.Judge(m, status, "slow disk: WAL fsync %s", j).WithEffect("%s", w.effect(m))
+		}
 		w.mark(v, m)
 		if j.Basis == checks.OverWindow {
 			v.Measure(condition.Mean, l.Window.Sum/l.Window.Count)

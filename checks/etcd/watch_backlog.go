@@ -2,7 +2,6 @@ package etcd
 
 import (
 	_ "embed"
-	"fmt"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -65,8 +64,8 @@ func watchBacklog(p *checks.Pass) {
 		default:
 			v = p.OK(m, "%.0f of %s slow; %s", w.Slow.Last, checks.Count(w.Open, "watcher"), waitingEvents(w.Pending.Last))
 		}
-		v.Saw(etcd.WatchMetrics, "pending events", fmt.Sprintf("%.0f, %.0f", w.Pending.First, w.Pending.Last), fmt.Sprintf("%.0f", p.At(pendingEventsAt)), backlogSource).
-			Saw(etcd.WatchMetrics, "slow watchers", fmt.Sprintf("%.0f, %.0f", w.Slow.First, w.Slow.Last), checks.Percent(p.At(slowShareAt)), backlogSource).
+		v.SawAmount(etcd.WatchMetrics, "pending events", bothSamples(w.Pending), checks.CountOf(p.At(pendingEventsAt)), backlogSource).
+			SawAmount(etcd.WatchMetrics, "slow watchers", checks.RatioOf(slow/w.Open).As("%s", bothSamples(w.Slow)), checks.RatioOf(p.At(slowShareAt)), backlogSource).
 			Number("pending", pending).Number("slow", slow)
 	}
 }

@@ -16,18 +16,34 @@ var suspects = []collectors.Any{etcd.FsyncLatency, etcd.CommitLatency, etcd.Proc
 // fullShare is how busy a processor is that has nothing left (heuristic).
 const fullShare = 0.9
 
-// short says what a slow member is short of, or what it is not, as far as that
-// is known: "; its disk is slow (syncs p99 600 ms)". The second is the mark of
-// the culprit: "disk", "cpu", "defrag", "snapshot"; empty if none was found.
-func short(p *checks.Pass, m collectors.Target) (words, mark string) {
+// A bottleneck is the resource or operation that a slow member waits for.
+type bottleneck struct {
+	kind     bottleneckKind
+	note     string // the evidence; with noBottleneck, the resources that were ruled out
+	fastDisk bool   // with noBottleneck: there were enough WAL fsyncs to show that they are fast
+}
+
+type bottleneckKind string
+
+const (
+	noBottleneck       bottleneckKind = ""
+	diskBottleneck     bottleneckKind = "disk"
+	cpuBottleneck      bottleneckKind = "cpu"
+	defragBottleneck   bottleneckKind = "defrag"
+	snapshotBottleneck bottleneckKind = "snapshot"
+)
+
+// findBottleneck looks for the bottleneck of a slow member in its own metrics.
+func findBottleneck(p *checks.Pass, m collectors.Target) bottleneck {
 	var well []string
+	fastDisk := false
 	if d, gap := checks.Of(p, etcd.DefragMetrics, m); gap == nil && (d.Now || d.Before) {
-		return "; a defragmentation is blocking it", "defrag"
+		return bottleneck{kind: defragBottleneck, note: "a defragmentation is blocking it"}
 	}
 	if s, gap := checks.Of(p, etcd.SnapshotMetrics, m); gap == nil && s.Applying > 0 {
-		return "; it is receiving a snapshot", "snapshot"
+		return bottleneck{kind: snapshotBottleneck, note: "it is receiving a snapshot"}
 	} else if gap == nil && s.Sending > 0 {
-		return "; it is sending a snapshot", "snapshot"
+		return bottleneck{kind: snapshotBottleneck, note: "it is sending a snapshot"}
 	}
 	for _, d := range []struct {
 		what   string
@@ -43,29 +59,27 @@ func short(p *checks.Pass, m collectors.Target) (words, mark string) {
 			continue
 		}
 		if j.Status.Bad() {
-			return "; its disk is slow: " + d.what + " p99 is " + checks.Quantile(j.P99), "disk"
+			return bottleneck{kind: diskBottleneck, note: "its disk is slow: " + d.what + " p99 is " + j.formatP99()}
 		}
 		// Too few syncs to call it slow are too few to call it quick.
 		if d.fact == etcd.FsyncLatency && j.Status == checks.OK && !j.TooFew {
-			well = append(well, "its disk is fast (WAL fsync p99 "+checks.Quantile(j.P99)+")")
+			fastDisk = true
+			well = append(well, "its disk is fast (WAL fsync p99 "+j.formatP99()+")")
 		}
 	}
 	if used, of, ok := processors(p, m); ok {
 		if used >= fullShare*of {
-			return "; it uses " + cores(used) + " of its " + cores(of) + " CPU cores", "cpu"
+			return bottleneck{kind: cpuBottleneck, note: "it uses " + cores(used) + " of its " + cores(of) + " CPU cores"}
 		}
 		well = append(well, "it uses "+cores(used)+" of "+cores(of)+" CPU cores")
 	}
-	if len(well) == 0 {
-		return "", ""
-	}
-	return "; " + strings.Join(well, ", "), ""
+	return bottleneck{note: strings.Join(well, ", "), fastDisk: fastDisk}
 }
 
-// marked gives a finding the mark of the culprit, if one was found.
-func marked(v *checks.Verdict, mark string) *checks.Verdict {
-	if mark == "" {
-		return v
+func (b bottleneck) addTo(v *checks.Verdict) {
+	if b.kind == noBottleneck {
+		v.Note(checks.NoteDetail, "%s", b.note)
+		return
 	}
-	return v.Mark("short=" + mark)
+	v.Note(checks.NoteReason, "%s", b.note).Mark("short=" + string(b.kind))
 }

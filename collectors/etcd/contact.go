@@ -27,6 +27,18 @@ type Contact struct {
 	Hangs bool
 	// Runs says that it runs all the same: its peers are connected to it.
 	Runs bool
+
+	// Symptom and Failure are the parts of Down: ktriage's observation, and the error of the failed request, if that adds to it.
+	Symptom, Failure string
+}
+
+// down returns the contact with the evidence that the member is down.
+func (c Contact) down(symptom, failure string) Contact {
+	c.Down, c.Symptom, c.Failure = symptom, symptom, failure
+	if failure != "" {
+		c.Down += ": " + failure
+	}
+	return c
 }
 
 // Reached tells which members answer, and of those that do not whether they
@@ -81,7 +93,7 @@ var memberContact = &collectors.Fact[Contact]{
 		silent := svGap == nil && sv.Lost != nil
 		switch {
 		case silent && heard == 0 && deaf > 0:
-			return Contact{Down: fmt.Sprintf("it stopped responding during the window, and %s: %s", notHeard(deaf), sv.Lost.Detail), Since: s.At, Gap: sv.Lost}, nil
+			return Contact{Since: s.At, Gap: sv.Lost}.down(fmt.Sprintf("it stopped responding during the window, and %s", notHeard(deaf)), sv.Lost.Detail), nil
 		case stGap == nil:
 			return Contact{By: "its status", Took: st.Took}, nil
 		case svGap == nil && !silent:
@@ -102,15 +114,15 @@ var memberContact = &collectors.Fact[Contact]{
 		case heard > 0:
 			return Contact{Gap: also(why, fmt.Sprintf("%s it, and %s", hear(heard), notHeard(deaf)))}, nil
 		case m.Waiting != "":
-			return Contact{Down: fmt.Sprintf("its pod %s is not running: %s", m.Pod, m.Waiting), Since: m.Unready, Gap: why}, nil
+			return Contact{Since: m.Unready, Gap: why}.down(fmt.Sprintf("its pod %s is not running: %s", m.Pod, m.Waiting), ""), nil
 		case deaf > 0:
-			return Contact{Down: fmt.Sprintf("%s, and it does not respond: %s", notHeard(deaf), why.Detail), Hangs: hangs, Since: m.Unready, Gap: why}, nil
+			return Contact{Hangs: hangs, Since: m.Unready, Gap: why}.down(fmt.Sprintf("%s, and it does not respond", notHeard(deaf)), why.Detail), nil
 		case m.Pod != "" && !m.Ready && (!m.ReadinessStale || svGap.TargetFailed()):
-			return Contact{Down: fmt.Sprintf("its pod %s is not ready, and it does not respond: %s", m.Pod, why.Detail), Hangs: hangs, Since: m.Unready, Gap: why}, nil
+			return Contact{Hangs: hangs, Since: m.Unready, Gap: why}.down(fmt.Sprintf("its pod %s is not ready, and it does not respond", m.Pod), why.Detail), nil
 		case rpc && stGap.TargetFailed():
-			return Contact{Down: stGap.Detail, Hangs: hangs, Gap: why}, nil
+			return Contact{Down: stGap.Detail, Symptom: "it does not respond", Failure: stGap.Detail, Hangs: hangs, Gap: why}, nil
 		case scrape && svGap.TargetFailed() && m.Pod == "":
-			return Contact{Down: svGap.Detail, Gap: why}, nil
+			return Contact{Down: svGap.Detail, Symptom: "it does not respond", Failure: svGap.Detail, Gap: why}, nil
 		}
 		// A port-forward that fails may fail at the kubelet: with a pod that
 		// is ready this is no evidence.
