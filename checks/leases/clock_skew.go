@@ -57,7 +57,8 @@ func clockSkew(p *checks.Pass) {
 		if l.Behind > 0 {
 			ahead++
 			v := p.Warn(l.Target(), "clock skew: %s is at least %s behind the API server", l.Host(), checks.Span(l.Behind)).
-				Saw(leases.Leases, "behind", checks.Span(l.Behind), checks.Seconds(aheadWarn.Seconds()), changeSource).
+				About(subjectOf(l)).
+				SawAmount(leases.Leases, "behind", checks.SpanOf(l.Behind), checks.SecondsOf(aheadWarn.Seconds()), changeSource).
 				Number("behind", l.Behind.Seconds())
 			if l.Core() {
 				v.With(condition.Component, l.Name)
@@ -70,7 +71,8 @@ func clockSkew(p *checks.Pass) {
 		}
 		ahead++
 		v := p.Warn(l.Target(), "clock skew: %s is %s ahead of the API server", l.Host(), checks.Seconds(by.Seconds())).
-			Saw(leases.Leases, "ahead", checks.Seconds(by.Seconds()), checks.Seconds(aheadWarn.Seconds()), changeSource).
+			About(subjectOf(l)).
+			SawAmount(leases.Leases, "ahead", checks.SecondsOf(by.Seconds()), checks.SecondsOf(aheadWarn.Seconds()), changeSource).
 			Number("ahead", by.Seconds())
 		if l.Core() {
 			v.With(condition.Component, l.Name)

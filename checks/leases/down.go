@@ -64,7 +64,8 @@ func Down(p *checks.Pass, e, neighbour *leases.Elected) {
 	}
 	up := count(states, alive)
 	if len(states) > 0 && up == 0 && !renewing && (count(states, doubtful) == 0 || election.expired()) {
-		timeline.Since(p.Critical(e.Self(), "%s%s", none(states), election.words()), downSince(states)).
+		v := reportAllDown(p, e.Self(), states).Note(checks.NoteDetail, "%s", election.describeExpiry())
+		timeline.Since(v, downSince(states)).
 			Saw(e.Instances, "healthy", "0", fmt.Sprintf("of %d", len(states)), downSource).
 			Saw(leases.Leases, "lease", election.short(), "", "").
 			Number("instances", float64(len(states))).Mark(marks(states)...)
@@ -79,12 +80,13 @@ func Down(p *checks.Pass, e, neighbour *leases.Elected) {
 		if s.is == dead {
 			st = checks.Warning
 		}
-		v := p.Judge(s.target, st, "%s", s.words(len(states)-count(states, dead), len(states))).Saw(e.Instances, "ready", fmt.Sprint(s.ready), "", "")
+		v := p.Judge(s.target, st, "%s", s.why).Saw(e.Instances, "ready", fmt.Sprint(s.ready), "", "")
 		if s.health != "" {
 			v.Saw(e.Health, "/healthz", s.health, "200", "")
 		}
 		v.Number("healthy", float64(up)).Number("instances", float64(len(states)))
 		if s.is == dead {
+			v.WithEffect("%d of %d instances are left", len(states)-count(states, dead), len(states))
 			timeline.Since(v, s.since).Mark(s.marks...)
 		}
 	}
@@ -100,7 +102,8 @@ func downUnseen(p *checks.Pass, e *leases.Elected, el election, gap *collectors.
 	case el.fresh():
 		p.OK(e.Self(), "an instance is working: %s; its pods are not visible (%s)", el.short(), gap.Reason).Saw(leases.Leases, "lease", el.short(), "", "")
 	case el.expired():
-		p.Critical(e.Self(), "no leader and no known healthy instance (pods: %s)%s", gap.Reason, el.words()).Saw(leases.Leases, "lease", el.short(), "", "")
+		p.Critical(e.Self(), "no leader and no known healthy instance (pods: %s)", gap.Reason).Note(checks.NoteDetail, "%s", el.describeExpiry()).
+			Saw(leases.Leases, "lease", el.short(), "", "")
 	default:
 		p.Unknown(e.Self(), gap)
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/leases"
@@ -54,12 +55,12 @@ func (el election) short() string {
 	return fmt.Sprintf("%s renewed it %s ago", el.lease.Host(), ago(el.lease.Age(el.held.At)))
 }
 
-// words ends a sentence on an outage.
-func (el election) words() string {
+// describeExpiry returns the last renewal of an expired lease, or "".
+func (el election) describeExpiry() string {
 	if !el.expired() {
 		return ""
 	}
-	return "; " + lastOf(el)
+	return lastOf(el)
 }
 
 // ago writes an age. Below a second it is not known: see leases.Lease.Age.
@@ -68,4 +69,16 @@ func ago(d time.Duration) string {
 		return "under 1s"
 	}
 	return checks.Span(d)
+}
+
+// ageOf is an age as an amount, printed by ago.
+func ageOf(d time.Duration) checks.Amount { return checks.SpanOf(d).As("%s", ago(d)) }
+
+// subjectOf names a Lease as the subject of a finding.
+func subjectOf(l leases.Lease) condition.Ref {
+	subject := condition.Ref{Kind: "Lease", Namespace: l.Namespace, Name: l.Name}
+	if l.Core() {
+		subject.Program = condition.Program(l.Name)
+	}
+	return subject
 }

@@ -70,12 +70,14 @@ func electionOffCheck(p *checks.Pass, e *leases.Elected) {
 	}
 	switch {
 	case len(off) > 0 && len(as) > 1:
-		saw(p.Warn(e.Self(), "of %s, %d run with --leader-elect=false (%s) and are always active", checks.Count(len(as), "instance"), len(off), checks.List(off, 3)))
+		saw(p.Warn(e.Self(), "of %s, %d run with --leader-elect=false (%s) and are always active", checks.Count(len(as), "instance"), len(off), checks.List(off, 3)).
+			With(condition.FlagName, "leader-elect"))
 	case len(other) > 0:
-		saw(p.Warn(e.Self(), "%s do not all use lock %s: %s; each lock has its own leader", checks.Count(len(as), "instance"), locks[0], checks.List(other, 3)))
+		saw(p.Warn(e.Self(), "%s do not all use lock %s: %s", checks.Count(len(as), "instance"), locks[0], checks.List(other, 3)).
+			WithEffect("each lock has its own leader").With(condition.FlagName, "leader-elect-resource-name", "leader-elect-resource-namespace"))
 	case len(off) == 1:
-		p.OK(e.Self(), "single instance without leader election").Saw(e.Instances, "--leader-elect=false", "1", "", "")
+		p.OK(e.Self(), "single instance without leader election").SawAmount(e.Instances, "--leader-elect=false", checks.CountOf(1), checks.NoLimit, "")
 	default:
-		p.OK(e.Self(), "%s with lock %s", checks.Count(len(as), "instance"), locks[0]).Saw(e.Instances, "--leader-elect=false", "0", "", "")
+		p.OK(e.Self(), "%s with lock %s", checks.Count(len(as), "instance"), locks[0]).SawAmount(e.Instances, "--leader-elect=false", checks.CountOf(0), checks.NoLimit, "")
 	}
 }

@@ -65,39 +65,18 @@ func expired(p *checks.Pass) {
 	homes, _ := checks.One(p, leases.Where) // only adds to what is said
 	for _, l := range h.Leases {
 		if l.ID() == remediationLock && l.Holder != "" && !l.Fresh(h.At) {
-			p.Info(l.Target(), "a ktriage fix run by %s was interrupted %s ago; its lock has expired, and "+
-				"ktriage apply PLAN --resume continues it", l.Holder, ago(l.Age(h.At)))
+			p.Info(l.Target(), "a ktriage fix run by %s was interrupted %s ago", l.Holder, ago(l.Age(h.At))).About(subjectOf(l)).
+				Note(checks.NoteReason, "its lock has expired, and ktriage apply PLAN --resume continues it")
 			continue
 		}
-		s, words := judgeLease(l, h.At)
-		if home := homes.Of(l); stand(l, h.At) == lost && l.Holder != "" && home.Works {
-			words += fmt.Sprintf("; its pod %s is Ready, so it is hung or cannot write", home.Pod)
-		}
-		if l.Leftover(h.At) && homes.Of(l).Pod == "" {
-			s, words = checks.Info, fmt.Sprintf("abandoned: not renewed for %s, and its holder has no pod", ago(l.Age(h.At)))
-		}
-		if s.Bad() && leftBehind(p, l) {
-			s, words = checks.OutOfScope, "leftover lease: the component runs with --leader-elect=false"
-		}
-		if i, ok := restarted(p, l); ok && s == checks.Warning {
-			s = checks.Info // a candidate takes it in a moment, or nobody leads then
-			words = fmt.Sprintf("holder %s restarted %s ago; the lease can be acquired once it expires (duration %s)", l.Host(), ago(max(0, h.At.Sub(i.Started))), ago(l.Duration))
-		}
-		if run, ok := strangers(p, l); ok && stand(l, h.At) == silent {
-			s = checks.Critical
-			words = fmt.Sprintf("%s; the holder is not among the running replicas (%s), so %s has no leader", words, checks.List(run, 3), l.Name)
-		}
-		if d, ok := waitedFor(p, l, h.At); ok && s == checks.Critical && stand(l, h.At) == lost {
-			s = checks.Info
-			words = fmt.Sprintf("%s has not renewed it for %s; all replicas restarted, the first %s ago, and are waiting for it to expire (%s)", l.Host(), ago(l.Age(h.At)), ago(d), ago(l.Duration))
-		}
-		if s == checks.OutOfScope {
-			p.Nothing(l.Target(), "%s", words)
+		j := weighHolder(p, l, homes.Of(l), h.At)
+		if j.status == checks.OutOfScope {
+			p.Nothing(l.Target(), "%s", j.cause)
 			continue
 		}
 		age := max(0, l.Age(h.At))
-		v := p.Judge(l.Target(), s, "%s", words).
-			Saw(leases.Leases, "renewed", ago(age)+" ago", l.Duration.String(), leaseSource).
+		v := p.Judge(l.Target(), j.status, "%s", j.cause).About(subjectOf(l)).WithEffect("%s", j.effect).Note(checks.NoteReason, "%s", j.reason).
+			SawAmount(leases.Leases, "renewed", checks.SpanOf(age).As("%s ago", ago(age)), checks.SpanOf(l.Duration).As("%s", l.Duration), leaseSource).
 			Saw(leases.Leases, "holder", l.Holder, "", "").
 			Number("age", age.Seconds()).Number("duration", l.Duration.Seconds()).With(condition.Holder, l.Host())
 		timeline.Since(v, h.At.Add(-age))
@@ -110,6 +89,49 @@ func expired(p *checks.Pass) {
 	}
 }
 
+// A leaseVerdict is a finding that has not been reported yet, so that knowledge of the holder can replace it.
+type leaseVerdict struct {
+	status                checks.Status
+	cause, effect, reason string
+}
+
+func newLeaseVerdict(s checks.Status, format string, a ...any) leaseVerdict {
+	return leaseVerdict{status: s, cause: fmt.Sprintf(format, a...)}
+}
+
+func (j leaseVerdict) withEffect(effect string) leaseVerdict {
+	j.effect = effect
+	return j
+}
+
+// weighHolder judges a lease by its times, and then by the pods of its holder and of the other candidates.
+func weighHolder(p *checks.Pass, l leases.Lease, home leases.Home, at time.Time) leaseVerdict {
+	j := judgeLease(l, at)
+	if stand(l, at) == lost && l.Holder != "" && home.Works {
+		j.reason = fmt.Sprintf("the holder's pod %s is Ready, so it is hung or cannot write", home.Pod)
+	}
+	if l.Leftover(at) && home.Pod == "" {
+		j = newLeaseVerdict(checks.Info, "abandoned: not renewed for %s, and its holder has no pod", ago(l.Age(at)))
+	}
+	if j.status.Bad() && leftBehind(p, l) {
+		j = newLeaseVerdict(checks.OutOfScope, "leftover lease: the component runs with --leader-elect=false")
+	}
+	if i, ok := restarted(p, l); ok && j.status == checks.Warning {
+		// A candidate takes it in a moment, or nobody leads then.
+		j = newLeaseVerdict(checks.Info, "holder %s restarted %s ago", l.Host(), ago(max(0, at.Sub(i.Started))))
+		j.effect = fmt.Sprintf("the lease can be acquired once it expires (duration %s)", ago(l.Duration))
+	}
+	if running, ok := strangers(p, l); ok && stand(l, at) == silent {
+		j.status, j.effect = checks.Critical, l.Name+" has no leader"
+		j.reason = fmt.Sprintf("the holder is not among the running replicas (%s)", checks.List(running, 3))
+	}
+	if d, ok := waitedFor(p, l, at); ok && j.status == checks.Critical && stand(l, at) == lost {
+		j = newLeaseVerdict(checks.Info, "%s has not renewed it for %s", l.Host(), ago(l.Age(at)))
+		j.reason = fmt.Sprintf("all replicas restarted, the first %s ago, and are waiting for it to expire (%s)", ago(d), ago(l.Duration))
+	}
+	return j
+}
+
 // leftBehind reports whether the lease is of a component that no longer elects.
 func leftBehind(p *checks.Pass, l leases.Lease) bool {
 	for _, e := range []*leases.Elected{scheduler.Elected, controllers.Elected} {
@@ -120,48 +142,49 @@ func leftBehind(p *checks.Pass, l leases.Lease) bool {
 	return false
 }
 
-func judgeLease(l leases.Lease, at time.Time) (checks.Status, string) {
+func judgeLease(l leases.Lease, at time.Time) leaseVerdict {
 	age := ago(l.Age(at))
 	who := l.Host()
+	expiry := fmt.Sprintf("lease expired: %s has not renewed it for %s (duration %s)", who, age, ago(l.Duration))
 	switch stand(l, at) {
 	case undated:
 		if l.Holder == "" {
-			return checks.OutOfScope, "has no expiry and no holder"
+			return newLeaseVerdict(checks.OutOfScope, "has no expiry and no holder")
 		}
-		return checks.OutOfScope, fmt.Sprintf("has no expiry; held by %s", who)
+		return newLeaseVerdict(checks.OutOfScope, "has no expiry; held by %s", who)
 	case held:
-		return checks.OK, fmt.Sprintf("held by %s, renewed %s ago (lease %s)", who, age, ago(l.Duration))
+		return newLeaseVerdict(checks.OK, "held by %s, renewed %s ago (lease %s)", who, age, ago(l.Duration))
 	case silent:
-		return checks.Warning, fmt.Sprintf("%s has not renewed it for %s, and its duration of %s blocks other candidates", who, age, ago(l.Duration))
+		return newLeaseVerdict(checks.Warning, "%s has not renewed it for %s, and its duration of %s blocks other candidates", who, age, ago(l.Duration))
 	case late:
 		s := checks.Warning
 		if !l.Core() {
 			s = checks.Info // its own deadline is not known, and only the operator's own work waits
 		}
-		return s, fmt.Sprintf("%s holds it but has not renewed for %s (lease %s); it is about to lose it", who, age, ago(l.Duration))
+		return newLeaseVerdict(s, "%s holds it but has not renewed for %s (lease %s)", who, age, ago(l.Duration)).
+			withEffect(who + " is about to lose it")
 	case released:
-		return checks.OK, fmt.Sprintf("released %s ago, free for a candidate", age)
+		return newLeaseVerdict(checks.OK, "released %s ago, free for a candidate", age)
 	case lapsed:
 		s := checks.Warning
 		if !l.Core() {
 			s = checks.Info
 		}
 		if l.Holder == "" {
-			return s, fmt.Sprintf("released %s ago and not yet acquired", age)
+			return newLeaseVerdict(s, "released %s ago and not yet acquired", age)
 		}
-		return s, fmt.Sprintf("lease expired: %s has not renewed it for %s (duration %s); not yet acquired by another", who, age, ago(l.Duration))
+		return newLeaseVerdict(s, "%s", expiry).withEffect("not yet acquired by another candidate")
 	}
-	what := fmt.Sprintf("lease expired: %s has not renewed it for %s (duration %s); %s has no leader", who, age, ago(l.Duration), l.Name)
-	if l.Holder == "" {
-		what = fmt.Sprintf("released %s ago and not acquired; %s has no leader", age, l.Name)
-	}
+	noLeader := l.Name + " has no leader"
 	switch {
+	case l.Core() && l.Holder == "":
+		return newLeaseVerdict(checks.Critical, "released %s ago and not acquired", age).withEffect(noLeader)
 	case l.Core():
-		return checks.Critical, what
+		return newLeaseVerdict(checks.Critical, "%s", expiry).withEffect(noLeader)
 	case l.Holder == "":
-		return checks.Info, fmt.Sprintf("released %s ago and not acquired", age)
+		return newLeaseVerdict(checks.Info, "released %s ago and not acquired", age)
 	case l.Age(at) > abandoned:
-		return checks.Info, fmt.Sprintf("abandoned: %s has not renewed it for %s (lease %s)", who, age, ago(l.Duration))
+		return newLeaseVerdict(checks.Info, "abandoned: %s has not renewed it for %s (lease %s)", who, age, ago(l.Duration))
 	}
-	return checks.Warning, what
+	return newLeaseVerdict(checks.Warning, "%s", expiry).withEffect(noLeader)
 }

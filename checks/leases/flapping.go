@@ -75,9 +75,11 @@ func flapping(p *checks.Pass) {
 			status = checks.Info
 			words = fmt.Sprintf("went to %s %s ago, and %s", l.Host(), ago(since), changed(l.Transitions))
 		}
-		v := p.Judge(l.Target(), status, "%s", words).
-			SawFloor(leases.Leases, "held for", ago(since), ago(recent), changeSource).
-			Saw(leases.Leases, "changes an hour", fmt.Sprintf("%.2g", perHour), fmt.Sprint(often), changeSource).
+		v := p.Judge(l.Target(), status, "%s", words).About(subjectOf(l)).
+			Record(leases.Leases, checks.Measurement{
+				Field: "held for", Value: ageOf(since), Limit: ageOf(recent), Floor: true, Source: changeSource,
+			}).
+			SawAmount(leases.Leases, "changes an hour", checks.CountOf(perHour).As("%.2g", perHour), checks.CountOf(often), changeSource).
 			Number("since", since.Seconds()).With(condition.Component, l.Name)
 		if status.Bad() {
 			timeline.Date(v, history)

@@ -68,7 +68,7 @@ func holderMissing(p *checks.Pass) {
 			p.Warn(l.Target(), "last holder %s is not among the control-plane nodes (%s)", l.Host(), checks.List(nodes.ControlPlane, 3)).
 				Saw(leases.Leases, "holder", l.Holder, "", "").
 				Saw(cluster.NodeSummary, "control plane", strings.Join(nodes.ControlPlane, ", "), "", "").
-				With(condition.Component, l.Name)
+				About(subjectOf(l)).With(condition.Component, l.Name)
 		}
 	}
 	if !some {
@@ -93,21 +93,24 @@ func podMissing(p *checks.Pass, h leases.Held, l leases.Lease, home leases.Home)
 	case home.Kin > 0 && stand(l, h.At) != lost:
 		v = p.OK(l.Target(), "last holder, a pod of %s, is gone; %s and may acquire the lease soon", home.Of, others(home.Kin))
 	case home.Kin > 0 && l.Age(h.At) <= abandoned:
-		v = p.Warn(l.Target(), "last holder, a pod of %s, is gone; %s, but the lease has not been acquired for %s", home.Of, others(home.Kin), age)
+		v = p.Warn(l.Target(), "last holder, a pod of %s, is gone", home.Of).
+			Note(checks.NoteReason, "%s, but the lease has not been acquired for %s", others(home.Kin), age)
 	case home.Kin > 0:
 		// By now it is more likely that they elect by another lease, or not at all.
-		v = p.Info(l.Target(), "last holder, a pod of %s, renewed %s ago and is gone; %s, but the lease is unused", home.Of, age, others(home.Kin))
+		v = p.Info(l.Target(), "last holder, a pod of %s, renewed %s ago and is gone", home.Of, age).
+			Note(checks.NoteDetail, "%s, but the lease is unused", others(home.Kin))
 	default:
-		v = p.Info(l.Target(), "last holder, a pod of %s, renewed %s ago and is gone; no other replica is Ready in %s", home.Of, age, l.Namespace)
+		v = p.Info(l.Target(), "last holder, a pod of %s, renewed %s ago and is gone", home.Of, age).
+			Note(checks.NoteReason, "no other replica is Ready in %s", l.Namespace)
 	}
-	v.Saw(leases.Leases, "holder", l.Holder, "", "").Number("kin", float64(home.Kin))
+	v.About(subjectOf(l)).Saw(leases.Leases, "holder", l.Holder, "", "").Number("kin", float64(home.Kin))
 }
 
 func others(n int) string {
 	if n == 1 {
-		return "1 other is ready"
+		return "1 other replica is ready"
 	}
-	return fmt.Sprintf("%d others are ready", n)
+	return fmt.Sprintf("%d other replicas are ready", n)
 }
 
 // sameNode compares a node's name with a host's, of which either may be the

@@ -65,13 +65,16 @@ func identityStale(p *checks.Pass) {
 	var v *checks.Verdict
 	switch {
 	case gap == nil && run > 0 && fresh < run:
-		v = p.Warn(leases.All, "%s ready, but only %d identity leases were renewed within %s", areReady(run), fresh, checks.Span(identityFresh))
+		v = p.Warn(leases.All, "%s ready, but only %s renewed within %s", areReady(run), checks.Count(fresh, "identity lease"), checks.Span(identityFresh))
 	case fresh < len(ids):
-		v = p.Info(leases.All, "%d of %s renewed; the rest belong to former API servers, the oldest gone for %s", fresh, checks.Count(len(ids), "lease"), checks.Span(ids[0].Age))
+		v = p.Info(leases.All, "%d of %s renewed", fresh, checks.Count(len(ids), "lease")).
+			Note(checks.NoteReason, "the other leases belong to former API servers, the oldest gone for %s", checks.Span(ids[0].Age))
 	default:
 		v = p.OK(leases.All, "API server identity: %s renewed within %s", checks.Count(len(ids), "lease"), checks.Span(identityFresh))
 	}
-	v.SawFloor(leases.Identities, "fresh", fmt.Sprint(fresh), fmt.Sprint(run), "kube-apiserver renews them every 10 s").
+	v.Record(leases.Identities, checks.Measurement{
+		Field: "fresh", Value: checks.CountOf(fresh), Limit: checks.CountOf(run), Floor: true, Source: "kube-apiserver renews them every 10 s",
+	}).
 		Measure(condition.Missing, float64(max(0, run-fresh)))
 }
 

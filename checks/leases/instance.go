@@ -3,7 +3,6 @@ package leases
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -121,31 +120,25 @@ func reached(p *checks.Pass, es ...*leases.Elected) map[string]bool {
 	return out
 }
 
-func (s state) words(left, all int) string {
-	if s.is == dead {
-		return fmt.Sprintf("%s; %d of %d instances are left", s.why, left, all)
-	}
-	return s.why
-}
-
-// none says that no instance works, and why not.
-func none(states []state) string {
-	var each []string
-	same := true
-	for _, s := range states {
-		each = append(each, s.target.Name+": "+s.why)
-		same = same && s.why == states[0].why
-	}
-	what := fmt.Sprintf("none of %d instances is healthy: ", len(states))
+// reportAllDown reports that no instance works, with their common reason or with those of the first three.
+func reportAllDown(p *checks.Pass, t collectors.Target, states []state) *checks.Verdict {
+	first := states[0]
+	sameReason := !slices.ContainsFunc(states, func(s state) bool { return s.why != first.why })
 	switch {
+	case len(states) == 1 && first.is == doubtful:
+		return p.Critical(t, "its only instance is not healthy").Note(checks.NoteReason, "%s", first.why)
 	case len(states) == 1:
-		return "its only instance is not healthy: " + states[0].why
-	case same && states[0].is == doubtful:
-		return fmt.Sprintf("no leader, and none of %d instances is reachable: %s", len(states), states[0].why)
-	case same:
-		return what + states[0].why
+		return p.Critical(t, "its only instance is not healthy: %s", first.why)
+	case sameReason && first.is == doubtful:
+		return p.Critical(t, "no leader, and none of %d instances is reachable", len(states)).Note(checks.NoteReason, "on each node, %s", first.why)
+	case sameReason:
+		return p.Critical(t, "none of %d instances is healthy: %s", len(states), first.why)
 	}
-	return what + strings.Join(each[:min(len(each), 3)], "; ")
+	v := p.Critical(t, "none of %d instances is healthy", len(states))
+	for _, s := range states[:min(len(states), 3)] {
+		v.Note(checks.NoteReason, "%s: %s", s.target.Name, s.why)
+	}
+	return v
 }
 
 func marks(states []state) []string {

@@ -2,7 +2,6 @@ package leases
 
 import (
 	_ "embed"
-	"fmt"
 	"slices"
 	"time"
 
@@ -81,12 +80,12 @@ func massLoss(p *checks.Pass) {
 	if len(lost) == 0 {
 		is, _ := checks.One(p, cluster.Instances)
 		if lost = coreBurst(taken, is); len(lost) > 0 {
-			why = "; both holders exited with code 1 while their nodes and API servers kept running"
+			why = "both holders exited with code 1 while their nodes and API servers kept running"
 		}
 	}
 	if len(lost) == 0 {
 		p.OK(leases.All, "no simultaneous leader changes among %s", checks.Count(len(h.Leases), "lease")).
-			Saw(leases.Leases, "changed hands", fmt.Sprint(len(taken)), "", "")
+			SawAmount(leases.Leases, "changed hands", checks.CountOf(len(taken)), checks.NoLimit, "")
 		return
 	}
 	when := max(0, h.At.Sub(lost[0].Acquired))
@@ -98,7 +97,9 @@ func massLoss(p *checks.Pass) {
 	for _, l := range lost {
 		names = append(names, l.ID())
 	}
-	v := p.Judge(leases.All, status, "%d leases changed holder within %s, %s ago: %s%s", len(lost), ago(lost[0].Acquired.Sub(lost[len(lost)-1].Acquired)), ago(when), checks.List(names, 3), why).
+	v := p.Judge(leases.All, status, "%d leases changed holder within %s, %s ago", len(lost), ago(lost[0].Acquired.Sub(lost[len(lost)-1].Acquired)), ago(when)).
+		Note(checks.NoteReason, "the leases are %s", checks.List(names, 3)).
+		Note(checks.NoteReason, "%s", why).
 		Number("leases", float64(len(lost))).Number("ago", when.Seconds())
 	timeline.Date(v, timeline.History{
 		Episodes: []timeline.Episode{{First: lost[len(lost)-1].Acquired, Last: lost[0].Acquired}}, Until: h.At,

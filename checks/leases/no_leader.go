@@ -28,8 +28,8 @@ func NoLeader(p *checks.Pass, e *leases.Elected) {
 		return
 	}
 	if taken(p, e, el, votes) {
-		p.Warn(e.Self(), "lease %s is held by another process, %s: none of %s claims leadership",
-			el.lease.ID(), el.lease.Holder, checks.Count(votes.asked, "replica")).
+		p.Warn(e.Self(), "lease %s is held by another process, %s", el.lease.ID(), el.lease.Holder).
+			Note(checks.NoteReason, "none of %s claims leadership", checks.Count(votes.asked, "replica")).
 			Saw(leases.Leases, "holder", el.lease.Holder, "", "").Observes(condition.LeaseTaken).
 			OnlyRemedy(checks.Remedy{
 				Title:   "identify the holder; a second scheduler or controller manager needs its own lease name",
@@ -39,36 +39,38 @@ func NoLeader(p *checks.Pass, e *leases.Elected) {
 		return
 	}
 	age := el.lease.Age(el.held.At)
-	status, words := checks.OK, fmt.Sprintf("%s is the leader and renewed its lease %s ago", el.lease.Host(), ago(age))
+	var v *checks.Verdict
 	switch stand(el.lease, el.held.At) {
 	case undated:
 		p.Unknown(e.Self(), collectors.Gapf(collectors.Absent, "lease %s has neither a renew time nor a duration", el.lease.ID()))
 		return
 	case released:
-		words = fmt.Sprintf("the lease was released %s ago and is free for a candidate", ago(age))
+		v = p.OK(e.Self(), "the lease was released %s ago and is free for a candidate", ago(age))
 	case silent:
-		status, words = silence(p, el, votes)
+		v = silence(p, e.Self(), el, votes)
 	case lapsed:
-		status, words = checks.Warning, "no leader yet: "+lastOf(el)
+		v = p.Warn(e.Self(), "no leader yet: %s", lastOf(el))
 		if _, ok := restarted(p, el.lease); ok {
-			status, words = checks.Info, words+", which has restarted and can reacquire it once it expires"
+			v.Status = checks.Info
+			v.Note(checks.NoteReason, "the holder has restarted and can reacquire the lease once it expires")
 		}
 	case lost:
-		status, words = checks.Critical, "no leader: "+lastOf(el)
 		if len(votes.leaders) > 0 {
 			// It may lead, with a clock that runs behind, or hang. It is alive.
-			status = checks.Warning
-			words = fmt.Sprintf("%s claims leadership, but %s", checks.List(votes.leaders, 3), lastOf(el))
-		} else if d, ok := waitedFor(p, el.lease, el.held.At); ok {
-			status = checks.Info
-			words = fmt.Sprintf("no leader yet: %s; all replicas restarted, the first %s ago, and are waiting for it to expire", lastOf(el), ago(d))
+			v = p.Warn(e.Self(), "%s claims leadership, but %s", checks.List(votes.leaders, 3), lastOf(el))
+		} else if waited, ok := waitedFor(p, el.lease, el.held.At); ok {
+			v = p.Info(e.Self(), "no leader yet: %s", lastOf(el)).
+				Note(checks.NoteReason, "all replicas restarted, the first %s ago, and are waiting for the lease to expire", ago(waited))
+		} else {
+			v = p.Critical(e.Self(), "no leader: %s", lastOf(el))
 		}
+	default:
+		v = p.OK(e.Self(), "%s is the leader and renewed its lease %s ago", el.lease.Host(), ago(age))
 	}
-	v := p.Judge(e.Self(), status, "%s", words).
-		Saw(leases.Leases, "renewed", ago(age)+" ago", ago(el.lease.Duration), leaseSource).
+	v.SawAmount(leases.Leases, "renewed", checks.SpanOf(age).As("%s ago", ago(age)), ageOf(el.lease.Duration), leaseSource).
 		Number("age", age.Seconds())
 	if votes.asked > 0 {
-		v.SawFloor(e.Claims, "take themselves for the leader", fmt.Sprint(len(votes.leaders)), "1", "")
+		v.Record(e.Claims, votes.leaderCount())
 	}
 }
 
@@ -88,18 +90,20 @@ func taken(p *checks.Pass, e *leases.Elected, el election, v votes) bool {
 }
 
 // silence judges a lease that is not renewed and may not be taken for long yet.
-func silence(p *checks.Pass, el election, v votes) (checks.Status, string) {
+func silence(p *checks.Pass, t collectors.Target, el election, v votes) *checks.Verdict {
 	last := fmt.Sprintf("%s, and its duration is %s", lastOf(el), ago(el.lease.Duration))
 	if len(v.leaders) > 0 {
-		return checks.Warning, fmt.Sprintf("%s claims leadership, but %s", checks.List(v.leaders, 3), last)
+		return p.Warn(t, "%s claims leadership, but %s", checks.List(v.leaders, 3), last)
 	}
 	if run, ok := strangers(p, el.lease); ok {
-		return checks.Critical, fmt.Sprintf("no leader: %s; the running replicas (%s) cannot acquire it until it expires", last, checks.List(run, 3))
+		return p.Critical(t, "no leader: %s", last).
+			WithEffect("the running replicas (%s) cannot acquire the lease until it expires", checks.List(run, 3))
 	}
 	if v.asked > 0 && v.asked == v.answered && v.electing == v.asked && v.never {
-		return checks.Critical, fmt.Sprintf("no leader, according to %s; %s", checks.Count(v.asked, "instance"), last)
+		return p.Critical(t, "no leader, according to %s", checks.Count(v.asked, "instance")).
+			Note(checks.NoteReason, "%s", last)
 	}
-	return checks.Warning, "possibly no leader: " + last
+	return p.Warn(t, "possibly no leader: %s", last)
 }
 
 // byClaims judges where there is no lease to go by.
@@ -111,7 +115,7 @@ func byClaims(p *checks.Pass, e *leases.Elected, el election, v votes) {
 	switch {
 	case len(v.leaders) > 0:
 		p.OK(e.Self(), "%s reports that it is the leader; lease: %s", checks.List(v.leaders, 3), why.Reason).
-			SawFloor(e.Claims, "take themselves for the leader", fmt.Sprint(len(v.leaders)), "1", "")
+			Record(e.Claims, v.leaderCount())
 	case v.gap != nil && v.gap.Reason == collectors.OutOfScope:
 		p.Unknown(e.Self(), v.gap)
 	case v.asked > 0 && v.asked == v.answered && v.electing == 0 && el.gap == nil:
@@ -121,8 +125,9 @@ func byClaims(p *checks.Pass, e *leases.Elected, el election, v votes) {
 		if el.gap == nil {
 			s = checks.Critical // no candidate was able to make a lease
 		}
-		p.Judge(e.Self(), s, "no leader: none of %s claimed leadership in both samples; lease: %s", checks.Count(v.asked, "instance"), why.Reason).
-			SawFloor(e.Claims, "take themselves for the leader", "0", "1", "")
+		p.Judge(e.Self(), s, "no leader: none of %s claimed leadership in both samples", checks.Count(v.asked, "instance")).
+			Note(checks.NoteCaveat, "lease: %s", why.Reason).
+			Record(e.Claims, v.leaderCount())
 	default:
 		p.Unknown(e.Self(), why)
 	}
@@ -142,6 +147,10 @@ type votes struct {
 	leaders                   []string // by the last look
 	never                     bool     // none led at either of two looks
 	gap                       *collectors.Gap
+}
+
+func (v votes) leaderCount() checks.Measurement {
+	return checks.Measurement{Field: "take themselves for the leader", Value: checks.CountOf(len(v.leaders)), Limit: checks.CountOf(1), Floor: true}
 }
 
 func poll(p *checks.Pass, e *leases.Elected) votes {

@@ -80,8 +80,8 @@ func renewSlow(p *checks.Pass) {
 				words = fmt.Sprintf("%s, after a restart %s ago", words, ago(max(0, h.At.Sub(i.Started))))
 			}
 		}
-		p.Judge(l.Target(), status, "%s", words).
-			Saw(leases.Leases, "without a renewal", ago(wait), ago(limit), leaseSource).
+		p.Judge(l.Target(), status, "%s", words).About(subjectOf(l)).
+			SawAmount(leases.Leases, "without a renewal", ageOf(wait), ageOf(limit), leaseSource).
 			Saw(leases.Leases, "holder", l.Holder, "", "").
 			Number("wait", wait.Seconds()).Number("duration", l.Duration.Seconds()).
 			With(condition.Component, l.Name).With(condition.Holder, l.Host())

@@ -2,7 +2,6 @@ package leases
 
 import (
 	_ "embed"
-	"fmt"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -65,7 +64,7 @@ func split(p *checks.Pass, e *leases.Elected) {
 		}
 	}
 	saw := func(v *checks.Verdict) {
-		v.Saw(e.Claims, "take themselves for the leader", fmt.Sprint(len(lead)), "1", "client-go leader election")
+		v.SawAmount(e.Claims, "take themselves for the leader", checks.CountOf(len(lead)), checks.CountOf(1), "client-go leader election")
 	}
 	switch {
 	case len(both) > 1:

@@ -2,7 +2,6 @@ package scheduler
 
 import (
 	_ "embed"
-	"fmt"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -42,23 +41,23 @@ var activeWarnAt = checks.NewThreshold("warn", checks.InNumber, activeWarn, "pod
 
 func activeBacklog(p *checks.Pass) {
 	for t, q := range leases.EachLeader(p, scheduler.Elected, scheduler.Pending) {
-		rate := ""
-		if n, gap := checks.Of(p, scheduler.Attempts, t); gap == nil {
-			rate = fmt.Sprintf("; %.1f attempts/s", n.Rate(n.Total()))
-		}
 		now, before := q.Now.Active, q.Before.Active
 		var v *checks.Verdict
 		switch {
 		case now <= p.At(activeWarnAt):
-			v = p.OK(t, "%s in the active queue%s", areIs(now), rate)
+			v = p.OK(t, "%s in the active queue", areIs(now))
 		case q.Broken != "":
 			p.Unknown(t, collectors.Gapf(collectors.Absent, "%s in the active queue; trend unknown: %s", areIs(now), q.Broken))
 			continue
 		case before <= p.At(activeWarnAt) || now < before:
-			v = p.OK(t, "%s in the active queue (%.0f at the first sample)%s", areIs(now), before, rate)
+			v = p.OK(t, "%s in the active queue (%.0f at the first sample)", areIs(now), before)
 		default:
-			v = p.Warn(t, "scheduling backlog: %s in the active queue, which is not draining (%.0f at the first sample)%s", areIs(now), before, rate)
+			v = p.Warn(t, "scheduling backlog: %s in the active queue, which is not draining", areIs(now)).
+				Note(checks.NoteDetail, "%.0f were queued at the first sample", before)
 		}
-		v.Saw(scheduler.Pending, "active", fmt.Sprint(now), fmt.Sprint(p.At(activeWarnAt)), errorsSource).Number("active", now)
+		if n, gap := checks.Of(p, scheduler.Attempts, t); gap == nil {
+			v.Note(checks.NoteDetail, "%.1f attempts/s", n.Rate(n.Total()))
+		}
+		v.SawAmount(scheduler.Pending, "active", checks.CountOf(now), checks.CountOf(p.At(activeWarnAt)), errorsSource).Number("active", now)
 	}
 }

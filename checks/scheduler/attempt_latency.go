@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/internal/threshold"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/scheduler"
 )
@@ -13,13 +14,12 @@ import (
 var attemptLatencyDoc string
 
 // AttemptLatency looks for attempts that take long.
-var AttemptLatency = &checks.Check{
+var AttemptLatency = threshold.NewLatency(checks.Check{
 	ID:        "scheduler-attempt-latency",
 	Component: collectors.Scheduler,
 	Title:     "a successful scheduling attempt takes under a second",
 	Doc:       attemptLatencyDoc,
 	Observes:  condition.SchedulingSlow,
-	Needs:     []collectors.Any{scheduler.AttemptLatency, scheduler.Elected.Leads},
 	Remedies: []checks.Remedy{
 		{
 			Title:   "search the log for slow plugins and slow binding",
@@ -27,8 +27,12 @@ var AttemptLatency = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 	},
-	Run: func(p *checks.Pass) { latency(p, scheduler.AttemptLatency, "attempt", attemptLimit) },
-}
+}, threshold.Latency{
+	Input:  ofLeader(scheduler.AttemptLatency),
+	Limits: []checks.Limit{attemptLimit},
+	Name:   "scheduling attempt latency",
+	Idle:   "scheduled no pod in the window",
+})
 
 // attemptLimit leaves room for five attempts in what a pod may take to
 // start. It is experience.

@@ -2,7 +2,6 @@ package scheduler
 
 import (
 	_ "embed"
-	"fmt"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -53,6 +52,6 @@ func backoffQueue(p *checks.Pass) {
 		default:
 			v = p.Warn(t, "%.0f pods in the backoff queue, which is not draining (%.0f at the first sample)", now, before)
 		}
-		v.Saw(scheduler.Pending, "backoff", fmt.Sprint(now), fmt.Sprint(p.At(backoffWarnAt)), errorsSource).Number("backoff", now)
+		v.SawAmount(scheduler.Pending, "backoff", checks.CountOf(now), checks.CountOf(p.At(backoffWarnAt)), errorsSource).Number("backoff", now)
 	}
 }

@@ -2,7 +2,6 @@ package scheduler
 
 import (
 	_ "embed"
-	"fmt"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -57,8 +56,8 @@ func errorsCheck(p *checks.Pass) {
 			status = checks.Warning
 		}
 		v := p.Judge(t, status, "%.0f of %.0f scheduling attempts in %s failed with an error", n.Error, total, checks.Span(n.Elapsed)).
-			Saw(scheduler.Attempts, "errors", checks.Percent(share), checks.Percent(p.At(errorsWarnAt)), errorsSource).
-			Saw(scheduler.Attempts, "attempts", fmt.Sprint(total), "", "").
+			SawAmount(scheduler.Attempts, "errors", checks.RatioOf(share), checks.RatioOf(p.At(errorsWarnAt)), errorsSource).
+			SawAmount(scheduler.Attempts, "attempts", checks.CountOf(total), checks.NoLimit, "").
 			Measure(condition.Ratio, share)
 		if status == checks.OK {
 			v.Sampled(total, n.Error, p.At(errorsWarnAt))

@@ -2,10 +2,10 @@ package scheduler
 
 import (
 	_ "embed"
-	"fmt"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/internal/threshold"
 	"github.com/ktriage/ktriage/checks/leases"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/scheduler"
@@ -54,8 +54,8 @@ func pluginSlow(p *checks.Pass) {
 			continue
 		}
 		p.Judge(t, worst.Status, "the slowest extension point is %s: %s", name, worst).
-			Saw(scheduler.Points, "p99 of "+name, checks.Quantile(worst.P99), checks.Seconds(pointLimit.Seconds), pointLimit.Source).
-			Saw(scheduler.Points, "above the limit", fmt.Sprintf("%.0f of %.0f", worst.Above, worst.Count), checks.Percent(pointLimit.Share), "").
+			SawAmount(scheduler.Points, "p99 of "+name, threshold.QuantileOf(worst.P99), checks.SecondsOf(pointLimit.Seconds), pointLimit.Source).
+			SawAmount(scheduler.Points, "above the limit", threshold.ShareOf(worst.Above, worst.Count), checks.RatioOf(pointLimit.Share), "").
 			Measure(condition.Latency, worst.P99.Value).Mark("step=" + name)
 	}
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/internal/threshold"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/scheduler"
 )
@@ -14,13 +15,12 @@ var podLatencyDoc string
 
 // PodLatency looks for pods that wait long for a scheduler that has room for
 // them.
-var PodLatency = &checks.Check{
+var PodLatency = threshold.NewLatency(checks.Check{
 	ID:        "scheduler-pod-sli-latency",
 	Component: collectors.Scheduler,
 	Title:     "schedulable pods are bound within 5 seconds",
 	Doc:       podLatencyDoc,
 	Observes:  condition.SchedulingSlow,
-	Needs:     []collectors.Any{scheduler.PodLatency, scheduler.Elected.Leads},
 	Remedies: []checks.Remedy{
 		{
 			Title:   "search the log for client-side throttling and slow attempts",
@@ -28,8 +28,12 @@ var PodLatency = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 	},
-	Run: func(p *checks.Pass) { latency(p, scheduler.PodLatency, "pod", podLimit) },
-}
+}, threshold.Latency{
+	Input:  ofLeader(scheduler.PodLatency),
+	Limits: []checks.Limit{podLimit},
+	Name:   "pod scheduling latency",
+	Idle:   "scheduled no pod at the first attempt in the window",
+})
 
 // podLimit is the whole of what a pod may take to start, of which placing
 // it is but the first part. Slow placement is no failure of the control

@@ -2,7 +2,6 @@ package scheduler
 
 import (
 	_ "embed"
-	"fmt"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -50,10 +49,12 @@ func preemptionStorm(p *checks.Pass) {
 			continue
 		}
 		s, rate := checks.OK, n.Preemptions/n.Elapsed.Seconds()
-		if rate > p.At(stormRateAt) {
+		limit := p.At(stormRateAt)
+		if rate > limit {
 			s = checks.Warning
 		}
 		p.Judge(t, s, "%.0f preemption attempts in %s", n.Preemptions, checks.Span(n.Elapsed)).
-			Saw(scheduler.Tallies, "attempts a second", fmt.Sprintf("%.2g", rate), fmt.Sprint(p.At(stormRateAt)), errorsSource).Number("rate", rate)
+			SawAmount(scheduler.Tallies, "attempts a second", checks.RateOf(rate).As("%.2g", rate), checks.RateOf(limit).As("%g", limit), stormRateAt.Source).
+			Number("rate", rate)
 	}
 }

@@ -46,7 +46,9 @@ func throughputZero(p *checks.Pass) {
 			continue
 		case q.Now.Active == 0 || q.Before.Active == 0 || n.Total() > 0:
 			p.OK(t, "%.0f scheduling attempts in %s; %s queued", n.Total(), checks.Span(n.Elapsed), areIs(q.Now.Active)).
-				SawFloor(scheduler.Attempts, "attempts", fmt.Sprint(n.Total()), "", "")
+				Record(scheduler.Attempts, checks.Measurement{
+					Field: "attempts", Value: checks.CountOf(n.Total()), Floor: true,
+				})
 			continue
 		}
 		// That it tries none for a whole window is experience; that pods wait at
@@ -57,14 +59,17 @@ func throughputZero(p *checks.Pass) {
 		if gap == nil {
 			ignored = c.Sum(pods.Ignored).Past30s
 		}
-		why := ""
+		waiting := ""
 		if ignored > 0 {
 			status = checks.Critical
-			why = fmt.Sprintf("; %s not attempted for 30s", checks.Count(ignored, "pending pod"))
+			waiting = fmt.Sprintf("%s not attempted for 30s", checks.Count(ignored, "pending pod"))
 		}
-		p.Judge(t, status, "scheduler stalled: the leader made no attempt in %s although %s queued%s", checks.Span(n.Elapsed), areIs(q.Now.Active), why).
-			Saw(scheduler.Pending, "active", fmt.Sprint(q.Now.Active), "0", "").
-			SawFloor(scheduler.Attempts, "attempts", "0", "1", "project default").
+		p.Judge(t, status, "scheduler stalled: the leader made no attempt in %s although %s queued", checks.Span(n.Elapsed), areIs(q.Now.Active)).
+			WithEffect("%s", waiting).
+			SawAmount(scheduler.Pending, "active", checks.CountOf(q.Now.Active), checks.CountOf(0), "").
+			Record(scheduler.Attempts, checks.Measurement{
+				Field: "attempts", Value: checks.CountOf(0), Limit: checks.CountOf(1), Floor: true, Source: "project default",
+			}).
 			Number("active", q.Now.Active)
 	}
 }
