@@ -4,7 +4,6 @@ import (
 	_ "embed"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -108,16 +107,16 @@ func authority(p *checks.Pass, t collectors.Target, what, then string, worst che
 	s, words := checks.OK, fmt.Sprintf("%s expires in %s", what, checks.Span(left))
 	switch {
 	case left < 0:
-		s, words = worst, fmt.Sprintf("%s expired %s ago: %s", what, checks.Span(left), then)
+		s, words = worst, fmt.Sprintf("%s expired %s ago", what, checks.Span(left))
 	case left < warn:
 		s = checks.Warning
 	case left < info:
 		s = checks.Info
 	}
-	v := p.Judge(t, s, "%s", words).
-		Saw(f, "CA notAfter", ca.NotAfter.UTC().Format(time.RFC3339), checks.Span(warn), source)
+	v := p.Judge(t, s, "%s", words).About(condition.Ref{Kind: condition.RefCertificate, Name: t.Name}).
+		Record(f, timeLeft(p, "CA notAfter", ca.NotAfter, warn, source))
 	if left < 0 {
-		v.Observes(condition.CertExpired)
+		v.WithEffect("%s", then).Observes(condition.CertExpired)
 	}
 }
 

@@ -93,6 +93,7 @@ func fileVsServed(p *checks.Pass) {
 			}
 			v := p.Judge(t, s, "renewed on disk, but %s still serves the old certificate, which %s",
 				programOf[kind], expiry(p, old)).With(condition.Component, string(programOf[kind])).
+				About(condition.Ref{Kind: condition.RefFile, Program: programOf[kind], Name: f.Path}).With(condition.Path, f.Path).
 				Saw(inventory.Files, "serial", f.Cert.Serial, "", "").
 				Saw(inventory.Served, "serial, notAfter", old.Serial+", "+old.NotAfter.Format(time.RFC3339),
 					checks.Span(servingWarn), servingSource)

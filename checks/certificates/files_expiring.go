@@ -95,14 +95,13 @@ func filesExpiring(p *checks.Pass) {
 		if !use.Critical() {
 			s = min(s, checks.Warning)
 		}
-		impact := ""
-		if s != checks.OK {
-			impact = "; impact: " + use.Breaks
-		}
 		t := collectors.Target{Component: collectors.Certificates, Name: strings.TrimPrefix(f.Path, "/")}
-		v := p.Judge(t, s, "certificate %s%s", expiry(p, f.Cert), impact).
-			Saw(inventory.Files, "notAfter", f.Cert.NotAfter.UTC().Format(time.RFC3339), checks.Span(limit), source).
+		v := p.Judge(t, s, "certificate %s", expiry(p, f.Cert)).About(condition.Ref{Kind: condition.RefFile, Name: f.Path}).
+			Record(inventory.Files, timeLeft(p, "notAfter", f.Cert.NotAfter, limit, source)).
 			Saw(inventory.Files, "subject", f.Cert.Subject, "", "")
+		if s != checks.OK {
+			v.WithEffect("%s", expiryEffect(use.Breaks, left)).With(condition.Path, f.Path)
+		}
 		if left < 0 {
 			v.Mark("expired").Observes(condition.CertExpired).With(condition.Role, use.Programs()...)
 		}
@@ -116,4 +115,12 @@ func filesExpiring(p *checks.Pass) {
 			v.Flag(condition.WritePath)
 		}
 	}
+}
+
+// expiryEffect puts the consequence of expiry in the future while the certificate is still valid.
+func expiryEffect(consequence string, left time.Duration) string {
+	if left < 0 {
+		return consequence
+	}
+	return "once it expires, " + consequence
 }

@@ -44,6 +44,7 @@ var selfWarnAt = checks.NewThreshold("warn", checks.InSeconds, checks.Secs(selfW
 
 func kubeconfigSelf(p *checks.Pass) {
 	t := collectors.Target{Component: collectors.Certificates, Name: "kubeconfig"}
+	subject := condition.Ref{Kind: condition.RefFile, Name: t.Name}
 	a, gap := checks.One(p, cluster.HowReached)
 	switch left := a.ClientUntil.Sub(p.Now()); {
 	case gap != nil:
@@ -55,23 +56,20 @@ func kubeconfigSelf(p *checks.Pass) {
 			s, words = checks.Warning, "the kubeconfig's token expired %s ago"
 		}
 		// Who has a token that is renewed all the time has minutes left: only its end is trouble.
-		p.Judge(t, s, words, checks.Span(left)).
+		p.Judge(t, s, words, checks.Span(left)).About(subject).
 			Saw(cluster.HowReached, "exp", a.TokenUntil.UTC().Format(time.RFC3339), "", "")
 	case a.ClientUntil.IsZero():
 		p.Nothing(t, "the kubeconfig has no client certificate (%s)", a.User)
 	case left < 0:
-		p.Warn(t, "the kubeconfig's client certificate expired %s ago", checks.Span(left)).
-			Saw(cluster.HowReached, "notAfter", a.ClientUntil.UTC().Format(time.RFC3339),
-				checks.Span(p.Span(selfWarnAt)), "").
+		p.Warn(t, "the kubeconfig's client certificate expired %s ago", checks.Span(left)).About(subject).
+			Record(cluster.HowReached, timeLeft(p, "notAfter", a.ClientUntil, p.Span(selfWarnAt), "")).
 			Mark("expired").Observes(condition.CertExpired).With(condition.Role, "kubectl")
 	case left < p.Span(selfWarnAt) && !issuedAtLogin(a.Client):
-		p.Warn(t, "the kubeconfig's client certificate expires in %s", checks.Span(left)).
-			Saw(cluster.HowReached, "notAfter", a.ClientUntil.UTC().Format(time.RFC3339),
-				checks.Span(p.Span(selfWarnAt)), "")
+		p.Warn(t, "the kubeconfig's client certificate expires in %s", checks.Span(left)).About(subject).
+			Record(cluster.HowReached, timeLeft(p, "notAfter", a.ClientUntil, p.Span(selfWarnAt), ""))
 	default:
-		p.OK(t, "the kubeconfig's client certificate expires in %s", checks.Span(left)).
-			Saw(cluster.HowReached, "notAfter", a.ClientUntil.UTC().Format(time.RFC3339),
-				checks.Span(p.Span(selfWarnAt)), "")
+		p.OK(t, "the kubeconfig's client certificate expires in %s", checks.Span(left)).About(subject).
+			Record(cluster.HowReached, timeLeft(p, "notAfter", a.ClientUntil, p.Span(selfWarnAt), ""))
 	}
 }
 

@@ -49,10 +49,10 @@ func notYetValid(p *checks.Pass) {
 		leaf := a.Value.Leaf()
 		if wait := leaf.NotBefore.Sub(p.Now()); wait > ahead {
 			bad++
-			p.Critical(a.Target, "serving certificate is not valid for another %s; a clock is or was wrong",
-				checks.Span(wait)).
+			p.Critical(a.Target, "serving certificate is not valid for another %s", checks.Span(wait)).
+				Note(checks.NoteReason, "a clock is or was wrong").
 				Saw(inventory.Served, "notBefore", leaf.NotBefore.Format(time.RFC3339), "now", "").
-				On(serverOf(a.Target), a.Target.Node)
+				About(servedSubject(a.Target)).On(serverOf(a.Target), a.Target.Node)
 		}
 	}
 	switch {

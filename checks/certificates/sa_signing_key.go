@@ -73,21 +73,22 @@ func sASigningKey(p *checks.Pass) {
 	}
 	fleet, _ := checks.One(p, apiserver.Instances) // includes those that could not be queried
 	most, odd := majority.Of(seen, max(len(all), len(fleet.Known)), func(a serverKeys) string { return a.Value.String() })
-	who, want := "those of "+servers(odd)+" differ, with no majority", ""
+	who, want := "the keys of "+servers(odd)+" differ, with no majority", ""
 	if len(most) > 0 {
-		who, want = "those of "+servers(odd)+" differ from "+servers(most), most[0].Value.String()
+		who, want = "the keys of "+servers(odd)+" differ from those of "+servers(most), most[0].Value.String()
 	}
 	var v *checks.Verdict
 	switch s {
 	case checks.Critical:
-		v = p.Critical(t, "API servers share no service account signing key and reject each other's tokens: %s", who)
+		v = p.Critical(t, "API servers share no service account signing key").WithEffect("API servers reject each other's tokens")
 	case checks.Warning:
-		v = p.Warn(t, "API servers have different service account signing keys, so some tokens fail on some of them: %s", who)
+		v = p.Warn(t, "API servers have different service account signing keys").WithEffect("some tokens fail on some API servers")
 	default:
 		v = p.OK(t, "%s with the same %s", checks.Count(len(seen), "API server"), checks.Count(len(seen[0].Value), "key"))
 	}
 	if s.Bad() {
-		v.Observes(condition.SigningKeyChanged).OnlyRemedy(compareKeys, trustAllKeys(seen))
+		v.About(condition.Ref{Kind: condition.RefProcess, Program: condition.APIServer}).Note(checks.NoteReason, "%s", who).
+			Observes(condition.SigningKeyChanged).OnlyRemedy(compareKeys, trustAllKeys(seen))
 	}
 	// A server that has the majority's key and others is left alone: its sa.pub may be the only copy of the others.
 	if odd = slices.DeleteFunc(odd, func(a serverKeys) bool { return len(most) == 0 || shareKey(a, most[0]) }); len(odd) > 0 {

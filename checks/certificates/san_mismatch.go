@@ -91,7 +91,8 @@ func verifyNames(p *checks.Pass, t collectors.Target, byDefault *x509.Certificat
 	}
 	switch {
 	case len(missing) > 0:
-		p.Warn(t, "serving certificate has no SAN for %s; clients using that name reject it", strings.Join(missing, ", ")).
+		p.Warn(t, "serving certificate has no SAN for %s", strings.Join(missing, ", ")).
+			WithEffect("clients using that name reject it").About(servedSubject(t)).
 			Saw(inventory.Served, "names", strings.Join(names(byDefault), ", "),
 				strings.Join(append(valid, missing...), ", "), "the kubeconfig and the kubernetes Service").
 			On(condition.APIServer, t.Node).With(condition.Server, string(condition.APIServer)).With("san", missing...)

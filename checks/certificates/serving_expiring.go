@@ -146,8 +146,8 @@ func lasts(p *checks.Pass, c collectors.Cert) checks.Status {
 func says(p *checks.Pass, t collectors.Target, s checks.Status, c collectors.Cert, f collectors.Any) {
 	left := c.NotAfter.Sub(p.Now())
 	warn, _, source := limits(c)
-	v := p.Judge(t, s, "serving certificate %s", expiry(p, c)).
-		Saw(f, "notAfter", c.NotAfter.UTC().Format(time.RFC3339), checks.Span(warn), source).
+	v := p.Judge(t, s, "serving certificate %s", expiry(p, c)).About(servedSubject(t)).
+		Record(f, timeLeft(p, "notAfter", c.NotAfter, warn, source)).
 		Saw(f, "subject", c.Subject, "", "").
 		Number("left", left.Seconds())
 	if left < 0 && serverOf(t) != condition.Kubelet { // few clients verify a kubelet
@@ -164,6 +164,21 @@ func expiry(p *checks.Pass, c collectors.Cert) string {
 		return fmt.Sprintf("expired %s ago, on %s", checks.Span(left), date)
 	}
 	return fmt.Sprintf("expires in %s, on %s", checks.Span(left), date)
+}
+
+// timeLeft measures the remaining validity against its minimum. It is printed as the time of expiry.
+func timeLeft(p *checks.Pass, field string, notAfter time.Time, minimum time.Duration, source string) checks.Measurement {
+	left := checks.SpanOf(notAfter.Sub(p.Now())).As("%s", notAfter.UTC().Format(time.RFC3339))
+	return checks.Measurement{Field: field, Value: left, Limit: checks.SpanOf(minimum), Floor: true, Source: source}
+}
+
+// servedSubject names the serving certificate of a target. Without a node, the name includes the instance.
+func servedSubject(t collectors.Target) condition.Ref {
+	name := t.Name
+	if t.Node != "" {
+		name, _, _ = cut(t.Name)
+	}
+	return condition.Ref{Kind: condition.RefCertificate, Program: serverOf(t), Node: t.Node, Name: name}
 }
 
 // programOf maps the kinds of TLS servers to their programs.

@@ -137,7 +137,7 @@ func TestAdviceFollowsTheEvidence(t *testing.T) {
 		{
 			name: "a key pair goes from the majority to the odd node", cases: []string{bases + "kubeadm3", keys + "none"},
 			run:  []checks.ID{"sa-signing-key-mismatch"},
-			want: []string{"those of cp-3 differ", "scp -3 -p cp-1:/etc/kubernetes/pki/sa.key cp-1:/etc/kubernetes/pki/sa.pub cp-3:/etc/kubernetes/pki"},
+			want: []string{"the keys of cp-3 differ", "scp -3 -p cp-1:/etc/kubernetes/pki/sa.key cp-1:/etc/kubernetes/pki/sa.pub cp-3:/etc/kubernetes/pki"},
 		},
 		{
 			name: "a key that one server trusts besides is not overwritten", cases: []string{bases + "kubeadm3", keys + "some"},
