@@ -60,13 +60,13 @@ func cidrExhausted(p *checks.Pass) {
 		}
 		diagnosis := ""
 		if worst.Used >= 1 {
-			diagnosis = "pod CIDRs exhausted, further nodes get none: "
+			diagnosis = "pod CIDRs exhausted: "
 		}
 		v := p.Judge(t, s, "%s%s of cluster CIDR %s is allocated to nodes", diagnosis, checks.Percent(worst.Used), worst.Range).
-			Saw(controllers.Tallies, worst.Range, checks.Percent(worst.Used), checks.Percent(p.At(cidrWarnAt)), expertLimit).
+			SawAmount(controllers.Tallies, worst.Range, checks.RatioOf(worst.Used), checks.RatioOf(p.At(cidrWarnAt)), expertLimit).
 			Measure(condition.Used, worst.Used)
 		if worst.Used >= 1 {
-			v.Flag(condition.Failure)
+			v.WithEffect("further nodes get no pod CIDR").Flag(condition.Failure)
 		}
 	}
 }

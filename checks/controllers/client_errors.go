@@ -116,20 +116,21 @@ func clientErrors(p *checks.Pass, e *leases.Elected) {
 			v = certificateExpired(p, t)
 		case slices.Contains(marks, "403"):
 			refused = true
-			v = withRights(p, e, p.Warn(t, "API errors in %s: %s%s", checks.Count(c.Total, "request"), strings.Join(why, ", "), mayNot(p, e)))
+			v = withRights(p, e, p.Warn(t, "API errors in %s: %s", checks.Count(c.Total, "request"), strings.Join(why, ", "))).
+				Note(checks.NoteReason, "%s", mayNot(p, e)).Flag(condition.Denied)
 		case len(why) > 0 && c.NoAnswer == c.Total && len(c.Unanswered) > 0:
-			v = p.Warn(t, "cannot reach the API server at %s, the server in its kubeconfig: %s got no response",
-				checks.List(c.Unanswered, 2), checks.Count(c.Total, "request")).
+			v = p.Warn(t, "cannot reach the API server at %s, the server in its kubeconfig", checks.List(c.Unanswered, 2)).
+				Note(checks.NoteDetail, "%s got no response", checks.Count(c.Total, "request")).
 				With(condition.Address, c.Unanswered...).
 				OnlyRemedy(checks.Remedy{Title: "compare that address with the API servers'", Risk: checks.ReadOnly,
 					Command: "kubectl -n default get endpointslice kubernetes"})
 		case len(why) > 0:
 			v = p.Warn(t, "API errors in %s: %s", checks.Count(c.Total, "request"), strings.Join(why, ", "))
 		default:
-			v = p.OK(t, "%.0f of %s failed%s", failed, checks.Count(c.Total, "request"), writesRefused(c))
+			v = p.OK(t, "%.0f of %s failed", failed, checks.Count(c.Total, "request")).Note(checks.NoteDetail, "%s", writesRefused(c))
 			v.Sampled(c.Total, max(failed, c.TooMany), failWarn)
 		}
-		v.Saw(e.Client, "failed", checks.Percent(failed/c.Total), checks.Percent(failWarn), failSource).
+		v.SawAmount(e.Client, "failed", checks.RatioOf(failed/c.Total), checks.RatioOf(failWarn), failSource).
 			Number("failed", failed/c.Total).Number("unwelcome", (c.Unauth+c.Forbidden)/c.Total).Mark(marks...)
 		if len(marks) > 0 {
 			rejectedWith(v, marks[0])
@@ -144,7 +145,7 @@ func clientErrors(p *checks.Pass, e *leases.Elected) {
 			v.With(condition.Resource, "pods/binding")
 		}
 		for _, code := range slices.Sorted(maps.Keys(c.Codes)) {
-			v.Saw(e.Client, "code "+code, fmt.Sprint(c.Codes[code]), "", "")
+			v.SawAmount(e.Client, "code "+code, checks.CountOf(c.Codes[code]), checks.NoLimit, "")
 		}
 	}
 	r, gap := checks.One(p, e.Rights)
@@ -152,7 +153,8 @@ func clientErrors(p *checks.Pass, e *leases.Elected) {
 	case gap != nil || len(r.Denied) == 0 || refused:
 	case len(r.Barred) > 0:
 		// Its flags say that the controllers come as these, and the API server what they may.
-		v := withRights(p, e, p.Warn(e.Self(), "lacks RBAC permission to %s; no denied request was seen, but retries back off", checks.List(r.Denied, 3))).
+		v := withRights(p, e, p.Warn(e.Self(), "lacks RBAC permission to %s", checks.List(r.Denied, 3))).
+			Note(checks.NoteCaveat, "no denied request was seen, but retries back off").
 			Mark("403")
 		rejectedWith(v, "403")
 		for _, account := range r.Barred {
@@ -160,7 +162,8 @@ func clientErrors(p *checks.Pass, e *leases.Elected) {
 		}
 	default:
 		// As whom a process comes is not known, only as whom it does by default.
-		withRights(p, e, p.Info(e.Self(), "%s lacks RBAC permission to %s; no denied request was seen, so it uses another identity or has not tried", r.User, checks.List(r.Denied, 3)))
+		withRights(p, e, p.Info(e.Self(), "%s lacks RBAC permission to %s", r.User, checks.List(r.Denied, 3))).
+			Note(checks.NoteCaveat, "no denied request was seen, so it uses another identity or has not tried")
 	}
 }
 
@@ -172,11 +175,11 @@ func mayNot(p *checks.Pass, e *leases.Elected) string {
 	case gap != nil, len(r.Denied) == 0:
 		return ""
 	case lacksAccounts(r):
-		return fmt.Sprintf("; --%s is not set, so all controllers act as %s, which may not %s", accountsFlag, r.User, checks.List(r.Denied, 3))
+		return fmt.Sprintf("--%s is not set, so all controllers act as %s, which may not %s", accountsFlag, r.User, checks.List(r.Denied, 3))
 	case len(r.Denied) == r.Asked:
-		return fmt.Sprintf("; %s has none of its %d essential RBAC permissions", r.User, r.Asked)
+		return fmt.Sprintf("%s has none of its %d essential RBAC permissions", r.User, r.Asked)
 	}
-	return fmt.Sprintf("; %s lacks RBAC permission to %s", r.User, checks.List(r.Denied, 3))
+	return fmt.Sprintf("%s lacks RBAC permission to %s", r.User, checks.List(r.Denied, 3))
 }
 
 const accountsFlag = "use-service-account-credentials"
@@ -218,7 +221,7 @@ func withRights(p *checks.Pass, e *leases.Elected, v *checks.Verdict) *checks.Ve
 		return v
 	}
 	if lacksAccounts(r) {
-		v.OnlyRemedy(checks.Remedy{
+		v.With(condition.FlagName, accountsFlag).OnlyRemedy(checks.Remedy{
 			Title: "add --" + accountsFlag + "=true",
 			Action: &edit.File{Kind: edit.Manifest, Name: string(cluster.RoleControllers), Changes: []edit.Change{
 				{Op: edit.SetFlag, Name: accountsFlag, Value: "true"},
@@ -229,7 +232,7 @@ func withRights(p *checks.Pass, e *leases.Elected, v *checks.Verdict) *checks.Ve
 	} else {
 		v.Remedy(restoreBindings(r)...)
 	}
-	v.Saw(e.Rights, "rights that are denied", fmt.Sprint(len(r.Denied)), fmt.Sprintf("0 of %d", r.Asked), "SubjectAccessReview")
+	v.SawAmount(e.Rights, "rights that are denied", checks.CountOf(len(r.Denied)), checks.CountOf(0).As("0 of %d", r.Asked), "SubjectAccessReview")
 	if len(r.Denied) == 0 {
 		v.Flag(condition.Inferred) // only its log names the user and the permission
 	}
@@ -243,7 +246,7 @@ func withRights(p *checks.Pass, e *leases.Elected, v *checks.Verdict) *checks.Ve
 		}
 	}
 	if r.Why != "" {
-		v.Saw(e.Rights, "why", r.Why, "", "")
+		v.Saw(e.Rights, "why", r.Why, "", "").Quote(checks.Quote{Text: r.Why, Writer: string(condition.APIServer)})
 	}
 	return v
 }
@@ -263,7 +266,7 @@ func refusedItself(p *checks.Pass, e *leases.Elected, t collectors.Target, gap *
 	var v *checks.Verdict
 	switch {
 	case code == "403":
-		v = withRights(p, e, p.Warn(t, "the API server %s%s", what, mayNot(p, e)))
+		v = withRights(p, e, p.Warn(t, "the API server %s", what)).Note(checks.NoteReason, "%s", mayNot(p, e)).Flag(condition.Denied)
 	case expiredCertificates(p) > 0:
 		v = certificateExpired(p, t)
 	default:
@@ -289,9 +292,9 @@ func expiredCertificates(p *checks.Pass) (n float64) {
 // API server's metric does not say whose they are.
 func certificateExpired(p *checks.Pass, t collectors.Target) *checks.Verdict {
 	n := expiredCertificates(p)
-	return p.Warn(t, "its client certificate has probably expired: it gets 401 Unauthorized, and the API server saw %s "+
-		"with an expired certificate", checks.Count(n, "request")).
-		Saw(apiserver.ClientCertificates, "expired", fmt.Sprintf("%.0f", n), "", "").
+	return p.Warn(t, "its client certificate has probably expired: it gets 401 Unauthorized").
+		Note(checks.NoteDetail, "the API server saw %s with an expired certificate", checks.Count(n, "request")).
+		SawAmount(apiserver.ClientCertificates, "expired", checks.CountOf(n), checks.NoLimit, "").
 		Blames(condition.CertExpired).Flag(condition.Inferred).
 		OnlyRemedy(checks.Remedy{
 			Title: "list the certificates by expiry date", Command: "{ktriage certs}", Risk: checks.ReadOnly, Where: effect.Node,
@@ -327,5 +330,5 @@ func writesRefused(c leases.Client) string {
 	if c.Refused == 0 {
 		return ""
 	}
-	return fmt.Sprintf("; %.0f writes got 403, as from quotas and policies", c.Refused)
+	return fmt.Sprintf("%.0f writes got 403, as from quotas and policies", c.Refused)
 }

@@ -2,7 +2,6 @@ package controllers
 
 import (
 	_ "embed"
-	"fmt"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -51,8 +50,9 @@ func clientThrottled(p *checks.Pass) {
 			continue
 		}
 		out := p.Judge(t, v.Status, "client-side throttling delay: %s", v).
-			Saw(controllers.Elected.Throttle, "p99", checks.Quantile(v.P99), checks.Seconds(throttleLimit.Seconds), throttleLimit.Source).
-			Saw(controllers.Elected.Throttle, "above the limit", fmt.Sprintf("%.0f of %.0f", v.Above, v.Count), checks.Percent(throttleLimit.Share), "").
+			SawAmount(controllers.Elected.Throttle, "p99", checks.SecondsOf(v.P99.Value).As("%s", checks.Quantile(v.P99)), checks.SecondsOf(throttleLimit.Seconds), throttleLimit.Source).
+			SawAmount(controllers.Elected.Throttle, "above the limit", checks.RatioOf(v.Above/v.Count).As("%.0f of %.0f", v.Above, v.Count),
+				checks.RatioOf(throttleLimit.Share), "").
 			Measure(condition.Latency, v.P99.Value)
 		timeline.Measured(out, v.Basis)
 		out.SampledLatency(v)

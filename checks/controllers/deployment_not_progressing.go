@@ -2,10 +2,10 @@ package controllers
 
 import (
 	_ "embed"
-	"fmt"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/internal/subject"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
 )
@@ -46,17 +46,20 @@ func notProgressing(p *checks.Pass) {
 		}
 		if d.Objects == 0 {
 			p.OK(t, "none of %s exceeded its progress deadline", checks.Count(d.All, "Deployment")).
-				Saw(controllers.Refused, "ProgressDeadlineExceeded", "0", "", "")
+				SawAmount(controllers.Refused, "ProgressDeadlineExceeded", checks.CountOf(0), checks.NoLimit, "")
 			continue
 		}
-		since := ""
-		if d.Oldest > 0 { // a description does not tell
-			since = ", the first " + checks.Span(d.Oldest) + " ago"
-		}
-		v := p.Warn(t, "ProgressDeadlineExceeded on %d of %s%s (%s)", d.Objects, checks.Count(d.All, "Deployment"), since, d.Example).
-			Saw(controllers.Refused, "ProgressDeadlineExceeded", fmt.Sprint(d.Objects), "0", "progressDeadlineSeconds of each, 600 by default").
+		v := p.Warn(t, "ProgressDeadlineExceeded on %d of %s (%s)", d.Objects, checks.Count(d.All, "Deployment"), d.Example).
+			Quote(checks.Quote{Text: d.Message, Paraphrased: true}).
+			SawAmount(controllers.Refused, "ProgressDeadlineExceeded", checks.CountOf(d.Objects), checks.CountOf(0), "progressDeadlineSeconds of each, 600 by default").
 			Saw(controllers.Refused, d.Example, d.Message, "", "").
 			Measure(condition.Objects, float64(d.Objects)).Measure(condition.Lasted, d.Oldest.Seconds())
+		if d.Objects == 1 {
+			v.About(subject.Object("Deployment", d.Example))
+		}
+		if d.Oldest > 0 { // a description does not tell
+			v.Note(checks.NoteTime, "the first deadline passed %s ago", checks.Span(d.Oldest))
+		}
 		for _, n := range d.Names {
 			v.Mark("deployment="+n).With(condition.Owner, "Deployment "+n)
 		}

@@ -2,7 +2,6 @@ package controllers
 
 import (
 	_ "embed"
-	"fmt"
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
@@ -70,8 +69,8 @@ func generationLag(p *checks.Pass) {
 				lag = "an unknown time"
 			}
 			v := p.Judge(t, s, "not reconciled: observedGeneration of %s lags for %s (%s)", strings.Join(parts, ", "), lag, oldest.Example).
-				Saw(controllers.Work, "behind", fmt.Sprint(behind), "0", "").
-				Saw(controllers.Work, "oldest", checks.Span(oldest.Oldest), checks.Span(controllers.Patience), "project default; a watch takes milliseconds").
+				SawAmount(controllers.Work, "behind", checks.CountOf(behind), checks.CountOf(0), "").
+				SawAmount(controllers.Work, "oldest", checks.SpanOf(oldest.Oldest), checks.SpanOf(controllers.Patience), "project default; a watch takes milliseconds").
 				Measure(condition.Objects, float64(behind)).Number("oldest", oldest.Oldest.Seconds())
 			for _, b := range w.Generations {
 				if b.Behind > 0 {
@@ -82,7 +81,7 @@ func generationLag(p *checks.Pass) {
 			p.Unknown(t, collectors.Gapf(collectors.Absent, "observedGeneration of %s lags; the duration is unknown without managedFields timestamps", checks.Count(undated, "object")))
 		default:
 			p.OK(t, "observedGeneration lags on none of %s for over %s", checks.Count(all, "workload"), checks.Span(controllers.Patience)).
-				Saw(controllers.Work, "behind", "0", "", "")
+				SawAmount(controllers.Work, "behind", checks.CountOf(0), checks.NoLimit, "")
 		}
 	}
 }

@@ -2,7 +2,6 @@ package controllers
 
 import (
 	_ "embed"
-	"fmt"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -52,11 +51,12 @@ func informerLag(p *checks.Pass) {
 		case i.Queued > p.At(queuedWarnAt) && x.Broken != "":
 			p.Unknown(t, collectors.Gapf(collectors.Absent, "%.0f informer events for %s are queued; trend unknown: %s", i.Queued, i.Resource, x.Broken))
 		case i.Queued > p.At(queuedWarnAt) && i.Before > p.At(queuedWarnAt):
-			p.Warn(t, "informer backlog: %.0f events for %s are queued (%.0f %s earlier)", i.Queued, i.Resource, i.Before, checks.Span(x.Elapsed)).
-				Saw(controllers.Tallies, "queued of "+i.Resource, fmt.Sprint(i.Queued), fmt.Sprint(p.At(queuedWarnAt)), expertLimit).Number("queued", i.Queued)
+			p.Warn(t, "informer backlog: %.0f events for %s are queued", i.Queued, i.Resource).
+				Note(checks.NoteDetail, "%.0f were queued %s earlier", i.Before, checks.Span(x.Elapsed)).
+				SawAmount(controllers.Tallies, "queued of "+i.Resource, checks.CountOf(i.Queued), checks.CountOf(p.At(queuedWarnAt)), expertLimit).Number("queued", i.Queued)
 		default:
 			p.OK(t, "the longest informer queue has %.0f events (%s)", i.Queued, i.Resource).
-				Saw(controllers.Tallies, "queued of "+i.Resource, fmt.Sprint(i.Queued), fmt.Sprint(p.At(queuedWarnAt)), expertLimit)
+				SawAmount(controllers.Tallies, "queued of "+i.Resource, checks.CountOf(i.Queued), checks.CountOf(p.At(queuedWarnAt)), expertLimit)
 		}
 	}
 }

@@ -94,8 +94,14 @@ func notRunning(p *checks.Pass) {
 		if len(without) > 0 {
 			why = append(why, "controllers not running on the leader (no workqueue): "+checks.List(without, 5))
 		}
-		v := p.Warn(t, "%s", strings.Join(why, "; ")).
+		v := p.Warn(t, "%s", why[0]).
 			Saw(controllers.Elected.Instances, "--controllers", flag, "*", "kube-controller-manager's default")
+		for _, further := range why[1:] {
+			v.Note(checks.NoteReason, "%s", further)
+		}
+		if len(off) > 0 {
+			v.With(condition.FlagName, "controllers").Note(checks.NoteDetail, "the flag is --controllers=%s", flag)
+		}
 		for _, c := range without {
 			v.Saw(controllers.WorkQueues, c, "no queue", "", "")
 		}

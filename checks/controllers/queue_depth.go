@@ -3,7 +3,6 @@ package controllers
 import (
 	"cmp"
 	_ "embed"
-	"fmt"
 	"slices"
 	"time"
 
@@ -64,20 +63,22 @@ func queueDepth(p *checks.Pass) {
 		case len(deep) == 0:
 			x := slices.MaxFunc(q.By, func(a, b controllers.Queue) int { return cmp.Compare(a.Depth, b.Depth) })
 			p.OK(t, "the longest of %s holds %s", checks.Count(len(q.By), "queue"), checks.Count(x.Depth, "object")).
-				Saw(controllers.WorkQueues, "depth of "+x.Name, fmt.Sprint(x.Depth), fmt.Sprint(p.At(depthWarnAt)), expertLimit)
+				SawAmount(controllers.WorkQueues, "depth of "+x.Name, checks.CountOf(x.Depth), checks.CountOf(p.At(depthWarnAt)), expertLimit)
 		case initialSync(l.Since):
 			p.Nothing(t, "became leader only %s ago; during the initial sync, workqueue %s has depth %.0f", checks.Span(l.Since), deep[0].Name, deep[0].Depth)
 		case q.Broken != "":
 			p.Unknown(t, collectors.Gapf(collectors.Absent, "workqueue %s has depth %.0f; trend unknown: %s", deep[0].Name, deep[0].Depth, q.Broken))
 		case len(grown) == 0:
 			p.OK(t, "workqueue %s has depth %.0f and is draining (%.0f %s earlier)", deep[0].Name, deep[0].Depth, deep[0].DepthBefore, checks.Span(q.Elapsed)).
-				Saw(controllers.WorkQueues, "depth of "+deep[0].Name, fmt.Sprint(deep[0].Depth), fmt.Sprint(p.At(depthWarnAt)), expertLimit)
+				SawAmount(controllers.WorkQueues, "depth of "+deep[0].Name, checks.CountOf(deep[0].Depth), checks.CountOf(p.At(depthWarnAt)), expertLimit)
 		default:
 			x := grown[0]
-			v := p.Warn(t, "workqueue %s has depth %.0f and is not draining (%.0f %s earlier)%s", x.Name, x.Depth, x.DepthBefore, checks.Span(q.Elapsed), andOthers(grown[1:])).
+			v := p.Warn(t, "workqueue %s has depth %.0f and is not draining", x.Name, x.Depth).
+				Note(checks.NoteDetail, "the depth was %.0f at the start of the %s window", x.DepthBefore, checks.Span(q.Elapsed)).
+				Note(checks.NoteDetail, "%s", otherQueues(grown[1:])).
 				Number("depth", x.Depth)
 			for _, x := range grown {
-				v.Saw(controllers.WorkQueues, "depth of "+x.Name, fmt.Sprint(x.Depth), fmt.Sprint(p.At(depthWarnAt)), expertLimit).
+				v.SawAmount(controllers.WorkQueues, "depth of "+x.Name, checks.CountOf(x.Depth), checks.CountOf(p.At(depthWarnAt)), expertLimit).
 					With(condition.Queue, x.Name)
 			}
 		}
@@ -89,8 +90,8 @@ func initialSync(led time.Duration) bool {
 	return timeline.Grace{Age: cmp.Or(led, timeline.UnknownAge), Wait: settling}.Waiting()
 }
 
-// andOthers names further queues that are as bad.
-func andOthers(qs []controllers.Queue) string {
+// otherQueues names further queues that are as bad.
+func otherQueues(qs []controllers.Queue) string {
 	if len(qs) == 0 {
 		return ""
 	}
@@ -98,5 +99,5 @@ func andOthers(qs []controllers.Queue) string {
 	for _, q := range qs {
 		names = append(names, q.Name)
 	}
-	return "; also " + checks.List(names, 3)
+	return "also affected: " + checks.List(names, 3)
 }

@@ -3,7 +3,6 @@ package controllers
 import (
 	"cmp"
 	_ "embed"
-	"fmt"
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
@@ -80,10 +79,11 @@ func queueLatency(p *checks.Pass) {
 				names = append(names, controllers.Queue{Name: b.name})
 			}
 			b := bad[0]
-			v := p.Warn(t, "workqueue latency of controller %s: %s%s", b.name, b.LatencyVerdict, andOthers(names)).
+			v := p.Warn(t, "workqueue latency of controller %s: %s", b.name, b.LatencyVerdict).
+				Note(checks.NoteDetail, "%s", otherQueues(names)).
 				Measure(condition.Latency, b.P99.Value)
 			for _, b := range bad {
-				v.Saw(controllers.WorkQueues, "wait in "+b.name, fmt.Sprintf("%.0f of %.0f above %s", b.Above, b.Count, checks.Seconds(b.Edge)), checks.Percent(waitLimit.Share), expertLimit).
+				v.SawAmount(controllers.WorkQueues, "wait in "+b.name, slowShare(b.LatencyVerdict), checks.RatioOf(waitLimit.Share), expertLimit).
 					With(condition.Queue, b.name)
 			}
 		case q.Broken != "":
@@ -92,10 +92,15 @@ func queueLatency(p *checks.Pass) {
 			p.Nothing(t, "no workqueue activity in the window")
 		default:
 			v := p.OK(t, "of %s in the window, %.0f waited over a second", checks.Count(n, "object"), above).
-				Saw(controllers.WorkQueues, "objects", fmt.Sprint(n), "", "")
+				SawAmount(controllers.WorkQueues, "objects", checks.CountOf(n), checks.NoLimit, "")
 			if thin > 0 {
 				v.TooFewBy(steady / thin)
 			}
 		}
 	}
+}
+
+// slowShare is the share of a queue's items that took longer than the limit.
+func slowShare(v checks.LatencyVerdict) checks.Amount {
+	return checks.RatioOf(v.Above/v.Count).As("%.0f of %.0f above %s", v.Above, v.Count, checks.Seconds(v.Edge))
 }

@@ -11,9 +11,11 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/internal/subject"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/internal/model/timeline"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 
@@ -65,7 +67,7 @@ func failedCreate(p *checks.Pass) {
 		p.Unknown(all, cmp.Or(gap, r.NoReplicaSets))
 	case len(r.By) == 0:
 		p.OK(all, "none of %s reports FailedCreate", checks.Count(r.ReplicaSets, "ReplicaSet")).
-			Saw(controllers.Refused, "refused", "0", "", "")
+			SawAmount(controllers.Refused, "refused", checks.CountOf(0), checks.NoLimit, "")
 	default:
 		groups := sync.OnceValue(func() []pending.Group { return notCreated(p) })
 		for _, x := range r.By {
@@ -74,16 +76,18 @@ func failedCreate(p *checks.Pass) {
 			if x.By == controllers.ByWebhookCall || x.By == controllers.ByPermission {
 				s = checks.Critical
 			}
-			since, cause := "", cmp.Or(x.By.Refusal(x.Name), x.Message)
+			var quota string
 			if x.By == controllers.ByQuota {
-				cause = cmp.Or(groupOf(groups(), x).Cause, cause) // with its numbers
+				quota = groupOf(groups(), x).Cause
 			}
-			if x.Oldest > 0 || !x.Undated {
-				since = " for up to " + checks.Span(x.Oldest)
-			}
-			v := p.Judge(t, s, "FailedCreate: %s of %s not created%s: %s", checks.Count(x.Missing, "pod"), checks.Count(x.Objects, "ReplicaSet"), since, cause).
+			cause, quote := describeRefusal(x.By, x.Name, x.Message, quota)
+			v := p.Judge(t, s, "FailedCreate: %s of %s not created: %s", checks.Count(x.Missing, "pod"), checks.Count(x.Objects, "ReplicaSet"), cause).
+				About(subject.Object("ReplicaSet", x.Example)).Quote(quote).
 				Saw(controllers.Refused, "ReplicaFailure", x.Message, "", "").
 				Measure(condition.Pods, float64(x.Missing)).Measure(condition.Objects, float64(x.Objects)).Mark("by=" + string(x.By))
+			if x.Oldest >= time.Second {
+				v.Note(checks.NoteTime, "pod creation has failed for up to %s", checks.Span(x.Oldest))
+			}
 			timeline.Grace{Age: x.Oldest, Undated: x.Undated, Wait: moment, Futile: !slices.Contains(passing, x.By)}.Apply(v)
 			rejectedBy(v, x.By).With(condition.Queue, "replicaset")
 			if namespace, _, _ := strings.Cut(x.Example, "/"); len(x.Owners) == 0 {
@@ -100,6 +104,22 @@ func failedCreate(p *checks.Pass) {
 			}
 		}
 	}
+}
+
+// maxQuote bounds the API server's error, in bytes.
+const maxQuote = 600
+
+// describeRefusal returns why pods are rejected, and the API server's error. quota is the cause with the numbers of a
+// ResourceQuota, if they are known.
+func describeRefusal(by controllers.Refuser, name, message, quota string) (cause string, quote checks.Quote) {
+	cause, quote.Text = cmp.Or(by.Refusal(name), "the API server refuses them"), interpret.Shorten(message, maxQuote)
+	switch by {
+	case controllers.ByQuota:
+		cause, quote.Paraphrased = cmp.Or(quota, cause), quota != ""
+	case controllers.ByServiceAccount, controllers.ByPriorityClass, controllers.ByRuntimeClass:
+		quote.Paraphrased = true
+	}
+	return cause, quote
 }
 
 // notCreated returns what ktriage pending says of the pods that are not created.

@@ -2,7 +2,6 @@ package controllers
 
 import (
 	_ "embed"
-	"fmt"
 	"slices"
 	"time"
 
@@ -73,12 +72,14 @@ func restarts(p *checks.Pass) {
 			// What that means for the component is for kcm-down to say.
 			v = p.Warn(t, "CrashLoopBackOff (%s%s)", n, last)
 		case isLooping(i, history):
-			s, only := checks.Critical, ", and no other replica is stable"
+			s, only := checks.Critical, "no other replica is stable"
 			if works {
 				s, only = checks.Warning, ""
 			}
-			v = p.Judge(t, s, "crash looping: the previous run lasted %s (%s%s)%s", checks.Span(i.LastRan), n, last, only).
-				SawFloor(controllers.Elected.Instances, "last run", checks.Span(i.LastRan), checks.Span(timeline.ShortRun), "heuristic").
+			v = p.Judge(t, s, "crash looping: the previous run lasted %s (%s%s)", checks.Span(i.LastRan), n, last).WithEffect("%s", only).
+				Record(controllers.Elected.Instances, checks.Measurement{
+					Field: "last run", Value: checks.SpanOf(i.LastRan), Limit: checks.SpanOf(timeline.ShortRun), Floor: true, Source: "heuristic",
+				}).
 				Flag(condition.CrashLoop)
 			timeline.Date(v, history)
 		case i.Restarts > 0 && !i.Started.IsZero() && now.Sub(i.Started) < restartRecent:
@@ -93,9 +94,12 @@ func restarts(p *checks.Pass) {
 		default:
 			v = p.OK(t, "running for %s (%s%s)", checks.Span(max(0, now.Sub(i.Started))), n, last)
 		}
-		v.Saw(controllers.Elected.Instances, "restarts", fmt.Sprint(i.Restarts), "", "")
+		v.SawAmount(controllers.Elected.Instances, "restarts", checks.CountOf(i.Restarts), checks.NoLimit, "")
 		if !i.Started.IsZero() {
-			v.SawFloor(controllers.Elected.Instances, "started", i.Started.UTC().Format(time.RFC3339), checks.Span(restartRecent), restartSource)
+			uptime := checks.SpanOf(max(0, now.Sub(i.Started))).As("%s", i.Started.UTC().Format(time.RFC3339))
+			v.Record(controllers.Elected.Instances, checks.Measurement{
+				Field: "started", Value: uptime, Limit: checks.SpanOf(restartRecent), Floor: true, Source: restartSource,
+			})
 		}
 		if i.LastExit != "" {
 			v.Saw(controllers.Elected.Instances, "last exit", i.LastExit, "", "").Mark("exit="+i.LastExit).

@@ -111,7 +111,7 @@ func retriesHigh(p *checks.Pass) {
 		}
 		if len(bad) == 0 {
 			v := p.OK(t, "%.0f of %.0f workqueue items were retried or delayed in %s", retries, adds, checks.Span(q.Elapsed)).
-				Saw(controllers.WorkQueues, "retries", checks.Percent(retries/max(1, adds)), checks.Percent(p.At(retriesWarnAt)), expertLimit)
+				SawAmount(controllers.WorkQueues, "retries", checks.RatioOf(retries/max(1, adds)), checks.RatioOf(p.At(retriesWarnAt)), expertLimit)
 			for _, x := range thin {
 				v.Sampled(x.Adds, min(x.Retries, x.Adds), p.At(retriesWarnAt))
 			}
@@ -124,10 +124,11 @@ func retriesHigh(p *checks.Pass) {
 		}
 		slices.SortFunc(bad, func(a, b controllers.Queue) int { return cmp.Compare(b.Adds, a.Adds) })
 		x := bad[0]
-		v := p.Warn(t, "controller %s retries %s of its work (%.1f of %.1f/s)%s", x.Name, checks.Percent(min(1, x.Retries/x.Adds)), q.Rate(x.Retries), q.Rate(x.Adds), andOthers(bad[1:])).
+		v := p.Warn(t, "controller %s retries %s of its work (%.1f of %.1f/s)", x.Name, checks.Percent(min(1, x.Retries/x.Adds)), q.Rate(min(x.Retries, x.Adds)), q.Rate(x.Adds)).
+			Note(checks.NoteDetail, "%s", otherQueues(bad[1:])).
 			Measure(condition.Ratio, x.Retries/x.Adds)
 		for _, x := range bad {
-			v.Saw(controllers.WorkQueues, "retries of "+x.Name, checks.Percent(x.Retries/x.Adds), checks.Percent(p.At(retriesWarnAt)), expertLimit).
+			v.SawAmount(controllers.WorkQueues, "retries of "+x.Name, checks.RatioOf(x.Retries/x.Adds), checks.RatioOf(p.At(retriesWarnAt)), expertLimit).
 				With(condition.Queue, x.Name)
 		}
 	}

@@ -2,7 +2,6 @@ package controllers
 
 import (
 	_ "embed"
-	"fmt"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -48,16 +47,17 @@ func scaleLag(p *checks.Pass) {
 			if b.Behind >= stalled {
 				s = checks.Critical
 			}
-			p.Judge(t, s, "%s not at the desired replica count, with no failure condition or update for up to %s (%s)", checks.Count(b.Behind, "ReplicaSet"), checks.Span(b.Oldest), b.Example).
-				Saw(controllers.Work, "ReplicaSets behind", fmt.Sprint(b.Behind), "0", "").
-				Saw(controllers.Work, "oldest", checks.Span(b.Oldest), checks.Span(controllers.Patience), "project default; creating a pod takes milliseconds").
+			p.Judge(t, s, "%s not at the desired replica count (%s)", checks.Count(b.Behind, "ReplicaSet"), b.Example).
+				Note(checks.NoteTime, "no failure condition or update for up to %s", checks.Span(b.Oldest)).
+				SawAmount(controllers.Work, "ReplicaSets behind", checks.CountOf(b.Behind), checks.CountOf(0), "").
+				SawAmount(controllers.Work, "oldest", checks.SpanOf(b.Oldest), checks.SpanOf(controllers.Patience), "project default; creating a pod takes milliseconds").
 				Measure(condition.Objects, float64(b.Behind)).Number("oldest", b.Oldest.Seconds()).
 				With(condition.Queue, "replicaset")
 		case b.Undated > 0:
 			p.Unknown(t, collectors.Gapf(collectors.Absent, "%s not at the desired replica count; the duration is unknown without managedFields timestamps", checks.Count(b.Undated, "ReplicaSet")))
 		default:
 			p.OK(t, "none of %s has an unexplained replica mismatch for over %s", checks.Count(b.Objects, "ReplicaSet"), checks.Span(controllers.Patience)).
-				Saw(controllers.Work, "ReplicaSets behind", "0", "", "")
+				SawAmount(controllers.Work, "ReplicaSets behind", checks.CountOf(0), checks.NoLimit, "")
 		}
 	}
 }

@@ -58,7 +58,7 @@ func stuckWorker(p *checks.Pass) {
 		if len(slow) == 0 {
 			x := slices.MaxFunc(q.By, func(a, b controllers.Queue) int { return cmp.Compare(a.Longest, b.Longest) })
 			p.OK(t, "the longest-running worker of %s is at %s", checks.Count(len(q.By), "queue"), checks.Seconds(x.Longest.Seconds())).
-				Saw(controllers.WorkQueues, "longest running, of "+x.Name, checks.Seconds(x.Longest.Seconds()), checks.Span(stuckWarn), expertLimit)
+				SawAmount(controllers.WorkQueues, "longest running, of "+x.Name, checks.SecondsOf(x.Longest.Seconds()), checks.SpanOf(stuckWarn), expertLimit)
 			continue
 		}
 		if q.Broken != "" {
@@ -73,10 +73,11 @@ func stuckWorker(p *checks.Pass) {
 			continue
 		}
 		x := stuck[0]
-		v := p.Warn(t, "a worker of controller %s has been stuck on one item for %s%s", x.Name, checks.Span(x.Longest), andOthers(stuck[1:])).
+		v := p.Warn(t, "a worker of controller %s has been stuck on one item for %s", x.Name, checks.Span(x.Longest)).
+			Note(checks.NoteDetail, "%s", otherQueues(stuck[1:])).
 			Number("longest", x.Longest.Seconds())
 		for _, x := range stuck {
-			v.Saw(controllers.WorkQueues, "longest running, of "+x.Name, checks.Span(x.Longest), checks.Span(stuckWarn), expertLimit).
+			v.SawAmount(controllers.WorkQueues, "longest running, of "+x.Name, checks.SpanOf(x.Longest), checks.SpanOf(stuckWarn), expertLimit).
 				With(condition.Queue, x.Name)
 		}
 	}

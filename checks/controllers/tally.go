@@ -1,8 +1,6 @@
 package controllers
 
 import (
-	"fmt"
-
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/leases"
 	"github.com/ktriage/ktriage/collectors"
@@ -34,11 +32,11 @@ func count(p *checks.Pass, c counter) {
 			p.Unknown(t, collectors.Gapf(collectors.Absent, "current rate unknown: %s", x.Broken))
 		case n.Window > 0:
 			v := p.Judge(t, c.status, "%.0f %s in %s (%.0f since it started)", n.Window, c.what, checks.Span(x.Elapsed), n.Lifetime).
-				Saw(controllers.Tallies, c.field, fmt.Sprint(n.Window), "0", c.source).Number("count", n.Window)
+				SawAmount(controllers.Tallies, c.field, checks.CountOf(n.Window), checks.CountOf(0), c.source).Number("count", n.Window)
 			timeline.Grace{Count: int(n.Lifetime), Retries: int(c.lasting) - 1}.Apply(v)
 		default:
 			p.OK(t, "0 %s in %s (%.0f since it started)", c.what, checks.Span(x.Elapsed), n.Lifetime).
-				Saw(controllers.Tallies, c.field, "0", "0", c.source)
+				SawAmount(controllers.Tallies, c.field, checks.CountOf(0), checks.CountOf(0), c.source)
 		}
 	}
 }

@@ -3,7 +3,6 @@ package controllers
 import (
 	"cmp"
 	_ "embed"
-	"fmt"
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
@@ -65,18 +64,19 @@ func workLatency(p *checks.Pass) {
 		case len(bad) > 0:
 			slices.SortFunc(bad, func(a, b controllers.Queue) int { return cmp.Compare(words[b.Name].Above, words[a.Name].Above) })
 			x := words[bad[0].Name]
-			v := p.Warn(t, "slow syncs in controller %s: %s%s", bad[0].Name, x, andOthers(bad[1:])).
+			v := p.Warn(t, "slow syncs in controller %s: %s", bad[0].Name, x).
+				Note(checks.NoteDetail, "%s", otherQueues(bad[1:])).
 				Measure(condition.Latency, x.P99.Value)
 			for _, b := range bad {
 				w := words[b.Name]
-				v.Saw(controllers.WorkQueues, "work of "+b.Name, fmt.Sprintf("%.0f of %.0f above %s", w.Above, w.Count, checks.Seconds(w.Edge)), checks.Percent(waitLimit.Share), expertLimit).
+				v.SawAmount(controllers.WorkQueues, "work of "+b.Name, slowShare(w), checks.RatioOf(waitLimit.Share), expertLimit).
 					With(condition.Queue, b.Name)
 			}
 		case n == 0:
 			p.Nothing(t, "no workqueue activity in the window")
 		default:
 			p.OK(t, "of %s in the window, %.0f took over a second", checks.Count(n, "object"), above).
-				Saw(controllers.WorkQueues, "objects", fmt.Sprint(n), "", "")
+				SawAmount(controllers.WorkQueues, "objects", checks.CountOf(n), checks.NoLimit, "")
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/internal/subject"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
@@ -63,7 +64,7 @@ func workloadFailedCreate(p *checks.Pass) {
 		return
 	}
 	if len(short.Of) == 0 {
-		p.OK(all, "no StatefulSet, DaemonSet or Job lacks pods").Saw(controllers.Lacking, "lack pods", "0", "", "")
+		p.OK(all, "no StatefulSet, DaemonSet or Job lacks pods").SawAmount(controllers.Lacking, "lack pods", checks.CountOf(0), checks.NoLimit, "")
 		return
 	}
 	said, gap := checks.One(p, controllers.RefusedPods)
@@ -75,7 +76,7 @@ func workloadFailedCreate(p *checks.Pass) {
 	groups := pending.NotCreatedGroups(pending.Input{Shortage: short, Refused: said, Quotas: quotas})
 	if len(groups) == 0 {
 		p.OK(all, "none of %s with missing pods has a recent FailedCreate event", checks.Count(len(short.Of), "workload")).
-			Saw(controllers.RefusedPods, "refused", "0", "", "")
+			SawAmount(controllers.RefusedPods, "refused", checks.CountOf(0), checks.NoLimit, "")
 		return
 	}
 	for _, g := range groups {
@@ -98,14 +99,18 @@ func workloadFailedCreate(p *checks.Pass) {
 		if g.More > 0 {
 			of = append(of, fmt.Sprintf("%d more", g.More))
 		}
-		summary := fmt.Sprintf("FailedCreate: %s of %s not created: %s", checks.Count(g.Pods, "pod"), strings.Join(of, " and "), g.Cause)
+		why, quote := describeRefusal(g.By, g.Refuser, g.Said, g.Cause)
+		what := fmt.Sprintf("FailedCreate: %s of %s not created", checks.Count(g.Pods, "pod"), strings.Join(of, " and "))
 		if past {
-			summary = fmt.Sprintf("%s had a pod rejected %s ago, but progressed since: %s", strings.Join(of, " and "), checks.Span(g.SaidAgo.Duration()), g.Cause)
+			what = fmt.Sprintf("%s had a pod rejected %s ago, but progressed since", strings.Join(of, " and "), checks.Span(g.SaidAgo.Duration()))
 		}
-		v := p.Judge(collectors.Target{Component: collectors.Controllers, Name: g.Example}, s, "%s", summary).
+		v := p.Judge(collectors.Target{Component: collectors.Controllers, Name: g.Example}, s, "%s: %s", what, why).Quote(quote).
 			Saw(controllers.RefusedPods, "FailedCreate", g.Said, "", "").
 			Measure(condition.Pods, float64(g.Pods)).Measure(condition.Objects, float64(len(g.Workloads)+g.More)).Mark("by=" + string(g.By))
 		rejectedBy(v, g.By)
+		if i := slices.IndexFunc(g.Workloads, func(w pending.Workload) bool { return w.Namespace+"/"+w.Name == g.Example }); i >= 0 {
+			v.About(subject.Object(g.Workloads[i].Kind, g.Example))
+		}
 		if g.Refuser != "" && (g.By == controllers.ByWebhookCall || g.By == controllers.ByWebhook) {
 			v.With(condition.Webhook, g.Refuser)
 		}

@@ -2,7 +2,6 @@ package controllers
 
 import (
 	_ "embed"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -11,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/internal/culprit"
+	"github.com/ktriage/ktriage/checks/internal/subject"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/cluster"
@@ -70,7 +70,7 @@ func writesRejected(p *checks.Pass) {
 		}
 		if v := found[w.Object]; v != nil {
 			v.With(condition.Queue, w.Queue).With(condition.Owner, w.Kind+" "+w.Object).
-				Saw(controllers.RejectedWrites, w.Reason, fmt.Sprint(w.Count), "", "")
+				SawAmount(controllers.RejectedWrites, w.Reason, checks.CountOf(w.Count), checks.NoLimit, "")
 		}
 	}
 }
@@ -107,8 +107,8 @@ func reportRejected(p *checks.Pass, w controllers.RejectedWrite) *checks.Verdict
 		x.namespace = namespace
 	}
 	return x.blame(p.Warn(collectors.Target{Component: collectors.Controllers, Name: w.Object},
-		"%s: %s rejected the write of %s for this %s %s: %s",
-		w.Reason, x.rejecter(), w.Controller, w.Kind, checks.Count(w.Count, "time"), w.Message))
+		"%s: %s rejected the write of %s for this %s %s", w.Reason, x.rejecter(), w.Controller, w.Kind, checks.Times(w.Count)).
+		About(subject.Object(w.Kind, w.Object)).Quoting(w.Message))
 }
 
 // reportUnreported reports the steady rejections in the API servers' metrics that no Event accounts for.
@@ -136,7 +136,8 @@ func reportUnreported(p *checks.Pass, known []controllers.RejectedWrite) (found 
 		x.client = culprit.Name(s.Survey, c)
 		v := p.Warn(collectors.Target{Component: collectors.Controllers, Name: r.Name},
 			"%s rejects %.1f writes of %s per second from %s, which keeps retrying", x.rejecter(), rate, r.Name, x.client).
-			Saw(load.Attribution, "rejected writes", fmt.Sprintf("%.1f/s", rate), fmt.Sprintf("%.1f/s", load.SteadyRejections), "project default").
+			About(condition.Ref{Kind: condition.RefResource, Name: r.Name}).
+			SawAmount(load.Attribution, "rejected writes", checks.RateOf(rate), checks.RateOf(load.SteadyRejections), "project default").
 			With(condition.Resource, r.Name)
 		x.client = strings.TrimPrefix(x.client, "probably ")
 		if c.User == "" {
