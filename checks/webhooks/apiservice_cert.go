@@ -55,23 +55,23 @@ func aPIServiceCert(p *checks.Pass) {
 		fails := impact{checks.Warning, e.GroupVersion() + " is not served", nil}
 		switch trouble := backends[e.Service.ID()].Trouble(e.Service); {
 		case e.Insecure:
-			p.Info(t, "the certificate of %s is not verified (insecureSkipTLSVerify)", e.GroupVersion()).
+			p.Info(t, "the certificate of %s is not verified (insecureSkipTLSVerify)", e.GroupVersion()).About(apiServiceRef(e.Name)).
 				Saw(webhooks.Extensions, "insecureSkipTLSVerify", "true", "false", "good practice: a caBundle")
 		case e.Bundle.Redacted:
-			p.Info(t, "its caBundle is redacted in the input")
+			p.Info(t, "its caBundle is redacted in the input").About(apiServiceRef(e.Name))
 		case e.Bundle.Broken != "":
-			p.Warn(t, "invalid caBundle, %s: %s", e.Bundle.Broken, fails.words).
+			p.Warn(t, "invalid caBundle, %s", e.Bundle.Broken).About(apiServiceRef(e.Name)).WithEffect("%s", fails.words).
 				Observes(condition.WebhookCertInvalid).Mark("refused=" + e.Name)
 		case e.Bundle.Expired(p.Now()):
-			p.Warn(t, "its caBundle expired %s ago: %s", checks.Span(left), fails.words).
+			p.Warn(t, "its caBundle expired %s ago", checks.Span(left)).About(apiServiceRef(e.Name)).WithEffect("%s", fails.words).
 				Observes(condition.WebhookCertInvalid).Mark("refused=" + e.Name)
 		case backendGap == nil && trouble != "":
 			p.Nothing(t, "no backend to read a certificate from: %s", trouble)
 		case gap != nil:
 			p.Unknown(t, gap)
 		default:
-			s, words, refused := shown(p, p.Now(), chain, webhooks.Caller{Service: e.Service, Bundle: e.Bundle}, fails)
-			v := sawChain(p, p.Judge(t, s, "%s", words), e.Name, chain)
+			found, refused := shown(p, p.Now(), chain, webhooks.Caller{Service: e.Service, Bundle: e.Bundle}, fails)
+			v := sawChain(p, found.report(p, t).About(apiServiceRef(e.Name)), e.Name, chain)
 			if refused {
 				v.Observes(condition.WebhookCertInvalid).Mark("refused=" + e.Name)
 			}

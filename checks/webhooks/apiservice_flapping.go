@@ -2,7 +2,6 @@ package webhooks
 
 import (
 	_ "embed"
-	"fmt"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -55,12 +54,13 @@ func aPIServiceFlapping(p *checks.Pass) {
 			p.Unknown(t, collectors.Gapf(collectors.Absent, "unavailable %.0f times since the API servers started; the current rate needs a second sample", g.Lifetime))
 		case g.Window > 0:
 			// Source of the rule: kubernetes-mixin KubeAggregatedAPIErrors, any in 10 minutes.
-			p.Warn(t, "%s was found unavailable %.0f times in %s, and is available again", e.GroupVersion(), g.Window, checks.Span(elapsed)).
-				Saw(apiserver.Unavailables, e.Name, fmt.Sprintf("%.0f", g.Window), "0", "kubernetes-mixin KubeAggregatedAPIErrors").
+			p.Warn(t, "%s was found unavailable %s in %s, and is available again", e.GroupVersion(), checks.Times(g.Window), checks.Span(elapsed)).
+				About(apiServiceRef(e.Name)).
+				SawAmount(apiserver.Unavailables, e.Name, checks.CountOf(g.Window), checks.CountOf(0), "kubernetes-mixin KubeAggregatedAPIErrors").
 				With(condition.Group, e.Group)
 		default:
 			p.OK(t, "%s was never found unavailable in %s; %.0f times before", e.GroupVersion(), checks.Span(elapsed), g.Lifetime-g.Window).
-				Saw(apiserver.Unavailables, e.Name, "0", "0", "kubernetes-mixin KubeAggregatedAPIErrors")
+				SawAmount(apiserver.Unavailables, e.Name, checks.CountOf(0), checks.CountOf(0), "kubernetes-mixin KubeAggregatedAPIErrors")
 		}
 	}
 }

@@ -74,14 +74,16 @@ func apiServiceUnavailable(p *checks.Pass) {
 		case e.Available:
 			v = p.OK(t, "Service %s serves %s", e.Service.ID(), e.GroupVersion())
 		case why.IsCertificate(): // waiting does not resolve it
-			v = p.Warn(t, "%s%s", why.Text, besides(e.Group)).
+			v = p.Warn(t, "%s", why.Text).WithEffect("%s", besides(e.Group)).
 				Blames(condition.WebhookCertInvalid).OnlyRemedy(APIServiceCert.Remedies...)
 		default:
 			cause := e.Reason
 			if backends, gap := checks.One(p, webhooks.Backends); gap == nil && backends[e.Service.ID()].Trouble(e.Service) != "" {
 				cause += ": " + backends[e.Service.ID()].Trouble(e.Service)
 			}
-			v = p.Warn(t, "%s unavailable for %s (%s): discovery is incomplete and namespace deletion is blocked%s", e.GroupVersion(), checks.Span(age), cause, besides(e.Group))
+			v = p.Warn(t, "%s unavailable for %s (%s)", e.GroupVersion(), checks.Span(age), cause).
+				Quote(checks.Quote{Text: e.Message, Paraphrased: cause != e.Reason}).
+				WithEffect("discovery is incomplete and namespace deletion is blocked").Note(checks.NoteDetail, "%s", besides(e.Group))
 			if cause != e.Reason && e.Reason != "ServiceNotFound" {
 				v.Remedy(checks.Remedy{
 					Title:   "find out why its backend is not running",
@@ -94,7 +96,7 @@ func apiServiceUnavailable(p *checks.Pass) {
 		if strings.HasSuffix(e.Message, ": 401") || strings.Contains(e.Message, "Unauthorized") {
 			v.With(condition.Code, "401")
 		}
-		v.Saw(webhooks.Extensions, "Available", e.Message, "", "").With(condition.Group, e.Group).
+		v.About(apiServiceRef(e.Name)).Saw(webhooks.Extensions, "Available", e.Message, "", "").With(condition.Group, e.Group).
 			With(condition.GroupVersion, e.GroupVersion()).Mark("service=" + e.Service.ID())
 	}
 }
@@ -103,9 +105,9 @@ func apiServiceUnavailable(p *checks.Pass) {
 func besides(group string) string {
 	switch group {
 	case "metrics.k8s.io":
-		return "; HPAs on CPU or memory and kubectl top fail"
+		return "HPAs on CPU or memory and kubectl top fail"
 	case "custom.metrics.k8s.io", "external.metrics.k8s.io":
-		return "; HPAs on its metrics fail"
+		return "HPAs on its metrics fail"
 	}
 	return ""
 }

@@ -53,9 +53,9 @@ func backendMissing(p *checks.Pass) {
 			p.Unknown(t, gap)
 			continue
 		}
-		var worst impact
+		var worst assessment
 		var bad []hook
-		var said, last string
+		var last string
 		for _, h := range c {
 			if h.Service.Name == "" {
 				continue
@@ -71,12 +71,12 @@ func backendMissing(p *checks.Pass) {
 			}
 			bad = append(bad, h)
 			if i := h.impact(); i.status > worst.status {
-				worst, said = i, c.name(h)+trouble+": "+i.words
+				worst = i.causedBy("%s", trouble).of(c, h)
 			}
 		}
 		switch {
 		case len(bad) > 0:
-			v := p.Judge(t, worst.status, "%s", said)
+			v := worst.report(p, t)
 			if !slices.ContainsFunc(bad, func(h hook) bool { return h.Closed }) {
 				v.OnlyRemedy(restoreBackend)
 			}

@@ -3,7 +3,6 @@ package webhooks
 import (
 	"cmp"
 	_ "embed"
-	"fmt"
 	"maps"
 	"path"
 	"slices"
@@ -50,6 +49,7 @@ const (
 // A denier is a policy or webhook that denied requests in the window.
 type denier struct {
 	target collectors.Target
+	ref    condition.Ref
 	key    condition.Key
 	name   string
 	denied float64
@@ -75,10 +75,10 @@ func blocksControlPlane(p *checks.Pass) {
 		for _, d := range suspects {
 			if found[d.target] == nil {
 				found[d.target] = p.Warn(d.target, "admission %s %s denies writes to %s: %.0f were rejected in the window",
-					d.key, d.name, resource, n)
+					d.key, d.name, resource, n).About(d.ref)
 			}
 			v := found[d.target].With(d.key, d.name).With(condition.Resource, resource).
-				Saw(apiserver.Requests, "rejected writes to "+resource, fmt.Sprintf("%.0f", n), fmt.Sprint(deniedAtLeast), deniedSource)
+				SawAmount(apiserver.Requests, "rejected writes to "+resource, checks.CountOf(n), checks.CountOf(deniedAtLeast), deniedSource)
 			// The counters do not say what was denied, and RBAC also responds with 403.
 			if len(suspects) > 1 || forbidden[resource] && d.denied != n {
 				v.Flag(condition.Inferred)
@@ -126,13 +126,13 @@ func deniers(p *checks.Pass, group, resource string) ([]denier, *collectors.Gap)
 	policies, policyGap, _ := addTallies(p, apiserver.PolicyDenials)
 	for _, name := range slices.Sorted(maps.Keys(policies)) {
 		t := collectors.Target{Component: collectors.Webhooks, Name: policyKind + "/" + name}
-		out = append(out, denier{t, condition.Policy, name, policies[name].Window})
+		out = append(out, denier{t, policyRef(name), condition.Policy, name, policies[name].Window})
 	}
 	calls := readCalls(p)
 	hooks, hookGap := checks.One(p, webhooks.Configured)
 	for _, x := range hooks {
 		if h := (hook{Hook: x}); h.Takes(group, resource, "CREATE", "UPDATE") {
-			out = append(out, denier{configuration{h}.target(), condition.Webhook, h.Name, calls.of(h).Denied.Window})
+			out = append(out, denier{configuration{h}.target(), configuration{h}.ref(), condition.Webhook, h.Name, calls.of(h).Denied.Window})
 		}
 	}
 	return out, cmp.Or(policyGap, hookGap)

@@ -2,7 +2,6 @@ package webhooks
 
 import (
 	_ "embed"
-	"fmt"
 	"slices"
 	"time"
 
@@ -58,25 +57,24 @@ var (
 
 func caBundleBad(p *checks.Pass) {
 	for c := range each(p) {
-		var worst checks.Status
-		var said string
+		var worst assessment
 		var bad []hook
 		for _, h := range c {
-			s, words := bundle(p, h)
-			if s.Bad() {
+			found := bundle(p, h)
+			if found.status.Bad() {
 				bad = append(bad, h)
 			}
-			if s > worst {
-				worst, said = s, c.name(h)+words
+			if found.status > worst.status {
+				worst = found.of(c, h)
 			}
 		}
-		v := p.Judge(c.target(), worst, "%s", said)
+		v := worst.report(p, c.target())
 		for _, h := range c {
-			v.Saw(webhooks.Configured, h.Name+" caBundle until", until(h), checks.Span(p.Span(bundleWarnAt)), "project default")
+			sawBundle(p, v, h)
 		}
 		if refused := slices.DeleteFunc(slices.Clone(bad), func(h hook) bool { return !bundleRejected(p, h) }); len(refused) > 0 {
 			v.OnlyRemedy(certSteps(refused, faultOf(p, refused[0]), true)...)
-		} else if worst.Bad() {
+		} else if worst.status.Bad() {
 			v.Observes(condition.Hazard).OnlyRemedy(certSteps(bad, caFault, false)...)
 		}
 		for _, h := range bad {
@@ -88,15 +86,24 @@ func caBundleBad(p *checks.Pass) {
 	}
 }
 
-func until(h hook) string {
+func sawBundle(p *checks.Pass, v *checks.Verdict, h hook) {
+	field, limit := h.Name+" caBundle until", checks.SpanOf(p.Span(bundleWarnAt))
 	if h.Bundle.Certs == 0 {
-		return "no certificate"
+		v.Saw(webhooks.Configured, field, "no certificate", limit.Text, "project default")
+		return
 	}
-	return h.Bundle.Until.UTC().Format(time.RFC3339)
+	v.Record(webhooks.Configured, checks.Measurement{
+		Field: field, Value: validity(p, h.Bundle.Until), Limit: limit, Floor: true, Source: "project default",
+	})
+}
+
+// validity is the time that a certificate has left, printed as its expiry date.
+func validity(p *checks.Pass, until time.Time) checks.Amount {
+	return checks.SpanOf(until.Sub(p.Now())).As("%s", until.UTC().Format(time.RFC3339))
 }
 
 // bundle judges what one webhook's caBundle, and what became of calls, say.
-func bundle(p *checks.Pass, h hook) (checks.Status, string) {
+func bundle(p *checks.Pass, h hook) assessment {
 	b, i := h.Bundle, h.impact()
 	if r, ok := refusedBy(p, h); ok {
 		if certificateRejected(r.Message) {
@@ -104,31 +111,34 @@ func bundle(p *checks.Pass, h hook) (checks.Status, string) {
 			if len(h.Vital()) > 0 {
 				s = checks.Critical
 			}
-			return s, fmt.Sprintf("the API server cannot call it: %s; %s not created", why(r.Message), checks.Count(r.Missing, "pod"))
+			found := assess(s, "the API server cannot call it: %s", why(r.Message))
+			found.Effect = checks.Count(r.Missing, "pod") + " not created"
+			found.addRefusal(r, true)
+			return found
 		}
 	}
 	left := b.Until.Sub(p.Now())
 	switch {
 	case b.Redacted:
-		return checks.Info, "its caBundle is redacted in the input"
+		return assess(checks.Info, "its caBundle is redacted in the input")
 	case b.Broken != "":
-		return i.status, fmt.Sprintf("invalid caBundle, %s: %s", b.Broken, i.words)
+		return i.causedBy("invalid caBundle, %s", b.Broken)
 	case b.Expired(p.Now()):
-		return i.status, fmt.Sprintf("its caBundle expired %s ago: %s", checks.Span(left), i.words)
+		return i.causedBy("its caBundle expired %s ago", checks.Span(left))
 	case b.Empty() && h.Service.Name != "":
 		// Calls fail for certain, unless the API server's host trusts the CA. Where
 		// one was seen to fail, that was the first question.
-		return checks.Info, fmt.Sprintf("its caBundle is empty, and no public CA signs for Service %s", h.Service.ID())
+		return assess(checks.Info, "its caBundle is empty, and no public CA signs for Service %s", h.Service.ID())
 	case b.Empty():
-		return checks.OK, "uses the API server's system trust store"
+		return assess(checks.OK, "uses the API server's system trust store")
 	case b.From.After(p.Now()):
-		return min(i.status, checks.Warning), fmt.Sprintf("a certificate in its caBundle is not valid for another %s", checks.Span(b.From.Sub(p.Now())))
+		return assess(min(i.status, checks.Warning), "a certificate in its caBundle is not valid for another %s", checks.Span(b.From.Sub(p.Now())))
 	case left < p.Span(bundleWarnAt):
-		return min(i.status, checks.Warning), fmt.Sprintf("its caBundle expires in %s", checks.Span(left))
+		return assess(min(i.status, checks.Warning), "its caBundle expires in %s", checks.Span(left))
 	case left < p.Span(bundleSoonAt):
-		return checks.Info, fmt.Sprintf("its caBundle expires in %s", checks.Span(left))
+		return assess(checks.Info, "its caBundle expires in %s", checks.Span(left))
 	}
-	return checks.OK, fmt.Sprintf("its caBundle is valid for %s", checks.Span(left))
+	return assess(checks.OK, "its caBundle is valid for %s", checks.Span(left))
 }
 
 // bundleRejected reports whether calls fail already, as opposed to after an expiry to come.

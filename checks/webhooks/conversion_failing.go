@@ -85,11 +85,12 @@ func conversionFailing(p *checks.Pass) {
 		var v *checks.Verdict
 		switch {
 		case n.failed > 0:
-			v = p.Critical(t, "%s of %s failed%s", checks.Count(n.failed, "conversion"), objects, because(trouble))
+			v = p.Critical(t, "%s of %s failed in the window", checks.Count(n.failed, "conversion"), objects).Note(checks.NoteReason, "%s", trouble)
 		case trouble != "" && n.failedBefore+n.done > 0:
-			v = p.Critical(t, "conversion webhook unavailable, so %s are readable only in their stored version: %s", objects, trouble)
+			v = p.Critical(t, "conversion webhook unavailable: %s", trouble).WithEffect("%s are readable only in their stored version", objects)
 		case trouble != "":
-			v = p.Warn(t, "conversion webhook unavailable, so %s are readable only in their stored version: %s; no conversion requested yet", objects, trouble)
+			v = p.Warn(t, "conversion webhook unavailable: %s", trouble).WithEffect("%s are readable only in their stored version", objects).
+				Note(checks.NoteCaveat, "no conversion requested yet")
 		case backendGap != nil && c.Service.Name != "":
 			p.Unknown(t, backendGap)
 			continue
@@ -99,11 +100,12 @@ func conversionFailing(p *checks.Pass) {
 		default:
 			v = p.OK(t, "no conversion of %s failed, of %.0f since the API servers started", objects, n.done+n.failedBefore)
 			if n.failedBefore > 0 {
-				v.Summary = fmt.Sprintf("no conversion of %s failed in the window; %.0f did before", objects, n.failedBefore)
+				v.WithCause("no conversion of %s failed in the window", objects).Note(checks.NoteTime, "%.0f failed before", n.failedBefore)
 			}
 		}
-		v.Saw(apiserver.Conversions, "failed in the window", fmt.Sprintf("%.0f", n.failed), "0", "").
-			Saw(apiserver.Conversions, "failed before", fmt.Sprintf("%.0f", n.failedBefore), "", "").
+		v.About(crdRef(c.CRDs[0])).
+			SawAmount(apiserver.Conversions, "failed in the window", checks.CountOf(n.failed), checks.CountOf(0), "").
+			SawAmount(apiserver.Conversions, "failed before", checks.CountOf(n.failedBefore), checks.NoLimit, "").
 			Saw(webhooks.Backends, c.Service.ID(), trouble, "", "")
 		groups := map[string]bool{}
 		for _, crd := range append(slices.Clone(c.CRDs), failing...) {
@@ -115,13 +117,6 @@ func conversionFailing(p *checks.Pass) {
 		}
 		v.Mark(slices.Sorted(maps.Keys(groups))...)
 	}
-}
-
-func because(trouble string) string {
-	if trouble == "" {
-		return " in the window"
-	}
-	return " in the window: " + trouble
 }
 
 // conversionsOf adds up what instances say of the definitions of one backend.

@@ -2,7 +2,6 @@ package webhooks
 
 import (
 	_ "embed"
-	"fmt"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -43,10 +42,11 @@ func crdCountHigh(p *checks.Pass) {
 	if !ok {
 		return
 	}
-	s, words := checks.OK, "%s (tested up to %d)"
+	s, words, effect := checks.OK, "%s (tested up to %d)", ""
 	if int64(d.All) > p.Whole(crdsManyAt) {
-		s, words = checks.Info, "%s, above %d: this slows discovery and costs API server memory"
+		s, words, effect = checks.Info, "%s, above %d", "so many CRDs slow discovery and cost API server memory"
 	}
-	p.Judge(webhooks.All, s, words, checks.Count(d.All, "CustomResourceDefinition"), p.Whole(crdsManyAt)).
-		Saw(webhooks.Defined, "count", fmt.Sprint(d.All), fmt.Sprint(p.Whole(crdsManyAt)), "SIG Scalability's thresholds name 500; no alert of it is published")
+	p.Judge(webhooks.All, s, words, checks.Count(d.All, "CustomResourceDefinition"), p.Whole(crdsManyAt)).WithEffect("%s", effect).
+		About(condition.Ref{Kind: condition.RefResource, Name: "customresourcedefinitions"}).
+		SawAmount(webhooks.Defined, "count", checks.CountOf(d.All), checks.CountOf(p.Whole(crdsManyAt)), "SIG Scalability's thresholds name 500; no alert of it is published")
 }

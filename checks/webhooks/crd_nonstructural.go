@@ -42,7 +42,7 @@ func crdNonstructural(p *checks.Pass) {
 		}
 		bad++
 		t := definition(x.Name)
-		p.Info(t, "its schema is not structural, so nothing is pruned or defaulted: %s", x.Nonstructural).
+		p.Info(t, "its schema is not structural").About(crdRef(x.Name)).Quoting(x.Nonstructural).WithEffect("nothing is pruned or defaulted").
 			Saw(webhooks.Defined, "NonStructuralSchema", x.Nonstructural, "", "")
 	}
 	if bad == 0 {

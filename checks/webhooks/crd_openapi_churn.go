@@ -3,7 +3,6 @@ package webhooks
 import (
 	"cmp"
 	_ "embed"
-	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -63,8 +62,9 @@ func crdOpenAPIChurn(p *checks.Pass) {
 		// Every API server counts each change.
 		if g := perInstance(by[n], len(instances)); g.Window >= churnLeast && g.Window/elapsed.Seconds() > churn {
 			bad++
-			p.Warn(definition(n), "updated %.0f times in %s; each update makes every API server rebuild its OpenAPI document", g.Window, checks.Span(elapsed)).
-				Saw(apiserver.Republished, n, fmt.Sprintf("%.0f", g.Window), fmt.Sprint(churnLeast), churnSource)
+			p.Warn(definition(n), "updated %.0f times in %s", g.Window, checks.Span(elapsed)).About(crdRef(n)).
+				WithEffect("each update makes every API server rebuild its OpenAPI document").
+				SawAmount(apiserver.Republished, n, checks.CountOf(g.Window), checks.CountOf(churnLeast), churnSource)
 		}
 	}
 	if bad == 0 {

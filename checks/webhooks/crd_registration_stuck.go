@@ -64,11 +64,12 @@ func crdRegistrationStuck(p *checks.Pass) {
 		}
 		bad++
 		t := extension(name)
-		words := "%s is established, and its group is not registered: its objects cannot be reached"
+		words := "%s is established, and its group is not registered"
 		if there {
-			words = "%s is established, and its group is registered but not available: its objects cannot be reached"
+			words = "%s is established, and its group is registered but not available"
 		}
-		v := p.Critical(t, words, d.Served[name]).Saw(webhooks.Defined, "established", d.Served[name], "", "").
+		v := p.Critical(t, words, d.Served[name]).About(apiServiceRef(name)).WithEffect("the CRD's objects cannot be reached").
+			Saw(webhooks.Defined, "established", d.Served[name], "", "").
 			With(condition.Group, name)
 		timeline.Grace{Age: p.Now().Sub(d.Newest[name]), Wait: registers}.Apply(v)
 	}

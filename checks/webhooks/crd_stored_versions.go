@@ -49,11 +49,13 @@ func crdStoredVersions(p *checks.Pass) {
 		bad++
 		t := definition(x.Name)
 		if len(x.Lost) > 0 {
-			p.Warn(t, "objects may be stored as %s, which the CRD no longer defines: they cannot be read", checks.List(x.Lost, 3)).
+			p.Warn(t, "objects may be stored as %s, which the CRD no longer defines", checks.List(x.Lost, 3)).About(crdRef(x.Name)).
+				WithEffect("such objects cannot be read").
 				Saw(webhooks.Defined, "storedVersions", strings.Join(x.Lost, ", "), "spec.versions", "Kubernetes documentation, versions of CustomResourceDefinitions")
 			continue
 		}
-		p.Info(t, "objects may still be stored as %s, which is no longer served: migrate them before removing it", checks.List(x.Unserved, 3)).
+		p.Info(t, "objects may still be stored as %s, which is no longer served", checks.List(x.Unserved, 3)).About(crdRef(x.Name)).
+			WithEffect("the version cannot be removed until its objects are migrated").
 			Saw(webhooks.Defined, "storedVersions", strings.Join(x.Unserved, ", "), "", "Kubernetes documentation, versions of CustomResourceDefinitions")
 	}
 	if bad == 0 {

@@ -1,7 +1,6 @@
 package webhooks
 
 import (
-	"cmp"
 	_ "embed"
 	"strings"
 	"time"
@@ -62,17 +61,21 @@ func crdTerminatingStuck(p *checks.Pass) {
 		t := definition(x.Name)
 		age := p.Now().Sub(x.Deleted)
 		resource, group, _ := strings.Cut(x.Name, ".")
+		var holder string
+		if x.Waits == "" {
+			holder = "its finalizers remain"
+		}
 		if n := rejectedCreates(p, group, resource); n >= retried {
-			p.Warn(t, "Terminating for %s while still in use: %s rejected in the window; %s", checks.Span(age),
-				checks.Count(n, "create request"), cmp.Or(x.Waits, "its finalizers remain")).
-				Saw(apiserver.Requests, "rejected", checks.Count(n, "request"), "", "").With(condition.Group, group)
+			p.Warn(t, "Terminating for %s while still in use", checks.Span(age)).About(crdRef(x.Name)).Quoting(x.Waits).
+				WithEffect("%s rejected in the window", checks.Count(n, "create request")).Note(checks.NoteReason, "%s", holder).
+				SawAmount(apiserver.Requests, "rejected", checks.CountOf(n).As("%s", checks.Count(n, "request")), checks.NoLimit, "").With(condition.Group, group)
 			continue
 		}
 		grace, state := timeline.Grace{Age: age, Undated: x.Undated, Wait: goesAway}, "stuck Terminating"
 		if age < goesAway {
 			state = "Terminating"
 		}
-		v := p.Warn(t, "%s for %s: %s", state, checks.Span(age), cmp.Or(x.Waits, "its finalizers remain")).
+		v := p.Warn(t, "%s for %s", state, checks.Span(age)).About(crdRef(x.Name)).Quoting(x.Waits).Note(checks.NoteReason, "%s", holder).
 			Saw(webhooks.Defined, "Terminating", x.Waits, checks.Span(goesAway), "project default").
 			With(condition.Group, group)
 		grace.Apply(v)

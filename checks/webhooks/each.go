@@ -4,6 +4,7 @@ import (
 	"iter"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/webhooks"
 )
@@ -20,6 +21,13 @@ type hook struct {
 
 // target is the configuration as a thing that is judged.
 func (c configuration) target() collectors.Target { return c[0].Target() }
+
+func (c configuration) ref() condition.Ref {
+	if c[0].Kind == webhooks.Mutating {
+		return condition.Ref{Kind: "MutatingWebhookConfiguration", Name: c[0].Config}
+	}
+	return condition.Ref{Kind: "ValidatingWebhookConfiguration", Name: c[0].Config}
+}
 
 // each yields the configurations. It reports that there are none, or that it
 // is not known whether there are.
@@ -91,4 +99,16 @@ func definition(name string) collectors.Target {
 
 func extension(name string) collectors.Target {
 	return collectors.Target{Component: collectors.Webhooks, Name: "apiservice/" + name}
+}
+
+func crdRef(name string) condition.Ref {
+	return condition.Ref{Kind: "CustomResourceDefinition", Name: name}
+}
+
+func apiServiceRef(name string) condition.Ref {
+	return condition.Ref{Kind: "APIService", Name: name}
+}
+
+func policyRef(name string) condition.Ref {
+	return condition.Ref{Kind: "ValidatingAdmissionPolicy", Name: name}
 }

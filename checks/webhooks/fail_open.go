@@ -91,11 +91,11 @@ func failOpen(p *checks.Pass) {
 		case calls.elapsed == 0 && before > 0:
 			p.Unknown(t, collectors.Gapf(collectors.Absent, "%s failed open since the API servers started; the current rate needs a second sample", checks.Count(before, "request")))
 		case passed > 0:
-			summary := fmt.Sprintf("%s bypassed the webhook in %s: calls failed (failurePolicy=Ignore)", checks.Count(passed, "request"), checks.Span(calls.elapsed))
+			bypassed := fmt.Sprintf("%s bypassed the webhook in %s: calls failed (failurePolicy=Ignore)", checks.Count(passed, "request"), checks.Span(calls.elapsed))
+			v := p.Warn(t, "%s", bypassed).About(c.ref()).SawAmount(apiserver.HookCalls, "failed open", checks.CountOf(passed), checks.CountOf(0), "")
 			if delay > 0 {
-				summary = fmt.Sprintf("the webhook hangs, and delays the requests that it matches by %s on average: %s", checks.Seconds(delay), summary)
+				v.WithCause("the webhook hangs, and delays the requests that it matches by %s on average", checks.Seconds(delay)).WithEffect("%s", bypassed)
 			}
-			v := p.Warn(t, "%s", summary).Saw(apiserver.HookCalls, "failed open", fmt.Sprintf("%.0f", passed), "0", "")
 			if len(dead) > 0 {
 				v.Remedy(repairBackend, shortenTimeout(dead))
 			}
@@ -104,7 +104,7 @@ func failOpen(p *checks.Pass) {
 			}
 		default:
 			p.OK(t, "no request failed open %s; %.0f before", calls.span(), before).
-				Saw(apiserver.HookCalls, "failed open", "0", "0", "")
+				SawAmount(apiserver.HookCalls, "failed open", checks.CountOf(0), checks.CountOf(0), "")
 		}
 	}
 }

@@ -40,8 +40,8 @@ func failingClosed(p *checks.Pass) {
 	calls := readCalls(p)
 	for c := range each(p) {
 		t := c.target()
-		var status checks.Status
-		var said, okay string
+		var worst assessment
+		var okay string
 		var bad []hook
 		closed := 0
 		for _, h := range c {
@@ -59,14 +59,14 @@ func failingClosed(p *checks.Pass) {
 				continue
 			}
 			bad = append(bad, h)
-			s, words := failing(h, calls, tr, r, refused)
-			if s > status {
-				status, said = s, c.name(h)+words
+			found := failing(h, calls, tr, r, refused)
+			if found.status > worst.status {
+				worst = found.of(c, h)
 			}
 		}
 		switch {
 		case len(bad) > 0:
-			v := p.Judge(t, status, "%s", said).OnlyRemedy(findCallErrors, showWebhook, repairBackend).OnlyRemedy(waysOut(bad, openRecipe)...)
+			v := worst.report(p, t).OnlyRemedy(findCallErrors, showWebhook, repairBackend).OnlyRemedy(waysOut(bad, openRecipe)...)
 			for _, h := range bad {
 				saw(v, calls, h, p)
 			}
@@ -82,37 +82,37 @@ func failingClosed(p *checks.Pass) {
 
 // failing judges a webhook for want of which requests are, or were last seen
 // to be, refused.
-func failing(h hook, calls calls, tr apiserver.HookTraffic, r controllers.Refusal, refused bool) (checks.Status, string) {
+func failing(h hook, calls calls, tr apiserver.HookTraffic, r controllers.Refusal, refused bool) assessment {
 	s := checks.Warning
 	if len(h.Vital()) > 0 {
 		s = checks.Critical
 	}
-	var words string
-	if n := tr.Failed.Window; n > 0 {
-		words = fmt.Sprintf("%s rejected %s: failed calling webhook (failurePolicy=Fail)", checks.Count(n, "request"), calls.span())
-	}
+	found := assess(s, "%s rejected %s: failed calling webhook (failurePolicy=Fail)", checks.Count(tr.Failed.Window, "request"), calls.span())
 	if !refused {
-		return s, words
+		return found
 	}
-	because := why(r.Message)
-	if because != "" {
-		because = " (" + because + ")"
+	found.addRefusal(r, false)
+	pods := fmt.Sprintf("%s of %s not created because the webhook call failed", checks.Count(r.Missing, "pod"), checks.Count(r.Objects, "ReplicaSet"))
+	if because := why(r.Message); because != "" {
+		pods += " (" + because + ")"
 	}
-	pods := fmt.Sprintf("%s of %s not created because the webhook call failed%s, for up to %s", checks.Count(r.Missing, "pod"), checks.Count(r.Objects, "ReplicaSet"), because, checks.Span(r.Oldest))
-	if words != "" {
-		return s, words + "; " + pods
+	if tr.Failed.Window > 0 {
+		found.Effect = pods
+		return found
 	}
+	found.Cause = pods
 	if tr.Calls.Window.Count > 0 { // it answers now: what is refused will be tried again
-		return checks.Warning, fmt.Sprintf("%s; all of %s %s succeeded", pods, checks.Count(tr.Calls.Window.Count, "call"), calls.span())
+		found.status = checks.Warning
+		found.note(checks.NoteCaveat, "all of %s %s succeeded", checks.Count(tr.Calls.Window.Count, "call"), calls.span())
 	}
-	return s, pods
+	return found
 }
 
 // saw keeps the evidence of one webhook.
 func saw(v *checks.Verdict, calls calls, h hook, p *checks.Pass) {
 	tr := calls.of(h)
-	v.Saw(apiserver.HookCalls, h.Name+" failed "+calls.span(), fmt.Sprintf("%.0f", tr.Failed.Window), "0", "").
-		Saw(apiserver.HookCalls, h.Name+" failed before", fmt.Sprintf("%.0f", tr.Failed.Lifetime-tr.Failed.Window), "", "")
+	v.SawAmount(apiserver.HookCalls, h.Name+" failed "+calls.span(), checks.CountOf(tr.Failed.Window), checks.CountOf(0), "").
+		SawAmount(apiserver.HookCalls, h.Name+" failed before", checks.CountOf(tr.Failed.Lifetime-tr.Failed.Window), checks.NoLimit, "")
 	if r, ok := refusedBy(p, h); ok {
 		v.Saw(controllers.Refused, r.Example, r.Message, "", "").Mark("refuses=pods")
 	}

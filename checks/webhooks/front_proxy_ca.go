@@ -58,21 +58,23 @@ func frontProxyCA(p *checks.Pass) {
 			refused = append(refused, e.GroupVersion())
 		}
 	}
+	ca := condition.Ref{Kind: condition.RefCertificate, Name: "front-proxy-ca"}
 	groups := checks.Count(len(es), "extension API group")
 	switch {
 	case gap != nil:
 		p.Unknown(t, gap)
 	case tr.Front.Broken != "":
-		p.Critical(t, "invalid front-proxy CA, %s: %s cannot be served", tr.Front.Broken, groups).
+		p.Critical(t, "invalid front-proxy CA, %s", tr.Front.Broken).About(ca).WithEffect("%s cannot be served", groups).
 			Observes(condition.FrontProxyUntrusted).Mark("refused=front-proxy")
 	case tr.Front.Expired(p.Now()):
-		p.Critical(t, "the front-proxy CA expired %s ago: %s cannot be served", checks.Span(tr.Front.Until.Sub(p.Now())), groups).
+		p.Critical(t, "the front-proxy CA expired %s ago", checks.Span(tr.Front.Until.Sub(p.Now()))).About(ca).WithEffect("%s cannot be served", groups).
 			Saw(inventory.Trusted, "requestheader-client-ca-file until", tr.Front.Until.UTC().String(), "", "").
 			Observes(condition.FrontProxyUntrusted).Mark("refused=front-proxy")
 	case tr.Front.Empty():
-		p.Warn(t, "no front-proxy CA is published, so extension API servers cannot authenticate proxied requests (%s)", groups)
+		p.Warn(t, "no front-proxy CA is published").About(ca).
+			WithEffect("extension API servers cannot authenticate proxied requests (%s)", groups)
 	case len(refused) == len(es):
-		p.Warn(t, "every extension API server rejects the API server with 401 Unauthorized: %s", checks.List(refused, 3)).
+		p.Warn(t, "every extension API server rejects the API server with 401 Unauthorized: %s", checks.List(refused, 3)).About(ca).
 			Saw(webhooks.Extensions, "refused", strings.Join(refused, ", "), "", "").
 			Observes(condition.FrontProxyUntrusted).Mark("refused=front-proxy")
 	default:

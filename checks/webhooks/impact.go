@@ -135,3 +135,9 @@ func certificateRejected(message string) bool {
 	class, _ := interpret.Classify(message, lastwords.CertExpired, lastwords.CertRefused)
 	return class != ""
 }
+
+// callTimedOut reports whether a call got no response in time.
+func callTimedOut(message string) bool {
+	class, _ := interpret.Classify(message, "unreachable", "timeout")
+	return class == "timeout"
+}

@@ -82,7 +82,8 @@ func interceptsCritical(p *checks.Pass) {
 		}
 		switch {
 		case len(what) > 0:
-			p.Info(t, "intercepts %s, which are rejected if the webhook is down", strings.Join(unique(what), ", ")).
+			p.Info(t, "intercepts %s", strings.Join(unique(what), ", ")).About(c.ref()).
+				WithEffect("those writes are rejected if the webhook is down").
 				Saw(webhooks.Configured, "takes in", strings.Join(unique(what), ", "), "", "good practice: name resources, leave system namespaces out")
 		case !closed:
 			p.Nothing(t, "fails open (failurePolicy=Ignore)")

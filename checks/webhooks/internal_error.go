@@ -2,7 +2,6 @@ package webhooks
 
 import (
 	_ "embed"
-	"fmt"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -43,7 +42,7 @@ func internalError(p *checks.Pass) {
 		v := func(v *checks.Verdict) {
 			for _, h := range c {
 				tr := calls.of(h)
-				v.Saw(apiserver.HookCalls, h.Name+" answers of no use", fmt.Sprintf("%.0f", tr.Internal.Window), "0", "")
+				v.SawAmount(apiserver.HookCalls, h.Name+" answers of no use", checks.CountOf(tr.Internal.Window), checks.CountOf(0), "")
 			}
 		}
 		for _, h := range c {
@@ -55,7 +54,7 @@ func internalError(p *checks.Pass) {
 		case calls.gap != nil && now == 0:
 			p.Unknown(c.target(), calls.gap)
 		case now > 0:
-			v(p.Warn(c.target(), "%s rejected %s: invalid webhook response", checks.Count(now, "request"), calls.span()))
+			v(p.Warn(c.target(), "%s rejected %s: invalid webhook response", checks.Count(now, "request"), calls.span()).About(c.ref()))
 		case calls.elapsed == 0 && before > 0:
 			p.Unknown(c.target(), collectors.Gapf(collectors.Absent, "%s rejected for invalid webhook responses since the API servers started; the current rate needs a second sample", checks.Count(before, "request")))
 		default:

@@ -2,7 +2,6 @@ package webhooks
 
 import (
 	_ "embed"
-	"fmt"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -41,9 +40,9 @@ func podSecurityDenies(p *checks.Pass) {
 		p.Unknown(webhooks.All, gap)
 	case g.Window > 0:
 		p.Info(t, "Pod Security admission denied %s in %s", checks.Count(g.Window, "request"), checks.Span(elapsed)).
-			Saw(apiserver.SecurityDenials, "denied", fmt.Sprintf("%.0f", g.Window), "", "")
+			SawAmount(apiserver.SecurityDenials, "denied", checks.CountOf(g.Window), checks.NoLimit, "")
 	default:
 		p.OK(t, "no request denied %s; %.0f before", since(elapsed), g.Lifetime-g.Window).
-			Saw(apiserver.SecurityDenials, "denied", "0", "", "")
+			SawAmount(apiserver.SecurityDenials, "denied", checks.CountOf(0), checks.NoLimit, "")
 	}
 }

@@ -50,11 +50,11 @@ func rejectionsPolicy(p *checks.Pass) {
 		case calls.elapsed == 0:
 			p.Unknown(c.target(), collectors.Gapf(collectors.Absent, "the current denial rate needs a second sample"))
 		case denied > 0:
-			p.Info(c.target(), "denied %s %s by policy", of, calls.span()).
-				Saw(apiserver.HookCalls, "denied", fmt.Sprintf("%.0f", denied), "", "")
+			p.Info(c.target(), "denied %s %s by policy", of, calls.span()).About(c.ref()).
+				SawAmount(apiserver.HookCalls, "denied", checks.CountOf(denied), checks.NoLimit, "")
 		default:
 			p.OK(c.target(), "denied %s %s", of, calls.span()).
-				Saw(apiserver.HookCalls, "denied", "0", "", "")
+				SawAmount(apiserver.HookCalls, "denied", checks.CountOf(0), checks.NoLimit, "")
 		}
 	}
 }

@@ -71,10 +71,11 @@ func selfDeadlock(p *checks.Pass) {
 		case reachGap != nil:
 			p.Unknown(t, reachGap)
 		case locked != nil:
-			v := p.Critical(t, "%sdeadlock: it intercepts pod creation in its own namespace %s, and none of its pods is ready", c.name(*locked), locked.Service.Namespace)
+			v := p.Critical(t, "%sdeadlock: it intercepts pod creation in its own namespace %s, and none of its pods is ready", c.name(*locked), locked.Service.Namespace).
+				About(c.ref())
 			saidAbout(v, *locked)
 		case latent != nil:
-			v := p.Info(t, "%sit intercepts pod creation in its own namespace %s: losing all its pods would deadlock", c.name(*latent), latent.Service.Namespace)
+			v := p.Info(t, "%sit intercepts pod creation in its own namespace %s", c.name(*latent), latent.Service.Namespace).About(c.ref()).WithEffect("losing all its pods would deadlock")
 			saidAbout(v, *latent)
 		default:
 			p.OK(t, "does not intercept its own pods")

@@ -66,8 +66,8 @@ var (
 func servingCert(p *checks.Pass) {
 	backends, backendGap := checks.One(p, webhooks.Backends)
 	for c := range each(p) {
-		worst := checks.OutOfScope
-		var said, nobody string
+		worst := assessment{status: checks.OutOfScope}
+		var nobody string
 		var unseen *collectors.Gap
 		inside := false
 		var bad, refused []hook
@@ -85,26 +85,26 @@ func servingCert(p *checks.Pass) {
 				unseen = gap
 				continue
 			}
-			s, words, no := shown(p, p.Now(), chain, h.Caller, h.impact())
-			if s.Bad() {
+			found, no := shown(p, p.Now(), chain, h.Caller, h.impact())
+			if found.status.Bad() {
 				bad = append(bad, h)
 			}
 			if no {
 				refused = append(refused, h)
 			}
-			if s > worst {
-				worst, said = s, c.name(h)+words
+			if found.status > worst.status {
+				worst = found.of(c, h)
 			}
 		}
 		switch {
 		case !inside:
 			p.Nothing(c.target(), "is called by URL at %s, which is not checked", c[0].Host)
-		case unseen != nil && !worst.Bad():
+		case unseen != nil && !worst.status.Bad():
 			p.Unknown(c.target(), unseen)
-		case worst == checks.OutOfScope:
+		case worst.status == checks.OutOfScope:
 			p.Nothing(c.target(), "no backend to read a certificate from: %s", nobody)
 		default:
-			v := p.Judge(c.target(), worst, "%s", said)
+			v := worst.report(p, c.target())
 			for _, h := range c {
 				if chain, gap := checks.Of(p, webhooks.Shown, h.Service.Door()); gap == nil {
 					sawChain(p, v, h.Name, chain)
@@ -151,8 +151,8 @@ func converters(p *checks.Pass, backends map[string]webhooks.Backend, backendGap
 			continue
 		}
 		of := checks.Count(c.Count, "CustomResourceDefinition")
-		s, words, refused := shown(p, p.Now(), chain, c.Caller, impact{checks.Critical, "objects of " + of + " cannot be converted", nil})
-		v := sawChain(p, p.Judge(t, s, "%s", words), c.Service.ID(), chain)
+		found, refused := shown(p, p.Now(), chain, c.Caller, impact{checks.Critical, "objects of " + of + " cannot be converted", nil})
+		v := sawChain(p, found.report(p, t).About(crdRef(c.CRDs[0])), c.Service.ID(), chain)
 		if refused {
 			v.Observes(condition.WebhookCertInvalid).Mark("refused=" + c.Service.ID())
 		}
@@ -163,36 +163,38 @@ func sawChain(p *checks.Pass, v *checks.Verdict, name string, chain certificates
 	leaf := chain.Leaf()
 	return v.Saw(webhooks.Shown, name+" subject", leaf.Subject, "", "").
 		Saw(webhooks.Shown, name+" issuer", leaf.Issuer, "", "").
-		Saw(webhooks.Shown, name+" notAfter", leaf.NotAfter.Format(time.RFC3339), checks.Span(p.Span(servingLateAt)), servingSource)
+		Record(webhooks.Shown, checks.Measurement{
+			Field: name + " notAfter", Value: validity(p, leaf.NotAfter), Limit: checks.SpanOf(p.Span(servingLateAt)), Floor: true, Source: servingSource,
+		})
 }
 
 // shown judges what a server shows to who is to trust it, and tells whether the
 // API server refuses it.
-func shown(p *checks.Pass, now time.Time, chain certificates.Chain, c webhooks.Caller, i impact) (s checks.Status, words string, refused bool) {
+func shown(p *checks.Pass, now time.Time, chain certificates.Chain, c webhooks.Caller, i impact) (found assessment, refused bool) {
 	leaf := chain.Leaf()
 	left := leaf.NotAfter.Sub(now)
 	switch {
 	case left < 0:
-		return i.status, fmt.Sprintf("Service %s serves a certificate that expired %s ago: %s", c.Service.ID(), checks.Span(left), i.words), true
+		return i.causedBy("Service %s serves a certificate that expired %s ago", c.Service.ID(), checks.Span(left)), true
 	case leaf.NotBefore.After(now):
-		return i.status, fmt.Sprintf("Service %s serves a certificate that is not valid for another %s: %s", c.Service.ID(), checks.Span(leaf.NotBefore.Sub(now)), i.words), true
+		return i.causedBy("Service %s serves a certificate that is not valid for another %s", c.Service.ID(), checks.Span(leaf.NotBefore.Sub(now))), true
 	}
 	if c.Bundle.Certs > 0 && !c.Bundle.Expired(now) { // what else is wrong with a bundle, webhook-cabundle-bad says
 		if err := c.Bundle.Vouches(chain, c.Service.ServerName(), now); err != nil {
-			return i.status, fmt.Sprintf("Service %s serves %s: %s", c.Service.ID(), whyNot(err, c.Service.ServerName()), i.words), true
+			return i.causedBy("Service %s serves %s", c.Service.ID(), whyNot(err, c.Service.ServerName())), true
 		}
 	}
-	words = fmt.Sprintf("Service %s serves a certificate signed by its caBundle, valid for %s", c.Service.ID(), checks.Span(left))
+	words := fmt.Sprintf("Service %s serves a certificate signed by its caBundle, valid for %s", c.Service.ID(), checks.Span(left))
 	if c.Bundle.Certs == 0 {
 		words = fmt.Sprintf("Service %s serves a certificate valid for %s", c.Service.ID(), checks.Span(left))
 	}
 	switch {
 	case left < p.Span(servingLateAt):
-		return min(i.status, checks.Warning), words, false
+		return assess(min(i.status, checks.Warning), "%s", words), false
 	case left < p.Span(servingSoonAt):
-		return checks.Info, words, false
+		return assess(checks.Info, "%s", words), false
 	}
-	return checks.OK, words, false
+	return assess(checks.OK, "%s", words), false
 }
 
 // shownFault tells which side needs repair, if a certificate is refused or expires soon.

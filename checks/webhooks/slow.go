@@ -2,7 +2,6 @@ package webhooks
 
 import (
 	_ "embed"
-	"fmt"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -11,7 +10,6 @@ import (
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/metrics"
 	"github.com/ktriage/ktriage/collectors/webhooks"
-	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
 //go:embed slow.md
@@ -77,12 +75,12 @@ func slow(p *checks.Pass) {
 	calls := readCalls(p)
 	for c := range each(p) {
 		t := c.target()
-		worst := checks.OutOfScope
-		var said string
+		worst := assessment{status: checks.OutOfScope}
 		slower := map[checks.Status][]hook{}
 		var latencies []checks.LatencyVerdict
 		for _, h := range c {
-			s, words, l := latency(p, calls, h)
+			found, l := latency(p, calls, h)
+			s := found.status
 			if s == checks.OutOfScope {
 				continue
 			}
@@ -90,21 +88,21 @@ func slow(p *checks.Pass) {
 			if s >= checks.Info {
 				slower[s] = append(slower[s], h)
 			}
-			if s > worst || worst == checks.OutOfScope {
-				worst, said = s, c.name(h)+words
+			if s > worst.status || worst.status == checks.OutOfScope {
+				worst = found.of(c, h)
 			}
 		}
 		switch {
-		case worst != checks.OutOfScope:
-			v := p.Judge(t, worst, "%s", said)
+		case worst.status != checks.OutOfScope:
+			v := worst.report(p, t)
 			for _, h := range c {
 				l := calls.of(h).Calls
 				if q, ok := l.Window.Quantile(0.99); ok {
-					v.Saw(apiserver.HookCalls, h.Name+" p99", checks.Quantile(q), checks.Seconds(p.At(slowWarnAt)), slowSource).
+					v.SawAmount(apiserver.HookCalls, h.Name+" p99", checks.SecondsOf(q.Value).As("%s", checks.Quantile(q)), checks.SecondsOf(p.At(slowWarnAt)), slowSource).
 						Measure(condition.Latency, max(q.Value, v.Numbers[string(condition.Latency)]))
 				}
 			}
-			for _, h := range slower[worst] {
+			for _, h := range slower[worst.status] {
 				addDelay(v, h, calls.of(h).Calls.Window)
 				h.marks(v, h.Vital())
 			}
@@ -132,7 +130,7 @@ func addDelay(v *checks.Verdict, h hook, calls metrics.Histogram) {
 }
 
 // latency judges one webhook. It is out of scope where nothing was seen of it.
-func latency(p *checks.Pass, calls calls, h hook) (s checks.Status, words string, v checks.LatencyVerdict) {
+func latency(p *checks.Pass, calls calls, h hook) (found assessment, v checks.LatencyVerdict) {
 	tr := calls.of(h)
 	timedOut, edge := tr.Calls.Window.Above(h.untilTimeout())
 	timedOut = min(timedOut, tr.Failed.Window+tr.Opened.Window)
@@ -140,18 +138,21 @@ func latency(p *checks.Pass, calls calls, h hook) (s checks.Status, words string
 	// most do, that is no chance, however few were seen. That requests are
 	// refused for it is webhook-failing-closed's to say.
 	if n := tr.Calls.Window.Count; timedOut > n/2 {
-		return checks.Warning, fmt.Sprintf("webhook timing out: %.0f of %s failed after more than %s %s (timeout %s)", timedOut, checks.Count(n, "call"), checks.Seconds(edge), calls.span(), checks.Seconds(h.Wait.Seconds())), v
+		found = assess(checks.Warning, "webhook timing out: %.0f of %s %s failed after more than %s (timeout %s)",
+			timedOut, checks.Count(n, "call"), calls.span(), checks.Seconds(edge), checks.Seconds(h.Wait.Seconds()))
+		found.timedOut = true
+		return found, v
 	}
-	if r, ok := refusedBy(p, h); ok {
-		if class, _ := interpret.Classify(r.Message, "unreachable", "timeout"); class == "timeout" && tr.Calls.Window.Count == 0 {
-			return checks.Warning, fmt.Sprintf("timed out after %s on pod creation for %s; %s missing for up to %s",
-				checks.Seconds(h.Wait.Seconds()), checks.Count(r.Objects, "ReplicaSet"), areMissing(r.Missing), checks.Span(r.Oldest)), v
-		}
+	if r, ok := refusedBy(p, h); ok && callTimedOut(r.Message) && tr.Calls.Window.Count == 0 {
+		found = assess(checks.Warning, "timed out after %s on pod creation for %s", checks.Seconds(h.Wait.Seconds()), checks.Count(r.Objects, "ReplicaSet"))
+		found.Effect = checks.Count(r.Missing, "pod") + " not created"
+		found.addRefusal(r, true)
+		return found, v
 	}
 	v = checks.JudgeLatency(tr.Calls, p.Limits([]checks.Limit{{At: slowWarnAt, Share: slowShare, Status: checks.Warning, Source: slowSource}})...)
 	switch {
 	case v.Status == checks.Unknown:
-		return checks.OutOfScope, "", v
+		return assessment{status: checks.OutOfScope}, v
 	case v.Basis == checks.OverLifetime && v.Status.Bad():
 		v.Status = checks.Info // it may be long over
 	case v.Status == checks.OK && tr.Calls.Window.Sum > slowInfo*tr.Calls.Window.Count:
@@ -163,12 +164,5 @@ func latency(p *checks.Pass, calls calls, h hook) (s checks.Status, words string
 	}
 	// The buckets are wide: from 2.5 s to 10 s is one, and no quantile means
 	// anything there. The average does.
-	return v.Status, fmt.Sprintf("calls take %s on average, %.0f of %.0f above %s%s", checks.Seconds(l.Sum/l.Count), v.Above, v.Count, checks.Seconds(v.Edge), since), v
-}
-
-func areMissing(n int) string {
-	if n == 1 {
-		return "1 is"
-	}
-	return fmt.Sprintf("%d are", n)
+	return assess(v.Status, "calls take %s on average, %.0f of %.0f above %s%s", checks.Seconds(l.Sum/l.Count), v.Above, v.Count, checks.Seconds(v.Edge), since), v
 }

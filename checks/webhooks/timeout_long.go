@@ -54,14 +54,15 @@ func timeoutLong(p *checks.Pass) {
 		}
 		if hot != nil {
 			p.Info(t, "%sits timeout can delay writes of %s by %s", c.name(*hot), checks.List(hot.Vital(), 3), checks.Span(hot.Wait)).
+				About(c.ref()).
 				OnlyRemedy(checks.Remedy{
 					Title: "lower timeoutSeconds to 5; slower calls will fail", Action: change([]hook{*hot}, edit.Set, "timeoutSeconds", "5"),
 					Risk: checks.Disruptive, Cost: effect.Cost{Undo: effect.Journal},
 				}).
-				Saw(webhooks.Configured, hot.Name+" timeoutSeconds", checks.Span(hot.Wait), checks.Span(p.Span(longTimeoutAt)), "project default")
+				SawAmount(webhooks.Configured, hot.Name+" timeoutSeconds", checks.SpanOf(hot.Wait), checks.SpanOf(p.Span(longTimeoutAt)), "project default")
 			continue
 		}
 		p.OK(t, "its timeout is %s", checks.Span(longest.Wait)).
-			Saw(webhooks.Configured, longest.Name+" timeoutSeconds", checks.Span(longest.Wait), checks.Span(p.Span(longTimeoutAt)), "project default")
+			SawAmount(webhooks.Configured, longest.Name+" timeoutSeconds", checks.SpanOf(longest.Wait), checks.SpanOf(p.Span(longTimeoutAt)), "project default")
 	}
 }

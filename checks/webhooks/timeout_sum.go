@@ -94,12 +94,12 @@ func timeoutSum(p *checks.Pass) {
 	for _, h := range worst.by {
 		names = append(names, fmt.Sprintf("%s %s", h.Name, checks.Span(h.Wait)))
 	}
-	words := "timeouts of webhooks on %s add up to %s; the request timeout is %s"
-	s := checks.OK
+	s, effect := checks.OK, ""
 	if worst.takes >= requestLimit {
-		s = checks.Info
-		words += ": requests can fail even with failurePolicy=Ignore"
+		s, effect = checks.Info, "requests can fail even with failurePolicy=Ignore"
 	}
-	p.Judge(webhooks.All, s, words, worst.resource, checks.Span(worst.takes), checks.Span(requestLimit)).
-		Saw(webhooks.Configured, "timeouts", strings.Join(names, ", "), checks.Span(requestLimit), "k8s.io/apiserver endpoints/handlers/rest.go requestTimeoutUpperBound")
+	p.Judge(webhooks.All, s, "timeouts of webhooks on %s add up to %s (the request timeout is %s)", worst.resource, checks.Span(worst.takes), checks.Span(requestLimit)).
+		WithEffect("%s", effect).Note(checks.NoteReason, "timeouts: %s", checks.List(names, 5)).
+		SawAmount(webhooks.Configured, "timeouts", checks.SpanOf(worst.takes).As("%s", strings.Join(names, ", ")), checks.SpanOf(requestLimit),
+			"k8s.io/apiserver endpoints/handlers/rest.go requestTimeoutUpperBound")
 }

@@ -2,7 +2,6 @@ package webhooks
 
 import (
 	_ "embed"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -71,15 +70,16 @@ func vapErrors(p *checks.Pass) {
 		}
 		switch quoted := quotedPolicyError(p, x.Name); {
 		case quoted != "" && x.Closed:
-			p.Warn(t, "cannot be evaluated: %s; %s", quoted, effect).
+			p.Warn(t, "cannot be evaluated").About(policyRef(x.Name)).Quoting(quoted).WithEffect("%s", effect).
 				Saw(controllers.Refused, "error", quoted, "", "").With(condition.Policy, x.Name).Flag(condition.Failure).Remedy(correctPolicy, skipPolicy(x))
 		case g.Window > 0 && g.Window <= maybeDenials["policy "+x.Name] && len(x.Warnings) == 0:
-			p.Info(t, "%s failed in %s; the API server counts denials and evaluation errors alike",
-				checks.Count(g.Window, "validation"), checks.Span(elapsed)).
-				Saw(apiserver.FailedValidations, "failed validations", fmt.Sprintf("%.0f", g.Window), "", "")
+			p.Info(t, "%s failed in %s", checks.Count(g.Window, "validation"), checks.Span(elapsed)).About(policyRef(x.Name)).
+				Note(checks.NoteCaveat, "the API server counts denials and evaluation errors alike").
+				SawAmount(apiserver.FailedValidations, "failed validations", checks.CountOf(g.Window), checks.NoLimit, "")
 		case g.Window > 0:
-			v := p.Warn(t, "CEL validation failed or could not be evaluated %.0f times in %s: %s", g.Window, checks.Span(elapsed), effect).
-				Saw(apiserver.PolicyErrors, "errors", fmt.Sprintf("%.0f", g.Window), "0", "").
+			v := p.Warn(t, "CEL validation failed or could not be evaluated %s in %s", checks.Times(g.Window), checks.Span(elapsed)).
+				About(policyRef(x.Name)).Quote(typeWarning(x)).WithEffect("%s", effect).
+				SawAmount(apiserver.PolicyErrors, "errors", checks.CountOf(g.Window), checks.CountOf(0), "").
 				Saw(webhooks.Policies, "type checker", strings.Join(x.Warnings, "; "), "", "").
 				With(condition.Policy, x.Name)
 			if !x.Closed {
@@ -88,21 +88,22 @@ func vapErrors(p *checks.Pass) {
 				v.Flag(condition.Failure).Remedy(correctPolicy, skipPolicy(x))
 			}
 		case len(x.Warnings) > 0:
-			p.Info(t, "type checking warns about %s: %s", checks.Count(len(x.Warnings), "expression"), effect).
+			p.Info(t, "type checking warns about %s", checks.Count(len(x.Warnings), "expression")).About(policyRef(x.Name)).
+				Quote(typeWarning(x)).WithEffect("if an expression fails, %s", effect).
 				Saw(webhooks.Policies, "type checker", strings.Join(x.Warnings, "; "), "", "")
 		case errGap != nil:
 			p.Unknown(t, errGap)
 		default:
 			p.OK(t, "evaluated without an error %s; %.0f before", since(elapsed), g.Lifetime-g.Window).
-				Saw(apiserver.PolicyErrors, "errors", "0", "0", "")
+				SawAmount(apiserver.PolicyErrors, "errors", checks.CountOf(0), checks.CountOf(0), "")
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(errs)) {
 		if g := errs[name]; !judged[name] && g.Window > maybeDenials[name] {
-			v := p.Warn(collectors.Target{Component: collectors.Webhooks, Name: name}, "CEL evaluation failed %.0f times in %s", g.Window, checks.Span(elapsed)).
-				Saw(apiserver.PolicyErrors, "errors", fmt.Sprintf("%.0f", g.Window), "0", "")
+			v := p.Warn(collectors.Target{Component: collectors.Webhooks, Name: name}, "CEL evaluation failed %s in %s", checks.Times(g.Window), checks.Span(elapsed)).
+				SawAmount(apiserver.PolicyErrors, "errors", checks.CountOf(g.Window), checks.CountOf(0), "")
 			if policy, ok := strings.CutPrefix(name, "policy "); ok {
-				v.With(condition.Policy, policy)
+				v.About(policyRef(policy)).With(condition.Policy, policy)
 			}
 		}
 	}
@@ -112,6 +113,14 @@ func vapErrors(p *checks.Pass) {
 	case len(ps) == 0:
 		p.Nothing(all, "there is no validating admission policy")
 	}
+}
+
+// typeWarning quotes the first warning of the type checker, if there is one.
+func typeWarning(x webhooks.Policy) checks.Quote {
+	if len(x.Warnings) == 0 {
+		return checks.Quote{}
+	}
+	return checks.Quote{Text: x.Warnings[0], Writer: "the type checker"}
 }
 
 func skipPolicy(x webhooks.Policy) checks.Remedy {

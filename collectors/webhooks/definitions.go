@@ -14,6 +14,7 @@ type Definition struct {
 	Name          string
 	Refused       string    // why it is not established or its names are not accepted; empty if it is and they are
 	Conflict      bool      // another CRD holds one of its names, so it is not served
+	NamesRejected bool      // Refused is the message of the condition NamesAccepted
 	Nonstructural string    // what is wrong with its schema
 	Deleted       time.Time // when its deletion began; zero if it has not
 	Waits         string    // what its deletion waits for
@@ -72,7 +73,8 @@ func (d *Definitions) add(o *objects.CustomResourceDefinition) {
 			x.Waits = said
 		}
 	}
-	x.Conflict = !established && x.Refused != ""
+	x.NamesRejected = x.Refused != ""
+	x.Conflict = !established && x.NamesRejected
 	if !established && x.Refused == "" {
 		x.Refused = "the API server has not established it"
 	}
