@@ -1,13 +1,13 @@
 package workloads
 
 import (
-	"fmt"
 	"strconv"
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/internal/reason"
+	"github.com/ktriage/ktriage/checks/internal/subject"
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/internal/model/command"
 )
@@ -24,9 +24,10 @@ func crashing(p *checks.Pass, l controllers.Loop, facts controllers.Crashes) (id
 		tail, _ := checks.Of(p, facts.Logs, a.Target())
 		why := reason.Exit(c.Container, strconv.Itoa(c.ExitCode), tail.Lines)
 		namespace, _, _ := strings.Cut(a.ID, "/")
-		v := p.Warn(a.Target(), "%s has %d of %d pods ready: container %s keeps exiting on %s (%s)%s",
-			l.Kind, a.Ready, a.Want, c.Container, checks.List(c.Nodes, 3), c.Exit(), why.Suffix()).
-			Saw(facts.Pods, "restarts of "+c.Pod, fmt.Sprint(c.Restarts), "", "").
+		v := p.Warn(a.Target(), "%d of %d pods ready: container %s keeps exiting on %s (%s)%s",
+			a.Ready, a.Want, c.Container, checks.List(c.Nodes, 3), c.Exit(), why.Suffix()).
+			About(subject.Object(l.Kind, a.ID)).
+			SawAmount(facts.Pods, "restarts of "+c.Pod, checks.CountOf(c.Restarts), checks.NoLimit, "").
 			With(condition.Owner, l.Kind+" "+a.ID).With(condition.Namespace, namespace).With(condition.Node, c.Nodes...).
 			Measure(condition.Missing, float64(a.Want-a.Ready)).Measure(condition.Blocked, float64(c.Pods))
 		why.ExplainAny(v.OnlyRemedy())

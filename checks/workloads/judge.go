@@ -2,11 +2,12 @@ package workloads
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/internal/subject"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
 )
@@ -40,8 +41,8 @@ func judge(p *checks.Pass, f *collectors.Fact[controllers.Loop], w words) {
 		switch {
 		case l.Behind >= max(1, w.least):
 			p.Warn(t, "%s %s for up to %s (%s)", checks.Count(l.Behind, l.Kind), w.lag, checks.Span(l.Oldest), l.Example).
-				Saw(f, "wait for their controller", fmt.Sprint(l.Behind), fmt.Sprint(max(1, w.least)-1), lagSource).
-				Saw(f, "oldest", checks.Span(l.Oldest), checks.Span(controllers.Patience), lagSource).
+				SawAmount(f, "wait for their controller", checks.CountOf(l.Behind), checks.CountOf(max(1, w.least)-1), lagSource).
+				SawAmount(f, "oldest", checks.SpanOf(l.Oldest), checks.SpanOf(controllers.Patience), lagSource).
 				Measure(condition.Objects, float64(l.Behind)).Number("oldest", l.Oldest.Seconds()).Mark("lag").
 				With(condition.Queue, l.Queue).
 				Observes(condition.NotReconciled)
@@ -54,8 +55,8 @@ func judge(p *checks.Pass, f *collectors.Fact[controllers.Loop], w words) {
 		case l.Queue == "" && len(l.Held)+len(explained) > 0:
 			p.Nothing(t, "blocked objects among %s are reported separately", checks.Count(l.Objects, l.Kind))
 		default:
-			p.OK(t, "none of %s %s%s", checks.Count(l.Objects, l.Kind), w.ok, note(l)).
-				Saw(f, "wait for their controller", fmt.Sprint(l.Behind), fmt.Sprint(max(1, w.least)-1), "")
+			p.OK(t, "none of %s %s", checks.Count(l.Objects, l.Kind), w.ok).Note(checks.NoteCaveat, "%s", l.Note).
+				SawAmount(f, "wait for their controller", checks.CountOf(l.Behind), checks.CountOf(max(1, w.least)-1), "")
 		}
 		held(p, f, l, w)
 	}
@@ -68,27 +69,23 @@ func held(p *checks.Pass, f *collectors.Fact[controllers.Loop], l controllers.Lo
 		if h.Bad || w.grave && h.System {
 			s = checks.Warning
 		}
-		since := ""
-		if h.Oldest > 0 {
-			since = ", for up to " + checks.Span(h.Oldest)
-		}
-		more := ""
-		if rest := len(l.Held) - most; rest > 0 && i == most-1 {
-			more = fmt.Sprintf("; %s like it", checks.Count(rest, "more reason"))
-		}
 		stuck := 0.0
 		if h.Blocks != "" {
 			stuck = rejections(p, h.Blocks, w.rejects)
 		}
 		if stuck >= retried {
 			s = checks.Warning
-			since += fmt.Sprintf("; %.0f requests to create %s got %s in the window, and none succeeded", stuck, h.Blocks, w.rejects)
 		}
-		v := p.Judge(collectors.Target{Component: collectors.Controllers, Name: h.Example}, s, "%s: %s%s%s", checks.Count(h.Count, l.Kind), h.By, since, more).
-			Saw(f, h.By, checks.Count(h.Count, l.Kind), "", cmp.Or(w.source, "project default")).
+		v := p.Judge(collectors.Target{Component: collectors.Controllers, Name: h.Example}, s, "%s", h.By).About(subject.Object(l.Kind, h.Example)).
+			SawAmount(f, h.By, checks.CountOf(h.Count).As("%s", checks.Count(h.Count, l.Kind)), checks.NoLimit, cmp.Or(w.source, "project default")).
 			Measure(condition.Objects, float64(h.Count)).Number("oldest", h.Oldest.Seconds()).
 			Measure(condition.Lasted, h.Oldest.Seconds()).With(condition.Owner, l.Kind+" "+h.Example)
+		describeExtent(v, l.Kind, h)
+		if rest := len(l.Held) - most; rest > 0 && i == most-1 {
+			v.Note(checks.NoteDetail, "not listed: objects that are held for %s", checks.Count(rest, "more reason"))
+		}
 		if stuck >= retried {
+			v.WithEffect("%.0f requests to create %s got %s in the window, and none succeeded", stuck, h.Blocks, w.rejects)
 			v.Flag(condition.Failure).Flag(condition.Inferred) // the counter has no namespace
 		}
 		if w.note != nil {
@@ -103,9 +100,18 @@ func held(p *checks.Pass, f *collectors.Fact[controllers.Loop], l controllers.Lo
 	}
 }
 
-func note(l controllers.Loop) string {
-	if l.Note == "" {
-		return ""
+// describeExtent says how many objects are held for the same reason as the subject, and for how long.
+func describeExtent(v *checks.Verdict, kind string, h controllers.Held) {
+	dated := h.Oldest >= time.Second
+	switch {
+	case h.Count > 1:
+		v.WithCause("%s (one of %s)", h.By, checks.Count(h.Count, kind))
+		if dated {
+			v.Note(checks.NoteTime, "affected for up to %s", checks.Span(h.Oldest))
+		}
+	case dated:
+		v.Note(checks.NoteTime, "1 %s affected for up to %s", kind, checks.Span(h.Oldest))
+	default:
+		v.Note(checks.NoteDetail, "1 %s affected", kind)
 	}
-	return "; " + l.Note
 }

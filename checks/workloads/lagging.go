@@ -97,19 +97,20 @@ func lagging(p *checks.Pass) {
 	}
 	switch {
 	case len(all) >= manyKinds && objects >= manyObjects:
-		v := p.Critical(t, "controllers not reconciling: objects of %d kinds have waited for up to %s: %s; %s", len(all), checks.Span(oldest), checks.List(parts, 3), leader(p)).
+		v := p.Critical(t, "controllers not reconciling: objects of %d kinds have waited for up to %s", len(all), checks.Span(oldest)).
+			Note(checks.NoteDetail, "waiting: %s", checks.List(parts, 3)).Note(checks.NoteReason, "%s", leader(p)).
 			Number("kinds", float64(len(all))).Measure(condition.Objects, float64(objects)).Number("oldest", oldest.Seconds()).Mark(marks...)
 		for _, k := range all {
-			v.Saw(k.from, k.name, fmt.Sprintf("%d for up to %s", k.behind, checks.Span(k.oldest)), "0", manySource)
+			v.SawAmount(k.from, k.name, checks.CountOf(k.behind).As("%d for up to %s", k.behind, checks.Span(k.oldest)), checks.CountOf(0), manySource)
 		}
 	case looked == 0, unseen > 0 && len(all)+unseen >= manyKinds:
 		p.Unknown(t, gap) // what was not looked at could make it many
 	case len(all) > 0:
 		p.OK(t, "few objects of %s await reconciliation: %s", checks.Count(looked, "kind"), strings.Join(parts, ", ")).
-			Saw(controllers.Work, "kinds that wait", fmt.Sprint(len(all)), fmt.Sprint(manyKinds), manySource)
+			SawAmount(controllers.Work, "kinds that wait", checks.CountOf(len(all)), checks.CountOf(manyKinds), manySource)
 	default:
 		p.OK(t, "no objects of %s await reconciliation", checks.Count(looked, "kind")).
-			Saw(controllers.Work, "kinds that wait", "0", fmt.Sprint(manyKinds), manySource)
+			SawAmount(controllers.Work, "kinds that wait", checks.CountOf(0), checks.CountOf(manyKinds), manySource)
 	}
 }
 

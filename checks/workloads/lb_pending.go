@@ -45,7 +45,7 @@ func lbPending(p *checks.Pass) {
 	for t, l := range checks.Each(p, controllers.Balancers) {
 		if len(l.Held) == 0 {
 			p.OK(t, "none of %s is waiting for a load balancer", checks.Count(l.Objects, "Service")).
-				Saw(controllers.Balancers, "waiting", "0", "", "")
+				SawAmount(controllers.Balancers, "waiting", checks.CountOf(0), checks.NoLimit, "")
 			continue
 		}
 		n := 0

@@ -39,7 +39,7 @@ func explainClaim(p *checks.Pass, v *checks.Verdict, h controllers.Held) {
 	claims, _ := checks.One(p, controllers.ComparedClaims) // without it, the finding stands alone
 	switch c := claims[h.Example]; {
 	case c.Compared:
-		v.Saw(controllers.ComparedClaims, h.Example+":", c.Why, "", "")
+		v.Saw(controllers.ComparedClaims, h.Example+":", c.Why, "", "").Note(checks.NoteReason, "%s", c.Why)
 	case c.ClassMissing && !v.Status.Bad():
 		v.Observes(condition.StorageClassMissing).With(condition.Namespace, path.Dir(h.Example)).Flag(condition.InGrace)
 	}
