@@ -90,10 +90,11 @@ func stuck(p *checks.Pass) {
 	}
 	switch {
 	case len(late) > maxReported:
-		p.Warn(all, "%s stuck Terminating; %d are listed", checks.Count(len(late), "namespace"), maxReported)
+		p.Warn(all, "%s stuck Terminating", checks.Count(len(late), "namespace")).
+			About(condition.Ref{Kind: condition.RefResource, Name: "namespaces"}).Note(checks.NoteCaveat, "%d are listed", maxReported)
 	case d.Count == 0:
 		p.OK(all, "none of %s is Terminating", checks.Count(d.All, "namespace")).
-			Saw(namespaces.Stuck, "being deleted", "0", "", "")
+			SawAmount(namespaces.Stuck, "being deleted", checks.CountOf(0), checks.NoLimit, "")
 	}
 }
 
@@ -105,8 +106,10 @@ func grace(n namespaces.Terminating, now time.Time) timeline.Grace {
 func report(p *checks.Pass, n namespaces.Terminating, g timeline.Grace) {
 	age := g.Age
 	t := collectors.Target{Component: collectors.Controllers, Name: n.Name}
-	v := p.Warn(t, "namespace Terminating for %s: %s", checks.Span(age), holds(n)).
-		Saw(namespaces.Stuck, "deleted", checks.Span(age)+" ago", checks.Span(patience[n.By]), patienceSource).
+	v := p.Warn(t, "Terminating for %s: %s", checks.Span(age), holds(n)).About(condition.Ref{Kind: "Namespace", Name: n.Name}).
+		Quote(checks.Quote{Text: n.Message, Paraphrased: len(n.Names) > 0 && n.By != namespaces.Deletion}).
+		WithEffect("the namespace cannot be used or created again").
+		SawAmount(namespaces.Stuck, "deleted", checks.SpanOf(age).As("%s ago", checks.Span(age)), checks.SpanOf(patience[n.By]), patienceSource).
 		With(condition.Namespace, n.Name).Measure(condition.Lasted, age.Seconds()).
 		Number("age", age.Seconds()).Mark("by=" + string(n.By))
 	g.Apply(v)
