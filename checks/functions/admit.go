@@ -30,8 +30,8 @@ var Admit = measure(&checks.Check{
 
 func admit(p *checks.Pass, t collectors.Target) string {
 	for _, w := range duties {
-		if how, policy := w.rejected(p); policy != "" {
-			p.Warn(t, "%s", how).With(condition.Resource, w.resource).With(condition.Policy, policy).Blames(condition.AdmissionDenied)
+		if r, ok := w.rejected(p); ok && r.policy != nil {
+			r.report(p, t, checks.Warning).Blames(condition.AdmissionDenied)
 			return ""
 		}
 	}

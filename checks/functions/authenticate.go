@@ -44,7 +44,8 @@ func authenticate(p *checks.Pass, t collectors.Target) string {
 	})
 	switch {
 	case i >= 0:
-		p.Warn(t, "the ServiceAccount token of kube-proxy on %s is rejected: %s", proxies[i].Target.Node, proxies[i].Value.Message)
+		p.Warn(t, "the ServiceAccount token of kube-proxy on %s is rejected", proxies[i].Target.Node).
+			Quote(checks.Quote{Text: proxies[i].Value.Message, Writer: string(condition.KubeProxy)})
 	case gap == nil:
 		works(p, t, "this run's credentials (%s) were accepted", a.User)
 	case gap.HTTPStatus == 401 && gap.Hop == "" && validClient(a, p):

@@ -1,7 +1,6 @@
 package functions
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -73,28 +72,48 @@ func writes(p *checks.Pass, op admissionv1.OperationType, resource string, codes
 	return window, lifetime
 }
 
-// rejected says how the writes are rejected after their authorization, and by which policy if that is known. It returns "" if they are not.
-func (d duty) rejected(p *checks.Pass) (how, policy string) {
+// A rejection is how the writes of a duty fail after their authorization.
+type rejection struct {
+	duty
+	policy *functions.Policy // nil if it is not known
+	count  float64
+}
+
+// rejected reports whether the writes are rejected, and how.
+func (d duty) rejected(p *checks.Pass) (rejection, bool) {
 	if ok, _ := writes(p, d.operation, d.resource, "2"); ok > 0 {
-		return "", ""
+		return rejection{}, false
 	}
 	window, lifetime := writes(p, d.operation, d.resource, "400", "403", "422")
 	policies, _ := checks.One(p, functions.Policies)
 	servers, _ := checks.All(p, apiserver.PolicyDenials)
 	for _, x := range policies {
 		denied := func(a collectors.Answer[apiserver.Tally]) bool { return a.Value.By[x.Name].Lifetime > 0 }
-		switch which := fmt.Sprintf("ValidatingAdmissionPolicy %s, created %s ago,", x.Name, checks.Span(x.Age)); {
+		switch {
 		case !x.Matches(functions.Write{Operation: d.operation, Group: d.group, Resource: d.resource}):
-		case x.Total:
-			return fmt.Sprintf("%s denies every %s of %s: its expression is false, and it exempts no user or namespace", which, d.operation, d.resource), x.Name
-		case !d.shared && lifetime > 0 && slices.ContainsFunc(servers, denied):
-			return fmt.Sprintf("%s denies writes to %s (%.0f rejected)", which, d.resource, lifetime), x.Name
+		case x.Total, !d.shared && lifetime > 0 && slices.ContainsFunc(servers, denied):
+			return rejection{d, &x, lifetime}, true
 		}
 	}
-	if d.shared || window < retried {
-		return "", ""
+	return rejection{d, nil, window}, !d.shared && window >= retried
+}
+
+func (r rejection) report(p *checks.Pass, t collectors.Target, s checks.Status) *checks.Verdict {
+	var v *checks.Verdict
+	switch {
+	case r.policy == nil:
+		v = p.Judge(t, s, "all %.0f writes to %s in the window were rejected by admission or validation", r.count, r.resource)
+	case r.policy.Total:
+		v = p.Judge(t, s, "ValidatingAdmissionPolicy %s denies every %s of %s", r.policy.Name, r.operation, r.resource).
+			Note(checks.NoteReason, "the policy's expression is false, and it exempts no user or namespace")
+	default:
+		v = p.Judge(t, s, "ValidatingAdmissionPolicy %s denies writes to %s (%.0f rejected)", r.policy.Name, r.resource, r.count)
 	}
-	return fmt.Sprintf("all %.0f writes to %s in the window were rejected by admission or validation", window, d.resource), ""
+	v.About(condition.Ref{Kind: condition.RefResource, Name: r.resource}).With(condition.Resource, r.resource)
+	if r.policy != nil {
+		v.With(condition.Policy, r.policy.Name).Note(checks.NoteTime, "the policy was created %s ago", checks.Span(r.policy.Age))
+	}
+	return v
 }
 
 // blocked reports the first request on a function's path that RBAC denies or admission rejects, and whether there is one.
@@ -110,8 +129,8 @@ func blocked(p *checks.Pass, t collectors.Target, failure condition.Kind, by con
 		return true
 	}
 	for _, w := range duties {
-		if how, policy := w.rejected(p); how != "" && w.failure == failure {
-			p.Judge(t, w.rejectedStatus(p, policy), "%s", how).With(condition.Resource, w.resource).With(condition.Policy, policy)
+		if r, ok := w.rejected(p); ok && w.failure == failure {
+			r.report(p, t, r.status())
 			return true
 		}
 	}
@@ -125,10 +144,9 @@ func deniedStatus(p *checks.Pass, d functions.Duty) checks.Status {
 	return failing(d.Failure != condition.ScheduleFails || bound > 0)
 }
 
-// rejectedStatus is critical if the policy denies, without exception, a write that every new pod needs.
-func (d duty) rejectedStatus(p *checks.Pass, policy string) checks.Status {
-	policies, _ := checks.One(p, functions.Policies)
-	total := slices.ContainsFunc(policies, func(x functions.Policy) bool { return x.Name == policy && x.Total })
-	everyPodNeedsIt := d.operation == create && (d.resource == "pods" || d.resource == "pods/binding")
+// status is critical if the policy denies, without exception, a write that every new pod needs.
+func (r rejection) status() checks.Status {
+	total := r.policy != nil && r.policy.Total
+	everyPodNeedsIt := r.operation == create && (r.resource == "pods" || r.resource == "pods/binding")
 	return failing(!total || !everyPodNeedsIt)
 }

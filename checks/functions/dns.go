@@ -36,6 +36,9 @@ var DNS = measure(&checks.Check{
 	},
 }, dns)
 
+// clusterDNS is the add-on as a whole: its Service, its pods and their configuration.
+var clusterDNS = condition.Ref{Kind: condition.RefProcess, Name: "cluster DNS"}
+
 var restoreDNS = checks.Remedy{Title: "restore the DNS add-on from its manifest or chart, or with the cluster's installer", Risk: checks.Disruptive}
 
 func dns(p *checks.Pass, t collectors.Target) string {
@@ -50,7 +53,7 @@ func dns(p *checks.Pass, t collectors.Target) string {
 	case byProvider != "" && len(r.Ready) == 0:
 		return byProvider
 	case r.Name == "" && a.DNSPods > 0:
-		p.Critical(t, "kube-system has %s but no DNS Service", checks.Count(a.DNSPods, "DNS pod")).Remedy(restoreDNS)
+		p.Critical(t, "kube-system has %s but no DNS Service", checks.Count(a.DNSPods, "DNS pod")).About(clusterDNS).Remedy(restoreDNS)
 	case r.Name == "":
 		return "the cluster has no DNS Service"
 	case len(r.Ready) > 0:
@@ -60,18 +63,19 @@ func dns(p *checks.Pass, t collectors.Target) string {
 	case now(p).Sub(r.Created) < settle:
 		return "the DNS Service has just been created"
 	case len(r.Unready) == 0 && a.Whole && a.DNSPods == 0 && r.Namespace == "kube-system":
-		p.Critical(t, "the DNS Service %s has no endpoints: no CoreDNS or kube-dns pod exists", r.ID()).Remedy(restoreDNS)
+		p.Critical(t, "the DNS Service %s has no endpoints: no CoreDNS or kube-dns pod exists", r.ID()).About(clusterDNS).Remedy(restoreDNS)
 	case len(r.Unready) == 0:
 		why := "no pod with an address matches its selector"
 		pod, message := waitingDNSPod(p, r)
 		if pod != "" {
-			why = "pod " + pod + " does not start: " + message
+			why = "pod " + pod + " does not start"
 		}
-		reason.Kubelet(message).ExplainAny(p.Critical(t, "the DNS Service %s has no endpoints: %s", r.ID(), why))
+		reason.Kubelet(message).ExplainAny(p.Critical(t, "the DNS Service %s has no endpoints: %s", r.ID(), why).About(clusterDNS).Quoting(message))
 	default:
-		v := p.Critical(t, "the DNS Service %s has %s, and none is ready", r.ID(), checks.Count(len(r.Unready), "endpoint"))
+		v := p.Critical(t, "the DNS Service %s has %s, and none is ready", r.ID(), checks.Count(len(r.Unready), "endpoint")).
+			About(clusterDNS)
 		if log, _ := checks.One(p, functions.DNSErrors); log.Message != "" {
-			v.Summary += "; " + r.Unready[0].Pod + " logs: " + log.Message
+			v.Quote(checks.Quote{Text: log.Message, Writer: r.Unready[0].Pod})
 			reason.Stuck(condition.Workload, []string{log.Message}).ExplainAny(v)
 		}
 	}
@@ -111,14 +115,17 @@ func resolves(p *checks.Pass, t collectors.Target, r functions.Resolver) string 
 	domain := strings.TrimSuffix(kubelet["clusterDomain"], ".")
 	switch {
 	case serviceGap == nil && service.Error != "":
-		p.Judge(t, failing(good >= 0), "%s responds to a query for %s with %s", r.IP, service.Name, service.Error)
+		p.Judge(t, failing(good >= 0), "%s responds to a query for %s with %s", r.IP, service.Name, service.Error).About(clusterDNS)
 	case wrong >= 0:
 		w := atPods[wrong]
-		p.Judge(t, failing(good >= 0), "pod %s responds to a query for %s with %s", w.Target.Name, w.Value.Name, w.Value.Error)
+		p.Judge(t, failing(good >= 0), "pod %s responds to a query for %s with %s", w.Target.Name, w.Value.Name, w.Value.Error).
+			About(clusterDNS)
 	case serviceGap.TargetFailed() && serviceGap.Kind != collectors.NoRoute && (dead || unrouted(p) || hasPath(p) && local):
-		p.Judge(t, failing(!dead && !local), "the DNS Service %s does not respond: %s", r.ID(), serviceGap.Detail).On("", from.Node)
+		p.Judge(t, failing(!dead && !local), "the DNS Service %s does not respond: %s", r.ID(), serviceGap.Detail).About(clusterDNS).On("", from.Node)
 	case found.Name != found.Denied && found.Denied == "kubernetes.default.svc."+domain:
-		p.Warn(t, "cluster DNS resolves %s, but not the same name in %s, the clusterDomain in kubelet-config", found.Name, domain)
+		p.Warn(t, "resolves %s, but not the same name in %s, the clusterDomain in kubelet-config", found.Name, domain).
+			About(clusterDNS).
+			With(condition.FlagName, "cluster-domain")
 	case blocked(p, t, condition.ClusterDNSFails, ""):
 	case serviceGap == nil:
 		works(p, t, "%s resolves %s", r.IP, service.Name).On("", from.Node)

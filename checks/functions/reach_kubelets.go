@@ -38,10 +38,16 @@ var ReachKubelets = measure(&checks.Check{
 type reach = collectors.Answer[functions.Reach]
 
 // rejections explain the statuses that the API server relays from a kubelet.
-var rejections = map[int]string{
-	401: "the kubelet does not accept the API server's credentials (--kubelet-client-certificate, --kubelet-client-key): ",
-	403: "the kubelet denies the API server's user: ",
-	405: "the kubelet's debugging handlers are disabled (enableDebuggingHandlers): ",
+var rejections = map[int]struct {
+	reason string
+	flags  []string
+}{
+	401: {
+		"the kubelet does not accept the API server's credentials (--kubelet-client-certificate, --kubelet-client-key)",
+		[]string{"kubelet-client-certificate", "kubelet-client-key"},
+	},
+	403: {"the kubelet denies the API server's user", nil},
+	405: {"the kubelet's debugging handlers are disabled (enableDebuggingHandlers)", []string{"enable-debugging-handlers"}},
 }
 
 func reachKubelets(p *checks.Pass, t collectors.Target) string {
@@ -80,12 +86,16 @@ func reachKubelets(p *checks.Pass, t collectors.Target) string {
 			at, where, program = collectors.Target{Component: collectors.APIServer, Name: server, Node: server}, "through this API server", condition.APIServer
 		}
 		if once(at) {
-			v := p.Judge(at, failing(len(good) > 0), "logs and exec fail %s: %s%s", where, rejections[b.Value.Status], b.Value.Failure).On(program, at.Node)
+			why := rejections[b.Value.Status]
+			v := p.Judge(at, failing(len(good) > 0), "logs and exec fail %s", where).On(program, at.Node).
+				Note(checks.NoteReason, "%s", why.reason).With(condition.FlagName, why.flags...)
 			if r := reason.APIServer(b.Value.Failure); r.IsCertificate() {
 				v.Blames(r.Kind)
 			}
 			if b.Value.Status == 0 {
-				v.Flag(condition.Silent)
+				v.WithCause("logs and exec fail %s: %s", where, b.Value.Failure).Flag(condition.Silent).Flag(condition.TimedOut)
+			} else {
+				v.Quoting(b.Value.Failure)
 			}
 		}
 	}

@@ -49,7 +49,7 @@ func redundancy(p *checks.Pass, t collectors.Target) (unexercised string) {
 		case ready == 1 && len(down) > 0:
 			t := collectors.Target{Component: t.Component, Name: string(role)}
 			p.Warn(t, "%s has no standby: %s has not been ready for %s", role, down[0].Pod, checks.Span(now(p).Sub(down[0].Unready))).
-				On(condition.Program(role), down[0].Node).During(down[0].Unready, time.Time{})
+				About(condition.Ref{Kind: condition.RefCluster}).On(condition.Program(role), down[0].Node).During(down[0].Unready, time.Time{})
 			judged = true
 		case ready == 0:
 			unexercised = lacking(fmt.Sprintf("no ready %s pod is seen", role), podsGap)

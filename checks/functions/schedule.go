@@ -66,7 +66,8 @@ func schedule(p *checks.Pass, t collectors.Target) string {
 	if !everyPod || !lasting || !a.Whole || autoscaler.For(p, w.ID()) != "" {
 		return fmt.Sprintf("%s has fitted on no node for %s: %s", w.ID(), checks.Span(waited), w.Key)
 	}
-	p.Critical(t, "no node takes new pods: %s; %s unschedulable for up to %s (%s)", w.Key, checks.Count(len(rejected), "pod"), checks.Span(waited), w.ID()).
+	p.Critical(t, "no node takes new pods: %s", w.Key).
+		WithEffect("%s unschedulable for up to %s (%s)", checks.Count(len(rejected), "pod"), checks.Span(waited), w.ID()).
 		During(w.Since, time.Time{}).Flag(function.NoNodeFits)
 	return ""
 }

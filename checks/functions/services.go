@@ -45,7 +45,8 @@ func services(p *checks.Pass, t collectors.Target) string {
 		p.Warn(nodeTarget(from.Node), "neither the Service kubernetes nor the DNS Service can be reached from this node: %s", gap.Detail).
 			On(condition.KubeProxy, from.Node)
 	case misrouted(p):
-		p.Warn(nodeTarget(from.Node), "the Service kubernetes cannot be reached from this node, although the DNS Service can and the API servers are ready: %s", gap.Detail).
+		p.Warn(nodeTarget(from.Node), "the Service kubernetes cannot be reached from this node: %s", gap.Detail).
+			Note(checks.NoteReason, "the DNS Service can be reached, and the API servers are ready").
 			On("", from.Node).OnlyRemedy(checks.Remedy{
 			Title: "compare its endpoints with the addresses that the API servers listen on; --advertise-address sets them", Risk: checks.ReadOnly,
 			Command: "kubectl get endpointslices -n default -l kubernetes.io/service-name=kubernetes",
@@ -86,7 +87,7 @@ func misrouted(p *checks.Pass) bool {
 // proxyFails reports the nodes whose kube-proxy does not follow the Services, and whether there are any.
 func proxyFails(p *checks.Pass, t collectors.Target) (fails bool) {
 	if lost, _ := checks.One(p, functions.ProxyInstalled); lost {
-		p.Warn(t, "kube-proxy has a ServiceAccount but no pod, and no other Service proxy is seen: changes to Services take no effect").
+		p.Warn(t, "kube-proxy has a ServiceAccount but no pod, and no other Service proxy is seen").WithEffect("changes to Services take no effect").
 			On(condition.KubeProxy, "").Flag(condition.Inferred)
 		return true
 	}
@@ -97,9 +98,11 @@ func proxyFails(p *checks.Pass, t collectors.Target) (fails bool) {
 		i := slices.IndexFunc(failing, func(x collectors.Answer[functions.Errors]) bool { return x.Target.Node == node })
 		switch {
 		case c.Waiting != "" && now(p).Sub(c.Created) > settle:
-			p.Warn(nodeTarget(node), "changes to Services take no effect here: kube-proxy is not running (%s)", c.Waiting).On(condition.KubeProxy, node)
+			p.Warn(nodeTarget(node), "kube-proxy is not running (%s)", c.Waiting).WithEffect("changes to Services take no effect here").
+				On(condition.KubeProxy, node)
 		case i >= 0:
-			p.Warn(nodeTarget(node), "changes to Services take no effect here: kube-proxy logs: %s", failing[i].Value.Message).
+			p.Warn(nodeTarget(node), "kube-proxy keeps logging errors").Quoting(failing[i].Value.Message).
+				WithEffect("changes to Services take no effect here").
 				On(condition.KubeProxy, node).Flag(condition.Inferred) // it does not log that a watch works again
 		default:
 			continue

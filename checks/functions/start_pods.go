@@ -60,12 +60,13 @@ func startPods(p *checks.Pass, t collectors.Target) string {
 	everywhere := failsOnEveryNode(p, a, stuck, failed, events)
 	for _, node := range stuck[:min(len(stuck), mostNodes)] {
 		w := longestWaiting(failed[node])
-		told, why := events[w.ID()], "its kubelet has not acknowledged it"
+		told := events[w.ID()]
+		why, message := "its kubelet has not acknowledged it", ""
 		if w.Cause == pods.Starting {
-			why = told.Reason + ": " + told.Message
+			why, message = told.Reason, told.Message
 		}
 		v := p.Judge(nodeTarget(node), failing(!everywhere), "no pod has started on this node since %s was bound to it %s ago: %s",
-			w.ID(), checks.Span(waiting.At.Sub(w.Since)), why)
+			w.ID(), checks.Span(waiting.At.Sub(w.Since)), why).Quoting(message)
 		reason.Kubelet(told.Message).Explain(v.On(condition.Kubelet, node).During(w.Since, time.Time{}))
 	}
 	var unexercised string
