@@ -86,9 +86,9 @@ func (x path) judge(p *checks.Pass, t collectors.Target, r canary.Result) {
 	unproven := slices.IndexFunc(x.proof, func(s canary.Stage) bool { return r.Step(s).Outcome != canary.Done })
 	var v *checks.Verdict
 	if s, ok := first(steps, canary.Failed); ok {
-		v = blame(p.Critical(t, "probe: %s failed: %s", s.Stage, s.Detail), s)
+		v = blame(p.Critical(t, "probe: %s failed", s.Stage).Quoting(s.Detail), s)
 	} else if s, ok := first(steps, canary.Flaky); ok {
-		v = blame(p.Warn(t, "probe: %s failed in part: %s", s.Stage, s.Detail), s)
+		v = blame(p.Warn(t, "probe: %s failed in part", s.Stage).Quoting(s.Detail), s)
 	} else if unproven >= 0 {
 		v = p.Nothing(t, "probe: %s", strings.TrimPrefix(times(done)+"; "+omitted(r.Step(x.proof[unproven])), "; "))
 	} else if least := fastest(done); x.timed && len(done) > 1 && least >= slowWrite.Seconds() { // one alone may have met an election
@@ -97,7 +97,8 @@ func (x path) judge(p *checks.Pass, t collectors.Target, r canary.Result) {
 		v = p.OK(t, "probe: %s", times(done)).During(done[0].Start, done[len(done)-1].End())
 	}
 	if x.onNode && r.Node != "" {
-		v.On(condition.Kubelet, r.Node).Saw(canary.Probe, "node", r.Node, "", "").Saw(canary.Probe, "image", r.Image, "", "")
+		v.About(condition.Ref{Kind: "Node", Name: r.Node, Node: r.Node}).On(condition.Kubelet, r.Node).
+			Saw(canary.Probe, "node", r.Node, "", "").Saw(canary.Probe, "image", r.Image, "", "")
 	}
 	show(v, steps)
 }
@@ -120,7 +121,7 @@ func admit(p *checks.Pass, t collectors.Target, r canary.Result) {
 	for _, s := range r.Steps {
 		switch by, _ := controllers.Classify(s.Detail); {
 		case s.Outcome == canary.Failed && by == controllers.ByWebhookCall:
-			blame(p.Critical(t, "probe: a webhook fails at the stage %s: %s", s.Stage, s.Detail), s)
+			blame(p.Critical(t, "probe: a webhook fails at the stage %s", s.Stage).Quoting(s.Detail), s)
 			return
 		case denied == nil && (s.Outcome == canary.Refused || s.Outcome == canary.Failed && canary.Refuses(s.Detail)):
 			denied = &s
@@ -171,9 +172,9 @@ func show(v *checks.Verdict, steps []canary.Step) {
 	for _, s := range steps {
 		switch s.Outcome {
 		case canary.Done:
-			v.Saw(canary.Probe, string(s.Stage), checks.Seconds(s.Seconds), "", "")
+			v.SawAmount(canary.Probe, string(s.Stage), checks.SecondsOf(s.Seconds), checks.NoLimit, "")
 		case canary.Failed, canary.Flaky:
-			v.Saw(canary.Probe, string(s.Stage), "failed after "+checks.Seconds(s.Seconds), "", "")
+			v.SawAmount(canary.Probe, string(s.Stage), checks.SecondsOf(s.Seconds).As("failed after %s", checks.Seconds(s.Seconds)), checks.NoLimit, "")
 		default:
 			v.Saw(canary.Probe, string(s.Stage), "not exercised: "+s.Detail, "", "")
 		}
