@@ -53,7 +53,8 @@ func startPods(p *checks.Pass, t collectors.Target) string {
 		if age >= settle || (age >= sharedSettle && first.Cause == pods.Starting && independentFailures(failed[node], events)) {
 			stuck = append(stuck, node)
 		}
-		if age >= inFlight && !a.Started.At.After(first.Since) {
+		starts := slices.Collect(maps.Values(comparableStarts(a, first, events)))
+		if age >= inFlight && !slices.ContainsFunc(starts, first.Since.Before) {
 			newer = append(newer, first)
 		}
 	}
@@ -65,15 +66,16 @@ func startPods(p *checks.Pass, t collectors.Target) string {
 		if w.Cause == pods.Starting {
 			why, message = told.Reason, told.Message
 		}
-		v := p.Judge(nodeTarget(node), failing(!everywhere), "no pod has started on this node since %s was bound to it %s ago: %s",
-			w.ID(), checks.Span(waiting.At.Sub(w.Since)), why).Quoting(message)
+		v := p.Judge(nodeTarget(node), failing(!everywhere), "%s has started on this node since %s was bound to it %s ago: %s",
+			noPodSince(w, a.StartedOn[node]), w.ID(), checks.Span(waiting.At.Sub(w.Since)), why).Quoting(message)
 		reason.Kubelet(told.Message).Explain(v.On(condition.Kubelet, node).During(w.Since, time.Time{}))
 	}
 	var unexercised string
 	switch {
 	case len(newer) > 0:
 		w := longestWaiting(newer)
-		unexercised = fmt.Sprintf("no pod has started since %s was bound to %s %s ago", w.ID(), w.Node, checks.Span(waiting.At.Sub(w.Since)))
+		unexercised = fmt.Sprintf("%s has started since %s was bound to %s %s ago",
+			noPodSince(w, a.Started.At), w.ID(), w.Node, checks.Span(waiting.At.Sub(w.Since)))
 	case !everywhere:
 		unexercised = lately(p, t, a.Started, gap, "started")
 	}
@@ -83,11 +85,29 @@ func startPods(p *checks.Pass, t collectors.Target) string {
 	return unexercised
 }
 
+// comparableStarts returns when each node last started a pod that needed what w waits for.
+// The sandbox of a hostNetwork pod needs no CNI plugin, so it says nothing about those of other pods.
+func comparableStarts(a functions.Activity, w pods.Waiter, events map[string]pods.Told) map[string]time.Time {
+	if w.Cause == pods.Starting && isSandboxFailure(events[w.ID()]) {
+		return a.NetworkedOn
+	}
+	return a.StartedOn
+}
+
+// noPodSince names the pods of which none has started since w was bound, given the last start of any pod.
+func noPodSince(w pods.Waiter, lastStart time.Time) string {
+	if lastStart.After(w.Since) {
+		return "no pod without hostNetwork"
+	}
+	return "no pod"
+}
+
 // failedStarts lists by node the pods that were bound after its last start, and wait for something that every pod needs.
 func failedStarts(a functions.Activity, waiting pods.Waiters, events map[string]pods.Told) map[string][]pods.Waiter {
 	failed := map[string][]pods.Waiter{}
 	for _, w := range waiting.Pods {
-		started, seen := a.StartedOn[w.Node]
+		started := comparableStarts(a, w, events)[w.Node]
+		_, seen := a.StartedOn[w.Node]
 		inSight := seen || slices.Contains(a.Nodes, w.Node)
 		heldByNode := w.Cause == pods.NotStarted || (w.Cause == pods.Starting && everyPodsFault(events[w.ID()]))
 		if inSight && heldByNode && !w.Deleting && !started.After(w.Since) {
@@ -113,7 +133,7 @@ func failsOnEveryNode(p *checks.Pass, a functions.Activity, stuck []string, fail
 		attempts = append(attempts, failed[node]...)
 	}
 	first := longestWaiting(attempts)
-	for node, started := range a.StartedOn {
+	for node, started := range comparableStarts(a, first, events) {
 		if started.After(first.Since) && !reserved(node) && !slices.Contains(stuck, node) {
 			return false
 		}
@@ -130,7 +150,11 @@ func independentFailures(all []pods.Waiter, events map[string]pods.Told) bool {
 
 // everyPodsFault reports whether an Event is about what all pods need, unlike an image or a volume of their own.
 func everyPodsFault(e pods.Told) bool {
-	return e.Reason == "FailedCreatePodSandBox" || e.Reason == "NetworkNotReady" || e.Reason == "FailedMount" && strings.Contains(e.Message, `"kube-api-access-`)
+	return isSandboxFailure(e) || (e.Reason == "FailedMount" && strings.Contains(e.Message, `"kube-api-access-`))
+}
+
+func isSandboxFailure(e pods.Told) bool {
+	return e.Reason == "FailedCreatePodSandBox" || e.Reason == "NetworkNotReady"
 }
 
 func nodeTarget(name string) collectors.Target {

@@ -82,6 +82,8 @@ func (c Container) logPath(query string) string {
 type Activity struct {
 	Created, Scheduled, Started Latest // by a controller, by the default scheduler, by a kubelet
 	StartedOn                   map[string]time.Time
+	// NetworkedOn is StartedOn without the hostNetwork pods, which start without the CNI plugin.
+	NetworkedOn map[string]time.Time
 
 	Nodes   []string             // the sample
 	Running map[string]Container // one on each of those nodes
@@ -122,7 +124,8 @@ var Pods = &collectors.Fact[Activity]{
 		nodes, gap := sample.One(s)
 		a := Activity{
 			Nodes: nodes, Whole: cluster.TooMany(s) == nil,
-			StartedOn: map[string]time.Time{}, Running: map[string]Container{}, Proxies: map[string]Container{},
+			StartedOn: map[string]time.Time{}, NetworkedOn: map[string]time.Time{},
+			Running: map[string]Container{}, Proxies: map[string]Container{},
 		}
 		return collectors.Folder[Activity]{
 			Add: func(_ int, o objects.Object) { a.addWork(o.(*corev1.Pod)); a.addSystem(o.(*corev1.Pod)) },
@@ -159,6 +162,9 @@ func (a *Activity) addWork(p *corev1.Pod) {
 		}
 		if a.Started.note(at, p); at.After(a.StartedOn[p.Spec.NodeName]) {
 			a.StartedOn[strings.Clone(p.Spec.NodeName)] = at
+		}
+		if !p.Spec.HostNetwork && at.After(a.NetworkedOn[p.Spec.NodeName]) {
+			a.NetworkedOn[strings.Clone(p.Spec.NodeName)] = at
 		}
 	}
 }
