@@ -65,7 +65,7 @@ func (b Backend) Trouble(s Service) string {
 	case b.Ready > 0:
 		return ""
 	case b.NotReady > 0:
-		return "Service " + s.ID() + " has no ready endpoint, and " + itoa(int32(b.NotReady)) + " that are not"
+		return "Service " + s.ID() + " has no ready endpoint (" + itoa(int32(b.NotReady)) + " not ready)"
 	}
 	return "Service " + s.ID() + " has no endpoints"
 }
