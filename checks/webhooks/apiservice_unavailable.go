@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/webhooks"
 	"github.com/ktriage/ktriage/internal/model/timeline"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
 //go:embed apiservice_unavailable.md
@@ -67,14 +68,15 @@ func apiServiceUnavailable(p *checks.Pass) {
 		t := extension(e.Name)
 		age := p.Now().Sub(e.Since)
 		var v *checks.Verdict
-		switch why := reason.APIServer(e.Message); {
+		switch {
 		case !e.Known:
 			p.Unknown(t, collectors.Gapf(collectors.Absent, "it has no Available condition yet"))
 			continue
 		case e.Available:
 			v = p.OK(t, "Service %s serves %s", e.Service.ID(), e.GroupVersion())
-		case why.IsCertificate(): // waiting does not resolve it
-			v = p.Warn(t, "%s", why.Text).WithEffect("%s", besides(e.Group)).
+		case reason.APIServer(e.Message).IsCertificate(): // waiting does not resolve it
+			why, _ := interpret.Message(interpret.APIServer, e.Message)
+			v = p.Warn(t, "%s", why.Diagnosis).Quoting(why.Quote).WithEffect("%s", besides(e.Group)).
 				Blames(condition.WebhookCertInvalid).OnlyRemedy(APIServiceCert.Remedies...)
 		default:
 			cause := e.Reason
