@@ -257,6 +257,7 @@ func (g *grouper) judge(x *Group, w pods.Waiter) bool {
 		x.Turn = Unschedulable
 		x.near = g.candidates(v, p)
 		x.Cause, x.key = because(v, x.near)
+		x.Obstacles = x.Cause
 		x.Reasons = kinds(v)
 	default:
 		x.Verdict = nil

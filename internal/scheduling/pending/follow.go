@@ -144,6 +144,9 @@ func newBlocker(where string, r interpret.Result, evidence string) *Blocker {
 	return &Blocker{Where: where, Diagnosis: r.Diagnosis, Check: r.Entry.Check.ID, result: r, evidence: evidence}
 }
 
+// Message returns the error that the blocker's diagnosis rests on.
+func (b *Blocker) Message() string { return b.result.Quote }
+
 // Condition returns the most specific condition that the blocker's message names.
 func (b *Blocker) Condition() condition.Kind {
 	kind, blames := b.result.Condition()

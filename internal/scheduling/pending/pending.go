@@ -110,6 +110,8 @@ type Group struct {
 	Said    string `json:"said,omitempty"`
 	SaidAgo Span   `json:"saidAgoSeconds,omitempty"`
 
+	// Obstacles is the part of Cause that the model found: what rules out the nodes.
+	Obstacles string `json:"-"`
 	// Reasons are the kinds of what is in the way, for those that judge groups.
 	Reasons []pods.Kind `json:"-"`
 	// By and Refuser are who does not let the pods be created.

@@ -59,7 +59,9 @@ var hitches = map[string]hitch{
 // A stall is why a kubelet does not start a pod.
 type stall struct {
 	hitch
-	lacks lack
+	lacks     lack
+	diagnosis string
+	message   string // the kubelet's
 }
 
 // A lack is what a container needs and does not find.
@@ -137,8 +139,12 @@ func (g *grouper) starting(x *Group, w pods.Waiter) {
 	case l != lack{}:
 		x.key, words = l.in(w.Namespace), words+": "+l.in(w.Namespace)
 	}
+	x.stall.diagnosis, x.stall.message = words, cmp.Or(w.Waiting, event.Message)
 	x.Cause = "bound to " + w.Node + ": " + words
 }
+
+// Stall returns why the kubelet does not start the example, without its [Blocker], and the kubelet's message.
+func (g Group) Stall() (diagnosis, message string) { return g.stall.diagnosis, g.stall.message }
 
 // Failing reports whether the group's kubelets meet an error, as opposed to being at work.
 func (g Group) Failing() bool { return g.stall.grace > 0 }
