@@ -61,7 +61,7 @@ var reclaimAddress = checks.Remedy{
 }
 
 // An addressUse lists what is configured with one IP address.
-type addressUse struct{ roles, flags []string }
+type addressUse struct{ roles, flags, labels []string }
 
 func addressMissing(p *checks.Pass) {
 	n, ok := inNodeNetwork(p)
@@ -72,7 +72,7 @@ func addressMissing(p *checks.Pass) {
 	foreign := func(ip string) bool { return net.ParseIP(ip) != nil && !n.IsLocal(ip) }
 	add := func(ip string, r host.Role, flag string) {
 		u := missing[ip]
-		missing[ip] = addressUse{append(u.roles, string(r)), append(u.flags, fmt.Sprintf("%s --%s", r, flag))}
+		missing[ip] = addressUse{append(u.roles, string(r)), append(u.flags, flag), append(u.labels, fmt.Sprintf("%s --%s", r, flag))}
 	}
 	for _, r := range host.Components {
 		for _, l := range graph.Listens(&n, r) {
@@ -99,8 +99,8 @@ func addressMissing(p *checks.Pass) {
 	own = slices.Compact(own)
 	for _, ip := range slices.Sorted(maps.Keys(missing)) {
 		u := missing[ip]
-		v := p.Judge(self(p), status, "IP address %s is not on any interface (the node has %s), but is used by %s",
-			ip, cmp.Or(checks.List(own, 3), "only loopback"), checks.List(u.flags, 3)).
+		v := p.Judge(self(p), status, "IP address %s is not on any interface (the node has %s)", ip, cmp.Or(checks.List(own, 3), "only loopback")).
+			Note(checks.NoteReason, "the address is used by %s", checks.List(u.labels, 3)).With(condition.FlagName, u.flags...).
 			Saw(host.Nodes, "addresses", checks.List(own, 8), "", "").
 			With(condition.Role, u.roles...).With(condition.Address, ip)
 		// An address that only one component has may be a typo, or that of a machine which is down.

@@ -43,6 +43,6 @@ func backupContention(p *checks.Pass) {
 		p.OK(t, "no process but etcd writes more than %s/s to its disk", checks.Bytes(muchBytes)).Saw(host.Loads, "writers", "", "", "")
 		return
 	}
-	p.Info(t, "heavy writes may share etcd's disk: %s", io.busiest).
+	p.Info(t, "heavy writes may share etcd's disk: %s", io.busiest).About(onNode(p, condition.RefDevice, io.device)).
 		Saw(host.Loads, "writes most", io.busiest, checks.Bytes(muchBytes)+"/s", "project default")
 }

@@ -58,9 +58,9 @@ func captured(p *checks.Pass) {
 			if off < 0 {
 				off, way = -off, "behind"
 			}
-			span := checks.Span(time.Duration(off * float64(time.Second)).Round(time.Second))
+			span := checks.SpanOf(time.Duration(off * float64(time.Second)).Round(time.Second))
 			p.Warn(t, "clock is %s %s those of the other machines", span, way).
-				Saw(host.Visits, "offset", span, checks.Span(apartWarn), "the default --leader-elect-renew-deadline")
+				SawAmount(host.Visits, "offset", span, checks.SpanOf(apartWarn), "the default --leader-elect-renew-deadline")
 		default:
 			p.OK(t, "captured").Thin = true // an offset that is unknown counts as none, so it rules nothing out
 		}

@@ -38,14 +38,14 @@ func clock(p *checks.Pass) {
 		switch {
 		case c.Synced && off > offsetWarn:
 			p.Warn(t, "clock offset is %s", checks.Seconds(off.Seconds())).
-				Saw(host.Loads, "offset", checks.Seconds(off.Seconds()), checks.Seconds(offsetWarn.Seconds()),
+				SawAmount(host.Loads, "offset", checks.SecondsOf(off.Seconds()), checks.SecondsOf(offsetWarn.Seconds()),
 					"node-mixin NodeClockSkewDetected")
 		case !c.Synced:
-			p.Info(t, "clock is not synchronised by NTP; its offset is unknown").
+			p.Info(t, "clock is not synchronised by NTP").Note(checks.NoteCaveat, "the clock's offset is unknown").
 				Saw(host.Loads, "synced", "false", "true", "node-mixin NodeClockNotSynchronising")
 		default:
 			p.OK(t, "clock is synchronised to within %s", checks.Seconds(c.MaxError.Seconds())).
-				Saw(host.Loads, "offset", checks.Seconds(off.Seconds()), checks.Seconds(offsetWarn.Seconds()),
+				SawAmount(host.Loads, "offset", checks.SecondsOf(off.Seconds()), checks.SecondsOf(offsetWarn.Seconds()),
 					"node-mixin NodeClockSkewDetected")
 		}
 	})

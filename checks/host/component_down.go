@@ -51,6 +51,14 @@ func exited(p *checks.Pass, c host.Container) string {
 	return fmt.Sprintf("exited %s ago with %s", checks.Span(p.Now().Sub(c.Finished)), code)
 }
 
+// exitRole makes a container's exit code the reason if its log gives none.
+func exitRole(why reason.Reason) checks.NoteRole {
+	if why.Diagnosis == "" {
+		return checks.NoteReason
+	}
+	return checks.NoteDetail
+}
+
 // running lists the parts that run.
 func running(n host.Node) []string {
 	var out []string
@@ -95,8 +103,9 @@ func reportRunning(p *checks.Pass, n host.Node, r host.Role) {
 	if tail.Last.IsZero() || tail.Last.Sub(last.Finished) <= interpret.ExitWindow { // or else the log is of a later run
 		why = reason.Exit(r, fmt.Sprint(last.Exit), tail.Lines)
 	}
-	v := why.Explain(p.Warn(t, "%s has restarted %s (%s)%s", r, checks.Times(last.Attempt+1), exited(p, last), why.Suffix())).
-		Saw(host.Containers, "attempt", fmt.Sprint(last.Attempt+1), "", "the kubelet resets its back-off after 10m").
+	v := why.Describe(p.Warn(t, "restarted %s", checks.Times(last.Attempt+1)))
+	why.Explain(v).Note(exitRole(why), "%s", exited(p, last)).
+		SawAmount(host.Containers, "attempt", checks.CountOf(last.Attempt+1), checks.NoLimit, "the kubelet resets its back-off after 10m").
 		Observes(condition.ProcessRestarting).With(condition.Role, string(r)).
 		With(condition.ExitCode, fmt.Sprint(last.Exit))
 	timeline.Date(v, restarts(p, n, r, last).History())
@@ -134,16 +143,15 @@ func reportDown(p *checks.Pass, n host.Node, r host.Role) {
 		last, ended = host.Container{}, false
 	}
 	why := downReason(r, ends, last)
-	status, detail := checks.Critical, ""
-	if ended && why.Kind != condition.ImageUnavailable {
-		detail = fmt.Sprintf(" (%s, %s)", exited(p, last), checks.Count(last.Attempt+1, "start"))
-	}
-	if n.Service != nil && r == n.Service.Role && !r.Whole() && len(n.Of(host.APIServer)) > 0 {
-		status, detail = checks.Warning, "; "+checks.List(running(n), 4)+" keep running unsupervised"
+	v := why.Describe(p.Critical(roleTarget(p, r), "not running"))
+	supervises := n.Service != nil && r == n.Service.Role && !r.Whole()
+	if supervises && len(n.Of(host.APIServer)) > 0 {
+		v.WithEffect("%s keep running unsupervised", checks.List(running(n), 4)).Status = checks.Warning
+	} else if ended && why.Kind != condition.ImageUnavailable {
+		v.Note(exitRole(why), "%s, %s", exited(p, last), checks.Count(last.Attempt+1, "start"))
 	}
 	manifest, _ := n.Planned(r)
-	v := why.Explain(p.Judge(roleTarget(p, r), status, "%s is not running%s%s", r, why.Suffix(), detail)).
-		Saw(host.Nodes, "manifest", manifest, "", "").Mark(roleMarks(n, r)...)
+	why.Explain(v).Saw(host.Nodes, "manifest", manifest, "", "").Mark(roleMarks(n, r)...)
 	if why.Kind == condition.ImageUnavailable {
 		v.OnlyRemedy(reason.ImageRemedies...)
 	}

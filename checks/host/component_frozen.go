@@ -40,7 +40,7 @@ func componentFrozen(p *checks.Pass) {
 			seen = true
 			t := roleTarget(p, r)
 			if x.State == "T" || x.State == "t" {
-				p.Critical(t, "%s (PID %d) is stopped by SIGSTOP or a debugger", r, x.PID).
+				p.Critical(t, "PID %d is stopped by SIGSTOP or a debugger", x.PID).
 					Saw(host.Nodes, "state", x.State, "", "proc(5)").Mark(roleMarks(n, r)...).
 					With(pidKey, fmt.Sprint(x.PID))
 				continue

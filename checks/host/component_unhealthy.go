@@ -52,7 +52,7 @@ func componentUnhealthy(p *checks.Pass) {
 		case bad >= 0:
 			reportUnhealthy(p, n, own[bad])
 		case slices.ContainsFunc(own, func(e host.Endpoint) bool { return rejectsProbe(n, e) }):
-			reason.AnonymousOff(p.Critical(t, "%s answers its health checks with HTTP 401", r).Mark(roleMarks(n, r)...).With(urlKey, own[0].URL))
+			reason.AnonymousOff(p.Critical(t, "answers its health checks with HTTP 401").Mark(roleMarks(n, r)...).With(urlKey, own[0].URL))
 		case len(own) > 0:
 			v := p.OK(t, "%s returned %d", own[0].URL, own[0].Status).
 				Saw(host.Health, "status", fmt.Sprint(own[0].Status), "200", "").Mark(roleMarks(n, r)...)
@@ -81,7 +81,7 @@ func rejectsProbe(n host.Node, e host.Endpoint) bool {
 func reportUnhealthy(p *checks.Pass, n host.Node, e host.Endpoint) {
 	r, t := e.Role, roleTarget(p, e.Role)
 	if len(n.Of(r)) == 0 && e.Failed == "" {
-		p.Warn(t, "no %s process is visible, but %s returned %s", r, e.URL, response(e)).
+		p.Warn(t, "no %s process is visible, but %s returned %s", r, e.URL, outcome(e)).Quote(answer(e)).
 			Saw(host.Health, "status", response(e), "200", "").Mark(roleMarks(n, r)...).With(urlKey, e.URL)
 		return
 	}
@@ -92,7 +92,7 @@ func reportUnhealthy(p *checks.Pass, n host.Node, e host.Endpoint) {
 		tail, _ := ends.Of(r)
 		why = reason.Stuck(r, tail.Lines)
 	}
-	v := p.Critical(t, "%s health check %s failed (%s)%s", r, e.URL, response(e), why.Suffix()).
+	v := why.Describe(p.Critical(t, "health check %s failed (%s)", e.URL, outcome(e)).Quote(answer(e))).
 		Saw(host.Health, "answer", response(e), "200", "").Mark(roleMarks(n, r)...).With(urlKey, e.URL)
 	if e.Silent {
 		v.Flag(condition.Silent)
@@ -106,12 +106,33 @@ func reportUnhealthy(p *checks.Pass, n host.Node, e host.Endpoint) {
 	}
 }
 
-// response describes a failed health check.
-func response(e host.Endpoint) string {
-	return cmp.Or(e.Failed, fmt.Sprintf("HTTP %d, %s", e.Status, failing(e.Body)))
+// outcome says how a health check failed, without the text of its error or body.
+func outcome(e host.Endpoint) string {
+	switch names := failing(e.Body); {
+	case e.Refused || e.Silent:
+		return cmp.Or(e.Failed, "no response")
+	case e.Failed != "":
+		return "no response"
+	case names != "":
+		return fmt.Sprintf("HTTP %d, %s", e.Status, names)
+	}
+	return fmt.Sprintf("HTTP %d", e.Status)
 }
 
-// failing lists the checks that a verbose answer marks as failed.
+// answer quotes the error or the body of a failed health check, unless its outcome says all.
+func answer(e host.Endpoint) checks.Quote {
+	if e.Refused || e.Silent || failing(e.Body) != "" {
+		return checks.Quote{}
+	}
+	return reason.Verbatim(cmp.Or(e.Failed, e.Body))
+}
+
+// response is the evidence of a failed health check.
+func response(e host.Endpoint) string {
+	return cmp.Or(e.Failed, fmt.Sprintf("HTTP %d, %s", e.Status, cmp.Or(failing(e.Body), oneLine(e.Body))))
+}
+
+// failing lists the checks that a verbose answer marks as failed, or returns "".
 func failing(body string) string {
 	var out []string
 	for line := range strings.Lines(body) {
@@ -121,7 +142,7 @@ func failing(body string) string {
 		}
 	}
 	if len(out) == 0 {
-		return oneLine(body)
+		return ""
 	}
 	return "failing: " + checks.List(out, 5)
 }

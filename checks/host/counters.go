@@ -36,8 +36,8 @@ func used(p *checks.Pass, t collectors.Target, what string, x *host.Filled, warn
 	}
 	share := float64(x.Used) / float64(x.Limit)
 	st, limit := checks.Level(share, warn, critical)
-	p.Judge(t, st, "%d of %d %s (%s)", x.Used, x.Limit, what, checks.Percent(share)).
-		Saw(host.Loads, "used", checks.Percent(share), checks.Percent(limit), source)
+	p.Judge(t, st, "%d of %d %s (%s) are in use", x.Used, x.Limit, what, checks.Percent(share)).
+		SawAmount(host.Loads, "used", checks.RatioOf(share), checks.RatioOf(limit), source)
 }
 
 // shares judges a share of the processors' time in the window.

@@ -51,16 +51,16 @@ func cpuBusy(p *checks.Pass) {
 				}
 			}
 		}
-		words := ""
+		harm := ""
 		switch {
 		case per > loadWarn && late > lateWarn:
-			st, words = checks.Warning, fmt.Sprintf("; %s waits %s per second in the run queue", who, checks.Seconds(late))
+			st, harm = checks.Warning, fmt.Sprintf("%s waits %s per second in the run queue", who, checks.Seconds(late))
 		case per > loadWarn:
-			st, words = checks.Info, "; the control plane is not starved"
+			st, harm = checks.Info, "the control plane is not starved"
 		}
-		v := p.Judge(t, st, "load average %.1f, %.1f, %.1f on %s (%.1f per CPU)%s",
-			a.One, a.Five, a.Fifteen, checks.Count(n, "CPU"), per, words).
-			Saw(host.Loads, "load15", fmt.Sprintf("%.1f", per), fmt.Sprint(loadWarn),
+		v := p.Judge(t, st, "load average %.1f, %.1f, %.1f on %s (%.1f per CPU)",
+			a.One, a.Five, a.Fifteen, checks.Count(n, "CPU"), per).WithEffect("%s", harm).
+			SawAmount(host.Loads, "load15", checks.CountOf(per).As("%.1f", per), checks.CountOf(loadWarn),
 				"node-mixin NodeSystemSaturation").Number("load", per)
 		if a.Fifteen >= settledLoad*max(a.One, a.Five) {
 			v.Flag(condition.Chronic)

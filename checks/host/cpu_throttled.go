@@ -94,21 +94,21 @@ func cpuThrottled(p *checks.Pass) {
 			}
 			switch {
 			case !limited:
-				p.OK(t, "no CPU limit").Saw(host.Loads, "throttled", "0", "", "")
+				p.OK(t, "no CPU limit").SawAmount(host.Loads, "throttled", checks.RatioOf(0).As("0"), checks.NoLimit, "")
 			case worst > throttledInfo:
 				st := checks.Info
 				if worst > throttledWarn {
 					st = checks.Warning
 				}
-				p.Judge(t, st, "%s is CPU-throttled in %s of CFS periods by %s",
-					r, checks.Percent(worst), cpuLimitOf(whose, s.Last.Quotas[whose].Cores)).
-					Saw(host.Loads, "throttled", checks.Percent(worst), checks.Percent(throttledInfo),
+				p.Judge(t, st, "CPU-throttled in %s of CFS periods by %s",
+					checks.Percent(worst), cpuLimitOf(whose, s.Last.Quotas[whose].Cores)).
+					SawAmount(host.Loads, "throttled", checks.RatioOf(worst), checks.RatioOf(throttledInfo),
 						"kubernetes-mixin CPUThrottlingHigh").
 					Saw(host.Loads, "group", whose, "", "").With(condition.Role, string(r)).
 					Measure(condition.Mean, worst*cfsPeriod/2)
 			default:
 				p.OK(t, "CPU-throttled in %s of CFS periods over %s", checks.Percent(worst), checks.Seconds(s.Seconds())).
-					Saw(host.Loads, "throttled", fmt.Sprint(checks.Percent(worst)), checks.Percent(throttledInfo),
+					SawAmount(host.Loads, "throttled", checks.RatioOf(worst), checks.RatioOf(throttledInfo),
 						"kubernetes-mixin CPUThrottlingHigh")
 			}
 			break

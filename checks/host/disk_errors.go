@@ -2,7 +2,6 @@ package host
 
 import (
 	_ "embed"
-	"fmt"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -48,10 +47,10 @@ func diskErrors(p *checks.Pass) {
 		for _, e := range k.DiskErrors {
 			history.Episodes = append(history.Episodes, timeline.Episode{First: e.First, Last: e.Last})
 		}
-		v := p.Warn(t, "disk or file system error in the kernel log: %s", k.Disk[len(k.Disk)-1]).
-			Saw(host.Kernels, "disk", fmt.Sprint(len(k.Disk)), "0", "the kernel's log")
+		v := p.Warn(t, "disk or file system error in the kernel log").Quoting(k.Disk[len(k.Disk)-1]).
+			SawAmount(host.Kernels, "disk", checks.CountOf(len(k.Disk)), checks.CountOf(0), "the kernel's log")
 		timeline.Date(v, history)
 	default:
-		p.OK(t, "no disk errors in the kernel log").Saw(host.Kernels, "disk", "0", "0", "")
+		p.OK(t, "no disk errors in the kernel log").SawAmount(host.Kernels, "disk", checks.CountOf(0), checks.CountOf(0), "")
 	}
 }

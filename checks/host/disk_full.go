@@ -75,15 +75,18 @@ func diskFull(p *checks.Pass) {
 		switch {
 		case d.What == host.DataPlace && 0 < d.Free && d.Free < spaceOfLog:
 			s, limit, short, source = checks.Critical, spaceOfLog/float64(d.Size),
-				": too little for etcd's WAL, which preallocates 64 MB segments", "etcd's wal.SegmentSizeBytes"
+				"the free space is too little for etcd's WAL, which preallocates 64 MB segments", "etcd's wal.SegmentSizeBytes"
 		case d.Free == 0 || left < spaceCritical && d.Free < spacePlenty:
 			s, limit = checks.Critical, spaceCritical
 		case left < warn && d.Free < spacePlenty:
 			s = checks.Warning
 		}
-		v := p.Judge(t, s, "%s (%s, %s) has %s of %s free (%s)%s",
-			d.Mount, d.What, d.Type, checks.Bytes(int64(d.Free)), checks.Bytes(int64(d.Size)), checks.Percent(left), short).
-			SawFloor(host.Storage, "free", checks.Percent(left), checks.Percent(limit), source).
+		v := p.Judge(t, s, "%s (%s, %s) has %s of %s free (%s)",
+			d.Mount, d.What, d.Type, checks.Bytes(int64(d.Free)), checks.Bytes(int64(d.Size)), checks.Percent(left)).
+			WithEffect("%s", short).About(onNode(p, condition.RefHost, "")).
+			Record(host.Storage, checks.Measurement{
+				Field: "free", Value: checks.RatioOf(left), Limit: checks.RatioOf(limit), Floor: true, Source: source,
+			}).
 			Mark(f.marks...).With(fileKey, d.Mount).With(condition.Role, users(d)...)
 		if s.Bad() && slices.Contains(journalMounts, d.Mount) {
 			v.OnlyRemedy(slices.Concat(diskFullRemedies, []checks.Remedy{vacuumJournal})...)

@@ -2,7 +2,6 @@ package host
 
 import (
 	_ "embed"
-	"fmt"
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
@@ -64,9 +63,9 @@ func otherDisks(p *checks.Pass) {
 		if u.Ops >= fewOps && u.Await > awaitWarn {
 			st = checks.Info
 		}
-		p.Judge(placeNamed(p, x.Device), st, "%s; used for %s",
-			u.line(), checks.List(append([]string{x.What}, u.shared...), 4)).
-			Saw(host.Loads, "await", checks.Seconds(u.Await), "", "")
+		v := p.Judge(placeNamed(p, x.Device), st, "await %s", checks.Seconds(u.Await)).About(onNode(p, condition.RefDevice, u.device))
+		u.noteTraffic(v).Note(checks.NoteDetail, "used for %s", checks.List(append([]string{x.What}, u.shared...), 4)).
+			SawAmount(host.Loads, "await", checks.SecondsOf(u.Await), checks.NoLimit, "")
 	}
 }
 
@@ -75,29 +74,22 @@ func etcdLatency(p *checks.Pass) {
 	if !ok {
 		return
 	}
-	faults := io.faults()
+	disk := onNode(p, condition.RefDevice, io.device)
 	if io.Ops < fewOps {
-		if faults != "" {
-			faults = "; " + faults
-		}
-		p.OK(t, "%s (%s): too few requests in %s to measure latency (%.0f)%s",
-			io.name, io.kind, checks.Seconds(io.seconds), io.Ops, faults).
-			Saw(host.Loads, "requests", fmt.Sprintf("%.0f", io.Ops), "", "")
+		v := p.OK(t, "too few requests to %s (%s) to measure latency: %.0f in %s", io.name, io.kind, io.Ops, checks.Seconds(io.seconds))
+		io.noteFaults(v).About(disk).SawAmount(host.Loads, "requests", checks.CountOf(io.Ops), checks.NoLimit, "")
 		return
 	}
-	s := checks.OK
+	s, diagnosis := checks.OK, "latency is normal"
 	switch {
 	case io.Await > awaitWarn && io.isBurst():
-		s, faults = checks.Info, "short I/O burst"
+		s, diagnosis = checks.Info, "short I/O burst"
 	case io.Await > awaitWarn:
-		s = checks.Warning
-	case faults == "":
-		faults = "latency is normal"
-	default:
-		faults = "latency is normal; " + faults
+		s, diagnosis = checks.Warning, "slow disk"
 	}
-	v := p.Judge(t, s, "%s: %s", faults, io.line()).
-		Saw(host.Loads, "await", checks.Seconds(io.Await), checks.Seconds(awaitWarn),
+	v := p.Judge(t, s, "%s: await %s under etcd's data (threshold %s)", diagnosis, checks.Seconds(io.Await), checks.Seconds(awaitWarn)).About(disk)
+	io.noteTraffic(io.noteFaults(v)).
+		SawAmount(host.Loads, "await", checks.SecondsOf(io.Await), checks.SecondsOf(awaitWarn),
 			"etcd hardware guide: 10 ms for fdatasync")
 	v.Number("await", io.Await)
 	if io.busiest != "" {

@@ -2,7 +2,6 @@ package host
 
 import (
 	_ "embed"
-	"fmt"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -43,8 +42,9 @@ func diskSaturated(p *checks.Pass) {
 	} else if io.Queue > queueWarn {
 		s = checks.Warning
 	}
-	p.Judge(t, s, "%s: average I/O queue length %.1f, %s utilised over %s",
-		io.name, io.Queue, checks.Percent(io.Busy), checks.Seconds(io.seconds)).
-		Saw(host.Loads, "queue", fmt.Sprintf("%.1f", io.Queue), fmt.Sprint(queueWarn),
+	p.Judge(t, s, "average I/O queue length %.1f, %s utilised over %s",
+		io.Queue, checks.Percent(io.Busy), checks.Seconds(io.seconds)).
+		About(onNode(p, condition.RefDevice, io.device)).Note(checks.NoteDetail, "%s holds etcd's data", io.name).
+		SawAmount(host.Loads, "queue", checks.CountOf(io.Queue).As("%.1f", io.Queue), checks.CountOf(queueWarn),
 			"node-mixin NodeDiskIOSaturation").Number("queue", io.Queue)
 }

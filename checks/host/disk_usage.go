@@ -1,7 +1,6 @@
 package host
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -13,7 +12,8 @@ import (
 // usage is what a disk did in the window.
 type usage struct {
 	host.DiskUse
-	name, kind string
+	device     string
+	name, kind string // the name includes the disks under the device
 	seconds    float64
 	shared     []string // what else is on it
 	busiest    string
@@ -62,7 +62,7 @@ func diskOf(x host.Place, d host.Disks, s host.Span) (usage, *collectors.Gap) {
 	if len(x.Disks) > 0 {
 		name += " on " + checks.List(x.Disks, 3)
 	}
-	u := usage{DiskUse: use, name: name, seconds: s.Seconds(), kind: "unknown type",
+	u := usage{DiskUse: use, device: x.Device, name: name, seconds: s.Seconds(), kind: "unknown type",
 		free: float64(x.Free) / float64(max(x.Size, 1))}
 	if x.Rotating != nil {
 		u.kind = "SSD"
@@ -95,26 +95,21 @@ func (u usage) isBurst() bool {
 	return u.Busy < mostlyIdle && u.Queue > deepQueue*u.Busy
 }
 
-// faults are what a disk under etcd should not be.
-func (u usage) faults() string {
-	var out []string
-	if u.Ops >= fewOps && u.Await > awaitWarn && !u.isBurst() {
-		out = append(out, "slow disk")
-	}
+// noteFaults adds what a disk under etcd should not be.
+func (u usage) noteFaults(v *checks.Verdict) *checks.Verdict {
 	if len(u.shared) > 0 {
-		out = append(out, "shared with "+checks.List(u.shared, 3))
+		v.Note(checks.NoteReason, "the disk is shared with %s", checks.List(u.shared, 3))
 	}
 	if u.free < spaceWarn {
-		out = append(out, "nearly full ("+checks.Percent(u.free)+" free)")
+		v.Note(checks.NoteReason, "the disk is nearly full (%s free)", checks.Percent(u.free))
 	}
-	return strings.Join(out, "; ")
+	return v
 }
 
-// line is the disk as iostat -x shows it.
-func (u usage) line() string {
-	return fmt.Sprintf("%s (%s): %.0f r/s, %.0f w/s, %s/s read, %s/s written, "+
-		"await %s, queue %.1f, %s utilised over %s", u.name, u.kind, u.Reads, u.Writes,
-		checks.Bytes(int64(u.ReadRate)), checks.Bytes(int64(u.WriteRate)), checks.Seconds(u.Await), u.Queue,
+// noteTraffic adds the disk's load as iostat -x shows it.
+func (u usage) noteTraffic(v *checks.Verdict) *checks.Verdict {
+	return v.Note(checks.NoteDetail, "%s (%s): %.0f r/s, %.0f w/s, %s/s read, %s/s written, queue %.1f, %s utilised over %s",
+		u.name, u.kind, u.Reads, u.Writes, checks.Bytes(int64(u.ReadRate)), checks.Bytes(int64(u.WriteRate)), u.Queue,
 		checks.Percent(u.Busy), checks.Seconds(u.seconds))
 }
 

@@ -49,6 +49,7 @@ func editUnfinished(p *checks.Pass) {
 			cost.Restarts = "this node's " + program
 		}
 		p.Warn(placeNamed(p, program), "edit %s of %s is unfinished: ktriage fix ended while %s it", e.ID, e.Target, e.Stage).
+			About(onNode(p, condition.RefHost, "")).
 			With(condition.Role, program).
 			OnlyRemedy(checks.Remedy{
 				Title: "restore the previous content and end the edit", Action: &edit.Undo{ID: e.ID}, Unless: unless,

@@ -52,7 +52,7 @@ func TestTheRunningManifestIsKept(t *testing.T) {
 	}{
 		"the copy has the shorter name": {[]host.Manifest{old, real}, "/data", "running etcd.yaml; the files differ in --data-dir", []string{decide + "etcd.old"}},
 		"the copy runs":                 {[]host.Manifest{old, real}, "/data/old", "running etcd.old", []string{decide + "etcd.yaml"}},
-		"nothing runs":                  {[]host.Manifest{old, real}, "", "only one of them", []string{discard}},
+		"nothing runs":                  {[]host.Manifest{old, real}, "", "only one of the files", []string{discard}},
 		"equal files":                   {[]host.Manifest{file("e.yaml", 2, "/data", "/a"), real}, "", "the same", []string{fix + "e.yaml"}},
 		"only the hostPath differs":     {[]host.Manifest{file("etcd.old", 1, "/data", "/b"), real}, "/data", "differ in the volumes", []string{discard}},
 		"another field differs":         {[]host.Manifest{file("etcd.old", 1, "/data", "/a"), real}, "/data", "pod spec", []string{discard}},

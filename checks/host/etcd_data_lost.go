@@ -72,7 +72,8 @@ func etcdDataLost(p *checks.Pass) {
 	t := roleTarget(p, host.Etcd)
 	m, _ := n.Manifest(host.Etcd)
 	if dir, _ := m.Flag("data-dir"); path.IsAbs(dir) && len(m.MountPaths) > 0 && m.Unmounted(dir) {
-		v := p.Critical(t, "etcd starts with an empty database: no volumeMount in %s covers --data-dir=%s", m.Path, dir).
+		v := p.Critical(t, "starts with an empty database: no volumeMount in %s covers --data-dir=%s", m.Path, dir).
+			With(condition.FlagName, "data-dir").With(condition.Path, dir).
 			Saw(host.Nodes, "mounts", checks.List(m.MountPaths, 5), "", "").
 			With(condition.Role, string(host.Etcd)).With(manifestKey, m.Path).
 			OnlyRemedy(checks.Remedy{
@@ -111,8 +112,8 @@ func etcdDataLost(p *checks.Pass) {
 	case len(peers) > 0 || n.Flag(host.Etcd, "initial-cluster-state", "") == "existing":
 		p.Nothing(t, "this member replicates its data from its peers")
 	case data.Initialized.After(data.Bootstrapped):
-		p.Critical(t, "data loss: etcd started with an empty database in %s %s ago, on a node that was set up %s ago",
-			data.Path, checks.Span(p.Now().Sub(data.Initialized)), checks.Span(p.Now().Sub(data.Bootstrapped))).
+		p.Critical(t, "data loss: etcd started with an empty database in %s %s ago", data.Path, checks.Span(p.Now().Sub(data.Initialized))).
+			Note(checks.NoteDetail, "the node was set up %s ago", checks.Span(p.Now().Sub(data.Bootstrapped))).With(condition.Path, data.Path).
 			Saw(host.Storage, "member directory created", data.Initialized.Format(time.RFC3339), "", "").
 			Saw(host.Storage, "kubelet.conf written", data.Bootstrapped.Format(time.RFC3339), "", "").
 			With(condition.Role, string(host.Etcd))
@@ -133,12 +134,13 @@ func wouldStartEmpty(n host.Node, disks host.Disks) bool {
 }
 
 func reportMissingData(p *checks.Pass, m host.Manifest, data *host.EtcdData) {
-	next := "its manifest lists no other member, so starting it would create an empty cluster"
+	definition := "manifest"
 	if m.Path == "" {
-		next = "its unit lists no other member, so starting it would create an empty cluster"
+		definition = "unit"
 	}
-	v := p.Critical(roleTarget(p, host.Etcd), "etcd's data is missing from %s on a node that was set up %s ago; %s",
-		data.Path, checks.Span(p.Now().Sub(data.Bootstrapped)), next).
+	v := p.Critical(roleTarget(p, host.Etcd), "data is missing from %s on a node that was set up %s ago",
+		data.Path, checks.Span(p.Now().Sub(data.Bootstrapped))).With(condition.Path, data.Path).
+		WithEffect("etcd's %s lists no other member, so starting it would create an empty cluster", definition).
 		Saw(host.Storage, "kubelet.conf written", data.Bootstrapped.Format(time.RFC3339), "", "").
 		With(condition.Role, string(host.Etcd)).With(manifestKey, m.Path).Flag(condition.StartsEmpty).OnlyRemedy(findData)
 	recovery := bringData

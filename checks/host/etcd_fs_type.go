@@ -55,22 +55,24 @@ func etcdFSType(p *checks.Pass) {
 		return
 	}
 	x, ok := d.Data()
+	directory := onNode(p, condition.RefFile, x.Path)
 	switch {
 	case !ok:
 		noData(p, t, d)
 	case x.ReadOnly:
-		p.Critical(t, "etcd's data directory is on a read-only file system (%s)", x.Mount).Flag(condition.Failure).
+		p.Critical(t, "etcd's data directory is on a read-only file system (%s)", x.Mount).About(directory).Flag(condition.Failure).
 			Saw(host.Storage, "readOnly", "true", "false", "etcd writes its WAL on every change").
 			Observes(condition.DiskFailing).With(fileKey, x.Mount).Remedy(remount...)
 	case slices.Contains(networkFS, x.Type):
-		p.Warn(t, "etcd's data directory is on a network file system (%s at %s)", x.Type, x.Mount).
+		p.Warn(t, "etcd's data directory is on a network file system (%s at %s)", x.Type, x.Mount).About(directory).
 			Saw(host.Storage, "type", x.Type, "", "etcd hardware guide").Observes(condition.DiskRemote)
 	case x.Type == "overlay":
-		p.Warn(t, "etcd's data directory is on a container's overlay file system and is lost with the container").
+		p.Warn(t, "etcd's data directory is on a container's overlay file system").About(directory).
+			WithEffect("the data is lost with the container").
 			Saw(host.Storage, "type", x.Type, "", "etcd hardware guide")
 	case x.Rotating != nil && *x.Rotating:
 		// Virtual disks and RAID controllers report this for SSDs too. Only measured latency is a fault.
-		p.Info(t, "etcd's disk %s reports rotational=1: an HDD, or a virtual disk of any speed", x.Device).
+		p.Info(t, "etcd's disk %s reports rotational=1: an HDD, or a virtual disk of any speed", x.Device).About(directory).
 			Saw(host.Storage, "rotating", "true", "false", "etcd hardware guide")
 	default:
 		what := x.Type

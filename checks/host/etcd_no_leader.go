@@ -87,10 +87,9 @@ func etcdNoLeader(p *checks.Pass) {
 		case e.Status == 0:
 			p.Unknown(t, collectors.Gapf(collectors.Unreachable, "%s: %s", e.URL, e.Failed)).On(condition.Etcd, "")
 		case e.Status != 200 && strings.Contains(strings.ToUpper(e.Body), "NO LEADER"):
-			words, lost := others(p)
-			v := p.Critical(t, "etcd is running but has no leader%s", words).
+			v := p.Critical(t, "running but has no leader").
 				Saw(host.Health, "answer", oneLine(e.Body), "", "etcd's /health").With(condition.Role, string(host.Etcd))
-			if lost {
+			if describePeers(p, v) {
 				v.Blames(condition.QuorumLost)
 				peers, _ := checks.One(p, host.Peers)
 				onlyUnstarted := true
@@ -115,12 +114,11 @@ func etcdNoLeader(p *checks.Pass) {
 	p.Nothing(t, "etcd has no plain HTTP URL in --listen-metrics-urls")
 }
 
-// others tells which of the other members cannot be reached, and whether they
-// are so many that there can be no leader.
-func others(p *checks.Pass) (words string, lost bool) {
+// describePeers adds which of the other members cannot be reached. It reports whether they are so many that there can be no leader.
+func describePeers(p *checks.Pass, v *checks.Verdict) (lost bool) {
 	ps, gap := checks.One(p, host.Peers)
 	if gap != nil || len(ps) == 0 {
-		return "", false
+		return false
 	}
 	var away []string
 	for _, x := range ps {
@@ -130,14 +128,16 @@ func others(p *checks.Pass) (words string, lost bool) {
 	}
 	all := len(ps) + 1
 	most := all/2 + 1
-	switch there := all - len(away); {
-	case len(away) == 0:
-		return ", although all peers accept connections", false
-	case there >= most:
-		return fmt.Sprintf(", although %d of %d members accept connections; unreachable: %s",
-			there, all, checks.List(away, 4)), false
-	default:
-		return fmt.Sprintf(": quorum needs %d of %d members, only %d reachable; unreachable: %s",
-			most, all, there, checks.List(away, 4)), true
+	if len(away) == 0 {
+		v.Note(checks.NoteDetail, "all peers accept connections")
+		return false
 	}
+	there := all - len(away)
+	if there >= most {
+		v.Note(checks.NoteDetail, "%d of %d members accept connections", there, all)
+	} else {
+		v.WithCause("%s: quorum needs %d of %d members, only %d reachable", v.Cause, most, all, there)
+	}
+	v.Note(checks.NoteReason, "unreachable: %s", checks.List(away, 4))
+	return there < most
 }

@@ -1,7 +1,6 @@
 package host
 
 import (
-	"cmp"
 	_ "embed"
 	"path"
 	"slices"
@@ -49,12 +48,13 @@ func fileMissing(p *checks.Pass) {
 		p.Nothing(self(p), "no flag names a file")
 	}
 	for r, edges := range byRole {
-		e := worstFile(edges)
+		e, others := worstFile(edges)
 		e.Partial = r == host.Kubelet
 		v := judge(p, roleTarget(p, r), e)
 		if v == nil {
 			continue
 		}
+		noteOtherFiles(v, others)
 		m, _ := g.Node.Manifest(r)
 		v.Saw(host.Named, "missing", e.File.Path, "", "").With(condition.Role, string(r)).With(condition.MissingFile, e.File.Path).With(manifestKey, m.Path)
 		for _, other := range edges {
@@ -76,20 +76,34 @@ func fileMissing(p *checks.Pass) {
 	}
 }
 
-// worstFile returns the edge that decides the verdict on a program, with the faults of all that are as bad.
-func worstFile(edges []*graph.Edge) *graph.Edge {
-	worst := &graph.Edge{State: graph.Resolves, Detail: "found " + checks.Count(len(edges), "file") + " named in its flags"}
-	var paths, faults []string
+// worstFile returns the edge that decides the verdict on a program, and those of other files that are as bad.
+func worstFile(edges []*graph.Edge) (worst *graph.Edge, others []*graph.Edge) {
+	worst = &graph.Edge{State: graph.Resolves, Detail: "found " + checks.Count(len(edges), "file") + " named in its flags"}
+	var paths []string
 	for _, e := range edges {
 		if e.State != graph.Resolves && (!worst.Broken() || worst.Stale != nil && e.Broken() && e.Stale == nil) {
-			worst, paths, faults = e, nil, nil
+			worst, paths, others = e, []string{e.File.Path}, nil
 		}
 		if e.Broken() && (e.Stale == nil) == (worst.Stale == nil) && !slices.Contains(paths, e.File.Path) {
-			paths, faults = append(paths, e.File.Path), append(faults, e.Detail)
+			paths, others = append(paths, e.File.Path), append(others, e)
 		}
 	}
-	worst.Detail = cmp.Or(checks.List(faults, 3), worst.Detail)
-	return worst
+	return worst, others
+}
+
+// noteOtherFiles adds the first few of a program's other broken files, and counts the rest.
+func noteOtherFiles(v *checks.Verdict, others []*graph.Edge) {
+	const most = 2
+	for i, e := range others {
+		markSettings(v, e)
+		if i < most {
+			v.Note(checks.NoteReason, "%s", e.Detail)
+			noteReasons(v, e)
+		}
+	}
+	if len(others) > most {
+		v.Note(checks.NoteDetail, "%s cannot be used either", checks.Count(len(others)-most, "more file"))
+	}
 }
 
 // recreate returns the remedy for a lost file of kubeadm's, if it is one.

@@ -1,6 +1,7 @@
 package host
 
 import (
+	"cmp"
 	_ "embed"
 	"slices"
 	"strings"
@@ -75,9 +76,13 @@ func flagRefused(p *checks.Pass) {
 			continue
 		}
 		m, _ := n.Manifest(r)
-		v := p.Critical(t, "%s rejects its flags: %s", r, strings.TrimPrefix(oneLine(line), "Error: ")).
+		why := reason.Exit(r, "", []string{line})
+		if why.Kind != condition.ConfigInvalid {
+			why.Diagnosis = ""
+		}
+		v := p.Critical(t, "cannot start: %s", cmp.Or(why.Diagnosis, "it rejects its flags")).Quote(reason.Verbatim(strings.TrimPrefix(line, "Error: "))).
 			Saw(host.Ends, "log", tail.Path, "", "").With(condition.Role, string(r)).With(manifestKey, m.Path).
-			With(reason.Exit(r, "", []string{line}).Setting())
+			With(why.Setting())
 		if isUnit {
 			offerUnitSteps(p, v, unit, systemd.Exited)
 		}

@@ -52,7 +52,7 @@ func flagsDiffer(p *checks.Pass) {
 			continue
 		}
 		any = true
-		diff, redacted := differ(m.Args, ps[0].Args)
+		diff, names, redacted := differ(m.Args, ps[0].Args)
 		if len(diff) == 0 && len(redacted) > 0 {
 			p.OK(roleTarget(p, r), "running flags match the manifest; not compared, as redacted: %s", checks.List(redacted, 3))
 			continue
@@ -62,15 +62,16 @@ func flagsDiffer(p *checks.Pass) {
 			continue
 		}
 		p.Warn(roleTarget(p, r), "running flags differ from %s: %s", m.Path, checks.List(diff, 3)).
-			Saw(host.Nodes, "flags", checks.List(diff, 6), "", "").With(condition.Role, string(r))
+			Saw(host.Nodes, "flags", checks.List(diff, 6), "", "").With(condition.Role, string(r)).
+			With(condition.FlagName, names...).With(condition.Path, m.Path)
 	}
 	if !any {
 		p.Nothing(self(p), "no static pod is running")
 	}
 }
 
-// differ lists the flags in which two command lines differ, and those that cannot be compared.
-func differ(want, got []string) (out, redacted []string) {
+// differ describes and names the flags in which two command lines differ, and lists those that cannot be compared.
+func differ(want, got []string) (out, names, redacted []string) {
 	want, got = redact.Args(want), redact.Args(got) // an older capture has the values of secret flags
 	a, b := cmdline.Values(want), cmdline.Values(got)
 	for name, v := range a {
@@ -80,19 +81,20 @@ func differ(want, got []string) (out, redacted []string) {
 		w, ok := b[name]
 		switch result := provenance.Compare(provenance.OfSetting(v), provenance.OfSetting(w)); {
 		case !ok:
-			out = append(out, fmt.Sprintf("--%s=%s is not set", name, v))
+			out, names = append(out, fmt.Sprintf("--%s=%s is not set", name, v)), append(names, name)
 		case result == provenance.Undecided:
 			redacted = append(redacted, "--"+name)
 		case result == provenance.Different:
-			out = append(out, fmt.Sprintf("--%s is %s, not %s", name, w, v))
+			out, names = append(out, fmt.Sprintf("--%s is %s, not %s", name, w, v)), append(names, name)
 		}
 	}
 	for name, w := range b {
 		if _, ok := a[name]; !ok {
-			out = append(out, fmt.Sprintf("--%s=%s is not in the manifest", name, w))
+			out, names = append(out, fmt.Sprintf("--%s=%s is not in the manifest", name, w)), append(names, name)
 		}
 	}
 	slices.Sort(out)
 	slices.Sort(redacted)
-	return out, redacted
+	slices.Sort(names)
+	return out, names, redacted
 }

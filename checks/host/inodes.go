@@ -56,9 +56,10 @@ func inodes(p *checks.Pass) {
 			s = checks.Warning
 		}
 		p.Judge(placeTarget(p, f), s, "%s has %d of %d inodes free (%s)",
-			d.Mount, d.FreeInodes, d.Inodes, checks.Percent(left)).
-			SawFloor(host.Storage, "freeInodes", checks.Percent(left), checks.Percent(limit),
-				"node-mixin NodeFilesystemAlmostOutOfFiles").
+			d.Mount, d.FreeInodes, d.Inodes, checks.Percent(left)).About(onNode(p, condition.RefHost, "")).
+			Record(host.Storage, checks.Measurement{
+				Field: "freeInodes", Value: checks.RatioOf(left), Limit: checks.RatioOf(limit), Floor: true, Source: "node-mixin NodeFilesystemAlmostOutOfFiles",
+			}).
 			Mark(f.marks...).With(fileKey, d.Mount).With(condition.Role, users(d)...)
 	}
 }

@@ -43,7 +43,7 @@ func iowait(p *checks.Pass) {
 			st = checks.Warning
 		}
 		p.Judge(t, st, "CPU iowait is %s over %s", checks.Percent(share), checks.Seconds(s.Seconds())).
-			Saw(host.Loads, "iowait", checks.Percent(share), checks.Percent(iowaitWarn),
+			SawAmount(host.Loads, "iowait", checks.RatioOf(share), checks.RatioOf(iowaitWarn),
 				"project default, with I/O pressure above 10%")
 	})
 }

@@ -43,9 +43,6 @@ func keyMismatch(p *checks.Pass) {
 	}
 	for _, e := range edges {
 		program, now := condition.Program(e.Program), e.Broken() && e.Stale == nil
-		if now {
-			e.Detail = string(program) + ": " + e.Detail
-		}
 		v := judge(p, placeNamed(p, string(program)+"/"+e.Setting), e)
 		if v != nil {
 			v.On(program, n.Name)

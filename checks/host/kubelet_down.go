@@ -58,11 +58,13 @@ func kubeletDown(p *checks.Pass) {
 		var why reason.Reason
 		if died := tail.Died(); died != "" { // the last errors of a kubelet that was stopped explain nothing
 			if why = reason.Exit(host.Kubelet, "", tail.Lines); !why.IsLocal() {
-				why = reason.Reason{Text: died}
+				why = reason.Reason{Quote: reason.Verbatim(died)}
 			}
 		}
-		v := p.Warn(t, "kubelet is not running%s; the node goes NotReady and no container is restarted", why.Suffix())
-		why.Explain(v).SawFloor(host.Nodes, "processes", "0", "1", "").With(condition.Role, string(host.Kubelet))
+		v := why.Describe(p.Warn(t, "not running")).WithEffect("the node goes NotReady and no container is restarted")
+		why.Explain(v).Record(host.Nodes, checks.Measurement{
+			Field: "processes", Value: checks.CountOf(0), Limit: checks.CountOf(1), Floor: true,
+		}).With(condition.Role, string(host.Kubelet))
 		if has {
 			sawLog(v, tail)
 		}
@@ -75,7 +77,7 @@ func kubeletDown(p *checks.Pass) {
 	}
 	for _, e := range es {
 		if e.Role == host.Kubelet && !e.Healthy() {
-			p.Warn(t, "kubelet health check %s failed (%s)", e.URL, response(e)).
+			p.Warn(t, "health check %s failed (%s)", e.URL, outcome(e)).Quote(answer(e)).
 				Saw(host.Health, "answer", response(e), "200", "").With(condition.Role, string(host.Kubelet))
 			return
 		}

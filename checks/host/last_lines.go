@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/internal/reason"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
@@ -21,14 +22,14 @@ func downReason(r host.Role, ends host.Tails, last host.Container) reason.Reason
 	own, start := reason.Exit(r, strconv.Itoa(int(last.Exit)), tail.Lines), startError(r, kubelet)
 	replaced := strings.Contains(start, "podUID=") && !strings.Contains(start, podUID(tail.Path))
 	switch {
-	case own.Text != "" && !replaced:
+	case own.IsKnown() && !replaced:
 		return own
 	case last.Message != "" && !replaced:
-		return interpretOrQuote("runtime error", last.Message)
+		return interpretOrQuote("the container runtime", last.Message)
 	case start != "":
-		return interpretOrQuote("kubelet error", start)
+		return interpretOrQuote("kubelet", start)
 	case len(tail.Lines) > 0:
-		return quote("last log line", tail.Lines[len(tail.Lines)-1])
+		return lastLine(tail.Lines)
 	}
 	return reason.Reason{}
 }
@@ -60,16 +61,24 @@ func startError(r host.Role, kubelet host.Tail) string {
 	return ""
 }
 
-func interpretOrQuote(label, message string) reason.Reason {
-	if r := reason.Kubelet(message); r.Text != "" {
-		return r
+// interpretOrQuote explains a component by the message of the program that should start it.
+func interpretOrQuote(writer, message string) reason.Reason {
+	r := reason.Kubelet(message)
+	if !r.IsKnown() {
+		r.Quote = quoteLine(message)
 	}
-	return quote(label, message)
+	r.Quote.Writer = writer
+	return r
 }
 
-func quote(label, text string) reason.Reason {
+// lastLine quotes the end of a log that has no known error.
+func lastLine(lines []string) reason.Reason {
+	return reason.Reason{Quote: quoteLine(lines[len(lines)-1]), Caveat: "the quotation is the last log line, and may not be the cause"}
+}
+
+func quoteLine(text string) checks.Quote {
 	line := logline.Parse(text)
-	return reason.Reason{Text: label + ": " + oneLine(line.Message())}
+	return reason.Verbatim(line.Message())
 }
 
 const maxOneLine = 200

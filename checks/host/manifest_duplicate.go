@@ -61,11 +61,11 @@ func reportDuplicates(p *checks.Pass, n host.Node, ms []host.Manifest) {
 	}
 	changes = slices.Compact(slices.Sorted(slices.Values(changes)))
 	running, known := runningManifest(n, ms)
-	state := "the kubelet runs only one of them, so edits may have no effect"
+	state := "the kubelet runs only one of the files, so edits may have no effect"
 	remedies := []checks.Remedy{keepOnly(original, ms)}
 	switch {
 	case len(changes) == 0 && original.Variant != 0:
-		state = "they are the same, but " + state
+		state = "the files are the same, but the kubelet runs only one of them, so edits may have no effect"
 	case known && len(differences(original, running)) == 0:
 		state = "the kubelet is running " + name
 	case known:
@@ -86,13 +86,18 @@ func reportDuplicates(p *checks.Pass, n host.Node, ms []host.Manifest) {
 			remedies[i].Cost.Restarts = "this node's " + string(role)
 		}
 	}
-	if len(changes) > 0 {
-		state += "; the files differ in " + checks.List(changes, 4)
-	}
 	program := cmp.Or(string(original.Role), original.Pod)
-	p.Warn(placeNamed(p, program), "duplicate static pod manifest: the pod of %s is also defined by %s; %s", name, checks.List(copies, 3), state).
-		Saw(host.Nodes, "manifests", fmt.Sprint(len(ms)), "1", "the kubelet reads every file without a leading dot").
+	v := p.Warn(placeNamed(p, program), "duplicate static pod manifest: the pod of %s is also defined by %s", name, checks.List(copies, 3)).
+		About(onNode(p, condition.RefHost, "")).Note(checks.NoteReason, "%s", state).
+		SawAmount(host.Nodes, "manifests", checks.CountOf(len(ms)), checks.CountOf(1), "the kubelet reads every file without a leading dot").
 		With(condition.Role, program).With(manifestKey, original.Path).With(fileKey, copies...).Remedy(remedies...)
+	if len(changes) > 0 {
+		v.Note(checks.NoteReason, "the files differ in %s", checks.List(changes, 4))
+	}
+	for _, m := range ms[1:] {
+		_, flags, _ := differ(original.Args, m.Args)
+		v.With(condition.FlagName, flags...)
+	}
 }
 
 // runningManifest returns the manifest whose flags the process has, unless a different one has them too.
@@ -102,7 +107,7 @@ func runningManifest(n host.Node, ms []host.Manifest) (running host.Manifest, kn
 		if len(ps) != 1 {
 			continue
 		}
-		switch differences, _ := differ(m.Args, ps[0].Args); {
+		switch differences, _, _ := differ(m.Args, ps[0].Args); {
 		case len(differences) > 0:
 		case !known:
 			running, known = m, true

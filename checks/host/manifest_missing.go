@@ -80,7 +80,7 @@ func manifestMissing(p *checks.Pass) {
 		case there:
 			p.OK(t, "defined in %s", m.Path).Saw(host.Nodes, "manifest", m.Path, "", "")
 		case held != "":
-			v := p.Judge(t, status, "%s is stopped: an unfinished %s holds its manifest in %s", r, recovery.Kind, held).
+			v := p.Judge(t, status, "stopped: an unfinished %s holds its manifest in %s", recovery.Kind, held).
 				With(condition.Role, string(r))
 			continueRecovery(v, recovery)
 		case r == host.Etcd && !n.UsesLocalEtcd():
@@ -95,7 +95,7 @@ func manifestMissing(p *checks.Pass) {
 			p.Unknown(t, collectors.Gapf(collectors.Absent, "the API server uses an etcd on this node, but no manifest, systemd unit or process of it was found").
 				With("start etcd in the way that it was installed"))
 		case len(n.Of(r)) > 0:
-			p.Warn(t, "%s is running without a manifest in %s; the kubelet will not restart it", r, n.Folder).
+			p.Warn(t, "running without a manifest in %s", n.Folder).WithEffect("the kubelet will not restart %s", r).
 				Saw(host.Nodes, "manifest", "", "", "")
 		default:
 			v := p.Judge(t, status, "the %s manifest is missing from %s", r, n.Folder).Saw(host.Nodes, "manifest", "", "", "").

@@ -2,7 +2,6 @@ package host
 
 import (
 	_ "embed"
-	"fmt"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -53,16 +52,9 @@ func memory(p *checks.Pass) {
 		left := float64(m.Available) / float64(max(m.Total, 1))
 		st := checks.OK
 		stalls := s.Last.Pressure["memory"]
-		faults, words := 0.0, ""
+		faults := 0.0
 		if s.First != nil && s.First.Memory != nil && s.Seconds() > 0 && m.MajorFaults > s.First.Memory.MajorFaults {
 			faults = float64(m.MajorFaults-s.First.Memory.MajorFaults) / s.Seconds()
-		}
-		if m.SwapTotal > m.SwapFree {
-			words = fmt.Sprintf("; %s of %s swap used",
-				checks.Bytes(int64(m.SwapTotal-m.SwapFree)), checks.Bytes(int64(m.SwapTotal)))
-		}
-		if faults > faultsWarn {
-			words += fmt.Sprintf("; %.0f major page faults/s", faults)
 		}
 		switch {
 		case left < memoryCritical && stalls.Full.Avg60 > stallWarn:
@@ -70,9 +62,18 @@ func memory(p *checks.Pass) {
 		case left < memoryWarn, faults > faultsWarn && stalls.Some.Avg60 > stallWarn:
 			st = checks.Warning
 		}
-		p.Judge(t, st, "%s of %s memory available (%s)%s",
-			checks.Bytes(int64(m.Available)), checks.Bytes(int64(m.Total)), checks.Percent(left), words).
-			SawFloor(host.Loads, "available", checks.Percent(left), checks.Percent(memoryWarn),
-				"node-mixin NodeMemoryHighUtilization")
+		v := p.Judge(t, st, "%s of %s memory available (%s)",
+			checks.Bytes(int64(m.Available)), checks.Bytes(int64(m.Total)), checks.Percent(left)).
+			Record(host.Loads, checks.Measurement{
+				Field: "available", Value: checks.RatioOf(left), Limit: checks.RatioOf(memoryWarn), Floor: true, Source: "node-mixin NodeMemoryHighUtilization",
+			})
+		if m.SwapTotal > m.SwapFree {
+			v.Note(checks.NoteDetail, "%s of %s swap used", checks.Bytes(int64(m.SwapTotal-m.SwapFree)), checks.Bytes(int64(m.SwapTotal)))
+		}
+		if st.Bad() && left >= memoryWarn {
+			v.WithCause("tasks stall on %.0f major page faults/s, with %s", faults, v.Cause)
+		} else if faults > faultsWarn {
+			v.Note(checks.NoteDetail, "%.0f major page faults/s", faults)
+		}
 	})
 }

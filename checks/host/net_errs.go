@@ -53,8 +53,8 @@ func netErrs(p *checks.Pass) {
 			}
 			bad = true
 			p.Warn(collectors.Target{Component: collectors.Host, Name: name, Node: t.Node},
-				"%d of %d packets on %s had errors in %s", errs, packets+errs, name, checks.Seconds(s.Seconds())).
-				Saw(host.Loads, "errors", checks.Percent(float64(errs)/float64(packets+errs)), checks.Percent(errsWarn),
+				"%d of %d packets had errors in %s", errs, packets+errs, checks.Seconds(s.Seconds())).About(onNode(p, condition.RefDevice, name)).
+				SawAmount(host.Loads, "errors", checks.RatioOf(float64(errs)/float64(packets+errs)), checks.RatioOf(errsWarn),
 					"node-mixin NodeNetworkReceiveErrs")
 		}
 		if !bad {

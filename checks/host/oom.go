@@ -81,17 +81,17 @@ func oom(p *checks.Pass) {
 		}
 		switch last, _ := runtime.Ended(r); {
 		case len(kills) > 0:
-			reportKills(p, n, r, kills).Saw(host.Kernels, "kills", fmt.Sprint(len(kills)), "0", "kernel log")
+			reportKills(p, n, r, kills).SawAmount(host.Kernels, "kills", checks.CountOf(len(kills)), checks.CountOf(0), "kernel log")
 		case last.Reason == "OOMKilled" && p.Now().Sub(last.Finished) < oomRecent:
 			reportKills(p, n, r, []host.Kill{{At: last.Finished}}).Saw(host.Containers, "last exit", last.Reason, "", "")
 		case inCgroup > 0:
 			v := p.Warn(t, "%s OOM-killed in the cgroup of the running %s", checks.Count(inCgroup, "process"), r).
-				Saw(host.Nodes, "kills", fmt.Sprint(inCgroup), "0", "memory.events")
+				SawAmount(host.Nodes, "kills", checks.CountOf(inCgroup), checks.CountOf(0), "memory.events")
 			timeline.Date(v, timeline.History{})
 		case gap != nil:
 			p.Unknown(t, gap)
 		default:
-			p.OK(t, "no OOM kill in the last 24h of the kernel log").Saw(host.Kernels, "kills", "0", "0", "")
+			p.OK(t, "no OOM kill in the last 24h of the kernel log").SawAmount(host.Kernels, "kills", checks.CountOf(0), checks.CountOf(0), "")
 		}
 	}
 }
@@ -111,8 +111,8 @@ func reportKills(p *checks.Pass, n host.Node, r host.Role, kills []host.Kill) *c
 	if history.Standing { // it is down, or has yet to outlast its crash loop
 		status = checks.Critical
 	}
-	v := p.Judge(roleTarget(p, r), status, "%s was OOM-killed %s ago%s, %s in the last 24h",
-		r, checks.Span(p.Now().Sub(last.At)), limit, checks.Times(len(kills)))
+	v := p.Judge(roleTarget(p, r), status, "OOM-killed %s ago%s", checks.Span(p.Now().Sub(last.At)), limit).
+		Note(checks.NoteTime, "killed %s in the last 24h", checks.Times(len(kills)))
 	if last.Machine {
 		v.Flag(condition.NodeMemory)
 	}

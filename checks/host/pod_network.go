@@ -2,7 +2,6 @@ package host
 
 import (
 	_ "embed"
-	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -35,11 +34,13 @@ var PodNetwork = &checks.Check{
 // leakWarn is a quarter of the default range of a node, a /24 (project default).
 const leakWarn = 64
 
+type sysctlHarm struct{ cause, effect string }
+
 // withoutSysctl says what fails while a sysctl is 0.
-var withoutSysctl = map[string]string{
-	host.ForwardIPv4:   "IP forwarding is off, so its pods reach nothing beyond the node and cannot be reached",
-	host.ForwardIPv6:   "IPv6 forwarding is off, so its pods reach nothing beyond the node and cannot be reached",
-	host.BridgeFilters: "bridged traffic bypasses iptables, so its pods get no replies from Service endpoints on the same node",
+var withoutSysctl = map[string]sysctlHarm{
+	host.ForwardIPv4:   {"IP forwarding is off", "the node's pods reach nothing beyond the node and cannot be reached"},
+	host.ForwardIPv6:   {"IPv6 forwarding is off", "the node's pods reach nothing beyond the node and cannot be reached"},
+	host.BridgeFilters: {"bridged traffic bypasses iptables", "the node's pods get no replies from Service endpoints on the same node"},
 }
 
 func podNetwork(p *checks.Pass) {
@@ -60,15 +61,15 @@ func podNetwork(p *checks.Pass) {
 		suspectCNI(p, pods.Unusable)
 	}
 	for _, s := range pods.Off {
-		if effect := withoutSysctl[s.Name]; effect != "" && pods.Veths > 0 {
+		if harm, known := withoutSysctl[s.Name]; known && pods.Veths > 0 {
 			fine = false
-			turnedOff(p, s, effect)
+			turnedOff(p, s, harm)
 		}
 	}
 	if pods.Unrouted {
 		fine = false
 		p.Warn(placeNamed(p, "routes"), "the routes to the node's pods are missing: the routing table leads to none of %s", checks.Count(pods.Veths, "pod interface")).
-			Flag(condition.Failure).OnlyRemedy(listRoutes, restoreRoutes)
+			About(onNode(p, condition.RefHost, "")).Flag(condition.Failure).OnlyRemedy(listRoutes, restoreRoutes)
 	}
 	for _, dir := range slices.Sorted(maps.Keys(pods.Reserved)) {
 		// A pod has one address of each family.
@@ -76,8 +77,8 @@ func podNetwork(p *checks.Pass) {
 			fine = false
 			p.Warn(placeNamed(p, "ipam"), "leaked pod addresses: %s holds %s, but the node has %s",
 				dir, checks.Count(n, "reservation"), checks.Count(pods.Veths, "pod interface")).
-				Saw(host.Connections, "reservations without a pod", fmt.Sprint(n-pods.Veths), fmt.Sprint(leakWarn), "a quarter of a /24").
-				Observes(condition.PodIPsLeaked).With(fileKey, dir).OnlyRemedy(listReservations, releaseAddresses)
+				SawAmount(host.Connections, "reservations without a pod", checks.CountOf(n-pods.Veths), checks.CountOf(leakWarn), "a quarter of a /24").
+				About(onNode(p, condition.RefHost, "")).Observes(condition.PodIPsLeaked).With(fileKey, dir).OnlyRemedy(listReservations, releaseAddresses)
 		}
 	}
 	switch {
@@ -91,7 +92,8 @@ func podNetwork(p *checks.Pass) {
 // suspectCNI gives advice, since the runtime may read another directory. An error about CNI makes it the cause, however old the file is.
 func suspectCNI(p *checks.Pass, f *host.CNIConfig) {
 	s := setup.Suspect{Setting: f.Path, Serves: []condition.Kind{condition.StartPodsFails}, Words: [][]string{{"CNI"}, {"cni"}}}
-	v := p.Info(placeNamed(p, "cni"), "the CNI configuration %s %s; modified %s ago", f.Path, f.Flaw, checks.Span(max(p.Now().Sub(f.Modified), time.Second)))
+	v := p.Info(placeNamed(p, "cni"), "the CNI configuration %s %s", f.Path, f.Flaw).About(onNode(p, condition.RefHost, "")).
+		Note(checks.NoteTime, "modified %s ago", checks.Span(max(p.Now().Sub(f.Modified), time.Second)))
 	s.Mark(v).On(condition.Runtime, nodeName(p)).With(fileKey, f.Path).OnlyRemedy(listDirectory, checks.Remedy{
 		Title: "restore {file}: most network plugins write it when their pod on this node starts; if it is a leftover, move it out of its directory",
 		Risk:  checks.Disruptive, Where: effect.Node,
@@ -127,7 +129,7 @@ var unlessSysctl = map[string]string{
 	host.BridgeFilters: "the FORWARD chain of iptables would drop traffic on the node's bridges",
 }
 
-func turnedOff(p *checks.Pass, s host.Sysctl, harm string) {
+func turnedOff(p *checks.Pass, s host.Sysctl, harm sysctlHarm) {
 	why, fix := s.Name+" is 0", checks.Remedy{
 		Title: "turn it on until the next boot", Command: "sysctl -w " + s.Name + "=1", Risk: checks.Safe, Where: effect.Node,
 		Cost: effect.Cost{Confined: true, Undo: "set it to 0"},
@@ -142,6 +144,6 @@ func turnedOff(p *checks.Pass, s host.Sysctl, harm string) {
 	if unless := unlessSysctl[s.Name]; unless != "" {
 		fix.Unless, fix.Risk = unless, checks.Disruptive
 	}
-	p.Warn(placeNamed(p, s.Name), "%s (%s)", harm, why).
+	p.Warn(placeNamed(p, s.Name), "%s (%s)", harm.cause, why).WithEffect("%s", harm.effect).About(onNode(p, condition.RefHost, "")).
 		Flag(condition.Failure).With(fileKey, s.File).OnlyRemedy(fix)
 }

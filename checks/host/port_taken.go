@@ -75,14 +75,16 @@ func portTaken(p *checks.Pass) {
 					continue // it may have been its own, which ended while the ports were looked at
 				}
 				taken = true
-				v := p.Critical(t, "%s cannot listen on port %d: already in use by %s", r, port, who).
+				v := p.Critical(t, "cannot listen on port %d: already in use by %s", port, who).
 					Saw(host.Nodes, "listener", fmt.Sprintf("%s:%d", l.Addr, l.Port), "", "").
 					With(condition.Role, string(r))
 				if v.With(condition.Port, fmt.Sprint(port)); l.PID != 0 {
 					v.With(pidKey, fmt.Sprint(l.PID))
 				}
 				if says {
-					v.Saw(host.Ends, "log", line, "", "")
+					logged := quoteLine(line)
+					logged.Paraphrased = true
+					v.Quote(logged).Saw(host.Ends, "log", line, "", "")
 				}
 				break
 			}
@@ -91,7 +93,7 @@ func portTaken(p *checks.Pass) {
 			}
 		}
 		if !taken {
-			p.OK(t, "no port conflict").Saw(host.Nodes, "listeners", fmt.Sprint(len(n.Listeners)), "", "")
+			p.OK(t, "no port conflict").SawAmount(host.Nodes, "listeners", checks.CountOf(len(n.Listeners)), checks.NoLimit, "")
 		}
 	}
 }

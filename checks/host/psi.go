@@ -2,7 +2,6 @@ package host
 
 import (
 	_ "embed"
-	"fmt"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -55,9 +54,9 @@ func psi(p *checks.Pass) {
 		if kind != "cpu" && x.Full.Avg60 > fullWarn && x.Full.Avg300 > fullWarn {
 			st = checks.Warning
 		}
-		p.Judge(t, st, "%s pressure (PSI): some %.0f%%, full %.0f%% over 10s; some %.0f%%, full %.0f%% over 5m",
-			kind, x.Some.Avg10, x.Full.Avg10, x.Some.Avg300, x.Full.Avg300).
-			Saw(host.Loads, "full", fmt.Sprintf("%.0f%%", x.Full.Avg300), fmt.Sprintf("%.0f%%", fullWarn),
+		p.Judge(t, st, "%s pressure (PSI): some %.0f%%, full %.0f%% over 5m", kind, x.Some.Avg300, x.Full.Avg300).About(onNode(p, condition.RefHost, "")).
+			Note(checks.NoteDetail, "some %.0f%%, full %.0f%% over 10s", x.Some.Avg10, x.Full.Avg10).
+			SawAmount(host.Loads, "full", checks.RatioOf(x.Full.Avg300/100).As("%.0f%%", x.Full.Avg300), checks.RatioOf(fullWarn/100),
 				"project default").Observes(pressureKinds[kind])
 	}
 }

@@ -80,7 +80,8 @@ func recoveryUnfinished(p *checks.Pass) {
 		if len(state.Held) == 0 {
 			status = checks.Warning // nothing is stopped yet
 		}
-		v := p.Judge(t, status, "%s", state.Describe())
+		progress, next := state.Progress()
+		v := p.Judge(t, status, "%s", progress).Note(checks.NoteReason, "%s", next)
 		if len(state.Held) > 0 {
 			v.Saw(host.Nodes, "held manifests", checks.List(state.Held, 4), "", "")
 		}

@@ -1,6 +1,7 @@
 package host
 
 import (
+	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -40,16 +41,31 @@ func judge(p *checks.Pass, t collectors.Target, e *graph.Edge) *checks.Verdict {
 		if !f.Modified.IsZero() {
 			when = "before " + f.Path + " was changed " + checks.Span(max(p.Now().Sub(f.Modified), time.Second)) + " ago"
 		}
-		v := p.Warn(t, "%s would not survive a restart: %s; it still uses what it loaded %s", f.Role, e.Detail, when).
+		v := p.Warn(t, "would not survive a restart: %s", e.Detail).About(processOf(p, f.Role))
+		markSettings(noteReasons(v, e), e).Note(checks.NoteCaveat, "%s still uses what it loaded %s", f.Role, when).
 			Observes(condition.Hazard).With(fileKey, f.Path)
 		if e.Held() {
 			graph.MarkStale(v.OnlyRemedy(listDirectory, restoreFirst(f.Role)), f)
 		}
 		return v
 	default:
-		return p.Critical(t, "%s", e.Detail).With(fileKey, e.File.Path)
+		v := p.Critical(t, "%s", e.Detail).About(processOf(p, e.Program))
+		return markSettings(noteReasons(v, e), e).With(fileKey, e.File.Path)
 	}
 	return nil
+}
+
+func noteReasons(v *checks.Verdict, e *graph.Edge) *checks.Verdict {
+	for _, text := range e.Reasons {
+		v.Note(checks.NoteReason, "%s", text)
+	}
+	return v
+}
+
+// markSettings records the settings and files that a broken edge is about.
+func markSettings(v *checks.Verdict, e *graph.Edge) *checks.Verdict {
+	return v.With(condition.FlagName, strings.TrimPrefix(e.Setting, "--")).With(condition.FlagName, e.Flags...).
+		With(condition.Path, e.File.Path).With(condition.Path, e.Paths...)
 }
 
 // restoreFirst is the only repair of a file that broke under a running process.

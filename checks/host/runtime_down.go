@@ -7,6 +7,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/checks/internal/reason"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/model/impact"
@@ -51,8 +52,8 @@ func runtimeDown(p *checks.Pass) {
 		p.Unknown(t, gap)
 	case r.Failed != "" && started(p, n, host.Runtime):
 	case r.Failed != "":
-		p.Critical(t, "container runtime is down at %s: %s; containers cannot be started or restarted",
-			r.Socket, oneLine(r.Failed)).
+		p.Critical(t, "down at %s", r.Socket).Quote(reason.Verbatim(r.Failed)).
+			WithEffect("containers cannot be started or restarted").With(condition.Path, r.Socket).
 			Saw(host.Containers, "answer", oneLine(r.Failed), "", "").With(condition.Role, string(host.Runtime)).
 			With(impact.Unit, runtimeUnit(n, r.Socket))
 	default:

@@ -74,14 +74,14 @@ func signingKeyChanged(p *checks.Pass) {
 		p.OK(t, "the tokens of %s are signed by a trusted key", checks.Count(total, "pod"))
 		return
 	}
-	status, kind, impact := checks.Critical, condition.SigningKeyChanged, "their requests get 401 Unauthorized"
+	status, kind, impact := checks.Critical, condition.SigningKeyChanged, "the pods' requests get 401 Unauthorized"
 	// Process start times are derived from a boot time in whole seconds.
 	if ps := n.Of(host.APIServer); len(ps) > 0 && keys.Modified.Sub(ps[0].Started) > time.Second {
-		status, kind, impact = checks.Warning, condition.Hazard, "they will be rejected once the API server restarts"
+		status, kind, impact = checks.Warning, condition.Hazard, "the tokens will be rejected once the API server restarts"
 	}
-	v := p.Judge(t, status, "service account signing key changed: %s (modified %s ago) does not match the tokens of "+
-		"%d of %s on this node; %s",
-		keys.File, checks.Span(p.Now().Sub(keys.Modified)), rejected, checks.Count(total, "pod"), impact).
+	v := p.Judge(t, status, "service account signing key changed: %s does not match the tokens of %d of %s on this node",
+		keys.File, rejected, checks.Count(total, "pod")).WithEffect("%s", impact).
+		Note(checks.NoteTime, "the key was modified %s ago", checks.Span(p.Now().Sub(keys.Modified))).
 		Saw(host.Tokens, "trusted keys", checks.List(keys.Trusted, 3), "", "").
 		Saw(host.Tokens, "keys of tokens", checks.List(slices.Sorted(maps.Keys(keys.Pods)), 3), "", "").
 		Observes(kind).With(condition.Role, string(host.APIServer)).With(fileKey, keys.File)

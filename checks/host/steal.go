@@ -44,7 +44,7 @@ func steal(p *checks.Pass) {
 			st = checks.Info
 		}
 		p.Judge(t, st, "CPU steal time is %s over %s", checks.Percent(share), checks.Seconds(s.Seconds())).
-			Saw(host.Loads, "steal", checks.Percent(share), checks.Percent(stealWarn), "project default").
+			SawAmount(host.Loads, "steal", checks.RatioOf(share), checks.RatioOf(stealWarn), "project default").
 			Number("steal", share)
 	})
 }

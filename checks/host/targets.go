@@ -50,3 +50,13 @@ func roleMarks(n host.Node, r host.Role) []string {
 	}
 	return out
 }
+
+// onNode is the subject of a finding about something on this node. The name of the host itself is empty.
+func onNode(p *checks.Pass, kind condition.RefKind, name string) condition.Ref {
+	return condition.Ref{Kind: kind, Name: name, Node: nodeName(p)}
+}
+
+// processOf is the subject of a finding about a component, where the target is one of its settings or files.
+func processOf(p *checks.Pass, r host.Role) condition.Ref {
+	return condition.Ref{Kind: condition.RefProcess, Program: condition.Program(r), Node: nodeName(p)}
+}

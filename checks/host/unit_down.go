@@ -19,7 +19,7 @@ func reportUnitDown(p *checks.Pass, n host.Node, u host.Unit) {
 	tail, hasLog := ends.Of(u.Role)
 	run := systemd.LastRun(u.Name, tail.Lines)
 	why := unitReason(u, run)
-	v := p.Critical(roleTarget(p, u.Role), "%s is not running%s", u.Role, why.Suffix()).
+	v := why.Describe(p.Critical(roleTarget(p, u.Role), "not running")).
 		Saw(host.Nodes, "unit", u.Name, "", "").Mark(roleMarks(n, u.Role)...)
 	why.Explain(v)
 	offerUnitSteps(p, v, u, run.Outcome)
@@ -41,19 +41,18 @@ func reportUnitDown(p *checks.Pass, n host.Node, u host.Unit) {
 func unitReason(u host.Unit, run systemd.Run) reason.Reason {
 	switch run.Outcome {
 	case systemd.Stopped:
-		return reason.Reason{Text: u.Name + " was stopped"}
+		return reason.Reason{Diagnosis: u.Name + " was stopped"}
 	case systemd.Exited, systemd.NotLogged:
-		if own := reason.Exit(u.Role, "", run.Output); own.Text != "" {
+		if own := reason.Exit(u.Role, "", run.Output); own.IsKnown() {
 			return own
 		}
 		if len(run.Output) > 0 {
-			return quote("last log line", run.Output[len(run.Output)-1])
+			return lastLine(run.Output)
 		}
 	}
-	if run.Detail == "" {
-		return reason.Reason{Text: u.Name + " has no process"}
-	}
-	return reason.Reason{Text: u.Name + ": " + oneLine(run.Detail)}
+	why := reason.Reason{Diagnosis: u.Name + " has no process", Quote: reason.Verbatim(run.Detail)}
+	why.Quote.Writer = "systemd"
+	return why
 }
 
 // offerUnitSteps replaces a check's remedies, which are for static pods. It keeps those that the error itself suggested.

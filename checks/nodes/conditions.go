@@ -20,13 +20,10 @@ func conditions(p *checks.Pass) (nodes.Health, bool) {
 	return h, gap == nil
 }
 
-// describe adds a condition's duration and message to its name, if the node has them.
+// describe adds a condition's duration to its name, if the node has one.
 func describe(condition string, n nodes.Node, at time.Time) string {
 	if !n.Since.IsZero() {
 		condition += " for " + checks.Span(at.Sub(n.Since))
-	}
-	if n.Message != "" {
-		condition += ": " + n.Message
 	}
 	return condition
 }

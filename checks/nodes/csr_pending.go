@@ -69,13 +69,15 @@ func csrPending(p *checks.Pass) {
 			s, of = checks.Info, "signer "+q.Signer
 		}
 		t := collectors.Target{Component: collectors.Nodes, Name: q.Example}
-		p.Judge(t, s, "%s Pending for up to %s (requestor %s); %s",
-			checks.Count(q.Late, "CSR"), checks.Span(q.Oldest), q.Who, of).
+		p.Judge(t, s, "%s Pending for up to %s (requestor %s)",
+			checks.Count(q.Late, "CSR"), checks.Span(q.Oldest), q.Who).Note(checks.NoteReason, "%s", of).
+			About(condition.Ref{Kind: "CertificateSigningRequest", Name: q.Example}).
 			Saw(nodes.Requests, q.Signer, fmt.Sprint(q.Late), checks.Span(nodes.Undecided), "project default").Observes(kind)
 	}
 	if u := r.Waiting; u.Count > 0 && noSigningKey(p) {
-		p.Warn(nodes.All, "no CSR signer: kube-controller-manager has no --cluster-signing-key-file; "+
-			"%s approved but not signed for up to %s (%s)", checks.Count(u.Count, "CSR"), checks.Span(u.Oldest), u.Example).
+		p.Warn(nodes.All, "no CSR signer: kube-controller-manager has no --cluster-signing-key-file").
+			With(condition.FlagName, "cluster-signing-key-file").
+			WithEffect("%s approved but not signed for up to %s (%s)", checks.Count(u.Count, "CSR"), checks.Span(u.Oldest), u.Example).
 			Saw(cluster.Instances, "--cluster-signing-key-file", "not set", "", "").
 			Observes(condition.ControllerDisabled).On(condition.Controllers, "").With(condition.Queue, "certificate").
 			Flag(condition.Inferred). // an external signer may be meant to do it
@@ -97,7 +99,7 @@ func csrPending(p *checks.Pass) {
 	} else if late == 0 {
 		p.OK(nodes.All, "%s, %d Pending, none for more than %s",
 			checks.Count(r.All, "CSR"), pending, checks.Span(nodes.Undecided)).
-			Saw(nodes.Requests, "pending", fmt.Sprint(pending), "", "")
+			SawAmount(nodes.Requests, "pending", checks.CountOf(pending), checks.NoLimit, "")
 	}
 }
 

@@ -51,7 +51,8 @@ func reportDetected(p *checks.Pass, h nodes.Health) {
 			status = checks.Critical
 		}
 		t := collectors.Target{Component: collectors.Nodes, Name: n.Name + "/" + n.Condition, Node: n.Name}
-		v := p.Judge(t, status, "%s: %s", d.means, strings.TrimSpace(describe(n.Condition, n, now(p)))).
+		v := p.Judge(t, status, "%s: %s", d.means, describe(n.Condition, n, now(p))).Quoting(strings.TrimSpace(n.Message)).
+			About(condition.Ref{Kind: "Node", Name: n.Name, Node: n.Name}).
 			Saw(nodes.Conditions, n.Condition, "True", "False", "node-problem-detector").
 			With(condition.Node, n.Name).Measure(condition.Nodes, 1).
 			OnlyRemedy(slices.Compact([]checks.Remedy{d.look, describeNode})...).Observes(d.kind)

@@ -7,6 +7,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/checks/internal/reason"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/scheduler"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
@@ -44,9 +45,12 @@ func kubeletUnreachable(p *checks.Pass) {
 		t := collectors.Target{Component: collectors.Nodes, Name: node, Node: node}
 		switch why, outcome := kubeletFailure(a.Gap); {
 		case judged[node]:
-		case why != "":
-			v := p.Warn(t, "logs, exec and port-forward fail: %s", why).
+		case why.IsKnown():
+			v := why.Describe(p.Warn(t, "logs, exec and port-forward fail")).
 				Saw(scheduler.Forwarded, "error", a.Gap.Message, "", "")
+			if a.Gap.HTTPStatus == 401 {
+				v.With(condition.FlagName, "kubelet-client-certificate")
+			}
 			for _, f := range outcome {
 				v.Flag(f)
 			}
@@ -68,20 +72,22 @@ func kubeletUnreachable(p *checks.Pass) {
 	}
 }
 
-// kubeletFailure says why the API server could not use a kubelet, or returns "".
-func kubeletFailure(g *collectors.Gap) (string, []condition.Flag) {
+// kubeletFailure says why the API server could not use a kubelet, if that is known.
+func kubeletFailure(g *collectors.Gap) (why reason.Reason, outcome []condition.Flag) {
 	switch {
 	case g == nil || g.Hop == "":
-		return "", nil
+		return why, nil
 	case g.HTTPStatus == 401: // the API server has just accepted ours, to list the pods
-		return "the kubelet rejects the API server's client certificate (--kubelet-client-certificate) with 401 Unauthorized", []condition.Flag{condition.BadCertificate}
+		why.Diagnosis = "the kubelet rejects the API server's client certificate (--kubelet-client-certificate) with 401 Unauthorized"
+		return why, []condition.Flag{condition.BadCertificate}
 	case g.Hop == collectors.HopKubelet && g.HTTPStatus == 403:
-		return "the API server's user lacks RBAC permission for the kubelet API: " + g.Message, []condition.Flag{condition.Denied}
+		why.Diagnosis, why.Quote = "the API server's user lacks RBAC permission for the kubelet API", reason.Verbatim(g.Message)
+		return why, []condition.Flag{condition.Denied}
 	case g.Hop != collectors.HopKubelet && g.Hop != collectors.HopTunnel, g.HTTPStatus < 500:
-		return "", nil
+		return why, nil
 	}
 	if r, ok := interpret.Message(interpret.APIServer, g.Message); ok && r.Entry.Condition == condition.KubeletUnreachable {
-		return r.Headline(), r.Outcome(g.Message)
+		return reason.APIServer(g.Message), r.Outcome(g.Message)
 	}
-	return "", nil
+	return why, nil
 }

@@ -49,15 +49,15 @@ func leaseStale(p *checks.Pass) {
 	late := h.Older(limit)
 	var left string
 	if h.Left > 0 {
-		left = fmt.Sprintf("; %s left by deleted nodes", checks.Count(h.Left, "lease"))
+		left = fmt.Sprintf("%s left by deleted nodes", checks.Count(h.Left, "lease"))
 	}
 	switch {
 	case len(late) == 0 && len(h.Late) > 0:
-		p.OK(nodes.All, "the oldest of %s was renewed %s ago%s",
-			checks.Count(h.All, "lease"), checks.Span(h.Late[0].Age), left).
-			Saw(nodes.Leases, h.Late[0].Node, checks.Span(h.Late[0].Age), checks.Span(limit), graceSource)
+		p.OK(nodes.All, "the oldest of %s was renewed %s ago",
+			checks.Count(h.All, "lease"), checks.Span(h.Late[0].Age)).Note(checks.NoteDetail, "%s", left).
+			SawAmount(nodes.Leases, h.Late[0].Node, checks.SpanOf(h.Late[0].Age), checks.SpanOf(limit), graceSource)
 	case len(late) == 0:
-		p.OK(nodes.All, "%s renewed within 20s%s", checks.Count(h.All, "lease"), left).
+		p.OK(nodes.All, "%s renewed within 20s", checks.Count(h.All, "lease")).Note(checks.NoteDetail, "%s", left).
 			Saw(nodes.Leases, "older than 20s", "0", checks.Span(limit), graceSource)
 	case len(late) > each:
 		var some []string
@@ -66,12 +66,12 @@ func leaseStale(p *checks.Pass) {
 		}
 		p.Warn(nodes.All, "%d of %s were not renewed for %s, the oldest for %s: %s",
 			len(late), checks.Count(h.All, "lease"), checks.Span(limit), checks.Span(late[0].Age), checks.List(some, 3)).
-			Saw(nodes.Leases, "stale", fmt.Sprint(len(late)), "0", graceSource).Number("nodes", float64(len(late)))
+			SawAmount(nodes.Leases, "stale", checks.CountOf(len(late)), checks.CountOf(0), graceSource).Number("nodes", float64(len(late)))
 	default:
 		for _, b := range late {
 			v := p.Warn(target(b.Node), "kubelet has not renewed its lease for %s (grace period %s)",
 				checks.Span(b.Age), checks.Span(limit)).
-				Saw(nodes.Leases, "age", checks.Span(b.Age), checks.Span(limit), graceSource).
+				SawAmount(nodes.Leases, "age", checks.SpanOf(b.Age), checks.SpanOf(limit), graceSource).
 				Number("age", b.Age.Seconds()).Mark("node=" + b.Node)
 			timeline.Since(v, p.Now().Add(-b.Age))
 		}

@@ -85,16 +85,15 @@ func massNotReady(p *checks.Pass) {
 	switch {
 	// With a working kubelet left, the heartbeats that arrive could be its own.
 	case silent >= massNodes && silent == h.All && arrived.Heartbeats >= massNodes && arrived.AllDenied():
-		v = p.Critical(nodes.All, "kubelets are not authorized (403): %d of %s %s, although %s reached the API server, "+
-			"which denied %s", silent, checks.Count(h.All, "node"), by, checks.Count(arrived.Heartbeats, "heartbeat"),
-			checks.Count(arrived.Denied, "request")).
+		v = p.Critical(nodes.All, "kubelets are not authorized (403): %d of %s %s", silent, checks.Count(h.All, "node"), by).
+			Note(checks.NoteReason, "%s reached the API server, which denied %s", checks.Count(arrived.Heartbeats, "heartbeat"), checks.Count(arrived.Denied, "request")).
 			Flag(condition.Most).Flag(condition.Inferred).Blames(condition.RBACDenied).OnlyRemedy(deniedKubeletRemedies...)
 	case silent >= massNodes && share >= p.At(massCriticalAt):
-		v = p.Critical(nodes.All, "%d of %s %s; likely a shared cause: API server connectivity or kubelet certificates",
-			silent, checks.Count(h.All, "node"), by).Flag(condition.Most)
+		v = p.Critical(nodes.All, "%d of %s %s", silent, checks.Count(h.All, "node"), by).
+			Note(checks.NoteReason, "likely a shared cause: API server connectivity or kubelet certificates").Flag(condition.Most)
 	case z.Silent >= massNodes && zoneShare(z) >= p.At(massCriticalAt) && len(h.Zones) > 1:
-		v = p.Warn(nodes.All, "%d of %s in zone %s are Unknown (%d in the cluster); "+
-			"the zone is down or cannot reach the API server", z.Silent, checks.Count(z.All, "node"), zone, silent)
+		v = p.Warn(nodes.All, "%d of %s in zone %s are Unknown (%d in the cluster)", z.Silent, checks.Count(z.All, "node"), zone, silent).
+			Note(checks.NoteReason, "the zone is down or cannot reach the API server")
 	case silent >= massNodes && share > massWarn:
 		v = p.Warn(nodes.All, "%d of %s %s", silent, checks.Count(h.All, "node"), by)
 	case h.Failing >= massNodes && onlyTable(p): // it shows Unknown as NotReady
@@ -102,10 +101,9 @@ func massNotReady(p *checks.Pass) {
 	default:
 		v = p.OK(nodes.All, "%d of %s %s", silent, checks.Count(h.All, "node"), by)
 	}
-	v.Saw(nodes.Conditions, "Ready Unknown", fmt.Sprintf("%d of %d", h.Silent, h.All),
-		checks.Percent(p.At(massCriticalAt)), massSource).
-		Saw(nodes.Conditions, "silent", fmt.Sprintf("%d of %d", silent, h.All), checks.Percent(massWarn),
-			"project default").
+	ofAll := func(n int) checks.Amount { return checks.RatioOf(float64(n)/float64(h.All)).As("%d of %d", n, h.All) }
+	v.SawAmount(nodes.Conditions, "Ready Unknown", ofAll(h.Silent), checks.RatioOf(p.At(massCriticalAt)), massSource).
+		SawAmount(nodes.Conditions, "silent", ofAll(silent), checks.RatioOf(massWarn), "project default").
 		Number("share", share).Measure(condition.Nodes, float64(silent))
 }
 

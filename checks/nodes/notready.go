@@ -66,8 +66,8 @@ func notReady(p *checks.Pass) {
 		}
 	}
 	if len(bad)+len(waiting) == 0 {
-		p.OK(nodes.All, "%d of %s Ready%s", ready, checks.Count(h.All, "node"), others(h.NotReady)).
-			Saw(nodes.Conditions, "not ready", fmt.Sprint(h.Failing), "0", "")
+		p.OK(nodes.All, "%d of %s Ready", ready, checks.Count(h.All, "node")).Note(checks.NoteDetail, "%s", others(h.NotReady)).
+			SawAmount(nodes.Conditions, "not ready", checks.CountOf(h.Failing), checks.CountOf(0), "")
 		return
 	}
 	unlisted := h.Failing - len(h.NotReady) // they are the latest to fail
@@ -100,9 +100,13 @@ func readyGrace(h nodes.Health, n nodes.Node, at time.Time) timeline.Grace {
 func reportNotReady(p *checks.Pass, h nodes.Health, bad []nodes.Node, count int) {
 	at, quiet := now(p), silence(p)
 	if count > each && len(bad) > 0 {
-		v := p.Warn(nodes.All, "%d of %s NotReady (%s); %s: %s", count, checks.Count(h.All, "node"),
-			checks.List(names(bad), 3), bad[0].Name, readiness(bad[0], at, quiet)).
-			Saw(nodes.Conditions, "not ready", fmt.Sprint(count), "0", "").Number("nodes", float64(count))
+		cause, message := readiness(bad[0], at, quiet)
+		if !bad[0].Silent {
+			message.Writer = bad[0].Name
+		}
+		v := p.Warn(nodes.All, "%d of %s NotReady (%s)", count, checks.Count(h.All, "node"), checks.List(names(bad), 3)).
+			Note(checks.NoteReason, "%s: %s", bad[0].Name, cause).Quote(message).
+			SawAmount(nodes.Conditions, "not ready", checks.CountOf(count), checks.CountOf(0), "").Number("nodes", float64(count))
 		cover(readyGrace(h, bad[0], at).Apply(v), h, h.Failing)
 		onset(v, h, bad)
 		if !slices.ContainsFunc(bad, func(n nodes.Node) bool { return n.Message != bad[0].Message }) {
@@ -114,7 +118,8 @@ func reportNotReady(p *checks.Pass, h nodes.Health, bad []nodes.Node, count int)
 		return
 	}
 	for _, n := range bad {
-		v := p.Warn(target(n.Name), "%s", readiness(n, at, quiet)).With(condition.Node, n.Name)
+		cause, message := readiness(n, at, quiet)
+		v := p.Warn(target(n.Name), "%s", cause).Quote(message).With(condition.Node, n.Name)
 		cover(readyGrace(h, n, at).Apply(v), h, h.Failing)
 		onset(v, h, []nodes.Node{n})
 		if n.Message != "" {
@@ -141,18 +146,20 @@ func cover(v *checks.Verdict, h nodes.Health, failing int) *checks.Verdict {
 }
 
 // readiness describes the Ready condition of a node that is not ready.
-func readiness(n nodes.Node, at time.Time, leaseAges map[string]time.Duration) string {
+func readiness(n nodes.Node, at time.Time, leaseAges map[string]time.Duration) (cause string, message checks.Quote) {
+	message.Text = n.Message
 	if !n.Silent {
+		cause = describe("NotReady", n, at)
 		if why := reason.Kubelet(n.Message); why.IsSpecific() {
-			n.Message = why.Text
+			return cause + ": " + why.Diagnosis, why.Quote
 		}
-		return describe("NotReady", n, at)
+		return cause, message
 	}
 	heartbeat := "no kubelet heartbeat"
 	if age, ok := leaseAges[n.Name]; ok {
 		heartbeat += " for " + checks.Span(age)
 	}
-	return heartbeat + "; " + describe("Ready=Unknown", n, at)
+	return heartbeat + " (" + describe("Ready=Unknown", n, at) + ")", message
 }
 
 // silence is how long ago the nodes of which little is heard renewed their
@@ -172,5 +179,5 @@ func others(ns []nodes.Node) string {
 	if len(ns) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("; ignoring %s (cordoned or virtual)", checks.List(names(ns), 3))
+	return fmt.Sprintf("ignoring %s (cordoned or virtual)", checks.List(names(ns), 3))
 }

@@ -50,7 +50,7 @@ func podCIDRDuplicate(p *checks.Pass) {
 			p.OK(t, "%s, each on one node", checks.Count(len(holders), "pod CIDR"))
 		default:
 			p.Warn(t, "nodes have the same pod CIDR: %s", checks.List(shared, 3)).Flag(condition.Failure).
-				Saw(nodes.PodCIDRs, "duplicates", fmt.Sprint(len(shared)), "0", "")
+				SawAmount(nodes.PodCIDRs, "duplicates", checks.CountOf(len(shared)), checks.CountOf(0), "")
 		}
 	}
 }

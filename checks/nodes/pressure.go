@@ -2,7 +2,6 @@ package nodes
 
 import (
 	_ "embed"
-	"fmt"
 	"slices"
 	"time"
 
@@ -57,7 +56,7 @@ func pressure(p *checks.Pass) {
 	reportDetected(p, h)
 	if h.Pressed == 0 {
 		p.OK(nodes.All, "no MemoryPressure, DiskPressure or PIDPressure on %s", checks.Count(h.All, "node")).
-			Saw(nodes.Conditions, "pressure", "0", "0", "")
+			SawAmount(nodes.Conditions, "pressure", checks.CountOf(0), checks.CountOf(0), "")
 		return
 	}
 	at := now(p)
@@ -72,7 +71,7 @@ func pressure(p *checks.Pass) {
 		v := p.Warn(nodes.All, "%d of %s under resource pressure (longest: %s for %s): %s",
 			h.Pressed, checks.Count(h.All, "node"), h.Pressure[0].Condition, checks.Span(longest),
 			checks.List(names(h.Pressure), 3)).
-			Saw(nodes.Conditions, "pressure", fmt.Sprint(h.Pressed), "0", pressedSource)
+			SawAmount(nodes.Conditions, "pressure", checks.CountOf(h.Pressed), checks.CountOf(0), pressedSource)
 		cover(grace(h.Pressure).Apply(v), h, h.Pressed).Measure(condition.Nodes, float64(h.Pressed))
 		onset(v, h, h.Pressure)
 		return
@@ -86,9 +85,9 @@ func pressure(p *checks.Pass) {
 		for _, n := range ns {
 			conditions = append(conditions, n.Condition)
 		}
-		v := grace(ns).Apply(p.Warn(target(ns[0].Name), "%s", describe(checks.List(conditions, 3), ns[0], at)))
+		v := grace(ns).Apply(p.Warn(target(ns[0].Name), "%s", describe(checks.List(conditions, 3), ns[0], at)).Quoting(ns[0].Message))
 		cover(v, h, h.Pressed).
-			Saw(nodes.Conditions, ns[0].Condition, checks.Span(at.Sub(ns[0].Since)), checks.Span(p.Span(pressedAt)),
+			SawAmount(nodes.Conditions, ns[0].Condition, checks.SpanOf(at.Sub(ns[0].Since)), checks.SpanOf(p.Span(pressedAt)),
 				pressedSource)
 		onset(v, h, ns[:1])
 	}

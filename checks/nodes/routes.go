@@ -2,7 +2,6 @@ package nodes
 
 import (
 	_ "embed"
-	"fmt"
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
@@ -47,15 +46,15 @@ func routes(p *checks.Pass) {
 	switch {
 	case len(bad) == 0:
 		p.OK(nodes.All, "no persistent NetworkUnavailable on %s", checks.Count(h.All, "node")).
-			Saw(nodes.Conditions, "NetworkUnavailable", fmt.Sprint(h.Routeless), "0", "")
+			SawAmount(nodes.Conditions, "NetworkUnavailable", checks.CountOf(h.Routeless), checks.CountOf(0), "")
 	case len(bad) > each:
 		v := p.Warn(nodes.All, "%d of %s have NetworkUnavailable, for up to %s: %s",
 			len(bad), checks.Count(h.All, "node"), checks.Span(at.Sub(bad[0].Since)), checks.List(names(bad), 3)).
-			Saw(nodes.Conditions, "NetworkUnavailable", fmt.Sprint(h.Routeless), "0", "")
+			SawAmount(nodes.Conditions, "NetworkUnavailable", checks.CountOf(h.Routeless), checks.CountOf(0), "")
 		conditionGrace(bad[0], at).Apply(v)
 	default:
 		for _, n := range bad {
-			conditionGrace(n, at).Apply(p.Warn(target(n.Name), "%s", describe("NetworkUnavailable", n, at))).
+			conditionGrace(n, at).Apply(p.Warn(target(n.Name), "%s", describe("NetworkUnavailable", n, at)).Quoting(n.Message)).
 				Saw(nodes.Conditions, "NetworkUnavailable", n.Message, "False", "").Mark("node=" + n.Name)
 		}
 	}

@@ -63,7 +63,7 @@ func uninitialized(p *checks.Pass) {
 	}
 	if w.Count == 0 {
 		p.OK(nodes.All, "none of %s waits for a cloud controller manager", checks.Count(w.All, "node")).
-			Saw(nodes.Uninitialized, "waiting", "0", "", "")
+			SawAmount(nodes.Uninitialized, "waiting", checks.CountOf(0), checks.NoLimit, "")
 		return
 	}
 	of := fmt.Sprintf("%d of %s", w.Count, checks.Count(w.All, "node"))
@@ -82,9 +82,9 @@ func uninitialized(p *checks.Pass) {
 	}
 	v := p.Warn(nodes.All, "%s %s for the cloud controller manager to remove the uninitialized taint%s: %s",
 		of, verb, duration, checks.List(w.Names, 3)).
-		Saw(nodes.Uninitialized, "waiting", fmt.Sprint(w.Count), "0", "").Number("nodes", float64(w.Count))
+		SawAmount(nodes.Uninitialized, "waiting", checks.CountOf(w.Count), checks.CountOf(0), "").Number("nodes", float64(w.Count))
 	if age != timeline.UnknownAge {
-		v.Saw(nodes.Uninitialized, "oldest", checks.Span(age), checks.Span(p.Span(uninitializedWarnAt)), uninitializedSource)
+		v.SawAmount(nodes.Uninitialized, "oldest", checks.SpanOf(age), checks.SpanOf(p.Span(uninitializedWarnAt)), uninitializedSource)
 	}
 	timeline.Grace{Age: age, Undated: w.Undated > 0, Wait: p.Span(uninitializedWarnAt)}.Apply(v)
 }

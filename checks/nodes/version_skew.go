@@ -75,13 +75,13 @@ func versionSkew(p *checks.Pass) {
 		v = p.Warn(nodes.All, "%s with kubelet %s, newer than the API server's %s, which is not supported (%s)",
 			checks.Count(newest.Nodes, "node"), newest.version, api.Git, newest.Example)
 	case oldest.older > most:
-		v = p.Warn(nodes.All, "%s with kubelet %s, %d minor versions older than the API server's %s; "+
-			"the limit is %d (%s)",
-			checks.Count(oldest.Nodes, "node"), oldest.version, oldest.older, api.Git, most, oldest.Example)
+		v = p.Warn(nodes.All, "%s with kubelet %s, %d minor versions older than the API server's %s (%s)",
+			checks.Count(oldest.Nodes, "node"), oldest.version, oldest.older, api.Git, oldest.Example).
+			Note(checks.NoteReason, "the limit is %d minor versions", most)
 	case oldest.older == most:
-		v = p.Info(nodes.All, "%s with kubelet %s, %d minor versions older than the API server's %s; "+
-			"upgrade them before the control plane (%s)",
-			checks.Count(oldest.Nodes, "node"), oldest.version, oldest.older, api.Git, oldest.Example)
+		v = p.Info(nodes.All, "%s with kubelet %s, %d minor versions older than the API server's %s (%s)",
+			checks.Count(oldest.Nodes, "node"), oldest.version, oldest.older, api.Git, oldest.Example).
+			WithEffect("these kubelets must be upgraded before the control plane")
 	default:
 		v = p.OK(nodes.All, "kubelets are at most %s older than the API server's %s",
 			checks.Count(oldest.older, "minor version"), api.Git)

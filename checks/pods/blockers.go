@@ -42,7 +42,7 @@ func blockerOf(p *checks.Pass, g pods.Group) blocker {
 }
 
 func victimOf(p *checks.Pass, w pods.Waiter) blocker {
-	text := "; preemption on " + w.Nominated + " has not finished"
+	text := "preemption on " + w.Nominated + " has not finished"
 	terminating, _ := checks.One(p, controllers.TerminatingOn) // large clusters do not list their pods
 	if victim, ok := terminating[w.Nominated]; ok {
 		text += ": " + victim.ID + " is still Terminating"
@@ -57,7 +57,7 @@ func claimOf(p *checks.Pass, w pods.Waiter) blocker {
 	unbound, _ := checks.One(p, controllers.ComparedClaims) // without it, the scheduler's message stands alone
 	for _, name := range w.Mounts {
 		if claim, ok := unbound[w.Namespace+"/"+name]; ok {
-			b := blocker{text: fmt.Sprintf("; claim %s: %s", name, claim.Why)}
+			b := blocker{text: fmt.Sprintf("claim %s: %s", name, claim.Why)}
 			if claim.ClassMissing {
 				b.cause = condition.StorageClassMissing
 			}
@@ -66,7 +66,7 @@ func claimOf(p *checks.Pass, w pods.Waiter) blocker {
 	}
 	quotas, _ := checks.One(p, controllers.QuotaNumbers)
 	if left := controllers.StorageLeft(quotas, w.Namespace); left != "" && w.Said.LacksClaim() {
-		return blocker{text: "; " + left}
+		return blocker{text: left}
 	}
 	return blocker{}
 }

@@ -2,7 +2,6 @@ package pods
 
 import (
 	_ "embed"
-	"fmt"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -56,7 +55,7 @@ func boundNotStarted(p *checks.Pass) {
 	if len(late)+len(waiting) == 0 {
 		p.OK(pods.All, "%s, none unacknowledged by its kubelet for more than %s",
 			checks.Count(c.Total, "pending pod"), checks.Span(notStartedFor)).
-			Saw(pods.Pending, "not started", "0", "", "")
+			SawAmount(pods.Pending, "not started", checks.CountOf(0), checks.NoLimit, "")
 	}
 	unacknowledged(p, late)
 	if len(late) <= maxNodes { // otherwise the finding about all nodes is taken
@@ -78,13 +77,14 @@ func unacknowledged(p *checks.Pass, nodes []pods.Group) {
 	}
 	for _, g := range nodes {
 		t := collectors.Target{Component: collectors.Pods, Name: g.Key, Node: g.Key}
-		saw(p.Warn(t, "kubelet has not acknowledged %s%s (%s)", checks.Count(overdue(g, g.Past2m), "pod"), upTo(g), g.Example), g)
+		saw(p.Warn(t, "kubelet has not acknowledged %s%s (%s)", checks.Count(overdue(g, g.Past2m), "pod"), upTo(g), g.Example).
+			About(condition.Ref{Kind: "Node", Name: g.Key, Node: g.Key}), g)
 	}
 }
 
 func saw(v *checks.Verdict, g pods.Group) {
 	n := overdue(g, g.Past2m)
-	graceOf(g, notStartedFor).Apply(v).Saw(pods.Pending, "not started", fmt.Sprint(n), "0", "").
-		Saw(pods.Pending, "oldest", checks.Span(g.Oldest), checks.Span(notStartedFor), "project default").
+	graceOf(g, notStartedFor).Apply(v).SawAmount(pods.Pending, "not started", checks.CountOf(n), checks.CountOf(0), "").
+		SawAmount(pods.Pending, "oldest", checks.SpanOf(g.Oldest), checks.SpanOf(notStartedFor), "project default").
 		Number("pods", float64(n)).Number("oldest", g.Oldest.Seconds())
 }

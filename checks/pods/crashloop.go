@@ -2,7 +2,6 @@ package pods
 
 import (
 	_ "embed"
-	"fmt"
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
@@ -63,16 +62,16 @@ func crashloop(p *checks.Pass) {
 		if i.LastExit != "" {
 			last = ", last terminated with " + i.LastExit
 		}
-		p.Judge(podTarget(i), severity(i, is), "CrashLoopBackOff: %s%s; %d other %s Ready",
-			checks.Count(i.Restarts, "restart"), last, readyReplicas(i, is), i.Role).
+		p.Judge(podTarget(i), severity(i, is), "CrashLoopBackOff: %s%s", checks.Count(i.Restarts, "restart"), last).About(processOf(i)).
+			Note(checks.NoteDetail, "%d other %s Ready", readyReplicas(i, is), i.Role).
 			Saw(cluster.Instances, "waiting", i.Waiting, "", "kubernetes-mixin KubePodCrashLooping").
-			Saw(cluster.Instances, "restarts", fmt.Sprint(i.Restarts), "", "").
+			SawAmount(cluster.Instances, "restarts", checks.CountOf(i.Restarts), checks.NoLimit, "").
 			Mark("component="+string(i.Role)).Mark("exit="+i.LastExit).With(condition.ExitCode, i.LastExitCode).With(etcd.StoreMark, i.Store)
 	}
 	if !bad {
 		p.OK(all, "%s, none in CrashLoopBackOff; at most %s",
 			checks.Count(len(is), "control-plane pod"), checks.Count(most, "restart")).
-			Saw(cluster.Instances, "restarts", fmt.Sprint(most), "", "")
+			SawAmount(cluster.Instances, "restarts", checks.CountOf(most), checks.NoLimit, "")
 	}
 }
 

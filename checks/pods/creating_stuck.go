@@ -10,6 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/internal/reason"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
@@ -53,7 +54,7 @@ func creatingStuck(p *checks.Pass) {
 	}
 	if all.Past1h == 0 {
 		p.OK(pods.All, "%s, none starting for more than an hour", checks.Count(c.Total, "pending pod")).
-			Saw(pods.Pending, "starting", fmt.Sprint(all.Count), "", "")
+			SawAmount(pods.Pending, "starting", checks.CountOf(all.Count), checks.NoLimit, "")
 		return
 	}
 	groups := c.By(pods.Starting)
@@ -84,27 +85,35 @@ func failingToStart(p *checks.Pass) bool {
 	if len(groups) == 0 {
 		return false
 	}
-	head, n, others := groups[0], 0, ""
+	head, n := groups[0], 0
 	for _, g := range groups {
 		if !g.Grace().Waiting() {
 			n += g.Pods
 		}
 	}
-	if n > head.Pods {
-		others = fmt.Sprintf("; %d more for other reasons", n-head.Pods)
-	}
-	_, cause, _ := strings.Cut(head.Cause, ": ") // after the example's node
+	cause, message := head.Stall()
 	where, age := "", ""
 	if head.Node() != "" {
 		where = " on " + head.Node()
 	}
-	if !head.Pod().Undated {
+	if !head.Pod().Undated && head.Oldest.Duration() >= time.Second {
 		age = " for up to " + checks.Span(head.Oldest.Duration())
 	}
-	v := p.Warn(pods.All, "%s%s cannot start%s (%s): %s%s", checks.Count(head.Pods, "pod"), where, age, strings.TrimPrefix(head.Example, "/"), cause, others).
+	v := p.Warn(pods.All, "%s%s cannot start%s (%s): %s", checks.Count(head.Pods, "pod"), where, age, strings.TrimPrefix(head.Example, "/"), cause).
 		Number("pods", float64(max(n, head.Pods))).On(condition.Workload, head.Node()).Blames(head.Blames()).With(pending.ExamplePod, head.Example)
+	quote := reason.Verbatim(message)
+	if head.Blames() == condition.ObjectMissing {
+		quote.Paraphrased = true
+	} else if b := head.Blocker; b != nil {
+		quote.Text = cmp.Or(b.Message(), quote.Text)
+		v.Note(checks.NoteReason, "%s: %s", b.Where, b.Diagnosis)
+	}
+	v.Quote(quote)
+	if n > head.Pods {
+		v.Note(checks.NoteDetail, "%d more for other reasons", n-head.Pods)
+	}
 	if !head.Pod().Undated {
-		v.Saw(pods.Waiting, "oldest", checks.Span(head.Oldest.Duration()), checks.Span(head.Grace().Wait), "project default")
+		v.SawAmount(pods.Waiting, "oldest", checks.SpanOf(head.Oldest.Duration()), checks.SpanOf(head.Grace().Wait), "project default")
 	}
 	if len(head.Evidence) > 0 {
 		v.Saw(pods.LateTrails, "kubelet:", head.Evidence[len(head.Evidence)-1], "", "")

@@ -1,7 +1,6 @@
 package pods
 
 import (
-	"cmp"
 	_ "embed"
 	"path"
 	"slices"
@@ -87,16 +86,19 @@ var startErrors = map[string]condition.Kind{
 func cannotStart(i cluster.Instance) bool { return startErrors[i.Waiting] != "" }
 
 func reportStartError(p *checks.Pass, i cluster.Instance, all []cluster.Instance) {
-	const maxMessage = 300
 	kind, why := startErrors[i.Waiting], reason.Kubelet(i.WaitingMessage)
-	why.Text = cmp.Or(why.Text, collectors.OneLine(i.WaitingMessage, maxMessage))
-	state := i.Waiting
+	if !why.IsKnown() {
+		why.Quote = reason.Verbatim(i.WaitingMessage)
+	}
+	state, pullError := i.Waiting, ""
 	if usual := usualTag(i, all); kind == condition.ImageUnavailable && usual != "" {
-		why.Text = "its image tag is " + imagetag.Of(i.Image) + ", but the Ready components run " + usual + why.Suffix()
+		pullError = why.Diagnosis
+		why.Diagnosis = "its image tag is " + imagetag.Of(i.Image) + ", but the Ready components run " + usual
 	} else if kind == condition.ImageUnavailable && i.Image != "" && why.Image != i.Image {
 		state += ", image " + i.Image
 	}
-	v := p.Judge(podTarget(i), severity(i, all), "%s cannot start (%s)%s", i.Role, state, why.Suffix()).
+	v := why.Describe(p.Judge(podTarget(i), severity(i, all), "cannot start (%s)", state)).
+		About(processOf(i)).Note(checks.NoteDetail, "%s", pullError).
 		Saw(cluster.Instances, "waiting", i.Waiting, "", "").Observes(kind).With(condition.Component, string(i.Role)).With(etcd.StoreMark, i.Store).
 		OnlyRemedy(checks.Remedy{
 			Title: "show the pod's state and events", Command: "kubectl -n {ns} describe pod {obj}", Risk: checks.ReadOnly,
@@ -123,24 +125,24 @@ func usualTag(i cluster.Instance, all []cluster.Instance) (usual string) {
 
 func reportExit(p *checks.Pass, i cluster.Instance, all []cluster.Instance, tail lastwords.Tail) {
 	why := reason.Exit(i.Role, i.LastExitCode, tail.Lines)
-	if why.Kind == condition.FileMissing && path.IsAbs(why.Path) && len(i.MountPaths) > 0 &&
-		!mountpath.Covered(i.MountPaths, why.Path) {
-		why.Text += "; no volumeMount of the pod covers that path"
-	}
 	var v *checks.Verdict
 	switch t := podTarget(i); {
 	case why.IsLocal() && i.Started.IsZero():
-		v = why.Explain(p.Judge(t, severity(i, all), "%s cannot start%s", i.Role, why.Suffix()))
+		v = why.Explain(why.Describe(p.Judge(t, severity(i, all), "cannot start")))
 	case why.IsSpecific():
-		v = why.Explain(p.Warn(t, "%s exited%s", i.Role, why.Suffix()))
+		v = why.Explain(why.Describe(p.Warn(t, "exited")))
 		if !i.Started.IsZero() {
 			skew, _ := checks.One(p, cluster.Clock)
 			timeline.Date(v, timeline.RestartsOf(i, p.Now().Add(skew)).History())
 		}
 	default:
-		v = p.OK(t, "exited with %s, with no configuration or data error%s", i.LastExit, why.Suffix())
+		v = why.Describe(p.OK(t, "exited with %s, with no configuration or data error", i.LastExit))
 	}
-	v.Saw(lastwords.Ended, "last exit", i.LastExit, "", "").Mark("lastwords").
+	if why.Kind == condition.FileMissing && path.IsAbs(why.Path) && len(i.MountPaths) > 0 &&
+		!mountpath.Covered(i.MountPaths, why.Path) {
+		v.Note(checks.NoteReason, "no volumeMount of the pod covers %s", why.Path)
+	}
+	v.About(processOf(i)).Saw(lastwords.Ended, "last exit", i.LastExit, "", "").Mark("lastwords").
 		With(condition.Component, string(i.Role)).With(etcd.StoreMark, i.Store).With(condition.ExitCode, i.LastExitCode)
 }
 
@@ -154,4 +156,12 @@ func severity(i cluster.Instance, all []cluster.Instance) checks.Status {
 
 func podTarget(i cluster.Instance) collectors.Target {
 	return collectors.Target{Component: collectors.Pods, Name: i.Namespace + "/" + i.Pod, Node: i.Node}
+}
+
+// processOf is the subject of a finding about a control-plane pod.
+func processOf(i cluster.Instance) condition.Ref {
+	if i.Node == "" || i.Store != "" { // the program and the node do not identify it
+		return condition.Ref{Kind: "Pod", Program: condition.Program(i.Role), Node: i.Node, Namespace: i.Namespace, Name: i.Pod}
+	}
+	return condition.Ref{Kind: condition.RefProcess, Program: condition.Program(i.Role), Node: i.Node}
 }

@@ -39,7 +39,7 @@ func gated(p *checks.Pass) {
 	groups := c.By(pods.Gated)
 	if len(groups) == 0 {
 		p.OK(pods.All, "%s, none SchedulingGated", checks.Count(c.Total, "pending pod")).
-			Saw(pods.Pending, "gated", "0", "", "")
+			SawAmount(pods.Pending, "gated", checks.CountOf(0), checks.NoLimit, "")
 		return
 	}
 	if forgotten(p, groups) {
@@ -51,11 +51,11 @@ func gated(p *checks.Pass) {
 		gates = append(gates, g.Key)
 	}
 	// A job queue holds pods back for days.
-	v := p.Info(pods.All, "%s SchedulingGated for up to %s (%s), by gate %s",
-		held(all.Count), checks.Span(all.Oldest), all.Example, checks.List(gates, 3)).
+	v := p.Info(pods.All, "%s SchedulingGated%s (%s), by gate %s",
+		held(all.Count), upTo(all), all.Example, checks.List(gates, 3)).
 		Number("pods", float64(all.Count)).Number("oldest", all.Oldest.Seconds())
 	for _, g := range groups[:min(len(groups), 5)] {
-		v.Saw(pods.Pending, "gate "+g.Key, fmt.Sprint(g.Count), "", "")
+		v.SawAmount(pods.Pending, "gate "+g.Key, checks.CountOf(g.Count), checks.NoLimit, "")
 	}
 }
 
@@ -72,7 +72,7 @@ func forgotten(p *checks.Pass, groups []pods.Group) bool {
 			continue
 		}
 		waitersOf(g).Cover(p.Warn(pods.All, "%s SchedulingGated%s (%s): no controller has removed the gate %s", held(g.Count), upTo(g), g.Example, g.Key)).
-			Saw(pods.Pending, "oldest", checks.Span(g.Oldest), checks.Span(gatedFor), "project default").
+			SawAmount(pods.Pending, "oldest", checks.SpanOf(g.Oldest), checks.SpanOf(gatedFor), "project default").
 			Number("pods", float64(g.Count)).Number("oldest", g.Oldest.Seconds()).Observes(condition.PodsUnschedulable).Mark(pending.Gated).
 			With(condition.Owner, w.Owner.Kind+" "+w.Namespace+"/"+w.Owner.Name).With(pending.ExamplePod, g.Example)
 		return true

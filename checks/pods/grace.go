@@ -32,12 +32,12 @@ func overdue(g pods.Group, late int) int {
 // upTo says how long a group has waited, if anything is known of that.
 func upTo(g pods.Group) string {
 	switch {
+	case g.Oldest < time.Second:
+		return ""
 	case g.Undated == 0:
 		return " for up to " + checks.Span(g.Oldest)
-	case g.Oldest > 0:
-		return " for at least " + checks.Span(g.Oldest)
 	}
-	return ""
+	return " for at least " + checks.Span(g.Oldest)
 }
 
 // placementGrace is the grace period of unschedulable pods. It is longer, and

@@ -1,6 +1,8 @@
 package pods
 
 import (
+	"cmp"
+
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/placement"
@@ -24,24 +26,41 @@ func modelled(p *checks.Pass, w pods.Waiter) (pending.Group, bool) {
 	return pending.Groups(in)[0], true
 }
 
-// headline says what blocks the leading group, and what it waits for.
-func headline(p *checks.Pass, head pods.Group, behind blocker) string {
-	text, detail := describe([]pods.Group{head}), behind.text
+// obstacles are what keeps a group of pods off the nodes.
+type obstacles struct {
+	cause   string
+	reasons []string // the objects and numbers behind the cause
+	quote   checks.Quote
+}
+
+// obstaclesOf says what blocks the leading group, and what it waits for.
+func obstaclesOf(p *checks.Pass, head pods.Group, behind blocker) obstacles {
+	o := obstacles{cause: describe([]pods.Group{head})}
+	detail, waitsFor := "", behind.text
 	g, ok := modelled(p, exampleOf(p, head))
 	switch {
 	case !ok || g.From != pending.Model:
 	case g.Turn == pending.Scheduler:
-		detail += "; it " + g.Cause
-	case len(g.Verdict.Blocked) > 0 && detail == "":
-		return g.Cause + example(head)
+		detail = "the pod " + g.Cause
+	case len(g.Verdict.Blocked) > 0 && waitsFor == "":
+		o.cause = cmp.Or(g.Obstacles, g.Cause) + example(head)
 	case len(g.Verdict.Blocked) == 0 && g.Detail != "":
 		if w := g.Pod(); w.Nominated == "" && len(w.Mounts) > 0 {
-			detail = "" // the model compares the volumes too
+			waitsFor = "" // the model compares the volumes too
 		}
-		return g.Cause + example(head) + "; " + g.Detail + detail
+		o.cause, detail = cmp.Or(g.Obstacles, g.Cause)+example(head), g.Detail
 	}
-	if ok && g.Blocker != nil && detail == "" {
-		detail = "; " + g.Blocker.Where + ": " + g.Blocker.Diagnosis
+	if b := g.Blocker; b != nil && waitsFor == "" {
+		waitsFor, o.quote = b.Where+": "+b.Diagnosis, checks.Quote{Text: b.Message(), Writer: b.Where, Paraphrased: true}
 	}
-	return text + detail
+	o.reasons = []string{detail, waitsFor}
+	return o
+}
+
+// annotate adds all but the cause to a finding.
+func (o obstacles) annotate(v *checks.Verdict) *checks.Verdict {
+	for _, text := range o.reasons {
+		v.Note(checks.NoteReason, "%s", text)
+	}
+	return v.Quote(o.quote)
 }

@@ -103,3 +103,20 @@ func (a *asking) urls() []string {
 	defer a.mu.Unlock()
 	return slices.Clone(a.seen)
 }
+
+func TestTheCauseKeepsEveryReasonWhole(t *testing.T) {
+	const message = "0/7 nodes are available: 3 Insufficient cpu, 4 node(s) had untolerated taint {pools.example.com/compute-class: serverless}."
+	const script = `-- get kube:/version --
+{"gitVersion": "v1.37.2"}
+-- list kube:/api/v1/pods?fieldSelector=status.phase%3DPending --
+metadata: {name: web, namespace: shop, creationTimestamp: "2026-01-02T03:00:05Z"}
+status: {phase: Pending, conditions: [{type: PodScheduled, status: "False", reason: Unschedulable, lastTransitionTime: "2026-01-02T03:00:05Z", message: "` + message + `"}]}
+`
+	at, cs := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), []*checks.Check{Unschedulable}
+	src := capture.NewScript(at, 10*time.Second, txtar.Parse([]byte(script)))
+	got := checks.Run(collectors.Collect(t.Context(), src, at, 10*time.Second, collectors.Options{}, checks.Facts(cs)...).Snapshot, cs)[0]
+	const want = "1 pod unschedulable for up to 4m: insufficient cpu on 3 of 7 nodes, untolerated taint {pools.example.com/compute-class: serverless} on 4 (shop/web)"
+	if got.Cause != want || len(got.Quotes) != 1 || got.Quotes[0].Text != message {
+		t.Errorf("got %q with %+v, want %q with the scheduler's message", got.Cause, got.Quotes, want)
+	}
+}

@@ -90,7 +90,7 @@ func noCondition(p *checks.Pass) {
 			groups = append(groups, g)
 		}
 	case len(waiting) > 0:
-		others = fmt.Sprintf("; %s with resource claims not checked without the scheduler's metrics",
+		others = fmt.Sprintf("%s with resource claims not checked without the scheduler's metrics",
 			checks.Count(c.Sum(pods.Unclaimed).Count, "pod"))
 	}
 	for _, g := range groups {
@@ -99,9 +99,9 @@ func noCondition(p *checks.Pass) {
 		} else {
 			n := overdue(g, g.Past2m)
 			t := collectors.Target{Component: collectors.Pods, Name: g.Key}
-			v := p.Warn(t, "no scheduling attempt for %s%s (%s): schedulerName %s is not a known profile%s",
-				checks.Count(n, "pod"), within(g), g.Example, g.Key, lockOf(p, g.Key)).
-				Saw(pods.Pending, "waits", checks.Span(g.Oldest), checks.Span(customFor), "project default").
+			v := p.Warn(t, "no scheduling attempt for %s%s (%s): schedulerName %s is not a known profile",
+				checks.Count(n, "pod"), within(g), g.Example, g.Key).About(severalPods).Note(checks.NoteReason, "%s", lockOf(p, g.Key)).
+				SawAmount(pods.Pending, "waits", checks.SpanOf(g.Oldest), checks.SpanOf(customFor), "project default").
 				Number("pods", float64(n)).Mark("custom-scheduler").On(condition.Workload, "").With(pending.ExamplePod, g.Example).
 				Remedy(checks.Remedy{
 					Title:   "check that it runs and has a lease of its own: leaderElection.resourceName defaults to kube-scheduler",
@@ -112,9 +112,9 @@ func noCondition(p *checks.Pass) {
 		}
 	}
 	if len(groups) == 0 {
-		p.OK(pods.All, "%s, none waiting more than %s for a scheduling attempt%s",
-			checks.Count(c.Total, "pending pod"), checks.Span(ignoredFor), others).
-			Saw(pods.Pending, "ignored", "0", "", "")
+		p.OK(pods.All, "%s, none waiting more than %s for a scheduling attempt",
+			checks.Count(c.Total, "pending pod"), checks.Span(ignoredFor)).Note(checks.NoteCaveat, "%s", others).
+			SawAmount(pods.Pending, "ignored", checks.CountOf(0), checks.NoLimit, "")
 	}
 }
 
@@ -130,46 +130,50 @@ func lockOf(p *checks.Pass, name string) string {
 			continue
 		}
 		if l.Fresh(h.At) {
-			return fmt.Sprintf("; %s holds the lease %s but does not schedule them", l.Host(), l.ID())
+			return fmt.Sprintf("%s holds the lease %s but does not schedule the pods", l.Host(), l.ID())
 		}
-		return fmt.Sprintf("; lease %s has no active holder", l.ID())
+		return fmt.Sprintf("lease %s has no active holder", l.ID())
 	}
-	return "; it has no lease, so it is down, runs without leader election or waits for another's lock"
+	return name + " has no lease, so it is down, runs without leader election or waits for another's lock"
 }
 
 // ignored reports pods that kube-scheduler should have looked at.
 func ignored(p *checks.Pass, g pods.Group, w working) {
 	n := overdue(g, g.Past30s)
-	status, why := checks.Critical, w.words
+	status, why := checks.Critical, ""
 	if w.works || !w.known && (n >= aFew || g.Past30s == 0) {
 		// A queue that moves, or may. That it is long is another check's matter.
 		status = checks.Warning
 	}
 	if !w.known && g.View != objects.Whole {
-		status, why = checks.Warning, ": no scheduler is running, or none serves its schedulerName" // which a description leaves out
+		status, why = checks.Warning, "no scheduler is running, or none serves its schedulerName" // which a description leaves out
 	}
 	others := otherProfiles(p, g.Key)
 	if len(others) > 0 {
 		status = checks.Critical
-		why = fmt.Sprintf(": the scheduler's --config has no profile with schedulerName %s, only %s",
+		why = fmt.Sprintf("the scheduler's --config has no profile with schedulerName %s, only %s",
 			g.Key, checks.List(others, 3))
 	}
-	v := p.Judge(pods.All, status, "no scheduling attempt for %s%s (%s)%s",
-		checks.Count(n, "pod"), within(g), g.Example, why).
-		Saw(pods.Pending, "waits", checks.Span(g.Oldest), checks.Span(ignoredFor), ignoredSource).
+	v := p.Judge(pods.All, status, "no scheduling attempt for %s%s (%s)", checks.Count(n, "pod"), within(g), g.Example).
+		SawAmount(pods.Pending, "waits", checks.SpanOf(g.Oldest), checks.SpanOf(ignoredFor), ignoredSource).
 		Number("pods", float64(n)).Number("oldest", g.Oldest.Seconds()).Mark(w.mark)
+	if why != "" {
+		v.WithCause("%s: %s", v.Cause, why)
+	} else {
+		v.Note(checks.NoteReason, "%s", w.words)
+	}
 	grace := graceOf(g, ignoredFor)
 	grace.Futile = len(others) > 0
 	grace.Apply(v)
 	if len(others) > 0 {
-		v.On(condition.Scheduler, "").Blames(condition.ConfigInvalid).OnlyRemedy(checks.Remedy{
+		v.On(condition.Scheduler, "").Blames(condition.ConfigInvalid).With(condition.FlagName, "config").OnlyRemedy(checks.Remedy{
 			Title: "add that profile to the KubeSchedulerConfiguration and restart the schedulers", Risk: checks.Disruptive,
 		})
 	}
 }
 
 func within(g pods.Group) string {
-	if g.Oldest == 0 && g.Undated > 0 {
+	if g.Oldest < time.Second {
 		return ""
 	}
 	return " in " + checks.Span(g.Oldest)
@@ -208,7 +212,7 @@ func schedulers(p *checks.Pass) working {
 			if w.works {
 				w.mark = "works"
 			}
-			w.words = fmt.Sprintf("; leader %s made %s in %s",
+			w.words = fmt.Sprintf("leader %s made %s in %s",
 				a.Target.Name, checks.Count(a.Value.Total(), "attempt"), checks.Span(a.Value.Elapsed))
 		}
 	}
@@ -218,7 +222,7 @@ func schedulers(p *checks.Pass) working {
 	}
 	if l, ok := h.Of("kube-scheduler"); ok && (!l.Fresh(h.At) || l.Silent(h.At)) {
 		w.known, w.works, w.mark = true, false, "no-leader"
-		w.words = fmt.Sprintf("; no scheduler leader: the lease was last renewed %s ago", checks.Span(l.Age(h.At)))
+		w.words = fmt.Sprintf("no scheduler leader: the lease was last renewed %s ago", checks.Span(l.Age(h.At)))
 	}
 	return w
 }

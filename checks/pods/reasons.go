@@ -5,10 +5,14 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/nodes"
 	"github.com/ktriage/ktriage/collectors/placement"
 	"github.com/ktriage/ktriage/collectors/pods"
 )
+
+// severalPods is the subject of a finding whose target names a reason, and whose cause counts the pods.
+var severalPods = condition.Ref{Kind: "Pod"}
 
 // describe says of the largest groups what keeps them from nodes.
 func describe(groups []pods.Group) string {

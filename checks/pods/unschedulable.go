@@ -1,6 +1,7 @@
 package pods
 
 import (
+	"cmp"
 	_ "embed"
 	"fmt"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/internal/autoscaler"
+	"github.com/ktriage/ktriage/checks/internal/reason"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/controllers"
@@ -81,7 +83,7 @@ func unschedulable(p *checks.Pass) {
 	}
 	if n == 0 {
 		p.OK(pods.All, "%s, none unschedulable", checks.Count(c.Total, "pending pod")).
-			Saw(pods.Pending, "unschedulable", "0", "", "")
+			SawAmount(pods.Pending, "unschedulable", checks.CountOf(0), checks.NoLimit, "")
 		return
 	}
 	sortByImpact(p, groups)
@@ -90,16 +92,18 @@ func unschedulable(p *checks.Pass) {
 	grace := placementGrace(p, head, waits != "")
 	explain(p, groups)
 	behind := blockerOf(p, groups[0])
-	others := ""
+	blocked := obstaclesOf(p, groups[0], behind)
+	v := blocked.annotate(p.Warn(pods.All, "%s unschedulable%s: %s", checks.Count(head.Count, "pod"), upTo(head), blocked.cause))
+	message := reason.Verbatim(exampleOf(p, head).Raw)
+	v.Quote(checks.Quote{Text: message.Text, Writer: string(condition.Scheduler), Paraphrased: true})
 	if slices.ContainsFunc(groups, func(g pods.Group) bool { return g.Key != head.Key }) {
-		others = fmt.Sprintf("; %d more for other reasons: %s", n-head.Count, describe(groups[1:]))
+		v.Note(checks.NoteDetail, "%d more for other reasons: %s", n-head.Count, describe(groups[1:]))
 	} else if len(groups) > 1 {
-		others = fmt.Sprintf("; %d more with the same message%s", n-head.Count, example(groups[1]))
+		v.Note(checks.NoteDetail, "%d more with the same message%s", n-head.Count, example(groups[1]))
 	}
-	v := grace.Apply(p.Warn(pods.All, "%s unschedulable%s: %s%s",
-		checks.Count(head.Count, "pod"), upTo(head), headline(p, groups[0], behind), others)).
-		Saw(pods.Pending, "unschedulable", fmt.Sprint(n), "0", "").
-		Saw(pods.Pending, "oldest", checks.Span(head.Oldest), checks.Span(grace.Wait), firmSource).
+	grace.Apply(v).
+		SawAmount(pods.Pending, "unschedulable", checks.CountOf(n), checks.CountOf(0), "").
+		SawAmount(pods.Pending, "oldest", checks.SpanOf(head.Oldest), checks.SpanOf(grace.Wait), firmSource).
 		Number("pods", float64(n)).Number("oldest", head.Oldest.Seconds())
 	waitersOf(head).Cover(v)
 	if waits != "" {
@@ -114,7 +118,7 @@ func unschedulable(p *checks.Pass) {
 		v.With(setup.Reached, string(setup.PodsPerNode))
 	}
 	for _, held := range bySchedulers(p) {
-		v.Saw(scheduler.Pending, "unschedulable, by "+held.name, fmt.Sprint(held.n), "", "")
+		v.SawAmount(scheduler.Pending, "unschedulable, by "+held.name, checks.CountOf(held.n), checks.NoLimit, "")
 	}
 	for _, g := range groups {
 		for _, d := range g.Deployments {
@@ -123,7 +127,7 @@ func unschedulable(p *checks.Pass) {
 	}
 	for _, g := range groups[:min(len(groups), 5)] {
 		v.Mark("reason="+string(g.Reasons[0].Kind)).With(condition.Taint, untoleratedTaints(p, g)...)
-		v.Saw(pods.Pending, g.Key, checks.Count(g.Count, "pod"), "", "")
+		v.SawAmount(pods.Pending, g.Key, checks.CountOf(g.Count).As("%s", checks.Count(g.Count, "pod")), checks.NoLimit, "")
 	}
 }
 
@@ -162,11 +166,14 @@ func failing(p *checks.Pass, c pods.Census) {
 		diagnosis = "a scheduler extender fails: "
 	}
 	v := p.Warn(collectors.Target{Component: collectors.Pods, Name: "scheduler-error"},
-		"%sSchedulerError on %s%s: %s",
-		diagnosis, checks.Count(all.Count, "pod"), upTo(all), describe(groups)).
-		Saw(pods.Pending, "not placed for an error", fmt.Sprint(all.Count), "0", "").
-		Saw(pods.Pending, "oldest", checks.Span(all.Oldest), checks.Span(brief), firmSource).
+		"%sSchedulerError on %s%s%s", diagnosis, checks.Count(all.Count, "pod"), upTo(all), example(groups[0])).
+		About(severalPods).Quote(reason.Verbatim(cmp.Or(exampleOf(p, groups[0]).Raw, because(groups[0])))).
+		SawAmount(pods.Pending, "not placed for an error", checks.CountOf(all.Count), checks.CountOf(0), "").
+		SawAmount(pods.Pending, "oldest", checks.SpanOf(all.Oldest), checks.SpanOf(brief), firmSource).
 		Number("pods", float64(all.Count)).Number("oldest", all.Oldest.Seconds()).Mark("scheduler-error")
+	for _, g := range groups[1:min(len(groups), 3)] {
+		v.Quote(checks.Quote{Text: because(g), Writer: "pod " + g.Example, Count: g.Count})
+	}
 	graceOf(all, brief).Apply(v)
 	if extender {
 		v.Observes(condition.ExtenderFailing).On(condition.Scheduler, "").OnlyRemedy(checks.Remedy{
@@ -183,7 +190,7 @@ func failing(p *checks.Pass, c pods.Census) {
 	}
 	for _, g := range groups[:min(len(groups), 5)] {
 		v.Mark("reason="+string(g.Reasons[0].Kind)).
-			Saw(pods.Pending, g.Key, checks.Count(g.Count, "pod"), "", "")
+			SawAmount(pods.Pending, g.Key, checks.CountOf(g.Count).As("%s", checks.Count(g.Count, "pod")), checks.NoLimit, "")
 	}
 }
 
@@ -215,7 +222,7 @@ func unlisted(p *checks.Pass, gap *collectors.Gap) {
 	h := holds[0]
 	if h.n == 0 {
 		p.OK(pods.All, "the scheduler on %s reports no unschedulable pods (listing pods: %s)", h.name, gap.Reason).
-			Saw(scheduler.Pending, "unschedulable", "0", "", "")
+			SawAmount(scheduler.Pending, "unschedulable", checks.CountOf(0), checks.NoLimit, "")
 		return
 	}
 	p.Unknown(pods.All, gap.Prefix(fmt.Sprintf("the scheduler on %s reports %s unschedulable for an unknown time: ",

@@ -24,13 +24,13 @@ func crashing(p *checks.Pass, l controllers.Loop, facts controllers.Crashes) (id
 		tail, _ := checks.Of(p, facts.Logs, a.Target())
 		why := reason.Exit(c.Container, strconv.Itoa(c.ExitCode), tail.Lines)
 		namespace, _, _ := strings.Cut(a.ID, "/")
-		v := p.Warn(a.Target(), "%d of %d pods ready: container %s keeps exiting on %s (%s)%s",
-			a.Ready, a.Want, c.Container, checks.List(c.Nodes, 3), c.Exit(), why.Suffix()).
+		v := p.Warn(a.Target(), "%d of %d pods ready: container %s keeps exiting on %s (%s)",
+			a.Ready, a.Want, c.Container, checks.List(c.Nodes, 3), c.Exit()).
 			About(subject.Object(l.Kind, a.ID)).
 			SawAmount(facts.Pods, "restarts of "+c.Pod, checks.CountOf(c.Restarts), checks.NoLimit, "").
 			With(condition.Owner, l.Kind+" "+a.ID).With(condition.Namespace, namespace).With(condition.Node, c.Nodes...).
 			Measure(condition.Missing, float64(a.Want-a.Ready)).Measure(condition.Blocked, float64(c.Pods))
-		why.ExplainAny(v.OnlyRemedy())
+		why.ExplainAny(why.Describe(v).OnlyRemedy())
 		if command.Usable(c.Pod) && command.Usable(c.Container) {
 			v.Remedy(checks.Remedy{
 				Title: "read the log of the container that exited", Risk: checks.ReadOnly,

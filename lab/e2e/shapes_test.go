@@ -169,5 +169,5 @@ func (l *shapeLab) testWithoutAPI(t *testing.T) {
 		l.says(t, 0, fmt.Sprintf(":%d", l.EventsPort), append(snapshot, "--etcd-store", "events")...)
 	}
 	must(t, l.lab.Kill(t.Context(), o.Components(cluster.Etcd)[0]))
-	l.says(t, 2, "etcd is not running", onNode...)
+	l.says(t, 2, "not running", onNode...)
 }

@@ -8,7 +8,8 @@ import (
 
 // AnonymousOff explains probes that get a 401 from a server with --anonymous-auth=false.
 func AnonymousOff(v *checks.Verdict) {
-	v.Summary += "; the kubelet's probes have no credentials, and --anonymous-auth=false rejects them, so it keeps restarting the server"
+	v.Note(checks.NoteReason, "the kubelet's probes have no credentials, and --anonymous-auth=false rejects them").
+		WithEffect("the kubelet keeps restarting the server").With(condition.FlagName, "anonymous-auth")
 	v.Observation.Says = condition.NamesCause
 	v.Blames(condition.ConfigInvalid).Flag(condition.Failure).Remedy(checks.Remedy{
 		// Source: k8s.io/kubernetes, pkg/kubeapiserver/options/authentication.go.

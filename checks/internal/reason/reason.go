@@ -5,6 +5,7 @@ package reason
 import (
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -16,10 +17,12 @@ import (
 
 // A Reason is an interpreted message. The zero value is no reason.
 type Reason struct {
-	Text  string         // the diagnosis and the quoted error
-	Kind  condition.Kind // the cause, if the message names one
-	Path  string         // the file that it names, if any
-	Image string         // likewise
+	Diagnosis string         // in ktriage's words; empty if the message is not recognised
+	Quote     checks.Quote   // the message itself
+	Caveat    string         // why the message may explain nothing
+	Kind      condition.Kind // the cause, if the message names one
+	Path      string         // the file that it names, if any
+	Image     string         // likewise
 
 	says     condition.Precision
 	port     string
@@ -59,7 +62,7 @@ func from(result interpret.Result, ok bool) Reason {
 		return Reason{}
 	}
 	observed, blames := result.Condition()
-	r := Reason{Text: result.Headline(), Kind: observed, says: result.Precision(), remedies: result.Remedies()}
+	r := Reason{Diagnosis: result.Diagnosis, Quote: checks.Quote{Text: result.Quote}, Kind: observed, says: result.Precision(), remedies: result.Remedies()}
 	r.Path, r.Image, r.port = result.Entities["path"], result.Entities["image"], result.Entities["port"]
 	r.key, r.setting = result.Setting()
 	if blames != "" && observed != condition.ImageUnavailable {
@@ -111,12 +114,23 @@ func (r Reason) blame(v *checks.Verdict) *checks.Verdict {
 // Setting returns what the message rejects of the command line: see [interpret.Match.Setting].
 func (r Reason) Setting() (condition.Key, string) { return r.key, r.setting }
 
-// Suffix returns the text after a colon, or "" if there is none.
-func (r Reason) Suffix() string {
-	if r.Text == "" {
-		return ""
+// IsKnown reports whether there is a diagnosis or a message.
+func (r Reason) IsKnown() bool { return r.Diagnosis != "" || r.Quote.Text != "" }
+
+// Describe completes a finding's cause with the diagnosis, and quotes the message.
+func (r Reason) Describe(v *checks.Verdict) *checks.Verdict {
+	if r.Diagnosis != "" {
+		v.WithCause("%s: %s", v.Cause, r.Diagnosis)
 	}
-	return ": " + r.Text
+	return v.Quote(r.Quote).Note(checks.NoteCaveat, "%s", r.Caveat).With(condition.Path, r.Path)
+}
+
+// maxQuote leaves room for a long error chain with its paths.
+const maxQuote = 600
+
+// Verbatim quotes a message on one line. One that is too long loses its middle, so that the innermost error stays.
+func Verbatim(message string) checks.Quote {
+	return checks.Quote{Text: interpret.Shorten(strings.Join(strings.Fields(message), " "), maxQuote)}
 }
 
 // ImageRemedies apply to a static pod whose image cannot be pulled. It has no container log.

@@ -2,6 +2,7 @@ package reason
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/ktriage/ktriage/checks"
@@ -19,5 +20,15 @@ func TestAnAddOnGetsNoRepairOfEtcd(t *testing.T) {
 				t.Errorf("%q: got %+v", line, r)
 			}
 		}
+	}
+}
+
+func TestTheDiagnosisIsApartFromTheLine(t *testing.T) {
+	got := Exit("kube-apiserver", "1", []string{"Error: unknown flag: --colour"}).Describe(new(checks.Verdict).WithCause("cannot start"))
+	if !strings.HasPrefix(got.Cause, "cannot start: unknown flag --colour") || strings.Contains(got.Cause, `"`) {
+		t.Errorf("got the cause %q", got.Cause)
+	}
+	if len(got.Quotes) != 1 || !strings.HasSuffix(got.Quotes[0].Text, "unknown flag: --colour") {
+		t.Errorf("got the quotations %+v", got.Quotes)
 	}
 }

@@ -138,11 +138,13 @@ func (g *Graph) connect(e *Edge, asClient bool) {
 		e.is(Resolves, "connects to %s at %s", e.Server, strings.Join(reached, ", "))
 	case samePort:
 		e.is(NoListener, wrong+"%[5]s (--%s)", e.Server, e.Setting, e.File.Path, addrs, nearest.Host, nearest.Flag)
+		e.Flags = []string{nearest.Flag}
 	default:
 		e.Port = nearest.Port
 		e.is(NoListener, wrong+"port %[5]d", e.Server, e.Setting, e.File.Path, addrs, e.Port)
 		if row, _ := setup.Lookup(condition.Program(e.Server), nearest.Flag); row.Default != strconv.Itoa(e.Port) {
-			e.Detail += " (--" + row.Names()[len(row.Names())-1] + ")"
+			flag := row.Names()[len(row.Names())-1]
+			e.Detail, e.Flags = e.Detail+" (--"+flag+")", []string{flag}
 		}
 	}
 }

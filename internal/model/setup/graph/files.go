@@ -41,7 +41,7 @@ func (g *Graph) file(f *host.File) *Edge {
 	case f.Unread != nil:
 		e.State, e.Unread = Unknown, f.Unread
 	case f.Missing && f.Similar != "":
-		e.is(Missing, "%s does not exist; did you mean %s?", describe(f), f.Similar)
+		e.is(Missing, "%s does not exist", describe(f)).because("did you mean %s?", f.Similar)
 	case f.Missing:
 		e.is(Missing, "%s does not exist", describe(f))
 	case f.Directory:
@@ -65,7 +65,7 @@ func (g *Graph) file(f *host.File) *Edge {
 	}
 	for _, x := range m.Mounts {
 		if inside := g.Node.Flag(f.Role, f.Flag, ""); x.Host != x.Inside && mountpath.Covered([]string{x.Inside}, inside) && m.OnHost(inside) == f.Path {
-			e.Detail += " (" + m.Path + " mounts the hostPath " + x.Host + " at " + x.Inside + ")"
+			e.because("%s mounts the hostPath %s at %s", m.Path, x.Host, x.Inside)
 			break
 		}
 	}
@@ -113,16 +113,16 @@ func (g *Graph) pair(row *setup.Row, public []*host.File, key *host.File) *Edge 
 	e.Stale = g.stale(setup.EachUse, files...)
 	for _, f := range files {
 		if f.Keys == host.NoKeys {
-			return e.is(WrongContent, "%s contains no key or certificate", describe(f))
+			return e.is(WrongContent, "%s contains no key or certificate", describe(f)).involves(f)
 		} else if f.Lacks != "" {
-			return e.is(WrongContent, "%s contains no %s", describe(f), f.Lacks)
+			return e.is(WrongContent, "%s contains no %s", describe(f), f.Lacks).involves(f)
 		}
 	}
 	switch {
 	case matches:
 		return e.is(Resolves, "%s matches %s", key.Path, Written(public[0]))
 	case row.To == setup.SigningPair:
-		return e.is(KeyMismatch, "new tokens are signed with %s, which %s does not verify", describe(key), describe(public[0]))
+		return e.is(KeyMismatch, "new tokens are signed with %s, which %s does not verify", describe(key), describe(public[0])).involves(key, public[0])
 	}
-	return e.is(KeyMismatch, "%s is not the key of %s", describe(key), describe(public[0]))
+	return e.is(KeyMismatch, "%s is not the key of %s", describe(key), describe(public[0])).involves(key, public[0])
 }

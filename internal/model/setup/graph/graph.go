@@ -59,6 +59,10 @@ type Edge struct {
 	State   State
 	Detail  string       // what holds, or what is wrong
 	Unread  *host.Missed // why it is Unknown
+	// Reasons add to the Detail of a fault. Each is a clause of its own.
+	Reasons []string
+	// Flags, without dashes, and Paths are what a fault involves besides Setting and File.
+	Flags, Paths []string
 	// Partial is set if the program has more references of this kind than were seen, so that a success rules out no fault.
 	Partial bool
 
@@ -82,6 +86,18 @@ func (e *Edge) Held() bool { return e.Stale != nil && e.State != NoListener && !
 
 func (e *Edge) is(s State, format string, args ...any) *Edge {
 	e.State, e.Detail = s, fmt.Sprintf(format, args...)
+	return e
+}
+
+func (e *Edge) because(format string, args ...any) *Edge {
+	e.Reasons = append(e.Reasons, fmt.Sprintf(format, args...))
+	return e
+}
+
+func (e *Edge) involves(files ...*host.File) *Edge {
+	for _, f := range files {
+		e.Flags, e.Paths = append(e.Flags, f.Flag), append(e.Paths, f.Path)
+	}
 	return e
 }
 

@@ -48,7 +48,9 @@ func (g *Graph) probe(m host.Manifest, e *Edge) *Edge {
 	addr = net.JoinHostPort(addr[:colon], cmp.Or(m.Ports[addr[colon+1:]], addr[colon+1:]))
 	e.Addrs = []string{addr}
 	if g.connect(e, false); e.Broken() {
-		return e.is(NoListener, "%s in %s goes to %s, where %s does not listen: it has %s", e.Setting, m.Path, addr, e.Program, g.probedFlags(e.Program))
+		names, values := g.probedFlags(e.Program)
+		e.Flags = names
+		return e.is(NoListener, "%s in %s goes to %s, where %s does not listen", e.Setting, m.Path, addr, e.Program).because("%s has %s", e.Program, values)
 	}
 	name, port := split(addr)
 	own := slices.DeleteFunc(Listens(&g.Node, e.Program), func(l Listen) bool { return l.Port != port || !accepts(l.Host, name) })
@@ -77,12 +79,13 @@ func serves(r host.Role, path string) bool {
 	return slices.Contains(append(known, "", "livez", "readyz", "metrics", "version", "debug"), first)
 }
 
-// probedFlags describes the flags that say where a program answers its probes.
-func (g *Graph) probedFlags(r host.Role) string {
+// probedFlags names and describes the flags that say where a program answers its probes.
+func (g *Graph) probedFlags(r host.Role) (names []string, values string) {
 	var flags []string
 	for i := range setup.Table {
 		if row := &setup.Table[i]; host.Role(row.Program) == r && (row.To == setup.Bind || row.To == setup.ProbeURLs) {
 			for _, name := range row.Names() {
+				names = append(names, name)
 				if value := g.Node.Flag(r, name, ""); value != "" {
 					flags = append(flags, "--"+name+"="+value)
 				} else {
@@ -91,5 +94,5 @@ func (g *Graph) probedFlags(r host.Role) string {
 			}
 		}
 	}
-	return strings.Join(flags, " and ")
+	return names, strings.Join(flags, " and ")
 }

@@ -1,6 +1,7 @@
 package graph
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -15,7 +16,7 @@ func TestProbesOfAPodThatDoesNotRun(t *testing.T) {
 		{"another program's path", "port: 2381, path: /healthz", "", prefix + "requests /healthz, which etcd does not serve"},
 		{"TLS to a plain listener", "port: 2381, path: /livez, scheme: HTTPS", "", prefix + "has the scheme HTTPS, but etcd serves HTTP on 127.0.0.1:2381"},
 		{"and the reverse", "port: 2379, path: /livez", "", prefix + "has the scheme HTTP, but etcd serves HTTPS on 127.0.0.1:2379"},
-		{"another port", "port: 8080, path: /livez", "", prefix + "goes to 127.0.0.1:8080, where etcd does not listen: it has --listen-metrics-urls=http://127.0.0.1:2381"},
+		{"another port", "port: 8080, path: /livez", "", prefix + "goes to 127.0.0.1:8080, where etcd does not listen; etcd has --listen-metrics-urls=http://127.0.0.1:2381"},
 		{"which a sidecar may answer", "port: 8080, path: /ok", "  - {name: health, image: health}", ""},
 		{"or a variable may add", "port: 8080, path: /livez", "    env: [{name: ETCD_LISTEN_CLIENT_HTTP_URLS, value: x}]", ""},
 	} {
@@ -31,7 +32,7 @@ spec:
     livenessProbe: {httpGet: {host: 127.0.0.1, `+tt.get+"}}\n"+tt.rest))
 		got := m.Broken
 		for _, e := range Of(host.Node{Manifests: []host.Manifest{m}}, host.Files{}, time.Time{}).Probes() {
-			got += e.Detail
+			got += strings.Join(append([]string{e.Detail}, e.Reasons...), "; ")
 		}
 		if got != tt.want {
 			t.Errorf("%s: got %q, want %q", tt.name, got, tt.want)

@@ -95,7 +95,8 @@ func (g *Graph) verify(e *Edge, verifier string, cert *host.File, chain string, 
 		return e.is(Resolves, "%s is signed by %s", cert.Path, ca.Path)
 	}
 	e.Stale = g.stale(setup.OnChange, cert, ca)
-	return e.is(Untrusted, "%s does not trust %s: %s (%s, verified by %s=%s)", verifier, cert.Path, why, Written(cert), Written(ca), ca.Path)
+	return e.is(Untrusted, "%s does not trust %s: %s", verifier, cert.Path, why).
+		because("the certificate in %s is verified by %s=%s", Written(cert), Written(ca), ca.Path).involves(cert, ca)
 }
 
 // Refused says why those that trust the CAs would refuse a certificate, or returns "". Its dates are no part of that.

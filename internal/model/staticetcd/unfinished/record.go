@@ -54,14 +54,24 @@ func parseRecord(text string) Record {
 
 // Describe says in one line where the recovery stands.
 func (s State) Describe() string {
-	if s.Kind == Replacement {
-		return "an etcd member replacement is unfinished: etcd is stopped, and its manifest is in " + StoppedManifest
+	progress, next := s.Progress()
+	if next == "" {
+		return progress
 	}
-	return "an etcd restore is unfinished: " + map[Step]string{
-		Prepared: "step 1 of the runbook is done on this node; continue with step 2",
-		Stopped:  "the control plane is stopped on this node; continue with step 3 of the runbook",
-		Switched: "etcd has the restored data, but the API server is not started; continue with step 4 of the runbook",
-		LeftOut:  "this node was left out and is stopped; it has yet to rejoin the restored cluster",
-		Paused:   "this node's API server is stopped; continue with the runbook on the etcd nodes, and with its step 5 here",
+	return progress + "; " + next
+}
+
+// Progress returns the parts of [State.Describe]: how far the recovery is, and what is left of a restore.
+func (s State) Progress() (progress, next string) {
+	if s.Kind == Replacement {
+		return "an etcd member replacement is unfinished: etcd is stopped, and its manifest is in " + StoppedManifest, ""
+	}
+	step := map[Step]struct{ done, next string }{
+		Prepared: {"step 1 of the runbook is done on this node", "continue with step 2"},
+		Stopped:  {"the control plane is stopped on this node", "continue with step 3 of the runbook"},
+		Switched: {"etcd has the restored data, but the API server is not started", "continue with step 4 of the runbook"},
+		LeftOut:  {"this node was left out and is stopped", "it has yet to rejoin the restored cluster"},
+		Paused:   {"this node's API server is stopped", "continue with the runbook on the etcd nodes, and with its step 5 here"},
 	}[s.Record.Done]
+	return "an etcd restore is unfinished: " + step.done, step.next
 }
