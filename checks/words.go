@@ -98,10 +98,13 @@ func Percent(ratio float64) string {
 	return fmt.Sprintf("%.2g%%", p)
 }
 
-// Quantile writes an estimate of a quantile: "12 ms", ">8.2 s".
+// Quantile writes an estimate of a quantile: "12ms", ">8.2s", "<50ms".
 func Quantile(q metrics.Quantile) string {
 	if q.Beyond {
 		return ">" + Seconds(q.Value)
+	}
+	if q.Below > 0 {
+		return "<" + Seconds(q.Below)
 	}
 	return Seconds(q.Value)
 }

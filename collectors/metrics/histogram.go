@@ -54,6 +54,8 @@ func (h Histogram) Above(limit float64) (n, edge float64) {
 type Quantile struct {
 	Value  float64
 	Beyond bool
+	// Below is the edge of the lowest bucket if the quantile lies in it, and else zero. Value can then be far too high.
+	Below float64
 }
 
 // Quantile estimates the q-quantile, 0 < q < 1. It is false without observations.
@@ -63,19 +65,23 @@ func (h Histogram) Quantile(q float64) (Quantile, bool) {
 	}
 	rank := q * h.Count
 	var lowLE, lowCount float64
-	for _, b := range h.Buckets {
+	for i, b := range h.Buckets {
 		if b.Count >= rank {
 			if math.IsInf(b.LE, 1) {
-				return Quantile{lowLE, true}, true
+				return Quantile{Value: lowLE, Beyond: true}, true
 			}
+			estimate := Quantile{Value: b.LE}
 			if n := b.Count - lowCount; n > 0 {
-				return Quantile{lowLE + (b.LE-lowLE)*(rank-lowCount)/n, false}, true
+				estimate.Value = lowLE + (b.LE-lowLE)*(rank-lowCount)/n
 			}
-			return Quantile{b.LE, false}, true
+			if i == 0 {
+				estimate.Below = b.LE
+			}
+			return estimate, true
 		}
 		lowLE, lowCount = b.LE, b.Count
 	}
-	return Quantile{lowLE, true}, true
+	return Quantile{Value: lowLE, Beyond: true}, true
 }
 
 // significance is the chance at which a test calls luck trouble. A run makes
