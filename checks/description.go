@@ -15,11 +15,15 @@ type Description struct {
 	Subject condition.Ref `json:"subject,omitzero"`
 	// Cause is the diagnosis, as a clause that can follow the subject's name: "database fills 98% of its 2.0 GiB quota".
 	Cause string `json:"cause,omitempty"`
+	// Predicate is set if the subject's name, a space and Cause form one sentence, with which the summary then begins.
+	Predicate bool `json:"predicate,omitempty"`
 	// Effect is what follows from it, as a clause of its own: "etcd rejects writes at 100%".
 	Effect       string        `json:"effect,omitempty"`
 	Measurements []Measurement `json:"measurements,omitempty"`
 	Quotes       []Quote       `json:"quotes,omitempty"`
 	Notes        []Note        `json:"notes,omitempty"`
+	// Change is the setting that differs from its good value, if the finding is about one.
+	Change *condition.Change `json:"change,omitempty"`
 }
 
 // A Quote is the cluster's own text: a log line, an error, or the message of an Event or a status condition.
@@ -61,7 +65,10 @@ func (d Description) Sentence() string {
 		}
 		b.WriteString(text)
 	}
-	add("", d.Cause)
+	if d.Predicate {
+		add("", d.Subject.String())
+	}
+	add(" ", d.Cause)
 	for _, q := range d.Quotes {
 		switch {
 		case q.Paraphrased:
@@ -85,6 +92,7 @@ func (f Finding) Described() Description {
 		return d
 	}
 	d.Cause, d.Effect, d.Notes, d.Quotes = f.Summary, "", nil, slices.Clone(d.Quotes)
+	d.Predicate = false
 	for i := range d.Quotes {
 		d.Quotes[i].Paraphrased = true
 	}
@@ -104,8 +112,12 @@ func (v *Verdict) describe(change func(*Description)) *Verdict {
 
 // About names the subject, where the target does not give its kind.
 func (v *Verdict) About(subject condition.Ref) *Verdict {
-	v.Subject = subject
-	return v
+	return v.describe(func(d *Description) { d.Subject = subject })
+}
+
+// SaidOf is About for a cause that continues the subject's name, such as "is scaled to 0". The summary begins with that name.
+func (v *Verdict) SaidOf(subject condition.Ref) *Verdict {
+	return v.describe(func(d *Description) { d.Subject, d.Predicate = subject, true })
 }
 
 // WithCause replaces the cause.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/model/entity/subject"
 )
 
 // Observes sets the condition of this finding, in place of its check's.
@@ -92,9 +93,10 @@ func (c *Check) RemediesFor(f Finding) []Remedy {
 }
 
 // Complete fills in a finding's observation from its status and from what the
-// check declares. [Run] does so for every finding.
+// check declares, and a missing subject from its target. [Run] does so for every finding.
 func (c *Check) Complete(f Finding) Finding {
 	f.Description = f.Described()
+	f.Subject = cmp.Or(f.Subject, subject.Of(f.Target, f.Observation.Entity))
 	f.Summary = f.Sentence()
 	o := &f.Observation
 	o.Kind = cmp.Or(o.Kind, c.Observes)

@@ -38,9 +38,10 @@ func RunWith(s *collectors.Snapshot, checks []*Check, t Tuning) []Finding {
 // redacted removes the credentials from a finding, and with them the remedies whose
 // commands would need one: pasted, a stand-in would replace the real value.
 func redacted(f Finding) Finding {
-	f.Summary = "" // derived from the redacted fields
+	f.Summary = ""                   // derived from the redacted fields
+	change := redact.Value(f.Change) // as settings, while the rest of a description is prose
 	f = redact.Value(f)
-	f.Summary = f.Sentence()
+	f.Change, f.Summary = change, f.Sentence()
 	broken := func(r Remedy) bool { return redact.HasStandIn(r.Command) }
 	if slices.ContainsFunc(f.Remedies, broken) {
 		f.Remedies = slices.DeleteFunc(slices.Clone(f.Remedies), broken)

@@ -24,7 +24,7 @@ metadata: {name: db-0, namespace: shop, creationTimestamp: "2026-01-02T03:00:00Z
 status:
   phase: Pending
   conditions: [{type: PodScheduled, status: "False", reason: Unschedulable, message: '0/2 nodes are available: `+reasons+`.'}]`, Unschedulable)[0]
-		if !slices.Equal(f.Values(healthy.Affected), []string{want.affected}) || setup.PodsPerNode.ShownBy(f) != want.reached {
+		if !slices.Equal(f.Values(healthy.Affected), []string{want.affected}) || setup.ShowsLimit(f, setup.PodsPerNode) != want.reached {
 			t.Errorf("%s: got %q, want %+v", reasons, f.Marks, want)
 		}
 	}

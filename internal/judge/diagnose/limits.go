@@ -10,7 +10,7 @@ import (
 // reachesLimit reports whether an observation shows work waiting at a limit that a change has lowered.
 func reachesLimit(s setup.Suspect, observations []*observation) bool {
 	return s.Limit != "" && !s.Raised && slices.ContainsFunc(observations, func(o *observation) bool {
-		return o.State == c.Present && !o.Over() && s.Limit.ShownBy(*o.Finding)
+		return o.State == c.Present && !o.Over() && setup.ShowsLimit(*o.Finding, s.Limit)
 	})
 }
 
@@ -19,6 +19,6 @@ func (t *topology) limitHasRoom(s setup.Suspect) bool {
 	if s.Limit == "" {
 		return false
 	}
-	measured := slices.ContainsFunc(t.all, func(o *observation) bool { return s.Limit.MeasuredBy(*o.Finding) })
+	measured := slices.ContainsFunc(t.all, func(o *observation) bool { return setup.MeasuresLimit(*o.Finding, s.Limit) })
 	return s.Raised || (measured && !reachesLimit(s, t.all))
 }

@@ -134,6 +134,7 @@ func parse(t *testing.T, s string) []checks.Finding {
 		if f.Marked("ended") {
 			f.Status, f.Observation.Course.Phase = checks.Info, condition.PhaseEnded
 		}
+		f.Change = changeOf(f)
 		out = append(out, observed(f))
 	}
 	return out
@@ -313,4 +314,25 @@ func brief(d Diagnosis) string {
 		out = append(out, "?"+string(f.Check))
 	}
 	return strings.Join(out, " ")
+}
+
+// changeOf builds the change that the words of a scenario describe, if they name a setting.
+func changeOf(f checks.Finding) *condition.Change {
+	value := func(k condition.Key) string { return cmp.Or(f.Values(k)...) }
+	if value("setting") == "" {
+		return nil
+	}
+	change := &condition.Change{
+		Setting: value("setting"), Object: value("setting-of"), File: value("file"), At: f.Observation.During.From,
+		Edit: condition.Edit(value("setting-edit")), Limit: condition.Limit(value("setting-limit")), Raised: f.Marked("setting-raised"),
+		Needed: f.Marked("setting-needed"), Original: f.Marked("setting-original"), Peripheral: f.Marked("setting-peripheral"),
+	}
+	change.Healthy, _ = time.Parse(time.RFC3339, value("healthy-at")) // most have none
+	for _, kind := range f.Values("serves") {
+		change.Serves = append(change.Serves, condition.Kind(kind))
+	}
+	for _, word := range f.Values("mentioned-as") {
+		change.Words = append(change.Words, []string{word})
+	}
+	return change
 }

@@ -1,5 +1,5 @@
 // Package entity is the one model of what a cluster consists of: its nodes, and the instances and etcd members on them,
-// from all viewpoints. A [collectors.Target] is the printed form of an entity, and only this package parses it.
+// from all viewpoints. A [collectors.Target] is the printed form of an entity, and only this package and [subject] parse it.
 package entity
 
 import (
@@ -10,6 +10,7 @@ import (
 
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/model/entity/subject"
 )
 
 // An ID is what a target identifies. An empty field is unknown, or stands for all.
@@ -37,19 +38,14 @@ const (
 // ControlPlane lists the programs that run as static pods.
 var ControlPlane = []c.Program{c.Etcd, c.APIServer, c.Scheduler, c.Controllers, c.CloudController}
 
-var programs = map[collectors.Component]c.Program{
-	collectors.Etcd: c.Etcd, collectors.APIServer: c.APIServer, collectors.Scheduler: c.Scheduler,
-	collectors.Controllers: c.Controllers, collectors.Nodes: c.Kubelet,
-}
-
 // Of returns what a target identifies.
 func Of(t collectors.Target) ID {
-	id := ID{Program: programs[t.Component], Node: t.Node, Name: t.Name}
+	id := ID{Program: subject.Programs[t.Component], Node: t.Node, Name: t.Name}
 	scope, name, scoped := strings.Cut(t.Name, "/")
 	if scoped {
 		id.Scope, id.Name = scope, name
 	}
-	server := programs[collectors.Component(strings.TrimSuffix(scope, "-peer"))] // etcd has a second certificate for its peers
+	server := subject.Programs[collectors.Component(strings.TrimSuffix(scope, "-peer"))] // etcd has a second certificate for its peers
 	switch {
 	case scoped && (id.Program != "" || t.Component == collectors.Webhooks):
 		id.Kind = Object

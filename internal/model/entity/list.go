@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/model/entity/subject"
 )
 
 // A List has each entity once. It is made from facts, never from the targets of findings.
@@ -53,7 +54,7 @@ func (l *List) add(t collectors.Target) *Instance {
 	if i := l.find(func(i *Instance) bool { return i.Is(t) }); i != nil {
 		return i
 	}
-	return l.append(t, programs[t.Component], false)
+	return l.append(t, subject.Programs[t.Component], false)
 }
 
 func (l *List) append(t collectors.Target, p c.Program, aside bool) *Instance {

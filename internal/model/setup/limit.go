@@ -10,8 +10,8 @@ import (
 	c "github.com/ktriage/ktriage/checks/condition"
 )
 
-// A Limit is a capacity that settings bound. Such a setting holds no work up until the capacity is used.
-type Limit string
+// A Limit is a capacity that settings bound.
+type Limit = c.Limit
 
 // The limits.
 const (
@@ -64,14 +64,14 @@ func LimitOf(p c.Program, setting, was, is string) (limit Limit, raised bool) {
 	return "", false
 }
 
-// ShownBy reports whether a finding, if its condition is present, shows the limit to be reached.
-func (l Limit) ShownBy(f checks.Finding) bool {
+// ShowsLimit reports whether a finding, if its condition is present, shows the limit to be reached.
+func ShowsLimit(f checks.Finding, l Limit) bool {
 	return slices.Contains(limitConditions[l], f.Observation.Kind) || slices.Contains(f.Values(Reached), string(l))
 }
 
-// MeasuredBy reports whether a finding would have shown the limit to be reached.
-func (l Limit) MeasuredBy(f checks.Finding) bool {
+// MeasuresLimit reports whether a finding would have shown the limit to be reached.
+func MeasuresLimit(f checks.Finding, l Limit) bool {
 	o := f.Observation
-	concerns := l.ShownBy(f) || (l == PodsPerNode && o.Kind == c.PodsUnschedulable)
+	concerns := ShowsLimit(f, l) || (l == PodsPerNode && o.Kind == c.PodsUnschedulable)
 	return concerns && !o.Logged && o.State != c.Unobserved
 }

@@ -10,119 +10,50 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors/redact"
 )
 
 // A Suspect is a setting that differs from what is known to be good. It is reported as advice, and becomes the cause
 // of a problem only if the diagnosis finds it on the path of something that fails.
-type Suspect struct {
-	// Setting names it in a few words, as "--client-ca-file" or "ClusterRole system:coredns".
-	Setting string
-	// Serves lists the failures of the functions that are known to depend on it. Any setting of a program can also stop that
-	// program, which the finding states with On.
-	Serves []c.Kind
-	// Needed is set if those functions cannot work without the good value, so that nobody removes or changes it on purpose.
-	Needed bool
-	// At is when it, or the file or object that holds it, was last changed. It is zero if that is unknown, as for a deletion.
-	At time.Time
-	// Healthy is the time of the last healthy run, if that had another value.
-	Healthy time.Time
-	// Object is the API object that has it, as "Deployment kube-system/coredns". It is empty for a setting on a node.
-	Object string
-	// Original is set if it has not changed since the cluster or the node was set up.
-	Original bool
-	// Recalled is set if only the last healthy run speaks against it. No default gives a repair then.
-	Recalled bool
-	Edit     Edit
-	// Limit is the capacity that it bounds, if any. Raised is set if the change allows no less than before.
-	Limit  Limit
-	Raised bool
-	// Peripheral is set if its functions depend on it only for requests that their checks do not make.
-	Peripheral bool
-	// Content is how an object differs from its default in this setting. The record of a healthy run keeps it.
-	Content string
-	// Words identify it in an error message: a message mentions it if it contains every word of one list.
-	Words [][]string
-}
+type Suspect c.Change
 
 // An Edit says how a setting differs.
-type Edit string
+type Edit = c.Edit
 
 // The edits.
 const (
-	Altered Edit = ""
-	Removed Edit = "removed"
-	Added   Edit = "added"
-	Touched Edit = "touched" // only the time of the change is known
-	Custom  Edit = "custom"  // it is probably older than its file's last change: one of many additions, or a healthy run had it
-)
-
-const (
-	editKey    c.Key = "setting-edit"
-	settingKey c.Key = "setting"
-	servesKey  c.Key = "serves"
-	wordsKey   c.Key = "mentioned-as"
-	objectKey  c.Key = "setting-of"
-	healthyKey c.Key = "healthy-at"
-	limitKey   c.Key = "setting-limit"
-	contentKey c.Key = "setting-content"
-
-	neededFlag     c.Flag = "setting-needed"
-	originalFlag   c.Flag = "setting-original"
-	recalledFlag   c.Flag = "setting-recalled"
-	raisedFlag     c.Flag = "setting-raised"
-	peripheralFlag c.Flag = "setting-peripheral"
-
-	wordSeparator = "\x1f"
+	Altered = c.EditAltered
+	Removed = c.EditRemoved
+	Added   = c.EditAdded
+	Touched = c.EditTouched
+	Custom  = c.EditCustom
 )
 
 // Mark makes a verdict the report of the suspect.
 func (s Suspect) Mark(v *checks.Verdict) *checks.Verdict {
-	v.Observes(c.ConfigChanged).With(settingKey, s.Setting).With(editKey, string(s.Edit)).During(s.At, time.Time{})
-	if v.With(objectKey, s.Object); !s.Healthy.IsZero() {
-		v.With(healthyKey, s.Healthy.UTC().Format(time.RFC3339))
-	}
-	for _, k := range s.Serves {
-		v.With(servesKey, string(k))
-	}
-	for _, words := range s.Words {
-		v.With(wordsKey, strings.Join(words, wordSeparator))
-	}
-	if s.Needed {
-		v.Flag(neededFlag)
-	}
-	if s.Original {
-		v.Flag(originalFlag)
-	}
-	if s.Recalled {
-		v.Flag(recalledFlag)
-	}
-	if s.Raised {
-		v.Flag(raisedFlag)
-	}
-	if s.Peripheral {
-		v.Flag(peripheralFlag)
-	}
-	return v.With(limitKey, string(s.Limit)).With(contentKey, s.Content)
+	v.Change = s.Change()
+	return v.Observes(c.ConfigChanged).During(s.At, time.Time{})
 }
 
-// SuspectOf reads what Mark wrote.
+// Change returns a copy of the suspect for a finding, with its values redacted.
+func (s Suspect) Change() *c.Change {
+	s.Old, s.New = RedactValue(s.Setting, s.Old), RedactValue(s.Setting, s.New)
+	return (*c.Change)(&s)
+}
+
+// RedactValue removes the credentials from a value, including those that only the setting's name identifies.
+func RedactValue(setting, value string) string {
+	prefix := setting[strings.LastIndexByte(setting, ' ')+1:] + "="
+	return strings.TrimPrefix(redact.Text(prefix+value), prefix)
+}
+
+// SuspectOf returns a copy of a finding's change, if that is in effect and so can be a cause.
 func SuspectOf(f checks.Finding) (s Suspect, ok bool) {
-	names := f.Values(settingKey)
-	if f.Observation.Kind != c.ConfigChanged || len(names) == 0 {
+	if f.Observation.Kind != c.ConfigChanged || f.Change == nil {
 		return s, false
 	}
-	s = Suspect{Setting: names[0], Needed: f.Has(neededFlag), Original: f.Has(originalFlag), Recalled: f.Has(recalledFlag)}
-	s.Limit, s.Raised = Limit(cmp.Or(f.Values(limitKey)...)), f.Has(raisedFlag)
-	s.Content, s.Peripheral = cmp.Or(f.Values(contentKey)...), f.Has(peripheralFlag)
-	s.At = f.Observation.During.From
-	s.Edit, s.Object = Edit(cmp.Or(f.Values(editKey)...)), cmp.Or(f.Values(objectKey)...)
-	s.Healthy, _ = time.Parse(time.RFC3339, cmp.Or(f.Values(healthyKey)...)) // most have none
-	for _, k := range f.Values(servesKey) {
-		s.Serves = append(s.Serves, c.Kind(k))
-	}
-	for _, words := range f.Values(wordsKey) {
-		s.Words = append(s.Words, strings.Split(words, wordSeparator))
-	}
+	s = Suspect(*f.Change)
+	s.At = f.Observation.During.From // the time by which it is compared with other findings
 	return s, true
 }
 
