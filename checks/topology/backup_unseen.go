@@ -44,7 +44,7 @@ func backupUnseen(p *checks.Pass) {
 	case gap != nil:
 		p.Unknown(t, gap)
 	case len(b) == 0:
-		p.Info(t, "no etcd backup CronJob found; backups on the nodes or outside the cluster are not visible")
+		p.Info(t, "no etcd backup CronJob found").Note(checks.NoteCaveat, "backups on the nodes or outside the cluster are not visible")
 	default:
 		p.OK(t, "%s may make backups: %s", checks.Count(len(b), "CronJob"), checks.List(b, 3)).Saw(topology.Backups, "CronJobs", checks.List(b, 5), "", "")
 	}

@@ -47,18 +47,21 @@ func colocatedZone(p *checks.Pass) {
 	}
 	zones := slices.Sorted(maps.Keys(by))
 	nodes := checks.Count(len(n.ControlPlane), "control-plane node")
+	spread := checks.Measurement{
+		Field: "zones", Value: checks.CountOf(len(zones)).As("%s", checks.List(zones, 5)), Limit: checks.CountOf(3), Floor: true, Source: "good practice: one a zone",
+	}
 	switch {
 	case by[""] > 0:
 		p.Nothing(target("zones"), "%d of %s have no label topology.kubernetes.io/zone", by[""], nodes)
 	case len(zones) == 1:
-		p.Info(target("zones"), "%s are all in zone %s, a single point of failure", nodes, zones[0]).
-			SawFloor(cluster.NodeSummary, "zones", checks.List(zones, 5), "3", "good practice: one a zone")
+		p.Info(target("zones"), "%s are all in zone %s", nodes, zones[0]).WithEffect("the zone is a single point of failure").
+			Record(cluster.NodeSummary, spread)
 	case most(by)*2 > len(n.ControlPlane):
-		p.Info(target("zones"), "%d of %s share a zone, whose loss would cost etcd its quorum", most(by), nodes).
-			SawFloor(cluster.NodeSummary, "zones", checks.List(zones, 5), "3", "good practice: one a zone")
+		p.Info(target("zones"), "%d of %s share a zone", most(by), nodes).WithEffect("the loss of that zone would cost etcd its quorum").
+			Record(cluster.NodeSummary, spread)
 	default:
 		p.OK(target("zones"), "%s in %s", nodes, checks.Count(len(zones), "zone")).
-			SawFloor(cluster.NodeSummary, "zones", checks.List(zones, 5), "3", "good practice: one a zone")
+			Record(cluster.NodeSummary, spread)
 	}
 }
 

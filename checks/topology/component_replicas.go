@@ -46,15 +46,17 @@ func componentReplicas(p *checks.Pass) {
 		if n == 0 {
 			continue // embedded, or static-pod-missing's
 		}
-		s, words := checks.OK, "%s of %s for %s"
+		s, effect := checks.OK, ""
 		if n < apis {
-			s, words = checks.Info, "%s of %s for %s: reduced redundancy"
+			s, effect = checks.Info, "reduced redundancy"
 		}
 		if n == 1 && apis > 1 {
-			words = "%s of %s for %s: no standby replica"
+			effect = "no standby replica"
 		}
-		p.Judge(target(string(r)), s, words, checks.Count(n, "instance"), r, checks.Count(apis, "API server")).
-			Saw(cluster.Instances, string(r), itoa(n), itoa(apis), "good practice: one of each on every control-plane node")
+		p.Judge(target(string(r)), s, "%s of %s for %s", checks.Count(n, "instance"), r, checks.Count(apis, "API server")).
+			WithEffect("%s", effect).Record(cluster.Instances, checks.Measurement{
+			Field: string(r), Value: checks.CountOf(n), Limit: checks.CountOf(apis), Floor: true, Source: "good practice: one of each on every control-plane node",
+		})
 	}
 	if len(by[cluster.RoleScheduler])+len(by[cluster.RoleControllers]) == 0 {
 		p.Nothing(target("components"), "neither scheduler nor controller manager runs as a pod")

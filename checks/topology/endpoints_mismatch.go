@@ -61,6 +61,8 @@ func endpointsMismatch(p *checks.Pass) {
 			stale = append(stale, i.Address())
 		}
 	}
+	service := condition.Ref{Kind: "Service", Namespace: "default", Name: "kubernetes"}
+	endpoints := checks.Measurement{Field: "endpoints", Value: checks.CountOf(f.Listed), Limit: checks.CountOf(withPods), Floor: true}
 	switch {
 	case gap != nil:
 		p.Unknown(t, gap)
@@ -69,17 +71,18 @@ func endpointsMismatch(p *checks.Pass) {
 	case withPods == 0:
 		p.Nothing(t, "no API server runs as a pod with which to compare")
 	case f.Listed == 0:
-		p.Critical(t, "no endpoints for %s of kube-apiserver: pods cannot reach the API", checks.Count(withPods, "pod")).
-			SawFloor(apiserver.Instances, "endpoints", "0", itoa(withPods), "").Mark("empty").Observes(condition.APIEndpointsEmpty)
+		p.Critical(t, "no endpoints for %s of kube-apiserver", checks.Count(withPods, "pod")).About(service).WithEffect("pods cannot reach the API").
+			Record(apiserver.Instances, endpoints).Mark("empty").Observes(condition.APIEndpointsEmpty)
 	case len(stale) > 0:
-		p.Warn(t, "stale endpoint %s has no API server pod: connections to it fail", strings.Join(stale, ", ")).
+		p.Warn(t, "stale endpoint %s has no API server pod", strings.Join(stale, ", ")).About(service).
+			WithEffect("connections to that endpoint fail").With(condition.Address, stale...).
 			Saw(apiserver.Instances, "endpoints without a pod", strings.Join(stale, ", "), "", "")
 	case len(left) > 0:
 		// An API server that cannot write to etcd, or hangs, is gone from here before
 		// its kubelet notices: other checks have the cause.
-		p.Info(t, "%s is Ready but missing from the endpoints", strings.Join(left, ", ")).
+		p.Info(t, "%s is Ready but missing from the endpoints", strings.Join(left, ", ")).About(service).
 			Saw(apiserver.Instances, "pods without an endpoint", strings.Join(left, ", "), "", "")
 	default:
-		p.OK(t, "endpoints list %s", checks.Count(f.Listed, "API server")).SawFloor(apiserver.Instances, "endpoints", itoa(f.Listed), itoa(withPods), "")
+		p.OK(t, "endpoints list %s", checks.Count(f.Listed, "API server")).About(service).Record(apiserver.Instances, endpoints)
 	}
 }

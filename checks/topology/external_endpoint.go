@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/model/entity/subject"
 )
 
 //go:embed external_endpoint.md
@@ -60,7 +61,8 @@ func externalEndpoint(p *checks.Pass) {
 		case gap != nil:
 			p.Unknown(t, gap)
 		case len(m.Members) > 1:
-			p.Warn(t, "--etcd-servers lists only one of %s, a single point of failure", checks.Count(len(m.Members), "member")).
+			p.Warn(t, "--etcd-servers lists only one of %s", checks.Count(len(m.Members), "member")).About(subject.Process(condition.APIServer, i.Node)).
+				WithEffect("that member is a single point of failure").With(condition.FlagName, "etcd-servers").
 				Saw(cluster.Instances, "etcd-servers", servers, "all members", "etcd documentation, client design")
 		default:
 			p.OK(t, "--etcd-servers lists the only member")

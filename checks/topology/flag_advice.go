@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/checks/internal/majority"
+	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 )
 
@@ -80,17 +81,16 @@ func (d difference) remedy() checks.Remedy {
 	return decide("no value of --%s has a majority: decide which is intended before you change an instance", d.flag)
 }
 
-// describe joins the first differences, and lists the flags of the others.
-func describe(is []cluster.Instance, flags []string) string {
-	const most = 2
-	var parts []string
-	for _, f := range flags[:min(len(flags), most)] {
-		parts = append(parts, compare(is, f).String())
+// reportDrift makes the difference in the first flag the cause, and notes the others.
+func reportDrift(p *checks.Pass, t collectors.Target, status checks.Status, is []cluster.Instance, flags []string) *checks.Verdict {
+	v := p.Judge(t, status, "%s", compare(is, flags[0]))
+	if len(flags) > 1 {
+		v.Note(checks.NoteReason, "%s", compare(is, flags[1]))
 	}
-	if len(flags) > most {
-		parts = append(parts, "they also differ in --"+strings.Join(flags[most:], ", --"))
+	if len(flags) > 2 {
+		v.Note(checks.NoteReason, "the instances also differ in --%s", strings.Join(flags[2:], ", --"))
 	}
-	return strings.Join(parts, "; ")
+	return v
 }
 
 func names(is []cluster.Instance) string {

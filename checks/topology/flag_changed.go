@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/model/entity/subject"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/model/sibling"
 )
@@ -20,14 +21,11 @@ import (
 // for a setting that only some instances have and that stored data or tokens depend on: then the others may have to follow.
 func OfChange(x sibling.Change, now time.Time, undo ...checks.Remedy) (checks.Finding, bool) {
 	v := &checks.Verdict{
-		Check: FlagDrift.ID, Status: checks.Info, Summary: describeChange(x, now),
+		Check: FlagDrift.ID, Status: checks.Info,
 		Target: collectors.Target{Component: collectors.Topology, Name: fmt.Sprintf("%s/%s/%s", x.Program, strings.Join(x.Nodes, ","), settingID(x))},
 	}
-	if x.Broken != "" {
-		v.Status, v.Summary = checks.Warning, x.Broken+": "+v.Summary
-	}
-	if x.Behind > 0 {
-		v.Summary = fmt.Sprintf("the upgrade to 1.%d is half-finished: %s", x.Behind, v.Summary)
+	if x.Broken != "" || x.Pending {
+		v.Status = checks.Warning
 	}
 	if x.Assumed {
 		v.Flag(condition.Inferred)
@@ -37,13 +35,17 @@ func OfChange(x sibling.Change, now time.Time, undo ...checks.Remedy) (checks.Fi
 	} else {
 		v.With(condition.Node, x.Nodes...)
 	}
-	s := setup.Suspect{Setting: x.Name, At: x.Changed, Healthy: x.Healthy, Edit: x.Edit, Words: mentions(x)}
+	describeChange(v, x, now)
+	s := setup.Suspect{
+		Setting: x.Name, File: x.File, Old: x.Others, New: x.Value, Source: strings.Join(x.Siblings, ", "),
+		At: x.Changed, Healthy: x.Healthy, Edit: x.Edit, Words: mentions(x),
+	}
 	s.Serves, _ = setup.Serves(x.Program, cmp.Or(x.Flag, x.Name))
 	s.Limit, s.Raised = setup.LimitOf(x.Program, x.Name, x.Others, x.Value)
 	s.Needed = x.Needed && x.Edit == setup.Removed
 	if x.Pending { // it explains nothing yet
 		v.Observes(condition.Hazard).Flag(setup.Unloaded)
-		v.Status, v.Summary = checks.Warning, "would not survive a restart: "+v.Summary
+		v.Change = s.Change()
 	} else {
 		s.Mark(v)
 	}
@@ -76,38 +78,51 @@ func settingID(x sibling.Change) string {
 	return strings.ReplaceAll(strings.TrimPrefix(x.Name, "--"), " ", "-")
 }
 
-func describeChange(x sibling.Change, now time.Time) string {
-	who, ago := fmt.Sprintf("%s on %s", x.Program, checks.List(x.Nodes, 3)), checks.Span(max(now.Sub(x.Changed), 0))
-	value, good := collectors.OneLine(x.Value, 120), collectors.OneLine(x.Others, 120)
-	source := checks.List(x.Siblings, 3)
-	var what string
+// describeChange gives a verdict the subject, cause and notes of a change.
+func describeChange(v *checks.Verdict, x sibling.Change, now time.Time) {
+	ago := checks.Span(max(now.Sub(x.Changed), 0))
+	cause := describeSetting(x, ago)
+	if x.Pending {
+		cause = "would not survive a restart: it " + cause
+	}
+	if len(x.Nodes) > 1 {
+		cause = "on " + checks.List(x.Nodes, 3) + " " + cause
+	}
+	v.WithCause("%s", cause).SaidOf(subject.Process(x.Program, v.Target.Node)).Note(checks.NoteReason, "%s", x.Broken)
+	if x.Behind > 0 {
+		v.Note(checks.NoteReason, "the upgrade to 1.%d is half-finished", x.Behind)
+	}
+	switch {
+	case x.Changed.IsZero(), x.Edit == setup.Touched:
+	case x.Aspect == sibling.KubeletConfig && !x.Pending:
+		v.Note(checks.NoteReason, "%s was loaded %s ago", cmp.Or(x.File, "its configuration"), ago)
+	default:
+		v.Note(checks.NoteReason, "%s was changed %s ago", cmp.Or(x.File, "its manifest"), ago)
+	}
+}
+
+// describeSetting continues the name of the instance that has a change.
+func describeSetting(x sibling.Change, ago string) string {
+	show := func(value string) string { return collectors.OneLine(setup.RedactValue(x.Name, value), 120) }
+	value, good, source := show(x.Value), show(x.Others), checks.List(x.Siblings, 3)
 	switch {
 	case x.Edit == setup.Touched && x.Flag != "":
-		return fmt.Sprintf("%s, the --%s of %s, was changed %s ago", x.File, x.Flag, who, ago)
+		return fmt.Sprintf("depends on %s (--%s), which was changed %s ago", x.File, x.Flag, ago)
 	case x.Edit == setup.Touched:
-		return fmt.Sprintf("%s of %s was changed %s ago", x.File, who, ago)
+		return fmt.Sprintf("depends on %s, which was changed %s ago", x.File, ago)
 	case x.Aspect == sibling.MountPaths && x.Value == "":
-		what = fmt.Sprintf("has no volumeMount for %s, unlike %s", x.Name, source)
+		return fmt.Sprintf("has no volumeMount for %s, unlike %s", x.Name, source)
 	case x.Aspect == sibling.MountPaths:
-		what = fmt.Sprintf("has a volumeMount for %s, unlike %s", x.Name, source)
+		return fmt.Sprintf("has a volumeMount for %s, unlike %s", x.Name, source)
 	case x.Value == "" && x.Others == sibling.IsSet:
-		what = fmt.Sprintf("has no %s, unlike %s", x.Name, source)
+		return fmt.Sprintf("has no %s, unlike %s", x.Name, source)
 	case x.Value == "":
-		what = fmt.Sprintf("has no %s, unlike %s (%s)", x.Name, source, good)
-	case x.Aspect == sibling.Files && !x.Changed.IsZero():
-		return fmt.Sprintf("%s of %s was changed %s ago: %s is %s (%s: %s)", x.File, who, ago, x.Name, value, source, good)
+		return fmt.Sprintf("has no %s, unlike %s (%s)", x.Name, source, good)
 	case x.Aspect == sibling.Flags:
-		what = fmt.Sprintf("has %s=%s (%s: %s)", x.Name, value, source, cmp.Or(good, "not set"))
+		return fmt.Sprintf("has %s=%s (%s: %s)", x.Name, value, source, cmp.Or(good, "not set"))
 	default:
-		what = fmt.Sprintf("has %s as %s (%s: %s)", value, x.Name, source, cmp.Or(good, "not set"))
+		return fmt.Sprintf("has %s as %s (%s: %s)", value, x.Name, source, cmp.Or(good, "not set"))
 	}
-	if x.Changed.IsZero() {
-		return who + " " + what
-	}
-	if x.Aspect == sibling.KubeletConfig && !x.Pending {
-		return fmt.Sprintf("%s %s in %s, loaded %s ago", who, what, x.File, ago)
-	}
-	return fmt.Sprintf("%s %s; %s was changed %s ago", who, what, cmp.Or(x.File, "its manifest"), ago)
 }
 
 // mentions lists how an error would refer to a change: by the setting's name, or by the part of its value that is new.

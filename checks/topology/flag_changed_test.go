@@ -1,6 +1,8 @@
 package topology
 
 import (
+	"encoding/json"
+	"strings"
 	"testing"
 	"time"
 
@@ -18,5 +20,19 @@ func TestOnlyADistinctiveValueTiesAFlagToAnError(t *testing.T) {
 		if s, _ := setup.SuspectOf(f); s.MentionedIn(message) != want {
 			t.Errorf("%s: got %t", value, !want)
 		}
+	}
+}
+
+func TestChangeHasRedactedValues(t *testing.T) {
+	x := sibling.Change{Program: condition.APIServer, Nodes: []string{"cp-1"}}
+	x.Difference = sibling.Difference{Aspect: sibling.Flags, Name: "--secure-port", Value: "1", Others: "6443", Siblings: []string{"cp-2"}, File: "/m.yaml"}
+	f, _ := OfChange(x, time.Time{})
+	got, err := json.Marshal(f.Change)
+	if want := `{"setting":"--secure-port","file":"/m.yaml","old":"6443","new":"1","source":"cp-2"}`; err != nil || string(got) != want {
+		t.Errorf("got %s, %v; want %s", got, err, want)
+	}
+	x.Name, x.Value, x.Others = "--password", "hunter2new", "hunter2old"
+	if f, _ = OfChange(x, time.Time{}); strings.Contains(f.Change.Old+f.Change.New+f.Summary, "hunter2") {
+		t.Errorf("got a password in %q or %+v", f.Summary, f.Change)
 	}
 }

@@ -62,14 +62,15 @@ func flagDrift(p *checks.Pass) {
 		var v *checks.Verdict
 		switch {
 		case len(heavy) > 0:
-			v = p.Warn(t, "%s handle the same request differently: %s", checks.Count(len(is), "instance"), describe(is, heavy)).
+			v = reportDrift(p, t, checks.Warning, is, heavy).WithEffect("%s handle the same request differently", checks.Count(len(is), "instance")).
 				OnlyRemedy(compareFlags)
 		case len(differ) > 0:
-			v = p.Info(t, "%s differ: %s", checks.Count(len(is), "instance"), describe(is, differ))
+			v = reportDrift(p, t, checks.Info, is, differ)
 		case len(images) > 1:
-			v = p.Info(t, "%s run %s: an upgrade is in progress or unfinished", checks.Count(len(is), "instance"), describeImages(is))
+			v = p.Info(t, "%s run %s", checks.Count(len(is), "instance"), describeImages(is)).Note(checks.NoteReason, "an upgrade is in progress or unfinished")
 		case len(redacted) > 0:
-			v = p.OK(t, "%s with the same image and flags; not compared, as redacted: --%s", checks.Count(len(is), "instance"), strings.Join(redacted, ", --"))
+			v = p.OK(t, "%s with the same image and flags", checks.Count(len(is), "instance")).
+				Note(checks.NoteCaveat, "not compared, as redacted: --%s", strings.Join(redacted, ", --"))
 		default:
 			v = p.OK(t, "%s with the same image and flags", checks.Count(len(is), "instance"))
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/model/entity/subject"
 	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
@@ -49,7 +50,8 @@ func flagPair(p *checks.Pass) {
 				broken = true
 				serves, _ := setup.Serves(program, lacks)
 				t := collectors.Target{Component: collectors.Topology, Name: string(program) + "/" + i.Name() + "/" + lacks, Node: i.Node}
-				v := p.Warn(t, "%s on %s has --%s but no --%s, so it has no usable certificate", program, i.Name(), has, lacks)
+				v := p.Warn(t, "has --%s but no --%s", has, lacks).SaidOf(subject.Process(program, i.Name())).
+					WithEffect("it has no usable certificate").With(condition.FlagName, lacks, has)
 				setup.Suspect{Setting: "--" + lacks, Serves: serves, Needed: true, Edit: setup.Removed}.Mark(v).
 					On(program, i.Node).With(condition.Component, string(program))
 			}

@@ -12,6 +12,8 @@ import (
 	"github.com/ktriage/ktriage/collectors/lastwords"
 	"github.com/ktriage/ktriage/collectors/routes"
 	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/model/entity/subject"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/logline"
 )
 
@@ -62,28 +64,28 @@ func kubeProxy(p *checks.Pass) {
 	for t, proxy := range checks.Each(p, routes.Proxies) {
 		tail, logGap := checks.Of(p, routes.ProxyLogs, t)
 		failure, count := proxyFailure(tail)
-		const effect = ", so cluster IPs on that node lead to old endpoints or nowhere"
+		process := subject.Process(condition.KubeProxy, t.Node)
 		var v *checks.Verdict
 		switch {
 		case proxy.Pod == "":
-			v = p.Warn(t, "no kube-proxy pod runs on %s, unlike on other nodes%s", t.Node, effect).Flag(condition.Inferred)
+			v = p.Warn(t, "no kube-proxy pod runs on %s, unlike on other nodes", t.Node).About(subject.Node(t.Node)).Flag(condition.Inferred)
 		case !proxy.Running:
 			why := proxy.Warning
 			if n := len(tail.Lines); n > 0 {
 				why = lastMessage(tail.Lines[n-1])
 			}
-			v = p.Warn(t, "kube-proxy on %s is not running (%s)%s: %s", t.Node, proxy.Waiting, effect, why)
-			v.Summary = strings.TrimSuffix(v.Summary, ": ")
+			v = p.Warn(t, "is not running (%s)", proxy.Waiting).SaidOf(process).Quoting(why)
 		case logGap != nil:
 			p.Unknown(t, logGap)
 			continue
 		case count > 1 && p.Now().Sub(tail.Last) < proxyRetry:
-			v = p.Warn(t, "kube-proxy on %s cannot sync Services%s: %s", t.Node, effect, failure).
+			v = p.Warn(t, "cannot sync Services").SaidOf(process).Quoting(failure).
 				Flag(condition.Inferred) // it does not log that a watch works again
 		default:
 			p.OK(t, "running, and its log ends with no sync error")
 			continue
 		}
+		v.WithEffect("cluster IPs on that node lead to old endpoints or nowhere")
 		v.On(condition.KubeProxy, t.Node).Saw(routes.Proxies, "pod", proxy.Pod, "", "")
 		if proxy.Warning != "" {
 			v.Saw(routes.Proxies, "Event", proxy.Warning, "", "")
@@ -112,5 +114,5 @@ func proxyFailure(tail lastwords.Tail) (last string, count int) {
 func lastMessage(line string) string {
 	l := logline.Parse(line)
 	message, _, _ := strings.Cut(l.Message(), " logger=")
-	return collectors.OneLine(message, 300)
+	return interpret.Shorten(strings.Join(strings.Fields(message), " "), 600)
 }

@@ -57,10 +57,10 @@ func openControlPlane(p *checks.Pass) {
 		case gap != nil:
 			p.Unknown(t, gap)
 		case g.On[name] > 0:
-			p.Info(t, "not tainted against workload pods, and %s here, competing with etcd for CPU and disk", runs(g.On[name])).
+			p.Info(t, "not tainted against workload pods, and %s here", runs(g.On[name])).WithEffect("workloads compete with etcd for CPU and disk").
 				Saw(topology.Lodgers, "example", g.Example, "", "").OnlyRemedy(listPods, taint)
 		default:
-			p.Info(t, "not tainted against workload pods; none run here now").OnlyRemedy(listPods, taint)
+			p.Info(t, "not tainted against workload pods").Note(checks.NoteDetail, "no workload pod runs here now").OnlyRemedy(listPods, taint)
 		}
 	}
 }

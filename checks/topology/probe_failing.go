@@ -95,8 +95,8 @@ func probeFailing(p *checks.Pass) {
 				}
 				bad++
 				t := collectors.Target{Component: collectors.Topology, Name: "pod/" + i.Pod, Node: i.Node}
-				v := p.Warn(t, "probe failed %s, most recently %s ago: %s", checks.Times(e.Count), checks.Span(age), e.Message).
-					Saw(topology.Probes, "failures", itoa(int(e.Count)), "8 in a row", probeSource).On(condition.Program(r), i.Node)
+				v := p.Warn(t, "probe failed %s, most recently %s ago", checks.Times(e.Count), checks.Span(age)).Quoting(e.Message).
+					SawAmount(topology.Probes, "failures", checks.CountOf(e.Count), checks.CountOf(8).As("8 in a row"), probeSource).On(condition.Program(r), i.Node)
 				if strings.HasSuffix(e.Message, "statuscode: 401") && i.Flag("anonymous-auth", "") == "false" {
 					reason.AnonymousOff(v)
 				}

@@ -23,11 +23,16 @@ func (f routeFault) rules() (out []string) {
 	return out
 }
 
-func (f routeFault) quoteRule() string {
-	if len(f.rules()) == 0 {
-		return ""
+// quoteRules quotes the first rules that are in the way.
+func (f routeFault) quoteRules(v *checks.Verdict) {
+	const most = 2
+	rules := f.rules()
+	for _, rule := range rules[:min(len(rules), most)] {
+		v.Quote(checks.Quote{Text: rule, Writer: "iptables"})
 	}
-	return " (iptables " + checks.List(f.rules(), 2) + ")"
+	if len(rules) > most {
+		v.Note(checks.NoteDetail, "%d rules are in the way", len(rules))
+	}
 }
 
 func (f routeFault) adviseFirewall(v *checks.Verdict, m routeMap) {

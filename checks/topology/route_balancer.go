@@ -1,7 +1,6 @@
 package topology
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -82,19 +81,20 @@ func judgeEndpoint(p *checks.Pass, m routeMap, addr string, faults []routeFault)
 	}
 	missing := b.missing(sum.Serials)
 	target := collectors.Target{Component: collectors.Topology, Name: "load-balancer"}
-	direct := fmt.Sprintf("although %s directly", answer(b.up))
 	var v *checks.Verdict
 	switch {
 	case sum.Failed == 0 || len(m.ready()) == 0:
 		return false
 	case sum.Dead():
+		var reason string
 		state, fix := "is down", "start or repair what serves "+addr+" (HAProxy, keepalived, kube-vip or a cloud load balancer), with the backends "
 		if sum.Failure == collectors.TLSTimeout || sum.Failure == collectors.ConnClosed { // something accepted the connection
-			state = "listens but passes nothing on, as when its connection limit is reached or it finds no healthy backend"
+			state = "listens but passes nothing on"
+			reason = "its connection limit may be reached, or it finds no healthy backend"
 			fix = "on what serves " + addr + ", compare the open connections with its limit (maxconn in HAProxy), and correct its health check of the backends "
 		}
-		v = p.Critical(target, "the load balancer or virtual IP at %s %s: every connection %s, %s", addr, state, stage(sum.Failure), direct).
-			Flag(condition.Most)
+		v = p.Critical(target, "the load balancer or virtual IP at %s %s: every connection %s", addr, state, stage(sum.Failure)).
+			Note(checks.NoteReason, "%s", reason).Flag(condition.Most)
 		if len(sources) == 1 && sum.Failure != collectors.ConnRefused && sum.Failure != collectors.ConnClosed {
 			v.Flag(condition.Inferred) // or the one source's own route to it
 		}
@@ -108,8 +108,8 @@ func judgeEndpoint(p *checks.Pass, m routeMap, addr string, faults []routeFault)
 		if len(missing) > 0 {
 			which, fix = "has a bad backend in place of "+checks.List(missing, 3), "correct the entry for "+checks.List(missing, 3)
 		}
-		v = p.Warn(target, "the load balancer at %s %s: in %d of %d tries the connection %s, %s",
-			addr, which, sum.Failed, sum.Tries, stage(sum.Failure), direct)
+		v = p.Warn(target, "the load balancer at %s %s", addr, which).
+			WithEffect("in %d of %d tries the connection %s", sum.Failed, sum.Tries, stage(sum.Failure))
 		switch {
 		case sum.Failure == collectors.TLSTimeout:
 			v.Flag(condition.Inferred)
@@ -121,6 +121,7 @@ func judgeEndpoint(p *checks.Pass, m routeMap, addr string, faults []routeFault)
 			Risk:  checks.Disruptive,
 		})
 	}
+	v.Note(checks.NoteDetail, "%s directly", answer(b.up)).Quote(checks.Quote{Text: sum.Error, Paraphrased: true})
 	v.Observes(condition.LoadBalancerFailing).Flag(condition.Failure).With(condition.Address, addr).
 		With(condition.Server, string(condition.APIServer)).
 		Saw(routes.Seen, "from "+machines(sources), sum.Error, "", "").

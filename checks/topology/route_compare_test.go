@@ -95,7 +95,7 @@ func TestComparingRoutes(t *testing.T) {
 		"the end of an allow list is not blamed for a dead process": {newMesh(1).fail(`\.2:2380`, refused).
 			rules("cp-1", "[9:9] -A OUTPUT -j REJECT"), fine},
 		"one port times out, from one viewpoint": {newMesh(1).fail(`\.2:2380`, timeout),
-			`^warning likely cp-2: .* port 2380 \(etcd peer\) from cp-1 to cp-2: .* other ports of the host answer`},
+			`^warning likely cp-2: .* port 2380 \(etcd peer\) from cp-1 to cp-2; .* other ports of the host answer`},
 		"the same, and the server is seen": {newMesh(1, 2, 3).fail(`[13]>.*\.2:2380`, timeout), `^warning cp-2: .* from cp-1, cp-3 to cp-2`},
 		"one source reaches no peer":       {newMesh(1, 2, 3).fail(`1>.*[23]:2380`, timeout), `^warning cp-1: .* from cp-1 to cp-2, cp-3`},
 		"a rule": {newMesh(1, 2).fail(`1>.*\.2:10250`, refused).
@@ -119,7 +119,7 @@ func TestComparingRoutes(t *testing.T) {
 		"it has dropped unready backends": {unready, fine},
 		"a bad backend":                   {newMesh(1).edit(`\.9:`, partly(collectors.ConnClosed, "1", "3")), `^warning : .*bad backend in place of cp-2`},
 		"no hairpin":                      {newMesh(1).edit(`\.9:`, partly(timeout, "2", "3")), fine},
-		"the endpoint does not resolve":   {newMesh(1).fail(`\.9:`, collectors.DNSFailure), `^warning cp-1: cp-1 cannot resolve`},
+		"the endpoint does not resolve":   {newMesh(1).fail(`\.9:`, collectors.DNSFailure), `^warning cp-1: node cp-1 cannot resolve`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			snap := collectors.Collect(t.Context(), nil, checktest.Now, 0, collectors.Options{}, routes.Given(c.mesh.Map)).Snapshot

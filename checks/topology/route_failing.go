@@ -15,6 +15,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/connection"
 	"github.com/ktriage/ktriage/collectors/routes"
 	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/model/entity/subject"
 )
 
 //go:embed route_failing.md
@@ -80,7 +81,8 @@ func reportFault(p *checks.Pass, m routeMap, f routeFault) {
 		if len(f.rules()) > 0 {
 			by = "a firewall rule on " + f.node + " blocks"
 		}
-		v = p.Warn(t, "%s %s %s: %s%s%s", by, f.ports(), f.ends(), f.symptom(m), f.quoteRule(), f.isolation(m))
+		v = p.Warn(t, "%s %s %s", by, f.ports(), f.ends()).WithEffect("%s", f.isolation(m)).Note(checks.NoteDetail, "%s", f.symptom(m))
+		f.quoteRules(v)
 		f.adviseFirewall(v, m)
 	case pathMTU:
 		t.Name += "/mtu"
@@ -88,20 +90,21 @@ func reportFault(p *checks.Pass, m routeMap, f routeFault) {
 		if slices.ContainsFunc(f.breaks, func(b routeBreak) bool { return b.SmallPackets }) {
 			how = "and completes with small packets"
 		}
-		v = p.Warn(t, "path MTU: large packets are lost %s: on %s, TCP connects, but the TLS handshake stalls, %s%s%s",
-			f.ends(), f.ports(), how, f.quoteRule(), f.isolation(m)).Observes(condition.PathMTU)
+		v = p.Warn(t, "path MTU: large packets are lost %s", f.ends()).WithEffect("%s", f.isolation(m)).
+			Note(checks.NoteDetail, "on %s, TCP connects, but the TLS handshake stalls, %s", f.ports(), how).Observes(condition.PathMTU)
+		f.quoteRules(v)
 		f.adviseMTU(v, m)
 	case otherAddress:
 		t.Name += "/listen"
-		v = p.Warn(t, "%s on %s listens only on %s, so connections to %s from %s are refused",
-			program(first.Service), f.node, first.listens, first.Addr, machines(f.others())).
+		v = p.Warn(t, "listens only on %s", first.listens).SaidOf(subject.Process(condition.Program(program(first.Service)), f.node)).
+			WithEffect("connections to %s from %s are refused", first.Addr, machines(f.others())).
 			OnlyRemedy(
 				checks.Remedy{Title: "list the listening addresses", Command: "ss -ltnp", Risk: checks.ReadOnly, Where: effect.Node},
 				checks.Remedy{Title: fmt.Sprintf("configure %s to listen on %s", program(first.Service), first.Addr), Where: effect.Node, Risk: checks.Disruptive})
 	case noName:
 		t.Name += "/dns"
 		name := routes.Host(first.Addr)
-		v = p.Warn(t, "%s cannot resolve %s, the address of %s: %s", f.node, name, program(first.Service), first.Error).
+		v = p.Warn(t, "cannot resolve %s, the address of %s", name, program(first.Service)).SaidOf(subject.Node(f.node)).Quoting(first.Error).
 			Observes(condition.DNSFailing).OnlyRemedy(
 			checks.Remedy{Title: "see how the name is resolved", Command: "cat /etc/hosts /etc/resolv.conf", Risk: checks.ReadOnly, Where: effect.Node},
 			checks.Remedy{Title: "restore the DNS record of " + name + ", or its line in /etc/hosts", Risk: checks.Disruptive},
@@ -109,7 +112,8 @@ func reportFault(p *checks.Pass, m routeMap, f routeFault) {
 		v.Observation.Says = condition.NamesCause
 	case noServer:
 		t.Name += "/kubeconfig"
-		v = p.Warn(t, "%s on %s has the server %s, where every connection %s, although %s", first.File, f.node, first.Addr, stage(first.Failure), answer(m.ready())).
+		v = p.Warn(t, "has the server %s, where every connection %s", first.Addr, stage(first.Failure)).
+			SaidOf(condition.Ref{Kind: condition.RefFile, Name: first.File, Node: f.node}).Note(checks.NoteDetail, "%s", answer(m.ready())).
 			Observes(condition.EndpointWrong).With("file", first.File).OnlyRemedy(
 			checks.Remedy{Title: "compare the kubeconfigs' servers", Command: "grep server: {etc *.conf}", Risk: checks.ReadOnly, Where: effect.Node},
 			checks.Remedy{Title: "correct the server in {file}, and restart the component that uses it", Risk: checks.Disruptive, Where: effect.Node})
@@ -225,5 +229,5 @@ func (f routeFault) isolation(m routeMap) string {
 	if !m.leaderless(f.node) || len(peers) == 0 || len(peers) == 1 && !othersLead {
 		return ""
 	}
-	return "; its etcd member is isolated"
+	return "its etcd member is isolated"
 }

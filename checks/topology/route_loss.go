@@ -2,7 +2,6 @@ package topology
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 
@@ -99,7 +98,8 @@ func reportLoss(p *checks.Pass, m routeMap) bool {
 			v.Observation.Says = condition.Suggests
 		}
 		for _, l := range all[:min(len(all), 10)] {
-			v.Saw(routes.Seen, "retransmitted between "+l.ends[0]+" and "+l.ends[1], fmt.Sprintf("%.0f of %.0f", l.Lost, l.Sent), checks.Percent(lossWarn), lossSource)
+			v.SawAmount(routes.Seen, "retransmitted between "+l.ends[0]+" and "+l.ends[1],
+				checks.RatioOf(l.loss()).As("%.0f of %.0f", l.Lost, l.Sent), checks.RatioOf(lossWarn), lossSource)
 		}
 	}
 	return found

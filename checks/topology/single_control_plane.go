@@ -35,13 +35,16 @@ func singleControlPlane(p *checks.Pass) {
 	if !ok {
 		return
 	}
-	s, words := checks.OK, "%s"
+	s, effect := checks.OK, ""
 	switch len(n.ControlPlane) {
 	case 1:
-		s, words = checks.Info, "%s: a single point of failure"
+		s, effect = checks.Info, "the node is a single point of failure"
 	case 2:
-		s, words = checks.Info, "%s: a two-member etcd tolerates no failure"
+		s, effect = checks.Info, "a two-member etcd tolerates no failure"
 	}
-	p.Judge(target("nodes"), s, words, checks.Count(len(n.ControlPlane), "control-plane node")).
-		SawFloor(cluster.NodeSummary, "control plane", checks.List(n.ControlPlane, 5), "3", "Kubernetes documentation, options for highly available topology")
+	p.Judge(target("nodes"), s, "%s", checks.Count(len(n.ControlPlane), "control-plane node")).
+		WithEffect("%s", effect).Record(cluster.NodeSummary, checks.Measurement{
+		Field: "control plane", Value: checks.CountOf(len(n.ControlPlane)).As("%s", checks.List(n.ControlPlane, 5)),
+		Limit: checks.CountOf(3), Floor: true, Source: "Kubernetes documentation, options for highly available topology",
+	})
 }

@@ -53,12 +53,15 @@ func staticPodQoS(p *checks.Pass) {
 	for _, r := range []cluster.Role{cluster.RoleEtcd, cluster.RoleAPIServer, cluster.RoleControllers, cluster.RoleScheduler} {
 		for _, i := range by[r] {
 			t := collectors.Target{Component: collectors.Topology, Name: "pod/" + i.Pod, Node: i.Node}
-			var wrong []string
+			pod := condition.Ref{Kind: condition.RefPod, Namespace: i.Namespace, Name: i.Pod, Node: i.Node, Program: condition.Program(r)}
+			var wrong, effects []string
 			if i.CPULimit != "" {
-				wrong = append(wrong, "a limit of "+i.CPULimit+" CPU, above which it is throttled")
+				wrong = append(wrong, "a limit of "+i.CPULimit+" CPU")
+				effects = append(effects, "it is throttled above the CPU limit")
 			}
 			if i.MemLimit != "" && r != cluster.RoleScheduler && r != cluster.RoleControllers {
-				wrong = append(wrong, "a limit of "+i.MemLimit+" memory, above which it is OOM-killed")
+				wrong = append(wrong, "a limit of "+i.MemLimit+" memory")
+				effects = append(effects, "it is OOM-killed above the memory limit")
 			}
 			if i.Requests == "" {
 				wrong = append(wrong, "no CPU request")
@@ -67,11 +70,11 @@ func staticPodQoS(p *checks.Pass) {
 				wrong = append(wrong, "a priority class other than "+nodeCritical)
 			}
 			if len(wrong) > 0 {
-				p.Info(t, "it has %s", strings.Join(wrong, ", ")).
+				p.Info(t, "has %s", strings.Join(wrong, ", ")).About(pod).WithEffect("%s", strings.Join(effects, ", and ")).
 					Saw(cluster.Instances, "requests, limits, priority", strings.Join([]string{i.Requests, i.CPULimit, i.MemLimit, i.Priority}, ", "), "", "kubeadm's own manifests")
 				continue
 			}
-			p.OK(t, "requests %s CPU, with no limits and priority class %s", i.Requests, i.Priority)
+			p.OK(t, "requests %s CPU, with no limits and priority class %s", i.Requests, i.Priority).About(pod)
 		}
 	}
 }

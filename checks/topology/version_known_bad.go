@@ -2,7 +2,6 @@ package topology
 
 import (
 	_ "embed"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -12,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/model/entity/subject"
 	"github.com/ktriage/ktriage/internal/model/imagetag"
 )
 
@@ -111,12 +111,12 @@ func judgeRelease(p *checks.Pass, t collectors.Target, r cluster.Role, v cluster
 	slices.Sort(on)
 	switch {
 	case len(found) > 0:
-		more := ""
-		if len(found) > 1 {
-			more = fmt.Sprintf(", and %s", checks.Count(len(found)-1, "more bug"))
-		}
 		// A version proves no trouble: it is advice.
-		verdict := p.Info(t, "%s on %s: %s; fixed in %s%s", v.Git, checks.List(on, 3), found[0].what, found[0].fixed, more)
+		verdict := p.Info(t, "%s on %s: %s", v.Git, checks.List(on, 3), found[0].what).About(subject.Process(condition.Program(r), "")).
+			Note(checks.NoteReason, "fixed in %s", found[0].fixed)
+		if len(found) > 1 {
+			verdict.Note(checks.NoteDetail, "this version has %s", checks.Count(len(found)-1, "more bug"))
+		}
 		for _, f := range found {
 			verdict.Saw(cluster.Instances, f.what, v.Git, f.fixed, f.source)
 		}
@@ -124,7 +124,7 @@ func judgeRelease(p *checks.Pass, t collectors.Target, r cluster.Role, v cluster
 	case v.Minor < oldestKnown, v.Minor > newestKnown:
 		p.Nothing(t, "%s is outside ktriage's bug list, which covers 1.%d to 1.%d", v.Git, oldestKnown, newestKnown)
 	default:
-		p.OK(t, "%s on %s: no bug known to ktriage", v.Git, checks.List(on, 3)).
+		p.OK(t, "%s on %s: no bug known to ktriage", v.Git, checks.List(on, 3)).About(subject.Process(condition.Program(r), "")).
 			Saw(cluster.Instances, "version", v.Git, "", "Kubernetes CHANGELOGs up to 1.37.1")
 	}
 }
