@@ -66,7 +66,7 @@ func (a *addon) touched(n int) {
 		return // it was installed, not edited
 	}
 	d := a.differs(r, "", "was edited in a part that is not compared")
-	d.Needed, d.Edit = false, model.Touched
+	d.Needed, d.Edit, d.Source = false, model.Touched, ""
 	d.repair = append([]checks.Remedy{{
 		Title: "read it", Command: "kubectl -n kube-system get configmap " + a.name + " -o yaml", Risk: checks.ReadOnly,
 	}}, a.reinstall()...)
@@ -76,6 +76,7 @@ func (a *addon) touched(n int) {
 func (f file) differs(field, repaired, format string, args ...any) *difference {
 	r := defaults.InSystem("ConfigMap", f.name)
 	d := f.addon.differs(r, field, "key %s %s", f.key, fmt.Sprintf(format, args...))
+	d.File = f.key
 	switch {
 	case repaired == "":
 		d.repair = f.reinstall()
@@ -124,7 +125,7 @@ func (f file) corefile() {
 	}
 	root := blocks[i]
 	if _, port, _ := strings.Cut(root.name, ".:"); port != "" && port != "53" {
-		f.differs("port", with(root.from, root.from+1, ".:53 {\n"), "serves %s%s", root.name, f.whereas(".:53")).Needed = false
+		f.differs("port", with(root.from, root.from+1, ".:53 {\n"), "serves %s%s", root.name, f.whereas(".:53")).withValues(".:53", root.name).Needed = false
 	}
 	domain := f.stored.Networking.DNSDomain
 	plugins, _ := directives(lines, root.from+1, root.to-1)
@@ -141,11 +142,12 @@ func (f file) corefile() {
 		good := strings.TrimSpace(want.name + " " + want.args)
 		var d *difference
 		if i := slices.IndexFunc(plugins, func(p directive) bool { return p.name == want.name }); i < 0 {
-			d = f.differs(want.name, with(root.to-1, root.to-1, "    "+good+want.block+"\n"), "lacks the plugin %q, which kubeadm's has", good)
+			d = f.differs(want.name, with(root.to-1, root.to-1, "    "+good+want.block+"\n"), "lacks the plugin %q, which kubeadm's has", good).withValues(good, "")
 			d.Needed = !want.minor && want.name != "forward" && !strings.Contains(f.text, " "+want.name+" ") && !strings.Contains(f.text, "import ")
 		} else if p := plugins[i]; p.args != want.args && (want.name != "kubernetes" || domain != "") {
 			line := "    " + good + strings.Repeat(" {", min(1, p.to-p.from-1)) + "\n"
-			d = f.differs(want.name, with(p.from, p.from+1, line), "has %q%s", strings.TrimSpace(p.name+" "+p.args), f.whereas(fmt.Sprintf("%q", good)))
+			d = f.differs(want.name, with(p.from, p.from+1, line), "has %q%s", strings.TrimSpace(p.name+" "+p.args), f.whereas(fmt.Sprintf("%q", good))).
+				withValues(want.args, p.args)
 			d.block = strings.Join(lines[p.from+1:p.to], "")
 			d.Needed = want.name == "kubernetes" && p.args != "" && !slices.Contains(strings.Fields(p.args), domain)
 		}
@@ -165,6 +167,7 @@ func (f file) corefile() {
 	for _, p := range plugins {
 		if !seen[p.name] {
 			d := f.differs(p.name, with(p.from, p.to, ""), "has the plugin %q, which kubeadm's lacks", strings.TrimSpace(p.name+" "+p.args))
+			d.New = strings.TrimSpace(p.name + " " + p.args)
 			d.block = strings.Join(lines[p.from+1:p.to], "")
 			d.Needed, d.Words = false, [][]string{{"plugin/" + p.name}, {"Unknown directive", p.name}}
 		}
@@ -205,7 +208,7 @@ func (f file) proxySettings() {
 			}
 			repaired, _ := yaml.Marshal(doc) // it was just decoded
 			m[key] = value
-			d := f.differs(path, string(repaired), "has %s: %s%s", path, asJSON(value), whereas)
+			d := f.differs(path, string(repaired), "has %s: %s%s", path, asJSON(value), whereas).withValues(cmp.Or(want...), text)
 			if d.Needed = false; !zero {
 				d.Words = [][]string{{key, text}}
 			}
@@ -237,7 +240,8 @@ func (f file) proxyServer() {
 	case m == nil:
 		f.differs("server", "", "names no server")
 	case f.stored.Known && len(known) > 0 && !slices.Contains(known, m[1]):
-		d := f.differs("server", strings.Replace(f.text, m[0], strings.TrimSuffix(m[0], m[1])+known[0], 1), "has the server %s%s", m[1], f.whereas(known[0]))
+		d := f.differs("server", strings.Replace(f.text, m[0], strings.TrimSuffix(m[0], m[1])+known[0], 1), "has the server %s%s", m[1], f.whereas(known[0])).
+			withValues(known[0], m[1])
 		d.Needed, d.Words = false, [][]string{{strings.TrimPrefix(m[1], "https://")}}
 	}
 }

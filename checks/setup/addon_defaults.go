@@ -173,6 +173,9 @@ func (a *addon) hasOwnService(w graph.Workload, clusterDNS *corev1.Service) bool
 func (a *addon) differs(r objects.Ref, field, format string, args ...any) *difference {
 	d := &difference{ref: r, object: a.have.Get(r), field: field, text: fmt.Sprintf(format, args...), program: a.program}
 	d.Serves, d.Needed = []condition.Kind{a.serves}, true
+	if a.kubeadm {
+		d.Source = "kubeadm"
+	}
 	a.found = append(a.found, d)
 	return d
 }
@@ -199,6 +202,9 @@ var onLinux = map[string]string{corev1.LabelOSStable: "linux"}
 func (a *addon) idle(w graph.Workload) {
 	if w.Ref.Kind == "Deployment" {
 		d := a.differs(w.Ref, "replicas", "is scaled to 0 replicas%s", a.whereas("2"))
+		if d.New = "0"; a.kubeadm {
+			d.Old = "2"
+		}
 		d.repair = d.edited("scale it up", change(edit.Set, "spec.replicas", 2))
 		return
 	}
@@ -206,6 +212,8 @@ func (a *addon) idle(w graph.Workload) {
 	d.repair = d.edited("run it on every Linux node", change(edit.Set, podSpec+"nodeSelector", onLinux))
 	if len(w.Spec.NodeSelector) == 0 || maps.Equal(w.Spec.NodeSelector, onLinux) {
 		d.field, d.text, d.repair = "affinity", "selects no node with its affinity and tolerations", a.reinstall()
+	} else {
+		d.withValues(labels.Set(onLinux).String(), labels.Set(w.Spec.NodeSelector).String())
 	}
 }
 
@@ -229,7 +237,8 @@ func (a *addon) references(w graph.Workload) {
 		}
 		var d *difference
 		if name != a.name && a.have.Get(defaults.InSystem(kind, a.name)) != nil && (kind != "ConfigMap" || !a.mountsConfig(w)) {
-			d = a.differs(w.Ref, r.Field, "refers to %s %s, which does not exist; %[1]s %[3]s does", kind, name, a.name)
+			d = a.differs(w.Ref, r.Field, "refers to %s %s, which does not exist", kind, name).withValues(a.name, name)
+			d.reason = kind + " " + a.name + " exists"
 			d.repair = d.edited("refer to "+a.name, change(edit.Set, podSpec+r.Path, a.name))
 		} else if d = a.gone(r.To, "does not exist, but "+w.Ref.String()+" refers to it"); kind == "ServiceAccount" && command.Usable(name) {
 			d.repair = []checks.Remedy{{
@@ -239,7 +248,7 @@ func (a *addon) references(w graph.Workload) {
 		}
 		d.Words = [][]string{{strings.ToLower(kind), name, "not found"}}
 		if d.dangling = !w.Idle; d.dangling && w.Serving {
-			d.text += "; its running pods could not be replaced"
+			d.effect = "the running pods could not be replaced"
 		}
 	}
 }
@@ -257,7 +266,7 @@ func (a *addon) settings(w graph.Workload) {
 		if asJSON(have) == asJSON(want) || slices.ContainsFunc(a.found, func(d *difference) bool { return d.ref == w.Ref && d.field == field }) {
 			return
 		}
-		d := a.differs(w.Ref, field, "has %s %s%s", field, asJSON(have), a.whereas(asJSON(want)))
+		d := a.differs(w.Ref, field, "has %s %s%s", field, asJSON(have), a.whereas(asJSON(want))).withValues(asJSON(want), asJSON(have))
 		d.Needed = field == "hostNetwork" && a.name == "kube-proxy"
 		d.repair = d.edited("set kubeadm's "+field, change(edit.Set, podSpec+field, want))
 	}
@@ -273,7 +282,7 @@ func (a *addon) settings(w graph.Workload) {
 	}
 	tolerated := good.Tolerations[len(good.Tolerations)-1] // it admits the pods to control-plane nodes
 	if !slices.ContainsFunc(w.Spec.Tolerations, func(t corev1.Toleration) bool { return t.Key == "" || t.Key == tolerated.Key }) {
-		d := a.differs(w.Ref, "tolerations", "lacks the toleration %s, which kubeadm's has", asJSON(tolerated))
+		d := a.differs(w.Ref, "tolerations", "lacks the toleration %s, which kubeadm's has", asJSON(tolerated)).withValues(asJSON(tolerated), "")
 		d.Needed = false
 		d.repair = d.edited("add the toleration", change(edit.Append, podSpec+"tolerations", tolerated))
 	}
@@ -289,7 +298,9 @@ func (a *addon) routes(svc *corev1.Service, all []graph.Workload) {
 		if app := good["k8s-app"]; app != "" {
 			good = map[string]string{"k8s-app": app}
 		}
-		d := a.differs(r, "selector", "has the selector %q, which matches no DNS pod; those of %s have %s", labels.Set(svc.Spec.Selector), w.Ref, labels.Set(good))
+		d := a.differs(r, "selector", "has the selector %q, which matches no DNS pod", labels.Set(svc.Spec.Selector)).
+			withValues(labels.Set(good).String(), labels.Set(svc.Spec.Selector).String())
+		d.Source, d.reason = w.Ref.String(), fmt.Sprintf("the pods of %s have %s", w.Ref, d.Old)
 		d.repair = d.edited("select the DNS pods", change(edit.Set, "spec.selector", good))
 	}
 	ports, good := w.Ports()
@@ -313,7 +324,8 @@ func (a *addon) routes(svc *corev1.Service, all []graph.Workload) {
 		}
 	}
 	if changes != nil {
-		d := a.differs(r, "targetPort", "has targetPort %s, which no container of %s has; they serve DNS on %d", wrong[0], w.Ref, good)
+		d := a.differs(r, "targetPort", "has targetPort %s, which no container of %s has", wrong[0], w.Ref).withValues(fmt.Sprint(good), wrong[0])
+		d.Source, d.reason = w.Ref.String(), "the containers serve DNS on "+d.Old
 		d.repair = d.edited("send queries to the containers' port", changes...)
 	}
 }

@@ -1,7 +1,9 @@
 package setup
 
 import (
+	"cmp"
 	_ "embed"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -71,15 +73,13 @@ func reportChanges(p *checks.Pass, all []healthy.Change) bool {
 	if s.Serves == nil {
 		return false
 	}
-	summary, get := c.Summary, "get "+strings.ToLower(c.Kind)
-	if len(all) > 1 {
-		summary += ", and " + checks.Count(len(all)-1, "more field")
+	s.Old, s.New, s.Source, s.Writer = c.Old, c.New, "the last healthy run", c.By
+	get := "get " + strings.ToLower(c.Kind)
+	object := condition.Ref{Kind: condition.RefKind(c.Kind), Name: c.Name}
+	if namespace, name, ok := strings.Cut(c.Name, "/"); ok {
+		get, object.Namespace, object.Name = "-n "+command.Quote(namespace)+" "+get, namespace, name
 	}
-	name := c.Name
-	if namespace, short, ok := strings.Cut(c.Name, "/"); ok {
-		get, name = "-n "+command.Quote(namespace)+" "+get, short
-	}
-	look := checks.Remedy{Title: "read it", Command: "kubectl " + get + " " + command.Quote(name) + " -o yaml --show-managed-fields", Risk: checks.ReadOnly}
+	look := checks.Remedy{Title: "read it", Command: "kubectl " + get + " " + command.Quote(object.Name) + " -o yaml --show-managed-fields", Risk: checks.ReadOnly}
 	undo := checks.Remedy{Title: "undo the change at its source", Risk: checks.Disruptive, Unless: onPurpose}
 	switch c.Action {
 	case healthy.Created:
@@ -91,8 +91,26 @@ func reportChanges(p *checks.Pass, all []healthy.Change) bool {
 		s.Edit = model.Touched
 	}
 	t := collectors.Target{Component: collectors.Cluster, Name: strings.ToLower(c.Kind) + "/" + strings.TrimPrefix(c.Name, "kube-system/")}
-	s.Mark(p.Info(t, "%s", collectors.OneLine(summary+", "+c.When(), 400))).OnlyRemedy(look, undo)
+	v := p.Info(t, "%s", describeChange(c)).SaidOf(object)
+	if len(all) > 1 {
+		v.Note(checks.NoteDetail, "%s changed", checks.Count(len(all)-1, "more field"))
+	}
+	s.Mark(v).Note(checks.NoteTime, "changed %s", c.When()).OnlyRemedy(look, undo)
 	return true
+}
+
+// describeChange continues the name of the changed object.
+func describeChange(c healthy.Change) string {
+	was := collectors.OneLine(cmp.Or(c.Old, "not set"), 120)
+	switch {
+	case c.Action != healthy.Altered:
+		return "was " + string(c.Action)
+	case healthy.IsDigest(c.Old) && healthy.IsDigest(c.New):
+		return "was changed in " + c.Setting
+	case c.New == "":
+		return fmt.Sprintf("no longer has %s (it was %s)", c.Setting, was)
+	}
+	return fmt.Sprintf("has %s %s (it was %s)", c.Setting, collectors.OneLine(c.New, 120), was)
 }
 
 // recordedIn returns the object as the last healthy run saw it, if it had this very difference then.

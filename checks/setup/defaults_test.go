@@ -91,19 +91,19 @@ func TestAddonDifferences(t *testing.T) {
 			`generation: 2, creationTimestamp: "2026-01-01T00:00:00Z", managedFields: [{manager: kubectl-create, time: "2026-01-01T00:00:00Z"}]`},
 			"Deployment kube-system/coredns is scaled to 0 replicas, and kubeadm's has 2", "--set spec.replicas=2", true},
 		{[]string{"selector: {k8s-app: kube-dns}", "selector: {k8s-app: kube-proxy}"},
-			`Service kube-system/kube-dns has the selector "k8s-app=kube-proxy", which matches no DNS pod; those of Deployment kube-system/coredns have k8s-app=kube-dns`,
+			`Service kube-system/kube-dns has the selector "k8s-app=kube-proxy", which matches no DNS pod; the pods of Deployment kube-system/coredns have k8s-app=kube-dns`,
 			`service/kube-dns -n kube-system --set spec.selector={"k8s-app":"kube-dns"}`, true},
 		{[]string{"targetPort: 53", "targetPort: 54"},
-			"Service kube-system/kube-dns has targetPort 54, which no container of Deployment kube-system/coredns has; they serve DNS on 53", "--set spec.ports[0].targetPort=53", true},
+			"Service kube-system/kube-dns has targetPort 54, which no container of Deployment kube-system/coredns has; the containers serve DNS on 53", "--set spec.ports[0].targetPort=53", true},
 		{[]string{"{name: kube-dns,", "{name: other,"},
 			"Service kube-system/kube-dns does not exist, but Deployment kube-system/coredns does", "init phase addon coredns", true},
 		{[]string{"metadata: {name: kube-proxy, namespace: kube-system} # account", ""},
 			"warning: ServiceAccount kube-system/kube-proxy does not exist, but DaemonSet kube-system/kube-proxy refers to it", "create serviceaccount kube-proxy", true},
 		{[]string{"metadata: {name: kube-proxy, namespace: kube-system} # account", "", "Scheduled: 4", "Scheduled: 4, numberReady: 4"},
-			"warning: ServiceAccount kube-system/kube-proxy does not exist, but DaemonSet kube-system/kube-proxy refers to it; its running pods could not be replaced",
+			"warning: ServiceAccount kube-system/kube-proxy does not exist, but DaemonSet kube-system/kube-proxy refers to it; the running pods could not be replaced",
 			"create serviceaccount kube-proxy", true},
 		{[]string{"configMap: {name: coredns}", "configMap: {name: typo}"},
-			"warning: Deployment kube-system/coredns refers to ConfigMap typo, which does not exist; ConfigMap coredns does", "volumes[name=config-volume].configMap.name=\"coredns\"", true},
+			"warning: Deployment kube-system/coredns refers to ConfigMap typo, which does not exist; ConfigMap coredns exists", "volumes[name=config-volume].configMap.name=\"coredns\"", true},
 		{[]string{"linux}\nstatus", "plan9}\nstatus", "Scheduled: 4", "Scheduled: 0"},
 			"DaemonSet kube-system/kube-proxy selects no node with nodeSelector kubernetes.io/os=plan9, and kubeadm's has kubernetes.io/os=linux", `nodeSelector={"kubernetes.io/os":"linux"}`, true},
 		{[]string{"dnsPolicy: Default", "dnsPolicy: ClusterFirst"},
@@ -124,12 +124,21 @@ func TestAddonDifferences(t *testing.T) {
 	}
 }
 
+func collectedRules(d defaults.Default) (out []objects.PolicyRule) {
+	for _, r := range d.Rules {
+		out = append(out, objects.PolicyRule{
+			Verbs: r.Verbs, APIGroups: r.APIGroups, Resources: r.Resources, ResourceNames: r.ResourceNames, NonResourceURLs: r.NonResourceURLs,
+		})
+	}
+	return out
+}
+
 // healthyRBAC is a kubeadm cluster with all defaults, one on each line.
 func healthyRBAC() string {
 	const api = "list kube:/apis/rbac.authorization.k8s.io/v1/"
 	lists := map[string]string{}
 	for _, d := range append(defaults.Upstream(37), defaults.Kubeadm(cluster.Release{Minor: 37}, func(string) bool { return true })...) {
-		o := objects.RBAC{Rules: d.Rules, Subjects: d.Subjects}
+		o := objects.RBAC{Rules: collectedRules(d), Subjects: d.Subjects}
 		if o.Name, o.Namespace = d.Name, d.Namespace; d.Binding() {
 			o.RoleRef = objects.Ref{Kind: d.Role.Kind, Name: d.Role.Name}
 		}
@@ -152,29 +161,30 @@ func TestRBACDifferences(t *testing.T) {
 	healthy := healthyRBAC()
 	s := breakage{[]string{`"endpoints","namespaces","pods","services"`, `"endpoints","namespaces","pods"`},
 		"ClusterRole system:coredns lacks the RBAC rule to list, watch services, which kubeadm's has",
-		`clusterrole/system:coredns --append rules={"apiGroups":[""],"resources":["services"],"verbs":["list","watch"]}`, true}.run(t, healthy, RBACDefaults)
+		`clusterrole/system:coredns --append rules={"verbs":["list","watch"],"apiGroups":[""],"resources":["services"]}`, true}.run(t, healthy, RBACDefaults)
 	if !slices.Equal(s.Serves, []condition.Kind{condition.ClusterDNSFails}) || asJSON(s.Words) != `[["system:serviceaccount:kube-system:coredns","services"]]` {
 		t.Errorf("got %+v", s)
 	}
 	const (
 		proxy       = `{"kind":"ServiceAccount","namespace":"kube-system","name":"kube-proxy"}`
+		appendProxy = `--append subjects={"kind":"ServiceAccount","name":"kube-proxy","namespace":"kube-system"}`
 		allBindings = "list kube:/apis/rbac.authorization.k8s.io/v1/clusterrolebindings"
 		permissive  = `{"metadata":{"name":"all"},"roleRef":{"kind":"ClusterRole","name":"cluster-admin"},"subjects":[{"kind":"Group","name":"system:serviceaccounts"}]}` + "\n"
 	)
 	for _, b := range []breakage{
 		{},
 		{replace: []string{`{"name":"kubeadm:node-proxier"}`, `{"name":"renamed"}`}},
-		{[]string{proxy, ""}, "warning: ClusterRoleBinding kubeadm:node-proxier lacks the RBAC subject ServiceAccount kube-system/kube-proxy, which kubeadm's has", "--append subjects=" + proxy, true},
+		{[]string{proxy, ""}, "warning: ClusterRoleBinding kubeadm:node-proxier lacks the RBAC subject ServiceAccount kube-system/kube-proxy, which kubeadm's has", appendProxy, true},
 		{[]string{`{"kind":"Group","name":"system:nodes"}`, ""},
 			"ClusterRoleBinding kubeadm:node-autoapprove-certificate-rotation lacks the RBAC subject Group system:nodes, which kubeadm's has",
-			`subjects={"apiGroup":"rbac.authorization.k8s.io","kind":"Group","name":"system:nodes"}`, false},
+			`subjects={"kind":"Group","apiGroup":"rbac.authorization.k8s.io","name":"system:nodes"}`, false},
 		{[]string{proxy, "", `{"name":"kubeadm:node-proxier"}`, `{"name":"other"}`},
 			"warning: ClusterRoleBinding kubeadm:node-proxier does not exist; in kubeadm's default RBAC policy it binds ServiceAccount kube-system/kube-proxy to ClusterRole system:node-proxier",
 			"kubectl create clusterrolebinding kubeadm:node-proxier --clusterrole=system:node-proxier --serviceaccount=kube-system:kube-proxy --dry-run", true},
 		{[]string{proxy, "", "Scheduled: 4", "Scheduled: 0"}, // as after a move to another Service proxy
-			"ClusterRoleBinding kubeadm:node-proxier lacks the RBAC subject ServiceAccount kube-system/kube-proxy, which kubeadm's has", "--append subjects=" + proxy, true},
+			"ClusterRoleBinding kubeadm:node-proxier lacks the RBAC subject ServiceAccount kube-system/kube-proxy, which kubeadm's has", appendProxy, true},
 		{[]string{proxy, "", "-- " + allBindings + " --\n", "-- " + allBindings + " --\n" + permissive},
-			"ClusterRoleBinding kubeadm:node-proxier lacks the RBAC subject ServiceAccount kube-system/kube-proxy, which kubeadm's has", "--append subjects=" + proxy, true},
+			"ClusterRoleBinding kubeadm:node-proxier lacks the RBAC subject ServiceAccount kube-system/kube-proxy, which kubeadm's has", appendProxy, true},
 		{[]string{`{"name":"system:coredns"},"rules"`, `{"name":"other"},"rules"`},
 			"warning: ClusterRole system:coredns does not exist, but is in kubeadm's default RBAC policy", `name: system:coredns\nrules:`, true},
 		{[]string{`{"name":"system:controller:job-controller"},"rules"`, `{"name":"other"},"rules"`}, // the controller has no ServiceAccount here
@@ -223,7 +233,7 @@ func TestGatedRulesCountOnlyAfterAnEdit(t *testing.T) {
 	policy := defaults.Upstream(34)
 	want := policy[slices.IndexFunc(policy, func(d defaults.Default) bool { return d.Name == "system:kube-scheduler" && !d.Binding() })]
 	for manager, lacks := range map[string]bool{"kube-apiserver": false, "kubectl-edit": true} {
-		role := &objects.RBAC{Rules: want.Rules}
+		role := &objects.RBAC{Rules: collectedRules(want)}
 		role.ManagedFields = []metav1.ManagedFieldsEntry{{Manager: manager}}
 		d := difference{object: role}
 		d.compareRole(want, []objects.Ref{{Kind: "User", Name: want.Name}}, "upstream")

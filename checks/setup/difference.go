@@ -24,7 +24,9 @@ type difference struct {
 	object  metav1.Object // nil if it does not exist
 	field   string        // tells apart the differences of one object
 	text    string        // follows the object's name
-	block   string        // the lines of a file that text leaves out
+	reason  string        // what the object should have or refer to, where text does not say
+	effect  string
+	block   string // the lines of a file that text leaves out
 	program condition.Program
 	repair  []checks.Remedy
 	// dangling is set if a reference that is in use does not resolve. That is a fault, while any other difference is advice.
@@ -34,8 +36,10 @@ type difference struct {
 // report needs cluster.Clock and healthy.Since.
 func (d difference) report(p *checks.Pass) {
 	d.Setting, d.Object = strings.TrimSpace(d.ref.String()+" "+d.field), d.ref.String()
-	summary := d.ref.String() + " " + d.text
-	d.Content = healthy.Value("content", strings.Join(strings.Fields(d.text+" "+d.block), " "))
+	var when string
+	// Stored records have this text. Rewording it makes a customization look new until the next healthy run.
+	content := strings.TrimSuffix(d.text+"; "+d.reason, "; ") + " " + d.block
+	d.Content = healthy.Value("content", strings.Join(strings.Fields(content), " "))
 	history, _ := checks.One(p, healthy.Since)
 	recorded := d.recordedIn(history)
 	if e := d.lastWrite(); byInstaller(e) {
@@ -43,14 +47,14 @@ func (d difference) report(p *checks.Pass) {
 		d.Original = !d.Needed && (d.ref.Kind == "ConfigMap" || d.object.GetGeneration() == 1)
 	} else if recorded != nil && e.Time != nil && e.Time.After(recorded.Changed) { // that write was of another setting
 		d.At = recorded.Changed
-		summary += "; the last healthy run had that too"
+		when = "the last healthy run had the same difference"
 	} else if e.Manager != "" {
-		summary += "; changed"
+		when, d.Writer = "changed", e.Manager
 		if skew, _ := checks.One(p, cluster.Clock); e.Time != nil {
 			d.At = e.Time.Time
-			summary += " " + checks.Span(max(0, p.Now().Add(skew).Sub(d.At))) + " ago"
+			when += " " + checks.Span(max(0, p.Now().Add(skew).Sub(d.At))) + " ago"
 		}
-		summary += " by " + e.Manager
+		when += " by " + e.Manager
 	}
 	d.recall(history, recorded)
 	name := strings.ToLower(d.ref.Kind) + "/" + d.ref.Name
@@ -62,7 +66,16 @@ func (d difference) report(p *checks.Pass) {
 	if d.dangling {
 		status = checks.Warning
 	}
-	d.Mark(p.Judge(t, status, "%s", collectors.OneLine(summary, 400))).On(d.program, "").OnlyRemedy(d.repair...)
+	v := p.Judge(t, status, "%s", collectors.OneLine(d.text, 400)).
+		SaidOf(condition.Ref{Kind: condition.RefKind(d.ref.Kind), Namespace: d.ref.Namespace, Name: d.ref.Name, Program: d.program}).
+		WithEffect("%s", d.effect).Note(checks.NoteReason, "%s", d.reason).Note(checks.NoteTime, "%s", when)
+	d.Mark(v).On(d.program, "").OnlyRemedy(d.repair...)
+}
+
+// withValues records the good value and the present one.
+func (d *difference) withValues(good, present string) *difference {
+	d.Old, d.New = good, present
+	return d
 }
 
 // lastWrite is the latest entry of managedFields that can have made the difference. That of kubectl scale has no time.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	rbacv1 "k8s.io/api/rbac/v1"
 	"sigs.k8s.io/yaml"
 
 	"github.com/ktriage/ktriage/checks"
@@ -152,6 +153,7 @@ func compareRBAC(want defaults.Default, have defaults.Objects, policy []defaults
 	if want.Kubeadm {
 		whose = "kubeadm"
 	}
+	d.Source = whose
 	if want.Binding() {
 		d.compareBinding(want, have.Unbound(want), whose)
 		return d
@@ -177,9 +179,9 @@ func (d *difference) compareRole(want defaults.Default, holders []objects.Ref, w
 	var changes []edit.Change
 	var said []string
 	vital := false
-	lacking := defaults.Lacking(role.Rules, want.Rules)
+	lacking := defaults.Lacking(defaults.RulesOf(role), want.Rules)
 	if last := d.lastWrite(); lacking == nil && last.Manager != "" && !byInstaller(last) {
-		lacking, d.Needed = defaults.Lacking(role.Rules, want.Gated), false // their feature gate may be off
+		lacking, d.Needed = defaults.Lacking(defaults.RulesOf(role), want.Gated), false // their feature gate may be off
 	}
 	for _, r := range lacking {
 		resource := slices.Concat(r.Resources, r.NonResourceURLs)[0]
@@ -201,6 +203,7 @@ func (d *difference) compareRole(want defaults.Default, holders []objects.Ref, w
 	if !vital {
 		d.Serves, d.Needed, d.program = nil, false, ""
 	}
+	d.Old = strings.Join(said, " and ")
 	if len(said) > 3 {
 		said = append(said[:3], fmt.Sprintf("%d more", len(said)-3))
 	}
@@ -216,23 +219,26 @@ func (d *difference) compareBinding(want defaults.Default, unbound []objects.Ref
 	var names []string
 	var changes []edit.Change
 	for _, s := range unbound {
-		var subject any = s
-		if s.Kind != "ServiceAccount" { // as the API server stores it
-			subject = map[string]string{"apiGroup": "rbac.authorization.k8s.io", "kind": s.Kind, "name": s.Name}
+		subject := rbacv1.Subject{Kind: s.Kind, Namespace: s.Namespace, Name: s.Name}
+		if s.Kind != rbacv1.ServiceAccountKind { // as the API server stores it
+			subject.APIGroup = rbacv1.GroupName
 		}
 		names, changes = append(names, s.String()), append(changes, change(edit.Append, "subjects", subject))
 	}
 	subjects := checks.List(names, 3)
 	switch b, exists := d.object.(*objects.RBAC); {
 	case !exists:
-		d.text = fmt.Sprintf("does not exist; in %s's default RBAC policy it binds %s to %s", whose, subjects, want.Role)
+		d.text = "does not exist"
+		d.reason = fmt.Sprintf("in %s's default RBAC policy it binds %s to %s", whose, subjects, want.Role)
 		d.repair = reconciled("create the binding again", printBinding(want), want.Ref)
 	case b.RoleRef.Kind != want.Role.Kind || b.RoleRef.Name != want.Role.Name:
 		d.text = fmt.Sprintf("refers to the RBAC role %s, and %s's binds %s to %s", b.RoleRef.Name, whose, subjects, want.Role)
+		d.Old, d.New = want.Role.Name, b.RoleRef.Name
 		d.repair = reconciled("replace the binding, as its roleRef cannot be edited", printBinding(want), want.Ref)
 		d.repair[0].Cost = effect.Cost{GivesUp: "the binding's present role and subjects"}
 	default:
 		d.text = fmt.Sprintf("lacks the RBAC subject %s, which %s's has", subjects, whose)
+		d.Old = subjects
 		d.repair = d.edited("bind the missing subjects again", changes...)
 	}
 }

@@ -7,7 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// An RBAC is a ClusterRole, a Role or a binding. Upstream's four types would add their protobuf code to the binary.
+// An RBAC is a ClusterRole, a Role or a binding. Records of healthy runs hold digests of its rules and subjects in this form.
 type RBAC struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata"`

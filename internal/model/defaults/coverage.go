@@ -4,22 +4,25 @@ import (
 	"slices"
 	"strings"
 
+	rbacv1 "k8s.io/api/rbac/v1"
+	"k8s.io/component-helpers/auth/rbac/validation"
+
 	"github.com/ktriage/ktriage/collectors/objects"
 )
 
 // Lacking returns what the wanted rules allow and the others do not, as rules of one resource or URL each.
-func Lacking(have, want []objects.PolicyRule) (out []objects.PolicyRule) {
+func Lacking(have, want []rbacv1.PolicyRule) (out []rbacv1.PolicyRule) {
 	for _, w := range want {
-		var parts []objects.PolicyRule
+		var parts []rbacv1.PolicyRule
 		for _, url := range w.NonResourceURLs {
-			parts = append(parts, objects.PolicyRule{NonResourceURLs: []string{url}})
+			parts = append(parts, rbacv1.PolicyRule{NonResourceURLs: []string{url}})
 		}
 		for _, group := range w.APIGroups {
 			if group == "extensions" { // not served since 1.22
 				continue
 			}
 			for _, resource := range w.Resources {
-				parts = append(parts, objects.PolicyRule{APIGroups: []string{group}, Resources: []string{resource}, ResourceNames: w.ResourceNames})
+				parts = append(parts, rbacv1.PolicyRule{APIGroups: []string{group}, Resources: []string{resource}, ResourceNames: w.ResourceNames})
 			}
 		}
 		for _, part := range parts {
@@ -36,35 +39,29 @@ func Lacking(have, want []objects.PolicyRule) (out []objects.PolicyRule) {
 	return out
 }
 
-// allowed matches as the RBAC authorizer does.
-func allowed(rules []objects.PolicyRule, verb string, part objects.PolicyRule) bool {
-	has := func(list []string, x string) bool { return slices.Contains(list, x) || slices.Contains(list, "*") }
-	allows := func(name string) bool {
-		return slices.ContainsFunc(rules, func(r objects.PolicyRule) bool {
-			if part.NonResourceURLs != nil {
-				return has(r.Verbs, verb) && slices.ContainsFunc(r.NonResourceURLs, func(u string) bool {
-					prefix, wild := strings.CutSuffix(u, "*")
-					return u == part.NonResourceURLs[0] || wild && strings.HasPrefix(part.NonResourceURLs[0], prefix)
-				})
-			}
-			_, sub, _ := strings.Cut(part.Resources[0], "/")
-			return has(r.Verbs, verb) && has(r.APIGroups, part.APIGroups[0]) &&
-				(has(r.Resources, part.Resources[0]) || slices.Contains(r.Resources, "*/"+sub)) &&
-				(len(r.ResourceNames) == 0 || slices.Contains(r.ResourceNames, name))
+// allowed reports whether the rules allow a verb on the resource or URL of part.
+func allowed(rules []rbacv1.PolicyRule, verb string, part rbacv1.PolicyRule) bool {
+	part.Verbs = []string{verb}
+	covered, _ := validation.Covers(rules, []rbacv1.PolicyRule{part})
+	return covered
+}
+
+// RulesOf returns the rules of a collected role.
+func RulesOf(role *objects.RBAC) (out []rbacv1.PolicyRule) {
+	for _, r := range role.Rules {
+		out = append(out, rbacv1.PolicyRule{
+			Verbs: r.Verbs, APIGroups: r.APIGroups, Resources: r.Resources, ResourceNames: r.ResourceNames, NonResourceURLs: r.NonResourceURLs,
 		})
 	}
-	if part.ResourceNames == nil {
-		return allows("")
-	}
-	return !slices.ContainsFunc(part.ResourceNames, func(name string) bool { return !allows(name) })
+	return out
 }
 
 // User is the name of a subject in the API server's messages. Of a group it is how its members' names start, if that is known.
 func User(s objects.Ref) string {
 	switch {
-	case s.Kind == "ServiceAccount":
+	case s.Kind == rbacv1.ServiceAccountKind:
 		return "system:serviceaccount:" + s.Namespace + ":" + s.Name
-	case s.Kind == "User":
+	case s.Kind == rbacv1.UserKind:
 		return s.Name
 	case strings.HasPrefix(s.Name, "system:bootstrappers"):
 		return "system:bootstrap:"
@@ -81,10 +78,10 @@ func (o Objects) Unbound(d Default) []objects.Ref {
 			continue
 		}
 		for _, s := range b.Subjects {
-			if s.Kind == "ServiceAccount" && s.Namespace == "" {
+			if s.Kind == rbacv1.ServiceAccountKind && s.Namespace == "" {
 				s.Namespace = at.Namespace
 			}
-			left = slices.DeleteFunc(left, func(want objects.Ref) bool { return s == want || s.Kind == "User" && s.Name == User(want) })
+			left = slices.DeleteFunc(left, func(want objects.Ref) bool { return s == want || (s.Kind == rbacv1.UserKind && s.Name == User(want)) })
 		}
 	}
 	return left

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	rbacv1 "k8s.io/api/rbac/v1"
+
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
 )
@@ -29,9 +31,9 @@ const oldest, newest = 29, 37
 type Default struct {
 	objects.Ref
 	Kubeadm  bool
-	Rules    []objects.PolicyRule
-	Gated    []objects.PolicyRule // more rules, unless a feature gate is turned off
-	Role     objects.Ref          // of a binding; of a role, itself
+	Rules    []rbacv1.PolicyRule
+	Gated    []rbacv1.PolicyRule // more rules, unless a feature gate is turned off
+	Role     objects.Ref         // of a binding; of a role, itself
 	Subjects []objects.Ref
 }
 
@@ -105,16 +107,16 @@ func ref(words []string) objects.Ref {
 	return objects.Ref{Kind: words[0], Name: words[1]}
 }
 
-func rule(words []string) objects.PolicyRule {
+func rule(words []string) rbacv1.PolicyRule {
 	var l [4][]string
 	for i, w := range words {
 		l[i] = strings.Split(w, ",")
 	}
 	if len(words) == 2 {
-		return objects.PolicyRule{Verbs: l[0], NonResourceURLs: l[1]}
+		return rbacv1.PolicyRule{Verbs: l[0], NonResourceURLs: l[1]}
 	}
 	if i := slices.Index(l[1], "core"); i >= 0 {
 		l[1][i] = ""
 	}
-	return objects.PolicyRule{Verbs: l[0], APIGroups: l[1], Resources: l[2], ResourceNames: l[3]}
+	return rbacv1.PolicyRule{Verbs: l[0], APIGroups: l[1], Resources: l[2], ResourceNames: l[3]}
 }
