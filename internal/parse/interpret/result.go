@@ -24,20 +24,7 @@ type Result struct {
 func (m Match) Describe(l *logline.Line) Result {
 	r := Result{Match: m, Quote: quote(l, m.matched)}
 	r.matched, r.Entities = "", addDenied(l.Text, addPeer(l.Text, maps.Clone(m.Entities)))
-	var parts []string
-	for _, e := range []*Entry{m.Entry, m.Error} {
-		if e != nil {
-			parts = append(parts, render(e.say, r.Entities))
-		}
-	}
-	if releases := m.releases(); releases != "" { // in place of the entry's guess
-		what, _, _ := strings.Cut(parts[0], ": ")
-		parts[0] = what + ": " + releases
-	}
-	r.Diagnosis = strings.Join(parts, ": ")
-	if m.Operation != nil {
-		r.Diagnosis += "; as a result, " + render(m.Operation.say, r.Entities)
-	}
+	r.Diagnosis = r.clauses().String()
 	return r
 }
 

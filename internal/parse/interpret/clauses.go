@@ -1,0 +1,54 @@
+package interpret
+
+import (
+	"slices"
+	"strings"
+)
+
+// Clauses are the parts of a diagnosis.
+type Clauses struct {
+	Cause   string
+	Remarks []string // what follows a semicolon in the entries' "say" templates
+	Effect  string   // the operation that failed as a result, if any
+}
+
+// String returns the whole diagnosis.
+func (c Clauses) String() string {
+	all := slices.Concat([]string{c.Cause}, c.Remarks)
+	if c.Effect != "" {
+		all = append(all, c.Effect)
+	}
+	return strings.Join(all, "; ")
+}
+
+// Clauses returns the diagnosis in parts. One that a capture has in another release's words
+// stays whole, because the present templates may need entities that it did not store.
+func (r Result) Clauses() Clauses {
+	if c := r.clauses(); c.String() == r.Diagnosis {
+		return c
+	}
+	return Clauses{Cause: r.Diagnosis}
+}
+
+func (m Match) clauses() (c Clauses) {
+	var causes []string
+	for _, e := range []*Entry{m.Entry, m.Error} {
+		if e == nil {
+			continue
+		}
+		cause, remark, _ := strings.Cut(e.say, "; ")
+		causes = append(causes, render(cause, m.Entities))
+		if remark != "" {
+			c.Remarks = append(c.Remarks, render(remark, m.Entities))
+		}
+	}
+	if releases := m.releases(); releases != "" { // in place of the entry's guess
+		what, _, _ := strings.Cut(causes[0], ": ")
+		causes[0] = what + ": " + releases
+	}
+	c.Cause = strings.Join(causes, ": ")
+	if m.Operation != nil {
+		c.Effect = "as a result, " + render(m.Operation.say, m.Entities)
+	}
+	return c
+}
