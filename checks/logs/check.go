@@ -76,8 +76,10 @@ func run(p *checks.Pass, c *interpret.Check) {
 		lists := describeLists(t, all)
 		v := report(p, c, of, all)
 		observeLists(v, all[0], lists)
+		noteOthers(v, all)
 		if worst = max(worst, v.Status); i == 0 && excess > 0 {
-			v.Saw(logs.Seen, "also", fmt.Sprintf("%d more targets are not listed", excess), "", "")
+			unlisted := fmt.Sprintf("%d more targets are not listed", excess)
+			v.Note(checks.NoteCaveat, "%s", unlisted).Saw(logs.Seen, "also", unlisted, "", "")
 		}
 	}
 	listed := 0
@@ -163,7 +165,7 @@ func reportCoverage(p *checks.Pass, c *interpret.Check, t logs.Tally, advised bo
 			where += fmt.Sprintf(" (%d more could not be read)", len(missed))
 		}
 		p.OK(whole, "no match in %s of %s", checks.Count(lines, "line"), where).
-			Saw(logs.Seen, "lines", "0", "", "").Mark(read...)
+			SawAmount(logs.Seen, "lines", checks.CountOf(0), checks.NoLimit, "").Mark(read...)
 	}
 }
 

@@ -59,7 +59,7 @@ func sharedNode(all []assessment) string {
 	}) {
 		return ""
 	}
-	return fmt.Sprintf("; all %d such pods are on node %s", w.Pods, node)
+	return fmt.Sprintf("all %d such pods are on node %s", w.Pods, node)
 }
 
 // sharing counts the objects that have the trouble of one hit.

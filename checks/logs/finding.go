@@ -27,33 +27,16 @@ const (
 // report makes one finding of a check's hits in the logs of one process. The first is the headline.
 func report(p *checks.Pass, c *interpret.Check, t collectors.Target, all []assessment) *checks.Verdict {
 	a, h, l := all[0], all[0].hit, all[0].log
-	_, identified := l.Writer(h.Emitter)
-	if own, ok := l.Subject(h.Emitter); ok && own.Is(t) && t.Name != h.Emitter && t.Component == collectors.Nodes {
-		identified = true // a node has other writers
-	}
 	for _, o := range all[1:] { // slight delays and long ones are weighed apart, and counted together
 		if o.Entry == a.Entry && o.log.Path() == l.Path() && o.log.Previous == l.Previous && o.hit.Mild() != a.hit.Mild() {
 			h.Count, h.Worst = h.Count+o.hit.Count, max(h.Worst, o.hit.Worst)
 		}
 	}
-	summary := a.Headline() + " (" + extent(l, h) + ")" + sharedNode(all)
-	switch by := interpret.Emitter(h.Emitter); {
-	case h.Object != "":
-		if !strings.HasSuffix(h.Object, "/"+t.Name) || t.Component != collectors.Pods && t.Component != collectors.Nodes {
-			summary = h.Object + ": " + summary
-		}
-	case h.Fatal && by.Daemon() && by != interpret.K3s && !strings.Contains(a.Diagnosis, h.Emitter+" "):
-		summary = h.Emitter + " exits: " + summary
-	case identified && by != interpret.K3s && by != interpret.Runtime && l.Of != h.Emitter && by.Daemon() && !strings.Contains(a.Diagnosis, h.Emitter+" "):
-		summary = h.Emitter + ": " + summary
-	}
-	if a.why != "" && !a.suspect() {
-		summary += "; " + a.why
-	}
-	v := p.Judge(t, a.status, "%s", summary).
+	v := describe(p, t, a, h).
 		Saw(logs.Seen, "line", h.Sample, "", "").
 		Number("lines", float64(h.Count)).Number("longest", h.Worst.Seconds()).
 		OnlyRemedy(remedies(a.Match)...)
+	v.Note(checks.NoteReason, "%s", sharedNode(all))
 	if kind, _ := a.Condition(); h.Fatal && interpret.Emitter(h.Emitter) == interpret.K3s && kind == condition.WebhookFailing {
 		v.Remedies = slices.Concat(startupDeadlock, v.Remedies)
 	}
@@ -254,26 +237,6 @@ func remedies(m interpret.Match) (out []checks.Remedy) {
 		out = append(out, r.ForCheck())
 	}
 	return out
-}
-
-// extent says how many lines there were, and the longest duration in them.
-func extent(l *logs.Log, h logs.Hit) string {
-	s := checks.Count(h.Count, "line")
-	switch {
-	case h.MoreObjects > 0:
-		s = checks.Count(h.MoreObjects+1, "object")
-	case h.Holds && h.Last.IsZero() && h.Count == 1:
-		s = "its status"
-	case interpret.Emitter(h.Emitter) == interpret.Events:
-		s = checks.Count(h.Count, "time")
-	}
-	if l.Previous {
-		s += " before its restart"
-	}
-	if h.Worst > 0 {
-		s += ", up to " + checks.Seconds(h.Worst.Seconds())
-	}
-	return s
 }
 
 // span writes when something was, in UTC: the date once.

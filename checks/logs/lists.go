@@ -56,10 +56,10 @@ func describeLists(t logs.Tally, all []assessment) (sums []logs.Lists) {
 			}
 		}
 		if len(sums) > 0 {
-			a.Diagnosis, a.Quote = a.Diagnosis+": "+listsText(sums[0]), ""
+			a.listed, a.Quote = ": "+listsText(sums[0]), ""
 		}
 	case size > 0:
-		a.Diagnosis += ": " + checks.Bytes(size)
+		a.listed = ": " + checks.Bytes(size)
 		var slow []logs.Lists
 		for _, l := range t.Logs {
 			for _, h := range l.Hits {
@@ -67,11 +67,11 @@ func describeLists(t logs.Tally, all []assessment) (sums []logs.Lists) {
 			}
 		}
 		if a.Entities["resource"] == "" && len(slow) > 0 && (len(slow) == 1 || slow[0].MostBytes >= hugeList) {
-			a.Diagnosis += ", probably of " + slow[0].Resource
+			a.listed += ", probably of " + slow[0].Resource
 		}
 	default:
 		if top := logs.SumLists(a.hit.Lists); len(top) > 0 && top[0].Requests >= minRepeated && 2*top[0].Requests > a.hit.Count {
-			a.Diagnosis += ", mostly LISTs of " + top[0].Resource
+			a.listed = ", mostly LISTs of " + top[0].Resource
 		}
 	}
 	return sums
@@ -89,9 +89,6 @@ func listsText(s logs.Lists) string {
 	if s.Bytes > s.MostBytes {
 		text += ", " + checks.Bytes(s.Bytes) + " in all"
 	}
-	if s.Client != "" {
-		text += ", the slowest from " + s.Client
-	}
 	return text
 }
 
@@ -104,8 +101,17 @@ func observeLists(v *checks.Verdict, a assessment, sums []logs.Lists) {
 		v.Flag(condition.Metadata)
 	}
 	for i, s := range sums[:min(len(sums), maxOthers)] {
-		if v.With(condition.Resource, s.Resource); i > 0 {
+		v.With(condition.Resource, s.Resource)
+		switch {
+		case i > 0 && s.Client != "":
+			v.Saw(logs.Seen, "also", listsText(s)+", the slowest from "+s.Client, "", "")
+		case i > 0:
 			v.Saw(logs.Seen, "also", listsText(s), "", "")
+		case s.Client != "":
+			v.Note(checks.NoteReason, "the slowest read is from %s", s.Client)
+		}
+		if i > 0 && i <= maxNoted {
+			v.Note(checks.NoteDetail, "also: %s", listsText(s))
 		}
 	}
 }

@@ -32,7 +32,8 @@ func reportRepeated(p *checks.Pass, t collectors.Target, l *logs.Log) bool {
 	if l.Unclassified > g.Count {
 		lines = strconv.Itoa(g.Count) + " of " + checks.Count(l.Unclassified, "such line")
 	}
-	v := p.Info(t, "unclassified error (%s): %s", lines, gist(g))
+	v := p.Info(t, "unclassified error").About(reading{log: l}.subjectRef(t)).
+		Quote(quoteAt(l, g.Line, g.Count, gist(g))).Note(checks.NoteTime, "seen in %s", lines)
 	attribute(v, collectors.Cluster, l, "")
 	if recurring >= 0 {
 		v.Observes(condition.Anomaly).On(condition.Program(l.Role), l.Node).Flag(condition.Ongoing)
@@ -43,7 +44,7 @@ func reportRepeated(p *checks.Pass, t collectors.Target, l *logs.Log) bool {
 
 func listRepeated(v *checks.Verdict, l *logs.Log, groups []logs.Repeated) {
 	if l.Unclassified > 0 {
-		v.Saw(logs.Seen, logs.UnclassifiedField, strconv.Itoa(l.Unclassified), "", "")
+		v.SawAmount(logs.Seen, logs.UnclassifiedField, checks.CountOf(l.Unclassified), checks.NoLimit, "")
 	}
 	for _, g := range groups {
 		v.Saw(logs.Seen, logs.RepeatedField, checks.Count(g.Count, "line")+" like: "+gist(g), "", "")

@@ -38,6 +38,7 @@ type assessment struct {
 	reading
 	status   checks.Status // while it lasted
 	why      string        // it is only advice
+	listed   string        // ends the cause with the resource and size of its LIST requests
 	episodes []logs.Span   // those that were a problem
 	history  timeline.History
 	ended    bool // by its history, which is too costly to ask in each comparison

@@ -1,0 +1,80 @@
+package logs
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
+)
+
+// maxNoted is how many further diagnoses of the same check and target become notes.
+const maxNoted = 2
+
+// describe reports an assessment in words. Total is its hit, with the lines that are counted together with it.
+func describe(p *checks.Pass, t collectors.Target, a assessment, total logs.Hit) *checks.Verdict {
+	clauses := a.Clauses()
+	cause := clauses.Cause + a.listed
+	if total.Worst > 0 {
+		cause += " (up to " + checks.Seconds(total.Worst.Seconds()) + ")"
+	}
+	subject := a.subjectRef(t)
+	quote := quoteAt(a.log, total.Line, total.Count, cmp.Or(a.Quote, total.Sample))
+	quote.Writer, quote.Paraphrased = a.otherWriter(t, subject), a.Quote == ""
+	v := p.Judge(t, a.status, "%s", cause).About(subject).Quote(quote)
+	switch writer := a.daemon(); {
+	case !total.Fatal || total.Object != "" || writer == "":
+		v.WithEffect("%s", clauses.Effect)
+	case clauses.Effect == "":
+		v.WithEffect("%s exits with this error", writer)
+	default:
+		v.WithEffect("%s, and %s exits", clauses.Effect, writer)
+	}
+	for _, remark := range clauses.Remarks {
+		v.Note(checks.NoteCaveat, "%s", remark)
+	}
+	v.Note(checks.NoteTime, "%s", extent(a.log, total))
+	if !a.suspect() {
+		v.Note(checks.NoteCaveat, "%s", a.why)
+	}
+	return v
+}
+
+// quoteAt quotes a message of a log. One without a line number is from no file.
+func quoteAt(l *logs.Log, line, count int, text string) checks.Quote {
+	q := checks.Quote{Text: text, Count: count}
+	if line > 0 {
+		q.File, q.Line = l.Name, line
+	}
+	return q
+}
+
+// extent says how often a message was seen.
+func extent(l *logs.Log, h logs.Hit) string {
+	s := "seen in " + checks.Count(h.Count, "line")
+	switch {
+	case h.MoreObjects > 0:
+		s = "seen on " + checks.Count(h.MoreObjects+1, "object")
+	case h.Holds && h.Last.IsZero() && h.Count == 1:
+		s = "seen in its status"
+	case interpret.Emitter(h.Emitter) == interpret.Events:
+		s = "seen " + checks.Count(h.Count, "time")
+	}
+	if l.Previous {
+		s += " before its restart"
+	}
+	return s
+}
+
+// noteOthers names the present problems among the hits after the first.
+func noteOthers(v *checks.Verdict, all []assessment) {
+	noted := []*interpret.Entry{all[0].Entry}
+	for _, o := range all[1:] {
+		if o.current() && len(noted) <= maxNoted && !slices.Contains(noted, o.Entry) {
+			noted = append(noted, o.Entry)
+			v.Note(checks.NoteDetail, "also: %s", o.Clauses().Cause)
+		}
+	}
+}
