@@ -1,7 +1,6 @@
 package ownrules
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -60,8 +59,16 @@ func (o *own) byLimits(p *checks.Pass, t collectors.Target, vars map[string]any,
 	if number == at && (past || x != p.At(shown.threshold)) { // rounded to the same
 		number, at = o.unit.Format(x), o.unit.Format(p.At(shown.threshold))
 	}
-	v := p.Judge(t, status, "%s", o.says(vars, fmt.Sprintf("%s is %s, %s %s", cut(o.what, 80), number, relation, at)))
-	v.Saw(o.fact, cut(o.what, 80), number, at, shown.from).Number("value", x)
+	m := checks.Measurement{
+		Field: cut(o.what, 80), Floor: shown.below, Source: shown.from,
+		Value: checks.Amount{Number: x, Unit: o.unit, Text: number},
+		Limit: checks.Amount{Number: p.At(shown.threshold), Unit: o.unit, Text: at},
+	}
+	v := p.Judge(t, status, "%s is %s, %s %s", m.Field, number, relation, at)
+	if o.reword(v, vars) {
+		m.Label = m.Field // the rule's own words need not give the numbers
+	}
+	v.Record(o.fact, m).Number("value", x)
 	if few && status.Bad() {
 		v.TooFew()
 	}
@@ -75,26 +82,33 @@ func (o *own) byConditions(p *checks.Pass, t collectors.Target, vars map[string]
 			return
 		}
 		if holds, _ := out.Value().(bool); holds {
-			p.Judge(t, c.status, "%s", o.says(vars, cut(c.text, 80)+" holds")).Saw(o.fact, cut(c.text, 200), "true", "false", c.from)
+			v := p.Judge(t, c.status, "%s holds", cut(c.text, 80)).Saw(o.fact, cut(c.text, 200), "true", "false", c.from)
+			o.reword(v, vars)
 			return
 		}
 	}
 	last := o.when[len(o.when)-1]
-	p.OK(t, "%s", o.says(vars, cut(last.text, 80)+" does not hold")).Saw(o.fact, cut(last.text, 200), "false", "false", last.from)
+	v := p.OK(t, "%s does not hold", cut(last.text, 80)).Saw(o.fact, cut(last.text, 200), "false", "false", last.from)
+	o.reword(v, vars)
 }
 
-// says is the rule's own summary, or what to say without one. A summary that
-// fails takes no verdict away.
-func (o *own) says(vars map[string]any, otherwise string) string {
+// reword replaces the cause with the rule's own summary, and reports whether it did.
+// A summary that fails takes no verdict away.
+func (o *own) reword(v *checks.Verdict, vars map[string]any) bool {
 	if o.summary == nil {
-		return otherwise
+		return false
 	}
 	out, err := eval(o.summary, vars)
 	if err != nil {
-		return cut(fmt.Sprintf("%s (its summary failed: %s)", otherwise, why(err)), maxSummary)
+		v.Note(checks.NoteCaveat, "the rule's summary failed: %s", why(err))
+		return false
 	}
-	s, _ := out.Value().(string)
-	return cmp.Or(cut(oneLine(s), maxSummary), otherwise)
+	text, _ := out.Value().(string)
+	if text = cut(oneLine(text), maxSummary); text == "" {
+		return false
+	}
+	v.WithCause("%s", text)
+	return true
 }
 
 func eval(prog cel.Program, vars map[string]any) (ref.Val, error) {

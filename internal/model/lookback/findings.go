@@ -1,7 +1,6 @@
 package lookback
 
 import (
-	"fmt"
 	"math"
 	"slices"
 	"time"
@@ -171,6 +170,31 @@ func (x *subject) history(episodes []Growth, now time.Time) timeline.History {
 	return h
 }
 
+// ref names the subject where its target is no process, Node or component.
+func (x *subject) ref() c.Ref {
+	switch {
+	case x.key == c.Webhook:
+		return c.Ref{Kind: c.RefWebhook, Name: x.label}
+	case x.Signal == leaseChanges:
+		return c.Ref{Kind: "Lease", Name: x.label, Program: c.Program(x.label)}
+	case x.Signal == failedProbes, x.target.Component == collectors.Pods:
+		return c.Ref{Kind: "Pod", Namespace: x.pod.Namespace, Name: x.pod.Pod, Node: x.pod.Node, Program: c.Program(x.pod.Role)}
+	}
+	return c.Ref{}
+}
+
+// cause gives the diagnosis with its count, and with the longest delay or the last exit if there is one.
+func (x *subject) cause(count, longest float64) string {
+	counted := x.diagnosis + x.describe(count, x.label)
+	switch {
+	case longest > 0 && x.pause() == logs.DelayPause:
+		return counted + " (up to " + checks.Seconds(longest) + ")"
+	case x.Signal == exits && x.pod.LastExit != "":
+		return counted + ", last exit " + x.pod.LastExit
+	}
+	return counted
+}
+
 func (x *subject) finding(episodes []Growth, since, now time.Time) checks.Finding {
 	var count, longest float64
 	for i, g := range episodes {
@@ -178,10 +202,8 @@ func (x *subject) finding(episodes []Growth, since, now time.Time) checks.Findin
 			count, longest = count+g.Count, max(longest, g.Longest)
 		}
 	}
-	v := &checks.Verdict{Check: x.check, Target: x.target, Status: checks.Warning, Summary: x.diagnosis + x.describe(count, x.label)}
-	if longest > 0 && x.pause() == logs.DelayPause {
-		v.Summary += " (up to " + checks.Seconds(longest) + ")"
-	}
+	v := &checks.Verdict{Check: x.check, Target: x.target, Status: checks.Warning}
+	v.About(x.ref()).WithCause("%s", x.cause(count, longest))
 	v.Observation = c.Observation{Kind: x.kind, State: c.Present, Logged: true}
 	// Which member led at the time is not known.
 	v.Flag(timeline.Recalled).Flag(c.WritePath).With(c.Intercepts, x.intercepts...)
@@ -194,7 +216,6 @@ func (x *subject) finding(episodes []Growth, since, now time.Time) checks.Findin
 		v.Measure(c.Lost, max(0, now.Sub(last.To).Seconds()))
 	}
 	if x.Signal == exits && x.pod.LastExit != "" {
-		v.Summary += ", last exit " + x.pod.LastExit
 		v.With(c.ExitCode, x.pod.LastExitCode)
 	}
 	if x.key != "" {
@@ -202,7 +223,7 @@ func (x *subject) finding(episodes []Growth, since, now time.Time) checks.Findin
 	}
 	if x.Component != "" {
 		fact := map[collectors.Component]collectors.Any{collectors.Etcd: Etcd, collectors.APIServer: APIServer}[x.Component]
-		v.Saw(fact, x.Family, fmt.Sprintf("%.0f", count), "", "")
+		v.SawAmount(fact, x.Family, checks.CountOf(count), checks.NoLimit, "")
 	}
 	return checks.Finding(*timeline.Date(v, x.history(episodes, now)))
 }
