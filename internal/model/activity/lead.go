@@ -63,6 +63,11 @@ func Leads(episodes []condition.Interval, period time.Duration, node string, all
 			times = append(times, o)
 		}
 	}
+	type candidate struct {
+		Lead
+		activity Activity
+	}
+	var found []candidate
 	tried := 0
 	for _, a := range all {
 		known := slices.DeleteFunc(slices.Clone(times), func(o occurrence) bool {
@@ -80,15 +85,19 @@ func Leads(episodes []condition.Interval, period time.Duration, node string, all
 			}
 		}
 		if best.Met > 0 && (best.Episodes > 1 || len(episodes) < 3) { // one of many says nothing about a recurrence
-			best.Kind, best.Name, best.Summary = a.Kind, a.Name, a.String()+" "+best.words(len(episodes))
-			out = append(out, best)
+			best.Kind, best.Name = a.Kind, a.Name
+			found = append(found, candidate{best, a})
 		}
 	}
-	out = slices.DeleteFunc(out, func(l Lead) bool { return l.chance*float64(tried) > significance })
-	slices.SortStableFunc(out, func(a, b Lead) int { return cmp.Or(b.Met-a.Met, a.Idle-b.Idle, cmp.Compare(a.chance, b.chance)) })
-	if more := len(out) - maxLeads; more > 0 {
-		out = out[:maxLeads]
-		out[maxLeads-1].Summary += fmt.Sprintf(" (%d more not listed)", more)
+	found = slices.DeleteFunc(found, func(c candidate) bool { return c.chance*float64(tried) > significance })
+	slices.SortStableFunc(found, func(a, b candidate) int { return cmp.Or(b.Met-a.Met, a.Idle-b.Idle, cmp.Compare(a.chance, b.chance)) })
+	for i, c := range found[:min(len(found), maxLeads)] {
+		parts := []string{c.activity.String(), c.words(len(episodes))}
+		if more := len(found) - maxLeads; more > 0 && i == maxLeads-1 {
+			parts = append(parts, fmt.Sprintf("(%d more not listed)", more))
+		}
+		c.Summary = strings.Join(parts, " ")
+		out = append(out, c.Lead)
 	}
 	return out
 }

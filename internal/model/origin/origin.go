@@ -55,21 +55,26 @@ func (o Origin) Dated(symptom, now time.Time) Origin {
 	if !o.Time.IsZero() && !symptom.IsZero() {
 		o.SecondsBeforeSymptom = new(o.FirstSymptom.Sub(o.Time).Seconds())
 	}
-	o.Summary = strings.TrimSpace(o.object() + " " + o.Effect)
+	o.Summary = o.sentence(now)
+	return o
+}
+
+func (o Origin) sentence(now time.Time) string {
+	subject := strings.TrimSpace(o.object() + " " + o.Effect)
 	switch {
 	case o.Action == Missing:
-		o.Summary += " does not exist; only an audit log records deletions"
+		return subject + " does not exist; only an audit log records deletions"
 	case o.Time.IsZero():
+		return subject
 	case o.Action == Modified:
-		o.Summary += " was modified " + o.when(now)
+		return subject + " was modified " + o.when(now)
 	case o.Manager == "":
-		o.Summary += ": created " + o.when(now) + "; no field manager is recorded for " + o.Field
+		return subject + ": created " + o.when(now) + "; no field manager is recorded for " + o.Field
 	case o.Action == Created:
-		o.Summary += ": created by " + o.Manager + " " + o.when(now)
+		return subject + ": created by " + o.Manager + " " + o.when(now)
 	default:
-		o.Summary += ": " + o.Field + " is managed by " + o.Manager + ", whose last change was " + o.when(now)
+		return subject + ": " + o.Field + " is managed by " + o.Manager + ", whose last change was " + o.when(now)
 	}
-	return o
 }
 
 func (o Origin) object() string {

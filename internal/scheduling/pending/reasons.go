@@ -101,22 +101,26 @@ func reasonAdvice(x Group, s subject) Change {
 		return decide("fix what the scheduler's message names").after("read the pod's events", s.describe())
 	}
 	c, l := s.forReason(reasons[0], x.pod)
+	options := []string{c.Summary} // in the order in which to try them
+	var provisos []string
 	if x.quota {
-		c.Summary += "; if the storage quota rejected the claim, raise that first"
+		provisos = append(provisos, "if the storage quota rejected the claim, raise that first")
 		l = inNamespace("compare the claim's manifest with the quota", "get resourcequotas")
 	}
 	for _, r := range reasons[1:] {
 		switch key := r.TaintKey(); {
 		case reasons[0].Kind.ClosesNode():
 		case r.Kind == pods.NodeDown && r.Nodes > 0:
-			c.Summary = "bring back the " + checks.Count(r.Nodes, "node") + " that stopped being ready; otherwise " + c.Summary
+			options = slices.Insert(options, 0, "bring back the "+checks.Count(r.Nodes, "node")+" that stopped being ready")
 			l = lookNodes
 		case r.Kind == pods.Cordoned && r.Nodes > 0:
-			c.Summary = "uncordon the " + checks.Count(r.Nodes, "cordoned node") + " if maintenance is over; otherwise " + c.Summary
+			options = slices.Insert(options, 0, "uncordon the "+checks.Count(r.Nodes, "cordoned node")+" if maintenance is over")
 		case r.Kind == pods.Taint && key != "" && reasons[0].Kind == pods.Placement && reasons[0].Permanent() && !nodetaint.Managed(key):
-			c.Summary += "; if it is meant for the nodes with the taint " + key + ", it needs a toleration"
+			provisos = append(provisos, "if it is meant for the nodes with the taint "+key+", it needs a toleration")
 		}
 	}
+	choice := strings.Join(options, "; otherwise ")
+	c.Summary = strings.Join(append([]string{choice}, provisos...), "; ")
 	c.look = cmp.Or(l(s), c.look)
 	return c
 }

@@ -28,17 +28,18 @@ func (g Group) Steps() []checks.Remedy {
 	c := g.Changes[0]
 	steps := append(c.looks(), g.reported(c)...)
 	if i := slices.IndexFunc(g.Changes[1:], c.alternative); i >= 0 && c.Manual {
-		o := g.Changes[1+i]
-		o.Summary = "as an alternative, " + o.Summary
-		steps = append(steps, g.reported(o)...)
+		steps = append(steps, g.reported(g.Changes[1+i], "as an alternative,")...)
 	}
 	return append(steps, subjectOf(g.pod).verify().reads(checks.Verify)...)
 }
 
-func (g Group) reported(c Change) []checks.Remedy {
+// reported returns the remedies of a change, whose title starts with the introduction.
+func (g Group) reported(c Change, introduction ...string) []checks.Remedy {
+	title := append(introduction, c.Summary)
 	if others := len(g.owners) - 1; others > 0 && c.Harm == fit.PodOnly {
-		c.Summary += " (the same blocks " + checks.Count(others, "more workload") + ")"
+		title = append(title, "(the same blocks "+checks.Count(others, "more workload")+")")
 	}
+	c.Summary = strings.Join(title, " ")
 	if c.guarded {
 		c.repair = nil
 	}

@@ -112,17 +112,18 @@ func (s subject) byHand(summary string) Change {
 		file := verbatim("ktriage-" + kind + ".yaml") // pod.yaml may be the operator's own manifest
 		return []line{s.kubectl("get %s %s -o yaml > %s", kind, name, file), sh("vi %s", file), sh("kubectl replace --force -f %s", file)}
 	}
-	c := Change{Summary: summary, target: s.target(true)}
+	clauses := []string{summary}
+	var repair []line
 	switch s.owner.Kind {
 	case "":
-		c.repair = again("pod", s.podName())
+		repair = again("pod", s.podName())
 	case "Job":
-		c.Summary += "; the Job is created again, so remove its status, selector and controller-uid labels too"
-		c.repair = again("job", s.owner.Name)
+		clauses = append(clauses, "the Job is created again, so remove its status, selector and controller-uid labels too")
+		repair = again("job", s.owner.Name)
 	default:
-		c.repair = append([]line{s.kubectl("edit %s", s.object())}, s.replace()...)
+		repair = append([]line{s.kubectl("edit %s", s.object())}, s.replace()...)
 	}
-	return c
+	return Change{Summary: strings.Join(clauses, "; "), repair: repair, target: s.target(true)}
 }
 
 // patch returns the change of fields of the pod's spec, where that is kept.
