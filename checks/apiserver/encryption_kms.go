@@ -6,6 +6,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/checks/internal/threshold"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/internal/model/timeline"
@@ -83,7 +84,7 @@ func encryptionKMS(p *checks.Pass) {
 			v.SampledLatency(j)
 		}
 		v.SawAmount(apiserver.Encryptions, "failed", checks.CountOf(failed.Window), checks.CountOf(0), kmsSource).
-			SawAmount(apiserver.Encryptions, "p99", quantileOf(j.P99), checks.SecondsOf(p.At(kmsSlowAt)), kmsSource).
+			SawAmount(apiserver.Encryptions, "p99", threshold.QuantileOf(j.P99), checks.SecondsOf(p.At(kmsSlowAt)), kmsSource).
 			Number("failed", failed.Window).Measure(condition.Latency, j.P99.Value)
 	}
 }

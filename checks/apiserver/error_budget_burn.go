@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/internal/threshold"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/metrics"
@@ -79,7 +80,7 @@ func errorBudgetBurn(p *checks.Pass) {
 			s = checks.Warning
 		}
 		v := p.Judge(t, s, "%.0f failed and %.0f slow of %s %s", failed, slow, checks.Count(total, "request"), when).
-			SawAmount(apiserver.Requests, "failed or slow", fractionOf(bad, total), checks.RatioOf(limit), budgetSource).
+			SawAmount(apiserver.Requests, "failed or slow", threshold.ShareOf(bad, total), checks.RatioOf(limit), budgetSource).
 			Number("burn", bad/total/0.01).Number("failed", failed).Number("slow", slow)
 		timeline.Measured(v, basis)
 		if s == checks.OK {

@@ -7,6 +7,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/checks/internal/threshold"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/internal/model/timeline"
@@ -68,7 +69,7 @@ func watchCacheLag(p *checks.Pass) {
 			continue
 		}
 		v := p.Judge(t, j.Status, "watch cache read wait: %s", j).
-			SawAmount(apiserver.WatchCaches, "wait p99", quantileOf(j.P99), checks.SecondsOf(j.Limit.Seconds), j.Limit.Source).
+			SawAmount(apiserver.WatchCaches, "wait p99", threshold.QuantileOf(j.P99), checks.SecondsOf(j.Limit.Seconds), j.Limit.Source).
 			Measure(condition.Latency, j.P99.Value)
 		timeline.Measured(v, j.Basis)
 		v.SampledLatency(j)

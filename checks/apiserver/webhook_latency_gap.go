@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/internal/threshold"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/metrics"
@@ -75,12 +76,12 @@ func webhookLatencyGap(p *checks.Pass) {
 		if slow.Value-quick.Value > p.At(gapWarnAt) && metrics.Exceeds(whole.Count, pushed, gapShare) || wait > p.At(gapWarnAt) && whole.Count >= gapWrites {
 			status = checks.Warning
 		}
-		v := p.Judge(t, status, "write latency p99 is %s, and %s without webhooks and queueing", boundedQuantile(whole, slow), boundedQuantile(without, quick)).
+		v := p.Judge(t, status, "write latency p99 is %s, and %s without webhooks and queueing", checks.Quantile(slow), checks.Quantile(quick)).
 			Note(checks.NoteReason, "webhooks and queueing add %s on average over %s", checks.Seconds(wait), checks.Count(whole.Count, "write")).
 			Note(checks.NoteCaveat, "%s", note).
 			SawAmount(apiserver.WriteWait, "gap of the p99s", checks.SecondsOf(slow.Value-quick.Value), checks.SecondsOf(p.At(gapWarnAt)), gapSource).
 			SawAmount(apiserver.WriteWait, "pushed over "+checks.BucketName(edge),
-				fractionOf(pushed, whole.Count), checks.RatioOf(gapShare), gapSource).
+				threshold.ShareOf(pushed, whole.Count), checks.RatioOf(gapShare), gapSource).
 			Number("gap", slow.Value-quick.Value).Number("wait", wait).Measure(condition.Latency, slow.Value-quick.Value)
 		if w.Whole.Elapsed == 0 {
 			timeline.Measured(v, checks.OverLifetime)
@@ -95,12 +96,4 @@ func webhookLatencyGap(p *checks.Pass) {
 			return 0
 		})
 	}
-}
-
-// boundedQuantile formats a quantile of h. Within the lowest bucket, only that bucket's upper bound is known.
-func boundedQuantile(h metrics.Histogram, q metrics.Quantile) string {
-	if lowest := h.Buckets[0].LE; !q.Beyond && q.Value < lowest {
-		return "<" + checks.Seconds(lowest)
-	}
-	return checks.Quantile(q)
 }

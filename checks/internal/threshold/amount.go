@@ -15,18 +15,6 @@ func QuantileOf(q metrics.Quantile) checks.Amount {
 	return checks.SecondsOf(q.Value).As("%s", checks.Quantile(q))
 }
 
-// FormatP99 prints the p99 of a verdict on l. Inside the lowest bucket only the upper bound is known: "<1ms".
-func FormatP99(l metrics.Latency, v checks.LatencyVerdict) string {
-	buckets := l.Window.Buckets
-	if v.Basis == checks.OverLifetime {
-		buckets = l.Lifetime.Buckets
-	}
-	if len(buckets) > 0 && !v.P99.Beyond && v.P99.Value < buckets[0].LE {
-		return "<" + checks.Seconds(buckets[0].LE)
-	}
-	return checks.Quantile(v.P99)
-}
-
 func amountOf(x float64, unit checks.Unit) checks.Amount {
 	switch unit {
 	case checks.InRatio:

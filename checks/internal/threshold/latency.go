@@ -41,7 +41,7 @@ func (l Latency) judge(p *checks.Pass, t collectors.Target, histogram metrics.La
 		period = " since the process started"
 	}
 	limit := checks.SecondsOf(result.Limit.Seconds)
-	v := p.Judge(t, result.Status, "%s: p99 %s%s (threshold %s)", l.Name, FormatP99(histogram, result), period, limit).
+	v := p.Judge(t, result.Status, "%s: p99 %s%s (threshold %s)", l.Name, checks.Quantile(result.P99), period, limit).
 		Note(checks.NoteDetail, "%.0f of %.0f samples above %s", result.Above, result.Count, checks.Seconds(result.Edge)).
 		SawAmount(l.Input.Fact, "p99", QuantileOf(result.P99), limit, result.Limit.Source).
 		SawAmount(l.Input.Fact, "above the limit", ShareOf(result.Above, result.Count), checks.RatioOf(result.Limit.Share), "").
