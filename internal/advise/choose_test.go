@@ -6,7 +6,9 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/model/advice"
+	"github.com/ktriage/ktriage/internal/model/command"
 )
 
 func TestChoose(t *testing.T) {
@@ -24,7 +26,11 @@ func TestChoose(t *testing.T) {
 	step := func(name string) advice.Step {
 		r := all[name]
 		r.Title = name
-		return build(t, workstation, r)
+		s, ok := advice.Build(command.Place{Away: true, Target: collectors.Target{Node: "cp-2"}, ControlPlane: []string{"cp-1", "cp-2"}}, r)
+		if !ok {
+			t.Fatalf("%+v does not apply", r)
+		}
+		return s
 	}
 	for _, tc := range []struct {
 		certainty   Certainty
