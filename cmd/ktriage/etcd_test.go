@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -16,7 +15,6 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
-	"go.etcd.io/etcd/server/v3/embed"
 	"go.uber.org/zap"
 
 	"github.com/ktriage/ktriage/internal/dev/testport"
@@ -183,22 +181,4 @@ func freeURL(ts *testscript.TestScript) string {
 	addr, err := testport.Addr()
 	ts.Check(err)
 	return "http://" + addr
-}
-
-// etcdMember is the program of one member.
-func etcdMember() {
-	c := embed.NewConfig()
-	a := os.Args
-	c.Name, c.Dir, c.InitialCluster = a[1], a[2], a[5]
-	c.LogLevel, c.LogOutputs, c.UnsafeNoFsync = "fatal", []string{"/dev/null"}, true
-	client, _ := url.Parse(a[3])
-	peer, _ := url.Parse(a[4])
-	c.ListenClientUrls, c.AdvertiseClientUrls = []url.URL{*client}, []url.URL{*client}
-	c.ListenPeerUrls, c.AdvertisePeerUrls = []url.URL{*peer}, []url.URL{*peer}
-	c.QuotaBackendBytes, _ = strconv.ParseInt(a[6], 10, 64)
-	if _, err := embed.StartEtcd(c); err != nil {
-		fmt.Fprintln(os.Stderr, "etcd-member:", err)
-		os.Exit(1)
-	}
-	select {}
 }

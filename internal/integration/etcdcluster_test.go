@@ -5,10 +5,10 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime/debug"
 	"strings"
 	"sync"
 	"syscall"
@@ -16,7 +16,6 @@ import (
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
-	"go.etcd.io/etcd/server/v3/embed"
 	"go.uber.org/zap"
 
 	"github.com/ktriage/ktriage/internal/cli"
@@ -38,6 +37,9 @@ func TestMain(m *testing.M) {
 	case os.Getenv(asKtriage) != "":
 		os.Exit(cli.Main(cli.Terminal()))
 	}
+	// A replay allocates far more than it keeps. The limit bounds what the higher percentage costs in memory.
+	debug.SetGCPercent(400)
+	debug.SetMemoryLimit(2 << 30)
 	os.Exit(m.Run())
 }
 
@@ -48,40 +50,6 @@ type memberConfig struct {
 	Advertise                        string // the client address in the member list, if not Client
 	HTTP                             string // a separate address for HTTP, which leaves Client only gRPC
 	State                            string // --initial-cluster-state; "new" if empty
-}
-
-func serveEtcd(conf string) {
-	var m memberConfig
-	if err := json.Unmarshal([]byte(conf), &m); err != nil {
-		panic(err)
-	}
-	c := embed.NewConfig()
-	c.BcryptCost = 4 // the minimum: under the race detector, a login at the default cost takes seconds
-	c.Name, c.Dir = m.Name, m.Dir
-	c.LogLevel, c.LogOutputs = "error", []string{"stderr"}
-	c.UnsafeNoFsync = true
-	// A machine that is busy must not make elections.
-	c.TickMs, c.ElectionMs = 200, 4000
-	c.QuotaBackendBytes = m.Quota
-	cu, pu := url.URL{Scheme: "http", Host: m.Client}, url.URL{Scheme: "http", Host: m.Peer}
-	c.ListenClientUrls, c.AdvertiseClientUrls = []url.URL{cu}, []url.URL{cu}
-	c.ListenPeerUrls, c.AdvertisePeerUrls = []url.URL{pu}, []url.URL{pu}
-	if m.Advertise != "" {
-		c.AdvertiseClientUrls = []url.URL{{Scheme: "http", Host: m.Advertise}}
-	}
-	if m.HTTP != "" {
-		c.ListenClientHttpUrls = []url.URL{{Scheme: "http", Host: m.HTTP}}
-	}
-	c.InitialCluster = m.Initial
-	if m.State != "" {
-		c.ClusterState = m.State
-	}
-	e, err := embed.StartEtcd(c)
-	if err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		os.Exit(1)
-	}
-	panic(<-e.Err())
 }
 
 // An etcdProc is one member.

@@ -48,3 +48,10 @@ func BenchmarkMillionKeys(b *testing.B) {
 	b.ReportMetric(float64(s.Size)/1e6, "file-MB")
 	b.ReportMetric(float64(len(s.seen)), "keys")
 }
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}

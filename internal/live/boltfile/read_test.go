@@ -1,3 +1,5 @@
+//go:build !noetcd
+
 package boltfile
 
 import (
@@ -22,20 +24,15 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/ktriage/ktriage/collectors/keyspace"
+	"github.com/ktriage/ktriage/internal/dev/tier"
 	"github.com/ktriage/ktriage/internal/model/etcdfile"
 )
-
-func must[T any](v T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return v
-}
 
 const password, hotKey = "correct-horse", "/registry/widgets.example.com/widgets/shop/hot"
 
 // written runs etcd, and returns a snapshot and the database that it leaves behind.
 func written(t *testing.T) (snapshot, db []byte) {
+	tier.Need(t, tier.Etcd)
 	c, local := embed.NewConfig(), []url.URL{{Scheme: "http", Host: "127.0.0.1:0"}}
 	c.Name, c.Dir, c.LogLevel, c.UnsafeNoFsync = "cp-1", t.TempDir(), "fatal", true
 	c.ListenClientUrls, c.AdvertiseClientUrls, c.ListenPeerUrls, c.AdvertisePeerUrls = local, local, local, local
