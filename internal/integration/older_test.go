@@ -166,7 +166,7 @@ func rerecord(from, to string, edit func(head map[string]any, body []byte) []byt
 		return err
 	}
 	var out bytes.Buffer
-	zip := gzip.NewWriter(&out)
+	zip, _ := gzip.NewWriterLevel(&out, gzip.NoCompression) // fails only on an invalid level
 	write := tar.NewWriter(zip)
 	add := func(name string, body []byte) error {
 		if err := write.WriteHeader(&tar.Header{Name: name, Mode: 0o600, Size: int64(len(body))}); err != nil {

@@ -91,6 +91,7 @@ func testProperties(t *testing.T, all []incident, few int) {
 	}
 	for _, p := range properties {
 		t.Run(p.name, func(t *testing.T) {
+			t.Parallel()
 			tested, unmet := 0, map[precondition]int{}
 			for i, in := range all {
 				if tested == want {

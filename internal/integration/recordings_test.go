@@ -44,6 +44,9 @@ func (v verdict) matches(want expectedProblem) bool {
 // TestRecordings judges real clusters again, well and broken, that lab matrix
 // has recorded: the first problem is the cause, and nothing stands beside it.
 func TestRecordings(t *testing.T) {
+	if *publish {
+		writeCheckTable(t)
+	}
 	var expectations []string
 	// Those of other lines of Kubernetes are in folders of their own.
 	for _, pattern := range []string{"testdata/recordings/*.json", "testdata/recordings/*/*.json"} {
@@ -130,6 +133,14 @@ type replay struct {
 // replays holds one replay per file, which all tests share.
 var replays sync.Map // of func() (replay, error)
 
+var reportSchema = sync.OnceValues(func() (reporttest.Schema, error) {
+	text, err := os.ReadFile("../../docs/report.schema.json")
+	if err != nil {
+		return reporttest.Schema{}, err
+	}
+	return reporttest.CompileSchema(text)
+})
+
 // judged decodes the report of doctor on a capture.
 func judged(file string, into any) error {
 	r, err := replayed(file)
@@ -152,11 +163,11 @@ func replayed(file string) (replay, error) {
 		if !json.Valid(out.Bytes()) {
 			return replay{}, fmt.Errorf("%s: exit code %d, no report:\n%s", file, exit, errs.String())
 		}
-		schema, err := os.ReadFile("../../docs/report.schema.json")
+		schema, err := reportSchema()
 		if err != nil {
 			return replay{}, err
 		}
-		if err := reporttest.Validate(schema, out.Bytes()); err != nil {
+		if err := schema.Validate(out.Bytes()); err != nil {
 			return replay{}, fmt.Errorf("%s: the report is not as its schema says: %w", file, err)
 		}
 		return replay{out.Bytes(), exit}, nil

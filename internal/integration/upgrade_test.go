@@ -242,6 +242,7 @@ func TestUpgradeBlockers(t *testing.T) {
 		{"a downgrade", "1.33", nil, 2, "1.33 is a downgrade"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
 			exit, got := upgradeTo(t, c.to, upgradable(t, c.swaps...))
 			if exit != c.exit || slices.ContainsFunc(strings.Split(c.want, "|"), func(part string) bool { return !strings.Contains(got, part) }) {
 				t.Errorf("got exit code %d and\n%swant %d and %q", exit, got, c.exit, c.want)

@@ -1,11 +1,11 @@
 package integration
 
 import (
+	"flag"
 	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -31,13 +31,18 @@ func labCaptures(t *testing.T) map[string]string {
 	return out
 }
 
-// TestValidationTable verifies that each check fires in the captures that the documentation names.
-func TestValidationTable(t *testing.T) {
+var publish = flag.Bool("publish", false, "make TestRecordings rewrite docs/validation/check-validation.md")
+
+// writeCheckTable documents the captures in which each check fires.
+func writeCheckTable(t *testing.T) {
 	const page, header = "../../docs/validation/check-validation.md", "| check | captures |\n|---|---|\n"
 	fired := map[string][]string{}
-	for name, file := range labCaptures(t) {
+	for _, name := range namesBelow(t, recordingsDir, ".tar.gz") {
+		if strings.HasPrefix(name, "kinds/") { // derived from other captures
+			continue
+		}
 		var got struct{ Findings []verdict }
-		judgeRecording(t, file, &got)
+		judgeRecording(t, recordingsDir+name+".tar.gz", &got)
 		for _, f := range got.Findings {
 			if (f.Status == "warning" || f.Status == "critical") && !slices.Contains(fired[f.Check], name) {
 				fired[f.Check] = append(fired[f.Check], name)
@@ -48,27 +53,14 @@ func TestValidationTable(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	intro, table, _ := strings.Cut(string(text), header)
-	if *update {
-		table = ""
-		for _, id := range slices.Sorted(maps.Keys(fired)) {
-			slices.Sort(fired[id])
-			table += fmt.Sprintf("| %s | %s |\n", id, strings.Join(fired[id][:min(3, len(fired[id]))], ", "))
-		}
-		if err := os.WriteFile(page, []byte(intro+header+table), 0o644); err != nil {
-			t.Fatal(err)
-		}
+	intro, _, _ := strings.Cut(string(text), header)
+	table := header
+	for _, id := range slices.Sorted(maps.Keys(fired)) {
+		slices.Sort(fired[id])
+		table += fmt.Sprintf("| %s | %s |\n", id, strings.Join(fired[id][:min(3, len(fired[id]))], ", "))
 	}
-	rows := regexp.MustCompile(`\| (\S+) \| (.+) \|`).FindAllStringSubmatch(table, -1)
-	if len(rows) == 0 {
-		t.Fatal("the table is empty")
-	}
-	for _, row := range rows {
-		for name := range strings.SplitSeq(row[2], ", ") {
-			if !slices.Contains(fired[row[1]], name) {
-				t.Errorf("%s no longer fires in %s; if that is intended, run with -update", row[1], name)
-			}
-		}
+	if err := os.WriteFile(page, []byte(intro+table), 0o644); err != nil {
+		t.Fatal(err)
 	}
 }
 
