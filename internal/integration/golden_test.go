@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/report"
 )
 
@@ -83,7 +84,7 @@ func namesBelow(t *testing.T, dir, suffix string) []string {
 }
 
 // goldenText prints each problem with its origins, its other targets, its symptoms indented below their direct
-// causes, and the other findings that could explain them.
+// causes, and the other findings that could explain them. Unknown symptoms are only counted.
 func goldenText(r report.Report, exit int) string {
 	var b strings.Builder
 	line := func(depth int, label string, f report.Also) {
@@ -101,16 +102,26 @@ func goldenText(r report.Report, exit int) string {
 		for _, f := range p.Also {
 			line(1, "also", f)
 		}
+		unknown := 0
 		var symptomsOf func(cause, depth int)
 		symptomsOf = func(cause, depth int) {
 			for i, s := range p.Symptoms {
-				if s.Of == cause {
-					line(depth, "symptom", report.Also{Check: s.Check, Target: s.Target, Status: s.Status, Summary: s.Summary})
-					symptomsOf(i+1, depth+1)
+				if s.Of != cause {
+					continue
 				}
+				if s.Status == checks.Unknown {
+					unknown++
+					symptomsOf(i+1, depth)
+					continue
+				}
+				line(depth, "symptom", report.Also{Check: s.Check, Target: s.Target, Status: s.Status, Summary: s.Summary})
+				symptomsOf(i+1, depth+1)
 			}
 		}
 		symptomsOf(0, 1)
+		if unknown > 0 {
+			fmt.Fprintf(&b, "  unknown symptoms: %d\n", unknown)
+		}
 		for _, f := range p.AlsoPossible {
 			line(1, "also possible", f)
 		}
