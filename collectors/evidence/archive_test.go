@@ -229,11 +229,13 @@ func allocated(f func()) uint64 {
 	return after.TotalAlloc - before.TotalAlloc
 }
 
-// TestMemoryIsBounded reads what would not fit into memory, as it comes out of
+// TestMemoryIsBounded reads more than it may allocate, as it comes out of
 // readers that make it up.
 func TestMemoryIsBounded(t *testing.T) {
 	tier.Need(t, tier.Large)
-	const huge = 10 << 30
+	const huge = 1 << 30 // twice the largest bound
+	// The first log that is read builds tables, which do not depend on its size.
+	evidence(t, map[string]string{"etcd.log": slowFsync})
 	x := &endless{text: strings.Repeat("x", 1<<16)}
 	for _, c := range []struct {
 		name, begins string
