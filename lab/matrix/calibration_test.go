@@ -3,8 +3,6 @@ package matrix
 import (
 	"encoding/json"
 	"errors"
-	"flag"
-	"fmt"
 	"io/fs"
 	"os"
 	"os/exec"
@@ -17,26 +15,59 @@ import (
 	"github.com/ktriage/ktriage/lab/faults"
 )
 
-var updateCalibration = flag.Bool("update-calibration", false, "rewrite the tables of docs/validation/confidence.md")
-
-const calibrationPage = "../../docs/validation/confidence.md"
-
 // An answer is the first problem of one report.
 type answer struct {
 	name, confidence string
 	right            bool // it names the labelled cause
 }
 
-// TestCalibration counts how often the first problem names the cause, by its confidence, and requires the
-// documentation to give the same figures.
-func TestCalibration(t *testing.T) {
+// TestConfirmedCausesAreRight requires that a confirmed first problem names the labelled cause.
+func TestConfirmedCausesAreRight(t *testing.T) {
 	captures := captureAnswers(t)
-	t.Run("captures", func(t *testing.T) { publish(t, "Captures", captures) })
-	t.Run("all", func(t *testing.T) {
-		cases := caseAnswers(t)
-		publish(t, "Cases", cases)
-		publish(t, "All", slices.Concat(captures, cases))
+	t.Run("captures", func(t *testing.T) {
+		wantConfirmedRight(t, captures)
+		publishCalibration(t, "Captures", captures)
 	})
+	t.Run("cases", func(t *testing.T) {
+		cases := caseAnswers(t)
+		wantConfirmedRight(t, cases)
+		all := slices.Concat(captures, cases)
+		publishCalibration(t, "Cases", cases)
+		publishCalibration(t, "All", all)
+		right, total := countRight(all, confirmed)
+		publishScore(t, "README.md", "(confidence.md) right? | ", right, total)
+	})
+}
+
+const confirmed = "confirmed"
+
+func wantConfirmedRight(t *testing.T, answers []answer) {
+	t.Helper()
+	if _, total := countRight(answers, confirmed); total == 0 {
+		t.Error("no cause is confirmed")
+	}
+	for _, a := range answers {
+		switch {
+		case a.right:
+		case a.confidence == confirmed:
+			t.Errorf("%s: the confirmed cause is not the labelled one", a.name)
+		default:
+			t.Logf("%s: the first problem (%s) is not the labelled cause", a.name, a.confidence)
+		}
+	}
+}
+
+// countRight counts the answers with one confidence, and the right ones among them.
+func countRight(answers []answer, confidence string) (right, total int) {
+	for _, a := range answers {
+		if a.confidence == confidence {
+			total++
+			if a.right {
+				right++
+			}
+		}
+	}
+	return right, total
 }
 
 // captureAnswers grades the golden files. Where the lab has the fault, only its cause is right, not a symptom.
@@ -153,48 +184,4 @@ func TestSearch(t *testing.T) {
 			t.Errorf("%s must match %q and not %q", tt.pattern, tt.yes, tt.no)
 		}
 	}
-}
-
-// publish compares a row of the page with the answers.
-func publish(t *testing.T, set string, answers []answer) {
-	row, right := "| "+set+" |", map[string]int{}
-	allRight := 0
-	for _, confidence := range []string{"confirmed", "likely", "symptom", "risk"} {
-		n := 0
-		for _, a := range answers {
-			switch {
-			case a.confidence != confidence:
-				continue
-			case a.right:
-				right[confidence]++
-			case set != "All":
-				t.Logf("%s is not the cause: %s", confidence, a.name)
-			}
-			n++
-		}
-		row += " " + share(right[confidence], n) + " |"
-		allRight += right[confidence]
-	}
-	row += " " + share(right["confirmed"], allRight) + " |"
-	t.Log(row)
-	page, err := os.ReadFile(calibrationPage)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if *updateCalibration {
-		page = regexp.MustCompile(`(?m)^\| `+set+` \|.*$`).ReplaceAllLiteral(page, []byte(row))
-		if err := os.WriteFile(calibrationPage, page, 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if !strings.Contains(string(page), row) {
-		t.Errorf("%s lacks this row; run with -update-calibration:\n%s", calibrationPage, row)
-	}
-}
-
-func share(part, of int) string {
-	if of == 0 {
-		return "none"
-	}
-	return fmt.Sprintf("%d of %d (%.1f%%)", part, of, 100*float64(part)/float64(of))
 }
