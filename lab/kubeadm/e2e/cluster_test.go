@@ -19,7 +19,7 @@ import (
 func TestOneNode(t *testing.T) {
 	lab := up(t, kubeadm.Options{Nodes: 1})
 	t.Run("healthy", func(t *testing.T) { testHealthy(t, lab, "healthy") })
-	t.Run("probe", func(t *testing.T) { testProbe(t, lab) })
+	runLong(t, "probe", func(t *testing.T) { testProbe(t, lab) })
 	t.Run("kubelet stopped", func(t *testing.T) {
 		f, err := kubeadm.FindFault("kubelet-stopped")
 		must(t, err)
@@ -33,7 +33,7 @@ func TestOneNode(t *testing.T) {
 	})
 	t.Run("verified edit", func(t *testing.T) { testVerified(t, lab, "kubelet-config --set maxPods=120") })
 	t.Run("wrong edit", func(t *testing.T) { wrongManifest.testRollback(t, lab) })
-	t.Run("killed edit", func(t *testing.T) {
+	runLong(t, "killed edit", func(t *testing.T) {
 		wrongManifest.testKill(t, lab, "verifying")
 		wantHealthy(t, lab, kubeadm.Fault{})
 	})
@@ -88,19 +88,13 @@ func (d diagnosed) Inject(context.Context) error {
 func TestThreeNodes(t *testing.T) {
 	lab := up(t, kubeadm.Options{Nodes: 3})
 	t.Run("healthy", func(t *testing.T) { testHealthy(t, lab, "healthy-ha") })
-	t.Run("healthy over ssh", func(t *testing.T) { testSSHHealthy(t, lab) })
+	runLong(t, "healthy over ssh", func(t *testing.T) { testSSHHealthy(t, lab) })
 	t.Run("defrag", func(t *testing.T) { testDefrag(t, lab, "direct") })
-	t.Run("defrag from the workstation", func(t *testing.T) { testDefrag(t, lab, "exec") })
-	t.Run("exec", func(t *testing.T) { testExec(t, lab) })
-	t.Run("ssh", func(t *testing.T) { testSSHFaults(t, lab) })
-	t.Run("edits", func(t *testing.T) {
-		long(t)
-		testSSHEdits(t, lab)
-	})
-	t.Run("recovery", func(t *testing.T) {
-		long(t)
-		testRecovery(t, lab)
-	})
+	runLong(t, "defrag from the workstation", func(t *testing.T) { testDefrag(t, lab, "exec") })
+	runLong(t, "exec", func(t *testing.T) { testExec(t, lab) })
+	runLong(t, "ssh", func(t *testing.T) { testSSHFaults(t, lab) })
+	runLong(t, "edits", func(t *testing.T) { testSSHEdits(t, lab) })
+	runLong(t, "recovery", func(t *testing.T) { testRecovery(t, lab) })
 }
 
 // testHealthy wants exit code 0 from every view. The pod prints text, so it is repeated after any warning.

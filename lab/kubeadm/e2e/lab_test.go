@@ -47,6 +47,14 @@ func long(t *testing.T) {
 	}
 }
 
+// runLong runs a subtest only in the long form.
+func runLong(t *testing.T, name string, test func(*testing.T)) {
+	t.Run(name, func(t *testing.T) {
+		long(t)
+		test(t)
+	})
+}
+
 func must(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
