@@ -169,5 +169,12 @@ func (l *shapeLab) testWithoutAPI(t *testing.T) {
 		l.says(t, 0, fmt.Sprintf(":%d", l.EventsPort), append(snapshot, "--etcd-store", "events")...)
 	}
 	must(t, l.lab.Kill(t.Context(), o.Components(cluster.Etcd)[0]))
-	l.says(t, 2, "not running", onNode...)
+	r, err := matrix.ParseReport(l.run(t, append(onNode, "-o", "json")...))
+	must(t, err)
+	etcdIsDown := func(f matrix.Finding) bool {
+		return f.Target == "host/etcd" && f.Status == "critical" && strings.Contains(f.Summary, "not running")
+	}
+	if r.Exit != 2 || !slices.ContainsFunc(r.Findings, etcdIsDown) {
+		t.Errorf("got exit %d, want 2 and that host/etcd is not running:\n%s", r.Exit, r)
+	}
 }

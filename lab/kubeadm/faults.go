@@ -79,7 +79,7 @@ func otherFaults() []Fault {
 		Doc:      "The kubelet is stopped. The control plane's containers keep running.",
 		Inject:   `systemctl stop kubelet`,
 		Effect:   `condition node/cp-1 '"Unknown"'; condition pod/etcd-cp-1 '"False"'`,
-		Cause:    problem{Target: `nodes/cp-1|host/kubelet`, Says: `(?i)kubelet`},
+		Cause:    problem{Check: nodeNotReady.Check + `|host-kubelet-down`, Target: `nodes/cp-1|host/kubelet`, Says: `(?i)kubelet|^not running`},
 		Symptoms: []problem{nodeNotReady},
 	}, {
 		Name:     "containerd-stopped",

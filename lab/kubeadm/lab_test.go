@@ -1,10 +1,12 @@
 package kubeadm
 
 import (
+	"errors"
 	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -54,6 +56,33 @@ func TestFaultsAreComplete(t *testing.T) {
 		if f.Effect == "" || f.Pending == nil && (f.Cause.Target == "" || f.Cause.Says == "") {
 			t.Errorf("%s lacks an effect, a cause or a target", f.Name)
 		}
+	}
+}
+
+// TestCausesMatchTheRecordings finds an expectation that a reworded summary has outdated, without a cluster.
+func TestCausesMatchTheRecordings(t *testing.T) {
+	firstProblem := regexp.MustCompile(`(?m)^problem \S+ (\S+) (.+?): (.*)`)
+	recorded := 0
+	for _, f := range Faults() {
+		names := []string{f.Name}
+		if !f.NodeOnly {
+			names = append(names, f.Name+"-workstation")
+		}
+		for _, name := range names {
+			golden, err := os.ReadFile("../../internal/integration/testdata/golden/kubeadm/" + name + ".txt")
+			if errors.Is(err, os.ErrNotExist) {
+				continue
+			} else if err != nil {
+				t.Fatal(err)
+			}
+			recorded++
+			if m := firstProblem.FindStringSubmatch(string(golden)); m == nil || !f.Cause.Matches(m[1], m[2], m[3]) {
+				t.Errorf("%s: got %q, want %s", name, firstProblem.Find(golden), f.Cause)
+			}
+		}
+	}
+	if recorded == 0 {
+		t.Error("no fault has a golden file")
 	}
 }
 
