@@ -17,12 +17,16 @@ MAXSIZE := 30000000
 size: build
 	@size=$$(gzip -c $(BIN) | wc -c); echo "$(BIN): $$size gzipped bytes of at most $(MAXSIZE)"; test $$size -le $(MAXSIZE)
 
+# The tag noetcd leaves out the test files that import etcd's server. A -tags flag replaces the tags
+# of GOFLAGS, so they are repeated: without them, other targets could not share the compiled packages.
+NOETCD = -tags=noetcd,$(patsubst -tags=%,%,$(lastword $(filter -tags=%,$(shell $(GO) env GOFLAGS))))
+
 ## Run the tests that need only Go or, with ALL_TIERS=1, those of every tier.
 ## TESTFLAGS is passed to go test, here and in the other test targets.
 TESTFLAGS ?=
 ALL_TIERS ?=
 test:
-	$(GO) test $(TESTFLAGS) $(if $(ALL_TIERS),-timeout 30m,-short) ./...
+	$(GO) test $(TESTFLAGS) $(if $(ALL_TIERS),-timeout 30m,-short $(NOETCD)) ./...
 
 ## Run everything that is too slow for CI. A failed suite does not stop the next.
 .PHONY: test-long
@@ -194,10 +198,13 @@ FUZZTIME ?= 10m
 fuzz:
 	cd lab && $(GO) run ./cmd/fuzz -for $(FUZZTIME) -keep 25 $(PKG)
 
-## Run gofmt, go vet and staticcheck.
+## Run gofmt, go vet and staticcheck, and check that make test does not compile etcd's server.
 lint:
 	@out=$$(gofmt -l cmd checks collectors remediate internal lab); test -z "$$out" || { echo "gofmt: $$out"; exit 1; }
 	$(GO) vet ./...
+	$(GO) vet $(NOETCD) $(call using,etcd)
+	@deps=$$($(GO) list $(NOETCD) -deps -test ./...) && ! grep -q '^go.etcd.io/etcd/server/' <<<"$$deps" || \
+		{ echo "a test file that imports etcd's server needs //go:build !noetcd"; exit 1; }
 	cd lab && $(GO) vet -tags grpcnotrace,kubeadm ./...
 	$(GO) run $(STATICCHECK) ./...
 	cd lab && $(GO) run $(STATICCHECK) -tags grpcnotrace,kubeadm ./kubeadm/... ./matrix ./repair ./generate ./postmortem ./faults ./cmd/lab ./e2e ./chaos ./recovery
@@ -219,7 +226,22 @@ docs:
 	$(GO) test ./collectors/logs -run TestSignaturesAreUpToDate -update
 	$(GO) run ./cmd/ktriage docs docs
 	$(GO) test ./internal/report -run TestThePublishedSchema -update
-	$(GO) test ./internal/integration -run 'TestReadmeShows|TestPagesShow' -update
+	$(GO) test $(NOETCD) ./internal/integration -run 'TestReadmeShows|TestPagesShow' -update
+
+## Regenerate the golden files of the recordings.
+.PHONY: golden
+golden:
+	$(GO) test $(NOETCD) ./internal/integration -run TestGolden -update
+
+## Regenerate the pages and figures in docs/validation that come from replays. The golden files must be current.
+## Without KTRIAGE_TEST_DATA, the figures that include public cases are left as they are.
+.PHONY: scores
+scores: REPLAY = KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) run ./cmd/lab matrix -from ../internal/integration/testdata/recordings
+scores: build
+	$(GO) test $(NOETCD) ./internal/integration -run 'TestGolden|TestRecordings' -publish
+	cd lab && $(GO) test ./matrix -v -run 'TestGradesOfRecordings|TestConfirmedCausesAreRight' -publish
+	cd lab && $(REPLAY) -o ../docs/validation/fault-matrix.md
+	cd lab && $(REPLAY) -node -o ../docs/validation/fault-matrix-node.md
 
 ## Regenerate the table of kubeadm's output from each version on conda-forge, and test the model against them all.
 .PHONY: kubeadm-table
