@@ -83,7 +83,7 @@ func phrases(source []byte) string {
 		switch _, kind, text := s.Scan(); {
 		case kind == token.EOF:
 			return out.String()
-		case text == "Saw", text == "panic":
+		case text == "Saw", text == "SawAmount", text == "panic":
 			field = true
 		case kind == token.STRING:
 			if !field && strings.Contains(text, " ") {
