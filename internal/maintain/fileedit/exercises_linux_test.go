@@ -123,3 +123,12 @@ func TestAnImageThatRanOnDataIsNotRestored(t *testing.T) {
 	r.must(r.Write(manifests+"db.yaml", r.Manifest("db")))
 	r.fails(r.fix("manifest db --set-image db:2 --append spec.containers[0].command=--crash"), "NOT restored: the new image of db has run")
 }
+
+func TestTheBackOffAfterALostLeaseRollsNothingBack(t *testing.T) {
+	r := newRig(t)
+	before := r.Container("kube-scheduler")
+	r.must(r.fix("manifest kube-apiserver --set-flag outage=kube-scheduler"))
+	if r.Container("kube-scheduler") == before {
+		t.Error("the scheduler was not started again")
+	}
+}

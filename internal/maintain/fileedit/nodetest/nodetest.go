@@ -2,6 +2,7 @@
 //
 // A pod's flags script it: with --crash its container exits (on --first, if it has that too), with --unready its probe fails, with --break=POD that
 // pod's probe fails, and with --ignored the kubelet keeps the earlier pod. With --fill, etcd raises NOSPACE for good.
+// With --outage=POD, that pod exits when this one starts, and stays in back-off until its container is removed.
 // The API server follows a few real settings: see serveAPI.
 package nodetest
 
@@ -44,6 +45,7 @@ type Node struct {
 type pod struct {
 	*content.Pod
 	source, sandbox, container string
+	backsOff                   bool
 }
 
 func (p *pod) has(flag string) bool { return slices.Contains(p.Args(), flag) }
@@ -173,6 +175,9 @@ func (n *Node) sync() {
 			p, wanted[name] = old, old
 		} else {
 			p.sandbox = n.id()
+			if other := n.pods[p.Flag("outage")]; other != nil {
+				other.backsOff = true
+			}
 		}
 		n.alarm = n.alarm || p.Flag("fill") != ""
 		if p.container == "" || p.has("--crash") {
@@ -206,7 +211,7 @@ func (n *Node) ListContainers(context.Context, *runtimeapi.ListContainersRequest
 	out := new(runtimeapi.ListContainersResponse)
 	for _, p := range n.pods {
 		c := &runtimeapi.Container{Id: p.container, PodSandboxId: p.sandbox, Metadata: &runtimeapi.ContainerMetadata{Name: p.Container().Name}}
-		if c.State = runtimeapi.ContainerState_CONTAINER_RUNNING; p.has("--crash") {
+		if c.State = runtimeapi.ContainerState_CONTAINER_RUNNING; p.has("--crash") || p.backsOff {
 			c.State = runtimeapi.ContainerState_CONTAINER_EXITED
 		}
 		out.Containers = append(out.Containers, c)
@@ -250,4 +255,16 @@ func (n *Node) StopContainer(_ context.Context, in *runtimeapi.StopContainerRequ
 		}
 	}
 	return new(runtimeapi.StopContainerResponse), nil
+}
+
+// RemoveContainer implements the runtime service.
+func (n *Node) RemoveContainer(_ context.Context, in *runtimeapi.RemoveContainerRequest) (*runtimeapi.RemoveContainerResponse, error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for _, p := range n.pods {
+		if p.container == in.ContainerId && p.backsOff {
+			p.container, p.backsOff = "", false
+		}
+	}
+	return new(runtimeapi.RemoveContainerResponse), nil
 }
