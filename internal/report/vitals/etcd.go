@@ -101,7 +101,7 @@ func addP99(t collectors.Target, name string, l metrics.Latency, add func(Vital)
 		h, basis = l.Lifetime, checks.OverLifetime
 	}
 	if q, ok := h.Quantile(0.99); ok {
-		add(Vital{Target: t, Name: name, Value: q.Value, Unit: "s", Basis: basis, AtLeast: q.Beyond, Buckets: spread(h)})
+		add(Vital{Target: t, Name: name, Value: q.Value, Unit: "s", Basis: basis, AtLeast: q.Beyond, Below: q.Below, Buckets: spread(h)})
 	}
 }
 

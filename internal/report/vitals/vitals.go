@@ -21,6 +21,8 @@ type Vital struct {
 	// AtLeast says that the number is a lower bound: a quantile beyond the
 	// last bucket.
 	AtLeast bool `json:"atLeast,omitempty"`
+	// Below is the edge of the lowest bucket, if the number is a quantile within it. The true value can be far lower.
+	Below float64 `json:"below,omitempty"`
 	// Buckets is the histogram behind a quantile,
 	// over the period that Basis names, from the
 	// first non-empty bucket to the last.

@@ -39,6 +39,8 @@ func (v Vital) String() string {
 	}
 	if v.AtLeast {
 		s = ">" + s
+	} else if v.Below > 0 {
+		s = "<" + span(v.Below)
 	}
 	switch {
 	case v.Name == "leader" && v.Value == 0:

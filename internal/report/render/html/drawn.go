@@ -77,7 +77,7 @@ func course(v vitals.Vital, before []point) markup {
 	x, y := place(last.Add(step), v.Value)
 	fmt.Fprintf(&line, "%.1f,%.1f", x, y)
 	scale := v
-	scale.Value, scale.AtLeast, scale.Text, scale.Basis = most, false, "", checks.AtInstant
+	scale.Value, scale.AtLeast, scale.Below, scale.Text, scale.Basis = most, false, 0, "", checks.AtInstant
 	label := fmt.Sprintf("%s over %d runs, at most %s", v.Name, len(before)+1, scale.String())
 	return markup(fmt.Sprintf(`<svg class="course" role="img" aria-label="%s" width="%d" height="%d" viewBox="0 0 %d %d"><title>%s</title><polyline points="%s"/><circle cx="%.1f" cy="%.1f" r="2"/></svg>`,
 		text(label), courseWidth, courseHeight, courseWidth, courseHeight, text(label), line.String(), x, y))

@@ -48,6 +48,7 @@ type Times struct {
 	P99     float64      `json:"p99"`
 	Max     *float64     `json:"max,omitempty"`
 	AtLeast bool         `json:"atLeast,omitempty"` // the p99 is beyond what is counted
+	Below   float64      `json:"below,omitempty"`   // the edge of the lowest bucket, if a quantile lies in it
 	Basis   checks.Basis `json:"basis"`             // window, lifetime
 
 	over int  // took much longer than the fastest
@@ -241,7 +242,7 @@ func quantiles(l metrics.Latency) *Times {
 	if !ok {
 		return nil
 	}
-	return &Times{Count: h.Count, P50: p50.Value, P90: p90.Value, P99: p99.Value, AtLeast: p99.Beyond, Basis: basis}
+	return &Times{Count: h.Count, P50: p50.Value, P90: p90.Value, P99: p99.Value, AtLeast: p99.Beyond, Below: p50.Below, Basis: basis}
 }
 
 // AddLoad adds what a test of writes measured.

@@ -57,6 +57,8 @@ func p(t *Times, q float64) string {
 	s := checks.Seconds(v)
 	if q == .99 && t.AtLeast {
 		s = ">" + s
+	} else if t.Below > 0 && v <= t.Below {
+		s = "<" + checks.Seconds(t.Below)
 	}
 	if t.Basis == checks.OverLifetime {
 		s += sinceStart
@@ -78,13 +80,17 @@ func (d *Perf) verdicts(b *strings.Builder) {
 			lines = append(lines, f)
 		}
 	}
-	lines = foldUnknown(lines)
+	lines, folded := foldUnknown(lines)
 	slices.SortStableFunc(lines, func(x, y PerfFinding) int { return y.Status.Severity() - x.Status.Severity() })
 	if len(lines)+good > 0 {
 		b.WriteString("\n")
 	}
 	for _, f := range lines {
-		said(b, "", "  ", "%-8s  %s/%s: %s", strings.ToUpper(f.Status.String()), f.Check, cmp.Or(f.Target, "etcd"), f.Summary)
+		more := ""
+		if n := folded[f.Target]; n > 0 && f.Status == checks.Unknown {
+			more = fmt.Sprintf(" (and %s more)", checks.Count(n, "check"))
+		}
+		said(b, "", "  ", "%-8s  %s/%s: %s%s", strings.ToUpper(f.Status.String()), f.Check, cmp.Or(f.Target, "etcd"), f.Summary, more)
 		for _, l := range f.Limits {
 			said(b, "  - ", "    ", "%s", l)
 		}
@@ -95,28 +101,24 @@ func (d *Perf) verdicts(b *strings.Builder) {
 }
 
 // foldUnknown tells once of a member what of it is not known: most often that
-// is all, for one reason.
-func foldUnknown(all []PerfFinding) []PerfFinding {
+// is all, for one reason. It also returns how many findings it left out, by member.
+func foldUnknown(all []PerfFinding) ([]PerfFinding, map[string]int) {
 	var out []PerfFinding
-	at := map[string]int{}
 	more := map[string]int{}
 	for _, f := range all {
 		if f.Status != checks.Unknown {
 			out = append(out, f)
 			continue
 		}
-		if _, ok := at[f.Target]; ok {
+		if _, ok := more[f.Target]; ok {
 			more[f.Target]++
 			continue
 		}
-		at[f.Target] = len(out)
+		more[f.Target] = 0
 		f.Limits = nil
 		out = append(out, f)
 	}
-	for t, n := range more {
-		out[at[t]].Summary += fmt.Sprintf(" (and %s more)", checks.Count(n, "check"))
-	}
-	return out
+	return out, more
 }
 
 func (d *Perf) load(b *strings.Builder) {

@@ -95,8 +95,9 @@ type HashFinding struct {
 // itself cannot be asked.
 type Store struct {
 	APIServer string           `json:"apiserver"`
-	Size      map[string]int64 `json:"sizeBytes,omitempty"` // by endpoint or cluster
-	P99       *float64         `json:"callP99Seconds"`      // of calls that touch one key, since it started
+	Size      map[string]int64 `json:"sizeBytes,omitempty"`           // by endpoint or cluster
+	P99       *float64         `json:"callP99Seconds"`                // of calls that touch one key, since it started
+	P99Below  float64          `json:"callP99BelowSeconds,omitempty"` // the edge of the lowest bucket, if the p99 lies in it
 	Calls     *float64         `json:"calls"`
 	Failed    *float64         `json:"callsFailed"`
 	Objects   *int64           `json:"objects"`
@@ -342,7 +343,7 @@ func (d *Status) AddStore(s *collectors.Snapshot) {
 		}
 		if l, gap := apiserver.StoreLatency.Of(s, a.Target); gap == nil {
 			if q, ok := l.Point().Lifetime.Quantile(0.99); ok {
-				out.P99 = ptr(q.Value)
+				out.P99, out.P99Below = ptr(q.Value), q.Below
 			}
 		}
 		if c, gap := apiserver.StoreErrors.Of(s, a.Target); gap == nil {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors/metrics"
 )
 
 // unknown stands in a cell for what could not be asked; the reason is below
@@ -208,7 +209,7 @@ func (d *Status) store(b *strings.Builder) {
 			row[2] = fmt.Sprint(*s.Objects)
 		}
 		if s.P99 != nil {
-			row[3] = checks.Seconds(*s.P99)
+			row[3] = checks.Quantile(metrics.Quantile{Value: *s.P99, Below: s.P99Below})
 		}
 		if s.Calls != nil {
 			row[4], row[5] = fmt.Sprintf("%.0f", *s.Calls), fmt.Sprintf("%.0f", *s.Failed)
