@@ -140,6 +140,7 @@ critical, unknown, warning, ok.`,
 	nf.add(cmd.Flags())
 	nf.addSSH(cmd.Flags())
 	out.add(cmd.Flags())
+	out.addFull(cmd.Flags())
 	sel.add(cmd.Flags())
 	many.add(cmd.Flags())
 	cmd.Flags().StringVar(&failOn, "fail-on", "warning", "lowest `status` that gives a non-zero exit code: warning, unknown, critical or never")

@@ -36,7 +36,7 @@ var ofOneCluster = []string{
 }
 
 // ofTheWhole are flags that this process obeys, and not the run of each cluster.
-var ofTheWhole = []string{"contexts", "all-contexts", "parallel", "reports", "summary", "output", "fail-on", "verbose", "advice", "color"}
+var ofTheWhole = []string{"contexts", "all-contexts", "parallel", "reports", "summary", "output", "fail-on", "full", "verbose", "advice", "color"}
 
 // fleet runs ktriage doctor for each context, as if it were asked for that alone:
 // what the configuration says of a context holds, one that does not answer keeps

@@ -3,10 +3,13 @@ package cli
 import (
 	"bytes"
 	"fmt"
+	"io"
+	"os"
 	"slices"
 	"strings"
 
 	"github.com/spf13/pflag"
+	"golang.org/x/term"
 
 	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/report"
@@ -18,6 +21,7 @@ import (
 type outputFlags struct {
 	format  string
 	advice  bool
+	full    bool
 	verbose bool
 	color   string
 }
@@ -26,6 +30,11 @@ func (f *outputFlags) add(fs *pflag.FlagSet) {
 	fs.StringVarP(&f.format, "output", "o", "text", "output `format`: "+strings.Join(render.Formats(), ", "))
 	fs.BoolVar(&f.advice, "advice", false, "show advice too")
 	f.addLook(fs)
+}
+
+// addFull adds the flag of commands that write problems.
+func (f *outputFlags) addFull(fs *pflag.FlagSet) {
+	fs.BoolVar(&f.full, "full", false, "show every problem with its evidence and steps")
 }
 
 // addLook adds what says how much is shown, and how.
@@ -46,7 +55,17 @@ func (f *outputFlags) check() error {
 
 func (f *outputFlags) options(a *app) render.Options {
 	on := f.color == "always" || f.color == "auto" && a.StdoutTTY && a.Getenv("NO_COLOR") == "" && a.Getenv("TERM") != "dumb"
-	return render.Options{Color: on, Advice: f.advice, Verbose: f.verbose}
+	return render.Options{Color: on, Height: screenHeight(a.Stdout), Advice: f.advice, Full: f.full, Verbose: f.verbose}
+}
+
+// screenHeight returns the rows of a terminal that the next prompt leaves free, or 0 if w is no terminal.
+func screenHeight(w io.Writer) int {
+	if file, ok := w.(*os.File); ok {
+		if _, rows, err := term.GetSize(int(file.Fd())); err == nil {
+			return max(0, rows-1)
+		}
+	}
+	return 0
 }
 
 // write renders the whole document before it writes any of it: standard output

@@ -35,5 +35,6 @@ Exit codes: 0, or 64 if FILE is not a report.`,
 		},
 	}
 	out.add(cmd.Flags())
+	out.addFull(cmd.Flags())
 	return cmd
 }

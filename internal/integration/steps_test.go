@@ -46,8 +46,10 @@ func TestStepsOfEveryCapture(t *testing.T) {
 				if repaired := strings.HasSuffix(roles, "repair verify "); p.Confidence == diagnose.Confirmed && repaired == (p.NoRepair != "") {
 					t.Errorf("%s: a confirmed cause has the steps %q and noRepair %q", p.Check, roles, p.NoRepair)
 				}
-				if i := slices.IndexFunc(p.Decisive(), func(e checks.Evidence) bool { return e.Limit != "" && !e.Crossed() }); i >= 0 {
-					t.Errorf("%s shows a threshold that was not crossed: %+v", p.Check, p.Decisive()[i])
+				for _, m := range p.Measurements {
+					if m.Label != "" && m.Limit != checks.NoLimit && !m.Crossed() {
+						t.Errorf("%s shows a threshold that was not crossed: %+v", p.Check, m)
+					}
 				}
 			}
 		})

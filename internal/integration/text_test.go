@@ -1,7 +1,9 @@
 package integration
 
 import (
+	"regexp"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/ktriage/ktriage/checks"
@@ -30,6 +32,7 @@ func TestTextIsWhole(t *testing.T) {
 			var r report.Report
 			judgeRecording(t, recordingsDir+name+".tar.gz", &r)
 			text, verbose := asText(t, &r, render.Options{}), unwrapped(asText(t, &r, render.Options{Verbose: true}))
+			full := unwrapped(asText(t, &r, render.Options{Full: true}))
 			want := func(what, s string) {
 				t.Helper()
 				if !strings.Contains(unwrapped(text), unwrapped(term.Clean(s))) {
@@ -37,15 +40,8 @@ func TestTextIsWhole(t *testing.T) {
 				}
 			}
 			for _, p := range r.Problems {
-				headline := r.Headline(p)
-				want("headline", strings.ToUpper(p.Status.String())+" "+headline)
-				summary := p.Summary
-				if program, rest, ok := strings.Cut(summary, ": "); ok && !strings.Contains(program, " ") {
-					summary = rest // the target may stand for the program
-				}
-				if !strings.HasSuffix(headline, summary) || !balanced(headline) {
-					t.Errorf("the headline %q is unbalanced, or lacks a part of %q", headline, p.Summary)
-				}
+				want("headline", strings.ToUpper(p.Status.String())+" "+p.Headline())
+				want("cause", p.Cause)
 			}
 			for _, c := range r.Components {
 				if c.Status != checks.OK && c.Status != checks.OutOfScope && r.Responding(c) != "" {
@@ -59,12 +55,31 @@ func TestTextIsWhole(t *testing.T) {
 				}
 			}
 			for _, p := range append(r.Problems, r.Ended...) {
-				if !strings.Contains(verbose, unwrapped(term.Clean(p.Summary))) {
-					t.Errorf("-v lacks %q", p.Summary)
+				fields := []string{p.Cause, p.Effect}
+				for _, q := range p.Quotes {
+					fields = append(fields, q.Text)
+				}
+				for _, n := range p.Notes {
+					fields = append(fields, n.Text)
+				}
+				for _, field := range fields {
+					if s := unwrapped(term.Clean(field)); !strings.Contains(verbose, s) || !strings.Contains(full, s) {
+						t.Errorf("-v or --full lacks %q", field)
+					}
 				}
 			}
 			if len(r.Problems) == 0 {
 				return
+			}
+			for _, q := range r.Problems[0].Quotes {
+				if !q.Paraphrased {
+					want("quotation", q.Text)
+				}
+			}
+			for _, n := range r.Problems[0].Notes {
+				if n.Role == checks.NoteReason || n.Role == checks.NoteCaveat {
+					want("note", n.Text)
+				}
 			}
 			for _, s := range r.Problems[0].Steps() {
 				if s.Caution() != "" {
@@ -72,6 +87,65 @@ func TestTextIsWhole(t *testing.T) {
 				}
 				if want("step", s.Title); !strings.Contains(text, s.Command+"\n") {
 					t.Errorf("the command %q is not on one line:\n%s", s.Command, text)
+				}
+			}
+		})
+	}
+}
+
+// emptyField matches what is left where a value is missing from a sentence.
+var emptyField = regexp.MustCompile(`^\s*$|^[:;,]|[:;,] *$|[:;,] [:;,] |\(\)|\S  +\S|%!`)
+
+// TestTextIsWellFormed reads the default report of every capture with a problem, and logs how many fit one screen.
+func TestTextIsWellFormed(t *testing.T) {
+	const columns, screenRows = 80, 24
+	var total, fitting atomic.Int32
+	t.Cleanup(func() {
+		t.Logf("%d of %d reports with a problem fit %dx%d", fitting.Load(), total.Load(), columns, screenRows)
+	})
+	for _, name := range namesBelow(t, recordingsDir, ".tar.gz") {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			var r report.Report
+			if judgeRecording(t, recordingsDir+name+".tar.gz", &r); len(r.Problems) == 0 {
+				return
+			}
+			height := 0
+			for line := range strings.Lines(asText(t, &r, render.Options{})) {
+				height += 1 + max(0, term.Columns(strings.TrimSuffix(line, "\n"))-1)/columns
+			}
+			if total.Add(1); height <= screenRows {
+				fitting.Add(1)
+			}
+			for _, row := range r.BriefRows(r.Problems[0]) {
+				if !row.Quoted && emptyField.MatchString(row.Text) {
+					t.Errorf("a field is empty in the %s row %q", row.Label, row.Text)
+				}
+			}
+			var quotes []checks.Quote
+			for _, p := range r.Problems {
+				if p.Cause == "" || emptyField.MatchString(p.Headline()) {
+					t.Errorf("a field is empty in the headline %q", p.Headline())
+				}
+				quotes = append(quotes, p.Quotes...)
+				for _, s := range p.Symptoms {
+					quotes = append(quotes, s.Quotes...)
+				}
+			}
+			seen := map[string]bool{}
+			for line := range strings.Lines(asText(t, &r, render.Options{Width: 1 << 20, Height: 1 << 20})) { // every field, unwrapped
+				if line = strings.TrimSpace(line); line == "" || strings.Contains(line, "$ ") {
+					continue
+				}
+				if seen[line] {
+					t.Errorf("the row %q is repeated", line)
+				}
+				seen[line] = true
+				for _, q := range quotes {
+					line = strings.Replace(line, term.Clean(q.Text), "", 1)
+				}
+				if !balanced(line) {
+					t.Errorf("the row %q is unbalanced outside its quotations", line)
 				}
 			}
 		})

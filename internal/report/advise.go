@@ -165,10 +165,10 @@ func (p *Problem) saw(x situation.Situation, s advice.Step) bool {
 			return n.Gap == nil && slices.Equal(s.Place.Nodes, []string{n.Value.Name})
 		})
 	case slices.ContainsFunc(s.Line.Calls, func(c command.Call) bool { return c.Is("certs") }):
-		return p.Component == collectors.Certificates && Quote(p.Evidence) == ""
+		return p.Component == collectors.Certificates && !slices.ContainsFunc(p.Evidence, IsLogLine)
 	}
-	// The summary quotes the line that names the cause.
-	return p.Confidence == diagnose.Confirmed && s.Line.Log != "" && strings.Contains(p.Summary, `: "`)
+	// The report quotes the line that names the cause.
+	return p.Confidence == diagnose.Confirmed && s.Line.Log != "" && p.QuotesCause()
 }
 
 func checksNode(s advice.Step) bool {

@@ -96,7 +96,7 @@ func New(r Run) *Report {
 		subject := p.Root
 		if p.Root.Observation.Ended() { // only its effects are left to repair
 			all := p.Findings()
-			subject, problem.Summary = all[slices.IndexFunc(all, func(f checks.Finding) bool { return f.Status.Bad() })], pastSummary(p.Root)
+			subject = all[slices.IndexFunc(all, func(f checks.Finding) bool { return f.Status.Bad() })]
 		}
 		problem.setRecurrence(p, r.Activities)
 		problem.Impact, problem.Affected = p.Impact.Level, rep.withKnown(p.Impact.Affected)
@@ -115,8 +115,8 @@ func New(r Run) *Report {
 		}
 		rep.Findings = append(rep.Findings, Finding{
 			Check: f.Check, Component: component(byID[f.Check], f), Target: f.Target, Status: f.Status, Summary: f.Summary, Gap: f.Gap, Evidence: f.Evidence,
-			Explained:  explained[string(f.Check)+" "+f.Target.String()] && f.Status != checks.OK && f.Status != checks.Suppressed,
-			Suppressed: by[i], Periods: periods(f), Viewpoint: f.Viewpoint,
+			Explained:   explained[string(f.Check)+" "+f.Target.String()] && f.Status != checks.OK && f.Status != checks.Suppressed,
+			Description: describe(f), Suppressed: by[i], Periods: periods(f), Viewpoint: f.Viewpoint,
 			Origins: r.Origins[diagnose.Hop{Check: f.Check, Target: f.Target}],
 		})
 		instances.attribute(&rep.Findings[len(rep.Findings)-1], f)
@@ -173,9 +173,9 @@ func (t *Totals) add(s checks.Status) {
 }
 
 func newProblem(p diagnose.Problem, c *checks.Check) Problem {
-	f := p.Root
+	f := withoutEnding(p.Root)
 	out := Problem{
-		Check: f.Check, Component: component(c, f), Target: f.Target, Status: p.Status(), Summary: f.Summary,
+		Check: f.Check, Component: component(c, f), Target: f.Target, Status: p.Status(), Summary: f.Summary, Description: describe(f),
 		Evidence: append([]checks.Evidence{}, f.Evidence...), Symptoms: []Symptom{}, AlsoPossible: []Also{}, Remedies: []Remedy{},
 		Doc: "ktriage explain " + string(f.Check), Periods: periods(append([]checks.Finding{f}, p.Siblings...)...),
 	}
@@ -183,7 +183,7 @@ func newProblem(p diagnose.Problem, c *checks.Check) Problem {
 		out.Also = append(out.Also, also(s))
 	}
 	for i, s := range p.Symptoms {
-		out.Symptoms = append(out.Symptoms, Symptom{s.Check, s.Target, s.Status, s.Summary, s.Because, s.Of, p.Chain(i), periods(s.Finding)})
+		out.Symptoms = append(out.Symptoms, Symptom{s.Check, s.Target, s.Status, s.Summary, describe(s.Finding), s.Because, s.Of, p.Chain(i), periods(s.Finding)})
 	}
 	for _, a := range p.AlsoPossible {
 		out.AlsoPossible = append(out.AlsoPossible, also(a))
@@ -192,7 +192,7 @@ func newProblem(p diagnose.Problem, c *checks.Check) Problem {
 }
 
 func also(f checks.Finding) Also {
-	return Also{f.Check, f.Target, f.Status, f.Summary, f.Has(impact.Witness)}
+	return Also{f.Check, f.Target, f.Status, f.Summary, describe(f), f.Has(impact.Witness)}
 }
 
 func newCluster(r Run, instances roster) Cluster {

@@ -1,6 +1,8 @@
 package report
 
 import (
+	"cmp"
+	"slices"
 	"strings"
 	"time"
 
@@ -25,27 +27,36 @@ func (p *Problem) assess(d diagnose.Problem) {
 		p.Because += " yet"
 	}
 	if clients := d.RejectedClients(); len(clients) > 0 {
-		p.Summary += "; rejected with 401: " + checks.List(clients, 3)
+		p.note(checks.NoteReason, "rejected with 401: "+checks.List(clients, 3))
 	}
 	if x := d.Shared; x.What != "" {
-		p.Summary += "; several failures began together at " + x.Since.UTC().Format(time.TimeOnly) + " UTC and share " + x.What
+		p.note(checks.NoteReason, "several failures began together at "+x.Since.UTC().Format(time.TimeOnly)+" UTC and share "+x.What)
 	}
 	if d.Confidence == diagnose.Confirmed {
 		return
 	}
 	if d.Recurring != nil {
-		p.Summary += "; " + recurringLabel + d.Recurring.Summary
+		p.noteRecurring(*d.Recurring)
 	}
 	var descriptions []string
 	for _, x := range d.Candidates {
 		p.Candidates = append(p.Candidates, Candidate{x.Kind, x.Description, x.Entity.Program, x.Entity.Node})
 		p.Unseen = append(p.Unseen, Hidden{x.Description, x.Unobserved})
-		descriptions = append(descriptions, x.Description)
+		if !mentions(p.Cause, x.Description) { // the headline blames it already
+			descriptions = append(descriptions, x.Description)
+		}
 	}
 	if len(descriptions) > 0 {
 		p.Because += "; not ruled out: " + strings.Join(descriptions, ", ")
 	}
 }
 
-// recurringLabel introduces the log message that says more about a problem than its own finding.
-const recurringLabel = "recurring in the log: "
+// noteRecurring adds the log message that says more about a problem than its own finding.
+func (p *Problem) noteRecurring(f checks.Finding) {
+	d := describe(f)
+	quotes := slices.Clone(d.Quotes)
+	for i, q := range quotes {
+		quotes[i].Writer = cmp.Or(q.Writer, string(d.Subject.Program), f.Target.String())
+	}
+	p.note(checks.NoteReason, "recurring in the log: "+d.Cause, quotes...)
+}

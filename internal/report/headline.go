@@ -2,85 +2,134 @@ package report
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/collectors/cluster"
-	"github.com/ktriage/ktriage/internal/model/entity"
-	"github.com/ktriage/ktriage/internal/parse/interpret"
-	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
+	"github.com/ktriage/ktriage/internal/model/entity/subject"
 )
 
-// domain matches a host name of at least four labels, and captures the first.
-var domain = lazyregexp.New(`^([a-z][a-z0-9-]*)(?:\.[a-z][a-z0-9-]*){3,}$`)
+// AtTheTime introduces a cause that is over. Causes are always worded in the present tense.
+const AtTheTime = "at the time: "
 
-// Headline returns a problem's target and its whole summary. It leaves out only a name that both of them have.
-func (r *Report) Headline(p Problem) string {
-	subject, instance, node := r.subjects(p)
-	text := withoutWriter(instance, p.Summary)
-	startsWithObject := strings.HasPrefix(p.Summary, p.Target.Name+": ") && entity.Of(p.Target).Scope != ""
-	repeatsSetting := instance.Component == collectors.Topology && namesTarget(text, instance, node)
-	switch first, _, _ := strings.Cut(text, " "); {
-	case startsWithObject, repeatsSetting, subject == "", first == subject:
-		return text
-	case first == "is", first == "was":
-		return subject + " " + text
+// Headline names the problem's subject and cause, and says if the cause is not simply present.
+func (p Problem) Headline() string {
+	s := p.Root().Headline()
+	switch {
+	case p.State == condition.PhaseEnded:
+		return AtTheTime + s
+	case p.CauseEnded:
+		return "effects of an ended fault: " + s
+	case p.State == condition.PhaseRecurring:
+		return "recurring: " + s
 	}
-	return subject + ": " + text
+	return s
 }
 
-// withoutWriter removes the program that introduces a message, if the target names it too.
-func withoutWriter(t collectors.Target, summary string) string {
-	if writer, rest, ok := strings.Cut(summary, ": "); ok && t.Component != "" && cluster.Role(writer).Component() == t.Component {
-		return rest
-	}
-	return summary
+// Headline names the finding's subject and cause.
+func (f Finding) Headline() string { return headline(f.Target, f.Description, f.Summary) }
+
+// Headline names the symptom's subject and cause.
+func (s Symptom) Headline() string { return headline(s.Target, s.Description, s.Summary) }
+
+// Headline names the finding's subject and cause.
+func (a Also) Headline() string { return headline(a.Target, a.Description, a.Summary) }
+
+// Statement is the headline with the quotations, effect and notes, for formats that have one line.
+func (p Problem) Statement() string { return statement(p.Headline(), p.Description) }
+
+// Statement is the headline with the quotations, effect and notes.
+func (f Finding) Statement() string { return statement(f.Headline(), f.Description) }
+
+// Statement is the headline with the quotations, effect and notes.
+func (s Symptom) Statement() string { return statement(s.Headline(), s.Description) }
+
+// Statement is the headline with the quotations, effect and notes.
+func (a Also) Statement() string { return statement(a.Headline(), a.Description) }
+
+func statement(headline string, d checks.Description) string {
+	d.Cause, d.Predicate = headline, false
+	return d.Sentence()
 }
 
-// subjects returns a problem's target, with the node if nothing else names it, and a shorter name for the same.
-func (r *Report) subjects(p Problem) (long string, short collectors.Target, node string) {
-	var f Finding
-	if i := slices.IndexFunc(r.Findings, func(f Finding) bool { return f.Check == p.Check && f.Target.Is(p.Target) }); i >= 0 {
-		f = r.Findings[i]
+// headline joins subject and cause. It never edits the cause: what that names already is left out of the subject.
+// The summary stands for the cause of a finding without a description.
+func headline(t collectors.Target, d checks.Description, summary string) string {
+	cause := cmp.Or(d.Cause, summary)
+	var s string
+	if d.Predicate {
+		s = refName(d.Subject) + " " + cause
+	} else {
+		s = joinNonEmpty(": ", subjectBefore(cause, t, d.Subject), cause)
 	}
-	t := p.Target
-	for _, c := range r.Components {
-		for _, x := range c.Instances {
-			if x.Target.Is(f.Instance) {
-				node = x.Node
-			}
-		}
+	if instance := instanceName(t); d.Subject.Node == "" && !strings.Contains(s, instance) {
+		s += " (seen by " + t.String() + ")"
 	}
-	if t.Component == collectors.Host {
-		node = cmp.Or(f.Viewpoint, node)
-	}
-	if s := t.String(); !strings.Contains(s, "@") && !strings.Contains(s+" "+p.Summary, node) {
-		t.Of = node
-	}
-	if long = t.String(); t.Of == "" && t.Component != "" && cluster.Process(cluster.Role(t.Name), t.Name, "").Is(t) && interpret.Emitter(t.Name).Daemon() {
-		long = t.Name // the instance is known only by its program
-	}
-	if t.Component == collectors.Pods && f.Instance.Name != "" { // a static pod
-		t = f.Instance
-	}
-	return long, t, node
+	return s
 }
 
-// ShortName returns a target without the domain of the host that it is named after.
-func ShortName(t collectors.Target) string {
-	t.Name = domain().ReplaceAllString(t.Name, "$1")
-	return t.String()
+// subjectBefore returns the part of a subject's name that the cause lacks.
+func subjectBefore(cause string, t collectors.Target, ref condition.Ref) string {
+	if saysLess(ref, t) {
+		return t.String()
+	}
+	anywhere := ref
+	anywhere.Node = ""
+	name := anywhere.String()
+	hasOwnName := ref.Name != "" && ref.Kind != condition.RefProcess
+	// Within a cause, a program's name may stand for another instance.
+	isNamed := strings.HasPrefix(cause, name+" ") || strings.HasPrefix(cause, name+": ") || (hasOwnName && mentions(cause, name))
+	switch {
+	case !isNamed:
+		return refName(ref)
+	case mentions(cause, ref.Node):
+		return ""
+	}
+	return ref.Node
 }
 
-// namesTarget reports whether a text has the last part of a target's name, and its node.
-func namesTarget(text string, t collectors.Target, node string) bool {
-	words := strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(` /,;:()"=`, r) })
-	said := func(name string) bool {
-		return slices.ContainsFunc(words, func(w string) bool { return strings.TrimLeft(w, "-") == name })
+// subjectName names a finding's subject in full.
+func subjectName(t collectors.Target, ref condition.Ref) string {
+	if saysLess(ref, t) {
+		return t.String()
 	}
-	name, at := entity.CutViewpoint(t)
-	node = cmp.Or(t.Of, at, node)
-	segments := strings.Split(name, "/")
-	return said(segments[len(segments)-1]) && (node == "" || said(node))
+	return refName(ref)
+}
+
+// saysLess reports whether a subject is unknown, or is only a kind while the target has a name.
+func saysLess(ref condition.Ref, t collectors.Target) bool {
+	return ref.String() == "" || (ref == condition.Ref{Kind: ref.Kind} && t.Name != "")
+}
+
+// refName adds the node to the name of a pod.
+func refName(ref condition.Ref) string {
+	if ref.Kind == condition.RefPod && ref.Name != "" && !strings.HasSuffix(ref.Name, ref.Node) {
+		return ref.String() + " on " + ref.Node
+	}
+	return ref.String()
+}
+
+// instanceName returns the name of a target that is one instance of a program, or "".
+func instanceName(t collectors.Target) string {
+	program, hasInstances := subject.Programs[t.Component]
+	if !hasInstances || t.Name == string(program) || strings.Contains(t.Name, "/") {
+		return ""
+	}
+	return t.Name
+}
+
+// mentions reports whether a text has a phrase as whole words. It serves only to avoid printing something twice.
+func mentions(text, phrase string) bool {
+	words := func(s string) string {
+		return " " + strings.Join(strings.FieldsFunc(s, func(r rune) bool { return strings.ContainsRune(` ,;:()"`, r) }), " ") + " "
+	}
+	return strings.Contains(words(text), words(phrase))
+}
+
+func joinNonEmpty(separator, a, b string) string {
+	if a == "" || b == "" {
+		return a + b
+	}
+	return a + separator + b
 }

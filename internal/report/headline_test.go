@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/model/impact"
 	"github.com/ktriage/ktriage/internal/report"
@@ -11,21 +12,34 @@ import (
 )
 
 func TestHeadline(t *testing.T) {
-	r := &report.Report{Findings: []report.Finding{{Target: reporttest.Target("host/disk"), Viewpoint: "cp-2"}}}
-	const taint = "1 pod unschedulable for up to 9m: insufficient memory on 4 of 7 nodes, untolerated taint {pools.platform.example.com/reserved-for: batch} on 3"
-	const message = `exits: "mkdir /var/lib/etcd/member/wal: no space left on device; giving up" (2 lines); twice`
-	for _, tt := range []struct{ name, target, summary, want string }{
-		{"punctuation in data divides nothing", "pods", taint, "pods: " + taint},
-		{"a quotation and its path stay", "etcd/a", message, "etcd/a: " + message},
-		{"the node is added", "host/disk", "is full", "host/disk@cp-2 is full"},
-		{"the target is said once", "apiserver/apiservice/v1.a", "apiservice/v1.a: is down", "apiservice/v1.a: is down"},
-		{"a setting is said once", "topology/etcd/data-dir", "etcd has --data-dir=/mnt", "etcd has --data-dir=/mnt"},
-		{"the program is said once", "scheduler/kube-scheduler", "kube-scheduler exits: bad flag", "kube-scheduler exits: bad flag"},
-		{"the writer is said once", "scheduler/a", "kube-scheduler: cannot list nodes", "scheduler/a: cannot list nodes"},
+	type ref = condition.Ref
+	etcd := ref{Kind: condition.RefProcess, Program: condition.Etcd, Node: "a"}
+	hook := ref{Kind: condition.RefWebhook, Name: "guard"}
+	const taint = "1 pod unschedulable: untolerated taint {pools.example.com/reserved-for: batch} on 3; 4 are full"
+	for _, tt := range []struct {
+		name, target string
+		subject      ref
+		cause, want  string
+	}{
+		{"punctuation in data divides nothing", "pods", ref{}, taint, "pods: " + taint},
+		{"the subject stands for the target", "host/disk", etcd, "slow disk", "etcd on a: slow disk"},
+		{"a bare kind says less than the target", "host/disk", ref{Kind: condition.RefHost}, "no space", "host/disk: no space"},
+		{"the program is said once", "etcd/a", etcd, "etcd rejects writes", "a: etcd rejects writes"},
+		{"the node is said once", "etcd/a", etcd, "etcd on a rejects writes", "etcd on a rejects writes"},
+		{"a longer word is another name", "etcd/a", etcd, "etcdctl hangs", "etcd on a: etcdctl hangs"},
+		{"a peer is not the subject", "etcd/a", etcd, "no route to etcd on b", "etcd on a: no route to etcd on b"},
+		{"an object is said once", "webhooks/guard", hook, "admission webhook guard hangs", "admission webhook guard hangs"},
+		{"the observer stays", "apiserver/cp-2", hook, "calls fail", "webhook guard: calls fail (seen by apiserver/cp-2)"},
+		{"a pod keeps its node", "pods/x/web", ref{Kind: condition.RefPod, Namespace: "x", Name: "web", Node: "n1"}, "OOM-killed", "Pod x/web on n1: OOM-killed"},
 	} {
-		if got := r.Headline(report.Problem{Target: reporttest.Target(tt.target), Summary: tt.summary}); got != tt.want {
+		p := report.Problem{Target: reporttest.Target(tt.target), Summary: "unused", Description: checks.Description{Subject: tt.subject, Cause: tt.cause}}
+		if got := p.Headline(); got != tt.want {
 			t.Errorf("%s: got %q, want %q", tt.name, got, tt.want)
 		}
+	}
+	ended := report.Problem{State: condition.PhaseEnded, Description: checks.Description{Subject: etcd, Cause: "is down", Predicate: true}}
+	if got, want := ended.Headline(), "at the time: etcd on a is down"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

@@ -74,6 +74,7 @@ func (r *Report) mend() error {
 			f.Suppressed = &SuppressedBy{Status: checks.Unknown, Reason: "the report does not say why"}
 		}
 	}
+	r.addDescriptions()
 	r.addSteps()
 	if r.Components == nil {
 		r.addComponents()

@@ -1,8 +1,7 @@
 package report
 
 import (
-	"strings"
-
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/activity"
@@ -12,9 +11,6 @@ import (
 // A Lead is an activity that coincides with a problem's episodes.
 type Lead = activity.Lead
 
-// LeadLabel stands before a lead's summary.
-const LeadLabel = "lead, not proof: "
-
 // WantsLeads reports whether the cause of a problem came and went at known times.
 func WantsLeads(p diagnose.Problem) bool {
 	x, n := p.Root.Observation.Course, len(p.Root.Episodes)
@@ -22,7 +18,7 @@ func WantsLeads(p diagnose.Problem) bool {
 	return dated && (n >= timeline.Recurrent || x.Phase == condition.PhaseEnded)
 }
 
-// setRecurrence puts the pattern of the cause's episodes into the headline, and finds what coincides with them.
+// setRecurrence notes the pattern of the cause's episodes, and finds what coincides with them.
 func (p *Problem) setRecurrence(d diagnose.Problem, all []activity.Activity) {
 	var episodes []timeline.Episode
 	for _, e := range d.Root.Episodes {
@@ -30,17 +26,9 @@ func (p *Problem) setRecurrence(d diagnose.Problem, all []activity.Activity) {
 	}
 	pattern := timeline.PatternOf(episodes, max(0, d.Root.Observation.Course.Episodes-len(episodes)))
 	if len(episodes) >= timeline.Recurrent {
-		p.Summary += "; " + pattern.String()
+		p.note(checks.NoteTime, pattern.String())
 	}
 	if WantsLeads(d) {
 		p.Leads = activity.Leads(d.Root.Episodes, pattern.Period, d.Root.Target.Node, all)
 	}
-}
-
-// reason is StateReason without the pattern, if the headline has that.
-func (p Problem) reason() string {
-	if pattern, rest, ok := strings.Cut(p.StateReason, "; "); ok && strings.Contains(p.Summary, pattern) {
-		return rest
-	}
-	return p.StateReason
 }

@@ -126,7 +126,8 @@ type Problem struct {
 	Target    collectors.Target    `json:"target"`
 	Status    checks.Status        `json:"status"`
 	Summary   string               `json:"summary"`
-	Evidence  []checks.Evidence    `json:"evidence"`
+	checks.Description
+	Evidence []checks.Evidence `json:"evidence"`
 	// State is "ongoing", "recurring", "undated" or "ended". Older reports have none.
 	State       condition.Phase `json:"state,omitempty"`
 	StateReason string          `json:"stateReason,omitempty"`
@@ -178,6 +179,7 @@ type Also struct {
 	Target  collectors.Target `json:"target"`
 	Status  checks.Status     `json:"status"`
 	Summary string            `json:"summary"`
+	checks.Description
 	// Witness is set if the target only reports the trouble of a peer.
 	Witness bool `json:"witness,omitempty"`
 }
@@ -196,7 +198,8 @@ type Symptom struct {
 	Target  collectors.Target `json:"target"`
 	Status  checks.Status     `json:"status"`
 	Summary string            `json:"summary"`
-	Because string            `json:"because"`
+	checks.Description
+	Because string `json:"because"`
 	// Of is its direct cause: 0 is the problem itself, n is symptoms[n-1].
 	Of int `json:"of"`
 	// Chain is the path from the problem to this symptom, both included.
@@ -213,14 +216,16 @@ type Hidden struct {
 }
 
 // A Finding is the result of one check on one target, with any status.
+// One that is ok, unknown or out of scope has only the summary of its description.
 type Finding struct {
 	Check     checks.ID            `json:"check"`
 	Component collectors.Component `json:"component"`
 	Target    collectors.Target    `json:"target"`
 	Status    checks.Status        `json:"status"`
 	Summary   string               `json:"summary"`
-	Gap       *collectors.Gap      `json:"gap,omitempty"`
-	Evidence  []checks.Evidence    `json:"evidence,omitempty"`
+	checks.Description
+	Gap      *collectors.Gap   `json:"gap,omitempty"`
+	Evidence []checks.Evidence `json:"evidence,omitempty"`
 	// Instance is the control-plane process that the finding is about, whichever source observed it.
 	Instance collectors.Target `json:"instance,omitzero"`
 	// Affects lists the control-plane components, other than its own, whose status the finding counts for.

@@ -14,6 +14,7 @@ import (
 	"github.com/invopop/jsonschema"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/healthy"
@@ -57,6 +58,9 @@ func schema(t *testing.T, closed bool) []byte {
 			}
 			if of == reflect.TypeFor[healthy.Change]() {
 				return "SettingChange" // Change is that of a finding
+			}
+			if of == reflect.TypeFor[condition.Change]() {
+				return "SettingDifference"
 			}
 			return ""
 		},

@@ -4,12 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 // A Period is one episode of a problem or a symptom.
@@ -53,20 +51,15 @@ func (p *Problem) setState(x condition.Course, r Run) {
 	p.FirstSeen, p.LastSeen = x.First.UTC().Truncate(time.Second), x.Last.UTC().Truncate(time.Second)
 }
 
-// pastSummary is the summary of a finding that has ended, without the reason why.
-func pastSummary(f checks.Finding) string {
-	return inPast(strings.TrimSuffix(f.Summary, timeline.EndedSuffix+f.Observation.Course.Reason))
-}
-
-// ended lists the problems that are over, in the past tense and the latest first.
+// ended lists the problems that are over, the latest first.
 func ended(r Run, byID map[checks.ID]*checks.Check) (out []Problem) {
 	for _, d := range r.Diagnosis.Ended {
 		p := newProblem(d, byID[d.Root.Check])
 		p.setState(d.Course(), r)
 		for i, f := range d.Siblings {
-			p.Also[i].Summary = pastSummary(f)
+			p.Also[i] = also(withoutEnding(f))
 		}
-		p.Condition, p.Summary = d.Condition, pastSummary(d.Root)
+		p.Condition = d.Condition
 		p.setRecurrence(d, r.Activities)
 		out = append(out, p)
 	}
@@ -101,16 +94,16 @@ func (p Problem) When() string {
 	case p.State == "":
 		return ""
 	case p.LastSeen.IsZero():
-		return fmt.Sprintf("%s: %s", p.State, p.reason())
+		return fmt.Sprintf("%s: %s", p.State, p.StateReason)
 	case p.FirstSeen.IsZero(): // its source only counts the earlier episodes
-		return fmt.Sprintf("%s, last seen %s UTC: %s", p.State, last, p.reason())
+		return fmt.Sprintf("%s, last seen %s UTC: %s", p.State, last, p.StateReason)
 	case first == last:
-		return fmt.Sprintf("%s, %s UTC: %s", p.State, last, p.reason())
+		return fmt.Sprintf("%s, %s UTC: %s", p.State, last, p.StateReason)
 	case p.FirstSeen.Format(time.DateOnly) == p.LastSeen.Format(time.DateOnly):
 		last = p.LastSeen.Format(clock)
 	}
 	if len(p.Periods) == 1 && p.Periods[0].Approximate && p.State == condition.PhaseEnded {
-		return fmt.Sprintf("%s, at some time between %s and %s UTC: %s", p.State, first, last, p.reason())
+		return fmt.Sprintf("%s, at some time between %s and %s UTC: %s", p.State, first, last, p.StateReason)
 	}
-	return fmt.Sprintf("%s, %s to %s UTC: %s", p.State, first, last, p.reason())
+	return fmt.Sprintf("%s, %s to %s UTC: %s", p.State, first, last, p.StateReason)
 }

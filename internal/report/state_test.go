@@ -2,6 +2,7 @@ package report_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -33,7 +34,7 @@ func TestAnEndedCauseOffersTheRemediesOfWhatRemains(t *testing.T) {
 	for _, x := range p.Remedies {
 		titles = append(titles, x.Title)
 	}
-	if p.Summary != "the disk was slow" || p.State != condition.PhaseOngoing || !slices.Equal(titles, []string{"check the members"}) {
+	if p.Summary != "the disk is slow" || !strings.HasPrefix(p.Headline(), "effects of an ended fault: ") || p.State != condition.PhaseOngoing || !slices.Equal(titles, []string{"check the members"}) {
 		t.Errorf("got %q, %s, with %q", p.Summary, p.State, titles)
 	}
 }

@@ -121,7 +121,8 @@ func obstacle(diagnosis *Report, r Run, x *upgrade.Item) Problem {
 	steps, _ := r.situation(x.Finding, r.Findings).Steps(x.Remedies)
 	p := Problem{
 		Check: x.Check, Component: x.Target.Component, Target: x.Target, Status: x.Status, Summary: x.Summary, Doc: "ktriage explain " + string(x.Check),
-		Evidence: []checks.Evidence{}, Symptoms: []Symptom{}, AlsoPossible: []Also{}, Remedies: newRemedies(steps), Chosen: newRemedies(steps),
+		Description: x.Described(),
+		Evidence:    []checks.Evidence{}, Symptoms: []Symptom{}, AlsoPossible: []Also{}, Remedies: newRemedies(steps), Chosen: newRemedies(steps),
 	}
 	for _, d := range diagnosis.Problems {
 		if d.Check == x.Problem.Check && d.Target.Is(x.Problem.Target) {

@@ -2,7 +2,6 @@ package run
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
@@ -136,5 +135,5 @@ func (d DoctorOptions) obstacle(rep *report.Report) string {
 	if i < 0 {
 		return checks.Count(rep.Totals.Unknown, "finding") + " unknown"
 	}
-	return fmt.Sprintf("%s: %s", rep.Problems[i].Target, term.Clean(rep.Problems[i].Summary))
+	return term.Clean(rep.Problems[i].Headline())
 }

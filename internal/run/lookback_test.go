@@ -17,7 +17,6 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/lookback"
-	"github.com/ktriage/ktriage/internal/model/timeline"
 	"github.com/ktriage/ktriage/internal/report"
 )
 
@@ -80,7 +79,7 @@ func (a afterwards) spec() Spec {
 // past lists the problems of a run, and what it could not date.
 func past(r Result) (out []string) {
 	for _, p := range append(r.Diagnosis.Problems, r.Diagnosis.Ended...) {
-		summary, _, _ := strings.Cut(p.Root.Summary, timeline.EndedSuffix)
+		summary, _, _ := strings.Cut(p.Root.Summary, "; ended: ")
 		x, last := p.Course(), p.Root.Observation.During
 		ago := func(t time.Time) time.Duration { return r.Snapshot.At.Sub(t).Round(5 * time.Second) }
 		out = append(out, fmt.Sprintf("%s %s x%d, last from %s ago: %s: %s", p.Status(), x.Phase, x.Episodes, ago(last.From), p.Root.Target, summary))

@@ -164,9 +164,6 @@ func Since(v *checks.Verdict, start time.Time) *checks.Verdict {
 	return v.During(start, time.Time{})
 }
 
-// EndedSuffix stands in a summary before the reason why the finding has ended.
-const EndedSuffix = "; ended: "
-
 // SetCourse records the course of a finding. One that has ended becomes advice, and a dormant one a warning.
 func SetCourse(f *checks.Finding, x c.Course) {
 	switch f.Observation.Course = x; {

@@ -39,6 +39,7 @@ type brief struct {
 	Check      checks.ID           `json:"check"`
 	Target     collectors.Target   `json:"target"`
 	Status     checks.Status       `json:"status"`
+	Headline   string              `json:"headline"`
 	Summary    string              `json:"summary"`
 	State      condition.Phase     `json:"state,omitempty"`
 	LastSeen   time.Time           `json:"lastSeen,omitzero"`
@@ -75,7 +76,7 @@ func Problems(w io.Writer, r *report.Report) error {
 func briefs(ps []report.Problem, most int) []brief {
 	out := []brief{}
 	for _, p := range ps[:min(most, len(ps))] {
-		out = append(out, brief{p.Check, p.Target, p.Status, p.Summary, p.State, p.LastSeen, p.Impact, p.Confidence, p.Steps(), p.NoRepair})
+		out = append(out, brief{p.Check, p.Target, p.Status, p.Headline(), p.Summary, p.State, p.LastSeen, p.Impact, p.Confidence, p.Steps(), p.NoRepair})
 	}
 	return out
 }

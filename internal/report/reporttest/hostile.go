@@ -26,6 +26,10 @@ func Poisoned(s string) *report.Report {
 	r.SchemaVersion = report.SchemaVersion
 	for i, p := range Sample().Problems {
 		r.Problems[i].Impact = p.Impact // it is never printed, and decides the layout
+		r.Problems[i].Effect = p.Effect // an empty field has no row
+	}
+	for i, p := range Sample().Ended {
+		r.Ended[i].Effect, r.Ended[i].Because = p.Effect, p.Because
 	}
 	return r
 }

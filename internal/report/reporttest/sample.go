@@ -78,6 +78,10 @@ func Sample() *report.Report {
 			{Check: "etcd-db-quota-usage", Target: Target("etcd/cp-1"), Status: checks.OK, Summary: "database fills 2.4% of its 2.0 GiB quota"},
 			{Check: "etcd-db-quota-usage", Target: Target("etcd/cp-2"), Status: checks.Info, Summary: "database fills 66% of its 2.0 GiB quota"},
 			{Check: "etcd-wal-fsync-slow", Target: Target("etcd/cp-1"), Status: checks.Critical, Summary: "log syncs: p99 2 s, 14 of 14 above 1 s; it is the leader", Marks: []string{"leader", "write-path"},
+				Description: checks.Description{
+					Quotes:       []checks.Quote{{Text: "slow fdatasync", File: "etcd.log", Line: 12}},
+					Measurements: []checks.Measurement{{Field: "p99", Label: "WAL fsync p99", Value: checks.SecondsOf(2).As("2 s"), Limit: checks.SecondsOf(1).As("1 s")}},
+				},
 				Evidence: []checks.Evidence{{Fact: "etcd.wal-fsync", Target: Target("etcd/cp-1"), Field: "p99", Value: "2 s", Limit: "1 s", Source: "etcd-mixin"}, {Fact: "etcd.wal-fsync", Field: "observations", Value: "14"}}},
 			{Check: "etcd-wal-fsync-slow", Target: Target("etcd/cp-2"), Status: checks.Warning, Summary: "log syncs: p99 800 ms, 13 of 13 above 512 ms", Marks: []string{"write-path"}},
 			{Check: "scheduler-unschedulable-pods", Target: Target("pods"), Status: checks.Warning, Summary: "900 pods cannot be placed: 900 Insufficient cpu, for example shop/web-\x1b[31m1"},

@@ -39,7 +39,7 @@ func (d *Fleet) table() string {
 		case len(m.Report.Problems) > 0:
 			p := m.Report.Problems[0]
 			row[2] = m.problems()
-			row[3] = p.Target.String() + ": " + p.Summary
+			row[3] = p.Headline()
 		case m.Report.Cluster.Mode == "nothing":
 			row[3] = "nothing answers" + m.why()
 		case m.Report.Status == checks.Unknown:

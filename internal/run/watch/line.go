@@ -10,7 +10,6 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/model/timeline"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/ui/term"
 )
@@ -32,16 +31,17 @@ type line struct {
 	Usage       []string       `json:"usage,omitempty"` // who used the node's disk and CPU
 	Capture     string         `json:"capture,omitempty"`
 
-	initial bool // it may have begun before From
+	statement string // the summary with its subject
+	initial   bool   // it may have begun before From
 }
 
 func newLine(e event, now time.Time) line {
 	second := func(t time.Time) time.Time { return t.UTC().Truncate(time.Second) }
 	p := e.best
-	p.Summary, _, _ = strings.Cut(p.Summary, timeline.EndedSuffix)
 	l := line{
 		Time: second(now), Event: e.kind, Check: p.Check, Target: p.Target.String(), Condition: p.Condition,
 		Status: p.Status, Summary: p.Summary, From: second(e.span.From), Approximate: e.span.Approximate, initial: e.initial,
+		statement: p.Root().Statement(),
 	}
 	if !l.Status.Bad() { // it was over when it was diagnosed
 		l.Status = checks.Warning
@@ -61,7 +61,7 @@ func newLine(e event, now time.Time) line {
 		l.Time = l.From
 	case ended:
 		l.Time, l.To = second(e.span.To), second(e.span.To)
-		l.Summary = p.PastSummary()
+		l.statement = report.AtTheTime + l.statement
 	}
 	if e.kind == ended || e.kind == stillOpen {
 		l.Seconds = l.Time.Sub(l.From).Seconds()
@@ -84,7 +84,7 @@ func (l line) json() string {
 }
 
 func (l line) text() string {
-	s := fmt.Sprintf("%s %-7s %-8s %s: %s", l.Time.Format(time.RFC3339), l.Event, l.Status, l.Target, l.Summary)
+	s := fmt.Sprintf("%s %-7s %-8s %s", l.Time.Format(time.RFC3339), l.Event, l.Status, l.statement)
 	if len(l.Also) > 0 {
 		s += "; also " + checks.List(l.Also, 4)
 	}

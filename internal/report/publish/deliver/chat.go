@@ -33,7 +33,7 @@ func chat(r, before *report.Report, news []News, episodes []diff.Episode, gone, 
 	}
 	open := slices.Clone(r.Problems)
 	tell := func(label string, p report.Problem, when string) {
-		item := label + ": " + quote(p.Target.String()+": "+p.Summary)
+		item := label + ": " + quote(p.Statement())
 		if when != "" {
 			item += "\nWhen: " + when
 		}
@@ -56,13 +56,13 @@ func chat(r, before *report.Report, news []News, episodes []diff.Episode, gone, 
 		tell(label, e.Problem, during(e.New))
 	}
 	for _, p := range gone {
-		items = append(items, "ENDED (was "+p.Status.String()+"): "+quote(p.Target.String()+": "+p.Summary))
+		items = append(items, "ENDED (was "+p.Status.String()+"): "+quote(p.Headline))
 	}
 	for _, p := range unseen {
-		items = append(items, "UNKNOWN (was "+p.Status.String()+", and may still be): "+quote(p.Target.String()+": "+p.Summary))
+		items = append(items, "UNKNOWN (was "+p.Status.String()+", and may still be): "+quote(p.Headline))
 	}
 	for _, p := range open {
-		items = append(items, "STILL OPEN ("+p.Status.String()+"): "+quote(p.Target.String()+": "+p.Summary))
+		items = append(items, "STILL OPEN ("+p.Status.String()+"): "+quote(p.Headline()))
 	}
 	count(len(news), "new problem", "")
 	if len(episodes) > 0 {

@@ -66,7 +66,7 @@ func TestEvents(t *testing.T) {
 	for range 30 {
 		r.Problems = append(r.Problems, r.Problems[0])
 	}
-	r.Problems[0].Summary = strings.Repeat("日本", 2000)
+	r.Problems[0].Cause = strings.Repeat("日本", 2000)
 	es := Events(Of(r, nil), Episodes(r, nil), now)
 	if len(es) != MaxEvents || !strings.Contains(es[MaxEvents-1].Message, "that are new have no Event") {
 		t.Fatalf("%d events, the last says %s", len(es), es[len(es)-1].Message)
@@ -204,7 +204,7 @@ func TestALargeReportIsBounded(t *testing.T) {
 	r := reporttest.Sample()
 	for range 5000 {
 		f := r.Findings[4]
-		f.Summary = strings.Repeat("x", 2000)
+		f.Summary, f.Cause = strings.Repeat("x", 2000), ""
 		r.Findings = append(r.Findings, f)
 	}
 	b, err := json.Marshal(ForReports(ReportAPIs[1], r))

@@ -113,16 +113,16 @@ func TestText(t *testing.T) {
 	recurring := rt.Stall(rt.Period("1m", "2m"), rt.Period("4m", "5m"), rt.Period("7m", "8m"))
 	recurring.Leads = []report.Lead{{Summary: "CronJob ops/backup ran at 3 of 3 episodes"}}
 	rejected := rt.Stall(rt.Sometime("10s", "15m"))
-	rejected.Check, rejected.Target, rejected.Summary = "apf-requests-rejected", rt.Target("apiserver/cp-1"), "rejected 40 requests"
+	rejected.Check, rejected.Target, rejected.Description = "apf-requests-rejected", rt.Target("apiserver/cp-1"), checks.Description{Cause: "rejected 40 requests"}
 	got := ForWebhook(rt.RunAt("15m", quota, recurring, rejected), rt.RunAt("0s", quota, fixed)).Text
 	want := strings.ReplaceAll(`ktriage on "prod": 1 new problem, 1 episode between runs, 1 problem ended. Status now: warning.
 
-NEW (warning): "etcd/cp-2: slow disk: WAL fsync took over 1s"
+NEW (warning): "recurring: etcd/cp-2: slow disk: WAL fsync took over 1s"
 Coincides with (a lead, not proof): "CronJob ops/backup ran at 3 of 3 episodes"
 Next: "see what writes to the disk"
 "iostat -x 1 5"
 
-BEGAN AND ENDED: "apiserver/cp-1: rejected 40 requests"
+BEGAN AND ENDED: "at the time: apiserver/cp-1: rejected 40 requests"
 When: between Jan 02 12:00:10 and 12:15:00 (UTC)
 Next: "ktriage explain apf-requests-rejected"
 
@@ -137,7 +137,7 @@ STILL OPEN (warning): "etcd/cp-1: database fills 90% of its quota"`, `"`, "`")
 func TestClusterTextStaysInItsCodeSpan(t *testing.T) {
 	const attack = "` <!channel> @all >@here <https://x.example|y> &lt; *b* [l](https://x.example)\n```"
 	p := ongoing(rt.Period("0s", "10s"))
-	p.Summary, p.Target.Name, p.Leads = attack, attack, []report.Lead{{Summary: attack}}
+	p.Cause, p.Subject.Name, p.Target.Name, p.Leads = attack, attack, attack, []report.Lead{{Summary: attack}}
 	p.Remedies = []report.Remedy{{Command: "kubectl get pod '" + attack + "'", Risk: checks.ReadOnly}}
 	r := rt.RunAt("0s", slices.Repeat([]report.Problem{p}, 200)...)
 	r.Cluster.Name = attack

@@ -52,7 +52,7 @@ func Events(news []News, episodes []diff.Episode, now time.Time) []*corev1.Event
 	}
 	var out []*corev1.Event
 	for _, n := range items[:min(len(items), MaxEvents)] {
-		message, tail := fmt.Sprintf("%s: %s: %s", n.state, n.Target, n.Summary), ""
+		message, tail := fmt.Sprintf("%s: %s", n.state, n.Statement()), ""
 		if k := len(n.Symptoms); k > 0 {
 			tail += fmt.Sprintf(" (explains %s)", checks.Count(k, "other finding"))
 		}

@@ -98,7 +98,7 @@ func ForReports(api ReportAPI, r *report.Report) PolicyReport {
 			continue
 		}
 		x := policyResult{
-			Source: manager, Policy: term.Clean(string(f.Check)), Rule: term.Clean(string(f.Check)), Category: term.Clean(string(f.Component)), Message: cut(term.Clean(f.Target.String()+": "+f.Summary), maxResult),
+			Source: manager, Policy: term.Clean(string(f.Check)), Rule: term.Clean(string(f.Check)), Category: term.Clean(string(f.Component)), Message: cut(term.Clean(f.Statement()), maxResult),
 			Result: k.result, Severity: k.severity, Scored: true, Timestamp: policyTime{Seconds: r.StartedAt.Unix()},
 			Properties: map[string]string{"target": cut(term.Clean(f.Target.String()), maxResult), "status": f.Status.String()},
 		}

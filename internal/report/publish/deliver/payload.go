@@ -43,10 +43,11 @@ type Payload struct {
 
 // A PayloadProblem is a problem as a webhook gets it.
 type PayloadProblem struct {
-	Check   checks.ID         `json:"check"`
-	Target  collectors.Target `json:"target"`
-	Status  checks.Status     `json:"status"`
-	Summary string            `json:"summary"`
+	Check    checks.ID         `json:"check"`
+	Target   collectors.Target `json:"target"`
+	Status   checks.Status     `json:"status"`
+	Headline string            `json:"headline"`
+	Summary  string            `json:"summary"`
 	// New is "new" or "worse" of what the run before did not tell, or told as less
 	// bad, else empty.
 	New      report.ChangeKind `json:"new,omitempty"`
@@ -92,7 +93,7 @@ func ForWebhook(r, before *report.Report) Payload {
 }
 
 func listed(x report.Problem) PayloadProblem {
-	return PayloadProblem{Check: x.Check, Target: x.Target, Status: x.Status, Summary: x.Summary, Symptoms: len(x.Symptoms)}
+	return PayloadProblem{Check: x.Check, Target: x.Target, Status: x.Status, Headline: x.Headline(), Summary: x.Summary, Symptoms: len(x.Symptoms)}
 }
 
 // addPast adds the problems of the run before that are gone or unknown now.

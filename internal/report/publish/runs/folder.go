@@ -371,7 +371,7 @@ func (f *Folder) stand(names []string) error {
 func troubles(r *report.Report, before []html.Run) []html.Trouble {
 	var out []html.Trouble
 	for _, p := range r.Problems {
-		t := html.Trouble{Also: report.Also{Check: p.Check, Target: p.Target, Status: p.Status, Summary: p.Summary}, Since: r.StartedAt, Runs: 1}
+		t := html.Trouble{Also: p.Root(), Since: r.StartedAt, Runs: 1}
 		for _, run := range slices.Backward(before) {
 			if run.Lost != "" {
 				continue

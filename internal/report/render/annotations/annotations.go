@@ -22,7 +22,7 @@ func Write(w io.Writer, r *report.Report) error {
 		if p.Status == checks.Critical {
 			level = "error"
 		}
-		lines := []string{fmt.Sprintf("%s: %s", p.Target, p.Summary)}
+		lines := []string{p.Statement()}
 		for _, o := range p.Origins {
 			lines = append(lines, o.String())
 		}

@@ -18,7 +18,7 @@ func causeTree(p report.Problem, status checks.Status) markup {
 	if status == checks.OutOfScope { // the report has no findings
 		status = p.Status
 	}
-	return el("ul", class("tree"), branch(report.Symptom{Target: p.Target, Status: status, Summary: p.Summary}, len(p.Also), below))
+	return el("ul", class("tree"), branch(report.Symptom{Target: p.Target, Status: status, Summary: p.Summary, Description: p.Description}, len(p.Also), below))
 }
 
 // branches lists the symptoms of the causes, which are numbered as Symptom.Of.
@@ -49,5 +49,5 @@ func branches(symptoms []report.Symptom, causes []int) markup {
 
 func branch(s report.Symptom, others int, below markup) markup {
 	more := when(others > 0, func() markup { return el("small", fmt.Sprintf(" (and %d more)", others)) })
-	return el("li", badge(s.Status), " ", target(s.Target), " ", s.Summary, more, below) + nl
+	return el("li", badge(s.Status), " ", s.Headline(), more, below) + nl
 }

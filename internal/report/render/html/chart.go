@@ -5,13 +5,11 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/model/chrono"
-	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 // The chart's horizontal positions are percentages, so it fits any width while its
@@ -141,7 +139,7 @@ func (l lane) caption() string {
 			first = m
 		}
 	}
-	s, _, _ := strings.Cut(first.summary, timeline.EndedSuffix)
+	s := first.summary
 	if first.lane.Component == changesLane {
 		return checks.Count(len(others), "change") + "; the last: " + s
 	}

@@ -45,15 +45,15 @@ func Marks(r *report.Report) (out []Mark) {
 				out = append(out, m)
 			}
 		}
-		for i, a := range append([]report.Also{{Check: p.Check, Target: p.Target, Status: p.Status, Summary: p.Summary}}, p.Also...) {
+		for i, a := range append([]report.Also{p.Root()}, p.Also...) {
 			periods := own[string(a.Check)+" "+a.Target.String()]
 			if i == 0 && (len(periods) == 0 || len(p.Also) == 0) || len(p.Times()) == 1 && len(p.Periods) == 0 {
 				periods = p.Times()
 			}
-			add(Mark{where: a.Target, check: a.Check, status: a.Status, summary: a.Summary, cause: true}, periods)
+			add(Mark{where: a.Target, check: a.Check, status: a.Status, summary: clause(a.Description, a.Summary), cause: true}, periods)
 		}
 		for _, s := range p.Symptoms {
-			add(Mark{where: s.Target, check: s.Check, status: s.Status, summary: s.Summary}, s.Periods)
+			add(Mark{where: s.Target, check: s.Check, status: s.Status, summary: clause(s.Description, s.Summary)}, s.Periods)
 		}
 	}
 	diagnosed := len(out)
@@ -104,7 +104,7 @@ func history(r *report.Report) markup {
 		when(past, func() markup { return chart(marks, from, to) }),
 		when(len(r.Ended) > 0, func() markup {
 			return el("h3", "Ended") + nl + el("ul", each(r.Ended, func(p report.Problem) markup {
-				return el("li", target(p.Target), " ", p.Summary, el("br"), el("small", p.When(), " · ", rule(p.Check)), leads(p)) + nl
+				return el("li", p.Headline(), " ", el("small", rule(p.Check)), fields(p)) + nl
 			}))
 		}),
 		when(r.PastFlags() != "", func() markup {
@@ -112,6 +112,7 @@ func history(r *report.Report) markup {
 		})))
 }
 
-func leads(p report.Problem) markup {
-	return each(p.Leads, func(l report.Lead) markup { return el("p", "Coincides with (a lead, not proof): ", l.Summary) })
+// clause returns a cause for a lane of the chart, which names the target.
+func clause(d checks.Description, summary string) string {
+	return checks.Description{Subject: d.Subject, Predicate: d.Predicate, Cause: cmp.Or(d.Cause, summary)}.Sentence()
 }

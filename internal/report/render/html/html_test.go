@@ -110,7 +110,7 @@ func TestWhatToDoComesFirst(t *testing.T) {
 		}
 	}
 	at := 0
-	for _, want := range []string{`<nav`, `id="problem-1"`, "Impact: ", "What to do next", "Cause and effects", "one by one", `id="problem-2"`, "Pending pods", "Vitals"} {
+	for _, want := range []string{`<nav`, `id="problem-1"`, "<dt>Impact</dt>", "What to do next", "Cause and effects", "one by one", `id="problem-2"`, "Pending pods", "Vitals"} {
 		i := strings.Index(page[at:], want)
 		if i < 0 {
 			t.Fatalf("%q is not there, or too early", want)

@@ -96,7 +96,7 @@ func troubles(ts []Trouble) markup {
 		if t.Runs != 1 {
 			told = "in " + checks.Count(t.Runs, "run") + " since " + at(t.Since)
 		}
-		return el("li", badge(t.Status), " ", target(t.Target), " ", t.Summary, el("br"), el("small", t.Check, ", ", told)) + nl
+		return el("li", badge(t.Status), " ", t.Headline(), el("br"), el("small", t.Check, ", ", told)) + nl
 	})))
 }
 
@@ -128,7 +128,7 @@ func item(n news) markup {
 		when(len(n.Episodes) > 0, func() markup {
 			return nl + el("ul", each(n.Episodes, func(e diff.Episode) markup {
 				times := each(e.New[max(0, len(e.New)-3):], func(p report.Period) markup { return text("; " + p.When()) })
-				return el("li", el("b", class("kind", "episode"), "episode"), " ", target(e.Target), " ", e.Summary, " ", el("small", e.Check, times))
+				return el("li", el("b", class("kind", "episode"), "episode"), " ", e.Headline(), " ", el("small", e.Check, times))
 			}))
 		}),
 		when(n.Unseen > 0, func() markup { return text(" " + checks.Count(n.Unseen, "finding") + " now unknown") })) + nl

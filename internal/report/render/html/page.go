@@ -8,7 +8,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/model/origin"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/ui/term"
 )
@@ -171,7 +170,7 @@ func overview(ps []report.Problem) markup {
 	n := 0
 	return el("nav", attr{"aria-label", "problems"}, nl, el("ol", class("overview"), nl, each(ps, func(p report.Problem) markup {
 		n++
-		return el("li", badge(p.Status), " ", el("a", href(fmt.Sprintf("#problem-%d", n)), target(p.Target), " ", p.Summary)) + nl
+		return el("li", badge(p.Status), " ", el("a", href(fmt.Sprintf("#problem-%d", n)), p.Headline())) + nl
 	})))
 }
 
@@ -182,18 +181,14 @@ func problems(r *report.Report) markup {
 		n++
 		whole := problem(n, r, p)
 		if n > len(major) {
-			whole = el("details", class("minor"), el("summary", badge(p.Status), " ", target(p.Target), " ", p.Summary), nl, whole)
+			whole = el("details", class("minor"), el("summary", badge(p.Status), " ", p.Headline()), nl, whole)
 		}
 		return whole + nl
 	})
 }
 
-const (
-	// mostAlso is how many more targets of the same trouble stand in sight.
-	mostAlso = 4
-	// mostEvidence is how many numbers do. Checks put first what decides.
-	mostEvidence = 3
-)
+// mostAlso is how many more targets of the same trouble stand in sight.
+const mostAlso = 4
 
 // problem tells what is wrong, by what that is told, what to do, and then all else:
 // in the order in which somebody reads who was just woken.
@@ -202,25 +197,19 @@ func problem(n int, r *report.Report, p report.Problem) markup {
 		return el("tr", el("td", e.Field), el("td", el("b", e.Value)), el("td", e.Limit, when(e.Source != "", func() markup { return " " + el("small", e.Source) }))) + nl
 	})
 	symptoms := each(seen(p), func(s report.Symptom) markup {
-		return el("li", badge(s.Status), " ", target(s.Target), " ", s.Summary, el("br"), el("small", "because ", s.Because)) + nl
+		return el("li", badge(s.Status), " ", s.Statement(), el("br"), el("small", "because ", s.Because)) + nl
 	})
-	also := func(a report.Also) markup { return el("li", target(a.Target), " ", a.Summary) + nl }
+	also := func(a report.Also) markup { return el("li", a.Statement()) + nl }
 	drawn := causeTree(p, r.StatusOf(p.Check, p.Target))
 	return el("section", class("problem", p.Status.String()), attr{"id", fmt.Sprintf("problem-%d", n)}, nl, lines(
-		el("h2", badge(p.Status), " ", target(p.Target), " ", p.Summary),
-		when(p.Suffering() != "", func() markup { return el("p", "Impact: ", p.Suffering()) }),
-		when(r.Course(p) != "", func() markup { return el("p", "State: ", r.Course(p)) }),
-		when(report.Quote(p.Evidence) != "", func() markup { return el("pre", report.Quote(p.Evidence)) }),
-		decisive(p.Evidence),
-		leads(p),
-		each(p.Origins, func(o origin.Origin) markup { return el("p", o.String()) }),
+		el("h2", badge(p.Status), " ", p.Headline()),
+		fields(p),
 		when(len(p.Also) > 0, func() markup {
 			return el("p", "Also reported by:") + nl + el("ul", class("also"), nl, each(p.Also[:min(mostAlso, len(p.Also))], also))
 		}),
 		when(len(p.Also) > mostAlso, func() markup {
 			return el("details", el("summary", fmt.Sprintf("and by %d more", len(p.Also)-mostAlso)), el("ul", class("also"), nl, each(p.Also[mostAlso:], also)))
 		}),
-		when(p.Because != "", func() markup { return el("p", sentence(p.Because)) }),
 		when(len(p.Steps()) > 0, func() markup {
 			return el("h3", "What to do next") + nl + el("ol", class("next"), nl, each(p.Steps(), remedy))
 		}),
@@ -246,18 +235,15 @@ func problem(n int, r *report.Report, p report.Problem) markup {
 		el("p", class("rule"), "Check: ", rule(p.Check))))
 }
 
-// decisive are the numbers that a limit was held against, and who used the node.
-func decisive(es []checks.Evidence) markup {
-	var out, users []string
-	for _, e := range es {
-		if report.IsUsage(e) {
-			users = append(users, string(el("p", e.Field+" "+e.Value)))
-		} else if e.Crossed() && len(out) < mostEvidence {
-			out = append(out, string(span(text(e.Field)+" ", el("b", e.Value), report.Bound(e))))
+// fields lists the labelled rows below a problem's headline.
+func fields(p report.Problem) markup {
+	return el("dl", class("fields"), nl, each(p.Rows(), func(row report.Row) markup {
+		value := text(row.Text)
+		if row.Quoted {
+			value = el("code", row.Text)
 		}
-	}
-	return when(len(out) > 0, func() markup { return el("p", class("numbers"), markup(strings.Join(out, " "))) }) +
-		markup(strings.Join(users, ""))
+		return el("dt", row.Title()) + el("dd", value) + nl
+	}))
 }
 
 // sentence begins with a capital and ends with a full stop.

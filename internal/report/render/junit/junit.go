@@ -130,7 +130,7 @@ func (s *suite) add(f report.Finding) {
 	switch f.Status {
 	case checks.Critical, checks.Warning:
 		s.Failures++
-		t.Failure = &outcome{clean(f.Summary), f.Status.String(), body(f)}
+		t.Failure = &outcome{clean(f.Headline()), f.Status.String(), body(f)}
 	case checks.Unknown:
 		s.Errors++
 		t.Error = &outcome{clean(f.Summary), f.Status.String(), body(f)}

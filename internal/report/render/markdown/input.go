@@ -12,14 +12,14 @@ func ended(b *bufio.Writer, r *report.Report) {
 		b.WriteString("\n## Ended\n\n")
 	}
 	for _, p := range r.Ended {
-		fmt.Fprintf(b, "- %s: %s (%s)\n", paragraph(p.Target.String()), escape(p.Summary), escape(p.When()))
-		leads(b, p, "  ")
+		fmt.Fprintf(b, "- %s\n", paragraph(p.Headline()))
+		rows(b, p, "  ")
 	}
 }
 
-func leads(b *bufio.Writer, p report.Problem, indent string) {
-	for _, l := range p.Leads {
-		fmt.Fprintf(b, "%s- %s%s\n", indent, report.LeadLabel, escape(l.Summary))
+func rows(b *bufio.Writer, p report.Problem, indent string) {
+	for _, row := range p.Rows() {
+		fmt.Fprintf(b, "%s- %s: %s\n", indent, row.Title(), escape(row.Text))
 	}
 }
 

@@ -46,7 +46,7 @@ func Write(w io.Writer, r *report.Report) error {
 	if len(minor) > 0 {
 		fmt.Fprintf(b, "\n## %s\n\n", checks.Count(len(minor), "smaller problem"))
 		for _, p := range minor {
-			fmt.Fprintf(b, "- %s %s: %s\n", mark(p.Status), escape(p.Target.String()), escape(p.Summary))
+			fmt.Fprintf(b, "- %s %s\n", mark(p.Status), escape(p.Headline()))
 		}
 		b.WriteString("\n<details><summary>Details</summary>\n")
 		for _, p := range minor {
@@ -110,29 +110,20 @@ func about(r *report.Report) []string {
 }
 
 func problem(b *bufio.Writer, p report.Problem) {
-	fmt.Fprintf(b, "\n## %s %s: %s\n\n", mark(p.Status), escape(p.Target.String()), escape(p.Summary))
-	if s := p.Suffering(); s != "" {
-		fmt.Fprintf(b, "- Impact: %s\n", escape(s))
-	}
-	if s := p.When(); s != "" {
-		fmt.Fprintf(b, "- State: %s\n", escape(s))
-	}
-	leads(b, p, "")
-	for _, o := range p.Origins {
-		fmt.Fprintf(b, "- %s\n", escape(o.String()))
-	}
-	for _, e := range p.Evidence {
+	fmt.Fprintf(b, "\n## %s %s\n\n", mark(p.Status), escape(p.Headline()))
+	rows(b, p, "")
+	for _, e := range p.OtherEvidence() {
 		line := paragraph(e.Field) + " " + strong(e.Value)
-		if e.Crossed() {
+		if p.Crosses(e) {
 			line += escape(report.Bound(e))
 		}
-		if e.Source != "" && e.Crossed() {
+		if e.Source != "" && p.Crosses(e) {
 			line += " (" + escape(e.Source) + ")"
 		}
 		fmt.Fprintf(b, "- %s\n", line)
 	}
 	for _, a := range p.Also {
-		fmt.Fprintf(b, "- %s %s: %s\n", a.Label(), escape(a.Target.String()), escape(a.Summary))
+		fmt.Fprintf(b, "- %s %s\n", a.Label(), escape(a.Statement()))
 	}
 	if hops := p.Chain(); len(hops) > 0 {
 		var ids []string
@@ -148,9 +139,6 @@ func problem(b *bufio.Writer, p report.Problem) {
 			names = append(names, code(string(a.Check))+" on "+escape(a.Target.String()))
 		}
 		fmt.Fprintf(b, "\nSome of this could also be caused by %s.\n", checks.List(names, 3))
-	}
-	if p.Because != "" {
-		fmt.Fprintf(b, "\n%s\n", paragraph(p.Because+"."))
 	}
 	for i, r := range p.Steps() {
 		title := paragraph(r.Title)
@@ -176,7 +164,7 @@ func symptoms(b *bufio.Writer, ss []report.Symptom) {
 	if len(bad) > 0 {
 		fmt.Fprintf(b, "\n<details><summary>Explains %s</summary>\n\n", checks.Count(len(bad), "symptom"))
 		for _, s := range bad {
-			fmt.Fprintf(b, "- %s %s: %s, because %s\n", s.Status, escape(s.Target.String()), escape(s.Summary), escape(s.Because))
+			fmt.Fprintf(b, "- %s %s, because %s\n", s.Status, escape(s.Statement()), escape(s.Because))
 		}
 		b.WriteString("\n</details>\n")
 	}

@@ -166,7 +166,7 @@ func resultOf(f report.Finding, rule int) result {
 		k = kinds[f.Suppressed.Status]
 	}
 	target := term.Clean(f.Target.String())
-	text := target + ": " + term.Clean(f.Summary)
+	text := term.Clean(f.Statement())
 	for _, o := range f.Origins {
 		text += "\n" + term.Clean(o.String())
 	}

@@ -6,8 +6,6 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/model/timeline"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/ui/term"
 )
@@ -17,32 +15,23 @@ import (
 func (t *text) symptoms(p report.Problem) {
 	var hops []string
 	for _, h := range p.Chain() {
-		hops = append(hops, term.Clean(string(h.Check)))
+		hops = append(hops, string(h.Check))
 	}
-	if len(listed(p)) > 0 {
+	if len(p.ListedSymptoms()) > 0 {
 		if len(hops) > 0 {
-			t.wrapped(indent+"chain: ", indent+"       ", strings.Join(hops, " → "))
+			t.rows([]report.Row{{Label: "chain", Text: strings.Join(hops, " → ")}})
 		}
-		t.line(indent + "explains:")
+		t.line(margin + "explains:")
 		t.tree(p, []int{0}, indent)
 	}
 	t.gaps(p.Symptoms)
 }
 
-func listed(p report.Problem) []report.Symptom {
-	return slices.DeleteFunc(slices.Clone(p.Symptoms), func(s report.Symptom) bool { return !shown(p, s) })
-}
-
-// shown reports whether a symptom is listed. Those that have ended are, if their problem is not happening either.
-func shown(p report.Problem, s report.Symptom) bool {
-	return s.Status.Bad() || s.Status == checks.Info && (p.Dormant || p.State == condition.PhaseEnded)
-}
-
 func describe(s report.Symptom) string {
-	if summary, _, ended := strings.Cut(s.Summary, timeline.EndedSuffix); ended {
-		return fmt.Sprintf("ended %s: %s", s.Target, summary)
+	if s.HasEnded() {
+		return report.AtTheTime + s.Statement()
 	}
-	return fmt.Sprintf("%s %s: %s", s.Status, s.Target, s.Summary)
+	return s.Status.String() + " " + s.Statement()
 }
 
 // tree writes the symptoms whose direct cause is one of those, each with its own
@@ -55,7 +44,7 @@ func (t *text) tree(p report.Problem, of []int, prefix string) {
 	}
 	var groups []*group
 	for i, s := range p.Symptoms {
-		if !shown(p, s) || !slices.Contains(of, s.Of) {
+		if !p.Lists(s) || !slices.Contains(of, s.Of) {
 			continue
 		}
 		at := slices.IndexFunc(groups, func(g *group) bool { return g.first.Check == s.Check && g.first.Because == s.Because })
@@ -100,7 +89,7 @@ func (t *text) gaps(ss []report.Symptom) {
 		return
 	}
 	slices.SortStableFunc(whys, func(a, b string) int { return len(by[b]) - len(by[a]) })
-	t.line(indent + fmt.Sprintf("unknown because of it: %s", checks.Count(total, "finding")))
+	t.line(margin + fmt.Sprintf("unknown because of it: %s", checks.Count(total, "finding")))
 	for _, why := range whys {
 		on := slices.Compact(slices.Sorted(slices.Values(by[why])))
 		t.wrapped(indent+"- ", indent+"  ", fmt.Sprintf("%d on %s: %s", len(by[why]), checks.List(on, 3), term.Clean(why)))

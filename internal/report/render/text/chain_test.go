@@ -36,7 +36,7 @@ func TestTheChainIsOneLineAndGapsAreGrouped(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, want := range []string{
-		"chain: etcd-quorum-lost → etcd-no-leader → apiserver-etcd-errors",
+		"chain   etcd-quorum-lost → etcd-no-leader → apiserver-etcd-errors",
 		"unknown because of it: 40 findings",
 		"- 40 on etcd/cp-2, etcd/cp-3: the process is not responding",
 		"is down (and 1 more)",
@@ -65,7 +65,7 @@ func TestManySymptomsAreCutShort(t *testing.T) {
 	if err := Write(&b, r, Options{}); err != nil {
 		t.Fatal(err)
 	}
-	if !strings.Contains(b.String(), "1 problem, 180 symptoms") || strings.Count(b.String(), "leases/") != 1 {
+	if !strings.Contains(b.String(), "1 problem, 180 symptoms") || strings.Count(b.String(), "Lease kube-system/") != 1 {
 		t.Errorf("180 symptoms of 6 checks are told as:\n%s", b.String())
 	}
 	b.Reset()

@@ -68,12 +68,15 @@ func (t *text) skipped(r *report.Report) {
 
 // coverage writes what the files left unchecked, and the commands that would collect more.
 func (t *text) coverage(r *report.Report) {
-	line := r.Coverage()
-	if len(r.Input.Collect) > 0 {
+	line, commands := r.Coverage(), r.Input.Collect
+	if t.omitsCollect {
+		commands = nil
+	}
+	if len(commands) > 0 {
 		line += "; these would add most:"
 	}
 	t.wrapped(label("coverage", 0), indent, line)
-	for _, command := range r.Input.Collect {
+	for _, command := range commands {
 		t.command(command)
 	}
 }
@@ -96,11 +99,11 @@ func (t *text) harmless(r *report.Report) {
 	shown := 0
 	for _, f := range r.Findings {
 		quotes := f.Check == interpret.UnclassifiedCheck || !r.HasPast() && len(r.Ended) == 0
-		if f.Status == checks.Info && quotes && report.Quote(f.Evidence) != "" && shown < maxUnclassified {
+		if f.Status == checks.Info && quotes && slices.ContainsFunc(f.Evidence, report.IsLogLine) && shown < maxUnclassified {
 			if shown++; shown == 1 {
 				t.line("")
 			}
-			t.wrapped(t.status(f.Status, 10), indent, term.Clean(f.Target.String()+": "+f.Summary))
+			t.entry(t.status(f.Status, 10), f.Headline(), f.Rows())
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/fatih/color"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/ui/term"
 )
@@ -18,24 +19,35 @@ const (
 )
 
 // overview writes the default report of a run with problems: what works, the first problem with its steps, the headlines
-// of the others, what was not seen, and counts of the rest. A field is written whole or left to -v, and never cut.
+// of the others, what was not seen, and counts of the rest. A field is written whole or left to --full, and never cut.
 func (t *text) overview(r *report.Report) {
+	first := r.Problems[0]
+	rows := append(r.BriefRows(first), referenceRows(first)...)
+	if first.Confidence == diagnose.Confirmed && !t.o.Full { // what is known matters more than how to collect more
+		essential := slices.DeleteFunc(slices.Clone(rows), func(row report.Row) bool { return row.Priority > report.Supporting })
+		t.omitsCollect = t.height(func(t *text) { t.screen(r, essential) }) > t.o.screenHeight()
+	}
+	used := t.height(func(t *text) { t.screen(r, nil) })
+	t.screen(r, t.fit(rows, used))
+}
+
+// screen writes the overview with those rows of the first problem.
+func (t *text) screen(r *report.Report, rows []report.Row) {
 	if t.title(r); !r.FromFiles() {
 		t.kind(r.Cluster)
 	}
 	t.functions(r.KnownFunctions())
 	t.instances(r)
-	t.line("")
-	t.firstProblem(r)
-	t.gap = true
-	for _, p := range r.Problems[1:] {
-		t.headline(t.status(p.Status, 10), r, p)
+	if t.o.Full {
+		t.problemsInFull(r)
+	} else {
+		t.problemsInBrief(r, rows)
 	}
 	t.unknown(r)
 	t.skipped(r)
 	if r.FromFiles() {
 		t.coverage(r)
-		if r.Input.Assumes != "" && !t.assumed {
+		if r.Input.Assumes != "" && !t.assumed && !t.omitsCollect {
 			t.wrapped(indent, indent, report.Assumption)
 		}
 	}
@@ -67,78 +79,47 @@ func (t *text) instances(r *report.Report) {
 	}
 }
 
-// hanging wraps a headline that follows a label. Its further rows start below the label, to hold more.
-func (t *text) hanging(s string) string {
-	lines := term.Wrap(term.Clean(s), t.width-len(indent))
-	if len(lines) == 1 {
-		return lines[0]
+func (t *text) problemsInBrief(r *report.Report, rows []report.Row) {
+	first := r.Problems[0]
+	t.line("")
+	headline := term.Wrap(term.Clean(first.Headline()), t.width-len(indent))
+	t.line(t.status(first.Status, 10) + t.paint(color.Bold, strings.Join(headline, "\n"+indent)))
+	t.rows(rows)
+	t.steps(margin, first)
+	t.assumption()
+	t.gap = true
+	for _, p := range r.Problems[1:] {
+		t.entry(t.status(p.Status, 10), p.Headline(), p.EntryRows())
 	}
-	return lines[0] + "\n" + term.Hang(margin, strings.Join(lines[1:], " "), t.width)
 }
 
-func (t *text) headline(label string, r *report.Report, p report.Problem) {
-	t.line(label + t.hanging(r.Headline(p)))
+func (t *text) problemsInFull(r *report.Report) {
+	for _, p := range r.Problems {
+		t.line("")
+		t.problem(p)
+	}
+	t.assumption()
+	t.ended(r)
+	t.gap = true
 }
 
-func (t *text) firstProblem(r *report.Report) {
-	p := r.Problems[0]
-	t.line(t.status(p.Status, 10) + t.paint(color.Bold, t.hanging(r.Headline(p))))
-	t.detail("> ", report.Reference(p.Summary, p.Evidence))
-	for _, o := range p.Origins {
-		t.detail("- ", o.String())
-	}
-	for _, e := range p.Decisive() {
-		t.detail("- ", t.evidence(e))
-	}
-	t.otherTargets(p.Also)
-	if all := listed(p); len(all) > 0 {
-		worst := slices.MaxFunc(all, func(a, b report.Symptom) int { return a.Status.Severity() - b.Status.Severity() })
-		t.detail("- ", "symptom: "+report.ShortName(worst.Target)+": "+worst.Summary)
-	}
-	t.state(margin+"- ", r.Course(p), p)
-	assessment := p.Because
-	if impact := p.Suffering(); impact != "" {
-		assessment = strings.TrimPrefix(assessment+"; impact: "+impact, "; ")
-	}
-	t.detail("- ", assessment)
-	t.rivals(margin+"- ", p)
-	t.steps(margin, p)
+func (t *text) assumption() {
 	if t.assumed {
 		t.wrapped(margin, hang, report.Assumption)
 	}
-	t.line(margin + t.paint(color.Faint, "check: "+term.Clean(p.Doc)))
 }
 
-// otherTargets names those that have the problem too, and those that only report it.
-func (t *text) otherTargets(all []report.Also) {
-	var affected, witnesses []string
-	for _, a := range all {
-		if a.Witness {
-			witnesses = append(witnesses, report.ShortName(a.Target))
-		} else {
-			affected = append(affected, report.ShortName(a.Target))
-		}
-	}
-	if len(affected) > 0 {
-		t.detail("- ", "also on "+checks.List(slices.Compact(affected), 3))
-	}
-	if len(witnesses) > 0 {
-		t.detail("- ", "seen by "+checks.List(slices.Compact(witnesses), 3))
-	}
+// entry writes a headline behind its label, and its rows.
+func (t *text) entry(label, headline string, rows []report.Row) {
+	t.wrapped(label, indent, term.Clean(headline))
+	t.rows(rows)
 }
 
-// detail writes a field of the first problem, unless it is empty.
-func (t *text) detail(mark, s string) {
-	if s != "" {
-		t.wrapped(margin+mark, hang, term.Clean(s))
-	}
-}
-
-// counts writes how much there is of what only -v lists.
+// counts writes how much there is of what only --full or -v lists.
 func (t *text) counts(r *report.Report) {
 	var symptoms, waiting, changes, expired int
 	for _, p := range r.Problems {
-		symptoms += len(listed(p))
+		symptoms += len(p.ListedSymptoms())
 	}
 	for _, w := range r.Waiting {
 		waiting += w.Pods
@@ -167,5 +148,9 @@ func (t *text) counts(r *report.Report) {
 	if r.Status == checks.Unknown {
 		s += "; status unknown"
 	}
-	t.wrapped("", margin, s+" (see -v)")
+	more := " (see --full)"
+	if t.o.Full {
+		more = " (see -v)"
+	}
+	t.wrapped("", margin, s+more)
 }

@@ -1,6 +1,7 @@
 package text
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -68,6 +69,33 @@ func TestHeadlinesAreWholeAtEveryWidth(t *testing.T) {
 		got := written(t, &report.Report{Problems: []report.Problem{p, p}}, Options{Width: width})
 		if strings.Count(strings.Join(strings.Fields(got), " "), "CRITICAL pods: "+summary) != 2 {
 			t.Errorf("width %d: want both headlines whole:\n%s", width, got)
+		}
+	}
+}
+
+func TestAShortScreenLeavesOutWholeFields(t *testing.T) {
+	r := &report.Report{Problems: []report.Problem{{Status: checks.Critical, Chosen: []report.Remedy{{Title: "the step"}}, Description: checks.Description{
+		Cause: "the cause", Effect: "the effect", Quotes: []checks.Quote{{Text: "the error"}},
+		Notes: []checks.Note{{Role: checks.NoteDetail, Text: "the detail"}, {Role: checks.NoteReason, Text: "the client"}, {Role: checks.NoteCaveat, Text: "the doubt"}},
+	}}}}
+	whole := strings.Count(written(t, r, Options{}), "\n")
+	for lacking, omitted := range [][]string{nil, {"the detail"}, {"the detail", "the effect"}, {"the detail"}} { // the last cannot fit
+		got := written(t, r, Options{Height: whole - lacking})
+		for _, field := range []string{"the cause", "the error", "the client", "the doubt", "the effect", "the detail", "the step"} {
+			if strings.Contains(got, field) == slices.Contains(omitted, field) {
+				t.Errorf("%d rows short: %q is wrong; want all but %q:\n%s", lacking, field, omitted, got)
+			}
+		}
+	}
+}
+
+func TestFullHasEveryProblemAndNoPassingFinding(t *testing.T) {
+	r := reporttest.Sample()
+	r.Problems[len(r.Problems)-1].Chosen = []report.Remedy{{Title: "the last step"}}
+	for o, want := range map[Options][2]bool{{}: {false, false}, {Full: true}: {true, false}, {Verbose: true}: {true, true}} {
+		out := written(t, r, o)
+		if got := [2]bool{strings.Contains(out, "the last step"), strings.Contains(out, "2.4%")}; got != want {
+			t.Errorf("%+v: has the last step and a passing finding: %v, want %v\n%s", o, got, want, out)
 		}
 	}
 }

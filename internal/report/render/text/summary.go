@@ -83,8 +83,8 @@ func (t *text) lastProblem(r *report.Report) {
 		s += ", but " + checks.Count(n, "finding") + " unknown"
 	}
 	s += andSuppressed(r.Totals) + unproven(r) + "; a problem ended " + r.Ago(p)
-	if t.brief && stale(r, p) {
-		s += ": " + r.Headline(p) + " (-v shows details)"
+	if t.brief && !t.o.Full && stale(r, p) {
+		s += "; " + p.Headline() + " (--full shows details)"
 	}
 	t.wrapped(t.status(r.Status, 10), indent, term.Clean(s))
 }

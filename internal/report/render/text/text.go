@@ -110,10 +110,11 @@ type text struct {
 	width int
 	brief bool // tell the vitals that count most, and not all
 
-	assumed     bool // a command that was printed assumes a distribution
-	statusLines bool // they say what responded, so the header need not
-	isOverview  bool // only the first problem has its details
-	gap         bool // an empty line goes before the next one
+	assumed      bool // a command that was printed assumes a distribution
+	statusLines  bool // they say what responded, so the header need not
+	isOverview   bool // only the first problem has its details
+	omitsCollect bool // there is no room for the commands that would collect more input
+	gap          bool // an empty line goes before the next one
 }
 
 func newText(w io.Writer, o Options) *text {
@@ -201,44 +202,35 @@ const indent = "          "
 // problem writes what is wrong, by what that is told, what to do, and what comes of
 // it, in the order in which somebody reads who was just woken.
 func (t *text) problem(p report.Problem) {
-	t.wrapped(t.status(p.Status, 10), indent, fmt.Sprintf("%s: %s", term.Clean(p.Target.String()), term.Clean(p.Summary)))
-	if s := p.Suffering(); s != "" {
-		t.wrapped(indent+"impact: ", indent+"        ", term.Clean(s))
+	t.entry(t.status(p.Status, 10), p.Headline(), p.Rows())
+	for _, e := range p.OtherEvidence() {
+		t.rows([]report.Row{{Label: "data", Text: t.evidence(e)}})
 	}
-	t.state(indent, p.When(), p)
-	if quote := report.Quote(p.Evidence); quote != "" {
-		t.wrapped(indent+"> ", indent+"  ", term.Clean(quote))
-	}
-	for _, o := range p.Origins {
-		t.wrapped(indent, indent+"  ", term.Clean(o.String()))
-	}
-	for _, e := range slices.DeleteFunc(slices.Clone(p.Evidence), report.IsQuote) {
-		t.wrapped(indent+"- ", indent+"  ", t.evidence(e))
-	}
-	if p.Because != "" {
-		t.wrapped(indent, indent, term.Clean(p.Because))
-	}
-	t.steps(indent, p)
+	t.steps(margin, p)
 	for i, r := range p.OtherRemedies() {
 		if i == 0 {
-			t.line(indent + "other options:")
+			t.line(margin + "other options:")
 		}
-		t.remedy(indent+"-  ", r)
+		t.remedy(margin+"-  ", r)
 	}
 	t.alsoOn(p.Also)
 	t.symptoms(p)
-	t.rivals(indent, p)
-	t.line(indent + t.paint(color.Faint, "check: "+term.Clean(p.Doc)))
+	t.rows(referenceRows(p))
 }
 
-func (t *text) rivals(margin string, p report.Problem) {
+// referenceRows point to the other findings that could explain a problem's symptoms, and to its check's page.
+func referenceRows(p report.Problem) (rows []report.Row) {
 	var names []string
 	for _, a := range p.AlsoPossible {
-		names = append(names, fmt.Sprintf("%s on %s", term.Clean(string(a.Check)), term.Clean(a.Target.String())))
+		names = append(names, fmt.Sprintf("%s on %s", a.Check, a.Target))
 	}
 	if len(names) > 0 {
-		t.wrapped(margin, term.Pad("", len(margin)), "other possible causes: "+checks.List(names, 3))
+		rows = append(rows, report.Row{Label: "note", Text: "other possible causes: " + checks.List(names, 3), Priority: report.Context})
 	}
+	if p.Doc != "" {
+		rows = append(rows, report.Row{Label: "check", Text: p.Doc, Priority: report.Context})
+	}
+	return rows
 }
 
 func (t *text) steps(margin string, p report.Problem) {
@@ -283,17 +275,16 @@ func Problem(p report.Problem, o Options) string {
 }
 
 func (t *text) evidence(e checks.Evidence) string {
-	s := term.Clean(e.Field + ": " + e.Value + report.Bound(e))
+	s := e.Field + ": " + e.Value + report.Bound(e)
 	if e.Limit != "" && e.Source != "" && t.o.Verbose {
-		s += " (" + term.Clean(e.Source) + ")"
+		s += " (" + e.Source + ")"
 	}
 	return s
 }
 
 func (t *text) alsoOn(as []report.Also) {
 	for _, a := range as {
-		head := indent + a.Label() + " "
-		t.wrapped(head, term.Pad("", len(head)), fmt.Sprintf("%s: %s", term.Clean(a.Target.String()), term.Clean(a.Summary)))
+		t.rows([]report.Row{{Label: a.Label(), Text: a.Statement()}})
 	}
 }
 
@@ -301,8 +292,7 @@ func (t *text) advice(r *report.Report) {
 	for _, f := range r.Findings {
 		if f.Status == checks.Info {
 			t.line("")
-			t.wrapped(t.status(f.Status, 10), indent, fmt.Sprintf("%s: %s", term.Clean(f.Target.String()), term.Clean(f.Summary)))
-			t.line(indent + t.paint(color.Faint, "check: ktriage explain "+term.Clean(string(f.Check))))
+			t.entry(t.status(f.Status, 10), f.Headline(), append(f.Rows(), report.Row{Label: "check", Text: "ktriage explain " + string(f.Check)}))
 		}
 	}
 }
@@ -316,12 +306,17 @@ func (t *text) unknown(r *report.Report) {
 	}
 	const mostAbsent = 6 // an old capture may lack dozens of requests
 	absent := 0
+	hinted := map[string]bool{}
 	for _, l := range lacks {
 		if l.Reason == collectors.NotAsked && !t.o.Verbose {
 			if absent++; absent > mostAbsent {
 				continue
 			}
 		}
+		if hinted[l.Remedy] && !t.o.Verbose {
+			l.Remedy = ""
+		}
+		hinted[l.Remedy] = true
 		t.lack(l)
 	}
 	if absent > mostAbsent {

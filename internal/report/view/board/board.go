@@ -202,7 +202,7 @@ func (b *Board) Items(now time.Time) []Item {
 		case since.Equal(b.first):
 			when = ">" + when // it was there when ktriage began to look
 		}
-		out = append(out, Item{Key: keyOf(*p), Status: strings.ToUpper(p.Status.String()), Text: fmt.Sprintf("%s: %s", p.Target, p.Summary), When: when, Problem: p})
+		out = append(out, Item{Key: keyOf(*p), Status: strings.ToUpper(p.Status.String()), Text: p.Headline(), When: when, Problem: p})
 	}
 	for _, l := range b.verdict.Lacks() {
 		out = append(out, Item{Key: "unknown " + string(l.Reason) + l.Detail, Status: "UNKNOWN", Text: fmt.Sprintf("%s: %s: %s", checks.Count(len(l.Findings), "finding"), l.Reason, l.Detail), Lack: &l})
@@ -213,7 +213,7 @@ func (b *Board) Items(now time.Time) []Item {
 		if !e.seen {
 			status = "unseen" // it cannot be judged any more, and may still be there
 		}
-		out = append(out, Item{Key: "ended " + keyOf(e.Problem), Status: status, Text: fmt.Sprintf("%s: %s", e.Target, e.Summary), When: checks.Span(now.Sub(e.at)) + " ago", Problem: &e.Problem})
+		out = append(out, Item{Key: "ended " + keyOf(e.Problem), Status: status, Text: e.Headline(), When: checks.Span(now.Sub(e.at)) + " ago", Problem: &e.Problem})
 	}
 	for i := range out { // one rule can have two problems
 		if n := slices.IndexFunc(out, func(x Item) bool { return x.Key == out[i].Key }); n < i {

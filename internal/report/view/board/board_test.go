@@ -157,11 +157,11 @@ func TestProblemsComeAndGo(t *testing.T) {
 		verdicts []string
 		want     string
 	}{
-		{[]string{"etcd-a etcd/1 warning", "etcd-b etcd/1 critical"}, "CRITICAL etcd/1; WARNING etcd/1"},
-		{[]string{"etcd-a etcd/1 warning", "etcd-b etcd/1 ok"}, "WARNING etcd/1 >10s; gone etcd/1 0s ago"},
-		{[]string{"etcd-a etcd/1 unknown", "etcd-b etcd/1 ok"}, "UNKNOWN 1 finding; unseen etcd/1 0s ago; gone etcd/1 10s ago"},
-		{[]string{"etcd-a etcd/1 ok", "etcd-b etcd/1 critical"}, "CRITICAL etcd/1 new; unseen etcd/1 10s ago"},
-		{[]string{"etcd-a etcd/1 ok", "etcd-b etcd/1 critical"}, "CRITICAL etcd/1 10s; unseen etcd/1 20s ago"},
+		{[]string{"etcd-a etcd/1 warning", "etcd-b etcd/1 critical"}, "CRITICAL etcd on 1; WARNING etcd on 1"},
+		{[]string{"etcd-a etcd/1 warning", "etcd-b etcd/1 ok"}, "WARNING etcd on 1 >10s; gone etcd on 1 0s ago"},
+		{[]string{"etcd-a etcd/1 unknown", "etcd-b etcd/1 ok"}, "UNKNOWN 1 finding; unseen etcd on 1 0s ago; gone etcd on 1 10s ago"},
+		{[]string{"etcd-a etcd/1 ok", "etcd-b etcd/1 critical"}, "CRITICAL etcd on 1 new; unseen etcd on 1 10s ago"},
+		{[]string{"etcd-a etcd/1 ok", "etcd-b etcd/1 critical"}, "CRITICAL etcd on 1 10s; unseen etcd on 1 20s ago"},
 	} {
 		b.Judge(at, reporttest.Made(step.verdicts...))
 		var got []string

@@ -8,7 +8,6 @@ import (
 	"github.com/fatih/color"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/ui/term"
 )
@@ -26,43 +25,28 @@ func stale(r *report.Report, p report.Problem) bool {
 	return !r.FromFiles() && !p.LastSeen.IsZero() && r.StartedAt.Sub(p.LastSeen) > recent
 }
 
-func (t *text) state(margin, when string, p report.Problem) {
-	below := term.Pad("", len(margin))
-	if when != "" {
-		t.wrapped(margin, below, "state: "+term.Clean(when))
-	}
-	if !p.KnownSince.IsZero() {
-		t.wrapped(margin, below, "healthy runs have had it since "+healthy.Stamp(p.KnownSince))
-	}
-	for _, l := range p.Leads {
-		t.wrapped(margin, below+"  ", report.LeadLabel+term.Clean(l.Summary))
-	}
-}
-
-// ended writes the problems that are over. Without -v, those are the headlines of the recent ones, and the times of the last.
+// ended writes the problems that are over. By default, those are the headlines of the recent ones, and the rows of the last.
 func (t *text) ended(r *report.Report) {
 	head := t.paint(color.FgBlue, "ENDED") + "     "
 	for i, p := range r.Ended {
 		switch {
-		case t.o.Verbose:
+		case t.o.Verbose, t.o.Full:
 			t.line("")
-			t.wrapped(head, indent, term.Clean(p.Target.String()+": "+p.Summary))
-			t.state(indent, p.When(), p)
+			t.entry(head, p.Headline(), p.Rows())
 			t.alsoOn(p.Also)
 			if !r.FromFiles() {
 				t.symptoms(p)
 			}
 		case i == maxEnded || stale(r, p):
 			if i > 0 { // the verdict names the last
-				t.line(fmt.Sprintf("%sand %d more (-v lists them)", indent, len(r.Ended)-i))
+				t.line(fmt.Sprintf("%sand %d more (--full lists them)", indent, len(r.Ended)-i))
 			}
 			return
 		case i == 0:
 			t.line("")
-			t.headline(head, r, p)
-			t.state(margin+"- ", p.When(), p)
+			t.entry(head, p.Headline(), slices.DeleteFunc(p.Rows(), func(row report.Row) bool { return row.Priority == report.Detail }))
 		default:
-			t.headline(head, r, p)
+			t.entry(head, p.Headline(), p.EntryRows())
 		}
 	}
 }

@@ -1,0 +1,232 @@
+package report
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/healthy"
+)
+
+// A Row is one labelled field below a headline. It is shown whole or not at all.
+type Row struct {
+	Label    string
+	Text     string
+	Priority Priority
+	Quoted   bool // it holds the cluster's own text
+}
+
+// Title returns the label with a capital.
+func (r Row) Title() string { return strings.ToUpper(r.Label[:1]) + r.Label[1:] }
+
+// A Priority says how soon a row is left out when space is short.
+type Priority int
+
+// The priorities, the highest first.
+const (
+	Required Priority = iota
+	Supporting
+	Context
+	Detail
+)
+
+// Rows returns every field of a problem that goes between its headline and its steps, for formats that list its
+// symptoms and other targets themselves.
+func (p Problem) Rows() []Row {
+	return distinctRows(p.Headline(), p.causeRows(), p.stateRows(p.When()), p.assessmentRows())
+}
+
+// BriefRows is Rows for the default screen, with the other targets and the worst symptom.
+func (r *Report) BriefRows(p Problem) []Row {
+	return distinctRows(p.Headline(), p.causeRows(), p.otherTargetRows(), p.worstSymptomRows(), p.stateRows(r.Course(p)), p.assessmentRows())
+}
+
+// Rows returns the fields that go below the finding's headline.
+func (f Finding) Rows() []Row { return distinctRows(f.Headline(), descriptionRows(f.Description)) }
+
+// EntryRows returns what a list of problems needs beside the headline: the quotation, if the cause names no specific fault.
+func (p Problem) EntryRows() []Row {
+	if diagnose.ConfidenceOf(p.Condition) == diagnose.Confirmed && p.Condition != condition.FatalError {
+		return nil
+	}
+	return distinctRows(p.Headline(), firstQuoteRow(p.Quotes, Required))
+}
+
+// distinctRows joins groups of rows, without those that are empty or that the headline or another row contains.
+// A row gives way only to one that is kept at least as long.
+func distinctRows(headline string, groups ...[]Row) (out []Row) {
+	all := slices.Concat(groups...)
+	for _, row := range all {
+		contains := func(other Row) bool { return other.Priority <= row.Priority && mentions(other.Text, row.Text) }
+		extends := func(other Row) bool { return contains(other) && !mentions(row.Text, other.Text) }
+		isRepeated := slices.ContainsFunc(out, func(other Row) bool { return other.Text == row.Text && contains(other) })
+		isCovered := row.Priority >= Context && slices.ContainsFunc(all, extends)
+		if row.Text != "" && !mentions(headline, row.Text) && !isRepeated && !isCovered {
+			out = append(out, row)
+		}
+	}
+	return out
+}
+
+func descriptionRows(d checks.Description) (rows []Row) {
+	notes := func(role checks.NoteRole, priority Priority) {
+		for _, n := range d.Notes {
+			if n.Role == role {
+				rows = append(rows, Row{Label: string(role), Text: n.Text, Priority: priority})
+			}
+		}
+	}
+	for _, q := range d.Quotes {
+		priority := Required
+		if q.Paraphrased && q.File == "" { // it adds neither a fact nor a place to look
+			priority = Detail
+		}
+		rows = append(rows, quoteRow(q, priority))
+	}
+	notes(checks.NoteReason, Required)
+	notes(checks.NoteCaveat, Required)
+	rows = append(rows, Row{Label: "effect", Text: d.Effect, Priority: Supporting})
+	for _, m := range d.Measurements {
+		if m.Label != "" {
+			rows = append(rows, measurementRow(m))
+		}
+	}
+	notes(checks.NoteDetail, Detail)
+	notes(checks.NoteTime, Context)
+	notes(checks.NoteEnding, Required)
+	return rows
+}
+
+func quoteRow(q checks.Quote, priority Priority) Row {
+	text := q.Text
+	if !strings.Contains(text, `"`) {
+		text = `"` + text + `"`
+	}
+	source := position(q)
+	if !strings.Contains(source, q.Writer) {
+		source = joinNonEmpty(", ", q.Writer, source)
+	}
+	return Row{Label: "quote", Text: joinNonEmpty(": ", source, text), Priority: priority, Quoted: true}
+}
+
+// firstQuoteRow returns the first quotation that adds to its cause, if any does.
+func firstQuoteRow(quotes []checks.Quote, priority Priority) []Row {
+	for _, q := range quotes {
+		if !q.Paraphrased {
+			return []Row{quoteRow(q, priority)}
+		}
+	}
+	return nil
+}
+
+// position returns "file:line", or as much of it as is known.
+func position(q checks.Quote) string {
+	if q.File == "" || q.Line == 0 {
+		return q.File
+	}
+	return fmt.Sprintf("%s:%d", q.File, q.Line)
+}
+
+func measurementRow(m checks.Measurement) Row {
+	text := m.Label + ": " + m.Value.Text
+	switch {
+	case m.Limit == checks.NoLimit:
+	case m.Floor:
+		text += " (minimum " + m.Limit.Text + ")"
+	default:
+		text += " (threshold " + m.Limit.Text + ")"
+	}
+	return Row{Label: "value", Text: text, Priority: Supporting}
+}
+
+// causeRows describes the cause, and who or what is behind it.
+func (p Problem) causeRows() []Row {
+	rows := descriptionRows(p.Description)
+	for _, e := range p.Evidence {
+		if IsUsage(e) {
+			rows = append(rows, Row{Label: "usage", Text: e.Field + " " + e.Value})
+		}
+	}
+	for _, o := range p.Origins {
+		rows = append(rows, Row{Label: "origin", Text: o.Summary})
+	}
+	return rows
+}
+
+// otherTargetRows names those that have the problem too, and those that only report it.
+func (p Problem) otherTargetRows() (rows []Row) {
+	const mostNamed = 3
+	own := subjectName(p.Target, p.Subject)
+	var affected, witnesses []string
+	for _, a := range p.Also {
+		names, name := &affected, subjectName(a.Target, a.Subject)
+		if a.Witness {
+			names = &witnesses
+		}
+		if name == own { // another view of the same subject
+			if instanceName(a.Target) == "" || a.Target.Is(p.Target) || mentions(own, a.Target.Name) {
+				continue
+			}
+			names, name = &witnesses, a.Target.String()
+		}
+		if !slices.Contains(*names, name) {
+			*names = append(*names, name)
+		}
+	}
+	return []Row{
+		{Label: "also", Text: checks.List(affected, mostNamed)},
+		{Label: "seen by", Text: checks.List(witnesses, mostNamed), Priority: Context},
+	}
+}
+
+// Lists reports whether a symptom is listed. Those that have ended are, if their problem is not happening either.
+func (p Problem) Lists(s Symptom) bool {
+	return s.Status.Bad() || (s.Status == checks.Info && !p.Active())
+}
+
+// ListedSymptoms returns the symptoms that the problem lists.
+func (p Problem) ListedSymptoms() []Symptom {
+	return slices.DeleteFunc(slices.Clone(p.Symptoms), func(s Symptom) bool { return !p.Lists(s) })
+}
+
+func (p Problem) worstSymptomRows() []Row {
+	symptoms := slices.DeleteFunc(p.ListedSymptoms(), func(s Symptom) bool { return s.Cause != "" && s.Cause == p.Cause })
+	if len(symptoms) == 0 {
+		return nil
+	}
+	worst := slices.MaxFunc(symptoms, func(a, b Symptom) int { return a.Status.Severity() - b.Status.Severity() })
+	row := Row{Label: "symptom", Text: worst.Headline(), Priority: Supporting}
+	if worst.Subject == p.Subject && !saysLess(worst.Subject, worst.Target) && !worst.Predicate {
+		row.Text = worst.Cause
+	}
+	if worst.HasEnded() {
+		row.Text = AtTheTime + row.Text
+	}
+	// A changed setting or an unconfirmed cause is borne out by the error that follows from it.
+	needsProof := !p.QuotesCause() && (p.Change != nil || p.Confidence != diagnose.Confirmed)
+	if quote := firstQuoteRow(worst.Quotes, Supporting); quote != nil && needsProof {
+		row.Text, row.Quoted = row.Text+": "+quote[0].Text, true
+	}
+	return []Row{row}
+}
+
+func (p Problem) stateRows(when string) []Row {
+	rows := []Row{{Label: "state", Text: when}}
+	if p.State == condition.PhaseOngoing && !p.CauseEnded { // which the headline implies
+		rows[0].Priority = Supporting
+	}
+	if !p.KnownSince.IsZero() {
+		rows = append(rows, Row{Label: "state", Text: "healthy runs have had it since " + healthy.Stamp(p.KnownSince)})
+	}
+	for _, l := range p.Leads {
+		rows = append(rows, Row{Label: "lead", Text: "not proof: " + l.Summary})
+	}
+	return rows
+}
+
+func (p Problem) assessmentRows() []Row {
+	return []Row{{Label: "verdict", Text: p.Because}, {Label: "impact", Text: p.Suffering(), Priority: Supporting}}
+}
