@@ -120,6 +120,11 @@ func (v *Verdict) SaidOf(subject condition.Ref) *Verdict {
 	return v.describe(func(d *Description) { d.Subject, d.Predicate = subject, true })
 }
 
+// WithDescription replaces the whole description.
+func (v *Verdict) WithDescription(with Description) *Verdict {
+	return v.describe(func(d *Description) { *d = with })
+}
+
 // WithCause replaces the cause.
 func (v *Verdict) WithCause(format string, a ...any) *Verdict {
 	return v.describe(func(d *Description) { d.Cause = fmt.Sprintf(format, a...) })

@@ -52,3 +52,15 @@ func filler(p *checks.Pass, t collectors.Target, level string) string {
 	}
 	return fmt.Sprintf("%s %d of %d are from user %s (schema %s%s)", dump, most.Requests, all, most.User, most.Schema, what)
 }
+
+// mainUser returns the user that filler names, or "".
+func mainUser(p *checks.Pass, t collectors.Target, level string) string {
+	holders, gap := checks.Of(p, apiserver.SeatHolders, t)
+	if gap != nil {
+		return ""
+	}
+	if most, all := holders.Of(level); float64(most.Requests) >= fewHeld*float64(all) {
+		return most.User
+	}
+	return ""
+}

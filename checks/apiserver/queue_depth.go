@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
+	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
 //go:embed queue_depth.md
@@ -56,6 +57,7 @@ func queueDepth(p *checks.Pass) {
 		}
 		p.Judge(t, status, "%s in the APF queue of priority level %s (%.0f seats)", waiting(worst.Queued[1]), worst.Name, worst.Seats).
 			Note(role, "%s", when).Note(checks.NoteReason, "%s", filler(p, t, worst.Name)).
+			With(setup.RefersTo, mainUser(p, t, worst.Name)).
 			SawAmount(apiserver.Fairness, worst.Name+" queued",
 				checks.CountOf(min(worst.Queued[0], worst.Queued[1])).As("%.0f, %.0f", worst.Queued[0], worst.Queued[1]), checks.CountOf(0).As("0 in either sample"), queueSource).
 			Number("queued", worst.Queued[1]).Number("seats", worst.Seats).With(condition.Level, worst.Name)

@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
+	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
 //go:embed requests_rejected.md
@@ -90,6 +91,7 @@ func requestsRejected(p *checks.Pass) {
 				WithEffect("%s", effect).
 				Note(checks.NoteReason, "most rejections: %.0f at level %s, schema %s (%s)", worst, level.Name, how.Schema, how.Reason).
 				Note(checks.NoteReason, "%s", filler(p, t, level.Name)).
+				With(setup.RefersTo, mainUser(p, t, level.Name)).
 				SawAmount(apiserver.Fairness, "rejected", checks.RateOf(now/f.Elapsed.Seconds()), rateAs("%.0f", 0), "project default").
 				Record(apiserver.Fairness, seats).
 				Number("rejected", now).Number("rate", now/f.Elapsed.Seconds()).

@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
+	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
 //go:embed seats_exhausted.md
@@ -86,6 +87,7 @@ func seatsExhausted(p *checks.Pass) {
 		limit := checks.CountOf(p.At(seatsWarnAt)*full.Seats).As("%s of %.0f", checks.Percent(p.At(seatsWarnAt)), full.Seats)
 		p.Judge(t, status, "APF priority level %s has %.0f of %.0f seats in use %s", full.Name, full.Executing[1], full.Seats, looks).
 			WithEffect("%s", waiting(full.Queued[1])).Note(checks.NoteReason, "%s", filler(p, t, full.Name)).
+			With(setup.RefersTo, mainUser(p, t, full.Name)).
 			SawAmount(apiserver.Fairness, full.Name+" seats", inUse, limit, seatsSource).
 			Measure(condition.Used, full.Executing[1]/full.Seats).Number("queued", full.Queued[1]).
 			With(condition.Level, full.Name)

@@ -7,6 +7,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
+	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
@@ -68,7 +69,7 @@ func waitLatency(p *checks.Pass) {
 			whose = filler(p, t, of)
 		}
 		v := p.Judge(t, worst.Status, "APF queue wait is longest at priority level %s: %s", of, worst).
-			Note(checks.NoteReason, "%s", whose).
+			Note(checks.NoteReason, "%s", whose).With(setup.RefersTo, mainUser(p, t, of)).
 			SawAmount(apiserver.Fairness, of+" waits above "+checks.BucketName(worst.Edge),
 				checks.RatioOf(worst.Above/worst.Count), checks.RatioOf(worst.Limit.Share), worst.Limit.Source).
 			Measure(condition.Latency, worst.P99.Value).Measure(condition.Mean, mean).

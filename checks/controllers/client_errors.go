@@ -19,6 +19,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/metrics"
 	"github.com/ktriage/ktriage/collectors/scheduler"
 	"github.com/ktriage/ktriage/internal/model/edit"
+	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
 //go:embed client_errors.md
@@ -237,7 +238,7 @@ func withRights(p *checks.Pass, e *leases.Elected, v *checks.Verdict) *checks.Ve
 		v.Flag(condition.Inferred) // only its log names the user and the permission
 	}
 	for _, d := range r.Denied {
-		v.Saw(e.Rights, "may not", d, "", "")
+		v.Saw(e.Rights, "may not", d, "", "").With(setup.RefersTo, r.User, d)
 		if d == "create pods/binding" {
 			v.Mark("may-not-bind").With(condition.Resource, "pods/binding")
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/functions"
 	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
 // A duty is a write that a function needs.
@@ -121,7 +122,8 @@ func blocked(p *checks.Pass, t collectors.Target, failure condition.Kind, by con
 	denied, _ := checks.One(p, functions.Denied)
 	if i := slices.IndexFunc(denied, func(d functions.Duty) bool { return d.Failure == failure }); i >= 0 {
 		d := denied[i]
-		v := p.Judge(t, deniedStatus(p, d), "%s lacks the RBAC permission to %s", d.User(), d).On(by, "").With(condition.Resource, d.Resource).Blames(condition.RBACDenied)
+		v := p.Judge(t, deniedStatus(p, d), "%s lacks the RBAC permission to %s", d.User(), d).On(by, "").With(condition.Resource, d.Resource).Blames(condition.RBACDenied).
+			With(setup.RefersTo, d.User())
 		if command.Usable(d.User()) {
 			v.OnlyRemedy(checks.Remedy{Title: "list what it may do", Command: "kubectl auth can-i --list --as=" + command.Quote(d.User()), Risk: checks.ReadOnly},
 				checks.Remedy{Title: "restore the rule in its ClusterRole, or the ClusterRoleBinding", Risk: checks.Disruptive})

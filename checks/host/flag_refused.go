@@ -83,6 +83,9 @@ func flagRefused(p *checks.Pass) {
 		v := p.Critical(t, "cannot start: %s", cmp.Or(why.Diagnosis, "it rejects its flags")).Quote(reason.Verbatim(strings.TrimPrefix(line, "Error: "))).
 			Saw(host.Ends, "log", tail.Path, "", "").With(condition.Role, string(r)).With(manifestKey, m.Path).
 			With(why.Setting())
+		if why.Kind == condition.ConfigInvalid {
+			why.Annotate(v)
+		}
 		if isUnit {
 			offerUnitSteps(p, v, unit, systemd.Exited)
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
@@ -74,7 +75,7 @@ func noteOthers(v *checks.Verdict, all []assessment) {
 	for _, o := range all[1:] {
 		if o.current() && len(noted) <= maxNoted && !slices.Contains(noted, o.Entry) {
 			noted = append(noted, o.Entry)
-			v.Note(checks.NoteDetail, "also: %s", o.Clauses().Cause)
+			v.Note(checks.NoteDetail, "also: %s", o.Clauses().Cause).With(setup.RefersTo, o.References()...)
 		}
 	}
 }

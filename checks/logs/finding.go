@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/internal/model/impact"
+	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/model/timeline"
 	"github.com/ktriage/ktriage/internal/model/trait"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
@@ -163,7 +164,7 @@ func observe(v *checks.Verdict, l *logs.Log, a assessment) {
 	if a.isEvent() && strings.HasPrefix(a.hit.Sample, "FailedCreate:") {
 		v.With(condition.Creator, a.hit.Object)
 	}
-	v.With(a.Setting())
+	v.With(a.Setting()).With(setup.RefersTo, a.References()...)
 	for _, at := range attributes {
 		v.With(at.key, a.Entities[at.entity])
 	}

@@ -130,8 +130,12 @@ func reportNotReady(p *checks.Pass, h nodes.Health, bad []nodes.Node, count int)
 		}
 		if n.Silent {
 			v.Flag(condition.Silent)
-		} else {
-			reason.Kubelet(n.Message).Explain(v)
+			continue
+		}
+		why := reason.Kubelet(n.Message)
+		why.Explain(v)
+		if why.IsSpecific() {
+			why.Annotate(v)
 		}
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/internal/model/edit"
 	"github.com/ktriage/ktriage/internal/model/load"
 	"github.com/ktriage/ktriage/internal/model/load/sample"
+	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
@@ -54,7 +55,10 @@ func Blame(v *checks.Verdict, s *load.Survey, r *load.Resource, c load.Client, v
 	saw := func(field, format string, a ...any) {
 		v.Saw(load.Attribution, field, fmt.Sprintf(format, a...), "", "")
 	}
-	v.With(condition.Resource, r.Name)
+	v.With(condition.Resource, r.Name).With(setup.RefersTo, c.User)
+	if workloads := s.Workloads[c.User]; len(workloads) == 1 {
+		v.With(setup.RefersTo, workloads[0].String())
+	}
 	if c.InFlight >= 1 {
 		v.With(condition.Level, c.Level)
 	}

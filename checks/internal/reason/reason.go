@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/model/trait"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
@@ -24,11 +25,14 @@ type Reason struct {
 	Path      string         // the file that it names, if any
 	Image     string         // likewise
 
-	says     condition.Precision
-	port     string
-	key      condition.Key // of setting
-	setting  string
-	remedies []interpret.Remedy
+	effect     string
+	remarks    []string
+	references []string
+	says       condition.Precision
+	port       string
+	key        condition.Key // of setting
+	setting    string
+	remedies   []interpret.Remedy
 }
 
 // Exit returns why a program exited, from the end of its log. The exit code is empty if unknown.
@@ -62,8 +66,10 @@ func from(result interpret.Result, ok bool) Reason {
 		return Reason{}
 	}
 	observed, blames := result.Condition()
-	r := Reason{Diagnosis: result.Diagnosis, Quote: checks.Quote{Text: result.Quote}, Kind: observed, says: result.Precision(), remedies: result.Remedies()}
+	clauses := result.Clauses()
+	r := Reason{Diagnosis: clauses.Cause, Quote: checks.Quote{Text: result.Quote}, Kind: observed, says: result.Precision(), remedies: result.Remedies()}
 	r.Path, r.Image, r.port = result.Entities["path"], result.Entities["image"], result.Entities["port"]
+	r.effect, r.remarks, r.references = clauses.Effect, clauses.Remarks, result.References()
 	r.key, r.setting = result.Setting()
 	if blames != "" && observed != condition.ImageUnavailable {
 		r.Kind = blames // the innermost error, unless it is the registry's
@@ -122,7 +128,20 @@ func (r Reason) Describe(v *checks.Verdict) *checks.Verdict {
 	if r.Diagnosis != "" {
 		v.WithCause("%s: %s", v.Cause, r.Diagnosis)
 	}
-	return v.Quote(r.Quote).Note(checks.NoteCaveat, "%s", r.Caveat).With(condition.Path, r.Path)
+	return r.Annotate(v.Quote(r.Quote))
+}
+
+// Annotate adds the effect, the caveats and the names in the message to a finding that already has the diagnosis.
+func (r Reason) Annotate(v *checks.Verdict) *checks.Verdict {
+	if v.Effect == "" {
+		v.WithEffect("%s", r.effect)
+	} else {
+		v.Note(checks.NoteDetail, "%s", r.effect)
+	}
+	for _, remark := range r.remarks {
+		v.Note(checks.NoteCaveat, "%s", remark)
+	}
+	return v.Note(checks.NoteCaveat, "%s", r.Caveat).With(condition.Path, r.Path).With(setup.RefersTo, r.references...)
 }
 
 // maxQuote leaves room for a long error chain with its paths.

@@ -145,6 +145,7 @@ type Entry struct {
 	Yes, No   []string
 
 	say                                    string
+	settings                               []string
 	flags                                  []Flag
 	match, with, not, alone, find, cleared []*pattern
 }

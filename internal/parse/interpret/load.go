@@ -134,6 +134,8 @@ func (e *Entry) set(key, value string) (err error) {
 		e.with = append(e.with, &pattern{source: value})
 	case "find":
 		e.find = append(e.find, alternatives(value)...)
+	case "settings":
+		e.settings = strings.Fields(value)
 	case "say":
 		e.say = value
 	case "condition":

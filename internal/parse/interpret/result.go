@@ -45,6 +45,22 @@ func (r Result) Headline() string {
 	return r.Diagnosis + `: "` + r.Quote + `"`
 }
 
+// References returns the names that the message contains, and the settings that its entries attribute it to.
+func (m Match) References() (names []string) {
+	for _, value := range m.Entities {
+		if !strings.Contains(value, " ") { // a phrase is no name
+			names = append(names, value)
+		}
+	}
+	slices.Sort(names)
+	for _, e := range []*Entry{m.Entry, m.Error, m.Operation} {
+		if e != nil {
+			names = append(names, e.settings...)
+		}
+	}
+	return names
+}
+
 // Condition returns what the message shows, and the cause that it names for it, if any.
 func (m Match) Condition() (observed, blames condition.Kind) {
 	switch {
