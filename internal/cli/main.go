@@ -17,6 +17,7 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/live"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/console"
@@ -32,6 +33,7 @@ type Invocation struct {
 	StderrTTY      bool
 	Getenv         func(string) string
 	Now            func() time.Time
+	Reword         func(*checks.Finding) // see run.Env; may be nil
 }
 
 // Terminal is the invocation by a user's shell. It silences what libraries log
@@ -99,7 +101,7 @@ type app struct {
 }
 
 func newApp(in Invocation) *app {
-	return &app{in: in, unregisterPatterns: func() {}, Env: &run.Env{Version: version(), Console: console.Console{
+	return &app{in: in, unregisterPatterns: func() {}, Env: &run.Env{Version: version(), Reword: in.Reword, Console: console.Console{
 		Stdin: in.Stdin, Stdout: in.Stdout, Stderr: in.Stderr, StdoutTTY: in.StdoutTTY, StderrTTY: in.StderrTTY,
 		Getenv: in.Getenv, Now: in.Now, Name: programName(in.Args[0]),
 	}}}

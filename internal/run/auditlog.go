@@ -31,5 +31,5 @@ func (s Spec) auditLog(ctx context.Context, _ Result) Result {
 	if _, gap := offline.Audit.One(snap); gap != nil {
 		return Result{} // auditing is off, or the capture predates this pass
 	}
-	return Result{Checks: cs, Findings: checks.RunWith(snap, cs, s.Tuning), Activities: activitiesIn(snap)}
+	return Result{Checks: cs, Findings: s.check(snap, cs).Findings, Activities: activitiesIn(snap)}
 }

@@ -36,6 +36,7 @@ func (s Spec) listChanges(r Result) Result {
 			found.Findings = append(found.Findings, f)
 		}
 	}
+	found.Findings = s.reworded(found.Findings)
 	return r.merge(found, policy{keepGaps, sameTarget})
 }
 

@@ -12,7 +12,7 @@ import (
 
 func suspected(check *checks.Check, s setup.Suspect) checks.Finding {
 	s.Setting, s.Recalled = s.Object, check == setupchecks.Changed
-	return checks.Finding(*s.Mark(&checks.Verdict{Check: check.ID, Status: checks.Info, Summary: string(check.ID) + " " + s.Object}))
+	return checks.Finding(*s.Mark(&checks.Verdict{Check: check.ID, Status: checks.Info}).WithCause("%s %s", check.ID, s.Object))
 }
 
 func TestAnObjectIsReportedOnce(t *testing.T) {

@@ -3,6 +3,7 @@ package run
 import (
 	"io"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/config/settings"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/ui/console"
@@ -17,6 +18,9 @@ type Env struct {
 
 	// Forgetful is set by --last-healthy=false.
 	Forgetful bool
+
+	// Reword, if set, edits each finding before it is judged. Tests use it to show that no decision depends on wording.
+	Reword func(*checks.Finding)
 
 	etcdPassword string // as typed at the prompt
 }

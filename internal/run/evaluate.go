@@ -78,6 +78,8 @@ type Spec struct {
 	More         []collectors.Any    // facts to record although no check reads them
 	Observer     Observer            // may be nil
 
+	Reword func(*checks.Finding) // see Env
+
 	companionResult func() Result // waits for it
 }
 
@@ -142,7 +144,17 @@ func Evaluate(ctx context.Context, s Spec) Result {
 
 // check runs checks on the facts of a pass.
 func (s Spec) check(snap *collectors.Snapshot, cs []*checks.Check) Result {
-	return Result{Snapshot: snap, Checks: cs, Findings: checks.RunWith(snap, cs, s.Tuning)}
+	return Result{Snapshot: snap, Checks: cs, Findings: s.reworded(checks.RunWith(snap, cs, s.Tuning))}
+}
+
+// reworded applies Reword to new findings.
+func (s Spec) reworded(findings []checks.Finding) []checks.Finding {
+	if s.Reword != nil {
+		for i := range findings {
+			s.Reword(&findings[i])
+		}
+	}
+	return findings
 }
 
 func (s Spec) primary(ctx context.Context) Result {
@@ -170,7 +182,7 @@ func (s Spec) primary(ctx context.Context) Result {
 	}
 	began := time.Now()
 	c := collectors.Collect(ctx, s.withHealthy(), s.Started, s.Window, opts, append(facts, s.More...)...)
-	findings := checks.RunWith(c.Snapshot, cs, s.Tuning)
+	findings := s.check(c.Snapshot, cs).Findings
 	if s.Replay == nil {
 		findings = s.extend(ctx, c, cs, findings, began)
 	}

@@ -74,11 +74,11 @@ func lasting(ctx context.Context, c *collectors.Collection, past History, cs []*
 		switch {
 		case h == nil || !f.Status.Bad():
 		case h.ended && h.long == window:
-			findings[i].Summary += ", and not in the " + checks.Span(window) + " before"
+			findings[i].Revise().Note(checks.NoteTime, "not seen in the %s before", checks.Span(window))
 		case h.ended:
-			findings[i].Summary += ", for " + checks.Span(h.long)
+			findings[i].Revise().Note(checks.NoteTime, "has lasted for %s", checks.Span(h.long))
 		case h.long > window:
-			findings[i].Summary += ", for " + checks.Span(h.long) + " at least"
+			findings[i].Revise().Note(checks.NoteTime, "has lasted for %s at least", checks.Span(h.long))
 		}
 	}
 	return findings

@@ -46,7 +46,7 @@ func (s Spec) withNodes(ctx context.Context, own Result, nodes []nodeCapture) Re
 		}
 		replay := Spec{
 			Source: n.rec, Node: n.rec.Meta.Node, Replay: &n.rec.Meta, Timeout: s.Timeout, LookBack: s.LookBack, NoFollowUp: s.NoFollowUp,
-			Forgetful: s.Forgetful, Checks: s.Checks, Tuning: s.Tuning, Suppressions: s.Suppressions, UpgradeTo: s.UpgradeTo,
+			Forgetful: s.Forgetful, Checks: s.Checks, Tuning: s.Tuning, Suppressions: s.Suppressions, UpgradeTo: s.UpgradeTo, Reword: s.Reword,
 		}
 		if s.Recorder != nil {
 			replay.Recorder = passRecorder{tag(capture.NodeTag(n.Name)), s.Recorder}

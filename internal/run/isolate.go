@@ -23,8 +23,9 @@ func (Spec) isolate(r Result) Result {
 	r.Findings = slices.Clone(r.Findings)
 	for i, f := range r.Findings {
 		if o := f.Observation; o.Kind == condition.EtcdNoLeader && o.Blames == condition.QuorumLost && !o.Logged {
-			f.Summary = "this etcd member is isolated: it has no leader, although " + proof + "; it cannot reach " +
-				checks.List(f.Values(condition.Address), 4)
+			f.Revise().WithDescription(checks.Description{Subject: f.Subject}).
+				WithCause("this etcd member is isolated: it has no leader, although %s", proof).
+				Note(checks.NoteReason, "it cannot reach %s", checks.List(f.Values(condition.Address), 4))
 			f.Observation.Blames = ""
 			f.Remedies, f.OwnRemediesOnly = isolatedRemedies, true
 			r.Findings[i] = f

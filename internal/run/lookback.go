@@ -53,6 +53,7 @@ func (s Spec) lookBack(r Result, read *collectors.Snapshot) (_ Result, slight []
 	past.State, past.Undated = dated.SplitUndated(limit)
 	past.Undated = append(past.Undated, dated.Unlogged(tally, past.Since)...)
 	r.Findings, slight = past.State.Findings(r.Snapshot, r.Findings, past.Since)
+	r.Findings = s.reworded(r.Findings)
 	r.LookBack = &past
 	return r, slight
 }

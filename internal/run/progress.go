@@ -70,7 +70,7 @@ func (p *Progress) Early(f checks.Finding) {
 	defer p.mu.Unlock()
 	if p.early++; p.early <= maxEarly {
 		fmt.Fprint(p.env.Stderr, "\r\x1b[K")
-		p.env.Note("so far: %s: %s", f.Target, term.Clean(f.Summary))
+		p.env.Note("so far: %s: %s", f.Target, term.Clean(f.Sentence()))
 	}
 }
 

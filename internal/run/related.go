@@ -34,7 +34,7 @@ func (Spec) nameRelatedChanges(r Result) Result {
 			}
 		}
 		for _, f := range editsOf(p, recent) {
-			related = append(related, origin.Origin{Effect: f.Summary, Summary: f.Summary})
+			related = append(related, origin.Origin{Instance: f.Subject.String(), Field: f.Change.Setting, Effect: f.Sentence(), Summary: f.Sentence()})
 		}
 		r.addOrigins(p, related)
 	}
@@ -58,7 +58,7 @@ func editsOf(p diagnose.Problem, recent []checks.Finding) []checks.Finding {
 	for _, f := range recent {
 		switch x, _ := setup.SuspectOf(f); {
 		case !configures(f, p):
-		case setup.HasWord(p.Root.Summary, x.Setting):
+		case setup.MentionsOf(p.Root).Has(x.Setting):
 			named = append(named, f)
 		case x.Edit == setup.Custom, f.Has(c.Inferred):
 		case len(latest) == 0 || x.At.Equal(latest[0].Observation.During.From):
@@ -96,7 +96,7 @@ func names(p diagnose.Problem, o origin.Origin) bool {
 		words = []string{o.Namespace + "/" + o.Name, o.Namespace + ":" + o.Name}
 	}
 	return o.Kind != "Node" && slices.ContainsFunc(p.Findings(), func(f checks.Finding) bool {
-		return f.Status.Bad() && slices.ContainsFunc(words, func(w string) bool { return setup.HasWord(f.Summary, w) })
+		return f.Status.Bad() && slices.ContainsFunc(words, setup.MentionsOf(f).Has)
 	})
 }
 
@@ -106,7 +106,10 @@ func (r *Result) addOrigins(p diagnose.Problem, origins []origin.Origin) {
 	all := slices.Clone(r.Origins[hop])
 	for _, o := range origins {
 		listed := slices.ContainsFunc(all, func(x origin.Origin) bool {
-			return x.Summary == o.Summary || o.Kind != "" && x.Kind == o.Kind && x.Namespace == o.Namespace && x.Name == o.Name
+			if o.Kind == "" {
+				return x.Kind == "" && x.Instance == o.Instance && x.Field == o.Field
+			}
+			return x.Kind == o.Kind && x.Namespace == o.Namespace && x.Name == o.Name
 		})
 		if !listed && len(all) < len(r.Origins[hop])+mostRelated {
 			all = append(all, o)

@@ -22,7 +22,7 @@ func TestASpecificErrorNamesTheRecentChangesOfItsInstance(t *testing.T) {
 	now := time.Now()
 	change := func(p c.Program, name string, edit setup.Edit, ago time.Duration, nodes ...string) checks.Finding {
 		f, _ := topology.OfChange(sibling.Change{Program: p, Nodes: nodes, Edit: edit, Difference: sibling.Difference{Name: name, Value: "1", Changed: now.Add(-ago)}}, now)
-		f.Summary = name
+		f.Revise().WithDescription(checks.Description{Cause: name, Change: f.Change})
 		return f
 	}
 	kubelet := func(name string, ago time.Duration) checks.Finding {
@@ -47,7 +47,7 @@ func TestASpecificErrorNamesTheRecentChangesOfItsInstance(t *testing.T) {
 			[]checks.Finding{kubelet("a", time.Second), change(c.Kubelet, "--named", setup.Custom, time.Minute, "cp-1")}, []string{"--named"},
 		},
 	} {
-		exits := checks.Finding(*(&checks.Verdict{Check: "exits", Summary: "cannot use --named"}).On(c.Kubelet, "cp-1"))
+		exits := checks.Finding(*(&checks.Verdict{Check: "exits"}).Quoting("cannot use --named").On(c.Kubelet, "cp-1"))
 		r := Spec{}.nameRelatedChanges(Result{Snapshot: &collectors.Snapshot{At: now}, Diagnosis: diagnose.Diagnosis{
 			Problems: []diagnose.Problem{{Root: exits}}, Rest: tt.changes,
 		}})
@@ -77,7 +77,7 @@ func TestAFailingAddOnNamesTheRecentEditsOfItsObjects(t *testing.T) {
 }
 
 func TestAProblemNamesTheNewDaemonSetOfItsClient(t *testing.T) {
-	storm := diagnose.Problem{Root: checks.Finding{Status: checks.Warning, Summary: "system:serviceaccount:monitoring:agent lists 162 MiB/s of pods"}}
+	storm := diagnose.Problem{Root: checks.Finding{Status: checks.Warning, Marks: []string{setup.RefersTo.Mark("system:serviceaccount:monitoring:agent")}}}
 	for name, want := range map[string]bool{"monitoring/agent": true, "monitoring/age": false, "other/agent": false} {
 		if got := names(storm, origin.OfChange(healthy.Change{Action: healthy.Created, Kind: "DaemonSet", Name: name})); got != want {
 			t.Errorf("%s: got %t, want %t", name, got, want)

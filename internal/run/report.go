@@ -59,7 +59,7 @@ func (env *Env) Diagnose(ctx context.Context, o *Origin, j Job) (*report.Report,
 	if env.Remembers() {
 		spec.Healthy = cmp.Or(j.Baseline, memory.last)
 	}
-	spec.Forgetful, spec.UpgradeTo = !env.Remembers(), j.UpgradeTo
+	spec.Forgetful, spec.UpgradeTo, spec.Reword = !env.Remembers(), j.UpgradeTo, env.Reword
 	spec.Loose = o.files != nil && !o.files.withCapture
 	if o.past != nil {
 		spec.Past, wait = o.past, min(wait, shortWindow)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -79,10 +78,10 @@ func (Spec) describeSuspects(r Result) Result {
 		}
 		hop := diagnose.Hop{Check: p.Root.Check, Target: p.Root.Target}
 		name := fmt.Sprintf("%s on %s", x.Program, x.Node)
-		found := slices.DeleteFunc(slices.Clone(r.Origins[hop]), func(o origin.Origin) bool { return strings.HasPrefix(o.Effect, name+" ") })
+		found := slices.DeleteFunc(slices.Clone(r.Origins[hop]), func(o origin.Origin) bool { return o.Instance == name })
 		if p.Condition != c.ConfigChanged {
 			if len(x.differences) > 0 {
-				found = append(found, origin.Origin{Effect: name + " differs from its siblings: " + topology.ListDifferences(x.differences)}.Dated(x.onset, now))
+				found = append(found, origin.Origin{Instance: name, Effect: name + " differs from its siblings: " + topology.ListDifferences(x.differences)}.Dated(x.onset, now))
 			}
 			file, at := x.LastChange()
 			if file != "" && x.precedes(at, now, differsWithin) && !slices.ContainsFunc(found, func(o origin.Origin) bool { return o.Name == file }) {
@@ -94,7 +93,7 @@ func (Spec) describeSuspects(r Result) Result {
 			return slices.Contains(exits, f.Observation.Kind)
 		})
 		if who != "" && ended && p.Condition != c.OOMKilled && (now.Sub(at) < exitWithin || cmp.Or(x.onset, now).Sub(at).Abs() < exitWithin) {
-			found = append(found, origin.Origin{Effect: name + " " + who}.Dated(x.onset, now))
+			found = append(found, origin.Origin{Instance: name, Effect: name + " " + who}.Dated(x.onset, now))
 		}
 		r.setOrigins(hop, found)
 	}

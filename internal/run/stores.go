@@ -55,5 +55,5 @@ func (s Spec) separateEtcd(ctx context.Context, main *collectors.Snapshot, store
 	if _, gap := etcd.Members.One(c.Snapshot); gap != nil && gap.Kind != collectors.ConnRefused {
 		return nil
 	}
-	return checks.RunWith(c.More(ctx, storeWindow, facts...), cs, s.Tuning)
+	return s.check(c.More(ctx, storeWindow, facts...), cs).Findings
 }

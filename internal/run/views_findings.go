@@ -144,7 +144,7 @@ func choose(all []account, views []View) account {
 	}
 	best = best.against(fine)
 	if f := &best.findings[0]; f.Observation.Kind == condition.ProcessDown && slices.ContainsFunc(fine, best.simultaneous) {
-		f.Summary += "; that is seen from " + viewpointName(f.Viewpoint) + ", while it responds to " + viewpointName(fine[0].view.Node)
+		f.Revise().Note(checks.NoteCaveat, "that is seen from %s, while it responds to %s", viewpointName(f.Viewpoint), viewpointName(fine[0].view.Node))
 	}
 	return best
 }
@@ -174,7 +174,7 @@ func (a account) against(others []account) account {
 		f := &a.findings[i]
 		f.Evidence = append(slices.Clone(f.Evidence), checks.Evidence{
 			Fact: host.Visits.ID, Target: f.Target, Field: "seen from",
-			Value: viewpointName(f.Viewpoint) + "; from " + checks.List(names, 4) + ": " + others[0].worst().Summary,
+			Value: viewpointName(f.Viewpoint) + "; from " + checks.List(names, 4) + ": " + others[0].worst().Sentence(),
 		})
 	}
 	return a

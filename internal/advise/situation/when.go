@@ -1,6 +1,7 @@
 package situation
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
@@ -10,14 +11,19 @@ import (
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/advise/recovery"
-	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
-// timeout and answered match the errors of a call that got no answer in time, and of one that failed otherwise.
-var (
-	timeout  = lazyregexp.New(`(?i)timed out|timeout\b[^=]|deadline exceeded`)
-	answered = lazyregexp.New(`(?i)not found|no endpoints|connection refused|x509|certificate|no such host`)
-)
+// promptFailures are the conditions that fail a call without a wait.
+var promptFailures = []condition.Kind{condition.WebhookBackendMissing, condition.WebhookCertInvalid, condition.ObjectMissing, condition.DNSFailing}
+
+// callTimedOut reports whether the call of a finding got no response in time, if the finding says how it failed.
+func callTimedOut(f checks.Finding) (timedOut, known bool) {
+	if f.Has(condition.TimedOut) || f.Has(condition.DialTimeout) {
+		return true, true
+	}
+	rejected := f.Has(condition.Refused) || f.Has(condition.BadCertificate) || f.Has(condition.Denied)
+	return false, rejected || slices.Contains(promptFailures, cmp.Or(f.Observation.Blames, f.Observation.Kind))
+}
 
 // decided returns the conditions of remedies that the run can decide for a root finding, with their values.
 func decided(s *collectors.Snapshot, root checks.Finding, e recovery.RunEvidence) map[effect.When]bool {
@@ -30,8 +36,8 @@ func decided(s *collectors.Snapshot, root checks.Finding, e recovery.RunEvidence
 	case e.QuorumLost: // whether the others come back is not known
 		out[effect.QuorumHolds] = false
 	}
-	if late := timeout().MatchString(root.Summary); late || answered().MatchString(root.Summary) {
-		out[effect.TimedOut] = late
+	if timedOut, known := callTimedOut(root); known {
+		out[effect.TimedOut] = timedOut
 	}
 	has := func(code string, k condition.Kind) bool {
 		return root.Observation.Kind == k || root.Marked(code) || slices.Contains(root.Values(condition.Code), code)

@@ -40,7 +40,7 @@ func (p *pass) health() {
 		for _, f := range problem.Siblings {
 			where = append(where, f.Target.String())
 		}
-		p.add(checks.Critical, now, string(root.Check)+"/"+where[0], "%s: %s", some(where), root.Summary).
+		p.add(checks.Critical, now, string(root.Check)+"/"+where[0], "%s: %s", some(where), root.Sentence()).
 			Problem = diagnose.Hop{Check: root.Check, Target: root.Target}
 	}
 	p.functions(blocking)
@@ -48,7 +48,7 @@ func (p *pass) health() {
 		p.replicas()
 	}
 	if len(lesser) > 0 {
-		p.add(checks.Warning, now, "problems", "the diagnosis has %s, first %s: %s", checks.Count(len(lesser), "warning"), lesser[0].Target, lesser[0].Summary).
+		p.add(checks.Warning, now, "problems", "the diagnosis has %s, first %s: %s", checks.Count(len(lesser), "warning"), lesser[0].Target, lesser[0].Sentence()).
 			first(seeDiagnosis)
 	}
 	if unknown := p.Diagnosis.Unknown; len(unknown) > 0 {

@@ -113,8 +113,9 @@ const now = 0
 
 func (p *pass) add(s checks.Status, hop int, name, format string, a ...any) *Item {
 	x := &Item{Hop: max(hop, p.Hops[0]), Finding: checks.Finding{
-		Check: p.rule.id, Target: collectors.Target{Component: p.rule.component, Name: name}, Status: s, Summary: fmt.Sprintf(format, a...),
+		Check: p.rule.id, Target: collectors.Target{Component: p.rule.component, Name: name}, Status: s,
 	}}
+	x.Revise().WithCause(format, a...)
 	p.Items = append(p.Items, x)
 	return x
 }

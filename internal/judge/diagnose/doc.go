@@ -8,7 +8,8 @@
 // finding then goes under its best cause (tree.go), and the roots become
 // problems with a confidence and a rank.
 //
-// Nothing here reads a summary or branches on a particular check.
+// Nothing here branches on a particular check or on ktriage's own wording. A finding refers to a setting only by its
+// quotations and typed attributes (setup.Mentions).
 //
 // # Functions
 //

@@ -30,24 +30,22 @@ func (t *topology) weigh(p *Problem) {
 
 // Grade returns the findings with the severity that their impact gives them.
 func (d Diagnosis) Grade(findings []checks.Finding) []checks.Finding {
-	type key struct {
-		check           checks.ID
-		target, summary string
-	}
-	statuses := map[key]checks.Status{}
+	statuses := map[Identity]checks.Status{}
 	for _, p := range d.Problems {
 		for _, f := range p.Findings() {
-			statuses[key{f.Check, f.Target.String(), f.Summary}] = f.Status
+			if id := IdentityOf(f); statuses[id] != checks.Critical {
+				statuses[id] = f.Status
+			}
 		}
 	}
 	for _, f := range d.Rest {
-		if k := (key{f.Check, f.Target.String(), f.Summary}); f.Status == checks.Info && !statuses[k].Bad() { // it may be an overruled message
+		if k := IdentityOf(f); f.Status == checks.Info && !statuses[k].Bad() { // it may be an overruled message
 			statuses[k] = f.Status
 		}
 	}
 	out := slices.Clone(findings)
 	for i, f := range out {
-		if s := statuses[key{f.Check, f.Target.String(), f.Summary}]; (s.Bad() || s == checks.Info) && f.Status.Bad() {
+		if s := statuses[IdentityOf(f)]; (s.Bad() || s == checks.Info) && f.Status.Bad() {
 			out[i].Status = s
 		}
 	}

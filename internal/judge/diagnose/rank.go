@@ -13,10 +13,8 @@ import (
 
 // rank sorts problems by impact, then by severity and by how good their evidence is.
 func rank(problems []Problem) {
-	// Ties keep this order, which does not depend on the names or the order of input files.
-	slices.SortStableFunc(problems, func(a, b Problem) int {
-		return cmp.Or(cmp.Compare(a.Root.Check, b.Root.Check), cmp.Compare(a.Root.Summary, b.Root.Summary))
-	})
+	// Ties keep this order.
+	slices.SortStableFunc(problems, func(a, b Problem) int { return compareIdentities(a.Root, b.Root) })
 	impact.Sort(problems, func(p Problem) impact.Impact { return p.Impact }, func(a, b Problem) int {
 		return cmp.Or(
 			b.Status().Severity()-a.Status().Severity(),

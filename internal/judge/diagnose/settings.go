@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"path"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -30,8 +29,8 @@ type blame struct {
 	rivals  []*observation
 }
 
-// A charge is the case against one setting for one failure.
-type charge struct {
+// A settingCandidate is a changed setting, with the evidence that it causes one failure.
+type settingCandidate struct {
 	*observation
 	suspect setup.Suspect
 
@@ -46,7 +45,7 @@ type charge struct {
 // edits are in the order of how often they break something.
 var edits = []setup.Edit{setup.Removed, setup.Altered, setup.Added, setup.Touched, setup.Custom}
 
-func (a charge) compare(b charge) int {
+func (a settingCandidate) compare(b settingCandidate) int {
 	return cmp.Or(prefer(a.fault, b.fault), prefer(a.mentioned, b.mentioned), prefer(a.reached, b.reached),
 		prefer(a.suspect.Edit != setup.Touched, b.suspect.Edit != setup.Touched),
 		prefer(a.served, b.served), prefer(a.located, b.located), prefer(!a.suspect.Peripheral, !b.suspect.Peripheral),
@@ -54,7 +53,9 @@ func (a charge) compare(b charge) int {
 }
 
 // proven reports whether more than time and place speak against the setting, which also rules out the rivals that have no more.
-func (a charge) proven() bool { return a.fault || a.mentioned && a.suspect.Edit != setup.Touched }
+func (a settingCandidate) proven() bool {
+	return a.fault || (a.mentioned && a.suspect.Edit != setup.Touched)
+}
 
 // explainBySettings puts each failure below the setting that fits it best. Broken references come last, as a changed flag can
 // explain those in turn.
@@ -69,29 +70,34 @@ func (t *topology) explainBySettings(tree tree) {
 		if tree[root.index] != nil || !root.active() || root.Kind == c.EditUnfinished {
 			continue
 		}
-		if charges := t.charges(root, suspects, tree); len(charges) > 0 {
-			tree[root.index] = charges[0].convict(root, charges[1:])
+		if candidates := t.settingCandidates(root, suspects, tree); len(candidates) > 0 {
+			tree[root.index] = candidates[0].markAsCause(root, candidates[1:])
 		}
 	}
 }
 
-// charges lists the settings that can explain a root, the best first.
-func (t *topology) charges(root *observation, suspects []*observation, tree tree) (out []charge) {
+// settingCandidates lists the settings that can explain a root, the best first.
+func (t *topology) settingCandidates(root *observation, suspects []*observation, tree tree) (out []settingCandidate) {
 	signs := slices.DeleteFunc(slices.Clone(t.all), func(o *observation) bool { return !o.active() || !tree.descends(o, root) })
 	failing := slices.DeleteFunc(slices.Clone(function.All), func(f function.Function) bool {
 		// A function that fails because the root stops one that it needs says nothing about its own settings.
 		downstream := slices.ContainsFunc(function.All, func(g function.Function) bool { return f.Needs(g) && t.subject(root).Shows(g) == function.Fails })
 		return downstream || !slices.ContainsFunc(signs, func(o *observation) bool { return t.subject(o).Shows(f).Bad() || t.subject(o).IsAddOnOf(f) })
 	})
+	rootMentions := setup.MentionsOf(*root.Finding)
+	var mentions []setup.Mentions
+	for _, o := range signs {
+		mentions = append(mentions, setup.MentionsOf(*o.Finding))
+	}
 	for _, o := range suspects {
 		s, ok := setup.SuspectOf(*o.Finding)
 		if !ok || s.Original || tree.descends(o, root) {
 			continue
 		}
 		here := compatible(o.node, root.node) && (root.node == "" || o.Values(c.Node) == nil || slices.Contains(o.Values(c.Node), root.node))
-		x := charge{
+		x := settingCandidate{
 			observation: o, suspect: s,
-			mentioned: slices.ContainsFunc(signs, func(e *observation) bool { return s.MentionedIn(e.Summary) }),
+			mentioned: slices.ContainsFunc(mentions, func(m setup.Mentions) bool { return m.Include(s) }),
 			reached:   here && reachesLimit(s, []*observation{root}),
 			served:    slices.ContainsFunc(failing, func(f function.Function) bool { return slices.Contains(s.Serves, f.Failure()) }),
 			located:   here && len(o.programs) > 0 && slices.ContainsFunc(t.actors(root), func(p c.Program) bool { return o.includes(p) }),
@@ -100,30 +106,30 @@ func (t *topology) charges(root *observation, suspects []*observation, tree tree
 			return slices.Contains(s.Serves, g.Failure()) && t.subject(root).OnPath(g) &&
 				slices.ContainsFunc(failing, func(f function.Function) bool { return f == g || f.Needs(g) })
 		})
-		x.fault = o.Status == checks.Critical || o.Status.Bad() && (x.served || x.mentioned)
+		x.fault = o.Status == checks.Critical || (o.Status.Bad() && (x.served || x.mentioned))
 		if root.Kind == c.ConfigChanged {
-			if own, _ := setup.SuspectOf(*root.Finding); x.located && !o.Status.Bad() && s.Edit != setup.Touched && (x.mentioned || s.Setting == own.Setting) {
+			own, _ := setup.SuspectOf(*root.Finding)
+			isChangedValue := !o.Status.Bad() && s.Edit != setup.Touched
+			if x.located && isChangedValue && (x.mentioned || s.Setting == own.Setting) {
 				x.mentioned, x.served = true, true
 				out = append(out, x)
 			}
 			continue
 		}
 		file := cmp.Or(cmp.Or(o.Values("file")...), s.Setting)
-		inspected := !root.Logged && root.class() == trait.Specific && path.IsAbs(file) && s.MentionedIn(file) && isAbout(root, file)
-		if inspected || trait.Has(root.cause(), trait.InManifest) && isAbout(root, s.Setting) {
-			return nil // it is about that setting already, and says what is wrong with it
+		isWholeFile := path.IsAbs(file) && s.MentionedIn(file)
+		isMeasuredCause := !root.Logged && root.class() == trait.Specific
+		diagnosesFile := isMeasuredCause && isWholeFile && rootMentions.Has(file)
+		diagnosesSetting := trait.Has(root.cause(), trait.InManifest) && rootMentions.Has(s.Setting)
+		if diagnosesFile || diagnosesSetting {
+			return nil // the root already says what is wrong with that setting
 		}
 		if within := t.horizon(x, root, here); within > 0 && t.precedes(x, root, signs, within) {
 			out = append(out, x)
 		}
 	}
-	slices.SortStableFunc(out, charge.compare)
+	slices.SortStableFunc(out, settingCandidate.compare)
 	return out
-}
-
-// isAbout reports whether a finding names a setting. etcd writes its flags with one dash.
-func isAbout(o *observation, setting string) bool {
-	return setup.HasWord(o.Summary, setting) || strings.HasPrefix(setting, "--") && setup.HasWord(o.Summary, setting[1:])
 }
 
 // active reports whether an observation is trouble now, or explains some.
@@ -140,7 +146,7 @@ func (t *topology) actors(root *observation) []c.Program {
 }
 
 // horizon returns how long before the failure the change may lie, or 0 if it is not on the failure's path.
-func (t *topology) horizon(x charge, root *observation, here bool) time.Duration {
+func (t *topology) horizon(x settingCandidate, root *observation, here bool) time.Duration {
 	harm, cause := trait.HarmOf(root.Kind), root.cause()
 	ownProcess := (harm == trait.Process || harm == trait.Container) && !isFunction(root) && len(root.programs) > 0 && !slices.Contains(root.programs, c.Workload)
 	client := slices.Contains(clientFaults, cause)
@@ -200,7 +206,7 @@ func servers(root *observation, here bool) []c.Program {
 // precedes reports whether the time of a change fits a failure. A crash loop dates only its last round, and an earlier symptom
 // can be an earlier fault's, so a recent change of a value counts whenever the failure began. An old one counts if no healthy run
 // has had it, and more than its place speaks against it.
-func (t *topology) precedes(x charge, root *observation, signs []*observation, within time.Duration) bool {
+func (t *topology) precedes(x settingCandidate, root *observation, signs []*observation, within time.Duration) bool {
 	var onset time.Time
 	for _, o := range signs {
 		if from := o.During.From; !from.IsZero() && from.Before(t.latest) && (onset.IsZero() || from.Before(onset)) {
@@ -223,19 +229,22 @@ func (t *topology) precedes(x charge, root *observation, signs []*observation, w
 	return t.latest.Sub(at) < within || untried
 }
 
-// convict makes a setting the cause of a root.
-func (x charge) convict(root *observation, others []charge) *edge {
+// markAsCause makes a setting the cause of a root.
+func (x settingCandidate) markAsCause(root *observation, others []settingCandidate) *edge {
 	first := x.blame == nil
 	if first {
 		x.blame, x.State = &blame{}, c.Present
 	}
 	var rivals []*observation
 	for _, other := range others {
-		if other.suspect.Setting != x.suspect.Setting && (!x.proven() || other.proven() && !x.fault) && len(rivals) < mostRivals {
+		ruledOut := x.fault || (x.proven() && !other.proven())
+		if other.suspect.Setting != x.suspect.Setting && !ruledOut && len(rivals) < mostRivals {
 			rivals = append(rivals, other.observation)
 		}
 	}
-	certain := len(rivals) == 0 && (x.proven() || x.suspect.Needed && x.served) && (!x.Has(c.Inferred) || root.Kind == c.ConfigChanged)
+	explainsFailure := x.proven() || (x.suspect.Needed && x.served)
+	goodValueAssumed := x.Has(c.Inferred) && root.Kind != c.ConfigChanged
+	certain := len(rivals) == 0 && explainsFailure && !goodValueAssumed
 	if first || certain {
 		*x.blame = blame{certain, rivals}
 	}
@@ -258,7 +267,7 @@ func (b *blame) confidence() (Confidence, []Candidate) {
 	}
 	var out []Candidate
 	for _, o := range b.rivals {
-		out = append(out, Candidate{Kind: c.ConfigChanged, Entity: o.Entity, Description: o.Summary})
+		out = append(out, Candidate{Kind: c.ConfigChanged, Entity: o.Entity, Description: o.Sentence()})
 	}
 	return Likely, out
 }

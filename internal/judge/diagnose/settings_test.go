@@ -87,7 +87,7 @@ func TestWhichSettingExplainsAFailure(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			findings := parseAll(t, now+tt.findings)
-			findings[1].Summary = tt.says
+			findings[1].Revise().Quoting(tt.says)
 			var got []string
 			for _, p := range Diagnose(findings).Problems {
 				got = append(got, append(p.Root.Values("setting"), "-")[0], string(p.Confidence))

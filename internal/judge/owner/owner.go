@@ -21,6 +21,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/impact"
+	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
@@ -64,9 +65,6 @@ type reason struct {
 	addOn string // its title; empty if the log is that of what fails
 }
 
-// referral is the end of a summary that sends the reader to a log, and quotes a status that the evidence has too.
-var referral = lazyregexp.New(`; its [a-z ]+ has the (reason|cause)(.*" \([^()]*\)|.*)`)
-
 // nodeDNS breaks the deadlock of an add-on that needs CoreDNS, whose pods wait for the add-on to remove a taint.
 var nodeDNS = checks.Remedy{
 	Title: "set dnsPolicy: Default in its pod template, so that it uses the node's resolver", Risk: checks.Disruptive,
@@ -77,19 +75,19 @@ var nodeDNS = checks.Remedy{
 func Explain(findings []checks.Finding, problems []diagnose.Problem, all []logs.Log) []checks.Finding {
 	findings = slices.Clone(findings)
 	for _, p := range problems {
-		i := slices.IndexFunc(findings, func(f checks.Finding) bool {
-			return f.Check == p.Root.Check && f.Target.Is(p.Root.Target) && f.Summary == p.Root.Summary
-		})
+		id := diagnose.IdentityOf(p.Root)
+		i := slices.IndexFunc(findings, func(f checks.Finding) bool { return diagnose.IdentityOf(f) == id })
 		r, ok := reasonFor(p, all)
 		if i < 0 || !ok {
 			continue
 		}
 		root, at := &findings[i], r.place(r.Line)
+		alreadyQuoted := slices.ContainsFunc(root.Quotes, func(q checks.Quote) bool { return strings.Contains(q.Text, r.Text) })
 		switch j := slices.IndexFunc(findings, r.reportedBy); {
-		case j == i, j >= 0 && findings[j].Observation.Ended(), strings.Contains(root.Summary, r.Text):
+		case j == i, j >= 0 && findings[j].Observation.Ended(), alreadyQuoted:
 		case j >= 0 && findings[j].Status.Bad() && !slices.ContainsFunc(p.Findings(), r.reportedBy):
 			if r.addOn != "" && len(findings[j].Values(diagnose.GivesReason)) == 0 {
-				findings[j].Summary = r.addOn + " fails: " + findings[j].Summary
+				findings[j].Revise().WithCause("%s fails: %s", r.addOn, findings[j].Cause)
 				if o := findings[j].Observation; len(root.Values(c.Taint)) > 0 && cmp.Or(o.Blames, o.Kind) == c.DNSFailing {
 					findings[j].Remedies = append(slices.Clip(findings[j].Remedies), nodeDNS)
 				}
@@ -97,15 +95,30 @@ func Explain(findings []checks.Finding, problems []diagnose.Problem, all []logs.
 			mark(&findings[j], diagnose.GivesReason, at)
 			mark(root, diagnose.HasReason, at)
 		default:
-			if r.addOn != "" {
-				root.Summary = fmt.Sprintf(`%s logs "%s"; that is the probable reason for: %s`, r.addOn, r.Text, root.Summary)
-			} else {
-				root.Summary = fmt.Sprintf(`%s; the probable reason is in its log: "%s"`, referral().ReplaceAllString(root.Summary, ""), r.Text)
-			}
+			r.quoteIn(root)
 			root.Evidence = append(slices.Clip(root.Evidence), checks.Evidence{Fact: logs.Seen.Name(), Target: root.Target, Field: "last error at", Value: at})
 		}
 	}
 	return findings
+}
+
+// quoteIn adds the error to a finding as its probable reason.
+func (r reason) quoteIn(f *checks.Finding) {
+	d, log := f.Described(), "its log"
+	quote := checks.Quote{Text: r.Text, File: r.log.Name, Line: r.Line}
+	switch {
+	case r.addOn != "":
+		quote.Writer, log = r.addOn, "the log of "+r.addOn
+	case f.Observation.Logged: // its message only reports the failure, and its caveats refer the reader to this log
+		d.Notes = slices.DeleteFunc(slices.Clone(d.Notes), func(n checks.Note) bool { return n.Role == checks.NoteCaveat })
+		d.Quotes = slices.Clone(d.Quotes)
+		for i := range d.Quotes {
+			d.Quotes[i].Paraphrased = true
+		}
+	case len(d.Quotes) > 0:
+		quote.Writer = r.name()
+	}
+	f.Revise().WithDescription(d).Quote(quote).Note(checks.NoteCaveat, "the last error in %s is the probable reason", log)
 }
 
 func mark(f *checks.Finding, key c.Key, value string) {
@@ -195,8 +208,8 @@ func (a addOn) wrote(r reason, f checks.Finding) bool {
 	if !a.several {
 		return named
 	}
-	said := f.Summary
-	for _, e := range f.Evidence {
+	said := setup.MentionsOf(f).String()
+	for _, e := range f.Evidence { // it has the whole message, of which a quotation can be a part
 		said += " " + e.Value
 	}
 	if volumes := volumeName().FindAllString(r.Text, -1); slices.ContainsFunc(volumes, func(v string) bool { return strings.Contains(said, v) }) {

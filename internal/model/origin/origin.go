@@ -15,6 +15,8 @@ type Origin struct {
 	Kind      string `json:"kind,omitempty"`
 	Namespace string `json:"namespace,omitempty"`
 	Name      string `json:"name,omitempty"`
+	// Instance identifies, within a run, the process or add-on that an origin without a Kind describes.
+	Instance string `json:"-"`
 	// Effect says how the object bears on the problem, unless the problem is about it.
 	Effect string `json:"effect,omitempty"`
 	// Possible means that the object could have had the effect, but nothing records that it did.
