@@ -5,8 +5,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/model/function"
+	"github.com/ktriage/ktriage/internal/model/impact"
 )
 
 // maxEvidence bounds the evidence of one function: each node of a large cluster can have a finding.
@@ -16,6 +19,18 @@ type sign struct {
 	*function.Subject
 	state function.State
 	own   bool // it is a measurement of the function
+}
+
+// perInstance lists the functions that a log shows for only one node or member.
+var perInstance = []function.Function{function.StartPods, function.Services, function.ReachKubelets, function.Redundancy}
+
+// forCluster returns what the sign means for a function in the whole cluster.
+func (s sign) forCluster(f function.Function) function.State {
+	localWarning := s.Observation.Logged && s.Status != checks.Critical && !s.Has(c.ClusterWide) && !s.Has(c.Most)
+	if s.state == function.Fails && localWarning && slices.Contains(perInstance, f) {
+		return function.Impaired
+	}
+	return s.Overall(s.state)
 }
 
 // Functions returns the status of every function, in the order of [function.All].
@@ -58,6 +73,9 @@ func signsOf(f function.Function, subjects []function.Subject) (signs []sign) {
 			continue // it is that client's trouble
 		}
 		s := sign{&subjects[i], subjects[i].Shows(f), subjects[i].Observation.Kind == f.Failure()}
+		if s.state == function.Unknown && impact.Blocks(subjects[i], f) {
+			s.state = function.Impaired
+		}
 		if s.own || s.state != function.Unknown {
 			signs = append(signs, s)
 		}
@@ -95,26 +113,48 @@ func fold(f function.Function, signs []sign) function.Status {
 	if len(signs) == 0 {
 		return x
 	}
-	x.State, x.Summary = signs[0].Overall(signs[0].state), signs[0].Summary
+	x.SeparateEtcds = separateEtcds(signs)
 	for _, s := range signs {
-		if state := s.Overall(s.state); state.Compare(x.State) > 0 {
-			x.State, x.Summary = state, s.Summary
-		}
 		if s.Success().After(x.LastSuccess) {
 			x.LastSuccess = s.Success().UTC().Truncate(time.Second)
 		}
-		listed := func(n function.NodeStatus) bool { return n.Node == s.Node }
-		if s.Node != "" && s.state != function.Unknown && !slices.ContainsFunc(x.Nodes, listed) {
-			x.Nodes = append(x.Nodes, function.NodeStatus{Node: s.Node, State: s.state, Summary: s.Summary})
-		}
-		if len(x.Evidence) < maxEvidence {
-			x.Evidence = append(x.Evidence, function.Sign{Check: s.Check, Target: s.Target, State: s.state, Summary: s.Summary})
+		listed := slices.ContainsFunc(x.Nodes, func(n function.NodeStatus) bool { return n.Node == s.Node })
+		if s.Node != "" && s.state != function.Unknown && !listed && etcd.MarkedStore(s.Marks) == "" {
+			x.Nodes = append(x.Nodes, function.NodeStatus{Node: s.Node, State: s.state, Summary: s.sentence()})
 		}
 	}
 	if len(x.Nodes) > 0 && !x.Nodes[0].State.Bad() {
 		x.Nodes = nil
 	}
+	slices.SortStableFunc(signs, func(a, b sign) int { return b.forCluster(f).Compare(a.forCluster(f)) })
+	x.State, x.Summary = signs[0].forCluster(f), signs[0].sentence()
+	for _, s := range signs[:min(len(signs), maxEvidence)] {
+		x.Evidence = append(x.Evidence, function.Sign{Check: s.Check, Target: s.Target, State: s.state, Summary: s.sentence()})
+	}
 	return x
+}
+
+func (s sign) sentence() string { return s.Described().Sentence() }
+
+// separateEtcds names the separate etcds in trouble, if every sign of trouble is about one of them or about its resource.
+func separateEtcds(signs []sign) (stores []string) {
+	var resources []string
+	for _, s := range signs {
+		switch store := etcd.MarkedStore(s.Marks); {
+		case !s.state.Bad():
+		case store != "":
+			stores = append(stores, store)
+		case len(s.Values(c.Resource)) == 0:
+			return nil
+		default:
+			resources = append(resources, s.Values(c.Resource)...)
+		}
+	}
+	if slices.ContainsFunc(resources, func(r string) bool { return !slices.Contains(stores, r) }) {
+		return nil
+	}
+	slices.Sort(stores)
+	return slices.Compact(stores)
 }
 
 // first orders true before false.

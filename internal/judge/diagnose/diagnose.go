@@ -6,6 +6,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/judge/assess"
 	"github.com/ktriage/ktriage/internal/model/entity"
 	"github.com/ktriage/ktriage/internal/model/impact"
 	"github.com/ktriage/ktriage/internal/model/trait"
@@ -77,8 +78,9 @@ func diagnose(findings []checks.Finding, nodes entity.Nodes) Diagnosis {
 	t.markPreexisting(d.Problems)
 	t.assess(d.Problems)
 	t.assess(d.Ended)
+	functions := assess.Functions(t.subjects())
 	for i := range d.Problems {
-		t.weigh(&d.Problems[i])
+		t.weigh(&d.Problems[i], functions)
 	}
 	return d
 }

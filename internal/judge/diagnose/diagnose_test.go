@@ -167,10 +167,10 @@ func TestMembersThatCannotVote(t *testing.T) {
 	}{
 		{"a fourth member that never started explains the even number and the fragile quorum",
 			[]checks.Finding{even(4), fragile(1), unstarted},
-			"warning etcd-unstarted-member etcd/10.0.0.4:2380\n  warning etcd-even-or-single etcd\n  warning etcd-quorum-fragile etcd\n"},
+			"warning etcd-unstarted-member etcd/10.0.0.4:2380\n  warning etcd-even-or-single etcd\n  critical etcd-quorum-fragile etcd\n"},
 		{"it does not explain that another member is down as well",
 			[]checks.Finding{fragile(2), unstarted},
-			"warning etcd-unstarted-member etcd/10.0.0.4:2380\nwarning etcd-quorum-fragile etcd\n"},
+			"critical etcd-quorum-fragile etcd\nwarning etcd-unstarted-member etcd/10.0.0.4:2380\n"},
 		{"a third voter would not have been even without it",
 			[]checks.Finding{even(4), unstarted, finding("etcd-unstarted-member", checks.Warning, "etcd/10.0.0.5:2380")},
 			"warning etcd-unstarted-member etcd/10.0.0.4:2380\n+ warning etcd-unstarted-member etcd/10.0.0.5:2380\nwarning etcd-even-or-single etcd\n"},

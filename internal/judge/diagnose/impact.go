@@ -4,11 +4,12 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/impact"
 )
 
 // weigh sets the impact of a problem, and by that the severity of its findings.
-func (t *topology) weigh(p *Problem) {
+func (t *topology) weigh(p *Problem, functions []function.Status) {
 	findings := []*checks.Finding{&p.Root}
 	for i := range p.Siblings {
 		findings = append(findings, &p.Siblings[i])
@@ -18,10 +19,13 @@ func (t *topology) weigh(p *Problem) {
 	}
 	var subjects []impact.Subject
 	for _, f := range findings {
-		subjects = append(subjects, impact.Subject{Subject: t.place(f, locate(f))})
+		subjects = append(subjects, impact.Subject{Subject: t.place(f, locate(f)), Functions: functions})
 	}
 	var statuses []checks.Status
 	p.Impact, statuses = impact.Of(subjects)
+	if p.Confidence == Risk && slices.ContainsFunc(subjects, impact.Subject.ShowsTrouble) {
+		p.Confidence = Likely
+	}
 	p.Impact.Dormant = p.Course().Dormant
 	for i, f := range findings {
 		f.Status = statuses[i]

@@ -31,12 +31,20 @@ func Diagnose(findings []checks.Finding, nodes ...entity.Node) Diagnosis {
 func Functions(findings []checks.Finding) []function.Status {
 	var subjects []function.Subject
 	for _, store := range byStore(findings) {
-		t := newTopology(store)
-		for _, o := range t.all {
-			subjects = append(subjects, t.subject(o))
-		}
+		subjects = append(subjects, newTopology(store).subjects()...)
 	}
 	return assess.Functions(subjects)
+}
+
+// Functions is like the function of that name, but leaves out the messages that the diagnosis has overruled.
+func (d Diagnosis) Functions(observed []checks.Finding) []function.Status {
+	findings := d.Grade(observed)
+	for i, f := range findings {
+		if f.Status.Bad() { // its severity follows from the functions, and must not feed back into them
+			findings[i].Status = observed[i].Status
+		}
+	}
+	return Functions(findings)
 }
 
 // byStore divides findings by the etcd that they are about. The main one comes first, with all other findings.

@@ -13,6 +13,15 @@ import (
 // subject places an observation in the cluster.
 func (t *topology) subject(o *observation) function.Subject { return t.place(o.Finding, o.scope) }
 
+// subjects places all observations.
+func (t *topology) subjects() []function.Subject {
+	all := make([]function.Subject, len(t.all))
+	for i, o := range t.all {
+		all[i] = t.subject(o)
+	}
+	return all
+}
+
 func (t *topology) place(f *checks.Finding, s scope) function.Subject {
 	if f.Observation.Logged && f.Observation.Entity.Program == "" && len(f.Values(c.Role)) == 0 {
 		s.programs = nil // its target is what the message is about, not who wrote it

@@ -18,6 +18,8 @@ type Status struct {
 	LastSuccess time.Time `json:"lastSuccess,omitzero"`
 	// Nodes has the state on each node with evidence of its own, the worst first, if it is bad on any.
 	Nodes []NodeStatus `json:"nodes,omitempty"`
+	// SeparateEtcds is set if all the trouble that was seen is in etcds of --etcd-servers-overrides. It names each by a resource that it stores.
+	SeparateEtcds []string `json:"separateEtcds,omitempty"`
 	// Evidence lists up to ten findings, the deciding one first.
 	Evidence []Sign `json:"evidence,omitempty"`
 }

@@ -53,13 +53,17 @@ const (
 )
 
 // A Subject is a finding with its place in the cluster.
-type Subject struct{ function.Subject }
+type Subject struct {
+	function.Subject
+	// Functions is the assessment of the whole run, which limits what the finding shows. It may be nil.
+	Functions []function.Status
+}
 
-func subjectOf(f checks.Finding) Subject { return Subject{function.Subject{Finding: f}} }
+func subjectOf(f checks.Finding) Subject { return Subject{Subject: function.Subject{Finding: f}} }
 
 // Local reports whether a finding is the trouble of some namespaces' own workloads.
 func Local(s function.Subject) bool {
-	return s.Confined() && Subject{s}.level() == Limited
+	return s.Confined() && Subject{Subject: s}.level() == Limited
 }
 
 // An Impact is what suffers from a problem.
@@ -99,6 +103,13 @@ func Of(all []Subject) (Impact, []checks.Status) {
 		case !s.Status.Bad() && l.Compare(Degraded) < 0: // within its threshold or grace period
 			l = Degraded
 		}
+		failing := s.fails(function.All...)
+		switch {
+		case failing && l.Compare(Degraded) > 0, l == Imminent && s.ShowsTrouble():
+			l = Degraded
+		case l == Risk && s.ShowsTrouble():
+			l = Limited
+		}
 		if state := s.worstState(); l != Limited && state.Compare(x.Function) > 0 {
 			x.Function = state
 		}
@@ -107,6 +118,9 @@ func Of(all []Subject) (Impact, []checks.Status) {
 		}
 		if levels[i] = l; s.Status.Bad() {
 			x.Lasted, statuses[i] = cmp.Or(x.Lasted, s.lasted()), l.status(s.Status)
+		}
+		if failing {
+			statuses[i] = checks.Critical
 		}
 	}
 	x.Quiet = !slices.ContainsFunc(all, func(s Subject) bool { return s.Status.Bad() && !s.quiet() })
@@ -164,11 +178,6 @@ func (s Subject) level() Level {
 		return Unmeasured
 	}
 	return Degraded
-}
-
-// fails reports whether the finding shows one of the functions failing for the whole cluster.
-func (s Subject) fails(functions ...function.Function) bool {
-	return slices.ContainsFunc(functions, func(f function.Function) bool { return s.Overall(s.Shows(f)) == function.Fails })
 }
 
 // worstState is that of the functions that the finding shows. Lost redundancy fails no user, and

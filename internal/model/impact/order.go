@@ -55,3 +55,6 @@ func (x Impact) urgencyAmong(all []Impact) int {
 func (x Impact) predates(y Impact) bool {
 	return y.Level == Limited && y.Lasted > 0 && x.Lasted > max(2*y.Lasted, y.Lasted+time.Minute) && (y.Pods == 0 || x.Pods < 2*y.Pods)
 }
+
+// Minor reports whether the cluster as a whole is unaffected at this level.
+func (l Level) Minor() bool { return l == Limited || l == Risk }
