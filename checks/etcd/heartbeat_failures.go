@@ -23,7 +23,7 @@ var HeartbeatFailures = threshold.NewCounter(checks.Check{
 	Observes:  condition.MemberStalled,
 	Needs:     suspects,
 	Remedies: []checks.Remedy{
-		{Title: "on the leader's node, check CPU usage and I/O wait", Command: "{load}", Risk: checks.ReadOnly, Where: effect.Described},
+		{Title: "check the leader's CPU usage and I/O wait", Command: "{load}", Risk: checks.ReadOnly, Where: effect.Node},
 		{
 			Title:   "search the leader's log for late heartbeats",
 			Command: "{log etcd 200} | grep -E 'heartbeat|slow fdatasync|overloaded'",

@@ -21,7 +21,7 @@ var administratorRemedies = []checks.Remedy{
 		Title:   "on the first control-plane node, see whether only the ClusterRoleBinding is missing, or the cluster's other objects too",
 		Command: "kubectl --kubeconfig {etc super-admin.conf} get namespaces,clusterrolebindings",
 		Risk:    checks.ReadOnly,
-		Where:   effect.ControlPlaneNode,
+		Where:   effect.Described,
 	},
 	{
 		Title:   "show where the API server stores objects, and how it authorizes requests",

@@ -166,11 +166,11 @@ func stateful(name string) bool {
 // defaultQPS holds the defaults of --kube-api-qps.
 var defaultQPS = map[string]float64{"kube-controller-manager": 20, "kube-scheduler": 50}
 
-// defaultRate removes a client rate limit that is below the default.
+// defaultRate removes a client rate limit that is below the default, and doubles any other.
 func (p patient) defaultRate() checks.Remedy {
 	qps, err := strconv.ParseFloat(p.flags["kube-api-qps"], 64)
 	if err != nil || qps <= 0 || qps >= defaultQPS[p.component] {
-		return checks.Remedy{}
+		return p.doubleRate()
 	}
 	title, changes := fmt.Sprintf("remove --kube-api-qps=%g", qps), []edit.Change{removeFlag("kube-api-qps")}
 	if _, set := p.flags["kube-api-burst"]; set {

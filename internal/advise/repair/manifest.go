@@ -86,6 +86,10 @@ func (p patient) repair(f checks.Finding) checks.Remedy {
 		return p.defaultControllers()
 	case is(condition.ClientThrottled):
 		return p.defaultRate()
+	case is(condition.SeatsExhausted):
+		return p.defaultInflight(f.Values(condition.FlagName))
+	case is(condition.CertUntrusted) && f.Observation.Logged:
+		return p.trustClusterCA()
 	case is(condition.ConfigInvalid):
 		return p.align()
 	}

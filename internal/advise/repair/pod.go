@@ -3,7 +3,7 @@
 //
 // An edit is a decision if it restarts the only working API server or etcd member, removes a flag for security, storage
 // or networking that no replica does without, changes one that stored data or credentials depend on, enables such a
-// flag on one replica, doubles a memory limit, changes etcd's image, changes a minor version during a possible upgrade,
+// flag on one replica, raises a memory, rate or in-flight limit, changes etcd's image, changes a minor version during a possible upgrade,
 // or extends a --controllers list that may be deliberate.
 package repair
 

@@ -189,7 +189,7 @@ func TestEdits(t *testing.T) {
 }
 
 func TestDefaultRate(t *testing.T) {
-	for qps, lowered := range map[string]bool{"1": true, "20": false, "-1": false} {
+	for qps, lowered := range map[string]bool{"1": true, "-1": false} {
 		manifest := withFlag("--kube-api-qps=" + qps + "\n    - --kube-api-burst=1")
 		p := patient{pod: parse(manifest, "cp-1")}
 		p.component = "kube-controller-manager"

@@ -1,6 +1,7 @@
 package situation
 
 import (
+	"cmp"
 	"net"
 	"slices"
 
@@ -19,21 +20,35 @@ func (r Run) nodes() (controlPlane, members []string) {
 			}
 		}
 	}
-	// kubeadm names a member after its node.
-	named := distro.Named(string(r.Kind.Distribution)).Etcd.Datastore == distro.EtcdPods
 	if m, _ := etcd.Members.One(r.Snapshot); !m.Loose {
 		for _, x := range m.Members {
-			node := x.Node
-			if node == "" && named {
-				node = x.Name
-			}
-			if node == "" {
-				node, _, _ = net.SplitHostPort(x.Peer)
-			}
-			members = append(members, node)
+			members = append(members, r.nodeOf(x))
 		}
 	}
 	slices.Sort(controlPlane)
 	slices.Sort(members)
 	return slices.Compact(controlPlane), slices.Compact(members)
+}
+
+// downMemberNodes returns the nodes of the main etcd's members that are down.
+func (r Run) downMemberNodes() (nodes []string) {
+	votes, _ := etcd.Votes.One(r.Snapshot)
+	if list, _ := etcd.Members.One(r.Snapshot); !list.Loose {
+		for _, m := range list.Members {
+			if slices.Contains(votes.Down, m.Name) {
+				nodes = append(nodes, r.nodeOf(m))
+			}
+		}
+	}
+	slices.Sort(nodes)
+	return slices.Compact(nodes)
+}
+
+// nodeOf returns the name or the address of a member's node.
+func (r Run) nodeOf(m etcd.Member) string {
+	address, _, _ := net.SplitHostPort(m.Peer)
+	if distro.Named(string(r.Kind.Distribution)).Etcd.Datastore == distro.EtcdPods { // kubeadm names a member after its node
+		return cmp.Or(m.Node, m.Name, address)
+	}
+	return cmp.Or(m.Node, address)
 }

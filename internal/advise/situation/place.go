@@ -18,6 +18,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/leases"
 	"github.com/ktriage/ktriage/collectors/webhooks"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/advice"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/model/entity"
 	"github.com/ktriage/ktriage/internal/model/etcdconf"
@@ -29,6 +30,9 @@ func (r Run) place(f checks.Finding) command.Place {
 	p := command.Place{Target: f.Target, Known: known(s, f), Connection: r.Connection, Kind: r.Kind, Logins: r.Logins}
 	p.EtcdReached = etcdAnswered(s)
 	p.ControlPlane, p.EtcdNodes = r.nodes()
+	if o := f.Observation; o.Kind == condition.QuorumLost && !o.Logged && f.Target.Is(etcd.Cluster) {
+		p.Known[advice.AffectedNodes] = strings.Join(r.downMemberNodes(), ",")
+	}
 	n, away := host.Nodes.One(s)
 	if x := n.Service; x != nil {
 		if l, ok := host.LayoutOf(x.Role); ok && x.Home != l.Home {

@@ -12,6 +12,9 @@ import (
 	"github.com/ktriage/ktriage/internal/model/edit"
 )
 
+// AffectedNodes is the key in command.Place.Known of the comma-separated nodes that the read-only remedies of a finding describe.
+const AffectedNodes = "affected-nodes"
+
 // Build returns the step for a remedy, or false if the remedy does not apply in a place.
 func Build(at command.Place, r checks.Remedy) (Step, bool) {
 	s := Step{
@@ -69,6 +72,12 @@ func placeOf(at command.Place, r checks.Remedy, line command.Line) Place {
 		p.Nodes = at.ControlPlane
 	case p.Kind == effect.EachEtcdNode:
 		p.Nodes = at.EtcdNodes
+	case p.Kind == effect.ControlPlaneNode && len(at.ControlPlane) == 1:
+		p.Nodes = at.ControlPlane
+	case p.Kind == effect.ControlPlaneNode && r.Risk == checks.ReadOnly && slices.Contains(at.ControlPlane, at.Value("node")):
+		p.Nodes = []string{at.Value("node")}
+	case p.Kind == effect.Described && r.Risk == checks.ReadOnly && at.Known[AffectedNodes] != "":
+		p.Kind, p.Nodes = effect.Node, strings.Split(at.Known[AffectedNodes], ",")
 	case p.Kind == effect.OtherNode:
 		p.Nodes = []string{at.Value("other-node")}
 	case p.Kind == effect.Node, p.Kind == "" && (line.Local || isFile):
