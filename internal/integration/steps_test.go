@@ -34,7 +34,7 @@ func TestStepsOfEveryCapture(t *testing.T) {
 						t.Errorf("%s: not marked manual: %s", p.Check, x.Title)
 					case strings.Contains(x.Title, "other members have quorum") && strings.Contains(p.Because, "etcd has quorum"):
 						t.Errorf("%s: the run knows the answer to: %s", p.Check, x.Title)
-					case x.Role == checks.Verify && strings.Contains(x.Command, "--wait") && !slices.Equal(accepted(x.Command), otherWarnings(r, p)):
+					case x.Role == checks.Verify && strings.Contains(x.Command, "--wait") && !slices.Equal(accepted(r, p, x.Command), otherWarnings(r, p)):
 						t.Errorf("%s: %s does not accept exactly %v", p.Check, x.Command, otherWarnings(r, p))
 					case x.Role == checks.Repair && strings.Contains(x.Command, "sed "):
 						t.Errorf("%s: edits a file without ktriage fix: %s", p.Check, x.Command)
@@ -56,13 +56,18 @@ func TestStepsOfEveryCapture(t *testing.T) {
 	}
 }
 
-// accepted returns the checks that a command names with --despite.
-func accepted(command string) []string {
-	_, rest, found := strings.Cut(command, "--despite ")
-	if !found {
-		return nil
+// accepted returns the checks that a command names with --despite, and those of p's other warnings that its --for accepts.
+func accepted(r report.Report, p report.Problem, command string) (ids []string) {
+	if _, rest, found := strings.Cut(command, "--despite "); found {
+		ids = strings.Split(strings.Fields(rest)[0], ",")
 	}
-	return strings.Split(strings.Fields(rest)[0], ",")
+	if _, rest, found := strings.Cut(command, "--for "); found {
+		awaited := checks.ID(strings.Fields(rest)[0])
+		r.Problems = slices.DeleteFunc(slices.Clone(r.Problems), func(q report.Problem) bool { return !q.Impact.Minor() || q.Involves(awaited) })
+		ids = append(ids, otherWarnings(r, p)...)
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids)
 }
 
 // otherWarnings returns the checks of the warnings that have nothing in common with p.
@@ -93,6 +98,8 @@ func TestStepsFitTheFault(t *testing.T) {
 		{"webhook-no-endpoints", `^: \n: ktriage fix object \S+ --set \S+failurePolicy=Ignore'\n: ktriage doctor --wait`, "edit "},
 		{"webhook-too-slow", `failed calling webhook`, "failurePolicy"},
 		{"etcd-node-cut-off", `etcd-member-remove --members [0-9a-f]+`, "etcd status"},
+		{"chronic/controller-loses-rule", `--wait 5m --for log-api-error`, "--despite"},
+		{"kcm-throttled", `fix manifest kube-controller-manager --set-flag kube-api-qps=40 `, "vi "},
 		{"etcd-leader-down", `crictl`, "member-remove"},
 	} {
 		t.Run(tc.capture, func(t *testing.T) {

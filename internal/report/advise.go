@@ -1,6 +1,7 @@
 package report
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -51,7 +52,7 @@ func (p *Problem) advise(r Run, d diagnose.Problem, subject checks.Finding, c *c
 		}
 	}
 	p.Chosen = newRemedies(advise.Choice{
-		Certainty: p.certainty(), Options: options, Verify: r.verifyStep(x, c, unrelated(r.Diagnosis, d)),
+		Certainty: p.certainty(), Options: options, Verify: r.verifyStep(x, c, acceptUnrelated(r.Diagnosis, d, subject.Check)),
 		Seen: func(s advice.Step) bool { return p.saw(x, s) },
 	}.Steps())
 	if p.Confidence == diagnose.Confirmed && !slices.ContainsFunc(p.Chosen, func(x Remedy) bool { return x.Role == checks.Repair }) {
@@ -114,17 +115,31 @@ func (p Problem) certainty() advise.Certainty {
 // hosted lists the components that a provider runs.
 var hosted = []collectors.Component{collectors.APIServer, collectors.Etcd, collectors.Scheduler, collectors.Controllers}
 
-// unrelated lists the checks of the other warnings, which the repair of p leaves as they are. One that p has a finding
-// of is left out: what remains of p could hide in it.
-func unrelated(d diagnose.Diagnosis, p diagnose.Problem) (ids []string) {
+// acceptUnrelated returns the flags with which a verification passes despite the other warnings, which the repair of p leaves
+// as they are. It names no check that p has a finding of: what remains of p could hide in it.
+func acceptUnrelated(d diagnose.Diagnosis, p diagnose.Problem, repaired checks.ID) (flags string) {
+	involves := func(q diagnose.Problem, id checks.ID) bool {
+		return slices.ContainsFunc(q.Findings(), func(f checks.Finding) bool { return f.Check == id })
+	}
+	minor, named := map[string]bool{}, map[string]bool{}
 	for _, other := range d.Problems {
-		shared := slices.ContainsFunc(p.Findings(), func(f checks.Finding) bool { return f.Check == other.Root.Check })
-		if !shared && other.Status() == checks.Warning {
-			ids = append(ids, string(other.Root.Check))
+		switch id := other.Root.Check; {
+		case other.Status() != checks.Warning || involves(p, id):
+		case other.Impact.Level.Minor() && !involves(other, repaired):
+			minor[string(id)] = true
+		default:
+			named[string(id)] = true
 		}
 	}
-	slices.Sort(ids)
-	return slices.Compact(ids)
+	if len(minor) > 1 {
+		flags = " --for " + string(repaired)
+	} else { // naming one is as short, and accepts less
+		maps.Copy(named, minor)
+	}
+	if len(named) > 0 {
+		flags += " --despite " + strings.Join(slices.Sorted(maps.Keys(named)), ",")
+	}
+	return flags
 }
 
 // verification is the last step of a repair.
@@ -134,11 +149,9 @@ var verification = checks.Remedy{
 }
 
 // verifyStep returns the run that would find the problem again.
-func (r Run) verifyStep(x situation.Situation, c *checks.Check, despite []string) advice.Step {
+func (r Run) verifyStep(x situation.Situation, c *checks.Check, flags string) advice.Step {
 	v, at := verification, x.At
-	if len(despite) > 0 {
-		v.Command += " --despite " + strings.Join(despite, ",")
-	}
+	v.Command += flags
 	if c != nil && c.Deep {
 		v.Command += " --deep"
 	}

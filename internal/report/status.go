@@ -1,6 +1,8 @@
 package report
 
 import (
+	"slices"
+
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 )
@@ -15,4 +17,9 @@ func (r *Report) StatusOf(id checks.ID, target collectors.Target) checks.Status 
 		}
 	}
 	return worst
+}
+
+// Involves reports whether the problem's cause or one of its symptoms is a finding of a check.
+func (p Problem) Involves(id checks.ID) bool {
+	return p.Check == id || slices.ContainsFunc(p.Symptoms, func(s Symptom) bool { return s.Check == id })
 }

@@ -28,6 +28,7 @@ type DoctorOptions struct {
 
 	Wait    time.Duration // how long to repeat the run until it passes
 	Despite []string      // the checks whose warnings do not keep it from passing
+	For     checks.ID     // if set, neither do the minor warnings without a finding of this check
 	Passes  func(Outcome) bool
 
 	// Continue, if set, runs each diagnosis as the successor of an earlier run.
@@ -123,7 +124,9 @@ func (o Outcome) despite(ignore func(report.Problem) bool) Outcome {
 
 // tolerates reports whether a run that waits for a repair accepts a problem. That includes the restarts that an outage has left behind.
 func (d DoctorOptions) tolerates(p report.Problem) bool {
-	return p.Status == checks.Warning && (slices.Contains(d.Despite, string(p.Check)) || d.Wait > 0 && p.Dormant && p.CauseEnded)
+	minorAndUnrelated := d.For != "" && p.Impact.Minor() && !p.Involves(d.For)
+	aftermath := d.Wait > 0 && p.Dormant && p.CauseEnded
+	return p.Status == checks.Warning && (slices.Contains(d.Despite, string(p.Check)) || minorAndUnrelated || aftermath)
 }
 
 // skips reports whether there is no point in waiting for a problem. One between two episodes is not happening.

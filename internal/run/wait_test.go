@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/model/impact"
 	"github.com/ktriage/ktriage/internal/report"
 )
 
@@ -56,6 +57,24 @@ func TestDespite(t *testing.T) {
 		o := Outcome{Report: &report.Report{Problems: tt.problems}, Status: tt.status}
 		if exit, wait := o.despite(d.tolerates).Status, o.despite(d.skips).Status; exit != tt.exit || wait != tt.afterSkips {
 			t.Errorf("%s: exits as %s and waits as %s, want %s and %s", tt.name, exit, wait, tt.exit, tt.afterSkips)
+		}
+	}
+}
+
+func TestWaitingForOneCheck(t *testing.T) {
+	d := DoctorOptions{Wait: time.Minute, For: "repaired"}
+	for _, tt := range []struct {
+		problem report.Problem
+		want    bool
+	}{
+		{report.Problem{Check: "other", Status: checks.Warning, Impact: impact.Limited}, true},
+		{report.Problem{Check: "other", Status: checks.Warning, Impact: impact.Degraded}, false},
+		{report.Problem{Check: "other", Status: checks.Critical, Impact: impact.Risk}, false},
+		{report.Problem{Check: "repaired", Status: checks.Warning, Impact: impact.Limited}, false},
+		{report.Problem{Check: "other", Status: checks.Warning, Impact: impact.Risk, Symptoms: []report.Symptom{{Check: "repaired"}}}, false},
+	} {
+		if got := d.tolerates(tt.problem); got != tt.want {
+			t.Errorf("%+v: got %t, want %t", tt.problem, got, tt.want)
 		}
 	}
 }
