@@ -18,8 +18,8 @@ func (a *app) fix() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "fix [RECIPE]",
 		Short: "List remediations for the current findings, or run one",
-		Long: `Without an argument, run the checks of ktriage doctor and list the recipes that
-address its findings. With a recipe, show the plan, ask for confirmation and
+		Long: `Without an argument, run the checks of ktriage doctor and list the steps for
+each of its problems. With a recipe, show the plan, ask for confirmation and
 apply it. --yes skips the question; it requires --max-stall if the plan affects
 the etcd leader. The plan is saved in the state directory for apply --resume.
 
@@ -73,19 +73,27 @@ partway, 64 usage error.`,
 	return cmd
 }
 
-// listRecipes judges, and lists the recipes that the findings name.
+// listRecipes diagnoses the cluster as doctor does, and lists the steps of its problems.
 func (a *app) listRecipes(cmd *cobra.Command, f *recipeFlags) error {
 	f.source.Window, f.source.Timeout = 10*time.Second, time.Minute
-	o, err := a.Open(cmd.Context(), f.source.options())
+	enabled, err := a.Config.Enabled(nil)
 	if err != nil {
 		return err
 	}
-	defer o.Close()
-	rep, _ := a.Diagnose(cmd.Context(), o, run.Job{Checks: a.Config.Checks()})
+	node := nodeFlags{flags: cmd.Flags()}
+	d := run.DoctorOptions{Source: f.source.options(), Node: node.options(), Checks: enabled, Passes: func(run.Outcome) bool { return true }}
+	if dir, err := maintain.ObjectJournal(a.Env, f.stateDir); err == nil {
+		d.Journal = dir
+	}
+	outcome, err := a.Doctor(cmd.Context(), d)
+	if err != nil {
+		return err
+	}
+	rep := outcome.Report
 	if run.SawNothing(rep) {
 		return usererr.Hint(errors.New("no check could be evaluated, so no remediation can be suggested"),
 			"ktriage doctor shows why")
 	}
-	planview.WriteRecipes(a.Stdout, a.Connection, rep)
+	planview.WriteRecipes(a.Stdout, rep)
 	return nil
 }

@@ -98,7 +98,7 @@ func TestStepsFitTheFault(t *testing.T) {
 		{"webhook-no-endpoints", `^: \n: ktriage fix object \S+ --set \S+failurePolicy=Ignore'\n: ktriage doctor --wait`, "edit "},
 		{"webhook-too-slow", `failed calling webhook`, "failurePolicy"},
 		{"etcd-node-cut-off", `etcd-member-remove --members [0-9a-f]+`, "etcd status"},
-		{"chronic/controller-loses-rule", `--wait 5m --for log-api-error`, "--despite"},
+		{"chronic/scheduler-port-taken", `--wait 5m --for host-port-taken`, "--despite"},
 		{"kcm-throttled", `fix manifest kube-controller-manager --set-flag kube-api-qps=40 `, "vi "},
 		{"etcd-leader-down", `crictl`, "member-remove"},
 	} {

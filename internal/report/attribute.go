@@ -25,7 +25,9 @@ func (r *roster) attribute(out *Finding, f checks.Finding) {
 	if !trouble && f.Target.Component != collectors.Host {
 		return
 	}
-	out.Affects = slices.DeleteFunc(r.components(f), func(c collectors.Component) bool { return c == out.Component })
+	out.Affects = slices.DeleteFunc(r.components(f), func(c collectors.Component) bool {
+		return c == out.Component && c == ownComponent(out.Component, out.Target)
+	})
 	if len(out.Affects) == 0 {
 		out.Affects = nil
 	}

@@ -86,7 +86,7 @@ func New(r Run) *Report {
 			rep.OwnRules = append(rep.OwnRules, OwnRule{c.ID, c.Title, c.Doc})
 		}
 	}
-	rep.Status, rep.Functions = status(r.Findings, d), diagnose.Functions(observed) // a suppression repairs no function
+	rep.Status, rep.Functions = status(r.Findings, d), d.Functions(observed) // a suppression repairs no function
 	explained := map[string]bool{}
 	for _, p := range d.Problems {
 		problem := newProblem(p, byID[p.Root.Check])
@@ -99,7 +99,7 @@ func New(r Run) *Report {
 			subject = all[slices.IndexFunc(all, func(f checks.Finding) bool { return f.Status.Bad() })]
 		}
 		problem.setRecurrence(p, r.Activities)
-		problem.Impact, problem.Affected = p.Impact.Level, rep.withKnown(p.Impact.Affected)
+		problem.Impact, problem.Affected = p.Impact.Level, rep.affectedBy(p)
 		problem.advise(r, p, subject, byID[subject.Check], observed)
 		problem.doubtHarmless(rep.Functions)
 		problem.Origins = r.Origins[diagnose.Hop{Check: p.Root.Check, Target: p.Root.Target}]

@@ -50,8 +50,17 @@ const (
 // CountsFor returns the control-plane components whose status includes the finding.
 func (f Finding) CountsFor() []collectors.Component {
 	return slices.DeleteFunc(ControlPlane(), func(c collectors.Component) bool {
-		return c != f.Component && !slices.Contains(f.Affects, c)
+		return c != ownComponent(f.Component, f.Target) && !slices.Contains(f.Affects, c)
 	})
+}
+
+// ownComponent returns the component of a finding's check, unless its target is another control-plane component:
+// one check covers the API clients of both the controller manager and the scheduler.
+func ownComponent(ofCheck collectors.Component, target collectors.Target) collectors.Component {
+	if slices.Contains(ControlPlane(), ofCheck) && slices.Contains(ControlPlane(), target.Component) {
+		return target.Component
+	}
+	return ofCheck
 }
 
 // Others returns the status of all findings that count for no control-plane component,
@@ -176,6 +185,7 @@ func (r *Report) Responding(s ComponentStatus) string {
 		out = append(out, "not responding")
 	}
 	if down := named[Down]; len(down) > 0 {
+		slices.Sort(down)
 		out = append(out, checks.List(down, 2)+" down")
 	}
 	if n := len(named[Unreached]); n > 0 {

@@ -29,6 +29,12 @@ func FunctionsIn(all []function.Status, s function.State) (labels []string) {
 
 // Where says on which nodes a function does not work, such as "fails on cp-2; works on cp-1 and cp-3". It may be empty.
 func Where(f function.Status) string {
+	if len(f.SeparateEtcds) > 0 {
+		return "in the separate etcd for " + checks.List(f.SeparateEtcds, 3)
+	}
+	if f.State == function.Fails && slices.ContainsFunc(f.Nodes, func(n function.NodeStatus) bool { return n.State != function.Fails }) {
+		return "" // the failure is the cluster's, whatever one node shows
+	}
 	var parts []string
 	for _, s := range []function.State{function.Fails, function.Impaired, function.Works} {
 		var nodes []string
@@ -38,6 +44,7 @@ func Where(f function.Status) string {
 			}
 		}
 		if len(nodes) > 0 {
+			slices.Sort(nodes)
 			parts = append(parts, string(s)+" on "+checks.List(nodes, 3))
 		}
 	}

@@ -66,7 +66,7 @@ func TestImpactCountsEachComponent(t *testing.T) {
 		Components:   []condition.Program{"etcd", "kube-apiserver", "kube-scheduler"},
 		PerComponent: map[condition.Program]int{"etcd": 2, "kube-apiserver": 1}, Known: map[condition.Program]int{"etcd": 3},
 	}}
-	if got, want := p.Suffering(), "cluster degraded: etcd 2 of 3, kube-apiserver on 1 node, kube-scheduler"; got != want {
+	if got, want := p.Suffering(), "cluster degraded: etcd 2 of 3 affected, kube-apiserver on 1 node, kube-scheduler"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/impact"
@@ -26,12 +27,15 @@ var impactLabels = map[impact.Level]string{
 // Suffering states the problem's impact and what it affects in one line. It is empty for an older report.
 func (p Problem) Suffering() string {
 	label, a := impactLabels[p.Impact], p.Affected
+	if p.Confidence == diagnose.Risk && (p.Impact == impact.Limited || p.Impact == impact.Degraded) {
+		return impactLabels[impact.Risk] // the level is what it threatens, and only orders it
+	}
 	var parts, names []string
 	for _, c := range a.Components {
 		name := string(c)
 		switch n, of := a.PerComponent[c], a.Known[c]; {
 		case n > 0 && of >= n:
-			name += fmt.Sprintf(" %d of %d", n, of)
+			name += fmt.Sprintf(" %d of %d affected", n, of)
 		case n > 0:
 			name += " on " + checks.Count(n, "node")
 		}
@@ -68,8 +72,12 @@ func (p *Problem) doubtHarmless(functions []function.Status) {
 	}
 }
 
-// withKnown adds how many instances the affected components have.
-func (r *Report) withKnown(a impact.Affected) impact.Affected {
+// affectedBy returns what suffers from a problem, with how many instances those components have.
+func (r *Report) affectedBy(problem diagnose.Problem) impact.Affected {
+	a := problem.Impact.Affected
+	if etcd.MarkedStore(problem.Root.Marks) != "" { // only the main etcd's members are counted
+		return a
+	}
 	known := map[condition.Program]int{}
 	for p := range a.PerComponent {
 		if x, ok := r.ReachedOf(cluster.Role(p).Component()); ok {
@@ -91,7 +99,7 @@ func (r *Report) SplitMinor() (major, minor []Problem) {
 
 func (r *Report) isMinor(i int) bool {
 	const mostAlike = 3 // small problems in full where there is nothing worse
-	small := func(p Problem) bool { return p.Impact == impact.Limited || p.Impact == impact.Risk }
+	small := func(p Problem) bool { return p.Impact.Minor() }
 	first, p := r.Problems[0], r.Problems[i]
 	// Messages of unmeasured impact may be noise, and must not hide what is known to fail.
 	worse := first.Impact.Compare(p.Impact) < 0 && (first.Impact != impact.Unmeasured || first.Status == checks.Critical)

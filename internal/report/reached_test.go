@@ -104,3 +104,10 @@ func TestAReportOfAnEarlierReleaseGainsComponents(t *testing.T) {
 		t.Errorf("got %+v, want only etcd, critical", got)
 	}
 }
+
+func TestAFindingCountsForTheComponentThatItIsAbout(t *testing.T) {
+	f := Finding{Component: collectors.Controllers, Target: target("scheduler/cp-1")}
+	if got := f.CountsFor(); !slices.Equal(got, []collectors.Component{collectors.Scheduler}) {
+		t.Errorf("got %v, want only the scheduler", got)
+	}
+}

@@ -8,17 +8,13 @@ import (
 	"github.com/ktriage/ktriage/internal/report"
 )
 
-// causeTree lists what a problem causes, each finding under its cause. status is
-// that of the root finding itself. A problem without symptoms has no tree.
-func causeTree(p report.Problem, status checks.Status) markup {
+// causeTree lists what a problem causes, each finding under its cause. A problem without symptoms has no tree.
+func causeTree(p report.Problem) markup {
 	below := branches(p.Symptoms, []int{0})
 	if below == "" {
 		return ""
 	}
-	if status == checks.OutOfScope { // the report has no findings
-		status = p.Status
-	}
-	return el("ul", class("tree"), branch(report.Symptom{Target: p.Target, Status: status, Summary: p.Summary, Description: p.Description}, len(p.Also), below))
+	return el("ul", class("tree"), branch(report.Symptom{Target: p.Target, Status: p.Status, Summary: p.Summary, Description: p.Description}, len(p.Also), below))
 }
 
 // branches lists the symptoms of the causes, which are numbered as Symptom.Of.

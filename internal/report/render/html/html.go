@@ -73,7 +73,7 @@ func WriteServed(w io.Writer, r *report.Report, past []Past, age, wrong string) 
 		suppressed(r),
 		off(r.Off),
 		numbers(tables(r, past)),
-		all(groups(r)),
+		all(r, groups(r)),
 		rules("Checks with findings", found),
 		others(silent))))))
 	return err

@@ -200,7 +200,7 @@ func problem(n int, r *report.Report, p report.Problem) markup {
 		return el("li", badge(s.Status), " ", s.Statement(), el("br"), el("small", "because ", s.Because)) + nl
 	})
 	also := func(a report.Also) markup { return el("li", a.Statement()) + nl }
-	drawn := causeTree(p, r.StatusOf(p.Check, p.Target))
+	drawn := causeTree(p)
 	return el("section", class("problem", p.Status.String()), attr{"id", fmt.Sprintf("problem-%d", n)}, nl, lines(
 		el("h2", badge(p.Status), " ", p.Headline()),
 		fields(p),
@@ -329,13 +329,13 @@ func numbers(ts []table) markup {
 
 func below(m markup) markup { return when(m != "", func() markup { return el("br") + m }) }
 
-func all(gs []group) markup {
+func all(r *report.Report, gs []group) markup {
 	return el("section", nl, el("h2", "All findings"), nl, each(gs, func(g group) markup {
 		counts := each(g.Counts, func(t tally) markup {
 			return span(class("tally", t.Status.String()), fmt.Sprintf("%d %s", t.N, word(t.Status))) + " "
 		})
 		rows := each(g.Findings, func(f report.Finding) markup {
-			return el("tr", el("td", badge(f.Status)), el("td", rule(f.Check), el("br"), target(f.Target)), el("td", f.Summary)) + nl
+			return el("tr", el("td", findingBadge(r, f)), el("td", rule(f.Check), el("br"), target(f.Target)), el("td", f.Summary)) + nl
 		})
 		return el("details", el("summary", el("b", g.Component), " ", counts), nl, el("div", class("wide"), el("table", class("all"), el("tbody", nl, rows)))) + nl
 	}))

@@ -65,8 +65,10 @@ func (t *text) instances(r *report.Report) {
 		if detail == "" {
 			continue
 		}
-		if _, counted := r.ReachedOf(s.Component); counted {
-			detail = strings.Replace(detail, " responding", "", 1)
+		// An instance that was not reached may be up too.
+		unreached := slices.ContainsFunc(s.Instances, func(i report.Instance) bool { return i.State == report.Unreached })
+		if _, counted := r.ReachedOf(s.Component); counted && !unreached {
+			detail = strings.Replace(detail, " responding", " up", 1)
 		}
 		name := term.Clean(string(s.Component)) + " "
 		if s.Status != checks.OK {

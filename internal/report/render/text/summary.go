@@ -97,3 +97,13 @@ func (t *text) totals(r *report.Report) {
 	}
 	t.wrapped("", "  ", totals)
 }
+
+// Steps returns the steps of a problem as the default report writes them.
+func Steps(p report.Problem) string {
+	var b strings.Builder
+	t := newText(&b, Options{})
+	t.steps(margin, p)
+	t.assumption()
+	t.w.Flush()
+	return b.String()
+}

@@ -6,39 +6,29 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/remediate"
 )
 
-// TestCuresOfSymptoms holds that a finding has its cure listed although another
-// explains it, and says what to see to first.
-func TestCuresOfSymptoms(t *testing.T) {
-	at := func(name string) collectors.Target {
-		return collectors.Target{Component: collectors.Etcd, Name: name}
-	}
+func TestTheListHasTheStepsOfTheReport(t *testing.T) {
+	const edit = "ktriage fix manifest kube-scheduler --remove-flag port"
 	rep := &report.Report{Status: checks.Critical, Problems: []report.Problem{
-		{Check: "etcd-compaction-stalled", Target: at(""), Summary: "no compaction for 3h", Also: []report.Also{},
-			Symptoms: []report.Symptom{{Check: "etcd-db-quota-usage", Target: at("cp-1"), Summary: "database fills 98% of its quota"}}},
-		{Check: "webhook-backend-missing", Target: collectors.Target{Component: collectors.Webhooks, Name: "validatingwebhookconfiguration/guard"}, Summary: "nobody is there",
-			Also: []report.Also{{Check: "webhook-backend-missing", Target: collectors.Target{Component: collectors.Webhooks, Name: "validatingwebhookconfiguration/other"}, Summary: "nor there"}}},
+		{
+			Check: "static-pod-exit-reason", Symptoms: []report.Symptom{{Check: "lease-expired"}},
+			Chosen: []report.Remedy{{Title: "remove --port", Command: edit, On: "cp-1", Risk: checks.Disruptive}},
+		},
+		{Check: "webhook-backend-missing", Chosen: []report.Remedy{}, NoRepair: "the known repairs are withheld"},
 	}}
 	var out bytes.Buffer
-	WriteRecipes(&out, command.Connection{}, rep)
-	for _, want := range []string{
-		"  ktriage fix etcd-compact\n",
-		"  ktriage fix etcd-defrag\n",
-		"    for etcd-db-quota-usage: etcd/cp-1: \"database fills 98% of its quota\"\n      caused by etcd-compaction-stalled: fix that first\n",
-		"  ktriage fix webhook-open\n",
-		"validatingwebhookconfiguration/other: \"nor there\"",
-	} {
+	WriteRecipes(&out, rep)
+	for _, want := range []string{"remove --port (disruptive)", "[cp-1] $ " + edit + "\n", "the known repairs are withheld"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("it does not say %q:\n%s", want, &out)
 		}
 	}
-	if s := out.String(); strings.Index(s, "ktriage fix etcd-compact\n") > strings.Index(s, "ktriage fix etcd-defrag\n") {
-		t.Errorf("the cure of a symptom comes before that of its cause:\n%s", s)
+	if strings.Count(out.String(), "ktriage fix") != 1 {
+		t.Errorf("it suggests a command that the report does not:\n%s", &out)
 	}
 }
 

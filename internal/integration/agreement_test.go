@@ -1,0 +1,199 @@
+package integration
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/function"
+	"github.com/ktriage/ktriage/internal/model/impact"
+	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/render"
+	"github.com/ktriage/ktriage/internal/report/view/planview"
+)
+
+// TestViewsAgree holds every capture to the section "One assessment" of docs/formats.md.
+func TestViewsAgree(t *testing.T) {
+	for _, name := range namesBelow(t, recordingsDir, ".tar.gz") {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			var r report.Report
+			capture := recordingsDir + name + ".tar.gz"
+			judgeRecording(t, capture, &r)
+			run, err := replayed(capture)
+			if err != nil {
+				t.Fatal(err)
+			}
+			checkExitCode(t, &r, run.exit)
+			checkFunctionsHaveProblems(t, &r)
+			checkImpacts(t, &r)
+			checkComponentStatuses(t, &r)
+			checkStatusLines(t, &r)
+			checkBadges(t, &r)
+			checkFixList(t, &r)
+		})
+	}
+}
+
+func worstProblem(all []report.Problem) checks.Status {
+	worst := checks.OK
+	for _, p := range all {
+		if p.Status.Severity() > worst.Severity() {
+			worst = p.Status
+		}
+	}
+	return worst
+}
+
+// problemsBehind returns the problems that include a sign of a function's trouble.
+func problemsBehind(r *report.Report, f function.Status) []report.Problem {
+	return slices.DeleteFunc(slices.Clone(r.Problems), func(p report.Problem) bool {
+		return !slices.ContainsFunc(f.Evidence, func(e function.Sign) bool {
+			included := (p.Check == e.Check && p.Target.Is(e.Target)) ||
+				slices.ContainsFunc(p.Also, func(a report.Also) bool { return a.Check == e.Check && a.Target.Is(e.Target) }) ||
+				slices.ContainsFunc(p.Symptoms, func(s report.Symptom) bool { return s.Check == e.Check && s.Target.Is(e.Target) })
+			return e.State.Bad() && included
+		})
+	})
+}
+
+func checkExitCode(t *testing.T, r *report.Report, exit int) {
+	want := worstProblem(r.Problems)
+	if want != checks.Critical && r.Status == checks.Unknown && r.Totals.Unknown > 0 {
+		want = checks.Unknown
+	}
+	if code := slices.Index([]checks.Status{checks.OK, checks.Warning, checks.Critical, checks.Unknown}, want); r.Status != want || exit != code {
+		t.Errorf("got status %s and exit code %d, want %s and %d", r.Status, exit, want, code)
+	}
+}
+
+func checkFunctionsHaveProblems(t *testing.T, r *report.Report) {
+	for _, f := range r.Functions {
+		behind := problemsBehind(r, f)
+		if worst := worstProblem(behind); f.State.Bad() != worst.Bad() || (f.State == function.Fails && worst != checks.Critical) {
+			t.Errorf("%s is %q, but the worst problem behind it is %s", f.Name, f.State, worst)
+		}
+		for _, p := range behind {
+			if p.Confidence == diagnose.Risk || p.Impact == impact.Risk || p.Impact == impact.Imminent {
+				t.Errorf("%s is %q, but %s is said to have no effect", f.Name, f.State, p.Check)
+			}
+		}
+	}
+}
+
+func checkImpacts(t *testing.T, r *report.Report) {
+	failing, impaired := len(report.FunctionsIn(r.Functions, function.Fails)), len(report.FunctionsIn(r.Functions, function.Impaired))
+	for _, p := range r.Problems {
+		severe := slices.Contains([]impact.Level{impact.Unavailable, impact.Blocking, impact.Imminent}, p.Impact)
+		if (severe && p.Status != checks.Critical) || (p.Impact.Minor() && p.Status != checks.Warning) {
+			t.Errorf("%s is %s with the impact %s", p.Check, p.Status, p.Impact)
+		}
+		if (p.Impact == impact.Unavailable && failing == 0) || (p.Impact == impact.Blocking && failing+impaired == 0) {
+			t.Errorf("%s has the impact %s, while %d functions fail and %d are impaired", p.Check, p.Impact, failing, impaired)
+		}
+		if said := p.Suffering(); p.Confidence == diagnose.Risk && !regexp.MustCompile(`^(none yet|failure imminent|extent unknown)`).MatchString(said) {
+			t.Errorf("%s has no effect, and the impact %q", p.Check, said)
+		}
+	}
+}
+
+func checkComponentStatuses(t *testing.T, r *report.Report) {
+	for _, c := range r.Components {
+		if worst := worstProblem(r.Problems); c.Status.Bad() && c.Status.Severity() > worst.Severity() {
+			t.Errorf("%s is %s, but the worst problem is %s", c.Component, c.Status, worst)
+		}
+		if c.Status == checks.OK && slices.ContainsFunc(c.Instances, func(i report.Instance) bool { return i.State == report.Down }) {
+			t.Errorf("%s is ok with an instance down", c.Component)
+		}
+		for _, p := range r.Problems {
+			if p.Target.Component == c.Component && c.Status != checks.Critical && c.Status != p.Status {
+				t.Errorf("%s is %s, but causes the %s problem %s", c.Component, c.Status, p.Status, p.Check)
+			}
+		}
+	}
+}
+
+func checkStatusLines(t *testing.T, r *report.Report) {
+	text := asText(t, r, render.Options{})
+	for _, state := range function.States {
+		line := unwrapped(regexp.MustCompile(`(?im)^` + string(state) + ` .*(\n {10}.*)*`).FindString(text))
+		for _, label := range report.FunctionsIn(r.KnownFunctions(), state) {
+			if !strings.Contains(line, label) {
+				t.Errorf("%s is not listed as %s:\n%s", label, state, text)
+			}
+		}
+		if state == function.Fails && (strings.Contains(line, "impaired") || strings.Contains(line, "works")) {
+			t.Errorf("the line %q contradicts itself", line)
+		}
+	}
+	for _, c := range r.Components {
+		n, counted := r.ReachedOf(c.Component)
+		if !counted || r.Responding(c) == "" {
+			continue
+		}
+		status := strings.ToUpper(c.Status.String()) + " "
+		if c.Status == checks.OK {
+			status = "(OK )?"
+		}
+		if want := fmt.Sprintf(`%s %s%d/%d (up|responding)`, c.Component, status, n.Answered, n.Known); !regexp.MustCompile(want).MatchString(unwrapped(text)) {
+			t.Errorf("want %s in:\n%s", want, text)
+		}
+	}
+}
+
+// checkBadges compares the badges of each problem's heading and of the root of its tree with its status.
+func checkBadges(t *testing.T, r *report.Report) {
+	var page strings.Builder
+	if err := render.Render(&page, "html", r, render.Options{}); err != nil {
+		t.Fatal(err)
+	}
+	sections := strings.Split(page.String(), ` id="problem-`)[1:]
+	if len(sections) < len(r.Problems) {
+		t.Fatalf("the page has %d of %d problems", len(sections), len(r.Problems))
+	}
+	for i, p := range r.Problems {
+		section, _, _ := strings.Cut(sections[i], "</section>")
+		badges := regexp.MustCompile(`(?:<h2>|class="tree"><li>)<b class="badge (\w+)`).FindAllStringSubmatch(section, -1)
+		if len(badges) == 0 || slices.ContainsFunc(badges, func(m []string) bool { return m[1] != p.Status.String() }) {
+			t.Errorf("%s is %s, and has the badges %q", p.Check, p.Status, badges)
+		}
+	}
+}
+
+func checkFixList(t *testing.T, r *report.Report) {
+	var list strings.Builder
+	planview.WriteRecipes(&list, r)
+	var got, want []string
+	for _, m := range regexp.MustCompile(`(?m)^ +(?:\[[^]]+\] )?\$ (.*)`).FindAllStringSubmatch(list.String(), -1) {
+		got = append(got, m[1])
+	}
+	for _, p := range r.Problems {
+		for _, s := range p.Steps() {
+			if s.Command != "" {
+				want = append(want, s.Command)
+			}
+		}
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("ktriage fix lists %q, want %q", got, want)
+	}
+}
+
+func TestStepsNameKnownNodesAndFiles(t *testing.T) {
+	for capture, want := range map[string]string{
+		"etcd-quorum-lost":                              `\[cp-2,cp-3\] \$ crictl`,
+		"etcd-leader-down":                              `\[cp-3\] \$ ktriage fix etcd-member-replace --dry-run`,
+		"postmortems/pm1-kcm-stale-ca":                  `on cp-1, replace the certificate authority in \S+/controller-manager.conf`,
+		"postmortems/pm2-scheduler-cannot-list-storage": `\[cp-1\] \$ crictl stop`,
+	} {
+		var r report.Report
+		judgeRecording(t, recordingsDir+capture+".tar.gz", &r)
+		if got := unwrapped(asText(t, &r, render.Options{Verbose: true})); !regexp.MustCompile(want).MatchString(got) {
+			t.Errorf("%s: want %s in %+v", capture, want, r.Problems[0].Steps())
+		}
+	}
+}
