@@ -1,6 +1,7 @@
 package healthy
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -33,7 +34,9 @@ func LatenciesIn(s *collectors.Snapshot) (out []Latency) {
 	for _, server := range servers {
 		add := func(f function.Function, h metrics.Histogram) {
 			if h.Count >= fewestTypical && h.Sum > 0 {
-				out = append(out, Latency{server.Target, f, h.Sum / h.Count, s.At.UTC()})
+				// Whole microseconds: the last bits of the sum depend on the order in which its series were added.
+				mean := math.Round(1e6*h.Sum/h.Count) / 1e6
+				out = append(out, Latency{server.Target, f, mean, s.At.UTC()})
 			}
 		}
 		add(function.Read, server.Value.Single.All.Window)
