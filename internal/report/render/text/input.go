@@ -8,6 +8,7 @@ import (
 	"github.com/fatih/color"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/ui/term"
@@ -68,16 +69,25 @@ func (t *text) skipped(r *report.Report) {
 
 // coverage writes what the files left unchecked, and the commands that would collect more.
 func (t *text) coverage(r *report.Report) {
-	line, commands := r.Coverage(), r.Input.Collect
-	if t.omitsCollect {
-		commands = nil
-	}
+	line, commands := r.Coverage(), t.collectCommands(r)
 	if len(commands) > 0 {
 		line += "; these would add most:"
 	}
 	t.wrapped(label("coverage", 0), indent, line)
 	for _, command := range commands {
 		t.command(command)
+	}
+}
+
+// collectCommands returns the commands that would collect more. A crowded screen has the best, unless the cause is confirmed.
+func (t *text) collectCommands(r *report.Report) []string {
+	switch all := r.Input.Collect; {
+	case !t.isCrowded:
+		return all
+	case r.Problems[0].Confidence == diagnose.Confirmed:
+		return nil
+	default:
+		return all[:min(1, len(all))]
 	}
 }
 

@@ -7,7 +7,6 @@ import (
 	"github.com/fatih/color"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/ui/term"
 )
@@ -23,9 +22,9 @@ const (
 func (t *text) overview(r *report.Report) {
 	first := r.Problems[0]
 	rows := append(r.BriefRows(first), referenceRows(first)...)
-	if first.Confidence == diagnose.Confirmed && !t.o.Full { // what is known matters more than how to collect more
+	if !t.o.Full { // what is known matters more than how to collect more
 		essential := slices.DeleteFunc(slices.Clone(rows), func(row report.Row) bool { return row.Priority > report.Supporting })
-		t.omitsCollect = t.height(func(t *text) { t.screen(r, essential) }) > t.o.screenHeight()
+		t.isCrowded = t.height(func(t *text) { t.screen(r, essential) }) > t.o.screenHeight()
 	}
 	used := t.height(func(t *text) { t.screen(r, nil) })
 	t.screen(r, t.fit(rows, used))
@@ -47,7 +46,7 @@ func (t *text) screen(r *report.Report, rows []report.Row) {
 	t.skipped(r)
 	if r.FromFiles() {
 		t.coverage(r)
-		if r.Input.Assumes != "" && !t.assumed && !t.omitsCollect {
+		if r.Input.Assumes != "" && !t.assumed && len(t.collectCommands(r)) > 0 {
 			t.wrapped(indent, indent, report.Assumption)
 		}
 	}

@@ -110,11 +110,11 @@ type text struct {
 	width int
 	brief bool // tell the vitals that count most, and not all
 
-	assumed      bool // a command that was printed assumes a distribution
-	statusLines  bool // they say what responded, so the header need not
-	isOverview   bool // only the first problem has its details
-	omitsCollect bool // there is no room for the commands that would collect more input
-	gap          bool // an empty line goes before the next one
+	assumed     bool // a command that was printed assumes a distribution
+	statusLines bool // they say what responded, so the header need not
+	isOverview  bool // only the first problem has its details
+	isCrowded   bool // the first problem needs the room of the commands that would collect more input
+	gap         bool // an empty line goes before the next one
 }
 
 func newText(w io.Writer, o Options) *text {
