@@ -17,7 +17,7 @@ func TestClosedConnectionsAfterAnHourDoNotBlameTLS(t *testing.T) {
 		if err := os.WriteFile(file, []byte(log), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if _, out, _ := invoke("doctor", file); strings.Contains(out, "explain etcd-log-client") != want {
+		if _, out, _ := invoke("doctor", "--full", file); strings.Contains(out, "explain etcd-log-client") != want {
 			t.Errorf("in a log from %s: want TLS blamed: %t, got:\n%s", start, want, out)
 		}
 	}
