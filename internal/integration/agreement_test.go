@@ -197,3 +197,11 @@ func TestStepsNameKnownNodesAndFiles(t *testing.T) {
 		}
 	}
 }
+
+func TestASettingCountsForItsComponentOnceItIsACause(t *testing.T) {
+	var r report.Report
+	judgeRecording(t, recordingsDir+"kubeadm/kubelet-client-key.tar.gz", &r)
+	if text := asText(t, &r, render.Options{}); !strings.Contains(text, "apiserver CRITICAL 1/1 up") {
+		t.Errorf("want a critical API server:\n%s", text)
+	}
+}

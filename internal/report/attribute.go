@@ -15,13 +15,14 @@ import (
 )
 
 // attribute sets the process that a finding is about, and the components whose status it counts for.
-func (r *roster) attribute(out *Finding, f checks.Finding) {
+func (r *roster) attribute(out *Finding, f checks.Finding, problems []Problem) {
 	out.Logged = f.Observation.Logged
 	if all := r.concerned(f); len(all) == 1 {
 		out.Instance = all[0].Target
 	}
 	// A valid certificate or a quiet log does not show that a process works.
-	trouble := f.Status.Bad() || f.Status == checks.Suppressed
+	isCause := slices.ContainsFunc(problems, func(p Problem) bool { return p.Check == f.Check && p.Target.Is(f.Target) })
+	trouble := f.Status.Bad() || f.Status == checks.Suppressed || (f.Status == checks.Info && isCause)
 	if !trouble && f.Target.Component != collectors.Host {
 		return
 	}

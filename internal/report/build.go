@@ -119,7 +119,7 @@ func New(r Run) *Report {
 			Description: describe(f), Suppressed: by[i], Periods: periods(f), Viewpoint: f.Viewpoint,
 			Origins: r.Origins[diagnose.Hop{Check: f.Check, Target: f.Target}],
 		})
-		instances.attribute(&rep.Findings[len(rep.Findings)-1], f)
+		instances.attribute(&rep.Findings[len(rep.Findings)-1], f, rep.Problems)
 		rep.Totals.add(f.Status)
 	}
 	rep.Components = summarize(rep.Findings, instances)

@@ -235,7 +235,7 @@ func (r *Report) addComponents() {
 		f := &r.Findings[i]
 		seen := checks.Finding{Target: f.Target, Status: f.Status}
 		seen.Observation.Logged = f.Logged || slices.ContainsFunc(f.Evidence, func(e checks.Evidence) bool { return e.Fact == logs.Seen.ID })
-		none.attribute(f, seen)
+		none.attribute(f, seen, r.Problems)
 	}
 	r.Components = summarize(r.Findings, none)
 }
