@@ -153,7 +153,7 @@ func TestTopOnATerminal(t *testing.T) {
 	p.tty.WriteString("$ ")
 	ended := p.starts(time.Now, "top", "--interval", "1s",
 		"--from", "../integration/testdata/recordings/idle-for-long.tar.gz", "--from", "../integration/testdata/recordings/slow-fsync.tar.gz")
-	p.sees("capture 2 of 2", "fsync p99", "CRITICAL  etcd/cp-2", "q quit")
+	p.sees("capture 2 of 2", "fsync p99", "CRITICAL  etcd on cp-2", "q quit")
 	p.presses("\x1b[A\r")
 	p.sees("(etcd-mixin", "esc back")
 	p.presses("\x1b")

@@ -120,7 +120,7 @@ func TestStepsFitTheFault(t *testing.T) {
 func TestRecoveryStepsDoNotConflict(t *testing.T) {
 	for _, tc := range []struct{ capture, want, forbid string }{
 		{"kubeadm/db-corrupted", `1\. .*etcd-member-replace 2\. alternatively, `, "not suggested: rebuilding"},
-		{"postmortems/pm2-etcd-member-removed", `seen by etcd/cp-1, etcd/cp-2 .*etcd-member-replace 2\. alternatively, `, "also on"},
+		{"postmortems/pm2-etcd-member-removed", `seen by etcd on cp-1, etcd on cp-2 .*etcd-member-replace 2\. alternatively, `, "also etcd"},
 	} {
 		var r report.Report
 		judgeRecording(t, recordingsDir+tc.capture+".tar.gz", &r)

@@ -64,7 +64,8 @@ func distinctRows(headline string, groups ...[]Row) (out []Row) {
 		extends := func(other Row) bool { return contains(other) && !mentions(row.Text, other.Text) }
 		isRepeated := slices.ContainsFunc(out, func(other Row) bool { return other.Text == row.Text && contains(other) })
 		isCovered := row.Priority >= Context && slices.ContainsFunc(all, extends)
-		if row.Text != "" && !mentions(headline, row.Text) && !isRepeated && !isCovered {
+		isInHeadline := !row.Quoted && mentions(headline, row.Text) // a quotation is the proof of what it repeats
+		if row.Text != "" && !isInHeadline && !isRepeated && !isCovered {
 			out = append(out, row)
 		}
 	}
@@ -178,7 +179,7 @@ func (p Problem) otherTargetRows() (rows []Row) {
 	}
 	return []Row{
 		{Label: "also", Text: checks.List(affected, mostNamed)},
-		{Label: "seen by", Text: checks.List(witnesses, mostNamed), Priority: Context},
+		{Label: "seen by", Text: checks.List(witnesses, mostNamed), Priority: Supporting},
 	}
 }
 
@@ -193,7 +194,10 @@ func (p Problem) ListedSymptoms() []Symptom {
 }
 
 func (p Problem) worstSymptomRows() []Row {
-	symptoms := slices.DeleteFunc(p.ListedSymptoms(), func(s Symptom) bool { return s.Cause != "" && s.Cause == p.Cause })
+	symptoms := slices.DeleteFunc(p.ListedSymptoms(), func(s Symptom) bool {
+		isAnotherMessage := s.Subject == p.Subject && len(s.Quotes) > 0 && p.QuotesCause()
+		return isAnotherMessage || (s.Cause != "" && s.Cause == p.Cause)
+	})
 	if len(symptoms) == 0 {
 		return nil
 	}
