@@ -40,7 +40,7 @@ func newLine(e event, now time.Time) line {
 	p := e.best
 	l := line{
 		Time: second(now), Event: e.kind, Check: p.Check, Target: p.Target.String(), Condition: p.Condition,
-		Status: p.Status, Summary: p.Summary, From: second(e.span.From), Approximate: e.span.Approximate, initial: e.initial,
+		Status: p.Status, Summary: p.Sentence(), From: second(e.span.From), Approximate: e.span.Approximate, initial: e.initial,
 		statement: p.Root().Statement(),
 	}
 	if !l.Status.Bad() { // it was over when it was diagnosed

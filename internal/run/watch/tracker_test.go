@@ -290,6 +290,7 @@ func TestClusterTextStaysOnItsLine(t *testing.T) {
 	e := event{kind: started}
 	e.span.From = t0
 	e.best.Problem = report.Problem{Target: member, Status: checks.Critical, Summary: "a\x1b[2J\nb\u009b"}
+	e.best.Cause = e.best.Summary
 	l := newLine(e, at(15))
 	for _, s := range []string{l.text(), l.json()} {
 		for _, r := range s {
