@@ -112,7 +112,7 @@ type unavailable struct{ error }
 func Unavailable(format string, a ...any) error { return unavailable{fmt.Errorf(format, a...)} }
 
 // overdue is the error of an exercise that met no error, but still waits for a component to act. After a restart that is
-// normal until the exercise has had its time to settle.
+// normal for a short time.
 type overdue struct{ error }
 
 // failed reports whether the result of an exercise shows that something does not work.

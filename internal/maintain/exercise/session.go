@@ -113,11 +113,11 @@ func (s *Session) settle(ctx context.Context, t Target, pending []definition) (m
 		var again []definition
 		for _, d := range pending {
 			result := results[d.name]
-			hadItsTime := time.Since(began) >= s.limit(d.settles)
-			isLate := ctx.Err() != nil || hadItsTime
+			isLate := ctx.Err() != nil || time.Since(began) >= s.limit(d.settles)
+			hadTimeToAct := time.Since(began) >= s.limit(quickly) // a Lease is renewed or expires within that
 			mayRecover := failed(result) || (result != nil && s.workedBefore(d.name) && d.name != Leadership)
 			switch {
-			case isLate && !hadItsTime && errors.As(result, new(overdue)):
+			case isLate && !hadTimeToAct && errors.As(result, new(overdue)):
 				results[d.name] = Unavailable("--timeout passed while it was still settling: %v", result)
 			case isLate && failed(result) && s.workedBefore(d.name):
 				return nil, &Regression{d.name, d.title, result}

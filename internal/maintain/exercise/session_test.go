@@ -18,7 +18,8 @@ func TestATimeoutAloneIsNoRegression(t *testing.T) {
 		timeout    time.Duration
 		regression bool
 	}{
-		{"no controller has acted yet", waited, slowly / 2, false},
+		{"no controller has acted yet", waited, quickly / 2, false},
+		{"none acted within a short timeout", waited, slowly / 2, true},
 		{"none acted in its whole time", waited, 2 * slowly, true},
 		{"a request was seen to fail", rejected, slowly / 2, true},
 	} {

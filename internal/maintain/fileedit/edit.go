@@ -40,6 +40,7 @@ type Edit struct {
 	before     view            // at the last preview
 	stale      map[string]bool // the sandboxes and processes that the last write has to replace
 	rejected   string          // the flag on which the instance exited before the edit
+	hastened   []string        // the pods whose back-off was ended
 	served     bool            // an instance was healthy with the new content
 
 	unknownFlag string    // rejected, if the program has no such flag

@@ -61,6 +61,9 @@ func (e *Edit) podCountLimits(d txn.Direction) []limitCheck {
 	}
 	return []limitCheck{{field, func(ctx context.Context) (string, error) {
 		running, err := e.node.sandboxes(ctx)
+		if err == nil && len(running) == 0 { // as after a reboot; the kubelet will admit the node's pods again
+			err = errors.New("no pod runs on the node now")
+		}
 		if err != nil || float64(len(running)) <= to {
 			return "", err
 		}

@@ -70,7 +70,7 @@ func (e *Edit) isOverwritten(ctx context.Context, d txn.Direction) bool {
 // It returns last if there is no time to look.
 func (e *Edit) awaitHealthy(ctx context.Context, d txn.Direction, last error) (_ view, since time.Time, _ error) {
 	var processes, quote string
-	exited, started := map[string]bool{}, map[string]bool{}
+	exited := map[string]bool{}
 	for ; ctx.Err() == nil; sleep(ctx, e.node.poll) {
 		v := e.observe(ctx, d)
 		if ctx.Err() != nil {
@@ -102,7 +102,7 @@ func (e *Edit) awaitHealthy(ctx context.Context, d txn.Direction, last error) (_
 			}
 		}
 		if problem == nil && e.readersAreHealthy(v) {
-			e.endBackOff(ctx, v, started)
+			e.endBackOff(ctx, v)
 		}
 		for _, name := range needed {
 			if in := v[name]; problem == nil && !in.ok() {
