@@ -35,16 +35,9 @@ var MemberUnreachable = &checks.Check{
 		},
 		{Title: "show the status of every member", Command: "{ktriage etcd status}", Risk: checks.ReadOnly},
 		previewRemoval,
-		previewOwnReplacement(),
+		previewReplacement,
 	},
 	Run: memberUnreachable,
-}
-
-// previewOwnReplacement is previewReplacement for the member of the finding.
-func previewOwnReplacement() checks.Remedy {
-	r := previewReplacement
-	r.Title, r.If, r.Where = "preview rebuilding the member from the others", "its data is damaged", effect.Node
-	return r
 }
 
 // membersSource is where the severities come from: a member that is down is a
