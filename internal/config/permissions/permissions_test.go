@@ -32,8 +32,8 @@ func TestEveryFactAsksTheModel(t *testing.T) {
 		// The first four ask only etcd, which needs no RBAC permission. The last
 		// lists pods in kube-system again, if none has the standard labels.
 		fallbacks := []string{"etcd.alarm-list", "etcd.hashes-again", "etcd.advertised", "etcd.member-matches", "cluster.instances"}
-		fallbacks = append(fallbacks, "etcd.access", "etcd.local-settings", "host.etcd-role") // these read only this machine
-		fallbacks = append(fallbacks, "functions.dns-errors")                                 // reads a log in kube-system, in place of the queries
+		fallbacks = append(fallbacks, "etcd.access", "etcd.local-settings", "host.etcd-role", "host.node") // these read only this machine
+		fallbacks = append(fallbacks, "functions.dns-errors")                                              // reads a log in kube-system, in place of the queries
 		if f.Asks() && !slices.Contains(fallbacks, f.Name()) && len(f.Requests(walk.Snapshot())) == 0 {
 			t.Errorf("fact %s asks for nothing of model.txtar: give the model what it asks about", f.Name())
 		}
