@@ -81,7 +81,11 @@ func (a *app) listRecipes(cmd *cobra.Command, f *recipeFlags) error {
 		return err
 	}
 	node := nodeFlags{flags: cmd.Flags()}
-	d := run.DoctorOptions{Source: f.source.options(), Node: node.options(), Checks: enabled, Passes: func(run.Outcome) bool { return true }}
+	node.Root = f.source.HostRoot
+	d := run.DoctorOptions{
+		Source: f.source.options(), Node: node.options(), Checks: enabled, RecallOnly: true,
+		Passes: func(run.Outcome) bool { return true },
+	}
 	if dir, err := maintain.ObjectJournal(a.Env, f.stateDir); err == nil {
 		d.Journal = dir
 	}

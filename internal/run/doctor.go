@@ -24,7 +24,8 @@ type DoctorOptions struct {
 	Baseline string      // saved report or capture to compare with; may be empty
 	Journal  journal.Dir // of the user's edits of objects; may be empty
 
-	UpgradeTo int // see Job
+	UpgradeTo  int  // see Job
+	RecallOnly bool // the run is compared with the last healthy one, and never replaces it
 
 	Wait    time.Duration // how long to repeat the run until it passes
 	Despite []string      // the checks whose warnings do not keep it from passing
@@ -77,6 +78,9 @@ func (env *Env) doctorOnce(ctx context.Context, d DoctorOptions, baseline *repor
 	defer o.Close()
 	j := Job{Checks: AtDepth(d.Checks, d.Deep || o.Deep, d.Named...), edits: env.unfinishedEdits(ctx, o, d)}
 	j.Memory, j.Partial, j.UpgradeTo = Keeps, len(d.Named) > 0, d.UpgradeTo
+	if d.RecallOnly {
+		j.Memory = Recalls
+	}
 	var then *report.Report
 	if baseline != nil {
 		j.Baseline = baseline.Baseline()

@@ -98,7 +98,7 @@ func (env *Env) openViews(ctx context.Context, opts Options, n NodeOptions) (*Or
 	down := outage != ""
 	if down {
 		env.Note("the API server %s, and this is a control-plane node: checking the node itself, as --node does; "+
-			"use --node=false to check the cluster anyway", outage)
+			"ktriage doctor --node=false checks the cluster anyway", outage)
 	}
 	if !down && (o.membership != Member || o.past != nil) {
 		return o, nil
