@@ -76,9 +76,9 @@ critical, unknown, warning, ok.`,
 			case d.Wait == 0 && len(d.Despite) > 0:
 				return usererr.Usagef("--despite requires --wait")
 			case d.For != "" && (d.Wait == 0 || d.UpgradeTo != 0):
-				return usererr.Usagef("--for requires --wait, and cannot be used with --upgrade-to")
+				return usererr.Usagef("--wait-for requires --wait, and cannot be used with --upgrade-to")
 			case d.For != "" && !slices.ContainsFunc(a.Config.Checks(), func(c *checks.Check) bool { return c.ID == d.For }):
-				return usererr.Usagef("--for: %q is not a check ID; ktriage checks lists them", d.For)
+				return usererr.Usagef("--wait-for: %q is not a check ID; ktriage checks lists them", d.For)
 			}
 			for _, id := range d.Despite {
 				if !slices.ContainsFunc(a.Config.Checks(), func(c *checks.Check) bool { return string(c.ID) == id }) {
@@ -154,7 +154,7 @@ critical, unknown, warning, ok.`,
 	cmd.Flags().BoolVar(&remember, "last-healthy", true, "compare with the last healthy run, and record this one if it is healthy")
 	cmd.Flags().BoolVar(&d.Deep, "deep", false, deepUsage)
 	cmd.Flags().DurationVar(&d.Wait, "wait", 0, "repeat the run for up to this long, until no problem is ongoing; only the last report is printed")
-	cmd.Flags().StringVar((*string)(&d.For), "for", "", "with --wait, accept the warnings of limited or no impact that have no finding of this `check`; they are still reported")
+	cmd.Flags().StringVar((*string)(&d.For), "wait-for", "", "with --wait, accept the warnings of limited or no impact that have no finding of this `check`; they are still reported")
 	cmd.Flags().StringSliceVar(&d.Despite, "despite", nil, "with --wait, accept the problems of these `checks` if they are only warnings; they are still reported")
 	return cmd
 }

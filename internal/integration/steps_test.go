@@ -56,12 +56,12 @@ func TestStepsOfEveryCapture(t *testing.T) {
 	}
 }
 
-// accepted returns the checks that a command names with --despite, and those of p's other warnings that its --for accepts.
+// accepted returns the checks that a command names with --despite, and those of p's other warnings that its --wait-for accepts.
 func accepted(r report.Report, p report.Problem, command string) (ids []string) {
 	if _, rest, found := strings.Cut(command, "--despite "); found {
 		ids = strings.Split(strings.Fields(rest)[0], ",")
 	}
-	if _, rest, found := strings.Cut(command, "--for "); found {
+	if _, rest, found := strings.Cut(command, "--wait-for "); found {
 		awaited := checks.ID(strings.Fields(rest)[0])
 		r.Problems = slices.DeleteFunc(slices.Clone(r.Problems), func(q report.Problem) bool { return !q.Impact.Minor() || q.Involves(awaited) })
 		ids = append(ids, otherWarnings(r, p)...)
@@ -98,7 +98,7 @@ func TestStepsFitTheFault(t *testing.T) {
 		{"webhook-no-endpoints", `^: \n: ktriage fix object \S+ --set \S+failurePolicy=Ignore'\n: ktriage doctor --wait`, "edit "},
 		{"webhook-too-slow", `failed calling webhook`, "failurePolicy"},
 		{"etcd-node-cut-off", `etcd-member-remove --members [0-9a-f]+`, "etcd status"},
-		{"chronic/scheduler-port-taken", `--wait 5m --for host-port-taken`, "--despite"},
+		{"chronic/scheduler-port-taken", `--wait 5m --wait-for host-port-taken`, "--despite"},
 		{"kcm-throttled", `fix manifest kube-controller-manager --set-flag kube-api-qps=40 `, "vi "},
 		{"etcd-leader-down", `crictl`, "member-remove"},
 	} {

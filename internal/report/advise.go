@@ -132,7 +132,7 @@ func acceptUnrelated(d diagnose.Diagnosis, p diagnose.Problem, repaired checks.I
 		}
 	}
 	if len(minor) > 1 {
-		flags = " --for " + string(repaired)
+		flags = " --wait-for " + string(repaired)
 	} else { // naming one is as short, and accepts less
 		maps.Copy(named, minor)
 	}

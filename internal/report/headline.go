@@ -7,6 +7,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/model/entity"
 	"github.com/ktriage/ktriage/internal/model/entity/subject"
 )
 
@@ -113,7 +114,7 @@ func refName(ref condition.Ref) string {
 // instanceName returns the name of a target that is one instance of a program, or "".
 func instanceName(t collectors.Target) string {
 	program, hasInstances := subject.Programs[t.Component]
-	if !hasInstances || t.Name == string(program) || strings.Contains(t.Name, "/") {
+	if !hasInstances || t.Name == string(program) || entity.Of(t).Kind != entity.Process {
 		return ""
 	}
 	return t.Name

@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/healthy"
+	"github.com/ktriage/ktriage/internal/model/impact"
 )
 
 // A Row is one labelled field below a headline. It is shown whole or not at all.
@@ -232,5 +233,9 @@ func (p Problem) stateRows(when string) []Row {
 }
 
 func (p Problem) assessmentRows() []Row {
-	return []Row{{Label: "verdict", Text: p.Because}, {Label: "impact", Text: p.Suffering(), Priority: Supporting}}
+	priority := Supporting
+	if p.Impact.Compare(impact.Blocking) <= 0 { // the whole cluster suffers
+		priority = Required
+	}
+	return []Row{{Label: "finding", Text: p.Because}, {Label: "impact", Text: p.Suffering(), Priority: priority}}
 }
