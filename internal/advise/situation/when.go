@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/advise/recovery"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
 // promptFailures are the conditions that fail a call without a wait.
@@ -22,7 +23,11 @@ func callTimedOut(f checks.Finding) (timedOut, known bool) {
 		return true, true
 	}
 	rejected := f.Has(condition.Refused) || f.Has(condition.BadCertificate) || f.Has(condition.Denied)
-	return false, rejected || slices.Contains(promptFailures, cmp.Or(f.Observation.Blames, f.Observation.Kind))
+	hasOtherError := !f.Has(condition.NoRoute) && slices.ContainsFunc(f.Quotes, func(q checks.Quote) bool {
+		message, _ := interpret.Message(interpret.APIServer, q.Text)
+		return message.Error != nil && len(message.Outcome("")) == 0 // every timeout has an outcome
+	})
+	return false, rejected || hasOtherError || slices.Contains(promptFailures, cmp.Or(f.Observation.Blames, f.Observation.Kind))
 }
 
 // decided returns the conditions of remedies that the run can decide for a root finding, with their values.
