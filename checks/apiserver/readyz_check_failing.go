@@ -2,6 +2,7 @@ package apiserver
 
 import (
 	_ "embed"
+	"slices"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -37,6 +38,12 @@ var ReadyzCheckFailing = &checks.Check{
 		},
 	},
 	Run: readyzCheckFailing,
+}
+
+// withoutEtcd are the remedies while no API server is known to reach etcd. kubectl logs cannot look up a pod then.
+var withoutEtcd = []checks.Remedy{
+	{Title: "check etcd", Command: "{ktriage etcd status}", Risk: checks.ReadOnly},
+	{Title: "find the reason in the log; the endpoint withholds it", Command: "{container-log kube-apiserver 200}", Risk: checks.ReadOnly},
 }
 
 // starting is how long an instance may take until its caches and hooks are
@@ -82,6 +89,9 @@ func readyzCheckFailing(p *checks.Pass) {
 			SawAmount(apiserver.Readyz, "passed", countWithNoun(len(h.Passed), "check"), checks.NoLimit, "")
 		for _, f := range h.Failed[:min(n, 10, len(h.Failed))] {
 			v.With(condition.HealthCheck, f)
+		}
+		if failing == len(answers) && slices.Contains(h.Failed, "etcd") {
+			v.OnlyRemedy(withoutEtcd...)
 		}
 	}
 }
