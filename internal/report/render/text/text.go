@@ -228,7 +228,7 @@ func referenceRows(p report.Problem) (rows []report.Row) {
 		rows = append(rows, report.Row{Label: "note", Text: "other possible causes: " + checks.List(names, 3), Priority: report.Context})
 	}
 	if p.Doc != "" {
-		rows = append(rows, report.Row{Label: "check", Text: p.Doc})
+		rows = append(rows, report.Row{Label: "check", Text: p.Doc, Priority: report.Context})
 	}
 	return rows
 }
