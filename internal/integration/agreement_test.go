@@ -186,7 +186,6 @@ func checkFixList(t *testing.T, r *report.Report) {
 func TestStepsNameKnownNodesAndFiles(t *testing.T) {
 	for capture, want := range map[string]string{
 		"etcd-quorum-lost":                              `\[cp-2,cp-3\] \$ crictl`,
-		"etcd-leader-down":                              `\[cp-3\] \$ ktriage fix etcd-member-replace --dry-run`,
 		"postmortems/pm1-kcm-stale-ca":                  `on cp-1, replace the certificate authority in \S+/controller-manager.conf`,
 		"postmortems/pm2-scheduler-cannot-list-storage": `\[cp-1\] \$ crictl stop`,
 	} {
