@@ -4,9 +4,6 @@ import (
 	"github.com/ktriage/ktriage/checks"
 )
 
-// roundedRatio is a ratio that prints as "under 0.1%" when it is that small.
-func roundedRatio(x float64) checks.Amount { return checks.RatioOf(x).As("%s", percent(x)) }
-
 // countWithNoun is a count that prints as "3 requests".
 func countWithNoun[N int | float64](n N, noun string) checks.Amount {
 	return checks.CountOf(n).As("%s", checks.Count(n, noun))

@@ -2,10 +2,13 @@ package apiserver
 
 import (
 	_ "embed"
+	"fmt"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/checks/internal/threshold"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/metrics"
@@ -16,13 +19,12 @@ import (
 var authFailuresDoc string
 
 // AuthFailures looks for clients whose credentials are not accepted.
-var AuthFailures = &checks.Check{
+var AuthFailures = threshold.NewShare(checks.Check{
 	ID:        "apiserver-auth-failures",
 	Component: collectors.APIServer,
 	Title:     "clients authenticate successfully",
 	Doc:       authFailuresDoc,
 	Observes:  condition.AuthnFailing,
-	Needs:     []collectors.Any{apiserver.Accesses},
 	Remedies: []checks.Remedy{
 		{
 			Title:   "read the authentication errors",
@@ -37,9 +39,26 @@ var AuthFailures = &checks.Check{
 			Where: effect.EachControlPlaneNode,
 		},
 	},
-	Thresholds: []*checks.Threshold{refusedShareAt},
-	Run:        authFailures,
-}
+}, threshold.Share[apiserver.Access]{
+	Input: threshold.Each(apiserver.Accesses),
+	Field: "not accepted",
+	Counters: func(a apiserver.Access) (part, whole metrics.Growth, window time.Duration) {
+		return a.Refused, a.Attempts, a.Elapsed
+	},
+	Limit:   refusedShareAt,
+	Status:  checks.Warning,
+	MinPart: refusedFew,
+	Idle:    func(period string) string { return "no authentication attempts " + period },
+	Cause: func(f threshold.Fraction) string {
+		return fmt.Sprintf("authentication failed in %s %s", shareOf(f.Part, f.Whole, "attempt"), f.Period)
+	},
+	Annotate: func(p *checks.Pass, v *checks.Verdict, f threshold.Fraction) {
+		timeline.Measured(v, f.Basis)
+		if v.Status == checks.OK && f.Basis == checks.OverWindow {
+			v.Sampled(f.Whole, f.Part, p.At(refusedShareAt))
+		}
+	},
+})
 
 const (
 	// No public source: the check ends at warning.
@@ -49,31 +68,3 @@ const (
 )
 
 var refusedShareAt = checks.NewThreshold("warn", checks.InRatio, refusedShare, "of authentication attempts that fail", refusedSource)
-
-func authFailures(p *checks.Pass) {
-	for t, a := range checks.Each(p, apiserver.Accesses) {
-		n, k, when := a.Attempts.Window, a.Refused.Window, "in "+checks.Span(a.Elapsed)
-		if a.Elapsed == 0 {
-			n, k, when = a.Attempts.Lifetime, a.Refused.Lifetime, "since it started"
-		}
-		if n == 0 {
-			p.Nothing(t, "no authentication attempts %s", when)
-			continue
-		}
-		s := checks.OK
-		if k >= refusedFew && metrics.Exceeds(n, k, p.At(refusedShareAt)) {
-			s = checks.Warning
-			if a.Elapsed == 0 { // it may be long over
-				s = checks.Info
-			}
-		}
-		v := p.Judge(t, s, "authentication failed in %s %s", shareOf(k, n, "attempt"), when).
-			SawAmount(apiserver.Accesses, "not accepted", roundedRatio(k/n), roundedRatio(p.At(refusedShareAt)), refusedSource).Number("share", k/n)
-		if a.Elapsed == 0 {
-			timeline.Measured(v, checks.OverLifetime)
-		}
-		if s == checks.OK && a.Elapsed > 0 {
-			v.Sampled(n, k, p.At(refusedShareAt))
-		}
-	}
-}

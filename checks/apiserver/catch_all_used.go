@@ -2,9 +2,12 @@ package apiserver
 
 import (
 	_ "embed"
+	"fmt"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/internal/threshold"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/metrics"
@@ -14,13 +17,12 @@ import (
 var catchAllUsedDoc string
 
 // CatchAllUsed looks for requests that no flow schema knows.
-var CatchAllUsed = &checks.Check{
+var CatchAllUsed = threshold.NewShare(checks.Check{
 	ID:        "apf-catch-all-used",
 	Component: collectors.APIServer,
 	Title:     "few requests fall through to the catch-all priority level",
 	Doc:       catchAllUsedDoc,
 	Observes:  condition.Hazard,
-	Needs:     []collectors.Any{apiserver.Fairness},
 	Remedies: []checks.Remedy{
 		{
 			Title: "list the requests at the catch-all priority level",
@@ -30,46 +32,27 @@ var CatchAllUsed = &checks.Check{
 		},
 		{Title: "check for deleted or modified FlowSchemas", Command: "kubectl get flowschemas", Risk: checks.ReadOnly},
 	},
-	Thresholds: []*checks.Threshold{catchAllShareAt},
-	Run:        catchAllUsed,
-}
-
-const (
+}, threshold.Share[apiserver.FlowControl]{
+	Input:    threshold.Input[apiserver.FlowControl]{Fact: apiserver.Fairness, Each: eachFairness},
+	Field:    "in catch-all",
+	Counters: dispatchedByCatchAll,
 	// No public source has a number, and what is harmed by it is told by
 	// apf-requests-rejected: it is advice. Healthy clusters have up to 2.4% over a
 	// life that began an hour ago.
-	catchAllShare  = 0.10
-	catchAllSource = "heuristic"
-)
+	Limit:  checks.NewThreshold("warn", checks.InRatio, 0.10, "of requests at the catch-all level", "heuristic"),
+	Status: checks.Info,
+	Idle:   func(period string) string { return "no request was executed " + period },
+	Cause: func(f threshold.Fraction) string {
+		return fmt.Sprintf("%s fell through to catch-all %s", shareOf(f.Part, f.Whole, "request"), f.Period)
+	},
+})
 
-var catchAllShareAt = checks.NewThreshold("warn", checks.InRatio, catchAllShare, "of requests at the catch-all level", catchAllSource)
-
-func catchAllUsed(p *checks.Pass) {
-	for t, f := range eachFairness(p) {
-		var all, fallen float64
-		when := "in " + checks.Span(f.Elapsed)
-		for _, l := range f.Levels {
-			n := l.Dispatched.Window
-			if f.Elapsed == 0 {
-				n = l.Dispatched.Lifetime
-			}
-			all += n
-			if l.Name == "catch-all" {
-				fallen += n
-			}
-		}
-		if f.Elapsed == 0 {
-			when = "since it started"
-		}
-		if all == 0 {
-			p.Nothing(t, "no request was executed %s", when)
-			continue
-		}
-		s := checks.OK
-		if metrics.Exceeds(all, fallen, p.At(catchAllShareAt)) {
-			s = checks.Info
-		}
-		p.Judge(t, s, "%s fell through to catch-all %s", shareOf(fallen, all, "request"), when).
-			SawAmount(apiserver.Fairness, "in catch-all", roundedRatio(fallen/all), roundedRatio(p.At(catchAllShareAt)), catchAllSource).Number("share", fallen/all)
+// dispatchedByCatchAll counts the requests of the catch-all priority level, and those of all levels.
+func dispatchedByCatchAll(f apiserver.FlowControl) (catchAll, all metrics.Growth, window time.Duration) {
+	for _, l := range f.Levels {
+		all.Window += l.Dispatched.Window
+		all.Lifetime += l.Dispatched.Lifetime
 	}
+	level, _ := f.Level("catch-all")
+	return level.Dispatched, all, f.Elapsed
 }

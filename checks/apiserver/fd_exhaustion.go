@@ -2,10 +2,13 @@ package apiserver
 
 import (
 	_ "embed"
+	"fmt"
+	"iter"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/checks/internal/threshold"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 )
@@ -15,13 +18,12 @@ var fdExhaustionDoc string
 
 // FDExhaustion looks for instances that run out of file descriptors, after
 // which they accept no connection and reach no etcd.
-var FDExhaustion = &checks.Check{
+var FDExhaustion = threshold.NewGauge(checks.Check{
 	ID:        "apiserver-fd-exhaustion",
 	Component: collectors.APIServer,
 	Title:     "API servers have file descriptors left",
 	Doc:       fdExhaustionDoc,
 	Observes:  condition.LimitReached,
-	Needs:     []collectors.Any{apiserver.Processes},
 	Remedies: []checks.Remedy{
 		{
 			Title: "count connections by remote address",
@@ -35,33 +37,35 @@ var FDExhaustion = &checks.Check{
 			Risk:  checks.Disruptive,
 		},
 	},
-	Thresholds: []*checks.Threshold{fdWarnAt, fdCriticalAt},
-	Run:        fdExhaustion,
-}
+}, threshold.Gauge[apiserver.Process]{
+	Input:    threshold.Input[apiserver.Process]{Fact: apiserver.Processes, Each: eachWithFDLimit},
+	Field:    "open/max",
+	Value:    fdUsage,
+	Warn:     checks.NewThreshold("warn", checks.InRatio, 0.70, "of the file descriptor limit", fdSource),
+	Critical: checks.NewThreshold("critical", checks.InRatio, 0.90, "of the file descriptor limit", fdSource),
+	Cause: func(x apiserver.Process) string {
+		return fmt.Sprintf("%.0f of %.0f file descriptors are open (%s)", x.OpenFDs, x.MaxFDs, threshold.RoundedPercent(fdUsage(x)))
+	},
+	Annotate: func(v *checks.Verdict, x apiserver.Process) {
+		v.SawAmount(apiserver.Processes, "open", checks.CountOf(x.OpenFDs), checks.CountOf(x.MaxFDs), "process_max_fds").
+			Measure(condition.Used, fdUsage(x))
+	},
+})
 
-const (
-	// Source: prometheus/node_exporter node-mixin, NodeFileDescriptorLimit.
-	fdWarn     = 0.70
-	fdCritical = 0.90
-	fdSource   = "node-mixin NodeFileDescriptorLimit"
-)
+// Source: prometheus/node_exporter node-mixin, NodeFileDescriptorLimit.
+const fdSource = "node-mixin NodeFileDescriptorLimit"
 
-var (
-	fdWarnAt     = checks.NewThreshold("warn", checks.InRatio, fdWarn, "of the file descriptor limit", fdSource)
-	fdCriticalAt = checks.NewThreshold("critical", checks.InRatio, fdCritical, "of the file descriptor limit", fdSource)
-)
+func fdUsage(x apiserver.Process) float64 { return x.OpenFDs / x.MaxFDs }
 
-func fdExhaustion(p *checks.Pass) {
-	for t, x := range checks.Each(p, apiserver.Processes) {
-		if x.MaxFDs <= 0 {
-			p.Unknown(t, collectors.AbsentMetric("process_max_fds"))
-			continue
+// eachWithFDLimit yields the instances that report their file descriptor limit, and reports the others as unknown.
+func eachWithFDLimit(p *checks.Pass) iter.Seq2[collectors.Target, apiserver.Process] {
+	return func(yield func(collectors.Target, apiserver.Process) bool) {
+		for t, x := range checks.Each(p, apiserver.Processes) {
+			if x.MaxFDs <= 0 {
+				p.Unknown(t, collectors.AbsentMetric("process_max_fds"))
+			} else if !yield(t, x) {
+				return
+			}
 		}
-		used := x.OpenFDs / x.MaxFDs
-		status, limit := checks.Level(used, p.At(fdWarnAt), p.At(fdCriticalAt))
-		p.Judge(t, status, "%.0f of %.0f file descriptors are open (%s)", x.OpenFDs, x.MaxFDs, percent(used)).
-			SawAmount(apiserver.Processes, "open/max", checks.RatioOf(used), checks.RatioOf(limit), fdSource).
-			SawAmount(apiserver.Processes, "open", checks.CountOf(x.OpenFDs), checks.CountOf(x.MaxFDs), "process_max_fds").
-			Measure(condition.Used, used)
 	}
 }

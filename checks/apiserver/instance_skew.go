@@ -6,6 +6,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/checks/internal/threshold"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/metrics"
@@ -85,8 +86,8 @@ func instanceSkew(p *checks.Pass) {
 		if limit < 1 && metrics.Exceeds(own.total, own.n, limit) {
 			s = checks.Warning
 		}
-		p.Judge(t, s, "%s failed or were slow, against %s on the other instances", shareOf(own.n, own.total, "request"), percent(others.share())).
-			SawAmount(apiserver.Requests, "failed or over 1 s", roundedRatio(own.share()), roundedRatio(limit), skewSource).
+		p.Judge(t, s, "%s failed or were slow, against %s on the other instances", shareOf(own.n, own.total, "request"), threshold.RoundedPercent(others.share())).
+			SawAmount(apiserver.Requests, "failed or over 1 s", threshold.RoundedRatio(own.share()), threshold.RoundedRatio(limit), skewSource).
 			Number("share", own.share()).Number("others", others.share())
 	}
 }

@@ -1,6 +1,7 @@
 // Package threshold builds the checks that compare one number per target with thresholds: a [Gauge], the growth of a
-// [Counter], or a [Latency] histogram. The check's Needs, Thresholds and Run, and each finding's status and measurement,
-// are derived from the one declaration, so a limit cannot be reported with another threshold's source.
+// [Counter], the [Share] of one counter in another, or a [Latency] histogram. The check's Needs, Thresholds and Run, and
+// each finding's status and measurement, are derived from the one declaration, so a limit cannot be reported with another
+// threshold's source.
 package threshold
 
 import (

@@ -74,6 +74,44 @@ func TestCounterIgnoresEarlierFailures(t *testing.T) {
 	}
 }
 
+func TestShare(t *testing.T) {
+	all := metrics.Growth{Window: 100, Lifetime: 100_000}
+	for _, tt := range []struct {
+		name        string
+		part, whole metrics.Growth
+		window      time.Duration
+		status      checks.Status
+		cause       string
+		share       string
+	}{
+		{"an idle window is not judged", metrics.Growth{Lifetime: 50}, metrics.Growth{Lifetime: 100}, time.Second, checks.OutOfScope, "idle in 1s", ""},
+		{"earlier failures do not count", metrics.Growth{Lifetime: 50_000}, all, time.Second, checks.OK, "in 1s", "0%"},
+		{"a part below the minimum is ok", metrics.Growth{Window: 9}, all, time.Second, checks.OK, "in 1s", "9.0%"},
+		{"a part at the minimum counts", metrics.Growth{Window: 10}, all, time.Second, checks.Warning, "in 1s", "10%"},
+		{"the lifetime gives only advice", metrics.Growth{Lifetime: 50_000}, all, 0, checks.Info, "since it started", "50%"},
+		{"a tiny share is rounded", metrics.Growth{Lifetime: 20}, all, 0, checks.OK, "since it started", "under 0.1%"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			got := run(t, NewShare(checks.Check{ID: "share"}, Share[metrics.Growth]{
+				Input: inputOf(tt.part), Field: "failed", Status: checks.Warning, MinPart: 10,
+				Counters: func(part metrics.Growth) (metrics.Growth, metrics.Growth, time.Duration) {
+					return part, tt.whole, tt.window
+				},
+				Limit: checks.NewThreshold("warn", checks.InRatio, 0.01, "", "heuristic"),
+				Idle:  func(period string) string { return "idle " + period },
+				Cause: func(f Fraction) string { return f.Period },
+			}), nil)
+			share := ""
+			if len(got.Measurements) > 0 {
+				share = got.Measurements[0].Value.Text
+			}
+			if got.Status != tt.status || got.Cause != tt.cause || share != tt.share {
+				t.Errorf("got %s %q with %q, want %s %q with %q", got.Status, got.Cause, share, tt.status, tt.cause, tt.share)
+			}
+		})
+	}
+}
+
 func TestLatency(t *testing.T) {
 	histogram := func(fast float64) metrics.Histogram {
 		return metrics.Histogram{Count: 100, Buckets: []metrics.Bucket{{LE: 0.05, Count: fast}, {LE: 1, Count: fast}, {LE: math.Inf(1), Count: 100}}}
