@@ -139,17 +139,17 @@ func TestFailuresAreGapsOfTheFactsConcerned(t *testing.T) {
 	s := collect(context.Background(), src, facts...)
 	want := map[string]string{
 		"ok":            "",
-		"panic":         "bug in ktriage: get kube:/panic: boom",
+		"panic":         "bug in ktriage: get /panic: boom",
 		"deadline":      "timeout: wait: context deadline exceeded",
-		"breaks":        "malformed: read reply of kube:/breaks: connection reset",
-		"endless":       "malformed: kube:/endless: the reply is over 16777216 bytes",
-		"nobody":        "unreachable: nobody at kube:/nobody",
+		"breaks":        "malformed: read reply of /breaks: connection reset",
+		"endless":       "malformed: /endless: the reply is over 16777216 bytes",
+		"nobody":        "unreachable: nobody at /nobody",
 		"read panics":   "bug in ktriage: fact read panics, cluster: in Read",
 		"targets panic": "bug in ktriage: fact targets panic: in Targets",
 		"ask panics":    "bug in ktriage: fact ask panics: in Ask",
 		"no targets":    "out of scope: no etcd here",
 		"derived":       "bug in ktriage: fact read panics, cluster: in Read",
-		"html":          `malformed: read metrics of kube:/metrics: the body is HTML or XML, not metrics: "<html>"`,
+		"html":          `malformed: read metrics of /metrics: the body is HTML or XML, not metrics: "<html>"`,
 	}
 	for _, f := range facts {
 		var gap *collectors.Gap

@@ -88,7 +88,7 @@ func (c *Collection) answer(ctx context.Context, e *exchange) {
 		if r := recover(); r != nil {
 			e.answer = Answered{Gap: Gapf(Bug, "%s: %v", e.req.Key(), r)}
 		}
-		e.answer.Gap = redact.Value(e.answer.Gap)
+		e.answer.Gap = redact.Value(e.answer.Gap.inWords())
 	}()
 	if e.req.Verb == List {
 		e.answer = c.list(ctx, e)

@@ -1,8 +1,6 @@
 package collectors
 
 import (
-	"bytes"
-	"fmt"
 	"reflect"
 	"slices"
 	"strings"
@@ -424,12 +422,5 @@ func WindowFact[T any](id, doc string, needs []Any, targets func(*Snapshot) ([]T
 
 // AbsentMetric is the gap of an endpoint that answers but does not serve a family.
 func AbsentMetric(names ...string) *Gap {
-	var b bytes.Buffer
-	for i, n := range names {
-		if i > 0 {
-			b.WriteString(" or ")
-		}
-		b.WriteString(n)
-	}
-	return &Gap{Reason: Absent, Detail: fmt.Sprintf("the endpoint answers, but does not serve %s", b.String())}
+	return Gapf(Absent, "the endpoint answers, but does not serve %s", strings.Join(names, " or ")).Of(MetricAbsent)
 }

@@ -40,6 +40,8 @@ const (
 	NotCaptured Kind = "not captured"
 	// QueueTimeout is a request that was never sent because earlier ones were too slow.
 	QueueTimeout Kind = "queue timeout"
+	// MetricAbsent is a metric family that an endpoint does not serve.
+	MetricAbsent Kind = "metric absent"
 )
 
 // The kinds of transport failure, in the order in which a request can meet them.

@@ -153,7 +153,7 @@ func (rec *Recording) Fetch(ctx context.Context, q collectors.Request) (*collect
 		page = n
 	}
 	if page < 0 || page >= len(rs) {
-		return nil, collectors.Gapf(collectors.NotAsked, "the capture does not contain %s %s", q.Verb, q.URL).
+		return nil, collectors.Gapf(collectors.NotAsked, "the capture does not contain %s", q.URL).
 			Of(collectors.NotCaptured).With("take a new capture with this version of ktriage")
 	}
 	r := rs[page]

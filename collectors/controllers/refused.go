@@ -76,7 +76,6 @@ type Refusals struct {
 const (
 	maxRefusals = 50
 	maxOwners   = 100
-	maxMessage  = 500
 )
 
 // Refused looks for ReplicaSets whose pods are refused. It shares its lists
@@ -166,7 +165,7 @@ func (r *refusals) refused(o *appsv1.ReplicaSet, missing int, c appsv1.ReplicaSe
 	x.Missing += missing
 	x.Undated = x.Undated || objects.Undated(o) || c.LastTransitionTime.IsZero()
 	if age := knownAge(r.now, c.LastTransitionTime.Time); x.Example == "" || age > x.Oldest {
-		x.Oldest, x.Example, x.Message = age, strings.Clone(o.Namespace+"/"+o.Name), collectors.OneLine(c.Message, maxMessage)
+		x.Oldest, x.Example, x.Message = age, strings.Clone(o.Namespace+"/"+o.Name), collectors.Quotation(c.Message)
 	}
 	for _, owner := range o.OwnerReferences {
 		if owner.Kind == "Deployment" && len(x.Owners) < maxOwners {
@@ -191,7 +190,7 @@ func (r *refusals) deployment(o *appsv1.Deployment) {
 			d.Names = append(d.Names, name)
 		}
 		if age := knownAge(r.now, c.LastTransitionTime.Time); d.Example == "" || age > d.Oldest {
-			d.Oldest, d.Example, d.Message = age, name, collectors.OneLine(c.Message, maxMessage)
+			d.Oldest, d.Example, d.Message = age, name, collectors.Quotation(c.Message)
 		}
 	}
 }

@@ -69,5 +69,5 @@ func TestRefusalsAreBounded(t *testing.T) {
 
 func FuzzClassify(f *testing.F) {
 	f.Add(`failed calling webhook "x"`)
-	f.Fuzz(func(_ *testing.T, s string) { Classify(s); collectors.OneLine(s, maxMessage) })
+	f.Fuzz(func(_ *testing.T, s string) { Classify(s); collectors.Quotation(s) })
 }

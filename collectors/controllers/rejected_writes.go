@@ -188,7 +188,7 @@ func (w RejectedWrite) add(e *corev1.Event) RejectedWrite {
 	if !last.Before(w.Last) {
 		w.Controller, w.Queue = sourceOf(e), eventSources[sourceOf(e)]
 		w.Kind, w.Object = e.InvolvedObject.Kind, path.Join(e.Namespace, e.InvolvedObject.Name)
-		w.Reason, w.Message, w.Last = e.Reason, collectors.OneLine(e.Message, maxMessage), last
+		w.Reason, w.Message, w.Last = e.Reason, collectors.Quotation(e.Message), last
 		w.By, w.Name = rejecter(e.Message)
 	}
 	return w

@@ -128,6 +128,6 @@ func readErrors(rs []collectors.Answered) (e Errors, _ error) {
 	if _, at, old := strings.Cut(message, "/reflector.go:"); old { // an old client-go starts with its own path and line
 		_, message, _ = strings.Cut(at, " ")
 	}
-	e.Message = collectors.OneLine(message, 300)
+	e.Message = collectors.Quotation(message)
 	return e, nil
 }

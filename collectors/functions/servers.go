@@ -89,7 +89,7 @@ func readReach(rs []collectors.Answered) (Reach, error) {
 	case relayed && code == 404: // the pod has just gone
 		return Reach{}, nil
 	case relayed, code >= 500 && (says("/containerLogs/") || says("no preferred addresses") || hop.Rejected(code, g.Message) == collectors.HopKubelet):
-		return Reach{collectors.OneLine(g.Message, 300), code}, nil
+		return Reach{collectors.Quotation(g.Message), code}, nil
 	}
 	return Reach{}, g
 }

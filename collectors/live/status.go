@@ -16,12 +16,8 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 )
 
-// maxMessage bounds what is read of an error's body, and maxQuoted what of it
-// is shown.
-const (
-	maxMessage = 64 << 10
-	maxQuoted  = 400
-)
+// maxMessage bounds what is read of an error's body.
+const maxMessage = 64 << 10
 
 // judge makes a Reply of an answer, or the Gap that its status stands for. Of
 // an answer that is a gap the body is read and closed.
@@ -92,7 +88,7 @@ func readStatus(a *answer) (st metav1.Status, ok bool) {
 
 // quote cuts a text from a server to one line that fits a report.
 func quote(s string) string {
-	return collectors.OneLine(strings.ToValidUTF8(s, "?"), maxQuoted)
+	return collectors.Quotation(strings.ToValidUTF8(s, "?"))
 }
 
 func isHTML(h http.Header) bool {

@@ -25,7 +25,7 @@ const (
 	keptErrors     = 16 // of a writer's first errors, and of its last
 	maxTailWriters = 200
 	maxErrorLength = 4 << 10
-	maxErrorQuote  = 240
+	maxErrorQuote  = 600
 	// An undated error is over after this many lines.
 	outlastingLines = 20
 )

@@ -25,7 +25,7 @@ func NotServed(a collectors.Answered) error {
 	_, err := time.Parse(time.RFC3339Nano, stamp)
 	unstamped := line != "" && err != nil && strings.Contains(a.From, "timestamps=true")
 	if unstamped || slices.ContainsFunc(kubeletErrors, func(s string) bool { return strings.HasPrefix(line, s) }) {
-		return collectors.Gapf(collectors.ServerError, "the kubelet could not read the log: %s", collectors.OneLine(redact.Quote(line), 200))
+		return collectors.Gapf(collectors.ServerError, "the kubelet could not read the log: %s", collectors.Quotation(redact.Quote(line)))
 	}
 	return nil
 }

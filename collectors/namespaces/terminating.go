@@ -47,10 +47,7 @@ type Deleting struct {
 	Oldest []Terminating
 }
 
-const (
-	maxKept    = 50
-	maxMessage = 400
-)
+const maxKept = 50
 
 // Stuck lists the namespaces that are being deleted.
 var Stuck = &collectors.Fact[Deleting]{
@@ -102,7 +99,7 @@ func newTerminating(o *corev1.Namespace) Terminating {
 			if c.Type != h.condition || c.Status != corev1.ConditionTrue {
 				continue
 			}
-			t.By, t.Since, t.Message = h.by, c.LastTransitionTime.Time, collectors.OneLine(c.Message, maxMessage)
+			t.By, t.Since, t.Message = h.by, c.LastTransitionTime.Time, collectors.Quotation(c.Message)
 			switch h.by {
 			case Discovery, Deletion:
 				t.Names = groupVersions(c.Message)

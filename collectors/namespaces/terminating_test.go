@@ -54,5 +54,5 @@ func TestFewNamespacesAreKept(t *testing.T) {
 
 func FuzzMessages(f *testing.F) {
 	f.Add("Some content in the namespace has finalizers remaining: a.b/c in 1 resource instances")
-	f.Fuzz(func(_ *testing.T, s string) { finalizers(s); groupVersions(s); collectors.OneLine(s, maxMessage) })
+	f.Fuzz(func(_ *testing.T, s string) { finalizers(s); groupVersions(s); collectors.Quotation(s) })
 }

@@ -186,7 +186,7 @@ func newNode(o *corev1.Node, c corev1.NodeCondition) Node {
 		Name: strings.Clone(o.Name), Since: c.LastTransitionTime.Time, Created: o.CreationTimestamp.Time, Undated: objects.Undated(o),
 		Silent: c.Status == corev1.ConditionUnknown, Cordoned: o.Spec.Unschedulable, ControlPlane: cp || master,
 		Virtual:   nodekind.Of(o).IsVirtual(),
-		Condition: collectors.OneLine(string(c.Type), maxMessage), Message: collectors.OneLine(c.Message, maxMessage),
+		Condition: collectors.OneLine(string(c.Type), maxConditionType), Message: collectors.Quotation(c.Message),
 	}
 }
 
@@ -204,4 +204,4 @@ func latest(ns []Node, n Node) []Node {
 	return ns[:min(len(ns), maxKept)]
 }
 
-const maxMessage = 300
+const maxConditionType = 300

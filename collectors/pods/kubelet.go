@@ -21,11 +21,8 @@ type Told struct {
 	Count   int32
 }
 
-// maxTold is how many pods are told of, and maxToldText how much of each message.
-const (
-	maxTold     = 10_000
-	maxToldText = 400
-)
+// maxTold bounds the pods whose Events are kept.
+const maxTold = 10_000
 
 // Starts is what the events tell of pods that have a node and do not run yet, by
 // "namespace/name". Events are kept for an hour. They are asked for only while
@@ -89,7 +86,7 @@ func starts(id, doc string, due func(Waiters, Waiter) bool) *collectors.Fact[map
 }
 
 func tellOf(e *corev1.Event) Told {
-	t := Told{Reason: e.Reason, Message: collectors.OneLine(e.Message, maxToldText), Warning: e.Type == corev1.EventTypeWarning, Last: e.LastTimestamp.Time, Count: max(1, e.Count)}
+	t := Told{Reason: e.Reason, Message: collectors.Quotation(e.Message), Warning: e.Type == corev1.EventTypeWarning, Last: e.LastTimestamp.Time, Count: max(1, e.Count)}
 	if e.Series != nil {
 		t.Last, t.Count = e.Series.LastObservedTime.Time, e.Series.Count
 	}

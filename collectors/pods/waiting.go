@@ -162,7 +162,7 @@ func waiter(p *corev1.Pod, now time.Time) Waiter {
 	}
 	for _, st := range slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses) {
 		if x := st.State.Waiting; x != nil && x.Message != "" && w.Waiting == "" {
-			w.Waiting = collectors.OneLine(x.Message, maxText)
+			w.Waiting = collectors.Quotation(x.Message)
 		}
 	}
 	w.setContainer(p.Status)

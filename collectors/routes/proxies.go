@@ -90,7 +90,7 @@ var Proxies = &collectors.Fact[Proxy]{
 				switch o := o.(type) {
 				case *corev1.Event:
 					if pod := strings.Clone(o.InvolvedObject.Name); strings.HasPrefix(pod, "kube-proxy-") && !events.Last(o).Before(latest[pod]) {
-						warnings[pod], latest[pod] = collectors.OneLine(o.Reason+": "+o.Message, 200), events.Last(o)
+						warnings[pod], latest[pod] = collectors.Quotation(o.Reason+": "+o.Message), events.Last(o)
 					}
 				case *corev1.Pod:
 					if !p.Running { // a rollout has two for a moment

@@ -131,7 +131,7 @@ var Probes = &collectors.Fact[[]Probe]{
 				if e.Reason != "Unhealthy" || e.InvolvedObject.Kind != "Pod" || len(out) == 500 {
 					return
 				}
-				p := Probe{Pod: strings.Clone(e.InvolvedObject.Name), Message: collectors.OneLine(e.Message, 200), Count: max(1, e.Count), Last: e.LastTimestamp.Time}
+				p := Probe{Pod: strings.Clone(e.InvolvedObject.Name), Message: collectors.Quotation(e.Message), Count: max(1, e.Count), Last: e.LastTimestamp.Time}
 				p.First = cmp.Or(e.FirstTimestamp.Time, e.EventTime.Time)
 				if e.Series != nil {
 					p.Count, p.Last = e.Series.Count, e.Series.LastObservedTime.Time

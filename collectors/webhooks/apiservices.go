@@ -28,9 +28,6 @@ type Extension struct {
 // GroupVersion is as messages name it: "metrics.k8s.io/v1beta1".
 func (e Extension) GroupVersion() string { return e.Group + "/" + e.Version }
 
-// maxMessage bounds what is kept of a condition's message.
-const maxMessage = 400
-
 // Extensions are the APIServices with a backend of their own.
 var Extensions = &collectors.Fact[[]Extension]{
 	ID:      "webhooks.apiservices",
@@ -64,7 +61,7 @@ func newExtension(a *objects.APIService) Extension {
 	for _, c := range a.Status.Conditions {
 		if c.Type == "Available" {
 			e.Known, e.Available = true, c.Status == "True"
-			e.Reason, e.Message, e.Since = c.Reason, collectors.OneLine(c.Message, maxMessage), c.LastTransitionTime.Time
+			e.Reason, e.Message, e.Since = c.Reason, collectors.Quotation(c.Message), c.LastTransitionTime.Time
 		}
 	}
 	return e

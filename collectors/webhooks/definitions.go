@@ -61,7 +61,7 @@ func (d *Definitions) add(o *objects.CustomResourceDefinition) {
 	}
 	established := false
 	for _, c := range o.Status.Conditions {
-		said := collectors.OneLine(c.Reason+": "+c.Message, maxMessage)
+		said := collectors.Quotation(c.Reason + ": " + c.Message)
 		switch {
 		case c.Type == "Established" && c.Status == "True":
 			established = true

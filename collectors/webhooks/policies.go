@@ -43,7 +43,7 @@ var Policies = &collectors.Fact[[]Policy]{
 				if t := p.Status.TypeChecking; t != nil {
 					for _, w := range t.ExpressionWarnings {
 						if len(x.Warnings) < maxWarnings {
-							x.Warnings = append(x.Warnings, collectors.OneLine(w.FieldRef+": "+w.Warning, maxMessage))
+							x.Warnings = append(x.Warnings, collectors.Quotation(w.FieldRef+": "+w.Warning))
 						}
 					}
 				}

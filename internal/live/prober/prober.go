@@ -157,9 +157,6 @@ func (pr *Prober) Run(ctx context.Context) canary.Result {
 	return p.result
 }
 
-// maxDetail keeps an error with its innermost cause.
-const maxDetail = 700
-
 func (p *probe) take(ctx context.Context, s *step) {
 	defer close(s.ended)
 	for _, stage := range append(s.after, s.needs...) {
@@ -183,7 +180,7 @@ func (p *probe) take(ctx context.Context, s *step) {
 	}
 	s.Outcome = canary.Done
 	if err != nil {
-		s.Outcome, s.Detail = outcome(err), collectors.OneLine(err.Error(), maxDetail)
+		s.Outcome, s.Detail = outcome(err), collectors.Quotation(err.Error())
 	}
 }
 
