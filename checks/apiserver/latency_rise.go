@@ -87,7 +87,7 @@ func latencyRise(p *checks.Pass) {
 		case s.Gap != nil && measuredBefore && s.Gap.Reason != collectors.Forbidden:
 			p.Unknown(s.Target, s.Gap)
 		case s.Gap != nil:
-			p.Nothing(s.Target, "not compared: %s", collectors.OneLine(s.Gap.Detail, 200))
+			p.Nothing(s.Target, "not compared: %s", collectors.Quotation(s.Gap.Detail))
 		default:
 			compareLatencies(p, record, s.Target, s.Value)
 		}

@@ -55,7 +55,7 @@ func queueDepth(p *checks.Pass) {
 		case f.Elapsed == 0: // a moment
 			status, role, when = checks.Info, checks.NoteCaveat, "duration unknown"
 		}
-		p.Judge(t, status, "%s in the APF queue of priority level %s (%.0f seats)", waiting(worst.Queued[1]), worst.Name, worst.Seats).
+		p.Judge(t, status, "%s in the APF queue of priority level %s (%s)", waiting(worst.Queued[1]), worst.Name, checks.Count(worst.Seats, "seat")).
 			Note(role, "%s", when).Note(checks.NoteReason, "%s", filler(p, t, worst.Name)).
 			With(setup.RefersTo, mainUser(p, t, worst.Name)).
 			SawAmount(apiserver.Fairness, worst.Name+" queued",

@@ -2,7 +2,6 @@ package apiserver
 
 import (
 	_ "embed"
-	"slices"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -40,12 +39,6 @@ var ReadyzCheckFailing = &checks.Check{
 	Run: readyzCheckFailing,
 }
 
-// withoutEtcd are the remedies while no API server is known to reach etcd. kubectl logs cannot look up a pod then.
-var withoutEtcd = []checks.Remedy{
-	{Title: "check etcd", Command: "{ktriage etcd status}", Risk: checks.ReadOnly},
-	{Title: "find the reason in the log; the endpoint withholds it", Command: "{container-log kube-apiserver 200}", Risk: checks.ReadOnly},
-}
-
 // starting is how long an instance may take until its caches and hooks are
 // ready. kubeadm's startup probe allows 4 minutes; half of that is far beyond
 // what a healthy instance takes. Source: kubeadm, static pod manifests.
@@ -71,7 +64,7 @@ func readyzCheckFailing(p *checks.Pass) {
 			p.OK(t, "ready: %s", passing(h)).Number("failed", 0)
 			continue
 		case h.Only("shutdown"):
-			p.Warn(t, "is shutting down").With(condition.HealthCheck, "shutdown").
+			p.Warn(t, "shutting down").With(condition.HealthCheck, "shutdown").
 				Saw(apiserver.Readyz, "failed", "shutdown", "none", "kube-apiserver: /readyz")
 			continue
 		case process.Uptime > 0 && process.Uptime < starting:
@@ -89,9 +82,6 @@ func readyzCheckFailing(p *checks.Pass) {
 			SawAmount(apiserver.Readyz, "passed", countWithNoun(len(h.Passed), "check"), checks.NoLimit, "")
 		for _, f := range h.Failed[:min(n, 10, len(h.Failed))] {
 			v.With(condition.HealthCheck, f)
-		}
-		if failing == len(answers) && slices.Contains(h.Failed, "etcd") {
-			v.OnlyRemedy(withoutEtcd...)
 		}
 	}
 }

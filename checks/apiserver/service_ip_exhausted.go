@@ -80,7 +80,7 @@ func serviceIPExhausted(p *checks.Pass) {
 		}
 		diagnosis := ""
 		if x.Free == 0 {
-			diagnosis = "range is full: " // as the API server's error has it
+			diagnosis = "Service range is full: " // as the API server's error has it
 		}
 		v := p.Judge(t, s, "%s%.0f of %.0f %s are left", diagnosis, x.Free, x.Free+x.Used, pool(worst)).
 			WithEffect("%s", effect).

@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/metrics"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed throttled.md
@@ -67,6 +68,7 @@ func throttled(p *checks.Pass) {
 			Note(checks.NoteReason, "%s", mostly(top, errors)).
 			SawAmount(apiserver.Requests, "429", checks.RatioOf(k/n), checks.RatioOf(p.At(throttledWarnAt)), throttledSource).
 			Measure(condition.Ratio, k/n).Number("throttled", k)
+		timeline.Measured(v, basis)
 		if status != checks.OK {
 			v.With(condition.Resource, top.Resource).With(condition.Verb, top.Verb)
 		}

@@ -39,6 +39,7 @@ const (
 	GroupVersion Key = "groupversion"  // "metrics.k8s.io/v1beta1"
 	Owner        Key = "owner"         // a workload that lacks pods: "Deployment shop/web"
 	Creator      Key = "creator"       // the object of a FailedCreate Event: "replicaset/shop/web-5d8f"
+	Pressure     Key = "pressure"      // the condition that a node's MemoryPressure or DiskPressure stands for
 	Taint        Key = "taint"         // the key of a taint that pods do not tolerate
 	Follows      Key = "follows"       // the check that found the inner error of the same message
 	Log          Key = "read"          // the process or file whose log has the message

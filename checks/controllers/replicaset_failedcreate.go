@@ -15,7 +15,6 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/internal/model/timeline"
-	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 
@@ -81,7 +80,7 @@ func failedCreate(p *checks.Pass) {
 				quota = groupOf(groups(), x).Cause
 			}
 			cause, quote := describeRefusal(x.By, x.Name, x.Message, quota)
-			v := p.Judge(t, s, "FailedCreate: %s of %s not created: %s", checks.Count(x.Missing, "pod"), checks.Count(x.Objects, "ReplicaSet"), cause).
+			v := p.Judge(t, s, "%s: %s", failedCreates(x.Missing, x.Objects, checks.Count(x.Objects, "ReplicaSet")), cause).
 				About(subject.Object("ReplicaSet", x.Example)).Quote(quote).
 				Saw(controllers.Refused, "ReplicaFailure", x.Message, "", "").
 				Measure(condition.Pods, float64(x.Missing)).Measure(condition.Objects, float64(x.Objects)).Mark("by=" + string(x.By))
@@ -106,13 +105,18 @@ func failedCreate(p *checks.Pass) {
 	}
 }
 
-// maxQuote bounds the API server's error, in bytes.
-const maxQuote = 600
+// failedCreates counts the missing pods. It mentions their owners if there are others than the finding's subject.
+func failedCreates(pods, owners int, ownersInWords string) string {
+	if owners == 1 {
+		return "FailedCreate: " + checks.Count(pods, "pod") + " not created"
+	}
+	return "FailedCreate: " + checks.Count(pods, "pod") + " of " + ownersInWords + " not created"
+}
 
 // describeRefusal returns why pods are rejected, and the API server's error. quota is the cause with the numbers of a
 // ResourceQuota, if they are known.
 func describeRefusal(by controllers.Refuser, name, message, quota string) (cause string, quote checks.Quote) {
-	cause, quote.Text = cmp.Or(by.Refusal(name), "the API server refuses them"), interpret.Shorten(message, maxQuote)
+	cause, quote.Text = cmp.Or(by.Refusal(name), "the API server refuses them"), collectors.Quotation(message)
 	switch by {
 	case controllers.ByQuota:
 		cause, quote.Paraphrased = cmp.Or(quota, cause), quota != ""

@@ -100,7 +100,7 @@ func workloadFailedCreate(p *checks.Pass) {
 			of = append(of, fmt.Sprintf("%d more", g.More))
 		}
 		why, quote := describeRefusal(g.By, g.Refuser, g.Said, g.Cause)
-		what := fmt.Sprintf("FailedCreate: %s of %s not created", checks.Count(g.Pods, "pod"), strings.Join(of, " and "))
+		what := failedCreates(g.Pods, len(g.Workloads)+g.More, strings.Join(of, " and "))
 		if past {
 			what = fmt.Sprintf("%s had a pod rejected %s ago, but progressed since", strings.Join(of, " and "), checks.Span(g.SaidAgo.Duration()))
 		}

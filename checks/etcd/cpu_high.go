@@ -98,9 +98,9 @@ func reportLimit(p *checks.Pass, m collectors.Target, used float64, measured boo
 	var v *checks.Verdict
 	switch {
 	case measured && used >= fullShare*limit:
-		v = p.Warn(m, "is throttled by its CPU limit of %s: it uses %s of it", pods[i].CPULimit, checks.Percent(used/limit))
+		v = p.Warn(m, "throttled by its CPU limit of %s: it uses %s of it", pods[i].CPULimit, checks.Percent(used/limit))
 	case limit < leastCores:
-		v = p.Warn(m, "has a CPU limit of %s, below the 100m that kubeadm requests for it", pods[i].CPULimit).
+		v = p.Warn(m, "its CPU limit of %s is below the 100m that kubeadm requests for it", pods[i].CPULimit).
 			Flag(condition.Inferred)
 	case measured && used >= burstShare*limit:
 		v = p.Info(m, "uses %s of its CPU limit of %s", checks.Percent(used/limit), pods[i].CPULimit).

@@ -96,7 +96,7 @@ func memberDown(p *checks.Pass, m collectors.Target, q etcd.Quorum, votes bool, 
 	default:
 		status, tolerance = checks.Critical, "quorum is lost"
 	}
-	return p.Judge(m, status, "is down: %s", symptom).WithEffect("%s: %s", q, tolerance).
+	return p.Judge(m, status, "is down: %s", symptom).SaidOf(memberRef(m)).WithEffect("%s: %s", q, tolerance).
 		Record(etcd.Votes, checks.Measurement{
 			Field: "voters that answer", Value: checks.CountOf(len(q.Answer)), Limit: checks.CountOf(q.Need()), Floor: true, Source: membersSource,
 		}).

@@ -91,6 +91,9 @@ func noLeader(p *checks.Pass) {
 			v = p.Critical(m, "has no leader, nor has any reachable member").
 				WithEffect("writes and linearizable reads fail")
 		}
+		if v.Status.Bad() {
+			v.SaidOf(memberRef(m))
+		}
 		v.Saw(r.By, "has a leader", fmt.Sprint(r.HasLeader), "true", noLeaderSource)
 	}
 }

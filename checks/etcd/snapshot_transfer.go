@@ -43,12 +43,12 @@ func snapshotTransfer(p *checks.Pass) {
 		case failed > 0:
 			v = p.Warn(m, "snapshot transfer failing: sending failed %s and receiving %s in %s", checks.Times(s.Sent.Delta), checks.Times(s.Received.Delta), checks.Seconds(s.Sent.Elapsed))
 		case s.Applying > 0:
-			v = p.Info(m, "is applying a snapshot from the leader").
+			v = p.Info(m, "is applying a snapshot from the leader").SaidOf(memberRef(m)).
 				Note(checks.NoteCaveat, "do not defragment this member now").Mark("applying")
 		case s.Sending > 0:
-			v = p.Info(m, "is sending a snapshot to %s that fell behind", checks.Count(s.Sending, "member")).Mark("sending")
+			v = p.Info(m, "is sending a snapshot to %s that fell behind", checks.Count(s.Sending, "member")).SaidOf(memberRef(m)).Mark("sending")
 		case s.Receiving > 0:
-			v = p.Info(m, "is receiving a snapshot after falling behind").Mark("receiving")
+			v = p.Info(m, "is receiving a snapshot after falling behind").SaidOf(memberRef(m)).Mark("receiving")
 		case !s.Sent.Watched && ever > 0:
 			p.Unknown(m, collectors.Gapf(collectors.NotAsked, "%.0f failures since startup; current rate unknown: %s", ever, s.Sent.Why))
 			continue

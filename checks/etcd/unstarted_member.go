@@ -76,7 +76,7 @@ func unstartedMember(p *checks.Pass) {
 		if x.Learner {
 			what, judge = "as a learner it does not affect quorum", p.Info
 		}
-		judge(x.Target(), "was added and never started").WithEffect("%s", what).
+		judge(x.Target(), "was added and never started").SaidOf(memberRef(x.Target())).WithEffect("%s", what).
 			Saw(etcd.Members, "name", "none", "", "")
 	}
 	if !found {

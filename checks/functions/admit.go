@@ -23,8 +23,11 @@ var Admit = measure(&checks.Check{
 	Observes:  condition.AdmitFails,
 	Needs:     []collectors.Any{apiserver.Requests, apiserver.PolicyDenials, functions.Policies, nodes.Leases},
 	Remedies: []checks.Remedy{
-		{Title: "list the admission policies and their bindings", Command: "kubectl get validatingadmissionpolicies,validatingadmissionpolicybindings", Risk: checks.ReadOnly},
-		{Title: "exempt the control plane's users from the policy, or set its binding's validationActions to Warn", Risk: checks.Disruptive},
+		{Title: "read the policy's expressions and match rules", Command: "kubectl get validatingadmissionpolicy {policy} -o yaml", Risk: checks.ReadOnly},
+		{
+			Title:   "correct the policy, or exempt the control plane's users from it",
+			Command: "kubectl edit validatingadmissionpolicy {policy}", Risk: checks.Disruptive,
+		},
 	},
 }, admit)
 

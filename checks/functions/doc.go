@@ -47,7 +47,7 @@ func measure(c *checks.Check, run func(*checks.Pass, collectors.Target) (unexerc
 func lacking(otherwise string, gaps ...*collectors.Gap) string {
 	for _, g := range gaps {
 		if g != nil {
-			return collectors.OneLine(g.Detail, 200)
+			return collectors.Quotation(g.Detail)
 		}
 	}
 	return otherwise

@@ -2,14 +2,12 @@ package functions
 
 import (
 	_ "embed"
-	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/functions"
-	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
 //go:embed read.md
@@ -41,9 +39,9 @@ func read(p *checks.Pass, t collectors.Target) string {
 		case g == nil:
 			works(p, s.Target, "served a list in %s", checks.Seconds(s.Value.Seconds())).On(condition.APIServer, s.Target.Node)
 		case g.Hop == "" && (g.HTTPStatus >= 500 || g.HTTPStatus == 429):
-			p.Judge(s.Target, failing(some), "a minimal list fails: HTTP %d", g.HTTPStatus).Quoting(quotable(g.Message)).On(condition.APIServer, s.Target.Node)
+			p.Judge(s.Target, failing(some), "a minimal list fails: HTTP %d", g.HTTPStatus).Quoting(collectors.Quotation(g.Message)).On(condition.APIServer, s.Target.Node)
 		case g.Hop == "" && g.Kind == collectors.ResponseTimeout:
-			p.Judge(s.Target, failing(some), "a minimal list fails: %s", collectors.OneLine(g.Detail, 300)).
+			p.Judge(s.Target, failing(some), "a minimal list fails: %s", collectors.Quotation(g.Detail)).
 				On(condition.APIServer, s.Target.Node).Flag(condition.TimedOut)
 		default:
 			continue
@@ -55,7 +53,7 @@ func read(p *checks.Pass, t collectors.Target) string {
 	case nodesGap == nil:
 		works(p, t, "the nodes were listed")
 	case deniesAdministrator(p, nodesGap):
-		p.Critical(t, "the API server denies reads to kubeadm's administrator").Quoting(quotable(nodesGap.Message)).
+		p.Critical(t, "the API server denies reads to kubeadm's administrator").Quoting(collectors.Quotation(nodesGap.Message)).
 			On(condition.APIServer, "").Flag(condition.Denied).OnlyRemedy(administratorRemedies...)
 	default:
 		return lacking("", nodesGap)
@@ -69,10 +67,4 @@ func failing(alsoWorks bool) checks.Status {
 		return checks.Warning
 	}
 	return checks.Critical
-}
-
-// quotable returns a response's message as one line that keeps both of its ends.
-func quotable(message string) string {
-	const maxBytes = 600
-	return interpret.Shorten(strings.Join(strings.Fields(message), " "), maxBytes)
 }

@@ -72,12 +72,12 @@ func judge(i cluster.Instance, h leases.Health, gap *collectors.Gap, holds, wayW
 		}
 	case wayWorks && refuses: // the kubelet forwarded the connection, so it will notice within seconds
 		s.is, s.marks, s.since = dead, []string{string(condition.Refused)}, now
-		s.why = "it refuses connections while its pod is still Ready, as just after an exit"
+		s.why = "connection refused while the pod is still Ready, as just after an exit"
 	case wayWorks && boundToLoopback(i) && gap.TargetFailed():
 		s.is, s.marks = dead, []string{"silent"}
-		s.why = "its pod is Ready, but it does not respond while others on its node do: " + string(gap.Reason)
+		s.why = "no response (" + string(gap.Reason) + "), although the pod is Ready and others on the node respond"
 	default:
-		s.why = fmt.Sprintf("its pod is ready; /healthz: %s", gap.Reason)
+		s.why = fmt.Sprintf("the pod is Ready; /healthz: %s", gap.Reason)
 	}
 	return s
 }
@@ -87,11 +87,11 @@ func refusesConnections(i cluster.Instance, health *collectors.Gap) bool {
 }
 
 func podTrouble(i cluster.Instance) string {
-	why := "its pod is not ready"
+	why := "pod not ready"
 	if i.Waiting != "" {
 		why = i.Waiting
 	} else if i.Phase != "" && i.Phase != "Running" {
-		why = "its pod is " + string(i.Phase)
+		why = "pod " + string(i.Phase)
 	}
 	if i.LastExit != "" {
 		why += ", last exit " + i.LastExit

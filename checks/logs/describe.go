@@ -43,10 +43,11 @@ func describe(p *checks.Pass, t collectors.Target, a assessment, total logs.Hit)
 	return v
 }
 
-// quoteAt quotes a message of a log. One without a line number is from no file.
+// quoteAt quotes a message of a log, with its place if the reader has that file. One without a line number is from no
+// file, and the lines of a log that was read live are counted from the start of a tail.
 func quoteAt(l *logs.Log, line, count int, text string) checks.Quote {
 	q := checks.Quote{Text: text, Count: count}
-	if line > 0 {
+	if isLive := l.Local || l.Node != ""; line > 0 && !isLive {
 		q.File, q.Line = l.Name, line
 	}
 	return q

@@ -33,7 +33,7 @@ func TestAnExitIsDescribedInFields(t *testing.T) {
 	if !strings.HasPrefix(f.Cause, "disk is full") || strings.Contains(f.Cause, "mkdir") || f.Effect != "kubelet exits with this error" {
 		t.Errorf("got the cause %q and the effect %q", f.Cause, f.Effect)
 	}
-	if want := []checks.Quote{{Text: message, File: "kubelet", Line: 2, Count: 2}}; !slices.Equal(f.Quotes, want) {
+	if want := []checks.Quote{{Text: message, Count: 2}}; !slices.Equal(f.Quotes, want) {
 		t.Errorf("got the quotes %+v, want %+v", f.Quotes, want)
 	}
 	if want := []checks.Note{{Role: checks.NoteTime, Text: "seen in 2 lines"}}; !slices.Equal(f.Notes, want) {
@@ -79,5 +79,13 @@ func TestOnlyTheInnermostErrorSaysHowARequestFailed(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+func TestAQuotationFromAFileHasItsPlace(t *testing.T) {
+	const message = "mkdir /var/lib/kubelet/a: no space left on device"
+	f := problemOf(t, "log-system-error", read(logs.NewReader("kubelet.log"), klog("I", "fine", 0)+klog("F", message, 1)))
+	if want := []checks.Quote{{Text: message, File: "kubelet.log", Line: 2, Count: 1}}; !slices.Equal(f.Quotes, want) {
+		t.Errorf("got the quotes %+v, want %+v", f.Quotes, want)
 	}
 }

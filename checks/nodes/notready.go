@@ -121,6 +121,10 @@ func reportNotReady(p *checks.Pass, h nodes.Health, bad []nodes.Node, count int)
 		cause, message := readiness(n, at, quiet)
 		v := p.Warn(target(n.Name), "%s", cause).Quote(message).With(condition.Node, n.Name)
 		cover(readyGrace(h, n, at).Apply(v), h, h.Failing)
+		// Files without the server's clock may hold one node of many.
+		if _, undated := checks.One(p, cluster.Clock); h.All == 1 && undated == nil {
+			v.Flag(condition.ClusterWide)
+		}
 		onset(v, h, []nodes.Node{n})
 		if n.Message != "" {
 			v.Saw(nodes.Conditions, "Ready", n.Message, "", "")

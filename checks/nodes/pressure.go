@@ -44,6 +44,9 @@ const (
 var pressedAt = checks.NewThreshold("time", checks.InSeconds, checks.Secs(pressed), "that a node is under pressure",
 	pressedSource)
 
+// shortages maps a node's condition to what causes it.
+var shortages = map[string]condition.Kind{"MemoryPressure": condition.MemoryLow, "DiskPressure": condition.DiskFull}
+
 func pressure(p *checks.Pass) {
 	if onlyTable(p) {
 		return
@@ -86,6 +89,9 @@ func pressure(p *checks.Pass) {
 			conditions = append(conditions, n.Condition)
 		}
 		v := grace(ns).Apply(p.Warn(target(ns[0].Name), "%s", describe(checks.List(conditions, 3), ns[0], at)).Quoting(ns[0].Message))
+		for _, name := range conditions {
+			v.With(condition.Pressure, string(shortages[name]))
+		}
 		cover(v, h, h.Pressed).
 			SawAmount(nodes.Conditions, ns[0].Condition, checks.SpanOf(at.Sub(ns[0].Since)), checks.SpanOf(p.Span(pressedAt)),
 				pressedSource)

@@ -66,7 +66,7 @@ func (d difference) report(p *checks.Pass) {
 	if d.dangling {
 		status = checks.Warning
 	}
-	v := p.Judge(t, status, "%s", collectors.OneLine(d.text, 400)).
+	v := p.Judge(t, status, "%s", collectors.Quotation(d.text)).
 		SaidOf(condition.Ref{Kind: condition.RefKind(d.ref.Kind), Namespace: d.ref.Namespace, Name: d.ref.Name, Program: d.program}).
 		WithEffect("%s", d.effect).Note(checks.NoteReason, "%s", d.reason).Note(checks.NoteTime, "%s", when)
 	d.Mark(v).On(d.program, "").OnlyRemedy(d.repair...)
@@ -119,5 +119,5 @@ func asJSON(value any) string {
 }
 
 func notCompared(p *checks.Pass, name string, gap *collectors.Gap) {
-	p.Nothing(collectors.Target{Component: collectors.Cluster, Name: name}, "not compared: %s", collectors.OneLine(gap.Detail, 200))
+	p.Nothing(collectors.Target{Component: collectors.Cluster, Name: name}, "not compared: %s", collectors.Quotation(gap.Detail))
 }

@@ -121,7 +121,7 @@ func describeSetting(x sibling.Change, ago string) string {
 	case x.Aspect == sibling.Flags:
 		return fmt.Sprintf("has %s=%s (%s: %s)", x.Name, value, source, cmp.Or(good, "not set"))
 	default:
-		return fmt.Sprintf("has %s as %s (%s: %s)", value, x.Name, source, cmp.Or(good, "not set"))
+		return fmt.Sprintf("has %s: %s (%s: %s)", x.Name, value, source, cmp.Or(good, "not set"))
 	}
 }
 

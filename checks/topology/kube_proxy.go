@@ -13,7 +13,6 @@ import (
 	"github.com/ktriage/ktriage/collectors/routes"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/model/entity/subject"
-	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/logline"
 )
 
@@ -114,5 +113,5 @@ func proxyFailure(tail lastwords.Tail) (last string, count int) {
 func lastMessage(line string) string {
 	l := logline.Parse(line)
 	message, _, _ := strings.Cut(l.Message(), " logger=")
-	return interpret.Shorten(strings.Join(strings.Fields(message), " "), 600)
+	return collectors.Quotation(message)
 }

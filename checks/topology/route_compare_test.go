@@ -102,7 +102,7 @@ func TestComparingRoutes(t *testing.T) {
 			rules("cp-2", `[3:180] -A INPUT -p tcp -m multiport --dports 22,10250:10255 -m comment --comment "a b; c" -j REJECT`+"\n[1:1] -A INPUT -p udp --dport 10250 -j REJECT"),
 			`(?m)^iptables -w -I INPUT 1 -s 10.0.0.1 -p tcp --dport 10250 -j ACCEPT$`},
 		"a rule between an API server and its own kubelet": {newMesh(1).fail(`\.1:10250`, timeout).
-			rules("cp-1", "[3:180] -A INPUT -p tcp --dport 10250 -j DROP"), `^warning cp-1: a firewall rule on cp-1 blocks port 10250 \(kubelet\) within cp-1`},
+			rules("cp-1", "[3:180] -A INPUT -p tcp --dport 10250 -j DROP"), `^warning cp-1: a firewall rule blocks port 10250 \(kubelet\) for local connections`},
 		"but not one for a port of its own that nothing uses": {newMesh(1).fail(`\.1:2379`, timeout).
 			rules("cp-1", "[3:180] -A INPUT -d 10.0.0.1/32 -p tcp --dport 2379 -j DROP"), fine},
 		"an allow list is not deleted": {newMesh(1, 2).fail(`1>.*\.2:2380`, timeout).

@@ -79,7 +79,7 @@ func reportFault(p *checks.Pass, m routeMap, f routeFault) {
 	case firewall:
 		by := "a firewall or a missing route blocks"
 		if len(f.rules()) > 0 {
-			by = "a firewall rule on " + f.node + " blocks"
+			by = "a firewall rule blocks"
 		}
 		v = p.Warn(t, "%s %s %s", by, f.ports(), f.ends()).WithEffect("%s", f.isolation(m)).Note(checks.NoteDetail, "%s", f.symptom(m))
 		f.quoteRules(v)
@@ -188,7 +188,7 @@ func (f routeFault) ends() string {
 	case outbound:
 		return "from " + node + " to " + others
 	}
-	return "within " + node
+	return "for local connections"
 }
 
 func (f routeFault) ports() string {

@@ -74,8 +74,10 @@ func blocksControlPlane(p *checks.Pass) {
 		suspects = slices.DeleteFunc(suspects, func(d denier) bool { return d.denied < max(deniedAtLeast, n/2) })
 		for _, d := range suspects {
 			if found[d.target] == nil {
-				found[d.target] = p.Warn(d.target, "admission %s %s denies writes to %s: %.0f were rejected in the window",
-					d.key, d.name, resource, n).About(d.ref)
+				found[d.target] = p.Warn(d.target, "denies writes to %s: %.0f were rejected in the window", resource, n).SaidOf(d.ref)
+				if d.key == condition.Webhook {
+					found[d.target].Note(checks.NoteReason, "the denials come from its webhook %s", d.name)
+				}
 			}
 			v := found[d.target].With(d.key, d.name).With(condition.Resource, resource).
 				SawAmount(apiserver.Requests, "rejected writes to "+resource, checks.CountOf(n), checks.CountOf(deniedAtLeast), deniedSource)

@@ -85,7 +85,7 @@ func conversionFailing(p *checks.Pass) {
 		var v *checks.Verdict
 		switch {
 		case n.failed > 0:
-			v = p.Critical(t, "%s of %s failed in the window", checks.Count(n.failed, "conversion"), objects).Note(checks.NoteReason, "%s", trouble)
+			v = p.Critical(t, "conversion webhook fails: %s of %s failed in the window", checks.Count(n.failed, "conversion"), objects).Note(checks.NoteReason, "%s", trouble)
 		case trouble != "" && n.failedBefore+n.done > 0:
 			v = p.Critical(t, "conversion webhook unavailable: %s", trouble).WithEffect("%s are readable only in their stored version", objects)
 		case trouble != "":

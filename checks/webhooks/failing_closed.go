@@ -92,7 +92,7 @@ func failing(h hook, calls calls, tr apiserver.HookTraffic, r controllers.Refusa
 		return found
 	}
 	found.addRefusal(r, false)
-	pods := fmt.Sprintf("%s of %s not created because the webhook call failed", checks.Count(r.Missing, "pod"), checks.Count(r.Objects, "ReplicaSet"))
+	pods := checks.Count(r.Missing, "pod") + " not created because the webhook call failed"
 	if because := why(r.Message); because != "" {
 		pods += " (" + because + ")"
 	}

@@ -5,11 +5,11 @@ package reason
 import (
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/model/trait"
@@ -144,13 +144,8 @@ func (r Reason) Annotate(v *checks.Verdict) *checks.Verdict {
 	return v.Note(checks.NoteCaveat, "%s", r.Caveat).With(condition.Path, r.Path).With(setup.RefersTo, r.references...)
 }
 
-// maxQuote leaves room for a long error chain with its paths.
-const maxQuote = 600
-
-// Verbatim quotes a message on one line. One that is too long loses its middle, so that the innermost error stays.
-func Verbatim(message string) checks.Quote {
-	return checks.Quote{Text: interpret.Shorten(strings.Join(strings.Fields(message), " "), maxQuote)}
-}
+// Verbatim quotes a message on one line.
+func Verbatim(message string) checks.Quote { return checks.Quote{Text: collectors.Quotation(message)} }
 
 // ImageRemedies apply to a static pod whose image cannot be pulled. It has no container log.
 var ImageRemedies = []checks.Remedy{

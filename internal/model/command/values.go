@@ -31,6 +31,7 @@ var values = map[string]string{
 	"resource":    "RESOURCE",
 	"apf-object":  required, // "flowschema/probes"
 	"holder":      required, "holder-ns": required,
+	"policy":  required, // a ValidatingAdmissionPolicy
 	"webhook": required, "service-ns": required, "service-name": required, "service-port": required,
 	"audit-log": required, "audit-dir": required, "encryption-config": required,
 	"file": required, "manifest": required, "device": required, "unit": required, "process-id": required,
