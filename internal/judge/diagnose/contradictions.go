@@ -38,6 +38,9 @@ func (p Problem) contradicts(h hypothesis) bool {
 	if o.isRead() && (h.kind == c.NoSpaceAlarm || h.kind == c.AdmissionDenied || o.Kind == c.LeaseRequestsFail && slices.Contains(badBackend, h.kind)) {
 		return true // they fail only writes; a Lease needs no conversion webhook or aggregated API either
 	}
+	if pressures := o.Values(c.Pressure); len(pressures) > 0 && !slices.Contains(pressures, string(h.kind)) {
+		return true // the node's condition names the resource
+	}
 	if h.kind == c.CNINotReady && o.Has(c.Silent) {
 		return true // a kubelet reports a missing plugin, and needs none for its heartbeat
 	}

@@ -72,6 +72,8 @@ func (t *topology) link(o *observation, f function.Function, effect *observation
 		return shows
 	case slices.ContainsFunc(function.All, func(g function.Function) bool { return f.Needs(g) && asBad(g) }):
 		return needs
+	case isFunction(o) && sameSubject(o, effect) && trait.ClassOf(o.Blames) == trait.Specific && o.Kind != effect.Kind:
+		return needs // one policy is behind both, and this finding is about the stage at which it acts
 	case s.OnPath(f), t.timesOut(o, f, effect):
 		return onPath
 	}
