@@ -154,7 +154,7 @@ critical, unknown, warning, ok.`,
 	cmd.Flags().BoolVar(&remember, "last-healthy", true, "compare with the last healthy run, and record this one if it is healthy")
 	cmd.Flags().BoolVar(&d.Deep, "deep", false, deepUsage)
 	cmd.Flags().DurationVar(&d.Wait, "wait", 0, "repeat the run for up to this long, until no problem is ongoing; only the last report is printed")
-	cmd.Flags().StringVar((*string)(&d.For), "wait-for", "", "with --wait, accept the warnings of limited or no impact that have no finding of this `check`; they are still reported")
+	cmd.Flags().StringVar((*string)(&d.For), "wait-for", "", "with --wait, accept the warnings without a finding of this `check`, if they are limited or impair no function; they are still reported")
 	cmd.Flags().StringSliceVar(&d.Despite, "despite", nil, "with --wait, accept the problems of these `checks` if they are only warnings; they are still reported")
 	return cmd
 }

@@ -1,9 +1,7 @@
 package report
 
 import (
-	"maps"
 	"slices"
-	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -115,31 +113,16 @@ func (p Problem) certainty() advise.Certainty {
 // hosted lists the components that a provider runs.
 var hosted = []collectors.Component{collectors.APIServer, collectors.Etcd, collectors.Scheduler, collectors.Controllers}
 
-// acceptUnrelated returns the flags with which a verification passes despite the other warnings, which the repair of p leaves
-// as they are. It names no check that p has a finding of: what remains of p could hide in it.
-func acceptUnrelated(d diagnose.Diagnosis, p diagnose.Problem, repaired checks.ID) (flags string) {
-	involves := func(q diagnose.Problem, id checks.ID) bool {
-		return slices.ContainsFunc(q.Findings(), func(f checks.Finding) bool { return f.Check == id })
-	}
-	minor, named := map[string]bool{}, map[string]bool{}
+// acceptUnrelated returns the flag with which a verification passes despite the warnings that the repair of p leaves as they are.
+// Without such warnings, it has to find none.
+func acceptUnrelated(d diagnose.Diagnosis, p diagnose.Problem, repaired checks.ID) string {
 	for _, other := range d.Problems {
-		switch id := other.Root.Check; {
-		case other.Status() != checks.Warning || involves(p, id):
-		case other.Impact.Level.Minor() && !involves(other, repaired):
-			minor[string(id)] = true
-		default:
-			named[string(id)] = true
+		isSameCheck := slices.ContainsFunc(p.Findings(), func(f checks.Finding) bool { return f.Check == other.Root.Check })
+		if other.Status() == checks.Warning && !isSameCheck {
+			return " --wait-for " + string(repaired)
 		}
 	}
-	if len(minor) > 1 {
-		flags = " --wait-for " + string(repaired)
-	} else { // naming one is as short, and accepts less
-		maps.Copy(named, minor)
-	}
-	if len(named) > 0 {
-		flags += " --despite " + strings.Join(slices.Sorted(maps.Keys(named)), ",")
-	}
-	return flags
+	return ""
 }
 
 // verification is the last step of a repair.

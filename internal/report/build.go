@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/activity"
 	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/impact"
 	"github.com/ktriage/ktriage/internal/model/origin"
@@ -54,6 +55,8 @@ type Run struct {
 	Suppressions []Suppression
 	Off          []checks.ID
 	Own          map[checks.ID]bool // the checks that the configuration brought along
+
+	functions []function.Status // once they are assessed
 }
 
 // Facts are those that the report itself reads, for its header.
@@ -87,6 +90,7 @@ func New(r Run) *Report {
 		}
 	}
 	rep.Status, rep.Functions = status(r.Findings, d), d.Functions(observed) // a suppression repairs no function
+	r.functions = rep.Functions
 	explained := map[string]bool{}
 	for _, p := range d.Problems {
 		problem := newProblem(p, byID[p.Root.Check])
@@ -100,9 +104,12 @@ func New(r Run) *Report {
 		}
 		problem.setRecurrence(p, r.Activities)
 		problem.Impact, problem.Affected = p.Impact.Level, rep.affectedBy(p)
+		problem.Origins = r.Origins[diagnose.Hop{Check: p.Root.Check, Target: p.Root.Target}]
+		if slices.ContainsFunc(problem.Origins, func(o origin.Origin) bool { return o.Deliberate }) {
+			p.Candidates = nil
+		}
 		problem.advise(r, p, subject, byID[subject.Check], observed)
 		problem.doubtHarmless(rep.Functions)
-		problem.Origins = r.Origins[diagnose.Hop{Check: p.Root.Check, Target: p.Root.Target}]
 		rep.Problems = append(rep.Problems, problem)
 		for _, s := range p.Symptoms {
 			explained[string(s.Check)+" "+s.Target.String()] = true

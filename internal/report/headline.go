@@ -72,22 +72,37 @@ func headline(t collectors.Target, d checks.Description, summary string) string 
 
 // subjectBefore returns the part of a subject's name that the cause lacks.
 func subjectBefore(cause string, t collectors.Target, ref condition.Ref) string {
+	if isKindOfObject(ref) {
+		if plural := strings.ToLower(ref.String()); mentions(cause, plural) || mentions(cause, strings.ToLower(string(ref.Kind))) {
+			return ""
+		}
+	}
 	if saysLess(ref, t) {
 		return t.String()
 	}
 	anywhere := ref
 	anywhere.Node = ""
 	name := anywhere.String()
+	if ref.Kind == condition.RefResource && ref.Name != "" { // "pods" needs no introduction
+		name = ref.Name
+	}
 	hasOwnName := ref.Name != "" && ref.Kind != condition.RefProcess
 	// Within a cause, a program's name may stand for another instance.
 	isNamed := strings.HasPrefix(cause, name+" ") || strings.HasPrefix(cause, name+": ") || (hasOwnName && mentions(cause, name))
 	switch {
 	case !isNamed:
 		return refName(ref)
-	case mentions(cause, ref.Node):
+	case ref.Node == "", mentions(cause, ref.Node):
 		return ""
+	case ref.Program != "" && ref.Kind != condition.RefProcess && ref.Kind != condition.RefPod:
+		return subject.Process(ref.Program, ref.Node).String()
 	}
-	return ref.Node
+	return subject.Node(ref.Node).String()
+}
+
+// isKindOfObject reports whether a subject stands for some pods, nodes or Leases, and names none.
+func isKindOfObject(ref condition.Ref) bool {
+	return ref == condition.Ref{Kind: ref.Kind} && (ref.Kind == condition.RefPod || ref.Kind == condition.RefNode || ref.Kind == condition.RefLease)
 }
 
 // subjectName names a finding's subject in full.

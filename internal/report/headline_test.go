@@ -24,7 +24,7 @@ func TestHeadline(t *testing.T) {
 		{"punctuation in data divides nothing", "pods", ref{}, taint, "pods: " + taint},
 		{"the subject stands for the target", "host/disk", etcd, "slow disk", "etcd on a: slow disk"},
 		{"a bare kind says less than the target", "host/disk", ref{Kind: condition.RefHost}, "no space", "host/disk: no space"},
-		{"the program is said once", "etcd/a", etcd, "etcd rejects writes", "a: etcd rejects writes"},
+		{"the program is said once", "etcd/a", etcd, "etcd rejects writes", "node a: etcd rejects writes"},
 		{"the node is said once", "etcd/a", etcd, "etcd on a rejects writes", "etcd on a rejects writes"},
 		{"a longer word is another name", "etcd/a", etcd, "etcdctl hangs", "etcd on a: etcdctl hangs"},
 		{"a peer is not the subject", "etcd/a", etcd, "no route to etcd on b", "etcd on a: no route to etcd on b"},
@@ -51,7 +51,7 @@ func TestCourseNeedsARealStart(t *testing.T) {
 		want        string
 	}{
 		{0, 10 * time.Second, ""},
-		{-42 * time.Minute, 0, "ongoing since Mar 02 10:00:00 UTC, 42m"},
+		{-42 * time.Minute, 0, "ongoing since Mar 02 10:00:00 UTC (42m ago)"},
 		{-42 * time.Minute, -40 * time.Minute, "ongoing, Mar 02 10:00:00 to 10:02:00 UTC: no repair seen"},
 	} {
 		p := report.Problem{State: condition.PhaseOngoing, StateReason: "no repair seen", FirstSeen: now.Add(tt.first), LastSeen: now.Add(tt.last)}
@@ -61,12 +61,12 @@ func TestCourseNeedsARealStart(t *testing.T) {
 	}
 }
 
-func TestImpactCountsEachComponent(t *testing.T) {
+func TestImpactNamesComponentsWithoutCountingInstances(t *testing.T) {
 	p := report.Problem{Impact: impact.Degraded, Affected: impact.Affected{
 		Components:   []condition.Program{"etcd", "kube-apiserver", "kube-scheduler"},
 		PerComponent: map[condition.Program]int{"etcd": 2, "kube-apiserver": 1}, Known: map[condition.Program]int{"etcd": 3},
 	}}
-	if got, want := p.Suffering(), "cluster degraded: etcd 2 of 3 affected, kube-apiserver on 1 node, kube-scheduler"; got != want {
+	if got, want := p.Suffering(), "cluster degraded: etcd, kube-apiserver, kube-scheduler"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -1,7 +1,6 @@
 package report
 
 import (
-	"fmt"
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
@@ -25,6 +24,7 @@ var impactLabels = map[impact.Level]string{
 }
 
 // Suffering states the problem's impact and what it affects in one line. It is empty for an older report.
+// It counts no instances: the peers of a failed one suffer too, which would read like further failures.
 func (p Problem) Suffering() string {
 	label, a := impactLabels[p.Impact], p.Affected
 	if p.Confidence == diagnose.Risk && (p.Impact == impact.Limited || p.Impact == impact.Degraded) {
@@ -32,14 +32,7 @@ func (p Problem) Suffering() string {
 	}
 	var parts, names []string
 	for _, c := range a.Components {
-		name := string(c)
-		switch n, of := a.PerComponent[c], a.Known[c]; {
-		case n > 0 && of >= n:
-			name += fmt.Sprintf(" %d of %d affected", n, of)
-		case n > 0:
-			name += " on " + checks.Count(n, "node")
-		}
-		names = append(names, name)
+		names = append(names, string(c))
 	}
 	if len(names) > 0 {
 		parts = append(parts, checks.List(names, 4))

@@ -54,7 +54,7 @@ func (r *Report) Lacks() []Lack {
 		}
 		out[i].Findings = append(out[i].Findings, f)
 	}
-	return whole(r.rights(out), noAnswer, silent)
+	return whole(whole(r.rights(out), noAnswer, silent), isAbsentMetric, absentMetrics)
 }
 
 // hintFor returns a gap's remedy. Collectors, and so stored captures, take every 401 for a rejection of the user. The API
@@ -114,6 +114,12 @@ func ofTheWay(l Lack) bool {
 
 // silent tells why nothing came back once, in the words of who looked into it.
 func silent(ls []Lack) Lack { return ls[max(0, slices.IndexFunc(ls, ofTheWay))] }
+
+func isAbsentMetric(l Lack) bool { return l.Findings[0].Gap.Kind == collectors.MetricAbsent }
+
+func absentMetrics(ls []Lack) Lack {
+	return Lack{Reason: collectors.Absent, Detail: "the endpoints answer, but " + checks.Count(len(ls), "metric") + " are missing; -v names them"}
+}
 
 // user is who an API server says that lacks a right.
 var user = lazyregexp.New(`User "([^"]+)" cannot`)

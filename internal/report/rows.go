@@ -37,12 +37,16 @@ const (
 // Rows returns every field of a problem that goes between its headline and its steps, for formats that list its
 // symptoms and other targets themselves.
 func (p Problem) Rows() []Row {
-	return distinctRows(p.Headline(), p.causeRows(), p.stateRows(p.When()), p.assessmentRows())
+	return distinctRows(p.Headline(), p.causeRows(), p.stateRows(p.When()), p.assessmentRows(p.Because))
 }
 
-// BriefRows is Rows for the default screen, with the other targets and the worst symptom.
+// BriefRows is Rows for the default screen, with the other targets, the worst symptom and the check's ID.
 func (r *Report) BriefRows(p Problem) []Row {
-	return distinctRows(p.Headline(), p.causeRows(), p.otherTargetRows(), p.worstSymptomRows(), p.stateRows(r.Course(p)), p.assessmentRows())
+	finding := p.Because + " (check " + string(p.Check) + ")" // suppressions and ktriage explain need the ID
+	if p.Because == "" {                                      // a problem of an older report has no confidence
+		finding = "check " + string(p.Check)
+	}
+	return distinctRows(p.Headline(), p.causeRows(), p.otherTargetRows(), p.worstSymptomRows(), p.stateRows(r.Course(p)), p.assessmentRows(finding))
 }
 
 // Rows returns the fields that go below the finding's headline.
@@ -77,7 +81,7 @@ func descriptionRows(d checks.Description) (rows []Row) {
 	notes := func(role checks.NoteRole, priority Priority) {
 		for _, n := range d.Notes {
 			if n.Role == role {
-				rows = append(rows, Row{Label: string(role), Text: n.Text, Priority: priority})
+				rows = append(rows, Row{Label: noteLabel(role), Text: n.Text, Priority: priority})
 			}
 		}
 	}
@@ -100,6 +104,13 @@ func descriptionRows(d checks.Description) (rows []Row) {
 	notes(checks.NoteTime, Context)
 	notes(checks.NoteEnding, Required)
 	return rows
+}
+
+func noteLabel(role checks.NoteRole) string {
+	if role == checks.NoteTime { // it can say how often, too
+		return "history"
+	}
+	return string(role)
 }
 
 func quoteRow(q checks.Quote, priority Priority) Row {
@@ -197,7 +208,8 @@ func (p Problem) ListedSymptoms() []Symptom {
 func (p Problem) worstSymptomRows() []Row {
 	symptoms := slices.DeleteFunc(p.ListedSymptoms(), func(s Symptom) bool {
 		isAnotherMessage := s.Subject == p.Subject && len(s.Quotes) > 0 && p.QuotesCause()
-		return isAnotherMessage || (s.Cause != "" && s.Cause == p.Cause)
+		isRepeated := s.Cause != "" && (s.Cause == p.Cause || s.Cause == p.Effect)
+		return isAnotherMessage || isRepeated
 	})
 	if len(symptoms) == 0 {
 		return nil
@@ -232,10 +244,10 @@ func (p Problem) stateRows(when string) []Row {
 	return rows
 }
 
-func (p Problem) assessmentRows() []Row {
+func (p Problem) assessmentRows(finding string) []Row {
 	priority := Supporting
 	if p.Impact.Compare(impact.Blocking) <= 0 { // the whole cluster suffers
 		priority = Required
 	}
-	return []Row{{Label: "finding", Text: p.Because}, {Label: "impact", Text: p.Suffering(), Priority: priority}}
+	return []Row{{Label: "finding", Text: finding}, {Label: "impact", Text: p.Suffering(), Priority: priority}}
 }

@@ -83,7 +83,7 @@ func (r *Report) Course(p Problem) string {
 	case p.FirstSeen.IsZero(), !p.FirstSeen.Before(began.Truncate(time.Second)):
 		return ""
 	}
-	return fmt.Sprintf("ongoing since %s UTC, %s", p.FirstSeen.Format("Jan 02 15:04:05"), checks.Span(r.StartedAt.Sub(p.FirstSeen)))
+	return fmt.Sprintf("ongoing since %s UTC (%s ago)", p.FirstSeen.Format("Jan 02 15:04:05"), checks.Span(r.StartedAt.Sub(p.FirstSeen)))
 }
 
 // When states the problem's state, times and reason in one line. It is empty for an older report.

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/internal/advise/situation"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/model/function"
 )
 
 // viewpoints lists the nodes that a run with several viewpoints saw from within.
@@ -56,7 +57,8 @@ func (r Run) situation(f checks.Finding, all []checks.Finding) situation.Situati
 	return situation.Run{
 		Snapshot: r.Snapshot, Findings: all, Kind: distribution(r), Connection: r.Connection,
 		Merged: r.Views != nil, Logins: r.Logins, Access: on,
-		LogsRead: unread == nil || len(r.viewpoints()) > 0, // each node has read its own
+		LogsRead:  unread == nil || len(r.viewpoints()) > 0, // each node has read its own
+		ReadsFail: slices.ContainsFunc(r.functions, func(f function.Status) bool { return f.Name == function.Read && f.State == function.Fails }),
 	}.Of(f)
 }
 

@@ -29,7 +29,7 @@ type DoctorOptions struct {
 
 	Wait    time.Duration // how long to repeat the run until it passes
 	Despite []string      // the checks whose warnings do not keep it from passing
-	For     checks.ID     // if set, neither do the minor warnings without a finding of this check
+	For     checks.ID     // if set, neither do those that are tolerable beside this check
 	Passes  func(Outcome) bool
 
 	// Continue, if set, runs each diagnosis as the successor of an earlier run.
@@ -118,27 +118,29 @@ func (env *Env) doctorOnce(ctx context.Context, d DoctorOptions, baseline *repor
 }
 
 // despite returns the outcome as it would be without some warnings. An unknown or critical status stays.
-func (o Outcome) despite(ignore func(report.Problem) bool) Outcome {
+func (o Outcome) despite(ignore func(*report.Report, report.Problem) bool) Outcome {
 	ps := o.Report.Problems
-	if o.Status == checks.Warning && len(ps) > 0 && !slices.ContainsFunc(ps, func(p report.Problem) bool { return !ignore(p) }) {
+	if o.Status == checks.Warning && len(ps) > 0 && !slices.ContainsFunc(ps, func(p report.Problem) bool { return !ignore(o.Report, p) }) {
 		o.Status = checks.OK
 	}
 	return o
 }
 
 // tolerates reports whether a run that waits for a repair accepts a problem. That includes the restarts that an outage has left behind.
-func (d DoctorOptions) tolerates(p report.Problem) bool {
-	minorAndUnrelated := d.For != "" && p.Impact.Minor() && !p.Involves(d.For)
+func (d DoctorOptions) tolerates(rep *report.Report, p report.Problem) bool {
+	unrelated := d.For != "" && rep.Tolerable(p, d.For)
 	aftermath := d.Wait > 0 && p.Dormant && p.CauseEnded
-	return p.Status == checks.Warning && (slices.Contains(d.Despite, string(p.Check)) || minorAndUnrelated || aftermath)
+	return p.Status == checks.Warning && (slices.Contains(d.Despite, string(p.Check)) || unrelated || aftermath)
 }
 
 // skips reports whether there is no point in waiting for a problem. One between two episodes is not happening.
-func (d DoctorOptions) skips(p report.Problem) bool { return p.Dormant || d.tolerates(p) }
+func (d DoctorOptions) skips(rep *report.Report, p report.Problem) bool {
+	return p.Dormant || d.tolerates(rep, p)
+}
 
 // obstacle names what keeps a report from being healthy.
 func (d DoctorOptions) obstacle(rep *report.Report) string {
-	i := slices.IndexFunc(rep.Problems, func(p report.Problem) bool { return !d.skips(p) })
+	i := slices.IndexFunc(rep.Problems, func(p report.Problem) bool { return !d.skips(rep, p) })
 	if i < 0 {
 		return checks.Count(rep.Totals.Unknown, "finding") + " unknown"
 	}

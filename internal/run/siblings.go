@@ -93,7 +93,7 @@ func (Spec) describeSuspects(r Result) Result {
 			return slices.Contains(exits, f.Observation.Kind)
 		})
 		if who != "" && ended && p.Condition != c.OOMKilled && (now.Sub(at) < exitWithin || cmp.Or(x.onset, now).Sub(at).Abs() < exitWithin) {
-			found = append(found, origin.Origin{Instance: name, Effect: name + " " + who}.Dated(x.onset, now))
+			found = append(found, origin.Origin{Instance: name, Effect: name + " " + who, Deliberate: x.WasStopped()}.Dated(x.onset, now))
 		}
 		r.setOrigins(hop, found)
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/impact"
 	"github.com/ktriage/ktriage/internal/report"
 )
@@ -63,17 +64,22 @@ func TestDespite(t *testing.T) {
 
 func TestWaitingForOneCheck(t *testing.T) {
 	d := DoctorOptions{Wait: time.Minute, For: "repaired"}
+	rep := &report.Report{Functions: []function.Status{
+		{Name: function.Write, State: function.Impaired, Evidence: []function.Sign{{Check: "other", State: function.Impaired}}},
+	}}
 	for _, tt := range []struct {
 		problem report.Problem
 		want    bool
 	}{
 		{report.Problem{Check: "other", Status: checks.Warning, Impact: impact.Limited}, true},
 		{report.Problem{Check: "other", Status: checks.Warning, Impact: impact.Degraded}, false},
+		{report.Problem{Check: "impairs-nothing", Status: checks.Warning, Impact: impact.Degraded}, true},
+		{report.Problem{Check: "cause", Status: checks.Warning, Impact: impact.Degraded, Symptoms: []report.Symptom{{Check: "other"}}}, false},
 		{report.Problem{Check: "other", Status: checks.Critical, Impact: impact.Risk}, false},
 		{report.Problem{Check: "repaired", Status: checks.Warning, Impact: impact.Limited}, false},
 		{report.Problem{Check: "other", Status: checks.Warning, Impact: impact.Risk, Symptoms: []report.Symptom{{Check: "repaired"}}}, false},
 	} {
-		if got := d.tolerates(tt.problem); got != tt.want {
+		if got := d.tolerates(rep, tt.problem); got != tt.want {
 			t.Errorf("%+v: got %t, want %t", tt.problem, got, tt.want)
 		}
 	}

@@ -42,7 +42,8 @@ func (r Run) place(f checks.Finding) command.Place {
 	_, silent := cluster.Version.One(s)
 	// With a working API, a finding may be about another node, where crictl cannot look.
 	local := away == nil && (silent != nil || f.Target.Component == collectors.Host)
-	p.OnNode = local || silent != nil && (silent.Reason == collectors.Unreachable || silent.Reason == collectors.Timeout)
+	unreachable := silent != nil && (silent.Reason == collectors.Unreachable || silent.Reason == collectors.Timeout)
+	p.OnNode = local || unreachable || r.ReadsFail
 	pods, _ := cluster.Instances.One(s)
 	for _, i := range slices.Backward(pods) {
 		// Prefer running etcdctl in a member other than the one in trouble.

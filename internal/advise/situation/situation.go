@@ -48,6 +48,8 @@ type Run struct {
 	// Access is the node from which ktriage reaches etcd and the certificates, if it cannot from where it ran.
 	Access   string
 	LogsRead bool
+	// ReadsFail says that kubectl cannot look up a pod, even if an API server responds.
+	ReadsFail bool
 }
 
 // A Situation is a finding in its run.

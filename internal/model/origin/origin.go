@@ -17,6 +17,8 @@ type Origin struct {
 	Name      string `json:"name,omitempty"`
 	// Instance identifies, within a run, the process or add-on that an origin without a Kind describes.
 	Instance string `json:"-"`
+	// Deliberate is set if somebody stopped that process on purpose, which leaves no other cause to look for.
+	Deliberate bool `json:"-"`
 	// Effect says how the object bears on the problem, unless the problem is about it.
 	Effect string `json:"effect,omitempty"`
 	// Possible means that the object could have had the effect, but nothing records that it did.
@@ -89,19 +91,22 @@ func (o Origin) object() string {
 	return o.Kind + " " + o.Name
 }
 
+// datingError is how much too early a symptom can be dated. That of a Lease or a heartbeat starts at its last renewal.
+const datingError = time.Minute
+
 func (o Origin) when(now time.Time) string {
 	at := "at " + o.Time.Format("2006-01-02 15:04:05 UTC")
 	switch lead := o.FirstSymptom.Sub(o.Time); {
 	case o.FirstSymptom.IsZero() && now.After(o.Time):
-		return at + ", " + checks.Span(now.Sub(o.Time)) + " ago (the first symptom has no timestamp)"
+		return at + ", " + checks.Span(now.Sub(o.Time)) + " ago"
 	case o.FirstSymptom.IsZero():
 		return at
 	case lead > 0:
 		return at + ", " + checks.Span(lead) + " before the first recorded symptom"
-	case lead < 0:
-		return at + ", " + checks.Span(-lead) + " after the first recorded symptom"
+	case lead <= -datingError:
+		return at + ", " + checks.Span(-lead) + " after the first recorded symptom, so the problem did not start with it"
 	}
-	return at + ", in the same second as the first recorded symptom"
+	return at + ", about when the symptoms began"
 }
 
 // String returns the line that reports show.

@@ -39,7 +39,7 @@ func TestTheManagerOfTheFieldIsNamed(t *testing.T) {
 		"webhooks[a].failurePolicy is managed by kubectl-edit":  Of("K", o, "webhooks[a]", "caBundle"),
 		"caBundle is managed by cainjector":                     Of("K", o, "webhooks[a].clientConfig"),
 		"created by helm at 2026-01-02 03:00:00 UTC, 2m before": Of("K", o, "webhooks[a].rules"),
-		"03:02:00 UTC, in the same second":                      Of("K", o, "webhooks[a]"),
+		"03:02:00 UTC, about when the symptoms began":           Of("K", o, "webhooks[a]"),
 		"03:03:00 UTC, 1m after":                                Of("K", o, "webhooks"),
 		"no field manager is recorded for webhooks[c]":          Of("K", o, "webhooks[c]"),
 	} {

@@ -91,3 +91,6 @@ func (i *Instance) Ender() (who string, at time.Time) {
 	}
 	return who, e.at
 }
+
+// WasStopped reports whether the instance's unit was stopped through systemd.
+func (i *Instance) WasStopped() bool { return i.exit.stopped }

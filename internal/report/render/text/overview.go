@@ -21,33 +21,13 @@ const (
 // of the others, what was not seen, and counts of the rest. A field is written whole or left to --full, and never cut.
 func (t *text) overview(r *report.Report) {
 	first := r.Problems[0]
-	rows := append(r.BriefRows(first), referenceRows(first)...)
+	rows := append(r.BriefRows(first), rivalRows(first)...)
 	if !t.o.Full { // what is known matters more than how to collect more
 		essential := slices.DeleteFunc(slices.Clone(rows), func(row report.Row) bool { return row.Priority > report.Supporting })
 		t.isCrowded = t.height(func(t *text) { t.screen(r, essential) }) > t.o.screenHeight()
 	}
 	used := t.height(func(t *text) { t.screen(r, nil) })
-	if !slices.ContainsFunc(t.fit(rows, used), func(row report.Row) bool { return row.Text == first.Doc }) {
-		rows = withCheckID(rows, first)
-	}
 	t.screen(r, t.fit(rows, used))
-}
-
-// withCheckID names the check beside the confidence, in place of a row of its own. Suppressions and --only need that ID.
-// A problem of an older report has no confidence, and keeps the row.
-func withCheckID(rows []report.Row, p report.Problem) (out []report.Row) {
-	for _, row := range rows {
-		switch {
-		case row.Text == p.Because && p.Doc != "":
-			row.Text += " (check " + string(p.Check) + ")"
-		case row.Text == p.Doc && p.Because != "":
-			continue
-		case row.Text == p.Doc:
-			row.Priority = report.Required
-		}
-		out = append(out, row)
-	}
-	return out
 }
 
 // screen writes the overview with those rows of the first problem.

@@ -186,15 +186,17 @@ func (t *text) kind(c report.Cluster) {
 	if c.Evidence == "" || c.Means == "" && !t.o.Verbose {
 		return
 	}
-	name := c.Distribution
-	if name == "unknown" {
-		name = "managed"
+	var parts []string
+	switch {
+	case c.Distribution != "unknown":
+		parts = append(parts, "identified as "+c.Distribution+" from "+c.Evidence)
+	case c.Mode == "managed":
+		parts = append(parts, "identified as a managed cluster from "+c.Evidence)
 	}
-	s := name + " by " + c.Evidence
 	if c.Means != "" {
-		s += ": " + c.Means
+		parts = append(parts, c.Means)
 	}
-	t.wrapped("  ", "  ", term.Clean(s))
+	t.wrapped("  ", "  ", term.Clean(strings.Join(parts, "; ")))
 }
 
 const indent = "          "
@@ -215,22 +217,22 @@ func (t *text) problem(p report.Problem) {
 	}
 	t.alsoOn(p.Also)
 	t.symptoms(p)
-	t.rows(referenceRows(p))
+	t.rows(rivalRows(p))
+	if p.Doc != "" {
+		t.rows([]report.Row{{Label: "check", Text: p.Doc}})
+	}
 }
 
-// referenceRows point to the other findings that could explain a problem's symptoms, and to its check's page.
-func referenceRows(p report.Problem) (rows []report.Row) {
+// rivalRows names the other findings that could explain a problem's symptoms.
+func rivalRows(p report.Problem) []report.Row {
+	if len(p.AlsoPossible) == 0 {
+		return nil
+	}
 	var names []string
 	for _, a := range p.AlsoPossible {
 		names = append(names, fmt.Sprintf("%s on %s", a.Check, a.Target))
 	}
-	if len(names) > 0 {
-		rows = append(rows, report.Row{Label: "note", Text: "other possible causes: " + checks.List(names, 3), Priority: report.Context})
-	}
-	if p.Doc != "" {
-		rows = append(rows, report.Row{Label: "check", Text: p.Doc, Priority: report.Context})
-	}
-	return rows
+	return []report.Row{{Label: "note", Text: "other possible causes: " + checks.List(names, 3), Priority: report.Context}}
 }
 
 func (t *text) steps(margin string, p report.Problem) {
@@ -335,7 +337,11 @@ func (t *text) lacks(r *report.Report) []report.Lack {
 func (t *text) lack(l report.Lack) {
 	ids, on := about(l.Findings)
 	cause := term.Clean(l.Detail)
-	if l.Reason != collectors.NotAsked {
+	switch l.Reason {
+	case collectors.NotAsked:
+	case collectors.Absent: // the detail says what is absent
+		cause = checks.List(on, 2) + ": " + cause
+	default:
 		cause = fmt.Sprintf("%s: %s: %s", checks.List(on, 2), term.Clean(string(l.Reason)), cause)
 	}
 	t.wrapped(t.status(checks.Unknown, 10), indent, fmt.Sprintf("%s (%s)", cause, checks.Count(len(ids), "check")))
