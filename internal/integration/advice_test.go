@@ -16,6 +16,7 @@ import (
 // TestAdviceCannotSpreadTheFault judges the remedies of every capture by their text and by the report's findings,
 // without the declarations and the evidence that the program itself goes by.
 func TestAdviceCannotSpreadTheFault(t *testing.T) {
+	t.Parallel()
 	blindCopy := regexp.MustCompile(`scp (-\S+ )*/`)
 	untaint := regexp.MustCompile(`taint .*kubernetes\.io/\S+-( |$)|(tolerate|remove) the taint`)
 	for _, name := range namesBelow(t, recordingsDir, ".tar.gz") {

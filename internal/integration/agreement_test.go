@@ -18,6 +18,7 @@ import (
 
 // TestViewsAgree holds every capture to the section "One assessment" of docs/formats.md.
 func TestViewsAgree(t *testing.T) {
+	t.Parallel()
 	for _, name := range namesBelow(t, recordingsDir, ".tar.gz") {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -51,14 +52,7 @@ func worstProblem(all []report.Problem) checks.Status {
 
 // problemsBehind returns the problems that include a sign of a function's trouble.
 func problemsBehind(r *report.Report, f function.Status) []report.Problem {
-	return slices.DeleteFunc(slices.Clone(r.Problems), func(p report.Problem) bool {
-		return !slices.ContainsFunc(f.Evidence, func(e function.Sign) bool {
-			included := (p.Check == e.Check && p.Target.Is(e.Target)) ||
-				slices.ContainsFunc(p.Also, func(a report.Also) bool { return a.Check == e.Check && a.Target.Is(e.Target) }) ||
-				slices.ContainsFunc(p.Symptoms, func(s report.Symptom) bool { return s.Check == e.Check && s.Target.Is(e.Target) })
-			return e.State.Bad() && included
-		})
-	})
+	return slices.DeleteFunc(slices.Clone(r.Problems), func(p report.Problem) bool { return !p.Impairs(f) })
 }
 
 func checkExitCode(t *testing.T, r *report.Report, exit int) {
@@ -184,6 +178,7 @@ func checkFixList(t *testing.T, r *report.Report) {
 }
 
 func TestStepsNameKnownNodesAndFiles(t *testing.T) {
+	t.Parallel()
 	for capture, want := range map[string]string{
 		"etcd-quorum-lost":                              `\[cp-2,cp-3\] \$ crictl`,
 		"postmortems/pm1-kcm-stale-ca":                  `on cp-1, replace the certificate authority in \S+/controller-manager.conf`,
@@ -198,6 +193,7 @@ func TestStepsNameKnownNodesAndFiles(t *testing.T) {
 }
 
 func TestASettingCountsForItsComponentOnceItIsACause(t *testing.T) {
+	t.Parallel()
 	var r report.Report
 	judgeRecording(t, recordingsDir+"kubeadm/kubelet-client-key.tar.gz", &r)
 	if text := asText(t, &r, render.Options{}); !strings.Contains(text, "apiserver CRITICAL 1/1 up") {

@@ -75,6 +75,7 @@ func toYAML(s string) string {
 // TestBundlesOfOtherToolsAreJudgedAlike has one sick cluster as four tools pack it:
 // their folders, the forms of their lists, the names of their logs.
 func TestBundlesOfOtherToolsAreJudgedAlike(t *testing.T) {
+	t.Parallel()
 	etcd := fmt.Sprintf(bundleEtcd, "kube-system")
 	openshift := fmt.Sprintf(bundleEtcd, "openshift-etcd")
 	items := func(s ...string) string { return "[" + strings.Join(s, ",") + "]" }

@@ -9,6 +9,7 @@ import (
 )
 
 func TestPastedTextSelectsTheDistributionsCommands(t *testing.T) {
+	t.Parallel()
 	for prompt, want := range map[string]string{
 		"$ talosctl -n 192.0.2.1 logs -k kube-system/kube-apiserver": "talosctl -n NODE logs kubelet",
 		"$ cat /var/lib/rancher/rke2/agent/logs/api.log":             "--foo-bar /etc/rancher/rke2",
@@ -26,6 +27,7 @@ func TestPastedTextSelectsTheDistributionsCommands(t *testing.T) {
 
 // The captures are from lab/e2e's TestShapes, with -record-shapes.
 func TestShapeCaptures(t *testing.T) {
+	t.Parallel()
 	const down = "etcd-member-unreachable etcd/"
 	for _, tc := range []struct {
 		distribution, capture string

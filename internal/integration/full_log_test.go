@@ -9,6 +9,7 @@ import (
 
 // An etcd that exits closes connections just as one that wants TLS does. Only the latter does so from the start.
 func TestClosedConnectionsAfterAnHourDoNotBlameTLS(t *testing.T) {
+	t.Parallel()
 	closed := strings.Repeat(`W0102 03:04:05.000000       1 logging.go:55] grpc: addrConn.createTransport failed to connect to {Addr: "127.0.0.1:2379"}. `+
 		`Err: connection error: desc = "error reading server preface: EOF"`+"\n", 9)
 	for start, want := range map[string]bool{"03:04:05": true, "02:04:05": false} {

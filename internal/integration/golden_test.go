@@ -23,6 +23,7 @@ const (
 // TestGolden freezes the diagnosis of every capture. A golden file records what ktriage says, right or
 // wrong, so that no change goes unseen; TestRecordings holds what it must say.
 func TestGolden(t *testing.T) {
+	t.Parallel()
 	captures := namesBelow(t, recordingsDir, ".tar.gz")
 	if len(captures) == 0 {
 		t.Fatal("no captures in " + recordingsDir)

@@ -122,6 +122,7 @@ func onObjects(t *testing.T, objects string, args ...string) (stdout string, exi
 }
 
 func TestImpactOrdersWorkloadTrouble(t *testing.T) {
+	t.Parallel()
 	everywhere := []string{"shop", "pay", "search", "mail", "web"}
 	for _, tt := range []struct {
 		name, objects string
@@ -222,6 +223,7 @@ func TestImpactOrdersWorkloadTrouble(t *testing.T) {
 }
 
 func TestTheLargestGroupOfEventsHeadsTheirFinding(t *testing.T) {
+	t.Parallel()
 	event := func(namespace, pod, message string, age time.Duration) string {
 		return fmt.Sprintf(`---
 apiVersion: v1
@@ -252,6 +254,7 @@ lastTimestamp: %[5]q
 }
 
 func TestSmallProblemsBelowAWorseOneAreOnlyHeadlines(t *testing.T) {
+	t.Parallel()
 	quota := overQuota(2, threeDays, "dev")
 	both := quota + waitingPods(61, "web", allTainted, 4*time.Minute, "shop", "pay", "mail")
 	const details = "ktriage explain replicaset-failedcreate"
@@ -284,6 +287,7 @@ func TestSmallProblemsBelowAWorseOneAreOnlyHeadlines(t *testing.T) {
 }
 
 func TestASuppressionForWarningsLapsesWithTheImpact(t *testing.T) {
+	t.Parallel()
 	config := filepath.Join(t.TempDir(), "config.yaml")
 	rule := "suppressions:\n- {check: scheduler-unschedulable-pods, at-most: warning, reason: batch jobs queue, expires: 2099-01-01}\n"
 	if err := os.WriteFile(config, []byte(rule), 0o600); err != nil {
@@ -302,6 +306,7 @@ func TestASuppressionForWarningsLapsesWithTheImpact(t *testing.T) {
 }
 
 func TestAComponentHasTheStatusOfTheProblemThatItCauses(t *testing.T) {
+	t.Parallel()
 	var r report.Report
 	judgeRecording(t, recordingsDir+"slow-fsync-150ms.tar.gz", &r)
 	p := r.Problems[0]

@@ -10,6 +10,7 @@ import (
 )
 
 func TestKubeadmReports(t *testing.T) {
+	t.Parallel()
 	for _, tt := range []struct {
 		capture string
 		exit    int

@@ -9,6 +9,7 @@ import (
 // TestLivedIn replays captures of lab matrix -captures, from a cluster with chronic trouble in its dev-* namespaces and
 // repaired faults in its logs. Those named "healed" were taken within a minute of the cluster's recovery.
 func TestLivedIn(t *testing.T) {
+	t.Parallel()
 	for _, tt := range []struct {
 		capture string
 		first   expectedProblem // the only problem besides the chronic ones; zero for none

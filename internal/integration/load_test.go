@@ -10,6 +10,7 @@ import (
 )
 
 func TestLoadOfAHotObject(t *testing.T) {
+	t.Parallel()
 	code, out, errs := invoke("load", "--from", "testdata/load/hot-object.tar.gz", "-o", "json")
 	var doc loadview.Load
 	if err := json.Unmarshal([]byte(out), &doc); err != nil || code != 0 {
@@ -34,6 +35,7 @@ func TestLoadOfAHotObject(t *testing.T) {
 // The capture has three shell loops: kubectl annotate on a large ConfigMap, curl on a Secret, and server-side
 // apply on a Deployment, whose controller answers each write.
 func TestShellLoopsAreNamed(t *testing.T) {
+	t.Parallel()
 	for _, command := range []string{"doctor -v", "load"} {
 		_, out, _ := invoke(append(strings.Fields(command), "--from", "testdata/load/shell-loops.tar.gz")...)
 		for _, want := range []string{
@@ -49,6 +51,7 @@ func TestShellLoopsAreNamed(t *testing.T) {
 }
 
 func TestLoadExplainsBadInput(t *testing.T) {
+	t.Parallel()
 	for _, tt := range []struct {
 		flag, want string
 		code       int

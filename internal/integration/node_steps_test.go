@@ -65,6 +65,7 @@ func changes(p report.Problem) (out []string) {
 }
 
 func TestARenewedKubeconfigRestartsOnlyItsComponent(t *testing.T) {
+	t.Parallel()
 	renewed := time.Date(2026, 12, 25, 1, 28, 30, 0, time.UTC)
 	p := diagnoseEdited(t, "healthy-host", nodeView{
 		host.NodeURL: editing(t, func(n *host.Node) {
@@ -94,6 +95,7 @@ func TestARenewedKubeconfigRestartsOnlyItsComponent(t *testing.T) {
 }
 
 func TestNothingStartsAnEtcdThatHasLostItsData(t *testing.T) {
+	t.Parallel()
 	const manifest = "/etc/kubernetes/manifests/etcd.yaml"
 	without := func(roles ...host.Role) func(*host.Node) {
 		return func(n *host.Node) {

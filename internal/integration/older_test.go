@@ -23,6 +23,7 @@ import (
 // that they had in their place. Nothing may be found there, and nothing may be
 // unknown for want of what such a server does not have.
 func TestOlderServers(t *testing.T) {
+	t.Parallel()
 	history := tier.Corpus(t, "metrics-history")
 	kubernetes, etcd := lifetimes(t, filepath.Join(history, "apiserver-metric-history.txt")), lifetimes(t, filepath.Join(history, "etcd-metric-history.txt"))
 	if len(kubernetes) == 0 {

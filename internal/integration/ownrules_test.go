@@ -18,6 +18,7 @@ import (
 // TestTheExamplesOfRulesAreTrue judges the demonstration by each example of
 // docs/configuration.md, and holds what stands below it to the outcome.
 func TestTheExamplesOfRulesAreTrue(t *testing.T) {
+	t.Parallel()
 	const page = "../../docs/configuration.md"
 	b, err := os.ReadFile(page)
 	if err != nil {

@@ -16,6 +16,7 @@ import (
 // TestPendingOfRecordings holds what is told of pods that waited in a real cluster,
 // with its own scheduler's word on them, against what was read aloud once.
 func TestPendingOfRecordings(t *testing.T) {
+	t.Parallel()
 	files, err := filepath.Glob("testdata/pending/*.tar.gz")
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no recordings: %v", err)

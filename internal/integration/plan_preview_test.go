@@ -6,6 +6,7 @@ import (
 )
 
 func TestPlansArePreviewedFromCaptures(t *testing.T) {
+	t.Parallel()
 	for _, tt := range []struct {
 		args string
 		code int

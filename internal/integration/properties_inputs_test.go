@@ -200,6 +200,7 @@ func writtenIncidents(t *testing.T) (all []incident) {
 
 // TestWrittenIncidents checks that the answer which the properties preserve is the right one.
 func TestWrittenIncidents(t *testing.T) {
+	t.Parallel()
 	all := archives(t, "testdata/incidents/*.txtar")
 	for _, in := range writtenIncidents(t) {
 		_, want, _ := strings.Cut(strings.TrimSpace(string(all[in.name].Comment)), "\nfirst: ")
@@ -276,6 +277,7 @@ func catalogueIncidents() (all []incident) {
 }
 
 func TestAnUnreadableFileDoesNotHideACapture(t *testing.T) {
+	t.Parallel()
 	tier.Need(t, tier.Replay)
 	in := incident{captures: []string{recordingsDir + "etcd-learner.tar.gz"}, files: []inputFile{fileOf("notes.md", "Ask the storage team.")}}
 	if got := in.diagnose(t).first(); got.Check != "etcd-learner-stuck" {
@@ -284,6 +286,7 @@ func TestAnUnreadableFileDoesNotHideACapture(t *testing.T) {
 }
 
 func TestALaterApplicationLogDoesNotAgeObjects(t *testing.T) {
+	t.Parallel()
 	lease := fmt.Sprintf("apiVersion: coordination.k8s.io/v1\nkind: Lease\nmetadata: {name: n1, namespace: kube-node-lease}\nspec: {renewTime: %q}\n",
 		incidentEnd.Format("2006-01-02T15:04:05.000000Z"))
 	in := incident{files: []inputFile{
@@ -297,6 +300,7 @@ func TestALaterApplicationLogDoesNotAgeObjects(t *testing.T) {
 
 // A health check that ran in a loop is as old as its last line, and that line is its answer.
 func TestALoopOfHealthChecksEndsWithItsLastLine(t *testing.T) {
+	t.Parallel()
 	const member = "https://10.0.0.2:2379 "
 	failing := repeatedLine(member+"is unhealthy: failed to commit proposal: Active Alarm(s): NOSPACE", incidentEnd.Add(-time.Minute), 7, 10*time.Second)
 	healthy := lineAt(member+"is healthy: successfully committed proposal: took = 3ms", incidentEnd.Add(time.Minute))

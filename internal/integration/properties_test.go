@@ -60,17 +60,20 @@ var properties = []property{
 }
 
 func TestPropertiesOfExcerpts(t *testing.T) {
+	t.Parallel()
 	t.Run("catalogue", func(t *testing.T) { testProperties(t, catalogueIncidents(), 6) })
 	t.Run("scripts", func(t *testing.T) { testProperties(t, scriptIncidents(t), 3) })
 	t.Run("incidents", func(t *testing.T) { testProperties(t, writtenIncidents(t), 4) })
 }
 
 func TestPropertiesOfCaptures(t *testing.T) {
+	t.Parallel()
 	tier.Need(t, tier.Replay)
 	testProperties(t, captureIncidents(t), 1)
 }
 
 func TestPropertiesOfCorpus(t *testing.T) {
+	t.Parallel()
 	for _, dir := range []string{"cases", "whole"} {
 		t.Run(dir, func(t *testing.T) { testProperties(t, corpusIncidents(t, tier.Corpus(t, dir)), 5) })
 	}

@@ -110,6 +110,7 @@ func testDecisions(t *testing.T, changed func(*testing.T, incident) (decisions, 
 }
 
 func TestPropertiesOfScrambledWording(t *testing.T) {
+	t.Parallel()
 	testDecisions(t, func(t *testing.T, in incident) (decisions, precondition) {
 		var scrambled atomic.Bool
 		got := in.decide(t, func(f *checks.Finding) {
@@ -124,6 +125,7 @@ func TestPropertiesOfScrambledWording(t *testing.T) {
 }
 
 func TestPropertiesOfRenamedObjects(t *testing.T) {
+	t.Parallel()
 	testDecisions(t, func(t *testing.T, in incident) (decisions, precondition) {
 		renamed := false
 		for _, m := range membersOf(in.captures[0]) {
@@ -142,6 +144,7 @@ func TestPropertiesOfRenamedObjects(t *testing.T) {
 }
 
 func TestAWebhooksErrorDecidesTheStepsAndItsNameDoesNot(t *testing.T) {
+	t.Parallel()
 	steps := func(webhook, failure string) string {
 		line := `Error from server (InternalError): Internal error occurred: failed calling webhook "` + webhook +
 			`": failed to call webhook: Post "https://hook.tools.svc:443/v?timeout=10s": ` + failure

@@ -44,6 +44,7 @@ func (v verdict) matches(want expectedProblem) bool {
 // TestRecordings judges real clusters again, well and broken, that lab matrix
 // has recorded: the first problem is the cause, and nothing stands beside it.
 func TestRecordings(t *testing.T) {
+	t.Parallel()
 	if *publish {
 		writeCheckTable(t)
 	}
@@ -178,6 +179,7 @@ func replayed(file string) (replay, error) {
 // TestCommandsNameWhatTheFindingIsAbout holds that nobody has to look up, at night, the
 // ID of the member to remove or the address of the peer to try.
 func TestCommandsNameWhatTheFindingIsAbout(t *testing.T) {
+	t.Parallel()
 	for recording, want := range map[string]string{
 		"etcd-unstarted-member": " etcd-member-remove --members e7615d806335b0e7",
 		"etcd-peer-latency":     "ping -c 50 -i 0.2 10.79.0.13 ",

@@ -16,6 +16,7 @@ import (
 // TestARecordingJudgesTheSameWhenItIsRedacted writes some of the recordings anew,
 // with all that can be replaced replaced, and judges them both ways.
 func TestARecordingJudgesTheSameWhenItIsRedacted(t *testing.T) {
+	t.Parallel()
 	tier.Need(t, tier.Replay)
 	files, err := filepath.Glob("testdata/recordings/*.tar.gz")
 	if err != nil || len(files) == 0 {

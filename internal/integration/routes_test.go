@@ -9,6 +9,7 @@ import (
 
 // TestRoutes replays network faults on three kubeadm nodes, from one viewpoint or several.
 func TestRoutes(t *testing.T) {
+	t.Parallel()
 	for captures, want := range map[string]struct{ says, command string }{
 		"peer-port-cp-3": {
 			`rule on cp-3 blocks port 2380 .* isolated`,

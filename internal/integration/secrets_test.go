@@ -300,6 +300,7 @@ func everyOutput(t *testing.T, source []string) map[string]string {
 // TestNoSecretReachesAnyOutput plants secrets in every kind of source. A message has several,
 // at random distances from its ends, so that some lie where a long message is cut.
 func TestNoSecretReachesAnyOutput(t *testing.T) {
+	t.Parallel()
 	const perMessage = 6
 	for n, source := range secretSources {
 		t.Run(source.name, func(t *testing.T) {
@@ -341,6 +342,7 @@ func TestNoSecretReachesAnyOutput(t *testing.T) {
 
 // A secret without a name is masked wherever another program's text is quoted. Flags, annotations and user names are no such text.
 func TestNoRandomStringIsQuoted(t *testing.T) {
+	t.Parallel()
 	planted := secrettest.Planted{Secret: "q7ZxKp2vB9wTj4Hn8Rm3"}
 	for _, source := range secretSources {
 		if slices.Contains([]string{"control-plane flags", "manifest", "command line", "annotation", "audit log"}, source.name) {
@@ -358,6 +360,7 @@ func TestNoRandomStringIsQuoted(t *testing.T) {
 }
 
 func TestAFatalLineIsQuotedEverywhereWithoutItsPassword(t *testing.T) {
+	t.Parallel()
 	p := secrettest.All(rand.New(rand.NewPCG(1, 2)))[0]
 	out := everyOutput(t, secretSources[0].open(t, carrier+" "+p.Text))
 	for _, name := range []string{"text", "json", "yaml", "html", "markdown", "junit", "sarif", "github", "webhook", "directory", "capture"} {
@@ -368,6 +371,7 @@ func TestAFatalLineIsQuotedEverywhereWithoutItsPassword(t *testing.T) {
 }
 
 func TestANodeCaptureKeepsNoBareArgument(t *testing.T) {
+	t.Parallel()
 	const unrecognisable = "correcthorsebattery"
 	for cmdline, want := range map[string]string{
 		"/usr/bin/k0s|controller|--enable-worker|" + unrecognisable:                           `"args":["/usr/bin/k0s","controller"]`,
@@ -384,6 +388,7 @@ func TestANodeCaptureKeepsNoBareArgument(t *testing.T) {
 }
 
 func TestAReportOfAnOlderVersionIsRedactedWhenRead(t *testing.T) {
+	t.Parallel()
 	_, saved, _ := invoke(append([]string{"doctor", "-o", "json"}, secretSources[0].open(t, carrier+" HERE")...)...)
 	planted, message := secrettest.All(rand.New(rand.NewPCG(1, 3))), ""
 	for _, p := range planted {
@@ -398,6 +403,7 @@ func TestAReportOfAnOlderVersionIsRedactedWhenRead(t *testing.T) {
 
 // Reports are redacted as a whole, so ktriage's own commands must not look like secrets.
 func TestRedactionLeavesSuggestedCommandsAlone(t *testing.T) {
+	t.Parallel()
 	var texts []string
 	for _, c := range suite.All() {
 		texts = append(texts, c.Title, c.Doc)
@@ -422,6 +428,7 @@ func TestRedactionLeavesSuggestedCommandsAlone(t *testing.T) {
 }
 
 func TestACommandThatWouldHoldASecretIsLeftOut(t *testing.T) {
+	t.Parallel()
 	check := &checks.Check{ID: "a", Run: func(p *checks.Pass) {
 		p.Warn(collectors.Target{Name: "u:changeme@db:5432"}, "password=changeme").
 			Remedy(checks.Remedy{Command: "psql postgres://u:changeme@db"}, checks.Remedy{Command: "ping db"})

@@ -11,6 +11,7 @@ import (
 // These captures are of doctor --ssh on three kubeadm nodes with chronic trouble and a busy host.
 
 func TestANodesLogEndsWithTheObjectThatItNames(t *testing.T) {
+	t.Parallel()
 	var r report.Report
 	judgeRecording(t, "testdata/ssh/apiservice-deleted.tar.gz", &r)
 	about := func(p report.Problem) bool { return p.Check == "apiserver-log-apiservice" }
@@ -23,6 +24,7 @@ func TestANodesLogEndsWithTheObjectThatItNames(t *testing.T) {
 }
 
 func TestOneServersCertificateExplainsTheLoadBalancer(t *testing.T) {
+	t.Parallel()
 	var r report.Report
 	judgeRecording(t, "testdata/ssh/one-san-missing.tar.gz", &r)
 	if got, want := r.Problems[0].Target.String(), "certificates/apiserver/cp-3"; got != want {

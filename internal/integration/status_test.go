@@ -145,6 +145,7 @@ func (c census) dead(of collectors.Component) bool {
 
 // TestStatusLinesAreTrue compares the status of each component with the raw replies of every capture.
 func TestStatusLinesAreTrue(t *testing.T) {
+	t.Parallel()
 	for _, name := range namesBelow(t, recordingsDir, ".tar.gz") {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -215,6 +216,7 @@ func checkIdentities(t *testing.T, r *report.Report) {
 }
 
 func TestEveryFormatShowsADeadAPIServer(t *testing.T) {
+	t.Parallel()
 	var r report.Report
 	judgeRecording(t, recordingsDir+"node/node-oom-killed.tar.gz", &r)
 	for format, want := range map[string]string{
@@ -234,6 +236,7 @@ func TestEveryFormatShowsADeadAPIServer(t *testing.T) {
 }
 
 func TestSuppressionsOfFormerTargetsStillMatch(t *testing.T) {
+	t.Parallel()
 	for _, tt := range []struct{ capture, check, former, now string }{
 		{"kubeadm/ip-changed", "log-listen-error", "cluster/etcd", "etcd/cp-1"},
 		{"kubeadm/ip-changed", "kubelet-log-registration", "nodes/kubelet", "nodes/cp-1"},

@@ -9,18 +9,21 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/advise"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/render"
 )
 
 // TestStepsOfEveryCapture holds the steps and the evidence of all problems to the rules of docs/suggested-commands.md.
 func TestStepsOfEveryCapture(t *testing.T) {
+	t.Parallel()
 	nodeTool := regexp.MustCompile(`^(crictl|journalctl|systemctl|kubeadm|vi|cp|mv|mount|ls|grep|ktriage doctor --node)\b`)
 	for _, name := range namesBelow(t, recordingsDir, ".tar.gz") {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			var r report.Report
 			judgeRecording(t, recordingsDir+name+".tar.gz", &r)
+			readsFail := slices.Contains(report.FunctionsIn(r.Functions, function.Fails), function.Read.Label())
 			for _, p := range r.Problems {
 				steps, roles := p.Steps(), ""
 				for _, x := range steps {
@@ -34,8 +37,12 @@ func TestStepsOfEveryCapture(t *testing.T) {
 						t.Errorf("%s: not marked manual: %s", p.Check, x.Title)
 					case strings.Contains(x.Title, "other members have quorum") && strings.Contains(p.Because, "etcd has quorum"):
 						t.Errorf("%s: the run knows the answer to: %s", p.Check, x.Title)
-					case x.Role == checks.Verify && strings.Contains(x.Command, "--wait") && !slices.Equal(accepted(r, p, x.Command), otherWarnings(r, p)):
-						t.Errorf("%s: %s does not accept exactly %v", p.Check, x.Command, otherWarnings(r, p))
+					case x.Role == checks.Verify && strings.Contains(x.Command, "--despite"):
+						t.Errorf("%s: the verification lists checks: %s", p.Check, x.Command)
+					case x.Role == checks.Verify && strings.Contains(x.Command, "--wait ") && strings.Contains(x.Command, "--wait-for") != (len(otherWarnings(r, p)) > 0):
+						t.Errorf("%s: %s does not fit the other warnings %v", p.Check, x.Command, otherWarnings(r, p))
+					case readsFail && podLogs.MatchString(x.Command):
+						t.Errorf("%s: kubectl cannot look up a pod for %s", p.Check, x.Command)
 					case x.Role == checks.Repair && strings.Contains(x.Command, "sed "):
 						t.Errorf("%s: edits a file without ktriage fix: %s", p.Check, x.Command)
 					}
@@ -56,19 +63,7 @@ func TestStepsOfEveryCapture(t *testing.T) {
 	}
 }
 
-// accepted returns the checks that a command names with --despite, and those of p's other warnings that its --wait-for accepts.
-func accepted(r report.Report, p report.Problem, command string) (ids []string) {
-	if _, rest, found := strings.Cut(command, "--despite "); found {
-		ids = strings.Split(strings.Fields(rest)[0], ",")
-	}
-	if _, rest, found := strings.Cut(command, "--wait-for "); found {
-		awaited := checks.ID(strings.Fields(rest)[0])
-		r.Problems = slices.DeleteFunc(slices.Clone(r.Problems), func(q report.Problem) bool { return !q.Impact.Minor() || q.Involves(awaited) })
-		ids = append(ids, otherWarnings(r, p)...)
-	}
-	slices.Sort(ids)
-	return slices.Compact(ids)
-}
+var podLogs = regexp.MustCompile(`kubectl [^|;&]*\blogs `)
 
 // otherWarnings returns the checks of the warnings that have nothing in common with p.
 func otherWarnings(r report.Report, p report.Problem) (ids []string) {
@@ -84,6 +79,7 @@ func otherWarnings(r report.Report, p report.Problem) (ids []string) {
 }
 
 func TestStepsFitTheFault(t *testing.T) {
+	t.Parallel()
 	for _, tc := range []struct{ capture, want, forbid string }{
 		{"postmortems/pm2-etcd-wal-corrupt", `^cp-3: ktriage fix etcd-member-replace\n: ktriage doctor --wait`, "restore"},
 		{"kubeadm/db-corrupted", `(?s)member-replace.*restore-runbook`, "--hash"},
@@ -101,6 +97,8 @@ func TestStepsFitTheFault(t *testing.T) {
 		{"chronic/scheduler-port-taken", `--wait 5m --wait-for host-port-taken`, "--despite"},
 		{"kcm-throttled", `fix manifest kube-controller-manager --set-flag kube-api-qps=40 `, "vi "},
 		{"etcd-leader-down", `crictl`, "member-remove"},
+		{"chronic/policy-denies-pods", `kubectl edit validatingadmissionpolicy guardrail-2115\n`, "get events"},
+		{"postmortems/pm2-oidc-issuer-unreachable", `--\(oidc-`, "ktriage certs"},
 	} {
 		t.Run(tc.capture, func(t *testing.T) {
 			t.Parallel()
@@ -118,6 +116,7 @@ func TestStepsFitTheFault(t *testing.T) {
 }
 
 func TestRecoveryStepsDoNotConflict(t *testing.T) {
+	t.Parallel()
 	for _, tc := range []struct{ capture, want, forbid string }{
 		{"kubeadm/db-corrupted", `1\. .*etcd-member-replace 2\. alternatively, `, "not suggested: rebuilding"},
 		{"postmortems/pm2-etcd-member-removed", `seen by etcd on cp-1, etcd on cp-2 .*etcd-member-replace 2\. alternatively, `, "also etcd"},

@@ -26,6 +26,7 @@ func unwrapped(s string) string { return strings.Join(strings.Fields(s), " ") }
 
 // TestTextIsWhole compares the default report of every capture with its JSON.
 func TestTextIsWhole(t *testing.T) {
+	t.Parallel()
 	for _, name := range namesBelow(t, recordingsDir, ".tar.gz") {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -96,8 +97,16 @@ func TestTextIsWhole(t *testing.T) {
 // emptyField matches what is left where a value is missing from a sentence.
 var emptyField = regexp.MustCompile(`^\s*$|^[:;,]|[:;,] *$|[:;,] [:;,] |\(\)|\S  +\S|%!`)
 
+// privateNotation matches the URL schemes of requests, and the label of a gap that its detail explains.
+var privateNotation = regexp.MustCompile(`\b(kube:/|(etcd|tls|dns|apiserver|pod\+\w+)://)|: absent: `)
+
+var unfilledValue = regexp.MustCompile(` \{[a-z-]+\}( |\n)`)
+
+var danglingVerb = regexp.MustCompile(`(^[a-z]+ +|: )(is|was|has|are) `)
+
 // TestTextIsWellFormed reads the default report of every capture with a problem, and logs how many fit one screen.
 func TestTextIsWellFormed(t *testing.T) {
+	t.Parallel()
 	const columns, screenRows = 80, 24
 	var total, fitting atomic.Int32
 	t.Cleanup(func() {
@@ -134,6 +143,9 @@ func TestTextIsWellFormed(t *testing.T) {
 			}
 			seen := map[string]bool{}
 			for line := range strings.Lines(asText(t, &r, render.Options{Width: 1 << 20, Height: 1 << 20})) { // every field, unwrapped
+				if m := unfilledValue.FindString(line); m != "" {
+					t.Errorf("the row %q has the placeholder %s", line, m)
+				}
 				if line = strings.TrimSpace(line); line == "" || strings.Contains(line, "$ ") {
 					continue
 				}
@@ -141,8 +153,14 @@ func TestTextIsWellFormed(t *testing.T) {
 					t.Errorf("the row %q is repeated", line)
 				}
 				seen[line] = true
+				if m := privateNotation.FindString(line); m != "" {
+					t.Errorf("the row %q has %q", line, m)
+				}
 				for _, q := range quotes {
 					line = strings.Replace(line, term.Clean(q.Text), "", 1)
+				}
+				if danglingVerb.MatchString(line) {
+					t.Errorf("the row %q separates a verb from its subject", line)
 				}
 				if !balanced(line) {
 					t.Errorf("the row %q is unbalanced outside its quotations", line)
@@ -160,4 +178,24 @@ func balanced(s string) bool {
 		}
 	}
 	return strings.Count(s, `"`)%2 == 0
+}
+
+func TestTheFirstProblemDoesNotContradictItself(t *testing.T) {
+	t.Parallel()
+	for _, tc := range []struct{ capture, want, forbid string }{
+		{"kubeadm/kubelet-stopped", "was stopped through systemd", "not ruled out"},
+		{"kubeadm/no-cni", "workloads blocked cluster-wide", "degraded"},
+		{"postmortems/pm1-workers-disk-pressure", "not ruled out: a full disk", "memory pressure"},
+		{"chronic/policy-denies-all-leases", "about when the symptoms began", "after the first"},
+		{"chronic/policy-denies-pods", "confirmed cause", "WARNING ValidatingAdmissionPolicy"},
+		{"etcd-leader-down", "etcd on cp-3 is down", "symptom etcd: 2 of 3 voters answer"},
+		{"scheduler-wrong-lock", "WARNING no scheduling attempt for 2 pods", "pods/batch-scheduler"},
+		{"slow-fsync-follower-liveness", "14 metrics are missing", "does not serve"},
+	} {
+		var r report.Report
+		judgeRecording(t, recordingsDir+tc.capture+".tar.gz", &r)
+		if got := unwrapped(asText(t, &r, render.Options{})); !strings.Contains(got, tc.want) || strings.Contains(got, tc.forbid) {
+			t.Errorf("%s: want %q and no %q in:\n%s", tc.capture, tc.want, tc.forbid, got)
+		}
+	}
 }

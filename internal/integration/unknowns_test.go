@@ -8,6 +8,7 @@ import (
 )
 
 func TestLongUnknownsAreWholeOnlyWithVerbose(t *testing.T) {
+	t.Parallel()
 	for flag, want := range map[string]bool{"--verbose=false": false, "--verbose": true} {
 		_, out, _ := invoke("doctor", flag, "testdata/recordings/kubeadm/kubelet-stopped-workstation.tar.gz")
 		if got := strings.Contains(out, "kops"); got != want {
@@ -17,6 +18,7 @@ func TestLongUnknownsAreWholeOnlyWithVerbose(t *testing.T) {
 }
 
 func TestHintsDoNotWriteIntoMissingDirectories(t *testing.T) {
+	t.Parallel()
 	file := filepath.Join(t.TempDir(), "error.txt")
 	if err := os.WriteFile(file, []byte("Unable to connect to the server: x509: certificate has expired\n"), 0o600); err != nil {
 		t.Fatal(err)

@@ -67,6 +67,7 @@ func upgradeTo(t *testing.T, version string, args ...string) (exit int, lines st
 }
 
 func TestUpgradeBlockers(t *testing.T) {
+	t.Parallel()
 	flagBefore := func(next string) func(string) swap {
 		return func(flag string) swap { return swap{host.NodeURL, `"--` + next, `"--` + flag + `","--` + next} }
 	}
@@ -252,6 +253,7 @@ func TestUpgradeBlockers(t *testing.T) {
 }
 
 func TestUpgradeOnPartialInput(t *testing.T) {
+	t.Parallel()
 	write := func(text string) string {
 		file := filepath.Join(t.TempDir(), "input.yaml")
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
@@ -326,6 +328,7 @@ items:
 }
 
 func TestUpgradeDoesNotAssumeCloudDNS(t *testing.T) {
+	t.Parallel()
 	file, withoutDNS := filepath.Join(t.TempDir(), "capture.tar.gz"), strings.NewReplacer("kube-dns", "some-app", "coredns", "someapp")
 	err := rerecord(recordingsDir+"gke.tar.gz", file, func(_ map[string]any, body []byte) []byte { return []byte(withoutDNS.Replace(string(body))) })
 	if err != nil {
@@ -337,6 +340,7 @@ func TestUpgradeDoesNotAssumeCloudDNS(t *testing.T) {
 }
 
 func TestUpgradeInEveryFormat(t *testing.T) {
+	t.Parallel()
 	file := upgradable(t, swap{host.NodeURL, `"cgroupVersion":2`, `"cgroupVersion":1`})
 	for _, format := range render.Formats() {
 		exit, out, _ := invoke("doctor", "--upgrade-to", "v1.35.1", "-o", format, file)

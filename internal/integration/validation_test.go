@@ -66,6 +66,7 @@ func writeCheckTable(t *testing.T) {
 
 // TestReportedCommandsCanBePasted lints the commands as they are rendered from real findings.
 func TestReportedCommandsCanBePasted(t *testing.T) {
+	t.Parallel()
 	for name, file := range labCaptures(t) {
 		var got struct{ Problems []report.Problem }
 		judgeRecording(t, file, &got)

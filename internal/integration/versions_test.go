@@ -17,6 +17,7 @@ import (
 // version lacks, has under another name or with other labels, are no trouble. In
 // each of them one pod fits nowhere on purpose.
 func TestVersions(t *testing.T) {
+	t.Parallel()
 	corpus := tier.Corpus(t, "corpus/metrics")
 	versions, _ := filepath.Glob(filepath.Join(corpus, "1_*"))
 	if len(versions) == 0 {

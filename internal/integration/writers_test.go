@@ -70,6 +70,7 @@ func leaseList(namespace string, renewed ...int) string {
 }
 
 func TestWriterInstanceAndClockOfLines(t *testing.T) {
+	t.Parallel()
 	const (
 		noCNI    = `Container runtime network not ready: NetworkReady=false reason:NetworkPluginNotReady message:Network plugin returns error: cni plugin not initialized`
 		swap     = `"command failed" err="failed to run Kubelet: running with swap on is not supported, please disable swap"`
@@ -187,6 +188,7 @@ func TestWriterInstanceAndClockOfLines(t *testing.T) {
 }
 
 func TestAJournalInAnotherZoneDoesNotAgeObjects(t *testing.T) {
+	t.Parallel()
 	const node = `{"apiVersion":"v1","kind":"Node","metadata":{"name":"w-1"},"status":{"conditions":[{"type":"Ready","status":"Unknown",
 "reason":"NodeStatusUnknown","lastHeartbeatTime":"2026-03-04T09:59:00Z","lastTransitionTime":"2026-03-04T10:00:00Z"}]}}`
 	for zone, ends := range map[string]int{"UTC": 120, "UTC+8": 8*3600 + 120, "UTC+5:30": 5*3600 + 1800 + 120} {
@@ -199,6 +201,7 @@ func TestAJournalInAnotherZoneDoesNotAgeObjects(t *testing.T) {
 }
 
 func TestOnlyFailedProbesCountAsSuch(t *testing.T) {
+	t.Parallel()
 	const pod = `{"apiVersion":"v1","kind":"Pod","metadata":{"namespace":"kube-system","name":"etcd-cp-1","labels":{"component":"etcd","tier":"control-plane"}},
 "spec":{"nodeName":"cp-1","containers":[{"name":"etcd"}]},"status":{"phase":"Running","conditions":[{"type":"Ready","status":"True"}]}}`
 	for reason, want := range map[string]bool{"Unhealthy": true, "DNSConfigForming": false} {
@@ -215,6 +218,7 @@ func TestOnlyFailedProbesCountAsSuch(t *testing.T) {
 }
 
 func TestAStoppedMemberIsNotStartedIntoASplit(t *testing.T) {
+	t.Parallel()
 	const mismatch = `","caller":"rafthttp/http.go:1","msg":"request cluster ID mismatch"}`
 	status := "root@cp-1:~# systemctl status etcd\n● etcd.service - etcd\n     Loaded: loaded (/etc/systemd/system/etcd.service; enabled)\n     Active: inactive (dead)\n"
 	for log, want := range map[string]bool{"": true, logged(`{"level":"warn","ts":"2006-01-02T15:04:05.000Z`, mismatch, 0, 60, 1): false} {
@@ -227,6 +231,7 @@ func TestAStoppedMemberIsNotStartedIntoASplit(t *testing.T) {
 }
 
 func TestASuppressionThatNamesAFileStillMatches(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	for name, text := range map[string]string{
 		"in/journal.txt": logged(syslogTime, "w-1 kubelet[7]: ECLOCK       7 kubelet.go:1] cni plugin not initialized", 0, 300, 5),
