@@ -191,7 +191,8 @@ const (
 	LeaseNotRenewed       Kind = "lease-not-renewed"
 	LeaseLost             Kind = "lease-lost"
 	LeaseHolderGone       Kind = "lease-holder-gone"
-	LeaseTaken            Kind = "lease-taken" // by a process that is none of the replicas
+	LeaseOrphaned         Kind = "lease-orphaned" // valid for long yet, while its holder no longer renews it
+	LeaseTaken            Kind = "lease-taken"    // by a process that is none of the replicas
 	NoLeader              Kind = "no-leader"
 	ElectionMisconfigured Kind = "election-misconfigured"
 	SplitBrain            Kind = "split-brain"

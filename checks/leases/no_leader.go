@@ -27,6 +27,10 @@ func NoLeader(p *checks.Pass, e *leases.Elected) {
 		byClaims(p, e, el, votes)
 		return
 	}
+	if why, ok := orphaned(p, e, el, votes); ok {
+		reportOrphaned(p, e, el, why)
+		return
+	}
 	if taken(p, e, el, votes) {
 		p.Warn(e.Self(), "lease %s is held by another process, %s", el.lease.ID(), el.lease.Holder).
 			Note(checks.NoteReason, "none of %s claims leadership", checks.Count(votes.asked, "replica")).
@@ -74,19 +78,25 @@ func NoLeader(p *checks.Pass, e *leases.Elected) {
 	}
 }
 
-// taken reports whether a lease is being renewed although every replica stood by
+// taken reports whether a lease is being renewed, or is a long one that no replica holds, although every replica stood by
 // in both samples. One that was acquired after the last sample does not count.
 func taken(p *checks.Pass, e *leases.Elected, el election, v votes) bool {
+	_, restarting := restarted(p, el.lease)
+	_, stranger := strangers(p, el.lease)
+	age := el.lease.Age(el.held.At)
+	held := age < usual/3 || stranger && age > usual && el.fresh()
+	return allStandBy(p, e, v) && !restarting && el.lease.Holder != "" && held && el.held.At.Sub(el.lease.Acquired).Abs() > usual/3
+}
+
+// allStandBy reports whether the replicas are known, and each said in both samples that it does not lead.
+func allStandBy(p *checks.Pass, e *leases.Elected, v votes) bool {
 	replicas, _ := checks.All(p, e.Instances)
 	for _, a := range replicas {
 		if a.Gap != nil || a.Value.Loose || a.Value.MadeUp || a.Value.Pod == "" {
 			return false // without pods, as on EKS, the leader may be a replica that was not scraped
 		}
 	}
-	standby := v.asked > 0 && v.asked == len(replicas) && v.asked == v.answered && v.electing == v.asked && v.never
-	_, restarting := restarted(p, el.lease)
-	return standby && !restarting && el.lease.Holder != "" && el.lease.Age(el.held.At) < usual/3 &&
-		el.held.At.Sub(el.lease.Acquired).Abs() > usual/3
+	return v.asked > 0 && v.asked == len(replicas) && v.asked == v.answered && v.electing == v.asked && v.never
 }
 
 // silence judges a lease that is not renewed and may not be taken for long yet.

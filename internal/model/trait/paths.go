@@ -42,7 +42,7 @@ var (
 	// ofClient keep a program from using the API server.
 	ofClient = kinds{
 		c.APIUnreachable, c.RBACDenied, c.RequestsRejected, c.WatchFailing, c.APIRemoved, c.ClientThrottled, c.LeaseRequestsFail,
-		c.LeaseLost, c.LeaseTaken, c.LeaseHolderGone,
+		c.LeaseLost, c.LeaseTaken, c.LeaseHolderGone, c.LeaseOrphaned,
 	}
 )
 

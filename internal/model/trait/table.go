@@ -166,6 +166,7 @@ var table = map[c.Kind]row{
 	c.LeaseNotRenewed:       {Symptom, Process, Lingering | Instant},
 	c.LeaseLost:             {Symptom, Service, Lingering},
 	c.LeaseHolderGone:       {Located, Service, 0},
+	c.LeaseOrphaned:         {Specific, Process, Instant},
 	c.LeaseTaken:            {Located, Service, 0},
 	c.NoLeader:              {Symptom, Process, Lingering | Instant},
 	c.ElectionMisconfigured: {Specific, Risk, InManifest | Latent},
