@@ -8,11 +8,12 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/checks/internal/finalizer"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/namespaces"
 	"github.com/ktriage/ktriage/internal/model/timeline"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 //go:embed stuck.md
@@ -102,6 +103,10 @@ func grace(n namespaces.Terminating, now time.Time) timeline.Grace {
 	return timeline.Grace{Age: max(0, now.Sub(n.Deleted)), Undated: n.Undated, Wait: patience[n.By]}
 }
 
+// remainingPods matches the conditions of a namespace whose pods are not gone yet
+// (k8s.io/kubernetes, pkg/controller/namespace/deletion).
+var remainingPods = lazyregexp.New(`still remain in namespace: \S+ for gvr: /v1, Resource=pods|remaining: pods\. has \d+ resource instances`)
+
 // report warns of one namespace, with what ties it to the cause.
 func report(p *checks.Pass, n namespaces.Terminating, g timeline.Grace) {
 	age := g.Age
@@ -116,11 +121,14 @@ func report(p *checks.Pass, n namespaces.Terminating, g timeline.Grace) {
 	if n.Message != "" {
 		v.Saw(namespaces.Stuck, "condition", n.Message, "", "")
 	}
+	if remainingPods().MatchString(n.Message) {
+		v.With(condition.Resource, "pods")
+	}
 	if n.By == namespaces.Unseen {
 		v.Mark("lag").With(condition.Queue, "namespace").Observes(condition.NotReconciled)
 	}
 	if n.By == namespaces.Finalizer || n.By == namespaces.Own {
-		v.Observes(condition.FinalizerStuck).Remedy(release(n)...)
+		v.Observes(condition.FinalizerStuck).Remedy(finalizer.Repairs(n.Names...)...)
 	}
 	if n.By == namespaces.Discovery || n.By == namespaces.Deletion {
 		for _, gv := range n.Names {
@@ -128,29 +136,6 @@ func report(p *checks.Pass, n namespaces.Terminating, g timeline.Grace) {
 			v.With(condition.GroupVersion, gv).With(condition.Group, group)
 		}
 	}
-}
-
-// release returns the repairs of a namespace that a finalizer holds. Kubernetes' own finalizers protect volumes that are
-// in use and the order of deletion, so their removal is never suggested.
-func release(n namespaces.Terminating) []checks.Remedy {
-	names := checks.List(n.Names, 3)
-	if slices.ContainsFunc(n.Names, builtIn) {
-		return []checks.Remedy{{Title: "unblock what the finalizer " + names + " waits for, such as a pod that uses the volume", Risk: checks.Disruptive}}
-	}
-	return []checks.Remedy{
-		{Title: "get it running again", If: "the controller that owns the finalizer " + names + " is installed", Risk: checks.Disruptive},
-		{
-			Title: "clean up what it managed outside the cluster, and remove the finalizer",
-			Risk:  checks.Dangerous,
-			If:    "it was uninstalled", Effect: effect.Unrelated,
-		},
-	}
-}
-
-// builtIn reports whether a finalizer is one of Kubernetes' own, which have no domain or a reserved one.
-func builtIn(finalizer string) bool {
-	domain, _, qualified := strings.Cut(finalizer, "/")
-	return !qualified && !strings.Contains(domain, ".") || strings.HasSuffix("."+domain, ".kubernetes.io") || strings.HasSuffix("."+domain, ".k8s.io")
 }
 
 // holds says in words what keeps a namespace.

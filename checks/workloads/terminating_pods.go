@@ -6,6 +6,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/checks/internal/finalizer"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
 )
@@ -33,7 +34,14 @@ var TerminatingPods = &checks.Check{
 	},
 	Run: func(p *checks.Pass) {
 		judge(p, controllers.Deleted, words{
-			ok: "is Terminating 5m past its grace period",
+			ok:   "is Terminating 5m past its grace period",
+			note: blameFinalizer,
 		})
 	},
+}
+
+func blameFinalizer(_ *checks.Pass, v *checks.Verdict, h controllers.Held) {
+	if h.Finalizer != "" {
+		v.Observes(condition.FinalizerStuck).OnlyRemedy(finalizer.Repairs(h.Finalizer)...)
+	}
 }

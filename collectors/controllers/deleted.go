@@ -6,6 +6,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
@@ -15,17 +16,25 @@ import (
 // goneBy is how long past its grace period a pod may still be there (heuristic).
 const goneBy = 5 * time.Minute
 
+// finalizedBy is how long the controller of a finalizer may take for a pod that has stopped (heuristic).
+const finalizedBy = time.Minute
+
 // Deleted are the pods that were deleted and stay.
 var Deleted = unlessLarge(newLoopOf("deleted", "pods still Terminating after their grace period", "Pod", "",
 	[]collectors.Any{cluster.NodeSummary},
-	func(*collectors.Snapshot) looker {
+	func(s *collectors.Snapshot) looker {
+		nodes, gap := cluster.NodeSummary.One(s)
+		allReady := gap == nil && nodes.Ready == nodes.Count
 		return deleted(func(l *Loop, o *corev1.Pod, now time.Time) {
 			// The time of a pod's deletion is when its grace period ends.
 			late := now.Sub(o.DeletionTimestamp.Time)
 			switch {
+			case len(o.Finalizers) > 0 && late > finalizedBy && hasStopped(o) && blocksReplacement(o):
+				h := l.hold(o, blockedByFinalizer(o)+", so its replacement is not created", late)
+				h.Bad, h.Finalizer, h.Missing = true, strings.Clone(o.Finalizers[0]), h.Count
 			case late <= goneBy:
-			case len(o.Finalizers) > 0:
-				l.hold(o, "Terminating, blocked by finalizer "+strings.Join(o.Finalizers[:min(len(o.Finalizers), 2)], ", "), late)
+			case len(o.Finalizers) > 0 && !mayStillRun(o, allReady):
+				l.hold(o, blockedByFinalizer(o), late).Finalizer = strings.Clone(o.Finalizers[0])
 			case o.Spec.NodeName == "":
 				l.hold(o, "Terminating without a node", late)
 			default:
@@ -34,6 +43,27 @@ var Deleted = unlessLarge(newLoopOf("deleted", "pods still Terminating after the
 			}
 		})
 	}, first(allPods)))
+
+func blockedByFinalizer(o *corev1.Pod) string {
+	return "Terminating, blocked by finalizer " + strings.Join(o.Finalizers[:min(len(o.Finalizers), 2)], ", ")
+}
+
+// mayStillRun reports whether a deleted pod's kubelet may not have stopped it. A grace period of 0 is set by the kubelet when it
+// is done, but also by a forced deletion, which an unreachable node does not see.
+func mayStillRun(o *corev1.Pod, allNodesReady bool) bool {
+	released := allNodesReady && o.DeletionGracePeriodSeconds != nil && *o.DeletionGracePeriodSeconds == 0
+	return o.Spec.NodeName != "" && !hasStopped(o) && !released
+}
+
+func hasStopped(o *corev1.Pod) bool {
+	return o.Status.Phase == corev1.PodSucceeded || o.Status.Phase == corev1.PodFailed
+}
+
+// blocksReplacement reports whether the pod's owner waits for it to be gone: a StatefulSet needs its name, and a DaemonSet its node.
+func blocksReplacement(o *corev1.Pod) bool {
+	owner := metav1.GetControllerOfNoCopy(o)
+	return owner != nil && (owner.Kind == "StatefulSet" || owner.Kind == "DaemonSet")
+}
 
 // A TerminatingPod is a deleted pod that still holds its node's resources.
 type TerminatingPod struct {

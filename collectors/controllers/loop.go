@@ -34,6 +34,8 @@ type Held struct {
 	Missing int           // pods that are not ready, where it is known how many
 	Mark    string        // by which links between findings are made; may be empty
 	Blocks  string        // a resource that cannot be created because of them: "pods/eviction"; may be empty
+	// Finalizer is the first of those that keep them from being deleted; may be empty.
+	Finalizer string
 }
 
 // maxHeld bounds what is kept: some of the text is out of the cluster.
