@@ -3,6 +3,7 @@ package host
 import (
 	_ "embed"
 	"strings"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -11,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/model/impact"
+	"github.com/ktriage/ktriage/internal/parse/systemd"
 )
 
 //go:embed runtime_down.md
@@ -23,14 +25,9 @@ var RuntimeDown = &checks.Check{
 	Title:     "the container runtime responds",
 	Doc:       runtimeDownDoc,
 	Observes:  condition.RuntimeDown,
-	Needs:     []collectors.Any{host.Nodes, host.Containers},
+	Needs:     []collectors.Any{host.Nodes, host.Containers, host.Ends, host.Named},
 	Remedies: []checks.Remedy{
-		{
-			Title:   "show its status and log",
-			Command: `systemctl status {unit} --no-pager; journalctl -u {unit} -n 50 --no-pager`,
-			Risk:    checks.ReadOnly,
-			Where:   effect.Node,
-		},
+		runtimeLog,
 		{
 			Title: "restart it", Command: `systemctl restart {unit}`,
 			Risk: checks.Disruptive, Cost: effect.Harmless, Where: effect.Node, Effect: effect.StartPods,
@@ -39,6 +36,20 @@ var RuntimeDown = &checks.Check{
 	},
 	Run: runtimeDown,
 }
+
+var (
+	runtimeLog = checks.Remedy{
+		Title:   "show its status and log",
+		Command: `systemctl status {unit} --no-pager; journalctl -u {unit} -n 50 --no-pager`,
+		Risk:    checks.ReadOnly,
+		Where:   effect.Node,
+	}
+	restartEmbedded = checks.Remedy{
+		Title:   "restart the service that embeds it, which interrupts this node's control plane",
+		Command: `systemctl restart {unit}`,
+		Risk:    checks.Disruptive, Where: effect.Node, Effect: effect.RestartMember,
+	}
+)
 
 func runtimeDown(p *checks.Pass) {
 	n, ok := anyNode(p)
@@ -52,10 +63,7 @@ func runtimeDown(p *checks.Pass) {
 		p.Unknown(t, gap)
 	case r.Failed != "" && started(p, n, host.Runtime):
 	case r.Failed != "":
-		p.Critical(t, "down at %s", r.Socket).Quote(reason.Verbatim(r.Failed)).
-			WithEffect("containers cannot be started or restarted").With(condition.Path, r.Socket).
-			Saw(host.Containers, "answer", oneLine(r.Failed), "", "").With(condition.Role, string(host.Runtime)).
-			With(impact.Unit, runtimeUnit(n, r.Socket))
+		reportRuntimeDown(p, t, n, r)
 	default:
 		p.OK(t, "%s %s responds and lists %s",
 			r.Name, r.Version, checks.Count(len(r.Containers), "control-plane container")).
@@ -63,9 +71,57 @@ func runtimeDown(p *checks.Pass) {
 	}
 }
 
+// recentEdit is how long ago a change of the runtime's configuration is worth naming beside its failure (heuristic).
+const recentEdit = time.Hour
+
+// reportRuntimeDown explains a runtime that does not respond by the end of its journal, and names a recent edit of its configuration.
+func reportRuntimeDown(p *checks.Pass, t collectors.Target, n host.Node, r host.ContainerRuntime) {
+	unit := runtimeUnit(n, r.Socket)
+	v := p.Critical(t, "down at %s", r.Socket).WithEffect("containers cannot be started or restarted").With(condition.Path, r.Socket).
+		Saw(host.Containers, "answer", oneLine(r.Failed), "", "").With(condition.Role, string(host.Runtime)).With(impact.Unit, unit)
+	if isEmbedded(n, r.Socket) {
+		v.Quote(reason.Verbatim(r.Failed)).OnlyRemedy(runtimeLog, restartEmbedded)
+		return
+	}
+	ends, _ := checks.One(p, host.Ends)
+	tail, _ := ends.Of(host.Runtime)
+	service, run := host.Unit{}, systemd.Run{}
+	if tail.Unit != nil && tail.Unit.Name == unit+".service" { // else it is the journal of a runtime that the kubelet does not use
+		service = *tail.Unit
+		run = systemd.LastAttempt(service.Name, tail.Lines)
+	}
+	if run.Outcome == systemd.Stopped {
+		v.WithCause("not running: %s was stopped", service.Name).Observation.Says = condition.NamesCause
+		offerUnitSteps(p, v, service, run.Outcome)
+		return
+	}
+	files, _ := checks.One(p, host.Named)
+	for _, f := range files.Configs {
+		if f.Role != host.Runtime {
+			continue
+		}
+		service.Files = append([]string{f.Path}, service.Files...)
+		if ago := p.Now().Sub(f.Modified); ago < recentEdit {
+			v.Note(checks.NoteReason, "%s was changed %s ago", f.Path, checks.Span(max(ago, 0)))
+		}
+	}
+	if run.Outcome == systemd.NotLogged {
+		v.Quote(reason.Verbatim(r.Failed))
+		return
+	}
+	why := unitReason(service, run)
+	sawLog(why.Explain(why.Describe(v.WithCause("not running"))), tail)
+	offerUnitSteps(p, v, service, run.Outcome)
+}
+
+// isEmbedded reports whether the runtime is a child of k3s or RKE2.
+func isEmbedded(n host.Node, socket string) bool {
+	return n.Service != nil && strings.Contains(socket, "/k3s/")
+}
+
 // runtimeUnit returns the systemd unit that serves a CRI socket, or "" if it is not known.
 func runtimeUnit(n host.Node, socket string) string {
-	if n.Service != nil && strings.Contains(socket, "/k3s/") { // embedded in k3s and RKE2
+	if isEmbedded(n, socket) {
 		l, _ := host.LayoutOf(n.Service.Role)
 		return l.Unit
 	}

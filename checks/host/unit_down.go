@@ -61,6 +61,9 @@ func offerUnitSteps(p *checks.Pass, v *checks.Verdict, u host.Unit, outcome syst
 	start := checks.Remedy{Title: "start it", Command: "systemctl start {unit}", Risk: checks.Disruptive, Where: effect.Node, Cost: effect.Harmless}
 	if outcome == systemd.Stopped || outcome == systemd.NotLogged {
 		start.Unless = "it was stopped for a restore or other maintenance"
+		if u.Role == host.Runtime {
+			look = runtimeLog
+		}
 	} else {
 		look = checks.Remedy{Title: "show the unit, and which environment files it reads", Command: "systemctl cat {unit}", Risk: checks.ReadOnly, Where: effect.Node}
 		start.Title = "correct what the error names, then restart it; its settings are in " + cmp.Or(checks.List(u.Files, 4), "the unit and its environment files")

@@ -16,6 +16,8 @@ type Tails struct {
 type Tail struct {
 	Role Role `json:"role"`
 	Runs int  `json:"runs,omitempty"` // how often the container was started, as its log's name tells
+	// Unit is the service whose journal this is, if it is a container runtime's.
+	Unit *Unit `json:"unit,omitempty"`
 	// Times has the journal's time of each line, or is empty.
 	Times []time.Time `json:"-"`
 	lastwords.Tail

@@ -241,8 +241,32 @@ func (s *Source) tails() host.Tails {
 		} else if err != nil {
 			t.Missed = append(t.Missed, missed(host.KubeletLog, err))
 		}
+		if x, ok := s.runtimeJournal(); ok {
+			t.Logs = append(t.Logs, x)
+		}
 	}
 	return t
+}
+
+// runtimeUnits are the services of the container runtimes.
+var runtimeUnits = []string{"containerd.service", "crio.service", "cri-docker.service"}
+
+// runtimeJournal returns the end of the journal of a container runtime that does not run, or has only just been started,
+// as in a crash loop. Of several, it is the one that logged last.
+func (s *Source) runtimeJournal() (latest host.Tail, ok bool) {
+	n := s.node()
+	if slices.ContainsFunc(n.Of(host.Runtime), func(p host.Process) bool { return n.At.Sub(p.Started) > time.Minute }) {
+		return latest, false
+	}
+	for _, name := range runtimeUnits {
+		// An unreadable journal is reported for the kubelet.
+		if t, _ := s.journal(host.Runtime, unitLines, "_SYSTEMD_UNIT="+name, "UNIT="+name); len(t.Lines) > 0 && t.Last.After(latest.Last) {
+			unit := s.readUnit(host.Runtime, name)
+			t.Unit = &unit
+			latest, ok = t, true
+		}
+	}
+	return latest, ok
 }
 
 // roles are those of logs, by those of the node.

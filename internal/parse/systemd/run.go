@@ -32,6 +32,9 @@ var jobMessage = lazyregexp.New(`^(Starting|Started|Stopping|Stopped|Failed to s
 // setupFailures start the messages about a process that systemd could not set up.
 var setupFailures = []string{"Failed at step ", "Failed to load environment files"}
 
+// leftOverNote is the second line of systemd's message about a left-over process, which lacks the unit's name.
+const leftOverNote = "This usually indicates unclean termination"
+
 // LastRun returns the latest run in the journal of a unit.
 func LastRun(unit string, lines []string) (run Run) {
 	for _, line := range lines {
@@ -44,6 +47,7 @@ func LastRun(unit string, lines []string) (run Run) {
 			} else if startsWith("Stopping") && run.Outcome == NotLogged {
 				run.Outcome = Stopped
 			}
+		case startsWith(leftOverNote):
 		case !bySystemd:
 			run.Output = append(run.Output, line)
 		case slices.ContainsFunc(setupFailures, startsWith):
@@ -58,4 +62,20 @@ func LastRun(unit string, lines []string) (run Run) {
 		}
 	}
 	return run
+}
+
+// LastAttempt is LastRun, except in a crash loop: if the latest start has written nothing yet, it returns the run that exited before it.
+func LastAttempt(unit string, lines []string) Run {
+	latest := LastRun(unit, lines)
+	if latest.Outcome != NotLogged || len(latest.Output) > 0 {
+		return latest
+	}
+	for i := range slices.Backward(lines) {
+		if earlier := LastRun(unit, lines[:i]); earlier.Outcome == Exited {
+			return earlier
+		} else if earlier.Outcome != NotLogged {
+			break
+		}
+	}
+	return latest
 }
