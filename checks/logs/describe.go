@@ -37,6 +37,9 @@ func describe(p *checks.Pass, t collectors.Target, a assessment, total logs.Hit)
 		v.Note(checks.NoteCaveat, "%s", remark)
 	}
 	v.Note(checks.NoteTime, "%s", extent(a.log, total))
+	if a.status.Bad() && a.fillsInput() && a.tooFew(a.last()) {
+		v.Note(checks.NoteCaveat, "it makes up most of this input, which does not show how often it happens")
+	}
 	if !a.suspect() {
 		v.Note(checks.NoteCaveat, "%s", a.why)
 	}

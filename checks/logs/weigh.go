@@ -191,7 +191,7 @@ func (r reading) excuse(s logs.Span) string {
 		return "only early in the log, which went on without it"
 	case r.Error.Has(interpret.Race) && !r.Entry.Has(interpret.Retried) && s.Count < manyLines && !r.persists(s): // else its lines are the retries
 		return "a retry usually succeeds, and no object is seen to wait"
-	case r.tooFew(s):
+	case r.tooFew(s) && !r.fillsInput():
 		return "too few to be a problem"
 	case r.Entry.Has(interpret.Transient) && (r.log.Ready && r.vague() || !r.open(s) && !r.persists(s)):
 		return "common in the logs of healthy clusters"
@@ -262,6 +262,13 @@ func (r reading) tooFew(s logs.Span) bool {
 		return e.Few > 1 // one election fails everything that waits for it at once
 	}
 	return s.Count < e.Few
+}
+
+// fillsInput reports whether a fault that the catalogue recognises makes up most of what the operator chose to show.
+// Its count then says how much was pasted, and nothing about the cluster.
+func (r reading) fillsInput() bool {
+	routine := r.vague() || r.hit.Mild() || r.Entry.Has(interpret.Transient)
+	return r.log.InputLines > 0 && 2*r.hit.Count > r.log.InputLines && !routine
 }
 
 // open reports whether the count and the age of an episode are unknown: its source neither shows how it began nor goes on without it.

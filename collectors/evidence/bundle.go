@@ -52,17 +52,21 @@ func (e *Evidence) isBundle() bool {
 func (e *Evidence) placeLogs() {
 	e.findContainers()
 	until := e.observed
-	roots := map[string]bool{}
+	roots, lines := map[string]bool{}, 0
 	for i := range e.logs {
+		lines += e.logs[i].Lines
 		if l := &e.logs[i]; collected(l) {
 			if roots[l.Root()] = true; l.Last.After(until) {
 				until = l.Last
 			}
 		}
 	}
+	onlyLogs := e.Excerpt && len(roots) == 0 && len(e.stateful) == 0
 	for i := range e.logs {
 		l := &e.logs[i]
-		l.Excerpt = !roots[l.Root()]
+		if l.Excerpt = !roots[l.Root()]; onlyLogs {
+			l.InputLines = lines
+		}
 		switch behind := max(0, until.Sub(l.Last)); {
 		case l.Excerpt || l.Exited || l.Truncated || l.Period || l.Stopped && l.Role != "":
 		case collected(l) || l.Clock == logs.UTC && !l.Last.IsZero():

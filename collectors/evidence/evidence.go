@@ -33,7 +33,7 @@ type Evidence struct {
 	// two, the longest of several; zero if there are none.
 	Window time.Duration
 
-	// Excerpt is set if the evidence is a few files. It makes the report shorter, and changes no result.
+	// Excerpt is set if the evidence is a few files. It makes the report shorter, and sets [logs.Log.InputLines].
 	Excerpt bool
 	// Incomplete is set if reading ended early: at a timeout, a limit or a broken stream.
 	Incomplete bool

@@ -34,6 +34,9 @@ type Log struct {
 	Started   bool `json:"started,omitempty"`   // it includes the start of a process
 	Exited    bool `json:"exited,omitempty"`    // a fatal line follows the last start
 
+	// InputLines counts the lines of all logs of the input, if that is only a few logs which somebody chose.
+	InputLines int `json:"inputLines,omitempty"`
+
 	// Until is how far the log is known to go on after its last line, if it is.
 	Until      time.Time  `json:"until,omitzero"`
 	Start      time.Time  `json:"start,omitzero"`   // the last start of a process
