@@ -95,7 +95,7 @@ func New(r Run) *Report {
 	for _, p := range d.Problems {
 		problem := newProblem(p, byID[p.Root.Check])
 		problem.setState(p.Course(), r)
-		problem.KnownSince = r.Healthy.KnownSince(p.Findings(), rep.StartedAt)
+		problem.KnownSince = p.KnownSince(r.Healthy, rep.StartedAt)
 		problem.CauseEnded = p.Root.Observation.Ended()
 		subject := p.Root
 		if p.Root.Observation.Ended() { // only its effects are left to repair

@@ -3,16 +3,11 @@ package run
 import (
 	"context"
 	"slices"
-	"time"
 
-	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/redact"
-	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/healthy"
-	"github.com/ktriage/ktriage/internal/model/impact"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/model/sibling"
 )
@@ -81,28 +76,4 @@ func (r Result) setup() healthy.Setup {
 		s.Parts[i].Customized = customized[p.Kind+" "+p.Name]
 	}
 	return s
-}
-
-// settledAfter is how long a problem that impairs a function must have been recorded to count as chronic. A first run may be made
-// during an incident.
-const settledAfter = time.Hour
-
-// newFirst moves the problems that the last healthy run had too, or that are older than a harmful change, behind the new ones.
-func newFirst(problems []diagnose.Problem, last *healthy.Record, now time.Time) []diagnose.Problem {
-	if last == nil && !slices.ContainsFunc(problems, func(p diagnose.Problem) bool { return p.Preexisting }) {
-		return problems
-	}
-	var fresh, chronic []diagnose.Problem
-	for _, p := range problems {
-		since := last.KnownSince(p.Findings(), now)
-		settled := !since.IsZero() && (!p.Impact.Function.Bad() || now.Sub(since) >= settledAfter)
-		known := (settled || p.Preexisting) && p.Status() != checks.Critical
-		idle := p.Impact.Level == impact.Risk && p.Condition != condition.ConfigChanged || p.Impact.Dormant
-		if known || idle { // what does not fail now overtakes nothing
-			chronic = append(chronic, p)
-		} else {
-			fresh = append(fresh, p)
-		}
-	}
-	return append(fresh, chronic...)
 }

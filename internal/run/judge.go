@@ -51,12 +51,7 @@ func (s Spec) diagnosed(r Result) Result {
 	if r.diagnosedFrom != nil && reflect.DeepEqual(r.diagnosedFrom, r.Findings) {
 		return r
 	}
-	nodes := r.entities().Nodes
-	diagnosis := func(findings []checks.Finding) diagnose.Diagnosis {
-		d := diagnose.Diagnose(findings, nodes...)
-		d.Problems = newFirst(d.Problems, r.lastHealthy(), r.Snapshot.At)
-		return d
-	}
+	diagnosis := diagnose.Run{Nodes: r.entities().Nodes, Healthy: r.lastHealthy(), At: r.Snapshot.At}.Diagnose
 	r.diagnosedFrom, r.Diagnosis = slices.Clone(r.Findings), diagnosis(r.Findings)
 	r.Suppressed, r.Suppressions = suppress(r.Diagnosis.Grade(r.Findings), s.Suppressions, r.Snapshot.At)
 	if !slices.ContainsFunc(r.Suppressed, func(by *report.SuppressedBy) bool { return by != nil }) {

@@ -10,13 +10,9 @@ import (
 
 	"golang.org/x/tools/txtar"
 
-	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
-	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/healthy"
-	"github.com/ktriage/ktriage/internal/model/impact"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/ui/console"
 )
@@ -77,38 +73,6 @@ func TestANodeFindsTheRecordOfItsCluster(t *testing.T) {
 	} {
 		if r, _, err := file.read(healthy.Identity{}, now); err != nil || (r != nil) != want {
 			t.Errorf("%+v: got %v, %v, want a record: %t", file, r, err, want)
-		}
-	}
-}
-
-func TestNewProblemsComeFirst(t *testing.T) {
-	now := time.Now()
-	problem := func(id checks.ID, s checks.Status, level impact.Level, f function.State) diagnose.Problem {
-		return diagnose.Problem{Root: checks.Finding{Check: id, Status: s}, Impact: impact.Impact{Level: level, Function: f}}
-	}
-	load, fresh := problem("old", checks.Warning, impact.Degraded, function.Unknown), problem("new", checks.Warning, impact.Limited, function.Unknown)
-	grown, impairing := load, problem("old", checks.Warning, impact.Degraded, function.Impaired)
-	grown.Symptoms = []diagnose.Symptom{{Finding: checks.Finding{Check: "slow", Status: checks.Warning}}}
-	earlier := impairing
-	earlier.Preexisting = true
-	if got := newFirst([]diagnose.Problem{earlier, fresh}, nil, now); got[0].Root.Check != "new" {
-		t.Errorf("without a record: got %v, want what preceded the change last", got)
-	}
-	for name, tt := range map[string]struct {
-		first, second diagnose.Problem
-		known         time.Duration
-		want          checks.ID
-	}{
-		"a chronic problem yields":             {load, fresh, time.Minute, "new"},
-		"not to a risk":                        {load, problem("new", checks.Warning, impact.Risk, function.Unknown), time.Minute, "old"},
-		"nor if it is critical":                {problem("old", checks.Critical, impact.Degraded, function.Unknown), fresh, time.Minute, "old"},
-		"nor if it has a new symptom":          {grown, fresh, time.Minute, "old"},
-		"an incident's first run does not age": {impairing, fresh, time.Minute, "old"},
-		"a day of impairment does":             {impairing, fresh, 24 * time.Hour, "new"},
-	} {
-		last := &healthy.Record{Problems: []healthy.Known{{Check: "old", Target: collectors.Target{}.String(), Status: checks.Warning, Since: now.Add(-tt.known)}}}
-		if got := newFirst([]diagnose.Problem{tt.first, tt.second}, last, now); len(got) != 2 || got[0].Root.Check != tt.want {
-			t.Errorf("%s: got %v, want both, and %s first", name, got, tt.want)
 		}
 	}
 }

@@ -27,7 +27,7 @@ func TestDiagnoseHasOneCaller(t *testing.T) {
 				t.Fatal(err)
 			}
 			for _, decl := range file.Decls {
-				if uses(file, decl, solver, "Diagnose") {
+				if uses(file, decl, solver, "Diagnose") || uses(file, decl, solver, "Run") {
 					callers = append(callers, path.Join(dir, name))
 				}
 			}

@@ -41,14 +41,25 @@ func (o *observation) vaguer(other *observation) bool {
 	return rank > 0 && rank < other.number(c.Rank) && o.class() <= other.class()
 }
 
+// isUnclassified reports whether o is a failure that the catalogue knows only by its log level.
+func (o *observation) isUnclassified() bool {
+	return o.Kind == c.FatalError && o.Logged && o.Blames == "" && o.Says != 0 && o.Says < c.Suggests
+}
+
+func (o *observation) isOfComponent() bool {
+	return len(o.programs) > 0 && !slices.Contains(o.programs, c.Workload)
+}
+
+// isExitOfComponent reports whether a known component exits with the message. Whatever it says, that component is gone.
+func (o *observation) isExitOfComponent() bool { return o.isOfComponent() && o.Has(c.Fatal) }
+
 // strays reports whether o is an unclassified message, and the effect lies outside the pod that wrote it.
-// The line that a known component exits with is exempt: whatever it says, that component is gone.
 func (o *observation) strays(effect *observation) bool {
-	unclassified := o.Kind == c.FatalError && o.Logged && o.Blames == "" && o.Says != 0 && o.Says < c.Suggests
-	known := len(o.programs) > 0 && !slices.Contains(o.programs, c.Workload)
-	if !unclassified || known && o.Has(c.Fatal) {
+	if !o.isUnclassified() || o.isExitOfComponent() {
 		return false
 	}
-	return !overlap(c.Log, o.Values(c.Log), effect.Values(c.Log)) && !(o.Target.Name != "" && o.Target.Is(effect.Target)) &&
-		!(known && len(effect.programs) > 0 && o.includes(effect.programs...) && compatible(o.node, effect.node))
+	sameLog := overlap(c.Log, o.Values(c.Log), effect.Values(c.Log))
+	sameTarget := o.Target.Name != "" && o.Target.Is(effect.Target)
+	sameProcess := o.isOfComponent() && len(effect.programs) > 0 && o.includes(effect.programs...) && compatible(o.node, effect.node)
+	return !sameLog && !sameTarget && !sameProcess
 }

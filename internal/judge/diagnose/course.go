@@ -80,7 +80,7 @@ func (p Problem) Course() c.Course {
 
 // Findings lists the root, its siblings and its symptoms.
 func (p Problem) Findings() []checks.Finding {
-	out := append([]checks.Finding{p.Root}, p.Siblings...)
+	out := p.causes()
 	for _, s := range p.Symptoms {
 		out = append(out, s.Finding)
 	}

@@ -40,7 +40,8 @@ type Problem struct {
 	// Preexisting is set if its root was there well before a recent change that has caused another problem.
 	Preexisting bool
 
-	root *observation
+	root    *observation
+	novelty novelty
 }
 
 // A Symptom is a finding that another explains.

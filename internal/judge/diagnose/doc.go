@@ -85,8 +85,6 @@
 // restores a flag that the function cannot do without. It does not remove a flag whose name suggests that security, stored
 // data or issued credentials depend on it.
 //
-// Trouble below critical that was there ten minutes before such a change is listed after it.
-//
 // A flag that another replaces, as --service-account-signing-endpoint does the key files, is not one that a function
 // cannot do without. An added mount is no change of its own if a flag names a path in it.
 //
@@ -97,6 +95,18 @@
 //     migration or a hardening, it opens an editor.
 //   - A difference from the defaults that the healthy run had too is blamed only if the error names it, or the function
 //     cannot do without it.
+//
+// # Order
+//
+// Problems are ordered by novelty (novelty.go), and then by impact (package impact):
+//
+//  1. new harm, and everything critical;
+//  2. new load or latency that impairs no function;
+//  3. trouble that the last healthy run had, or that was there ten minutes before a harmful change;
+//  4. risks, problems between two episodes, and known load or latency that impairs no function;
+//  5. unclassified messages, unless a known component exits with them.
+//
+// Without a healthy run or a harmful change to compare with, the first four are one class.
 //
 // # Confidence
 //

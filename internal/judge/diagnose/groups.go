@@ -47,6 +47,8 @@ var (
 	schedulerBehind    = kinds{c.SchedulerErrors, c.SchedulerPluginSlow, c.SchedulingSlow}
 	controllersBehind  = kinds{c.ControllerFailing, c.QueueBacklog, c.QueueSlow, c.ControllersLagging}
 
+	// demand are the conditions of a client that sends too many requests.
+	demand = kinds{c.ListStorm, c.RunawayWriter, c.WriteFlood}
 	// saturation is what too much demand does to the control plane.
 	saturation = kinds{c.CPUStarved, c.CPUHigh, c.EtcdSlow, c.StorageSlow, c.APISlow, c.APIStalled, c.WatchCacheLagging}
 

@@ -11,8 +11,8 @@ import (
 	"github.com/ktriage/ktriage/internal/model/trait"
 )
 
-// rank sorts problems by impact, then by severity and by how good their evidence is.
-func rank(problems []Problem) {
+// rank sorts problems by novelty, then by impact, then by severity and by how good their evidence is.
+func (r Run) rank(problems []Problem) {
 	// Ties keep this order.
 	slices.SortStableFunc(problems, func(a, b Problem) int { return compareIdentities(a.Root, b.Root) })
 	impact.Sort(problems, func(p Problem) impact.Impact { return p.Impact }, func(a, b Problem) int {
@@ -23,6 +23,10 @@ func rank(problems []Problem) {
 			cmp.Compare(b.root.directness(), a.root.directness()),
 		)
 	})
+	for i, p := range problems {
+		problems[i].novelty = r.noveltyOf(p, problems)
+	}
+	slices.SortStableFunc(problems, func(a, b Problem) int { return cmp.Compare(a.novelty, b.novelty) })
 }
 
 var confidences = []Confidence{Confirmed, Likely, Risk, SymptomOnly}

@@ -3,6 +3,7 @@ package diagnose
 import (
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
@@ -10,20 +11,32 @@ import (
 	"github.com/ktriage/ktriage/internal/judge/assess"
 	"github.com/ktriage/ktriage/internal/model/entity"
 	"github.com/ktriage/ktriage/internal/model/function"
+	"github.com/ktriage/ktriage/internal/model/healthy"
 )
+
+// A Run is what a diagnosis needs beside the findings.
+type Run struct {
+	// Nodes tell which names in messages are of one machine.
+	Nodes entity.Nodes
+	// Healthy is the last healthy run, or nil.
+	Healthy *healthy.Record
+	At      time.Time
+}
+
+// Diagnose is [Run.Diagnose] for findings alone.
+func Diagnose(findings []checks.Finding) Diagnosis { return Run{}.Diagnose(findings) }
 
 // Diagnose groups findings into problems. Each etcd of --etcd-servers-overrides is diagnosed by itself: its quorum,
 // alarms and latency neither explain nor rule out anything about the main one.
-// The nodes tell which names in messages are of one machine.
-func Diagnose(findings []checks.Finding, nodes ...entity.Node) Diagnosis {
+func (r Run) Diagnose(findings []checks.Finding) Diagnosis {
 	stores := byStore(findings)
-	d := diagnose(stores[0], nodes)
+	d := diagnose(stores[0], r.Nodes)
 	for _, store := range stores[1:] {
-		other := diagnose(store, nodes)
+		other := diagnose(store, r.Nodes)
 		d.Unknown, d.Rest = append(d.Unknown, other.Unknown...), append(d.Rest, other.Rest...)
 		d.Problems, d.Ended = append(d.Problems, other.Problems...), append(d.Ended, other.Ended...)
 	}
-	rank(d.Problems)
+	r.rank(d.Problems)
 	return d
 }
 

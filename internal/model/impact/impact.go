@@ -110,7 +110,8 @@ func Of(all []Subject) (Impact, []checks.Status) {
 		case l == Risk && s.ShowsTrouble():
 			l = Limited
 		}
-		if state := s.worstState(); l != Limited && state.Compare(x.Function) > 0 {
+		ofNamespace := l == Limited && (confined || s.namespaces() > 0)
+		if state := s.worstState(); !ofNamespace && state.Compare(x.Function) > 0 {
 			x.Function = state
 		}
 		if l.Compare(x.Level) < 0 {
