@@ -89,6 +89,22 @@ func otherFaults() []Fault {
 		Cause:    problem{Target: `nodes/cp-1|host/.*(runtime|containerd)`, Says: `container runtime|containerd`},
 		Symptoms: []problem{nodeNotReady},
 	}, {
+		Name:     "containerd-config",
+		Doc:      "containerd was restarted with a line in its configuration that is not TOML.",
+		NodeOnly: true,
+		Inject:   `echo 'max open files = 1024' >>/etc/containerd/config.toml; systemctl restart containerd || true`,
+		Effect:   `condition node/cp-1 'container runtime is down'`,
+		Cause:    problem{Target: `host/.*(runtime|containerd)`, Says: `failed to load TOML: /etc/containerd/config\.toml`},
+		Symptoms: []problem{nodeNotReady},
+	}, {
+		Name: "lease-orphaned",
+		Doc:  "The scheduler's Lease is held for a day by a process that does not exist.",
+		Inject: `k -n kube-system patch lease kube-scheduler --type=merge -p '{"spec":{"holderIdentity":"gone_1","leaseDurationSeconds":86400}}'
+			sleep 95`,
+		Effect:   `k -n kube-system get lease kube-scheduler | grep -q gone_1; condition pod/kube-scheduler-cp-1 '"True"'`,
+		Cause:    problem{Check: `scheduler-no-leader`, Says: `holder gone `},
+		Symptoms: []problem{scheduler, restarts},
+	}, {
 		Name:     "ip-changed",
 		Doc:      "The node came back with another IP address, as after a reboot with DHCP.",
 		NodeOnly: true,
