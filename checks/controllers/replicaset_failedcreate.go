@@ -157,8 +157,12 @@ func rejectedBy(v *checks.Verdict, by controllers.Refuser) *checks.Verdict {
 		v.Blames(condition.QuotaExceeded)
 	case controllers.ByPermission:
 		v.Blames(condition.RBACDenied)
-	case controllers.ByServiceAccount, controllers.ByPriorityClass, controllers.ByRuntimeClass:
+	case controllers.ByServiceAccount:
 		v.Blames(condition.ObjectMissing)
+	case controllers.ByPriorityClass, controllers.ByRuntimeClass:
+		v.Blames(condition.ObjectMissing).Remedy(checks.Remedy{
+			Title: "create the " + string(by) + ", or name an existing one in the pod template", Risk: checks.Disruptive,
+		})
 	}
 	return v
 }

@@ -120,7 +120,7 @@ func (f file) corefile() {
 	blocks, balanced := directives(lines, 0, len(lines))
 	i := slices.IndexFunc(blocks, func(b directive) bool { return strings.HasPrefix(strings.TrimPrefix(b.name, "dns://")+":", ".:") })
 	if !balanced || i < 0 || blocks[i].to-blocks[i].from < 2 {
-		f.differs("Corefile", "", "has unbalanced braces or no server block .:53, which kubeadm's has").Needed = !balanced
+		f.differs("Corefile", "", "has unbalanced braces or no server block .:53, which kubeadm's default has").Needed = !balanced
 		return
 	}
 	root := blocks[i]
@@ -142,7 +142,7 @@ func (f file) corefile() {
 		good := strings.TrimSpace(want.name + " " + want.args)
 		var d *difference
 		if i := slices.IndexFunc(plugins, func(p directive) bool { return p.name == want.name }); i < 0 {
-			d = f.differs(want.name, with(root.to-1, root.to-1, "    "+good+want.block+"\n"), "lacks the plugin %q, which kubeadm's has", good).withValues(good, "")
+			d = f.differs(want.name, with(root.to-1, root.to-1, "    "+good+want.block+"\n"), "lacks the plugin %q, which kubeadm's default has", good).withValues(good, "")
 			d.Needed = !want.minor && want.name != "forward" && !strings.Contains(f.text, " "+want.name+" ") && !strings.Contains(f.text, "import ")
 		} else if p := plugins[i]; p.args != want.args && (want.name != "kubernetes" || domain != "") {
 			line := "    " + good + strings.Repeat(" {", min(1, p.to-p.from-1)) + "\n"
@@ -166,7 +166,7 @@ func (f file) corefile() {
 	seen := map[string]bool{}
 	for _, p := range plugins {
 		if !seen[p.name] {
-			d := f.differs(p.name, with(p.from, p.to, ""), "has the plugin %q, which kubeadm's lacks", strings.TrimSpace(p.name+" "+p.args))
+			d := f.differs(p.name, with(p.from, p.to, ""), "has the plugin %q, which kubeadm's default lacks", strings.TrimSpace(p.name+" "+p.args))
 			d.New = strings.TrimSpace(p.name + " " + p.args)
 			d.block = strings.Join(lines[p.from+1:p.to], "")
 			d.Needed, d.Words = false, [][]string{{"plugin/" + p.name}, {"Unknown directive", p.name}}

@@ -222,7 +222,7 @@ func (a *addon) whereas(good string) string {
 	if !a.kubeadm {
 		return ""
 	}
-	return ", and kubeadm's has " + good
+	return ", and kubeadm's default has " + good
 }
 
 func (a *addon) mountsConfig(w graph.Workload) bool {
@@ -282,7 +282,7 @@ func (a *addon) settings(w graph.Workload) {
 	}
 	tolerated := good.Tolerations[len(good.Tolerations)-1] // it admits the pods to control-plane nodes
 	if !slices.ContainsFunc(w.Spec.Tolerations, func(t corev1.Toleration) bool { return t.Key == "" || t.Key == tolerated.Key }) {
-		d := a.differs(w.Ref, "tolerations", "lacks the toleration %s, which kubeadm's has", asJSON(tolerated)).withValues(asJSON(tolerated), "")
+		d := a.differs(w.Ref, "tolerations", "lacks the toleration %s, which kubeadm's default has", asJSON(tolerated)).withValues(asJSON(tolerated), "")
 		d.Needed = false
 		d.repair = d.edited("add the toleration", change(edit.Append, podSpec+"tolerations", tolerated))
 	}

@@ -86,10 +86,10 @@ func TestAddonDifferences(t *testing.T) {
 		{replace: []string{"name: kubeadm-config,", "name: other,", "dnsPolicy: Default", "dnsPolicy: None", "mode: iptables", "mode: ipvs"}},
 		{replace: []string{"https://10.0.0.10", "https://10.0.0.12"}},
 		{[]string{"replicas: 2", "replicas: 0", "generation: 2", "managedFields: [{manager: kubectl, subresource: scale}]"},
-			"Deployment kube-system/coredns is scaled to 0 replicas, and kubeadm's has 2; changed by kubectl", "--set spec.replicas=2", true},
+			"Deployment kube-system/coredns is scaled to 0 replicas, and kubeadm's default has 2; changed by kubectl", "--set spec.replicas=2", true},
 		{[]string{"replicas: 2", "replicas: 0", "generation: 2",
 			`generation: 2, creationTimestamp: "2026-01-01T00:00:00Z", managedFields: [{manager: kubectl-create, time: "2026-01-01T00:00:00Z"}]`},
-			"Deployment kube-system/coredns is scaled to 0 replicas, and kubeadm's has 2", "--set spec.replicas=2", true},
+			"Deployment kube-system/coredns is scaled to 0 replicas, and kubeadm's default has 2", "--set spec.replicas=2", true},
 		{[]string{"selector: {k8s-app: kube-dns}", "selector: {k8s-app: kube-proxy}"},
 			`Service kube-system/kube-dns has the selector "k8s-app=kube-proxy", which matches no DNS pod; the pods of Deployment kube-system/coredns have k8s-app=kube-dns`,
 			`service/kube-dns -n kube-system --set spec.selector={"k8s-app":"kube-dns"}`, true},
@@ -105,20 +105,20 @@ func TestAddonDifferences(t *testing.T) {
 		{[]string{"configMap: {name: coredns}", "configMap: {name: typo}"},
 			"warning: Deployment kube-system/coredns refers to ConfigMap typo, which does not exist; ConfigMap coredns exists", "volumes[name=config-volume].configMap.name=\"coredns\"", true},
 		{[]string{"linux}\nstatus", "plan9}\nstatus", "Scheduled: 4", "Scheduled: 0"},
-			"DaemonSet kube-system/kube-proxy selects no node with nodeSelector kubernetes.io/os=plan9, and kubeadm's has kubernetes.io/os=linux", `nodeSelector={"kubernetes.io/os":"linux"}`, true},
+			"DaemonSet kube-system/kube-proxy selects no node with nodeSelector kubernetes.io/os=plan9, and kubeadm's default has kubernetes.io/os=linux", `nodeSelector={"kubernetes.io/os":"linux"}`, true},
 		{[]string{"dnsPolicy: Default", "dnsPolicy: ClusterFirst"},
-			`Deployment kube-system/coredns has dnsPolicy "ClusterFirst", and kubeadm's has "Default"`, `dnsPolicy="Default"`, false},
+			`Deployment kube-system/coredns has dnsPolicy "ClusterFirst", and kubeadm's default has "Default"`, `dnsPolicy="Default"`, false},
 		{[]string{`    ready\n`, ""},
-			`ConfigMap kube-system/coredns key Corefile lacks the plugin "ready", which kubeadm's has` + edited, `loadbalance\n    ready\n}\n"`, true},
+			`ConfigMap kube-system/coredns key Corefile lacks the plugin "ready", which kubeadm's default has` + edited, `loadbalance\n    ready\n}\n"`, true},
 		{[]string{"kubernetes cluster.local", "kubernetes other.local"},
-			`ConfigMap kube-system/coredns key Corefile has "kubernetes other.local in-addr.arpa ip6.arpa", and kubeadm's has "kubernetes cluster.local in-addr.arpa ip6.arpa"` + edited,
+			`ConfigMap kube-system/coredns key Corefile has "kubernetes other.local in-addr.arpa ip6.arpa", and kubeadm's default has "kubernetes cluster.local in-addr.arpa ip6.arpa"` + edited,
 			`ready\n    kubernetes cluster.local in-addr.arpa ip6.arpa {\n       pods insecure`, true},
 		{[]string{`    loop\n`, `    loop\n    etcd {\n credentials root hunter2\n }\n`},
-			`ConfigMap kube-system/coredns key Corefile has the plugin "etcd", which kubeadm's lacks` + edited, "kubectl -n kube-system edit configmap coredns", false},
+			`ConfigMap kube-system/coredns key Corefile has the plugin "etcd", which kubeadm's default lacks` + edited, "kubectl -n kube-system edit configmap coredns", false},
 		{[]string{"mode: iptables", "mode: ipvs"},
 			`ConfigMap kube-system/kube-proxy key config.conf has mode: "ipvs", which kubeadm leaves unset`, `configSyncPeriod: 0s\nnodePortAddresses`, false},
 		{[]string{"10.0.0.10:6443", "10.0.0.10:6444"},
-			"ConfigMap kube-system/kube-proxy key kubeconfig.conf has the server https://10.0.0.10:6444, and kubeadm's has https://10.0.0.10:6443", `server: https://10.0.0.10:6443\n`, false},
+			"ConfigMap kube-system/kube-proxy key kubeconfig.conf has the server https://10.0.0.10:6444, and kubeadm's default has https://10.0.0.10:6443", `server: https://10.0.0.10:6443\n`, false},
 	} {
 		b.run(t, string(healthy), AddonDefaults)
 	}
@@ -160,7 +160,7 @@ func healthyRBAC() string {
 func TestRBACDifferences(t *testing.T) {
 	healthy := healthyRBAC()
 	s := breakage{[]string{`"endpoints","namespaces","pods","services"`, `"endpoints","namespaces","pods"`},
-		"ClusterRole system:coredns lacks the RBAC rule to list, watch services, which kubeadm's has",
+		"ClusterRole system:coredns lacks the RBAC rule to list, watch services, which kubeadm's default has",
 		`clusterrole/system:coredns --append rules={"verbs":["list","watch"],"apiGroups":[""],"resources":["services"]}`, true}.run(t, healthy, RBACDefaults)
 	if !slices.Equal(s.Serves, []condition.Kind{condition.ClusterDNSFails}) || asJSON(s.Words) != `[["system:serviceaccount:kube-system:coredns","services"]]` {
 		t.Errorf("got %+v", s)
@@ -174,17 +174,17 @@ func TestRBACDifferences(t *testing.T) {
 	for _, b := range []breakage{
 		{},
 		{replace: []string{`{"name":"kubeadm:node-proxier"}`, `{"name":"renamed"}`}},
-		{[]string{proxy, ""}, "warning: ClusterRoleBinding kubeadm:node-proxier lacks the RBAC subject ServiceAccount kube-system/kube-proxy, which kubeadm's has", appendProxy, true},
+		{[]string{proxy, ""}, "warning: ClusterRoleBinding kubeadm:node-proxier lacks the RBAC subject ServiceAccount kube-system/kube-proxy, which kubeadm's default has", appendProxy, true},
 		{[]string{`{"kind":"Group","name":"system:nodes"}`, ""},
-			"ClusterRoleBinding kubeadm:node-autoapprove-certificate-rotation lacks the RBAC subject Group system:nodes, which kubeadm's has",
+			"ClusterRoleBinding kubeadm:node-autoapprove-certificate-rotation lacks the RBAC subject Group system:nodes, which kubeadm's default has",
 			`subjects={"kind":"Group","apiGroup":"rbac.authorization.k8s.io","name":"system:nodes"}`, false},
 		{[]string{proxy, "", `{"name":"kubeadm:node-proxier"}`, `{"name":"other"}`},
 			"warning: ClusterRoleBinding kubeadm:node-proxier does not exist; in kubeadm's default RBAC policy it binds ServiceAccount kube-system/kube-proxy to ClusterRole system:node-proxier",
 			"kubectl create clusterrolebinding kubeadm:node-proxier --clusterrole=system:node-proxier --serviceaccount=kube-system:kube-proxy --dry-run", true},
 		{[]string{proxy, "", "Scheduled: 4", "Scheduled: 0"}, // as after a move to another Service proxy
-			"ClusterRoleBinding kubeadm:node-proxier lacks the RBAC subject ServiceAccount kube-system/kube-proxy, which kubeadm's has", appendProxy, true},
+			"ClusterRoleBinding kubeadm:node-proxier lacks the RBAC subject ServiceAccount kube-system/kube-proxy, which kubeadm's default has", appendProxy, true},
 		{[]string{proxy, "", "-- " + allBindings + " --\n", "-- " + allBindings + " --\n" + permissive},
-			"ClusterRoleBinding kubeadm:node-proxier lacks the RBAC subject ServiceAccount kube-system/kube-proxy, which kubeadm's has", appendProxy, true},
+			"ClusterRoleBinding kubeadm:node-proxier lacks the RBAC subject ServiceAccount kube-system/kube-proxy, which kubeadm's default has", appendProxy, true},
 		{[]string{`{"name":"system:coredns"},"rules"`, `{"name":"other"},"rules"`},
 			"warning: ClusterRole system:coredns does not exist, but is in kubeadm's default RBAC policy", `name: system:coredns\nrules:`, true},
 		{[]string{`{"name":"system:controller:job-controller"},"rules"`, `{"name":"other"},"rules"`}, // the controller has no ServiceAccount here

@@ -207,7 +207,7 @@ func (d *difference) compareRole(want defaults.Default, holders []objects.Ref, w
 	if len(said) > 3 {
 		said = append(said[:3], fmt.Sprintf("%d more", len(said)-3))
 	}
-	d.text = fmt.Sprintf("lacks the RBAC rule to %s, which %s's has", strings.Join(said, " and "), whose)
+	d.text = fmt.Sprintf("lacks the RBAC rule to %s, which %s's default has", strings.Join(said, " and "), whose)
 	d.repair = d.edited("grant the missing permissions again", changes...)
 }
 
@@ -237,7 +237,7 @@ func (d *difference) compareBinding(want defaults.Default, unbound []objects.Ref
 		d.repair = reconciled("replace the binding, as its roleRef cannot be edited", printBinding(want), want.Ref)
 		d.repair[0].Cost = effect.Cost{GivesUp: "the binding's present role and subjects"}
 	default:
-		d.text = fmt.Sprintf("lacks the RBAC subject %s, which %s's has", subjects, whose)
+		d.text = fmt.Sprintf("lacks the RBAC subject %s, which %s's default has", subjects, whose)
 		d.Old = subjects
 		d.repair = d.edited("bind the missing subjects again", changes...)
 	}

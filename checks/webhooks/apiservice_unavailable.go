@@ -45,7 +45,7 @@ var APIServiceUnavailable = &checks.Check{
 }
 
 var restoreExtension = checks.Remedy{
-	Title: "restore the pods behind its Service, or the API server's route to them",
+	Title: "restore its Service and the pods behind it, or the API server's route to them",
 	If:    "its API is still in use",
 	Risk:  checks.Disruptive,
 }

@@ -35,7 +35,7 @@ var CRDCountHigh = &checks.Check{
 // is published, so that it is advice.
 const crdsMany = 500
 
-var crdsManyAt = checks.NewThreshold("warn", checks.InNumber, crdsMany, "CustomResourceDefinitions", "project default")
+var crdsManyAt = checks.NewThreshold("warn", checks.InNumber, crdsMany, "CustomResourceDefinitions", "SIG Scalability's thresholds")
 
 func crdCountHigh(p *checks.Pass) {
 	d, ok := definitions(p)

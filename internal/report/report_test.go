@@ -80,7 +80,26 @@ func TestADangerousRemedyNeedsAConfirmedCause(t *testing.T) {
 	if p.Confidence != "likely" || len(p.Remedies) != 0 || len(p.Candidates) == 0 {
 		t.Errorf("a member that is down: got %+v, want a likely cause with candidates and no remedy", p)
 	}
-	if steps := p.Steps(); len(steps) != 1 || steps[0].Command != "ktriage doctor --logs" {
-		t.Errorf("got the steps %v, want only to read the logs", steps)
+	if steps := p.Steps(); len(steps) != 1 || !strings.Contains(steps[0].Command, "crictl logs") {
+		t.Errorf("got the steps %v, want only to read the log, on the node because reads fail", steps)
+	}
+}
+
+func TestReadsFailWhileNoInstanceReachesEtcd(t *testing.T) {
+	readyz := func(s checks.Status, marks ...string) checks.Finding {
+		return checks.Finding{Status: s, Marks: marks, Observation: condition.Observation{Kind: condition.APINotReady}}
+	}
+	lostEtcd := readyz(checks.Warning, string(condition.HealthCheck)+"=etcd")
+	for name, tt := range map[string]struct {
+		findings []checks.Finding
+		want     bool
+	}{
+		"the only instance that responded": {[]checks.Finding{lostEtcd}, true},
+		"another instance is ready":        {[]checks.Finding{lostEtcd, readyz(checks.OK)}, false},
+		"another health check fails":       {[]checks.Finding{readyz(checks.Warning, string(condition.HealthCheck)+"=shutdown")}, false},
+	} {
+		if got := readsFail(nil, tt.findings); got != tt.want {
+			t.Errorf("%s: got %t, want %t", name, got, tt.want)
+		}
 	}
 }

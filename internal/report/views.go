@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/logs"
@@ -58,8 +59,24 @@ func (r Run) situation(f checks.Finding, all []checks.Finding) situation.Situati
 		Snapshot: r.Snapshot, Findings: all, Kind: distribution(r), Connection: r.Connection,
 		Merged: r.Views != nil, Logins: r.Logins, Access: on,
 		LogsRead:  unread == nil || len(r.viewpoints()) > 0, // each node has read its own
-		ReadsFail: slices.ContainsFunc(r.functions, func(f function.Status) bool { return f.Name == function.Read && f.State == function.Fails }),
+		ReadsFail: readsFail(r.functions, all),
 	}.Of(f)
+}
+
+// readsFail reports whether kubectl cannot be expected to look up a pod. An API server that has lost etcd may still serve
+// some reads from its cache, until its liveness probe restarts it.
+func readsFail(functions []function.Status, all []checks.Finding) bool {
+	if slices.ContainsFunc(functions, func(f function.Status) bool { return f.Name == function.Read && f.State == function.Fails }) {
+		return true
+	}
+	var lostEtcd, ready bool
+	for _, f := range all {
+		if f.Observation.Kind == condition.APINotReady {
+			lostEtcd = lostEtcd || f.Status.Bad() && slices.Contains(f.Values(condition.HealthCheck), "etcd")
+			ready = ready || f.Status == checks.OK
+		}
+	}
+	return lostEtcd && !ready
 }
 
 // sshFlag returns the flag that repeats a run with several viewpoints.

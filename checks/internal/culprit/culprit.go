@@ -106,7 +106,7 @@ func Blame(v *checks.Verdict, s *load.Survey, r *load.Resource, c load.Client, v
 
 // Inspect adds a remedy for each workload that may be the client.
 func Inspect(v *checks.Verdict, s *load.Survey, c load.Client) {
-	workloads, why := s.Workloads[c.User], "runs as this user"
+	workloads, why := s.Workloads[c.User], "runs as the client's ServiceAccount"
 	if c.User == "" {
 		workloads, why = s.Namesakes[c.Manager], "is named like the field manager"
 	}

@@ -98,7 +98,7 @@ func (o Origin) when(now time.Time) string {
 	at := "at " + o.Time.Format("2006-01-02 15:04:05 UTC")
 	switch lead := o.FirstSymptom.Sub(o.Time); {
 	case o.FirstSymptom.IsZero() && now.After(o.Time):
-		return at + ", " + checks.Span(now.Sub(o.Time)) + " ago"
+		return at + ", " + checks.Span(now.Sub(o.Time)) + " before this run"
 	case o.FirstSymptom.IsZero():
 		return at
 	case lead > 0:

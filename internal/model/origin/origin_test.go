@@ -48,7 +48,7 @@ func TestTheManagerOfTheFieldIsNamed(t *testing.T) {
 		}
 	}
 	got := Of("K", o, "webhooks").Dated(time.Time{}, at(9))
-	if got.SecondsBeforeSymptom != nil || !strings.Contains(got.Summary, "6m ago") {
+	if got.SecondsBeforeSymptom != nil || !strings.Contains(got.Summary, "6m before this run") {
 		t.Errorf("without a dated symptom: got %+v", got)
 	}
 }
