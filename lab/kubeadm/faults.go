@@ -147,7 +147,8 @@ func otherFaults() []Fault {
 		Inject: `rm ../pki/sa.key ../pki/sa.pub; kubeadm init phase certs sa
 			stop 'kube-apiserver|kube-controller-manager'`,
 		Effect: `logged kube-apiserver 'invalid bearer token'; logged kube-proxy Unauthorized
-			condition pod/kube-apiserver-cp-1 '"True"'; condition pod/kube-controller-manager-cp-1 '"True"'`,
+			condition pod/kube-apiserver-cp-1 '"True"'; condition pod/kube-controller-manager-cp-1 '"True"'
+			test "$(k -n kube-system get lease kube-controller-manager -o jsonpath='{.spec.leaseTransitions}')" -gt 0`,
 		Cause:    problem{Target: `.*apiserver.*|.*sa\.key.*|.*service-?account.*`, Says: `(?i)signing key|sa\.key`},
 		Symptoms: []problem{restarts, {Check: `apiserver-.*auth.*`}},
 	}, {
