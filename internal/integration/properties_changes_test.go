@@ -29,6 +29,16 @@ func pick(r *rand.Rand, files []inputFile, suitable func(inputFile) bool) int {
 	return -1
 }
 
+// diluting restricts a change that adds to the input. A rare error is a problem only while it makes up most of an excerpt.
+func diluting(add change) change {
+	return func(r *rand.Rand, in incident, was baseline) (incident, precondition) {
+		if len(in.captures) == 0 && strings.Contains(was().first().Summary, "makes up most of this input") {
+			return in, "a problem that does not rest on its share of the excerpt"
+		}
+		return add(r, in, was)
+	}
+}
+
 // unrelatedFiles adds notes, manifests, healthy tables and the logs of applications, which end days before or after the incident.
 func unrelatedFiles(least, most int) change {
 	return func(r *rand.Rand, in incident, was baseline) (incident, precondition) {
@@ -67,7 +77,7 @@ func harmlessLines(least, most int) change {
 					places = append(places, i)
 				}
 			}
-			if len(l.lines) == 1 && len(in.captures) == 0 {
+			if len(l.lines) == 1 && len(in.captures) == 0 && !strings.HasPrefix(l.lines[0], `"`) { // a quoted cell is no log
 				places = []int{0}
 			}
 			return len(places) > 0
@@ -212,7 +222,7 @@ func reorderArguments(r *rand.Rand, in incident, _ baseline) (incident, precondi
 func chronicTrouble(r *rand.Rand, in incident, was baseline) (incident, precondition) {
 	first, now := was().first(), was().StartedAt
 	switch {
-	case first.Check == "" || first.Impact == "risk":
+	case first.Check == "" || first.Impact == "risk" || first.Condition == "hazard":
 		return in, "a problem with an effect, since failing pods matter more than a risk"
 	case first.Impact == "limited" && first.LastSeen.Sub(first.FirstSeen) >= 24*time.Hour:
 		return in, "a problem that is not itself chronic trouble of one namespace"

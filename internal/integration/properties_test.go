@@ -39,10 +39,10 @@ type precondition string
 type baseline func() diagnosis
 
 var properties = []property{
-	{"few-unrelated-files", unrelatedFiles(1, 3), sameFirst},
-	{"many-unrelated-files", unrelatedFiles(21, 30), sameFirst},
-	{"few-harmless-lines", harmlessLines(1, 5), sameFirst},
-	{"many-harmless-lines", harmlessLines(1000, 3000), sameFirst},
+	{"few-unrelated-files", diluting(unrelatedFiles(1, 3)), sameFirst},
+	{"many-unrelated-files", diluting(unrelatedFiles(21, 30)), sameFirst},
+	{"few-harmless-lines", diluting(harmlessLines(1, 5)), sameFirst},
+	{"many-harmless-lines", diluting(harmlessLines(1000, 3000)), sameFirst},
 	{"few-healthy-rows", healthyRows(1, 5), sameFirst},
 	{"many-healthy-rows", healthyRows(501, 2000), sameFirst},
 	{"split", splitFile, sameFirst},
@@ -50,8 +50,8 @@ var properties = []property{
 	{"rename", renameFiles, sameFirst},
 	{"reorder", reorderArguments, sameFirst},
 	{"second-view", secondView, sameFirst},
-	{"chronic-trouble", chronicTrouble, sameFirst},
-	{"earlier-fault", earlierFault, sameFirst},
+	{"chronic-trouble", diluting(chronicTrouble), sameFirst},
+	{"earlier-fault", diluting(earlierFault), sameFirst},
 	{"success-line", successLine, firstEnded},
 	{"successor", runningSuccessor, firstEnded},
 	{"ready-pod", readyPod, firstEnded},

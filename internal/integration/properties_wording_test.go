@@ -127,6 +127,11 @@ func TestPropertiesOfScrambledWording(t *testing.T) {
 func TestPropertiesOfRenamedObjects(t *testing.T) {
 	t.Parallel()
 	testDecisions(t, func(t *testing.T, in incident) (decisions, precondition) {
+		var was struct{ Problems []verdict }
+		judgeRecording(t, in.captures[0], &was)
+		if slices.ContainsFunc(was.Problems, func(p verdict) bool { return p.Check == "apiserver-watch-leak" }) {
+			return decisions{}, "no client is recognised by its APF queues, which follow from a hash of its old name"
+		}
 		renamed := false
 		for _, m := range membersOf(in.captures[0]) {
 			text := userObject.ReplaceAllString(m.text, "${0}"+loadedSuffix)

@@ -104,7 +104,7 @@
 //  2. new load or latency that impairs no function;
 //  3. trouble that the last healthy run had, or that was there ten minutes before a harmful change;
 //  4. risks, problems between two episodes, and known load or latency that impairs no function;
-//  5. unclassified messages, unless a known component exits with them.
+//  5. unclassified messages of unknown programs, if another problem does harm and is not chronic.
 //
 // Without a healthy run or a harmful change to compare with, the first four are one class.
 //

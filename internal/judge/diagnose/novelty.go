@@ -44,7 +44,7 @@ func (r Run) noveltyOf(p Problem, all []Problem) novelty {
 	settled := !since.IsZero() && (!p.Impact.Function.Bad() || r.At.Sub(since) >= settledAfter)
 	isRisk := p.Impact.Level == impact.Risk && p.Condition != c.ConfigChanged
 	switch {
-	case p.isUnclassified():
+	case p.isUnclassified() && slices.ContainsFunc(all, Problem.isCurrentDiagnosis):
 		return unclassified
 	case !comparable:
 		return newHarm
@@ -73,10 +73,15 @@ func (p Problem) onlyDelays() bool {
 	})
 }
 
-// isUnclassified reports whether the problem is a message that says nothing about its cause, and explains nothing but other such messages.
+// isCurrentDiagnosis reports whether the problem is understood, does harm, and is not chronic.
+func (p Problem) isCurrentDiagnosis() bool {
+	return !p.isUnclassified() && p.Impact.Level != impact.Risk && p.Impact.Lasted < impact.Chronic
+}
+
+// isUnclassified reports whether the problem consists of messages that say nothing about their cause, from no known component.
 func (p Problem) isUnclassified() bool {
 	return !slices.ContainsFunc(p.Findings(), func(f checks.Finding) bool {
 		o := observation{Finding: &f, Observation: f.Observation, scope: locate(&f)}
-		return f.Status.Bad() && (!o.isUnclassified() || o.isExitOfComponent())
+		return f.Status.Bad() && (!o.isUnclassified() || o.isOfComponent())
 	})
 }
