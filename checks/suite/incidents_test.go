@@ -198,7 +198,7 @@ func TestHealthyEvidenceGivesNoAlarm(t *testing.T) {
 				switch {
 				case f.Status == checks.OK:
 					ok++
-				case f.Target.String() == "pods/scraper/e2e-container-creating" && strings.HasPrefix(f.Summary, "container alpine is in CrashLoopBackOff"):
+				case f.Target.String() == "pods/scraper/e2e-container-creating" && strings.HasPrefix(f.Summary, "container alpine of pod e2e-container-creating is in CrashLoopBackOff"):
 				case f.Status.Bad() && !(f.Check == "scheduler-unschedulable-pods" && strings.Contains(f.Summary, "1 pod ")):
 					t.Errorf("a false alarm: %s %s %s: %s", f.Status, f.Check, f.Target, f.Summary)
 				case f.Gap != nil && f.Gap.Reason == collectors.Bug:
