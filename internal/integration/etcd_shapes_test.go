@@ -138,7 +138,7 @@ func TestEtcdShapes(t *testing.T) {
 			p.mustPut("/registry/x", "")
 			dead := p.followers()[0]
 			p.kill(dead)
-			p.says(cli.ExitCritical, "etcd "+dead.Name+": is down", checkMembers...)
+			p.says(cli.ExitCritical, "etcd "+dead.Name+" is down", checkMembers...)
 		})
 	}
 }
@@ -152,5 +152,5 @@ func TestMembersThatShareAClientAddress(t *testing.T) {
 	p.says(cli.ExitRefused, "open a tunnel to each member", "plan", "etcd-defrag", "--rule", "true")
 	dead := p.followers0(p.members[0])
 	p.kill(dead)
-	p.says(cli.ExitCritical, "etcd "+dead.Name+": is down", checkMembers...)
+	p.says(cli.ExitCritical, "etcd "+dead.Name+" is down", checkMembers...)
 }
