@@ -39,7 +39,7 @@ func TestVersions(t *testing.T) {
 				t.Fatalf("%v\n%s", err, errs.String())
 			}
 			for _, p := range got.Problems {
-				crashing := p.Target == "pods/scraper/e2e-container-creating" && strings.HasPrefix(p.Summary, "container alpine is in CrashLoopBackOff") // as its status says
+				crashing := p.Target == "pods/scraper/e2e-container-creating" && strings.HasPrefix(p.Summary, "container alpine of pod e2e-container-creating is in CrashLoopBackOff") // as its status says
 				if p.Check != "scheduler-unschedulable-pods" && !crashing {
 					t.Errorf("%s of %s: %s", p.Check, p.Target, p.Summary)
 				}
