@@ -43,6 +43,14 @@ func cpuBusy(p *checks.Pass) {
 	loads(p, "average", func(t collectors.Target, s host.Span) {
 		a, n := s.Last.Average, float64(max(s.Last.CPUs, 1))
 		per := min(a.Fifteen, max(a.One, a.Five)) / n // the long average outlasts the load
+		period := "15m"
+		switch shorter := max(a.One, a.Five); {
+		case a.Fifteen <= shorter:
+		case a.Five == shorter:
+			period = "5m"
+		default:
+			period = "1m"
+		}
 		st, late, who := checks.OK, 0.0, host.Role("")
 		if s.First != nil && s.Seconds() > 0 {
 			for r, q := range s.Last.Queued {
@@ -58,8 +66,8 @@ func cpuBusy(p *checks.Pass) {
 		case per > loadWarn:
 			st, harm = checks.Info, "the control plane is not starved"
 		}
-		v := p.Judge(t, st, "load average %.1f, %.1f, %.1f on %s (%.1f per CPU)",
-			a.One, a.Five, a.Fifteen, checks.Count(n, "CPU"), per).WithEffect("%s", harm).
+		v := p.Judge(t, st, "load average %.1f, %.1f, %.1f on %s (%.1f per CPU over %s)",
+			a.One, a.Five, a.Fifteen, checks.Count(n, "CPU"), per, period).WithEffect("%s", harm).
 			SawAmount(host.Loads, "load15", checks.CountOf(per).As("%.1f", per), checks.CountOf(loadWarn),
 				"node-mixin NodeSystemSaturation").Number("load", per)
 		if a.Fifteen >= settledLoad*max(a.One, a.Five) {
