@@ -16,7 +16,7 @@ var Certificate = &collectors.Fact[collectors.Cert]{
 	},
 	Read: func(rs []collectors.Answered) (collectors.Cert, error) {
 		if rs[0].Cert == nil {
-			return collectors.Cert{}, collectors.Gapf(collectors.Absent, "%s responded, but its certificate is unknown", rs[0].From)
+			return collectors.Cert{}, collectors.Gapf(collectors.Absent, "the API server responded, but its certificate is unknown")
 		}
 		return *rs[0].Cert, nil
 	},

@@ -60,7 +60,7 @@ var Latency = windowFactOf("apiserver.latency", "how long the requests to each i
 	func(w metrics.Window) (Latencies, error) {
 		l := Latencies{Family: w.Last.First(sliFamily, sloFamily, durationFamily)}
 		if !w.Has(l.Family) {
-			return l, collectors.AbsentMetric(sliFamily, sloFamily, durationFamily)
+			return l, collectors.AbsentMetric(sliFamily) // the others only stand in for it
 		}
 		l.Whole = l.Family == durationFamily
 		type key struct {

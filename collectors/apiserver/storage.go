@@ -126,7 +126,7 @@ var StorageSize = windowFact("apiserver.storage-size", "the etcd database size r
 		names := []string{"apiserver_storage_size_bytes", "apiserver_storage_db_total_size_in_bytes", "etcd_db_total_size_in_bytes"}
 		name := w.Last.First(names...)
 		if !w.Has(name) {
-			return Size{}, absent(w, 19, names...)
+			return Size{}, absent(w, 19, names[0]) // the others are its former names
 		}
 		s := Size{Bytes: map[string]int64{}}
 		for _, x := range w.Last.Series(name) {

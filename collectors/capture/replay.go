@@ -10,6 +10,7 @@ import (
 	"io"
 	"iter"
 	"maps"
+	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -139,6 +140,17 @@ func (a *archive) flush() {
 	a.out.records[key] = []record{r}
 }
 
+// subjectOf names what a request asks for. The URL of a TLS handshake through a port-forward names only the pod, which
+// need not be the server: a kubelet is reached through any pod in its node's network.
+func subjectOf(q collectors.Request) string {
+	u, err := url.Parse(q.URL)
+	if err != nil || q.Verb != collectors.Greet || !strings.HasPrefix(u.Scheme, "pod+") {
+		return q.URL
+	}
+	pod, port, _ := strings.Cut(strings.Trim(u.Path, "/"), ":")
+	return fmt.Sprintf("the TLS certificate on port %s, reached through pod %s/%s", port, u.Host, pod)
+}
+
 // Fetch answers from the recording. What was not asked then is a gap now.
 func (rec *Recording) Fetch(ctx context.Context, q collectors.Request) (*collectors.Reply, error) {
 	if err := ctx.Err(); err != nil {
@@ -153,7 +165,7 @@ func (rec *Recording) Fetch(ctx context.Context, q collectors.Request) (*collect
 		page = n
 	}
 	if page < 0 || page >= len(rs) {
-		return nil, collectors.Gapf(collectors.NotAsked, "the capture does not contain %s", q.URL).
+		return nil, collectors.Gapf(collectors.NotAsked, "the capture does not contain %s", subjectOf(q)).
 			Of(collectors.NotCaptured).With("take a new capture with this version of ktriage")
 	}
 	r := rs[page]

@@ -22,6 +22,6 @@ var Certificate = &collectors.Fact[collectors.Cert]{
 		case strings.Contains(rs[0].From, "http://"):
 			return collectors.Cert{}, collectors.Gapf(collectors.OutOfScope, "the member serves its clients without TLS")
 		}
-		return collectors.Cert{}, collectors.Gapf(collectors.Absent, "%s responded, but its certificate is unknown", rs[0].From)
+		return collectors.Cert{}, collectors.Gapf(collectors.Absent, "the member responded, but its certificate is unknown")
 	},
 }

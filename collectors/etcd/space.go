@@ -27,7 +27,7 @@ var spaceMetrics = windowFact("etcd.space-metrics", "database size, size in use 
 		name := w.Last.First("etcd_mvcc_db_total_size_in_bytes", "etcd_debugging_mvcc_db_total_size_in_bytes")
 		size, ok := w.Last.Sum(name)
 		if !ok {
-			return Space{}, collectors.AbsentMetric("etcd_mvcc_db_total_size_in_bytes", "etcd_debugging_mvcc_db_total_size_in_bytes")
+			return Space{}, collectors.AbsentMetric("etcd_mvcc_db_total_size_in_bytes")
 		}
 		sp := Space{Size: int64(size)}
 		if v, ok := w.Last.Sum("etcd_mvcc_db_total_size_in_use_in_bytes"); ok {

@@ -61,5 +61,5 @@ func noneYet(w metrics.Window, names []string) error {
 	if n, ok := w.Last.Sum("scheduler_schedule_attempts_total", metrics.Eq("result", "scheduled")); (!ok || n == 0) && w.Has("scheduler_pending_pods") {
 		return collectors.Gapf(collectors.OutOfScope, "this scheduler has not placed a pod yet")
 	}
-	return collectors.AbsentMetric(names...)
+	return collectors.AbsentMetric(names[0]) // the others are its former names
 }
