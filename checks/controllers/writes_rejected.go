@@ -133,13 +133,12 @@ func reportUnreported(p *checks.Pass, known []controllers.RejectedWrite) (found 
 		}) {
 			continue
 		}
-		x.client = culprit.Name(s.Survey, c)
 		v := p.Warn(collectors.Target{Component: collectors.Controllers, Name: r.Name},
-			"%s rejects %.1f writes of %s per second from %s, which keeps retrying", x.rejecter(), rate, r.Name, x.client).
+			"%s rejects %.1f writes of %s per second, %s, which keeps retrying", x.rejecter(), rate, r.Name, culprit.After("from", s.Survey, c)).
 			About(condition.Ref{Kind: condition.RefResource, Name: r.Name}).
 			SawAmount(load.Attribution, "rejected writes", checks.RateOf(rate), checks.RateOf(load.SteadyRejections), "project default").
 			With(condition.Resource, r.Name)
-		x.client = strings.TrimPrefix(x.client, "probably ")
+		x.client = strings.TrimPrefix(culprit.Name(s.Survey, c), "probably ")
 		if c.User == "" {
 			x.client = "the client"
 		}

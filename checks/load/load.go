@@ -3,13 +3,12 @@ package load
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/internal/culprit"
+	"github.com/ktriage/ktriage/checks/internal/subject"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/internal/model/load"
 	"github.com/ktriage/ktriage/internal/model/load/sample"
 )
@@ -82,17 +81,7 @@ func bytes(n float64) string { return checks.Bytes(int64(n)) }
 // objectRef names an object of a resource such as "deployments.apps". Where the kind is
 // unknown, as for a custom resource, the resource's name stands for it.
 func objectRef(resource string, o sample.Ref) condition.Ref {
-	path := "/api/v1/" + resource
-	if plural, group, ok := strings.Cut(resource, "."); ok {
-		path = "/apis/" + group + "/v1/" + plural
-	}
-	ref := condition.Ref{Kind: condition.RefKind(resource), Namespace: o.Namespace, Name: o.Name}
-	if kind, ok := objects.ForPath(path); ok {
-		ref.Kind = condition.RefKind(kind.Name)
-	} else if resource == "secrets" { // package objects never reads them
-		ref.Kind = "Secret"
-	}
-	return ref
+	return subject.OfResource(resource, o.Namespace, o.Name)
 }
 
 // resourceRef names all objects of a resource.

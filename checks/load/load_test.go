@@ -56,9 +56,9 @@ func TestPatterns(t *testing.T) {
 		want string
 	}{
 		"small and fast": {writing(1024, updates("op", 15)),
-			"hot object: op rewrites shop/state 3.0 times per second (1.0 KiB each, 3.0 KiB/s)"},
+			"hot object: op rewrites it 3.0 times per second (1.0 KiB each, 3.0 KiB/s)"},
 		"large and slow": {writing(1<<20, updates("op", 5)),
-			"hot object: op rewrites shop/state 1.0 times per second (1.0 MiB each, 1.0 MiB/s); " +
+			"hot object: op rewrites it 1.0 times per second (1.0 MiB each, 1.0 MiB/s); " +
 				"projected database size is 600 MiB, 29% of the 2.0 GiB quota (assumed)"},
 		"small and slow":        {writing(1024, updates("op", 5)), ""},
 		"a burst of writes":     {writing(1024, sample.Object{Updates: 50, Seconds: 1, Managers: counts{"op": 50}}), ""},
@@ -66,10 +66,10 @@ func TestPatterns(t *testing.T) {
 		"through another API server": {cluster{
 			rates:   series{`apiserver_storage_events_received_total{resource="widgets"}`: 3},
 			watches: watches{"widgets": watch(updates("op", 15))},
-		}, "hot object: op rewrites shop/state 3.0 times per second"},
+		}, "hot object: op rewrites it 3.0 times per second"},
 		"a role that may not watch": {
 			cluster{rates: series{requests("PUT", "widgets", 200): 6}, seen: seen(operator, "update", "widgets", 9)},
-			"hot object: Deployment shop/op rewrites shop/state up to 6.0 times per second"},
+			"hot object: Deployment shop/op rewrites it up to 6.0 times per second"},
 
 		"a status loop":           {writing(0, status), "reconcile loop: op rewrites the status of shop/state 4.0 times per second"},
 		"the status of a rollout": {rollout, ""},

@@ -97,7 +97,7 @@ func findObjectLoop(p *checks.Pass, s *load.Survey, r *load.Resource, o sample.O
 		deleted := " is deleted"
 		deleter := s.User(func(f sample.Flow) bool { return f.Ref == o.Ref && load.Match(r.Name, "delete")(f) })
 		if deleter.User != "" {
-			deleted += " by " + culprit.Name(s, deleter)
+			deleted += " " + culprit.After("by", s, deleter)
 		}
 		v = p.Warn(t, "reconcile loop: %s%s and %s creates it again, %.1f times per second",
 			o.Ref, deleted, culprit.Name(s, c), r.Rate(o.Creates))

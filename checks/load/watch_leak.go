@@ -45,7 +45,7 @@ func findWatchLeak(p *checks.Pass, s *load.Survey, r *load.Resource) bool {
 	if growing {
 		v = p.Warn(t, "watch leak: %.0f watches of %s are open, and %s adds %.1f per second", r.During.Watches, r.Name, culprit.Name(s, c), growth)
 	} else {
-		v = p.Warn(t, "watch leak: %.0f watches of %s are open, from %s", r.During.Watches, r.Name, culprit.Name(s, c))
+		v = p.Warn(t, "watch leak: %.0f watches of %s are open, %s", r.During.Watches, r.Name, culprit.After("from", s, c))
 	}
 	v.About(resourceRef(r))
 	saw(p, v, "growth", checks.RateOf(growth), watchGrowth)

@@ -50,6 +50,15 @@ func Name(s *load.Survey, c load.Client) string {
 	return who
 }
 
+// After describes a client after a preposition. Doubt goes before it: "probably from user a".
+func After(preposition string, s *load.Survey, c load.Client) string {
+	if c.Deduced && c.User != "" && c.Manager == "" {
+		c.Deduced = false
+		preposition = "probably " + preposition
+	}
+	return preposition + " " + Name(s, c)
+}
+
 // Blame adds what is known of a client that sends the verbs to a resource, and how to stop it.
 func Blame(v *checks.Verdict, s *load.Survey, r *load.Resource, c load.Client, verbs ...string) {
 	saw := func(field, format string, a ...any) {
@@ -97,8 +106,12 @@ func Blame(v *checks.Verdict, s *load.Survey, r *load.Resource, c load.Client, v
 			Risk: checks.Disruptive, Cost: effect.Cost{Undo: effect.Journal},
 		})
 	} else if identified && !edit.SystemUser(c.User) && !load.SystemManager(c.Manager) {
+		who := Name(s, c)
+		if c.Manager == "" && len(ws) != 1 { // only its identity is known, and that cannot be stopped
+			who = "the client that authenticates as " + who
+		}
 		v.Remedy(checks.Remedy{
-			Title: fmt.Sprintf("fix %s, or stop it where it runs, unless it serves traffic or a webhook", Name(s, c)),
+			Title: fmt.Sprintf("fix %s, or stop it where it runs, unless it serves traffic or a webhook", who),
 			Risk:  checks.Disruptive,
 		})
 	}
