@@ -5,7 +5,6 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/checks/leases"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
@@ -23,23 +22,6 @@ var Down = &checks.Check{
 	Doc:       downDoc,
 	Observes:  condition.ProcessDown,
 	Needs:     leases.DownNeeds(controllers.Elected, scheduler.Elected),
-	Remedies: []checks.Remedy{
-		{
-			Title:   "show the pods' status",
-			Command: "kubectl get pods {of kube-controller-manager} -o wide",
-			Risk:    checks.ReadOnly,
-		},
-		{
-			Title:   "read the previous container's last log lines",
-			Command: "{ended kube-controller-manager}",
-			Risk:    checks.ReadOnly,
-		},
-		{
-			Title:   "check the process (state T: stopped, D: blocked on I/O) and its container",
-			Command: "{process kube-controller-manager}; {containers kube-controller-manager}",
-			Risk:    checks.ReadOnly,
-			Where:   effect.Node,
-		},
-	},
-	Run: func(p *checks.Pass) { leases.Down(p, controllers.Elected, scheduler.Elected) },
+	Remedies:  leases.DownRemedies(controllers.Elected),
+	Run:       func(p *checks.Pass) { leases.Down(p, controllers.Elected, scheduler.Elected) },
 }

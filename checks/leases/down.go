@@ -2,8 +2,10 @@ package leases
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/leases"
 	"github.com/ktriage/ktriage/internal/model/timeline"
@@ -13,6 +15,29 @@ import (
 // neighbour by which it is known whether the way to a node works.
 func DownNeeds(e, neighbour *leases.Elected) []collectors.Any {
 	return []collectors.Any{e.Instances, e.Health, e.Claims, leases.Leases, neighbour.Health}
+}
+
+// DownRemedies are the remedies of a check that calls Down.
+func DownRemedies(e *leases.Elected) []checks.Remedy {
+	return downRemedies(e, "read the previous container's last log lines", "ended")
+}
+
+// withoutRestart are the remedies for instances that have no previous container, and so no log of one.
+func withoutRestart(e *leases.Elected) []checks.Remedy {
+	return downRemedies(e, "read the current container's log", "logs")
+}
+
+func downRemedies(e *leases.Elected, logTitle, logWord string) []checks.Remedy {
+	return []checks.Remedy{
+		{Title: "show the pods' status", Command: fmt.Sprintf("kubectl get pods {of %s} -o wide", e.Role), Risk: checks.ReadOnly},
+		{Title: logTitle, Command: fmt.Sprintf("{%s %s}", logWord, e.Role), Risk: checks.ReadOnly},
+		{
+			Title:   "check the process (state T: stopped, D: blocked on I/O) and its container",
+			Command: fmt.Sprintf("{process %[1]s}; {containers %[1]s}", e.Role),
+			Risk:    checks.ReadOnly,
+			Where:   effect.Node,
+		},
+	}
 }
 
 // Down judges whether a component has healthy instances, by what each says of
@@ -69,6 +94,9 @@ func Down(p *checks.Pass, e, neighbour *leases.Elected) {
 			Saw(e.Instances, "healthy", "0", fmt.Sprintf("of %d", len(states)), downSource).
 			Saw(leases.Leases, "lease", election.short(), "", "").
 			Number("instances", float64(len(states))).Mark(marks(states)...)
+		if !slices.ContainsFunc(states, func(s state) bool { return !s.first }) {
+			v.OnlyRemedy(withoutRestart(e)...)
+		}
 		return
 	}
 	for _, s := range states {
@@ -88,6 +116,9 @@ func Down(p *checks.Pass, e, neighbour *leases.Elected) {
 		if s.is == dead {
 			v.WithEffect("%d of %d instances are left", len(states)-count(states, dead), len(states))
 			timeline.Since(v, s.since).Mark(s.marks...)
+			if s.first {
+				v.OnlyRemedy(withoutRestart(e)...)
+			}
 		}
 	}
 }

@@ -28,6 +28,7 @@ type state struct {
 	marks  []string // what kind of trouble: "healthz", "pod", "silent", how it ended, what fails
 	health string
 	ready  bool
+	first  bool            // its pod still has its first container
 	since  time.Time       // when it stopped working; zero if that is unknown
 	unseen *collectors.Gap // set if neither the instance nor its kubelet gave evidence
 }
@@ -36,7 +37,7 @@ type state struct {
 // that it renews the lease; then the kubelet's account of its pod, which may be
 // old; then that it alone does not answer where others on its node do.
 func judge(i cluster.Instance, h leases.Health, gap *collectors.Gap, holds, wayWorks bool, now time.Time) state {
-	s := state{ready: i.Ready, since: i.Unready}
+	s := state{ready: i.Ready, since: i.Unready, first: !i.MadeUp && i.Restarts == 0 && i.LastExit == ""}
 	refuses := refusesConnections(i, gap)
 	if gap == nil {
 		s.health = fmt.Sprint(h.Status)
@@ -130,15 +131,22 @@ func reportAllDown(p *checks.Pass, t collectors.Target, states []state) *checks.
 	case len(states) == 1:
 		return p.Critical(t, "its only instance is not healthy: %s", first.why)
 	case sameReason && first.is == doubtful:
-		return p.Critical(t, "no leader, and none of %d instances is reachable", len(states)).Note(checks.NoteReason, "on each node, %s", first.why)
+		return p.Critical(t, "no leader, and %s is reachable", noneOf(len(states))).Note(checks.NoteReason, "on each node, %s", first.why)
 	case sameReason:
-		return p.Critical(t, "none of %d instances is healthy: %s", len(states), first.why)
+		return p.Critical(t, "%s is healthy: %s", noneOf(len(states)), first.why)
 	}
-	v := p.Critical(t, "none of %d instances is healthy", len(states))
+	v := p.Critical(t, "%s is healthy", noneOf(len(states)))
 	for _, s := range states[:min(len(states), 3)] {
 		v.Note(checks.NoteReason, "%s: %s", s.target.Name, s.why)
 	}
 	return v
+}
+
+func noneOf(instances int) string {
+	if instances == 2 {
+		return "neither of the 2 instances"
+	}
+	return fmt.Sprintf("none of the %d instances", instances)
 }
 
 func marks(states []state) []string {

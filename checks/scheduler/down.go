@@ -5,7 +5,6 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/checks/leases"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
@@ -23,15 +22,6 @@ var Down = &checks.Check{
 	Doc:       downDoc,
 	Observes:  condition.ProcessDown,
 	Needs:     leases.DownNeeds(scheduler.Elected, controllers.Elected),
-	Remedies: []checks.Remedy{
-		{Title: "show the pods' status", Command: "kubectl get pods {of kube-scheduler} -o wide", Risk: checks.ReadOnly},
-		{Title: "read the previous container's last log lines", Command: "{ended kube-scheduler}", Risk: checks.ReadOnly},
-		{
-			Title:   "check the process (state T: stopped, D: blocked on I/O) and its container",
-			Command: "{process kube-scheduler}; {containers kube-scheduler}",
-			Risk:    checks.ReadOnly,
-			Where:   effect.Node,
-		},
-	},
-	Run: func(p *checks.Pass) { leases.Down(p, scheduler.Elected, controllers.Elected) },
+	Remedies:  leases.DownRemedies(scheduler.Elected),
+	Run:       func(p *checks.Pass) { leases.Down(p, scheduler.Elected, controllers.Elected) },
 }
