@@ -46,8 +46,8 @@ var ClientErrors = &checks.Check{
 		{
 			Title: "check the default ClusterRoleBindings",
 			When:  effect.Forbidden,
-			Command: "kubectl get clusterrolebinding system:kube-scheduler system:kube-controller-manager -o wide " +
-				"--ignore-not-found",
+			Command: "kubectl get clusterrolebinding system:kube-scheduler system:volume-scheduler system:kube-controller-manager " +
+				"-o wide --ignore-not-found",
 			Risk: checks.ReadOnly,
 		},
 		{Title: "look for an expired client certificate", Command: "{ktriage certs}", Risk: checks.ReadOnly, When: effect.Unauthorized},
