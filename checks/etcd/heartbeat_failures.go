@@ -48,14 +48,18 @@ const (
 
 func explainLateHeartbeats(p *checks.Pass, v *checks.Verdict) {
 	b := findBottleneck(p, v.Target)
+	// A leader waits only for its disk and for the CPU before it sends a heartbeat.
+	starved := v.Status.Bad() && b.kind == noBottleneck && b.fastDisk != ""
+	if starved {
+		b.note = b.fastDisk // a starved process uses little CPU too, so its usage shows nothing
+	}
 	b.addTo(v)
 	v.Flag(condition.Leader) // only a leader sends heartbeats
 	if !v.Status.Bad() {
 		return
 	}
 	v.WithEffect("followers start an election after 1s without a heartbeat")
-	// A leader waits only for its disk and for the CPU before it sends a heartbeat.
-	if b.kind == noBottleneck && b.fastDisk {
+	if starved {
 		v.WithCause("%s, probably from CPU starvation", v.Cause)
 	}
 }

@@ -35,7 +35,7 @@ var MemberUnreachable = &checks.Check{
 		},
 		{Title: "show the status of every member", Command: "{ktriage etcd status}", Risk: checks.ReadOnly},
 		previewRemoval,
-		previewReplacement,
+		previewIfDamaged,
 	},
 	Run: memberUnreachable,
 }

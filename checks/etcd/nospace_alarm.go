@@ -68,13 +68,17 @@ func howFull(p *checks.Pass) string {
 		most = max(most, used)
 		known++
 	}
-	switch {
-	case known == 0:
+	if known == 0 {
 		return ""
-	case checks.Percent(least) == checks.Percent(most):
-		return fmt.Sprintf("the database is at %s of the quota", checks.Percent(most))
 	}
-	return fmt.Sprintf("the databases are at %s to %s of the quota", checks.Percent(least), checks.Percent(most))
+	text := fmt.Sprintf("the databases are at %s to %s of the quota", checks.Percent(least), checks.Percent(most))
+	if checks.Percent(least) == checks.Percent(most) {
+		text = fmt.Sprintf("the database is at %s of the quota", checks.Percent(most))
+	}
+	if known == len(answers) && most < disarmable { // a member that was not measured may still be full
+		return "the alarm is left over: " + text
+	}
+	return text
 }
 
 // alarm judges whether an alarm is raised.

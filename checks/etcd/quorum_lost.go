@@ -25,7 +25,7 @@ var QuorumLost = &checks.Check{
 	Needs:     []collectors.Any{etcd.Votes},
 	Remedies: []checks.Remedy{
 		{
-			Title:   "find out why etcd is not running on the node of each failed member",
+			Title:   "on the node of each failed member, find out why etcd is not running",
 			Command: "{containers etcd}; {container-log etcd 50}",
 			Risk:    checks.ReadOnly,
 			Where:   effect.Described,

@@ -24,6 +24,16 @@ var (
 		Role:    checks.Inspect,
 		Recipe:  "etcd-member-replace",
 	}
+	// previewIfDamaged is previewReplacement for a finding that names a member and shows no damage.
+	previewIfDamaged = checks.Remedy{
+		Title:   "preview rebuilding the member from the others",
+		If:      "its data is damaged",
+		Command: "{replace-member} --dry-run",
+		Risk:    checks.Safe,
+		Where:   effect.Node,
+		Role:    checks.Inspect,
+		Recipe:  "etcd-member-replace",
+	}
 )
 
 // replaceOdd follows previewReplacement where the members' data differs.

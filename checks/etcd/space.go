@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/internal/subject"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/etcd"
@@ -147,7 +148,7 @@ func ExplainSpace(findings []checks.Finding, snap *collectors.Snapshot, c load.C
 func (d filling) addNotes(v *checks.Verdict) {
 	v.Note(checks.NoteReason, "%s", d.describe())
 	if h, ok := d.hotObject(); ok && d.holder() == oldRevisions {
-		text := fmt.Sprintf("%s %s has been written %d times", h.Resource, sample.Ref{Namespace: h.Namespace, Name: h.Name}, h.Count)
+		text := fmt.Sprintf("%s has been written %d times", subject.OfResource(h.Resource, h.Namespace, h.Name), h.Count)
 		if h.Manager != "" {
 			text += ", last by " + h.Manager
 		}
@@ -171,9 +172,15 @@ func (d filling) describe() string {
 		text = fmt.Sprintf("%d %s hold %s (%s, estimated through the API server)", top.Count, top.Resource, size(top), d.share(top.Bytes))
 	}
 	if h, ok := d.helm(); ok {
+		if int64(h.revisions) == top.Count {
+			return text + ", all of them " + h.what()
+		}
 		return text + ", mostly " + h.String()
 	}
 	if f, ok := d.family(); ok {
+		if f.Count == top.Count && f.Count > 1 {
+			return text + ", all of them " + familyOrigin(f)
+		}
 		return text + ", mostly " + family(f)
 	}
 	if namespace := d.mainNamespace(d.Families); namespace != "" {
@@ -216,8 +223,10 @@ func size(h load.Holding) string {
 	return checks.Bytes(h.Bytes)
 }
 
-func family(f load.Holding) string {
-	text := fmt.Sprintf("%d %s", f.Count, f.Origin)
+func family(f load.Holding) string { return fmt.Sprintf("%d %s", f.Count, familyOrigin(f)) }
+
+func familyOrigin(f load.Holding) string {
+	text := f.Origin.String()
 	if f.Manager != "" {
 		text += ", created by " + f.Manager
 	}
@@ -276,7 +285,11 @@ func (h helmHistory) String() string {
 	if h.partial {
 		count = "at least " + count
 	}
-	return count + " revisions of " + h.scope() + " (type helm.sh/release.v1)"
+	return count + " " + h.what()
+}
+
+func (h helmHistory) what() string {
+	return "revisions of " + h.scope() + " (type helm.sh/release.v1)"
 }
 
 func (h helmHistory) scope() string {

@@ -48,7 +48,7 @@ func TestTheRemedyFitsWhatHoldsTheSpace(t *testing.T) {
 		steps []string // before the verification
 	}{
 		"one release": {db(840, helm("shop", "web", 800, 820)),
-			"800 secrets hold 820 MiB (91% of the database), mostly 800 revisions of Helm release shop/web", []string{prune, shrink}},
+			"800 secrets hold 820 MiB (91% of the database), all of them revisions of Helm release shop/web", []string{prune, shrink}},
 		"the releases of a namespace": {db(840, helm("shop", "a", 400, 410), helm("shop", "b", 400, 410)), "the Helm releases in namespace shop",
 			[]string{strings.Replace(prune, ",name=web", "", 1), shrink}},
 		"releases everywhere": {db(840, helm("a", "a", 400, 410), helm("b", "b", 400, 410)), "in all namespaces", []string{
@@ -65,7 +65,7 @@ func TestTheRemedyFitsWhatHoldsTheSpace(t *testing.T) {
 		"old revisions": {db(880, small), "old revisions hold about 830 MiB", []string{shrink}},
 		"a hot key": {with(db(880, small), func(d *filling) {
 			d.Rewritten = []load.Holding{{Resource: "configmaps", Origin: sample.Origin{Namespace: "shop", Manager: "op"}, Name: "x", Count: 900, Bytes: 800 * mib}}
-		}), "configmaps shop/x has been written 900 times, last by op", []string{shrink, ""}},
+		}), "ConfigMap shop/x has been written 900 times, last by op", []string{shrink, ""}},
 		"compaction is off":           {with(db(880, small), func(d *filling) { d.compactionOff = true }), "old revisions", []string{"ktriage fix manifest kube-apiserver --remove-flag etcd-compaction-interval", shrink}},
 		"one member":                  {with(db(880, small), func(d *filling) { d.members = 1 }), "old revisions", []string{shrink + " --allow-single-member"}},
 		"an alarm over live objects":  {with(db(890, helm("shop", "web", 800, 880)), alarm), "Helm", []string{prune, "ktriage fix etcd-nospace"}},

@@ -8,9 +8,9 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/checks/internal/culprit"
+	"github.com/ktriage/ktriage/checks/internal/subject"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/model/load"
-	"github.com/ktriage/ktriage/internal/model/load/sample"
 )
 
 var (
@@ -102,9 +102,9 @@ func (d filling) endHistory() []checks.Remedy {
 		who = h.Manager + ", the client"
 	}
 	return []checks.Remedy{{
-		Title: fmt.Sprintf("slow down or stop %s that rewrites %s %s, or the history grows back",
-			who, h.Resource, sample.Ref{Namespace: h.Namespace, Name: h.Name}),
-		Risk: checks.Disruptive,
+		Title: fmt.Sprintf("slow down or stop %s that rewrites %s, or the history grows back",
+			who, subject.OfResource(h.Resource, h.Namespace, h.Name)),
+		Risk: checks.Disruptive, Then: true,
 	}}
 }
 

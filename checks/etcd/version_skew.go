@@ -27,18 +27,27 @@ var VersionSkew = &checks.Check{
 	Observes:  condition.Hazard,
 	Needs:     []collectors.Any{etcd.Versions},
 	Remedies: []checks.Remedy{
-		{Title: "show each member's version", Command: "{ktriage etcd status}", Risk: checks.ReadOnly},
+		showVersions,
 		{Title: "finish the upgrade: bring the other members to the same version, one at a time", Risk: checks.Disruptive},
+	},
+	Run: versionSkew,
+}
+
+var (
+	showVersions = checks.Remedy{Title: "show each member's version", Command: "{ktriage etcd status}", Risk: checks.ReadOnly}
+
+	downgradeRemedies = []checks.Remedy{
+		showVersions,
+		{Title: "finish the downgrade: bring the members to the target version, one at a time", Risk: checks.Disruptive},
 		{
 			Title:   "cancel it",
 			Command: "{etcdctl} downgrade cancel",
 			Risk:    checks.Disruptive,
-			If:      "a downgrade was started by mistake",
+			If:      "the downgrade was started by mistake",
 			Effect:  effect.MaintainStore,
 		},
-	},
-	Run: versionSkew,
-}
+	}
+)
 
 const skewSource = "etcd documentation, upgrades: finish them"
 
@@ -73,7 +82,7 @@ func versionSkew(p *checks.Pass) {
 		p.Unknown(etcd.Cluster, gap)
 		return
 	case downgrade != "":
-		v = p.Warn(etcd.Cluster, "a downgrade to %s is in progress, according to %s", downgrade, downgrading)
+		v = p.Warn(etcd.Cluster, "a downgrade to %s is in progress, according to %s", downgrade, downgrading).OnlyRemedy(downgradeRemedies...)
 	case len(minors) > 1:
 		v = p.Warn(etcd.Cluster, "members run different minor versions: %s", spread(byVersion))
 	case gap != nil:

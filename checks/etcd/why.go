@@ -20,7 +20,7 @@ const fullShare = 0.9
 type bottleneck struct {
 	kind     bottleneckKind
 	note     string // the evidence; with noBottleneck, the resources that were ruled out
-	fastDisk bool   // with noBottleneck: there were enough WAL fsyncs to show that they are fast
+	fastDisk string // with noBottleneck: the part of the note about the disk, if there were enough WAL fsyncs to show that they are fast
 }
 
 type bottleneckKind string
@@ -36,7 +36,7 @@ const (
 // findBottleneck looks for the bottleneck of a slow member in its own metrics.
 func findBottleneck(p *checks.Pass, m collectors.Target) bottleneck {
 	var well []string
-	fastDisk := false
+	fastDisk := ""
 	if d, gap := checks.Of(p, etcd.DefragMetrics, m); gap == nil && (d.Now || d.Before) {
 		return bottleneck{kind: defragBottleneck, note: "a defragmentation is blocking it"}
 	}
@@ -63,8 +63,8 @@ func findBottleneck(p *checks.Pass, m collectors.Target) bottleneck {
 		}
 		// Too few syncs to call it slow are too few to call it quick.
 		if d.fact == etcd.FsyncLatency && j.Status == checks.OK && !j.TooFew {
-			fastDisk = true
-			well = append(well, "its disk is fast (WAL fsync p99 "+j.formatP99()+")")
+			fastDisk = "its disk is fast (WAL fsync p99 " + j.formatP99() + ")"
+			well = append(well, fastDisk)
 		}
 	}
 	if used, of, ok := processors(p, m); ok {
