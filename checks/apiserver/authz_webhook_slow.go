@@ -82,12 +82,15 @@ func authzWebhookSlow(p *checks.Pass) {
 			About(condition.Ref{Kind: condition.RefWebhook, Program: condition.APIServer, Node: t.Node, Name: worstName}).
 			SawAmount(apiserver.Accesses, "p99", checks.SecondsOf(p99), checks.SecondsOf(authzSlow), authzSource).
 			SawAmount(apiserver.Accesses, "passed", checks.CountOf(opened), checks.CountOf(0), authzSource).Measure(condition.Latency, p99)
+		// What the metric calls failing open is the decision NoOpinion, which allows nothing by itself.
+		// Source: k8s.io/apiserver, plugin/pkg/authorizer/webhook/webhook.go.
 		if opened > 0 {
 			if worst == checks.OK { // the count is over all webhooks
-				v.About(condition.Ref{}).WithCause("authorization webhooks failed open for %s", checks.Count(opened, "request")).
+				v.About(condition.Ref{}).WithCause("authorization webhooks failed and gave no opinion on %s", checks.Count(opened, "request")).
+					WithEffect("such requests are denied unless a later authorizer allows them").
 					Note(checks.NoteDetail, "%s", words)
 			} else {
-				v.WithEffect("%s failed open", checks.Count(opened, "request"))
+				v.WithEffect("no opinion on %s: such requests are denied unless a later authorizer allows them", checks.Count(opened, "request"))
 			}
 			v.Status = checks.Warning
 		}

@@ -70,7 +70,7 @@ func decodeErrors(p *checks.Pass) {
 				SawAmount(apiserver.StoreIntegrity, "undecodable "+resource, checks.CountOf(decode.Lifetime), checks.CountOf(0), decodeSource).
 				With(condition.Resource, resource)
 		case crypt.Lifetime > 0:
-			v = p.Judge(t, verdict, "%.0f failed encryptions or decryptions since the process started, status %s", crypt.Lifetime, status).
+			v = p.Judge(t, verdict, "encryption or decryption failed %s since the process started%s", checks.Times(crypt.Lifetime), grpcStatus(status)).
 				Note(role, "%s", when).
 				SawAmount(apiserver.StoreIntegrity, "transformations "+status, checks.CountOf(crypt.Lifetime), checks.CountOf(0), decodeSource).Mark("encryption")
 		default:
@@ -83,6 +83,15 @@ func decodeErrors(p *checks.Pass) {
 			v.TooFew()
 		}
 	}
+}
+
+// grpcStatus words the status label of failed transformations. The API server sets unknown-non-grpc for every error that
+// is not the reply of a KMS plugin. Source: k8s.io/apiserver, pkg/storage/value/metrics.go.
+func grpcStatus(label string) string {
+	if label == "unknown-non-grpc" {
+		return ""
+	}
+	return ", gRPC status " + label
 }
 
 // worstGrowth returns the sum of all, and the name of the largest part.

@@ -59,7 +59,10 @@ func stalled(p *checks.Pass) {
 		p.Critical(t, "API server passes its health check, but even /version and /metrics time out").
 			Quote(checks.Quote{Text: versionGap.Detail, Paraphrased: true}).Flag(condition.TimedOut).
 			Note(checks.NoteReason, "requests probably wait for an APF seat or an authorization webhook").
-			Note(checks.NoteReason, "a system:masters kubeconfig bypasses APF and authorization webhooks").
+			Remedy(checks.Remedy{
+				Title: "run ktriage again with a kubeconfig of the group system:masters, which bypasses APF and authorization webhooks",
+				Risk:  checks.ReadOnly,
+			}).
 			Saw(cluster.Version, "attempt", versionGap.Detail, "a response", "").Flag(condition.Inferred)
 	case pauses < stallCount:
 		p.OK(t, "no repeated pauses: ktriage's own requests took %s", took)
