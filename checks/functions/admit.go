@@ -25,7 +25,7 @@ var Admit = measure(&checks.Check{
 	Remedies: []checks.Remedy{
 		{Title: "read the policy's expressions and match rules", Command: "kubectl get validatingadmissionpolicy {policy} -o yaml", Risk: checks.ReadOnly},
 		{
-			Title:   "correct the policy, or exempt the control plane's users from it",
+			Title:   "correct the policy, or exempt the denied writes from it",
 			Command: "kubectl edit validatingadmissionpolicy {policy}", Risk: checks.Disruptive,
 		},
 	},

@@ -36,7 +36,7 @@ var Slow = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "scale up its backend, narrow its rules or lower its timeoutSeconds",
+			Title:   "scale up its backend, narrow its rules or lower its timeoutSeconds; with failurePolicy=Fail, a request whose call times out is rejected",
 			Command: `kubectl edit {kind} {obj}`,
 			Risk:    checks.Disruptive,
 		},
