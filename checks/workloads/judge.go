@@ -53,7 +53,7 @@ func judge(p *checks.Pass, f *collectors.Fact[controllers.Loop], w words) {
 		case l.Objects == 0:
 			p.Nothing(t, "no %s objects", l.Kind)
 		case l.Queue == "" && len(l.Held)+len(explained) > 0:
-			p.Nothing(t, "blocked objects among %s are reported separately", checks.Count(l.Objects, l.Kind))
+			p.Nothing(t, "%s checked; what is blocked is reported separately", checks.Count(l.Objects, l.Kind))
 		default:
 			p.OK(t, "none of %s %s", checks.Count(l.Objects, l.Kind), w.ok).Note(checks.NoteCaveat, "%s", l.Note).
 				SawAmount(f, "wait for their controller", checks.CountOf(l.Behind), checks.CountOf(max(1, w.least)-1), "")
@@ -110,7 +110,7 @@ func describeExtent(v *checks.Verdict, kind string, h controllers.Held) {
 			v.Note(checks.NoteTime, "affected for up to %s", checks.Span(h.Oldest))
 		}
 	case dated:
-		v.Note(checks.NoteTime, "1 %s affected for up to %s", kind, checks.Span(h.Oldest))
+		v.Note(checks.NoteTime, "affected for %s", checks.Span(h.Oldest))
 	default:
 		v.Note(checks.NoteDetail, "1 %s affected", kind)
 	}
