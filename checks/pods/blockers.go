@@ -57,7 +57,7 @@ func claimOf(p *checks.Pass, w pods.Waiter) blocker {
 	unbound, _ := checks.One(p, controllers.ComparedClaims) // without it, the scheduler's message stands alone
 	for _, name := range w.Mounts {
 		if claim, ok := unbound[w.Namespace+"/"+name]; ok {
-			b := blocker{text: fmt.Sprintf("claim %s: %s", name, claim.Why)}
+			b := blocker{text: fmt.Sprintf("PersistentVolumeClaim %s/%s: %s", w.Namespace, name, claim.Why)}
 			if claim.ClassMissing {
 				b.cause = condition.StorageClassMissing
 			}

@@ -115,7 +115,7 @@ status: {phase: Pending, conditions: [{type: PodScheduled, status: "False", reas
 	at, cs := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), []*checks.Check{Unschedulable}
 	src := capture.NewScript(at, 10*time.Second, txtar.Parse([]byte(script)))
 	got := checks.Run(collectors.Collect(t.Context(), src, at, 10*time.Second, collectors.Options{}, checks.Facts(cs)...).Snapshot, cs)[0]
-	const want = "1 pod unschedulable for up to 4m: insufficient cpu on 3 of 7 nodes, untolerated taint {pools.example.com/compute-class: serverless} on 4 (shop/web)"
+	const want = "1 pod unschedulable for up to 4m: insufficient cpu on 3 of 7 nodes, untolerated taint {pools.example.com/compute-class: serverless} on 4 nodes (shop/web)"
 	if got.Cause != want || len(got.Quotes) != 1 || got.Quotes[0].Text != message {
 		t.Errorf("got %q with %+v, want %q with the scheduler's message", got.Cause, got.Quotes, want)
 	}

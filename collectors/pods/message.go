@@ -17,11 +17,15 @@ type Reason struct {
 	Detail string // what the pod and the nodes add to it; see [Waiter.Explain]
 }
 
-// Words writes a reason as "insufficient cpu on 3". A caller may word the number of nodes itself.
+// Words writes a reason as "insufficient cpu on 3 nodes". A caller may word the number of nodes itself.
 func (r Reason) Words(nodes string) string {
 	s := r.Text
 	if r.Nodes > 0 {
-		s += " on " + cmp.Or(nodes, strconv.Itoa(r.Nodes))
+		count := strconv.Itoa(r.Nodes) + " nodes"
+		if r.Nodes == 1 {
+			count = "1 node"
+		}
+		s += " on " + cmp.Or(nodes, count)
 	}
 	if r.Detail != "" {
 		s += " (" + r.Detail + ")"

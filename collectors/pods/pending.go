@@ -319,12 +319,12 @@ func claim(p *corev1.Pod) string {
 	for _, c := range p.Spec.ResourceClaims {
 		made := slices.ContainsFunc(p.Status.ResourceClaimStatuses, func(s corev1.PodResourceClaimStatus) bool { return s.Name == c.Name })
 		if t := c.ResourceClaimTemplateName; t != nil && !made {
-			return "a resource claim of template " + *t
+			return "a claim from ResourceClaimTemplate " + p.Namespace + "/" + *t
 		}
 	}
 	for _, c := range p.Spec.ResourceClaims {
 		if c.ResourceClaimName != nil {
-			return "resource claim " + *c.ResourceClaimName
+			return "ResourceClaim " + p.Namespace + "/" + *c.ResourceClaimName
 		}
 	}
 	return "its resource claims"

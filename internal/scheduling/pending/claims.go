@@ -23,7 +23,7 @@ func (g *grouper) claimAdvice(x Group, s subject) []Change {
 		return nil
 	}
 	for _, name := range x.pod.Mounts {
-		describe := s.kubectl("describe persistentvolumeclaim %s", name)
+		claim, describe := claimNamed(x.pod.Namespace, name).String(), s.kubectl("describe persistentvolumeclaim %s", name)
 		if c, ok := g.forClaim(x.pod.Namespace, name); ok {
 			return []Change{c}
 		}
@@ -31,13 +31,13 @@ func (g *grouper) claimAdvice(x Group, s subject) []Change {
 		case x.Blocker != nil && x.Blocker.Where == "claim "+name && x.Blocker.fix() != "":
 			return []Change{decide(x.Blocker.fix()).after("read the claim's events", describe)}
 		case why.ClassMissing:
-			return []Change{decide("create the StorageClass that claim "+name+" names, or recreate the claim with an existing one").
+			return []Change{decide("create the StorageClass that "+claim+" names, or recreate the claim with an existing one").
 				after("list the StorageClasses", sh("kubectl get storageclasses"))}
 		case why.Compared:
-			return []Change{decide("create a PersistentVolume that matches claim "+name+", or recreate the claim to match the nearest one").
+			return []Change{decide("create a PersistentVolume that matches "+claim+", or recreate the claim to match the nearest one").
 				after("compare the claim with the volumes", s.kubectl("get pvc,pv").limited())}
 		case g.provisioner(x.pod.Namespace, name) != "":
-			return []Change{decide("get the provisioner "+g.provisioner(x.pod.Namespace, name)+" installed and running, or fix the error in the events of claim "+name).
+			return []Change{decide("get the provisioner "+g.provisioner(x.pod.Namespace, name)+" installed and running, or fix the error in the events of "+claim).
 				after("read the claim's events", describe)}
 		}
 	}
@@ -86,7 +86,7 @@ func (g *grouper) forClaim(namespace, name string) (Change, bool) {
 	if volume, former := nearest.Released(); former != nil && (g.provisioner(namespace, name) == "" || claim.Spec.VolumeName != "") {
 		// A claim of the same name may have been deleted to be rid of the data, or by the namespace's last tenant.
 		c := Workload{Kind: "PersistentVolume", Name: volume}.edits(
-			fmt.Sprintf("give the Released volume %s to claim %s; it still has the data of the deleted claim %s/%s", volume, name, former.Namespace, former.Name),
+			fmt.Sprintf("give the Released volume %s to %s; it still has the data of the deleted claim %s/%s", volume, claimNamed(namespace, name), former.Namespace, former.Name),
 			effect.Cost{}, podedit.Set("spec.claimRef", podedit.JSON(corev1.ObjectReference{Namespace: namespace, Name: name})),
 		).unless("that data is stale, or not for this workload")
 		c.Harm = fit.NoHarm
@@ -103,7 +103,7 @@ func (g *grouper) forClaim(namespace, name string) (Change, bool) {
 	}
 	switch asked := claim.Spec.StorageClassName; {
 	case asked == nil: // which can still be set, once
-		c := claimNamed(namespace, name).edits(fmt.Sprintf("no StorageClass is the default: give claim %s one (%s), which cannot be changed later", name, checks.List(dynamic, 3)),
+		c := claimNamed(namespace, name).edits(fmt.Sprintf("no StorageClass is the default: give %s one (%s), which cannot be changed later", claimNamed(namespace, name), checks.List(dynamic, 3)),
 			effect.Cost{Confined: true}, podedit.Set("spec.storageClassName", podedit.JSON(dynamic[0])))
 		c.Harm = fit.NoHarm
 		static := func(v *corev1.PersistentVolume) bool {
@@ -114,8 +114,8 @@ func (g *grouper) forClaim(namespace, name string) (Change, bool) {
 		}
 		return c, true
 	case *asked != "":
-		return decide(fmt.Sprintf("create StorageClass %s, or recreate claim %s with an existing one (%s): a claim's class cannot be changed",
-			*asked, name, checks.List(dynamic, 3))).after("list the StorageClasses", sh("kubectl get storageclasses")), true
+		return decide(fmt.Sprintf("create StorageClass %s, or recreate %s with an existing one (%s): a claim's class cannot be changed",
+			*asked, claimNamed(namespace, name), checks.List(dynamic, 3))).after("list the StorageClasses", sh("kubectl get storageclasses")), true
 	}
 	return Change{}, false
 }

@@ -278,8 +278,11 @@ func (r refusal) quota(x *Group, in Input, alike []refusal) []Change {
 
 // howMany says for how many pods a change is.
 func howMany(n int) string {
-	if n == 1 {
+	switch n {
+	case 1:
 		return "the missing pod"
+	case 2:
+		return "both missing pods"
 	}
 	return fmt.Sprintf("all %d missing pods", n)
 }

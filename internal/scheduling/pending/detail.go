@@ -64,7 +64,7 @@ func (g *grouper) shortage(n fit.Group, s fit.Shortage) string {
 			largest = max(largest, has.Value())
 		}
 	}
-	text := fmt.Sprintf("it requests %s %s, and the nearest node, %s, has %s of %s free", q(s.Requested), s.Name, n.Nodes[0], q(max(0, s.Free)), q(s.Allocatable))
+	text := fmt.Sprintf("it requests %s %s, but the closest fit, %s, has only %s free of %s allocatable", q(s.Requested), s.Name, n.Nodes[0], q(max(0, s.Free)), q(s.Allocatable))
 	switch {
 	case s.Name == string(corev1.ResourcePods):
 		text = fmt.Sprintf("%s has %d of %d pods", n.Nodes[0], s.Used, s.Allocatable)
@@ -89,9 +89,13 @@ func (g *grouper) shortage(n fit.Group, s fit.Shortage) string {
 	}
 	where := "there"
 	if len(nodes) > 1 {
-		where = fmt.Sprintf("on the %d nearest", len(nodes))
+		where = "there and on " + checks.Count(len(nodes)-1, "similar node")
 	}
-	return fmt.Sprintf("%s; most %s %s: %s", text, s.Name, where, strings.Join(top, ", "))
+	what := "largest " + s.Name + " requests"
+	if s.Name == string(corev1.ResourcePods) {
+		what = "most pods"
+	}
+	return fmt.Sprintf("%s; %s %s: %s", text, what, where, strings.Join(top, ", "))
 }
 
 // A holding is the sum of a workload's requests on some nodes.

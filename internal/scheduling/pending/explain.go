@@ -310,7 +310,7 @@ func because(v fit.Verdict, near []fit.Group) (cause, key string) {
 		case i == 0:
 			s = fmt.Sprintf("%s on %d of %s", s, len(n.Nodes), checks.Count(v.NumNodes, "node"))
 		default:
-			s = fmt.Sprintf("%s on %d", s, len(n.Nodes))
+			s = fmt.Sprintf("%s on %s", s, checks.Count(len(n.Nodes), "node"))
 		}
 		said = append(said, s)
 	}
@@ -320,7 +320,7 @@ func because(v fit.Verdict, near []fit.Group) (cause, key string) {
 		for _, x := range near[most:] {
 			n += len(x.Nodes)
 		}
-		said = append(said[:most], fmt.Sprintf("other reasons on %d", n))
+		said = append(said[:most], "other reasons on "+checks.Count(n, "node"))
 	}
 	return strings.Join(said, "; "), strings.Join(slices.Compact(keys), "\x00")
 }

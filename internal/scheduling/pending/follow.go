@@ -85,7 +85,7 @@ func (g *grouper) followClaims(x *Group, w pods.Waiter) bool {
 	for _, name := range w.Mounts {
 		id := w.Namespace + "/" + name
 		if c, ok := g.in.Unbound[id]; ok && why == "" && (c.Compared || len(g.in.Trail.Claims[id]) == 0) {
-			why = "claim " + name + ": " + c.Why
+			why = claimNamed(w.Namespace, name).String() + ": " + c.Why
 		}
 	}
 	if why != "" {

@@ -71,7 +71,7 @@ func (s subject) verify() line {
 	case !s.templated() || s.owner.Kind == "ReplicaSet":
 		return s.kubectl(pending).limited().titled(title)
 	}
-	return s.kubectl("rollout status %s --timeout=2m", s.object()).titled("verify that its pods become ready")
+	return s.kubectl("rollout status %s --timeout=2m", s.object()).titled("verify that the pods of " + s.workload().String() + " become ready")
 }
 
 // A Rollback takes a Deployment from one revision to an earlier one.
