@@ -89,7 +89,7 @@ func TestARenewedKubeconfigRestartsOnlyItsComponent(t *testing.T) {
 		}),
 	}, "cp-1", "cp-2").Problems[0]
 	got := changes(p)
-	if p.Check != "host-kubeconfig-stale" || len(got) != 1 || !strings.Contains(got[0], "on cp-1, cp-2") || !strings.Contains(got[0], "'^kube-scheduler$'") {
+	if p.Check != "host-kubeconfig-stale" || len(got) != 1 || !strings.Contains(got[0], "on cp-1 and cp-2") || !strings.Contains(got[0], "'^kube-scheduler$'") {
 		t.Errorf("got %s: %s\n%q", p.Check, p.Summary, got)
 	}
 }

@@ -32,6 +32,9 @@ func Build(at command.Place, r checks.Remedy) (Step, bool) {
 		return Step{}, false
 	}
 	s.Action, s.Place = r.Action, placeOf(at, r, line)
+	if r.Where == effect.Described && s.Place.Kind == effect.Node {
+		s.What = withoutPlace(s.What)
+	}
 	if s.Place.OnNode() && line.Text != "" && !line.Remote && !at.HasShell() { // what to do still holds
 		s.Action, s.Recipe, s.Cost, s.Line.Effect = nil, "", effect.Cost{}, cmp.Or(r.Effect, line.Effect)
 		return s, !strings.HasPrefix(r.Command, "{ktriage ") // that title only labels the command
@@ -47,6 +50,14 @@ func Build(at command.Place, r checks.Remedy) (Step, bool) {
 		s.Recipe, s.Cost = "", effect.Cost{}
 	}
 	return s, true
+}
+
+// withoutPlace removes the leading "on …, " with which a title describes nodes, for a step that names them.
+func withoutPlace(title string) string {
+	if _, rest, ok := strings.Cut(title, ", "); ok && strings.HasPrefix(title, "on ") {
+		return rest
+	}
+	return title
 }
 
 // render returns the command of a remedy. There is none for an action with a credential in it: a report would print

@@ -58,11 +58,11 @@ func TestStepsSayWhereTheyRun(t *testing.T) {
 		{workstation, look("{ktriage certs}", effect.Node), "on cp-2, look", "ktriage certs", true, false},
 		{workstation, look("kubectl get pods | wc", ""), "look", "kubectl --context prod get pods | wc", false, false},
 		{workstation, look("df", effect.EachEtcdNode), "on each etcd node, look", "df", true, true},
-		{workstation, look("df", effect.EachControlPlaneNode), "on cp-1, cp-2, look", "df", true, true},
+		{workstation, look("df", effect.EachControlPlaneNode), "on cp-1 and cp-2, look", "df", true, true},
 		{command.Place{}, look("df", effect.Node), "on the affected node, look", "df", true, true},
 		{on(cluster.Talos), look("{kubelet-log}", effect.Node), "look", "talosctl -n cp-2 logs kubelet", false, false},
 		{node, manifestEdit("cp-2", removeFlag), "on cp-2, edit", fix, true, false},
-		{node, manifestEdit("cp-1,cp-2", removeFlag), "on cp-1, cp-2, one at a time, edit", fix + " --ssh=cp-1,cp-2", false, false},
+		{node, manifestEdit("cp-1,cp-2", removeFlag), "on cp-1 and cp-2, one at a time, edit", fix + " --ssh=cp-1,cp-2", false, false},
 		{workstation, manifestEdit("cp-2", removeFlag), "on cp-2, edit", fix + " --ssh=cp-2", false, false},
 		{viaAddress, manifestEdit("cp-2", removeFlag), "on cp-2, edit", fix + " --ssh=ops@192.0.2.2", false, false},
 		{workstation, manifestEdit("cp-1,-oProxyCommand=x", removeFlag), "on the affected node, edit", fix, true, true},
@@ -182,17 +182,17 @@ func TestCover(t *testing.T) {
 		first, second checks.Remedy
 		want          string
 	}{
-		{restart("cp-2"), restart("cp-1"), "on cp-1, cp-2, one at a time, start: systemctl start kubelet"},
+		{restart("cp-2"), restart("cp-1"), "on cp-1 and cp-2, one at a time, start: systemctl start kubelet"},
 		{
 			manifestEdit("cp-1", removeFlag), manifestEdit("cp-2", removeFlag),
-			"on cp-1, cp-2, one at a time, edit: ktriage fix manifest kube-apiserver --remove-flag x --ssh=cp-1,cp-2",
+			"on cp-1 and cp-2, one at a time, edit: ktriage fix manifest kube-apiserver --remove-flag x --ssh=cp-1,cp-2",
 		},
 		{
 			manifestEdit("cp-1", removeFlag), manifestEdit("cp-2", edit.Change{Op: edit.Untab}),
 			"on cp-1, edit: ktriage fix manifest kube-apiserver --remove-flag x --ssh=cp-1\n" +
 				"then on cp-2, edit: ktriage fix manifest kube-apiserver --untab --ssh=cp-2",
 		},
-		{restart("cp-1"), costly, "on cp-1, cp-2, one at a time, start; this restarts the API server: systemctl start kubelet"},
+		{restart("cp-1"), costly, "on cp-1 and cp-2, one at a time, start; this restarts the API server: systemctl start kubelet"},
 		{rebuild("cp-1"), rebuild("cp-2"), "on cp-1, rebuild: ktriage fix etcd-member-replace"},
 	} {
 		var got []string
@@ -202,5 +202,28 @@ func TestCover(t *testing.T) {
 		if strings.Join(got, "\n") != tc.want {
 			t.Errorf("got %q, want %q", got, tc.want)
 		}
+	}
+}
+
+func TestNamedNodesReplaceTheirDescription(t *testing.T) {
+	r := checks.Remedy{Title: "on the node of each failed member, look", Command: "df", Where: effect.Described, Risk: checks.ReadOnly}
+	for nodes, want := range map[string]string{
+		"":               r.Title,
+		"cp-2":           "on cp-2, look",
+		"cp-2,cp-3":      "on cp-2 and cp-3, look",
+		"cp-1,cp-2,cp-3": "on cp-1, cp-2 and cp-3, look",
+	} {
+		at := workstation
+		at.Known = map[string]string{AffectedNodes: nodes}
+		if got := build(t, at, r).Title(); got != want {
+			t.Errorf("nodes %q: got %q, want %q", nodes, got, want)
+		}
+	}
+}
+
+func TestCostsShareOneClause(t *testing.T) {
+	s := Step{What: "edit", Cost: effect.Cost{Restarts: "2 replicas", GivesUp: "the host port"}}
+	if got, want := s.Title(), "edit; this restarts 2 replicas and gives up the host port"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

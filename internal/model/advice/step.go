@@ -121,8 +121,10 @@ func (s Step) Title() string {
 	if s.Alternative {
 		parts[0] = AlternativeLabel + parts[0]
 	}
-	add(&parts, "this restarts ", s.Cost.Restarts)
-	add(&parts, "this gives up ", s.Cost.GivesUp)
+	var costs []string
+	add(&costs, "restarts ", s.Cost.Restarts)
+	add(&costs, "gives up ", s.Cost.GivesUp)
+	add(&parts, "this ", strings.Join(costs, " and "))
 	add(&parts, "", s.Source)
 	if u := s.Cost.Undo; u != effect.Needless && u != effect.Journal {
 		add(&parts, "to undo, ", string(u))
@@ -154,7 +156,10 @@ var unnamed = map[effect.Place]string{
 func (p Place) describe(changes bool) string {
 	text, several := unnamed[p.Kind], p.Kind == effect.EachControlPlaneNode || p.Kind == effect.EachEtcdNode
 	if n := len(p.Nodes); n > 0 {
-		text, several = checks.List(p.Nodes, n), n > 1
+		text, several = p.Nodes[n-1], n > 1
+		if several {
+			text = strings.Join(p.Nodes[:n-1], ", ") + " and " + text
+		}
 	}
 	if several && changes {
 		text += ", one at a time"
