@@ -65,6 +65,10 @@ func (o Origin) Dated(symptom, now time.Time) Origin {
 
 func (o Origin) sentence(now time.Time) string {
 	subject := strings.TrimSpace(o.object() + " " + o.Effect)
+	created := ": created "
+	if o.Effect != "" && o.Kind != "" && o.Kind != File { // the effect may end with another object
+		created = "; the " + o.Kind + " was created "
+	}
 	switch {
 	case o.Action == Missing:
 		return subject + " does not exist; only an audit log records deletions"
@@ -73,9 +77,9 @@ func (o Origin) sentence(now time.Time) string {
 	case o.Action == Modified:
 		return subject + " was modified " + o.when(now)
 	case o.Manager == "":
-		return subject + ": created " + o.when(now) + "; no field manager is recorded for " + o.Field
+		return subject + created + o.when(now) + "; no field manager is recorded for " + o.Field
 	case o.Action == Created:
-		return subject + ": created by " + o.Manager + " " + o.when(now)
+		return subject + created + "by " + o.Manager + " " + o.when(now)
 	default:
 		return subject + ": " + o.Field + " is managed by " + o.Manager + ", whose last change was " + o.when(now)
 	}
