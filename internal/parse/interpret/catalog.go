@@ -101,6 +101,9 @@ type Remedy struct {
 	Where          effect.Place
 	If, Unless     string
 	Cost           effect.Cost
+
+	// For and Except limit it to the messages that a selector matches, or does not match. See Match.selected.
+	For, Except string
 }
 
 // ForCheck returns the remedy as a check states it.

@@ -176,6 +176,14 @@ func appendRemedy(to []Remedy, key, value string) ([]Remedy, error) {
 		case key == "unless":
 			last.Unless = value
 			return to, nil
+		case (key == "for" || key == "except") && len(strings.Fields(value)) < 2:
+			return nil, fmt.Errorf("%s needs an entity and a pattern", key)
+		case key == "for":
+			last.For = value
+			return to, nil
+		case key == "except":
+			last.Except = value
+			return to, nil
 		case key == "cost" && value == "harmless":
 			last.Cost = effect.Harmless
 			return to, nil

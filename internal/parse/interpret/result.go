@@ -3,6 +3,7 @@ package interpret
 import (
 	"cmp"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 
@@ -119,7 +120,7 @@ func (m Match) Remedies() []Remedy {
 	var out []Remedy
 	for _, risk := range []Risk{ReadOnly, Safe, Disruptive, Dangerous} {
 		for _, r := range all {
-			if r, ok := r.Fill(m.Entities); ok && r.Risk == risk && !slices.Contains(out, r) {
+			if r, ok := r.Fill(m.Entities); ok && r.Risk == risk && m.fits(r) && !slices.Contains(out, r) {
 				out = append(out, r)
 			}
 		}
@@ -127,6 +128,24 @@ func (m Match) Remedies() []Remedy {
 	// What applies only without a quorum is the last resort, however harmless its command.
 	gone := func(r Remedy) bool { return r.When == effect.QuorumGone }
 	return slices.Concat(slices.DeleteFunc(slices.Clone(out), gone), slices.DeleteFunc(out, func(r Remedy) bool { return !gone(r) }))
+}
+
+func (m Match) fits(r Remedy) bool {
+	return (r.For == "" || m.selected(r.For)) && (r.Except == "" || !m.selected(r.Except))
+}
+
+// selected reports whether the entity that a selector starts with matches one of the shell patterns after it.
+// The entity "error" is the ID of the innermost error's entry.
+func (m Match) selected(selector string) bool {
+	words := strings.Fields(selector)
+	value := m.Entities[words[0]]
+	if words[0] == "error" && m.Error != nil {
+		value = m.Error.ID
+	}
+	return slices.ContainsFunc(words[1:], func(pattern string) bool {
+		matches, _ := path.Match(pattern, value) // a malformed pattern matches nothing
+		return matches
+	})
 }
 
 // Fill puts entities into the command, and reports whether all were usable. One
