@@ -13,6 +13,8 @@ type Files struct {
 	Kubelet []File `json:"kubelet,omitempty"`
 	// Configs are the configuration files of the kubelet and the container runtime.
 	Configs []ServiceFile `json:"configs,omitempty"`
+	// Setups are those of the programs that systemd runs. Older captures have none.
+	Setups []ProgramSetup `json:"setups,omitempty"`
 	// Endpoint is the server of the administrator's kubeconfig, as host:port. Older captures lack it.
 	Endpoint string `json:"endpoint,omitempty"`
 }

@@ -75,3 +75,8 @@ func (p Process) UnitName() string {
 	}
 	return ""
 }
+
+// RuntimeUnits has the systemd service of each container runtime, without its extension, by the CRI socket that it serves.
+var RuntimeUnits = map[string]string{
+	"/run/containerd/containerd.sock": "containerd", "/run/crio/crio.sock": "crio", "/run/cri-dockerd.sock": "cri-docker",
+}

@@ -42,6 +42,7 @@ func (s *Source) files() host.Files {
 	}
 	out.Configs, out.Endpoint = s.configs(n), s.adminKubeconfig(n).Server
 	s.kubeletFiles(n, &out)
+	out.Setups = s.setups(n)
 	return out
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -237,6 +238,9 @@ func (s *Source) tails() host.Tails {
 	if s.isNode() {
 		x, err := s.unit(host.Kubelet, unitLines)
 		if len(x.Lines) > 0 {
+			if n.Service == nil && len(n.Of(host.Kubelet)) == 0 {
+				x.Unit = new(s.readUnit(host.Kubelet, "kubelet.service"))
+			}
 			t.Logs = append(t.Logs, x)
 		} else if err != nil {
 			t.Missed = append(t.Missed, missed(host.KubeletLog, err))
@@ -248,9 +252,6 @@ func (s *Source) tails() host.Tails {
 	return t
 }
 
-// runtimeUnits are the services of the container runtimes.
-var runtimeUnits = []string{"containerd.service", "crio.service", "cri-docker.service"}
-
 // runtimeJournal returns the end of the journal of a container runtime that does not run, or has only just been started,
 // as in a crash loop. Of several, it is the one that logged last.
 func (s *Source) runtimeJournal() (latest host.Tail, ok bool) {
@@ -258,7 +259,8 @@ func (s *Source) runtimeJournal() (latest host.Tail, ok bool) {
 	if slices.ContainsFunc(n.Of(host.Runtime), func(p host.Process) bool { return n.At.Sub(p.Started) > time.Minute }) {
 		return latest, false
 	}
-	for _, name := range runtimeUnits {
+	for _, stem := range slices.Sorted(maps.Values(host.RuntimeUnits)) {
+		name := stem + ".service"
 		// An unreadable journal is reported for the kubelet.
 		if t, _ := s.journal(host.Runtime, unitLines, "_SYSTEMD_UNIT="+name, "UNIT="+name); len(t.Lines) > 0 && t.Last.After(latest.Last) {
 			unit := s.readUnit(host.Runtime, name)

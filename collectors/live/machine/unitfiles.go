@@ -93,20 +93,24 @@ func (s *Source) loadUnit(name string) (unit systemd.Unit, files []string, compl
 	for _, dropIn := range slices.Sorted(maps.Keys(dropIns)) {
 		files = append(files, dropIns[dropIn])
 	}
-	var contents []string
+	var contents []systemd.File
 	for _, file := range files {
 		if b, err := readSome(s.at(file), smallFile); err == nil {
-			contents = append(contents, string(b))
+			contents = append(contents, systemd.File{Path: file, Content: string(b)})
 		}
 	}
 	return systemd.ParseUnit(name, contents...), files, len(contents) == len(files)
 }
 
+func (s *Source) resolveUnit(unit systemd.Unit) systemd.Service {
+	hostname, _ := readSome(s.at("/etc/hostname"), procFile) // without it, a unit that uses %H is incomplete
+	return unit.Resolve(strings.TrimSpace(string(hostname)), func(file string) ([]byte, error) { return readSome(s.at(file), smallFile) })
+}
+
 // readUnit keeps only etcd's known variables of a unit's environment, which can hold credentials.
 func (s *Source) readUnit(r host.Role, name string) host.Unit {
 	unit, files, complete := s.loadUnit(name)
-	hostname, _ := readSome(s.at("/etc/hostname"), procFile) // without it, a unit that uses %H is incomplete
-	service := unit.Resolve(strings.TrimSpace(string(hostname)), func(file string) ([]byte, error) { return readSome(s.at(file), smallFile) })
+	service := s.resolveUnit(unit)
 	u := host.Unit{Role: r, Name: name, Files: append(files, service.EnvironmentFiles...), Incomplete: !complete || service.Incomplete}
 	if len(files) > 0 {
 		target, _ := os.Readlink(s.at(files[0]))
@@ -115,10 +119,10 @@ func (s *Source) readUnit(r host.Role, name string) host.Unit {
 	if host.RoleOf(unit.Program()) != r { // a script or a container runtime starts it
 		return u
 	}
-	if u.Args = keptArgs(r, service.Command); r != host.Etcd {
+	if u.Args = keptArgs(r, service.Args()); r != host.Etcd {
 		return u
 	}
-	u.Args = withDefaults(u.Args, etcdconf.Args(service.Environment))
+	u.Args = withDefaults(u.Args, etcdconf.Args(service.Environment()))
 	if file, ok := cmdline.Lookup(u.Args, "config-file"); ok { // etcd then ignores all other flags and variables
 		if _, err := os.Stat(s.at(file)); !errors.Is(err, fs.ErrNotExist) {
 			u.Files = append(u.Files, file)

@@ -2,6 +2,7 @@
 package systemd
 
 import (
+	"cmp"
 	"errors"
 	"io/fs"
 	"maps"
@@ -13,26 +14,50 @@ import (
 
 // A Service is what a unit would run. Sources: systemd.service(5), systemd.exec(5) and systemd.unit(5).
 type Service struct {
-	Command          []string
-	Environment      []string // NAME=value
-	EnvironmentFiles []string // those that exist
+	Command          []Setting // its words, which have no Name
+	Variables        []Setting // sorted by name
+	EnvironmentFiles []string  // those that exist
 	// Incomplete says that the process may get other settings or see other files than these show: a file could not be read,
 	// a specifier is not known, or the service has its own root directory.
 	Incomplete bool
 }
 
+// A Setting is a value with the file that has it.
+type Setting struct{ Name, Value, File string }
+
+// Args returns the command line.
+func (s Service) Args() (args []string) {
+	for _, word := range s.Command {
+		args = append(args, word.Value)
+	}
+	return args
+}
+
+// Environment returns the variables as NAME=value.
+func (s Service) Environment() (entries []string) {
+	for _, v := range s.Variables {
+		entries = append(entries, v.Name+"="+v.Value)
+	}
+	return entries
+}
+
+// A File is a unit file or a drop-in.
+type File struct{ Path, Content string }
+
 // A Unit is the [Service] section of a unit file and its drop-ins.
 type Unit struct {
 	name     string
-	settings map[string][]string
+	settings map[string][]Setting
 }
 
-// ParseUnit reads the contents of a unit file and of its drop-ins, in the order in which they apply.
-func ParseUnit(name string, contents ...string) Unit {
-	u := Unit{name, map[string][]string{}}
-	for _, content := range contents {
+// ParseUnit reads a unit file and its drop-ins, in the order in which they apply.
+//
+// go-systemd's parser does not read what systemd does: it stops at a line of 2048 bytes, and ends a continued line at a comment.
+func ParseUnit(name string, files ...File) Unit {
+	u := Unit{name, map[string][]Setting{}}
+	for _, f := range files {
 		section := ""
-		for _, line := range logicalLines(content, " ") {
+		for _, line := range logicalLines(f.Content, " ") {
 			key, value, _ := strings.Cut(line, "=")
 			switch key, value = strings.TrimSpace(key), strings.TrimSpace(value); {
 			case strings.HasPrefix(line, "["):
@@ -41,11 +66,26 @@ func ParseUnit(name string, contents ...string) Unit {
 			case value == "": // an empty assignment resets the list
 				delete(u.settings, key)
 			default:
-				u.settings[key] = append(u.settings[key], value)
+				u.settings[key] = append(u.settings[key], Setting{key, value, f.Path})
 			}
 		}
 	}
 	return u
+}
+
+// Directives returns the last assignment of each directive, sorted by name.
+func (u Unit) Directives() (out []Setting) {
+	for _, name := range slices.Sorted(maps.Keys(u.settings)) {
+		out = append(out, u.last(name))
+	}
+	return out
+}
+
+func (u Unit) last(directive string) (s Setting) {
+	if all := u.settings[directive]; len(all) > 0 {
+		s = all[len(all)-1]
+	}
+	return s
 }
 
 // Program returns the path of the executable, or "".
@@ -57,11 +97,7 @@ func (u Unit) Program() string {
 }
 
 func (u Unit) execStart() []string {
-	lines := u.settings["ExecStart"]
-	if len(lines) == 0 {
-		return nil
-	}
-	return splitWords(strings.TrimLeft(lines[len(lines)-1], "-+!"))
+	return splitWords(strings.TrimLeft(u.last("ExecStart").Value, "-+!"))
 }
 
 var (
@@ -84,13 +120,15 @@ func (u Unit) Resolve(hostname string, read func(path string) ([]byte, error)) (
 		})
 	}
 
-	variables := map[string]string{}
-	for _, assignment := range splitWords(strings.Join(u.settings["Environment"], " ")) {
-		name, value, _ := strings.Cut(expand(assignment), "=")
-		variables[name] = value
+	variables := map[string]Setting{}
+	for _, line := range u.settings["Environment"] {
+		for _, assignment := range splitWords(line.Value) {
+			name, value, _ := strings.Cut(expand(assignment), "=")
+			variables[name] = Setting{name, value, line.File}
+		}
 	}
-	for _, file := range u.settings["EnvironmentFile"] { // these override Environment, whatever their order
-		file, optional := strings.CutPrefix(expand(file), "-")
+	for _, directive := range u.settings["EnvironmentFile"] { // these override Environment, whatever their order
+		file, optional := strings.CutPrefix(expand(directive.Value), "-")
 		content, err := read(file)
 		if errors.Is(err, fs.ErrNotExist) {
 			s.Incomplete = s.Incomplete || !optional || strings.ContainsAny(file, "*?[")
@@ -99,24 +137,31 @@ func (u Unit) Resolve(hostname string, read func(path string) ([]byte, error)) (
 		s.EnvironmentFiles, s.Incomplete = append(s.EnvironmentFiles, file), s.Incomplete || err != nil
 		for _, line := range logicalLines(string(content), "") {
 			name, value, _ := strings.Cut(line, "=")
-			variables[strings.TrimSpace(name)] = strings.Join(splitWords(value), " ")
+			name = strings.TrimSpace(name)
+			variables[name] = Setting{name, strings.Join(splitWords(value), " "), file}
 			s.Incomplete = s.Incomplete || strings.Count(value, `"`)%2 == 1 // a quotation that spans lines
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(variables)) {
-		s.Environment = append(s.Environment, name+"="+variables[name])
+		s.Variables = append(s.Variables, variables[name])
 	}
 
 	for _, word := range u.execStart() {
 		if wordVariable().MatchString(word) {
-			s.Command = append(s.Command, splitWords(variables[word[1:]])...)
+			v := variables[word[1:]]
+			for _, part := range splitWords(v.Value) {
+				s.Command = append(s.Command, Setting{Value: part, File: v.File})
+			}
 			continue
 		}
-		s.Command = append(s.Command, bracedVariable().ReplaceAllStringFunc(expand(word), func(reference string) string {
-			value, defined := variables[strings.Trim(reference, "${}")]
+		file := u.last("ExecStart").File
+		word = bracedVariable().ReplaceAllStringFunc(expand(word), func(reference string) string {
+			v, defined := variables[strings.Trim(reference, "${}")]
 			s.Incomplete = s.Incomplete || !defined // systemd may define it
-			return value
-		}))
+			file = cmp.Or(v.File, file)
+			return v.Value
+		})
+		s.Command = append(s.Command, Setting{Value: word, File: file})
 	}
 	return s
 }
