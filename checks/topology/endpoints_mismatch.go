@@ -71,7 +71,7 @@ func endpointsMismatch(p *checks.Pass) {
 	case withPods == 0:
 		p.Nothing(t, "no API server runs as a pod with which to compare")
 	case f.Listed == 0:
-		p.Critical(t, "no endpoints for %s of kube-apiserver", checks.Count(withPods, "pod")).About(service).WithEffect("pods cannot reach the API").
+		p.Critical(t, "no endpoints, although kube-apiserver has %s", checks.Count(withPods, "pod")).About(service).WithEffect("pods cannot reach the API").
 			Record(apiserver.Instances, endpoints).Mark("empty").Observes(condition.APIEndpointsEmpty)
 	case len(stale) > 0:
 		p.Warn(t, "stale endpoint %s has no API server pod", strings.Join(stale, ", ")).About(service).

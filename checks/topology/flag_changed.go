@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/model/entity/subject"
+	"github.com/ktriage/ktriage/internal/model/impact"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/model/sibling"
 )
@@ -41,6 +42,9 @@ func OfChange(x sibling.Change, now time.Time, undo ...checks.Remedy) (checks.Fi
 		At: x.Changed, Healthy: x.Healthy, Edit: x.Edit, Words: mentions(x),
 	}
 	s.Serves, _ = setup.Serves(x.Program, cmp.Or(x.Flag, x.Name))
+	if x.Program == condition.Runtime || (x.Program == condition.Kubelet && x.Aspect == sibling.UnitSettings) {
+		s.Serves = []condition.Kind{condition.StartPodsFails}
+	}
 	s.Limit, s.Raised = setup.LimitOf(x.Program, x.Name, x.Others, x.Value)
 	s.Needed = x.Needed && x.Edit == setup.Removed
 	if x.Pending { // it explains nothing yet
@@ -50,6 +54,9 @@ func OfChange(x sibling.Change, now time.Time, undo ...checks.Remedy) (checks.Fi
 		s.Mark(v)
 	}
 	v.On(x.Program, v.Target.Node).With("file", x.File).With(condition.Component, string(x.Program)).OnlyRemedy(undo...)
+	if x.Unit != "" {
+		v.With(impact.Unit, x.Unit)
+	}
 	_, stateful := cluster.LookupStatefulFlag(strings.TrimPrefix(x.Name, "--"))
 	return FlagDrift.Complete(checks.Finding(*v)), !stateful || x.Others != ""
 }
@@ -94,7 +101,7 @@ func describeChange(v *checks.Verdict, x sibling.Change, now time.Time) {
 	}
 	switch {
 	case x.Changed.IsZero(), x.Edit == setup.Touched:
-	case x.Aspect == sibling.KubeletConfig && !x.Pending:
+	case x.Loaded:
 		v.Note(checks.NoteReason, "%s was loaded %s ago", cmp.Or(x.File, "its configuration"), ago)
 	default:
 		v.Note(checks.NoteReason, "%s was changed %s ago", cmp.Or(x.File, "its manifest"), ago)
@@ -118,6 +125,12 @@ func describeSetting(x sibling.Change, ago string) string {
 		return fmt.Sprintf("has no %s, unlike %s", x.Name, source)
 	case x.Value == "":
 		return fmt.Sprintf("has no %s, unlike %s (%s)", x.Name, source, good)
+	case x.Others == "" && (source == sibling.UnitFile || source == sibling.Upstream):
+		return fmt.Sprintf("has %s=%s in %s", x.Name, value, x.File)
+	case x.Aspect.IsOfService():
+		return fmt.Sprintf("has %s=%s in %s (%s: %s)", x.Name, value, x.File, source, cmp.Or(good, "not set"))
+	case x.Aspect == sibling.HostPaths:
+		return fmt.Sprintf("mounts the hostPath %s at %s (%s: %s)", value, x.Name[strings.Index(x.Name, "/"):], source, cmp.Or(good, "no such mount"))
 	case x.Aspect == sibling.Flags:
 		return fmt.Sprintf("has %s=%s (%s: %s)", x.Name, value, source, cmp.Or(good, "not set"))
 	default:
@@ -128,12 +141,17 @@ func describeSetting(x sibling.Change, ago string) string {
 // mentions lists how an error would refer to a change: by the setting's name, or by the part of its value that is new.
 func mentions(x sibling.Change) (words [][]string) {
 	const distinctive = 6 // longer than a boolean or a port
+	if entry, listed := setup.LookupService(x.Aspect.Table(), x.Name); listed && x.Value != "" {
+		return entry.Mentions(x.Value)
+	}
 	all := []string{x.Name}
 	switch x.Aspect {
 	case sibling.Flags:
 		if name := strings.TrimPrefix(x.Name, "--"); strings.Count(name, "-") > 1 {
 			all = append(all, name)
 		}
+	case sibling.RuntimeConfig:
+		all = []string{x.Name[strings.LastIndexByte(x.Name, '.')+1:]}
 	case sibling.Files:
 		all = []string{x.File}
 	case sibling.HostPaths:

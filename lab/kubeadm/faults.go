@@ -20,7 +20,7 @@ var (
 
 // Faults lists the faults. Their expectations hold for a cluster of one node.
 func Faults() []Fault {
-	return slices.Concat(editFaults(), otherFaults())
+	return slices.Concat(editFaults(), serviceFaults(), otherFaults())
 }
 
 func otherFaults() []Fault {
@@ -102,7 +102,7 @@ func otherFaults() []Fault {
 		Inject: `k -n kube-system patch lease kube-scheduler --type=merge -p '{"spec":{"holderIdentity":"gone_1","leaseDurationSeconds":86400}}'
 			sleep 95`,
 		Effect:   `k -n kube-system get lease kube-scheduler | grep -q gone_1; condition pod/kube-scheduler-cp-1 '"True"'`,
-		Cause:    problem{Check: `scheduler-no-leader`, Target: `scheduler`, Says: `holder gone `},
+		Cause:    problem{Check: `scheduler-no-leader`, Target: `scheduler`, Says: `holder "gone" `},
 		Symptoms: []problem{scheduler, restarts},
 	}, {
 		Name:     "ip-changed",

@@ -35,7 +35,7 @@ func undoOne(l *entity.List, x sibling.Change) checks.Remedy {
 		r = byHand(x)
 	}
 	if c, lowers := lowersCapacity(x); lowers {
-		r.If = c.precondition(x)
+		r.If = addClause(r.If, " and ", c.precondition(x))
 		if r.Action == nil || !c.guarded { // nothing would measure what is in use, so there is nothing to paste
 			r.Action, r.Command, r.Cost = nil, "", effect.Cost{}
 		}
@@ -54,6 +54,14 @@ func restoring(x sibling.Change) string {
 		source = "as in " + sibling.LastHealthy
 	}
 	switch {
+	case x.Aspect == sibling.UnitSettings && x.Others == "": // without it, the program may run as root or unconfined
+		return "give the program what the error says that it lacks, or correct " + x.Name
+	case x.Siblings[0] == sibling.Upstream && x.Others == "":
+		return "provide what " + x.Name + " names, or correct it"
+	case x.Siblings[0] == sibling.Upstream:
+		return fmt.Sprintf("provide what %s names, or correct it (the default is %s)", x.Name, x.Others)
+	case x.Siblings[0] == sibling.UnitFile:
+		return "correct or remove " + x.Name
 	case x.Name == record.Image && !x.Healthy.IsZero():
 		return "correct the image if it is mistyped or missing; do not go back to an older minor version, which may not read the stored data"
 	case x.Others == "" && (x.Aspect == sibling.Flags || x.Aspect == sibling.KubeletConfig) && guards(strings.ToLower(x.Name)):
@@ -175,12 +183,21 @@ func byHand(x sibling.Change) checks.Remedy {
 		if r.Title, r.Unless = "keep a copy of the manifest outside its directory, then "+r.Title, onPurpose; x.Name == host.SidecarsField {
 			r.Unless = "one of them is a KMS plugin or a proxy that the component needs"
 		}
+	case x.Aspect == sibling.NetworkConfig:
+		r.Unless = "the network plugin generates this file from a configuration of its own"
+	case x.Aspect == sibling.RuntimeConfig:
+		r.Unless = "containers need the present value for their data or their isolation"
+	case x.Aspect == sibling.UnitSettings:
+		r.Unless = "that would give up hardening or a limit that is still needed"
 	case x.Aspect == sibling.Flags && repeated(x): // no value is lost
 		r.Unless = "the missing values were retired on purpose, as after a key leak"
 	case x.Aspect == sibling.HostPaths, strings.HasSuffix(x.Name, "-dir"), holdsState:
 		r.Unless = "data or credentials that were written since depend on the present value"
 	case mayBeProgress(x):
 		r.Unless = "it was changed to migrate or to harden the cluster: the old value may lead to stale data, or be less secure"
+	}
+	if x.Unit != "" && x.Aspect == sibling.Flags {
+		r.Unless = cmp.Or(r.Unless, onPurpose)
 	}
 	if state.Caution != "" {
 		r.Title += "; " + state.Caution
@@ -190,6 +207,13 @@ func byHand(x sibling.Change) checks.Remedy {
 		r.Title += ", before the kubelet restarts"
 	case x.Aspect == sibling.Files && x.Flag != "":
 		r.Title, r.Command = fmt.Sprintf("restore {file}, and restart %s", x.Program), ""
+	case x.Aspect == sibling.NetworkConfig: // the runtime reloads it
+		r.Effect = effect.StartPods
+	case x.Unit != "" && x.File != "" && x.Aspect != sibling.KubeletConfig:
+		r.Title, r.Command = r.Title+", and restart "+x.Unit, "vi {file} && systemctl daemon-reload && systemctl restart {unit}"
+		if r.Effect = restartEffect(x.Program); x.Program == condition.Etcd { // without its data it may create an empty cluster
+			r.If = "its data directory is in place"
+		}
 	case x.Program == condition.Kubelet && x.File == "":
 		r.Title, r.Command, r.Effect = r.Title+", and restart the kubelet", "", effect.StartPods
 	case x.Program == condition.Kubelet:
@@ -200,4 +224,15 @@ func byHand(x sibling.Change) checks.Remedy {
 		r.Title, r.Command = fmt.Sprintf("restore {file}, and restart %s", x.Program), ""
 	}
 	return r
+}
+
+// restartEffect returns what the restart of a program's systemd service does.
+func restartEffect(p condition.Program) effect.Kind {
+	switch p {
+	case condition.Etcd:
+		return effect.RestartMember
+	case condition.Kubelet, condition.Runtime:
+		return effect.StartPods
+	}
+	return effect.Unrelated
 }

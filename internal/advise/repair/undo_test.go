@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/internal/model/entity"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/model/sibling"
@@ -185,6 +186,26 @@ func TestOnlyAGuardedCommandLowersACapacity(t *testing.T) {
 		r := Undo(&entity.List{}, x)
 		if hasCommand := r.Action != nil || r.Command != ""; hasCommand != tt.command || (r.If == "") != (tt.condition == "") || !strings.Contains(r.If, tt.condition) {
 			t.Errorf("%s from %q to %q: got %+v, want the condition %q", tt.name, tt.value, tt.good, r, tt.condition)
+		}
+	}
+}
+
+func TestTheUndoOfAServicesSettingKeepsItConfined(t *testing.T) {
+	for _, tt := range []struct {
+		program             condition.Program
+		aspect              sibling.Aspect
+		name, source, title string
+		restart             effect.Kind
+	}{
+		{condition.Etcd, sibling.UnitSettings, "User", sibling.UnitFile, "give the program what", effect.RestartMember},
+		{condition.Kubelet, sibling.Flags, "--read-only-port", sibling.UnitFile, "correct or remove", effect.StartPods},
+		{condition.Runtime, sibling.RuntimeConfig, "runtimes.gvisor.runtime_type", sibling.Upstream, "provide what", effect.StartPods},
+	} {
+		x := sibling.Change{Program: tt.program, Unit: "x.service", Edit: setup.Added}
+		x.Difference = sibling.Difference{Aspect: tt.aspect, Name: tt.name, Value: "v", File: "/a.conf", Siblings: []string{tt.source}}
+		r := byHand(x)
+		if !strings.HasPrefix(r.Title, tt.title) || r.Unless == "" || r.Effect != tt.restart || (r.If != "") != (tt.program == condition.Etcd) {
+			t.Errorf("%s: got %+v", tt.name, r)
 		}
 	}
 }

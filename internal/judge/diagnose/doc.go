@@ -85,6 +85,8 @@
 // restores a flag that the function cannot do without. It does not remove a flag whose name suggests that security, stored
 // data or issued credentials depend on it.
 //
+// The settings of systemd units, of the container runtime and of the CNI configuration count in the same way (package sibling).
+//
 // A flag that another replaces, as --service-account-signing-endpoint does the key files, is not one that a function
 // cannot do without. An added mount is no change of its own if a flag names a path in it.
 //
@@ -100,7 +102,7 @@
 //
 // Problems are ordered by novelty (novelty.go), and then by impact (package impact):
 //
-//  1. new harm, and everything critical;
+//  1. new harm, and critical problems that are in none of the last two classes;
 //  2. new load or latency that impairs no function;
 //  3. trouble that the last healthy run had, or that was there ten minutes before a harmful change;
 //  4. risks, problems between two episodes, and known load or latency that impairs no function;

@@ -72,6 +72,8 @@ var (
 		c.CertUntrusted, c.CertNameMismatch, c.CredentialInvalid, c.SigningKeyChanged, c.AuthnFailing, c.TLSFailing, c.WatchFailing,
 		c.APIRemoved, c.NodeNotRegistered,
 	})
+	// runtimeFaults are what the kubelet meets if the container runtime's settings are wrong.
+	runtimeFaults = kinds{c.RuntimeDown, c.RuntimeMisconfigured, c.SandboxFailing, c.CNIFailing, c.CNINotReady, c.ImageUnavailable, c.PodIPsExhausted}
 	// changeEffects are what else a changed setting can do, as opposed to load, hardware or the network.
 	changeEffects = slices.Concat(notServing, restarts, failedProbes, storageErrors, undoneWork, kinds{
 		c.ConfigInvalid, c.ServiceProxyFailing, c.SandboxFailing, c.NoLeader, c.LeaseNotRenewed,

@@ -89,6 +89,7 @@ func (t *topology) settingCandidates(root *observation, suspects []*observation,
 	for _, o := range signs {
 		mentions = append(mentions, setup.MentionsOf(*o.Finding))
 	}
+	var faultyFile string
 	for _, o := range suspects {
 		s, ok := setup.SuspectOf(*o.Finding)
 		if !ok || s.Original || tree.descends(o, root) {
@@ -121,12 +122,19 @@ func (t *topology) settingCandidates(root *observation, suspects []*observation,
 		isMeasuredCause := !root.Logged && root.class() == trait.Specific
 		diagnosesFile := isMeasuredCause && isWholeFile && rootMentions.Has(file)
 		diagnosesSetting := trait.Has(root.cause(), trait.InManifest) && rootMentions.Has(s.Setting)
-		if diagnosesFile || diagnosesSetting {
+		if diagnosesSetting && s.Edit != setup.Touched {
 			return nil // the root already says what is wrong with that setting
+		}
+		if diagnosesFile || diagnosesSetting {
+			faultyFile = file
+			continue
 		}
 		if within := t.horizon(x, root, here); within > 0 && t.precedes(x, root, signs, within) {
 			out = append(out, x)
 		}
+	}
+	if faultyFile != "" { // only a change that made the program use that file says more
+		out = slices.DeleteFunc(out, func(x settingCandidate) bool { return x.suspect.New != faultyFile })
 	}
 	slices.SortStableFunc(out, settingCandidate.compare)
 	return out
@@ -167,7 +175,7 @@ func (t *topology) horizon(x settingCandidate, root *observation, here bool) tim
 		return differsWithin
 	case !x.mentioned && !(ownProcess && x.located) && t.limitHasRoom(x.suspect):
 		return 0
-	case x.mentioned && (served || x.located || client || ofServer):
+	case x.mentioned && (served || x.located || client || ofServer || (x.fault && cause == c.ObjectMissing)):
 		return differsWithin
 	case !configurable && x.upstream && here && harm == trait.Workloads && root.class() < trait.Specific && x.suspect.Edit != setup.Touched:
 		return dependencyWithin
@@ -197,6 +205,8 @@ func servers(root *observation, here bool) []c.Program {
 		return []c.Program{c.Etcd}
 	case here && cause == c.LeaseLost, here && cause == c.APIUnreachable && root.Logged:
 		return []c.Program{c.APIServer, c.Etcd}
+	case here && slices.Contains(runtimeFaults, cause):
+		return []c.Program{c.Runtime}
 	case root.Logged && slices.Contains(clientFaults, cause), cause == c.LoadBalancerFailing: // whose health check is a client
 		return []c.Program{c.APIServer}
 	}
@@ -235,14 +245,14 @@ func (x settingCandidate) markAsCause(root *observation, others []settingCandida
 	if first {
 		x.blame, x.State = &blame{}, c.Present
 	}
+	explainsFailure := x.proven() || (x.suspect.Needed && x.served)
 	var rivals []*observation
 	for _, other := range others {
-		ruledOut := x.fault || (x.proven() && !other.proven())
+		ruledOut := x.fault || (x.proven() && !other.proven()) || (explainsFailure && other.suspect.Edit == setup.Touched && !other.mentioned)
 		if other.suspect.Setting != x.suspect.Setting && !ruledOut && len(rivals) < mostRivals {
 			rivals = append(rivals, other.observation)
 		}
 	}
-	explainsFailure := x.proven() || (x.suspect.Needed && x.served)
 	goodValueAssumed := x.Has(c.Inferred) && root.Kind != c.ConfigChanged
 	certain := len(rivals) == 0 && explainsFailure && !goodValueAssumed
 	if first || certain {

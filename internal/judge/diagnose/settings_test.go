@@ -26,6 +26,8 @@ func TestWhichSettingExplainsAFailure(t *testing.T) {
 		maxPods   = change + "component=kubelet setting=maxPods serves=start-pods-fails setting-limit=pods-per-node"
 		full      = "scheduler-unschedulable-pods pods owner=shop/web limit-reached=pods-per-node #from=9930"
 		noStart   = "seen:start-pods nodes/cp-1@cp-1 critical"
+		noSandbox = "log:sandbox-failing nodes/cp-1@cp-1 role=kubelet says=suggests #from=9930"
+		ofRuntime = change + "component=container-runtime "
 		noBackend = "ha-route-failing /load-balancer critical is=load-balancer-failing failure"
 		denied    = "log:rbac-denied role=kube-controller-manager says=cause"
 		role      = "; ha-flag-drift /role info is=config-changed serves=reconcile-fails setting="
@@ -60,6 +62,9 @@ func TestWhichSettingExplainsAFailure(t *testing.T) {
 		{"unless that is its kubelet", etcdDown + change + "component=kubelet setting=staticPodPath serves=reads-fail" + justNow, "", "staticPodPath likely"},
 		{"not one of a function that fails in turn", "seen:start-pods critical; seen:dns critical" + role + "Corefile serves=cluster-dns-fails" + justNow, "", "- symptom"},
 		{"not the unfinished edit that made it", "host-edit-unfinished /kube-apiserver@cp-1 role=kube-apiserver; " + apiDown + ofAPI + "setting=--other mentioned-as=Nobody" + justNow, "unknown mode Nobody", "- confirmed"},
+		{"a file that was only touched is no rival of a needed setting", noLogs + types + " setting-edit=touched" + justNow + key + justNow, "", "--key confirmed"},
+		{"the runtime's setting for the kubelet's error", noSandbox + ofRuntime + "setting=snapshotter setting-edit=custom mentioned-as=zfs" + justNow, "snapshotter not loaded: zfs", "snapshotter confirmed"},
+		{"unless the error is about something else", noSandbox + ofRuntime + "setting=snapshotter setting-edit=custom mentioned-as=zfs" + justNow, "no space left", "- symptom"},
 		{"not a full disk", "host-disk-full /var@cp-1 critical failure" + ofAPI + "setting=--other" + justNow, "", "- confirmed"},
 		{"a flag that was added in response", "host-component-down /kube-apiserver@cp-1 role=kube-apiserver critical #from=8000" + ofAPI + "setting=--v setting-edit=added" + justNow, "", "- likely"},
 		{"one of many custom flags", apiDown + ofAPI + "setting=--audit setting-edit=custom" + justNow, "", "- likely"},

@@ -28,6 +28,10 @@ type Change struct {
 	Pending bool
 	// Behind is the minor version of the binary, if the setting makes it emulate another.
 	Behind int
+	// Unit is the systemd service that has to be restarted for it, if that is known.
+	Unit string
+	// Loaded is set if Changed is the start of the process that loaded it, and not the time of the edit.
+	Loaded bool
 }
 
 // mostAdded is how many added settings of one instance can all be of its last edit.
@@ -53,7 +57,7 @@ func (f Fleet) Changes(s Stored) (out []Change) {
 
 func (f Fleet) changes(i *Instance, s Stored) (out []Change) {
 	ds, compared := f.differences(i, s)
-	ds = f.recall(i, s, ds)
+	ds = f.recall(i, s, append(ds, i.overrides(ds)...))
 	// kubeadm's patches and timeouts set a pod's fields, and the cluster does not store them. Such a field is taken for the edit
 	// only if nothing else differs.
 	patched := func(d Difference) bool { return d.Aspect == PodFields && d.Assumed }
@@ -63,11 +67,14 @@ func (f Fleet) changes(i *Instance, s Stored) (out []Change) {
 		if d.Aspect == Files && slices.ContainsFunc(out, func(x Change) bool { return x.File == d.File && x.Value == d.Value }) {
 			continue // several flags name one file
 		}
-		x := Change{Difference: d, Program: i.Program, Nodes: []string{i.Node}}
+		if i.awaitsRestart(d) {
+			continue
+		}
+		x := Change{Difference: d, Program: i.Program, Nodes: []string{i.Node}, Unit: i.unit}
 		_, needed := setup.Serves(i.Program, d.Name)
 		x.Needed = needed && i.settings[Flags]["--"+setup.ReplacementOf(i.Program, d.Name).By].value == ""
 		switch {
-		case d.usual && !(d.Value == "" && x.Needed), patched(d) && otherwise:
+		case d.usual && !(d.Value == "" && x.Needed), patched(d) && otherwise, d.unproven && d.Healthy.IsZero():
 			x.Edit = setup.Custom
 		case d.Aspect == Files:
 			x.Flag = i.readBy[d.File]
@@ -99,18 +106,24 @@ func (f Fleet) changes(i *Instance, s Stored) (out []Change) {
 	out = slices.DeleteFunc(out, func(x Change) bool { return x.Aspect == MountPaths && x.Others == "" && i.usesMount(x.Name) })
 	for _, file := range slices.Sorted(maps.Keys(i.changes)) {
 		explained := slices.ContainsFunc(out, func(x Change) bool { return x.File == file && x.Edit != setup.Custom })
-		if file != "" && !explained && !(compared && i.compares(file)) {
+		isRewritten := file == i.fileOf(NetworkConfig) // a network plugin's pod writes it at each start
+		if file != "" && !explained && !isRewritten && !(compared && i.compares(file)) {
 			d := Difference{Aspect: Files, Name: file, File: file, Changed: i.changes[file]}
-			out = append(out, Change{Difference: d, Edit: setup.Touched, Program: i.Program, Nodes: []string{i.Node}, Flag: i.readBy[file]})
+			out = append(out, Change{Difference: d, Edit: setup.Touched, Program: i.Program, Nodes: []string{i.Node}, Flag: i.readBy[file], Unit: i.unit})
 		}
 	}
 	for n, x := range out {
-		if i.Program != condition.Kubelet || i.started.IsZero() || x.Edit == setup.Touched || x.Pending {
+		isService := i.Program == condition.Kubelet || (i.unit != "" && x.Aspect != NetworkConfig && x.Aspect != Files)
+		if !isService || i.started.IsZero() || x.Edit == setup.Touched || x.Pending {
 			continue
 		}
 		// It takes effect at a restart, but nothing says that this one was the first.
-		if out[n].Changed = i.started; x.Edit == setup.Added && x.Healthy.IsZero() && i.started.Sub(x.Changed) > time.Hour {
+		mayBeOld := x.Healthy.IsZero() && i.started.Sub(x.Changed) > time.Hour
+		if mayBeOld && x.Edit == setup.Added {
 			out[n].Edit = setup.Custom
+		}
+		if !mayBeOld || !x.Aspect.IsOfService() { // the errors that point at a unit's settings have other causes too
+			out[n].Changed, out[n].Loaded = i.started, true
 		}
 	}
 	return out

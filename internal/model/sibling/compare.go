@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/provenance"
@@ -61,6 +62,8 @@ type Difference struct {
 	Healthy time.Time
 
 	usual bool // that run had this value
+	// unproven is set if nothing says that the edit of its file was of this setting.
+	unproven bool
 }
 
 func (d Difference) String() string {
@@ -74,16 +77,13 @@ func (f Fleet) Differences(i *Instance, healthy func(node string) bool) (out []D
 		others := slices.DeleteFunc(slices.Clone(f), func(o *Instance) bool {
 			return o == i || o.Program != i.Program || o.settings[a] == nil || !healthy(o.Node)
 		})
-		if len(others) == 0 {
+		if len(others) == 0 || a == NetworkConfig { // which has each node's own addresses
 			continue
 		}
 		compared = true
 		names := maps.Clone(others[0].settings[a])
 		maps.Copy(names, i.settings[a])
-		file := ""
-		for _, s := range i.settings[a] {
-			file = s.file
-		}
+		file := i.fileOf(a)
 		for _, name := range slices.Sorted(maps.Keys(names)) {
 			mine, theirs := i.settings[a][name], others[0].settings[a][name]
 			if !i.standsOut(a, name, others) || (a == Files || a == HostPaths) && (mine.value == "" || theirs.value == "") {
@@ -104,7 +104,7 @@ func (f Fleet) Differences(i *Instance, healthy func(node string) bool) (out []D
 
 func (i *Instance) standsOut(a Aspect, name string, others []*Instance) bool {
 	flag := strings.TrimPrefix(name, "--")
-	perNode := slices.Contains(addressFlags, flag) || a == Files || a == KubeletConfig
+	perNode := slices.Contains(addressFlags, flag) || a == Files || a == KubeletConfig || a == UnitSettings || i.Program == condition.Kubelet
 	if a == Flags && slices.Contains(identityFlags, flag) || perNode && len(others) < 2 {
 		return false // it takes two siblings to show that they have it in common
 	}

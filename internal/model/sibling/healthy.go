@@ -18,7 +18,7 @@ import (
 // aspectNames are those of a stored record.
 var aspectNames = []string{
 	Flags: "flags", Container: "container", MountPaths: "mounts", HostPaths: "hostPaths", Probes: "probes", Files: "files", KubeletConfig: "configuration",
-	PodFields: "pod",
+	PodFields: "pod", UnitSettings: "unit", RuntimeConfig: "runtime configuration", NetworkConfig: "CNI configuration",
 }
 
 // Parts returns the settings of all instances, for the record of a run.
@@ -34,7 +34,7 @@ func (i *Instance) parts() (out []healthy.Part) {
 		settings, known := i.settings[Aspect(a)]
 		file := i.fileOf(Aspect(a))
 		switch {
-		case !known, Aspect(a) == KubeletConfig && i.unloaded(i.modified[file]):
+		case !known, Aspect(a).loadsAtStart() && i.unloaded(i.modified[file]):
 			continue
 		case Aspect(a) == Flags && i.fromEnv:
 			aspect += " and variables" // which a manifest's flags cannot be compared with

@@ -31,6 +31,9 @@ const (
 	Files
 	KubeletConfig
 	PodFields
+	UnitSettings  // systemd's directives, and environment variables
+	RuntimeConfig // of containerd or CRI-O
+	NetworkConfig // of the CNI plugins
 )
 
 // A setting is a value, and the file on the node that has it. That is empty if it is known from the API only.
@@ -53,6 +56,8 @@ type Instance struct {
 	// byKubeadm is set if its node has kubeadm's files.
 	byKubeadm bool
 	exit      exit
+	// unit is its systemd service, and fragment the unit file. They are empty unless that was read.
+	unit, fragment string
 }
 
 // A Fleet is every instance that any viewpoint knows.
@@ -65,7 +70,7 @@ func Read(l *entity.List) (f Fleet) {
 		node := e.Node
 		pods := slices.DeleteFunc(slices.Clone(e.Listed), func(p entity.Listed) bool { return p.MadeUp || p.Store != "" || p.Node == "" || p.Name() != p.Node })
 		role := host.Role(e.Program)
-		local := e.Host != nil && (e.Manifest != nil || !slices.Contains(host.Components, role) || len(e.Host.Of(role)) > 0)
+		local := e.Host != nil && (e.Manifest != nil || !slices.Contains(host.Components, role) || len(e.Host.Of(role)) > 0 || hasSetup(e.Host, role))
 		if len(pods) > 0 {
 			node = pods[0].Node
 		}
@@ -125,12 +130,19 @@ func (i *Instance) anyNode(path string) string {
 // setUp is how long the installation of a node takes to write its files.
 const setUp = time.Minute
 
+// installedBy returns the time after which a file counts as edited: well after most others were written. It is zero without files.
+func installedBy(times map[string]time.Time) time.Time {
+	sorted := slices.DeleteFunc(slices.SortedFunc(maps.Values(times), time.Time.Compare), time.Time.IsZero)
+	if len(sorted) == 0 {
+		return time.Time{}
+	}
+	return sorted[(len(sorted)-1)/2].Add(setUp)
+}
+
 // edited keeps the times that lie well after most others.
 func edited(times map[string]time.Time) map[string]time.Time {
-	maps.DeleteFunc(times, func(_ string, t time.Time) bool { return t.IsZero() })
-	if sorted := slices.SortedFunc(maps.Values(times), time.Time.Compare); len(sorted) > 0 {
-		maps.DeleteFunc(times, func(_ string, t time.Time) bool { return t.Sub(sorted[(len(sorted)-1)/2]) <= setUp })
-	}
+	installed := installedBy(times)
+	maps.DeleteFunc(times, func(_ string, t time.Time) bool { return !t.After(installed) })
 	return times
 }
 
@@ -179,6 +191,7 @@ func (i *Instance) addHost(n *entity.Host, manifest *host.Manifest) {
 		i.started = ps[0].Started
 	}
 	mtimes := maps.Clone(times)
+	installed := installedBy(times)
 	times = edited(times)
 	if rewritten(n.Manifests, *m) {
 		times[m.Path] = m.Modified
@@ -218,6 +231,9 @@ func (i *Instance) addHost(n *entity.Host, manifest *host.Manifest) {
 				i.set(KubeletConfig, x.Path, "", x.Settings)
 			}
 		}
+	}
+	if service, ok := named.SetupOf(role); ok && manifest == nil {
+		i.addService(service, installed, len(n.Of(role)) > 0)
 	}
 	i.exit.fromNode(n.View, role, m.Modified, len(n.Of(role)) > 0)
 }

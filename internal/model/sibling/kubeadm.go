@@ -140,11 +140,14 @@ func (i *Instance) differsFrom(a Aspect, prefix string, good map[string]string, 
 // IsSet stands for a good value that is not known.
 const IsSet = "is set"
 
-func (i *Instance) fileOf(a Aspect) string {
+// fileOf returns the file of an aspect. Of several, it is the one that was modified last.
+func (i *Instance) fileOf(a Aspect) (file string) {
 	for _, s := range i.settings[a] {
-		return s.file
+		if cmp.Or(i.modified[s.file].Compare(i.modified[file]), strings.Compare(s.file, file)) > 0 {
+			file = s.file
+		}
 	}
-	return ""
+	return file
 }
 
 // minor is the Kubernetes version of an instance, or else of the API server beside it. It is 0 if unknown.

@@ -1,0 +1,113 @@
+package sibling
+
+import (
+	"maps"
+	"path"
+	"slices"
+	"time"
+
+	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/model/entity"
+	"github.com/ktriage/ktriage/internal/model/setup"
+)
+
+// The sources of a service's good values, where no sibling or healthy run has any.
+const (
+	UnitFile = "its unit file"
+	Upstream = "default"
+)
+
+// IsOfService reports whether the aspect is read from a systemd unit or from a container runtime's files.
+func (a Aspect) IsOfService() bool { return a.Table() != nil }
+
+// Table returns what is known about the settings of such an aspect, or nil.
+func (a Aspect) Table() []setup.ServiceSetting {
+	switch a {
+	case UnitSettings:
+		return setup.Directives
+	case RuntimeConfig:
+		return setup.RuntimeSettings
+	case NetworkConfig:
+		return setup.NetworkSettings
+	}
+	return nil
+}
+
+func (a Aspect) loadsAtStart() bool {
+	return a == KubeletConfig || a == UnitSettings || a == RuntimeConfig
+}
+
+func hasSetup(n *entity.Host, r host.Role) bool {
+	named, _ := host.Named.One(n.View)
+	_, ok := named.SetupOf(r)
+	return ok
+}
+
+// addService takes the settings of a systemd service. Its files count as edited if they are newer than the node's installation.
+func (i *Instance) addService(s host.ProgramSetup, installed time.Time, running bool) {
+	i.unit, i.fragment = s.Unit, s.Fragment
+	for file, at := range s.Modified {
+		if i.modified[file] = at; !installed.IsZero() && at.After(installed) {
+			i.changes[file] = at
+		}
+	}
+	for a, assignments := range map[Aspect][]host.Assignment{UnitSettings: s.Directives, RuntimeConfig: s.Config, NetworkConfig: s.Network} {
+		if assignments == nil && a != UnitSettings {
+			continue
+		}
+		i.settings[a] = map[string]setting{}
+		for _, x := range assignments {
+			i.settings[a][x.Name] = setting{x.Value, x.File}
+		}
+	}
+	if !running && len(s.Flags) > 0 && i.settings[Flags] == nil {
+		i.settings[Flags] = map[string]setting{}
+	}
+	for _, x := range s.Flags {
+		if own, set := i.settings[Flags][x.Name]; !running || (set && own.value == x.Value) {
+			i.settings[Flags][x.Name] = setting{x.Value, x.File}
+		}
+	}
+}
+
+// kubeadmFiles configure the kubelet, and are rewritten by every upgrade.
+var kubeadmFiles = []string{"10-kubeadm.conf", "kubeadm-flags.env"}
+
+// kubeadmFlags are those of 10-kubeadm.conf, which an override has to repeat.
+var kubeadmFlags = map[string]string{
+	"--config": "/var/lib/kubelet/config.yaml", "--kubeconfig": "/etc/kubernetes/kubelet.conf",
+	"--bootstrap-kubeconfig": "/etc/kubernetes/bootstrap-kubelet.conf",
+}
+
+// overrides lists the settings in a service's edited files that no comparison has found. A drop-in or an environment file
+// exists to differ from the unit file, so all that it sets counts. Of other files, only the settings count that an error can point at.
+func (i *Instance) overrides(known []Difference) (out []Difference) {
+	if i.unit == "" {
+		return nil
+	}
+	for _, a := range []Aspect{Flags, UnitSettings, RuntimeConfig, NetworkConfig} {
+		for _, name := range slices.Sorted(maps.Keys(i.settings[a])) {
+			s := i.settings[a][name]
+			d := Difference{Aspect: a, Name: name, Value: s.value, File: s.file, Changed: i.changes[s.file], Siblings: []string{UnitFile}, Assumed: true}
+			if d.Changed.IsZero() || s.file == "" || slices.ContainsFunc(known, func(x Difference) bool { return x.Name == name }) {
+				continue
+			}
+			entry, listed := setup.LookupService(a.Table(), name)
+			switch isOverride := s.file != i.fragment && !slices.Contains(kubeadmFiles, path.Base(s.file)); {
+			case a == UnitSettings && isOverride:
+			case a == Flags && isOverride && i.byKubeadm && kubeadmFlags[name] != s.value: // elsewhere such a file has all of the flags
+			case listed && s.value != entry.Default && !slices.Contains(entry.Usual, s.value):
+				d.Others, d.Siblings, d.unproven = entry.Default, []string{Upstream}, true
+			default:
+				continue
+			}
+			out = append(out, d)
+		}
+	}
+	return out
+}
+
+// awaitsRestart reports whether a setting of a unit or a runtime was edited after its process had started.
+func (i *Instance) awaitsRestart(d Difference) bool {
+	return d.Aspect != KubeletConfig && d.Aspect.loadsAtStart() && i.unloaded(d.Changed)
+}
