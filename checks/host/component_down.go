@@ -132,8 +132,9 @@ func predatesBoot(n host.Node, c host.Container) bool {
 }
 
 func reportDown(p *checks.Pass, n host.Node, r host.Role) {
-	if u, ok := n.Unit(r); ok {
-		reportUnitDown(p, n, u)
+	program := n.Program(r)
+	if program.Supervisor == host.AsUnit && !program.Generated {
+		reportUnitDown(p, n, program.Unit)
 		return
 	}
 	ends, _ := checks.One(p, host.Ends)
@@ -142,7 +143,7 @@ func reportDown(p *checks.Pass, n host.Node, r host.Role) {
 	if runtime.Runs(r) { // there is no such process, so the runtime's state is stale
 		last, ended = host.Container{}, false
 	}
-	why := downReason(r, ends, last)
+	why := downReason(program, ends, last)
 	v := why.Describe(p.Critical(roleTarget(p, r), "not running"))
 	supervises := n.Service != nil && r == n.Service.Role && !r.Whole()
 	if supervises && len(n.Of(host.APIServer)) > 0 {

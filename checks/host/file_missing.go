@@ -109,7 +109,7 @@ func noteOtherFiles(v *checks.Verdict, others []*graph.Edge) {
 // recreate returns the remedy for a lost file of kubeadm's, if it is one.
 func recreate(f *host.File) []checks.Remedy {
 	name := strings.TrimSuffix(strings.TrimPrefix(f.Path, "/etc/kubernetes/"), path.Ext(f.Path))
-	phase := ""
+	phase, precondition := "", "" // kubeadm does not overwrite a file
 	switch name {
 	case "pki/ca", "pki/front-proxy-ca", "pki/etcd/ca", "pki/sa":
 		return []checks.Remedy{{
@@ -118,16 +118,19 @@ func recreate(f *host.File) []checks.Remedy {
 			Risk:    checks.Disruptive,
 		}}
 	case "scheduler", "controller-manager":
-		phase = "kubeconfig " + name
+		if phase = "kubeconfig " + name; !f.Missing {
+			precondition = "you have moved " + f.Path + " away"
+		}
 	case "pki/apiserver", "pki/apiserver-etcd-client", "pki/apiserver-kubelet-client", "pki/front-proxy-client",
 		"pki/etcd/server", "pki/etcd/peer":
 		phase = "certs " + strings.ReplaceAll(strings.TrimPrefix(name, "pki/"), "/", "-")
+		precondition = "you have moved away any empty file or remaining half of the key pair"
 	default:
 		return nil
 	}
 	return []checks.Remedy{{
 		Title:   "regenerate it with the cluster's configuration",
-		If:      "you have moved away any empty file or remaining half of the key pair",
+		If:      precondition,
 		Command: "{kubeadm} init phase " + phase + " --config {kubeadm-file}",
 		Risk:    checks.Dangerous,
 		Effect:  effect.Unrelated,

@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/lastwords"
 	"github.com/ktriage/ktriage/internal/model/setup/graph"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/parse/systemd"
 )
 
@@ -65,10 +66,8 @@ func flagRefused(p *checks.Pass) {
 			continue
 		}
 		t := roleTarget(p, r)
-		unit, isUnit := n.Unit(r)
-		if isUnit { // the journal has its earlier runs too
-			tail.Lines = systemd.LastRun(unit.Name, tail.Lines).Output
-		}
+		program := n.Program(r)
+		tail.Lines = program.Output(tail)
 		cause, line := tail.End()
 		if cause != lastwords.BadFlag || graph.Stable(&n, r, p.Now()) {
 			p.OK(t, "no flag error at the end of its log").Saw(host.Ends, "log", tail.Path, "", "").
@@ -86,8 +85,25 @@ func flagRefused(p *checks.Pass) {
 		if why.Kind == condition.ConfigInvalid {
 			why.Annotate(v)
 		}
-		if isUnit {
-			offerUnitSteps(p, v, unit, systemd.Exited)
-		}
+		offerFlagSteps(p, v, program)
 	}
 }
+
+// offerFlagSteps replaces the steps for a static pod with those for the program's own supervisor.
+func offerFlagSteps(p *checks.Pass, v *checks.Verdict, program host.Program) {
+	f := checks.Finding(*v)
+	flag := cmp.Or(slices.Concat(f.Values(condition.UnknownFlag), f.Values(condition.InvalidFlag))...)
+	switch {
+	case program.Generated && slices.Contains(host.Components, program.Role) && plainFlag().MatchString(flag):
+		v.OnlyRemedy(checks.Remedy{
+			Title:   "correct --" + flag + " in the distribution's configuration, and restart its service, which interrupts this node's control plane",
+			Command: "{flags " + string(program.Role) + " --" + flag + "}",
+			Risk:    checks.Disruptive, Where: effect.Node, Effect: effect.RestartMember,
+		})
+	case program.Supervisor == host.AsUnit && !program.Generated:
+		offerUnitSteps(p, v, program.Unit, systemd.Exited)
+	}
+}
+
+// plainFlag matches a flag's name that can stand in a command template.
+var plainFlag = lazyregexp.New(`^[a-z][a-z0-9-]*$`)

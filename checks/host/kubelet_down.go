@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/reason"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/parse/systemd"
 )
 
 //go:embed kubelet_down.md
@@ -25,14 +26,16 @@ var KubeletDown = &checks.Check{
 	Needs:     []collectors.Any{host.Nodes, host.Health, host.Ends},
 	Remedies: []checks.Remedy{
 		{Title: "show its status and log", Command: `{kubelet-status}; {kubelet-log}`, Risk: checks.ReadOnly},
-		{
-			Title:   "start it; it applies any manifest changes made meanwhile",
-			Command: `{start-kubelet}`,
-			Risk:    checks.Disruptive,
-			Cost:    effect.Harmless,
-		},
+		startKubelet,
 	},
 	Run: kubeletDown,
+}
+
+var startKubelet = checks.Remedy{
+	Title:   "start it; it applies any manifest changes made meanwhile",
+	Command: `{start-kubelet}`,
+	Risk:    checks.Disruptive,
+	Cost:    effect.Harmless,
 }
 
 func kubeletDown(p *checks.Pass) {
@@ -56,7 +59,11 @@ func kubeletDown(p *checks.Pass) {
 		ends, _ := checks.One(p, host.Ends)
 		tail, has := ends.Of(host.Kubelet)
 		var why reason.Reason
-		if died := tail.Died(); died != "" { // the last errors of a kubelet that was stopped explain nothing
+		unit := host.Unit{Role: host.Kubelet, Name: "kubelet.service"}
+		run := systemd.LastRun(unit.Name, tail.Lines)
+		if run.Outcome == systemd.Stopped { // its last errors explain nothing
+			why = unitReason(unit, run)
+		} else if died := tail.Died(); died != "" {
 			if why = reason.Exit(host.Kubelet, "", tail.Lines); !why.IsLocal() {
 				why = reason.Reason{Quote: reason.Verbatim(died)}
 			}
@@ -65,6 +72,15 @@ func kubeletDown(p *checks.Pass) {
 		why.Explain(v).Record(host.Nodes, checks.Measurement{
 			Field: "processes", Value: checks.CountOf(0), Limit: checks.CountOf(1), Floor: true,
 		}).With(condition.Role, string(host.Kubelet))
+		if run.Outcome == systemd.Stopped {
+			v.Observation.Says = condition.NamesCause
+		}
+		if tail.Unit != nil && tail.Unit.Masked {
+			unmask := startKubelet
+			unmask.Command, unmask.Where = "systemctl unmask kubelet && "+unmask.Command, effect.Node
+			unmask.Unless = "it was masked for a restore or other maintenance"
+			v.OnlyRemedy(unmask)
+		}
 		if has {
 			sawLog(v, tail)
 		}

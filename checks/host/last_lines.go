@@ -9,15 +9,15 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/reason"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/parse/logline"
 )
 
 // downReason returns the best explanation of why a component is not running. Its own
 // log comes before the kubelet's, unless that log is of a pod that has been replaced.
-func downReason(r host.Role, ends host.Tails, last host.Container) reason.Reason {
+func downReason(program host.Program, ends host.Tails, last host.Container) reason.Reason {
+	r := program.Role
 	tail, _ := ends.Of(r)
-	tail.Lines = withoutSupervisor(tail.Lines)
+	tail.Lines = program.Output(tail)
 	kubelet, _ := ends.Of(host.Kubelet)
 	own, start := reason.Exit(r, strconv.Itoa(int(last.Exit)), tail.Lines), startError(r, kubelet)
 	replaced := strings.Contains(start, "podUID=") && !strings.Contains(start, podUID(tail.Path))
@@ -32,14 +32,6 @@ func downReason(r host.Role, ends host.Tails, last host.Container) reason.Reason
 		return lastLine(tail.Lines)
 	}
 	return reason.Reason{}
-}
-
-// supervisorLine matches what k0s logs under a component's name: its restarts and exits, and the envelope of an empty line.
-var supervisorLine = lazyregexp.New(`^(respawning in \S+|Restarted \(\d+\))$|^time="[^"]+" level=\w+ (msg="Failed to wait for process" )?component=`)
-
-// withoutSupervisor returns the lines that the component wrote itself.
-func withoutSupervisor(lines []string) []string {
-	return slices.DeleteFunc(slices.Clone(lines), supervisorLine().MatchString)
 }
 
 // startErrors mark the kubelet's errors about starting a pod. Its other errors about a

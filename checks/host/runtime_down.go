@@ -91,7 +91,7 @@ func reportRuntimeDown(p *checks.Pass, t collectors.Target, n host.Node, r host.
 		run = systemd.LastAttempt(service.Name, tail.Lines)
 	}
 	if run.Outcome == systemd.Stopped {
-		v.WithCause("not running: %s was stopped", service.Name).Observation.Says = condition.NamesCause
+		unitReason(service, run).Describe(v.WithCause("not running")).Observation.Says = condition.NamesCause
 		offerUnitSteps(p, v, service, run.Outcome)
 		return
 	}
@@ -125,8 +125,5 @@ func runtimeUnit(n host.Node, socket string) string {
 		l, _ := host.LayoutOf(n.Service.Role)
 		return l.Unit
 	}
-	return map[string]string{
-		"/run/containerd/containerd.sock": "containerd", "/run/crio/crio.sock": "crio",
-		"/run/cri-dockerd.sock": "cri-docker",
-	}[strings.TrimPrefix(socket, "/var")]
+	return host.RuntimeUnits[strings.TrimPrefix(socket, "/var")]
 }
