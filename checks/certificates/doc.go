@@ -14,6 +14,7 @@ var All = []*checks.Check{
 	KubeconfigSelf,
 	CAExpiring,
 	FilesExpiring,
+	NamedExpiring,
 	FileVsServed,
 	NotYetValid,
 	SANMismatch,

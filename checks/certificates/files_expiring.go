@@ -76,45 +76,51 @@ func filesExpiring(p *checks.Pass) {
 		p.Unknown(here, collectors.Gapf(collectors.Forbidden, "%s", checks.List(d.Unread, 2)).With("run ktriage as root"))
 	}
 	for _, f := range d.Files {
-		use := f.Use()
-		if use.Kind == "ca" {
-			continue // ca-expiring has other limits
-		}
-		left := f.Cert.NotAfter.Sub(p.Now())
-		s, urgent := checks.OK, filesCritical
-		limit, _, source := limits(f.Cert)
-		if renewed(f.Cert) {
-			urgent = min(urgent, part(f.Cert, shortCritical))
-		}
-		switch {
-		case left < urgent:
-			s = checks.Critical
-		case left < limit:
-			s = checks.Warning
-		}
-		if !use.Critical() {
-			s = min(s, checks.Warning)
-		}
-		t := collectors.Target{Component: collectors.Certificates, Name: strings.TrimPrefix(f.Path, "/")}
-		v := p.Judge(t, s, "certificate %s", expiry(p, f.Cert)).About(condition.Ref{Kind: condition.RefFile, Name: f.Path}).
-			Record(inventory.Files, timeLeft(p, "notAfter", f.Cert.NotAfter, limit, source)).
-			Saw(inventory.Files, "subject", f.Cert.Subject, "", "")
-		if s != checks.OK {
-			v.WithEffect("%s", expiryEffect(use.Breaks, left)).With(condition.Path, f.Path)
-		}
-		if left < 0 {
-			v.Mark("expired").Observes(condition.CertExpired).With(condition.Role, use.Programs()...)
-		}
-		if left < 0 && (use.WritePath() || slices.Contains(use.Programs(), string(condition.APIServer))) {
-			v.Remedy(renewExpired)
-		}
-		if strings.Contains(f.Path, "/kubelet/") || strings.HasSuffix(f.Path, "/kubernetes/kubelet.conf") {
-			v.OnlyRemedy(kubeletRemedies(f.Path, left < 0)...)
-		}
-		if use.WritePath() {
-			v.Flag(condition.WritePath)
-		}
+		judgeFile(p, inventory.Files, f)
 	}
+}
+
+// judgeFile reports the time that a certificate has left. It returns nil for a CA.
+func judgeFile(p *checks.Pass, fact collectors.Any, f inventory.File) *checks.Verdict {
+	use := f.Use()
+	if use.Kind == "ca" {
+		return nil // ca-expiring has other limits
+	}
+	left := f.Cert.NotAfter.Sub(p.Now())
+	s, urgent := checks.OK, filesCritical
+	limit, _, source := limits(f.Cert)
+	if renewed(f.Cert) {
+		urgent = min(urgent, part(f.Cert, shortCritical))
+	}
+	switch {
+	case left < urgent:
+		s = checks.Critical
+	case left < limit:
+		s = checks.Warning
+	}
+	if !use.Critical() {
+		s = min(s, checks.Warning)
+	}
+	t := collectors.Target{Component: collectors.Certificates, Name: strings.TrimPrefix(f.Path, "/")}
+	v := p.Judge(t, s, "certificate %s", expiry(p, f.Cert)).About(condition.Ref{Kind: condition.RefFile, Name: f.Path}).
+		Record(fact, timeLeft(p, "notAfter", f.Cert.NotAfter, limit, source)).
+		Saw(fact, "subject", f.Cert.Subject, "", "")
+	if s != checks.OK {
+		v.WithEffect("%s", expiryEffect(use.Breaks, left)).With(condition.Path, f.Path)
+	}
+	if left < 0 {
+		v.Mark("expired").Observes(condition.CertExpired).With(condition.Role, use.Programs()...)
+	}
+	if left < 0 && (use.WritePath() || slices.Contains(use.Programs(), string(condition.APIServer))) {
+		v.Remedy(renewExpired)
+	}
+	if strings.Contains(f.Path, "/kubelet/") || strings.HasSuffix(f.Path, "/kubernetes/kubelet.conf") {
+		v.OnlyRemedy(kubeletRemedies(f.Path, left < 0)...)
+	}
+	if use.WritePath() {
+		v.Flag(condition.WritePath)
+	}
+	return v
 }
 
 // expiryEffect puts the consequence of expiry in the future while the certificate is still valid.

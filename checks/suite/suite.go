@@ -78,5 +78,7 @@ func FromNode(cs []*checks.Check) []*checks.Check {
 
 // OfCluster leaves out those that need a look at a node from within, or a probe.
 func OfCluster(cs []*checks.Check) []*checks.Check {
-	return slices.DeleteFunc(slices.Clone(cs), func(c *checks.Check) bool { return slices.Contains(host.All, c) || slices.Contains(probe.All, c) })
+	return slices.DeleteFunc(slices.Clone(cs), func(c *checks.Check) bool {
+		return slices.Contains(host.All, c) || c == certificates.NamedExpiring || slices.Contains(probe.All, c)
+	})
 }

@@ -106,6 +106,8 @@ var SigningKeys = &collectors.Fact[Keys]{
 type File struct {
 	Path string          `json:"path"`
 	Cert collectors.Cert `json:"cert"`
+	// Flags name it, as "kube-apiserver/tls-cert-file". They are set only for a file outside the usual places.
+	Flags []string `json:"-"`
 }
 
 // OnDisk is what lies there.

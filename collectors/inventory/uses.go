@@ -77,6 +77,9 @@ func (u Use) Programs() []string { return strings.Fields(u.programs) }
 // as the kubelet's self-signed kubelet.crt does.
 func (f File) Use() Use {
 	u := UseOf(f.Path)
+	if len(f.Flags) > 0 {
+		u = useByFlags(f.Flags)
+	}
 	if f.Cert.CA && len(f.Cert.DNSNames)+len(f.Cert.IPs) == 0 {
 		u.Kind = "ca"
 	}
