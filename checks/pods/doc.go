@@ -14,6 +14,7 @@ var All = []*checks.Check{
 	Gated,
 	BoundNotStarted,
 	CreatingStuck,
+	SandboxLost,
 	Crashloop,
 	ExitReason,
 }
