@@ -192,7 +192,7 @@ func (r reading) excuse(s logs.Span) string {
 	case r.Error.Has(interpret.Race) && !r.Entry.Has(interpret.Retried) && s.Count < manyLines && !r.persists(s): // else its lines are the retries
 		return "a retry usually succeeds, and no object is seen to wait"
 	case r.tooFew(s) && !r.fillsInput():
-		return "too few to be a problem"
+		return "too few lines to be a problem by themselves"
 	case r.Entry.Has(interpret.Transient) && (r.log.Ready && r.vague() || !r.open(s) && !r.persists(s)):
 		return "common in the logs of healthy clusters"
 	}

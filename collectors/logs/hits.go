@@ -60,7 +60,7 @@ func (r *Reader) recordList(matches []interpret.Match, by interpret.Emitter, l *
 		m := matches[i]
 		p := r.processOf(by, l, m)
 		key := hitKey{m.Entry, m.Operation, m.Error, nil, by, m.Fatal, subject(m, l), l.Repair, p.host, pod.Pod, l.Holds, took > 0 && took < m.Entry.Slow}
-		if i > 0 {
+		if i > 0 && (m.Entry.Slow == 0 || matches[0].Entry.Slow == 0) { // one delay in another counts as both
 			key.follows = matches[0].Entry.Check
 		}
 		key, h := r.find(key)

@@ -77,11 +77,16 @@ func (r *Reader) passNewYear(l *logline.Line) {
 func yearIn(l *logline.Line) int {
 	year, month, day := l.At.Date()
 	m, d := byte(month), byte(day)
-	i := strings.Index(l.Text, string([]byte{'-', '0' + m/10, '0' + m%10, '-', '0' + d/10, '0' + d%10}))
-	if i < len("2006") {
+	const digits = len("2006")
+	var text string
+	if i := strings.Index(l.Text, string([]byte{'-', '0' + m/10, '0' + m%10, '-', '0' + d/10, '0' + d%10})); i >= digits {
+		text = l.Text[i-digits : i]
+	} else if _, rest, _ := strings.Cut(l.Text, string([]byte{'0' + d/10, '0' + d%10, '-'})+month.String()[:3]+"-"); len(rest) >= digits {
+		text = rest[:digits] // as in the API server's traces
+	} else {
 		return 0
 	}
-	t, err := time.Parse("2006", l.Text[i-len("2006"):i])
+	t, err := time.Parse("2006", text)
 	if err != nil || t.Year()/100 != 20 {
 		return 0
 	}

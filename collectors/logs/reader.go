@@ -37,6 +37,7 @@ type Reader struct {
 	raw     time.Time                    // of that line, as it was written
 	zone    time.Duration                // of times without a year
 	zoned   bool                         // the zone is known
+	hasKlog bool
 	period  period
 	days    calendar
 
@@ -173,6 +174,7 @@ func (r *Reader) blameLastError(exited interpret.Emitter) {
 // emitter returns who wrote a line: by its format, its envelope or the log's name.
 func (r *Reader) emitter(l *logline.Line) interpret.Emitter {
 	by := r.named
+	r.hasKlog = r.hasKlog || l.Format == logline.Klog
 	if l.Emitter != "" {
 		var known bool
 		if by, known = r.names[l.Emitter]; !known {
@@ -226,7 +228,8 @@ func sample(l *logline.Line) string {
 func (r *Reader) Log() Log {
 	l := r.log
 	l.Role = roleOfEmitter(r.named)
-	if r.named == "" && len(l.Emitters) == 1 {
+	isMixed := r.hasKlog && slices.Contains(l.Emitters, string(interpret.Etcd)) // etcd does not use klog
+	if r.named == "" && len(l.Emitters) == 1 && !isMixed {
 		l.Role = roleOfEmitter(interpret.Emitter(l.Emitters[0]))
 	}
 	if len(r.hosts) == 1 {

@@ -148,6 +148,16 @@ var Signatures = []Signature{
 		Match:   func() *regexp.Regexp { return patternOf("apiserver-log-429") },
 	},
 	{
+		ID: "apiserver-log-slow-storage", Component: "apiserver", Only: "kube-apiserver", Severity: 1, Few: 3,
+		Healthy: "no log reports slow calls to the datastore",
+		Words:   "the datastore responds slowly",
+		Means:   "A trace named after etcd3 times the API server's storage layer, whether etcd or kine's SQL database is behind it. GuaranteedUpdate is left out, as it includes admission.",
+		Next:    "{ktriage doctor --node}", NextTitle: "check the datastore's disk and CPU", Changes: false,
+		Any:     []string{"\"list etcd3\"", "\"get etcd3\"", "\"create etcd3\"", "\"lis"},
+		Example: []string{"I0102 03:04:05.000000       1 trace.go:205] Trace[7]: \"List etcd3\" key:/pods/a,limit:0 (02-Jan-2026 03:04:01.184) (total time: 4200ms):"},
+		Match:   func() *regexp.Regexp { return patternOf("apiserver-log-slow-storage") },
+	},
+	{
 		ID: "apiserver-log-slow-trace", Component: "apiserver", Only: "kube-apiserver", Severity: 1, Few: 3,
 		Healthy: "no log reports slow API requests",
 		Words:   "slow API requests",

@@ -29,7 +29,8 @@ func (o *observation) class() trait.Class {
 // vaguer reports whether both are messages and o says less than the other.
 func (o *observation) vaguer(other *observation) bool {
 	rank := o.number(c.Rank)
-	if !o.includes(other.programs...) && other.Says < c.Suggests {
+	ofUnknownClient := len(other.programs) == 0 && slices.Contains(o.programs, c.Etcd) && slices.Contains(with(leaseTrouble, c.LeaseRequestsFail), other.Kind)
+	if (ofUnknownClient || !o.includes(other.programs...)) && other.Says < c.Suggests {
 		return false // a failing server says more than its client's complaint
 	}
 	if o.Has(c.Fatal) && other.Kind == c.ProcessDown && !other.Has(c.Fatal) {

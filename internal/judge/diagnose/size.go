@@ -46,6 +46,9 @@ func (t *topology) reach(o *observation) float64 {
 	if _, ok := delays[o.Kind]; !ok || o.Has(c.AtLeast) || o.number(c.Latency) == 0 {
 		return 0
 	}
+	if o.Logged && o.Kind == c.EtcdSlow { // a line times one request to etcd, and an API request makes several
+		return sameOrder * o.number(c.Latency)
+	}
 	return max(t.delay(o), cmp.Or(exposures[o.Kind].mean, 1)*o.number(c.Latency))
 }
 

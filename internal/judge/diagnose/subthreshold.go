@@ -56,7 +56,7 @@ func (t *topology) promote(incoming [][]edge) bool {
 }
 
 // accountsFor lists the present symptoms that advice can explain. The advice is a
-// [c.Mean] delay that is long enough for them, a condition inside its grace period,
+// [c.Mean] delay that is long enough for them, a logged delay that is as long as a logged one above it, a condition inside its grace period,
 // or an error that is too slight to be a problem but keeps recurring.
 func (t *topology) accountsFor(o *observation) (symptoms []*observation) {
 	switch {
@@ -64,6 +64,13 @@ func (t *topology) accountsFor(o *observation) (symptoms []*observation) {
 	case o.elevated():
 		if all := t.delayedBy(o); t.delay(o) >= required(all) {
 			return all
+		}
+	case o.Logged && o.number(c.Latency) > 0 && !o.Has(c.Ongoing):
+		for _, e := range t.effects(o) {
+			x := e.effect
+			if delay := x.number(c.Latency); x.Logged && !x.Ended() && e.steps == 1 && delay > 0 && o.number(c.Latency) >= majorShare*delay {
+				symptoms = append(symptoms, x)
+			}
 		}
 	case o.Has(c.InGrace), o.Has(c.Ongoing) && o.Says >= c.GivesReason:
 		for _, e := range slices.Concat(t.effects(o), t.duplicates(o)) {
