@@ -65,6 +65,12 @@ func memberUnreachable(p *checks.Pass) {
 			if c.Hangs {
 				v.Flag(condition.Hangs)
 			}
+			switch c.FailureKind {
+			case collectors.TLSTimeout, collectors.ResponseTimeout:
+				v.Flag(condition.TimedOut)
+			case collectors.NoRoute, collectors.NoReaction:
+				v.Flag(condition.NoRoute)
+			}
 			if !c.Since.IsZero() {
 				timeline.Since(v, c.Since).Saw(etcd.Reached, "down", "since "+c.Since.UTC().Format(time.RFC3339), "", "").
 					Measure(condition.Lost, p.Now().Sub(c.Since).Seconds())

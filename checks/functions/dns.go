@@ -31,13 +31,18 @@ var DNS = measure(&checks.Check{
 		functions.ProviderDNS, cluster.NodeSummary, cluster.Clock, pods.Waiting, pods.LateStarts, kubeadm.StoredKubelet,
 	}, blockers...),
 	Remedies: []checks.Remedy{
-		{Title: "show the DNS workloads, their Service and its endpoints", Command: "kubectl -n kube-system get deployments,pods,services,endpointslices -l k8s-app=kube-dns -o wide", Risk: checks.ReadOnly},
+		showDNS,
 		{Title: "read the logs of the DNS pods", Command: "kubectl -n kube-system logs -l k8s-app=kube-dns --all-containers --tail=20", Risk: checks.ReadOnly},
 	},
 }, dns)
 
 // clusterDNS is the add-on as a whole: its Service, its pods and their configuration.
 var clusterDNS = condition.Ref{Kind: condition.RefProcess, Name: "cluster DNS"}
+
+var showDNS = checks.Remedy{
+	Title:   "show the DNS workloads, their Service and its endpoints",
+	Command: "kubectl -n kube-system get deployments,pods,services,endpointslices -l k8s-app=kube-dns -o wide", Risk: checks.ReadOnly,
+}
 
 var restoreDNS = checks.Remedy{Title: "restore the DNS add-on from its manifest or chart, or with the cluster's installer", Risk: checks.Disruptive}
 
@@ -63,7 +68,7 @@ func dns(p *checks.Pass, t collectors.Target) string {
 	case now(p).Sub(r.Created) < settle:
 		return "the DNS Service has just been created"
 	case len(r.Unready) == 0 && a.Whole && a.DNSPods == 0 && r.Namespace == "kube-system":
-		p.Critical(t, "the DNS Service %s has no endpoints: no CoreDNS or kube-dns pod exists", r.ID()).About(clusterDNS).Remedy(restoreDNS)
+		p.Critical(t, "the DNS Service %s has no endpoints: no CoreDNS or kube-dns pod exists", r.ID()).About(clusterDNS).OnlyRemedy(showDNS, restoreDNS)
 	case len(r.Unready) == 0:
 		why := "no pod with an address matches its selector"
 		pod, message := waitingDNSPod(p, r)

@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/functions"
 	"github.com/ktriage/ktriage/collectors/routes"
+	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
 //go:embed services.md
@@ -27,10 +28,14 @@ var Services = measure(&checks.Check{
 		functions.Pods, functions.From, functions.Routed, functions.AtService, functions.ProxyErrors, functions.ProxyInstalled, cluster.Clock, cluster.Instances,
 	}, blockers...),
 	Remedies: []checks.Remedy{
-		{Title: "show kube-proxy's DaemonSet and pods", Command: "kubectl -n kube-system get daemonsets,pods -l k8s-app=kube-proxy -o wide", Risk: checks.ReadOnly},
+		showProxy,
 		{Title: "read kube-proxy's log", Command: "kubectl -n kube-system logs -l k8s-app=kube-proxy --tail=20", Risk: checks.ReadOnly},
 	},
 }, services)
+
+var showProxy = checks.Remedy{
+	Title: "show kube-proxy's DaemonSet and pods", Command: "kubectl -n kube-system get daemonsets,pods -l k8s-app=kube-proxy -o wide", Risk: checks.ReadOnly,
+}
 
 func services(p *checks.Pass, t collectors.Target) string {
 	if blocked(p, t, condition.ServicesFail, "") || proxyFails(p, t) {
@@ -87,8 +92,8 @@ func misrouted(p *checks.Pass) bool {
 // proxyFails reports the nodes whose kube-proxy does not follow the Services, and whether there are any.
 func proxyFails(p *checks.Pass, t collectors.Target) (fails bool) {
 	if lost, _ := checks.One(p, functions.ProxyInstalled); lost {
-		p.Warn(t, "kube-proxy has a ServiceAccount but no pod, and no other Service proxy is seen").WithEffect("changes to Services take no effect").
-			On(condition.KubeProxy, "").Flag(condition.Inferred)
+		p.Warn(t, "kube-proxy has a ServiceAccount but no pod, and no other Service proxy is seen").WithEffect("changes to Services have no effect").
+			On(condition.KubeProxy, "").Flag(condition.Inferred).With(setup.RefersTo, "DaemonSet kube-system/kube-proxy").OnlyRemedy(showProxy)
 		return true
 	}
 	a, _ := checks.One(p, functions.Pods)
@@ -98,11 +103,11 @@ func proxyFails(p *checks.Pass, t collectors.Target) (fails bool) {
 		i := slices.IndexFunc(failing, func(x collectors.Answer[functions.Errors]) bool { return x.Target.Node == node })
 		switch {
 		case c.Waiting != "" && now(p).Sub(c.Created) > settle:
-			p.Warn(nodeTarget(node), "kube-proxy is not running (%s)", c.Waiting).WithEffect("changes to Services take no effect here").
+			p.Warn(nodeTarget(node), "kube-proxy is not running (%s)", c.Waiting).WithEffect("changes to Services have no effect here").
 				On(condition.KubeProxy, node)
 		case i >= 0:
 			p.Warn(nodeTarget(node), "kube-proxy keeps logging errors").Quoting(failing[i].Value.Message).
-				WithEffect("changes to Services take no effect here").
+				WithEffect("changes to Services have no effect here").
 				On(condition.KubeProxy, node).Flag(condition.Inferred) // it does not log that a watch works again
 		default:
 			continue

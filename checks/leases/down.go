@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/leases"
+	"github.com/ktriage/ktriage/internal/model/chrono"
 	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
@@ -90,7 +91,11 @@ func Down(p *checks.Pass, e, neighbour *leases.Elected) {
 	up := count(states, alive)
 	if len(states) > 0 && up == 0 && !renewing && (count(states, doubtful) == 0 || election.expired()) {
 		v := reportAllDown(p, e.Self(), states).Note(checks.NoteDetail, "%s", election.describeExpiry())
-		timeline.Since(v, downSince(states)).
+		since := downSince(states)
+		if election.expired() { // a hung process stops renewing before its pod is unready
+			since = chrono.EarlierKnown(since, election.held.At.Add(-election.lease.Age(election.held.At)))
+		}
+		timeline.Since(v, since).
 			Saw(e.Instances, "healthy", "0", fmt.Sprintf("of %d", len(states)), downSource).
 			Saw(leases.Leases, "lease", election.short(), "", "").
 			Number("instances", float64(len(states))).Mark(marks(states)...)

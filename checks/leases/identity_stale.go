@@ -80,7 +80,7 @@ func identityStale(p *checks.Pass) {
 
 func areReady(n int) string {
 	if n == 1 {
-		return "1 API server is"
+		return "1 API server pod is"
 	}
-	return fmt.Sprintf("%d API servers are", n)
+	return fmt.Sprintf("%d API server pods are", n)
 }

@@ -75,7 +75,7 @@ func judge(i cluster.Instance, h leases.Health, gap *collectors.Gap, holds, wayW
 		s.is, s.marks, s.since = dead, []string{string(condition.Refused)}, now
 		s.why = "connection refused while the pod is still Ready, as just after an exit"
 	case wayWorks && boundToLoopback(i) && gap.TargetFailed():
-		s.is, s.marks = dead, []string{"silent"}
+		s.is, s.marks = dead, []string{string(condition.Silent), string(condition.TimedOut)}
 		s.why = "no response (" + string(gap.Reason) + "), although the pod is Ready and others on the node respond"
 	default:
 		s.why = fmt.Sprintf("the pod is Ready; /healthz: %s", gap.Reason)

@@ -106,6 +106,7 @@ func silence(p *checks.Pass, t collectors.Target, el election, v votes) *checks.
 		return p.Warn(t, "%s claims leadership, but %s", checks.List(v.leaders, 3), last)
 	}
 	if run, ok := strangers(p, el.lease); ok {
+		// Without the replicas' own word that they stand by, the holder is not proven gone, so nothing offers to clear the Lease.
 		return p.Critical(t, "no leader: %s", last).
 			WithEffect("the running replicas (%s) cannot acquire the lease until it expires", checks.List(run, 3))
 	}

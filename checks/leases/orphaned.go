@@ -26,7 +26,7 @@ func orphaned(p *checks.Pass, e *leases.Elected, el election, v votes) (why stri
 		return "", false
 	}
 	if replicas, ok := strangers(p, l); ok && l.Silent(el.held.At) { // a holder elsewhere may have a long retry period
-		return fmt.Sprintf("%s is none of the replicas (%s)", l.Host(), checks.List(replicas, 3)), true
+		return fmt.Sprintf("%q is none of the replicas (%s)", l.Host(), checks.List(replicas, 3)), true
 	}
 	if i, ok := restarted(p, l); ok {
 		return fmt.Sprintf("the process on %s has restarted since, %s ago, under a new identity", l.Host(), ago(el.held.At.Sub(i.Started))), true
@@ -36,7 +36,7 @@ func orphaned(p *checks.Pass, e *leases.Elected, el election, v votes) (why stri
 
 func reportOrphaned(p *checks.Pass, e *leases.Elected, el election, why string) {
 	l, age := el.lease, el.lease.Age(el.held.At)
-	v := p.Critical(e.Self(), "no leader: Lease %s stays valid for up to %s, but its holder %s has not renewed it for %s", l.ID(), ago(l.Duration), l.Host(), ago(age)).
+	v := p.Critical(e.Self(), "no leader: Lease %s stays valid for up to %s, but its holder %q has not renewed it for %s", l.ID(), ago(l.Duration), l.Host(), ago(age)).
 		Note(checks.NoteReason, "%s", why).WithEffect("no replica can lead until the Lease expires").
 		Saw(leases.Leases, "holder", l.Holder, "", "").
 		SawAmount(leases.Leases, "renewed", checks.SpanOf(age).As("%s ago", ago(age)), ageOf(usual), leaseSource).

@@ -13,7 +13,6 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/namespaces"
 	"github.com/ktriage/ktriage/internal/model/timeline"
-	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 //go:embed stuck.md
@@ -103,10 +102,6 @@ func grace(n namespaces.Terminating, now time.Time) timeline.Grace {
 	return timeline.Grace{Age: max(0, now.Sub(n.Deleted)), Undated: n.Undated, Wait: patience[n.By]}
 }
 
-// remainingPods matches the conditions of a namespace whose pods are not gone yet
-// (k8s.io/kubernetes, pkg/controller/namespace/deletion).
-var remainingPods = lazyregexp.New(`still remain in namespace: \S+ for gvr: /v1, Resource=pods|remaining: pods\. has \d+ resource instances`)
-
 // report warns of one namespace, with what ties it to the cause.
 func report(p *checks.Pass, n namespaces.Terminating, g timeline.Grace) {
 	age := g.Age
@@ -121,7 +116,7 @@ func report(p *checks.Pass, n namespaces.Terminating, g timeline.Grace) {
 	if n.Message != "" {
 		v.Saw(namespaces.Stuck, "condition", n.Message, "", "")
 	}
-	if remainingPods().MatchString(n.Message) {
+	if n.HasPods {
 		v.With(condition.Resource, "pods")
 	}
 	if n.By == namespaces.Unseen {

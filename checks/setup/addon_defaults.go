@@ -182,7 +182,7 @@ func (a *addon) differs(r objects.Ref, field, format string, args ...any) *diffe
 
 func (a *addon) gone(r objects.Ref, text string) *difference {
 	d := a.differs(r, "", "%s", text)
-	d.repair = a.reinstall()
+	d.repair, d.Words = a.reinstall(), [][]string{{r.String()}}
 	return d
 }
 
@@ -244,7 +244,7 @@ func (a *addon) references(w graph.Workload) {
 			d.repair = []checks.Remedy{{
 				Title: "create it again", Command: "kubectl -n kube-system create serviceaccount " + command.Quote(name), Risk: checks.Safe,
 				Unless: onPurpose, Cost: effect.Cost{Confined: true, Undo: "delete the ServiceAccount"},
-			}, restart(w.Ref, "restart its pods, whose tokens belong to the deleted ServiceAccount")}
+			}, restart(w.Ref, "restart the workload, so that its pods get tokens of the new ServiceAccount")}
 		}
 		d.Words = [][]string{{strings.ToLower(kind), name, "not found"}}
 		if d.dangling = !w.Idle; d.dangling && w.Serving {

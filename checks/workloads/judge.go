@@ -110,7 +110,7 @@ func describeExtent(v *checks.Verdict, kind string, h controllers.Held) {
 			v.Note(checks.NoteTime, "affected for up to %s", checks.Span(h.Oldest))
 		}
 	case dated:
-		v.Note(checks.NoteTime, "affected for %s", checks.Span(h.Oldest))
+		v.Note(checks.NoteTime, "the %s has been affected for %s", kind, checks.Span(h.Oldest))
 	default:
 		v.Note(checks.NoteDetail, "1 %s affected", kind)
 	}

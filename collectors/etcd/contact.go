@@ -30,6 +30,8 @@ type Contact struct {
 
 	// Symptom and Failure are the parts of Down: ktriage's observation, and the error of the failed request, if that adds to it.
 	Symptom, Failure string
+	// FailureKind classifies Failure.
+	FailureKind collectors.Kind
 }
 
 // down returns the contact with the evidence that the member is down.
@@ -58,6 +60,9 @@ var Reached = &collectors.Fact[Contact]{
 		}
 		if proof, _ := quorumWitness.One(s); proof != "" && majorityLooksDown(s) {
 			return Contact{Gap: also(c.Gap, "a majority cannot be down: "+proof)}, nil
+		}
+		if c.Failure != "" {
+			c.FailureKind = c.Gap.Kind
 		}
 		c.Gap = nil
 		return c, nil

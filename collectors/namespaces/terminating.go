@@ -37,6 +37,7 @@ type Terminating struct {
 	// Names are of what holds it: groups with their versions, finalizers.
 	Names   []string
 	Message string // the controller's own
+	HasPods bool   // Message says that pods remain
 }
 
 // A Deleting is every namespace that is being deleted.
@@ -100,6 +101,7 @@ func newTerminating(o *corev1.Namespace) Terminating {
 				continue
 			}
 			t.By, t.Since, t.Message = h.by, c.LastTransitionTime.Time, collectors.Quotation(c.Message)
+			t.HasPods = remainingPods().MatchString(c.Message)
 			switch h.by {
 			case Discovery, Deletion:
 				t.Names = groupVersions(c.Message)
@@ -121,6 +123,10 @@ func newTerminating(o *corev1.Namespace) Terminating {
 	}
 	return t
 }
+
+// remainingPods matches the conditions of a namespace whose pods are not gone yet
+// (k8s.io/kubernetes, pkg/controller/namespace/deletion).
+var remainingPods = lazyregexp.New(`still remain in namespace: \S+ for gvr: /v1, Resource=pods|remaining: pods\. has \d+ resource instances`)
 
 // groupVersion matches a group and version as messages name it. The group "" is
 // v1 alone and never fails by itself.

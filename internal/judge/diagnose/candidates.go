@@ -86,12 +86,19 @@ type hypothesis struct {
 // out and would explain the root.
 func (t *topology) candidates(p Problem, tried map[hypothesis][]edge) []Candidate {
 	root := p.root
+	if root.Kind == c.ProcessDown && root.Has(c.NoRoute) { // nothing is known about the process
+		at := c.Entity{Node: root.node}
+		return []Candidate{
+			{Kind: c.NodeNotReady, Entity: at, Description: "a stopped node", Probe: ProbeNode},
+			{Kind: c.NetworkBlocked, Entity: at, Description: "a network or firewall fault", Probe: ProbeNode},
+		}
+	}
 	var out []Candidate
 	distance := map[Candidate]int{}
 	for _, s := range suspects {
 		h := hypothesis{s.kind, c.Entity{Program: cmp.Or(s.program, cmp.Or(root.programs...)), Node: root.node}}
 		known := s.program != "" || h.entity.Program == c.Kubelet || slices.Contains(entity.ControlPlane, h.entity.Program)
-		if !known || h.kind == root.cause() && root.includes(h.entity.Program) || p.contradicts(h) {
+		if !known || h.kind == root.cause() && root.includes(h.entity.Program) || t.contradicts(p, h) {
 			continue
 		}
 		supposed := origin(&observation{

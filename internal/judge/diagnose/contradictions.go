@@ -19,6 +19,9 @@ var (
 	slowSuspects    = kinds{c.CPUStarved, c.MemoryLow, c.DiskSlow, c.WALFsyncSlow, c.PeerLatencyHigh, c.ExpensiveLists, c.ProcessFrozen}
 	stoppedSuspects = kinds{c.ConfigInvalid, c.FatalError, c.OOMKilled, c.KubeletDown, c.RuntimeDown, c.DiskFull, c.ProcessDown, c.QuorumLost}
 	routeSuspects   = kinds{c.EndpointWrong, c.NetworkBlocked, c.CNINotReady}
+	// exitSuspects leave no process, and rejectingSuspects fail a request at once.
+	exitSuspects      = kinds{c.ConfigInvalid, c.FatalError, c.OOMKilled, c.KubeletDown, c.RuntimeDown}
+	rejectingSuspects = kinds{c.RBACDenied, c.EndpointWrong, c.CertExpired, c.SigningKeyChanged, c.AdmissionDenied}
 
 	// failsWith lists the suspects that can make a request fail in each way. An expired certificate
 	// keeps an API server from etcd, so that it hangs or exits.
@@ -32,29 +35,54 @@ var (
 	}
 )
 
-// contradicts reports whether the problem's own evidence rules out a hypothesis that the model allows.
-func (p Problem) contradicts(h hypothesis) bool {
+// contradicts reports whether a problem's own evidence rules out a hypothesis that the model allows.
+func (t *topology) contradicts(p Problem, h hypothesis) bool {
 	o := p.root
-	if o.isRead() && (h.kind == c.NoSpaceAlarm || h.kind == c.AdmissionDenied || o.Kind == c.LeaseRequestsFail && slices.Contains(badBackend, h.kind)) {
-		return true // they fail only writes; a Lease needs no conversion webhook or aggregated API either
-	}
-	if pressures := o.Values(c.Pressure); len(pressures) > 0 && !slices.Contains(pressures, string(h.kind)) {
+	failsOnlyWrites := h.kind == c.NoSpaceAlarm || h.kind == c.AdmissionDenied
+	needsNoBackend := o.Kind == c.LeaseRequestsFail && slices.Contains(badBackend, h.kind) // no conversion webhook or aggregated API
+	pressures, codes := o.Values(c.Pressure), o.Values(c.Code)
+	switch {
+	case o.isRead() && (failsOnlyWrites || needsNoBackend):
+		return true
+	case len(pressures) > 0 && !slices.Contains(pressures, string(h.kind)):
 		return true // the node's condition names the resource
-	}
-	if h.kind == c.CNINotReady && o.Has(c.Silent) {
+	case h.kind == c.CNINotReady && o.Has(c.Silent):
 		return true // a kubelet reports a missing plugin, and needs none for its heartbeat
-	}
-	if slices.Contains(failedRequests, o.Kind) || o.Has(c.Denied) {
+	case h.kind == c.QuorumLost && o.Kind == c.EtcdNoLeader && !o.Logged:
+		return true // it restates the finding
+	case h.kind == c.RBACDenied && slices.Equal(codes, []string{"401"}), h.kind == c.CertExpired && slices.Equal(codes, []string{"403"}):
+		return true
+	case h.kind == c.CertExpired && t.refusedWhileServersRun(p):
+		return true
+	case o.number(c.Latency) > 0 && !o.Has(c.Failure) && slices.Contains(rejectingSuspects, h.kind):
+		return true // what is only late has been served
+	case slices.Contains(failedRequests, o.Kind) || o.Has(c.Denied):
 		for outcome, possible := range failsWith {
 			if o.Has(outcome) && !slices.Contains(possible, h.kind) {
 				return true
 			}
 		}
 		return false
+	case o.hangs() && !o.isSharedEndpoint():
+		return slices.Contains(exitSuspects, h.kind)
 	}
 	return (o.Kind == c.ProcessDown || slices.Contains(restarts, o.Kind)) && slices.ContainsFunc(p.Findings(), func(f checks.Finding) bool {
 		at := locate(&f)
-		return at.node == o.node && slices.Equal(at.programs, o.programs) && exitRulesOut(f, h.kind)
+		return (o.node == "" || at.node == o.node) && slices.Equal(at.programs, o.programs) && exitRulesOut(f, h.kind)
+	})
+}
+
+// hangs reports whether a process accepts connections and does not respond.
+func (o *observation) hangs() bool { return o.Kind == c.ProcessDown && !o.Logged && o.Has(c.TimedOut) }
+
+// isSharedEndpoint reports whether the observation may be of a load balancer, which accepts connections for servers that are gone.
+func (o *observation) isSharedEndpoint() bool { return o.node == "" && o.includes(c.APIServer) }
+
+// refusedWhileServersRun reports whether a client's connections are refused although every API server is up.
+func (t *topology) refusedWhileServersRun(p Problem) bool {
+	return slices.ContainsFunc(p.Findings(), func(f checks.Finding) bool {
+		o := &observation{Finding: &f, Observation: f.Observation, scope: locate(&f)}
+		return o.Has(c.Refused) && t.cutOff(o)
 	})
 }
 
@@ -66,6 +94,13 @@ func (o *observation) isRead() bool {
 func exitRulesOut(f checks.Finding, cause c.Kind) bool {
 	const sigkill, sigterm = "137", "143"
 	codes := f.Values(c.ExitCode)
+	keepsRestarting := f.Has(c.CrashLoop) || (f.Observation.Kind == c.PodFailing && len(codes) > 0)
+	switch cause {
+	case c.KubeletDown, c.RuntimeDown:
+		return keepsRestarting
+	case c.ProcessFrozen:
+		return keepsRestarting || (f.Observation.Kind == c.ProcessDown && f.Has(c.Refused))
+	}
 	if len(codes) != 1 || codes[0] == "" {
 		return false
 	}
@@ -74,8 +109,6 @@ func exitRulesOut(f checks.Finding, cause c.Kind) bool {
 		return codes[0] == sigkill || codes[0] == sigterm
 	case c.OOMKilled: // a pod's status names an OOM kill, which is then a finding
 		return codes[0] != sigkill || f.Target.Component == collectors.Pods
-	case c.KubeletDown, c.RuntimeDown:
-		return f.Has(c.CrashLoop) || f.Observation.Kind == c.PodFailing // they keep starting it
 	}
 	return false
 }
@@ -83,7 +116,7 @@ func exitRulesOut(f checks.Finding, cause c.Kind) bool {
 // suggests reports whether the root's error is typical of a candidate.
 func (o *observation) suggests(x Candidate) bool {
 	if !slices.Contains(failedRequests, o.Kind) && !slices.Contains(leaseTrouble, o.Kind) {
-		return o.number(c.Latency) > 0 && slices.Contains(slowSuspects, x.Kind) // what is only late has been served
+		return (o.number(c.Latency) > 0 || o.hangs()) && slices.Contains(slowSuspects, x.Kind)
 	}
 	// gRPC redials until the deadline, so a stopped etcd gives a timeout too.
 	return o.Has(c.TimedOut) && o.Kind != c.EtcdUnreachable && (x.Kind == c.QuorumLost || slices.Contains(slowSuspects, x.Kind)) ||

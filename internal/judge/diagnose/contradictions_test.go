@@ -20,6 +20,14 @@ func TestCandidatesAgreeWithTheEvidence(t *testing.T) {
 		"log:watch-failing says=failure denied role=kube-scheduler": {kinds{c.RBACDenied}, with(badBackend, c.NoSpaceAlarm, c.AdmissionDenied, c.ProcessDown, c.SigningKeyChanged)},
 		"node-kubelet-unreachable /cp-1 refused":                    {kinds{c.KubeletDown}, nil},
 		"node-kubelet-unreachable /cp-1 bad-certificate":            {kinds{c.ConfigInvalid}, kinds{c.KubeletDown, c.RuntimeDown, c.OOMKilled, c.CertExpired}},
+		"etcd-member-unreachable /cp-1 critical timed-out":          {kinds{c.ProcessFrozen}, exitSuspects},
+		"etcd-member-unreachable /cp-1 critical no-route":           {kinds{c.NodeNotReady, c.NetworkBlocked}, exitSuspects},
+		"apiserver-unreachable critical timed-out":                  {kinds{c.ProcessFrozen, c.FatalError}, nil}, // a load balancer may accept the connection
+		"scheduler-down critical exitcode=1; static-pod-crashloop /kube-system/kube-scheduler-cp-1@cp-1 component=kube-scheduler exitcode=1": {
+			kinds{c.ConfigInvalid}, kinds{c.KubeletDown, c.RuntimeDown, c.ProcessFrozen},
+		},
+		"kcm-client-errors /cp-1 code=401":                          {nil, kinds{c.RBACDenied}},
+		"scheduler-plugin-slow /cp-1 #p99=0.3":                      {nil, rejectingSuspects},
 		down + "exitcode=137":                                       {kinds{c.ConfigInvalid}, kinds{c.OOMKilled, c.FatalError}},
 		down + "exitcode=2":                                         {kinds{c.FatalError}, kinds{c.OOMKilled, c.KubeletDown, c.RuntimeDown}},
 		"host-component-down /etcd critical role=etcd exitcode=137": {kinds{c.OOMKilled}, kinds{c.FatalError}},

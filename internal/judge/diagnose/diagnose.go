@@ -158,7 +158,7 @@ func (t *topology) edges() [][]edge {
 	}
 	for _, o := range t.all {
 		if o.State == c.Present {
-			add(slices.Concat(t.supportedEffects(o), t.duplicates(o), t.wrappers(o), t.gaps(o)))
+			add(slices.Concat(t.supportedEffects(o), t.duplicates(o), t.messagesOf(o), t.wrappers(o), t.gaps(o)))
 		} else if o.subThreshold {
 			add(t.effects(o))
 		}

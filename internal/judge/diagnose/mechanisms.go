@@ -3,6 +3,7 @@ package diagnose
 import (
 	"slices"
 
+	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 )
 
@@ -120,3 +121,9 @@ func signature(k c.Key) clause {
 		return anyPrefix(e.Values(k), signatures[k][p.parent])
 	})
 }
+
+// namesNoFlag requires a measured cause, and an error that blames no flag or feature gate instead.
+var namesNoFlag = clause{observed: true, masks: true, effect: func(_ *topology, p *prediction, e *observation) bool {
+	named := slices.Concat(e.Values(c.UnknownFlag), e.Values(c.InvalidFlag), e.Values(c.RejectedGate))
+	return !p.source.Logged && !p.source.hypothetical && p.source.Status == checks.Critical && len(named) == 0
+}}

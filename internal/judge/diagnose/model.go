@@ -37,6 +37,7 @@ func model() []section {
 			row(kinds{c.EditUnfinished}, with(startupFailures, c.FatalError, c.ProcessDown, c.ProcessUnhealthy, c.KubeletDown), same,
 				"the edit was not verified"),
 			row(kinds{c.MountMissing}, kinds{c.FileMissing}, same, "no volume mounts the file into the container"),
+			row(kinds{c.FileMissing, c.MountMissing}, kinds{c.ConfigInvalid}, same, "a file that it loads is missing or empty", namesNoFlag),
 			row(kinds{c.KubeletDown, c.RuntimeDown}, kinds{c.ProcessDown, c.ConfigNotApplied}, node,
 				"nothing starts its container", inContainer),
 			row(kinds{c.ProcessDown}, kinds{c.ProcessDown}, node, "the kubelet needs the container runtime",

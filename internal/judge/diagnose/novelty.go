@@ -37,17 +37,12 @@ func (p Problem) KnownSince(last *healthy.Record, now time.Time) time.Time {
 
 func (p Problem) causes() []checks.Finding { return append([]checks.Finding{p.Root}, p.Siblings...) }
 
-// noveltyOf places a problem among all. Without a healthy run or a harmful change to compare with, every diagnosis counts as new harm.
-func (r Run) noveltyOf(p Problem, all []Problem) novelty {
-	comparable := r.Healthy != nil || slices.ContainsFunc(all, func(q Problem) bool { return q.Preexisting })
+// noveltyOf compares a problem with the last healthy run, or with the time of a harmful change.
+func (r Run) noveltyOf(p Problem) novelty {
 	since := p.KnownSince(r.Healthy, r.At)
 	settled := !since.IsZero() && (!p.Impact.Function.Bad() || r.At.Sub(since) >= settledAfter)
 	isRisk := p.Impact.Level == impact.Risk && p.Condition != c.ConfigChanged
 	switch {
-	case p.isUnclassified() && slices.ContainsFunc(all, Problem.isCurrentDiagnosis):
-		return unclassified
-	case !comparable:
-		return newHarm
 	case isRisk, p.Impact.Dormant:
 		return idle
 	case p.Status() == checks.Critical:

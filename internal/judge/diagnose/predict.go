@@ -195,6 +195,16 @@ func (t *topology) duplicates(o *observation) []edge {
 	return out
 }
 
+// messagesOf links the messages about a policy or webhook to the measurement that blames it.
+func (t *topology) messagesOf(o *observation) (out []edge) {
+	for _, e := range t.byKind[o.Blames] {
+		if !o.Logged && e.Logged && e.State == c.Present && sameSubject(o, e) && timely(o, e) {
+			out = append(out, edge{o, e, identified, 0, "the log reports the same condition"})
+		}
+	}
+	return out
+}
+
 // blamesAnother reports whether an effect names a cause of its own.
 func blamesAnother(cause, effect *observation) bool {
 	if effect.Blames == "" || effect.Blames == cause.Blames || effect.Blames == cause.Kind {

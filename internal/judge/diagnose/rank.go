@@ -23,8 +23,15 @@ func (r Run) rank(problems []Problem) {
 			cmp.Compare(b.root.directness(), a.root.directness()),
 		)
 	})
+	hasBaseline := r.Healthy != nil || slices.ContainsFunc(problems, func(p Problem) bool { return p.Preexisting })
+	hasDiagnosis := slices.ContainsFunc(problems, Problem.isCurrentDiagnosis)
 	for i, p := range problems {
-		problems[i].novelty = r.noveltyOf(p, problems)
+		switch {
+		case hasDiagnosis && p.isUnclassified():
+			problems[i].novelty = unclassified
+		case hasBaseline:
+			problems[i].novelty = r.noveltyOf(p)
+		}
 	}
 	slices.SortStableFunc(problems, func(a, b Problem) int { return cmp.Compare(a.novelty, b.novelty) })
 }

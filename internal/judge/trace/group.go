@@ -7,6 +7,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/collectors/pods"
@@ -130,7 +131,7 @@ func taintedWith(f fit.Failure, prefix string) bool {
 func (t *Tracer) node(names []string, f fit.Failure) []origin.Origin {
 	others := ""
 	if len(names) > 1 {
-		others = fmt.Sprintf(" (like %d more)", len(names)-1)
+		others = " (and " + checks.Count(len(names)-1, "more node") + ")"
 	}
 	switch {
 	case f.Plugin == fit.NodeUnschedulable:

@@ -128,7 +128,7 @@ func TestPendingPods(t *testing.T) {
 		"sandbox/kata":   `RuntimeClass kata set cpu overhead 64 .*`,
 		"sandbox/gvisor": `RuntimeClass gvisor set nodeSelector sandbox=gvisor .*`,
 		"pinned/":        `Namespace pinned set nodeSelector pool=batch .* by helm .*`,
-		"claims/":        `StorageClass fast is the default class, and claim claims/data named none: created by helm .*`,
+		"claims/":        `StorageClass fast is the default class, and claim claims/data named none; the StorageClass was created by helm .*`,
 		"ops/tainted":    `Node worker-1 has taint maintenance: spec.taints is managed by kubectl-taint, .*`,
 		"ops/cordoned":   `Node worker-2 is cordoned: spec.unschedulable is managed by kubectl, .*`,
 		"quota/":         `ResourceQuota quota/small: created by helm .* before .*`,
@@ -190,7 +190,7 @@ func TestClaimsFollowTheEvidence(t *testing.T) {
 		"a default limit below the request": {func(d *dump) {
 			rejected(d, `Pod "a" is invalid: spec.containers[0].resources.requests: Invalid value: "70": `+
 				`must be less than or equal to cpu limit of 64`)
-		}, "quota/", `LimitRange quota/defaults defaults the cpu limit to 64: .*`},
+		}, "quota/", `LimitRange quota/defaults defaults the cpu limit to 64; the LimitRange was created .*`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			d := load()
