@@ -163,8 +163,8 @@ func (p *Problem) saw(x situation.Situation, s advice.Step) bool {
 	case slices.ContainsFunc(s.Line.Calls, func(c command.Call) bool { return c.Is("certs") }):
 		return p.Component == collectors.Certificates && !slices.ContainsFunc(p.Evidence, IsLogLine)
 	}
-	// The report quotes the line that names the cause.
-	return p.Confidence == diagnose.Confirmed && s.Line.Log != "" && p.QuotesCause()
+	// The report quotes the line that names the cause, or has it from the node that holds the log.
+	return p.Confidence == diagnose.Confirmed && s.Line.Log != "" && (p.QuotesCause() || p.Component == collectors.Host)
 }
 
 func checksNode(s advice.Step) bool {

@@ -13,7 +13,6 @@ import (
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/activity"
 	"github.com/ktriage/ktriage/internal/model/command"
-	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/impact"
 	"github.com/ktriage/ktriage/internal/model/origin"
@@ -56,7 +55,9 @@ type Run struct {
 	Off          []checks.ID
 	Own          map[checks.ID]bool // the checks that the configuration brought along
 
-	functions []function.Status // once they are assessed
+	// These are set once the functions are assessed.
+	readsFail bool
+	noKubelet []string
 }
 
 // Facts are those that the report itself reads, for its header.
@@ -90,7 +91,7 @@ func New(r Run) *Report {
 		}
 	}
 	rep.Status, rep.Functions = status(r.Findings, d), d.Functions(observed) // a suppression repairs no function
-	r.functions = rep.Functions
+	r.readsFail, r.noKubelet = readsFail(rep.Functions, observed), unreachableKubelets(rep.Functions)
 	explained := map[string]bool{}
 	for _, p := range d.Problems {
 		problem := newProblem(p, byID[p.Root.Check])

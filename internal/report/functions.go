@@ -32,7 +32,9 @@ func Where(f function.Status) string {
 	if len(f.SeparateEtcds) > 0 {
 		return "in the separate etcd for " + checks.List(f.SeparateEtcds, 3)
 	}
-	if f.State == function.Fails && slices.ContainsFunc(f.Nodes, func(n function.NodeStatus) bool { return n.State != function.Fails }) {
+	hasOneLeader := f.Name == function.Schedule || f.Name == function.Reconcile
+	differsByNode := slices.ContainsFunc(f.Nodes, func(n function.NodeStatus) bool { return n.State != function.Fails })
+	if f.State == function.Fails && (hasOneLeader || differsByNode) {
 		return "" // the failure is the cluster's, whatever one node shows
 	}
 	var parts []string

@@ -141,7 +141,7 @@ func TestAdviceFollowsTheEvidence(t *testing.T) {
 		},
 		{
 			name: "a key that one server trusts besides is not overwritten", cases: []string{bases + "kubeadm3", keys + "some"},
-			run: []checks.ID{"sa-signing-key-mismatch"}, want: []string{"on cp-1, cp-3,", "public keys of cp-2"}, forbid: []string{"scp"},
+			run: []checks.ID{"sa-signing-key-mismatch"}, want: []string{"on cp-1 and cp-3,", "public keys of cp-2"}, forbid: []string{"scp"},
 		},
 		{
 			name: "nor is it beside a server that shares none", cases: []string{bases + "kubeadm3", keys + "one_has_more"},

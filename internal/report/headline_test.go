@@ -51,7 +51,7 @@ func TestCourseNeedsARealStart(t *testing.T) {
 		want        string
 	}{
 		{0, 10 * time.Second, ""},
-		{-42 * time.Minute, 0, "ongoing since Mar 02 10:00:00 UTC (42m ago)"},
+		{-42 * time.Minute, 0, "ongoing since Mar 02 10:00:00 UTC (about 42m ago)"},
 		{-42 * time.Minute, -40 * time.Minute, "ongoing, Mar 02 10:00:00 to 10:02:00 UTC: no repair seen"},
 	} {
 		p := report.Problem{State: condition.PhaseOngoing, StateReason: "no repair seen", FirstSeen: now.Add(tt.first), LastSeen: now.Add(tt.last)}

@@ -45,6 +45,8 @@ func (p Problem) Suffering() string {
 		where = "namespace " + a.Namespace
 	}
 	switch {
+	case a.Pods > 0 && a.Namespaces > a.Pods: // the namespaces are not only those of the pods
+		parts = append(parts, checks.Count(a.Pods, "pod"), where)
 	case a.Pods > 0 && a.Namespaces > 0:
 		parts = append(parts, checks.Count(a.Pods, "pod")+" in "+where)
 	case a.Pods > 0:
@@ -52,8 +54,13 @@ func (p Problem) Suffering() string {
 	case a.Namespaces > 0:
 		parts = append(parts, where)
 	}
-	if label == "" || len(parts) == 0 {
+	switch {
+	case p.Impact == impact.Limited && len(parts) == 0:
+		return "" // it would say nothing
+	case label == "", len(parts) == 0, p.Impact == impact.Inconsistent:
 		return label
+	case p.Impact == impact.Blocking && len(names) > 0: // the components are not the workloads
+		return label + "; affects " + strings.Join(parts, "; ")
 	}
 	return label + ": " + strings.Join(parts, "; ")
 }

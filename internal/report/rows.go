@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/impact"
+	"github.com/ktriage/ktriage/internal/model/origin"
 )
 
 // A Row is one labelled field below a headline. It is shown whole or not at all.
@@ -164,9 +165,17 @@ func (p Problem) causeRows() []Row {
 		}
 	}
 	for _, o := range p.Origins {
-		rows = append(rows, Row{Label: "origin", Text: o.Summary})
+		rows = append(rows, Row{Label: originLabel(o), Text: o.Summary})
 	}
 	return rows
+}
+
+// originLabel does not call a change the origin: the headline says whether it is the cause.
+func originLabel(o origin.Origin) string {
+	if o.Time.IsZero() {
+		return "origin"
+	}
+	return "changed"
 }
 
 // otherTargetRows names those that have the problem too, and those that only report it.
@@ -233,7 +242,7 @@ func (p Problem) worstSymptomRows() []Row {
 func (p Problem) stateRows(when string) []Row {
 	rows := []Row{{Label: "state", Text: when}}
 	if p.State == condition.PhaseOngoing && !p.CauseEnded { // which the headline implies
-		rows[0].Priority = Supporting
+		rows[0].Priority = Context
 	}
 	if !p.KnownSince.IsZero() {
 		rows = append(rows, Row{Label: "state", Text: "healthy runs have had it since " + healthy.Stamp(p.KnownSince)})
@@ -245,7 +254,7 @@ func (p Problem) stateRows(when string) []Row {
 }
 
 func (p Problem) assessmentRows(finding string) []Row {
-	priority := Supporting
+	priority := Context
 	if p.Impact.Compare(impact.Blocking) <= 0 { // the whole cluster suffers
 		priority = Required
 	}

@@ -83,7 +83,19 @@ func (r *Report) Course(p Problem) string {
 	case p.FirstSeen.IsZero(), !p.FirstSeen.Before(began.Truncate(time.Second)):
 		return ""
 	}
-	return fmt.Sprintf("ongoing since %s UTC (%s ago)", p.FirstSeen.Format("Jan 02 15:04:05"), checks.Span(r.StartedAt.Sub(p.FirstSeen)))
+	since := "ongoing since " + p.FirstSeen.Format("Jan 02 15:04:05") + " UTC"
+	if r.FromFiles() { // they may be of any age
+		return since
+	}
+	return since + " (" + roughly(r.StartedAt.Sub(p.FirstSeen)) + " ago)"
+}
+
+// roughly gives an age without seconds, as a check may count the same age from any of its samples.
+func roughly(age time.Duration) string {
+	if age < time.Minute {
+		return "under a minute"
+	}
+	return "about " + checks.Span(age.Round(time.Minute))
 }
 
 // When states the problem's state, times and reason in one line. It is empty for an older report.

@@ -59,7 +59,7 @@ func (r Run) situation(f checks.Finding, all []checks.Finding) situation.Situati
 		Snapshot: r.Snapshot, Findings: all, Kind: distribution(r), Connection: r.Connection,
 		Merged: r.Views != nil, Logins: r.Logins, Access: on,
 		LogsRead:  unread == nil || len(r.viewpoints()) > 0, // each node has read its own
-		ReadsFail: readsFail(r.functions, all),
+		ReadsFail: r.readsFail, NoKubelet: r.noKubelet,
 	}.Of(f)
 }
 
@@ -77,6 +77,18 @@ func readsFail(functions []function.Status, all []checks.Finding) bool {
 		}
 	}
 	return lostEtcd && !ready
+}
+
+// unreachableKubelets lists the nodes on which logs and exec fail.
+func unreachableKubelets(functions []function.Status) (nodes []string) {
+	for _, f := range functions {
+		for _, n := range f.Nodes {
+			if f.Name == function.ReachKubelets && n.State.Bad() {
+				nodes = append(nodes, n.Node)
+			}
+		}
+	}
+	return nodes
 }
 
 // sshFlag returns the flag that repeats a run with several viewpoints.

@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/origin"
 	"github.com/ktriage/ktriage/internal/model/sibling"
+	"github.com/ktriage/ktriage/internal/model/trait"
 )
 
 // A suspect is the one instance that a problem is about.
@@ -92,7 +93,10 @@ func (Spec) describeSuspects(r Result) Result {
 		ended := slices.ContainsFunc(p.Findings(), func(f checks.Finding) bool {
 			return slices.Contains(exits, f.Observation.Kind)
 		})
-		if who != "" && ended && p.Condition != c.OOMKilled && (now.Sub(at) < exitWithin || cmp.Or(x.onset, now).Sub(at).Abs() < exitWithin) {
+		// A fault that is known by itself, such as a wrong key, is not explained by how the process was restarted.
+		isKnown := trait.ClassOf(p.Condition) == trait.Specific && p.Condition != c.ConfigChanged && !slices.Contains(exits, p.Condition)
+		isKnown = isKnown || (x.WasStopped() && p.Confidence == diagnose.Confirmed) // the headline says so
+		if who != "" && ended && !isKnown && (now.Sub(at) < exitWithin || cmp.Or(x.onset, now).Sub(at).Abs() < exitWithin) {
 			found = append(found, origin.Origin{Instance: name, Effect: name + " " + who, Deliberate: x.WasStopped()}.Dated(x.onset, now))
 		}
 		r.setOrigins(hop, found)

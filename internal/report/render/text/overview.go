@@ -147,7 +147,7 @@ func (t *text) counts(r *report.Report) {
 	}
 	s := strings.Join(parts, ", ")
 	if r.Status == checks.Unknown {
-		s += "; status unknown"
+		s += "; not all checks ran"
 	}
 	more := " (see --full)"
 	if t.o.Full {

@@ -79,7 +79,7 @@ func TestAShortScreenLeavesOutWholeFields(t *testing.T) {
 		Notes: []checks.Note{{Role: checks.NoteDetail, Text: "the detail"}, {Role: checks.NoteReason, Text: "the client"}, {Role: checks.NoteCaveat, Text: "the doubt"}},
 	}}}}
 	whole := strings.Count(written(t, r, Options{}), "\n")
-	for lacking, omitted := range [][]string{nil, {"the detail"}, {"the detail", "the effect"}, {"the detail"}} { // the last cannot fit
+	for lacking, omitted := range [][]string{nil, {"the detail"}, {"the detail"}} { // the last cannot fit
 		got := written(t, r, Options{Height: whole - lacking})
 		for _, field := range []string{"the cause", "the error", "the client", "the doubt", "the effect", "the detail", "the step"} {
 			if strings.Contains(got, field) == slices.Contains(omitted, field) {

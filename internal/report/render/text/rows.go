@@ -22,13 +22,13 @@ func (t *text) rows(rows []report.Row) {
 	}
 }
 
-// fit returns the rows for which there is room beside so many others, by priority and in their order.
-// If even the required ones overflow, the reader has to scroll anyway, and the supporting ones stay too.
+// fit returns the required and supporting rows, and the others for which there is room beside so many lines, by priority
+// and in their order.
 func (t *text) fit(rows []report.Row, used int) []report.Row {
 	free := t.o.screenHeight() - used
 	kept := map[report.Row]bool{}
 	for priority := report.Required; priority <= report.Detail; priority++ {
-		keepAll := priority == report.Required || (priority == report.Supporting && free < 0)
+		keepAll := priority <= report.Supporting
 		for _, row := range rows {
 			if row.Priority != priority {
 				continue

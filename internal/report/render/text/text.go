@@ -230,9 +230,9 @@ func rivalRows(p report.Problem) []report.Row {
 	}
 	var names []string
 	for _, a := range p.AlsoPossible {
-		names = append(names, fmt.Sprintf("%s on %s", a.Check, a.Target))
+		names = append(names, a.Headline())
 	}
-	return []report.Row{{Label: "note", Text: "other possible causes: " + checks.List(names, 3), Priority: report.Context}}
+	return []report.Row{{Label: "note", Text: "other possible causes: " + strings.Join(names[:min(len(names), 2)], "; "), Priority: report.Context}}
 }
 
 func (t *text) steps(margin string, p report.Problem) {
