@@ -43,6 +43,11 @@ func TestStepsOfEveryCapture(t *testing.T) {
 						t.Errorf("%s: %s does not fit the other warnings %v", p.Check, x.Command, otherWarnings(r, p))
 					case readsFail && podLogs.MatchString(x.Command):
 						t.Errorf("%s: kubectl cannot look up a pod for %s", p.Check, x.Command)
+					case podLogs.MatchString(x.Command) && slices.ContainsFunc(r.Functions, func(f function.Status) bool {
+						failsHere := func(n function.NodeStatus) bool { return n.Node == p.Target.Node && n.State.Bad() }
+						return f.Name == function.ReachKubelets && slices.ContainsFunc(f.Nodes, failsHere)
+					}):
+						t.Errorf("%s: the kubelet cannot serve %s", p.Check, x.Command)
 					case x.Role == checks.Repair && strings.Contains(x.Command, "sed "):
 						t.Errorf("%s: edits a file without ktriage fix: %s", p.Check, x.Command)
 					}

@@ -183,11 +183,20 @@ func balanced(s string) bool {
 func TestTheFirstProblemDoesNotContradictItself(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct{ capture, want, forbid string }{
-		{"kubeadm/kubelet-stopped", "was stopped through systemd", "not ruled out"},
+		{"kubeadm/kubelet-stopped", "kubelet.service was stopped", "not ruled out"},
 		{"kubeadm/no-cni", "workloads blocked cluster-wide", "degraded"},
 		{"postmortems/pm1-workers-disk-pressure", "not ruled out: a full disk", "memory pressure"},
 		{"chronic/policy-denies-all-leases", "about when the symptoms began", "after the first"},
 		{"chronic/policy-denies-pods", "confirmed cause", "WARNING ValidatingAdmissionPolicy"},
+		{"scheduler-frozen", "not ruled out: a hung process", "a stopped kubelet"},
+		{"scheduler-down", "CrashLoopBackOff", "a stopped container runtime"},
+		{"scheduler-cert-expired", "401 Unauthorized", "RBAC"},
+		{"kcm-wrong-port", "a wrong server address", "an expired certificate"},
+		{"chronic/kubelet-client-key-swapped", "is not the key of", "SIGKILL"},
+		{"chronic/policy-denies-pod-status", "IMPAIRED admit", "authenticate, admit"},
+		{"kubeadm/lease-orphaned", "has not renewed it for 1m 47s", "1m 37s"},
+		{"etcd-member-down", "one more failure stops all writes", "a hung process"},
+		{"chronic/policy-denies-configmaps", "WARNING ValidatingAdmissionPolicy guardrail-968b denies every CREATE", "change the object"},
 		{"etcd-leader-down", "etcd on cp-3 is down", "symptom etcd: 2 of 3 voters answer"},
 		{"scheduler-wrong-lock", "WARNING no scheduling attempt for 2 pods", "pods/batch-scheduler"},
 		{"slow-fsync-follower-liveness", "14 metrics are missing", "does not serve"},

@@ -43,7 +43,7 @@ func (r Run) place(f checks.Finding) command.Place {
 	// With a working API, a finding may be about another node, where crictl cannot look.
 	local := away == nil && (silent != nil || f.Target.Component == collectors.Host)
 	unreachable := silent != nil && (silent.Reason == collectors.Unreachable || silent.Reason == collectors.Timeout)
-	p.OnNode = local || unreachable || r.ReadsFail
+	p.OnNode = local || unreachable || r.ReadsFail || slices.Contains(r.NoKubelet, f.Target.Node)
 	pods, _ := cluster.Instances.One(s)
 	for _, i := range slices.Backward(pods) {
 		// Prefer running etcdctl in a member other than the one in trouble.

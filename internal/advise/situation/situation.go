@@ -50,6 +50,8 @@ type Run struct {
 	LogsRead bool
 	// ReadsFail says that kubectl cannot look up a pod, even if an API server responds.
 	ReadsFail bool
+	// NoKubelet lists the nodes whose kubelet the API server cannot reach, so that kubectl cannot get their pods' logs.
+	NoKubelet []string
 }
 
 // A Situation is a finding in its run.

@@ -12,7 +12,7 @@ rules:
 - apiGroups: [""]
   resources: ["configmaps"]
   verbs: ["list"]
-# apf-dump-waiting, apiserver-log-429, apiserver-log-apiservice, apiserver-log-audit and 133 more
+# apf-dump-waiting, apiserver-log-429, apiserver-log-apiservice, apiserver-log-audit and 134 more
 - apiGroups: [""]
   resources: ["events"]
   verbs: ["list"]
@@ -24,7 +24,7 @@ rules:
 - apiGroups: [""]
   resources: ["namespaces"]
   verbs: ["list"]
-# admission-blocks-control-plane, apf-catch-all-used, apf-inflight-near-limit, apf-leader-election-starved and 215 more
+# admission-blocks-control-plane, apf-catch-all-used, apf-inflight-near-limit, apf-leader-election-starved and 216 more
 - apiGroups: [""]
   resources: ["nodes"]
   verbs: ["list"]
@@ -36,7 +36,7 @@ rules:
 - apiGroups: [""]
   resources: ["persistentvolumes"]
   verbs: ["list"]
-# admission-blocks-control-plane, apf-catch-all-used, apf-dump-waiting, apf-inflight-near-limit and 329 more
+# admission-blocks-control-plane, apf-catch-all-used, apf-dump-waiting, apf-inflight-near-limit and 331 more
 - apiGroups: [""]
   resources: ["pods"]
   verbs: ["list"]
@@ -196,7 +196,7 @@ rules:
 - apiGroups: ["storage.k8s.io"]
   resources: ["volumeattachments"]
   verbs: ["list"]
-# admission-blocks-control-plane, apf-catch-all-used, apf-dump-waiting, apf-inflight-near-limit and 320 more
+# admission-blocks-control-plane, apf-catch-all-used, apf-dump-waiting, apf-inflight-near-limit and 321 more
 - nonResourceURLs: ["/apis/config.openshift.io"]
   verbs: ["get"]
 # ktriage pending, pod-pending-no-condition, scheduler-unschedulable-pods
@@ -223,7 +223,7 @@ rules:
 # admission-blocks-control-plane, apf-catch-all-used, apf-inflight-near-limit, apf-leader-election-starved and 97 more
 - nonResourceURLs: ["/readyz"]
   verbs: ["get"]
-# admission-blocks-control-plane, apf-catch-all-used, apf-config-drift, apf-inflight-near-limit and 228 more
+# admission-blocks-control-plane, apf-catch-all-used, apf-config-drift, apf-inflight-near-limit and 229 more
 - nonResourceURLs: ["/version"]
   verbs: ["get"]
 ---
@@ -271,7 +271,7 @@ rules:
   resources: ["configmaps"]
   resourceNames: ["kubelet-config"]
   verbs: ["get"]
-# apf-dump-waiting, apiserver-log-429, apiserver-log-apiservice, apiserver-log-audit and 129 more
+# apf-dump-waiting, apiserver-log-429, apiserver-log-apiservice, apiserver-log-audit and 130 more
 - apiGroups: [""]
   resources: ["pods/log"]
   verbs: ["get"]
