@@ -16,7 +16,7 @@ type Tails struct {
 type Tail struct {
 	Role Role `json:"role"`
 	Runs int  `json:"runs,omitempty"` // how often the container was started, as its log's name tells
-	// Unit is the service whose journal this is, if it is that of a container runtime or a kubelet that does not run.
+	// Unit is the service whose journal this is, if it is a container runtime's, or that of a kubelet that does not run.
 	Unit *Unit `json:"unit,omitempty"`
 	// Times has the journal's time of each line, or is empty.
 	Times []time.Time `json:"-"`

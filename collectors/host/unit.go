@@ -6,9 +6,10 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/internal/model/cmdline"
+	"github.com/ktriage/ktriage/internal/parse/systemd"
 )
 
-// A Unit is a systemd service that runs a control-plane component.
+// A Unit is a systemd service that runs a control-plane component, or a kubelet that kubeadm has not set up.
 type Unit struct {
 	Role Role   `json:"role"`
 	Name string `json:"name"` // "etcd.service"
@@ -20,6 +21,8 @@ type Unit struct {
 	Args []string `json:"args,omitempty"`
 	// Incomplete says that the process may get other settings than Args.
 	Incomplete bool `json:"incomplete,omitempty"`
+	// Flaw is a setting for which systemd would not start it, or nil.
+	Flaw *systemd.Flaw `json:"flaw,omitempty"`
 }
 
 // Unit returns the systemd service that is expected to run a component. One that is merely installed is not: the component

@@ -44,17 +44,18 @@ func (s Service) Environment() (entries []string) {
 // A File is a unit file or a drop-in.
 type File struct{ Path, Content string }
 
-// A Unit is the [Service] section of a unit file and its drop-ins.
+// A Unit is the [Service] section of a unit file and its drop-ins, and what its [Unit] section requires.
 type Unit struct {
 	name     string
 	settings map[string][]Setting
+	requires []Setting
 }
 
 // ParseUnit reads a unit file and its drop-ins, in the order in which they apply.
 //
 // go-systemd's parser does not read what systemd does: it stops at a line of 2048 bytes, and ends a continued line at a comment.
 func ParseUnit(name string, files ...File) Unit {
-	u := Unit{name, map[string][]Setting{}}
+	u := Unit{name: name, settings: map[string][]Setting{}}
 	for _, f := range files {
 		section := ""
 		for _, line := range logicalLines(f.Content, " ") {
@@ -62,6 +63,10 @@ func ParseUnit(name string, files ...File) Unit {
 			switch key, value = strings.TrimSpace(key), strings.TrimSpace(value); {
 			case strings.HasPrefix(line, "["):
 				section = line
+			case section == "[Unit]" && (key == "Requires" || key == "BindsTo"): // a drop-in cannot reset these
+				for _, other := range strings.Fields(value) {
+					u.requires = append(u.requires, Setting{key, other, f.Path})
+				}
 			case section != "[Service]":
 			case value == "": // an empty assignment resets the list
 				delete(u.settings, key)
