@@ -14,6 +14,7 @@ var All = []*checks.Check{
 	DiskLatency,
 	DiskSaturated,
 	EtcdFSType,
+	MountUnusable,
 	EtcdData,
 	CPUBusy,
 	Iowait,

@@ -37,7 +37,7 @@ var EtcdFSType = &checks.Check{
 var remount = []checks.Remedy{
 	{
 		Title:   "look for disk errors in the journal, which outlasts the kernel's buffer, and in ext4's own count",
-		Command: `journalctl -k --no-pager | grep -iE 'I/O error|EXT4-fs|XFS|BTRFS' | tail -n 20; grep -sH . /sys/fs/ext4/*/errors_count`,
+		Command: `{journalctl} -k --no-pager | grep -iE 'I/O error|EXT4-fs|XFS|BTRFS' | tail -n 20; grep -sH . /sys/fs/ext4/*/errors_count`,
 		Risk:    checks.ReadOnly,
 		Where:   effect.Node,
 	},
@@ -59,6 +59,14 @@ func etcdFSType(p *checks.Pass) {
 	switch {
 	case !ok:
 		noData(p, t, d)
+	case x.OnlyMount:
+		writable := makeWritable()
+		if d.Etcd == nil { // etcd is retried, and may create an empty cluster as soon as it can write
+			writable.If, writable.Effect = "etcd's data is in that directory", effect.BootstrapEtcd
+		}
+		p.Critical(t, "etcd's data directory is on a read-only mount (%s)", x.Mount).About(directory).Flag(condition.Failure).
+			Saw(host.Storage, "options", "ro", "rw", "etcd writes its WAL on every change").
+			Observes(condition.DiskFailing).With(fileKey, x.Mount).OnlyRemedy(writable)
 	case x.ReadOnly:
 		p.Critical(t, "etcd's data directory is on a read-only file system (%s)", x.Mount).About(directory).Flag(condition.Failure).
 			Saw(host.Storage, "readOnly", "true", "false", "etcd writes its WAL on every change").

@@ -62,7 +62,7 @@ func fileMissing(p *checks.Pass) {
 				graph.MarkStale(v, other.Stale)
 			}
 		}
-		if r == host.Kubelet && !e.Held() {
+		if _, isUnit := g.Node.Unit(r); (isUnit || r == host.Kubelet) && !e.Held() {
 			v.OnlyRemedy(listDirectory, restoreFile)
 		}
 		if e.File.Similar != "" {

@@ -48,8 +48,8 @@ func kubeletDown(p *checks.Pass) {
 		p.Unknown(t, g)
 		return
 	}
-	if len(n.Manifests) == 0 && n.IsControlPlane() {
-		p.Nothing(t, "this node has no static pods")
+	if _, isUnit := n.Unit(host.Kubelet); len(n.Manifests) == 0 && n.IsControlPlane() && !isUnit && (n.Service != nil || len(n.Of(host.Kubelet)) == 0) {
+		p.Nothing(t, "this node has no static pods, and no kubelet service")
 		return
 	}
 	if len(n.Of(host.Kubelet)) == 0 && started(p, n, host.Kubelet) {
@@ -58,9 +58,15 @@ func kubeletDown(p *checks.Pass) {
 	if len(n.Of(host.Kubelet)) == 0 {
 		ends, _ := checks.One(p, host.Ends)
 		tail, has := ends.Of(host.Kubelet)
+		v := p.Warn(t, "not running").WithEffect("the node goes NotReady and no container is restarted").Record(host.Nodes, checks.Measurement{
+			Field: "processes", Value: checks.CountOf(0), Limit: checks.CountOf(1), Floor: true,
+		}).With(condition.Role, string(host.Kubelet))
 		var why reason.Reason
 		unit := host.Unit{Role: host.Kubelet, Name: "kubelet.service"}
 		run := systemd.LastRun(unit.Name, tail.Lines)
+		if explainByFlaw(p, v, tail.Unit, run.Outcome) {
+			return
+		}
 		if run.Outcome == systemd.Stopped { // its last errors explain nothing
 			why = unitReason(unit, run)
 		} else if died := tail.Died(); died != "" {
@@ -68,10 +74,7 @@ func kubeletDown(p *checks.Pass) {
 				why = reason.Reason{Quote: reason.Verbatim(died)}
 			}
 		}
-		v := why.Describe(p.Warn(t, "not running")).WithEffect("the node goes NotReady and no container is restarted")
-		why.Explain(v).Record(host.Nodes, checks.Measurement{
-			Field: "processes", Value: checks.CountOf(0), Limit: checks.CountOf(1), Floor: true,
-		}).With(condition.Role, string(host.Kubelet))
+		why.Explain(why.Describe(v))
 		if run.Outcome == systemd.Stopped {
 			v.Observation.Says = condition.NamesCause
 		}

@@ -2,6 +2,7 @@ package host
 
 import (
 	_ "embed"
+	"slices"
 	"strings"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/model/impact"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/parse/systemd"
 )
 
@@ -40,7 +42,7 @@ var RuntimeDown = &checks.Check{
 var (
 	runtimeLog = checks.Remedy{
 		Title:   "show its status and log",
-		Command: `systemctl status {unit} --no-pager; journalctl -u {unit} -n 50 --no-pager`,
+		Command: `systemctl status {unit} --no-pager; {journalctl container-runtime} -u {unit} -n 50 --no-pager`,
 		Risk:    checks.ReadOnly,
 		Where:   effect.Node,
 	}
@@ -71,6 +73,9 @@ func runtimeDown(p *checks.Pass) {
 	}
 }
 
+// criNotLoaded matches containerd's warning about a CRI plugin that it goes on without (services/server/server.go).
+var criNotLoaded = lazyregexp.New(`failed to load plugin.*io\.containerd\.(grpc\.v1\.cri|cri\.v1\.)`)
+
 // recentEdit is how long ago a change of the runtime's configuration is worth naming beside its failure (heuristic).
 const recentEdit = time.Hour
 
@@ -90,6 +95,9 @@ func reportRuntimeDown(p *checks.Pass, t collectors.Target, n host.Node, r host.
 		service = *tail.Unit
 		run = systemd.LastAttempt(service.Name, tail.Lines)
 	}
+	if len(n.Of(host.Runtime)) == 0 && explainByFlaw(p, v, &service, run.Outcome) {
+		return
+	}
 	if run.Outcome == systemd.Stopped {
 		unitReason(service, run).Describe(v.WithCause("not running")).Observation.Says = condition.NamesCause
 		offerUnitSteps(p, v, service, run.Outcome)
@@ -106,6 +114,12 @@ func reportRuntimeDown(p *checks.Pass, t collectors.Target, n host.Node, r host.
 		}
 	}
 	if run.Outcome == systemd.NotLogged {
+		if i := slices.IndexFunc(run.Output, criNotLoaded().MatchString); i >= 0 {
+			v.WithCause("running without its CRI plugin, which failed to load").Quote(quoteLine(run.Output[i])).
+				Blames(condition.RuntimeMisconfigured).Flag(condition.Failure).Observation.Says = condition.NamesCause
+			offerUnitSteps(p, v, service, systemd.Exited)
+			return
+		}
 		v.Quote(reason.Verbatim(r.Failed))
 		return
 	}

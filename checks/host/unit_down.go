@@ -2,6 +2,8 @@ package host
 
 import (
 	"cmp"
+	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -19,9 +21,11 @@ func reportUnitDown(p *checks.Pass, n host.Node, u host.Unit) {
 	tail, hasLog := ends.Of(u.Role)
 	run := systemd.LastRun(u.Name, tail.Lines)
 	why := unitReason(u, run)
-	v := why.Describe(p.Critical(roleTarget(p, u.Role), "not running")).
-		Saw(host.Nodes, "unit", u.Name, "", "").Mark(roleMarks(n, u.Role)...)
-	why.Explain(v)
+	v := p.Critical(roleTarget(p, u.Role), "not running").Saw(host.Nodes, "unit", u.Name, "", "").Mark(roleMarks(n, u.Role)...)
+	if explainByFlaw(p, v, &u, run.Outcome) {
+		return
+	}
+	why.Explain(why.Describe(v))
 	offerUnitSteps(p, v, u, run.Outcome)
 	if run.Detail != "" {
 		v.Saw(host.Ends, "systemd", oneLine(run.Detail), "", "")
@@ -35,6 +39,49 @@ func reportUnitDown(p *checks.Pass, n host.Node, u host.Unit) {
 			timeline.Since(v, tail.Last)
 		}
 	}
+}
+
+const stoppedOnPurpose = "it was stopped for a restore or other maintenance"
+
+// explainByFlaw completes the verdict on a service that is down with the setting for which systemd does not start it.
+// It reports whether there is one.
+func explainByFlaw(p *checks.Pass, v *checks.Verdict, u *host.Unit, outcome systemd.Outcome) bool {
+	if u == nil || u.Flaw == nil {
+		return false
+	}
+	v.WithCause("not running: systemd cannot start %s: %s, in %s", u.Name, oneLine(u.Flaw.Text), u.Flaw.File).
+		Blames(condition.ConfigInvalid).Flag(condition.Failure).With("file", u.Flaw.File).Observation.Says = condition.NamesCause
+	repair := checks.Remedy{
+		Title: "correct that setting, and start the service", Command: "vi {file} && systemctl daemon-reload && systemctl restart {unit}",
+		Risk: checks.Disruptive, Where: effect.Node, Effect: effect.StartPods,
+	}
+	switch {
+	case u.Flaw.Missing != "": // without the setting, etcd may start a new cluster in its default directory
+		repair.Title = "restore the missing file, or correct its path, and start the service; do not just remove the setting"
+		repair.Command = "systemctl daemon-reload && systemctl restart {unit}"
+		repair.If = "the file is back"
+	case !strings.HasPrefix(u.Flaw.File, "/etc/"): // it belongs to a package, and may be read-only
+		repair.Title, repair.Command = "copy that file to the same place under /etc/systemd/system, correct the setting there, and start the service", ""
+	}
+	if outcome == systemd.Stopped || outcome == systemd.NotLogged {
+		repair.Unless = stoppedOnPurpose
+	}
+	if slices.Contains(host.Components, u.Role) {
+		repair.Effect = effect.Unrelated
+	}
+	v.With(impact.Unit, u.Name).OnlyRemedy(guardEtcd(p, u.Role, repair))
+	return true
+}
+
+// guardEtcd adds to a step that starts a service what the start of an etcd member needs.
+func guardEtcd(p *checks.Pass, role host.Role, start checks.Remedy) checks.Remedy {
+	if role == host.Etcd {
+		start.Effect = effect.RestartMember
+		if disks, _ := checks.One(p, host.Storage); disks.Etcd == nil { // without its data it may create an empty cluster
+			start.If = strings.TrimPrefix(start.If+" and its data directory is in place", " and ")
+		}
+	}
+	return start
 }
 
 // unitReason explains the end of a run. What a program logs while it is stopped or killed does not.
@@ -60,23 +107,21 @@ func offerUnitSteps(p *checks.Pass, v *checks.Verdict, u host.Unit, outcome syst
 	look := checks.Remedy{Title: "read its log", Command: "{container-log {component} 200}", Risk: checks.ReadOnly}
 	start := checks.Remedy{Title: "start it", Command: "systemctl start {unit}", Risk: checks.Disruptive, Where: effect.Node, Cost: effect.Harmless}
 	if outcome == systemd.Stopped || outcome == systemd.NotLogged {
-		start.Unless = "it was stopped for a restore or other maintenance"
-		if u.Role == host.Runtime {
-			look = runtimeLog
-		}
+		start.Unless = stoppedOnPurpose
 	} else {
 		look = checks.Remedy{Title: "show the unit, and which environment files it reads", Command: "systemctl cat {unit}", Risk: checks.ReadOnly, Where: effect.Node}
 		start.Title = "correct what the error names, then restart it; its settings are in " + cmp.Or(checks.List(u.Files, 4), "the unit and its environment files")
 		start.Command = "systemctl daemon-reload && systemctl restart {unit}"
 	}
+	if u.Role == host.Runtime { // its settings are not in its unit
+		look = runtimeLog
+		isRepair := func(r checks.Remedy) bool { return r.Role.Or(r.Risk) == checks.Repair }
+		if start.Unless == "" && slices.ContainsFunc(v.Remedies, isRepair) { // the error has its own advice
+			start.Title, start.Then = "restart it", true
+		}
+	}
 	if u.Masked {
 		start.Command = "systemctl unmask {unit} && " + start.Command
 	}
-	if u.Role == host.Etcd {
-		start.Effect = effect.RestartMember
-		if disks, _ := checks.One(p, host.Storage); disks.Etcd == nil { // without its data it may create an empty cluster
-			start.If = "its data directory is in place"
-		}
-	}
-	v.With(impact.Unit, u.Name).OnlyRemedy(look, start)
+	v.With(impact.Unit, u.Name).OnlyRemedy(look, guardEtcd(p, u.Role, start))
 }

@@ -11,6 +11,8 @@ type Disks struct {
 	Places []Place   `json:"places"`
 	Etcd   *EtcdData `json:"etcd,omitempty"`
 	Missed []Missed  `json:"missed,omitempty"`
+	// Plugins is the place of the CNI plugins, or nil. Nothing is written there.
+	Plugins *Place `json:"plugins,omitempty"`
 	// Emptied is set, with its Path and Bootstrapped, if etcd's data directory has neither a database nor a WAL.
 	// [Node.EtcdDataDir] says whether that directory is known to be etcd's.
 	Emptied *EtcdData `json:"emptied,omitempty"`
@@ -33,6 +35,9 @@ type Place struct {
 	Inodes     uint64   `json:"inodes"` // 0: the file system has no fixed number
 	FreeInodes uint64   `json:"freeInodes"`
 	ReadOnly   bool     `json:"readOnly,omitempty"`
+	// OnlyMount says that the file system itself is writable, so that no disk error made the place read-only.
+	OnlyMount bool `json:"onlyMount,omitempty"`
+	NoExec    bool `json:"noExec,omitempty"`
 }
 
 // Shares reports whether two places are on one disk.
@@ -50,6 +55,14 @@ func (p Place) disks() []string {
 
 // DataPlace is What of the place of etcd's data.
 const DataPlace = "etcd's data"
+
+// What the places are that the kubelet and the container runtime write to for every pod.
+const (
+	KubeletPlace   = "the kubelet's files"
+	RuntimePlace   = "the container runtime's files"
+	PodLogsPlace   = "the logs of pods"
+	AddressesPlace = "the CNI plugins' state"
+)
 
 // Data is the place of etcd's data.
 func (d Disks) Data() (Place, bool) {
@@ -103,7 +116,7 @@ func ParseMounts(b []byte) []MountLine {
 		}
 		out = append(out, MountLine{
 			Device: f[2], Point: octal.Replace(f[4]), Type: g[0], Source: octal.Replace(g[1]), Options: f[5],
-			ReadOnly: len(g) > 2 && slices.Contains(strings.Split(g[2], ","), "ro"),
+			ReadOnly: len(g) > 2 && slices.ContainsFunc(strings.Split(g[2], ","), func(o string) bool { return o == "ro" || o == "emergency_ro" }),
 		})
 	}
 	return out

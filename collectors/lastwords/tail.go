@@ -22,8 +22,11 @@ type Tail struct {
 // isFatal reports whether a program exits after writing the line.
 func isFatal(text string) bool {
 	l := logline.Parse(text)
-	return interpret.IsFatal(anyComponent, &l)
+	return interpret.IsFatal(anyComponent, &l) || flagError().MatchString(l.Text)
 }
+
+// flagError matches what Go's flag package prints before etcd's usage and exit (flag/flag.go, parseOne).
+var flagError = lazyregexp.New(`^(invalid (boolean )?value ".*" for (flag )?-\S+: |flag provided but not defined: -|flag needs an argument: -)`)
 
 // anyComponent includes the messages of every control-plane component.
 const anyComponent = interpret.K3s

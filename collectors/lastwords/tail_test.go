@@ -87,3 +87,11 @@ func TestAPanicAboveALongStackIsKept(t *testing.T) {
 		t.Errorf("got %q, %q", cause, line)
 	}
 }
+
+func TestAFlagErrorEndsAProcessDespiteTheUsageAfterIt(t *testing.T) {
+	for _, line := range []string{`invalid value "8GB" for flag -quota-backend-bytes: parse error`, "flag provided but not defined: -enable-v2"} {
+		if cause, got := (Tail{Lines: []string{line, "Usage:", "  etcd [flags]"}}).End(); cause != BadFlag || got != line {
+			t.Errorf("got %q, %q; want a flag error in %q", cause, got, line)
+		}
+	}
+}

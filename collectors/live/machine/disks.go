@@ -17,9 +17,11 @@ import (
 var places = []struct{ path, what string }{
 	{"/", "the root file system"},
 	{"/var/log", "logs"},
-	{"/var/lib/kubelet", "the kubelet's files"},
-	{"/var/lib/containerd", "the container runtime's files"},
-	{"/var/lib/containers", "the container runtime's files"},
+	{"/var/lib/kubelet", host.KubeletPlace},
+	{"/var/lib/containerd", host.RuntimePlace},
+	{"/var/lib/containers", host.RuntimePlace},
+	{"/var/log/pods", host.PodLogsPlace},
+	{"/var/lib/cni", host.AddressesPlace},
 }
 
 const (
@@ -64,6 +66,11 @@ func (s *Source) disks(ctx context.Context) (host.Disks, *collectors.Gap) {
 	for _, p := range places {
 		add(p.path, p.what)
 	}
+	if dir := s.pluginDirectory(n); dir != "" {
+		if plugins, err := s.place(ctx, mounts, dir, "the CNI plugins"); err == nil {
+			d.Plugins = &plugins
+		}
+	}
 	return d, nil
 }
 
@@ -102,14 +109,47 @@ func (s *Source) place(ctx context.Context, mounts []host.MountLine, path, what 
 	if s.config.Root != "" && p.Mount == s.config.Root {
 		p.Mount = "/"
 	}
-	// A host root is usually bind-mounted read-only, which says nothing about the node.
-	p.ReadOnly = m.ReadOnly || s.config.Root == "" && slices.Contains(strings.Split(m.Options, ","), "ro")
+	p.ReadOnly = m.ReadOnly
+	if options := strings.Split(m.Options, ","); s.hasNodesMounts() {
+		p.OnlyMount, p.NoExec = !m.ReadOnly && slices.Contains(options, "ro"), slices.Contains(options, "noexec")
+		p.ReadOnly = p.ReadOnly || p.OnlyMount
+	}
 	number := m.Device
 	if strings.HasPrefix(number, "0:") && strings.HasPrefix(m.Source, "/dev/") {
 		number = s.numberOf(m.Source) // btrfs counts its file systems itself
 	}
 	p.Device, p.Disks, p.Rotating = s.device(number)
 	return p, nil
+}
+
+// hasNodesMounts reports whether the options of this process's mounts are known to be the node's: it has those of a systemd with PID 1.
+// A host root is usually bind-mounted read-only, and a container or a hardened service has mounts of its own.
+func (s *Source) hasNodesMounts() bool {
+	own, _ := os.Readlink("/proc/self/ns/mnt")
+	node, err := os.Readlink("/proc/1/ns/mnt") // only root can read it
+	name, _ := readSome("/proc/1/comm", procFile)
+	return s.config.Root == "" && err == nil && own == node && strings.TrimSpace(string(name)) == "systemd"
+}
+
+// pluginDirectory returns the only directory in which containerd looks for CNI plugins, or "" if that is not known or has none.
+func (s *Source) pluginDirectory(n host.Node) string {
+	for _, x := range s.setups(n) {
+		if x.Unit != "containerd.service" {
+			continue
+		}
+		dir := "/opt/cni/bin"
+		for _, a := range x.Config {
+			if strings.HasSuffix(a.Name, ".cni.bin_dirs") {
+				return ""
+			} else if strings.HasSuffix(a.Name, ".cni.bin_dir") && a.Value != "" {
+				dir = a.Value
+			}
+		}
+		if entries, _ := os.ReadDir(s.at(dir)); len(entries) > 0 {
+			return dir
+		}
+	}
+	return ""
 }
 
 // numberOf is the number of a block device, by the kernel's name for it.

@@ -197,9 +197,13 @@ func (s *Source) tails() host.Tails {
 	n := s.node()
 	var service host.Tail
 	if n.Service != nil {
+		most := unitLines
+		if !n.Service.Role.Whole() { // the lines of one child are among those of all others
+			most = signatureLines
+		}
 		var err error
-		if service, err = s.unit(n.Service.Role, unitLines); len(service.Lines) > 0 {
-			t.Logs = append(t.Logs, service)
+		if service, err = s.unit(n.Service.Role, most); len(service.Lines) > 0 {
+			t.Logs = append(t.Logs, lastLines(service))
 		} else if err != nil {
 			t.Missed = append(t.Missed, missed("the log of "+string(n.Service.Role), err))
 		}
@@ -216,7 +220,7 @@ func (s *Source) tails() host.Tails {
 			if x, _ := s.unit(r, unitLines); len(x.Lines) > 0 {
 				t.Logs = append(t.Logs, x)
 			} else if x := service.Of(string(r)); len(x.Lines) > 0 {
-				t.Logs = append(t.Logs, host.Tail{Role: r, Tail: x})
+				t.Logs = append(t.Logs, lastLines(host.Tail{Role: r, Tail: x}))
 			}
 			continue
 		}
@@ -252,13 +256,15 @@ func (s *Source) tails() host.Tails {
 	return t
 }
 
-// runtimeJournal returns the end of the journal of a container runtime that does not run, or has only just been started,
-// as in a crash loop. Of several, it is the one that logged last.
+// lastLines returns as much of a tail as is kept of a service's log.
+func lastLines(t host.Tail) host.Tail {
+	t.Lines, t.Times = t.Lines[max(0, len(t.Lines)-unitLines):], t.Times[max(0, len(t.Times)-unitLines):]
+	return t
+}
+
+// runtimeJournal returns the end of the container runtime's journal. Of several, it is the one that logged last.
+// A runtime that runs may still have failed to load its CRI plugin.
 func (s *Source) runtimeJournal() (latest host.Tail, ok bool) {
-	n := s.node()
-	if slices.ContainsFunc(n.Of(host.Runtime), func(p host.Process) bool { return n.At.Sub(p.Started) > time.Minute }) {
-		return latest, false
-	}
 	for _, stem := range slices.Sorted(maps.Values(host.RuntimeUnits)) {
 		name := stem + ".service"
 		// An unreadable journal is reported for the kubelet.

@@ -25,6 +25,9 @@ var unitDirectories = []string{
 // enabled one that executes it.
 func (s *Source) units(n *host.Node) {
 	n.UnitsRead = true
+	if n.Service == nil {
+		s.kubeletUnit(n)
+	}
 	roles := slices.DeleteFunc(slices.Clone(host.Components), func(r host.Role) bool {
 		_, inPod := n.Manifest(r)
 		return inPod || n.Service != nil
@@ -48,6 +51,15 @@ func (s *Source) units(n *host.Node) {
 		if u.Disabled = !enabled[u.Name]; running || len(u.Files) > 0 {
 			n.Units = append(n.Units, u)
 		}
+	}
+}
+
+// kubeletUnit adds the kubelet's service, unless it is kubeadm's: that one fails by design until the node has joined.
+func (s *Source) kubeletUnit(n *host.Node) {
+	u := s.readUnit(host.Kubelet, "kubelet.service")
+	if len(u.Files) > 0 && !slices.ContainsFunc(u.Files, func(file string) bool { return path.Base(file) == "10-kubeadm.conf" }) {
+		u.Disabled = !s.enabledServices()[u.Name]
+		n.Units = append(n.Units, u)
 	}
 }
 
@@ -102,6 +114,19 @@ func (s *Source) loadUnit(name string) (unit systemd.Unit, files []string, compl
 	return systemd.ParseUnit(name, contents...), files, len(contents) == len(files)
 }
 
+// isMissing reports whether a file is known not to exist. Under a mounted root, a directory of programs may not be mounted.
+func (s *Source) isMissing(file string) bool {
+	_, err := os.Stat(s.at(file))
+	_, parent := os.Stat(s.at(path.Dir(file)))
+	return errors.Is(err, fs.ErrNotExist) && (s.config.Root == "" || parent == nil)
+}
+
+func (s *Source) isMissingUnit(name string) bool {
+	_, files, _ := s.loadUnit(name)
+	_, script := os.Stat(s.at("/etc/init.d/" + strings.TrimSuffix(name, ".service"))) // systemd generates a unit for it
+	return len(files) == 0 && script != nil && s.config.Root == ""                    // a mounted root may lack /run or /usr
+}
+
 func (s *Source) resolveUnit(unit systemd.Unit) systemd.Service {
 	hostname, _ := readSome(s.at("/etc/hostname"), procFile) // without it, a unit that uses %H is incomplete
 	return unit.Resolve(strings.TrimSpace(string(hostname)), func(file string) ([]byte, error) { return readSome(s.at(file), smallFile) })
@@ -115,6 +140,9 @@ func (s *Source) readUnit(r host.Role, name string) host.Unit {
 	if len(files) > 0 {
 		target, _ := os.Readlink(s.at(files[0]))
 		u.Masked = target == "/dev/null"
+	}
+	if complete {
+		u.Flaw = unit.Flaw(s.isMissing, s.isMissingUnit)
 	}
 	if host.RoleOf(unit.Program()) != r { // a script or a container runtime starts it
 		return u

@@ -33,7 +33,7 @@ func restartsOf(word, firstArgument string) []string {
 // logOf returns the program whose log a word prints, or "".
 func logOf(word, firstArgument string) string {
 	switch word {
-	case "logs", "log", "ended", "container-log":
+	case "logs", "log", "ended", "container-log", "journalctl": // the last has an argument only to say whose journal it reads
 		return firstArgument
 	case "kubelet-log":
 		return "kubelet"
