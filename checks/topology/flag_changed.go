@@ -54,6 +54,9 @@ func OfChange(x sibling.Change, now time.Time, undo ...checks.Remedy) (checks.Fi
 		s.Mark(v)
 	}
 	v.On(x.Program, v.Target.Node).With("file", x.File).With(condition.Component, string(x.Program)).OnlyRemedy(undo...)
+	if x.Aspect.IsOfService() {
+		v.Flag(setup.OfService)
+	}
 	if x.Unit != "" {
 		v.With(impact.Unit, x.Unit)
 	}
@@ -151,7 +154,9 @@ func mentions(x sibling.Change) (words [][]string) {
 			all = append(all, name)
 		}
 	case sibling.RuntimeConfig:
-		all = []string{x.Name[strings.LastIndexByte(x.Name, '.')+1:]}
+		if all = []string{x.Name[strings.LastIndexByte(x.Name, '.')+1:]}; strings.Trim(all[0], "abcdefghijklmnopqrstuvwxyz") == "" {
+			all = nil // a plain word, such as address or version, is in any message
+		}
 	case sibling.Files:
 		all = []string{x.File}
 	case sibling.HostPaths:

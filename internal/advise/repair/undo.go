@@ -53,9 +53,16 @@ func restoring(x sibling.Change) string {
 	case sibling.LastHealthy:
 		source = "as in " + sibling.LastHealthy
 	}
+	entry, _ := setup.LookupService(x.Aspect.Table(), x.Name)
 	switch {
+	case x.Aspect == sibling.UnitSettings && x.Others == "" && entry.Repair != "":
+		return entry.Repair + " " + x.Name
+	case x.Aspect == sibling.UnitSettings && x.Others == "" && entry.IsLimit:
+		return "raise " + x.Name
 	case x.Aspect == sibling.UnitSettings && x.Others == "": // without it, the program may run as root or unconfined
-		return "give the program what the error says that it lacks, or correct " + x.Name
+		return "correct " + x.Name + ", or allow the program what it needs"
+	case x.Siblings[0] == sibling.Upstream && !entry.Refers:
+		return "correct " + x.Name
 	case x.Siblings[0] == sibling.Upstream && x.Others == "":
 		return "provide what " + x.Name + " names, or correct it"
 	case x.Siblings[0] == sibling.Upstream:
@@ -175,6 +182,7 @@ func byHand(x sibling.Change) checks.Remedy {
 	if x.Edit != setup.Touched {
 		r.Title = restoring(x)
 	}
+	entry, _ := setup.LookupService(x.Aspect.Table(), x.Name)
 	state, holdsState := cluster.LookupStatefulFlag(cmp.Or(x.Flag, strings.TrimPrefix(x.Name, "--")))
 	switch {
 	case x.Aspect == sibling.MountPaths && x.Others == "":
@@ -187,7 +195,7 @@ func byHand(x sibling.Change) checks.Remedy {
 		r.Unless = "the network plugin generates this file from a configuration of its own"
 	case x.Aspect == sibling.RuntimeConfig:
 		r.Unless = "containers need the present value for their data or their isolation"
-	case x.Aspect == sibling.UnitSettings:
+	case x.Aspect == sibling.UnitSettings && entry.Repair == "":
 		r.Unless = "that would give up hardening or a limit that is still needed"
 	case x.Aspect == sibling.Flags && repeated(x): // no value is lost
 		r.Unless = "the missing values were retired on purpose, as after a key leak"

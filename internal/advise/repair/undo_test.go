@@ -197,7 +197,8 @@ func TestTheUndoOfAServicesSettingKeepsItConfined(t *testing.T) {
 		name, source, title string
 		restart             effect.Kind
 	}{
-		{condition.Etcd, sibling.UnitSettings, "User", sibling.UnitFile, "give the program what", effect.RestartMember},
+		{condition.Etcd, sibling.UnitSettings, "User", sibling.UnitFile, "correct User, or allow", effect.RestartMember},
+		{condition.Etcd, sibling.UnitSettings, "MemoryMax", sibling.UnitFile, "raise MemoryMax", effect.RestartMember},
 		{condition.Kubelet, sibling.Flags, "--read-only-port", sibling.UnitFile, "correct or remove", effect.StartPods},
 		{condition.Runtime, sibling.RuntimeConfig, "runtimes.gvisor.runtime_type", sibling.Upstream, "provide what", effect.StartPods},
 	} {

@@ -84,7 +84,7 @@ func TestEachProcessIsListedOnceForAllViewpoints(t *testing.T) {
 	if diff := cmp.Diff(want, got); diff != "" || len(l.Nodes) != 3 {
 		t.Errorf("on %d nodes (-want +got):\n%s", len(l.Nodes), diff)
 	}
-	if got := l.Nodes.find("10.79.0.11"); got != "cp-1" {
+	if got := l.Nodes.NameOf("10.79.0.11"); got != "cp-1" {
 		t.Errorf("10.79.0.11 is %q, want cp-1", got)
 	}
 }

@@ -141,7 +141,7 @@ func (l *List) addNodes(views []*collectors.Snapshot) {
 		case i.Host == nil:
 			l.Nodes.add(i.Node, i.Name, i.Pod, i.ip)
 		case i.aside:
-			l.Nodes.add(cmp.Or(l.Nodes.find(i.Node), i.Node))
+			l.Nodes.add(cmp.Or(l.Nodes.NameOf(i.Node), i.Node))
 		default:
 			l.Nodes.add(i.Node, i.Name, i.Pod, i.ip, i.Host.Name)
 		}

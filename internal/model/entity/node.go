@@ -40,8 +40,8 @@ func (ns *Nodes) add(name string, aliases ...string) {
 	}
 }
 
-// find returns the node that has a name, or "" if none or several have it.
-func (ns Nodes) find(name string) (found string) {
+// NameOf returns the node that has a name or an alias, or "" if none or several have it.
+func (ns Nodes) NameOf(name string) (found string) {
 	owners := 0
 	for _, n := range ns {
 		if n.Name == name {
@@ -60,7 +60,7 @@ func (ns Nodes) find(name string) (found string) {
 // MayBeOne reports whether two different names can be of one node. The facts decide if they have both. Otherwise
 // names that differ only in a final number are taken for two nodes.
 func (ns Nodes) MayBeOne(a, b string) bool {
-	if x, y := ns.find(a), ns.find(b); x != "" && y != "" {
+	if x, y := ns.NameOf(a), ns.NameOf(b); x != "" && y != "" {
 		return x == y
 	}
 	const digits = "0123456789"

@@ -108,7 +108,7 @@ func (o Origin) when(now time.Time) string {
 	case lead > 0:
 		return at + ", " + checks.Span(lead) + " before the first recorded symptom"
 	case lead <= -datingError:
-		return at + ", " + checks.Span(-lead) + " after the first recorded symptom, so the problem did not start with it"
+		return at + ", " + checks.Span(-lead) + " after the first recorded symptom"
 	}
 	return at + ", about when the symptoms began"
 }

@@ -4,7 +4,12 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	c "github.com/ktriage/ktriage/checks/condition"
 )
+
+// OfService is the flag of a change to a systemd unit, a container runtime's configuration or the CNI configuration.
+const OfService c.Flag = "of-service"
 
 // A ServiceSetting is what is known about a setting of a systemd unit, a container runtime or a CNI plugin.
 type ServiceSetting struct {
@@ -19,6 +24,10 @@ type ServiceSetting struct {
 	Usual []string
 	// Refers is set if its value names something, so that an error about it quotes the value.
 	Refers bool
+	// IsLimit is set if a greater value gives the program more of a resource.
+	IsLimit bool
+	// Repair replaces the general advice for an environment variable, which confines nothing.
+	Repair string
 }
 
 var readOnly = []string{"read-only file system"}
@@ -31,19 +40,20 @@ var Directives = []ServiceSetting{
 	{names: "ProtectKernelTunables", Errors: readOnly, Below: []string{"/proc/sys", "/sys"}},
 	{names: "ProtectControlGroups", Errors: readOnly, Below: []string{"/sys/fs/cgroup"}},
 	{names: "InaccessiblePaths InaccessibleDirectories TemporaryFileSystem WorkingDirectory RootDirectory", Refers: true},
-	{names: "LimitNOFILE", Errors: []string{"too many open files"}},
-	{names: "LimitFSIZE", Errors: []string{"file too large"}},
-	{names: "LimitNPROC TasksMax", Errors: []string{"failed to create new OS thread", "pthread_create failed", "resource temporarily unavailable"}},
-	{names: "MemoryMax MemoryLimit LimitAS LimitDATA", Errors: []string{"oom-kill", "out of memory", "cannot allocate memory"}},
+	{names: "LimitNOFILE", IsLimit: true, Errors: []string{"too many open files"}},
+	{names: "LimitFSIZE", IsLimit: true, Errors: []string{"file too large"}},
+	{names: "LimitNPROC TasksMax", IsLimit: true, Errors: []string{"failed to create new OS thread", "pthread_create failed", "resource temporarily unavailable"}},
+	{names: "MemoryMax MemoryLimit LimitAS LimitDATA", IsLimit: true, Errors: []string{"oom-kill", "out of memory", "cannot allocate memory"}},
+	{names: "CPUQuota RuntimeMaxSec", IsLimit: true},
 	{
 		names:  "User Group DynamicUser CapabilityBoundingSet PrivateUsers PrivateDevices ProtectKernelLogs RestrictNamespaces SystemCallFilter",
 		Errors: []string{"permission denied", "operation not permitted"},
 	},
 	{names: "PrivateNetwork IPAddressDeny", Errors: []string{"network is unreachable", "cannot assign requested address"}},
 	{names: "RestrictAddressFamilies", Errors: []string{"address family not supported"}},
-	{names: "HTTP_PROXY HTTPS_PROXY http_proxy https_proxy", Errors: []string{"proxyconnect"}},
-	{names: "SSL_CERT_FILE SSL_CERT_DIR", Errors: []string{"certificate signed by unknown authority"}},
-	{names: "PATH", Errors: []string{"executable file not found"}},
+	{names: "HTTP_PROXY HTTPS_PROXY http_proxy https_proxy", Errors: []string{"proxyconnect"}, Repair: "add the cluster's addresses to NO_PROXY, or correct"},
+	{names: "SSL_CERT_FILE SSL_CERT_DIR", Errors: []string{"certificate signed by unknown authority"}, Repair: "correct"},
+	{names: "PATH", Errors: []string{"executable file not found"}, Repair: "add the missing program's directory to"},
 }
 
 // RuntimeSettings has those of containerd's configuration, by their last key. Source: github.com/containerd/containerd,
@@ -63,7 +73,7 @@ var NetworkSettings = []ServiceSetting{
 	{names: "cniVersion", Errors: []string{"incompatible CNI versions"}},
 	{names: "subnet rangeStart rangeEnd", Errors: []string{"invalid CIDR address"}},
 	{names: "dataDir kubeconfig master", Refers: true},
-	{names: "type", Usual: strings.Fields(`bridge ptp macvlan ipvlan loopback host-local dhcp static portmap bandwidth firewall tuning
+	{names: "type", Refers: true, Usual: strings.Fields(`bridge ptp macvlan ipvlan loopback host-local dhcp static portmap bandwidth firewall tuning
 		flannel calico calico-ipam cilium-cni weave-net multus aws-cni antrea`)},
 }
 

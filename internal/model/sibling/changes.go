@@ -74,7 +74,7 @@ func (f Fleet) changes(i *Instance, s Stored) (out []Change) {
 		_, needed := setup.Serves(i.Program, d.Name)
 		x.Needed = needed && i.settings[Flags]["--"+setup.ReplacementOf(i.Program, d.Name).By].value == ""
 		switch {
-		case d.usual && !(d.Value == "" && x.Needed), patched(d) && otherwise, d.unproven && d.Healthy.IsZero():
+		case d.usual && !(d.Value == "" && x.Needed), patched(d) && otherwise, d.Unproven && d.Healthy.IsZero():
 			x.Edit = setup.Custom
 		case d.Aspect == Files:
 			x.Flag = i.readBy[d.File]

@@ -62,8 +62,8 @@ type Difference struct {
 	Healthy time.Time
 
 	usual bool // that run had this value
-	// unproven is set if nothing says that the edit of its file was of this setting.
-	unproven bool
+	// Unproven is set if nothing says that the edit of its file was of this setting.
+	Unproven bool
 }
 
 func (d Difference) String() string {

@@ -80,7 +80,7 @@ var kubeadmFlags = map[string]string{
 }
 
 // overrides lists the settings in a service's edited files that no comparison has found. A drop-in or an environment file
-// exists to differ from the unit file, so all that it sets counts. Of other files, only the settings count that an error can point at.
+// exists to differ from the unit file, so all that it sets counts. Of other files, a setting counts only if an error points at it.
 func (i *Instance) overrides(known []Difference) (out []Difference) {
 	if i.unit == "" {
 		return nil
@@ -96,8 +96,10 @@ func (i *Instance) overrides(known []Difference) (out []Difference) {
 			switch isOverride := s.file != i.fragment && !slices.Contains(kubeadmFiles, path.Base(s.file)); {
 			case a == UnitSettings && isOverride:
 			case a == Flags && isOverride && i.byKubeadm && kubeadmFlags[name] != s.value: // elsewhere such a file has all of the flags
-			case listed && s.value != entry.Default && !slices.Contains(entry.Usual, s.value):
-				d.Others, d.Siblings, d.unproven = entry.Default, []string{Upstream}, true
+			case listed && (s.value == entry.Default || slices.Contains(entry.Usual, s.value)):
+				continue
+			case listed, a == RuntimeConfig, a == Flags:
+				d.Others, d.Siblings, d.Unproven = entry.Default, []string{Upstream}, true
 			default:
 				continue
 			}
