@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/internal/model/impact"
 	"github.com/ktriage/ktriage/internal/model/trait"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 // maxHeads is how many hits are compared with all others to find the one that heads a finding.
@@ -100,12 +101,18 @@ func sharing(head assessment, all []assessment) (w impact.Waiters, nodes int) {
 	return w, nodes
 }
 
-// objectOf returns the object of an Event or a status, or the pod that a structured log line names.
+// failedSync matches the ReplicaSet controller's message about a rejected pod (pkg/controller/replicaset/replica_set.go).
+var failedSync = lazyregexp.New(`sync \\?"([\w.-]+/[\w.-]+)\\?" failed with pods `)
+
+// objectOf returns the object of an Event or a status, or the pod or ReplicaSet that a log line names.
 func objectOf(h logs.Hit) (kind, namespace, name string) {
 	object := h.Object
 	if _, rest, ok := strings.Cut(h.Sample, ` pod="`); ok && object == "" {
 		pod, _, _ := strings.Cut(rest, `"`)
 		object = "pod/" + pod
+	}
+	if m := failedSync().FindStringSubmatch(h.Sample); m != nil && object == "" {
+		object = "replicaset/" + m[1]
 	}
 	kind, name, _ = strings.Cut(object, "/")
 	if ns, short, ok := strings.Cut(name, "/"); ok {

@@ -122,7 +122,7 @@ func noConverter(m checks.Finding) bool {
 	return m.Observation.Kind == c.ConversionFailing && !m.Observation.Logged && m.Status == checks.OutOfScope && m.Gap != nil && m.Gap.Kind == "" && m.Gap.URL == ""
 }
 
-// EndCreations ends the FailedCreate Events of the workloads that have all their pods now.
+// EndCreations ends the messages about rejected pods of the workloads that have all their pods now.
 func EndCreations(findings []checks.Finding, complete func(workload string) bool) []checks.Finding {
 	out := slices.Clone(findings)
 	for i := range out {

@@ -27,6 +27,10 @@ type Problem struct {
 	Symptoms []Symptom
 	// AlsoPossible are roots of other problems that could explain some symptom.
 	AlsoPossible []checks.Finding
+	// Rivals are the findings outside it that were considered as a cause of one of its own.
+	Rivals []Rival
+	// Behind says why it comes after the problem before it. It is empty for the first.
+	Behind Precedence
 
 	Condition  c.Kind // of the root, or the cause that the root's evidence names
 	Confidence Confidence
@@ -88,13 +92,8 @@ func diagnose(findings []checks.Finding, nodes entity.Nodes) Diagnosis {
 
 // group puts each finding under its best cause.
 func (t *topology) group() Diagnosis {
-	incoming := t.edges()
-	if t.promote(incoming) {
-		incoming = t.edges()
-	}
-	tree := newTree(t.all, incoming)
-	t.explainFunctions(tree)
-	t.explainBySettings(tree)
+	solved := t.solve()
+	tree := solved.tree
 
 	var d Diagnosis
 	var roots []*observation
@@ -128,10 +127,10 @@ func (t *topology) group() Diagnosis {
 		p := &d.Problems[n]
 		p.Symptoms = append(p.Symptoms, Symptom{*e.effect.Finding, e.because, position[e.cause], e.strength == coincident})
 		position[e.effect] = len(p.Symptoms)
-		for _, other := range incoming[e.effect.index] {
-			if root := tree.root(other.cause); problemOf[root] != n && root.Status.Bad() {
-				p.addPossible(*root.Finding)
-			}
+	}
+	for _, o := range t.all {
+		if n, ok := problemOf[tree.root(o)]; ok {
+			solved.addRivals(&d.Problems[n], o, func(root *observation) bool { m, ok := problemOf[root]; return ok && m == n })
 		}
 	}
 	d.Problems = slices.DeleteFunc(d.Problems, func(p Problem) bool {
@@ -146,41 +145,11 @@ func (t *topology) group() Diagnosis {
 	return d
 }
 
-// edges lists the possible causes of each observation.
-func (t *topology) edges() [][]edge {
-	incoming := make([][]edge, len(t.all))
-	add := func(edges []edge) {
-		for _, e := range edges {
-			if !t.predates(e.effect, e.cause) && !e.cause.strays(e.effect) && !impact.Beyond(*e.cause.Finding, *e.effect.Finding) {
-				incoming[e.effect.index] = append(incoming[e.effect.index], e)
-			}
-		}
-	}
-	for _, o := range t.all {
-		if o.State == c.Present {
-			add(slices.Concat(t.supportedEffects(o), t.duplicates(o), t.messagesOf(o), t.wrappers(o), t.gaps(o)))
-		} else if o.subThreshold {
-			add(t.effects(o))
-		}
-	}
-	for i, causes := range incoming {
-		incoming[i] = t.preferNew(causes)
-	}
-	return incoming
-}
-
 // siblings reports whether two roots are one fault on several targets. Different
 // programs that fail to run are different faults, and so are the workloads of different namespaces.
 func siblings(a, b *observation) bool {
 	return a.Check == b.Check && a.cause() == b.cause() && sameSetting(a, b) && a.Ended() == b.Ended() && !impact.Apart(*a.Finding, *b.Finding) &&
 		(!trait.Has(a.Kind, trait.PerProgram) || a.includes(b.programs...))
-}
-
-func (p *Problem) addPossible(f checks.Finding) {
-	listed := func(g checks.Finding) bool { return g.Check == f.Check && g.Target.Is(f.Target) }
-	if !slices.ContainsFunc(p.AlsoPossible, listed) {
-		p.AlsoPossible = append(p.AlsoPossible, f)
-	}
 }
 
 // Status is the worst status in the problem: a mild cause of an outage is critical.

@@ -2,11 +2,18 @@
 //
 // Each finding observes a condition on an entity (topology.go). The model says
 // which condition causes which, over which relation (model.go), with general
-// mechanisms such as rejected requests written once (mechanisms.go). From every
-// condition that is present, the solver predicts effects, crossing conditions
-// that are unobserved and stopping at those that are absent (predict.go). Each
-// finding then goes under its best cause (tree.go), and the roots become
-// problems with a confidence and a rank.
+// mechanisms such as rejected requests written once (mechanisms.go).
+//
+// One solver (solver.go) asks three sources for the possible causes of each finding, the best first:
+//
+//   - The model. From every condition that is present it predicts effects, crossing conditions that are unobserved and
+//     stopping at those that are absent (predict.go).
+//   - The path of each function that fails (functions.go).
+//   - The changed settings (settings.go).
+//
+// Each possible cause fits, or has a [Misfit]: its place, kind, time or size is wrong. A source decides what only it knows, and
+// fit.go has the test that all share. A finding goes under the first cause that fits; the others are its problem's rivals.
+// The roots become problems with a confidence and a rank.
 //
 // Nothing here branches on a particular check or on ktriage's own wording. A finding refers to a setting only by its
 // quotations and typed attributes (setup.Mentions).

@@ -23,43 +23,27 @@ const (
 	shows         // it shows the same failure
 )
 
-// explainFunctions puts each measured failure of a function below the condition on its path that fits it best.
-// It runs once the other findings have their causes, because those decide whether a condition is chronic or confined.
-func (t *topology) explainFunctions(tree tree) {
-	for _, f := range function.All {
-		for _, effect := range t.present(f.Failure()) {
-			if tree[effect.index] == nil {
-				tree[effect.index] = t.causeOf(f, effect, tree)
-			}
-			if tree[effect.index] == nil {
-				t.adoptMessages(f, effect, tree)
-			}
-		}
-	}
+var linkReasons = map[link]string{
+	onPath: "the function depends on that", needs: "it needs another function that does not work", shows: "that is how the function fails",
 }
 
-func (t *topology) causeOf(f function.Function, effect *observation, tree tree) *edge {
+// conditionsOnPath lists the possible causes of a function's failure, the best first.
+func (t *topology) conditionsOnPath(f function.Function, effect *observation, tree tree) (out []edge) {
 	links := map[*observation]link{}
-	var causes []*observation
 	for _, o := range t.all {
-		if o.State != c.Present || !o.Status.Bad() || o.Over() || tree.descends(o, effect) || t.restates(tree.root(o)) {
+		if o.State != c.Present || !o.Status.Bad() || o.Over() || t.restates(tree.root(o)) {
 			continue
 		}
-		if links[o] = t.link(o, f, effect); links[o] != unlinked && t.fits(o, f, effect, tree) {
-			causes = append(causes, o)
+		if links[o] = t.link(o, f, effect); links[o] != unlinked {
+			out = append(out, edge{o, effect, concurrent, 1, linkReasons[links[o]], t.fitOnPath(o, f, effect, tree)})
 		}
 	}
-	if len(causes) == 0 {
-		return nil
-	}
-	best := slices.MinFunc(causes, func(a, b *observation) int {
+	slices.SortStableFunc(out, func(x, y edge) int {
+		a, b := x.cause, y.cause
 		return cmp.Or(prefer(sameSubject(a, effect), sameSubject(b, effect)), cmp.Compare(links[b], links[a]),
 			compareRoots(tree.root(a), tree.root(b)), compareRoots(a, b))
 	})
-	because := map[link]string{
-		onPath: "the function depends on that", needs: "it needs another function that does not work", shows: "that is how the function fails",
-	}
-	return &edge{best, effect, concurrent, 1, because[links[best]]}
+	return out
 }
 
 func (t *topology) link(o *observation, f function.Function, effect *observation) link {
@@ -86,48 +70,55 @@ func (t *topology) timesOut(o *observation, f function.Function, effect *observa
 		slices.ContainsFunc(function.All, func(g function.Function) bool { return f.Needs(g) && t.subject(o).Shows(g).Bad() })
 }
 
-// fits reports whether a condition on the path of a function can account for its failure: in place, time, size and kind.
-func (t *topology) fits(o *observation, f function.Function, effect *observation, tree tree) bool {
+// unless returns a misfit unless a test holds.
+func unless(holds bool, m Misfit) Misfit {
+	if holds {
+		return fits
+	}
+	return m
+}
+
+// fitOnPath says whether a condition on the path of a function can account for its failure.
+func (t *topology) fitOnPath(o *observation, f function.Function, effect *observation, tree tree) Misfit {
 	cause, root, p := t.subject(o), t.subject(tree.root(o)), origin(o)
 	fails := effect.Status == checks.Critical
-	there := o.node != "" && (o.node == effect.node || slices.Contains(effect.Values(c.Node), o.node)) ||
+	there := (o.node != "" && (o.node == effect.node || slices.Contains(effect.Values(c.Node), o.node))) ||
 		slices.Contains(o.Values(c.Node), effect.node)
 	_, delay := delays[o.Kind]
+	onOtherNode, onTooFew := effect.node != "" && o.node != "", fails && cause.Partial
 	switch {
 	case !agrees(&p, effect, names...), delay && len(effect.Values(c.Resource)) > 0: // a delay rejects no request
-		return false
+		return OtherKind
 	case sameSubject(o, effect):
-		return true
+		return fits
 	case effect.Has(function.NoNodeFits):
-		return o.Kind == c.PodsUnschedulable // the scheduler itself works
-	case !there && t.onlySinceStartup(o):
-		return false
+		return unless(o.Kind == c.PodsUnschedulable, OtherKind) // the scheduler itself works
+	case !there && t.onlySinceStartup(o), !timely(o, effect):
+		return OtherTime
 	case trait.ClassOf(effect.Blames) == trait.Specific && !tree.passes(o, effect.Blames):
-		return false
-	case !timely(o, effect), t.predates(effect, o), o.strays(effect):
-		return false
-	case !there && trait.HarmOf(o.Kind) == trait.Nodes && (effect.node != "" && o.node != "" || fails && cause.Partial):
-		return false // it is on other nodes, or on too few
+		return OtherKind
+	case !there && trait.HarmOf(o.Kind) == trait.Nodes && (onOtherNode || onTooFew):
+		return OtherPlace
 	case f == function.Redundancy:
-		return cause.Shows(f).Bad() || there
+		return unless(cause.Shows(f).Bad() || there, OtherPlace)
 	case !there && cause.Redundant && trait.HarmOf(o.Kind) >= trait.Container && !cause.Shows(f).Bad():
-		return false // other instances do its work
+		return OtherPlace // other instances do its work
 	case cause.Shows(f).Compare(t.subject(effect).Shows(f)) >= 0:
-		return true
+		return fits
 	case !cause.IsAddOnOf(f) && (impact.Local(cause) || impact.Local(root)):
-		return false
+		return OtherPlace
 	case t.chronic(o) && !t.chronic(effect), fails && t.workedDespite(o, f, effect), o.Has(timeline.Resumed):
-		return false
+		return OtherTime
 	case t.timesOut(o, f, effect):
-		return true
+		return fits
 	case o.number(c.Latency) > 0 && (fails || effect.number(c.Latency) == 0):
-		return o.number(c.Latency) >= clientTimeout
+		return unless(o.number(c.Latency) >= clientTimeout, TooSmall)
 	case o.number(c.Latency) > 0:
-		return 2*max(t.delay(o), o.number(c.Latency)) >= effect.number(c.Latency)
+		return unless(2*max(t.delay(o), o.number(c.Latency)) >= effect.number(c.Latency), TooSmall)
 	}
-	slight := o.Status == checks.Warning && (trait.Has(o.Kind, trait.Latent) && !o.Has(c.Failure) ||
-		tree.root(o).class() == trait.Symptom && !cause.Shows(f).Bad() && !cause.IsAddOnOf(f) && !trait.OfProgram(o.Kind))
-	return !slight || !fails
+	isLatent := trait.Has(o.Kind, trait.Latent) && !o.Has(c.Failure)
+	isSideEffect := tree.root(o).class() == trait.Symptom && !cause.Shows(f).Bad() && !cause.IsAddOnOf(f) && !trait.OfProgram(o.Kind)
+	return unless(!fails || o.Status != checks.Warning || (!isLatent && !isSideEffect), TooSmall)
 }
 
 // sameSubject reports whether two findings name the same webhook, policy or workload.
@@ -164,7 +155,7 @@ func (t *topology) adoptMessages(f function.Function, failure *observation, tree
 	for _, o := range t.all {
 		if tree[o.index] == nil && o != failure && o.Status.Bad() && t.restates(o) && t.subject(o).OnPath(f) &&
 			compatible(o.node, failure.node) && timely(failure, o) {
-			tree[o.index] = &edge{failure, o, concurrent, 1, "it is an error on the function's path"}
+			tree[o.index] = new(newEdge(failure, o, concurrent, 1, "it is an error on the function's path"))
 		}
 	}
 }

@@ -52,7 +52,7 @@ func (t *topology) gaps(cause *observation) []edge {
 		for _, e := range t.all {
 			for g := e.Gap; g != nil && e.Status == checks.Unknown; g = g.Cause {
 				if r.applies(failedRequest{g, cause, e}) {
-					out = append(out, edge{cause, e, r.strength, 1, r.because})
+					out = append(out, newEdge(cause, e, r.strength, 1, r.because))
 					break
 				}
 			}

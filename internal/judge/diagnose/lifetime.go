@@ -23,10 +23,15 @@ func (t *topology) onlySinceStartup(o *observation) bool {
 // supportedEffects lists the effects of an observation. Counts since startup explain no current trouble
 // while all of that is on other nodes: a fault that still held would show on its own node too.
 func (t *topology) supportedEffects(o *observation) []edge {
-	effects := t.effects(o)
-	onOwnNode := func(e edge) bool { return e.effect.current() && compatible(e.effect.node, o.node) }
+	effects := t.predict(o)
+	onOwnNode := func(e edge) bool { return e.misfit == fits && e.effect.current() && compatible(e.effect.node, o.node) }
 	if !t.onlySinceStartup(o) || slices.ContainsFunc(effects, onOwnNode) {
 		return effects
 	}
-	return slices.DeleteFunc(slices.Clone(effects), func(e edge) bool { return e.effect.current() })
+	for i, e := range effects {
+		if e.effect.current() {
+			effects[i].misfit = OtherTime
+		}
+	}
+	return effects
 }

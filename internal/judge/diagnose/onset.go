@@ -48,21 +48,27 @@ func (t *topology) began(o *observation) time.Duration {
 	return age
 }
 
-// preferNew drops the chronic causes of a symptom if another, which is more than a symptom itself, began with it.
-func (t *topology) preferNew(causes []edge) []edge {
+// preferNew sets the chronic causes of a symptom aside if another, which is more than a symptom itself, began with it.
+func (t *topology) preferNew(causes []edge) (kept, chronic []edge) {
 	if len(causes) < 2 {
-		return causes
+		return causes, nil
 	}
 	age := t.began(causes[0].effect)
 	if age == 0 || !slices.ContainsFunc(causes, func(e edge) bool {
 		other := t.began(e.cause)
 		return e.steps > 0 && e.cause.class() > trait.Symptom && !e.cause.Has(c.Chronic) && other > 0 && (other-age).Abs() <= reaction
 	}) {
-		return causes
+		return causes, nil
 	}
-	return slices.DeleteFunc(causes, func(e edge) bool {
-		return e.steps > 0 && (t.began(e.cause) > age+aftermath || e.cause.Has(c.Chronic) && chronicFor > age+aftermath)
-	})
+	for _, e := range causes {
+		if e.steps > 0 && (t.began(e.cause) > age+aftermath || (e.cause.Has(c.Chronic) && chronicFor > age+aftermath)) {
+			e.misfit = OtherTime
+			chronic = append(chronic, e)
+		} else {
+			kept = append(kept, e)
+		}
+	}
+	return kept, chronic
 }
 
 // markPreexisting compares the start of each problem with the latest change that is a problem's cause.

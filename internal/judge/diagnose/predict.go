@@ -57,6 +57,11 @@ type edge struct {
 	strength      strength
 	steps         int
 	because       string
+	misfit        Misfit
+}
+
+func newEdge(cause, effect *observation, s strength, steps int, because string) edge {
+	return edge{cause: cause, effect: effect, strength: s, steps: steps, because: because}
 }
 
 func origin(o *observation) prediction {
@@ -89,19 +94,31 @@ func (t *topology) wrappers(inner *observation) []edge {
 	for _, e := range t.all {
 		if e.State == c.Present && e.Marked(c.Follows.Mark(string(inner.Check))) &&
 			slices.Equal(e.Values(c.Log), inner.Values(c.Log)) && timely(inner, e) {
-			out = append(out, edge{inner, e, identified, 0, "it is part of the same error"})
+			out = append(out, newEdge(inner, e, identified, 0, "it is part of the same error"))
 		}
 	}
 	return out
 }
 
 // effects lists the observations that a cause can explain, nearest first.
-func (t *topology) effects(cause *observation) []edge {
+func (t *topology) effects(cause *observation) []edge { return fitting(t.predict(cause)) }
+
+// predict lists the observations of the conditions that follow from a cause, nearest first, with why it cannot explain each.
+func (t *topology) predict(cause *observation) []edge {
 	var out []edge
-	link := func(p *prediction, e *observation, s strength, because string, masks bool) {
+	link := func(p *prediction, e *observation, s strength, m Misfit, because string, masks bool) {
 		twin := e.Check == cause.Check && e.cause() == cause.cause() && e.includes(cause.programs...)
-		if !twin && (masks || !cause.vaguer(e)) && timely(cause, e) && (!p.past || e.Logged || e.Ended()) {
-			out = append(out, edge{cause, e, s, p.steps, because})
+		switch {
+		case twin:
+			return
+		case m != fits:
+		case !masks && cause.vaguer(e):
+			m = OtherKind
+		case !timely(cause, e), p.past && !e.Logged && !e.Ended():
+			m = OtherTime
+		}
+		if m == fits || (!cause.hypothetical && e.Status.Bad()) {
+			out = append(out, edge{cause, e, s, p.steps, because, m})
 		}
 	}
 	seen := map[string]bool{}
@@ -112,7 +129,7 @@ func (t *topology) effects(cause *observation) []edge {
 		}
 		for _, e := range t.blaming[from.kind] {
 			if t.covers(from, e) && agrees(from, e, names...) && (e.Kind != cause.Kind || from.steps > 0) {
-				link(from, e, identified, "its own error points to this cause", false)
+				link(from, e, identified, fits, "its own error points to this cause", false)
 			}
 		}
 		if cause.hypothetical && from.steps == maxDistance {
@@ -124,8 +141,9 @@ func (t *topology) effects(cause *observation) []edge {
 				continue
 			}
 			for _, e := range t.byKind[p.kind] {
-				if s, ok := r.match(t, &p, e); ok {
-					link(&p, e, s, p.because, r.masks())
+				if e.State == c.Present || e.subThreshold {
+					s, m := r.match(t, &p, e)
+					link(&p, e, s, m, p.because, r.masks())
 				}
 			}
 			if !r.crossable() || len(t.graph[p.kind])+len(t.blaming[p.kind]) == 0 {
@@ -187,9 +205,9 @@ func (t *topology) duplicates(o *observation) []edge {
 		case e.State != c.Present, e.Check == o.Check, o.Over() && !e.Over() && (o.Ended() || !e.Logged), !t.covers(&p, e), !timely(o, e), !agrees(&p, e, names...):
 		case !agrees(&p, e, c.Queue, c.Level, c.GroupVersion):
 		case e.Logged && !o.Logged && e.class() <= o.class() && !blamesAnother(o, e):
-			out = append(out, edge{o, e, identified, 0, "the log reports the same condition"})
+			out = append(out, newEdge(o, e, identified, 0, "the log reports the same condition"))
 		case compareRoots(o, e) < 0 && !blamesAnother(o, e):
-			out = append(out, edge{o, e, duplicate, 0, "it is another sign of the same condition"})
+			out = append(out, newEdge(o, e, duplicate, 0, "it is another sign of the same condition"))
 		}
 	}
 	return out
@@ -199,7 +217,7 @@ func (t *topology) duplicates(o *observation) []edge {
 func (t *topology) messagesOf(o *observation) (out []edge) {
 	for _, e := range t.byKind[o.Blames] {
 		if !o.Logged && e.Logged && e.State == c.Present && sameSubject(o, e) && timely(o, e) {
-			out = append(out, edge{o, e, identified, 0, "the log reports the same condition"})
+			out = append(out, newEdge(o, e, identified, 0, "the log reports the same condition"))
 		}
 	}
 	return out

@@ -34,6 +34,61 @@ func (r Run) rank(problems []Problem) {
 		}
 	}
 	slices.SortStableFunc(problems, func(a, b Problem) int { return cmp.Compare(a.novelty, b.novelty) })
+	var impacts []impact.Impact
+	for _, p := range problems {
+		impacts = append(impacts, p.Impact)
+	}
+	for i := 1; i < len(problems); i++ {
+		problems[i].Behind = problems[i].behind(problems[i-1], impacts)
+	}
+}
+
+// A Precedence says why a problem comes after another.
+type Precedence string
+
+// The precedences, in the order in which they decide.
+const (
+	IsUnclassified Precedence = "unclassified"
+	IsIdle         Precedence = "idle"
+	IsKnown        Precedence = "known"
+	OnlyDelays     Precedence = "delay"
+	LessImpact     Precedence = "impact"
+	IsOlder        Precedence = "older"
+	LessSevere     Precedence = "severity"
+	LessCertain    Precedence = "confidence"
+	IsEqual        Precedence = "equal"
+)
+
+var precedenceReasons = map[Precedence]string{
+	IsUnclassified: "its messages are unclassified",
+	IsIdle:         "nothing fails because of it now",
+	IsKnown:        "it was there in the last healthy run, or before the harmful change",
+	OnlyDelays:     "it impairs no function",
+	LessImpact:     "it has less impact",
+	IsOlder:        "it is older, smaller or quiet now",
+	LessSevere:     "it is less severe",
+	LessCertain:    "its cause is less certain",
+	IsEqual:        "it is otherwise equal, and less directly observed or no larger",
+}
+
+// Reason is the precedence as a clause about the later problem.
+func (p Precedence) Reason() string { return precedenceReasons[p] }
+
+// behind returns the first key of the ranking in which a problem differs from the one before it.
+func (p Problem) behind(before Problem, impacts []impact.Impact) Precedence {
+	switch {
+	case p.novelty != before.novelty:
+		return map[novelty]Precedence{newDelay: OnlyDelays, knownTrouble: IsKnown, idle: IsIdle, unclassified: IsUnclassified}[p.novelty]
+	case p.Impact.Level != before.Impact.Level, p.Impact.Function != before.Impact.Function:
+		return LessImpact
+	case p.Impact.UrgencyAmong(impacts) != before.Impact.UrgencyAmong(impacts):
+		return IsOlder
+	case p.Status() != before.Status():
+		return LessSevere
+	case p.Confidence != before.Confidence:
+		return LessCertain
+	}
+	return IsEqual
 }
 
 var confidences = []Confidence{Confirmed, Likely, Risk, SymptomOnly}

@@ -160,25 +160,32 @@ func (r rule) masks() bool {
 // names are the attributes that must never conflict between cause and effect.
 var names = []c.Key{c.Webhook, c.Policy}
 
-// match reports whether an observation is the predicted effect.
-func (r rule) match(t *topology, p *prediction, e *observation) (strength, bool) {
-	if e.State != c.Present && !e.subThreshold || !t.covers(p, e) || !agrees(p, e, names...) || !t.largeEnough(p, e) {
-		return 0, false
+// match says how well an observation of the predicted condition fits the prediction.
+func (r rule) match(t *topology, p *prediction, e *observation) (strength, Misfit) {
+	switch {
+	case !t.covers(p, e):
+		return 0, OtherPlace
+	case !agrees(p, e, names...):
+		return 0, OtherKind
+	case !t.largeEnough(p, e):
+		return 0, TooSmall
 	}
 	named := p.identity
 	for _, x := range r.clauses {
 		if x.effect != nil && !x.effect(t, p, e) {
-			return 0, false
+			return 0, OtherKind
 		}
 		named = named || x.identifies
 	}
-	if named {
-		return identified, !e.Logged || trait.ClassOf(p.source.Kind) == trait.Specific || !blamesAnother(p.source, e)
+	switch {
+	case named && (!e.Logged || trait.ClassOf(p.source.Kind) == trait.Specific || !blamesAnother(p.source, e)):
+		return identified, fits
+	case !named && p.steps == 1 && p.has(c.Dominant) && slices.Contains(saturation, e.Kind):
+		return loaded, fits
+	case blamesAnother(p.source, e):
+		return 0, OtherKind
 	}
-	if p.steps == 1 && p.has(c.Dominant) && slices.Contains(saturation, e.Kind) {
-		return loaded, true
-	}
-	return concurrent, !blamesAnother(p.source, e)
+	return concurrent, fits
 }
 
 // agrees reports whether no attribute that both sides have conflicts.

@@ -57,27 +57,8 @@ func (a settingCandidate) proven() bool {
 	return a.fault || (a.mentioned && a.suspect.Edit != setup.Touched)
 }
 
-// explainBySettings puts each failure below the setting that fits it best. Broken references come last, as a changed flag can
-// explain those in turn.
-func (t *topology) explainBySettings(tree tree) {
-	suspects := t.byKind[c.ConfigChanged]
-	if len(suspects) == 0 {
-		return
-	}
-	others := slices.DeleteFunc(slices.Clone(t.all), func(o *observation) bool { return o.Kind == c.ConfigChanged })
-	for _, root := range slices.Concat(others, suspects) {
-		// An unfinished edit made the change, and no other edit is accepted until it is undone.
-		if tree[root.index] != nil || !root.active() || root.Kind == c.EditUnfinished {
-			continue
-		}
-		if candidates := t.settingCandidates(root, suspects, tree); len(candidates) > 0 {
-			tree[root.index] = candidates[0].markAsCause(root, candidates[1:])
-		}
-	}
-}
-
-// settingCandidates lists the settings that can explain a root, the best first.
-func (t *topology) settingCandidates(root *observation, suspects []*observation, tree tree) (out []settingCandidate) {
+// settingCandidates lists the settings that can explain a root, the best first, and the changes that cannot.
+func (t *topology) settingCandidates(root *observation, suspects []*observation, tree tree) (out []settingCandidate, refused []edge) {
 	signs := slices.DeleteFunc(slices.Clone(t.all), func(o *observation) bool { return !o.active() || !tree.descends(o, root) })
 	failing := slices.DeleteFunc(slices.Clone(function.All), func(f function.Function) bool {
 		// A function that fails because the root stops one that it needs says nothing about its own settings.
@@ -121,23 +102,28 @@ func (t *topology) settingCandidates(root *observation, suspects []*observation,
 		isWholeFile := path.IsAbs(file) && s.MentionedIn(file)
 		isMeasuredCause := !root.Logged && root.class() == trait.Specific
 		diagnosesFile := isMeasuredCause && isWholeFile && rootMentions.Has(file)
-		diagnosesSetting := trait.Has(root.cause(), trait.InManifest) && rootMentions.Has(s.Setting)
+		diagnosesSetting := trait.Has(root.cause(), trait.InManifest) && rootMentions.Has(s.Setting) && !o.Has(setup.OfService)
 		if diagnosesSetting && s.Edit != setup.Touched {
-			return nil // the root already says what is wrong with that setting
+			return nil, nil // the root already says what is wrong with that setting
 		}
 		if diagnosesFile || diagnosesSetting {
 			faultyFile = file
 			continue
 		}
-		if within := t.horizon(x, root, here); within > 0 && t.precedes(x, root, signs, within) {
+		switch within := t.horizon(x, root, here); {
+		case within > 0 && t.precedes(x, root, signs, within):
 			out = append(out, x)
+		case within > 0:
+			refused = append(refused, edge{cause: o, effect: root, misfit: OtherTime})
+		case s.Edit != setup.Custom:
+			refused = append(refused, edge{cause: o, effect: root, misfit: cmp.Or(unless(here, OtherPlace), OtherKind)})
 		}
 	}
 	if faultyFile != "" { // only a change that made the program use that file says more
 		out = slices.DeleteFunc(out, func(x settingCandidate) bool { return x.suspect.New != faultyFile })
 	}
 	slices.SortStableFunc(out, settingCandidate.compare)
-	return out
+	return out, refused
 }
 
 // active reports whether an observation is trouble now, or explains some.
@@ -164,9 +150,9 @@ func (t *topology) horizon(x settingCandidate, root *observation, here bool) tim
 		})
 	served := x.served && (here || !x.includes(c.Kubelet) || len(x.programs) == 0)
 	ofServer := slices.ContainsFunc(servers(root, here), func(p c.Program) bool { return slices.Contains(x.programs, p) })
-	switch ofKubelet := here && slices.Contains(x.programs, c.Kubelet); {
-	case ownProcess && !x.located && !client && !ofServer && len(x.programs) > 0 && !(ofKubelet && x.served):
-		return 0 // another program's setting does not stop a process, unless that is its server or the kubelet that runs it
+	switch runsIt := here && (slices.Contains(x.programs, c.Kubelet) || (x.mentioned && slices.Contains(x.programs, c.Runtime))); {
+	case ownProcess && !x.located && !client && !ofServer && len(x.programs) > 0 && !(runsIt && x.served):
+		return 0 // another program's setting does not stop a process, unless that is its server, or the kubelet or runtime that runs it
 	case x.suspect.Object != "" && !x.mentioned && (root.Kind == c.KubeletDown || root.Kind == c.RuntimeDown):
 		return 0 // no API object stops a service of the node
 	case x.suspect.Edit == setup.Custom && !x.mentioned:
@@ -205,12 +191,17 @@ func servers(root *observation, here bool) []c.Program {
 		return []c.Program{c.Etcd}
 	case here && cause == c.LeaseLost, here && cause == c.APIUnreachable && root.Logged:
 		return []c.Program{c.APIServer, c.Etcd}
-	case here && slices.Contains(runtimeFaults, cause):
+	case here && IsOfRuntime(*root.Finding):
 		return []c.Program{c.Runtime}
 	case root.Logged && slices.Contains(clientFaults, cause), cause == c.LoadBalancerFailing: // whose health check is a client
 		return []c.Program{c.APIServer}
 	}
 	return nil
+}
+
+// IsOfRuntime reports whether a finding is about what the container runtime or its CNI plugins do for the kubelet.
+func IsOfRuntime(f checks.Finding) bool {
+	return slices.Contains(runtimeFaults, f.Observation.Kind) || slices.Contains(runtimeFaults, f.Observation.Blames)
 }
 
 // precedes reports whether the time of a change fits a failure. A crash loop dates only its last round, and an earlier symptom
@@ -240,7 +231,7 @@ func (t *topology) precedes(x settingCandidate, root *observation, signs []*obse
 }
 
 // markAsCause makes a setting the cause of a root.
-func (x settingCandidate) markAsCause(root *observation, others []settingCandidate) *edge {
+func (x settingCandidate) markAsCause(root *observation, others []settingCandidate) {
 	first := x.blame == nil
 	if first {
 		x.blame, x.State = &blame{}, c.Present
@@ -258,6 +249,9 @@ func (x settingCandidate) markAsCause(root *observation, others []settingCandida
 	if first || certain {
 		*x.blame = blame{certain, rivals}
 	}
+}
+
+func (x settingCandidate) edgeTo(root *observation) edge {
 	because := "it was changed before that began"
 	switch {
 	case x.mentioned:
@@ -267,7 +261,7 @@ func (x settingCandidate) markAsCause(root *observation, others []settingCandida
 	case x.served:
 		because = "the function depends on that setting"
 	}
-	return &edge{x.observation, root, concurrent, 1, because}
+	return newEdge(x.observation, root, concurrent, 1, because)
 }
 
 // confidence also lists the other changes that could be the cause.

@@ -71,7 +71,7 @@ func (t tree) join(all, roots []*observation) []*observation {
 	for _, o := range roots {
 		for _, at := range o.Values(HasReason) {
 			if i := slices.IndexFunc(all, func(e *observation) bool { return slices.Contains(e.Values(GivesReason), at) }); i >= 0 && !t.descends(all[i], o) {
-				t[o.index] = &edge{all[i], o, coincident, 0, "that is the last error of the program that is responsible for it"}
+				t[o.index] = new(newEdge(all[i], o, coincident, 0, "that is the last error of the program that is responsible for it"))
 			}
 		}
 		for _, e := range all {
@@ -80,11 +80,11 @@ func (t tree) join(all, roots []*observation) []*observation {
 				continue
 			}
 			if what := o.common(e); what != "" {
-				t[o.index] = &edge{root, o, coincident, 0, "it began at the same time, and shares " + what}
+				t[o.index] = new(newEdge(root, o, coincident, 0, "it began at the same time, and shares "+what))
 			} else if o.together(e) && o.node+e.node == "" && o.Target.Is(e.Target) && o.Logged && slices.Equal(o.Values(c.Log), e.Values(c.Log)) {
-				t[o.index] = &edge{root, o, coincident, 0, "it began at the same time, in the same log"}
+				t[o.index] = new(newEdge(root, o, coincident, 0, "it began at the same time, in the same log"))
 			} else if e.Kind == c.NodeNotReady && e.Has(c.Silent) && !e.Ended() && e.node != "" && e.node == o.node && slices.Contains(restarts, o.Kind) {
-				t[o.index] = &edge{root, o, coincident, 0, "its node has stopped reporting, so its status is stale"}
+				t[o.index] = new(newEdge(root, o, coincident, 0, "its node has stopped reporting, so its status is stale"))
 			}
 		}
 		if t[o.index] == nil {

@@ -10,34 +10,15 @@ import (
 // A tree holds the chosen cause of each observation, or nil for a root.
 type tree []*edge
 
-// newTree picks the best-evidenced cause of each observation.
-func newTree(all []*observation, incoming [][]edge) tree {
-	t := make(tree, len(all))
-	explained := slices.DeleteFunc(slices.Clone(all), func(o *observation) bool { return len(incoming[o.index]) == 0 })
-	// In a cycle, the observation that chooses last remains the root.
-	slices.SortStableFunc(explained, func(a, b *observation) int { return compareRoots(b, a) })
-	for _, o := range explained {
-		edges := incoming[o.index]
-		slices.SortStableFunc(edges, func(a, b edge) int {
-			return cmp.Or(
-				cmp.Compare(b.strength, a.strength),
-				cmp.Compare(b.cause.class(), a.cause.class()),
-				prefer(a.cause.Has(c.Fatal), b.cause.Has(c.Fatal)),
-				cmp.Compare(a.steps, b.steps),
-				compareRoots(a.cause, b.cause),
-			)
-		})
-		if i := slices.IndexFunc(edges, func(e edge) bool { return !t.descends(e.cause, o) }); i >= 0 {
-			t[o.index] = &edges[i]
-		}
-	}
-	for moved := true; moved; {
-		moved = false
-		for _, o := range slices.Backward(explained) {
-			moved = t.lower(o, incoming[o.index]) || moved
-		}
-	}
-	return t
+// compareEdges orders the model's edges to one effect, the best-evidenced first.
+func compareEdges(a, b edge) int {
+	return cmp.Or(
+		cmp.Compare(b.strength, a.strength),
+		cmp.Compare(b.cause.class(), a.cause.class()),
+		prefer(a.cause.Has(c.Fatal), b.cause.Has(c.Fatal)),
+		cmp.Compare(a.steps, b.steps),
+		compareRoots(a.cause, b.cause),
+	)
 }
 
 // lower moves an observation below the last stage between its cause and itself.

@@ -150,7 +150,8 @@ func Beyond(cause, effect checks.Finding) bool {
 	if confined && x.lasted() >= Chronic && !alike && (y.Observation.Logged || y.Observation.Kind == c.NotReconciled) {
 		return !slices.Contains(y.named(), x.named()[0]) && !slices.Contains(y.named(), "")
 	}
-	return x.harm() == trait.Namespace && Apart(cause, effect)
+	isOtherMessage := y.Observation.Logged && len(x.named()) == 1 && len(y.named()) == 1 && !slices.Equal(x.named(), y.named())
+	return x.harm() == trait.Namespace && (Apart(cause, effect) || isOtherMessage)
 }
 
 // level is the impact of one finding by itself.

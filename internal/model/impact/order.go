@@ -22,7 +22,7 @@ func Sort[T any](items []T, impact func(T) Impact, evidence func(a, b T) int) {
 		impacts[i] = impact(item)
 	}
 	for i, x := range impacts {
-		all[i] = ranked{items[i], x, x.urgencyAmong(impacts)}
+		all[i] = ranked{items[i], x, x.UrgencyAmong(impacts)}
 	}
 	if evidence == nil {
 		evidence = func(T, T) int { return 0 }
@@ -35,8 +35,8 @@ func Sort[T any](items []T, impact func(T) Impact, evidence func(a, b T) int) {
 	}
 }
 
-// urgencyAmong orders trouble of one level.
-func (x Impact) urgencyAmong(all []Impact) int {
+// UrgencyAmong orders trouble of one level.
+func (x Impact) UrgencyAmong(all []Impact) int {
 	switch {
 	case x.Lasted >= Chronic:
 		return -2

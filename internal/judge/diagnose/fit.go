@@ -1,0 +1,68 @@
+package diagnose
+
+import (
+	"slices"
+
+	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/model/impact"
+)
+
+// A Misfit says why a finding that could cause another is not taken for its cause.
+type Misfit string
+
+// The misfits.
+const (
+	fits       Misfit = ""
+	OtherPlace Misfit = "place"    // it is on another node, instance or namespace
+	OtherKind  Misfit = "kind"     // the effect's own error names another cause, resource or webhook
+	OtherTime  Misfit = "time"     // it ended before the effect, began after it, or was there long before
+	TooSmall   Misfit = "size"     // it delays or breaks too little
+	Outranked  Misfit = "evidence" // it fits, and another cause has better evidence
+)
+
+// Closeness is greater for the misfit of a finding that passed more tests.
+func (m Misfit) Closeness() int {
+	return slices.Index([]Misfit{OtherPlace, OtherKind, OtherTime, TooSmall, Outranked}, m)
+}
+
+// Reason is the misfit as a clause about the finding.
+func (m Misfit) Reason() string {
+	switch m {
+	case OtherPlace:
+		return "it is on another node, instance or namespace"
+	case OtherKind:
+		return "the symptom points at something else"
+	case OtherTime:
+		return "their times do not match"
+	case TooSmall:
+		return "it is too small to account for that"
+	}
+	return "it could, but the evidence for this cause is better"
+}
+
+// test returns why an edge does not hold, or fits. Every edge passes it, whichever source proposed it.
+func (t *topology) test(e edge) Misfit {
+	switch {
+	case e.misfit != fits: // by what only its source knows, such as the delay that a path of the model carries
+		return e.misfit
+	case e.cause.strays(e.effect), impact.Beyond(*e.cause.Finding, *e.effect.Finding):
+		return OtherPlace
+	case t.predates(e.effect, e.cause), !e.effect.Over() && t.superseded(e.cause):
+		return OtherTime
+	}
+	return fits
+}
+
+// superseded reports whether an observation is an error that a program exited with, and that has ended, while a later run exits
+// with another. The program is down for that one.
+func (t *topology) superseded(o *observation) bool {
+	return o.Logged && o.Has(c.Fatal) && o.Over() && slices.ContainsFunc(t.all, func(later *observation) bool {
+		return later.Logged && later.Has(c.Fatal) && later.active() && later.node == o.node && len(o.programs) > 0 &&
+			slices.Equal(later.programs, o.programs) && later.During.From.After(o.During.To) && !o.During.To.IsZero()
+	})
+}
+
+// fitting returns the edges that their source has found no fault with.
+func fitting(edges []edge) []edge {
+	return slices.DeleteFunc(slices.Clone(edges), func(e edge) bool { return e.misfit != fits })
+}

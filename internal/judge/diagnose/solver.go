@@ -1,0 +1,139 @@
+package diagnose
+
+import (
+	"slices"
+
+	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/model/function"
+	"github.com/ktriage/ktriage/internal/model/impact"
+)
+
+// A solver gives each observation its cause.
+type solver struct {
+	*topology
+	tree tree
+	// proposed has every edge that a source has offered for each observation, with its misfit.
+	proposed [][]edge
+}
+
+// solve asks three sources for the causes of each observation that has none yet: the rows of the model, the paths of the
+// functions, and the changed settings. The later two need the tree so far, which says whether a condition is chronic or
+// confined, and which failures a setting must explain.
+func (t *topology) solve() *solver {
+	s := &solver{topology: t, tree: make(tree, len(t.all))}
+	s.followModel()
+	s.confine()
+	s.followFunctions()
+	s.followSettings()
+	return s
+}
+
+// explain puts an observation below the first of its possible causes that fits. It returns that one's index, or -1.
+func (s *solver) explain(effect *observation, causes []edge) int {
+	chosen := -1
+	for i, e := range causes {
+		if s.tree.descends(e.cause, effect) {
+			continue
+		}
+		if e.misfit = s.test(e); e.misfit == fits && chosen < 0 {
+			chosen = i
+		}
+		s.proposed[effect.index] = append(s.proposed[effect.index], e)
+	}
+	if chosen >= 0 {
+		s.tree[effect.index] = &causes[chosen]
+	}
+	return chosen
+}
+
+func (s *solver) followModel() {
+	incoming, refused := s.edges()
+	if s.promote(incoming) {
+		incoming, refused = s.edges()
+	}
+	s.proposed = refused
+	effects := slices.DeleteFunc(slices.Clone(s.all), func(o *observation) bool { return len(incoming[o.index]) == 0 })
+	// In a cycle, the observation that chooses last remains the root.
+	slices.SortStableFunc(effects, func(a, b *observation) int { return compareRoots(b, a) })
+	for _, o := range effects {
+		slices.SortStableFunc(incoming[o.index], compareEdges)
+		s.explain(o, incoming[o.index])
+	}
+	for moved := true; moved; {
+		moved = false
+		for _, o := range slices.Backward(effects) {
+			moved = s.tree.lower(o, incoming[o.index]) || moved
+		}
+	}
+}
+
+// edges lists what the model offers as the cause of each observation: those that fit, and the others.
+func (t *topology) edges() (incoming, refused [][]edge) {
+	incoming, refused = make([][]edge, len(t.all)), make([][]edge, len(t.all))
+	for _, o := range t.all {
+		var edges []edge
+		if o.State == c.Present {
+			edges = slices.Concat(t.supportedEffects(o), t.duplicates(o), t.messagesOf(o), t.wrappers(o), t.gaps(o))
+		} else if o.subThreshold {
+			edges = t.effects(o)
+		}
+		for _, e := range edges {
+			if e.misfit = t.test(e); e.misfit == fits {
+				incoming[e.effect.index] = append(incoming[e.effect.index], e)
+			} else {
+				refused[e.effect.index] = append(refused[e.effect.index], e)
+			}
+		}
+	}
+	for i, causes := range incoming {
+		var chronic []edge
+		incoming[i], chronic = t.preferNew(causes)
+		refused[i] = append(refused[i], chronic...)
+	}
+	return incoming, refused
+}
+
+// confine frees what belongs to another namespace than its root. A finding that covers both, such as a controller's log, would join them.
+func (s *solver) confine() {
+	for _, e := range s.tree.byDepth() {
+		if root := s.tree.root(e.effect); root != e.cause && impact.Apart(*root.Finding, *e.effect.Finding) && impact.Beyond(*root.Finding, *e.effect.Finding) {
+			s.tree[e.effect.index] = nil
+			s.proposed[e.effect.index] = append(s.proposed[e.effect.index], edge{cause: root, effect: e.effect, misfit: OtherPlace})
+		}
+	}
+}
+
+// followFunctions explains each measured failure of a function by a condition on its path.
+func (s *solver) followFunctions() {
+	for _, f := range function.All {
+		for _, effect := range s.present(f.Failure()) {
+			if s.tree[effect.index] == nil && s.explain(effect, s.conditionsOnPath(f, effect, s.tree)) < 0 {
+				s.adoptMessages(f, effect, s.tree)
+			}
+		}
+	}
+}
+
+// followSettings explains each remaining root by a changed setting. Broken references come last, as a changed flag can
+// explain those in turn.
+func (s *solver) followSettings() {
+	suspects := s.byKind[c.ConfigChanged]
+	if len(suspects) == 0 {
+		return
+	}
+	others := slices.DeleteFunc(slices.Clone(s.all), func(o *observation) bool { return o.Kind == c.ConfigChanged })
+	for _, root := range slices.Concat(others, suspects) {
+		// An unfinished edit made the change, and no other edit is accepted until it is undone.
+		if s.tree[root.index] != nil || !root.active() || root.Kind == c.EditUnfinished {
+			continue
+		}
+		candidates, refused := s.settingCandidates(root, suspects, s.tree)
+		var edges []edge
+		for _, x := range candidates {
+			edges = append(edges, x.edgeTo(root))
+		}
+		if i := s.explain(root, append(edges, refused...)); i >= 0 {
+			candidates[i].markAsCause(root, candidates[i+1:])
+		}
+	}
+}
