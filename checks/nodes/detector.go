@@ -16,7 +16,7 @@ var (
 	kernelLog    = checks.Remedy{Title: "read the kernel's errors", Command: `{journalctl} -k -p warning -n 100 --no-pager`, Risk: checks.ReadOnly, Where: effect.Node}
 	kubeletLog   = checks.Remedy{Title: "check the kubelet and its log", Command: `{kubelet-status}; {kubelet-log}`, Risk: checks.ReadOnly, Where: effect.Node}
 	runtimeLog   = checks.Remedy{
-		Title: "read the runtime's log", Command: `{journalctl} -n 100 --no-pager -u containerd -u crio -u docker`, Risk: checks.ReadOnly, Where: effect.Node,
+		Title: "read the runtime's log", Command: `{journalctl container-runtime} -n 100 --no-pager -u containerd -u crio -u docker`, Risk: checks.ReadOnly, Where: effect.Node,
 	}
 )
 

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/activity"
 	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/model/entity"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/impact"
 	"github.com/ktriage/ktriage/internal/model/origin"
@@ -185,6 +186,7 @@ func newProblem(p diagnose.Problem, c *checks.Check) Problem {
 	out := Problem{
 		Check: f.Check, Component: component(c, f), Target: f.Target, Status: p.Status(), Summary: f.Summary, Description: describe(f),
 		Evidence: append([]checks.Evidence{}, f.Evidence...), Symptoms: []Symptom{}, AlsoPossible: []Also{}, Remedies: []Remedy{},
+		Rivals: newRivals(p), Behind: p.Behind,
 		Doc: "ktriage explain " + string(f.Check), Periods: periods(append([]checks.Finding{f}, p.Siblings...)...),
 	}
 	for _, s := range p.Siblings {
@@ -216,6 +218,9 @@ func newCluster(r Run, instances roster) Cluster {
 	c := Cluster{Name: access.Name, Server: access.Server, Version: version.Git, Nodes: nodes.Count, Reached: instances.reached()}
 	if kindGap == nil {
 		c.Distribution, c.Evidence, c.Means = string(kind.Distribution), kind.Evidence, kind.Means()
+	}
+	if kind.Unlocated && slices.ContainsFunc(instances.Of(collectors.APIServer), func(i *entity.Instance) bool { return i.Host != nil }) {
+		c.Means = "" // the run has found it on a node
 	}
 	if d := distribution(r); d.Distribution != kind.Distribution && !kind.Away { // it changes only the commands
 		c.Distribution, c.Evidence = string(d.Distribution), d.Evidence

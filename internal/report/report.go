@@ -7,6 +7,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/judge/examine"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/impact"
@@ -165,7 +166,14 @@ type Problem struct {
 	Also         []Also    `json:"also,omitempty"` // the same problem on other targets
 	Symptoms     []Symptom `json:"symptoms"`
 	AlsoPossible []Also    `json:"alsoPossible"` // what else could explain some symptom
-	Remedies     []Remedy  `json:"remedies"`
+	// Rivals are the other findings that were considered as a cause of this problem or of a symptom, and why each lost.
+	Rivals []Rival `json:"rivals,omitempty"`
+	// Behind says why it comes after the problem before it: "unclassified", "idle", "known", "delay", "impact", "older",
+	// "severity", "confidence" or "equal".
+	Behind diagnose.Precedence `json:"behind,omitempty"`
+	// Examined is what the run read of the programs behind a cause that is not confirmed.
+	Examined []examine.Examination `json:"examined,omitempty"`
+	Remedies []Remedy          `json:"remedies"`
 	// Chosen are the steps to take: at most three, with the parts of one repair counted as one. Older reports have none: use [Problem.Steps].
 	Chosen []Remedy `json:"steps,omitempty"`
 	// NoRepair says why the steps of a confirmed cause include no repair.

@@ -218,6 +218,9 @@ func (t *text) problem(p report.Problem) {
 	t.alsoOn(p.Also)
 	t.symptoms(p)
 	t.rows(rivalRows(p))
+	if t.o.Verbose {
+		t.rows(p.ReasoningRows())
+	}
 	if p.Doc != "" {
 		t.rows([]report.Row{{Label: "check", Text: p.Doc}})
 	}

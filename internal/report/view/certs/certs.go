@@ -15,6 +15,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/certificates"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/inventory"
 	"github.com/ktriage/ktriage/collectors/nodes"
 	"github.com/ktriage/ktriage/collectors/webhooks"
@@ -296,6 +297,8 @@ func (t *Table) files(s *collectors.Snapshot) {
 	for _, u := range d.Unread {
 		t.unseen(Client, of, collectors.Gapf(collectors.Forbidden, "%s", u).With("run ktriage on the node as root"))
 	}
+	named, _ := host.Named.One(s) // off a node there are none
+	d.Files = slices.Concat(d.Files, d.Elsewhere(named))
 	if len(d.Files) == 0 && len(d.Unread) == 0 {
 		t.unseen(Client, of, collectors.Gapf(collectors.NotAsked, "not on this machine: scheduler, controller manager "+
 			"and kubelet certificates, and the API server's etcd and kubelet client certificates").
