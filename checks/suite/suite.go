@@ -69,12 +69,14 @@ func OnNode(cs []*checks.Check) []*checks.Check {
 // The rest read objects and metrics that any client of the API gets.
 func FromNode(cs []*checks.Check) []*checks.Check {
 	own := []collectors.Component{collectors.Host, collectors.Etcd, collectors.Certificates, collectors.Topology}
-	ofAPI := []*checks.Check{etcd.DBGrowth, etcd.RequestTooLarge} // they scrape every API server
 	return slices.DeleteFunc(slices.Clone(cs), func(c *checks.Check) bool {
-		return slices.Contains(ofAPI, c) ||
-			!slices.Contains(own, c.Component) && !slices.Contains(logs.All(), c) && c != apiserver.Unreachable && c != apiserver.ReadyzCheckFailing
+		return !slices.Contains(own, c.Component) && !slices.Contains(logs.All(), c) && c != apiserver.Unreachable && c != apiserver.ReadyzCheckFailing
 	})
 }
+
+// NamesWriter reports whether a check of etcd also uses the API servers' metrics, to name a writer. A node that is asked for what
+// only it can see leaves those out, so its result only stands in for a missing one.
+func NamesWriter(id checks.ID) bool { return id == etcd.DBGrowth.ID || id == etcd.RequestTooLarge.ID }
 
 // OfCluster leaves out those that need a look at a node from within, or a probe.
 func OfCluster(cs []*checks.Check) []*checks.Check {

@@ -25,19 +25,34 @@ func (s Spec) listChanges(r Result) Result {
 	if !slices.Contains(s.Checks, topology.FlagDrift) {
 		return r
 	}
-	trouble := slices.ContainsFunc(r.Findings, func(f checks.Finding) bool { return f.Status.Bad() })
+	var mentions []setup.Mentions
+	for _, f := range r.Findings {
+		if f.Status.Bad() {
+			mentions = append(mentions, setup.MentionsOf(f))
+		}
+	}
+	trouble := len(mentions) > 0
 	all, found := r.entities(), Result{Checks: []*checks.Check{topology.FlagDrift}}
 	changes := sibling.Read(all).Changes(r.stored())
 	for _, x := range changes {
 		if !trouble && x.Broken == "" && !x.Pending {
 			continue
 		}
-		if f, ok := topology.OfChange(x, r.Snapshot.At, repair.Undo(all, x, changes...)); ok || hidesObjects(x, r.Findings) {
+		f, ok := topology.OfChange(x, r.Snapshot.At, repair.Undo(all, x, changes...))
+		if x.Unproven && x.Healthy.IsZero() && !isMentioned(f, mentions) {
+			continue
+		}
+		if ok || hidesObjects(x, r.Findings) {
 			found.Findings = append(found.Findings, f)
 		}
 	}
 	found.Findings = s.reworded(found.Findings)
 	return r.merge(found, policy{keepGaps, sameTarget})
+}
+
+func isMentioned(change checks.Finding, mentions []setup.Mentions) bool {
+	s, ok := setup.SuspectOf(change)
+	return ok && slices.ContainsFunc(mentions, func(m setup.Mentions) bool { return m.Include(s) })
 }
 
 // hidesObjects reports whether a change moved the API server's keys in etcd, and even the administrator's binding is gone.

@@ -20,6 +20,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/suite"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/internal/advise/upgrade"
 	"github.com/ktriage/ktriage/internal/config"
@@ -164,6 +165,8 @@ func (s Spec) primary(ctx context.Context) Result {
 	case s.Node:
 		facts = append(facts, healthy.Given)
 	case s.Brief:
+		// See suite.NamesWriter: that is not worth a scrape of every API server from every node.
+		facts = slices.DeleteFunc(facts, func(f collectors.Any) bool { return f == apiserver.Requests || f == apiserver.StoreDemand })
 		facts = slices.Concat(report.Facts, facts, []collectors.Any{lookback.Etcd})
 	default:
 		facts = slices.Concat(report.Facts, facts, vitals.Facts(), lookback.Facts(), []collectors.Any{healthy.Given})

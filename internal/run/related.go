@@ -16,6 +16,7 @@ import (
 const (
 	mostRelated  = 2                // changes that are added to the origins of one problem
 	recentWithin = 10 * time.Minute // twice the kubelet's longest back-off
+	editedWithin = 2 * time.Minute  // before a failure, if only the time of an edit is known
 )
 
 // nameRelatedChanges adds to the origins of each problem the changes that concern it and are not known to be its cause.
@@ -71,7 +72,7 @@ func editsOf(p diagnose.Problem, recent []checks.Finding) []checks.Finding {
 	return latest
 }
 
-// configures reports whether a changed setting belongs to the add-on or the instance that a problem is about.
+// configures reports whether a changed setting belongs to the add-on or the instance that a problem is about, or may bear on it.
 func configures(edit checks.Finding, p diagnose.Problem) bool {
 	x, _ := setup.SuspectOf(edit)
 	if x.Object == "" && x.Edit != setup.Touched && slices.Contains(x.Serves, c.AdmitFails) && p.Course().First.After(x.At) &&
@@ -85,8 +86,15 @@ func configures(edit checks.Finding, p diagnose.Problem) bool {
 	}
 	changed, at := diagnose.Locate(edit)
 	failing, node := diagnose.Locate(p.Root)
-	return x.Edit != setup.Touched && // describeSuspects names the file
-		len(failing) == 1 && slices.Contains(changed, failing[0]) && node != "" && (node == at || slices.Contains(edit.Values(c.Node), node))
+	isOwn := len(failing) == 1 && slices.Contains(changed, failing[0])
+	isHere := node != "" && (node == at || slices.Contains(edit.Values(c.Node), node))
+	if x.Edit != setup.Touched {
+		return isOwn && isHere
+	}
+	// describeSuspects names the instance's own file. Another program's matters if it was edited just before an outage.
+	isUnexplainedOutage := p.Status() == checks.Critical && p.Confidence != diagnose.Confirmed
+	lead := p.Course().First.Sub(x.At)
+	return !isOwn && (isHere || node == "") && isUnexplainedOutage && lead > -time.Second && lead < editedWithin
 }
 
 // names reports whether a problem's findings name an object, or the ServiceAccount of the same name.

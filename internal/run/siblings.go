@@ -25,6 +25,10 @@ type suspect struct {
 // exits are the conditions of a process that has ended.
 var exits = []c.Kind{c.ProcessDown, c.ProcessRestarting, c.PodFailing, c.KubeletDown, c.RuntimeDown}
 
+func hasExit(p diagnose.Problem) bool {
+	return slices.ContainsFunc(p.Findings(), func(f checks.Finding) bool { return slices.Contains(exits, f.Observation.Kind) })
+}
+
 func suspectOf(r Result, fleet sibling.Fleet, p diagnose.Problem) (suspect, bool) {
 	programs, node := diagnose.Locate(p.Root)
 	var s suspect
@@ -49,6 +53,9 @@ func suspectOf(r Result, fleet sibling.Fleet, p diagnose.Problem) (suspect, bool
 		if from := f.Observation.During.From; f.Status.Bad() && !from.IsZero() && (s.onset.IsZero() || from.Before(s.onset)) {
 			s.onset = from
 		}
+	}
+	if own := p.Root.Observation.During.From; !own.IsZero() { // an older symptom can be an earlier fault's
+		s.onset = own
 	}
 	if !s.onset.Before(r.Snapshot.At) {
 		s.onset = time.Time{} // it was found in that state
@@ -85,14 +92,19 @@ func (Spec) describeSuspects(r Result) Result {
 				found = append(found, origin.Origin{Instance: name, Effect: name + " differs from its siblings: " + topology.ListDifferences(x.differences)}.Dated(x.onset, now))
 			}
 			file, at := x.LastChange()
+			if runtime := fleet.Find(c.Runtime, x.Node); runtime != nil && x.Program == c.Kubelet && diagnose.IsOfRuntime(p.Root) {
+				file, at = runtime.LastChange()
+			}
 			if file != "" && x.precedes(at, now, differsWithin) && !slices.ContainsFunc(found, func(o origin.Origin) bool { return o.Name == file }) {
-				found = append(found, origin.Origin{Kind: origin.File, Name: file, Action: origin.Modified, Time: at}.Dated(x.onset, now))
+				onset := x.onset
+				if p.Root.Observation.During.From.IsZero() && at.Sub(onset) > editedWithin { // that symptom can be an earlier fault's
+					onset = time.Time{}
+				}
+				found = append(found, origin.Origin{Kind: origin.File, Name: file, Action: origin.Modified, Time: at}.Dated(onset, now))
 			}
 		}
 		who, at := x.Ender()
-		ended := slices.ContainsFunc(p.Findings(), func(f checks.Finding) bool {
-			return slices.Contains(exits, f.Observation.Kind)
-		})
+		ended := hasExit(p)
 		// A fault that is known by itself, such as a wrong key, is not explained by how the process was restarted.
 		isKnown := trait.ClassOf(p.Condition) == trait.Specific && p.Condition != c.ConfigChanged && !slices.Contains(exits, p.Condition)
 		isKnown = isKnown || (x.WasStopped() && p.Confidence == diagnose.Confirmed) // the headline says so

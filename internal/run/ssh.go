@@ -18,6 +18,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/live"
@@ -177,8 +178,13 @@ func (p *sshPlan) start(ctx context.Context, api collectors.Source) *tour {
 			names := slices.DeleteFunc(slices.Sorted(maps.Keys(t.listed)), func(name string) bool { return !is(t.listed[name]) })
 			return names[:min(most, len(names))]
 		}
+		servers := some(maxControlPlane, func(m machineEntry) bool { return m.controlPlane })
+		if len(servers) == 0 { // no installer has labelled them
+			addresses := apiServerAddresses(listing, api)
+			servers = some(maxControlPlane, func(m machineEntry) bool { return slices.Contains(addresses, m.address) })
+		}
 		t.visit(ctx, slices.Concat(
-			some(maxControlPlane, func(m machineEntry) bool { return m.controlPlane }),
+			servers,
 			some(maxSuspects, func(m machineEntry) bool { return !m.controlPlane && !m.ready }),
 		))
 	})
@@ -267,4 +273,15 @@ func (t *tour) finish(ctx context.Context, env *Env, own Result) []nodeCapture {
 		}
 	}
 	return distinct(t.nodes, here.node)
+}
+
+// apiServerAddresses returns those that the Service kubernetes leads to, or none.
+func apiServerAddresses(ctx context.Context, api collectors.Source) (addresses []string) {
+	fleet, _ := apiserver.Instances.One(collectors.Collect(ctx, api, time.Now(), 0, collectors.Options{}, apiserver.Instances).Snapshot)
+	for _, i := range fleet.Known {
+		if ip, _, err := net.SplitHostPort(i.Address()); err == nil {
+			addresses = append(addresses, ip)
+		}
+	}
+	return addresses
 }

@@ -11,6 +11,7 @@ type step struct {
 var judging = []step{
 	{revise: Spec.nameLocalLogs, oneView: true},
 	{revise: Spec.admitFollowUp, oneView: true},
+	{revise: Spec.nameAddressedNodes},
 	{revise: Spec.dropEarlierEffects, diagnosis: true, oneView: true},
 	{revise: Spec.admitProxies, diagnosis: true, oneView: true},
 	{revise: Spec.refute},
@@ -27,6 +28,7 @@ var judging = []step{
 var describing = []step{
 	{revise: Spec.nameUsers, diagnosis: true, oneView: true},
 	{revise: Spec.lendSteps, oneView: true},
+	{revise: Spec.offerUndo, diagnosis: true},
 	{revise: Spec.describeSuspects, diagnosis: true},
 	{revise: Spec.nameRelatedChanges, diagnosis: true},
 	{revise: Spec.mergeActivities},

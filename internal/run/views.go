@@ -119,3 +119,15 @@ func (r Result) snapshots() map[string]*collectors.Snapshot {
 	}
 	return out
 }
+
+// measured reports whether the view has reached a component, so that it knows what does not apply to it.
+func (v View) measured(c collectors.Component) bool {
+	of := slices.DeleteFunc(slices.Clone(v.Findings), func(f checks.Finding) bool { return f.Target.Component != c || f.Observation.Logged })
+	return slices.ContainsFunc(of, func(f checks.Finding) bool { return f.Status == checks.OK }) &&
+		!slices.ContainsFunc(of, func(f checks.Finding) bool { return f.Status == checks.Unknown })
+}
+
+// decided reports whether the view has a verdict of a check.
+func (v View) decided(id checks.ID) bool {
+	return slices.ContainsFunc(v.Findings, func(f checks.Finding) bool { return f.Check == id && f.Gap == nil })
+}

@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/certificates"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/suite"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/inventory"
@@ -60,6 +61,9 @@ func reconciled(views []View) (out []checks.Finding) {
 			local[c.ID] = judgesOwnMachine(c)
 		}
 		for _, f := range v.Findings {
+			if v.Node != "" && suite.NamesWriter(f.Check) && views[0].Node == "" && views[0].decided(f.Check) {
+				continue
+			}
 			f = onOneClock(v.sign(f, local[f.Check]), ahead)
 			s := subject{f.Check, f.Target.String(), isRecalled(f)}
 			if accounts[s] == nil {
@@ -195,7 +199,8 @@ func outdone(a account, ofCheck []account) bool {
 		case other.view == a.view:
 			return false
 		case f.Status == checks.Unknown:
-			return other.view.sawCluster() && !has(checks.Unknown) && (worst != checks.OutOfScope || !a.view.sawCluster() || f.Gap.Kind == collectors.NotCaptured)
+			knowsBetter := !a.view.sawCluster() || f.Gap.Kind == collectors.NotCaptured || other.view.measured(f.Target.Component)
+			return other.view.sawCluster() && !has(checks.Unknown) && (worst != checks.OutOfScope || knowsBetter)
 		case f.Status == checks.OutOfScope:
 			return f.Target.Node == "" && weight(worst) >= weight(checks.OK) && !slices.ContainsFunc(ofCheck, func(x account) bool {
 				return x.view == a.view && x.worst().Status != checks.OutOfScope

@@ -27,3 +27,25 @@ func TestAWindowReplacesAnotherViewsCountsSinceStartup(t *testing.T) {
 		}
 	}
 }
+
+func TestANodeThatReachesEtcdKnowsWhatDoesNotApply(t *testing.T) {
+	finding := func(s checks.Status) checks.Finding {
+		return checks.Finding{Status: s, Target: collectors.Target{Component: collectors.Etcd}}
+	}
+	for _, tt := range []struct {
+		statuses []checks.Status
+		want     bool
+	}{
+		{[]checks.Status{checks.OK, checks.OutOfScope}, true},
+		{[]checks.Status{checks.OK, checks.Unknown}, false},
+		{[]checks.Status{checks.OutOfScope}, false},
+	} {
+		var v View
+		for _, s := range tt.statuses {
+			v.Findings = append(v.Findings, finding(s))
+		}
+		if got := v.measured(collectors.Etcd); got != tt.want {
+			t.Errorf("%v: got %v, want %v", tt.statuses, got, tt.want)
+		}
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/view/certs"
 	"github.com/ktriage/ktriage/internal/run"
@@ -30,6 +31,9 @@ func Certs(ctx context.Context, env *run.Env, src run.Options) (*CertList, error
 	p := env.Progress(o, 0)
 	facts := slices.Concat(report.Facts, certs.Facts())
 	snap := collectors.Collect(ctx, o.Source, env.StartOf(o), 0, collectors.Options{Progress: p.Progress}, facts...).Snapshot
+	if _, node := o.Views(); node != nil { // its flags name the certificates outside the usual directories
+		snap = snap.With(collectors.Collect(ctx, node, env.StartOf(o), 0, collectors.Options{}, host.Named).Snapshot)
+	}
 	p.Done()
 	t := certs.Read(snap)
 	for i, u := range t.Unseen {
