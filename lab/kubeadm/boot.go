@@ -20,7 +20,7 @@ import (
 //go:embed boot.sh
 var bootScript string
 
-// rootfs holds templates of the machines' files: common, node and workstation, and what production adds to the last two.
+// rootfs holds templates of the machines' files: common, node and workstation, and what production and the layouts add.
 //
 //go:embed rootfs
 var rootfs embed.FS
@@ -28,6 +28,7 @@ var rootfs embed.FS
 // boot starts the machine's systemd, which outlives the caller.
 func (l *Lab) boot(ctx context.Context, m Machine, s Software) error {
 	role, programs := "node", []string{s.conda("kubectl"), s.conda("kubeadm"), s.conda("kubelet"), s.built.Crictl}
+	programs = append(programs, l.Options.Layout.programs(s)...)
 	if m == l.Workstation {
 		role, programs = "workstation", []string{s.conda("kubectl")}
 	}
@@ -36,6 +37,11 @@ func (l *Lab) boot(ctx context.Context, m Machine, s Software) error {
 	}
 	if l.Options.Production {
 		if err := l.render(m, "production/"+role); err != nil {
+			return err
+		}
+	}
+	if l.Options.Layout != Stacked && m != l.Workstation {
+		if err := errors.Join(l.render(m, "layouts/common"), l.render(m, "layouts/"+l.Options.Layout.String())); err != nil {
 			return err
 		}
 	}
@@ -80,7 +86,7 @@ func (l *Lab) render(m Machine, tree string) error {
 		return err
 	}
 	data := map[string]any{
-		"Name": m.Name, "PodCIDR": m.PodCIDR, "Nodes": l.Nodes, "Gateway": l.Workstation.IP,
+		"Name": m.Name, "IP": m.IP, "Layout": l.Options.Layout.String(), "PodCIDR": m.PodCIDR, "Nodes": l.Nodes, "Gateway": l.Workstation.IP,
 		"Kubernetes": l.release.Kubernetes, "ConfigAPI": l.release.configAPI, "EtcdTag": l.release.etcdTag(),
 		"PauseImage": l.release.pause, "MaxOpenFiles": files.Max,
 		"Production": l.Options.Production, "VirtualIP": VirtualIP, "Issuer": issuer, "KeepalivedImage": keepalivedImage,

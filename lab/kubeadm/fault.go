@@ -3,6 +3,7 @@ package kubeadm
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/ktriage/ktriage/lab/faults"
 	"github.com/ktriage/ktriage/lab/matrix"
@@ -13,6 +14,8 @@ import (
 type Fault struct {
 	Name string
 	Doc  string
+	// Layout is the one that it needs.
+	Layout Layout
 	// NoCNI is set if the fault needs a cluster that never had a network plugin.
 	NoCNI bool
 	// Inject is a script that breaks the node. Effect is one that succeeds once the fault shows.
@@ -40,7 +43,7 @@ func (f Fault) Score(r matrix.Report) matrix.Score {
 
 // FindFault returns the fault with that name.
 func FindFault(name string) (Fault, error) {
-	for _, f := range append(Faults(), DiskHog) {
+	for _, f := range slices.Concat(Faults(), LayoutFaults(), []Fault{DiskHog}) {
 		if f.Name == name {
 			return f, nil
 		}
@@ -49,7 +52,7 @@ func FindFault(name string) (Fault, error) {
 }
 
 // faultHelpers are available to the scripts of faults.
-const faultHelpers = `cd /etc/kubernetes/manifests
+const faultHelpers = `[ ! -d /etc/kubernetes/manifests ] || cd /etc/kubernetes/manifests
 k() { kubectl --request-timeout=10s "$@"; }
 # sed -i would leave its temporary file where the kubelet reads it.
 edit() { sed -E "$2" $1.yaml >../edited; ! cmp -s ../edited $1.yaml || return 1; mv ../edited $1.yaml; }
@@ -72,7 +75,7 @@ condition() { k get $1 -n kube-system -o jsonpath='{.status.conditions[?(@.type=
 
 // Inject applies the fault and waits for its effect.
 func (l *Lab) Inject(ctx context.Context, f Fault) error {
-	if f.NoCNI && !l.Options.NoCNI {
+	if (f.NoCNI && !l.Options.NoCNI) || (f.Layout != Stacked && f.Layout != l.Options.Layout) {
 		return fmt.Errorf("%[1]s needs a new cluster: lab kubeadm up -fault %[1]s", f.Name)
 	}
 	if err := l.Nodes[0].Run(ctx, faultHelpers+f.Inject); err != nil {

@@ -26,7 +26,7 @@ func serviceFaults() []Fault {
 		NodeOnly: true,
 		Inject:   serviceHelpers + `dropin kubelet ProtectSystem=strict`,
 		Effect:   `journalctl -u kubelet | grep -q 'read-only file system'; condition node/cp-1 '"Unknown"'`,
-		Cause:    problem{Check: `ha-flag-drift`, Says: `ProtectSystem=strict in /etc/systemd/system/kubelet\.service\.d/override\.conf`},
+		Cause:    problem{Check: `ha-flag-drift`, Target: `topology/kubelet/cp-1/.*`, Says: `ProtectSystem=strict in /etc/systemd/system/kubelet\.service\.d/override\.conf`},
 		Symptoms: []problem{nodeNotReady},
 	}, {
 		Name:     "kubelet-extra-args",
@@ -35,7 +35,7 @@ func serviceFaults() []Fault {
 		Inject: serviceHelpers + `dropin kubelet 'Environment="KUBELET_CONFIG_ARGS=--config=/var/lib/kubelet/config.yaml ` +
 			`--container-runtime-endpoint=unix:///run/crio/crio.sock"'`,
 		Effect:   `condition node/cp-1 '"Unknown"'`,
-		Cause:    problem{Check: `ha-flag-drift`, Says: `--container-runtime-endpoint=\S+crio\.sock in \S+override\.conf`},
+		Cause:    problem{Check: `ha-flag-drift`, Target: `topology/kubelet/cp-1/.*`, Says: `--container-runtime-endpoint=\S+crio\.sock in \S+override\.conf`},
 		Symptoms: []problem{nodeNotReady},
 	}, {
 		Name:     "containerd-runtime-type",
@@ -45,7 +45,7 @@ func serviceFaults() []Fault {
 			printf '[plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc]\nruntime_type = "io.containerd.runsc.v1"\n' >>/etc/containerd/config.toml
 			systemctl restart containerd; canary`,
 		Effect:   serviceHelpers + `waiting runsc`,
-		Cause:    problem{Check: `ha-flag-drift`, Says: `runtime_type=io\.containerd\.runsc\.v1 in /etc/containerd/config\.toml`},
+		Cause:    problem{Check: `ha-flag-drift`, Target: `topology/container-runtime/cp-1/.*`, Says: `runtime_type=io\.containerd\.runsc\.v1 in /etc/containerd/config\.toml`},
 		Symptoms: noPodStarts,
 	}, {
 		Name:     "cni-plugin-typo",
@@ -53,7 +53,7 @@ func serviceFaults() []Fault {
 		NodeOnly: true,
 		Inject:   serviceHelpers + `settled; sed -i 's/"ptp"/"ptpp"/' /etc/cni/net.d/10-lab.conflist; sleep 2; canary`,
 		Effect:   serviceHelpers + `waiting ptpp`,
-		Cause:    problem{Check: `ha-flag-drift`, Says: `type=ptpp in /etc/cni/net\.d/10-lab\.conflist`},
+		Cause:    problem{Check: `ha-flag-drift`, Target: `topology/container-runtime/cp-1/.*`, Says: `type=ptpp in /etc/cni/net\.d/10-lab\.conflist`},
 		Symptoms: noPodStarts,
 	}}
 }

@@ -79,7 +79,7 @@ func (m Machine) importImages(ctx context.Context, s Software) error {
 		}
 	}
 	// Writing the unpacked images back later would slow etcd's fsyncs.
-	return m.Run(ctx, "find /var/lib/containerd -type f -size +1M -exec sync {} +")
+	return m.Run(ctx, "find /var/lib -path '*/containerd/*' -type f -size +1M -exec sync {} +")
 }
 
 func (m Machine) importImage(ctx context.Context, path string) error {
@@ -88,7 +88,7 @@ func (m Machine) importImage(ctx context.Context, path string) error {
 		return err
 	}
 	defer archive.Close()
-	cmd := m.Command(ctx, "ctr", "--namespace=k8s.io", "images", "import", "-")
+	cmd := m.Command(ctx, "sh", "-c", `ctr --address "$(sed -n 's|^runtime-endpoint: unix://||p' /etc/crictl.yaml)" --namespace=k8s.io images import -`)
 	cmd.Stdin = archive
 	if _, err := output(cmd); err != nil {
 		return fmt.Errorf("import %s on %s: %w", path, m.Name, err)

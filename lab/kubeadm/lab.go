@@ -28,6 +28,8 @@ func DefaultDir() string { return cmp.Or(os.Getenv(DirEnv), "/var/tmp/ktriage-ku
 type Options struct {
 	// Nodes is the number of stacked control-plane nodes: 1 or 3.
 	Nodes int `json:"nodes"`
+	// Layout is how the control plane is run.
+	Layout Layout `json:"layout,omitempty"`
 	// Kubernetes is the minor version of one of [Releases]. Empty means the newest.
 	Kubernetes string `json:"kubernetes"`
 	// NoCNI leaves the cluster as kubeadm does, without a network plugin.
@@ -63,6 +65,9 @@ func newLab(dir string, o Options) (*Lab, error) {
 	}
 	if o.Production && (o.Nodes != 1 || o.Kubernetes != "" || o.NoCNI || o.Customised) {
 		return nil, errors.New("a production lab has one node, the default version and a network plugin, and cannot also be customised")
+	}
+	if err := o.checkLayout(); err != nil {
+		return nil, err
 	}
 	l := &Lab{Dir: dir, Options: o, release: release}
 	l.Workstation = Machine{Name: "workstation", IP: "10.88.0.1", dir: filepath.Join(dir, "workstation")}

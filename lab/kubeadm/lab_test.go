@@ -49,7 +49,7 @@ func TestCgroupDirs(t *testing.T) {
 }
 
 func TestFaultsAreComplete(t *testing.T) {
-	for _, f := range Faults() {
+	for _, f := range append(Faults(), LayoutFaults()...) {
 		if _, err := output(exec.Command("bash", "-nc", faultHelpers+f.Inject+"\n"+f.Effect+"\n"+f.Gone)); err != nil {
 			t.Errorf("%s: %v", f.Name, err)
 		}
@@ -63,7 +63,7 @@ func TestFaultsAreComplete(t *testing.T) {
 func TestCausesMatchTheRecordings(t *testing.T) {
 	firstProblem := regexp.MustCompile(`(?m)^problem \S+ (\S+) (.+?): (.*)`)
 	recorded := 0
-	for _, f := range Faults() {
+	for _, f := range append(Faults(), LayoutFaults()...) {
 		names := []string{f.Name}
 		if !f.NodeOnly {
 			names = append(names, f.Name+"-workstation")

@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 )
 
 // SaveLogs copies each node's journals, pod logs and static pod manifests to dir/NODE. It needs no API server.
@@ -14,8 +15,8 @@ func (l *Lab) SaveLogs(ctx context.Context, dir string) error {
 	}
 	return each(l.Nodes, func(m Machine) error {
 		err := m.Run(ctx, `rm -rf /tmp/logs; mkdir -p /tmp/logs /var/log/pods; cd /tmp/logs
-			for unit in kubelet containerd; do journalctl -u $unit >$unit.log; done
-			cp -r /var/log/pods /etc/kubernetes/manifests .`)
+			for unit in `+strings.Join(l.Options.Layout.Services(), " ")+`; do journalctl -u $unit >$unit.log; done
+			cp -r /var/log/pods .; [ ! -d /etc/kubernetes/manifests ] || cp -r /etc/kubernetes/manifests .`)
 		if err == nil {
 			_, err = output(exec.CommandContext(ctx, "cp", "-rT", m.path("root/tmp/logs"), filepath.Join(dir, m.Name)))
 		}

@@ -50,11 +50,11 @@ func (l *Lab) Probes(ctx context.Context, f Fault) cluster.Probes {
 		probe(f.Name, first, f.Gone)
 	}
 	for _, m := range l.Nodes {
-		probe(m.Name+" units", m, "systemctl is-active kubelet; systemctl is-active containerd")
+		probe(m.Name+" units", m, "for unit in "+strings.Join(l.Options.Layout.Services(), " ")+"; do systemctl is-active $unit; done")
 		probe(m.Name+" readyz", m, "k get --raw /readyz --server=https://"+m.IP+":6443")
 		probe(m.Name+" node", m, "condition node/"+m.Name+` '"True"'`)
 		probe(m.Name+" kube-proxy", m, probeService)
-		for _, pod := range []string{"etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"} {
+		for _, pod := range l.Options.Layout.StaticPods() {
 			probe(m.Name+" "+pod, m, "pgrep -f '^"+pod+" '")
 		}
 	}

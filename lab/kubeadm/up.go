@@ -39,9 +39,12 @@ func Up(ctx context.Context, dir string, o Options, progress io.Writer) (*Lab, e
 		{"load the images", func(ctx context.Context) error {
 			return each(l.Nodes, func(m Machine) error { return l.provision(ctx, m, s) })
 		}},
-		{"kubeadm init", func(ctx context.Context) error {
-			if o.Production {
+		{"start the control plane", func(ctx context.Context) error {
+			switch {
+			case o.Production:
 				return l.initProduction(ctx, progress)
+			case !o.Layout.usesKubeadm():
+				return l.initWithoutKubeadm(ctx, s)
 			}
 			return l.initCluster(ctx)
 		}},
@@ -65,6 +68,11 @@ func (l *Lab) create(context.Context) error {
 	if err := l.saveOptions(); err != nil {
 		return err
 	}
+	if l.Options.Layout == K0s {
+		if err := l.copyK0s(); err != nil {
+			return err
+		}
+	}
 	if l.Options.Ktriage == "" {
 		return nil
 	}
@@ -77,12 +85,14 @@ func (l *Lab) create(context.Context) error {
 
 // provision does what an administrator does before running kubeadm.
 func (l *Lab) provision(ctx context.Context, m Machine, s Software) error {
-	script := `mkdir -p /opt/cni /etc/cni/net.d /etc/kubernetes/manifests; ln -s /usr/lib/cni /opt/cni/bin
-		systemctl enable kubelet containerd; systemctl start containerd`
+	script := "mkdir -p /opt/cni /etc/cni/net.d; ln -s /usr/lib/cni /opt/cni/bin"
 	if !l.Options.NoCNI {
 		script += "; cp 10-lab.conflist /etc/cni/net.d"
 	}
-	if err := m.Run(ctx, script); err != nil {
+	if l.Options.Layout == K0s {
+		return m.Run(ctx, script)
+	}
+	if err := m.Run(ctx, script+"; mkdir -p /etc/kubernetes/manifests; systemctl enable kubelet containerd; systemctl start containerd"); err != nil {
 		return err
 	}
 	return m.importImages(ctx, s)
@@ -91,6 +101,11 @@ func (l *Lab) provision(ctx context.Context, m Machine, s Software) error {
 func (l *Lab) initCluster(ctx context.Context) error {
 	if len(l.Nodes) > 1 {
 		if err := l.Workstation.Run(ctx, "systemctl start haproxy"); err != nil {
+			return err
+		}
+	}
+	if l.Options.Layout == EtcdUnit {
+		if err := l.installLayout(ctx); err != nil {
 			return err
 		}
 	}
@@ -150,12 +165,19 @@ func (l *Lab) installDNS(ctx context.Context) error {
 		edit += `; 0,/name: coredns/s//name: ` + ProductionDNS + `/` // the Deployment comes first
 	}
 	// conda-forge's CoreDNS predates the cache plugin's "disable" option. kubeadm 1.30 refuses --config here.
-	return l.Nodes[0].Run(ctx, `kubeadm init phase addon coredns --kubernetes-version=`+l.release.Kubernetes+` --print-manifest |
+	err = l.Nodes[0].Run(ctx, `kubeadm init phase addon coredns --kubernetes-version=`+l.release.Kubernetes+` --print-manifest |
 		sed -E '`+edit+`' | kubectl create -f -`)
+	if err != nil || l.Options.Layout.usesKubeadm() {
+		return err
+	}
+	return l.removeKubeadm(ctx)
 }
 
 func (l *Lab) awaitPods(ctx context.Context) error {
-	want := 5 * len(l.Nodes) // four static pods, and kube-proxy or keepalived
+	want := len(l.Options.Layout.StaticPods()) * len(l.Nodes)
+	if l.Options.Layout != Units {
+		want += len(l.Nodes) // kube-proxy or keepalived
+	}
 	if !l.Options.NoCNI {
 		want += 2 // CoreDNS
 	}

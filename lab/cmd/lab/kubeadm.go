@@ -1,10 +1,12 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -18,6 +20,7 @@ usage: lab kubeadm COMMAND      a cluster made by kubeadm, with real kubelets an
   install [VERSION]             fill the cache; up does this when needed
   up [-nodes 3] [-fault NAME]   create the cluster, with $KTRIAGE_BIN on every machine
      [-kubernetes VERSION]      1.30, 1.32, 1.33 or 1.34 (the default)
+     [-layout NAME]             stacked (the default), etcd-unit, units, or k0s with the binary in $KTRIAGE_K0S
      [-customised]              with quoted and split flags, comments, sidecars and backup copies
      [-production]              with OIDC, audit, encryption, CIS hardening, keepalived and no kube-proxy
   upgrade VERSION               run kubeadm upgrade on every node, and replace its kubelet
@@ -27,6 +30,8 @@ usage: lab kubeadm COMMAND      a cluster made by kubeadm, with real kubelets an
   logs DIR                      save the journals, pod logs and manifests of every node
   down                          stop the cluster and remove its files
 `
+
+const layoutUsage = "how the control plane is run: stacked (the default), etcd-unit, units or k0s"
 
 func kubeadmCommand(ctx context.Context, args []string) error {
 	if len(args) == 0 {
@@ -45,7 +50,7 @@ func kubeadmCommand(ctx context.Context, args []string) error {
 	case command == "down" && len(args) == 0:
 		return kubeadm.Down(ctx, kubeadm.DefaultDir())
 	case command == "fault" && len(args) == 0:
-		for _, f := range append(kubeadm.Faults(), kubeadm.DiskHog) {
+		for _, f := range slices.Concat(kubeadm.Faults(), kubeadm.LayoutFaults(), []kubeadm.Fault{kubeadm.DiskHog}) {
 			want := f.Cause.String()
 			if f.Pending != nil {
 				want = fmt.Sprintf("ktriage pending to name %q", f.Pending)
@@ -85,6 +90,8 @@ func kubeadmUp(ctx context.Context, command string, args []string) error {
 	flags := flag.NewFlagSet("kubeadm "+command, flag.ContinueOnError)
 	nodes := flags.Int("nodes", 1, "number of control-plane nodes: 1 or 3")
 	line := flags.String("kubernetes", "", "minor `version` of Kubernetes (default: the newest)")
+	var layout kubeadm.Layout
+	flags.Var(&layout, "layout", layoutUsage)
 	customised := flags.Bool("customised", false, "give cp-1 manifests that an operator has worked on")
 	production := flags.Bool("production", false, "customise the cluster as production ones are; one node only")
 	name := flags.String("fault", "", "inject this fault once the cluster is up")
@@ -102,7 +109,7 @@ func kubeadmUp(ctx context.Context, command string, args []string) error {
 		return err
 	}
 	o := kubeadm.Options{
-		Nodes: *nodes, Kubernetes: *line, NoCNI: f.NoCNI, Customised: *customised, Production: *production,
+		Nodes: *nodes, Layout: cmp.Or(layout, f.Layout), Kubernetes: *line, NoCNI: f.NoCNI, Customised: *customised, Production: *production,
 		Ktriage: os.Getenv(ktriageEnv),
 	}
 	lab, err := kubeadm.Up(ctx, kubeadm.DefaultDir(), o, os.Stderr)

@@ -81,7 +81,7 @@ type diagnosed struct {
 }
 
 func (d diagnosed) Inject(context.Context) error {
-	testFault(d.t, d.Lab, d.Fault)
+	testFault(d.t, d.Lab, d.Fault, node, workstation)
 	return nil
 }
 

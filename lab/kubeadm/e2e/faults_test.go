@@ -16,18 +16,20 @@ import (
 func TestFaults(t *testing.T) {
 	long(t)
 	for _, f := range kubeadm.Faults() {
-		t.Run(f.Name, func(t *testing.T) { testFault(t, up(t, kubeadm.Options{Nodes: 1, NoCNI: f.NoCNI}), f) })
+		t.Run(f.Name, func(t *testing.T) {
+			testFault(t, up(t, kubeadm.Options{Nodes: 1, NoCNI: f.NoCNI}), f, node, workstation)
+		})
 	}
 }
 
 // testFault wants the cause first wherever it can be seen, nothing false anywhere, and commands that work.
-func testFault(t *testing.T, lab *kubeadm.Lab, f kubeadm.Fault) {
+func testFault(t *testing.T, lab *kubeadm.Lab, f kubeadm.Fault, views ...view) {
 	must(t, lab.Inject(t.Context(), f))
 	if f.Pending != nil {
 		testPending(t, lab, f)
 		return
 	}
-	eachView(t, []view{node, workstation}, func(t *testing.T, v view) {
+	eachView(t, views, func(t *testing.T, v view) {
 		report := doctor(t, lab, v)
 		score := f.Score(report)
 		t.Logf("%s on the %s: %s, %d extra problems", f.Name, v.name, score.Grade, len(score.Extra))

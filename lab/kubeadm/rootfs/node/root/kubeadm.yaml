@@ -5,7 +5,15 @@ kubernetesVersion: {{.Kubernetes}}
 controlPlaneEndpoint: {{.Gateway}}:6443
 {{- end}}
 etcd:
+{{- if eq .Layout "etcd-unit"}}
+  external:
+    endpoints: [https://{{.IP}}:2379]
+    caFile: /etc/etcd/pki/ca.crt
+    certFile: /etc/etcd/pki/client.crt
+    keyFile: /etc/etcd/pki/client.key
+{{- else}}
   local: {imageTag: {{.EtcdTag}}}
+{{- end}}
 networking: {podSubnet: 10.244.0.0/16}
 {{- if .Production}}
 controlPlaneEndpoint: {{.VirtualIP}}:6443

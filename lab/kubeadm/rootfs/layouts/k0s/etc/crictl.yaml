@@ -1,0 +1,2 @@
+runtime-endpoint: unix:///run/k0s/containerd.sock
+timeout: 10
