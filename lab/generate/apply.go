@@ -12,6 +12,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/ktriage/ktriage/lab/kubeadm"
 )
@@ -21,6 +22,8 @@ const (
 	stopLimit = 5 * time.Second
 	// objectDelay lets the API servers' caches of policies and roles follow. That of policies is refreshed each second.
 	objectDelay = 2 * time.Second
+	// redeployLimit is how long an API server has to come back.
+	redeployLimit = 15 * time.Second
 	// healthLimit is how long a cluster has to recover. A new one takes about as long.
 	healthLimit = 100 * time.Second
 )
@@ -40,12 +43,35 @@ func (b *Bench) apply(ctx context.Context, c Change) error {
 	if err := b.recreate(ctx, c.Recreate); err != nil {
 		return err
 	}
-	return b.onNodes(c.Nodes, func(m kubeadm.Machine) error { return runScript(ctx, m, c.applyScript(m.Name)) })
+	if err := b.onNodes(c.Nodes, func(m kubeadm.Machine) error { return runScript(ctx, m, c.applyScript(m.Name)) }); err != nil {
+		return err
+	}
+	if c.Redeploy {
+		_ = repeat(ctx, redeployLimit, func() error { return b.prober.redeploy(ctx) }) // the change may have stopped the API server
+	}
+	return nil
+}
+
+// restarted splits the programs to restart into containers and systemd services.
+func (c Change) restarted() (containers, services []string) {
+	isService := func(program string) bool { return slices.Contains(c.services, program) }
+	containers = slices.DeleteFunc(slices.Clone(c.Restart), isService)
+	return containers, slices.DeleteFunc(slices.Clone(c.services), func(s string) bool { return !slices.Contains(c.Restart, s) })
+}
+
+// restartScript restarts services. An API server with open watches takes a minute to stop, and a change may keep any from starting.
+func restartScript(services []string) string {
+	var s strings.Builder
+	for _, name := range services {
+		fmt.Fprintf(&s, "timeout %.0f systemctl stop %[2]s || systemctl kill --kill-whom=main --signal=KILL %[2]s || true\n", stopLimit.Seconds(), name)
+		fmt.Fprintf(&s, "timeout %.0f systemctl start %s || true\n", stopLimit.Seconds(), name)
+	}
+	return s.String()
 }
 
 func (c Change) applyScript(node string) string {
 	var s strings.Builder
-	containers := slices.DeleteFunc(slices.Clone(c.Restart), func(p string) bool { return p == kubelet })
+	containers, services := c.restarted()
 	fmt.Fprintf(&s, "old=$(crictl ps --quiet --name '^(%s)$')\n", strings.Join(containers, "|"))
 	for _, e := range c.Files {
 		if e.Node == node {
@@ -61,8 +87,13 @@ func (c Change) applyScript(node string) string {
 			fmt.Fprintf(&s, "iptables --wait --insert INPUT --protocol tcp --dport %d --jump DROP\n", e.Port)
 		}
 	}
-	if slices.Contains(c.Restart, kubelet) {
-		s.WriteString("systemctl daemon-reload; systemctl restart kubelet\n")
+	for _, e := range c.Scripts {
+		if e.Node == node {
+			s.WriteString(e.Do + "\n")
+		}
+	}
+	if len(services) > 0 {
+		s.WriteString("systemctl daemon-reload\n" + restartScript(services))
 	}
 	// The kubelet needs a moment to notice a new manifest, and may have removed the containers by then.
 	fmt.Fprintf(&s, "[ -z \"$old\" ] || { sleep 1; crictl stop --timeout %.0f $old || true; }\n", stopLimit.Seconds())
@@ -74,7 +105,8 @@ func fileScript(path string, f *NodeFile) string {
 	if f == nil {
 		return "rm " + quote(path) + "\n"
 	}
-	s := fmt.Sprintf("new=$(dirname %s)/.new; printf %%s %s >$new; chmod %o $new\n", quote(path), quote(f.Content), f.Mode)
+	s := fmt.Sprintf("new=$(dirname %s)/.new; mkdir -p ${new%%/*}; printf %%s %s >$new; chmod %o $new; chown %d:%d $new\n",
+		quote(path), quote(f.Content), f.Mode, f.UID, f.GID)
 	if !f.ModTime.IsZero() {
 		s += fmt.Sprintf("touch --date=@%d $new\n", f.ModTime.Unix())
 	}
@@ -98,9 +130,14 @@ func runScript(ctx context.Context, m kubeadm.Machine, script string) error {
 func (c Change) undoScript(node string, all bool) string {
 	var s strings.Builder
 	s.WriteString("systemctl stop kubelet\n")
+	for _, e := range c.Scripts {
+		if e.Node == node {
+			s.WriteString(e.Undo + "\n")
+		}
+	}
 	for _, e := range c.Files {
 		if e.Node == node {
-			s.WriteString(fileScript(e.Path, &e.Before))
+			s.WriteString(fileScript(e.Path, e.Before))
 		}
 	}
 	for _, e := range c.Ports {
@@ -112,6 +149,10 @@ func (c Change) undoScript(node string, all bool) string {
 			fmt.Fprintf(&s, "iptables --wait --delete INPUT --protocol tcp --dport %d --jump DROP\n", e.Port)
 		}
 	}
+	containers, services := c.restarted()
+	isKubelet := func(name string) bool { return name == kubelet }
+	s.WriteString("systemctl daemon-reload; systemctl reset-failed\n" + restartScript(slices.DeleteFunc(services, isKubelet)))
+	fmt.Fprintf(&s, "systemctl start %s\n", strings.Join(slices.DeleteFunc(slices.Clone(c.services), isKubelet), " "))
 	which := "--state exited"
 	if all {
 		which = "--all"
@@ -122,8 +163,8 @@ func (c Change) undoScript(node string, all bool) string {
 		{ crictl pods --quiet --name "^$pod$" | xargs -r crictl rmp --force; rm -rf /var/log/pods/kube-system_${pod}_*; } &
 	done
 	wait
-	systemctl daemon-reload; systemctl start kubelet
-	`, which, strings.Join(c.Restart, " "), node)
+	systemctl start kubelet
+	`, which, strings.Join(containers, " "), node)
 	return s.String()
 }
 
@@ -158,6 +199,11 @@ func (b *Bench) undo(ctx context.Context, c Change, t Trial) error {
 	since := time.Now()
 	if err := repeat(ctx, healthLimit, func() error { return b.recreate(ctx, c.Recreate) }); err != nil {
 		return err
+	}
+	if t.Failures[stepDeployment] != "" { // its pod or its ReplicaSet may have backed off
+		if err := repeat(ctx, healthLimit, func() error { return b.prober.rollOut(ctx) }); err != nil {
+			return err
+		}
 	}
 	if len(nodes) == 0 && len(c.Recreate) == 0 && !troubled { // every probe has just passed, with the change
 		return repeat(ctx, healthLimit, func() error { return b.prober.sweep(ctx) })
@@ -212,6 +258,9 @@ func (b *Bench) setObject(ctx context.Context, e ObjectEdit, to any) error {
 	body, err := json.Marshal(to)
 	if err != nil {
 		return err
+	}
+	if e.Patch {
+		return api.Patch(types.MergePatchType).AbsPath(e.Collection, e.Name).Body(body).Do(ctx).Error()
 	}
 	if err = api.Get().AbsPath(e.Collection, e.Name).Do(ctx).Error(); err != nil && !apierrors.IsNotFound(err) {
 		return err

@@ -52,7 +52,7 @@ func (b *Bench) Ready(ctx context.Context) ([]Change, error) {
 	}
 	b.inventory = Inventory{}
 	for _, m := range b.lab.Nodes {
-		n, err := readNode(ctx, m)
+		n, err := readNode(ctx, m, b.Run.Layout)
 		if err != nil {
 			return nil, err
 		}
@@ -104,7 +104,7 @@ func (b *Bench) up(ctx context.Context) error {
 		}
 	}
 	_, absent := os.Lstat(b.Dir)
-	if b.lab, err = kubeadm.Up(ctx, b.Dir, kubeadm.Options{Nodes: b.Run.Nodes}, b.Log); err == nil {
+	if b.lab, err = kubeadm.Up(ctx, b.Dir, kubeadm.Options{Nodes: b.Run.Nodes, Layout: b.Run.Layout}, b.Log); err == nil {
 		return os.WriteFile(owner, nil, 0o644)
 	}
 	if absent != nil {

@@ -27,15 +27,25 @@ const (
 	Admission      Kind = "admission"
 	Mount          Kind = "mount"
 	Probe          Kind = "probe"
+	AddedSetting   Kind = "added-setting"
+	Unit           Kind = "unit"
+	Runtime        Kind = "runtime"
+	Filesystem     Kind = "filesystem"
+	Steering       Kind = "steering"
+	PodField       Kind = "pod-field"
+	Network        Kind = "network"
 )
 
 // Kinds lists the kinds in the order of the table.
 func Kinds() []Kind {
-	return []Kind{Flag, File, KubeletSetting, RBACRule, RBACBinding, AddOn, Port, Admission, Mount, Probe}
+	return []Kind{
+		Flag, File, KubeletSetting, RBACRule, RBACBinding, AddOn, Port, Admission, Mount, Probe,
+		AddedSetting, Unit, Runtime, Filesystem, Steering, PodField, Network,
+	}
 }
 
 // HeldBack reports whether the kind is kept for a blind run. ktriage is not developed against these.
-func (k Kind) HeldBack() bool { return k == Mount || k == Probe }
+func (k Kind) HeldBack() bool { return k == PodField || k == Network }
 
 // SelectKinds reads a list of kinds, separated by commas. An empty one means all that may be used.
 func SelectKinds(list string, heldBack bool) ([]Kind, error) {
@@ -73,33 +83,44 @@ type Change struct {
 	Files   []FileEdit
 	Objects []ObjectEdit
 	Ports   []PortEdit
-	// Restart lists the programs on Nodes that have to read the change: containers, or the kubelet.
+	Scripts []ScriptEdit
+	// Restart lists the programs on Nodes that have to read the change: containers, or systemd services.
 	Restart []string
+	// Redeploy replaces the pod of the standing Deployment, as the next rollout would.
+	Redeploy bool
 	// Recreate has the label selectors of the pods in kube-system that have to read it.
 	Recreate []string
 	// Fix has the arguments of ktriage fix that make the same change, if it can.
 	Fix []string
+
+	// services lists all systemd services of a node, in the order in which they start.
+	services []string
 }
 
 // A NodeFile is a regular file on a node.
 type NodeFile struct {
-	Content string
-	Mode    fs.FileMode
-	ModTime time.Time
+	Content  string
+	Mode     fs.FileMode
+	UID, GID int
+	ModTime  time.Time
 }
 
-// A FileEdit replaces a file, or removes it if After is nil.
+// A FileEdit replaces a file. Before is nil if it creates one, and After if it removes one.
 type FileEdit struct {
-	Node, Path string
-	Before     NodeFile
-	After      *NodeFile
+	Node, Path    string
+	Before, After *NodeFile
 }
+
+// A ScriptEdit is a change to a node that is not in a file, such as a mount.
+type ScriptEdit struct{ Node, Do, Undo string }
 
 // An ObjectEdit replaces an API object. Before is nil if it creates one, and After if it deletes one.
 type ObjectEdit struct {
 	// Collection is the URL path of the object's resource.
 	Collection, Name string
 	Before, After    any
+	// Patch is set if both are JSON merge patches, for an object that others write too.
+	Patch bool
 }
 
 // A PortEdit makes a TCP port of a node useless to its program.
@@ -110,11 +131,20 @@ type PortEdit struct {
 	Taken bool
 }
 
-const kubelet = "kubelet"
+const (
+	kubelet    = "kubelet"
+	containerd = "containerd"
+)
 
 // Derive lists every change to a cluster. Where a value or a node has to be chosen, the seed chooses.
 func Derive(inv Inventory, seed Seed) []Change {
-	return slices.Concat(onNodes(inv.Nodes, seed), rbacChanges(inv), addOnChanges(inv, seed), admissionChanges(inv, seed))
+	changes := slices.Concat(onNodes(inv.Nodes, seed), rbacChanges(inv), addOnChanges(inv, seed), admissionChanges(inv, seed), steeringChanges(inv))
+	for i := range changes {
+		for _, s := range inv.Nodes[0].Services {
+			changes[i].services = append(changes[i].services, s.Name)
+		}
+	}
+	return changes
 }
 
 // onNodes makes each change to a node twice if there are several: on one of them, and on all.
@@ -123,7 +153,8 @@ func onNodes(nodes []Node, seed Seed) []Change {
 	alike := map[string][]Change{}
 	for _, n := range nodes {
 		for _, c := range slices.Concat(n.flagChanges(seed), n.fileChanges(seed), n.settingChanges(seed),
-			n.portChanges(), n.mountChanges(), n.probeChanges()) {
+			n.portChanges(), n.mountChanges(), n.probeChanges(), n.addedSettings(), n.unitChanges(), n.runtimeChanges(seed),
+			n.filesystemChanges(), n.podFieldChanges(), n.networkChanges()) {
 			if alike[c.ID] == nil {
 				ids = append(ids, c.ID)
 			}
@@ -138,11 +169,12 @@ func onNodes(nodes []Node, seed Seed) []Change {
 			out = append(out, one)
 			continue
 		}
-		all := Change{Label: one.Label, Restart: one.Restart}
+		all := Change{Label: one.Label, Restart: one.Restart, Redeploy: one.Redeploy}
 		for _, c := range alike[id] {
 			all.Nodes = append(all.Nodes, c.Nodes...)
 			all.Files = append(all.Files, c.Files...)
 			all.Ports = append(all.Ports, c.Ports...)
+			all.Scripts = append(all.Scripts, c.Scripts...)
 		}
 		all.ID, all.Doc = id+"@all", one.Doc+", and likewise on the other nodes"
 		one.ID, one.Doc = id+"@"+one.Nodes[0], one.Doc+", on "+one.Nodes[0]

@@ -16,7 +16,7 @@ import (
 
 // config reads a kubeconfig of the node.
 func (n Node) config(name string) (*rest.Config, error) {
-	c, err := clientcmd.RESTConfigFromKubeConfig([]byte(n.Files["/etc/kubernetes/"+name].Content))
+	c, err := clientcmd.RESTConfigFromKubeConfig([]byte(n.Files[name].Content))
 	if err != nil {
 		return nil, fmt.Errorf("read %s on %s: %w", name, n.Name, err)
 	}

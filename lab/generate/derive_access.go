@@ -51,7 +51,7 @@ func rbacChanges(inv Inventory) []Change {
 			doc := fmt.Sprintf("%s %s loses its rule to %s %s", kind, name, strings.Join(rule.Verbs, ", "), strings.Join(objects, ", "))
 			out = append(out, inv.reread(Change{
 				Label:   label(RBACRule, fmt.Sprintf("%s/%d", name, i), doc, names...),
-				Objects: []ObjectEdit{{collection, role.Name, role, after}},
+				Objects: []ObjectEdit{{Collection: collection, Name: role.Name, Before: role, After: after}},
 			}, subjects, role.Rules[i:i+1]))
 		}
 	}
@@ -91,9 +91,9 @@ func (inv Inventory) reread(c Change, subjects []rbacv1.Subject, lost []rbacv1.P
 		return c
 	}
 	for _, s := range subjects {
-		for _, p := range inv.Nodes[0].Pods {
-			if s.Kind == rbacv1.UserKind && s.Name == "system:"+p.program() {
-				c.Restart = append(c.Restart, p.program())
+		for program := range inv.Nodes[0].commands() {
+			if s.Kind == rbacv1.UserKind && s.Name == "system:"+program {
+				c.Restart = append(c.Restart, program)
 			}
 		}
 		for _, w := range inv.workloads() {

@@ -45,7 +45,7 @@ func (a addOn) change(how, doc string, after any, keys ...string) Change {
 	return Change{
 		Label: label(AddOn, resource+"/"+a.name+"/"+how, fmt.Sprintf("%s %s %s", a.kind, a.name, doc),
 			[]string{a.name}, append([]string{a.kind, resource}, keys...)),
-		Objects:  []ObjectEdit{{group + "/namespaces/kube-system/" + resource, a.name, a.object, after}},
+		Objects:  []ObjectEdit{{Collection: group + "/namespaces/kube-system/" + resource, Name: a.name, Before: a.object, After: after}},
 		Recreate: a.readers,
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"path"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,10 +19,42 @@ func label(k Kind, id, doc string, names ...[]string) Label {
 
 // rewrite is the change that gives a file new content and restarts the programs that read it.
 func (n Node) rewrite(l Label, file, content string, programs ...string) Change {
-	before := n.Files[file]
-	after := &NodeFile{Content: content, Mode: before.Mode}
-	return Change{Label: l, Files: []FileEdit{{n.Name, file, before, after}}, Restart: programs}
+	edit := FileEdit{Node: n.Name, Path: file, After: &NodeFile{Content: content, Mode: 0o644}}
+	if before, exists := n.Files[file]; exists {
+		edit.Before, edit.After.Mode, edit.After.UID, edit.After.GID = &before, before.Mode, before.UID, before.GID
+	}
+	return Change{Label: l, Files: []FileEdit{edit}, Restart: programs}
 }
+
+// script is the change that runs a command and restarts programs.
+func (n Node) script(l Label, do, undo string, programs ...string) Change {
+	return Change{Label: l, Scripts: []ScriptEdit{{n.Name, do, undo}}, Restart: programs, Redeploy: true}
+}
+
+// commands has the arguments of each program, whatever runs it.
+func (n Node) commands() map[string][]string {
+	all := map[string][]string{}
+	for _, p := range n.Pods {
+		all[p.program()] = p.Pod.Spec.Containers[0].Command
+	}
+	for _, s := range n.Services {
+		all[s.Name] = s.Args
+	}
+	return all
+}
+
+// variables lists the assignments in a service's environment files, as NAME="value", with the file of each.
+func (n Node) variables(s Service) map[string]string {
+	found := map[string]string{}
+	for _, file := range s.Files {
+		for _, line := range etcdVariable.FindAllString(n.Files[file].Content, -1) {
+			found[line] = file
+		}
+	}
+	return found
+}
+
+var etcdVariable = regexp.MustCompile(`(?m)^ETCD_\w+=".*"$`)
 
 // editPod is the change that edits the first container of a static pod.
 func (n Node) editPod(l Label, p StaticPod, edit func(*corev1.Container)) Change {
@@ -65,13 +98,24 @@ func (n Node) flagChanges(seed Seed) []Change {
 			}
 		}
 	}
-	for _, arg := range n.KubeletArgs {
-		for _, file := range n.KubeletUnit {
-			if text := n.Files[file].Content; strings.Contains(text, arg) {
-				add(kubelet, arg, func(l Label, args ...string) Change {
-					return n.rewrite(l, file, strings.Replace(text, arg, strings.Join(args, " "), 1), kubelet)
-				})
+	for _, s := range n.Services {
+		for _, arg := range s.Args {
+			for _, file := range s.Files {
+				if text := n.Files[file].Content; strings.Contains(text, arg) {
+					add(s.Name, arg, func(l Label, args ...string) Change {
+						return n.rewrite(l, file, strings.Replace(text, arg, strings.Join(args, " "), 1), s.Name)
+					})
+				}
 			}
+		}
+		variables := n.variables(s)
+		for _, line := range slices.Sorted(maps.Keys(variables)) {
+			file := variables[line]
+			add(s.Name, strings.ReplaceAll(line, `"`, ""), func(l Label, lines ...string) Change {
+				name, _, _ := strings.Cut(line, "=")
+				l.Names[0] = []string{name, "--" + strings.ReplaceAll(strings.TrimPrefix(name, "ETCD_"), "_", "-")}
+				return n.rewrite(l, file, strings.Replace(n.Files[file].Content, line, strings.Join(lines, ""), 1), s.Name)
+			})
 		}
 	}
 	return out
@@ -88,14 +132,16 @@ func (n Node) readers() map[string][]string {
 	addArgs := func(program string, args []string) {
 		for _, arg := range args {
 			_, value, _ := strings.Cut(arg, "=")
-			add(program, value)
+			add(program, strings.Trim(value, `"`))
 		}
 	}
 	for _, p := range n.Pods {
 		add(p.program(), p.Path)
 		addArgs(p.program(), p.Pod.Spec.Containers[0].Command)
 	}
-	addArgs(kubelet, n.KubeletArgs)
+	for _, s := range n.Services {
+		addArgs(s.Name, slices.Concat(s.Args, slices.Collect(maps.Keys(n.variables(s)))))
+	}
 	for _, s := range settings(n.Files[n.kubeletConfig()].Content) {
 		add(kubelet, s.text())
 	}

@@ -17,6 +17,7 @@ const schedulerManifest = `metadata: {name: kube-scheduler}
 spec:
   containers:
   - name: kube-scheduler
+    image: kube-scheduler:v1
     command: [kube-scheduler, --bind-address=NODE_IP, --kubeconfig=/etc/kubernetes/scheduler.conf, --leader-elect=true]
     livenessProbe: {httpGet: {host: 127.0.0.1, path: /livez, port: 10259, scheme: HTTPS}}
     volumeMounts: [{name: kubeconfig, mountPath: /etc/kubernetes/scheduler.conf, readOnly: true}]
@@ -63,13 +64,14 @@ func inventory(t *testing.T, nodes ...string) Inventory {
 		t.Fatal(err)
 	}
 	for _, name := range nodes {
-		n := Node{Name: name, KubeletUnit: []string{"/lib/kubelet.conf"}, Files: map[string]NodeFile{}}
+		n := Node{Name: name, Services: []Service{{Name: containerd}, {Name: kubelet, Files: []string{"/lib/kubelet.conf"}}}, Files: map[string]NodeFile{}}
 		for file, content := range map[string]string{
 			manifestDir + "/kube-scheduler.yaml": strings.ReplaceAll(schedulerManifest, "NODE_IP", "10.88.0.1"+name[3:]),
 			"/etc/kubernetes/scheduler.conf":     "the scheduler's",
 			"/etc/kubernetes/admin.conf":         "the administrator's",
 			"/etc/kubernetes/pki/ca.crt":         "the cluster's CA",
 			"/etc/kubernetes/pki/etcd/ca.crt":    "etcd's CA",
+			runtimeConfig:                        "version = 2\n",
 			"/lib/kubelet.conf":                  `Environment="ARGS=--config=/var/lib/kubelet/config.yaml --v=2"`,
 			"/var/lib/kubelet/config.yaml": "kind: KubeletConfiguration\nclusterDNS: [10.96.0.10]\nhealthzPort: 10248\nsyncFrequency: 0s\n" +
 				"authentication: {x509: {clientCAFile: /etc/kubernetes/pki/ca.crt}}\n",
@@ -136,7 +138,7 @@ func TestFileEdits(t *testing.T) {
 
 func TestWhatCannotMatterIsLeftOut(t *testing.T) {
 	for id := range byID(t, Derive(inventory(t, "cp-1"), 1)) {
-		for _, part := range []string{"unbound", "unmounted", "admin.conf", "pods/log", "sshd", "containerd", "syncFrequency/drop", "conntrack", "kind"} {
+		for _, part := range []string{"unbound", "unmounted", "admin.conf", "pods/log", "sshd", "port/containerd", "syncFrequency/drop", "conntrack", "kind"} {
 			if strings.Contains(id, part) {
 				t.Errorf("got the change %s", id)
 			}
@@ -222,6 +224,44 @@ func TestScriptsParse(t *testing.T) {
 		cmd.Stdin = strings.NewReader(c.applyScript("cp-1") + c.undoScript("cp-1", false))
 		if out, err := cmd.CombinedOutput(); err != nil {
 			t.Errorf("%s: %v: %s", c.ID, err, out)
+		}
+	}
+}
+
+func TestChangesOfServices(t *testing.T) {
+	const unit, variables = "/etc/systemd/system/kube-apiserver.service", "/etc/default/etcd"
+	inv := inventory(t, "cp-1")
+	n := &inv.Nodes[0]
+	n.Services = append(n.Services, Service{Name: "etcd", Files: []string{variables}}, Service{"kube-apiserver", []string{"--v=2"}, []string{unit}})
+	for file, content := range map[string]string{
+		unit: "ExecStart=/usr/bin/kube-apiserver --v=2\n", variables: "ETCD_NAME=\"cp-1\"\n",
+		runtimeConfig:           "[plugins.\"io.containerd.grpc.v1.cri\".cni]\nbin_dir = \"/opt/cni/bin\"\n",
+		cniDir + "/10.conflist": `{"plugins": [{"type": "ptp"}]}`,
+	} {
+		n.Files[file] = NodeFile{Content: content, UID: 7}
+	}
+	changes := byID(t, Derive(inv, 1))
+	for _, tt := range []struct{ id, file, has, restarts string }{
+		{"flag/kube-apiserver/v/alter", unit, "--v=1", "kube-apiserver"},
+		{"flag/etcd/ETCD_NAME/alter", variables, "ETCD_NAME=cp-11", "etcd"},
+		{"added-setting/kube-apiserver/insecure-port=0", unit, "kube-apiserver --insecure-port=0 --v=2", "kube-apiserver"},
+		{"added-setting/etcd/quota-backend-bytes=8GB", variables, "ETCD_QUOTA_BACKEND_BYTES=\"8GB\"", "etcd"},
+		{"added-setting/kubelet/maxPods", "/var/lib/kubelet/config.yaml", "maxPods: 3", kubelet},
+		{"unit/etcd/User", "/etc/systemd/system/etcd.service.d/override.conf", "[Service]\nUser=nobody", "etcd"},
+		{"runtime/containerd/conf_dir", runtimeConfig, ".cni]\nconf_dir = ", containerd},
+		{"runtime/cni/plugins.type/alter", cniDir + "/10.conflist", `"type": "ptpp"`, ""},
+	} {
+		c := changes[tt.id]
+		if len(c.Files) != 1 {
+			t.Errorf("%s edits %d files, want 1", tt.id, len(c.Files))
+			continue
+		}
+		edit := c.Files[0]
+		if _, services := c.restarted(); edit.Path != tt.file || !strings.Contains(edit.After.Content, tt.has) || strings.Join(services, " ") != tt.restarts {
+			t.Errorf("%s: got %s with %q and a restart of %q", tt.id, edit.Path, edit.After.Content, services)
+		}
+		if before, existed := n.Files[tt.file]; existed != (edit.Before != nil) || edit.After.UID != before.UID {
+			t.Errorf("%s: got %+v before, and the owner %d", tt.id, edit.Before, edit.After.UID)
 		}
 	}
 }

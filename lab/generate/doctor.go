@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/lab/faults"
+	"github.com/ktriage/ktriage/lab/kubeadm"
 	"github.com/ktriage/ktriage/lab/matrix"
 )
 
@@ -144,6 +145,9 @@ func copyFile(from, to string) error {
 // the expectation that this stays so.
 func (t Trial) record(dir string, s Series) error {
 	name, a := fileName(t.ID), t.Answers[Plain]
+	if s.Layout != kubeadm.Stacked {
+		name = s.Layout.String() + "-" + name
+	}
 	if s.Chronic {
 		name = "chronic-and-" + name
 	}

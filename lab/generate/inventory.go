@@ -27,8 +27,12 @@ import (
 )
 
 const (
-	manifestDir = "/etc/kubernetes/manifests"
-	cniDir      = "/etc/cni/net.d"
+	manifestDir   = "/etc/kubernetes/manifests"
+	cniDir        = "/etc/cni/net.d"
+	runtimeConfig = "/etc/containerd/config.toml"
+	adminConfig   = "/root/.kube/config"
+	// superAdminConfig is kubeadm's. Without kubeadm, the administrator is in system:masters.
+	superAdminConfig = "/etc/kubernetes/super-admin.conf"
 	// firstEphemeralPort starts the range from which containerd takes a new port on each start.
 	firstEphemeralPort = 32768
 )
@@ -51,11 +55,11 @@ type Inventory struct {
 
 // A Node is how one control-plane node is set up.
 type Node struct {
-	Name  string
-	Files map[string]NodeFile
-	Pods  []StaticPod
-	// KubeletArgs are those of the running process, and KubeletUnit the files from which systemd takes them.
-	KubeletArgs, KubeletUnit []string
+	Name, IP string
+	Files    map[string]NodeFile
+	Pods     []StaticPod
+	// Services are in the order in which they start.
+	Services []Service
 	// Listeners maps TCP ports to programs.
 	Listeners map[int]string
 }
@@ -68,26 +72,52 @@ type StaticPod struct {
 
 func (p StaticPod) program() string { return p.Pod.Spec.Containers[0].Name }
 
-func (n Node) kubeletConfig() string {
-	for _, arg := range n.KubeletArgs {
-		if file, ok := strings.CutPrefix(arg, "--config="); ok {
-			return file
+// A Service is a program that systemd runs.
+type Service struct {
+	Name string
+	// Args are those of the running process, and Files the unit's own, its drop-ins and its environment files.
+	Args, Files []string
+}
+
+// service returns the zero value for a program that is not one.
+func (n Node) service(name string) Service {
+	if i := slices.IndexFunc(n.Services, func(s Service) bool { return s.Name == name }); i >= 0 {
+		return n.Services[i]
+	}
+	return Service{}
+}
+
+func flagValue(args []string, name string) string {
+	for _, arg := range args {
+		if value, ok := strings.CutPrefix(arg, name+"="); ok {
+			return value
 		}
 	}
 	return ""
 }
 
-func readNode(ctx context.Context, m kubeadm.Machine) (Node, error) {
+func (n Node) kubeletConfig() string { return flagValue(n.service(kubelet).Args, "--config") }
+
+func readNode(ctx context.Context, m kubeadm.Machine, layout kubeadm.Layout) (Node, error) {
+	n := Node{Name: m.Name, IP: m.IP}
+	paths := []string{"/etc/kubernetes", "/etc/etcd", "/var/lib/kubernetes", "/var/lib/kube-proxy", "/var/lib/kubelet/kube*", cniDir, runtimeConfig, adminConfig}
+	for _, name := range layout.Services() {
+		unit, err := m.Output(ctx, "systemctl show --value -p FragmentPath -p DropInPaths -p EnvironmentFiles "+name)
+		if err != nil {
+			return n, err
+		}
+		files := slices.DeleteFunc(strings.Fields(unit), func(s string) bool { return !path.IsAbs(s) })
+		n.Services, paths = append(n.Services, Service{Name: name, Files: files}), append(paths, files...)
+	}
 	processes, noProcesses := m.Output(ctx, "ps -ewwo pid=,args=")
 	sockets, noSockets := m.Output(ctx, "ss -Hltnp")
-	unit, noUnit := m.Output(ctx, "systemctl show kubelet --value -p DropInPaths -p EnvironmentFiles")
-	if err := errors.Join(noProcesses, noSockets, noUnit); err != nil {
-		return Node{}, err
+	if err := errors.Join(noProcesses, noSockets); err != nil {
+		return n, err
 	}
-	n := Node{Name: m.Name, KubeletUnit: slices.DeleteFunc(strings.Fields(unit), func(s string) bool { return !path.IsAbs(s) })}
 	n.setProcesses(processes, sockets)
-	paths := append([]string{"/etc/kubernetes", cniDir, n.kubeletConfig()}, n.KubeletUnit...)
-	archive, err := m.Command(ctx, append([]string{"tar", "--create", "--absolute-names"}, paths...)...).Output()
+	paths = append(paths, n.kubeletConfig())
+	// The shell expands the patterns. Not every layout has every path.
+	archive, err := m.Command(ctx, "sh", "-c", "tar --create --absolute-names --hard-dereference --ignore-failed-read "+strings.Join(paths, " ")).Output()
 	if err != nil {
 		return n, fmt.Errorf("read %s on %s: %w", paths, m.Name, err)
 	}
@@ -105,7 +135,7 @@ func readNode(ctx context.Context, m kubeadm.Machine) (Node, error) {
 			return n, err
 		}
 		if header.Typeflag == tar.TypeReg {
-			n.Files[header.Name] = NodeFile{string(content), fs.FileMode(header.Mode).Perm(), header.ModTime}
+			n.Files[header.Name] = NodeFile{string(content), fs.FileMode(header.Mode).Perm(), header.Uid, header.Gid, header.ModTime}
 		}
 	}
 }
@@ -117,8 +147,9 @@ func (n *Node) setProcesses(processes, sockets string) {
 	programs := map[string]string{}
 	for line := range strings.Lines(processes) {
 		if words := strings.Fields(line); len(words) > 1 {
-			if programs[words[0]] = path.Base(words[1]); programs[words[0]] == kubelet {
-				n.KubeletArgs = words[2:]
+			programs[words[0]] = path.Base(words[1])
+			if i := slices.IndexFunc(n.Services, func(s Service) bool { return s.Name == programs[words[0]] }); i >= 0 {
+				n.Services[i].Args = words[2:]
 			}
 		}
 	}

@@ -13,16 +13,19 @@ import (
 	authenticationv1 "k8s.io/api/authentication/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 
 	"github.com/ktriage/ktriage/lab/kubeadm"
 )
 
-// The standing workload is a DaemonSet with a Service. The probes' own objects come and go in its namespace.
+// The standing workload is a DaemonSet with a Service, and a Deployment. The probes' own objects come and go in their namespace.
 const (
 	namespace = "shop"
+	cart      = "cart"
 	web       = "web"
 	webPort   = 8080
 )
@@ -44,14 +47,18 @@ func newProber(ctx context.Context, lab *kubeadm.Lab, first Node) (*prober, erro
 	for _, pod := range first.Pods {
 		p.programs = append(p.programs, pod.program())
 	}
-	root, err := first.config("super-admin.conf")
+	rootConfig := superAdminConfig
+	if _, exists := first.Files[rootConfig]; !exists {
+		rootConfig = adminConfig
+	}
+	root, err := first.config(rootConfig)
 	if err != nil {
 		return nil, err
 	}
 	if p.root, err = connect(lab.Workstation, root); err != nil {
 		return nil, err
 	}
-	if p.config, err = first.config("admin.conf"); err != nil {
+	if p.config, err = first.config(adminConfig); err != nil {
 		return nil, err
 	}
 	if p.user, err = connect(lab.Workstation, p.config); err != nil {
@@ -69,7 +76,8 @@ func (p *prober) install(ctx context.Context) error {
 		create(ctx, p.root.AppsV1().DaemonSets(namespace), &appsv1.DaemonSet{ObjectMeta: meta, Spec: appsv1.DaemonSetSpec{
 			Selector: &metav1.LabelSelector{MatchLabels: meta.Labels},
 			Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: meta.Labels}, Spec: webPod()},
-		}}))
+		}}),
+		create(ctx, p.root.AppsV1().Deployments(namespace), cartDeployment()))
 	if err != nil {
 		return err
 	}
@@ -94,6 +102,37 @@ func webPod() corev1.PodSpec {
 			Command: []string{"/busybox", "sh", "-c", fmt.Sprintf("echo started; exec /busybox httpd -f -p %d -h /etc", webPort)},
 		}},
 	}
+}
+
+// cartDeployment is an ordinary workload, except that it may run on a control-plane node.
+func cartDeployment() *appsv1.Deployment {
+	labels, pod := map[string]string{"app": cart}, webPod()
+	pod.Tolerations = []corev1.Toleration{{Key: "node-role.kubernetes.io/control-plane"}}
+	pod.Containers[0].Resources.Requests = corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("50m"), corev1.ResourceMemory: resource.MustParse("32Mi")}
+	return &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Name: cart, Labels: labels}, Spec: appsv1.DeploymentSpec{
+		Selector: &metav1.LabelSelector{MatchLabels: labels},
+		Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: pod},
+	}}
+}
+
+// redeploy deletes the pod of the standing Deployment.
+func (p *prober) redeploy(ctx context.Context) error {
+	return p.root.CoreV1().Pods(namespace).DeleteCollection(ctx, metav1.DeleteOptions{}, metav1.ListOptions{LabelSelector: "app=" + cart})
+}
+
+// rollOut gives the standing Deployment a new ReplicaSet.
+func (p *prober) rollOut(ctx context.Context) error {
+	patch := fmt.Appendf(nil, `{"spec": {"template": {"metadata": {"annotations": {"kubectl.kubernetes.io/restartedAt": %q}}}}}`, time.Now().Format(time.RFC3339))
+	_, err := p.root.AppsV1().Deployments(namespace).Patch(ctx, cart, types.MergePatchType, patch, metav1.PatchOptions{})
+	return err
+}
+
+func (p *prober) cartReady(ctx context.Context) error {
+	pods, err := p.user.CoreV1().Pods(namespace).List(ctx, metav1.ListOptions{LabelSelector: "app=" + cart})
+	if err == nil && !slices.ContainsFunc(pods.Items, func(pod corev1.Pod) bool { return pod.DeletionTimestamp == nil && ready(&pod) }) {
+		return errors.New("the standing Deployment has no ready pod")
+	}
+	return err
 }
 
 func webService(meta metav1.ObjectMeta) *corev1.Service {
@@ -135,6 +174,7 @@ func (p *prober) direct(m kubeadm.Machine, token string) (*kubernetes.Clientset,
 // The names of steps that others need.
 const (
 	stepRead         = "read"
+	stepDeployment   = "standing Deployment"
 	stepSomeInstance = "an instance of each component"
 )
 
@@ -163,6 +203,7 @@ func (p *prober) readingSteps() []step {
 		{name: "nodes", tests: []Function{StartPods}, needs: afterRead, run: p.nodesReady},
 		{name: stepSomeInstance, needs: afterRead, run: func(ctx context.Context) error { return p.instancesReady(ctx, 1) }},
 		{name: "add-on pods", needs: afterRead, run: p.addOnsReady},
+		{name: stepDeployment, needs: afterRead, run: p.cartReady},
 	}
 	// A component that comes and goes may be down while ktriage runs, and up for the probes that follow.
 	for lease, function := range map[string]Function{"kube-scheduler": Schedule, "kube-controller-manager": Reconcile} {

@@ -276,15 +276,16 @@ func (p *prober) sweep(ctx context.Context) error {
 		remove("/api/v1", namespace, resource, probeLabel)
 	}
 	remove("/apis/discovery.k8s.io/v1", namespace, "endpointslices", probeLabel)
-	remove("/api/v1", namespace, "events", "")
-	events := p.root.CoreV1().Events(metav1.NamespaceDefault) // where an Event goes if its object could not be created
-	strays, err := events.List(ctx, metav1.ListOptions{})
-	if err != nil {
-		return err
-	}
-	for _, e := range strays.Items {
-		if strings.HasPrefix(e.InvolvedObject.Name, roundPrefix) {
-			errs = append(errs, unlessGone(events.Delete(ctx, e.Name, metav1.DeleteOptions{})))
+	for _, ns := range []string{namespace, metav1.NamespaceDefault} { // the second has the Events of objects that could not be created
+		events := p.root.CoreV1().Events(ns)
+		all, err := events.List(ctx, metav1.ListOptions{})
+		if err != nil {
+			return err
+		}
+		for _, e := range all.Items {
+			if strings.HasPrefix(e.InvolvedObject.Name, roundPrefix) {
+				errs = append(errs, unlessGone(events.Delete(ctx, e.Name, metav1.DeleteOptions{})))
+			}
 		}
 	}
 	namespaces := p.root.CoreV1().Namespaces()

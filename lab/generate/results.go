@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/ktriage/ktriage/lab/kubeadm"
 )
 
 // A Build is a ktriage binary.
@@ -37,8 +39,9 @@ func BuildID(binary []byte) string { return fmt.Sprintf("%.6x", sha256.Sum256(bi
 
 // A Series is a seed on a shape of cluster. Its trials can be compared between builds.
 type Series struct {
-	Seed  Seed `json:"seed"`
-	Nodes int  `json:"nodes"`
+	Seed   Seed           `json:"seed"`
+	Nodes  int            `json:"nodes"`
+	Layout kubeadm.Layout `json:"layout,omitempty"`
 	// Chronic is set if the cluster has trouble that stays.
 	Chronic bool `json:"chronic,omitempty"`
 	// ThroughFix is set if ktriage fix makes the changes, and is graded in the place of doctor.
@@ -48,6 +51,9 @@ type Series struct {
 // dir holds the series' results, reports and captures.
 func (s Series) dir(root string) string {
 	name := fmt.Sprintf("seed-%d-nodes-%d", s.Seed, s.Nodes)
+	if s.Layout != kubeadm.Stacked {
+		name += "-" + s.Layout.String()
+	}
 	if s.Chronic {
 		name += "-chronic"
 	}

@@ -36,18 +36,18 @@ func TestOrder(t *testing.T) {
 			t.Errorf("the first round lacks %s: %q", k, ids(order[:len(kinds)+1]))
 		}
 	}
-	if slices.ContainsFunc(order, func(c Change) bool { return c.Kind == Mount || c.Kind == Probe }) {
+	if slices.ContainsFunc(order, func(c Change) bool { return c.Kind == PodField || c.Kind == Network }) {
 		t.Errorf("a held-back kind is used: %q", ids(order))
 	}
 }
 
 func TestSelectKinds(t *testing.T) {
-	for list, want := range map[string]string{"flag,mount": "needs -held-back", "flags": `no kind "flags"`} {
+	for list, want := range map[string]string{"flag,network": "needs -held-back", "flags": `no kind "flags"`} {
 		if _, err := SelectKinds(list, false); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %s", list, err, want)
 		}
 	}
-	if got, err := SelectKinds("probe", true); err != nil || !slices.Equal(got, []Kind{Probe}) {
+	if got, err := SelectKinds("network", true); err != nil || !slices.Equal(got, []Kind{Network}) {
 		t.Errorf("got %v, %v", got, err)
 	}
 }

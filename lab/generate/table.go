@@ -6,6 +6,8 @@ import (
 	"math"
 	"slices"
 	"strings"
+
+	"github.com/ktriage/ktriage/lab/kubeadm"
 )
 
 //go:embed method.md
@@ -25,6 +27,9 @@ func (r *Results) write(s *strings.Builder) {
 	breaking := r.where(func(t Trial) bool { return t.Breaking() })
 	harmless := r.where(func(t Trial) bool { return !t.Breaking() && !t.Transient })
 	shape := map[bool]string{true: "one node", false: fmt.Sprint(r.Nodes, " nodes")}[r.Nodes == 1]
+	if r.Layout != kubeadm.Stacked {
+		shape += " with the layout `" + r.Layout.String() + "`"
+	}
 	if r.Chronic {
 		shape += " with chronic trouble"
 	}

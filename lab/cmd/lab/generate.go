@@ -25,13 +25,14 @@ func generateCommand(ctx context.Context, args []string) error {
 		func(s string) error { binaries = append(binaries, s); return nil })
 	flags.Uint64Var((*uint64)(&run.Seed), "seed", 1, "fixes the order of the changes, and their values")
 	flags.IntVar(&run.Nodes, "nodes", 1, "control-plane nodes of each cluster: 1 or 3")
+	flags.Var(&run.Layout, "layout", layoutUsage)
 	flags.BoolVar(&run.Chronic, "chronic", false, "keep chronic trouble in the cluster: an unschedulable pod, a full quota and a stuck namespace")
 	flags.BoolVar(&run.ThroughFix, "fix", false, "make the changes of flags and kubelet settings with ktriage fix, and grade its verification")
 	flags.IntVar(&run.Breaking, "breaking", 40, "stop once the results have this many breaking changes; 0 tries all")
 	during := flags.Duration("for", 0, "start no trial after this long")
 	labs := flags.Int("labs", 2, "how many clusters to use at once; 0 only writes the table")
 	kinds := flags.String("kinds", "", fmt.Sprintf("only these `kinds`, separated by commas: %v", generate.Kinds()))
-	heldBack := flags.Bool("held-back", false, "also use the kinds that are kept for a blind run: mount and probe")
+	heldBack := flags.Bool("held-back", false, "also use the kinds that are kept for a blind run: pod-field and network")
 	flags.Func("run", "only the changes whose ID this `regexp` matches", func(s string) (err error) {
 		run.Match, err = regexp.Compile(s)
 		return err
@@ -55,8 +56,10 @@ func generateCommand(ctx context.Context, args []string) error {
 		return fmt.Errorf("%w: -labs and -breaking cannot be negative", errUsage)
 	case bench.Quick && bench.Idle > 0:
 		return fmt.Errorf("%w: -quick leaves out the run that -idle waits for", errUsage)
-	case run.ThroughFix && (run.Nodes != 1 || len(binaries) > 1):
-		return fmt.Errorf("%w: -fix takes one node and one binary", errUsage)
+	case run.ThroughFix && (run.Nodes != 1 || run.Layout != kubeadm.Stacked || len(binaries) > 1):
+		return fmt.Errorf("%w: -fix takes one stacked node and one binary", errUsage)
+	case run.Layout == kubeadm.K0s:
+		return fmt.Errorf("%w: no changes are derived from the layout %s", errUsage, run.Layout)
 	case run.Nodes != 1 && run.Nodes != 3:
 		return fmt.Errorf("%w: -nodes must be 1 or 3", errUsage)
 	}
