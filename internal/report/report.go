@@ -173,7 +173,7 @@ type Problem struct {
 	Behind diagnose.Precedence `json:"behind,omitempty"`
 	// Examined is what the run read of the programs behind a cause that is not confirmed.
 	Examined []examine.Examination `json:"examined,omitempty"`
-	Remedies []Remedy          `json:"remedies"`
+	Remedies []Remedy              `json:"remedies"`
 	// Chosen are the steps to take: at most three, with the parts of one repair counted as one. Older reports have none: use [Problem.Steps].
 	Chosen []Remedy `json:"steps,omitempty"`
 	// NoRepair says why the steps of a confirmed cause include no repair.
