@@ -75,7 +75,7 @@ func flagRefused(p *checks.Pass) {
 			continue
 		}
 		m, _ := n.Manifest(r)
-		why := reason.Exit(r, "", []string{line})
+		why := reason.Logged(r, line)
 		if why.Kind != condition.ConfigInvalid {
 			why.Diagnosis = ""
 		}

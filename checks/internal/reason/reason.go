@@ -50,6 +50,11 @@ func Stuck[P ~string](program P, lines []string) Reason {
 	return from(interpret.Stuck(interpret.EmitterNamed(string(program)), lines))
 }
 
+// Logged interprets one line of a program's log.
+func Logged[P ~string](program P, line string) Reason {
+	return from(interpret.Message(interpret.EmitterNamed(string(program)), line))
+}
+
 // Kubelet interprets a kubelet's log line, waiting message or node condition.
 func Kubelet(message string) Reason { return from(interpret.Message(interpret.Kubelet, message)) }
 
