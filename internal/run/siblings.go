@@ -25,8 +25,12 @@ type suspect struct {
 // exits are the conditions of a process that has ended.
 var exits = []c.Kind{c.ProcessDown, c.ProcessRestarting, c.PodFailing, c.KubeletDown, c.RuntimeDown}
 
+// hasExit reports whether a process's end is part of the problem. A past restart is not, if the cause is confirmed without it.
 func hasExit(p diagnose.Problem) bool {
-	return slices.ContainsFunc(p.Findings(), func(f checks.Finding) bool { return slices.Contains(exits, f.Observation.Kind) })
+	isSettled := p.Confidence == diagnose.Confirmed && !slices.Contains(exits, p.Condition)
+	return slices.ContainsFunc(p.Findings(), func(f checks.Finding) bool {
+		return slices.Contains(exits, f.Observation.Kind) && (f.Status.Bad() || !isSettled)
+	})
 }
 
 func suspectOf(r Result, fleet sibling.Fleet, p diagnose.Problem) (suspect, bool) {
