@@ -3,6 +3,8 @@ package host
 import (
 	_ "embed"
 	"path"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -106,22 +108,54 @@ func etcdDataLost(p *checks.Pass) {
 		}
 	}
 	peers, _ := checks.One(p, host.Peers)
-	switch data := disks.Etcd; {
-	case data == nil || data.Bootstrapped.IsZero():
-		p.Nothing(t, "needs a readable etcd data directory and kubeadm's kubelet.conf")
+	data := disks.Etcd
+	inUse := firstUse(n, data)
+	switch {
+	case inUse.at.IsZero():
+		p.Nothing(t, "needs a readable etcd data directory, and kubeadm's kubelet.conf or an older kube-apiserver process")
 	case len(peers) > 0 || n.Flag(host.Etcd, "initial-cluster-state", "") == "existing":
 		p.Nothing(t, "this member replicates its data from its peers")
-	case data.Initialized.After(data.Bootstrapped):
+	case data.Initialized.After(inUse.at):
 		p.Critical(t, "data loss: etcd started with an empty database in %s %s ago", data.Path, checks.Span(p.Now().Sub(data.Initialized))).
-			Note(checks.NoteDetail, "the node was set up %s ago", checks.Span(p.Now().Sub(data.Bootstrapped))).With(condition.Path, data.Path).
+			Note(checks.NoteDetail, "%s %s ago", inUse.event, checks.Span(p.Now().Sub(inUse.at))).With(condition.Path, data.Path).
 			Saw(host.Storage, "member directory created", data.Initialized.Format(time.RFC3339), "", "").
-			Saw(host.Storage, "kubelet.conf written", data.Bootstrapped.Format(time.RFC3339), "", "").
+			Saw(inUse.fact, inUse.field, inUse.at.Format(time.RFC3339), "", "").
 			With(condition.Role, string(host.Etcd))
 	case data.Initialized.IsZero():
 		p.Nothing(t, "the data was restored or copied, or its origin is no longer on disk")
 	default:
 		p.OK(t, "%s dates from the node's setup", data.Path)
 	}
+}
+
+// A use shows that the cluster had data at some time.
+type use struct {
+	at           time.Time
+	event, field string
+	fact         collectors.Any
+}
+
+// startWithoutEtcd is well above the time for which a new kube-apiserver waits for etcd before it exits: 20 s
+// (k8s.io/apiserver, storagebackend/factory/etcd3.go, dialTimeout).
+const startWithoutEtcd = 2 * time.Minute
+
+// firstUse returns kubeadm's setup of the kubelet or, without kubeadm, the start of an API server that has only this node's etcd
+// and is too old to have waited for the data directory.
+func firstUse(n host.Node, data *host.EtcdData) use {
+	if data == nil {
+		return use{}
+	}
+	if !data.Bootstrapped.IsZero() {
+		return use{data.Bootstrapped, "the node was set up", "kubelet.conf written", host.Storage}
+	}
+	server := n.Flag(host.APIServer, "etcd-servers", "")
+	isOnlyStore := server != "" && slices.Contains(strings.Split(n.Flag(host.Etcd, "listen-client-urls", ""), ","), server)
+	for _, process := range n.Of(host.APIServer) {
+		if isOnlyStore && !process.Started.IsZero() && data.Initialized.Sub(process.Started) > startWithoutEtcd {
+			return use{process.Started, "kube-apiserver started on the earlier data", "kube-apiserver started", host.Nodes}
+		}
+	}
+	return use{}
 }
 
 // wouldStartEmpty reports whether a stopped etcd that once had data may create a new cluster at its next start. One that lists other

@@ -1,10 +1,12 @@
 package machine
 
 import (
+	"cmp"
 	"context"
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/shirou/gopsutil/v3/disk"
@@ -81,13 +83,24 @@ func (s *Source) dataDir(n host.Node) string {
 	if observed, ok := dir.Evidence(); ok {
 		return observed
 	}
-	if _, planned := n.Planned(host.Etcd); dir.Hint() == "" || (!planned && !n.HasEtcd()) {
+	assumed := cmp.Or(dir.Hint(), s.defaultDataDir(n))
+	if _, planned := n.Planned(host.Etcd); assumed == "" || (!planned && !n.HasEtcd()) {
 		return ""
 	}
-	if _, err := os.Stat(s.at(filepath.Join(dir.Hint(), "member"))); os.IsNotExist(err) {
+	if _, err := os.Stat(s.at(filepath.Join(assumed, "member"))); os.IsNotExist(err) {
 		return ""
 	}
-	return dir.Hint()
+	return assumed
+}
+
+// defaultDataDir returns what a running etcd without --data-dir uses: NAME.etcd in its working directory (etcdmain/etcd.go).
+func (s *Source) defaultDataDir(n host.Node) string {
+	for _, p := range n.Of(host.Etcd) {
+		if cwd, err := os.Readlink(filepath.Join(s.config.Proc, strconv.Itoa(p.PID), "cwd")); err == nil {
+			return filepath.Join(cwd, n.Flag(host.Etcd, "name", "default")+".etcd")
+		}
+	}
+	return ""
 }
 
 func (s *Source) place(ctx context.Context, mounts []host.MountLine, path, what string) (host.Place, error) {

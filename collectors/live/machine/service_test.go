@@ -1,6 +1,7 @@
 package machine
 
 import (
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -186,6 +187,22 @@ func TestAnEmptiedDataDirectory(t *testing.T) {
 		}
 		if got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestEtcdWithoutADataDirFlagUsesItsWorkingDirectory(t *testing.T) {
+	onLinux(t)
+	root, proc := t.TempDir(), t.TempDir()
+	write(t, filepath.Join(root, "srv/infra1.etcd/member/snap/db"), nil)
+	write(t, filepath.Join(proc, "7/cmdline"), nil)
+	if err := os.Symlink("/srv", filepath.Join(proc, "7/cwd")); err != nil {
+		t.Fatal(err)
+	}
+	for name, want := range map[string]string{"infra1": "/srv/infra1.etcd", "infra2": ""} {
+		n := host.Node{Processes: []host.Process{{PID: 7, Role: host.Etcd, Args: []string{"etcd", "--name=" + name}}}}
+		if got := newSource(Config{Root: root, Proc: proc}, nil).dataDir(n); got != want {
+			t.Errorf("%s: got %q, want %q", name, got, want)
 		}
 	}
 }
