@@ -170,9 +170,12 @@ func (p Problem) causeRows() []Row {
 	return rows
 }
 
+// isEdit reports whether an origin is a setting of an instance that was just changed.
+func isEdit(o origin.Origin) bool { return o.Instance != "" && o.Field != "" }
+
 // originLabel does not call a change the origin: the headline says whether it is the cause.
 func originLabel(o origin.Origin) string {
-	if isEdit := o.Instance != "" && o.Field != ""; o.Time.IsZero() && !isEdit {
+	if o.Time.IsZero() && !isEdit(o) {
 		return "origin"
 	}
 	return "changed"

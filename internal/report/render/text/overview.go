@@ -42,6 +42,9 @@ func (t *text) screen(r *report.Report, rows []report.Row) {
 	} else {
 		t.problemsInBrief(r, rows)
 	}
+	for _, f := range r.UntracedEdits() {
+		t.wrapped(label("changed", 0), indent, term.Clean(f.Headline())+"; no problem is traced to that")
+	}
 	t.unknown(r)
 	t.skipped(r)
 	if r.FromFiles() {

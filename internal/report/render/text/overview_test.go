@@ -99,3 +99,26 @@ func TestFullHasEveryProblemAndNoPassingFinding(t *testing.T) {
 		}
 	}
 }
+
+func TestAnEditThatExplainsNothingIsShownBesideOldTrouble(t *testing.T) {
+	for name, tt := range map[string]struct {
+		first checks.Status
+		ago   time.Duration
+		edit  condition.Edit
+		want  bool
+	}{
+		"just now":                     {checks.Warning, time.Minute, condition.EditTouched, true},
+		"an hour ago":                  {checks.Warning, time.Hour, condition.EditTouched, false},
+		"a difference that may be old": {checks.Warning, time.Minute, condition.EditCustom, false},
+		"beside an outage":             {checks.Critical, time.Minute, condition.EditTouched, false},
+	} {
+		r := reporttest.Sample()
+		r.Problems[0].Status = tt.first
+		r.Findings = append(r.Findings, report.Finding{Check: "edit", Status: checks.Info, Description: checks.Description{
+			Cause: "a.service was changed", Change: &condition.Change{At: r.StartedAt.Add(-tt.ago), Edit: tt.edit},
+		}})
+		if got := written(t, r, Options{}); strings.Contains(got, "a.service was changed") != tt.want {
+			t.Errorf("%s: got\n%s", name, got)
+		}
+	}
+}
