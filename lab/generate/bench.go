@@ -19,7 +19,7 @@ type Bench struct {
 	Dir string
 	// Idle is the least time from a change to the idle run.
 	Idle time.Duration
-	// Quick leaves out the idle run, and so shows ktriage no harmless change.
+	// Quick keeps only the plain and the remote run, and so shows ktriage no harmless change.
 	Quick bool
 	// DoctorFlags are added to every run of doctor.
 	DoctorFlags []string

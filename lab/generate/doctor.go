@@ -70,13 +70,16 @@ func (b *Bench) installBuilds(ctx context.Context) error {
 	return nil
 }
 
-// doctor runs a build on the first node that was changed, and saves its report and capture.
+// doctor runs a build on the first node that was changed, or on the workstation, and saves its report and capture.
 func (b *Bench) doctor(ctx context.Context, s *subject, c Change, mode Mode, changed time.Time) (Answer, error) {
 	node, err := b.lab.Machine(append(slices.Clone(c.Nodes), b.lab.Nodes[0].Name)[0])
 	if err != nil {
 		return Answer{}, err
 	}
-	capture := s.ID + "/capture.tar.gz"
+	if mode == Remote {
+		node = b.lab.Workstation
+	}
+	capture := s.ID + "/new-" + string(mode) + ".tar.gz"
 	args := []string{"timeout", "--kill-after=10", fmt.Sprint(doctorLimit.Seconds()), s.program(), "doctor", "-o", "json", "--record", "/shared/" + capture}
 	kept := func(m Mode) string { return s.ID + "/" + string(m) + ".tar.gz" }
 	switch mode {

@@ -32,6 +32,8 @@ const (
 	Idle Mode = "idle"
 	// Plain is doctor about a minute after the change. It is the idle run if the probes that only read had failed.
 	Plain Mode = "plain"
+	// Remote is doctor on the workstation, which has only a kubeconfig.
+	Remote Mode = "remote"
 	// Probing is doctor --probe.
 	Probing Mode = "probe"
 	// Recalling is a replay of the plain run, with the cluster's healthy run as its baseline.

@@ -65,7 +65,7 @@ func (r *Results) write(s *strings.Builder) {
 func (r *Results) writeGrades(s *strings.Builder, breaking []Trial) {
 	grades := []string{"function right", "named first", "in top three", `wrong "confirmed"`, "exit 0"}
 	var rows []string
-	for _, mode := range []Mode{Idle, Plain, Probing, Recalling} {
+	for _, mode := range []Mode{Idle, Plain, Remote, Probing, Recalling} {
 		if cells := scores(breaking, mode); cells != nil {
 			rows = append(rows, row(append([]string{mode.command()}, cells...)...))
 		}
@@ -89,7 +89,7 @@ func (r *Results) writeGrades(s *strings.Builder, breaking []Trial) {
 }
 
 func (m Mode) command() string {
-	return map[Mode]string{Idle: "`doctor`, idle", Plain: "`doctor`", Probing: "`doctor --probe`", Recalling: "`doctor`, with a healthy run"}[m]
+	return map[Mode]string{Idle: "`doctor`, idle", Plain: "`doctor`", Remote: "`doctor`, only a kubeconfig", Probing: "`doctor --probe`", Recalling: "`doctor`, with a healthy run"}[m]
 }
 
 // scores has a cell for each grade, or is nil if no trial has a run of that mode.

@@ -2,6 +2,7 @@ package generate
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"time"
@@ -50,23 +51,27 @@ func (b *Bench) observe(ctx context.Context, c Change, start time.Time) ([]Trial
 		trials[i] = Trial{Label: c.Label, Answers: map[Mode]Answer{}}
 	}
 	errs := make([]error, len(trials))
+	var mu sync.Mutex
 	ask := func(i int, mode Mode) {
-		if errs[i] == nil {
-			trials[i].Answers[mode], errs[i] = b.doctor(ctx, b.subjects[i], c, mode, start)
-		}
+		a, err := b.doctor(ctx, b.subjects[i], c, mode, start)
+		mu.Lock()
+		defer mu.Unlock()
+		trials[i].Answers[mode], errs[i] = a, errors.Join(errs[i], err)
 	}
-	askAll := func(mode Mode, after time.Duration) {
+	askAll := func(after time.Duration, modes ...Mode) {
 		_ = sleep(ctx, time.Until(start.Add(after))) // an interrupted trial is discarded below
 		var wg sync.WaitGroup
 		for i := range trials {
-			wg.Go(func() { ask(i, mode) })
+			for _, mode := range modes {
+				wg.Go(func() { ask(i, mode) })
+			}
 		}
 		wg.Wait()
 	}
 
 	found := b.settle(ctx, time.Now(), time.Until(start.Add(diagnoseAfter-attemptLimit)), c.Nodes, c.Restart)
 	if found.verdict().Breaking() {
-		askAll(Plain, max(diagnoseAfter, b.Idle))
+		askAll(max(diagnoseAfter, b.Idle), Plain, Remote)
 		for _, t := range trials {
 			if !b.Quick {
 				t.Answers[Idle] = t.Answers[Plain]
@@ -74,10 +79,10 @@ func (b *Bench) observe(ctx context.Context, c Change, start time.Time) ([]Trial
 		}
 	} else {
 		if !b.Quick {
-			askAll(Idle, b.Idle)
+			askAll(b.Idle, Idle)
 		}
 		if found = b.prober.exercise(ctx); found.verdict().Breaking() {
-			askAll(Plain, diagnoseAfter)
+			askAll(diagnoseAfter, Plain, Remote)
 		}
 	}
 	suspected := found.verdict().Breaking()
@@ -85,10 +90,10 @@ func (b *Bench) observe(ctx context.Context, c Change, start time.Time) ([]Trial
 		var wg sync.WaitGroup
 		wg.Go(func() { found = found.confirmedBy(b.prober.exercise(ctx)) })
 		for i, s := range b.subjects {
-			if s.probes {
+			if s.probes && !b.Quick {
 				ask(i, Probing)
 			}
-			if s.recalls {
+			if s.recalls && !b.Quick {
 				ask(i, Recalling)
 			}
 		}
@@ -116,7 +121,7 @@ func (b *Bench) tell(trials []Trial) {
 			fmt.Fprintf(b.Log, "    %s: %.200q\n", step, failure)
 		}
 		for i, t := range trials {
-			for _, mode := range []Mode{Plain, Probing, Recalling} {
+			for _, mode := range []Mode{Plain, Remote, Probing, Recalling} {
 				if a, ok := t.Answers[mode]; ok {
 					fmt.Fprintf(b.Log, "  %s, %s: %+v: %.200q\n", b.subjects[i].Name, mode, t.Grade(a), a.Headline())
 				}

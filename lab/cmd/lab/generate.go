@@ -39,7 +39,7 @@ func generateCommand(ctx context.Context, args []string) error {
 	})
 	flags.BoolVar(&run.SkipHarmless, "skip-harmless", false, "leave out what a run of another binary has found harmless")
 	flags.DurationVar(&bench.Idle, "idle", 0, "leave the cluster idle for this long after each change, before the first run of doctor")
-	flags.BoolVar(&bench.Quick, "quick", false, "run doctor only after breaking changes, which halves the time of most harmless ones")
+	flags.BoolVar(&bench.Quick, "quick", false, "run doctor only after breaking changes, and without --probe or a healthy run")
 	doctorFlags := flags.String("doctor", "", "more `flags` for doctor, separated by spaces")
 	flags.StringVar(&run.Dir, "results", "/var/tmp/ktriage-generated", "`directory` of the results, reports and captures")
 	flags.StringVar(&bench.Record, "record", "", "also save each breaking trial of the last binary as a recording in this `directory`")
