@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/model/advice"
+	"github.com/ktriage/ktriage/internal/model/command"
 )
 
 // MostSteps is how many steps are chosen at most. The parts of one repair count as one.
@@ -73,6 +74,9 @@ func (c Choice) sort() (looks []advice.Step, repairs [][]advice.Step, end []advi
 	if verify.Line.Text != "" {
 		end = []advice.Step{verify}
 	}
+	if len(repairs) > 0 && c.Certainty != Symptom {
+		looks = slices.DeleteFunc(looks, func(look advice.Step) bool { return opens(repairs[0][0], look) })
+	}
 	if c.Seen == nil {
 		return looks, repairs, end
 	}
@@ -80,6 +84,12 @@ func (c Choice) sort() (looks []advice.Step, repairs [][]advice.Step, end []advi
 		return useful, repairs, end
 	}
 	return first(looks, 1), repairs, end
+}
+
+// opens reports whether a repair starts by showing, in an editor, the object that a look would print.
+func opens(repair, look advice.Step) bool {
+	edit, get := repair.Line.Kubectl, look.Line.Kubectl
+	return edit.Verb == command.Edit && get.Verb == command.Get && edit.Object == get.Object
 }
 
 // subject names what a look shows, so that two ways to read one log count once.

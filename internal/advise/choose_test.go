@@ -20,7 +20,8 @@ func TestChoose(t *testing.T) {
 		"edit": {Command: "vi a", Risk: checks.Disruptive}, "wipe": {Command: "rm a", Risk: checks.Dangerous},
 		"then": {Command: "sync", Risk: checks.Disruptive, Then: true}, "last": {Command: "exit", Risk: checks.Disruptive, Then: true},
 		"if-a": {Command: "a", Risk: checks.Disruptive, If: "a"}, "if-b": {Command: "b", Risk: checks.Disruptive, When: effect.QuorumGone},
-		"blank":  {Command: "cat {snapshot}", Risk: checks.Disruptive},
+		"blank": {Command: "cat {snapshot}", Risk: checks.Disruptive},
+		"get":   look("kubectl get lease a -o yaml"), "open": {Command: "kubectl edit lease a", Risk: checks.Disruptive},
 		"verify": {Command: "true", Risk: checks.ReadOnly, Role: checks.Verify},
 	}
 	step := func(name string) advice.Step {
@@ -38,6 +39,8 @@ func TestChoose(t *testing.T) {
 	}{
 		{Located, "look peek fix edit", "fix verify"},
 		{Located, "edit seen look peek", "look edit verify"},
+		{Located, "get open", "open verify"},
+		{Located, "get edit", "get edit verify"},
 		{Located, "look wipe", "look wipe verify"},
 		{Located, "seen edit fix", "edit or fix verify"},
 		{Located, "look peek more log", "look peek more"},

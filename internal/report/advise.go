@@ -1,6 +1,7 @@
 package report
 
 import (
+	"path"
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
@@ -54,7 +55,7 @@ func (p *Problem) advise(r Run, d diagnose.Problem, subject checks.Finding, c *c
 		Seen: func(s advice.Step) bool { return p.saw(x, s) },
 	}
 	p.examine(r, x, choice.Steps())
-	choice.Seen = func(s advice.Step) bool { return p.saw(x, s) || r.read(x, s) != nil }
+	choice.Seen = func(s advice.Step) bool { return p.saw(x, s) || r.read(x, s) != nil || r.objects(s) != nil }
 	p.Chosen = newRemedies(choice.Steps())
 	if p.Confidence == diagnose.Confirmed && !slices.ContainsFunc(p.Chosen, func(x Remedy) bool { return x.Role == checks.Repair }) {
 		switch kind := x.At.Kind; {
@@ -166,8 +167,17 @@ func (p *Problem) saw(x situation.Situation, s advice.Step) bool {
 	case slices.ContainsFunc(s.Line.Calls, func(c command.Call) bool { return c.Is("certs") }):
 		return p.Component == collectors.Certificates && !slices.ContainsFunc(p.Evidence, IsLogLine)
 	}
-	// The report quotes the line that names the cause, or has it from the node that holds the log.
-	return p.Confidence == diagnose.Confirmed && s.Line.Log != "" && (p.QuotesCause() || p.Component == collectors.Host)
+	// The report quotes the message that names the cause, or has it from the node that holds the log.
+	if p.Confidence != diagnose.Confirmed {
+		return false
+	}
+	return (s.Line.Log != "" && (p.QuotesCause() || p.Component == collectors.Host)) || (len(p.Quotes) > 0 && showsSource(s.Line.Kubectl, x.Finding))
+}
+
+// showsSource reports whether a command prints where a finding's quotation is from: its subject's log or status.
+func showsSource(k command.Kubectl, f checks.Finding) bool {
+	isSubject := k.Name != "" && path.Join(k.Namespace, k.Name) == f.Target.Name
+	return isSubject && (k.Verb == command.Logs || k.Status)
 }
 
 func checksNode(s advice.Step) bool {

@@ -15,18 +15,19 @@ const (
 	mostEdits  = 2
 )
 
-// UntracedEdits returns the latest findings about settings that were just edited, if the first problem is a warning that no
-// recent change explains. An edit can break what no check exercises, and the report would then show only old trouble.
+// UntracedEdits returns the latest findings about settings that were just edited, if the first problem is a warning that is
+// older than they are. An edit can break what no check exercises, and the report would then show only old trouble.
 // With a healthy run to compare with, its changes are listed instead.
 func (r *Report) UntracedEdits() (edits []Finding) {
 	if len(r.Problems) == 0 || (r.LastHealthy != nil && !r.LastHealthy.At.IsZero()) {
 		return nil
 	}
-	isRecent := func(at time.Time) bool { return r.StartedAt.Sub(at) < justEdited }
 	first := r.Problems[0]
-	hasRecentOrigin := slices.ContainsFunc(first.Origins, func(o origin.Origin) bool { return isRecent(o.Time) || isEdit(o) })
-	if first.Status != checks.Warning || first.Change != nil || hasRecentOrigin {
+	if first.Status != checks.Warning || first.Change != nil || slices.ContainsFunc(first.Origins, isEdit) {
 		return nil
+	}
+	isRecent := func(at time.Time) bool {
+		return r.StartedAt.Sub(at) < justEdited && !slices.ContainsFunc(first.Origins, func(o origin.Origin) bool { return at.Sub(o.Time) < time.Minute })
 	}
 	for _, f := range r.Findings {
 		isRoot := func(p Problem) bool { return p.Check == f.Check && p.Target.Is(f.Target) }

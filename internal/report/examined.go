@@ -2,6 +2,7 @@ package report
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
@@ -30,16 +31,41 @@ func (r Run) read(x situation.Situation, s advice.Step) []examine.Examination {
 	return found
 }
 
-// examine records what the run has read of the first log that the steps would ask for.
+// objects returns what the run has of the objects that a step would show.
+func (r Run) objects(s advice.Step) []examine.ObjectState {
+	if r.Snapshot == nil {
+		return nil
+	}
+	states := examine.Objects(r.Snapshot, s.Line.Kubectl)
+	if len(states) > mostObjects {
+		return nil
+	}
+	return states
+}
+
+// mostObjects is how many objects a problem describes in the place of a step.
+const mostObjects = 5
+
+// examine records what the run has read of the objects, and of the first log, that the steps would ask for.
 func (p *Problem) examine(r Run, x situation.Situation, steps []advice.Step) {
 	for _, s := range steps {
 		if p.Examined == nil && !p.saw(x, s) {
 			p.Examined = r.read(x, s)
 		}
+		p.Objects = append(p.Objects, r.objects(s)...)
 	}
 }
 
-// examinedRows show it, unless the problem quotes its cause anyway.
+// objectRows show the objects in one row.
+func (p Problem) objectRows() []Row {
+	var all []string
+	for _, o := range p.Objects {
+		all = append(all, o.String())
+	}
+	return []Row{{Label: "object", Text: strings.Join(all, "; "), Priority: Context}}
+}
+
+// examinedRows show the log, unless the problem quotes its cause anyway.
 func (p Problem) examinedRows() (rows []Row) {
 	if len(p.Examined) == 0 || p.QuotesCause() {
 		return nil

@@ -173,6 +173,8 @@ type Problem struct {
 	Behind diagnose.Precedence `json:"behind,omitempty"`
 	// Examined is what the run read of the programs behind a cause that is not confirmed.
 	Examined []examine.Examination `json:"examined,omitempty"`
+	// Objects is what the run read of the API objects that a step would otherwise ask for.
+	Objects  []examine.ObjectState `json:"objects,omitempty"`
 	Remedies []Remedy              `json:"remedies"`
 	// Chosen are the steps to take: at most three, with the parts of one repair counted as one. Older reports have none: use [Problem.Steps].
 	Chosen []Remedy `json:"steps,omitempty"`

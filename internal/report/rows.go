@@ -38,7 +38,7 @@ const (
 // Rows returns every field of a problem that goes between its headline and its steps, for formats that list its
 // symptoms and other targets themselves.
 func (p Problem) Rows() []Row {
-	return distinctRows(p.Headline(), p.causeRows(), p.examinedRows(), p.stateRows(p.When()), p.assessmentRows(p.Because))
+	return distinctRows(p.Headline(), p.causeRows(), p.objectRows(), p.examinedRows(), p.stateRows(p.When()), p.assessmentRows(p.Because))
 }
 
 // BriefRows is Rows for the default screen, with the other targets, the worst symptom and the check's ID.
@@ -47,7 +47,7 @@ func (r *Report) BriefRows(p Problem) []Row {
 	if p.Because == "" {                                      // a problem of an older report has no confidence
 		finding = "check " + string(p.Check)
 	}
-	return distinctRows(p.Headline(), p.causeRows(), p.otherTargetRows(), p.worstSymptomRows(), p.examinedRows(), p.stateRows(r.Course(p)), p.assessmentRows(finding))
+	return distinctRows(p.Headline(), p.causeRows(), p.otherTargetRows(), p.worstSymptomRows(), p.objectRows(), p.examinedRows(), p.stateRows(r.Course(p)), p.assessmentRows(finding))
 }
 
 // Rows returns the fields that go below the finding's headline.

@@ -78,6 +78,8 @@ type Line struct {
 	// Log is the program whose log it prints, and Status says that it shows whether a program runs.
 	Log    string
 	Status bool
+	// Kubectl is set if it is one call of kubectl.
+	Kubectl Kubectl
 }
 
 // placeholder matches a value, or a word whose arguments may contain values.
@@ -101,7 +103,7 @@ func (r *renderer) finish(text string) (Line, bool) {
 	if r.failed {
 		return Line{}, false
 	}
-	r.Text = r.Connection.Command(text)
+	r.Text, r.Kubectl = r.Connection.Command(text), kubectlOf(text)
 	return r.Line, true
 }
 
