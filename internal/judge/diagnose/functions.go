@@ -40,8 +40,7 @@ func (t *topology) conditionsOnPath(f function.Function, effect *observation, tr
 	}
 	slices.SortStableFunc(out, func(x, y edge) int {
 		a, b := x.cause, y.cause
-		return cmp.Or(prefer(sameSubject(a, effect), sameSubject(b, effect)), cmp.Compare(links[b], links[a]),
-			compareRoots(tree.root(a), tree.root(b)), compareRoots(a, b))
+		return cmp.Or(cmp.Compare(links[b], links[a]), compareRoots(a, b))
 	})
 	return out
 }

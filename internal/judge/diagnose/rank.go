@@ -19,7 +19,6 @@ func (r Run) rank(problems []Problem) {
 		return cmp.Or(
 			b.Status().Severity()-a.Status().Severity(),
 			slices.Index(confidences, a.Confidence)-slices.Index(confidences, b.Confidence),
-			prefer(a.Course().Phase != c.PhaseUndated, b.Course().Phase != c.PhaseUndated),
 			cmp.Compare(b.root.directness(), a.root.directness()),
 		)
 	})
@@ -110,7 +109,6 @@ func bySpecificity(a, b *observation) int {
 		cmp.Compare(b.class(), a.class()),
 		prefer(!a.Logged, !b.Logged),
 		cmp.Compare(b.number(c.Rank), a.number(c.Rank)),
-		cmp.Compare(trait.ClassOf(b.cause()), trait.ClassOf(a.cause())),
 	)
 }
 
@@ -138,8 +136,7 @@ func compareEvidence(a, b *observation) int {
 		cmp.Compare(b.Status.Severity(), a.Status.Severity()),
 		prefer(a.Has(c.Leader), b.Has(c.Leader)),
 		prefer(a.Has(c.WritePath), b.Has(c.WritePath)),
-		prefer(a.node != "", b.node != ""),                             // an instance says more than the address that it shares
-		prefer(len(a.Values(c.Image)) > 0, len(b.Values(c.Image)) > 0), // the runtime logs a failed pull without its image
+		prefer(a.node != "", b.node != ""), // an instance says more than the address that it shares
 	)
 }
 

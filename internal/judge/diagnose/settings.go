@@ -46,16 +46,25 @@ type settingCandidate struct {
 var edits = []setup.Edit{setup.Removed, setup.Altered, setup.Added, setup.Touched, setup.Custom}
 
 func (a settingCandidate) compare(b settingCandidate) int {
-	return cmp.Or(prefer(a.fault, b.fault), prefer(a.mentioned, b.mentioned), prefer(a.reached, b.reached),
+	return cmp.Or(
+		prefer(a.fault, b.fault),
+		prefer(a.mentioned, b.mentioned),
+		prefer(a.reached, b.reached),
 		prefer(a.suspect.Edit != setup.Touched, b.suspect.Edit != setup.Touched),
-		prefer(a.served, b.served), prefer(a.located, b.located), prefer(!a.suspect.Peripheral, !b.suspect.Peripheral),
-		slices.Index(edits, a.suspect.Edit)-slices.Index(edits, b.suspect.Edit), b.suspect.At.Compare(a.suspect.At))
+		prefer(a.served, b.served),
+		prefer(!a.suspect.Peripheral, !b.suspect.Peripheral),
+		slices.Index(edits, a.suspect.Edit)-slices.Index(edits, b.suspect.Edit),
+		b.suspect.At.Compare(a.suspect.At),
+	)
 }
 
 // proven reports whether more than time and place speak against the setting, which also rules out the rivals that have no more.
 func (a settingCandidate) proven() bool {
 	return a.fault || (a.mentioned && a.suspect.Edit != setup.Touched)
 }
+
+// explainsFailure reports whether the setting is proven, or one that the failing function cannot do without.
+func (a settingCandidate) explainsFailure() bool { return a.proven() || (a.suspect.Needed && a.served) }
 
 // settingCandidates lists the settings that can explain a root, the best first, and the changes that cannot.
 func (t *topology) settingCandidates(root *observation, suspects []*observation, tree tree) (out []settingCandidate, refused []edge) {
@@ -236,7 +245,7 @@ func (x settingCandidate) markAsCause(root *observation, others []settingCandida
 	if first {
 		x.blame, x.State = &blame{}, c.Present
 	}
-	explainsFailure := x.proven() || (x.suspect.Needed && x.served)
+	explainsFailure := x.explainsFailure()
 	var rivals []*observation
 	for _, other := range others {
 		ruledOut := x.fault || (x.proven() && !other.proven()) || (explainsFailure && other.suspect.Edit == setup.Touched && !other.mentioned)

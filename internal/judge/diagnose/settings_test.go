@@ -29,11 +29,19 @@ func TestWhichSettingExplainsAFailure(t *testing.T) {
 		noSandbox = "log:sandbox-failing nodes/cp-1@cp-1 role=kubelet says=suggests #from=9930"
 		ofRuntime = change + "component=container-runtime "
 		noBackend = "ha-route-failing /load-balancer critical is=load-balancer-failing failure"
+		noLease   = "lease-expired /kube-system/kube-controller-manager critical core"
+		busy      = "; host-cpu-busy /cp-1@cp-1"
 		denied    = "log:rbac-denied role=kube-controller-manager says=cause"
 		role      = "; ha-flag-drift /role info is=config-changed serves=reconcile-fails setting="
 	)
 	for _, tt := range []struct{ name, findings, says, want string }{
 		{"a limit that is reached", full + maxPods + justNow, "", "maxPods likely"},
+		{"a needed setting before a busy node", noLease + busy + role + "binding setting-edit=removed setting-needed", "", "binding confirmed - risk"},
+		{"but not one that only serves the function", noLease + busy + role + "binding" + justNow, "", "- likely"},
+		{"a reached limit before a later change", noRoom + " limit-reached=pods-per-node; seen:dns critical" + maxPods + " setting-edit=added" + justNow + reserved + " #from=9910", "", "maxPods likely 1"},
+		{"one that serves the function before a later one", noLogs + types + justNow + ofAPI + "setting=--other #from=9910", "", "--types likely 1"},
+		{"a fault before a later change", apiDown + "; setup-key-mismatch /k@cp-1 critical is=config-changed component=kube-apiserver setting=--cert" + justNow +
+			ofAPI + "setting=--other #from=9910", "", "--cert confirmed"},
 		{"unless it was raised", full + maxPods + " setting-raised" + justNow, "", "- likely"},
 		{"not a limit with room", noStart + "; scheduler-unschedulable-pods pods ok" + maxPods + justNow, "", "- symptom"},
 		{"a lowered limit whose use is unknown", noStart + maxPods + justNow, "", "maxPods likely"},

@@ -110,6 +110,17 @@ func (s *solver) followFunctions() {
 			if s.tree[effect.index] == nil && s.explain(effect, s.conditionsOnPath(f, effect, s.tree)) < 0 {
 				s.adoptMessages(f, effect, s.tree)
 			}
+			s.joinAddOn(f, s.tree.root(effect))
+		}
+	}
+}
+
+// joinAddOn puts the findings about the workload of a failing add-on below the one that explains the failure of its function.
+func (s *solver) joinAddOn(f function.Function, root *observation) {
+	for _, o := range s.all {
+		isItsWorkload := o.Subject.Name != "" && o.Subject.Name == string(root.Subject.Program) && s.subject(o).IsAddOnOf(f)
+		if isItsWorkload && o != root && s.tree[o.index] == nil && o.active() && o.Kind != c.ConfigChanged && o.class() <= root.class() {
+			s.explain(o, []edge{newEdge(root, o, duplicate, 0, "it is about the same add-on")})
 		}
 	}
 }
@@ -122,6 +133,9 @@ func (s *solver) followSettings() {
 		return
 	}
 	others := slices.DeleteFunc(slices.Clone(s.all), func(o *observation) bool { return o.Kind == c.ConfigChanged })
+	for _, o := range others {
+		s.preferSetting(o, suspects)
+	}
 	for _, root := range slices.Concat(others, suspects) {
 		// An unfinished edit made the change, and no other edit is accepted until it is undone.
 		if s.tree[root.index] != nil || !root.active() || root.Kind == c.EditUnfinished {
@@ -135,5 +149,20 @@ func (s *solver) followSettings() {
 		if i := s.explain(root, append(edges, refused...)); i >= 0 {
 			candidates[i].markAsCause(root, candidates[i+1:])
 		}
+	}
+}
+
+// preferSetting frees a failure from the delay that was taken for its cause, if a broken setting accounts for it. A busy node
+// could be behind any failure, and the setting is behind this one.
+func (s *solver) preferSetting(failure *observation, suspects []*observation) {
+	e := s.tree[failure.index]
+	if _, isDelay := delays[failure.Kind]; e == nil || isDelay || !failure.active() {
+		return
+	}
+	if _, isDelay := delays[e.cause.Kind]; !isDelay {
+		return
+	}
+	if candidates, _ := s.settingCandidates(failure, suspects, s.tree); len(candidates) > 0 && candidates[0].explainsFailure() {
+		s.tree[failure.index] = nil
 	}
 }
