@@ -48,8 +48,8 @@ func (Spec) lendSteps(r Result) Result {
 	for _, x := range r.steps {
 		if f := &r.Findings[x.to]; x.only {
 			f.Remedies, f.OwnRemediesOnly = x.remedies, true
-		} else {
-			f.Remedies = slices.Concat(f.Remedies, x.remedies)
+		} else if len(x.remedies) > 0 { // the check's own steps only look for what these repair
+			f.Remedies, f.OwnRemediesOnly = slices.Concat(f.Remedies, x.remedies), true
 		}
 	}
 	return r

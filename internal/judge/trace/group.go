@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -29,9 +30,34 @@ func (t *Tracer) Table(table *pending.Table) {
 // withdraws those that admission would undo.
 func (t *Tracer) Advise(g pending.Group) pending.Group {
 	g.Origins, g.Changes = t.Group(g), slices.Concat(t.atOrigin(g), t.feasible(g))
+	g.Changes = undoTaint(g)
 	g.Changes = g.Weigh(t.edited)
 	return g
 }
+
+// taintedWithin is how long before a pod began to wait a new taint counts as the change behind it (heuristic).
+const taintedWithin = 10 * time.Minute
+
+// undoTaint puts the removal of a new taint before the group's other changes.
+func undoTaint(g pending.Group) []pending.Change {
+	for _, o := range g.Origins {
+		lead := o.FirstSymptom.Sub(o.Time)
+		if o.Field != taintsField || o.Action != origin.Written || o.FirstSymptom.IsZero() || lead < 0 || lead > taintedWithin {
+			continue
+		}
+		removes := func(c pending.Change) bool {
+			return len(c.Edits) == 1 && isUntaint(c.Edits[0]) && c.Edits[0].Object.Name == o.Name
+		}
+		if undo, ok := g.Untaint(o.Name); ok && (len(g.Changes) == 0 || !slices.ContainsFunc(g.Changes[0].Edits, isUntaint)) {
+			return append([]pending.Change{undo}, slices.DeleteFunc(slices.Clone(g.Changes), removes)...)
+		}
+	}
+	return g.Changes
+}
+
+func isUntaint(e fit.Edit) bool { return e.Kind == fit.RemoveTaint }
+
+const taintsField = "spec.taints"
 
 // atOrigin returns the change that undoes the rollout or corrects the object behind what blocks the group.
 func (t *Tracer) atOrigin(g pending.Group) []pending.Change {
@@ -137,7 +163,7 @@ func (t *Tracer) node(names []string, f fit.Failure) []origin.Origin {
 	case f.Plugin == fit.NodeUnschedulable:
 		return t.field(nodeKind, "", names[0], "spec.unschedulable", "is cordoned"+others)
 	case f.Taint != nil && !taintedWith(f, "node.kubernetes.io/"): // those mirror conditions
-		return t.field(nodeKind, "", names[0], "spec.taints", "has taint "+f.Taint.Key+others)
+		return t.field(nodeKind, "", names[0], taintsField, "has taint "+f.Taint.Key+others)
 	}
 	return nil
 }

@@ -98,8 +98,7 @@ func (g *grouper) inCluster(s subject, e fit.Edit) (c Change) {
 	case fit.Uncordon:
 		return uncordon("", name)
 	case fit.RemoveTaint:
-		c = decide("", sh("kubectl taint node %s %s", name, e.Taint.Key+":"+e.Taint.Effect+"-")).unless(meantToRepel)
-		c.Cost = effect.Cost{Undo: "add the taint again", GivesUp: podedit.Isolation(e.Taint.Key)}
+		return untaint("", name, *e.Taint)
 	case fit.AddLabel:
 		return g.label(s, e)
 	case fit.FreePort, fit.FreeVolume, fit.EvictPods, fit.FreeDevices:
@@ -223,4 +222,10 @@ func (s subject) create(e fit.Edit) (c Change) {
 	}
 	return apply("v1", "PersistentVolumeClaim", map[string]any{"metadata": map[string]any{"name": name, "namespace": e.Object.Namespace}, "spec": spec}).
 		unless("it needs existing data or more than 1Gi")
+}
+
+func untaint(summary, node string, t fit.Taint) Change {
+	c := decide(summary, sh("kubectl taint node %s %s", node, t.Key+":"+t.Effect+"-")).unless(meantToRepel)
+	c.Cost = effect.Cost{Undo: "add the taint again", GivesUp: podedit.Isolation(t.Key)}
+	return c
 }

@@ -172,9 +172,7 @@ func (g *grouper) relabels(e fit.Edit) bool {
 
 func (g *grouper) taintMerit(x Group, e fit.Edit, home bool) merit {
 	key, removes := e.Taint.Key, e.Kind == fit.RemoveTaint
-	everywhere := !slices.ContainsFunc(x.Verdict.Groups, func(n fit.Group) bool {
-		return standingOf(n) != controlPlane && !slices.ContainsFunc(n.Failures, func(f fit.Failure) bool { return f.Taint != nil && f.Taint.Key == key })
-	})
+	everywhere := x.onEveryWorker(key)
 	switch {
 	case key == corev1.TaintNodeUnschedulable, key == fargate:
 		return useless
@@ -186,6 +184,13 @@ func (g *grouper) taintMerit(x Group, e fit.Edit, home bool) merit {
 		return doubtful
 	}
 	return plain
+}
+
+// onEveryWorker reports whether a taint keeps the pod off all nodes that are not reserved for the control plane.
+func (g Group) onEveryWorker(key string) bool {
+	return !slices.ContainsFunc(g.Verdict.Groups, func(n fit.Group) bool {
+		return standingOf(n) != controlPlane && !slices.ContainsFunc(n.Failures, func(f fit.Failure) bool { return f.Taint != nil && f.Taint.Key == key })
+	})
 }
 
 // selectsControlPlane reports whether the pod selects no other nodes than those of the control plane.

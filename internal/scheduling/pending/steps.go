@@ -98,6 +98,24 @@ func (g Group) Undo(r Rollback) Change {
 	return c
 }
 
+// Untaint returns the change that removes an administrator's taint from a node, if nothing else keeps the pods off it.
+// A taint that only some workers have may reserve them, whoever edited the node last.
+func (g Group) Untaint(node string) (Change, bool) {
+	for _, n := range g.near {
+		if !slices.Contains(n.Nodes, node) || len(n.Failures) != 1 || standingOf(n) != tainted || n.Failures[0].Taint.Key == fargate {
+			continue
+		}
+		t := n.Failures[0].Taint
+		if !g.onEveryWorker(t.Key) {
+			continue
+		}
+		c := untaint(fmt.Sprintf("remove the taint %s from node %s, which was edited just before the pods began to wait", t.Key, node), node, *t)
+		c.Edits = []fit.Edit{{Kind: fit.RemoveTaint, Object: fit.Ref{Kind: "Node", Name: node}, Taint: t}}
+		return c, true
+	}
+	return Change{}, false
+}
+
 // Correct returns the change that edits the object which gave the example a blocking value, and recreates the pods.
 func (g Group) Correct(o origin.Origin) Change {
 	s, w := subjectOf(g.pod), Workload{Kind: o.Kind, Namespace: o.Namespace, Name: o.Name}
