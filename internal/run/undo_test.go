@@ -11,7 +11,7 @@ import (
 	"github.com/ktriage/ktriage/internal/model/sibling"
 )
 
-func TestAnEditIsUndoneFirstOnlyIfItsServiceHasExitedSince(t *testing.T) {
+func TestAnEditIsUndoneFirstOnlyIfItsServiceHasFailedSince(t *testing.T) {
 	const file = "/etc/systemd/system/kube-scheduler.service"
 	now := time.Now()
 	edited := now.Add(-5 * time.Minute)
@@ -20,7 +20,7 @@ func TestAnEditIsUndoneFirstOnlyIfItsServiceHasExitedSince(t *testing.T) {
 		Difference: sibling.Difference{Aspect: sibling.Files, Name: file, File: file, Changed: edited},
 	}, now)
 	exit := func(p c.Program, node string, after time.Duration) checks.Finding {
-		v := new(checks.Verdict).On(p, node).Flag(c.Fatal).During(edited.Add(after), now)
+		v := new(checks.Verdict).On(p, node).During(edited.Add(after), now)
 		v.Observation.Logged = true
 		return checks.Finding(*v)
 	}
@@ -34,7 +34,7 @@ func TestAnEditIsUndoneFirstOnlyIfItsServiceHasExitedSince(t *testing.T) {
 		"another node":    {exit(c.Scheduler, "cp-2", time.Second), false},
 		"another program": {exit(c.Etcd, "cp-1", time.Second), false},
 	} {
-		if got := stoppedService(edit, tt.exit); got != tt.want {
+		if got := brokeService(edit, tt.exit); got != tt.want {
 			t.Errorf("%s: got %v, want %v", name, got, tt.want)
 		}
 	}

@@ -73,7 +73,7 @@ func TestNodesExplainWhatTheAPISaw(t *testing.T) {
 		}
 	}
 	slices.Sort(roots)
-	if diff := cmp.Diff([]string{"host-manifest-missing host/etcd@cp-3", "log-config-error etcd/cp-2"}, roots); diff != "" {
+	if diff := cmp.Diff([]string{"host-flag-refused host/etcd@cp-2", "host-manifest-missing host/etcd@cp-3"}, roots); diff != "" {
 		t.Errorf("causes (-want +got):\n%s", diff)
 	}
 	steps := rep.Problems[0].Steps()

@@ -29,6 +29,9 @@ var conditionTerms = map[c.Kind]string{c.RBACDenied: "Forbidden", c.CNINotReady:
 // of the finding's typed fields. They include none of ktriage's wording.
 type Mentions struct{ text string }
 
+// FileForSteps marks a finding whose file is only the one that its steps edit. The finding itself does not mention it.
+const FileForSteps c.Flag = "file-for-steps"
+
 // MentionsOf returns the mentions of a finding.
 func MentionsOf(f checks.Finding) Mentions {
 	parts := []string{conditionTerms[f.Observation.Kind], conditionTerms[f.Observation.Blames]}
@@ -44,7 +47,9 @@ func MentionsOf(f checks.Finding) Mentions {
 		}
 	}
 	for _, key := range nameKeys {
-		parts = append(parts, f.Values(key)...)
+		if key != "file" || !f.Has(FileForSteps) {
+			parts = append(parts, f.Values(key)...)
+		}
 	}
 	if kind := f.Subject.Kind; kind != "" && kind != c.RefProcess && kind != c.RefHost {
 		parts = append(parts, f.Subject.String())

@@ -113,3 +113,8 @@ func (i *Instance) overrides(known []Difference) (out []Difference) {
 func (i *Instance) awaitsRestart(d Difference) bool {
 	return d.Aspect != KubeletConfig && d.Aspect.loadsAtStart() && i.unloaded(d.Changed)
 }
+
+// StartedSince reports whether the running process started at that time or later. /proc gives its start to within a second.
+func (i *Instance) StartedSince(t time.Time) bool {
+	return !i.started.IsZero() && i.started.Sub(t) > -time.Second
+}
