@@ -1,6 +1,7 @@
 package pods
 
 import (
+	"cmp"
 	_ "embed"
 	"path"
 	"slices"
@@ -83,14 +84,20 @@ var startErrors = map[string]condition.Kind{
 	"RunContainerError":          condition.ExecFailed,
 }
 
-func cannotStart(i cluster.Instance) bool { return startErrors[i.Waiting] != "" }
+func cannotStart(i cluster.Instance) bool {
+	return startErrors[i.Waiting] != "" || (i.StartError != "" && i.Started.IsZero())
+}
 
 func reportStartError(p *checks.Pass, i cluster.Instance, all []cluster.Instance) {
-	kind, why := startErrors[i.Waiting], reason.Kubelet(i.WaitingMessage)
-	if !why.IsKnown() {
-		why.Quote = reason.Verbatim(i.WaitingMessage)
+	kind, message := startErrors[i.Waiting], i.WaitingMessage
+	if kind == "" { // between two attempts, the waiting message only reports the back-off
+		kind, message = condition.ExecFailed, i.StartError
 	}
-	state, pullError := i.Waiting, ""
+	why := reason.Kubelet(message)
+	if !why.IsKnown() {
+		why.Quote = reason.Verbatim(message)
+	}
+	state, pullError := cmp.Or(i.Waiting, i.LastExit), ""
 	if usual := usualTag(i, all); kind == condition.ImageUnavailable && usual != "" {
 		pullError = why.Diagnosis
 		why.Diagnosis = "its image tag is " + imagetag.Of(i.Image) + ", but the Ready components run " + usual
@@ -105,6 +112,8 @@ func reportStartError(p *checks.Pass, i cluster.Instance, all []cluster.Instance
 		})
 	if kind == condition.ImageUnavailable {
 		v.With(condition.Image, i.Image).Remedy(reason.ImageRemedies...)
+	} else if why.Kind == condition.ExecFailed {
+		why.Explain(v)
 	}
 }
 

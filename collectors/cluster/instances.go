@@ -69,6 +69,7 @@ type Instance struct {
 
 	Created time.Time // of the pod; the kubelet replaces a mirror pod when its manifest changes
 
+	StartError   string    // the runtime's error, if it could not start the previous container
 	LastExitCode string    // the exit code of LastExit, in decimal; empty without one
 	LastExited   time.Time // when the previous container ended; zero if that is not known
 
@@ -252,6 +253,9 @@ func newInstance(p *corev1.Pod) (Instance, bool) {
 		}
 		if t := st.LastTerminationState.Terminated; t != nil {
 			i.LastExit, i.LastExitCode, i.LastExited = exit(t), strconv.Itoa(int(t.ExitCode)), t.FinishedAt.Time
+			if t.Reason == "StartError" || t.Reason == "ContainerCannotRun" { // containerd's and Docker's
+				i.StartError = collectors.Quotation(t.Message)
+			}
 			if !t.StartedAt.IsZero() && !t.FinishedAt.IsZero() {
 				i.LastRan = max(time.Second, t.FinishedAt.Sub(t.StartedAt.Time)) // the times are in whole seconds
 			}
