@@ -26,7 +26,7 @@ var AddressMissing = &checks.Check{
 	Title:     "the node has the IP addresses that its components are configured with",
 	Doc:       addressMissingDoc,
 	Observes:  condition.AddressMissing,
-	Needs:     []collectors.Any{host.Nodes, host.Advertised},
+	Needs:     []collectors.Any{host.Nodes, host.Advertised, host.Connections},
 	Remedies: []checks.Remedy{
 		{
 			Title:   "show the node's addresses",
@@ -60,12 +60,21 @@ var reclaimAddress = checks.Remedy{
 	If:   "no DHCP server can lease {address} to another machine", Where: effect.Node,
 }
 
+var raiseLoopback = checks.Remedy{
+	Title: "bring it up", Command: "ip link set lo up", Risk: checks.Disruptive, Where: effect.Node, Cost: effect.Harmless,
+}
+
 // An addressUse lists what is configured with one IP address.
 type addressUse struct{ roles, flags, labels []string }
 
 func addressMissing(p *checks.Pass) {
 	n, ok := inNodeNetwork(p)
 	if !ok {
+		return
+	}
+	if network, _ := checks.One(p, host.Connections); network.LoopbackDown { // without that fact, the other addresses are still checked
+		p.Critical(self(p), "the loopback interface is down").WithEffect("no process can connect to an address of its own node").
+			OnlyRemedy(raiseLoopback)
 		return
 	}
 	missing := map[string]addressUse{}

@@ -23,7 +23,7 @@ var CPUThrottled = &checks.Check{
 	Title:     "no control-plane component is CPU-throttled",
 	Doc:       cpuThrottledDoc,
 	Observes:  condition.CPUThrottled,
-	Needs:     []collectors.Any{host.Nodes, host.Loads},
+	Needs:     []collectors.Any{host.Nodes, host.Loads, host.Named},
 	Remedies: []checks.Remedy{
 		{Title: "show its cgroup", Command: `cat /proc/{pid {name}}/cgroup`, Risk: checks.ReadOnly, Where: effect.Node},
 		{
@@ -100,12 +100,19 @@ func cpuThrottled(p *checks.Pass) {
 				if worst > throttledWarn {
 					st = checks.Warning
 				}
-				p.Judge(t, st, "CPU-throttled in %s of CFS periods by %s",
-					checks.Percent(worst), cpuLimitOf(whose, s.Last.Quotas[whose].Cores)).
+				limit := cpuLimitOf(whose, s.Last.Quotas[whose].Cores)
+				quota, isOfUnit := unitQuota(p, r, whose)
+				if isOfUnit {
+					limit = "CPUQuota=" + quota.Value + " in " + quota.File
+				}
+				v := p.Judge(t, st, "CPU-throttled in %s of CFS periods by %s", checks.Percent(worst), limit).
 					SawAmount(host.Loads, "throttled", checks.RatioOf(worst), checks.RatioOf(throttledInfo),
 						"kubernetes-mixin CPUThrottlingHigh").
 					Saw(host.Loads, "group", whose, "", "").With(condition.Role, string(r)).
 					Measure(condition.Mean, worst*cfsPeriod/2)
+				if isOfUnit {
+					v.With("file", quota.File).OnlyRemedy(raiseQuota)
+				}
 			default:
 				p.OK(t, "CPU-throttled in %s of CFS periods over %s", checks.Percent(worst), checks.Seconds(s.Seconds())).
 					SawAmount(host.Loads, "throttled", checks.RatioOf(worst), checks.RatioOf(throttledInfo),
@@ -129,4 +136,21 @@ func cpuLimitOf(cgroup string, cores float64) string {
 		return "its pod's CPU limit" + size
 	}
 	return "the limit" + size + " of cgroup " + cgroup
+}
+
+// systemd applies the new quota to the running service when it reloads.
+var raiseQuota = checks.Remedy{
+	Title: "raise or remove CPUQuota", Command: "vi {file} && systemctl daemon-reload", Risk: checks.Disruptive, Where: effect.Node,
+}
+
+// unitQuota returns the CPUQuota of a program's unit, if the cgroup is that unit's.
+func unitQuota(p *checks.Pass, r host.Role, cgroup string) (host.Assignment, bool) {
+	named, _ := checks.One(p, host.Named) // without it, the cgroup names the limit
+	setup, _ := named.SetupOf(r)
+	for _, x := range setup.Directives {
+		if x.Name == "CPUQuota" && x.Value != "" && path.Base(cgroup) == setup.Unit {
+			return x, true
+		}
+	}
+	return host.Assignment{}, false
 }

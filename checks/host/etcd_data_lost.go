@@ -151,7 +151,9 @@ func firstUse(n host.Node, data *host.EtcdData) use {
 	server := n.Flag(host.APIServer, "etcd-servers", "")
 	isOnlyStore := server != "" && slices.Contains(strings.Split(n.Flag(host.Etcd, "listen-client-urls", ""), ","), server)
 	for _, process := range n.Of(host.APIServer) {
-		if isOnlyStore && !process.Started.IsZero() && data.Initialized.Sub(process.Started) > startWithoutEtcd {
+		// A step of the clock moves the start times of processes, but not the time of a directory.
+		etcdIsLater := slices.ContainsFunc(n.Of(host.Etcd), func(etcd host.Process) bool { return etcd.Started.Sub(process.Started) > startWithoutEtcd })
+		if isOnlyStore && etcdIsLater && !process.Started.IsZero() && data.Initialized.Sub(process.Started) > startWithoutEtcd {
 			return use{process.Started, "kube-apiserver started on the earlier data", "kube-apiserver started", host.Nodes}
 		}
 	}

@@ -71,6 +71,16 @@ func podNetwork(p *checks.Pass) {
 		p.Warn(placeNamed(p, "routes"), "the routes to the node's pods are missing: the routing table leads to none of %s", checks.Count(pods.Veths, "pod interface")).
 			About(onNode(p, condition.RefHost, "")).Flag(condition.Failure).OnlyRemedy(listRoutes, restoreRoutes)
 	}
+	for _, d := range pods.NoRouteTo {
+		if fine = false; d.Service {
+			p.Warn(placeNamed(p, "service-route"), "no route to the Service range: the default route is missing, or a routing rule rejects %s", d.IP).
+				WithEffect("processes in the host network cannot connect to a cluster IP, since the kernel looks for a route before kube-proxy's rules apply").
+				About(onNode(p, condition.RefHost, "")).Flag(condition.Failure).OnlyRemedy(listRules, restoreDefaultRoute)
+		} else if !pods.Unrouted {
+			p.Warn(placeNamed(p, "routes"), "no route to its own pods: a route is missing, or a routing rule rejects %s", d.IP).
+				About(onNode(p, condition.RefHost, "")).Flag(condition.Failure).OnlyRemedy(listRules, correctRules)
+		}
+	}
 	for _, dir := range slices.Sorted(maps.Keys(pods.Reserved)) {
 		// A pod has one address of each family.
 		if n := pods.Reserved[dir]; n-2*pods.Veths >= leakWarn {
@@ -105,6 +115,14 @@ var (
 	restoreRoutes = checks.Remedy{
 		Title: "restart the network plugin's pod on this node; if the routes do not return, have the node's other pods recreated by their controllers",
 		Risk:  checks.Disruptive,
+	}
+	listRules           = checks.Remedy{Title: "list the routing rules and routes", Command: "ip rule; ip route show table all", Risk: checks.ReadOnly, Where: effect.Node}
+	restoreDefaultRoute = checks.Remedy{
+		Title: "restore the default route, or add a route to the Service range; remove any rule that makes it unreachable", Risk: checks.Disruptive, Where: effect.Node,
+	}
+	correctRules = checks.Remedy{
+		Title: "remove the rule or route that makes the pod network unreachable, or restart the network plugin's pod on this node",
+		Risk:  checks.Disruptive, Where: effect.Node,
 	}
 	listReservations = checks.Remedy{
 		Title: "list the reservations older than 10 minutes whose sandbox no longer exists",

@@ -4,10 +4,12 @@ import (
 	_ "embed"
 	"fmt"
 	"slices"
+	"strconv"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/checks/internal/reason"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/lastwords"
@@ -28,13 +30,15 @@ var PortTaken = &checks.Check{
 	Remedies: []checks.Remedy{
 		{Title: "find the listener's service", Command: `systemctl status {process-id} --no-pager`, Risk: checks.ReadOnly, Where: effect.Node},
 		{Title: "show the listener", Command: `ss -ltnp sport = :{port}`, Risk: checks.ReadOnly, Where: effect.Node},
-		{
-			Title:  "stop that service or move it to another port, unless it is a running control plane",
-			Risk:   checks.Disruptive,
-			Effect: effect.StopListener,
-		},
+		stopListener,
 	},
 	Run: portTaken,
+}
+
+var stopListener = checks.Remedy{
+	Title:  "stop that service or move it to another port, unless it is a running control plane",
+	Risk:   checks.Disruptive,
+	Effect: effect.StopListener,
 }
 
 func portTaken(p *checks.Pass) {
@@ -47,16 +51,23 @@ func portTaken(p *checks.Pass) {
 		p.Unknown(self(p), g)
 		return
 	}
-	for _, r := range n.Parts() {
-		if _, planned := n.Planned(r); !planned && len(n.Args(r)) == 0 || len(graph.Ports(&n, r)) == 0 {
+	for _, r := range append(slices.Clone(n.Parts()), host.Kubelet) {
+		tail, _ := ends.Of(r)
+		line, says := tail.Says(lastwords.PortTaken)
+		ps := n.Of(r)
+		var ports []int
+		if _, planned := n.Planned(r); r != host.Kubelet && (planned || len(n.Args(r)) > 0) {
+			ports = graph.Ports(&n, r)
+		}
+		if port, err := strconv.Atoi(reason.Logged(r, line).Port()); err == nil && len(ps) == 0 && !slices.Contains(ports, port) {
+			ports = append(ports, port) // it may be set in a file, or be a default
+		}
+		if len(ports) == 0 {
 			continue
 		}
 		t := roleTarget(p, r)
-		ps := n.Of(r)
-		tail, _ := ends.Of(r)
-		line, says := tail.Says(lastwords.PortTaken)
 		taken := false
-		for _, port := range graph.Ports(&n, r) {
+		for _, port := range ports {
 			for _, l := range n.Listeners {
 				if l.Port != port || l.PID != 0 &&
 					slices.ContainsFunc(ps, func(x host.Process) bool { return x.PID == l.PID }) {
@@ -69,7 +80,9 @@ func portTaken(p *checks.Pass) {
 					continue // it started while the ports were looked at
 				}
 				who := "a process visible only to root"
-				if l.PID != 0 {
+				if l.Unit != "" {
+					who = fmt.Sprintf("%s (PID %d) of %s", l.Name, l.PID, l.Unit)
+				} else if l.PID != 0 {
 					who = fmt.Sprintf("%s (PID %d)", l.Name, l.PID)
 				} else if !says {
 					continue // it may have been its own, which ended while the ports were looked at
@@ -80,6 +93,9 @@ func portTaken(p *checks.Pass) {
 					With(condition.Role, string(r))
 				if v.With(condition.Port, fmt.Sprint(port)); l.PID != 0 {
 					v.With(pidKey, fmt.Sprint(l.PID))
+				}
+				if l.Unit != "" {
+					v.OnlyRemedy(stopListener)
 				}
 				if says {
 					logged := quoteLine(line)

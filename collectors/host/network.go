@@ -18,6 +18,8 @@ type Network struct {
 	// Interface has the node's main address, and MTU is its own.
 	Interface string `json:"interface,omitempty"`
 	MTU       int    `json:"mtu,omitempty"`
+	// LoopbackDown is set if the loopback interface is administratively down.
+	LoopbackDown bool `json:"loopbackDown,omitempty"`
 	// Pods is nil in older captures, and if the node's interfaces cannot be listed.
 	Pods *PodNetwork `json:"pods,omitempty"`
 }
@@ -28,12 +30,20 @@ type PodNetwork struct {
 	Veths int `json:"veths"`
 	// Unrouted is set if those interfaces, or their bridge, need an IPv4 route and none has one.
 	Unrouted bool `json:"unrouted,omitempty"`
+	// NoRouteTo lists the addresses of pods on this node, and of the kubernetes Service, for which the kernel finds no route.
+	NoRouteTo []Destination `json:"noRouteTo,omitempty"`
 	// Off lists the sysctls that this traffic needs and that are 0.
 	Off []Sysctl `json:"off,omitempty"`
 	// Reserved counts the addresses that the host-local IPAM plugin has handed out, by its directory for a network.
 	Reserved map[string]int `json:"reserved,omitempty"`
 	// Unusable is the first CNI configuration file, if the runtime cannot load it.
 	Unusable *CNIConfig `json:"unusable,omitempty"`
+}
+
+// A Destination is the IP address of a pod or a Service.
+type Destination struct {
+	IP      string `json:"ip"`
+	Service bool   `json:"service,omitempty"`
 }
 
 // A CNIConfig is a network configuration file that cannot be loaded. Its content is not kept.

@@ -126,6 +126,7 @@ type Listener struct {
 	Port int    `json:"port"`
 	PID  int    `json:"pid,omitempty"` // 0 if it could not be told whose it is
 	Name string `json:"name,omitempty"`
+	Unit string `json:"unit,omitempty"` // the systemd service that is named after that process and runs it
 }
 
 // IsControlPlane reports whether the listener is a control-plane component, a kubelet or a distribution's server.

@@ -61,6 +61,9 @@ func Kubelet(message string) Reason { return from(interpret.Message(interpret.Ku
 // APIServer interprets an error that the API server wrote into a status condition.
 func APIServer(message string) Reason { return from(interpret.Message(interpret.APIServer, message)) }
 
+// Port returns the port that the message names, or "".
+func (r Reason) Port() string { return r.port }
+
 // IsCertificate reports whether the cause is a rejected certificate.
 func (r Reason) IsCertificate() bool {
 	return r.Kind == condition.CertExpired || r.Kind == condition.CertUntrusted || r.Kind == condition.CertNameMismatch

@@ -338,6 +338,9 @@ func (s *Source) signatures() logs.Tally {
 				continue
 			}
 		}
+		if _, planned := n.Planned(r); last == nil && !planned && !n.Kubelet && n.HasEtcd() && len(n.Of(r)) == 0 && len(n.Missed) == 0 {
+			continue // a host that runs only etcd has no pod logs
+		}
 		if last == nil {
 			for _, m := range miss {
 				t.Missed = append(t.Missed, logs.Missed{Of: string(r), Role: roles[r], Gap: m.Gap()})

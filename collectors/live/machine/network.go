@@ -53,12 +53,17 @@ func (s *Source) network(ctx context.Context) (host.Network, *collectors.Gap) {
 		})
 	}
 	wg.Wait()
+	byKubeProxy := false                          // an eBPF dataplane translates a cluster IP before the kernel looks for a route
 	if s.config.Root == "" && os.Geteuid() == 0 { // now that the rules have counted those packets
 		saved := firewall(ctx, strings.Contains(own, ":"))
 		out.Rules, out.Filter = connection.ParseRules(saved), connection.ParseTable(saved)
+		byKubeProxy = strings.Contains(string(saved), ":KUBE-SERVICES ")
 	}
 	out.Interface, out.MTU = interfaceOf(own)
-	out.Pods = s.podNetwork(n)
+	out.LoopbackDown = loopbackDown()
+	if out.Pods = s.podNetwork(n); out.Pods != nil && out.Pods.Veths > 0 {
+		out.Pods.NoRouteTo = slices.DeleteFunc(s.destinations(n), func(d host.Destination) bool { return (d.Service && !byKubeProxy) || !lacksRoute(d.IP) })
+	}
 	return out, nil
 }
 

@@ -382,6 +382,13 @@ func (s *Source) owners(byInode map[string]host.Listener) {
 			if b, err := readSome(filepath.Join(dir, "comm"), procFile); err == nil {
 				l.Name = string(bytes.TrimSpace(b))
 			}
+			if b, err := readSome(filepath.Join(dir, "cgroup"), procFile); err == nil {
+				group, _ := host.ParseCgroup(b, "memory")
+				// A unit that is not named after the process may only have started it, as docker.service and ssh.service do.
+				if unit := (host.Process{Cgroup: group}).UnitName(); l.Name != "" && strings.HasPrefix(unit, l.Name) {
+					l.Unit = unit
+				}
+			}
 			byInode[strings.TrimSuffix(inode, "]")] = l
 			left--
 		}
