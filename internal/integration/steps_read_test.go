@@ -1,0 +1,43 @@
+package integration
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/render"
+)
+
+func TestNoStepAsksForAnObjectThatTheRunHasRead(t *testing.T) {
+	t.Parallel()
+	for _, tc := range []struct{ capture, shown, step string }{
+		{"scheduler-down", "Pod kube-scheduler-cp-1: CrashLoopBackOff", "kubectl get pods"},
+		{"webhook-too-slow", "calls Service shop/guard, port 443, timeout 2s", "kubectl get validatingwebhookconfiguration"},
+		{"apiservice-dead", "Service kube-system/metrics-server", "kubectl get apiservice"},
+		{"chronic/policy-denies-configmaps", "kubectl edit validatingadmissionpolicy", "kubectl get validatingadmissionpolicy"},
+		{"postmortems/pm1-scheduler-config-version", "is registered for version", "logs kube-scheduler-cp-1"},
+		{"quota-lowered", `quota "team" is used up`, "ktriage pending"},
+	} {
+		var r report.Report
+		judgeRecording(t, recordingsDir+tc.capture+".tar.gz", &r)
+		if got := unwrapped(asText(t, &r, render.Options{})); !strings.Contains(got, tc.shown) || strings.Contains(got, tc.step) {
+			t.Errorf("%s: want %q and no %q in:\n%s", tc.capture, tc.shown, tc.step, got)
+		}
+	}
+}
+
+func TestTheFirstStepIsTheRepair(t *testing.T) {
+	t.Parallel()
+	for capture, want := range map[string]string{
+		"chronic/only-node-tainted":           "kubectl taint node cp-1 dedicated:NoSchedule-",
+		"chronic/units-api-audiences-added":   "vi /etc/systemd/system/kube-apiserver.service &&",
+		"chronic/units-quota-requires-limits": "kubectl -n kube-system edit deployment/coredns",
+		"cgroup2/cpu-quota":                   "vi /etc/systemd/system/etcd.service.d/limit.conf &&",
+	} {
+		var r report.Report
+		judgeRecording(t, recordingsDir+capture+".tar.gz", &r)
+		if got := r.Problems[0].Steps()[0].Command; !strings.HasPrefix(got, want) {
+			t.Errorf("%s: got %q, want %q", capture, got, want)
+		}
+	}
+}
