@@ -62,7 +62,7 @@ func (p Problem) objectRows() []Row {
 	for _, o := range p.Objects {
 		all = append(all, o.String())
 	}
-	return []Row{{Label: "object", Text: strings.Join(all, "; "), Priority: Context}}
+	return []Row{{Label: "object", Text: strings.Join(all, "; "), Priority: Supporting}}
 }
 
 // examinedRows show the log, unless the problem quotes its cause anyway.

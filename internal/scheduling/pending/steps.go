@@ -109,7 +109,7 @@ func (g Group) Untaint(node string) (Change, bool) {
 		if !g.onEveryWorker(t.Key) {
 			continue
 		}
-		c := untaint(fmt.Sprintf("remove the taint %s from node %s, which was edited just before the pods began to wait", t.Key, node), node, *t)
+		c := untaint(fmt.Sprintf("remove taint %s from node %s, which was edited just before the pods began to wait", t.Key, node), node, *t)
 		c.Edits = []fit.Edit{{Kind: fit.RemoveTaint, Object: fit.Ref{Kind: "Node", Name: node}, Taint: t}}
 		return c, true
 	}
