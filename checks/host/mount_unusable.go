@@ -60,8 +60,12 @@ func mountUnusable(p *checks.Pass) {
 	usable := true
 	fail := func(x host.Place, format string) *checks.Verdict {
 		usable = false
-		return p.Critical(placeNamed(p, "mount"+x.Mount), format, x.Mount, x.What).About(onNode(p, condition.RefFile, x.Path)).
+		v := p.Critical(placeNamed(p, "mount"+x.Mount), format, x.Mount, x.What).About(onNode(p, condition.RefFile, x.Path)).
 			WithEffect("pods cannot start on this node").Flag(condition.Failure).With(fileKey, x.Mount)
+		if x.ReadOnly && slices.ContainsFunc(needed, func(y host.Place) bool { return y.Mount == x.Mount && y.What == host.RuntimePlace }) {
+			v.With("holds-files-of", string(condition.Runtime))
+		}
+		return v
 	}
 	for _, x := range needed {
 		switch {

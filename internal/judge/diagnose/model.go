@@ -29,6 +29,7 @@ func model() []section {
 			row(with(startupFailures, c.FatalError), kinds{c.ProcessDown}, same, "it keeps the process from running", deadly),
 			row(kinds{c.DiskFull, c.DiskFailing, c.LimitReached}, with(notServing, c.FatalError), hosted,
 				"the process cannot write or open files", total, noSpace),
+			row(kinds{c.DiskFailing}, kinds{c.RuntimeDown}, node, "the runtime cannot write its files", causeHas("holds-files-of", string(c.Runtime))),
 			chain([]kinds{startupFailures, {c.FatalError}, {c.ProcessDown}, {c.ProcessUnhealthy, c.ProcessRestarting},
 				{c.PodFailing}}, same, "the process fails because of it", deadly, sometimes),
 			row(kinds{c.ManifestDuplicate, c.ManifestInvalid}, with(restarts, c.ConfigNotApplied), same,
