@@ -214,8 +214,8 @@ func (r refusal) quota(x *Group, in Input, alike []refusal) []Change {
 	s := r.subject()
 	if _, rest, ok := strings.Cut(r.Message, "must specify "); ok {
 		x.Cause = fmt.Sprintf("quota %q wants the pods to specify %s", r.name, rest)
-		x.Unproved = false // the message says all that is missing
-		return []Change{s.editor("specify " + rest + ", give the namespace defaults with a LimitRange, or take those resources out of the quota")}
+		x.lacksResources = true
+		return []Change{s.editor("add the missing requests or limits to the pod template, or give the namespace a LimitRange with defaults")}
 	}
 	i := slices.IndexFunc(in.Quotas, func(q controllers.Quota) bool { return q.Namespace == r.Namespace && q.Name == r.name })
 	// Of each resource: what one pod asks, what all missing ones do, and the rest

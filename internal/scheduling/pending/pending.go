@@ -119,6 +119,8 @@ type Group struct {
 	Refuser string              `json:"refuser,omitempty"`
 	Verdict *Verdict            `json:"verdict,omitempty"`
 	Changes []Change            `json:"changes,omitempty"`
+	// lacksResources says that a quota rejects the pods for requests or limits that they do not have.
+	lacksResources bool
 	// Unproved says that changes are advice by the cause alone: no model of the
 	// cluster has shown that they suffice.
 	Unproved bool `json:"unproved,omitempty"`

@@ -57,7 +57,7 @@ func (c Change) alternative(o Change) bool {
 // Admit returns the repair that would get a group's rejected pods admitted. There is none if the fault lies outside
 // their workload and namespace, as with a webhook that is down, or if their quota's numbers are not known.
 func (g Group) Admit() []checks.Remedy {
-	if len(g.Changes) == 0 || len(g.Changes[0].repair) == 0 || g.By == controllers.ByOther || g.By == controllers.ByQuota && g.Unproved {
+	if len(g.Changes) == 0 || len(g.Changes[0].repair) == 0 || g.By == controllers.ByOther || (g.By == controllers.ByQuota && g.Unproved && !g.lacksResources) {
 		return nil
 	}
 	return g.Changes[0].remedies()
