@@ -165,7 +165,10 @@ func (p Problem) causeRows() []Row {
 		}
 	}
 	for _, o := range p.Origins {
-		rows = append(rows, Row{Label: originLabel(o), Text: o.Summary})
+		namesFile := func(edit origin.Origin) bool { return isEdit(edit) && mentions(edit.Summary, o.Name) }
+		if o.Kind != origin.File || !slices.ContainsFunc(p.Origins, namesFile) {
+			rows = append(rows, Row{Label: originLabel(o), Text: o.Summary})
+		}
 	}
 	return rows
 }

@@ -101,7 +101,7 @@ func (Spec) describeSuspects(r Result) Result {
 			}
 			if file != "" && x.precedes(at, now, differsWithin) && !slices.ContainsFunc(found, func(o origin.Origin) bool { return o.Name == file }) {
 				onset := x.onset
-				if p.Root.Observation.During.From.IsZero() && at.Sub(onset) > editedWithin { // that symptom can be an earlier fault's
+				if p.Root.Observation.During.From.IsZero() && at.Sub(onset) >= origin.DatingError { // that symptom can be an earlier fault's
 					onset = time.Time{}
 				}
 				found = append(found, origin.Origin{Kind: origin.File, Name: file, Action: origin.Modified, Time: at}.Dated(onset, now))

@@ -95,8 +95,8 @@ func (o Origin) object() string {
 	return o.Kind + " " + o.Name
 }
 
-// datingError is how much too early a symptom can be dated. That of a Lease or a heartbeat starts at its last renewal.
-const datingError = time.Minute
+// DatingError is how much too early a symptom can be dated. That of a Lease or a heartbeat starts at its last renewal.
+const DatingError = time.Minute
 
 func (o Origin) when(now time.Time) string {
 	at := "at " + o.Time.Format("2006-01-02 15:04:05 UTC")
@@ -107,7 +107,7 @@ func (o Origin) when(now time.Time) string {
 		return at
 	case lead > 0:
 		return at + ", " + checks.Span(lead) + " before the first recorded symptom"
-	case lead <= -datingError:
+	case lead <= -DatingError:
 		return at + ", " + checks.Span(-lead) + " after the first recorded symptom"
 	}
 	return at + ", about when the symptoms began"
