@@ -4,6 +4,7 @@ import (
 	_ "embed"
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
@@ -43,6 +44,8 @@ const (
 	// Project default: every second period of 100 ms, in which etcd misses
 	// its heartbeats.
 	throttledWarn = 0.50
+	// throttledAlways is the share at which the limit, and not a burst, sets the pace (project default).
+	throttledAlways = 0.9
 	// fewPeriods are too few for a share: 3 s.
 	fewPeriods = 30
 	// cfsPeriod is the default, in seconds. Work that arrives in a throttled period waits half of it.
@@ -59,10 +62,13 @@ func cpuThrottled(p *checks.Pass) {
 		gap = collectors.Gapf(collectors.NotAsked, "a rate needs two samples; only one was taken")
 	}
 	seen := false
-	for _, r := range n.Parts() {
+	for _, r := range n.Limitable() {
 		for _, x := range n.Of(r) {
-			t := roleTarget(p, r)
-			seen = true
+			t, isPart := roleTarget(p, r), slices.Contains(n.Parts(), r)
+			if !isPart && (gap != nil || !hasCPULimit(s.Last, x.Shares)) {
+				break
+			}
+			seen = seen || isPart
 			if gap != nil {
 				p.Unknown(t, gap)
 				break
@@ -110,6 +116,9 @@ func cpuThrottled(p *checks.Pass) {
 						"kubernetes-mixin CPUThrottlingHigh").
 					Saw(host.Loads, "group", whose, "", "").With(condition.Role, string(r)).
 					Measure(condition.Mean, worst*cfsPeriod/2)
+				if worst >= throttledAlways {
+					v.Flag(condition.Failure).WithEffect("it uses up its quota in nearly every period, so its work waits")
+				}
 				if isOfUnit {
 					v.With("file", quota.File).OnlyRemedy(raiseQuota)
 				}
@@ -124,6 +133,16 @@ func cpuThrottled(p *checks.Pass) {
 	if !seen {
 		p.Nothing(self(p), "no control-plane component is running")
 	}
+}
+
+// hasCPULimit reports whether a cgroup, or one above it, has a CPU limit.
+func hasCPULimit(l host.Load, cgroup string) bool {
+	for g := cgroup; g != "" && g != "/" && g != "."; g = path.Dir(g) {
+		if l.Quotas[g].Periods > 0 {
+			return true
+		}
+	}
+	return false
 }
 
 // cpuLimitOf names the limit of a cgroup. The path of a pod's has only IDs.

@@ -2,6 +2,7 @@ package host
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"strconv"
@@ -31,7 +32,9 @@ type Load struct {
 	Governors map[string]int      `json:"governors,omitempty"`
 	Queued    map[Role]float64    `json:"queued,omitempty"` // seconds that the threads of a component were ready and waited for a processor
 	Quotas    map[string]Quota    `json:"quotas,omitempty"` // of the control groups that the components are in
-	Missed    []Missed            `json:"missed,omitempty"`
+	// Limits are the memory and I/O limits of those cgroups and the ones above them. Older captures lack them.
+	Limits map[string]Limits `json:"limits,omitempty"`
+	Missed []Missed          `json:"missed,omitempty"`
 }
 
 // CPU is how long all processors together were busy with what, in seconds since
@@ -91,6 +94,9 @@ type Disk struct {
 type Link struct {
 	Packets uint64 `json:"packets"`
 	Errors  uint64 `json:"errors"`
+	// Sent and Received are bytes. Older captures lack them.
+	Sent     uint64 `json:"sent,omitempty"`
+	Received uint64 `json:"received,omitempty"`
 }
 
 // A Socket counts the segments of a TCP connection since it was established.
@@ -99,6 +105,9 @@ type Socket struct {
 	Peer   string `json:"peer"`   // an IP address
 	Sent   uint32 `json:"sent"`   // segments with data
 	Lost   uint32 `json:"lost"`   // retransmissions, without those that the peer got twice
+	// RTT is the kernel's smoothed round-trip time, and MinRTT the least of the last minutes, in seconds. Older captures lack them.
+	RTT    float64 `json:"rtt,omitempty"`
+	MinRTT float64 `json:"minRTT,omitempty"`
 }
 
 // Filled is how much is used of what there is.
@@ -198,6 +207,26 @@ func (s Span) Flows() map[string]Flow {
 		if was, ok := before[x.Cookie]; ok && x.Sent >= was.Sent {
 			f := out[x.Peer]
 			out[x.Peer] = Flow{f.Sent + float64(x.Sent-was.Sent), f.Lost + max(0, float64(x.Lost)-float64(was.Lost))}
+		}
+	}
+	return out
+}
+
+// RoundTrips returns the RTT to each peer's IP address, in seconds. It is the least among the connections that were in use,
+// as a delayed ACK inflates that of others. Each connection counts with the worse of its two samples.
+func (s Span) RoundTrips() map[string]float64 {
+	const inUse = 10 // segments; the smoothed RTT follows a change within about eight
+	if s.First == nil {
+		return nil
+	}
+	before, out := map[uint64]Socket{}, map[string]float64{}
+	for _, x := range s.First.Sockets {
+		before[x.Cookie] = x
+	}
+	for _, x := range s.Last.Sockets {
+		if was, ok := before[x.Cookie]; ok && x.Sent >= was.Sent+inUse && x.RTT > 0 {
+			rtt := max(x.RTT, was.RTT)
+			out[x.Peer] = min(cmp.Or(out[x.Peer], rtt), rtt)
 		}
 	}
 	return out

@@ -138,6 +138,9 @@ func (n Node) Parts() []Role {
 	return append([]Role{n.Service.Role}, Components...)
 }
 
+// Limitable are the programs whose cgroup limits are read: the parts, and what runs their pods.
+func (n Node) Limitable() []Role { return slices.Concat(n.Parts(), []Role{Kubelet, Runtime}) }
+
 // Planned reports whether a part is to run on the node, and by which file.
 func (n Node) Planned(r Role) (by string, ok bool) {
 	if m, ok := n.Manifest(r); ok {

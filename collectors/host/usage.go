@@ -57,6 +57,9 @@ type User struct {
 	Written int64   `json:"written,omitempty"` // bytes
 	Read    int64   `json:"read,omitempty"`
 	CPU     float64 `json:"cpu,omitempty"` // seconds
+	// Sent and Received are the bytes of its busy TCP connections with other machines, in the node's own network namespace.
+	Sent     int64 `json:"sent,omitempty"`
+	Received int64 `json:"received,omitempty"`
 	// Near and Far are the bytes of its cgroup on etcd's disk and on another. Both are 0 if that is unknown.
 	Near int64 `json:"near,omitempty"`
 	Far  int64 `json:"far,omitempty"`
@@ -64,6 +67,9 @@ type User struct {
 
 // Bytes is what the user wrote and read.
 func (u User) Bytes() int64 { return u.Written + u.Read }
+
+// Traffic is what the user sent and received.
+func (u User) Traffic() int64 { return u.Sent + u.Received }
 
 // OnEtcdDisk reports whether most of the user's I/O is known to have gone to etcd's disk.
 func (u User) OnEtcdDisk() bool { return u.Near > 0 && u.Near-u.Far >= u.Bytes()/2 }
@@ -76,6 +82,7 @@ func (u *User) add(v User) {
 		u.PID = 0
 	}
 	u.Brief = u.Brief || v.Brief
+	u.Sent, u.Received = u.Sent+v.Sent, u.Received+v.Received
 	u.Written, u.Read, u.CPU, u.Near, u.Far = u.Written+v.Written, u.Read+v.Read, u.CPU+v.CPU, u.Near+v.Near, u.Far+v.Far
 }
 
@@ -180,6 +187,11 @@ func (u Usage) ByDisk() []User {
 // ByCPU returns the users in the order of their CPU time.
 func (u Usage) ByCPU() []User {
 	return slices.SortedStableFunc(slices.Values(u.Users), func(a, b User) int { return cmp.Compare(b.CPU, a.CPU) })
+}
+
+// ByNetwork returns the users in the order of their traffic.
+func (u Usage) ByNetwork() []User {
+	return slices.SortedStableFunc(slices.Values(u.Users), func(a, b User) int { return cmp.Compare(b.Traffic(), a.Traffic()) })
 }
 
 // Usage is who used the disks and CPUs in the window. Older captures have only the writes of processes that outlasted it.

@@ -5,7 +5,6 @@ package machine
 import (
 	"context"
 	"errors"
-	"net/netip"
 	"time"
 
 	"github.com/ktriage/ktriage/collectors"
@@ -18,9 +17,7 @@ func (s *Source) kernel(context.Context) host.Kernel {
 
 func clock() (*host.Clock, error) { return nil, errors.New("not a Linux machine") }
 
-func sockets(func(local, remote netip.AddrPort) bool) ([]host.Socket, error) {
-	return nil, errors.New("not a Linux machine")
-}
+func eachConnection(func(tcpConnection)) error { return errors.New("not a Linux machine") }
 
 func give(int) {}
 

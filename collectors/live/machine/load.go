@@ -101,7 +101,7 @@ func (s *Source) load(ctx context.Context) (host.Load, *collectors.Gap) {
 			if n.Name == "lo" || len(l.Links) >= maxLinks {
 				continue
 			}
-			l.Links[n.Name] = host.Link{Packets: n.PacketsRecv + n.PacketsSent, Errors: n.Errin + n.Errout}
+			l.Links[n.Name] = host.Link{Packets: n.PacketsRecv + n.PacketsSent, Errors: n.Errin + n.Errout, Sent: n.BytesSent, Received: n.BytesRecv}
 		}
 	}
 	if b, err := readSome(filepath.Join(s.config.Proc, "sys/fs/file-nr"), procFile); err != nil {
@@ -112,10 +112,13 @@ func (s *Source) load(ctx context.Context) (host.Load, *collectors.Gap) {
 		l.Files = &host.Filled{Used: used, Limit: most}
 	}
 	if s.config.Proc == "/proc" { // or else the counters are not this kernel's
-		if all, err := sockets(betweenNodes); err != nil {
+		err := eachConnection(func(c tcpConnection) {
+			if betweenNodes(c.local, c.remote) && len(l.Sockets) < maxSockets {
+				l.Sockets = append(l.Sockets, c.Socket)
+			}
+		})
+		if err != nil {
 			miss("sockets", err)
-		} else {
-			l.Sockets = all
 		}
 	}
 	l.Conntrack = s.conntrack(miss)
@@ -127,9 +130,12 @@ func (s *Source) load(ctx context.Context) (host.Load, *collectors.Gap) {
 	s.sampler.fill(&l)
 	l.Governors = s.governors()
 	l.Queued = s.queued()
-	l.Quotas = s.quotas(miss)
+	l.Quotas, l.Limits = s.quotas(miss), s.limits()
 	return l, nil
 }
+
+// maxSockets bounds a Load. An API server has a connection to etcd for each resource.
+const maxSockets = 2000
 
 // betweenNodes reports whether a connection is one of etcd or an API server with another machine.
 func betweenNodes(local, remote netip.AddrPort) bool {
@@ -208,7 +214,7 @@ func (s *Source) pids() []int {
 func (s *Source) quotas(miss func(string, error)) map[string]host.Quota {
 	out := map[string]host.Quota{}
 	n := s.node()
-	for _, r := range n.Parts() {
+	for _, r := range n.Limitable() {
 		for _, p := range n.Of(r) {
 			for g := p.Shares; g != "" && g != "/" && g != "."; g = path.Dir(g) {
 				if _, ok := out[g]; ok {
@@ -219,7 +225,7 @@ func (s *Source) quotas(miss func(string, error)) map[string]host.Quota {
 					b, err = readSome(filepath.Join(s.config.Sys, "fs/cgroup/cpu", g, "cpu.stat"), procFile)
 				}
 				if err != nil {
-					if g == p.Shares {
+					if g == p.Shares && slices.Contains(n.Parts(), r) {
 						miss("quotas", err)
 					}
 					continue

@@ -30,12 +30,13 @@ type Sampler struct {
 	node *Source
 	busy chan struct{} // held while a sample is taken; it guards the fields up to mu
 
-	at        time.Time
-	processes processTable
-	cgroups   map[host.Owner]cgroupCounters
-	pods      map[string]string // namespace/name by UID
-	etcdDisks func() []string   // device numbers
-	buf       []byte
+	at          time.Time
+	processes   processTable
+	cgroups     map[host.Owner]cgroupCounters
+	connections map[uint64]tcpConnection
+	pods        map[string]string // namespace/name by UID
+	etcdDisks   func() []string   // device numbers
+	buf         []byte
 
 	mu      sync.Mutex
 	history host.History
@@ -85,15 +86,15 @@ func (s *Sampler) Fetch(_ context.Context, r collectors.Request) (*collectors.Re
 
 // sample must be called with busy held.
 func (s *Sampler) sample(now time.Time) {
-	processes, cgroups := s.readProcesses(), s.readCgroups()
+	processes, cgroups, connections := s.readProcesses(), s.readCgroups(), s.readConnections()
 	step := host.Step{From: s.at, To: now, Blind: processes.blind}
 	if !s.at.IsZero() {
 		seconds := now.Sub(s.at).Seconds()
-		step.Processes = heaviest(s.processUsers(s.processes, &processes), seconds)
+		step.Processes = heaviest(append(s.processUsers(s.processes, &processes), s.networkUsers(s.connections, connections, processes, seconds)...), seconds)
 		step.Cgroups = heaviest(s.cgroupUsers(s.cgroups, cgroups), seconds)
 		s.namePods(step.Processes, step.Cgroups)
 	}
-	s.at, s.processes, s.cgroups = now, processes, cgroups
+	s.at, s.processes, s.cgroups, s.connections = now, processes, cgroups, connections
 	if step.From.IsZero() {
 		name := s.node.name()
 		s.mu.Lock()
@@ -106,13 +107,18 @@ func (s *Sampler) sample(now time.Time) {
 	s.history.Steps = append(slices.Delete(s.history.Steps, 0, max(len(s.history.Steps)+1-maxSteps, 0)), step)
 }
 
-// heaviest returns the top users of the disk, and then of the CPU.
+// heaviest returns the top users of the disk, and then of the CPU and the network.
 func heaviest(users []host.User, seconds float64) []host.User {
 	all := host.Usage{Users: host.Merge(users)}
 	disk := slices.DeleteFunc(all.ByDisk(), func(u host.User) bool { return float64(u.Bytes()) < idleBytes*seconds })
 	out := slices.Clone(disk[:min(len(disk), maxUsers)])
 	for i, u := range all.ByCPU() {
 		if i < maxUsers && u.CPU >= idleCores*seconds && !slices.Contains(out, u) {
+			out = append(out, u)
+		}
+	}
+	for i, u := range all.ByNetwork() {
+		if i < maxUsers && u.Traffic() > 0 && !slices.Contains(out, u) {
 			out = append(out, u)
 		}
 	}

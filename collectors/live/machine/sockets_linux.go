@@ -29,38 +29,37 @@ type (
 	diagReply struct {
 		Family, _, _, _ uint8
 		ID              diagID
-		_               [5]uint32
+		_               [4]uint32
+		Inode           uint32
 	}
 )
 
 const (
 	diagInfo    = 2 // INET_DIAG_INFO
 	established = 1 // TCP_ESTABLISHED
-	// maxSockets bounds the result. An API server has a connection to etcd for each resource.
-	maxSockets = 2000
 )
 
-// sockets reads the counters of the established TCP connections that are wanted, as ss -ti does. It needs no privilege.
-func sockets(wanted func(local, remote netip.AddrPort) bool) (out []host.Socket, err error) {
+// eachConnection visits the established TCP connections, with the counters that ss -ti shows. It needs no privilege.
+func eachConnection(visit func(tcpConnection)) error {
 	fd, err := unix.Socket(unix.AF_NETLINK, unix.SOCK_RAW|unix.SOCK_CLOEXEC, unix.NETLINK_SOCK_DIAG)
 	if err != nil {
-		return nil, fmt.Errorf("open sock_diag: %w", err)
+		return fmt.Errorf("open sock_diag: %w", err)
 	}
 	defer unix.Close(fd)
 	if err := unix.SetsockoptTimeval(fd, unix.SOL_SOCKET, unix.SO_RCVTIMEO, &unix.Timeval{Sec: 2}); err != nil {
-		return nil, fmt.Errorf("set sock_diag's timeout: %w", err)
+		return fmt.Errorf("set sock_diag's timeout: %w", err)
 	}
 	for _, family := range []uint8{unix.AF_INET, unix.AF_INET6} {
 		err := dumpSockets(fd, family, func(message []byte) {
-			if s, local, remote, ok := parseSocket(message); ok && wanted(local, remote) && len(out) < maxSockets {
-				out = append(out, s)
+			if c, ok := parseSocket(message); ok {
+				visit(c)
 			}
 		})
 		if err != nil && family == unix.AF_INET { // a kernel may lack IPv6
-			return nil, fmt.Errorf("list TCP connections: %w", err)
+			return fmt.Errorf("list TCP connections: %w", err)
 		}
 	}
-	return out, nil
+	return nil
 }
 
 func dumpSockets(fd int, family uint8, each func(message []byte)) error {
@@ -96,11 +95,11 @@ func dumpSockets(fd int, family uint8, each func(message []byte)) error {
 	}
 }
 
-func parseSocket(message []byte) (s host.Socket, local, remote netip.AddrPort, ok bool) {
+func parseSocket(message []byte) (c tcpConnection, ok bool) {
 	var r diagReply
 	n, err := binary.Decode(message, binary.NativeEndian, &r)
 	if err != nil {
-		return s, local, remote, false
+		return c, false
 	}
 	end := func(ip [16]byte, port [2]byte) netip.AddrPort {
 		addr := netip.AddrFrom16(ip).Unmap()
@@ -109,7 +108,8 @@ func parseSocket(message []byte) (s host.Socket, local, remote netip.AddrPort, o
 		}
 		return netip.AddrPortFrom(addr, binary.BigEndian.Uint16(port[:]))
 	}
-	local, remote = end(r.ID.Local, r.ID.LocalPort), end(r.ID.Remote, r.ID.RemotePort)
+	c.inode = r.Inode
+	c.local, c.remote = end(r.ID.Local, r.ID.LocalPort), end(r.ID.Remote, r.ID.RemotePort)
 	for rest := message[n:]; len(rest) >= unix.SizeofRtAttr; {
 		size := int(binary.NativeEndian.Uint16(rest))
 		if size < unix.SizeofRtAttr || size > len(rest) {
@@ -118,12 +118,15 @@ func parseSocket(message []byte) (s host.Socket, local, remote netip.AddrPort, o
 		if binary.NativeEndian.Uint16(rest[2:]) == diagInfo {
 			var info unix.TCPInfo // it has padding, which package binary leaves out; older kernels have fewer fields
 			copy(unsafe.Slice((*byte)(unsafe.Pointer(&info)), unsafe.Sizeof(info)), rest[unix.SizeofRtAttr:size])
-			return host.Socket{
-				Cookie: uint64(r.ID.Cookie[1])<<32 | uint64(r.ID.Cookie[0]), Peer: remote.Addr().String(),
+			c.sent, c.received = int64(info.Bytes_acked), int64(info.Bytes_received)
+			c.Socket = host.Socket{
+				Cookie: uint64(r.ID.Cookie[1])<<32 | uint64(r.ID.Cookie[0]), Peer: c.remote.Addr().String(),
 				Sent: info.Data_segs_out, Lost: info.Total_retrans - min(info.Total_retrans, info.Dsack_dups),
-			}, local, remote, true
+				RTT: float64(info.Rtt) / 1e6, MinRTT: float64(info.Min_rtt) / 1e6,
+			}
+			return c, true
 		}
 		rest = rest[min(len(rest), (size+3)&^3):]
 	}
-	return s, local, remote, false
+	return c, false
 }

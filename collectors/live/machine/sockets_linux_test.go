@@ -5,6 +5,8 @@ import (
 	"net"
 	"net/netip"
 	"testing"
+
+	"github.com/ktriage/ktriage/collectors/host"
 )
 
 func TestSocketsCountTheSegmentsOfAConnection(t *testing.T) {
@@ -32,7 +34,12 @@ func TestSocketsCountTheSegmentsOfAConnection(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	got, err := sockets(func(_, remote netip.AddrPort) bool { return remote.String() == l.Addr().String() })
+	var got []host.Socket
+	err = eachConnection(func(c tcpConnection) {
+		if c.remote.String() == l.Addr().String() {
+			got = append(got, c.Socket)
+		}
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -347,6 +347,8 @@ func model() []section {
 		}},
 		{"Kubelets, networks, volumes and clouds", []rule{
 			row(kinds{c.ProcessDown}, kinds{c.KubeletDown, c.RuntimeDown}, same, "the process exits", own),
+			row(kinds{c.CPUThrottled}, with(nodeDown, c.KubeletDown, c.RuntimeDown, c.KubeletUnreachable, c.PodsNotStarting, c.SandboxFailing), node,
+				"the kubelet or the runtime gets too little CPU to do its work", seenOf(c.Kubelet, c.Runtime), flagged(c.Failure)),
 			row(kinds{c.RuntimeMisconfigured}, with(restarts, c.RuntimeDown), node, "the container runtime is misconfigured"),
 			row(kinds{c.RuntimeDown, c.HostMisconfigured}, kinds{c.KubeletDown}, node, "the kubelet cannot start"),
 			row(kinds{c.ClientCSRPending}, nodeDown, cluster, "the kubelets have no valid client certificate", showing(c.ClusterWide)),
