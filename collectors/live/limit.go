@@ -36,10 +36,11 @@ type limiter struct {
 
 // A waiter is a request that waits for a slot.
 type waiter struct {
-	server  string
-	urgency int
-	value   int
-	turn    chan struct{} // closed when it has one
+	server   string
+	urgency  int
+	value    int
+	isScrape bool
+	turn     chan struct{} // closed when it has one
 }
 
 func newLimiter(inFlight int, qps float64, burst int, b Budget) *limiter {
@@ -87,7 +88,7 @@ func (l *limiter) take(ctx context.Context, server string, r collectors.Request)
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
-	w := &waiter{server, r.Urgency, r.Value, make(chan struct{})}
+	w := &waiter{server, r.Urgency, r.Value, r.Verb == collectors.Scrape, make(chan struct{})}
 	l.mu.Lock()
 	// The API server's metrics are needed most when its lists are slow.
 	ofAPIServer := strings.HasPrefix(r.URL, "kube:") || strings.HasPrefix(r.URL, "apiserver:")
@@ -147,6 +148,9 @@ func (l *limiter) hand() {
 func (l *limiter) before(w, other *waiter) bool {
 	if l.purse.Budget != (Budget{}) {
 		return cmp.Or(w.urgency-other.urgency, w.value-other.value, l.at[other.server]-l.at[w.server]) > 0
+	}
+	if w.isScrape != other.isScrape && max(w.urgency, other.urgency) < crucial { // a late first sample shortens the window
+		return w.isScrape
 	}
 	return cmp.Or(w.urgency-other.urgency, l.at[other.server]-l.at[w.server]) > 0
 }

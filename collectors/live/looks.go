@@ -75,20 +75,13 @@ func (l *looks) begin(r collectors.Request) {
 	}
 }
 
-// due is when to take the last sample: at the end of the window. For a target that
-// was first sampled late, it trades the length of its window against the delay of
-// the report.
+// due is when to take the last sample: at the end of the window, and most of a window after the first. A slow cluster
+// answers late, and is the one whose rates matter.
 func (l *looks) due(first time.Time, window time.Duration) time.Time {
 	if l.began.IsZero() {
 		return first.Add(window / 3)
 	}
-	late := first.Sub(l.began)
-	return l.began.Add(max(
-		window,
-		min(late+window*9/10, window+window/5),
-		min(late+window/2, window+window/2),
-		late+window/3,
-	))
+	return l.began.Add(max(window, first.Sub(l.began)+window*4/5))
 }
 
 // turnBy is until when a request may wait for its turn: what is asked once, for
