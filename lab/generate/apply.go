@@ -129,7 +129,10 @@ func runScript(ctx context.Context, m kubeadm.Machine, script string) error {
 // those with an exited container. Under a new kubelet they start without a back-off.
 func (c Change) undoScript(node string, all bool) string {
 	var s strings.Builder
-	s.WriteString("systemctl stop kubelet\n")
+	hasKubelet := slices.Contains(c.services, kubelet) // that of k0s is its child
+	if hasKubelet {
+		s.WriteString("systemctl stop kubelet\n")
+	}
 	for _, e := range c.Scripts {
 		if e.Node == node {
 			s.WriteString(e.Undo + "\n")
@@ -153,6 +156,9 @@ func (c Change) undoScript(node string, all bool) string {
 	isKubelet := func(name string) bool { return name == kubelet }
 	s.WriteString("systemctl daemon-reload; systemctl reset-failed\n" + restartScript(slices.DeleteFunc(services, isKubelet)))
 	fmt.Fprintf(&s, "systemctl start %s\n", strings.Join(slices.DeleteFunc(slices.Clone(c.services), isKubelet), " "))
+	if !hasKubelet {
+		return s.String()
+	}
 	which := "--state exited"
 	if all {
 		which = "--all"

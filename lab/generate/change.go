@@ -147,14 +147,20 @@ func Derive(inv Inventory, seed Seed) []Change {
 	return changes
 }
 
+func (n Node) changes(seed Seed) []Change {
+	if _, isK0s := n.Files[k0sConfig]; isK0s { // it rewrites the files of its children at each start
+		return slices.Concat(n.k0sChanges(seed), n.unitChanges())
+	}
+	return slices.Concat(n.flagChanges(seed), n.fileChanges(seed), n.settingChanges(seed), n.portChanges(), n.mountChanges(), n.probeChanges(),
+		n.addedSettings(), n.unitChanges(), n.runtimeChanges(seed), n.filesystemChanges(), n.podFieldChanges(), n.networkChanges())
+}
+
 // onNodes makes each change to a node twice if there are several: on one of them, and on all.
 func onNodes(nodes []Node, seed Seed) []Change {
 	var ids []string
 	alike := map[string][]Change{}
 	for _, n := range nodes {
-		for _, c := range slices.Concat(n.flagChanges(seed), n.fileChanges(seed), n.settingChanges(seed),
-			n.portChanges(), n.mountChanges(), n.probeChanges(), n.addedSettings(), n.unitChanges(), n.runtimeChanges(seed),
-			n.filesystemChanges(), n.podFieldChanges(), n.networkChanges()) {
+		for _, c := range n.changes(seed) {
 			if alike[c.ID] == nil {
 				ids = append(ids, c.ID)
 			}

@@ -100,7 +100,7 @@ func (n Node) kubeletConfig() string { return flagValue(n.service(kubelet).Args,
 
 func readNode(ctx context.Context, m kubeadm.Machine, layout kubeadm.Layout) (Node, error) {
 	n := Node{Name: m.Name, IP: m.IP}
-	paths := []string{"/etc/kubernetes", "/etc/etcd", "/var/lib/kubernetes", "/var/lib/kube-proxy", "/var/lib/kubelet/kube*", cniDir, runtimeConfig, adminConfig}
+	paths := []string{"/etc/kubernetes", "/etc/etcd", "/var/lib/kubernetes", "/var/lib/kube-proxy", "/var/lib/kubelet/kube*", cniDir, runtimeConfig, adminConfig, k0sConfig}
 	for _, name := range layout.Services() {
 		unit, err := m.Output(ctx, "systemctl show --value -p FragmentPath -p DropInPaths -p EnvironmentFiles "+name)
 		if err != nil {

@@ -58,8 +58,6 @@ func generateCommand(ctx context.Context, args []string) error {
 		return fmt.Errorf("%w: -quick leaves out the run that -idle waits for", errUsage)
 	case run.ThroughFix && (run.Nodes != 1 || run.Layout != kubeadm.Stacked || len(binaries) > 1):
 		return fmt.Errorf("%w: -fix takes one stacked node and one binary", errUsage)
-	case run.Layout == kubeadm.K0s:
-		return fmt.Errorf("%w: no changes are derived from the layout %s", errUsage, run.Layout)
 	case run.Nodes != 1 && run.Nodes != 3:
 		return fmt.Errorf("%w: -nodes must be 1 or 3", errUsage)
 	}
