@@ -28,7 +28,7 @@ var AuthzWebhookSlow = &checks.Check{
 	Remedies: []checks.Remedy{
 		{
 			Title:   "show the authorization webhook flags",
-			Command: "{args kube-apiserver} | grep -oE '^[^ ]+|--authorization-(config|webhook)[^ ]*'",
+			Command: "{args kube-apiserver --authorization-config --authorization-webhook}",
 			Risk:    checks.ReadOnly,
 		},
 	},

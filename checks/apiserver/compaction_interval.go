@@ -27,7 +27,7 @@ var CompactionInterval = &checks.Check{
 	Remedies: []checks.Remedy{
 		{
 			Title:   "show each API server's compaction interval",
-			Command: "{args kube-apiserver} | grep -oE '^[^ ]+|--etcd-compaction-interval[^ ]*'",
+			Command: "{args kube-apiserver --etcd-compaction-interval}",
 			Risk:    checks.ReadOnly,
 		},
 		{

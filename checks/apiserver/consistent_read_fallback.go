@@ -26,7 +26,7 @@ var ConsistentReadFallback = threshold.NewShare(checks.Check{
 	Remedies: []checks.Remedy{
 		{
 			Title:   "show each etcd member's watch progress notify interval",
-			Command: "{args etcd} | grep -oE '^[^ ]+|--[a-z-]*progress-notify[^ ]*'",
+			Command: "{args etcd --watch-progress-notify --experimental-watch-progress-notify}",
 			Risk:    checks.ReadOnly,
 		},
 	},

@@ -27,7 +27,7 @@ var InstanceSkew = &checks.Check{
 	Remedies: []checks.Remedy{
 		{
 			Title:   "show which etcd members each API server uses",
-			Command: "{args kube-apiserver} | grep -oE '^[^ ]+|--etcd-servers=[^ ]*'",
+			Command: "{args kube-apiserver --etcd-servers}",
 			Risk:    checks.ReadOnly,
 		},
 		{Title: "check CPU usage and I/O wait", Command: "{load}", Risk: checks.ReadOnly, Where: effect.Node},

@@ -26,7 +26,7 @@ var NotRunning = &checks.Check{
 	Observes:  condition.ControllerDisabled,
 	Needs:     []collectors.Any{controllers.Elected.Instances, controllers.WorkQueues, controllers.Elected.Leads, cluster.Version},
 	Remedies: []checks.Remedy{
-		{Title: "show the controller manager's flags", Command: "{args kube-controller-manager}", Risk: checks.ReadOnly},
+		{Title: "show the controller manager's flags", Command: "{args kube-controller-manager --controllers}", Risk: checks.ReadOnly},
 		{
 			Title:   "correct --controllers; this restarts the controller manager",
 			Command: "{flags kube-controller-manager --controllers}",

@@ -33,7 +33,7 @@ var QueueDepth = &checks.Check{
 		},
 		{
 			Title:   "show the client rate limit and worker counts",
-			Command: "{args kube-controller-manager}",
+			Command: "{args kube-controller-manager --kube-api- --concurrent-}",
 			Risk:    checks.ReadOnly,
 		},
 	},

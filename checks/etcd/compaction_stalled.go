@@ -33,7 +33,7 @@ var CompactionStalled = &checks.Check{
 		},
 		{
 			Title:   "check whether compaction is disabled",
-			Command: "{args kube-apiserver} | grep -oE '^[^ ]+|--etcd-compaction-interval[^ ]*'",
+			Command: "{args kube-apiserver --etcd-compaction-interval}",
 			Risk:    checks.ReadOnly,
 		},
 		compactOnce,

@@ -25,7 +25,7 @@ var QuotaDefault = &checks.Check{
 	Remedies: []checks.Remedy{
 		{
 			Title:   "show each member's quota flag",
-			Command: "{args etcd} | grep -oE '^[^ ]+|--quota-backend-bytes[^ ]*'",
+			Command: "{args etcd --quota-backend-bytes}",
 			Risk:    checks.ReadOnly,
 		},
 		{

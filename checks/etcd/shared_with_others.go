@@ -26,7 +26,7 @@ var SharedWithOthers = &checks.Check{
 	Remedies: []checks.Remedy{
 		{
 			Title:   "compare the members' timing flags; they must be equal",
-			Command: "{args etcd} | grep -oE '^[^ ]+|--(heartbeat-interval|election-timeout)[^ ]*'",
+			Command: "{args etcd --heartbeat-interval --election-timeout}",
 			Risk:    checks.ReadOnly,
 		},
 	},

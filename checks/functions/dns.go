@@ -75,7 +75,7 @@ func dns(p *checks.Pass, t collectors.Target) string {
 		if pod != "" {
 			why = "pod " + pod + " does not start"
 		}
-		reason.Kubelet(message).ExplainAny(p.Critical(t, "the DNS Service %s has no endpoints: %s", r.ID(), why).About(clusterDNS).Quoting(message))
+		reason.Logged(condition.Kubelet, message).ExplainAny(p.Critical(t, "the DNS Service %s has no endpoints: %s", r.ID(), why).About(clusterDNS).Quoting(message))
 	default:
 		v := p.Critical(t, "the DNS Service %s has %s, and none is ready", r.ID(), checks.Count(len(r.Unready), "endpoint")).
 			About(clusterDNS)

@@ -89,7 +89,7 @@ func reachKubelets(p *checks.Pass, t collectors.Target) string {
 			why := rejections[b.Value.Status]
 			v := p.Judge(at, failing(len(good) > 0), "logs and exec fail %s", where).On(program, at.Node).
 				Note(checks.NoteReason, "%s", why.reason).With(condition.FlagName, why.flags...)
-			if r := reason.APIServer(b.Value.Failure); r.IsCertificate() {
+			if r := reason.Logged(condition.APIServer, b.Value.Failure); r.IsCertificate() {
 				v.Blames(r.Kind)
 			}
 			if b.Value.Status == 0 {

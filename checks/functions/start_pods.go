@@ -68,7 +68,7 @@ func startPods(p *checks.Pass, t collectors.Target) string {
 		}
 		v := p.Judge(nodeTarget(node), failing(!everywhere), "%s has started on this node since %s was bound to it %s ago: %s",
 			noPodSince(w, a.StartedOn[node]), w.ID(), checks.Span(waiting.At.Sub(w.Since)), why).Quoting(message)
-		cause := reason.Kubelet(told.Message)
+		cause := reason.Logged(condition.Kubelet, told.Message)
 		cause.ExplainAny(v.On(condition.Kubelet, node).During(w.Since, time.Time{}))
 		if v.Observation.Blames != "" {
 			v.Note(checks.NoteReason, "%s", cause.Diagnosis)

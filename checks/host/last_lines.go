@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/internal/reason"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
@@ -55,7 +56,7 @@ func startError(r host.Role, kubelet host.Tail) string {
 
 // interpretOrQuote explains a component by the message of the program that should start it.
 func interpretOrQuote(writer, message string) reason.Reason {
-	r := reason.Kubelet(message)
+	r := reason.Logged(condition.Kubelet, message)
 	if !r.IsKnown() {
 		r.Quote = quoteLine(message)
 	}

@@ -26,7 +26,7 @@ var ElectionOff = &checks.Check{
 	Observes:  condition.ElectionMisconfigured,
 	Needs:     []collectors.Any{scheduler.Elected.Instances, controllers.Elected.Instances},
 	Remedies: []checks.Remedy{
-		{Title: "compare the replicas' flags", Command: "{args {component}}", Risk: checks.ReadOnly},
+		{Title: "compare the replicas' flags", Command: "{args {component} --leader-elect}", Risk: checks.ReadOnly},
 		{
 			Title:   "correct the leader election flags; this restarts the component",
 			Command: "{flags {component} --leader-elect, --leader-elect-resource-name}",

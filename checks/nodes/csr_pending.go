@@ -82,7 +82,7 @@ func csrPending(p *checks.Pass) {
 			Observes(condition.ControllerDisabled).On(condition.Controllers, "").With(condition.Queue, "certificate").
 			Flag(condition.Inferred). // an external signer may be meant to do it
 			OnlyRemedy(checks.Remedy{
-				Title: "show the controller manager's flags", Command: "{args kube-controller-manager}", Risk: checks.ReadOnly,
+				Title: "show the controller manager's flags", Command: "{args kube-controller-manager --cluster-signing- --controllers}", Risk: checks.ReadOnly,
 			}, checks.Remedy{
 				Title:   "set the signing CA",
 				Command: "{flags kube-controller-manager --cluster-signing-cert-file, --cluster-signing-key-file}",

@@ -87,7 +87,7 @@ func kubeletFailure(g *collectors.Gap) (why reason.Reason, outcome []condition.F
 		return why, nil
 	}
 	if r, ok := interpret.Message(interpret.APIServer, g.Message); ok && r.Entry.Condition == condition.KubeletUnreachable {
-		return reason.APIServer(g.Message), r.Outcome(g.Message)
+		return reason.Logged(condition.APIServer, g.Message), r.Outcome(g.Message)
 	}
 	return why, nil
 }

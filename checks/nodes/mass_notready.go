@@ -116,7 +116,7 @@ var deniedKubeletRemedies = []checks.Remedy{
 	},
 	{
 		Title:   "check that the Node authorizer is enabled",
-		Command: "{args kube-apiserver} | grep -oE '^[^ ]+|--authorization-[^ ]*'",
+		Command: "{args kube-apiserver --authorization-}",
 		Risk:    checks.ReadOnly,
 	},
 }

@@ -110,7 +110,7 @@ func reportNotReady(p *checks.Pass, h nodes.Health, bad []nodes.Node, count int)
 		cover(readyGrace(h, bad[0], at).Apply(v), h, h.Failing)
 		onset(v, h, bad)
 		if !slices.ContainsFunc(bad, func(n nodes.Node) bool { return n.Message != bad[0].Message }) {
-			reason.Kubelet(bad[0].Message).Explain(v)
+			reason.Logged(condition.Kubelet, bad[0].Message).Explain(v)
 		}
 		for _, n := range bad {
 			v.Saw(nodes.Conditions, n.Name, cmp.Or(n.Message, "NotReady"), "", "").With(condition.Node, n.Name)
@@ -136,7 +136,7 @@ func reportNotReady(p *checks.Pass, h nodes.Health, bad []nodes.Node, count int)
 			v.Flag(condition.Silent)
 			continue
 		}
-		why := reason.Kubelet(n.Message)
+		why := reason.Logged(condition.Kubelet, n.Message)
 		why.Explain(v)
 		if why.IsSpecific() {
 			why.Annotate(v)
@@ -158,7 +158,7 @@ func readiness(n nodes.Node, at time.Time, leaseAges map[string]time.Duration) (
 	message.Text = n.Message
 	if !n.Silent {
 		cause = describe("NotReady", n, at)
-		if why := reason.Kubelet(n.Message); why.IsSpecific() {
+		if why := reason.Logged(condition.Kubelet, n.Message); why.IsSpecific() {
 			return cause + ": " + why.Diagnosis, why.Quote
 		}
 		return cause, message

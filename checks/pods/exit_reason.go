@@ -93,7 +93,7 @@ func reportStartError(p *checks.Pass, i cluster.Instance, all []cluster.Instance
 	if kind == "" { // between two attempts, the waiting message only reports the back-off
 		kind, message = condition.ExecFailed, i.StartError
 	}
-	why := reason.Kubelet(message)
+	why := reason.Logged(condition.Kubelet, message)
 	if !why.IsKnown() {
 		why.Quote = reason.Verbatim(message)
 	}

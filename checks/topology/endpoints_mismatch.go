@@ -29,10 +29,9 @@ var EndpointsMismatch = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title: "show each API server's advertise address and endpoint reconciler",
-			Command: "{args kube-apiserver} | grep -oE '^[^ " +
-				"]+|--(endpoint-reconciler-type|apiserver-count|advertise-address)[^ ]*'",
-			Risk: checks.ReadOnly,
+			Title:   "show each API server's advertise address and endpoint reconciler",
+			Command: "{args kube-apiserver --endpoint-reconciler-type --apiserver-count --advertise-address}",
+			Risk:    checks.ReadOnly,
 		},
 	},
 	Run: endpointsMismatch,

@@ -28,7 +28,7 @@ var ExternalEndpoint = &checks.Check{
 	Remedies: []checks.Remedy{
 		{
 			Title:   "show each API server's --etcd-servers",
-			Command: "{args kube-apiserver} | grep -oE '^[^ ]+|--etcd-servers=[^ ]*'",
+			Command: "{args kube-apiserver --etcd-servers}",
 			Risk:    checks.ReadOnly,
 		},
 	},

@@ -74,7 +74,7 @@ func apiServiceUnavailable(p *checks.Pass) {
 			continue
 		case e.Available:
 			v = p.OK(t, "Service %s serves %s", e.Service.ID(), e.GroupVersion())
-		case reason.APIServer(e.Message).IsCertificate(): // waiting does not resolve it
+		case reason.Logged(condition.APIServer, e.Message).IsCertificate(): // waiting does not resolve it
 			why, _ := interpret.Message(interpret.APIServer, e.Message)
 			v = p.Warn(t, "%s", why.Diagnosis).Quoting(why.Quote).WithEffect("%s", besides(e.Group)).
 				Blames(condition.WebhookCertInvalid).OnlyRemedy(APIServiceCert.Remedies...)

@@ -50,13 +50,8 @@ func (p *Problem) advise(r Run, d diagnose.Problem, subject checks.Finding, c *c
 			options = slices.Insert(options, 0, next)
 		}
 	}
-	choice := advise.Choice{
-		Certainty: p.certainty(), Options: options, Verify: r.verifyStep(x, c, acceptUnrelated(r.Diagnosis, d, subject.Check)),
-		Seen: func(s advice.Step) bool { return p.saw(x, s) },
-	}
-	p.examine(r, x, choice.Steps())
-	choice.Seen = func(s advice.Step) bool { return p.saw(x, s) || r.read(x, s) != nil || r.objects(s) != nil }
-	p.Chosen = newRemedies(choice.Steps())
+	verify := r.verifyStep(x, c, acceptUnrelated(r.Diagnosis, d, subject.Check))
+	p.Chosen = newRemedies(p.examine(r, x, advise.Choice{Certainty: p.certainty(), Options: options, Verify: verify}))
 	if p.Confidence == diagnose.Confirmed && !slices.ContainsFunc(p.Chosen, func(x Remedy) bool { return x.Role == checks.Repair }) {
 		switch kind := x.At.Kind; {
 		case kind.Managed() && slices.Contains(hosted, p.Component):

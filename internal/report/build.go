@@ -43,6 +43,9 @@ type Run struct {
 	Origins map[diagnose.Hop][]origin.Origin
 	// Views are the snapshots of a run with several viewpoints, by node, with "" for a workstation. Snapshot is one of them.
 	Views map[string]*collectors.Snapshot
+	// Unread, if set, is told each command of a step that would only read. ForSteps is Snapshot with what was read in their place, or nil.
+	Unread   func(command.Line)
+	ForSteps *collectors.Snapshot
 	// SSHHosts are those that --ssh named.
 	SSHHosts []string
 	// Logins holds the destination that --ssh used for each node.

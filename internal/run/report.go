@@ -115,7 +115,7 @@ func (env *Env) Diagnose(ctx context.Context, o *Origin, j Job) (*report.Report,
 	}
 	doc.Remembered, doc.Vitals = o.past != nil, vitals.WithThresholds(vitals.Read(result.Snapshot), result.Checks, spec.Tuning)
 	doc.Setup, doc.Healthy = result.setup(), result.lastHealthy()
-	rep := report.New(doc)
+	rep := spec.report(ctx, doc)
 	if o.Meta == nil {
 		env.remember(ctx, memory, j, rep)
 	}

@@ -27,6 +27,7 @@ var judging = []step{
 // describing adds evidence, remedies and origins to the problems, and changes none of them.
 var describing = []step{
 	{revise: Spec.nameUsers, diagnosis: true, oneView: true},
+	{revise: Spec.nameThresholds, diagnosis: true},
 	{revise: Spec.lendSteps, oneView: true},
 	{revise: Spec.offerUndo, diagnosis: true},
 	{revise: Spec.describeSuspects, diagnosis: true},

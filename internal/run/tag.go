@@ -27,6 +27,7 @@ const (
 	leadsTag     tag = "pass:leads"
 	lookBackTag  tag = "pass:look-back"
 	originsTag   tag = "pass:origins"
+	stepsTag     tag = "pass:steps"
 )
 
 func (t tag) mark(r collectors.Request) collectors.Request {

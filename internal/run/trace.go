@@ -67,7 +67,7 @@ func advise(r Result, t *trace.Tracer) (out []lent) {
 	}
 	for _, p := range r.Diagnosis.Problems {
 		about := p.Findings()
-		i := slices.IndexFunc(r.Findings, func(f checks.Finding) bool { return f.Check == p.Root.Check && f.Target.Is(p.Root.Target) })
+		i := r.indexOf(p.Root)
 		j := slices.IndexFunc(about, func(f checks.Finding) bool { return lendsSteps(f, p.Root) })
 		if i < 0 || j < 0 {
 			continue

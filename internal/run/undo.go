@@ -16,11 +16,13 @@ import (
 // The advice for the message itself knows neither the unit nor its files.
 func (Spec) offerUndo(r Result) Result {
 	edits := recentEdits(r.Diagnosis.Rest, r.Snapshot.At)
+	if len(edits) == 0 {
+		return r
+	}
 	fleet := sibling.Read(r.entities())
 	r.Findings = slices.Clone(r.Findings)
 	for _, p := range r.Diagnosis.Problems {
-		isRoot := func(f checks.Finding) bool { return f.Check == p.Root.Check && f.Target.Is(p.Root.Target) }
-		root := slices.IndexFunc(r.Findings, isRoot)
+		root := r.indexOf(p.Root)
 		edit := slices.IndexFunc(edits, func(edit checks.Finding) bool { return brokeService(edit, p.Root) && wasLoaded(fleet, edit, p.Root) })
 		if root < 0 || edit < 0 {
 			continue

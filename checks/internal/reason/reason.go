@@ -50,16 +50,10 @@ func Stuck[P ~string](program P, lines []string) Reason {
 	return from(interpret.Stuck(interpret.EmitterNamed(string(program)), lines))
 }
 
-// Logged interprets one line of a program's log.
+// Logged interprets one message of a program: a log line, a waiting message or a status condition.
 func Logged[P ~string](program P, line string) Reason {
 	return from(interpret.Message(interpret.EmitterNamed(string(program)), line))
 }
-
-// Kubelet interprets a kubelet's log line, waiting message or node condition.
-func Kubelet(message string) Reason { return from(interpret.Message(interpret.Kubelet, message)) }
-
-// APIServer interprets an error that the API server wrote into a status condition.
-func APIServer(message string) Reason { return from(interpret.Message(interpret.APIServer, message)) }
 
 // Port returns the port that the message names, or "".
 func (r Reason) Port() string { return r.port }

@@ -23,7 +23,11 @@ type ObjectState struct {
 }
 
 func (o ObjectState) String() string {
-	return fmt.Sprintf("%s %s: %s", o.Kind, o.Name, strings.Join(o.Details, ", "))
+	name := strings.TrimSpace(o.Kind + " " + o.Name)
+	if len(o.Details) == 0 {
+		return name
+	}
+	return name + ": " + strings.Join(o.Details, ", ")
 }
 
 // Objects returns the state of the objects that a kubectl command would show, or nil if the snapshot lacks it.
@@ -31,9 +35,16 @@ func Objects(s *collectors.Snapshot, k command.Kubectl) []ObjectState {
 	if !k.Shows() || k.Fields {
 		return nil
 	}
+	if f := Fact(k); f != nil {
+		if states, gap := f.One(s); gap == nil {
+			return states
+		}
+	}
 	switch k.Resource {
 	case "pod", "pods":
-		return controlPlanePods(s, k.Object)
+		if k.Verb == command.Get { // a description has Events
+			return controlPlanePods(s, k.Object)
+		}
 	case "lease", "leases":
 		return lease(s, k.Object)
 	case "apiservice", "apiservices":

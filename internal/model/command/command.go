@@ -10,7 +10,8 @@
 //
 // Write a run of ktriage as a word, {ktriage fix etcd-defrag}, so that it gets the connection flags and its
 // preconditions. Where etcd is closed to clients, it becomes the distribution's own command or is left out. {sample
-// RESOURCE 500} reads the first objects of a large resource. Some words imply an effect, also in a user's rule. A
+// RESOURCE 500} reads the first objects of a large resource, and {args PROGRAM --a --b} the flags that start so.
+// Some words imply an effect, also in a user's rule. A
 // command is withheld if a name in it starts with a dash or has a control character.
 package command
 
@@ -80,6 +81,14 @@ type Line struct {
 	Status bool
 	// Kubectl is set if it is one call of kubectl.
 	Kubectl Kubectl
+	// ShownFlags is set if it prints some flags of a program.
+	ShownFlags Flags
+}
+
+// Flags selects those of a program whose names start with one of the prefixes, which have no dashes in front.
+type Flags struct {
+	Program  string
+	Prefixes []string
 }
 
 // placeholder matches a value, or a word whose arguments may contain values.
@@ -195,6 +204,12 @@ func (r *renderer) word(w string, args []string) string {
 		return "etcdctl" // Connection.Command adds the endpoints and certificates.
 	case w == "log" && r.value("node") == "" && strings.Contains(template, "{node}"):
 		return r.word("logs", []string{first})
+	case w == "args" && rest != "":
+		r.ShownFlags = Flags{Program: first}
+		for _, flag := range args[1:] {
+			r.ShownFlags.Prefixes = append(r.ShownFlags.Prefixes, strings.TrimPrefix(flag, "--"))
+		}
+		return r.define(w, template, first, "") + " | grep -oE " + Quote("^[^ ]+|--("+strings.Join(r.ShownFlags.Prefixes, "|")+")[^ ]*")
 	}
 	return r.define(w, template, first, rest)
 }

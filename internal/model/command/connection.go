@@ -75,10 +75,7 @@ func (c Connection) Command(line string) string {
 		if !ok {
 			return true
 		}
-		var args []string
-		for _, w := range call.Args {
-			args = append(args, line[w.Pos().Offset():w.End().Offset()])
-		}
+		args := wordsOf(line, call)
 		i := slices.IndexFunc(args, func(s string) bool { return s == "kubectl" || s == "ktriage" || s == "etcdctl" })
 		if i < 0 || i > 0 && !slices.Contains(wrappers, args[0]) || actsOnNode(args[i:]) {
 			return true

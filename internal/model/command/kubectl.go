@@ -3,6 +3,8 @@ package command
 import (
 	"slices"
 	"strings"
+
+	"mvdan.cc/sh/v3/syntax"
 )
 
 // A Verb is a subcommand of kubectl.
@@ -27,6 +29,8 @@ type Kubectl struct {
 	Object
 	// Fields says that it prints only chosen fields, and Status that those are of the object's status.
 	Fields, Status bool
+	// AllNamespaces is kubectl's -A. Searches says that a field selector or grep picks among the objects.
+	AllNamespaces, Searches bool
 }
 
 // Shows reports whether the call prints the object.
@@ -36,29 +40,44 @@ func (k Kubectl) Shows() bool { return k.Verb == Get || k.Verb == Describe }
 var filters = []string{"grep", "head", "tail"}
 
 func kubectlOf(line string) (k Kubectl) {
-	line, isKubectl := strings.CutPrefix(line, "kubectl ")
-	line, filter, piped := strings.Cut(line, " | ")
-	filter, _, _ = strings.Cut(filter, " ")
-	if !isKubectl || strings.ContainsAny(line, ";&$") || (piped && !slices.Contains(filters, filter)) {
+	if !strings.HasPrefix(line, "kubectl ") {
 		return k
 	}
+	file, err := syntax.NewParser().Parse(strings.NewReader(line), "")
+	if err != nil || len(file.Stmts) != 1 || strings.Contains(line, "$") {
+		return k
+	}
+	calls := pipeline(line, file.Stmts[0])
+	if len(calls) == 0 {
+		return k
+	}
+	for _, filter := range calls[1:] {
+		if !slices.Contains(filters, filter[0]) {
+			return Kubectl{}
+		}
+		k.Searches = k.Searches || filter[0] == "grep"
+	}
 	var args []string
-	for words := strings.Fields(line); len(words) > 0; words = words[1:] {
+	for words := calls[0][1:]; len(words) > 0; words = words[1:] {
 		word, value := words[0], ""
-		if len(words) > 1 && (word == "-n" || word == "-l" || word == "-o" || word == "-c") {
+		if len(words) > 1 && slices.Contains([]string{"-n", "-l", "-o", "-c", "-L", "--field-selector"}, word) {
 			words = words[1:]
-			value = words[0]
+			value = strings.ReplaceAll(words[0], "'", "")
 		}
 		switch {
 		case word == "--raw", strings.HasPrefix(word, "--kubeconfig"):
 			return Kubectl{}
 		case word == "-n":
 			k.Namespace = value
+		case word == "-A":
+			k.AllNamespaces = true
 		case word == "-l":
 			k.Selector = value
-		case word == "-o" && strings.Contains(value, "="), word == "--show-managed-fields":
-			k.Fields, k.Status = true, strings.HasPrefix(value, "jsonpath='{.status")
-		case !strings.HasPrefix(word, "-") && !k.Fields: // a template can have spaces
+		case strings.HasPrefix(word, "--field-selector"):
+			k.Searches = true
+		case word == "-o" && strings.Contains(value, "="), word == "-L", strings.HasPrefix(word, "--show-"):
+			k.Fields, k.Status = true, strings.HasPrefix(value, "jsonpath={.status")
+		case !strings.HasPrefix(word, "-"):
 			args = append(args, word)
 		}
 	}
@@ -72,4 +91,27 @@ func kubectlOf(line string) (k Kubectl) {
 	}
 	k.Resource, k.Name = first, second
 	return k
+}
+
+// pipeline returns the words of each command of a pipeline. It is nil for any other statement.
+func pipeline(line string, s *syntax.Stmt) [][]string {
+	switch c := s.Cmd.(type) {
+	case *syntax.CallExpr:
+		if len(s.Redirs) == 0 && len(c.Args) > 0 {
+			return [][]string{wordsOf(line, c)}
+		}
+	case *syntax.BinaryCmd:
+		if left, right := pipeline(line, c.X), pipeline(line, c.Y); c.Op == syntax.Pipe && left != nil && right != nil {
+			return append(left, right...)
+		}
+	}
+	return nil
+}
+
+// wordsOf returns the words of a call as they are written, with their quotes.
+func wordsOf(line string, call *syntax.CallExpr) (words []string) {
+	for _, w := range call.Args {
+		words = append(words, line[w.Pos().Offset():w.End().Offset()])
+	}
+	return words
 }
