@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/metrics"
+	"github.com/ktriage/ktriage/internal/model/budget"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 )
@@ -17,14 +18,14 @@ import (
 //go:embed latency_rise.md
 var latencyRiseDoc string
 
-// LatencyRise compares reads and writes with those of the cluster's healthy runs.
+// LatencyRise compares reads and writes with their usual latency, and with those of the other API servers.
 var LatencyRise = &checks.Check{
 	ID:        "apiserver-latency-rise",
 	Component: collectors.APIServer,
-	Title:     "reads and writes are not far slower than in healthy runs",
+	Title:     "reads and writes are not far slower than usual",
 	Doc:       latencyRiseDoc,
 	Observes:  condition.APISlow,
-	Needs:     []collectors.Any{healthy.Given, apiserver.Latency, apiserver.RequestTime, apiserver.WriteWait},
+	Needs:     []collectors.Any{healthy.Given, apiserver.RequestStages},
 	Remedies: []checks.Remedy{
 		{Title: "compare the latencies of the API servers and etcd", Command: "ktriage vitals", Risk: checks.ReadOnly},
 	},
@@ -34,95 +35,122 @@ var LatencyRise = &checks.Check{
 
 // No public source: the check ends at warning.
 const (
-	riseFactor     = 10
+	riseFactor     = 3
 	fewestCompared = 5 // slow requests in the window; an idle API server stores hardly more Leases
-	riseSource     = "heuristic: ten times the latency of healthy runs, and at least a quarter of the SLO"
+	riseSource     = "heuristic: three times the usual latency, and at least a quarter of the SLO"
 )
 
-var riseFloorAt = checks.NewThreshold("floor", checks.InSeconds, writeSLO/4, "mean latency from which a tenfold rise counts", riseSource)
+var riseFloorAt = checks.NewThreshold("floor", checks.InSeconds, writeSLO/4, "mean latency from which a rise counts", riseSource)
 
 // A latencyComparison is one class of requests to one API server.
 type latencyComparison struct {
-	function function.Function
-	verb     string // stands for the class
-	window   metrics.Histogram
-	typical  float64
-	isP99    bool // typical is an upper bound
-	limit    float64
+	budget.Budget
+	window  metrics.Histogram
+	isP99   bool   // the usual latency is an upper bound
+	sibling string // the API server whose latency stands in for the usual
+	limit   float64
 }
 
-func (c latencyComparison) mean() float64 { return c.window.Sum / c.window.Count }
-
-// hasRisen also requires half of the requests to be slow, because one stalled request can raise the mean.
+// hasRisen also requires a quarter of the requests to be slow, because one stalled request can raise the mean.
 func (c latencyComparison) hasRisen() bool {
 	slow, _ := c.window.Above(c.limit / 2)
-	return c.mean() >= c.limit && slow >= max(fewestCompared, c.window.Count/2)
+	return c.Seconds >= c.limit && slow >= max(fewestCompared, c.Count/4)
 }
 
 func describeLatencies(all []latencyComparison) string {
 	var parts []string
 	for _, c := range all {
-		usual := checks.Seconds(c.typical)
-		if c.isP99 {
-			usual = "under " + usual
+		usual := "usually " + checks.Seconds(c.UsualSeconds)
+		if c.sibling != "" {
+			usual = checks.Seconds(c.UsualSeconds) + " on " + c.sibling
+		} else if c.isP99 {
+			usual = "usually under " + checks.Seconds(c.UsualSeconds)
 		}
-		parts = append(parts, fmt.Sprintf("%s took %s on average (usually %s)", checks.Count(c.window.Count, string(c.function)), checks.Seconds(c.mean()), usual))
+		parts = append(parts, fmt.Sprintf("%s took %s on average (%s)", checks.Count(c.Count, string(c.Work)), checks.Seconds(c.Seconds), usual))
 	}
 	return strings.Join(parts, ", and ")
 }
 
 func latencyRise(p *checks.Pass) {
 	record, _ := checks.One(p, healthy.Given)
-	servers, _ := checks.All(p, apiserver.Latency)
-	switch all := (collectors.Target{Component: collectors.APIServer}); {
-	case record == nil:
-		p.Nothing(all, "not compared: no healthy run is recorded")
-		return
-	case len(servers) == 0:
-		p.Nothing(all, "not compared: no API server's metrics were read")
+	servers, _ := checks.All(p, apiserver.RequestStages)
+	if len(servers) == 0 {
+		p.Nothing(collectors.Target{Component: collectors.APIServer}, "not compared: no API server's metrics were read")
 	}
 	for _, s := range servers {
-		usual, isP99 := record.TypicalLatency(s.Target, function.Write)
+		usual, isP99 := recordedLatency(record, s.Target, budget.Write)
 		switch measuredBefore := usual > 0 && !isP99; {
 		case s.Gap != nil && measuredBefore && s.Gap.Reason != collectors.Forbidden:
 			p.Unknown(s.Target, s.Gap)
 		case s.Gap != nil:
 			p.Nothing(s.Target, "not compared: %s", collectors.Quotation(s.Gap.Detail))
 		default:
-			compareLatencies(p, record, s.Target, s.Value)
+			judgeRise(p, s.Target, compareLatency(record, s, servers, budget.Write), compareLatency(record, s, servers, budget.Read))
 		}
 	}
 }
 
-func compareLatencies(p *checks.Pass, record *healthy.Record, t collectors.Target, l apiserver.Latencies) {
+func recordedLatency(record *healthy.Record, t collectors.Target, work budget.Work) (seconds float64, isP99 bool) {
+	if record == nil {
+		return 0, false
+	}
+	return record.TypicalLatency(t, map[budget.Work]function.Function{budget.Write: function.Write, budget.Read: function.Read}[work])
+}
+
+// compareLatency finds the usual latency: that of healthy runs, or else of the server's earlier requests. A far faster sibling takes its place.
+func compareLatency(record *healthy.Record, s collectors.Answer[apiserver.Stages], all []collectors.Answer[apiserver.Stages], work budget.Work) latencyComparison {
+	class := budget.ClassOf(s.Value, work)
+	c := latencyComparison{Budget: budget.OfRequests(s.Target, s.Value, work), window: class.Whole.Window}
+	if typical, isP99 := recordedLatency(record, s.Target, work); typical > 0 && (!isP99 || c.UsualSeconds == 0) {
+		c.UsualSeconds, c.isP99 = typical+budget.UsuallyHeld(class), isP99 // the record has the SLI
+	}
+	for _, other := range all {
+		b := budget.OfRequests(other.Target, other.Value, work)
+		explainsMore := c.UsualSeconds == 0 || c.Seconds < riseFactor*c.UsualSeconds
+		// Clients spread unevenly, so this takes the square of the factor.
+		if b.Count >= fewestCompared && b.Seconds > 0 && riseFactor*riseFactor*b.Seconds <= c.Seconds && explainsMore {
+			c.UsualSeconds, c.isP99, c.sibling = b.Seconds, false, other.Target.Name
+		}
+	}
+	return c
+}
+
+// verbs stand for their classes.
+var verbs = map[budget.Work]string{budget.Write: "PUT", budget.Read: "GET"}
+
+// partQuantities say how much of a delay a stage can account for.
+var partQuantities = map[budget.Stage]condition.Quantity{
+	budget.Queue: condition.InQueue, budget.Admission: condition.InAdmission, budget.Storage: condition.InStorage, budget.Server: condition.InServer,
+}
+
+func judgeRise(p *checks.Pass, t collectors.Target, all ...latencyComparison) {
 	var risen, usual []latencyComparison
-	for _, c := range []latencyComparison{
-		{function: function.Write, verb: "PUT", window: l.Writes.All.Window},
-		{function: function.Read, verb: "GET", window: l.Single.All.Window},
-	} {
-		c.typical, c.isP99 = record.TypicalLatency(t, c.function)
-		c.limit = max(riseFactor*c.typical, p.At(riseFloorAt))
+	for _, c := range all {
+		c.limit = max(riseFactor*c.UsualSeconds, p.At(riseFloorAt))
 		switch {
-		case c.typical == 0 || c.window.Count < fewestCompared:
+		case c.UsualSeconds == 0 || c.Count < fewestCompared:
 		case c.hasRisen():
 			risen = append(risen, c)
-		case c.mean() < p.At(riseFloorAt), c.mean() < c.limit && !c.isP99:
+		case c.Seconds < p.At(riseFloorAt), c.Seconds < c.limit && !c.isP99:
 			usual = append(usual, c)
 		}
 	}
 	switch {
 	case len(risen) > 0:
-		v := p.Warn(t, "requests are slow: %s", describeLatencies(risen))
+		v, first := p.Warn(t, "requests are slow: %s", describeLatencies(risen)), risen[0]
 		for _, c := range risen {
-			v.With(condition.Verb, c.verb).SawAmount(apiserver.Latency, "mean "+string(c.function), checks.SecondsOf(c.mean()), checks.SecondsOf(c.limit), riseSource)
+			v.With(condition.Verb, verbs[c.Work]).SawAmount(apiserver.RequestStages, "mean "+string(c.Work), checks.SecondsOf(c.Seconds), checks.SecondsOf(c.limit), riseSource)
 		}
-		first := risen[0]
-		slow, edge := first.window.Above(first.limit / 2)
-		v.Measure(condition.Latency, first.mean()).Measure(condition.Mean, first.mean())
-		splitSLI(p, v, l, first.window, checks.LatencyVerdict{Basis: checks.OverWindow, Above: slow, Edge: edge}, first.function == function.Write)
+		v.Measure(condition.Latency, first.Seconds).Measure(condition.Mean, first.Seconds)
+		if first.sibling == "" && !first.isP99 {
+			v.Measure(condition.Usual, first.UsualSeconds)
+		}
+		for _, part := range first.Parts {
+			v.Measure(partQuantities[part.Stage], part.Seconds/first.Largest().Seconds)
+		}
 	case len(usual) > 0:
 		p.OK(t, "%s", describeLatencies(usual)).Observes(condition.Anomaly) // a usual mean does not rule out slow requests
 	default:
-		p.Nothing(t, "not compared: too few requests to tell, or no mean latency in the record")
+		p.Nothing(t, "not compared: too few requests to tell, or no usual latency is known")
 	}
 }

@@ -71,6 +71,15 @@ const (
 	InGrace    Flag = "in-grace"    // present, but it may still clear by itself
 )
 
+// Bottleneck is the flag of the finding behind the stage in which slow requests spend most of their time.
+const Bottleneck Flag = "bottleneck"
+
+// Taker is the key of the pod, service or process that takes a resource which the control plane is short of.
+const Taker Key = "taker"
+
+// Usual is the mean latency of the same requests at other times, in seconds.
+const Usual Quantity = "usual"
+
 // NodeMemory is the flag of an OOM kill for which the node, and not a cgroup, was out of memory.
 const NodeMemory Flag = "node-memory"
 

@@ -2,13 +2,18 @@ package controllers
 
 import (
 	_ "embed"
+	"fmt"
+	"strconv"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/checks/leases"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/controllers"
+	"github.com/ktriage/ktriage/collectors/metrics"
+	"github.com/ktriage/ktriage/internal/model/budget"
 	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
@@ -22,11 +27,10 @@ var ClientThrottled = &checks.Check{
 	Title:     "no controller manager is throttled by its client rate limit",
 	Doc:       clientThrottledDoc,
 	Observes:  condition.ClientThrottled,
-	Needs:     []collectors.Any{controllers.Elected.Throttle, controllers.Elected.Leads, controllers.Elected.Instances},
+	Needs:     []collectors.Any{controllers.Elected.Throttle, controllers.Elected.Leads, controllers.Elected.Instances, controllers.WorkQueues, cluster.Instances},
 	Remedies: []checks.Remedy{
-		{Title: "show the controller manager's flags", Command: "{args kube-controller-manager}", Risk: checks.ReadOnly},
 		{
-			Title:   "raise the client rate limit (default 20 QPS, burst 30); this restarts it",
+			Title:   "raise --kube-api-qps and --kube-api-burst; this restarts it",
 			Command: "{flags kube-controller-manager --kube-api-qps, --kube-api-burst}",
 			Risk:    checks.Disruptive,
 			Where:   effect.Node,
@@ -38,9 +42,50 @@ var ClientThrottled = &checks.Check{
 // throttleLimit is experience; no number is published.
 var throttleLimit = checks.Limit{Seconds: 1, Share: 0.01, Status: checks.Warning, Source: expertLimit}
 
+// defaultQPS is that of --kube-api-qps, which each controller has to itself.
+const defaultQPS = 20
+
+// A rateLimit is the --kube-api-qps of an instance.
+type rateLimit struct {
+	qps    float64
+	source string // empty if its flags are unknown
+}
+
+func rateLimitOf(p *checks.Pass, t collectors.Target) rateLimit {
+	instances, _ := checks.One(p, cluster.Instances) // a managed cluster shows none
+	for _, i := range instances {
+		if i.Role != cluster.RoleControllers || i.Name() != t.Name || len(i.Flags) == 0 {
+			continue
+		}
+		if qps, err := strconv.ParseFloat(i.Flags["kube-api-qps"], 64); err == nil && qps > 0 {
+			return rateLimit{qps, "set on its command line"}
+		}
+		return rateLimit{defaultQPS, "the default"}
+	}
+	return rateLimit{qps: defaultQPS}
+}
+
+func (l rateLimit) String() string {
+	if l.source == "" {
+		return "--kube-api-qps"
+	}
+	return fmt.Sprintf("--kube-api-qps=%g (%s)", l.qps, l.source)
+}
+
+// holdsBack reports whether the limit sets the pace of work that waits. While a token bucket has tokens, nobody waits for it.
+func (l rateLimit) holdsBack(throttle metrics.Latency, backlog bool) bool {
+	h := throttle.Window
+	if h.Count == 0 || throttle.Elapsed <= 0 {
+		return false
+	}
+	wait, rate := h.Sum/h.Count, h.Count/throttle.Elapsed.Seconds()
+	return wait >= 0.5/l.qps && rate >= 0.8*l.qps && (backlog || wait >= throttleLimit.Seconds)
+}
+
 func clientThrottled(p *checks.Pass) {
 	for t, l := range leases.EachRunning(p, controllers.Elected, controllers.Elected.Throttle) {
-		if lead, gap := checks.Of(p, controllers.Elected.Leads, t); gap == nil && lead.Leads && initialSync(lead.Since) {
+		limit := rateLimitOf(p, t)
+		if lead, gap := checks.Of(p, controllers.Elected.Leads, t); gap == nil && lead.Leads && initialSync(lead.Since) && limit.qps >= defaultQPS {
 			p.Nothing(t, "became leader only %s ago and is in its initial sync", checks.Span(lead.Since))
 			continue
 		}
@@ -49,12 +94,29 @@ func clientThrottled(p *checks.Pass) {
 			p.Nothing(t, "sent no request in the window")
 			continue
 		}
-		out := p.Judge(t, v.Status, "client-side throttling delay: %s", v).
-			SawAmount(controllers.Elected.Throttle, "p99", checks.SecondsOf(v.P99.Value).As("%s", checks.Quantile(v.P99)), checks.SecondsOf(throttleLimit.Seconds), throttleLimit.Source).
+		queues, _ := checks.Of(p, controllers.WorkQueues, t) // without them, only long delays count
+		deepest, _ := budget.MostLoaded(queues)
+		hasBacklog := deepest.Depth > depthWarn
+		var out *checks.Verdict
+		switch {
+		case limit.holdsBack(l, hasBacklog):
+			out = p.Warn(t, "at its client rate limit, %s: each request waits %s", limit, checks.Seconds(l.Window.Sum/l.Window.Count)).
+				Flag(condition.Failure)
+		case v.Status.Bad():
+			out = p.Judge(t, v.Status, "client-side throttling delay: %s", v).Note(checks.NoteReason, "the limit is %s", limit)
+		default:
+			out = p.Judge(t, v.Status, "client-side throttling delay: %s", v)
+		}
+		if out.Status.Bad() && hasBacklog {
+			out.WithEffect("%s", backlog(deepest, queues.Elapsed))
+		}
+		out.SawAmount(controllers.Elected.Throttle, "p99", checks.SecondsOf(v.P99.Value).As("%s", checks.Quantile(v.P99)), checks.SecondsOf(throttleLimit.Seconds), throttleLimit.Source).
 			SawAmount(controllers.Elected.Throttle, "above the limit", checks.RatioOf(v.Above/v.Count).As("%.0f of %.0f", v.Above, v.Count),
 				checks.RatioOf(throttleLimit.Share), "").
 			Measure(condition.Latency, v.P99.Value)
 		timeline.Measured(out, v.Basis)
-		out.SampledLatency(v)
+		if !limit.holdsBack(l, hasBacklog) {
+			out.SampledLatency(v)
+		}
 	}
 }

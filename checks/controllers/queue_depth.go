@@ -3,6 +3,7 @@ package controllers
 import (
 	"cmp"
 	_ "embed"
+	"fmt"
 	"slices"
 	"time"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/checks/leases"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
+	"github.com/ktriage/ktriage/internal/model/budget"
 	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
@@ -47,8 +49,10 @@ const (
 	depthWarn = 100
 	// settling is how long a new leader is busy with looking at everything
 	// once: all its queues are long then.
-	settling    = 2 * time.Minute
-	expertLimit = "project default"
+	settling = 2 * time.Minute
+	// drainsWithin is how long a backlog may take to drain.
+	drainsWithin = 2 * time.Minute
+	expertLimit  = "project default"
 )
 
 var depthWarnAt = checks.NewThreshold("warn", checks.InNumber, depthWarn, "workqueue depth", "project default")
@@ -58,7 +62,10 @@ func queueDepth(p *checks.Pass) {
 		l, _ := checks.Of(p, controllers.Elected.Leads, t)
 		deep := slices.DeleteFunc(slices.Clone(q.By), func(x controllers.Queue) bool { return x.Depth <= p.At(depthWarnAt) })
 		slices.SortFunc(deep, func(a, b controllers.Queue) int { return cmp.Compare(b.Depth, a.Depth) })
-		grown := slices.DeleteFunc(slices.Clone(deep), func(x controllers.Queue) bool { return x.Depth < x.DepthBefore })
+		grown := slices.DeleteFunc(slices.Clone(deep), func(x controllers.Queue) bool {
+			left, drains := budget.TimeToDrain(x, q.Elapsed)
+			return drains && left <= drainsWithin
+		})
 		switch {
 		case len(deep) == 0:
 			x := slices.MaxFunc(q.By, func(a, b controllers.Queue) int { return cmp.Compare(a.Depth, b.Depth) })
@@ -73,7 +80,7 @@ func queueDepth(p *checks.Pass) {
 				SawAmount(controllers.WorkQueues, "depth of "+deep[0].Name, checks.CountOf(deep[0].Depth), checks.CountOf(p.At(depthWarnAt)), expertLimit)
 		default:
 			x := grown[0]
-			v := p.Warn(t, "workqueue %s has depth %.0f and is not draining", x.Name, x.Depth).
+			v := p.Warn(t, "%s", backlog(x, q.Elapsed)).
 				Note(checks.NoteDetail, "the depth was %.0f at the start of the %s window", x.DepthBefore, checks.Span(q.Elapsed)).
 				Note(checks.NoteDetail, "%s", otherQueues(grown[1:])).
 				Number("depth", x.Depth)
@@ -83,6 +90,14 @@ func queueDepth(p *checks.Pass) {
 			}
 		}
 	}
+}
+
+// backlog describes a deep workqueue.
+func backlog(q controllers.Queue, window time.Duration) string {
+	if left, drains := budget.TimeToDrain(q, window); drains {
+		return fmt.Sprintf("workqueue %s has depth %.0f and needs %s to drain at this rate", q.Name, q.Depth, checks.Span(left))
+	}
+	return fmt.Sprintf("workqueue %s has depth %.0f and is not draining", q.Name, q.Depth)
 }
 
 // initialSync reports whether a leader is inside the grace period after its election.

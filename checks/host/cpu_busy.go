@@ -25,6 +25,7 @@ var CPUBusy = &checks.Check{
 	Needs:     []collectors.Any{host.Nodes, host.Loads},
 	Remedies: []checks.Remedy{
 		{Title: "show the top CPU consumers", Command: `top -b -n 1 | head -20`, Risk: checks.ReadOnly, Where: effect.Node},
+		{Title: "give the node more CPUs, or move work off it", Risk: checks.Disruptive},
 	},
 	Run: cpuBusy,
 }

@@ -1,11 +1,11 @@
 package host
 
 import (
+	"cmp"
 	_ "embed"
 	"fmt"
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -106,8 +106,8 @@ func cpuThrottled(p *checks.Pass) {
 				if worst > throttledWarn {
 					st = checks.Warning
 				}
-				limit := cpuLimitOf(whose, s.Last.Quotas[whose].Cores)
-				quota, isOfUnit := unitQuota(p, r, whose)
+				limit := cpuLimitOf(whose, cmp.Or(s.Last.Quotas[whose].Cores, s.First.Quotas[whose].Cores))
+				quota, isOfUnit := unitDirective(p, r, whose, "CPUQuota")
 				if isOfUnit {
 					limit = "CPUQuota=" + quota.Value + " in " + quota.File
 				}
@@ -121,6 +121,8 @@ func cpuThrottled(p *checks.Pass) {
 				}
 				if isOfUnit {
 					v.With("file", quota.File).OnlyRemedy(raiseQuota)
+				} else if _, isStatic := n.Manifest(r); isStatic && isOfPod(whose) {
+					v.OnlyRemedy(removeLimit)
 				}
 			default:
 				p.OK(t, "CPU-throttled in %s of CFS periods over %s", checks.Percent(worst), checks.Seconds(s.Seconds())).
@@ -151,25 +153,18 @@ func cpuLimitOf(cgroup string, cores float64) string {
 	if cores > 0 {
 		size = fmt.Sprintf(" of %.0fm", cores*1000)
 	}
-	if _, below, _ := strings.Cut(cgroup, "kubepods"); strings.Contains(below, "/pod") || strings.Contains(below, "-pod") {
+	if isOfPod(cgroup) {
 		return "its pod's CPU limit" + size
 	}
 	return "the limit" + size + " of cgroup " + cgroup
 }
 
+var removeLimit = checks.Remedy{
+	Title: "raise or remove resources.limits.cpu; this restarts it", Command: "vi {etc manifests/{name}.yaml}",
+	Risk: checks.Disruptive, Where: effect.Node, Effect: effect.EditManifest,
+}
+
 // systemd applies the new quota to the running service when it reloads.
 var raiseQuota = checks.Remedy{
 	Title: "raise or remove CPUQuota", Command: "vi {file} && systemctl daemon-reload", Risk: checks.Disruptive, Where: effect.Node,
-}
-
-// unitQuota returns the CPUQuota of a program's unit, if the cgroup is that unit's.
-func unitQuota(p *checks.Pass, r host.Role, cgroup string) (host.Assignment, bool) {
-	named, _ := checks.One(p, host.Named) // without it, the cgroup names the limit
-	setup, _ := named.SetupOf(r)
-	for _, x := range setup.Directives {
-		if x.Name == "CPUQuota" && x.Value != "" && path.Base(cgroup) == setup.Unit {
-			return x, true
-		}
-	}
-	return host.Assignment{}, false
 }

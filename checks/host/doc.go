@@ -20,6 +20,8 @@ var All = []*checks.Check{
 	Iowait,
 	Steal,
 	CPUThrottled,
+	IOThrottled,
+	MemoryThrottled,
 	Memory,
 	PSI,
 	OOM,

@@ -25,12 +25,6 @@ var Slow = &checks.Check{
 	Needs:     append([]collectors.Any{apiserver.HookCalls, controllers.Refused}, configNeeds...),
 	Remedies: []checks.Remedy{
 		{
-			Title: "show the latency of each webhook",
-			Command: "kubectl get --raw /metrics | grep -E " +
-				"'^apiserver_admission_webhook_admission_duration_seconds_(sum|count)'",
-			Risk: checks.ReadOnly,
-		},
-		{
 			Title:   "show the webhook's Service, rules and timeout",
 			Command: "kubectl get {kind} {obj} -o yaml",
 			Risk:    checks.ReadOnly,

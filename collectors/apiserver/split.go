@@ -29,15 +29,7 @@ var RequestTime = windowFact("apiserver.request-time", "how long each instance's
 		if s.Total == 0 || !w.Has(storeFamily) {
 			return s, collectors.Gapf(collectors.OutOfScope, "no request was timed in the window")
 		}
-		parallel := 0.0 // mutating webhooks are called in series, and validating ones at once
-		for hook, l := range metrics.Latencies(w, hookDuration, func(x metrics.Series) (Hook, bool) { return hookOf(x), true }) {
-			if hook.Type == "validating" {
-				parallel = max(parallel, l.Window.Sum)
-			} else {
-				s.Admission += l.Window.Sum
-			}
-		}
-		s.Admission += parallel
+		s.Admission, _ = readStages(w).Admission()
 		return s, nil
 	},
 	metrics.Select{Name: durationFamily, By: []string{"verb", "subresource"}}, metrics.Select{Name: waits},

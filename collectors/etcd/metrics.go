@@ -121,6 +121,17 @@ var FsyncLatency = latencyFact("etcd.fsync", "WAL fsync latency per member, in s
 // CommitLatency is how long a commit of the database file takes.
 var CommitLatency = latencyFact("etcd.backend-commit", "backend commit latency per member, in seconds", "etcd_disk_backend_commit_duration_seconds")
 
+// ApplyLatency is how long a member takes to apply a write, with the wait for a backend commit.
+var ApplyLatency = windowFact("etcd.apply", "apply latency of writes per member, in seconds", func(w metrics.Window) (metrics.Latency, error) {
+	l, ok := w.Latency(applyFamily, metrics.Not("op", "Compaction"))
+	if !ok {
+		return l, missing(w, 5, applyFamily)
+	}
+	return l, nil
+}, metrics.Select{Name: applyFamily, By: []string{"op"}}, metrics.Select{Name: "etcd_server_version", By: []string{"server_version"}})
+
+const applyFamily = "etcd_server_apply_duration_seconds"
+
 // LeaderChanges counts the leaders that a member saw come. The first is one.
 var LeaderChanges = growthFact("etcd.leader-changes", "how many changes of leader each member saw", "etcd_server_leader_changes_seen_total")
 

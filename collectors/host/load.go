@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"strconv"
 	"strings"
 	"time"
@@ -105,9 +106,8 @@ type Socket struct {
 	Peer   string `json:"peer"`   // an IP address
 	Sent   uint32 `json:"sent"`   // segments with data
 	Lost   uint32 `json:"lost"`   // retransmissions, without those that the peer got twice
-	// RTT is the kernel's smoothed round-trip time, and MinRTT the least of the last minutes, in seconds. Older captures lack them.
-	RTT    float64 `json:"rtt,omitempty"`
-	MinRTT float64 `json:"minRTT,omitempty"`
+	// RTT is the kernel's smoothed round-trip time, in seconds. Older captures lack it.
+	RTT float64 `json:"rtt,omitempty"`
 }
 
 // Filled is how much is used of what there is.
@@ -213,23 +213,29 @@ func (s Span) Flows() map[string]Flow {
 }
 
 // RoundTrips returns the RTT to each peer's IP address, in seconds. It is the least among the connections that were in use,
-// as a delayed ACK inflates that of others. Each connection counts with the worse of its two samples.
+// as a delayed ACK inflates that of others. One that lasted through the window counts with the worse of its two samples, and
+// newer ones count only where there is no such connection.
 func (s Span) RoundTrips() map[string]float64 {
 	const inUse = 10 // segments; the smoothed RTT follows a change within about eight
 	if s.First == nil {
 		return nil
 	}
-	before, out := map[uint64]Socket{}, map[string]float64{}
+	before, lasting, all := map[uint64]Socket{}, map[string]float64{}, map[string]float64{}
 	for _, x := range s.First.Sockets {
 		before[x.Cookie] = x
 	}
 	for _, x := range s.Last.Sockets {
-		if was, ok := before[x.Cookie]; ok && x.Sent >= was.Sent+inUse && x.RTT > 0 {
-			rtt := max(x.RTT, was.RTT)
-			out[x.Peer] = min(cmp.Or(out[x.Peer], rtt), rtt)
+		rtt := max(x.RTT, before[x.Cookie].RTT)
+		switch was, lasted := before[x.Cookie]; {
+		case x.RTT == 0:
+		case !lasted:
+			all[x.Peer] = min(cmp.Or(all[x.Peer], rtt), rtt)
+		case x.Sent >= was.Sent+inUse:
+			lasting[x.Peer] = min(cmp.Or(lasting[x.Peer], rtt), rtt)
 		}
 	}
-	return out
+	maps.Copy(all, lasting)
+	return all
 }
 
 // A DiskUse is what a disk did in the window, as iostat -x shows it.

@@ -11,7 +11,8 @@ import (
 func TestNoStepAsksForAnObjectThatTheRunHasRead(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct{ capture, shown, step string }{
-		{"scheduler-down", "Pod kube-scheduler-cp-1: CrashLoopBackOff", "kubectl get pods"},
+		{"scheduler-down", "CrashLoopBackOff", "kubectl get pods"},
+		{"postmortems/pm1-csr-signer-missing", "--cluster-signing-cert-file=,", "jsonpath"},
 		{"webhook-too-slow", "calls Service shop/guard, port 443, timeout 2s", "kubectl get validatingwebhookconfiguration"},
 		{"apiservice-dead", "Service kube-system/metrics-server", "kubectl get apiservice"},
 		{"chronic/policy-denies-configmaps", "kubectl edit validatingadmissionpolicy", "kubectl get validatingadmissionpolicy"},

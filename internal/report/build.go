@@ -6,12 +6,15 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/judge/bottleneck"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/activity"
+	"github.com/ktriage/ktriage/internal/model/budget"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/model/entity"
 	"github.com/ktriage/ktriage/internal/model/healthy"
@@ -34,6 +37,7 @@ type Run struct {
 	Suppressed []*SuppressedBy    // by index of Findings; may be nil
 	Diagnosis  diagnose.Diagnosis // of the findings that are not suppressed
 	Vitals     []vitals.Vital
+	Budgets    []budget.Budget
 	Waiting    []Waiting
 	LookBack   *LookBack // may be nil
 	Setup      healthy.Setup
@@ -81,7 +85,7 @@ func New(r Run) *Report {
 	rep := &Report{
 		SchemaVersion: SchemaVersion, Tool: Tool{r.Version}, Source: r.Source,
 		StartedAt: r.Snapshot.At.UTC(), DurationSeconds: round(r.Duration), WindowSeconds: round(r.Snapshot.Window), Remembered: r.Remembered,
-		Vitals: append([]vitals.Vital{}, r.Vitals...), Waiting: r.Waiting, Cost: r.Cost,
+		Vitals: append([]vitals.Vital{}, r.Vitals...), Budgets: r.Budgets, Waiting: r.Waiting, Cost: r.Cost,
 		Problems: []Problem{}, Findings: []Finding{}, Suppressions: r.Suppressions, Off: r.Off, LookBack: r.LookBack,
 	}
 	rep.Cluster, rep.Timeline = newCluster(r, instances), episodesOf(r)
@@ -108,6 +112,7 @@ func New(r Run) *Report {
 			subject = all[slices.IndexFunc(all, func(f checks.Finding) bool { return f.Status.Bad() })]
 		}
 		problem.setRecurrence(p, r.Activities)
+		problem.Budget, problem.Taker = bottleneck.BudgetOf(p.Findings(), r.Budgets), cmp.Or(p.Root.Values(condition.Taker)...)
 		problem.Impact, problem.Affected = p.Impact.Level, rep.affectedBy(p)
 		problem.Origins = r.Origins[diagnose.Hop{Check: p.Root.Check, Target: p.Root.Target}]
 		if slices.ContainsFunc(problem.Origins, func(o origin.Origin) bool { return o.Deliberate }) {

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/trait"
+	"github.com/ktriage/ktriage/internal/report/vitals"
 )
 
 // A LastHealthy compares a run with the last one in which no function failed, or with its baseline.
@@ -93,7 +94,8 @@ func (r *Report) Record() *healthy.Record {
 		out.Problems = r.Observed.Problems
 	}
 	for _, v := range r.Vitals {
-		if v.Basis == checks.OverWindow && (v.Unit == "s" || v.Unit == "1/s") && (v.Of == "" || v.Component == collectors.APIServer) {
+		isBudget := strings.HasSuffix(v.Name, vitals.BudgetSuffix) // the record has the typical means
+		if !isBudget && v.Basis == checks.OverWindow && (v.Unit == "s" || v.Unit == "1/s") && (v.Of == "" || v.Component == collectors.APIServer) {
 			out.Usual = append(out.Usual, healthy.Rate{Target: v.Target, Name: strings.TrimSpace(v.Name + " " + v.Of), Value: v.Value, Latency: v.Unit == "s"})
 		}
 	}

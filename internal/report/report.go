@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/examine"
+	"github.com/ktriage/ktriage/internal/model/budget"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/impact"
@@ -33,6 +34,8 @@ type Report struct {
 	// Functions says what the control plane does and fails to do, always in the same order. Older reports have none.
 	Functions []function.Status `json:"functions,omitempty"`
 	Vitals    []vitals.Vital    `json:"vitals"`
+	// Budgets split the mean latencies of the window over their stages.
+	Budgets []budget.Budget `json:"budgets,omitempty"`
 	// Components has the status of each control-plane component that was observed. Older reports have none.
 	Components []ComponentStatus `json:"components,omitempty"`
 	// Waiting groups the pods that are Pending or could not be created, by cause.
@@ -171,6 +174,10 @@ type Problem struct {
 	// Behind says why it comes after the problem before it: "unclassified", "idle", "known", "delay", "impact", "older",
 	// "severity", "confidence" or "equal".
 	Behind diagnose.Precedence `json:"behind,omitempty"`
+	// Budget is where the time of the slowest work in the problem goes.
+	Budget *budget.Budget `json:"budget,omitempty"`
+	// Taker is the pod, service or process that takes the disk, CPU or network which the control plane is short of.
+	Taker string `json:"taker,omitempty"`
 	// Examined is what the run read of the programs behind a cause that is not confirmed.
 	Examined []examine.Examination `json:"examined,omitempty"`
 	// Objects is what the run read of the API objects that a step would otherwise ask for.

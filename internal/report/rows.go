@@ -158,10 +158,18 @@ func measurementRow(m checks.Measurement) Row {
 
 // causeRows describes the cause, and who or what is behind it.
 func (p Problem) causeRows() []Row {
-	rows := descriptionRows(p.Description)
+	rows, usage := descriptionRows(p.Description), Required
+	if p.Budget != nil {
+		rows = append(rows, Row{Label: "time", Text: p.Budget.String()})
+	}
+	if p.Taker != "" { // the reason names it
+		usage = Detail
+	} else if p.Budget != nil {
+		usage = Supporting
+	}
 	for _, e := range p.Evidence {
 		if IsUsage(e) {
-			rows = append(rows, Row{Label: "usage", Text: e.Field + " " + e.Value})
+			rows = append(rows, Row{Label: "usage", Text: e.Field + " " + e.Value, Priority: usage})
 		}
 	}
 	for _, o := range p.Origins {

@@ -22,6 +22,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/capture"
+	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/advise/upgrade"
 	"github.com/ktriage/ktriage/internal/config"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
@@ -167,7 +168,7 @@ func (s Spec) primary(ctx context.Context) Result {
 	case s.Brief:
 		// See suite.NamesWriter: that is not worth a scrape of every API server from every node.
 		facts = slices.DeleteFunc(facts, func(f collectors.Any) bool { return f == apiserver.Requests || f == apiserver.StoreDemand })
-		facts = slices.Concat(report.Facts, facts, []collectors.Any{lookback.Etcd})
+		facts = slices.Concat(report.Facts, facts, []collectors.Any{lookback.Etcd, etcd.ApplyLatency})
 	default:
 		facts = slices.Concat(report.Facts, facts, vitals.Facts(), lookback.Facts(), []collectors.Any{healthy.Given})
 		if s.Recorder != nil {

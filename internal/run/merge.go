@@ -43,6 +43,7 @@ type held struct {
 	contents      *load.Contents
 	users         *usage
 	steps         []lent
+	unweighed     []checks.Finding // see [View.beforeWeighing]
 }
 
 // merge adds what a pass observed. Its Snapshot is nil if later passes must not read its facts.

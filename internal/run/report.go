@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/live/journal"
+	"github.com/ktriage/ktriage/internal/model/budget"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/lookback"
 	"github.com/ktriage/ktriage/internal/report"
@@ -114,7 +115,7 @@ func (env *Env) Diagnose(ctx context.Context, o *Origin, j Job) (*report.Report,
 		}
 	}
 	doc.Remembered, doc.Vitals = o.past != nil, vitals.WithThresholds(vitals.Read(result.Snapshot), result.Checks, spec.Tuning)
-	doc.Setup, doc.Healthy = result.setup(), result.lastHealthy()
+	doc.Setup, doc.Healthy, doc.Budgets = result.setup(), result.lastHealthy(), budget.All(result.viewpoints()...)
 	rep := spec.report(ctx, doc)
 	if o.Meta == nil {
 		env.remember(ctx, memory, j, rep)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"math"
 	"net"
 	"os"
 	"runtime"
@@ -164,7 +165,11 @@ func (p *sshPlan) start(ctx context.Context, api collectors.Source) *tour {
 		}
 		listing, cancel := context.WithTimeout(ctx, within)
 		defer cancel()
-		listed, gap := machines.One(collectors.Collect(listing, api, time.Now(), 0, collectors.Options{}, machines).Snapshot)
+		first := sourceFunc(func(ctx context.Context, r collectors.Request) (*collectors.Reply, error) {
+			r.Urgency = math.MaxInt32 // the nodes matter most when the run's other requests are slow
+			return api.Fetch(ctx, r)
+		})
+		listed, gap := machines.One(collectors.Collect(listing, first, time.Now(), 0, collectors.Options{}, machines).Snapshot)
 		if t.brief = gap == nil; len(p.hosts) > 0 {
 			t.visit(ctx, p.hosts)
 			return

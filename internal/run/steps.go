@@ -16,6 +16,7 @@ var judging = []step{
 	{revise: Spec.admitProxies, diagnosis: true, oneView: true},
 	{revise: Spec.refute},
 	{revise: Spec.compareRoutes},
+	{revise: Spec.locateDelay},
 	{revise: Spec.endEffects, diagnosis: true},
 	{revise: Spec.explainSpace, oneView: true},
 	{revise: Spec.isolate},
@@ -26,7 +27,7 @@ var judging = []step{
 
 // describing adds evidence, remedies and origins to the problems, and changes none of them.
 var describing = []step{
-	{revise: Spec.nameUsers, diagnosis: true, oneView: true},
+	{revise: Spec.nameUsers, diagnosis: true},
 	{revise: Spec.nameThresholds, diagnosis: true},
 	{revise: Spec.lendSteps, oneView: true},
 	{revise: Spec.offerUndo, diagnosis: true},

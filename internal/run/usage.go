@@ -11,46 +11,96 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/live/machine"
+	"github.com/ktriage/ktriage/internal/model/impact"
+	"github.com/ktriage/ktriage/internal/model/trait"
 )
 
-// contended are the conditions that another user of the node's disk or CPUs can cause.
-var contended = []condition.Kind{
-	condition.DiskSlow, condition.IOWait, condition.WALFsyncSlow, condition.BackendCommitSlow, condition.MemberStalled, condition.CPUStarved,
+// contended maps the conditions that another user of the node can cause to the resources that it would take.
+var contended = map[condition.Kind][]hostchecks.Resource{
+	condition.DiskSlow: {hostchecks.Disk}, condition.IOWait: {hostchecks.Disk}, condition.WALFsyncSlow: {hostchecks.Disk},
+	condition.BackendCommitSlow: {hostchecks.Disk}, condition.MemberStalled: {hostchecks.Disk, hostchecks.CPU},
+	condition.CPUStarved: {hostchecks.CPU}, condition.PeerLatencyHigh: {hostchecks.Network}, condition.PacketLoss: {hostchecks.Network},
 }
 
 // NewSampler returns a sampler of the local node, for [Job.Usage].
 func (env *Env) NewSampler(n NodeOptions) *machine.Sampler { return machine.NewSampler(env.machine(n)) }
 
-// nameUsers adds to each problem with contention on the local node who used its disks and CPUs at the time.
+// nameUsers adds to each problem with contention who used that resource of its nodes at the time.
 func (s Spec) nameUsers(r Result) Result {
-	if r.users == nil || len(r.users.Steps) == 0 {
-		return r
-	}
-	history, window := r.users.History, r.users.window
 	r.Findings = slices.Clone(r.Findings)
 	for _, p := range slices.Concat(r.Diagnosis.Problems, r.Diagnosis.Ended) {
-		members := p.Findings()
-		local := slices.IndexFunc(members, func(f checks.Finding) bool {
-			return slices.Contains(contended, f.Observation.Kind) && (s.Node || isOn(f, history.Node))
-		})
 		root := slices.IndexFunc(r.Findings, func(f checks.Finding) bool {
 			return f.Check == p.Root.Check && f.Target.Is(p.Root.Target) && f.Observation.Ended() == p.Root.Observation.Ended()
 		})
-		if local < 0 || root < 0 {
+		// A limit says enough, and so does a client that is known by its requests.
+		isOwnLimit := p.Root.Check == hostchecks.IOThrottled.ID || trait.ClassOf(p.Condition) == trait.Specific && contended[p.Condition] == nil
+		if root < 0 || isOwnLimit {
 			continue
 		}
-		u := usageDuring(history, members[local], window)
-		if u.Seconds == 0 {
-			continue
+		for _, u := range r.usages() {
+			members := p.Findings()
+			local := slices.IndexFunc(members, func(f checks.Finding) bool {
+				return contended[f.Observation.Kind] != nil && ((s.Node && r.Views == nil) || isOn(f, u.Node))
+			})
+			if isCause := local >= 0 && local <= len(p.Siblings); isCause || (local >= 0 && r.Views == nil) {
+				describeUsers(&r.Findings[root], members[local], u)
+				if f := &r.Findings[root]; isCause && !f.Observation.Ended() && p.Root.Has(condition.Bottleneck) {
+					r.keepRepairs(f)
+				}
+			}
 		}
-		evidence := func(field, users string) checks.Evidence {
-			return checks.Evidence{Fact: host.Histories.ID, Target: collectors.Target{Component: collectors.Host, Name: history.Node, Node: history.Node},
-				Field: field, Value: "on " + history.Node + " over " + checks.Span(seconds(u.Seconds).Round(time.Second)) + ": " + users}
-		}
-		r.Findings[root].Evidence = append(slices.Clone(r.Findings[root].Evidence),
-			evidence("disk users", hostchecks.DiskUsers(u)), evidence("CPU users", hostchecks.CPUUsers(u)))
 	}
 	return r
+}
+
+// keepRepairs drops the steps that would look at a node which the run has sampled.
+func (r Result) keepRepairs(f *checks.Finding) {
+	if i := slices.IndexFunc(r.Checks, func(c *checks.Check) bool { return c.ID == f.Check }); i >= 0 {
+		f.Remedies = slices.DeleteFunc(slices.Clone(r.Checks[i].RemediesFor(*f)), func(x checks.Remedy) bool { return x.Role.Or(x.Risk) == checks.Inspect })
+		f.OwnRemediesOnly = true
+	}
+}
+
+// usages returns the history of each node that was sampled.
+func (r Result) usages() (all []usage) {
+	if r.users != nil && len(r.users.Steps) > 0 {
+		all = append(all, *r.users)
+	}
+	for _, v := range r.Views {
+		all = append(all, v.usages()...)
+	}
+	return all
+}
+
+// describeUsers names the one who takes the resource that a finding is short of, or else lists its users.
+func describeUsers(root *checks.Finding, short checks.Finding, history usage) {
+	u, node := usageDuring(history.History, short, history.window), history.Node
+	isListed := slices.ContainsFunc(root.Evidence, func(e checks.Evidence) bool { return e.Fact == host.Histories.ID && e.Target.Node == node })
+	if u.Seconds == 0 || isListed {
+		return
+	}
+	add := func(field, text string) {
+		root.Evidence = append(slices.Clone(root.Evidence), checks.Evidence{
+			Fact: host.Histories.ID, Target: collectors.Target{Component: collectors.Host, Name: node, Node: node},
+			Field: field, Value: "on " + node + " over " + checks.Span(seconds(u.Seconds).Round(time.Second)) + ": " + text,
+		})
+	}
+	for _, resource := range contended[short.Observation.Kind] {
+		taker, found := hostchecks.TakerOf(u, resource)
+		if found && len(root.Values(condition.Taker)) == 0 && len(root.Values(impact.Unit)) == 0 {
+			root.Marks = slices.Clone(root.Marks)
+			root.Revise().Note(checks.NoteReason, "on %s, %s", node, taker).With(condition.Taker, taker.Name()).With(impact.Unit, taker.Unit())
+			root.Remedies, root.OwnRemediesOnly = []checks.Remedy{taker.Remedy(node)}, true
+		}
+		switch {
+		case resource == hostchecks.Disk:
+			add("disk users", hostchecks.DiskUsers(u))
+		case resource == hostchecks.CPU:
+			add("CPU users", hostchecks.CPUUsers(u))
+		case found:
+			add("network users", taker.String())
+		}
+	}
 }
 
 // A usage is a history, and the part of it that is the run's window.

@@ -122,7 +122,7 @@ func parseSocket(message []byte) (c tcpConnection, ok bool) {
 			c.Socket = host.Socket{
 				Cookie: uint64(r.ID.Cookie[1])<<32 | uint64(r.ID.Cookie[0]), Peer: c.remote.Addr().String(),
 				Sent: info.Data_segs_out, Lost: info.Total_retrans - min(info.Total_retrans, info.Dsack_dups),
-				RTT: float64(info.Rtt) / 1e6, MinRTT: float64(info.Min_rtt) / 1e6,
+				RTT: float64(info.Rtt) / 1e6,
 			}
 			return c, true
 		}

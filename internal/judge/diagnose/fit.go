@@ -50,7 +50,7 @@ func (t *topology) test(e edge) Misfit {
 	case t.predates(e.effect, e.cause), !e.effect.Over() && t.superseded(e.cause):
 		return OtherTime
 	}
-	return fits
+	return t.fitBesideBottleneck(e)
 }
 
 // superseded reports whether an observation is an error that a program exited with, and that has ended, while a later run exits

@@ -48,7 +48,8 @@ const (
 	duplicate                  // another view of the same condition
 	loaded                     // the cause is demand, which yields to a slow part that was measured
 	concurrent                 // both hold, and the model connects them
-	identified                 // and they are about one entity, or name the same thing
+	budgeted                   // and the latency budget leads to the cause
+	identified                 // or they are about one entity, or name the same thing
 )
 
 // An edge says that one observation can explain another.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/model/budget"
 )
 
 // A Vital is one number.
@@ -65,7 +66,7 @@ func Facts() []collectors.Any {
 	for _, g := range groups {
 		out = append(out, g.Needs...)
 	}
-	return out
+	return append(out, budget.Facts...)
 }
 
 // Read returns the vitals of a snapshot, by component, in the order in which
@@ -84,9 +85,11 @@ func read(g Group, s *collectors.Snapshot) (out []Vital) {
 			out = nil
 		}
 	}()
-	g.Read(s, func(v Vital) {
+	add := func(v Vital) {
 		v.Component = g.Component
 		out = append(out, v)
-	})
+	}
+	g.Read(s, add)
+	addBudgets(s, g.Component, add)
 	return slices.Clip(out)
 }

@@ -204,6 +204,7 @@ func problem(n int, r *report.Report, p report.Problem) markup {
 	return el("section", class("problem", p.Status.String()), attr{"id", fmt.Sprintf("problem-%d", n)}, nl, lines(
 		el("h2", badge(p.Status), " ", p.Headline()),
 		fields(p),
+		budgetChart(p.Budget),
 		when(len(p.Also) > 0, func() markup {
 			return el("p", "Also reported by:") + nl + el("ul", class("also"), nl, each(p.Also[:min(mostAlso, len(p.Also))], also))
 		}),

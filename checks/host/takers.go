@@ -1,0 +1,134 @@
+package host
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/collectors/host"
+)
+
+// A Resource is one that the processes of a node share.
+type Resource int
+
+// The resources.
+const (
+	Disk Resource = iota
+	CPU
+	Network
+)
+
+// A Taker is the pod, unit or process outside the control plane that takes most of a resource.
+type Taker struct {
+	user host.User
+	does string
+}
+
+// The rates per second from which a user can be a taker (project defaults).
+var takes = map[Resource]float64{Disk: 1 << 20, CPU: 0.25, Network: 256 << 10}
+
+// TakerOf returns the user of a resource that has more of it than any control-plane component.
+func TakerOf(u host.Usage, r Resource) (Taker, bool) {
+	amount := func(x host.User) float64 {
+		switch {
+		case r == CPU:
+			return x.CPU
+		case r == Network:
+			return float64(x.Traffic())
+		case x.OnOtherDisk():
+			return 0
+		}
+		return float64(x.Bytes())
+	}
+	// The processes of one pod or unit count together, and the busiest names them.
+	totals, busiest := map[host.User]float64{}, map[host.User]host.User{}
+	var top host.User
+	for _, x := range slices.SortedStableFunc(slices.Values(u.Users), func(a, b host.User) int { return cmp.Compare(amount(b), amount(a)) }) {
+		key := host.User{Owner: x.Owner}
+		if x.Pod == "" && !isOwnService(x.Unit) {
+			key.Name = x.Name
+		}
+		totals[key] += amount(x)
+		if busiest[key].Name == "" {
+			busiest[key] = x
+		}
+		if totals[key] > totals[top] {
+			top = key
+		}
+	}
+	user, rate := busiest[top], totals[top]/u.Seconds
+	if u.Seconds == 0 || rate < takes[r] || isControlPlane(user) {
+		return Taker{}, false
+	}
+	user.PID, user.ParentPID, user.Brief = cmp.Or(user.PID, user.ParentPID), 0, false
+	does := map[Resource]string{
+		Disk: "reads and writes " + checks.Bytes(int64(rate)) + "/s", CPU: fmt.Sprintf("uses %.1f cores", rate), Network: "transfers " + checks.Bytes(int64(rate)) + "/s",
+	}[r]
+	if r == Disk && user.Read < user.Written/10 {
+		does = "writes " + checks.Bytes(int64(rate)) + "/s"
+	}
+	return Taker{user, does}, true
+}
+
+// isControlPlane includes ktriage, and what runs the pods.
+func isControlPlane(u host.User) bool {
+	isPod := func(r host.Role) bool { return strings.HasPrefix(u.Pod, "kube-system/"+string(r)+"-") }
+	name := cmp.Or(u.Name, strings.TrimSuffix(u.Unit, ".service"))
+	return host.Listener{Name: name}.IsControlPlane() || host.RoleOf(name) != "" || slices.ContainsFunc(host.Components, isPod) ||
+		strings.HasPrefix(name, "ktriage") || name == "kubectl-ktriage"
+}
+
+// systemUnits run other things than their own program, or are needed to run the node.
+var systemUnits = []string{
+	"ssh", "cron", "atd", "user@", "getty", "systemd-", "dbus", "containerd", "docker", "crio", "cri-", "kube", "etcd", "k3s", "rke2", "k0s", "snap.",
+	"network", "Network", "haproxy", "keepalived", "nginx", "iscsi", "multipath", "nfs", "rpc", "ceph", "glusterd", "mdmon", "lvm", "wg-quick", "tailscale", "openvpn",
+}
+
+// isOwnService reports whether a unit exists for the process that is in it.
+func isOwnService(unit string) bool {
+	return strings.HasSuffix(unit, ".service") && !slices.ContainsFunc(systemUnits, func(prefix string) bool { return strings.HasPrefix(unit, prefix) })
+}
+
+// Name is the pod or the service, with its busiest process, or else that process.
+func (t Taker) Name() string {
+	owner := ""
+	if t.user.Pod != "" {
+		owner = "pod " + t.user.Pod
+	} else if isOwnService(t.user.Unit) {
+		owner = t.user.Unit
+	}
+	switch {
+	case owner == "":
+		return who(t.user, "")
+	case t.user.Name == "":
+		return owner
+	}
+	return owner + " (process " + t.user.Name + ")"
+}
+
+// String says who takes how much.
+func (t Taker) String() string { return t.Name() + " " + t.does }
+
+// Unit returns the service that [Taker.Remedy] stops, or "".
+func (t Taker) Unit() string {
+	if t.user.Pod == "" && isOwnService(t.user.Unit) {
+		return t.user.Unit
+	}
+	return ""
+}
+
+// Remedy takes the load off a node. Its command needs the value {unit}.
+func (t Taker) Remedy(node string) checks.Remedy {
+	r := checks.Remedy{Title: "stop it or limit it", Risk: checks.Disruptive, Where: effect.Node, On: node}
+	switch {
+	case t.user.Pod != "":
+		r.Title = "move that pod's workload off the node, or limit it"
+	case t.Unit() != "":
+		r.Title, r.Command = "stop that service, and limit it or run it elsewhere", "systemctl stop {unit}"
+		r.Unless = "the node needs it, or it must not be interrupted"
+	}
+	return r
+}

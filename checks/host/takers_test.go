@@ -1,0 +1,36 @@
+package host
+
+import (
+	"testing"
+
+	"github.com/ktriage/ktriage/collectors/host"
+)
+
+func TestTakerOf(t *testing.T) {
+	const mib = 1 << 20
+	in := func(unit string) host.Owner { return host.Owner{Unit: unit} }
+	etcd := host.User{Name: "etcd", PID: 5, Owner: host.Owner{Pod: "kube-system/etcd-cp-1"}, Written: 50 * mib, CPU: 4}
+	scan := host.User{Name: "scan", PID: 7, Owner: in("scan.service"), CPU: 3}
+	for name, tt := range map[string]struct {
+		resource      Resource
+		users         []host.User
+		want, command string
+	}{
+		"the processes of a service add up": {CPU, []host.User{etcd, scan, scan}, "scan.service (process scan) uses 0.6 cores", "systemctl stop {unit}"},
+		"a component uses more":             {CPU, []host.User{etcd, scan}, "", ""},
+		"too little":                        {Disk, []host.User{{Name: "dd", PID: 9, Written: mib}}, "", ""},
+		"another disk":                      {Disk, []host.User{{Name: "dd", PID: 9, Written: 900 * mib, Far: 900 * mib}}, "", ""},
+		"a command in an SSH session": {
+			Disk, []host.User{etcd, {Name: "dd", PID: 9, Owner: in("ssh.service"), Written: 200 * mib}}, "dd (PID 9, unit ssh.service) writes 20.0 MiB/s", "",
+		},
+		"a pod": {Network, []host.User{{Name: "rclone", Owner: host.Owner{Pod: "backup/sync-1"}, Sent: 30 * mib}}, "pod backup/sync-1 (process rclone) transfers 3.0 MiB/s", ""},
+	} {
+		got, command := "", ""
+		if taker, ok := TakerOf(host.Usage{Seconds: 10, Users: tt.users}, tt.resource); ok {
+			got, command = taker.String(), taker.Remedy("cp-1").Command
+		}
+		if got != tt.want || command != tt.command {
+			t.Errorf("%s: got %q, %q; want %q, %q", name, got, command, tt.want, tt.command)
+		}
+	}
+}

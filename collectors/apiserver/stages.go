@@ -1,0 +1,87 @@
+package apiserver
+
+import (
+	"strings"
+
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/metrics"
+)
+
+// A Class is the writes of an instance, or its reads of one object.
+type Class struct {
+	// Whole is their duration. Own is that without the wait for webhooks and for a seat, and is empty before 1.23.
+	Whole, Own metrics.Latency
+	// Store is the duration of the requests to etcd that belong to the class.
+	Store metrics.Latency
+}
+
+// Stages is how long an instance's requests spent in each stage.
+type Stages struct {
+	Writes, Reads Class
+	// Queues has the APF wait by priority level, and Webhooks the calls by webhook.
+	Queues   map[string]metrics.Latency
+	Webhooks map[Hook]metrics.Latency
+}
+
+// Admission returns the seconds that requests waited for webhooks in the window, and the webhook with most of them.
+// Mutating webhooks are called in series, and validating ones at once.
+func (s Stages) Admission() (seconds float64, slowest string) {
+	var parallel, most float64
+	for hook, l := range s.Webhooks {
+		if hook.Type == "validating" {
+			parallel = max(parallel, l.Window.Sum)
+		} else {
+			seconds += l.Window.Sum
+		}
+		if l.Window.Sum > most || (l.Window.Sum == most && hook.Name < slowest) {
+			most, slowest = l.Window.Sum, hook.Name
+		}
+	}
+	return seconds + parallel, slowest
+}
+
+// Queued returns the seconds that requests waited for a seat in the window, and the priority level with most of them.
+func (s Stages) Queued() (seconds float64, slowest string) {
+	most := 0.0
+	for level, l := range s.Queues {
+		seconds += l.Window.Sum
+		if l.Window.Sum > most || (l.Window.Sum == most && level < slowest) {
+			most, slowest = l.Window.Sum, level
+		}
+	}
+	return seconds, slowest
+}
+
+// RequestStages leaves out reviews and aggregated APIs, which store nothing.
+var RequestStages = windowFact("apiserver.request-stages", "how long each instance's writes and reads spent in APF queues, admission webhooks and etcd",
+	func(w metrics.Window) (Stages, error) {
+		if !w.Has(durationFamily) && !w.Has(sliFamily) {
+			return Stages{}, collectors.AbsentMetric(durationFamily)
+		}
+		return readStages(w), nil
+	},
+	append(selects([]string{"verb", "group", "subresource"}, durationFamily, sliFamily, sloFamily),
+		metrics.Select{Name: waits, By: []string{"priority_level"}}, metrics.Select{Name: storeFamily, By: []string{"operation"}},
+		metrics.Select{Name: hookDuration, By: []string{"name", "type"}})...)
+
+func readStages(w metrics.Window) Stages {
+	class := func(is func(Operation) bool, operations ...string) (c Class) {
+		match := func(x metrics.Series) bool {
+			o := operationOf(x)
+			o.Resource = "any" // the series are not split by it
+			return is(o) && o.Stored() && !strings.HasPrefix(o.Subresource, "/")
+		}
+		c.Own, _ = w.Latency(w.Last.First(sliFamily, sloFamily), match)
+		if c.Whole, _ = w.Latency(durationFamily, match); !w.Has(durationFamily) {
+			c.Whole = c.Own
+		}
+		c.Store, _ = w.Latency(storeFamily, metrics.Eq("operation", operations...))
+		return c
+	}
+	return Stages{
+		Writes:   class(Operation.Write, "create", "update", "delete"),
+		Reads:    class(func(o Operation) bool { return o.Verb == "GET" }, "get"),
+		Queues:   metrics.Latencies(w, waits, func(x metrics.Series) (string, bool) { return x.Get("priority_level"), true }),
+		Webhooks: metrics.Latencies(w, hookDuration, func(x metrics.Series) (Hook, bool) { return hookOf(x), true }),
+	}
+}

@@ -1,0 +1,248 @@
+package bottleneck
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
+	etcdchecks "github.com/ktriage/ktriage/checks/etcd"
+	hostchecks "github.com/ktriage/ktriage/checks/host"
+	"github.com/ktriage/ktriage/collectors/metrics"
+	"github.com/ktriage/ktriage/internal/model/budget"
+)
+
+// causeOf returns the findings behind the longest stage of slow requests. There are none if no finding is about it.
+func (w *weighing) causeOf(slow budget.Budget) []int {
+	part := slow.Largest()
+	switch part.Stage {
+	case budget.Admission:
+		return w.naming(c.Webhook, part.Where, c.WebhookSlow)
+	case budget.Queue:
+		return firstOf(w.naming(c.Level, part.Where, c.SeatsExhausted), w.naming(c.Level, part.Where, c.RequestsQueued))
+	case budget.Server:
+		return w.shortage(slow.Target.Node)
+	}
+	// A request waits for several fsyncs and round trips while others queue before it, which the budget does not count.
+	isMajor := func(seconds float64) bool { return seconds >= part.Seconds/sameOrder }
+	fsync, commit, network := slow.Find(budget.Fsync), slow.Find(budget.Commit), slow.Find(budget.Network)
+	disk, node := fsync.Seconds+commit.Seconds, w.slowNode(slow)
+	switch {
+	case len(part.Parts) == 0 && node == "":
+		return nil
+	case len(part.Parts) == 0: // etcd was sampled once at most, so only the place is known
+		return firstOf(w.limits(node), w.measured(c.WALFsyncSlow, node))
+	case isMajor(disk) && disk >= network.Seconds:
+		return w.slowDisks(fsync.Where)
+	case isMajor(network.Seconds) && !w.mayPause(slow.Target.Node):
+		if causes := firstOf(w.limits(node), w.stalledMember()); len(causes) > 0 {
+			return causes
+		}
+		return w.slowLinks()
+	}
+	if causes := firstOf(w.limits(node), w.measured(c.PacketLoss, "")); len(causes) > 0 {
+		return causes
+	}
+	if causes := w.shortage(node); len(causes) > 0 {
+		return causes
+	}
+	return w.unexplained(slow, node)
+}
+
+func firstOf(choices ...[]int) []int {
+	for _, c := range choices {
+		if len(c) > 0 {
+			return c
+		}
+	}
+	return nil
+}
+
+// mayPause reports whether a member's own work has become slow too, while only its own probes say that the network is.
+func (w *weighing) mayPause(node string) bool {
+	m := w.Etcd.On(node)
+	if m == nil || w.hasKernelRTT() {
+		return false
+	}
+	now, before := m.LocalWork()
+	return now >= max(notableMean/2, sameOrder*before)
+}
+
+func (w *weighing) hasKernelRTT() bool {
+	slow, _ := w.Etcd.SlowLinks()
+	return slices.ContainsFunc(slow, func(l budget.Link) bool { return l.Source == budget.Kernel })
+}
+
+// slowNode returns the node of an API server whose requests to etcd are far slower than another's, or else "".
+func (w *weighing) slowNode(slow budget.Budget) string {
+	for _, b := range w.Budgets {
+		if stored := b.Find(budget.Storage).Seconds; b.Work == slow.Work && stored > 0 && sameOrder*stored <= slow.Find(budget.Storage).Seconds {
+			return slow.Target.Node
+		}
+	}
+	return ""
+}
+
+func (w *weighing) naming(key c.Key, value string, kind c.Kind) []int {
+	return w.matching(func(f checks.Finding) bool {
+		return f.Observation.Kind == kind && !f.Observation.Logged && slices.Contains(f.Values(key), value) && (f.Status.Bad() || meanOf(f) > 0)
+	})
+}
+
+// measured returns the warnings about a condition on a node, or on any if that is "".
+func (w *weighing) measured(kind c.Kind, node string) []int {
+	return w.matching(func(f checks.Finding) bool {
+		return f.Observation.Kind == kind && f.Status.Bad() && !f.Observation.Logged && !f.Has(c.Inferred) && (node == "" || nodeOf(f) == node)
+	})
+}
+
+// of returns a check's findings on some nodes, whatever their status.
+func (w *weighing) of(check *checks.Check, onNode func(string) bool) (indexes []int) {
+	for i, f := range w.findings {
+		if f.Check == check.ID && isCurrent(f) && onNode(nodeOf(f)) {
+			indexes = append(indexes, i)
+		}
+	}
+	return indexes
+}
+
+// limits returns the CPU and memory limits that hold back etcd or an API server.
+func (w *weighing) limits(node string) []int {
+	isOnPath := func(i int) bool {
+		return slices.ContainsFunc(w.findings[i].Values(c.Role), func(r string) bool {
+			return c.Program(r) == c.Etcd || c.Program(r) == c.APIServer || c.Program(r).Embeds()
+		})
+	}
+	offPath := func(i int) bool { return !isOnPath(i) }
+	return firstOf(slices.DeleteFunc(w.measured(c.CPUThrottled, node), offPath), slices.DeleteFunc(w.measured(c.MemoryLow, node), offPath))
+}
+
+// shortage returns what keeps a process from running: its limit, another process, the clients' demand, or the node's size.
+func (w *weighing) shortage(node string) []int {
+	if limits := w.limits(node); len(limits) > 0 {
+		return limits
+	}
+	if starved := w.of(hostchecks.CPUBusy, func(n string) bool { return w.HasCompetitor[n] && (node == "" || n == node) }); len(starved) > 0 {
+		for _, i := range starved {
+			if v := w.revise(i); !v.Status.Bad() {
+				v.WithEffect("").WithCause("another process takes the CPUs that the control plane needs; %s", v.Cause)
+			}
+		}
+		return starved
+	}
+	return firstOf(w.measured(c.ListStorm, ""), w.measured(c.RunawayWriter, ""), w.measured(c.WriteFlood, ""), w.measured(c.MemoryLow, node), w.measured(c.CPUStarved, node))
+}
+
+// slowDisks returns the findings about a member's disk, and about those that are as slow.
+func (w *weighing) slowDisks(member string) []int {
+	meanFsync := func(m *budget.Member) float64 { return mean(m.Fsync.Window) }
+	slowest := w.Etcd.Member(member)
+	isSlow := func(node string) bool {
+		m := w.Etcd.On(node)
+		return m != nil && sameOrder*meanFsync(m) >= meanFsync(slowest)
+	}
+	limited := slices.DeleteFunc(w.of(hostchecks.IOThrottled, isSlow), func(i int) bool { return !w.findings[i].Status.Bad() })
+	if causes := firstOf(limited, w.limits(slowest.Node), w.measured(c.Defragmenting, "")); len(causes) > 0 {
+		return causes
+	}
+	if meanFsync(slowest) < notableMean/2 { // the commits are long because they are large
+		return firstOf(w.measured(c.RunawayWriter, ""), w.measured(c.BackendCommitSlow, ""))
+	}
+	causes := w.of(etcdchecks.WALFsyncSlow, isSlow)
+	for _, i := range causes {
+		m, v := w.Etcd.On(nodeOf(w.findings[i])), w.revise(i)
+		if !v.Status.Bad() {
+			v.WithDescription(checks.Description{Subject: v.Subject}).WithCause("slow disk: WAL fsync takes %s on average", checks.Seconds(meanFsync(m)))
+		}
+		if m.IsLeader && len(causes) == 1 && len(w.Etcd.Members) > 2 {
+			v.Remedy(moveLeader)
+		}
+	}
+	return causes
+}
+
+func mean(h metrics.Histogram) float64 { return h.Sum / max(1, h.Count) }
+
+var moveLeader = checks.Remedy{
+	Title: "as a stopgap, move etcd's leadership off this member", Command: "{ktriage fix etcd-move-leader}", Risk: checks.Disruptive,
+}
+
+// stalledMember returns the members that pause, if only etcd's own probes say that the network is slow.
+func (w *weighing) stalledMember() []int {
+	if w.hasKernelRTT() {
+		return nil
+	}
+	return w.matching(func(f checks.Finding) bool { return f.Check == etcdchecks.MemberStalled.ID })
+}
+
+// sharedLink returns the member whose links delay all members, for a run that has no API server's metrics.
+func (w *weighing) sharedLink() []int {
+	slow, shared := w.Etcd.SlowLinks()
+	delayed := map[string]bool{}
+	for _, i := range w.measured(c.EtcdSlow, "") {
+		delayed[nodeOf(w.findings[i])] = true
+	}
+	if shared == "" || len(slow) < 2 || slow[0].RTT < 2*notableMean || len(delayed) < len(w.Etcd.Members) || len(w.stalledMember()) > 0 {
+		return nil
+	}
+	return w.slowLinks()
+}
+
+// slowLinks rewrites the RTT finding of the member that the slow links share, or those of all their ends.
+func (w *weighing) slowLinks() []int {
+	slow, shared := w.Etcd.SlowLinks()
+	causes := w.of(etcdchecks.PeerRTTHigh, func(node string) bool {
+		m := w.Etcd.On(node)
+		return m != nil && (m.Name == shared || (shared == "" && slices.ContainsFunc(slow, func(l budget.Link) bool { return slices.Contains(l.Ends[:], m.Name) })))
+	})
+	for _, i := range causes {
+		v, m := w.revise(i), w.Etcd.On(nodeOf(w.findings[i]))
+		v.Marks = slices.DeleteFunc(v.Marks, func(mark string) bool { return strings.HasPrefix(mark, c.Peer.Mark("")) })
+		var rtts []string
+		byKernel := true
+		for _, l := range slow {
+			if at := slices.Index(l.Ends[:], m.Name); at >= 0 {
+				rtts, byKernel = append(rtts, fmt.Sprintf("%s to %s", checks.Seconds(l.RTT), l.Ends[1-at])), byKernel && l.Source == budget.Kernel
+				v.With(c.Peer, l.Ends[1-at]).Measure(c.Mean, l.RTT)
+			}
+		}
+		v.WithDescription(checks.Description{Subject: v.Subject}).WithCause("slow network: RTT is %s", strings.Join(rtts, " and "))
+		if shared != "" && len(slow) < len(w.Etcd.Links) {
+			v.Note(checks.NoteReason, "the links between the other members are fast, so the delay is at this node")
+		}
+		if !byKernel {
+			v.Note(checks.NoteCaveat, "etcd measured that itself, so it includes any wait for a CPU")
+		}
+		if v.OwnRemediesOnly = true; m.IsLeader && shared != "" {
+			v.Remedy(moveLeader)
+		}
+		v.Remedy(etcdchecks.PeerRTTHigh.Remedies[0], repairLink)
+	}
+	return causes
+}
+
+var repairLink = checks.Remedy{Title: "stop what fills the node's link, or repair its route to the other members", Risk: checks.Disruptive, Where: effect.Node}
+
+// unexplained rewrites the finding of the member in which requests wait for nothing that etcd measures.
+func (w *weighing) unexplained(slow budget.Budget, node string) []int {
+	node = cmp.Or(node, w.Etcd.Leader().Node)
+	causes := w.of(etcdchecks.MemberStalled, func(n string) bool { return n == node })
+	for _, i := range causes {
+		v := w.revise(i)
+		if v.Status.Bad() {
+			continue
+		}
+		v.WithDescription(checks.Description{Subject: v.Subject}).Flag(c.Inferred)
+		if w.mayPause(node) {
+			now, before := w.Etcd.On(node).LocalWork()
+			v.WithCause("every stage is slow, probably from CPU starvation").
+				Note(checks.NoteReason, "its fsync and apply take %s together (usually %s), which no network explains", checks.Seconds(now), checks.Seconds(before))
+		} else {
+			v.WithCause("requests wait %s that neither disk nor RTT accounts for: probably CPU starvation or packet loss", checks.Seconds(slow.Find(budget.Unexplained).Seconds))
+		}
+	}
+	return causes
+}

@@ -1,0 +1,225 @@
+// Package budget splits the mean latency of a run's window over the stages that work passes through.
+//
+// It uses the sums and counts of histograms, which add up, and no percentiles. What the measured stages leave is a part too.
+//
+//   - A write or a read of an API server: APF queue, admission webhooks, etcd and the API server itself (request.go).
+//   - etcd's share of that: network, WAL fsync, backend commit and apply, along the path to a quorum (etcd.go).
+//   - An item of a controller's workqueue, or a pod in the scheduler: waiting, the client rate limiter and working (queue.go).
+package budget
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/apiserver"
+	"github.com/ktriage/ktriage/collectors/controllers"
+	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/collectors/metrics"
+	"github.com/ktriage/ktriage/collectors/scheduler"
+)
+
+// Work is what a budget is of.
+type Work string
+
+// The kinds of work.
+const (
+	Write    Work = "write"
+	Read     Work = "read"
+	Sync     Work = "sync" // of one item of a workqueue
+	Schedule Work = "schedule"
+)
+
+// A Stage is where work spends time.
+type Stage string
+
+// The stages.
+const (
+	Queue       Stage = "apf-queue"
+	Admission   Stage = "admission"
+	Storage     Stage = "etcd"
+	Server      Stage = "apiserver"
+	Network     Stage = "network"
+	Fsync       Stage = "wal-fsync"
+	Commit      Stage = "backend-commit"
+	Apply       Stage = "apply"
+	Unexplained Stage = "unexplained"
+	Waiting     Stage = "waiting"
+	RateLimiter Stage = "rate-limiter"
+	Working     Stage = "working"
+)
+
+var labels = map[Stage]string{
+	Queue: "APF queue", Admission: "admission webhooks", Server: "the API server itself", Fsync: "WAL fsync", Commit: "backend commit",
+	Waiting: "waiting in the queue", RateLimiter: "client rate limiter",
+}
+
+// Label is the stage's name in a report.
+func (s Stage) Label() string { return cmp.Or(labels[s], string(s)) }
+
+// A Part is the mean time in one stage.
+type Part struct {
+	Stage   Stage   `json:"stage"`
+	Seconds float64 `json:"seconds"`
+	// Where is the etcd member, webhook or priority level with most of it, if that is known.
+	Where string `json:"where,omitempty"`
+	// Parts add up to Seconds, if there are any.
+	Parts []Part `json:"parts,omitempty"`
+}
+
+// A Budget is the mean latency of one kind of work on one instance. Its parts add up to Seconds.
+type Budget struct {
+	Work   Work              `json:"work"`
+	Target collectors.Target `json:"target"`
+	// Queue is the workqueue of a sync.
+	Queue   string  `json:"queue,omitempty"`
+	Count   float64 `json:"count"`
+	Seconds float64 `json:"seconds"`
+	// UsualSeconds is omitted if it is unknown.
+	UsualSeconds float64 `json:"usualSeconds,omitempty"`
+	Parts        []Part  `json:"parts"`
+}
+
+// Facts are those that budgets are made of.
+var Facts = []collectors.Any{
+	apiserver.RequestStages, etcd.Members, etcd.ServerMetrics, etcd.FsyncLatency, etcd.CommitLatency, etcd.ApplyLatency, etcd.PeerMetrics, etcd.WhoIsWho,
+	controllers.WorkQueues, controllers.Elected.Throttle, scheduler.AttemptLatency, scheduler.PodLatency,
+}
+
+// All returns the budgets that the views of a run have. An earlier view goes first.
+func All(views ...*collectors.Snapshot) (all []Budget) {
+	members := ReadEtcd(views...)
+	for _, s := range views {
+		for _, b := range slices.Concat(requestsIn(s, members), queuesIn(s)) {
+			if !slices.ContainsFunc(all, func(other Budget) bool { return other.Work == b.Work && other.Target.Is(b.Target) }) {
+				b.Seconds, b.UsualSeconds, b.Parts = round(b.Seconds), round(b.UsualSeconds), rounded(b.Parts)
+				all = append(all, b)
+			}
+		}
+	}
+	return all
+}
+
+// round keeps microseconds. The last bits of a sum depend on the order of its terms.
+func round(seconds float64) float64 { return math.Round(1e6*seconds) / 1e6 }
+
+func rounded(parts []Part) (out []Part) {
+	for _, p := range parts {
+		p.Seconds, p.Parts = round(p.Seconds), rounded(p.Parts)
+		if p.Seconds == 0 {
+			p.Where = ""
+		}
+		out = append(out, p)
+	}
+	return out
+}
+
+// Find returns the part of a stage, at any depth. It is zero if there is none.
+func (b Budget) Find(stage Stage) Part {
+	for _, p := range b.Parts {
+		if p.Stage == stage {
+			return p
+		}
+		if inner := (Budget{Parts: p.Parts}).Find(stage); inner.Stage == stage {
+			return inner
+		}
+	}
+	return Part{}
+}
+
+// Largest returns the longest of the parts.
+func (b Budget) Largest() Part {
+	return slices.MaxFunc(b.Parts, func(p, q Part) int { return cmp.Compare(p.Seconds, q.Seconds) })
+}
+
+// Leaves returns the parts, with those that have parts replaced by them.
+func (b Budget) Leaves() (leaves []Part) {
+	for _, p := range b.Parts {
+		if len(p.Parts) == 0 {
+			leaves = append(leaves, p)
+		}
+		leaves = append(leaves, p.Parts...)
+	}
+	return leaves
+}
+
+// Title names the work and its total: "a write on cp-1 takes 840ms (usually 12ms)".
+func (b Budget) Title() string {
+	title := map[Work]string{Write: "a write", Read: "a read", Sync: "an item of workqueue " + b.Queue, Schedule: "scheduling a pod"}[b.Work]
+	if b.Target.Component == collectors.APIServer && b.Target.Node != "" {
+		title += " through " + b.Target.Node
+	}
+	title += " takes " + checks.Seconds(b.Seconds)
+	if b.UsualSeconds > 0 {
+		title += " (usually " + checks.Seconds(b.UsualSeconds) + ")"
+	}
+	return title
+}
+
+// String is the title and the parts, the longest first.
+func (b Budget) String() string {
+	smallest := b.Seconds / 20
+	if b.Work == Sync { // the work decides how long the rest waits, however short it is
+		smallest = (b.Seconds - b.Find(Waiting).Seconds) / 20
+	}
+	return b.Title() + ": " + describe(b.Parts, smallest)
+}
+
+// describe adds up the parts below the smallest.
+func describe(parts []Part, smallest float64) string {
+	var words []string
+	small := 0.0
+	for _, p := range slices.SortedStableFunc(slices.Values(parts), func(p, q Part) int { return cmp.Compare(q.Seconds, p.Seconds) }) {
+		if p.Seconds < smallest {
+			small += p.Seconds
+			continue
+		}
+		text := p.Name() + " " + checks.Seconds(p.Seconds)
+		if len(p.Parts) > 0 {
+			text += fmt.Sprintf(" (%s)", describe(p.Parts, p.Seconds/20))
+		}
+		words = append(words, text)
+	}
+	if small >= 0.001 {
+		words = append(words, "other "+checks.Seconds(small))
+	}
+	return strings.Join(words, ", ")
+}
+
+// Name is the stage with its place: "WAL fsync on cp-2".
+func (p Part) Name() string {
+	switch {
+	case p.Where == "":
+		return p.Stage.Label()
+	case p.Stage == Admission:
+		return "webhook " + p.Where
+	case p.Stage == Queue:
+		return "APF queue of level " + p.Where
+	}
+	return p.Stage.Label() + " on " + p.Where
+}
+
+func mean(h metrics.Histogram) float64 {
+	if h.Count <= 0 {
+		return 0
+	}
+	return h.Sum / h.Count
+}
+
+// fitted scales the parts down if they exceed the total, and adds what they leave as the last part.
+func fitted(total float64, rest Stage, parts ...Part) []Part {
+	sum := 0.0
+	for _, p := range parts {
+		sum += p.Seconds
+	}
+	for i := range parts {
+		if sum > total {
+			parts[i].Seconds *= total / sum
+		}
+	}
+	return append(parts, Part{Stage: rest, Seconds: max(0, total-sum)})
+}

@@ -1,0 +1,87 @@
+package budget
+
+import (
+	"math"
+	"math/rand/v2"
+	"testing"
+	"time"
+
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/apiserver"
+	"github.com/ktriage/ktriage/collectors/metrics"
+)
+
+func timed(count, mean float64) metrics.Latency {
+	return metrics.Latency{Window: metrics.Histogram{Count: count, Sum: count * mean}, Elapsed: 10 * time.Second}
+}
+
+// three has the leader a, and the RTTs a-b, a-c and b-c.
+func three(fsyncs, rtts [3]float64) (e Etcd) {
+	for i, name := range []string{"a", "b", "c"} {
+		e.Members = append(e.Members, Member{Name: name, Node: name, IsLeader: i == 0, Fsync: timed(10, fsyncs[i])})
+	}
+	for i, ends := range [][2]string{{"a", "b"}, {"a", "c"}, {"b", "c"}} {
+		e.addLink(Link{ends, rtts[i], Kernel})
+	}
+	return e
+}
+
+func TestSplitFollowsTheQuorum(t *testing.T) {
+	fast := [3]float64{0.001, 0.001, 0.001}
+	for name, tt := range map[string]struct {
+		etcd       Etcd
+		node, want string
+	}{
+		"a slow leader delays everyone":      {three([3]float64{0.5, 0.001, 0.001}, fast), "b", "WAL fsync on a 750ms, unexplained 249ms, other 1ms"},
+		"one slow follower delays no others": {three([3]float64{0.001, 0.5, 0.001}, fast), "c", "unexplained 997ms, other 3ms"},
+		"but it delays its own clients":      {three([3]float64{0.001, 0.5, 0.001}, fast), "b", "WAL fsync on b 750ms, unexplained 249ms, other 1ms"},
+		"the faster of two slow followers":   {three([3]float64{0.001, 0.5, 0.4}, fast), "a", "WAL fsync on c 560ms, unexplained 439ms, other 1ms"},
+		"a distant leader costs two trips":   {three(fast, [3]float64{0.3, 0.3, 0.001}), "b", "network 600ms, unexplained 399ms, other 1ms"},
+	} {
+		if got := describe(rounded(tt.etcd.split(1, Write, tt.node)), 0.05); got != tt.want {
+			t.Errorf("%s: got %q, want %q", name, got, tt.want)
+		}
+	}
+}
+
+func TestSlowLinks(t *testing.T) {
+	for want, rtts := range map[string][3]float64{"a": {0.2, 0.3, 0.001}, "c": {0.001, 0.2, 0.2}, "": {0.2, 0.2, 0.2}} {
+		if _, got := three([3]float64{}, rtts).SlowLinks(); got != want {
+			t.Errorf("%v: got %q, want %q", rtts, got, want)
+		}
+	}
+}
+
+func TestOfRequests(t *testing.T) {
+	s := apiserver.Stages{
+		Writes:   apiserver.Class{Whole: timed(10, 1), Own: timed(10, 0.2), Store: timed(30, 0.15)},
+		Queues:   map[string]metrics.Latency{"tenants": timed(100, 0.5), "system": timed(5, 0)},
+		Webhooks: map[apiserver.Hook]metrics.Latency{{Name: "x", Type: "validating"}: timed(10, 0.5), {Name: "y", Type: "validating"}: timed(10, 0.4)},
+	}
+	b := OfRequests(collectors.Target{Component: collectors.APIServer}, s, Write)
+	b.Parts = rounded(b.Parts)
+	const want = "a write takes 1s: webhook x 500ms, APF queue of level tenants 300ms, etcd 150ms, the API server itself 50ms"
+	if got := b.String(); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestPartsAddUp(t *testing.T) {
+	r := rand.New(rand.NewPCG(1, 2))
+	some := func() metrics.Latency { return timed(float64(1+r.IntN(50)), r.Float64()) }
+	draw := func() [3]float64 { return [3]float64{r.Float64(), r.Float64(), r.Float64()} }
+	for range 500 {
+		b := OfRequests(collectors.Target{}, apiserver.Stages{
+			Writes: apiserver.Class{Whole: some(), Own: some(), Store: some()},
+			Queues: map[string]metrics.Latency{"a": some()}, Webhooks: map[apiserver.Hook]metrics.Latency{{}: some()},
+		}, Write)
+		b.Parts[2].Parts = three(draw(), draw()).split(b.Find(Storage).Seconds, Write, "b")
+		sum := 0.0
+		for _, p := range b.Leaves() {
+			sum += math.Abs(p.Seconds)
+		}
+		if math.Abs(sum-b.Seconds) > 1e-9 {
+			t.Fatalf("the parts add up to %v: %+v", sum, b)
+		}
+	}
+}

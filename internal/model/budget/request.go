@@ -1,0 +1,81 @@
+package budget
+
+import (
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/apiserver"
+	"github.com/ktriage/ktriage/collectors/metrics"
+)
+
+func requestsIn(s *collectors.Snapshot, members Etcd) (all []Budget) {
+	servers, _ := apiserver.RequestStages.Answers(s)
+	for _, server := range servers {
+		for _, work := range []Work{Write, Read} {
+			b := OfRequests(server.Target, server.Value, work)
+			if server.Gap != nil || b.Count == 0 {
+				continue
+			}
+			for i, p := range b.Parts {
+				if p.Stage == Storage {
+					b.Parts[i].Parts = members.split(p.Seconds, work, server.Target.Node)
+				}
+			}
+			all = append(all, b)
+		}
+	}
+	return all
+}
+
+// ClassOf returns the requests of a write or a read.
+func ClassOf(s apiserver.Stages, work Work) apiserver.Class {
+	if work == Write {
+		return s.Writes
+	}
+	return s.Reads
+}
+
+// OfRequests splits an API server's writes or reads, without looking into etcd.
+func OfRequests(t collectors.Target, s apiserver.Stages, work Work) Budget {
+	class := ClassOf(s, work)
+	whole := class.Whole.Window
+	b := Budget{Work: work, Target: t, Count: whole.Count, Seconds: mean(whole), UsualSeconds: usual(class.Whole)}
+	if whole.Count == 0 {
+		return b
+	}
+	admission, webhook := s.Admission()
+	if work == Read {
+		admission = 0
+	}
+	queued, level := s.Queued()
+	if class.Own.Window.Count > 0 { // the histogram of the wait has no verb, and the SLI tells which requests waited
+		queued = min(queued, max(0, whole.Sum-whole.Count*mean(class.Own.Window)-admission))
+	} else {
+		queued *= whole.Count / max(whole.Count, s.Writes.Whole.Window.Count+s.Reads.Whole.Window.Count)
+	}
+	// An API server also asks etcd by itself, so a request is charged one call at most.
+	stored := mean(class.Store.Window) * min(1, class.Store.Window.Count/whole.Count)
+	b.Parts = fitted(b.Seconds, Server,
+		Part{Stage: Queue, Seconds: queued / whole.Count, Where: level},
+		Part{Stage: Admission, Seconds: admission / whole.Count, Where: webhook},
+		Part{Stage: Storage, Seconds: stored})
+	return b
+}
+
+// fewestUsual is how many earlier requests give a usual latency (heuristic).
+const fewestUsual = 100
+
+// usual is the median of the process's requests before the window, or 0. The mean would be that of its worst minutes.
+func usual(l metrics.Latency) float64 {
+	before := l.Lifetime.Sub(l.Window)
+	if median, ok := before.Quantile(0.5); ok && before.Count >= fewestUsual {
+		return min(median.Value, mean(before))
+	}
+	return 0
+}
+
+// UsuallyHeld is the mean wait for webhooks and for a seat before the window.
+func UsuallyHeld(c apiserver.Class) float64 {
+	if c.Own.Lifetime.Count == 0 {
+		return 0
+	}
+	return max(0, mean(c.Whole.Lifetime.Sub(c.Whole.Window))-mean(c.Own.Lifetime.Sub(c.Own.Window)))
+}

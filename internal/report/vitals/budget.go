@@ -1,0 +1,26 @@
+package vitals
+
+import (
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/model/budget"
+)
+
+// BudgetSuffix ends the names of the vitals that are parts of a mean latency.
+const BudgetSuffix = " time"
+
+// addBudgets gives the mean of each kind of work, and its stages from a millisecond on. Reads get only their mean.
+func addBudgets(s *collectors.Snapshot, component collectors.Component, add func(Vital)) {
+	for _, b := range budget.All(s) {
+		if b.Target.Component != component {
+			continue
+		}
+		name := string(b.Work) + BudgetSuffix
+		add(Vital{Target: b.Target, Name: name, Value: b.Seconds, Unit: "s", Basis: checks.OverWindow, Text: b.Queue})
+		for _, p := range b.Leaves() {
+			if b.Work != budget.Read && p.Seconds >= 0.001 {
+				add(Vital{Target: b.Target, Name: name, Of: string(p.Stage), Value: p.Seconds, Unit: "s", Basis: checks.OverWindow})
+			}
+		}
+	}
+}

@@ -1,0 +1,35 @@
+package run
+
+import (
+	"slices"
+
+	"github.com/ktriage/ktriage/checks"
+	hostchecks "github.com/ktriage/ktriage/checks/host"
+	"github.com/ktriage/ktriage/internal/judge/bottleneck"
+	"github.com/ktriage/ktriage/internal/model/budget"
+)
+
+// locateDelay weighs the findings about load and latency against where the requests' time goes.
+func (Spec) locateDelay(r Result) Result {
+	views := r.viewpoints()
+	in := bottleneck.Input{Budgets: budget.All(views...), Etcd: budget.ReadEtcd(views...), HasCompetitor: map[string]bool{}}
+	for _, u := range r.usages() {
+		_, in.HasCompetitor[u.Node] = hostchecks.TakerOf(u.Between(u.window.From, u.window.To), hostchecks.CPU)
+	}
+	r.Findings, r.unweighed = in.Weigh(r.Findings)
+	return r
+}
+
+// beforeWeighing returns a view's findings without what [Spec.locateDelay] concluded from that view alone.
+func (v View) beforeWeighing() []checks.Finding {
+	findings := slices.Clone(v.Findings)
+	for _, original := range v.unweighed {
+		i := slices.IndexFunc(findings, func(f checks.Finding) bool {
+			return f.Check == original.Check && f.Target.Is(original.Target) && f.Observation.During == original.Observation.During
+		})
+		if i >= 0 {
+			findings[i] = original
+		}
+	}
+	return findings
+}
