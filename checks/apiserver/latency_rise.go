@@ -3,6 +3,7 @@ package apiserver
 import (
 	_ "embed"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
@@ -36,6 +37,7 @@ var LatencyRise = &checks.Check{
 // No public source: the check ends at warning.
 const (
 	riseFactor     = 3
+	impairsFactor  = 10
 	fewestCompared = 5 // slow requests in the window; an idle API server stores hardly more Leases
 	riseSource     = "heuristic: three times the usual latency, and at least a quarter of the SLO"
 )
@@ -45,16 +47,22 @@ var riseFloorAt = checks.NewThreshold("floor", checks.InSeconds, writeSLO/4, "me
 // A latencyComparison is one class of requests to one API server.
 type latencyComparison struct {
 	budget.Budget
-	window  metrics.Histogram
-	isP99   bool   // the usual latency is an upper bound
-	sibling string // the API server whose latency stands in for the usual
-	limit   float64
+	window     metrics.Histogram
+	isP99      bool   // the usual latency is an upper bound
+	isRecorded bool   // the usual latency is that of healthy runs
+	sibling    string // the API server whose latency stands in for the usual
+	limit      float64
 }
 
 // hasRisen also requires a quarter of the requests to be slow, because one stalled request can raise the mean.
 func (c latencyComparison) hasRisen() bool {
 	slow, _ := c.window.Above(c.limit / 2)
 	return c.Seconds >= c.limit && slow >= max(fewestCompared, c.Count/4)
+}
+
+// impairs requires half of the SLO unless healthy runs show what the cluster can do. Earlier requests may have been an idle cluster's.
+func (c latencyComparison) impairs() bool {
+	return c.Seconds >= writeSLO || (c.Seconds >= impairsFactor*c.UsualSeconds && (c.isRecorded || c.Seconds >= writeSLO/2))
 }
 
 func describeLatencies(all []latencyComparison) string {
@@ -102,7 +110,7 @@ func compareLatency(record *healthy.Record, s collectors.Answer[apiserver.Stages
 	class := budget.ClassOf(s.Value, work)
 	c := latencyComparison{Budget: budget.OfRequests(s.Target, s.Value, work), window: class.Whole.Window}
 	if typical, isP99 := recordedLatency(record, s.Target, work); typical > 0 && (!isP99 || c.UsualSeconds == 0) {
-		c.UsualSeconds, c.isP99 = typical+budget.UsuallyHeld(class), isP99 // the record has the SLI
+		c.UsualSeconds, c.isP99, c.isRecorded = typical+budget.UsuallyHeld(class), isP99, true // the record has the SLI
 	}
 	for _, other := range all {
 		b := budget.OfRequests(other.Target, other.Value, work)
@@ -142,6 +150,9 @@ func judgeRise(p *checks.Pass, t collectors.Target, all ...latencyComparison) {
 			v.With(condition.Verb, verbs[c.Work]).SawAmount(apiserver.RequestStages, "mean "+string(c.Work), checks.SecondsOf(c.Seconds), checks.SecondsOf(c.limit), riseSource)
 		}
 		v.Measure(condition.Latency, first.Seconds).Measure(condition.Mean, first.Seconds)
+		if !slices.ContainsFunc(risen, latencyComparison.impairs) {
+			v.Flag(function.Mild)
+		}
 		if first.sibling == "" && !first.isP99 {
 			v.Measure(condition.Usual, first.UsualSeconds)
 		}

@@ -74,6 +74,9 @@ const (
 // Bottleneck is the flag of the finding behind the stage in which slow requests spend most of their time.
 const Bottleneck Flag = "bottleneck"
 
+// RunQueue is the flag of a node on which a component spends much of its time waiting for a CPU.
+const RunQueue Flag = "run-queue"
+
 // Taker is the key of the pod, service or process that takes a resource which the control plane is short of.
 const Taker Key = "taker"
 

@@ -74,12 +74,12 @@ func (l rateLimit) String() string {
 
 // holdsBack reports whether the limit sets the pace of work that waits. While a token bucket has tokens, nobody waits for it.
 func (l rateLimit) holdsBack(throttle metrics.Latency, backlog bool) bool {
-	h := throttle.Window
-	if h.Count == 0 || throttle.Elapsed <= 0 {
-		return false
-	}
-	wait, rate := h.Sum/h.Count, h.Count/throttle.Elapsed.Seconds()
-	return wait >= 0.5/l.qps && rate >= 0.8*l.qps && (backlog || wait >= throttleLimit.Seconds)
+	wait := throttle.Window.Sum / max(1, throttle.Window.Count)
+	return l.isReached(throttle) && wait >= 0.5/l.qps && (backlog || wait >= throttleLimit.Seconds)
+}
+
+func (l rateLimit) isReached(throttle metrics.Latency) bool {
+	return throttle.Elapsed > 0 && throttle.Window.Count >= 0.8*l.qps*throttle.Elapsed.Seconds()
 }
 
 func clientThrottled(p *checks.Pass) {
@@ -102,7 +102,7 @@ func clientThrottled(p *checks.Pass) {
 		case limit.holdsBack(l, hasBacklog):
 			out = p.Warn(t, "at its client rate limit, %s: each request waits %s", limit, checks.Seconds(l.Window.Sum/l.Window.Count)).
 				Flag(condition.Failure)
-		case v.Status.Bad():
+		case v.Status.Bad() && limit.isReached(l): // or else the flags that were read are not those in effect
 			out = p.Judge(t, v.Status, "client-side throttling delay: %s", v).Note(checks.NoteReason, "the limit is %s", limit)
 		default:
 			out = p.Judge(t, v.Status, "client-side throttling delay: %s", v)

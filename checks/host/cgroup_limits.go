@@ -57,6 +57,9 @@ func cgroupLimits(p *checks.Pass, resource string, wanted func(host.Role, host.L
 				continue
 			}
 			for g := processes[0].Cgroup; g != "" && g != "/" && g != "."; g = path.Dir(g) {
+				if strings.Contains(g, "kubepods") && !isOfPod(g) && g != processes[0].Cgroup { // its counters are those of all pods
+					break
+				}
 				if l := (cgroupLimit{r, g, s.First.Limits[g], s.Last.Limits[g], s.Seconds()}); wanted(r, l.before) && wanted(r, l.now) {
 					if found = true; !yield(l) {
 						return

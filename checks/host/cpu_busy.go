@@ -71,6 +71,9 @@ func cpuBusy(p *checks.Pass) {
 			a.One, a.Five, a.Fifteen, checks.Count(n, "CPU"), per, period).WithEffect("%s", harm).
 			SawAmount(host.Loads, "load15", checks.CountOf(per).As("%.1f", per), checks.CountOf(loadWarn),
 				"node-mixin NodeSystemSaturation").Number("load", per)
+		if late > lateWarn {
+			v.Flag(condition.RunQueue)
+		}
 		if a.Fifteen >= settledLoad*max(a.One, a.Five) {
 			v.Flag(condition.Chronic)
 		}

@@ -32,7 +32,7 @@ func memoryThrottled(p *checks.Pass) {
 		before, now := l.before.Memory, l.now.Memory
 		faults, limit, t := l.rate(before.MajorFaults, now.MajorFaults), checks.Bytes(int64(now.Limit)), roleTarget(p, l.role)
 		var v *checks.Verdict
-		if now.Hits > before.Hits && faults >= thrashing {
+		if now.Hits > before.Hits && faults >= thrashing && now.Used >= now.Limit/10*9 {
 			v = p.Warn(t, "thrashes at its memory limit of %s: %.0f major page faults/s", limit, faults).Flag(condition.Failure)
 		} else { // it says nothing about the node's memory
 			v = p.OK(t, "uses %s of the memory limit of %s", checks.Bytes(int64(now.Used)), limit).Observes(condition.Hazard)

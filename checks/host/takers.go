@@ -23,8 +23,9 @@ const (
 
 // A Taker is the pod, unit or process outside the control plane that takes most of a resource.
 type Taker struct {
-	user host.User
-	does string
+	user     host.User
+	resource Resource
+	does     string
 }
 
 // The rates per second from which a user can be a taker (project defaults).
@@ -70,7 +71,7 @@ func TakerOf(u host.Usage, r Resource) (Taker, bool) {
 	if r == Disk && user.Read < user.Written/10 {
 		does = "writes " + checks.Bytes(int64(rate)) + "/s"
 	}
-	return Taker{user, does}, true
+	return Taker{user, r, does}, true
 }
 
 // isControlPlane includes ktriage, and what runs the pods.
@@ -81,11 +82,8 @@ func isControlPlane(u host.User) bool {
 		strings.HasPrefix(name, "ktriage") || name == "kubectl-ktriage"
 }
 
-// systemUnits run other things than their own program, or are needed to run the node.
-var systemUnits = []string{
-	"ssh", "cron", "atd", "user@", "getty", "systemd-", "dbus", "containerd", "docker", "crio", "cri-", "kube", "etcd", "k3s", "rke2", "k0s", "snap.",
-	"network", "Network", "haproxy", "keepalived", "nginx", "iscsi", "multipath", "nfs", "rpc", "ceph", "glusterd", "mdmon", "lvm", "wg-quick", "tailscale", "openvpn",
-}
+// systemUnits run other things than their own program.
+var systemUnits = []string{"ssh", "cron", "atd", "user@", "getty", "systemd-", "dbus", "containerd", "docker", "crio", "kube", "etcd", "k3s", "rke2", "k0s", "snap.microk8s"}
 
 // isOwnService reports whether a unit exists for the process that is in it.
 func isOwnService(unit string) bool {
@@ -112,7 +110,7 @@ func (t Taker) Name() string {
 // String says who takes how much.
 func (t Taker) String() string { return t.Name() + " " + t.does }
 
-// Unit returns the service that [Taker.Remedy] stops, or "".
+// Unit returns its own service, or "".
 func (t Taker) Unit() string {
 	if t.user.Pod == "" && isOwnService(t.user.Unit) {
 		return t.user.Unit
@@ -120,15 +118,17 @@ func (t Taker) Unit() string {
 	return ""
 }
 
-// Remedy takes the load off a node. Its command needs the value {unit}.
+// Remedy takes the load off a node, and needs the value {unit}. It has no command that stops a service: that may be the
+// cluster's datastore, or the node's network.
 func (t Taker) Remedy(node string) checks.Remedy {
-	r := checks.Remedy{Title: "stop it or limit it", Risk: checks.Disruptive, Where: effect.Node, On: node}
+	r := checks.Remedy{Title: "stop that process or slow it down", Risk: checks.Disruptive, Where: effect.Node, On: node, Unless: "the cluster depends on it"}
 	switch {
 	case t.user.Pod != "":
 		r.Title = "move that pod's workload off the node, or limit it"
+	case t.Unit() != "" && t.resource == CPU:
+		r.Title, r.Command = "limit {unit} to a fifth of a core until the next boot", "systemctl set-property --runtime {unit} CPUQuota=20%"
 	case t.Unit() != "":
-		r.Title, r.Command = "stop that service, and limit it or run it elsewhere", "systemctl stop {unit}"
-		r.Unless = "the node needs it, or it must not be interrupted"
+		r.Title = "stop {unit} or slow it down"
 	}
 	return r
 }

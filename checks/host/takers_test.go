@@ -16,7 +16,7 @@ func TestTakerOf(t *testing.T) {
 		users         []host.User
 		want, command string
 	}{
-		"the processes of a service add up": {CPU, []host.User{etcd, scan, scan}, "scan.service (process scan) uses 0.6 cores", "systemctl stop {unit}"},
+		"the processes of a service add up": {CPU, []host.User{etcd, scan, scan}, "scan.service (process scan) uses 0.6 cores", "systemctl set-property --runtime {unit} CPUQuota=20%"},
 		"a component uses more":             {CPU, []host.User{etcd, scan}, "", ""},
 		"too little":                        {Disk, []host.User{{Name: "dd", PID: 9, Written: mib}}, "", ""},
 		"another disk":                      {Disk, []host.User{{Name: "dd", PID: 9, Written: 900 * mib, Far: 900 * mib}}, "", ""},

@@ -261,16 +261,14 @@ func TestFailedFirstLookIsNotWaitedForTwice(t *testing.T) {
 	}
 }
 
-func TestWindowOfWhatIsSeenLateIsShorter(t *testing.T) {
+func TestSamplesKeepTheirDistance(t *testing.T) {
 	const window = 12 * time.Second
 	for _, tt := range []struct{ first, last time.Duration }{
 		{0, 12 * time.Second},
 		{time.Second, 12 * time.Second}, // nobody waits for longer than he was told
-		{3 * time.Second, 13800 * time.Millisecond},
-		{5 * time.Second, 14400 * time.Millisecond},
-		{9 * time.Second, 15 * time.Second},
-		{14 * time.Second, 18 * time.Second},
-		{20 * time.Second, 24 * time.Second},
+		{3 * time.Second, 12600 * time.Millisecond},
+		{9 * time.Second, 18600 * time.Millisecond},
+		{20 * time.Second, 29600 * time.Millisecond},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			l := newLooks(0)

@@ -6,8 +6,10 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/internal/model/advice"
 	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/model/edit"
 )
 
 // MostSteps is how many steps are chosen at most. The parts of one repair count as one.
@@ -43,7 +45,7 @@ func (c Choice) Steps() []advice.Step {
 	switch located := c.Certainty == Located; {
 	case located && (decided || len(best) > 1 && len(best[0].Line.Blanks) == 0): // a look would fill in the blanks
 		return slices.Concat(best, end)
-	case located && len(repairs) > 1 && (len(looks) == 0 || best[0].Conditional() && repairs[1][0].Conditional()):
+	case located && len(repairs) > 1 && !isByHand(repairs[1][0], best[0]) && (len(looks) == 0 || best[0].Conditional() && repairs[1][0].Conditional()):
 		repairs[1][0].Alternative = true
 		return slices.Concat(best, repairs[1], end)
 	case located, c.Certainty == Likely && (decided || len(looks) < 2):
@@ -86,10 +88,16 @@ func (c Choice) sort() (looks []advice.Step, repairs [][]advice.Step, end []advi
 	return first(looks, 1), repairs, end
 }
 
+// isByHand reports whether a repair opens, in an editor, the manifest that ktriage fix would change in another.
+func isByHand(repair, other advice.Step) bool {
+	_, editsFile := other.Action.(*edit.File)
+	return editsFile && repair.Action == nil && repair.Line.Effect == effect.EditManifest
+}
+
 // opens reports whether a repair starts by showing, in an editor, the object that a look would print.
 func opens(repair, look advice.Step) bool {
-	edit, get := repair.Line.Kubectl, look.Line.Kubectl
-	return edit.Verb == command.Edit && get.Verb == command.Get && edit.Object == get.Object
+	opened, got := repair.Line.Kubectl, look.Line.Kubectl
+	return opened.Verb == command.Edit && got.Verb == command.Get && opened.Object == got.Object
 }
 
 // subject names what a look shows, so that two ways to read one log count once.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"flag"
 	"os"
+	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
@@ -82,5 +83,34 @@ func TestPagesShowWhatCommandsPrint(t *testing.T) {
 	}
 	if diff := cmp.Diff(want, string(b)); diff != "" {
 		t.Errorf("%s shows other output (-commands +page); go test ./internal/integration -update:\n%s", file, diff)
+	}
+}
+
+// shownReplay is a place in a guide for the default report on a recording.
+var shownReplay = regexp.MustCompile(`(?s)(<!-- replay: (\S+) -->\n).*?(<!-- /replay -->)`)
+
+func TestPagesShowTheReportsOfRecordings(t *testing.T) {
+	guides, _ := filepath.Glob("../../docs/guides/*.md")
+	if len(guides) == 0 {
+		t.Fatal("there are no guides")
+	}
+	for _, file := range guides {
+		page, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		want := shownReplay.ReplaceAllStringFunc(string(page), func(s string) string {
+			m := shownReplay.FindStringSubmatch(s)
+			var r report.Report
+			judgeRecording(t, recordingsDir+m[2]+".tar.gz", &r)
+			return m[1] + "```\n" + asText(t, &r, render.Options{}) + "```\n" + m[3]
+		})
+		if diff := cmp.Diff(want, string(page)); diff != "" && !*update {
+			t.Errorf("%s shows another report (-recording +page); run make docs:\n%s", file, diff)
+		} else if diff != "" {
+			if err := os.WriteFile(file, []byte(want), 0o644); err != nil {
+				t.Fatal(err)
+			}
+		}
 	}
 }

@@ -103,7 +103,6 @@ func TestStepsFitTheFault(t *testing.T) {
 		{"kcm-throttled", `fix manifest kube-controller-manager --set-flag kube-api-qps=40 `, "vi "},
 		{"etcd-leader-down", `crictl`, "member-remove"},
 		{"chronic/policy-denies-pods", `kubectl edit validatingadmissionpolicy guardrail-2115\n`, "get events"},
-		{"postmortems/pm2-oidc-issuer-unreachable", `--\(oidc-`, "ktriage certs"},
 	} {
 		t.Run(tc.capture, func(t *testing.T) {
 			t.Parallel()

@@ -37,7 +37,7 @@ func (s Spec) admitFollowUp(r Result) Result {
 		// and it follows the merge, in which a new finding replaces a milder one for good.
 		all := r.merge(read, secondView)
 		all.Findings = append(all.Findings, slight...)
-		d := Spec{}.diagnosed(all).Diagnosis
+		d := Spec{}.diagnosed(s.locateDelay(all)).Diagnosis
 		read.Findings = related(d, r.Findings, read.Findings)
 		slight = slices.DeleteFunc(related(d, r.Findings, slight), func(f checks.Finding) bool { return !hasCause(f, slight, d) })
 		r = r.merge(read, secondView)

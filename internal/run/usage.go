@@ -37,16 +37,22 @@ func (s Spec) nameUsers(r Result) Result {
 		if root < 0 || isOwnLimit {
 			continue
 		}
-		for _, u := range r.usages() {
+		usages := r.usages()
+		slices.SortStableFunc(usages, func(a, b usage) int { return firstIf(isOn(p.Root, a.Node)) - firstIf(isOn(p.Root, b.Node)) })
+		for _, u := range usages {
 			members := p.Findings()
 			local := slices.IndexFunc(members, func(f checks.Finding) bool {
 				return contended[f.Observation.Kind] != nil && ((s.Node && r.Views == nil) || isOn(f, u.Node))
 			})
-			if isCause := local >= 0 && local <= len(p.Siblings); isCause || (local >= 0 && r.Views == nil) {
-				describeUsers(&r.Findings[root], members[local], u)
-				if f := &r.Findings[root]; isCause && !f.Observation.Ended() && p.Root.Has(condition.Bottleneck) {
-					r.keepRepairs(f)
-				}
+			isCause := local >= 0 && local <= len(p.Siblings)
+			if !isCause && (local < 0 || r.Views != nil) {
+				continue
+			}
+			f := &r.Findings[root]
+			if taker, found := describeUsers(f, members[local], u); found && isCause {
+				r.nameTaker(f, taker, u.Node)
+			} else if isCause && f.Has(condition.Bottleneck) {
+				r.keepRepairs(f)
 			}
 		}
 	}
@@ -72,35 +78,46 @@ func (r Result) usages() (all []usage) {
 	return all
 }
 
-// describeUsers names the one who takes the resource that a finding is short of, or else lists its users.
-func describeUsers(root *checks.Finding, short checks.Finding, history usage) {
-	u, node := usageDuring(history.History, short, history.window), history.Node
-	isListed := slices.ContainsFunc(root.Evidence, func(e checks.Evidence) bool { return e.Fact == host.Histories.ID && e.Target.Node == node })
-	if u.Seconds == 0 || isListed {
+// nameTaker puts the taker of a resource into a finding, and the step against it first. Only the first node's is named.
+func (r Result) nameTaker(f *checks.Finding, taker hostchecks.Taker, node string) {
+	if len(f.Values(condition.Taker))+len(f.Values(impact.Unit)) > 0 {
 		return
 	}
+	r.keepRepairs(f)
+	f.Marks, f.Remedies = slices.Clone(f.Marks), slices.Concat([]checks.Remedy{taker.Remedy(node)}, f.Remedies)
+	f.Revise().Note(checks.NoteReason, "on %s, %s", node, taker).With(condition.Taker, taker.Name()).With(impact.Unit, taker.Unit())
+}
+
+// describeUsers lists the users of what a finding is short of, and returns the one who takes most of it.
+func describeUsers(root *checks.Finding, short checks.Finding, history usage) (first hostchecks.Taker, found bool) {
+	u, node := usageDuring(history.History, short, history.window), history.Node
+	if u.Seconds == 0 {
+		return first, false
+	}
 	add := func(field, text string) {
-		root.Evidence = append(slices.Clone(root.Evidence), checks.Evidence{
+		e := checks.Evidence{
 			Fact: host.Histories.ID, Target: collectors.Target{Component: collectors.Host, Name: node, Node: node},
 			Field: field, Value: "on " + node + " over " + checks.Span(seconds(u.Seconds).Round(time.Second)) + ": " + text,
-		})
+		}
+		if !slices.ContainsFunc(root.Evidence, func(x checks.Evidence) bool { return x.Fact == e.Fact && x.Field == field }) {
+			root.Evidence = append(slices.Clone(root.Evidence), e)
+		}
 	}
 	for _, resource := range contended[short.Observation.Kind] {
-		taker, found := hostchecks.TakerOf(u, resource)
-		if found && len(root.Values(condition.Taker)) == 0 && len(root.Values(impact.Unit)) == 0 {
-			root.Marks = slices.Clone(root.Marks)
-			root.Revise().Note(checks.NoteReason, "on %s, %s", node, taker).With(condition.Taker, taker.Name()).With(impact.Unit, taker.Unit())
-			root.Remedies, root.OwnRemediesOnly = []checks.Remedy{taker.Remedy(node)}, true
+		taker, takes := hostchecks.TakerOf(u, resource)
+		if takes && !found {
+			first, found = taker, true
 		}
 		switch {
 		case resource == hostchecks.Disk:
 			add("disk users", hostchecks.DiskUsers(u))
 		case resource == hostchecks.CPU:
 			add("CPU users", hostchecks.CPUUsers(u))
-		case found:
+		case takes:
 			add("network users", taker.String())
 		}
 	}
+	return first, found
 }
 
 // A usage is a history, and the part of it that is the run's window.

@@ -128,7 +128,7 @@ func TestANodeFromItsFiles(t *testing.T) {
 		t.Errorf("memory: %+v", l.Memory)
 	case l.Disks["sda"].Writes != 300 || l.Disks["sda"].WriteTime != 900 || l.Disks["sda"].BusyTime != 700 || l.Disks["sda"].Weighted != 1000:
 		t.Errorf("disks: %+v", l.Disks)
-	case l.Links["eth0"] != host.Link{Packets: 300, Errors: 3}:
+	case l.Links["eth0"] != host.Link{Packets: 300, Errors: 3, Sent: 20000, Received: 10000}:
 		t.Errorf("links: %+v", l.Links)
 	case l.Pressure["io"].Some.Avg10 != 12.5:
 		t.Errorf("pressure: %+v", l.Pressure)

@@ -54,10 +54,10 @@ func (in Input) Weigh(findings []checks.Finding) (revised, originals []checks.Fi
 	w := &weighing{in, slices.Clone(findings), map[int]checks.Finding{}}
 	w.dropOutdatedRTTs()
 	if slow, ok := slowest(findings, in.Budgets); ok {
+		w.keepOnly(w.causeOf(slow))
 		if slow.Find(budget.Storage).Seconds < slowMean/2 {
 			w.dropHarmless("the API servers' requests to etcd are fast on average")
 		}
-		w.keepOnly(w.causeOf(slow))
 	} else if w.areRequestsNormal() {
 		w.dropHarmless("requests are fast on average")
 	} else if !slices.ContainsFunc(in.Budgets, isOfRequests) {
@@ -225,7 +225,7 @@ func (w *weighing) dropHarmless(why string) {
 	for i, f := range w.findings {
 		k, isCounted := f.Observation.Kind, f.Observation.Logged || f.Has(timeline.Recalled) // however few of all requests it was
 		isSymptom := f.Status == checks.Warning && (k == c.EtcdSlow || (isCounted && (k == c.APISlow || k == c.StorageSlow)))
-		if f.Status.Bad() && !slowNodes[nodeOf(f)] && ((isSuspect(f) && isCurrent(f)) || (isSymptom && !f.Observation.Over())) {
+		if f.Status.Bad() && !f.Has(c.Bottleneck) && !slowNodes[nodeOf(f)] && ((isSuspect(f) && isCurrent(f)) || (isSymptom && !f.Observation.Over())) {
 			w.demote(i, why)
 		}
 	}

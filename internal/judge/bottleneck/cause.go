@@ -31,10 +31,14 @@ func (w *weighing) causeOf(slow budget.Budget) []int {
 	fsync, commit, network := slow.Find(budget.Fsync), slow.Find(budget.Commit), slow.Find(budget.Network)
 	disk, node := fsync.Seconds+commit.Seconds, w.slowNode(slow)
 	switch {
-	case len(part.Parts) == 0 && node == "":
+	case len(part.Parts) == 0 && node == "" && len(w.measured(c.WALFsyncSlow, "")) > 0:
 		return nil
+	case len(part.Parts) == 0 && node == "":
+		return w.demand()
 	case len(part.Parts) == 0: // etcd was sampled once at most, so only the place is known
 		return firstOf(w.limits(node), w.measured(c.WALFsyncSlow, node))
+	case isMajor(disk) && disk >= network.Seconds && commit.Seconds > fsync.Seconds:
+		return w.slowDisks(commit.Where)
 	case isMajor(disk) && disk >= network.Seconds:
 		return w.slowDisks(fsync.Where)
 	case isMajor(network.Seconds) && !w.mayPause(slow.Target.Node):
@@ -43,7 +47,7 @@ func (w *weighing) causeOf(slow budget.Budget) []int {
 		}
 		return w.slowLinks()
 	}
-	if causes := firstOf(w.limits(node), w.measured(c.PacketLoss, "")); len(causes) > 0 {
+	if causes := firstOf(w.limits(node), w.measured(c.PacketLoss, ""), w.largeEnough(c.WALFsyncSlow, part.Seconds)); len(causes) > 0 {
 		return causes
 	}
 	if causes := w.shortage(node); len(causes) > 0 {
@@ -125,7 +129,8 @@ func (w *weighing) shortage(node string) []int {
 	if limits := w.limits(node); len(limits) > 0 {
 		return limits
 	}
-	if starved := w.of(hostchecks.CPUBusy, func(n string) bool { return w.HasCompetitor[n] && (node == "" || n == node) }); len(starved) > 0 {
+	starved := w.of(hostchecks.CPUBusy, func(n string) bool { return w.HasCompetitor[n] && (node == "" || n == node) })
+	if starved = slices.DeleteFunc(starved, func(i int) bool { return !w.findings[i].Has(c.RunQueue) }); len(starved) > 0 {
 		for _, i := range starved {
 			if v := w.revise(i); !v.Status.Bad() {
 				v.WithEffect("").WithCause("another process takes the CPUs that the control plane needs; %s", v.Cause)
@@ -133,13 +138,26 @@ func (w *weighing) shortage(node string) []int {
 		}
 		return starved
 	}
-	return firstOf(w.measured(c.ListStorm, ""), w.measured(c.RunawayWriter, ""), w.measured(c.WriteFlood, ""), w.measured(c.MemoryLow, node), w.measured(c.CPUStarved, node))
+	return firstOf(w.demand(), w.measured(c.MemoryLow, node), w.measured(c.CPUStarved, node))
+}
+
+// demand returns the clients that send too much.
+func (w *weighing) demand() []int {
+	return firstOf(w.measured(c.ListStorm, ""), w.measured(c.RunawayWriter, ""), w.measured(c.WriteFlood, ""))
+}
+
+// largeEnough returns the warnings whose mean is of the order of a delay. The budget may have taken the wrong path through the members.
+func (w *weighing) largeEnough(kind c.Kind, delay float64) []int {
+	return slices.DeleteFunc(w.measured(kind, ""), func(i int) bool { return sameOrder*meanOf(w.findings[i]) < delay })
 }
 
 // slowDisks returns the findings about a member's disk, and about those that are as slow.
 func (w *weighing) slowDisks(member string) []int {
 	meanFsync := func(m *budget.Member) float64 { return mean(m.Fsync.Window) }
 	slowest := w.Etcd.Member(member)
+	if slowest == nil {
+		return nil
+	}
 	isSlow := func(node string) bool {
 		m := w.Etcd.On(node)
 		return m != nil && sameOrder*meanFsync(m) >= meanFsync(slowest)
@@ -157,8 +175,8 @@ func (w *weighing) slowDisks(member string) []int {
 		if !v.Status.Bad() {
 			v.WithDescription(checks.Description{Subject: v.Subject}).WithCause("slow disk: WAL fsync takes %s on average", checks.Seconds(meanFsync(m)))
 		}
-		if m.IsLeader && len(causes) == 1 && len(w.Etcd.Members) > 2 {
-			v.Remedy(moveLeader)
+		if m.IsLeader && len(causes) == 1 {
+			v.Remedy(w.moveLeader()...)
 		}
 	}
 	return causes
@@ -166,8 +184,19 @@ func (w *weighing) slowDisks(member string) []int {
 
 func mean(h metrics.Histogram) float64 { return h.Sum / max(1, h.Count) }
 
-var moveLeader = checks.Remedy{
-	Title: "as a stopgap, move etcd's leadership off this member", Command: "{ktriage fix etcd-move-leader}", Risk: checks.Disruptive,
+// A leaderMove names its successor, so that pasting it again cannot give the leadership back.
+type leaderMove struct{ to string }
+
+func (m *leaderMove) Args() []string { return []string{"fix", "etcd-move-leader", "--to", m.to} }
+
+// moveLeader returns the step that makes the follower with the fastest disk the leader. There is none unless all were sampled.
+func (w *weighing) moveLeader() []checks.Remedy {
+	followers := slices.DeleteFunc(slices.Clone(w.Etcd.Members), func(m budget.Member) bool { return m.IsLeader })
+	if len(followers) < 2 || slices.ContainsFunc(followers, func(m budget.Member) bool { return m.Fsync.Window.Count == 0 }) {
+		return nil
+	}
+	best := slices.MinFunc(followers, func(a, b budget.Member) int { return cmp.Compare(mean(a.Fsync.Window), mean(b.Fsync.Window)) })
+	return []checks.Remedy{{Title: "as a stopgap, move etcd's leadership off this member", Action: &leaderMove{best.Name}, Risk: checks.Disruptive}}
 }
 
 // stalledMember returns the members that pause, if only etcd's own probes say that the network is slow.
@@ -194,6 +223,7 @@ func (w *weighing) sharedLink() []int {
 // slowLinks rewrites the RTT finding of the member that the slow links share, or those of all their ends.
 func (w *weighing) slowLinks() []int {
 	slow, shared := w.Etcd.SlowLinks()
+	slices.SortStableFunc(slow, func(a, b budget.Link) int { return cmp.Compare(b.RTT, a.RTT) })
 	causes := w.of(etcdchecks.PeerRTTHigh, func(node string) bool {
 		m := w.Etcd.On(node)
 		return m != nil && (m.Name == shared || (shared == "" && slices.ContainsFunc(slow, func(l budget.Link) bool { return slices.Contains(l.Ends[:], m.Name) })))
@@ -206,7 +236,9 @@ func (w *weighing) slowLinks() []int {
 		for _, l := range slow {
 			if at := slices.Index(l.Ends[:], m.Name); at >= 0 {
 				rtts, byKernel = append(rtts, fmt.Sprintf("%s to %s", checks.Seconds(l.RTT), l.Ends[1-at])), byKernel && l.Source == budget.Kernel
-				v.With(c.Peer, l.Ends[1-at]).Measure(c.Mean, l.RTT)
+				if v.With(c.Peer, l.Ends[1-at]); len(rtts) == 1 {
+					v.Measure(c.Mean, l.RTT)
+				}
 			}
 		}
 		v.WithDescription(checks.Description{Subject: v.Subject}).WithCause("slow network: RTT is %s", strings.Join(rtts, " and "))
@@ -217,7 +249,7 @@ func (w *weighing) slowLinks() []int {
 			v.Note(checks.NoteCaveat, "etcd measured that itself, so it includes any wait for a CPU")
 		}
 		if v.OwnRemediesOnly = true; m.IsLeader && shared != "" {
-			v.Remedy(moveLeader)
+			v.Remedy(w.moveLeader()...)
 		}
 		v.Remedy(etcdchecks.PeerRTTHigh.Remedies[0], repairLink)
 	}

@@ -60,6 +60,8 @@
 //   - An unclassified line explains nothing outside its pod, unless a known component exits with it (example: an
 //     installer's timeout).
 //
+// A finding that the latency budget leads to (package bottleneck) explains the other delays, and none of them explains it.
+//
 // Demand comes before saturation: a client that gives the API servers most of their work explains busy CPUs and slow
 // requests.
 //
@@ -111,7 +113,8 @@
 //
 //  1. new harm, and critical problems that are in none of the last two classes;
 //  2. new load or latency that impairs no function;
-//  3. trouble that the last healthy run had, or that was there ten minutes before a harmful change;
+//  3. trouble that the last healthy run had, that was there ten minutes before a harmful change, or whose cause has ended
+//     while there is a bottleneck;
 //  4. risks, problems between two episodes, and known load or latency that impairs no function;
 //  5. unclassified messages of unknown programs, if another problem does harm and is not chronic.
 //

@@ -24,10 +24,13 @@ func (r Run) rank(problems []Problem) {
 	})
 	hasBaseline := r.Healthy != nil || slices.ContainsFunc(problems, func(p Problem) bool { return p.Preexisting })
 	hasDiagnosis := slices.ContainsFunc(problems, Problem.isCurrentDiagnosis)
+	hasBottleneck := slices.ContainsFunc(problems, func(p Problem) bool { return p.Root.Has(c.Bottleneck) })
 	for i, p := range problems {
 		switch {
 		case hasDiagnosis && p.isUnclassified():
 			problems[i].novelty = unclassified
+		case hasBottleneck && p.root.Ended() && p.Status() != checks.Critical:
+			problems[i].novelty = knownTrouble
 		case hasBaseline:
 			problems[i].novelty = r.noveltyOf(p)
 		}
@@ -61,7 +64,7 @@ const (
 var precedenceReasons = map[Precedence]string{
 	IsUnclassified: "its messages are unclassified",
 	IsIdle:         "nothing fails because of it now",
-	IsKnown:        "it was there in the last healthy run, or before the harmful change",
+	IsKnown:        "it was there in the last healthy run, or before the harmful change or the present delay",
 	OnlyDelays:     "it impairs no function",
 	LessImpact:     "it has less impact",
 	IsOlder:        "it is older, smaller or quiet now",

@@ -22,7 +22,12 @@ func summarize(object objects.Object) (details []string) {
 	switch o := object.(type) {
 	case *corev1.Pod:
 		add("%s", cmp.Or(o.Status.Phase, corev1.PodUnknown))
-		for _, c := range o.Status.ContainerStatuses {
+		for _, c := range o.Status.Conditions {
+			if c.Type == corev1.PodReady {
+				add("Ready=%s", c.Status)
+			}
+		}
+		for _, c := range slices.Concat(o.Status.InitContainerStatuses, o.Status.ContainerStatuses) {
 			if c.State.Waiting != nil {
 				add("container %s in %s", c.Name, c.State.Waiting.Reason)
 			}

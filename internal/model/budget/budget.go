@@ -17,6 +17,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
+	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/metrics"
@@ -61,14 +62,14 @@ var labels = map[Stage]string{
 // Label is the stage's name in a report.
 func (s Stage) Label() string { return cmp.Or(labels[s], string(s)) }
 
-// A Part is the mean time in one stage.
-type Part struct {
+// A StageTime is the mean time in one stage.
+type StageTime struct {
 	Stage   Stage   `json:"stage"`
 	Seconds float64 `json:"seconds"`
 	// Where is the etcd member, webhook or priority level with most of it, if that is known.
 	Where string `json:"where,omitempty"`
 	// Parts add up to Seconds, if there are any.
-	Parts []Part `json:"parts,omitempty"`
+	Parts []StageTime `json:"parts,omitempty"`
 }
 
 // A Budget is the mean latency of one kind of work on one instance. Its parts add up to Seconds.
@@ -80,13 +81,13 @@ type Budget struct {
 	Count   float64 `json:"count"`
 	Seconds float64 `json:"seconds"`
 	// UsualSeconds is omitted if it is unknown.
-	UsualSeconds float64 `json:"usualSeconds,omitempty"`
-	Parts        []Part  `json:"parts"`
+	UsualSeconds float64     `json:"usualSeconds,omitempty"`
+	Parts        []StageTime `json:"parts"`
 }
 
 // Facts are those that budgets are made of.
 var Facts = []collectors.Any{
-	apiserver.RequestStages, etcd.Members, etcd.ServerMetrics, etcd.FsyncLatency, etcd.CommitLatency, etcd.ApplyLatency, etcd.PeerMetrics, etcd.WhoIsWho,
+	apiserver.RequestStages, cluster.Instances, etcd.Members, etcd.ServerMetrics, etcd.FsyncLatency, etcd.CommitLatency, etcd.ApplyLatency, etcd.PeerMetrics, etcd.WhoIsWho,
 	controllers.WorkQueues, controllers.Elected.Throttle, scheduler.AttemptLatency, scheduler.PodLatency,
 }
 
@@ -107,7 +108,7 @@ func All(views ...*collectors.Snapshot) (all []Budget) {
 // round keeps microseconds. The last bits of a sum depend on the order of its terms.
 func round(seconds float64) float64 { return math.Round(1e6*seconds) / 1e6 }
 
-func rounded(parts []Part) (out []Part) {
+func rounded(parts []StageTime) (out []StageTime) {
 	for _, p := range parts {
 		p.Seconds, p.Parts = round(p.Seconds), rounded(p.Parts)
 		if p.Seconds == 0 {
@@ -119,7 +120,7 @@ func rounded(parts []Part) (out []Part) {
 }
 
 // Find returns the part of a stage, at any depth. It is zero if there is none.
-func (b Budget) Find(stage Stage) Part {
+func (b Budget) Find(stage Stage) StageTime {
 	for _, p := range b.Parts {
 		if p.Stage == stage {
 			return p
@@ -128,16 +129,16 @@ func (b Budget) Find(stage Stage) Part {
 			return inner
 		}
 	}
-	return Part{}
+	return StageTime{}
 }
 
 // Largest returns the longest of the parts.
-func (b Budget) Largest() Part {
-	return slices.MaxFunc(b.Parts, func(p, q Part) int { return cmp.Compare(p.Seconds, q.Seconds) })
+func (b Budget) Largest() StageTime {
+	return slices.MaxFunc(b.Parts, func(p, q StageTime) int { return cmp.Compare(p.Seconds, q.Seconds) })
 }
 
 // Leaves returns the parts, with those that have parts replaced by them.
-func (b Budget) Leaves() (leaves []Part) {
+func (b Budget) Leaves() (leaves []StageTime) {
 	for _, p := range b.Parts {
 		if len(p.Parts) == 0 {
 			leaves = append(leaves, p)
@@ -150,8 +151,8 @@ func (b Budget) Leaves() (leaves []Part) {
 // Title names the work and its total: "a write on cp-1 takes 840ms (usually 12ms)".
 func (b Budget) Title() string {
 	title := map[Work]string{Write: "a write", Read: "a read", Sync: "an item of workqueue " + b.Queue, Schedule: "scheduling a pod"}[b.Work]
-	if b.Target.Component == collectors.APIServer && b.Target.Node != "" {
-		title += " through " + b.Target.Node
+	if b.Target.Component == collectors.APIServer && b.Target.Name != "" {
+		title += " through " + b.Target.Name
 	}
 	title += " takes " + checks.Seconds(b.Seconds)
 	if b.UsualSeconds > 0 {
@@ -170,10 +171,10 @@ func (b Budget) String() string {
 }
 
 // describe adds up the parts below the smallest.
-func describe(parts []Part, smallest float64) string {
+func describe(parts []StageTime, smallest float64) string {
 	var words []string
 	small := 0.0
-	for _, p := range slices.SortedStableFunc(slices.Values(parts), func(p, q Part) int { return cmp.Compare(q.Seconds, p.Seconds) }) {
+	for _, p := range slices.SortedStableFunc(slices.Values(parts), func(p, q StageTime) int { return cmp.Compare(q.Seconds, p.Seconds) }) {
 		if p.Seconds < smallest {
 			small += p.Seconds
 			continue
@@ -191,7 +192,7 @@ func describe(parts []Part, smallest float64) string {
 }
 
 // Name is the stage with its place: "WAL fsync on cp-2".
-func (p Part) Name() string {
+func (p StageTime) Name() string {
 	switch {
 	case p.Where == "":
 		return p.Stage.Label()
@@ -211,7 +212,7 @@ func mean(h metrics.Histogram) float64 {
 }
 
 // fitted scales the parts down if they exceed the total, and adds what they leave as the last part.
-func fitted(total float64, rest Stage, parts ...Part) []Part {
+func fitted(total float64, rest Stage, parts ...StageTime) []StageTime {
 	sum := 0.0
 	for _, p := range parts {
 		sum += p.Seconds
@@ -221,5 +222,5 @@ func fitted(total float64, rest Stage, parts ...Part) []Part {
 			parts[i].Seconds *= total / sum
 		}
 	}
-	return append(parts, Part{Stage: rest, Seconds: max(0, total-sum)})
+	return append(parts, StageTime{Stage: rest, Seconds: max(0, total-sum)})
 }

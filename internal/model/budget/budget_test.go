@@ -32,15 +32,24 @@ func TestSplitFollowsTheQuorum(t *testing.T) {
 		etcd       Etcd
 		node, want string
 	}{
-		"a slow leader delays everyone":      {three([3]float64{0.5, 0.001, 0.001}, fast), "b", "WAL fsync on a 750ms, unexplained 249ms, other 1ms"},
-		"one slow follower delays no others": {three([3]float64{0.001, 0.5, 0.001}, fast), "c", "unexplained 997ms, other 3ms"},
-		"but it delays its own clients":      {three([3]float64{0.001, 0.5, 0.001}, fast), "b", "WAL fsync on b 750ms, unexplained 249ms, other 1ms"},
-		"the faster of two slow followers":   {three([3]float64{0.001, 0.5, 0.4}, fast), "a", "WAL fsync on c 560ms, unexplained 439ms, other 1ms"},
-		"a distant leader costs two trips":   {three(fast, [3]float64{0.3, 0.3, 0.001}), "b", "network 600ms, unexplained 399ms, other 1ms"},
+		"a slow leader delays everyone":       {three([3]float64{0.5, 0.001, 0.001}, fast), "b", "WAL fsync on a 750ms, unexplained 249ms, other 1ms"},
+		"one slow follower delays no others":  {three([3]float64{0.001, 0.5, 0.001}, fast), "c", "unexplained 997ms, other 3ms"},
+		"but it delays its own clients":       {three([3]float64{0.001, 0.5, 0.001}, fast), "b", "WAL fsync on b 750ms, unexplained 249ms, other 1ms"},
+		"and a third of an external client's": {three([3]float64{0.001, 0.5, 0.001}, fast), "api", "unexplained 747ms, WAL fsync on b 251ms, other 1.3ms"},
+		"the faster of two slow followers":    {three([3]float64{0.001, 0.5, 0.4}, fast), "a", "WAL fsync on c 560ms, unexplained 439ms, other 1ms"},
+		"a distant leader costs two trips":    {three(fast, [3]float64{0.3, 0.3, 0.001}), "b", "network 600ms, unexplained 399ms, other 1ms"},
 	} {
-		if got := describe(rounded(tt.etcd.split(1, Write, tt.node)), 0.05); got != tt.want {
+		if got := describe(rounded(tt.etcd.split(1, Write, entries(&collectors.Snapshot{}, tt.etcd, tt.node))), 0.05); got != tt.want {
 			t.Errorf("%s: got %q, want %q", name, got, tt.want)
 		}
+	}
+}
+
+func TestNoSplitWithoutEveryVoter(t *testing.T) {
+	e := three([3]float64{0.001, 0.4, 0}, [3]float64{})
+	e.Members[2].Fsync = metrics.Latency{}
+	if got := e.split(1, Write, e.Members); got != nil {
+		t.Errorf("got %+v", got)
 	}
 }
 
@@ -75,7 +84,8 @@ func TestPartsAddUp(t *testing.T) {
 			Writes: apiserver.Class{Whole: some(), Own: some(), Store: some()},
 			Queues: map[string]metrics.Latency{"a": some()}, Webhooks: map[apiserver.Hook]metrics.Latency{{}: some()},
 		}, Write)
-		b.Parts[2].Parts = three(draw(), draw()).split(b.Find(Storage).Seconds, Write, "b")
+		e := three(draw(), draw())
+		b.Parts[2].Parts = e.split(b.Find(Storage).Seconds, Write, e.Members[r.IntN(3):])
 		sum := 0.0
 		for _, p := range b.Leaves() {
 			sum += math.Abs(p.Seconds)

@@ -206,35 +206,39 @@ func (e Etcd) QuorumRTT() float64 {
 	return diskless.quorum(Member{Name: leader.Name}, Read).rtt
 }
 
-// split divides the time of an API server's request to etcd. The request goes to the member on that server's node, as kubeadm
-// has it, or else is taken to go to the leader. It returns nil unless those two were sampled.
-func (e Etcd) split(total float64, work Work, node string) []Part {
+// split divides the time of an API server's request to etcd, which goes to each of the entries in turn. It returns nil unless
+// every voter was sampled, as one that is down would pass for the fastest.
+func (e Etcd) split(total float64, work Work, entries []Member) []StageTime {
 	leader := e.Leader()
-	if leader == nil {
+	if leader == nil || total == 0 || slices.ContainsFunc(e.Members, func(m Member) bool { return m.Fsync.Window.Count == 0 }) {
 		return nil
 	}
-	entry := cmp.Or(e.On(node), leader)
-	if total == 0 || leader.Fsync.Window.Count == 0 || entry.Fsync.Window.Count == 0 {
-		return nil
+	local, rtt := []StageTime{{Stage: Fsync}, {Stage: Commit}, {Stage: Apply}}, 0.0
+	longest := make([]float64, len(local))
+	add := func(stage int, seconds float64, member string) {
+		if local[stage].Seconds += seconds / float64(len(entries)); seconds > longest[stage] {
+			longest[stage], local[stage].Where = seconds, member
+		}
 	}
-	slowest := e.quorum(*leader, work)
-	if own := entry.fsyncWait(work); own > slowest.seconds() { // it applies nothing before its own fsync
-		slowest = route{0, own, entry.Name}
-	}
-	commit := mean(entry.Commit.Window) * busy(entry.Commit) // it holds the lock that requests need
-	apply := 0.0
-	if work == Write {
-		apply = max(0, mean(entry.Apply.Window)-commit)
+	for _, entry := range entries {
+		slowest := e.quorum(*leader, work)
+		if own := entry.fsyncWait(work); own > slowest.seconds() { // it applies nothing before its own fsync
+			slowest = route{0, own, entry.Name}
+		}
+		commit := mean(entry.Commit.Window) * busy(entry.Commit) // it holds the lock that requests need
+		add(0, slowest.fsync, slowest.member)
+		add(1, commit, entry.Name)
+		if work == Write {
+			add(2, max(0, mean(entry.Apply.Window)-commit), entry.Name)
+		}
+		rtt += (e.Link(entry.Name, leader.Name).RTT + slowest.rtt) / float64(len(entries))
 	}
 	// The local times are measured in the window, and the RTT may be older, so it gets only what they leave.
-	parts := fitted(total, Unexplained,
-		Part{Stage: Fsync, Seconds: slowest.fsync, Where: slowest.member},
-		Part{Stage: Commit, Seconds: commit, Where: entry.Name},
-		Part{Stage: Apply, Seconds: apply, Where: entry.Name})
+	parts := fitted(total, Unexplained, local...)
 	rest := &parts[len(parts)-1]
-	network := min(rest.Seconds, e.Link(entry.Name, leader.Name).RTT+slowest.rtt)
+	network := min(rest.Seconds, rtt)
 	rest.Seconds -= network
-	return slices.Insert(parts, 0, Part{Stage: Network, Seconds: network})
+	return slices.Insert(parts, 0, StageTime{Stage: Network, Seconds: network})
 }
 
 // SlowLinks returns the links that take at least half as long as the slowest, and the member that they and no others share.

@@ -21,7 +21,7 @@ func queuesIn(s *collectors.Snapshot) (all []Budget) {
 			limited := work * LimiterShare(m.Value, throttle)
 			all = append(all, Budget{
 				Work: Sync, Target: m.Target, Queue: q.Name, Count: q.Work.Window.Count, Seconds: mean(q.Wait.Window) + work,
-				Parts: []Part{{Stage: Waiting, Seconds: mean(q.Wait.Window)}, {Stage: RateLimiter, Seconds: limited}, {Stage: Working, Seconds: work - limited}},
+				Parts: []StageTime{{Stage: Waiting, Seconds: mean(q.Wait.Window)}, {Stage: RateLimiter, Seconds: limited}, {Stage: Working, Seconds: work - limited}},
 			})
 		}
 	}
@@ -31,7 +31,7 @@ func queuesIn(s *collectors.Snapshot) (all []Budget) {
 		if pods := x.Value.Window; pods.Count > 0 && attempts.Window.Count > 0 {
 			all = append(all, Budget{
 				Work: Schedule, Target: x.Target, Count: pods.Count, Seconds: mean(pods),
-				Parts: fitted(mean(pods), Waiting, Part{Stage: Working, Seconds: mean(attempts.Window)}),
+				Parts: fitted(mean(pods), Waiting, StageTime{Stage: Working, Seconds: mean(attempts.Window)}),
 			})
 		}
 	}

@@ -1,8 +1,12 @@
 package budget
 
 import (
+	"slices"
+	"strings"
+
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
+	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/metrics"
 )
 
@@ -16,13 +20,25 @@ func requestsIn(s *collectors.Snapshot, members Etcd) (all []Budget) {
 			}
 			for i, p := range b.Parts {
 				if p.Stage == Storage {
-					b.Parts[i].Parts = members.split(p.Seconds, work, server.Target.Node)
+					b.Parts[i].Parts = members.split(p.Seconds, work, entries(s, members, server.Target.Node))
 				}
 			}
 			all = append(all, b)
 		}
 	}
 	return all
+}
+
+// entries returns the members that an API server sends its requests to: the one on its node, as kubeadm has it, or all in turn.
+func entries(s *collectors.Snapshot, e Etcd, node string) []Member {
+	instances, _ := cluster.Instances.One(s)
+	hasSeveral := slices.ContainsFunc(instances, func(i cluster.Instance) bool {
+		return i.Role == cluster.RoleAPIServer && i.Node == node && strings.Contains(i.Flags["etcd-servers"], ",")
+	})
+	if own := e.On(node); own != nil && !hasSeveral {
+		return []Member{*own}
+	}
+	return e.Members
 }
 
 // ClassOf returns the requests of a write or a read.
@@ -54,9 +70,9 @@ func OfRequests(t collectors.Target, s apiserver.Stages, work Work) Budget {
 	// An API server also asks etcd by itself, so a request is charged one call at most.
 	stored := mean(class.Store.Window) * min(1, class.Store.Window.Count/whole.Count)
 	b.Parts = fitted(b.Seconds, Server,
-		Part{Stage: Queue, Seconds: queued / whole.Count, Where: level},
-		Part{Stage: Admission, Seconds: admission / whole.Count, Where: webhook},
-		Part{Stage: Storage, Seconds: stored})
+		StageTime{Stage: Queue, Seconds: queued / whole.Count, Where: level},
+		StageTime{Stage: Admission, Seconds: admission / whole.Count, Where: webhook},
+		StageTime{Stage: Storage, Seconds: stored})
 	return b
 }
 

@@ -29,8 +29,8 @@ type Kubectl struct {
 	Object
 	// Fields says that it prints only chosen fields, and Status that those are of the object's status.
 	Fields, Status bool
-	// AllNamespaces is kubectl's -A. Searches says that a field selector or grep picks among the objects.
-	AllNamespaces, Searches bool
+	// Searches says that a field selector or grep picks among the objects.
+	Searches bool
 }
 
 // Shows reports whether the call prints the object.
@@ -69,8 +69,6 @@ func kubectlOf(line string) (k Kubectl) {
 			return Kubectl{}
 		case word == "-n":
 			k.Namespace = value
-		case word == "-A":
-			k.AllNamespaces = true
 		case word == "-l":
 			k.Selector = value
 		case strings.HasPrefix(word, "--field-selector"):

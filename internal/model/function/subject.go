@@ -21,6 +21,9 @@ const SinceStartup c.Flag = "since-startup"
 // BeforeRun marks a success that an object's timestamp shows, as opposed to one that the run saw happen.
 const BeforeRun c.Flag = "before-run"
 
+// Mild marks a delay that is worth a warning, and impairs no function.
+const Mild c.Flag = "mild"
+
 // NoNodeFits marks a failure of scheduling in which the scheduler tries the pods, and every node rejects them.
 const NoNodeFits c.Flag = "no-node-fits"
 
@@ -45,7 +48,7 @@ func (s Subject) Shows(f Function) State {
 	if o.Kind == f.Failure() {
 		return s.measured()
 	}
-	if !s.Status.Bad() || o.Over() || !s.concernsVerb(f) {
+	if !s.Status.Bad() || o.Over() || !s.concernsVerb(f) || s.Has(Mild) {
 		return Unknown
 	}
 	if broken, ok := setup.SuspectOf(s.Finding); ok && broken.Object == "" && slices.Contains(broken.Serves, f.Failure()) {

@@ -22,36 +22,41 @@ var evictionSignals = map[condition.Kind][]string{
 // EvictionThresholds describes the thresholds at which a node's kubelet reports a shortage, and where they are set.
 // Without the node's own configuration it goes by kubeadm's. It returns "" if neither is known.
 func (f Fleet) EvictionThresholds(node string, shortage condition.Kind, stored Stored) string {
-	settings, source := stored.Kubelet, "kubeadm's ConfigMap kube-system/kubelet-config (the node's own file was not read)"
-	if i := f.Find(condition.Kubelet, node); i != nil && len(i.settings[KubeletConfig]) > 0 {
-		for _, flag := range []string{"--eviction-hard", "--eviction-soft"} {
-			if s, ok := i.settings[Flags][flag]; ok {
-				return "the kubelet runs with " + flag + "=" + s.value
+	const ofKubeadm = "kubeadm's ConfigMap kube-system/kubelet-config (the node's own file was not read)"
+	settings := map[string]setting{}
+	for name, value := range stored.Kubelet {
+		settings[name] = setting{value, ofKubeadm}
+	}
+	if i := f.Find(condition.Kubelet, node); i != nil {
+		if len(i.settings[KubeletConfig]) > 0 {
+			settings = maps.Clone(i.settings[KubeletConfig])
+		}
+		for flag, field := range map[string]string{"--eviction-hard": "evictionHard", "--eviction-soft": "evictionSoft"} {
+			if given, ok := i.settings[Flags][flag]; ok { // it replaces the whole field
+				maps.DeleteFunc(settings, func(name string, _ setting) bool { return strings.HasPrefix(name, field+".") })
+				for threshold := range strings.SplitSeq(given.value, ",") {
+					signal, value, _ := strings.Cut(threshold, "<")
+					settings[field+"."+signal] = setting{value, "the kubelet's flag " + flag}
+				}
 			}
 		}
-		settings = map[string]string{}
-		for name, s := range i.settings[KubeletConfig] {
-			settings[name], source = s.value, s.file
-		}
 	}
-	if len(settings) == 0 || evictionSignals[shortage] == nil {
-		return ""
-	}
-	var set []string
+	var set, sources []string
 	hasHard := false
-	for _, name := range slices.Sorted(maps.Keys(settings)) {
+	names := slices.Sorted(maps.Keys(settings))
+	for _, name := range names {
 		field, signal, _ := strings.Cut(name, ".")
 		hasHard = hasHard || field == "evictionHard"
 		concerns := slices.ContainsFunc(evictionSignals[shortage], func(prefix string) bool { return strings.HasPrefix(signal, prefix) })
 		if concerns && (field == "evictionHard" || field == "evictionSoft") {
-			set = append(set, field+" "+signal+"<"+settings[name])
+			set, sources = append(set, field+" "+signal+"<"+settings[name].value), append(sources, settings[name].file)
 		}
 	}
 	switch {
 	case len(set) > 0:
-		return strings.Join(set, ", ") + ", in " + source
-	case hasHard:
+		return strings.Join(set, ", ") + ", in " + strings.Join(slices.Compact(sources), " and ")
+	case hasHard, settings["kind"].file == "", evictionSignals[shortage] == nil:
 		return ""
 	}
-	return "the kubelet's default of " + defaultEvictionHard[shortage] + ", as there is no evictionHard in " + source
+	return "the kubelet's default of " + defaultEvictionHard[shortage] + ", as there is no evictionHard in " + settings["kind"].file
 }

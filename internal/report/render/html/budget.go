@@ -14,7 +14,7 @@ func budgetChart(b *budget.Budget) markup {
 		return ""
 	}
 	x := 0.0
-	rows := each(b.Leaves(), func(p budget.Part) markup {
+	rows := each(b.Leaves(), func(p budget.StageTime) markup {
 		if bad(p.Seconds) || p.Seconds < b.Seconds/200 {
 			return ""
 		}
