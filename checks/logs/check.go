@@ -76,6 +76,7 @@ func run(p *checks.Pass, c *interpret.Check) {
 		lists := describeLists(t, all)
 		v := report(p, c, of, all)
 		observeLists(v, all[0], lists)
+		attributeDelay(v, all[0])
 		noteOthers(v, all)
 		if worst = max(worst, v.Status); i == 0 && excess > 0 {
 			unlisted := fmt.Sprintf("%d more targets are not listed", excess)

@@ -11,11 +11,15 @@ import (
 type fields struct {
 	versions interpret.VersionReader
 	trace    openTrace
+
+	steps                 interpret.StepReader
+	apiTraces, etcdTraces Traces
 }
 
-// readFields keeps the sizes and versions in a line, and returns the readings that fit them and its writer.
+// readFields keeps the sizes, trace steps and versions in a line, and returns the readings that fit them and its writer.
 func (r *Reader) readFields(matches []interpret.Match, by interpret.Emitter, l *logline.Line) []interpret.Match {
 	r.noteLargeList(by, l)
+	r.noteTrace(l)
 	r.noteVersions(by, l)
 	if len(matches) > 0 && matches[0].Fatal {
 		return r.explainByVersion(matches, by, l)

@@ -236,6 +236,7 @@ func (r *Reader) Log() Log {
 		l.Host = nodeName(slices.Collect(maps.Keys(r.hosts))[0])
 	}
 	r.writers.flush()
+	l.Traces = r.fields.traces()
 	l.Activities = r.activities.Activities(activity.Run{From: l.First, To: l.Last})
 	l.Start, l.Recoveries = r.started, slices.Clone(l.Recoveries)
 	for _, t := range r.hits {

@@ -58,6 +58,8 @@ type Log struct {
 
 	LastErrors []LastError `json:"lastErrors,omitempty"` // of a file
 
+	Traces []Traces `json:"traces,omitempty"` // where its slow requests spent their time
+
 	Activities []activity.Activity `json:"activities,omitempty"` // the jobs and maintenance that it shows
 }
 

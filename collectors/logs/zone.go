@@ -85,6 +85,9 @@ func (l *Log) InZone(offset time.Duration) {
 // adjust changes every time that the log's lines gave.
 func (l *Log) adjust(to func(time.Time) time.Time) {
 	times := []*time.Time{&l.First, &l.Last, &l.Start}
+	for i := range l.Traces {
+		times = append(times, &l.Traces[i].Last)
+	}
 	for i := range l.Recoveries {
 		times = append(times, &l.Recoveries[i].At)
 	}
@@ -118,6 +121,7 @@ func (h *Hit) appendTimes(times []*time.Time) []*time.Time {
 func (r *Reader) adjustEarlierLines(to func(time.Time) time.Time) {
 	r.log.adjust(to)
 	times := []*time.Time{&r.started, &r.dated, &r.writers.segment.First, &r.writers.segment.Last}
+	times = append(times, &r.fields.apiTraces.Last, &r.fields.etcdTraces.Last)
 	for _, spans := range []map[string]*Span{r.writers.spans, r.hosts} {
 		for _, s := range spans {
 			times = append(times, &s.First, &s.Last)

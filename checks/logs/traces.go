@@ -1,0 +1,99 @@
+package logs
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
+)
+
+const (
+	leadingShare = 0.5 // of the traced time, from which a stage is where the time went
+	listedShare  = 0.1
+)
+
+// A stage is how a report speaks of a stage of a trace.
+type stage struct {
+	phrase string
+	// decides is the measurement that tells apart what a trace cannot.
+	decides string
+	look    checks.Remedy
+}
+
+var (
+	checkDatastore = checks.Remedy{
+		Title: "check the datastore's disk and CPU", Where: effect.ControlPlaneNode, Command: "{ktriage doctor --node}", Risk: checks.ReadOnly,
+	}
+	listWebhooks = checks.Remedy{
+		Title:   "find the webhook's configuration and Service",
+		Command: "kubectl get mutatingwebhookconfigurations,validatingwebhookconfigurations -o yaml", Risk: checks.ReadOnly,
+	}
+)
+
+var stages = map[interpret.Stage]stage{
+	interpret.InDatastore: {phrase: "in the datastore", look: checkDatastore},
+	interpret.InStorage:   {phrase: "reading from the datastore or the watch cache", look: checkDatastore},
+	interpret.InWebhook:   {phrase: "in an admission webhook", look: listWebhooks},
+	interpret.InWrite: {
+		phrase:  "in admission or the datastore",
+		decides: "the API server's etcd_request_duration_seconds would tell which",
+	},
+	interpret.InWatchCache: {phrase: "waiting for the watch cache"},
+	interpret.InEncryption: {phrase: "in encryption at rest"},
+	interpret.InUpload:     {phrase: "receiving the request from the client"},
+	interpret.InResponse:   {phrase: "encoding and sending the response"},
+	interpret.InRaft: {
+		phrase:  "waiting for raft",
+		decides: "etcd_disk_wal_fsync_duration_seconds of each member would tell a slow disk from a slow network",
+	},
+	interpret.InMember: {
+		phrase:  "in the member's index and backend",
+		decides: "etcd_disk_backend_commit_duration_seconds would tell a slow disk from a shortage of CPU",
+	},
+}
+
+// attributeDelay says where the slow requests in a log file spent their time. A live run has the latency budget instead.
+func attributeDelay(v *checks.Verdict, a assessment) {
+	kind, _ := a.Condition()
+	if a.log.Local || a.log.Node != "" || !slices.Contains([]condition.Kind{condition.EtcdSlow, condition.APISlow, condition.StorageSlow}, kind) {
+		return
+	}
+	i := slices.IndexFunc(a.log.Traces, func(t logs.Traces) bool {
+		return t.Etcd == (kind == condition.EtcdSlow) && (t.Last.IsZero() || a.hit.Last.IsZero() || t.Last.Sub(a.hit.Last).Abs() <= logs.EpisodeGap)
+	})
+	if i < 0 {
+		return
+	}
+	traces := a.log.Traces[i]
+	share := func(s logs.StageTime) float64 { return min(1, s.Took.Seconds()/traces.Total.Seconds()) }
+	var parts []string
+	for _, s := range traces.Stages {
+		phrase := cmp.Or(stages[interpret.Stage(s.Stage)].phrase, "in "+s.Stage)
+		if s.Webhook != "" {
+			phrase = "in webhook " + s.Webhook
+		}
+		if share(s) >= listedShare {
+			parts = append(parts, fmt.Sprintf("%.0f%% %s", 100*share(s), phrase))
+		}
+	}
+	if len(parts) == 0 {
+		return
+	}
+	text := fmt.Sprintf("of %s in %s: %s", checks.Seconds(traces.Total.Seconds()), checks.Count(traces.Count, "trace"), strings.Join(parts, ", "))
+	if longest := traces.Stages[0]; share(longest) >= leadingShare {
+		s := stages[interpret.Stage(longest.Stage)]
+		if s.decides != "" {
+			text += "; " + s.decides
+		}
+		if s.look.Command != "" && kind == condition.APISlow {
+			v.Remedies = []checks.Remedy{s.look} // the check's own step looks for large lists
+		}
+	}
+	v.Note(checks.NoteReason, "%s", text)
+}
