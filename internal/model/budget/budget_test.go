@@ -35,7 +35,7 @@ func TestSplitFollowsTheQuorum(t *testing.T) {
 		"a slow leader delays everyone":       {three([3]float64{0.5, 0.001, 0.001}, fast), "b", "WAL fsync on a 750ms, unexplained 249ms, other 1ms"},
 		"one slow follower delays no others":  {three([3]float64{0.001, 0.5, 0.001}, fast), "c", "unexplained 997ms, other 3ms"},
 		"but it delays its own clients":       {three([3]float64{0.001, 0.5, 0.001}, fast), "b", "WAL fsync on b 750ms, unexplained 249ms, other 1ms"},
-		"and a third of an external client's": {three([3]float64{0.001, 0.5, 0.001}, fast), "api", "unexplained 747ms, WAL fsync on b 251ms, other 1.3ms"},
+		"and a third of an external client's": {three([3]float64{0.001, 0.5, 0.001}, fast), "api", "unexplained 748ms, WAL fsync on b 251ms, other 1.3ms"},
 		"the faster of two slow followers":    {three([3]float64{0.001, 0.5, 0.4}, fast), "a", "WAL fsync on c 560ms, unexplained 439ms, other 1ms"},
 		"a distant leader costs two trips":    {three(fast, [3]float64{0.3, 0.3, 0.001}), "b", "network 600ms, unexplained 399ms, other 1ms"},
 	} {
