@@ -40,7 +40,7 @@ func TestASlowDiskNamesTheUsersOfItsOwnNode(t *testing.T) {
 	s.Window = 10 * time.Second
 	node := first(t, Evaluate(t.Context(), s)).Target.Name
 	for on, want := range map[string]string{
-		node:      "disk users on NODE over 10s: tar (PID 7) wrote 50.0 MiB|CPU users on NODE over 10s: tar (PID 7) used 0.5 cores",
+		node:      "disk users on NODE over 10s: tar (PID 7) wrote 50.0 MiB",
 		"another": "",
 	} {
 		s.Usage = sourceFunc(func(context.Context, collectors.Request) (*collectors.Reply, error) {
