@@ -222,6 +222,10 @@ func (w *weighing) dropHarmless(why string) {
 			}
 		}
 	}
+	for _, i := range w.matching(func(f checks.Finding) bool { return f.Observation.Kind == c.PacketLoss && f.Status.Bad() }) {
+		node := nodeOf(w.findings[i])
+		slowNodes[node] = slowNodes[node] || w.isSlowerThanSiblings(node)
+	}
 	for i, f := range w.findings {
 		k, isCounted := f.Observation.Kind, f.Observation.Logged || f.Has(timeline.Recalled) // however few of all requests it was
 		isSymptom := f.Status == checks.Warning && (k == c.EtcdSlow || (isCounted && (k == c.APISlow || k == c.StorageSlow)))
@@ -229,6 +233,13 @@ func (w *weighing) dropHarmless(why string) {
 			w.demote(i, why)
 		}
 	}
+}
+
+// isSlowerThanSiblings reports whether a node's API server waits notably for etcd, and far longer than another does.
+func (w *weighing) isSlowerThanSiblings(node string) bool {
+	return node != "" && slices.ContainsFunc(w.Budgets, func(b budget.Budget) bool {
+		return b.Find(budget.Storage).Seconds >= notableMean && w.slowNode(b) == node
+	})
 }
 
 // dropOutdatedRTTs demotes what etcd's lagging probes say, if the kernels or the writes are far faster.

@@ -41,7 +41,7 @@ func (w *weighing) causeOf(slow budget.Budget) []int {
 		return w.slowDisks(commit.Where)
 	case isMajor(disk) && disk >= network.Seconds:
 		return w.slowDisks(fsync.Where)
-	case isMajor(network.Seconds) && !w.mayPause(slow.Target.Node):
+	case isMajor(network.Seconds) && !w.mayPause(slow.Target.Node) && !w.probesWaitForCPU():
 		if causes := firstOf(w.limits(node), w.stalledMember()); len(causes) > 0 {
 			return causes
 		}
@@ -73,6 +73,12 @@ func (w *weighing) mayPause(node string) bool {
 	}
 	now, before := m.LocalWork()
 	return now >= max(notableMean/2, sameOrder*before)
+}
+
+// probesWaitForCPU reports whether nodes are short of CPU, while only etcd's own probes say that every link is slow.
+func (w *weighing) probesWaitForCPU() bool {
+	slow, _ := w.Etcd.SlowLinks()
+	return len(slow) == len(w.Etcd.Links) && !w.hasKernelRTT() && len(w.measured(c.CPUStarved, "")) > 0
 }
 
 func (w *weighing) hasKernelRTT() bool {
