@@ -22,11 +22,14 @@ var charted = map[string][]string{
 	"base fairness": {"variant=base", "fairness.enabled=true"}, // two beside each other
 }
 
+const extraVolume = "extraVolumes[0].name=ca,extraVolumes[0].secret.secretName=ca,extraVolumeMounts[0].name=ca,extraVolumeMounts[0].mountPath=/ca"
+
 // everything is the chart with all that it can have.
 var everything = []string{"report.openReports=true", "etcd.enabled=true", "defrag.enabled=true", "fairness.enabled=true", "timeZone=Europe/Berlin", "args={--deep}", "config.window=15s",
 	"env[0].name=KTRIAGE_WEBHOOK_URL", "env[0].valueFrom.secretKeyRef.name=hook", "env[0].valueFrom.secretKeyRef.key=url", "image.pullPolicy=Always", "image.pullSecrets[0].name=pull",
 	"image.digest=sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef", "priorityClassName=system-cluster-critical",
 	"webhookNamespaces={default,kube-system}", "defrag.allowSingleMember=true", "probe.enabled=true", "probe.namespace=default",
+	"podAnnotations.owner=sre", "podLabels.team=platform", extraVolume,
 	"tolerations[0].operator=Exists", "nodeSelector.disk=ssd", "affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0].matchExpressions[0].key=x",
 	"affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0].matchExpressions[0].operator=Exists"}
 
@@ -97,6 +100,18 @@ func TestChart(t *testing.T) {
 		{"probe.namespace=a", "Role a ktriage-probe", "deployments", 0},
 		{"webhookNamespaces={a,b}", "Role a ktriage-webhooks", "pods/portforward", 1},
 		{"webhookNamespaces={a,b}", "RoleBinding b ktriage-webhooks", "namespace: ktriage", 1},
+		{"podAnnotations.owner=sre", "CronJob ktriage ktriage", "owner: sre", 1},
+		{"podAnnotations.owner=sre", "CronJob ktriage ktriage-defrag", "owner: sre", 1},
+		{"podAnnotations.owner=sre,variant=serve", "Deployment ktriage ktriage", "owner: sre", 1},
+		{"podAnnotations.owner=sre,variant=serve,config.window=15s", "Deployment ktriage ktriage", "owner: sre", 1},
+		{"podAnnotations.owner=sre,variant=serve,config.window=15s", "Deployment ktriage ktriage", "checksum/config", 1},
+		{"podLabels.team=platform", "CronJob ktriage ktriage", "team: platform", 1},
+		{"podLabels.team=platform", "CronJob ktriage ktriage-defrag", "team: platform", 1},
+		{"podLabels.team=platform,variant=serve", "Deployment ktriage ktriage", "team: platform", 1}, // not in the immutable selector
+		{extraVolume, "CronJob ktriage ktriage", "secretName: ca", 1},
+		{extraVolume, "CronJob ktriage ktriage", "mountPath: /ca", 1},
+		{extraVolume, "CronJob ktriage ktriage-defrag", "mountPath:", 5}, // with etcd's three files and the journal
+		{extraVolume + ",variant=serve", "Deployment ktriage ktriage", "mountPath: /ca", 1},
 	} {
 		got := objects(t, template(t, home, []string{"defrag.enabled=true", tt.value}))[tt.object]
 		if n := strings.Count(got, tt.text); n != tt.count {
@@ -104,6 +119,7 @@ func TestChart(t *testing.T) {
 		}
 	}
 	for _, wrong := range []string{"variant=nope", "vairant=base", "fairness.enabled=maybe", "serve.interval=often", "image.digest=abc", "etcd.path=pki",
+		"podAnnotations.scrape=true", `podLabels.app\.kubernetes\.io/name=x`, `podLabels.app\.kubernetes\.io/component=serve`, "extraVolumeMounts[0].name=ca",
 		"probe.enabled=true", "probe.enabled=true,probe.namespace=kube-system", "variant=serve,probe.enabled=true,probe.namespace=a"} {
 		if out, err := run([]string{wrong}, "template", chart); err == nil {
 			t.Errorf("--set %s is taken: %.300s", wrong, out)

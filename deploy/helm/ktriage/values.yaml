@@ -1,7 +1,7 @@
 # What runs:
-#   base    a run on a schedule; the report is the job's log.
-#   report  the same to a ConfigMap, and an Event for each new problem.
-#   serve   always the latest report over HTTP: a page, JSON, metrics.
+#   base    a CronJob; the report is the Job's log.
+#   report  a CronJob that saves the report in a ConfigMap, and creates an Event for each new problem.
+#   serve   a Deployment that serves the latest report as HTML, JSON and metrics.
 variant: report
 
 # base and serve keep their last report in the ConfigMap NAME-state, so that each run
@@ -9,7 +9,7 @@ variant: report
 # KTRIAGE_STATE_CONFIGMAP and the Role for that ConfigMap are left out.
 stateless: false
 
-# Of base and report.
+# The CronJob's schedule, for base and report.
 schedule: "*/15 * * * *"
 timeZone: ""
 
@@ -20,14 +20,14 @@ report:
   openReports: false
 
 serve:
-  # How often a run begins.
+  # The time between the starts of two runs.
   interval: 5m
-  # Of the Service.
+  # The Service's port.
   port: 80
 
-# Ask etcd itself, on a control-plane node, with its client certificate. The pod
-# runs as root there, without any capability: the key belongs to root. The namespace
-# has to allow that, and who may start pods in it may read the key.
+# Query etcd directly, from a control-plane node, with its client certificate. The pod
+# runs as root without capabilities, because root owns the key. The namespace needs the
+# privileged Pod Security level, so anyone who can create pods in it can read the key.
 etcd:
   enabled: false
   # The directory on the node. Only these three files are mounted.
@@ -36,12 +36,12 @@ etcd:
   cert: healthcheck-client.crt
   key: healthcheck-client.key
 
-# Also defragment etcd, one member at a time, with all guards of ktriage fix. It
-# runs as with etcd.enabled, whether that is set or not.
+# Also defragment etcd, one member at a time, with all guards of ktriage fix. Its
+# pod always runs as root on a control-plane node, even without etcd.enabled.
 defrag:
   enabled: false
   schedule: "7 2 * * *"
-  # In UTC, as the schedule.
+  # The maintenance window. It and the schedule are in UTC.
   window: 01:00-05:00
   maxStall: 10s
   # Shorter than the schedule's period, or yesterday's run would still count as recent.
@@ -49,41 +49,52 @@ defrag:
   # Also defragment a cluster of fewer than three members. All API requests stall meanwhile.
   allowSingleMember: false
 
-# Of base and report: each run also starts a canary Deployment and deletes it (--probe).
+# For base and report: each run also starts a canary Deployment and deletes it (--probe).
 probe:
   enabled: false
   # Required, and it must exist. ktriage may start any pod there, so use an empty
   # namespace that enforces the restricted Pod Security level.
   namespace: ""
-  # Else the nodes' pause image.
+  # The canary's image. The default is the nodes' pause image.
   image: ""
 
 # Namespaces besides kube-system in which ktriage may port-forward to pods, to read
 # the serving certificates of webhooks and extension API servers. They must exist.
 webhookNamespaces: []
 
-# A small place of its own for what the run asks the API server, so that it is heard
-# while others overload the server, and never takes more than a fiftieth of it.
+# Create a FlowSchema and a PriorityLevelConfiguration (API Priority and Fairness) with
+# about 2% of the API server's concurrency. ktriage then gets answers from an overloaded
+# API server, and never uses more than that share.
 fairness:
   enabled: false
 
-# More arguments of the run, for example --deep.
+# Extra arguments for the diagnosis, for example --deep.
 args: []
 
-# ktriage.yaml: thresholds, what is off, what is suppressed until when.
+# The contents of ktriage.yaml: thresholds, disabled checks and suppressions.
 config: {}
 
-# More environment, for example KTRIAGE_WEBHOOK_URL from a Secret.
+# Extra environment variables, for example KTRIAGE_WEBHOOK_URL from a Secret.
 env: []
 
 image:
   repository: ghcr.io/ktriage/ktriage
-  # Else the chart's appVersion.
+  # The default is the chart's appVersion.
   tag: ""
   # sha256:…, in place of the tag.
   digest: ""
   pullPolicy: ""
   pullSecrets: []
+
+# Added to every pod, including those of defrag. Values must be strings. The chart
+# rejects podLabels that it sets itself, such as app.kubernetes.io/name.
+podAnnotations: {}
+podLabels: {}
+
+# Volumes of every pod, and their mounts in its container, for example a CA bundle.
+# The chart uses the names config, state, etcd-ca, etcd-cert and etcd-key.
+extraVolumes: []
+extraVolumeMounts: []
 
 resources:
   requests: {cpu: 50m, memory: 128Mi}
@@ -95,5 +106,5 @@ nodeSelector: {}
 affinity: {}
 priorityClassName: ""
 
-# In place of a name made of the release's.
+# The name of the objects. The default is derived from the release's name.
 fullnameOverride: ""

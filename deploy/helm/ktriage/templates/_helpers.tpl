@@ -11,6 +11,17 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- end }}
 
+{{- /* A pod's labels. Selectors depend on the chart's own, so podLabels may not set them. */}}
+{{- define "ktriage.podLabels" -}}
+{{- include "ktriage.labels" . }}
+{{- range $key, $value := .Values.podLabels }}
+{{- if or (eq $key "app.kubernetes.io/component") (hasKey (include "ktriage.labels" $ | fromYaml) $key) }}
+{{- fail (printf "podLabels must not set %s: the chart sets it" $key) }}
+{{- end }}
+{{ quote $key }}: {{ quote $value }}
+{{- end }}
+{{- end }}
+
 {{- /* Not empty if base or serve keep their last report in a ConfigMap of their own. */}}
 {{- define "ktriage.keepsState" -}}
 {{- if not (or (eq .Values.variant "report") .Values.stateless) }}true{{ end -}}
@@ -121,7 +132,7 @@ containers:
     readOnlyRootFilesystem: true
     capabilities:
       drop: [ALL]
-  {{- if or .etcd .state $v.config }}
+  {{- if or .etcd .state $v.config $v.extraVolumeMounts }}
   volumeMounts:
   {{- if .etcd }}
   {{- range $volume, $file := $etcdFiles }}
@@ -139,8 +150,11 @@ containers:
     mountPath: /etc/ktriage
     readOnly: true
   {{- end }}
+  {{- with $v.extraVolumeMounts }}
+  {{- toYaml . | nindent 2 }}
   {{- end }}
-{{- if or .etcd .state $v.config }}
+  {{- end }}
+{{- if or .etcd .state $v.config $v.extraVolumes }}
 volumes:
 {{- if .etcd }}
 # Single files: kubeadm keeps the CA's private key in the same directory.
@@ -162,6 +176,9 @@ volumes:
 - name: config
   configMap:
     name: {{ include "ktriage.name" .root }}-config
+{{- end }}
+{{- with $v.extraVolumes }}
+{{- toYaml . | nindent 0 }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -36,7 +36,10 @@ spec:
       ttlSecondsAfterFinished: 86400
       template:
         metadata:
-          labels: {{- include "ktriage.labels" . | nindent 12 }}
+          labels: {{- include "ktriage.podLabels" . | nindent 12 }}
+          {{- with .Values.podAnnotations }}
+          annotations: {{- toYaml . | nindent 12 }}
+          {{- end }}
         spec:
           restartPolicy: Never
           {{- include "ktriage.pod" (dict "root" . "args" (concat $args (list "--forward-token") .Values.args) "etcd" .Values.etcd.enabled) | nindent 10 }}

@@ -23,7 +23,10 @@ spec:
       ttlSecondsAfterFinished: 604800
       template:
         metadata:
-          labels: {{- include "ktriage.labels" $ | nindent 12 }}
+          labels: {{- include "ktriage.podLabels" $ | nindent 12 }}
+          {{- with $.Values.podAnnotations }}
+          annotations: {{- toYaml . | nindent 12 }}
+          {{- end }}
         spec:
           restartPolicy: Never
           # It stops between two steps, and ends the one that it is at.

@@ -1,5 +1,7 @@
 {{- if eq .Values.variant "serve" }}
 {{- $args := list "serve" "--listen=:9890" (printf "--interval=%s" .Values.serve.interval) "--forward-token" }}
+{{- $annotations := deepCopy (.Values.podAnnotations | default dict) }}
+{{- with .Values.config }}{{ $_ := set $annotations "checksum/config" (toYaml . | sha256sum) }}{{ end }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -20,10 +22,9 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/component: serve
-        {{- include "ktriage.labels" . | nindent 8 }}
-      {{- with .Values.config }}
-      annotations:
-        checksum/config: {{ toYaml . | sha256sum }}
+        {{- include "ktriage.podLabels" . | nindent 8 }}
+      {{- with $annotations }}
+      annotations: {{- toYaml . | nindent 8 }}
       {{- end }}
     spec:
       {{- include "ktriage.pod" (dict "root" . "args" (concat $args .Values.args) "etcd" .Values.etcd.enabled "serve" true) | nindent 6 }}
