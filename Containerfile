@@ -10,8 +10,9 @@ RUN go mod download
 COPY . .
 RUN CGO_ENABLED=0 GOOS=$TARGETOS GOARCH=$TARGETARCH go build -tags grpcnotrace -trimpath \
     -ldflags "-s -w -X github.com/ktriage/ktriage/internal/cli.Version=$VERSION" -o /ktriage ./cmd/ktriage
+RUN go run ./internal/dev/release/licenses ./cmd/ktriage /LICENSES.txt
 
 FROM gcr.io/distroless/static-debian12:nonroot
-COPY --from=build /ktriage /ktriage
+COPY --from=build /ktriage /LICENSES.txt /
 USER 65532:65532
 ENTRYPOINT ["/ktriage"]
