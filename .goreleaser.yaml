@@ -2,17 +2,26 @@
 #
 #   goreleaser release --snapshot --clean --skip=ko
 #
-# It needs cyclonedx-gomod on the PATH, for the lists of what is in the programs.
+# It needs helm on the PATH, and cyclonedx-gomod for the SBOMs.
 # Without --skip=ko it also needs a container engine, which gets the image.
 version: 2
 
 project_name: ktriage
+
+# GitHub Actions sets GITHUB_REPOSITORY, so a fork publishes under its own name.
+env:
+  - REPOSITORY_URL=https://github.com/{{ envOrDefault "GITHUB_REPOSITORY" "ktriage/ktriage" }}
+  # It replaces kos.repositories. An image name must be lower-case.
+  - KO_DOCKER_REPO=ghcr.io/{{ envOrDefault "GITHUB_REPOSITORY" "ktriage/ktriage" | tolower }}
 
 before:
   hooks:
     - go mod verify
     # Completions and man pages.
     - go run ./internal/dev/release bin/release {{ .CommitTimestamp }}
+    # ko copies kodata into the image, as /var/run/ko.
+    - go run ./internal/dev/release/licenses ./cmd/ktriage cmd/ktriage/kodata/LICENSES.txt
+    - internal/dev/release/package-chart bin/release {{ .Version }} {{ .Env.REPOSITORY_URL }} {{ .Env.KO_DOCKER_REPO }}
 
 # One program: by the name kubectl-ktriage it is kubectl's plugin, by
 # kubectl_complete-ktriage it completes for it.
@@ -42,6 +51,7 @@ archives:
       mtime: "{{ .CommitDate }}"
     files:
       - {src: LICENSE, info: *owned}
+      - {src: cmd/ktriage/kodata/LICENSES.txt, strip_parent: true, info: *owned}
       - {src: README.md, info: *owned}
       - {src: "bin/release/completions/*", dst: completions, info: *owned}
       - {src: "bin/release/man/*", dst: man, info: *owned}
@@ -51,7 +61,7 @@ nfpms:
     ids: [ktriage]
     package_name: ktriage
     formats: [deb, rpm]
-    homepage: https://github.com/ktriage/ktriage
+    homepage: "{{ .Env.REPOSITORY_URL }}"
     maintainer: The ktriage authors <ktriage@users.noreply.github.com>
     description: |-
       Diagnoses a Kubernetes control plane: what is wrong, why, and what to do.
@@ -71,6 +81,7 @@ nfpms:
       - {src: bin/release/completions/ktriage.fish, dst: /usr/share/fish/vendor_completions.d/ktriage.fish}
       - {src: "bin/release/man/*.gz", dst: /usr/share/man/man1}
       - {src: LICENSE, dst: /usr/share/doc/ktriage/copyright}
+      - {src: cmd/ktriage/kodata/LICENSES.txt, dst: /usr/share/doc/ktriage/LICENSES.txt}
 
 sboms:
   - id: programs
@@ -82,6 +93,8 @@ sboms:
 
 checksum:
   name_template: checksums.txt
+  extra_files:
+    - glob: "bin/release/ktriage-{{ .Version }}.tgz"
 
 # What Containerfile makes, without a container engine.
 kos:
@@ -92,7 +105,9 @@ kos:
     base_image: gcr.io/distroless/static-debian12:nonroot
     user: "65532:65532"
     platforms: [linux/amd64, linux/arm64]
-    tags: ["v{{ .Version }}", latest]
+    tags: ["v{{ .Version }}", "{{ if not .Prerelease }}latest{{ end }}"]
+    labels:
+      org.opencontainers.image.source: "{{ .Env.REPOSITORY_URL }}"
     bare: true
     creation_time: "{{ .CommitTimestamp }}"
     ko_data_creation_time: "{{ .CommitTimestamp }}"
@@ -100,10 +115,10 @@ kos:
 krews:
   - name: ktriage
     ids: [ktriage]
-    # The manifest is sent to krew-index by hand, for somebody to look at.
+    # The manifest is attached to the release. The workflow's token cannot write to an index.
     skip_upload: true
     repository: {owner: ktriage, name: krew-index}
-    homepage: https://github.com/ktriage/ktriage
+    homepage: "{{ .Env.REPOSITORY_URL }}"
     short_description: Diagnose control plane problems
     description: |
       Checks etcd, the API server, the scheduler, the controller manager, leases and
@@ -112,7 +127,13 @@ krews:
       Diagnosis is read-only. kubectl ktriage permissions prints the RBAC role it needs.
 
 release:
-  github: {owner: ktriage, name: ktriage}
+  github:
+    owner: '{{ index (split (envOrDefault "GITHUB_REPOSITORY" "ktriage/ktriage") "/") 0 }}'
+    name: '{{ index (split (envOrDefault "GITHUB_REPOSITORY" "ktriage/ktriage") "/") 1 }}'
+  prerelease: auto
+  extra_files:
+    - glob: "bin/release/ktriage-{{ .Version }}.tgz"
+    - glob: dist/krew/ktriage.yaml
 
 changelog:
   use: git

@@ -69,7 +69,7 @@ compat-all:
 test-lab:
 	cd lab && $(GO) test $(TESTFLAGS) -short $$($(GO) list ./... | grep -vE '/(e2e|chaos|recovery)$$')
 
-## Run the demo from a clone, the release archive and the deb.
+## Build a release as a fork would, without publishing. Run the demo from a clone, the archive, the deb and krew.
 .PHONY: test-install
 test-install:
 	.ci/install-test

@@ -15,11 +15,10 @@ jobs:
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0 # for the changelog and make compat
-      - name: deploy/ pins this release
-        run: 'grep -Fx "appVersion: $GITHUB_REF_NAME" deploy/helm/ktriage/Chart.yaml'
       - uses: actions/setup-go@v5
         with:
           go-version-file: go.mod
+      - uses: azure/setup-helm@v4
       - uses: goreleaser/goreleaser-action@v6
         with:
           version: "~> v2"
