@@ -26,6 +26,7 @@ const (
 	LinkDelay     Resource = "link-delay"
 	LinkLoss      Resource = "link-loss"
 	LinkSaturated Resource = "link-saturated"
+	DatabaseSize  Resource = "database-size"
 	LargeObjects  Resource = "large-objects"
 	Lists         Resource = "lists"
 	Webhook       Resource = "webhook"
@@ -37,7 +38,7 @@ const (
 func Resources() []Resource {
 	return []Resource{
 		DiskLatency, DiskIOPS, DiskBandwidth, CPUQuota, CPUCompetitor, Memory, LinkDelay, LinkLoss, LinkSaturated,
-		LargeObjects, Lists, Webhook, Seats, RateLimit,
+		DatabaseSize, LargeObjects, Lists, Webhook, Seats, RateLimit,
 	}
 }
 

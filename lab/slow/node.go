@@ -81,6 +81,8 @@ func (b *Bench) onNodes(f Fault, nodes []kubeadm.Machine) injection {
 			echo 1 >memory.oom_control; echo 1 >memory.force_empty
 			echo $(( $(cat memory.usage_in_bytes) + %d )) >memory.limit_in_bytes`, spare<<10),
 			`cd "$(group etcd memory)"; echo -1 >memory.limit_in_bytes; echo 0 >memory.oom_control`)
+	case DatabaseSize:
+		return b.defragmentLarge(nodes, f.between(80, 200))
 	case LinkDelay:
 		delay := time.Duration(f.between(60, 250)) * time.Millisecond
 		return b.impairLinks(nodes, fmt.Sprintf("packets to the other nodes take %s", delay), delay, 0)
@@ -94,6 +96,28 @@ func (b *Bench) onNodes(f Fault, nodes []kubeadm.Machine) injection {
 		test -e /usr/local/bin/offsite-sync || cp /usr/bin/cat /usr/local/bin/offsite-sync
 		service offsite-sync bash -c 'for i in $(seq 12); do offsite-sync /dev/zero >/dev/tcp/%s/%d & done; wait'`, queue, b.lab.Workstation.IP, backupPort),
 		"stop offsite-sync; ss -K dport = :"+fmt.Sprint(backupPort)+" >/dev/null 2>&1 || true; tc qdisc del dev eth0 root 2>/dev/null || true")
+}
+
+// etcdctl runs the client of the node's member, from its container's image.
+const etcdctl = `/proc/$(pgrep -xo etcd)/root/usr/local/bin/etcdctl --command-timeout=60s ` +
+	`--cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/peer.crt --key=/etc/kubernetes/pki/etcd/peer.key`
+
+// defragmentLarge fills the database, and defragments members again and again. A member serves nothing meanwhile, for a
+// time that grows with its size.
+func (b *Bench) defragmentLarge(nodes []kubeadm.Machine, mebibytes int) injection {
+	job := scripted(nodes, "", `service etcd-maintenance sh -c "while :; do `+etcdctl+` defrag; sleep 1.5; done"`, "stop etcd-maintenance")
+	data := scripted(b.lab.Nodes[:1], "",
+		fmt.Sprintf(`for i in $(seq %d); do head -c 1048576 /dev/zero | tr '\0' x | %s put /archive/$i >/dev/null; done`, mebibytes, etcdctl),
+		fmt.Sprintf(`%[1]s del --prefix /archive/ >/dev/null; sleep 1
+			%[1]s compact --physical $(%[1]s get x -w fields | awk '/"Revision"/ {print $3}') >/dev/null || true; %[1]s defrag --cluster >/dev/null`, etcdctl))
+	on := func(ctx context.Context) error {
+		if err := data.on(ctx); err != nil {
+			return err
+		}
+		return job.on(ctx)
+	}
+	off := func(ctx context.Context) error { return errors.Join(job.off(ctx), data.off(ctx)) }
+	return injection{fmt.Sprintf("etcd-maintenance.service keeps defragmenting a database of %d MiB", mebibytes), on, off}
 }
 
 // delaySyncs makes each fdatasync of etcd take longer.

@@ -16,7 +16,7 @@ import (
 func slowCommand(ctx context.Context, args []string) error {
 	flags := flag.NewFlagSet("slow", flag.ContinueOnError)
 	seed := flags.Uint64("seed", 1, "fixes the faults and their order")
-	trials := flags.Int("trials", 17, "how many trials the series has, with the controls; those that it has already are skipped")
+	trials := flags.Int("trials", 18, "how many trials the series has, with the controls; those that it has already are skipped")
 	during := flags.Duration("for", 0, "start no trial after this long")
 	list := flags.String("resources", "", fmt.Sprintf("only these `resources`, separated by commas: %v", slow.Resources()))
 	heldBack := flags.Bool("held-back", false, "also use the resources that are kept for a blind run: memory and link-loss")
