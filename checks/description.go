@@ -53,6 +53,7 @@ const (
 	NoteCaveat NoteRole = "caveat" // a limit of what is known; without it the cause would overstate
 	NoteTime   NoteRole = "time"   // since when, or how often
 	NoteDetail NoteRole = "detail" // supports the cause, and may be left out
+	NoteExcuse NoteRole = "excuse" // why it is only advice; left out if a symptom makes it the cause of a problem
 	NoteEnding NoteRole = "ending" // why the condition counts as over
 )
 

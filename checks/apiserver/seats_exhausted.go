@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
+	"github.com/ktriage/ktriage/internal/model/edit"
 	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
@@ -85,12 +86,17 @@ func seatsExhausted(p *checks.Pass) {
 		}
 		inUse := checks.CountOf(min(full.Executing[0], full.Executing[1])).As("%.0f, %.0f", full.Executing[0], full.Executing[1])
 		limit := checks.CountOf(p.At(seatsWarnAt)*full.Seats).As("%s of %.0f", checks.Percent(p.At(seatsWarnAt)), full.Seats)
-		p.Judge(t, status, "APF priority level %s has %.0f of %.0f seats in use %s", full.Name, full.Executing[1], full.Seats, looks).
+		user := mainUser(p, t, full.Name)
+		v := p.Judge(t, status, "APF priority level %s has %.0f of %.0f seats in use %s", full.Name, full.Executing[1], full.Seats, looks).
 			WithEffect("%s", waiting(full.Queued[1])).Note(checks.NoteReason, "%s", filler(p, t, full.Name)).
-			With(setup.RefersTo, mainUser(p, t, full.Name)).
+			With(setup.RefersTo, user).
 			SawAmount(apiserver.Fairness, full.Name+" seats", inUse, limit, seatsSource).
 			Measure(condition.Used, full.Executing[1]/full.Seats).Number("queued", full.Queued[1]).
 			With(condition.Level, full.Name)
+		if user != "" && !edit.SystemUser(user) { // the dump has been read
+			v.OnlyRemedy(checks.Remedy{Risk: checks.Disruptive, Title: fmt.Sprintf(
+				"slow down the client that authenticates as %s, give it a priority level of its own, or raise nominalConcurrencyShares of level %s", user, full.Name)})
+		}
 	}
 }
 

@@ -86,6 +86,9 @@ const Usual Quantity = "usual"
 // NodeMemory is the flag of an OOM kill for which the node, and not a cgroup, was out of memory.
 const NodeMemory Flag = "node-memory"
 
+// OutsideManifest is the flag of a limit on a static pod that its manifest does not set.
+const OutsideManifest Flag = "outside-manifest"
+
 // DialTimeout is the flag of a logged error that a connection was neither accepted nor refused.
 const DialTimeout Flag = "dial-timeout"
 

@@ -24,7 +24,7 @@ var ApplySlow = &checks.Check{
 	Title:     "etcd members apply requests quickly",
 	Doc:       applySlowDoc,
 	Observes:  condition.EtcdSlow,
-	Needs:     slices.Concat([]collectors.Any{etcd.ApplyMetrics}, suspects, demand, writeParts),
+	Needs:     slices.Concat([]collectors.Any{etcd.ApplyMetrics}, suspects, demand),
 	Remedies: []checks.Remedy{
 		{
 			Title:   "list the slow requests",
@@ -80,7 +80,6 @@ func applySlow(p *checks.Pass) {
 				Flag(condition.AtLeast) // a request also waits for raft, and for those before it
 		}
 		if v.Status.Bad() {
-			splitWrite(p, v, m)
 			loaded(p, v, m)
 		}
 	}

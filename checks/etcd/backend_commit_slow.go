@@ -71,7 +71,7 @@ func backendCommitSlow(p *checks.Pass) {
 		v := p.Judge(m, j.Status, "backend commit %s", j)
 		w.mark(v, m)
 		if j.Basis == checks.OverWindow {
-			v.Measure(condition.Mean, l.Window.Sum/l.Window.Count)
+			v.Measure(condition.Mean, l.Window.Mean())
 		}
 		j.evidence(v, etcd.CommitLatency)
 		if j.Status.Bad() && j.Basis == checks.OverWindow {

@@ -23,7 +23,7 @@ var DefragInflight = &checks.Check{
 	Title:     "no etcd member is being defragmented",
 	Doc:       defragInflightDoc,
 	Observes:  condition.Defragmenting,
-	Needs:     []collectors.Any{etcd.DefragMetrics, etcd.ServerMetrics},
+	Needs:     []collectors.Any{etcd.DefragMetrics, etcd.ServerMetrics, etcd.DB},
 	Remedies: []checks.Remedy{
 		{
 			Title:   "wait for the defragmentation to finish; do not restart etcd",
@@ -31,6 +31,7 @@ var DefragInflight = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{Title: "look for a CronJob that started it", Command: "kubectl get cronjobs -A", Risk: checks.ReadOnly},
+		{Title: "if a job repeats it, run that job less often, and only when the database is fragmented", Risk: checks.Disruptive},
 	},
 	Run: defragInflight,
 }
@@ -56,6 +57,9 @@ func defragInflight(p *checks.Pass) {
 			v = p.OK(m, "is not being defragmented")
 		}
 		v.Saw(etcd.DefragMetrics, "in flight", fmt.Sprint(d.Now), "", defragSource)
+		if db, gap := checks.Of(p, etcd.DB, m); gap == nil && v.Status != checks.OK {
+			v.Note(checks.NoteReason, "it takes longer the more data is in use: %s", checks.Bytes(db.InUse))
+		}
 		if sv.IsLeader && d.Now {
 			v.WithEffect("it is the leader, so writes are blocked too")
 		}

@@ -20,7 +20,7 @@ var GRPCSlow = &checks.Check{
 	Title:     "etcd's gRPC requests are fast",
 	Doc:       grpcSlowDoc,
 	Observes:  condition.EtcdSlow,
-	Needs:     slices.Concat([]collectors.Any{etcd.CallMetrics}, suspects, demand, writeParts),
+	Needs:     slices.Concat([]collectors.Any{etcd.CallMetrics}, suspects, demand),
 	Remedies: []checks.Remedy{
 		{
 			Title:   "list the slow requests",
@@ -83,7 +83,6 @@ func grpcSlow(p *checks.Pass) {
 		worst.evidence(v, etcd.CallMetrics)
 		if worst.Status.Bad() && worst.Basis == checks.OverWindow {
 			findBottleneck(p, m).addTo(v)
-			splitWrite(p, v, m)
 			loaded(p, v, m)
 		}
 	}

@@ -23,7 +23,7 @@ var SlowReadIndex = &checks.Check{
 	Title:     "etcd's linearizable reads are confirmed quickly",
 	Doc:       slowReadIndexDoc,
 	Observes:  condition.EtcdSlow,
-	Needs:     slices.Concat([]collectors.Any{etcd.ReadIndexes, etcd.ServerMetrics}, suspects, demand, writeParts),
+	Needs:     slices.Concat([]collectors.Any{etcd.ReadIndexes, etcd.ServerMetrics, etcd.PeerMetrics}, suspects, demand),
 	Remedies: []checks.Remedy{
 		{Title: "check that all members agree on the leader", Command: "{ktriage etcd status}", Risk: checks.ReadOnly},
 		{Title: "on the leader's node, check CPU usage and I/O wait", Command: "{load}", Risk: checks.ReadOnly, Where: effect.Described},
@@ -49,7 +49,6 @@ func slowReadIndex(p *checks.Pass) {
 			SawAmount(etcd.ReadIndexes, "slow", checks.CountOf(x.Slow.Delta), checks.CountOf(0), readIndexSource).
 			SawAmount(etcd.ReadIndexes, "failed", checks.CountOf(x.Failed.Delta), checks.CountOf(0), readIndexSource).
 			Number("slow", x.Slow.Delta).Number("failed", x.Failed.Delta)
-		splitWrite(p, v, m)
 		loaded(p, v, m)
 		b := findBottleneck(p, m)
 		if b.kind == noBottleneck && x.Failed.Delta == 0 && waitsForNetwork(p, m) {

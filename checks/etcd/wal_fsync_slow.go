@@ -34,7 +34,7 @@ var WALFsyncSlow = &checks.Check{
 			Where:   effect.Node,
 			Role:    checks.Inspect,
 		},
-		{Title: "stop the other writer, or move etcd's data directory to a faster or dedicated disk", Risk: checks.Disruptive, Where: effect.Node},
+		{Title: "move etcd's data directory to a faster or dedicated disk, or stop any other writer to its disk", Risk: checks.Disruptive, Where: effect.Node},
 		{
 			Title:   "raise etcd's I/O priority until it has a dedicated disk",
 			Command: "ionice -c2 -n0 -p $(ls /proc/{pid etcd}/task)",
@@ -100,7 +100,7 @@ func walFsyncSlow(p *checks.Pass) {
 		}
 		w.mark(v, m)
 		if j.Basis == checks.OverWindow {
-			v.Measure(condition.Mean, l.Window.Sum/l.Window.Count)
+			v.Measure(condition.Mean, l.Window.Mean())
 		}
 		j.evidence(v, etcd.FsyncLatency)
 		flags, _ := checks.Of(p, etcd.CommandLines, m) // without them, etcd's defaults

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/host"
 )
 
@@ -23,18 +22,10 @@ func (l cgroupLimit) rate(before, now uint64) float64 {
 }
 
 // nameSource says where a limit that is reached is set.
-func (l cgroupLimit) nameSource(p *checks.Pass, v *checks.Verdict, directive string) {
-	if !v.Status.Bad() {
-		return
-	}
-	if set, ok := unitDirective(p, l.role, l.cgroup, directive); ok {
-		v.Note(checks.NoteReason, "%s=%s is set in %s", directive, set.Value, set.File).With(fileKey, set.File).OnlyRemedy(checks.Remedy{
-			Title: "raise or remove " + directive, Command: "vi {file} && systemctl daemon-reload", Risk: checks.Disruptive, Where: effect.Node,
-		})
-	} else if isOfPod(l.cgroup) {
-		v.Note(checks.NoteReason, "the limit is on the cgroup of its pod or container")
-	} else {
-		v.Note(checks.NoteReason, "the limit is on cgroup %s", l.cgroup)
+func (l cgroupLimit) nameSource(p *checks.Pass, v *checks.Verdict, directive string, field limitField) {
+	if v.Status.Bad() {
+		source := limitOf(p, l.role, l.cgroup, directive, field)
+		source.advise(v.Note(checks.NoteReason, "that is %s", source.name("")))
 	}
 }
 
@@ -72,21 +63,4 @@ func cgroupLimits(p *checks.Pass, resource string, wanted func(host.Role, host.L
 			p.Nothing(self(p), "no %s limit was seen in two samples", resource)
 		}
 	}
-}
-
-func isOfPod(cgroup string) bool {
-	_, below, _ := strings.Cut(cgroup, "kubepods")
-	return strings.Contains(below, "/pod") || strings.Contains(below, "-pod")
-}
-
-// unitDirective returns a directive of a program's unit, if the cgroup is that unit's.
-func unitDirective(p *checks.Pass, r host.Role, cgroup, name string) (host.Assignment, bool) {
-	named, _ := checks.One(p, host.Named) // without it, the cgroup names the limit
-	setup, _ := named.SetupOf(r)
-	for _, x := range setup.Directives {
-		if x.Name == name && x.Value != "" && path.Base(cgroup) == setup.Unit {
-			return x, true
-		}
-	}
-	return host.Assignment{}, false
 }

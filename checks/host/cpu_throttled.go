@@ -106,12 +106,12 @@ func cpuThrottled(p *checks.Pass) {
 				if worst > throttledWarn {
 					st = checks.Warning
 				}
-				limit := cpuLimitOf(whose, cmp.Or(s.Last.Quotas[whose].Cores, s.First.Quotas[whose].Cores))
-				quota, isOfUnit := unitDirective(p, r, whose, "CPUQuota")
-				if isOfUnit {
-					limit = "CPUQuota=" + quota.Value + " in " + quota.File
+				limit := limitOf(p, r, whose, "CPUQuota", cpuLimitField)
+				size := ""
+				if cores := cmp.Or(s.Last.Quotas[whose].Cores, s.First.Quotas[whose].Cores); cores > 0 {
+					size = fmt.Sprintf("%.0fm", 1000*cores)
 				}
-				v := p.Judge(t, st, "CPU-throttled in %s of CFS periods by %s", checks.Percent(worst), limit).
+				v := p.Judge(t, st, "CPU-throttled in %s of CFS periods by %s", checks.Percent(worst), limit.name(size)).
 					SawAmount(host.Loads, "throttled", checks.RatioOf(worst), checks.RatioOf(throttledInfo),
 						"kubernetes-mixin CPUThrottlingHigh").
 					Saw(host.Loads, "group", whose, "", "").With(condition.Role, string(r)).
@@ -119,11 +119,7 @@ func cpuThrottled(p *checks.Pass) {
 				if worst >= throttledAlways {
 					v.Flag(condition.Failure).WithEffect("it uses up its quota in nearly every period, so its work waits")
 				}
-				if isOfUnit {
-					v.With("file", quota.File).OnlyRemedy(raiseQuota)
-				} else if _, isStatic := n.Manifest(r); isStatic && isOfPod(whose) {
-					v.OnlyRemedy(removeLimit)
-				}
+				limit.advise(v)
 			default:
 				p.OK(t, "CPU-throttled in %s of CFS periods over %s", checks.Percent(worst), checks.Seconds(s.Seconds())).
 					SawAmount(host.Loads, "throttled", checks.RatioOf(worst), checks.RatioOf(throttledInfo),
@@ -145,26 +141,4 @@ func hasCPULimit(l host.Load, cgroup string) bool {
 		}
 	}
 	return false
-}
-
-// cpuLimitOf names the limit of a cgroup. The path of a pod's has only IDs.
-func cpuLimitOf(cgroup string, cores float64) string {
-	size := ""
-	if cores > 0 {
-		size = fmt.Sprintf(" of %.0fm", cores*1000)
-	}
-	if isOfPod(cgroup) {
-		return "its pod's CPU limit" + size
-	}
-	return "the limit" + size + " of cgroup " + cgroup
-}
-
-var removeLimit = checks.Remedy{
-	Title: "raise or remove resources.limits.cpu; this restarts it", Command: "vi {etc manifests/{name}.yaml}",
-	Risk: checks.Disruptive, Where: effect.Node, Effect: effect.EditManifest,
-}
-
-// systemd applies the new quota to the running service when it reloads.
-var raiseQuota = checks.Remedy{
-	Title: "raise or remove CPUQuota", Command: "vi {file} && systemctl daemon-reload", Risk: checks.Disruptive, Where: effect.Node,
 }

@@ -60,14 +60,25 @@ func findHotObjects(p *checks.Pass, s *load.Survey, r *load.Resource) bool {
 		} else {
 			saw(p, v, "writes", checks.RateOf(rate), hotRate)
 		}
-		project(v, s.Database, size*rate)
-		culprit.Blame(v, s, r, c, load.WriteVerbs...)
+		project(v, s.Database, writtenBy(s, r, c))
+		blame(v, s, r, c, load.WriteVerbs...)
 		showManagers(v, r, ref)
 		if found++; found == maxObjects {
 			break
 		}
 	}
 	return found > 0
+}
+
+// writtenBy returns the bytes per second that a client writes to the objects of a resource that it keeps rewriting.
+func writtenBy(s *load.Survey, r *load.Resource, c load.Client) (rate float64) {
+	for _, o := range lasting(r) {
+		if writer, writes := s.ObjectWriter(r, o); writer.User == c.User && writer.Manager == c.Manager {
+			size, _ := r.Size(o.Ref)
+			rate += size * r.Rate(writes)
+		}
+	}
+	return rate
 }
 
 func volume(size float64, measured bool, rate float64) string {
@@ -92,7 +103,7 @@ func findUnwatchedHotObject(p *checks.Pass, s *load.Survey, r *load.Resource) bo
 		culprit.Name(s, c), rate, volume(size, false, rate)).About(objectRef(r.Name, ref)).Flag(condition.Inferred)
 	saw(p, v, "updates of "+r.Name, checks.RateOf(rate), hotRate)
 	project(v, s.Database, size*rate)
-	culprit.Blame(v, s, r, c, load.WriteVerbs...)
+	blame(v, s, r, c, load.WriteVerbs...)
 	showManagers(v, r, ref)
 	return true
 }

@@ -139,3 +139,9 @@ func showManagers(v *checks.Verdict, r *load.Resource, o sample.Ref) {
 		"MANAGERS:.metadata.managedFields[*].manager,TIMES:.metadata.managedFields[*].time'"
 	v.Remedy(checks.Remedy{Title: "show the object's field managers", Command: command, Risk: checks.ReadOnly})
 }
+
+// blame names the client. Once it is known, the step that looks for it is left out.
+func blame(v *checks.Verdict, s *load.Survey, r *load.Resource, c load.Client, verbs ...string) {
+	culprit.Blame(v, s, r, c, verbs...)
+	v.OwnRemediesOnly = v.OwnRemediesOnly || len(v.Remedies) > 0 && !slices.Contains(v.Marks, string(condition.Inferred))
+}

@@ -97,5 +97,5 @@ func reportLeak(p *checks.Pass, s *load.Survey, r *load.Resource, f sample.Famil
 	saw(p, v, "objects", count, leakCount)
 	size, _ := r.Size(sample.Ref{})
 	project(v, s.Database, size*growth)
-	culprit.Blame(v, s, r, c, "create")
+	blame(v, s, r, c, "create")
 }

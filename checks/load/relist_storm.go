@@ -82,7 +82,7 @@ func findRelistStorm(p *checks.Pass, s *load.Survey, r *load.Resource) bool {
 		v.Note(checks.NoteDetail, "%s of the lists get 429", checks.Percent(n/(n+r.During.Lists)))
 		v.With(condition.Level, c.Level)
 	}
-	culprit.Blame(v, s, r, c, verb)
+	blame(v, s, r, c, verb)
 	if read*share >= dominantBytes && !s.Dominates(c) {
 		v.Flag(condition.Dominant)
 	}

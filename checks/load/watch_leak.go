@@ -57,6 +57,6 @@ func findWatchLeak(p *checks.Pass, s *load.Survey, r *load.Resource) bool {
 		v.Saw(load.Attribution, "busy enough to be the client", checks.List(candidates, 5), "", "").
 			Note(checks.NoteReason, "busy enough to be the client: %s", checks.List(candidates, 5))
 	}
-	culprit.Blame(v, s, r, c, "watch")
+	blame(v, s, r, c, "watch")
 	return true
 }

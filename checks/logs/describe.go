@@ -41,7 +41,7 @@ func describe(p *checks.Pass, t collectors.Target, a assessment, total logs.Hit)
 		v.Note(checks.NoteCaveat, "it makes up most of this input, which does not show how often it happens")
 	}
 	if !a.suspect() {
-		v.Note(checks.NoteCaveat, "%s", a.why)
+		v.Note(checks.NoteExcuse, "%s", a.why)
 	}
 	return v
 }

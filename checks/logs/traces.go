@@ -24,6 +24,8 @@ type stage struct {
 	// decides is the measurement that tells apart what a trace cannot.
 	decides string
 	look    checks.Remedy
+	// blames is the condition that slow requests point at if most of their time is in the stage.
+	blames condition.Kind
 }
 
 var (
@@ -37,9 +39,9 @@ var (
 )
 
 var stages = map[interpret.Stage]stage{
-	interpret.InDatastore: {phrase: "in the datastore", look: checkDatastore},
+	interpret.InDatastore: {phrase: "in the datastore", look: checkDatastore, blames: condition.StorageSlow},
 	interpret.InStorage:   {phrase: "reading from the datastore or the watch cache", look: checkDatastore},
-	interpret.InWebhook:   {phrase: "in an admission webhook", look: listWebhooks},
+	interpret.InWebhook:   {phrase: "in an admission webhook", look: listWebhooks, blames: condition.WebhookSlow},
 	interpret.InWrite: {
 		phrase:  "in admission or the datastore",
 		decides: "the API server's etcd_request_duration_seconds would tell which",
@@ -93,6 +95,12 @@ func attributeDelay(v *checks.Verdict, a assessment) {
 		}
 		if s.look.Command != "" && kind == condition.APISlow {
 			v.Remedies = []checks.Remedy{s.look} // the check's own step looks for large lists
+		}
+		if s.blames != "" && kind == condition.APISlow {
+			v.Blames(s.blames).With(condition.Webhook, longest.Webhook)
+		}
+		if longest.Webhook != "" {
+			v.Observation.Says = condition.Suggests
 		}
 	}
 	v.Note(checks.NoteReason, "%s", text)

@@ -20,6 +20,16 @@ func apiTraces(name string, steps ...string) (text string) {
 	return text
 }
 
+// jsonTraces writes three traces as --logging-format=json does: each in one line.
+func jsonTraces(items ...string) (text string) {
+	for id := 1; id <= 3; id++ {
+		prefix := fmt.Sprintf("Trace[%d]: ", id)
+		message := prefix + strings.Join(items, "\n"+prefix) + "\n"
+		text += fmt.Sprintf(`{"ts":17673120%d0000.1,"caller":"trace/trace.go:236","msg":%q,"v":0}`+"\n", id, message)
+	}
+	return text
+}
+
 func TestTracesSayWhereTheTimeWent(t *testing.T) {
 	for _, c := range []struct{ name, file, text, want, step string }{
 		{"a webhook nested in an update", "kube-apiserver", apiTraces("Update",
@@ -37,6 +47,9 @@ func TestTracesSayWhereTheTimeWent(t *testing.T) {
 		), "of 12s in 3 traces: 50% in the datastore, 25% encoding and sending the response", "doctor --node"},
 		{"the format before v1.19", "kube-apiserver", apiTraces("Update", "[3.9s] [3.8s] Object stored in database"),
 			"of 12s in 3 traces: 95% in admission or the datastore; the API server's etcd_request_duration_seconds would tell which", ""},
+		{"the JSON format", "kube-apiserver", jsonTraces(`"Create" url:/api/v1/namespaces/a/pods (02-Jan-2026 00:00:00.000) (total time: 4000ms):`,
+			`["Call mutating webhook" configuration:x,webhook:inject.example.com,resource:pods 3000ms (00:00:00.001)]`, "[4s] [4s] END",
+		), "of 12s in 3 traces: 75% in webhook inject.example.com", "webhookconfigurations"},
 		{"no steps", "kube-apiserver", apiTraces("Get"), "", ""},
 		{"etcd waits for raft", "etcd",
 			strings.ReplaceAll(etcdRange("/registry/roles", 1, 90, "1.9s", 2, 4, 6), `)"]}`, `)"],"step_count":1}`),

@@ -62,6 +62,11 @@ func isStarting(e topology.Probe, i cluster.Instance) bool {
 	return strings.HasPrefix(e.Message, "Startup") && (i.Ready || !refused && (i.Started.IsZero() || e.Last.Sub(i.Started) < time.Minute))
 }
 
+// isLateAnswer reports whether a probe timed out, or got the status with which a health check reports its own timeout.
+func isLateAnswer(e topology.Probe) bool {
+	return slices.ContainsFunc([]string{"statuscode: 500", "statuscode: 503", "deadline exceeded", "Client.Timeout"}, func(s string) bool { return strings.Contains(e.Message, s) })
+}
+
 // probeHistory dates an Event. Failures that lie far apart on average are separate episodes.
 func probeHistory(e topology.Probe, i cluster.Instance, now time.Time) timeline.History {
 	h := timeline.Repeated(e.First, e.Last, int(e.Count))
@@ -99,6 +104,9 @@ func probeFailing(p *checks.Pass) {
 					SawAmount(topology.Probes, "failures", checks.CountOf(e.Count), checks.CountOf(8).As("8 in a row"), probeSource).On(condition.Program(r), i.Node)
 				if strings.HasSuffix(e.Message, "statuscode: 401") && i.Flag("anonymous-auth", "") == "false" {
 					reason.AnonymousOff(v)
+				}
+				if i.Ready && isLateAnswer(e) {
+					v.Flag(condition.TimedOut)
 				}
 				timeline.Date(v, probeHistory(e, i, p.Now()))
 				break

@@ -26,30 +26,34 @@ type Stages struct {
 // Admission returns the seconds that requests waited for webhooks in the window, and the webhook with most of them.
 // Mutating webhooks are called in series, and validating ones at once.
 func (s Stages) Admission() (seconds float64, slowest string) {
-	var parallel, most float64
+	parallel := 0.0
 	for hook, l := range s.Webhooks {
 		if hook.Type == "validating" {
 			parallel = max(parallel, l.Window.Sum)
 		} else {
 			seconds += l.Window.Sum
 		}
-		if l.Window.Sum > most || (l.Window.Sum == most && hook.Name < slowest) {
-			most, slowest = l.Window.Sum, hook.Name
-		}
 	}
-	return seconds + parallel, slowest
+	return seconds + parallel, longest(s.Webhooks, func(h Hook) string { return h.Name })
 }
 
 // Queued returns the seconds that requests waited for a seat in the window, and the priority level with most of them.
 func (s Stages) Queued() (seconds float64, slowest string) {
-	most := 0.0
-	for level, l := range s.Queues {
+	for _, l := range s.Queues {
 		seconds += l.Window.Sum
-		if l.Window.Sum > most || (l.Window.Sum == most && level < slowest) {
-			most, slowest = l.Window.Sum, level
+	}
+	return seconds, longest(s.Queues, func(level string) string { return level })
+}
+
+// longest names the key with most time in the window, or returns "" if none has any.
+func longest[K comparable](latencies map[K]metrics.Latency, name func(K) string) (slowest string) {
+	most := 0.0
+	for k, l := range latencies {
+		if l.Window.Sum > most || (l.Window.Sum == most && name(k) < slowest) {
+			most, slowest = l.Window.Sum, name(k)
 		}
 	}
-	return seconds, slowest
+	return slowest
 }
 
 // RequestStages leaves out reviews and aggregated APIs, which store nothing.

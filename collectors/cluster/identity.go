@@ -62,6 +62,12 @@ func (i Identity) Podless() bool {
 	return i.Managed() || i.Unlocated || i.Embedded || i.profile().Hosting == distro.Processes
 }
 
+// MayLackEtcd reports whether the distribution can keep its data in an SQL database instead.
+func (i Identity) MayLackEtcd() bool {
+	d := i.profile().Etcd.Datastore
+	return d == distro.EtcdOrSQL || d == distro.SQL
+}
+
 // Shared reports whether its nodes are parts of one machine, on which others work
 // as well: clusters to try things on.
 func (i Identity) Shared() bool { return i.profile().SharedMachine }

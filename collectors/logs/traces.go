@@ -8,9 +8,12 @@ import (
 
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/logline"
+	"github.com/ktriage/ktriage/internal/parse/needle"
 )
 
 const maxStages = 32 // each webhook is one
+
+var traceMark = needle.New("race[") // etcd writes it in lower case
 
 // Traces sums the traces of slow requests that one program logged in its latest episode of them.
 type Traces struct {
@@ -30,14 +33,18 @@ type StageTime struct {
 
 // noteTrace adds a line of a trace to the sums of its writer.
 func (r *Reader) noteTrace(l *logline.Line) {
-	if !strings.Contains(l.Text, "race[") {
+	if !traceMark.In(l.Text) {
 		return
 	}
-	total, steps := r.fields.steps.Read(l.Text)
+	text := l.Text
+	id, _ := interpret.Trace(text)
+	if id != "" && strings.HasPrefix(text, "{") {
+		text = l.Message()
+	}
+	total, steps := r.fields.steps.Read(text)
 	if total <= 0 && len(steps) == 0 {
 		return
 	}
-	id, _ := interpret.Trace(l.Text)
 	t := &r.fields.apiTraces
 	if id == "" {
 		t = &r.fields.etcdTraces

@@ -16,6 +16,14 @@ type Histogram struct {
 	Count, Sum float64
 }
 
+// Mean returns the mean observation, or 0 if there is none.
+func (h Histogram) Mean() float64 {
+	if h.Count <= 0 {
+		return 0
+	}
+	return h.Sum / h.Count
+}
+
 // Sub returns what was observed in h after an earlier look at the same
 // histogram.
 func (h Histogram) Sub(earlier Histogram) Histogram {

@@ -23,7 +23,7 @@ var update = flag.Bool("update", false, "rewrite golden files and the output sho
 // TestReadmeShowsARealReport keeps the output in README real.
 func TestReadmeShowsARealReport(t *testing.T) {
 	var r report.Report
-	judgeRecording(t, recordingsDir+"kubeadm/kubelet-client-key.tar.gz", &r)
+	judgeRecording(t, recordingsDir+"kubeadm/kubeconfig-path.tar.gz", &r)
 	b, err := os.ReadFile("../../README.md")
 	if err != nil {
 		t.Fatal(err)

@@ -10,9 +10,12 @@ import (
 )
 
 // locateDelay weighs the findings about load and latency against where the requests' time goes.
-func (Spec) locateDelay(r Result) Result {
+func (s Spec) locateDelay(r Result) Result {
 	views := r.viewpoints()
 	in := bottleneck.Input{Budgets: budget.All(views...), Etcd: budget.ReadEtcd(views...), HasCompetitor: map[string]bool{}}
+	if !s.Loose {
+		in.Start = s.Started
+	}
 	for _, u := range r.usages() {
 		_, in.HasCompetitor[u.Node] = hostchecks.TakerOf(u.Between(u.window.From, u.window.To), hostchecks.CPU)
 	}

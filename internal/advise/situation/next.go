@@ -53,6 +53,9 @@ func (x Situation) probe(c diagnose.Candidate) (checks.Remedy, bool) {
 		return r, true
 	case diagnose.ProbeEtcd:
 		r.Title, r.Command = "check the etcd members", "{ktriage etcd status}"
+		if _, gap := etcd.Members.One(x.Snapshot); gap != nil && at.Kind.MayLackEtcd() && at.Target.Component != collectors.Etcd {
+			return r, false
+		}
 	case diagnose.ProbeNode:
 		r.Title, r.Command = "check the host", "{ktriage doctor --node}"
 		if command.Usable(c.Entity.Node) {

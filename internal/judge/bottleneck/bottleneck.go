@@ -4,7 +4,7 @@
 //
 //   - If requests are slow, the stage with most of their time leads to one finding, which is flagged as the
 //     [condition.Bottleneck]. The diagnosis puts the other delays below it. Possible causes that are far smaller become advice.
-//   - If requests are as fast as usual, host load and a few slow samples become advice.
+//   - If requests are as fast as usual, host load and a few slow samples become advice, and earlier delays and timeouts have ended.
 //
 // Where neither is measured, the findings stay as they are.
 package bottleneck
@@ -13,6 +13,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
@@ -36,6 +37,8 @@ const (
 
 // An Input is what a run measured.
 type Input struct {
+	// Start is when the window began. It is zero for files.
+	Start   time.Time
 	Budgets []budget.Budget
 	Etcd    budget.Etcd
 	// HasCompetitor holds the nodes on which something uses more CPU than any component.
@@ -53,6 +56,7 @@ type weighing struct {
 func (in Input) Weigh(findings []checks.Finding) (revised, originals []checks.Finding) {
 	w := &weighing{in, slices.Clone(findings), map[int]checks.Finding{}}
 	w.dropOutdatedRTTs()
+	w.endEarlier()
 	if slow, ok := slowest(findings, in.Budgets); ok {
 		w.keepOnly(w.causeOf(slow))
 		if slow.Find(budget.Storage).Seconds < slowMean/2 {
@@ -121,6 +125,9 @@ func BudgetOf(problem []checks.Finding, budgets []budget.Budget) *budget.Budget 
 	}
 	isAboutDelay := diagnose.IsDelay(root.Observation.Kind) || slices.ContainsFunc(problem, func(f checks.Finding) bool { return f.Has(c.Bottleneck) })
 	if b, ok := slowest(problem, budgets); ok && isAboutDelay {
+		if k := root.Observation.Kind; root.Has(c.Bottleneck) && k != c.PeerLatencyHigh && k != c.PacketLoss {
+			b = b.WithoutProbes() // the cause delays the probes too
+		}
 		return &b
 	}
 	return nil
@@ -141,7 +148,7 @@ func (w *weighing) demote(i int, why string) {
 	v := w.revise(i)
 	if v.Status.Bad() {
 		v.Status, v.Observation.State = checks.Info, c.Unobserved
-		v.Note(checks.NoteCaveat, "%s", why)
+		v.Note(checks.NoteExcuse, "%s", why)
 	}
 	delete(v.Numbers, string(c.Mean))
 	v.Marks = slices.DeleteFunc(v.Marks, func(m string) bool { return m == string(c.Inferred) || m == string(c.Ongoing) })
@@ -214,8 +221,11 @@ func (w *weighing) dropHarmless(why string) {
 		switch f := w.findings[i]; f.Observation.Kind {
 		case c.WALFsyncSlow, c.BackendCommitSlow, c.MemberStalled, c.PeerLatencyHigh, c.CPUThrottled, c.Defragmenting:
 			isSlow := meanOf(f) >= notableMean || (f.Status.Bad() && !isSuspect(f) && !f.Observation.Logged)
-			if m := w.Etcd.On(nodeOf(f)); m != nil && f.Observation.Kind == c.BackendCommitSlow && m.Commit.Window.Count > 0 {
-				isSlow = isSlow || m.Commit.Window.Sum/m.Commit.Window.Count >= 2*notableMean
+			if m := w.Etcd.On(nodeOf(f)); m != nil && f.Observation.Kind == c.BackendCommitSlow {
+				isSlow = isSlow || m.Commit.Window.Mean() >= 2*notableMean
+			}
+			if f.Observation.Kind == c.MemberStalled && !f.Status.Bad() { // only etcd's probes suggest it
+				isSlow = isSlow && !w.isFast(nodeOf(f), inStorage)
 			}
 			for _, node := range append(f.Values(c.Peer), nodeOf(f)) {
 				slowNodes[node] = slowNodes[node] || isSlow
@@ -228,11 +238,20 @@ func (w *weighing) dropHarmless(why string) {
 	}
 	for i, f := range w.findings {
 		k, isCounted := f.Observation.Kind, f.Observation.Logged || f.Has(timeline.Recalled) // however few of all requests it was
-		isSymptom := f.Status == checks.Warning && (k == c.EtcdSlow || (isCounted && (k == c.APISlow || k == c.StorageSlow)))
+		isSymptom := f.Status == checks.Warning && (k == c.EtcdSlow || k == c.WatchCacheLagging || (isCounted && (k == c.APISlow || k == c.StorageSlow || w.isStrayTimeout(f))))
 		if f.Status.Bad() && !f.Has(c.Bottleneck) && !slowNodes[nodeOf(f)] && ((isSuspect(f) && isCurrent(f)) || (isSymptom && !f.Observation.Over())) {
 			w.demote(i, why)
 		}
 	}
+}
+
+// isStrayTimeout reports whether an API server logged timeouts of etcd that none of its counters of failed requests shows.
+func (w *weighing) isStrayTimeout(f checks.Finding) bool {
+	isCounter := func(other checks.Finding) bool {
+		return other.Observation.Kind == c.StorageFailing && !other.Observation.Logged
+	}
+	counters := slices.DeleteFunc(slices.Clone(w.findings), func(other checks.Finding) bool { return !isCounter(other) || nodeOf(other) != nodeOf(f) })
+	return diagnose.IsEtcdTimeout(f) && len(counters) > 0 && !slices.ContainsFunc(counters, func(other checks.Finding) bool { return other.Status != checks.OK })
 }
 
 // isSlowerThanSiblings reports whether a node's API server waits notably for etcd, and far longer than another does.

@@ -11,7 +11,6 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	etcdchecks "github.com/ktriage/ktriage/checks/etcd"
 	hostchecks "github.com/ktriage/ktriage/checks/host"
-	"github.com/ktriage/ktriage/collectors/metrics"
 	"github.com/ktriage/ktriage/internal/model/budget"
 )
 
@@ -30,6 +29,9 @@ func (w *weighing) causeOf(slow budget.Budget) []int {
 	isMajor := func(seconds float64) bool { return seconds >= part.Seconds/sameOrder }
 	fsync, commit, network := slow.Find(budget.Fsync), slow.Find(budget.Commit), slow.Find(budget.Network)
 	disk, node := fsync.Seconds+commit.Seconds, w.slowNode(slow)
+	if causes := w.defragmenting(node); len(causes) > 0 {
+		return causes
+	}
 	switch {
 	case len(part.Parts) == 0 && node == "" && len(w.measured(c.WALFsyncSlow, "")) > 0:
 		return nil
@@ -41,7 +43,7 @@ func (w *weighing) causeOf(slow budget.Budget) []int {
 		return w.slowDisks(commit.Where)
 	case isMajor(disk) && disk >= network.Seconds:
 		return w.slowDisks(fsync.Where)
-	case isMajor(network.Seconds) && !w.mayPause(slow.Target.Node) && !w.probesWaitForCPU():
+	case isMajor(network.Seconds) && !w.probesMislead(slow.Target.Node):
 		if causes := firstOf(w.limits(node), w.stalledMember()); len(causes) > 0 {
 			return causes
 		}
@@ -68,22 +70,16 @@ func firstOf(choices ...[]int) []int {
 // mayPause reports whether a member's own work has become slow too, while only its own probes say that the network is.
 func (w *weighing) mayPause(node string) bool {
 	m := w.Etcd.On(node)
-	if m == nil || w.hasKernelRTT() {
+	if m == nil || w.Etcd.HasKernelRTT() {
 		return false
 	}
 	now, before := m.LocalWork()
 	return now >= max(notableMean/2, sameOrder*before)
 }
 
-// probesWaitForCPU reports whether nodes are short of CPU, while only etcd's own probes say that every link is slow.
-func (w *weighing) probesWaitForCPU() bool {
-	slow, _ := w.Etcd.SlowLinks()
-	return len(slow) == len(w.Etcd.Links) && !w.hasKernelRTT() && len(w.measured(c.CPUStarved, "")) > 0
-}
-
-func (w *weighing) hasKernelRTT() bool {
-	slow, _ := w.Etcd.SlowLinks()
-	return slices.ContainsFunc(slow, func(l budget.Link) bool { return l.Source == budget.Kernel })
+// probesMislead reports whether only etcd's own probes say that the network is slow, while something else delays them too.
+func (w *weighing) probesMislead(node string) bool {
+	return w.mayPause(node) || !w.Etcd.HasKernelRTT() && len(w.demand()) > 0
 }
 
 // slowNode returns the node of an API server whose requests to etcd are far slower than another's, or else "".
@@ -147,6 +143,33 @@ func (w *weighing) shortage(node string) []int {
 	return firstOf(w.demand(), w.measured(c.MemoryLow, node), w.measured(c.CPUStarved, node))
 }
 
+// defragmenting returns the members that were defragmented in the window, on a node or on any if that is "". A short
+// defragmentation between the samples is only in the log.
+func (w *weighing) defragmenting(node string) (causes []int) {
+	logged := map[string]checks.Finding{}
+	for _, f := range w.findings {
+		if o := f.Observation; o.Kind == c.Defragmenting && o.Logged && !w.Start.IsZero() && o.During.To.After(w.Start) {
+			logged[nodeOf(f)] = f
+		}
+	}
+	for _, i := range w.of(etcdchecks.DefragInflight, func(n string) bool { return node == "" || n == node }) {
+		log, isLogged := logged[nodeOf(w.findings[i])]
+		if w.findings[i].Status == checks.OK && !isLogged {
+			continue
+		}
+		v := w.revise(i)
+		if v.Status == checks.OK {
+			v.WithCause("defragmentation blocked requests during the window")
+		}
+		if longest, ok := log.Measured(c.Latency); ok {
+			v.Note(checks.NoteReason, "its log shows defragmentations of up to %s", checks.Seconds(longest))
+		}
+		v.Marks = slices.DeleteFunc(v.Marks, func(mark string) bool { return mark == string(c.InGrace) })
+		causes = append(causes, i)
+	}
+	return causes
+}
+
 // demand returns the clients that send too much.
 func (w *weighing) demand() []int {
 	return firstOf(w.measured(c.ListStorm, ""), w.measured(c.RunawayWriter, ""), w.measured(c.WriteFlood, ""))
@@ -159,7 +182,7 @@ func (w *weighing) largeEnough(kind c.Kind, delay float64) []int {
 
 // slowDisks returns the findings about a member's disk, and about those that are as slow.
 func (w *weighing) slowDisks(member string) []int {
-	meanFsync := func(m *budget.Member) float64 { return mean(m.Fsync.Window) }
+	meanFsync := func(m *budget.Member) float64 { return m.Fsync.Window.Mean() }
 	slowest := w.Etcd.Member(member)
 	if slowest == nil {
 		return nil
@@ -169,7 +192,7 @@ func (w *weighing) slowDisks(member string) []int {
 		return m != nil && sameOrder*meanFsync(m) >= meanFsync(slowest)
 	}
 	limited := slices.DeleteFunc(w.of(hostchecks.IOThrottled, isSlow), func(i int) bool { return !w.findings[i].Status.Bad() })
-	if causes := firstOf(limited, w.limits(slowest.Node), w.measured(c.Defragmenting, "")); len(causes) > 0 {
+	if causes := firstOf(limited, w.limits(slowest.Node)); len(causes) > 0 {
 		return causes
 	}
 	if meanFsync(slowest) < notableMean/2 { // the commits are long because they are large
@@ -188,8 +211,6 @@ func (w *weighing) slowDisks(member string) []int {
 	return causes
 }
 
-func mean(h metrics.Histogram) float64 { return h.Sum / max(1, h.Count) }
-
 // A leaderMove names its successor, so that pasting it again cannot give the leadership back.
 type leaderMove struct{ to string }
 
@@ -201,13 +222,13 @@ func (w *weighing) moveLeader() []checks.Remedy {
 	if len(followers) < 2 || slices.ContainsFunc(followers, func(m budget.Member) bool { return m.Fsync.Window.Count == 0 }) {
 		return nil
 	}
-	best := slices.MinFunc(followers, func(a, b budget.Member) int { return cmp.Compare(mean(a.Fsync.Window), mean(b.Fsync.Window)) })
+	best := slices.MinFunc(followers, func(a, b budget.Member) int { return cmp.Compare(a.Fsync.Window.Mean(), b.Fsync.Window.Mean()) })
 	return []checks.Remedy{{Title: "as a stopgap, move etcd's leadership off this member", Action: &leaderMove{best.Name}, Risk: checks.Disruptive}}
 }
 
 // stalledMember returns the members that pause, if only etcd's own probes say that the network is slow.
 func (w *weighing) stalledMember() []int {
-	if w.hasKernelRTT() {
+	if w.Etcd.HasKernelRTT() {
 		return nil
 	}
 	return w.matching(func(f checks.Finding) bool { return f.Check == etcdchecks.MemberStalled.ID })

@@ -3,6 +3,7 @@ package diagnose
 import (
 	"slices"
 
+	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/model/timeline"
 	"github.com/ktriage/ktriage/internal/model/trait"
@@ -10,6 +11,22 @@ import (
 
 // IsDelay reports whether a condition holds requests up.
 func IsDelay(k c.Kind) bool { _, ok := delays[k]; return ok }
+
+// IsEtcdTimeout reports whether a finding is about requests to etcd that timed out.
+func IsEtcdTimeout(f checks.Finding) bool {
+	return f.Has(c.TimedOut) && slices.Contains(kinds{c.EtcdUnreachable, c.EtcdRequestsFail, c.StorageFailing}, f.Observation.Kind)
+}
+
+// IsTimeout reports whether a finding is about failures that a long delay brings about, and that end with it.
+func IsTimeout(f checks.Finding) bool {
+	switch f.Observation.Kind {
+	case c.APITimeouts:
+		return true
+	case c.LeaseRequestsFail, c.PodFailing:
+		return f.Has(c.TimedOut)
+	}
+	return IsEtcdTimeout(f)
+}
 
 // ownCauses are the delays that another bottleneck does not bring about.
 var ownCauses = with(demand, c.CPUThrottled, c.MemoryLow, c.Defragmenting, c.WebhookSlow, c.AuthzWebhookSlow)
@@ -41,7 +58,7 @@ func (t *topology) fitBesideBottleneck(e edge) Misfit {
 		return OtherTime
 	case e.effect.Has(c.Bottleneck) && (e.cause.followsBottleneck() || e.cause.subThreshold || (e.cause.Logged && e.cause.class() < trait.Specific)):
 		return TooSmall
-	case e.cause.Over() && e.effect.followsBottleneck() && slices.ContainsFunc(t.all, func(o *observation) bool { return o.Has(c.Bottleneck) }):
+	case e.cause.Over() && (e.effect.followsBottleneck() || IsTimeout(*e.effect.Finding) && !e.effect.Over()) && slices.ContainsFunc(t.all, func(o *observation) bool { return o.Has(c.Bottleneck) }):
 		return OtherTime
 	}
 	return fits

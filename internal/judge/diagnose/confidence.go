@@ -56,7 +56,10 @@ func (t *topology) assess(problems []Problem) {
 		default:
 			p.Confidence = Likely
 		}
-		p.Recurring, p.Candidates = t.recurring(*p), rivals
+		if p.Candidates = rivals; o.Has(c.Bottleneck) && !o.Has(c.Inferred) && p.Confidence == Likely {
+			continue // the latency budget has ruled out the other stages
+		}
+		p.Recurring = t.recurring(*p)
 		// A message that suggests its cause has better next steps than the model.
 		if len(rivals) == 0 && o.Kind != c.FatalError && o.Says < c.Suggests {
 			p.Candidates = t.candidates(*p, tried)
@@ -71,7 +74,7 @@ func (t *topology) precision(o *observation) c.Precision {
 		says = [...]c.Precision{trait.Symptom: c.Restates, trait.Located: c.Suggests, trait.Specific: c.NamesCause}[o.class()]
 	}
 	switch {
-	case o.subThreshold, o.Has(c.Inferred), t.onlySinceStartup(o):
+	case o.subThreshold, o.Has(c.Inferred), t.onlySinceStartup(o), o.Ended() && o.During.Approximate: // no time ties it to its effects
 		return min(says, c.Suggests)
 	case says == c.GivesReason && o.class() == trait.Symptom:
 		says = c.Restates // the reason is a symptom too

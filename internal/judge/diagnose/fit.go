@@ -5,6 +5,7 @@ import (
 
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/model/impact"
+	"github.com/ktriage/ktriage/internal/model/trait"
 )
 
 // A Misfit says why a finding that could cause another is not taken for its cause.
@@ -47,10 +48,18 @@ func (t *topology) test(e edge) Misfit {
 		return e.misfit
 	case e.cause.strays(e.effect), impact.Beyond(*e.cause.Finding, *e.effect.Finding):
 		return OtherPlace
-	case t.predates(e.effect, e.cause), !e.effect.Over() && t.superseded(e.cause):
+	case t.predates(e.effect, e.cause), !e.effect.Over() && t.superseded(e.cause), recursWithout(e):
 		return OtherTime
 	}
 	return t.fitBesideBottleneck(e)
+}
+
+// recursWithout reports whether nothing dates an ended cause to the latest episode of an effect that recurs. A symptom does not:
+// its own cause may have ended long before it.
+func recursWithout(e edge) bool {
+	cause, start := e.cause.During, e.effect.During.From
+	isApart := cause.Approximate || e.cause.class() == trait.Symptom || !cause.To.IsZero() && !start.IsZero() && start.Sub(cause.To) > reaction
+	return e.cause.Ended() && e.effect.Observation.Course.Dormant && isApart
 }
 
 // superseded reports whether an observation is an error that a program exited with, and that has ended, while a later run exits

@@ -157,7 +157,7 @@ func (t *Tracer) attributes(f checks.Finding) (found []origin.Origin) {
 func (t *Tracer) manifests(f checks.Finding, cause c.Kind) (found []origin.Origin) {
 	n, gap := host.Nodes.One(t.snap)
 	programs, node := diagnose.Locate(f)
-	if gap != nil || !trait.Has(cause, trait.InManifest) || f.Target.Component != collectors.Host && node != n.Name {
+	if gap != nil || !trait.Has(cause, trait.InManifest) || f.Has(c.OutsideManifest) || f.Target.Component != collectors.Host && node != n.Name {
 		return nil
 	}
 	for _, m := range n.Manifests {

@@ -20,7 +20,6 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/etcd"
-	"github.com/ktriage/ktriage/collectors/metrics"
 	"github.com/ktriage/ktriage/collectors/scheduler"
 )
 
@@ -68,6 +67,8 @@ type StageTime struct {
 	Seconds float64 `json:"seconds"`
 	// Where is the etcd member, webhook or priority level with most of it, if that is known.
 	Where string `json:"where,omitempty"`
+	// Probed is set if the time is the RTT of etcd's own probes, which includes their wait for a CPU.
+	Probed bool `json:"probed,omitempty"`
 	// Parts add up to Seconds, if there are any.
 	Parts []StageTime `json:"parts,omitempty"`
 }
@@ -88,7 +89,7 @@ type Budget struct {
 // Facts are those that budgets are made of.
 var Facts = []collectors.Any{
 	apiserver.RequestStages, cluster.Instances, etcd.Members, etcd.ServerMetrics, etcd.FsyncLatency, etcd.CommitLatency, etcd.ApplyLatency, etcd.PeerMetrics, etcd.WhoIsWho,
-	controllers.WorkQueues, controllers.Elected.Throttle, scheduler.AttemptLatency, scheduler.PodLatency,
+	controllers.WorkQueues, controllers.Elected.Throttle, scheduler.AttemptLatency, scheduler.PodLatency, scheduler.Elected.Throttle,
 }
 
 // All returns the budgets that the views of a run have. An earlier view goes first.
@@ -112,7 +113,7 @@ func rounded(parts []StageTime) (out []StageTime) {
 	for _, p := range parts {
 		p.Seconds, p.Parts = round(p.Seconds), rounded(p.Parts)
 		if p.Seconds == 0 {
-			p.Where = ""
+			p.Where, p.Probed = "", false
 		}
 		out = append(out, p)
 	}
@@ -130,6 +131,24 @@ func (b Budget) Find(stage Stage) StageTime {
 		}
 	}
 	return StageTime{}
+}
+
+// WithoutProbes counts the time that only etcd's probes charge to the network as unexplained.
+func (b Budget) WithoutProbes() Budget {
+	network := b.Find(Network)
+	if !network.Probed {
+		return b
+	}
+	b.Parts = slices.Clone(b.Parts)
+	for i, p := range b.Parts {
+		b.Parts[i].Parts = slices.DeleteFunc(slices.Clone(p.Parts), func(inner StageTime) bool { return inner.Stage == Network })
+		for j, inner := range b.Parts[i].Parts {
+			if inner.Stage == Unexplained {
+				b.Parts[i].Parts[j].Seconds = round(inner.Seconds + network.Seconds)
+			}
+		}
+	}
+	return b
 }
 
 // Largest returns the longest of the parts.
@@ -194,6 +213,8 @@ func describe(parts []StageTime, smallest float64) string {
 // Name is the stage with its place: "WAL fsync on cp-2".
 func (p StageTime) Name() string {
 	switch {
+	case p.Probed:
+		return "network by etcd's probes"
 	case p.Where == "":
 		return p.Stage.Label()
 	case p.Stage == Admission:
@@ -202,13 +223,6 @@ func (p StageTime) Name() string {
 		return "APF queue of level " + p.Where
 	}
 	return p.Stage.Label() + " on " + p.Where
-}
-
-func mean(h metrics.Histogram) float64 {
-	if h.Count <= 0 {
-		return 0
-	}
-	return h.Sum / h.Count
 }
 
 // fitted scales the parts down if they exceed the total, and adds what they leave as the last part.

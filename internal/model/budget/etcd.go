@@ -93,7 +93,7 @@ func (e *Etcd) addMetrics(s *collectors.Snapshot) {
 		}
 		peers, _ := etcd.PeerMetrics.Of(s, t)
 		for id, l := range peers.RTT {
-			link := Link{[2]string{m.Name, who.Name(id)}, mean(l.Window), ProbesInWindow}
+			link := Link{[2]string{m.Name, who.Name(id)}, l.Window.Mean(), ProbesInWindow}
 			if median, _ := l.Lifetime.Quantile(0.5); l.Window.Count == 0 {
 				link.RTT, link.Source = median.Value, EarlierProbes
 			}
@@ -156,14 +156,14 @@ func busy(l metrics.Latency) float64 {
 // the one in progress, and a write for its own too.
 func (m Member) fsyncWait(work Work) float64 {
 	if work == Write {
-		return mean(m.Fsync.Window) * (1 + busy(m.Fsync))
+		return m.Fsync.Window.Mean() * (1 + busy(m.Fsync))
 	}
-	return mean(m.Fsync.Window) * busy(m.Fsync)
+	return m.Fsync.Window.Mean() * busy(m.Fsync)
 }
 
 // LocalWork returns the mean time of an fsync and an apply together, in the window and before it. A slow network adds nothing to it.
 func (m Member) LocalWork() (now, before float64) {
-	return mean(m.Fsync.Window) + mean(m.Apply.Window), usual(m.Fsync) + usual(m.Apply)
+	return m.Fsync.Window.Mean() + m.Apply.Window.Mean(), usual(m.Fsync) + usual(m.Apply)
 }
 
 // A route is what a request waits for on its way to one member and back.
@@ -225,11 +225,11 @@ func (e Etcd) split(total float64, work Work, entries []Member) []StageTime {
 		if own := entry.fsyncWait(work); own > slowest.seconds() { // it applies nothing before its own fsync
 			slowest = route{0, own, entry.Name}
 		}
-		commit := mean(entry.Commit.Window) * busy(entry.Commit) // it holds the lock that requests need
+		commit := entry.Commit.Window.Mean() * busy(entry.Commit) // it holds the lock that requests need
 		add(0, slowest.fsync, slowest.member)
 		add(1, commit, entry.Name)
 		if work == Write {
-			add(2, max(0, mean(entry.Apply.Window)-commit), entry.Name)
+			add(2, max(0, entry.Apply.Window.Mean()-commit), entry.Name)
 		}
 		rtt += (e.Link(entry.Name, leader.Name).RTT + slowest.rtt) / float64(len(entries))
 	}
@@ -238,7 +238,13 @@ func (e Etcd) split(total float64, work Work, entries []Member) []StageTime {
 	rest := &parts[len(parts)-1]
 	network := min(rest.Seconds, rtt)
 	rest.Seconds -= network
-	return slices.Insert(parts, 0, StageTime{Stage: Network, Seconds: network})
+	return slices.Insert(parts, 0, StageTime{Stage: Network, Seconds: network, Probed: !e.HasKernelRTT()})
+}
+
+// HasKernelRTT reports whether a kernel measured one of the slowest links.
+func (e Etcd) HasKernelRTT() bool {
+	slow, _ := e.SlowLinks()
+	return slices.ContainsFunc(slow, func(l Link) bool { return l.Source == Kernel })
 }
 
 // SlowLinks returns the links that take at least half as long as the slowest, and the member that they and no others share.

@@ -17,11 +17,11 @@ func queuesIn(s *collectors.Snapshot) (all []Budget) {
 	for _, m := range managers {
 		throttle, _ := controllers.Elected.Throttle.Of(s, m.Target)
 		if q, ok := MostLoaded(m.Value); ok && q.Work.Window.Count > 0 {
-			work := mean(q.Work.Window)
+			work := q.Work.Window.Mean()
 			limited := work * LimiterShare(m.Value, throttle)
 			all = append(all, Budget{
-				Work: Sync, Target: m.Target, Queue: q.Name, Count: q.Work.Window.Count, Seconds: mean(q.Wait.Window) + work,
-				Parts: []StageTime{{Stage: Waiting, Seconds: mean(q.Wait.Window)}, {Stage: RateLimiter, Seconds: limited}, {Stage: Working, Seconds: work - limited}},
+				Work: Sync, Target: m.Target, Queue: q.Name, Count: q.Work.Window.Count, Seconds: q.Wait.Window.Mean() + work,
+				Parts: []StageTime{{Stage: Waiting, Seconds: q.Wait.Window.Mean()}, {Stage: RateLimiter, Seconds: limited}, {Stage: Working, Seconds: work - limited}},
 			})
 		}
 	}
@@ -29,9 +29,12 @@ func queuesIn(s *collectors.Snapshot) (all []Budget) {
 	for _, x := range schedulers {
 		attempts, _ := scheduler.AttemptLatency.Of(s, x.Target)
 		if pods := x.Value.Window; pods.Count > 0 && attempts.Window.Count > 0 {
+			throttle, _ := scheduler.Elected.Throttle.Of(s, x.Target)
+			work := attempts.Window.Mean()
+			limited := min(work, throttle.Window.Sum/attempts.Window.Count) // an attempt includes its binding
 			all = append(all, Budget{
-				Work: Schedule, Target: x.Target, Count: pods.Count, Seconds: mean(pods),
-				Parts: fitted(mean(pods), Waiting, StageTime{Stage: Working, Seconds: mean(attempts.Window)}),
+				Work: Schedule, Target: x.Target, Count: pods.Count, Seconds: pods.Mean(),
+				Parts: fitted(pods.Mean(), Waiting, StageTime{Stage: RateLimiter, Seconds: limited}, StageTime{Stage: Working, Seconds: work - limited}),
 			})
 		}
 	}

@@ -53,7 +53,7 @@ func ClassOf(s apiserver.Stages, work Work) apiserver.Class {
 func OfRequests(t collectors.Target, s apiserver.Stages, work Work) Budget {
 	class := ClassOf(s, work)
 	whole := class.Whole.Window
-	b := Budget{Work: work, Target: t, Count: whole.Count, Seconds: mean(whole), UsualSeconds: usual(class.Whole)}
+	b := Budget{Work: work, Target: t, Count: whole.Count, Seconds: whole.Mean(), UsualSeconds: usual(class.Whole)}
 	if whole.Count == 0 {
 		return b
 	}
@@ -63,12 +63,12 @@ func OfRequests(t collectors.Target, s apiserver.Stages, work Work) Budget {
 	}
 	queued, level := s.Queued()
 	if class.Own.Window.Count > 0 { // the histogram of the wait has no verb, and the SLI tells which requests waited
-		queued = min(queued, max(0, whole.Sum-whole.Count*mean(class.Own.Window)-admission))
+		queued = min(queued, max(0, whole.Sum-whole.Count*class.Own.Window.Mean()-admission))
 	} else {
 		queued *= whole.Count / max(whole.Count, s.Writes.Whole.Window.Count+s.Reads.Whole.Window.Count)
 	}
 	// An API server also asks etcd by itself, so a request is charged one call at most.
-	stored := mean(class.Store.Window) * min(1, class.Store.Window.Count/whole.Count)
+	stored := class.Store.Window.Mean() * min(1, class.Store.Window.Count/whole.Count)
 	b.Parts = fitted(b.Seconds, Server,
 		StageTime{Stage: Queue, Seconds: queued / whole.Count, Where: level},
 		StageTime{Stage: Admission, Seconds: admission / whole.Count, Where: webhook},
@@ -83,7 +83,7 @@ const fewestUsual = 100
 func usual(l metrics.Latency) float64 {
 	before := l.Lifetime.Sub(l.Window)
 	if median, ok := before.Quantile(0.5); ok && before.Count >= fewestUsual {
-		return min(median.Value, mean(before))
+		return min(median.Value, before.Mean())
 	}
 	return 0
 }
@@ -93,5 +93,5 @@ func UsuallyHeld(c apiserver.Class) float64 {
 	if c.Own.Lifetime.Count == 0 {
 		return 0
 	}
-	return max(0, mean(c.Whole.Lifetime.Sub(c.Whole.Window))-mean(c.Own.Lifetime.Sub(c.Own.Window)))
+	return max(0, c.Whole.Lifetime.Sub(c.Whole.Window).Mean()-c.Own.Lifetime.Sub(c.Own.Window).Mean())
 }

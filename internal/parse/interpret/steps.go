@@ -70,6 +70,24 @@ func (r *StepReader) Read(text string) (total time.Duration, steps []Step) {
 	if strings.Contains(text, `"step_count":`) {
 		return etcdSteps(text)
 	}
+	// In the JSON format, one line holds the whole trace.
+	id, _ := Trace(text)
+	prefix := "Trace[" + id + "]: "
+	for id != "" {
+		start := strings.Index(text, prefix) + len(prefix)
+		next := strings.Index(text[min(start, len(text)):], prefix)
+		if next < 0 {
+			break
+		}
+		took, found := r.readItem(text[:start+next])
+		total, steps, text = max(total, took), append(steps, found...), text[start+next:]
+	}
+	took, found := r.readItem(text)
+	return max(total, took), append(steps, found...)
+}
+
+// readItem reads one line of an API server's trace.
+func (r *StepReader) readItem(text string) (total time.Duration, steps []Step) {
 	id, rest := Trace(text)
 	rest = strings.TrimSpace(rest)
 	if _, took, isHead := strings.Cut(rest, "(total time: "); isHead {

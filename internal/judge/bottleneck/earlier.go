@@ -1,0 +1,65 @@
+package bottleneck
+
+import (
+	"slices"
+
+	c "github.com/ktriage/ktriage/checks/condition"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/budget"
+	"github.com/ktriage/ktriage/internal/model/timeline"
+)
+
+// endEarlier ends the delays and timeouts that logs, Events and counters date before the window, where the window shows
+// that requests are fast again. Silence alone would need longer to tell. Trouble that recurs stays, as dormant.
+func (w *weighing) endEarlier() {
+	if w.Start.IsZero() {
+		return
+	}
+	for i, f := range w.findings {
+		x := f.Observation.Course
+		isEarlier := !x.Last.IsZero() && x.Last.Before(w.Start) && !f.Has(timeline.Floating)
+		if f.Status != checks.Warning || f.Observation.Over() || !isEarlier || !w.isFastNow(f) {
+			continue
+		}
+		if x.Dormant = x.Phase == c.PhaseRecurring; !x.Dormant {
+			x.Phase, x.Reason = c.PhaseEnded, "requests have been fast since"
+		}
+		timeline.SetCourse((*checks.Finding)(w.revise(i)), x)
+	}
+}
+
+// isFastNow reports whether a finding is about slow or timed-out requests, and those requests are fast in the window.
+func (w *weighing) isFastNow(f checks.Finding) bool {
+	switch k := f.Observation.Kind; {
+	case f.Has(c.Fatal):
+		return false
+	case k == c.EtcdSlow, k == c.StorageSlow, k == c.WALFsyncSlow, k == c.BackendCommitSlow, k == c.MemberStalled, diagnose.IsEtcdTimeout(f),
+		k == c.PodFailing && diagnose.IsTimeout(f): // the health checks ask etcd
+		return w.isFast(nodeOf(f), inStorage)
+	case k == c.APISlow, diagnose.IsTimeout(f):
+		return w.isFast(nodeOf(f), func(b budget.Budget) float64 { return b.Seconds })
+	}
+	return false
+}
+
+func inStorage(b budget.Budget) float64 { return b.Find(budget.Storage).Seconds }
+
+// isFast reports whether a part of the requests is fast on a node's API server, or on all if the node has none that was sampled.
+func (w *weighing) isFast(node string, seconds func(budget.Budget) float64) bool {
+	requests := slices.DeleteFunc(slices.Clone(w.Budgets), func(b budget.Budget) bool { return !isOfRequests(b) })
+	if own := slices.DeleteFunc(slices.Clone(requests), func(b budget.Budget) bool { return node == "" || b.Target.Node != node }); len(own) > 0 {
+		requests = own
+	}
+	count := 0.0
+	for _, b := range requests {
+		if seconds(b) >= slowMean/2 {
+			return false
+		}
+		if seconds(b) > 0 {
+			count += b.Count
+		}
+	}
+	return count >= fewestNormal
+}
