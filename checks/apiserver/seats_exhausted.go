@@ -95,7 +95,7 @@ func seatsExhausted(p *checks.Pass) {
 			With(condition.Level, full.Name)
 		if user != "" && !edit.SystemUser(user) { // the dump has been read
 			v.OnlyRemedy(checks.Remedy{Risk: checks.Disruptive, Title: fmt.Sprintf(
-				"slow down the client that authenticates as %s, give it a priority level of its own, or raise nominalConcurrencyShares of level %s", user, full.Name)})
+				"slow down the client that authenticates as %s, or give it a FlowSchema and a priority level of its own", user)})
 		}
 	}
 }

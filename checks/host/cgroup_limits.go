@@ -22,9 +22,9 @@ func (l cgroupLimit) rate(before, now uint64) float64 {
 }
 
 // nameSource says where a limit that is reached is set.
-func (l cgroupLimit) nameSource(p *checks.Pass, v *checks.Verdict, directive string, field limitField) {
+func (l cgroupLimit) nameSource(p *checks.Pass, v *checks.Verdict, directive string, field limitField, size float64) {
 	if v.Status.Bad() {
-		source := limitOf(p, l.role, l.cgroup, directive, field)
+		source := limitOf(p, l.role, l.cgroup, directive, field, size)
 		source.advise(v.Note(checks.NoteReason, "that is %s", source.name("")))
 	}
 }

@@ -106,9 +106,9 @@ func cpuThrottled(p *checks.Pass) {
 				if worst > throttledWarn {
 					st = checks.Warning
 				}
-				limit := limitOf(p, r, whose, "CPUQuota", cpuLimitField)
-				size := ""
-				if cores := cmp.Or(s.Last.Quotas[whose].Cores, s.First.Quotas[whose].Cores); cores > 0 {
+				cores, size := cmp.Or(s.Last.Quotas[whose].Cores, s.First.Quotas[whose].Cores), ""
+				limit := limitOf(p, r, whose, "CPUQuota", cpuLimitField, cores)
+				if cores > 0 {
 					size = fmt.Sprintf("%.0fm", 1000*cores)
 				}
 				v := p.Judge(t, st, "CPU-throttled in %s of CFS periods by %s", checks.Percent(worst), limit.name(size)).

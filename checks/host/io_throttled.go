@@ -46,6 +46,6 @@ func ioThrottled(p *checks.Pass) {
 		}
 		v := p.Judge(roleTarget(p, l.role), status, "uses %s of its I/O limit of %s on device %s", checks.Percent(min(1, share)), limit, now.Device).
 			SawAmount(host.Loads, "used", checks.RatioOf(share), checks.RatioOf(limitReached), "project default").With(condition.Role, string(l.role))
-		l.nameSource(p, v, directive, noLimitField)
+		l.nameSource(p, v, directive, noLimitField, 0)
 	}
 }

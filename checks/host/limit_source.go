@@ -4,6 +4,8 @@ import (
 	"path"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/api/resource"
+
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
@@ -29,8 +31,9 @@ type limitSource struct {
 	isOutside bool
 }
 
-// limitOf looks for a cgroup's limit in the unit and the manifest of the program that is in it.
-func limitOf(p *checks.Pass, r host.Role, cgroup, directive string, field limitField) limitSource {
+// limitOf looks for a cgroup's limit in the unit and the manifest of the program that is in it. The size is in cores
+// or bytes, or 0 if it is unknown.
+func limitOf(p *checks.Pass, r host.Role, cgroup, directive string, field limitField, size float64) limitSource {
 	named, _ := checks.One(p, host.Named) // without it, the cgroup names the limit
 	setup, _ := named.SetupOf(r)
 	for _, x := range setup.Directives {
@@ -43,10 +46,16 @@ func limitOf(p *checks.Pass, r host.Role, cgroup, directive string, field limitF
 	if !isStatic || !isOfPod(cgroup) {
 		return limitSource{cgroup: cgroup}
 	}
-	if value := map[limitField]string{cpuLimitField: m.CPULimit, memoryLimitField: m.MemoryLimit}[field]; value != "" {
+	if value := map[limitField]string{cpuLimitField: m.CPULimit, memoryLimitField: m.MemoryLimit}[field]; sets(value, size) {
 		return limitSource{cgroup: cgroup, setting: string(field), value: value, file: m.Path, inManifest: true}
 	}
 	return limitSource{cgroup: cgroup, isOutside: true}
+}
+
+// sets reports whether a manifest's quantity accounts for a limit. With memory QoS, memory.high is a little below it.
+func sets(quantity string, size float64) bool {
+	q, err := resource.ParseQuantity(quantity)
+	return err == nil && (size == 0 || size >= q.AsApproximateFloat64()*3/4)
 }
 
 // name describes the limit, whose size may be unknown. The path of a pod's cgroup has only IDs.

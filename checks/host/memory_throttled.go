@@ -38,6 +38,6 @@ func memoryThrottled(p *checks.Pass) {
 			v = p.OK(t, "uses %s of the memory limit of %s", checks.Bytes(int64(now.Used)), limit).Observes(condition.Hazard)
 		}
 		v.SawAmount(host.Loads, "major faults", checks.RateOf(faults), checks.RateOf(thrashing), "project default").With(condition.Role, string(l.role))
-		l.nameSource(p, v, map[string]string{"memory.high": "MemoryHigh", "memory.max": "MemoryMax", "memory.limit_in_bytes": "MemoryMax"}[now.File], memoryLimitField)
+		l.nameSource(p, v, map[string]string{"memory.high": "MemoryHigh", "memory.max": "MemoryMax", "memory.limit_in_bytes": "MemoryMax"}[now.File], memoryLimitField, float64(now.Limit))
 	}
 }

@@ -65,6 +65,9 @@ func TestPrometheus(t *testing.T) {
 		if have := time.Since(began).Seconds(); !r.Remembered || r.WindowSeconds < 15 || r.WindowSeconds > have {
 			t.Errorf("the window is %vs, but Prometheus has run for %.0fs", r.WindowSeconds, have)
 		}
+		if !slices.ContainsFunc(r.Budgets, func(b matrix.Budget) bool { return b.Work == "write" && b.Has("wal-fsync") }) {
+			t.Errorf("no write is split down to the WAL fsync: %+v", r.Budgets)
+		}
 		if replay := doctor(t, lab, "--from", capture); !reflect.DeepEqual(replay.Windows, r.Windows) {
 			t.Errorf("the replay has the windows %v, want %v", replay.Windows, r.Windows)
 		}

@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -19,8 +20,9 @@ import (
 
 // Report is what is read of ktriage's JSON.
 type Report struct {
-	WindowSeconds float64 `json:"windowSeconds"`
-	Remembered    bool    `json:"remembered"`
+	WindowSeconds float64  `json:"windowSeconds"`
+	Remembered    bool     `json:"remembered"`
+	Budgets       []Budget `json:"budgets"`
 	Windows       []struct {
 		Target     string  `json:"target"`
 		Seconds    float64 `json:"seconds"`
@@ -220,4 +222,17 @@ func (r Report) String() string {
 		b.WriteByte('\n')
 	}
 	return b.String() + r.Stderr
+}
+
+// A Budget is a mean latency, or one of its stages.
+type Budget struct {
+	Work    string   `json:"work"`
+	Stage   string   `json:"stage"`
+	Seconds float64  `json:"seconds"`
+	Parts   []Budget `json:"parts"`
+}
+
+// Has reports whether a stage, at any depth, took time.
+func (b Budget) Has(stage string) bool {
+	return b.Stage == stage && b.Seconds > 0 || slices.ContainsFunc(b.Parts, func(p Budget) bool { return p.Has(stage) })
 }

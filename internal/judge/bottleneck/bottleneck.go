@@ -251,7 +251,8 @@ func (w *weighing) isStrayTimeout(f checks.Finding) bool {
 		return other.Observation.Kind == c.StorageFailing && !other.Observation.Logged
 	}
 	counters := slices.DeleteFunc(slices.Clone(w.findings), func(other checks.Finding) bool { return !isCounter(other) || nodeOf(other) != nodeOf(f) })
-	return diagnose.IsEtcdTimeout(f) && len(counters) > 0 && !slices.ContainsFunc(counters, func(other checks.Finding) bool { return other.Status != checks.OK })
+	showsErrors := func(counter checks.Finding) bool { return counter.Status != checks.OK || counter.Number("errors") > 0 }
+	return diagnose.IsEtcdTimeout(f) && len(counters) > 0 && !slices.ContainsFunc(counters, showsErrors)
 }
 
 // isSlowerThanSiblings reports whether a node's API server waits notably for etcd, and far longer than another does.

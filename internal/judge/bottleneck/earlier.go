@@ -1,8 +1,6 @@
 package bottleneck
 
 import (
-	"slices"
-
 	c "github.com/ktriage/ktriage/checks/condition"
 
 	"github.com/ktriage/ktriage/checks"
@@ -46,20 +44,18 @@ func (w *weighing) isFastNow(f checks.Finding) bool {
 
 func inStorage(b budget.Budget) float64 { return b.Find(budget.Storage).Seconds }
 
-// isFast reports whether a part of the requests is fast on a node's API server, or on all if the node has none that was sampled.
+// isFast reports whether a part of the requests is fast on a node's API server, or on all if the node is "". That takes
+// writes, as reads do not wait for a disk.
 func (w *weighing) isFast(node string, seconds func(budget.Budget) float64) bool {
-	requests := slices.DeleteFunc(slices.Clone(w.Budgets), func(b budget.Budget) bool { return !isOfRequests(b) })
-	if own := slices.DeleteFunc(slices.Clone(requests), func(b budget.Budget) bool { return node == "" || b.Target.Node != node }); len(own) > 0 {
-		requests = own
-	}
-	count := 0.0
-	for _, b := range requests {
-		if seconds(b) >= slowMean/2 {
+	writes := 0.0
+	for _, b := range w.Budgets {
+		switch {
+		case !isOfRequests(b), node != "" && b.Target.Node != node:
+		case seconds(b) >= slowMean/2:
 			return false
-		}
-		if seconds(b) > 0 {
-			count += b.Count
+		case b.Work == budget.Write && seconds(b) > 0:
+			writes += b.Count
 		}
 	}
-	return count >= fewestNormal
+	return writes >= fewestNormal/2
 }

@@ -2,6 +2,7 @@ package diagnose
 
 import (
 	"slices"
+	"time"
 
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/model/impact"
@@ -48,7 +49,7 @@ func (t *topology) test(e edge) Misfit {
 		return e.misfit
 	case e.cause.strays(e.effect), impact.Beyond(*e.cause.Finding, *e.effect.Finding):
 		return OtherPlace
-	case t.predates(e.effect, e.cause), !e.effect.Over() && t.superseded(e.cause), recursWithout(e):
+	case t.predates(e.effect, e.cause), !e.effect.Over() && t.superseded(e.cause), recursWithout(e), t.endedBefore(e):
 		return OtherTime
 	}
 	return t.fitBesideBottleneck(e)
@@ -60,6 +61,17 @@ func recursWithout(e edge) bool {
 	cause, start := e.cause.During, e.effect.During.From
 	isApart := cause.Approximate || e.cause.class() == trait.Symptom || !cause.To.IsZero() && !start.IsZero() && start.Sub(cause.To) > reaction
 	return e.cause.Ended() && e.effect.Observation.Course.Dormant && isApart
+}
+
+// endedBefore reports whether a cause that is only counted was logged too, and last so long before the effect began.
+func (t *topology) endedBefore(e edge) bool {
+	var last time.Time
+	for _, o := range t.byKind[e.cause.Kind] {
+		if o.node == e.cause.node && o.Ended() && !o.During.Approximate && o.During.To.After(last) {
+			last = o.During.To
+		}
+	}
+	return e.cause.Ended() && e.cause.During.Approximate && !last.IsZero() && e.effect.During.From.Sub(last) > reaction
 }
 
 // superseded reports whether an observation is an error that a program exited with, and that has ended, while a later run exits
