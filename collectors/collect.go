@@ -23,6 +23,11 @@ type Options struct {
 	// It must not keep the snapshot. Set both or neither.
 	Preview   func(*Snapshot)
 	PreviewAt <-chan time.Time
+
+	// Sampled is called once, like Preview, when nothing but the end of the window is left to wait for. It may be nil.
+	Sampled func(*Snapshot)
+	// Cut, once closed, ends the collection as soon as the first sample is complete. The snapshot then has no window. It may be nil.
+	Cut <-chan struct{}
 }
 
 // Collect gathers the facts, and all that they need, into a snapshot. What
@@ -65,6 +70,9 @@ type Collection struct {
 	folding *sync.RWMutex // read-locked while an object is folded; see preview
 
 	answered, asked int
+	// awaited counts the unanswered requests that do not wait for the window, and closed is set once one of the others is answered.
+	awaited int
+	closed  bool
 }
 
 // Extend looks once more when the given time has passed since the first look,
@@ -145,7 +153,10 @@ func (c *Collection) gather(ctx context.Context, s *Snapshot, facts []Any) {
 	if s.Window == 0 {
 		due = func(r Request) bool { return isFirst(r) && !isCompared(r) }
 	}
+	ctx, abandon := context.WithCancel(ctx)
+	defer abandon()
 	var todo []*exchange
+	isSampled := false
 	for open := 0; ; {
 		var settled []*pending
 		for len(ready) > 0 {
@@ -167,7 +178,17 @@ func (c *Collection) gather(ctx context.Context, s *Snapshot, facts []Any) {
 		if open == 0 {
 			return
 		}
-		e := c.next(s)
+		if !isSampled && c.awaitsOnlyTheWindow() {
+			if isSampled = true; c.o.Sampled != nil {
+				c.preview(s, c.o.Sampled)
+			}
+		}
+		e := c.next(s, isSampled && c.awaitsOnlyTheWindow())
+		if e == nil {
+			abandon()
+			c.dropWindow(s, open)
+			return
+		}
 		open--
 		for _, p := range c.deliver(e) {
 			if p.again { // this was its last look
@@ -302,6 +323,9 @@ func (c *Collection) begin(ctx context.Context, window time.Duration, todo []*ex
 	c.progress(0, len(todo))
 	for _, e := range todo {
 		e.begun, e.req.After = true, window
+		if !isLast(e.req) {
+			c.awaited++
+		}
 		go func() {
 			if e.after != nil {
 				<-e.after.done
@@ -318,6 +342,9 @@ func (c *Collection) begin(ctx context.Context, window time.Duration, todo []*ex
 // requests are all answered.
 func (c *Collection) deliver(e *exchange) []*pending {
 	c.progress(1, 0)
+	if c.closed = c.closed || isLast(e.req); !isLast(e.req) {
+		c.awaited--
+	}
 	var out []*pending
 	for _, u := range e.users {
 		u.take(e.answer)

@@ -2,27 +2,33 @@ package collectors
 
 import "maps"
 
-// next waits for an exchange to be answered, and serves previews meanwhile.
-func (c *Collection) next(s *Snapshot) *exchange {
+// next waits for an exchange to be answered, and serves previews meanwhile. If the window may be cut and is, it returns nil.
+func (c *Collection) next(s *Snapshot, mayCut bool) *exchange {
+	var cut <-chan struct{}
+	if mayCut {
+		cut = c.o.Cut
+	}
 	for {
 		select {
+		case <-cut:
+			return nil
 		case e := <-c.done:
 			return e
 		case <-c.o.PreviewAt:
-			c.preview(s)
+			c.preview(s, c.o.Preview)
 		}
 	}
 }
 
-// preview passes the facts that are known so far to Options.Preview. Facts over
+// preview passes the facts that are known so far to a function. Facts over
 // the window are read from their first sample. Their values may share memory
 // with a Folder, so no object is folded until the call returns.
-func (c *Collection) preview(s *Snapshot) {
+func (c *Collection) preview(s *Snapshot, show func(*Snapshot)) {
 	c.folding.Lock()
 	defer c.folding.Unlock()
 	early := &Snapshot{At: s.At, answers: maps.Clone(s.answers)}
 	for _, p := range c.late {
 		early.answers[p.fact.Name()] = p.job.finish(early.only(p.needs))
 	}
-	c.o.Preview(early)
+	show(early)
 }

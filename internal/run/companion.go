@@ -28,6 +28,9 @@ func (s Spec) companion(ctx context.Context) Result {
 		})
 	}
 	src, opts := s.open(companionTag, s.Companion)
+	if s.shortcut != nil && window > 0 {
+		opts.Cut = s.shortcut.cut
+	}
 	snap := collectors.Collect(ctx, src, s.Started, window, opts, factsOf(cs, s.Checks, !s.Node)...).Snapshot
 	return s.check(snap, cs)
 }

@@ -25,6 +25,7 @@ type DoctorOptions struct {
 	Journal  journal.Dir // of the user's edits of objects; may be empty
 
 	UpgradeTo  int  // see Job
+	Quick      bool // finish early, unless an option needs the window
 	RecallOnly bool // the run is compared with the last healthy one, and never replaces it
 
 	Wait    time.Duration // how long to repeat the run until it passes
@@ -78,6 +79,7 @@ func (env *Env) doctorOnce(ctx context.Context, d DoctorOptions, baseline *repor
 	defer o.Close()
 	j := Job{Checks: AtDepth(d.Checks, d.Deep || o.Deep, d.Named...), edits: env.unfinishedEdits(ctx, o, d)}
 	j.Memory, j.Partial, j.UpgradeTo = Keeps, len(d.Named) > 0, d.UpgradeTo
+	j.MayFinishEarly = d.Quick && !d.Source.WindowSet && !d.Deep && d.UpgradeTo == 0 && baseline == nil && d.Continue == nil && d.Wait == 0
 	if d.RecallOnly {
 		j.Memory = Recalls
 	}

@@ -8,6 +8,9 @@
 // few samples; the trouble of one namespace is not. It grows in steps of 5 seconds, and stops as soon as none of this
 // holds or something is critical. An OK that rests on too few samples does not rule out a cause. Writes that pod creations
 // and deletions explain, as in a rollout, start no sampling of clients.
+//
+// A run that may finish early takes no second sample if its first problem is critical and a state, such as a stopped
+// process or an alarm (shortcut.go).
 package run
 
 import (
@@ -83,6 +86,7 @@ type Spec struct {
 	Reword func(*checks.Finding) // see Env
 
 	companionResult func() Result // waits for it
+	shortcut        *shortcut     // nil if the run keeps its window
 }
 
 // An Observer follows a live run.
@@ -184,10 +188,13 @@ func (s Spec) primary(ctx context.Context) Result {
 		defer tick.Stop()
 		opts.Progress, opts.PreviewAt, opts.Preview = s.Observer.Progress, tick.C, early(cs, s.Tuning, s.Observer)
 	}
+	if s.shortcut != nil {
+		opts.Sampled, opts.Cut = func(snap *collectors.Snapshot) { s.judgeFirstSample(snap, cs) }, s.shortcut.cut
+	}
 	began := time.Now()
 	c := collectors.Collect(ctx, s.withHealthy(), s.Started, s.Window, opts, append(facts, s.More...)...)
 	findings := s.check(c.Snapshot, cs).Findings
-	if s.Replay == nil {
+	if s.Replay == nil && c.Snapshot.Window == s.Window {
 		findings = s.extend(ctx, c, cs, findings, began)
 	}
 	if s.Past != nil {

@@ -38,6 +38,8 @@ type Job struct {
 	Stored bool
 	// Partial is set if the user chose among the checks. Such a run does not show that the cluster is healthy.
 	Partial bool
+	// MayFinishEarly lets a live run end without its window once the answer is certain.
+	MayFinishEarly bool
 	// UpgradeTo, unless it is 0, makes the report one on the upgrade to that minor version.
 	UpgradeTo int
 
@@ -76,6 +78,9 @@ func (env *Env) Diagnose(ctx context.Context, o *Origin, j Job) (*report.Report,
 		spec.Observer = p
 	}
 	spec.Probe = env.startProbe(ctx, o, j.Checks, p)
+	if j.MayFinishEarly && o.Meta == nil && o.past == nil && o.ssh == nil && j.recorder == nil && spec.Probe == nil {
+		spec.shortcut = newShortcut()
+	}
 	var visits *tour
 	if api, _ := o.Views(); o.ssh != nil {
 		visits = o.ssh.start(ctx, api)
@@ -117,6 +122,7 @@ func (env *Env) Diagnose(ctx context.Context, o *Origin, j Job) (*report.Report,
 	doc.Remembered, doc.Vitals = o.past != nil, vitals.WithThresholds(vitals.Read(result.Snapshot), result.Checks, spec.Tuning)
 	doc.Setup, doc.Healthy, doc.Budgets = result.setup(), result.lastHealthy(), budget.All(result.viewpoints()...)
 	rep := spec.report(ctx, doc)
+	rep.FinishedEarly = spec.shortcut != nil && own.Snapshot.Window == 0
 	if o.Meta == nil {
 		env.remember(ctx, memory, j, rep)
 	}

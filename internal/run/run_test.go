@@ -33,7 +33,7 @@ type stage struct {
 	asked []string // the logs that were requested
 }
 
-func newStage(t *testing.T, name string) *stage {
+func newStage(t testing.TB, name string) *stage {
 	t.Helper()
 	f, err := os.Open("../integration/testdata/recordings/" + name + ".tar.gz")
 	if err != nil {
@@ -105,7 +105,7 @@ func evaluateTwice(t *testing.T, s Spec) Result {
 	return live
 }
 
-func first(t *testing.T, r Result) checks.Finding {
+func first(t testing.TB, r Result) checks.Finding {
 	t.Helper()
 	d := r.Diagnosis
 	if len(d.Problems) == 0 {

@@ -81,6 +81,10 @@ func (t *text) sections(r *report.Report) {
 	if r.FromFiles() {
 		t.coverage(r)
 	}
+	if r.FinishedEarly {
+		t.line("")
+		t.wrapped(label("note", 0), indent, "the run ended at the first sample, so no rate or latency was measured; --window 10s measures them")
+	}
 	if t.assumed || r.FromFiles() && r.Input.Assumes != "" {
 		t.wrapped(label("note", 0), indent, report.Assumption)
 	}

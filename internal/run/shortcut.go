@@ -1,0 +1,40 @@
+package run
+
+import (
+	"slices"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/trait"
+)
+
+// A shortcut ends the window of a run's views once the first sample has the answer. A nil one never does.
+type shortcut struct {
+	cut    chan struct{}
+	judged chan struct{} // closed once that is decided; a replay, which does not wait for the window, waits for this
+}
+
+func newShortcut() *shortcut { return &shortcut{make(chan struct{}), make(chan struct{})} }
+
+// judgeFirstSample cuts the window if the first problem is critical, and is a state that no rate can change.
+func (s Spec) judgeFirstSample(snap *collectors.Snapshot, cs []*checks.Check) {
+	defer close(s.shortcut.judged)
+	r := s.check(snap, cs)
+	if !slices.ContainsFunc(r.Findings, isBadState) {
+		return
+	}
+	problems := s.diagnosed(s.refute(r)).Diagnosis.Problems
+	if len(problems) > 0 && problems[0].Status() == checks.Critical && isCertain(problems[0]) {
+		close(s.shortcut.cut)
+	}
+}
+
+func isBadState(f checks.Finding) bool {
+	return f.Status.Bad() && !f.Thin && trait.Has(f.Observation.Kind, trait.Instant)
+}
+
+// isCertain excludes what was only logged, which a measurement in the window may end.
+func isCertain(p diagnose.Problem) bool {
+	return isBadState(p.Root) && slices.ContainsFunc(p.Findings(), func(f checks.Finding) bool { return f.Status.Bad() && !f.Observation.Logged })
+}
