@@ -37,6 +37,27 @@ func page(c *interpret.Check) string {
 	return b.String()
 }
 
+// Explain returns a short page on one message: what it means, and what to do. It reports false if no check knows the message.
+func Explain(message string) (string, bool) {
+	r, ok := interpret.Message("", message)
+	if !ok || r.Entry.Check == nil || r.Entry.Check.ID == interpret.UnclassifiedCheck {
+		return "", false
+	}
+	var b strings.Builder
+	c := r.Entry.Check
+	fmt.Fprintf(&b, "# %s\n\nThis message means: %s (%s).\n", c.ID, r.Diagnosis, weight(r.Entry))
+	if steps := r.Remedies(); r.Entry.Trouble() && len(steps) > 0 {
+		b.WriteString("\n## What to do")
+		isDangerous := func(r interpret.Remedy) bool { return r.Risk == interpret.Dangerous }
+		writeRemedies(&b, slices.DeleteFunc(slices.Clone(steps), isDangerous))
+		if slices.ContainsFunc(steps, isDangerous) {
+			b.WriteString("\nThe other repairs can lose data, and one message does not show which is safe. Let a diagnosis choose.\n\n    ktriage doctor\n")
+		}
+	}
+	fmt.Fprintf(&b, "\n## Why it matters\n%s\n\nFor the other messages of this check:\n\n    ktriage explain %s\n", c.Why, c.ID)
+	return b.String(), true
+}
+
 // projects names the upstream projects that write a check's messages. The catalogue has the files.
 func projects(c *interpret.Check) string {
 	var names []string
@@ -99,6 +120,9 @@ func writeRemedies(b *strings.Builder, rs []interpret.Remedy) {
 		text.Command = ""
 		step, _ := advice.Build(command.Place{}, text)
 		title := step.Title()
+		if r.Risk == interpret.Disruptive || r.Risk == interpret.Dangerous {
+			title += " (" + string(text.Risk) + ")"
+		}
 		fmt.Fprintf(b, "\n%s%s.\n", strings.ToUpper(title[:1]), title[1:])
 		_, complete := r.Fill(nil)
 		if line, ok := (command.Place{}).Write(r.Command); ok && complete && line != "" {

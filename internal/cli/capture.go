@@ -11,6 +11,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/events"
+	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/report/render"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/run/query"
@@ -25,7 +26,7 @@ func (a *app) capture() *cobra.Command {
 	var deep, withEvents bool
 	var brief bool
 	cmd := &cobra.Command{
-		Use:   "capture -o FILE.tar.gz",
+		Use:   "capture [INPUT...] -o FILE.tar.gz",
 		Short: "Save a run's raw data for later or remote diagnosis",
 		Long: `Save everything that ktriage doctor collects, including failed requests,
 control-plane logs and Events, to one file. ktriage doctor FILE replays it.
@@ -40,11 +41,10 @@ review a capture before sharing it: --inspect lists its contents.`,
   ktriage capture --inspect incident.tar.gz
   ktriage capture --from ticket.zip -o clean.tar.gz`,
 		Args: func(cmd *cobra.Command, args []string) error {
-			if len(args) > 0 && nf.SSH.On {
-				return usererr.Hint(usererr.Usagef("%s takes no argument, got %q", cmd.CommandPath(), args[0]),
-					"name hosts with an equals sign: --ssh=HOST,USER@HOST")
+			if len(args) > 0 && k.File == "" && inspect == "" { // it may be meant as the output
+				return usererr.Hint(usererr.Usagef("no file to write to"), "did you mean -o "+command.Quote(args[0])+"?")
 			}
-			return noArgs(cmd, args)
+			return fileArgs(cmd, args)
 		},
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			switch {

@@ -14,7 +14,7 @@ func (a *app) certs() *cobra.Command {
 	var f sourceFlags
 	var out form
 	cmd := &cobra.Command{
-		Use:   "certs",
+		Use:   "certs [FILE...]",
 		Short: "List certificates by expiry date, with impact",
 		Long: `List the control plane's certificates, the earliest expiry first: CAs, the
 certificates served by API servers, scheduler, controller manager, etcd,
@@ -27,7 +27,7 @@ ktriage doctor.`,
 		Example: `  ktriage certs
   ktriage certs -o json | jq '.certificates[] | select(.daysLeft < 30)'
   ktriage certs --from incident.tar.gz`,
-		Args: noArgs,
+		Args: fileArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := out.check(); err != nil {
 				return err

@@ -30,6 +30,9 @@ func (a *app) doctor() *cobra.Command {
 cause first, with evidence and the next command to run. Given files, diagnose
 those instead: captures, logs, metrics, kubectl output or support bundles.
 Captures of several nodes from one incident give one diagnosis, as --ssh does.
+
+A text report comes at once if the first sample shows a critical cause, such as
+a stopped component. An explicit --window is always sampled.
 Anything that could not be checked is reported as unknown, never as healthy.
 
 doctor writes nothing to the cluster, unless --probe is given or
@@ -111,7 +114,7 @@ critical, unknown, warning, ok.`,
 			}
 			nf.SSH.Deep, a.Forgetful = d.Deep, !remember
 			d.Source, d.Node = f.options(), nf.options()
-			d.Checks, d.Named = chosen, sel.only
+			d.Checks, d.Named, d.Quick = chosen, sel.only, out.format == "text"
 			if dir, err := maintain.ObjectJournal(a.Env, ""); err == nil {
 				d.Journal = dir
 			}

@@ -23,7 +23,7 @@ func (a *app) etcdPerf() *cobra.Command {
 	var load, record, state string
 	var loadFor time.Duration
 	cmd := &cobra.Command{
-		Use:   "perf",
+		Use:   "perf [FILE...]",
 		Short: "Measure etcd latency; writes only with --load",
 		Long: `Time serializable and linearizable reads on every member, and report WAL fsync,
 backend commit, apply and peer RTT latency over the window, against the
@@ -47,7 +47,7 @@ refused, 64 usage error.`,
   ktriage etcd perf --reads 100 --window 30s
   ktriage etcd perf --load s
   ktriage etcd perf --load m --load-for 60s -o json`,
-		Args: noArgs,
+		Args: fileArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if f.Etcd.ViaExec {
 				return usererr.Usagef("latency cannot be measured through --etcd-via exec")

@@ -16,7 +16,7 @@ func (a *app) etcdStatus() *cobra.Command {
 	var out form
 	var hash bool
 	cmd := &cobra.Command{
-		Use:   "status",
+		Use:   "status [FILE...]",
 		Short: "Show each member's role, version, size, raft state and alarms",
 		Long: `Query all members at once and show role, version, database size and use, quota,
 raft term and index, lag behind the leader, revision, alarms and errors.
@@ -37,7 +37,7 @@ failed, 64 usage error.`,
     --etcd-cacert ca.crt --etcd-cert client.crt --etcd-key client.key
   ktriage etcd status --from incident.tar.gz
   ktriage etcd status -o json | jq -r '.members[] | [.name, .role] | @tsv'`,
-		Args: noArgs,
+		Args: fileArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := out.check(); err != nil {
 				return err

@@ -19,7 +19,7 @@ func (a *app) etcdTop() *cobra.Command {
 	var limit int
 	var order string
 	cmd := &cobra.Command{
-		Use:   "top",
+		Use:   "top [FILE...]",
 		Short: "Show etcd's size and write rate by resource",
 		Long: `Show keys, bytes, revisions per key and write rate by resource, then the most
 written and the largest keys.
@@ -40,7 +40,7 @@ Exit codes: 0, 3 incomplete data, 64 usage error.`,
   ktriage etcd top --prefix /registry/events/ --sample 0
   ktriage etcd top --sort writes --window 30s
   ktriage etcd top -o json | jq '.groups[] | [.resource, .keys, .bytes]'`,
-		Args: noArgs,
+		Args: fileArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			switch {
 			case out.check() != nil:

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	logchecks "github.com/ktriage/ktriage/checks/logs"
+
 	"github.com/spf13/cobra"
 
 	"github.com/ktriage/ktriage/checks"
@@ -23,7 +25,7 @@ func (a *app) explain() *cobra.Command {
 		Use:         "explain CHECK|RECIPE|ALERT|TEXT",
 		Annotations: map[string]string{configured: "yes"},
 		Short:       "Explain a check, recipe, alert, metric or error message",
-		Long: `Show a check's page: what it measures, why that matters and what to do.
+		Long: `Show a check's page: what to do, what it measures and why that matters.
 
 The argument can also be a recipe, an alert of kubernetes-mixin or etcd's mixin,
 a metric, an error message or any words. If several checks match, the best ones
@@ -60,7 +62,10 @@ func (a *app) explainQuery(query string) error {
 		return err
 	}
 	alert, isAlert := lookup.FindAlert(query)
+	answer, isMessage := logchecks.Explain(query)
 	switch found := lookup.Search(a.Config.Checks(), query); {
+	case isMessage && !isAlert && len(strings.Fields(query)) > 2: // fewer are more likely search terms
+		a.write(answer)
 	case len(found) == 0 && isAlert:
 		return usererr.Usagef("no check covers the alert %s: it is not about the control plane", alert.Name)
 	case len(found) == 0:
@@ -80,7 +85,7 @@ func (a *app) explainQuery(query string) error {
 }
 
 func (a *app) writePage(c *checks.Check, related []*checks.Check) {
-	page := c.Page(a.Config.Tuning)
+	page := actionFirst(c.Page(a.Config.Tuning))
 	if alerts := lookup.AlertsOf(c.ID); len(alerts) > 0 {
 		page += "\n## Related alerts\n" + strings.Join(alerts, ", ") + "\n"
 	}
@@ -90,6 +95,21 @@ func (a *app) writePage(c *checks.Check, related []*checks.Check) {
 	for _, r := range related {
 		page += "- " + string(r.ID) + "\n"
 	}
+	a.write(page)
+}
+
+// actionFirst moves a page's section on what to do before the others.
+func actionFirst(page string) string {
+	const heading = "\n## "
+	sections := strings.Split(page, heading)
+	if i := slices.IndexFunc(sections, func(s string) bool { return strings.HasPrefix(s, "What to do\n") }); i > 0 {
+		action := sections[i]
+		sections = slices.Insert(slices.Delete(sections, i, i+1), 1, action)
+	}
+	return strings.Join(sections, heading)
+}
+
+func (a *app) write(page string) {
 	bold := (&outputFlags{color: "auto"}).options(a).Color
 	fmt.Fprint(a.Stdout, term.Page(page, helpWidth, bold))
 }

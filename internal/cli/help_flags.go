@@ -11,6 +11,9 @@ import (
 	"github.com/ktriage/ktriage/internal/ui/term"
 )
 
+// usualFlags are the few that most runs of a command need. Its help starts with them.
+var usualFlags = map[string]string{"doctor": "context ssh node from full output wait"}
+
 // flagGroups follow the flags that are in no group.
 var flagGroups = []helpGroup{
 	{"Input", "from at since until ssh node host-root logs log-lines log-since"},
@@ -40,16 +43,19 @@ func (a *app) writeFlags(b *strings.Builder, cmd *cobra.Command, show func(*pfla
 			fs.AddFlag(f)
 		}
 	})
-	var groups strings.Builder
 	grouped := map[string]bool{}
-	for _, g := range flagGroups {
-		var rows []string
-		for name := range strings.FieldsSeq(g.names) {
-			if f := fs.Lookup(name); f != nil {
+	take := func(names string) (rows []string) {
+		for name := range strings.FieldsSeq(names) {
+			if f := fs.Lookup(name); f != nil && !grouped[name] {
 				rows, grouped[name] = append(rows, flagRow(f)), true
 			}
 		}
-		helpSection(&groups, g.title, rows...)
+		return rows
+	}
+	helpSection(b, "Common flags", take(usualFlags[cmd.Name()])...)
+	var groups strings.Builder
+	for _, g := range flagGroups {
+		helpSection(&groups, g.title, take(g.names)...)
 	}
 	var own, named []string
 	shared := connectionFlags()

@@ -207,11 +207,7 @@ func noArgs(cmd *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return nil
 	}
-	hint := "see " + cmd.CommandPath() + " --help"
-	if cmd.Flags().Lookup("from") != nil {
-		hint = "to read a file, use --from FILE; " + hint
-	}
-	return usererr.Hint(usererr.Usagef("%s takes no argument, got %q", cmd.CommandPath(), args[0]), hint)
+	return usererr.Hint(usererr.Usagef("%s takes no argument, got %q", cmd.CommandPath(), args[0]), "see "+cmd.CommandPath()+" --help")
 }
 
 // Commands are all commands, for who writes them down: completions, man pages. To

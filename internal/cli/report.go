@@ -33,7 +33,7 @@ func (a *app) report() *cobra.Command {
 	var failOn string
 	var deep bool
 	cmd := &cobra.Command{
-		Use:   "report",
+		Use:   "report [FILE...]",
 		Short: "Diagnose, then store or send the report (for scheduled runs)",
 		Long: `Run ktriage doctor and deliver the report to the destinations that the flags
 name: a directory, a ConfigMap, Events in kube-system, a custom resource or a
@@ -48,7 +48,7 @@ doctor's exit codes apply too; 5 takes precedence.`,
 		Example: `  ktriage report --dir /var/lib/ktriage --keep 200
   ktriage report --to-configmap ktriage/report --events
   KTRIAGE_WEBHOOK_URL=https://… ktriage report --dir /var/lib/ktriage`,
-		Args: noArgs,
+		Args: fileArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			bar, err := parseFailOn(failOn)
 			if err != nil {

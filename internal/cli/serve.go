@@ -16,7 +16,7 @@ func (a *app) serve() *cobra.Command {
 	var sel selectFlags
 	var opts serve.Options
 	cmd := &cobra.Command{
-		Use:   "serve",
+		Use:   "serve [FILE...]",
 		Short: "Diagnose periodically and serve the latest report over HTTP",
 		Long: `Run ktriage doctor every --interval and serve the latest report:
 
@@ -35,7 +35,7 @@ are stored: in --dir, or in the ConfigMap that KTRIAGE_STATE_CONFIGMAP names, as
 for ktriage doctor.`,
 		Example: `  ktriage serve --from demo
   ktriage serve --listen :9890 --interval 5m`,
-		Args: noArgs,
+		Args: fileArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if opts.Interval <= f.Window {
 				return usererr.Usagef("--interval %s must be longer than --window %s", opts.Interval, f.Window)

@@ -25,6 +25,7 @@ var commandSynonyms = map[string]string{
 	"pods": "pending", "certificates": "certs", "rbac": "permissions", "monitor": "watch", "metrics": "vitals",
 	"collect": "capture", "dump": "capture", "record": "capture", "rules": "checks", "list": "checks",
 	"search": "explain", "describe": "explain", "repair": "fix", "remediate": "fix",
+	"upgrade": "doctor --upgrade-to VERSION", "undo": "fix undo", "rollback": "fix undo", "ssh": "doctor --ssh", "wait": "doctor --wait 5m",
 	"backup": "fix etcd-snapshot", "etcd backup": "fix etcd-snapshot", "etcd check": "etcd perf",
 	"etcd health": "etcd status", "etcd endpoint": "etcd status", "etcd member": "etcd status",
 	"etcd members": "etcd status", "etcd alarm": "etcd status",
@@ -148,6 +149,8 @@ func strayValue(cmd *cobra.Command, arg string) error {
 		hint = noLevel
 	case fs.Lookup("only") != nil && slices.Contains(collectors.Components, collectors.Component(arg)):
 		hint = "did you mean --only " + arg + "?"
+	case fs.Changed("ssh"):
+		hint = "hosts follow an equals sign: --ssh=" + command.Quote(arg)
 	case fs.Lookup("ssh") != nil && fs.Changed("node"):
 		hint = "--node checks the machine that it runs on; for another, use --ssh=" + command.Quote(arg)
 	default:

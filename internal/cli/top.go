@@ -18,7 +18,7 @@ func (a *app) top() *cobra.Command {
 	var once bool
 	var color string
 	cmd := &cobra.Command{
-		Use:   "top",
+		Use:   "top [FILE...]",
 		Short: "Watch the control plane's metrics and problems live",
 		Long: `Show request rates, latencies, etcd disk performance, queues, lease holders and
 current problems. Select a problem to see its next steps.
@@ -34,7 +34,7 @@ Exit codes: 0; with --once, 3 if no metric could be read.`,
   ktriage top --context prod --interval 10s
   ktriage top --once
   ktriage top --from monday.tar.gz --from tuesday.tar.gz`,
-		Args: noArgs,
+		Args: fileArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			look := outputFlags{format: "text", color: color}
 			if err := look.check(); err != nil {

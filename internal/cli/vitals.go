@@ -52,6 +52,7 @@ Exit codes: 0, or 3 if no metric could be read.`,
 	f.add(cmd.Flags(), true)
 	f.addPrometheus(cmd.Flags())
 	out.add(cmd.Flags())
+	cmd.Flags().Lookup("output").Usage = "output `format`: text, json, yaml"
 	return cmd
 }
 
