@@ -121,7 +121,7 @@ func writeRemedies(b *strings.Builder, rs []interpret.Remedy) {
 		step, _ := advice.Build(command.Place{}, text)
 		title := step.Title()
 		if r.Risk == interpret.Disruptive || r.Risk == interpret.Dangerous {
-			title += " (" + string(text.Risk) + ")"
+			title += ". This step is " + string(text.Risk)
 		}
 		fmt.Fprintf(b, "\n%s%s.\n", strings.ToUpper(title[:1]), title[1:])
 		_, complete := r.Fill(nil)

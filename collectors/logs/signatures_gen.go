@@ -562,7 +562,7 @@ var Signatures = []Signature{
 		Healthy: "no log reports an etcd cluster ID mismatch",
 		Words:   "etcd cluster ID mismatch: a member belongs to a different cluster than its peers",
 		Means:   "A member was bootstrapped or restored on its own, or kept the data directory of an earlier cluster.",
-		Next:    "ktriage explain etcd-split-brain", NextTitle: "find the side that has the cluster's data, save a snapshot of each, then rejoin the other members with --initial-cluster-state=existing", Changes: false,
+		Next:    "ktriage explain etcd-split-brain", NextTitle: "see how to find the side that has the cluster's data, and how to rejoin the other members", Changes: false,
 		Any:     []string{"cluster id mismatch"},
 		Example: []string{"2018-01-02 03:04:05.000000 E | rafthttp: request sent was ignored (cluster ID mismatch: peer[2df0]=1, local=2)"},
 		Match:   func() *regexp.Regexp { return patternOf("etcd-log-clusterid") },

@@ -1,6 +1,9 @@
 package vitals
 
 import (
+	"cmp"
+	"slices"
+
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/model/budget"
@@ -11,8 +14,11 @@ const BudgetSuffix = " time"
 
 // addBudgets gives the mean of each kind of work, and its stages from a millisecond on. Reads get only their mean.
 func addBudgets(s *collectors.Snapshot, component collectors.Component, add func(Vital)) {
-	for _, b := range budget.All(s) {
-		if b.Target.Component != component {
+	budgets := budget.All(s)
+	slices.SortStableFunc(budgets, func(a, b budget.Budget) int { return cmp.Compare(b.Work, a.Work) }) // all writes before the reads
+	for _, b := range budgets {
+		isIdle := b.Work == budget.Sync && b.Seconds < 0.001 // as on a standby
+		if b.Target.Component != component || isIdle {
 			continue
 		}
 		name := string(b.Work) + BudgetSuffix

@@ -53,7 +53,9 @@ func Write(w io.Writer, conn command.Connection, p *remediate.Plan) {
 		}
 		fmt.Fprintf(w, "   guards   %s\n", clean(strings.Join(gs, ", ")))
 	}
-	fmt.Fprintf(w, "\nplan %.12s of state %.12s, valid until %s\n", p.Digest, p.StateDigest, p.Created.Add(time.Duration(p.ValidFor)).Format(time.RFC3339))
+	if p.Digest != "" { // a preview from a capture cannot be applied
+		fmt.Fprintf(w, "\nplan %.12s of state %.12s, valid until %s\n", p.Digest, p.StateDigest, p.Created.Add(time.Duration(p.ValidFor)).Format(time.RFC3339))
+	}
 }
 
 // connected returns a copy of a plan for display, with the run's flags in its commands.
