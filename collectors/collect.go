@@ -70,7 +70,7 @@ type Collection struct {
 	folding *sync.RWMutex // read-locked while an object is folded; see preview
 
 	answered, asked int
-	// awaited counts the unanswered requests that do not wait for the window, and closed is set once one of the others is answered.
+	// awaited counts the unanswered requests that do not wait for the window, and closed is set once a second scrape has come.
 	awaited int
 	closed  bool
 }
@@ -342,8 +342,10 @@ func (c *Collection) begin(ctx context.Context, window time.Duration, todo []*ex
 // requests are all answered.
 func (c *Collection) deliver(e *exchange) []*pending {
 	c.progress(1, 0)
-	if c.closed = c.closed || isLast(e.req); !isLast(e.req) {
+	if !isLast(e.req) {
 		c.awaited--
+	} else if isCompared(e.req) && e.answer.Gap == nil {
+		c.closed = true
 	}
 	var out []*pending
 	for _, u := range e.users {

@@ -1,6 +1,6 @@
 package collectors
 
-// awaitsOnlyTheWindow reports whether the first sample is complete, and no part of the last has come.
+// awaitsOnlyTheWindow reports whether the first sample is complete, and the window is still open.
 func (c *Collection) awaitsOnlyTheWindow() bool { return c.awaited == 0 && !c.closed }
 
 // dropWindow discards the open last looks, which have been cancelled, and leaves the collection as one with a window

@@ -87,7 +87,7 @@ func queueLatency(p *checks.Pass) {
 					With(condition.Queue, b.name)
 			}
 		case q.Broken != "":
-			p.Unknown(t, collectors.Gapf(collectors.Absent, "current workqueue latency unknown: %s", q.Broken))
+			p.Unknown(t, collectors.Gapf(collectors.NotAsked, "current workqueue latency unknown: %s", q.Broken))
 		case n == 0:
 			p.Nothing(t, "no workqueue activity in the window")
 		default:

@@ -85,7 +85,7 @@ func failedSyncs(c collected.Client, x controllers.Queue) bool {
 func retriesHigh(p *checks.Pass) {
 	for t, q := range leases.EachLeader(p, controllers.Elected, controllers.WorkQueues) {
 		if q.Broken != "" {
-			p.Unknown(t, collectors.Gapf(collectors.Absent, "retries over the window cannot be counted: %s", q.Broken))
+			p.Unknown(t, collectors.Gapf(collectors.NotAsked, "retries over the window cannot be counted: %s", q.Broken))
 			continue
 		}
 		client, unseen := checks.Of(p, controllers.Elected.Client, t)

@@ -29,7 +29,7 @@ func count(p *checks.Pass, c counter) {
 		case !n.Served:
 			p.Nothing(t, "the metric is absent: unsupported by this version, or never incremented")
 		case x.Broken != "":
-			p.Unknown(t, collectors.Gapf(collectors.Absent, "current rate unknown: %s", x.Broken))
+			p.Unknown(t, collectors.Gapf(collectors.NotAsked, "current rate unknown: %s", x.Broken))
 		case n.Window > 0:
 			v := p.Judge(t, c.status, "%.0f %s in %s (%.0f since it started)", n.Window, c.what, checks.Span(x.Elapsed), n.Lifetime).
 				SawAmount(controllers.Tallies, c.field, checks.CountOf(n.Window), checks.CountOf(0), c.source).Number("count", n.Window)

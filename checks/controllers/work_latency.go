@@ -44,7 +44,7 @@ func workLatency(p *checks.Pass) {
 			continue
 		}
 		if q.Broken != "" {
-			p.Unknown(t, collectors.Gapf(collectors.Absent, "current sync latency unknown: %s", q.Broken))
+			p.Unknown(t, collectors.Gapf(collectors.NotAsked, "current sync latency unknown: %s", q.Broken))
 			continue
 		}
 		var bad []controllers.Queue

@@ -51,7 +51,7 @@ func aPIServiceFlapping(p *checks.Pass) {
 		case gap != nil:
 			p.Unknown(t, gap)
 		case elapsed == 0:
-			p.Unknown(t, collectors.Gapf(collectors.Absent, "unavailable %.0f times since the API servers started; the current rate needs a second sample", g.Lifetime))
+			p.Unknown(t, collectors.Gapf(collectors.NotAsked, "unavailable %.0f times since the API servers started; the current rate needs a second sample", g.Lifetime))
 		case g.Window > 0:
 			// Source of the rule: kubernetes-mixin KubeAggregatedAPIErrors, any in 10 minutes.
 			p.Warn(t, "%s was found unavailable %s in %s, and is available again", e.GroupVersion(), checks.Times(g.Window), checks.Span(elapsed)).

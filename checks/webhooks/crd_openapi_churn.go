@@ -52,7 +52,7 @@ func crdOpenAPIChurn(p *checks.Pass) {
 		p.Unknown(webhooks.All, gap)
 		return
 	case elapsed < time.Second:
-		p.Unknown(webhooks.All, collectors.Gapf(collectors.Absent, "the CRD update rate needs a second sample"))
+		p.Unknown(webhooks.All, collectors.Gapf(collectors.NotAsked, "the CRD update rate needs a second sample"))
 		return
 	}
 	names := slices.SortedFunc(maps.Keys(by), func(a, b string) int { return cmp.Or(cmp.Compare(by[b].Window, by[a].Window), cmp.Compare(a, b)) })

@@ -89,7 +89,7 @@ func failOpen(p *checks.Pass) {
 		case calls.gap != nil && passed == 0:
 			p.Unknown(t, calls.gap)
 		case calls.elapsed == 0 && before > 0:
-			p.Unknown(t, collectors.Gapf(collectors.Absent, "%s failed open since the API servers started; the current rate needs a second sample", checks.Count(before, "request")))
+			p.Unknown(t, collectors.Gapf(collectors.NotAsked, "%s failed open since the API servers started; the current rate needs a second sample", checks.Count(before, "request")))
 		case passed > 0:
 			bypassed := fmt.Sprintf("%s bypassed the webhook in %s: calls failed (failurePolicy=Ignore)", checks.Count(passed, "request"), checks.Span(calls.elapsed))
 			v := p.Warn(t, "%s", bypassed).About(c.ref()).SawAmount(apiserver.HookCalls, "failed open", checks.CountOf(passed), checks.CountOf(0), "")

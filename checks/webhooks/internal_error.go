@@ -56,7 +56,7 @@ func internalError(p *checks.Pass) {
 		case now > 0:
 			v(p.Warn(c.target(), "%s rejected %s: invalid webhook response", checks.Count(now, "request"), calls.span()).About(c.ref()))
 		case calls.elapsed == 0 && before > 0:
-			p.Unknown(c.target(), collectors.Gapf(collectors.Absent, "%s rejected for invalid webhook responses since the API servers started; the current rate needs a second sample", checks.Count(before, "request")))
+			p.Unknown(c.target(), collectors.Gapf(collectors.NotAsked, "%s rejected for invalid webhook responses since the API servers started; the current rate needs a second sample", checks.Count(before, "request")))
 		default:
 			v(p.OK(c.target(), "no invalid responses %s; %.0f before", calls.span(), before))
 		}

@@ -48,7 +48,7 @@ func rejectionsPolicy(p *checks.Pass) {
 		case calls.gap != nil && denied == 0:
 			p.Unknown(c.target(), calls.gap)
 		case calls.elapsed == 0:
-			p.Unknown(c.target(), collectors.Gapf(collectors.Absent, "the current denial rate needs a second sample"))
+			p.Unknown(c.target(), collectors.Gapf(collectors.NotAsked, "the current denial rate needs a second sample"))
 		case denied > 0:
 			p.Info(c.target(), "denied %s %s by policy", of, calls.span()).About(c.ref()).
 				SawAmount(apiserver.HookCalls, "denied", checks.CountOf(denied), checks.NoLimit, "")

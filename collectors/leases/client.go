@@ -33,7 +33,7 @@ func (e *Elected) client() *collectors.Fact[Client] {
 			if !w.OK() {
 				// Since it started is no substitute: every start meets an API
 				// server that does not know its rights yet.
-				return Client{}, collectors.Gapf(collectors.Absent, "requests over the window cannot be counted: %s", w.Broken)
+				return Client{}, collectors.Gapf(collectors.NotAsked, "requests over the window cannot be counted: %s", w.Broken)
 			}
 			c := Client{Codes: map[string]float64{}}
 			denied, _ := w.Last.Sum(family, metrics.Eq("code", "403"))

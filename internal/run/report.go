@@ -122,7 +122,7 @@ func (env *Env) Diagnose(ctx context.Context, o *Origin, j Job) (*report.Report,
 	doc.Remembered, doc.Vitals = o.past != nil, vitals.WithThresholds(vitals.Read(result.Snapshot), result.Checks, spec.Tuning)
 	doc.Setup, doc.Healthy, doc.Budgets = result.setup(), result.lastHealthy(), budget.All(result.viewpoints()...)
 	rep := spec.report(ctx, doc)
-	rep.FinishedEarly = spec.shortcut != nil && own.Snapshot.Window == 0
+	rep.FinishedEarly = spec.finishedEarly(own)
 	if o.Meta == nil {
 		env.remember(ctx, memory, j, rep)
 	}

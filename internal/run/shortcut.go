@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/trait"
@@ -34,7 +35,26 @@ func isBadState(f checks.Finding) bool {
 	return f.Status.Bad() && !f.Thin && trait.Has(f.Observation.Kind, trait.Instant)
 }
 
-// isCertain excludes what was only logged, which a measurement in the window may end.
+// isCertain requires a state that was measured, as the window may end what was only logged. The root is a state too, or
+// says why a process exits.
 func isCertain(p diagnose.Problem) bool {
-	return isBadState(p.Root) && slices.ContainsFunc(p.Findings(), func(f checks.Finding) bool { return f.Status.Bad() && !f.Observation.Logged })
+	isMeasured := func(f checks.Finding) bool { return isBadState(f) && !f.Observation.Logged }
+	return (isBadState(p.Root) || p.Root.Observation.Kind == condition.FatalError) && slices.ContainsFunc(p.Findings(), isMeasured)
+}
+
+// finishedEarly reports whether the shortcut was taken.
+func (s Spec) finishedEarly(r Result) bool { return s.shortcut != nil && r.Snapshot.Window == 0 }
+
+// excuseUnsampled takes the checks that needed a second sample out of an early report, which says so once.
+func (s Spec) excuseUnsampled(r Result) Result {
+	if !s.finishedEarly(r) {
+		return r
+	}
+	r.Findings = slices.Clone(r.Findings)
+	for i, f := range r.Findings {
+		if f.Status == checks.Unknown && f.Gap != nil && f.Gap.Reason == collectors.NotAsked {
+			r.Findings[i].Status = checks.OutOfScope
+		}
+	}
+	return r
 }

@@ -46,13 +46,19 @@ func evaluateEarly(t testing.TB, name string) (Result, bool) {
 
 func TestOnlyACriticalStateEndsARunEarly(t *testing.T) {
 	for name, want := range map[string]checks.ID{
-		"etcd-nospace-latched": "etcd-nospace-alarm", "scheduler-down": "scheduler-down", "etcd-nospace": "etcd-nospace-alarm", "slow-fsync": "", "pending-cordoned": "",
+		"etcd-nospace-latched": "etcd-nospace-alarm", "scheduler-down": "scheduler-down", "etcd-nospace": "etcd-nospace-alarm", "slow-fsync": "",
+		"kcm-bad-flag": "static-pod-exit-reason", "pending-cordoned": "",
 	} {
 		r, isEarly := evaluateEarly(t, name)
 		if isEarly != (want != "") {
 			t.Errorf("%s: finished early: got %t", name, isEarly)
 		} else if isEarly && first(t, r).Check != want {
 			t.Errorf("%s: got %s first, want %s", name, first(t, r).Check, want)
+		}
+		for _, f := range r.Findings {
+			if isEarly && f.Status == checks.Unknown && f.Gap.Reason == collectors.NotAsked {
+				t.Errorf("%s: %s is listed as unknown, although it was only not sampled", name, f.Check)
+			}
 		}
 	}
 }

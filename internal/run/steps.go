@@ -9,6 +9,7 @@ type step struct {
 
 // judging decides which findings count and what state they are in. It runs once, in this order.
 var judging = []step{
+	{revise: Spec.excuseUnsampled, oneView: true},
 	{revise: Spec.nameLocalLogs, oneView: true},
 	{revise: Spec.admitFollowUp, oneView: true},
 	{revise: Spec.nameAddressedNodes},

@@ -53,6 +53,7 @@ func (t *text) screen(r *report.Report, rows []report.Row) {
 			t.wrapped(indent, indent, report.Assumption)
 		}
 	}
+	t.unsampled(r)
 	t.lookBack(r)
 	t.lastHealthy(r)
 	t.suppressed(r)

@@ -81,15 +81,20 @@ func (t *text) sections(r *report.Report) {
 	if r.FromFiles() {
 		t.coverage(r)
 	}
-	if r.FinishedEarly {
-		t.line("")
-		t.wrapped(label("note", 0), indent, "the run ended at the first sample, so no rate or latency was measured; --window 10s measures them")
-	}
+	t.unsampled(r)
 	if t.assumed || r.FromFiles() && r.Input.Assumes != "" {
 		t.wrapped(label("note", 0), indent, report.Assumption)
 	}
 	t.line("")
 	t.verdict(r)
+}
+
+// unsampled says what a run that finished early has left out.
+func (t *text) unsampled(r *report.Report) {
+	if r.FinishedEarly {
+		t.line("")
+		t.wrapped(label("note", 0), indent, "the run ended at the first sample, so no rate or latency was measured; --window 10s measures them")
+	}
 }
 
 func (t *text) sinceBaseline(r *report.Report) {
