@@ -88,11 +88,11 @@ func TestProbesAreNoNetworkBesideAnotherCause(t *testing.T) {
 	}
 }
 
-func TestADefragmentationOnTheSlowNodeIsTheBottleneck(t *testing.T) {
+func TestADefragmentationIsTheBottleneckOnlyOnTheRequestsPath(t *testing.T) {
 	for node, want := range map[string]checks.Status{"a": checks.Warning, "b": checks.Info} {
 		defrag := warning(collectors.Etcd, node, c.Defragmenting).Flag(c.InGrace)
 		defrag.Check, defrag.Status = etcdchecks.DefragInflight.ID, checks.Info
-		in := Input{Budgets: []budget.Budget{writes("a", 2), writes("b", 0.02)}}
+		in := Input{Budgets: []budget.Budget{writes("a", 2)}, Etcd: budget.Etcd{Members: []budget.Member{{Node: "a", IsLeader: true}, {Node: "b"}}}}
 		got, _ := in.Weigh([]checks.Finding{checks.Finding(*defrag), checks.Finding(*warning(collectors.APIServer, "a", c.APISlow))})
 		if got[0].Status != want {
 			t.Errorf("on %s: got %s, want %s", node, got[0].Status, want)

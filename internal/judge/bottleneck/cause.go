@@ -29,7 +29,7 @@ func (w *weighing) causeOf(slow budget.Budget) []int {
 	isMajor := func(seconds float64) bool { return seconds >= part.Seconds/sameOrder }
 	fsync, commit, network := slow.Find(budget.Fsync), slow.Find(budget.Commit), slow.Find(budget.Network)
 	disk, node := fsync.Seconds+commit.Seconds, w.slowNode(slow)
-	if causes := w.defragmenting(node); len(causes) > 0 {
+	if causes := w.defragmenting(slow.Target.Node); len(causes) > 0 {
 		return causes
 	}
 	switch {
@@ -143,16 +143,20 @@ func (w *weighing) shortage(node string) []int {
 	return firstOf(w.demand(), w.measured(c.MemoryLow, node), w.measured(c.CPUStarved, node))
 }
 
-// defragmenting returns the members that were defragmented in the window, on a node or on any if that is "". A short
-// defragmentation between the samples is only in the log.
+// defragmenting returns the members that were defragmented in the window, of those that the API server on a node waits
+// for. A short defragmentation between the samples is only in the log.
 func (w *weighing) defragmenting(node string) (causes []int) {
+	isAwaited := func(other string) bool {
+		m := w.Etcd.On(other)
+		return other == node || m != nil && (m.IsLeader || w.Etcd.On(node) == nil)
+	}
 	logged := map[string]checks.Finding{}
 	for _, f := range w.findings {
 		if o := f.Observation; o.Kind == c.Defragmenting && o.Logged && !w.Start.IsZero() && o.During.To.After(w.Start) {
 			logged[nodeOf(f)] = f
 		}
 	}
-	for _, i := range w.of(etcdchecks.DefragInflight, func(n string) bool { return node == "" || n == node }) {
+	for _, i := range w.of(etcdchecks.DefragInflight, isAwaited) {
 		log, isLogged := logged[nodeOf(w.findings[i])]
 		if w.findings[i].Status == checks.OK && !isLogged {
 			continue

@@ -1,9 +1,8 @@
 package bottleneck
 
 import (
-	c "github.com/ktriage/ktriage/checks/condition"
-
 	"github.com/ktriage/ktriage/checks"
+	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/budget"
 	"github.com/ktriage/ktriage/internal/model/timeline"
