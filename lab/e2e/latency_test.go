@@ -83,7 +83,7 @@ func answerTimes(b *testing.B, program string, lab *cluster.Lab) (first, full ti
 		return 0, 0
 	}
 	defer screen.Close()
-	cmd := exec.CommandContext(b.Context(), program, append([]string{"doctor"}, matrix.EtcdFlags(lab)...)...)
+	cmd := exec.CommandContext(b.Context(), program, append([]string{"doctor", "--window=10s"}, matrix.EtcdFlags(lab)...)...)
 	cmd.Env, cmd.Stderr = append(os.Environ(), "KUBECONFIG="+lab.Options.Kubeconfig(), "TERM=xterm"), tty
 	start := time.Now()
 	err = cmd.Start()
