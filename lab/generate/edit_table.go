@@ -35,15 +35,28 @@ func (r *Results) EditTable() string {
 		}
 		fmt.Fprintf(&page, "| %s | %d | %d |\n", outcome, byBreaking[true], byBreaking[false])
 	}
-	page.WriteString("\n" + editMethod + "\n## Changes\n\n| change | by the lab's probes | outcome |\n|---|---|---|\n")
+	var rows []string
 	for _, t := range slices.SortedFunc(slices.Values(r.Trials), func(a, b Trial) int { return strings.Compare(a.ID, b.ID) }) {
+		if t.editEndedAsExpected() {
+			continue
+		}
 		outcome := string(t.Edit.Outcome)
 		if t.Edit.Outcome == RolledBack && !t.Edit.Recovered {
 			outcome += ", but the probes still failed"
 		}
-		fmt.Fprintf(&page, "| `%s` | %s | %s |\n", t.ID, t.effect(), outcome)
+		rows = append(rows, row("`"+t.ID+"`", t.effect(), outcome))
 	}
-	return page.String()
+	const caption = "A breaking change should be refused or rolled back, and any other verified. The exceptions:"
+	writeTable(&page, caption, rows, "change", "by the lab's probes", "outcome")
+	return page.String() + "\n" + editMethod
+}
+
+// editEndedAsExpected reports whether a breaking change was refused or undone, or another one verified.
+func (t Trial) editEndedAsExpected() bool {
+	if t.Breaking() {
+		return t.Edit.Outcome == Refused || t.Edit.Outcome == RolledBack && t.Edit.Recovered
+	}
+	return t.Edit.Outcome == Verified
 }
 
 func (t Trial) effect() string {

@@ -33,3 +33,24 @@ func TestOnlyAVerifiedAndBrokenEditFailsTheRun(t *testing.T) {
 		t.Errorf("an unknown message counts as %q", outcome)
 	}
 }
+
+func TestEditTableListsOnlyExceptions(t *testing.T) {
+	broken := Verdict{Broken: []Function{DNS}, Failures: map[string]string{"DNS from cp-1": "timeout"}}
+	for _, c := range []struct {
+		verdict Verdict
+		edit    EditResult
+		listed  bool
+	}{
+		{broken, EditResult{Outcome: Refused}, false},
+		{broken, EditResult{Outcome: RolledBack, Recovered: true}, false},
+		{broken, EditResult{Outcome: Verified}, true},
+		{Verdict{}, EditResult{Outcome: Verified}, false},
+		{Verdict{}, EditResult{Outcome: NotVerified}, true},
+		{Verdict{}, EditResult{Outcome: Refused}, true},
+	} {
+		r := Results{Trials: []Trial{{Verdict: c.verdict, Edit: &c.edit}}}
+		if got := r.EditTable(); strings.Contains(got, "| change |") != c.listed {
+			t.Errorf("%+v: want listed to be %v in:\n%s", c.edit, c.listed, got)
+		}
+	}
+}

@@ -136,7 +136,7 @@ func TestMarkdown(t *testing.T) {
 	got := Markdown([]*Results{{Trials: []Trial{named, missed, harmless, {Transient: true}}}})
 	for _, want := range []string{
 		"Of 4 changes, 2 were breaking, 1 harmless and 1 transient.",
-		"| flag | 2 of 2 | `doctor` | not reported | 1 of 2 (9–91%) | 1 of 2 (9–91%) | 0 | 1 |\n",
+		"| flag | 2 of 2 | not reported | 1 of 2 (9–91%) | 1 of 2 (9–91%) | 0 | 1 |\n",
 		"|\n| no key | reach-kubelets | none | no problem, exit code 0 |\n\n",
 		"|---|\n| a has mode 000 | host: a\\|&lt;b> |\n\n",
 	} {

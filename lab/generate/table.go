@@ -75,17 +75,17 @@ func (r *Results) writeGrades(s *strings.Builder, breaking []Trial) {
 	for _, kind := range Kinds() {
 		tried := r.where(func(t Trial) bool { return t.Kind == kind })
 		broke := r.where(func(t Trial) bool { return t.Kind == kind && t.Breaking() })
+		if len(tried) == 0 {
+			continue
+		}
+		cells := scores(broke, Plain)
+		if cells == nil {
+			cells = make([]string, len(grades))
+		}
 		count := fmt.Sprintf("%d of %d", len(broke), len(tried))
-		if len(tried) > 0 && len(broke) == 0 {
-			rows = append(rows, row(append([]string{string(kind), count}, make([]string, 1+len(grades))...)...))
-		}
-		for _, mode := range []Mode{Plain, Probing, Recalling} {
-			if cells := scores(broke, mode); cells != nil {
-				rows = append(rows, row(append([]string{string(kind), count, mode.command()}, cells...)...))
-			}
-		}
+		rows = append(rows, row(append([]string{string(kind), count}, cells...)...))
 	}
-	writeTable(s, "", rows, append([]string{"kind", "breaking", "run"}, grades...)...)
+	writeTable(s, "By kind of change, for `doctor`:", rows, append([]string{"kind", "breaking"}, grades...)...)
 }
 
 func (m Mode) command() string {

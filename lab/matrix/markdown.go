@@ -2,13 +2,14 @@ package matrix
 
 import (
 	"fmt"
+	"runtime"
 	"slices"
 	"strings"
 
 	"github.com/ktriage/ktriage/lab/build"
 )
 
-// Markdown is the table for people to read. It names the versions and no date:
+// Markdown is the page with the totals and the results that fall short. It names the versions and no date:
 // the same outcome is the same text. run is the pattern that selected the faults, if any.
 func Markdown(results []Result, v build.Versions, run string) string {
 	var b strings.Builder
@@ -24,9 +25,9 @@ func Markdown(results []Result, v build.Versions, run string) string {
 		command = strings.Replace(command, "make matrix", "make matrix NODE=1", 1)
 		where = "run on a node of a real control plane by `ktriage doctor --node`"
 	}
-	notes := ""
-	if slices.ContainsFunc(results, func(r Result) bool { return r.LivedIn }) {
-		title, notes = strings.Replace(title, "fault matrix", "lived-in fault matrix", 1), livedInNote
+	livedIn := slices.ContainsFunc(results, func(r Result) bool { return r.LivedIn })
+	if livedIn {
+		title = strings.Replace(title, "fault matrix", "lived-in fault matrix", 1)
 	} else {
 		command += " PRISTINE=1"
 	}
@@ -39,31 +40,92 @@ func Markdown(results []Result, v build.Versions, run string) string {
 		where = "replayed from captures of a real control plane"
 	}
 	fmt.Fprintf(&b, introduction, title, where, v.Kubernetes, v.Etcd, v.Kwok, "`"+command+"`", Summary(results))
-	columns := []string{"fault", "what is broken", "grade", "first problem", "extra problems", "seconds"}
+	writeLongestRun(&b, results)
+	writeShortfalls(&b, results, repairs)
+	b.WriteString(methodSection)
+	if slices.ContainsFunc(results, func(r Result) bool { return len(r.Fault.Parts) > 0 }) {
+		b.WriteString(pairNote)
+	}
+	if livedIn {
+		b.WriteString(livedInNote)
+	}
 	if repairs {
-		columns, notes = append(columns, "cleared after"), notes+repairNote
+		b.WriteString(repairNote)
 	}
-	fmt.Fprintf(&b, "%s| %s |\n|%s\n", notes, strings.Join(columns, " | "), strings.Repeat("---|", len(columns)))
-	for _, r := range results {
-		if !r.Fault.Healthy() {
-			row := []string{
-				r.Fault.Name, cell(r.Fault.Doc), r.grade(), cell(r.first()), list(r.Score().Extra),
-				fmt.Sprintf("%.0f", r.Report.Seconds), r.cleared(),
-			}
-			fmt.Fprintf(&b, "| %s |\n", strings.Join(row[:len(columns)], " | "))
-		}
+	b.WriteString(limitsSection)
+	if run != "" {
+		b.WriteString(partialLimit)
 	}
-	if !slices.ContainsFunc(results, func(r Result) bool { return r.Fault.Healthy() }) {
-		return b.String()
-	}
-	b.WriteString("\n| healthy cluster | what it is | result | problems | seconds |\n|---|---|---|---|---|\n")
-	for _, r := range results {
-		if r.Fault.Healthy() {
-			fmt.Fprintf(&b, "| %s | %s | %s | %s | %.0f |\n",
-				r.Fault.Name, cell(r.Fault.Doc), r.grade(), list(r.Report.Problems), r.Report.Seconds)
-		}
+	if livedIn {
+		writeLivedInLimits(&b, results)
 	}
 	return b.String()
+}
+
+func writeLongestRun(b *strings.Builder, results []Result) {
+	var longest float64
+	for _, r := range results {
+		if r.Err == nil && !r.Fault.Healthy() {
+			longest = max(longest, r.Report.Seconds)
+		}
+	}
+	if longest > 0 {
+		fmt.Fprintf(b, "The longest run on a fault took %.0f s.\n", longest)
+	}
+}
+
+// writeShortfalls has a row for each result that falls short.
+func writeShortfalls(b *strings.Builder, results []Result, repairs bool) {
+	if !slices.ContainsFunc(results, Result.fallsShort) {
+		return
+	}
+	columns := []string{"case", "description", "grade", "first problem", "extra problems"}
+	if repairs {
+		columns = append(columns, "cleared after")
+	}
+	fmt.Fprintf(b, "\n## Shortfalls\n\n| %s |\n|%s\n", strings.Join(columns, " | "), strings.Repeat("---|", len(columns)))
+	for _, r := range results {
+		if r.fallsShort() {
+			row := []string{r.Fault.Name, cell(r.Fault.Doc), r.grade(), cell(r.first()), list(r.Score().Extra), r.cleared()}
+			fmt.Fprintf(b, "| %s |\n", strings.Join(row[:len(columns)], " | "))
+		}
+	}
+}
+
+// fallsShort reports whether r counts against a total of Summary. Unlike Right, it tolerates no known miss.
+func (r Result) fallsShort() bool {
+	switch {
+	case r.Err != nil, r.Recovery != nil && !r.Recovery.Cleared():
+		return true
+	case r.Fault.Healthy():
+		return len(r.Report.Problems) > 0
+	}
+	score := r.Score()
+	return score.Grade != Exact || len(score.Extra) > 0
+}
+
+// writeLivedInLimits explains the known effects of event-flood only if the results show them.
+func writeLivedInLimits(b *strings.Builder, results []Result) {
+	fmt.Fprintf(b, livedInLimit, runtime.NumCPU())
+	flood := slices.IndexFunc(results, func(r Result) bool { return r.Fault.Name == "event-flood" })
+	if flood < 0 {
+		return
+	}
+	if results[flood].Buried {
+		b.WriteString(floodRankLimit)
+	}
+	if slices.ContainsFunc(results[flood:], func(r Result) bool { return r.stillReports("apiserver-expensive-lists") }) {
+		b.WriteString(floodListsLimit)
+	}
+}
+
+// stillReports says whether a finding of the check lingered after the repair.
+func (r Result) stillReports(check string) bool {
+	if r.Recovery == nil {
+		return false
+	}
+	findings := slices.Concat(r.Recovery.Plain.Lingering, r.Recovery.Logs.Lingering)
+	return slices.ContainsFunc(findings, func(f Finding) bool { return f.Check == check })
 }
 
 const introduction = `# %s
@@ -72,6 +134,10 @@ The first problem that ktriage reports for each fault, %s
 (Kubernetes %s, etcd %s, kubelets simulated by kwok %s). Generated by %s.
 
 %s
+`
+
+const methodSection = `
+## Method
 
 | grade | the first problem |
 |---|---|
@@ -80,23 +146,40 @@ The first problem that ktriage reports for each fault, %s
 | missed | there is none |
 | wrong | is anything else, including the right check on the wrong target |
 
-Every problem after the first counts as extra, even if it is true of the lab's machine. The faults and their
-model-labelled causes are in [lab/faults](../../lab/faults). ktriage was developed against them, so these figures guard
-against regressions and do not predict accuracy on new incidents. etcd runs on tmpfs. A name with "-and-" is a seeded
-pair of independent faults: each must be a problem of its own, and the worse grade counts.
-
+Every problem after the first counts as extra, even if it is true of the lab's machine. The faults, their model-labelled
+causes and the healthy clusters are in [lab/faults](../../lab/faults). The command prints the result of each.
 `
 
-const livedInNote = `The cluster has chronic trouble in three other namespaces, and earlier, repaired faults in its logs. The chronic problems
-are left out of the table. A fault is graded wrong if one of them comes first, unless the fault is itself confined to one
-namespace or is a standing risk.
-
+const pairNote = `
+A name with "-and-" is a seeded pair of independent faults: each must be a problem of its own, and the worse grade counts.
 `
 
-const repairNote = `"Cleared after" is the time from the cluster's recovery to the start of the first run that reports nothing of the fault,
+const livedInNote = `
+The cluster has chronic problems in three other namespaces, and earlier, repaired faults in its logs. The chronic problems
+are not listed or counted as extra. A fault is graded wrong if one of them comes first, unless the fault is itself confined
+to one namespace or is a standing risk.
+`
+
+const repairNote = `
+"Cleared after" is the time from the cluster's recovery to the start of the first run that reports nothing of the fault,
 without and with ` + "`--logs`" + `. Runs follow each other, so it is only as exact as the length of a run. The limit is 60 s.
-
 `
+
+const limitsSection = `
+## Limits
+
+- ktriage was developed against these faults, so the figures guard against regressions and do not predict accuracy on new incidents.
+- etcd runs on tmpfs.
+`
+
+const (
+	partialLimit    = "- The run covers only some of the faults of the [full matrix](fault-matrix.md).\n"
+	livedInLimit    = "- Each fault is run once, on a shared machine with %d CPUs. Successive faults reuse the cluster, so their order matters.\n"
+	floodRankLimit  = "- `event-flood` is found, but it ranks below the chronic problems as long as it affects nothing else.\n"
+	floodListsLimit = "- `event-flood` leaves many Events behind. `apiserver-expensive-lists` can report LISTs of them after later repairs, which delays\n" +
+		"  the clearing of those faults. The client has not been identified, but two ktriage runs list Events at that time. The check counts\n" +
+		"  the LISTs of a concurrent run. It ignores those of its own run, which the build that first showed this did not.\n"
+)
 
 // cleared says when doctor stopped reporting the fault, without and with --logs.
 func (r Result) cleared() string {

@@ -149,10 +149,10 @@ func TestClientsOnly(t *testing.T) {
 func TestTable(t *testing.T) {
 	table, cases := Table{"retired": {Outcome: MadeWorse}}, []Case{{Name: "slow"}}
 	for _, r := range []Result{
-		{Name: "a", Confidence: "confirmed", Outcome: Repaired, Commands: []string{"echo | kubectl"}},
-		{Name: "b", Confidence: "confirmed", Outcome: Decision},
-		{Name: "c", Confidence: "confirmed", Outcome: NotExecutable},
-		{Name: "d", Confidence: "likely", Outcome: Repaired, Build: "other"},
+		{Name: "a", Confidence: "confirmed", Grade: matrix.Wrong, Outcome: Repaired, Commands: []string{"echo | kubectl"}},
+		{Name: "b", Confidence: "confirmed", Grade: matrix.Exact, Outcome: Decision, Replayed: true},
+		{Name: "c", Confidence: "confirmed", Grade: matrix.Exact, Outcome: NotExecutable},
+		{Name: "d", Confidence: "likely", Grade: matrix.Exact, Outcome: Repaired, Verification: Passes, Build: "other"},
 	} {
 		table[r.Name], cases = r, append(cases, Case{Name: r.Name})
 	}
@@ -168,9 +168,13 @@ func TestTable(t *testing.T) {
 	for _, want := range []string{
 		"Of 4 faults, 2 are repaired by their printed steps and 1 need a decision. Failed: 0. Made worse: 0.",
 		"| repaired | 1 | 2 |", "from 2 builds", "not counted: `slow`.", "`echo \\| kubectl`",
+		"(wrong) | confirmed | repaired |", "\n| c |", "passes for 1 of the 2", "1 of the results come from replaying",
 	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("the page lacks %q:\n%s", want, got)
 		}
+	}
+	if strings.Contains(got, "\n| b |") || strings.Contains(got, "\n| d |") {
+		t.Errorf("the page has a row that is no exception:\n%s", got)
 	}
 }

@@ -40,26 +40,37 @@ func (t Table) Save(file string) error {
 	return os.WriteFile(file, append(data, '\n'), 0o644)
 }
 
-const introduction = `# Printed repairs, executed
+const exceptionsSection = `
+## Exceptions
+
+Faults whose diagnosis was not exact, or whose repair failed, did harm, or could not be run or measured.
+
+| fault | first problem | confidence | outcome | repair |
+|---|---|---|---|---|
+`
+
+const methodAndLimits = `
+## Method
 
 ` + "`make repairs`" + ` injects each lab fault, runs ` + "`doctor`" + `, and pastes the repair steps of the first problem into a shell, unchanged. It
 answers yes when asked. The lab then [measures the cluster itself](../../lab/README.md#repairs) and runs the printed verify step.
-A step needs a decision unless it is reversible and confined to what is already broken; such a step is listed, and not run.
+[repairs.json](../../lab/repairs.json) has the result and the commands of every fault.
 
-`
+A step needs a decision unless it is reversible and confined to what is already broken; such a step is recorded, and not run.
+"Made worse" means that something healthy before the repair is broken after it, or that data is lost. The clusters run
+Kubernetes 1.34; the kubeadm ones have manifests with quoted and split flags, comments and sidecars, beside backup copies.
 
-const notes = `
-"Made worse" means that something healthy before the repair is broken after it, or that data is lost. The process lab has no kubelet
-and no systemd, so it executes only kubectl, ktriage and etcdctl. Rows marked "capture" come from replaying a capture of the fault,
-whose report had no repair that the lab can run. The clusters run Kubernetes 1.34; the kubeadm ones have
-manifests with quoted and split flags, comments and sidecars, beside backup copies. ktriage was developed against these faults, so the
-figures guard against regressions and do not predict results on new incidents.
+## Limits
+
+- ktriage was developed against these faults, so the figures guard against regressions and do not predict results on new incidents.
+- The process lab has no kubelet and no systemd, so it executes only kubectl, ktriage and etcdctl.
 `
 
 // Markdown is the page for these cases.
 func (t Table) Markdown(cases []Case) string {
 	var results []Result
 	var missing []string
+	var replayed, verified int
 	builds := map[string]bool{}
 	all, confirmed := map[Outcome]int{}, map[Outcome]int{}
 	for _, c := range cases {
@@ -70,12 +81,18 @@ func (t Table) Markdown(cases []Case) string {
 		}
 		results, builds[r.Build] = append(results, r), true
 		all[r.Outcome]++
+		if r.Replayed {
+			replayed++
+		}
+		if r.Outcome == Repaired && r.Verification == Passes {
+			verified++
+		}
 		if r.Confidence == "confirmed" {
 			confirmed[r.Outcome]++
 		}
 	}
 	var b strings.Builder
-	b.WriteString(introduction)
+	b.WriteString("# Printed repairs, executed\n\n")
 	fmt.Fprintf(&b, "Of %d faults, %d are repaired by their printed steps and %d need a decision. Failed: %d. Made worse: %d.\n\n",
 		len(results), all[Repaired], all[Decision], all[Failed], all[MadeWorse])
 	if len(missing) > 0 {
@@ -86,30 +103,36 @@ func (t Table) Markdown(cases []Case) string {
 	for _, o := range outcomes {
 		fmt.Fprintf(&b, "| %s | %d | %d |\n", o, confirmed[o], all[o])
 	}
-	b.WriteString(notes)
-	if len(builds) > 1 {
-		fmt.Fprintf(&b, "\nThe rows are from %d builds of ktriage.\n", len(builds))
+	if all[Repaired] > 0 {
+		fmt.Fprintf(&b, "\nThe printed verify step passes for %d of the %d repaired faults.\n", verified, all[Repaired])
+	}
+	if slices.ContainsFunc(results, Result.exceptional) {
+		b.WriteString(exceptionsSection)
 	}
 	for _, o := range outcomes {
-		if all[o] == 0 {
-			continue
-		}
-		fmt.Fprintf(&b, "\n## %s%s\n\n", strings.ToUpper(string(o[:1])), o[1:])
-		b.WriteString("| fault | source | first problem | confidence | repair | verify step |\n|---|---|---|---|---|---|\n")
 		for _, r := range results {
-			if r.Outcome == o {
+			if r.Outcome == o && r.exceptional() {
 				b.WriteString(r.row())
 			}
 		}
 	}
+	b.WriteString(methodAndLimits)
+	if replayed > 0 {
+		fmt.Fprintf(&b, "- %d of the results come from replaying a capture of the fault, whose report had no repair that the lab can run.\n", replayed)
+	}
+	if len(builds) > 1 {
+		fmt.Fprintf(&b, "- The results are from %d builds of ktriage.\n", len(builds))
+	}
 	return b.String()
 }
 
+// exceptional reports whether r gets a row on the page.
+func (r Result) exceptional() bool {
+	return r.Grade != matrix.Exact || !slices.Contains([]Outcome{Repaired, Decision, NoRepair}, r.Outcome)
+}
+
 func (r Result) row() string {
-	source, first := "lab", r.Check
-	if r.Replayed {
-		source = "capture"
-	}
+	first := r.Check
 	if r.Grade != matrix.Exact {
 		first += " (" + string(r.Grade) + ")"
 	}
@@ -118,7 +141,7 @@ func (r Result) row() string {
 		repair = append(repair, "`"+cell(command)+"`")
 	}
 	repair = slices.DeleteFunc(append(repair, cell(r.Detail)), func(s string) bool { return s == "" })
-	return fmt.Sprintf("| %s | %s | %s | %s | %s | %s |\n", r.Name, source, first, r.Confidence, strings.Join(repair, "; "), r.Verification)
+	return fmt.Sprintf("| %s | %s | %s | %s | %s |\n", r.Name, first, r.Confidence, r.Outcome, strings.Join(repair, "; "))
 }
 
 // cell shortens text to one short line of a table.
