@@ -6,10 +6,10 @@ import (
 )
 
 // installSSH lets the workstation log in to every node, by name or address, as the unprivileged user ops, who may
-// use sudo without a password. Host keys are checked.
+// use sudo without a password. Host keys are checked. The default key exchange would take 0.4 s of the shared CPUs per login.
 func (l *Lab) installSSH(ctx context.Context) error {
 	key, err := l.Workstation.Output(ctx, `mkdir -p -m 700 .ssh; ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519
-		printf 'User ops\nStrictHostKeyChecking yes\nHashKnownHosts no\n' >.ssh/config
+		printf 'User ops\nStrictHostKeyChecking yes\nHashKnownHosts no\nKexAlgorithms curve25519-sha256\n' >.ssh/config
 		chmod 755 /shared # where /usr/local/bin/ktriage leads
 		cat .ssh/id_ed25519.pub`)
 	if err != nil {

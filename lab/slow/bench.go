@@ -24,7 +24,7 @@ import (
 
 const (
 	// measured is how long the client measures a fault before ktriage adds its own load.
-	measured = 8 * time.Second
+	measured = 2 * burst
 	// A fault in bursts is on for burst, and then off for as long.
 	burst = 3 * time.Second
 	// Tripled is the rise from which a fault counts.
@@ -85,7 +85,7 @@ func (b *Bench) Start(ctx context.Context, lab *kubeadm.Lab) error {
 	return b.diagnose(ctx, filepath.Join(b.Dir, healthyName))
 }
 
-// Try injects a fault, saves what ktriage says under a name, and repairs the fault.
+// Try injects a fault, saves what ktriage says under a name, and repairs the fault. One that triples no latency gets only its label.
 func (b *Bench) Try(ctx context.Context, name string, f Fault) (err error) {
 	leader, nodes, err := b.place(ctx, f)
 	if err != nil {
@@ -116,8 +116,10 @@ func (b *Bench) Try(ctx context.Context, name string, f Fault) (err error) {
 		return err
 	}
 	saved := filepath.Join(b.Dir, name)
-	if err := b.diagnose(ctx, saved); err != nil {
-		return err
+	if f.Resource == None || t.Factor >= Tripled {
+		if err := b.diagnose(ctx, saved); err != nil {
+			return err
+		}
 	}
 	return os.WriteFile(saved+".json", label, 0o644)
 }

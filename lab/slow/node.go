@@ -71,10 +71,13 @@ func (b *Bench) onNodes(f Fault, nodes []kubeadm.Machine) injection {
 		return scripted(nodes, fmt.Sprintf("%s has a CPU limit of %dm", program, millicores),
 			fmt.Sprintf("echo %d >%s", 100*millicores, file), "echo -1 >"+file)
 	case CPUCompetitor:
-		shares := f.between(8000, 40000)
-		return scripted(nodes, fmt.Sprintf("virus-scan.service competes for the CPUs, with %d shares", shares), fmt.Sprintf(`
+		// The node gets 0.6 cores of its own, so that it starves and the other nodes do not. It cannot see a limit on its root cgroup.
+		period := f.between(200, 500)
+		return scripted(nodes, fmt.Sprintf("virus-scan.service uses up the node's 0.6 cores, in periods of %d ms", period), fmt.Sprintf(`
 			test -e /usr/local/bin/virus-scan || cp /usr/bin/sha256sum /usr/local/bin/virus-scan
-			service virus-scan -p CPUShares=%d sh -c 'for i in 1 2 3 4; do virus-scan /dev/zero & done; wait'`, shares), "stop virus-scan")
+			service virus-scan -p CPUShares=20000 sh -c 'for i in 1 2 3 4; do virus-scan /dev/zero & done; wait'
+			cd /sys/fs/cgroup/cpu; echo %d >cpu.cfs_period_us; echo %d >cpu.cfs_quota_us`, 1000*period, 600*period),
+			"echo -1 >/sys/fs/cgroup/cpu/cpu.cfs_quota_us; stop virus-scan")
 	case Memory:
 		spare := f.between(6144, 2048)
 		return scripted(nodes, fmt.Sprintf("the memory limit of etcd leaves %d KiB for its page cache", spare), fmt.Sprintf(`cd "$(group etcd memory)"
@@ -82,7 +85,7 @@ func (b *Bench) onNodes(f Fault, nodes []kubeadm.Machine) injection {
 			echo $(( $(cat memory.usage_in_bytes) + %d )) >memory.limit_in_bytes`, spare<<10),
 			`cd "$(group etcd memory)"; echo -1 >memory.limit_in_bytes; echo 0 >memory.oom_control`)
 	case DatabaseSize:
-		return b.defragmentLarge(nodes, f.between(80, 200))
+		return b.defragmentLarge(nodes, f.between(40, 100))
 	case LinkDelay:
 		delay := time.Duration(f.between(60, 250)) * time.Millisecond
 		return b.impairLinks(nodes, fmt.Sprintf("packets to the other nodes take %s", delay), delay, 0)
