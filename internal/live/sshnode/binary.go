@@ -2,10 +2,11 @@ package sshnode
 
 import (
 	"bytes"
-	"compress/gzip"
 	"io"
 	"os"
 	"sync"
+
+	"github.com/klauspost/compress/gzip"
 )
 
 // A Binary is the program to copy to nodes that have no ktriage.
