@@ -51,7 +51,7 @@ func waitLatency(p *checks.Pass) {
 		var levels []checks.LatencyVerdict
 		for _, l := range f.Levels {
 			v := checks.JudgeLatency(l.Wait, waitWarn)
-			wait := l.Wait.Window.Sum / max(1, l.Wait.Window.Count)
+			wait := l.Wait.Window.Mean()
 			if v.Status == checks.OK && wait >= waitInfo {
 				v.Status = checks.Info
 			}

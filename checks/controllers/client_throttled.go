@@ -74,7 +74,7 @@ func (l rateLimit) String() string {
 
 // holdsBack reports whether the limit sets the pace of work that waits. While a token bucket has tokens, nobody waits for it.
 func (l rateLimit) holdsBack(throttle metrics.Latency, backlog bool) bool {
-	wait := throttle.Window.Sum / max(1, throttle.Window.Count)
+	wait := throttle.Window.Mean()
 	return l.isReached(throttle) && wait >= 0.5/l.qps && (backlog || wait >= throttleLimit.Seconds)
 }
 

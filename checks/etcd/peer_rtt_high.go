@@ -153,7 +153,7 @@ func (t *trip) rising(uptime time.Duration) bool {
 	if t.Basis != checks.OverWindow || earlier < 2*rttFewest || t.Lifetime.Count > sinceStart {
 		return false
 	}
-	return t.Window.Sum/t.Window.Count > (t.Lifetime.Sum-t.Window.Sum)/earlier
+	return t.Window.Mean() > (t.Lifetime.Sum-t.Window.Sum)/earlier
 }
 
 func peerRTTHigh(p *checks.Pass) {

@@ -75,8 +75,8 @@ func failOpen(p *checks.Pass) {
 			if tr.Opened.Window > 0 {
 				passed += tr.Opened.Window
 				names = append(names, h.Name)
-				if w := tr.Calls.Window; w.Count > 0 && w.Sum/w.Count >= hangs {
-					delay = max(delay, w.Sum/w.Count)
+				if w := tr.Calls.Window; w.Mean() >= hangs {
+					delay = max(delay, w.Mean())
 					if tr.Opened.Window > w.Count/2 {
 						dead = append(dead, h)
 					}

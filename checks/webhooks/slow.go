@@ -116,7 +116,7 @@ func addDelay(v *checks.Verdict, h hook, calls metrics.Histogram) {
 		return
 	}
 	others := v.Numbers[string(condition.Mean)]
-	if mean := calls.Sum / calls.Count; h.Kind == webhooks.Mutating {
+	if mean := calls.Mean(); h.Kind == webhooks.Mutating {
 		v.Measure(condition.Mean, others+mean).Flag(condition.Serial)
 	} else {
 		v.Measure(condition.Mean, max(others, mean))
@@ -158,5 +158,5 @@ func latency(p *checks.Pass, calls calls, h hook) (found assessment, v checks.La
 	}
 	// The buckets are wide: from 2.5 s to 10 s is one, and no quantile means
 	// anything there. The average does.
-	return assess(v.Status, "calls take %s on average, %.0f of %.0f above %s%s", checks.Seconds(l.Sum/l.Count), v.Above, v.Count, checks.Seconds(v.Edge), since), v
+	return assess(v.Status, "calls take %s on average, %.0f of %.0f above %s%s", checks.Seconds(l.Mean()), v.Above, v.Count, checks.Seconds(v.Edge), since), v
 }

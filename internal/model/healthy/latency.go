@@ -35,7 +35,7 @@ func LatenciesIn(s *collectors.Snapshot) (out []Latency) {
 		add := func(f function.Function, h metrics.Histogram) {
 			if h.Count >= fewestTypical && h.Sum > 0 {
 				// Whole microseconds: the last bits of the sum depend on the order in which its series were added.
-				mean := math.Round(1e6*h.Sum/h.Count) / 1e6
+				mean := math.Round(1e6*h.Mean()) / 1e6
 				out = append(out, Latency{server.Target, f, mean, s.At.UTC()})
 			}
 		}
