@@ -28,8 +28,12 @@ type outputFlags struct {
 
 func (f *outputFlags) add(fs *pflag.FlagSet) {
 	fs.StringVarP(&f.format, "output", "o", "text", "output `format`: "+strings.Join(render.Formats(), ", "))
-	fs.BoolVar(&f.advice, "advice", false, "show advice too")
+	f.addAdvice(fs)
 	f.addLook(fs)
+}
+
+func (f *outputFlags) addAdvice(fs *pflag.FlagSet) {
+	fs.BoolVar(&f.advice, "advice", false, "show advice too")
 }
 
 // addFull adds the flag of commands that write problems.

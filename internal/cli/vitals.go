@@ -2,8 +2,6 @@ package cli
 
 import (
 	"fmt"
-	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -16,7 +14,8 @@ import (
 
 func (a *app) vitals() *cobra.Command {
 	var f sourceFlags
-	var out outputFlags
+	var out form
+	look := outputFlags{format: "text"}
 	cmd := &cobra.Command{
 		Use:   "vitals [FILE...]",
 		Short: "Show rates, latencies, sizes, queues and leaders",
@@ -29,10 +28,10 @@ Exit codes: 0, or 3 if no metric could be read.`,
 		Args: fileArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := out.check(); err != nil {
-				return err
+				return usererr.Hint(err, "ktriage doctor has more formats, with findings")
 			}
-			if forms := []string{"text", "json", "yaml"}; !slices.Contains(forms, out.format) {
-				return usererr.Usagef("-o %q: vitals supports %s; ktriage doctor writes %s with findings", out.format, strings.Join(forms, ", "), out.format)
+			if err := look.check(); err != nil {
+				return err
 			}
 			o, err := a.Open(cmd.Context(), f.options())
 			if err != nil {
@@ -40,7 +39,7 @@ Exit codes: 0, or 3 if no metric could be read.`,
 			}
 			defer o.Close()
 			rep, _ := a.Diagnose(cmd.Context(), o, run.Job{Checks: run.AtDepth(suite.All(), false)})
-			if err := writeVitals(a, &out, rep); err != nil {
+			if err := writeVitals(a, &out, &look, rep); err != nil {
 				return err
 			}
 			if len(rep.Vitals) == 0 {
@@ -51,16 +50,17 @@ Exit codes: 0, or 3 if no metric could be read.`,
 	}
 	f.add(cmd.Flags(), true)
 	f.addPrometheus(cmd.Flags())
-	out.add(cmd.Flags())
-	cmd.Flags().Lookup("output").Usage = "output `format`: text, json, yaml"
+	out.add(cmd.Flags(), "text", "json", "yaml")
+	look.addAdvice(cmd.Flags())
+	look.addLook(cmd.Flags())
 	return cmd
 }
 
-func writeVitals(a *app, out *outputFlags, rep *report.Report) error {
+func writeVitals(a *app, out *form, look *outputFlags, rep *report.Report) error {
 	doc := struct {
 		SchemaVersion string         `json:"schemaVersion"`
 		Cluster       report.Cluster `json:"cluster"`
 		Vitals        any            `json:"vitals"`
 	}{rep.SchemaVersion, rep.Cluster, rep.Vitals}
-	return (&form{format: out.format}).write(a, doc, func(bool) string { return render.Vitals(rep, out.options(a)) })
+	return out.write(a, doc, func(bool) string { return render.Vitals(rep, look.options(a)) })
 }
