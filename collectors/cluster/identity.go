@@ -64,8 +64,8 @@ func (i Identity) Podless() bool {
 
 // MayLackEtcd reports whether the distribution can keep its data in an SQL database instead.
 func (i Identity) MayLackEtcd() bool {
-	d := i.profile().Etcd.Datastore
-	return d == distro.EtcdOrSQL || d == distro.SQL
+	service := i.profile().Node.Service
+	return service != nil && service.SQLData != ""
 }
 
 // Shared reports whether its nodes are parts of one machine, on which others work

@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/collectors/inventory"
 	"github.com/ktriage/ktriage/internal/advise"
 	"github.com/ktriage/ktriage/internal/advise/recovery"
 	"github.com/ktriage/ktriage/internal/advise/situation"
@@ -140,9 +141,10 @@ func (r Run) verifyStep(x situation.Situation, c *checks.Check, flags string) ad
 	if c != nil && c.Logged && !at.Kind.Managed() && !at.Kind.Podless() {
 		v.Command += " --logs"
 	}
+	isOfNode := x.Finding.Target.Component == collectors.Host || (c != nil && slices.Contains(c.Needs, collectors.Any(inventory.Files)))
 	if r.Views != nil {
 		v.Command += " " + r.sshFlag()
-	} else if r.Source != "live" && r.Source != "node" && x.Finding.Target.Component == collectors.Host {
+	} else if r.Source != "live" && r.Source != "node" && isOfNode {
 		v.On = at.Value("node") // a live run is repeated where it ran, and what a capture saw on a node takes a run there
 	}
 	s, _ := advice.Build(at, v)

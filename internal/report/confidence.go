@@ -9,7 +9,6 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/model/impact"
 )
 
 // A Candidate is a possible cause that was neither observed nor ruled out.
@@ -23,7 +22,7 @@ type Candidate struct {
 // assess records how sure the diagnosis is. Without a confirmed cause it adds the candidates.
 func (p *Problem) assess(d diagnose.Problem) {
 	p.Condition, p.Confidence, p.Because = d.Condition, d.Confidence, d.Confidence.Label()
-	if d.Confidence == diagnose.Risk && d.Impact.Level == impact.Imminent {
+	if d.Confidence == diagnose.Risk && d.Status() == checks.Critical {
 		p.Because += " yet"
 	}
 	if clients := d.RejectedClients(); len(clients) > 0 {

@@ -145,7 +145,7 @@ func (r *Report) rights(ls []Lack) []Lack {
 		if who == "kubernetes-admin" {
 			return Lack{
 				Reason: collectors.Forbidden, Detail: who + " may not " + checks.List(wants, 6),
-				Remedy: "admin.conf needs the ClusterRoleBinding kubeadm:cluster-admins, which was deleted or lost with " +
+				Remedy: "admin.conf needs the ClusterRoleBinding kubeadm:cluster-admins, which may have been deleted or lost with " +
 					"etcd's data; on the first control-plane node, use /etc/kubernetes/super-admin.conf",
 			}
 		}

@@ -86,7 +86,7 @@ func undoTogether(x sibling.Change, others []sibling.Change, undo func(sibling.C
 		}
 	}
 	if len(left) > 0 {
-		r.Title += "; this keeps " + checks.List(left, 3) + ", which may have changed with it"
+		r.Title += "; this does not undo another difference that may be from the same edit: " + checks.List(left, 3)
 	}
 	return r
 }

@@ -30,6 +30,9 @@ func (r Run) place(f checks.Finding) command.Place {
 	p := command.Place{Target: f.Target, Known: known(s, f), Connection: r.Connection, Kind: r.Kind, Logins: r.Logins}
 	p.EtcdReached = etcdAnswered(s)
 	p.ControlPlane, p.EtcdNodes = r.nodes()
+	if len(p.ControlPlane) > 0 {
+		r.addNodesOfPods(p.Known)
+	}
 	if o := f.Observation; o.Kind == condition.QuorumLost && !o.Logged && f.Target.Is(etcd.Cluster) {
 		p.Known[advice.AffectedNodes] = strings.Join(r.downMemberNodes(), ",")
 	}

@@ -15,6 +15,9 @@ import (
 // AffectedNodes is the key in command.Place.Known of the comma-separated nodes that the read-only remedies of a finding describe.
 const AffectedNodes = "affected-nodes"
 
+// NodesOf is the key in command.Place.Known of the comma-separated nodes that have a static pod.
+func NodesOf(pod string) string { return "nodes-of-" + pod }
+
 // Build returns the step for a remedy, or false if the remedy does not apply in a place.
 func Build(at command.Place, r checks.Remedy) (Step, bool) {
 	s := Step{
@@ -73,7 +76,7 @@ func render(at command.Place, r checks.Remedy) (command.Line, bool) {
 
 func placeOf(at command.Place, r checks.Remedy, line command.Line) Place {
 	p := Place{Kind: r.Where}
-	_, isFile := r.Action.(*edit.File)
+	file, isFile := r.Action.(*edit.File)
 	switch {
 	case line.Remote && !line.Local:
 		return Place{}
@@ -81,6 +84,9 @@ func placeOf(at command.Place, r checks.Remedy, line command.Line) Place {
 		p.Kind, p.Nodes = effect.Node, strings.Split(r.On, ",")
 	case p.Kind == effect.EachControlPlaneNode:
 		p.Nodes = at.ControlPlane
+		if isFile && at.Known[NodesOf(file.Name)] != "" { // the others have no such manifest
+			p.Nodes = strings.Split(at.Known[NodesOf(file.Name)], ",")
+		}
 	case p.Kind == effect.EachEtcdNode:
 		p.Nodes = at.EtcdNodes
 	case p.Kind == effect.ControlPlaneNode && len(at.ControlPlane) == 1:
