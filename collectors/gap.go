@@ -40,6 +40,8 @@ const (
 	NotCaptured Kind = "not captured"
 	// QueueTimeout is a request that was never sent because earlier ones were too slow.
 	QueueTimeout Kind = "queue timeout"
+	// OverBudget is a request that --budget did not allow.
+	OverBudget Kind = "over budget"
 	// MetricAbsent is a metric family that an endpoint does not serve.
 	MetricAbsent Kind = "metric absent"
 )

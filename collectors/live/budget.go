@@ -21,7 +21,7 @@ type spentError struct{ of string }
 func (e *spentError) Error() string { return "skipped: the budget of " + e.of + " is spent" }
 
 func (e *spentError) failure() failure {
-	return failure{reason: collectors.NotAsked, words: e.Error(), remedy: "raise --budget, or run fewer checks with --only", how: ourselves}
+	return failure{reason: collectors.NotAsked, kind: collectors.OverBudget, words: e.Error(), remedy: "raise --budget, or run fewer checks with --only", how: ourselves}
 }
 
 // A purse is what is left of a budget. A first look is paid for together with

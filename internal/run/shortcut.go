@@ -52,7 +52,7 @@ func (s Spec) excuseUnsampled(r Result) Result {
 	}
 	r.Findings = slices.Clone(r.Findings)
 	for i, f := range r.Findings {
-		if f.Status == checks.Unknown && f.Gap != nil && f.Gap.Reason == collectors.NotAsked {
+		if f.Status == checks.Unknown && f.Gap != nil && f.Gap.Reason == collectors.NotAsked && f.Gap.Kind != collectors.OverBudget {
 			r.Findings[i].Status = checks.OutOfScope
 		}
 	}
