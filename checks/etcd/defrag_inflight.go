@@ -60,8 +60,8 @@ func defragInflight(p *checks.Pass) {
 		if db, gap := checks.Of(p, etcd.DB, m); gap == nil && v.Status != checks.OK {
 			v.Note(checks.NoteReason, "it takes longer the more data is in use: %s", checks.Bytes(db.InUse))
 		}
-		if sv.IsLeader && d.Now {
-			v.WithEffect("it is the leader, so writes are blocked too")
+		if d.Now {
+			v.WithEffect("the API servers that use this member wait for it")
 		}
 		if sv.IsLeader {
 			v.Flag(condition.Leader)

@@ -11,6 +11,12 @@ import (
 
 // locateDelay weighs the findings about load and latency against where the requests' time goes.
 func (s Spec) locateDelay(r Result) Result {
+	r.Findings, r.unweighed = s.delays(r).Weigh(r.Findings)
+	return r
+}
+
+// delays returns what the views of a result measured about latency.
+func (s Spec) delays(r Result) bottleneck.Input {
 	views := r.viewpoints()
 	in := bottleneck.Input{Budgets: budget.All(views...), Etcd: budget.ReadEtcd(views...), HasCompetitor: map[string]bool{}}
 	if !s.Loose {
@@ -19,8 +25,7 @@ func (s Spec) locateDelay(r Result) Result {
 	for _, u := range r.usages() {
 		_, in.HasCompetitor[u.Node] = hostchecks.TakerOf(u.Between(u.window.From, u.window.To), hostchecks.CPU)
 	}
-	r.Findings, r.unweighed = in.Weigh(r.Findings)
-	return r
+	return in
 }
 
 // beforeWeighing returns a view's findings without what [Spec.locateDelay] concluded from that view alone.

@@ -9,6 +9,9 @@
 // holds or something is critical. An OK that rests on too few samples does not rule out a cause. Writes that pod creations
 // and deletions explain, as in a rollout, start no sampling of clients.
 //
+// The latency budget decides sooner than percentiles do: the window does not grow once it leads to a bottleneck, nor for the
+// delays that fast requests make harmless. With --ssh, only the workstation's window grows.
+//
 // A run that may finish early takes no second sample if its first problem is critical and a state, such as a stopped
 // process or an alarm (shortcut.go).
 package run
@@ -133,6 +136,9 @@ func Evaluate(ctx context.Context, s Spec) Result {
 	if s.Brief {
 		s.Checks = suite.FromNode(s.Checks)
 	}
+	if s.Brief && s.Replay == nil {
+		s.Source = withoutAPIServerMetrics(s.Source)
+	}
 	late := ctx
 	ctx, cancel := context.WithTimeout(ctx, s.Timeout)
 	defer cancel()
@@ -194,7 +200,7 @@ func (s Spec) primary(ctx context.Context) Result {
 	began := time.Now()
 	c := collectors.Collect(ctx, s.withHealthy(), s.Started, s.Window, opts, append(facts, s.More...)...)
 	findings := s.check(c.Snapshot, cs).Findings
-	if s.Replay == nil && c.Snapshot.Window == s.Window {
+	if s.Replay == nil && !s.Brief && c.Snapshot.Window == s.Window {
 		findings = s.extend(ctx, c, cs, findings, began)
 	}
 	if s.Past != nil {

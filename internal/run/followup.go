@@ -54,7 +54,8 @@ func (r Result) mayShow(match func(checks.Finding) bool) bool {
 // followUp reads the current and previous logs of the components that could explain a problem whose
 // cause is not confirmed, or date an earlier one. Their pods and Events are part of the primary pass already.
 func (s Spec) followUp(ctx context.Context, r Result) Result {
-	if s.Node || s.NoFollowUp || logs.Requested(r.Snapshot) {
+	isLeftToWorkstation := s.Brief && s.Replay == nil // the node reads its own logs from their files
+	if s.Node || s.NoFollowUp || isLeftToWorkstation || logs.Requested(r.Snapshot) {
 		return Result{}
 	}
 	instances, _ := cluster.Instances.One(r.Snapshot) // without them there is no log to read

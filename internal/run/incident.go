@@ -6,6 +6,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/ktriage/ktriage/collectors"
@@ -38,23 +39,30 @@ func nodesIn(rec *capture.Recording) (out []nodeCapture) {
 
 // withNodes evaluates the captures of nodes, records them, and diagnoses them together with a run's own result.
 func (s Spec) withNodes(ctx context.Context, own Result, nodes []nodeCapture) Result {
-	views, visits := []View{viewOf(own, 0)}, []host.Visit{}
+	var visits []host.Visit
 	for _, n := range nodes {
 		visits = append(visits, host.Visit{Node: n.Name, AheadSeconds: n.AheadSeconds, Gap: n.Gap})
-		if n.rec == nil {
-			continue
-		}
-		replay := Spec{
-			Source: n.rec, Node: n.rec.Meta.Node, Replay: &n.rec.Meta, Timeout: s.Timeout, LookBack: s.LookBack, NoFollowUp: s.NoFollowUp,
-			Forgetful: s.Forgetful, Checks: s.Checks, Tuning: s.Tuning, Suppressions: s.Suppressions, UpgradeTo: s.UpgradeTo, Reword: s.Reword,
-		}
-		if s.Recorder != nil {
-			replay.Recorder = passRecorder{tag(capture.NodeTag(n.Name)), s.Recorder}
-		}
-		views = append(views, View{n.Name, seconds(n.AheadSeconds), Evaluate(ctx, replay)})
 	}
+	captured := slices.DeleteFunc(slices.Clone(nodes), func(n nodeCapture) bool { return n.rec == nil })
+	views := append([]View{viewOf(own, 0)}, make([]View, len(captured))...)
+	var evaluating sync.WaitGroup
+	for i, n := range captured {
+		evaluating.Go(func() { views[i+1] = s.evaluateNode(ctx, n) })
+	}
+	evaluating.Wait()
 	s.Started = own.Snapshot.At
 	return s.combine(ctx, views, visits)
+}
+
+func (s Spec) evaluateNode(ctx context.Context, n nodeCapture) View {
+	replay := Spec{
+		Source: n.rec, Node: n.rec.Meta.Node, Replay: &n.rec.Meta, Timeout: s.Timeout, LookBack: s.LookBack, NoFollowUp: s.NoFollowUp,
+		Forgetful: s.Forgetful, Checks: s.Checks, Tuning: s.Tuning, Suppressions: s.Suppressions, UpgradeTo: s.UpgradeTo, Reword: s.Reword,
+	}
+	if s.Recorder != nil {
+		replay.Recorder = passRecorder{tag(capture.NodeTag(n.Name)), s.Recorder}
+	}
+	return View{n.Name, seconds(n.AheadSeconds), Evaluate(ctx, replay)}
 }
 
 // An identity says who made a capture, and of which cluster.

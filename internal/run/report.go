@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/judge/bottleneck"
 	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/model/budget"
 	"github.com/ktriage/ktriage/internal/model/healthy"
@@ -119,8 +120,9 @@ func (env *Env) Diagnose(ctx context.Context, o *Origin, j Job) (*report.Report,
 			doc.Logins[n.Name] = n.login
 		}
 	}
-	doc.Remembered, doc.Vitals = o.past != nil, vitals.WithThresholds(vitals.Read(result.Snapshot), result.Checks, spec.Tuning)
-	doc.Setup, doc.Healthy, doc.Budgets = result.setup(), result.lastHealthy(), budget.All(result.viewpoints()...)
+	doc.Remembered, doc.Setup, doc.Healthy = o.past != nil, result.setup(), result.lastHealthy()
+	doc.Budgets = bottleneck.Corrected(budget.All(result.viewpoints()...), result.Findings)
+	doc.Vitals = vitals.WithThresholds(vitals.Read(result.Snapshot, doc.Budgets...), result.Checks, spec.Tuning)
 	rep := spec.report(ctx, doc)
 	rep.FinishedEarly = spec.finishedEarly(own)
 	if o.Meta == nil {

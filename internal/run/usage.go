@@ -3,6 +3,7 @@ package run
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -78,8 +79,15 @@ func (r Result) usages() (all []usage) {
 	return all
 }
 
-// nameTaker puts the taker of a resource into a finding, and the step against it first. Only the first node's is named.
+// nameTaker puts the taker of a resource into a finding, and the step against it first. On further nodes, only the same one is named.
 func (r Result) nameTaker(f *checks.Finding, taker hostchecks.Taker, node string) {
+	if slices.Contains(f.Values(condition.Taker), taker.Name()) && !slices.Contains(strings.Split(f.Remedies[0].On, ","), node) {
+		f.Remedies = slices.Clone(f.Remedies)
+		nodes := append(strings.Split(f.Remedies[0].On, ","), node)
+		slices.Sort(nodes)
+		f.Remedies[0].On = strings.Join(nodes, ",")
+		f.Revise().Note(checks.NoteReason, "on %s, %s", node, taker)
+	}
 	if len(f.Values(condition.Taker))+len(f.Values(impact.Unit)) > 0 {
 		return
 	}

@@ -8,12 +8,14 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/certificates"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/etcd"
 	"github.com/ktriage/ktriage/checks/suite"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/inventory"
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/entity"
 	"github.com/ktriage/ktriage/internal/model/function"
 )
 
@@ -73,6 +75,10 @@ func reconciled(views []View) (out []checks.Finding) {
 		}
 	}
 	for _, s := range subjects {
+		holdsNow := slices.ContainsFunc(accounts[subject{s.check, s.target, false}], func(a account) bool { return a.worst().Status.Bad() })
+		if s.recalled && holdsNow { // as within one view, the present finding stands for both
+			continue
+		}
 		if a := choose(accounts[s], views); !outdone(a, byCheck[s.check]) {
 			out = append(out, a.findings...)
 		}
@@ -209,4 +215,25 @@ func outdone(a account, ofCheck []account) bool {
 		return f.Status == checks.OK && f.Target.Name == "" && !f.Observation.Logged && other.worst().Status.Bad() &&
 			!slices.ContainsFunc(other.findings, func(g checks.Finding) bool { return g.Target.Is(f.Target) })
 	})
+}
+
+// rewordReachedMembers corrects a view that takes an etcd member for down, if the member has responded to another view.
+func (Spec) rewordReachedMembers(r Result) Result {
+	if r.Views == nil {
+		return r
+	}
+	members := r.entities().Of(collectors.Etcd)
+	r.Findings = slices.Clone(r.Findings)
+	for i := range r.Findings {
+		f := &r.Findings[i]
+		responded := func(m *entity.Instance) bool {
+			m.Observe(entity.Down)
+			return m.State() == entity.Responding
+		}
+		at := slices.IndexFunc(members, func(m *entity.Instance) bool { return m.Is(f.Target) })
+		if f.Check == etcd.MemberUnreachable.ID && f.Status.Bad() && at >= 0 && responded(members[at]) {
+			f.Revise().WithCause("runs, but does not respond to %s", viewpointName(f.Viewpoint)).SaidOf(f.Subject)
+		}
+	}
+	return r
 }

@@ -4,13 +4,13 @@
 //
 //   - If requests are slow, the stage with most of their time leads to one finding, which is flagged as the
 //     [condition.Bottleneck]. The diagnosis puts the other delays below it. Possible causes that are far smaller become advice.
+//   - A smaller rise counts only if a measurement names its cause. So does a limit that leaves a process no time to respond.
 //   - If requests are as fast as usual, host load and a few slow samples become advice, and earlier delays and timeouts have ended.
 //
 // Where neither is measured, the findings stay as they are.
 package bottleneck
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -25,7 +25,7 @@ import (
 
 // Heuristics, in seconds where they are times.
 const (
-	// slowMean is a quarter of Kubernetes' SLO. Below half of it, requests are normal.
+	// slowMean is a quarter of Kubernetes' SLO. Below it, a rise needs a measured cause. Below half of it, requests are fast.
 	slowMean = 0.25
 	// fewestNormal is how many writes show that requests are normal.
 	fewestNormal = 10
@@ -57,9 +57,18 @@ func (in Input) Weigh(findings []checks.Finding) (revised, originals []checks.Fi
 	w := &weighing{in, slices.Clone(findings), map[int]checks.Finding{}}
 	w.dropOutdatedRTTs()
 	w.endEarlier()
-	if slow, ok := slowest(findings, in.Budgets); ok {
+	if limits := w.stallingLimits(); len(limits) > 0 {
+		w.keepOnly(limits)
+	} else if slow, ok := slowest(findings, in.Budgets); ok {
 		w.keepOnly(w.causeOf(slow))
 		if slow.Find(budget.Storage).Seconds < slowMean/2 {
+			w.dropHarmless("the API servers' requests to etcd are fast on average")
+		}
+	} else if paused := w.pausedMembers(); len(paused) > 0 {
+		w.keepOnly(paused)
+	} else if causes := w.causeOfRise(); len(causes) > 0 {
+		w.keepOnly(causes)
+		if diagnose.IsBeforeEtcd(w.findings[causes[0]].Observation.Kind) && w.isFast("", inStorage) {
 			w.dropHarmless("the API servers' requests to etcd are fast on average")
 		}
 	} else if w.areRequestsNormal() {
@@ -71,6 +80,21 @@ func (in Input) Weigh(findings []checks.Finding) (revised, originals []checks.Fi
 		originals = append(originals, w.originals[i])
 	}
 	return w.findings, originals
+}
+
+// Undecided returns the findings that a longer window could still change.
+func (in Input) Undecided(findings []checks.Finding) []checks.Finding {
+	revised, _ := in.Weigh(findings)
+	if slices.ContainsFunc(revised, func(f checks.Finding) bool { return f.Has(c.Bottleneck) && !f.Has(c.Inferred) }) {
+		return nil
+	}
+	if w := (weighing{Input: in, findings: findings}); w.areRequestsNormal() {
+		return slices.DeleteFunc(revised, func(f checks.Finding) bool {
+			isInBudget := isSuspect(f) || slices.Contains([]c.Kind{c.EtcdSlow, c.StorageSlow, c.WatchCacheLagging}, f.Observation.Kind)
+			return !f.Status.Bad() && isInBudget && meanOf(f) < notableMean
+		})
+	}
+	return revised
 }
 
 func isOfRequests(b budget.Budget) bool { return b.Work == budget.Write || b.Work == budget.Read }
@@ -110,6 +134,22 @@ func slowest(findings []checks.Finding, budgets []budget.Budget) (worst budget.B
 	return worst, found
 }
 
+// Corrected returns the budgets as every view shows them. A bottleneck outside the network delays etcd's probes too, so
+// their RTT then counts as unexplained.
+func Corrected(budgets []budget.Budget, findings []checks.Finding) []budget.Budget {
+	delaysProbes := func(f checks.Finding) bool {
+		return f.Has(c.Bottleneck) && f.Observation.Kind != c.PeerLatencyHigh && f.Observation.Kind != c.PacketLoss
+	}
+	if !slices.ContainsFunc(findings, delaysProbes) {
+		return budgets
+	}
+	var corrected []budget.Budget
+	for _, b := range budgets {
+		corrected = append(corrected, b.WithoutProbes())
+	}
+	return corrected
+}
+
 var queueKinds = []c.Kind{c.ClientThrottled, c.QueueBacklog, c.QueueSlow, c.ControllerSlow, c.SchedulingSlow}
 
 // BudgetOf returns the budget of the slow work among a problem's findings, or nil. The first finding is the root.
@@ -125,10 +165,10 @@ func BudgetOf(problem []checks.Finding, budgets []budget.Budget) *budget.Budget 
 	}
 	isAboutDelay := diagnose.IsDelay(root.Observation.Kind) || slices.ContainsFunc(problem, func(f checks.Finding) bool { return f.Has(c.Bottleneck) })
 	if b, ok := slowest(problem, budgets); ok && isAboutDelay {
-		if k := root.Observation.Kind; root.Has(c.Bottleneck) && k != c.PeerLatencyHigh && k != c.PacketLoss {
-			b = b.WithoutProbes() // the cause delays the probes too
-		}
 		return &b
+	}
+	if rises := risen(budgets); len(rises) > 0 && root.Has(c.Bottleneck) {
+		return &rises[0]
 	}
 	return nil
 }
@@ -191,97 +231,21 @@ func (w *weighing) keepOnly(causes []int) {
 	if len(causes) == 0 {
 		return
 	}
+	for _, cause := range causes {
+		if f := w.findings[cause]; slices.Contains([]c.Kind{c.CPUThrottled, c.CPUStarved, c.MemoryLow}, f.Observation.Kind) {
+			isMTU := func(other checks.Finding) bool {
+				return other.Observation.Kind == c.PathMTU && nodeOf(other) == nodeOf(f)
+			}
+			for _, i := range w.matching(isMTU) {
+				w.demote(i, "a server that seldom gets to run stalls some handshakes too")
+			}
+		}
+	}
 	for _, i := range w.matching(isSuspect) {
 		f := w.findings[i]
 		isBesideCause := slices.ContainsFunc(causes, func(cause int) bool { return nodeOf(w.findings[cause]) == nodeOf(f) })
 		if !slices.Contains(causes, i) && !(f.Status.Bad() && isBesideCause && f.Target.Component != collectors.Host) {
 			w.demote(i, "the slow requests spend their time elsewhere")
-		}
-	}
-}
-
-// areRequestsNormal requires enough writes to tell.
-func (w *weighing) areRequestsNormal() bool {
-	writes := 0.0
-	for _, b := range w.Budgets {
-		if isOfRequests(b) && b.Seconds >= slowMean/2 {
-			return false
-		}
-		if b.Work == budget.Write {
-			writes += b.Count
-		}
-	}
-	return writes >= fewestNormal && !slices.ContainsFunc(w.findings, isSlowRequests)
-}
-
-// dropHarmless keeps only the members that are slow on average, with their symptoms.
-func (w *weighing) dropHarmless(why string) {
-	slowNodes := map[string]bool{}
-	for _, i := range w.matching(func(f checks.Finding) bool { return diagnose.IsDelay(f.Observation.Kind) }) {
-		switch f := w.findings[i]; f.Observation.Kind {
-		case c.WALFsyncSlow, c.BackendCommitSlow, c.MemberStalled, c.PeerLatencyHigh, c.CPUThrottled, c.Defragmenting:
-			isSlow := meanOf(f) >= notableMean || (f.Status.Bad() && !isSuspect(f) && !f.Observation.Logged)
-			if m := w.Etcd.On(nodeOf(f)); m != nil && f.Observation.Kind == c.BackendCommitSlow {
-				isSlow = isSlow || m.Commit.Window.Mean() >= 2*notableMean
-			}
-			if f.Observation.Kind == c.MemberStalled && !f.Status.Bad() { // only etcd's probes suggest it
-				isSlow = isSlow && !w.isFast(nodeOf(f), inStorage)
-			}
-			for _, node := range append(f.Values(c.Peer), nodeOf(f)) {
-				slowNodes[node] = slowNodes[node] || isSlow
-			}
-		}
-	}
-	for _, i := range w.matching(func(f checks.Finding) bool { return f.Observation.Kind == c.PacketLoss && f.Status.Bad() }) {
-		node := nodeOf(w.findings[i])
-		slowNodes[node] = slowNodes[node] || w.isSlowerThanSiblings(node)
-	}
-	for i, f := range w.findings {
-		k, isCounted := f.Observation.Kind, f.Observation.Logged || f.Has(timeline.Recalled) // however few of all requests it was
-		isSymptom := f.Status == checks.Warning && (k == c.EtcdSlow || k == c.WatchCacheLagging || (isCounted && (k == c.APISlow || k == c.StorageSlow || w.isStrayTimeout(f))))
-		if f.Status.Bad() && !f.Has(c.Bottleneck) && !slowNodes[nodeOf(f)] && ((isSuspect(f) && isCurrent(f)) || (isSymptom && !f.Observation.Over())) {
-			w.demote(i, why)
-		}
-	}
-}
-
-// isStrayTimeout reports whether an API server logged timeouts of etcd that none of its counters of failed requests shows.
-func (w *weighing) isStrayTimeout(f checks.Finding) bool {
-	isCounter := func(other checks.Finding) bool {
-		return other.Observation.Kind == c.StorageFailing && !other.Observation.Logged
-	}
-	counters := slices.DeleteFunc(slices.Clone(w.findings), func(other checks.Finding) bool { return !isCounter(other) || nodeOf(other) != nodeOf(f) })
-	showsErrors := func(counter checks.Finding) bool { return counter.Status != checks.OK || counter.Number("errors") > 0 }
-	return diagnose.IsEtcdTimeout(f) && len(counters) > 0 && !slices.ContainsFunc(counters, showsErrors)
-}
-
-// isSlowerThanSiblings reports whether a node's API server waits notably for etcd, and far longer than another does.
-func (w *weighing) isSlowerThanSiblings(node string) bool {
-	return node != "" && slices.ContainsFunc(w.Budgets, func(b budget.Budget) bool {
-		return b.Find(budget.Storage).Seconds >= notableMean && w.slowNode(b) == node
-	})
-}
-
-// dropOutdatedRTTs demotes what etcd's lagging probes say, if the kernels or the writes are far faster.
-func (w *weighing) dropOutdatedRTTs() {
-	fastestWrite := 0.0
-	for _, b := range w.Budgets {
-		if stored := b.Find(budget.Storage).Seconds; b.Work == budget.Write && b.Count >= fewestNormal && stored > 0 {
-			fastestWrite = min(cmp.Or(fastestWrite, stored), stored)
-		}
-	}
-	outrun := fastestWrite > 0 && w.Etcd.QuorumRTT() > 1.5*fastestWrite
-	for _, i := range w.matching(func(f checks.Finding) bool { return f.Observation.Kind == c.PeerLatencyHigh && !f.Observation.Logged }) {
-		f := w.findings[i]
-		isSlow := func(peer string) bool {
-			l := w.Etcd.Link(f.Target.Name, peer)
-			if l.Source == budget.Kernel {
-				return l.RTT >= notableMean
-			}
-			return !outrun
-		}
-		if peers := f.Values(c.Peer); len(peers) > 0 && !slices.ContainsFunc(peers, isSlow) {
-			w.demote(i, "that is an average of the last minute, and the link is faster now")
 		}
 	}
 }

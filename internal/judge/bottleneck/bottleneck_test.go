@@ -82,7 +82,7 @@ func TestProbesAreNoNetworkBesideAnotherCause(t *testing.T) {
 	slow := checks.Finding(*warning(collectors.APIServer, "a", c.APISlow))
 	for root, want := range map[c.Kind]float64{c.ListStorm: 0.4, c.PeerLatencyHigh: 0.1} {
 		cause := checks.Finding(*warning(collectors.APIServer, "", root).Flag(c.Bottleneck))
-		if got := BudgetOf([]checks.Finding{cause, slow}, budgets).Find(budget.Unexplained).Seconds; got != want {
+		if got := Corrected(budgets, []checks.Finding{cause, slow})[0].Find(budget.Unexplained).Seconds; got != want {
 			t.Errorf("%s: %gs are unexplained, want %gs", root, got, want)
 		}
 	}

@@ -131,24 +131,29 @@ func (w *weighing) shortage(node string) []int {
 	if limits := w.limits(node); len(limits) > 0 {
 		return limits
 	}
-	starved := w.of(hostchecks.CPUBusy, func(n string) bool { return w.HasCompetitor[n] && (node == "" || n == node) })
-	if starved = slices.DeleteFunc(starved, func(i int) bool { return !w.findings[i].Has(c.RunQueue) }); len(starved) > 0 {
-		for _, i := range starved {
-			if v := w.revise(i); !v.Status.Bad() {
-				v.WithEffect("").WithCause("another process takes the CPUs that the control plane needs; %s", v.Cause)
-			}
-		}
+	if starved := w.competitors(node); len(starved) > 0 {
 		return starved
 	}
 	return firstOf(w.demand(), w.measured(c.MemoryLow, node), w.measured(c.CPUStarved, node))
 }
 
+// competitors returns the nodes on which the control plane waits for CPUs that another process takes.
+func (w *weighing) competitors(node string) []int {
+	starved := w.of(hostchecks.CPUBusy, func(n string) bool { return w.HasCompetitor[n] && (node == "" || n == node) })
+	starved = slices.DeleteFunc(starved, func(i int) bool { return !w.findings[i].Has(c.RunQueue) })
+	for _, i := range starved {
+		if v := w.revise(i); !v.Status.Bad() {
+			v.WithEffect("").WithCause("another process takes the CPUs that the control plane needs; %s", v.Cause)
+		}
+	}
+	return starved
+}
+
 // defragmenting returns the members that were defragmented in the window, of those that the API server on a node waits
 // for. A short defragmentation between the samples is only in the log.
 func (w *weighing) defragmenting(node string) (causes []int) {
-	isAwaited := func(other string) bool {
-		m := w.Etcd.On(other)
-		return other == node || m != nil && (m.IsLeader || w.Etcd.On(node) == nil)
+	isAwaited := func(other string) bool { // the backend is locked, and Raft goes on: a leader holds up only its own clients
+		return other == node || w.Etcd.On(node) == nil || w.waitsForEtcd(other)
 	}
 	logged := map[string]checks.Finding{}
 	for _, f := range w.findings {
@@ -162,8 +167,8 @@ func (w *weighing) defragmenting(node string) (causes []int) {
 			continue
 		}
 		v := w.revise(i)
-		if v.Status == checks.OK {
-			v.WithCause("defragmentation blocked requests during the window")
+		if isOver := !v.Status.Bad() && !w.findings[i].Has(c.InGrace); isOver {
+			v.WithCause("defragmentation blocked requests during the window").OnlyRemedy(etcdchecks.DefragInflight.Remedies[1:]...) // there is none to wait for
 		}
 		if longest, ok := log.Measured(c.Latency); ok {
 			v.Note(checks.NoteReason, "its log shows defragmentations of up to %s", checks.Seconds(longest))
@@ -172,6 +177,11 @@ func (w *weighing) defragmenting(node string) (causes []int) {
 		causes = append(causes, i)
 	}
 	return causes
+}
+
+// waitsForEtcd reports whether the requests of a node's API server to etcd are slow.
+func (w *weighing) waitsForEtcd(node string) bool {
+	return slices.ContainsFunc(w.Budgets, func(b budget.Budget) bool { return b.Target.Node == node && inStorage(b) >= slowMean/2 })
 }
 
 // demand returns the clients that send too much.
@@ -207,6 +217,10 @@ func (w *weighing) slowDisks(member string) []int {
 		m, v := w.Etcd.On(nodeOf(w.findings[i])), w.revise(i)
 		if !v.Status.Bad() {
 			v.WithDescription(checks.Description{Subject: v.Subject}).WithCause("slow disk: WAL fsync takes %s on average", checks.Seconds(meanFsync(m)))
+		}
+		isPausing := func(i int) bool { return w.findings[i].Status.Bad() && nodeOf(w.findings[i]) == m.Node }
+		if slices.ContainsFunc(w.stalledMember(), isPausing) {
+			v.Note(checks.NoteCaveat, "the member also answers its peers late, so CPU starvation is not ruled out").Observation.Says = c.Suggests
 		}
 		if m.IsLeader && len(causes) == 1 {
 			v.Remedy(w.moveLeader()...)
@@ -251,13 +265,21 @@ func (w *weighing) sharedLink() []int {
 	return w.slowLinks()
 }
 
-// slowLinks rewrites the RTT finding of the member that the slow links share, or those of all their ends.
+// slowLinks rewrites the RTT findings of the members at which the links are slow.
 func (w *weighing) slowLinks() []int {
-	slow, shared := w.Etcd.SlowLinks()
-	slices.SortStableFunc(slow, func(a, b budget.Link) int { return cmp.Compare(b.RTT, a.RTT) })
+	ends := w.Etcd.SlowEnds()
+	slow := slices.SortedStableFunc(slices.Values(w.Etcd.Links), func(a, b budget.Link) int { return cmp.Compare(b.RTT, a.RTT) })
+	if len(ends) == 0 {
+		return nil
+	}
+	fast := min(slow[0].RTT/sameOrder, 2*notableMean)
+	slow = slices.DeleteFunc(slow, func(l budget.Link) bool { return l.RTT < fast })
+	isElsewhere := func(l budget.Link) bool { return !slices.Contains(l.Ends[:], ends[0]) }
+	isSeenFast := func(l budget.Link) bool { return isElsewhere(l) && l.Source != budget.EarlierProbes }
+	isAtOneMember := len(ends) == 1 && !slices.ContainsFunc(slow, isElsewhere)
 	causes := w.of(etcdchecks.PeerRTTHigh, func(node string) bool {
 		m := w.Etcd.On(node)
-		return m != nil && (m.Name == shared || (shared == "" && slices.ContainsFunc(slow, func(l budget.Link) bool { return slices.Contains(l.Ends[:], m.Name) })))
+		return m != nil && slices.Contains(ends, m.Name)
 	})
 	for _, i := range causes {
 		v, m := w.revise(i), w.Etcd.On(nodeOf(w.findings[i]))
@@ -273,13 +295,13 @@ func (w *weighing) slowLinks() []int {
 			}
 		}
 		v.WithDescription(checks.Description{Subject: v.Subject}).WithCause("slow network: RTT is %s", strings.Join(rtts, " and "))
-		if shared != "" && len(slow) < len(w.Etcd.Links) {
+		if isAtOneMember && slices.ContainsFunc(w.Etcd.Links, isSeenFast) {
 			v.Note(checks.NoteReason, "the links between the other members are fast, so the delay is at this node")
 		}
 		if !byKernel {
 			v.Note(checks.NoteCaveat, "etcd measured that itself, so it includes any wait for a CPU")
 		}
-		if v.OwnRemediesOnly = true; m.IsLeader && shared != "" {
+		if v.OwnRemediesOnly = true; m.IsLeader && isAtOneMember {
 			v.Remedy(w.moveLeader()...)
 		}
 		v.Remedy(etcdchecks.PeerRTTHigh.Remedies[0], repairLink)

@@ -33,9 +33,11 @@ func (w *weighing) isFastNow(f checks.Finding) bool {
 	case f.Has(c.Fatal):
 		return false
 	case k == c.EtcdSlow, k == c.StorageSlow, k == c.WALFsyncSlow, k == c.BackendCommitSlow, k == c.MemberStalled, diagnose.IsEtcdTimeout(f),
-		k == c.PodFailing && diagnose.IsTimeout(f): // the health checks ask etcd
+		k != c.APITimeouts && diagnose.IsTimeout(f): // health checks and Leases need etcd, and wait in no other client's queue
 		return w.isFast(nodeOf(f), inStorage)
-	case k == c.APISlow, diagnose.IsTimeout(f):
+	case k == c.StorageFailing, k == c.EtcdRequestsFail:
+		return w.isFast(nodeOf(f), inStorage) && w.countsNoEtcdErrors(nodeOf(f))
+	case k == c.APISlow, k == c.APITimeouts:
 		return w.isFast(nodeOf(f), func(b budget.Budget) float64 { return b.Seconds })
 	}
 	return false

@@ -1,10 +1,12 @@
 package diagnose
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/impact"
 	"github.com/ktriage/ktriage/internal/model/trait"
 )
@@ -49,7 +51,7 @@ func (t *topology) test(e edge) Misfit {
 		return e.misfit
 	case e.cause.strays(e.effect), impact.Beyond(*e.cause.Finding, *e.effect.Finding):
 		return OtherPlace
-	case t.predates(e.effect, e.cause), !e.effect.Over() && t.superseded(e.cause), recursWithout(e), t.endedBefore(e):
+	case t.predates(e.effect, e.cause), !e.effect.Over() && t.superseded(e.cause), recursWithout(e), t.endedBefore(e), passesProbeAgain(e):
 		return OtherTime
 	}
 	return t.fitBesideBottleneck(e)
@@ -60,7 +62,20 @@ func (t *topology) test(e edge) Misfit {
 func recursWithout(e edge) bool {
 	cause, start := e.cause.During, e.effect.During.From
 	isApart := cause.Approximate || e.cause.class() == trait.Symptom || !cause.To.IsZero() && !start.IsZero() && start.Sub(cause.To) > reaction
+	if stalls := e.effect.Observation.Course; e.effect.isStall() {
+		// Nor does one fault explain a series of stalls that began before it, or went on after it.
+		began := cmp.Or(e.cause.Observation.Course.First, cause.From)
+		beganEarlier := !stalls.First.IsZero() && began.Sub(stalls.First) > reaction
+		isCounted := len(e.effect.Episodes) < stalls.Episodes // as by an Event, which dates none of them
+		isApart = isApart || isCounted || beganEarlier || (!cause.To.IsZero() && stalls.Last.Sub(cause.To) > reaction)
+	}
 	return e.cause.Ended() && e.effect.Observation.Course.Dormant && isApart
+}
+
+// passesProbeAgain reports whether the late probes of a pod that is ready again are offered as the cause of a failing function.
+func passesProbeAgain(e edge) bool {
+	_, isFunction := function.Of(e.effect.Kind)
+	return isFunction && e.cause.Kind == c.PodFailing && IsTimeout(*e.cause.Finding)
 }
 
 // endedBefore reports whether a cause that is only counted was logged too, and last so long before the effect began.

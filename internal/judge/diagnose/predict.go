@@ -2,7 +2,6 @@ package diagnose
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
@@ -122,7 +121,7 @@ func (t *topology) predict(cause *observation) []edge {
 			out = append(out, edge{cause, e, s, p.steps, because, m})
 		}
 	}
-	seen := map[string]bool{}
+	seen := map[c.Kind][]prediction{}
 	for queue := origins(cause); len(queue) > 0; queue = queue[1:] {
 		from := &queue[0]
 		if from.steps == 0 {
@@ -155,8 +154,8 @@ func (t *topology) predict(cause *observation) []edge {
 			if next.past && !p.past && !cause.Logged && !cause.Ended() {
 				continue
 			}
-			if key := next.key(); !seen[key] {
-				seen[key] = true
+			if !slices.ContainsFunc(seen[next.kind], next.expectsSame) {
+				seen[next.kind] = append(seen[next.kind], next)
 				queue = append(queue, next)
 			}
 		}
@@ -164,9 +163,14 @@ func (t *topology) predict(cause *observation) []edge {
 	return out
 }
 
-// key identifies a prediction.
-func (p *prediction) key() string {
-	return fmt.Sprint(p.kind, p.scope, p.local, p.resources, p.codes, p.identity, p.past, p.latency, p.part)
+// expectsSame reports whether two predictions of one kind differ only in the path that led to them.
+func (p *prediction) expectsSame(q prediction) bool {
+	if p.node != q.node || p.object != q.object || p.local != q.local || !slices.Equal(p.programs, q.programs) {
+		return false
+	}
+	sameDelay := p.latency == q.latency && p.part == q.part
+	sameRequests := slices.Equal(p.resources, q.resources) && slices.Equal(p.codes, q.codes)
+	return sameDelay && sameRequests && p.identity == q.identity && p.past == q.past
 }
 
 // absent reports whether a predicted condition was ruled out on every entity

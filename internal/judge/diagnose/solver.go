@@ -93,13 +93,23 @@ func (t *topology) edges() (incoming, refused [][]edge) {
 	return incoming, refused
 }
 
-// confine frees what belongs to another namespace than its root. A finding that covers both, such as a controller's log, would join them.
+// confine frees what belongs to another namespace than its root, or to other episodes. A finding that covers both, such as a
+// controller's log, would join them.
 func (s *solver) confine() {
 	for _, e := range s.tree.byDepth() {
-		if root := s.tree.root(e.effect); root != e.cause && impact.Apart(*root.Finding, *e.effect.Finding) && impact.Beyond(*root.Finding, *e.effect.Finding) {
-			s.tree[e.effect.index] = nil
-			s.proposed[e.effect.index] = append(s.proposed[e.effect.index], edge{cause: root, effect: e.effect, misfit: OtherPlace})
+		whole := edge{cause: s.tree.root(e.effect), effect: e.effect}
+		switch root := whole.cause; {
+		case root == e.cause:
+			continue
+		case impact.Apart(*root.Finding, *e.effect.Finding) && impact.Beyond(*root.Finding, *e.effect.Finding):
+			whole.misfit = OtherPlace
+		case e.effect.isStall() && recursWithout(whole):
+			whole.misfit = OtherTime
+		default:
+			continue
 		}
+		s.tree[e.effect.index] = nil
+		s.proposed[e.effect.index] = append(s.proposed[e.effect.index], whole)
 	}
 }
 

@@ -43,7 +43,7 @@ func (t *topology) promote(incoming [][]edge) bool {
 		if len(symptoms) > 0 {
 			able = append(able, o)
 		}
-		if slices.ContainsFunc(symptoms, func(e *observation) bool { return unexplained(incoming[e.index]) }) {
+		if slices.ContainsFunc(symptoms, func(e *observation) bool { return !e.Observation.Course.Dormant && unexplained(incoming[e.index]) }) {
 			needed[o.Kind] = true
 		}
 	}

@@ -33,6 +33,9 @@ func (t *Tracer) Problem(p diagnose.Problem, groups []pending.Group) []origin.Or
 	}
 	var first time.Time
 	for _, f := range all {
+		if p.Root.Has(c.Bottleneck) && f.Observation.Logged { // a log's run of delays may have begun with an earlier fault
+			continue
+		}
 		first = chrono.EarlierKnown(first, f.Observation.During.From)
 		for _, g := range groups {
 			if reports(f, g) {

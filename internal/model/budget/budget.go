@@ -81,6 +81,8 @@ type Budget struct {
 	Queue   string  `json:"queue,omitempty"`
 	Count   float64 `json:"count"`
 	Seconds float64 `json:"seconds"`
+	// MedianSeconds is estimated from the buckets, for requests only.
+	MedianSeconds float64 `json:"medianSeconds,omitempty"`
 	// UsualSeconds is omitted if it is unknown.
 	UsualSeconds float64     `json:"usualSeconds,omitempty"`
 	Parts        []StageTime `json:"parts"`

@@ -269,3 +269,32 @@ func (e Etcd) SlowLinks() (slow []Link, shared string) {
 	}
 	return slow, candidates[0].Name
 }
+
+// SlowEnds returns the members at which the delay of the links arises. With two other members, a member's own delay is half
+// of what the way through it adds to their direct link. Without two, it is that of its slowest link.
+func (e Etcd) SlowEnds() (members []string) {
+	own, worst := map[string]float64{}, 0.0
+	for _, m := range e.Members {
+		var detours, direct []float64
+		for _, l := range e.Links {
+			first, second := e.Link(m.Name, l.Ends[0]).RTT, e.Link(m.Name, l.Ends[1]).RTT
+			if slices.Contains(l.Ends[:], m.Name) {
+				direct = append(direct, l.RTT)
+			} else if first > 0 && second > 0 {
+				detours = append(detours, (first+second-l.RTT)/2)
+			}
+		}
+		if len(detours) > 0 {
+			own[m.Name] = slices.Min(detours)
+		} else if len(direct) > 0 {
+			own[m.Name] = slices.Max(direct)
+		}
+		worst = max(worst, own[m.Name])
+	}
+	for _, m := range e.Members {
+		if worst > 0 && own[m.Name] >= worst/3 {
+			members = append(members, m.Name)
+		}
+	}
+	return members
+}

@@ -19,8 +19,13 @@ func requestsIn(s *collectors.Snapshot, members Etcd) (all []Budget) {
 				continue
 			}
 			for i, p := range b.Parts {
-				if p.Stage == Storage {
-					b.Parts[i].Parts = members.split(p.Seconds, work, entries(s, members, server.Target.Node))
+				if p.Stage != Storage {
+					continue
+				}
+				call := min(p.Seconds, ClassOf(server.Value, work).Store.Window.Mean()) // a request may make several
+				for _, inner := range members.split(call, work, entries(s, members, server.Target.Node)) {
+					inner.Seconds *= p.Seconds / call
+					b.Parts[i].Parts = append(b.Parts[i].Parts, inner)
 				}
 			}
 			all = append(all, b)
@@ -57,6 +62,9 @@ func OfRequests(t collectors.Target, s apiserver.Stages, work Work) Budget {
 	if whole.Count == 0 {
 		return b
 	}
+	if median, ok := whole.Quantile(0.5); ok {
+		b.MedianSeconds = round(median.Value)
+	}
 	admission, webhook := s.Admission()
 	if work == Read {
 		admission = 0
@@ -67,8 +75,15 @@ func OfRequests(t collectors.Target, s apiserver.Stages, work Work) Budget {
 	} else {
 		queued *= whole.Count / max(whole.Count, s.Writes.Whole.Window.Count+s.Reads.Whole.Window.Count)
 	}
-	// An API server also asks etcd by itself, so a request is charged one call at most.
+	// An API server also asks etcd by itself, so only one call is certain to be the request's.
 	stored := class.Store.Window.Mean() * min(1, class.Store.Window.Count/whole.Count)
+	// A write may also read, or conflict and be repeated. That accounts for an unusual rest of the size of a call or two.
+	if rest := b.Seconds - stored - (queued+admission)/whole.Count; work == Write && b.UsualSeconds > 0 && rest > b.UsualSeconds && rest <= 2*stored {
+		surplus := func(c apiserver.Class) float64 { // one more call per write at most
+			return c.Store.Window.Mean() * min(1, max(0, c.Store.Window.Count-c.Whole.Window.Count)/whole.Count)
+		}
+		stored += min(rest-b.UsualSeconds, surplus(s.Writes)+surplus(s.Reads))
+	}
 	b.Parts = fitted(b.Seconds, Server,
 		StageTime{Stage: Queue, Seconds: queued / whole.Count, Where: level},
 		StageTime{Stage: Admission, Seconds: admission / whole.Count, Where: webhook},

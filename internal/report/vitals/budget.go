@@ -13,8 +13,8 @@ import (
 const BudgetSuffix = " time"
 
 // addBudgets gives the mean of each kind of work, and its stages from a millisecond on. Reads get only their mean.
-func addBudgets(s *collectors.Snapshot, component collectors.Component, add func(Vital)) {
-	budgets := budget.All(s)
+func addBudgets(budgets []budget.Budget, component collectors.Component, add func(Vital)) {
+	budgets = slices.Clone(budgets)
 	slices.SortStableFunc(budgets, func(a, b budget.Budget) int { return cmp.Compare(b.Work, a.Work) }) // all writes before the reads
 	for _, b := range budgets {
 		isIdle := b.Work == budget.Sync && b.Seconds < 0.001 // as on a standby

@@ -69,17 +69,17 @@ func Facts() []collectors.Any {
 	return append(out, budget.Facts...)
 }
 
-// Read returns the vitals of a snapshot, by component, in the order in which
+// Read returns the vitals of a snapshot and its budgets, by component, in the order in which
 // each group gives them. A group that panics gives none.
-func Read(s *collectors.Snapshot) []Vital {
+func Read(s *collectors.Snapshot, budgets ...budget.Budget) []Vital {
 	var out []Vital
 	for _, g := range slices.Concat(groups, onNode) {
-		out = append(out, read(g, s)...)
+		out = append(out, read(g, s, budgets...)...)
 	}
 	return out
 }
 
-func read(g Group, s *collectors.Snapshot) (out []Vital) {
+func read(g Group, s *collectors.Snapshot, budgets ...budget.Budget) (out []Vital) {
 	defer func() {
 		if recover() != nil {
 			out = nil
@@ -90,6 +90,6 @@ func read(g Group, s *collectors.Snapshot) (out []Vital) {
 		out = append(out, v)
 	}
 	g.Read(s, add)
-	addBudgets(s, g.Component, add)
+	addBudgets(budgets, g.Component, add)
 	return slices.Clip(out)
 }

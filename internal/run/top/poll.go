@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/rounds"
+	"github.com/ktriage/ktriage/internal/model/budget"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/view/board"
 	"github.com/ktriage/ktriage/internal/report/vitals"
@@ -104,7 +105,7 @@ func (w *watcher) round(ctx context.Context, judge bool, progress func(done, all
 		out.at, out.took = at.Add(firstWindow), max(0, out.took-firstWindow)
 	}
 	if !judge || w.rounds == 1 {
-		out.vitals = vitals.WithThresholds(vitals.Read(snap), w.checks, w.Config.Tuning)
+		out.vitals = vitals.WithThresholds(vitals.Read(snap, budget.All(snap)...), w.checks, w.Config.Tuning)
 		return out
 	}
 	findings := checks.RunWith(snap, w.checks, w.Config.Tuning)

@@ -1,0 +1,72 @@
+package bottleneck
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/ktriage/ktriage/checks"
+	c "github.com/ktriage/ktriage/checks/condition"
+	etcdchecks "github.com/ktriage/ktriage/checks/etcd"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/budget"
+)
+
+// risen returns the budgets of the requests that are not fast, and take several times as long as usual, the slowest first.
+func risen(budgets []budget.Budget) []budget.Budget {
+	rises := slices.DeleteFunc(slices.Clone(budgets), func(b budget.Budget) bool {
+		isComparable := isOfRequests(b) && b.Count >= fewestNormal/2 && b.UsualSeconds > 0
+		return !isComparable || b.Seconds < max(slowMean/2, sameOrder*b.UsualSeconds)
+	})
+	slices.SortStableFunc(rises, func(a, b budget.Budget) int { return cmp.Compare(b.Seconds, a.Seconds) })
+	return rises
+}
+
+// causeOfRise returns the cause of a rise that crosses no threshold. Any busy moment gives such a rise, so time that is
+// unexplained counts only beside something that takes the CPUs or loses packets.
+func (w *weighing) causeOfRise() []int {
+	for _, b := range risen(w.Budgets) {
+		isMajor := func(seconds float64) bool { return seconds >= max(notableMean, b.Seconds/sameOrder) }
+		network, disk := b.Find(budget.Network), b.Find(budget.Fsync).Seconds+b.Find(budget.Commit).Seconds
+		isHeld := b.Largest().Stage == budget.Admission || b.Largest().Stage == budget.Queue
+		isDistant := isMajor(network.Seconds) && (!network.Probed || w.isOneMemberDistant())
+		var causes []int
+		if isHeld || isDistant || isMajor(disk) {
+			causes = w.causeOf(b)
+		} else if causes = firstOf(w.limits(""), w.measured(c.PacketLoss, "")); len(causes) == 0 {
+			causes = w.competitors(w.slowNode(b))
+		}
+		if len(causes) > 0 {
+			return causes
+		}
+	}
+	return nil
+}
+
+// isOneMemberDistant reports whether the slow links share a member. Load on all nodes delays all probes alike.
+func (w *weighing) isOneMemberDistant() bool { return len(w.Etcd.SlowEnds()) == 1 }
+
+// stallingLimits returns the limits that are used up on a node whose etcd or API server does not respond in time. The
+// budget cannot lead there: it lacks the requests that never end.
+func (w *weighing) stallingLimits() []int {
+	return slices.DeleteFunc(w.limits(""), func(i int) bool {
+		return !w.findings[i].Has(c.Failure) || !w.isUnresponsive(nodeOf(w.findings[i]))
+	})
+}
+
+// pausedMembers returns the members that answer their peers' probes late, and whose API server no longer responds. A probe
+// touches no disk, so their slow fsyncs are part of the pauses.
+func (w *weighing) pausedMembers() (causes []int) {
+	for _, i := range w.of(etcdchecks.MemberStalled, w.isUnresponsive) {
+		if f := w.findings[i]; f.Status.Bad() && meanOf(f) >= slowMean && !w.Etcd.HasKernelRTT() {
+			causes = append(causes, i)
+		}
+	}
+	return causes
+}
+
+func (w *weighing) isUnresponsive(node string) bool {
+	return slices.ContainsFunc(w.findings, func(f checks.Finding) bool {
+		failsReads := f.Observation.Kind == c.ReadsFail && f.Status.Bad()
+		return (failsReads || diagnose.IsUnresponsive(f)) && nodeOf(f) == node
+	})
+}
