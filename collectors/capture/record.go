@@ -54,6 +54,7 @@ func (r *Recorder) AtMost(n int64) *Recorder {
 // NewRecorder starts an archive (tar, gzipped) on w.
 func NewRecorder(w io.Writer) *Recorder {
 	gz := gzip.NewWriter(w)
+	gz.ModTime = time.Unix(0, 0) // none; the zero time would be written as a date
 	return &Recorder{gz: gz, tar: tar.NewWriter(gz), patterns: redact.New(false)}
 }
 
