@@ -14,7 +14,7 @@ import (
 )
 
 func (f *recipeFlags) addPreview(fs *pflag.FlagSet) {
-	fs.StringArrayVar(&f.source.From, "from", nil, "preview on this capture `file`, or demo; nothing is saved or applied")
+	fs.StringArrayVarP(&f.source.From, "from", "f", nil, "preview on this capture `file`, or demo; nothing is saved or applied")
 }
 
 // preview shows the plan that a recipe would have had when a capture was taken.
