@@ -23,10 +23,18 @@ func (s Spec) delays(r Result) bottleneck.Input {
 		in.Start = s.Started
 	}
 	for _, u := range r.usages() {
-		_, in.HasCompetitor[u.Node] = hostchecks.TakerOf(u.Between(u.window.From, u.window.To), hostchecks.CPU)
+		in.HasCompetitor[u.Node] = u.hasCompetitor()
 	}
 	return in
 }
+
+// hasCompetitor reports whether something used more CPU in the window than any control-plane component.
+func (u usage) hasCompetitor() bool {
+	_, found := hostchecks.TakerOf(u.Between(u.window.From, u.window.To), hostchecks.CPU)
+	return found
+}
+
+func (v View) hasCompetitor() bool { return slices.ContainsFunc(v.usages(), usage.hasCompetitor) }
 
 // beforeWeighing returns a view's findings without what [Spec.locateDelay] concluded from that view alone.
 func (v View) beforeWeighing() []checks.Finding {

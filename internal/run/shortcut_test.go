@@ -89,3 +89,12 @@ func BenchmarkEarlyAnswers(b *testing.B) {
 	b.ReportMetric(early, "early")
 	b.ReportMetric(same, "same")
 }
+
+func TestAnEarlyReportListsWhatTheBudgetSkipped(t *testing.T) {
+	unsampled := collectors.Gapf(collectors.NotAsked, "not asked")
+	r := Result{Snapshot: &collectors.Snapshot{}, Findings: []checks.Finding{{Gap: unsampled}, {Gap: unsampled.Of(collectors.OverBudget)}}}
+	got := Spec{shortcut: newShortcut()}.excuseUnsampled(r).Findings
+	if got[0].Status != checks.OutOfScope || got[1].Status != checks.Unknown {
+		t.Errorf("got %s and %s, want out of scope and unknown", got[0].Status, got[1].Status)
+	}
+}

@@ -28,7 +28,7 @@ var judging = []step{
 
 // describing adds evidence, remedies and origins to the problems, and changes none of them.
 var describing = []step{
-	{revise: Spec.rewordReachedMembers},
+	{revise: Spec.rewordReached},
 	{revise: Spec.nameUsers, diagnosis: true},
 	{revise: Spec.nameThresholds, diagnosis: true},
 	{revise: Spec.lendSteps, oneView: true},

@@ -81,12 +81,8 @@ func (r Result) usages() (all []usage) {
 
 // nameTaker puts the taker of a resource into a finding, and the step against it first. On further nodes, only the same one is named.
 func (r Result) nameTaker(f *checks.Finding, taker hostchecks.Taker, node string) {
-	if slices.Contains(f.Values(condition.Taker), taker.Name()) && !slices.Contains(strings.Split(f.Remedies[0].On, ","), node) {
-		f.Remedies = slices.Clone(f.Remedies)
-		nodes := append(strings.Split(f.Remedies[0].On, ","), node)
-		slices.Sort(nodes)
-		f.Remedies[0].On = strings.Join(nodes, ",")
-		f.Revise().Note(checks.NoteReason, "on %s, %s", node, taker)
+	if slices.Contains(f.Values(condition.Taker), taker.Name()) {
+		addNodeOfTaker(f, taker, node)
 	}
 	if len(f.Values(condition.Taker))+len(f.Values(impact.Unit)) > 0 {
 		return
@@ -94,6 +90,21 @@ func (r Result) nameTaker(f *checks.Finding, taker hostchecks.Taker, node string
 	r.keepRepairs(f)
 	f.Marks, f.Remedies = slices.Clone(f.Marks), slices.Concat([]checks.Remedy{taker.Remedy(node)}, f.Remedies)
 	f.Revise().Note(checks.NoteReason, "on %s, %s", node, taker).With(condition.Taker, taker.Name()).With(impact.Unit, taker.Unit())
+}
+
+// addNodeOfTaker names a further node of a finding's taker. A step with a command stays on the first node: a service that
+// is busy on all of them may be one that the cluster depends on.
+func addNodeOfTaker(f *checks.Finding, taker hostchecks.Taker, node string) {
+	step := f.Remedies[0]
+	nodes := strings.Split(step.On, ",")
+	if slices.Contains(nodes, node) {
+		return
+	}
+	f.Revise().Note(checks.NoteReason, "on %s, %s", node, taker)
+	if step.Command == "" {
+		step.On = strings.Join(slices.Sorted(slices.Values(append(nodes, node))), ",")
+		f.Remedies = slices.Concat([]checks.Remedy{step}, f.Remedies[1:])
+	}
 }
 
 // describeUsers lists the users of what a finding is short of, and returns the one who takes most of it.

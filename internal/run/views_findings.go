@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/apiserver"
 	"github.com/ktriage/ktriage/checks/certificates"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/etcd"
@@ -75,15 +76,30 @@ func reconciled(views []View) (out []checks.Finding) {
 		}
 	}
 	for _, s := range subjects {
-		holdsNow := slices.ContainsFunc(accounts[subject{s.check, s.target, false}], func(a account) bool { return a.worst().Status.Bad() })
-		if s.recalled && holdsNow { // as within one view, the present finding stands for both
+		present, past := accounts[subject{s.check, s.target, false}], accounts[subject{s.check, s.target, true}]
+		isBoth := present != nil && past != nil && choose(present, views).worst().Status.Bad()
+		a := choose(accounts[s], views)
+		if isBoth && s.recalled {
 			continue
+		} else if isBoth {
+			a = a.withEpisodesOf(choose(past, views).worst())
 		}
-		if a := choose(accounts[s], views); !outdone(a, byCheck[s.check]) {
+		if !outdone(a, byCheck[s.check]) {
 			out = append(out, a.findings...)
 		}
 	}
 	return out
+}
+
+// withEpisodesOf gives present findings the past that another view recalls, as a single view would have done.
+func (a account) withEpisodesOf(recalled checks.Finding) account {
+	a.findings = slices.Clone(a.findings)
+	for i, f := range a.findings {
+		if len(f.Episodes) < len(recalled.Episodes) {
+			a.findings[i].Episodes = recalled.Episodes
+		}
+	}
+	return a
 }
 
 // judgesOwnMachine reports whether a check judges the machine that it runs on.
@@ -147,6 +163,10 @@ func choose(all []account, views []View) account {
 	fine := slices.DeleteFunc(slices.Clone(all), func(a account) bool { return a.worst().Observation.State != condition.Absent })
 	if len(fine) == 0 {
 		return best
+	}
+	// A collector that is starved of CPU times out by itself.
+	if _, node := diagnose.Locate(best.worst()); diagnose.IsUnresponsive(best.worst()) && node != best.view.Node && best.view.hasCompetitor() {
+		return fine[0]
 	}
 	// A majority that one view sees is there, and the other view is cut off from it.
 	if best.worst().Observation.Kind == condition.QuorumLost && slices.ContainsFunc(fine, best.simultaneous) {
@@ -217,22 +237,27 @@ func outdone(a account, ofCheck []account) bool {
 	})
 }
 
-// rewordReachedMembers corrects a view that takes an etcd member for down, if the member has responded to another view.
-func (Spec) rewordReachedMembers(r Result) Result {
+// rewordReached corrects a view that takes an etcd member or API server for down, if it has responded to another view.
+func (Spec) rewordReached(r Result) Result {
 	if r.Views == nil {
 		return r
 	}
-	members := r.entities().Of(collectors.Etcd)
+	entities := r.entities()
 	r.Findings = slices.Clone(r.Findings)
 	for i := range r.Findings {
 		f := &r.Findings[i]
-		responded := func(m *entity.Instance) bool {
-			m.Observe(entity.Down)
-			return m.State() == entity.Responding
+		if !f.Status.Bad() || (f.Check != etcd.MemberUnreachable.ID && f.Check != apiserver.Unreachable.ID) {
+			continue
 		}
-		at := slices.IndexFunc(members, func(m *entity.Instance) bool { return m.Is(f.Target) })
-		if f.Check == etcd.MemberUnreachable.ID && f.Status.Bad() && at >= 0 && responded(members[at]) {
-			f.Revise().WithCause("runs, but does not respond to %s", viewpointName(f.Viewpoint)).SaidOf(f.Subject)
+		for _, instance := range entities.Of(f.Target.Component) {
+			if !instance.Is(f.Target) {
+				continue
+			}
+			instance.Observe(entity.Down) // as the report's count of instances does
+			if instance.State() == entity.Responding {
+				process := condition.Ref{Kind: condition.RefProcess, Program: instance.Program, Node: instance.Node}
+				f.Revise().WithCause("runs, but does not respond to %s", viewpointName(f.Viewpoint)).SaidOf(cmp.Or(f.Subject, process))
+			}
 		}
 	}
 	return r

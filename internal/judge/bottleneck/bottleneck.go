@@ -57,9 +57,13 @@ func (in Input) Weigh(findings []checks.Finding) (revised, originals []checks.Fi
 	w := &weighing{in, slices.Clone(findings), map[int]checks.Finding{}}
 	w.dropOutdatedRTTs()
 	w.endEarlier()
+	slow, isSlow := slowest(findings, in.Budgets)
 	if limits := w.stallingLimits(); len(limits) > 0 {
+		if isSlow && hasMeasuredStage(slow) { // the other API servers may wait for something else
+			limits = append(limits, w.causeOf(slow)...)
+		}
 		w.keepOnly(limits)
-	} else if slow, ok := slowest(findings, in.Budgets); ok {
+	} else if isSlow {
 		w.keepOnly(w.causeOf(slow))
 		if slow.Find(budget.Storage).Seconds < slowMean/2 {
 			w.dropHarmless("the API servers' requests to etcd are fast on average")
@@ -231,16 +235,7 @@ func (w *weighing) keepOnly(causes []int) {
 	if len(causes) == 0 {
 		return
 	}
-	for _, cause := range causes {
-		if f := w.findings[cause]; slices.Contains([]c.Kind{c.CPUThrottled, c.CPUStarved, c.MemoryLow}, f.Observation.Kind) {
-			isMTU := func(other checks.Finding) bool {
-				return other.Observation.Kind == c.PathMTU && nodeOf(other) == nodeOf(f)
-			}
-			for _, i := range w.matching(isMTU) {
-				w.demote(i, "a server that seldom gets to run stalls some handshakes too")
-			}
-		}
-	}
+	w.doubtMTU(causes)
 	for _, i := range w.matching(isSuspect) {
 		f := w.findings[i]
 		isBesideCause := slices.ContainsFunc(causes, func(cause int) bool { return nodeOf(w.findings[cause]) == nodeOf(f) })

@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/metrics"
 	"github.com/ktriage/ktriage/internal/model/budget"
 )
 
@@ -92,10 +93,122 @@ func TestADefragmentationIsTheBottleneckOnlyOnTheRequestsPath(t *testing.T) {
 	for node, want := range map[string]checks.Status{"a": checks.Warning, "b": checks.Info} {
 		defrag := warning(collectors.Etcd, node, c.Defragmenting).Flag(c.InGrace)
 		defrag.Check, defrag.Status = etcdchecks.DefragInflight.ID, checks.Info
-		in := Input{Budgets: []budget.Budget{writes("a", 2)}, Etcd: budget.Etcd{Members: []budget.Member{{Node: "a", IsLeader: true}, {Node: "b"}}}}
+		in := Input{Budgets: []budget.Budget{writes("a", 2), writes("b", 1.5)}, Etcd: budget.Etcd{Members: []budget.Member{{Node: "a"}, {Node: "b", IsLeader: true}}}}
 		got, _ := in.Weigh([]checks.Finding{checks.Finding(*defrag), checks.Finding(*warning(collectors.APIServer, "a", c.APISlow))})
 		if got[0].Status != want {
 			t.Errorf("on %s: got %s, want %s", node, got[0].Status, want)
+		}
+	}
+}
+
+func TestASmallRiseNeedsAMeasuredCause(t *testing.T) {
+	for name, tt := range map[string]struct {
+		stage budget.Stage
+		usual float64
+		want  checks.Status
+	}{
+		"the link has become slow": {budget.Network, 0.02, checks.Warning},
+		"the link was always slow": {budget.Network, 0.14, checks.Info},
+		"the time is unexplained":  {budget.Unexplained, 0.02, checks.Info},
+	} {
+		b := writes("a", 0.15, budget.StageTime{Stage: tt.stage, Seconds: 0.15})
+		b.UsualSeconds = tt.usual
+		in := Input{Budgets: []budget.Budget{b}, Etcd: budget.Etcd{
+			Members: []budget.Member{{Name: "a", Node: "a"}, {Name: "b", Node: "b", IsLeader: true}},
+			Links:   []budget.Link{{Ends: [2]string{"a", "b"}, RTT: 0.07, Source: budget.Kernel}},
+		}}
+		rtt := warning(collectors.Etcd, "a", c.PeerLatencyHigh)
+		rtt.Check, rtt.Status = etcdchecks.PeerRTTHigh.ID, checks.Info
+		if got, _ := in.Weigh([]checks.Finding{checks.Finding(*rtt)}); got[0].Status != tt.want {
+			t.Errorf("%s: got %s, want %s", name, got[0].Status, tt.want)
+		}
+	}
+}
+
+func TestHostLoadIsHarmlessWhileMostRequestsAreFast(t *testing.T) {
+	for median, want := range map[float64]checks.Status{0.04: checks.Info, 0.14: checks.Warning} {
+		b := writes("a", 0.15)
+		b.MedianSeconds = median
+		got, _ := Input{Budgets: []budget.Budget{b}}.Weigh([]checks.Finding{checks.Finding(*warning(collectors.Host, "a", c.CPUStarved))})
+		if got[0].Status != want {
+			t.Errorf("with a median of %gs: got %s, want %s", median, got[0].Status, want)
+		}
+	}
+}
+
+func TestFastRequestsDecideAFewSlowSamples(t *testing.T) {
+	fsync := warning(collectors.Etcd, "a", c.WALFsyncSlow)
+	fsync.Thin = true
+	for seconds, want := range map[float64]int{0.02: 0, 0.2: 1} {
+		in := Input{Budgets: []budget.Budget{writes("a", seconds)}}
+		if got := in.Undecided([]checks.Finding{checks.Finding(*fsync)}); len(got) != want {
+			t.Errorf("beside writes of %gs: %d findings are undecided, want %d", seconds, len(got), want)
+		}
+	}
+}
+
+func TestALeaseTimeoutEndsOnlyIfARenewalWouldBeFast(t *testing.T) {
+	start := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
+	for name, tt := range map[string]struct {
+		slow budget.Stage
+		ago  time.Duration
+		want c.Phase
+	}{
+		"other clients queue":   {budget.Queue, 20 * time.Second, c.PhaseEnded},
+		"a webhook is slow":     {budget.Admission, 20 * time.Second, c.PhaseOngoing},
+		"it may be retried yet": {budget.Queue, time.Second, c.PhaseOngoing},
+	} {
+		b := writes("a", 0.02)
+		b.Seconds, b.Parts = 2.02, append(b.Parts, budget.StageTime{Stage: tt.slow, Seconds: 2})
+		message := warning(collectors.Scheduler, "a", c.LeaseRequestsFail).Flag(c.TimedOut)
+		message.Observation.Logged, message.Observation.Course = true, c.Course{Phase: c.PhaseOngoing, Last: start.Add(-tt.ago)}
+		got, _ := Input{Start: start, Budgets: []budget.Budget{b}}.Weigh([]checks.Finding{checks.Finding(*message)})
+		if phase := got[0].Observation.Course.Phase; phase != tt.want {
+			t.Errorf("%s: got %s, want %s", name, phase, tt.want)
+		}
+	}
+}
+
+func TestDemandComesBeforeHostLoadInASmallRise(t *testing.T) {
+	b := writes("a", 0.2)
+	b.UsualSeconds = 0.02
+	for _, demand := range []*checks.Verdict{warning(collectors.APIServer, "", c.RunawayWriter), warning(collectors.Controllers, "a", c.ClientThrottled)} {
+		got, _ := Input{Budgets: []budget.Budget{b}}.Weigh([]checks.Finding{checks.Finding(*demand), checks.Finding(*warning(collectors.Host, "a", c.CPUStarved))})
+		if got[0].Status != checks.Warning || got[1].Status != checks.Info {
+			t.Errorf("%s is %s and host load %s, want a warning and advice", demand.Observation.Kind, got[0].Status, got[1].Status)
+		}
+	}
+}
+
+func member(name string, fsync float64) budget.Member {
+	return budget.Member{Name: name, Node: name, IsLeader: name == "a", Fsync: metrics.Latency{Window: metrics.Histogram{Count: 20, Sum: 20 * fsync}}}
+}
+
+func TestFastFsyncsEndAnEarlierSlowOne(t *testing.T) {
+	start := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
+	for fsync, want := range map[float64]c.Phase{0.005: c.PhaseEnded, 0.08: c.PhaseOngoing} {
+		message := warning(collectors.Etcd, "a", c.WALFsyncSlow)
+		message.Observation.Logged, message.Observation.Course = true, c.Course{Phase: c.PhaseOngoing, Last: start.Add(-20 * time.Second)}
+		in := Input{Start: start, Budgets: []budget.Budget{writes("a", 0.2)}, Etcd: budget.Etcd{Members: []budget.Member{member("a", fsync)}}}
+		if got, _ := in.Weigh([]checks.Finding{checks.Finding(*message)}); got[0].Observation.Course.Phase != want {
+			t.Errorf("beside fsyncs of %gs: got %s, want %s", fsync, got[0].Observation.Course.Phase, want)
+		}
+	}
+}
+
+func TestTheOnlySlowDiskComesBeforeHostLoad(t *testing.T) {
+	for sibling, wantDisk := range map[float64]bool{0.005: true, 0.1: false} {
+		in := Input{
+			Budgets: []budget.Budget{writes("a", 0.7, budget.StageTime{Stage: budget.Unexplained, Seconds: 0.7}), writes("b", 0.1)},
+			Etcd:    budget.Etcd{Members: []budget.Member{member("a", 0.1), member("b", sibling)}}, HasCompetitor: map[string]bool{"a": false},
+		}
+		disk := warning(collectors.Etcd, "a", c.WALFsyncSlow)
+		disk.Check = etcdchecks.WALFsyncSlow.ID
+		got, _ := in.Weigh([]checks.Finding{
+			checks.Finding(*disk), checks.Finding(*warning(collectors.Host, "a", c.CPUStarved)), checks.Finding(*warning(collectors.APIServer, "a", c.APISlow)),
+		})
+		if got[0].Has(c.Bottleneck) != wantDisk || got[1].Has(c.Bottleneck) == wantDisk {
+			t.Errorf("beside another member's fsyncs of %gs: want the disk blamed to be %t", sibling, wantDisk)
 		}
 	}
 }

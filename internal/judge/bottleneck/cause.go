@@ -52,6 +52,9 @@ func (w *weighing) causeOf(slow budget.Budget) []int {
 	if causes := firstOf(w.limits(node), w.measured(c.PacketLoss, ""), w.largeEnough(c.WALFsyncSlow, part.Seconds)); len(causes) > 0 {
 		return causes
 	}
+	if w.hasOnlySlowDisk(node) {
+		return w.slowDisks(w.Etcd.On(node).Name)
+	}
 	if causes := w.shortage(node); len(causes) > 0 {
 		return causes
 	}
@@ -65,6 +68,17 @@ func firstOf(choices ...[]int) []int {
 		}
 	}
 	return nil
+}
+
+// hasOnlySlowDisk reports whether a node's fsyncs are slow while all others are fast, and the run saw nothing take its CPUs.
+// Requests pile up behind a disk that stalls in bursts, so they wait far longer than the mean fsync.
+func (w *weighing) hasOnlySlowDisk(node string) bool {
+	hasCompetitor, isSampled := w.HasCompetitor[node]
+	m := w.Etcd.On(node)
+	if m == nil || !isSampled || hasCompetitor || m.Fsync.Window.Mean() < notableMean {
+		return false
+	}
+	return !slices.ContainsFunc(w.Etcd.Members, func(other budget.Member) bool { return other.Node != node && !w.hasFastDisk(other.Node) })
 }
 
 // mayPause reports whether a member's own work has become slow too, while only its own probes say that the network is.
@@ -149,24 +163,30 @@ func (w *weighing) competitors(node string) []int {
 	return starved
 }
 
-// defragmenting returns the members that were defragmented in the window, of those that the API server on a node waits
-// for. A short defragmentation between the samples is only in the log.
+// defragmenting returns the members that were defragmented in the window, if the API server on a node waits for one of
+// them. A short defragmentation between the samples is only in the log.
 func (w *weighing) defragmenting(node string) (causes []int) {
-	isAwaited := func(other string) bool { // the backend is locked, and Raft goes on: a leader holds up only its own clients
-		return other == node || w.Etcd.On(node) == nil || w.waitsForEtcd(other)
-	}
+	isAwaited := false
+	delaysClients := func(other string) bool { return other == node || w.Etcd.On(node) == nil || w.waitsForEtcd(other) }
 	logged := map[string]checks.Finding{}
 	for _, f := range w.findings {
 		if o := f.Observation; o.Kind == c.Defragmenting && o.Logged && !w.Start.IsZero() && o.During.To.After(w.Start) {
 			logged[nodeOf(f)] = f
 		}
 	}
-	for _, i := range w.of(etcdchecks.DefragInflight, isAwaited) {
-		log, isLogged := logged[nodeOf(w.findings[i])]
+	for _, i := range w.of(etcdchecks.DefragInflight, delaysClients) {
+		_, isLogged := logged[nodeOf(w.findings[i])]
 		if w.findings[i].Status == checks.OK && !isLogged {
 			continue
 		}
-		v := w.revise(i)
+		isAwaited = isAwaited || nodeOf(w.findings[i]) == node || w.Etcd.On(node) == nil
+		causes = append(causes, i)
+	}
+	if !isAwaited { // the backend is locked, and Raft goes on: even a leader holds up only its own clients
+		return nil
+	}
+	for _, i := range causes {
+		v, log := w.revise(i), logged[nodeOf(w.findings[i])]
 		if isOver := !v.Status.Bad() && !w.findings[i].Has(c.InGrace); isOver {
 			v.WithCause("defragmentation blocked requests during the window").OnlyRemedy(etcdchecks.DefragInflight.Remedies[1:]...) // there is none to wait for
 		}
@@ -174,7 +194,6 @@ func (w *weighing) defragmenting(node string) (causes []int) {
 			v.Note(checks.NoteReason, "its log shows defragmentations of up to %s", checks.Seconds(longest))
 		}
 		v.Marks = slices.DeleteFunc(v.Marks, func(mark string) bool { return mark == string(c.InGrace) })
-		causes = append(causes, i)
 	}
 	return causes
 }

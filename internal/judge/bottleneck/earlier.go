@@ -1,6 +1,8 @@
 package bottleneck
 
 import (
+	"time"
+
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
@@ -22,6 +24,9 @@ func (w *weighing) endEarlier() {
 		}
 		if x.Dormant = x.Phase == c.PhaseRecurring; !x.Dormant {
 			x.Phase, x.Reason = c.PhaseEnded, "requests have been fast since"
+			if !w.isFast(nodeOf(f), inStorage) && f.Observation.Kind == c.WALFsyncSlow {
+				x.Reason = "its fsyncs have been fast since"
+			}
 		}
 		timeline.SetCourse((*checks.Finding)(w.revise(i)), x)
 	}
@@ -32,15 +37,36 @@ func (w *weighing) isFastNow(f checks.Finding) bool {
 	switch k := f.Observation.Kind; {
 	case f.Has(c.Fatal):
 		return false
+	case k == c.WALFsyncSlow && w.hasFastDisk(nodeOf(f)):
+		return true
 	case k == c.EtcdSlow, k == c.StorageSlow, k == c.WALFsyncSlow, k == c.BackendCommitSlow, k == c.MemberStalled, diagnose.IsEtcdTimeout(f),
-		k != c.APITimeouts && diagnose.IsTimeout(f): // health checks and Leases need etcd, and wait in no other client's queue
+		(k == c.PodFailing || k == c.TLSFailing) && diagnose.IsTimeout(f): // the health checks ask etcd
 		return w.isFast(nodeOf(f), inStorage)
-	case k == c.StorageFailing, k == c.EtcdRequestsFail:
+	case (k == c.LeaseRequestsFail || k == c.APIUnreachable) && diagnose.IsTimeout(f):
+		return w.Start.Sub(f.Observation.Course.Last) >= leaseRetry && w.isFast(nodeOf(f), sharedByClients)
+	case (k == c.StorageFailing || k == c.EtcdRequestsFail) && f.Observation.Says < c.GivesReason: // a rejected write may be retried much later
 		return w.isFast(nodeOf(f), inStorage) && w.countsNoEtcdErrors(nodeOf(f))
 	case k == c.APISlow, k == c.APITimeouts:
 		return w.isFast(nodeOf(f), func(b budget.Budget) float64 { return b.Seconds })
 	}
 	return false
+}
+
+func (w *weighing) hasFastDisk(node string) bool {
+	m := w.Etcd.On(node)
+	return m != nil && m.Fsync.Window.Count >= fewestNormal && m.Fsync.Window.Mean() < notableMean/2
+}
+
+// leaseRetry is the time in which a failing renewal is logged again: the default renew deadline.
+const leaseRetry = 10 * time.Second
+
+// sharedByClients is the time that any client's request would take. It leaves out the APF queues, and the API server's own
+// time in a write, which includes a client's upload. An API server that is slow itself shows in the reads.
+func sharedByClients(b budget.Budget) float64 {
+	if b.Work == budget.Write {
+		return inStorage(b) + b.Find(budget.Admission).Seconds
+	}
+	return b.Seconds - b.Find(budget.Queue).Seconds
 }
 
 func inStorage(b budget.Budget) float64 { return b.Find(budget.Storage).Seconds }

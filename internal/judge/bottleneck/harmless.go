@@ -17,8 +17,9 @@ import (
 func (w *weighing) areRequestsNormal() bool {
 	writes := 0.0
 	for _, b := range w.Budgets {
+		isBacklogLoad := b.Seconds < slowMean && len(w.measured(c.ClientThrottled, "")) > 0 // they keep up with all that a controller may send
 		isBusyMoment := b.Seconds < slowMean && b.MedianSeconds > 0 && b.MedianSeconds < 2*notableMean && w.slowNode(b) == ""
-		if isOfRequests(b) && b.Seconds >= slowMean/2 && !isBusyMoment {
+		if isOfRequests(b) && b.Seconds >= slowMean/2 && !isBusyMoment && !isBacklogLoad {
 			return false
 		}
 		if b.Work == budget.Write {
@@ -107,6 +108,21 @@ func (w *weighing) dropOutdatedRTTs() {
 		}
 		if peers := f.Values(c.Peer); len(peers) > 0 && !slices.ContainsFunc(peers, isSlow) {
 			w.demote(i, "that is an average of the last minute, and the link is faster now")
+		}
+	}
+}
+
+// doubtMTU demotes an unproven path MTU fault on a node that is short of CPU or memory.
+func (w *weighing) doubtMTU(causes []int) {
+	starved := map[string]bool{}
+	for _, i := range causes {
+		if f := w.findings[i]; slices.Contains([]c.Kind{c.CPUThrottled, c.CPUStarved, c.MemoryLow}, f.Observation.Kind) {
+			starved[nodeOf(f)] = true
+		}
+	}
+	for _, i := range w.matching(func(f checks.Finding) bool { return f.Observation.Kind == c.PathMTU && f.Has(c.Inferred) }) {
+		if starved[nodeOf(w.findings[i])] {
+			w.demote(i, "a server that seldom gets to run stalls some handshakes too")
 		}
 	}
 }

@@ -22,24 +22,31 @@ func risen(budgets []budget.Budget) []budget.Budget {
 }
 
 // causeOfRise returns the cause of a rise that crosses no threshold. Any busy moment gives such a rise, so time that is
-// unexplained counts only beside something that takes the CPUs or loses packets.
+// unexplained counts only beside something that takes the CPUs, loses packets or sends too much.
 func (w *weighing) causeOfRise() []int {
 	for _, b := range risen(w.Budgets) {
-		isMajor := func(seconds float64) bool { return seconds >= max(notableMean, b.Seconds/sameOrder) }
-		network, disk := b.Find(budget.Network), b.Find(budget.Fsync).Seconds+b.Find(budget.Commit).Seconds
-		isHeld := b.Largest().Stage == budget.Admission || b.Largest().Stage == budget.Queue
-		isDistant := isMajor(network.Seconds) && (!network.Probed || w.isOneMemberDistant())
 		var causes []int
-		if isHeld || isDistant || isMajor(disk) {
+		if hasMeasuredStage(b) || (isNotablePart(b, b.Find(budget.Network).Seconds) && w.isOneMemberDistant()) {
 			causes = w.causeOf(b)
-		} else if causes = firstOf(w.limits(""), w.measured(c.PacketLoss, "")); len(causes) == 0 {
-			causes = w.competitors(w.slowNode(b))
+		} else if causes = firstOf(w.limits(w.slowNode(b)), w.measured(c.PacketLoss, "")); len(causes) == 0 {
+			causes = firstOf(w.competitors(w.slowNode(b)), w.demand())
 		}
 		if len(causes) > 0 {
 			return causes
 		}
 	}
 	return nil
+}
+
+// hasMeasuredStage reports whether requests spend much of their time in a queue, a webhook, a disk, or a link that a kernel timed.
+func hasMeasuredStage(b budget.Budget) bool {
+	isHeld := b.Largest().Stage == budget.Admission || b.Largest().Stage == budget.Queue
+	network, disk := b.Find(budget.Network), b.Find(budget.Fsync).Seconds+b.Find(budget.Commit).Seconds
+	return isHeld || isNotablePart(b, disk) || (isNotablePart(b, network.Seconds) && !network.Probed)
+}
+
+func isNotablePart(b budget.Budget, seconds float64) bool {
+	return seconds >= max(notableMean, b.Seconds/sameOrder)
 }
 
 // isOneMemberDistant reports whether the slow links share a member. Load on all nodes delays all probes alike.

@@ -76,6 +76,8 @@ func (t *topology) precision(o *observation) c.Precision {
 	switch {
 	case o.subThreshold, o.Has(c.Inferred), t.onlySinceStartup(o), o.Ended() && o.During.Approximate: // no time ties it to its effects
 		return min(says, c.Suggests)
+	case o.Ended() && IsDelay(o.Kind): // what goes on after a delay has ended may have another cause
+		return min(says, c.Suggests)
 	case says == c.GivesReason && o.class() == trait.Symptom:
 		says = c.Restates // the reason is a symptom too
 	case says == c.GivesReason && o.cause() == c.FatalError && o.Logged && !o.Has(c.Fatal):

@@ -48,7 +48,7 @@ func selectedFlags(flags map[string]string, prefixes []string) (details []string
 		if strings.HasSuffix(prefix, "-") {
 			prefix += "*"
 		}
-		details = append(details, "no --"+prefix)
+		details = append(details, "its Pod object shows no --"+prefix) // a mirror pod can lag behind its process
 	}
 	return details
 }

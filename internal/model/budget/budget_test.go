@@ -3,6 +3,7 @@ package budget
 import (
 	"math"
 	"math/rand/v2"
+	"strings"
 	"testing"
 	"time"
 
@@ -93,5 +94,32 @@ func TestPartsAddUp(t *testing.T) {
 		if math.Abs(sum-b.Seconds) > 1e-9 {
 			t.Fatalf("the parts add up to %v: %+v", sum, b)
 		}
+	}
+}
+
+func TestSlowEnds(t *testing.T) {
+	for name, tt := range map[string]struct {
+		rtts [3]float64
+		want string
+	}{
+		"one member":                     {[3]float64{0.2, 0.3, 0.001}, "a"},
+		"two members":                    {[3]float64{0.1, 0.1, 0.21}, "b c"},
+		"one link":                       {[3]float64{0.2, 0.001, 0.001}, "a b"},
+		"all members":                    {[3]float64{0.2, 0.2, 0.2}, "a b c"},
+		"the third link is not measured": {[3]float64{0.2, 0.2, 0}, "a"},
+		"no link is measured":            {},
+	} {
+		if got := strings.Join(three([3]float64{}, tt.rtts).SlowEnds(), " "); got != tt.want {
+			t.Errorf("%s: got %q, want %q", name, got, tt.want)
+		}
+	}
+}
+
+func TestOfScheduling(t *testing.T) {
+	b := ofScheduling(collectors.Target{Component: collectors.Scheduler}, timed(10, 1).Window, timed(10, 0.4).Window, timed(20, 0.15).Window)
+	b.Parts = rounded(b.Parts)
+	const want = "scheduling a pod takes 1s: waiting in the queue 600ms, client rate limiter 300ms, working 100ms"
+	if got := b.String(); got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

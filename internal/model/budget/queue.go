@@ -30,15 +30,19 @@ func queuesIn(s *collectors.Snapshot) (all []Budget) {
 		attempts, _ := scheduler.AttemptLatency.Of(s, x.Target)
 		if pods := x.Value.Window; pods.Count > 0 && attempts.Window.Count > 0 {
 			throttle, _ := scheduler.Elected.Throttle.Of(s, x.Target)
-			work := attempts.Window.Mean()
-			limited := min(work, throttle.Window.Sum/attempts.Window.Count) // an attempt includes its binding
-			all = append(all, Budget{
-				Work: Schedule, Target: x.Target, Count: pods.Count, Seconds: pods.Mean(),
-				Parts: fitted(pods.Mean(), Waiting, StageTime{Stage: RateLimiter, Seconds: limited}, StageTime{Stage: Working, Seconds: work - limited}),
-			})
+			all = append(all, ofScheduling(x.Target, pods, attempts.Window, throttle.Window))
 		}
 	}
 	return all
+}
+
+func ofScheduling(t collectors.Target, pods, attempts, throttle metrics.Histogram) Budget {
+	work := attempts.Mean()
+	limited := min(work, throttle.Sum/attempts.Count) // an attempt includes its binding
+	return Budget{
+		Work: Schedule, Target: t, Count: pods.Count, Seconds: pods.Mean(),
+		Parts: fitted(pods.Mean(), Waiting, StageTime{Stage: RateLimiter, Seconds: limited}, StageTime{Stage: Working, Seconds: work - limited}),
+	}
 }
 
 // MostLoaded returns the deepest workqueue, or of equally deep ones that whose workers were busiest.
