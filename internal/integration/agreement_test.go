@@ -9,11 +9,13 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/budget"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/impact"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/render"
 	"github.com/ktriage/ktriage/internal/report/view/planview"
+	"github.com/ktriage/ktriage/internal/report/vitals"
 )
 
 // TestViewsAgree holds every capture to the section "One assessment" of docs/formats.md.
@@ -36,6 +38,8 @@ func TestViewsAgree(t *testing.T) {
 			checkStatusLines(t, &r)
 			checkBadges(t, &r)
 			checkFixList(t, &r)
+			checkBudgets(t, &r)
+			checkDownMembers(t, &r)
 		})
 	}
 }
@@ -177,9 +181,37 @@ func checkFixList(t *testing.T, r *report.Report) {
 	}
 }
 
+// checkBudgets compares the stages of a problem's time row with the vitals.
+func checkBudgets(t *testing.T, r *report.Report) {
+	for _, p := range r.Problems {
+		if p.Budget == nil {
+			continue
+		}
+		for _, v := range r.Vitals {
+			isStage := v.Target.Is(p.Budget.Target) && v.Name == string(p.Budget.Work)+vitals.BudgetSuffix && v.Of != ""
+			if want := p.Budget.Find(budget.Stage(v.Of)).Seconds; isStage && v.Value != want {
+				t.Errorf("%s takes %gs in the vitals, and %gs in %s", v.Of, v.Value, want, p.Check)
+			}
+		}
+	}
+}
+
+func checkDownMembers(t *testing.T, r *report.Report) {
+	for _, c := range r.Components {
+		for _, i := range c.Instances {
+			saysDown := func(f report.Finding) bool { return f.Target.Is(i.Target) && strings.HasPrefix(f.Cause, "is down") }
+			if i.State == report.Responding && slices.ContainsFunc(r.Findings, saysDown) {
+				t.Errorf("%s is counted as up, and said to be down", i.Target)
+			}
+		}
+	}
+}
+
 func TestStepsNameKnownNodesAndFiles(t *testing.T) {
 	t.Parallel()
 	for capture, want := range map[string]string{
+		"etcd-compaction-off":                           `etcd-compaction-interval --ssh=cp-1\s`,
+		"node/node-certs-expired":                       `\[cp-1\] \$ ktriage doctor --wait`,
 		"etcd-quorum-lost":                              `\[cp-2,cp-3\] \$ crictl`,
 		"postmortems/pm1-kcm-stale-ca":                  `on cp-1, replace the certificate authority in \S+/controller-manager.conf`,
 		"postmortems/pm2-scheduler-cannot-list-storage": `\[cp-1\] \$ crictl stop`,

@@ -52,7 +52,11 @@ var shownRun = regexp.MustCompile(`(?s)(<!-- run( \d+)?: ktriage ([^\n]*) -->\n)
 
 // TestPagesShowWhatCommandsPrint keeps the output in the documentation real.
 func TestPagesShowWhatCommandsPrint(t *testing.T) {
-	const file = "../../docs/getting-started.md"
+	checkShownRuns(t, "../../README.md")
+	checkShownRuns(t, "../../docs/getting-started.md")
+}
+
+func checkShownRuns(t *testing.T, file string) {
 	b, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)

@@ -1,0 +1,29 @@
+package integration
+
+import (
+	"regexp"
+	"testing"
+
+	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/render"
+)
+
+func TestASlowReportEndsAtANameAndItsStep(t *testing.T) {
+	t.Parallel()
+	for _, tc := range []struct{ capture, want, wrong string }{
+		{"leader-at-cpu-limit", `a limit of 17m .* 1\. on cp-1, raise or remove the limit`, `is down|UNKNOWN +certificates`},
+		{"follower-at-cpu-limit", `etcd on cp-1: member pauses`, `confirmed`},
+		{"leader-defragments", `works on cp-2, cp-3.* run that job less often`, `writes are blocked|wait for the defragmentation`},
+		{"backups-on-two-followers", `on cp-2 and cp-3, one at a time, stop backup.service`, `the API server itself`},
+		{"large-objects-rewritten", `state-sync \(user state-sync\) rewrites it .* will reach its 2.0 GiB quota in \d`, `slow disk`},
+		{"collector-starved", `UNKNOWN +etcd/cp-2`, `kube-apiserver on cp-1`}, // the collector on cp-2 timed out by itself
+		{"seats-taken", `1\. slow down the client that authenticates as uploader`, `effects of an ended fault`},
+	} {
+		var r report.Report
+		judgeRecording(t, recordingsDir+"slow/"+tc.capture+".tar.gz", &r)
+		got := unwrapped(asText(t, &r, render.Options{}))
+		if !regexp.MustCompile("(?s)"+tc.want).MatchString(got) || regexp.MustCompile(tc.wrong).MatchString(got) {
+			t.Errorf("%s: want %s and no %s in:\n%s", tc.capture, tc.want, tc.wrong, got)
+		}
+	}
+}
