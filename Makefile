@@ -207,7 +207,7 @@ lint:
 		{ echo "a test file that imports etcd's server needs //go:build !noetcd"; exit 1; }
 	cd lab && $(GO) vet -tags grpcnotrace,kubeadm ./...
 	$(GO) run $(STATICCHECK) ./...
-	cd lab && $(GO) run $(STATICCHECK) -tags grpcnotrace,kubeadm ./kubeadm/... ./matrix ./repair ./generate ./postmortem ./faults ./cmd/lab ./e2e ./chaos ./recovery
+	cd lab && $(GO) run $(STATICCHECK) -tags grpcnotrace,kubeadm ./kubeadm/... ./matrix ./repair ./generate ./postmortem ./slow ./faults ./cmd/lab ./e2e ./chaos ./recovery
 
 ## Vet the packages that import Kubernetes' own servers.
 .PHONY: lint-long

@@ -42,7 +42,7 @@ func Resources() []Resource {
 	}
 }
 
-// HeldBack reports whether the resource is kept for a blind run. ktriage is not developed against these.
+// HeldBack reports whether the resource is left out of a series unless it is asked for.
 func (r Resource) HeldBack() bool { return r == Memory || r == LinkLoss }
 
 func (r Resource) isOfNode() bool {
