@@ -136,9 +136,9 @@ func TestOnlyDependentSettingsAreUndoneTogether(t *testing.T) {
 		command, title string
 	}{
 		{"dependent flags", lease, renew, both, "in the same edit, remove --leader-elect-renew-deadline"},
-		{"another change since the healthy run stays", recorded(lease), recorded(added("node-eviction-rate")), alone, "this keeps --node-eviction-rate"},
-		{"a flag of unknown age is only named", lease, unrelated, alone, "this keeps --min-resync-period"},
-		{"so is one that data depends on", recorded(lease), recorded(added("encryption-provider-config")), alone, "this keeps --encryption"},
+		{"another change since the healthy run stays", recorded(lease), recorded(added("node-eviction-rate")), alone, "may be from the same edit: --node-eviction-rate"},
+		{"a flag of unknown age is only named", lease, unrelated, alone, "may be from the same edit: --min-resync-period"},
+		{"so is one that data depends on", recorded(lease), recorded(added("encryption-provider-config")), alone, "may be from the same edit: --encryption"},
 		{"another node's flag stays", lease, on("cp-3", renew), alone, "remove --leader-elect-lease-duration"},
 		{"no command undoes half", lease, on("cp-2", renew), "", "in the same edit, remove --leader-elect-renew-deadline"},
 	} {
