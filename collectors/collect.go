@@ -296,8 +296,8 @@ func (c *Collection) want(p *pending, todo []*exchange, due func(Request) bool) 
 }
 
 // exchange returns that of a request, and whether it is new. One that has
-// begun can be shared if it brings all that is wanted. The objects of a list
-// go by once.
+// begun can be shared if it brings all that is wanted. A list gets a new one,
+// which asks again only if the objects were too many to keep.
 func (c *Collection) exchange(r Request) (e *exchange, isNew bool) {
 	key := r.Key()
 	before := c.kept[key]
@@ -327,10 +327,6 @@ func (c *Collection) begin(ctx context.Context, window time.Duration, todo []*ex
 			c.awaited++
 		}
 		go func() {
-			if e.after != nil {
-				<-e.after.done
-				e.after = nil
-			}
 			c.answer(ctx, e)
 			close(e.done)
 			c.done <- e

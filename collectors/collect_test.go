@@ -240,6 +240,27 @@ func TestListsAreReadPageByPageForAllWhoWantThem(t *testing.T) {
 	}
 }
 
+func TestALaterFactAsksAgainOnlyForALongList(t *testing.T) {
+	for name, tt := range map[string]struct {
+		pages map[string]string
+		asked int
+	}{
+		"one page": {map[string]string{"": `{"kind":"PodList","items":[{"metadata":{"name":"a"}},{"metadata":{"name":"b"}}]}`}, 1},
+		"two pages": {map[string]string{
+			"":   `{"kind":"PodList","metadata":{"continue":"t1"},"items":[{"metadata":{"name":"a"}}]}`,
+			"t1": `{"kind":"PodList","items":[{"metadata":{"name":"b"}}]}`,
+		}, 4},
+	} {
+		src := &fake{answers: map[string]func(collectors.Request) (*collectors.Reply, error){"list kube:/api/v1/pods": pages(tt.pages)}}
+		later := podNames("later")
+		later.Needs = []collectors.Any{podNames("first")}
+		got, gap := later.One(collect(context.Background(), src, later))
+		if !slices.Equal(got, []string{"a", "b"}) || len(src.asked) != tt.asked {
+			t.Errorf("%s: got %v, %v after %q, want both pods after %d requests", name, got, gap, src.asked, tt.asked)
+		}
+	}
+}
+
 func TestAListThatFailsHalfWayIsAGap(t *testing.T) {
 	src := &fake{answers: map[string]func(collectors.Request) (*collectors.Reply, error){
 		"list kube:/api/v1/pods": pages(map[string]string{"": `{"kind":"PodList","metadata":{"continue":"expired"},"items":[{"metadata":{"name":"a"}}]}`}),

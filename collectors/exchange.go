@@ -40,6 +40,10 @@ type exchange struct {
 	begun  bool
 	done   chan struct{} // closed when the answer is there
 	answer Answered
+
+	// listed holds the objects of a list that fits in one page, for facts that become ready later.
+	listed []objects.Object
+	isKept bool
 }
 
 // answered reports whether the answer is there.
@@ -90,6 +94,18 @@ func (c *Collection) answer(ctx context.Context, e *exchange) {
 		}
 		e.answer.Gap = redact.Value(e.answer.Gap.inWords())
 	}()
+	before := e.after
+	e.after = nil
+	if before != nil {
+		<-before.done
+	}
+	if e.req.Verb == List && before != nil && before.isKept {
+		e.answer, e.listed, e.isKept = before.answer, before.listed, true
+		for _, o := range e.listed {
+			c.fold(e, o)
+		}
+		return
+	}
 	if e.req.Verb == List {
 		e.answer = c.list(ctx, e)
 		return
@@ -155,6 +171,7 @@ func (c *Collection) list(ctx context.Context, e *exchange) Answered {
 	var n int
 	fail := func(g *Gap) Answered {
 		c.record(e.req, n, nil, nil, g)
+		e.listed = nil
 		return Answered{Gap: g}
 	}
 	_, path, _ := bytes.Cut([]byte(e.req.URL), []byte(":"))
@@ -183,6 +200,9 @@ func (c *Collection) list(ctx context.Context, e *exchange) Answered {
 		if n == 0 {
 			first = Answered{Reply: *reply}
 			first.Reply.Body = nil
+		}
+		if e.isKept = n == 0 && page.Continue == "" && len(e.listed) <= PageLimit; !e.isKept {
+			e.listed = nil
 		}
 		if page.Continue == "" {
 			return first
@@ -217,11 +237,10 @@ func (c *Collection) page(e *exchange, n int, kind objects.Kind, reply *Reply) (
 			}
 		}
 		o = redact.Messages(o) // before a fact shortens or parses them
-		c.folding.RLock()
-		defer c.folding.RUnlock()
-		for _, u := range e.users {
-			u.add(o)
+		if n == 0 && len(e.listed) <= PageLimit { // a server may ignore the limit
+			e.listed = append(e.listed, o)
 		}
+		c.fold(e, o)
 		return nil
 	})
 	if err != nil {
@@ -237,6 +256,15 @@ func (c *Collection) page(e *exchange, n int, kind objects.Kind, reply *Reply) (
 		c.record(e.req, n, &r, enc.Bytes(next), nil)
 	}
 	return page, nil
+}
+
+// fold gives an object to every task that shares its list.
+func (c *Collection) fold(e *exchange, o objects.Object) {
+	c.folding.RLock()
+	defer c.folding.RUnlock()
+	for _, u := range e.users {
+		u.add(o)
+	}
 }
 
 func (c *Collection) record(req Request, page int, reply *Reply, body []byte, gap *Gap) {
