@@ -136,6 +136,34 @@ func TestAReplayAnswersAsTheRunDid(t *testing.T) {
 	}
 }
 
+func TestAFailedRepetitionKeepsTheEarlierReply(t *testing.T) {
+	list := collectors.Request{Verb: collectors.List, URL: "kube:/api/v1/nodes"}
+	last := collectors.Request{Verb: collectors.Get, URL: "host:/load", Sample: collectors.Last}
+	reply, timeout := &collectors.Reply{Status: 200}, collectors.Gapf(collectors.Timeout, "no response")
+	var buf bytes.Buffer
+	rec := capture.NewRecorder(&buf)
+	rec.Record(list, 0, reply, []byte("first page"), nil)
+	rec.Record(list, 1, reply, []byte("second page"), nil)
+	rec.Record(list, 0, reply, []byte("repeated page"), nil)
+	rec.Record(list, 1, nil, nil, timeout)
+	rec.Record(last, 0, reply, []byte("of the shorter window"), nil)
+	rec.Record(last, 0, nil, nil, timeout)
+	if err := rec.Close(capture.Meta{Tool: "test", StartedAt: start}); err != nil {
+		t.Fatal(err)
+	}
+	opened, err := capture.Open(&buf)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	for r := range opened.All() {
+		got = append(got, fmt.Sprintf("%s, failed: %t", r.Body, r.Gap != nil))
+	}
+	if diff := cmp.Diff([]string{", failed: true", "first page, failed: false", "second page, failed: false"}, got); diff != "" {
+		t.Errorf("-want +got:\n%s", diff)
+	}
+}
+
 // A recording is cut to what was wanted when it was made. What a later ktriage
 // wants besides may have been served: "absent" would be a guess.
 func TestWhatWasNotRecordedIsNotAbsent(t *testing.T) {

@@ -48,7 +48,7 @@ func Open(r io.Reader) (*Recording, error) {
 	if err != nil {
 		return nil, fmt.Errorf("not a ktriage capture: %w", err)
 	}
-	a := &archive{tar: tar.NewReader(io.LimitReader(gz, maxTotal+1)), out: &Recording{records: map[string][]record{}}}
+	a := &archive{tar: tar.NewReader(io.LimitReader(gz, maxTotal+1)), out: &Recording{records: map[string][]record{}}, replaced: map[string][]record{}}
 	for {
 		done, err := a.next()
 		switch {
@@ -67,6 +67,8 @@ type archive struct {
 	files   int
 	pending *record // whose body may follow
 	number  string  // of pending
+	// replaced holds, by key, the reply that a repeated request has begun to replace.
+	replaced map[string][]record
 }
 
 // next reads one file of the archive and reports whether it was the last.
@@ -122,8 +124,9 @@ func (a *archive) json(h *tar.Header, v any) error {
 	return nil
 }
 
-// flush keeps the pending record: a page of a list in its place, anything else
-// instead of what was kept before.
+// flush keeps the pending record: a page of a list in its place, anything else instead of what was kept before.
+// If a repeated request failed, the earlier reply stays, as the run's facts had it. A last sample is not repeated: it
+// ends a longer window.
 func (a *archive) flush() {
 	if a.pending == nil {
 		return
@@ -134,11 +137,17 @@ func (a *archive) flush() {
 		r.Gap = typeLegacyGap(r.Gap, append([]string{r.URL}, r.Or...)...)
 	}
 	key := r.key()
-	if r.Verb == collectors.List && r.Page == len(a.out.records[key]) {
-		a.out.records[key] = append(a.out.records[key], r)
-		return
+	kept := a.out.records[key]
+	if r.Verb != collectors.List || r.Page != len(kept) {
+		if len(kept) > 0 && kept[len(kept)-1].Gap == nil && r.Sample != collectors.Last {
+			a.replaced[key] = kept
+		}
+		kept = nil
 	}
-	a.out.records[key] = []record{r}
+	a.out.records[key] = append(kept, r)
+	if earlier := a.replaced[key]; r.Gap != nil && earlier != nil {
+		a.out.records[key] = earlier
+	}
 }
 
 // subjectOf names what a request asks for. The URL of a TLS handshake through a port-forward names only the pod, which
