@@ -34,6 +34,8 @@ type Invocation struct {
 	Getenv         func(string) string
 	Now            func() time.Time
 	Reword         func(*checks.Finding) // see run.Env; may be nil
+
+	ownsProcess bool // and so handles its signals
 }
 
 // Terminal is the invocation by a user's shell. It silences what libraries log
@@ -43,13 +45,16 @@ func Terminal() Invocation {
 	return Invocation{
 		Args: os.Args, Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr,
 		StdoutTTY: term.IsTerminal(int(os.Stdout.Fd())), StderrTTY: term.IsTerminal(int(os.Stderr.Fd())),
-		Getenv: os.Getenv, Now: time.Now,
+		Getenv: os.Getenv, Now: time.Now, ownsProcess: true,
 	}
 }
 
-// Main runs the program and returns its exit code. It leaves signals as it set them:
-// to give them back before the process ends takes 2 ms of each start.
+// Main runs the program and returns its exit code. Only an invocation from [Terminal] handles signals. It leaves
+// them as it set them: to give them back before the process ends takes 2 ms of each start.
 func Main(in Invocation) int {
+	if !in.ownsProcess {
+		return execute(context.Background(), in)
+	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	// A second Ctrl-C ends the program at once.
 	context.AfterFunc(ctx, stop)
