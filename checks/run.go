@@ -15,7 +15,7 @@ func Run(s *collectors.Snapshot, checks []*Check) []Finding { return RunWith(s, 
 
 // RunWith is Run with some thresholds moved.
 func RunWith(s *collectors.Snapshot, checks []*Check, t Tuning) []Finding {
-	var out []Finding
+	passes, total := make([]*Pass, 0, len(checks)), 0
 	for _, c := range checks {
 		p := &Pass{check: c, snap: s, tuning: t}
 		why, panicked := p.run()
@@ -28,8 +28,12 @@ func RunWith(s *collectors.Snapshot, checks []*Check, t Tuning) []Finding {
 		p.attribute()
 		p.attachFailedSamples()
 		slices.SortStableFunc(p.findings, func(a, b *Finding) int { return collectors.CompareTargets(a.Target, b.Target) })
+		passes, total = append(passes, p), total+len(p.findings)
+	}
+	out := slices.Grow([]Finding(nil), total) // findings are large, and growing would copy them often
+	for _, p := range passes {
 		for _, f := range p.findings {
-			out = append(out, redacted(c.Complete(*f)))
+			out = append(out, redacted(p.check.Complete(*f)))
 		}
 	}
 	return out

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"runtime"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/ktriage/ktriage/collectors"
@@ -16,14 +16,16 @@ import (
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
+// ballast spaces out garbage collections, which would follow one another closely: reading and judging files makes much
+// garbage and keeps little. It is never touched. There is one per process, as a second would reuse memory, which must be cleared.
+var ballast = sync.OnceValue(func() []byte { return make([]byte, 16<<20) })
+
 // openFiles opens the origin that --from names, once or several times. Reading ends with
 // --timeout, and with an interrupt: what was read by then is judged.
 func (env *Env) openFiles(ctx context.Context, opts Options) (*Origin, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, opts.Timeout, fmt.Errorf("--timeout is %s", opts.Timeout))
 	defer cancel()
-	// Reading a log makes much garbage and keeps little, so collections would follow one
-	// another closely. The ballast spaces them out, and is itself never touched.
-	defer runtime.KeepAlive(make([]byte, 16<<20))
+	ballast()
 	began := env.Now()
 	o := evidence.Options{Since: opts.Since, Until: opts.Until, Distribution: opts.Distribution, Databases: boltfile.Reader{}}
 	if opts.At != "" {

@@ -60,7 +60,11 @@ func (r Result) merge(more Result, p policy) Result {
 	if more.Origins != nil {
 		r.Origins, r.Pending = more.Origins, more.Pending
 	}
-	r.Checks, r.Findings = slices.Clone(r.Checks), slices.Clone(r.Findings)
+	if len(more.Findings) == 0 { // as of most passes
+		r.Findings = slices.Clip(r.Findings)
+		return r
+	}
+	r.Checks, r.Findings = slices.Clone(r.Checks), append(make([]checks.Finding, 0, len(r.Findings)+len(more.Findings)), r.Findings...)
 	added := map[checks.ID][]checks.Finding{}
 	for _, f := range more.Findings {
 		if p.gaps == excuseNotAsked && f.Status == checks.Unknown && f.Gap.Reason == collectors.NotAsked {
