@@ -65,14 +65,20 @@ func predates(x function.Status, needed function.Function, subjects []function.S
 
 // signsOf lists the findings that say something about a function, the most decisive first.
 func signsOf(f function.Function, subjects []function.Subject) (signs []sign) {
-	responds := slices.ContainsFunc(subjects, func(s function.Subject) bool {
-		return s.Observation.Kind == c.ProcessDown && s.Observation.State == c.Absent && slices.Contains(s.Programs, c.APIServer)
-	})
+	responds, failure := false, f.Failure()
+	for i := range subjects { // by index, since they are large
+		o := &subjects[i].Observation
+		responds = responds || o.Kind == c.ProcessDown && o.State == c.Absent && slices.Contains(subjects[i].Programs, c.APIServer)
+	}
 	for i := range subjects {
+		own := subjects[i].Observation.Kind == failure
+		if !own && !subjects[i].Status.Bad() {
+			continue // it shows nothing about f
+		}
 		if responds && subjects[i].Observation.Kind == c.APIUnreachable {
 			continue // it is that client's trouble
 		}
-		s := sign{&subjects[i], subjects[i].Shows(f), subjects[i].Observation.Kind == f.Failure()}
+		s := sign{&subjects[i], subjects[i].Shows(f), own}
 		if s.state == function.Unknown && impact.Blocks(subjects[i], f) {
 			s.state = function.Impaired
 		}

@@ -80,7 +80,8 @@ func (p Problem) Course() c.Course {
 
 // Findings lists the root, its siblings and its symptoms.
 func (p Problem) Findings() []checks.Finding {
-	out := p.causes()
+	out := make([]checks.Finding, 0, 1+len(p.Siblings)+len(p.Symptoms))
+	out = append(append(out, p.Root), p.Siblings...)
 	for _, s := range p.Symptoms {
 		out = append(out, s.Finding)
 	}

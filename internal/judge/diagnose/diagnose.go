@@ -83,7 +83,7 @@ func diagnose(findings []checks.Finding, nodes entity.Nodes) Diagnosis {
 	t.markPreexisting(d.Problems)
 	t.assess(d.Problems)
 	t.assess(d.Ended)
-	functions := assess.Functions(t.subjects())
+	functions := assess.Functions(t.appendSubjects(nil))
 	for i := range d.Problems {
 		t.weigh(&d.Problems[i], functions)
 	}
@@ -95,7 +95,7 @@ func (t *topology) group() Diagnosis {
 	solved := t.solve()
 	tree := solved.tree
 
-	var d Diagnosis
+	d := Diagnosis{Rest: make([]checks.Finding, 0, len(t.all))}
 	var roots []*observation
 	for _, o := range t.all {
 		switch {
@@ -155,10 +155,16 @@ func siblings(a, b *observation) bool {
 // Status is the worst status in the problem: a mild cause of an outage is critical.
 func (p Problem) Status() checks.Status {
 	worst := p.Root.Status
-	for _, f := range p.Findings() {
-		if f.Status.Bad() && f.Status.Severity() > worst.Severity() {
-			worst = f.Status
+	consider := func(s checks.Status) {
+		if s.Bad() && s.Severity() > worst.Severity() {
+			worst = s
 		}
+	}
+	for i := range p.Siblings {
+		consider(p.Siblings[i].Status)
+	}
+	for i := range p.Symptoms {
+		consider(p.Symptoms[i].Status)
 	}
 	return worst
 }

@@ -42,14 +42,17 @@ func (d Diagnosis) Grade(findings []checks.Finding) []checks.Finding {
 			}
 		}
 	}
-	for _, f := range d.Rest {
-		if k := IdentityOf(f); f.Status == checks.Info && !statuses[k].Bad() { // it may be an overruled message
-			statuses[k] = f.Status
+	for i := range d.Rest {
+		if f := &d.Rest[i]; f.Status == checks.Info && !statuses[IdentityOf(*f)].Bad() { // it may be an overruled message
+			statuses[IdentityOf(*f)] = f.Status
 		}
 	}
 	out := slices.Clone(findings)
-	for i, f := range out {
-		if s := statuses[IdentityOf(f)]; (s.Bad() || s == checks.Info) && f.Status.Bad() {
+	for i := range out {
+		if !out[i].Status.Bad() {
+			continue
+		}
+		if s := statuses[IdentityOf(out[i])]; s.Bad() || s == checks.Info {
 			out[i].Status = s
 		}
 	}

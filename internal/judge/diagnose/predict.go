@@ -91,8 +91,9 @@ func origins(o *observation) []prediction {
 // wrappers links the outer errors of a message to its inner error.
 func (t *topology) wrappers(inner *observation) []edge {
 	var out []edge
+	follows := c.Follows.Mark(string(inner.Check))
 	for _, e := range t.all {
-		if e.State == c.Present && e.Marked(c.Follows.Mark(string(inner.Check))) &&
+		if e.State == c.Present && slices.Contains(e.Marks, follows) &&
 			slices.Equal(e.Values(c.Log), inner.Values(c.Log)) && timely(inner, e) {
 			out = append(out, newEdge(inner, e, identified, 0, "it is part of the same error"))
 		}
@@ -121,9 +122,12 @@ func (t *topology) predict(cause *observation) []edge {
 			out = append(out, edge{cause, e, s, p.steps, because, m})
 		}
 	}
-	seen := map[c.Kind][]prediction{}
-	for queue := origins(cause); len(queue) > 0; queue = queue[1:] {
-		from := &queue[0]
+	queue := append(t.spareQueue[:0], origins(cause)...)
+	t.spareQueue = nil
+	seen := map[c.Kind][]int{} // indexes of queue
+	var p prediction           // outside the loops, since it escapes to the clauses
+	for n := 0; n < len(queue); n++ {
+		from := &queue[n]
 		if from.steps == 0 {
 			from.latency = t.reach(cause)
 		}
@@ -136,8 +140,7 @@ func (t *topology) predict(cause *observation) []edge {
 			continue
 		}
 		for _, r := range t.graph[from.kind] {
-			p, ok := r.apply(t, *from)
-			if !ok {
+			if p = *from; !r.apply(t, &p) {
 				continue
 			}
 			for _, e := range t.byKind[p.kind] {
@@ -154,17 +157,18 @@ func (t *topology) predict(cause *observation) []edge {
 			if next.past && !p.past && !cause.Logged && !cause.Ended() {
 				continue
 			}
-			if !slices.ContainsFunc(seen[next.kind], next.expectsSame) {
-				seen[next.kind] = append(seen[next.kind], next)
+			if !slices.ContainsFunc(seen[next.kind], func(i int) bool { return next.expectsSame(&queue[i]) }) {
+				seen[next.kind] = append(seen[next.kind], len(queue))
 				queue = append(queue, next)
 			}
 		}
 	}
+	t.spareQueue = queue
 	return out
 }
 
 // expectsSame reports whether two predictions of one kind differ only in the path that led to them.
-func (p *prediction) expectsSame(q prediction) bool {
+func (p *prediction) expectsSame(q *prediction) bool {
 	if p.node != q.node || p.object != q.object || p.local != q.local || !slices.Equal(p.programs, q.programs) {
 		return false
 	}

@@ -118,29 +118,29 @@ func (r rule) step(effect c.Kind) step {
 	return s
 }
 
-// apply returns the prediction that follows from p.
-func (r step) apply(t *topology, p prediction) (prediction, bool) {
+// apply turns p into the prediction that follows from it. If there is none, p is of no further use.
+func (r step) apply(t *topology, p *prediction) bool {
 	if !p.holdsUp(r.effect) {
-		return p, false
+		return false
 	}
 	for _, x := range r.clauses {
-		if x.cause != nil && !x.cause(t, &p) {
-			return p, false
+		if x.cause != nil && !x.cause(t, p) {
+			return false
 		}
 	}
-	if !r.via.move(t, &p) {
-		return p, false
+	if !r.via.move(t, p) {
+		return false
 	}
 	for _, x := range r.clauses {
 		if x.to != nil && !p.narrow(x.to) {
-			return p, false
+			return false
 		}
 	}
 	p.steps++
 	p.parent, p.kind = p.kind, r.effect
 	p.identity = p.identity && (r.via.identity || slices.ContainsFunc(r.clauses, func(x clause) bool { return x.identity }))
 	p.because = r.because
-	return p, true
+	return true
 }
 
 func (p *prediction) narrow(programs []c.Program) bool {

@@ -42,9 +42,9 @@ func (r Run) Diagnose(findings []checks.Finding) Diagnosis {
 
 // Functions returns the status of each function of the control plane.
 func Functions(findings []checks.Finding) []function.Status {
-	var subjects []function.Subject
+	subjects := make([]function.Subject, 0, len(findings))
 	for _, store := range byStore(findings) {
-		subjects = append(subjects, newTopology(store).subjects()...)
+		subjects = newTopology(store).appendSubjects(subjects)
 	}
 	return assess.Functions(subjects)
 }
@@ -62,7 +62,7 @@ func (d Diagnosis) Functions(observed []checks.Finding) []function.Status {
 
 // byStore divides findings by the etcd that they are about. The main one comes first, with all other findings.
 func byStore(findings []checks.Finding) (out [][]checks.Finding) {
-	stores := map[string][]checks.Finding{"": nil}
+	stores := map[string][]checks.Finding{"": make([]checks.Finding, 0, len(findings))}
 	storeOfPod := map[string]string{} // not every check that reports a member's pod knows its etcd
 	for _, f := range findings {
 		if store := etcd.MarkedStore(f.Marks); store != "" && f.Target.Component == collectors.Pods {

@@ -13,11 +13,11 @@ import (
 // subject places an observation in the cluster.
 func (t *topology) subject(o *observation) function.Subject { return t.place(o.Finding, o.scope) }
 
-// subjects places all observations.
-func (t *topology) subjects() []function.Subject {
-	all := make([]function.Subject, len(t.all))
-	for i, o := range t.all {
-		all[i] = t.subject(o)
+// appendSubjects places all observations.
+func (t *topology) appendSubjects(all []function.Subject) []function.Subject {
+	all = slices.Grow(all, len(t.all))
+	for _, o := range t.all {
+		all = append(all, t.subject(o))
 	}
 	return all
 }

@@ -46,6 +46,9 @@ type observation struct {
 	blame        *blame // set for a setting that explains a failure
 }
 
+// Has is that of the finding, without the copy of it that a promoted method makes.
+func (o *observation) Has(f c.Flag) bool { return slices.Contains(o.Marks, string(f)) }
+
 // A topology indexes the observations of one run.
 type topology struct {
 	graph   graph
@@ -56,6 +59,8 @@ type topology struct {
 	members map[string]string // the node of each etcd member
 	names   entity.Nodes      // what the facts call each node
 	latest  time.Time         // of any dated observation
+
+	spareQueue []prediction // of the last prediction, for the next to reuse
 }
 
 func newTopology(findings []checks.Finding) *topology {
@@ -63,13 +68,15 @@ func newTopology(findings []checks.Finding) *topology {
 		graph: modelGraph(), byKind: map[c.Kind][]*observation{}, blaming: map[c.Kind][]*observation{},
 		nodes: map[string]bool{}, members: map[string]string{},
 	}
+	observations := make([]observation, len(findings))
+	t.all = make([]*observation, len(findings))
 	for i := range findings {
-		f := &findings[i]
-		o := &observation{Finding: f, Observation: f.Observation, scope: locate(f), index: i}
+		f, o := &findings[i], &observations[i]
+		*o = observation{Finding: f, Observation: f.Observation, scope: locate(f), index: i}
 		if o.Ended() {
 			o.State = c.Present // at its time
 		}
-		t.all = append(t.all, o)
+		t.all[i] = o
 		t.byKind[o.Kind] = append(t.byKind[o.Kind], o)
 		if o.Blames != "" && o.State == c.Present {
 			t.blaming[o.Blames] = append(t.blaming[o.Blames], o)
