@@ -29,7 +29,8 @@ func hold(r io.Reader, size int64) (body, error) {
 	case size > maxBody:
 		return body{}, fmt.Errorf("a reply in it has %d bytes, over %d", size, int64(maxBody))
 	case size < keepPlain:
-		b, err := io.ReadAll(r)
+		b := make([]byte, size)
+		_, err := io.ReadFull(r, b)
 		return body{b: b}, err
 	}
 	var b bytes.Buffer

@@ -59,8 +59,16 @@ var WorkQueues = leases.WindowFact(Elected, "queues", "the depth, the adds, the 
 		out := Queues{Elapsed: w.Elapsed(), Broken: w.Broken}
 		names := w.Last.Values("workqueue_depth", "name")
 		names = slices.DeleteFunc(names, func(n string) bool { return slices.Contains(ofAPIServer, n) })
+		if len(names) == 0 {
+			return out, nil
+		}
+		byName := func(s metrics.Series) (string, bool) { return s.Get("name"), true }
+		waits := metrics.Latencies(w, "workqueue_queue_duration_seconds", byName)
+		work := metrics.Latencies(w, "workqueue_work_duration_seconds", byName)
 		for _, name := range names[:min(len(names), maxQueues)] {
-			out.By = append(out.By, readQueue(w, name))
+			q := readQueue(w, name)
+			q.Wait, q.Work = waits[name], work[name]
+			out.By = append(out.By, q)
 		}
 		return out, nil
 	},
@@ -92,8 +100,6 @@ func readQueue(w metrics.Window, name string) Queue {
 	q := Queue{Name: name}
 	q.Depth, _ = w.Last.Sum("workqueue_depth", mine)
 	q.Longest = longest(w.Last, mine)
-	q.Wait, _ = w.Latency("workqueue_queue_duration_seconds", mine)
-	q.Work, _ = w.Latency("workqueue_work_duration_seconds", mine)
 	if w.OK() {
 		q.DepthBefore, _ = w.First.Sum("workqueue_depth", mine)
 		q.LongestBefore = longest(w.First, mine)

@@ -98,12 +98,19 @@ var causes = []Cause{
 
 // Why returns the most specific cause that the last lines report, and its line.
 func (t Tail) Why() (Cause, string) {
-	for _, c := range causes {
-		if line, ok := t.Says(c); ok {
-			return c, line
+	var scanner interpret.Scanner
+	best, said := len(causes), ""
+	for _, line := range slices.Backward(t.Lines) {
+		for _, class := range scanner.Classes(line) {
+			if i := slices.Index(causes[:best], Cause(class)); i >= 0 {
+				best, said = i, line
+			}
 		}
 	}
-	return "", ""
+	if best == len(causes) {
+		return "", ""
+	}
+	return causes[best], plain(said)
 }
 
 // End tells why the process ended, by the line that it ended with; the cause is empty
@@ -123,8 +130,9 @@ func (t Tail) End() (Cause, string) {
 
 // Says reports whether one of the last lines tells of the cause, and gives it.
 func (t Tail) Says(want Cause) (string, bool) {
+	var scanner interpret.Scanner
 	for _, line := range slices.Backward(t.Lines) {
-		if slices.Contains(new(interpret.Scanner).Classes(line), string(want)) {
+		if slices.Contains(scanner.Classes(line), string(want)) {
 			return plain(line), true
 		}
 	}

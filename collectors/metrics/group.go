@@ -62,25 +62,20 @@ func Latencies[K comparable](w Window, name string, key Key[K]) map[K]Latency {
 }
 
 func histograms[K comparable](s *Set, name string, key Key[K]) map[K]Histogram {
-	buckets := map[K]map[float64]float64{}
+	buckets := map[K][]Bucket{}
 	for _, x := range s.Series(name + "_bucket") {
-		le, err := strconv.ParseFloat(x.Get("le"), 64)
-		if err != nil {
-			continue
-		}
 		k, ok := key(x)
 		if !ok {
 			continue
 		}
-		if buckets[k] == nil {
-			buckets[k] = map[float64]float64{}
+		if le, err := strconv.ParseFloat(x.le, 64); err == nil {
+			buckets[k] = addBucket(buckets[k], Bucket{le, x.Value})
 		}
-		buckets[k][le] += x.Value
 	}
 	sums, counts := totals(s, name+"_sum", key), totals(s, name+"_count", key)
 	out := map[K]Histogram{}
 	for k, by := range buckets {
-		h := Histogram{Buckets: sorted(by), Sum: sums[k]}
+		h := Histogram{Buckets: slices.Clip(by), Sum: sums[k]}
 		n, whole := counts[k]
 		if h.end(n, whole) {
 			out[k] = h
@@ -116,14 +111,19 @@ func (h *Histogram) end(count float64, whole bool) bool {
 	return true
 }
 
-// sorted makes buckets of counts by edge.
-func sorted(by map[float64]float64) []Bucket {
-	out := make([]Bucket, 0, len(by))
-	for le, n := range by {
-		out = append(out, Bucket{le, n})
+// addBucket adds a count to sorted buckets, in place.
+func addBucket(to []Bucket, b Bucket) []Bucket {
+	i, found := bucketAt(to, b.LE)
+	if !found {
+		return slices.Insert(to, i, b)
 	}
-	slices.SortFunc(out, func(a, b Bucket) int { return cmp.Compare(a.LE, b.LE) })
-	return out
+	to[i].Count += b.Count
+	return to
+}
+
+// bucketAt returns the place of an edge among sorted buckets, and whether they have it.
+func bucketAt(buckets []Bucket, le float64) (int, bool) {
+	return slices.BinarySearchFunc(buckets, le, func(b Bucket, le float64) int { return cmp.Compare(b.LE, le) })
 }
 
 func totals[K comparable](s *Set, name string, key Key[K]) map[K]float64 {
@@ -152,9 +152,9 @@ func (h Histogram) Add(o Histogram) Histogram {
 	if len(o.Buckets) == 0 {
 		return h
 	}
-	by := map[float64]float64{}
-	for _, b := range slices.Concat(h.Buckets, o.Buckets) {
-		by[b.LE] += b.Count
+	sum := slices.Clone(h.Buckets)
+	for _, b := range o.Buckets {
+		sum = addBucket(sum, b)
 	}
-	return Histogram{Buckets: sorted(by), Count: h.Count + o.Count, Sum: h.Sum + o.Sum}
+	return Histogram{Buckets: sum, Count: h.Count + o.Count, Sum: h.Sum + o.Sum}
 }

@@ -2,6 +2,7 @@ package metrics
 
 import (
 	"math"
+	"slices"
 	"sort"
 )
 
@@ -27,13 +28,11 @@ func (h Histogram) Mean() float64 {
 // Sub returns what was observed in h after an earlier look at the same
 // histogram.
 func (h Histogram) Sub(earlier Histogram) Histogram {
-	before := map[float64]float64{}
-	for _, b := range earlier.Buckets {
-		before[b.LE] = b.Count
-	}
-	out := Histogram{Count: h.Count - earlier.Count, Sum: h.Sum - earlier.Sum}
-	for _, b := range h.Buckets {
-		out.Buckets = append(out.Buckets, Bucket{b.LE, b.Count - before[b.LE]})
+	out := Histogram{Buckets: slices.Clone(h.Buckets), Count: h.Count - earlier.Count, Sum: h.Sum - earlier.Sum}
+	for i, b := range h.Buckets {
+		if j, found := bucketAt(earlier.Buckets, b.LE); found {
+			out.Buckets[i].Count -= earlier.Buckets[j].Count
+		}
 	}
 	return out
 }

@@ -95,7 +95,9 @@ func (p *parser) run() error {
 		case err != nil:
 			return err
 		}
-		b = bytes.TrimRight(b, "\r ")
+		for len(b) > 0 && (b[len(b)-1] == '\r' || b[len(b)-1] == ' ') { // bytes.TrimRight builds a set for each line
+			b = b[:len(b)-1]
+		}
 		if len(b) == 0 {
 			continue
 		}
@@ -166,7 +168,8 @@ func (p *parser) sample(b []byte) error {
 		return nil
 	}
 	if rest, ok := bytes.CutPrefix(b, p.before); ok && len(p.before) > 0 {
-		if le, rest, ok := bytes.Cut(rest, []byte(`"} `)); ok && !bytes.ContainsAny(le, `"\\`) {
+		le, rest, _ := bytes.Cut(rest, []byte(`"`))
+		if rest, ok := bytes.CutPrefix(rest, []byte("} ")); ok && bytes.IndexByte(le, '\\') < 0 {
 			v, err := value(rest)
 			if err != nil {
 				return err
@@ -215,6 +218,9 @@ func (p *parser) sample(b []byte) error {
 
 // value reads what follows the labels.
 func value(b []byte) (float64, error) {
+	if n, ok := smallInteger(bytes.TrimPrefix(b, []byte(" "))); ok {
+		return n, nil
+	}
 	b = bytes.TrimLeft(b, " \t")
 	if i := bytes.IndexAny(b, " \t"); i >= 0 {
 		b = b[:i] // a timestamp follows
@@ -226,11 +232,29 @@ func value(b []byte) (float64, error) {
 	return v, nil
 }
 
+// smallInteger reads digits that a float64 holds exactly. Most samples are such counts.
+func smallInteger(b []byte) (float64, bool) {
+	const mostDigits = 15
+	if len(b) == 0 || len(b) > mostDigits {
+		return 0, false
+	}
+	var n int64
+	for _, c := range b {
+		if c < '0' || c > '9' {
+			return 0, false
+		}
+		n = 10*n + int64(c-'0')
+	}
+	return float64(n), true
+}
+
 // readLabels reads up to the closing brace, keeps the wanted labels in p.labels and
 // p.le, and returns what follows the brace.
 func (p *parser) readLabels(b []byte, k *keep) ([]byte, error) {
 	for {
-		b = bytes.TrimLeft(b, " \t,")
+		for len(b) > 0 && (b[0] == ',' || b[0] == ' ' || b[0] == '\t') {
+			b = b[1:]
+		}
 		if len(b) > 0 && b[0] == '}' {
 			return b[1:], nil
 		}
@@ -238,8 +262,10 @@ func (p *parser) readLabels(b []byte, k *keep) ([]byte, error) {
 		if eq <= 0 {
 			return nil, errors.New("broken labels")
 		}
-		name := bytes.TrimRight(b[:eq], " \t")
-		b = bytes.TrimLeft(b[eq+1:], " \t")
+		name := b[:eq]
+		if b = b[eq+1:]; name[eq-1] <= ' ' || len(b) > 0 && b[0] <= ' ' {
+			name, b = bytes.TrimRight(name, " \t"), bytes.TrimLeft(b, " \t")
+		}
 		if len(b) == 0 || b[0] != '"' || !validName(name) {
 			return nil, errors.New("broken labels")
 		}
