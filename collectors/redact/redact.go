@@ -25,6 +25,7 @@ import (
 	"net/netip"
 	"regexp"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
@@ -128,7 +129,7 @@ func (r *Redactor) String(s string) string { return string(r.Bytes([]byte(s))) }
 func (r *Redactor) apply(rule *rule, b []byte) []byte {
 	var out []byte
 	done := 0
-	for _, m := range rule.find().FindAllIndex(b, -1) {
+	for _, m := range rule.matches(b) {
 		from, to := m[0], m[1]
 		from = afterEscape(b, from, to)
 		if from < done || from >= to {
@@ -148,6 +149,29 @@ func (r *Redactor) apply(rule *rule, b []byte) []byte {
 		return nil
 	}
 	return append(out, b[done:]...)
+}
+
+// matches is FindAllIndex, on only the words that have the hint. On a whole reply, the expression
+// would cost as much as all other redaction.
+func (r *rule) matches(b []byte) (all [][]int) {
+	inAddress := func(c byte) bool { return wordByte(c) || strings.IndexByte(".:@%+-", c) >= 0 }
+	for end := 0; ; {
+		n := bytes.Index(b[end:], []byte(r.hint))
+		if n < 0 {
+			return all
+		}
+		start := end + n
+		for end = start; end < len(b) && inAddress(b[end]); {
+			end++
+		}
+		for start > 0 && inAddress(b[start-1]) {
+			start--
+		}
+		for _, m := range r.find().FindAllIndex(b[start:end], -1) {
+			m[0], m[1] = start+m[0], start+m[1]
+			all = append(all, m)
+		}
+	}
 }
 
 // afterEscape moves the beginning of a value behind an escape of JSON that it

@@ -2,6 +2,7 @@ package redact
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -108,4 +109,15 @@ func FuzzBytes(f *testing.F) {
 			t.Errorf("%q has other arguments than %q", Args(args), args)
 		}
 	})
+}
+
+func TestSearchingWordsFindsWhatSearchingAllDoes(t *testing.T) {
+	text := []byte(`a@example.com,b.c+d@mail.example.org_x e@f@example.net. image@sha256:0abc "\\ng%h@example.de" é@example.com ` +
+		`https://8.8.8.8:443/x v1.2.3.4 1.1.1.1-9.9.9.9 [2606:4700::1111]:53 12:00:01 ::ffff:8.8.4.4 @ . : z@example.io`)
+	for _, r := range New(true).rules {
+		got, want := r.matches(text), r.find().FindAllIndex(text, -1)
+		if len(want) == 0 || !slices.EqualFunc(got, want, slices.Equal) {
+			t.Errorf("%s with %q: got %v, want %v", r.kind, r.hint, got, want)
+		}
+	}
 }

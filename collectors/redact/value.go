@@ -82,6 +82,9 @@ func (in scope) redact(v reflect.Value) (out reflect.Value, changed bool) {
 	}
 	switch v.Kind() {
 	case reflect.String:
+		if v.Len() == 0 {
+			break
+		}
 		if s := in.redactString(v); s != v.String() {
 			own()
 			out.SetString(s)
