@@ -107,7 +107,12 @@ func (p *pattern) capture(text string, at []int, entities map[string]string) map
 const maxEntity = 253
 
 // required returns sets of literals. Every match contains one literal of each set.
-func (p *pattern) required() [][]string { return required(p.parse()) }
+func (p *pattern) required() [][]string {
+	if !strings.ContainsAny(p.source, `\.+*?()|[]{}^$`) { // parsing all patterns is much of a short run
+		return [][]string{{lowerASCII(p.source)}}
+	}
+	return required(p.parse())
+}
 
 func (p *pattern) parse() *syntax.Regexp {
 	re, err := syntax.Parse(p.lowered(), syntax.Perl)
@@ -196,8 +201,9 @@ func mostSelective(sets [][]string) []string {
 	for _, set := range sets {
 		cut := make([]string, len(set))
 		for i, s := range set {
-			parts := strings.Split(strings.ReplaceAll(s, `"`, `\"`), `\`)
-			cut[i] = slices.MaxFunc(parts, byLength)
+			if cut[i] = s; strings.ContainsAny(s, `"\`) {
+				cut[i] = slices.MaxFunc(strings.Split(strings.ReplaceAll(s, `"`, `\"`), `\`), byLength)
+			}
 		}
 		if len(slices.MinFunc(cut, byLength)) > len(slices.MinFunc(best, byLength)) {
 			best = cut

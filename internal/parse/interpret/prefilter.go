@@ -42,21 +42,24 @@ const (
 
 func newPrefilter(literals []literal) *prefilter {
 	// A window that many literals share, such as "failed t", is common in logs too.
-	shared := map[uint64]int{}
+	// They are counted by hash: a collision only makes a window seem more common.
+	shared := make([]uint16, 1<<hashBits)
+	var ws []uint64
 	for _, l := range literals {
-		for _, w := range windows(l.text) {
-			shared[w]++
+		ws = appendWindows(ws[:0], l.text)
+		for _, w := range ws {
+			shared[hash(w)]++
 		}
 	}
-	f := &prefilter{literals: literals}
+	f := &prefilter{literals: literals, anchors: make([]anchor, 0, stride*len(literals))}
+	var costs []int // of the windows before each
 	for n, l := range literals {
 		if len(l.text) < minLiteral {
 			panic("prefilter literal is too short: " + l.text)
 		}
-		ws := windows(l.text)
-		costs := make([]int, len(ws)+1) // of the windows before each
+		ws, costs = appendWindows(ws[:0], l.text), append(costs[:0], 0)
 		for i, w := range ws {
-			costs[i+1] = costs[i] + shared[w]
+			costs = append(costs, costs[i]+int(shared[hash(w)]))
 		}
 		rarest := 0
 		for i := range len(ws) - stride + 1 {
@@ -75,7 +78,7 @@ func newPrefilter(literals []literal) *prefilter {
 	return f
 }
 
-func windows(s string) (out []uint64) {
+func appendWindows(out []uint64, s string) []uint64 {
 	size := longWindow
 	if len(s) < longWindow+stride-1 {
 		size = shortWindow
