@@ -91,12 +91,21 @@ func harmlessLines(least, most int) change {
 		}
 		var lines []string
 		for n, line := range l.lines {
+			if added[n] == 0 {
+				lines = append(lines, line)
+				continue
+			}
 			before := max(0, n-1)
 			harmless := harmlessLike(l.lines[before])
 			// klog has no year, so its lines are not years away from the other formats in the same log.
 			gap := max(0, l.at[n].AddDate(l.at[before].Year()-l.at[n].Year(), 0, 0).Sub(l.at[before]))
+			byShift := map[time.Duration]string{} // many lines fall into one second
 			for k := range added[n] {
-				lines = append(lines, shifted(harmless, (gap*time.Duration(k+1)/time.Duration(added[n]+1)).Truncate(time.Second)))
+				by := (gap * time.Duration(k+1) / time.Duration(added[n]+1)).Truncate(time.Second)
+				if byShift[by] == "" {
+					byShift[by] = shifted(harmless, by)
+				}
+				lines = append(lines, byShift[by])
 			}
 			lines = append(lines, line)
 		}
