@@ -20,6 +20,7 @@ import (
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/impact"
 	"github.com/ktriage/ktriage/internal/model/origin"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 	"github.com/ktriage/ktriage/internal/report/vitals"
 )
 
@@ -126,8 +127,15 @@ func New(r Run) *Report {
 		}
 	}
 	rep.Ended = ended(r, byID)
+	recalled := map[checks.ID]bool{}
+	for i := range r.Findings {
+		if f := &r.Findings[i]; f.Has(timeline.Recalled) {
+			recalled[f.Check] = true
+		}
+	}
+	rep.Findings = slices.Grow(rep.Findings, len(r.Findings))
 	for i, f := range r.Findings {
-		if superseded(f, r.Findings, d) {
+		if recalled[f.Check] && superseded(f, r.Findings, d) {
 			continue
 		}
 		rep.Findings = append(rep.Findings, Finding{

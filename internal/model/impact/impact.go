@@ -145,9 +145,10 @@ func Apart(a, b checks.Finding) bool {
 // Chronic trouble is always there, so its pods and messages explain another message or a stuck object only in the same namespace.
 func Beyond(cause, effect checks.Finding) bool {
 	x, y := subjectOf(cause), subjectOf(effect)
-	confined := (x.Observation.Logged || x.harm() == trait.Workloads) && x.level() == Limited && len(x.named()) == 1
+	confined := (x.Observation.Logged || x.harm() == trait.Workloads) && len(x.named()) == 1
 	alike := x.Observation.Kind == y.Observation.Kind && (x.Observation.Blames == "" || x.Observation.Blames == y.Observation.Blames)
-	if confined && x.lasted() >= Chronic && !alike && (y.Observation.Logged || y.Observation.Kind == c.NotReconciled) {
+	isSecondHand := y.Observation.Logged || y.Observation.Kind == c.NotReconciled
+	if confined && !alike && isSecondHand && x.lasted() >= Chronic && x.level() == Limited { // the level is costly
 		return !slices.Contains(y.named(), x.named()[0]) && !slices.Contains(y.named(), "")
 	}
 	isOtherMessage := y.Observation.Logged && len(x.named()) == 1 && len(y.named()) == 1 && !slices.Equal(x.named(), y.named())
