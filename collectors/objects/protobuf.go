@@ -83,6 +83,8 @@ func decodeProtobuf(k Kind, body io.Reader, each func(Object) error) (Page, erro
 
 func decodeItemsOf(k Kind, m *message, each func(Object) error) (Page, error) {
 	var page Page
+	var item []byte
+	omit := omissionOf(k.New())
 	for i := 0; ; {
 		number, size, err := m.field()
 		switch {
@@ -104,7 +106,8 @@ func decodeItemsOf(k Kind, m *message, each func(Object) error) (Page, error) {
 			page.Continue = meta.Continue
 		case fieldItems:
 			o := k.New()
-			if err := o.(protobufObject).Unmarshal(b); err != nil {
+			item = omit.appendRest(item[:0], b)
+			if err := o.(protobufObject).Unmarshal(item); err != nil {
 				return page, fmt.Errorf("read item %d: %w", i, err)
 			}
 			i++
