@@ -29,7 +29,7 @@ var RequestTime = windowFact("apiserver.request-time", "how long each instance's
 		if s.Total == 0 || !w.Has(storeFamily) {
 			return s, collectors.Gapf(collectors.OutOfScope, "no request was timed in the window")
 		}
-		s.Admission, _ = readStages(w).Admission()
+		s.Admission, _ = Stages{Webhooks: webhookCalls(w)}.Admission()
 		return s, nil
 	},
 	metrics.Select{Name: durationFamily, By: []string{"verb", "subresource"}}, metrics.Select{Name: waits},

@@ -69,23 +69,32 @@ var RequestStages = windowFact("apiserver.request-stages", "how long each instan
 		metrics.Select{Name: hookDuration, By: []string{"name", "type"}})...)
 
 func readStages(w metrics.Window) Stages {
-	class := func(is func(Operation) bool, operations ...string) (c Class) {
-		match := func(x metrics.Series) bool {
-			o := operationOf(x)
-			o.Resource = "any" // the series are not split by it
-			return is(o) && o.Stored() && !strings.HasPrefix(o.Subresource, "/")
+	const writes, reads = true, false
+	classOf := func(x metrics.Series) (isWrite, ok bool) {
+		o := Operation{Verb: x.Get("verb")}
+		if isWrite = o.Write(); !isWrite && o.Verb != "GET" {
+			return false, false
 		}
-		c.Own, _ = w.Latency(w.Last.First(sliFamily, sloFamily), match)
-		if c.Whole, _ = w.Latency(durationFamily, match); !w.Has(durationFamily) {
-			c.Whole = c.Own
-		}
-		c.Store, _ = w.Latency(storeFamily, metrics.Eq("operation", operations...))
-		return c
+		o.Group, o.Subresource = x.Get("group"), x.Get("subresource")
+		o.Resource = "any" // the series are not split by it
+		return isWrite, o.Stored() && !strings.HasPrefix(o.Subresource, "/")
+	}
+	own, whole := metrics.Latencies(w, w.Last.First(sliFamily, sloFamily), classOf), metrics.Latencies(w, durationFamily, classOf)
+	if !w.Has(durationFamily) {
+		whole = own
+	}
+	store := func(operations ...string) metrics.Latency {
+		l, _ := w.Latency(storeFamily, metrics.Eq("operation", operations...))
+		return l
 	}
 	return Stages{
-		Writes:   class(Operation.Write, "create", "update", "delete"),
-		Reads:    class(func(o Operation) bool { return o.Verb == "GET" }, "get"),
+		Writes:   Class{Whole: whole[writes], Own: own[writes], Store: store("create", "update", "delete")},
+		Reads:    Class{Whole: whole[reads], Own: own[reads], Store: store("get")},
 		Queues:   metrics.Latencies(w, waits, func(x metrics.Series) (string, bool) { return x.Get("priority_level"), true }),
-		Webhooks: metrics.Latencies(w, hookDuration, func(x metrics.Series) (Hook, bool) { return hookOf(x), true }),
+		Webhooks: webhookCalls(w),
 	}
+}
+
+func webhookCalls(w metrics.Window) map[Hook]metrics.Latency {
+	return metrics.Latencies(w, hookDuration, func(x metrics.Series) (Hook, bool) { return hookOf(x), true })
 }
