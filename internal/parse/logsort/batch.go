@@ -19,14 +19,21 @@ const (
 // So a batch that waits for its turn has nothing decompressed.
 type batch struct {
 	head   key // of the next line
+	number int // in the order of the file, which decides between equal keys
 	open   string
 	chunks [][]byte // compressed; they follow open
 	size   int      // of chunks
 }
 
-func newBatch(packed []byte, entries []entry, indexes []int32, compress bool) *batch {
+// An encoder makes batches, and keeps its buffers for the next.
+type encoder struct{ plain, scratch []byte }
+
+func (e *encoder) newBatch(packed []byte, entries []entry, indexes []int32, compress bool) *batch {
 	b := &batch{head: entries[indexes[0]].key}
-	var plain, scratch []byte
+	plain := e.plain[:0]
+	if !compress {
+		plain = make([]byte, 0, len(packed)+len(entries)*keySize)
+	}
 	for n, i := range indexes {
 		plain = append(plain, packed[entries[i].from:entries[i].to]...)
 		isLast := n == len(indexes)-1
@@ -37,11 +44,15 @@ func newBatch(packed []byte, entries []entry, indexes []int32, compress bool) *b
 			}
 		}
 		if compress && (len(plain) >= chunkSize || isLast) {
-			scratch = s2.Encode(scratch[:cap(scratch)], plain)
-			b.chunks, b.size, plain = append(b.chunks, slices.Clone(scratch)), b.size+len(scratch), plain[:0]
+			e.scratch = s2.Encode(e.scratch[:cap(e.scratch)], plain)
+			b.chunks, b.size, plain = append(b.chunks, slices.Clone(e.scratch)), b.size+len(e.scratch), plain[:0]
 		}
 	}
-	b.open = string(plain)
+	if compress {
+		e.plain = plain
+	} else {
+		b.open = unsafe.String(unsafe.SliceData(plain), len(plain)) // never written again
+	}
 	return b
 }
 

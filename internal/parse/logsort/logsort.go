@@ -32,7 +32,9 @@ type Sorter struct {
 	batchSize int    // 0 for the default
 	packed    []byte // the lines of the open batch
 	entries   []entry
-	batches   []*batch
+	batches   []*batch // in the order of their next lines
+	closed    int      // how many batches there have been
+	encoder   encoder
 	clock     clock
 	sources   sources
 
@@ -99,7 +101,7 @@ func (s *Sorter) Flush() {
 	for len(s.batches) > 0 {
 		s.emitOldest()
 	}
-	*s = Sorter{Emit: s.Emit, Late: s.Late, batchSize: s.batchSize, packed: s.packed, entries: s.entries}
+	*s = Sorter{Emit: s.Emit, Late: s.Late, batchSize: s.batchSize, packed: s.packed, entries: s.entries, encoder: s.encoder}
 }
 
 // closeBatch sorts the open batch and stores it.
@@ -117,7 +119,9 @@ func (s *Sorter) closeBatch(compress bool) {
 	}
 	undateOtherZones(s.entries)
 	s.sources.assignLogs(s.entries, s.last)
-	s.batches = append(s.batches, newBatch(s.packed, s.entries, s.sortedIndexes(), compress))
+	b := s.encoder.newBatch(s.packed, s.entries, s.sortedIndexes(), compress)
+	b.number, s.closed = s.closed, s.closed+1
+	s.batches = slices.Insert(s.batches, place(s.batches, b), b)
 	s.packed, s.entries = s.packed[:0], s.entries[:0]
 	for len(s.batches) > maxBatches || s.heldBytes() > maxCompressed {
 		s.emitOldest()
@@ -157,15 +161,10 @@ func (s *Sorter) heldBytes() (n int) {
 
 // emitOldest passes on the oldest line, and those after it in its batch that are older than any other batch's.
 func (s *Sorter) emitOldest() {
-	oldest, limit := 0, key{log: math.MaxInt64}
-	for i := 1; i < len(s.batches); i++ {
-		if head := s.batches[i].head; head.compare(s.batches[oldest].head) < 0 {
-			oldest, limit = i, s.batches[oldest].head
-		} else if head.compare(limit) < 0 {
-			limit = head
-		}
+	b, others, limit := s.batches[0], s.batches[1:], key{log: math.MaxInt64}
+	if len(others) > 0 {
+		limit = others[0].head
 	}
-	b := s.batches[oldest]
 	for first := b.head; !b.empty() && (b.head == first || b.head.compare(limit) < 0); {
 		if b.head.log == s.emitted.log && b.head.at < s.emitted.at {
 			s.Late++
@@ -175,6 +174,15 @@ func (s *Sorter) emitOldest() {
 		s.Emit(b.next())
 	}
 	if b.empty() {
-		s.batches = slices.Delete(s.batches, oldest, oldest+1)
+		s.batches = slices.Delete(s.batches, 0, 1)
+		return
 	}
+	n := copy(s.batches, others[:place(others, b)])
+	s.batches[n] = b
+}
+
+// place returns where a batch belongs among others that are in order.
+func place(others []*batch, b *batch) int {
+	i, _ := slices.BinarySearchFunc(others, b, func(x, y *batch) int { return cmp.Or(x.head.compare(y.head), x.number-y.number) })
+	return i
 }
