@@ -146,8 +146,10 @@ func (e *Evidence) take(in *input) (err error) {
 	case gzipped, zstandard, bzipped, xzipped, utf16Text:
 		return e.takePacked(in, p)
 	case tarFile:
+		in.turn.wait()
 		return e.takeTar(in)
 	case zipFile:
+		in.turn.wait()
 		return e.takeZip(in)
 	}
 	if err := unsupportedFormat(head); err != nil {
@@ -155,9 +157,11 @@ func (e *Evidence) take(in *input) (err error) {
 	}
 	switch etcdfile.RoleOf(in.name, head) {
 	case etcdfile.Auxiliary:
+		in.turn.wait()
 		e.auxiliary = append(e.auxiliary, in.name)
 		return nil
 	case etcdfile.Database:
+		in.turn.wait()
 		err = e.database(in)
 	default:
 		err = e.readText(in, head)
@@ -165,7 +169,7 @@ func (e *Evidence) take(in *input) (err error) {
 	if err != nil {
 		return err
 	}
-	e.Read = append(e.Read, in.name)
+	e.Read = append(e.Read, in.name) // it has waited for its turn
 	if in.modified.After(e.newest) {
 		e.newest = in.modified
 	}
@@ -178,6 +182,9 @@ func (e *Evidence) takePacked(in *input, p packing) error {
 		return fmt.Errorf("unpack: %w", err)
 	}
 	defer done()
+	if in.turn != nil && p != gzipped && p != utf16Text {
+		in.turn.unpacking = true
+	}
 	inner := *in
 	inner.depth++
 	inner.in = bufio.NewReaderSize(e.meter(r), headSize)
@@ -216,26 +223,65 @@ var errRecording = errors.New("it is a ktriage capture: pass it to --from on its
 // takeTar reads the files of an archive as they come by.
 func (e *Evidence) takeTar(in *input) error {
 	before := len(e.Read)
-	t := tar.NewReader(in.in)
+	switch err := e.takeTarMembers(in); {
+	case errors.Is(err, errRecording):
+		return err
+	case err != nil:
+		return e.broken(in, before, err)
+	}
+	return e.some(before)
+}
+
+func (e *Evidence) takeTarMembers(in *input) error {
+	t, seq := tar.NewReader(in.in), newSequence()
+	defer seq.wait()
 	for n := 0; ; n++ {
 		h, err := t.Next()
 		switch {
 		case errors.Is(err, io.EOF):
-			return e.some(before)
+			return nil
 		case err != nil:
-			return e.broken(in, before, err)
+			return err
 		case h.Typeflag != tar.TypeReg:
 			continue
 		case n == 0 && strings.HasPrefix(h.Name, "requests/"):
 			return errRecording
 		}
 		if err := e.count(); err != nil {
-			return e.broken(in, before, err)
+			return err
 		}
-		x := &input{name: in.within(h.Name), modified: h.ModTime, in: bufio.NewReaderSize(t, headSize), depth: in.depth + 1, rank: in.rank}
-		if err := e.take(x); err != nil {
-			e.skip(x.name, err.Error())
+		x := &input{name: in.within(h.Name), modified: h.ModTime, depth: in.depth + 1, rank: in.rank}
+		if h.Size > maxBuffered {
+			x.in, x.turn = bufio.NewReaderSize(t, headSize), seq.next()
+			e.takeInTurn(x, io.NopCloser(t))
+			continue
 		}
+		copied := buffered(t, h.Size)
+		x.in = bufio.NewReaderSize(copied, headSize)
+		e.takeMember(seq, x, io.NopCloser(copied), int(h.Size))
+	}
+}
+
+// buffered copies size bytes out of a stream. If that breaks off, so does the copy.
+func buffered(r io.Reader, size int64) io.Reader {
+	b := make([]byte, size)
+	n, err := io.ReadFull(r, b)
+	return io.MultiReader(bytes.NewReader(b[:n]), errorReader{cmp.Or(err, io.EOF)}) // which lets go of b at its end
+}
+
+type errorReader struct{ err error }
+
+func (r errorReader) Read([]byte) (int, error) { return 0, r.err }
+
+// takeMember reads a file of an archive beside the later ones, unless it may have files of its own: those are counted in order.
+// held is how much of it is in memory.
+func (e *Evidence) takeMember(seq *sequence, in *input, file io.Closer, held int) {
+	head, _ := in.head() // take reports an error
+	in.turn = seq.next()
+	if in.turn.held = held; packed(head) == plainFile {
+		go e.takeInTurn(in, file)
+	} else {
+		e.takeInTurn(in, file)
 	}
 }
 
@@ -269,40 +315,46 @@ func (e *Evidence) takeZip(in *input) error {
 	}
 	z.RegisterDecompressor(zipBzip2, func(r io.Reader) io.ReadCloser { return io.NopCloser(bzip2.NewReader(r)) })
 	before := len(e.Read)
-	for _, f := range z.File {
-		if !f.Mode().IsRegular() {
-			continue
-		}
-		if err := errors.Join(e.ended(), e.count()); err != nil {
-			return e.broken(in, before, err)
-		}
-		name := in.within(f.Name)
-		if f.Flags&zipEncrypted != 0 {
-			e.skip(name, "it is encrypted: unpack it with its password first")
-			continue
-		}
-		if err := e.takeZipped(in, name, f); err != nil {
-			e.skip(name, err.Error())
-		}
+	if err := e.takeZipMembers(in, z); err != nil {
+		return e.broken(in, before, err)
 	}
 	keep = true // bodies are read out of it later
 	return e.some(before)
 }
 
-func (e *Evidence) takeZipped(in *input, name string, f *zip.File) error {
+func (e *Evidence) takeZipMembers(in *input, z *zip.Reader) error {
+	seq := newSequence()
+	defer seq.wait()
+	for _, f := range z.File {
+		if !f.Mode().IsRegular() {
+			continue
+		}
+		if err := errors.Join(e.ended(), e.count()); err != nil {
+			return err
+		}
+		x := &input{name: in.within(f.Name), again: f.Open, depth: in.depth + 1, rank: in.rank}
+		r, err := openZipped(f)
+		if err != nil {
+			e.endTurn(seq.next(), x.name, err)
+			continue
+		}
+		if x.in = bufio.NewReaderSize(e.meter(r), headSize); exactTime(f.Extra) {
+			x.modified = f.Modified
+		}
+		e.takeMember(seq, x, r, 0)
+	}
+	return nil
+}
+
+func openZipped(f *zip.File) (io.ReadCloser, error) {
+	if f.Flags&zipEncrypted != 0 {
+		return nil, errors.New("it is encrypted: unpack it with its password first")
+	}
 	r, err := f.Open()
 	if errors.Is(err, zip.ErrAlgorithm) {
-		return fmt.Errorf("zip compression %s is not supported: unpack it first with 7z x", cmp.Or(zipMethods[f.Method], fmt.Sprint("method ", f.Method)))
+		return nil, fmt.Errorf("zip compression %s is not supported: unpack it first with 7z x", cmp.Or(zipMethods[f.Method], fmt.Sprint("method ", f.Method)))
 	}
-	if err != nil {
-		return err
-	}
-	defer r.Close()
-	x := &input{name: name, in: bufio.NewReaderSize(e.meter(r), headSize), again: f.Open, depth: in.depth + 1, rank: in.rank}
-	if exactTime(f.Extra) {
-		x.modified = f.Modified
-	}
-	return e.take(x)
+	return r, err
 }
 
 // exactTime reports whether a zip's entry tells its time to the second and in

@@ -20,6 +20,7 @@ func (f *textFile) auditEvent(text string, number int) bool {
 		f.truncatedEvents++
 		return true
 	}
+	f.turn.wait()
 	f.audit.Add(&ev)
 	l := logline.Line{Text: ev.Verb, At: ev.At, Format: logline.Structured, Level: logline.Info, Number: number}
 	// A health probe fails on every start, and its event does not say why.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"strings"
+	"sync"
 
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/internal/model/distro"
@@ -14,9 +15,21 @@ import (
 // maxCarried bounds the start of a line that waits for its end. No sign is longer.
 const maxCarried = 512
 
+// sharedSigns is the tally of all files. Its counts do not depend on their order, so a file need not wait for its turn.
+type sharedSigns struct {
+	mu    sync.Mutex
+	tally distro.Tally
+}
+
+func (s *sharedSigns) count(in func(*distro.Tally)) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	in(&s.tally)
+}
+
 // A signReader looks for signs of a distribution in one file.
 type signReader struct {
-	tally   *distro.Tally
+	signs   *sharedSigns
 	carried []byte // an unfinished line
 	emitter string // of the last line
 }
@@ -33,19 +46,21 @@ func (r *signReader) Write(p []byte) (int, error) {
 	}
 	last = max(first, last, len(p)-maxCarried)
 	r.carried = append(r.carried, p[:first]...)
-	r.tally.Text(r.carried)
-	r.tally.Text(p[first:last])
+	r.signs.count(func(t *distro.Tally) {
+		t.Text(r.carried)
+		t.Text(p[first:last])
+	})
 	r.carried = append(r.carried[:0], p[last:]...)
 	return len(p), nil
 }
 
-func (r *signReader) flush() { r.tally.Text(r.carried) }
+func (r *signReader) flush() { r.signs.count(func(t *distro.Tally) { t.Text(r.carried) }) }
 
 // line counts the journal tag of a line.
 func (r *signReader) line(l *logline.Line) {
 	if l.Emitter != r.emitter && l.Emitter != "" {
 		r.emitter = l.Emitter
-		r.tally.Unit(l.Emitter)
+		r.signs.count(func(t *distro.Tally) { t.Unit(l.Emitter) })
 	}
 }
 
@@ -55,7 +70,7 @@ func (e *Evidence) recognise() {
 	if e.distribution != nil {
 		return
 	}
-	t := &e.signs
+	t := &e.signs.tally
 	t.Version(e.release)
 	for _, n := range e.nodes() {
 		provider, _, _ := strings.Cut(n.Spec.ProviderID, "://")

@@ -38,6 +38,9 @@
 // for, logs are read line by line and lists item by item, the most numerous
 // objects are packed (packed.go), and the rest is limited in file.go.
 //
+// Files are read in parallel until they change the index, which they do in
+// order (sequence.go). The lines of a log do not change it before the log ends.
+//
 // # Who wrote a line, and when
 //
 // A file of several logs is split at the headers of minikube logs, tail and kubectl cluster-info dump. In a journal or a

@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 	"unicode"
 
@@ -40,7 +42,7 @@ type Evidence struct {
 	// LostObjects names the files with a list of nodes or pods that could not be read.
 	LostObjects []string
 
-	signs        distro.Tally
+	signs        sharedSigns
 	distribution *distro.Profile // nil if it is not known
 	recognisedBy string
 	since, until time.Time
@@ -87,15 +89,16 @@ type Evidence struct {
 	database  func(*input) error // reads an etcd database into offline
 	auxiliary []string           // the other files of etcd data directories
 
-	ended          func() error // why no more is to be read; nil while more is
-	files          int          // that were met in archives
-	staged         []staged
-	parser         jsontree.Parser
-	decoder        jsontree.Decoder
-	packs          packs
-	objectBytes    int   // that the objects take in memory
-	list           bool  // the staged objects are of a list
-	stored, looked int64 // bytes held in memory, and looked at
+	ended       func() error // why no more is to be read; nil while more is
+	files       int          // that were met in archives
+	staged      []staged
+	parser      jsontree.Parser
+	decoder     jsontree.Decoder
+	packs       packs
+	objectBytes int          // that the objects take in memory
+	list        bool         // the staged objects are of a list
+	stored      int64        // bytes held in memory
+	looked      atomic.Int64 // bytes looked at, by all readers
 }
 
 // More files than these are presented as a bundle. No diagnosis depends on it.
@@ -119,7 +122,8 @@ type Options struct {
 
 // New reads files into Evidence. A file that cannot be read is left out and
 // said to be; it is an error if none can. When the context ends, what was read
-// by then counts.
+// by then counts. Files are opened in the order of their names, and several
+// may be read at once.
 func New(ctx context.Context, files []File, o Options) (*Evidence, error) {
 	e := &Evidence{ended: func() error { return whyEnded(ctx) }, At: o.At, given: !o.At.IsZero(), apart: o.Apart, objects: map[string]*held{}, hashes: map[uint64][]byte{}}
 	e.health, e.claimUsers, e.emptyLists = map[objectRef]health{}, map[objectRef][]string{}, map[string]bool{}
@@ -135,16 +139,7 @@ func New(ctx context.Context, files []File, o Options) (*Evidence, error) {
 	}
 	files = slices.Clone(files)
 	slices.SortFunc(files, func(a, b File) int { return strings.Compare(a.Name, b.Name) })
-	for i, f := range files {
-		if err := e.read(f, len(files) == 1); err != nil {
-			e.skip(f.Name, err.Error())
-		}
-		if err := e.ended(); err != nil && i < len(files)-1 {
-			e.skip(fmt.Sprintf("%s and all after it, %d in all", files[i+1].Name, len(files)-1-i), err.Error())
-			e.Incomplete = true
-			break
-		}
-	}
+	e.readAll(files)
 	contested := e.contested // objects that are derived from here on are of no part
 	e.Excerpt = len(files)+e.files <= maxExcerptFiles
 	e.offline.Audit = e.audit.Summary()
@@ -198,14 +193,39 @@ func New(ctx context.Context, files []File, o Options) (*Evidence, error) {
 	return e, nil
 }
 
-func (e *Evidence) read(f File, alone bool) error {
-	in, c, err := e.input(f)
-	if err != nil {
-		return err
+func (e *Evidence) readAll(files []File) {
+	seq := newSequence()
+	for i, f := range files {
+		t := seq.next()
+		if err := e.ended(); err != nil && i > 0 {
+			e.endTurn(t, fmt.Sprintf("%s and all after it, %d in all", f.Name, len(files)-i), err)
+			break
+		}
+		in, c, err := e.input(f)
+		if err != nil {
+			e.endTurn(t, f.Name, err)
+			continue
+		}
+		in.alone, in.turn = len(files) == 1, t
+		go e.takeInTurn(in, c)
 	}
-	defer c.Close()
-	in.alone = alone
-	return e.take(in)
+	seq.wait()
+}
+
+// takeInTurn reads and closes a file of a sequence.
+func (e *Evidence) takeInTurn(in *input, file io.Closer) {
+	err := e.take(in)
+	file.Close()
+	e.endTurn(in.turn, in.name, err)
+}
+
+// endTurn ends the turn of a file, which is skipped if there is an error.
+func (e *Evidence) endTurn(t *turn, name string, err error) {
+	if t.wait(); err != nil {
+		e.skip(name, err.Error())
+		e.Incomplete = e.Incomplete || errors.As(err, new(endedError))
+	}
+	t.end()
 }
 
 // An UnreadableError means that no file could be read.

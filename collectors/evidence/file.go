@@ -101,6 +101,7 @@ type input struct {
 	depth    int                           // how many archives it is in
 	rank     int                           // of the part of the evidence that it is of
 	alone    bool                          // it is all the evidence: what it holds needs no longer name
+	turn     *turn                         // nil if no other file is being read
 
 	// Of one document within a text file.
 	file      *textFile
@@ -181,11 +182,11 @@ func (m *metered) Read(p []byte) (int, error) {
 	if err := m.e.ended(); err != nil {
 		return 0, err
 	}
-	if m.e.looked > maxRead {
+	if m.e.looked.Load() > maxRead {
 		return 0, errTooMuch
 	}
 	n, err := m.r.Read(p)
-	m.e.looked += int64(n)
+	m.e.looked.Add(int64(n))
 	return n, err
 }
 

@@ -36,7 +36,7 @@ type hostState struct {
 
 // A hostReader finds the output of host commands among the lines that belong to no document.
 type hostReader struct {
-	signs   *distro.Tally
+	signs   *sharedSigns
 	states  []*hostState
 	command []string // the words at the last prompt
 	machine string   // where that command ran
@@ -81,7 +81,7 @@ func (h *hostReader) prompt(c segment.Command) {
 	if h.elsewhere() {
 		h.visit++
 	}
-	h.signs.Command(h.command)
+	h.signs.count(func(t *distro.Tally) { t.Command(h.command) })
 	h.started = h.started || slices.ContainsFunc(h.command, func(w string) bool { return strings.HasSuffix(w, "start") || w == "--now" })
 	h.forgetRestarted()
 }

@@ -66,9 +66,9 @@ func (f *textFile) prompt(c segment.Command) {
 
 // addToLog receives the lines in the order of their times.
 func (f *textFile) addToLog(l logline.Line) {
-	f.noteSchedulerMessage(&l)
 	f.tails.Add(f.printed.pod, &l)
 	f.log.AddLine(l)
+	f.noteSchedulerMessage(&l, f.log.Topics().Has(interpret.HasScheduling))
 }
 
 // endLog returns the log of the current section.

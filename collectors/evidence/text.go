@@ -13,11 +13,12 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/internal/model/distro"
 	"github.com/ktriage/ktriage/internal/parse/audit"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/parse/logline"
 	"github.com/ktriage/ktriage/internal/parse/logsort"
-	"github.com/ktriage/ktriage/internal/parse/needle"
 	"github.com/ktriage/ktriage/internal/parse/segment"
 )
 
@@ -36,6 +37,7 @@ var (
 // A textFile is the state of reading one file: its log, and what became of its documents.
 type textFile struct {
 	name       string
+	turn       *turn
 	log        *logs.Reader
 	sorter     logsort.Sorter
 	sections   []logs.Log   // the logs before it, in a file of several
@@ -78,12 +80,12 @@ func (e *Evidence) readText(in *input, head []byte) error {
 	case isBinary(head):
 		return errNotText
 	}
-	f := &textFile{name: in.name, log: e.newLog(in.name), audit: &e.audit}
+	f := &textFile{name: in.name, turn: in.turn, log: e.newLog(in.name), audit: &e.audit}
 	f.sorter.Emit = f.addToLog
-	f.signs.tally, f.host.signs = &e.signs, &e.signs
-	e.signs.File(f.name)
+	f.signs.signs, f.host.signs = &e.signs, &e.signs
+	e.signs.count(func(t *distro.Tally) { t.File(f.name) })
 	defer f.signs.flush()
-	limit := &io.LimitedReader{R: io.TeeReader(text, &f.signs), N: maxLog}
+	limit := &io.LimitedReader{R: io.TeeReader(text, io.MultiWriter(&f.signs, f.turn)), N: maxLog}
 	s := segment.NewScanner(limit, f.add)
 	err := e.readParts(in, f, s)
 	if f.flushRecords(); err != nil {
@@ -135,6 +137,7 @@ func (e *Evidence) readParts(in *input, f *textFile, s *segment.Scanner) error {
 		if f.ofAnotherCluster(doc) {
 			continue
 		}
+		f.turn.wait()
 		f.retained = f.retained[:0]
 		buffer.Reset(io.TeeReader(doc, &f.retained))
 		part := *in
@@ -163,6 +166,10 @@ func (e *Evidence) finish(f *textFile, cut error) error {
 	if f.sorter.Flush(); f.sorter.Late > 0 {
 		f.note(fmt.Errorf("it is too large to sort by time, and %d older lines were read after newer ones; pass its pieces as separate files, each oldest line first", f.sorter.Late))
 	}
+	l := f.endLog()
+	f.sorter, f.log = logsort.Sorter{}, nil
+	f.turn.textDropped()
+	f.turn.wait()
 	if e.keepHostStates(f) {
 		f.documents++
 	}
@@ -183,7 +190,7 @@ func (e *Evidence) finish(f *textFile, cut error) error {
 		f.notes = append([]error{cut}, slices.DeleteFunc(f.notes, func(err error) bool { return errors.Is(err, cut) })...)
 	}
 	e.requests = append(e.requests, f.requests...)
-	switch l := f.endLog(); {
+	switch {
 	case f.recognised || len(l.Versions) > 0 || reportsError(l) || slices.ContainsFunc(f.sections, reportsError):
 		l.Truncated, l.Emitters = cut != nil, append(l.Emitters, f.tools...)
 		if l.Period && l.Lines == 0 && len(f.sections) == 0 {
@@ -237,8 +244,6 @@ func (f *textFile) sawTool(tool string) {
 	}
 }
 
-var nodesAvailable, podBound = needle.New("odes are available"), needle.New("Successfully bound pod")
-
 // add passes a line to the error interpreter.
 func (f *textFile) add(l logline.Line) {
 	if f.signs.line(&l); f.host.read(&l) {
@@ -267,12 +272,12 @@ func (f *textFile) add(l logline.Line) {
 }
 
 // noteSchedulerMessage keeps the last message about an unschedulable pod, until a later line shows that it is over.
-func (f *textFile) noteSchedulerMessage(l *logline.Line) {
+func (f *textFile) noteSchedulerMessage(l *logline.Line, onTopic bool) {
 	switch {
-	case nodesAvailable.In(l.Text):
+	case onTopic && strings.Contains(l.Text, interpret.NodesAvailable):
 		f.quoted, f.quotedAt = quotedSchedulerMessage(f.name, *l), l.At
 	case f.quoted == nil:
-	case podBound.In(l.Text),
+	case onTopic && strings.Contains(l.Text, interpret.PodBound),
 		!f.quotedAt.IsZero() && !l.At.IsZero() && l.At.Sub(f.quotedAt) > maxApart: // the scheduler retries every five minutes
 		f.quoted = nil
 	}

@@ -18,9 +18,14 @@ type fields struct {
 
 // readFields keeps the sizes, trace steps and versions in a line, and returns the readings that fit them and its writer.
 func (r *Reader) readFields(matches []interpret.Match, by interpret.Emitter, l *logline.Line) []interpret.Match {
-	r.noteLargeList(by, l)
-	r.noteTrace(l)
-	r.noteVersions(by, l)
+	topics := r.scanner.Topics()
+	if topics.Has(interpret.HasRange | interpret.HasTrace) {
+		r.noteLargeList(by, l)
+	}
+	if topics.Has(interpret.HasTrace) {
+		r.noteTrace(l)
+	}
+	r.noteVersions(by, l, topics)
 	if len(matches) > 0 && matches[0].Fatal {
 		return r.explainByVersion(matches, by, l)
 	}

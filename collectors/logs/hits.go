@@ -7,7 +7,6 @@ import (
 
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/logline"
-	"github.com/ktriage/ktriage/internal/parse/needle"
 )
 
 const (
@@ -44,18 +43,20 @@ type tracked struct {
 	forms          []byForm         // of each of Lists
 }
 
-// record counts a line under each of its readings.
+// record counts the line that was last classified under each of its readings.
 func (r *Reader) record(matches []interpret.Match, by interpret.Emitter, l *logline.Line) {
 	r.recordList(matches, by, l, nil)
 }
 
 // recordList is record for a line that may report a large list, which counts once however many lines do.
 func (r *Reader) recordList(matches []interpret.Match, by interpret.Emitter, l *logline.Line, large *interpret.List) {
-	took, redacted := duration(l.Text), false
+	var took time.Duration
 	if large != nil {
 		took = large.Took
+	} else if r.scanner.Topics().Has(interpret.HasDuration) {
+		took = interpret.Duration(l.Text)
 	}
-	pod := r.containerOf(by, l)
+	pod, redacted := r.containerOf(by, l), false
 	for i := 0; i < len(matches); i++ {
 		m := matches[i]
 		p := r.processOf(by, l, m)
@@ -195,25 +196,4 @@ func (h *tracked) count(since, at time.Time, n int) {
 		clear(h.pauses[:])
 	}
 	slices.SortFunc(h.Episodes, func(a, b Span) int { return a.First.Compare(b.First) })
-}
-
-var durationLabels = needle.All(
-	`"took":"`, "total time: ", "took too long (", "sync duration of ", `"time spent":"`, "Waited for ", "request took ",
-	` delay="`, "took too long [", `"exceeded-duration":"`, ` latency="`,
-)
-
-// duration returns how long a line says that something took, or 0.
-func duration(s string) time.Duration {
-	for _, label := range durationLabels {
-		if i := label.Index(s); i >= 0 {
-			rest := s[i+len(label.Text):]
-			if end := strings.IndexAny(rest, `"), `); end >= 0 {
-				rest = rest[:end]
-			}
-			if d, err := time.ParseDuration(rest); err == nil && d > 0 {
-				return d
-			}
-		}
-	}
-	return 0
 }

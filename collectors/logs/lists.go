@@ -121,7 +121,7 @@ type openTrace struct {
 // noteLargeList records a slow request whose size can account for its duration.
 func (r *Reader) noteLargeList(by interpret.Emitter, l *logline.Line) {
 	record := func(entry string, by interpret.Emitter, l logline.Line, q interpret.List) {
-		if q.Took = cmp.Or(q.Took, duration(l.Text)); q.Took >= Delay {
+		if q.Took = cmp.Or(q.Took, interpret.Duration(l.Text)); q.Took >= Delay {
 			r.recordList([]interpret.Match{{Entry: interpret.Lookup(entry)}}, by, &l, &q)
 		}
 	}

@@ -53,6 +53,7 @@ type Reader struct {
 	template    []byte
 	activities  activity.Tracker
 	fields      fields
+	topics      interpret.Topics // of the last line
 
 	lastError      logline.Line
 	lastErrorKnown bool // the catalogue has it
@@ -95,6 +96,7 @@ func (r *Reader) Add(b []byte) {
 
 // AddLine reads a line that is already parsed.
 func (r *Reader) AddLine(l logline.Line) {
+	r.topics = interpret.AllTopics // if it is not classified
 	r.toUTC(&l)
 	if r.log.Period && !r.period.includes(l.At) {
 		return
@@ -119,6 +121,7 @@ func (r *Reader) AddLine(l logline.Line) {
 	if len(matches) > 0 && len(cleared) > 0 {
 		matches, cleared = r.scanner.Scan(by, &l)
 	}
+	r.topics = r.scanner.Topics()
 	for _, m := range cleared {
 		r.clear(m, by, &l)
 	}
@@ -153,6 +156,9 @@ func (r *Reader) AddLine(l logline.Line) {
 		r.lastError, r.lastErrorAt, r.lastErrorKnown = l, r.log.Lines, len(matches) > 0
 	}
 }
+
+// Topics returns what the last line may have, so that a caller need not search every line.
+func (r *Reader) Topics() interpret.Topics { return r.topics }
 
 // blameLastError treats the error that a program logged just before it exited as fatal.
 func (r *Reader) blameLastError(exited interpret.Emitter) {

@@ -8,12 +8,9 @@ import (
 
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/logline"
-	"github.com/ktriage/ktriage/internal/parse/needle"
 )
 
 const maxStages = 32 // each webhook is one
-
-var traceMark = needle.New("race[") // etcd writes it in lower case
 
 // Traces sums the traces of slow requests that one program logged in its latest episode of them.
 type Traces struct {
@@ -33,9 +30,6 @@ type StageTime struct {
 
 // noteTrace adds a line of a trace to the sums of its writer.
 func (r *Reader) noteTrace(l *logline.Line) {
-	if !traceMark.In(l.Text) {
-		return
-	}
 	text := l.Text
 	id, _ := interpret.Trace(text)
 	if id != "" && strings.HasPrefix(text, "{") {

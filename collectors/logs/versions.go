@@ -30,8 +30,8 @@ func (r *Reader) version(of interpret.Emitter, host string) *Version {
 	return nil
 }
 
-func (r *Reader) noteVersions(by interpret.Emitter, l *logline.Line) {
-	for _, found := range r.fields.versions.Read(by, l) {
+func (r *Reader) noteVersions(by interpret.Emitter, l *logline.Line, topics interpret.Topics) {
+	for _, found := range r.fields.versions.Read(by, l, topics) {
 		v := Version{Version: found, Host: strings.Clone(hostOf(by, l)), Line: l.Number, Sample: sample(l)}
 		old := r.version(v.Of, v.Host)
 		switch {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/internal/parse/logline"
+	"github.com/ktriage/ktriage/internal/parse/needle"
 )
 
 // A Clock says how the times of a log relate to UTC. Syslog and klog write local time without a zone.
@@ -41,6 +42,8 @@ func (r *Reader) toUTC(l *logline.Line) {
 	}
 }
 
+var monotonicPart = needle.New(" m=+")
+
 // zoneIn finds the UTC offset of a log's local times: from two times in one line, from a Go time in the
 // message, or from two successive lines of which only one has a zone.
 func (r *Reader) zoneIn(l *logline.Line, local bool) (time.Duration, bool) {
@@ -53,14 +56,15 @@ func (r *Reader) zoneIn(l *logline.Line, local bool) (time.Duration, bool) {
 		return logline.ZoneBetween(l.At, r.raw)
 	case !local && yearless(r.raw):
 		return logline.ZoneBetween(r.raw, l.At)
-	case !local:
+	case !local || l.Format != logline.Klog:
 		return 0, false
 	}
 	// Only a time that the process read from its own clock has a monotonic part: "… +0800 CST m=+12.5".
-	before, _, ok := strings.Cut(l.Text, " m=+")
-	if !ok || l.Format != logline.Klog {
+	end := monotonicPart.Index(l.Text)
+	if end < 0 {
 		return 0, false
 	}
+	before := l.Text[:end]
 	words := strings.Fields(before[max(0, len(before)-len(" +0000 +0000")):])
 	if len(words) < 2 {
 		return 0, false

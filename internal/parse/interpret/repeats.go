@@ -22,6 +22,7 @@ type repeat struct {
 	hash             uint64
 	key              repeatKey
 	matches, cleared []Match
+	topics           Topics
 }
 
 type repeatKey struct {

@@ -19,11 +19,12 @@ const (
 	fatalBonus = 10
 )
 
-// A trigger is a pattern that the prefilter can select.
+// A trigger is a pattern that the prefilter can select, or else a topic.
 type trigger struct {
 	entry   *Entry
 	pattern *pattern
 	clears  bool
+	topic   Topics
 }
 
 var index = sync.OnceValues(func() ([]trigger, *prefilter) {
@@ -35,9 +36,15 @@ var index = sync.OnceValues(func() ([]trigger, *prefilter) {
 				for _, text := range mostSelective(p.required()) {
 					literals = append(literals, literal{text: text, id: len(triggers)})
 				}
-				triggers = append(triggers, trigger{e, p, i >= len(e.match)})
+				triggers = append(triggers, trigger{entry: e, pattern: p, clears: i >= len(e.match)})
 			}
 		}
+	}
+	for _, t := range topicLiterals() {
+		for _, text := range t.literals {
+			literals = append(literals, literal{text: text, id: len(triggers)})
+		}
+		triggers = append(triggers, trigger{topic: t.topic})
 	}
 	return triggers, newPrefilter(literals)
 })
@@ -100,7 +107,11 @@ type Scanner struct {
 	matches, cleared []Match
 	repeats          repeats
 	lower            []byte // the current line
+	topics           Topics // of that line
 }
+
+// Topics returns those of the line that was last scanned or classified.
+func (s *Scanner) Topics() Topics { return s.topics }
 
 // Scan returns the readings of a line, the best first and one per check, and the
 // entries whose trouble the line shows to be over. Both are valid until the next call,
@@ -137,11 +148,14 @@ func (s *Scanner) Classify(by Emitter, l *logline.Line) (matches, cleared []Matc
 		own.Text = strings.Clone(l.Text) // the matches refer to it
 		matches, cleared = s.classify(by, &own)
 		known.key, known.matches, known.cleared = keyOf(by, &own), slices.Clone(matches), slices.Clone(cleared)
+		known.topics = s.topics
 	}
+	s.topics = known.topics
 	return known.matches, known.cleared
 }
 
 func (s *Scanner) classify(by Emitter, l *logline.Line) (matches, cleared []Match) {
+	s.topics = AllTopics // unless the line's own text goes through the prefilter
 	switch {
 	case l.Entry != "":
 		m := Match{Entry: Lookup(l.Entry)}
@@ -152,7 +166,7 @@ func (s *Scanner) classify(by Emitter, l *logline.Line) (matches, cleared []Matc
 	case l.State != nil:
 		l = s.matchState(by, *l)
 	default:
-		s.match(by, l.Text)
+		s.topics = s.match(by, l.Text)
 	}
 	if len(s.matches) == 0 && l.Level < logline.Error && l.Level != logline.NoLevel && l.Format != logline.Event {
 		return nil, s.cleared
@@ -174,13 +188,20 @@ func (s *Scanner) classify(by Emitter, l *logline.Line) (matches, cleared []Matc
 	return matches, s.cleared
 }
 
-// match finds every entry that matches a line.
-func (s *Scanner) match(by Emitter, raw string) {
+// match finds every entry that matches a line, and returns the line's topics.
+func (s *Scanner) match(by Emitter, raw string) (topics Topics) {
 	triggers, filter := index()
 	s.matches, s.cleared = s.matches[:0], s.cleared[:0]
-	s.candidates = slices.DeleteFunc(filter.find(raw, s.candidates[:0]), func(id int) bool { return !triggers[id].entry.from(by) })
+	s.candidates = slices.DeleteFunc(filter.find(raw, s.candidates[:0]), func(id int) bool {
+		t := &triggers[id]
+		topics |= t.topic
+		return t.entry == nil || !t.entry.from(by)
+	})
+	if traceMark.In(raw) {
+		topics |= HasTrace
+	}
 	if len(s.candidates) == 0 {
-		return
+		return topics
 	}
 	text := unescape(raw)
 	s.lower = append(s.lower[:0], text...)
@@ -204,6 +225,7 @@ func (s *Scanner) match(by Emitter, raw string) {
 			s.matches = append(s.matches, m)
 		}
 	}
+	return topics
 }
 
 func (m *Match) findEntities(text, lower string) {

@@ -67,8 +67,8 @@ type VersionReader struct {
 	section Emitter // in the output of talosctl version
 }
 
-// Read returns the versions that a line states.
-func (r *VersionReader) Read(by Emitter, l *logline.Line) (out []Version) {
+// Read returns the versions that a line with these topics states.
+func (r *VersionReader) Read(by Emitter, l *logline.Line, topics Topics) (out []Version) {
 	switch {
 	case l.Level != logline.Info && l.Level != logline.NoLevel:
 	case l.Text == "Client:":
@@ -77,7 +77,7 @@ func (r *VersionReader) Read(by Emitter, l *logline.Line) (out []Version) {
 		r.section = Talos
 	case r.section != "" && strings.HasPrefix(l.Text, "Tag:"):
 		return appendVersion(nil, r.section, talosTag, l.Text, lowerASCII(l.Text))
-	case needle.Any(versionWords, l.Text) && needle.Any(versionStarts, l.Text):
+	case topics.Has(HasVersion) && needle.Any(versionWords, l.Text) && needle.Any(versionStarts, l.Text):
 		text := unescape(l.Text)
 		lower := lowerASCII(text)
 		for _, f := range versionForms {
