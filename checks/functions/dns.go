@@ -13,7 +13,6 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/functions"
 	"github.com/ktriage/ktriage/collectors/pods"
-	"github.com/ktriage/ktriage/internal/model/kubeadm"
 )
 
 //go:embed dns.md
@@ -28,7 +27,7 @@ var DNS = measure(&checks.Check{
 	Observes:  condition.ClusterDNSFails,
 	Needs: append([]collectors.Any{
 		functions.DNS, functions.AtService, functions.AtPods, functions.DNSErrors, functions.Pods, functions.From, functions.ProxyErrors, functions.Routed,
-		functions.ProviderDNS, cluster.NodeSummary, cluster.Clock, pods.Waiting, pods.LateStarts, kubeadm.StoredKubelet,
+		functions.ProviderDNS, cluster.NodeSummary, cluster.Clock, pods.Waiting, pods.LateStarts,
 	}, blockers...),
 	Remedies: []checks.Remedy{
 		showDNS,
@@ -107,17 +106,17 @@ func resolves(p *checks.Pass, t collectors.Target, r functions.Resolver) string 
 	from, _ := checks.One(p, functions.From)
 	service, serviceGap := checks.One(p, functions.AtService)
 	atPods, _ := checks.All(p, functions.AtPods)
-	good := slices.IndexFunc(atPods, func(a collectors.Answer[functions.Lookup]) bool { return a.Gap == nil && a.Value.Error == "" })
+	good := slices.IndexFunc(atPods, func(a collectors.Answer[functions.Lookup]) bool { return a.Gap == nil && a.Value.Works() })
 	wrong := slices.IndexFunc(atPods, func(a collectors.Answer[functions.Lookup]) bool { return a.Value.Error != "" })
 	dead := len(atPods) > 0 && !slices.ContainsFunc(atPods, func(a collectors.Answer[functions.Lookup]) bool { return !a.Gap.TargetFailed() })
 	// No NetworkPolicy keeps a node from its own pods.
 	local := !slices.ContainsFunc(r.Ready, func(e functions.Endpoint) bool { return e.Node != from.Node })
-	found := service
-	if serviceGap != nil && good >= 0 {
-		found = atPods[good].Value
+	misplaced, doubt := service, service.Doubt
+	for _, a := range atPods {
+		if doubt = cmp.Or(doubt, a.Value.Doubt); a.Value.Denied != "" {
+			misplaced = a.Value
+		}
 	}
-	kubelet, _ := checks.One(p, kubeadm.StoredKubelet)
-	domain := strings.TrimSuffix(kubelet["clusterDomain"], ".")
 	switch {
 	case serviceGap == nil && service.Error != "":
 		p.Judge(t, failing(good >= 0), "%s responds to a query for %s with %s", r.IP, service.Name, service.Error).About(clusterDNS)
@@ -127,15 +126,18 @@ func resolves(p *checks.Pass, t collectors.Target, r functions.Resolver) string 
 			About(clusterDNS)
 	case serviceGap.TargetFailed() && serviceGap.Kind != collectors.NoRoute && (dead || unrouted(p) || hasPath(p) && local):
 		p.Judge(t, failing(!dead && !local), "the DNS Service %s does not respond: %s", r.ID(), serviceGap.Detail).About(clusterDNS).On("", from.Node)
-	case found.Name != found.Denied && found.Denied == "kubernetes.default.svc."+domain:
-		p.Warn(t, "resolves %s, but not the same name in %s, the clusterDomain in kubelet-config", found.Name, domain).
+	case misplaced.Denied != "":
+		domain := strings.TrimPrefix(misplaced.Denied, "kubernetes.default.svc.")
+		p.Warn(t, "resolves %s, but not the same name in %s, the clusterDomain in kubelet-config", misplaced.Name, domain).
 			About(clusterDNS).
 			With(condition.FlagName, "cluster-domain")
 	case blocked(p, t, condition.ClusterDNSFails, ""):
-	case serviceGap == nil:
+	case serviceGap == nil && service.Works():
 		works(p, t, "%s resolves %s", r.IP, service.Name).On("", from.Node)
 	case good >= 0:
 		works(p, t, "pod %s resolves %s through a port-forward", atPods[good].Target.Name, atPods[good].Value.Name)
+	case doubt != "":
+		return doubt
 	case len(atPods) > 0:
 		return lacking("", atPods[0].Gap)
 	default:

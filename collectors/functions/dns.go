@@ -2,13 +2,8 @@ package functions
 
 import (
 	"cmp"
-	"encoding/json"
-	"fmt"
-	"net"
 	"net/netip"
-	"net/url"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -24,6 +19,8 @@ import (
 const (
 	dnsPort = 53
 	apiName = "kubernetes.default.svc."
+	// defaultName is that of the Service kubernetes in the cluster domain that nearly every cluster has.
+	defaultName = apiName + "cluster.local"
 )
 
 // A Resolver is a Service of cluster DNS.
@@ -48,7 +45,7 @@ type Endpoint struct {
 type Directory struct {
 	API       netip.Addr // of the Service kubernetes; not in old captures
 	apiPort   int32
-	names     []string // that it may have
+	name      string // of that Service, in the cluster domain that the API server's certificate suggests
 	resolvers []Resolver
 	port53    []string // the addresses of all Services with that port
 }
@@ -71,16 +68,24 @@ var directory = &collectors.Fact[Directory]{
 		return collectors.Folder[Directory]{
 			Add: func(_ int, o objects.Object) { d.add(o.(*corev1.Service)) },
 			Done: func(rs []collectors.Answered) (Directory, error) {
-				d.names = []string{apiName + "cluster.local"}
-				if c := rs[0].Cert; c != nil { // installers put the cluster domain into the API server's certificate
-					if i := slices.IndexFunc(c.DNSNames, func(n string) bool { return strings.HasPrefix(n, apiName) && n != d.names[0] }); i >= 0 {
-						d.names = []string{c.DNSNames[i], d.names[0]}
-					}
-				}
+				d.name = certifiedName(rs[0].Cert)
 				return d, nil
 			},
 		}
 	},
+}
+
+// certifiedName relies on installers, which put the cluster domain into the API server's certificate. Some add the
+// default domain too, and its first label.
+func certifiedName(c *collectors.Cert) string {
+	if c != nil {
+		for _, name := range c.DNSNames {
+			if strings.HasPrefix(name, apiName) && !strings.HasPrefix(defaultName+".", name+".") {
+				return name
+			}
+		}
+	}
+	return defaultName
 }
 
 func (d *Directory) add(o *corev1.Service) {
@@ -174,119 +179,4 @@ func (r *Resolver) add(s *discoveryv1.EndpointSlice) {
 			r.Unready = append(r.Unready, x)
 		}
 	}
-}
-
-// A Response is the body of a reply to a DNS query.
-type Response struct {
-	Code    int      `json:"code"` // RCODE
-	Answers []string `json:"answers,omitempty"`
-}
-
-// A Lookup is what a server says of the Service kubernetes.
-type Lookup struct {
-	Name  string
-	Error string // empty if it resolves
-	// Denied is the expected name, if the server denied it and resolved another.
-	Denied string
-}
-
-var codes = map[int]string{0: "no record", 2: "SERVFAIL", 3: "NXDOMAIN", 5: "REFUSED"}
-
-// AtService queries the DNS Service's address, from inside the cluster.
-var AtService = lookups("functions.dns-service", "the DNS Service's address", From, func(s *collectors.Snapshot, r Resolver) []collectors.Target {
-	if v, _ := From.One(s); v == (Vantage{}) || r.IP == "" {
-		return nil
-	}
-	return []collectors.Target{{Component: collectors.Cluster, Addr: "dns://" + net.JoinHostPort(r.IP, strconv.Itoa(dnsPort))}}
-})
-
-// AtPods queries two DNS pods by port-forward, unless the Service has resolved the name.
-var AtPods = lookups("functions.dns-pods", "DNS pods", AtService, func(s *collectors.Snapshot, r Resolver) (out []collectors.Target) {
-	if l, gap := AtService.One(s); gap == nil && l.Error == "" {
-		return nil
-	}
-	for _, e := range r.Ready[:min(len(r.Ready), 2)] {
-		if e.Pod != "" { // without its node, as the node's own port 53 is another server's
-			addr := fmt.Sprintf("pod+dns://%s/%s:%d", r.Namespace, url.PathEscape(e.Pod), e.Port)
-			out = append(out, collectors.Target{Component: collectors.Pods, Name: r.Namespace + "/" + e.Pod, Addr: addr})
-		}
-	}
-	return out
-})
-
-// lookups asks for the Service's address by name, and for its name by address, which works in any cluster domain.
-func lookups(id, whom string, needs collectors.Any, servers func(*collectors.Snapshot, Resolver) []collectors.Target) *collectors.Fact[Lookup] {
-	return &collectors.Fact[Lookup]{
-		ID:    id,
-		Doc:   "whether the Service kubernetes resolves at " + whom,
-		Needs: []collectors.Any{directory, DNS, needs},
-		Targets: func(s *collectors.Snapshot) ([]collectors.Target, error) {
-			d, _ := directory.One(s)
-			if r, _ := DNS.One(s); d.API.IsValid() && len(r.Ready) > 0 {
-				return servers(s, r), nil
-			}
-			return nil, nil
-		},
-		Ask: func(s *collectors.Snapshot, t collectors.Target) (rs []collectors.Request) {
-			d, _ := directory.One(s)
-			for _, name := range d.names {
-				rs = append(rs, query(t.Addr, name, d.API))
-			}
-			return append(rs, collectors.Request{Verb: collectors.Get, URL: t.Addr + "/" + reverse(d.API) + "?type=PTR"})
-		},
-		Partial: true,
-		Fold: func(s *collectors.Snapshot, _ collectors.Target) collectors.Folder[Lookup] {
-			d, _ := directory.One(s)
-			return collectors.Folder[Lookup]{Done: d.readLookup}
-		},
-	}
-}
-
-func (d Directory) readLookup(rs []collectors.Answered) (Lookup, error) {
-	var first Response
-	var denied string
-	for i, a := range rs {
-		var r Response
-		if a.Gap != nil {
-			continue
-		}
-		if err := json.Unmarshal(a.Body, &r); err != nil {
-			return Lookup{}, err
-		}
-		switch {
-		case i < len(d.names) && slices.Contains(r.Answers, d.API.String()):
-			return Lookup{Name: d.names[i], Denied: denied}, nil
-		case len(r.Answers) > 0 && strings.HasPrefix(r.Answers[0], apiName):
-			return Lookup{Name: strings.TrimSuffix(r.Answers[0], "."), Denied: denied}, nil
-		case i == 0:
-			first, denied = r, d.names[0]
-		}
-	}
-	if rs[0].Gap != nil {
-		return Lookup{}, rs[0].Gap
-	}
-	return Lookup{Name: d.names[0], Error: first.insteadOf(d.API)}, nil
-}
-
-// insteadOf describes a response that lacks the address.
-func (r Response) insteadOf(want netip.Addr) string {
-	if len(r.Answers) > 0 {
-		return fmt.Sprintf("%s instead of %s", r.Answers[0], want)
-	}
-	return cmp.Or(codes[r.Code], "RCODE "+strconv.Itoa(r.Code))
-}
-
-// reverse is the name of an address's PTR record.
-func reverse(ip netip.Addr) (name string) {
-	for _, b := range slices.Backward(ip.AsSlice()) {
-		if ip.Is4() {
-			name += fmt.Sprintf("%d.", b)
-		} else {
-			name += fmt.Sprintf("%x.%x.", b&15, b>>4)
-		}
-	}
-	if ip.Is4() {
-		return name + "in-addr.arpa"
-	}
-	return name + "ip6.arpa"
 }

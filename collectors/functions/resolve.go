@@ -1,6 +1,7 @@
 package functions
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -13,28 +14,34 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 )
 
-// A Server is a way to cluster DNS on which the Service kubernetes has resolved.
+// A Server is a way to cluster DNS, with the domain in which pods search for Services.
 type Server struct {
 	src          collectors.Source
 	addr, domain string
 }
 
-// FindServer returns a gap if there is no such way.
+// FindServer returns a gap if no server knows the Service kubernetes, or if that domain is in doubt.
 func FindServer(ctx context.Context, src collectors.Source, at time.Time) (Server, *collectors.Gap) {
-	server, gap := serverIn(collectors.Collect(ctx, src, at, 0, collectors.Options{}, AtPods).Snapshot)
-	server.src = src
-	return server, gap
+	a, found := firstServed(collectors.Collect(ctx, src, at, 0, collectors.Options{}, AtPods).Snapshot)
+	switch {
+	case !found:
+		return Server{}, collectors.Gapf(collectors.OutOfScope, "this run did not get cluster DNS to resolve the Service kubernetes")
+	case a.Value.Doubt != "":
+		return Server{}, collectors.Gapf(collectors.OutOfScope, "%s", a.Value.Doubt)
+	}
+	return Server{src, a.Target.Addr, strings.TrimPrefix(cmp.Or(a.Value.Denied, a.Value.Name), apiName)}, nil
 }
 
-func serverIn(s *collectors.Snapshot) (Server, *collectors.Gap) {
+// firstServed returns the first lookup at a server that knows the Service kubernetes, in whatever domain.
+func firstServed(s *collectors.Snapshot) (_ collectors.Answer[Lookup], found bool) {
 	service, _ := AtService.Answers(s)
 	pods, _ := AtPods.Answers(s)
 	for _, a := range slices.Concat(service, pods) {
 		if a.Gap == nil && a.Value.Error == "" {
-			return Server{addr: a.Target.Addr, domain: strings.TrimPrefix(a.Value.Name, apiName)}, nil
+			return a, true
 		}
 	}
-	return Server{}, collectors.Gapf(collectors.OutOfScope, "this run did not get cluster DNS to resolve the Service kubernetes")
+	return collectors.Answer[Lookup]{}, false
 }
 
 // Resolve returns an error unless a Service resolves to an address. The error is a gap if there was no response.
@@ -66,6 +73,6 @@ func query(server, name string, want netip.Addr) collectors.Request {
 // Resolved returns the domain in which the Service kubernetes has resolved, or "", and the addresses of the Services on port 53.
 func Resolved(s *collectors.Snapshot) (domain string, addresses []string) {
 	d, _ := directory.One(s)
-	server, _ := serverIn(s)
-	return server.domain, d.port53
+	a, _ := firstServed(s)
+	return strings.TrimPrefix(a.Value.Name, apiName), d.port53
 }

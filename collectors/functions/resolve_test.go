@@ -28,18 +28,54 @@ metadata: {namespace: kube-system, name: a, labels: {kubernetes.io/service-name:
 endpoints: [{addresses: ["fd01::2"]}]
 -- get dns://[fd00::a]:53/1.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.d.f.ip6.arpa?type=PTR --
 {"answers":["kubernetes.default.svc.corp.example."]}
+-- get dns://[fd00::a]:53/kubernetes.default.svc.corp.example?type=AAAA --
+{"answers":["fd00::1"]}
+-- get dns://[fd00::a]:53/kubernetes.default.svc.cluster.local?type=AAAA --
+{"code":3}
+-- get dns://[fd00::a]:53/web.shop.svc.cluster.local?type=AAAA --
+{"code":3}
 -- get dns://[fd00::a]:53/web.shop.svc.corp.example?type=AAAA --
 {"answers":["fd00::7"]}
 -- get dns://[fd00::a]:53/new.shop.svc.corp.example?type=AAAA --
 {"code":3}
 `
 
+// withDomain is that cluster with kubelets that have a clusterDomain.
+func withDomain(domain string) *txtar.Archive {
+	return txtar.Parse([]byte(ipv6Cluster + `-- get kube:/api/v1/namespaces/kube-system/configmaps/kubelet-config --
+{"data":{"kubelet":"apiVersion: kubelet.config.k8s.io/v1beta1\nkind: KubeletConfiguration\nclusterDomain: ` + domain + `\n"}}
+`))
+}
+
+func TestAServiceResolvesOnlyInTheKubeletsDomain(t *testing.T) {
+	at := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
+	if s, gap := FindServer(t.Context(), capture.NewScript(at, 0, txtar.Parse([]byte(ipv6Cluster))), at); gap == nil {
+		t.Errorf("got a server for %s, although nothing says that the kubelets have that domain", s.domain)
+	}
+	s, gap := FindServer(t.Context(), capture.NewScript(at, 0, withDomain("cluster.local")), at)
+	if gap != nil {
+		t.Fatal(gap)
+	}
+	if err := s.Resolve(t.Context(), "shop", "web", netip.MustParseAddr("fd00::7")); err == nil || err.Error() != "the response is NXDOMAIN" {
+		t.Errorf("got %v, want NXDOMAIN", err)
+	}
+}
+
+func TestTheCertificateSuggestsTheDomain(t *testing.T) {
+	for want, domains := range map[string][]string{"cluster.local": {"cluster", "cluster.local"}, "corp.example": {"cluster.local", "corp.example"}} {
+		cert := &collectors.Cert{DNSNames: []string{"kubernetes.default.svc", apiName + domains[0], apiName + domains[1]}}
+		if got := certifiedName(cert); got != apiName+want {
+			t.Errorf("%q: got %s, want the name in %s", domains, got, want)
+		}
+	}
+}
+
 func TestResolveInAnotherDomain(t *testing.T) {
 	at := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	if _, gap := FindServer(t.Context(), capture.NewScript(at, 0), at); gap == nil {
 		t.Error("found a server in an empty cluster")
 	}
-	s, gap := FindServer(t.Context(), capture.NewScript(at, 0, txtar.Parse([]byte(ipv6Cluster))), at)
+	s, gap := FindServer(t.Context(), capture.NewScript(at, 0, withDomain("corp.example")), at)
 	if gap != nil {
 		t.Fatal(gap)
 	}
