@@ -14,6 +14,7 @@ func TestPlansArePreviewedFromCaptures(t *testing.T) {
 	}{
 		{"plan etcd-defrag --rule fragmentation>0.3 --from testdata/recordings/etcd-fragmented.tar.gz", 0, "1. defragment cp-"},
 		{"fix etcd-nospace --yes --from testdata/recordings/etcd-nospace.tar.gz", 0, "alarm disarm"},
+		{"fix etcd-nospace -f testdata/recordings/etcd-nospace.tar.gz", 0, "alarm disarm"},
 		{"plan etcd-move-leader --from testdata/recordings/slow-fsync.tar.gz", 0, "step 1 would be refused by cure-reads"},
 		{"plan etcd-snapshot --from demo -o -", 64, "cannot be saved"},
 		{"plan webhook-open --from demo", 64, "--dry-run"},
