@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -17,29 +18,34 @@ import (
 	"github.com/ktriage/ktriage/lab/matrix"
 )
 
-// BenchmarkAnswer measures how long an operator at a terminal waits for the first finding and for the full report.
+// BenchmarkAnswer measures how long an operator at a terminal waits until the default run exits (s-default), and in a
+// run with the whole window for the first finding (s-first) and for the report (s-report).
 // KTRIAGE_BASELINE_BIN may name another build, which runs at the same time on the same fault.
 func BenchmarkAnswer(b *testing.B) {
+	const wholeWindow = "--window=10s"
 	for _, name := range []string{
 		"pending-resources", "etcd-member-down", "etcd-quorum-lost", "etcd-nospace", "scheduler-down", "scheduler-frozen",
 		"apiserver-down",
 	} {
 		b.Run(name, func(b *testing.B) {
 			lab := brokenLab(b, name)
-			var first, full, baseline time.Duration
+			var byDefault, first, full, baseline time.Duration
 			for b.Loop() {
+				_, exited := answerTimes(b, os.Getenv("KTRIAGE_BIN"), lab)
+				byDefault += exited
 				other := make(chan time.Duration, 1)
 				go func() {
 					defer close(other)
 					if program := os.Getenv("KTRIAGE_BASELINE_BIN"); program != "" {
-						_, took := answerTimes(b, program, lab)
+						_, took := answerTimes(b, program, lab, wholeWindow)
 						other <- took
 					}
 				}()
-				early, took := answerTimes(b, os.Getenv("KTRIAGE_BIN"), lab)
+				early, took := answerTimes(b, os.Getenv("KTRIAGE_BIN"), lab, wholeWindow)
 				first, full, baseline = first+early, full+took, baseline+<-other
 			}
 			b.ReportMetric(0, "ns/op")
+			b.ReportMetric(byDefault.Seconds()/float64(b.N), "s-default")
 			b.ReportMetric(first.Seconds()/float64(b.N), "s-first")
 			b.ReportMetric(full.Seconds()/float64(b.N), "s-report")
 			if baseline > 0 {
@@ -76,14 +82,14 @@ func brokenLab(b *testing.B, fault string) *cluster.Lab {
 }
 
 // answerTimes runs doctor with stderr on a terminal. Without an early finding, the first one is in the report.
-func answerTimes(b *testing.B, program string, lab *cluster.Lab) (first, full time.Duration) {
+func answerTimes(b *testing.B, program string, lab *cluster.Lab, flags ...string) (first, full time.Duration) {
 	screen, tty, err := openTerminal()
 	if err != nil {
 		b.Error(err)
 		return 0, 0
 	}
 	defer screen.Close()
-	cmd := exec.CommandContext(b.Context(), program, append([]string{"doctor", "--window=10s"}, matrix.EtcdFlags(lab)...)...)
+	cmd := exec.CommandContext(b.Context(), program, slices.Concat([]string{"doctor"}, flags, matrix.EtcdFlags(lab))...)
 	cmd.Env, cmd.Stderr = append(os.Environ(), "KUBECONFIG="+lab.Options.Kubeconfig(), "TERM=xterm"), tty
 	start := time.Now()
 	err = cmd.Start()
