@@ -24,9 +24,13 @@ type Options struct {
 	Preview   func(*Snapshot)
 	PreviewAt <-chan time.Time
 
-	// Sampled is called once, like Preview, when nothing but the end of the window is left to wait for. It may be nil.
-	Sampled func(*Snapshot)
-	// Cut, once closed, ends the collection as soon as the first sample is complete. The snapshot then has no window. It may be nil.
+	// Ahead are the facts that are awaited at first, with all that they need; without any, all are. The source may defer the others.
+	Ahead []Any
+	// Sampled is called like Preview when the awaited facts have their first sample, if a window is left to wait for.
+	// It returns the facts to await next, and is called again if it returns any. It may be nil.
+	Sampled func(*Snapshot) (await []Any)
+	// Cut, once closed, ends the collection as soon as the awaited facts have their first sample. The snapshot then
+	// has no window, and lacks the facts that were not known yet. It may be nil.
 	Cut <-chan struct{}
 }
 
@@ -45,7 +49,7 @@ type Options struct {
 func Collect(ctx context.Context, src Source, at time.Time, window time.Duration, o Options, facts ...Any) *Collection {
 	c := &Collection{
 		src: src, o: o, kept: map[string]*exchange{}, done: make(chan *exchange), folding: new(sync.RWMutex),
-		Snapshot: &Snapshot{At: at, Window: window, answers: map[string]any{}},
+		Snapshot: &Snapshot{At: at, Window: window, answers: map[string]any{}}, precedence: newPrecedence(o.Ahead),
 	}
 	if o.Known != nil {
 		maps.Copy(c.Snapshot.answers, o.Known.answers)
@@ -58,6 +62,7 @@ func Collect(ctx context.Context, src Source, at time.Time, window time.Duration
 // A Collection is a Snapshot with what it takes to extend its window.
 type Collection struct {
 	Snapshot *Snapshot
+	WasCut   bool // see Options.Cut
 
 	src   Source
 	o     Options
@@ -67,12 +72,12 @@ type Collection struct {
 	kept  map[string]*exchange // by key, for others to share
 	done  chan *exchange       // those that are answered
 
+	precedence *precedence // nil once nothing is deferred
+
 	folding *sync.RWMutex // read-locked while an object is folded; see preview
 
 	answered, asked int
-	// awaited counts the unanswered requests that do not wait for the window, and closed is set once a second scrape has come.
-	awaited int
-	closed  bool
+	closed          bool // a second scrape has come
 }
 
 // Extend looks once more when the given time has passed since the first look,
@@ -156,7 +161,7 @@ func (c *Collection) gather(ctx context.Context, s *Snapshot, facts []Any) {
 	ctx, abandon := context.WithCancel(ctx)
 	defer abandon()
 	var todo []*exchange
-	isSampled := false
+	awaited := c.await(facts)
 	for open := 0; ; {
 		var settled []*pending
 		for len(ready) > 0 {
@@ -175,15 +180,11 @@ func (c *Collection) gather(ctx context.Context, s *Snapshot, facts []Any) {
 		open += len(todo)
 		c.begin(ctx, s.Window, todo)
 		todo = nil
-		if open == 0 {
+		cut := c.offerCut(s, awaited)
+		if open == 0 && !isClosed(cut) {
 			return
 		}
-		if !isSampled && c.awaitsOnlyTheWindow() {
-			if isSampled = true; c.o.Sampled != nil {
-				c.preview(s, c.o.Sampled)
-			}
-		}
-		e := c.next(s, isSampled && c.awaitsOnlyTheWindow())
+		e := c.next(s, cut)
 		if e == nil {
 			abandon()
 			c.dropWindow(s, open)
@@ -233,10 +234,14 @@ func (c *Collection) close(ctx context.Context, s *Snapshot) {
 	if !c.seen {
 		window = 0
 	}
+	due := isLast
+	if c.WasCut && s.Window == 0 { // the first scrapes stand in
+		due = func(r Request) bool { return isLast(r) && !isCompared(r) }
+	}
 	var todo []*exchange
 	for _, p := range c.late {
 		if !p.again {
-			todo = c.want(p, todo, isLast)
+			todo = c.want(p, todo, due)
 		}
 		p.again = false // for the next time
 	}
@@ -272,6 +277,7 @@ func (c *Collection) want(p *pending, todo []*exchange, due func(Request) bool) 
 			if !due(r) {
 				continue
 			}
+			r.Awaited = c.precedence.signal(p.fact, r)
 			e, isNew := c.exchange(r)
 			if isNew {
 				todo = append(todo, e)
@@ -323,9 +329,6 @@ func (c *Collection) begin(ctx context.Context, window time.Duration, todo []*ex
 	c.progress(0, len(todo))
 	for _, e := range todo {
 		e.begun, e.req.After = true, window
-		if !isLast(e.req) {
-			c.awaited++
-		}
 		go func() {
 			c.answer(ctx, e)
 			close(e.done)
@@ -338,9 +341,7 @@ func (c *Collection) begin(ctx context.Context, window time.Duration, todo []*ex
 // requests are all answered.
 func (c *Collection) deliver(e *exchange) []*pending {
 	c.progress(1, 0)
-	if !isLast(e.req) {
-		c.awaited--
-	} else if isCompared(e.req) && e.answer.Gap == nil {
+	if isLast(e.req) && isCompared(e.req) && e.answer.Gap == nil {
 		c.closed = true
 	}
 	var out []*pending

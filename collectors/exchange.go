@@ -236,7 +236,7 @@ func (c *Collection) page(e *exchange, n int, kind objects.Kind, reply *Reply) (
 				return err
 			}
 		}
-		o = redact.Messages(o) // before a fact shortens or parses them
+		o = redact.Messages(o)                    // before a fact shortens or parses them
 		if n == 0 && len(e.listed) <= PageLimit { // a server may ignore the limit
 			e.listed = append(e.listed, o)
 		}

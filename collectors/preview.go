@@ -2,22 +2,18 @@ package collectors
 
 import "maps"
 
-// next waits for an exchange to be answered, and serves previews meanwhile. If the window may be cut and is, it returns nil.
-func (c *Collection) next(s *Snapshot, mayCut bool) *exchange {
-	var cut <-chan struct{}
-	if mayCut {
-		cut = c.o.Cut
-	}
-	for {
+// next waits for an exchange to be answered, and serves previews meanwhile. Once cut is closed, it returns nil.
+func (c *Collection) next(s *Snapshot, cut <-chan struct{}) *exchange {
+	for !isClosed(cut) {
 		select {
 		case <-cut:
-			return nil
 		case e := <-c.done:
 			return e
 		case <-c.o.PreviewAt:
 			c.preview(s, c.o.Preview)
 		}
 	}
+	return nil
 }
 
 // preview passes the facts that are known so far to a function. Facts over

@@ -64,6 +64,14 @@ type Request struct {
 	After   time.Duration
 	Urgency int
 	Value   int
+
+	// Awaited, unless it is nil, stays open for as long as the run may end without the answer. Collect sets it too.
+	Awaited <-chan struct{} `json:"-"`
+}
+
+// IsAPIServerScrape reports whether the request is for the metrics of an API server.
+func (r Request) IsAPIServerScrape() bool {
+	return r.Verb == Scrape && (strings.HasPrefix(r.URL, "kube:") || strings.HasPrefix(r.URL, "apiserver:"))
 }
 
 // Key identifies the request in a run and in a recording. Facts whose requests

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"math"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -20,6 +19,7 @@ import (
 type limiter struct {
 	rate  *rate.Limiter
 	bytes atomic.Int64
+	began func() time.Time // when the first request came
 
 	mu       sync.Mutex
 	slots    int            // how many may be in flight
@@ -36,17 +36,19 @@ type limiter struct {
 
 // A waiter is a request that waits for a slot.
 type waiter struct {
-	server   string
-	urgency  int
-	value    int
-	isScrape bool
-	turn     chan struct{} // closed when it has one
+	server  string
+	urgency int
+	value   int
+	request collectors.Request
+	turn    chan struct{} // closed when it has one
 }
+
+func (w *waiter) isScrape() bool { return w.request.Verb == collectors.Scrape }
 
 func newLimiter(inFlight int, qps float64, burst int, b Budget) *limiter {
 	return &limiter{
 		slots: inFlight, at: map[string]int{}, most: map[string]int{}, rate: rate.NewLimiter(rate.Limit(qps), burst),
-		purse: purse{Budget: b, owed: map[string]int64{}},
+		purse: purse{Budget: b, owed: map[string]int64{}}, began: sync.OnceValue(time.Now),
 	}
 }
 
@@ -56,6 +58,7 @@ func newLimiter(inFlight int, qps float64, burst int, b Budget) *limiter {
 // the most verdicts rest on has the first share. The request
 // counts as in flight until release is called, which may be done more than once.
 func (l *limiter) acquire(ctx context.Context, server string, r collectors.Request) (release func(), err error) {
+	l.holdBack(ctx, r)
 	if err := l.take(ctx, server, r); err != nil {
 		return nil, err
 	}
@@ -83,16 +86,35 @@ func (l *limiter) acquire(ctx context.Context, server string, r collectors.Reque
 	}), nil
 }
 
+// headStart is for how long the burst is kept for the requests that a run cannot end without. A first sample that is
+// up to a fifth of the window late does not prolong it: see looks.due.
+const headStart = 1500 * time.Millisecond
+
+// holdBack waits while a request is deferred, during the head start. Otherwise such requests would spend the burst
+// while the others wait for the answers that they follow from. A budget has its own order.
+func (l *limiter) holdBack(ctx context.Context, r collectors.Request) {
+	left := headStart - time.Since(l.began())
+	if left <= 0 || !r.IsDeferred() || r.Verb == collectors.Scrape || l.purse.Budget != (Budget{}) {
+		return
+	}
+	over := time.NewTimer(left)
+	defer over.Stop()
+	select {
+	case <-r.Awaited:
+	case <-over.C:
+	case <-ctx.Done():
+	}
+}
+
 // take waits for a slot.
 func (l *limiter) take(ctx context.Context, server string, r collectors.Request) error {
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
-	w := &waiter{server, r.Urgency, r.Value, r.Verb == collectors.Scrape, make(chan struct{})}
+	w := &waiter{server, r.Urgency, r.Value, r, make(chan struct{})}
 	l.mu.Lock()
 	// The API server's metrics are needed most when its lists are slow.
-	ofAPIServer := strings.HasPrefix(r.URL, "kube:") || strings.HasPrefix(r.URL, "apiserver:")
-	if r.Verb == collectors.Scrape && ofAPIServer && l.purse.Budget == (Budget{}) {
+	if r.IsAPIServerScrape() && l.purse.Budget == (Budget{}) {
 		w.urgency = math.MaxInt32
 	}
 	l.waiting = append(l.waiting, w)
@@ -149,8 +171,13 @@ func (l *limiter) before(w, other *waiter) bool {
 	if l.purse.Budget != (Budget{}) {
 		return cmp.Or(w.urgency-other.urgency, w.value-other.value, l.at[other.server]-l.at[w.server]) > 0
 	}
-	if w.isScrape != other.isScrape && max(w.urgency, other.urgency) < crucial { // a late first sample shortens the window
-		return w.isScrape
+	if max(w.urgency, other.urgency) < crucial {
+		if w.isScrape() != other.isScrape() { // a late first sample shortens the window
+			return w.isScrape()
+		}
+		if isDeferred := w.request.IsDeferred(); isDeferred != other.request.IsDeferred() {
+			return !isDeferred
+		}
 	}
 	return cmp.Or(w.urgency-other.urgency, l.at[other.server]-l.at[w.server]) > 0
 }
@@ -164,7 +191,7 @@ func (l *limiter) free(w *waiter) bool {
 	if w.urgency < crucial {
 		most--
 	}
-	if w.urgency == 0 {
+	if w.urgency == 0 || w.request.IsDeferred() {
 		most--
 	}
 	if spare, ok := l.most[w.server]; ok {

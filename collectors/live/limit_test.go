@@ -93,6 +93,36 @@ func TestMetricsDoNotQueueBehindSlowLists(t *testing.T) {
 	})
 }
 
+func TestTheBurstGoesToWhatARunCannotEndWithout(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := newLimiter(defaultMaxInFlight, 20, 60, Budget{})
+		began := time.Now()
+		var wg sync.WaitGroup
+		defer wg.Wait()
+		ask := func(r collectors.Request) (sent time.Duration) {
+			release, _ := l.acquire(t.Context(), "api", r)
+			defer release()
+			return time.Since(began).Round(100 * time.Millisecond)
+		}
+		for range 90 {
+			wg.Go(func() {
+				if sent := ask(collectors.Request{Urgency: 1, Awaited: make(chan struct{})}); sent < headStart {
+					t.Errorf("a deferred request was sent after %s", sent)
+				}
+			})
+		}
+		for _, after := range []time.Duration{time.Second, 2 * time.Second} { // in the head start, and while the others queue
+			awaited := make(chan struct{})
+			time.AfterFunc(after, func() { close(awaited) })
+			wg.Go(func() {
+				if sent := ask(collectors.Request{Awaited: awaited}); sent < after || sent > after+time.Second/2 {
+					t.Errorf("a request that is awaited after %s was sent after %s", after, sent)
+				}
+			})
+		}
+	})
+}
+
 func TestWaitForATurnEndsWithTheRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for _, l := range []*limiter{newLimiter(1, 1000, 1000, Budget{}), newLimiter(10, 0.001, 1, Budget{})} {

@@ -29,6 +29,7 @@ type Report struct {
 	DurationSeconds float64       `json:"durationSeconds"`
 	WindowSeconds   float64       `json:"windowSeconds"`
 	FinishedEarly   bool          `json:"-"`                    // without its window, which only a text report does
+	NotRun          int           `json:"-"`                    // how many checks such a run has left out
 	Remembered      bool          `json:"remembered,omitempty"` // at least one instance's metrics came from Prometheus
 	Windows         []Window      `json:"windows,omitempty"`    // per instance, with Prometheus; windowSeconds is the longest
 	Status          checks.Status `json:"status"`

@@ -25,7 +25,7 @@ func (s Spec) attribute(ctx context.Context, r Result) Result {
 	cs := slices.DeleteFunc(slices.Clone(r.Checks), func(c *checks.Check) bool {
 		return !slices.Contains(c.Needs, collectors.Any(load.Attribution))
 	})
-	return s.check(load.With(r.Snapshot, s.Investigate(ctx, r.Snapshot, load.Options{Span: sampleSpan})), cs)
+	return s.checkKnown(load.With(r.Snapshot, s.Investigate(ctx, r.Snapshot, load.Options{Span: sampleSpan})), cs)
 }
 
 // Investigate runs [load.Investigate] with the spec's source and recorder.

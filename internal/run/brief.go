@@ -2,7 +2,6 @@ package run
 
 import (
 	"context"
-	"strings"
 
 	"github.com/ktriage/ktriage/collectors"
 )
@@ -11,8 +10,7 @@ import (
 // expensive thing that a run asks of an API server, and the workstation has them.
 func withoutAPIServerMetrics(src collectors.Source) collectors.Source {
 	return sourceFunc(func(ctx context.Context, r collectors.Request) (*collectors.Reply, error) {
-		isOfAPIServer := strings.HasPrefix(r.URL, "apiserver:") || strings.HasPrefix(r.URL, "kube:/metrics")
-		if r.Verb == collectors.Scrape && isOfAPIServer {
+		if r.IsAPIServerScrape() {
 			return nil, collectors.Gapf(collectors.OutOfScope, "the workstation reads the API servers' metrics")
 		}
 		return src.Fetch(ctx, r)

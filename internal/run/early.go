@@ -21,7 +21,7 @@ func early(cs []*checks.Check, tuning checks.Tuning, o Observer) func(*collector
 	return func(s *collectors.Snapshot) {
 		before := len(known)
 		waiting = slices.DeleteFunc(waiting, func(c *checks.Check) bool {
-			if slices.ContainsFunc(c.Needs, func(f collectors.Any) bool { return !s.Has(f) }) {
+			if !canRun(c, s) {
 				return false
 			}
 			for _, f := range checks.RunWith(s, []*checks.Check{c}, tuning) {

@@ -12,8 +12,9 @@
 // The latency budget decides sooner than percentiles do: the window does not grow once it leads to a bottleneck, nor for the
 // delays that fast requests make harmless. With --ssh, only the workstation's window grows.
 //
-// A run that may finish early takes no second sample if its first problem is critical and a state, such as a stopped
-// process or an alarm (shortcut.go).
+// A run that may finish early asks first for what the checks of a state need. If its first problem is then critical and a
+// state, such as a stopped process or an alarm, it waits only for the checks that could find a cause of it, and takes
+// no second sample (shortcut.go). Otherwise it reads the logs of its suspects while the window runs (prefetch.go).
 package run
 
 import (
@@ -119,6 +120,8 @@ type Result struct {
 
 	Activities []activity.Activity // that may coincide with a problem
 
+	finishedEarly bool // the shortcut was taken
+
 	held
 }
 
@@ -195,18 +198,18 @@ func (s Spec) primary(ctx context.Context) Result {
 		opts.Progress, opts.PreviewAt, opts.Preview = s.Observer.Progress, tick.C, early(cs, s.Tuning, s.Observer)
 	}
 	if s.shortcut != nil {
-		opts.Sampled, opts.Cut = func(snap *collectors.Snapshot) { s.judgeFirstSample(snap, cs) }, s.shortcut.cut
+		opts.Ahead, opts.Sampled, opts.Cut = stateFacts(cs, facts), s.judgeFirstSample(ctx, cs), s.shortcut.cut
 	}
 	began := time.Now()
 	c := collectors.Collect(ctx, s.withHealthy(), s.Started, s.Window, opts, append(facts, s.More...)...)
-	findings := s.check(c.Snapshot, cs).Findings
-	if s.Replay == nil && !s.Brief && c.Snapshot.Window == s.Window {
+	findings := s.checkKnown(c.Snapshot, cs).Findings
+	if s.Replay == nil && !s.Brief && !c.WasCut {
 		findings = s.extend(ctx, c, cs, findings, began)
 	}
 	if s.Past != nil {
 		findings = lasting(ctx, c, s.Past, cs, s.Tuning, findings)
 	}
-	return Result{Snapshot: c.Snapshot, Checks: cs, Findings: findings, Companion: s.Companion != nil}
+	return Result{Snapshot: c.Snapshot, Checks: cs, Findings: findings, Companion: s.Companion != nil, finishedEarly: c.WasCut}
 }
 
 // Applicable returns the checks that can run on the local node, or else those

@@ -54,25 +54,36 @@ func (r Result) mayShow(match func(checks.Finding) bool) bool {
 // followUp reads the current and previous logs of the components that could explain a problem whose
 // cause is not confirmed, or date an earlier one. Their pods and Events are part of the primary pass already.
 func (s Spec) followUp(ctx context.Context, r Result) Result {
-	isLeftToWorkstation := s.Brief && s.Replay == nil // the node reads its own logs from their files
-	if s.Node || s.NoFollowUp || isLeftToWorkstation || logs.Requested(r.Snapshot) {
+	instances := s.logsToRead(r)
+	if len(instances) == 0 {
 		return Result{}
 	}
-	instances, _ := cluster.Instances.One(r.Snapshot) // without them there is no log to read
-	instances = suspects(r, instances)
-	cs := slices.DeleteFunc(slices.Clone(r.Checks), func(c *checks.Check) bool { return !logs.ReadBy(c.Needs) })
-	if len(instances) == 0 || len(cs) == 0 {
-		return Result{}
-	}
+	cs := slices.DeleteFunc(slices.Clone(r.Checks), func(c *checks.Check) bool { return !readsLogs(c) })
 	bounds := logs.Default()
 	if r.LookBack != nil {
 		bounds = logs.Covering(s.Started.Sub(r.LookBack.Since))
 	}
-	src, opts := s.open(followUpTag, logsOf(s.Source, instances, bounds))
+	src := s.Source
+	if s.shortcut != nil {
+		src = s.shortcut.logs.source(src, r.Diagnosis.Problems, instances)
+	}
+	src, opts := s.open(followUpTag, logsOf(src, instances, bounds))
 	opts.Known = logs.Forget(r.Snapshot)
 	read := s.check(collectors.Collect(ctx, src, s.Started, 0, opts, checks.Facts(cs)...).Snapshot, cs)
 	return Result{held: held{logs: &read}}
 }
+
+// logsToRead returns the suspects, unless the run reads no logs for them.
+func (s Spec) logsToRead(r Result) []cluster.Instance {
+	isLeftToWorkstation := s.Brief && s.Replay == nil // the node reads its own logs from their files
+	if s.Node || s.NoFollowUp || isLeftToWorkstation || logs.Requested(r.Snapshot) || !slices.ContainsFunc(r.Checks, readsLogs) {
+		return nil
+	}
+	instances, _ := cluster.Instances.One(r.Snapshot) // without them there is no log to read
+	return suspects(r, instances)
+}
+
+func readsLogs(c *checks.Check) bool { return logs.ReadBy(c.Needs) }
 
 // suspects returns the instances whose logs could explain a problem.
 func suspects(r Result, instances []cluster.Instance) []cluster.Instance {

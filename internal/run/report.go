@@ -124,7 +124,7 @@ func (env *Env) Diagnose(ctx context.Context, o *Origin, j Job) (*report.Report,
 	doc.Budgets = bottleneck.Corrected(budget.All(result.viewpoints()...), result.Findings)
 	doc.Vitals = vitals.WithThresholds(vitals.Read(result.Snapshot, doc.Budgets...), result.Checks, spec.Tuning)
 	rep := spec.report(ctx, doc)
-	rep.FinishedEarly = spec.finishedEarly(own)
+	rep.FinishedEarly, rep.NotRun = own.finishedEarly, countNotRun(result.Findings)
 	if o.Meta == nil {
 		env.remember(ctx, memory, j, rep)
 	}

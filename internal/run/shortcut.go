@@ -1,53 +1,131 @@
 package run
 
 import (
+	"context"
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/healthy"
+	"github.com/ktriage/ktriage/internal/model/kubeadm"
 	"github.com/ktriage/ktriage/internal/model/trait"
+	"github.com/ktriage/ktriage/internal/report"
 )
 
 // A shortcut ends the window of a run's views once the first sample has the answer. A nil one never does.
 type shortcut struct {
-	cut    chan struct{}
-	judged chan struct{} // closed once that is decided; a replay, which does not wait for the window, waits for this
+	cut  chan struct{}
+	logs prefetch
 }
 
-func newShortcut() *shortcut { return &shortcut{make(chan struct{}), make(chan struct{})} }
+func newShortcut() *shortcut { return &shortcut{cut: make(chan struct{})} }
 
-// judgeFirstSample cuts the window if the first problem is critical, and is a state that no rate can change.
-func (s Spec) judgeFirstSample(snap *collectors.Snapshot, cs []*checks.Check) {
-	defer close(s.shortcut.judged)
-	r := s.check(snap, cs)
-	if !slices.ContainsFunc(r.Findings, isBadState) {
-		return
+// stateFacts returns those of the facts that are asked for first: what the checks of a state need, what every report
+// does, and what shows a changed setting.
+func stateFacts(cs []*checks.Check, facts []collectors.Any) []collectors.Any {
+	ofState := slices.DeleteFunc(slices.Clone(cs), func(c *checks.Check) bool { return !isStateOrExit(c.Observes) })
+	wanted := slices.Concat(checks.Facts(ofState), report.Facts, []collectors.Any{healthy.Given, kubeadm.Stored, kubeadm.StoredKubelet})
+	return slices.DeleteFunc(wanted, func(f collectors.Any) bool { return !slices.Contains(facts, f) })
+}
+
+// judgeFirstSample returns a [collectors.Options.Sampled]. It cuts the window if the first problem is certain, and no
+// check that still lacks a fact could find its cause. Otherwise it awaits those checks or, without such a problem, all.
+func (s Spec) judgeFirstSample(ctx context.Context, cs []*checks.Check) func(*collectors.Snapshot) []collectors.Any {
+	found := map[*checks.Check][]checks.Finding{}
+	return func(snap *collectors.Snapshot) []collectors.Any {
+		r := Result{Snapshot: snap, Checks: cs}
+		var waiting []*checks.Check
+		for _, c := range cs {
+			if !canRun(c, snap) {
+				waiting = append(waiting, c)
+			} else if found[c] == nil {
+				found[c] = s.check(snap, []*checks.Check{c}).Findings
+			}
+			r.Findings = append(r.Findings, found[c]...)
+		}
+		if !slices.ContainsFunc(r.Findings, func(f checks.Finding) bool { return f.Status.Bad() }) {
+			return checks.Facts(waiting)
+		}
+		r = s.diagnosed(s.refute(r))
+		problems := r.Diagnosis.Problems
+		hasAnswer := len(problems) > 0 && isCertain(problems[0])
+		if hasAnswer {
+			waiting = slices.DeleteFunc(waiting, func(c *checks.Check) bool { return !mayExplain(c, problems[0]) })
+		}
+		if len(waiting) > 0 {
+			return checks.Facts(waiting)
+		}
+		s.prefetchLogs(ctx, r)
+		if hasAnswer {
+			close(s.shortcut.cut)
+		}
+		return nil
 	}
-	problems := s.diagnosed(s.refute(r)).Diagnosis.Problems
-	if len(problems) > 0 && problems[0].Status() == checks.Critical && isCertain(problems[0]) {
-		close(s.shortcut.cut)
-	}
+}
+
+func canRun(c *checks.Check, snap *collectors.Snapshot) bool {
+	return !slices.ContainsFunc(c.Needs, func(f collectors.Any) bool { return !snap.Has(f) })
+}
+
+func isStateOrExit(k condition.Kind) bool {
+	return trait.Has(k, trait.Instant) || k == condition.FatalError
 }
 
 func isBadState(f checks.Finding) bool {
 	return f.Status.Bad() && !f.Thin && trait.Has(f.Observation.Kind, trait.Instant)
 }
 
-// isCertain requires a state that was measured, as the window may end what was only logged. The root is a state too, or
-// says why a process exits.
+// isCertain requires a critical problem with a state that was measured, as the window may end what was only logged. The
+// root is a state too, or says why a process exits. A mere symptom is no answer: its cause may show only over the window.
 func isCertain(p diagnose.Problem) bool {
 	isMeasured := func(f checks.Finding) bool { return isBadState(f) && !f.Observation.Logged }
-	return (isBadState(p.Root) || p.Root.Observation.Kind == condition.FatalError) && slices.ContainsFunc(p.Findings(), isMeasured)
+	hasFinalRoot := isBadState(p.Root) || p.Root.Observation.Kind == condition.FatalError
+	isCriticalCause := p.Status() == checks.Critical && p.Confidence != diagnose.SymptomOnly
+	return isCriticalCause && hasFinalRoot && slices.ContainsFunc(p.Findings(), isMeasured)
 }
 
-// finishedEarly reports whether the shortcut was taken.
-func (s Spec) finishedEarly(r Result) bool { return s.shortcut != nil && r.Snapshot.Window == 0 }
+// mayExplain reports whether a check observes a cause of the problem that the diagnosis has not ruled out.
+func mayExplain(c *checks.Check, p diagnose.Problem) bool {
+	return slices.ContainsFunc(p.Candidates, func(x diagnose.Candidate) bool { return x.Kind == c.Observes })
+}
 
-// excuseUnsampled takes the checks that needed a second sample out of an early report, which says so once.
-func (s Spec) excuseUnsampled(r Result) Result {
-	if !s.finishedEarly(r) {
+// checkKnown is [Spec.check] for a snapshot that was cut. A check that lacks a fact does not run, as it may take the gap for good news.
+func (s Spec) checkKnown(snap *collectors.Snapshot, cs []*checks.Check) Result {
+	toRun := slices.Clone(cs)
+	for i, c := range cs {
+		if !canRun(c, snap) {
+			skipped := *c
+			skipped.Run = func(p *checks.Pass) { p.Unknown(collectors.Target{Component: c.Component}, notRun()) }
+			toRun[i] = &skipped
+		}
+	}
+	r := s.check(snap, toRun)
+	r.Checks = cs
+	return r
+}
+
+// endedEarly is the kind of the gap of a check that an early report has left out.
+const endedEarly collectors.Kind = "ended early"
+
+func notRun() *collectors.Gap {
+	return collectors.Gapf(collectors.NotAsked, "not checked: the run ended early").Of(endedEarly)
+}
+
+// countNotRun returns how many checks an early report has left out.
+func countNotRun(findings []checks.Finding) (n int) {
+	for _, f := range findings {
+		if f.Gap != nil && f.Gap.Kind == endedEarly {
+			n++
+		}
+	}
+	return n
+}
+
+// excuseUnsampled takes the checks that needed more than it collected out of an early report, which says so once.
+func (Spec) excuseUnsampled(r Result) Result {
+	if !r.finishedEarly {
 		return r
 	}
 	r.Findings = slices.Clone(r.Findings)

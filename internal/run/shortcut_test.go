@@ -6,48 +6,41 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/suite"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/cluster"
 )
 
-// waiting holds the last samples back, as a live source does, until the first has been judged.
-type waiting struct {
-	collectors.Source
-	*shortcut
-}
-
-func (w waiting) Fetch(ctx context.Context, r collectors.Request) (*collectors.Reply, error) {
-	if r.Sample == collectors.Last && r.After > 0 {
-		<-w.judged
-		select {
-		case <-w.cut:
-			<-ctx.Done()
-			return nil, ctx.Err()
-		default:
-		}
-	}
-	return w.Source.Fetch(ctx, r)
-}
-
-// evaluateEarly replays a recording as a run that may finish early, and reports whether it did.
+// evaluateEarly replays a recording as a run that may finish early, and reports whether it did; if not, the result is of no use.
+// It has the least that a live run could have: only what it awaits, and no second sample.
 func evaluateEarly(t testing.TB, name string) (Result, bool) {
 	s := newStage(t, name)
-	spec := Spec{Replay: &s.Meta, Node: s.Meta.Node, Timeout: time.Minute, Checks: suite.All(), shortcut: newShortcut()}
-	if s.Meta.Companion || s.Meta.Others != nil { // one source would have to hold back the samples of several views
+	if s.Meta.Others != nil { // --ssh keeps the window
 		return Result{}, false
 	}
-	spec.Source = waiting{s.Recording, spec.shortcut}
+	spec := Spec{Replay: &s.Meta, Node: s.Meta.Node, Timeout: time.Minute, Checks: suite.All(), shortcut: newShortcut()}
+	spec.Source = sourceFunc(func(ctx context.Context, r collectors.Request) (*collectors.Reply, error) {
+		if r.Sample == collectors.Last && r.After > 0 {
+			return nil, collectors.Gapf(collectors.NotAsked, "only one sample was taken")
+		}
+		if whileDeferred(ctx, r); ctx.Err() != nil {
+			return nil, ctx.Err()
+		}
+		return s.Recording.Fetch(ctx, r)
+	})
 	r := Evaluate(t.Context(), spec)
-	return r, s.Meta.WindowSeconds > 0 && r.Snapshot.Window == 0
+	return r, r.finishedEarly
 }
 
 func TestOnlyACriticalStateEndsARunEarly(t *testing.T) {
 	for name, want := range map[string]checks.ID{
 		"etcd-nospace-latched": "etcd-nospace-alarm", "scheduler-down": "scheduler-down", "etcd-nospace": "etcd-nospace-alarm", "slow-fsync": "",
-		"kcm-bad-flag": "static-pod-exit-reason", "pending-cordoned": "",
+		"kcm-bad-flag": "static-pod-exit-reason", "pending-cordoned": "", "apiserver-down": "apiserver-unreachable",
+		"kcm-wrong-port": "", "kubeadm/lease-orphaned-workstation": "", // their first samples show only that a lease is not renewed
 	} {
 		r, isEarly := evaluateEarly(t, name)
 		if isEarly != (want != "") {
@@ -92,9 +85,32 @@ func BenchmarkEarlyAnswers(b *testing.B) {
 
 func TestAnEarlyReportListsWhatTheBudgetSkipped(t *testing.T) {
 	unsampled := collectors.Gapf(collectors.NotAsked, "not asked")
-	r := Result{Snapshot: &collectors.Snapshot{}, Findings: []checks.Finding{{Gap: unsampled}, {Gap: unsampled.Of(collectors.OverBudget)}}}
-	got := Spec{shortcut: newShortcut()}.excuseUnsampled(r).Findings
+	r := Result{finishedEarly: true, Findings: []checks.Finding{{Gap: unsampled}, {Gap: unsampled.Of(collectors.OverBudget)}}}
+	got := Spec{}.excuseUnsampled(r).Findings
 	if got[0].Status != checks.OutOfScope || got[1].Status != checks.Unknown {
 		t.Errorf("got %s and %s, want out of scope and unknown", got[0].Status, got[1].Status)
+	}
+}
+
+func TestAnEarlyReportWaitsOnlyForState(t *testing.T) {
+	for _, name := range []string{"scheduler-down", "kcm-bad-flag", "etcd-nospace", "apiserver-down"} {
+		synctest.Test(t, func(t *testing.T) {
+			p := &paced{stage: newStage(t, name)}
+			r := p.evaluate(t)
+			if waited := time.Since(p.began); !r.finishedEarly || waited >= rateLimited {
+				t.Errorf("%s: finished early: %t, after %s on the fake clock", name, r.finishedEarly, waited)
+			}
+		})
+	}
+}
+
+func TestACheckThatLacksAFactDoesNotPass(t *testing.T) {
+	trusting := &checks.Check{
+		ID: "trusting", Component: collectors.Cluster, Needs: []collectors.Any{cluster.Version},
+		Run: func(p *checks.Pass) { p.OK(collectors.Target{Component: collectors.Cluster}, "no bad news") },
+	}
+	r := Spec{}.checkKnown(&collectors.Snapshot{}, []*checks.Check{trusting})
+	if got := r.Findings[0].Status; got != checks.Unknown || countNotRun(r.Findings) != 1 {
+		t.Errorf("got %s and %d checks that did not run, want unknown and 1", got, countNotRun(r.Findings))
 	}
 }

@@ -91,10 +91,16 @@ func (t *text) sections(r *report.Report) {
 
 // unsampled says what a run that finished early has left out.
 func (t *text) unsampled(r *report.Report) {
-	if r.FinishedEarly {
-		t.line("")
-		t.wrapped(label("note", 0), indent, "the run ended at the first sample, so no rate or latency was measured; --window 10s measures them")
+	if !r.FinishedEarly {
+		return
 	}
+	note := "the run ended at the first sample, so no rate or latency was measured; --window 10s measures them"
+	if r.NotRun > 0 {
+		note = fmt.Sprintf("the run ended at the first sample, so no rate or latency was measured and %s did not run; --window 10s covers them",
+			checks.Count(r.NotRun, "check"))
+	}
+	t.line("")
+	t.wrapped(label("note", 0), indent, note)
 }
 
 func (t *text) sinceBaseline(r *report.Report) {
