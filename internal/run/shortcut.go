@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/certificates"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
@@ -25,7 +26,7 @@ func newShortcut() *shortcut { return &shortcut{cut: make(chan struct{})} }
 // stateFacts returns those of the facts that are asked for first: what the checks of a state need, what every report
 // does, and what shows a changed setting.
 func stateFacts(cs []*checks.Check, facts []collectors.Any) []collectors.Any {
-	ofState := slices.DeleteFunc(slices.Clone(cs), func(c *checks.Check) bool { return !isStateOrExit(c.Observes) })
+	ofState := slices.DeleteFunc(slices.Clone(cs), func(c *checks.Check) bool { return !observesState(c) })
 	wanted := slices.Concat(checks.Facts(ofState), report.Facts, []collectors.Any{healthy.Given, kubeadm.Stored, kubeadm.StoredKubelet})
 	return slices.DeleteFunc(wanted, func(f collectors.Any) bool { return !slices.Contains(facts, f) })
 }
@@ -69,8 +70,9 @@ func canRun(c *checks.Check, snap *collectors.Snapshot) bool {
 	return !slices.ContainsFunc(c.Needs, func(f collectors.Any) bool { return !snap.Has(f) })
 }
 
-func isStateOrExit(k condition.Kind) bool {
-	return trait.Has(k, trait.Instant) || k == condition.FatalError
+// observesState includes why a process exits, and the check that declares a hazard until a certificate has expired.
+func observesState(c *checks.Check) bool {
+	return trait.Has(c.Observes, trait.Instant) || c.Observes == condition.FatalError || c == certificates.ServingExpiring
 }
 
 func isBadState(f checks.Finding) bool {

@@ -40,6 +40,8 @@ func TestOnlyACriticalStateEndsARunEarly(t *testing.T) {
 	for name, want := range map[string]checks.ID{
 		"etcd-nospace-latched": "etcd-nospace-alarm", "scheduler-down": "scheduler-down", "etcd-nospace": "etcd-nospace-alarm", "slow-fsync": "",
 		"kcm-bad-flag": "static-pod-exit-reason", "pending-cordoned": "", "apiserver-down": "apiserver-unreachable",
+		"postmortems/pm1-etcd-peer-cert-expired": "cert-serving-expiring",
+
 		"kcm-wrong-port": "", "kubeadm/lease-orphaned-workstation": "", // their first samples show only that a lease is not renewed
 	} {
 		r, isEarly := evaluateEarly(t, name)
