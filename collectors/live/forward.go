@@ -93,6 +93,9 @@ func (s *Source) upgrade(run, ctx context.Context, k *kube, p podPort) (httpstre
 		if cause := context.Cause(ctx); cause != nil {
 			err = cause
 		}
+		if errors.Is(err, errOutrun) {
+			return nil, err
+		}
 		f := explain(run, err, t.stage(), s.config.RequestTimeout).behindProxy(k.proxyAddr(&u), err, t.stage())
 		if f.how == notReached { // silence may be the kubelet's
 			s.breaker.fails(k.breakerKey(), itself, f)

@@ -121,11 +121,16 @@ func TestPodOnThisNodeIsAskedDirectly(t *testing.T) {
 // by SPDY alone as before Kubernetes 1.30.
 type forwarder struct {
 	upgrades atomic.Int64
+	stall    atomic.Bool   // the next request hangs, as at a sick API server behind a load balancer
 	refuse   int           // status of a refusal, if any
 	mute     chan struct{} // streams are not accepted until it is closed, if it is not nil
 }
 
 func (f *forwarder) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if f.stall.Swap(false) {
+		<-r.Context().Done()
+		return
+	}
 	if f.refuse != 0 {
 		w.WriteHeader(f.refuse)
 		io.WriteString(w, statusJSON(f.refuse, "no port-forward"))
@@ -227,6 +232,17 @@ func TestPodByPortForward(t *testing.T) {
 	}
 	if got := s.Cost().Bytes; got < 50<<20 {
 		t.Errorf("got a cost of %d bytes, want all that came through the tunnel", got)
+	}
+}
+
+func TestPortForwardPastAnAPIServerThatHangs(t *testing.T) {
+	t.Parallel()
+	f := &forwarder{}
+	f.stall.Store(true)
+	s := forwardSource(t, f, Config{RequestTimeout: 3 * time.Second}, nil)
+	_, body, gap := fetch(t, s, collectors.Request{Verb: collectors.Get, URL: "pod+https://kube-system/kube-scheduler-cp-2:" + component(t).port() + "/healthz"})
+	if gap != nil || body != "ok" {
+		t.Errorf("got %q, %v, want the pod's response", body, gap)
 	}
 }
 

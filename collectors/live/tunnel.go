@@ -130,7 +130,7 @@ func (s *Source) openTunnel(ctx context.Context, k *kube, p podPort, within time
 			return nil, err
 		}
 		defer release()
-		return s.dialTunnel(ctx, k, p)
+		return s.raceTunnels(ctx, k, p)
 	})
 	if o == nil {
 		return nil
@@ -183,20 +183,59 @@ func (s *Source) turnToForward(run context.Context, k *kube, r collectors.Reques
 // before it asks the kubelet; who looks the second time then finds it open.
 const patient = 2
 
-// dialTunnel makes the connection.
-func (s *Source) dialTunnel(ctx context.Context, k *kube, p podPort) (httpstream.Connection, error) {
-	// The context may bring hooks that watch another connection. They must not
-	// take this one for it, so another context goes on, which ends when this does.
-	inner, cancel := context.WithTimeoutCause(context.Background(), patient*s.config.RequestTimeout, &lateError{patient * s.config.RequestTimeout})
-	defer cancel()
-	defer context.AfterFunc(ctx, cancel)()
-	type result struct {
-		conn httpstream.Connection
-		err  error
+// A dialed is the result of one attempt to make a tunnel's connection.
+type dialed struct {
+	conn httpstream.Connection
+	err  error
+}
+
+// errOutrun ends an attempt whose tunnel another one has made. It says nothing about the server.
+var errOutrun = errors.New("another connection was faster")
+
+// raceTunnels makes a second attempt beside one that is slow, and returns the first connection. A load balancer may have
+// chosen the one API server that hangs, which would hide a healthy pod.
+func (s *Source) raceTunnels(run context.Context, k *kube, p podPort) (httpstream.Connection, error) {
+	// The run's context may bring hooks that watch another connection. They must not
+	// take these for it, so another context goes on, which ends when that does.
+	racing, end := context.WithCancelCause(context.Background())
+	defer end(errOutrun)
+	defer context.AfterFunc(run, func() { end(nil) })()
+	racing, cancel := context.WithTimeoutCause(racing, patient*s.config.RequestTimeout, &lateError{patient * s.config.RequestTimeout})
+	context.AfterFunc(racing, cancel)
+	results := make(chan dialed, 2)
+	attempt := func() {
+		conn, err := s.dialTunnel(run, racing, k, p)
+		results <- dialed{conn, err}
 	}
-	c := make(chan result, 1)
+	go attempt()
+	select {
+	case r := <-results:
+		return r.conn, r.err
+	case <-time.After(s.config.impatience()):
+		go attempt()
+	}
+	first := <-results
+	if first.err == nil {
+		go closeWhenDialed(results)
+		return first.conn, nil
+	}
+	if second := <-results; second.err == nil {
+		return second.conn, nil
+	}
+	return nil, first.err
+}
+
+func closeWhenDialed(c <-chan dialed) {
+	if r := <-c; r.err == nil {
+		r.conn.Close()
+	}
+}
+
+// dialTunnel makes the connection, and gives up when inner ends. ctx is the run's.
+func (s *Source) dialTunnel(ctx, inner context.Context, k *kube, p podPort) (httpstream.Connection, error) {
+	c := make(chan dialed, 1)
 	go func() {
-		var r result
+		var r dialed
 		redial(inner, func() collectors.Kind {
 			r.conn, r.err = s.upgrade(ctx, inner, k, p)
 			if f, ok := errors.AsType[*forwardError](r.err); ok && f.hop != collectors.HopProxy {
@@ -215,11 +254,7 @@ func (s *Source) dialTunnel(ctx context.Context, k *kube, p podPort) (httpstream
 	case r := <-c:
 		return r.conn, r.err
 	case <-time.After(grace): // a credential plugin that hangs is not waited for
-		go func() {
-			if r := <-c; r.err == nil {
-				r.conn.Close()
-			}
-		}()
+		go closeWhenDialed(c)
 		return nil, context.Cause(inner)
 	}
 }
