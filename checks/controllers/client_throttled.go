@@ -4,6 +4,7 @@ import (
 	_ "embed"
 	"fmt"
 	"strconv"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -45,6 +46,9 @@ var throttleLimit = checks.Limit{Seconds: 1, Share: 0.01, Status: checks.Warning
 // defaultQPS is that of --kube-api-qps, which each controller has to itself.
 const defaultQPS = 20
 
+// shortDrain is the time in which a new leader's backlog delays nobody for long (heuristic).
+const shortDrain = 30 * time.Second
+
 // A rateLimit is the --kube-api-qps of an instance.
 type rateLimit struct {
 	qps    float64
@@ -85,7 +89,14 @@ func (l rateLimit) isReached(throttle metrics.Latency) bool {
 func clientThrottled(p *checks.Pass) {
 	for t, l := range leases.EachRunning(p, controllers.Elected, controllers.Elected.Throttle) {
 		limit := rateLimitOf(p, t)
-		if lead, gap := checks.Of(p, controllers.Elected.Leads, t); gap == nil && lead.Leads && initialSync(lead.Since) && limit.qps >= defaultQPS {
+		queues, _ := checks.Of(p, controllers.WorkQueues, t) // without them, only long delays count
+		deepest, _ := budget.MostLoaded(queues)
+		hasBacklog := deepest.Depth > depthWarn
+		lead, gap := checks.Of(p, controllers.Elected.Leads, t)
+		isNewLeader := gap == nil && lead.Leads && initialSync(lead.Since)
+		left, drains := budget.TimeToDrain(deepest, queues.Elapsed)
+		keepsWorkWaiting := hasBacklog && limit.holdsBack(l, hasBacklog) && (!drains || left >= shortDrain)
+		if isNewLeader && limit.qps >= defaultQPS && !keepsWorkWaiting {
 			p.Nothing(t, "became leader only %s ago and is in its initial sync", checks.Span(lead.Since))
 			continue
 		}
@@ -94,9 +105,6 @@ func clientThrottled(p *checks.Pass) {
 			p.Nothing(t, "sent no request in the window")
 			continue
 		}
-		queues, _ := checks.Of(p, controllers.WorkQueues, t) // without them, only long delays count
-		deepest, _ := budget.MostLoaded(queues)
-		hasBacklog := deepest.Depth > depthWarn
 		var out *checks.Verdict
 		switch {
 		case limit.holdsBack(l, hasBacklog):
@@ -109,6 +117,9 @@ func clientThrottled(p *checks.Pass) {
 		}
 		if out.Status.Bad() && hasBacklog {
 			out.WithEffect("%s", backlog(deepest, queues.Elapsed))
+		}
+		if out.Status.Bad() && isNewLeader && limit.qps >= defaultQPS {
+			out.Note(checks.NoteCaveat, "it became leader %s ago, so the backlog may be that of its initial sync", checks.Span(lead.Since))
 		}
 		out.SawAmount(controllers.Elected.Throttle, "p99", checks.SecondsOf(v.P99.Value).As("%s", checks.Quantile(v.P99)), checks.SecondsOf(throttleLimit.Seconds), throttleLimit.Source).
 			SawAmount(controllers.Elected.Throttle, "above the limit", checks.RatioOf(v.Above/v.Count).As("%.0f of %.0f", v.Above, v.Count),
