@@ -68,9 +68,10 @@ func OnNode(cs []*checks.Check) []*checks.Check {
 // FromNode keeps the checks whose result can depend on being run on a node, with its files, certificates and routes.
 // The rest read objects and metrics that any client of the API gets.
 func FromNode(cs []*checks.Check) []*checks.Check {
-	own := []collectors.Component{collectors.Host, collectors.Etcd, collectors.Certificates, collectors.Topology}
+	own := []collectors.Component{collectors.Host, collectors.Etcd, collectors.Certificates}
+	ofRoutes := []*checks.Check{apiserver.Unreachable, apiserver.ReadyzCheckFailing, topology.RouteFailing, topology.EndpointsMismatch, topology.ExternalEndpoint}
 	return slices.DeleteFunc(slices.Clone(cs), func(c *checks.Check) bool {
-		return !slices.Contains(own, c.Component) && !slices.Contains(logs.All(), c) && c != apiserver.Unreachable && c != apiserver.ReadyzCheckFailing
+		return !slices.Contains(own, c.Component) && !slices.Contains(logs.All(), c) && !slices.Contains(ofRoutes, c)
 	})
 }
 

@@ -41,7 +41,11 @@ func (s Spec) awaitCompanion(_ context.Context, r Result) Result {
 	if other.Snapshot == nil || s.Node {
 		return other
 	}
-	other.Findings = s.check(other.Snapshot.Without(logs.Registries()...).With(r.Snapshot), other.Checks).Findings
+	known := other.Snapshot.Without(logs.Registries()...).With(r.Snapshot)
+	if s.workstation != nil { // a brief capture leaves the objects to it
+		known = known.With(s.workstation)
+	}
+	other.Findings = s.check(known.With(other.Snapshot), other.Checks).Findings
 	return other
 }
 

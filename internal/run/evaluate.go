@@ -30,6 +30,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/internal/advise/upgrade"
 	"github.com/ktriage/ktriage/internal/config"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
@@ -89,8 +90,9 @@ type Spec struct {
 
 	Reword func(*checks.Finding) // see Env
 
-	companionResult func() Result // waits for it
-	shortcut        *shortcut     // nil if the run keeps its window
+	companionResult func() Result        // waits for it
+	workstation     *collectors.Snapshot // for a node's capture, that of the run which it is part of; else nil
+	shortcut        *shortcut            // nil if the run keeps its window
 }
 
 // An Observer follows a live run.
@@ -174,6 +176,9 @@ func (s Spec) reworded(findings []checks.Finding) []checks.Finding {
 
 func (s Spec) primary(ctx context.Context) Result {
 	cs := Applicable(s.Checks, s.Node)
+	if s.Brief && !s.Node { // the node reads its own logs from their files, and the workstation those of the pods
+		cs = slices.DeleteFunc(cs, func(c *checks.Check) bool { return logs.ReadBy(c.Needs) })
+	}
 	facts := factsOf(cs, s.Checks, s.Node)
 	switch {
 	case s.Node:

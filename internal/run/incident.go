@@ -47,17 +47,18 @@ func (s Spec) withNodes(ctx context.Context, own Result, nodes []nodeCapture) Re
 	views := append([]View{viewOf(own, 0)}, make([]View, len(captured))...)
 	var evaluating sync.WaitGroup
 	for i, n := range captured {
-		evaluating.Go(func() { views[i+1] = s.evaluateNode(ctx, n) })
+		evaluating.Go(func() { views[i+1] = s.evaluateNode(ctx, n, own.Snapshot) })
 	}
 	evaluating.Wait()
 	s.Started = own.Snapshot.At
 	return s.combine(ctx, views, visits)
 }
 
-func (s Spec) evaluateNode(ctx context.Context, n nodeCapture) View {
+func (s Spec) evaluateNode(ctx context.Context, n nodeCapture, workstation *collectors.Snapshot) View {
 	replay := Spec{
 		Source: n.rec, Node: n.rec.Meta.Node, Replay: &n.rec.Meta, Timeout: s.Timeout, LookBack: s.LookBack, NoFollowUp: s.NoFollowUp,
 		Forgetful: s.Forgetful, Checks: s.Checks, Tuning: s.Tuning, Suppressions: s.Suppressions, UpgradeTo: s.UpgradeTo, Reword: s.Reword,
+		workstation: workstation,
 	}
 	if s.Recorder != nil {
 		replay.Recorder = passRecorder{tag(capture.NodeTag(n.Name)), s.Recorder}
