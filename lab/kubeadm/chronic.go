@@ -26,3 +26,14 @@ kubectl -n dev-training wait deployment/trainer --for=condition=Progressing=fals
 func (l *Lab) AddChronicTrouble(ctx context.Context) error {
 	return l.Workstation.Run(ctx, strings.ReplaceAll(chronicTrouble, "IMAGE", WorkloadImage))
 }
+
+// EnsureLivedIn adds the workload and the chronic trouble, unless the cluster has the workload already.
+func (l *Lab) EnsureLivedIn(ctx context.Context) error {
+	if l.Workstation.Run(ctx, "kubectl get deployment web") == nil {
+		return nil
+	}
+	if err := l.CreateWorkload(ctx); err != nil {
+		return err
+	}
+	return l.AddChronicTrouble(ctx)
+}

@@ -36,6 +36,8 @@ type Bench struct {
 	// Dir holds the results.
 	Dir string
 	Log io.Writer
+	// Pace is the time between two writes of the measuring client to one API server.
+	Pace time.Duration
 
 	lab          *kubeadm.Lab
 	admin        *rest.Config

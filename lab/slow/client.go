@@ -24,8 +24,8 @@ const (
 	namespace = "shop"
 	// deployer is the user of the measuring client.
 	deployer = "deployer"
-	// pace is the time between two writes to one API server.
-	pace = 500 * time.Millisecond
+	// TrialPace gives enough writes to measure a fault in a few seconds.
+	TrialPace = 500 * time.Millisecond
 )
 
 // Latencies are means, by the kind of request and its API server.
@@ -77,7 +77,7 @@ func (b *Bench) startMeter(ctx context.Context) error {
 				_, _ = configMaps.Patch(ctx, name, types.MergePatchType, patch, metav1.PatchOptions{}) // a failure is timed too
 			})
 			b.meter.time("read "+m.Name, func() { _, _ = configMaps.Get(ctx, name, metav1.GetOptions{}) })
-		}, pace)
+		}, b.Pace)
 	}
 	deployments := b.clientFor(b.lab.Nodes[0], deployer).AppsV1().Deployments(namespace)
 	if err := ignoreExisting(deployments.Create(ctx, idleDeployment("canary"), metav1.CreateOptions{})); err != nil {
@@ -95,7 +95,7 @@ func (b *Bench) startMeter(ctx context.Context) error {
 				return err == nil && d.Status.ObservedGeneration >= changed.Generation, nil
 			})
 		})
-	}, 5*pace)
+	}, 5*b.Pace)
 	return nil
 }
 
@@ -111,12 +111,17 @@ func (m *meter) time(name string, request func()) {
 	m.samples[name] = append(m.samples[name], time.Since(start))
 }
 
-// measure returns the means of a period that starts now. Where no request ends in it, the one under way counts.
+// measure returns the means of a period that starts now.
 func (m *meter) measure(ctx context.Context, period time.Duration) Latencies {
+	return m.measureDuring(func() { sleep(ctx, period) })
+}
+
+// measureDuring returns the means of the time that a function takes. Where no request ends in it, the one under way counts.
+func (m *meter) measureDuring(wait func()) Latencies {
 	m.mu.Lock()
 	clear(m.samples)
 	m.mu.Unlock()
-	sleep(ctx, period)
+	wait()
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	means := Latencies{}

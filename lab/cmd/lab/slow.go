@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/lab/kubeadm"
@@ -21,6 +22,7 @@ func slowCommand(ctx context.Context, args []string) error {
 	list := flags.String("resources", "", fmt.Sprintf("only these `resources`, separated by commas: %v", slow.Resources()))
 	heldBack := flags.Bool("held-back", false, "also use the resources that are kept for a blind run: memory and link-loss")
 	results := flags.String("results", "/var/tmp/ktriage-slow", "`directory` of the labels, reports and captures")
+	costOf := flags.String("cost", "", "inject no fault, and compare what a run of these `binaries` costs, separated by commas; -trials is the number of rounds")
 	if err := flags.Parse(args); err != nil {
 		return fmt.Errorf("%w: %w", errUsage, err)
 	}
@@ -37,7 +39,14 @@ func slowCommand(ctx context.Context, args []string) error {
 	}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	bench, start := slow.Bench{Dir: filepath.Join(*results, fmt.Sprint("seed-", *seed)), Log: os.Stdout}, time.Now()
+	bench, start := slow.Bench{Dir: filepath.Join(*results, fmt.Sprint("seed-", *seed)), Log: os.Stdout, Pace: slow.TrialPace}, time.Now()
+	if *costOf != "" {
+		bench.Pace = slow.CostPace
+		if err := errors.Join(lab.EnsureLivedIn(ctx), bench.Start(ctx, lab)); err != nil {
+			return err
+		}
+		return bench.CompareCosts(ctx, strings.Split(*costOf, ","), max(*trials, 1))
+	}
 	if err := bench.Start(ctx, lab); err != nil {
 		return err
 	}
