@@ -29,7 +29,7 @@ func (r Run) rank(problems []Problem) {
 		switch {
 		case hasDiagnosis && p.isUnclassified():
 			problems[i].novelty = unclassified
-		case hasBottleneck && p.root.Ended() && p.Status() != checks.Critical:
+		case hasBottleneck && p.root.Over() && p.Status() != checks.Critical:
 			problems[i].novelty = knownTrouble
 		case hasBaseline:
 			problems[i].novelty = r.noveltyOf(p)
