@@ -12,6 +12,8 @@ import (
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/metrics"
+	"github.com/ktriage/ktriage/internal/model/budget"
+	"github.com/ktriage/ktriage/internal/model/function"
 )
 
 //go:embed stalled.md
@@ -25,12 +27,16 @@ var Stalled = &checks.Check{
 	Title:     "the API server responds as fast as its own metrics say",
 	Doc:       stalledDoc,
 	Observes:  condition.APIStalled,
-	Needs:     []collectors.Any{apiserver.Latency, apiserver.Fairness, cluster.Version},
+	Needs:     []collectors.Any{apiserver.Latency, apiserver.Fairness, apiserver.Pings, cluster.Version},
 	Remedies: []checks.Remedy{
-		{Title: "check CPU load, throttling and steal time", Command: "{ktriage doctor --node}", Risk: checks.ReadOnly, Where: effect.ControlPlaneNode},
+		checkNode,
 		{Title: "time a request that needs no storage, also from another network", Command: "kubectl get --raw /livez/ping -v=6", Risk: checks.ReadOnly},
 	},
 	Run: stalled,
+}
+
+var checkNode = checks.Remedy{
+	Title: "check CPU load, throttling and steal time", Command: "{ktriage doctor --node}", Risk: checks.ReadOnly, Where: effect.ControlPlaneNode,
 }
 
 const (
@@ -38,6 +44,8 @@ const (
 	stallPause  = time.Second
 	stallCount  = 2 // one pause can be a retransmission
 	stallSource = "heuristic"
+	// longPause is a quarter of the SLO for writes, in seconds.
+	longPause = writeSLO / 4
 )
 
 func stalled(p *checks.Pass) {
@@ -54,6 +62,8 @@ func stalled(p *checks.Pass) {
 	slow, pauses := countPauses(timings, fastest+stallPause)
 	took := fmt.Sprintf("%s to %s", checks.Seconds(fastest.Seconds()), checks.Seconds(slowest.Seconds()))
 	_, versionGap := checks.One(p, cluster.Version)
+	pings, _ := checks.All(p, apiserver.Pings) // older captures and short runs have none
+	paused := budget.Pauses(pings)
 	switch {
 	case hangs(versionGap) && hangs(gap) && slowest < stallPause:
 		p.Critical(t, "API server passes its health check, but even /version and /metrics time out").
@@ -64,6 +74,10 @@ func stalled(p *checks.Pass) {
 				Risk:  checks.ReadOnly,
 			}).
 			Saw(cluster.Version, "attempt", versionGap.Detail, "a response", "").Flag(condition.Inferred)
+	case len(paused) > 0:
+		for _, pause := range paused {
+			reportPause(p, pause)
+		}
 	case pauses < stallCount:
 		p.OK(t, "no repeated pauses: ktriage's own requests took %s", took)
 	case gap != nil:
@@ -76,6 +90,27 @@ func stalled(p *checks.Pass) {
 			SawAmount(apiserver.Latency, "separate pauses", checks.CountOf(pauses), checks.CountOf(stallCount), stallSource).
 			Measure(condition.Latency, slowest.Seconds()).Flag(condition.Inferred)
 	}
+}
+
+// reportPause leaves a short pause as advice. It becomes a problem if it makes requests slow.
+func reportPause(p *checks.Pass, pause budget.Pause) {
+	status := checks.Info
+	if pause.Seconds >= longPause {
+		status = checks.Warning
+	}
+	v := p.Judge(pause.Target, status, "pauses, probably for lack of CPU: a request that needs no work waits %s on average", checks.Seconds(pause.Seconds)).
+		SawAmount(apiserver.Pings, "mean wait", checks.SecondsOf(pause.Seconds), checks.SecondsOf(longPause), stallSource).
+		Measure(condition.Mean, pause.Seconds).Measure(condition.Latency, pause.Seconds).Flag(condition.Inferred)
+	if status != checks.Warning {
+		v.Flag(function.Mild)
+	}
+	if pause.Sibling == "" {
+		v.Note(checks.NoteCaveat, "no other API server responded promptly, so the delay may be in ktriage's own network")
+		return
+	}
+	v.Note(checks.NoteReason, "the same request to %s waits %s", pause.Sibling, checks.Seconds(pause.SiblingSeconds)).
+		OnlyRemedy(checkNode, checks.Remedy{Title: "remove any CPU limit from kube-apiserver, or move other work off its node", Risk: checks.Disruptive})
+	v.Observation.Says = condition.Suggests
 }
 
 func hangs(g *collectors.Gap) bool {

@@ -47,7 +47,7 @@ func (e *Evidence) answer(ctx context.Context, q collectors.Request, u string) (
 	v := q.Verb
 	scheme, rest, _ := strings.Cut(u, ":")
 	switch {
-	case v == collectors.Greet || v == collectors.Review:
+	case v == collectors.Greet || v == collectors.Review || v == collectors.Ping:
 		return nil, collectors.Gapf(collectors.NotAsked, "%s: the input has no response to this request", u)
 	case scheme == "config":
 		return e.config(rest)

@@ -14,8 +14,9 @@ import (
 type looks struct {
 	mu    sync.Mutex
 	first map[string]look
-	began time.Time     // when the first request of a run with a window was made; zero if none was
-	least time.Duration // how long a request may wait for its turn, however short the window
+	pings map[string][]float64 // response times so far, by URL
+	began time.Time            // when the first request of a run with a window was made; zero if none was
+	least time.Duration        // how long a request may wait for its turn, however short the window
 }
 
 type look struct {
@@ -26,7 +27,9 @@ type look struct {
 	waited  time.Duration   // for that timeout
 }
 
-func newLooks(least time.Duration) *looks { return &looks{first: map[string]look{}, least: least} }
+func newLooks(least time.Duration) *looks {
+	return &looks{first: map[string]look{}, pings: map[string][]float64{}, least: least}
+}
 
 // answered remembers when a first look was answered, and by which way.
 func (l *looks) answered(r collectors.Request, at time.Time, way string) {
@@ -73,6 +76,21 @@ func (l *looks) begin(r collectors.Request) {
 	if r.After > 0 && l.began.IsZero() {
 		l.began = time.Now()
 	}
+}
+
+// windowEnd returns when a window of that length ends. It is called after begin.
+func (l *looks) windowEnd(window time.Duration) time.Time {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.began.Add(window)
+}
+
+// addPings returns all response times of a URL. A window that grows adds to them.
+func (l *looks) addPings(url string, seconds []float64) []float64 {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.pings[url] = append(l.pings[url], seconds...)
+	return slices.Clone(l.pings[url])
 }
 
 // due is when to take the last sample: at the end of the window, and most of a window after the first. A slow cluster

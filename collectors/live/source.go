@@ -102,6 +102,8 @@ func (s *Source) ask(ctx context.Context, a attempt) (*collectors.Reply, *collec
 	switch a.Verb {
 	case collectors.Greet:
 		return s.greet(ctx, a, u)
+	case collectors.Ping:
+		return s.ping(ctx, a)
 	case collectors.Review:
 		return s.review(ctx, a, u)
 	case sample.Watch, sample.Census, sample.Names, sample.Size, sample.Diff, sample.PollRequests, sample.PollQueues:

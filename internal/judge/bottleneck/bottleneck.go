@@ -4,7 +4,8 @@
 //
 //   - If requests are slow, the stage with most of their time leads to one finding, which is flagged as the
 //     [condition.Bottleneck]. The diagnosis puts the other delays below it. Possible causes that are far smaller become advice.
-//   - A smaller rise counts only if a measurement names its cause. So does a limit that leaves a process no time to respond.
+//   - A smaller rise counts only if a measurement names its cause. So does a limit or a competing process that makes an API server
+//     pause, or leaves a component no time to respond.
 //   - If requests are as fast as usual, host load and a few slow samples become advice, and earlier delays and timeouts have ended.
 //
 // Where neither is measured, the findings stay as they are.
@@ -57,33 +58,56 @@ func (in Input) Weigh(findings []checks.Finding) (revised, originals []checks.Fi
 	w := &weighing{in, slices.Clone(findings), map[int]checks.Finding{}}
 	w.dropOutdatedRTTs()
 	w.endEarlier()
-	slow, isSlow := slowest(findings, in.Budgets)
-	if limits := w.stallingLimits(); len(limits) > 0 {
-		if isSlow && hasMeasuredStage(slow) { // the other API servers may wait for something else
-			limits = append(limits, w.causeOf(slow)...)
-		}
-		w.keepOnly(limits)
-	} else if isSlow {
-		w.keepOnly(w.causeOf(slow))
-		if slow.Find(budget.Storage).Seconds < slowMean/2 {
-			w.dropHarmless("the API servers' requests to etcd are fast on average")
-		}
-	} else if paused := w.pausedMembers(); len(paused) > 0 {
-		w.keepOnly(paused)
-	} else if causes := w.causeOfRise(); len(causes) > 0 {
-		w.keepOnly(causes)
-		if diagnose.IsBeforeEtcd(w.findings[causes[0]].Observation.Kind) && w.isFast("", inStorage) {
-			w.dropHarmless("the API servers' requests to etcd are fast on average")
-		}
-	} else if w.areRequestsNormal() {
-		w.dropHarmless("requests are fast on average")
-	} else if !slices.ContainsFunc(in.Budgets, isOfRequests) {
-		w.keepOnly(w.sharedLink())
+	causes, fast := w.locate()
+	w.keepOnly(causes)
+	if fast != "" {
+		w.dropHarmless(string(fast))
 	}
 	for _, i := range slices.Sorted(maps.Keys(w.originals)) {
 		originals = append(originals, w.originals[i])
 	}
 	return w.findings, originals
+}
+
+// A fastPart says what was measured as fast, which makes host load and a few slow samples harmless.
+type fastPart string
+
+const (
+	allRequests  fastPart = "requests are fast on average"
+	etcdRequests fastPart = "the API servers' requests to etcd are fast on average"
+)
+
+// locate returns the bottleneck's findings, by the first kind of evidence that has any, and what is fast beside them.
+func (w *weighing) locate() (causes []int, fast fastPart) {
+	slow, isSlow := slowest(w.findings, w.Budgets)
+	if causes = w.stallingShortages(); len(causes) > 0 {
+		if isSlow && hasMeasuredStage(slow) { // the other API servers may wait for something else
+			causes = append(causes, w.causeOf(slow)...)
+		}
+		return causes, ""
+	}
+	if isSlow {
+		if inStorage(slow) < slowMean/2 {
+			fast = etcdRequests
+		}
+		return w.causeOf(slow), fast
+	}
+	if causes = firstOf(w.pausedMembers(), w.pausedNodes()); len(causes) > 0 {
+		return causes, ""
+	}
+	if causes = w.causeOfRise(); len(causes) > 0 {
+		if diagnose.IsBeforeEtcd(w.findings[causes[0]].Observation.Kind) && w.isFast("", inStorage) {
+			fast = etcdRequests
+		}
+		return causes, fast
+	}
+	if w.areRequestsNormal() {
+		return nil, allRequests
+	}
+	if !slices.ContainsFunc(w.Budgets, isOfRequests) {
+		return w.sharedLink(), ""
+	}
+	return nil, ""
 }
 
 // Undecided returns the findings that a longer window could still change.
@@ -236,6 +260,7 @@ func (w *weighing) keepOnly(causes []int) {
 		return
 	}
 	w.doubtMTU(causes)
+	w.showPauses(causes)
 	for _, i := range w.matching(isSuspect) {
 		f := w.findings[i]
 		isBesideCause := slices.ContainsFunc(causes, func(cause int) bool { return nodeOf(w.findings[cause]) == nodeOf(f) })

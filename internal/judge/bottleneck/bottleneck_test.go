@@ -5,6 +5,7 @@ import (
 	"time"
 
 	etcdchecks "github.com/ktriage/ktriage/checks/etcd"
+	hostchecks "github.com/ktriage/ktriage/checks/host"
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
@@ -209,6 +210,34 @@ func TestTheOnlySlowDiskComesBeforeHostLoad(t *testing.T) {
 		})
 		if got[0].Has(c.Bottleneck) != wantDisk || got[1].Has(c.Bottleneck) == wantDisk {
 			t.Errorf("beside another member's fsyncs of %gs: want the disk blamed to be %t", sibling, wantDisk)
+		}
+	}
+}
+
+func TestAPausedAPIServerLeadsToWhatTakesItsCPU(t *testing.T) {
+	for name, tt := range map[string]struct {
+		hasCompetitor bool
+		rtt           float64
+		want          c.Kind
+	}{
+		"with only a kubeconfig":    {false, 0.001, c.APIStalled},
+		"a process takes the CPUs":  {true, 0.001, c.CPUStarved},
+		"the node's links are slow": {true, 0.2, c.PeerLatencyHigh},
+	} {
+		b := writes("a", 0.05, budget.StageTime{Stage: budget.Unexplained, Seconds: 0.05})
+		b.Seconds, b.UsualSeconds, b.Parts = 0.15, 0.02, append(b.Parts, budget.StageTime{Stage: budget.Unread, Seconds: 0.1})
+		in := Input{Budgets: []budget.Budget{b}, HasCompetitor: map[string]bool{"a": tt.hasCompetitor}, Etcd: budget.Etcd{
+			Members: []budget.Member{member("a", 0.001), member("b", 0.001)},
+			Links:   []budget.Link{{Ends: [2]string{"a", "b"}, RTT: tt.rtt, Source: budget.Kernel}},
+		}}
+		pause := warning(collectors.APIServer, "a", c.APIStalled).Measure(c.Mean, 0.1)
+		load, rtt := warning(collectors.Host, "a", c.CPUStarved).Flag(c.RunQueue), warning(collectors.Etcd, "a", c.PeerLatencyHigh)
+		pause.Status, load.Status, load.Check, rtt.Check = checks.Info, checks.Info, hostchecks.CPUBusy.ID, etcdchecks.PeerRTTHigh.ID
+		revised, _ := in.Weigh([]checks.Finding{checks.Finding(*pause), checks.Finding(*load), checks.Finding(*rtt)})
+		for _, f := range revised {
+			if isCause := f.Has(c.Bottleneck) && f.Status == checks.Warning; isCause != (f.Observation.Kind == tt.want) {
+				t.Errorf("%s: %s is the cause: %t, want only %s", name, f.Observation.Kind, isCause, tt.want)
+			}
 		}
 	}
 }

@@ -23,8 +23,20 @@ func (w *weighing) causeOf(slow budget.Budget) []int {
 	case budget.Queue:
 		return firstOf(w.naming(c.Level, part.Where, c.SeatsExhausted), w.naming(c.Level, part.Where, c.RequestsQueued))
 	case budget.Server:
-		return w.shortage(slow.Target.Node)
+		return firstOf(w.shortage(slow.Target.Node), w.pausedServers(slow.Target.Node))
 	}
+	// A paused API server also reads etcd's responses late, so its time in etcd says little.
+	if paused := w.pausedServers(slow.Target.Node); len(paused) > 0 && sameOrder*slow.Find(budget.Unread).Seconds >= part.Seconds {
+		return firstOf(w.ownShortage(slow.Target.Node), w.demand(), paused)
+	} else if part.Stage == budget.Unread {
+		return w.slowLinks()
+	}
+	return w.causeInEtcd(slow)
+}
+
+// causeInEtcd returns the findings behind the longest stage of the requests to etcd.
+func (w *weighing) causeInEtcd(slow budget.Budget) []int {
+	part := slow.Find(budget.Storage)
 	// A request waits for several fsyncs and round trips while others queue before it, which the budget does not count.
 	isMajor := func(seconds float64) bool { return seconds >= part.Seconds/sameOrder }
 	fsync, commit, network := slow.Find(budget.Fsync), slow.Find(budget.Commit), slow.Find(budget.Network)
@@ -142,13 +154,15 @@ func (w *weighing) limits(node string) []int {
 
 // shortage returns what keeps a process from running: its limit, another process, the clients' demand, or the node's size.
 func (w *weighing) shortage(node string) []int {
+	return firstOf(w.ownShortage(node), w.demand(), w.measured(c.MemoryLow, node), w.measured(c.CPUStarved, node))
+}
+
+// ownShortage returns the limits on a node, or else the process that takes its CPUs.
+func (w *weighing) ownShortage(node string) []int {
 	if limits := w.limits(node); len(limits) > 0 {
 		return limits
 	}
-	if starved := w.competitors(node); len(starved) > 0 {
-		return starved
-	}
-	return firstOf(w.demand(), w.measured(c.MemoryLow, node), w.measured(c.CPUStarved, node))
+	return w.competitors(node)
 }
 
 // competitors returns the nodes on which the control plane waits for CPUs that another process takes.
@@ -156,9 +170,13 @@ func (w *weighing) competitors(node string) []int {
 	starved := w.of(hostchecks.CPUBusy, func(n string) bool { return w.HasCompetitor[n] && (node == "" || n == node) })
 	starved = slices.DeleteFunc(starved, func(i int) bool { return !w.findings[i].Has(c.RunQueue) })
 	for _, i := range starved {
-		if v := w.revise(i); !v.Status.Bad() {
-			v.WithEffect("").WithCause("another process takes the CPUs that the control plane needs; %s", v.Cause)
+		v := w.revise(i)
+		load := w.originals[i].Description
+		if load.Notes = slices.Clone(load.Notes); !v.Status.Bad() {
+			load.Effect = ""
 		}
+		v.WithDescription(load).WithCause("CPU starvation: another process takes the CPUs that the control plane needs").
+			Note(checks.NoteDetail, "%s", load.Cause)
 	}
 	return starved
 }
@@ -273,12 +291,12 @@ func (w *weighing) stalledMember() []int {
 
 // sharedLink returns the member whose links delay all members, for a run that has no API server's metrics.
 func (w *weighing) sharedLink() []int {
-	slow, shared := w.Etcd.SlowLinks()
+	slow := w.Etcd.SlowLinks()
 	delayed := map[string]bool{}
 	for _, i := range w.measured(c.EtcdSlow, "") {
 		delayed[nodeOf(w.findings[i])] = true
 	}
-	if shared == "" || len(slow) < 2 || slow[0].RTT < 2*notableMean || len(delayed) < len(w.Etcd.Members) || len(w.stalledMember()) > 0 {
+	if !w.isOneMemberDistant() || len(slow) < 2 || slow[0].RTT < 2*notableMean || len(delayed) < len(w.Etcd.Members) || len(w.stalledMember()) > 0 {
 		return nil
 	}
 	return w.slowLinks()
@@ -293,7 +311,7 @@ func (w *weighing) slowLinks() []int {
 	}
 	fast := min(slow[0].RTT/sameOrder, 2*notableMean)
 	slow = slices.DeleteFunc(slow, func(l budget.Link) bool { return l.RTT < fast })
-	isElsewhere := func(l budget.Link) bool { return !slices.Contains(l.Ends[:], ends[0]) }
+	isElsewhere := func(l budget.Link) bool { return !l.Has(ends[0]) }
 	isSeenFast := func(l budget.Link) bool { return isElsewhere(l) && l.Source != budget.EarlierProbes }
 	isAtOneMember := len(ends) == 1 && !slices.ContainsFunc(slow, isElsewhere)
 	causes := w.of(etcdchecks.PeerRTTHigh, func(node string) bool {

@@ -44,6 +44,8 @@ func (w *weighing) isFastNow(f checks.Finding) bool {
 		return w.isFast(nodeOf(f), inStorage)
 	case (k == c.LeaseRequestsFail || k == c.APIUnreachable) && diagnose.IsTimeout(f):
 		return w.Start.Sub(f.Observation.Course.Last) >= leaseRetry && w.isFast(nodeOf(f), sharedByClients)
+	case k == c.PeerUnreachable && f.Observation.Logged && f.Has(c.TimedOut): // etcd's prober would have logged it again
+		return w.Start.Sub(f.Observation.Course.Last) >= leaseRetry && w.isFast(nodeOf(f), inStorage)
 	case (k == c.StorageFailing || k == c.EtcdRequestsFail) && f.Observation.Says < c.GivesReason: // a rejected write may be retried much later
 		return w.isFast(nodeOf(f), inStorage) && w.countsNoEtcdErrors(nodeOf(f))
 	case k == c.APISlow, k == c.APITimeouts:

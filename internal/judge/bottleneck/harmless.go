@@ -116,7 +116,7 @@ func (w *weighing) dropOutdatedRTTs() {
 func (w *weighing) doubtMTU(causes []int) {
 	starved := map[string]bool{}
 	for _, i := range causes {
-		if f := w.findings[i]; slices.Contains([]c.Kind{c.CPUThrottled, c.CPUStarved, c.MemoryLow}, f.Observation.Kind) {
+		if f := w.findings[i]; isShortage(f) {
 			starved[nodeOf(f)] = true
 		}
 	}

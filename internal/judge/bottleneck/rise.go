@@ -4,10 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
-	etcdchecks "github.com/ktriage/ktriage/checks/etcd"
-	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/budget"
 )
 
@@ -26,7 +23,7 @@ func risen(budgets []budget.Budget) []budget.Budget {
 func (w *weighing) causeOfRise() []int {
 	for _, b := range risen(w.Budgets) {
 		var causes []int
-		if hasMeasuredStage(b) || (isNotablePart(b, b.Find(budget.Network).Seconds) && w.isOneMemberDistant()) {
+		if hasMeasuredStage(b) || isNotablePart(b, b.Find(budget.Unread).Seconds) || (isNotablePart(b, b.Find(budget.Network).Seconds) && w.isOneMemberDistant()) {
 			causes = w.causeOf(b)
 		} else if causes = firstOf(w.limits(w.slowNode(b)), w.measured(c.PacketLoss, "")); len(causes) == 0 {
 			causes = firstOf(w.competitors(w.slowNode(b)), w.demand())
@@ -51,29 +48,3 @@ func isNotablePart(b budget.Budget, seconds float64) bool {
 
 // isOneMemberDistant reports whether the slow links share a member. Load on all nodes delays all probes alike.
 func (w *weighing) isOneMemberDistant() bool { return len(w.Etcd.SlowEnds()) == 1 }
-
-// stallingLimits returns the limits that are used up on a node whose etcd or API server does not respond in time. The
-// budget cannot lead there: it lacks the requests that never end.
-func (w *weighing) stallingLimits() []int {
-	return slices.DeleteFunc(w.limits(""), func(i int) bool {
-		return !w.findings[i].Has(c.Failure) || !w.isUnresponsive(nodeOf(w.findings[i]))
-	})
-}
-
-// pausedMembers returns the members that answer their peers' probes late, and whose API server no longer responds. A probe
-// touches no disk, so their slow fsyncs are part of the pauses.
-func (w *weighing) pausedMembers() (causes []int) {
-	for _, i := range w.of(etcdchecks.MemberStalled, w.isUnresponsive) {
-		if f := w.findings[i]; f.Status.Bad() && meanOf(f) >= slowMean && !w.Etcd.HasKernelRTT() {
-			causes = append(causes, i)
-		}
-	}
-	return causes
-}
-
-func (w *weighing) isUnresponsive(node string) bool {
-	return slices.ContainsFunc(w.findings, func(f checks.Finding) bool {
-		failsReads := f.Observation.Kind == c.ReadsFail && f.Status.Bad()
-		return (failsReads || diagnose.IsUnresponsive(f)) && nodeOf(f) == node
-	})
-}

@@ -3,6 +3,7 @@
 // It uses the sums and counts of histograms, which add up, and no percentiles. What the measured stages leave is a part too.
 //
 //   - A write or a read of an API server: APF queue, admission webhooks, etcd and the API server itself (request.go).
+//   - The wait before an API server reads a request, which its histograms miss and ktriage's pings show (pause.go).
 //   - etcd's share of that: network, WAL fsync, backend commit and apply, along the path to a quorum (etcd.go).
 //   - An item of a controller's workqueue, or a pod in the scheduler: waiting, the client rate limiter and working (queue.go).
 package budget
@@ -39,6 +40,7 @@ type Stage string
 
 // The stages.
 const (
+	Unread      Stage = "unread"
 	Queue       Stage = "apf-queue"
 	Admission   Stage = "admission"
 	Storage     Stage = "etcd"
@@ -55,7 +57,7 @@ const (
 
 var labels = map[Stage]string{
 	Queue: "APF queue", Admission: "admission webhooks", Server: "the API server itself", Fsync: "WAL fsync", Commit: "backend commit",
-	Waiting: "waiting in the queue", RateLimiter: "client rate limiter",
+	Unread: "before the API server reads it", Waiting: "waiting in the queue", RateLimiter: "client rate limiter",
 }
 
 // Label is the stage's name in a report.
@@ -90,7 +92,7 @@ type Budget struct {
 
 // Facts are those that budgets are made of.
 var Facts = []collectors.Any{
-	apiserver.RequestStages, cluster.Instances, etcd.Members, etcd.ServerMetrics, etcd.FsyncLatency, etcd.CommitLatency, etcd.ApplyLatency, etcd.PeerMetrics, etcd.WhoIsWho,
+	apiserver.RequestStages, apiserver.Pings, cluster.Instances, etcd.Members, etcd.ServerMetrics, etcd.FsyncLatency, etcd.CommitLatency, etcd.ApplyLatency, etcd.PeerMetrics, etcd.WhoIsWho,
 	controllers.WorkQueues, controllers.Elected.Throttle, scheduler.AttemptLatency, scheduler.PodLatency, scheduler.Elected.Throttle,
 }
 

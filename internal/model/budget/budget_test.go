@@ -1,6 +1,7 @@
 package budget
 
 import (
+	"fmt"
 	"math"
 	"math/rand/v2"
 	"strings"
@@ -54,14 +55,6 @@ func TestNoSplitWithoutEveryVoter(t *testing.T) {
 	}
 }
 
-func TestSlowLinks(t *testing.T) {
-	for want, rtts := range map[string][3]float64{"a": {0.2, 0.3, 0.001}, "c": {0.001, 0.2, 0.2}, "": {0.2, 0.2, 0.2}} {
-		if _, got := three([3]float64{}, rtts).SlowLinks(); got != want {
-			t.Errorf("%v: got %q, want %q", rtts, got, want)
-		}
-	}
-}
-
 func TestOfRequests(t *testing.T) {
 	s := apiserver.Stages{
 		Writes:   apiserver.Class{Whole: timed(10, 1), Own: timed(10, 0.2), Store: timed(30, 0.15)},
@@ -104,12 +97,62 @@ func TestSlowEnds(t *testing.T) {
 	}{
 		"one member":                     {[3]float64{0.2, 0.3, 0.001}, "a"},
 		"two members":                    {[3]float64{0.1, 0.1, 0.21}, "b c"},
+		"the last member":                {[3]float64{0.001, 0.2, 0.2}, "c"},
+		"one link, and one not measured": {[3]float64{0.2, 0.001, 0}, "b"},
 		"one link":                       {[3]float64{0.2, 0.001, 0.001}, "a b"},
 		"all members":                    {[3]float64{0.2, 0.2, 0.2}, "a b c"},
 		"the third link is not measured": {[3]float64{0.2, 0.2, 0}, "a"},
 		"no link is measured":            {},
 	} {
 		if got := strings.Join(three([3]float64{}, tt.rtts).SlowEnds(), " "); got != tt.want {
+			t.Errorf("%s: got %q, want %q", name, got, tt.want)
+		}
+	}
+}
+
+func TestSlowEndsAmongFive(t *testing.T) {
+	for want, isSlow := range map[string]func(Link) bool{
+		"b d": func(l Link) bool { return l.Has("b") && l.Has("d") },
+		"c":   func(l Link) bool { return l.Has("c") },
+	} {
+		var e Etcd
+		for i, name := range []string{"a", "b", "c", "d", "e"} {
+			for j, other := range e.Members {
+				l := Link{[2]string{other.Name, name}, 0.001 * float64(1+(i+j)%2), Kernel}
+				if isSlow(l) {
+					l.RTT = 0.2
+				}
+				e.addLink(l)
+			}
+			e.Members = append(e.Members, Member{Name: name})
+		}
+		if got := strings.Join(e.SlowEnds(), " "); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestPauses(t *testing.T) {
+	prompt := apiserver.ResponseTimes{0.002, 0.003, 0.002, 0.009, 0.002, 0.004}
+	jittery := apiserver.ResponseTimes{0.002, 0.2, 0.15, 0.002, 0.1, 0.2}
+	for name, tt := range map[string]struct {
+		a, b apiserver.ResponseTimes
+		want string
+	}{
+		"one server pauses":          {jittery, prompt, "a 107ms beside b"},
+		"ktriage's network jitters":  {jittery, jittery, ""},
+		"one retransmission":         {apiserver.ResponseTimes{0.002, 1, 0.002, 0.003, 0.002, 0.002}, prompt, ""},
+		"a distant server":           {apiserver.ResponseTimes{0.2, 0.3, 0.25, 0.35, 0.2, 0.3}, prompt, ""},
+		"the only server stalls":     {apiserver.ResponseTimes{0.002, 0.9, 0.002, 0.9}, nil, "a 449ms beside "},
+		"too few pings of a sibling": {jittery, prompt[:2], ""},
+	} {
+		var got []string
+		for _, p := range Pauses([]collectors.Answer[apiserver.ResponseTimes]{
+			{Target: collectors.Target{Name: "a"}, Value: tt.a}, {Target: collectors.Target{Name: "b"}, Value: tt.b},
+		}) {
+			got = append(got, fmt.Sprintf("%s %.0fms beside %s", p.Target.Name, 1000*p.Seconds, p.Sibling))
+		}
+		if strings.Join(got, ", ") != tt.want {
 			t.Errorf("%s: got %q, want %q", name, got, tt.want)
 		}
 	}

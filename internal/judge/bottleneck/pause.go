@@ -1,0 +1,100 @@
+package bottleneck
+
+import (
+	"slices"
+
+	"github.com/ktriage/ktriage/checks"
+	c "github.com/ktriage/ktriage/checks/condition"
+	etcdchecks "github.com/ktriage/ktriage/checks/etcd"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/budget"
+)
+
+// stallingShortages returns what takes the CPU or memory of a node whose etcd or API server pauses, or does not respond in
+// time. The budget cannot lead there: it lacks the requests that never end, and the process may serve no metrics.
+func (w *weighing) stallingShortages() []int {
+	causes := slices.DeleteFunc(w.limits(""), func(i int) bool {
+		return !w.findings[i].Has(c.Failure) || !w.isUnresponsive(nodeOf(w.findings[i]))
+	})
+	for _, i := range w.pausedServers("") {
+		if node := nodeOf(w.findings[i]); node != "" {
+			causes = append(causes, w.ownShortage(node)...)
+		}
+	}
+	slices.Sort(causes)
+	return slices.Compact(causes)
+}
+
+// pausedServers returns the findings about API servers that leave requests unread, on a node or on any if that is "".
+// Behind a slow link, that is the network's doing.
+func (w *weighing) pausedServers(node string) []int {
+	return w.matching(func(f checks.Finding) bool {
+		isPause := f.Observation.Kind == c.APIStalled && meanOf(f) > 0
+		return isPause && (node == "" || nodeOf(f) == node) && !w.isBehindSlowLink(nodeOf(f), meanOf(f))
+	})
+}
+
+// showPauses makes a short pause a symptom of the limit or the competing process on its node.
+func (w *weighing) showPauses(causes []int) {
+	for _, cause := range causes {
+		if f := w.findings[cause]; isShortage(f) && nodeOf(f) != "" {
+			for _, i := range w.pausedServers(nodeOf(f)) {
+				v := w.revise(i)
+				v.Status, v.Observation.State = checks.Warning, c.Present
+			}
+		}
+	}
+}
+
+func isShortage(f checks.Finding) bool {
+	return slices.Contains([]c.Kind{c.CPUThrottled, c.CPUStarved, c.MemoryLow}, f.Observation.Kind)
+}
+
+// isBehindSlowLink reports whether the links of a node's etcd member are slow enough to account for a delay.
+func (w *weighing) isBehindSlowLink(node string, delay float64) bool {
+	m := w.Etcd.On(node)
+	if m == nil || w.mayPause(node) || !slices.Contains(w.Etcd.SlowEnds(), m.Name) {
+		return false
+	}
+	return slices.ContainsFunc(w.Etcd.SlowLinks(), func(l budget.Link) bool {
+		return l.Has(m.Name) && l.Source != budget.EarlierProbes && l.RTT >= max(notableMean, delay)
+	})
+}
+
+// pausedNodes returns the API servers that pause for long, or on whose node other requests of the run timed out. A client
+// that sends too much goes first.
+func (w *weighing) pausedNodes() []int {
+	paused := slices.DeleteFunc(w.pausedServers(""), func(i int) bool {
+		return !w.findings[i].Status.Bad() && !w.timesOut(nodeOf(w.findings[i]))
+	})
+	if len(paused) == 0 {
+		return nil
+	}
+	return firstOf(w.demand(), paused)
+}
+
+// timesOut reports whether a request of the run to any component on a node got no response in time.
+func (w *weighing) timesOut(node string) bool {
+	return node != "" && slices.ContainsFunc(w.findings, func(f checks.Finding) bool {
+		return f.Gap != nil && f.Gap.Kind == collectors.ResponseTimeout && nodeOf(f) == node
+	})
+}
+
+// pausedMembers returns the members that answer their peers' probes late, and whose API server no longer responds. A probe
+// touches no disk, so their slow fsyncs are part of the pauses.
+func (w *weighing) pausedMembers() (causes []int) {
+	for _, i := range w.of(etcdchecks.MemberStalled, w.isUnresponsive) {
+		if f := w.findings[i]; f.Status.Bad() && meanOf(f) >= slowMean && !w.Etcd.HasKernelRTT() {
+			causes = append(causes, i)
+		}
+	}
+	return causes
+}
+
+func (w *weighing) isUnresponsive(node string) bool {
+	return slices.ContainsFunc(w.findings, func(f checks.Finding) bool {
+		failsReads := f.Observation.Kind == c.ReadsFail && f.Status.Bad()
+		return (failsReads || diagnose.IsUnresponsive(f)) && nodeOf(f) == node
+	})
+}

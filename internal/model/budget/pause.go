@@ -1,0 +1,57 @@
+package budget
+
+import (
+	"slices"
+
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/apiserver"
+)
+
+// Heuristics, in seconds where they are times.
+const (
+	// notablePause is more than a busy node adds to a request.
+	notablePause = 0.03
+	// lonePause is more than the jitter of a VPN, which delays the pings of all API servers alike.
+	lonePause = 0.25
+	// pauseFactor is how many times longer a pause is than what it is compared with.
+	pauseFactor = 4
+	// fewestPings show that a server responds promptly.
+	fewestPings = 5
+)
+
+// A Pause is the mean time for which an API server leaves a request unread.
+type Pause struct {
+	Target  collectors.Target
+	Seconds float64
+	// Sibling is an API server that responds promptly, with its own mean wait. Without one, the delay may be at ktriage's end.
+	Sibling        string
+	SiblingSeconds float64
+}
+
+// Pauses returns the API servers whose pings wait notably.
+func Pauses(pings []collectors.Answer[apiserver.ResponseTimes]) (pauses []Pause) {
+	pings = slices.DeleteFunc(slices.Clone(pings), func(a collectors.Answer[apiserver.ResponseTimes]) bool { return a.Gap != nil })
+	for _, server := range pings {
+		p := Pause{Target: server.Target, Seconds: server.Value.MeanWait()}
+		for _, other := range pings {
+			wait := other.Value.MeanWait()
+			if len(other.Value) >= fewestPings && pauseFactor*wait <= p.Seconds && (p.Sibling == "" || wait < p.SiblingSeconds) {
+				p.Sibling, p.SiblingSeconds = other.Target.Name, wait
+			}
+		}
+		standsOut := p.Sibling != "" || p.Seconds >= max(lonePause, pauseFactor*server.Value.Fastest())
+		isJitter := p.Seconds < server.Value.Fastest() // a slow link delays every ping
+		if p.Seconds >= notablePause && standsOut && !isJitter {
+			pauses = append(pauses, p)
+		}
+	}
+	return pauses
+}
+
+// withPause adds what the API server's histograms miss.
+func (b Budget) withPause(pauses []Pause) Budget {
+	if i := slices.IndexFunc(pauses, func(p Pause) bool { return p.Target.Is(b.Target) }); i >= 0 {
+		b.Seconds, b.Parts = b.Seconds+pauses[i].Seconds, slices.Insert(b.Parts, 0, StageTime{Stage: Unread, Seconds: pauses[i].Seconds})
+	}
+	return b
+}
