@@ -2,12 +2,12 @@ package apiserver
 
 import (
 	_ "embed"
-	"fmt"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/checks/internal/extremes"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/cluster"
@@ -60,7 +60,7 @@ func stalled(p *checks.Pass) {
 		fastest, slowest = min(fastest, x.Elapsed), max(slowest, x.Elapsed)
 	}
 	slow, pauses := countPauses(timings, fastest+stallPause)
-	took := fmt.Sprintf("%s to %s", checks.Seconds(fastest.Seconds()), checks.Seconds(slowest.Seconds()))
+	took := extremes.Durations(fastest, slowest)
 	_, versionGap := checks.One(p, cluster.Version)
 	pings, _ := checks.All(p, apiserver.Pings) // older captures and short runs have none
 	paused := budget.Pauses(pings)

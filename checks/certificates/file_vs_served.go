@@ -106,7 +106,9 @@ func fileVsServed(p *checks.Pass) {
 		case why != nil:
 			p.Unknown(t, why)
 		default:
-			p.Unknown(t, collectors.Gapf(collectors.Absent, "no served certificate has the same SANs"))
+			p.Unknown(t, collectors.Gapf(collectors.Absent,
+				"cannot tell whether %s has loaded this file: the endpoints that responded serve other certificates, and may be other nodes",
+				programOf[kind]).With("on that node, compare the file's serial number with the served one: openssl s_client -connect ADDRESS:PORT | openssl x509 -noout -serial"))
 		}
 	}
 	for _, path := range slices.Sorted(maps.Keys(fileOf)) {

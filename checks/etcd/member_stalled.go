@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/checks/internal/extremes"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 )
@@ -64,7 +65,7 @@ func memberStalled(p *checks.Pass) {
 			continue
 		}
 		p.Judge(m, status, "member pauses, probably CPU starvation: peer RTT to it is %s", checks.Seconds(rtt)).
-			Note(checks.NoteDetail, "ktriage's requests took %s to %s", checks.Seconds(fastest.Seconds()), checks.Seconds(slowest.Seconds())).
+			Note(checks.NoteDetail, "ktriage's requests took %s", extremes.Durations(fastest, slowest)).
 			SawAmount(etcd.ScrapeTimes, "slowest response", checks.SecondsOf(slowest.Seconds()), checks.SecondsOf(stallPause.Seconds()), stallSource).
 			SawAmount(etcd.PeerMetrics, "peer RTT to it", checks.SecondsOf(rtt), checks.SecondsOf(rttWarn), rttSource).
 			Measure(condition.Latency, slowest.Seconds()).Measure(condition.Mean, rtt).Flag(condition.Inferred)

@@ -49,7 +49,11 @@ func authenticate(p *checks.Pass, t collectors.Target) string {
 	case gap == nil:
 		works(p, t, "this run's credentials (%s) were accepted", a.User)
 	case gap.HTTPStatus == 401 && gap.Hop == "" && validClient(a, p):
-		p.Critical(t, "the API server responds with 401 Unauthorized to an unexpired client certificate of the cluster's CA (%s)", a.Client.Subject).
+		cause := "the API server responds with 401 Unauthorized to an unexpired client certificate of the cluster's CA"
+		if a.Client.Subject != "" {
+			cause += " (" + a.Client.Subject + ")"
+		}
+		p.Critical(t, "%s", cause).
 			On(condition.APIServer, "")
 	default:
 		return lacking("", gap)

@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/internal/model/quotation"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/logline"
 )
@@ -47,7 +48,7 @@ func listRepeated(v *checks.Verdict, l *logs.Log, groups []logs.Repeated) {
 		v.SawAmount(logs.Seen, logs.UnclassifiedField, checks.CountOf(l.Unclassified), checks.NoLimit, "")
 	}
 	for _, g := range groups {
-		v.Saw(logs.Seen, logs.RepeatedField, checks.Count(g.Count, "line")+" like: "+gist(g), "", "")
+		v.Saw(logs.Seen, logs.RepeatedField, checks.Count(g.Count, "line")+" like: "+quotation.Mark(gist(g)), "", "")
 	}
 }
 

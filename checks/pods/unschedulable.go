@@ -5,6 +5,7 @@ import (
 	_ "embed"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -95,7 +96,7 @@ func unschedulable(p *checks.Pass) {
 	blocked := obstaclesOf(p, groups[0], behind)
 	v := blocked.annotate(p.Warn(pods.All, "%s unschedulable%s: %s", checks.Count(head.Count, "pod"), upTo(head), blocked.cause))
 	message := reason.Verbatim(exampleOf(p, head).Raw)
-	v.Quote(checks.Quote{Text: message.Text, Writer: string(condition.Scheduler), Paraphrased: true})
+	v.Quote(checks.Quote{Text: withoutPluginStatus(message.Text), Writer: string(condition.Scheduler), Paraphrased: true})
 	if slices.ContainsFunc(groups, func(g pods.Group) bool { return g.Key != head.Key }) {
 		v.Note(checks.NoteDetail, "%d more for other reasons: %s", n-head.Count, describe(groups[1:]))
 	} else if len(groups) > 1 {
@@ -129,6 +130,15 @@ func unschedulable(p *checks.Pass) {
 		v.Mark("reason="+string(g.Reasons[0].Kind)).With(condition.Taint, untoleratedTaints(p, g)...)
 		v.SawAmount(pods.Pending, g.Key, checks.CountOf(g.Count).As("%s", checks.Count(g.Count, "pod")), checks.NoLimit, "")
 	}
+}
+
+// withoutPluginStatus drops the bare "not found" that a PostFilter plugin appends to the scheduler's message when it has
+// no state for the pod. It is not about any object.
+func withoutPluginStatus(message string) string {
+	if rest, ok := strings.CutSuffix(message, ". not found"); ok {
+		return rest + "."
+	}
+	return message
 }
 
 // sortByImpact puts first the group that should head the finding. Those inside their grace period come last.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/model/quotation"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/render"
 	"github.com/ktriage/ktriage/internal/ui/term"
@@ -97,8 +98,11 @@ func TestTextIsWhole(t *testing.T) {
 // emptyField matches what is left where a value is missing from a sentence.
 var emptyField = regexp.MustCompile(`^\s*$|^[:;,]|[:;,] *$|[:;,] [:;,] |\(\)|\S  +\S|%!`)
 
-// privateNotation matches the URL schemes of requests, and the label of a gap that its detail explains.
-var privateNotation = regexp.MustCompile(`\b(kube:/|(etcd|tls|dns|apiserver|pod\+\w+)://)|: absent: `)
+// privateNotation matches the URL schemes of requests, the labels of gaps that explain nothing, and the printed form of targets.
+var privateNotation = regexp.MustCompile(`\b(kube:/|(etcd|tls|dns|apiserver|pod\+\w+)://)|: (absent|no path|canceled): |` +
+	` ((etcd|apiserver|scheduler|controllers)/cp-\d|certificates/etc)`)
+
+var durationRange = regexp.MustCompile(` ([\d.]+m?s) to ([\d.]+m?s)\b`)
 
 var unfilledValue = regexp.MustCompile(` \{[a-z-]+\}( |\n)`)
 
@@ -127,6 +131,11 @@ func TestTextIsWellFormed(t *testing.T) {
 				fitting.Add(1)
 			}
 			for _, row := range r.BriefRows(r.Problems[0]) {
+				for _, s := range r.Problems[0].Symptoms {
+					if row.Label == "symptom" && s.Restates && row.Text == s.Headline() {
+						t.Errorf("the symptom %q restates the cause", row.Text)
+					}
+				}
 				if !row.Quoted && emptyField.MatchString(row.Text) {
 					t.Errorf("a field is empty in the %s row %q", row.Label, row.Text)
 				}
@@ -155,6 +164,14 @@ func TestTextIsWellFormed(t *testing.T) {
 				seen[line] = true
 				if m := privateNotation.FindString(line); m != "" {
 					t.Errorf("the row %q has %q", line, m)
+				}
+				if m := durationRange.FindStringSubmatch(line); m != nil && m[1] == m[2] {
+					t.Errorf("the row %q has a range of one value", line)
+				}
+				for _, q := range quotes {
+					if text := term.Clean(q.Text); strings.HasPrefix(line, "quote") && strings.HasSuffix(line, " "+text) && quotation.Mark(text) != text {
+						t.Errorf("the row %q does not mark its quotation", line)
+					}
 				}
 				for _, q := range quotes {
 					line = strings.Replace(line, term.Clean(q.Text), "", 1)
@@ -200,6 +217,13 @@ func TestTheFirstProblemDoesNotContradictItself(t *testing.T) {
 		{"etcd-leader-down", "etcd on cp-3 is down", "symptom etcd: 2 of 3 voters answer"},
 		{"scheduler-wrong-lock", "WARNING no scheduling attempt for 2 pods", "pods/batch-scheduler"},
 		{"slow-fsync-follower-liveness", "14 metrics are missing", "does not serve"},
+		{"kubeadm/kubeconfig-path", "symptom kube-controller-manager: its only instance is not healthy", "is missing"},
+		{"kinds/aks-node-one-silent", "no kubelet heartbeat for 55s", "has not renewed its lease"},
+		{"kubeadm/lease-orphaned", "no replica can lead", "blocks other candidates"},
+		{"pending-storage-class", `PersistentVolumeClaims."`, "not found"},
+		{"chronic/kube-proxy-context-dropped", "namespace kube-system: container kube-proxy of pod", "kubelet on cp-1: container"},
+		{"slow/leader-defragments", "/etc/kubernetes/pki/apiserver.crt on cp-3: cannot tell whether kube-apiserver has loaded", "SANs"},
+		{"slow/collector-starved", "not reached: the port-forward through the API server timed out", "gave no port-forward"},
 	} {
 		var r report.Report
 		judgeRecording(t, recordingsDir+tc.capture+".tar.gz", &r)

@@ -209,7 +209,7 @@ func newProblem(p diagnose.Problem, c *checks.Check) Problem {
 		out.Also = append(out.Also, also(s))
 	}
 	for i, s := range p.Symptoms {
-		out.Symptoms = append(out.Symptoms, Symptom{s.Check, s.Target, s.Status, s.Summary, describe(s.Finding), s.Because, s.Of, p.Chain(i), periods(s.Finding)})
+		out.Symptoms = append(out.Symptoms, Symptom{s.Check, s.Target, s.Status, s.Summary, describe(s.Finding), s.Because, s.Of, s.Restates, p.Chain(i), periods(s.Finding)})
 	}
 	for _, a := range p.AlsoPossible {
 		out.AlsoPossible = append(out.AlsoPossible, also(a))

@@ -25,7 +25,11 @@ func (p *Problem) assess(d diagnose.Problem) {
 	if d.Confidence == diagnose.Risk && d.Status() == checks.Critical {
 		p.Because += " yet"
 	}
-	if clients := d.RejectedClients(); len(clients) > 0 {
+	var clients []string
+	for _, t := range d.RejectedClients() {
+		clients = append(clients, ProcessName(t))
+	}
+	if len(clients) > 0 {
 		p.note(checks.NoteReason, "rejected with 401: "+checks.List(clients, 3))
 	}
 	if x := d.Shared; x.What != "" {
@@ -41,7 +45,7 @@ func (p *Problem) assess(d diagnose.Problem) {
 	for _, x := range d.Candidates {
 		p.Candidates = append(p.Candidates, Candidate{x.Kind, x.Description, x.Entity.Program, x.Entity.Node})
 		p.Unseen = append(p.Unseen, Hidden{x.Description, x.Unobserved})
-		if !mentions(p.Cause, x.Description) { // the headline blames it already
+		if !mentions(p.Cause, x.Description) && !diagnose.IsOtherView(d.Condition, x.Kind) { // the headline blames it already
 			descriptions = append(descriptions, x.Description)
 		}
 	}
@@ -55,7 +59,7 @@ func (p *Problem) noteRecurring(f checks.Finding) {
 	d := describe(f)
 	quotes := slices.Clone(d.Quotes)
 	for i, q := range quotes {
-		quotes[i].Writer = cmp.Or(q.Writer, string(d.Subject.Program), f.Target.String())
+		quotes[i].Writer = cmp.Or(q.Writer, string(d.Subject.Program), targetName(f.Target))
 	}
 	p.note(checks.NoteReason, "recurring in the log: "+d.Cause, quotes...)
 }

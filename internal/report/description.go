@@ -43,6 +43,9 @@ func withoutEnding(f checks.Finding) checks.Finding {
 	return f
 }
 
+// HasEnded reports whether the finding is over.
+func (f Finding) HasEnded() bool { return slices.ContainsFunc(f.Notes, isEnding) }
+
 // HasEnded reports whether the symptom is over.
 func (s Symptom) HasEnded() bool { return slices.ContainsFunc(s.Notes, isEnding) }
 

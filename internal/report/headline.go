@@ -65,7 +65,7 @@ func headline(t collectors.Target, d checks.Description, summary string) string 
 		s = joinNonEmpty(": ", subjectBefore(cause, t, d.Subject), cause)
 	}
 	if instance := instanceName(t); d.Subject.Node == "" && !strings.Contains(s, instance) {
-		s += " (seen by " + t.String() + ")"
+		s += " (seen by " + ProcessName(t) + ")"
 	}
 	return s
 }
@@ -78,7 +78,10 @@ func subjectBefore(cause string, t collectors.Target, ref condition.Ref) string 
 		}
 	}
 	if saysLess(ref, t) {
-		return t.String()
+		return targetName(t)
+	}
+	if ref.Kind == condition.RefPod && ref.Namespace != "" && ref.Name != "" && mentions(cause, "pod "+ref.Name) {
+		return "namespace " + ref.Namespace
 	}
 	anywhere := ref
 	anywhere.Node = ""
@@ -108,7 +111,7 @@ func isKindOfObject(ref condition.Ref) bool {
 // subjectName names a finding's subject in full.
 func subjectName(t collectors.Target, ref condition.Ref) string {
 	if saysLess(ref, t) {
-		return t.String()
+		return targetName(t)
 	}
 	return refName(ref)
 }

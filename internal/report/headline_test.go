@@ -29,7 +29,7 @@ func TestHeadline(t *testing.T) {
 		{"a longer word is another name", "etcd/a", etcd, "etcdctl hangs", "etcd on a: etcdctl hangs"},
 		{"a peer is not the subject", "etcd/a", etcd, "no route to etcd on b", "etcd on a: no route to etcd on b"},
 		{"an object is said once", "webhooks/guard", hook, "admission webhook guard hangs", "admission webhook guard hangs"},
-		{"the observer stays", "apiserver/cp-2", hook, "calls fail", "webhook guard: calls fail (seen by apiserver/cp-2)"},
+		{"the observer stays", "apiserver/cp-2", hook, "calls fail", "webhook guard: calls fail (seen by kube-apiserver on cp-2)"},
 		{"a pod keeps its node", "pods/x/web", ref{Kind: condition.RefPod, Namespace: "x", Name: "web", Node: "n1"}, "OOM-killed", "Pod x/web on n1: OOM-killed"},
 	} {
 		p := report.Problem{Target: reporttest.Target(tt.target), Summary: "unused", Description: checks.Description{Subject: tt.subject, Cause: tt.cause}}

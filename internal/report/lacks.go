@@ -8,6 +8,8 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/model/function"
+	"github.com/ktriage/ktriage/internal/model/quotation"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
@@ -34,9 +36,9 @@ func (r *Report) Lacks() []Lack {
 		if f.Status != checks.Unknown || f.Explained || f.Gap == nil {
 			continue
 		}
-		k := key{reason: f.Gap.Reason, remedy: hintFor(f.Gap)}
-		if k.remedy == "" {
-			k.detail = f.Gap.Detail
+		k, detail := key{reason: f.Gap.Reason, remedy: r.hintFor(f)}, detailOf(f.Gap)
+		if k.remedy == "" && !isRejection(f.Gap) {
+			k.detail = detail
 		}
 		// A run that ends too soon leaves many unasked, for one reason. Whom does not
 		// matter.
@@ -47,7 +49,7 @@ func (r *Report) Lacks() []Lack {
 		if !ok {
 			i = len(out)
 			at[k] = i
-			out = append(out, Lack{Reason: f.Gap.Reason, Detail: f.Gap.Detail, Right: f.Gap.Right, Remedy: k.remedy})
+			out = append(out, Lack{Reason: f.Gap.Reason, Detail: detail, Right: f.Gap.Right, Remedy: k.remedy})
 		}
 		if k.reason == collectors.Canceled && f.Gap.Detail != out[i].Detail {
 			out[i].Detail = k.detail
@@ -59,11 +61,42 @@ func (r *Report) Lacks() []Lack {
 
 // hintFor returns a gap's remedy. Collectors, and so stored captures, take every 401 for a rejection of the user. The API
 // server names the resource only in one that it relays from a kubelet.
-func hintFor(g *collectors.Gap) string {
+func (r *Report) hintFor(unknown Finding) string {
+	g := unknown.Gap
 	if g.Reason == collectors.Unauthorized && strings.Contains(g.Message, " pods/log ") {
 		return "the kubelet did not accept the API server's client certificate"
 	}
+	rejectsEveryone := func(f function.Status) bool { return f.Name == function.Authenticate && f.State == function.Fails }
+	isRejected := isRejection(g) || (g.Reason == collectors.Unauthorized && g.Hop == "" && unknown.Target.Component == collectors.APIServer)
+	if isRejected && slices.ContainsFunc(r.Functions, rejectsEveryone) {
+		return "" // a problem says why, and it is not the user's credentials
+	}
 	return g.Remedy
+}
+
+// isRejection reports whether the target of a request responded with 401.
+func isRejection(g *collectors.Gap) bool { return g.HTTPStatus == 401 && g.Hop == "" && g.Path() != "" }
+
+// portForwardFailures are the ways in which a port-forward fails without an error message.
+var portForwardFailures = map[collectors.Kind]string{
+	collectors.ResponseTimeout: "timed out",
+	collectors.TLSTimeout:      "timed out in the TLS handshake",
+	collectors.NoReaction:      "timed out while connecting",
+	collectors.ConnClosed:      "was closed without a response",
+}
+
+// detailOf says what failed. Where the gap's fields suffice it leaves out the rest, which the finding's summary has.
+func detailOf(g *collectors.Gap) string {
+	how := portForwardFailures[g.Kind]
+	switch {
+	case g.Reason == collectors.NoPath && strings.HasPrefix(g.Scheme(), "pod+") && g.Message == "" && how != "":
+		return "the port-forward through the API server " + how
+	case !isRejection(g):
+		return g.Detail
+	case g.Message == "" || g.Message == "Unauthorized":
+		return g.Path() + " returns HTTP 401 Unauthorized"
+	}
+	return g.Path() + " returns HTTP 401 Unauthorized: " + quotation.Mark(g.Message)
 }
 
 func whyCanceled(g *collectors.Gap) string {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/model/function"
 )
 
 func unknown(id checks.ID, g *collectors.Gap) Finding {
@@ -14,6 +15,24 @@ func unknown(id checks.ID, g *collectors.Gap) Finding {
 }
 
 // A reader of a few things had a paragraph for each right that he lacks.
+func TestTheUserIsNotBlamedWhileAuthenticationFails(t *testing.T) {
+	var r Report
+	for _, url := range []string{"kube:/metrics", "kube:/version"} {
+		gap := &collectors.Gap{Reason: collectors.Unauthorized, Detail: url, Remedy: "log in again", URL: url, HTTPStatus: 401, Message: "Unauthorized"}
+		r.Findings = append(r.Findings, Finding{Status: checks.Unknown, Gap: gap})
+	}
+	for state, want := range map[function.State]string{function.Unknown: "log in again", function.Fails: ""} {
+		r.Functions = []function.Status{{Name: function.Authenticate, State: state}}
+		if got := r.Lacks(); len(got) != 1 || got[0].Remedy != want || got[0].Detail != "/metrics returns HTTP 401 Unauthorized" {
+			t.Errorf("%s: got %+v, want one lack with the hint %q", state, got, want)
+		}
+		attempt := Finding{Target: collectors.Target{Component: collectors.APIServer}, Gap: &collectors.Gap{Reason: collectors.Unauthorized, Remedy: "log in again"}}
+		if got := r.hintFor(attempt); got != want {
+			t.Errorf("%s: got the hint %q for a gap without a status, want %q", state, got, want)
+		}
+	}
+}
+
 func TestMissingRightsAreOneLack(t *testing.T) {
 	refused := func(right string) *collectors.Gap {
 		g := collectors.Gapf(collectors.Forbidden, `HTTP 403 Forbidden: User "system:serviceaccount:ops:viewer" cannot %s`, right).With("grant " + right)

@@ -221,6 +221,8 @@ type Symptom struct {
 	Because string `json:"because"`
 	// Of is its direct cause: 0 is the problem itself, n is symptoms[n-1].
 	Of int `json:"of"`
+	// Restates is set if it is the problem's own fault as another source shows it, and not a consequence.
+	Restates bool `json:"restates,omitempty"`
 	// Chain is the path from the problem to this symptom, both included.
 	Chain []diagnose.Hop `json:"chain"`
 	// Periods are its dated episodes, oldest first.

@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/impact"
 	"github.com/ktriage/ktriage/internal/model/origin"
+	"github.com/ktriage/ktriage/internal/model/quotation"
 )
 
 // A Row is one labelled field below a headline. It is shown whole or not at all.
@@ -50,8 +51,16 @@ func (r *Report) BriefRows(p Problem) []Row {
 	return distinctRows(p.Headline(), p.causeRows(), p.otherTargetRows(), p.worstSymptomRows(), p.objectRows(), p.examinedRows(), p.stateRows(r.Course(p)), p.assessmentRows(finding))
 }
 
-// Rows returns the fields that go below the finding's headline.
-func (f Finding) Rows() []Row { return distinctRows(f.Headline(), descriptionRows(f.Description)) }
+// Rows returns the fields that go below the finding's headline. Those of advice say why it is not a problem.
+func (f Finding) Rows() []Row {
+	rows := descriptionRows(f.Description)
+	for _, n := range f.Notes {
+		if n.Role == checks.NoteExcuse && f.Status == checks.Info {
+			rows = append(rows, Row{Label: "note", Text: n.Text})
+		}
+	}
+	return distinctRows(f.Headline(), rows)
+}
 
 // EntryRows returns what a list of problems needs beside the headline: the quotation, if the cause names no specific fault.
 func (p Problem) EntryRows() []Row {
@@ -69,7 +78,9 @@ func distinctRows(headline string, groups ...[]Row) (out []Row) {
 		contains := func(other Row) bool { return other.Priority <= row.Priority && mentions(other.Text, row.Text) }
 		extends := func(other Row) bool { return contains(other) && !mentions(row.Text, other.Text) }
 		isRepeated := slices.ContainsFunc(out, func(other Row) bool { return other.Text == row.Text && contains(other) })
-		isCovered := row.Priority >= Context && slices.ContainsFunc(all, extends)
+		isCovered := slices.ContainsFunc(all, func(other Row) bool {
+			return (row.Priority >= Context || (other.Label == row.Label && !row.Quoted)) && extends(other)
+		})
 		isInHeadline := !row.Quoted && mentions(headline, row.Text) // a quotation is the proof of what it repeats
 		if row.Text != "" && !isInHeadline && !isRepeated && !isCovered {
 			out = append(out, row)
@@ -108,22 +119,21 @@ func descriptionRows(d checks.Description) (rows []Row) {
 }
 
 func noteLabel(role checks.NoteRole) string {
-	if role == checks.NoteTime { // it can say how often, too
+	switch role {
+	case checks.NoteTime: // it can say how often, too
 		return "history"
+	case checks.NoteEnding:
+		return "state"
 	}
 	return string(role)
 }
 
 func quoteRow(q checks.Quote, priority Priority) Row {
-	text := q.Text
-	if !strings.Contains(text, `"`) {
-		text = `"` + text + `"`
-	}
 	source := position(q)
 	if !strings.Contains(source, q.Writer) {
 		source = joinNonEmpty(", ", q.Writer, source)
 	}
-	return Row{Label: "quote", Text: joinNonEmpty(": ", source, text), Priority: priority, Quoted: true}
+	return Row{Label: "quote", Text: joinNonEmpty(": ", source, quotation.Mark(q.Text)), Priority: priority, Quoted: true}
 }
 
 // firstQuoteRow returns the first quotation that adds to its cause, if any does.
@@ -206,7 +216,7 @@ func (p Problem) otherTargetRows() (rows []Row) {
 			if instanceName(a.Target) == "" || a.Target.Is(p.Target) || mentions(own, a.Target.Name) {
 				continue
 			}
-			names, name = &witnesses, a.Target.String()
+			names, name = &witnesses, ProcessName(a.Target)
 		}
 		if !slices.Contains(*names, name) {
 			*names = append(*names, name)
@@ -228,11 +238,12 @@ func (p Problem) ListedSymptoms() []Symptom {
 	return slices.DeleteFunc(slices.Clone(p.Symptoms), func(s Symptom) bool { return !p.Lists(s) })
 }
 
+// worstSymptomRows show the worst consequence of the cause.
 func (p Problem) worstSymptomRows() []Row {
 	symptoms := slices.DeleteFunc(p.ListedSymptoms(), func(s Symptom) bool {
 		isAnotherMessage := s.Subject == p.Subject && len(s.Quotes) > 0 && p.QuotesCause()
 		isRepeated := s.Cause != "" && (s.Cause == p.Cause || s.Cause == p.Effect)
-		return isAnotherMessage || isRepeated
+		return s.Restates || isAnotherMessage || isRepeated
 	})
 	if len(symptoms) == 0 {
 		return nil
@@ -247,8 +258,8 @@ func (p Problem) worstSymptomRows() []Row {
 	}
 	// A changed setting or an unconfirmed cause is borne out by the error that follows from it.
 	needsProof := !p.QuotesCause() && (p.Change != nil || p.Confidence != diagnose.Confirmed)
-	if quote := firstQuoteRow(worst.Quotes, Supporting); quote != nil && needsProof {
-		row.Text, row.Quoted = row.Text+": "+quote[0].Text, true
+	if needsProof {
+		return append([]Row{row}, firstQuoteRow(worst.Quotes, Supporting)...)
 	}
 	return []Row{row}
 }

@@ -29,7 +29,7 @@ func TestRowsSayEachThingOnce(t *testing.T) {
 	}}
 	p.assess(diagnose.Problem{Confidence: diagnose.Likely, Candidates: []diagnose.Candidate{{Description: "CPU starvation"}, {Description: "memory pressure"}}})
 	want := []string{
-		`quote: a.log:7: "took too long"`, `quote: kubelet: no member "b"`, "reason: a backup runs", "value: load: 9 (threshold 4)",
+		`quote: a.log:7: "took too long"`, `quote: kubelet: “no member "b"”`, "reason: a backup runs", "value: load: 9 (threshold 4)",
 		"state: recurring: every 5m; the next is due", "finding: likely cause; not ruled out: memory pressure",
 	}
 	if d := cmp.Diff(want, printedRows(p)); d != "" {
@@ -59,5 +59,37 @@ func TestOnlyTroubleKeepsItsDescription(t *testing.T) {
 		if got := headline(f.Target, describe(f), f.Summary); got != want {
 			t.Errorf("%s: got %q, want %q", status, got, want)
 		}
+	}
+}
+
+func TestTheSymptomIsAConsequenceAndItsProofAQuotation(t *testing.T) {
+	symptom := func(status checks.Status, cause string, restates bool) Symptom {
+		return Symptom{Status: status, Restates: restates, Description: checks.Description{Cause: cause, Quotes: []checks.Quote{{Text: `user "a" is denied`}}}}
+	}
+	p := Problem{Confidence: diagnose.Likely, Symptoms: []Symptom{symptom(checks.Critical, "a file is missing", true), symptom(checks.Warning, "no leader", false)}}
+	p.Subject = condition.Ref{Kind: condition.RefCluster}
+	p.Symptoms[1].Subject = p.Subject
+	want := []Row{{"symptom", "no leader", Supporting, false}, {"quote", `“user "a" is denied”`, Supporting, true}}
+	if d := cmp.Diff(want, p.worstSymptomRows()); d != "" {
+		t.Errorf("(-want +got):\n%s", d)
+	}
+	if p.Symptoms = p.Symptoms[:1]; p.worstSymptomRows() != nil {
+		t.Errorf("got %v, want no row", p.worstSymptomRows())
+	}
+}
+
+func TestARowGivesWayToALongerOneOfItsLabel(t *testing.T) {
+	p := Problem{Description: checks.Description{Cause: "no pod starts", Notes: []checks.Note{
+		{Role: checks.NoteReason, Text: "the CNI plugin fails"}, {Role: checks.NoteReason, Text: "recurring in the log: the CNI plugin fails"},
+	}}}
+	if d := cmp.Diff([]string{"reason: recurring in the log: the CNI plugin fails"}, printedRows(p)); d != "" {
+		t.Errorf("(-want +got):\n%s", d)
+	}
+}
+
+func TestAdviceSaysWhyItIsNotAProblem(t *testing.T) {
+	f := Finding{Status: checks.Info, Description: checks.Description{Cause: "an election", Notes: []checks.Note{{Role: checks.NoteExcuse, Text: "expected at startup"}}}}
+	if d := cmp.Diff([]Row{{Label: "note", Text: "expected at startup"}}, f.Rows()); d != "" {
+		t.Errorf("(-want +got):\n%s", d)
 	}
 }

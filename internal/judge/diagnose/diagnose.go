@@ -53,6 +53,8 @@ type Symptom struct {
 	checks.Finding
 	Because string
 	Of      int // its direct cause: 0 is the root or a sibling, n is Symptoms[n-1]
+	// Restates is set if it is the root's own fault, seen in another source.
+	Restates bool
 
 	coincident bool
 }
@@ -123,9 +125,10 @@ func (t *topology) group() Diagnosis {
 	}
 	position := map[*observation]int{}
 	for _, e := range tree.byDepth() {
-		n := problemOf[tree.root(e.effect)]
-		p := &d.Problems[n]
-		p.Symptoms = append(p.Symptoms, Symptom{*e.effect.Finding, e.because, position[e.cause], e.strength == coincident})
+		root := tree.root(e.effect)
+		p := &d.Problems[problemOf[root]]
+		restates := e.effect.Gap == nil && e.effect.restates(root)
+		p.Symptoms = append(p.Symptoms, Symptom{*e.effect.Finding, e.because, position[e.cause], restates, e.strength == coincident})
 		position[e.effect] = len(p.Symptoms)
 	}
 	for _, o := range t.all {
@@ -171,14 +174,14 @@ func (p Problem) Status() checks.Status {
 
 // RejectedClients lists the components that get 401 because of a root that was seen
 // elsewhere. The API server's log and metrics do not say whose credentials it rejects.
-func (p Problem) RejectedClients() (names []string) {
+func (p Problem) RejectedClients() (clients []collectors.Target) {
 	for _, s := range p.Symptoms {
 		unauthorized := s.Observation.Kind == c.RequestsRejected && slices.Contains(s.Values(c.Code), "401")
 		if unauthorized && !s.Observation.Logged && s.Check != p.Root.Check {
-			names = append(names, s.Target.String())
+			clients = append(clients, s.Target)
 		}
 	}
-	return names
+	return clients
 }
 
 // Chain lists the findings from the root to the symptom with that index.

@@ -133,7 +133,7 @@ func TestARecurringErrorIsQuoted(t *testing.T) {
 func TestTheRejectedClientIsNamed(t *testing.T) {
 	d := Diagnose(parseAll(t, "log:cert-untrusted role=kube-apiserver; apiserver-auth-failures /cp-1; "+
 		"kcm-client-errors scheduler/cp-2 code=401; kcm-client-errors controllers/cp-1 code=5xx"))
-	if got := d.Problems[0].RejectedClients(); len(got) != 1 || got[0] != "scheduler/cp-2" {
+	if got := d.Problems[0].RejectedClients(); len(got) != 1 || got[0].String() != "scheduler/cp-2" {
 		t.Errorf("got %q, want scheduler/cp-2:\n%s", got, show(d))
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/internal/model/quotation"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/logline"
 )
@@ -172,7 +173,7 @@ func Log(instances []Examination) string {
 	if e == nil {
 		return fmt.Sprintf("no recent error in the last %s of %s on %s", checks.Count(lines, "line"), instances[0].Name, checks.List(nodes, 3))
 	}
-	return fmt.Sprintf("%s on %s logged %s like this, the last %s ago: %s", latest.Name, latest.Node, checks.Count(e.Count, "error"), span(max(1, e.AgoSeconds)), e.Text)
+	return fmt.Sprintf("%s on %s logged %s like this, the last %s ago: %s", latest.Name, latest.Node, checks.Count(e.Count, "error"), span(max(1, e.AgoSeconds)), quotation.Mark(e.Text))
 }
 
 func span(seconds float64) string { return checks.Span(time.Duration(seconds) * time.Second) }

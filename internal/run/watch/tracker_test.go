@@ -311,7 +311,7 @@ func TestTheLineOfAnEndedEpisode(t *testing.T) {
 	e.best.Also = []report.Also{{Target: member}, {Target: collectors.Target{Component: collectors.Etcd, Name: "cp-2"}}}
 	l := newLine(e, at(140))
 	l.Capture = "a.tar.gz"
-	want := "2026-03-01T12:01:07Z ended   warning  at the time: etcd/cp-1: the disk is slow; also etcd/cp-2; disk users on cp-1 over 1m: dd wrote 1 GiB (1m7s, capture a.tar.gz)"
+	want := "2026-03-01T12:01:07Z ended   warning  at the time: etcd on cp-1: the disk is slow; also etcd/cp-2; disk users on cp-1 over 1m: dd wrote 1 GiB (1m7s, capture a.tar.gz)"
 	if got := l.text(); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}

@@ -117,18 +117,18 @@ func TestText(t *testing.T) {
 	got := ForWebhook(rt.RunAt("15m", quota, recurring, rejected), rt.RunAt("0s", quota, fixed)).Text
 	want := strings.ReplaceAll(`ktriage on "prod": 1 new problem, 1 episode between runs, 1 problem ended. Status now: warning.
 
-NEW (warning): "recurring: etcd/cp-2: slow disk: WAL fsync took over 1s"
+NEW (warning): "recurring: etcd on cp-2: slow disk: WAL fsync took over 1s"
 Coincides with (a lead, not proof): "CronJob ops/backup ran at 3 of 3 episodes"
 Next: "see what writes to the disk"
 "iostat -x 1 5"
 
-BEGAN AND ENDED: "at the time: apiserver/cp-1: rejected 40 requests"
+BEGAN AND ENDED: "at the time: kube-apiserver on cp-1: rejected 40 requests"
 When: between Jan 02 12:00:10 and 12:15:00 (UTC)
 Next: "ktriage explain apf-requests-rejected"
 
-ENDED (was warning): "etcd/cp-3: database fills 90% of its quota"
+ENDED (was warning): "etcd on cp-3: database fills 90% of its quota"
 
-STILL OPEN (warning): "etcd/cp-1: database fills 90% of its quota"`, `"`, "`")
+STILL OPEN (warning): "etcd on cp-1: database fills 90% of its quota"`, `"`, "`")
 	if got != want {
 		t.Errorf("got:\n%s\nwant:\n%s", got, want)
 	}

@@ -71,7 +71,7 @@ func (t *text) lookBack(r *report.Report) {
 		t.line(indent + "$ " + t.paint(color.FgCyan, term.Clean(r.WithFlags("ktriage watch"))))
 	}
 	for i, u := range b.Undated {
-		head, s := indent, term.Clean(u.Target.String()+": "+u.Summary)
+		head, s := indent, term.Clean(r.TargetName(u.Target)+": "+u.Summary)
 		if i == 0 {
 			t.line("")
 			head = label("undated", 0)

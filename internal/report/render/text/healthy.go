@@ -3,6 +3,7 @@ package text
 import (
 	"fmt"
 
+	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/ui/term"
@@ -38,9 +39,10 @@ func (t *text) lastHealthy(r *report.Report) {
 
 func (t *text) settings(changes []healthy.Change) {
 	for _, c := range changes {
-		s := c.Summary
-		if c.Action != healthy.Shifted {
-			s = fmt.Sprintf("%s, %s", s, c.When())
+		s := fmt.Sprintf("%s, %s", c.Summary, c.When())
+		if c.Action == healthy.Shifted {
+			of := report.ProcessName(collectors.Target{Component: collectors.Component(c.Kind), Name: c.Name})
+			s = fmt.Sprintf("%s: %s is %s (it was %s)", of, c.Setting, c.New, c.Old)
 		}
 		t.wrapped(indent+"- ", indent+"  ", term.Clean(s))
 	}

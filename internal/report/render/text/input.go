@@ -109,6 +109,9 @@ func (t *text) harmless(r *report.Report) {
 	shown := 0
 	for _, f := range r.Findings {
 		quotes := f.Check == interpret.UnclassifiedCheck || !r.HasPast() && len(r.Ended) == 0
+		if f.HasEnded() && len(r.Ended) > 0 { // it is listed there
+			continue
+		}
 		if f.Status == checks.Info && quotes && slices.ContainsFunc(f.Evidence, report.IsLogLine) && shown < maxUnclassified {
 			if shown++; shown == 1 {
 				t.line("")
@@ -134,7 +137,7 @@ func (t *text) unclassified(r *report.Report) {
 			t.line("")
 		}
 		t.wrapped(t.status(checks.Info, 10), indent,
-			fmt.Sprintf("%s: %s with an unclassified error:", term.Clean(u.Target.String()), checks.Count(u.Lines, "line")))
+			fmt.Sprintf("%s: %s with an unclassified error:", term.Clean(r.TargetName(u.Target)), checks.Count(u.Lines, "line")))
 		for j, sample := range u.Frequent {
 			if t.o.Verbose || j == 0 || (j < maxUnclassified && len(all) == 1) {
 				t.wrapped(indent+"- ", indent+"  ", term.Clean(sample))

@@ -337,7 +337,7 @@ func (t *text) unknown(r *report.Report) {
 			l.Remedy = ""
 		}
 		hinted[l.Remedy] = true
-		t.lack(l)
+		t.lack(r, l)
 	}
 	if absent > mostAbsent {
 		t.line(fmt.Sprintf("%sand %d more (-v lists them)", indent, absent-mostAbsent))
@@ -352,15 +352,18 @@ func (t *text) lacks(r *report.Report) []report.Lack {
 	return lacks
 }
 
-func (t *text) lack(l report.Lack) {
-	ids, on := about(l.Findings)
+// reasonLabels replace the reasons whose own names would not tell a reader what happened.
+var reasonLabels = map[collectors.Reason]string{collectors.NoPath: "not reached", collectors.Canceled: "not checked"}
+
+func (t *text) lack(r *report.Report, l report.Lack) {
+	ids, on := about(r, l.Findings)
 	cause := term.Clean(l.Detail)
 	switch l.Reason {
 	case collectors.NotAsked:
 	case collectors.Absent: // the detail says what is absent
 		cause = checks.List(on, 2) + ": " + cause
 	default:
-		cause = fmt.Sprintf("%s: %s: %s", checks.List(on, 2), term.Clean(string(l.Reason)), cause)
+		cause = fmt.Sprintf("%s: %s: %s", checks.List(on, 2), cmp.Or(reasonLabels[l.Reason], term.Clean(string(l.Reason))), cause)
 	}
 	t.wrapped(t.status(checks.Unknown, 10), indent, fmt.Sprintf("%s (%s)", cause, checks.Count(len(ids), "check")))
 	if t.o.Verbose {
@@ -371,13 +374,17 @@ func (t *text) lack(l report.Lack) {
 	}
 }
 
-// about lists the checks and the targets of findings, each once.
-func about(fs []report.Finding) (ids, on []string) {
+// about lists the checks and the targets of findings, each once. A component is left out beside one of its instances.
+func about(r *report.Report, fs []report.Finding) (ids, on []string) {
 	for _, f := range fs {
 		if id := term.Clean(string(f.Check)); !slices.Contains(ids, id) {
 			ids = append(ids, id)
 		}
-		if n := term.Clean(f.Target.String()); !slices.Contains(on, n) {
+		isPart := func(x report.Finding) bool { return x.Target.Component == f.Target.Component && x.Target.Name != "" }
+		if f.Target.Name == "" && slices.ContainsFunc(fs, isPart) {
+			continue
+		}
+		if n := term.Clean(r.TargetName(f.Target)); !slices.Contains(on, n) {
 			on = append(on, n)
 		}
 	}
