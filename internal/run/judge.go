@@ -1,11 +1,9 @@
 package run
 
 import (
-	"bytes"
 	"reflect"
 	"slices"
 	"time"
-	"unsafe"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/controllers"
@@ -50,7 +48,7 @@ func (Spec) endEffects(r Result) Result {
 // diagnosed applies the suppressions and diagnoses the other findings, unless they
 // are unchanged since the last call. Passes and the report thus see the same problems.
 func (s Spec) diagnosed(r Result) Result {
-	if r.diagnosedFrom != nil && sameFindings(r.diagnosedFrom, r.Findings) {
+	if r.diagnosedFrom != nil && reflect.DeepEqual(r.diagnosedFrom, r.Findings) {
 		return r
 	}
 	diagnosis := diagnose.Run{Nodes: r.entities().Nodes, Healthy: r.lastHealthy(), At: r.Snapshot.At}.Diagnose
@@ -68,18 +66,4 @@ func (s Spec) diagnosed(r Result) Result {
 	}
 	r.Diagnosis = diagnosis(counted)
 	return r
-}
-
-// sameFindings is reflect.DeepEqual, which it spares the findings that are plain copies of each other. Nearly all are.
-func sameFindings(a, b []checks.Finding) bool {
-	if len(a) != len(b) {
-		return false
-	}
-	memory := func(f *checks.Finding) []byte { return unsafe.Slice((*byte)(unsafe.Pointer(f)), unsafe.Sizeof(*f)) }
-	for i := range a {
-		if !bytes.Equal(memory(&a[i]), memory(&b[i])) && !reflect.DeepEqual(&a[i], &b[i]) {
-			return false
-		}
-	}
-	return true
 }
