@@ -4,11 +4,9 @@ import (
 	"cmp"
 	"net"
 	"slices"
-	"strings"
 
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
-	"github.com/ktriage/ktriage/internal/model/advice"
 	"github.com/ktriage/ktriage/internal/model/distro"
 )
 
@@ -32,17 +30,18 @@ func (r Run) nodes() (controlPlane, members []string) {
 	return slices.Compact(controlPlane), slices.Compact(members)
 }
 
-// addNodesOfPods adds the nodes of each control-plane component to the values that steps know.
-func (r Run) addNodesOfPods(known map[string]string) {
+// podNodes returns the nodes of each control-plane component.
+func (r Run) podNodes() map[string][]string {
 	pods, _ := cluster.Instances.One(r.Snapshot)
-	byRole := map[cluster.Role][]string{}
+	byRole := map[string][]string{}
 	for _, i := range pods {
-		byRole[i.Role] = append(byRole[i.Role], i.Node)
+		byRole[string(i.Role)] = append(byRole[string(i.Role)], i.Node)
 	}
 	for role, nodes := range byRole {
 		slices.Sort(nodes)
-		known[advice.NodesOf(string(role))] = strings.Join(slices.Compact(nodes), ",")
+		byRole[role] = slices.Compact(nodes)
 	}
+	return byRole
 }
 
 // downMemberNodes returns the nodes of the main etcd's members that are down.

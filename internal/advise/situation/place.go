@@ -31,7 +31,7 @@ func (r Run) place(f checks.Finding) command.Place {
 	p.EtcdReached = etcdAnswered(s)
 	p.ControlPlane, p.EtcdNodes = r.nodes()
 	if len(p.ControlPlane) > 0 {
-		r.addNodesOfPods(p.Known)
+		p.PodNodes = r.podNodes()
 	}
 	if o := f.Observation; o.Kind == condition.QuorumLost && !o.Logged && f.Target.Is(etcd.Cluster) {
 		p.Known[advice.AffectedNodes] = strings.Join(r.downMemberNodes(), ",")

@@ -15,9 +15,6 @@ import (
 // AffectedNodes is the key in command.Place.Known of the comma-separated nodes that the read-only remedies of a finding describe.
 const AffectedNodes = "affected-nodes"
 
-// NodesOf is the key in command.Place.Known of the comma-separated nodes that have a static pod.
-func NodesOf(pod string) string { return "nodes-of-" + pod }
-
 // Build returns the step for a remedy, or false if the remedy does not apply in a place.
 func Build(at command.Place, r checks.Remedy) (Step, bool) {
 	s := Step{
@@ -84,8 +81,8 @@ func placeOf(at command.Place, r checks.Remedy, line command.Line) Place {
 		p.Kind, p.Nodes = effect.Node, strings.Split(r.On, ",")
 	case p.Kind == effect.EachControlPlaneNode:
 		p.Nodes = at.ControlPlane
-		if isFile && at.Known[NodesOf(file.Name)] != "" { // the others have no such manifest
-			p.Nodes = strings.Split(at.Known[NodesOf(file.Name)], ",")
+		if isFile && len(at.PodNodes[file.Name]) > 0 { // the others have no such manifest
+			p.Nodes = at.PodNodes[file.Name]
 		}
 	case p.Kind == effect.EachEtcdNode:
 		p.Nodes = at.EtcdNodes

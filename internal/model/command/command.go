@@ -53,6 +53,8 @@ type Place struct {
 	EtcdReached bool
 	// ControlPlane and EtcdNodes name the nodes of each kind, if the run knows them.
 	ControlPlane, EtcdNodes []string
+	// PodNodes holds, by control-plane component, the nodes that have its static pod.
+	PodNodes map[string][]string
 	// Logins holds, by node, the destination that --ssh used. The default is the node's name.
 	Logins     map[string]string
 	Connection Connection
