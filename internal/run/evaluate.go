@@ -30,7 +30,6 @@ import (
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/etcd"
-	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/internal/advise/upgrade"
 	"github.com/ktriage/ktriage/internal/config"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
@@ -177,7 +176,7 @@ func (s Spec) reworded(findings []checks.Finding) []checks.Finding {
 func (s Spec) primary(ctx context.Context) Result {
 	cs := Applicable(s.Checks, s.Node)
 	if s.Brief && !s.Node { // the node reads its own logs from their files, and the workstation those of the pods
-		cs = slices.DeleteFunc(cs, func(c *checks.Check) bool { return logs.ReadBy(c.Needs) })
+		cs = slices.DeleteFunc(cs, readsLogs)
 	}
 	facts := factsOf(cs, s.Checks, s.Node)
 	switch {
@@ -207,7 +206,11 @@ func (s Spec) primary(ctx context.Context) Result {
 	}
 	began := time.Now()
 	c := collectors.Collect(ctx, s.withHealthy(), s.Started, s.Window, opts, append(facts, s.More...)...)
-	findings := s.checkKnown(c.Snapshot, cs).Findings
+	check := s.check
+	if c.WasCut {
+		check = s.checkKnown
+	}
+	findings := check(c.Snapshot, cs).Findings
 	if s.Replay == nil && !s.Brief && !c.WasCut {
 		findings = s.extend(ctx, c, cs, findings, began)
 	}
