@@ -210,7 +210,7 @@ rules:
 # kcm-down, node-kubelet-unreachable, scheduler-down
 - nonResourceURLs: ["/healthz"]
   verbs: ["get"]
-# apiserver-livez-failing
+# apiserver-livez-failing, apiserver-stalled, ktriage vitals
 - nonResourceURLs: ["/livez"]
   verbs: ["get"]
 # admission-blocks-control-plane, apf-catch-all-used, apf-inflight-near-limit, apf-leader-election-starved and 112 more
