@@ -37,6 +37,22 @@ var NotRunning = &checks.Check{
 	Run: notRunning,
 }
 
+// These steps are for controllers that the flag in the Pod leaves enabled.
+var (
+	showSkipped = checks.Remedy{
+		Title:   "show the controllers that it disabled or skipped at startup",
+		Command: "{log kube-controller-manager} | grep -iE 'disabled|skipping'",
+		Risk:    checks.ReadOnly,
+	}
+	correctProcessFlag = checks.Remedy{
+		Title:   "correct --controllers; this restarts the controller manager",
+		Command: "{flags kube-controller-manager --controllers}",
+		Risk:    checks.Disruptive,
+		Where:   effect.Node,
+		If:      "the process has another value than its Pod",
+	}
+)
+
 // needed are the controllers without which the loops that every cluster relies
 // on stand still, by their names up to 1.27; later ones end in "-controller".
 var needed = []string{
@@ -101,6 +117,9 @@ func notRunning(p *checks.Pass) {
 		}
 		if len(off) > 0 {
 			v.With(condition.FlagName, "controllers").Note(checks.NoteDetail, "the flag is --controllers=%s", flag)
+		} else {
+			v.Note(checks.NoteReason, "the flag in its Pod does not disable them, so the process has other flags or skipped them at startup").
+				OnlyRemedy(showSkipped, correctProcessFlag)
 		}
 		for _, c := range without {
 			v.Saw(controllers.WorkQueues, c, "no queue", "", "")

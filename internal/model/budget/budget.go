@@ -218,7 +218,7 @@ func describe(parts []StageTime, smallest float64) string {
 func (p StageTime) Name() string {
 	switch {
 	case p.Probed:
-		return "network by etcd's probes"
+		return "peer RTT"
 	case p.Where == "":
 		return p.Stage.Label()
 	case p.Stage == Admission:

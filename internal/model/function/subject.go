@@ -27,6 +27,9 @@ const Mild c.Flag = "mild"
 // NoNodeFits marks a failure of scheduling in which the scheduler tries the pods, and every node rejects them.
 const NoNodeFits c.Flag = "no-node-fits"
 
+// Stopped marks a finding that stops the function at its place, although its condition does not always.
+func (f Function) Stopped() c.Flag { return c.Flag("stops-" + f) }
+
 // A Subject is a finding with its place in the cluster.
 type Subject struct {
 	checks.Finding
@@ -50,6 +53,9 @@ func (s Subject) Shows(f Function) State {
 	}
 	if !s.Status.Bad() || o.Over() || !s.concernsVerb(f) || s.Has(Mild) {
 		return Unknown
+	}
+	if s.Has(f.Stopped()) {
+		return Fails
 	}
 	if broken, ok := setup.SuspectOf(s.Finding); ok && broken.Object == "" && slices.Contains(broken.Serves, f.Failure()) {
 		return Impaired // a setting that merely differs is advice, and running pods outlast the objects that they refer to
