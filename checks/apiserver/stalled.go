@@ -2,6 +2,7 @@ package apiserver
 
 import (
 	_ "embed"
+	"slices"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -64,6 +65,12 @@ func stalled(p *checks.Pass) {
 	_, versionGap := checks.One(p, cluster.Version)
 	pings, _ := checks.All(p, apiserver.Pings) // older captures and short runs have none
 	paused := budget.Pauses(pings)
+	for _, pause := range paused {
+		reportPause(p, pause)
+	}
+	waitedOnce := slices.IndexFunc(pings, func(a collectors.Answer[apiserver.ResponseTimes]) bool {
+		return len(a.Value) > 0 && slices.Max(a.Value) >= (fastest+stallPause).Seconds()
+	})
 	switch {
 	case hangs(versionGap) && hangs(gap) && slowest < stallPause:
 		p.Critical(t, "API server passes its health check, but even /version and /metrics time out").
@@ -74,10 +81,12 @@ func stalled(p *checks.Pass) {
 				Risk:  checks.ReadOnly,
 			}).
 			Saw(cluster.Version, "attempt", versionGap.Detail, "a response", "").Flag(condition.Inferred)
-	case len(paused) > 0:
-		for _, pause := range paused {
-			reportPause(p, pause)
-		}
+	case slices.ContainsFunc(paused, func(x budget.Pause) bool { return x.Seconds >= longPause }):
+	case pauses < stallCount && len(paused) > 0:
+	case pauses < stallCount && waitedOnce >= 0:
+		server := pings[waitedOnce]
+		p.Info(server.Target, "a request that needs no work waited %s", checks.Seconds(slices.Max(server.Value))).
+			Note(checks.NoteExcuse, "too few pauses were seen to tell their cause")
 	case pauses < stallCount:
 		p.OK(t, "no repeated pauses: ktriage's own requests took %s", took)
 	case gap != nil:

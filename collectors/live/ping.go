@@ -38,7 +38,7 @@ func (s *Source) ping(ctx context.Context, a attempt) (*collectors.Reply, *colle
 			seconds = append(seconds, reply.Elapsed.Seconds())
 		case gap.Kind == collectors.ResponseTimeout, pinging.Err() != nil && ctx.Err() == nil && waited > pingEvery:
 			seconds = append(seconds, waited.Seconds()) // at least
-		case pinging.Err() == nil:
+		case pinging.Err() == nil && len(seconds) == 0:
 			return nil, gap
 		}
 	}
