@@ -53,7 +53,12 @@ func (s Spec) prefetchLogs(ctx context.Context, r Result) {
 	s.shortcut.logs = prefetch{r.Diagnosis.Problems, reads}
 }
 
-func (l *prefetchedLog) fetch(ctx context.Context, src collectors.Source, req collectors.Request) error {
+func (l *prefetchedLog) fetch(ctx context.Context, src collectors.Source, req collectors.Request) (err error) {
+	defer func() {
+		if r := recover(); r != nil {
+			err = collectors.Gapf(collectors.Bug, "%s: %v", req.Key(), r)
+		}
+	}()
 	reply, err := src.Fetch(ctx, req)
 	if err != nil {
 		return err
@@ -62,6 +67,16 @@ func (l *prefetchedLog) fetch(ctx context.Context, src collectors.Source, req co
 	l.reply = *reply
 	l.body, err = io.ReadAll(reply.Body) // the request bounds its size
 	return err
+}
+
+// hasFailed reports whether the read has ended with an error already. It may succeed after the window.
+func (l *prefetchedLog) hasFailed() bool {
+	select {
+	case <-l.done:
+		return l.err != nil
+	default:
+		return false
+	}
 }
 
 // source returns src with the logs that were read already. That of an instance with a problem which only the window
@@ -73,7 +88,7 @@ func (p prefetch) source(src collectors.Source, problems []diagnose.Problem, ins
 	outdated := suspects(Result{Diagnosis: diagnose.Diagnosis{Problems: later}}, instances)
 	return sourceFunc(func(ctx context.Context, req collectors.Request) (*collectors.Reply, error) {
 		log := p.reads[req.Key()]
-		if log == nil || slices.ContainsFunc(outdated, func(i cluster.Instance) bool { return logs.IsLogOf(req, i) }) {
+		if log == nil || log.hasFailed() || slices.ContainsFunc(outdated, func(i cluster.Instance) bool { return logs.IsLogOf(req, i) }) {
 			return src.Fetch(ctx, req)
 		}
 		select {
