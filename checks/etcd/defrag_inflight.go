@@ -7,7 +7,6 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/model/timeline"
@@ -32,12 +31,6 @@ var DefragInflight = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{Title: "look for a CronJob that started it", Command: "kubectl get cronjobs -A", Risk: checks.ReadOnly},
-		{
-			Title:   "look for a script or systemd timer that started it",
-			Command: "ps -eo unit,args | grep '[d]efrag'; systemctl list-timers",
-			Risk:    checks.ReadOnly,
-			Where:   effect.Node,
-		},
 		{Title: "if a job repeats it, run that job less often, and only when the database is fragmented", Risk: checks.Disruptive},
 	},
 	Run: defragInflight,
