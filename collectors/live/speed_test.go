@@ -366,8 +366,12 @@ func TestTunnelThatComesLateServesTheNext(t *testing.T) {
 	// The first request gives up; the port-forward comes after that.
 	release := make(chan struct{})
 	f := &forwarder{}
+	var attempts atomic.Int64
 	ca := newAuthority(t, "cluster")
 	front := newServer(t, ca.issue(t, "127.0.0.1").pair(t), func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodGet { // each attempt tries a WebSocket first
+			attempts.Add(1)
+		}
 		<-release
 		f.ServeHTTP(w, r)
 	})
@@ -381,8 +385,8 @@ func TestTunnelThatComesLateServesTheNext(t *testing.T) {
 	if _, _, gap := fetch(t, s, r); gap != nil {
 		t.Error(gap)
 	}
-	if n := f.upgrades.Load(); n != 1 {
-		t.Errorf("got %d port-forward connections, want one", n)
+	if n := attempts.Load(); n != 2 {
+		t.Errorf("got %d attempts to connect, want only the first request's and the one that raced it", n)
 	}
 }
 
