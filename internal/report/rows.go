@@ -243,7 +243,10 @@ func (p Problem) worstSymptomRows() []Row {
 	symptoms := slices.DeleteFunc(p.ListedSymptoms(), func(s Symptom) bool {
 		isAnotherMessage := s.Subject == p.Subject && len(s.Quotes) > 0 && p.QuotesCause()
 		isRepeated := s.Cause != "" && (s.Cause == p.Cause || s.Cause == p.Effect)
-		return s.Restates || isAnotherMessage || isRepeated
+		restates := slices.ContainsFunc(p.Symptoms, func(other Symptom) bool { // several functions may give the same account
+			return other.Restates && other.Subject == s.Subject && other.Cause == s.Cause
+		})
+		return restates || isAnotherMessage || isRepeated
 	})
 	if len(symptoms) == 0 {
 		return nil
