@@ -16,7 +16,8 @@ func TestASlowReportEndsAtANameAndItsStep(t *testing.T) {
 		{"leader-defragments", `works on cp-2, cp-3.* run that job less often`, `writes are blocked|wait for the defragmentation`},
 		{"backups-on-two-followers", `on cp-2 and cp-3, one at a time, stop backup.service`, `the API server itself`},
 		{"large-objects-rewritten", `state-sync \(user state-sync\) rewrites it .* will reach its 2.0 GiB quota in \d`, `slow disk`},
-		{"collector-starved", `UNKNOWN +etcd on cp-2`, `kube-apiserver on cp-1`}, // the collector on cp-2 timed out by itself
+		// The collector on cp-2 timed out by itself. All that is true of cp-1's API server is its count of earlier slow requests to etcd.
+		{"collector-starved", `UNKNOWN +etcd on cp-2`, `kube-apiserver on cp-1([^:]|: \D)`},
 		{"scanner-takes-cpus", `CPU starvation.* virus-scan.service .* 1\. .*limit virus-scan.service`, `no effect seen`},
 		{"apiserver-at-cpu-limit", `cp-2: pauses.* before the API server reads it.* remove any CPU limit`, `slow network`},
 		{"seats-taken", `1\. slow down the client that authenticates as uploader`, `effects of an ended fault`},
