@@ -1,0 +1,20 @@
+package cmdline
+
+import (
+	"strings"
+	"testing"
+)
+
+func FuzzParse(f *testing.F) {
+	f.Add("kube-apiserver\n--a_b=1\n-c\n2\n--feature-gates=A=true\n--d")
+	f.Add("/bin/sh\n-c\nexec etcd --name='a' --b c")
+	f.Fuzz(func(t *testing.T, lines string) {
+		args, end := strings.Split(lines, "\n"), 0
+		for _, flag := range Parse(args) {
+			if flag.Name == "" || flag.From < end || flag.To < flag.From || flag.To > len(args) {
+				t.Fatalf("%+v does not follow argument %d of %q", flag, end, args)
+			}
+			end = flag.To
+		}
+	})
+}
