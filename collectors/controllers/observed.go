@@ -10,6 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/collectors/namespaces"
 	"github.com/ktriage/ktriage/collectors/objects"
 )
 
@@ -54,7 +55,7 @@ type Change struct {
 var Work = &collectors.Fact[Observed]{
 	ID:      "controllers.observed",
 	Doc:     "the workload objects whose controller has not seen their last change, or has not acted on it",
-	Needs:   []collectors.Any{cluster.Clock},
+	Needs:   []collectors.Any{cluster.Clock, namespaces.Stuck},
 	Targets: collectors.Single(collectors.Target{Component: collectors.Controllers, Addr: "kube:"}),
 	Ask: func(*collectors.Snapshot, collectors.Target) []collectors.Request {
 		var rs []collectors.Request
@@ -66,6 +67,7 @@ var Work = &collectors.Fact[Observed]{
 	Fold: func(s *collectors.Snapshot, _ collectors.Target) collectors.Folder[Observed] {
 		now, gap := cluster.Now(s)
 		w := &watcher{now: now, out: Observed{Generations: []Backlog{{Kind: "Deployment"}, {Kind: "ReplicaSet"}, {Kind: "StatefulSet"}, {Kind: "DaemonSet"}}, Scales: Backlog{Kind: "ReplicaSet"}}}
+		w.deleting, _ = namespaces.Stuck.One(s) // without it, every namespace counts
 		return collectors.Folder[Observed]{
 			Add: w.add,
 			Done: func([]collectors.Answered) (Observed, error) {
@@ -79,8 +81,9 @@ var Work = &collectors.Fact[Observed]{
 }
 
 type watcher struct {
-	now time.Time
-	out Observed
+	now      time.Time
+	deleting namespaces.Deleting
+	out      Observed
 }
 
 func (w *watcher) add(request int, o objects.Object) {
@@ -126,6 +129,9 @@ func (w *watcher) scale(o *appsv1.ReplicaSet) {
 		if c.Type == appsv1.ReplicaSetReplicaFailure && c.Status == corev1.ConditionTrue {
 			return // the controller acts, and is refused
 		}
+	}
+	if slices.ContainsFunc(w.deleting.Oldest, func(n namespaces.Terminating) bool { return n.Name == o.Namespace }) {
+		return // admission rejects its pods, and the controller does not count that as a failure
 	}
 	w.out.Scales.behind(o, w.now, changed(o, true))
 }
