@@ -247,7 +247,19 @@ func (v *investigation) lacksUser() bool {
 		return r.Suspicion.Lists && r.During.Lists >= 1 && few("list") ||
 			r.Suspicion.Watches && r.During.WatchGrowth >= 0.5 && v.Watcher(r).User == "" ||
 			r.Suspicion.Rejections && r.During.Rejected >= SteadyRejections && v.User(Match(r.Name, WriteVerbs...)).Seen == 0 ||
-			r.Suspicion.Writes && !slices.Contains(routine, r.Name) && anonymous &&
+			r.Suspicion.Writes && !slices.Contains(routine, r.Name) && anonymous && (v.Everything || !r.isTrickle()) &&
 				r.During.Writes()+r.During.Conflicts >= 1 && few(WriteVerbs...)
 	})
+}
+
+// isTrickle reports whether a resource only gets updates that are too few and too small for any check: under half of
+// their default thresholds.
+func (r *Resource) isTrickle() bool {
+	const perObject, perResource, bytesPerSecond = 1, 10, 100 << 10
+	if r.Changes == nil || r.Futile() > 0 || r.During.Creates > 0 {
+		return false
+	}
+	isHot := func(o sample.Object) bool { return r.Rate(o.Updates) >= perObject }
+	writes := r.During.Writes()
+	return writes < perResource && writes*r.Before.writeSize() < bytesPerSecond && !slices.ContainsFunc(r.Changes.Objects, isHot)
 }

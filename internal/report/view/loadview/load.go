@@ -182,11 +182,17 @@ func (d *Load) addAudit(s *audit.Summary) {
 	}
 }
 
+// fewestNoOps is how many writes a watch must lack. A few may just have fallen outside its seconds, as periodic renewals do.
+const fewestNoOps = 8
+
 func (d *Load) addWrites(s *load.Survey, r *load.Resource, t load.Traffic) {
 	d.Writers = append(d.Writers, split(s, Row{Resource: r.Name, Verb: "delete", Requests: t.Deletes}, "delete", "deletecollection")...)
 	unseen := Row{Resource: r.Name, Verb: "write", Requests: t.Creates + t.Updates, Bytes: t.RequestBytes}
 	if r.Changes != nil {
 		unseen.Verb, unseen.Requests = "no-op", r.Futile()
+		if unseen.Requests*r.Changes.Seconds < fewestNoOps {
+			unseen.Requests = 0
+		}
 	}
 	d.Writers = append(d.Writers, split(s, unseen, load.WriteVerbs...)...)
 	if r.Changes == nil {

@@ -61,10 +61,16 @@ func (d *Load) Text() string {
 	if d.Database != nil {
 		line("Database: %s", d.Database)
 	}
+	whatLacks := map[string][]string{}
 	for _, g := range d.Gaps {
-		line("Not attributed: %s: %s", g.What, g.Detail)
-		if g.Remedy != "" {
-			line("  %s", g.Remedy)
+		whatLacks[g.Detail] = append(whatLacks[g.Detail], g.What)
+	}
+	for _, g := range d.Gaps {
+		if what := whatLacks[g.Detail]; what[0] == g.What { // the first of those with one reason stands for all
+			line("Not attributed: %s: %s", checks.List(what, 3), g.Detail)
+			if g.Remedy != "" {
+				line("  %s", g.Remedy)
+			}
 		}
 	}
 	return out.String()
