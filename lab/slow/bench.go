@@ -38,6 +38,8 @@ type Bench struct {
 	Log io.Writer
 	// Pace is the time between two writes of the measuring client to one API server.
 	Pace time.Duration
+	// WritesLeases makes that client write Leases in place of ConfigMaps, so that a run has no unusual writer to look for.
+	WritesLeases bool
 
 	lab          *kubeadm.Lab
 	admin        *rest.Config

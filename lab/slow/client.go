@@ -9,6 +9,7 @@ import (
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
+	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -71,8 +72,17 @@ func (b *Bench) startMeter(ctx context.Context) error {
 		if err := ignoreExisting(configMaps.Create(ctx, &corev1.ConfigMap{ObjectMeta: named(name)}, metav1.CreateOptions{})); err != nil {
 			return err
 		}
+		leases := b.clientFor(m, deployer).CoordinationV1().Leases(namespace)
+		if err := ignoreExisting(leases.Create(ctx, &coordinationv1.Lease{ObjectMeta: named(name)}, metav1.CreateOptions{})); err != nil {
+			return err
+		}
 		go wait.UntilWithContext(ctx, func(ctx context.Context) {
 			b.meter.time("write "+m.Name, func() {
+				if b.WritesLeases {
+					renewal := fmt.Appendf(nil, `{"spec": {"renewTime": %q}}`, time.Now().UTC().Format(metav1.RFC3339Micro))
+					_, _ = leases.Patch(ctx, name, types.MergePatchType, renewal, metav1.PatchOptions{})
+					return
+				}
 				patch := fmt.Appendf(nil, `{"data": {"at": "%d"}}`, time.Now().UnixNano())
 				_, _ = configMaps.Patch(ctx, name, types.MergePatchType, patch, metav1.PatchOptions{}) // a failure is timed too
 			})

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// CostPace keeps the client's writes as rare as those of an ordinary controller, so that a run has no writer to look for.
+// CostPace is close to that at which an elected controller renews its Lease.
 const CostPace = 1500 * time.Millisecond
 
 // A cost is what one run of doctor took.
@@ -95,19 +95,18 @@ func (b *Bench) measureRun(ctx context.Context, args []string) (c cost, err erro
 	return c, err
 }
 
-// sessionCPU returns the CPU time of the SSH sessions that have ended on the nodes: cutime and cstime of sshd.
+// sessionCPU returns the CPU time of the SSH sessions on the nodes, which all run in the cgroup of ssh.service.
 func (b *Bench) sessionCPU(ctx context.Context) (total time.Duration, err error) {
-	const tick = 10 * time.Millisecond
 	for _, m := range b.lab.Nodes {
-		out, err := m.Output(ctx, `awk '{print $16 + $17}' /proc/$(systemctl show --property=MainPID --value ssh)/stat`)
+		out, err := m.Output(ctx, `awk '$1 == "usage_usec" {print $2}' /sys/fs/cgroup/unified/system.slice/ssh.service/cpu.stat`)
 		if err != nil {
 			return 0, err
 		}
-		ticks, err := strconv.Atoi(strings.TrimSpace(out))
+		used, err := strconv.Atoi(strings.TrimSpace(out))
 		if err != nil {
 			return 0, fmt.Errorf("read the CPU time of sshd on %s: %w", m.Name, err)
 		}
-		total += time.Duration(ticks) * tick
+		total += time.Duration(used) * time.Microsecond
 	}
 	return total, nil
 }

@@ -41,7 +41,7 @@ func slowCommand(ctx context.Context, args []string) error {
 	defer stop()
 	bench, start := slow.Bench{Dir: filepath.Join(*results, fmt.Sprint("seed-", *seed)), Log: os.Stdout, Pace: slow.TrialPace}, time.Now()
 	if *costOf != "" {
-		bench.Pace = slow.CostPace
+		bench.Pace, bench.WritesLeases = slow.CostPace, true
 		if err := errors.Join(lab.EnsureLivedIn(ctx), bench.Start(ctx, lab)); err != nil {
 			return err
 		}
