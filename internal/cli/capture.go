@@ -88,7 +88,7 @@ review a capture before sharing it: --inspect lists its contents.`,
 				j.More = append(j.More, events.Count)
 			}
 			rep, err := a.Record(ctx, o, j, k.RecordOptions)
-			if err != nil {
+			if err != nil || brief {
 				return err
 			}
 			a.Note("wrote %s: %d requests, status %s", k.File, rep.Cost.Requests, rep.Status)

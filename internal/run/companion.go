@@ -32,13 +32,16 @@ func (s Spec) companion(ctx context.Context) Result {
 		opts.Cut = s.shortcut.cut
 	}
 	snap := collectors.Collect(ctx, src, s.Started, window, opts, factsOf(cs, s.Checks, !s.Node)...).Snapshot
+	if s.onlyCollects() {
+		return Result{Snapshot: snap}
+	}
 	return s.check(snap, cs)
 }
 
 // awaitCompanion checks the node's logs against the cluster's objects: one that is gone ends the messages about it.
 func (s Spec) awaitCompanion(_ context.Context, r Result) Result {
 	other := s.companionResult()
-	if other.Snapshot == nil || s.Node {
+	if other.Snapshot == nil || s.Node || s.onlyCollects() {
 		return other
 	}
 	known := other.Snapshot.Without(logs.Registries()...).With(r.Snapshot)

@@ -140,7 +140,7 @@ func Evaluate(ctx context.Context, s Spec) Result {
 	if s.Brief {
 		s.Checks = suite.FromNode(s.Checks)
 	}
-	if s.Brief && s.Replay == nil {
+	if s.onlyCollects() {
 		s.Source = withoutAPIServerMetrics(s.Source)
 	}
 	late := ctx
@@ -155,8 +155,14 @@ func Evaluate(ctx context.Context, s Spec) Result {
 
 	s.companionResult = sync.OnceValue(func() Result { return s.companion(ctx) })
 	go s.companionResult() // it shares the primary window
+	if s.onlyCollects() {
+		return s.collect(late, s.primary(ctx), atFindings)
+	}
 	return s.run(late, s.primary(ctx))
 }
+
+// onlyCollects reports whether this is a node's part of --ssh, whose capture the workstation diagnoses.
+func (s Spec) onlyCollects() bool { return s.Brief && s.Replay == nil }
 
 // check runs checks on the facts of a pass.
 func (s Spec) check(snap *collectors.Snapshot, cs []*checks.Check) Result {

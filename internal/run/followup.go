@@ -75,8 +75,7 @@ func (s Spec) followUp(ctx context.Context, r Result) Result {
 
 // logsToRead returns the suspects, unless the run reads no logs for them.
 func (s Spec) logsToRead(r Result) []cluster.Instance {
-	isLeftToWorkstation := s.Brief && s.Replay == nil // the node reads its own logs from their files
-	if s.Node || s.NoFollowUp || isLeftToWorkstation || logs.Requested(r.Snapshot) || !slices.ContainsFunc(r.Checks, readsLogs) {
+	if s.Node || s.NoFollowUp || logs.Requested(r.Snapshot) || !slices.ContainsFunc(r.Checks, readsLogs) {
 		return nil
 	}
 	instances, _ := cluster.Instances.One(r.Snapshot) // without them there is no log to read

@@ -16,6 +16,18 @@ func (s Spec) activities(ctx context.Context, r Result) Result {
 	if !slices.ContainsFunc(slices.Concat(r.Diagnosis.Problems, r.Diagnosis.Ended), report.WantsLeads) {
 		return Result{}
 	}
+	return s.readActivities(ctx, r)
+}
+
+// activitiesForWorkstation reads them on a node that makes no diagnosis, and so cannot tell whether they are needed.
+func (s Spec) activitiesForWorkstation(ctx context.Context, r Result) Result {
+	if !s.onlyCollects() {
+		return Result{}
+	}
+	return s.readActivities(ctx, r)
+}
+
+func (s Spec) readActivities(ctx context.Context, r Result) Result {
 	found := activitiesIn(r.Snapshot)
 	read := func(from collectors.Source, f *collectors.Fact[[]activity.Activity]) {
 		src, opts := s.open(leadsTag, from)
@@ -29,7 +41,7 @@ func (s Spec) activities(ctx context.Context, r Result) Result {
 	if node != nil && !s.NoFollowUp {
 		read(node, activity.OnNode)
 	}
-	if !s.Node {
+	if !s.Node && !s.onlyCollects() {
 		read(s.Source, activity.CronJobs)
 	}
 	if s.Replay != nil {

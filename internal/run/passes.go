@@ -42,6 +42,7 @@ var passes = []pass{
 	{collect: Spec.askProxies, aim: atSuspects, timeout: followUpTimeout},
 	{collect: Spec.weigh}, // sets its own timeout
 	{collect: Spec.usage},
+	{collect: Spec.activitiesForWorkstation, timeout: followUpTimeout},
 	{collect: Spec.origins, aim: atProblems, timeout: followUpTimeout},
 	{collect: Spec.activities, aim: atProblems, timeout: followUpTimeout},
 }

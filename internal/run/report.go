@@ -26,7 +26,7 @@ type Job struct {
 	More   []collectors.Any  // facts to record although no check reads them
 	Usage  collectors.Source // see Spec; may be nil
 
-	// Brief leaves out what any client of the API gets.
+	// Brief leaves out what any client of the API gets. A live run then only collects, and has no report.
 	Brief bool
 
 	// Previous is the state that an earlier run left in its report. It may be nil.
@@ -104,6 +104,9 @@ func (env *Env) Diagnose(ctx context.Context, o *Origin, j Job) (*report.Report,
 	}
 	if o.Meta != nil {
 		m = *o.Meta
+	}
+	if spec.onlyCollects() {
+		return nil, m
 	}
 	cost := m.Cost
 	m.Others = nil
