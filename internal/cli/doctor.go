@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/advise/upgrade"
 	"github.com/ktriage/ktriage/internal/maintain"
+	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/run/delivery"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
@@ -23,6 +24,7 @@ func (a *app) doctor() *cobra.Command {
 	var failOn, upgradeTo string
 	var remember bool
 	var d run.DoctorOptions
+	var waitFor string
 	cmd := &cobra.Command{
 		Use:   "doctor [FILE...]",
 		Short: "Diagnose the control plane: what is wrong, why, and what to do",
@@ -66,7 +68,7 @@ critical, unknown, warning, ok.`,
   ktriage doctor --from monday.tar.gz --from tuesday.tar.gz`,
 		Args: fileArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			d.UpgradeTo = upgrade.MinorOf(upgradeTo)
+			d.UpgradeTo, d.For = upgrade.MinorOf(upgradeTo), report.ParseAwaited(waitFor)
 			switch {
 			case d.UpgradeTo == 0 && cmd.Flags().Changed("upgrade-to"):
 				return usererr.Usagef("--upgrade-to %q is not a Kubernetes version such as 1.35", upgradeTo)
@@ -78,10 +80,12 @@ critical, unknown, warning, ok.`,
 				return usererr.Usagef("--wait needs one live cluster, not files or several contexts")
 			case d.Wait == 0 && len(d.Despite) > 0:
 				return usererr.Usagef("--despite requires --wait")
-			case d.For != "" && (d.Wait == 0 || d.UpgradeTo != 0):
+			case waitFor != "" && (d.Wait == 0 || d.UpgradeTo != 0):
 				return usererr.Usagef("--wait-for requires --wait, and cannot be used with --upgrade-to")
-			case d.For != "" && !slices.ContainsFunc(a.Config.Checks(), func(c *checks.Check) bool { return c.ID == d.For }):
-				return usererr.Usagef("--wait-for: %q is not a check ID; ktriage checks lists them", d.For)
+			case !d.For.IsValid():
+				return usererr.Usagef("--wait-for: %q is not the name of a namespace", d.For.Namespace)
+			case waitFor != "" && !slices.ContainsFunc(a.Config.Checks(), func(c *checks.Check) bool { return c.ID == d.For.Check }):
+				return usererr.Usagef("--wait-for: %q is not a check ID; ktriage checks lists them", d.For.Check)
 			}
 			for _, id := range d.Despite {
 				if !slices.ContainsFunc(a.Config.Checks(), func(c *checks.Check) bool { return string(c.ID) == id }) {
@@ -157,7 +161,7 @@ critical, unknown, warning, ok.`,
 	cmd.Flags().BoolVar(&remember, "last-healthy", true, "compare with the last healthy run, and record this one if it is healthy")
 	cmd.Flags().BoolVar(&d.Deep, "deep", false, deepUsage)
 	cmd.Flags().DurationVar(&d.Wait, "wait", 0, "repeat the run for up to this long, until no problem is ongoing; only the last report is printed")
-	cmd.Flags().StringVar((*string)(&d.For), "wait-for", "", "with --wait, accept the warnings without a finding of this `check`, if they are limited or impair no function; they are still reported")
+	cmd.Flags().StringVar(&waitFor, "wait-for", "", "with --wait, accept the warnings without a finding of this `check` (or CHECK@NAMESPACE), if they are limited or impair no function; they are still reported")
 	cmd.Flags().StringSliceVar(&d.Despite, "despite", nil, "with --wait, accept the problems of these `checks` if they are only warnings; they are still reported")
 	return cmd
 }

@@ -34,6 +34,7 @@ func (p *Problem) advise(r Run, d diagnose.Problem, subject checks.Finding, c *c
 			}
 		}
 	}
+	options = x.WithRuleUndone(options, p.Origins)
 	p.assess(d)
 	options, tooDangerous := p.withholdDangerous(d, options)
 	p.Because += situation.Withheld(vetoes)
@@ -116,13 +117,19 @@ var hosted = []collectors.Component{collectors.APIServer, collectors.Etcd, colle
 // acceptUnrelated returns the flag with which a verification passes despite the warnings that the repair of p leaves as they are.
 // Without such warnings, it has to find none.
 func acceptUnrelated(d diagnose.Diagnosis, p diagnose.Problem, repaired checks.ID) string {
+	flag, inNamespace := "", Awaited{repaired, p.Impact.Namespace}
 	for _, other := range d.Problems {
-		isSameCheck := slices.ContainsFunc(p.Findings(), func(f checks.Finding) bool { return f.Check == other.Root.Check })
-		if other.Status() == checks.Warning && !isSameCheck {
-			return " --wait-for " + string(repaired)
+		if other.Status() != checks.Warning {
+			continue
+		}
+		if other.Root.Check == repaired && inNamespace.excludes(other.Impact.Affected) && inNamespace.IsValid() {
+			return " --wait-for " + inNamespace.String()
+		}
+		if !slices.ContainsFunc(p.Findings(), func(f checks.Finding) bool { return f.Check == other.Root.Check }) {
+			flag = " --wait-for " + string(repaired)
 		}
 	}
-	return ""
+	return flag
 }
 
 // verification is the last step of a repair.

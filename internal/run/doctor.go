@@ -28,9 +28,9 @@ type DoctorOptions struct {
 	Quick      bool // finish early, unless an option needs the window
 	RecallOnly bool // the run is compared with the last healthy one, and never replaces it
 
-	Wait    time.Duration // how long to repeat the run until it passes
-	Despite []string      // the checks whose warnings do not keep it from passing
-	For     checks.ID     // if set, neither do those that are tolerable beside this check
+	Wait    time.Duration  // how long to repeat the run until it passes
+	Despite []string       // the checks whose warnings do not keep it from passing
+	For     report.Awaited // if set, neither do those that are tolerable beside it
 	Passes  func(Outcome) bool
 
 	// Continue, if set, runs each diagnosis as the successor of an earlier run.
@@ -130,7 +130,7 @@ func (o Outcome) despite(ignore func(*report.Report, report.Problem) bool) Outco
 
 // tolerates reports whether a run that waits for a repair accepts a problem. That includes the restarts that an outage has left behind.
 func (d DoctorOptions) tolerates(rep *report.Report, p report.Problem) bool {
-	unrelated := d.For != "" && rep.Tolerable(p, d.For)
+	unrelated := d.For.Check != "" && rep.Tolerable(p, d.For)
 	aftermath := d.Wait > 0 && p.Dormant && p.CauseEnded
 	return p.Status == checks.Warning && (slices.Contains(d.Despite, string(p.Check)) || unrelated || aftermath)
 }

@@ -63,7 +63,7 @@ func TestDespite(t *testing.T) {
 }
 
 func TestWaitingForOneCheck(t *testing.T) {
-	d := DoctorOptions{Wait: time.Minute, For: "repaired"}
+	d := DoctorOptions{Wait: time.Minute, For: report.ParseAwaited("repaired@shop")}
 	rep := &report.Report{Functions: []function.Status{
 		{Name: function.Write, State: function.Impaired, Evidence: []function.Sign{{Check: "other", State: function.Impaired}}},
 	}}
@@ -77,6 +77,8 @@ func TestWaitingForOneCheck(t *testing.T) {
 		{report.Problem{Check: "cause", Status: checks.Warning, Impact: impact.Degraded, Symptoms: []report.Symptom{{Check: "other"}}}, false},
 		{report.Problem{Check: "other", Status: checks.Critical, Impact: impact.Risk}, false},
 		{report.Problem{Check: "repaired", Status: checks.Warning, Impact: impact.Limited}, false},
+		{report.Problem{Check: "repaired", Status: checks.Warning, Impact: impact.Limited, Affected: impact.Affected{Namespace: "shop"}}, false},
+		{report.Problem{Check: "repaired", Status: checks.Warning, Impact: impact.Limited, Affected: impact.Affected{Namespace: "dev"}}, true},
 		{report.Problem{Check: "other", Status: checks.Warning, Impact: impact.Risk, Symptoms: []report.Symptom{{Check: "repaired"}}}, false},
 	} {
 		if got := d.tolerates(rep, tt.problem); got != tt.want {

@@ -35,7 +35,7 @@ func (p patient) edit(title string, changes ...edit.Change) checks.Remedy {
 		}
 	case cluster.RoleAPIServer:
 		if p.healthy && len(p.replicas) == 0 {
-			r.Cost.Restarts = "the only API server that is known to work"
+			r.Cost.Restarts = "the only API server that is known to run"
 		}
 	}
 	return r

@@ -54,7 +54,8 @@ func (p patient) sharesFault(q pod, f checks.Finding, changes []edit.Change) boo
 			name = "feature-gates"
 		}
 		value, set := q.flags[name]
-		return c.Op != edit.SetGate && (!set || value != p.flags[name])
+		mayBeDefault := shows(f, condition.ClientThrottled) && len(q.flags) > 0 // the restart hands the Lease to a standby
+		return c.Op != edit.SetGate && (value != p.flags[name] || (!set && !mayBeDefault))
 	})
 }
 

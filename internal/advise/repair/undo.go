@@ -40,9 +40,15 @@ func undoOne(l *entity.List, x sibling.Change) checks.Remedy {
 			r.Action, r.Command, r.Cost = nil, "", effect.Cost{}
 		}
 	}
+	if x.Aspect == sibling.KubeletConfig && !x.Pending && slices.Contains(copiedIntoPods, x.Name) {
+		r.Title += "; pods that have started since keep the wrong value until they are recreated"
+	}
 	r.On = strings.Join(x.Nodes, ",")
 	return r
 }
+
+// copiedIntoPods are the kubelet's settings that go into the resolv.conf of a new pod sandbox.
+var copiedIntoPods = []string{"clusterDNS", "clusterDomain", "resolvConf"}
 
 // restoring names a change and the source of its good value.
 func restoring(x sibling.Change) string {
@@ -85,6 +91,8 @@ func restoring(x sibling.Change) string {
 		return fmt.Sprintf("set %s, %s", x.Name, source)
 	case x.Aspect == sibling.MountPaths:
 		return fmt.Sprintf("mount %s, %s", x.Name, source)
+	case x.Aspect == sibling.HostPaths:
+		return fmt.Sprintf("set the hostPath of that volume to %s, %s", x.Others, source)
 	case x.Aspect == sibling.Flags && repeated(x):
 		return fmt.Sprintf("give %s each value that it has %s, one per flag and before the others, and remove none", x.Name, strings.Replace(strings.TrimPrefix(source, "as "), "kubeadm does", "with kubeadm", 1))
 	case x.Aspect == sibling.Flags:

@@ -38,6 +38,9 @@ func (x Situation) review(s *advice.Step, e recovery.RunEvidence) (recovery.Veto
 	if a.Effect == effect.RegenerateManifest {
 		s.What += keepSettings
 	}
+	if x.restartsOnlyAPIServer(*s) {
+		s.Cost.Restarts = cmp.Or(s.Cost.Restarts, "the only API server")
+	}
 	s.Needs = append(s.Needs, x.survivesRestart(*s)...)
 	return recovery.Veto{}, false
 }

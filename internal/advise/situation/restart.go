@@ -53,3 +53,10 @@ func (x Situation) restarts(s advice.Step, program, node string) bool {
 	// Without pods, the programs are parts of one service.
 	return (slices.Contains(programs, program) || len(programs) > 0 && x.At.Kind.Podless()) && x.mayActOn(s, node)
 }
+
+// restartsOnlyAPIServer reports whether a step interrupts an API that still serves.
+func (x Situation) restartsOnlyAPIServer(s advice.Step) bool {
+	server := string(host.APIServer)
+	nodes := x.At.PodNodes[server]
+	return !x.ReadsFail && len(nodes) == 1 && slices.Contains(s.Line.Restarts, server) && x.mayActOn(s, nodes[0])
+}
