@@ -123,9 +123,6 @@ func compareLatency(record *healthy.Record, s collectors.Answer[apiserver.Stages
 	return c
 }
 
-// verbs stand for their classes.
-var verbs = map[budget.Work]string{budget.Write: "PUT", budget.Read: "GET"}
-
 // partQuantities say how much of a delay a stage can account for.
 var partQuantities = map[budget.Stage]condition.Quantity{
 	budget.Queue: condition.InQueue, budget.Admission: condition.InAdmission, budget.Storage: condition.InStorage, budget.Server: condition.InServer,
@@ -147,7 +144,7 @@ func judgeRise(p *checks.Pass, t collectors.Target, all ...latencyComparison) {
 	case len(risen) > 0:
 		v, first := p.Warn(t, "requests are slow: %s", describeLatencies(risen)), risen[0]
 		for _, c := range risen {
-			v.With(condition.Verb, verbs[c.Work]).SawAmount(apiserver.RequestStages, "mean "+string(c.Work), checks.SecondsOf(c.Seconds), checks.SecondsOf(c.limit), riseSource)
+			v.With(condition.Verb, c.Work.Verb()).SawAmount(apiserver.RequestStages, "mean "+string(c.Work), checks.SecondsOf(c.Seconds), checks.SecondsOf(c.limit), riseSource)
 		}
 		v.Measure(condition.Latency, first.Seconds).Measure(condition.Mean, first.Seconds)
 		if !slices.ContainsFunc(risen, latencyComparison.impairs) {

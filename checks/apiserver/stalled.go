@@ -49,56 +49,83 @@ const (
 	longPause = writeSLO / 4
 )
 
+// ownRequests summarizes the response times of ktriage's requests, other than its pings.
+type ownRequests struct {
+	count, slow, pauses int
+	fastest, slowest    time.Duration
+}
+
+func summarizeTimings(timings []collectors.Timing) ownRequests {
+	own := ownRequests{count: len(timings), fastest: timings[0].Elapsed}
+	for _, x := range timings {
+		own.fastest, own.slowest = min(own.fastest, x.Elapsed), max(own.slowest, x.Elapsed)
+	}
+	own.slow, own.pauses = countPauses(timings, own.fastest+stallPause)
+	return own
+}
+
+func (o ownRequests) took() string { return extremes.Durations(o.fastest, o.slowest) }
+
 func stalled(p *checks.Pass) {
-	t, recorded, all, gap := recordedSlow(p)
-	timings := p.APITimings()
-	if len(timings) == 0 {
+	t, _, _, metricsGap := recordedSlow(p)
+	if len(p.APITimings()) == 0 {
 		p.Nothing(t, "no request to the API server was timed")
 		return
 	}
-	fastest, slowest := timings[0].Elapsed, time.Duration(0)
-	for _, x := range timings {
-		fastest, slowest = min(fastest, x.Elapsed), max(slowest, x.Elapsed)
-	}
-	slow, pauses := countPauses(timings, fastest+stallPause)
-	took := extremes.Durations(fastest, slowest)
-	_, versionGap := checks.One(p, cluster.Version)
+	own := summarizeTimings(p.APITimings())
 	pings, _ := checks.All(p, apiserver.Pings) // older captures and short runs have none
-	paused := budget.Pauses(pings)
-	for _, pause := range paused {
+	longest := 0.0
+	for _, pause := range budget.Pauses(pings) {
 		reportPause(p, pause)
+		longest = max(longest, pause.Seconds)
 	}
-	waitedOnce := slices.IndexFunc(pings, func(a collectors.Answer[apiserver.ResponseTimes]) bool {
-		return len(a.Value) > 0 && slices.Max(a.Value) >= (fastest+stallPause).Seconds()
-	})
-	switch {
-	case hangs(versionGap) && hangs(gap) && slowest < stallPause:
-		p.Critical(t, "API server passes its health check, but even /version and /metrics time out").
-			Quote(checks.Quote{Text: versionGap.Detail, Paraphrased: true}).Flag(condition.TimedOut).
-			Note(checks.NoteReason, "requests probably wait for an APF seat or an authorization webhook").
-			Remedy(checks.Remedy{
-				Title: "run ktriage again with a kubeconfig of the group system:masters, which bypasses APF and authorization webhooks",
-				Risk:  checks.ReadOnly,
-			}).
-			Saw(cluster.Version, "attempt", versionGap.Detail, "a response", "").Flag(condition.Inferred)
-	case slices.ContainsFunc(paused, func(x budget.Pause) bool { return x.Seconds >= longPause }):
-	case pauses < stallCount && len(paused) > 0:
-	case pauses < stallCount && waitedOnce >= 0:
-		server := pings[waitedOnce]
-		p.Info(server.Target, "a request that needs no work waited %s", checks.Seconds(slices.Max(server.Value))).
-			Note(checks.NoteExcuse, "too few pauses were seen to tell their cause")
-	case pauses < stallCount:
-		p.OK(t, "no repeated pauses: ktriage's own requests took %s", took)
+	switch _, versionGap := checks.One(p, cluster.Version); {
+	case hangs(versionGap) && hangs(metricsGap) && own.slowest < stallPause:
+		reportHang(p, t, versionGap)
+	case own.pauses >= stallCount && longest < longPause: // a longer pause is a warning already, and names its instance
+		compareWithHistograms(p, own)
+	case longest == 0:
+		reportNoPauses(p, t, own, pings)
+	}
+}
+
+func reportHang(p *checks.Pass, t collectors.Target, versionGap *collectors.Gap) {
+	p.Critical(t, "API server passes its health check, but even /version and /metrics time out").
+		Quote(checks.Quote{Text: versionGap.Detail, Paraphrased: true}).Flag(condition.TimedOut).
+		Note(checks.NoteReason, "requests probably wait for an APF seat or an authorization webhook").
+		Remedy(checks.Remedy{
+			Title: "run ktriage again with a kubeconfig of the group system:masters, which bypasses APF and authorization webhooks",
+			Risk:  checks.ReadOnly,
+		}).
+		Saw(cluster.Version, "attempt", versionGap.Detail, "a response", "").Flag(condition.Inferred)
+}
+
+// compareWithHistograms warns of slow requests that the API servers did not measure as slow.
+func compareWithHistograms(p *checks.Pass, own ownRequests) {
+	t, recorded, all, gap := recordedSlow(p)
+	switch slow := float64(own.slow); {
 	case gap != nil:
 		p.Unknown(t, gap)
-	case recorded >= float64(slow) || 2*recorded*float64(len(timings)) > float64(slow)*all:
-		p.Info(t, "ktriage's own requests took %s", took).Note(checks.NoteDetail, "the server's metrics show slow requests too")
+	case recorded >= slow || 2*recorded*float64(own.count) > slow*all:
+		p.Info(t, "ktriage's own requests took %s", own.took()).Note(checks.NoteDetail, "the server's metrics show slow requests too")
 	default:
-		p.Warn(t, "API server or the path to it stalls: %d of %d requests from ktriage took over 1s (%s)", slow, len(timings), took).
+		p.Warn(t, "API server or the path to it stalls: %d of %d requests from ktriage took over 1s (%s)", own.slow, own.count, own.took()).
 			Note(checks.NoteReason, "the server's own metrics show %s over 1s", checks.Count(recorded, "request")).
-			SawAmount(apiserver.Latency, "separate pauses", checks.CountOf(pauses), checks.CountOf(stallCount), stallSource).
-			Measure(condition.Latency, slowest.Seconds()).Flag(condition.Inferred)
+			SawAmount(apiserver.Latency, "separate pauses", checks.CountOf(own.pauses), checks.CountOf(stallCount), stallSource).
+			Measure(condition.Latency, own.slowest.Seconds()).Flag(condition.Inferred)
 	}
+}
+
+// reportNoPauses gives an OK, unless a single ping has waited.
+func reportNoPauses(p *checks.Pass, t collectors.Target, own ownRequests, pings []collectors.Answer[apiserver.ResponseTimes]) {
+	for _, server := range pings {
+		if len(server.Value) > 0 && slices.Max(server.Value) >= (own.fastest+stallPause).Seconds() {
+			p.Info(server.Target, "a request that needs no work waited %s", checks.Seconds(slices.Max(server.Value))).
+				Note(checks.NoteExcuse, "too few pauses were seen to tell their cause")
+			return
+		}
+	}
+	p.OK(t, "no repeated pauses: ktriage's own requests took %s", own.took())
 }
 
 // reportPause leaves a short pause as advice. It becomes a problem if it makes requests slow.

@@ -23,7 +23,7 @@ var DefragInflight = &checks.Check{
 	Title:     "no etcd member is being defragmented",
 	Doc:       defragInflightDoc,
 	Observes:  condition.Defragmenting,
-	Needs:     []collectors.Any{etcd.DefragMetrics, etcd.ServerMetrics, etcd.DB},
+	Needs:     []collectors.Any{etcd.DefragMetrics, etcd.DefragLatency, etcd.ServerMetrics, etcd.DB},
 	Remedies: []checks.Remedy{
 		{
 			Title:   "wait for the defragmentation to finish; do not restart etcd",
@@ -31,7 +31,7 @@ var DefragInflight = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{Title: "look for a CronJob that started it", Command: "kubectl get cronjobs -A", Risk: checks.ReadOnly},
-		{Title: "if a job repeats it, run that job less often, and only when the database is fragmented", Risk: checks.Disruptive},
+		{Title: "if a CronJob, a timer or a service repeats it, run that job less often, and only when the database is fragmented", Risk: checks.Disruptive},
 	},
 	Run: defragInflight,
 }
@@ -44,6 +44,8 @@ const (
 func defragInflight(p *checks.Pass) {
 	for m, d := range checks.Each(p, etcd.DefragMetrics) {
 		sv, _ := checks.Of(p, etcd.ServerMetrics, m)
+		durations, _ := checks.Of(p, etcd.DefragLatency, m) // older captures lack them
+		ended := durations.Window
 		var v *checks.Verdict
 		switch {
 		case d.Now && d.Before:
@@ -51,12 +53,20 @@ func defragInflight(p *checks.Pass) {
 			timeline.Grace{Age: d.Watched, Wait: defragTime}.Apply(v)
 		case d.Now:
 			v = timeline.Grace{Wait: defragTime}.Apply(p.Warn(m, "defragmentation in progress, blocking requests"))
-		case d.Before:
+		case d.Before, ended.Count > 0:
 			v = p.Info(m, "defragmentation finished during the window")
 		default:
 			v = p.OK(m, "is not being defragmented")
 		}
 		v.Saw(etcd.DefragMetrics, "in flight", fmt.Sprint(d.Now), "", defragSource)
+		if ended.Count > 0 {
+			v.Note(checks.NoteReason, "%s ended within %s, and took %s in total",
+				checks.Count(ended.Count, "defragmentation"), checks.Span(d.Watched), checks.Seconds(ended.Sum))
+			v.Measure(condition.Latency, ended.Mean())
+		}
+		if ended.Count > 0 && !d.Now && d.Watched > 0 { // a request that meets one waits for half of it
+			v.Measure(condition.Mean, min(1, ended.Sum/d.Watched.Seconds())*ended.Mean()/2)
+		}
 		if db, gap := checks.Of(p, etcd.DB, m); gap == nil && v.Status != checks.OK {
 			v.Note(checks.NoteReason, "it takes longer the more data is in use: %s", checks.Bytes(db.InUse))
 		}

@@ -19,6 +19,8 @@ const (
 	Disk Resource = iota
 	CPU
 	Network
+	// EtcdBackend is taken by whatever defragments it.
+	EtcdBackend
 )
 
 // A Taker is the pod, unit or process outside the control plane that takes most of a resource.
@@ -33,6 +35,9 @@ var takes = map[Resource]float64{Disk: 1 << 20, CPU: 0.25, Network: 256 << 10}
 
 // TakerOf returns the user of a resource that has more of it than any control-plane component.
 func TakerOf(u host.Usage, r Resource) (Taker, bool) {
+	if r == EtcdBackend {
+		return maintainerIn(u)
+	}
 	amount := func(x host.User) float64 {
 		switch {
 		case r == CPU:
@@ -72,6 +77,15 @@ func TakerOf(u host.Usage, r Resource) (Taker, bool) {
 		does = "writes " + checks.Bytes(int64(rate)) + "/s"
 	}
 	return Taker{user, r, does}, true
+}
+
+func maintainerIn(u host.Usage) (Taker, bool) {
+	for _, user := range u.Users {
+		if user.MaintainsEtcd() && !isControlPlane(user) {
+			return Taker{user, EtcdBackend, "ran meanwhile"}, true
+		}
+	}
+	return Taker{}, false
 }
 
 // isControlPlane includes ktriage, and what runs the pods.
@@ -123,6 +137,9 @@ func (t Taker) Unit() string {
 func (t Taker) Remedy(node string) checks.Remedy {
 	r := checks.Remedy{Title: "stop that process or slow it down", Risk: checks.Disruptive, Where: effect.Node, On: node, Unless: "the cluster depends on it"}
 	switch {
+	case t.resource == EtcdBackend:
+		r.If, r.Unless = "that is what starts the defragmentations", ""
+		r.Title = "make it defragment less often, one member at a time, and only when the database is fragmented"
 	case t.user.Pod != "":
 		r.Title = "move that pod's workload off the node, or limit it"
 	case t.Unit() != "" && t.resource == CPU:

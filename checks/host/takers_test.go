@@ -23,7 +23,9 @@ func TestTakerOf(t *testing.T) {
 		"a command in an SSH session": {
 			Disk, []host.User{etcd, {Name: "dd", PID: 9, Owner: in("ssh.service"), Written: 200 * mib}}, "dd (PID 9, unit ssh.service) writes 20.0 MiB/s", "",
 		},
-		"a pod": {Network, []host.User{{Name: "rclone", Owner: host.Owner{Pod: "backup/sync-1"}, Sent: 30 * mib}}, "pod backup/sync-1 (process rclone) transfers 3.0 MiB/s", ""},
+		"a service runs etcdctl":                 {EtcdBackend, []host.User{etcd, {Name: "etcdctl", Owner: in("tidy.service")}}, "tidy.service (process etcdctl) ran meanwhile", ""},
+		"etcdctl in etcd's pod may be ktriage's": {EtcdBackend, []host.User{{Name: "etcdctl", Owner: etcd.Owner}}, "", ""},
+		"a pod":                                  {Network, []host.User{{Name: "rclone", Owner: host.Owner{Pod: "backup/sync-1"}, Sent: 30 * mib}}, "pod backup/sync-1 (process rclone) transfers 3.0 MiB/s", ""},
 	} {
 		got, command := "", ""
 		if taker, ok := TakerOf(host.Usage{Seconds: 10, Users: tt.users}, tt.resource); ok {

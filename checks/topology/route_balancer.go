@@ -104,7 +104,7 @@ func judgeEndpoint(p *checks.Pass, m routeMap, addr string, faults []routeFault)
 	case sum.Failed == 1 && sum.Tries > 2, sum.Failure == collectors.TLSTimeout && len(missing) == 0 && len(b.serials) > 1:
 		return false // one lost packet, or a busy server
 	default:
-		which, fix := "has a bad backend", "remove any other backend"
+		which, fix := "has a bad backend", "remove each backend that is not a running API server"
 		if len(missing) > 0 {
 			which, fix = "has a bad backend in place of "+checks.List(missing, 3), "correct the entry for "+checks.List(missing, 3)
 		}

@@ -148,7 +148,9 @@ func (m routeMap) explain(a connection.Attempt) routeBreak {
 		})
 		local := m.any(func(x connection.Attempt) bool { return x.Addr == a.Addr && x.From == x.To && x.To != "" && x.Works() })
 		if a.From != a.To && (a.SmallPackets || b.counted() || stalls && local) {
-			return found(pathMTU, b.counted() || a.SmallPackets && (stalls || local))
+			// A path loses large packets on every port. If only one stalls, its server may be the slow one.
+			otherPortWorks := m.any(func(x connection.Attempt) bool { return x.From == a.From && x.To == a.To && x.Works() })
+			return found(pathMTU, b.counted() || (a.SmallPackets && (stalls || local) && !otherPortWorks))
 		}
 	case collectors.ConnRefused:
 		b.rules = m.rules(a, func(r connection.Rule) bool { return r.Rejects() && !r.BySize() })

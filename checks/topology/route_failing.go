@@ -71,6 +71,9 @@ func routeFailing(p *checks.Pass) {
 	}
 }
 
+// StalledServer names the node of a server whose TLS handshake is taken for a sign of a path MTU fault.
+const StalledServer condition.Key = "stalled-server"
+
 func reportFault(p *checks.Pass, m routeMap, f routeFault) {
 	first := f.breaks[0]
 	t := collectors.Target{Component: collectors.Topology, Name: "routes/" + cmp.Or(f.node, "here"), Node: f.node}
@@ -94,6 +97,9 @@ func reportFault(p *checks.Pass, m routeMap, f routeFault) {
 			Note(checks.NoteDetail, "on %s, TCP connects, but the TLS handshake stalls, %s", f.ports(), how).Observes(condition.PathMTU)
 		f.quoteRules(v)
 		f.adviseMTU(v, m)
+		for _, b := range f.breaks {
+			v.With(StalledServer, b.To)
+		}
 	case otherAddress:
 		t.Name += "/listen"
 		v = p.Warn(t, "listens only on %s", first.listens).SaidOf(subject.Process(condition.Program(program(first.Service)), f.node)).

@@ -62,6 +62,9 @@ type Defrag struct {
 // DefragMetrics says whether each member is being defragmented.
 var DefragMetrics = windowFact("etcd.defrag", "whether each member is being defragmented", readDefrag, defragMetrics...)
 
+// DefragLatency has the defragmentations that have ended, and so those that fall between two samples.
+var DefragLatency = latencyFact("etcd.defrag-duration", "defragmentation duration per member, in seconds", "etcd_disk_backend_defrag_duration_seconds")
+
 // DefragDoubts says so of those members whose other answers leave it open. Who reads
 // from its database is not being defragmented: that locks it from the first page to
 // the last (server/storage/backend/backend.go). To write out all metrics costs a

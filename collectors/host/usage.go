@@ -65,6 +65,9 @@ type User struct {
 	Far  int64 `json:"far,omitempty"`
 }
 
+// MaintainsEtcd reports whether the user is a program that can defragment a running etcd.
+func (u User) MaintainsEtcd() bool { return u.Name == "etcdctl" || u.Name == "etcd-defrag" }
+
 // Bytes is what the user wrote and read.
 func (u User) Bytes() int64 { return u.Written + u.Read }
 

@@ -12,14 +12,18 @@ func TestASlowReportEndsAtANameAndItsStep(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct{ capture, want, wrong string }{
 		{"leader-at-cpu-limit", `a limit of 17m .* 1\. on cp-1, raise or remove the limit`, `is down|UNKNOWN +certificates`},
-		{"follower-at-cpu-limit", `etcd on cp-1: member pauses`, `confirmed`},
-		{"leader-defragments", `works on cp-2, cp-3.* run that job less often`, `writes are blocked|wait for the defragmentation`},
+		{"follower-at-cpu-limit", `etcd on cp-1: member pauses`, `confirmed|symptom slow disk`},
+		{"leader-defragments", `works on cp-2, cp-3.*\(defragmentation on cp-1 2.5s.* run that job less often`, `writes are blocked|wait for the defragmentation`},
 		{"backups-on-two-followers", `on cp-2 and cp-3, one at a time, stop backup.service`, `the API server itself`},
 		{"large-objects-rewritten", `state-sync \(user state-sync\) rewrites it .* will reach its 2.0 GiB quota in \d`, `slow disk`},
-		// The collector on cp-2 timed out by itself. All that is true of cp-1's API server is its count of earlier slow requests to etcd.
-		{"collector-starved", `UNKNOWN +etcd on cp-2`, `kube-apiserver on cp-1([^:]|: \D)`},
+		{"collector-starved", `WARNING +node cp-2: CPU starvation.* 1\. .*limit virus-scan.service`, `kube-apiserver on cp-1([^:]|: \D)|slow disk`},
+		{"scanner-beside-chronic-trouble", `node cp-2: CPU starvation.* 1\. .*limit virus-scan.service`, `port-forward`},
+		{"two-followers-at-cpu-limit", `a limit of 14m .* 1\. on cp-2 and cp-3, one at a time, raise or remove`, `MTU`},
+		{"rate-limit-after-stall", `IMPAIRED +reconcile.* kube-api-qps=40 .*--ssh=cp-1,cp-2,cp-3`, `peer RTT|slow disk|fsync p99`},
+		{"follower-loses-packets", `slow network.*round trips to peers.* 1\. .*packet loss`, `symptom only`},
+		{"follower-far-away", `IMPAIRED +read \(on cp-2`, `symptom etcd on cp-1`},
 		{"scanner-takes-cpus", `CPU starvation.* virus-scan.service .* 1\. .*limit virus-scan.service`, `no effect seen`},
-		{"apiserver-at-cpu-limit", `cp-2: pauses.* before the API server reads it.* remove any CPU limit`, `slow network`},
+		{"apiserver-at-cpu-limit", `IMPAIRED .*write \(on cp-2.* cp-2: pauses.* before the API server reads it.* remove any CPU limit`, `slow network`},
 		{"seats-taken", `1\. slow down the client that authenticates as uploader`, `effects of an ended fault`},
 	} {
 		var r report.Report

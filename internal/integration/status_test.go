@@ -49,6 +49,9 @@ func takeCensus(t *testing.T, file string) census {
 	for r := range rec.All() {
 		if r.Gap == nil {
 			c.answered = append(append(c.answered, r.Request.URL), r.Request.Or...)
+			if slices.Contains(r.Request.Or, "pass:companion") && strings.HasSuffix(r.Request.URL, "/member/list") {
+				continue // a node's own view counts no instances, as in a run with --node
+			}
 			if err := c.read(r.Request.URL, r.Body); err != nil {
 				t.Fatalf("%s: %v", r.Request.URL, err)
 			}

@@ -21,6 +21,7 @@ var contended = map[condition.Kind][]hostchecks.Resource{
 	condition.DiskSlow: {hostchecks.Disk}, condition.IOWait: {hostchecks.Disk}, condition.WALFsyncSlow: {hostchecks.Disk},
 	condition.BackendCommitSlow: {hostchecks.Disk}, condition.MemberStalled: {hostchecks.Disk, hostchecks.CPU},
 	condition.CPUStarved: {hostchecks.CPU}, condition.PeerLatencyHigh: {hostchecks.Network}, condition.PacketLoss: {hostchecks.Network},
+	condition.Defragmenting: {hostchecks.EtcdBackend},
 }
 
 // NewSampler returns a sampler of the local node, for [Job.Usage].
@@ -52,7 +53,7 @@ func (s Spec) nameUsers(r Result) Result {
 			f := &r.Findings[root]
 			if taker, found := describeUsers(f, members[local], u); found && isCause {
 				r.nameTaker(f, taker, u.Node)
-			} else if isCause && f.Has(condition.Bottleneck) {
+			} else if isCause && f.Has(condition.Bottleneck) && p.Condition != condition.Defragmenting { // its client may be anywhere
 				r.keepRepairs(f)
 			}
 		}
@@ -132,7 +133,7 @@ func describeUsers(root *checks.Finding, short checks.Finding, history usage) (f
 			add("disk users", hostchecks.DiskUsers(u))
 		case resource == hostchecks.CPU:
 			add("CPU users", hostchecks.CPUUsers(u))
-		case takes:
+		case takes && resource == hostchecks.Network:
 			add("network users", taker.String())
 		}
 	}

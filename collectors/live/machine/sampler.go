@@ -91,11 +91,13 @@ func (s *Sampler) sample(now time.Time) {
 	if !s.at.IsZero() {
 		seconds := now.Sub(s.at).Seconds()
 		step.Processes = heaviest(append(s.processUsers(s.processes, &processes), s.networkUsers(s.connections, connections, processes, seconds)...), seconds)
+		step.Processes = append(step.Processes, s.etcdTools(s.processes, processes)...)
 		step.Cgroups = heaviest(s.cgroupUsers(s.cgroups, cgroups), seconds)
 		s.namePods(step.Processes, step.Cgroups)
 	}
 	s.at, s.processes, s.cgroups, s.connections = now, processes, cgroups, connections
 	if step.From.IsZero() {
+		s.etcdTools(processes) // their owners can be read only while they run
 		name := s.node.name()
 		s.mu.Lock()
 		defer s.mu.Unlock()
@@ -105,6 +107,18 @@ func (s *Sampler) sample(now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.history.Steps = append(slices.Delete(s.history.Steps, 0, max(len(s.history.Steps)+1-maxSteps, 0)), step)
+}
+
+// etcdTools returns the processes that may be defragmenting etcd. They only wait meanwhile, so no usage shows them.
+func (s *Sampler) etcdTools(tables ...processTable) (tools []host.User) {
+	for _, t := range tables {
+		for _, p := range t.list {
+			if (host.User{Name: p.name}).MaintainsEtcd() && len(tools) < maxUsers {
+				tools = append(tools, s.user(p, p.parent, counters{}))
+			}
+		}
+	}
+	return host.Merge(tools)
 }
 
 // heaviest returns the top users of the disk, and then of the CPU and the network.

@@ -136,6 +136,16 @@ func TestSamplerAttributesToProcesses(t *testing.T) {
 }
 
 // A unit's process starts and exits between two samples, and a pod writes more to another disk.
+func TestSamplerSeesAnIdleEtcdctl(t *testing.T) {
+	n := newFakeNode(t)
+	n.run(fakeProcess{pid: 20, start: 20, name: "etcdctl", cgroup: "/system.slice/tidy.service"})
+	n.run()
+	want := []host.User{{Name: "etcdctl", PID: 20, Owner: host.Owner{Unit: "tidy.service"}}}
+	if d := cmp.Diff(want, n.History().Between(time.Time{}, n.now).Users); d != "" {
+		t.Errorf("users (-want +got):\n%s", d)
+	}
+}
+
 func TestSamplerReadsCgroups(t *testing.T) {
 	for version, set := range map[string]func(n *fakeNode, group, device string, written, ticks int){
 		"v2": func(n *fakeNode, group, device string, written, ticks int) {

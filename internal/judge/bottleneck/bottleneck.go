@@ -59,6 +59,7 @@ func (in Input) Weigh(findings []checks.Finding) (revised, originals []checks.Fi
 	w.dropOutdatedRTTs()
 	w.endEarlier()
 	causes, fast := w.locate()
+	w.blameCompetitors(causes)
 	w.keepOnly(causes)
 	if fast != "" {
 		w.dropHarmless(string(fast))
@@ -153,8 +154,8 @@ func slowest(findings []checks.Finding, budgets []budget.Budget) (worst budget.B
 				continue
 			}
 			worst, found = b, true
-			if mean, _ := f.Measured(c.Mean); mean-b.Seconds < 1e-5 && b.Seconds-mean < 1e-5 {
-				worst.UsualSeconds, _ = f.Measured(c.Usual)
+			if isOfSameRequests(b, f) {
+				worst.UsualSeconds = usualOf(b, f)
 				break
 			}
 		}
@@ -163,7 +164,7 @@ func slowest(findings []checks.Finding, budgets []budget.Budget) (worst budget.B
 }
 
 // Corrected returns the budgets as every view shows them. A bottleneck outside the network delays etcd's probes too, so
-// their RTT then counts as unexplained.
+// their RTT then counts as unexplained. Behind a member that is defragmented, the unexplained time is the wait for that.
 func Corrected(budgets []budget.Budget, findings []checks.Finding) []budget.Budget {
 	delaysProbes := func(f checks.Finding) bool {
 		return f.Has(c.Bottleneck) && f.Observation.Kind != c.PeerLatencyHigh && f.Observation.Kind != c.PacketLoss
@@ -173,7 +174,13 @@ func Corrected(budgets []budget.Budget, findings []checks.Finding) []budget.Budg
 	}
 	var corrected []budget.Budget
 	for _, b := range budgets {
-		corrected = append(corrected, b.WithoutProbes())
+		b = b.WithoutProbes()
+		for _, f := range findings {
+			if f.Observation.Kind == c.Defragmenting && f.Has(c.Bottleneck) && nodeOf(f) == b.Target.Node {
+				b = b.WithRestIn(budget.Defrag, f.Target.Name)
+			}
+		}
+		corrected = append(corrected, b)
 	}
 	return corrected
 }
@@ -261,6 +268,7 @@ func (w *weighing) keepOnly(causes []int) {
 	}
 	w.doubtMTU(causes)
 	w.showPauses(causes)
+	w.showImpairment(causes)
 	for _, i := range w.matching(isSuspect) {
 		f := w.findings[i]
 		isBesideCause := slices.ContainsFunc(causes, func(cause int) bool { return nodeOf(w.findings[cause]) == nodeOf(f) })

@@ -102,6 +102,18 @@ func TestADefragmentationIsTheBottleneckOnlyOnTheRequestsPath(t *testing.T) {
 	}
 }
 
+func TestAShortDefragmentationDoesNotExplainSlowRequests(t *testing.T) {
+	for meanWait, want := range map[float64]bool{0.0005: false, 0.2: true} {
+		defrag := warning(collectors.Etcd, "a", c.Defragmenting).Measure(c.Mean, meanWait)
+		defrag.Check, defrag.Status = etcdchecks.DefragInflight.ID, checks.Info
+		in := Input{Budgets: []budget.Budget{writes("a", 0.3)}, Etcd: budget.Etcd{Members: []budget.Member{{Node: "a", IsLeader: true}}}}
+		got, _ := in.Weigh([]checks.Finding{checks.Finding(*defrag), checks.Finding(*warning(collectors.APIServer, "a", c.APISlow))})
+		if got[0].Has(c.Bottleneck) != want {
+			t.Errorf("with a mean wait of %gs: got %t, want %t", meanWait, !want, want)
+		}
+	}
+}
+
 func TestASmallRiseNeedsAMeasuredCause(t *testing.T) {
 	for name, tt := range map[string]struct {
 		stage budget.Stage

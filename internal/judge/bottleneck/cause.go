@@ -2,13 +2,10 @@ package bottleneck
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/checks/effect"
 	etcdchecks "github.com/ktriage/ktriage/checks/etcd"
 	hostchecks "github.com/ktriage/ktriage/checks/host"
 	"github.com/ktriage/ktriage/internal/model/budget"
@@ -41,7 +38,7 @@ func (w *weighing) causeInEtcd(slow budget.Budget) []int {
 	isMajor := func(seconds float64) bool { return seconds >= part.Seconds/sameOrder }
 	fsync, commit, network := slow.Find(budget.Fsync), slow.Find(budget.Commit), slow.Find(budget.Network)
 	disk, node := fsync.Seconds+commit.Seconds, w.slowNode(slow)
-	if causes := w.defragmenting(slow.Target.Node); len(causes) > 0 {
+	if causes := w.defragmenting(slow); len(causes) > 0 {
 		return causes
 	}
 	switch {
@@ -168,8 +165,15 @@ func (w *weighing) ownShortage(node string) []int {
 // competitors returns the nodes on which the control plane waits for CPUs that another process takes.
 func (w *weighing) competitors(node string) []int {
 	starved := w.of(hostchecks.CPUBusy, func(n string) bool { return w.HasCompetitor[n] && (node == "" || n == node) })
-	starved = slices.DeleteFunc(starved, func(i int) bool { return !w.findings[i].Has(c.RunQueue) })
-	for _, i := range starved {
+	return slices.DeleteFunc(starved, func(i int) bool { return !w.findings[i].Has(c.RunQueue) })
+}
+
+// blameCompetitors rewrites those of the causes that are about a node whose CPUs another process takes.
+func (w *weighing) blameCompetitors(causes []int) {
+	for _, i := range w.competitors("") {
+		if !slices.Contains(causes, i) {
+			continue
+		}
 		v := w.revise(i)
 		load := w.originals[i].Description
 		if load.Notes = slices.Clone(load.Notes); !v.Status.Bad() {
@@ -177,48 +181,10 @@ func (w *weighing) competitors(node string) []int {
 		}
 		v.WithDescription(load).WithCause("CPU starvation: another process takes the CPUs that the control plane needs").
 			Note(checks.NoteDetail, "%s", load.Cause)
-	}
-	return starved
-}
-
-// defragmenting returns the members that were defragmented in the window, if the API server on a node waits for one of
-// them. A short defragmentation between the samples is only in the log.
-func (w *weighing) defragmenting(node string) (causes []int) {
-	isAwaited := false
-	delaysClients := func(other string) bool { return other == node || w.Etcd.On(node) == nil || w.waitsForEtcd(other) }
-	logged := map[string]checks.Finding{}
-	for _, f := range w.findings {
-		if o := f.Observation; o.Kind == c.Defragmenting && o.Logged && !w.Start.IsZero() && o.During.To.After(w.Start) {
-			logged[nodeOf(f)] = f
+		if w.timesOutOnlyOn(nodeOf(w.findings[i])) {
+			v.Flag(c.Failure).WithEffect("%s", cmp.Or(load.Effect, "its components respond too late for ktriage's requests"))
 		}
 	}
-	for _, i := range w.of(etcdchecks.DefragInflight, delaysClients) {
-		_, isLogged := logged[nodeOf(w.findings[i])]
-		if w.findings[i].Status == checks.OK && !isLogged {
-			continue
-		}
-		isAwaited = isAwaited || nodeOf(w.findings[i]) == node || w.Etcd.On(node) == nil
-		causes = append(causes, i)
-	}
-	if !isAwaited { // the backend is locked, and Raft goes on: even a leader holds up only its own clients
-		return nil
-	}
-	for _, i := range causes {
-		v, log := w.revise(i), logged[nodeOf(w.findings[i])]
-		if isOver := !v.Status.Bad() && !w.findings[i].Has(c.InGrace); isOver {
-			v.WithCause("defragmentation blocked requests during the window").OnlyRemedy(etcdchecks.DefragInflight.Remedies[1:]...) // there is none to wait for
-		}
-		if longest, ok := log.Measured(c.Latency); ok {
-			v.Note(checks.NoteReason, "its log shows defragmentations of up to %s", checks.Seconds(longest))
-		}
-		v.Marks = slices.DeleteFunc(v.Marks, func(mark string) bool { return mark == string(c.InGrace) })
-	}
-	return causes
-}
-
-// waitsForEtcd reports whether the requests of a node's API server to etcd are slow.
-func (w *weighing) waitsForEtcd(node string) bool {
-	return slices.ContainsFunc(w.Budgets, func(b budget.Budget) bool { return b.Target.Node == node && inStorage(b) >= slowMean/2 })
 }
 
 // demand returns the clients that send too much.
@@ -280,73 +246,6 @@ func (w *weighing) moveLeader() []checks.Remedy {
 	best := slices.MinFunc(followers, func(a, b budget.Member) int { return cmp.Compare(a.Fsync.Window.Mean(), b.Fsync.Window.Mean()) })
 	return []checks.Remedy{{Title: "as a stopgap, move etcd's leadership off this member", Action: &leaderMove{best.Name}, Risk: checks.Disruptive}}
 }
-
-// stalledMember returns the members that pause, if only etcd's own probes say that the network is slow.
-func (w *weighing) stalledMember() []int {
-	if w.Etcd.HasKernelRTT() {
-		return nil
-	}
-	return w.matching(func(f checks.Finding) bool { return f.Check == etcdchecks.MemberStalled.ID })
-}
-
-// sharedLink returns the member whose links delay all members, for a run that has no API server's metrics.
-func (w *weighing) sharedLink() []int {
-	slow := w.Etcd.SlowLinks()
-	delayed := map[string]bool{}
-	for _, i := range w.measured(c.EtcdSlow, "") {
-		delayed[nodeOf(w.findings[i])] = true
-	}
-	if !w.isOneMemberDistant() || len(slow) < 2 || slow[0].RTT < 2*notableMean || len(delayed) < len(w.Etcd.Members) || len(w.stalledMember()) > 0 {
-		return nil
-	}
-	return w.slowLinks()
-}
-
-// slowLinks rewrites the RTT findings of the members at which the links are slow.
-func (w *weighing) slowLinks() []int {
-	ends := w.Etcd.SlowEnds()
-	slow := slices.SortedStableFunc(slices.Values(w.Etcd.Links), func(a, b budget.Link) int { return cmp.Compare(b.RTT, a.RTT) })
-	if len(ends) == 0 {
-		return nil
-	}
-	fast := min(slow[0].RTT/sameOrder, 2*notableMean)
-	slow = slices.DeleteFunc(slow, func(l budget.Link) bool { return l.RTT < fast })
-	isElsewhere := func(l budget.Link) bool { return !l.Has(ends[0]) }
-	isSeenFast := func(l budget.Link) bool { return isElsewhere(l) && l.Source != budget.EarlierProbes }
-	isAtOneMember := len(ends) == 1 && !slices.ContainsFunc(slow, isElsewhere)
-	causes := w.of(etcdchecks.PeerRTTHigh, func(node string) bool {
-		m := w.Etcd.On(node)
-		return m != nil && slices.Contains(ends, m.Name)
-	})
-	for _, i := range causes {
-		v, m := w.revise(i), w.Etcd.On(nodeOf(w.findings[i]))
-		v.Marks = slices.DeleteFunc(v.Marks, func(mark string) bool { return strings.HasPrefix(mark, c.Peer.Mark("")) })
-		var rtts []string
-		byKernel := true
-		for _, l := range slow {
-			if at := slices.Index(l.Ends[:], m.Name); at >= 0 {
-				rtts, byKernel = append(rtts, fmt.Sprintf("%s to %s", checks.Seconds(l.RTT), l.Ends[1-at])), byKernel && l.Source == budget.Kernel
-				if v.With(c.Peer, l.Ends[1-at]); len(rtts) == 1 {
-					v.Measure(c.Mean, l.RTT)
-				}
-			}
-		}
-		v.WithDescription(checks.Description{Subject: v.Subject}).WithCause("slow network: RTT is %s", strings.Join(rtts, " and "))
-		if isAtOneMember && slices.ContainsFunc(w.Etcd.Links, isSeenFast) {
-			v.Note(checks.NoteReason, "the links between the other members are fast, so the delay is at this node")
-		}
-		if !byKernel {
-			v.Note(checks.NoteCaveat, "etcd measured that itself, so it includes any wait for a CPU")
-		}
-		if v.OwnRemediesOnly = true; m.IsLeader && isAtOneMember {
-			v.Remedy(w.moveLeader()...)
-		}
-		v.Remedy(etcdchecks.PeerRTTHigh.Remedies[0], repairLink)
-	}
-	return causes
-}
-
-var repairLink = checks.Remedy{Title: "stop what fills the node's link, or repair its route to the other members", Risk: checks.Disruptive, Where: effect.Node}
 
 // unexplained rewrites the finding of the member in which requests wait for nothing that etcd measures.
 func (w *weighing) unexplained(slow budget.Budget, node string) []int {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/topology"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/budget"
 	"github.com/ktriage/ktriage/internal/model/function"
@@ -104,7 +105,7 @@ func (w *weighing) dropOutdatedRTTs() {
 			if l.Source == budget.Kernel {
 				return l.RTT >= notableMean
 			}
-			return !outrun
+			return !outrun && !w.outrunsLink(l)
 		}
 		if peers := f.Values(c.Peer); len(peers) > 0 && !slices.ContainsFunc(peers, isSlow) {
 			w.demote(i, "that is an average of the last minute, and the link is faster now")
@@ -112,7 +113,18 @@ func (w *weighing) dropOutdatedRTTs() {
 	}
 }
 
-// doubtMTU demotes an unproven path MTU fault on a node that is short of CPU or memory.
+// outrunsLink reports whether the writes through a follower are too fast for the RTT of its link to the leader, even if
+// its API server spreads them over all members.
+func (w *weighing) outrunsLink(l budget.Link) bool {
+	leader := w.Etcd.Leader()
+	return leader != nil && l.Has(leader.Name) && slices.ContainsFunc(w.Budgets, func(b budget.Budget) bool {
+		m := w.Etcd.On(b.Target.Node)
+		isOverLink := m != nil && !m.IsLeader && l.Has(m.Name) && b.Work == budget.Write && b.Count >= fewestNormal
+		return isOverLink && inStorage(b) > 0 && float64(len(w.Etcd.Members)+1)*inStorage(b) < l.RTT
+	})
+}
+
+// doubtMTU demotes an unproven path MTU fault if the node at either end is short of CPU or memory.
 func (w *weighing) doubtMTU(causes []int) {
 	starved := map[string]bool{}
 	for _, i := range causes {
@@ -121,7 +133,8 @@ func (w *weighing) doubtMTU(causes []int) {
 		}
 	}
 	for _, i := range w.matching(func(f checks.Finding) bool { return f.Observation.Kind == c.PathMTU && f.Has(c.Inferred) }) {
-		if starved[nodeOf(w.findings[i])] {
+		f := w.findings[i]
+		if slices.ContainsFunc(append(f.Values(topology.StalledServer), nodeOf(f)), func(node string) bool { return starved[node] }) {
 			w.demote(i, "a server that seldom gets to run stalls some handshakes too")
 		}
 	}

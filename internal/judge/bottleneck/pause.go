@@ -22,6 +22,11 @@ func (w *weighing) stallingShortages() []int {
 			causes = append(causes, w.ownShortage(node)...)
 		}
 	}
+	for _, i := range w.competitors("") {
+		if w.timesOutOnlyOn(nodeOf(w.findings[i])) && len(causes) == 0 {
+			causes = w.ownShortage(nodeOf(w.findings[i]))
+		}
+	}
 	slices.Sort(causes)
 	return slices.Compact(causes)
 }
@@ -80,6 +85,24 @@ func (w *weighing) timesOut(node string) bool {
 		return f.Gap != nil && f.Gap.Kind == collectors.ResponseTimeout && nodeOf(f) == node
 	})
 }
+
+// timesOutOnlyOn reports whether several components on a node were too slow for the run, and none on another node.
+func (w *weighing) timesOutOnlyOn(node string) bool {
+	late := map[collectors.Component]bool{}
+	for _, f := range w.findings {
+		if f.Gap == nil || !slices.Contains(lateResponses, f.Gap.Kind) || nodeOf(f) == "" {
+			continue
+		}
+		if nodeOf(f) == node {
+			late[f.Target.Component] = true
+		} else if f.Viewpoint != node { // a starved collector times out by itself
+			return false
+		}
+	}
+	return len(late) > 1
+}
+
+var lateResponses = []collectors.Kind{collectors.ResponseTimeout, collectors.TLSTimeout, collectors.NoReaction}
 
 // pausedMembers returns the members that answer their peers' probes late, and whose API server no longer responds. A probe
 // touches no disk, so their slow fsyncs are part of the pauses.

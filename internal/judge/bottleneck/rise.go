@@ -2,10 +2,14 @@ package bottleneck
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
+	"github.com/ktriage/ktriage/checks"
+	apichecks "github.com/ktriage/ktriage/checks/apiserver"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/model/budget"
+	"github.com/ktriage/ktriage/internal/model/function"
 )
 
 // risen returns the budgets of the requests that are not fast, and take several times as long as usual, the slowest first.
@@ -22,15 +26,27 @@ func risen(budgets []budget.Budget) []budget.Budget {
 // unexplained counts only beside something that takes the CPUs, loses packets or sends too much.
 func (w *weighing) causeOfRise() []int {
 	for _, b := range risen(w.Budgets) {
-		var causes []int
-		if hasMeasuredStage(b) || isNotablePart(b, b.Find(budget.Unread).Seconds) || (isNotablePart(b, b.Find(budget.Network).Seconds) && w.isOneMemberDistant()) {
-			causes = w.causeOf(b)
-		} else if causes = firstOf(w.limits(w.slowNode(b)), w.measured(c.PacketLoss, "")); len(causes) == 0 {
-			causes = firstOf(w.competitors(w.slowNode(b)), w.demand())
-		}
-		if len(causes) > 0 {
+		if causes := w.causeOfRiseIn(b); len(causes) > 0 {
 			return causes
 		}
+	}
+	return nil
+}
+
+func (w *weighing) causeOfRiseIn(b budget.Budget) []int {
+	isAtOneLink := isNotablePart(b, b.Find(budget.Network).Seconds) && w.isOneMemberDistant()
+	if hasMeasuredStage(b) || isNotablePart(b, b.Find(budget.Unread).Seconds) || isAtOneLink {
+		return w.causeOf(b)
+	}
+	node := w.slowNode(b)
+	if causes := firstOf(w.limits(node), w.measured(c.PacketLoss, ""), w.competitors(node), w.demand()); len(causes) > 0 {
+		return causes
+	}
+	if causes := w.defragmenting(b); len(causes) > 0 {
+		return causes
+	}
+	if node != "" && slices.ContainsFunc(w.findings, func(f checks.Finding) bool { return isSlowRequests(f) && f.Target.Is(b.Target) }) {
+		return w.causeOf(b) // its slowest requests are a problem already, and a busy moment would delay the other nodes too
 	}
 	return nil
 }
@@ -48,3 +64,45 @@ func isNotablePart(b budget.Budget, seconds float64) bool {
 
 // isOneMemberDistant reports whether the slow links share a member. Load on all nodes delays all probes alike.
 func (w *weighing) isOneMemberDistant() bool { return len(w.Etcd.SlowEnds()) == 1 }
+
+// impairingRise is how many times longer than usual slow requests take if they impair their function.
+const impairingRise = 10
+
+// showImpairment lets a large rise impair reads or writes, once a bottleneck shows that it is more than a busy moment.
+// The control plane's own load on a node does not show that, nor does a guess about unexplained time.
+func (w *weighing) showImpairment(causes []int) {
+	isNamed := func(i int) bool {
+		f := w.findings[i]
+		isOwnLoad := f.Observation.Kind == c.CPUStarved && !w.HasCompetitor[nodeOf(f)]
+		isGuess := f.Observation.Kind == c.MemberStalled && !w.originals[i].Status.Bad()
+		return !isOwnLoad && !isGuess
+	}
+	if !slices.ContainsFunc(causes, isNamed) {
+		return
+	}
+	for _, b := range w.Budgets {
+		for i, f := range w.findings {
+			isRise := f.Check == apichecks.LatencyRise.ID || f.Observation.Kind == c.APIStalled
+			if !isRise || !f.Status.Bad() || !isCurrent(f) || !f.Target.Is(b.Target) {
+				continue
+			}
+			if usual := usualOf(b, f); usual == 0 || b.Seconds < max(slowMean, impairingRise*usual) {
+				continue
+			}
+			v := w.revise(i).With(c.Verb, b.Work.Verb())
+			v.Marks = slices.DeleteFunc(v.Marks, func(m string) bool { return m == string(function.Mild) })
+		}
+	}
+}
+
+// usualOf prefers the usual latency of a finding about the same requests, which may know that of the healthy runs.
+func usualOf(b budget.Budget, f checks.Finding) float64 {
+	if usual, _ := f.Measured(c.Usual); isOfSameRequests(b, f) {
+		return usual
+	}
+	return b.UsualSeconds
+}
+
+func isOfSameRequests(b budget.Budget, f checks.Finding) bool {
+	return math.Abs(meanOf(f)-b.Seconds) < 1e-5
+}

@@ -32,7 +32,7 @@ var gapRules = []struct {
 		failedRequest.cannotAuthorize, "it cannot authorize the scrape with the API server"},
 	{kinds{c.APINotReady, c.APINotLive, c.StorageSlow, c.APISlow, c.APIStalled, c.APFRejecting, c.RequestsQueued},
 		concurrent, failedRequest.timedOut, "the request goes through a slow API server"},
-	{kinds{c.CPUThrottled, c.MemoryLow}, concurrent, failedRequest.atLimit, "the process is too slow to respond in time"},
+	{kinds{c.CPUThrottled, c.CPUStarved, c.MemoryLow}, concurrent, failedRequest.atLimit, "the process is too slow to respond in time"},
 	{kinds{c.QuorumLost, c.EtcdNoLeader}, concurrent, failedRequest.needsLeader, "etcd cannot serve without a leader"},
 	{with(brokenRoutes, c.LoadBalancerFailing), identified, failedRequest.onRoute, "the request takes that route"},
 	{badCertificates, concurrent, failedRequest.rejectedCertificate, "ktriage is shown the same certificate"},
@@ -109,7 +109,9 @@ func (r failedRequest) timedOut() bool {
 }
 
 func (r failedRequest) atLimit() bool {
-	return r.cause.Has(c.Bottleneck) && r.is(collectors.Timeout) && r.cause.node == r.effect.node
+	isLate := r.is(collectors.Timeout) || r.Kind == collectors.QueueTimeout || (r.is(collectors.NoPath) && r.Hop == collectors.HopTunnel)
+	isThere := r.cause.node == r.effect.node || (r.cause.node != "" && slices.Contains([]string{r.effect.Viewpoint, r.Node}, r.cause.node))
+	return r.cause.Has(c.Bottleneck) && isLate && isThere
 }
 
 func (r failedRequest) needsLeader() bool { return r.cause.Status == checks.Critical && r.noResponse() }

@@ -25,6 +25,9 @@ func (o *observation) restates(root *observation) bool {
 	if IsOtherView(root.cause(), o.Kind) {
 		return true
 	}
+	if o.Kind == c.WALFsyncSlow && slices.Contains(kinds{c.CPUStarved, c.CPUThrottled, c.MemberStalled, c.APIStalled}, root.Kind) {
+		return true // the timer around an fsync measures the same pause
+	}
 	isSameCause := o.cause() == root.cause() && !trait.Has(o.cause(), trait.Heterogeneous)
 	isSameProgram := len(o.programs) == 0 || len(root.programs) == 0 || root.includes(o.programs...)
 	return isSameCause && (isSameProgram || o.Kind == root.Kind && !trait.Has(o.Kind, trait.PerProgram))

@@ -73,7 +73,7 @@ func (t *topology) edges() (incoming, refused [][]edge) {
 	for _, o := range t.all {
 		var edges []edge
 		if o.State == c.Present {
-			edges = slices.Concat(t.supportedEffects(o), t.duplicates(o), t.messagesOf(o), t.wrappers(o), t.gaps(o), t.delayedByBottleneck(o))
+			edges = slices.Concat(t.supportedEffects(o), t.duplicates(o), t.messagesOf(o), t.wrappers(o), t.gaps(o), t.delayedByBottleneck(o), t.failuresOfItsPods(o))
 		} else if o.subThreshold {
 			edges = t.effects(o)
 		}

@@ -29,6 +29,7 @@ var exposures = map[c.Kind]exposure{
 	c.CPUStarved:        {queueing, 1}, // each of those steps needs the CPU
 	c.CPUThrottled:      {queueing, 1},
 	c.BackendCommitSlow: {2, 1}, // the commit in progress, then its own
+	c.Defragmenting:     {1, 1},
 	c.RequestsQueued:    {2, 1},
 }
 

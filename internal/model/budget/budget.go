@@ -35,6 +35,9 @@ const (
 	Schedule Work = "schedule"
 )
 
+// Verb returns the one that stands for writes or for reads, and "" for other work.
+func (w Work) Verb() string { return map[Work]string{Write: "PUT", Read: "GET"}[w] }
+
 // A Stage is where work spends time.
 type Stage string
 
@@ -49,6 +52,7 @@ const (
 	Fsync       Stage = "wal-fsync"
 	Commit      Stage = "backend-commit"
 	Apply       Stage = "apply"
+	Defrag      Stage = "defragmentation"
 	Unexplained Stage = "unexplained"
 	Waiting     Stage = "waiting"
 	RateLimiter Stage = "rate-limiter"
@@ -155,6 +159,18 @@ func (b Budget) WithoutProbes() Budget {
 	return b
 }
 
+// WithRestIn charges the unexplained time in etcd to a stage of a member that no histogram of requests covers.
+func (b Budget) WithRestIn(stage Stage, member string) Budget {
+	b.Parts = slices.Clone(b.Parts)
+	for i, p := range b.Parts {
+		if j := slices.IndexFunc(p.Parts, func(inner StageTime) bool { return inner.Stage == Unexplained }); j >= 0 {
+			b.Parts[i].Parts = slices.Clone(p.Parts)
+			b.Parts[i].Parts[j].Stage, b.Parts[i].Parts[j].Where = stage, member
+		}
+	}
+	return b
+}
+
 // Largest returns the longest of the parts.
 func (b Budget) Largest() StageTime {
 	return slices.MaxFunc(b.Parts, func(p, q StageTime) int { return cmp.Compare(p.Seconds, q.Seconds) })
@@ -218,7 +234,7 @@ func describe(parts []StageTime, smallest float64) string {
 func (p StageTime) Name() string {
 	switch {
 	case p.Probed:
-		return "peer RTT"
+		return "round trips to peers"
 	case p.Where == "":
 		return p.Stage.Label()
 	case p.Stage == Admission:

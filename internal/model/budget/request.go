@@ -13,6 +13,7 @@ import (
 func requestsIn(s *collectors.Snapshot, members Etcd) (all []Budget) {
 	servers, _ := apiserver.RequestStages.Answers(s)
 	pings, _ := apiserver.Pings.Answers(s)
+	pauses := Pauses(pings)
 	for _, server := range servers {
 		for _, work := range []Work{Write, Read} {
 			b := OfRequests(server.Target, server.Value, work)
@@ -29,7 +30,7 @@ func requestsIn(s *collectors.Snapshot, members Etcd) (all []Budget) {
 					b.Parts[i].Parts = append(b.Parts[i].Parts, inner)
 				}
 			}
-			all = append(all, b.withPause(Pauses(pings)))
+			all = append(all, b.withPause(pauses))
 		}
 	}
 	return all

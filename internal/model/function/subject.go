@@ -71,6 +71,10 @@ func (s Subject) Shows(f Function) State {
 		return Fails
 	case f == Admit && o.Kind == c.AdmissionDenied && s.Has(c.Failure) && !o.Logged:
 		return Impaired // the policy rejects requests because it is broken
+	case f == Authenticate && o.Kind == c.CredentialInvalid && o.Logged && !s.Has(c.Fatal) && slices.Contains(s.Programs, c.APIServer):
+		return Impaired // it rejects its clients' credentials
+	case (f == Schedule || f == Reconcile) && o.Kind == c.ClientThrottled && !o.Logged && s.runs(f):
+		return Impaired
 	case bearing >= trait.Impairs, o.Kind == c.RBACDenied && (f == Schedule || f == Reconcile) && s.runs(f) && !s.Confined():
 		return Impaired
 	}

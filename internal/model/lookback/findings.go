@@ -185,7 +185,10 @@ func (x *subject) ref() c.Ref {
 
 // cause gives the diagnosis with its count, and with the longest delay or the last exit if there is one.
 func (x *subject) cause(count, longest float64) string {
-	counted := x.diagnosis + x.describe(count, x.label)
+	counted := x.describe(count, x.label)
+	if count > 1 { // any pause of the process gives one slow sample
+		counted = x.diagnosis + counted
+	}
 	switch {
 	case longest > 0 && x.pause() == logs.DelayPause:
 		return counted + " (up to " + checks.Seconds(longest) + ")"

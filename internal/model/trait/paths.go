@@ -55,7 +55,7 @@ var paths = map[c.Kind]path{
 	c.ReadsFail: {
 		programs: []c.Program{c.Etcd, c.APIServer},
 		stops:    noEtcd,
-		impairs:  slices.Concat(troubledAPI, kinds{c.ObjectUndecodable, c.ConversionFailing}),
+		impairs:  slices.Concat(troubledAPI, kinds{c.ObjectUndecodable, c.ConversionFailing, c.EncryptionFailing}),
 		others:   slices.Concat(belowAPI, kinds{c.AuthnFailing, c.ClientCertExpired, c.WatchCacheFailing, c.ListStorm}),
 	},
 	c.WritesFail: {

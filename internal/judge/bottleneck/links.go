@@ -1,0 +1,81 @@
+package bottleneck
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
+	etcdchecks "github.com/ktriage/ktriage/checks/etcd"
+	"github.com/ktriage/ktriage/internal/model/budget"
+)
+
+// stalledMember returns the members that pause, if only etcd's own probes say that the network is slow.
+func (w *weighing) stalledMember() []int {
+	if w.Etcd.HasKernelRTT() {
+		return nil
+	}
+	return w.matching(func(f checks.Finding) bool { return f.Check == etcdchecks.MemberStalled.ID })
+}
+
+// sharedLink returns the member whose links delay all members, for a run that has no API server's metrics.
+func (w *weighing) sharedLink() []int {
+	slow := w.Etcd.SlowLinks()
+	delayed := map[string]bool{}
+	for _, i := range w.measured(c.EtcdSlow, "") {
+		delayed[nodeOf(w.findings[i])] = true
+	}
+	if !w.isOneMemberDistant() || len(slow) < 2 || slow[0].RTT < 2*notableMean || len(delayed) < len(w.Etcd.Members) || len(w.stalledMember()) > 0 {
+		return nil
+	}
+	return w.slowLinks()
+}
+
+// slowLinks rewrites the RTT findings of the members at which the links are slow.
+func (w *weighing) slowLinks() []int {
+	ends := w.Etcd.SlowEnds()
+	slow := slices.SortedStableFunc(slices.Values(w.Etcd.Links), func(a, b budget.Link) int { return cmp.Compare(b.RTT, a.RTT) })
+	if len(ends) == 0 {
+		return nil
+	}
+	fast := min(slow[0].RTT/sameOrder, 2*notableMean)
+	slow = slices.DeleteFunc(slow, func(l budget.Link) bool { return l.RTT < fast })
+	isElsewhere := func(l budget.Link) bool { return !l.Has(ends[0]) }
+	isSeenFast := func(l budget.Link) bool { return isElsewhere(l) && l.Source != budget.EarlierProbes }
+	isAtOneMember := len(ends) == 1 && !slices.ContainsFunc(slow, isElsewhere)
+	causes := w.of(etcdchecks.PeerRTTHigh, func(node string) bool {
+		m := w.Etcd.On(node)
+		return m != nil && slices.Contains(ends, m.Name)
+	})
+	for _, i := range causes {
+		v, m := w.revise(i), w.Etcd.On(nodeOf(w.findings[i]))
+		v.Marks = slices.DeleteFunc(v.Marks, func(mark string) bool { return strings.HasPrefix(mark, c.Peer.Mark("")) })
+		var rtts []string
+		byKernel := true
+		for _, l := range slow {
+			if at := slices.Index(l.Ends[:], m.Name); at >= 0 {
+				rtts, byKernel = append(rtts, fmt.Sprintf("%s to %s", checks.Seconds(l.RTT), l.Ends[1-at])), byKernel && l.Source == budget.Kernel
+				if v.With(c.Peer, l.Ends[1-at]); len(rtts) == 1 {
+					v.Measure(c.Mean, l.RTT)
+				}
+			}
+		}
+		v.WithDescription(checks.Description{Subject: v.Subject}).WithCause("slow network: RTT is %s", strings.Join(rtts, " and "))
+		if isAtOneMember && slices.ContainsFunc(w.Etcd.Links, isSeenFast) {
+			v.Note(checks.NoteReason, "the links between the other members are fast, so the delay is at this node")
+		}
+		if !byKernel {
+			v.Note(checks.NoteCaveat, "etcd measured that itself, so it includes any wait for a CPU")
+		}
+		if v.OwnRemediesOnly = true; m.IsLeader && isAtOneMember {
+			v.Remedy(w.moveLeader()...)
+		}
+		v.Remedy(etcdchecks.PeerRTTHigh.Remedies[0], repairLink)
+	}
+	return causes
+}
+
+var repairLink = checks.Remedy{Title: "stop what fills the node's link, or repair its route to the other members", Risk: checks.Disruptive, Where: effect.Node}
