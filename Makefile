@@ -256,9 +256,11 @@ lifecycle-table:
 	table=$$($(GO) run ./internal/dev/lifecyclegen) && echo "$$table" >internal/model/lifecycle/table.txt
 	$(GO) test $(TESTFLAGS) -timeout 30m ./internal/model/lifecycle -all
 
-## Make the lab's recording of slow disks the embedded demo; make matrix RECORD=DIR renews the recordings.
-demo:
-	cp internal/integration/testdata/recordings/slow-fsync-150ms.tar.gz internal/run/demo.tar.gz
+## Record a process lab with slow disks as the embedded demo. It needs root and an idle machine.
+demo: build
+	cd lab && $(GO) build -o ../bin/lab ./cmd/lab && ../bin/lab build -kubernetes 1.34
+	cd lab && ../bin/lab up -kubernetes 1.34 && trap '../bin/lab down' EXIT && \
+		KTRIAGE_BIN=$(CURDIR)/$(BIN) ../bin/lab demo ../internal/run/demo.tar.gz
 	$(MAKE) docs
 
 ## Remove bin and dist.

@@ -70,7 +70,7 @@ func TestServe(t *testing.T) {
 		t.Fatal(err)
 	}
 	url, lines, end := served(t, "--from", file, "--window", "1s", "--interval", "1100ms")
-	if !lines.Scan() || lines.Text() != "ktriage: critical: 1 problem, in 32s" {
+	if !lines.Scan() || lines.Text() != "ktriage: critical: 1 problem, in 48s" {
 		t.Errorf("the first run says %q", lines.Text())
 	}
 	if code, body := fetched(t, url+"metrics"); code != 200 || !strings.Contains(body, `ktriage_status{status="critical"} 1`) {

@@ -7,6 +7,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
@@ -40,6 +41,9 @@ func (o Options) createWorkload(ctx context.Context, client kubernetes.Interface
 		if _, err := client.AppsV1().Deployments(d.Namespace).Create(ctx, d, metav1.CreateOptions{}); ignoreExists(err) != nil {
 			return fmt.Errorf("create deployment %s: %w", d.Name, err)
 		}
+	}
+	if err := createKubeProxyAccount(ctx, client); err != nil {
+		return fmt.Errorf("create the service account of kube-proxy: %w", err)
 	}
 	if _, err := client.AppsV1().DaemonSets(metav1.NamespaceSystem).Create(ctx, kubeProxy(), metav1.CreateOptions{}); ignoreExists(err) != nil {
 		return fmt.Errorf("create daemon set kube-proxy: %w", err)
@@ -96,6 +100,19 @@ func podTemplate(name, cpu string) corev1.PodTemplateSpec {
 	}
 }
 
+func createKubeProxyAccount(ctx context.Context, client kubernetes.Interface) error {
+	account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Name: "kube-proxy", Namespace: metav1.NamespaceSystem}}
+	if _, err := client.CoreV1().ServiceAccounts(account.Namespace).Create(ctx, account, metav1.CreateOptions{}); ignoreExists(err) != nil {
+		return err
+	}
+	_, err := client.RbacV1().ClusterRoleBindings().Create(ctx, &rbacv1.ClusterRoleBinding{
+		ObjectMeta: metav1.ObjectMeta{Name: "kubeadm:node-proxier"},
+		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "system:node-proxier"},
+		Subjects:   []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Name: account.Name, Namespace: account.Namespace}},
+	}, metav1.CreateOptions{})
+	return ignoreExists(err)
+}
+
 func kubeProxy() *appsv1.DaemonSet {
 	set := &appsv1.DaemonSet{
 		ObjectMeta: metav1.ObjectMeta{Name: "kube-proxy", Labels: map[string]string{"k8s-app": "kube-proxy"}},
@@ -105,6 +122,8 @@ func kubeProxy() *appsv1.DaemonSet {
 		},
 	}
 	set.Spec.Template.Labels["k8s-app"] = "kube-proxy"
+	set.Spec.Template.Spec.ServiceAccountName = "kube-proxy"
+	set.Spec.Template.Spec.NodeSelector = map[string]string{corev1.LabelOSStable: "linux"}
 	set.Spec.Template.Spec.HostNetwork = true
 	set.Spec.Template.Spec.PriorityClassName = "system-node-critical"
 	set.Spec.Template.Spec.Tolerations = []corev1.Toleration{{Operator: corev1.TolerationOpExists}}

@@ -22,6 +22,9 @@ func sweeps() []Fault {
 	}
 }
 
+// Demo is the fault of the embedded demo: slow enough to be critical.
+func Demo() Fault { return fsyncAt(220 * time.Millisecond) }
+
 func fsyncAt(delay time.Duration) Fault {
 	return underWrites(Fault{
 		Name: fmt.Sprint("slow-fsync-", delay),

@@ -12,7 +12,7 @@ import (
 	"github.com/ktriage/ktriage/lab/matrix"
 )
 
-const usage = `usage: lab build [OPTION...] | up [OPTION...] | status | env | fault [NAME] | heal [-keep] | matrix [OPTION...] | repairs [OPTION...] | generate [OPTION...] | slow [OPTION...] | down
+const usage = `usage: lab build [OPTION...] | up [OPTION...] | status | env | fault [NAME] | heal [-keep] | matrix [OPTION...] | repairs [OPTION...] | generate [OPTION...] | slow [OPTION...] | demo FILE | down
 
   build   build the programs of the control plane, once (-kubernetes 1.34: a prebuilt line; -etcd: only etcd)
   up      start a lab and wait until it is healthy (up -h lists its options)
@@ -25,6 +25,7 @@ const usage = `usage: lab build [OPTION...] | up [OPTION...] | status | env | fa
   generate grade ktriage on seeded changes to kubeadm clusters (generate -h lists its options)
   slow     grade ktriage on seeded slow faults in a running kubeadm cluster of three nodes (slow -h lists its options)
   postmortems grade ktriage on public incidents in a kubeadm cluster (postmortems -h lists its options)
+  demo    slow its disks, and record it with every command that can replay it, into one FILE
   down    stop it and remove its files
 ` + kubeadmUsage
 
@@ -50,7 +51,7 @@ func run(ctx context.Context, args []string) error {
 	}
 	commands := map[string]func(context.Context, []string) error{
 		"build": buildCommand, "up": up, "status": status, "env": env,
-		"fault": fault, "heal": heal, "matrix": matrixCommand, "down": down, "supervise": supervise,
+		"fault": fault, "heal": heal, "matrix": matrixCommand, "demo": demo, "down": down, "supervise": supervise,
 		"kubeadm": kubeadmCommand, "repairs": repairsCommand, "generate": generateCommand, "slow": slowCommand, "postmortems": postmortemsCommand,
 	}
 	command, ok := commands[args[0]]
