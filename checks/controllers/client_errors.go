@@ -117,7 +117,7 @@ func clientErrors(p *checks.Pass, e *leases.Elected) {
 			v = certificateExpired(p, t)
 		case slices.Contains(marks, "403"):
 			refused = true
-			v = withRights(p, e, p.Warn(t, "API errors in %s: %s", checks.Count(c.Total, "request"), strings.Join(why, ", "))).
+			v = withRights(p, e, p.Warn(t, "API errors: of %s, %s", checks.Count(c.Total, "request"), strings.Join(why, ", "))).
 				Note(checks.NoteReason, "%s", mayNot(p, e)).Flag(condition.Denied)
 		case len(why) > 0 && c.NoAnswer == c.Total && len(c.Unanswered) > 0:
 			v = p.Warn(t, "cannot reach the API server at %s, the server in its kubeconfig", checks.List(c.Unanswered, 2)).
@@ -126,7 +126,7 @@ func clientErrors(p *checks.Pass, e *leases.Elected) {
 				OnlyRemedy(checks.Remedy{Title: "compare that address with the API servers'", Risk: checks.ReadOnly,
 					Command: "kubectl -n default get endpointslice kubernetes"})
 		case len(why) > 0:
-			v = p.Warn(t, "API errors in %s: %s", checks.Count(c.Total, "request"), strings.Join(why, ", "))
+			v = p.Warn(t, "API errors: of %s, %s", checks.Count(c.Total, "request"), strings.Join(why, ", "))
 		default:
 			v = p.OK(t, "%.0f of %s failed", failed, checks.Count(c.Total, "request")).Note(checks.NoteDetail, "%s", writesRefused(c))
 			v.Sampled(c.Total, max(failed, c.TooMany), failWarn)

@@ -2,6 +2,7 @@ package controllers
 
 import (
 	_ "embed"
+	"slices"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -49,7 +50,8 @@ func notProgressing(p *checks.Pass) {
 				SawAmount(controllers.Refused, "ProgressDeadlineExceeded", checks.CountOf(0), checks.NoLimit, "")
 			continue
 		}
-		v := p.Warn(t, "ProgressDeadlineExceeded on %d of %s (%s)", d.Objects, checks.Count(d.All, "Deployment"), d.Example).
+		others := slices.DeleteFunc(slices.Clone(d.Names), func(name string) bool { return name == d.Example })
+		v := p.Warn(t, "ProgressDeadlineExceeded on %d of %s (%s)", d.Objects, checks.Count(d.All, "Deployment"), checks.List(append([]string{d.Example}, others...), 3)).
 			Quote(checks.Quote{Text: d.Message, Paraphrased: true}).
 			SawAmount(controllers.Refused, "ProgressDeadlineExceeded", checks.CountOf(d.Objects), checks.CountOf(0), "progressDeadlineSeconds of each, 600 by default").
 			Saw(controllers.Refused, d.Example, d.Message, "", "").

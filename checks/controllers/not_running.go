@@ -44,12 +44,17 @@ var (
 		Command: "{log kube-controller-manager} | grep -iE 'disabled|skipping'",
 		Risk:    checks.ReadOnly,
 	}
-	correctProcessFlag = checks.Remedy{
-		Title:   "correct --controllers; this restarts the controller manager",
-		Command: "{flags kube-controller-manager --controllers}",
-		Risk:    checks.Disruptive,
+	showProcessFlags = checks.Remedy{
+		Title:   "show the flags of the running process",
+		Command: "pgrep -af kube-controller-manager",
+		Risk:    checks.ReadOnly,
 		Where:   effect.Node,
-		If:      "the process has another value than its Pod",
+	}
+	correctProcessFlag = checks.Remedy{
+		Title: "correct --controllers where the process gets it from: its manifest, or a stray copy in the manifests directory",
+		Risk:  checks.Disruptive,
+		Where: effect.Node,
+		If:    "the process has another value than its Pod",
 	}
 )
 
@@ -119,7 +124,7 @@ func notRunning(p *checks.Pass) {
 			v.With(condition.FlagName, "controllers").Note(checks.NoteDetail, "the flag is --controllers=%s", flag)
 		} else {
 			v.Note(checks.NoteReason, "the flag in its Pod does not disable them, so the process has other flags or skipped them at startup").
-				OnlyRemedy(showSkipped, correctProcessFlag)
+				OnlyRemedy(showProcessFlags, showSkipped, correctProcessFlag)
 		}
 		for _, c := range without {
 			v.Saw(controllers.WorkQueues, c, "no queue", "", "")

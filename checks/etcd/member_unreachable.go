@@ -61,7 +61,7 @@ func memberUnreachable(p *checks.Pass) {
 			p.OK(m, "responds with %s", c.By).
 				Saw(etcd.Reached, "answered with", c.By, "", "").With(condition.Address, addresses[m.Name])
 		case c.Down != "":
-			v := memberDown(p, m, q, slices.Contains(q.Down, m.Name), c.Symptom).Quoting(c.Failure)
+			v := memberDown(p, m, q, slices.Contains(q.Down, m.Name), c.Symptom).Note(checks.NoteReason, "%s", c.Failure)
 			if c.Hangs {
 				v.Flag(condition.Hangs)
 			}

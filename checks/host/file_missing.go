@@ -119,7 +119,7 @@ func recreate(f *host.File) []checks.Remedy {
 		}}
 	case "scheduler", "controller-manager":
 		if phase = "kubeconfig " + name; !f.Missing {
-			precondition = "you have moved " + f.Path + " away"
+			precondition = "you have moved " + f.Path + " away first (kubeadm does not overwrite it)"
 		}
 	case "pki/apiserver", "pki/apiserver-etcd-client", "pki/apiserver-kubelet-client", "pki/front-proxy-client",
 		"pki/etcd/server", "pki/etcd/peer":

@@ -33,7 +33,7 @@ func NoLeader(p *checks.Pass, e *leases.Elected) {
 	}
 	if taken(p, e, el, votes) {
 		p.Warn(e.Self(), "lease %s is held by another process, %s", el.lease.ID(), el.lease.Holder).
-			Note(checks.NoteReason, "none of %s claims leadership", checks.Count(votes.asked, "replica")).
+			Note(checks.NoteReason, "no replica claims leadership (%d asked)", votes.asked).
 			Saw(leases.Leases, "holder", el.lease.Holder, "", "").Observes(condition.LeaseTaken).
 			OnlyRemedy(checks.Remedy{
 				Title:   "identify the holder; a second scheduler or controller manager needs its own lease name",

@@ -37,7 +37,7 @@ func describe(p *checks.Pass, t collectors.Target, a assessment, total logs.Hit)
 		v.Note(checks.NoteCaveat, "%s", remark)
 	}
 	v.Note(checks.NoteTime, "%s", extent(a.log, total))
-	if a.status.Bad() && a.fillsInput() && a.tooFew(a.last()) {
+	if a.status.Bad() && a.fillsInput() && a.tooFew(a.last()) && a.last().Count == total.Count {
 		v.Note(checks.NoteCaveat, "it makes up most of this input, which does not show how often it happens")
 	}
 	if !a.suspect() {

@@ -2,6 +2,7 @@ package logs
 
 import (
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/ktriage/ktriage/checks/condition"
@@ -55,8 +56,19 @@ func (r reading) subjectRef(t collectors.Target) condition.Ref {
 			ref.Name = t.Name // only this tells it from other kubelets
 		}
 		return ref
+	case t.Component == collectors.Controllers && t.Name == "" && r.mayBeOfAnyController():
+		return condition.Ref{Kind: condition.RefCluster}
 	}
 	return condition.Ref{}
+}
+
+// mayBeOfAnyController reports whether a hit is one that controllers outside kube-controller-manager write too, and nothing
+// says that it wrote this one.
+func (r reading) mayBeOfAnyController() bool {
+	isOutside := func(e interpret.Emitter) bool {
+		return e == interpret.Autoscaler || condition.Program(e) == condition.CloudController
+	}
+	return r.daemon() != condition.Controllers && slices.ContainsFunc(r.Entry.Check.Logs, isOutside)
 }
 
 // daemon returns the cluster component that wrote a hit, or "". The emitter K3s stands for several distributions.

@@ -40,7 +40,7 @@ var (
 
 var stages = map[interpret.Stage]stage{
 	interpret.InDatastore: {phrase: "in the datastore", look: checkDatastore, blames: condition.StorageSlow},
-	interpret.InStorage:   {phrase: "reading from the datastore or the watch cache", look: checkDatastore},
+	interpret.InStorage:   {phrase: "in reads that the watch cache may have served", look: checkDatastore},
 	interpret.InWebhook:   {phrase: "in an admission webhook", look: listWebhooks, blames: condition.WebhookSlow},
 	interpret.InWrite: {
 		phrase:  "in admission or the datastore",

@@ -22,9 +22,17 @@ type suggestion struct {
 
 // Suggest returns up to three read-only commands whose output would add most to the
 // diagnosis of a problem in the component, which may be empty.
-func (e *Evidence) Suggest(c collectors.Component) []string {
+func (e *Evidence) Suggest(c collectors.Component) []string { return e.suggest(c, e.suggestions()) }
+
+// SuggestWithoutAPI is Suggest for a cluster on which kubectl does not work.
+func (e *Evidence) SuggestWithoutAPI(c collectors.Component) []string {
+	needsAPI := func(s suggestion) bool { return strings.HasPrefix(s.command, "kubectl ") }
+	return e.suggest(c, slices.DeleteFunc(e.suggestions(), needsAPI))
+}
+
+func (e *Evidence) suggest(c collectors.Component, from []suggestion) []string {
 	var out []string
-	for _, s := range e.suggestions() {
+	for _, s := range from {
 		if e.Excerpt && s.command != "" && !s.held && len(out) < 2 && slices.Contains(s.about, c) {
 			out = append(out, s.command)
 		}

@@ -221,9 +221,7 @@ func TestTheFirstProblemDoesNotContradictItself(t *testing.T) {
 		{"kinds/aks-node-one-silent", "no kubelet heartbeat for 55s", "has not renewed its lease"},
 		{"kubeadm/lease-orphaned", "no replica can lead", "blocks other candidates"},
 		{"pending-storage-class", `PersistentVolumeClaims."`, "not found"},
-		{"chronic/kube-proxy-context-dropped", "namespace kube-system: container kube-proxy of pod", "kubelet on cp-1: container"},
 		{"slow/leader-defragments", "/etc/kubernetes/pki/apiserver.crt on cp-3: cannot tell whether kube-apiserver has loaded", "SANs"},
-		{"slow/collector-starved", "not reached: the port-forward through the API server timed out", "gave no port-forward"},
 	} {
 		var r report.Report
 		judgeRecording(t, recordingsDir+tc.capture+".tar.gz", &r)

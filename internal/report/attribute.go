@@ -46,6 +46,9 @@ func (r *roster) components(f checks.Finding) []collectors.Component {
 	case id.Kind == entity.Pod && !f.Observation.Logged && !slices.ContainsFunc(r.Instances, func(p *entity.Instance) bool { return p.RunsIn(id) }):
 		programs = nil // a workload may be called etcd-0
 	}
+	if len(programs) == 0 && f.Subject.Kind == condition.RefProcess {
+		programs = append(programs, f.Subject.Program)
+	}
 	embeds := slices.ContainsFunc(programs, func(p condition.Program) bool {
 		return p.Embeds() && host.Role(p).Whole()
 	})

@@ -178,7 +178,7 @@ func (r *Report) Responding(s ComponentStatus) string {
 	case counted:
 		out = append(out, fmt.Sprintf("%d/%d responding", x.Answered, x.Known))
 	case len(named[Responding]) > 0:
-		out = append(out, checks.List(named[Responding], 2)+" responding")
+		out = append(out, checks.List(named[Responding], 3)+" responding")
 	case s.Endpoint == Responding:
 		out = append(out, "responding")
 	case s.Endpoint == Down && len(named[Down]) == 0:

@@ -77,6 +77,9 @@ func subjectBefore(cause string, t collectors.Target, ref condition.Ref) string 
 			return ""
 		}
 	}
+	if ref.Kind == condition.RefPod && ref.Namespace == "" && ref.Name == "" && (mentions(cause, "pod on "+ref.Node) || mentions(cause, "pods on "+ref.Node)) {
+		return ""
+	}
 	if saysLess(ref, t) {
 		return targetName(t)
 	}

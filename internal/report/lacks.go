@@ -51,7 +51,7 @@ func (r *Report) Lacks() []Lack {
 			at[k] = i
 			out = append(out, Lack{Reason: f.Gap.Reason, Detail: detail, Right: f.Gap.Right, Remedy: k.remedy})
 		}
-		if k.reason == collectors.Canceled && f.Gap.Detail != out[i].Detail {
+		if k.reason == collectors.Canceled && (f.Gap.Detail != out[i].Detail || f.Gap.Kind == collectors.QueueTimeout) {
 			out[i].Detail = k.detail
 		}
 		out[i].Findings = append(out[i].Findings, f)

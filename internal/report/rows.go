@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -251,7 +252,9 @@ func (p Problem) worstSymptomRows() []Row {
 	if len(symptoms) == 0 {
 		return nil
 	}
-	worst := slices.MaxFunc(symptoms, func(a, b Symptom) int { return a.Status.Severity() - b.Status.Severity() })
+	worst := slices.MaxFunc(symptoms, func(a, b Symptom) int {
+		return cmp.Or(a.Status.Severity()-b.Status.Severity(), p.distanceTo(b)-p.distanceTo(a))
+	})
 	row := Row{Label: "symptom", Text: worst.Headline(), Priority: Supporting}
 	if worst.Subject == p.Subject && !saysLess(worst.Subject, worst.Target) && !worst.Predicate {
 		row.Text = worst.Cause
@@ -265,6 +268,14 @@ func (p Problem) worstSymptomRows() []Row {
 		return append([]Row{row}, firstQuoteRow(worst.Quotes, Supporting)...)
 	}
 	return []Row{row}
+}
+
+// distanceTo is 1 for a symptom on another node than the cause, which a reader may take for a second suspect, and else 0.
+func (p Problem) distanceTo(s Symptom) int {
+	if p.Subject.Node != "" && s.Subject.Node != "" && p.Subject.Node != s.Subject.Node {
+		return 1
+	}
+	return 0
 }
 
 func (p Problem) stateRows(when string) []Row {

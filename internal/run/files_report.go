@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/evidence"
 	"github.com/ktriage/ktriage/internal/model/distro"
+	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/report"
 )
 
@@ -38,7 +39,11 @@ func (env *Env) describeInput(rep *report.Report, g *givenFiles) {
 		if len(rep.Problems) > 0 {
 			about = rep.Problems[0].Component
 		}
-		if in.Collect = e.Suggest(about); slices.ContainsFunc(in.Collect, e.AssumesKubeadm) {
+		suggest := e.Suggest
+		if slices.ContainsFunc(rep.Functions, func(f function.Status) bool { return f.Name == function.Read && f.State == function.Fails }) {
+			suggest = e.SuggestWithoutAPI
+		}
+		if in.Collect = suggest(about); slices.ContainsFunc(in.Collect, e.AssumesKubeadm) {
 			in.Assumes = distro.Kubeadm.Name
 		}
 	}

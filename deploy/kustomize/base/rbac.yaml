@@ -19,7 +19,7 @@ rules:
 - apiGroups: [""]
   resources: ["limitranges"]
   verbs: ["list"]
-# apiserver-storage-size-high, apiserver-unreachable, cert-file-vs-served, cert-not-yet-valid and 76 more
+# apiserver-storage-size-high, apiserver-unreachable, cert-file-vs-served, cert-not-yet-valid and 80 more
 - apiGroups: [""]
   resources: ["namespaces"]
   verbs: ["list"]

@@ -14,7 +14,7 @@ type attribute struct{ key, value string }
 
 // tells reports whether the attribute is a part of what the line says, not a detail.
 func (f attribute) tells() bool {
-	return slices.Contains([]string{"msg", "message", "err", "error", "panic"}, f.key)
+	return slices.Contains([]string{"msg", "message", "err", "error", "panic", "response type"}, f.key) // the last is etcd's RPC
 }
 
 // Sentence returns a line's message and error as one chain, without other fields.
@@ -51,7 +51,7 @@ const maxFields = 50
 var (
 	nextKey     = lazyregexp.New(`^ ([\w.-]+)=`)
 	errorKey    = lazyregexp.New(`" (?:err|error)="`)
-	jsonKey     = lazyregexp.New(`"([\w.-]+)": ?"`)
+	jsonKey     = lazyregexp.New(`"([\w.-]+|response type)": ?"`)
 	nextJSONKey = lazyregexp.New(`^[}\]]*(?:, ?"[\w. -]+":|$)`)
 )
 

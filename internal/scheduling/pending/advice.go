@@ -94,7 +94,7 @@ func (g *grouper) advice(x Group, s subject) []Change {
 	case NoScheduler:
 		if x.pod.Scheduler != defaultScheduler {
 			c = s.patch("give "+s.holder()+" the default scheduler", podedit.Set("schedulerName", defaultScheduler)).
-				unless("it needs " + x.pod.Scheduler + " to be started, as for gang scheduling")
+				unless("it depends on " + x.pod.Scheduler + ", as for gang scheduling")
 			break
 		}
 		c = decide("get a kube-scheduler to lead and to schedule").after("show its lease", sh("kubectl -n kube-system get lease kube-scheduler -o yaml"))

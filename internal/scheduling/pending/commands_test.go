@@ -121,7 +121,7 @@ func TestAdmit(t *testing.T) {
 		containers          []corev1.Container
 		want, says          string
 	}{
-		{"a quota", "StatefulSet", quota, small, nil, "ktriage fix object resourcequota/small -n shop --set spec.hard.pods=3", "gives up the namespace's limit of 2 pods"},
+		{"a quota", "StatefulSet", quota, small, nil, "ktriage fix object resourcequota/small -n shop --set spec.hard.pods=3", "gives up the namespace's limit of pods=2"},
 		{"a quota that was not read", "StatefulSet", quota, nil, nil, "", ""},
 		{"only the container above a LimitRange", "StatefulSet", tooMuch, nil, []corev1.Container{cpu("log", "100m", "200m"), cpu("db", "2", "2")},
 			"ktriage fix object statefulset/db -n shop --set 'spec.template.spec.containers[name=db].resources.requests.cpu=1'" +

@@ -183,7 +183,7 @@ func (r refusal) advise(x *Group, in Input, alike []refusal) []Change {
 			what = rest
 		}
 		x.Evidence = append(x.Evidence, what)
-		out := []Change{s.editor("change the pod template to meet the Pod Security level")}
+		out := []Change{s.editor("change the pod template to meet the Pod Security level").unless("the pods need those privileges, as node agents do")}
 		if level, _, _ := strings.Cut(r.name, ":"); level == "restricted" {
 			out = append(out, Workload{Kind: "Namespace", Name: s.ns}.edits("or relax the level to baseline",
 				effect.Cost{Undo: effect.Journal, GivesUp: "the restricted level for all pods in the namespace"},
@@ -262,7 +262,7 @@ func (r refusal) quota(x *Group, in Input, alike []refusal) []Change {
 		}
 		short = append(short, fmt.Sprintf("%s: %s of %s used, each pod requests %s", k, u.String(), h.String(), e.String()))
 		raise = append(raise, podedit.Set("spec.hard"+podedit.Key(string(k)), all.String()))
-		from, to = append(from, h.String()+" "+string(k)), append(to, string(k)+" to "+all.String())
+		from, to = append(from, string(k)+"="+h.String()), append(to, string(k)+" to "+all.String())
 	}
 	if len(short) == 0 {
 		x.Cause = fmt.Sprintf("quota %q did not allow them %s, and has room for one more now: the controller tries again by itself, within 16m", r.name, ago(in.Shortage.At, r.last))

@@ -54,6 +54,9 @@ func (g *grouper) obstacle(x Group, n fit.Group, f fit.Failure) string {
 	return "on " + node + ", " + f.Detail
 }
 
+// defaultMaxPods is that of the KubeletConfiguration.
+const defaultMaxPods = 110
+
 func (g *grouper) shortage(n fit.Group, s fit.Shortage) string {
 	q := func(n int64) string { return fit.Quantity(s.Name, n) }
 	largest := int64(0)
@@ -68,6 +71,9 @@ func (g *grouper) shortage(n fit.Group, s fit.Shortage) string {
 	switch {
 	case s.Name == string(corev1.ResourcePods):
 		text = fmt.Sprintf("%s has %d of %d pods", n.Nodes[0], s.Used, s.Allocatable)
+		if s.Allocatable < defaultMaxPods {
+			text += fmt.Sprintf(" (its kubelet's maxPods or podsPerCore lowers the default of %d)", defaultMaxPods)
+		}
 	case largest == 0:
 		return "no node has any " + s.Name
 	case s.Requested > largest:

@@ -65,7 +65,7 @@ func (t *text) instances(r *report.Report) {
 	var words []string
 	for _, s := range r.Components {
 		detail := r.Responding(s)
-		if detail == "" {
+		if detail == "" && (r.FromFiles() || s.Status != checks.Critical) {
 			continue
 		}
 		// An instance that was not reached may be up too.
@@ -77,7 +77,7 @@ func (t *text) instances(r *report.Report) {
 		if s.Status != checks.OK {
 			name += t.status(s.Status, 0)
 		}
-		words = append(words, name+term.Clean(detail))
+		words = append(words, strings.TrimSpace(name+term.Clean(detail)))
 	}
 	if len(words) > 0 {
 		t.joined("", margin, words)

@@ -1,0 +1,44 @@
+package integration
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/render"
+)
+
+func TestRowsFitTheFault(t *testing.T) {
+	t.Parallel()
+	for _, tc := range []struct{ capture, want, wrong string }{
+		{"chronic/kube-proxy-context-dropped", `kube-proxy on cp-1 is not running`, `WARNING +namespace kube-system`},
+		{"chronic/units-api-audiences-added", `IMPAIRED +authenticate`, `works +read, write, authenticate`},
+		{"chronic/controller-manifest-removed", `· controllers CRITICAL`, `controllers 1/1`},
+		{"chronic/units-quota-requires-limits", `1\. .*relax the new ResourceQuota kube-system/budget.* 2\. alternatively, add`, `--wait-for replicaset-failedcreate[^@]`},
+		{"chronic/second-quota", `1\. raise pods .*--wait-for replicaset-failedcreate@shop`, `relax the new`},
+		{"chronic/cluster-dns-changed", `keep the wrong value until they are recreated`, `take back`},
+		{"postmortems/pm2-apf-level-starved", `1\. .*take back the change of PriorityLevelConfiguration global-default`, `slow down the client`},
+		{"limitrange-default", `1\. correct LimitRange shop/defaults, then recreate`, `relax the new`},
+		{"kcm-forbidden", `this restarts the only API server`, `API errors in`},
+		{"etcd-node-cut-off", `reason +/maintenance/status .* no route`, `quote`},
+		{"slow/seats-taken", `"request stats: /etcdserverpb`, `take back`},
+	} {
+		var r report.Report
+		judgeRecording(t, recordingsDir+tc.capture+".tar.gz", &r)
+		got := unwrapped(asText(t, &r, render.Options{}))
+		if !regexp.MustCompile("(?s)"+tc.want).MatchString(got) || regexp.MustCompile(tc.wrong).MatchString(got) {
+			t.Errorf("%s: want %s and no %s in:\n%s", tc.capture, tc.want, tc.wrong, got)
+		}
+	}
+}
+
+func TestACrashThatTheKubeletLogsIsThePods(t *testing.T) {
+	t.Parallel()
+	var r report.Report
+	judgeRecording(t, recordingsDir+"chronic/kube-proxy-context-dropped.tar.gz", &r)
+	got := unwrapped(asText(t, &r, render.Options{Full: true}))
+	if !strings.Contains(got, "namespace kube-system: container kube-proxy of pod") || strings.Contains(got, "kubelet on cp-1: container") {
+		t.Errorf("the symptom is not about the pod:\n%s", got)
+	}
+}
