@@ -31,6 +31,7 @@ var AuthzWebhookSlow = &checks.Check{
 			Command: "{args kube-apiserver --authorization-config --authorization-webhook}",
 			Risk:    checks.ReadOnly,
 		},
+		{Title: "repair the webhook's backend, or the address and CA in the kubeconfig by which the API server calls it", Risk: checks.Disruptive},
 	},
 	Run: authzWebhookSlow,
 }

@@ -86,7 +86,7 @@ func massNotReady(p *checks.Pass) {
 	// With a working kubelet left, the heartbeats that arrive could be its own.
 	case silent >= massNodes && silent == h.All && arrived.Heartbeats >= massNodes && arrived.AllDenied():
 		v = p.Critical(nodes.All, "kubelets are not authorized (403): %d of %s %s", silent, checks.Count(h.All, "node"), by).
-			Note(checks.NoteReason, "%s reached the API server, which denied %s", checks.Count(arrived.Heartbeats, "heartbeat"), checks.Count(arrived.Denied, "request")).
+			Note(checks.NoteReason, "%s reached the API server, and were among the %s that it denied", checks.Count(arrived.Heartbeats, "heartbeat"), checks.Count(arrived.Denied, "request")).
 			Flag(condition.Most).Flag(condition.Inferred).Blames(condition.RBACDenied).OnlyRemedy(deniedKubeletRemedies...)
 	case silent >= massNodes && share >= p.At(massCriticalAt):
 		v = p.Critical(nodes.All, "%d of %s %s", silent, checks.Count(h.All, "node"), by).

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 
+	admissionv1 "k8s.io/api/admissionregistration/v1"
+
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
@@ -80,7 +82,7 @@ func backendMissing(p *checks.Pass) {
 			if !slices.ContainsFunc(bad, func(h hook) bool { return h.Closed }) {
 				v.OnlyRemedy(restoreBackend)
 			}
-			v.OnlyRemedy(showWebhook, reinstall).OnlyRemedy(waysOut(bad, openRecipe)...)
+			v.OnlyRemedy(showWebhook).OnlyRemedy(repairsOf(bad, backends)...)
 			for _, h := range bad {
 				v.Saw(webhooks.Backends, h.Service.ID(), backends[h.Service.ID()].Trouble(h.Service), "a ready endpoint", "").
 					Saw(webhooks.Configured, h.Name+" failurePolicy", h.failurePolicy(), "", "")
@@ -92,4 +94,24 @@ func backendMissing(p *checks.Pass) {
 			p.OK(t, "%s", last)
 		}
 	}
+}
+
+// repairsOf restores the backends of some webhooks. If one of them would reject that, the bypass comes first.
+func repairsOf(bad []hook, backends map[string]webhooks.Backend) []checks.Remedy {
+	ways := waysOut(bad, openRecipe)
+	if !slices.ContainsFunc(bad, func(h hook) bool { return rejectsOwnBackend(h, backends[h.Service.ID()]) }) {
+		return slices.Insert(ways, 0, reinstall)
+	}
+	ways[0].Title, ways[0].If = "set failurePolicy=Ignore, because the webhook also rejects the repair of its own backend", inUse
+	return slices.Insert(ways, 1, checks.Remedy{
+		Title: "restore its Service and pods, and set failurePolicy=Fail again once they are ready", Then: true, Risk: checks.Disruptive,
+	})
+}
+
+// rejectsOwnBackend reports whether a webhook intercepts the creation of its missing Service, or the binding of a new pod.
+func rejectsOwnBackend(h hook, b webhooks.Backend) bool {
+	if !h.Closed || h.reach == nil || !h.reach.Own || h.Conditions > 0 || !h.Objects.Empty() {
+		return false
+	}
+	return h.Takes("", "pods/binding", admissionv1.Create) || (!b.Exists && h.Takes("", "services", admissionv1.Create))
 }

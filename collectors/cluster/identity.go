@@ -129,7 +129,7 @@ func (i Identity) hides(r Role) *collectors.Gap {
 func (i Identity) Means() string {
 	switch {
 	case i.Managed() && i.profile().Note == "":
-		return "etcd, scheduler and controller manager are run by " + i.Keeper() + " and not checked"
+		return "etcd, scheduler and controller manager are run by " + i.Keeper() + ", so only their work is checked"
 	case i.Unlocated:
 		return "the control plane has no pods, and nothing shows that a provider runs it"
 	case i.Embedded && i.SQL:

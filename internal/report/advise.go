@@ -28,7 +28,7 @@ func (p *Problem) advise(r Run, d diagnose.Problem, subject checks.Finding, c *c
 	options, vetoes := r.options(x, c)
 	if len(d.Siblings) < mostCovered {
 		for _, f := range d.Siblings {
-			if f.Check == subject.Check && f.Status.Bad() {
+			if f.Check == subject.Check && (f.Status.Bad() || f.Status == subject.Status) {
 				others, _ := r.options(r.situation(f, all), c)
 				options = advice.Cover(x.At, options, others)
 			}

@@ -35,6 +35,7 @@ func Flags(s *collectors.Snapshot, selected command.Flags) (states []ObjectState
 }
 
 func selectedFlags(flags map[string]string, prefixes []string) (details []string) {
+	var missing []string
 	for _, prefix := range prefixes {
 		found := len(details)
 		for _, name := range slices.Sorted(maps.Keys(flags)) {
@@ -48,7 +49,10 @@ func selectedFlags(flags map[string]string, prefixes []string) (details []string
 		if strings.HasSuffix(prefix, "-") {
 			prefix += "*"
 		}
-		details = append(details, "its Pod object shows no --"+prefix) // a mirror pod can lag behind its process
+		missing = append(missing, "--"+prefix)
+	}
+	if len(missing) > 0 {
+		details = append(details, "its Pod object shows no "+strings.Join(missing, " or ")+" (a mirror pod can lag behind its process)")
 	}
 	return details
 }

@@ -13,7 +13,7 @@ var talos = &Profile{
 		"fix etcd-defrag":   Remote + "talosctl -n {node} etcd defrag # on each control-plane node, one at a time",
 		"fix etcd-nospace": Remote + "talosctl -n {node} etcd snapshot etcd-$(date +%s).db && " +
 			"talosctl -n {node} etcd defrag && talosctl -n {node} etcd alarm disarm " +
-			"# defragment each control-plane node, one at a time, before you disarm",
+			"# on each control-plane node, one at a time: a member that is still full raises the alarm again",
 	}},
 	Generator: Generator{"Talos", "the machine configuration"},
 	Commands: over(Words{
