@@ -20,7 +20,8 @@ func testRecovery(t *testing.T, lab *kubeadm.Lab) {
 	must(t, lab.Nodes[1].Await(t.Context(), localEtcdctl+"etcdctl endpoint health"))
 	t.Run("doctor suggests it", func(t *testing.T) {
 		const exitCritical = 2
-		if !strings.Contains(ktriage(t, lab.Nodes[0], exitCritical, "doctor", "-v"), "ktriage fix etcd-member-replace --dry-run") {
+		firstStep := regexp.MustCompile(`1\. on cp-1, .*\n +\[cp-1\] \$ ktriage fix etcd-member-replace\n`)
+		if !firstStep.MatchString(ktriage(t, lab.Nodes[0], exitCritical, "doctor", "-v")) {
 			t.Error("the report does not lead to the recipe")
 		}
 	})
