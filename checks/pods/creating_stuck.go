@@ -5,7 +5,6 @@ import (
 	_ "embed"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -99,7 +98,7 @@ func failingToStart(p *checks.Pass) bool {
 	if !head.Pod().Undated && head.Oldest.Duration() >= time.Second {
 		age = " for up to " + checks.Span(head.Oldest.Duration())
 	}
-	v := p.Warn(pods.All, "%s%s cannot start%s (%s): %s", checks.Count(head.Pods, "pod"), where, age, strings.TrimPrefix(head.Example, "/"), cause).
+	v := p.Warn(pods.All, "%s%s cannot start%s (%s): %s", checks.Count(head.Pods, "pod"), where, age, podName(head.Example), cause).
 		Number("pods", float64(max(n, head.Pods))).On(condition.Workload, head.Node()).Blames(head.Blames()).With(pending.ExamplePod, head.Example)
 	quote := reason.Verbatim(message)
 	if head.Blames() == condition.ObjectMissing {

@@ -31,7 +31,15 @@ func describe(groups []pods.Group) string {
 	return strings.Join(out, ", ")
 }
 
-func example(g pods.Group) string { return " (" + strings.TrimPrefix(g.Example, "/") + ")" }
+func example(g pods.Group) string { return " (" + podName(g.Example) + ")" }
+
+// podName writes NAMESPACE/NAME. A pod that a file does not name is known by its FILE:LINE, which no real name can be.
+func podName(id string) string {
+	if _, name, _ := strings.Cut(id, "/"); strings.Contains(name, ":") {
+		return "the pod in " + name
+	}
+	return strings.TrimPrefix(id, "/")
+}
 
 // because writes the relevant reasons of a group's example: "insufficient cpu on 3 of 5
 // nodes, untolerated taint {a: b} on 2".

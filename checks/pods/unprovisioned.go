@@ -33,7 +33,7 @@ func unprovisioned(p *checks.Pass) {
 			wait.Undated = 1
 		}
 		v := p.Warn(collectors.Target{Component: collectors.Pods, Name: "provisioner/" + volume.By}, "%s", g.Blocker.Diagnosis).About(severalPods).
-			WithEffect("%s without a volume%s (%s)", checks.Count(g.Pods, "pod"), upTo(wait), g.Example).
+			WithEffect("%s without a volume%s (%s)", checks.Count(g.Pods, "pod"), upTo(wait), podName(g.Example)).
 			Quote(checks.Quote{Text: g.Blocker.Message(), Writer: g.Blocker.Where, Paraphrased: true}).
 			Blames(g.Blocker.Condition()).Measure(condition.Pods, float64(g.Pods)).With(pending.ExamplePod, g.Example).
 			Saw(pods.LateTrails, g.Blocker.Where+":", g.Evidence[len(g.Evidence)-1], "", "")
