@@ -51,10 +51,12 @@ var (
 		Where:   effect.Node,
 	}
 	correctProcessFlag = checks.Remedy{
-		Title: "correct --controllers where the process gets it from: its manifest, or a stray copy in the manifests directory",
-		Risk:  checks.Disruptive,
-		Where: effect.Node,
-		If:    "the process has another value than its Pod",
+		Title:  "correct --controllers in its manifest, or move a stray copy of that out of the manifests directory",
+		Effect: effect.EditManifest,
+		Cost:   effect.Cost{Restarts: "the controller manager"},
+		Risk:   checks.Disruptive,
+		Where:  effect.Node,
+		If:     "the process has another value than its Pod",
 	}
 )
 

@@ -102,16 +102,25 @@ func repairsOf(bad []hook, backends map[string]webhooks.Backend) []checks.Remedy
 	if !slices.ContainsFunc(bad, func(h hook) bool { return rejectsOwnBackend(h, backends[h.Service.ID()]) }) {
 		return slices.Insert(ways, 0, reinstall)
 	}
-	ways[0].Title, ways[0].If = "set failurePolicy=Ignore, because the webhook also rejects the repair of its own backend", inUse
+	ways[0].Title, ways[0].If = "set failurePolicy=Ignore, because the webhook also rejects the repair of its own backend", ""
 	return slices.Insert(ways, 1, checks.Remedy{
-		Title: "restore its Service and pods, and set failurePolicy=Fail again once they are ready", Then: true, Risk: checks.Disruptive,
+		Title: "restore its Service and pods, and undo that edit once they are ready", If: inUse, Then: true, Risk: checks.Disruptive,
 	})
 }
 
-// rejectsOwnBackend reports whether a webhook intercepts the creation of its missing Service, or the binding of a new pod.
+// rejectsOwnBackend reports whether a webhook intercepts a write that its backend needs: of its Service, or of a new pod.
 func rejectsOwnBackend(h hook, b webhooks.Backend) bool {
-	if !h.Closed || h.reach == nil || !h.reach.Own || h.Conditions > 0 || !h.Objects.Empty() {
+	if !h.Closed || h.reach == nil || !h.reach.Own || h.Conditions > 0 {
 		return false
 	}
-	return h.Takes("", "pods/binding", admissionv1.Create) || (!b.Exists && h.Takes("", "services", admissionv1.Create))
+	takesAll := func(resource string, op admissionv1.OperationType) bool {
+		return h.Objects.Empty() && h.Takes("", resource, op)
+	}
+	switch {
+	case !b.Exists && takesAll("services", admissionv1.Create):
+		return true
+	case b.Ready > 0: // the Service lacks the port
+		return takesAll("services", admissionv1.Update)
+	}
+	return takesAll("pods/binding", admissionv1.Create) || (h.Takes("", "pods", admissionv1.Create) && takesOwn(h, b))
 }

@@ -20,7 +20,7 @@ func TestRowsFitTheFault(t *testing.T) {
 		{"chronic/cluster-dns-changed", `keep the wrong value until they are recreated`, `take back`},
 		{"postmortems/pm2-apf-level-starved", `1\. .*take back the change of PriorityLevelConfiguration global-default`, `slow down the client`},
 		{"limitrange-default", `1\. correct LimitRange shop/defaults, then recreate`, `relax the new`},
-		{"webhook-everything", `1\. .*set failurePolicy=Ignore, because.* 2\. then restore its Service`, `cannot wait`},
+		{"webhook-everything", `1\. .*set failurePolicy=Ignore, because.* 2\. .*restore its Service`, `cannot wait`},
 		{"slow-fsync-40ms", `on cp-1, cp-2 and cp-3, one at a time, move etcd's data`, `on cp-2, move`},
 		{"postmortems/pm2-authz-webhook-wrong", `no --authorization-config or --authorization-webhook.* 1\. repair the webhook`, `jsonpath`},
 		{"kcm-forbidden", `this restarts the only API server`, `API errors in`},
