@@ -548,13 +548,13 @@ var Signatures = []Signature{
 		Match:   func() *regexp.Regexp { return patternOf("sched-nofit") },
 	},
 	{
-		ID: "sched-bind", Component: "scheduler", Only: "kube-scheduler", Severity: 0, Few: 1,
+		ID: "sched-bind", Component: "scheduler", Only: "kube-scheduler", Severity: 1, Few: 2,
 		Healthy: "no log reports failed pod bindings",
-		Words:   "the pod's namespace was deleted before it was bound",
+		Words:   "the scheduler cannot bind a pod to its node",
 		Means:   "The API write or the volume binding failed.",
 		Next:    "kubectl get events -A --field-selector reason=FailedScheduling", NextTitle: "list scheduling events", Changes: false,
-		Any:     []string{"running bind plugin "},
-		Example: []string{"running Bind plugin \"DefaultBinder\": pods \"a\" is forbidden: unable to create new content in namespace b because it is being terminated"},
+		Any:     []string{"failed to bind pod", "running bind plugin \"", "running prebind plugin \"volumebinding\"", "binding rejected"},
+		Example: []string{"E0102 03:04:05.000000       1 framework.go:1329] \"Failed to bind pod\" err=\"x\" pod=\"a/b\"", "running Bind plugin \"DefaultBinder\": etcdserver: request timed out"},
 		Match:   func() *regexp.Regexp { return patternOf("sched-bind") },
 	},
 	{
