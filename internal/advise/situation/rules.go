@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"time"
 
 	"k8s.io/apimachinery/pkg/util/validation"
 
@@ -15,9 +14,6 @@ import (
 	"github.com/ktriage/ktriage/internal/model/edit"
 	"github.com/ktriage/ktriage/internal/model/origin"
 )
-
-// changedWithin is how long before the first symptom the change of a rule counts as its trigger (heuristic).
-const changedWithin = 10 * time.Minute
 
 // ruleChanges lists the kinds of objects that set rules for other people's workloads and clients, and the changes that can
 // break those. A new priority level or FlowSchema usually throttles on purpose, and a new namespace has no workload to break.
@@ -70,8 +66,7 @@ func (x Situation) isRecentRule(o origin.Origin) bool {
 		return false
 	}
 	isPlain := func(name string) bool { return len(validation.IsDNS1123Subdomain(name)) == 0 }
-	lead := cmp.Or(o.FirstSymptom, x.Snapshot.At).Sub(o.Time)
-	return lead >= 0 && lead <= changedWithin && isPlain(o.Name) && (o.Namespace == "" || isPlain(o.Namespace))
+	return o.IsJustBefore(cmp.Or(o.FirstSymptom, x.Snapshot.At)) && isPlain(o.Name) && (o.Namespace == "" || isPlain(o.Namespace))
 }
 
 // repairs reports whether a step changes an object of a resource, which is given in the singular.

@@ -12,8 +12,9 @@ import (
 // failuresOfItsPods links a failing pod to the finding that says more about it: why that pod exits, or that its workload is
 // unavailable. The rows of the model cannot, as they know a pod only by its program and node.
 func (t *topology) failuresOfItsPods(cause *observation) (out []edge) {
+	about := cause.ref()
 	for _, e := range t.byKind[c.PodFailing] {
-		pod, about := e.ref(), cause.ref()
+		pod := e.ref()
 		if pod.Kind != c.RefPod || pod.Name == "" || pod.Namespace != about.Namespace || e.State != c.Present || !timely(cause, e) {
 			continue
 		}

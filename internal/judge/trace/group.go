@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -35,14 +34,10 @@ func (t *Tracer) Advise(g pending.Group) pending.Group {
 	return g
 }
 
-// taintedWithin is how long before a pod began to wait a new taint counts as the change behind it (heuristic).
-const taintedWithin = 10 * time.Minute
-
 // undoTaint puts the removal of a new taint before the group's other changes.
 func undoTaint(g pending.Group) []pending.Change {
 	for _, o := range g.Origins {
-		lead := o.FirstSymptom.Sub(o.Time)
-		if o.Field != taintsField || o.Action != origin.Written || o.FirstSymptom.IsZero() || lead < 0 || lead > taintedWithin {
+		if o.Field != taintsField || o.Action != origin.Written || !o.IsJustBefore(o.FirstSymptom) {
 			continue
 		}
 		removes := func(c pending.Change) bool {
