@@ -103,7 +103,7 @@ func clientErrors(p *checks.Pass, e *leases.Elected) {
 		}
 		if c.WasDenied && lacksAccounts(rights) && !slices.Contains(marks, "403") {
 			// Retries back off, so a window can pass without one.
-			why, marks = append(why, "none got 403 Forbidden, but earlier reads and writes did"), append(marks, "403")
+			why, marks = append(why, "none got 403 Forbidden, but earlier ones did"), append(marks, "403")
 		}
 		if metrics.Exceeds(c.Total, failed, failWarn) {
 			why, marks = append(why, failures(c)), append(marks, "5xx")
@@ -115,6 +115,10 @@ func clientErrors(p *checks.Pass, e *leases.Elected) {
 		switch {
 		case 2*c.Unauth >= c.Total && 2*expiredCertificates(p) >= c.Unauth:
 			v = certificateExpired(p, t)
+		case slices.Contains(marks, "403") && lacksAccounts(rights):
+			refused = true
+			v = withRights(p, e, p.Warn(t, "%s", mayNot(p, e))).
+				Note(checks.NoteDetail, "of %s, %s", checks.Count(c.Total, "request"), strings.Join(why, ", ")).Flag(condition.Denied)
 		case slices.Contains(marks, "403"):
 			refused = true
 			v = withRights(p, e, p.Warn(t, "API errors: of %s, %s", checks.Count(c.Total, "request"), strings.Join(why, ", "))).

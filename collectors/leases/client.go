@@ -19,7 +19,7 @@ type Client struct {
 	Barred     float64 // POST answered 403, of Refused
 	Codes      map[string]float64
 	Unanswered []string // the host:port of the requests in NoAnswer
-	// WasDenied is set if both reads and writes got 403 since the process started. No policy refuses a read.
+	// WasDenied is set if requests with several methods got 403 since the process started. Quotas and Pod Security refuse creates.
 	WasDenied bool `json:",omitempty"`
 }
 
@@ -36,9 +36,7 @@ func (e *Elected) client() *collectors.Fact[Client] {
 				return Client{}, collectors.Gapf(collectors.NotAsked, "requests over the window cannot be counted: %s", w.Broken)
 			}
 			c := Client{Codes: map[string]float64{}}
-			denied, _ := w.Last.Sum(family, metrics.Eq("code", "403"))
-			deniedReads, _ := w.Last.Sum(family, metrics.Eq("code", "403"), metrics.Eq("method", "GET"))
-			c.WasDenied = deniedReads > 0 && denied > deniedReads
+			c.WasDenied = countDeniedMethods(w.Last, family) > 1
 			for _, code := range w.Last.Values(family, "code") {
 				n, _ := w.Delta(family, metrics.Eq("code", code))
 				if n <= 0 {
@@ -72,6 +70,15 @@ func (e *Elected) client() *collectors.Fact[Client] {
 			return c, nil
 		},
 		metrics.Select{Name: family, By: []string{"code", "method", "host"}})
+}
+
+func countDeniedMethods(sample *metrics.Set, family string) (n int) {
+	for _, method := range sample.Values(family, "method") {
+		if denied, _ := sample.Sum(family, metrics.Eq("code", "403"), metrics.Eq("method", method)); denied > 0 {
+			n++
+		}
+	}
+	return n
 }
 
 func (e *Elected) throttle() *collectors.Fact[metrics.Latency] {
