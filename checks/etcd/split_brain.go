@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
 )
 
@@ -22,7 +23,7 @@ var SplitBrain = &checks.Check{
 	Title:     "all etcd endpoints belong to one cluster",
 	Doc:       splitBrainDoc,
 	Observes:  condition.DataCorrupt,
-	Needs:     []collectors.Any{etcd.Members, etcd.Factions, etcd.HowReached},
+	Needs:     []collectors.Any{etcd.Members, etcd.Factions, etcd.HowReached, cluster.Instances},
 	Remedies:  []checks.Remedy{readRejoinGuide},
 	Run:       splitBrain,
 }
@@ -30,13 +31,14 @@ var SplitBrain = &checks.Check{
 func splitBrain(p *checks.Pass) {
 	factions, _ := checks.One(p, etcd.Factions)
 	access, _ := checks.One(p, etcd.HowReached)
+	pods, _ := checks.One(p, cluster.Instances)
 	switch m, gap := checks.One(p, etcd.Members); {
 	case gap != nil:
 		p.Unknown(etcd.Cluster, gap)
 	case m.Split != nil:
 		p.Critical(etcd.Cluster, "split brain: %s", m.Split).Observes(condition.MembershipMismatch).Flag(condition.Split).
 			Saw(etcd.Members, "endpoints", m.Split[0].Endpoint+", "+m.Split[1].Endpoint, "one cluster", "").
-			OnlyRemedy(rejoinSteps(m, factions, m.Listed && access.Origin == etcd.Named)...)
+			OnlyRemedy(rejoinSteps(m, factions, pods, m.Listed && access.Origin == etcd.Named)...)
 	case len(factions) > 0:
 		var sides []string
 		for _, f := range factions {
@@ -45,7 +47,7 @@ func splitBrain(p *checks.Pass) {
 		p.Critical(etcd.Cluster, "split brain: %s are separate etcd clusters", strings.Join(sides, " and ")).
 			Observes(condition.MembershipMismatch).Flag(condition.Split).
 			SawAmount(etcd.Factions, "clusters", checks.CountOf(len(factions)), checks.CountOf(1), "").
-			OnlyRemedy(rejoinSteps(m, factions, m.Listed && access.Origin == etcd.Named)...)
+			OnlyRemedy(rejoinSteps(m, factions, pods, m.Listed && access.Origin == etcd.Named)...)
 	case m.Lists < 2:
 		p.Nothing(etcd.Cluster, "fewer than two endpoints returned a member list to compare")
 	default:

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
@@ -73,7 +74,7 @@ func (s side) flag() string {
 
 // rejoinSteps saves every side, and then rejoins the others to the majority. Only the operator can tell whether the
 // majority has the data to keep. With reached, etcd answers where ktriage ran.
-func rejoinSteps(m etcd.Membership, factions []etcd.Faction, reached bool) (steps []checks.Remedy) {
+func rejoinSteps(m etcd.Membership, factions []etcd.Faction, pods []cluster.Instance, reached bool) (steps []checks.Remedy) {
 	sides, total := sidesOf(m, factions)
 	if slices.ContainsFunc(sides, func(s side) bool { return !s.printable() }) {
 		return []checks.Remedy{readRejoinGuide}
@@ -118,11 +119,28 @@ func rejoinSteps(m etcd.Membership, factions []etcd.Faction, reached bool) (step
 		Command: stop + " && {replace-member} " + kept.flag() + " --members " + name + " --discard-local-writes",
 		Risk:    checks.Dangerous, Effect: effect.RebuildMember, If: right, Then: true, Where: effect.Node, On: node,
 		Cost: effect.Cost{GivesUp: "the writes that only " + name + " has, which remain in its snapshot"},
-	}, checks.Remedy{
-		Title:   "restart kube-apiserver, whose watch cache still has the other data",
+	}, restartClientsOf(node, pods))
+}
+
+// restartClientsOf restarts the API servers that may have used the member on a node.
+func restartClientsOf(node string, pods []cluster.Instance) checks.Remedy {
+	restart := checks.Remedy{
+		Title:   "restart kube-apiserver, whose watch cache may still have the other data",
 		Command: "{restart kube-apiserver}",
-		Risk:    checks.Disruptive, Cost: effect.Harmless, Then: true, Where: effect.Node, On: node,
-	})
+		Risk:    checks.Disruptive, Cost: effect.Harmless, Then: true, Where: effect.Node,
+	}
+	var nodes []string
+	for _, pod := range pods {
+		if pod.Role == cluster.RoleAPIServer && (pod.Node == node || pod.UsesRemoteEtcd()) {
+			nodes = append(nodes, pod.Node)
+		}
+	}
+	if len(nodes) == 0 { // its mirror pod may be only in the other data
+		nodes, restart.If = []string{node}, node+" runs an API server"
+	}
+	slices.Sort(nodes)
+	restart.On = strings.Join(slices.Compact(nodes), ",")
+	return restart
 }
 
 var readRejoinGuide = checks.Remedy{

@@ -89,7 +89,7 @@ func (i Instance) overriddenResource(all []Instance) string {
 func (i Instance) servesAny(endpoints, clientNode string) bool {
 	own := append(i.urls("listen-client-urls"), i.urls("advertise-client-urls")...)
 	return slices.ContainsFunc(parseURLs(endpoints), func(u *url.URL) bool {
-		if u.Hostname() == "localhost" || net.ParseIP(u.Hostname()).IsLoopback() {
+		if isLoopback(u) {
 			return clientNode == i.Node && slices.ContainsFunc(own, func(o *url.URL) bool { return o.Port() == u.Port() })
 		}
 		return hasAddress(own, u)
@@ -97,6 +97,15 @@ func (i Instance) servesAny(endpoints, clientNode string) bool {
 }
 
 func (i Instance) urls(flag string) []*url.URL { return parseURLs(i.Flags[flag]) }
+
+// UsesRemoteEtcd reports whether --etcd-servers names an address that may lead off the instance's node.
+func (i Instance) UsesRemoteEtcd() bool {
+	return slices.ContainsFunc(i.urls("etcd-servers"), func(u *url.URL) bool { return !isLoopback(u) && u.Hostname() != i.HostIP })
+}
+
+func isLoopback(u *url.URL) bool {
+	return u.Hostname() == "localhost" || net.ParseIP(u.Hostname()).IsLoopback()
+}
 
 // parseURLs returns the URLs in a list, without the member names before them.
 func parseURLs(list string) (urls []*url.URL) {
