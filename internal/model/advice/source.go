@@ -32,7 +32,7 @@ func atSource(at command.Place, r checks.Remedy) (_ checks.Remedy, source string
 	if r.Command == "" {
 		r.Where, r.On = "", ""
 	}
-	return r, g.Name + " generates this file: make the change in " + g.Source
+	return r, g.Name + " generates its components' configuration: make the change in " + g.Source
 }
 
 // settingWord returns the template that opens a distribution's configuration for a change, or "".

@@ -96,6 +96,8 @@ func Of(all []Subject) (Impact, []checks.Status) {
 		switch {
 		case confined && (measures && l == Degraded || !measures && (s.harm() <= trait.Namespace || s.harm() == trait.Service || l == Unmeasured)):
 			l = Limited
+		case l == Unavailable && root.harm() == trait.Gate && !s.Down() && !s.fails(function.Read):
+			l = Blocking // an API server that rejects a write at admission still serves
 		case s.quiet() && l.Compare(Limited) < 0:
 			l = Limited
 		case s.Observation.Logged && root.vague() && l == Degraded && s.harm() != trait.Outage && (s.harm() != trait.Process || !s.controlPlane()):

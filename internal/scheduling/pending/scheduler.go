@@ -86,7 +86,7 @@ func (g *grouper) ignored(x *Group, w pods.Waiter) {
 		x.Cause = "no scheduling attempt, and the pod's age is not known"
 	case age <= atOnce:
 		x.Turn = Scheduler
-		x.Cause = fmt.Sprintf("it is %s old and waiting for the scheduler", checks.Span(age))
+		x.Cause = fmt.Sprintf("it was created %s ago", checks.Span(age))
 	case custom:
 		x.Cause = fmt.Sprintf("it asks for scheduler %s, which kube-scheduler is not known to serve; no scheduling attempt in %s", w.Scheduler, checks.Span(age))
 		x.Evidence = append(x.Evidence, s.lockOf(w.Scheduler))

@@ -74,7 +74,9 @@ func (t *text) instances(r *report.Report) {
 			detail = strings.Replace(detail, " responding", " up", 1)
 		}
 		name := term.Clean(string(s.Component)) + " "
-		if s.Status != checks.OK {
+		// No check can judge a component that is down, but its state is known.
+		isDown := len(s.Instances) > 0 && !slices.ContainsFunc(s.Instances, func(i report.Instance) bool { return i.State != report.Down })
+		if s.Status != checks.OK && (s.Status != checks.Unknown || !isDown) {
 			name += t.status(s.Status, 0)
 		}
 		words = append(words, strings.TrimSpace(name+term.Clean(detail)))

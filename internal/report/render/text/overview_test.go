@@ -122,3 +122,14 @@ func TestAnEditThatExplainsNothingIsShownBesideOldTrouble(t *testing.T) {
 		}
 	}
 }
+
+func TestAComponentThatIsDownIsNotCalledUnknown(t *testing.T) {
+	for state, want := range map[report.InstanceState]string{report.Down: "scheduler cp-1 down", report.Unreached: "scheduler UNKNOWN 1 not reached"} {
+		r, target := reporttest.Sample(), reporttest.Target("scheduler/cp-1")
+		r.Cluster.Reached = nil
+		r.Components = []report.ComponentStatus{{Component: target.Component, Status: checks.Unknown, Instances: []report.Instance{{Target: target, State: state}}}}
+		if got := written(t, r, Options{}); !strings.Contains(got, want) {
+			t.Errorf("no %q in:\n%s", want, got)
+		}
+	}
+}

@@ -23,7 +23,7 @@ const pad = "           "
 // titles are the turns in an operator's words.
 var titles = map[pending.Turn]string{
 	pending.NoScheduler:   "no scheduler acts",
-	pending.Scheduler:     "the scheduler's turn",
+	pending.Scheduler:     "waits for the scheduler",
 	pending.Error:         "scheduler error",
 	pending.Binding:       "binding refused",
 	pending.Volume:        "waits for its volume",
