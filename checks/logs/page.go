@@ -21,7 +21,7 @@ func page(c *interpret.Check) string {
 	if from := projects(c); from != "" {
 		fmt.Fprintf(&b, "\nSource: %s.\n", from)
 	}
-	fmt.Fprintf(&b, "\n## Why it matters\n%s\n\n## What to do\nA finding lists the steps for its own message.\n", c.Why)
+	fmt.Fprintf(&b, "\n## Why it matters\n%s\n\n## What to do\nFor the steps of just one message, pass it to `ktriage explain` in quotes.\n", c.Why)
 	writeRemedies(&b, c.Remedies)
 	for _, e := range c.Entries {
 		if len(e.Remedies) > 0 && len(c.Entries) > 1 {

@@ -12,6 +12,7 @@ func (a *app) diff() *cobra.Command {
 	var out form
 	var look outputFlags
 	var failOn string
+	var files savedFiles
 	cmd := &cobra.Command{
 		Use:   "diff FROM TO",
 		Short: "Compare two saved reports or captures",
@@ -26,6 +27,10 @@ critical, 3 unseen, 64 usage error. Precedence: critical, unseen, warning.`,
   ktriage doctor -o json | ktriage diff before.json - -o json`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
+			args, err := files.or(args)
+			if err != nil {
+				return err
+			}
 			if len(args) != 2 {
 				return usererr.Hint(usererr.Usagef("diff takes two saved reports, the earlier one first, got %d arguments", len(args)),
 					"see "+cmd.CommandPath()+" --help")
@@ -59,6 +64,7 @@ critical, 3 unseen, 64 usage error. Precedence: critical, unseen, warning.`,
 			return exitFor(c.Status, bar)
 		},
 	}
+	files.add(cmd.Flags())
 	out.add(cmd.Flags(), "text", "json", "yaml")
 	look.addLook(cmd.Flags())
 	cmd.Flags().StringVar(&failOn, "fail-on", "warning", "lowest `status` that gives a non-zero exit code: warning, unknown, critical or never")

@@ -64,7 +64,7 @@ func (a *app) explainQuery(query string) error {
 	alert, isAlert := lookup.FindAlert(query)
 	answer, isMessage := logchecks.Explain(query)
 	switch found := lookup.Search(a.Config.Checks(), query); {
-	case isMessage && !isAlert && len(strings.Fields(query)) > 2: // fewer are more likely search terms
+	case isMessage && !isAlert && !lookup.IsSchedulingFailure(query) && len(strings.Fields(query)) > 2: // fewer are more likely search terms
 		a.write(answer)
 	case len(found) == 0 && isAlert:
 		return usererr.Usagef("no check covers the alert %s: it is not about the control plane", alert.Name)

@@ -3,6 +3,7 @@ package cli
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -11,15 +12,17 @@ import (
 	"github.com/ktriage/ktriage/internal/report/view/planview"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
+	"github.com/ktriage/ktriage/remediate"
 )
 
 func (a *app) fix() *cobra.Command {
 	var f recipeFlags
+	var onlyLists bool
 	cmd := &cobra.Command{
-		Use:   "fix [RECIPE]",
+		Use:   "fix [RECIPE | FILE...]",
 		Short: "List remediations for the current findings, or run one",
-		Long: `Without an argument, run the checks of ktriage doctor and list the steps for
-each of its problems. With a recipe, show the plan, ask for confirmation and
+		Long: `Without a recipe, diagnose the cluster or the given files and list the steps for
+each of the problems. With a recipe, show the plan, ask for confirmation and
 apply it. --yes skips the question; it requires --max-stall if the plan affects
 the etcd leader. The plan is saved in the state directory for apply --resume.
 
@@ -31,9 +34,15 @@ partway, 64 usage error.`,
 		Example: `  ktriage fix
   ktriage fix etcd-defrag
   ktriage fix etcd-defrag --yes --max-stall 10s --min-interval 20h`,
-		Args: cobra.ArbitraryArgs,
+		Args: func(cmd *cobra.Command, args []string) error {
+			// With --yes, the argument is a mistyped recipe, and a mere list must not pass for its success.
+			if onlyLists = len(args) == 0 || (areInputs(args) && !f.yes); onlyLists {
+				return fileArgs(cmd, args)
+			}
+			return nil
+		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if len(args) == 0 {
+			if onlyLists {
 				return a.listRecipes(cmd, &f)
 			}
 			r, err := recipe(args)
@@ -71,6 +80,14 @@ partway, 64 usage error.`,
 	cmd.Flags().BoolVar(&f.yes, "yes", false, "skip the confirmation prompt")
 	cmd.AddCommand(a.editCommands()...)
 	return cmd
+}
+
+// areInputs reports whether all arguments are files. A recipe stays one even if a file has its name.
+func areInputs(args []string) bool {
+	return !slices.ContainsFunc(args, func(arg string) bool {
+		_, isRecipe := remediate.Find(arg)
+		return isRecipe || !isInput(arg)
+	})
 }
 
 // listRecipes diagnoses the cluster as doctor does, and lists the steps of its problems.

@@ -53,9 +53,11 @@ func (a *app) help(cmd *cobra.Command, args []string) string {
 		}
 	}
 	var b strings.Builder
-	for line := range strings.SplitSeq(strings.TrimSpace(cmp.Or(cmd.Long, cmd.Short+".")), "\n") {
-		text := strings.TrimLeft(line, " \t")
-		fmt.Fprintln(&b, term.Hang(line[:len(line)-len(text)], text, helpWidth))
+	lead, details, _ := strings.Cut(strings.TrimSpace(cmp.Or(cmd.Long, cmd.Short+".")), "\n\n")
+	writeProse(&b, lead)
+	writeUsualFlags(&b, cmd)
+	if details != "" {
+		writeProse(&b, "\n"+details)
 	}
 	usage := cmd.UseLine()
 	if takesRecipe && cmd.HasAvailableSubCommands() {
@@ -75,6 +77,13 @@ func (a *app) help(cmd *cobra.Command, args []string) string {
 	helpSection(&b, "Examples", cmd.Example)
 	a.writeFlags(&b, cmd, func(*pflag.Flag) bool { return true })
 	return b.String()
+}
+
+func writeProse(b *strings.Builder, prose string) {
+	for line := range strings.SplitSeq(prose, "\n") {
+		text := strings.TrimLeft(line, " \t")
+		fmt.Fprintln(b, term.Hang(line[:len(line)-len(text)], text, helpWidth))
+	}
 }
 
 // helpSection writes a heading and its rows, unless there are none.

@@ -14,6 +14,14 @@ import (
 // usualFlags are the few that most runs of a command need. Its help starts with them.
 var usualFlags = map[string]string{"doctor": "context ssh node from full output wait"}
 
+func writeUsualFlags(b *strings.Builder, cmd *cobra.Command) {
+	var rows []string
+	for name := range strings.FieldsSeq(usualFlags[cmd.Name()]) {
+		rows = append(rows, flagRow(cmd.Flag(name)))
+	}
+	helpSection(b, "Common flags", rows...)
+}
+
 // flagGroups follow the flags that are in no group.
 var flagGroups = []helpGroup{
 	{"Input", "from at since until ssh node host-root logs log-lines log-since"},
@@ -52,7 +60,7 @@ func (a *app) writeFlags(b *strings.Builder, cmd *cobra.Command, show func(*pfla
 		}
 		return rows
 	}
-	helpSection(b, "Common flags", take(usualFlags[cmd.Name()])...)
+	take(usualFlags[cmd.Name()]) // see writeUsualFlags
 	var groups strings.Builder
 	for _, g := range flagGroups {
 		helpSection(&groups, g.title, take(g.names)...)

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/run/query"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
@@ -56,6 +57,9 @@ Exit codes: 0, or 3 if pods could not be listed.`,
 				return usererr.Usagef("-l %q is not a selector: %v", selector, err)
 			}
 			if len(pods) == 1 {
+				if len(f.From) == 0 && isInput(pods[0]) {
+					a.Note("%s is taken for a pod's name; to read it as input, use --from %[1]s", command.Quote(pods[0]))
+				}
 				if err := want.SetName(pods[0]); err != nil {
 					return err
 				}

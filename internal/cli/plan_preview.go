@@ -2,10 +2,12 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/spf13/pflag"
 
+	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/maintain"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/report/view/planview"
@@ -32,7 +34,9 @@ func (a *app) preview(ctx context.Context, f *recipeFlags, r *remediate.Recipe) 
 	}
 	defer o.Close()
 	p, err := maintain.Preview(ctx, o.Source, o.Meta.StartedAt, r, f.optionsFor(r))
-	if err != nil {
+	if _, isMissing := errors.AsType[*collectors.Gap](err); isMissing {
+		return usererr.Hint(refused(err), "the capture lacks what the plan needs; use --dry-run on the cluster")
+	} else if err != nil {
 		return refused(err)
 	}
 	planview.Write(a.Stdout, command.Connection{}, p)

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/ktriage/ktriage/internal/maintain"
+	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate"
 )
@@ -82,8 +83,11 @@ func recipeNames() string {
 // recipe returns the recipe that the arguments name.
 func recipe(args []string) (*remediate.Recipe, error) {
 	if len(args) != 1 {
-		return nil, usererr.Hint(usererr.Usagef("expected one recipe, got %d arguments", len(args)),
-			"the recipes are "+recipeNames())
+		hint := "the recipes are " + recipeNames()
+		if len(args) == 2 && areInputs(args[1:]) { // not read as one: it may be meant as a snapshot's or a plan's destination
+			hint = "to preview the recipe on a capture, use --from " + command.Quote(args[1])
+		}
+		return nil, usererr.Hint(usererr.Usagef("expected one recipe, got %d arguments", len(args)), hint)
 	}
 	r, ok := remediate.Find(args[0])
 	if !ok {

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	"os"
 	"slices"
 	"strings"
 	"time"
@@ -54,6 +55,27 @@ func fileArgs(cmd *cobra.Command, files []string) error {
 		}
 	}
 	return nil
+}
+
+// isInput reports whether --from could read an argument.
+func isInput(arg string) bool {
+	_, err := os.Stat(arg)
+	return err == nil || arg == run.Demo || arg == "-"
+}
+
+// savedFiles are the reports or captures of a command that reads no cluster.
+type savedFiles []string
+
+func (s *savedFiles) add(fs *pflag.FlagSet) {
+	fs.StringArrayVarP((*[]string)(s), "from", "f", nil, "read this `file`; the same as an argument")
+}
+
+// or returns the files of either spelling. Mixed, their order would be lost.
+func (s savedFiles) or(args []string) ([]string, error) {
+	if len(s) > 0 && len(args) > 0 {
+		return nil, usererr.Usagef("give the files either as arguments or with --from, not both")
+	}
+	return slices.Concat(s, args), nil
 }
 
 // addReach adds what says how a live cluster is reached.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 
@@ -29,6 +28,7 @@ var commandSynonyms = map[string]string{
 	"backup": "fix etcd-snapshot", "etcd backup": "fix etcd-snapshot", "etcd check": "etcd perf",
 	"etcd health": "etcd status", "etcd endpoint": "etcd status", "etcd member": "etcd status",
 	"etcd members": "etcd status", "etcd alarm": "etcd status",
+	"restore": "etcd restore-runbook SNAPSHOT", "etcd restore": "etcd restore-runbook SNAPSHOT",
 }
 
 // flagSynonyms does the same for flags.
@@ -140,7 +140,7 @@ func suggestFlag(fs *pflag.FlagSet, name string) string {
 
 // strayValue rejects an argument that is no file and seems to be meant for a flag.
 func strayValue(cmd *cobra.Command, arg string) error {
-	if _, err := os.Stat(arg); err == nil || arg == "demo" || arg == "-" || strings.Contains(arg, "/") {
+	if isInput(arg) || strings.Contains(arg, "/") {
 		return nil
 	}
 	fs, hint := cmd.Flags(), ""

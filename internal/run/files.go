@@ -129,7 +129,7 @@ func (env *Env) together(ctx context.Context, pieces []*piece, o evidence.Option
 		}
 		looks, err := env.looks(ctx, name, parts, o)
 		if u, ok := errors.AsType[*evidence.UnreadableError](err); ok { // the capture still counts
-			env.Note("%v", u)
+			env.Note("besides the capture, %v", u)
 			out.files = &givenFiles{evidence: &evidence.Evidence{Read: []string{}, Left: u.Left}, withCapture: true}
 			return out, nil
 		}

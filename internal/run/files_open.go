@@ -24,6 +24,25 @@ import (
 //go:embed demo.tar.gz
 var demo []byte
 
+// Demo stands for that recording wherever a capture can be named.
+const Demo = "demo"
+
+// OpenSaved opens one report or capture: a file, "-" for standard input, or the demo unless a file has its name.
+func (env *Env) OpenSaved(name string) (io.ReadCloser, error) {
+	if name == "-" {
+		return io.NopCloser(env.Stdin), nil
+	}
+	if name == Demo && !isFile(name) {
+		return io.NopCloser(bytes.NewReader(demo)), nil
+	}
+	return os.Open(name)
+}
+
+func isFile(name string) bool {
+	st, err := os.Stat(name)
+	return err == nil && !st.IsDir()
+}
+
 // A piece is what one --from names: a recording of ktriage, or loose evidence.
 type piece struct {
 	name  string
@@ -81,7 +100,7 @@ func (p *piece) ended() time.Time {
 // piece opens what one --from names.
 func (env *Env) piece(ctx context.Context, name string) (*piece, error) {
 	switch name {
-	case "demo":
+	case Demo:
 		return recorded(name, bytes.NewReader(demo))
 	case "-":
 		in := interruptible(ctx, env.Stdin)

@@ -5,20 +5,21 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
-	"os"
 	"time"
 
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
-// ReadRun is ReadReport, and diagnoses a file that is an archive.
+// ReadRun is readReport, and diagnoses a file that is an archive.
 func (env *Env) ReadRun(ctx context.Context, what, file string) (*report.Report, error) {
-	rep, err := env.ReadReport(what, file)
+	rep, err := env.readReport(what, file)
 	if !errors.Is(err, errArchive) || file == "-" {
 		return rep, err
+	}
+	if file == Demo && isFile(file) {
+		file = "./" + file
 	}
 	quiet := env.Quiet()
 	o, err := quiet.openFiles(ctx, Options{From: []string{file}, Window: time.Second, Timeout: savedTimeout})
@@ -35,22 +36,18 @@ const savedTimeout = 5 * time.Minute
 
 var errArchive = errors.New("is an archive, not a report")
 
-// ReadReport reads a saved report; "-" is standard input. Errors start with what,
+// readReport reads a saved report; "-" is standard input. Errors start with what,
 // the flag or command that named the file.
-func (env *Env) ReadReport(what, file string) (*report.Report, error) {
-	in := io.Reader(env.Stdin)
-	if file != "-" {
-		f, err := os.Open(file)
-		switch {
-		case errors.Is(err, fs.ErrNotExist):
-			return nil, usererr.Hint(usererr.Usagef("%s: %w", what, err),
-				"make one with: "+env.Name+" doctor -o json > FILE.json")
-		case err != nil:
-			return nil, fmt.Errorf("%s: %w", what, err)
-		}
-		defer f.Close()
-		in = f
+func (env *Env) readReport(what, file string) (*report.Report, error) {
+	in, err := env.OpenSaved(file)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return nil, usererr.Hint(usererr.Usagef("%s: %w", what, err),
+			"make one with: "+env.Name+" doctor -o json > FILE.json")
+	case err != nil:
+		return nil, fmt.Errorf("%s: %w", what, err)
 	}
+	defer in.Close()
 	buf := bufio.NewReader(in)
 	if head, _ := buf.Peek(2); len(head) == 2 && head[0] == 0x1f && head[1] == 0x8b {
 		return nil, usererr.Hint(usererr.Usagef("%s: %s %w", what, file, errArchive),

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/pods"
 	"github.com/ktriage/ktriage/internal/config/permissions"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
@@ -22,6 +23,9 @@ const (
 
 // Search returns the checks that match a query, the best first.
 func Search(all []*checks.Check, query string) []*checks.Check {
+	if IsSchedulingFailure(query) {
+		return ranked(all, map[checks.ID]int{pods.Unschedulable.ID: exact})
+	}
 	score := map[checks.ID]int{}
 	if a, ok := FindAlert(query); ok {
 		for i, id := range a.Checks {
@@ -48,6 +52,11 @@ func Search(all []*checks.Check, query string) []*checks.Check {
 
 // metricName matches a series and captures its family.
 var metricName = lazyregexp.New(`^([a-z]+_\w+?)(?:_bucket|_sum|_count)?(?:\{.*)?$`)
+
+var nodeTally = lazyregexp.New(`\b0/\d+ nodes are available`)
+
+// IsSchedulingFailure reports whether a query has the scheduler's tally of nodes, which is parsed apart from the error catalogue.
+func IsSchedulingFailure(query string) bool { return nodeTally().MatchString(query) }
 
 // scoreMetric finds the checks whose facts scrape a metric, whether or not their pages name it.
 func scoreMetric(all []*checks.Check, family string, score map[checks.ID]int) {

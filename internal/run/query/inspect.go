@@ -2,7 +2,6 @@ package query
 
 import (
 	"fmt"
-	"os"
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors/capture"
@@ -14,7 +13,7 @@ import (
 
 // Inspect prints the contents and redactions of a capture.
 func Inspect(env *run.Env, file string) error {
-	r, err := os.Open(file)
+	r, err := env.OpenSaved(file)
 	if err != nil {
 		return usererr.Usagef("--inspect: %w", err)
 	}
