@@ -17,9 +17,12 @@ func TestObjectRepairs(t *testing.T) {
 	const (
 		dnsEndpoints = "kubectl -n kube-system get endpointslices -l kubernetes.io/service-name=kube-dns -o json | jq -e 'any(.items[].endpoints[]?; .conditions.ready)'"
 		rolledOut    = "kubectl rollout status deployment web --timeout=5s"
+		// function-dns gives a new add-on 45 seconds to come up.
+		dnsIsSettled = "kubectl -n kube-system get service kube-dns -o json | jq -e 'now - (.metadata.creationTimestamp | fromdate) > 50'"
 	)
 	lab := up(t, kubeadm.Options{Nodes: 1})
 	must(t, lab.CreateWorkload(t.Context()))
+	must(t, lab.Workstation.Await(t.Context(), dnsIsSettled))
 	for _, tt := range []struct{ name, inject, works, want string }{{
 		"a rule is removed",
 		`kubectl get clusterrole system:controller:replicaset-controller -o json | jq '.rules |= map(select(.resources != ["pods"]))' | kubectl replace -f -
