@@ -91,7 +91,7 @@ func clientErrors(p *checks.Pass, e *leases.Elected) {
 			why, marks = append(why, fmt.Sprintf("%.0f got 401 Unauthorized", c.Unauth)), append(marks, "401")
 		}
 		if c.Forbidden > 0 {
-			why, marks = append(why, fmt.Sprintf("%.0f reads got 403 Forbidden", c.Forbidden)), append(marks, "403")
+			why, marks = append(why, checks.Count(c.Forbidden, "read")+" got 403 Forbidden"), append(marks, "403")
 		}
 		if e == scheduler.Elected && c.Barred >= allBarred && c.Barred == c.Creations {
 			// Quotas and policies refuse no bindings and no events.
@@ -99,7 +99,7 @@ func clientErrors(p *checks.Pass, e *leases.Elected) {
 		}
 		if c.Refused > 0 && len(rights.Denied) > 0 && !slices.Contains(marks, "403") {
 			// With its rights denied, it is not, or not only, for reasons of policy.
-			why, marks = append(why, fmt.Sprintf("%.0f writes got 403 Forbidden", c.Refused)), append(marks, "403")
+			why, marks = append(why, checks.Count(c.Refused, "write")+" got 403 Forbidden"), append(marks, "403")
 		}
 		if c.WasDenied && lacksAccounts(rights) && !slices.Contains(marks, "403") {
 			// Retries back off, so a window can pass without one.
