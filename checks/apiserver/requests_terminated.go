@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/metrics"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed requests_terminated.md
@@ -64,7 +65,7 @@ func requestsTerminated(p *checks.Pass) {
 		}
 		any := func(apiserver.Row) bool { return true }
 		n, _ := count(all, any)
-		k, _ := count(tr, any)
+		k, basis := count(tr, any)
 		late, _ := count(tr, func(r apiserver.Row) bool { return r.Code == "504" })
 		write := func(r apiserver.Row) bool { return r.Write() && r.Stored() }
 		writes, _ := count(all, func(r apiserver.Row) bool { return write(r) && r.Code != "504" })
@@ -82,10 +83,11 @@ func requestsTerminated(p *checks.Pass) {
 			status, limit, source = checks.Warning, p.At(timedOutWarnAt), timedOutSource
 		case metrics.Exceeds(writes, lateWrites, p.At(timedOutWarnAt)): // reads and probes would dilute them
 			top, errors := most(tr, write)
-			p.Warn(t, "%s timed out %s", shareOf(lateWrites, writes, "write"), over(tr.Elapsed, tr.Uptime)).
+			v := p.Warn(t, "%s timed out %s", shareOf(lateWrites, writes, "write"), over(tr.Elapsed, tr.Uptime)).
 				Note(checks.NoteReason, "%s", mostly(top, errors)).
 				SawAmount(apiserver.Terminations, "504/writes", checks.RatioOf(lateWrites/writes), checks.RatioOf(p.At(timedOutWarnAt)), timedOutSource).
 				Measure(condition.Ratio, lateWrites/writes).With(condition.Code, "504")
+			timeline.Measured(v, basis)
 			continue
 		}
 		top, errors := most(tr, any)
@@ -94,6 +96,7 @@ func requestsTerminated(p *checks.Pass) {
 			SawAmount(apiserver.Terminations, "cut short/(all+cut short)", checks.RatioOf(k/(n+k)), checks.RatioOf(limit), source).
 			SawAmount(apiserver.Terminations, "504/(all+cut short)", checks.RatioOf(late/(n+k)), checks.RatioOf(p.At(timedOutWarnAt)), timedOutSource).
 			Measure(condition.Ratio, k/(n+k)).Number("timed out", late/(n+k)).With(condition.Code, top.Code)
+		timeline.Measured(v, basis)
 		if status == checks.OK {
 			v.Sampled(n+k, k, p.At(terminatedWarnAt)).Sampled(n+k, late, p.At(timedOutWarnAt))
 		}

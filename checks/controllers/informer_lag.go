@@ -49,7 +49,7 @@ func informerLag(p *checks.Pass) {
 		i := x.Informers[0]
 		switch {
 		case i.Queued > p.At(queuedWarnAt) && x.Broken != "":
-			p.Unknown(t, collectors.Gapf(collectors.Absent, "%.0f informer events for %s are queued; trend unknown: %s", i.Queued, i.Resource, x.Broken))
+			p.Unknown(t, collectors.Gapf(collectors.NotAsked, "%.0f informer events for %s are queued; trend unknown: %s", i.Queued, i.Resource, x.Broken))
 		case i.Queued > p.At(queuedWarnAt) && i.Before > p.At(queuedWarnAt):
 			p.Warn(t, "informer backlog: %.0f events for %s are queued", i.Queued, i.Resource).
 				Note(checks.NoteDetail, "%.0f were queued %s earlier", i.Before, checks.Span(x.Elapsed)).

@@ -74,7 +74,7 @@ func queueDepth(p *checks.Pass) {
 		case initialSync(l.Since):
 			p.Nothing(t, "became leader only %s ago; during the initial sync, workqueue %s has depth %.0f", checks.Span(l.Since), deep[0].Name, deep[0].Depth)
 		case q.Broken != "":
-			p.Unknown(t, collectors.Gapf(collectors.Absent, "workqueue %s has depth %.0f; trend unknown: %s", deep[0].Name, deep[0].Depth, q.Broken))
+			p.Unknown(t, collectors.Gapf(collectors.NotAsked, "workqueue %s has depth %.0f; trend unknown: %s", deep[0].Name, deep[0].Depth, q.Broken))
 		case len(grown) == 0:
 			p.OK(t, "workqueue %s has depth %.0f and is draining (%.0f %s earlier)", deep[0].Name, deep[0].Depth, deep[0].DepthBefore, checks.Span(q.Elapsed)).
 				SawAmount(controllers.WorkQueues, "depth of "+deep[0].Name, checks.CountOf(deep[0].Depth), checks.CountOf(p.At(depthWarnAt)), expertLimit)

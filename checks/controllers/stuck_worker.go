@@ -62,7 +62,7 @@ func stuckWorker(p *checks.Pass) {
 			continue
 		}
 		if q.Broken != "" {
-			p.Unknown(t, collectors.Gapf(collectors.Absent, "a worker of %s has spent %s on one item; progress unknown: %s", slow[0].Name, checks.Span(slow[0].Longest), q.Broken))
+			p.Unknown(t, collectors.Gapf(collectors.NotAsked, "a worker of %s has spent %s on one item; progress unknown: %s", slow[0].Name, checks.Span(slow[0].Longest), q.Broken))
 			continue
 		}
 		stuck := slices.DeleteFunc(slices.Clone(slow), func(x controllers.Queue) bool {

@@ -47,7 +47,7 @@ func activeBacklog(p *checks.Pass) {
 		case now <= p.At(activeWarnAt):
 			v = p.OK(t, "%s in the active queue", areIs(now))
 		case q.Broken != "":
-			p.Unknown(t, collectors.Gapf(collectors.Absent, "%s in the active queue; trend unknown: %s", areIs(now), q.Broken))
+			p.Unknown(t, collectors.Gapf(collectors.NotAsked, "%s in the active queue; trend unknown: %s", areIs(now), q.Broken))
 			continue
 		case before <= p.At(activeWarnAt) || now < before:
 			v = p.OK(t, "%s in the active queue (%.0f at the first sample)", areIs(now), before)

@@ -45,7 +45,7 @@ func backoffQueue(p *checks.Pass) {
 		case now <= p.At(backoffWarnAt):
 			v = p.OK(t, "backoff queue length is %.0f", now)
 		case q.Broken != "":
-			p.Unknown(t, collectors.Gapf(collectors.Absent, "%.0f pods in the backoff queue; trend unknown: %s", now, q.Broken))
+			p.Unknown(t, collectors.Gapf(collectors.NotAsked, "%.0f pods in the backoff queue; trend unknown: %s", now, q.Broken))
 			continue
 		case before <= p.At(backoffWarnAt) || now < before:
 			v = p.OK(t, "%.0f pods in the backoff queue (%.0f at the first sample)", now, before)

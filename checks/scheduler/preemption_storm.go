@@ -45,7 +45,7 @@ func preemptionStorm(p *checks.Pass) {
 			p.Nothing(t, "no preemption attempts yet")
 			continue
 		case n.Broken != "":
-			p.Unknown(t, collectors.Gapf(collectors.Absent, "preemption rate unknown: %s", n.Broken))
+			p.Unknown(t, collectors.Gapf(collectors.NotAsked, "preemption rate unknown: %s", n.Broken))
 			continue
 		}
 		s, rate := checks.OK, n.Preemptions/n.Elapsed.Seconds()

@@ -59,7 +59,7 @@ func staleCache(p *checks.Pass) {
 			p.Unknown(t, nodesGap)
 			continue
 		case n.Broken != "":
-			p.Unknown(t, collectors.Gapf(collectors.Absent, "the earlier cache size is unknown: %s", n.Broken))
+			p.Unknown(t, collectors.Gapf(collectors.NotAsked, "the earlier cache size is unknown: %s", n.Broken))
 			continue
 		}
 		// The nodes were listed between the two looks: what joins or leaves

@@ -73,7 +73,7 @@ var Attempts = leases.WindowFact(Elected, "attempts", "how often each scheduler 
 		const family = "scheduler_schedule_attempts_total"
 		t := Tries{Elapsed: w.Elapsed(), Profiles: profiles(w.Last, family)}
 		if !w.OK() {
-			return t, collectors.Gapf(collectors.Absent, "attempts over the window cannot be counted: %s", w.Broken)
+			return t, collectors.Gapf(collectors.NotAsked, "attempts over the window cannot be counted: %s", w.Broken)
 		}
 		if !w.Has(family) {
 			// The counter has no series before the first attempt, which on a

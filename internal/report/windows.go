@@ -35,6 +35,8 @@ func (r *Report) setWindows(samplings []collectors.Sampling) {
 func (r *Report) WindowSummary() string {
 	main := Window{Seconds: r.WindowSeconds, Prometheus: r.Remembered}
 	switch {
+	case r.FinishedEarly:
+		return "one sample"
 	case !r.Remembered && len(r.Windows) > 0:
 		return fmt.Sprintf("%.0fs window, sampled directly (%s)", r.WindowSeconds, r.Windows[0].Reason)
 	case !r.Remembered:

@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/kubeadm"
 	"github.com/ktriage/ktriage/internal/model/trait"
@@ -116,16 +117,18 @@ func notRun() *collectors.Gap {
 }
 
 // countNotRun returns how many checks an early report has left out.
-func countNotRun(findings []checks.Finding) (n int) {
+func countNotRun(findings []checks.Finding) int {
+	ids := map[checks.ID]bool{}
 	for _, f := range findings {
 		if f.Gap != nil && f.Gap.Kind == endedEarly {
-			n++
+			ids[f.Check] = true
 		}
 	}
-	return n
+	return len(ids)
 }
 
 // excuseUnsampled takes the checks that needed more than it collected out of an early report, which says so once.
+// That includes trouble in the counts since startup: only the window shows whether it still holds.
 func (Spec) excuseUnsampled(r Result) Result {
 	if !r.finishedEarly {
 		return r
@@ -134,6 +137,9 @@ func (Spec) excuseUnsampled(r Result) Result {
 	for i, f := range r.Findings {
 		if f.Status == checks.Unknown && f.Gap != nil && f.Gap.Reason == collectors.NotAsked && f.Gap.Kind != collectors.OverBudget {
 			r.Findings[i].Status = checks.OutOfScope
+		} else if f.Status.Bad() && f.Has(function.SinceStartup) {
+			gap := notRun()
+			r.Findings[i] = checks.Finding{Check: f.Check, Target: f.Target, Status: checks.OutOfScope, Summary: gap.Detail, Gap: gap}
 		}
 	}
 	return r

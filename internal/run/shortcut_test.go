@@ -4,6 +4,7 @@ import (
 	"context"
 	"io/fs"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -58,6 +59,28 @@ func TestOnlyACriticalStateEndsARunEarly(t *testing.T) {
 	}
 }
 
+func evaluateInFull(t testing.TB, name string) Result {
+	s := newStage(t, name)
+	return Evaluate(t.Context(), Spec{Source: s.Recording, Replay: &s.Meta, Node: s.Meta.Node, Timeout: time.Minute, Checks: suite.All()})
+}
+
+// The first of these clusters has an earlier flood of requests in its counters. The second has a healthy scheduler.
+func TestAnEarlyReportHasNothingThatTheWindowRulesOut(t *testing.T) {
+	isShown := func(f checks.Finding) bool { return f.Status.Bad() || f.Status == checks.Unknown }
+	for _, name := range []string{"slow-fsync-follower-and-scheduler-down", "kcm-bad-flag"} {
+		early, isEarly := evaluateEarly(t, name)
+		if !isEarly {
+			t.Fatalf("%s did not finish early", name)
+		}
+		full := evaluateInFull(t, name)
+		for _, f := range early.Findings {
+			if isShown(f) && !slices.ContainsFunc(full.Findings, func(x checks.Finding) bool { return x.Check == f.Check && isShown(x) }) {
+				t.Errorf("%s: only without the window: %s %s: %s", name, f.Status, f.Check, f.Summary)
+			}
+		}
+	}
+}
+
 // BenchmarkEarlyAnswers reports how many recordings finish early, and how many of those agree with the full run.
 func BenchmarkEarlyAnswers(b *testing.B) {
 	recordings := os.DirFS("../integration/testdata/recordings")
@@ -71,9 +94,7 @@ func BenchmarkEarlyAnswers(b *testing.B) {
 		if !isEarly {
 			continue
 		}
-		s := newStage(b, name)
-		got := first(b, r)
-		want := first(b, Evaluate(b.Context(), Spec{Source: s.Recording, Replay: &s.Meta, Node: s.Meta.Node, Timeout: time.Minute, Checks: suite.All()}))
+		got, want := first(b, r), first(b, evaluateInFull(b, name))
 		if early++; got.Check == want.Check && got.Target.Is(want.Target) {
 			same++
 		} else {
