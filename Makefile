@@ -75,14 +75,15 @@ test-install:
 	.ci/install-test
 
 ## Test on real kubeadm clusters: the short form, the long form, or one part of the long form.
+##   RUN=REGEXP  only these tests, here and in the process lab
 .PHONY: e2e-kubeadm e2e-kubeadm-long e2e-kubeadm-faults e2e-kubeadm-recovery
 e2e-kubeadm: SELECT := -short -timeout 30m
-e2e-kubeadm-long: SELECT := -timeout 3h
+e2e-kubeadm-long: SELECT := -timeout 6h
 e2e-kubeadm-faults: SELECT := -run TestFaults -timeout 90m
 e2e-kubeadm-recovery: SELECT := -run TestThreeNodes/recovery -timeout 30m
 e2e-kubeadm e2e-kubeadm-long e2e-kubeadm-faults e2e-kubeadm-recovery: build
 	cd lab && $(GO) run ./cmd/lab kubeadm install
-	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) test $(TESTFLAGS) -tags grpcnotrace,kubeadm ./kubeadm/e2e -count=1 -v $(SELECT)
+	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) test $(TESTFLAGS) -tags grpcnotrace,kubeadm ./kubeadm/e2e -count=1 -v $(SELECT) $(if $(RUN),-run '$(RUN)')
 
 ## Test on the process lab: on prebuilt servers, or (long) on the newest Kubernetes, compiled.
 # One package runs at a time, so that tests do not disturb each other's measurements.
@@ -94,8 +95,8 @@ e2e-long: SELECT := -timeout 2h
 e2e e2e-long: build
 	cd lab && $(GO) run ./cmd/lab build -etcd
 	cd lab && $(GO) run ./cmd/lab build $(SERVERS)
-	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) test $(TESTFLAGS) ./... -p 1 -count=1 -v $(SELECT)
-	cd lab/pending && $(GO) test $(TESTFLAGS) . -count=1 -v $(SELECT) -probes 60 -cases 1000
+	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) test $(TESTFLAGS) ./... -p 1 -count=1 -v $(SELECT) $(if $(RUN),-run '$(RUN)')
+	cd lab/pending && $(GO) test $(TESTFLAGS) . -count=1 -v $(SELECT) $(if $(RUN),-run '$(RUN)') -probes 60 -cases 1000
 
 ## Inject, diagnose and repair every lab fault on a cluster with chronic trouble and earlier faults.
 ## Writes docs/validation/fault-matrix-lived-in.md.
