@@ -77,6 +77,8 @@ func noLeader(p *checks.Pass) {
 			v = p.OK(m, "has a leader: %s", cmp.Or(leader, who.Name(r.LeaderID)))
 		case r.HasLeader:
 			v = p.OK(m, "has a leader")
+		case led > 0 && 2*(judged-led) > len(answers):
+			v = p.Warn(m, "has no leader: %d of %d members have none", judged-led, len(answers)).Flag(condition.Most)
 		case led > 0:
 			v = p.Warn(m, "is isolated or still starting: it has no leader, while %d of %d members have one", led, judged)
 		case q.Witness != "":

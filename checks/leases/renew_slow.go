@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/leases"
 	"github.com/ktriage/ktriage/collectors/scheduler"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed renew_slow.md
@@ -61,12 +62,13 @@ func renewSlow(p *checks.Pass) {
 		some = true
 		// The longest wait that was seen. Between the looks there may have been
 		// longer ones that ended.
-		wait, now := l.Age(h.At), true
+		wait, seen := l.Age(h.At), h.At
 		if h.Before != nil {
 			if b, ok := h.Before.Find(l.Namespace, l.Name); ok && b.Holder == l.Holder && b.Age(h.Before.At) > wait {
-				wait, now = b.Age(h.Before.At), false
+				wait, seen = b.Age(h.Before.At), h.Before.At
 			}
 		}
+		now := seen.Equal(h.At)
 		limit := time.Duration(slowShare * float64(l.Duration))
 		status, words := checks.OK, fmt.Sprintf("longest observed renewal gap: %s (lease %s)", ago(wait), ago(l.Duration))
 		if wait > limit {
@@ -80,11 +82,14 @@ func renewSlow(p *checks.Pass) {
 				words = fmt.Sprintf("%s, after a restart %s ago", words, ago(max(0, h.At.Sub(i.Started))))
 			}
 		}
-		p.Judge(l.Target(), status, "%s", words).About(subjectOf(l)).
+		v := p.Judge(l.Target(), status, "%s", words).About(subjectOf(l)).
 			SawAmount(leases.Leases, "without a renewal", ageOf(wait), ageOf(limit), leaseSource).
 			Saw(leases.Leases, "holder", l.Holder, "", "").
 			Number("wait", wait.Seconds()).Number("duration", l.Duration.Seconds()).
 			With(condition.Component, l.Name).With(condition.Holder, l.Host())
+		if wait > limit {
+			timeline.Since(v, seen.Add(-wait))
+		}
 	}
 	if !some {
 		p.Nothing(leases.All, "no control-plane lease is held")

@@ -43,7 +43,7 @@ var (
 	writePath = relation{"the cluster, from the leader or a majority", false, func(t *topology, p *prediction) bool {
 		// Only a leader sends heartbeats, though it may have lost the election that followed.
 		led := p.steps == 0 && p.kind == c.MemberStalled && !p.has(c.Inferred)
-		all := p.node == "" || led || p.has(c.Leader) || p.has(c.WritePath) || t.leads(p.node)
+		all := p.node == "" || led || p.has(c.Leader) || p.has(c.WritePath) || t.leads(p.node) || t.amongMostSlowDisks(p.node)
 		return all && cluster.move(t, p)
 	}}
 
@@ -78,6 +78,21 @@ var (
 		return true
 	}}
 )
+
+// amongMostSlowDisks reports whether a node is one of a majority of members with slow WAL fsyncs. During an election,
+// no finding says which of them led.
+func (t *topology) amongMostSlowDisks(node string) bool {
+	members, slow := map[string]bool{}, map[string]bool{}
+	for _, o := range t.byKind[c.WALFsyncSlow] {
+		if o.node == "" {
+			continue
+		}
+		if members[o.node] = true; o.Status.Bad() {
+			slow[o.node] = true
+		}
+	}
+	return slow[node] && len(slow) > 1 && 2*len(slow) > len(members)
+}
 
 func (t *topology) leads(node string) bool {
 	return slices.ContainsFunc(t.byKind[c.WALFsyncSlow], func(o *observation) bool {
