@@ -75,7 +75,11 @@ func (r Remedy) Program() string {
 // Try pastes the command into a shell, which start prepares, and reports whether it failed the operator.
 func (r Remedy) Try(ctx context.Context, start func(context.Context, ...string) *exec.Cmd) error {
 	var stderr strings.Builder
-	cmd := start(ctx, "timeout", "90", "bash", "-c", r.Command)
+	seconds := "90"
+	if r.Role == Verify {
+		seconds = "30"
+	}
+	cmd := start(ctx, "timeout", seconds, "bash", "-c", r.Command)
 	cmd.Stderr = &stderr
 	stdout, err := cmd.Output()
 	if cmd.ProcessState == nil {
@@ -98,6 +102,8 @@ func Misused(output string) bool { return misuse.MatchString(output) }
 func (r Remedy) answered(exit int, stderr string) bool {
 	const timedOut = 124
 	switch {
+	case exit == timedOut && r.Role == Verify: // it waits for a repair that has not been made
+		return !misuse.MatchString(stderr)
 	case exit < 0, exit >= timedOut, misuse.MatchString(stderr):
 		return false
 	case exit == 0:

@@ -25,3 +25,14 @@ func TestTry(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAVerifyingStepMayKeepWaiting(t *testing.T) {
+	const timedOut = 124
+	verify := Remedy{Role: Verify}
+	if !verify.answered(timedOut, "") {
+		t.Error("a verifying step that still waits has failed")
+	}
+	if verify.answered(timedOut, "error: unknown flag") || (Remedy{}).answered(timedOut, "") {
+		t.Error("a misused or hung command has passed")
+	}
+}
