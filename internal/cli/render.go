@@ -13,7 +13,7 @@ func (a *app) render() *cobra.Command {
 		Use:   "render FILE",
 		Short: "Convert a saved report to another format",
 		Long: `Convert a report saved by doctor -o json or -o yaml. No check is run again. FILE
-can be - for standard input. A capture file, or demo, is diagnosed first.
+can be - for standard input.
 
 Exit codes: 0, or 64 if FILE is not a report.`,
 		Example: `  ktriage render -o html report.json > report.html
@@ -32,7 +32,7 @@ Exit codes: 0, or 64 if FILE is not a report.`,
 			if err := out.check(); err != nil {
 				return err
 			}
-			rep, err := a.ReadRun(cmd.Context(), "render", args[0])
+			rep, err := a.ReadReport("render", args[0])
 			if err != nil {
 				return err
 			}

@@ -12,9 +12,9 @@ import (
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
-// ReadRun is readReport, and diagnoses a file that is an archive.
+// ReadRun is ReadReport, and diagnoses a file that is an archive.
 func (env *Env) ReadRun(ctx context.Context, what, file string) (*report.Report, error) {
-	rep, err := env.readReport(what, file)
+	rep, err := env.ReadReport(what, file)
 	if !errors.Is(err, errArchive) || file == "-" {
 		return rep, err
 	}
@@ -36,9 +36,9 @@ const savedTimeout = 5 * time.Minute
 
 var errArchive = errors.New("is an archive, not a report")
 
-// readReport reads a saved report; "-" is standard input. Errors start with what,
+// ReadReport reads a saved report; "-" is standard input. Errors start with what,
 // the flag or command that named the file.
-func (env *Env) readReport(what, file string) (*report.Report, error) {
+func (env *Env) ReadReport(what, file string) (*report.Report, error) {
 	in, err := env.OpenSaved(file)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
