@@ -135,7 +135,10 @@ func restartClientsOf(node string, pods []cluster.Instance) checks.Remedy {
 			nodes = append(nodes, pod.Node)
 		}
 	}
-	if len(nodes) == 0 { // its mirror pod may be only in the other data
+	if !slices.Contains(nodes, node) { // a mirror pod may be only in the other data
+		restart.Title += "; also restart any other API server that used this member"
+	}
+	if len(nodes) == 0 {
 		nodes, restart.If = []string{node}, node+" runs an API server"
 	}
 	slices.Sort(nodes)
