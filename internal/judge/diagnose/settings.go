@@ -164,6 +164,8 @@ func (t *topology) horizon(x settingCandidate, root *observation, here bool) tim
 		return 0 // another program's setting does not stop a process, unless that is its server, or the kubelet or runtime that runs it
 	case x.suspect.Object != "" && !x.mentioned && (root.Kind == c.KubeletDown || root.Kind == c.RuntimeDown):
 		return 0 // no API object stops a service of the node
+	case root.Kind == c.EtcdNoLeader && root.Blames == c.QuorumLost && x.suspect.Edit == setup.Touched && !x.mentioned:
+		return 0 // its peers accept no connections, which a restart of this member does not explain
 	case x.suspect.Edit == setup.Custom && !x.mentioned:
 		return 0
 	case x.reached:

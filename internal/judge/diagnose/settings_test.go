@@ -18,6 +18,8 @@ func TestWhichSettingExplainsAFailure(t *testing.T) {
 		types     = ofAPI + "setting=--types serves=reach-kubelets-fails"
 		apiDown   = "host-component-down /kube-apiserver@cp-1 role=kube-apiserver critical #from=9920"
 		etcdDown  = "host-component-down /etcd@cp-1 role=etcd critical #from=9920"
+		noLeader  = "host-etcd-no-leader /etcd@cp-1 role=etcd critical #from=9920"
+		etcdFile  = change + "component=etcd setting=/etcd.yaml setting-edit=touched"
 		noCNI     = "log:cni-not-ready nodes/cp-1@cp-1 role=kubelet says=cause critical"
 		cniFile   = "; host-pod-network /cni@cp-1 info is=config-changed component=container-runtime setting=/cni serves=start-pods-fails mentioned-as=CNI"
 		noEtcd    = "log:etcd-unreachable apiserver/cp-1@cp-1 role=kube-apiserver says=suggests #from=9930"
@@ -77,6 +79,8 @@ func TestWhichSettingExplainsAFailure(t *testing.T) {
 		{"a flag that was added in response", "host-component-down /kube-apiserver@cp-1 role=kube-apiserver critical #from=8000" + ofAPI + "setting=--v setting-edit=added" + justNow, "", "- likely"},
 		{"one of many custom flags", apiDown + ofAPI + "setting=--audit setting-edit=custom" + justNow, "", "- likely"},
 		{"a file that was touched just before", apiDown + ofAPI + "setting=/f setting-edit=touched" + justNow, "", "/f likely"},
+		{"a touched manifest of a leaderless member", noLeader + etcdFile + justNow, "", "/etcd.yaml likely"},
+		{"unless its peers accept no connections", noLeader + " blames=quorum-lost" + etcdFile + justNow, "", "- likely"},
 		{"not ten minutes before", apiDown + ofAPI + "setting=/f setting-edit=touched #from=9320", "", "- likely"},
 		{"a file that an undated failure of a function depends on", noLogs + types + " setting-edit=touched #from=9700", "", "--types likely"},
 		{"a known difference comes before it", apiDown + ofAPI + "setting=/f setting-edit=touched #from=9910" + ofAPI + "setting=--other" + justNow, "", "--other likely 1"},
