@@ -138,8 +138,9 @@ func (Spec) excuseUnsampled(r Result) Result {
 		if f.Status == checks.Unknown && f.Gap != nil && f.Gap.Reason == collectors.NotAsked && f.Gap.Kind != collectors.OverBudget {
 			r.Findings[i].Status = checks.OutOfScope
 		} else if f.Status.Bad() && f.Has(function.SinceStartup) {
-			gap := notRun()
-			r.Findings[i] = checks.Finding{Check: f.Check, Target: f.Target, Status: checks.OutOfScope, Summary: gap.Detail, Gap: gap}
+			unsampled := checks.Finding{Check: f.Check, Target: f.Target, Status: checks.OutOfScope, Gap: notRun()}
+			unsampled.Revise().WithCause("%s", unsampled.Gap.Detail)
+			r.Findings[i] = unsampled
 		}
 	}
 	return r
