@@ -4,6 +4,7 @@ import (
 	"cmp"
 	_ "embed"
 	"fmt"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -77,6 +78,10 @@ func noLeader(p *checks.Pass) {
 			v = p.OK(m, "has a leader: %s", cmp.Or(leader, who.Name(r.LeaderID)))
 		case r.HasLeader:
 			v = p.OK(m, "has a leader")
+		case led > 0 && r.HadLeader:
+			// It missed heartbeats and campaigns. One sample cannot tell a stall from the start of a partition.
+			v = p.Warn(m, "lost its leader during the window, while another member has one").
+				Observes(condition.LeaderChanges).During(p.Now(), time.Time{}).TooFew()
 		case led > 0 && 2*(judged-led) > len(answers):
 			v = p.Warn(m, "has no leader: %d of %d members have none", judged-led, len(answers)).Flag(condition.Most)
 		case led > 0:

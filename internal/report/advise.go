@@ -36,7 +36,7 @@ func (p *Problem) advise(r Run, d diagnose.Problem, subject checks.Finding, c *c
 	}
 	options = x.WithRuleUndone(options, p.Origins)
 	p.assess(d)
-	options, tooDangerous := p.withholdDangerous(d, options)
+	options, tooDangerous := p.withholdDangerous(d, subject.Check, options)
 	p.Because += situation.Withheld(vetoes)
 	next, found := x.Next(d, options)
 	if step, ok := x.OverSSH(d, next); ok && found {
@@ -80,8 +80,8 @@ func (r Run) options(x situation.Situation, c *checks.Check) ([]advice.Step, []r
 	return x.Steps(slices.Concat(x.Edits(), c.RemediesFor(x.Finding)))
 }
 
-// withholdDangerous removes the dangerous steps, with their further parts, unless the cause is confirmed and present.
-func (p *Problem) withholdDangerous(d diagnose.Problem, steps []advice.Step) (kept []advice.Step, withheld bool) {
+// withholdDangerous removes a check's dangerous steps, with their further parts, unless the cause is confirmed and present.
+func (p *Problem) withholdDangerous(d diagnose.Problem, check checks.ID, steps []advice.Step) (kept []advice.Step, withheld bool) {
 	until, confirmed := "until the cause is confirmed", d.Confidence == diagnose.Confirmed
 	if confirmed {
 		if until = "because the cause may not be present now"; p.State != condition.PhaseRecurring && !d.Root.Observation.Ended() {
@@ -96,7 +96,7 @@ func (p *Problem) withholdDangerous(d diagnose.Problem, steps []advice.Step) (ke
 		}
 	}
 	if withheld = len(kept) < len(steps); withheld {
-		p.Because += "; dangerous steps are withheld " + until + " (" + p.Doc + " has them)"
+		p.Because += "; dangerous steps are withheld " + until + " (ktriage explain " + string(check) + " has them)"
 	}
 	return kept, withheld
 }

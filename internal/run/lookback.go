@@ -60,12 +60,14 @@ func (s Spec) lookBack(r Result, read *collectors.Snapshot) (_ Result, slight []
 
 func isRecalled(f checks.Finding) bool { return f.Has(timeline.Recalled) }
 
-// dropEarlierEffects drops the recalled effects of trouble that goes on. Its present effects say more.
+// dropEarlierEffects drops the recalled effects of trouble that goes on. Its present effects say more. The same fault on
+// another instance is no effect, and stays.
 func (Spec) dropEarlierEffects(r Result) Result {
 	r.Findings = slices.DeleteFunc(slices.Clone(r.Findings), func(f checks.Finding) bool {
 		is := func(s diagnose.Symptom) bool { return sameRecalled(f)(s.Finding) }
 		return f.Observation.Ended() && slices.ContainsFunc(r.Diagnosis.Problems, func(p diagnose.Problem) bool {
-			return !p.Root.Observation.Over() && slices.ContainsFunc(p.Symptoms, is)
+			isOtherInstance := f.Observation.Kind == p.Root.Observation.Kind && f.Target.Node != p.Root.Target.Node
+			return !p.Root.Observation.Over() && !isOtherInstance && slices.ContainsFunc(p.Symptoms, is)
 		})
 	})
 	return r

@@ -151,7 +151,8 @@ func (t *topology) group() Diagnosis {
 // siblings reports whether two roots are one fault on several targets. Different
 // programs that fail to run are different faults, and so are the workloads of different namespaces.
 func siblings(a, b *observation) bool {
-	return a.Check == b.Check && a.cause() == b.cause() && sameSetting(a, b) && a.Ended() == b.Ended() && !impact.Apart(*a.Finding, *b.Finding) &&
+	isSameFault := a.Check == b.Check || a.concurs(b)
+	return isSameFault && a.cause() == b.cause() && sameSetting(a, b) && a.Ended() == b.Ended() && !impact.Apart(*a.Finding, *b.Finding) &&
 		(!trait.Has(a.Kind, trait.PerProgram) || a.includes(b.programs...))
 }
 

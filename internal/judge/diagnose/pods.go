@@ -12,6 +12,9 @@ import (
 // failuresOfItsPods links a failing pod to the finding that says more about it: why that pod exits, or that its workload is
 // unavailable. The rows of the model cannot, as they know a pod only by its program and node.
 func (t *topology) failuresOfItsPods(cause *observation) (out []edge) {
+	if cause.Kind != c.WorkloadUnavailable && !slices.Contains(startupFailures, cause.Kind) {
+		return nil
+	}
 	about := cause.ref()
 	for _, e := range t.byKind[c.PodFailing] {
 		pod := e.ref()

@@ -1,6 +1,7 @@
 package diagnose
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
@@ -82,16 +83,17 @@ var (
 // amongMostSlowDisks reports whether a node is one of a majority of members with slow WAL fsyncs. During an election,
 // no finding says which of them led.
 func (t *topology) amongMostSlowDisks(node string) bool {
-	members, slow := map[string]bool{}, map[string]bool{}
+	var slow []string
 	for _, o := range t.byKind[c.WALFsyncSlow] {
-		if o.node == "" {
-			continue
-		}
-		if members[o.node] = true; o.Status.Bad() {
-			slow[o.node] = true
+		if o.node != "" && o.Status.Bad() && !slices.Contains(slow, o.node) {
+			slow = append(slow, o.node)
 		}
 	}
-	return slow[node] && len(slow) > 1 && 2*len(slow) > len(members)
+	voters := len(t.members)
+	for _, o := range t.byKind[c.QuorumLost] {
+		voters = cmp.Or(int(o.number(c.Voters)), voters)
+	}
+	return slices.Contains(slow, node) && len(slow) > 1 && 2*len(slow) > voters
 }
 
 func (t *topology) leads(node string) bool {

@@ -42,6 +42,27 @@ func (o *observation) together(other *observation) bool {
 		!a.IsZero() && !b.IsZero() && a.Sub(b).Abs() <= reaction
 }
 
+// concurs reports whether two instances of a program had the same delay at the same time. One may show it in its log, and the
+// other in a metric.
+func (o *observation) concurs(other *observation) bool {
+	_, isDelay := delays[o.Kind]
+	areInstances := len(o.programs) == 1 && slices.Equal(o.programs, other.programs) && o.node != "" && other.node != "" && o.node != other.node
+	if !isDelay || !areInstances || o.Kind != other.Kind || o.cause() != other.cause() {
+		return false
+	}
+	theirs := other.datedEpisodes()
+	return slices.ContainsFunc(o.datedEpisodes(), func(a c.Interval) bool {
+		return slices.ContainsFunc(theirs, func(b c.Interval) bool { return !a.From.After(b.To) && !b.From.After(a.To) })
+	})
+}
+
+// datedEpisodes lists the episodes whose start and end are known.
+func (o *observation) datedEpisodes() []c.Interval {
+	return slices.DeleteFunc(append([]c.Interval{o.During}, o.Episodes...), func(x c.Interval) bool {
+		return x.From.IsZero() || x.To.IsZero() || x.Approximate
+	})
+}
+
 // fates lists what an observation can have in common with another, the narrowest first.
 func (o *observation) fates() (out []string) {
 	if o.node != "" {
@@ -65,7 +86,8 @@ func (o *observation) common(other *observation) string {
 }
 
 // join puts each root that names no cause of its own below a better root, if the two problems began together and
-// have something in common, or below the error of its owner. The roots are sorted, the best first. It returns those that remain.
+// have something in common, or below the error of its owner. A delay that has ended on one instance goes below the same delay on
+// another, where it lasts. The roots are sorted, the best first. It returns those that remain.
 func (t tree) join(all, roots []*observation) []*observation {
 	var kept []*observation
 	for _, o := range roots {
@@ -76,6 +98,9 @@ func (t tree) join(all, roots []*observation) []*observation {
 		}
 		for _, e := range all {
 			root := t.root(e)
+			if t[o.index] == nil && o.Ended() && !root.Ended() && root.Kind == o.Kind && slices.Contains(roots, root) && o.concurs(e) {
+				t[o.index] = new(newEdge(root, o, duplicate, 0, "this instance had the same delay during an earlier episode"))
+			}
 			if t[o.index] != nil || o.class() == trait.Specific || e.State != c.Present || !slices.Contains(kept, root) || siblings(root, o) || root.strays(o) {
 				continue
 			}

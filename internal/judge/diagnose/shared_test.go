@@ -19,3 +19,23 @@ func TestAProblemNamesWhatItsFailuresShare(t *testing.T) {
 		}
 	}
 }
+
+func TestOneStallOnSeveralMembersIsOneProblem(t *testing.T) {
+	const (
+		logged  = "etcd-log-slow-fsync /cp-3@cp-3 is=wal-fsync-slow #from=100 #to=110"
+		counted = "; etcd-wal-fsync-slow /cp-1@cp-1 ended "
+	)
+	for _, tt := range []struct {
+		name, findings string
+		ongoing, ended int
+	}{
+		{"it has ended on both", logged + " ended" + counted + "#from=102 #to=110", 0, 1},
+		{"it lasts on one", logged + counted + "#from=102 #to=105", 1, 0},
+		{"two stalls have ended", logged + " ended" + counted + "#from=10 #to=20", 0, 2},
+		{"the other stall was earlier", logged + counted + "#from=10 #to=20", 1, 1},
+	} {
+		if d := Diagnose(parseAll(t, tt.findings)); len(d.Problems) != tt.ongoing || len(d.Ended) != tt.ended {
+			t.Errorf("%s: got %d ongoing and %d ended problems, want %d and %d", tt.name, len(d.Problems), len(d.Ended), tt.ongoing, tt.ended)
+		}
+	}
+}

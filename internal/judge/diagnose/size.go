@@ -13,6 +13,8 @@ const (
 	// By default a leader renews its Lease every 2 s, and a request times out after half of the 10 s deadline.
 	lateRenewal   = 1.0
 	clientTimeout = 5.0
+	// electionTimeout is the default of etcd's --election-timeout, in seconds.
+	electionTimeout = 1.0
 	// sameOrder is how many times longer than its cause a latency can be measured: a write is a read
 	// and a transaction, and a p99 is interpolated in buckets that double.
 	sameOrder = 4

@@ -1,0 +1,34 @@
+package integration
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/report"
+)
+
+// ktriage watch wrote these captures in the process lab, where the disks of all three etcd members stalled together.
+func TestAStallAtTheEdgeOfTheWindowIsOneProblem(t *testing.T) {
+	t.Parallel()
+	for _, capture := range []string{"stall-just-ended", "stall-starts-again"} {
+		var r report.Report
+		judgeRecording(t, "testdata/episodes/"+capture+".tar.gz", &r)
+		if len(r.Problems) != 1 || len(r.Ended) != 0 {
+			t.Fatalf("%s: got %d problems and %d ended ones, want one problem", capture, len(r.Problems), len(r.Ended))
+		}
+		if p := r.Problems[0]; p.Condition != condition.WALFsyncSlow || len(p.Also) != 2 {
+			t.Errorf("%s: got %s on %d members, want slow WAL fsyncs on 3", capture, p.Condition, 1+len(p.Also))
+		}
+	}
+}
+
+func TestWithheldStepsAreOnThePageThatTheReportNames(t *testing.T) {
+	t.Parallel()
+	var r report.Report
+	judgeRecording(t, "testdata/episodes/stall-just-ended.tar.gz", &r)
+	// The cause has ended, so the steps are those of its remaining effect.
+	if got, want := r.Problems[0].Because, "(ktriage explain lease-expired has them)"; !strings.Contains(got, want) {
+		t.Errorf("got %q, want %q in it", got, want)
+	}
+}
