@@ -30,6 +30,9 @@ func (p Problem) Suffering() string {
 	if p.Confidence == diagnose.Risk && (p.Impact == impact.Limited || p.Impact == impact.Degraded) {
 		return impactLabels[impact.Risk] // the level is what it threatens, and only orders it
 	}
+	if p.Impact == impact.Blocking && a.Pods == 0 && a.Nodes == 0 {
+		label = "cluster-wide failure" // no workload was seen to wait
+	}
 	var parts, names []string
 	for _, c := range a.Components {
 		names = append(names, string(c))
