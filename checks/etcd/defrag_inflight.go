@@ -31,7 +31,7 @@ var DefragInflight = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{Title: "look for a CronJob that started it", Command: "kubectl get cronjobs -A", Risk: checks.ReadOnly},
-		{Title: "find the CronJob, timer or service that repeats it, on any machine that reaches etcd, and run it less often", Risk: checks.Disruptive},
+		{Title: "find the CronJob, timer or service that repeats it, on any machine that reaches etcd, and run it only when the database is fragmented", Risk: checks.Disruptive},
 	},
 	Run: defragInflight,
 }

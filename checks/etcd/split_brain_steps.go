@@ -136,7 +136,7 @@ func restartClientsOf(node string, pods []cluster.Instance) checks.Remedy {
 		}
 	}
 	if !slices.Contains(nodes, node) { // a mirror pod may be only in the other data
-		restart.Title += "; also restart any other API server that used this member"
+		restart.Title += "; in any case, restart every other API server that used this member"
 	}
 	if len(nodes) == 0 {
 		nodes, restart.If = []string{node}, node+" runs an API server"

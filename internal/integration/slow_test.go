@@ -13,7 +13,7 @@ func TestASlowReportEndsAtANameAndItsStep(t *testing.T) {
 	for _, tc := range []struct{ capture, want, wrong string }{
 		{"leader-at-cpu-limit", `a limit of 17m .* 1\. on cp-1, raise or remove the limit`, `is down|UNKNOWN +certificates`},
 		{"follower-at-cpu-limit", `etcd on cp-1: member pauses`, `confirmed|symptom slow disk`},
-		{"leader-defragments", `works on cp-2, cp-3.*\(defragmentation on cp-1 2.5s.* service that repeats it.* run it less often`, `writes are blocked|wait for the defragmentation`},
+		{"leader-defragments", `works on cp-2, cp-3.*\(defragmentation on cp-1 2.5s.* service that repeats it.* run it only when the database is fragmented`, `writes are blocked|wait for the defragmentation`},
 		{"backups-on-two-followers", `on cp-2 and cp-3, one at a time, stop backup.service`, `the API server itself`},
 		{"large-objects-rewritten", `state-sync \(user state-sync\) rewrites it .* will reach its 2.0 GiB quota in \d`, `slow disk`},
 		{"collector-starved", `WARNING +node cp-2: CPU starvation.* 1\. .*limit virus-scan.service`, `kube-apiserver on cp-1([^:]|: \D)|slow disk`},
