@@ -1,7 +1,6 @@
 package e2e
 
 import (
-	"cmp"
 	"context"
 	"flag"
 	"os"
@@ -15,6 +14,23 @@ import (
 )
 
 var artifacts = flag.String("keep", "", "keep the captures and reports of TestIntermittent in this `directory`")
+
+// artifactDir returns the directory of -keep, or a temporary one that stays if the test fails.
+func artifactDir(t *testing.T) string {
+	if *artifacts != "" {
+		return *artifacts
+	}
+	dir, err := os.MkdirTemp("", "ktriage-intermittent-")
+	must(t, err)
+	t.Cleanup(func() {
+		if t.Failed() {
+			t.Logf("the captures and reports stay in %s", dir)
+			return
+		}
+		must(t, os.RemoveAll(dir))
+	})
+	return dir
+}
 
 // TestIntermittent lets a fault come and go. A later doctor, the next scheduled report and watch must each name it.
 func TestIntermittent(t *testing.T) {
@@ -31,7 +47,7 @@ func TestIntermittent(t *testing.T) {
 			t.Cleanup(func() { must(t, theLab.discard()) })
 			ctx, lab := t.Context(), theLab.get(t)
 			program := matrix.Workstation(bin, lab)
-			dir := filepath.Join(cmp.Or(*artifacts, t.TempDir()), f.Name)
+			dir := filepath.Join(artifactDir(t), f.Name)
 			must(t, os.MkdirAll(dir, 0o755))
 			reports := dir + "/reports"
 

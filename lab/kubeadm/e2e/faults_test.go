@@ -3,6 +3,7 @@
 package e2e
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -30,6 +31,9 @@ func testFault(t *testing.T, lab *kubeadm.Lab, f kubeadm.Fault, views ...view) {
 		return
 	}
 	eachView(t, views, func(t *testing.T, v view) {
+		if isVisible := f.KnownMiss == "" && (v.onNode || !f.NodeOnly); isVisible && !testing.Short() {
+			testDefaultReport(t, lab, v, f.Cause)
+		}
 		report := doctor(t, lab, v)
 		score := f.Score(report)
 		t.Logf("%s on the %s: %s, %d extra problems", f.Name, v.name, score.Grade, len(score.Extra))
@@ -58,6 +62,19 @@ func testFault(t *testing.T, lab *kubeadm.Lab, f kubeadm.Fault, views ...view) {
 		save(t, lab, v, f.Name, want)
 		runCommands(t, lab, v, report)
 	})
+}
+
+var checkInText = regexp.MustCompile(`\(check\s+([\w-]+)\)`)
+
+// testDefaultReport wants the cause's check first in the text report which, unlike JSON, may end before the window.
+func testDefaultReport(t *testing.T, lab *kubeadm.Lab, v view, cause faults.Problem) {
+	out, err := v.machine(lab).Ktriage(t.Context(), append([]string{"doctor"}, v.flags...)...)
+	must(t, err)
+	t.Logf("the default report:\n%s%s", out.Stdout, out.Stderr)
+	want := faults.Problem{Check: cause.Check}
+	if first := checkInText.FindStringSubmatch(out.Stdout); first == nil || !want.Matches(first[1], "", "") {
+		t.Errorf("the default report does not start with %s", want)
+	}
 }
 
 func testPending(t *testing.T, lab *kubeadm.Lab, f kubeadm.Fault) {

@@ -39,6 +39,13 @@ var (
 	workstation = view{"workstation", false, nil}
 )
 
+func (v view) machine(lab *kubeadm.Lab) kubeadm.Machine {
+	if v.onNode {
+		return lab.Nodes[0]
+	}
+	return lab.Workstation
+}
+
 // long skips a test in the short form.
 func long(t *testing.T) {
 	t.Helper()
@@ -112,11 +119,7 @@ func doctor(t *testing.T, lab *kubeadm.Lab, v view) matrix.Report {
 		flags = append(flags, "--record=/shared/"+v.name+".tar.gz")
 		must(t, os.RemoveAll(lab.Shared(v.name+".tar.gz")))
 	}
-	m := lab.Workstation
-	if v.onNode {
-		m = lab.Nodes[0]
-	}
-	report, err := m.Doctor(t.Context(), flags...)
+	report, err := v.machine(lab).Doctor(t.Context(), flags...)
 	must(t, err)
 	keep(t, lab, report.String())
 	return report

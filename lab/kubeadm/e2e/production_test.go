@@ -201,10 +201,7 @@ type rememberingRun struct {
 
 func doctorRemembering(t *testing.T, lab *kubeadm.Lab, v view) (r rememberingRun) {
 	t.Helper()
-	m, file := lab.Workstation, "remembering-"+v.name+".tar.gz"
-	if v.onNode {
-		m = lab.Nodes[0]
-	}
+	m, file := v.machine(lab), "remembering-"+v.name+".tar.gz"
 	must(t, os.RemoveAll(lab.Shared(file)))
 	args := []string{"env", "-u", matrix.HealthyEnv, "ktriage", "doctor", "--output=json", "--record=/shared/" + file}
 	var stderr strings.Builder
