@@ -42,8 +42,7 @@ func (c *Collection) offerCut(s *Snapshot, a *awaiting) <-chan struct{} {
 	return c.o.Cut
 }
 
-// dropWindow discards the open requests, which have been cancelled, and leaves the known facts as a collection with a window
-// of 0 would: each first scrape is the only one, and the other last looks are still to be taken.
+// dropWindow discards the open requests, which have been cancelled, and leaves the known facts without a window.
 func (c *Collection) dropWindow(s *Snapshot, open int) {
 	for range open {
 		<-c.done
@@ -54,19 +53,26 @@ func (c *Collection) dropWindow(s *Snapshot, open int) {
 	for _, p := range c.late {
 		p.again, p.open = false, 0
 		for _, t := range p.job.tasks() {
-			t.makeFirstScrapesLast()
+			t.keepOneSample()
 		}
 	}
 }
 
-func (t *task) makeFirstScrapesLast() {
+// keepOneSample leaves no two samples of counters, since a rate over the moment between them is noise. The first scrape
+// stands in for the last; other counters are read again. Two lists stay: what changed between them is no rate.
+func (t *task) keepOneSample() {
 	for first, r := range t.requests {
-		if r.Sample != First || !isCompared(r) {
+		if r.Sample != First || r.Verb == List {
 			continue
 		}
 		r.Sample = Last
-		if last := slices.IndexFunc(t.requests, func(other Request) bool { return other.Key() == r.Key() }); last >= 0 {
-			t.answers[first], t.answers[last] = Answered{Gap: notYet}, t.answers[first]
+		last := slices.IndexFunc(t.requests, func(other Request) bool { return other.Key() == r.Key() })
+		if last < 0 {
+			continue
 		}
+		if isCompared(r) {
+			t.answers[last] = t.answers[first]
+		}
+		t.answers[first] = Answered{Gap: notYet}
 	}
 }

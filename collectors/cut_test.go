@@ -50,3 +50,42 @@ func TestACutWaitsOnlyForTheAwaitedFacts(t *testing.T) {
 		t.Errorf("got %v for the abandoned fact, want it left out", gap)
 	}
 }
+
+// windowed answers a second sample only after the cut.
+type windowed struct {
+	*fake
+	cut chan struct{}
+}
+
+func (w windowed) Fetch(ctx context.Context, r collectors.Request) (*collectors.Reply, error) {
+	if r.Sample == collectors.Last {
+		<-w.cut
+	}
+	return w.fake.Fetch(ctx, r)
+}
+
+func TestACutLeavesOneSampleOfKernelCounters(t *testing.T) {
+	answered := &collectors.Fact[[2]bool]{
+		ID: "counters", Targets: collectors.Single(self), Partial: true,
+		Ask: func(*collectors.Snapshot, collectors.Target) []collectors.Request {
+			return []collectors.Request{
+				{Verb: collectors.Get, URL: "host:/load", Sample: collectors.First},
+				{Verb: collectors.Get, URL: "host:/load", Sample: collectors.Last},
+			}
+		},
+		Read: func(rs []collectors.Answered) ([2]bool, error) {
+			return [2]bool{rs[0].Gap == nil, rs[1].Gap == nil}, nil
+		},
+	}
+	src := windowed{&fake{answers: map[string]func(collectors.Request) (*collectors.Reply, error){
+		"get host:/load": says("1"),
+	}}, make(chan struct{})}
+	opts := collectors.Options{Cut: src.cut, Sampled: func(*collectors.Snapshot) []collectors.Any {
+		close(src.cut)
+		return nil
+	}}
+	c := collectors.Collect(t.Context(), src, time.Unix(100, 0), time.Hour, opts, answered)
+	if got, _ := answered.One(c.Snapshot); !c.WasCut || got != [2]bool{false, true} {
+		t.Errorf("cut: %t, first and last sample: %v; want a cut with only the last", c.WasCut, got)
+	}
+}
