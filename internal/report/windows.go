@@ -37,6 +37,8 @@ func (r *Report) WindowSummary() string {
 	switch {
 	case r.FinishedEarly:
 		return "one sample"
+	case r.Source == "live" && !r.Remembered && !r.Responded() && r.DurationSeconds < r.WindowSeconds:
+		return "no sample" // a run does not wait for the window without a first one
 	case !r.Remembered && len(r.Windows) > 0:
 		return fmt.Sprintf("%.0fs window, sampled directly (%s)", r.WindowSeconds, r.Windows[0].Reason)
 	case !r.Remembered:

@@ -28,3 +28,10 @@ func TestHeaderNamesTheWindowsThatWereUsed(t *testing.T) {
 		}
 	}
 }
+
+func TestHeaderClaimsNoWindowIfNothingResponded(t *testing.T) {
+	r := Report{Source: "live", WindowSeconds: 10, DurationSeconds: 0.1}
+	if got, want := r.WindowSummary(), "no sample"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
