@@ -83,7 +83,11 @@ func (r *Report) Course(p Problem) string {
 	case p.FirstSeen.IsZero(), !p.FirstSeen.Before(began.Truncate(time.Second)):
 		return ""
 	}
-	since := "ongoing since " + p.FirstSeen.Format("Jan 02 15:04:05") + " UTC"
+	first := p.FirstSeen.Format("Jan 02 15:04:05") + " UTC"
+	since := "ongoing since " + first
+	if p.Episodes > 1 { // it did not last all that time
+		since = fmt.Sprintf("ongoing; %d episodes since %s", p.Episodes, first)
+	}
 	if r.FromFiles() { // they may be of any age
 		return since
 	}

@@ -45,3 +45,12 @@ func TestWhenWithAnUnknownStart(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestAProblemThatCameBackIsNotOngoingSinceItsFirstEpisode(t *testing.T) {
+	now := time.Date(2026, 1, 2, 8, 0, 0, 0, time.UTC)
+	r := report.Report{StartedAt: now}
+	p := report.Problem{State: condition.PhaseOngoing, Episodes: 2, FirstSeen: now.Add(-5 * time.Hour), LastSeen: now}
+	if got, want := r.Course(p), "ongoing; 2 episodes since Jan 02 03:00:00 UTC (about 5h ago)"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
