@@ -25,8 +25,8 @@ func TestRowsFitTheFault(t *testing.T) {
 		{"postmortems/pm2-authz-webhook-wrong", `no --authorization-config or --authorization-webhook.* 1\. repair the webhook`, `jsonpath`},
 		{"kcm-forbidden", `this restarts the only API server`, `API errors in`},
 		{"etcd-node-cut-off", `reason +/maintenance/status .* no route`, `quote`},
-		{"postmortems/pm1-etcd-split-brain", `if cp-3 runs an API server, on cp-3, restart.* any other API server that used`, `on cp-1, restart`},
-		{"kubeadm/webhook-uninstalled-probed", `impact +workloads blocked`, `control plane unavailable`},
+		{"postmortems/pm1-etcd-split-brain", `if cp-3 runs an API server, on cp-3, restart.* in any case, restart every other API server that used`, `on cp-1, restart`},
+		{"kubeadm/webhook-uninstalled-probed", `impact +cluster-wide failure`, `workloads blocked|control plane unavailable`},
 		{"kubeadm/no-controller-accounts-workstation", `1\. .*--set-flag use-service-account-credentials=true`, `grant that`},
 		{"slow/seats-taken", `"request stats: /etcdserverpb`, `take back`},
 	} {

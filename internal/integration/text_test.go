@@ -201,7 +201,6 @@ func TestTheFirstProblemDoesNotContradictItself(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct{ capture, want, forbid string }{
 		{"kubeadm/kubelet-stopped", "kubelet.service was stopped", "not ruled out"},
-		{"kubeadm/webhook-uninstalled-probed", "impact cluster-wide failure", "workloads blocked"},
 		{"kubeadm/no-cni", "workloads blocked cluster-wide", "degraded"},
 		{"postmortems/pm1-workers-disk-pressure", "not ruled out: a full disk", "memory pressure"},
 		{"chronic/policy-denies-all-leases", "about when the symptoms began", "after the first"},
