@@ -50,8 +50,12 @@ func shares(p *checks.Pass, judge func(t collectors.Target, s host.Span, total f
 	case s.Last.CPU == nil:
 		p.Unknown(t, s.Gap("cpu"))
 	case s.First == nil || s.First.CPU == nil || s.Last.CPU.Total <= s.First.CPU.Total:
-		p.Unknown(t, collectors.Gapf(collectors.NotAsked, "a rate needs two samples; only one was taken"))
+		p.Unknown(t, oneSample())
 	default:
 		judge(t, s, s.Last.CPU.Total-s.First.CPU.Total)
 	}
+}
+
+func oneSample() *collectors.Gap {
+	return collectors.Gapf(collectors.NotAsked, "a rate needs two samples; only one was taken")
 }

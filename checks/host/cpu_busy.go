@@ -52,6 +52,10 @@ func cpuBusy(p *checks.Pass) {
 		default:
 			period = "1m"
 		}
+		if per > loadWarn && s.First == nil { // only the time in the run queue shows whether the load does harm
+			p.Unknown(t, oneSample())
+			return
+		}
 		st, late, who := checks.OK, 0.0, host.Role("")
 		if s.First != nil && s.Seconds() > 0 {
 			for r, q := range s.Last.Queued {

@@ -59,7 +59,7 @@ func cpuThrottled(p *checks.Pass) {
 	}
 	s, gap := checks.One(p, host.Loads)
 	if gap == nil && s.First == nil {
-		gap = collectors.Gapf(collectors.NotAsked, "a rate needs two samples; only one was taken")
+		gap = oneSample()
 	}
 	seen := false
 	for _, r := range n.Limitable() {

@@ -61,6 +61,9 @@ func memory(p *checks.Pass) {
 			st = checks.Critical // it is short, and everything waits for it
 		case left < memoryWarn, faults > faultsWarn && stalls.Some.Avg60 > stallWarn:
 			st = checks.Warning
+		case s.First == nil && stalls.Some.Avg60 > stallWarn:
+			p.Unknown(t, oneSample())
+			return
 		}
 		v := p.Judge(t, st, "%s of %s memory available (%s)",
 			checks.Bytes(int64(m.Available)), checks.Bytes(int64(m.Total)), checks.Percent(left)).

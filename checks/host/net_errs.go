@@ -36,7 +36,7 @@ const (
 func netErrs(p *checks.Pass) {
 	loads(p, "links", func(t collectors.Target, s host.Span) {
 		if s.First == nil {
-			p.Unknown(t, collectors.Gapf(collectors.NotAsked, "a rate needs two samples; only one was taken"))
+			p.Unknown(t, oneSample())
 			return
 		}
 		bad := false
