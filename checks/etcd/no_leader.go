@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed no_leader.md
@@ -78,12 +79,10 @@ func noLeader(p *checks.Pass) {
 			v = p.OK(m, "has a leader: %s", cmp.Or(leader, who.Name(r.LeaderID)))
 		case r.HasLeader:
 			v = p.OK(m, "has a leader")
-		case led > 0 && r.HadLeader:
-			// It missed heartbeats and campaigns. One sample cannot tell a stall from the start of a partition.
-			v = p.Warn(m, "lost its leader during the window, while another member has one").
-				Observes(condition.LeaderChanges).During(p.Now(), time.Time{}).TooFew()
 		case led > 0 && 2*(judged-led) > len(answers):
 			v = p.Warn(m, "has no leader: %d of %d members have none", judged-led, len(answers)).Flag(condition.Most)
+		case led > 0 && r.HadLeader:
+			v = p.Warn(m, "lost its leader during the window, while %d of %d members have one", led, judged).TooFew()
 		case led > 0:
 			v = p.Warn(m, "is isolated or still starting: it has no leader, while %d of %d members have one", led, judged)
 		case q.Witness != "":
@@ -97,6 +96,9 @@ func noLeader(p *checks.Pass) {
 		default:
 			v = p.Critical(m, "has no leader, nor has any reachable member").
 				WithEffect("writes and linearizable reads fail")
+		}
+		if r.HadLeader && !r.HasLeader { // one sample cannot tell an election from the start of a partition
+			v.During(p.Now(), time.Time{}).Flag(timeline.JustBegan)
 		}
 		if v.Status.Bad() {
 			v.SaidOf(memberRef(m))

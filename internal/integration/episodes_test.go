@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/render"
 )
 
 // ktriage watch wrote these captures in the process lab, where the disks of all three etcd members stalled together.
@@ -30,5 +31,24 @@ func TestWithheldStepsAreOnThePageThatTheReportNames(t *testing.T) {
 	// The cause has ended, so the steps are those of its remaining effect.
 	if got, want := r.Problems[0].Because, "(ktriage explain lease-expired has them)"; !strings.Contains(got, want) {
 		t.Errorf("got %q, want %q in it", got, want)
+	}
+}
+
+func TestAMemberThatHasJustLostItsLeaderImpairsRedundancy(t *testing.T) {
+	t.Parallel()
+	var r report.Report
+	judgeRecording(t, "testdata/episodes/stall-starts-again.tar.gz", &r)
+	if got, want := unwrapped(asText(t, &r, render.Options{})), "redundancy (on cp-3)"; !strings.Contains(got, want) {
+		t.Errorf("want %q in:\n%s", want, got)
+	}
+}
+
+func TestAWaitDoesNotTolerateItsCheckOnAnotherMember(t *testing.T) {
+	t.Parallel()
+	var r report.Report
+	judgeRecording(t, "testdata/episodes/stall-just-ended.tar.gz", &r)
+	p := r.Problems[0]
+	if awaited := p.Also[0].Check; awaited == p.Check || r.Tolerable(p, report.Awaited{Check: awaited}) {
+		t.Errorf("a problem of %s and %s: want two checks, and a wait for the second", p.Check, awaited)
 	}
 }

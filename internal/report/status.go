@@ -26,7 +26,8 @@ func (r *Report) StatusOf(id checks.ID, target collectors.Target) checks.Status 
 
 // Involves reports whether the problem's cause or one of its symptoms is a finding of a check.
 func (p Problem) Involves(id checks.ID) bool {
-	return p.Check == id || slices.ContainsFunc(p.Symptoms, func(s Symptom) bool { return s.Check == id })
+	isCause := p.Check == id || slices.ContainsFunc(p.Also, func(a Also) bool { return a.Check == id })
+	return isCause || slices.ContainsFunc(p.Symptoms, func(s Symptom) bool { return s.Check == id })
 }
 
 // An Awaited is the finding whose repair a run waits for: the value of --wait-for.

@@ -217,7 +217,7 @@ var (
 	alertOnly = ifEffect(func(_ *topology, _ *prediction, e *observation) bool { return e.Logged && e.Says < c.NamesCause })
 	// clusterWide excludes a single member that is cut off, or that has no vote.
 	clusterWide = ifEffect(func(_ *topology, _ *prediction, e *observation) bool {
-		return e.Logged || e.Status == checks.Critical || e.Has(c.Most) || e.Kind == c.LeaderChanges
+		return e.Logged || e.Status == checks.Critical || e.Has(c.Most) || e.Has(timeline.JustBegan) || e.Kind == c.LeaderChanges
 	})
 	// lasting requires an outage of the cause, unless a message ties the two together.
 	lasting = ifEffect(func(_ *topology, p *prediction, e *observation) bool {

@@ -28,6 +28,7 @@ func timely(cause, effect *observation) bool {
 		return !end.IsZero() && !start.IsZero() && start.Sub(end) > by
 	}
 	from, to := cause.During, effect.During
+	mayFollow := trait.Has(effect.Kind, trait.Lingering) || effect.Has(timeline.JustBegan)
 	switch {
 	case effect.Over() && !to.To.IsZero() && slices.ContainsFunc(cause.Episodes, func(e c.Interval) bool { return !e.To.IsZero() && near(e, to) }):
 		return true // it came with one of the cause's episodes, perhaps not the latest
@@ -45,11 +46,11 @@ func timely(cause, effect *observation) bool {
 		return cause.Has(c.Fatal) || !apart(from.To, to.From, aftermath)
 	case effect.Over():
 		return !apart(from.To, to.From, reaction) && !apart(to.To, from.From, reaction)
-	case cause.Has(timeline.Weak) && (from.Approximate || !effect.Has(c.Fatal) && !trait.Has(effect.Kind, trait.Lingering)):
+	case cause.Has(timeline.Weak) && (from.Approximate || !effect.Has(c.Fatal) && !mayFollow):
 		return false
 	case from.To.IsZero() || to.From.IsZero() || cause.Has(timeline.Floating) != effect.Has(timeline.Floating) || apart(to.From, from.From, reaction):
 		return false // what is over explains only what is known to have begun with it
-	case trait.Has(effect.Kind, trait.Lingering):
+	case mayFollow:
 		return !apart(from.To, to.From, reaction)
 	}
 	return effect.Logged && !apart(from.To, to.To, inFlight*time.Second)

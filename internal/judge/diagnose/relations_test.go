@@ -16,6 +16,7 @@ func TestSlowDisksOfAMajorityExplainAnElection(t *testing.T) {
 		{"two of three disks are slow", twoDisks + election, true},
 		{"one follower's disk is slow", oneDisk + election, false},
 		{"two of five disks are slow", "etcd-quorum-lost ok #voters=5; " + twoDisks + election, false},
+		{"a single member has just lost its leader", twoDisks + "etcd-no-leader /cp-3@cp-3 just-began", true},
 		{"a single member is cut off", twoDisks + "etcd-no-leader /cp-3@cp-3", false},
 	} {
 		if got := len(Diagnose(parseAll(t, tt.findings)).Problems); (got == 1) != tt.isOneProblem {

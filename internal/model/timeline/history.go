@@ -39,6 +39,10 @@ const Weak c.Flag = "weak"
 // Resumed marks a finding about the exits of a process that is running and healthy now, but may exit again.
 const Resumed c.Flag = "resumed"
 
+// JustBegan marks a state that the last sample shows and the first does not. It may be over in a moment, and a stall that
+// causes it may not be counted yet.
+const JustBegan c.Flag = "just-began"
+
 // An Episode is a run of occurrences with no long pause.
 type Episode struct {
 	First, Last time.Time
