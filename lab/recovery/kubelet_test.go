@@ -117,9 +117,18 @@ func startContainer(name string, pod staticPod) error {
 	earlier, _ := os.ReadDir(dir)
 	cmd := exec.Command("container-shim", append([]string{fmt.Sprintf("%s/%d.log", dir, len(earlier))}, pod.command...)...)
 	cmd.Env = strings.Fields(nodeEnv)
+	recorded, err := cmd.StdinPipe()
+	if err != nil {
+		return err
+	}
+	defer recorded.Close()
 	if err := cmd.Start(); err != nil {
 		return err
 	}
 	go func() { _ = cmd.Wait() }() // the log says why it ended
-	return os.WriteFile("/run/containers/"+name, fmt.Appendln(nil, cmd.Process.Pid, pod.uid), 0o644)
+	if err := os.WriteFile("/run/containers/"+name, fmt.Appendln(nil, cmd.Process.Pid, pod.uid), 0o644); err != nil {
+		return err
+	}
+	_, err = fmt.Fprintln(recorded)
+	return err
 }
