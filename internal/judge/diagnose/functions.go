@@ -65,8 +65,15 @@ func (t *topology) link(o *observation, f function.Function, effect *observation
 
 // timesOut reports whether a delay in a function that f needs can be why a request of f got no response in time.
 func (t *topology) timesOut(o *observation, f function.Function, effect *observation) bool {
-	return effect.Has(c.Silent) && o.number(c.Latency) >= shortest[c.APISlow] &&
-		slices.ContainsFunc(function.All, func(g function.Function) bool { return f.Needs(g) && t.subject(o).Shows(g).Bad() })
+	if !effect.Has(c.Silent) || o.number(c.Latency) < shortest[c.APISlow] {
+		return false
+	}
+	// The API server counts a request when it ends, so its metrics may not show a stall of etcd yet.
+	p := origin(o)
+	if slices.Contains(slowMember, o.Kind) && f.Needs(function.Read) && writePath.move(t, &p) {
+		return true
+	}
+	return slices.ContainsFunc(function.All, func(g function.Function) bool { return f.Needs(g) && t.subject(o).Shows(g).Bad() })
 }
 
 // unless returns a misfit unless a test holds.

@@ -142,6 +142,8 @@ func TestWhatExplainsAFunction(t *testing.T) {
 		{"but one of that size", "etcd-wal-fsync-slow /cp-1 leader #p99=0.6; probed:write #p99=1.5", "etcd-wal-fsync-slow(probed:write)"},
 		{"slow reads, if a request timed out", slowReads + "; seen:reach-kubelets nodes/n1 silent", "apiserver-read-latency-slo(seen:reach-kubelets)"},
 		{"even on the only node", slowReads + "; seen:reach-kubelets nodes/n1 critical silent", "apiserver-read-latency-slo(seen:reach-kubelets)"},
+		{"or a stall of etcd's leader", "etcd-wal-fsync-slow /cp-1 leader #p99=3; seen:reach-kubelets critical silent", "etcd-wal-fsync-slow(seen:reach-kubelets)"},
+		{"but not of one follower", "etcd-wal-fsync-slow /cp-1 #p99=3; seen:reach-kubelets critical silent", "seen:reach-kubelets etcd-wal-fsync-slow"},
 		{"but not if it was refused", slowReads + "; seen:reach-kubelets nodes/n1 critical", "seen:reach-kubelets apiserver-read-latency-slo"},
 		{"not another cause than it names", "apiserver-audit-errors /cp-1; probed:write critical blames=admission-denied", "probed:write apiserver-audit-errors"},
 		{"a message that names a cause", "log:rbac-denied role=kube-scheduler says=cause; seen:schedule critical", "log:rbac-denied(seen:schedule)"},
