@@ -9,10 +9,10 @@ import (
 	"github.com/ktriage/ktriage/internal/report/render"
 )
 
-// ktriage watch wrote these captures in the process lab, where the disks of all three etcd members stalled together.
-func TestAStallAtTheEdgeOfTheWindowIsOneProblem(t *testing.T) {
+// These captures are from the process lab, where the disks of all three etcd members stalled together.
+func TestADiskStallIsOneProblemWheneverItComes(t *testing.T) {
 	t.Parallel()
-	for _, capture := range []string{"stall-just-ended", "stall-starts-again"} {
+	for _, capture := range []string{"stall-in-window", "stall-just-ended", "stall-starts-again"} {
 		var r report.Report
 		judgeRecording(t, "testdata/episodes/"+capture+".tar.gz", &r)
 		if len(r.Problems) != 1 || len(r.Ended) != 0 {

@@ -67,7 +67,21 @@ func (w *weighing) causeInEtcd(slow budget.Budget) []int {
 	if causes := w.shortage(node); len(causes) > 0 {
 		return causes
 	}
+	if node == "" && w.hasFsyncStall(fsync.Where, part.Seconds) {
+		return w.slowDisks(fsync.Where)
+	}
 	return w.unexplained(slow, node)
+}
+
+// hasFsyncStall reports whether single fsyncs of a member took longer than a delay. All requests wait behind one such fsync,
+// which counts only once in the mean.
+func (w *weighing) hasFsyncStall(member string, delay float64) bool {
+	const stall = 1.0 // seconds, above which etcd logs an fsync as slow
+	m := w.Etcd.Member(member)
+	return m != nil && slices.ContainsFunc(w.measured(c.WALFsyncSlow, m.Node), func(i int) bool {
+		p99, _ := w.findings[i].Measured(c.Latency)
+		return p99 >= max(stall, delay)
+	})
 }
 
 func firstOf(choices ...[]int) []int {
