@@ -253,3 +253,18 @@ func TestAPausedAPIServerLeadsToWhatTakesItsCPU(t *testing.T) {
 		}
 	}
 }
+
+func TestAMeasuredFsyncStallComesBeforeInferredCPUStarvation(t *testing.T) {
+	for p99, wantDisk := range map[float64]bool{1: true, 0.2: false} {
+		disk, paused := warning(collectors.Etcd, "b", c.WALFsyncSlow).Measure(c.Latency, p99), warning(collectors.Etcd, "b", c.MemberStalled)
+		disk.Check, paused.Check, paused.Status = etcdchecks.WALFsyncSlow.ID, etcdchecks.MemberStalled.ID, checks.OK
+		in := Input{
+			Budgets: []budget.Budget{writes("b", 3, budget.StageTime{Stage: budget.Unexplained, Seconds: 3}), writes("a", 0.02)},
+			Etcd:    budget.Etcd{Members: []budget.Member{member("a", 0.001), member("b", 0.15)}},
+		}
+		got, _ := in.Weigh([]checks.Finding{checks.Finding(*disk), checks.Finding(*paused), checks.Finding(*warning(collectors.APIServer, "b", c.APISlow))})
+		if isDisk, isCPU := got[0].Has(c.Bottleneck), got[1].Status.Bad(); isDisk != wantDisk || isCPU == wantDisk {
+			t.Errorf("with a p99 of %gs: the disk is blamed: %t, the CPU: %t", p99, isDisk, isCPU)
+		}
+	}
+}

@@ -67,21 +67,25 @@ func (w *weighing) causeInEtcd(slow budget.Budget) []int {
 	if causes := w.shortage(node); len(causes) > 0 {
 		return causes
 	}
-	if node == "" && w.hasFsyncStall(fsync.Where, part.Seconds) {
-		return w.slowDisks(fsync.Where)
+	if leader := w.Etcd.Leader(); node == "" && leader != nil {
+		node = leader.Node
+	}
+	if m := w.Etcd.On(node); m != nil && w.hasFsyncStalls(m) {
+		return w.slowDisks(m.Name)
 	}
 	return w.unexplained(slow, node)
 }
 
-// hasFsyncStall reports whether single fsyncs of a member took longer than a delay. All requests wait behind one such fsync,
-// which counts only once in the mean.
-func (w *weighing) hasFsyncStall(member string, delay float64) bool {
-	const stall = 1.0 // seconds, above which etcd logs an fsync as slow
-	m := w.Etcd.Member(member)
-	return m != nil && slices.ContainsFunc(w.measured(c.WALFsyncSlow, m.Node), func(i int) bool {
+// hasFsyncStalls reports whether single fsyncs of a member take far longer than a wait for a CPU. Many requests wait behind
+// one such fsync, which counts only once in the mean.
+func (w *weighing) hasFsyncStalls(m *budget.Member) bool {
+	const stall = 0.5 // seconds: five CFS periods (heuristic)
+	isLong := func(i int) bool {
 		p99, _ := w.findings[i].Measured(c.Latency)
-		return p99 >= max(stall, delay)
-	})
+		return p99 >= stall
+	}
+	fsyncs := w.of(etcdchecks.WALFsyncSlow, func(node string) bool { return node == m.Node })
+	return m.Fsync.Window.Mean() >= notableMean && slices.ContainsFunc(fsyncs, isLong)
 }
 
 func firstOf(choices ...[]int) []int {
@@ -263,7 +267,6 @@ func (w *weighing) moveLeader() []checks.Remedy {
 
 // unexplained rewrites the finding of the member in which requests wait for nothing that etcd measures.
 func (w *weighing) unexplained(slow budget.Budget, node string) []int {
-	node = cmp.Or(node, w.Etcd.Leader().Node)
 	causes := w.of(etcdchecks.MemberStalled, func(n string) bool { return n == node })
 	for _, i := range causes {
 		v := w.revise(i)
