@@ -88,8 +88,12 @@ func up(t testing.TB, o kubeadm.Options) *kubeadm.Lab {
 			if err := lab.SaveLogs(ctx, logs); err != nil {
 				t.Log(err)
 			}
-			if err := os.Rename(lab.Shared(reportLog), filepath.Join(logs, reportLog)); err != nil {
-				t.Log(err)
+			captures, _ := filepath.Glob(lab.Shared("watch-*/*.tar.gz"))
+			for _, file := range append(captures, lab.Shared(reportLog)) {
+				name := strings.ReplaceAll(strings.TrimPrefix(file, lab.Shared("")+"/"), "/", "-")
+				if err := os.Rename(file, filepath.Join(logs, name)); err != nil {
+					t.Log(err)
+				}
 			}
 		}
 		must(t, kubeadm.Down(ctx, dir))
