@@ -40,7 +40,12 @@ type LatencyVerdict struct {
 	TooFew bool // more observations could turn the verdict
 	// Shortfall is, with TooFew, the [Finding.Shortfall] of the nearest warning or critical limit.
 	Shortfall float64
+	// MeanAbove is a lower bound for the mean of the observations above Edge. It is set only if the buckets end below the limit.
+	MeanAbove float64
 }
+
+// edgeRounding is the relative error of a bucket's edge, which servers compute in floating point.
+const edgeRounding = 1e-9
 
 // JudgeLatency holds a histogram against limits, worst first, by the share of
 // observations above a bucket's edge rather than by an interpolated quantile.
@@ -49,6 +54,8 @@ type LatencyVerdict struct {
 // observations do not pass for proof. Where the window holds none, or there is
 // none, the lifetime decides, and no verdict on it goes beyond a warning: it
 // may be about trouble that is long over.
+//
+// If the buckets end below a limit, the observations beyond them count against it only if their mean exceeds it.
 func JudgeLatency(l metrics.Latency, limits ...Limit) LatencyVerdict {
 	h, v := l.Window, LatencyVerdict{Basis: OverWindow}
 	if l.Window.Count == 0 {
@@ -61,8 +68,14 @@ func JudgeLatency(l metrics.Latency, limits ...Limit) LatencyVerdict {
 	v.P99, _ = h.Quantile(0.99)
 	for _, lim := range limits {
 		n, edge := h.Above(lim.Seconds)
+		v.Limit, v.Above, v.Edge, v.MeanAbove = lim, n, edge, 0
+		if mean, ok := h.OverflowMean(); ok && edge < lim.Seconds*(1-edgeRounding) {
+			if v.MeanAbove = mean; mean <= lim.Seconds {
+				continue
+			}
+		}
 		if metrics.Exceeds(h.Count, n, lim.Share) {
-			v.Status, v.Limit, v.Above, v.Edge = lim.Status, lim, n, edge
+			v.Status = lim.Status
 			if v.Basis == OverLifetime && v.Status == Critical {
 				v.Status = Warning
 			}
@@ -74,7 +87,6 @@ func JudgeLatency(l metrics.Latency, limits ...Limit) LatencyVerdict {
 				v.Shortfall = min(v.Shortfall, metrics.Shortfall(h.Count, n, lim.Share))
 			}
 		}
-		v.Limit, v.Above, v.Edge = lim, n, edge
 	}
 	v.Status = OK
 	return v
@@ -86,6 +98,9 @@ func (v LatencyVerdict) String() string {
 		return "nothing to measure in the window"
 	}
 	s := fmt.Sprintf("p99 %s, %.0f of %.0f above %s", Quantile(v.P99), v.Above, v.Count, Seconds(v.Edge))
+	if v.MeanAbove > v.Edge {
+		s += ", which averaged at least " + Seconds(v.MeanAbove)
+	}
 	if v.Basis == OverLifetime {
 		s += ", since the process started"
 	}

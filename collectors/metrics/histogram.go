@@ -56,6 +56,24 @@ func (h Histogram) Above(limit float64) (n, edge float64) {
 	return max(0, h.Count-below), edge
 }
 
+// OverflowMean returns a lower bound for the mean of the observations above the last finite edge.
+// It is false if there are none, or if the sum is too small to include them, as when a source lacks it.
+func (h Histogram) OverflowMean() (float64, bool) {
+	var last Bucket
+	rest := h.Sum
+	for _, b := range h.Buckets {
+		if !math.IsInf(b.LE, 1) {
+			rest -= (b.Count - last.Count) * b.LE
+			last = b
+		}
+	}
+	n := h.Count - last.Count
+	if n > 0 && h.Sum > n*last.LE {
+		return max(rest/n, last.LE), true
+	}
+	return 0, false
+}
+
 // A Quantile is an estimate by linear interpolation within a bucket. Beyond is
 // set if it lies above the last finite edge: it is then at least Value.
 type Quantile struct {

@@ -1,0 +1,37 @@
+package checks
+
+import (
+	"math"
+	"testing"
+	"time"
+
+	"github.com/ktriage/ktriage/collectors/metrics"
+)
+
+func TestLimitsBeyondTheLastBucket(t *testing.T) {
+	critical, warning := Limit{Seconds: 5, Share: 0.01, Status: Critical}, Limit{Seconds: 2, Share: 0.01, Status: Warning}
+	// Of 100 observations, 10 are above the last edge. The others account for at most 60s.
+	buckets := []metrics.Bucket{{LE: 0.5, Count: 60}, {LE: 1, Count: 90}, {LE: math.Inf(1), Count: 100}}
+	for _, c := range []struct {
+		name   string
+		sum    float64
+		limits []Limit
+		want   Status
+		mean   float64
+	}{
+		{"just above the edge", 30, []Limit{critical, warning}, OK, 1},
+		{"below both limits", 75, []Limit{critical, warning}, OK, 1.5},
+		{"between the limits", 90, []Limit{critical, warning}, Warning, 3},
+		{"above both limits", 140, []Limit{critical, warning}, Critical, 8},
+		{"limit at the edge", 30, []Limit{critical, {Seconds: 1, Share: 0.01, Status: Warning}}, Warning, 0},
+		{"no sum", 0, []Limit{warning}, Warning, 0},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			window := metrics.Histogram{Buckets: buckets, Count: 100, Sum: c.sum}
+			got := JudgeLatency(metrics.Latency{Window: window, Elapsed: 10 * time.Second}, c.limits...)
+			if got.Status != c.want || got.MeanAbove != c.mean || got.TooFew {
+				t.Errorf("got %v with mean %v and TooFew %v, want %v with mean %v", got.Status, got.MeanAbove, got.TooFew, c.want, c.mean)
+			}
+		})
+	}
+}
