@@ -49,20 +49,25 @@ func firstEtcd(lab *cluster.Lab) cluster.Component {
 // written a text, in its log on its node.
 func waitSays(ctx context.Context, lab *cluster.Lab, c cluster.Component, text string) error {
 	return cluster.Until(ctx, effectTimeout, "an API server that does not answer, and why", func(ctx context.Context) error {
-		if lab.Probe(ctx, firstAPIServer(lab)) == nil {
-			return errors.New("it is ready")
-		}
-		logs, err := filepath.Glob(filepath.Join(lab.Options.NodeDir(c.Node), "var/log/pods/kube-system_"+c.Name()+"_*", string(c.Kind), "*.log"))
-		if err != nil {
-			return err
-		}
-		for _, path := range logs {
-			if b, err := os.ReadFile(path); err == nil && bytes.Contains(b, []byte(text)) {
-				return nil
-			}
-		}
-		return fmt.Errorf("%s has not written %q", c.Name(), text)
+		return checkOutage(ctx, lab, c, text)
 	})
+}
+
+// checkOutage returns nil if the first API server is not ready and the component has logged the text.
+func checkOutage(ctx context.Context, lab *cluster.Lab, c cluster.Component, text string) error {
+	if lab.Probe(ctx, firstAPIServer(lab)) == nil {
+		return errors.New("it is ready")
+	}
+	logs, err := filepath.Glob(filepath.Join(lab.Options.NodeDir(c.Node), "var/log/pods/kube-system_"+c.Name()+"_*", string(c.Kind), "*.log"))
+	if err != nil {
+		return err
+	}
+	for _, path := range logs {
+		if b, err := os.ReadFile(path); err == nil && bytes.Contains(b, []byte(text)) {
+			return nil
+		}
+	}
+	return fmt.Errorf("%s has not written %q", c.Name(), text)
 }
 
 // restart starts components again, as they are configured.

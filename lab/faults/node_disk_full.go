@@ -14,14 +14,16 @@ var nodeDiskFull = Fault{
 	Doc:    "The disk of the node's etcd is full. etcd exits at the first write that needs space, and cannot start again.",
 	Want:   Problem{Check: "host-disk-full", Target: "host/etcd-data"},
 	OnNode: true,
-	Inject: func(ctx context.Context, lab *cluster.Lab) error {
-		if err := lab.FillDisk(firstEtcd(lab)); err != nil {
-			return err
-		}
-		return writeUntilItFails(ctx, lab)
-	},
+	Inject: exhaustDisk,
 	Wait: func(ctx context.Context, lab *cluster.Lab) error {
-		if err := waitSays(ctx, lab, firstEtcd(lab), "no space left on device"); err != nil {
+		err := cluster.Until(ctx, effectTimeout, "an outage from the full disk", func(ctx context.Context) error {
+			if err := checkOutage(ctx, lab, firstEtcd(lab), "no space left on device"); err != nil {
+				// The last write may only have timed out, or etcd may have restarted.
+				return errors.Join(err, exhaustDisk(ctx, lab))
+			}
+			return nil
+		})
+		if err != nil {
 			return err
 		}
 		// Ending, etcd gives room back, at times enough to start again and go on.
@@ -45,8 +47,11 @@ var nodeDiskFull = Fault{
 	},
 }
 
-// writeUntilItFails creates big ConfigMaps until no more can be written.
-func writeUntilItFails(ctx context.Context, lab *cluster.Lab) error {
+// exhaustDisk fills the disk of the node's etcd, and creates big ConfigMaps until a write fails.
+func exhaustDisk(ctx context.Context, lab *cluster.Lab) error {
+	if err := lab.FillDisk(firstEtcd(lab)); err != nil {
+		return err
+	}
 	client, err := lab.Client()
 	if err != nil {
 		return err
