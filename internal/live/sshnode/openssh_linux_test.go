@@ -86,7 +86,10 @@ func (s site) sshd(shell string, settings ...string) string {
 	s.Helper()
 	sshd, err := exec.LookPath("sshd")
 	if err != nil {
-		sshd = "/usr/sbin/sshd"
+		sshd, err = exec.LookPath("/usr/sbin/sshd")
+	}
+	if err != nil {
+		s.Fatalf("OpenSSH's sshd is not in PATH or /usr/sbin: %v", err)
 	}
 	port := s.freePort()
 	s.write(port+".passwd", fmt.Sprintf("ops:x:1000:1000::%s:%s\n", s.dir, shell))
