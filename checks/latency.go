@@ -40,8 +40,8 @@ type LatencyVerdict struct {
 	TooFew bool // more observations could turn the verdict
 	// Shortfall is, with TooFew, the [Finding.Shortfall] of the nearest warning or critical limit.
 	Shortfall float64
-	// MeanAbove is a lower bound for the mean of the observations above Edge. It is set only if the buckets end below the limit.
-	MeanAbove float64
+	// MeanAbove bounds the mean of the observations above Edge. It is set only if the buckets end below the limit.
+	MeanAbove metrics.Bounds
 }
 
 // edgeRounding is the relative error of a bucket's edge, which servers compute in floating point.
@@ -56,6 +56,7 @@ const edgeRounding = 1e-9
 // may be about trouble that is long over.
 //
 // If the buckets end below a limit, the observations beyond them count against it only if their mean exceeds it.
+// If the histogram cannot tell whether it does, the verdict is Info: neither an alarm nor a pass.
 func JudgeLatency(l metrics.Latency, limits ...Limit) LatencyVerdict {
 	h, v := l.Window, LatencyVerdict{Basis: OverWindow}
 	if l.Window.Count == 0 {
@@ -64,17 +65,21 @@ func JudgeLatency(l metrics.Latency, limits ...Limit) LatencyVerdict {
 		}
 		h, v.Basis = l.Lifetime, OverLifetime
 	}
-	v.Count, v.Shortfall = h.Count, math.Inf(1)
+	v.Status, v.Count, v.Shortfall = OK, h.Count, math.Inf(1)
 	v.P99, _ = h.Quantile(0.99)
 	for _, lim := range limits {
 		n, edge := h.Above(lim.Seconds)
-		v.Limit, v.Above, v.Edge, v.MeanAbove = lim, n, edge, 0
+		v.Limit, v.Above, v.Edge, v.MeanAbove = lim, n, edge, metrics.Bounds{}
+		exceeds := metrics.Exceeds(h.Count, n, lim.Share)
 		if mean, ok := h.OverflowMean(); ok && edge < lim.Seconds*(1-edgeRounding) {
-			if v.MeanAbove = mean; mean <= lim.Seconds {
+			if v.MeanAbove = mean; mean.AtLeast <= lim.Seconds {
+				if exceeds && mean.AtMost > lim.Seconds {
+					v.Status = Info
+				}
 				continue
 			}
 		}
-		if metrics.Exceeds(h.Count, n, lim.Share) {
+		if exceeds {
 			v.Status = lim.Status
 			if v.Basis == OverLifetime && v.Status == Critical {
 				v.Status = Warning
@@ -88,7 +93,6 @@ func JudgeLatency(l metrics.Latency, limits ...Limit) LatencyVerdict {
 			}
 		}
 	}
-	v.Status = OK
 	return v
 }
 
@@ -98,8 +102,14 @@ func (v LatencyVerdict) String() string {
 		return "nothing to measure in the window"
 	}
 	s := fmt.Sprintf("p99 %s, %.0f of %.0f above %s", Quantile(v.P99), v.Above, v.Count, Seconds(v.Edge))
-	if v.MeanAbove > v.Edge {
-		s += ", which averaged at least " + Seconds(v.MeanAbove)
+	switch mean := v.MeanAbove; {
+	case mean == metrics.Bounds{}:
+	case mean.AtLeast > v.Limit.Seconds:
+		s += ", which averaged at least " + Seconds(mean.AtLeast)
+	case mean.AtMost <= v.Limit.Seconds:
+		s += ", which averaged at most " + Seconds(mean.AtMost)
+	default:
+		s += fmt.Sprintf(", which averaged between %s and %s", Seconds(mean.AtLeast), Seconds(mean.AtMost))
 	}
 	if v.Basis == OverLifetime {
 		s += ", since the process started"

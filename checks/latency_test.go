@@ -10,21 +10,21 @@ import (
 
 func TestLimitsBeyondTheLastBucket(t *testing.T) {
 	critical, warning := Limit{Seconds: 5, Share: 0.01, Status: Critical}, Limit{Seconds: 2, Share: 0.01, Status: Warning}
-	// Of 100 observations, 10 are above the last edge. The others account for at most 60s.
+	// Of 100 observations, 10 are above the last edge. The others account for 15s to 60s.
 	buckets := []metrics.Bucket{{LE: 0.5, Count: 60}, {LE: 1, Count: 90}, {LE: math.Inf(1), Count: 100}}
 	for _, c := range []struct {
 		name   string
 		sum    float64
 		limits []Limit
 		want   Status
-		mean   float64
+		mean   metrics.Bounds
 	}{
-		{"just above the edge", 30, []Limit{critical, warning}, OK, 1},
-		{"below both limits", 75, []Limit{critical, warning}, OK, 1.5},
-		{"between the limits", 90, []Limit{critical, warning}, Warning, 3},
-		{"above both limits", 140, []Limit{critical, warning}, Critical, 8},
-		{"limit at the edge", 30, []Limit{critical, {Seconds: 1, Share: 0.01, Status: Warning}}, Warning, 0},
-		{"no sum", 0, []Limit{warning}, Warning, 0},
+		{"just above the edge", 30, []Limit{critical, warning}, OK, metrics.Bounds{AtLeast: 1, AtMost: 1.5}},
+		{"either side of a limit", 75, []Limit{critical, warning}, Info, metrics.Bounds{AtLeast: 1.5, AtMost: 6}},
+		{"between the limits", 90, []Limit{critical, warning}, Warning, metrics.Bounds{AtLeast: 3, AtMost: 7.5}},
+		{"above both limits", 140, []Limit{critical, warning}, Critical, metrics.Bounds{AtLeast: 8, AtMost: 12.5}},
+		{"limit at the edge", 30, []Limit{critical, {Seconds: 1, Share: 0.01, Status: Warning}}, Warning, metrics.Bounds{}},
+		{"no sum", 0, []Limit{warning}, Warning, metrics.Bounds{}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			window := metrics.Histogram{Buckets: buckets, Count: 100, Sum: c.sum}

@@ -1,6 +1,7 @@
 package scheduler
 
 import (
+	"cmp"
 	_ "embed"
 
 	"github.com/ktriage/ktriage/checks"
@@ -45,7 +46,7 @@ func pluginSlow(p *checks.Pass) {
 				continue
 			}
 			n += v.Count
-			if name == "" || v.Status.Severity() > worst.Status.Severity() || v.Status == worst.Status && v.P99.Value > worst.P99.Value {
+			if name == "" || isSlower(v, worst) {
 				worst, name = v, x.Name
 			}
 		}
@@ -53,9 +54,20 @@ func pluginSlow(p *checks.Pass) {
 			p.Nothing(t, "scheduled no pod in the window")
 			continue
 		}
-		p.Judge(t, worst.Status, "the slowest extension point is %s: %s", name, worst).
+		v := p.Judge(t, worst.Status, "the slowest extension point is %s: %s", name, worst).
 			SawAmount(scheduler.Points, "p99 of "+name, threshold.QuantileOf(worst.P99), checks.SecondsOf(pointLimit.Seconds), pointLimit.Source).
-			SawAmount(scheduler.Points, "above the limit", threshold.ShareOf(worst.Above, worst.Count), checks.RatioOf(pointLimit.Share), "").
 			Measure(condition.Latency, worst.P99.Value).Mark("step=" + name)
+		if worst.Status.Bad() || worst.Above == 0 { // otherwise the samples are above the last bucket, and may be below the limit
+			v.SawAmount(scheduler.Points, "above the limit", threshold.ShareOf(worst.Above, worst.Count), checks.RatioOf(pointLimit.Share), "")
+		}
 	}
+}
+
+// isSlower compares the means last: every p99 beyond the last bucket has the same value.
+func isSlower(a, b checks.LatencyVerdict) bool {
+	return cmp.Or(
+		cmp.Compare(a.Status.Severity(), b.Status.Severity()),
+		cmp.Compare(a.P99.Value, b.P99.Value),
+		cmp.Compare(a.MeanAbove.AtLeast, b.MeanAbove.AtLeast),
+	) > 0
 }

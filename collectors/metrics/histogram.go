@@ -56,22 +56,26 @@ func (h Histogram) Above(limit float64) (n, edge float64) {
 	return max(0, h.Count-below), edge
 }
 
-// OverflowMean returns a lower bound for the mean of the observations above the last finite edge.
+// Bounds enclose a value that the buckets do not give exactly.
+type Bounds struct{ AtLeast, AtMost float64 }
+
+// OverflowMean bounds the mean of the observations above the last finite edge: each of the others is between its bucket's edges.
 // It is false if there are none, or if the sum is too small to include them, as when a source lacks it.
-func (h Histogram) OverflowMean() (float64, bool) {
+func (h Histogram) OverflowMean() (Bounds, bool) {
 	var last Bucket
-	rest := h.Sum
+	sum := Bounds{h.Sum, h.Sum}
 	for _, b := range h.Buckets {
 		if !math.IsInf(b.LE, 1) {
-			rest -= (b.Count - last.Count) * b.LE
+			sum.AtLeast -= (b.Count - last.Count) * b.LE
+			sum.AtMost -= (b.Count - last.Count) * last.LE
 			last = b
 		}
 	}
 	n := h.Count - last.Count
 	if n > 0 && h.Sum > n*last.LE {
-		return max(rest/n, last.LE), true
+		return Bounds{max(sum.AtLeast/n, last.LE), max(sum.AtMost/n, last.LE)}, true
 	}
-	return 0, false
+	return Bounds{}, false
 }
 
 // A Quantile is an estimate by linear interpolation within a bucket. Beyond is
