@@ -50,6 +50,10 @@ var NoLeader = &checks.Check{
 
 const noLeaderSource = "etcd-mixin etcdNoLeader"
 
+// recentLoss is the longest time between two samples that still dates the loss of a leader: the window grows to 30s,
+// and a scrape can take 5s. A first sample from Prometheus or an earlier run is older.
+const recentLoss = 35 * time.Second
+
 func noLeader(p *checks.Pass) {
 	who, _ := checks.One(p, etcd.WhoIsWho)
 	q, _ := checks.One(p, etcd.Votes)
@@ -97,7 +101,7 @@ func noLeader(p *checks.Pass) {
 			v = p.Critical(m, "has no leader, nor has any reachable member").
 				WithEffect("writes and linearizable reads fail")
 		}
-		if r.HadLeader && !r.HasLeader { // one sample cannot tell an election from the start of a partition
+		if r.HadLeader && !r.HasLeader && r.Elapsed <= recentLoss { // one sample cannot tell an election from the start of a partition
 			v.During(p.Now(), time.Time{}).Flag(timeline.JustBegan)
 		}
 		if v.Status.Bad() {

@@ -2,6 +2,7 @@ package etcd
 
 import (
 	"strings"
+	"time"
 
 	"github.com/ktriage/ktriage/collectors"
 )
@@ -11,7 +12,8 @@ type Role struct {
 	HasLeader bool
 	// HadLeader is the same at an earlier look; as HasLeader if there was none.
 	HadLeader bool
-	Looks     int // how often it was looked: 1 or more
+	Looks     int           // how often it was looked: 1 or more
+	Elapsed   time.Duration // between the looks
 	IsLeader  bool
 	Learner   bool
 	LeaderID  uint64 // the member that it takes for the leader; 0 if it does not say
@@ -30,7 +32,7 @@ var Roles = &collectors.Fact[Role]{
 		h, hGap := HealthEndpoint.Of(s, t)
 		switch {
 		case svGap == nil && sv.Lost == nil:
-			r := Role{HasLeader: sv.HasLeader, HadLeader: sv.HadLeader, Looks: 2, IsLeader: sv.IsLeader, Learner: sv.Learner, By: ServerMetrics}
+			r := Role{HasLeader: sv.HasLeader, HadLeader: sv.HadLeader, Looks: 2, Elapsed: sv.Elapsed, IsLeader: sv.IsLeader, Learner: sv.Learner, By: ServerMetrics}
 			if stGap == nil {
 				r.LeaderID = st.Leader
 				r.HadLeader = r.HadLeader && st.Leader != 0

@@ -19,6 +19,7 @@ type Server struct {
 	Learner     bool
 	Uptime      time.Duration // 0 if it does not say
 	Restarted   bool          // between the looks
+	Elapsed     time.Duration // between the looks; 0 where there was only one
 	// Lost is why the second look found nothing although the first did: what
 	// else is here is then of the first.
 	Lost *collectors.Gap
@@ -74,7 +75,7 @@ func readServer(w metrics.Window) (Server, error) {
 			sv.HadLeader = had > 0
 		}
 		was, _ := w.First.Sum("etcd_server_is_leader")
-		sv.WasLeader = was > 0
+		sv.WasLeader, sv.Elapsed = was > 0, w.To.Sub(w.From)
 		a, okA := w.First.Sum(metrics.StartTime)
 		b, okB := w.Last.Sum(metrics.StartTime)
 		sv.Restarted = okA && okB && a != b
