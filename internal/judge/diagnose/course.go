@@ -56,11 +56,16 @@ func timely(cause, effect *observation) bool {
 	return effect.Logged && !apart(from.To, to.To, inFlight*time.Second)
 }
 
-// Course says whether a problem is still happening: as long as its root or any symptom is.
+// Course says whether a problem is still happening: as long as its root, a sibling or any symptom is.
 func (p Problem) Course() c.Course {
 	x := p.Root.Observation.Course
 	if x.Phase == "" {
 		x.Phase, x.Reason = c.PhaseOngoing, cmp.Or(x.Reason, "current state")
+	}
+	for _, s := range p.Siblings {
+		if s.Status.Bad() && !s.Observation.Over() {
+			x.Dormant = false
+		}
 	}
 	for _, s := range p.Symptoms {
 		phase := cmp.Or(s.Observation.Course.Phase, c.PhaseOngoing)

@@ -21,3 +21,15 @@ func TestRestartsAreDormantOnceTheirCauseHasEndedAndTheProcessIsHealthy(t *testi
 		}
 	}
 }
+
+func TestAProblemIsDormantOnlyIfItIsOnEveryInstance(t *testing.T) {
+	recurring := func(dormant bool) checks.Finding {
+		return checks.Finding{Status: checks.Warning, Observation: c.Observation{Course: c.Course{Phase: c.PhaseRecurring, Dormant: dormant}}}
+	}
+	for _, dormant := range []bool{false, true} {
+		p := Problem{Root: recurring(true), Siblings: []checks.Finding{recurring(dormant)}}
+		if got := p.Course(); got.Phase != c.PhaseRecurring || got.Dormant != dormant {
+			t.Errorf("the other instance is dormant: %t; got %+v", dormant, got)
+		}
+	}
+}
