@@ -82,6 +82,9 @@ func decodeJSON(k Kind, body io.Reader, each func(Object) error) (Page, error) {
 	if err := open(d, '}'); err != nil {
 		return page, fmt.Errorf("read list: %w", err)
 	}
+	// An API server logs "Timeout or abort while handling" if the response is closed before its end, which may come
+	// after the last brace. The list is complete even if that end does not arrive.
+	_, _ = io.CopyN(io.Discard, body, tail)
 	// Some list types omit their items when there are none, as ValidatingAdmissionPolicyList does in Kubernetes 1.30.
 	if !seen && !(typed && versioned) {
 		return page, errors.New("the list has no items field")

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"strings"
 	"testing"
 
@@ -68,6 +69,16 @@ func TestProtobufAndJSONReadAlike(t *testing.T) {
 	for media, body := range map[string]string{Protobuf: protobuf(t, "PodList", podList()), JSON: string(j)} {
 		if got, err := names(pods(t), media, body); err != nil || got != "a/x a/y then next" {
 			t.Errorf("%s: got %q, %v", media, got, err)
+		}
+	}
+}
+
+func TestAListIsReadToTheEndOfItsResponse(t *testing.T) {
+	for media, list := range map[string]string{Protobuf: protobuf(t, "PodList", podList()), JSON: `{"kind":"PodList","items":[]}`} {
+		lastFrame := strings.NewReader("\n")
+		_, err := Decode(pods(t), media, io.MultiReader(strings.NewReader(list), lastFrame), func(Object) error { return nil })
+		if err != nil || lastFrame.Len() != 0 {
+			t.Errorf("%s: got error %v and %d unread bytes, want neither", media, err, lastFrame.Len())
 		}
 	}
 }
