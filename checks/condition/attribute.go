@@ -158,3 +158,6 @@ const CauseRank = 65
 //
 // Deprecated: compare [Observation.Says] with [GivesReason].
 const ReasonRank = 56
+
+// InstancesUnseen marks a component without a leader whose instances gave no answer, and are not known to be down.
+const InstancesUnseen Flag = "instances-unseen"

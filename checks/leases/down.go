@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/leases"
@@ -101,6 +102,9 @@ func Down(p *checks.Pass, e, neighbour *leases.Elected) {
 			Number("instances", float64(len(states))).Mark(marks(states)...)
 		if !slices.ContainsFunc(states, func(s state) bool { return !s.first }) {
 			v.OnlyRemedy(withoutRestart(e)...)
+		}
+		if count(states, dead) == 0 { // the Lease also expires if running instances cannot renew it
+			v.Observes(condition.NoLeader).Flag(condition.InstancesUnseen)
 		}
 		return
 	}

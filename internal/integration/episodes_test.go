@@ -24,6 +24,22 @@ func TestADiskStallIsOneProblemWheneverItComes(t *testing.T) {
 	}
 }
 
+// In this capture of the kubeadm lab, the disk of cp-1's etcd stalls, and the controller managers' /healthz was not reached in time.
+func TestAnExpiredLeaseDoesNotShowThatItsHolderIsDown(t *testing.T) {
+	t.Parallel()
+	var r report.Report
+	judgeRecording(t, "testdata/episodes/stall-expires-lease.tar.gz", &r)
+	if len(r.Problems) != 1 {
+		t.Fatalf("got %d problems, want one", len(r.Problems))
+	}
+	if p := r.Problems[0]; p.Condition != condition.WALFsyncSlow || !p.Involves("lease-expired") {
+		t.Errorf("got %s, want slow WAL fsyncs that explain the expired Lease", p.Condition)
+	}
+	if got, want := unwrapped(asText(t, &r, render.Options{})), "controllers CRITICAL 3/3 up"; !strings.Contains(got, want) {
+		t.Errorf("want %q in:\n%s", want, got)
+	}
+}
+
 func TestWithheldStepsAreOnThePageThatTheReportNames(t *testing.T) {
 	t.Parallel()
 	var r report.Report

@@ -31,6 +31,10 @@ func Refute(findings []checks.Finding, at time.Time, same func(message, measurem
 		}
 	}
 	ruledOut := func(f *checks.Finding, kinds ...c.Kind) (absent bool) {
+		mayHang := func(m *checks.Finding) bool { return m.Has(c.InstancesUnseen) && same(f, m) }
+		if slices.Contains(kinds, c.ProcessDown) && slices.ContainsFunc(measured[c.NoLeader], mayHang) {
+			return false
+		}
 		for _, k := range kinds {
 			for _, m := range measured[k] {
 				if !same(f, m) {

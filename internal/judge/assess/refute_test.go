@@ -51,6 +51,8 @@ func TestRefute(t *testing.T) {
 		{"it is not", c.CNINotReady, c.PhaseOngoing, "", time.Minute, []measurement{{c.NodeNotReady, checks.Warning, "a"}}, false},
 		{"an error of the run before", c.MembershipMismatch, c.PhaseOngoing, c.Previous, time.Minute, []measurement{{c.ProcessDown, checks.OK, "a"}}, true},
 		{"an error of this run", c.MembershipMismatch, c.PhaseOngoing, "", time.Minute, []measurement{{c.ProcessDown, checks.OK, "a"}}, false},
+		{"it runs again, but neither leads nor answers", c.ConfigInvalid, c.PhaseOngoing, c.Fatal, time.Minute,
+			[]measurement{{c.ProcessRestarting, checks.OK, "a"}, {c.NoLeader, checks.Critical, "a"}}, false},
 		{"it runs between two crashes", c.ConfigInvalid, c.PhaseOngoing, c.Fatal, time.Minute,
 			[]measurement{{c.ProcessDown, checks.OK, "a"}, {c.ProcessRestarting, checks.Warning, "a"}}, false},
 	} {
@@ -67,6 +69,9 @@ func TestRefute(t *testing.T) {
 		findings := []checks.Finding{message}
 		for _, m := range tt.measured {
 			findings = append(findings, on(m.kind, m.status, m.node))
+			if last := &findings[len(findings)-1]; m.kind == c.NoLeader {
+				last.Marks = append(last.Marks, string(c.InstancesUnseen))
+			}
 		}
 		got := Refute(findings, now, func(a, b *checks.Finding) bool { return a.Observation.Entity == b.Observation.Entity })[0]
 		if got.Observation.Ended() != tt.ended || got.Status.Bad() == tt.ended {
