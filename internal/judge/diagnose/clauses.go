@@ -279,6 +279,8 @@ var (
 		end := p.source.During.To
 		return e.Logged && p.steps == 1 && (end.IsZero() || e.During.To.Sub(end) < time.Minute)
 	}}
+	// outlastsElectionTimeout requires a delay after which etcd's followers start an election.
+	outlastsElectionTimeout = ifCause(func(p *prediction) bool { return p.source.number(c.Latency) >= electionTimeout })
 	// rarely keeps a row from proposing candidates.
 	rarely      = ifEffect(func(_ *topology, p *prediction, _ *observation) bool { return !p.source.hypothetical })
 	fromMessage = ifEffect(func(_ *topology, p *prediction, e *observation) bool { return p.source.Logged || e.Logged })

@@ -119,7 +119,9 @@ func model() []section {
 			row(kinds{c.WALFsyncSlow}, kinds{c.ProcessUnhealthy}, same, "its health check is a read, which waits for the disk",
 				showing(c.Silent), ifCause(func(p *prediction) bool { return p.latency >= clientTimeout })),
 			row(kinds{c.WALFsyncSlow}, kinds{c.EtcdNoLeader}, same, "it waits for the disk for longer than the election timeout",
-				sometimes, ifCause(func(p *prediction) bool { return p.source.number(c.Latency) >= electionTimeout })),
+				sometimes, outlastsElectionTimeout),
+			row(kinds{c.WALFsyncSlow}, kinds{c.LeaderChanges}, component, "a leader that waits for the disk for longer than the election timeout is replaced",
+				sometimes, outlastsElectionTimeout), // afterwards, nothing shows which member led
 			row(kinds{c.WALFsyncSlow, c.MemberStalled}, kinds{electing}, writePath, "heartbeats are late"),
 			row(kinds{c.MemberStalled, c.PacketLoss, c.ProcessDown}, kinds{c.PeerLatencyHigh}, component, "one end of the link responds late",
 				from(c.Etcd), onThatLink),
