@@ -20,6 +20,9 @@ const (
 // limit may send more.
 const MaxPage = 1 << 30
 
+// maxTrailer is more than follows the list in a response.
+const maxTrailer = 1 << 10
+
 // A Page is one page of a list, as it was read.
 type Page struct {
 	Continue string // token of the next page; empty on the last
@@ -32,10 +35,17 @@ func Decode(k Kind, media string, body io.Reader, each func(Object) error) (Page
 	if l, ok := body.(*list); ok {
 		return Page{}, l.each(each)
 	}
+	decode := decodeJSON
 	if strings.HasPrefix(media, Protobuf) {
-		return decodeProtobuf(k, body, each)
+		decode = decodeProtobuf
 	}
-	return decodeJSON(k, body, each)
+	page, err := decode(k, body, each)
+	if err == nil {
+		// An API server logs "Timeout or abort while handling" if the response is closed before its end, which may
+		// come after the list's. The list is complete even if that end does not arrive.
+		_, _ = io.CopyN(io.Discard, body, maxTrailer)
+	}
+	return page, err
 }
 
 // decodeJSON walks a list's top level and decodes its items one by one.
@@ -82,9 +92,6 @@ func decodeJSON(k Kind, body io.Reader, each func(Object) error) (Page, error) {
 	if err := open(d, '}'); err != nil {
 		return page, fmt.Errorf("read list: %w", err)
 	}
-	// An API server logs "Timeout or abort while handling" if the response is closed before its end, which may come
-	// after the last brace. The list is complete even if that end does not arrive.
-	_, _ = io.CopyN(io.Discard, body, tail)
 	// Some list types omit their items when there are none, as ValidatingAdmissionPolicyList does in Kubernetes 1.30.
 	if !seen && !(typed && versioned) {
 		return page, errors.New("the list has no items field")

@@ -27,8 +27,6 @@ const (
 
 	fieldListMeta = 1
 	fieldItems    = 2
-
-	tail = 1 << 10 // is more than follows a list
 )
 
 // decodeProtobuf reads a list item by item.
@@ -68,11 +66,7 @@ func decodeProtobuf(k Kind, body io.Reader, each func(Object) error) (Page, erro
 				return Page{}, fmt.Errorf("the body is a %s, not a %sList", is.Kind, k.Name)
 			}
 			m.left = size
-			page, err := decodeItemsOf(k, m, each)
-			if err == nil {
-				io.CopyN(io.Discard, m.in, tail) // else the connection could not be used again
-			}
-			return page, err
+			return decodeItemsOf(k, m, each)
 		default:
 			if _, err := m.bytes(size); err != nil {
 				return Page{}, fmt.Errorf("read envelope: %w", err)
