@@ -71,22 +71,22 @@ func JudgeLatency(l metrics.Latency, limits ...Limit) LatencyVerdict {
 		n, edge := h.Above(lim.Seconds)
 		v.Limit, v.Above, v.Edge, v.MeanAbove = lim, n, edge, metrics.Bounds{}
 		exceeds := metrics.Exceeds(h.Count, n, lim.Share)
-		if mean, ok := h.OverflowMean(); ok && edge < lim.Seconds*(1-edgeRounding) {
-			if v.MeanAbove = mean; mean.AtLeast <= lim.Seconds {
-				if exceeds && mean.AtMost > lim.Seconds {
-					v.Status = Info
-				}
-				continue
-			}
+		mean, overflows := h.OverflowMean()
+		if overflows = overflows && edge < lim.Seconds*(1-edgeRounding); overflows {
+			v.MeanAbove = mean
 		}
-		if exceeds {
+		switch {
+		case overflows && mean.AtLeast <= lim.Seconds:
+			if exceeds && mean.AtMost > lim.Seconds {
+				v.Status = Info
+			}
+		case exceeds:
 			v.Status = lim.Status
 			if v.Basis == OverLifetime && v.Status == Critical {
 				v.Status = Warning
 			}
 			return v
-		}
-		if n > 0 && !metrics.Excludes(h.Count, n, lim.Share) {
+		case n > 0 && !metrics.Excludes(h.Count, n, lim.Share):
 			v.TooFew = true
 			if lim.Status.Bad() {
 				v.Shortfall = min(v.Shortfall, metrics.Shortfall(h.Count, n, lim.Share))
