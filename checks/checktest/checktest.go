@@ -79,7 +79,7 @@ func one(t *testing.T, file string, c *checks.Check, snaps *[]*collectors.Snapsh
 	if err != nil {
 		t.Fatal(err)
 	}
-	snap := collect(script(t, a), c)
+	snap := collect(script(t, a, Window), Window, c)
 	*snaps = append(*snaps, snap)
 	findings := checks.Run(snap, []*checks.Check{c})
 	sourced(t, findings, c)
@@ -165,7 +165,7 @@ func sourced(t *testing.T, findings []checks.Finding, c *checks.Check) {
 }
 
 // script returns the source that a case describes.
-func script(t *testing.T, a *txtar.Archive) collectors.Source {
+func script(t *testing.T, a *txtar.Archive, window time.Duration) collectors.Source {
 	t.Helper()
 	archives := []*txtar.Archive{}
 	for line := range strings.SplitSeq(string(a.Comment), "\n") {
@@ -184,23 +184,29 @@ func script(t *testing.T, a *txtar.Archive) collectors.Source {
 			t.Fatal(err)
 		}
 	}
-	return capture.NewScript(Now, Window, archives...)
+	return capture.NewScript(Now, window, archives...)
 }
 
 // Findings returns what a check finds in the text of a case.
 func Findings(t *testing.T, text string, c *checks.Check) []checks.Finding {
 	t.Helper()
-	return checks.Run(collect(script(t, txtar.Parse([]byte(text))), c), []*checks.Check{c})
+	return FindingsOver(t, Window, text, c)
+}
+
+// FindingsOver is Findings with the samples a given time apart.
+func FindingsOver(t *testing.T, window time.Duration, text string, c *checks.Check) []checks.Finding {
+	t.Helper()
+	return checks.Run(collect(script(t, txtar.Parse([]byte(text)), window), window, c), []*checks.Check{c})
 }
 
 // Judge collects from the source what the checks need and returns a line a
 // finding.
 func Judge(src collectors.Source, cs ...*checks.Check) []string {
-	return lines(checks.Run(collect(src, cs...), cs))
+	return lines(checks.Run(collect(src, Window, cs...), cs))
 }
 
-func collect(src collectors.Source, cs ...*checks.Check) *collectors.Snapshot {
-	return collectors.Collect(context.Background(), src, Now, Window, collectors.Options{}, checks.Facts(cs)...).Snapshot
+func collect(src collectors.Source, window time.Duration, cs ...*checks.Check) *collectors.Snapshot {
+	return collectors.Collect(context.Background(), src, Now, window, collectors.Options{}, checks.Facts(cs)...).Snapshot
 }
 
 func lines(findings []checks.Finding) []string {
