@@ -107,6 +107,9 @@ const NoAlarm Flag = "no-alarm"
 // StartsEmpty is the flag of a stopped etcd that has lost its data, and would create a new cluster if it started.
 const StartsEmpty Flag = "starts-empty"
 
+// InstancesUnseen marks a component without a leader whose instances gave no answer, and are not known to be down.
+const InstancesUnseen Flag = "instances-unseen"
+
 // Flags that bound a finding in time and in size.
 const (
 	Chronic  Flag = "chronic"  // it has held at about this level for a quarter of an hour or more
@@ -158,6 +161,3 @@ const CauseRank = 65
 //
 // Deprecated: compare [Observation.Says] with [GivesReason].
 const ReasonRank = 56
-
-// InstancesUnseen marks a component without a leader whose instances gave no answer, and are not known to be down.
-const InstancesUnseen Flag = "instances-unseen"
