@@ -53,8 +53,8 @@ func (r reading) history(episodes []logs.Span) timeline.History {
 		x.Episodes, x.Hold, x.Paused = stalls, timeline.StallHold, r.silence() > stallOver
 	} else if len(stalls) > 0 && l.Node != "" && r.Entry.Kind == interpret.Cause { // read live: it would have been logged since
 		x.Episodes, x.Paused = stalls, r.silence() > max(stallOver, 2*h.Pause)
-	} else if storm, ok := r.storm(); ok {
-		x.Episodes, x.Paused = []timeline.Episode{storm}, true
+	} else if r.slightDelays() {
+		x = r.slightHistory(x)
 	}
 	switch {
 	case l.Period && !h.AtStart && x.Hold > 0:
@@ -101,17 +101,6 @@ func (r reading) stalls(episodes []timeline.Episode) []timeline.Episode {
 		return nil
 	}
 	return timeline.Group(all)
-}
-
-// storm returns the one burst that holds most of a live log's slight delays, if it is over.
-// Healthy members log a few now and then, and those do not prolong it.
-func (r reading) storm() (timeline.Episode, bool) {
-	if r.log.Node == "" || !r.hit.Mild() || len(r.hit.Bursts) == 0 {
-		return timeline.Episode{}, false
-	}
-	b := slices.MaxFunc(r.hit.Bursts, func(a, b logs.Burst) int { return a.Count - b.Count })
-	again := slices.ContainsFunc(r.hit.Bursts, func(x logs.Burst) bool { return x.First.After(b.Last) && x.Last.Sub(x.First) > logs.DelayPause })
-	return timeline.Episode{First: b.First, Last: b.Last}, !again && 2*b.Count > r.hit.Count && r.log.EndOf(r.hit).Sub(b.Last) > stallOver
 }
 
 // rhythm is the longest pause to expect between a hit's lines while its condition lasts.

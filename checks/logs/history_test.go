@@ -103,17 +103,3 @@ func TestSteady(t *testing.T) {
 		}
 	}
 }
-
-func TestAFewSlightDelaysDoNotProlongAStorm(t *testing.T) {
-	const slow = `"apply request took too long" {"took":"900ms"}`
-	for want, seconds := range map[string][]int{
-		"ended":   append(every(1, 300, 420), 500, 501, 590, 591),
-		"ongoing": every(1, 300, 599),
-	} {
-		l := read(logs.NewReader("etcd"), klog("I", "fine", 0)+klog("W", slow, seconds...)+klog("I", "fine", 600))
-		l.Node = "cp-1"
-		if got := readings(&l, "")[0].history.Course().Phase; string(got) != want {
-			t.Errorf("got %s, want %s", got, want)
-		}
-	}
-}

@@ -26,6 +26,8 @@ const (
 	shortBackoff = 10 * time.Second
 )
 
+const tooFewLines = "too few lines to be a problem by themselves"
+
 // A reading is a hit in its log, interpreted.
 type reading struct {
 	interpret.Result
@@ -93,7 +95,8 @@ func (r reading) weigh() assessment {
 	if a.why = r.excuseAll(); a.why != "" {
 		return a
 	}
-	for _, s := range r.episodes() {
+	a.why = tooFewLines // if there is no candidate
+	for _, s := range r.candidates() {
 		if a.why = r.excuse(s); a.why == "" {
 			a.episodes = append(a.episodes, s)
 		}
@@ -192,7 +195,7 @@ func (r reading) excuse(s logs.Span) string {
 	case r.Error.Has(interpret.Race) && !r.Entry.Has(interpret.Retried) && s.Count < manyLines && !r.persists(s): // else its lines are the retries
 		return "a retry usually succeeds, and no object is seen to wait"
 	case r.tooFew(s) && !r.fillsInput():
-		return "too few lines to be a problem by themselves"
+		return tooFewLines
 	case r.Entry.Has(interpret.Transient) && (r.log.Ready && r.vague() || !r.open(s) && !r.persists(s)):
 		return "common in the logs of healthy clusters"
 	}

@@ -25,6 +25,15 @@ type Burst struct {
 	Worst time.Duration `json:"worst,omitempty"` // the longest delay
 }
 
+// Healthy members log slight delays too, but not so many for so long.
+const (
+	StormLines = 100
+	stormFor   = 20 * time.Second
+)
+
+// IsStorm reports whether a burst is a problem even if each of its delays is slight.
+func (b Burst) IsStorm() bool { return b.Count >= StormLines && b.Last.Sub(b.First) >= stormFor }
+
 // burst adds a line to the hit's last burst, or starts a new one.
 func (h *Hit) burst(at time.Time, took time.Duration) {
 	if at.IsZero() {

@@ -17,8 +17,6 @@ const (
 	skew = 5 * time.Second
 	// Fewer lines of an effect can have any cause.
 	fewLines = 3
-	// Healthy members log slight delays too, but not so many for so long.
-	stormLines, stormFor = 100, 20 * time.Second
 )
 
 // Concerns reports whether the log of an instance could date or explain what happened since a time.
@@ -46,9 +44,7 @@ func (s *State) Date(t logs.Tally, limit time.Duration) *State {
 	for i := range s.Series {
 		x := &s.Series[i]
 		sig, _ := x.Key.split()
-		x.dateByLines(x.bursts(t, sig.lines, func(b logs.Burst, mild bool) bool {
-			return !mild || b.Count >= stormLines && b.Last.Sub(b.First) >= stormFor
-		}))
+		x.dateByLines(x.bursts(t, sig.lines, func(b logs.Burst, mild bool) bool { return !mild || b.IsStorm() }))
 		x.dateByEffects(x.bursts(t, sig.effects, func(b logs.Burst, _ bool) bool { return b.Count >= fewLines }), limit)
 		longEnough := func(b logs.Burst, _ bool) bool { return b.Count >= fewLines && b.Worst.Seconds() >= sig.Above }
 		x.dateByEffects(x.soleBursts(x.bursts(t, sig.ambiguous, longEnough), t), limit)

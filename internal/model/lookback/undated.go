@@ -62,7 +62,7 @@ func (s *State) Unlogged(t logs.Tally, since time.Time) (out []Undated) {
 
 // awaitsLog reports whether an episode is large enough to be a problem, once a log confirms it.
 func (s *Signal) awaitsLog(g Growth) bool {
-	return s.logged && !g.Logged && !g.Expected && g.Count >= stormLines
+	return s.logged && !g.Logged && !g.Expected && g.Count >= logs.StormLines
 }
 
 func (s *Signal) describe(count float64, label string) string {

@@ -1,0 +1,44 @@
+package logs
+
+import (
+	"cmp"
+
+	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/internal/model/timeline"
+)
+
+// slightDelays reports whether the hit is of delays below its entry's threshold, in a log that was read live.
+// Captures of early releases have no bursts.
+func (r reading) slightDelays() bool {
+	return r.log.Node != "" && r.hit.Mild() && len(r.hit.Bursts) > 0
+}
+
+// candidates returns the periods in which the hit may have been a problem.
+//
+// Healthy members log a few slight delays now and then, and one short pause delays every request in flight.
+// Such lines neither add up to a problem nor prolong one: only a storm counts, or a run of lines that is still going on.
+func (r reading) candidates() (spans []logs.Span) {
+	if !r.slightDelays() {
+		return r.episodes()
+	}
+	for _, b := range r.hit.Bursts {
+		running := r.silenceAfter(b.Span) <= stallOver && b.Last.Sub(b.First) > logs.DelayPause && b.Worst >= r.Entry.Slow/2
+		if b.IsStorm() || running {
+			spans = append(spans, b.Span)
+		}
+	}
+	return spans
+}
+
+// slightHistory says how the episodes of slight delays end. The log need not fall silent for that.
+func (r reading) slightHistory(x timeline.History) timeline.History {
+	last := x.Episodes[len(x.Episodes)-1].Last
+	x.Episodes, x.Paused = timeline.Group(x.Episodes), x.Until.Sub(last) > stallOver
+	if len(x.Episodes) >= timeline.Recurrent {
+		x.Hold = timeline.StallHold
+	}
+	if x.Paused && r.hit.Last.After(last) && x.Until.Sub(last) > x.Hold {
+		x.Repair = cmp.Or(x.Repair, "later delays were fewer or shorter")
+	}
+	return x
+}

@@ -1,0 +1,44 @@
+package logs
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/ktriage/ktriage/collectors/logs"
+)
+
+func TestSlightDelaysInALiveLog(t *testing.T) {
+	const slow = `"apply request took too long" {"took":"900ms"}`
+	// pauses are short stalls, each of which delays 40 requests.
+	pauses := func(seconds ...int) []int { return slices.Sorted(slices.Values(slices.Repeat(seconds, 40))) }
+	for _, c := range []struct {
+		name    string
+		seconds []int
+		want    string
+	}{
+		{"a few lines, minutes ago", []int{100, 101, 102, 400, 401, 402}, "no problem"},
+		{"short pauses do not add up", pauses(100, 250, 400, 590), "no problem"},
+		{"they have just begun", every(2, 580, 598), "ongoing from 00:09:39 to 00:09:58"},
+		{"a storm goes on", every(1, 300, 599), "ongoing from 00:04:59 to 00:09:59"},
+		{"a storm is over", every(1, 300, 420), "ended from 00:04:59 to 00:07:00: not repeated in the following 3m"},
+		{"later lines do not prolong a storm", append(every(1, 300, 420), 500, 501, 590, 591), "ended from 00:04:59 to 00:07:00: later delays were fewer or shorter"},
+		{"nor do more lines than it had", slices.Concat(pauses(100, 200), every(1, 300, 420), pauses(500, 590)), "ended from 00:04:59 to 00:07:00: later delays were fewer or shorter"},
+		{"storms return", slices.Concat(every(1, 100, 200), every(1, 270, 370), every(1, 440, 540)), "recurring from 00:01:39 to 00:09:00"},
+	} {
+		l := read(logs.NewReader("etcd"), klog("I", "fine", 0)+klog("W", slow, c.seconds...)+klog("I", "fine", 600))
+		l.Node = "cp-1"
+		got := "no problem"
+		if a := readings(&l, "")[0]; a.status.Bad() {
+			x := a.history.Course()
+			got = fmt.Sprintf("%s from %s to %s", x.Phase, x.First.Format(time.TimeOnly), x.Last.Format(time.TimeOnly))
+			if a.ended {
+				got += ": " + x.Reason
+			}
+		}
+		if got != c.want {
+			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
+		}
+	}
+}
