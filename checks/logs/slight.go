@@ -8,9 +8,9 @@ import (
 )
 
 // slightDelays reports whether the hit is of delays below its entry's threshold, in a log that was read live.
-// Captures of early releases have no bursts.
+// The size of a large response matters however long it took. Captures of early releases have no bursts.
 func (r reading) slightDelays() bool {
-	return r.log.Node != "" && r.hit.Mild() && len(r.hit.Bursts) > 0
+	return r.log.Node != "" && r.hit.Mild() && !r.hit.Large() && len(r.hit.Bursts) > 0
 }
 
 // candidates returns the periods in which the hit may have been a problem.
@@ -21,13 +21,27 @@ func (r reading) candidates() (spans []logs.Span) {
 	if !r.slightDelays() {
 		return r.episodes()
 	}
-	for _, b := range r.hit.Bursts {
-		running := r.silenceAfter(b.Span) <= stallOver && b.Last.Sub(b.First) > logs.DelayPause && b.Worst >= r.Entry.Slow/2
-		if b.IsStorm() || running {
-			spans = append(spans, b.Span)
+	for _, run := range r.runs() {
+		if run.IsStorm() || r.silenceAfter(run.Span) <= stallOver && run.Worst >= r.Entry.Slow/2 {
+			spans = append(spans, run.Span)
 		}
 	}
 	return spans
+}
+
+// runs returns the bursts that are more than a short pause of the process, joined across brief gaps.
+func (r reading) runs() (runs []logs.Burst) {
+	for _, b := range r.hit.Bursts {
+		if b.Last.Sub(b.First) <= logs.DelayPause || b.Count < r.Entry.Few {
+			continue
+		}
+		if n := len(runs) - 1; n >= 0 && b.First.Sub(runs[n].Last) < logs.ErrorPause {
+			runs[n].Last, runs[n].Count, runs[n].Worst = b.Last, runs[n].Count+b.Count, max(runs[n].Worst, b.Worst)
+		} else {
+			runs = append(runs, b)
+		}
+	}
+	return runs
 }
 
 // slightHistory says how the episodes of slight delays end. The log need not fall silent for that.
@@ -36,8 +50,7 @@ func (r reading) slightHistory(x timeline.History) timeline.History {
 	x.Episodes, x.Paused = timeline.Group(x.Episodes), x.Until.Sub(last) > stallOver
 	if len(x.Episodes) >= timeline.Recurrent {
 		x.Hold = timeline.StallHold
-	}
-	if x.Paused && r.hit.Last.After(last) && x.Until.Sub(last) > x.Hold {
+	} else if x.Paused && r.hit.Last.After(last) {
 		x.Repair = cmp.Or(x.Repair, "later delays were fewer or shorter")
 	}
 	return x

@@ -10,24 +10,33 @@ import (
 )
 
 func TestSlightDelaysInALiveLog(t *testing.T) {
-	const slow = `"apply request took too long" {"took":"900ms"}`
+	const (
+		slow   = `"apply request took too long" {"took":"900ms"}`
+		slight = `"apply request took too long" {"took":"400ms"}`
+		large  = `"apply request took too long" {"took":"900ms","prefix":"read-only range ","request":"key:\"/registry/pods/\" range_end:\"/registry/pods0\" ","response":"range_response_count:20000 size:200000000"}`
+	)
 	// pauses are short stalls, each of which delays 40 requests.
 	pauses := func(seconds ...int) []int { return slices.Sorted(slices.Values(slices.Repeat(seconds, 40))) }
 	for _, c := range []struct {
-		name    string
-		seconds []int
-		want    string
+		name, line string
+		seconds    []int
+		want       string
 	}{
-		{"a few lines, minutes ago", []int{100, 101, 102, 400, 401, 402}, "no problem"},
-		{"short pauses do not add up", pauses(100, 250, 400, 590), "no problem"},
-		{"they have just begun", every(2, 580, 598), "ongoing from 00:09:39 to 00:09:58"},
-		{"a storm goes on", every(1, 300, 599), "ongoing from 00:04:59 to 00:09:59"},
-		{"a storm is over", every(1, 300, 420), "ended from 00:04:59 to 00:07:00: not repeated in the following 3m"},
-		{"later lines do not prolong a storm", append(every(1, 300, 420), 500, 501, 590, 591), "ended from 00:04:59 to 00:07:00: later delays were fewer or shorter"},
-		{"nor do more lines than it had", slices.Concat(pauses(100, 200), every(1, 300, 420), pauses(500, 590)), "ended from 00:04:59 to 00:07:00: later delays were fewer or shorter"},
-		{"storms return", slices.Concat(every(1, 100, 200), every(1, 270, 370), every(1, 440, 540)), "recurring from 00:01:39 to 00:09:00"},
+		{"a few lines, minutes ago", slow, []int{100, 101, 102, 400, 401, 402}, "no problem"},
+		{"short pauses do not add up", slow, pauses(100, 250, 400, 590), "no problem"},
+		{"they have just begun", slow, every(2, 580, 598), "ongoing from 00:09:39 to 00:09:58"},
+		{"a storm goes on", slow, every(1, 300, 599), "ongoing from 00:04:59 to 00:09:59"},
+		{"a storm is over", slow, every(1, 300, 420), "ended from 00:04:59 to 00:07:00: not repeated in the following 3m"},
+		{"later lines do not prolong a storm", slow, append(every(1, 300, 420), 500, 501, 590, 591), "ended from 00:04:59 to 00:07:00: later delays were fewer or shorter"},
+		{"nor do more lines than it had", slow, slices.Concat(pauses(100, 200), every(1, 300, 420), pauses(500, 590)), "ended from 00:04:59 to 00:07:00: later delays were fewer or shorter"},
+		{"storms return", slow, slices.Concat(every(1, 100, 200), every(1, 270, 370), every(1, 440, 540)), "recurring from 00:01:39 to 00:09:00"},
+		{"a stray line does not end them", slow, slices.Concat(every(1, 100, 200), every(1, 270, 370), every(1, 440, 540), []int{590}), "recurring from 00:01:39 to 00:09:00"},
+		{"a storm resumes after a gap", slight, append(every(1, 200, 499), every(1, 511, 599)...), "ongoing from 00:03:19 to 00:09:59"},
+		{"delays come and go", slight, slices.Concat(every(1, 390, 450), every(1, 465, 525), every(1, 540, 599)), "ongoing from 00:06:29 to 00:09:59"},
+		{"two lines follow a storm", slow, append(every(1, 270, 577), 589, 599), "ongoing from 00:04:29 to 00:09:37"},
+		{"a large range is read again and again", large, every(15, 300, 599), "ongoing from 00:05:00 to 00:09:45"},
 	} {
-		l := read(logs.NewReader("etcd"), klog("I", "fine", 0)+klog("W", slow, c.seconds...)+klog("I", "fine", 600))
+		l := read(logs.NewReader("etcd"), klog("I", "fine", 0)+klog("W", c.line, c.seconds...)+klog("I", "fine", 600))
 		l.Node = "cp-1"
 		got := "no problem"
 		if a := readings(&l, "")[0]; a.status.Bad() {
