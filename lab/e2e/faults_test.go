@@ -39,6 +39,11 @@ func TestFaults(t *testing.T) {
 			runCommands(t, lab, r.Report)
 			config.Recover(t.Context(), lab, &r)
 			t.Logf("cleared after %s, with --logs %s", r.Recovery.Plain, r.Recovery.Logs)
+			for _, c := range []matrix.Clearance{r.Recovery.Plain, r.Recovery.Logs} {
+				if len(c.Lingering) > 0 {
+					t.Logf("after the repair:\n%s", c.Report)
+				}
+			}
 			for _, what := range r.Wrong {
 				notTrue(t, what)
 			}

@@ -200,6 +200,9 @@ func (r Report) String() string {
 	explained := map[string]bool{} // unknowns that a problem accounts for
 	for _, p := range r.Problems {
 		fmt.Fprintf(&b, "problem %s %s\n", p.Status, p)
+		if len(p.Periods) > 0 {
+			fmt.Fprintf(&b, "    %s, dormant: %t, %s\n", p.State, p.Dormant, p.Periods)
+		}
 		for _, s := range p.Symptoms {
 			if s.Status == "unknown" {
 				explained[s.Check+s.Target] = true

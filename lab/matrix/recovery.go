@@ -21,6 +21,8 @@ type Clearance struct {
 	After time.Duration
 	// Lingering is what that run still reported.
 	Lingering []Finding
+	// Report is that run's.
+	Report Report
 	// Err is why that run proves nothing.
 	Err error
 	// Previous is the last run before it that completed, if any.
@@ -95,7 +97,7 @@ func awaitClearance(ctx context.Context, f faults.Fault, recovered time.Time, do
 	attempt := func(ctx context.Context) Clearance {
 		x := Clearance{After: time.Since(recovered), Previous: previous}
 		r, err := doctor(ctx)
-		if x.Err = err; err == nil {
+		if x.Report, x.Err = r, err; err == nil {
 			x.Lingering, x.Err = lingering(r, f, recovered)
 			previous = &x
 		}
