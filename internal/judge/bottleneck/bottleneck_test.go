@@ -163,17 +163,20 @@ func TestFastRequestsDecideAFewSlowSamples(t *testing.T) {
 func TestALeaseTimeoutEndsOnlyIfARenewalWouldBeFast(t *testing.T) {
 	start := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	for name, tt := range map[string]struct {
+		node string // of the client; only "a" has an API server
 		slow budget.Stage
 		ago  time.Duration
 		want c.Phase
 	}{
-		"other clients queue":   {budget.Queue, 20 * time.Second, c.PhaseEnded},
-		"a webhook is slow":     {budget.Admission, 20 * time.Second, c.PhaseOngoing},
-		"it may be retried yet": {budget.Queue, time.Second, c.PhaseOngoing},
+		"other clients queue":     {"a", budget.Queue, 20 * time.Second, c.PhaseEnded},
+		"a webhook is slow":       {"a", budget.Admission, 20 * time.Second, c.PhaseOngoing},
+		"it may be retried yet":   {"a", budget.Queue, time.Second, c.PhaseOngoing},
+		"a remote server is fast": {"b", budget.Queue, 20 * time.Second, c.PhaseEnded},
+		"a remote server is slow": {"b", budget.Admission, 20 * time.Second, c.PhaseOngoing},
 	} {
 		b := writes("a", 0.02)
 		b.Seconds, b.Parts = 2.02, append(b.Parts, budget.StageTime{Stage: tt.slow, Seconds: 2})
-		message := warning(collectors.Scheduler, "a", c.LeaseRequestsFail).Flag(c.TimedOut)
+		message := warning(collectors.Scheduler, tt.node, c.LeaseRequestsFail).Flag(c.TimedOut)
 		message.Observation.Logged, message.Observation.Course = true, c.Course{Phase: c.PhaseOngoing, Last: start.Add(-tt.ago)}
 		got, _ := Input{Start: start, Budgets: []budget.Budget{b}}.Weigh([]checks.Finding{checks.Finding(*message)})
 		if phase := got[0].Observation.Course.Phase; phase != tt.want {

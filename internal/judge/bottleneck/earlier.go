@@ -1,6 +1,7 @@
 package bottleneck
 
 import (
+	"slices"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -43,7 +44,7 @@ func (w *weighing) isFastNow(f checks.Finding) bool {
 		(k == c.PodFailing || k == c.TLSFailing) && diagnose.IsTimeout(f): // the health checks ask etcd
 		return w.isFast(nodeOf(f), inStorage)
 	case (k == c.LeaseRequestsFail || k == c.APIUnreachable) && diagnose.IsTimeout(f):
-		return w.Start.Sub(f.Observation.Course.Last) >= leaseRetry && w.isFast(nodeOf(f), sharedByClients)
+		return w.Start.Sub(f.Observation.Course.Last) >= leaseRetry && w.isFast(w.serverOf(f), sharedByClients)
 	case k == c.PeerUnreachable && f.Observation.Logged && f.Has(c.TimedOut): // etcd's prober would have logged it again
 		return w.Start.Sub(f.Observation.Course.Last) >= leaseRetry && w.isFast(nodeOf(f), inStorage)
 	case (k == c.StorageFailing || k == c.EtcdRequestsFail) && f.Observation.Says < c.GivesReason: // a rejected write may be retried much later
@@ -52,6 +53,16 @@ func (w *weighing) isFastNow(f checks.Finding) bool {
 		return w.isFast(nodeOf(f), func(b budget.Budget) float64 { return b.Seconds })
 	}
 	return false
+}
+
+// serverOf returns the node of the API server that a client's requests are judged by: its own or, if no
+// API server was measured there, "" for all of them.
+func (w *weighing) serverOf(client checks.Finding) string {
+	node := nodeOf(client)
+	if slices.ContainsFunc(w.Budgets, func(b budget.Budget) bool { return isOfRequests(b) && b.Target.Node == node }) {
+		return node
+	}
+	return ""
 }
 
 func (w *weighing) hasFastDisk(node string) bool {
