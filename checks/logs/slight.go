@@ -2,15 +2,20 @@ package logs
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/internal/model/timeline"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
-// slightDelays reports whether the hit is of delays below its entry's threshold, in a log that was read live.
+// slightDelays reports whether the hit is of etcd's delays below its entry's threshold, in a log that was read live.
+// etcd is never idle and logs each delayed request, so a lasting delay is a dense run of lines. In other logs it need
+// not be: client-go logs client-side throttling at most once in 10 seconds.
 // The size of a large response matters however long it took. Captures of early releases have no bursts.
 func (r reading) slightDelays() bool {
-	return r.log.Node != "" && r.hit.Mild() && !r.hit.Large() && len(r.hit.Bursts) > 0
+	isEtcd := slices.Contains(r.Entry.Check.Logs, interpret.Etcd)
+	return isEtcd && r.log.Node != "" && r.hit.Mild() && !r.hit.Large() && len(r.hit.Bursts) > 0
 }
 
 // candidates returns the periods in which the hit may have been a problem.

@@ -36,18 +36,46 @@ func TestSlightDelaysInALiveLog(t *testing.T) {
 		{"two lines follow a storm", slow, append(every(1, 270, 577), 589, 599), "ongoing from 00:04:29 to 00:09:37"},
 		{"a large range is read again and again", large, every(15, 300, 599), "ongoing from 00:05:00 to 00:09:45"},
 	} {
-		l := read(logs.NewReader("etcd"), klog("I", "fine", 0)+klog("W", c.line, c.seconds...)+klog("I", "fine", 600))
-		l.Node = "cp-1"
-		got := "no problem"
-		if a := readings(&l, "")[0]; a.status.Bad() {
-			x := a.history.Course()
-			got = fmt.Sprintf("%s from %s to %s", x.Phase, x.First.Format(time.TimeOnly), x.Last.Format(time.TimeOnly))
-			if a.ended {
-				got += ": " + x.Reason
-			}
-		}
-		if got != c.want {
+		if got := liveCourse("etcd", c.line, c.seconds); got != c.want {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
 		}
 	}
+}
+
+func TestSeriesOfSingleDelays(t *testing.T) {
+	const (
+		throttled = `Waited for 3.2s due to client-side throttling, not priority and fairness, request: GET:https://10.0.0.1:6443/api/v1/pods`
+		trace     = `Trace[7]: "List" url:/api/v1/pods (total time: 1500ms):`
+		slow      = `"apply request took too long" {"took":"900ms"}`
+	)
+	for _, c := range []struct {
+		name, component, line string
+		seconds               []int
+		want                  string
+	}{
+		{"a client stays throttled", "kube-controller-manager", throttled, every(15, 240, 599), "ongoing from 00:04:00 to 00:09:45"},
+		{"at an uneven pace", "kube-controller-manager", throttled, append(every(11, 400, 488), every(11, 503, 591)...), "ongoing from 00:06:40 to 00:09:51"},
+		{"a poll is always slow", "kube-apiserver", trace, every(15, 240, 599), "ongoing from 00:04:00 to 00:09:45"},
+		{"etcd answers all other requests in time", "etcd", slow, every(15, 240, 599), "no problem"},
+	} {
+		if got := liveCourse(c.component, c.line, c.seconds); got != c.want {
+			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
+		}
+	}
+}
+
+// liveCourse describes the problem in ten minutes of a log that was read live, and that has a line at the given seconds.
+func liveCourse(component, line string, seconds []int) string {
+	l := read(logs.NewReader(component), klog("I", "fine", 0)+klog("W", line, seconds...)+klog("I", "fine", 600))
+	l.Node = "cp-1"
+	a := readings(&l, "")[0]
+	if !a.status.Bad() {
+		return "no problem"
+	}
+	x := a.history.Course()
+	course := fmt.Sprintf("%s from %s to %s", x.Phase, x.First.Format(time.TimeOnly), x.Last.Format(time.TimeOnly))
+	if a.ended {
+		course += ": " + x.Reason
+	}
+	return course
 }
