@@ -138,8 +138,8 @@ func (t Taker) Remedy(node string) checks.Remedy {
 	r := checks.Remedy{Title: "stop that process or slow it down", Risk: checks.Disruptive, Where: effect.Node, On: node, Unless: "the cluster depends on it"}
 	switch {
 	case t.resource == EtcdBackend:
-		r.If, r.Unless = "that is what starts the defragmentations", ""
-		r.Title = "make it defragment less often, one member at a time, and only when the database is fragmented"
+		r.If, r.Unless = "this process starts the defragmentations", ""
+		r.Title = "defragment less often, one member at a time, and only when the database is fragmented"
 	case t.user.Pod != "":
 		r.Title = "move that pod's workload off the node, or limit it"
 	case t.Unit() != "" && t.resource == CPU:

@@ -21,7 +21,7 @@ func TestASlowReportEndsAtANameAndItsStep(t *testing.T) {
 		{"two-followers-at-cpu-limit", `a limit of 14m .* 1\. on cp-2 and cp-3, one at a time, raise or remove`, `MTU`},
 		{"rate-limit-after-stall", `IMPAIRED +reconcile.* kube-api-qps=40 .*--ssh=cp-1,cp-2,cp-3`, `peer RTT|slow disk|fsync p99`},
 		{"follower-loses-packets", `slow network.*round trips to peers.* 1\. .*packet loss`, `symptom only`},
-		{"service-defragments", `4 defragmentations ended .* unit etcd-maintenance.service\) ran meanwhile.* 1\. .*make it defragment less often`, `get cronjobs`},
+		{"service-defragments", `4 defragmentations ended .* unit etcd-maintenance.service\) ran meanwhile.* 1\. .*this process starts the defragmentations.*defragment less often`, `get cronjobs`},
 		{"follower-far-away", `IMPAIRED +read \(on cp-2`, `symptom etcd on cp-1`},
 		{"scanner-takes-cpus", `CPU starvation.* virus-scan.service .* 1\. .*limit virus-scan.service`, `no effect seen`},
 		{"apiserver-at-cpu-limit", `IMPAIRED .*write \(on cp-2.* cp-2: pauses.* before the API server reads it.* remove any CPU limit`, `slow network`},
