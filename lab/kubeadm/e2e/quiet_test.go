@@ -5,6 +5,7 @@ package e2e
 import (
 	"flag"
 	"fmt"
+	"runtime"
 	"slices"
 	"testing"
 	"time"
@@ -14,15 +15,25 @@ import (
 )
 
 var (
-	quietFor = flag.Duration("quiet-for", 30*time.Minute, "how long TestQuiet observes the cluster")
-	restart  = flag.Bool("restart", false, "in TestQuiet, also restart the control plane's static pods one by one")
+	quietNodes = flag.Int("quiet-nodes", affordableNodes(), "how many control-plane nodes TestQuiet starts")
+	quietFor   = flag.Duration("quiet-for", 30*time.Minute, "how long TestQuiet observes the cluster")
+	restart    = flag.Bool("restart", false, "in TestQuiet, also restart the control plane's static pods one by one")
 )
+
+// affordableNodes is three if the machine has the two CPUs per node that kubeadm requires, and otherwise one.
+// With fewer CPUs, three nodes are not a healthy cluster: etcd waits for a CPU, and ktriage reports that.
+func affordableNodes() int {
+	if runtime.NumCPU() >= 3*2 {
+		return 3
+	}
+	return 1
+}
 
 // TestQuiet observes a healthy cluster whose Deployment is rolled out in every round of runs. Nothing may
 // report a problem, whether current or ended. The durations of the runs and the cost of watch are only logged.
 func TestQuiet(t *testing.T) {
 	long(t)
-	ctx, lab := t.Context(), up(t, kubeadm.Options{Nodes: 3})
+	ctx, lab := t.Context(), up(t, kubeadm.Options{Nodes: *quietNodes})
 	must(t, lab.Deploy(ctx, "base"))
 	must(t, lab.CreateWorkload(ctx))
 	watches := watchAll(t, lab)
