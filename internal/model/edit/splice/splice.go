@@ -3,7 +3,9 @@
 package splice
 
 import (
+	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"maps"
 	"reflect"
@@ -27,8 +29,12 @@ func Decode(src []byte) (any, error) {
 // Rewrite returns src changed so that it decodes to want. It makes one change at a time and parses the result again.
 func Rewrite(src []byte, want any) ([]byte, error) {
 	const maxSteps = 1000
+	if _, err := json.Marshal(want); err != nil { // NaN or infinity: Kubernetes converts YAML to JSON
+		return nil, fmt.Errorf("it would have a value that Kubernetes cannot read: %w", err)
+	}
 	body, _ := strings.CutPrefix(string(src), "\ufeff")
 	bom := src[:len(src)-len(body)]
+	var previous any
 	for step := range maxSteps {
 		root, err := parse(body)
 		if err != nil && step == 0 {
@@ -36,14 +42,17 @@ func Rewrite(src []byte, want any) ([]byte, error) {
 		} else if err != nil {
 			break
 		}
-		if reflect.DeepEqual(value(root), want) {
+		have := value(root)
+		if reflect.DeepEqual(have, want) {
 			return slices.Concat(bom, []byte(body)), nil
 		}
-		next := newText(body).change(root, want)
-		if next == "" || next == body {
+		if reflect.DeepEqual(have, previous) { // the last change missed its place
 			break
 		}
-		body = next
+		if body = newText(body).change(root, want); body == "" {
+			break
+		}
+		previous = have
 	}
 	return nil, errors.New("its layout cannot be kept with this change; edit it by hand")
 }
@@ -92,6 +101,9 @@ func (t text) change(n *yaml.Node, want any) string {
 	case map[string]any:
 		if n.Kind != yaml.MappingNode || len(want) == 0 || c.len() == 0 {
 			return ""
+		}
+		if _, keepsKey := want[c.first(0).Value]; t.isBarePair(n) && (!keepsKey || len(want) > 1) {
+			return "" // a second key needs braces
 		}
 		// Additions come first: a block cannot be empty.
 		have := value(n).(map[string]any)
@@ -204,11 +216,12 @@ func (c collection) remove(i int) string {
 	}
 	switch {
 	case c.startsLine(from) && c.skip(to) >= c.lineEnd(to): // whole lines, with their comment
-		from, to = max(0, c.lineStart(from)-len(c.eol)), c.lineEnd(to)
-		if from == 0 {
-			to = min(len(c.src), to+len(c.eol))
+		if from = c.lineStart(from); from == 0 {
+			to = c.nextLine(to)
+		} else {
+			from, to = c.lineEnd(c.lineStart(from-1)), c.lineEnd(to)
 		}
-	case comma >= 0 && strings.TrimSpace(c.src[comma+1:from]) == "":
+	case comma >= 0 && comma < from && strings.TrimSpace(c.src[comma+1:from]) == "":
 		from = comma + 1
 	default:
 		to = c.skip(to)

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -87,7 +88,42 @@ func TestRandomChangesKeepTheRest(t *testing.T) {
 	}
 }
 
+var unusualLayouts = []struct{ name, src, value, want string }{
+	{"a stray CR", "# c\r\r\na: 1\r\nb: 2\r\n", "{a: 3, b: 2}", "# c\r\r\na: 3\r\nb: 2\r\n"},
+	{"a CR in a flow list", "a: [x,\ry]", "a: [x]", "a: [x]"},
+	{"one LF among CRLFs", "z: 0\r\na: 1 # keep\nb: 2\r\n", "{z: 0, a: 1}", "z: 0\r\na: 1 # keep\r\n"},
+	{"a line separator in a string", "a: 'x\u2028y'\nb: 1\n# 1\n", `{a: "x\Ly", b: 2}`, "a: 'x\u2028y'\nb: 2\n# 1\n"},
+	{"NEL ends a comment", "l:\n- x # c\u0085- y\n- z\n", "l: [x, z]", "l:\n- x # c\n- z\n"},
+	{"a bare pair is changed", "a: [k: 1, z]", "a: [k: 2, z]", "a: [k: 2, z]"},
+	{"a bare pair gains a key", "a: [k: 1, z]", "a: [{k: 1, l: 2}, z]", `a: [{"k":1,"l":2}, z]`},
+	{"the entry after a bare pair is removed", "{a: [k: 1], b: 2}", "a: [k: 1]", "{a: [k: 1]}"},
+}
+
+func TestUnusualLayouts(t *testing.T) {
+	for _, c := range unusualLayouts {
+		t.Run(c.name, func(t *testing.T) {
+			value, err := Decode([]byte(c.value))
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got, err := Rewrite([]byte(c.src), value); err != nil || string(got) != c.want {
+				t.Errorf("got %q and %v, want %q", got, err, c.want)
+			}
+		})
+	}
+}
+
+func TestNaNIsNamed(t *testing.T) {
+	_, err := Rewrite([]byte("a: .nan\nb: 1\n"), map[string]any{"a": math.NaN(), "b": int64(2)})
+	if err == nil || !strings.Contains(err.Error(), "NaN") {
+		t.Errorf("got %v, want an error that names NaN", err)
+	}
+}
+
 func FuzzRewrite(f *testing.F) {
+	for _, c := range unusualLayouts {
+		f.Add(c.src, uint64(1))
+	}
 	for _, src := range layouts {
 		f.Add(src, uint64(1))
 	}

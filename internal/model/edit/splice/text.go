@@ -2,12 +2,16 @@ package splice
 
 import (
 	"encoding/json"
+	"sort"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
 	"go.yaml.in/yaml/v3"
 )
+
+// lineBreaks are the characters at which the YAML parser ends a line. CRLF is one break.
+const lineBreaks = "\n\r\u0085\u2028\u2029"
 
 // A text is the source of parsed nodes, which know only where they start.
 type text struct {
@@ -21,8 +25,10 @@ func newText(src string) text {
 	if 2*strings.Count(src, "\r\n") > strings.Count(src, "\n") {
 		t.eol = "\r\n"
 	}
-	for line := range strings.Lines(src) {
-		t.lines = append(t.lines, t.lines[len(t.lines)-1]+len(line))
+	for i, r := range src {
+		if strings.ContainsRune(lineBreaks, r) && !strings.HasPrefix(src[i:], "\r\n") {
+			t.lines = append(t.lines, i+utf8.RuneLen(r))
+		}
 	}
 	return t
 }
@@ -38,10 +44,18 @@ func (t text) at(i int) byte {
 	return t.src[i]
 }
 
-func (t text) lineStart(i int) int { return strings.LastIndexByte(t.src[:i], '\n') + 1 }
+func (t text) lineStart(i int) int { return t.lines[sort.SearchInts(t.lines, i+1)-1] }
+
+// nextLine returns the start of the line after that of i, or the end of the text.
+func (t text) nextLine(i int) int {
+	if n := sort.SearchInts(t.lines, i+1); n < len(t.lines) {
+		return t.lines[n]
+	}
+	return len(t.src)
+}
 
 func (t text) lineEnd(i int) int {
-	if n := strings.IndexAny(t.src[i:], "\r\n"); n >= 0 {
+	if n := strings.IndexAny(t.src[i:], lineBreaks); n >= 0 {
 		return i + n
 	}
 	return len(t.src)
@@ -59,20 +73,25 @@ func (t text) indent(i int) string {
 	}, t.src[t.lineStart(i):i])
 }
 
-func isSpace(c byte) bool { return c == ' ' || c == '\t' || c == '\r' || c == '\n' }
+const whiteSpace = " \t" + lineBreaks
+
+func (t text) skipSpace(i int) int {
+	return len(t.src) - len(strings.TrimLeft(t.src[min(i, len(t.src)):], whiteSpace))
+}
 
 // skip passes over white space and comments.
 func (t text) skip(i int) int {
-	for ; isSpace(t.at(i)) || t.at(i) == '#'; i++ {
-		if t.at(i) == '#' {
-			i = t.lineEnd(i) - 1
-		}
+	for i = t.skipSpace(i); t.at(i) == '#'; {
+		i = t.skipSpace(t.lineEnd(i))
 	}
 	return i
 }
 
 func (t text) start(n *yaml.Node) int {
-	i := t.lines[min(n.Line, len(t.lines))-1]
+	if n.Line > len(t.lines) {
+		return len(t.src)
+	}
+	i := t.lines[n.Line-1]
 	for range n.Column - 1 {
 		_, size := utf8.DecodeRuneInString(t.src[i:])
 		i += size
@@ -80,20 +99,31 @@ func (t text) start(n *yaml.Node) int {
 	return i
 }
 
-func (t text) end(n *yaml.Node) int {
+// afterTag returns where a node starts, not counting its tag.
+func (t text) afterTag(n *yaml.Node) int {
 	i := t.start(n)
-	if t.at(i) == '!' { // a tag
-		for i < len(t.src) && !isSpace(t.at(i)) {
-			i++
-		}
-		i = t.skip(i)
+	if t.at(i) != '!' {
+		return i
 	}
+	if length := strings.IndexAny(t.src[i:], whiteSpace); length >= 0 {
+		return t.skip(i + length)
+	}
+	return len(t.src)
+}
+
+// isBarePair reports whether a node is a map without braces in a flow list, as in [a: 1].
+func (t text) isBarePair(n *yaml.Node) bool {
+	return n.Kind == yaml.MappingNode && n.Style&yaml.FlowStyle != 0 && t.at(t.afterTag(n)) != '{'
+}
+
+func (t text) end(n *yaml.Node) int {
+	i := t.afterTag(n)
 	switch quote := t.at(i); {
 	case n.Kind != yaml.ScalarNode:
 		if i++; len(n.Content) > 0 {
 			i = t.end(n.Content[len(n.Content)-1])
 		}
-		if n.Style&yaml.FlowStyle != 0 {
+		if n.Style&yaml.FlowStyle != 0 && !t.isBarePair(n) {
 			if i = t.skip(i); t.at(i) == ',' {
 				i = t.skip(i + 1)
 			}
@@ -111,12 +141,9 @@ func (t text) end(n *yaml.Node) int {
 			i = t.lineEnd(i)
 		}
 		// Folding changes only white space.
-		for _, c := range []byte(n.Value) {
-			if !isSpace(c) {
-				for isSpace(t.at(i)) {
-					i++
-				}
-				i++
+		for _, r := range n.Value {
+			if !strings.ContainsRune(whiteSpace, r) {
+				i = t.skipSpace(i) + utf8.RuneLen(r)
 			}
 		}
 	}
