@@ -3,11 +3,10 @@
 package splice
 
 import (
-	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"maps"
+	"math"
 	"reflect"
 	"slices"
 	"strings"
@@ -29,8 +28,8 @@ func Decode(src []byte) (any, error) {
 // Rewrite returns src changed so that it decodes to want. It makes one change at a time and parses the result again.
 func Rewrite(src []byte, want any) ([]byte, error) {
 	const maxSteps = 1000
-	if _, err := json.Marshal(want); err != nil { // NaN or infinity: Kubernetes converts YAML to JSON
-		return nil, fmt.Errorf("it would have a value that Kubernetes cannot read: %w", err)
+	if hasNaN(want) { // it equals nothing, so no result could be verified
+		return nil, errors.New("it has a NaN value, which Kubernetes cannot read; edit it by hand")
 	}
 	body, _ := strings.CutPrefix(string(src), "\ufeff")
 	bom := src[:len(src)-len(body)]
@@ -55,6 +54,18 @@ func Rewrite(src []byte, want any) ([]byte, error) {
 		previous = have
 	}
 	return nil, errors.New("its layout cannot be kept with this change; edit it by hand")
+}
+
+func hasNaN(v any) bool {
+	switch v := v.(type) {
+	case float64:
+		return math.IsNaN(v)
+	case []any:
+		return slices.ContainsFunc(v, hasNaN)
+	case map[string]any:
+		return hasNaN(slices.Collect(maps.Values(v)))
+	}
+	return false
 }
 
 func parse(src string) (*yaml.Node, error) {
@@ -216,15 +227,11 @@ func (c collection) remove(i int) string {
 	}
 	switch {
 	case c.startsLine(from) && c.skip(to) >= c.lineEnd(to): // whole lines, with their comment
-		if from = c.lineStart(from); from == 0 {
-			to = c.nextLine(to)
-		} else {
-			from, to = c.lineEnd(c.lineStart(from-1)), c.lineEnd(to)
-		}
+		from, to = c.lineStart(from), c.nextLine(to)
 	case comma >= 0 && comma < from && strings.TrimSpace(c.src[comma+1:from]) == "":
 		from = comma + 1
-	default:
-		to = c.skip(to)
+	default: // comments on later lines belong to the next entry
+		to = c.skipSpace(min(c.skip(to), c.lineEnd(to)))
 	}
 	if comma >= 0 && comma < from {
 		return c.src[:comma] + c.src[comma+1:from] + c.src[to:]

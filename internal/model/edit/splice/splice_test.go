@@ -91,12 +91,18 @@ func TestRandomChangesKeepTheRest(t *testing.T) {
 var unusualLayouts = []struct{ name, src, value, want string }{
 	{"a stray CR", "# c\r\r\na: 1\r\nb: 2\r\n", "{a: 3, b: 2}", "# c\r\r\na: 3\r\nb: 2\r\n"},
 	{"a CR in a flow list", "a: [x,\ry]", "a: [x]", "a: [x]"},
-	{"one LF among CRLFs", "z: 0\r\na: 1 # keep\nb: 2\r\n", "{z: 0, a: 1}", "z: 0\r\na: 1 # keep\r\n"},
+	{"one LF among CRLFs", "z: 0\r\na: 1 # keep\nb: 2\r\n", "{z: 0, a: 1}", "z: 0\r\na: 1 # keep\n"},
 	{"a line separator in a string", "a: 'x\u2028y'\nb: 1\n# 1\n", `{a: "x\Ly", b: 2}`, "a: 'x\u2028y'\nb: 2\n# 1\n"},
-	{"NEL ends a comment", "l:\n- x # c\u0085- y\n- z\n", "l: [x, z]", "l:\n- x # c\n- z\n"},
+	{"NEL ends a comment", "l:\n- x # c\u0085- y\n- z\n", "l: [x, z]", "l:\n- x # c\u0085- z\n"},
 	{"a bare pair is changed", "a: [k: 1, z]", "a: [k: 2, z]", "a: [k: 2, z]"},
 	{"a bare pair gains a key", "a: [k: 1, z]", "a: [{k: 1, l: 2}, z]", `a: [{"k":1,"l":2}, z]`},
 	{"the entry after a bare pair is removed", "{a: [k: 1], b: 2}", "a: [k: 1]", "{a: [k: 1]}"},
+	{"a bare pair has no value", "a: [k: , z]\n", "a: [z]", "a: [z]\n"},
+	{"a list ends in such a pair", "a: [k: ]\nb: 1\n", "b: 1", "b: 1\n"},
+	{"the last line follows a block scalar", "a: | # keep\n  x\nb: 2", `a: "x\n"`, "a: | # keep\n  x\n"},
+	{"an item loses its first key", "l:\n- a: 1 # on a\n  # on b\n  b: 2\n", "l: [b: 2]", "l:\n- # on b\n  b: 2\n"},
+	{"a comment follows a tag", "a: !!null\n# keep\nb: 1\n", "b: 1", "# keep\nb: 1\n"},
+	{"one of two infinities is corrected", "a: .inf\nb: .inf\n", "{a: 1, b: .inf}", "a: 1\nb: .inf\n"},
 }
 
 func TestUnusualLayouts(t *testing.T) {

@@ -99,31 +99,42 @@ func (t text) start(n *yaml.Node) int {
 	return i
 }
 
-// afterTag returns where a node starts, not counting its tag.
+// afterTag returns where a node's tag ends, or where the node starts if it has none.
 func (t text) afterTag(n *yaml.Node) int {
 	i := t.start(n)
 	if t.at(i) != '!' {
 		return i
 	}
 	if length := strings.IndexAny(t.src[i:], whiteSpace); length >= 0 {
-		return t.skip(i + length)
+		return i + length
 	}
 	return len(t.src)
 }
 
 // isBarePair reports whether a node is a map without braces in a flow list, as in [a: 1].
 func (t text) isBarePair(n *yaml.Node) bool {
-	return n.Kind == yaml.MappingNode && n.Style&yaml.FlowStyle != 0 && t.at(t.afterTag(n)) != '{'
+	return n.Kind == yaml.MappingNode && n.Style&yaml.FlowStyle != 0 && t.at(t.skip(t.afterTag(n))) != '{'
+}
+
+// isOmitted reports whether a node has no text, apart from a tag.
+func isOmitted(n *yaml.Node) bool {
+	return n.Kind == yaml.ScalarNode && n.Value == "" && n.Style&^yaml.TaggedStyle == 0
 }
 
 func (t text) end(n *yaml.Node) int {
-	i := t.afterTag(n)
+	i := t.skip(t.afterTag(n))
 	switch quote := t.at(i); {
+	case isOmitted(n):
+		i = t.afterTag(n)
+	case t.isBarePair(n):
+		if i = t.end(n.Content[1]); t.at(i) == ':' { // the parser puts an omitted value before the colon
+			i++
+		}
 	case n.Kind != yaml.ScalarNode:
 		if i++; len(n.Content) > 0 {
 			i = t.end(n.Content[len(n.Content)-1])
 		}
-		if n.Style&yaml.FlowStyle != 0 && !t.isBarePair(n) {
+		if n.Style&yaml.FlowStyle != 0 {
 			if i = t.skip(i); t.at(i) == ',' {
 				i = t.skip(i + 1)
 			}
