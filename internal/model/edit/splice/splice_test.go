@@ -119,6 +119,17 @@ func TestUnusualLayouts(t *testing.T) {
 	}
 }
 
+// The parser reads UTF-16, but its positions are not those of the bytes.
+func TestUTF16IsRefused(t *testing.T) {
+	src := []byte{0xff, 0xfe}
+	for _, c := range []byte("a: {}\n") {
+		src = append(src, c, 0)
+	}
+	if got, err := Rewrite(src, map[string]any{"a": map[string]any{}, "b": int64(1)}); err == nil {
+		t.Errorf("got %q, want an error", got)
+	}
+}
+
 func TestNaNIsNamed(t *testing.T) {
 	_, err := Rewrite([]byte("a: .nan\nb: 1\n"), map[string]any{"a": math.NaN(), "b": int64(2)})
 	if err == nil || !strings.Contains(err.Error(), "NaN") {

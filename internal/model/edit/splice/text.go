@@ -113,7 +113,8 @@ func (t text) afterTag(n *yaml.Node) int {
 
 // isBarePair reports whether a node is a map without braces in a flow list, as in [a: 1].
 func (t text) isBarePair(n *yaml.Node) bool {
-	return n.Kind == yaml.MappingNode && n.Style&yaml.FlowStyle != 0 && t.at(t.skip(t.afterTag(n))) != '{'
+	isPair := n.Kind == yaml.MappingNode && len(n.Content) == 2
+	return isPair && n.Style&yaml.FlowStyle != 0 && t.at(t.skip(t.afterTag(n))) != '{'
 }
 
 // isOmitted reports whether a node has no text, apart from a tag.
