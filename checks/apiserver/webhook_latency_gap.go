@@ -63,12 +63,15 @@ func webhookLatencyGap(p *checks.Pass) {
 			p.Nothing(t, "no write request in the window")
 			continue
 		}
+		// A scrape is not atomic: a write that ends during one can be in only one histogram.
+		// Its duration is not a wait, and it may be the slowest.
+		unpaired := max(0, whole.Count-without.Count)
 		// The p99s are estimates between the edges of buckets. What is certain is
 		// how many writes the wait has pushed over an edge.
 		above, edge := whole.Above(quick.Value + p.At(gapWarnAt))
 		before, _ := without.Above(edge)
-		pushed := max(0, above-before)
-		wait := max(0, whole.Sum-without.Sum) / whole.Count
+		pushed := max(0, above-before-unpaired)
+		wait := max(0, whole.Sum-whole.MaxSum(unpaired)-without.Sum) / whole.Count
 		if wait < 1e-6 { // what adding up many numbers leaves
 			wait = 0
 		}
@@ -76,8 +79,12 @@ func webhookLatencyGap(p *checks.Pass) {
 		if slow.Value-quick.Value > p.At(gapWarnAt) && metrics.Exceeds(whole.Count, pushed, gapShare) || wait > p.At(gapWarnAt) && whole.Count >= gapWrites {
 			status = checks.Warning
 		}
+		added := checks.Seconds(wait)
+		if unpaired > 0 {
+			added = "at least " + added
+		}
 		v := p.Judge(t, status, "write latency p99 is %s, and %s without webhooks and queueing", checks.Quantile(slow), checks.Quantile(quick)).
-			Note(checks.NoteReason, "webhooks and queueing add %s on average over %s", checks.Seconds(wait), checks.Count(whole.Count, "write")).
+			Note(checks.NoteReason, "webhooks and queueing add %s on average over %s", added, checks.Count(whole.Count, "write")).
 			Note(checks.NoteCaveat, "%s", note).
 			SawAmount(apiserver.WriteWait, "gap of the p99s", checks.SecondsOf(slow.Value-quick.Value), checks.SecondsOf(p.At(gapWarnAt)), gapSource).
 			SawAmount(apiserver.WriteWait, "pushed over "+checks.BucketName(edge),

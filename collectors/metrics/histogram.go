@@ -78,6 +78,22 @@ func (h Histogram) OverflowMean() (Bounds, bool) {
 	return Bounds{}, false
 }
 
+// MaxSum returns the most that any n of the observations can add up to.
+func (h Histogram) MaxSum(n float64) float64 {
+	var largest, others float64 // the n largest at their buckets' upper edges, the others at the lower ones
+	var last Bucket
+	for _, b := range h.Buckets {
+		count := b.Count - last.Count
+		taken := min(count, max(0, n-(h.Count-b.Count)))
+		if taken > 0 {
+			largest += taken * b.LE
+		}
+		others += (count - taken) * last.LE
+		last = b
+	}
+	return min(largest, max(0, h.Sum-others))
+}
+
 // A Quantile is an estimate by linear interpolation within a bucket. Beyond is
 // set if it lies above the last finite edge: it is then at least Value.
 type Quantile struct {

@@ -128,3 +128,25 @@ func TestACounterThatIsNewWasZero(t *testing.T) {
 		t.Errorf("Delta = %v, %v", d, ok)
 	}
 }
+
+func TestMaxSum(t *testing.T) {
+	// 0.5, 0.5, 1.5 and 1.5, and the same with 30.
+	finite := Histogram{Buckets: []Bucket{{1, 2}, {2, 4}, {math.Inf(1), 4}}, Count: 4, Sum: 4}
+	overflow := Histogram{Buckets: []Bucket{{1, 2}, {2, 4}, {math.Inf(1), 5}}, Count: 5, Sum: 34}
+	for _, c := range []struct {
+		name    string
+		h       Histogram
+		n, want float64
+	}{
+		{"none", overflow, 0, 0},
+		{"bounded by the bucket", finite, 1, 2},
+		{"bounded by the sum", finite, 3, 4},
+		{"more than there are", finite, 9, 4},
+		{"beyond the last edge", overflow, 1, 32},
+		{"empty", Histogram{}, 1, 0},
+	} {
+		if got := c.h.MaxSum(c.n); got != c.want {
+			t.Errorf("%s: MaxSum(%v) = %v, want %v", c.name, c.n, got, c.want)
+		}
+	}
+}
