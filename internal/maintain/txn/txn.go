@@ -167,7 +167,7 @@ func (r Runner) Run(ctx context.Context, e *journal.Entry, t Target) error {
 	if err != nil {
 		cause := fmt.Errorf("the edit of %s failed: %w", e.Target, err)
 		if why := hold(ctx, t, Back); why != nil {
-			return &Failure{error: usererr.Hint(fmt.Errorf("%w\nthe edit stays unfinished, and was NOT restored: %w", cause, why), r.endHint(e))}
+			return &Failure{error: usererr.Hint(fmt.Errorf("%w\nthe edit stays unfinished, and was NOT restored: %w%s", cause, why, losses(ctx, t)), r.endHint(e))}
 		}
 		return r.revert(ctx, e, t, Back, journal.Restored, cause)
 	}
@@ -175,7 +175,7 @@ func (r Runner) Run(ctx context.Context, e *journal.Entry, t Target) error {
 	if unverified != nil {
 		outcome = "applied"
 	}
-	r.printOutcome(e, t, outcome, unverified)
+	r.printOutcome(ctx, e, t, outcome, unverified)
 	r.printUndo(ctx, e, t)
 	return nil
 }
@@ -192,7 +192,7 @@ func (r Runner) printUndo(ctx context.Context, e *journal.Entry, t Target) {
 }
 
 // printOutcome reports an edit or undo that is kept, with what was and was not seen to work.
-func (r Runner) printOutcome(e *journal.Entry, t Target, outcome string, unverified *NotVerified) {
+func (r Runner) printOutcome(ctx context.Context, e *journal.Entry, t Target, outcome string, unverified *NotVerified) {
 	if unverified != nil {
 		outcome += ", but not verified:"
 		separator := " "
@@ -205,7 +205,7 @@ func (r Runner) printOutcome(e *journal.Entry, t Target, outcome string, unverif
 	} else if r.OnVerified != nil {
 		r.OnVerified()
 	}
-	fmt.Fprintf(r.Console.Stdout, "done: edit %s of %s is %s\n", e.ID, clean(e.Target), outcome)
+	fmt.Fprintf(r.Console.Stdout, "done: edit %s of %s is %s%s\n", e.ID, clean(e.Target), outcome, losses(ctx, t))
 	if x, ok := t.(Exerciser); ok && len(x.Exercised()) > 0 {
 		fmt.Fprintf(r.Console.Stdout, "seen to work: %s\n", strings.Join(x.Exercised(), ", "))
 	}
@@ -281,19 +281,22 @@ func (r Runner) revert(ctx context.Context, e *journal.Entry, t Target, d Direct
 	r.stage(e, "restoring", cause.Error())
 	_ = r.mark(e, journal.Restoring) // a full disk must not prevent the restore
 	if err := write(ctx, t, d); err != nil {
-		return &Failure{error: usererr.Hint(fmt.Errorf("%w\n%s was NOT restored: %w", cause, content, err), r.endHint(e))}
+		return &Failure{error: usererr.Hint(fmt.Errorf("%w\n%s was NOT restored: %w%s", cause, content, err, losses(ctx, t)), r.endHint(e))}
 	}
 	r.stage(e, "restored", "waiting for "+state)
 	wait, stop := interruptible(ctx)
 	defer stop()
 	outcome := content + " was restored, and " + state + " is back"
 	err := r.verify(wait, t, d)
+	lost := losses(ctx, t)
 	if unverified, ok := errors.AsType[*NotVerified](err); ok {
 		outcome = content + " was restored, but not verified: " + unverified.Error()
 	} else if err != nil {
 		outcome = content + " was restored, but " + state + " is not back: " + err.Error()
+	} else if lost != "" {
+		outcome = content + " was restored, but that could not bring everything back"
 	}
-	return &Failure{errors.Join(fmt.Errorf("%w\n%s", cause, outcome), r.mark(e, end)), true}
+	return &Failure{errors.Join(fmt.Errorf("%w\n%s%s", cause, outcome, lost), r.mark(e, end)), true}
 }
 
 func hold(ctx context.Context, t Target, d Direction) error {

@@ -62,16 +62,16 @@ func (r Runner) Undo(ctx context.Context, e *journal.Entry, t Target) error {
 	if err != nil && ctx.Err() == nil && !was.Unfinished() {
 		cause := fmt.Errorf("the undo of edit %s failed: %w", e.ID, err)
 		if why := hold(ctx, t, Forward); why != nil {
-			held := fmt.Errorf("%w\nthe undo stays in place, and the edit was NOT put back: %w", cause, why)
+			held := fmt.Errorf("%w\nthe undo stays in place, and the edit was NOT put back: %w%s", cause, why, losses(ctx, t))
 			return &Failure{usererr.Hint(errors.Join(held, r.mark(e, journal.Undone)),
 				"to get the edit back once that is safe, repeat the ktriage fix command that made it"), true}
 		}
 		return r.revert(ctx, e, t, Forward, was, cause)
 	}
 	if err = errors.Join(err, r.mark(e, journal.Undone)); err != nil {
-		return &Failure{fmt.Errorf("the previous content of %s was restored, but not verified: %w", e.Target, err), true}
+		return &Failure{fmt.Errorf("the previous content of %s was restored, but not verified: %w%s", e.Target, err, losses(ctx, t)), true}
 	}
-	r.printOutcome(e, t, "undone", unverified)
+	r.printOutcome(ctx, e, t, "undone", unverified)
 	return nil
 }
 
