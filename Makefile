@@ -4,6 +4,7 @@ SHELL      := bash
 GO         ?= go
 BIN        := bin/ktriage
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
+ACTIONLINT := github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 
 .PHONY: help build size test e2e chaos chaos-steps matrix differential bench fuzz lint docs demo clean
 
@@ -209,6 +210,11 @@ lint:
 	cd lab && $(GO) vet -tags grpcnotrace,kubeadm ./...
 	$(GO) run $(STATICCHECK) ./...
 	cd lab && $(GO) run $(STATICCHECK) -tags grpcnotrace,kubeadm ./kubeadm/... ./matrix ./repair ./generate ./postmortem ./slow ./faults ./cmd/lab ./e2e ./chaos ./recovery
+
+## Check the GitHub workflows with actionlint.
+.PHONY: lint-workflows
+lint-workflows:
+	$(GO) run $(ACTIONLINT) .github/workflows/*
 
 ## Vet the packages that import Kubernetes' own servers.
 .PHONY: lint-long
