@@ -22,19 +22,24 @@ type release struct {
 	commit    string
 	run       string // the name of the run in reports.zip
 	stoppedAt int    // the step after whose action the journal ends, or 0 if the plan was finished
+	server    string // the API server of its record of a healthy run
+	oneNode   bool   // it ran on a kubeadm node, not on three etcd members and an API server
 }
 
 var releases = []release{
-	{commit: "8ed5b38", run: "20261130T180902.932Z"},                // etcd-defrag
-	{commit: "8816147b", run: "20261225T054959.765Z", stoppedAt: 4}, // etcd-member-replace
-	{commit: "8e99a37a", run: "20261226T190654.298Z"},               // webhook-open
-	{commit: "05691949", run: "20261229T061244.588Z"},               // webhook-open
+	{commit: "8ed5b38", run: "20261130T180902.932Z"},                                                    // etcd-defrag
+	{commit: "8816147b", run: "20261225T054959.765Z", stoppedAt: 4},                                     // etcd-member-replace
+	{commit: "8e99a37a", run: "20261226T190654.298Z"},                                                   // webhook-open
+	{commit: "05691949", run: "20261229T061244.588Z", server: "https://127.0.0.1:26443"},                // webhook-open
+	{commit: "3e43b2d5", run: "20270101T033106.355Z", server: "https://10.88.0.11:6443", oneNode: true}, // webhook-open
 }
 
 func (r release) file(name string) string { return "testdata/" + r.commit + "/" + name }
 
-func eachRelease(t *testing.T, test func(*testing.T, release)) {
-	for _, r := range releases {
+func eachRelease(t *testing.T, test func(*testing.T, release)) { eachOf(t, releases, test) }
+
+func eachOf(t *testing.T, some []release, test func(*testing.T, release)) {
+	for _, r := range some {
 		t.Run(r.commit, func(t *testing.T) { test(t, r) })
 	}
 }
@@ -67,8 +72,9 @@ func (m machine) ktriage(t *testing.T, want int, args ...string) string {
 // kubeconfig writes one for a cluster, and returns its path.
 func kubeconfig(t *testing.T, cluster map[string]any) string {
 	t.Helper()
+	const context = "kubernetes-admin@kubernetes" // it identifies the record of a cluster that does not answer
 	file := t.TempDir() + "/kubeconfig"
-	text := "current-context: compat\ncontexts: [{name: compat, context: {cluster: compat, user: admin}}]\n" +
+	text := "current-context: " + context + "\ncontexts: [{name: " + context + ", context: {cluster: compat, user: admin}}]\n" +
 		"users: [{name: admin, user: {token: compat}}]\nclusters: [{name: compat, cluster: " + encode(t, cluster) + "}]\n"
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 		t.Fatal(err)

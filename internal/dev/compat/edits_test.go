@@ -15,8 +15,8 @@ import (
 	"github.com/ktriage/ktriage/internal/maintain/fileedit/nodetest"
 )
 
-// editing is the first release with edit journals. It finished one edit of each kind, and was killed while it verified another.
-var editing = release{commit: "05691949"}
+// editing has the releases with edit journals. Each finished one edit of each kind, and was killed while it verified another.
+var editing = releases[3:]
 
 // copyOf copies a directory of fixtures. The path is short enough to hold a socket.
 func (r release) copyOf(t *testing.T, name string) string {
@@ -48,6 +48,11 @@ func listAndUndo(t *testing.T, state, target string, flags ...string) {
 }
 
 func TestJournalOfFileEdits(t *testing.T) {
+	t.Parallel()
+	eachOf(t, editing, testJournalOfFileEdits)
+}
+
+func testJournalOfFileEdits(t *testing.T, r release) {
 	if runtime.GOOS != "linux" {
 		t.Skip("nodes run Linux")
 	}
@@ -55,7 +60,7 @@ func TestJournalOfFileEdits(t *testing.T) {
 	for state, pod := range map[string]string{"done": "kube-scheduler", "unfinished": "kube-controller-manager"} {
 		t.Run(state, func(t *testing.T) {
 			t.Parallel()
-			node, err := nodetest.Start(editing.copyOf(t, "node"))
+			node, err := nodetest.Start(r.copyOf(t, "node"))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -63,7 +68,9 @@ func TestJournalOfFileEdits(t *testing.T) {
 			manifest := node.Root + "/etc/kubernetes/manifests/" + pod + ".yaml"
 			edited := read(t, manifest)
 			listAndUndo(t, state, "the "+pod+" manifest", "--host-root", node.Root, "--state-dir", t.TempDir())
-			if got, want := read(t, manifest), strings.Replace(edited, "--v=2", "--v=1", 1); got != want || got == edited {
+			// The second flag makes the journal list the exercises that passed before the edit.
+			revert := strings.NewReplacer("--v=2", "--v=1", "    - --kube-api-qps=200\n", "")
+			if got, want := read(t, manifest), revert.Replace(edited); got != want || got == edited {
 				t.Errorf("got\n%s\nwant\n%s", got, want)
 			}
 		})
@@ -95,13 +102,18 @@ func (s *objectStore) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 func TestJournalOfObjectEdits(t *testing.T) {
 	t.Parallel()
+	eachOf(t, editing, testJournalOfObjectEdits)
+}
+
+func testJournalOfObjectEdits(t *testing.T, r release) {
+	t.Parallel()
 	for state, name := range map[string]string{"done": "finished", "unfinished": "unfinished"} {
 		t.Run(state, func(t *testing.T) {
 			t.Parallel()
-			store := &objectStore{objects: decode[map[string]json.RawMessage](t, read(t, editing.file("objects.json")))}
+			store := &objectStore{objects: decode[map[string]json.RawMessage](t, read(t, r.file("objects.json")))}
 			server := httptest.NewServer(store)
 			defer server.Close()
-			listAndUndo(t, state, "ConfigMap shop/"+name, "--host-root", t.TempDir(), "--state-dir", editing.copyOf(t, "state"),
+			listAndUndo(t, state, "ConfigMap shop/"+name, "--host-root", t.TempDir(), "--state-dir", r.copyOf(t, "state"),
 				"--kubeconfig", kubeconfig(t, map[string]any{"server": server.URL}))
 			store.Lock()
 			defer store.Unlock()

@@ -16,12 +16,16 @@ import (
 	"github.com/ktriage/ktriage/internal/report/publish/deliver"
 )
 
-// remembering is the first release that recorded a healthy run. The webhook gate was created after that run.
-var remembering = release{commit: "05691949"}
+// remembering has the releases that recorded a healthy run. The webhook gate was created after that run.
+var remembering = releases[3:]
 
 func TestHealthyRecordInTheStateDirectory(t *testing.T) {
+	eachOf(t, remembering, testHealthyRecordInTheStateDirectory)
+}
+
+func testHealthyRecordInTheStateDirectory(t *testing.T, r release) {
 	home := t.TempDir()
-	if err := os.CopyFS(home+"/ktriage", os.DirFS(remembering.file("state"))); err != nil {
+	if err := os.CopyFS(home+"/ktriage", os.DirFS(r.file("state"))); err != nil {
 		t.Fatal(err)
 	}
 	files, _ := filepath.Glob(home + "/ktriage/healthy/*.json")
@@ -36,7 +40,7 @@ func TestHealthyRecordInTheStateDirectory(t *testing.T) {
 	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusBadGateway) }))
 	defer proxy.Close()
 	config := kubeconfig(t, map[string]any{
-		"server": "https://127.0.0.1:26443", "proxy-url": proxy.URL, "certificate-authority-data": []byte(read(t, remembering.file("ca.crt"))),
+		"server": r.server, "proxy-url": proxy.URL, "certificate-authority-data": []byte(read(t, r.file("ca.crt"))),
 	})
 	later := machine{variables: map[string]string{"XDG_STATE_HOME": home}, ahead: time.Until(record.At.Add(time.Hour))}
 	got := decode[report.Report](t, later.ktriage(t, 3, "doctor", "--kubeconfig", config, "--node=false",
@@ -47,20 +51,28 @@ func TestHealthyRecordInTheStateDirectory(t *testing.T) {
 }
 
 func TestHealthyRecordInACapture(t *testing.T) {
-	want := decode[report.Report](t, read(t, remembering.reportDirectory(t)+"/latest.json")).LastHealthy
-	got := decode[report.Report](t, ktriage(t, 2, "doctor", "--from", remembering.file("capture.tar.gz"), "-o", "json")).LastHealthy
+	eachOf(t, remembering, testHealthyRecordInACapture)
+}
+
+func testHealthyRecordInACapture(t *testing.T, r release) {
+	want := decode[report.Report](t, read(t, r.reportDirectory(t)+"/latest.json")).LastHealthy
+	got := decode[report.Report](t, ktriage(t, 2, "doctor", "--from", r.file("capture.tar.gz"), "-o", "json")).LastHealthy
 	if len(want.Changes) == 0 || got == nil || !slices.Equal(got.Changes, want.Changes) {
 		t.Errorf("got %#v, want %#v", got, want)
 	}
 }
 
 func TestHealthyRecordInAConfigMap(t *testing.T) {
-	m := decode[corev1.ConfigMap](t, read(t, remembering.file("configmap.json")))
+	eachOf(t, remembering, testHealthyRecordInAConfigMap)
+}
+
+func testHealthyRecordInAConfigMap(t *testing.T, r release) {
+	m := decode[corev1.ConfigMap](t, read(t, r.file("configmap.json")))
 	stored, err := deliver.Kept(&m)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if r := stored.Kept(); r == nil || r.Setup.Find("PriorityClass", "batch", "").Values["value"] != "100" {
-		t.Errorf("got %+v, want a record with the PriorityClass batch", r)
+	if record := stored.Kept(); record == nil || record.Setup.Find("PriorityClass", "batch", "").Values["value"] != "100" {
+		t.Errorf("got %+v, want a record with the PriorityClass batch", record)
 	}
 }

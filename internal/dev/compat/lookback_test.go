@@ -15,7 +15,7 @@ import (
 )
 
 // Since the third, each release stores a look-back state and has ktriage watch. While it watched, the etcd
-// leader was moved five times. It wrote the ConfigMap before and after that.
+// leader was moved five times, unless it was the only member. It wrote the ConfigMap before and after that.
 func TestLookBackStateInAConfigMap(t *testing.T) {
 	for _, r := range releases[2:] {
 		t.Run(r.commit, func(t *testing.T) { testLookBackState(t, r) })
@@ -55,7 +55,11 @@ func testLookBackState(t *testing.T, r release) {
 			}
 		}
 	}
-	if want := []float64{1, 5, 2}; !slices.Equal(got, want) {
+	want := []float64{1, 5, 2}
+	if r.oneNode {
+		want = []float64{1, 7}
+	}
+	if !slices.Equal(got, want) {
 		t.Errorf("got episodes of %v leader changes, want %v: the first election, the stored moves and the new ones", got, want)
 	}
 }
@@ -66,18 +70,21 @@ func TestCaptureOfWatch(t *testing.T) {
 		Problems []problem
 		Totals   struct{ Unknown int }
 	}
-	// As each release replayed it. Its cluster had no nodes or pods, hence the unknowns.
+	// As each release replayed it. The first two clusters had no nodes or pods, hence the unknowns.
 	for commit, want := range map[string]struct {
-		problems []problem
-		unknowns int
+		problems       []problem
+		unknowns, exit int
 	}{
-		"8e99a37a": {[]problem{{"etcd-leader-flapping", "etcd", "warning", "ended", "2026-12-26T19:06:16Z", "2026-12-26T19:06:22Z"}}, 40},
+		"8e99a37a": {[]problem{{"etcd-leader-flapping", "etcd", "warning", "ended", "2026-12-26T19:06:16Z", "2026-12-26T19:06:22Z"}}, 40, 3},
 		"05691949": {[]problem{
 			{"etcd-leader-flapping", "etcd", "warning", "ended", "2026-12-29T06:11:45Z", "2026-12-29T06:12:13Z"},
 			{"apiserver-watch-cache-lag", "apiserver/10.0.0.1", "warning", "ongoing", "2026-12-29T06:12:02Z", "2026-12-29T06:12:12Z"},
-		}, 38},
+		}, 38, 3},
+		"3e43b2d5": {[]problem{
+			{"webhook-backend-missing", "webhooks/validatingwebhookconfiguration/gate", "critical", "ongoing", "2027-01-01T03:31:26Z", "2027-01-01T03:32:00Z"},
+		}, 0, 2},
 	} {
-		got := decode[report](t, ktriage(t, 3, "doctor", "--from", release{commit: commit}.file("watch.tar.gz"), "-o", "json"))
+		got := decode[report](t, ktriage(t, want.exit, "doctor", "--from", release{commit: commit}.file("watch.tar.gz"), "-o", "json"))
 		if !slices.Equal(got.Problems, want.problems) || got.Totals.Unknown > want.unknowns {
 			t.Errorf("%s: got %+v, want %+v and at most %d unknowns", commit, got, want.problems, want.unknowns)
 		}

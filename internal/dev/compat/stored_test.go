@@ -174,6 +174,9 @@ func TestConfiguration(t *testing.T) {
 			"own-etcd-size etcd/cp-2":       checks.Warning,
 			"etcd-db-quota-usage etcd/cp-1": checks.Warning,
 		} {
+			if r.oneNode && strings.HasSuffix(name, "/cp-2") {
+				continue
+			}
 			if got[name] != want {
 				t.Errorf("%s: got %s, want %s", name, got[name], want)
 			}
@@ -188,10 +191,17 @@ func TestConfiguration(t *testing.T) {
 // The second release accepts every setting of the first.
 func TestSettings(t *testing.T) {
 	type setting struct{ Name, Value, From string }
-	type view struct{ Settings []setting }
+	type view struct {
+		Settings       []setting
+		RedactPatterns []string
+	}
 	for _, r := range releases[1:] {
 		got := decode[view](t, ktriage(t, 0, "config", "view", "--config", r.file("ktriage.yaml"), "--context", "production-1", "-o", "json"))
-		for _, want := range decode[view](t, read(t, r.file("settings.json"))).Settings {
+		old := decode[view](t, read(t, r.file("settings.json")))
+		if !slices.Equal(got.RedactPatterns, old.RedactPatterns) {
+			t.Errorf("%s: got the patterns %q, want %q", r.commit, got.RedactPatterns, old.RedactPatterns)
+		}
+		for _, want := range old.Settings {
 			if !slices.Contains(got.Settings, want) {
 				t.Errorf("%s: got %v, want %v among them", r.commit, got.Settings, want)
 			}
