@@ -140,11 +140,13 @@ GENERATEFLAGS ?=
 generated: build
 	cd lab && $(GO) run ./cmd/lab generate -seed $(SEED) -breaking $(BREAKING) $(if $(BEFORE),-ktriage before=$(abspath $(BEFORE))) -ktriage $(CURDIR)/$(BIN) $(if $(DURING),-for $(DURING)) $(GENERATEFLAGS) -o ../docs/validation/generated.md
 
-## Make seeded changes with ktriage fix, and fail if one is both verified and broken. Writes docs/validation/edits.md.
-## It takes SEED, BREAKING, DURING and GENERATEFLAGS.
+## Edit a seeded sample of all settings with ktriage fix. Fail if an edit ends verified and broken, or loses a pod or its file.
+## Writes docs/validation/edits.md. It also takes SEED, DURING and GENERATEFLAGS.
+##   EDITS=30  the size of the sample
+EDITS ?= 30
 .PHONY: generated-edits
 generated-edits: build
-	cd lab && $(GO) run ./cmd/lab generate -fix -seed $(SEED) -breaking $(BREAKING) -ktriage $(CURDIR)/$(BIN) $(if $(DURING),-for $(DURING)) $(GENERATEFLAGS) -o ../docs/validation/edits.md
+	cd lab && $(GO) run ./cmd/lab generate -fix -seed $(SEED) -edits $(EDITS) -ktriage $(CURDIR)/$(BIN) $(if $(DURING),-for $(DURING)) $(GENERATEFLAGS) -o ../docs/validation/edits.md
 
 ## Compare ktriage pending with the real kube-scheduler, and apply the changes that it proposes.
 ## Writes docs/validation/pending-differential.md.

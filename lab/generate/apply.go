@@ -211,7 +211,9 @@ func (b *Bench) undo(ctx context.Context, c Change, t Trial) error {
 			return err
 		}
 	}
-	if len(nodes) == 0 && len(c.Recreate) == 0 && !troubled { // every probe has just passed, with the change
+	// What a restart leaves broken must not be blamed on the next edit through ktriage fix.
+	probeAll := troubled || b.Run.ThroughFix
+	if len(nodes) == 0 && len(c.Recreate) == 0 && !probeAll { // every probe has just passed, with the change
 		return repeat(ctx, healthLimit, func() error { return b.prober.sweep(ctx) })
 	}
 	restarted := c.Restart
@@ -219,7 +221,7 @@ func (b *Bench) undo(ctx context.Context, c Change, t Trial) error {
 		restarted = b.prober.programs
 	}
 	b.settle(ctx, since, healthLimit, nodes, append(slices.Clone(restarted), kubelet))
-	return b.awaitHealth(ctx, troubled)
+	return b.awaitHealth(ctx, probeAll)
 }
 
 // settle waits until the restarts are over and the reading probes pass. It returns their last findings.

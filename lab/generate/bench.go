@@ -76,9 +76,21 @@ func (b *Bench) Ready(ctx context.Context) ([]Change, error) {
 	if err := b.installBuilds(ctx); err != nil {
 		return nil, err
 	}
+	if b.Run.ThroughFix {
+		return b.prepareEdits(ctx)
+	}
 	b.changes, b.healthy = Derive(b.inventory, b.Run.Seed), true
 	fmt.Fprintf(b.Log, "the cluster is healthy, and has %d changes of these kinds\n", len(b.Run.Seed.Order(b.changes, b.Run.Kinds)))
 	return b.changes, nil
+}
+
+func (b *Bench) prepareEdits(ctx context.Context) (changes []Change, err error) {
+	if err := runScript(ctx, b.lab.Nodes[0], "FILES="+editFilesDir+"\n"+editFilesScript); err != nil {
+		return nil, err
+	}
+	b.changes, err = b.inventory.editChanges(b.Run.Sample())
+	b.healthy = err == nil
+	return b.changes, err
 }
 
 // up takes over a lab that an earlier run has kept, or replaces one that it has left. It touches no other.

@@ -90,7 +90,7 @@ type Change struct {
 	Redeploy bool
 	// Recreate has the label selectors of the pods in kube-system that have to read it.
 	Recreate []string
-	// Fix has the arguments of ktriage fix that make the same change, if it can.
+	// Fix has the arguments of ktriage fix in a series that goes through it. Files and Objects then have no After.
 	Fix []string
 
 	// services lists all systemd services of a node, in the order in which they start.

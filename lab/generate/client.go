@@ -58,7 +58,11 @@ func fetchResolvConf(ctx context.Context, from kubeadm.Machine, ip string) (stri
 
 // resolves requires a DNS server, asked from a node, to give a name this address.
 func resolves(ctx context.Context, from kubeadm.Machine, server, name, want string) error {
-	resolver := net.Resolver{PreferGo: true, Dial: func(ctx context.Context, network, _ string) (net.Conn, error) {
+	return resolvesOver(ctx, "udp", from, server, name, want)
+}
+
+func resolvesOver(ctx context.Context, network string, from kubeadm.Machine, server, name, want string) error {
+	resolver := net.Resolver{PreferGo: true, Dial: func(ctx context.Context, _, _ string) (net.Conn, error) {
 		return from.Dial(ctx, network, net.JoinHostPort(server, "53"))
 	}}
 	got, err := resolver.LookupIP(ctx, "ip4", name+".")

@@ -87,13 +87,7 @@ func (n Node) flagChanges(seed Seed) []Change {
 		for i, arg := range p.Pod.Spec.Containers[0].Command {
 			if strings.HasPrefix(arg, "--") {
 				add(p.program(), arg, func(l Label, args ...string) Change {
-					change := n.editPod(l, p, func(c *corev1.Container) { c.Command = slices.Replace(c.Command, i, i+1, args...) })
-					name, _, _ := strings.Cut(arg[2:], "=")
-					change.Fix = []string{"manifest", p.program(), "--remove-flag", name}
-					if len(args) > 0 {
-						change.Fix = []string{"manifest", p.program(), "--set-flag", args[0][2:]}
-					}
-					return change
+					return n.editPod(l, p, func(c *corev1.Container) { c.Command = slices.Replace(c.Command, i, i+1, args...) })
 				})
 			}
 		}
@@ -197,19 +191,12 @@ func (n Node) settingChanges(seed Seed) []Change {
 		}
 		if !s.unset() {
 			l := label(KubeletSetting, name+"/drop", "the kubelet without "+name, names)
-			change := n.rewrite(l, file, s.without(text), kubelet)
-			change.Fix = []string{"kubelet-config", "--remove", s.fieldPath()}
-			out = append(out, change)
+			out = append(out, n.rewrite(l, file, s.without(text), kubelet))
 		}
 		if values := wrongValues(name, s.text(), n.siblings); len(values) > 0 {
 			wrong := pick(seed, name, values)
 			l := label(KubeletSetting, name+"/alter", fmt.Sprintf("the kubelet with %s: %s, not %s", name, wrong, s.text()), names)
-			change := n.rewrite(l, file, s.with(text, wrong), kubelet)
-			if _, isString := s.value.(string); isString {
-				wrong = strconv.Quote(wrong)
-			}
-			change.Fix = []string{"kubelet-config", "--set", s.fieldPath() + "=" + wrong}
-			out = append(out, change)
+			out = append(out, n.rewrite(l, file, s.with(text, wrong), kubelet))
 		}
 	}
 	return out

@@ -1,10 +1,11 @@
 package generate
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -22,92 +23,95 @@ const (
 	Verified    Outcome = "verified"
 )
 
-// An EditResult is what ktriage fix did with a change. The trial's Verdict describes the cluster with the change in effect.
+// An EditResult is what ktriage fix did with a change. The trial's Verdict describes the cluster as ktriage has left it.
 type EditResult struct {
 	Outcome Outcome `json:"outcome"`
 	Output  string  `json:"output"`
-	// Recovered is set if the probes passed after a rollback, without help from the lab.
-	Recovered bool `json:"recovered,omitempty"`
+	// Lost says when and how the bare pod or its file was lost. It is empty if both remain.
+	Lost string `json:"lost,omitempty"`
 }
 
-// editTimeout is long enough for a harmless restart of the only API server.
-const editTimeout = 100 * time.Second
+const (
+	// editTimeout is long enough for a harmless restart of the only API server.
+	editTimeout = 100 * time.Second
+	// fixLimit ends a ktriage that hangs. It is far above an edit and its rollback.
+	fixLimit = 5 * editTimeout
+	// editSettleLimit lets the leaders that lost their Leases during an edit start again.
+	editSettleLimit = 30 * time.Second
+)
 
-// pausedLine is printed by pausingScript.
-const pausedLine = "lab: ktriage is paused"
-
-// pausingScript runs ktriage, and stops it as it announces a rollback, until a line arrives on standard input.
-const pausingScript = `exec 3< <(exec "$0" "$@" 2>&1 </dev/null); pid=$!
-while IFS= read -r line <&3; do
-	if [[ $line == *": restoring: "* ]]; then kill -STOP $pid; echo "` + pausedLine + `"; read -r; kill -CONT $pid; fi
-	echo "$line"
-done
-wait $pid`
-
-// tryEdit makes a change with ktriage fix, and probes the cluster while the change is in effect.
+// tryEdit makes a change with ktriage fix, probes the cluster, and undoes the change if ktriage has kept it.
 func (b *Bench) tryEdit(ctx context.Context, c Change) ([]Trial, error) {
 	start, trial := time.Now(), Trial{Label: c.Label}
 	b.healthy = false
-	probe := func(patience time.Duration) {
-		found := b.settle(ctx, start, patience, c.Nodes, c.Restart)
-		if !found.verdict().Breaking() {
-			found = b.prober.exercise(ctx)
-		}
-		if found.verdict().Breaking() {
-			found = found.confirmedBy(b.prober.exercise(ctx))
-			trial.Transient = !found.verdict().Breaking()
-		}
-		trial.Verdict = found.verdict()
+	err := b.prober.ensureBarePod(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("start the bare pod: %w", err)
 	}
-	untilDiagnosis := func() time.Duration { return time.Until(start.Add(diagnoseAfter)) }
-	var err error
-	if trial.Edit, err = b.runFix(ctx, c, func() { probe(untilDiagnosis()) }); err != nil {
+	if trial.Edit, err = b.runFix(ctx, c); err != nil {
 		return nil, err
 	}
-	switch trial.Edit.Outcome {
-	case Refused: // the lab makes the change, to learn whether the refusal was needed
-		if err := b.apply(ctx, c); err != nil {
-			return nil, err
+	fixTook, outcome := time.Since(start), trial.Edit.Outcome
+	checkBarePod := func(when string) {
+		losses, unseen := b.prober.barePodLosses(ctx)
+		if err = errors.Join(err, unseen); len(losses) > 0 {
+			trial.Edit.Lost = when + ": " + strings.Join(losses, ", ")
 		}
-		probe(untilDiagnosis())
-	case RolledBack:
-		trial.Edit.Recovered = b.awaitHealth(ctx, true) == nil
-	default:
-		probe(max(untilDiagnosis(), 2*renewDeadline))
 	}
-	// An unfinished edit would block the next, so that cluster is replaced.
-	b.healthy = trial.Edit.Recovered || (trial.Edit.Outcome != Unfinished && b.undo(ctx, c, trial) == nil)
+	checkBarePod("while ktriage ran")
+
+	kept := outcome == Verified || outcome == NotVerified
+	if kept {
+		err = errors.Join(err, b.recreate(ctx, c.Recreate))
+	}
+	trial.Verdict, trial.Transient = b.probeAfterEdit(ctx, outcome)
+	checkBarePod("during the probes")
+
+	if kept {
+		failure := b.undo(ctx, c, trial)
+		if b.healthy = failure == nil; !b.healthy {
+			fmt.Fprintf(b.Log, "  the cluster has not recovered: %v\n", failure)
+		}
+		checkBarePod("while the lab undid the edit")
+	} else {
+		b.healthy = outcome != Unfinished && !trial.Breaking() // an unfinished edit would block the next
+	}
 	trial.Seconds = int(time.Since(start).Seconds())
-	fmt.Fprintf(b.Log, "  %s: %s; %s; done in %d s\n", c.ID, trial.Edit.Outcome, trial.effect(), trial.Seconds)
-	return []Trial{trial}, ctx.Err()
+	fmt.Fprintf(b.Log, "  %s: %s after %.0f s; %s; done in %d s\n", c.ID, outcome, fixTook.Seconds(), trial.effect(), trial.Seconds)
+	return []Trial{trial}, errors.Join(err, ctx.Err())
 }
 
-// runFix calls beforeRollback while ktriage is paused, if it is about to restore the file.
-func (b *Bench) runFix(ctx context.Context, c Change, beforeRollback func()) (*EditResult, error) {
-	node, file := b.lab.Nodes[0], c.Files[0]
-	cmd := node.Command(ctx, slices.Concat([]string{"bash", "-c", pausingScript, b.subjects[0].program(), "fix"}, c.Fix,
-		[]string{"--yes", "--allow-single-member", "--timeout=" + editTimeout.String()})...)
-	resume, errIn := cmd.StdinPipe()
-	stdout, errOut := cmd.StdoutPipe()
-	if err := errors.Join(errIn, errOut, cmd.Start()); err != nil {
+// probeAfterEdit also reports whether a probe failed only at first.
+func (b *Bench) probeAfterEdit(ctx context.Context, outcome Outcome) (v Verdict, transient bool) {
+	found := b.settle(ctx, time.Now().Add(-renewDeadline), editSettleLimit, nil, nil)
+	if outcome != Refused && !found.verdict().Breaking() {
+		found = b.prober.exercise(ctx)
+	}
+	if v = found.verdict(); !v.Breaking() {
+		return v, false
+	}
+	v = b.prober.exercise(ctx).verdict()
+	return v, !v.Breaking()
+}
+
+// runFix saves the command and its output with the results.
+func (b *Bench) runFix(ctx context.Context, c Change) (*EditResult, error) {
+	ctx, cancel := context.WithTimeout(ctx, fixLimit)
+	defer cancel()
+	build := b.subjects[0]
+	args := slices.Concat([]string{build.program(), "fix"}, c.Fix, []string{"--yes", "--timeout=" + editTimeout.String()})
+	cmd := b.lab.Nodes[0].Command(ctx, args...)
+	output, err := cmd.CombinedOutput()
+	if cmd.ProcessState == nil {
+		return nil, fmt.Errorf("run %s: %w", build.Name, err)
+	}
+	dir := filepath.Join(b.Run.dir(b.Run.Dir), fileName(c.ID))
+	transcript := fmt.Appendf(nil, "%q\n%s%s\n", args, output, cmd.ProcessState)
+	if err := errors.Join(os.MkdirAll(dir, 0o755), os.WriteFile(filepath.Join(dir, build.ID+".txt"), transcript, 0o644)); err != nil {
 		return nil, err
 	}
-	var output strings.Builder
-	var missed error
-	for lines := bufio.NewScanner(stdout); lines.Scan(); {
-		if lines.Text() != pausedLine {
-			fmt.Fprintln(&output, lines.Text())
-			continue
-		}
-		beforeRollback()
-		if now, err := node.Output(ctx, "cat "+quote(file.Path)); err != nil || strings.TrimSpace(now) == strings.TrimSpace(file.Before.Content) {
-			missed = errors.Join(err, errors.New("the change was not seen in effect during the probes"))
-		}
-		fmt.Fprintln(resume)
-	}
-	_ = cmd.Wait() // the exit code is part of the outcome
-	outcome, err := outcomeOf(cmd.ProcessState.ExitCode(), output.String())
-	return &EditResult{Outcome: outcome, Output: output.String()}, errors.Join(err, missed)
+	outcome, err := outcomeOf(cmd.ProcessState.ExitCode(), string(output))
+	return &EditResult{Outcome: outcome, Output: string(output)}, err
 }
 
 func outcomeOf(exit int, output string) (Outcome, error) {

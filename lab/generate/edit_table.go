@@ -11,11 +11,14 @@ import (
 //go:embed edit_method.md
 var editMethod string
 
-// CheckEdits returns an error for each change that ktriage fix called verified, and that broke the cluster.
+// CheckEdits returns an error for each edit that ended verified and broken, or lost the bare pod or its file.
 func (r *Results) CheckEdits() (err error) {
 	for _, t := range r.Trials {
 		if t.Edit.Outcome == Verified && t.Breaking() {
 			err = errors.Join(err, fmt.Errorf("%s is verified, and broken: %v", t.ID, t.Failures))
+		}
+		if t.Edit.Lost != "" {
+			err = errors.Join(err, fmt.Errorf("%s lost the bare pod %s", t.ID, t.Edit.Lost))
 		}
 	}
 	return err
@@ -24,53 +27,46 @@ func (r *Results) CheckEdits() (err error) {
 // EditTable is the Markdown page of a series that went through ktriage fix.
 func (r *Results) EditTable() string {
 	var page strings.Builder
-	fmt.Fprintf(&page, "# Verification of edits\n\nHow `ktriage fix` ends when it makes [generated changes](generated.md). %s, binary %s, seed %d, one node.\n\n", r.Name, r.Build, r.Seed)
-	page.WriteString("| outcome | breaking changes | other changes |\n|---|---|---|\n")
-	for _, outcome := range []Outcome{Refused, RolledBack, Unfinished, NotVerified, Verified} {
-		byBreaking := map[bool]int{}
-		for _, t := range r.Trials {
-			if t.Edit.Outcome == outcome {
-				byBreaking[t.Breaking()]++
-			}
-		}
-		fmt.Fprintf(&page, "| %s | %d | %d |\n", outcome, byBreaking[true], byBreaking[false])
-	}
-	var rows []string
+	fmt.Fprintf(&page, "# Verification of edits\n\nThis page shows how `ktriage fix` handled %d edits, drawn from %d settings with seed %d, on a one-node kubeadm cluster.\n",
+		len(r.Trials), len(r.Seed.edits()), r.Seed)
+	fmt.Fprintf(&page, "The binary's SHA-256 begins with %s. No edit may end verified and broken, and none may lose the bare pod or its file.\n", r.Build)
+	var totals, rows []string
+	edits, broken, lost := map[Outcome]int{}, map[Outcome]int{}, map[Outcome]int{}
 	for _, t := range slices.SortedFunc(slices.Values(r.Trials), func(a, b Trial) int { return strings.Compare(a.ID, b.ID) }) {
-		if t.editEndedAsExpected() {
-			continue
+		edits[t.Edit.Outcome]++
+		if t.Breaking() {
+			broken[t.Edit.Outcome]++
 		}
-		outcome := string(t.Edit.Outcome)
-		if t.Edit.Outcome == RolledBack && !t.Edit.Recovered {
-			outcome += ", but the probes still failed"
+		if t.Edit.Lost != "" {
+			lost[t.Edit.Outcome]++
 		}
-		rows = append(rows, row("`"+t.ID+"`", t.effect(), outcome))
+		rows = append(rows, row("`"+t.ID+"`", "`"+t.Doc+"`", string(t.Edit.Outcome), t.effect()))
 	}
-	const caption = "A breaking change should be refused or rolled back, and any other verified. The exceptions:"
-	writeTable(&page, caption, rows, "change", "by the lab's probes", "outcome")
+	for _, o := range []Outcome{Refused, RolledBack, Unfinished, NotVerified, Verified} {
+		totals = append(totals, row(string(o), fmt.Sprint(edits[o]), fmt.Sprint(broken[o]), fmt.Sprint(lost[o])))
+	}
+	writeTable(&page, "", totals, "outcome", "edits", "left the cluster broken", "lost the pod or its file")
+	writeTable(&page, "## Edits", rows, "setting", "value", "outcome", "the cluster afterwards")
 	return page.String() + "\n" + editMethod
 }
 
-// editEndedAsExpected reports whether a breaking change was refused or undone, or another one verified.
-func (t Trial) editEndedAsExpected() bool {
-	if t.Breaking() {
-		return t.Edit.Outcome == Refused || t.Edit.Outcome == RolledBack && t.Edit.Recovered
-	}
-	return t.Edit.Outcome == Verified
-}
-
+// effect describes the cluster as ktriage fix has left it.
 func (t Trial) effect() string {
 	var broken []string
 	for _, f := range t.Broken {
 		broken = append(broken, string(f))
 	}
+	text := "works"
 	switch {
 	case len(broken) > 0:
-		return "breaks " + strings.Join(broken, ", ")
+		text = "broken: " + strings.Join(broken, ", ")
 	case t.Breaking():
-		return "a system pod is not ready"
+		text = "broken: a pod is not ready"
 	case t.Transient:
-		return "transient"
+		text = "works, though a probe failed at first"
 	}
-	return "harmless"
+	if t.Edit.Lost != "" {
+		text += "; lost the bare pod " + t.Edit.Lost
+	}
+	return text
 }

@@ -40,6 +40,8 @@ const (
 // An Inventory is how a healthy cluster is set up.
 type Inventory struct {
 	Nodes []Node
+	// NodeMemory is each node's capacity in bytes.
+	NodeMemory int64
 	// Roles and Bindings include those of namespaces, which have the same fields.
 	Roles    []rbacv1.ClusterRole
 	Bindings []rbacv1.ClusterRoleBinding
@@ -193,6 +195,11 @@ func (inv *Inventory) readObjects(ctx context.Context, client *kubernetes.Client
 	if err != nil {
 		return err
 	}
+	node, err := client.CoreV1().Nodes().Get(ctx, inv.Nodes[0].Name, metav1.GetOptions{})
+	if err != nil {
+		return err
+	}
+	inv.NodeMemory = node.Status.Capacity.Memory().Value()
 	_, groups, err := client.Discovery().ServerGroupsAndResources()
 	if err != nil {
 		return fmt.Errorf("discover the resources: %w", err)

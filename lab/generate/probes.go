@@ -40,6 +40,8 @@ type prober struct {
 	user, root *kubernetes.Clientset
 	// These are from before any change.
 	token, webIP, apiIP, dnsIP string
+	// bare is set in a run through ktriage fix, until that pod is lost.
+	bare *barePod
 }
 
 func newProber(ctx context.Context, lab *kubeadm.Lab, first Node) (*prober, error) {

@@ -44,7 +44,7 @@ type round struct {
 // exercise runs every step, and removes what they have made as far as the cluster allows.
 func (p *prober) exercise(ctx context.Context) findings {
 	r := &round{prober: p, name: roundPrefix + rand.String(5)}
-	found := runSteps(ctx, append(p.readingSteps(), r.writingSteps()...), patience{readPatience, writePatience})
+	found := runSteps(ctx, slices.Concat(p.readingSteps(), r.writingSteps(), p.editSteps()), patience{readPatience, writePatience})
 	if found[stepRead].passed {
 		_ = p.sweep(ctx) // the change may prevent it; it is repeated once that is undone
 	}

@@ -32,6 +32,8 @@ type Run struct {
 	// No trial starts once the results have this many Breaking changes, or after Until. Zero means no limit.
 	Breaking int
 	Until    time.Time
+	// Edits is the size of the sample in a series that goes through ktriage fix, which ignores Breaking. Zero means all.
+	Edits int
 
 	mu      sync.Mutex
 	results []*Results
@@ -94,22 +96,28 @@ func (r *Run) done(id string) bool {
 func (r *Run) over() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if !r.Until.IsZero() && time.Now().After(r.Until) {
+		return true
+	}
+	if r.ThroughFix {
+		return !slices.ContainsFunc(r.Sample(), func(e Edit) bool { return !r.taken[e.ID()] && !r.done(e.ID()) })
+	}
 	breaking := 0
 	for _, t := range r.results[0].Trials {
 		if t.Breaking() && r.done(t.ID) {
 			breaking++
 		}
 	}
-	return r.Breaking > 0 && breaking >= r.Breaking || !r.Until.IsZero() && time.Now().After(r.Until)
+	return r.Breaking > 0 && breaking >= r.Breaking
 }
 
 func (r *Run) take(changes []Change) (Change, bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, c := range r.Seed.Order(changes, r.Kinds) {
-		if r.ThroughFix && c.Fix == nil {
-			continue
-		}
+	if !r.ThroughFix { // a sample of edits has its own order
+		changes = r.Seed.Order(changes, r.Kinds)
+	}
+	for _, c := range changes {
 		if !r.taken[c.ID] && !r.done(c.ID) && (r.Match == nil || r.Match.MatchString(c.ID)) {
 			r.taken[c.ID] = true
 			return c, true

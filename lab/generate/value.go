@@ -144,19 +144,6 @@ func (s setting) name() string {
 	return strings.Join(parts, ".")
 }
 
-// fieldPath is the setting as ktriage fix takes it, such as evictionHard["memory.available"] or clusterDNS[0].
-func (s setting) fieldPath() string {
-	var path string
-	for _, p := range s.path {
-		if key, isKey := p.(string); isKey && !strings.Contains(key, ".") {
-			path += "." + key
-		} else {
-			path += fmt.Sprintf("[%#v]", p)
-		}
-	}
-	return strings.TrimPrefix(path, ".")
-}
-
 func (s setting) text() string {
 	if n, ok := s.value.(float64); ok {
 		return strconv.FormatFloat(n, 'f', -1, 64)

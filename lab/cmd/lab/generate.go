@@ -27,8 +27,9 @@ func generateCommand(ctx context.Context, args []string) error {
 	flags.IntVar(&run.Nodes, "nodes", 1, "control-plane nodes of each cluster: 1 or 3")
 	flags.Var(&run.Layout, "layout", layoutUsage)
 	flags.BoolVar(&run.Chronic, "chronic", false, "keep chronic trouble in the cluster: an unschedulable pod, a full quota and a stuck namespace")
-	flags.BoolVar(&run.ThroughFix, "fix", false, "make the changes of flags and kubelet settings with ktriage fix, and grade its verification")
-	flags.IntVar(&run.Breaking, "breaking", 40, "stop once the results have this many breaking changes; 0 tries all")
+	flags.BoolVar(&run.ThroughFix, "fix", false, "edit a sample of all settings with ktriage fix, and fail if one ends verified and broken or loses a pod")
+	flags.IntVar(&run.Edits, "edits", 30, "with -fix: the size of the sample; 0 takes all")
+	flags.IntVar(&run.Breaking, "breaking", 40, "without -fix: stop once the results have this many breaking changes; 0 tries all")
 	during := flags.Duration("for", 0, "start no trial after this long")
 	labs := flags.Int("labs", 2, "how many clusters to use at once; 0 only writes the table")
 	kinds := flags.String("kinds", "", fmt.Sprintf("only these `kinds`, separated by commas: %v", generate.Kinds()))
@@ -52,12 +53,16 @@ func generateCommand(ctx context.Context, args []string) error {
 	switch {
 	case flags.NArg() > 0:
 		return fmt.Errorf("%w: unexpected argument %q", errUsage, flags.Arg(0))
-	case *labs < 0 || run.Breaking < 0:
-		return fmt.Errorf("%w: -labs and -breaking cannot be negative", errUsage)
+	case *labs < 0 || run.Breaking < 0 || run.Edits < 0:
+		return fmt.Errorf("%w: -labs, -breaking and -edits cannot be negative", errUsage)
 	case bench.Quick && bench.Idle > 0:
 		return fmt.Errorf("%w: -quick leaves out the run that -idle waits for", errUsage)
 	case run.ThroughFix && (run.Nodes != 1 || run.Layout != kubeadm.Stacked || len(binaries) > 1):
 		return fmt.Errorf("%w: -fix takes one stacked node and one binary", errUsage)
+	case run.ThroughFix && (*kinds != "" || run.SkipHarmless):
+		return fmt.Errorf("%w: -fix selects edits with -run, not with -kinds or -skip-harmless", errUsage)
+	case run.ThroughFix && len(run.Sample()) == 0:
+		return fmt.Errorf("%w: -run matches no setting; -fix -list -edits 0 prints them all", errUsage)
 	case run.Nodes != 1 && run.Nodes != 3:
 		return fmt.Errorf("%w: -nodes must be 1 or 3", errUsage)
 	}
@@ -126,6 +131,12 @@ func readBuilds(args []string) ([]generate.Build, error) {
 }
 
 func listChanges(ctx context.Context, b generate.Bench) error {
+	if b.Run.ThroughFix {
+		for _, e := range b.Run.Sample() {
+			fmt.Printf("%s\t%s\n", e.ID(), e.Value)
+		}
+		return nil
+	}
 	b.Dir, b.Log = kubeadm.DefaultDir(), os.Stderr
 	changes, err := b.Ready(ctx)
 	for _, c := range b.Run.Seed.Order(changes, b.Run.Kinds) {
