@@ -85,6 +85,8 @@ type probe struct {
 	podFailure error // of the pod's dry run; no Deployment was created
 	clusterIP  netip.Addr
 	onNode     bool // Node is registered, so it has a service proxy
+
+	clients map[string]netip.AddrPort // what the kubelet connects to, by container; only in RunNetwork
 }
 
 // A step runs once those of needs are done, and those of after have ended in any way.
@@ -95,14 +97,16 @@ type step struct {
 	ended        chan struct{}
 }
 
+func (p *probe) step(stage canary.Stage, run func(context.Context) error, needs []canary.Stage, after ...canary.Stage) *step {
+	if p.Stages != nil && !slices.Contains(p.Stages, stage) {
+		run = func(context.Context) error { return skipf("the probe did not include this stage") }
+	}
+	return &step{canary.Step{Stage: stage}, needs, after, run, make(chan struct{})}
+}
+
 func (p *probe) plan() []*step {
 	type stages = []canary.Stage
-	s := func(stage canary.Stage, run func(context.Context) error, needs stages, after ...canary.Stage) *step {
-		if p.Stages != nil && !slices.Contains(p.Stages, stage) {
-			run = func(context.Context) error { return skipf("the probe did not include this stage") }
-		}
-		return &step{canary.Step{Stage: stage}, needs, after, run, make(chan struct{})}
-	}
+	s := p.step
 	return []*step{
 		s(canary.Swept, p.sweep, nil),
 		s(canary.Written, p.write, nil, canary.Swept),
@@ -125,7 +129,9 @@ func (p *probe) plan() []*step {
 }
 
 // Run probes the cluster. It deletes what it made even if ctx is cancelled.
-func (pr *Prober) Run(ctx context.Context) canary.Result {
+func (pr *Prober) Run(ctx context.Context) canary.Result { return pr.run(ctx, (*probe).plan) }
+
+func (pr *Prober) run(ctx context.Context, planOf func(*probe) []*step) canary.Result {
 	ctx, release := outliveTerminal(ctx)
 	defer release()
 	id := make([]byte, idLength/2)
@@ -133,7 +139,7 @@ func (pr *Prober) Run(ctx context.Context) canary.Result {
 	p := &probe{Prober: pr, id: hex.EncodeToString(id), steps: map[canary.Stage]*step{}}
 	p.name = collectors.CanaryPrefix + p.id
 	p.result = canary.Result{Revision: canary.Revision, Namespace: p.Namespace, Name: p.name}
-	plan := p.plan()
+	plan := planOf(p)
 	for _, s := range plan {
 		p.steps[s.Stage] = s
 	}

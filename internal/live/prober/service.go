@@ -35,10 +35,13 @@ func (p *probe) expose(ctx context.Context) error {
 	if err := p.writable(); err != nil {
 		return err
 	}
-	err := p.create(ctx, services, corev1.Service{ObjectMeta: p.meta(), Spec: corev1.ServiceSpec{Selector: p.selector(), Ports: []corev1.ServicePort{
+	return p.createService(ctx, corev1.ServiceSpec{Selector: p.selector(), Ports: []corev1.ServicePort{
 		{Name: "pod", Port: podPort}, {Name: "empty", Port: emptyPort, TargetPort: intstr.FromString("none")},
-	}}})
-	if err != nil {
+	}})
+}
+
+func (p *probe) createService(ctx context.Context, spec corev1.ServiceSpec) error {
+	if err := p.create(ctx, services, corev1.Service{ObjectMeta: p.meta(), Spec: spec}); err != nil {
 		return err
 	}
 	return awaitMine(ctx, p, services, func(found []corev1.Service) (err error) {

@@ -76,6 +76,7 @@ func (p *probe) deploy(ctx context.Context) error {
 	}
 	p.placement, p.result.Image = at, at.image
 	want := p.deployment(at)
+	p.addClients(&want.Spec.Template.Spec)
 	var got appsv1.Deployment
 	if err := p.retry(ctx, func() error { return p.api.do(ctx, http.MethodPost, p.path(deployments)+"?dryRun=All", want, &got) }); err != nil {
 		return err
@@ -188,7 +189,8 @@ func (p *probe) ready(ctx context.Context) error {
 	began := time.Now()
 	err := p.awaitPod(ctx, func(o corev1.Pod) error {
 		last = o
-		if podCondition(o, corev1.PodReady).Status == corev1.ConditionTrue {
+		waitsOnlyForClients := p.clients != nil && isContainerReady(o, container)
+		if podCondition(o, corev1.PodReady).Status == corev1.ConditionTrue || waitsOnlyForClients {
 			return nil
 		}
 		if strings.HasPrefix(o.Status.Reason, "OutOf") {

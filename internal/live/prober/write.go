@@ -31,7 +31,10 @@ func (p *probe) create(ctx context.Context, r resource, o any) error {
 
 // writable skips a later write if the first one failed for a reason that all writes share.
 func (p *probe) writable() error {
-	s := p.steps[canary.Written]
+	s, planned := p.steps[canary.Written]
+	if !planned {
+		return nil
+	}
 	if by, _ := controllers.Classify(s.Detail); s.Outcome == canary.Failed && by != controllers.ByWebhookCall {
 		return skipf("%s", p.obstacle(canary.Written))
 	}
