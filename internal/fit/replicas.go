@@ -27,6 +27,9 @@ func (r Replicas) wanted(v variant) int {
 	return min(r.All, mostReplicas)
 }
 
+// Places returns how many copies of a pod fit without preemption, up to a positive limit.
+func (m *Model) Places(pod *v1.Pod, most int) int { return variant{model: m, pod: pod}.places(most) }
+
 // places binds copies of the pod until most are bound or none fits, and returns their number.
 func (v variant) places(most int) (placed int) {
 	c := v.model.cycle(v.pod)

@@ -4,6 +4,9 @@ import (
 	"context"
 	"path/filepath"
 
+	"k8s.io/client-go/rest"
+
+	"github.com/ktriage/ktriage/collectors/live"
 	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/maintain/objectedit"
 	"github.com/ktriage/ktriage/internal/run"
@@ -20,6 +23,14 @@ func ObjectJournal(env *run.Env, stateDir string) (journal.Dir, error) {
 	return journal.Dir(filepath.Join(dir, "object-edits")), err
 }
 
+// A loadedKubeconfig keeps to the cluster that was selected first. The file may be a pipe, or its context may change during an edit.
+type loadedKubeconfig struct {
+	*run.Kubeconfig
+	conf *rest.Config
+}
+
+func (k loadedKubeconfig) ToRESTConfig() (*rest.Config, error) { return rest.CopyConfig(k.conf), nil }
+
 // OpenCluster connects for edits of API objects. It also returns the namespace that the flags select.
 func OpenCluster(ctx context.Context, env *run.Env, kube *run.Kubeconfig, stateDir string) (*objectedit.Cluster, string, error) {
 	dir, err := ObjectJournal(env, stateDir)
@@ -30,6 +41,10 @@ func OpenCluster(ctx context.Context, env *run.Env, kube *run.Kubeconfig, stateD
 	if err != nil {
 		return nil, "", err
 	}
-	c, err := objectedit.Connect(ctx, conf, "ktriage/"+env.Version, dir, env.Note)
+	source := live.Config{
+		Kubeconfig: loadedKubeconfig{kube, conf}, Version: env.Version, Getenv: env.Getenv,
+		Context: kube.Overrides.CurrentContext, Server: kube.Overrides.ClusterInfo.Server,
+	}
+	c, err := objectedit.Connect(ctx, conf, source, dir, env.Note)
 	return c, namespace, err
 }

@@ -23,7 +23,7 @@ metadata: {namespace: edits, name: app, annotations: {meta.helm.sh/release-name:
 spec:
   replicas: 2
   selector: {matchLabels: {app: app}}
-  template: {metadata: {labels: {app: app}}, spec: {containers: [{name: app, image: "app:1"}]}}
+  template: {metadata: {labels: {app: app}}, spec: {containers: [{name: app, image: "app:1", readinessProbe: {tcpSocket: {port: 80}}}]}}
 ---
 apiVersion: apps/v1
 kind: StatefulSet

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"net/url"
 	"path"
 	"slices"
 	"strings"
@@ -36,6 +37,22 @@ const (
 
 func (a api) read(ctx context.Context, path string, into any) error {
 	return a.kube.Request(ctx, http.MethodGet, path, "", asJSON, nil, into)
+}
+
+// listAll reads every page of a collection.
+func listAll[T any](ctx context.Context, a api, path string) (items []T, _ error) {
+	for next := ""; ; {
+		var page struct {
+			Metadata metav1.ListMeta
+			Items    []T
+		}
+		if err := a.read(ctx, path+"?limit=250&continue="+url.QueryEscape(next), &page); err != nil {
+			return nil, err
+		}
+		if items, next = append(items, page.Items...), page.Metadata.Continue; next == "" {
+			return items, nil
+		}
+	}
 }
 
 func (a api) send(ctx context.Context, method, path string, in any) (document, error) {

@@ -93,6 +93,7 @@ func mergeList(from, to, now []any, at string) (out []any, kept []string) {
 		}
 		return out, kept
 	case slices.ContainsFunc(slices.Concat(added, removed), func(v any) bool { _, ok := v.(map[string]any); return !ok }):
+	case slices.ContainsFunc(without(removed, now), func(v any) bool { return containsFields(without(now, to), v) }): // it has gained fields
 	case len(without(removed, now)) == 0 || len(without(added, now)) == 0: // else a changed item has a third value
 		return append(without(now, removed), without(added, now)...), nil
 	}

@@ -28,6 +28,7 @@ func TestMergeKeepsLaterChanges(t *testing.T) {
 		{"a taint beside a later one", "{l: [{key: a}]}", "{}", "{l: [{key: a}, {key: b}]}", "{l: [{key: b}]}", ""},
 		{"a removed taint", "{}", "{l: [{key: a}]}", "{l: [{key: b}]}", "{l: [{key: b}, {key: a}]}", ""},
 		{"an unnamed item that changed again", "{l: [{v: 2}]}", "{l: [{v: 1}]}", "{l: [{v: 3}]}", "{l: [{v: 3}]}", "l"},
+		{"an unnamed item that gained a field", "{l: [{v: 2}]}", "{}", "{l: [{v: 2, w: 1}]}", "{l: [{v: 2, w: 1}]}", "l"},
 		{"arguments", "{l: [a]}", "{l: [a, b]}", "{l: [a, c]}", "{l: [a, c]}", "l"},
 	} {
 		got, kept := merge(parse(t, c.from), parse(t, c.to), parse(t, c.now), "")

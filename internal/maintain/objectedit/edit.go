@@ -17,6 +17,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/model/canary"
 	"github.com/ktriage/ktriage/internal/model/edit"
 	writer "github.com/ktriage/ktriage/remediate/live"
 )
@@ -32,7 +33,9 @@ type Edit struct {
 	expected  []string // the signs that must work after the latest write
 	floor     int      // the replicas that must be available after going back
 	rollout   *rollout
-	withdrawn string // the revision of a StatefulSet that was taken back
+	withdrawn string   // the revision of a StatefulSet that was taken back
+	network   *network // nil unless the edit concerns Services or DNS
+	inventory *inventory
 
 	earlierPods map[types.UID]bool // from before the latest write; nil unless that may start a migration
 	ranOnData   string             // a pod that has run since
@@ -43,6 +46,8 @@ type record struct {
 	Objects   []*object `json:"objects"`
 	Worked    []string  `json:"worked"`              // the signs before the edit
 	Available int       `json:"available,omitempty"` // the replicas before the edit
+
+	Passed []canary.Stage `json:"passed,omitempty"` // the exercises before the edit
 }
 
 // An object is one object of an edit. Before is nil if the edit creates it, and After if the edit deletes it.
@@ -171,12 +176,20 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 		if err != nil {
 			return p, e.stranded(fmt.Errorf("%s: %w", e.Entry.Target, err))
 		}
+		warnings, err := e.guardPods(ctx, now, next, d)
+		if err != nil {
+			return p, fmt.Errorf("%s: %w", e.Entry.Target, err)
+		}
+		p.Notes = append(p.Notes, warnings...)
 		name := strings.ToLower(meta(x.either()).GetKind()) + "/" + meta(x.either()).GetName()
 		before, after := hideSecrets(bare(now), next)
 		p.Diff += txn.Diff(name, text(before), name+" (server-side dry run)", text(after))
 		if old, w := workloadOf(now), workloadOf(next); old != nil && w != nil {
 			w.Status = old.Status
 			p.Notes = append(p.Notes, w.disturbance(old))
+			if stopsPods := w.rolls(old) || w.desired() < old.desired(); stopsPods && old.existing() > 0 && hasLocalData(old.pod()) {
+				p.Notes = append(p.Notes, "each pod that stops loses the data in its emptyDir and ephemeral volumes, which no rollback restores")
+			}
 			if d == txn.Forward {
 				e.Available = old.available()
 				if e.rollout, err = e.startRollout(ctx, old); err != nil {
@@ -193,6 +206,11 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 			p.Notes = append(p.Notes, note)
 		}
 	}
+	notes, err := e.planExercises(ctx, d)
+	if err != nil {
+		return p, fmt.Errorf("%s: %w", e.Entry.Target, err)
+	}
+	p.Notes = append(p.Notes, notes...)
 	if e.caution != "" {
 		p.Notes = append(p.Notes, e.caution)
 	}
@@ -235,6 +253,9 @@ func (e *Edit) Write(ctx context.Context, d txn.Direction) error {
 		}
 	}
 	e.rememberPods(ctx, d)
+	if e.inventory == nil {
+		e.inventory = e.takeInventory(ctx, objects[0].either())
+	}
 	for i, x := range objects {
 		result, err := e.put(ctx, x, d, strict)
 		switch {

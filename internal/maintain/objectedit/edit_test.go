@@ -12,6 +12,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -21,6 +22,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 
+	"github.com/ktriage/ktriage/collectors/live"
 	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/edit"
@@ -58,7 +60,7 @@ func newServer(t *testing.T) *server {
 		"/apis":   "{groups: [{name: metrics.k8s.io, versions: [{version: v1beta1}]}, {name: apps, versions: [{version: v1}]}]}",
 		"/api/v1": `{resources: [{name: configmaps, kind: ConfigMap, namespaced: true, shortNames: [cm]}, {name: secrets, kind: Secret, namespaced: true},
 			{name: services, kind: Service, namespaced: true}, {name: nodes, kind: Node}, {name: namespaces, kind: Namespace}, {name: pods, kind: Pod, namespaced: true, verbs: [list, delete]}]}`,
-		"/apis/apps/v1":                      "{resources: [{name: deployments, singularName: deployment, kind: Deployment, namespaced: true, shortNames: [deploy]}]}",
+		"/apis/apps/v1":                      "{resources: [{name: deployments, singularName: deployment, kind: Deployment, namespaced: true, shortNames: [deploy]}, {name: daemonsets, kind: DaemonSet, namespaced: true}]}",
 		"/api/v1/namespaces/kube-system":     "{kind: Namespace}",
 		settings:                             "{kind: ConfigMap, data: {mode: old, other: x}}",
 		"/api/v1/namespaces/shop/secrets/db": "{kind: Secret, metadata: {annotations: {copy: b2xk}}, data: {pin: b2xk}}",
@@ -73,7 +75,7 @@ func newServer(t *testing.T) *server {
 	out := console.Console{Stdout: &s.out, Stderr: &s.out, Now: time.Now}
 	s.runner = txn.Runner{Console: out, Journal: journal.Dir(t.TempDir()), Timeout: time.Second}
 	var err error
-	if s.cluster, err = Connect(t.Context(), &rest.Config{Host: listener.URL}, "test", s.runner.Journal, out.Note); err != nil {
+	if s.cluster, err = Connect(t.Context(), &rest.Config{Host: listener.URL}, live.Config{}, s.runner.Journal, out.Note); err != nil {
 		t.Fatal(err)
 	}
 	return s
@@ -122,10 +124,10 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 	case r.Method == http.MethodDelete && !dry:
 		delete(s.objects, at)
-	case strings.HasSuffix(at, "/pods"):
+	case slices.Contains([]string{"pods", "nodes", "priorityclasses", "daemonsets", "replicasets", "clusterrolebindings"}, path.Base(at)):
 		var items []document
 		for key, o := range s.objects {
-			if path.Dir(key) == at {
+			if path.Dir(key) == at || strings.Replace(path.Dir(key), "/namespaces/shop", "", 1) == at {
 				items = append(items, o)
 			}
 		}

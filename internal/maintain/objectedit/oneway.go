@@ -35,6 +35,14 @@ func lossFrom(now, next document) string {
 				return "deletes the node's pods that do not tolerate the taint " + taint.ToString() + ", including those that no controller recreates"
 			}
 		}
+	case "Pod":
+		var before, after corev1.Pod
+		if convert(now, &before) != nil || convert(next, &after) != nil || before.Spec.NodeName == "" {
+			return ""
+		}
+		if after.Spec.ActiveDeadlineSeconds != nil && !equal(before.Spec.ActiveDeadlineSeconds, after.Spec.ActiveDeadlineSeconds) {
+			return "makes the kubelet end the pod at its deadline and delete its emptyDir volumes"
+		}
 	case "ConfigMap", "Secret":
 		if now["immutable"] != true && next["immutable"] == true {
 			return "makes the object immutable until it is deleted"

@@ -14,6 +14,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors/live"
 	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
@@ -30,15 +31,20 @@ type Cluster struct {
 	uid     string // of kube-system; empty if the user may not read that
 	Journal journal.Dir
 	note    func(format string, a ...any)
+
+	conf *rest.Config
+	dns  clusterDNS
+	try  func(ctx context.Context, namespace, node string) trial // runCanary, except in tests
 }
 
-// Connect identifies a cluster. Its edits report progress to note.
-func Connect(ctx context.Context, conf *rest.Config, agent string, dir journal.Dir, note func(string, ...any)) (*Cluster, error) {
-	kube, err := writer.NewKube(conf, agent)
+// Connect identifies a cluster. Its edits report progress to note, and query its DNS pods through source.
+func Connect(ctx context.Context, conf *rest.Config, source live.Config, dir journal.Dir, note func(string, ...any)) (*Cluster, error) {
+	kube, err := writer.NewKube(conf, "ktriage/"+source.Version)
 	if err != nil {
 		return nil, err
 	}
-	c := &Cluster{api: api{kube}, server: redact.Text(conf.Host), Journal: dir, note: note}
+	c := &Cluster{api: api{kube}, server: redact.Text(conf.Host), Journal: dir, note: note, conf: conf}
+	c.dns, c.try = clusterDNS{api: c.api, source: source}, c.runCanary
 	system, _ := c.get(ctx, "/api/v1/namespaces/kube-system") // the next request reports an API server that is down
 	c.uid = string(meta(system).GetUID())
 	return c, nil

@@ -13,6 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/ktriage/ktriage/checks"
 )
@@ -22,13 +23,18 @@ type workload struct {
 	Kind     string
 	Metadata metav1.ObjectMeta
 	Spec     struct {
-		Replicas       *int
-		Paused         bool
-		Selector       *metav1.LabelSelector
-		Template       any
-		UpdateStrategy struct {
+		Replicas        *int
+		Parallelism     *int // of a Job
+		Paused, Suspend bool
+		Strategy        map[string]any
+		Selector        *metav1.LabelSelector
+		Template        any
+		UpdateStrategy  struct {
 			Type          string
-			RollingUpdate struct{ Partition int }
+			RollingUpdate struct {
+				Partition int
+				MaxSurge  intstr.IntOrString
+			}
 		}
 
 		PersistentVolumeClaimRetentionPolicy struct{ WhenScaled string }
@@ -48,6 +54,14 @@ func workloadOf(d document) *workload {
 		return nil
 	}
 	return &w
+}
+
+// pod returns the template as a pod with the workload's name.
+func (w *workload) pod() *corev1.Pod {
+	var p corev1.Pod
+	_ = convert(w.Spec.Template, &p) // the API server has validated it
+	p.Namespace, p.Name = w.Metadata.Namespace, w.Metadata.Name
+	return &p
 }
 
 func (w *workload) available() int { return w.Status.AvailableReplicas + w.Status.NumberAvailable }
@@ -97,6 +111,7 @@ type rollout struct {
 	old     *workload
 	pods    map[types.UID]bool // from before the edit
 	unready []string           // their names
+	nodes   []string           // of the ready ones
 }
 
 func (a api) startRollout(ctx context.Context, w *workload) (*rollout, error) {
@@ -104,6 +119,8 @@ func (a api) startRollout(ctx context.Context, w *workload) (*rollout, error) {
 	err := a.eachPod(ctx, w, func(p *corev1.Pod) {
 		if r.pods[p.UID] = true; trouble(p) != "" {
 			r.unready = append(r.unready, p.Name)
+		} else {
+			r.nodes = append(r.nodes, p.Spec.NodeName)
 		}
 	})
 	return r, err
@@ -115,12 +132,18 @@ type progress struct {
 	waiting  string // what is incomplete; empty once nothing is
 	complete bool   // all replicas are updated and available
 	err      error  // why it cannot stay like this
+
+	workload *workload     // as it is now, if a rollout is followed
+	pods     []*corev1.Pod // of that workload
+	bound    bool          // the object is a bound volume
 }
 
 // follow judges the workload as it is now.
 func (a api) follow(ctx context.Context, r *rollout, w *workload) (p progress) {
+	p.workload = w
 	var unready []string
 	err := a.eachPod(ctx, w, func(pod *corev1.Pod) {
+		p.pods = append(p.pods, pod)
 		switch why := trouble(pod); {
 		case r.pods[pod.UID]:
 		case why == "":

@@ -11,9 +11,12 @@ import (
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
+	authorizationv1 "k8s.io/api/authorization/v1"
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/ktriage/ktriage/collectors/objects"
 	writer "github.com/ktriage/ktriage/remediate/live"
@@ -50,8 +53,9 @@ func (s signs) worse(worked []string) error {
 const steady = time.Minute
 
 // observe takes the signs for an edit of an object: of the whole cluster, of kube-system and of its own namespace.
-func (a api) observe(ctx context.Context, o *object, baseline bool) signs {
+func (e *Edit) observe(ctx context.Context, o *object, baseline bool) signs {
 	var (
+		a   = e.api
 		out = signs{}
 		mu  sync.Mutex
 		wg  sync.WaitGroup
@@ -135,8 +139,39 @@ func (a api) observe(ctx context.Context, o *object, baseline bool) signs {
 			return errors.Join(err, unless(err != nil || slices.ContainsFunc(list.Items, serves), "it has no ready endpoint"))
 		})
 	}
+	if e.network != nil && m.GroupVersionKind().Group == rbacv1.GroupName {
+		for _, p := range e.network.providers {
+			for _, r := range watchedBy[p.role] {
+				probe(fmt.Sprintf("the access of ServiceAccount %s/%s to %s", p.Metadata.Namespace, p.serviceAccount(), r), func() error { return a.mayWatch(ctx, p, r) })
+			}
+		}
+	}
 	wg.Wait()
 	return out
+}
+
+// watchedBy has the resources that a provider cannot work without. An open watch outlives its permission by minutes, so no
+// exercise shows that the permission is gone.
+var watchedBy = map[role][]schema.GroupResource{
+	serviceProxy: {corev1.Resource("services"), discoveryv1.Resource("endpointslices"), corev1.Resource("nodes")},
+	dnsServer:    {corev1.Resource("services"), discoveryv1.Resource("endpointslices"), corev1.Resource("namespaces")},
+}
+
+func (a api) mayWatch(ctx context.Context, p provider, r schema.GroupResource) error {
+	for _, verb := range []string{"list", "watch"} {
+		review := authorizationv1.SubjectAccessReview{Spec: authorizationv1.SubjectAccessReviewSpec{
+			User:               "system:serviceaccount:" + p.Metadata.Namespace + ":" + p.serviceAccount(),
+			Groups:             []string{"system:authenticated", "system:serviceaccounts", "system:serviceaccounts:" + p.Metadata.Namespace},
+			ResourceAttributes: &authorizationv1.ResourceAttributes{Verb: verb, Group: r.Group, Resource: r.Resource},
+		}}
+		if err := a.kube.Request(ctx, http.MethodPost, "/apis/authorization.k8s.io/v1/subjectaccessreviews", asJSON, asJSON, review, &review); err != nil {
+			return err
+		}
+		if !review.Status.Allowed {
+			return fmt.Errorf("it may not %s them", verb)
+		}
+	}
+	return nil
 }
 
 func serves(s discoveryv1.EndpointSlice) bool {

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"time"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 )
@@ -14,6 +16,9 @@ import (
 // settle is how long all must stay well. It lets every API server load a changed admission configuration, and a
 // container without a readiness probe crash. Tests shorten it.
 var settle = 10 * time.Second
+
+// failedTrials is how many trials in a row must fail before the timeout to end an edit. One can fail on a busy node.
+const failedTrials = 2
 
 var errReverted = errors.New("the change did not hold: something has changed the object again")
 
@@ -26,7 +31,13 @@ func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
 		worse, lastProblem   error
 		seen                 signs
 		most                 int
+		tried                = start // when the last trial of Services and DNS ended
+		isTrialFinal         bool    // it began after all had settled, and found no failure
 	)
+	n := e.network
+	if n != nil {
+		n.last, n.failure, n.failures = trial{}, nil, 0
+	}
 	for ctx.Err() == nil {
 		p := e.check(ctx, d)
 		_, _ = e.watchData(ctx) // Hold looks again, and reports the error
@@ -44,18 +55,33 @@ func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
 		if worse == nil || p.waiting != "" { // a rollout may interrupt what its pods serve
 			calm = now
 		}
+		isSettled := (p.waiting == "" && now.Sub(well) >= settle) || min(now.Sub(well), now.Sub(advanced)) >= 3*settle
+		isLoaded := now.Sub(start) >= e.reloadDelay() || (d == txn.Back && !e.finished)
+		isFinal := isSettled && isLoaded
+		isTrialFinal = isTrialFinal && isFinal
+		// Earlier trials stop a harmful rollout before it has reached every node.
+		isInEffect := worse == nil && (p.err == nil || p.ready > 0)
+		isTrialDue := n != nil && isInEffect && (isFinal || n.failure != nil || now.Sub(tried) >= 3*settle)
 		switch {
 		case errors.Is(p.err, errReverted):
 			return p.err
 		case now.Sub(calm) >= 2*settle && d == txn.Forward:
 			return worse
-		case p.waiting == "" && now.Sub(well) >= settle, min(now.Sub(well), now.Sub(advanced)) >= 3*settle:
+		case isFinal && (n == nil || isTrialFinal):
 			return e.accept(d, last, seen)
+		case isTrialDue:
+			if e.exercise(ctx, p); n.failures >= failedTrials && d == txn.Forward {
+				return n.failure
+			}
+			tried, calm, isTrialFinal = time.Now(), time.Now(), isFinal && n.failure == nil
 		}
 		select {
 		case <-ctx.Done():
 		case <-time.After(settle / 5):
 		}
+	}
+	if n != nil && n.failure != nil {
+		return n.failure
 	}
 	if worse == nil && most > 0 && last.ready == most && time.Since(advanced) < time.Since(start)/3 && last.waiting != "" {
 		last.waiting = "the rollout is still advancing; kubectl rollout status follows the rest"
@@ -66,6 +92,9 @@ func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
 	}
 	// One good sample proves nothing: a pod in a crash loop is ready for moments.
 	reason := cmp.Or(last.waiting, fmt.Sprintf("--timeout passed before it had stayed healthy for %s", settle))
+	if n != nil && last.waiting == "" {
+		reason = "--timeout passed before the exercises of Services and DNS had ended"
+	}
 	if lastProblem != nil {
 		reason += "; the last problem was: " + lastProblem.Error()
 	}
@@ -74,39 +103,25 @@ func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
 
 // accept keeps a write after which nothing got worse. It counts as verified only if what it changed was seen to work.
 func (e *Edit) accept(d txn.Direction, p progress, seen signs) error {
-	x, reason := e.Objects[0], p.waiting
-	if d == txn.Forward {
-		reason = cmp.Or(reason, x.notExercised(p, seen))
-	} else if fields := x.uncertainFields(); len(fields) > 0 && reason == "" {
-		reason = "the text of " + checks.List(fields, 3) + " is back, but effects of the edit may remain"
+	var reasons []string
+	if p.waiting != "" {
+		reasons = []string{p.waiting}
+	} else if e.network != nil {
+		reasons = e.network.unproven(d)
 	}
-	if reason != "" {
-		return &txn.NotVerified{Reasons: []string{reason}}
+	switch fields := e.Objects[0].uncertainFields(); {
+	case len(reasons) > 0:
+	case d == txn.Forward:
+		if reason := e.notExercised(p, seen); reason != "" {
+			reasons = []string{reason}
+		}
+	case len(fields) > 0:
+		reasons = []string{"the text of " + checks.List(fields, 3) + " is back, but effects of the edit may remain"}
+	}
+	if len(reasons) > 0 {
+		return &txn.NotVerified{Reasons: reasons}
 	}
 	return nil
-}
-
-// notExercised says what of an edit was not seen to work, or returns "". The signs sample only a few requests, so they
-// can show that an edit of admission, RBAC or a ConfigMap is wrong, but not that it is right.
-func (x *object) notExercised(p progress, seen signs) string {
-	const prefix = "nothing was seen to get worse, but ktriage has not exercised what depends on "
-	if x.Before == nil || x.After == nil {
-		return prefix + "this " + meta(x.either()).GetKind()
-	}
-	var exercised []string
-	if p.complete {
-		exercised = append(exercised, "spec.replicas")
-	}
-	if p.complete && p.ready > 0 {
-		exercised = append(exercised, "spec.template", "spec.paused", "spec.strategy", "spec.updateStrategy", "spec.minReadySeconds")
-	}
-	if err, known := seen["APIService "+meta(x.After).GetName()]; known && err == nil && kindOf(x.After) == "APIService.apiregistration.k8s.io" {
-		exercised = append(exercised, "spec.service") // its availability check does not verify the caBundle
-	}
-	if fields := x.changedOutside(exercised...); len(fields) > 0 {
-		return prefix + checks.List(fields, 3)
-	}
-	return ""
 }
 
 // check looks at the edited objects themselves.
@@ -117,14 +132,19 @@ func (e *Edit) check(ctx context.Context, d txn.Direction) progress {
 		if now, err = e.get(ctx, x.Path); err != nil {
 			return progress{err: fmt.Errorf("read the object: %w", err)}
 		}
-		if from, to := x.ends(d); !has(bare(now), from, to) && d == txn.Forward {
+		if from, to := x.ends(d); !holds(bare(now), from, to) && d == txn.Forward {
 			return progress{err: errReverted}
 		}
 	}
 	w := workloadOf(now)
 	switch {
 	case w == nil:
-		return progress{}
+		phase, _, _ := unstructured.NestedString(now, "status", "phase")
+		claim, _, _ := unstructured.NestedString(now, "spec", "claimRef", "name")
+		if isReserved := phase == "Available" && claim != ""; isReserved && d == txn.Forward { // the controller looks at claims every 15s
+			return progress{waiting: "the claim " + claim + " has not bound the volume"}
+		}
+		return progress{bound: phase == "Bound"}
 	case w.Status.ObservedGeneration < w.Metadata.Generation:
 		return progress{err: errors.New("its controller has not observed the change")}
 	case d == txn.Forward && e.rollout != nil:
