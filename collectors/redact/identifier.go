@@ -76,11 +76,13 @@ func (c candidate) isIdentifier(s string) bool {
 	return wasShortened || nearest >= idLabel || (c.to-c.from == containerIDLength && mentionsContainers(before+after))
 }
 
-// hasIDFormat recognises the IDs that need no label: a ULID, which starts with its time, and the WWID of a SCSI disk.
+// hasIDFormat recognises the IDs that need no label: a ULID, which starts with its time, the WWID of a SCSI disk,
+// and the unique ID of an AWS role, user, group, instance profile or policy.
 func hasIDFormat(v string) bool {
 	isULID := len(v) == 26 && strings.HasPrefix(v, "01") && all(v, isVariable) && !strings.ContainsAny(v, "ILOU")
 	isWWID := len(v) == 33 && strings.HasPrefix(v, "36") && all(v, isHex)
-	return isULID || isWWID
+	isIAMID := len(v) == 21 && all(v, isVariable) && slices.Contains([]string{"AROA", "AIDA", "AGPA", "AIPA", "ANPA"}, v[:4])
+	return isULID || isWWID || isIAMID
 }
 
 // leadOf returns the part of a name, path or URL that a text ends with.

@@ -31,6 +31,9 @@ func named(s string, from, to int) span {
 		}
 		return positional(s, from, to)
 	}
+	if HasStandIn(name) {
+		return span{}
+	}
 	how, at := bind(s, from, to)
 	if how <= prose {
 		if found := inMarkup(s, from, to, c); found.kind != "" || how == unbound {
@@ -54,19 +57,31 @@ func named(s string, from, to int) span {
 	if how == argument && (v[0] == '-' || v == "|" || v == ">" || all(v, isVariable) && !some(v, isDigit)) { // the command goes on, or usage text
 		return span{}
 	}
-	if how == colon && (quoted || standsAlone(s, from, end)) && (c == password || all(name, isVariable)) {
-		how = assigned
+	after := end
+	if quoted {
+		after += quoteLength(s, end)
 	}
-	if how <= colon && len(v) < 16 && byteAt(s, end) == ':' { // a link of an error chain
+	x := setting{key: name, value: v, how: how, quoted: quoted, last: endsLine(s, after)}
+	isQuotedName := how == colon && at == to+1 && from > 0 && quoteLength(s, from-1) > 0 // the role "token:reader"
+	x.alone = x.last && startsLine(s, from) && !isQuotedName
+	x.spaced = how == assigned && isBlank(s[to]) && byteAt(s, skip(s, to, isBlank)) == '='
+	x.column = how == prose && at > to+1 && s[to] != '='
+	isErrorChain := how <= colon && len(v) < 16 && byteAt(s, end) == ':' && !(x.keyIsIdentifier() && x.isGenerated(8))
+	endsPath := how == prose && byteAt(s, from-1) == '/'
+	if c == account && !endsPath {
+		if offset := x.passwordOffset(lineBefore(s, from, 32)); offset > 0 {
+			return span{start + offset, end, Password}
+		}
+	}
+	isGoType := how <= colon && strings.Contains(name, ".") && (byteAt(s, from-1) == '*' || strings.HasPrefix(name, "v1"))
+	if isErrorChain || endsPath || isGoType {
 		return span{}
 	}
 	var secret bool
 	kind := Password
 	switch c {
 	case password:
-		secret = how >= argument && (len(v) >= 4 || name[0] == '-') ||
-			how == colon && len(v) >= 6 && looksGenerated(v) && !isLocation(v) && !hasSuffixFold(name, "pass") ||
-			how == prose && (strings.EqualFold(name, "password") || name == "requirepass" || name == "masterauth" || name == "auth_pass") && (quoted || len(v) >= 8 && looksGenerated(v) && !isLocation(v))
+		secret = x.holdsPassword()
 	case token:
 		if strings.HasPrefix(s[start:], "jwt,") { // etcd's --auth-token
 			break
@@ -74,12 +89,11 @@ func named(s string, from, to int) span {
 		if hasSuffixFold(name, "token") {
 			kind = Token
 		}
-		secret = how >= argument && (name[0] == '-' || len(v) >= 4 && !isSetting(v)) ||
-			how == colon && len(v) >= 8 && looksGenerated(v) && !isLocation(v) && (len(v) >= 16 || !strings.ContainsAny(v, "-./")) ||
-			how == prose && strings.EqualFold(name, "token") && len(v) >= 16 && looksGenerated(v) && !isObjectName(v) && all(v, isBase64URL) ||
-			how == prose && strings.Contains(name, "_") && len(v) >= 16 && looksGenerated(v) && some(v, isUpper) && all(v, isBase64) // a setting, not a metric
+		secret = x.holdsToken()
 	case secretOrName:
-		secret = how >= colon && len(v) >= 8 && looksGenerated(v) && !isObjectName(v) && !isLocation(v) && !strings.ContainsAny(v, " :(")
+		secret = x.holdsSecretItself()
+	case secretName, account:
+		secret = x.cannotNameSecret()
 	case bearer:
 		kind, secret = Token, how == prose && (len(v) >= 16 || len(v) >= 8 && looksGenerated(v)) && !isLocation(v) && !strings.Contains(v, `="`)
 	case cookie:
@@ -117,13 +131,6 @@ func isLocation(v string) bool {
 	return strings.Contains(v, "://") || strings.Contains(v, ".go:")
 }
 
-// standsAlone reports whether s[from:to] is a line of its own, as a YAML field is.
-func standsAlone(s string, from, to int) bool {
-	before := strings.TrimRight(lineBefore(s, from, 100), " -")
-	starts := before == "" || strings.HasSuffix(before, `\n`)
-	return starts && (byteAt(s, to) == '\n' || byteAt(s, to) == '\r' || strings.HasPrefix(s[to:], `\n`))
-}
-
 // bind returns how the name s[from:to] is followed by a value, and where that starts.
 func bind(s string, from, to int) (binding, int) {
 	if at := valueField(s, from, to); at > 0 {
@@ -135,7 +142,10 @@ func bind(s string, from, to int) (binding, int) {
 		i += len("\x1b[0m")
 	}
 	quote := quoteLength(s, i)
-	at := skip(s, i+quote, isBlank)
+	if quote > 0 && strings.HasPrefix(s[i+quote:], "] =") { // config['password'] = X
+		i++
+	}
+	at := skipBlanks(s, i+quote)
 	switch c := byteAt(s, at); {
 	case c == '=' && byteAt(s, at+1) == '>':
 		return assigned, skip(s, at+2, isBlank)
@@ -144,7 +154,11 @@ func bind(s string, from, to int) (binding, int) {
 	case c == '=' && byteAt(s, at+1) == '=':
 		return unbound, 0
 	case c == '=' && at > i:
-		return assigned, skip(s, at+1, isBlank)
+		return assigned, afterTripleQuote(s, skipBlanks(s, at+1))
+	case c == ':' && at > i && byteAt(s, at+1) == '=' && quote == 0:
+		return assigned, skipBlanks(s, at+2)
+	case c == '=' && isBlank(byteAt(s, at+1)) && !isFlag: // or an empty value, and the next field
+		return prose, at + 2
 	case c == '=':
 		return assigned, at + 1
 	case c == ':' && quote > 0:
@@ -152,8 +166,12 @@ func bind(s string, from, to int) (binding, int) {
 		if at = afterListOpening(s, skip(s, at+1, isBlank)); quoteLength(s, at) > 0 {
 			return assigned, at
 		}
-	case c == ':' && at == i && byteAt(s, from-1) != '/' && (byteAt(s, from-1) != ':' || isBlank(byteAt(s, at+1))):
-		return colon, afterListOpening(s, skip(s, at+1, isBlank))
+	case c == ':' && (at == i || !isFlag) && byteAt(s, from-1) != '/' && (byteAt(s, from-1) != ':' || isBlank(byteAt(s, at+1))):
+		at = skipBlanks(s, at+1)
+		if block := blockScalar(s, at); block > 0 {
+			return assigned, block
+		}
+		return colon, afterListOpening(s, at)
 	case c == ',' && quote > 0 && isFlag: // in a JSON array
 		at = skipSpace(s, at+1)
 		if _, end, quoted := valueAt(s, at, true); quoted && byteAt(s, end+quote) != ':' { // not the next key
@@ -174,10 +192,45 @@ func bind(s string, from, to int) (binding, int) {
 		if at > i {
 			return argument, at
 		}
-	case at == i+1:
+	case at > i:
 		return prose, at
 	}
 	return unbound, 0
+}
+
+// skipBlanks skips spaces and tabs, escaped or not.
+func skipBlanks(s string, i int) int {
+	for {
+		i = skip(s, i, isBlank)
+		next := skip(s, i, isBackslash)
+		if next == i || byteAt(s, next) != 't' {
+			return i
+		}
+		i = next + 1
+	}
+}
+
+// afterTripleQuote skips the first two of the three quotes that can open a string in TOML.
+func afterTripleQuote(s string, i int) int {
+	if n := quoteLength(s, i); n > 0 && strings.HasPrefix(s[i+n:], s[i:i+n]) && strings.HasPrefix(s[i+2*n:], s[i:i+n]) {
+		return i + 2*n
+	}
+	return i
+}
+
+// blockScalar returns where the text of a YAML block starts if its header is at i, and otherwise 0.
+func blockScalar(s string, i int) int {
+	if i >= len(s) {
+		return 0
+	}
+	c, end := unescape(s, i)
+	if byteAt(s, end) == '-' || byteAt(s, end) == '+' {
+		end++
+	}
+	if text := skipSpace(s, end); (c == '|' || c == '>') && text > skip(s, end, isBlank) && s[text-1] == ' ' && byteAt(s, text) != '-' {
+		return text
+	}
+	return 0
 }
 
 // afterListOpening skips the start of a list, as JSON and Go print the values of an HTTP header.
@@ -219,7 +272,7 @@ func valueField(s string, from, to int) int {
 	i += len("value")
 	quote := quoteLength(s, i)
 	label := strings.TrimRight(lineBefore(s, from, 32), ` \"':=`)
-	if i += quote; byteAt(s, i) != ':' && byteAt(s, i) != '=' || !hasSuffixFold(label, "name") && !strings.HasSuffix(label, "add key") {
+	if i = skip(s, i+quote, isBlank); byteAt(s, i) != ':' && byteAt(s, i) != '=' || !hasSuffixFold(label, "name") && !strings.HasSuffix(label, "add key") {
 		return 0
 	}
 	if i = skip(s, i+1, isBlank); quote > 0 && quoteLength(s, i) == 0 {

@@ -117,6 +117,8 @@ func find(s string, decodings int) (spans []span) {
 			found = inURL(s, i)
 		case c == '@':
 			found = inDSN(s, i)
+		case c == ',':
+			found = inTokenFile(s, i)
 		}
 		if found.kind != "" {
 			spans, next = append(spans, found), max(next, found.to)
