@@ -58,7 +58,7 @@ func of(v collectors.Verb, raw string) []Right {
 		if v == collectors.Greet || v == collectors.Review {
 			return nil // whoever connects may; everybody may ask about himself
 		}
-		return []Right{ofPath(v, u.Path)}
+		return []Right{limitToName(ofPath(v, u.Path), u.Query().Get("fieldSelector"))}
 	case "pod+http", "pod+https", "pod+dns":
 		// The WebSocket of a port-forward is a GET that the API server takes for a
 		// create as well; before 1.35 for a get alone.
@@ -101,6 +101,17 @@ func ofPath(v collectors.Verb, path string) Right {
 	}
 	if v == collectors.List || len(parts) == 1 {
 		r.Verb, r.Name = "list", ""
+	}
+	return r
+}
+
+// limitToName narrows a list of ConfigMaps, which may hold credentials, to the name that it selects. RBAC compares
+// that name with resourceNames. Other kinds are also listed by names that only the cluster tells.
+// Source: k8s.io/apiserver, pkg/endpoints/request/requestinfo.go.
+func limitToName(r Right, fieldSelector string) Right {
+	name, byName := strings.CutPrefix(fieldSelector, "metadata.name=")
+	if byName && r.Verb == "list" && r.Resource == "configmaps" && !strings.ContainsAny(name, ",=") {
+		r.Name = name
 	}
 	return r
 }

@@ -76,7 +76,7 @@ func TestPermissions(t *testing.T) {
 				fewer := slices.Clone(roles)
 				fewer[i].Rules = slices.Delete(slices.Clone(role.Rules), n, n+1)
 				a := newAccount(ctx, t, lab, client, fmt.Sprintf("%d-%d", i, n), fewer)
-				if addsOnly[name] || addsOnly[strings.Join(append(rule.ResourceNames, name), " ")] {
+				if addsOnly[strings.Join(append(rule.ResourceNames, name), " ")] {
 					t.Skipf("%s: it adds to what is said, and no verdict needs it", name)
 				}
 				if !a.settle(ctx, t, client, fewer, rule) {
@@ -402,6 +402,7 @@ var addsOnly = map[string]bool{
 	// Only for comparisons with the defaults.
 	"roles list": true, "rolebindings list": true, "coredns configmaps get": true, "kube-proxy configmaps get": true,
 	"kubeadm-config configmaps get": true, "kubelet-config configmaps get": true,
+	"configmaps list": true, // in kube-system; the list of kube-root-ca.crt is a rule of its own
 	// API servers before 1.35 want it for the WebSocket of a port-forward. Without
 	// it there is SPDY, unless a proxy on the way knows only the former.
 	"pods/portforward get": true,

@@ -101,3 +101,15 @@ func TestNamespacesThatAreKnown(t *testing.T) {
 		}
 	}
 }
+
+func TestTheRoleCannotReadTheConfigMapsOfApplications(t *testing.T) {
+	var got []string
+	for _, n := range permissions.ForChecks(suite.All()) {
+		if n.Resource == "configmaps" && n.Namespace != "kube-system" {
+			got = append(got, n.String())
+		}
+	}
+	if want := []string{"list configmaps kube-root-ca.crt"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -13,7 +13,7 @@ rules:
 # writes: --probe
 - apiGroups: [""]
   resources: ["configmaps"]
-  verbs: ["create", "delete", "patch"]
+  verbs: ["create", "delete", "list", "patch"]
 # writes: --probe
 - apiGroups: [""]
   resources: ["pods"]

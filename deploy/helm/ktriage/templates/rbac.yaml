@@ -8,9 +8,10 @@ kind: ClusterRole
 metadata:
   name: {{ $name }}
 rules:
-# controllers-lagging, kcm-default-objects-missing, setup-addon-defaults, setup-changed, setup-rbac-defaults
+# controllers-lagging, kcm-default-objects-missing
 - apiGroups: [""]
   resources: ["configmaps"]
+  resourceNames: ["kube-root-ca.crt"]
   verbs: ["list"]
 # apf-dump-waiting, apiserver-log-429, apiserver-log-apiservice, apiserver-log-audit and 134 more
 - apiGroups: [""]
@@ -246,6 +247,10 @@ metadata:
   name: {{ $name }}
   namespace: kube-system
 rules:
+# setup-addon-defaults, setup-changed, setup-rbac-defaults
+- apiGroups: [""]
+  resources: ["configmaps"]
+  verbs: ["list"]
 # setup-addon-defaults
 - apiGroups: [""]
   resources: ["configmaps"]
