@@ -24,6 +24,10 @@ serve:
   interval: 5m
   # The Service's port.
   port: 80
+  # With etcd.enabled the pod uses its node's network, so it listens on 127.0.0.1 only:
+  # a port-forward works, and connections to the Service do not. With true, anyone who
+  # can reach port 9890 of that node can read the report, without credentials.
+  exposeOnNode: false
 
 # Query etcd directly, from a control-plane node, with its client certificate. The pod
 # runs as root without capabilities, because root owns the key. The namespace needs the

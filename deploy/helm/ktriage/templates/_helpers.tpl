@@ -27,6 +27,13 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- if not (or (eq .Values.variant "report") .Values.stateless) }}true{{ end -}}
 {{- end }}
 
+{{- /* The address on which serve listens, or empty for all. In the node's network, all would include the node's own.
+A --listen in args overrides the chart's, so the probes must then keep to the pod's IP address. */}}
+{{- define "ktriage.listenHost" -}}
+{{- $ownAddress := regexMatch "(^| )--listen[= ]" (join " " .Values.args) -}}
+{{- if and .Values.etcd.enabled (not .Values.serve.exposeOnNode) (not $ownAddress) }}127.0.0.1{{ end -}}
+{{- end }}
+
 {{- define "ktriage.image" -}}
 {{- with .Values.image -}}
 {{ .repository }}{{ if .digest }}@{{ .digest }}{{ else }}:{{ .tag | default $.Chart.AppVersion }}{{ end }}
@@ -119,10 +126,10 @@ containers:
     containerPort: 9890
   # Ready is who has a report of now, whatever it says of the cluster.
   readinessProbe:
-    httpGet: {path: /readyz, port: http}
+    httpGet: {path: /readyz, port: http{{ with include "ktriage.listenHost" .root }}, host: {{ . }}{{ end }}}
     periodSeconds: 10
   livenessProbe:
-    httpGet: {path: /healthz, port: http}
+    httpGet: {path: /healthz, port: http{{ with include "ktriage.listenHost" .root }}, host: {{ . }}{{ end }}}
     periodSeconds: 30
     failureThreshold: 3
   {{- end }}

@@ -1,5 +1,5 @@
 {{- if eq .Values.variant "serve" }}
-{{- $args := list "serve" "--listen=:9890" (printf "--interval=%s" .Values.serve.interval) "--forward-token" }}
+{{- $args := list "serve" (printf "--listen=%s:9890" (include "ktriage.listenHost" .)) (printf "--interval=%s" .Values.serve.interval) "--forward-token" }}
 {{- $annotations := deepCopy (.Values.podAnnotations | default dict) }}
 {{- with .Values.config }}{{ $_ := set $annotations "checksum/config" (toYaml . | sha256sum) }}{{ end }}
 apiVersion: apps/v1
