@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/culprit"
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/internal/model/load"
+	"github.com/ktriage/ktriage/internal/model/principal"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
@@ -93,6 +94,9 @@ var denial = lazyregexp.New(`User "([^"]+)" cannot ([a-z]+) resource "([a-z0-9-]
 // grant returns the narrowest permission that lets the request pass. Whoever may
 // create an Event can write its message, so that always needs a decision.
 func (x rejection) grant() checks.Remedy {
+	if principal.IsEverybody(principal.DeniedIn(x.message)) {
+		return checks.Remedy{Title: "give " + x.client + " valid credentials of its own", Risk: checks.Disruptive}
+	}
 	r := checks.Remedy{Title: "grant " + x.client + " the permission that the error names", Risk: checks.Disruptive}
 	m := denial().FindStringSubmatch(x.message)
 	if m == nil {

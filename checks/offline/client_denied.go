@@ -43,7 +43,11 @@ func judgeDenied(p *checks.Pass, s audit.Summary) {
 		}
 	}
 	for _, b := range s.Forbidden {
-		if perSecond(b) >= p.At(deniedRate) && b.Client.User != audit.AllNodes {
+		switch {
+		case perSecond(b) < p.At(deniedRate), b.Client.User == audit.AllNodes:
+		case b.Client.IsAnonymous():
+			found.add(b, condition.Anomaly, "%s is not logged in, so it may not %s (403): %d requests in a minute", b.Client, b.Subject, b.Requests)
+		default:
 			// Not RBACDenied: one client's missing permission does not explain another's failure.
 			found.add(b, condition.Anomaly, "%s lacks the RBAC permission to %s (403): %d requests in a minute",
 				b.Client, b.Subject, b.Requests)

@@ -18,6 +18,7 @@ import (
 	"github.com/klauspost/compress/gzip"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/model/principal"
 )
 
 // Limits of a recording. They are far above what a run writes, and end the
@@ -180,7 +181,7 @@ func (rec *Recording) Fetch(ctx context.Context, q collectors.Request) (*collect
 	}
 	r := rs[page]
 	if r.Gap != nil {
-		return nil, r.Gap
+		return nil, principal.Reclassify(r.Gap) // earlier releases stored a missing permission
 	}
 	body, err := r.body.open()
 	if err != nil {

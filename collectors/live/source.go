@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/model/load/sample"
+	"github.com/ktriage/ktriage/internal/model/principal"
 )
 
 // A Source asks a live cluster. It is safe for use by several goroutines.
@@ -65,7 +66,7 @@ func (s *Source) Fetch(ctx context.Context, r collectors.Request) (*collectors.R
 	reply, way, gap := inTurn(ctx, s.openFirst(s.looks.ways(r)), s.config.patience(r.Urgency), s.config.impatience(), func(way string, within time.Duration) (*collectors.Reply, *collectors.Gap) {
 		reply, gap := s.ask(ctx, attempt{Request: r, way: way, within: within, connect: s.config.connectWithin(within)})
 		if gap != nil {
-			return nil, gap.At(way)
+			return nil, principal.Reclassify(gap.At(way))
 		}
 		return reply, nil
 	})

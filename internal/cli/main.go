@@ -19,6 +19,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/live"
+	"github.com/ktriage/ktriage/internal/model/principal"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/console"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
@@ -127,7 +128,12 @@ func programName(arg0 string) string {
 // complain writes an error, and the hint that goes with it, to standard error.
 func (a *app) complain(err error) {
 	a.Note("%v", err)
-	if hint := usererr.HintOf(err); hint != "" {
+	hint := usererr.HintOf(err)
+	if user := principal.DeniedIn(err.Error()); hint == "" && principal.IsAnonymous(user) {
+		a.Note("%s", principal.Describe(user))
+		hint = principal.LoginHint
+	}
+	if hint != "" {
 		if !usererr.IsUsage(err) {
 			hint = a.Connection.Text(hint)
 		}

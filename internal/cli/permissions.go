@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ktriage/ktriage/internal/config/permissions"
+	"github.com/ktriage/ktriage/internal/model/principal"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/run/delivery"
 	"github.com/ktriage/ktriage/internal/run/query"
@@ -29,7 +30,8 @@ func (a *app) permissions() *cobra.Command {
 		Short: "Print or verify the RBAC permissions that ktriage needs",
 		Long: `Print the smallest ClusterRole and Roles with which all checks can run. With
 fewer permissions ktriage still works, and names each one that it lacks. The
-roles are read-only unless flags add write permissions.
+roles are read-only unless flags add write permissions. --for refuses the
+user and the group of clients that are not logged in.
 
 --check verifies the current user's permissions with SelfSubjectAccessReviews.
 
@@ -64,6 +66,9 @@ Exit codes: 0, or 3 if a permission is missing or could not be verified.`,
 			case !check && format != "yaml":
 				return usererr.Usagef("-o %q: a role is written as yaml", format)
 			case !check:
+				if who != nil && principal.IsEverybody(who.Name) {
+					a.Note("warning: %q includes every user or every pod; these roles would let them all read pod specs and kube-system's logs", who.Name)
+				}
 				_, err := fmt.Fprint(a.Stdout, permissions.YAML(needs, who))
 				return err
 			case subject != "":
@@ -107,6 +112,10 @@ func (a *app) checkPermissions(cmd *cobra.Command, f *sourceFlags, needs []permi
 		return nil
 	}
 	a.Note("%d of %d permissions are missing, %d could not be checked", missing, len(needs), unknown)
+	if slices.ContainsFunc(ds, permissions.Decision.NeedsLogin) {
+		a.Note("hint: %s", a.Connection.Text(principal.LoginHint))
+		return exitCode(ExitUnknown)
+	}
 	a.Note("hint: who may grant them: ktriage permissions --for KIND:NAME | %s", a.Connection.Command("kubectl apply -f -"))
 	return exitCode(ExitUnknown)
 }

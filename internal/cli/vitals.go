@@ -43,7 +43,7 @@ Exit codes: 0, or 3 if no metric could be read.`,
 				return err
 			}
 			if len(rep.Vitals) == 0 {
-				return usererr.Hint(fmt.Errorf("no number could be had"), "ktriage doctor says why")
+				return usererr.Hint(fmt.Errorf("no number could be had"), rep.NoVitalsHint())
 			}
 			return nil
 		},

@@ -9,8 +9,8 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/model/function"
+	"github.com/ktriage/ktriage/internal/model/principal"
 	"github.com/ktriage/ktriage/internal/model/quotation"
-	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 // A Lack is what is not known, and nothing that was seen explains: verdicts that
@@ -36,6 +36,7 @@ func (r *Report) Lacks() []Lack {
 		if f.Status != checks.Unknown || f.Explained || f.Gap == nil {
 			continue
 		}
+		f.Gap = principal.Reclassify(f.Gap) // for the saved reports of earlier releases
 		k, detail := key{reason: f.Gap.Reason, remedy: r.hintFor(f)}, detailOf(f.Gap)
 		if k.remedy == "" && !isRejection(f.Gap) {
 			k.detail = detail
@@ -57,6 +58,16 @@ func (r *Report) Lacks() []Lack {
 		out[i].Findings = append(out[i].Findings, f)
 	}
 	return whole(whole(r.rights(out), noAnswer, silent), isAbsentMetric, absentMetrics)
+}
+
+// NoVitalsHint returns the next step after a run that could read no metric.
+func (r *Report) NoVitalsHint() string {
+	for _, f := range r.Findings {
+		if f.Gap != nil && f.Gap.Kind == principal.NotLoggedIn {
+			return "not logged in: " + principal.LoginHint
+		}
+	}
+	return "ktriage doctor says why"
 }
 
 // hintFor returns a gap's remedy. Collectors, and so stored captures, take every 401 for a rejection of the user. The API
@@ -154,16 +165,17 @@ func absentMetrics(ls []Lack) Lack {
 	return Lack{Reason: collectors.Absent, Detail: "the endpoints answer, but " + checks.Count(len(ls), "metric") + " are missing; -v names them"}
 }
 
-// user is who an API server says that lacks a right.
-var user = lazyregexp.New(`User "([^"]+)" cannot`)
-
 // rights tells of all rights that somebody lacks at once, and how to get them.
 func (r *Report) rights(ls []Lack) []Lack {
 	return whole(ls, func(l Lack) bool { return l.Right != "" }, func(ls []Lack) Lack {
 		who, subject := "the user", "user:NAME"
-		if m := user().FindStringSubmatch(cmp.Or(ls[0].Findings[0].Gap.Message, ls[0].Detail)); m != nil { // old saved reports have no Message
-			who, subject = m[1], "user:"+command.Quote(m[1])
-			if account, ok := strings.CutPrefix(m[1], "system:serviceaccount:"); ok {
+		user := principal.DeniedIn(cmp.Or(ls[0].Findings[0].Gap.Message, ls[0].Detail)) // old saved reports have no Message
+		if principal.IsEverybody(user) {
+			return Lack{Reason: collectors.Unauthorized, Detail: principal.Describe(user), Remedy: principal.LoginHint}
+		}
+		if user != "" {
+			who, subject = user, "user:"+command.Quote(user)
+			if account, ok := strings.CutPrefix(user, "system:serviceaccount:"); ok {
 				subject = "serviceaccount:" + command.Quote(strings.Replace(account, ":", "/", 1))
 			}
 		}

@@ -104,3 +104,21 @@ func TestAKubeletsRejectionIsNotBlamedOnTheUser(t *testing.T) {
 		}
 	}
 }
+
+func TestAnAnonymousUserIsToldToLogIn(t *testing.T) {
+	for _, user := range []string{"system:anonymous", "system:unauthenticated"} {
+		for _, hasMessage := range []bool{true, false} {
+			var r Report
+			for _, right := range []string{"list nodes", "list pods", "get /metrics"} {
+				g := collectors.Gapf(collectors.Forbidden, "User %q cannot %s", user, right).With("grant " + right)
+				if g.Right = right; hasMessage {
+					g.Message = g.Detail
+				}
+				r.Findings = append(r.Findings, unknown("a", g))
+			}
+			if got := r.Lacks(); len(got) != 1 || !strings.HasPrefix(got[0].Detail, "not logged in") || !strings.HasPrefix(got[0].Remedy, "log in") {
+				t.Errorf("%s: got %+v, want one hint to log in", user, got)
+			}
+		}
+	}
+}

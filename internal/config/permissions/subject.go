@@ -3,10 +3,11 @@ package permissions
 import (
 	"strings"
 
+	"github.com/ktriage/ktriage/internal/model/principal"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
-// ParseSubject parses the value of --for. It returns nil for an empty one.
+// ParseSubject parses the value of --for. It returns nil for an empty one, and refuses anonymous subjects.
 func ParseSubject(s string) (*Subject, error) {
 	if s == "" {
 		return nil, nil
@@ -14,6 +15,8 @@ func ParseSubject(s string) (*Subject, error) {
 	kind, name, ok := strings.Cut(s, ":")
 	switch kind = strings.ToLower(kind); {
 	case !ok || name == "":
+	case principal.IsAnonymous(name), principal.IsAnonymous(s):
+		return nil, usererr.Usagef("--for %q would open the cluster to every client that is not logged in; log in, and name your own user", s)
 	case kind == "user":
 		return &Subject{Kind: "User", Name: name}, nil
 	case kind == "group":

@@ -13,11 +13,13 @@ package audit
 
 import (
 	"cmp"
+	"net/netip"
 	"net/url"
 	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/model/principal"
 )
 
 // An Event is the metadata of one request. Its strings share memory with the input.
@@ -67,6 +69,14 @@ func (c Client) String() string {
 // AllNodes is the user of every kubelet.
 const AllNodes = "system:node:*"
 
+const unidentified = "an unidentified client"
+
+// IsAnonymous reports whether the client is known by its address at most.
+func (c Client) IsAnonymous() bool {
+	_, err := netip.ParseAddr(c.User)
+	return err == nil || c.User == unidentified
+}
+
 // BuiltIn reports whether the client is part of Kubernetes.
 func (c Client) BuiltIn() bool {
 	switch c.User {
@@ -81,8 +91,8 @@ func (e *Event) client() Client {
 	user := e.User
 	if strings.HasPrefix(user, "system:node:") {
 		user = AllNodes
-	} else if user == "" || user == "system:anonymous" {
-		user = cmp.Or(e.IP, "an unidentified client")
+	} else if user == "" || principal.IsAnonymous(user) {
+		user = cmp.Or(e.IP, unidentified)
 	}
 	program, _, _ := strings.Cut(e.Agent, "/")
 	return Client{clip(user), clip(program)}

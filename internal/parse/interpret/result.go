@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/model/principal"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/parse/logline"
 )
@@ -135,7 +136,7 @@ func (m Match) fits(r Remedy) bool {
 }
 
 // selected reports whether the entity that a selector starts with matches one of the shell patterns after it.
-// The entity "error" is the ID of the innermost error's entry.
+// The entity "error" is the ID of the innermost error's entry. The pattern @everybody stands for [principal.IsEverybody].
 func (m Match) selected(selector string) bool {
 	words := strings.Fields(selector)
 	value := m.Entities[words[0]]
@@ -144,7 +145,7 @@ func (m Match) selected(selector string) bool {
 	}
 	return slices.ContainsFunc(words[1:], func(pattern string) bool {
 		matches, _ := path.Match(pattern, value) // a malformed pattern matches nothing
-		return matches
+		return matches || (pattern == "@everybody" && principal.IsEverybody(value))
 	})
 }
 

@@ -15,6 +15,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/model/healthy"
+	"github.com/ktriage/ktriage/internal/model/principal"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/diff"
 	"github.com/ktriage/ktriage/internal/report/publish/deliver"
@@ -142,7 +143,9 @@ func (d *Delivery) readConfigMap(ctx context.Context) (*report.Report, error) {
 func (d *Delivery) lost(err error) {
 	d.failed = true
 	d.env.Note("not delivered: %v", err)
-	if writer.IsForbidden(err) {
+	if principal.IsAnonymous(principal.DeniedIn(err.Error())) {
+		d.env.Note("hint: %s", d.env.Connection.Text(principal.LoginHint))
+	} else if writer.IsForbidden(err) {
 		d.env.Note("hint: print the required permissions: %s permissions%s", d.env.Name, d.to.words())
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/ktriage/ktriage/internal/model/principal"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/publish/deliver"
 	"github.com/ktriage/ktriage/internal/run"
@@ -74,6 +75,8 @@ func (d *Delivery) keepState(ctx context.Context, rep *report.Report) bool {
 		switch {
 		case errors.Is(err, deliver.ErrForeign):
 			remedy = "name another ConfigMap"
+		case principal.IsAnonymous(principal.DeniedIn(err.Error())):
+			remedy = "log in"
 		case writer.IsForbidden(err):
 			remedy = fmt.Sprintf("grant the Role that %s permissions%s prints", d.env.Name, d.to.words())
 		}

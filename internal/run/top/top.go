@@ -108,7 +108,7 @@ func inOrder(o *run.Origin) []*run.Origin {
 // once writes one look: the last of several recordings, with what was before.
 func (w *watcher) once(ctx context.Context, moments []*run.Origin) error {
 	w.view.Rows = 0
-	some := false
+	some, hint := false, ""
 	for i, o := range moments {
 		rep, m := w.Diagnose(ctx, o, run.Job{Checks: w.checks})
 		at := w.Now()
@@ -118,13 +118,13 @@ func (w *watcher) once(ctx context.Context, moments []*run.Origin) error {
 		}
 		w.board.Saw(at, rep.Vitals)
 		w.board.Judge(at, rep)
-		w.view.Now, some = at, len(rep.Vitals) > 0
+		w.view.Now, some, hint = at, len(rep.Vitals) > 0, rep.NoVitalsHint()
 	}
 	if err := w.print(); err != nil {
 		return err
 	}
 	if !some {
-		return usererr.Hint(fmt.Errorf("no number could be had"), "ktriage doctor says why")
+		return usererr.Hint(fmt.Errorf("no number could be had"), hint)
 	}
 	return nil
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/internal/model/edit"
+	"github.com/ktriage/ktriage/internal/model/principal"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/scheduling/podedit"
 )
@@ -197,6 +198,9 @@ func (r refusal) advise(x *Group, in Input, alike []refusal) []Change {
 		x.Evidence = append(x.Evidence, detail(r.Message))
 		return []Change{s.editor("change the pod template to pass admission")}
 	case controllers.ByPermission:
+		if principal.IsEverybody(principal.DeniedIn(r.Message)) {
+			return see("give the controller valid credentials of its own", sh("ktriage doctor"))
+		}
 		return see("restore the controller's RBAC permissions", sh("kubectl get clusterrolebindings | grep system:controller"))
 	}
 	return []Change{s.editor("correct the pod template, or the default that it was given")}
