@@ -64,6 +64,7 @@ func readKubernetes(version string) release {
 	}
 	r.sections["plugins"] = s.elements(kubernetes+"/pkg/kubeapiserver/options", "AllOrderedPlugins")
 	r.sections["apis"] = s.apis(r.minor)
+	r.sections["fields kubelet"] = kubeletFields(download("k8s.io/kubelet", strings.Replace(version, "v1", "v0", 1)))
 	r.sections["configs kubelet"] = configs(root+"/pkg/kubelet/apis/config", "kubelet.config.k8s.io", "KubeletConfiguration")
 	r.sections["configs kubeadm"] = configs(root+"/cmd/kubeadm/app/apis/kubeadm", "kubeadm.k8s.io", "ClusterConfiguration")
 	for _, refused := range []string{"oldKnownAPIVersions", "experimentalAPIVersions"} {

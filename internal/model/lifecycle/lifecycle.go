@@ -85,6 +85,10 @@ func Flags(p Program) []Flag { return all("flags "+string(p), row.flag) }
 
 func (r row) flag() Flag { return Flag{r.name, r.span(), r.get("flag"), r.get("gate"), r.note} }
 
+// KubeletFields returns the fields that a KubeletConfiguration has in any release, such as authentication.webhook.enabled.
+// A map, a list and the logging options each count as one field.
+func KubeletFields() []string { return all("fields kubelet", func(r row) string { return r.name }) }
+
 // A Gate is a feature gate. A program exits on a gate outside its span, or one that is set against its lock.
 type Gate struct {
 	Name string
