@@ -1,6 +1,12 @@
 package cluster
 
-import "strings"
+import (
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/ktriage/ktriage/internal/model/setup"
+)
 
 // A StatefulFlag is a flag that stored data or issued credentials depend on. Dropping it locks them out.
 type StatefulFlag struct {
@@ -28,44 +34,33 @@ const (
 )
 
 // StatefulFlags lists them, for all components.
-func StatefulFlags() []StatefulFlag {
-	const tokens, certificates, objects = "issued tokens", "issued certificates", "stored objects"
-	return []StatefulFlag{
-		{
-			Name: "encryption-provider-config", Dependents: "encrypted objects", Spread: Extensible,
-			Caution: "first make sure that the file's providers include identity, or objects that were stored unencrypted become unreadable",
-		},
-		{Name: "service-account-key-file", Dependents: tokens, Spread: Extensible, byDefault: true},
-		{Name: "service-account-issuer", Dependents: tokens, Spread: Extensible, InTokens: true, byDefault: true},
-		{
-			Name: "api-audiences", Dependents: tokens, Spread: Extensible, InTokens: true,
-			Caution: "list each --service-account-issuer too, which is the audience where the flag is not set",
-		},
-		{
-			Name: "oidc-issuer-url", Dependents: tokens, Spread: Addable, Excludes: "authentication-config",
-			Caution: "add the other --oidc-* flags in the same edit, or the API server does not start",
-		},
-		{Name: "authentication-config", Dependents: tokens, Spread: Extensible, Excludes: "oidc-issuer-url"},
-		{Name: "authentication-token-webhook-config-file", Dependents: tokens, Spread: Addable},
-		{Name: "token-auth-file", Dependents: tokens, Spread: Extensible, Caution: "first check who its tokens let in"},
-		{Name: "client-ca-file", Dependents: certificates, Spread: Extensible, byDefault: true},
-		{Name: "requestheader-client-ca-file", Dependents: certificates, Spread: Extensible, byDefault: true},
-		{Name: "root-ca-file", Dependents: certificates, Spread: Extensible, byDefault: true},
-		{Name: "trusted-ca-file", Dependents: certificates, Spread: Extensible, byDefault: true},
-		{Name: "peer-trusted-ca-file", Dependents: certificates, Spread: Extensible, byDefault: true},
-		{Name: "service-account-signing-key-file", Dependents: tokens, byDefault: true},
-		{Name: "service-account-private-key-file", Dependents: tokens, byDefault: true},
-		{Name: "cluster-signing-cert-file", Dependents: certificates, byDefault: true},
-		{Name: "etcd-prefix", Dependents: objects},
-		{Name: "etcd-servers-overrides", Dependents: objects},
-		{Name: "service-cluster-ip-range", Dependents: "allocated Service IPs", byDefault: true},
-		{Name: "cluster-cidr", Dependents: "allocated pod CIDRs", byDefault: true},
+func StatefulFlags() []StatefulFlag { return slices.Clone(statefulFlags()) }
+
+// statefulFlags are the rows of the table of settings on which replicas must agree.
+var statefulFlags = sync.OnceValue(func() (flags []StatefulFlag) {
+	spreads := map[setup.Spread]Spread{setup.Unique: Unique, setup.Addable: Addable, setup.Extensible: Extensible}
+	for _, row := range setup.Table {
+		shared := row.Shared
+		if shared == nil {
+			continue
+		}
+		for _, name := range row.Names() {
+			flag := StatefulFlag{
+				Name: name, Dependents: row.Dependents,
+				Caution: shared.Caution, Excludes: shared.Excludes, InTokens: shared.InTokens, byDefault: shared.ByKubeadm,
+			}
+			if !row.IsKey(name) {
+				flag.Spread = spreads[shared.Spread]
+			}
+			flags = append(flags, flag)
+		}
 	}
-}
+	return flags
+})
 
 // LookupStatefulFlag finds one of [StatefulFlags] by its name without dashes.
 func LookupStatefulFlag(name string) (StatefulFlag, bool) {
-	for _, f := range StatefulFlags() {
+	for _, f := range statefulFlags() {
 		if f.Name == name {
 			return f, true
 		}

@@ -31,8 +31,12 @@ func undoOne(l *entity.List, x sibling.Change) checks.Remedy {
 	} else if p, ok := find(podsOf(l), Subject{Component: string(x.Program), Node: x.Nodes[0]}); ok {
 		r = p.undo(x)
 	}
-	if r.Title == "" {
+	hazard := setup.HazardOf(x.Program, setup.Change{Setting: x.Name, From: x.Value, To: x.Others})
+	if r.Title == "" || hazard.IsAlwaysRefused() {
 		r = byHand(x)
+	}
+	if hazard.IsAlwaysRefused() && r.Unless == "" {
+		r.Unless = "you cannot accept that " + hazard.Effect
 	}
 	if c, lowers := lowersCapacity(x); lowers {
 		r.If = addClause(r.If, " and ", c.precondition(x))

@@ -8,9 +8,11 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/model/lifecycle"
+	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/model/sibling"
 )
 
@@ -66,12 +68,8 @@ func (p *pass) locatesData(i instance, d sibling.Difference) bool {
 			return slices.ContainsFunc(strings.FieldsFunc(member.flags["advertise-client-urls"], func(r rune) bool { return r == ',' }), kept)
 		})
 		return !stacked && !kept("//localhost:") && !slices.ContainsFunc(strings.Split(d.Others, ","), kept)
-	case "--etcd-prefix":
-		return cmp.Or(d.Value, "/registry") != cmp.Or(d.Others, "/registry")
-	case "--etcd-servers-overrides":
-		return strings.Count(d.Value+d.Others, "#") > strings.Count(d.Value+d.Others, "/events#")
-	case "--wal-dir":
-		return true
+	case "--etcd-prefix", "--etcd-servers-overrides", "--wal-dir":
+		return setup.HazardOf(condition.Program(i.program), setup.Change{Setting: d.Name, From: d.Value, To: d.Others}).Harm == setup.RedirectsData
 	}
 	want := cmp.Or(p.Stored.Config.Etcd.Local.DataDir, "/var/lib/etcd")
 	return i.program == lifecycle.Etcd && d.Others == want && !p.keepsDataDir(i)

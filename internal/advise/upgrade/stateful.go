@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/model/lifecycle"
 	"github.com/ktriage/ktriage/internal/model/mountpath"
 	"github.com/ktriage/ktriage/internal/model/setup"
@@ -40,17 +40,8 @@ func effectiveOIDC(flags map[string]string, flag string) string {
 
 // dependentsOf names the stored data or credentials that depend on a flag of a program, or returns "".
 func dependentsOf(program lifecycle.Program, flag string) string {
-	servesOnlyMetrics := program == lifecycle.ControllerManager || program == lifecycle.Scheduler
-	switch {
-	case servesOnlyMetrics && (strings.HasSuffix(flag, "client-ca-file") || flag == "service-cluster-ip-range"):
-		return "" // the API server's flag of that name is the one that counts
-	case flag == "service-account-signing-endpoint", slices.Contains(oidcFlags, flag):
-		return "issued tokens"
-	case program == lifecycle.APIServer && slices.Contains(authorizerFlags, flag):
-		return "granted permissions"
-	}
-	f, _ := cluster.LookupStatefulFlag(flag)
-	return f.Dependents
+	row, _ := setup.Lookup(condition.Program(program), flag)
+	return row.Dependents
 }
 
 // A rewrite is the flags of an instance before and after kubeadm writes its manifest.

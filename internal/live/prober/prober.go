@@ -34,6 +34,7 @@ type Options struct {
 	Namespace string
 	Image     string        // empty for the nodes' pause image
 	Patience  time.Duration // for each stage
+	Padding   int           // bytes that are added to the ConfigMap
 }
 
 const (

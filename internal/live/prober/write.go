@@ -43,6 +43,9 @@ func (p *probe) writable() error {
 
 func (p *probe) write(ctx context.Context) error {
 	o := corev1.ConfigMap{ObjectMeta: p.meta(), Data: map[string]string{"stage": "created"}}
+	if p.Padding > 0 {
+		o.BinaryData = map[string][]byte{"padding": make([]byte, p.Padding)}
+	}
 	switch p.steps[canary.Swept].Outcome {
 	case canary.Done:
 		return p.create(ctx, configMaps, o)

@@ -25,7 +25,11 @@ func (s *Session) runCanary(ctx context.Context, t Target, stages []canary.Stage
 		Config:  func() (*rest.Config, error) { return t.config(Admin) },
 		Stages:  append(stages, canary.Swept),
 	}
-	if t.PinCanary {
+	if slices.Contains(stages, canary.Written) {
+		s.writeSize = max(s.writeSize, t.largestObject(ctx))
+		p.Padding = s.writeSize
+	}
+	if t.RestartsKubelet {
 		p.OnlyNode = t.Node
 	}
 	result := p.Run(ctx)
@@ -33,6 +37,20 @@ func (s *Session) runCanary(ctx context.Context, t Target, stages []canary.Stage
 		s.Note("objects with the label %s may remain in namespace %s, until the next edit or probe: %s", collectors.CanaryLabel, result.Namespace, result.Left)
 	}
 	return result
+}
+
+// maxWriteSize is well below the 1 MiB that a ConfigMap can hold.
+const maxWriteSize = 512 << 10
+
+// largestObject returns the stored size of the Node or its largest pod. The kubelet must be able to write each of them again.
+func (t Target) largestObject(ctx context.Context) int {
+	node, _ := t.NodeObject(ctx) // other exercises report these errors
+	pods, _ := t.Pods(ctx)
+	size := node.Size()
+	for _, pod := range pods {
+		size = max(size, pod.Size())
+	}
+	return min(size, maxWriteSize)
 }
 
 // needLeader has the stages that wait while a restarted controller manager or scheduler acquires its Lease.

@@ -14,6 +14,8 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
 func leasePath(namespace, name string) string {
@@ -102,7 +104,7 @@ func (s *Session) judgeTokens(reviews map[string]error) error {
 	for _, pod := range slices.Sorted(maps.Keys(reviews)) {
 		switch rejection := reviews[pod]; {
 		case rejection == nil:
-		case s.tokens[pod] != nil && s.workedBefore(EarlierTokens):
+		case s.tokens[pod] != nil && s.workedBefore(setup.TryEarlierTokens):
 			rejectedAsBefore = Unavailable("as before the edit, %w", rejection)
 		default:
 			return rejection

@@ -1,7 +1,7 @@
 // Package exercise makes a cluster do the work that an edit of a node's files can break, before the edit and after it.
 //
-// Liveness probes pass on an API server that rejects every kubelet, and on an etcd that stores nothing. So each setting
-// names the exercises that depend on it (see [For]), and a setting without any is never verified.
+// Liveness probes pass on an API server that rejects every kubelet, and on an etcd that stores nothing. So each row of
+// setup.Table names the exercises that show it to work (see [For]), and a setting without any is never verified.
 package exercise
 
 import (
@@ -12,33 +12,11 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/internal/model/canary"
+	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
-// A Name identifies an exercise. Edit journals store it, and --skip-exercise takes it.
-type Name string
-
-// The exercises.
-const (
-	Read          Name = "read"
-	Write         Name = "write"
-	Identities    Name = "component-access"
-	Denial        Name = "authorization"
-	EarlierTokens Name = "earlier-tokens"
-	NewToken      Name = "new-token"
-	Aggregation   Name = "aggregated-apis"
-	APIEndpoint   Name = "api-endpoint"
-	PodLogs       Name = "pod-logs"
-	EtcdAlarms    Name = "etcd-alarms"
-	EtcdPeers     Name = "etcd-peers"
-	DNS           Name = "dns"
-	Admit         Name = "admit"
-	Reconcile     Name = "reconcile"
-	Schedule      Name = "schedule"
-	StartPods     Name = "start-pods"
-	NodeReady     Name = "node-ready"
-	RunningPods   Name = "running-pods"
-	Leadership    Name = "leadership"
-)
+// A Name identifies an exercise.
+type Name = setup.Exercise
 
 // A phase is a group of exercises that run together. The quick ones go first, so that an outage is soon rolled back.
 type phase int
@@ -70,25 +48,26 @@ type definition struct {
 func definitions() []definition {
 	type stages = []canary.Stage
 	return []definition{
-		{Read, "reading stored objects", requests, quickly, (*Session).read, nil},
-		{Write, "storing a write", requests, quickly, nil, stages{canary.Written, canary.Updated}},
-		{Identities, "the components' access to their Leases", requests, quickly, (*Session).identities, nil},
-		{Denial, "denying an unauthorized user", requests, quickly, (*Session).denial, nil},
-		{EarlierTokens, "accepting the tokens of running pods", requests, quickly, (*Session).earlierTokens, nil},
-		{NewToken, "accepting a new token", requests, quickly, nil, stages{canary.Issued, canary.Authenticated}},
-		{Aggregation, "reaching aggregated APIs", requests, slowly, (*Session).aggregation, nil},
-		{APIEndpoint, "serving the kubernetes Service", requests, quickly, (*Session).apiEndpoint, nil},
-		{PodLogs, "reading a pod's log", requests, quickly, (*Session).podLogs, nil},
-		{EtcdAlarms, "etcd's health check with alarms", requests, quickly, (*Session).etcdAlarms, nil},
-		{EtcdPeers, "a quorum read through etcd's peers", requests, quickly, (*Session).etcdPeers, nil},
-		{DNS, "resolving a Service with the kubelet's DNS settings", requests, quickly, (*Session).dns, nil},
-		{Admit, "admitting a workload", workload, slowly, nil, stages{canary.Deployed}},
-		{Reconcile, "reconciling a Deployment", workload, slowly, nil, stages{canary.Deployed, canary.Created, canary.Collected}},
-		{Schedule, "scheduling a pod", workload, slowly, nil, stages{canary.Deployed, canary.Created, canary.Scheduled}},
-		{StartPods, "starting a pod", workload, slowly, nil, stages{canary.Deployed, canary.Created, canary.Scheduled, canary.Ready}},
-		{NodeReady, "the node's heartbeat and readiness", aftermath, slowly, (*Session).nodeReady, nil},
-		{RunningPods, "keeping the node's pods running", aftermath, slowly, (*Session).runningPods, nil},
-		{Leadership, "work by this instance", aftermath, quickly, (*Session).leadership, nil},
+		{setup.TryRead, "reading stored objects", requests, quickly, (*Session).read, nil},
+		{setup.TryWrite, "storing a write", requests, quickly, nil, stages{canary.Written, canary.Updated}},
+		{setup.TryIdentities, "the components' access to their Leases", requests, quickly, (*Session).identities, nil},
+		{setup.TryDenial, "denying an unauthorized user", requests, quickly, (*Session).denial, nil},
+		{setup.TryEarlierTokens, "accepting the tokens of running pods", requests, quickly, (*Session).earlierTokens, nil},
+		{setup.TryNewToken, "accepting a new token", requests, quickly, nil, stages{canary.Issued, canary.Authenticated}},
+		{setup.TryAggregation, "reaching aggregated APIs", requests, slowly, (*Session).aggregation, nil},
+		{setup.TryAPIEndpoint, "serving the kubernetes Service", requests, quickly, (*Session).apiEndpoint, nil},
+		{setup.TryServerNames, "serving the names in its certificate", requests, quickly, (*Session).serverNames, nil},
+		{setup.TryPodLogs, "reading a pod's log", requests, quickly, (*Session).podLogs, nil},
+		{setup.TryEtcdAlarms, "etcd's health check with alarms", requests, quickly, (*Session).etcdAlarms, nil},
+		{setup.TryEtcdPeers, "a quorum read through etcd's peers", requests, quickly, (*Session).etcdPeers, nil},
+		{setup.TryDNS, "resolving a Service with the kubelet's DNS settings", requests, quickly, (*Session).dns, nil},
+		{setup.TryAdmit, "admitting a workload", workload, slowly, nil, stages{canary.Deployed}},
+		{setup.TryReconcile, "reconciling a Deployment", workload, slowly, nil, stages{canary.Deployed, canary.Created, canary.Collected}},
+		{setup.TrySchedule, "scheduling a pod", workload, slowly, nil, stages{canary.Deployed, canary.Created, canary.Scheduled}},
+		{setup.TryStartPods, "starting a pod", workload, slowly, nil, stages{canary.Deployed, canary.Created, canary.Scheduled, canary.Ready}},
+		{setup.TryNodeReady, "the node's heartbeat and readiness", aftermath, slowly, (*Session).nodeReady, nil},
+		{setup.TryRunningPods, "keeping the node's pods running", aftermath, slowly, (*Session).runningPods, nil},
+		{setup.TryLeadership, "work by this instance", aftermath, quickly, (*Session).leadership, nil},
 	}
 }
 

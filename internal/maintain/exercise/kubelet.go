@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -29,9 +31,36 @@ func (t Target) Pods(ctx context.Context) ([]corev1.Pod, error) {
 	return list.Items, err
 }
 
+// NodeLease reads the Lease that the node's kubelet renews.
+func (t Target) NodeLease(ctx context.Context) (lease coordinationv1.Lease, err error) {
+	err = t.get(ctx, Kubelet, leasePath(corev1.NamespaceNodeLease, t.Node), &lease)
+	return lease, err
+}
+
+// UnreadyNode returns the name of a node of the cluster that is not Ready, or "".
+func (t Target) UnreadyNode(ctx context.Context) (string, error) {
+	isReady := func(c corev1.NodeCondition) bool {
+		return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue
+	}
+	for next := ""; ; {
+		var page corev1.NodeList
+		if err := t.get(ctx, Admin, "/api/v1/nodes?limit=500&continue="+url.QueryEscape(next), &page); err != nil {
+			return "", err
+		}
+		for _, node := range page.Items {
+			if !slices.ContainsFunc(node.Status.Conditions, isReady) {
+				return node.Name, nil
+			}
+		}
+		if next = page.Continue; next == "" {
+			return "", nil
+		}
+	}
+}
+
 func (s *Session) nodeReady(ctx context.Context, t Target) error {
-	var lease coordinationv1.Lease
-	if err := t.get(ctx, Kubelet, leasePath(corev1.NamespaceNodeLease, t.Node), &lease); err != nil {
+	lease, err := t.NodeLease(ctx)
+	if err != nil {
 		return err
 	}
 	if !s.isRenewed(lease) {
@@ -96,6 +125,8 @@ func (s *Session) runningPods(ctx context.Context, t Target) error {
 		return nil
 	case s.pods == nil:
 		return Unavailable("they could not be listed before the edit")
+	case len(s.pods) > 1 && !slices.ContainsFunc(pods, func(pod corev1.Pod) bool { _, existed := s.pods[pod.UID]; return existed }):
+		return fmt.Errorf("the API server lists none of the node's %d pods", len(s.pods))
 	}
 	var doubt error
 	for _, pod := range pods {
@@ -108,7 +139,7 @@ func (s *Session) runningPods(ctx context.Context, t Target) error {
 			doubt = Unavailable("the new pod %s/%s has failed, perhaps for a reason of its own: %s", pod.Namespace, pod.Name, pod.Status.Reason)
 		case stateOf(pod).rejected && !was.rejected:
 			return fmt.Errorf("pod %s/%s has failed: %s: %s", pod.Namespace, pod.Name, pod.Status.Reason, pod.Status.Message)
-		case was.stable && !ready && !hasEnded:
+		case t.RestartsKubelet && was.stable && !ready && !hasEnded: // many pods exit when the API server restarts
 			return fmt.Errorf("pod %s/%s is no longer Ready", pod.Namespace, pod.Name)
 		}
 	}

@@ -1,24 +1,15 @@
 package exercise
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/api/resource"
-
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/model/canary"
+	"github.com/ktriage/ktriage/internal/model/setup"
 )
-
-// A Change is one setting that an edit alters. An empty value is an absent setting.
-type Change struct {
-	// Setting is a flag with its dashes, a field of the kubelet's configuration, or one of a pod. The fields of the
-	// component's own container begin with "container.".
-	Setting  string
-	From, To string
-}
 
 // A Plan says how an edit is verified.
 type Plan struct {
@@ -29,21 +20,37 @@ type Plan struct {
 }
 
 // For returns the plan for a restart of a program with changed settings.
-func For(program host.Role, changes []Change) Plan {
+func For(program host.Role, changes []setup.Change) Plan {
 	duties := dutiesOf(program)
 	plan := Plan{Watched: duties.watched}
-	var uncovered []string
+	var uncovered, unclassified []string
 	for _, change := range changes {
-		rule, found := ruleFor(program, change)
-		if !found {
+		row := setup.RowOf(condition.Program(program), change)
+		isCovered := row.Proof.Covers(change)
+		switch {
+		case !row.IsClassified():
+			unclassified = append(unclassified, change.Setting)
+		case !isCovered:
 			uncovered = append(uncovered, change.Setting)
-			plan.Watched = slices.Concat(plan.Watched, duties.main, duties.dependent)
-			continue
-		}
-		plan.Required = append(plan.Required, rule.exercises...)
-		if rule.isLimit && isLowered(change, rule.byDefault) {
+		case row.LowersLimit(change):
 			plan.Unseen = append(plan.Unseen, fmt.Sprintf("the lower limit of %s cannot be exercised under peak load", change.Setting))
 		}
+		if isCovered {
+			plan.Required = append(plan.Required, row.Proof.Exercises...)
+		}
+		if isCovered && row.Proof.MainJob {
+			plan.Required = append(plan.Required, duties.main...)
+		}
+		if !isCovered || row.LowersLimit(change) {
+			plan.Watched = slices.Concat(plan.Watched, duties.main, duties.dependent)
+		}
+		served, _ := setup.Serves(condition.Program(program), change.Setting)
+		for _, function := range served {
+			plan.Watched = slices.Concat(plan.Watched, exercisesOfFunction[function])
+		}
+	}
+	if len(unclassified) > 0 {
+		plan.Unseen = append(plan.Unseen, "ktriage does not know what depends on "+strings.Join(unclassified, ", "))
 	}
 	if len(uncovered) > 0 {
 		plan.Unseen = append(plan.Unseen, "no exercise covers all that depends on "+strings.Join(uncovered, ", "))
@@ -54,18 +61,7 @@ func For(program host.Role, changes []Change) Plan {
 // ForRepair returns the plan for a program that was down, whose unchanged settings have not been seen to work either.
 // It need not take the lead from an instance that works.
 func ForRepair(program host.Role) Plan {
-	return Plan{Required: slices.DeleteFunc(dutiesOf(program).main, func(name Name) bool { return name == Leadership })}
-}
-
-// isLowered reports whether a limit may have become tighter. An empty default is no limit.
-func isLowered(change Change, byDefault string) bool {
-	if cmp.Or(change.To, byDefault) == "" {
-		return false
-	}
-	from, errFrom := resource.ParseQuantity(cmp.Or(change.From, byDefault))
-	to, errTo := resource.ParseQuantity(cmp.Or(change.To, byDefault))
-	// For several flags, zero or less means no limit, or the default.
-	return errFrom != nil || errTo != nil || to.Cmp(from) < 0 || (from.Sign() <= 0 && change.To != "")
+	return Plan{Required: slices.DeleteFunc(dutiesOf(program).main, func(name Name) bool { return name == setup.TryLeadership })}
 }
 
 // Names returns all exercises of the plan.

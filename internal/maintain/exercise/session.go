@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/ktriage/ktriage/internal/model/canary"
+	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
 // A Session runs the exercises of one edit, and remembers what it saw before the write.
@@ -24,6 +25,8 @@ type Session struct {
 	before     map[Name]error
 	restarted  time.Time // zero before the write
 	aggregated []string
+	names      []string         // for which the API server had a valid certificate
+	writeSize  int              // of the canary's ConfigMap
 	tokens     map[string]error // by pod
 	pods       map[types.UID]podState
 }
@@ -34,8 +37,8 @@ func (s *Session) Baseline(ctx context.Context, t Target, names []Name) (working
 	again := slices.DeleteFunc(selected(names), func(d definition) bool { return d.phase != requests || s.workedBefore(d.name) })
 	maps.Copy(s.before, s.round(ctx, t, again))
 	// A kubelet that is down or under pressure rejects and evicts pods whatever the edit does.
-	if !s.workedBefore(NodeReady) {
-		delete(s.before, RunningPods)
+	if t.RestartsKubelet && !s.workedBefore(setup.TryNodeReady) {
+		delete(s.before, setup.TryRunningPods)
 	}
 	for _, d := range selected(names) {
 		if s.workedBefore(d.name) {
@@ -82,7 +85,7 @@ func (s *Session) Verify(ctx context.Context, t Target, plan Plan, restarted tim
 				verdict.Working = append(verdict.Working, d.title)
 			case failed(result):
 				verdict.Unverified = append(verdict.Unverified, fmt.Sprintf("%s fails: %v", d.title, result))
-			case slices.Contains(plan.Required, d.name) || (s.workedBefore(d.name) && d.name != Leadership):
+			case slices.Contains(plan.Required, d.name) || (s.workedBefore(d.name) && d.name != setup.TryLeadership):
 				verdict.Unverified = append(verdict.Unverified, fmt.Sprintf("%s was not exercised: %v", d.title, result))
 			}
 		}
@@ -115,7 +118,7 @@ func (s *Session) settle(ctx context.Context, t Target, pending []definition) (m
 			result := results[d.name]
 			isLate := ctx.Err() != nil || time.Since(began) >= s.limit(d.settles)
 			hadTimeToAct := time.Since(began) >= s.limit(quickly) // a Lease is renewed or expires within that
-			mayRecover := failed(result) || (result != nil && s.workedBefore(d.name) && d.name != Leadership)
+			mayRecover := failed(result) || (result != nil && s.workedBefore(d.name) && d.name != setup.TryLeadership)
 			switch {
 			case isLate && !hadTimeToAct && errors.As(result, new(overdue)):
 				results[d.name] = Unavailable("--timeout passed while it was still settling: %v", result)

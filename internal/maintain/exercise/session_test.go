@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/internal/model/canary"
+	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
 func TestATimeoutAloneIsNoRegression(t *testing.T) {
@@ -26,12 +27,12 @@ func TestATimeoutAloneIsNoRegression(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), tt.timeout)
 			defer cancel()
-			s := Session{Poll: time.Second, before: map[Name]error{Reconcile: nil}}
+			s := Session{Poll: time.Second, before: map[Name]error{setup.TryReconcile: nil}}
 			run := func(s *Session, _ context.Context, _ Target) error {
 				return s.canaryResult(canary.Result{Steps: []canary.Step{tt.step}}, []canary.Stage{canary.Deployed, canary.Created})
 			}
-			results, regression := s.settle(ctx, Target{}, []definition{{name: Reconcile, settles: slowly, run: run}})
-			isUnverified := results[Reconcile] != nil && !failed(results[Reconcile])
+			results, regression := s.settle(ctx, Target{}, []definition{{name: setup.TryReconcile, settles: slowly, run: run}})
+			isUnverified := results[setup.TryReconcile] != nil && !failed(results[setup.TryReconcile])
 			if (regression != nil) != tt.regression || isUnverified == tt.regression {
 				t.Errorf("%s: got %v and the regression %v, want a regression: %t", tt.name, results, regression, tt.regression)
 			}

@@ -41,8 +41,8 @@ type Target struct {
 	Advertised string
 	// Lease is the name of the edited component's leader Lease.
 	Lease string
-	// PinCanary makes the canary pod run on this node.
-	PinCanary bool
+	// RestartsKubelet makes the canary pod run on this node, and requires the node's pods to stay Ready.
+	RestartsKubelet bool
 
 	ClusterDNS    []string
 	ClusterDomain string

@@ -4,13 +4,15 @@ import (
 	"errors"
 	"testing"
 	"time"
+
+	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
 func TestOneStaleTokenHidesNoRegression(t *testing.T) {
 	rejected := errors.New("rejected")
 	var s Session
-	s.before = map[Name]error{EarlierTokens: s.judgeTokens(map[string]error{"a/deleted": rejected, "b/running": nil})}
-	if !s.workedBefore(EarlierTokens) {
+	s.before = map[Name]error{setup.TryEarlierTokens: s.judgeTokens(map[string]error{"a/deleted": rejected, "b/running": nil})}
+	if !s.workedBefore(setup.TryEarlierTokens) {
 		t.Fatalf("got %v before the edit, want the running pod's token to count", s.before)
 	}
 	s.restarted = time.Unix(1, 0)

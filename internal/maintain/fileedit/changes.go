@@ -1,6 +1,7 @@
 package fileedit
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -10,31 +11,37 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/yaml"
 
-	"github.com/ktriage/ktriage/internal/maintain/exercise"
+	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/cmdline"
 	"github.com/ktriage/ktriage/internal/model/edit"
 	"github.com/ktriage/ktriage/internal/model/edit/content"
+	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
-// settings are the values of a file, under the names of [exercise.Change]. A list of scalars is joined by commas.
+// settings are the values of a file, under the names of [setup.Change]. A list of scalars is joined by commas.
 type settings map[string]string
 
 // changes returns what a write in a direction alters. It compares contents, so the form of the command does not matter.
-func (e *Edit) changes(d txn.Direction) (changes []exercise.Change) {
+func (e *Edit) changes(d txn.Direction) []setup.Change {
 	from, to := e.settings(!d), e.settings(d)
 	switch {
 	case e.Kind == edit.Kubeconfig:
-		return []exercise.Change{{Setting: "--kubeconfig"}}
+		return []setup.Change{{Setting: "--kubeconfig", From: digest(e.effective(!d)), To: digest(e.effective(d))}}
 	case from == nil || to == nil:
-		return []exercise.Change{{Setting: e.Main}}
+		return []setup.Change{{Setting: e.Main}}
 	}
+	return changesBetween(from, to)
+}
+
+func changesBetween(from, to settings) (changes []setup.Change) {
 	names := maps.Clone(from)
 	maps.Copy(names, to)
 	for _, name := range slices.Sorted(maps.Keys(names)) {
-		before, wasSet := from[name]
-		if after, isSet := to[name]; before != after || wasSet != isSet {
-			changes = append(changes, exercise.Change{Setting: name, From: before, To: after})
+		if before, after := from.value(name), to.value(name); before != after {
+			changes = append(changes, setup.Change{Setting: name, From: before, To: after})
+		} else if from.has(name) != to.has(name) {
+			changes = append(changes, setup.Change{Setting: name})
 		}
 	}
 	return changes
@@ -45,15 +52,45 @@ func (e *Edit) settings(d txn.Direction) settings {
 	if e.Kind != edit.Manifest {
 		return documentSettings(e.effective(d))
 	}
-	pod := e.pod(d)
-	if pod == nil {
-		text, _ := content.Untab(e.effective(d))
-		if pod, _ = content.ParsePod(text); pod == nil {
-			return nil
+	if pod := e.podOrUntabbed(d); pod != nil {
+		return podSettings(pod)
+	}
+	return nil
+}
+
+// podOrUntabbed also reads a manifest whose only fault is its tabs.
+func (e *Edit) podOrUntabbed(d txn.Direction) *content.Pod {
+	text, _ := content.Untab(e.effective(d))
+	pod, _ := content.ParsePod(text)
+	return pod
+}
+
+// flagsOf returns a pod's flags as its program gets them. The kubelet expands $(NAME), and etcd also reads ETCD_NAME.
+func flagsOf(pod *content.Pod) map[string]string {
+	flags := map[string]string{}
+	var variables []string // pairs of a reference and its value, the latest first
+	expand := func(text string) string { return strings.NewReplacer(variables...).Replace(text) }
+	for _, v := range pod.Container().Env {
+		value := expand(v.Value)
+		if v.ValueFrom != nil {
+			value = v.ValueFrom.String()
+		}
+		variables = append([]string{"$(" + v.Name + ")", value}, variables...)
+		if name, found := strings.CutPrefix(v.Name, "ETCD_"); found && pod.Role() == host.Etcd {
+			flags[strings.ToLower(strings.ReplaceAll(name, "_", "-"))] = value
 		}
 	}
+	args := pod.Args()
+	for i, arg := range args {
+		args[i] = expand(arg)
+	}
+	maps.Copy(flags, cmdline.Values(args))
+	return flags
+}
+
+func podSettings(pod *content.Pod) settings {
 	s, args := settings{}, pod.Args()
-	for name, value := range cmdline.Values(args) {
+	for name, value := range flagsOf(pod) {
 		s["--"+name] = value
 	}
 	for _, flag := range slices.Backward(cmdline.Parse(args)) {
@@ -110,6 +147,14 @@ func (s settings) add(name string, value any) {
 	}
 }
 
+// value tells an empty flag from an absent one: --etcd-prefix= does not select the default.
+func (s settings) value(name string) string {
+	if value, isSet := s[name]; isSet && value == "" && strings.HasPrefix(name, "--") {
+		return setup.Empty
+	}
+	return s[name]
+}
+
 // has reports whether a field is set, or any below it.
 func (s settings) has(field string) bool {
 	for name := range s {
@@ -118,4 +163,19 @@ func (s settings) has(field string) bool {
 		}
 	}
 	return false
+}
+
+// indirectChanges returns the flags that keep their text, but name another file of the node because a mount changes.
+func (e *Edit) indirectChanges(d txn.Direction) (changes []setup.Change) {
+	from, to := e.pod(!d), e.pod(d)
+	if from == nil || to == nil {
+		return nil
+	}
+	before, after := flagsOf(from), flagsOf(to)
+	for _, flag := range slices.Sorted(maps.Keys(before)) {
+		if value := before[flag]; value == after[flag] && from.OnNode(value) != to.OnNode(value) {
+			changes = append(changes, setup.Change{Setting: "--" + flag, From: cmp.Or(from.OnNode(value), setup.Empty), To: to.OnNode(value)})
+		}
+	}
+	return changes
 }

@@ -46,6 +46,7 @@ type Edit struct {
 	unknownFlag string    // rejected, if the program has no such flag
 	began       time.Time // before the first write
 	session     exercise.Session
+	podsBefore  []runningPod
 	working     []string // what the last verification saw work
 }
 
@@ -178,12 +179,9 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 		return txn.Preview{Notes: []string{"the files have their previous content; this only ends the edit"}}, nil
 	}
 	notes, err := e.guard(ctx, d)
-	warnings, exceeded := e.checkLimits(ctx, d)
-	if exceeded != nil && e.unfinished && !e.readersAreHealthy(e.before) { // there must be a way back from a broken edit
-		warnings, exceeded = []string{"WARNING: " + exceeded.Error()}, nil
-	}
-	p.Notes = slices.Concat(p.Notes, notes, e.exercisePlan(d).Notes(), warnings, e.dependents(d))
-	return p, errors.Join(err, exceeded, e.checkEtcd(e.before, d))
+	warnings, harm := e.checkHazards(ctx, d)
+	p.Notes = slices.Concat(p.Notes, notes, e.exercisePlan(d).Notes(), warnings, e.holdWarnings(d))
+	return p, errors.Join(harm, err, e.checkEtcd(e.before, d))
 }
 
 func prefixed(prefix, s string) string {
@@ -261,10 +259,9 @@ func (e *Edit) checkInputs(running *content.Pod, d txn.Direction) error {
 
 // restartsPods reports whether the edit changes a setting on which the kubelet's running pods depend.
 func (e *Edit) restartsPods() bool {
-	return e.Kind == edit.KubeletConfig && slices.ContainsFunc(
-		[]string{"staticPodPath", "cgroupDriver", "cgroupRoot", "cgroupsPerQOS"}, func(key string) bool {
-			return host.Setting(e.effective(txn.Back), key) != host.Setting(e.effective(txn.Forward), key)
-		})
+	return e.Kind == edit.KubeletConfig && slices.ContainsFunc(e.changes(txn.Forward), func(change setup.Change) bool {
+		return setup.HazardOf(condition.Kubelet, change).RestartsStaticPods
+	})
 }
 
 // Write implements txn.Target.

@@ -41,6 +41,7 @@ type rig struct {
 
 	skip        []exercise.Name
 	kubeletArgs []string
+	kubeletLog  string
 }
 
 func newRig(t *testing.T) *rig {
@@ -78,6 +79,7 @@ func (r *rig) node() *Node {
 	n := Inspect(r.Root)
 	n.steady, n.poll, n.AllowSmall = 0, 50*time.Millisecond, r.allowSmall
 	n.maxWait, n.Skip, n.kubeletArgs = 3*time.Second, r.skip, r.kubeletArgs
+	n.kubeletJournal = func(context.Context) []byte { return []byte(r.kubeletLog) }
 	n.systemctl = func(_ context.Context, args ...string) (string, error) {
 		if args[0] == "restart" {
 			r.restarts++

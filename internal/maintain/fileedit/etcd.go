@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
@@ -22,14 +23,9 @@ import (
 	"github.com/ktriage/ktriage/internal/model/edit/content"
 	"github.com/ktriage/ktriage/internal/model/imagetag"
 	"github.com/ktriage/ktriage/internal/model/mountpath"
+	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
-
-// identityFlags decide which data a member starts on, and which cluster it takes part in.
-var identityFlags = []string{
-	"data-dir", "wal-dir", "name", "config-file", "initial-cluster", "initial-cluster-state", "initial-cluster-token",
-	"initial-advertise-peer-urls", "discovery", "discovery-srv", "discovery-endpoints", "discovery-token", "force-new-cluster",
-}
 
 // checkMember refuses a change that could start etcd on other data. Restoring the manifest would not undo that.
 func checkMember(old, pod *content.Pod) error {
@@ -40,10 +36,9 @@ func checkMember(old, pod *content.Pod) error {
 		return usererr.Hint(fmt.Errorf("%s would change, which could start etcd on other data or in another cluster", what),
 			"to rebuild a member, use ktriage fix etcd-member-replace; to restore a snapshot, ktriage etcd restore-runbook")
 	}
-	for _, flag := range identityFlags {
-		was, is := setting(old, flag), setting(pod, flag)
-		if was != is && (flag != "force-new-cluster" || is != "" && is != "false") {
-			return refuse("--" + flag)
+	for _, change := range changesBetween(podSettings(old), podSettings(pod)) {
+		if setup.HazardOf(condition.Etcd, change).Guard == setup.SameMember {
+			return refuse(change.Setting)
 		}
 	}
 	if !reflect.DeepEqual(storage(old), storage(pod)) {
@@ -72,15 +67,8 @@ func checkVersion(old, pod *content.Pod) error {
 		"use kubeadm upgrade, or etcd's downgrade procedure")
 }
 
-// setting returns the value of one of etcd's flags, or of its environment variable.
-func setting(pod *content.Pod, flag string) string {
-	for _, v := range pod.Container().Env {
-		if v.Name == "ETCD_"+strings.ToUpper(strings.ReplaceAll(flag, "-", "_")) {
-			return cmp.Or(pod.Flag(flag), v.Value, v.ValueFrom.String())
-		}
-	}
-	return pod.Flag(flag)
-}
+// setting returns the value that a pod's program gets for a flag.
+func setting(pod *content.Pod, flag string) string { return flagsOf(pod)[flag] }
 
 // storage maps etcd's directories, and the mounts below them, to the node's.
 func storage(pod *content.Pod) map[string]string {

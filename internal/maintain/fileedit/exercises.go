@@ -21,6 +21,7 @@ import (
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/edit"
 	"github.com/ktriage/ktriage/internal/model/edit/content"
+	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
@@ -29,7 +30,7 @@ import (
 func (e *Edit) exercisePlan(d txn.Direction) (plan exercise.Plan) {
 	if d == txn.Back {
 		// Which instance leads is a matter of chance.
-		plan.Required = slices.DeleteFunc(slices.Clone(e.Worked), func(name exercise.Name) bool { return name == exercise.Leadership })
+		plan.Required = slices.DeleteFunc(slices.Clone(e.Worked), func(name exercise.Name) bool { return name == setup.TryLeadership })
 		if e.undo && !e.unfinished { // the cluster has moved on, and an older journal lists no exercises
 			for _, reader := range e.readers(e.before) {
 				plan.Watched = append(plan.Watched, exercise.For(e.before.role(reader), e.changes(d)).Names()...)
@@ -38,7 +39,7 @@ func (e *Edit) exercisePlan(d txn.Direction) (plan exercise.Plan) {
 		return plan.Without(e.node.Skip)
 	}
 	// Nothing depends on a flag that the program does not have.
-	changes := slices.DeleteFunc(e.changes(d), func(c exercise.Change) bool { return c.To == "" && c.Setting == "--"+e.unknownFlag })
+	changes := slices.DeleteFunc(e.changes(d), func(c setup.Change) bool { return c.To == "" && c.Setting == "--"+e.unknownFlag })
 	for _, reader := range e.readers(e.before) {
 		plan = plan.Join(exercise.For(e.before.role(reader), changes))
 		if !e.before[reader].ok() || (e.Kind == edit.Manifest && e.pod(txn.Back) == nil) {
@@ -51,7 +52,7 @@ func (e *Edit) exercisePlan(d txn.Direction) (plan exercise.Plan) {
 		}
 	}
 	if e.Main == e.node.kubeconfigOf(exercise.Admin) {
-		plan.Required = append(plan.Required, exercise.Read)
+		plan.Required = append(plan.Required, setup.TryRead)
 	}
 	if e.before.role(e.Pod) == host.Etcd && len(plan.Required) > 0 && !storesIn(e.before.apiServer(), e.pod(d)) {
 		plan.Unseen = append(plan.Unseen, "no API server on this node stores its objects through this etcd member alone")
@@ -101,6 +102,7 @@ func (e *Edit) readersAreHealthy(v view) bool {
 // Baseline implements txn.Exerciser.
 func (e *Edit) Baseline(ctx context.Context, d txn.Direction) {
 	e.began = time.Now()
+	e.podsBefore, _ = e.runningPods(ctx) // without them, no loss can be reported
 	e.session = exercise.Session{Poll: 2 * e.node.poll, MaxWait: e.node.maxWait, Note: e.node.Note}
 	names := e.exercisePlan(d).Names()
 	if d == txn.Back { // the undo of a repair is allowed to break again what that repaired
@@ -108,7 +110,7 @@ func (e *Edit) Baseline(ctx context.Context, d txn.Direction) {
 	}
 	// A repair does not wait for exercises that are bound to fail.
 	if isDown := !e.readersAreHealthy(e.before) && !e.readersAreHealthy(e.observe(ctx, d)); isDown || e.unfinished {
-		names = slices.DeleteFunc(names, func(name exercise.Name) bool { return name != exercise.RunningPods })
+		names = slices.DeleteFunc(names, func(name exercise.Name) bool { return name != setup.TryRunningPods })
 	}
 	if len(names) > 0 && e.node.Note != nil {
 		e.node.Note("checking what works before the change")
@@ -132,6 +134,9 @@ func (e *Edit) verifyFunctions(ctx context.Context, d txn.Direction, v view, sin
 	}
 	verdict := e.session.Verify(ctx, e.target(ctx, d, v), e.exercisePlan(d), since)
 	e.working = verdict.Working
+	if d == txn.Forward && verdict.Regression == nil && len(e.Losses(ctx)) > 0 {
+		verdict.Unverified = append(verdict.Unverified, "a pod of this node was lost meanwhile")
+	}
 	switch {
 	case verdict.Regression != nil:
 		return usererr.Hint(verdict.Regression, "if that is intended, add --skip-exercise="+string(verdict.Regression.Name))
@@ -141,11 +146,17 @@ func (e *Edit) verifyFunctions(ctx context.Context, d txn.Direction, v view, sin
 	return nil
 }
 
+// api reaches the cluster as the node's kubeconfigs say, which may be through another node's API server.
+func (e *Edit) api(ctx context.Context) exercise.Target {
+	n := e.node
+	sandboxes, _ := n.sandboxes(ctx) // the host name is the default
+	return exercise.Target{Node: n.nodeName(sandboxes), Hostname: n.found.Name, Kubeconfig: n.identity, PodTokens: e.podTokens}
+}
+
 // target describes the node with the content of a direction, of which v is a view.
 func (e *Edit) target(ctx context.Context, d txn.Direction, v view) exercise.Target {
 	n := e.node
-	sandboxes, _ := n.sandboxes(ctx) // the host name is the default
-	t := exercise.Target{Node: n.nodeName(sandboxes), Hostname: n.found.Name, Kubeconfig: n.identity, PodTokens: e.podTokens}
+	t := e.api(ctx)
 	t.EtcdAlarms = func(ctx context.Context) error { return n.etcdAlarms(ctx, e.pod(d)) }
 	t.EtcdPeers = func(ctx context.Context) error { return n.etcdPeers(ctx, e.pod(d)) }
 	for _, reader := range e.readers(v) {
@@ -155,7 +166,7 @@ func (e *Edit) target(ctx context.Context, d txn.Direction, v view) exercise.Tar
 		case host.Scheduler, host.Controllers:
 			t.Lease = cmp.Or(v[reader].pod.Flag("leader-elect-resource-name"), string(role))
 		case host.Kubelet:
-			t.PinCanary, t.ClusterDomain = true, e.kubeletValue(d, "clusterDomain")
+			t.RestartsKubelet, t.ClusterDomain = true, e.kubeletValue(d, "clusterDomain")
 			t.ClusterDNS = strings.FieldsFunc(e.kubeletValue(d, "clusterDNS"), func(r rune) bool { return r == ',' })
 		}
 	}

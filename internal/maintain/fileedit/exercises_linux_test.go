@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/internal/maintain/exercise"
+	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
 // Each of these edits leaves every process running and every probe passing.
@@ -77,7 +78,8 @@ func TestOnlyWhatWasExercisedIsVerified(t *testing.T) {
 		{"verbosity needs no leader", standby, "manifest kube-scheduler --set-flag v=2", "is verified"},
 		{"nor does a flag that does not exist", withFlag("kube-scheduler", "--crash"), "manifest kube-scheduler --remove-flag crash", "is verified"},
 		{"a lower limit", nil, "manifest kube-scheduler --set-flag kube-api-qps=1", "but not verified: the lower limit of --kube-api-qps"},
-		{"a misspelled field", nil, "kubelet-config --set maxPod=200", "but not verified: no exercise covers all that depends on maxPod"},
+		{"a misspelled field", nil, "kubelet-config --set maxPod=200", "but not verified: ktriage does not know what depends on maxPod"},
+		{"a flag's name as a field", nil, "kubelet-config --set max-pods=200", "but not verified: ktriage does not know what depends on max-pods"},
 		{"a flag set as a field", nil, "manifest kube-apiserver --append spec.containers[0].command=--oidc-client-id=x", "depends on --oidc-client-id\n"},
 		{"another etcd's writes", withFlag("kube-apiserver", "--etcd-servers=https://127.0.0.1:1"), "manifest etcd --set-image new", "but not verified: no API server"},
 		{"a function that failed before", withFlag("kube-scheduler", "--idle"), raise, "but not verified: scheduling a pod fails:"},
@@ -90,7 +92,7 @@ func TestOnlyWhatWasExercisedIsVerified(t *testing.T) {
 			raise, "scheduling a pod was not exercised: this node has no /etc/kubernetes/admin.conf",
 		},
 		{
-			"an intended break", func(r *rig) { r.skip = []exercise.Name{exercise.PodLogs} },
+			"an intended break", func(r *rig) { r.skip = []exercise.Name{setup.TryPodLogs} },
 			"kubelet-config --set enableServer=false", "but not verified: reading a pod's log is skipped on request",
 		},
 	} {

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 )
@@ -50,6 +49,9 @@ func (e *Edit) Hold(ctx context.Context, d txn.Direction) error {
 	if refusal == nil && e.readersAreHealthy(v) { // the use may have grown into a raised limit
 		_, refusal = e.checkLimits(ctx, d)
 	}
+	if refusal == nil {
+		refusal = e.checkWayBack(ctx, d)
+	}
 	switch {
 	case refusal != nil && d == txn.Back:
 		return fmt.Errorf("%w; end this edit with --keep, and correct the file with another", refusal)
@@ -77,20 +79,8 @@ func (e *Edit) Hold(ctx context.Context, d txn.Direction) error {
 	return nil
 }
 
-// dependents warns of the flags that a write changes although stored data or issued credentials depend on them.
-func (e *Edit) dependents(d txn.Direction) (notes []string) {
-	from, to := e.pod(!d), e.pod(d)
-	if from == nil || to == nil {
-		return nil
-	}
-	for _, f := range cluster.StatefulFlags() {
-		switch was, is := from.Flag(f.Name), to.Flag(f.Name); {
-		case was == "" && is != "" && f.Name != encryption && f.Spread != cluster.Addable:
-			notes = append(notes, fmt.Sprintf("WARNING: %s may depend on the default that --%s replaces", f.Dependents, f.Name))
-		case was != "" && (was != is || from.OnNode(was) != to.OnNode(was)):
-			notes = append(notes, fmt.Sprintf("WARNING: %s may depend on the present value of --%s", f.Dependents, f.Name))
-		}
-	}
+// holdWarnings announces the cases in which Hold will keep a failed edit.
+func (e *Edit) holdWarnings(d txn.Direction) (notes []string) {
 	if d == txn.Forward && e.encrypts() {
 		notes = append(notes, "WARNING: once it has run with this --"+encryption+", the edit is not restored automatically, even on Ctrl-C")
 	}

@@ -41,7 +41,7 @@ func TestEncryptionIsNotRestoredAway(t *testing.T) {
 	}
 	r.runner.Timeout = time.Minute
 	r.must(r.undo())
-	r.says("WARNING: encrypted objects may depend on the present value of --encryption-provider-config")
+	r.says("WARNING: with this change of --encryption-provider-config, stored objects can become unreadable")
 }
 
 func TestNoMemberStartsWithForceNewCluster(t *testing.T) {

@@ -12,11 +12,13 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/resource"
 
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/live/cri"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/edit"
 	"github.com/ktriage/ktriage/internal/model/edit/content"
+	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
@@ -28,26 +30,26 @@ type limitCheck struct {
 	exceeded func(context.Context) (string, error)
 }
 
-// checkLimits refuses a limit below present use, and warns if the use cannot be measured.
-func (e *Edit) checkLimits(ctx context.Context, d txn.Direction) (notes []string, refusal error) {
+// checkLimits refuses a limit below present use. It also says which limits could not be compared, and why.
+func (e *Edit) checkLimits(ctx context.Context, d txn.Direction) (unmeasured []string, refusal error) {
 	var checks []limitCheck
 	switch from, to := e.pod(!d), e.pod(d); {
 	case e.Kind == edit.KubeletConfig:
-		checks, notes = slices.Concat(e.podCountLimits(d), e.evictionLimits(d), e.allocatableLimits(d)), e.evictionWarnings(d)
+		checks = slices.Concat(e.podCountLimits(d), e.evictionLimits(d), e.allocatableLimits(d), e.workingSetLimit(d))
 	case e.Kind == edit.Manifest && from != nil && to != nil:
-		checks = slices.Concat(e.quotaLimit(from, to), e.memoryLimit(from, to))
+		checks = slices.Concat(e.quotaLimit(from, to), e.memoryLimit(from, to), e.requestLimits(from, to))
 	}
 	ctx, cancel := context.WithTimeout(ctx, 4*askWithin)
 	defer cancel()
 	for _, check := range checks {
 		switch harm, err := check.exceeded(ctx); {
 		case err != nil:
-			notes = append(notes, fmt.Sprintf("WARNING: %s could not be compared with present use: %v", check.setting, err))
+			unmeasured = append(unmeasured, fmt.Sprintf("%s could not be compared with present use: %v", check.setting, err))
 		case harm != "":
 			return nil, usererr.Hint(fmt.Errorf("%s: %s", check.setting, harm), "choose a value that leaves room for present use, or reduce the use first")
 		}
 	}
-	return notes, nil
+	return unmeasured, nil
 }
 
 // quantity returns 0 for a value that is absent or invalid. A program does not start with the latter.
@@ -58,13 +60,10 @@ func quantity(value string) float64 {
 
 func mebibytes(bytes float64) string { return fmt.Sprintf("%.2f MiB", bytes/(1<<20)) }
 
-// defaultQuota is etcd's DefaultQuotaBytes.
-const defaultQuota = 2 << 30
-
 func (e *Edit) quotaLimit(from, to *content.Pod) []limitCheck {
 	quota := func(pod *content.Pod) float64 {
 		if bytes := quantity(setting(pod, "quota-backend-bytes")); bytes >= 0 {
-			return cmp.Or(bytes, defaultQuota)
+			return cmp.Or(bytes, quantity(setup.Unset(condition.Etcd, "quota-backend-bytes")))
 		}
 		return math.Inf(1)
 	}

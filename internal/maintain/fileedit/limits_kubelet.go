@@ -5,27 +5,23 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"math"
-	"slices"
 	"strings"
 
 	"github.com/shirou/gopsutil/v3/cpu"
 	"github.com/shirou/gopsutil/v3/disk"
 	"github.com/shirou/gopsutil/v3/mem"
-	corev1 "k8s.io/api/core/v1"
-	podresource "k8s.io/component-helpers/resource"
-	"k8s.io/utils/cpuset"
 
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/live/cri"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/cmdline"
+	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
 const (
-	defaultMaxPods = 110
-	evictionHard   = "evictionHard"
-	evictionSoft   = "evictionSoft"
+	evictionHard = "evictionHard"
+	evictionSoft = "evictionSoft"
 )
 
 // An evictionSignal is a key of evictionHard and evictionSoft.
@@ -37,18 +33,14 @@ const (
 	nodefsInodes     evictionSignal = "nodefs.inodesFree"
 	imagefsAvailable evictionSignal = "imagefs.available"
 	imagefsInodes    evictionSignal = "imagefs.inodesFree"
-	pidsAvailable    evictionSignal = "pid.available"
 )
 
-// defaultThresholds is DefaultEvictionHard of k8s.io/kubernetes/pkg/kubelet/eviction.
-var defaultThresholds = map[evictionSignal]string{
-	memoryAvailable: "100Mi", nodefsAvailable: "10%", nodefsInodes: "5%", imagefsAvailable: "15%", imagefsInodes: "5%", pidsAvailable: "",
-}
+var measuredSignals = []evictionSignal{imagefsAvailable, imagefsInodes, memoryAvailable, nodefsAvailable, nodefsInodes}
 
 func (e *Edit) podCountLimits(d txn.Direction) []limitCheck {
 	cores, _ := cpu.Counts(true) // it falls back on the Go runtime's count
 	capacity := func(d txn.Direction) (pods float64, field string) {
-		pods = cmp.Or(quantity(e.kubeletValue(d, "maxPods")), defaultMaxPods)
+		pods = cmp.Or(quantity(e.kubeletValue(d, "maxPods")), quantity(setup.Unset(condition.Kubelet, "maxPods")))
 		if byCores := quantity(e.kubeletValue(d, "podsPerCore")) * float64(cores); byCores > 0 && byCores < pods {
 			return byCores, "podsPerCore"
 		}
@@ -78,7 +70,7 @@ func (e *Edit) threshold(d txn.Direction, field string, signal evictionSignal) s
 		return o.value
 	}
 	if field == evictionHard && (!file.has(field) || file["mergeDefaultEvictionSettings"] == "true") {
-		return cmp.Or(file[name], defaultThresholds[signal])
+		return cmp.Or(file[name], setup.Unset(condition.Kubelet, name))
 	}
 	return file[name]
 }
@@ -93,7 +85,7 @@ func amount(threshold string, total float64) float64 {
 
 func (e *Edit) evictionWarnings(d txn.Direction) []string {
 	var lost []string
-	for _, signal := range slices.Sorted(maps.Keys(defaultThresholds)) {
+	for _, signal := range measuredSignals {
 		if e.threshold(!d, evictionHard, signal) != "" && e.threshold(d, evictionHard, signal) == "" {
 			lost = append(lost, string(signal))
 		}
@@ -107,7 +99,7 @@ func (e *Edit) evictionWarnings(d txn.Direction) []string {
 
 func (e *Edit) evictionLimits(d txn.Direction) (checks []limitCheck) {
 	for _, field := range []string{evictionHard, evictionSoft} {
-		for _, signal := range slices.Sorted(maps.Keys(defaultThresholds)) {
+		for _, signal := range measuredSignals {
 			from, to := e.threshold(!d, field, signal), e.threshold(d, field, signal)
 			if to == from || to == "" {
 				continue
@@ -132,8 +124,6 @@ func (e *Edit) evictionLimits(d txn.Direction) (checks []limitCheck) {
 func (n *Node) measure(ctx context.Context, signal evictionSignal) (free, total float64, err error) {
 	dir := n.kubeletRoot()
 	switch signal {
-	case pidsAvailable:
-		return 0, 0, errors.New("process IDs are not counted")
 	case memoryAvailable:
 		memory, err := mem.VirtualMemoryWithContext(ctx)
 		if err != nil {
@@ -167,73 +157,4 @@ func (n *Node) activePageCache() uint64 {
 
 func (n *Node) kubeletRoot() string {
 	return cmp.Or(cmdline.Values(n.kubeletArgs)["root-dir"], "/var/lib/kubelet")
-}
-
-// A reservation is what the kubelet subtracts from the capacity of a resource.
-type reservation struct {
-	fixed     float64
-	threshold string
-}
-
-func (r reservation) allocatable(capacity float64) float64 {
-	return capacity - r.fixed - amount(r.threshold, capacity)
-}
-
-func (e *Edit) reservation(d txn.Direction, name corev1.ResourceName) reservation {
-	r := reservation{fixed: quantity(e.kubeletValue(d, "kubeReserved."+string(name))) + quantity(e.kubeletValue(d, "systemReserved."+string(name)))}
-	switch name {
-	case corev1.ResourceMemory:
-		r.threshold = e.threshold(d, evictionHard, memoryAvailable)
-	case corev1.ResourceEphemeralStorage:
-		r.threshold = e.threshold(d, evictionHard, nodefsAvailable)
-	case corev1.ResourceCPU:
-		if cpus, err := cpuset.Parse(e.kubeletValue(d, "reservedSystemCPUs")); err == nil && !cpus.IsEmpty() {
-			r.fixed = float64(cpus.Size())
-		}
-	}
-	return r
-}
-
-func (e *Edit) allocatableLimits(d txn.Direction) (checks []limitCheck) {
-	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory, corev1.ResourceEphemeralStorage} {
-		from, to := e.reservation(!d, name), e.reservation(d, name)
-		if to.fixed <= from.fixed && (to.threshold == from.threshold || to.threshold == "") {
-			continue
-		}
-		checks = append(checks, limitCheck{"allocatable " + string(name), func(ctx context.Context) (string, error) {
-			requested, capacity, err := e.requested(ctx, name)
-			left := to.allocatable(capacity)
-			if err != nil || left >= min(requested, from.allocatable(capacity)) {
-				return "", err
-			}
-			format := mebibytes
-			if name == corev1.ResourceCPU {
-				format = func(cores float64) string { return fmt.Sprintf("%.0fm", 1000*cores) }
-			}
-			return fmt.Sprintf("the reservations would leave %s and the node's pods request %s, so the restarted kubelet would terminate some",
-				format(max(left, 0)), format(requested)), nil
-		}})
-	}
-	return checks
-}
-
-// requested returns what the node's pods request of a resource, and the node's capacity.
-func (e *Edit) requested(ctx context.Context, name corev1.ResourceName) (requested, capacity float64, err error) {
-	target := e.target(ctx, txn.Back, e.before)
-	node, err := target.NodeObject(ctx)
-	if err != nil {
-		return 0, 0, err
-	}
-	pods, err := target.Pods(ctx)
-	for _, pod := range pods {
-		if pod.Status.Phase != corev1.PodSucceeded && pod.Status.Phase != corev1.PodFailed {
-			request := podresource.PodRequests(&pod, podresource.PodResourcesOptions{})[name]
-			requested += request.AsApproximateFloat64()
-		}
-	}
-	total, known := node.Status.Capacity[name]
-	if !known {
-		err = errors.Join(err, errors.New("the Node reports no capacity"))
-	}
-	return requested, total.AsApproximateFloat64(), err
 }

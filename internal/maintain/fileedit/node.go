@@ -44,18 +44,20 @@ type Node struct {
 	steady, poll time.Duration
 	maxWait      time.Duration // for an exercise to pass; 0 leaves that to the exercise
 	systemctl    func(context.Context, ...string) (string, error)
+
+	kubeletJournal func(context.Context) []byte
 }
 
 // Inspect finds the files of the node whose root directory is mounted at root, or of this machine if root is empty.
 func Inspect(root string) *Node {
-	n := &Node{root: etcdnode.Root(root), steady: 10 * time.Second, poll: time.Second, systemctl: systemctl}
+	n := &Node{root: etcdnode.Root(root), steady: 10 * time.Second, poll: time.Second, systemctl: systemctl, kubeletJournal: kubeletJournal}
 	n.found, n.socket = machine.Describe(machine.Config{Root: root})
 	n.kubeletConfig = n.found.Flag(host.Kubelet, "config", "/var/lib/kubelet/config.yaml")
 	n.kubelet = n.found.Flag(host.Kubelet, "kubeconfig", unfinished.ConfigDir+"/kubelet.conf")
 	n.kubeletArgs = n.found.Args(host.Kubelet)
 	n.manifests = path.Clean(n.found.Folder)
 	if root != "" {
-		n.systemctl = nil // it would address the wrong machine
+		n.systemctl, n.kubeletJournal = nil, nil // they would address the wrong machine
 	}
 	return n
 }

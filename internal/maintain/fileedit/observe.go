@@ -11,6 +11,7 @@ import (
 	"maps"
 	"net"
 	"net/http"
+	"os"
 	"path"
 	"slices"
 	"strconv"
@@ -246,7 +247,16 @@ func (n *Node) probeKubelet(ctx context.Context, p *part) error {
 }
 
 func (n *Node) restConfig(kubeconfig string) (*rest.Config, error) {
-	file, err := clientcmd.LoadFromFile(n.resolve(kubeconfig))
+	text, err := os.ReadFile(n.resolve(kubeconfig))
+	if err != nil {
+		return nil, err
+	}
+	return n.parseKubeconfig(kubeconfig, text)
+}
+
+// parseKubeconfig reads a text as the content of a file of the node.
+func (n *Node) parseKubeconfig(kubeconfig string, text []byte) (*rest.Config, error) {
+	file, err := clientcmd.Load(text)
 	if err != nil {
 		return nil, err
 	}

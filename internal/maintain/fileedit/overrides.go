@@ -1,7 +1,6 @@
 package fileedit
 
 import (
-	"cmp"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -11,37 +10,12 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/maintain/exercise"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/cmdline"
 	"github.com/ktriage/ktriage/internal/model/edit"
+	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
-
-// kubeletFlagNames has the flags that are not spelled like their fields. Source: AddKubeletConfigFlags in
-// k8s.io/kubernetes/cmd/kubelet/app/options.
-var kubeletFlagNames = map[string]string{
-	"authentication.anonymous.enabled": "anonymous-auth",
-	"authentication.webhook.cacheTTL":  "authentication-token-webhook-cache-ttl",
-	"authentication.webhook.enabled":   "authentication-token-webhook",
-	"authentication.x509.clientCAFile": "client-ca-file",
-	"contentType":                      "kube-api-content-type",
-	"enableContentionProfiling":        "contention-profiling",
-	"eventRecordQPS":                   "event-qps",
-	"imageGCHighThresholdPercent":      "image-gc-high-threshold",
-	"imageGCLowThresholdPercent":       "image-gc-low-threshold",
-	"imageMinimumGCAge":                "minimum-image-ttl-duration",
-	"logging.flushFrequency":           "log-flush-frequency",
-	"logging.verbosity":                "v",
-	"logging.vmodule":                  "vmodule",
-	"podPidsLimit":                     "pod-max-pids",
-	"registryPullQPS":                  "registry-qps",
-	"reservedSystemCPUs":               "reserved-cpus",
-	"serverTLSBootstrap":               "rotate-server-certificates",
-	"staticPodPath":                    "pod-manifest-path",
-	"staticPodURL":                     "manifest-url",
-	"staticPodURLHeader":               "manifest-url-header",
-}
 
 // schedulerConfigReplaces has the flags that kube-scheduler ignores beside --config. Source: DeprecatedOptions in
 // k8s.io/kubernetes/cmd/kube-scheduler/app/options.
@@ -56,10 +30,10 @@ func (n *Node) kubeletOverride(field string) (o override, found bool) {
 	parent, key, _ := strings.Cut(field, ".")
 	for _, flag := range slices.Sorted(maps.Keys(flags)) {
 		source := "the kubelet's flag --" + flag + "=" + flags[flag]
-		if isFlagOf(flag, field) {
+		if setup.IsKubeletFlagOf(flag, field) {
 			return override{source, flags[flag]}, true
 		}
-		if !isFlagOf(flag, parent) {
+		if !setup.IsKubeletFlagOf(flag, parent) {
 			continue
 		}
 		// A flag replaces a whole map, except that feature gates are merged.
@@ -82,11 +56,6 @@ func (n *Node) kubeletOverride(field string) (o override, found bool) {
 	return o, found
 }
 
-func isFlagOf(flag, field string) bool {
-	letters := strings.NewReplacer("-", "", ".", "")
-	return strings.EqualFold(letters.Replace(flag), letters.Replace(cmp.Or(kubeletFlagNames[field], field)))
-}
-
 // mapFlagValue reads a key of a flag such as cpu=1,memory=1Gi or memory.available<100Mi.
 func mapFlagValue(flag, key string) (value string) {
 	for pair := range strings.SplitSeq(flag, ",") {
@@ -106,7 +75,7 @@ func (e *Edit) kubeletValue(d txn.Direction, field string) string {
 }
 
 // overriddenBy names what keeps a change from taking effect, or returns "".
-func (e *Edit) overriddenBy(change exercise.Change) string {
+func (e *Edit) overriddenBy(change setup.Change) string {
 	if e.Kind == edit.KubeletConfig {
 		if o, found := e.node.kubeletOverride(change.Setting); found && o.value != change.To {
 			return o.source

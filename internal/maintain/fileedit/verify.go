@@ -25,8 +25,17 @@ import (
 // maxExits ends the wait early. One or two exits can be bad luck, such as a port that is still in use.
 const maxExits = 3
 
+// maxKubeletOutage bounds --timeout for an edit that restarts a working kubelet. By default, the pods of a node are evicted
+// five minutes after it has become NotReady.
+const maxKubeletOutage = 4 * time.Minute
+
 // Verify implements txn.Target. The node must be healthy before the exercises, and have the same processes after them.
 func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
+	if d == txn.Forward && slices.Contains(e.readers(e.before), kubelet) && e.before[kubelet].ok() {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, maxKubeletOutage)
+		defer cancel()
+	}
 	last := errors.New("nothing could be observed")
 	for {
 		e.working = nil
@@ -261,11 +270,15 @@ func (n *Node) lastError(ctx context.Context, c cri.Container) string {
 }
 
 func (n *Node) kubeletLog(ctx context.Context) lastwords.Tail {
-	if n.root != "" {
+	if n.kubeletJournal == nil {
 		return lastwords.Tail{}
 	}
+	return lastwords.Read("", n.kubeletJournal(ctx))
+}
+
+func kubeletJournal(ctx context.Context) []byte {
 	log, _ := exec.CommandContext(ctx, "journalctl", "--unit=kubelet", "--lines=60", "--output=cat", "--no-pager").Output()
-	return lastwords.Read("", log)
+	return log
 }
 
 func errorIn(tail lastwords.Tail) string {

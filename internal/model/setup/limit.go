@@ -1,10 +1,8 @@
 package setup
 
 import (
-	"math"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
@@ -23,20 +21,6 @@ const (
 // Reached is the attribute of a finding that names the Limit at which work waits, where its condition does not say.
 const Reached c.Key = "limit-reached"
 
-// limitSettings have the value that applies when they are not set. Sources: k8s.io/kubelet (config/v1beta1), k8s.io/apiserver (pkg/server) and etcd (server/storage).
-var limitSettings = []struct {
-	program c.Program
-	names   []string
-	limit   Limit
-	unset   float64
-}{
-	{c.Kubelet, []string{"maxPods", "max-pods"}, PodsPerNode, 110},
-	{c.Kubelet, []string{"podsPerCore", "pods-per-core"}, PodsPerNode, math.Inf(1)},
-	{c.Etcd, []string{"quota-backend-bytes"}, DatabaseSize, 2 << 30},
-	{api, []string{"max-requests-inflight"}, RequestsInFlight, 400},
-	{api, []string{"max-mutating-requests-inflight"}, RequestsInFlight, 200},
-}
-
 // limitConditions show a limit to be reached.
 var limitConditions = map[Limit][]c.Kind{
 	DatabaseSize:     {c.DBNearQuota, c.NoSpaceAlarm},
@@ -46,22 +30,19 @@ var limitConditions = map[Limit][]c.Kind{
 // LimitOf returns the limit that a setting bounds, and whether a change of its value allows more. An empty value is not set.
 // There is no limit if the new value is not a positive number, since that has another meaning.
 func LimitOf(p c.Program, setting, was, is string) (limit Limit, raised bool) {
-	for _, s := range limitSettings {
-		if s.program != p || !slices.Contains(s.names, strings.TrimPrefix(setting, "--")) {
-			continue
+	row, _ := Lookup(p, setting)
+	bound := func(value string) float64 {
+		if value == "" {
+			unset, _ := Magnitude(row.Unset)
+			return unset
 		}
-		bound := func(value string) float64 {
-			if value == "" {
-				return s.unset
-			}
-			n, _ := strconv.ParseFloat(value, 64) // anything else gives 0
-			return n
-		}
-		if bound(is) > 0 {
-			return s.limit, bound(was) > 0 && bound(is) >= bound(was)
-		}
+		n, _ := strconv.ParseFloat(value, 64) // anything else gives 0
+		return n
 	}
-	return "", false
+	if row.limit == "" || bound(is) <= 0 {
+		return "", false
+	}
+	return row.limit, bound(was) > 0 && bound(is) >= bound(was)
 }
 
 // ShowsLimit reports whether a finding, if its condition is present, shows the limit to be reached.

@@ -1,239 +1,158 @@
 package setup
 
 import (
-	"path"
 	"slices"
 	"strings"
+	"sync"
 
 	c "github.com/ktriage/ktriage/checks/condition"
 )
 
-// A Row describes settings of one program: the functions that they serve, and what they refer to.
+// Table classifies every flag of the control plane and every setting of the kubelet, in the releases of package lifecycle.
+// It has no patterns, so a setting of a new release has no row until somebody has read what it does.
+//
+// The rows of each program are in a file of their own, which names their sources.
+var Table = slices.Concat(
+	rowsOf(api, apiServerRows, processRows, metricsRows, staticPodRows),
+	rowsOf(controllers, controllerManagerRows, processRows, metricsRows, delegatedServingRows, staticPodRows),
+	rowsOf(c.Scheduler, schedulerRows, processRows, metricsRows, delegatedServingRows, staticPodRows),
+	rowsOf(c.Etcd, etcdRows, staticPodRows),
+	rowsOf(c.Kubelet, kubeletRows, processRows),
+)
+
+// A Row describes settings of one program that are alike.
 type Row struct {
 	Program c.Program
-	// names are flags without their dashes, or fields of the kubelet's configuration. A final * matches any rest, and an initial !
-	// marks a setting that those functions cannot do without.
-	names  string
+	// names are flags without their dashes, or fields of a configuration or a pod. A field includes those below it that have no
+	// row of their own. An initial ! marks a setting that the served functions cannot do without.
+	names string
+	// serves has the failures of the functions that depend on the settings. It is empty for logging, metrics and the like.
 	serves []c.Kind
+	// Ref says what file or address the settings name.
 	Ref
+	// Unset is the value in effect without the setting, where a hazard or a limit is compared with it.
+	Unset string
+	limit Limit
+	// Hazard says what a change can destroy. With the zero Hazard, restoring the value undoes the change.
+	Hazard Hazard
+	// Dependents is a plural noun phrase for the stored data or credentials that need the present value.
+	Dependents string
+	// Shared is set if all replicas must have the same value for the sake of the Dependents.
+	Shared *Shared
+	// Proof says how a new value is seen to work. With the zero Proof, an edit is never verified.
+	Proof Proof
 }
 
-// A Ref is what the settings of a row refer to.
-type Ref struct {
-	To      Referent
-	Loads   Loading
-	Default string // of a port
-	// VerifiedBy has the CA settings at the other end of a certificate's connections. The first that the node has counts.
-	VerifiedBy []Name
-	Verifier   string // that end, in a sentence
-	// ServesWith is a setting that names a separate client certificate. With it, this pair is only a server's.
-	ServesWith string
+// Shared describes a value on which replicas must agree.
+type Shared struct {
+	Spread Spread
+	// Caution is what else an instance needs when it is given the flag, as an imperative.
+	Caution string
+	// Excludes is a flag beside which the program does not start.
+	Excludes string
+	// InTokens says that the value is compared with a token's claims.
+	InTokens bool
+	// ByKubeadm says that kubeadm sets the flag, once.
+	ByKubeadm bool
 }
 
-// A Name is a setting of a program.
-type Name struct {
-	Program c.Program
-	Setting string
-}
+// A Spread says whether an instance can be given another's value without losing access to anything.
+type Spread int
 
-// A Referent is a kind of thing that a setting names.
-type Referent int
-
-// The referents. A row of a pair has two names: the public half, and the private key.
+// The spreads. A private key is always Unique.
 const (
-	Nothing    Referent = iota
-	Bind                // two names: the address and the port of a program's only listener
-	ClientURLs          // on which etcd listens for the API server
-	ProbeURLs           // on which it answers health checks
-	OtherURLs           // on which it listens for anything else
-	EtcdServers
-	AnyFile // this and all that follow are files
-	Kubeconfig
-	ServerCA // which may be a server's own certificate
-	ClientCA
-	PrivateKey
-	ServerPair // this and all that follow are pairs
-	ClientPair
-	SigningPair // its public half is a list of keys, and is of use alone
+	Unique     Spread = iota // only one value is right
+	Addable                  // it can be added where it is missing, but a second value replaces the first
+	Extensible               // the flag or its file holds several entries
 )
 
-// A Loading says when a running process reads a file.
-type Loading int
-
-// The loadings. Sources: k8s.io/apiserver (pkg/server/dynamiccertificates), client-go (transport) and etcd (client/pkg/transport).
-const (
-	AtStart  Loading = iota
-	OnChange         // but it keeps what it has if the new content is unusable
-	EachUse
-)
+// Unlimited is the Unset of a limit that is off by default.
+const Unlimited = "1E"
 
 const (
 	api         = c.APIServer
 	controllers = c.Controllers
 	kubeletCA   = "authentication.x509.clientCAFile"
+
+	issuedTokens       = "issued tokens"
+	issuedCertificates = "issued certificates"
+	storedObjects      = "stored objects"
 )
 
 var (
-	read     = []c.Kind{c.ReadsFail}
-	write    = []c.Kind{c.WritesFail}
-	authn    = []c.Kind{c.AuthenticateFails}
-	pods     = []c.Kind{c.StartPodsFails}
-	kubelets = []c.Kind{c.ReachKubeletsFails}
-	peers    = []c.Kind{c.RedundancyLost}
-	dns      = []c.Kind{c.ClusterDNSFails}
+	read      = []c.Kind{c.ReadsFail}
+	write     = []c.Kind{c.WritesFail}
+	authn     = []c.Kind{c.AuthenticateFails}
+	authz     = []c.Kind{c.ReadsFail, c.ScheduleFails, c.ReconcileFails, c.StartPodsFails}
+	admit     = []c.Kind{c.AdmitFails}
+	schedule  = []c.Kind{c.ScheduleFails}
+	reconcile = []c.Kind{c.ReconcileFails}
+	pods      = []c.Kind{c.StartPodsFails}
+	services  = []c.Kind{c.ServicesFail}
+	kubelets  = []c.Kind{c.ReachKubeletsFails}
+	peers     = []c.Kind{c.RedundancyLost}
+	dns       = []c.Kind{c.ClusterDNSFails}
+
+	kubeadmValue  = &Shared{ByKubeadm: true}
+	kubeadmBundle = &Shared{Spread: Extensible, ByKubeadm: true}
 )
 
-// Table leaves out the settings that refer to nothing and serve only their own program. The first row that matches counts.
-var Table = []Row{
-	{api, "!etcd-servers", read, Ref{To: EtcdServers}},
-	{api, "!etcd-cafile", read, Ref{To: ServerCA}},
-	// It is read for each connection, but those to etcd last.
-	{api, "!etcd-certfile !etcd-keyfile", read, Ref{To: ClientPair, Loads: OnChange, Verifier: "etcd", VerifiedBy: []Name{{c.Etcd, "trusted-ca-file"}}}},
-	{api, "bind-address secure-port", read, Ref{To: Bind, Default: "6443"}},
-	{api, "!tls-cert-file !tls-private-key-file", read, Ref{To: ServerPair, Loads: OnChange, Verifier: "a new pod", VerifiedBy: []Name{{controllers, "root-ca-file"}}}},
-	{api, "etcd-* tls-* encryption-provider-config runtime-config emulated-version", read, Ref{}},
-	{api, "audit-* max-requests-inflight max-mutating-requests-inflight request-timeout", write, Ref{}},
-	{api, "authorization-*", []c.Kind{c.ReadsFail, c.ScheduleFails, c.ReconcileFails, c.StartPodsFails}, Ref{}},
-	{api, "!client-ca-file", authn, Ref{To: ClientCA, Loads: OnChange}},
-	{api, "!service-account-key-file !service-account-signing-key-file", authn, Ref{To: SigningPair}},
-	{api, "!service-account-issuer service-account-* api-audiences anonymous-auth authentication-* oidc-* token-auth-file enable-bootstrap-token-auth", authn, Ref{}},
-	{api, "enable-admission-plugins disable-admission-plugins admission-control-config-file allow-privileged", []c.Kind{c.AdmitFails}, Ref{}},
-	{api, "advertise-address service-cluster-ip-range endpoint-reconciler-type", []c.Kind{c.ServicesFail}, Ref{}},
-	{api, "!kubelet-client-certificate !kubelet-client-key", kubelets, Ref{
-		To: ClientPair, Loads: EachUse, Verifier: "the kubelet", VerifiedBy: []Name{{c.Kubelet, "client-ca-file"}, {c.Kubelet, kubeletCA}, {api, "client-ca-file"}},
-	}},
-	{api, "kubelet-certificate-authority", kubelets, Ref{To: ServerCA}},
-	{api, "kubelet-* egress-selector-config-file", kubelets, Ref{}},
-	{api, "proxy-client-cert-file proxy-client-key-file", nil, Ref{
-		To: ClientPair, Loads: OnChange, Verifier: "an aggregated API", VerifiedBy: []Name{{api, "requestheader-client-ca-file"}},
-	}},
-	{api, "requestheader-client-ca-file", nil, Ref{To: ClientCA, Loads: OnChange}},
-
-	{controllers, "!kubeconfig", []c.Kind{c.ReconcileFails}, Ref{To: Kubeconfig}},
-	{controllers, "!use-service-account-credentials controllers leader-elect* kube-api-* concurrent-*", []c.Kind{c.ReconcileFails}, Ref{}},
-	{controllers, "root-ca-file", pods, Ref{To: ServerCA}},
-	{controllers, "allocate-node-cidrs cluster-cidr node-*", pods, Ref{}},
-	{controllers, "bind-address secure-port", nil, Ref{To: Bind, Default: "10257"}},
-	{controllers, "tls-cert-file tls-private-key-file", nil, Ref{To: ServerPair, Loads: OnChange}},
-	{controllers, "cluster-signing-cert-file cluster-signing-key-file", nil, Ref{To: ClientPair, Loads: OnChange}},
-	{controllers, "client-ca-file requestheader-client-ca-file", nil, Ref{To: ClientCA, Loads: OnChange}},
-	{controllers, "service-account-private-key-file", nil, Ref{To: PrivateKey}},
-
-	{c.Scheduler, "!kubeconfig", []c.Kind{c.ScheduleFails}, Ref{To: Kubeconfig}},
-	{c.Scheduler, "config leader-elect* kube-api-*", []c.Kind{c.ScheduleFails}, Ref{}},
-	{c.Scheduler, "bind-address secure-port", nil, Ref{To: Bind, Default: "10259"}},
-	{c.Scheduler, "tls-cert-file tls-private-key-file", nil, Ref{To: ServerPair, Loads: OnChange}},
-	{c.Scheduler, "client-ca-file requestheader-client-ca-file", nil, Ref{To: ClientCA, Loads: OnChange}},
-
-	{c.Etcd, "!listen-client-urls", read, Ref{To: ClientURLs, Default: "2379"}},
-	{c.Etcd, "listen-client-http-urls", nil, Ref{To: OtherURLs}},
-	{c.Etcd, "!listen-peer-urls", peers, Ref{To: OtherURLs}},
-	{c.Etcd, "listen-metrics-urls", nil, Ref{To: ProbeURLs}},
-	{c.Etcd, "!cert-file !key-file", read, Ref{To: ServerPair, Loads: EachUse, Verifier: "the API server", VerifiedBy: []Name{{api, "etcd-cafile"}}}},
-	{c.Etcd, "!trusted-ca-file", read, Ref{To: ClientCA}},
-	{c.Etcd, "client-cert-auth !data-dir", read, Ref{}},
-	{c.Etcd, "quota-backend-bytes max-request-bytes max-txn-ops auto-compaction-*", write, Ref{}},
-	{c.Etcd, "peer-cert-file peer-key-file", peers, Ref{
-		To: ClientPair, Loads: EachUse, Verifier: "an etcd peer", VerifiedBy: []Name{{c.Etcd, "peer-trusted-ca-file"}}, ServesWith: "peer-client-cert-file",
-	}},
-	{c.Etcd, "peer-client-cert-file peer-client-key-file", peers, Ref{
-		To: ClientPair, Loads: EachUse, Verifier: "an etcd peer", VerifiedBy: []Name{{c.Etcd, "peer-trusted-ca-file"}},
-	}},
-	{c.Etcd, "peer-trusted-ca-file", peers, Ref{To: ClientCA}},
-	{c.Etcd, "peer-* election-timeout heartbeat-interval", peers, Ref{}},
-
-	{c.Kubelet, "!staticPodPath pod-manifest-path", []c.Kind{c.ReadsFail, c.ScheduleFails, c.ReconcileFails}, Ref{}},
-	{c.Kubelet, "!kubeconfig", pods, Ref{To: Kubeconfig}},
-	{c.Kubelet, "!config", pods, Ref{To: AnyFile}},
-	{c.Kubelet, "cgroupDriver cgroup-driver containerRuntimeEndpoint container-runtime-endpoint hostname-override maxPods max-pods podsPerCore pods-per-core " +
-		"eviction* kubeReserved* systemReserved* nodeStatusUpdateFrequency nodeLeaseDurationSeconds", pods, Ref{}},
-	{c.Kubelet, "resolv-conf resolvConf", dns, Ref{To: AnyFile, Loads: EachUse}},
-	{c.Kubelet, "!clusterDNS !clusterDomain cluster-dns cluster-domain", dns, Ref{}},
-	{c.Kubelet, "client-ca-file !" + kubeletCA, kubelets, Ref{To: ClientCA, Loads: OnChange}},
-	{c.Kubelet, "tls-cert-file tls-private-key-file", kubelets, Ref{To: ServerPair}},
-	{c.Kubelet, "tlsCertFile tlsPrivateKeyFile", kubelets, Ref{To: ServerPair}},
-	{c.Kubelet, "authentication.* authorization.* address port node-ip tls* serverTLSBootstrap enableServer enableDebuggingHandlers", kubelets, Ref{}},
+func rowsOf(program c.Program, groups ...[]Row) []Row {
+	rows := slices.Concat(groups...)
+	for i := range rows {
+		rows[i].Program = program
+	}
+	return rows
 }
 
-// A Replacement is a flag that takes the place of others. The program does not start with both, unless it ignores the others.
-type Replacement struct {
-	Program   c.Program
-	By, names string
-	Ignores   bool
-	If        string // a clause, if only some values of By replace them
+type indexEntry struct {
+	row    *Row
+	needed bool
 }
 
-// Sources: k8s.io/kubernetes (pkg/kubeapiserver/options, cmd/kube-scheduler/app/options).
-var replacements = []Replacement{
-	{Program: api, By: "authorization-config", names: "authorization-*"},
-	{Program: api, By: "authentication-config", names: "oidc-*"},
-	{Program: api, By: "authentication-config", names: "anonymous-auth", If: "the file of --authentication-config sets anonymous"},
-	{Program: api, By: "service-account-signing-endpoint", names: "service-account-key-file service-account-signing-key-file"},
-	{Program: c.Scheduler, By: "config", names: "kubeconfig", Ignores: true},
+type tableIndex struct {
+	byName map[Name]indexEntry
+	// kubeletFields finds a field of the kubelet's configuration by the letters of its flag.
+	kubeletFields map[string]*Row
 }
 
-// ReplacementOf returns the replacement of a flag. Its By is empty if there is none. The flag may have its dashes.
-func ReplacementOf(p c.Program, flag string) Replacement {
-	flag = strings.TrimPrefix(flag, "--")
-	for _, r := range replacements {
-		if r.Program == p && r.By != flag && slices.ContainsFunc(strings.Fields(r.names), func(name string) bool { return matches(name, flag) }) {
-			return r
+var index = sync.OnceValue(func() tableIndex {
+	all := tableIndex{map[Name]indexEntry{}, map[string]*Row{}}
+	for i := range Table {
+		row := &Table[i]
+		for name := range strings.FieldsSeq(row.names) {
+			name, needed := strings.CutPrefix(name, "!")
+			all.byName[Name{row.Program, name}] = indexEntry{row, needed}
+			if row.Program == c.Kubelet {
+				all.kubeletFields[flagLetters(name)] = row
+			}
 		}
 	}
-	return Replacement{}
-}
-
-// Ignored reports whether a program ignores a flag beside its others, whose values it is given.
-func Ignored(p c.Program, flag string, value func(flag string) string) bool {
-	r := ReplacementOf(p, flag)
-	return r.Ignores && value(r.By) != ""
-}
-
-// IsCredential reports whether a setting's file has keys or certificates, and so cannot be empty.
-func IsCredential(p c.Program, setting, file string) bool {
-	row, _ := Lookup(p, setting)
-	return row.To > AnyFile || setting == "encryption-provider-config" || strings.HasSuffix(setting, "kubeconfig") ||
-		slices.Contains([]string{".crt", ".key", ".pub", ".pem"}, path.Ext(file))
-}
-
-// Repeatable reports whether a flag takes several values by being repeated, and not as a list with commas.
-func Repeatable(flag string) bool {
-	return slices.Contains([]string{"service-account-key-file", "service-account-issuer", "tls-sni-cert-key"}, strings.TrimPrefix(flag, "--"))
-}
-
-// KubeletFlags has the flag that overrides each field of the kubelet's configuration that names a file.
-var KubeletFlags = map[string]string{
-	kubeletCA: "client-ca-file", "tlsCertFile": "tls-cert-file", "tlsPrivateKeyFile": "tls-private-key-file", "resolvConf": "resolv-conf",
-}
-
-// Names lists the settings of a row.
-func (r *Row) Names() []string { return strings.Fields(strings.ReplaceAll(r.names, "!", "")) }
-
-// IsKey reports whether a setting of the row names a private key.
-func (r *Row) IsKey(setting string) bool {
-	return r.To == PrivateKey || r.To >= ServerPair && r.Names()[1] == setting
-}
+	return all
+})
 
 // Lookup returns the row of a setting, or an empty one, and whether its functions cannot do without it. A flag may have its dashes.
+// A flag of the kubelet has the row of the field that it sets.
 func Lookup(p c.Program, setting string) (r *Row, needed bool) {
 	setting = strings.TrimPrefix(setting, "--")
-	for i := range Table {
-		if r = &Table[i]; r.Program != p {
-			continue
+	for name := setting; name != ""; name = name[:max(0, strings.LastIndexAny(name, ".["))] {
+		if entry, found := index().byName[Name{p, name}]; found {
+			return entry.row, entry.needed
 		}
-		for name := range strings.FieldsSeq(r.names) {
-			if name, needed = strings.CutPrefix(name, "!"); matches(name, setting) {
-				return r, needed
-			}
+	}
+	if p == c.Kubelet && strings.Contains(setting, "-") {
+		if row, found := index().kubeletFields[letters(setting)]; found {
+			return row, false
 		}
 	}
 	return &Row{}, false
 }
 
-func matches(name, setting string) bool {
-	prefix, open := strings.CutSuffix(name, "*")
-	return name == setting || open && strings.HasPrefix(setting, prefix)
-}
+// IsClassified is false for the row of a setting that the table lacks.
+func (r *Row) IsClassified() bool { return r.names != "" }
+
+// Names lists the settings of a row.
+func (r *Row) Names() []string { return strings.Fields(strings.ReplaceAll(r.names, "!", "")) }
 
 // Serves returns the failures of the functions that a setting serves, and whether they cannot do without it.
 func Serves(p c.Program, setting string) (failures []c.Kind, needed bool) {
@@ -241,7 +160,13 @@ func Serves(p c.Program, setting string) (failures []c.Kind, needed bool) {
 	return slices.Clone(r.serves), needed
 }
 
-// IsZero reports whether a value is what kubeadm writes for a field of a configuration file that it leaves at its default.
-func IsZero(value string) bool {
-	return slices.Contains([]string{"", "0", "0s", "false", "<nil>", "[]"}, value)
+// Unset returns the [Row.Unset] of a setting.
+func Unset(p c.Program, setting string) string {
+	r, _ := Lookup(p, setting)
+	return r.Unset
+}
+
+// Repeatable reports whether a flag takes several values by being repeated, and not as a list with commas.
+func Repeatable(flag string) bool {
+	return slices.Contains([]string{"service-account-key-file", "service-account-issuer", "tls-sni-cert-key"}, strings.TrimPrefix(flag, "--"))
 }

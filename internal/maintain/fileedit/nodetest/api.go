@@ -8,9 +8,11 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
@@ -21,6 +23,13 @@ func (n *Node) SetLeader(node string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.leader = node
+}
+
+// AlterPod changes what the API server says of shop/web, the one pod that is not static.
+func (n *Node) AlterPod(alter func(*corev1.Pod)) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.alterPod = alter
 }
 
 // Stored counts the objects that were created and not deleted.
@@ -43,7 +52,8 @@ func (n *Node) kubeletHas(text string) bool {
 }
 
 // serveAPI answers the requests of the exercises. It follows the API server's --authorization-mode and --api-audiences,
-// and the kubelet's enableServer. With --idle the scheduler binds nothing, and with rejectPods the kubelet rejects its pod.
+// etcd's --max-request-bytes and the kubelet's enableServer.
+// With --idle the scheduler binds nothing, and with rejectPods the kubelet rejects its pod.
 func (n *Node) serveAPI(w http.ResponseWriter, r *http.Request) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -54,7 +64,9 @@ func (n *Node) serveAPI(w http.ResponseWriter, r *http.Request) {
 	body, _ := io.ReadAll(r.Body)
 	url, isDryRun := strings.TrimPrefix(r.URL.Path, "/right"), r.URL.Query().Has("dryRun")
 	isAdmin, mode := strings.HasSuffix(r.Header.Get("Authorization"), adminToken), n.flag("kube-apiserver", "authorization-mode")
-	const node = `{"metadata":{"name":"cp-1"},"status":{"capacity":{"cpu":"2","memory":"4Gi"},"conditions":[{"type":"Ready","status":"True"}]}}`
+	maxRequest, _ := strconv.Atoi(n.flag("etcd", "max-request-bytes"))
+	const node = `{"metadata":{"name":"cp-1"},"status":{"capacity":{"cpu":"2","memory":"4Gi"},"allocatable":{"cpu":"2","memory":"4Gi"},
+		"conditions":[{"type":"Ready","status":"True"}]}}`
 	switch resource := path.Base(url); {
 	case strings.HasPrefix(url, "/wrong"):
 		refuse(http.StatusInternalServerError, "wrong server")
@@ -75,9 +87,16 @@ func (n *Node) serveAPI(w http.ResponseWriter, r *http.Request) {
 	case url == "/api/v1/nodes":
 		fmt.Fprint(w, `{"items":[`+node+`]}`)
 	case url == "/api/v1/pods":
-		fmt.Fprintf(w, `{"items":[%s]}`, n.podJSON("web", "cp-1", n.kubeletHas("rejectPods")))
+		var web corev1.Pod
+		json.Unmarshal([]byte(n.podJSON("web", "cp-1", n.kubeletHas("rejectPods"))), &web)
+		if n.alterPod != nil {
+			n.alterPod(&web)
+		}
+		json.NewEncoder(w).Encode(corev1.PodList{Items: []corev1.Pod{web}})
 	case r.Method == http.MethodPost && isDryRun:
 		w.Write(body)
+	case r.Method == http.MethodPost && maxRequest > 0 && len(body) > maxRequest:
+		refuse(http.StatusInternalServerError, "etcdserver: request is too large")
 	case r.Method == http.MethodPost && n.alarm:
 		refuse(http.StatusInternalServerError, "etcdserver: mvcc: database space exceeded")
 	case r.Method == http.MethodPost:
@@ -101,6 +120,7 @@ func (*Node) podJSON(name, node string, isRejected bool) string {
 	if isRejected {
 		status = `{"phase":"Failed","reason":"NodeAffinity"}`
 	}
-	return fmt.Sprintf(`{"metadata":{"namespace":"shop","name":%q,"uid":%[1]q},"spec":{"nodeName":%q,"schedulerName":"default-scheduler",
+	return fmt.Sprintf(`{"metadata":{"namespace":"shop","name":%q,"uid":"%[1]s-uid","ownerReferences":[{"kind":"ReplicaSet","controller":true}]},
+		"spec":{"nodeName":%q,"schedulerName":"default-scheduler",
 		"containers":[{"name":"app","resources":{"requests":{"cpu":"1500m","memory":"3Gi"}}}]},"status":%s}`, name, node, status)
 }

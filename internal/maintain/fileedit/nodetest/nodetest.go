@@ -21,6 +21,7 @@ import (
 	"sync"
 
 	"google.golang.org/grpc"
+	corev1 "k8s.io/api/core/v1"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/ktriage/ktriage/internal/model/edit/content"
@@ -40,6 +41,7 @@ type Node struct {
 	stored   map[string][]json.RawMessage // by the path of their collection
 	leader   string
 	alarm    bool
+	alterPod func(*corev1.Pod)
 }
 
 type pod struct {
@@ -197,7 +199,7 @@ func (n *Node) ListPodSandbox(context.Context, *runtimeapi.ListPodSandboxRequest
 	}}
 	for _, p := range n.pods {
 		out.Items = append(out.Items, &runtimeapi.PodSandbox{
-			Id: p.sandbox, Metadata: &runtimeapi.PodSandboxMetadata{Name: p.Name + "-cp-1", Namespace: p.Namespace},
+			Id: p.sandbox, Metadata: &runtimeapi.PodSandboxMetadata{Name: p.Name + "-cp-1", Namespace: p.Namespace, Uid: p.Name + "-uid"},
 			Annotations: map[string]string{"kubernetes.io/config.source": "file"},
 		})
 	}

@@ -1,0 +1,98 @@
+package fileedit
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/model/edit/content"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
+)
+
+// An encryptionConfig has the fields of an EncryptionConfiguration that decide what it can read.
+type encryptionConfig struct {
+	Resources []struct {
+		Resources []string
+		Providers []map[string]*struct {
+			Name, APIVersion string // of a KMS plugin
+			Keys             []struct{ Name, Secret string }
+		}
+	}
+}
+
+// A decrypter reads one form of stored object. Its secret is only compared.
+type decrypter struct{ label, secret string }
+
+var unencrypted = decrypter{label: "the identity provider"}
+
+// decrypters returns what can read a resource, which may be a wildcard. As in k8s.io/apiserver's encryptionconfig, the entries
+// that name the resource count, or else those of its group, or else those of all groups.
+func (c encryptionConfig) decrypters(resource string) (all []decrypter) {
+	_, group, _ := strings.Cut(resource, ".")
+	for _, pattern := range []string{resource, "*." + group, "*.*"} {
+		for _, entry := range c.Resources {
+			if !slices.Contains(entry.Resources, pattern) {
+				continue
+			}
+			for _, provider := range entry.Providers {
+				for _, kind := range slices.Sorted(maps.Keys(provider)) {
+					switch p := provider[kind]; {
+					case p == nil:
+					case kind == "identity":
+						all = append(all, unencrypted)
+					case kind == "kms":
+						all = append(all, decrypter{"the KMS provider " + p.Name, strings.TrimPrefix(p.APIVersion, "v1")})
+					default:
+						for _, key := range p.Keys {
+							all = append(all, decrypter{fmt.Sprintf("the %s key %s", kind, key.Name), key.Secret})
+						}
+					}
+				}
+			}
+		}
+		if len(all) > 0 {
+			return all
+		}
+	}
+	return []decrypter{unencrypted}
+}
+
+func (n *Node) encryptionConfigOf(apiServer *content.Pod) (config encryptionConfig, isUsable bool) {
+	file := setting(apiServer, encryption)
+	if file == "" {
+		return config, true
+	}
+	text, err := n.read(apiServer.OnNode(file))
+	return config, err == nil && yaml.Unmarshal(text, &config) == nil && len(config.Resources) > 0
+}
+
+// checkKeepsKeys requires every provider and key of the present encryption configuration in the new one.
+func (e *Edit) checkKeepsKeys(d txn.Direction) error {
+	present, knowsPresent := e.node.encryptionConfigOf(e.podOrUntabbed(!d))
+	next, starts := e.node.encryptionConfigOf(e.podOrUntabbed(d))
+	switch {
+	case !starts: // so it writes nothing
+		return nil
+	case !knowsPresent && (len(next.Resources) == 0 || e.readersAreHealthy(e.before)):
+		return usererr.Hint(errors.New("the present keys cannot be read"), "restore that file first; the running process may hold the only copy of its content")
+	case !knowsPresent: // the repair of a wrong path
+		return nil
+	}
+	for _, entry := range slices.Concat(present.Resources, next.Resources) {
+		for _, resource := range entry.Resources {
+			kept := next.decrypters(resource)
+			for _, needed := range present.decrypters(resource) {
+				if !slices.Contains(kept, needed) {
+					return usererr.Hint(fmt.Errorf("%s would lose %s", resource, needed.label),
+						"keep it in the new file, after the others; remove it by hand once every object has been written again")
+				}
+			}
+		}
+	}
+	return nil
+}

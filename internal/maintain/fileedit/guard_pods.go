@@ -1,0 +1,111 @@
+package fileedit
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
+
+	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/live/cri"
+	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/model/edit"
+	"github.com/ktriage/ktriage/internal/model/setup"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
+)
+
+// checkDrained refuses a risk to the node's pods while one of them has something to lose.
+func (e *Edit) checkDrained(ctx context.Context, r risk) error {
+	// Without this repair the node stays NotReady, and all of its pods are evicted.
+	if e.kubeletFailsOn(ctx, r.Change) {
+		return nil
+	}
+	pods, err := e.runningPods(ctx)
+	if err != nil {
+		return fmt.Errorf("the node's pods could not be listed: %w", err)
+	}
+	if r.Harm == setup.RestartsContainers {
+		pods = slices.DeleteFunc(pods, runningPod.survivesRestart)
+	}
+	return refuseStakes(pods, "save that data and drain the node first")
+}
+
+// refuseStakes returns an error that names a pod with something to lose, or nil.
+func refuseStakes(pods []runningPod, hint string) error {
+	pods = slices.DeleteFunc(pods, func(p runningPod) bool { return p.stake() == "" })
+	if len(pods) == 0 {
+		return nil
+	}
+	err := fmt.Errorf("pod %s has %s", pods[0], pods[0].stake())
+	if len(pods) > 1 {
+		err = fmt.Errorf("%w (%d pods of this node are at risk)", err, len(pods))
+	}
+	return usererr.Hint(err, hint)
+}
+
+// kubeletFailsOn reports whether the kubelet is down, with an error that names a setting or its present value.
+func (e *Edit) kubeletFailsOn(ctx context.Context, change setup.Change) bool {
+	if e.before[kubelet].ok() {
+		return false
+	}
+	message := strings.ToLower(errorIn(e.node.kubeletLog(ctx)))
+	field := change.Setting[strings.LastIndexByte(change.Setting, '.')+1:]
+	words := []string{field, setup.Phrase(field)}
+	if _, isNumber := setup.Magnitude(change.From); !isNumber && change.From != "true" && change.From != "false" {
+		words = append(words, strings.TrimPrefix(change.From, "unix://"))
+	}
+	return slices.ContainsFunc(words, func(word string) bool { return setup.HasWord(message, strings.ToLower(word)) })
+}
+
+// checkRestart refuses a restart that loses something whichever setting changes.
+func (e *Edit) checkRestart(ctx context.Context, d txn.Direction) error {
+	switch {
+	case e.Kind == edit.Manifest && e.before[e.Pod].running && !same(e.pod(d), e.pod(!d)):
+		return e.checkLocalData(ctx)
+	case slices.Contains(e.readers(e.before), kubelet) && e.before[kubelet].ok():
+		return e.checkReadmission(ctx)
+	}
+	return nil
+}
+
+// checkLocalData refuses to replace a static pod that keeps data in itself. A changed manifest is a new pod with new emptyDir volumes.
+func (e *Edit) checkLocalData(ctx context.Context) error {
+	const hint = "move that data to a hostPath volume first"
+	running := e.before[e.Pod]
+	switch pod := running.pod; pod.Role() {
+	case host.Etcd:
+		if dir := setting(pod, "data-dir"); setting(pod, "config-file") == "" && pod.OnNode(dir) == "" {
+			return usererr.Hint(fmt.Errorf("the data directory of %s is not on a hostPath volume, so a new pod would start without it", e.Pod), hint)
+		}
+	case "":
+		sandboxes, _ := e.node.sandboxes(ctx) // guard refuses an edit without the runtime
+		if i := slices.IndexFunc(sandboxes, func(s cri.Sandbox) bool { return s.ID == running.sandbox }); i >= 0 {
+			if volumes := e.node.usedEmptyDirs(sandboxes[i].UID); len(volumes) > 0 {
+				return usererr.Hint(fmt.Errorf("a new pod of %s would lose the files in the emptyDir volume %s", e.Pod, strings.Join(volumes, ", ")), hint)
+			}
+		}
+	}
+	return nil
+}
+
+// checkReadmission finds pods that run only because they were admitted before the node's labels changed.
+func (e *Edit) checkReadmission(ctx context.Context) error {
+	node, err := e.api(ctx).NodeObject(ctx)
+	if err != nil { // the edit may be the repair of that
+		return nil
+	}
+	pods, _ := e.runningPods(ctx)
+	pods = slices.DeleteFunc(pods, func(p runningPod) bool {
+		if p.object == nil {
+			return true
+		}
+		matches, _ := nodeaffinity.GetRequiredNodeAffinity(p.object).Match(&node) // the API server has validated it
+		return matches
+	})
+	if err := refuseStakes(pods, "restore the node's labels, or save that data and delete the pod first"); err != nil {
+		return fmt.Errorf("a restarted kubelet terminates the pods whose node selector or affinity no longer matches the node: %w", err)
+	}
+	return nil
+}

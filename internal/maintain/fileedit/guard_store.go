@@ -1,0 +1,206 @@
+package fileedit
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+	"go.etcd.io/etcd/client/pkg/v3/transport"
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.uber.org/zap"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/client-go/rest"
+
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/maintain/exercise"
+	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/model/edit/content"
+	"github.com/ktriage/ktriage/internal/model/setup"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
+)
+
+// errOtherData marks a store that answered, and is not the cluster's.
+var errOtherData = errors.New("does not hold this cluster's current objects")
+
+// A store is where an API server keeps its objects.
+type store struct {
+	servers []string
+	prefix  string
+	tls     transport.TLSInfo
+}
+
+func (n *Node) storeOf(apiServer *content.Pod) store {
+	flags := flagsOf(apiServer)
+	file := func(flag string) string {
+		if flags[flag] == "" {
+			return ""
+		}
+		return n.resolve(apiServer.OnNode(flags[flag]))
+	}
+	prefix, isSet := flags["etcd-prefix"]
+	if !isSet {
+		prefix = setup.Unset(condition.APIServer, "etcd-prefix")
+	}
+	return store{
+		servers: strings.FieldsFunc(flags["etcd-servers"], func(r rune) bool { return r == ',' }), prefix: path.Join("/", prefix),
+		tls: transport.TLSInfo{TrustedCAFile: file("etcd-cafile"), CertFile: file("etcd-certfile"), KeyFile: file("etcd-keyfile")},
+	}
+}
+
+// read calls f with a client of the store's servers.
+func (s store) read(ctx context.Context, f func(context.Context, clientv3.KV) error) (err error) {
+	config := clientv3.Config{Endpoints: s.servers, Logger: zap.NewNop()}
+	if !s.tls.Empty() || s.tls.TrustedCAFile != "" {
+		if config.TLS, err = s.tls.ClientConfig(); err != nil {
+			return err
+		}
+	}
+	client, err := clientv3.New(config)
+	if err != nil {
+		return err
+	}
+	defer client.Close()
+	ctx, cancel := context.WithTimeout(ctx, askWithin)
+	defer cancel()
+	return f(ctx, client)
+}
+
+// A witness is an object that the cluster's store must hold. etcd's cluster ID would not do: a member that restarts empty keeps it.
+type witness struct {
+	key      string // below the prefix
+	revision int64  // at which it was written; 0 for any
+	contains []byte
+}
+
+// holds returns errOtherData if the store lacks a witness.
+func (s store) holds(ctx context.Context, witnesses []witness) error {
+	return s.read(ctx, func(ctx context.Context, kv clientv3.KV) error {
+		for _, w := range witnesses {
+			key := path.Join(s.prefix, w.key)
+			reply, err := kv.Get(ctx, key)
+			if err == nil && w.revision > 0 && reply.Count > 0 && reply.Kvs[0].ModRevision > w.revision { // it was written again meanwhile
+				reply, err = kv.Get(ctx, key, clientv3.WithRev(w.revision))
+			}
+			switch {
+			case errors.Is(err, rpctypes.ErrCompacted):
+				return fmt.Errorf("%w (%s differs)", errOtherData, key)
+			case err != nil:
+				return fmt.Errorf("could not be read: %w", err)
+			case reply.Count == 0:
+				return fmt.Errorf("%w (it lacks %s)", errOtherData, key)
+			}
+			stored := reply.Kvs[0]
+			hasContent := bytes.Contains(stored.Value, w.contains) || bytes.HasPrefix(stored.Value, []byte("k8s:enc:"))
+			if !hasContent || (w.revision > 0 && stored.ModRevision != w.revision) {
+				return fmt.Errorf("%w (%s differs)", errOtherData, key)
+			}
+		}
+		return nil
+	})
+}
+
+// userResources are empty in a store that an API server has just initialised.
+var userResources = []string{"deployments", "daemonsets", "statefulsets", "secrets", "persistentvolumes", "apiextensions.k8s.io"}
+
+// latestWitness returns the Lease that was renewed last, which tells a store from a restored copy of it.
+// It returns none for a store that nobody has used, such as one under a mistyped prefix.
+func (s store) latestWitness(ctx context.Context) (latest []witness, err error) {
+	err = s.read(ctx, func(ctx context.Context, kv clientv3.KV) error {
+		for _, resource := range userResources {
+			reply, err := kv.Get(ctx, path.Join(s.prefix, resource)+"/", clientv3.WithPrefix(), clientv3.WithLimit(1))
+			if err != nil {
+				return err
+			}
+			if reply.Count == 0 {
+				continue
+			}
+			leases, err := kv.Get(ctx, path.Join(s.prefix, "leases")+"/", clientv3.WithLastRev()...)
+			if err != nil {
+				return err
+			}
+			for _, stored := range slices.Concat(leases.Kvs, reply.Kvs) {
+				latest = append(latest, witness{strings.TrimPrefix(string(stored.Key), s.prefix), stored.ModRevision, stored.Value})
+			}
+			break
+		}
+		return nil
+	})
+	return latest, err
+}
+
+// witnesses takes the best evidence of the cluster's current objects that is left: the store in use, another API server,
+// or what runs on the node.
+func (e *Edit) witnesses(ctx context.Context, present store) ([]witness, error) {
+	latest, err := present.latestWitness(ctx)
+	if len(latest) > 0 {
+		return latest, nil
+	}
+	api := e.api(ctx)
+	if err != nil {
+		if lease, err := api.NodeLease(ctx); err == nil && lease.UID != "" {
+			revision, err := strconv.ParseInt(lease.ResourceVersion, 10, 64)
+			return []witness{{path.Join("leases", corev1.NamespaceNodeLease, api.Node), revision, []byte(lease.UID)}}, err
+		}
+	}
+	all := []witness{{key: path.Join("minions", api.Node)}}
+	sandboxes, err := e.node.sandboxes(ctx)
+	for _, pod := range sandboxes {
+		if !pod.Static {
+			all = append(all, witness{key: path.Join("pods", pod.Namespace, pod.Name), contains: []byte(pod.UID)})
+		}
+	}
+	return all, err
+}
+
+// checkSameStore reads each new etcd server as the API server would, and requires the cluster's objects there.
+func (e *Edit) checkSameStore(ctx context.Context, d txn.Direction) error {
+	from, to := e.podOrUntabbed(!d), e.podOrUntabbed(d)
+	present, next := e.node.storeOf(from), e.node.storeOf(to)
+	keepsPrefix := present.prefix == next.prefix
+	added := slices.DeleteFunc(slices.Clone(next.servers), func(server string) bool { return keepsPrefix && slices.Contains(present.servers, server) })
+	if len(added) == 0 {
+		return nil
+	}
+	witnesses, err := e.witnesses(ctx, present)
+	if err != nil {
+		return err
+	}
+	// A repair need not wait for the node's own member, which may be down for a reason of its own.
+	isRepair := keepsPrefix && !e.readersAreHealthy(e.before) && storesIn(to, e.before[string(host.Etcd)].pod)
+	for _, server := range added {
+		next.servers = []string{server}
+		switch err := next.holds(ctx, witnesses); {
+		case errors.Is(err, errOtherData):
+			return usererr.Hint(fmt.Errorf("%s %w", server, err), "check the value; to move a cluster to other data, follow ktriage etcd restore-runbook")
+		case err != nil && !isRepair && d == txn.Forward:
+			return usererr.Hint(fmt.Errorf("%s %w", server, err), "check the address, and that etcd runs there and accepts the API server's certificate")
+		}
+	}
+	return nil
+}
+
+// checkSameCluster asks the server of the kubelet's new kubeconfig for the node's pods. A kubelet that gets no answer keeps its pods.
+func (e *Edit) checkSameCluster(ctx context.Context, d txn.Direction) error {
+	running, _ := e.runningPods(ctx) // without a runtime, the kubelet deletes nothing
+	api := e.api(ctx)
+	api.Kubeconfig = func(exercise.Identity) (*rest.Config, error) { return e.node.parseKubeconfig(e.Main, e.effective(d)) }
+	listed, err := api.Pods(ctx)
+	if err != nil || len(running) == 0 {
+		return nil
+	}
+	// Without the present server's list, a missing pod may have been deleted while the kubelet was cut off.
+	knowsSome := slices.ContainsFunc(running, func(pod runningPod) bool { return findPod(listed, pod.UID) != nil })
+	for _, pod := range running {
+		if findPod(listed, pod.UID) == nil && (pod.object != nil || !knowsSome) {
+			return fmt.Errorf("the new server %w (it lacks pod %s)", errOtherData, pod)
+		}
+	}
+	return nil
+}
