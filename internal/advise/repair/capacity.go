@@ -3,8 +3,6 @@ package repair
 import (
 	"cmp"
 	"fmt"
-	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/api/resource"
 
@@ -32,19 +30,6 @@ var fits = map[setup.Capacity]string{
 	setup.ContainerMemory:   "the container uses less than %s (it is OOM-killed above its limit)",
 }
 
-// mayRaiseThreshold reports whether a restored eviction threshold may be above the present one. An absent one counts as none,
-// since it has no default while another signal is set.
-func mayRaiseThreshold(present, restored string) bool {
-	isDisabled := func(threshold string) bool { return slices.Contains([]string{"", "0", "0%", "100%"}, threshold) }
-	if isDisabled(restored) || isDisabled(present) {
-		return !isDisabled(restored)
-	}
-	from, fromErr := resource.ParseQuantity(strings.TrimSuffix(present, "%"))
-	to, toErr := resource.ParseQuantity(strings.TrimSuffix(restored, "%"))
-	sameUnit := fromErr == nil && toErr == nil && strings.HasSuffix(present, "%") == strings.HasSuffix(restored, "%")
-	return !sameUnit || to.Cmp(from) > 0
-}
-
 func (c capacity) effective(value string) string {
 	if value == "0" && c.kind != setup.EvictionThreshold {
 		return c.unset
@@ -68,7 +53,8 @@ func lowersCapacity(x sibling.Change) (capacity, bool) {
 		return capacity{}, false
 	}
 	if c.kind == setup.EvictionThreshold {
-		return c, mayRaiseThreshold(x.Value, c.effective(x.Others))
+		// An absent threshold counts as none, since it has no default while another signal is set.
+		return c, setup.MayRaiseThreshold(setup.Change{From: x.Value, To: c.effective(x.Others)})
 	}
 	present, presentErr := resource.ParseQuantity(c.effective(x.Value))
 	restored, restoredErr := resource.ParseQuantity(c.effective(x.Others))

@@ -187,8 +187,7 @@ func minorsApart(a, b string) int {
 // deliberate is the memory limit from which the component could run, so that the limit may be what protects etcd.
 const deliberate = 2 << 30
 
-// lift removes a resource limit. A higher one is a decision: a limit without a request is also the request, and the
-// kubelet evicts pods for a static pod that does not fit, or rejects it (k8s.io/kubernetes, pkg/kubelet/preemption).
+// lift removes a resource limit. A higher one is a decision, since the node may lack that memory.
 func (p patient) lift(name, limit string) checks.Remedy {
 	q, err := resource.ParseQuantity(limit)
 	if err != nil || q.Sign() <= 0 {

@@ -13,9 +13,11 @@ import (
 type Sandbox struct {
 	ID, Namespace, Name string
 	UID                 string
-	Static              bool        // it comes from a manifest
-	Recreated           bool        // the pod had a sandbox before this one
-	Containers          []Container // newest first
+	Static              bool // it comes from a manifest
+	Recreated           bool // the pod had a sandbox before this one
+	// Controlled and Daemon go by the labels that Kubernetes' own controllers give their pods.
+	Controlled, Daemon bool
+	Containers         []Container // newest first
 }
 
 // A Container is one run of a container.
@@ -39,6 +41,9 @@ func (c Conn) Pods(ctx context.Context) (pods []Sandbox, err error) {
 		pod := Sandbox{ID: string(s.one(1)), Name: string(s.one(2).one(1)), Namespace: string(s.one(2).one(3))}
 		pod.UID, pod.Static = string(s.one(2).one(2)), s.entry(6, "kubernetes.io/config.source") == "file"
 		pod.Recreated = s.one(2).number(4) > 0
+		hasLabel := func(key string) bool { return s.entry(5, key) != "" }
+		pod.Controlled = slices.ContainsFunc([]string{"pod-template-hash", "controller-revision-hash", "job-name"}, hasLabel)
+		pod.Daemon = hasLabel("pod-template-generation")
 		for _, m := range containers {
 			if string(m.one(2)) == pod.ID {
 				pod.Containers = append(pod.Containers, Container{string(m.one(1)), string(m.one(3).one(1)), m.number(6) == 1, m.number(6) == 2})

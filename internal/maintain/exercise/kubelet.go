@@ -3,6 +3,7 @@ package exercise
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net"
@@ -35,6 +36,13 @@ func (t Target) Pods(ctx context.Context) ([]corev1.Pod, error) {
 func (t Target) NodeLease(ctx context.Context) (lease coordinationv1.Lease, err error) {
 	err = t.get(ctx, Kubelet, leasePath(corev1.NamespaceNodeLease, t.Node), &lease)
 	return lease, err
+}
+
+// KubeletConfig returns the configuration that the node's kubelet runs with, as JSON.
+func (t Target) KubeletConfig(ctx context.Context) ([]byte, error) {
+	var reply struct{ KubeletConfig json.RawMessage }
+	err := t.get(ctx, Admin, "/api/v1/nodes/"+t.Node+"/proxy/configz", &reply)
+	return reply.KubeletConfig, err
 }
 
 // UnreadyNode returns the name of a node of the cluster that is not Ready, or "".

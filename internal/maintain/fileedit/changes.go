@@ -142,6 +142,9 @@ func (s settings) add(name string, value any) {
 			items = append(items, fmt.Sprint(item))
 		}
 		s[name] = strings.Join(items, ",")
+		if len(items) == 0 && name == "enforceNodeAllocatable" { // only an absent list gets the default
+			s[name] = "none"
+		}
 	default:
 		s[name] = fmt.Sprint(value)
 	}

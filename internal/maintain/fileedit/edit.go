@@ -48,6 +48,10 @@ type Edit struct {
 	session     exercise.Session
 	podsBefore  []runningPod
 	working     []string // what the last verification saw work
+
+	// These are set by withRunningKubelet.
+	loaded       map[txn.Direction]settings
+	kubeletMinor int
 }
 
 // A record is the Data of a journal entry.

@@ -39,9 +39,10 @@ type rig struct {
 	allowSmall bool
 	restarts   int // of the kubelet
 
-	skip        []exercise.Name
-	kubeletArgs []string
-	kubeletLog  string
+	skip           []exercise.Name
+	kubeletArgs    []string
+	kubeletStarted time.Time
+	kubeletLog     string
 }
 
 func newRig(t *testing.T) *rig {
@@ -79,6 +80,7 @@ func (r *rig) node() *Node {
 	n := Inspect(r.Root)
 	n.steady, n.poll, n.AllowSmall = 0, 50*time.Millisecond, r.allowSmall
 	n.maxWait, n.Skip, n.kubeletArgs = 3*time.Second, r.skip, r.kubeletArgs
+	n.kubeletStarted = r.kubeletStarted
 	n.kubeletJournal = func(context.Context) []byte { return []byte(r.kubeletLog) }
 	n.systemctl = func(_ context.Context, args ...string) (string, error) {
 		if args[0] == "restart" {

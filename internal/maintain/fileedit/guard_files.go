@@ -20,9 +20,12 @@ var podLogDirectory = lazyregexp.New(`^[^_]+_[^_]+_[0-9a-f-]{32,36}$`)
 // checkUnusedPath refuses to let a program write to a path of the node that holds something else.
 func (e *Edit) checkUnusedPath(change setup.Change, d txn.Direction) error {
 	const hint = "choose a path that is not in use"
-	if e.Kind == edit.KubeletConfig {
+	if e.Kind != edit.Manifest {
 		if change.To == "" {
 			return nil
+		}
+		if !path.IsAbs(change.To) {
+			change.To = path.Join(path.Dir(e.node.kubeletConfig), change.To)
 		}
 		entries, _ := os.ReadDir(e.node.resolve(change.To)) // the kubelet creates a missing one
 		for _, entry := range entries {
@@ -57,6 +60,9 @@ func (e *Edit) checkSameStaticPods(d txn.Direction) error {
 		running := e.before[name]
 		if !running.running {
 			continue
+		}
+		if i := slices.IndexFunc(files, func(m manifest) bool { return m.pod != nil && !e.before[m.pod.Name].seen }); i >= 0 {
+			return usererr.Hint(fmt.Errorf("%s defines another pod, for which others could be evicted", files[i].path), "move that file away first")
 		}
 		own := slices.DeleteFunc(slices.Clone(files), func(m manifest) bool { return m.pod == nil || m.pod.Name != name })
 		if len(own) == 0 || !same(own[len(own)-1].pod, running.pod) {

@@ -1,6 +1,8 @@
 package fileedit
 
 import (
+	"context"
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"maps"
@@ -68,11 +70,27 @@ func (n *Node) encryptionConfigOf(apiServer *content.Pod) (config encryptionConf
 		return config, true
 	}
 	text, err := n.read(apiServer.OnNode(file))
-	return config, err == nil && yaml.Unmarshal(text, &config) == nil && len(config.Resources) > 0
+	return config, err == nil && yaml.Unmarshal(text, &config) == nil && len(config.Resources) > 0 && config.hasValidKeys()
+}
+
+// hasValidKeys is false for a file with which no API server can have started.
+func (c encryptionConfig) hasValidKeys() bool {
+	for _, entry := range c.Resources {
+		for _, provider := range entry.Providers {
+			for _, p := range provider {
+				for i := 0; p != nil && i < len(p.Keys); i++ {
+					if key, err := base64.StdEncoding.DecodeString(p.Keys[i].Secret); err != nil || !slices.Contains([]int{16, 24, 32}, len(key)) {
+						return false
+					}
+				}
+			}
+		}
+	}
+	return true
 }
 
 // checkKeepsKeys requires every provider and key of the present encryption configuration in the new one.
-func (e *Edit) checkKeepsKeys(d txn.Direction) error {
+func (e *Edit) checkKeepsKeys(ctx context.Context, d txn.Direction) error {
 	present, knowsPresent := e.node.encryptionConfigOf(e.podOrUntabbed(!d))
 	next, starts := e.node.encryptionConfigOf(e.podOrUntabbed(d))
 	switch {
@@ -83,6 +101,7 @@ func (e *Edit) checkKeepsKeys(d txn.Direction) error {
 	case !knowsPresent: // the repair of a wrong path
 		return nil
 	}
+	hasReplicas := e.readersAreHealthy(e.before) && e.node.otherAPIServer(ctx, e.podOrUntabbed(d))
 	for _, entry := range slices.Concat(present.Resources, next.Resources) {
 		for _, resource := range entry.Resources {
 			kept := next.decrypters(resource)
@@ -91,6 +110,10 @@ func (e *Edit) checkKeepsKeys(d txn.Direction) error {
 					return usererr.Hint(fmt.Errorf("%s would lose %s", resource, needed.label),
 						"keep it in the new file, after the others; remove it by hand once every object has been written again")
 				}
+			}
+			if writer := kept[0]; hasReplicas && !slices.Contains(present.decrypters(resource), writer) {
+				return usererr.Hint(fmt.Errorf("the other API servers may be unable to read the %s that are written with %s", resource, writer.label),
+					"add it in second place on every node, then move it to first place in another edit")
 			}
 		}
 	}

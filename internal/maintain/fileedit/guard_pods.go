@@ -62,9 +62,11 @@ func (e *Edit) kubeletFailsOn(ctx context.Context, change setup.Change) bool {
 // checkRestart refuses a restart that loses something whichever setting changes.
 func (e *Edit) checkRestart(ctx context.Context, d txn.Direction) error {
 	switch {
+	case d == txn.Forward && e.before.role(e.Pod) == host.APIServer && (!e.before[e.Pod].ok() || e.pod(!d) == nil):
+		return e.checkStoreBeforeStart(ctx)
 	case e.Kind == edit.Manifest && e.before[e.Pod].running && !same(e.pod(d), e.pod(!d)):
 		return e.checkLocalData(ctx)
-	case slices.Contains(e.readers(e.before), kubelet) && e.before[kubelet].ok():
+	case e.restartsKubelet() && e.before[kubelet].ok():
 		return e.checkReadmission(ctx)
 	}
 	return nil

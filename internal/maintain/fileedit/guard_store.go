@@ -19,6 +19,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/live/cri"
 	"github.com/ktriage/ktriage/internal/maintain/exercise"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/edit/content"
@@ -137,7 +138,7 @@ func (s store) latestWitness(ctx context.Context) (latest []witness, err error) 
 
 // witnesses takes the best evidence of the cluster's current objects that is left: the store in use, another API server,
 // or what runs on the node.
-func (e *Edit) witnesses(ctx context.Context, present store) ([]witness, error) {
+func (e *Edit) witnesses(ctx context.Context, present store, isOwnMember bool) ([]witness, error) {
 	latest, err := present.latestWitness(ctx)
 	if len(latest) > 0 {
 		return latest, nil
@@ -150,6 +151,9 @@ func (e *Edit) witnesses(ctx context.Context, present store) ([]witness, error) 
 		}
 	}
 	all := []witness{{key: path.Join("minions", api.Node)}}
+	if isOwnMember { // it is no stale copy, and a pod may have been deleted while the kubelet was cut off
+		return all, nil
+	}
 	sandboxes, err := e.node.sandboxes(ctx)
 	for _, pod := range sandboxes {
 		if !pod.Static {
@@ -168,12 +172,13 @@ func (e *Edit) checkSameStore(ctx context.Context, d txn.Direction) error {
 	if len(added) == 0 {
 		return nil
 	}
-	witnesses, err := e.witnesses(ctx, present)
+	isOwnMember := storesIn(to, e.before[string(host.Etcd)].pod)
+	witnesses, err := e.witnesses(ctx, present, isOwnMember)
 	if err != nil {
 		return err
 	}
 	// A repair need not wait for the node's own member, which may be down for a reason of its own.
-	isRepair := keepsPrefix && !e.readersAreHealthy(e.before) && storesIn(to, e.before[string(host.Etcd)].pod)
+	isRepair := keepsPrefix && !e.readersAreHealthy(e.before) && isOwnMember
 	for _, server := range added {
 		next.servers = []string{server}
 		switch err := next.holds(ctx, witnesses); {
@@ -182,6 +187,21 @@ func (e *Edit) checkSameStore(ctx context.Context, d txn.Direction) error {
 		case err != nil && !isRepair && d == txn.Forward:
 			return usererr.Hint(fmt.Errorf("%s %w", server, err), "check the address, and that etcd runs there and accepts the API server's certificate")
 		}
+	}
+	return nil
+}
+
+// checkStoreBeforeStart is for the repair of an API server that has not run with its manifest. That may have a wrong
+// prefix as well, or etcd may have lost its data.
+func (e *Edit) checkStoreBeforeStart(ctx context.Context) error {
+	sandboxes, _ := e.node.sandboxes(ctx) // guard refuses an edit without the runtime
+	if !slices.ContainsFunc(sandboxes, func(s cri.Sandbox) bool { return !s.Static }) {
+		return nil
+	}
+	node := witness{key: path.Join("minions", e.node.nodeName(sandboxes))}
+	if err := e.node.storeOf(e.pod(txn.Forward)).holds(ctx, []witness{node}); errors.Is(err, errOtherData) {
+		return usererr.Hint(fmt.Errorf("the kubelet would delete its pods once the API server starts, because etcd %w", err),
+			"correct --etcd-prefix or --etcd-servers in the same edit; if etcd has lost its data, follow ktriage etcd restore-runbook first")
 	}
 	return nil
 }

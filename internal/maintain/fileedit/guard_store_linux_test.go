@@ -82,6 +82,12 @@ func TestAnAPIServerKeepsItsObjects(t *testing.T) {
 			r.previews("manifest kube-apiserver "+c.change, c.refusal)
 		})
 	}
+	t.Run("a repair does not start it on a wrong prefix", func(t *testing.T) {
+		r := newRig(t)
+		r.storeIn(current, "--etcd-prefix=/typo", "--crash")
+		r.previews("manifest kube-apiserver --remove-flag crash", "it lacks /typo/minions/cp-1")
+		r.previews("manifest kube-apiserver --remove-flag crash --remove-flag etcd-prefix", "")
+	})
 	t.Run("a repair is not rolled back to the wrong prefix", func(t *testing.T) {
 		r := newRig(t)
 		r.storeIn(current, "--etcd-prefix=/typo")

@@ -34,10 +34,11 @@ func (r risk) String() string {
 
 // risks looks up what a write in a direction changes.
 func (e *Edit) risks(d txn.Direction) (risks []risk) {
-	changes := slices.Concat(e.changes(d), e.indirectChanges(d))
+	changes := slices.Concat(e.changes(d), e.indirectChanges(d), e.unloadedChanges(d))
 	for _, reader := range e.readers(e.before) {
 		program := condition.Program(e.before.role(reader))
 		for _, change := range changes {
+			change.Minor = e.kubeletMinor
 			if hazard := setup.HazardOf(program, change); hazard.Harm != setup.Harmless {
 				risks = append(risks, risk{change, hazard, setup.RowOf(program, change).Dependents})
 			}
@@ -56,26 +57,32 @@ const byHand = "ktriage could not undo that; if you need this change, take a bac
 func (e *Edit) checkHazards(ctx context.Context, d txn.Direction) (warnings []string, refusal error) {
 	ctx, cancel := context.WithTimeout(ctx, guardTimeout)
 	defer cancel()
+	if e.Kind == edit.KubeletConfig {
+		warnings = e.evictionWarnings(d)
+	}
+	if e.restartsKubelet() {
+		e = e.withRunningKubelet(ctx, d)
+	}
 	unmeasured, exceeded := e.checkLimits(ctx, d)
 	for _, reason := range unmeasured {
 		warnings = append(warnings, "WARNING: "+reason)
 	}
-	if e.Kind == edit.KubeletConfig {
-		warnings = append(warnings, e.evictionWarnings(d)...)
-	}
+	var losesKeys bool
 	for _, r := range e.risks(d) {
-		if r.Guard == setup.FitsUse && r.Harm == setup.EvictsPods && len(unmeasured) > 0 && e.readersAreHealthy(e.before) {
+		if r.Guard == setup.FitsUse && r.Harm == setup.EvictsPods && len(unmeasured) > 0 {
 			r.Guard, r.Effect = setup.Drained, r.Effect+" ("+unmeasured[0]+")"
 		}
 		if err := e.checkGuard(ctx, r, d); err != nil {
 			refusal = cmp.Or(refusal, usererr.Hint(fmt.Errorf("%s: %w", r, err), cmp.Or(usererr.HintOf(err), byHand)))
+			losesKeys = losesKeys || r.Guard == setup.KeepsKeys
 		} else if r.Guard == setup.Warn || r.Guard == setup.Drained {
 			warnings = append(warnings, "WARNING: "+r.String())
 		}
 	}
 	refusal = cmp.Or(exceeded, refusal, e.checkRestart(ctx, d))
-	// There must be a way back from an edit that was cut short, to what ran just before it.
-	if refusal != nil && e.unfinished && (exceeded == nil || !e.readersAreHealthy(e.before)) {
+	// There must be a way back from an edit that was cut short, unless its content works and something depends on it by now.
+	isDependedOn := (exceeded != nil || losesKeys) && e.readersAreHealthy(e.before)
+	if refusal != nil && e.unfinished && !isDependedOn {
 		return append(warnings, "WARNING: "+refusal.Error()), e.checkWayBack(ctx, d)
 	}
 	return warnings, refusal
@@ -95,7 +102,7 @@ func (e *Edit) checkGuard(ctx context.Context, r risk, d txn.Direction) error {
 	case setup.SameStaticPods:
 		return e.checkSameStaticPods(d)
 	case setup.KeepsKeys:
-		return e.checkKeepsKeys(d)
+		return e.checkKeepsKeys(ctx, d)
 	case setup.UnusedPath:
 		return e.checkUnusedPath(r.Change, d)
 	case setup.Drained:

@@ -3,8 +3,10 @@ package fileedit
 import (
 	"errors"
 	"fmt"
+	"os"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -34,6 +36,7 @@ func TestAnEditThatCanLoseDataIsRefused(t *testing.T) {
 		"manifest kube-controller-manager --set-flag node-eviction-rate=5":                "",
 		"manifest cache --set-flag v=2":                                                   "would lose the files in the emptyDir volume data",
 		"kubelet-config --set podLogsDir=/var/lib/etcd":                                   "/var/lib/etcd holds member",
+		"kubelet-config --set podLogsDir=pods":                                            "/var/lib/kubelet/pods holds",
 		"kubelet-config --set podLogsDir=/var/log/new":                                    "",
 		"kubelet-config --set staticPodPath=/var/log":                                     "does not have the manifest that cache runs with",
 	} {
@@ -94,6 +97,25 @@ func TestTheSettingThatStopsTheKubeletCanBeRepaired(t *testing.T) {
 	r.kubeletLog = `E0102 03:04:05.000000    1 run.go:72] "command failed" err="failed to run Kubelet: unknown driver systemdd"` + "\n"
 	r.previews("kubelet-config --set cgroupDriver=systemd", "")
 	r.previews("kubelet-config --set cgroupDriver=systemd --set cgroupsPerQOS=false", "with this change of cgroupsPerQOS")
+
+	// A limit with which the kubelet never ran is no standard for a looser one.
+	r.must(r.Write("/var/lib/kubelet/config.yaml", "kubeReserved: {memory: 70Gi}\nhealthzPort: "+port+"\n"))
+	r.previews("kubelet-config --set kubeReserved.memory=3Gi", "the node's pods request 3072.00 MiB")
+	r.previews("kubelet-config --set kubeReserved.memory=70Mi", "")
+}
+
+func TestARestartLoadsNoHarmfulEditMadeByHand(t *testing.T) {
+	for line, refusal := range map[string]string{
+		"maxPods: 2": "would take 2 pods", "topologyManagerPolicy: restricted": "topologyManagerPolicy", "maxPods: 200": "",
+	} {
+		r := newRig(t)
+		r.AlterPod(makeBare)
+		r.kubeletStarted = time.Now().Add(-time.Hour)
+		config, err := os.ReadFile(r.Root + "/var/lib/kubelet/config.yaml")
+		r.must(errors.Join(err, r.Write("/var/lib/kubelet/config.yaml", string(config)+line+"\n")))
+		r.previews("kubelet-config --set kubeAPIQPS=70", refusal)
+		r.previews("kubeconfig kubelet --set-server "+r.API()+"/right", refusal)
+	}
 }
 
 func TestTheKubeletIsNotPointedAtAnotherCluster(t *testing.T) {
@@ -104,7 +126,10 @@ func TestTheKubeletIsNotPointedAtAnotherCluster(t *testing.T) {
 }
 
 func TestEncryptionKeysAreKept(t *testing.T) {
-	const one, two, plain = "{aescbc: {keys: [{name: k1, secret: YQ==}]}}", "{aescbc: {keys: [{name: k2, secret: Yg==}]}}", "{identity: {}}"
+	key := func(name, letter string) string {
+		return fmt.Sprintf("{aescbc: {keys: [{name: %s, secret: %s}]}}", name, strings.Repeat(letter, 32))
+	}
+	one, two, plain := key("k1", "a"), key("k2", "b"), "{identity: {}}"
 	config := func(resource string, providers ...string) string {
 		return fmt.Sprintf("resources: [{resources: [%q], providers: [%s]}]", resource, strings.Join(providers, ", "))
 	}
@@ -113,7 +138,7 @@ func TestEncryptionKeysAreKept(t *testing.T) {
 		{"without identity", "", config("secrets", one), "secrets would lose the identity provider"},
 		{"a rotation", config("secrets", one), config("secrets", two, one), ""},
 		{"a replaced key", config("secrets", one), config("secrets", two, plain), "secrets would lose the aescbc key k1"},
-		{"a reused name", config("secrets", one), config("secrets", strings.Replace(two, "k2", "k1", 1)), "the aescbc key k1"},
+		{"a reused name", config("secrets", one), config("secrets", key("k1", "b")), "the aescbc key k1"},
 		{"more resources", config("secrets", one), config("*.", one, plain), ""},
 		{"fewer resources", config("*.*", one), config("secrets", one), "*.* would lose"},
 		{"no encryption", config("secrets", one, plain), "", "the aescbc key k1"},

@@ -39,9 +39,8 @@ func TestEncryptionIsNotRestoredAway(t *testing.T) {
 	if n, _ := machine.Describe(machine.Config{Root: r.Root}); len(n.Edits.Unfinished) != 1 || !n.Edits.Unfinished[0].Encrypts {
 		t.Errorf("doctor would see %+v", n.Edits)
 	}
-	r.runner.Timeout = time.Minute
-	r.must(r.undo())
-	r.says("WARNING: with this change of --encryption-provider-config, stored objects can become unreadable")
+	r.fails(r.undo(), "stored objects can become unreadable")
+	r.must(r.runner.Keep(r.last()))
 }
 
 func TestNoMemberStartsWithForceNewCluster(t *testing.T) {

@@ -33,8 +33,8 @@ type limitCheck struct {
 // checkLimits refuses a limit below present use. It also says which limits could not be compared, and why.
 func (e *Edit) checkLimits(ctx context.Context, d txn.Direction) (unmeasured []string, refusal error) {
 	var checks []limitCheck
-	switch from, to := e.pod(!d), e.pod(d); {
-	case e.Kind == edit.KubeletConfig:
+	switch from, to := e.podOrUntabbed(!d), e.podOrUntabbed(d); {
+	case e.restartsKubelet():
 		checks = slices.Concat(e.podCountLimits(d), e.evictionLimits(d), e.allocatableLimits(d), e.workingSetLimit(d))
 	case e.Kind == edit.Manifest && from != nil && to != nil:
 		checks = slices.Concat(e.quotaLimit(from, to), e.memoryLimit(from, to), e.requestLimits(from, to))

@@ -65,7 +65,7 @@ func (e *Edit) podCountLimits(d txn.Direction) []limitCheck {
 
 // threshold returns the eviction threshold in effect. The defaults hold only while the file has no evictionHard at all.
 func (e *Edit) threshold(d txn.Direction, field string, signal evictionSignal) string {
-	name, file := field+"."+string(signal), e.settings(d)
+	name, file := field+"."+string(signal), e.kubeletSettings(d)
 	if o, found := e.node.kubeletOverride(name); found {
 		return o.value
 	}

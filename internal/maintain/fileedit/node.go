@@ -35,10 +35,11 @@ type Node struct {
 
 	root                   etcdnode.Root
 	found                  host.Node
-	manifests              string   // the directory
-	kubeletConfig, kubelet string   // the kubelet's configuration and kubeconfig
-	kubeletArgs            []string // empty if it does not run
-	socket                 string   // of the container runtime
+	manifests              string    // the directory
+	kubeletConfig, kubelet string    // the kubelet's configuration and kubeconfig
+	kubeletArgs            []string  // empty if it does not run
+	kubeletStarted         time.Time // zero if it does not run
+	socket                 string    // of the container runtime
 
 	// steady is how long everything must stay healthy. A leader that cannot renew its lease exits after 10s.
 	steady, poll time.Duration
@@ -55,6 +56,9 @@ func Inspect(root string) *Node {
 	n.kubeletConfig = n.found.Flag(host.Kubelet, "config", "/var/lib/kubelet/config.yaml")
 	n.kubelet = n.found.Flag(host.Kubelet, "kubeconfig", unfinished.ConfigDir+"/kubelet.conf")
 	n.kubeletArgs = n.found.Args(host.Kubelet)
+	for _, process := range n.found.Of(host.Kubelet) {
+		n.kubeletStarted = process.Started
+	}
 	n.manifests = path.Clean(n.found.Folder)
 	if root != "" {
 		n.systemctl, n.kubeletJournal = nil, nil // they would address the wrong machine

@@ -71,7 +71,7 @@ func (e *Edit) kubeletValue(d txn.Direction, field string) string {
 	if o, found := e.node.kubeletOverride(field); found {
 		return o.value
 	}
-	return e.settings(d)[field]
+	return e.kubeletSettings(d)[field]
 }
 
 // overriddenBy names what keeps a change from taking effect, or returns "".

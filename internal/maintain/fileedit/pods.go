@@ -68,15 +68,20 @@ func (n *Node) usedEmptyDirs(uid string) (names []string) {
 
 // stake says what would be lost with the pod, or returns "". These are the pods that kubectl drain does not delete unasked.
 func (p runningPod) stake() string {
-	var controller *metav1.OwnerReference
+	isControlled, isDaemon := p.Controlled, p.Daemon
 	if p.object != nil {
-		controller = metav1.GetControllerOf(p.object)
+		controller := metav1.GetControllerOf(p.object)
+		isControlled, isDaemon = controller != nil, controller != nil && controller.Kind == "DaemonSet"
 	}
 	var stakes []string
-	if p.object != nil && controller == nil {
+	switch {
+	case isControlled:
+	case p.object != nil:
 		stakes = append(stakes, "no controller to recreate it")
+	default:
+		stakes = append(stakes, "no known controller")
 	}
-	if isDaemon := controller != nil && controller.Kind == "DaemonSet"; len(p.emptyDirs) > 0 && !isDaemon {
+	if len(p.emptyDirs) > 0 && !isDaemon {
 		stakes = append(stakes, "files in the emptyDir volume "+strings.Join(p.emptyDirs, ", "))
 	}
 	return strings.Join(stakes, " and ")
@@ -85,7 +90,7 @@ func (p runningPod) stake() string {
 // survivesRestart reports whether the kubelet starts the pod's containers again if they are stopped.
 func (p runningPod) survivesRestart() bool {
 	if p.object == nil {
-		return p.Recreated
+		return p.Recreated || p.Daemon
 	}
 	return p.object.Spec.RestartPolicy != corev1.RestartPolicyNever
 }

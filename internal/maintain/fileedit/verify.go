@@ -31,7 +31,7 @@ const maxKubeletOutage = 4 * time.Minute
 
 // Verify implements txn.Target. The node must be healthy before the exercises, and have the same processes after them.
 func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
-	if d == txn.Forward && slices.Contains(e.readers(e.before), kubelet) && e.before[kubelet].ok() {
+	if d == txn.Forward && e.restartsKubelet() && e.before[kubelet].ok() {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, maxKubeletOutage)
 		defer cancel()

@@ -20,6 +20,8 @@ type Change struct {
 	// component's own container begin with "container.".
 	Setting  string
 	From, To string
+	// Minor is the minor version of the program, or 0 if that is not known.
+	Minor int
 }
 
 // Empty is the value in a Change of a flag that is set to the empty string.
@@ -113,7 +115,35 @@ func losesEntry(change Change) bool {
 	return slices.ContainsFunc(entries(change.From), func(entry string) bool { return !slices.Contains(kept, entry) })
 }
 
-func gainsEntry(change Change) bool { return losesEntry(Change{From: change.To, To: change.From}) }
+func keepsEntries(change Change) bool { return !losesEntry(change) }
+
+// enforcesMore is for enforceNodeAllocatable.
+func enforcesMore(change Change) bool {
+	return change.To != "none" && losesEntry(Change{From: change.To, To: change.From})
+}
+
+// MayRaiseThreshold reports whether a change of an eviction threshold, which can be a percentage, may make it higher.
+func MayRaiseThreshold(change Change) bool {
+	isDisabled := func(threshold string) bool { return slices.Contains([]string{"", "0", "0%", "100%", "{}"}, threshold) }
+	if isDisabled(change.To) || isDisabled(change.From) {
+		return !isDisabled(change.To)
+	}
+	from, wasPercent := strings.CutSuffix(change.From, "%")
+	to, isPercent := strings.CutSuffix(change.To, "%")
+	return wasPercent != isPercent || isRaised(Change{From: from, To: to})
+}
+
+// mayShortenRetention counts a removal, because the defaults depend on the release.
+func mayShortenRetention(change Change) bool { return !isSet(change) || isTightened(change) }
+
+// resumesEvictions is for --controllers. Only a controller that was turned off by name counts: a list that has merely lost
+// its * must remain repairable while a node is down.
+func resumesEvictions(change Change) bool {
+	evictors := []string{"-nodelifecycle", "-node-lifecycle-controller", "-taint-eviction-controller"}
+	return slices.ContainsFunc(evictors, func(off string) bool {
+		return slices.Contains(entries(change.From), off) && !slices.Contains(entries(change.To), off)
+	})
+}
 
 // movesMoreThanEvents is false if --etcd-servers-overrides changes only for Events, which expire after an hour anyway.
 func movesMoreThanEvents(change Change) bool {
@@ -133,7 +163,9 @@ func mayTurnGateOff(change Change) bool {
 	gate, known := lifecycle.LookupGate(lifecycle.Kubelet, strings.TrimPrefix(change.Setting, "featureGates."))
 	isAlwaysOn := known
 	for minor := lifecycle.Oldest; minor <= lifecycle.Newest; minor++ {
-		isAlwaysOn = isAlwaysOn && (!gate.In(minor) || gate.Default(minor))
+		if mayRun := change.Minor == minor || !lifecycle.Covers(lifecycle.Kubelet, change.Minor); mayRun && gate.In(minor) {
+			isAlwaysOn = isAlwaysOn && gate.Default(minor)
+		}
 	}
 	return change.From != "false" && !isAlwaysOn
 }

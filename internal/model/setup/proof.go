@@ -77,6 +77,6 @@ func (r *Row) LowersLimit(change Change) bool {
 	from, errFrom := resource.ParseQuantity(cmp.Or(change.From, r.Unset))
 	to, errTo := resource.ParseQuantity(cmp.Or(change.To, r.Unset))
 	// For several flags, zero or less means no limit, or the default.
-	wasOff := from.Sign() <= 0 && change.To != ""
+	wasOff := from.Sign() < 0 || (from.Sign() == 0 && change.To != "")
 	return errFrom != nil || errTo != nil || to.Cmp(from) < 0 || wasOff
 }

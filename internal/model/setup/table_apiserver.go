@@ -67,10 +67,10 @@ var apiServerRows = []Row{
 	{names: "enable-logs-handler tracing-config-file"},
 	{names: "debug-socket-path", Hazard: writesFile},
 
-	// Auditing.
-	{names: "audit-policy-file", serves: write, Proof: byMainJob},
-	{names: "audit-log-path", serves: write, Hazard: writesFile, Proof: byMainJob},
-	{names: "audit-log-maxage audit-log-maxbackup audit-log-maxsize", serves: write, Hazard: deletesSooner("old audit logs"), Proof: byProbes},
+	// Auditing. No exercise reads the audit log.
+	{names: "audit-policy-file", serves: write},
+	{names: "audit-log-path", serves: write, Hazard: writesFile},
+	{names: "audit-log-maxage audit-log-maxbackup audit-log-maxsize", serves: write, Hazard: deletesSooner("old audit logs").only(mayShortenRetention), Proof: byProbes},
 	{names: `audit-log-batch-buffer-size audit-log-batch-max-size audit-log-batch-max-wait audit-log-batch-throttle-burst
 		audit-log-batch-throttle-enable audit-log-batch-throttle-qps audit-log-compress audit-log-format audit-log-mode
 		audit-log-truncate-enabled audit-log-truncate-max-batch-size audit-log-truncate-max-event-size audit-log-version`, serves: write},
@@ -137,7 +137,7 @@ var apiServerRows = []Row{
 	{names: "authorization-webhook-cache-authorized-ttl authorization-webhook-cache-unauthorized-ttl authorization-webhook-version", serves: authz},
 
 	// Admission. The cloud provider served only an admission plugin that labelled volumes.
-	{names: "enable-admission-plugins", serves: admit, Proof: by(TryWrite, TryIdentities, TryAdmit, TryStartPods)},
+	{names: "enable-admission-plugins", serves: admit, Proof: by(TryWrite, TryIdentities, TryAdmit, TryStartPods).only(keepsEntries)},
 	{names: "disable-admission-plugins admission-control admission-control-config-file allow-privileged cloud-config cloud-provider", serves: admit},
 	{names: "cloud-provider-gce-l7lb-src-cidrs cloud-provider-gce-lb-src-cidrs"},
 	{

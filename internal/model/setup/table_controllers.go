@@ -15,7 +15,8 @@ var controllerManagerRows = []Row{
 	{names: "!use-service-account-credentials leader-elect", serves: reconcile, Proof: byMainJob},
 	{names: leaderElectionFlags, serves: reconcile},
 	{names: "master kube-api-content-type enable-leader-migration leader-migration-config", serves: reconcile},
-	{names: "controllers controller-start-interval enable-garbage-collector feature-gates emulated-version min-compatibility-version", serves: reconcile},
+	{names: "controllers", serves: reconcile, Hazard: releasesEvictions.only(resumesEvictions)},
+	{names: "controller-start-interval enable-garbage-collector feature-gates emulated-version min-compatibility-version", serves: reconcile},
 	{names: "bind-address secure-port", Ref: Ref{To: Bind, Default: "10257"}},
 	{names: "controller-shutdown-timeout"},
 

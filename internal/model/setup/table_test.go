@@ -77,6 +77,12 @@ func TestHazardOf(t *testing.T) {
 		{controllers, "--node-monitor-grace-period", "", "30s", Harmless},
 		{controllers, "--node-monitor-grace-period", "1s", "15s", Harmless},
 		{controllers, "--node-monitor-grace-period", "soon", "", Harmless},
+		{api, "--audit-log-maxage", "2555", "", ShortensHistory},
+		{controllers, "--controllers", "*,-nodelifecycle", "*", EvictsPods},
+		{controllers, "--controllers", "tokencleaner", "*,tokencleaner", Harmless},
+		{c.Kubelet, "evictionHard.pid.available", "90%", "10%", Harmless},
+		{c.Kubelet, "enforceNodeAllocatable", "", "none", Harmless},
+		{c.Kubelet, "featureGates.PodLifecycleSleepAction", "true", "", Harmless},
 		{c.Etcd, "--unsafe-no-fsync", "", "1", LosesData},
 		{c.Etcd, "--unsafe-no-fsync", "true", "", Harmless},
 		{c.Kubelet, "cgroupsPerQOS", "", "false", RestartsContainers},
@@ -89,7 +95,7 @@ func TestHazardOf(t *testing.T) {
 		{c.Kubelet, "featureGates.SidecarContainers", "true", "", Harmless},
 		{c.Kubelet, "featureGates.PodLevelResources", "true", "", EvictsPods},
 	} {
-		if got := HazardOf(tt.program, Change{tt.setting, tt.from, tt.to}).Harm; got != tt.want {
+		if got := HazardOf(tt.program, Change{tt.setting, tt.from, tt.to, 33}).Harm; got != tt.want {
 			t.Errorf("%s %s from %q to %q: got harm %d, want %d", tt.program, tt.setting, tt.from, tt.to, got, tt.want)
 		}
 	}

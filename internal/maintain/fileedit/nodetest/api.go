@@ -84,6 +84,8 @@ func (n *Node) serveAPI(w http.ResponseWriter, r *http.Request) {
 		fmt.Fprintf(w, `{"spec":{"holderIdentity":"%s_1","renewTime":%q}}`, n.leader, time.Now().Format(metav1.RFC3339Micro))
 	case url == "/api/v1/nodes/cp-1":
 		fmt.Fprint(w, node)
+	case resource == "configz":
+		fmt.Fprint(w, `{"kubeletconfig":{"maxPods":110,"topologyManagerPolicy":"none"}}`)
 	case url == "/api/v1/nodes":
 		fmt.Fprint(w, `{"items":[`+node+`]}`)
 	case url == "/api/v1/pods":

@@ -79,6 +79,7 @@ func TestManifests(t *testing.T) {
 		{"a limit after another", "remove-limit memory", "    resources:\n      limits:\n        ephemeral-storage: 1Gi\n<        memory: 20Mi\n"},
 		{"the only limit", "remove-limit memory", "    resources:\n<      limits: {memory: 20Mi}\n      requests: {cpu: 1}\n"},
 		{"a flow limit", "set-limit cpu=2", "<    resources: {limits: {cpu: 5m, memory: 1Gi}}\n>    resources: {limits: {cpu: \"2\", memory: 1Gi}}\n"},
+		{"a higher limit keeps the request", "set-limit memory=4Gi", "<    resources: {limits: {memory: 2Gi}}\n>    resources: {limits: {memory: 4Gi}, requests: {\"memory\":\"2Gi\"}}\n"},
 		{"a new limit", "set-limit memory=4Gi", "<    resources: {}\n>    resources:\n>      limits:\n>        memory: 4Gi\n"},
 		{"the image", "set-image r/s:v2", "<    image: r/s:v1 # pinned\n>    image: r/s:v2 # pinned\n"},
 		{"a mount", "mount /etc/a.yaml", ">    volumeMounts:\n>    - mountPath: /etc/a.yaml\n>      name: etc-a-yaml\n>      readOnly: true\n" +

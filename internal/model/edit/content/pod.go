@@ -110,6 +110,11 @@ func (d *document) changePod(src []byte, c edit.Change, stat Stat) {
 			d.fail("the %s limit %s is below the request of %s, which the kubelet rejects", c.Name, c.Value, &request)
 		} else if !q.Equal(resources.Limits[name]) {
 			d.set(limit, c.Value)
+			// The old limit was also the request. To admit a static pod with a higher one, the kubelet would evict others.
+			old, hadLimit := resources.Limits[name]
+			if _, hasRequest := resources.Requests[name]; name == corev1.ResourceMemory && hadLimit && !hasRequest && q.Cmp(old) > 0 {
+				d.set(own+".resources.requests.memory", old.String())
+			}
 		}
 	case edit.RemoveLimit:
 		if d.get(limit) != nil && len(p.Container().Resources.Limits) == 1 {
