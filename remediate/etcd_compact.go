@@ -13,7 +13,7 @@ import (
 
 // CompactHistory drops old revisions.
 var CompactHistory = Recipe{
-	ID:    "etcd-compact",
+	ID:    compactID,
 	Title: "compact etcd history older than --keep",
 	Doc: `Compacts to a revision known to be at least --keep old, from an earlier run or from
 the API server's own compaction. If none is known, it waits until the current

@@ -117,33 +117,6 @@ func (p *planner) defragment(chosen []MemberState, why string) error {
 	return nil
 }
 
-// successor chooses who leads in place of a member: the first that the plan has
-// defragmented by then, else the one with the fewest free pages, of those that
-// have caught up.
-func (p *planner) successor(instead, done string) (string, error) {
-	if done != "" {
-		return done, nil
-	}
-	best, free := "", 0.0
-	var front uint64
-	for _, m := range p.up() {
-		front = max(front, p.status(m.Name).RaftIndex)
-	}
-	for _, m := range p.up() {
-		st := p.status(m.Name)
-		if m.Name == instead || front-st.RaftIndex > maxLag/10 {
-			continue
-		}
-		if f := ratio(st.DBSize-st.DBSizeInUse, st.DBSize); best == "" || f < free {
-			best, free = m.Name, f
-		}
-	}
-	if best == "" {
-		return "", refusef("wait until a follower has caught up", "no member can take over leadership from %s", instead)
-	}
-	return best, nil
-}
-
 // move adds the step by which leadership goes from the leader to another.
 func (p *planner) move(to, why string) {
 	from, _ := p.State.Member(p.State.Leader)

@@ -28,7 +28,7 @@ It refuses to join a cluster that lacks writes of the local database, unless
 --discard-local-writes is given. After an interruption, run it again.`,
 	Window: peerWindow,
 	facts: func(o Options, at time.Time) []collectors.Any {
-		return append(membershipFacts(o, at), staticetcd.LocalNode)
+		return append(membershipFacts(o, at), staticetcd.LocalNode, memberDelays)
 	},
 	plan: planReplacement,
 }

@@ -2,10 +2,12 @@ package remediate
 
 // Lead lets another member lead.
 var Lead = Recipe{
-	ID:    "etcd-move-leader",
+	ID:    moveLeaderID,
 	Title: "transfer etcd leadership without an election",
-	Doc: `Transfers leadership to the member in --to, or to one that has caught up, and confirms
-it with every member. Use it before rebooting the leader's node, or if its disk is slow.`,
+	Doc: `Transfers leadership to the member in --to, or to the one with the best disk and peer RTT,
+and confirms it with every member. Use it before rebooting the leader's node, or if its
+disk or network is slow. The next leader must have caught up and must not be slow.`,
+	Window: peerWindow,
 	plan: func(p *planner) error {
 		to := p.Options.To
 		switch _, ok := p.State.Member(to); {

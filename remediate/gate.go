@@ -18,6 +18,8 @@ type gate struct {
 	before map[string]float64 // the size of a member before it was defragmented, by name
 	inUse  map[string]float64 // and how much of it was in use
 	begun  map[string]bool    // the members that the run which is gone on with may have defragmented
+
+	transferred bool // its guards run after a transfer of leadership
 }
 
 func newGate(p *Plan) *gate {
@@ -42,8 +44,8 @@ func (g *gate) of(i int) (guards, clears []*checks.Check) {
 	case HandOver:
 		return g.handGuards(s)
 	}
-	recovery := g.plan.Recipe == noSpaceID
-	whole := []*checks.Check{g.members(), g.whole(false), g.leads(g.leader), g.alarms(recovery), g.lag(), g.reads(), g.inflight(), g.versions("")}
+	recovery, noSpace := g.plan.Recipe == noSpaceID, g.plan.tolerates(noSpaceAlarm)
+	whole := []*checks.Check{g.members(), g.whole(false), g.leads(g.leader), g.alarms(noSpace), g.lag(), g.reads(), g.inflight(), g.versions("")}
 	sane := []*checks.Check{g.halt(), g.window(0), g.kubernetes()}
 	switch s.Kind {
 	case Snapshot:
@@ -59,7 +61,7 @@ func (g *gate) of(i int) (guards, clears []*checks.Check) {
 	case Defragment:
 		inPlace := s.Args[ArgInPlace] == "true"
 		guards = []*checks.Check{
-			g.members(), g.whole(true), g.leads(g.leader), g.alarms(recovery), g.lag(), g.reads(), g.inflight(), g.versions(Defragment),
+			g.members(), g.whole(true), g.leads(g.leader), g.alarms(noSpace), g.lag(), g.reads(), g.inflight(), g.versions(Defragment),
 			g.halt(), g.window(g.plan.Steps[i].Stall), g.kubernetes(), g.role(s.Target.Name, inPlace), g.untouched(g.plan.Steps[i]), g.rest(s.Target.Name), g.estimate(s.Target.Name, inPlace), g.disk(s.Target.Name),
 		}
 		if !recovery {
@@ -67,7 +69,9 @@ func (g *gate) of(i int) (guards, clears []*checks.Check) {
 		}
 		return guards, join(whole, g.shrunk(s.Target.Name), g.kubernetes())
 	case MoveLeader:
-		after := []*checks.Check{g.members(), g.whole(false), g.leads(s.Args[ArgTo]), g.alarms(recovery), g.lag(), g.reads(), g.inflight(), g.versions(""), g.kubernetes()}
+		moved := *g
+		moved.transferred = true
+		after := []*checks.Check{g.members(), g.whole(false), g.leads(s.Args[ArgTo]), g.alarms(noSpace), g.lag(), moved.reads(), g.inflight(), g.versions(""), moved.kubernetes()}
 		return join(whole, append(sane, g.fit(s.Args[ArgTo]))...), after
 	case Disarm:
 		return join(whole, g.halt(), g.roomy()), join(whole, g.disarmed(s.Args[ArgMemberID], s.Args[ArgAlarm]))

@@ -95,7 +95,7 @@ func (g *gate) estimate(name string, inPlace bool) *checks.Check {
 		members, _ := checks.One(p, etcd.Members)
 		held, _ := checks.One(p, leases.Leases) // cure-kubernetes reports a gap
 		leaders := colocatedLeaders(members, held, name)
-		if limit == 0 && (inPlace || len(leaders) > 0) && g.plan.Recipe != noSpaceID {
+		if limit == 0 && (inPlace || len(leaders) > 0) && !g.plan.tolerates(rejectedWrites) {
 			limit = DefaultMaxStall
 		}
 		d := g.stall(st)

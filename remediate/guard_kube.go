@@ -1,6 +1,7 @@
 package remediate
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -16,18 +17,24 @@ func (g *gate) kubernetes() *checks.Check {
 	return guard("cure-kubernetes", "the API server answers, and the control plane's leases are renewed", func(p *checks.Pass) {
 		h, gap := checks.One(p, cluster.Halted)
 		held, leaseGap := checks.One(p, leases.Leases)
+		// An API server that uses only the former leader stays slow after the transfer.
+		staysSlow := g.transferred && g.plan.tolerates(slowLeader)
+		mayBeSlow := staysSlow || g.leaderExplains(p, slowRead)
 		switch {
+		case mayBeSlow && cmp.Or(gap, leaseGap) != nil && isAtMostLate(gap) && isAtMostLate(leaseGap):
+			p.Info(etcd.Cluster, "a request to the API server timed out")
+			return
 		case gap != nil && !g.plan.NeedsKubernetes():
 			p.Info(etcd.Cluster, "the API server does not answer, and this plan does not need it")
 			return
 		case gap != nil:
 			p.Unknown(etcd.Cluster, gap)
 			return
-		case !g.plan.State.Kubernetes || g.plan.Recipe == noSpaceID:
+		case !g.plan.State.Kubernetes || g.plan.tolerates(rejectedWrites):
 			p.OK(etcd.Cluster, "the API server answers") // it cannot renew a lease while nothing can be written
 			return
 		case h.Took > slowRead:
-			p.Warn(etcd.Cluster, "the API server took %s to read an object", checks.Seconds(h.Took.Seconds()))
+			warnUnless(p, mayBeSlow, etcd.Cluster, "the API server took %s to read an object", checks.Seconds(h.Took.Seconds()))
 			return
 		case leaseGap != nil && leaseGap.Reason != collectors.Forbidden && leaseGap.Reason != collectors.Absent:
 			p.Unknown(etcd.Cluster, leaseGap)
@@ -40,12 +47,12 @@ func (g *gate) kubernetes() *checks.Check {
 			// Some are made to be renewed less often: OpenShift's every 26 s.
 			due := max(time.Duration(DefaultMaxStall), time.Duration(lateShare*float64(l.Duration)))
 			if age := l.Age(held.At); l.Core() && l.Holder != "" && !l.Renewed.IsZero() && age > due {
-				p.Warn(l.Target(), "was not renewed for %s (lease duration %s)", checks.Span(age), checks.Span(l.Duration))
+				warnUnless(p, mayBeSlow, l.Target(), "was not renewed for %s (lease duration %s)", checks.Span(age), checks.Span(l.Duration))
 				return
 			}
 		}
 		p.OK(etcd.Cluster, "the API server answers, and no lease of the control plane is late")
-	}, cluster.Halted, leases.Leases)
+	}, g.withLeaderFacts(cluster.Halted, leases.Leases)...)
 }
 
 // NeedsKubernetes reports whether the API server must answer throughout the run.
@@ -55,7 +62,7 @@ func (p *Plan) NeedsKubernetes() bool {
 	switch {
 	case len(p.State.Members) == 0:
 		return true
-	case p.Recipe == noSpaceID, p.Recipe == snapshotID, p.Subject != nil, p.Options.WithoutKubernetes:
+	case p.tolerates(apiServerDown), p.Options.WithoutKubernetes:
 		return false
 	}
 	return p.State.Kubernetes || p.Recipe == defragID

@@ -23,6 +23,7 @@ const (
 // membershipGuards returns the guards and the clears of a step of a plan with a Subject.
 // Only steps up to the removal heed --window: past it, finishing is safer than stopping.
 func (g *gate) membershipGuards(a Action) (guards, clears []*checks.Check) {
+	noSpace := g.plan.tolerates(noSpaceAlarm)
 	clears = []*checks.Check{g.survivors()}
 	guards = join(clears, g.invariants(a.Kind), g.halt())
 	if g.plan.Recipe == replaceID && a.Kind != PromoteLearner {
@@ -44,15 +45,15 @@ func (g *gate) membershipGuards(a Action) (guards, clears []*checks.Check) {
 		}
 		return join(guards, g.window(0), g.follows(), g.gone()), join(clears, g.removed())
 	case DisarmCorrupt:
-		return join(guards, g.removed(), g.consistent(false)), join(clears, g.alarms(true))
+		return join(guards, g.removed(), g.consistent(false)), join(clears, g.alarms(noSpace))
 	case MoveData:
 		return join(guards, g.removed(), g.stopped()), join(clears, g.empty())
 	case AddLearner:
-		return join(guards, g.alarms(true), g.removed(), g.stopped(), g.empty()), join(clears, g.added())
+		return join(guards, g.alarms(noSpace), g.removed(), g.stopped(), g.empty()), join(clears, g.added())
 	case StartMember:
 		return join(guards, g.added(), g.empty()), join(clears, g.caughtUp())
 	case PromoteLearner:
-		return join(guards, g.alarms(true), g.caughtUp()), join(clears, g.votes(), g.alarms(true), g.consistent(true))
+		return join(guards, g.alarms(noSpace), g.caughtUp()), join(clears, g.votes(), g.alarms(noSpace), g.consistent(true))
 	}
 	return nil, nil
 }

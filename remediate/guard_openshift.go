@@ -52,7 +52,7 @@ func (p *planner) excludeOperator() error {
 	for _, a := range answers {
 		switch {
 		case a.Gap == nil && !a.Value:
-		case p.Recipe == noSpaceID: // the ConfigMap cannot be created now
+		case p.tolerates(rejectedWrites): // the ConfigMap cannot be created now
 			p.note("OpenShift's etcd operator may defragment another member at the same time")
 		case a.Gap != nil:
 			return refusef(a.Gap.Remedy, "cannot tell whether OpenShift's etcd operator also defragments: %w", a.Gap)

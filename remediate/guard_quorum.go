@@ -1,12 +1,14 @@
 package remediate
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/model/budget"
 )
 
 // members demands that the cluster and its members are those of the plan, by
@@ -91,7 +93,7 @@ func (g *gate) whole(taking bool) *checks.Check {
 			p.Warn(etcd.Cluster, "%s, the plan was made for %d", checks.Count(len(as), "member"), n)
 		case answer < need:
 			p.Warn(etcd.Cluster, "%d of %s answer, %d are needed", answer, checks.Count(n, "voter"), need)
-		case g.plan.Recipe == noSpaceID: // writes are rejected already, so a pause costs only reads
+		case g.plan.tolerates(rejectedWrites): // writes are rejected already, so a pause costs only reads
 			p.OK(etcd.Cluster, "%d of %s answer, %d are needed", answer, checks.Count(n, "voter"), need)
 		case taking && answer-1 < need && !(g.plan.Options.AllowSmall && n < 3 && answer == n):
 			p.Warn(etcd.Cluster, "%d of %s answer: one more failure loses the quorum of %d", answer, checks.Count(n, "voter"), need)
@@ -161,9 +163,9 @@ func (g *gate) lag() *checks.Check {
 			case st.AppliedIndex == 0:
 				p.Unknown(a.Target, collectors.Gapf(collectors.Absent, "etcd %s does not report its applied index", st.Version))
 			case front-st.RaftIndex > maxLag:
-				p.Warn(a.Target, "is %d entries behind", front-st.RaftIndex)
+				warnUnless(p, g.mayBeSlow(a.Target.Name), a.Target, "is %d entries behind", front-st.RaftIndex)
 			case st.RaftIndex > st.AppliedIndex+maxLag:
-				p.Warn(a.Target, "has %d entries to apply", st.RaftIndex-st.AppliedIndex)
+				warnUnless(p, g.mayBeSlow(a.Target.Name), a.Target, "has %d entries to apply", st.RaftIndex-st.AppliedIndex)
 			default:
 				p.OK(a.Target, "is %d entries behind", front-st.RaftIndex)
 			}
@@ -191,22 +193,19 @@ func (g *gate) reads() *checks.Check {
 				p.Info(a.Target, "does not answer, as when the plan was made")
 				continue
 			}
-			for _, gap := range []*collectors.Gap{a.Gap, r.LinearizableGap, r.SerializableGap} {
-				if gap != nil {
-					p.Unknown(a.Target, gap)
-					break
-				}
-			}
-			if a.Gap != nil || r.LinearizableGap != nil || r.SerializableGap != nil {
-				continue
-			}
-			if took := max(r.Linearizable, r.Serializable); took > slowRead {
-				p.Warn(a.Target, "took %s to read a key", checks.Seconds(took.Seconds()))
-			} else {
+			mayBeSlow := a.Gap == nil && g.readsMayBeSlow(p, a.Target.Name, r)
+			switch gap, took := cmp.Or(a.Gap, r.LinearizableGap, r.SerializableGap), max(r.Linearizable, r.Serializable); {
+			case gap != nil && mayBeSlow:
+				p.Info(a.Target, "did not read a key in time")
+			case gap != nil:
+				p.Unknown(a.Target, gap)
+			case took > slowRead:
+				warnUnless(p, mayBeSlow, a.Target, "took %s to read a key", checks.Seconds(took.Seconds()))
+			default:
 				p.OK(a.Target, "read a key in %s", checks.Seconds(took.Seconds()))
 			}
 		}
-	}, etcd.TimedReads)
+	}, g.withLeaderFacts(etcd.TimedReads)...)
 }
 
 // fit demands that the member that is to lead can.
@@ -221,6 +220,10 @@ func (g *gate) fit(name string) *checks.Check {
 		for _, a := range as {
 			front = max(front, a.Value.RaftIndex)
 		}
+		var measured budget.Etcd
+		if g.plan.Recipe == moveLeaderID { // the other recipes must move the leadership, and have chosen the best member
+			measured, _ = checks.One(p, memberDelays)
+		}
 		st, gap := checks.Of(p, etcd.Status, target(name))
 		switch {
 		case gap != nil:
@@ -229,8 +232,10 @@ func (g *gate) fit(name string) *checks.Check {
 			p.Warn(target(name), "is a learner")
 		case front-st.RaftIndex > maxLag/10:
 			p.Warn(target(name), "is %d entries behind: its followers would wait for it", front-st.RaftIndex)
+		case measured.LeadsSlowly(name):
+			p.Warn(target(name), "would be a slow leader: its WAL fsync and peer RTT add about %s to a write", checks.Seconds(measured.LeaderDelay(name)))
 		default:
 			p.OK(target(name), "is a voter, %d entries behind", front-st.RaftIndex)
 		}
-	}, etcd.Status)
+	}, g.withLeaderFacts(etcd.Status)...)
 }

@@ -35,7 +35,7 @@ var badVersions = []bad{
 // A recovery from NOSPACE accepts the versions of its plan, since an upgrade cannot
 // finish while writes are rejected.
 func (g *gate) versions(kind Kind) *checks.Check {
-	title, mixed := "all members run the same version, and it is safe for this operation", g.plan.Recipe == noSpaceID
+	title, mixed := "all members run the same version, and it is safe for this operation", g.plan.tolerates(rejectedWrites)
 	if mixed {
 		title = "each member runs the version that it ran at planning, and it is safe for this operation"
 	}
@@ -82,7 +82,7 @@ func (g *gate) versions(kind Kind) *checks.Check {
 // metrics tell. Steps are not held up for them: from the plan on, no member may change
 // its version.
 func (p *planner) upgraded() error {
-	if p.Recipe == noSpaceID {
+	if p.tolerates(rejectedWrites) {
 		p.noteVersions()
 		return nil
 	}

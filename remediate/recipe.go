@@ -29,9 +29,11 @@ type Recipe struct {
 
 // The recipes that others speak of.
 const (
-	defragID   = "etcd-defrag"
-	noSpaceID  = "etcd-nospace"
-	snapshotID = "etcd-snapshot"
+	defragID     = "etcd-defrag"
+	noSpaceID    = "etcd-nospace"
+	compactID    = "etcd-compact"
+	moveLeaderID = "etcd-move-leader"
+	snapshotID   = "etcd-snapshot"
 )
 
 // Recipes lists the recipes, in the order in which they are shown.
@@ -81,7 +83,7 @@ func etcdFacts() []collectors.Any {
 	return []collectors.Any{
 		etcd.Members, etcd.Status, etcd.RaisedAlarms, cluster.Halted, etcd.DB, etcd.TimedReads, etcd.DefragDoubts,
 		etcd.Versions, etcd.UpkeepKeys, etcd.DataDisk, etcd.HistoryMetrics, etcd.CompactorTurn, leases.Leases, apiserver.Instances,
-		etcd.OverrideAlarms, etcd.RootRole, operatorDefrags,
+		etcd.OverrideAlarms, etcd.RootRole, operatorDefrags, memberDelays,
 	}
 }
 
@@ -141,7 +143,7 @@ func (r *Recipe) build(s *collectors.Snapshot, o Options, tool string, preview b
 	}
 	p := &Plan{Schema: schema, Tool: tool, Recipe: r.ID, Created: s.At.UTC().Truncate(time.Millisecond), ValidFor: DefaultValid, Options: o, State: st}
 	pl := &planner{Plan: p, snap: s, gate: newGate(p), preview: preview}
-	if err := pl.allPresent(); err != nil && !r.ChangesMembership() {
+	if err := pl.allPresent(); err != nil {
 		return nil, err
 	}
 	if err := r.plan(pl); err != nil {
@@ -162,7 +164,7 @@ func (r *Recipe) build(s *collectors.Snapshot, o Options, tool string, preview b
 		}
 		pl.gate.done(p.Steps[i].Action, 0)
 	}
-	if len(p.Steps) > 0 && !r.Kube && r.ID != snapshotID && !r.ChangesMembership() { // a dead member is what holds an upgrade up
+	if len(p.Steps) > 0 && !r.Kube && !p.tolerates(unfinishedUpgrade) {
 		if err := pl.upgraded(); err != nil {
 			return nil, err
 		}
@@ -228,13 +230,14 @@ var hints = map[checks.ID]string{
 	"cure-snapshot":        "make one: ktriage fix etcd-snapshot",
 	"cure-defrag-inflight": "wait until it is done, and see who started it: kubectl get cronjobs -A",
 	"cure-apiserver-calm":  "see ktriage doctor; deletions would make it worse",
+	"cure-successor":       "wait, or choose another member: ktriage fix etcd-move-leader --to MEMBER",
 	"cure-source":          "copy another: --members",
 	"cure-version":         "finish the upgrade, or upgrade to a version without the fault",
 }
 
 // allPresent refuses to change a cluster with an absent member, unless the operator accepts that.
 func (p *planner) allPresent() error {
-	if len(p.State.Down) == 0 || p.Recipe == snapshotID {
+	if len(p.State.Down) == 0 || p.tolerates(memberDown) {
 		return nil
 	}
 	members, _ := etcd.Members.One(p.snap)

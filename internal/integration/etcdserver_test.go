@@ -3,12 +3,16 @@
 package integration
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"net/url"
 	"os"
+	"strings"
+	"time"
 
 	"go.etcd.io/etcd/server/v3/embed"
+	"google.golang.org/grpc"
 )
 
 func serveEtcd(conf string) {
@@ -37,10 +41,19 @@ func serveEtcd(conf string) {
 	if m.State != "" {
 		c.ClusterState = m.State
 	}
+	c.GRPCAdditionalServerOptions = []grpc.ServerOption{grpc.ChainUnaryInterceptor(m.delayReads)}
 	e, err := embed.StartEtcd(c)
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
 	panic(<-e.Err())
+}
+
+// delayReads makes a member too slow for the guard on reads while its slowMarker exists.
+func (m memberConfig) delayReads(ctx context.Context, request any, call *grpc.UnaryServerInfo, handle grpc.UnaryHandler) (any, error) {
+	if _, err := os.Stat(m.slowMarker()); err == nil && strings.HasSuffix(call.FullMethod, "/Range") {
+		time.Sleep(2200 * time.Millisecond)
+	}
+	return handle(ctx, request)
 }

@@ -555,3 +555,21 @@ func TestNoSpacePausesOnlyOnRequest(t *testing.T) {
 		t.Errorf("write: %v", err)
 	}
 }
+
+func (m memberConfig) slowMarker() string { return m.Dir + ".slow" }
+
+func TestLeadershipLeavesASlowLeader(t *testing.T) {
+	p := newEtcdCluster(t, 3, 0).patient()
+	slow := p.leader()
+	if err := os.WriteFile(slow.slowMarker(), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	p.mustRun(0, "fix", "etcd-move-leader", "--yes", "--max-stall", "10s")
+	if p.leader() == slow {
+		t.Fatalf("%s still leads", slow.Name)
+	}
+	_, stderr := p.mustRun(cli.ExitRefused, "fix", "etcd-move-leader", "--to", slow.Name, "--yes", "--max-stall", "10s")
+	if !strings.Contains(stderr, "cure-reads: etcd/"+slow.Name) {
+		t.Errorf("moving it back: got %s", stderr)
+	}
+}

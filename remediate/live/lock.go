@@ -105,7 +105,9 @@ func (a *Actuator) LockFor(ctx context.Context, p *remediate.Plan, dir, holder s
 			kube = a.config.Kube
 		}
 		l, err := a.Acquire(ctx, dir, holder, kube)
-		if p.Recipe != remediate.EventsPrune.ID || !isStorageFull(err) {
+		// These plans change an object only if it matches its saved copy, so two runs cannot harm each other.
+		isBlockedBySymptom := (p.RunsUnderNoSpace() && isStorageFull(err)) || (p.RunsUnderFailingWebhook() && isWebhookFailure(err))
+		if !isBlockedBySymptom {
 			return l, err
 		}
 	}
@@ -120,6 +122,12 @@ func (a *Actuator) LockFor(ctx context.Context, p *remediate.Plan, dir, holder s
 func isStorageFull(err error) bool {
 	var r *refusal
 	return errors.As(err, &r) && strings.Contains(r.text, rpctypes.ErrNoSpace.Error())
+}
+
+// isWebhookFailure reports whether the API server could not call an admission webhook. A webhook's denial reads differently.
+func isWebhookFailure(err error) bool {
+	var r *refusal
+	return errors.As(err, &r) && strings.Contains(r.text, "failed calling webhook")
 }
 
 // Kinds tells which locks were taken.

@@ -33,3 +33,27 @@ func TestOnlyPruningProceedsWithoutALeaseUnderNoSpace(t *testing.T) {
 		}
 	}
 }
+
+func TestADeadWebhookDoesNotBlockItsRepair(t *testing.T) {
+	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodGet {
+			http.NotFound(w, r)
+			return
+		}
+		http.Error(w, `{"message":"Internal error occurred: failed calling webhook \"a.example\": no endpoints"}`, http.StatusInternalServerError)
+	}))
+	defer srv.Close()
+	kube, err := NewKube(&rest.Config{Host: srv.URL}, "test")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for recipe, want := range map[string]bool{"events-prune": false, "webhook-open": true} {
+		lock, err := New(Config{Kube: kube}).LockFor(t.Context(), &remediate.Plan{Recipe: recipe}, t.TempDir(), "test")
+		if (err == nil) != want {
+			t.Errorf("%s: got %v", recipe, err)
+		}
+		if err == nil {
+			lock.Release()
+		}
+	}
+}

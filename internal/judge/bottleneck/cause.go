@@ -255,14 +255,22 @@ type leaderMove struct{ to string }
 
 func (m *leaderMove) Args() []string { return []string{"fix", "etcd-move-leader", "--to", m.to} }
 
-// moveLeader returns the step that makes the follower with the fastest disk the leader. There is none unless all were sampled.
+// moveLeader returns the step that makes the follower with the best disk and peer RTT the leader. There is none unless all were
+// sampled, or if that follower would be slow too.
 func (w *weighing) moveLeader() []checks.Remedy {
 	followers := slices.DeleteFunc(slices.Clone(w.Etcd.Members), func(m budget.Member) bool { return m.IsLeader })
 	if len(followers) < 2 || slices.ContainsFunc(followers, func(m budget.Member) bool { return m.Fsync.Window.Count == 0 }) {
 		return nil
 	}
-	best := slices.MinFunc(followers, func(a, b budget.Member) int { return cmp.Compare(a.Fsync.Window.Mean(), b.Fsync.Window.Mean()) })
-	return []checks.Remedy{{Title: "as a stopgap, move etcd's leadership off this member", Action: &leaderMove{best.Name}, Risk: checks.Disruptive}}
+	var names []string
+	for _, m := range followers {
+		names = append(names, m.Name)
+	}
+	best := w.Etcd.NextLeader(names, "")
+	if w.Etcd.LeadsSlowly(best) {
+		return nil
+	}
+	return []checks.Remedy{{Title: "as a stopgap, move etcd's leadership off this member", Action: &leaderMove{best}, Risk: checks.Disruptive}}
 }
 
 // unexplained rewrites the finding of the member in which requests wait for nothing that etcd measures.

@@ -1,0 +1,71 @@
+package remediate
+
+import (
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors"
+)
+
+// A symptom is trouble that would stop a recipe, unless the recipe declares that it tolerates it. A recipe tolerates what it
+// treats and what follows from that, as far as its steps stay safe. Symptoms combine with |.
+//
+// Plans do not store symptoms. Like the guards, they come from the code, by the recipe's ID.
+type symptom uint
+
+const (
+	// noSpaceAlarm is NOSPACE. No other alarm is ever tolerated.
+	noSpaceAlarm symptom = 1 << iota
+	// rejectedWrites means that Leases are late, that an upgrade cannot finish, and that a pause costs only reads.
+	rejectedWrites
+	// slowLeader is the slow reads and lag of the leader at planning, and the delay of the members and API servers that wait for it.
+	slowLeader
+	// memberDown leaves it to the recipe's own guards to decide which members must answer.
+	memberDown
+	// apiServerDown is an API server that does not answer.
+	apiServerDown
+	// unfinishedUpgrade is a cluster version that differs from that of the members.
+	unfinishedUpgrade
+	// failingWebhook is an admission webhook that cannot be called, and so rejects writes.
+	failingWebhook
+)
+
+// RunsUnderNoSpace reports whether the plan must go ahead although etcd rejects writes for lack of space.
+func (p *Plan) RunsUnderNoSpace() bool { return p.tolerates(noSpaceAlarm) }
+
+// RunsUnderFailingWebhook reports whether the plan must go ahead although a webhook that cannot be called rejects writes.
+func (p *Plan) RunsUnderFailingWebhook() bool { return p.tolerates(failingWebhook) }
+
+func (p *Plan) tolerates(s symptom) bool {
+	if othersHaveQuorum := len(p.State.Members)-len(p.State.Down)-1 >= p.State.quorum(); s == slowLeader && !othersHaveQuorum {
+		return false // the election and every later write would wait for the slow member
+	}
+	return tolerated[p.Recipe]&s != 0
+}
+
+// tolerated declares the symptoms of every recipe.
+var tolerated = map[string]symptom{
+	// Both add load or pause a member, which is unsafe while etcd is slow. Neither ends NOSPACE, as etcd-nospace does.
+	defragID:  0,
+	compactID: 0,
+
+	noSpaceID:    noSpaceAlarm | rejectedWrites | apiServerDown,
+	moveLeaderID: slowLeader,
+	snapshotID:   noSpaceAlarm | memberDown | apiServerDown | unfinishedUpgrade,
+	replaceID:    noSpaceAlarm | memberDown | apiServerDown | unfinishedUpgrade,
+	removeID:     noSpaceAlarm | memberDown | apiServerDown | unfinishedUpgrade,
+
+	"webhook-open": failingWebhook,
+	"events-prune": noSpaceAlarm, // not an overloaded API server: deletions add to its load
+
+	// Their guards require the fault, and check nothing that it breaks.
+	"apiservice-remove": 0,
+	"restart-leader":    0,
+}
+
+// warnUnless stops the step for trouble that is not tolerated.
+func warnUnless(p *checks.Pass, isTolerated bool, t collectors.Target, format string, a ...any) {
+	if isTolerated {
+		p.Info(t, format, a...)
+	} else {
+		p.Warn(t, format, a...)
+	}
+}
