@@ -73,7 +73,7 @@ func etcdDataLost(p *checks.Pass) {
 	}
 	t := roleTarget(p, host.Etcd)
 	m, _ := n.Manifest(host.Etcd)
-	if dir, _ := m.Flag("data-dir"); path.IsAbs(dir) && len(m.MountPaths) > 0 && m.Unmounted(dir) {
+	if dir, _ := m.Flag("data-dir"); path.IsAbs(dir) && len(m.MountPaths) > 0 && m.Unmounted(dir) && n.EtcdHoldsCluster() {
 		v := p.Critical(t, "starts with an empty database: no volumeMount in %s covers --data-dir=%s", m.Path, dir).
 			With(condition.FlagName, "data-dir").With(condition.Path, dir).
 			Saw(host.Nodes, "mounts", checks.List(m.MountPaths, 5), "", "").
@@ -98,7 +98,12 @@ func etcdDataLost(p *checks.Pass) {
 	if wouldStartEmpty(n, disks) {
 		switch n.EtcdDataDir().Kind() {
 		case provenance.Observed:
-			reportMissingData(p, m, disks.Emptied)
+			if n.EtcdHoldsCluster() {
+				reportMissingData(p, m, disks.Emptied)
+			} else {
+				p.Unknown(t, unprovenStore(disks.Emptied.Path+" has no data")).
+					With(condition.Role, string(host.Etcd)).With(manifestKey, m.Path).Flag(condition.StartsEmpty)
+			}
 			return
 		case provenance.Assumed: // no cause, but reason enough to withhold the steps that would start etcd
 			gap := collectors.Gapf(collectors.Absent, "etcd's data directory is not known, and the default, %s, has no data", disks.Emptied.Path)
@@ -115,6 +120,10 @@ func etcdDataLost(p *checks.Pass) {
 		p.Nothing(t, "needs a readable etcd data directory, and kubeadm's kubelet.conf or an older kube-apiserver process")
 	case len(peers) > 0 || n.Flag(host.Etcd, "initial-cluster-state", "") == "existing":
 		p.Nothing(t, "this member replicates its data from its peers")
+	case !n.EtcdHoldsCluster() && len(n.Args(host.APIServer)) == 0:
+		p.Nothing(t, "no API server on this node uses the etcd in %s", data.Path)
+	case !n.EtcdHoldsCluster() && data.Initialized.After(inUse.at):
+		p.Unknown(t, unprovenStore(data.Path+" was created after the node's setup"))
 	case data.Initialized.After(inUse.at):
 		p.Critical(t, "data loss: etcd started with an empty database in %s %s ago", data.Path, checks.Span(p.Now().Sub(data.Initialized))).
 			Note(checks.NoteDetail, "%s %s ago", inUse.event, checks.Span(p.Now().Sub(inUse.at))).With(condition.Path, data.Path).
@@ -126,6 +135,11 @@ func etcdDataLost(p *checks.Pass) {
 	default:
 		p.OK(t, "%s dates from the node's setup", data.Path)
 	}
+}
+
+func unprovenStore(observation string) *collectors.Gap {
+	return collectors.Gapf(collectors.Absent, "%s, but no --etcd-servers on this node names that etcd", observation).
+		With("if it is the cluster's etcd, see ktriage explain host-etcd-data-lost")
 }
 
 // A use shows that the cluster had data at some time.

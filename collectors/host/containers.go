@@ -34,6 +34,7 @@ type Container struct {
 	Reason   string         `json:"reason,omitempty"` // Error, OOMKilled, Completed
 	Message  string         `json:"message,omitempty"`
 	Log      string         `json:"log,omitempty"` // a path
+	Pod      string         `json:"pod,omitempty"` // empty in older captures
 }
 
 // A ContainerState is as crictl writes it.
@@ -156,6 +157,7 @@ func (r *ContainerRuntime) ReadVersion(b []byte) error {
 // labels of a container that the kubelet made.
 const (
 	labelNamespace = "io.kubernetes.pod.namespace"
+	labelPod       = "io.kubernetes.pod.name"
 	labelContainer = "io.kubernetes.container.name"
 )
 
@@ -191,6 +193,8 @@ func (r *ContainerRuntime) ReadList(b []byte) error {
 				switch k {
 				case labelContainer:
 					c.Role = Role(v)
+				case labelPod:
+					c.Pod = v
 				case labelNamespace:
 					ns = v
 				}

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/ktriage/ktriage/collectors"
 )
 
 // Disks is where the files of the node are that matter to its control plane.
@@ -90,7 +92,17 @@ type EtcdData struct {
 }
 
 // Storage is where the files are.
-var Storage = fact[Disks]("host.disks", "the file systems and disks that the control plane's files are on, and the contents of etcd's data directory", DisksURL)
+var Storage = &collectors.Fact[Disks]{
+	ID:      "host.disks",
+	Doc:     "the file systems and disks that the control plane's files are on, and the contents of etcd's data directory",
+	Needs:   []collectors.Any{reportedNode},
+	Targets: collectors.Single(Self),
+	Ask: func(*collectors.Snapshot, collectors.Target) []collectors.Request {
+		return []collectors.Request{{Verb: collectors.Get, URL: DisksURL}}
+	},
+	Partial: true,
+	Fold:    foldDisks,
+}
 
 // A MountLine is one file system of /proc/self/mountinfo.
 type MountLine struct {

@@ -23,6 +23,7 @@ func foldNode(s *collectors.Snapshot, _ collectors.Target) collectors.Folder[Nod
 		if gap != nil {
 			return n, gap
 		}
+		n = n.WithSeparateEtcds()
 		if len(rs) > 0 {
 			tails, _ := answer[Tails](rs) // Ends reports the gap
 			inferUnits(&n, tails)
@@ -57,6 +58,37 @@ func foldFiles(s *collectors.Snapshot, _ collectors.Target) collectors.Folder[Fi
 		n, _ := reportedNode.One(s)
 		files, err := answer[Files](rs)
 		files.Named = slices.DeleteFunc(files.Named, func(f File) bool { return n.CommandLine(f.Role).Kind() == provenance.Assumed })
+		if tookAnotherEtcd(n) {
+			files.Named = slices.DeleteFunc(files.Named, func(f File) bool { return f.Role == Etcd })
+		}
 		return files, err
+	}}
+}
+
+// tookAnotherEtcd reports whether the release that captured a node took another etcd for the main one.
+func tookAnotherEtcd(reported Node) bool {
+	return !slices.Equal(reported.Args(Etcd), reported.WithSeparateEtcds().Args(Etcd))
+}
+
+// foldDisks leaves out the data directory of another etcd than the main one.
+func foldDisks(s *collectors.Snapshot, _ collectors.Target) collectors.Folder[Disks] {
+	return collectors.Folder[Disks]{Done: func(rs []collectors.Answered) (Disks, error) {
+		reported, _ := reportedNode.One(s)
+		d, err := answer[Disks](rs)
+		if err != nil || !tookAnotherEtcd(reported) {
+			return d, err
+		}
+		dir := reported.WithSeparateEtcds().EtcdDataDir().Hint()
+		if d.Emptied != nil && d.Emptied.Path != dir {
+			d.Emptied = nil
+		}
+		if reported.EtcdDataDir().Hint() == dir {
+			return d, nil
+		}
+		d.Etcd, d.Places = nil, slices.DeleteFunc(d.Places, func(p Place) bool { return p.What == DataPlace })
+		if dir != "" {
+			d.Missed = append(d.Missed, Missed{What: DataPlace, Reason: collectors.NotAsked, Detail: "the capture has the directory of another etcd instead of " + dir})
+		}
+		return d, nil
 	}}
 }

@@ -10,11 +10,12 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/model/cmdline"
+	"github.com/ktriage/ktriage/internal/model/etcdconf"
 	"github.com/ktriage/ktriage/internal/model/mountpath"
 )
 
 // A Manifest is a file from which the kubelet makes a static pod. It holds of it
-// what is judged: of the environment, whose values may be secret, only the names and Go's own variables.
+// what is judged: of the environment, whose values may be secret, only the names, Go's own variables and etcd's known settings.
 type Manifest struct {
 	Path    string   `json:"path"`
 	Broken  string   `json:"broken,omitempty"` // why the kubelet cannot make a pod of it
@@ -43,6 +44,11 @@ type Manifest struct {
 	// Variant is the same for those files of a node that have the same content, comments and layout aside. It is 0 if
 	// unknown. A digest would do, but would let a secret in the file be guessed from a capture.
 	Variant int `json:"variant,omitempty"`
+
+	// EtcdVariables are the flags that the container's ETCD_* variables stand for.
+	EtcdVariables []string `json:"etcdVariables,omitempty"`
+	// Separate says that it runs another etcd than the cluster's main one. It then has no Role.
+	Separate bool `json:"separate,omitempty"`
 }
 
 type httpProbe struct {
@@ -111,10 +117,11 @@ func ParseManifest(path string, b []byte) Manifest {
 		} `json:"metadata"`
 		Spec struct {
 			Containers []struct {
-				Name      string   `json:"name"`
-				Image     string   `json:"image"`
-				Command   []string `json:"command"`
-				Args      []string `json:"args"`
+				Name      string                         `json:"name"`
+				Image     string                         `json:"image"`
+				Command   []string                       `json:"command"`
+				Args      []string                       `json:"args"`
+				Env       []struct{ Name, Value string } `json:"env"`
 				Resources struct {
 					Limits map[string]string `json:"limits"`
 				} `json:"resources"`
@@ -172,6 +179,13 @@ func ParseManifest(path string, b []byte) Manifest {
 		}
 		m.Image, m.MemoryLimit, m.Mounts, m.MountPaths = c.Image, c.Resources.Limits["memory"], nil, nil
 		m.CPULimit, m.Probes, m.Ports, m.Fields = c.Resources.Limits["cpu"], nil, nil, podFields(b, n)
+		var variables []string
+		for _, v := range c.Env {
+			variables = append(variables, v.Name+"="+v.Value)
+		}
+		if flags := etcdconf.Args(variables); len(flags) > 0 {
+			m.EtcdVariables = redact.Args(flags)
+		}
 		for _, p := range c.Ports {
 			if m.Ports == nil {
 				m.Ports = map[string]string{}

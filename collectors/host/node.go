@@ -114,7 +114,7 @@ type Process struct {
 	Open    int       `json:"open,omitempty"`    // files; 0 if not known
 	MaxOpen int       `json:"maxOpen,omitempty"` // files it may open; 0 if not known
 
-	Separate bool `json:"separate,omitempty"` // an etcd of --etcd-servers-overrides, not the main one
+	Separate bool `json:"separate,omitempty"` // another etcd than the cluster's main one
 }
 
 // Flag is the value of a flag of the command line.

@@ -23,12 +23,14 @@ type Unit struct {
 	Incomplete bool `json:"incomplete,omitempty"`
 	// Flaw is a setting for which systemd would not start it, or nil.
 	Flaw *systemd.Flaw `json:"flaw,omitempty"`
+	// Separate says that it runs another etcd than the cluster's main one.
+	Separate bool `json:"separate,omitempty"`
 }
 
 // Unit returns the systemd service that is expected to run a component. One that is merely installed is not: the component
 // has a manifest or another supervisor, or the unit is disabled and nothing needs it.
 func (n Node) Unit(r Role) (Unit, bool) {
-	i := slices.IndexFunc(n.Units, func(u Unit) bool { return u.Role == r })
+	i := slices.IndexFunc(n.Units, func(u Unit) bool { return u.Role == r && !u.Separate })
 	if _, inPod := n.Manifest(r); i < 0 || inPod || n.Service != nil {
 		return Unit{}, false
 	}

@@ -150,12 +150,9 @@ func (a *etcdAccess) setEndpoints(c Config, hints url.Values, local bool) {
 		choices = append(choices, choice{"an earlier member list", etcd.FromCluster, split(c.Etcd.Fallback)})
 	}
 	choices = append(choices, choice{localServerFlags, etcd.FromNode, a.files.servers})
-	if port := a.files.port(c.Etcd.Store); port != "" {
-		from, addr := "the usual address on a node with such files", "https://127.0.0.1:"+port
-		if own := c.ownEtcd(a.files.profile, port); own != "" && own != addr {
-			from, addr = "--listen-client-urls of this node's etcd", own
-		}
-		choices = append(choices, choice{from, etcd.FromNode, []string{addr}})
+	if a.files.usual && !slices.ContainsFunc(choices, func(ch choice) bool { return len(ch.urls) > 0 }) {
+		from, urls := c.nodeEndpoints(a.files)
+		choices = append(choices, choice{from, etcd.FromNode, urls})
 	}
 	a.origin = etcd.FromCluster // without endpoints, those of etcd's pods are used
 	for _, ch := range choices {

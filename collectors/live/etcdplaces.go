@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/model/distro"
 	"github.com/ktriage/ktriage/internal/model/etcdconf"
+	"github.com/ktriage/ktriage/internal/model/etcdconf/etcdmatch"
 )
 
 // usual lists where the distributions keep a client certificate for etcd on a node.
@@ -62,6 +63,42 @@ func (c Config) onControlPlane() bool {
 		_, err := os.Stat(filepath.Join(c.HostRoot, distro.Path(c.home(p), file)))
 		return err == nil
 	}) != nil
+}
+
+// nodeEndpoints returns the way to the selected etcd from a control-plane node. The flags of the node's API server overrule the
+// distribution's usual port, at which another etcd may listen.
+func (c Config) nodeEndpoints(k keyring) (from string, urls []string) {
+	var server etcdmatch.Client
+	if c.LocalAPIServer != nil {
+		server.Flags = c.LocalAPIServer()
+	}
+	named, port := server.Endpoints(c.Etcd.Store), k.port(c.Etcd.Store)
+	if port == "" || (c.Etcd.Store != "" && len(named) > 0) {
+		return localServerFlags, named
+	}
+	from, addr := "the usual address on a node with such files", "https://127.0.0.1:"+port
+	if own := c.ownEtcd(k.profile, port); own != "" && own != addr {
+		from, addr = "--listen-client-urls of this node's etcd", own
+	}
+	if len(named) > 0 && c.isOtherEtcd(server, addr) {
+		return localServerFlags, named
+	}
+	return from, []string{addr}
+}
+
+// isOtherEtcd reports whether a local URL is known to lead to another etcd than the API server's main one.
+func (c Config) isOtherEtcd(server etcdmatch.Client, addr string) bool {
+	use, isMainElsewhere := server.UseOf(etcdmatch.Settings{"listen-client-urls": addr}), false
+	if c.LocalEtcds != nil {
+		for _, settings := range c.LocalEtcds() {
+			if etcdconf.LocalURL(settings["listen-client-urls"]) == addr {
+				use = server.UseOf(settings)
+			} else if server.UseOf(settings) == etcdmatch.Main {
+				isMainElsewhere = true
+			}
+		}
+	}
+	return use == etcdmatch.Override || (use == etcdmatch.Unreferenced && isMainElsewhere)
 }
 
 // ownEtcd returns the client URL of this node's etcd, by its manifest or else by what runs at the distribution's usual

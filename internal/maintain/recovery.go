@@ -96,6 +96,8 @@ func (s *Session) inspectNode() (staticetcd.Node, error) {
 	switch {
 	case errors.Is(err, etcdnode.ErrNoManifest):
 		return node, &remediate.Refusal{Err: err, Hint: nodeHint + "; if you moved the manifest, put it at " + staticetcd.StoppedManifest}
+	case errors.Is(err, etcdnode.ErrNotMain):
+		return node, &remediate.Refusal{Err: err, Hint: "recovery expects the main etcd in " + staticetcd.Manifest}
 	case errors.Is(err, fs.ErrPermission):
 		return node, &remediate.Refusal{Err: err, Hint: nodeHint}
 	}

@@ -30,9 +30,8 @@ func EtcdSettings(c Config) (all []map[string]string) {
 	n := host.Node{Service: s.service()}
 	s.processes(&n)
 	s.manifests(&n)
-	manifest, _ := n.Manifest(host.Etcd)
 	for _, p := range n.Of(host.Etcd) {
-		if args, complete := s.effectiveArgs(p, manifest); complete {
+		if args, complete := s.effectiveArgs(p, n); complete {
 			add(args)
 		}
 	}
@@ -44,15 +43,14 @@ func EtcdSettings(c Config) (all []map[string]string) {
 
 // configureEtcd completes etcd's command lines from its environment and configuration file.
 func (s *Source) configureEtcd(n *host.Node) {
-	manifest, inPod := n.Manifest(host.Etcd)
+	manifest, inPod := n.WithSeparateEtcds().Manifest(host.Etcd)
 	profile := distro.Named(string(n.Distribution))
 	if inPod && profile.Etcd.EnvFile != "" { // the file is left over from before etcd moved into a pod
 		profile, n.Distribution = distro.Kubeadm, cluster.Kubeadm
 	}
 	for i := range n.Processes {
 		if p := &n.Processes[i]; p.Role == host.Etcd && !p.Away {
-			p.Args, _ = s.effectiveArgs(*p, manifest)
-			p.Separate = isSeparate(*p, profile)
+			p.Args, _ = s.effectiveArgs(*p, *n)
 		}
 	}
 	for i, m := range n.Manifests {
@@ -67,29 +65,37 @@ func (s *Source) configureEtcd(n *host.Node) {
 	}
 }
 
-// isSeparate reports whether a process listens on the port of one of the distribution's separate etcds.
-func isSeparate(p host.Process, profile *distro.Profile) bool {
-	urls, _ := p.Flag("listen-client-urls")
-	for _, port := range profile.Etcd.StorePorts {
-		if strings.Contains(urls+",", ":"+port+",") {
-			return true
-		}
-	}
-	return false
-}
-
 // effectiveArgs returns the command line that is equivalent to a process's flags, variables and configuration file.
-func (s *Source) effectiveArgs(p host.Process, m host.Manifest) (args []string, complete bool) {
+func (s *Source) effectiveArgs(p host.Process, n host.Node) (args []string, complete bool) {
 	env, err := readSome(filepath.Join(s.config.Proc, strconv.Itoa(p.PID), "environ"), smallFile)
 	p.Args = withDefaults(p.Args, etcdconf.Args(strings.Split(string(env), "\x00")))
 	file, ok := p.Flag("config-file")
 	if !ok {
 		return p.Args, err == nil
 	}
-	if args, ok = s.configFile(m.OnHost(file)); !ok {
+	if args, ok = s.processConfig(p, n, file); !ok {
 		return p.Args, false
 	}
 	return append(args, "--config-file="+file), true // etcd ignores all other flags and variables
+}
+
+// processConfig reads a configuration file as a process sees it: two containers can have different files at one path. Without
+// access to the process's root, it uses the volumes of the manifest that names the file.
+func (s *Source) processConfig(p host.Process, n host.Node, file string) (args []string, ok bool) {
+	if b, err := readSome(filepath.Join(s.config.Proc, strconv.Itoa(p.PID), "root", filepath.Clean("/"+file)), smallFile); err == nil {
+		args, err = host.ParseEtcdConfig(b)
+		return args, err == nil
+	}
+	var paths []string
+	for _, m := range n.Manifests {
+		if named, _ := cmdline.Lookup(slices.Concat(m.Args, m.EtcdVariables), "config-file"); m.Role == host.Etcd && named == file {
+			paths = append(paths, m.OnHost(file))
+		}
+	}
+	if paths = slices.Compact(paths); len(paths) > 1 {
+		return nil, false
+	}
+	return s.configFile(append(paths, file)[0])
 }
 
 // configured puts the settings of the --config-file, if there is one, before a command line's own.

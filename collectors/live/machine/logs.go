@@ -41,6 +41,17 @@ type logFile struct {
 	at   time.Time
 }
 
+// owner returns the role and, if the path names it, the pod.
+func (f logFile) owner() (host.Role, string) {
+	for _, prefix := range []string{podLogs + "/kube-system_", containerLogs + "/"} {
+		if rest, ok := strings.CutPrefix(f.path, prefix); ok {
+			pod, _, _ := strings.Cut(rest, "_")
+			return f.role, pod
+		}
+	}
+	return f.role, ""
+}
+
 // logFiles finds the logs of the components, of the newest pod of each, the
 // latest run last. The runtime names them by the run: 0.log, 1.log.
 func (s *Source) logFiles() ([]logFile, []host.Missed) {
@@ -84,7 +95,8 @@ func (s *Source) logFiles() ([]logFile, []host.Missed) {
 			}
 		}
 	}
-	if more := s.otherLogs(out); len(more) > 0 {
+	out = withoutOtherEtcds(s.node(), out, logFile.owner)
+	if more := withoutOtherEtcds(s.node(), s.otherLogs(out), logFile.owner); len(more) > 0 {
 		out, miss = append(out, more...), nil
 	}
 	slices.SortFunc(out, func(a, b logFile) int { return a.at.Compare(b.at) })

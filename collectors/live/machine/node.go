@@ -49,12 +49,6 @@ func (s *Source) readNode() host.Node {
 	if s.config.Root == "" && slices.ContainsFunc(n.Manifests, func(m host.Manifest) bool { return m.References != "" }) {
 		n.KubeletVersion = kubeletVersion("/usr/bin/kubelet", "/usr/local/bin/kubelet") // not PATH: this runs as root
 	}
-	s.configureEtcd(&n)
-	s.units(&n)
-	if _, isUnit := n.Unit(host.APIServer); isUnit { // such a node needs no static pod directory
-		n.Missed = slices.DeleteFunc(n.Missed, func(m host.Missed) bool { return m.What == "manifests" && m.Reason == collectors.Absent })
-	}
-	s.listeners(&n)
 	if addrs, err := net.InterfaceAddrs(); err == nil {
 		for _, a := range addrs {
 			if ip, ok := a.(*net.IPNet); ok {
@@ -62,6 +56,13 @@ func (s *Source) readNode() host.Node {
 			}
 		}
 	}
+	s.configureEtcd(&n)
+	s.units(&n)
+	n = n.WithSeparateEtcds()
+	if _, isUnit := n.Unit(host.APIServer); isUnit { // such a node needs no static pod directory
+		n.Missed = slices.DeleteFunc(n.Missed, func(m host.Missed) bool { return m.What == "manifests" && m.Reason == collectors.Absent })
+	}
+	s.listeners(&n)
 	return n
 }
 

@@ -66,6 +66,7 @@ func (s *Source) containers(ctx context.Context) (host.ContainerRuntime, *collec
 		r.Failed = err.Error()
 		return r, nil
 	}
+	r.Containers = withoutOtherEtcds(s.node(), r.Containers, func(c host.Container) (host.Role, string) { return c.Role, c.Pod })
 	var keep []host.Container
 	for _, role := range host.Components {
 		for _, c := range first(r.Of(role), maxRuns) {

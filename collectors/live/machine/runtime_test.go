@@ -89,9 +89,9 @@ func TestContainersOfTheRuntime(t *testing.T) {
 	serve(t, root, "run/containerd/containerd.sock", &runtimeServer{broken: errors.New("not this one")})
 	got := answer[host.ContainerRuntime](t, newSource(Config{Root: root}, nil), host.ContainersURL)
 	want := host.ContainerRuntime{Socket: "/run/other/runtime.sock", Name: "containerd", Version: "v2.1.4", Containers: []host.Container{
-		{Role: host.Etcd, ID: "gone", State: host.Created, Created: at},
-		{Role: host.APIServer, ID: "new", Attempt: 7, State: host.Running, Created: at.Add(time.Minute), Started: at.Add(time.Minute)},
-		{Role: host.APIServer, ID: "old", Attempt: 6, State: host.Exited, Created: at, Started: at, Finished: at.Add(5 * time.Second), Exit: 137, Reason: "OOMKilled", Message: "it took too much", Log: "/var/log/pods/x/6.log"},
+		{Role: host.Etcd, Pod: "etcd-cp-1", ID: "gone", State: host.Created, Created: at},
+		{Role: host.APIServer, Pod: "kube-apiserver-cp-1", ID: "new", Attempt: 7, State: host.Running, Created: at.Add(time.Minute), Started: at.Add(time.Minute)},
+		{Role: host.APIServer, Pod: "kube-apiserver-cp-1", ID: "old", Attempt: 6, State: host.Exited, Created: at, Started: at, Finished: at.Add(5 * time.Second), Exit: 137, Reason: "OOMKilled", Message: "it took too much", Log: "/var/log/pods/x/6.log"},
 	}}
 	if d := cmp.Diff(want, got); d != "" {
 		t.Error(d)

@@ -22,14 +22,15 @@ var unitDirectories = []string{
 }
 
 // units finds the service of each component that has no other supervisor: the one that is named after it, or else the only
-// enabled one that executes it.
+// enabled one that executes it. It reads all those of etcd, since a node can have several.
 func (s *Source) units(n *host.Node) {
 	n.UnitsRead = true
 	if n.Service == nil {
 		s.kubeletUnit(n)
 	}
+	matched := n.WithSeparateEtcds()
 	roles := slices.DeleteFunc(slices.Clone(host.Components), func(r host.Role) bool {
-		_, inPod := n.Manifest(r)
+		_, inPod := matched.Manifest(r)
 		return inPod || n.Service != nil
 	})
 	if len(roles) == 0 {
@@ -44,14 +45,30 @@ func (s *Source) units(n *host.Node) {
 	}
 	for _, r := range roles {
 		u := s.readUnit(r, string(r)+".service")
-		if len(u.Files) == 0 && len(executing[r]) == 1 {
+		if len(u.Files) == 0 && len(executing[r]) == 1 && r != host.Etcd {
 			u = s.readUnit(r, executing[r][0])
 		}
 		running := slices.ContainsFunc(n.Of(r), func(p host.Process) bool { return p.UnitName() == u.Name })
 		if u.Disabled = !enabled[u.Name]; running || len(u.Files) > 0 {
 			n.Units = append(n.Units, u)
 		}
+		for _, name := range slices.Sorted(slices.Values(executing[r])) {
+			if r == host.Etcd && name != u.Name && !s.isAlias(u, name) {
+				n.Units = append(n.Units, s.readUnit(r, name))
+			}
+		}
 	}
+}
+
+// isAlias reports whether a name leads to the unit file of a service.
+func (s *Source) isAlias(u host.Unit, name string) bool {
+	_, files, _ := s.loadUnit(name)
+	if len(files) == 0 || len(u.Files) == 0 {
+		return false
+	}
+	a, _ := os.Stat(s.at(files[0])) // SameFile is false for a file that cannot be read
+	b, _ := os.Stat(s.at(u.Files[0]))
+	return os.SameFile(a, b)
 }
 
 // kubeletUnit adds the kubelet's service, unless it is kubeadm's: that one fails by design until the node has joined.

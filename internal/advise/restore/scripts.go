@@ -130,7 +130,7 @@ done
 
 	healthScript = `at '[35]' || fail "step 3 of this printout is not done here"
 ctl() {
-  crictl exec "$(crictl ps -q --label io.kubernetes.pod.namespace=kube-system --name '^etcd$')" \
+  crictl exec "$(@CONTAINERS@ '^etcd$')" \
     etcdctl @ETCDCTL_FLAGS@ "$@"
 }
 @DISARM@healthy() { ctl endpoint health --cluster && [ "$(ctl member list | grep -c ', started,')" -ge @COUNT@ ]; }

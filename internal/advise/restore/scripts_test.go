@@ -346,3 +346,15 @@ func TestDedicatedEtcdNodes(t *testing.T) {
 		t.Errorf("got %+v", s)
 	}
 }
+
+func TestScriptsIgnoreTheContainerOfAnotherEtcd(t *testing.T) {
+	n := newNode(t)
+	n.e.Node.OtherPods = []string{"etcd-events"}
+	const crictl = `crictl() { case "$*" in pods*' ^etcd-events-') echo p ;; *'--pod p') echo events ;; ps*) printf '%s\n' $ids ;; esac; }; `
+	script := n.print().script("@CONTAINERS@ '^etcd$'", n.e.Node.Peer)
+	for running, want := range map[string]string{"events main": "main\n", "events": "\n"} {
+		if got := n.bash(true, crictl+"ids='"+running+"'; "+script); got != want {
+			t.Errorf("with %s: got %q, want %q", running, got, want)
+		}
+	}
+}

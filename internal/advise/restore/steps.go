@@ -64,9 +64,13 @@ func (r *Runbook) script(script string, m staticetcd.Peer) string {
 		return ""
 	}
 	bound := r.BoundFor(m, r.Snapshot, hasPeer(r.Members, m))
+	containers := listContainers
+	if r.otherEtcdPods(m) != "" && strings.Contains(script, "@CONTAINERS@") {
+		containers, script = "containers", containersFunction+script
+	}
 	text := strings.NewReplacer(
 		"@RUN@", r.Runtime.runFunction(),
-		"@CONTAINERS@", "crictl ps -q --label io.kubernetes.pod.namespace=kube-system --name",
+		"@CONTAINERS@", containers,
 		"@FETCH@", when(!r.Node.HasURL(m.URLs), fetchScript),
 		"@SKIP_HASH@", when(!r.Snapshot.Checksum, "--skip-hash-check "),
 		"@FIND_WAL@", when(r.Node.WALDir != "", findWALScript),
@@ -106,7 +110,8 @@ func (r *Runbook) script(script string, m staticetcd.Peer) string {
 		"STAGED": "ktriage-restore-" + r.Stamp, "ASIDE": staticetcd.Aside("", r.Stamp),
 		"MANIFESTS": staticetcd.ManifestDir, "MANIFEST": staticetcd.Manifest, "STOPPED": staticetcd.StoppedManifest,
 		"CA": staticetcd.ConfigDir + "/pki/ca.crt", "CA_SHA256": fmt.Sprintf("%x", sha256.Sum256(r.ClusterCA)),
-		"GONE": goneVariable, "DAMAGED": damagedPattern, "MEMBERS_FLAG": r.membersFlag(),
+		"OTHER_PODS": r.otherEtcdPods(m),
+		"GONE":       goneVariable, "DAMAGED": damagedPattern, "MEMBERS_FLAG": r.membersFlag(),
 		"HELD": unfinished.HoldingDir, "RECORD": unfinished.RecordFile, "SEPARATED": unfinished.SeparatedFile,
 	} {
 		pairs = append(pairs, "@"+name+"@", command.Quote(value))

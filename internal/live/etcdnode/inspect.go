@@ -51,6 +51,9 @@ func (r Root) Inspect() (n staticetcd.Node, err error) {
 	if n.Member, err = staticetcd.Parse(manifest); err != nil {
 		return n, fmt.Errorf("%s: %w", file, err)
 	}
+	if n.OtherPods, err = r.otherEtcds(manifest, n.Unfinished); err != nil {
+		return n, fmt.Errorf("%s: %w", file, err)
+	}
 	if n.Running, err = isLocked(r.Path(n.Database())); err != nil {
 		return n, err
 	}

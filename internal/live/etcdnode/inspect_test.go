@@ -53,3 +53,25 @@ func TestObstacles(t *testing.T) {
 		}
 	}
 }
+
+func TestRecoveryIsOnlyForTheMainEtcd(t *testing.T) {
+	pod := func(name, command string) string {
+		return strings.NewReplacer("{name: etcd}", "{name: "+name+"}", "[etcd,", "["+command+",").Replace(manifest)
+	}
+	for servers, want := range map[string]error{"https://a:2379": nil, "https://a:2479": ErrNotMain} {
+		root := Root(t.TempDir())
+		for name, command := range map[string]string{
+			"etcd":           `etcd, "--advertise-client-urls=https://a:2379"`,
+			"second":         `etcd, "--advertise-client-urls=https://a:2479"`,
+			"kube-apiserver": `kube-apiserver, "--etcd-servers=` + servers + `"`,
+		} {
+			path := root.Path(staticetcd.ManifestDir + "/" + name + ".yaml")
+			if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, []byte(pod(name, command)), 0o600)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if node, err := root.Inspect(); !errors.Is(err, want) || (err == nil && strings.Join(node.OtherPods, ",") != "second") {
+			t.Errorf("%s: got other pods %q and %v, want %v", servers, node.OtherPods, err, want)
+		}
+	}
+}

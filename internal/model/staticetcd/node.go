@@ -18,6 +18,8 @@ type Node struct {
 	Obstacles []string // why etcd would not start even with good data
 
 	Unfinished unfinished.State
+	// OtherPods names the static pods that run another etcd, as their manifests do.
+	OtherPods []string
 }
 
 // NodeURL is the request of LocalNode. Only maintenance sessions answer it.
