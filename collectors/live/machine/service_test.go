@@ -115,7 +115,8 @@ func TestTheKubeletOfRKE2WritesToAFile(t *testing.T) {
 	write(t, filepath.Join(root, "var/lib/rancher/rke2/server/tls/ca.crt"), nil)
 	write(t, filepath.Join(root, "var/lib/kubelet/x"), nil)
 	write(t, filepath.Join(root, "proc/stat"), []byte("btime 1\n"))
-	write(t, filepath.Join(root, "var/lib/rancher/rke2/agent/logs/kubelet.log"), []byte("E0102 03:04:05.123456      38 run.go:72] \"command failed\" err=\"no memory cgroup\"\n"))
+	day := time.Now().AddDate(0, 0, -2).Format("0102")
+	write(t, filepath.Join(root, "var/lib/rancher/rke2/agent/logs/kubelet.log"), []byte("E"+day+" 03:04:05.123456      38 run.go:72] \"command failed\" err=\"no memory cgroup\"\n"))
 	tail, _ := answer[host.Tails](t, newSource(Config{Root: root}, nil), host.TailsURL).Of(host.Kubelet)
 	if age := time.Since(tail.Last); len(tail.Lines) != 1 || age < 0 || age > 367*24*time.Hour {
 		t.Errorf("got %+v, whose lines have no year", tail)
