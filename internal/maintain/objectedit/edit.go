@@ -48,6 +48,7 @@ type record struct {
 	Available int       `json:"available,omitempty"` // the replicas before the edit
 
 	Passed []canary.Stage `json:"passed,omitempty"` // the exercises before the edit
+	Failed []canary.Stage `json:"failed,omitempty"`
 }
 
 // An object is one object of an edit. Before is nil if the edit creates it, and After if the edit deletes it.
@@ -187,9 +188,6 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 		if old, w := workloadOf(now), workloadOf(next); old != nil && w != nil {
 			w.Status = old.Status
 			p.Notes = append(p.Notes, w.disturbance(old))
-			if stopsPods := w.rolls(old) || w.desired() < old.desired(); stopsPods && old.existing() > 0 && hasLocalData(old.pod()) {
-				p.Notes = append(p.Notes, "each pod that stops loses the data in its emptyDir and ephemeral volumes, which no rollback restores")
-			}
 			if d == txn.Forward {
 				e.Available = old.available()
 				if e.rollout, err = e.startRollout(ctx, old); err != nil {
@@ -197,7 +195,7 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 				}
 			}
 		}
-		for _, note := range []string{x.migrationNote(d), x.undoLimit()} {
+		for _, note := range []string{localDataNote(now, next), x.migrationNote(d), x.undoLimit()} {
 			if note != "" {
 				p.Notes = append(p.Notes, note)
 			}

@@ -31,6 +31,19 @@ func hasLocalData(p *corev1.Pod) bool {
 	return slices.ContainsFunc(p.Spec.Volumes, func(v corev1.Volume) bool { return v.EmptyDir != nil || v.Ephemeral != nil })
 }
 
+// localDataNote warns of a change that stops a workload's pods with local data, or returns "".
+func localDataNote(now, next document) string {
+	old, w := podOwnerOf(now), podOwnerOf(next)
+	if old == nil || w == nil || old.existing() == 0 || !hasLocalData(old.pod()) {
+		return ""
+	}
+	w.Status = old.Status
+	if replacesPods := workloadOf(now) != nil && w.rolls(old); replacesPods || w.desired() < old.desired() {
+		return "each pod that stops loses the data in its emptyDir and ephemeral volumes, which no rollback restores"
+	}
+	return ""
+}
+
 func hasEnded(p *corev1.Pod) bool {
 	return p.Status.Phase == corev1.PodFailed || p.Status.Phase == corev1.PodSucceeded
 }

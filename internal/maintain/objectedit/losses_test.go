@@ -2,6 +2,7 @@ package objectedit
 
 import (
 	"net/http"
+	"strings"
 	"testing"
 )
 
@@ -74,4 +75,31 @@ func TestARollbackSaysWhatWasLost(t *testing.T) {
 	err := s.fix("deploy/web", "set spec.template.image=new")
 	s.want(err, "of these deleted pods is gone: shop/cache\n", "each pod that stops loses the data")
 	s.want(err, "no controller recreates them: shop/old")
+}
+
+func TestThePreviewWarnsOfLostLocalData(t *testing.T) {
+	const partitioned = "updateStrategy: {rollingUpdate: {partition: 2}}"
+	for _, tt := range []struct {
+		kind, spec, status, change string
+		want                       bool
+	}{
+		{"StatefulSet", partitioned, "replicas: 2", "updateStrategy.rollingUpdate.partition=0", true},
+		{"StatefulSet", partitioned, "replicas: 2, updatedReplicas: 2", "updateStrategy.rollingUpdate.partition=0", false},
+		{"DaemonSet", "updateStrategy: {type: OnDelete}", "currentNumberScheduled: 2", "updateStrategy.type=RollingUpdate", true},
+		{"ReplicaSet", "replicas: 2", "replicas: 2", "replicas=1", true},
+		{"ReplicaSet", "replicas: 2", "replicas: 2", "template.spec.hostname=a", false},
+		{"Job", "parallelism: 1", "active: 1", "suspend=true", true},
+		{"Job", "parallelism: 1", "", "suspend=true", false},
+	} {
+		s := newServer(t)
+		s.runner.DryRun = true
+		s.put(web, parse(t, "{apiVersion: apps/v1, kind: "+tt.kind+", status: {"+tt.status+"}, spec: {"+tt.spec+", selector: {}, template: {spec: {volumes: [{emptyDir: {}}]}}}}"))
+		if tt.kind == "Job" {
+			s.change(web, "apiVersion", "batch/v1")
+		}
+		s.want(s.fix("deploy/web", "set spec."+tt.change), "")
+		if got := strings.Contains(s.out.String(), "each pod that stops loses the data"); got != tt.want {
+			t.Errorf("%+v: got %t", tt, got)
+		}
+	}
 }

@@ -123,6 +123,9 @@ func (e *Edit) Baseline(ctx context.Context, d txn.Direction) {
 		if t.passed(x.stage) && (d == txn.Forward || slices.Contains(e.Passed, x.stage)) {
 			n.expected = append(n.expected, x.stage)
 		}
+		if d == txn.Forward && t.Step(x.stage).Outcome == canary.Failed {
+			e.Failed = append(e.Failed, x.stage)
+		}
 	}
 	if d == txn.Forward {
 		e.Passed = n.expected
@@ -196,16 +199,21 @@ func (e *Edit) daemonNodes(ctx context.Context) (ready, updated []string) {
 	return ready, updated
 }
 
-// unproven says which exercises did not pass in the last trial, and why. Going back, only those that passed before count.
-func (n *network) unproven(d txn.Direction) (reasons []string) {
+// unproven says which exercises did not pass in the last trial, and why. Going back, a failure from before the edit may return.
+func (e *Edit) unproven(d txn.Direction) (reasons []string) {
+	n := e.network
 	var told []string
 	for _, x := range exercises {
 		step := n.last.Step(x.stage)
 		isRelevant := !x.needsDNS || n.providers[0].role != serviceProxy
 		isRequired := slices.Contains(n.expected, x.stage) || (d == txn.Forward && isRelevant)
+		mayFail := d == txn.Back && slices.Contains(e.Failed, x.stage)
+		isBroken := step.Outcome == canary.Failed && !mayFail
 		switch {
-		case !isRequired, step.Outcome == canary.Done, slices.Contains(told, step.Detail):
+		case !isRequired && !isBroken, step.Outcome == canary.Done, slices.Contains(told, step.Detail):
 			continue
+		case isBroken && d == txn.Back:
+			reasons = append(reasons, x.name+" fails: "+step.Detail)
 		case step.Outcome == canary.Failed:
 			reasons = append(reasons, x.name+" fails, and was not seen to work before either: "+step.Detail)
 		default:

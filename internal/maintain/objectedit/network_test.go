@@ -7,6 +7,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/ktriage/ktriage/internal/live/prober"
 	"github.com/ktriage/ktriage/internal/model/canary"
 )
 
@@ -105,5 +106,32 @@ func TestTheRBACOfAProviderBelongsToIt(t *testing.T) {
 		if got := s.cluster.providersUsing(t.Context(), parse(t, text)); len(got) != want {
 			t.Errorf("%s: got %d providers, want %d", text, len(got), want)
 		}
+	}
+}
+
+func TestAProxyIsNotVerifiedWhileTheDNSServiceFails(t *testing.T) {
+	s := newProxyServer(t, func(int) canary.Outcome { return canary.Done })
+	try := s.cluster.try
+	s.cluster.try = func(ctx context.Context, namespace, node string) trial {
+		result := try(ctx, namespace, node)
+		result.Steps = append(result.Steps, canary.Step{Stage: prober.DNSReached, Outcome: canary.Failed, Detail: "timeout"})
+		return result
+	}
+	s.want(s.fix("daemonset/proxy", "set spec.template.spec.serviceAccountName=other"), "", "not verified: connecting to the DNS Service fails")
+}
+
+func TestAnUndoThatLeavesServicesBrokenIsNotVerified(t *testing.T) {
+	// Without a first trial, the record is like that of a release that had no exercises.
+	for _, hasFirstTrial := range []bool{true, false} {
+		outcome := canary.Done
+		s := newProxyServer(t, func(int) canary.Outcome { return outcome })
+		try := s.cluster.try
+		if !hasFirstTrial {
+			s.cluster.try = func(context.Context, string, string) trial { return trial{} }
+		}
+		s.want(s.fix("daemonset/proxy", "set spec.template.spec.serviceAccountName=other"), "")
+		s.cluster.try, outcome = try, canary.Failed
+		s.want(s.undo(), "", "is undone, but not verified: connecting to a new Service fails: why")
+		s.wantField(proxy, "spec.template.spec.serviceAccountName", "proxy")
 	}
 }

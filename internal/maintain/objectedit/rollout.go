@@ -44,6 +44,8 @@ type workload struct {
 		ObservedGeneration                                                                      int64
 		Replicas, UpdatedReplicas, AvailableReplicas                                            int
 		DesiredNumberScheduled, CurrentNumberScheduled, UpdatedNumberScheduled, NumberAvailable int
+
+		Active int // of a Job
 	}
 }
 
@@ -70,7 +72,9 @@ func (w *workload) desired() int { return *cmp.Or(w.Spec.Replicas, &w.Status.Des
 
 func (w *workload) updated() int { return w.Status.UpdatedReplicas + w.Status.UpdatedNumberScheduled }
 
-func (w *workload) existing() int { return w.Status.Replicas + w.Status.CurrentNumberScheduled }
+func (w *workload) existing() int {
+	return w.Status.Replicas + w.Status.CurrentNumberScheduled + w.Status.Active
+}
 
 func (w *workload) complete() bool {
 	return w.available() >= w.desired() && w.updated() >= w.desired() && w.existing() <= w.desired()
@@ -86,8 +90,10 @@ func (w *workload) releasesTemplate(old *workload) bool {
 
 // rolls reports whether the controller replaces the pods of old.
 func (w *workload) rolls(old *workload) bool {
+	hasOutdatedPods := old.updated() < old.existing()-w.Spec.UpdateStrategy.RollingUpdate.Partition
+	resumes := (old.Spec.Paused && !old.complete()) || (w.releasesTemplate(old) && hasOutdatedPods)
 	return !w.Spec.Paused && w.Spec.UpdateStrategy.Type != "OnDelete" &&
-		(!equal(w.Spec.Template, old.Spec.Template) || old.Spec.Paused && !old.complete())
+		(!equal(w.Spec.Template, old.Spec.Template) || resumes)
 }
 
 // disturbance says what an edit does to the running replicas.

@@ -107,7 +107,7 @@ func (e *Edit) accept(d txn.Direction, p progress, seen signs) error {
 	if p.waiting != "" {
 		reasons = []string{p.waiting}
 	} else if e.network != nil {
-		reasons = e.network.unproven(d)
+		reasons = e.unproven(d)
 	}
 	switch fields := e.Objects[0].uncertainFields(); {
 	case len(reasons) > 0:
