@@ -259,9 +259,12 @@ func (r Runner) agree(ctx context.Context, e *journal.Entry, t Target, d Directi
 	}
 	exerciser, exercises := t.(Exerciser)
 	if exercises {
-		exerciser.Baseline(ctx, d)
-		if ctx.Err() != nil {
-			return nil, fmt.Errorf("interrupted, and nothing was changed: %w", context.Cause(ctx))
+		// The canary outlives SIGHUP to clean up. Without its results, nothing could roll the edit back.
+		guarded, release := r.guard(ctx)
+		exerciser.Baseline(guarded, d)
+		interruption := context.Cause(guarded)
+		if release(); interruption != nil {
+			return nil, fmt.Errorf("interrupted, and nothing was changed: %w", interruption)
 		}
 	}
 	if r.Confirm != nil || exercises { // time has passed
