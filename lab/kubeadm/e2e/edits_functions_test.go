@@ -21,6 +21,8 @@ func testEditedFunctions(t *testing.T, lab *kubeadm.Lab) {
 		{"kubelet-config --set maxPods=3", editRefused, "would take 3 pods"},
 		{"kubelet-config --set systemReserved.memory=1Pi", editRefused, "the node's pods request"},
 		{`kubelet-config --set evictionHard["imagefs.available"]=1Pi`, editRefused, "would evict pods"},
+		{"manifest kube-apiserver --set-flag etcd-prefix=/kubernetes", editRefused, "does not hold this cluster's current objects"},
+		{"manifest etcd --set-flag max-request-bytes=2000", editFailed, "request is too large"},
 		{"manifest kube-apiserver --set-flag authorization-mode=RBAC", editFailed, "the kubelet cannot read its Node"},
 		{"manifest kube-apiserver --set-flag api-audiences=vault", editFailed, "accepting the tokens of running pods worked before"},
 	} {
@@ -30,7 +32,7 @@ func testEditedFunctions(t *testing.T, lab *kubeadm.Lab) {
 	}
 	for _, args := range []string{
 		"manifest etcd --set-flag quota-backend-bytes=4000000000",
-		"manifest kube-apiserver --set-flag max-requests-inflight=800",
+		"manifest kube-apiserver --set-flag max-requests-inflight=800 --set-flag etcd-servers=https://localhost:2379",
 		"manifest kube-controller-manager --set-flag kube-api-qps=200",
 		"manifest kube-scheduler --set-flag kube-api-qps=200",
 		"kubelet-config --set staticPodPath=/etc/kubernetes/manifests/",
