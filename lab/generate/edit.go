@@ -32,10 +32,10 @@ type EditResult struct {
 }
 
 const (
-	// editTimeout is long enough for a harmless restart of the only API server.
-	editTimeout = 100 * time.Second
+	// editTimeout is ktriage's default. A harmless edit of the only API server or etcd member can take over 100 s.
+	editTimeout = 3 * time.Minute
 	// fixLimit ends a ktriage that hangs. It is far above an edit and its rollback.
-	fixLimit = 5 * editTimeout
+	fixLimit = 3 * editTimeout
 	// editSettleLimit lets the leaders that lost their Leases during an edit start again.
 	editSettleLimit = 30 * time.Second
 )

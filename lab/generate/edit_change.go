@@ -83,7 +83,11 @@ func (n Node) manifestChange(e Edit) (Change, error) {
 			fix = append(fix, "--mount", file)
 		}
 	}
-	return n.changeThroughFix(Flag, e.Target, n.Pods[i].Path, fix), nil
+	c := n.changeThroughFix(Flag, e.Target, n.Pods[i].Path, fix)
+	if e.Target == "etcd" { // the undo restarts the kubelet, which would wait for minutes on an API server that has no etcd
+		c.Restart = append(c.Restart, "kube-apiserver")
+	}
+	return c, nil
 }
 
 func (n Node) kubeletChange(e Edit) (Change, error) {
