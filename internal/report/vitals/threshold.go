@@ -11,13 +11,14 @@ import (
 type gauge struct {
 	check     checks.ID
 	threshold string  // the name of the check's threshold for a warning
+	early     string  // the name of a second one, which is usually lower
 	fixed     float64 // its limit, if that is not configurable
 	ofQuota   bool    // the threshold is a share of the database quota
 }
 
 var gauges = map[collectors.Component]map[string]gauge{
 	collectors.Etcd: {
-		"fsync p99":    {check: "etcd-wal-fsync-slow", threshold: "warn"},
+		"fsync p99":    {check: "etcd-wal-fsync-slow", threshold: "warn", early: "early-warn"},
 		"commit p99":   {check: "etcd-backend-commit-slow", threshold: "warn"},
 		"peer rtt p99": {check: "etcd-peer-rtt-high", threshold: "warn"},
 		"db size":      {check: "etcd-db-quota-usage", threshold: "warn", ofQuota: true},
@@ -46,18 +47,17 @@ func WithThresholds(vs []Vital, cs []*checks.Check, tuning checks.Tuning) []Vita
 		}
 		limit := g.fixed
 		for _, t := range cs[n].Thresholds {
-			if t.Name == g.threshold {
-				limit = t.Default
+			value := t.Default
+			if moved, ok := tuning[g.check][t.Name]; ok {
+				value = moved.Value
+			}
+			warns := t.Name == g.threshold || t.Name == g.early
+			if warns && (limit == 0 || value < limit) {
+				limit = value
 			}
 		}
-		if moved, ok := tuning[g.check][g.threshold]; ok {
-			limit = moved.Value
-		}
-		switch {
-		case g.ofQuota:
+		if g.ofQuota {
 			limit *= quota(vs, v.Target)
-		case v.Unit == "%":
-			limit *= 100
 		}
 		vs[i].Threshold = limit
 	}

@@ -10,8 +10,8 @@ import (
 
 func TestThresholds(t *testing.T) {
 	want := map[string]float64{
-		"fsync p99": 0.5, "commit p99": 0.1, "peer rtt p99": 0.15, "db size": 750, "pending": 5, "apply lag": 1000,
-		"write p99": 1, "read p99": 1, "etcd p99": 1, "datastore p99": 1, "error ratio": 1,
+		"fsync p99": 0.128, "commit p99": 0.1, "peer rtt p99": 0.15, "db size": 750, "pending": 5, "apply lag": 1000,
+		"write p99": 1, "read p99": 1, "etcd p99": 1, "datastore p99": 1, "error ratio": 0.01,
 	}
 	vs := []Vital{{Component: collectors.Etcd, Name: "db quota", Value: 1000}}
 	for component, byName := range gauges {
