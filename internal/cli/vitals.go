@@ -19,8 +19,9 @@ func (a *app) vitals() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "vitals [FILE...]",
 		Short: "Show rates, latencies, sizes, queues and leaders",
-		Long: `Show the control plane's key metrics without running checks: request rates and
-latency, etcd disk latency and size, Pending pods, queues and lease holders.
+		Long: `Show the control plane's key metrics: request rates and latency, etcd disk
+latency and size, Pending pods, queues and lease holders. A ! marks a value
+that is higher than recommended.
 
 Exit codes: 0, or 3 if no metric could be read.`,
 		Example: `  ktriage vitals
