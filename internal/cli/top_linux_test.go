@@ -163,7 +163,7 @@ func TestTopOnATerminal(t *testing.T) {
 	p.presses("\x1b")
 	p.sees("enter open")
 	p.resize(120, 40)
-	p.sees("apply lag", "enter open")
+	p.sees("unapplied entries", "enter open")
 	p.presses("\x03")
 	if code := <-ended; code != ExitOK {
 		t.Errorf("it ended with %v", code)

@@ -142,7 +142,7 @@ func (w *watcher) take(s seen) (again bool) {
 		again = silent
 	}
 	requests := w.spent + w.origin.Cost().Requests
-	w.view.Cost = fmt.Sprintf("%.1f requests/s", float64(requests)/max(1, now.Sub(w.started).Seconds()))
+	w.view.Cost = fmt.Sprintf("sending %.1f requests/s", float64(requests)/max(1, now.Sub(w.started).Seconds()))
 	return again
 }
 
@@ -163,6 +163,6 @@ func (w *watcher) play(ctx context.Context) {
 	w.view.Note = recordedAt(w.shown, len(w.moments), m.StartedAt)
 	if w.shown < len(w.moments) {
 		every, _ := w.loop.Pace()
-		w.view.Note += fmt.Sprintf(" · the next in %s · space pauses", every)
+		w.view.Note += fmt.Sprintf(", the next in %s (space pauses)", every)
 	}
 }

@@ -173,6 +173,12 @@ func isOver(p report.Problem, r *report.Report) (seen, over bool) {
 	return all > 0 && !unknown, true
 }
 
+// The states of a problem that is no longer reported.
+const (
+	resolved  = "resolved"
+	unchecked = "unchecked"
+)
+
 // An Item is a line below the numbers, which can be opened.
 type Item struct {
 	Key     string // stays the same as long as it is about the same
@@ -205,13 +211,13 @@ func (b *Board) Items(now time.Time) []Item {
 		out = append(out, Item{Key: keyOf(*p), Status: strings.ToUpper(p.Status.String()), Text: p.Headline(), When: when, Problem: p})
 	}
 	for _, l := range b.verdict.Lacks() {
-		out = append(out, Item{Key: "unknown " + string(l.Reason) + l.Detail, Status: "UNKNOWN", Text: fmt.Sprintf("%s: %s: %s", checks.Count(len(l.Findings), "finding"), l.Reason, l.Detail), Lack: &l})
+		out = append(out, Item{Key: "unknown " + string(l.Reason) + l.Detail, Status: "UNKNOWN", Text: "Not checked: " + l.Detail, Lack: &l})
 	}
 	for i := range b.ended {
 		e := &b.ended[len(b.ended)-1-i]
-		status := "gone"
+		status := resolved
 		if !e.seen {
-			status = "unseen" // it cannot be judged any more, and may still be there
+			status = unchecked // it cannot be judged any more, and may still be there
 		}
 		out = append(out, Item{Key: "ended " + keyOf(e.Problem), Status: status, Text: e.Headline(), When: checks.Span(now.Sub(e.at)) + " ago", Problem: &e.Problem})
 	}

@@ -158,10 +158,10 @@ func TestProblemsComeAndGo(t *testing.T) {
 		want     string
 	}{
 		{[]string{"etcd-a etcd/1 warning", "etcd-b etcd/1 critical"}, "CRITICAL etcd on 1; WARNING etcd on 1"},
-		{[]string{"etcd-a etcd/1 warning", "etcd-b etcd/1 ok"}, "WARNING etcd on 1 >10s; gone etcd on 1 0s ago"},
-		{[]string{"etcd-a etcd/1 unknown", "etcd-b etcd/1 ok"}, "UNKNOWN 1 finding; unseen etcd on 1 0s ago; gone etcd on 1 10s ago"},
-		{[]string{"etcd-a etcd/1 ok", "etcd-b etcd/1 critical"}, "CRITICAL etcd on 1 new; unseen etcd on 1 10s ago"},
-		{[]string{"etcd-a etcd/1 ok", "etcd-b etcd/1 critical"}, "CRITICAL etcd on 1 10s; unseen etcd on 1 20s ago"},
+		{[]string{"etcd-a etcd/1 warning", "etcd-b etcd/1 ok"}, "WARNING etcd on 1 >10s; resolved etcd on 1 0s ago"},
+		{[]string{"etcd-a etcd/1 unknown", "etcd-b etcd/1 ok"}, "UNKNOWN Not checked; unchecked etcd on 1 0s ago; resolved etcd on 1 10s ago"},
+		{[]string{"etcd-a etcd/1 ok", "etcd-b etcd/1 critical"}, "CRITICAL etcd on 1 new; unchecked etcd on 1 10s ago"},
+		{[]string{"etcd-a etcd/1 ok", "etcd-b etcd/1 critical"}, "CRITICAL etcd on 1 10s; unchecked etcd on 1 20s ago"},
 	} {
 		b.Judge(at, reporttest.Made(step.verdicts...))
 		var got []string
@@ -227,7 +227,7 @@ func TestWellIsSoonPast(t *testing.T) {
 	for verdict, want := range map[string]string{"etcd-down etcd/a ok": "UNKNOWN", "etcd-down etcd/a critical": "CRITICAL"} {
 		b := New()
 		b.Judge(t0, reporttest.Made(verdict))
-		if got := b.Frame(&View{Now: t0.Add(90 * time.Second), Every: 5 * time.Second, Columns: 100})[1]; !strings.HasPrefix(got, want) {
+		if got := b.Frame(&View{Now: t0.Add(90 * time.Second), Every: 5 * time.Second, Columns: 100})[0]; !strings.HasPrefix(got, want) {
 			t.Errorf("%s, 90 s later: got %q, want %s", verdict, got, want)
 		}
 	}

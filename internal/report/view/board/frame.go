@@ -7,9 +7,10 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/render/text"
+	"github.com/ktriage/ktriage/internal/report/view/verdict"
+	"github.com/ktriage/ktriage/internal/report/view/vitalsview"
+	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/internal/ui/term"
 )
 
@@ -39,38 +40,14 @@ type Asking struct {
 	Judging   bool
 }
 
-// The colours, as codes of a terminal. None carries a meaning that is not also
-// in the words.
-const (
-	bold    = "\x1b[1m"
-	faint   = "\x1b[2m"
-	red     = "\x1b[1;31m"
-	green   = "\x1b[1;32m"
-	yellow  = "\x1b[1;33m"
-	magenta = "\x1b[1;35m"
-	blue    = "\x1b[34m"
-	inverse = "\x1b[7m"
-)
+func (v View) screen() *layout.Screen { return &layout.Screen{Width: v.Columns, Color: v.Color} }
 
-func (v View) paint(code, s string) string {
-	if !v.Color || s == "" {
-		return s
-	}
-	return code + s + "\x1b[0m"
+func (v View) faintLine(text string) string {
+	return v.screen().Paint(layout.Faint, term.Fit(term.Clean(text), v.Columns))
 }
 
-func paintOf(status string) string {
-	switch status {
-	case "CRITICAL":
-		return red
-	case "WARNING":
-		return yellow
-	case "UNKNOWN", "unseen":
-		return magenta
-	case "OK", "gone":
-		return green
-	}
-	return blue
+var itemTones = map[string]layout.Tone{
+	"CRITICAL": layout.Critical, "WARNING": layout.Warning, "UNKNOWN": layout.Unknown, unchecked: layout.Unknown, resolved: layout.Good,
 }
 
 // Frame draws the Board.
@@ -83,10 +60,13 @@ func (b *Board) Frame(v *View) []string {
 		v.Open = false
 	}
 	head := b.head(*v)
-	foot := []string{v.paint(faint, term.Fit(v.keys(), v.Columns))}
+	if v.Rows > 0 {
+		head = head[:min(len(head), v.Rows-1)]
+	}
+	foot := []string{v.faintLine(v.keys())}
 	room := v.Rows - len(head) - len(foot)
 	if v.Rows == 0 {
-		return slices.Concat(head, b.numbers(*v, 3), b.list(*v, items, len(items)+1))
+		return slices.Concat(head, b.numbers(*v, spacious), b.list(*v, items, len(items)+1))
 	}
 	var body []string
 	switch {
@@ -98,7 +78,7 @@ func (b *Board) Frame(v *View) []string {
 		// Below the numbers there is room for some lines at least: of the numbers,
 		// the less telling go first.
 		below := max(1, min(len(items), 6)) + 1
-		for most := 3; most > 0; most-- {
+		for most := spacious; most > 0; most-- {
 			if body = b.numbers(*v, most); len(body)+below <= room {
 				break
 			}
@@ -122,58 +102,39 @@ func (v View) late(s checks.Status) time.Duration {
 	return max(time.Minute, 4*v.Every)
 }
 
-// head says what is looked at, how it is, and how old that is.
+// head gives the conclusion, the cluster, and the age of the numbers.
 func (b *Board) head(v View) []string {
-	name, more := "cluster", ""
+	s := v.screen()
+	status, conclusion := b.conclusion(v)
+	if v.Rows > 0 { // a second line would make the tables jump
+		conclusion = term.Fit(term.Clean(conclusion), v.Columns-len(status.String())-2)
+	}
+	verdict.Headline(s, status, conclusion)
+	var cluster string
 	if b.verdict != nil {
-		c := b.verdict.Cluster
-		if c.Name != "" {
-			name = term.Clean(c.Name)
+		cluster = vitalsview.ClusterName(b.verdict.Cluster)
+		if v.Note == "" {
+			cluster += ", checked " + checks.Span(v.Now.Sub(b.judged)) + " ago"
 		}
-		parts := []string{term.Clean(c.Version)}
-		for _, c := range report.ControlPlane() {
-			parts = append(parts, responding(b.verdict, c))
-		}
-		more = strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), " · ")
 	}
-	first := v.paint(bold, term.Fit(name, v.Columns/3)) + "  " + more
-	clock := v.Now.Format("15:04:05")
-	if gap := v.Columns - term.Columns(first) - len(clock); gap > 0 {
-		first += strings.Repeat(" ", gap) + clock
-	}
-	return []string{first, b.status(v), v.paint(faint, term.Fit(b.looking(v), v.Columns)), ""}
+	return append(s.Lines(), v.faintLine(cluster), v.faintLine(b.looking(v)), "")
 }
 
-// responding says briefly whether a component responds, or returns "" if it was not asked.
-func responding(r *report.Report, c collectors.Component) string {
-	if x, ok := r.ReachedOf(c); ok {
-		return fmt.Sprintf("%s %d/%d", c, x.Answered, x.Known)
+func (b *Board) conclusion(v View) (checks.Status, string) {
+	r, age := b.verdict, v.Now.Sub(b.judged)
+	switch {
+	case r == nil:
+		return checks.Unknown, "Waiting for the first results"
+	case age > v.late(r.Status) && v.Note == "":
+		return checks.Unknown, fmt.Sprintf("There has been no result for %s. The last was %s", checks.Span(age), verdict.Cell(r.Status).Text)
+	case len(r.Problems) > 0:
+		return r.Problems[0].Status, r.Problems[0].Headline()
+	case r.Status == checks.Unknown:
+		return checks.Unknown, "Not everything could be checked"
+	case r.Totals.Suppressed > 0:
+		return r.Status, "No problems found, apart from suppressed ones"
 	}
-	for _, s := range r.Components {
-		if state := r.Responding(s); s.Component == c && state != "" {
-			return string(c) + " " + term.Clean(state)
-		}
-	}
-	return ""
-}
-
-func (b *Board) status(v View) string {
-	if b.verdict == nil {
-		return v.paint(magenta, "UNKNOWN") + "   no result yet: waiting for the first window"
-	}
-	n, age := b.verdict.Totals, v.Now.Sub(b.judged)
-	status := strings.ToUpper(b.verdict.Status.String())
-	words := fmt.Sprintf("%s: %d critical, %d warning; %d unknown, %d ok", checks.Count(len(b.verdict.Problems), "problem"), n.Critical, n.Warning, n.Unknown, n.OK)
-	if n.Suppressed > 0 {
-		words += fmt.Sprintf(", %d suppressed", n.Suppressed)
-	}
-	if age > v.late(b.verdict.Status) && v.Note == "" {
-		return v.paint(magenta, "UNKNOWN") + term.Fit(fmt.Sprintf("   no result for %s; the last was %s: %s", checks.Span(age), status, words), v.Columns-7)
-	}
-	if v.Note == "" {
-		words += ", checked " + checks.Span(age) + " ago"
-	}
-	return v.paint(paintOf(status), status) + strings.Repeat(" ", max(1, 10-len(status))) + term.Fit(words, v.Columns-10)
+	return r.Status, "No problems found"
 }
 
 // looking says how old the numbers are, and what is done to have new ones.
@@ -203,16 +164,13 @@ func (b *Board) looking(v View) string {
 	if v.Cost != "" {
 		out = append(out, v.Cost)
 	}
-	return strings.Join(out, " · ")
+	return strings.Join(out, ", ")
 }
 
 // list writes the items, as many as there is room for, around the chosen one.
 func (b *Board) list(v View, items []Item, room int) []string {
-	if b.verdict == nil || room < 1 {
-		return []string{""}
-	}
-	if len(items) == 0 {
-		return []string{v.paint(bold, "problems"), fmt.Sprintf("  none; %s ok", checks.Count(b.verdict.Totals.OK, "finding"))}
+	if len(items) == 0 || room < 1 {
+		return nil
 	}
 	from := 0
 	title := "problems"
@@ -220,21 +178,25 @@ func (b *Board) list(v View, items []Item, room int) []string {
 		from = min(max(0, v.item-room/2), len(items)-room)
 		title += fmt.Sprintf("  %d to %d of %d", from+1, from+room, len(items))
 	}
-	out := []string{v.paint(bold, title)}
+	s := v.screen()
+	s.Text(layout.Strong, term.Fit(title, v.Columns))
 	for i := from; i < min(len(items), from+room); i++ {
 		x := items[i]
-		mark := "  "
+		mark, age := "  ", ""
 		if i == v.item && v.Rows > 0 {
 			mark = "> "
 		}
-		words := term.Fit(term.Clean(x.Text), v.Columns-12-len(x.When)-1)
-		line := mark + v.paint(paintOf(x.Status), x.Status) + strings.Repeat(" ", max(1, 10-len(x.Status))) + words
 		if x.When != "" {
-			line += strings.Repeat(" ", max(1, v.Columns-term.Columns(line)-len(x.When))) + v.paint(faint, x.When)
+			age = " (" + x.When + ")"
 		}
-		out = append(out, line)
+		lead := mark + term.Pad(s.Paint(itemTones[x.Status], x.Status)+" ", layout.Margin)
+		if v.Rows == 0 {
+			s.Hang(lead, layout.Plain, x.Text+age)
+		} else {
+			s.Raw(lead + term.Fit(term.Clean(x.Text), v.Columns-term.Columns(lead+age)) + s.Paint(layout.Faint, age))
+		}
 	}
-	return out
+	return s.Lines()
 }
 
 // opened writes all of one item, as ktriage doctor does.
@@ -244,24 +206,26 @@ func opened(x Item, v View) []string {
 	switch {
 	case x.Problem != nil:
 		switch x.Status {
-		case "gone":
+		case resolved:
 			out = append(out, "Resolved "+x.When+". It was:", "")
-		case "unseen":
+		case unchecked:
 			out = append(out, "Unknown for "+strings.TrimSuffix(x.When, " ago")+"; it may persist. It was:", "")
 		}
 		for l := range strings.Lines(text.Problem(*x.Problem, o)) {
 			out = append(out, term.Fold(strings.TrimSuffix(l, "\n"), v.Columns)...)
 		}
 	case x.Lack != nil:
-		out = term.Wrap(term.Clean(x.Text), v.Columns)
-		if x.Lack.Remedy != "" {
-			out = append(out, "")
-			out = append(out, term.Wrap("fix: "+term.Clean(x.Lack.Remedy), v.Columns)...)
-		}
-		out = append(out, "", "not evaluated:")
+		s := v.screen()
+		verdict.Headline(s, checks.Unknown, x.Text)
+		s.Gap()
+		s.Row("Try", layout.Capitalize(x.Lack.Remedy))
+		t := layout.Table{Title: "check", Headings: []string{"not run on"}}
 		for _, f := range x.Lack.Findings {
-			out = append(out, "  "+term.Clean(fmt.Sprintf("%s on %s", f.Check, f.Target)))
+			t.Add(string(f.Check), f.Target.String())
 		}
+		s.Gap()
+		s.Table(t)
+		out = s.Lines()
 	}
 	return out
 }
@@ -275,11 +239,11 @@ func (v *View) scroll(lines []string, room int) []string {
 func (v View) keys() string {
 	switch {
 	case v.Help:
-		return "↑↓ scroll · ? or esc back · q quit"
+		return "↑↓ scroll   ? or esc back   q quit"
 	case v.Open:
-		return "↑↓ scroll · esc back · ←→ other problems · q quit"
+		return "↑↓ scroll   esc back   ←→ other problems   q quit"
 	}
-	return "↑↓ select · enter open · space pause · r refresh · +- rate · ? help · q quit"
+	return "↑↓ select   enter open   space pause   r refresh   +- rate   ? help   q quit"
 }
 
 func help() []string {
@@ -293,14 +257,14 @@ r            refresh now
 q ctrl-c     quit
 
 Values cover about the last ten seconds. The bars are earlier samples, newest on
-the right. A full bar is at the warning threshold or above, and has the colour
-of its check. A value without a threshold is blue and peaks at half height.
-A dash means no observations. A stale value shows its age.
+the right. A full bar is at or above the threshold for a warning. The bars of a
+value without a threshold peak at half height. A ! marks a value that is higher
+than recommended. A dash means no samples. A stale value shows its age.
 
 A lease counts down until its holder renews it.
 
 >2m: the problem was already present at the start, 2 minutes ago.
-gone: it was checked again and is resolved. unseen: it can no longer be checked.
+unchecked: the problem can no longer be checked, and may persist.
 
 Checks run about every 15 seconds, and less often when responses are slow.`, "\n")
 }

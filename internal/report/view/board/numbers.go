@@ -1,162 +1,153 @@
 package board
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/report/view/vitalsview"
+	"github.com/ktriage/ktriage/internal/report/vitals"
+	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/internal/ui/term"
 )
 
-// A line is a number that has one, what it is called there, and how early it is
-// left out where there is little room: 3 first.
+// A line is a vital that the board shows. Where there is little room, the highest rank is left out first.
 type line struct {
-	component   collectors.Component
-	name, label string
-	rank        int
+	name string
+	rank int
 }
 
-// lines are the numbers that tell most of how a control plane does.
-var lines = []line{
-	{collectors.Etcd, "fsync p99", "fsync p99", 1},
-	{collectors.Etcd, "commit p99", "commit p99", 2},
-	{collectors.Etcd, "peer rtt p99", "peer rtt p99", 3},
-	{collectors.Etcd, "db size", "db size", 2},
-	{collectors.Etcd, "pending", "pending", 3},
-	{collectors.Etcd, "apply lag", "apply lag", 3},
-	{collectors.APIServer, "qps", "requests", 1},
-	{collectors.APIServer, "write p99", "write p99", 1},
-	{collectors.APIServer, "read p99", "read p99", 2},
-	{collectors.APIServer, "list p99", "list p99", 3},
-	{collectors.APIServer, "etcd p99", "etcd p99", 3},
-	{collectors.APIServer, "datastore p99", "datastore p99", 3},
-	{collectors.APIServer, "error ratio", "errors 5xx", 2},
-	{collectors.APIServer, "throttled 429", "rejected 429", 3},
-	{collectors.APIServer, "in flight", "in flight", 2},
-	{collectors.Scheduler, "pending pods", "pending pods", 1},
-	{collectors.Scheduler, "queue active", "active", 2},
-	{collectors.Scheduler, "queue backoff", "backoff", 2},
-	{collectors.Scheduler, "queue unschedulable", "unschedulable", 2},
-	{collectors.Scheduler, "scheduled", "scheduled", 3},
-	{collectors.Scheduler, "attempt p99", "attempt p99", 3},
-	{collectors.Controllers, "queued", "queued", 1},
+// spacious is the rank of the empty lines between the tables.
+const spacious = 7
+
+// tables has the numbers that tell most of how a control plane does.
+var tables = []struct {
+	component collectors.Component
+	lines     []line
+}{
+	{collectors.Etcd, []line{{"fsync p99", 1}, {"commit p99", 3}, {"peer rtt p99", 5}, {"db size", 2}, {"pending", 6}, {"apply lag", 6}}},
+	{collectors.APIServer, []line{
+		{"qps", 1}, {"write p99", 1}, {"read p99", 4}, {"list p99", 6}, {"etcd p99", 6}, {"datastore p99", 6},
+		{"error ratio", 2}, {"throttled 429", 5}, {"in flight", 4},
+	}},
+	{collectors.Scheduler, []line{
+		{"pending pods", 1}, {"queue active", 5}, {"queue backoff", 6}, {"queue unschedulable", 5}, {"scheduled", 6}, {"attempt p99", 6},
+	}},
+	{collectors.Controllers, []line{{"queued", 1}}},
 }
 
-// labelWidth is the column in which the numbers begin.
-const labelWidth = 14
+// The columns have fixed widths, so that they do not move when a value changes.
+const (
+	labelWidth       = 23
+	valueWidth       = 9
+	minColumnWidth   = 16
+	maxColumnWidth   = 40
+	recommendedWidth = 13
+	gutterWidth      = 2
+)
 
 // numbers writes the tables, with all lines up to a rank.
 func (b *Board) numbers(v View, most int) []string {
-	var out []string
-	for _, c := range []collectors.Component{collectors.Etcd, collectors.APIServer} {
-		out = append(out, b.table(v, c, most)...)
+	s := v.screen()
+	for _, t := range tables {
+		s.Table(b.table(v, t.component, slices.DeleteFunc(slices.Clone(t.lines), func(l line) bool { return l.rank > most })))
+		if most == spacious {
+			s.Gap()
+		}
 	}
-	for _, c := range []collectors.Component{collectors.Scheduler, collectors.Controllers} {
-		out = append(out, b.row(v, c, most)...)
+	s.Table(b.leases(v))
+	if most > 3 && len(s.Lines()) > 0 {
+		return append(s.Lines(), "")
 	}
-	out = append(out, b.leases(v)...)
-	if most > 1 && len(out) > 0 {
-		out = append(out, "")
-	}
-	return out
+	return s.Lines()
 }
 
-// table has a column for each instance of a component.
-func (b *Board) table(v View, c collectors.Component, most int) []string {
+// table has a column for each instance of a component, or for the leader of one whose standbys do no work.
+func (b *Board) table(v View, c collectors.Component, lines []line) layout.Table {
 	ss := b.component(c)
-	names := b.names(ss)
-	if len(names) == 0 {
-		return nil
+	title, names, leader := vitalsview.Title(c), b.names(ss), leaderOf(ss)
+	if isElected(c) || len(names) == 0 {
+		names = []string{leader}
 	}
-	// What does not fit is said, not hidden: nine API servers have no room beside
-	// each other.
-	const least = 14
-	left := 0
-	if fit := max(1, (v.Columns-labelWidth)/least); len(names) > fit {
-		left = len(names) - fit
-		names = names[:fit]
+	room := v.Columns - labelWidth
+	if fit := max(1, room/minColumnWidth); len(names) > fit && v.Rows > 0 {
+		title, names = fmt.Sprintf("%s (%d of %d)", title, fit, len(names)), names[:fit]
 	}
-	width := min(40, (v.Columns-labelWidth)/len(names))
-	leader := ""
-	for _, s := range ss {
-		if s.Name == "leader" && s.Text != "" {
-			leader = s.Text
+	hasBars := b.looks > 1 || v.Rows > 0
+	showsLimits := !isElected(c) && (!hasBars || room-recommendedWidth >= len(names)*minColumnWidth)
+	if showsLimits {
+		room -= recommendedWidth
+	}
+	width := max(minColumnWidth, min(maxColumnWidth, room/len(names))) - gutterWidth
+
+	t := layout.Table{Title: term.Pad(title, labelWidth)}
+	for _, name := range names {
+		heading, role := term.Clean(cmp.Or(name, "value")), ""
+		if name == leader && name != "" {
+			role = " (leader)"
+		}
+		if v.Rows > 0 {
+			t.Headings = append(t.Headings, term.Pad(term.Fit(heading, width-len(role))+role, width))
+		} else {
+			t.Headings = append(t.Headings, heading+role)
 		}
 	}
-	head := v.paint(bold, term.Pad(string(c), labelWidth))
-	for _, n := range names {
-		mark := ""
-		if n == leader {
-			mark = " leader"
-		}
-		head += term.Pad(v.paint(bold, term.Fit(term.Clean(n), width-1-len(mark)))+mark, width)
+	if showsLimits {
+		t.Headings = append(t.Headings, "recommended")
 	}
-	if left > 0 {
-		head = strings.TrimRight(head, " ") + fmt.Sprintf(" +%d", left)
-	}
-	out := []string{strings.TrimRight(head, " ")}
 	for _, l := range lines {
-		if l.component != c || l.rank > most {
-			continue
-		}
-		cells := map[string]*series{}
-		number := 7 // columns: the bars of a line begin below each other
+		cells := slices.Repeat(layout.Cells(vitalsview.Absent), len(names))
+		var row []vitals.Vital
 		for _, s := range ss {
-			if s.Name == l.name && s.Of == "" && slices.Contains(names, s.Target.Name) {
-				cells[s.Target.Name] = s
-				number = max(number, term.Columns(word(ss, s)))
+			column := slices.Index(names, cmp.Or(s.Target.Name, names[0]))
+			if s.Name == l.name && s.Of == "" && column >= 0 {
+				row, cells[column] = append(row, s.Vital), b.cell(v, s, width, highest(ss, l.name))
 			}
 		}
-		if len(cells) == 0 {
-			continue
+		if showsLimits {
+			cells = append(cells, layout.Cell{Text: vitalsview.Recommendation(row...)})
 		}
-		row, top := term.Pad(" "+l.label, labelWidth), highest(ss, l.name)
-		for _, n := range names {
-			if s := cells[n]; s != nil && !s.idle {
-				row += term.Pad(b.cell(v, s, word(ss, s), number, width-1, top), width)
-			} else {
-				row += term.Pad("-", width)
-			}
+		if len(row) > 0 {
+			t.Rows = append(t.Rows, append(layout.Cells(vitalsview.Label(row[0])), cells...))
 		}
-		out = append(out, strings.TrimRight(row, " "))
 	}
-	return out
+	return t
 }
 
-// word writes a number: of a database also how much of its quota it is.
-func word(ss []*series, s *series) string {
-	out := term.Clean(strings.TrimSuffix(s.String(), " (in window)"))
-	if s.Name == "db size" {
-		for _, q := range ss {
-			if q.Name == "db quota" && q.Target.Is(s.Target) && q.Value > 0 {
-				out += " " + checks.Percent(s.Value/q.Value)
-			}
+func isElected(c collectors.Component) bool {
+	return c == collectors.Scheduler || c == collectors.Controllers
+}
+
+// leaderOf returns the instance that was last seen to lead, or "".
+func leaderOf(ss []*series) (name string) {
+	var latest time.Time
+	for _, s := range ss {
+		switch {
+		case s.Name == "leader":
+			return s.Text
+		case isElected(s.Component) && s.Target.Name != "" && !s.at.Before(latest):
+			name, latest = s.Target.Name, s.at
 		}
 	}
-	return out
+	return name
 }
 
 // cell writes a number and what it was before, or how old it is.
-func (b *Board) cell(v View, s *series, word string, number, width int, top float64) string {
-	if s.at.Before(b.looked) {
-		return v.paint(faint, term.Fit(word+" "+checks.Span(v.Now.Sub(s.at))+" old", width))
+func (b *Board) cell(v View, s *series, width int, top float64) layout.Cell {
+	cell := vitalsview.Cell(s.Vital)
+	switch {
+	case s.idle:
+		return layout.Cell{Text: vitalsview.Absent}
+	case s.at.Before(b.looked):
+		return layout.Cell{Text: term.Fit(cell.Text+" "+checks.Span(v.Now.Sub(s.at))+" old", width), Tone: layout.Faint}
+	case b.looks > 1:
+		cell.Text = term.Pad(cell.Text+" ", valueWidth)
+		cell.Text += b.spark(s, max(0, width-term.Columns(cell.Text)), top)
 	}
-	room := width - number - 1
-	if room < 3 {
-		return term.Fit(word, width)
-	}
-	return term.Pad(word, number) + " " + v.paint(b.colour(s), b.spark(s, room, top))
-}
-
-// colour is that of the status which the number's check last gave its target.
-func (b *Board) colour(s *series) string {
-	if b.verdict == nil {
-		return blue
-	}
-	return paintOf(strings.ToUpper(b.verdict.StatusOf(s.Check(), s.Target).String()))
+	return cell
 }
 
 // steps are the heights of a bar.
@@ -200,81 +191,29 @@ func highest(ss []*series, name string) float64 {
 	return top
 }
 
-// row writes the numbers of a component of which one leads: the first of them
-// with what it was before.
-func (b *Board) row(v View, c collectors.Component, most int) []string {
-	ss := b.component(c)
-	out, who := "", ""
-	for _, l := range lines {
-		if l.component != c || l.rank > most {
-			continue
-		}
-		i := -1
-		for j, s := range ss { // the latest: another may lead by now
-			if s.Name == l.name && s.Of == "" && !s.idle && (i < 0 || s.at.After(ss[i].at)) {
-				i = j
-			}
-		}
-		if i < 0 {
-			continue
-		}
-		s := ss[i]
-		if s.Target.Name != "" {
-			who = term.Clean(s.Target.Name)
-		}
-		word := term.Clean(l.label + " " + strings.TrimSuffix(s.String(), " (in window)"))
-		switch {
-		case s.at.Before(b.looked):
-			word += " " + checks.Span(v.Now.Sub(s.at)) + " old"
-		case out == "":
-			word += " " + v.paint(blue, b.spark(s, 12, highest(ss, s.Name)))
-		}
-		if out != "" {
-			word = " · " + word
-		}
-		if labelWidth+term.Columns(out)+term.Columns(word) <= v.Columns {
-			out += word
-		}
-	}
-	if out == "" {
-		return nil
-	}
-	if who != "" && labelWidth+term.Columns(out)+len(who)+10 <= v.Columns {
-		out += " · " + who + " leader"
-	}
-	return []string{v.paint(bold, term.Pad(string(c), labelWidth)) + out}
-}
-
-// leases writes a line each: who holds it, and how long that lasts unless it is
-// renewed.
-func (b *Board) leases(v View) []string {
-	var out []string
-	label := v.paint(bold, term.Pad(string(collectors.Leases), labelWidth))
+// leases says who holds each, and how long that lasts unless it is renewed.
+func (b *Board) leases(v View) layout.Table {
+	t := layout.Table{Title: vitalsview.Title(collectors.Leases), Headings: []string{"holder", "validity"}}
 	for _, s := range b.component(collectors.Leases) {
-		name := s.Target.Name[strings.LastIndexByte(s.Target.Name, '/')+1:]
-		line := label + term.Pad(term.Fit(term.Clean(name), 27), 28) + term.Pad(term.Fit(term.Clean(s.Text), 15), 16)
-		out = append(out, line+b.countdown(v, s))
-		label = strings.Repeat(" ", labelWidth)
+		t.Rows = append(t.Rows, append(layout.Cells(vitalsview.LeaseName(s.Vital), term.Fit(term.Clean(s.Text), v.Columns/3)), countdown(v, s)))
 	}
-	return out
+	return t
 }
 
-func (b *Board) countdown(v View, s *series) string {
+func countdown(v View, s *series) layout.Cell {
 	since := time.Duration(s.Value*float64(time.Second)) + v.Now.Sub(s.at)
 	all := time.Duration(s.Limit * float64(time.Second))
 	if all <= 0 {
-		return "renewed " + checks.Span(since) + " ago"
+		return layout.Cell{Text: "renewed " + checks.Span(since) + " ago"}
 	}
 	left := all - since
 	switch {
 	case s.Value >= s.Limit:
-		return v.paint(red, "expired "+checks.Span(since-all)+" ago")
+		return layout.Cell{Text: "expired " + checks.Span(since-all) + " ago", Tone: layout.Critical}
 	case left <= 0: // it may well have been renewed; nobody looked
-		return v.paint(magenta, "not seen for "+checks.Span(since))
+		return layout.Cell{Text: "not seen for " + checks.Span(since), Tone: layout.Unknown}
 	}
-	const width = 10
-	n := min(width, int(left*width/all)+1)
-	return v.paint(blue, strings.Repeat("█", n)) + strings.Repeat("░", width-n) + " " + checks.Span(left) + " left"
+	return layout.Cell{Text: checks.Span(left) + " left"}
 }
 
 func (b *Board) component(c collectors.Component) []*series {
