@@ -5,7 +5,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ktriage/ktriage/internal/report/view/certs"
 	"github.com/ktriage/ktriage/internal/run/query"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
@@ -36,7 +35,7 @@ ktriage doctor.`,
 			if err != nil {
 				return err
 			}
-			if err := out.write(a, doc, func(bool) string { return certs.Text(doc.Table) }); err != nil {
+			if err := out.draw(a, doc); err != nil {
 				return err
 			}
 			if len(doc.Rows) == 0 && doc.FromFiles {

@@ -79,7 +79,7 @@ refused, 64 usage error.`,
 			if err != nil {
 				return err
 			}
-			if err := out.write(a, doc, doc.Text); err != nil {
+			if err := out.draw(a, doc); err != nil {
 				return err
 			}
 			return exitFor(doc.Status, checks.Warning.Severity())
@@ -103,7 +103,7 @@ func (a *app) finishLoadTest(ctx context.Context, out *form, result *maintain.Lo
 	if result == nil {
 		return err
 	}
-	if err := out.write(a, result.Perf, result.Text); err != nil {
+	if err := out.draw(a, result.Perf); err != nil {
 		return err
 	}
 	switch {

@@ -46,7 +46,7 @@ failed, 64 usage error.`,
 			if err != nil {
 				return err
 			}
-			if err := out.write(a, doc, doc.Text); err != nil {
+			if err := out.draw(a, doc); err != nil {
 				return err
 			}
 			switch {

@@ -58,9 +58,9 @@ Exit codes: 0, 3 incomplete data, 64 usage error.`,
 			if err != nil {
 				return err
 			}
-			left := doc.Sort(order, limit)
+			doc.Sort(order, limit)
 			etcdview.ConnectGaps(a.Connection, doc.Gaps)
-			if err := out.write(a, doc, func(wide bool) string { return doc.Text(wide, left) }); err != nil {
+			if err := out.draw(a, doc); err != nil {
 				return err
 			}
 			if doc.Stopped != "" || len(doc.Gaps) > 0 && (!opts.FromMetrics || len(doc.Groups) == 0) {

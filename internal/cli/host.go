@@ -68,7 +68,7 @@ error.`,
 			if err != nil {
 				a.complain(err)
 			}
-			if err := out.write(a, doc, doc.Text); err != nil {
+			if err := out.draw(a, doc); err != nil {
 				return err
 			}
 			return exitFor(doc.Status, checks.Warning.Severity())

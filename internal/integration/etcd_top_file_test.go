@@ -47,7 +47,7 @@ func TestEtcdFiles(t *testing.T) {
 		{"doctor", compressed, "unpack it", 3},
 		{"doctor -o json --from demo", whole, "stored alarm NOSPACE", 2},
 		{"etcd top", whole, "SHA-256 matches", 0},
-		{"etcd top --depth 2", data, "configmaps shop", 0},
+		{"etcd top --depth 2", data, "configmaps in shop", 0},
 		{"etcd top", cut, "damaged: truncated", 3},
 	} {
 		code, out, errs := invoke(append(strings.Fields(tc.command), "--from", tc.from)...)

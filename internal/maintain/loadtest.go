@@ -16,6 +16,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/live"
 	"github.com/ktriage/ktriage/internal/report/view/etcdview"
 	"github.com/ktriage/ktriage/internal/run"
+	"github.com/ktriage/ktriage/internal/ui/term"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate"
 	writer "github.com/ktriage/ktriage/remediate/live"
@@ -159,7 +160,7 @@ func writeTo(s *collectors.Snapshot, c live.EtcdClients) ([]string, error) {
 func oneLines(all []string) string {
 	var out []string
 	for _, s := range all {
-		out = append(out, etcdview.Clean(s))
+		out = append(out, term.Clean(s))
 	}
 	return strings.Join(out, "\n  ")
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/certificates"
@@ -28,6 +29,19 @@ const (
 	CA      = "ca"       // others are trusted because it signed them
 	Bundle  = "caBundle" // the same, by which the API server trusts one webhook or APIService
 	Token   = "token"    // a bearer token: no certificate, and ends like one
+)
+
+// The owners of certificates that are neither a server, an object nor a file.
+const (
+	self             = "the kubeconfig"
+	kubeconfigCA     = "the cluster, as the kubeconfig trusts it"
+	etcdClient       = "this run for etcd"
+	unseenEtcdClient = "etcd's client"
+	etcdCA           = "etcd, as this run trusts it"
+	clientCA         = "clients"
+	frontProxyCA     = "front proxy"
+	workerKubelets   = "kubelets of other nodes"
+	nodeFiles        = "files of a control-plane node"
 )
 
 // A Row is one certificate.
@@ -123,11 +137,13 @@ func (t *Table) unseen(kind, of string, g *collectors.Gap) {
 	t.Unseen = append(t.Unseen, Unseen{kind, of, g.Reason, g.Detail, g.Remedy})
 }
 
+const breaksNothing = "none: self-signed at startup and not verified"
+
 // breaks says what happens when a server's certificate ends.
 func breaks(x inventory.Server) string {
 	switch {
 	case !x.Named:
-		return "none: self-signed at startup and not verified"
+		return breaksNothing
 	case x.Kind == inventory.APIServer && x.Name == "":
 		return "kubectl, kubelets and controllers cannot use this address"
 	case x.Kind == inventory.APIServer:
@@ -135,11 +151,11 @@ func breaks(x inventory.Server) string {
 	case x.Kind == inventory.EtcdClient:
 		return "API servers cannot read or write through this member"
 	case x.Kind == inventory.EtcdPeer:
-		return "the other members cannot connect to this one: it leaves the quorum"
+		return "the other members cannot connect to this one"
 	case x.Kind == inventory.Kubelet:
-		return "logs, exec, port-forward and metrics of its node, where the API server verifies kubelets"
+		return "logs, exec and metrics fail for clients that verify this kubelet"
 	}
-	return "scrapes and probes that verify it"
+	return "scrapes and probes that verify it fail"
 }
 
 func (t *Table) served(s *collectors.Snapshot) {
@@ -161,14 +177,13 @@ func (t *Table) served(s *collectors.Snapshot) {
 		t.add(Serving, of, "shown by the server", breaks(x), chain.Leaf())
 	}
 	if known.Workers > 0 {
-		t.unseen(Serving, "kubelets of other nodes", collectors.Gapf(collectors.NotAsked, "only control-plane nodes are queried; %d more skipped", known.Workers).
-			With("check one: openssl s_client -connect NODE:10250 </dev/null | openssl x509 -noout -dates"))
+		t.unseen(Serving, workerKubelets, collectors.Gapf(collectors.NotAsked, "only control-plane nodes are queried, which leaves out %s", checks.Count(known.Workers, "node")).
+			With("to check one, run: openssl s_client -connect NODE:10250 </dev/null | openssl x509 -noout -dates"))
 	}
 }
 
 // given is what this run was given to identify itself and to trust others.
 func (t *Table) given(s *collectors.Snapshot) {
-	const self = "the kubeconfig"
 	a, gap := cluster.HowReached.One(s)
 	switch {
 	case gap != nil:
@@ -183,22 +198,22 @@ func (t *Table) given(s *collectors.Snapshot) {
 			t.add(Token, self, self, "this kubeconfig is refused", collectors.Cert{NotAfter: a.TokenUntil})
 		}
 		for _, c := range a.CA {
-			t.add(CA, "the cluster, as the kubeconfig trusts it", self, "clients that trust only this CA cannot reach any API server", c)
+			t.add(CA, kubeconfigCA, self, "clients that trust only this CA cannot reach any API server", c)
 		}
 		if len(a.CA) == 0 && !a.CAUntil.IsZero() {
-			t.add(CA, "the cluster, as the kubeconfig trusts it", self, "clients that trust only this CA cannot reach any API server", collectors.Cert{NotAfter: a.CAUntil})
+			t.add(CA, kubeconfigCA, self, "clients that trust only this CA cannot reach any API server", collectors.Cert{NotAfter: a.CAUntil})
 		}
 	}
 	e, gap := etcd.HowReached.One(s)
 	if gap != nil {
-		t.unseen(Client, "etcd's client", gap)
+		t.unseen(Client, unseenEtcdClient, gap)
 		return
 	}
 	if e.Client != nil {
-		t.add(Client, "this run for etcd", e.CredentialsFrom, "etcd rejects clients that use it", *e.Client)
+		t.add(Client, etcdClient, e.CredentialsFrom, "etcd rejects clients that use it", *e.Client)
 	}
 	for _, c := range e.CA {
-		t.add(CA, "etcd, as this run trusts it", e.CredentialsFrom, "etcd client and peer TLS verification fails", c)
+		t.add(CA, etcdCA, e.CredentialsFrom, "etcd client and peer TLS verification fails", c)
 	}
 }
 
@@ -209,8 +224,8 @@ func (t *Table) trusted(s *collectors.Snapshot) {
 		t.unseen(CA, "clients and front proxy", gap)
 		return
 	}
-	t.bundle(CA, "clients", from, "all client certificates are refused: administrators, kubelets, scheduler, controllers", tr.Clients)
-	t.bundle(CA, "front proxy", from, "extension API servers reject proxied requests", tr.Front)
+	t.bundle(CA, clientCA, from, "the API server refuses all client certificates that it signed", tr.Clients)
+	t.bundle(CA, frontProxyCA, from, "extension API servers reject proxied requests", tr.Front)
 }
 
 // bundle adds each certificate of a bundle.
@@ -246,7 +261,7 @@ func (t *Table) called(s *collectors.Snapshot) {
 		use(h.Service, of)
 		if key := of + h.Bundle.PEM; !seen[key] {
 			seen[key] = true
-			t.bundle(Bundle, of, of, "calls of the webhook fail: "+refused(h.Closed), h.Bundle)
+			t.bundle(Bundle, of, of, "calls of the webhook fail and "+refused(h.Closed), h.Bundle)
 		}
 	}
 	cs, gap := webhooks.Conversions.One(s)
@@ -276,7 +291,7 @@ func (t *Table) called(s *collectors.Snapshot) {
 			t.unseen(Serving, d.Target.Name, d.Gap)
 			continue
 		}
-		t.add(Serving, d.Target.Name, "presented by a backend pod", "calls by the API server fail: "+strings.Join(users[d.Target.Name], ", "), d.Value.Leaf())
+		t.add(Serving, d.Target.Name, "presented by a backend pod", "the API server cannot call "+strings.Join(users[d.Target.Name], ", "), d.Value.Leaf())
 	}
 }
 
@@ -288,7 +303,7 @@ func refused(closed bool) string {
 }
 
 func (t *Table) files(s *collectors.Snapshot) {
-	const of = "files of a control-plane node"
+	const of = nodeFiles
 	d, gap := inventory.Files.One(s)
 	if gap != nil {
 		t.unseen(Client, of, gap)
@@ -300,9 +315,8 @@ func (t *Table) files(s *collectors.Snapshot) {
 	named, _ := host.Named.One(s) // off a node there are none
 	d.Files = slices.Concat(d.Files, d.Elsewhere(named))
 	if len(d.Files) == 0 && len(d.Unread) == 0 {
-		t.unseen(Client, of, collectors.Gapf(collectors.NotAsked, "not on this machine: scheduler, controller manager "+
-			"and kubelet certificates, and the API server's etcd and kubelet client certificates").
-			With("on each control-plane node: sudo ktriage certs, or kubeadm certs check-expiration"))
+		t.unseen(Client, of, collectors.Gapf(collectors.NotAsked, "the components' client certificates can be read only on their node").
+			With("on each control-plane node, run: sudo ktriage certs"))
 	}
 	for _, f := range d.Files {
 		u := f.Use()

@@ -7,68 +7,71 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/ui/term"
+	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 
-// width is that of a terminal on which nobody has touched anything.
-const width = 80
+// Draw adds the table to a screen.
+func (t Table) Draw(s *layout.Screen, _ bool) {
+	t.headline(s)
+	table := layout.Table{Title: "expires", Headings: []string{"left", "certificate"}, Prose: true}
+	for _, r := range together(t.Rows, t.At) {
+		effect := "(on expiry, " + r.Breaks + ")"
+		if r.Breaks == breaksNothing {
+			effect = "(self-signed and not verified, so expiry has no effect)"
+		}
+		table.Rows = append(table.Rows,
+			[]layout.Cell{{Text: r.NotAfter.Format(time.DateOnly)}, r.left(t.At), {Text: describe(r.Kind, r.Of)}},
+			[]layout.Cell{{}, {}, {Text: effect, Tone: layout.Faint}})
+	}
+	s.Gap()
+	s.Table(table)
 
-// Text writes the table for a person.
-func Text(t Table) string {
-	var b strings.Builder
-	w := 0
-	rows := together(t.Rows)
-	for _, r := range rows {
-		w = max(w, len([]rune(what(r))))
-	}
-	w = min(w, 36)
-	if len(rows) > 0 {
-		fmt.Fprintf(&b, "%-8s %-10s  %-*s  %s\n", "LEFT", "UNTIL", w, "CERTIFICATE", "IMPACT OF EXPIRY")
-	}
-	for _, r := range rows {
-		name := what(r)
-		fmt.Fprintf(&b, "%-8s %-10s  %-*s", left(r, t.At), r.NotAfter.Format(time.DateOnly), w, name)
-		if len([]rune(name)) > w {
-			b.WriteString("\n" + strings.Repeat(" ", 21+w))
+	signers := layout.Table{Title: "service account signing keys", Headings: []string{"accepted by"}, Prose: true}
+	for _, set := range t.same() {
+		for _, key := range set.keys {
+			signers.Add(key, strings.Join(set.who, ", "))
 		}
-		wrap(&b, 23+w, term.Clean(r.Breaks))
 	}
-	for _, k := range t.same() {
-		fmt.Fprintf(&b, "\nservice-account keys of %s: %s\n", term.Clean(strings.Join(k.who, ", ")), term.Clean(strings.Join(k.keys, ", ")))
-	}
-	for _, q := range t.Requests {
-		fmt.Fprintf(&b, "\n%s to %s not decided on, the oldest for %s\n",
-			checks.Count(q.Pending, "request"), term.Clean(q.Signer), checks.Span(time.Duration(q.OldestSeconds*float64(time.Second))))
-	}
-	if len(t.Requests) == 0 && !slices.ContainsFunc(t.Unseen, func(u Unseen) bool { return u.Kind == "request" }) {
-		b.WriteString("\nno request for a certificate waits for a decision\n")
-	}
-	if len(t.Unseen) == 0 {
-		return b.String()
-	}
-	b.WriteString("\nNOT SEEN\n")
+	s.Gap()
+	s.Table(signers)
+
+	s.Gap()
+	s.Row("CSRs", t.requestSentences()...)
+	label := "Missing"
 	for _, g := range merge(t.Unseen) {
-		fmt.Fprintf(&b, "%s:", term.Clean(strings.Join(g.of, ", ")))
-		text := string(g.Reason) + ": " + g.Detail
-		if g.Remedy != "" {
-			text += " (" + g.Remedy + ")"
+		s.Row(label, "ktriage did not read "+checks.List(g.of, 4)+".")
+		label = ""
+		s.Hang(s.Label("")+"  ", layout.Plain, layout.Sentence(g.Detail))
+		if advice, command, ok := strings.Cut(g.Remedy, "run: "); ok {
+			s.Hang(s.Label("")+"  ", layout.Plain, layout.Capitalize(advice+"run:"))
+			s.Command("", command)
+		} else if g.Remedy != "" {
+			s.Hang(s.Label("")+"  ", layout.Plain, layout.Capitalize(g.Remedy))
 		}
-		b.WriteString("\n  ")
-		wrap(&b, 0, term.Clean(text))
 	}
-	return b.String()
+}
+
+func (t Table) requestSentences() (out []string) {
+	for _, q := range t.Requests {
+		out = append(out, fmt.Sprintf("%s has %s. The oldest has waited %s.",
+			q.Signer, checks.Count(q.Pending, "pending request"), checks.Span(time.Duration(q.OldestSeconds*float64(time.Second)))))
+	}
+	if len(out) == 0 && !slices.ContainsFunc(t.Unseen, func(u Unseen) bool { return u.Kind == "request" }) {
+		return []string{"No CertificateSigningRequest is pending."}
+	}
+	return out
 }
 
 // together puts rows into one that say the same of several instances.
-func together(rows []Row) []Row {
+func together(rows []Row, at time.Time) []Row {
 	var out []Row
 	for _, r := range rows {
 		kind, name, ok := strings.Cut(r.Of, "/")
 		i := slices.IndexFunc(out, func(o Row) bool {
 			of, _, _ := strings.Cut(o.Of, "/")
-			return ok && r.Kind == Serving && o.Kind == Serving && of == kind && o.Breaks == r.Breaks && o.DaysLeft == r.DaysLeft
+			return ok && r.Kind == Serving && o.Kind == Serving && of == kind && o.Breaks == r.Breaks && o.DaysLeft == r.DaysLeft && o.left(at) == r.left(at)
 		})
-		if i < 0 || kind == "service" {
+		if i < 0 || kind == "service" || kind == "" {
 			out = append(out, r)
 			continue
 		}
@@ -77,46 +80,17 @@ func together(rows []Row) []Row {
 	return out
 }
 
-func what(r Row) string { return term.Clean(r.Kind + " " + r.Of) }
-
-// left is how long a certificate is valid yet.
-func left(r Row, at time.Time) string {
-	d := r.NotAfter.Sub(at)
-	switch {
-	case d < 0:
-		return "EXPIRED"
-	case d < 48*time.Hour:
-		return checks.Span(d)
+// left says how much longer a certificate is valid.
+func (r Row) left(at time.Time) layout.Cell {
+	switch r.validity(at) {
+	case expired:
+		return layout.Cell{Text: "EXPIRED", Tone: layout.Critical}
+	case notYetValid:
+		return layout.Cell{Text: "NOT YET VALID", Tone: layout.Critical}
+	case expiring:
+		return layout.Cell{Text: r.span(at) + " !", Tone: layout.Warning}
 	}
-	return fmt.Sprintf("%dd", r.DaysLeft)
-}
-
-// wrap writes words behind what stands in a line already, and goes on below.
-func wrap(b *strings.Builder, indent int, s string) {
-	at, first := indent, true
-	if indent == 0 {
-		at = 2
-	}
-	pad := max(indent, 4)
-	for _, word := range strings.Fields(s) {
-		n := len([]rune(word))
-		switch {
-		case first:
-			if indent > 0 {
-				b.WriteString("  ")
-			}
-		case at+1+n > max(width, pad+30):
-			b.WriteString("\n" + strings.Repeat(" ", pad))
-			at = pad
-		default:
-			b.WriteString(" ")
-			at++
-		}
-		b.WriteString(word)
-		at += n
-		first = false
-	}
-	b.WriteString("\n")
+	return layout.Cell{Text: r.span(at)}
 }
 
 type keys struct{ who, keys []string }
@@ -149,7 +123,7 @@ func merge(us []Unseen) []gaps {
 			out = append(out, gaps{Unseen: u})
 			i = len(out) - 1
 		}
-		if name := u.Kind + " " + u.Of; !slices.Contains(out[i].of, name) {
+		if name := "the " + describe(u.Kind, u.Of); !slices.Contains(out[i].of, name) {
 			out[i].of = append(out[i].of, name)
 		}
 	}

@@ -4,11 +4,12 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/metrics"
+	"github.com/ktriage/ktriage/internal/report/view/verdict"
+	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 
 // A Fsync is how fast a disk makes small writes last, and whether that is fast
@@ -77,7 +78,7 @@ func NewFsync(at time.Time, dir string, took []time.Duration, size, planned int,
 	switch {
 	case metrics.Exceeds(n, float64(over), .01):
 		d.Status = checks.Warning
-		d.Summary = fmt.Sprintf("too slow for etcd: fsync p99 is %s (threshold %s)", checks.Seconds(d.Took.P99), checks.Seconds(d.Limit))
+		d.Summary = fmt.Sprintf("too slow for etcd: fsync p99 is %s (recommended < %s)", checks.Seconds(d.Took.P99), checks.Seconds(d.Limit))
 	case len(took) < fsyncFew:
 		d.Status = checks.Unknown
 		d.Summary = fmt.Sprintf("%s are too few to estimate p99", checks.Count(len(took), "sync"))
@@ -86,10 +87,10 @@ func NewFsync(at time.Time, dir string, took []time.Duration, size, planned int,
 		d.Summary = fmt.Sprintf("%d of %d syncs are too few to rate the disk; their p99 is %s", len(took), planned, checks.Seconds(d.Took.P99))
 	case d.Took.P99 > d.Limit:
 		d.Status = checks.Warning
-		d.Summary = fmt.Sprintf("barely too slow for etcd: fsync p99 is %s (threshold %s)", checks.Seconds(d.Took.P99), checks.Seconds(d.Limit))
+		d.Summary = fmt.Sprintf("barely too slow for etcd: fsync p99 is %s (recommended < %s)", checks.Seconds(d.Took.P99), checks.Seconds(d.Limit))
 	default:
 		d.Status = checks.OK
-		d.Summary = fmt.Sprintf("fast enough for etcd: fsync p99 is %s (threshold %s)", checks.Seconds(d.Took.P99), checks.Seconds(d.Limit))
+		d.Summary = fmt.Sprintf("fast enough for etcd: fsync p99 is %s (recommended < %s)", checks.Seconds(d.Took.P99), checks.Seconds(d.Limit))
 	}
 	return d
 }
@@ -97,26 +98,31 @@ func NewFsync(at time.Time, dir string, took []time.Duration, size, planned int,
 // fsyncBar is how many columns the largest bucket takes.
 const fsyncBar = 40
 
-// Text writes the document for a terminal.
-func (d *Fsync) Text(bool) string {
-	var b strings.Builder
-	said(&b, "", "  ", "%s · %s: %s", strings.ToUpper(d.Status.String()), d.Dir, d.Summary)
-	if d.Took == nil {
-		return b.String()
+// Draw adds the document to a screen.
+func (d *Fsync) Draw(s *layout.Screen, _ bool) {
+	verdict.Headline(s, d.Status, d.Summary)
+	s.Gap()
+	if d.Took != nil {
+		s.Row("Test", fmt.Sprintf("%s of %d bytes to %s took %s (%.0f/s).",
+			checks.Count(d.Syncs, "write"), d.Bytes/int64(d.Syncs), d.Dir, checks.Seconds(d.Seconds), d.PerSecond))
 	}
-	said(&b, "", "  ", "%s of %d bytes in %s, %.0f a second; p50 %s · p90 %s · p99 %s · slowest %s", checks.Count(d.Syncs, "write"), d.Bytes/int64(d.Syncs), checks.Seconds(d.Seconds), d.PerSecond,
-		checks.Seconds(d.Took.P50), checks.Seconds(d.Took.P90), checks.Seconds(d.Took.P99), checks.Seconds(*d.Took.Max))
 	if d.Stopped != "" {
-		said(&b, "", "  ", "stopped before completing all %d: %s", d.Planned, d.Stopped)
+		s.Row("Stopped", fmt.Sprintf("The test ended before all %d writes (%s).", d.Planned, d.Stopped))
 	}
-	b.WriteString("\n")
+	if d.Took != nil {
+		addTable(s, latencyTable("fsync", d.Took), false)
+		addTable(s, d.histogramTable(), false)
+	}
+}
+
+func (d *Fsync) histogramTable() layout.Table {
 	first, last, most := len(d.Histogram), 0, 1
 	for i, x := range d.Histogram {
 		if x.Count > 0 {
 			first, last, most = min(first, i), i, max(most, x.Count)
 		}
 	}
-	t := table{titles: []string{"each took>", "syncs>", ""}}
+	t := layout.Table{Title: "duration", Headings: []string{"fsyncs"}, Right: []int{1}}
 	for i, x := range d.Histogram {
 		if i < first || i > last {
 			continue
@@ -125,12 +131,11 @@ func (d *Fsync) Text(bool) string {
 		if x.UpTo != nil {
 			name = "up to " + checks.Seconds(*x.UpTo)
 		}
-		bar := strings.Repeat("#", (x.Count*fsyncBar+most-1)/most)
-		if x.UpTo == nil || *x.UpTo > d.Limit {
-			bar += " over the limit"
+		var remark layout.Cell
+		if isSlow := x.UpTo == nil || *x.UpTo > d.Limit; isSlow && x.Count > 0 {
+			remark = layout.Cell{Text: "slow", Tone: layout.Warning}
 		}
-		t.add(name, fmt.Sprint(x.Count), strings.TrimSpace(bar))
+		t.Rows = append(t.Rows, append(layout.Cells(name, fmt.Sprint(x.Count), layout.Bar(float64(x.Count)/float64(most), fsyncBar)), remark))
 	}
-	t.rowwise(&b)
-	return b.String()
+	return t
 }

@@ -42,25 +42,28 @@ func TestFsyncIsJudgedByWhatIsCertain(t *testing.T) {
 		if n != len(c.took) {
 			t.Errorf("%s: the histogram has %d of %d syncs", c.name, n, len(c.took))
 		}
-		d.Text(false)
+		text(d.Draw, false)
 	}
 }
 
 func TestFsyncText(t *testing.T) {
 	took := slices.Concat(slices.Repeat([]time.Duration{700 * time.Microsecond}, 900), slices.Repeat([]time.Duration{10 * time.Millisecond}, 50), slices.Repeat([]time.Duration{30 * time.Millisecond}, 50))
-	got := NewFsync(now, "/var/lib/etcd", took, 2300, 10029, 4*time.Second, "time limit reached", true).Text(false)
-	want := `WARNING · /var/lib/etcd: too slow for etcd: fsync p99 is 30ms (threshold 10ms)
-1000 writes of 2300 bytes in 4s, 250 a second; p50 700µs · p90 10ms · p99 30ms
-  · slowest 30ms
-stopped before completing all 10029: time limit reached
+	got := text(NewFsync(now, "/var/lib/etcd", took, 2300, 10029, 4*time.Second, "time limit reached", true).Draw, false)
+	want := `WARNING  Too slow for etcd: fsync p99 is 30ms (recommended < 10ms)
 
- each took  syncs
- up to 1ms    900  ########################################
- up to 2ms      0
- up to 5ms      0
-up to 10ms     50  ###
-up to 20ms      0  over the limit
-up to 50ms     50  ### over the limit
+Test      1000 writes of 2300 bytes to /var/lib/etcd took 4s (250/s).
+Stopped   The test ended before all 10029 writes (time limit reached).
+
+latency  p50    p90   p99   slowest
+  fsync  700µs  10ms  30ms  30ms
+
+duration      fsyncs
+  up to 1ms      900  ████████████████████████████████████████
+  up to 2ms        0
+  up to 5ms        0
+  up to 10ms      50  ██
+  up to 20ms       0
+  up to 50ms      50  ██                                        slow
 `
 	if d := cmp.Diff(strings.TrimSpace(want), strings.TrimSpace(got)); d != "" {
 		t.Error(d)

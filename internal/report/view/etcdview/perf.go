@@ -62,6 +62,8 @@ type PerfFinding struct {
 	Status  checks.Status `json:"status"`
 	Summary string        `json:"summary"`
 	Limits  []string      `json:"limits,omitempty"`
+
+	cause string // the summary without its effect and notes
 }
 
 // A Load is what the test of writes measured.
@@ -126,6 +128,10 @@ func NewPerf(s *collectors.Snapshot, source string, series *collectors.Fact[etcd
 			continue
 		}
 		x := PerfFinding{Check: f.Check, Target: f.Target.Name, Status: f.Status, Summary: f.Summary}
+		x.cause = f.Cause
+		if f.Predicate {
+			x.cause = "etcd " + f.Cause
+		}
 		for _, e := range f.Evidence {
 			if e.Limit != "" {
 				x.Limits = append(x.Limits, fmt.Sprintf("%s %s, limit %s (%s)", e.Field, e.Value, e.Limit, e.Source))
@@ -140,7 +146,14 @@ func NewPerf(s *collectors.Snapshot, source string, series *collectors.Fact[etcd
 func (d *Perf) member(s *collectors.Snapshot, t collectors.Target, series *collectors.Fact[etcd.Series]) PerfMember {
 	m := PerfMember{Name: t.Name}
 	gap := func(what string, g *collectors.Gap) {
-		d.Gaps = append(d.Gaps, Gap{t.Name, what, g.Reason, g.Detail, g.Remedy})
+		detail := g.Detail
+		switch g.Kind {
+		case collectors.NotCaptured:
+			detail = "the input does not contain them"
+		case collectors.QueueTimeout:
+			detail = "earlier requests were so slow that the sampling time ran out"
+		}
+		d.Gaps = append(d.Gaps, Gap{t.Name, what, g.Reason, detail, g.Remedy})
 	}
 	if r, gap := etcd.Roles.Of(s, t); gap == nil {
 		m.Role = map[bool]string{true: "leader", false: "follower"}[r.IsLeader]
@@ -149,11 +162,11 @@ func (d *Perf) member(s *collectors.Snapshot, t collectors.Target, series *colle
 		}
 	}
 	if x, g := series.Of(s, t); g != nil {
-		gap("timed reads", g)
+		gap("the test reads", g)
 	} else {
 		m.Own, m.Agreed, m.Failed = times(x.Serializable), times(x.Linearizable), x.Failed
 		if x.Gap != nil {
-			gap(fmt.Sprintf("%d of %d timed reads", x.Failed, x.Failed+len(x.Serializable)+len(x.Linearizable)), x.Gap)
+			gap("some of the test reads", x.Gap)
 		}
 	}
 	var metricsGap *collectors.Gap
@@ -180,7 +193,7 @@ func (d *Perf) member(s *collectors.Snapshot, t collectors.Target, series *colle
 		}
 	}
 	if metricsGap != nil {
-		gap("fsync, commit, apply and peer RTT metrics", metricsGap)
+		gap("the latency metrics", metricsGap)
 	}
 	return m
 }
@@ -196,17 +209,17 @@ func (d *Perf) readings() []checks.Finding {
 			f := checks.Finding{Check: readCheck, Target: collectors.Target{Component: collectors.Etcd, Name: m.Name}}
 			switch {
 			case r.t == nil:
-				f.Summary = "no " + r.kind + " read was timed; see below"
+				f.Summary = "no " + r.kind + " read was timed"
 				f.Gap = collectors.Gapf(collectors.Unreachable, "%s", f.Summary)
 			case r.t.slow:
 				f.Status = checks.Warning
-				f.Summary = fmt.Sprintf("%s reads take p99 %s: %d of %.0f took over %s more than the fastest", r.kind, checks.Seconds(r.t.P99), r.t.over, r.t.Count, checks.Seconds(readSlow.Seconds()))
+				f.Summary = fmt.Sprintf("%s read p99 is %s, and %d of %.0f reads took over %s longer than the fastest", r.kind, checks.Seconds(r.t.P99), r.t.over, r.t.Count, checks.Seconds(readSlow.Seconds()))
 			default:
 				f.Status = checks.OK
-				f.Summary = fmt.Sprintf("%s reads take p99 %s: %d of %.0f took over %s more than the fastest", r.kind, checks.Seconds(r.t.P99), r.t.over, r.t.Count, checks.Seconds(readSlow.Seconds()))
+				f.Summary = fmt.Sprintf("%s read p99 is %s, and %d of %.0f reads took over %s longer than the fastest", r.kind, checks.Seconds(r.t.P99), r.t.over, r.t.Count, checks.Seconds(readSlow.Seconds()))
 			}
 			out = append(out, f)
-			d.Findings = append(d.Findings, PerfFinding{f.Check, m.Name, f.Status, f.Summary, []string{"limit " + checks.Seconds(readSlow.Seconds()) + " (" + readSlowSource + ")"}})
+			d.Findings = append(d.Findings, PerfFinding{f.Check, m.Name, f.Status, f.Summary, []string{"limit " + checks.Seconds(readSlow.Seconds()) + " (" + readSlowSource + ")"}, ""})
 		}
 	}
 	return out

@@ -31,6 +31,8 @@ type Status struct {
 	Gaps          []Gap     `json:"gaps"`
 
 	SplitBrain string `json:"splitBrain,omitempty"` // set if the endpoints belong to different clusters
+
+	quorum etcd.Quorum // zero if not known
 }
 
 // A Member is one member. What is null could not be learned, and is named in a
@@ -125,7 +127,7 @@ func NewStatus(s *collectors.Snapshot, source string, deep bool, findings []chec
 		d.SplitBrain = m.Split.String()
 	}
 	if !m.Listed {
-		d.gap("etcd", "the member list; showing pods instead", m.Why)
+		d.gap("etcd", "the member list", m.Why)
 	}
 	for _, x := range m.Members {
 		d.Members = append(d.Members, d.member(s, x))
@@ -138,7 +140,7 @@ func NewStatus(s *collectors.Snapshot, source string, deep bool, findings []chec
 		d.alarms(a)
 	}
 	if v, gap := etcd.Votes.One(s); gap == nil {
-		d.Votes = v.String()
+		d.Votes, d.quorum = v.String(), v
 	}
 	if deep {
 		d.hash(s, findings)
@@ -171,7 +173,7 @@ func (d *Status) member(s *collectors.Snapshot, x etcd.Member) Member {
 	}
 	if !x.Started {
 		out.Role = "unstarted"
-		d.gap(x.Name, "everything", collectors.Gapf(collectors.Absent, "it is in the list of members and never started"))
+		d.gap(x.Name, "a response", collectors.Gapf(collectors.Absent, "it is in the list of members and never started"))
 		return out
 	}
 	st, stGap := etcd.Status.Of(s, t)
@@ -246,16 +248,16 @@ func (d *Status) member(s *collectors.Snapshot, x etcd.Member) Member {
 		c, gap := etcd.Reached.Of(s, t)
 		switch {
 		case gap == nil && c.Down != "":
-			d.gap(x.Name, "everything; it appears down", collectors.Gapf(stGap.Reason, "%s", c.Down).With(stGap.Remedy))
+			d.gap(x.Name, "a response", collectors.Gapf(stGap.Reason, "%s", c.Down).With(stGap.Remedy))
 		case gap == nil && c.Gap != nil:
-			d.gap(x.Name, "everything", c.Gap)
+			d.gap(x.Name, "a response", c.Gap)
 		default:
-			d.gap(x.Name, "everything", stGap)
+			d.gap(x.Name, "a response", stGap)
 		}
 	case out.By == "health":
-		d.gap(x.Name, "its status and metrics; only its health is known", stGap)
+		d.gap(x.Name, "the status and metrics", stGap)
 	default:
-		d.gap(x.Name, "its status (term, storage version, errors); other values come from metrics", stGap)
+		d.gap(x.Name, "the raft term, storage version and errors", stGap)
 	}
 	return out
 }
@@ -304,7 +306,7 @@ func (d *Status) alarms(a etcd.Alarms) {
 	}
 	d.Alarms = &all
 	if a.Hidden {
-		d.gap("etcd", "further alarms, and which member raised them", collectors.Gapf(collectors.Absent, "its health endpoint reports only one").With(etcd.Remedy))
+		d.gap("etcd", "the full list of alarms", collectors.Gapf(collectors.Absent, "its health endpoint reports only one").With(etcd.Remedy))
 	}
 }
 
@@ -324,7 +326,7 @@ func (d *Status) hash(s *collectors.Snapshot, findings []checks.Finding) {
 		}
 		silent := slices.ContainsFunc(d.Members, func(m Member) bool { return m.Name == f.Target.Name && m.By == "" })
 		if f.Status == checks.Unknown && !silent {
-			d.gap(cmp.Or(f.Target.Name, "etcd"), "whether its data matches the other members", f.Gap)
+			d.gap(cmp.Or(f.Target.Name, "etcd"), "a comparable data hash", f.Gap)
 		}
 	}
 }
@@ -333,13 +335,13 @@ func (d *Status) hash(s *collectors.Snapshot, findings []checks.Finding) {
 func (d *Status) AddStore(s *collectors.Snapshot) {
 	sizes, gap := apiserver.StorageSize.Answers(s)
 	if gap != nil {
-		d.gap("apiserver", "its etcd metrics", gap)
+		d.gap("apiserver", "metrics about etcd", gap)
 		return
 	}
 	for _, a := range sizes {
 		out := Store{APIServer: cmp.Or(a.Target.Name, "apiserver"), Size: a.Value.Bytes}
 		if a.Gap != nil {
-			d.gap(out.APIServer, "its database size", a.Gap)
+			d.gap(out.APIServer, "the database size", a.Gap)
 		}
 		if l, gap := apiserver.StoreLatency.Of(s, a.Target); gap == nil {
 			if q, ok := l.Point().Lifetime.Quantile(0.99); ok {

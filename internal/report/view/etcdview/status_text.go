@@ -6,69 +6,47 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/metrics"
+	"github.com/ktriage/ktriage/internal/report/view/verdict"
+	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 
-// unknown stands in a cell for what could not be asked; the reason is below
-// the table. untold stands for what this version of etcd does not tell.
-const (
-	unknown = "?"
-	untold  = "n/a"
-)
+// Draw adds the document to a screen, with a column for each member or, if wide, a line.
+func (d *Status) Draw(s *layout.Screen, wide bool) {
+	status, conclusion := d.conclusion()
+	verdict.Headline(s, status, conclusion)
+	s.Gap()
+	if d.Answered() {
+		s.Row("Quorum", layout.Sentence(d.Votes))
+	}
+	s.Row("Alarms", d.alarmSentences()...)
+	s.Row("Errors", d.errorSentences()...)
+	s.Row("Data", d.hashSentences()...)
+	addSource(s, d.Source, d.At)
+	addTable(s, d.memberTable(wide), wide)
+	addTable(s, d.storeTable(), wide)
+	addGaps(s, d.Gaps)
+}
 
-// Text writes the document for a terminal: a column a member, or with wide a
-// line a member.
-func (d *Status) Text(wide bool) string {
-	var b strings.Builder
-	told := 0
+func (d *Status) memberTable(wide bool) layout.Table {
+	t := layout.Table{Title: "etcd member", Headings: []string{"endpoint"}}
+	if !d.Answered() { // all else would be unknown
+		for _, m := range d.Members {
+			t.Add(m.Name, cmp.Or(m.Endpoint, unknown))
+		}
+		return t
+	}
+	t.Headings = []string{"ID", "endpoint", "role", "version", "storage version", "database size", "database in use", "fragmented", "quota",
+		"raft term", "raft index", "applied index", "entries behind", "revision", "alarms", "errors", "hash", "response time"}
 	for _, m := range d.Members {
-		if m.asked {
-			told++
-		}
+		t.Add(d.cells(m)...)
 	}
-	head := fmt.Sprintf("etcd: %d of %s reported status", told, checks.Count(len(d.Members), "member"))
-	if len(d.Members) == 0 {
-		head = "etcd: no member is known"
+	if wide {
+		return withoutEmptyColumns(t)
 	}
-	if d.Leader != "" {
-		head += " · leader " + d.Leader
-	}
-	if d.Votes != "" {
-		head += " · " + d.Votes
-	}
-	if d.Source != "live" {
-		head += " · from " + d.Source + " of " + d.At.Format(time.RFC3339)
-	}
-	said(&b, "", "  ", "%s", head)
-	switch {
-	case len(d.Members) == 0:
-	case !d.Answered(): // all else would be unknown
-		b.WriteString("\n")
-		t := table{titles: []string{"member", "endpoint"}}
-		for _, m := range d.Members {
-			t.add(m.Name, cmp.Or(m.Endpoint, unknown))
-		}
-		t.rowwise(&b)
-	default:
-		b.WriteString("\n")
-		t := table{titles: []string{"member", "id", "endpoint", "role", "version", "storage", "db size>", "in use>", "fragmented>", "quota>", "term>", "index>", "applied>", "behind>", "revision>", "alarms", "errors", "hash", "took>"}}
-		for _, m := range d.Members {
-			t.add(d.cells(m)...)
-		}
-		if wide {
-			t.rowwise(&b)
-		} else {
-			for i, s := range t.titles {
-				t.titles[i] = cmp.Or(map[string]string{"behind>": "behind leader", "took>": "answered in"}[s], strings.TrimSuffix(s, ">"))
-			}
-			t.columnwise(&b)
-		}
-	}
-	d.remarks(&b)
-	return b.String()
+	return transposed(t)
 }
 
 func (d *Status) cells(m Member) []string {
@@ -112,7 +90,7 @@ func (d *Status) cells(m Member) []string {
 	}
 	errs := "none"
 	if others := slices.DeleteFunc(slices.Clone(m.Errors), isAlarm); len(others) > 0 {
-		errs = fmt.Sprintf("%d, below", len(others))
+		errs = fmt.Sprintf("%d (see above)", len(others))
 	} else if !m.asked {
 		errs = unknown
 	}
@@ -147,58 +125,47 @@ func isAlarm(s string) bool {
 	return strings.HasPrefix(s, "memberID:") || strings.HasPrefix(s, "alarm:")
 }
 
-// remarks writes what does not fit in a cell: alarms, errors, who sees another
-// leader, what the hashes show, and what could not be asked.
-func (d *Status) remarks(b *strings.Builder) {
-	var lines []string
-	if d.Alarms != nil {
-		for _, a := range *d.Alarms {
-			if !slices.ContainsFunc(d.Members, func(m Member) bool { return m.Name == a.Member }) {
-				lines = append(lines, fmt.Sprintf("alarm %s, raised by %s", a.Type, cmp.Or(a.Member, "an unidentified member")))
-			}
-		}
+func (d *Status) alarmSentences() (out []string) {
+	if d.Alarms == nil {
+		return nil
 	}
+	for _, a := range *d.Alarms {
+		out = append(out, fmt.Sprintf("%s was raised by %s.", a.Type, cmp.Or(a.Member, "an unidentified member")))
+	}
+	return out
+}
+
+func (d *Status) errorSentences() (out []string) {
 	for _, m := range d.Members {
 		for _, e := range m.Errors {
 			if !isAlarm(e) {
-				lines = append(lines, fmt.Sprintf("%s: error: %s", m.Name, e))
+				out = append(out, fmt.Sprintf("%s reports %q.", m.Name, e))
 			}
 		}
-		if m.SeesLeader != "" && d.Leader != "" && m.SeesLeader != d.Leader {
-			lines = append(lines, fmt.Sprintf("%s: reports %s as leader, not %s", m.Name, m.SeesLeader, d.Leader))
+		if d.seesOtherLeader(m) {
+			out = append(out, fmt.Sprintf("%s reports %s as the leader, not %s.", m.Name, m.SeesLeader, d.Leader))
 		}
 	}
-	if d.Hash != nil {
-		for _, f := range d.Hash.Findings {
-			if f.Status != checks.OK && f.Status != checks.Unknown {
-				line := fmt.Sprintf("%s: %s", cmp.Or(f.Member, "etcd"), f.Summary)
-				if f.Status.Bad() {
-					line = strings.ToUpper(f.Status.String()) + " " + line
-				}
-				lines = append(lines, line)
-			}
-		}
-		if d.Hash.Status == checks.OK && len(d.Hash.Findings) > 0 {
-			lines = append(lines, "all hashes are the same: "+d.Hash.Findings[0].Summary)
-		}
-	}
-	if len(lines) > 0 {
-		b.WriteString("\n")
-	}
-	for _, l := range lines {
-		said(b, "", "  ", "%s", l)
-	}
-	d.store(b)
-	gaps(b, d.Gaps)
+	return out
 }
 
-func (d *Status) store(b *strings.Builder) {
-	if len(d.Store) == 0 {
-		return
+func (d *Status) hashSentences() (out []string) {
+	if d.Hash == nil {
+		return nil
 	}
-	b.WriteString("\n")
-	said(b, "", "", "No member of etcd answers; showing API server data. Roles, versions, free pages, quota, raft and alarms are unknown.")
-	t := table{titles: []string{"api server", "db size>", "objects>", "calls p99>", "calls>", "failed>"}}
+	for _, f := range d.Hash.Findings {
+		if f.Status != checks.OK && f.Status != checks.Unknown {
+			out = append(out, fmt.Sprintf("%s (%s).", layout.Capitalize(f.Summary), cmp.Or(f.Member, "etcd")))
+		}
+	}
+	if d.Hash.Status == checks.OK && len(d.Hash.Findings) > 0 && len(out) == 0 {
+		out = append(out, "All members have the same hash.")
+	}
+	return out
+}
+
+func (d *Status) storeTable() layout.Table {
+	t := layout.Table{Title: "API server's view", Headings: []string{"database size", "objects", "etcd p99", "etcd requests", "failed"}}
 	for _, s := range d.Store {
 		var sizes []string
 		for _, n := range slices.Sorted(maps.Keys(s.Size)) {
@@ -214,27 +181,7 @@ func (d *Status) store(b *strings.Builder) {
 		if s.Calls != nil {
 			row[4], row[5] = fmt.Sprintf("%.0f", *s.Calls), fmt.Sprintf("%.0f", *s.Failed)
 		}
-		t.add(row...)
+		t.Add(row...)
 	}
-	b.WriteString("\n")
-	t.rowwise(b)
-}
-
-// gaps writes what could not be asked.
-func gaps(b *strings.Builder, gs []Gap) {
-	if len(gs) == 0 {
-		return
-	}
-	b.WriteString("\nnot known:\n")
-	last := ""
-	for i, g := range gs {
-		said(b, "  ", "    ", "%s: %s: %s: %s", g.Of, g.What, g.Reason, g.Detail)
-		if i+1 < len(gs) && gs[i+1].Remedy == g.Remedy {
-			continue
-		}
-		if g.Remedy != "" && g.Remedy != last {
-			said(b, "    → ", "      ", "%s", g.Remedy)
-			last = g.Remedy
-		}
-	}
+	return t
 }

@@ -38,6 +38,8 @@ type Top struct {
 	Gaps          []Gap          `json:"gaps"`
 
 	File *etcdfile.Summary `json:"file,omitempty"`
+
+	omitted []TopGroup // by Sort
 }
 
 // A TopWindow is what was written while the store was watched.
@@ -129,7 +131,7 @@ func NewTop(source string, r Reader, prefix string, u *keyspace.Usage) *Top {
 		d.Hot = w.Hot
 		written = maps.Clone(w.ByPrefix)
 	} else if u.WritesNo != nil {
-		d.Gaps = append(d.Gaps, Gap{r.Name, "what was written in the window", u.WritesNo.Reason, u.WritesNo.Detail, u.WritesNo.Remedy})
+		d.Gaps = append(d.Gaps, Gap{r.Name, "the recent writes", u.WritesNo.Reason, u.WritesNo.Detail, u.WritesNo.Remedy})
 	}
 	total := int64(0)
 	for _, c := range u.Groups {
@@ -168,8 +170,8 @@ func (g *TopGroup) watch(w *keyspace.Writes, x *keyspace.Written) {
 var Orders = []string{"bytes", "keys", "writes", "growth"}
 
 // Sort puts the groups that have most of something first, and keeps the first
-// limit of them; 0 keeps all. It returns how many it left out.
-func (d *Top) Sort(by string, limit int) (left int) {
+// limit of them; 0 keeps all.
+func (d *Top) Sort(by string, limit int) {
 	val := func(g TopGroup) float64 {
 		p := func(n *int64) float64 {
 			if n == nil {
@@ -191,11 +193,10 @@ func (d *Top) Sort(by string, limit int) (left int) {
 		return cmp.Or(cmp.Compare(val(b), val(a)), cmp.Compare(b.Keys, a.Keys))
 	})
 	if limit > 0 {
-		left = max(0, len(d.Groups)-limit)
-		d.Groups = d.Groups[:len(d.Groups)-left]
+		kept := min(len(d.Groups), limit)
+		d.Groups, d.omitted = d.Groups[:kept], d.Groups[kept:]
 		for _, k := range []*[]keyspace.Key{&d.Hot, &d.Revised, &d.Largest} {
 			*k = (*k)[:min(len(*k), limit)]
 		}
 	}
-	return left
 }

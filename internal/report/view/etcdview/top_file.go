@@ -1,12 +1,14 @@
 package etcdview
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/keyspace"
 	"github.com/ktriage/ktriage/internal/model/etcdfile"
+	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 
 // NewFileTop makes the document of a snapshot or a member's database file.
@@ -17,38 +19,44 @@ func NewFileTop(s etcdfile.Summary, prefix string, u *keyspace.Usage) *Top {
 		d.Bytes = nil
 	}
 	if s.Damage != "" {
-		d.Gaps = append(d.Gaps, Gap{s.Name, "its contents", collectors.Malformed, "the database is damaged: " + s.Damage, ""})
+		d.Gaps = append(d.Gaps, Gap{s.Name, "all keys", collectors.Malformed, "the database is damaged: " + s.Damage, ""})
 	}
 	return d
 }
 
-// fileDetails writes what only a database file shows.
-func fileDetails(b *strings.Builder, s *etcdfile.Summary) {
-	line := func(format string, a ...any) { said(b, "", "  ", format, a...) }
-	integrity := "pages are consistent, no checksum to verify"
-	if s.Damage != "" {
-		integrity = "DAMAGED"
-	} else if s.Checksum {
-		integrity = "pages are consistent, SHA-256 matches"
+// drawFile adds what only a database file shows.
+func drawFile(s *layout.Screen, file *etcdfile.Summary) {
+	integrity := "Its pages are consistent. It has no checksum to verify."
+	if file.Damage != "" {
+		integrity = "It is damaged."
+	} else if file.Checksum {
+		integrity = "Its pages are consistent, and its SHA-256 matches."
 	}
-	b.WriteString("\n")
-	line("file: %s, %s in use; %s", checks.Bytes(s.Size), checks.Bytes(s.InUse), integrity)
-	for _, m := range s.Members {
-		role := "member"
+	s.Gap()
+	s.Row("File", fmt.Sprintf("The file has %s, of which %s are in use.", checks.Bytes(file.Size), checks.Bytes(file.InUse)), integrity)
+	for _, alarm := range file.Alarms {
+		s.Row("Alarm", alarm.String())
+	}
+	s.Row("Objects", fmt.Sprintf("It holds %d, with %d encrypted and %d undecodable.", file.Objects, file.Encrypted, file.Undecodable))
+	s.Row("History", fmt.Sprintf("Uncompacted history takes %s in %s.", checks.Bytes(file.History.Bytes), checks.Count(file.History.Count, "revision")))
+
+	members := layout.Table{Title: "etcd member", Headings: []string{"ID", "peer URLs"}, Prose: true}
+	for _, m := range file.Members {
+		name := m.Name
 		if m.Learner {
-			role = "learner"
+			name += " (learner)"
 		}
-		line("%s: %s %s %s", role, m.ID, m.Name, strings.Join(m.PeerURLs, ","))
+		members.Add(name, m.ID, strings.Join(m.PeerURLs, ", "))
 	}
-	for _, a := range s.Alarms {
-		line("alarm: %s", a)
+	undecodable := layout.Table{Title: "undecodable keys"}
+	for _, key := range file.UndecodableKeys {
+		undecodable.Add(fmt.Sprintf("%q", key))
 	}
-	line("objects: %d, %d encrypted, %d undecodable", s.Objects, s.Encrypted, s.Undecodable)
-	for _, key := range s.UndecodableKeys {
-		said(b, "  ", "    ", "%q", key)
+	history := layout.Table{Title: "most history", Headings: []string{"revisions", "key"}, Prose: true}
+	for _, k := range file.HistoryByKey {
+		history.Add(checks.Bytes(k.Bytes), fmt.Sprint(k.Count), fmt.Sprintf("%q", k.Name))
 	}
-	line("uncompacted history: %s in %s", checks.Bytes(s.History.Bytes), checks.Count(s.History.Count, "revision"))
-	for _, k := range s.HistoryByKey {
-		said(b, "  ", "    ", "%s in %s of %q", checks.Bytes(k.Bytes), checks.Count(k.Count, "revision"), k.Name)
+	for _, t := range []layout.Table{members, undecodable, history} {
+		addTable(s, t, false)
 	}
 }

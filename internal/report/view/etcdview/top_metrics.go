@@ -16,7 +16,7 @@ import (
 func NewStoreTop(s *collectors.Snapshot, source string, why *collectors.Gap) *Top {
 	d := &Top{SchemaVersion: SchemaVersion, Source: source, At: s.At.UTC(), From: "apiserver", Groups: []TopGroup{}, Gaps: []Gap{}}
 	if why != nil {
-		d.Gaps = append(d.Gaps, Gap{"etcd", "its keys; showing API server object counts", why.Reason, why.Detail, why.Remedy})
+		d.Gaps = append(d.Gaps, Gap{"etcd", "the keys", why.Reason, why.Detail, why.Remedy})
 	}
 	answers, gap := apiserver.ResourceFootprints.Answers(s)
 	if gap != nil {
@@ -81,7 +81,7 @@ func NewStoreTop(s *collectors.Snapshot, source string, why *collectors.Gap) *To
 		d.Groups = append(d.Groups, *g)
 	}
 	if len(uncounted) > 0 {
-		d.Gaps = append(d.Gaps, Gap{"apiserver", "how many there are", collectors.Absent, "not counted by the API server: " + checks.List(uncounted, 8), ""})
+		d.Gaps = append(d.Gaps, Gap{"apiserver", "some object counts", collectors.Absent, "not counted by the API server: " + checks.List(uncounted, 8), ""})
 	}
 	if watched > 0 {
 		d.Window = &TopWindow{Seconds: watched, Writes: writes}

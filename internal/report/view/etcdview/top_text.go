@@ -1,106 +1,132 @@
 package etcdview
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
-	"strings"
-	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/keyspace"
-	"github.com/ktriage/ktriage/internal/ui/term"
+	"github.com/ktriage/ktriage/internal/report/view/verdict"
+	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 
-// Text writes the document for a terminal. Left is how many groups were left
-// out.
-func (d *Top) Text(wide bool, left int) string {
-	var b strings.Builder
-	head := checks.Count(d.Keys, "key")
-	if d.From == "apiserver" {
-		head = checks.Count(d.Keys, "object")
+// Draw adds the document to a screen.
+func (d *Top) Draw(s *layout.Screen, wide bool) {
+	status, conclusion := d.conclusion()
+	verdict.Headline(s, status, conclusion)
+	if d.isUnread() {
+		addGaps(s, d.Gaps)
+		return
 	}
-	if len(d.Groups) == 0 && len(d.Gaps) > 0 {
-		said(&b, "", "  ", "no data on etcd's contents")
-		gaps(&b, d.Gaps)
-		return b.String()
-	}
-	if d.Bytes != nil {
-		about := ""
-		if d.Estimated {
-			about = "about "
-		}
-		head += ", " + about + checks.Bytes(*d.Bytes)
-		if d.Unsized > 0 {
-			head += " besides " + checks.Count(d.Unsized, "resource") + " whose size is not known"
-		}
-	}
-	switch {
-	case d.File != nil:
-		head += fmt.Sprintf(" of keys and current values at revision %d", d.Revision)
-		if d.Prefix != "" {
-			head += fmt.Sprintf(" · only below %q", d.Prefix)
-		}
-	case d.From == "etcd":
-		head += fmt.Sprintf(" of keys and newest values · read from %s (%s) at revision %d", d.Member, d.Role, d.Revision)
-		if d.Prefix != "" {
-			head += fmt.Sprintf(" · only below %q", d.Prefix)
-		} else if d.DBInUse != nil && d.Stopped == "" {
-			head += fmt.Sprintf(" · %s of its database are in use, the rest of that is history and structure", checks.Bytes(*d.DBInUse))
-		}
-	default:
-		head += " · as the API servers count them, up to a minute ago"
-		if d.DBInUse != nil {
-			head += " · the database has " + checks.Bytes(*d.DBInUse)
-		}
-	}
-	if d.Source != "live" {
-		head += " · from " + d.Source + " of " + d.At.Format(time.RFC3339)
-	}
-	said(&b, "", "  ", "%s", head)
-	if w := d.Window; w != nil {
-		rate := float64(w.Writes) / max(w.Seconds, 0.001)
-		line := fmt.Sprintf("in %s: %s, %.2g a second", checks.Seconds(w.Seconds), checks.Count(w.Writes, "write"), rate)
-		if w.Bytes != nil {
-			line += ", " + checks.Bytes(*w.Bytes)
-		}
-		if w.Cut {
-			line += "; there were more after that, which were not read"
-		}
-		said(&b, "", "  ", "%s", line)
-	}
+	s.Gap()
 	if d.Stopped != "" {
-		said(&b, "", "  ", "INCOMPLETE: %s; keys after %q are not in the table", d.Stopped, d.StoppedAt)
+		s.Row("Stopped", layout.Sentence(d.Stopped), fmt.Sprintf("Keys after %q are not counted.", d.StoppedAt))
 	}
-	if len(d.Groups) > 0 {
-		b.WriteString("\n")
-		d.table(&b, wide)
+	s.Row("Sizes", d.sizeSentences()...)
+	s.Row("Writes", d.writeSentence())
+	addSource(s, d.Source, d.At)
+	addTable(s, d.resourceTable(wide), wide)
+	if len(d.omitted) > 0 {
+		s.Text(layout.Faint, fmt.Sprintf("--limit 0 shows %s.", checks.Count(len(d.omitted), "more row")))
 	}
-	if left > 0 {
-		said(&b, "", "  ", "and %s more: --limit 0 shows all", checks.Count(left, "row"))
-	}
-	d.topKeys(&b, wide)
+	rewritten := slices.DeleteFunc(slices.Clone(d.Revised), func(k keyspace.Key) bool { return k.Version < 2 })
+	addTable(s, keyTable("keys written most while sampling", d.Hot, func(k keyspace.Key) string { return checks.Count(k.Writes, "write") }), wide)
+	addTable(s, keyTable("keys written most since their creation", rewritten, func(k keyspace.Key) string { return checks.Count(k.Version, "write") }), wide)
+	addTable(s, keyTable("largest keys", d.Largest, func(k keyspace.Key) string { return checks.Bytes(k.Bytes) }), wide)
 	if d.File != nil {
-		fileDetails(&b, d.File)
+		drawFile(s, d.File)
 	}
-	gaps(&b, d.Gaps)
-	return b.String()
+	addGaps(s, d.Gaps)
 }
 
-func (d *Top) table(b *strings.Builder, wide bool) {
-	nums := []string{"keys>", "bytes>", "share>", "average>", "largest>", "revs/key>", "writes/s>", "growth>"}
-	t := table{titles: append([]string{"resource"}, nums...)}
-	if !wide {
-		t.titles = []string{"resource", "keys>", "bytes>", "share>", "revs/key>", "writes/s>", "growth>"}
+func (d *Top) isUnread() bool { return len(d.Groups) == 0 && len(d.Gaps) > 0 }
+
+// conclusion says how much etcd holds, and of what. It does not judge that.
+func (d *Top) conclusion() (checks.Status, string) {
+	switch {
+	case d.File != nil && d.File.Damage != "":
+		return checks.Critical, "The database file is damaged"
+	case d.isUnread():
+		return checks.Unknown, "etcd's contents could not be read"
+	case d.Stopped != "":
+		return checks.Unknown, "The scan of etcd stopped after " + checks.Count(d.Keys, "key")
 	}
+	text := "etcd holds " + checks.Count(d.Keys, "key")
+	if d.From == "apiserver" {
+		text = "The API servers count " + checks.Count(d.Keys, "object")
+	}
+	if d.Prefix != "" {
+		text += fmt.Sprintf(" under %q", d.Prefix)
+	}
+	all := slices.Concat(d.Groups, d.omitted)
+	if d.Keys == 0 {
+		return checks.Info, text
+	}
+	if d.Bytes == nil || d.Unsized > 0 {
+		most := slices.MaxFunc(all, func(a, b TopGroup) int { return cmp.Compare(a.Keys, b.Keys) })
+		return checks.Info, fmt.Sprintf("%s, and the most numerous are %s", text, most.name())
+	}
+	size := checks.Bytes(*d.Bytes)
+	if d.Estimated {
+		size = "about " + size
+	}
+	bytes := func(g TopGroup) int64 { return *cmp.Or(g.Bytes, new(int64)) }
+	largest := slices.MaxFunc(all, func(a, b TopGroup) int { return cmp.Compare(bytes(a), bytes(b)) })
+	return checks.Info, fmt.Sprintf("%s (%s), and the largest share is %s", text, size, largest.name())
+}
+
+func (g TopGroup) name() string {
+	if g.Namespace == "" {
+		return g.Resource
+	}
+	return g.Resource + " in " + g.Namespace
+}
+
+func (d *Top) sizeSentences() (out []string) {
+	switch {
+	case d.File != nil:
+		out = append(out, fmt.Sprintf("Sizes cover the keys and their current values at revision %d.", d.Revision))
+	case d.From == "etcd":
+		out = append(out, fmt.Sprintf("The current values were read from %s (%s) at revision %d.", d.Member, d.Role, d.Revision))
+		if d.DBInUse != nil {
+			out = append(out, "With history and overhead, the whole database uses "+checks.Bytes(*d.DBInUse)+".")
+		}
+	default:
+		out = append(out, "The numbers come from API server metrics and can be a minute old.")
+		if d.DBInUse != nil {
+			out = append(out, "The database has "+checks.Bytes(*d.DBInUse)+".")
+		}
+	}
+	if d.Bytes != nil && d.Unsized > 0 {
+		out = append(out, fmt.Sprintf("The size of %s is not known. The others take about %s.", checks.Count(d.Unsized, "resource"), checks.Bytes(*d.Bytes)))
+	}
+	return out
+}
+
+func (d *Top) writeSentence() string {
+	w := d.Window
+	if w == nil {
+		return ""
+	}
+	text := fmt.Sprintf("etcd received %s in %s", checks.Count(w.Writes, "write"), checks.Seconds(w.Seconds))
+	if w.Bytes != nil {
+		text += ", with " + checks.Bytes(*w.Bytes) + " in total"
+	}
+	if w.Cut {
+		return text + ". Later writes were not read."
+	}
+	return text + "."
+}
+
+func (d *Top) resourceTable(wide bool) layout.Table {
+	t := layout.Table{Title: "resource", Headings: []string{"keys", "size", "share", "average", "largest", "writes/key", "writes/s", "growth"}}
 	total := int64(0)
 	if d.Bytes != nil {
 		total = *d.Bytes
 	}
 	for _, g := range d.Groups {
-		name := g.Resource
-		if g.Namespace != "" {
-			name += " " + g.Namespace
-		}
+		name := g.name()
 		if wide && g.Prefix != "" {
 			name += "  " + g.Prefix
 		}
@@ -136,75 +162,48 @@ func (d *Top) table(b *strings.Builder, wide bool) {
 		}
 		if g.PerSecond != nil {
 			rate, grown = fmt.Sprintf("%.2g", *g.PerSecond), "0"
-			if *g.PerSecond >= 100 {
+			if *g.PerSecond >= 10 {
 				rate = fmt.Sprintf("%.0f", *g.PerSecond)
 			}
 			if g.Growth != nil && *g.Growth != 0 {
 				grown = fmt.Sprintf("%+d", *g.Growth)
 			}
 		}
-		row := []string{name, keys, size, share, avg, largest, revs, rate, grown}
-		if !wide {
-			row = slices.Delete(row, 4, 6)
+		if d.Window == nil {
+			rate, grown = "", ""
 		}
-		t.add(row...)
+		if d.Bytes == nil || d.Unsized > 0 {
+			share = ""
+		}
+		if !wide {
+			name, avg, largest, revs = shortened(name, resourceColumns), "", "", ""
+		}
+		t.Add(name, keys, size, share, avg, largest, revs, rate, grown)
 	}
-	if !wide {
-		t.fit(width)
+	t = withoutEmptyColumns(t)
+	for i := range t.Headings {
+		t.Right = append(t.Right, i+1)
 	}
-	t.rowwise(b)
+	return t
 }
 
-func (d *Top) topKeys(b *strings.Builder, wide bool) {
+func keyTable(title string, keys []keyspace.Key, value func(keyspace.Key) string) layout.Table {
 	const few = 5
-	write := func(title string, keys []keyspace.Key, val func(keyspace.Key) string) {
-		var t table
-		t.titles = []string{title + ">", "key"}
-		for _, k := range keys[:min(few, len(keys))] {
-			if v := val(k); v != "" {
-				t.add(v, k.Key)
-			}
-		}
-		if len(t.rows) == 0 {
-			return
-		}
-		b.WriteString("\n")
-		if !wide {
-			t.fit(width)
-		}
-		t.rowwise(b)
+	t := layout.Table{Title: title, Right: []int{0}}
+	for _, k := range keys[:min(few, len(keys))] {
+		t.Add(value(k), k.Key)
 	}
-	write("writes", d.Hot, func(k keyspace.Key) string { return fmt.Sprint(k.Writes) })
-	write("revisions", d.Revised, func(k keyspace.Key) string {
-		if k.Version < 2 {
-			return ""
-		}
-		return fmt.Sprint(k.Version)
-	})
-	write("bytes", d.Largest, func(k keyspace.Key) string { return checks.Bytes(k.Bytes) })
+	return t
 }
 
-// fit shortens the cells of the column of names, which are the longest, in
-// their middle: both ends of a name tell something.
-func (t *table) fit(total int) {
-	col := slices.IndexFunc(t.titles, func(s string) bool { return !strings.HasSuffix(s, ">") })
-	rest := 0
-	for i, title := range t.titles {
-		if i == col {
-			continue
-		}
-		w := term.Columns(strings.TrimSuffix(title, ">"))
-		for _, r := range t.rows {
-			w = max(w, term.Columns(term.Clean(r[i])))
-		}
-		rest += w + 2
+// resourceColumns is what the numbers of a large cluster leave of 80 columns.
+const resourceColumns = 32
+
+// shortened cuts a name in its middle, because the resource is at its start and the namespace at its end.
+func shortened(name string, most int) string {
+	runes := []rune(name)
+	if len(runes) <= most {
+		return name
 	}
-	room := max(16, total-rest)
-	for _, r := range t.rows {
-		s := []rune(term.Clean(r[col]))
-		if len(s) > room {
-			head := (room - 1) / 2
-			r[col] = string(s[:head]) + "…" + string(s[len(s)-(room-1-head):])
-		}
-	}
+	return string(runes[:most/2]) + "…" + string(runes[len(runes)-(most-1-most/2):])
 }

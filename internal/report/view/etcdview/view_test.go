@@ -20,6 +20,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 
 var update = flag.Bool("update", false, "write what is shown into the cases' want sections")
@@ -65,7 +66,7 @@ func cases(t *testing.T, dir string, show func(collectors.Source, *txtar.Archive
 				t.Errorf("%s (-want +got):\n%s", file, diff)
 			}
 			for line := range strings.SplitSeq(got, "\n") {
-				if n := len([]rune(line)); n > width && !strings.Contains(string(a.Comment), "wide") && !strings.Contains(line, "://") {
+				if n := len([]rune(line)); n > layout.DefaultWidth && !strings.Contains(string(a.Comment), "wide") && !strings.Contains(line, "://") {
 					t.Errorf("a line has %d columns: %s", n, line)
 				}
 				if strings.ContainsAny(line, "\x1b\r\u202e") {
@@ -74,6 +75,12 @@ func cases(t *testing.T, dir string, show func(collectors.Source, *txtar.Archive
 			}
 		})
 	}
+}
+
+func text(draw func(*layout.Screen, bool), wide bool) string {
+	var s layout.Screen
+	draw(&s, wide)
+	return s.String()
 }
 
 func collect(src collectors.Source, facts ...collectors.Any) *collectors.Snapshot {
@@ -98,7 +105,7 @@ func TestStatus(t *testing.T) {
 			d.AddStore(collect(src, StoreFacts...))
 		}
 		valid(t, d)
-		return d.Text(strings.Contains(string(a.Comment), "-o wide"))
+		return text(d.Draw, strings.Contains(string(a.Comment), "-o wide"))
 	})
 }
 
@@ -107,16 +114,16 @@ func TestPerf(t *testing.T) {
 	cases(t, "perf", func(src collectors.Source, _ *txtar.Archive) string {
 		d := NewPerf(collect(src, PerfFacts(series)...), "live", series, false)
 		valid(t, d)
-		return d.Text(false)
+		return text(d.Draw, false)
 	})
 }
 
 func TestStoreTop(t *testing.T) {
 	cases(t, "top", func(src collectors.Source, _ *txtar.Archive) string {
 		d := NewStoreTop(collect(src, StoreTopFacts...), "live", collectors.Gapf(collectors.Unreachable, "nobody answers"))
-		left := d.Sort("keys", 6)
+		d.Sort("keys", 6)
 		valid(t, d)
-		return d.Text(false, left)
+		return text(d.Draw, false)
 	})
 }
 

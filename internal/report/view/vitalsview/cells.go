@@ -21,13 +21,13 @@ var titles = map[collectors.Component]string{
 // Title returns the name of a component above its table.
 func Title(c collectors.Component) string { return cmp.Or(titles[c], string(c)) }
 
-// labels has the rows whose vital's name does not explain itself. An indented one is a part of the row above.
+// labels has the rows whose vital's name does not explain itself.
 var labels = map[string]string{
 	"fsync p99": "WAL fsync p99", "commit p99": "backend commit p99", "peer rtt p99": "peer RTT p99",
 	"db size": "database size", "db in use": "database in use", "db quota": "database quota",
 	"pending": "pending proposals", "apply lag": "unapplied entries",
 
-	"qps": "requests/s", "qps read": "  reads/s", "qps write": "  writes/s", "qps watch": "  watches/s",
+	"qps": "requests/s", "qps read": "reads/s", "qps write": "writes/s", "qps watch": "watches/s",
 	"errors 5xx": "5xx errors/s", "error ratio": "5xx error ratio", "throttled 429": "429 rejections/s",
 	"read p99": "GET p99", "list p99": "LIST p99", "etcd p99": "etcd request p99", "datastore p99": "datastore request p99",
 	"in flight": "requests in flight", "seats": "APF seat limit", "storage size": "database size",

@@ -30,7 +30,8 @@ func Draw(s *layout.Screen, r *report.Report) {
 	if missing := unmeasured(r); len(missing) > 0 {
 		s.Row("Missing", "No metrics were read from "+strings.Join(missing, ", ")+".", layout.Sentence(r.Cluster.Means))
 	}
-	s.Row("Cluster", ClusterName(r.Cluster)+sampling(r))
+	s.Row("Cluster", ClusterName(r.Cluster))
+	s.Row("Sampled", sampling(r))
 	Tables(s, r.Vitals)
 }
 
@@ -52,7 +53,7 @@ func Conclusion(r *report.Report) (checks.Status, string) {
 	case len(high) > 0:
 		return checks.Info, excess(high[0])
 	case len(unmeasured(r)) > 0:
-		return checks.Unknown, "Some metrics are missing, and none of the others is too high"
+		return checks.Unknown, "Some metrics are missing"
 	}
 	return checks.OK, "No value is higher than recommended"
 }
@@ -62,6 +63,9 @@ func excess(v vitals.Vital) string {
 		return fmt.Sprintf("The Lease %s was last renewed %s ago", LeaseName(v), amount(v))
 	}
 	text := fmt.Sprintf("%s's %s reached %s", Title(v.Component), Label(v), amount(v))
+	if v.Component != collectors.Etcd {
+		text = "The " + text
+	}
 	if v.Target.Name != "" {
 		text += " on " + v.Target.Name
 	}
@@ -121,14 +125,14 @@ func ClusterName(c report.Cluster) string {
 
 func sampling(r *report.Report) string {
 	if r.FromFiles() {
-		return ", read from files"
+		return ""
 	}
-	text := ", sampled"
+	text := r.StartedAt.UTC().Format(time.RFC3339)
 	if r.WindowSeconds > 0 {
-		text += " for " + checks.Span(time.Duration(r.WindowSeconds*float64(time.Second)))
+		text += ", for " + checks.Span(time.Duration(r.WindowSeconds*float64(time.Second)))
 	}
 	if r.Remembered {
 		text += " by Prometheus"
 	}
-	return text + " at " + r.StartedAt.UTC().Format(time.RFC3339)
+	return text
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/model/budget"
 	"github.com/ktriage/ktriage/internal/report/vitals"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/internal/ui/term"
@@ -50,6 +51,27 @@ func Tables(s *layout.Screen, all []vitals.Vital) {
 		}
 	}
 	s.Gap()
+	Legend(s, all)
+	if writesOutlastOneFsync(all) {
+		s.Text(layout.Faint, "A write can wait for several WAL fsyncs, and so for longer than their p99.")
+	}
+}
+
+func writesOutlastOneFsync(all []vitals.Vital) bool {
+	var p99, perWrite float64
+	for _, v := range all {
+		switch {
+		case v.Name == "fsync p99":
+			p99 = max(p99, v.Value)
+		case budget.Stage(v.Of) == budget.Fsync:
+			perWrite = max(perWrite, v.Value)
+		}
+	}
+	return perWrite > p99
+}
+
+// Legend explains the marks that the values have.
+func Legend(s *layout.Screen, all []vitals.Vital) {
 	if slices.ContainsFunc(all, vitals.Vital.IsHigh) {
 		s.Text(layout.Faint, "! The value is higher than recommended.")
 	}
