@@ -51,7 +51,7 @@ review a capture before sharing it: --inspect lists its contents.`,
 			case inspect != "" && k.File != "":
 				return usererr.Usagef("--inspect and -o cannot be used together")
 			case inspect != "":
-				return query.Inspect(a.Env, inspect)
+				return query.Inspect(a.Env, a.screen(), inspect)
 			case k.File == "":
 				return usererr.Hint(usererr.Usagef("no file to write to"), "ktriage capture -o FILE.tar.gz")
 			case k.File == "-" && a.StdoutTTY:

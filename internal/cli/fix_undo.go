@@ -6,15 +6,14 @@ import (
 	"fmt"
 	"io/fs"
 	"slices"
-	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/maintain"
-	"github.com/ktriage/ktriage/internal/ui/term"
+	"github.com/ktriage/ktriage/internal/report/view/part"
+	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
@@ -112,23 +111,34 @@ func chooseEdit(all []journaledEdit, id []string) (journaledEdit, error) {
 }
 
 func (a *app) listEdits(all []journaledEdit) error {
-	if len(all) == 0 {
-		_, err := fmt.Fprintln(a.Stdout, "no edits")
-		return err
-	}
-	var table strings.Builder
-	w := tabwriter.NewWriter(&table, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "ID\tTIME\tSTATE\tTARGET")
+	table := layout.Table{Title: "Edit", Headings: []string{"time", "state", "file or object"}, Prose: true}
+	var unfinished, running, inEffect int
 	for _, e := range all {
 		state := string(e.Stage)
-		if e.Running {
+		switch {
+		case e.Running:
 			state = "running"
-		} else if e.Stage.Unfinished() {
+			running++
+		case e.Stage.Unfinished():
 			state = "unfinished"
+			unfinished++
+		case e.Stage.InEffect():
+			inEffect++
 		}
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", term.Clean(e.ID), e.Created.Format(time.RFC3339), term.Clean(state), term.Clean(e.Target))
+		table.Add(e.ID, e.Created.Format(time.RFC3339), state, e.Target)
 	}
-	w.Flush()
-	_, err := fmt.Fprint(a.Stdout, table.String()) // in whole lines, for --ssh
-	return err
+	s := a.screen()
+	switch {
+	case unfinished > 0:
+		s.Headline(layout.Warning, "WARNING", part.Counted(unfinished, "edit is", "edits are")+" unfinished")
+	case running > 0:
+		s.Headline(layout.Strong, "EDITS", part.Counted(running, "edit is", "edits are")+" still running")
+	case len(all) == 0:
+		s.Headline(layout.Strong, "EDITS", "No edits were found on this machine")
+	default:
+		s.Headline(layout.Strong, "EDITS", part.Counted(inEffect, "edit is", "edits are")+fmt.Sprintf(" in effect, of %d recorded", len(all)))
+	}
+	s.Gap()
+	s.Table(table)
+	return s.Print(a.Stdout) // in whole lines, for --ssh
 }

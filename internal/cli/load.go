@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/model/load"
 	"github.com/ktriage/ktriage/internal/run/query"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
@@ -24,7 +25,7 @@ leaks and object leaks. A kubeconfig is enough.
 
 It measures request rates for one --window. For a second one it watches the
 metadata of the most written resources and samples API Priority and Fairness.
-Secret data is never fetched. A ~ marks an estimate. Given an audit log, it
+Secret data is never fetched. Rates are estimates. Given an audit log, it
 shows the busiest minute of each heavy client. Given the log of etcd or the API
 server, it sums the slow, large lists by resource.
 
@@ -61,7 +62,8 @@ ktriage doctor.`,
 			if err != nil {
 				return err
 			}
-			if err := out.write(a, doc, func(bool) string { return doc.Text() }); err != nil {
+			// Redaction comes first, because wrapping can separate a secret from its name.
+			if err := out.write(a, doc, func(bool) string { return redact.Output(doc).Text(a.screen()) }); err != nil {
 				return err
 			}
 			if !doc.Complete() {

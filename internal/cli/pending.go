@@ -69,7 +69,7 @@ Exit codes: 0, or 3 if pods could not be listed.`,
 			if err != nil {
 				return err
 			}
-			if err := out.write(a, doc, func(bool) string { return doc.Text() }); err != nil {
+			if err := out.write(a, doc, func(bool) string { return doc.Text(a.screen()) }); err != nil {
 				return err
 			}
 			if doc.Gap != nil {

@@ -102,7 +102,7 @@ func TestCaptureIsFitToHandOn(t *testing.T) {
 	if code != 0 {
 		t.Errorf("exit code %d: %s", code, errs)
 	}
-	for _, want := range []string{"logs, lines", "e-mail address replaced in", "public IP address replaced in", "token replaced in", "password replaced in", "Secrets: never requested"} {
+	for _, want := range []string{"log lines", "e-mail address replaced in", "public IP address replaced in", "token replaced in", "password replaced in", "Secrets: never requested"} {
 		if !strings.Contains(shown, want) {
 			t.Errorf("--inspect does not say %q:\n%s", want, shown)
 		}

@@ -37,7 +37,7 @@ func listAndUndo(t *testing.T, state, target string, flags ...string) {
 	t.Helper()
 	listedAs := func(state string) (id string) {
 		list := ktriage(t, 0, append([]string{"fix", "undo", "--list"}, flags...)...)
-		row := regexp.MustCompile(`(?m)^(\w+) +\S+ +` + state + ` +` + target + `$`).FindStringSubmatch(list)
+		row := regexp.MustCompile(`(?m)^  (\w+) +\S+ +` + state + ` +` + strings.ReplaceAll(target, " ", `\s+`) + `$`).FindStringSubmatch(list)
 		if row == nil {
 			t.Fatalf("the edit of %s is not listed as %s:\n%s", target, state, list)
 		}

@@ -111,10 +111,10 @@ func changed(was, is report.Finding) (report.Change, bool) {
 	case is.Status.Bad():
 		c.Kind = report.NewTrouble
 		if was.Status == checks.Suppressed {
-			c.Note = "no longer suppressed"
+			c.Note = "it is no longer suppressed"
 		}
 		if was.Status == checks.Unknown {
-			c.Note = "previously unknown, so it may be older"
+			c.Note = "this could not be checked before, so it may be older"
 		}
 	case is.Status == checks.Unknown:
 		if was.Status == checks.Unknown {
@@ -127,7 +127,7 @@ func changed(was, is report.Finding) (report.Change, bool) {
 	case was.Status.Bad():
 		c.Kind = report.Gone
 		if is.Status == checks.OutOfScope {
-			c.Note = "the target no longer exists"
+			c.Note = "what was checked no longer exists"
 		}
 	case was.Status == checks.Unknown:
 		c.Kind = report.Seen
@@ -149,7 +149,7 @@ func vanished(was report.Finding, to side) (report.Change, bool) {
 		c.Note = "this check was incomplete; it was failing, and may still be"
 	default:
 		c.Kind = report.Gone
-		c.Note = "the check ran and no longer reports this target"
+		c.Note = "the check ran and no longer reports it"
 	}
 	return c, true
 }

@@ -7,13 +7,15 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/report/render"
+	"github.com/ktriage/ktriage/internal/report/view/part"
+	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/internal/ui/term"
 )
 
 // Text renders the table and, unless summary is set, the report of each unhealthy cluster.
 func (d *Fleet) Text(opts render.Options, summary bool) (string, error) {
 	var b strings.Builder
-	b.WriteString(d.table())
+	b.WriteString(d.table(&layout.Screen{Width: opts.Width, Color: opts.Color}))
 	for _, m := range d.Clusters {
 		if summary || m.Report == nil || m.Report.Status == checks.OK && !opts.Verbose {
 			continue
@@ -26,27 +28,15 @@ func (d *Fleet) Text(opts render.Options, summary bool) (string, error) {
 	return b.String(), nil
 }
 
-// table has a line for each cluster: how it is, and what is first.
-func (d *Fleet) table() string {
-	rows := term.Table{{"CLUSTER", "STATUS", "PROBLEMS", "FIRST"}}
+// table has the conclusion, and a row for each cluster with its first problem.
+func (d *Fleet) table(s *layout.Screen) string {
+	t := layout.Table{Title: "Cluster", Headings: []string{"status", "first problem"}, Prose: true}
 	bad, unknown := 0, 0
 	for i := range d.Clusters {
 		m := &d.Clusters[i]
-		row := []string{term.Clean(m.Context), strings.ToUpper(m.Status.String()), "-", ""}
-		switch {
-		case m.Report == nil:
-			row[3] = m.Error
-		case len(m.Report.Problems) > 0:
-			p := m.Report.Problems[0]
-			row[2] = m.problems()
-			row[3] = p.Headline()
-		case m.Report.Cluster.Mode == "nothing":
-			row[3] = "nothing answers" + m.why()
-		case m.Report.Status == checks.Unknown:
-			row[3] = fmt.Sprintf("no problems found; %s not checked", checks.Count(m.Report.Totals.Unknown, "finding"))
-		}
-		row[3] = term.Clean(strings.Join(strings.Fields(row[3]), " "))
-		rows = append(rows, row)
+		t.Rows = append(t.Rows, []layout.Cell{
+			{Text: m.Context}, {Text: part.State(m.Status), Tone: part.Tone(m.Status)}, {Text: strings.Join(strings.Fields(m.firstProblem()), " ")},
+		})
 		switch {
 		case m.count(checks.Critical)+m.count(checks.Warning) > 0:
 			bad++
@@ -54,21 +44,40 @@ func (d *Fleet) table() string {
 			unknown++
 		}
 	}
-	var b strings.Builder
-	fmt.Fprintf(&b, "%s: %d with problems, %d not known, %d ok\n\n", checks.Count(len(d.Clusters), "cluster"), bad, unknown, len(d.Clusters)-bad-unknown)
-	fmt.Fprintln(&b, strings.Join(rows.Lines(), "\n"))
-	return b.String()
+	part.Headline(s, d.Status, conclusion(len(d.Clusters), bad, unknown))
+	s.Gap()
+	s.Table(t)
+	return s.String()
 }
 
-// problems counts those of a cluster.
-func (m *Member) problems() string {
-	var parts []string
-	for _, s := range []checks.Status{checks.Critical, checks.Warning} {
-		if n := m.count(s); n > 0 {
-			parts = append(parts, fmt.Sprintf("%d %s", n, s))
-		}
+func conclusion(total, bad, unknown int) string {
+	all := checks.Count(total, "cluster")
+	switch {
+	case bad > 0 && unknown > 0:
+		return fmt.Sprintf("Problems found in %d of %s, and %d more lacked data", bad, all, unknown)
+	case bad > 0:
+		return fmt.Sprintf("Problems found in %d of %s", bad, all)
+	case unknown > 0:
+		return fmt.Sprintf("%d of %s could not be checked in full", unknown, all)
 	}
-	return cmp.Or(strings.Join(parts, ", "), "-")
+	return "No problems found in " + all
+}
+
+// firstProblem names the cluster's first problem, or says why it could not be checked.
+func (m *Member) firstProblem() string {
+	switch r := m.Report; {
+	case r == nil:
+		return m.Error
+	case len(r.Problems) > 1:
+		return fmt.Sprintf("%s (and %s)", r.Problems[0].Headline(), checks.Count(len(r.Problems)-1, "more problem"))
+	case len(r.Problems) == 1:
+		return r.Problems[0].Headline()
+	case r.Cluster.Mode == "nothing":
+		return "nothing answers" + m.why()
+	case r.Status == checks.Unknown:
+		return "none found, but some checks lack data"
+	}
+	return "none"
 }
 
 // why gives the reason for the first unknown finding.
@@ -78,7 +87,7 @@ func (m *Member) why() string {
 		return ""
 	}
 	if g, server := ls[0].Findings[0].Gap, m.Report.Cluster.Server; g.TargetFailed() && server != "" {
-		return fmt.Sprintf(": %s: %s", server, cmp.Or(string(g.Kind), string(g.Reason))) // the report has the request
+		return fmt.Sprintf(" (%s: %s)", server, cmp.Or(string(g.Kind), string(g.Reason))) // the report has the request
 	}
-	return ": " + ls[0].Detail
+	return " (" + ls[0].Detail + ")"
 }

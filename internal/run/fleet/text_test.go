@@ -7,6 +7,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 
 func TestTableSaysWhyAClusterIsUnknown(t *testing.T) {
@@ -18,7 +19,7 @@ func TestTableSaysWhyAClusterIsUnknown(t *testing.T) {
 			Cluster:  report.Cluster{Mode: "nothing", Server: "https://api.invalid"},
 			Findings: []report.Finding{{Status: checks.Unknown, Gap: gap}},
 		}}}}
-		if got := f.table(); !strings.HasSuffix(got, "nothing answers: "+want+"\n") {
+		if got := f.table(&layout.Screen{Width: 120}); !strings.HasSuffix(got, "nothing answers ("+want+")\n") {
 			t.Errorf("want %q in:\n%s", want, got)
 		}
 	}

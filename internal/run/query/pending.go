@@ -16,6 +16,7 @@ import (
 	"github.com/ktriage/ktriage/internal/report/view/pendingview"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
+	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
@@ -35,11 +36,14 @@ type PendingPods struct {
 	pending.Table `json:",inline"`
 	Gap           *collectors.Gap `json:"-"` // set if pods could not be listed
 
-	render func(pending.Table) string
+	show func(*layout.Screen, pending.Table)
 }
 
 // Text renders the document in the form that the options selected.
-func (p *PendingPods) Text() string { return p.render(p.Table) }
+func (p *PendingPods) Text(s *layout.Screen) string {
+	p.show(s, p.Table)
+	return s.String()
+}
 
 // SetName selects one pod: NAME, NAMESPACE/NAME or, as kubectl prints it, pod/NAME.
 func (w *PendingOptions) SetName(arg string) error {
@@ -111,7 +115,7 @@ func Pending(ctx context.Context, env *run.Env, src run.Options, want PendingOpt
 			return nil, err
 		}
 		if w != nil {
-			text = func(t pending.Table) string { return pendingview.One(t, g, *w) }
+			text = func(s *layout.Screen, t pending.Table) { pendingview.One(s, t, g, *w) }
 		}
 	} else {
 		for i := range t.Groups {

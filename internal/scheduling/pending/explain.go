@@ -41,9 +41,9 @@ func (g *grouper) explain(w pods.Waiter) Group {
 	}
 	switch {
 	case w.Deleting:
-		x.Turn, x.Cause = Deletion, "it is waiting for its finalizers or its node, and will not start"
+		x.Turn, x.Cause = Deletion, "the pod is waiting for its finalizers or its node, and will not start"
 	case w.Cause == pods.Unexplained:
-		x.Turn, x.Cause = Unknown, "a table does not show why; the pod's events do"
+		x.Turn, x.Cause = Unknown, "the output of kubectl get does not show the cause, but kubectl describe pod does"
 	case w.Cause == pods.NotStarted:
 		g.notStarted(&x, w)
 	case w.Cause == pods.Starting:
@@ -51,10 +51,10 @@ func (g *grouper) explain(w pods.Waiter) Group {
 	case g.making(&x, w):
 	case w.Cause == pods.Preparing:
 		x.Turn, x.key = Scheduler, "chosen"
-		x.Cause = "a node was found for it, " + w.Nominated + ", and " + beforeBinding(w)
+		x.Cause = "the pod fits on " + w.Nominated + ", but " + beforeBinding(w)
 	case w.Cause == pods.Gated:
 		x.Turn, x.key = Gate, w.Key
-		x.Cause = "kept from the scheduler by " + plural(len(w.Gates), "gate") + " " + w.Key + ", until the controller that set " + it(len(w.Gates)) + " removes " + it(len(w.Gates))
+		x.Cause = "the scheduler ignores the pod until a controller removes its " + plural(len(w.Gates), "gate") + " " + w.Key
 	case w.Cause == pods.Failing:
 		g.failing(&x, w)
 	case w.Cause == pods.Ignored:
@@ -66,7 +66,7 @@ func (g *grouper) explain(w pods.Waiter) Group {
 	case w.Cause == pods.Unclaimed:
 		if !g.judge(&x, w) {
 			x.Turn, x.key = Unschedulable, w.Key
-			x.Cause = "kept back until " + w.Key + " is there"
+			x.Cause = "the pod cannot be scheduled until " + w.Key + " exists"
 			x.Reasons, x.said = []pods.Kind{pods.Claim}, []pods.Reason{{Text: w.Key, Kind: pods.Claim}}
 		}
 	default:
@@ -84,13 +84,6 @@ func plural(n int, noun string) string {
 	return noun
 }
 
-func it(n int) string {
-	if n > 1 {
-		return "them"
-	}
-	return "it"
-}
-
 // making explains a pod whose volume is being made, and reports whether one is.
 func (g *grouper) making(x *Group, w pods.Waiter) bool {
 	claim, m, ok := pods.Makes(g.in.Volumes, w)
@@ -99,11 +92,11 @@ func (g *grouper) making(x *Group, w pods.Waiter) bool {
 	}
 	x.Turn, x.key = Volume, m.By+"\x00"+m.Told.Reason
 	x.claim = claim
-	x.Cause = fmt.Sprintf("a node was found for it, %s, and the volume of its claim %s ", m.Node, claim)
+	x.Cause = fmt.Sprintf("the pod fits on %s, but the volume of its claim %s ", m.Node, claim)
 	if m.By == "" {
 		x.Cause += "is not bound yet"
 	} else {
-		x.Cause += "is not made yet, which is for " + m.By
+		x.Cause += "has not been provisioned by " + m.By
 	}
 	if m.Told.Reason != "" {
 		x.Evidence = append(x.Evidence, told(m.Told, g.in.Waiters.At))
@@ -127,7 +120,7 @@ func beforeBinding(w pods.Waiter) string {
 
 func (g *grouper) notStarted(x *Group, w pods.Waiter) {
 	x.Turn, x.key = NotStarted, w.Node
-	x.Cause = fmt.Sprintf("bound to %s, whose kubelet has not started it", w.Node)
+	x.Cause = fmt.Sprintf("the pod is bound to %s, whose kubelet has not started it", w.Node)
 	if t, ok := g.in.Starts[w.ID()]; ok {
 		x.Evidence = append(x.Evidence, told(t, g.in.Waiters.At))
 	}
@@ -135,7 +128,7 @@ func (g *grouper) notStarted(x *Group, w pods.Waiter) {
 		if n.Name != w.Node {
 			continue
 		}
-		x.Cause = fmt.Sprintf("bound to %s, which is not ready", w.Node)
+		x.Cause = fmt.Sprintf("the pod is bound to %s, which is not ready", w.Node)
 		what := "its kubelet reports NotReady"
 		if n.Silent {
 			what = "its kubelet sends no heartbeat"
@@ -162,7 +155,7 @@ func (g *grouper) failing(x *Group, w pods.Waiter) {
 		x.Turn, x.Reasons = Binding, []pods.Kind{pods.Binding}
 		by, name := controllers.Classify(w.Raw)
 		x.key = string(by) + " " + name
-		x.Cause = "a node was found for it, and binding it to that node is refused"
+		x.Cause = "the scheduler chose a node, but the binding is refused"
 		if by != controllers.ByOther {
 			x.Cause += ": " + cmp.Or(by.Refusal(name), "refused")
 		}
@@ -262,7 +255,7 @@ func (g *grouper) judge(x *Group, w pods.Waiter) bool {
 	default:
 		x.Verdict = nil
 		if v.GaveUp != "" {
-			x.Evidence = append(x.Evidence, "not worked out: "+v.GaveUp)
+			x.Evidence = append(x.Evidence, "the simulation of the scheduler gave up: "+v.GaveUp)
 		}
 		if len(v.Unread) > 0 {
 			var kinds []string

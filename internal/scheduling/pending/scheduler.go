@@ -86,9 +86,9 @@ func (g *grouper) ignored(x *Group, w pods.Waiter) {
 		x.Cause = "no scheduling attempt, and the pod's age is not known"
 	case age <= atOnce:
 		x.Turn = Scheduler
-		x.Cause = fmt.Sprintf("it was created %s ago", checks.Span(age))
+		x.Cause = "the pod is new, and the scheduler has not tried it yet"
 	case custom:
-		x.Cause = fmt.Sprintf("it asks for scheduler %s, which kube-scheduler is not known to serve; no scheduling attempt in %s", w.Scheduler, checks.Span(age))
+		x.Cause = fmt.Sprintf("the pod asks for scheduler %s, which kube-scheduler is not known to serve; no scheduling attempt in %s", w.Scheduler, checks.Span(age))
 		x.Evidence = append(x.Evidence, s.lockOf(w.Scheduler))
 	case s.Asked && s.Gap == nil && found && !l.Fresh(s.Held.At):
 		x.Cause = fmt.Sprintf("no scheduler leads; no scheduling attempt in %s", checks.Span(age))
@@ -100,7 +100,7 @@ func (g *grouper) ignored(x *Group, w pods.Waiter) {
 		x.Turn = Scheduler
 		x.Cause = fmt.Sprintf("the scheduler is behind: no scheduling attempt in %s", checks.Span(age))
 		if age <= slow {
-			x.Cause = fmt.Sprintf("it has waited for %s for the scheduler, which works", checks.Span(age))
+			x.Cause = fmt.Sprintf("the pod has waited for %s for the scheduler, which works", checks.Span(age))
 		}
 		x.Evidence = append(x.Evidence, fmt.Sprintf("%s leads and made %s in %s, with %s to be tried next", s.Leader, checks.Count(s.Attempts, "attempt"), checks.Span(s.Elapsed), checks.Count(s.Active, "pod")))
 	case s.Asked && s.Gap == nil && found:

@@ -122,7 +122,7 @@ func (g *grouper) starting(x *Group, w pods.Waiter) {
 	}
 	h, known := hitches[reason]
 	x.key, x.stall.hitch = reason, h
-	words := cmp.Or(reason, "the kubelet reports no reason for the delay")
+	words := "the kubelet reports " + cmp.Or(reason, "no reason for the delay")
 	if known {
 		words = h.words + " (" + reason + ")"
 	}
@@ -140,7 +140,7 @@ func (g *grouper) starting(x *Group, w pods.Waiter) {
 		x.key, words = l.in(w.Namespace), words+": "+l.in(w.Namespace)
 	}
 	x.stall.diagnosis, x.stall.message = words, cmp.Or(w.Waiting, event.Message)
-	x.Cause = "bound to " + w.Node + ": " + words
+	x.Cause = "the pod is bound to " + w.Node + ", but " + words
 }
 
 // Stall returns why the kubelet does not start the example, without its [Blocker], and the kubelet's message.

@@ -56,8 +56,8 @@ func testSSHEdits(t *testing.T, lab *kubeadm.Lab) {
 		wantSame := remember(t, second, allManifests)
 		id := atStage(t, lab.Workstation, "verifying", "sleep 3; kill -KILL $(pgrep -x -P $pid ssh)",
 			strings.Fields("fix manifest kube-scheduler --set-flag v=2 --ssh=cp-2 --yes")...)
-		must(t, second.Await(t.Context(), "ktriage fix undo --list | grep '^"+id+" ' | grep -v running"))
-		must(t, second.Run(t.Context(), "ktriage fix undo --list | grep '^"+id+" .* restored '; pgrep -ax kube-scheduler | grep -v -e --v=2"))
+		must(t, second.Await(t.Context(), "ktriage fix undo --list | grep '^  "+id+" ' | grep -v running"))
+		must(t, second.Run(t.Context(), "ktriage fix undo --list | grep '^  "+id+" .* restored '; pgrep -ax kube-scheduler | grep -v -e --v=2"))
 		wantSame()
 	})
 	wantHealthy(t, lab, kubeadm.Fault{})

@@ -1,168 +1,183 @@
 package text
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"strings"
 
-	"github.com/fatih/color"
-
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/report"
-	"github.com/ktriage/ktriage/internal/ui/term"
+	"github.com/ktriage/ktriage/internal/report/view/part"
+	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 
-// Changes writes what a report says otherwise than an earlier one.
+// Changes renders the differences between two reports.
 func Changes(c *report.Changes, o Options) string {
-	var b bytes.Buffer
-	t := newText(&b, o)
-	t.wrapped("", "  ", fmt.Sprintf("%s · from %s, %s, to %s, %s", cmp.Or(term.Clean(c.To.Cluster), "cluster"),
-		stamp(c.From), c.From.Status, stamp(c.To), c.To.Status))
-	t.changes(c)
-	t.w.Flush()
-	return b.String()
+	s := &layout.Screen{Width: o.Width, Color: o.Color}
+	showChanges(s, c, o.Verbose)
+	return s.String()
 }
 
-func stamp(s report.Side) string { return s.StartedAt.UTC().Format("2006-01-02 15:04:05Z") }
-
-// said is how a kind of change is told, in the width that a status has.
-var said = map[report.ChangeKind]string{
-	report.NewTrouble: "NEW", report.Worse: "WORSE", report.Unseen: "UNSEEN", report.Better: "BETTER", report.Gone: "GONE", report.Seen: "SEEN",
+// changeLooks has the label of each kind of change.
+var changeLooks = map[report.ChangeKind]layout.Cell{
+	report.NewTrouble: {Text: "NEW", Tone: layout.Critical},
+	report.Worse:      {Text: "WORSE", Tone: layout.Critical},
+	report.Unseen:     {Text: "UNKNOWN", Tone: layout.Unknown},
+	report.Better:     {Text: "BETTER", Tone: layout.Good},
+	report.Gone:       {Text: "GONE", Tone: layout.Good},
+	report.Seen:       {Text: "CHECKED", Tone: layout.Good},
 }
 
-var shade = map[report.ChangeKind]color.Attribute{
-	report.NewTrouble: color.FgRed, report.Worse: color.FgRed, report.Unseen: color.FgMagenta, report.Better: color.FgGreen, report.Gone: color.FgGreen, report.Seen: color.FgGreen,
-}
-
-func (t *text) changes(c *report.Changes) {
-	if c.Differs != "" {
-		t.line("")
-		t.wrapped("note:     ", indent, term.Clean(c.Differs))
-	}
-	counts := map[report.ChangeKind]int{}
-	under := map[int][]report.Change{} // those that belong to that with this number
+// showChanges adds the conclusion, each problem that changed, and the changed settings.
+func showChanges(s *layout.Screen, c *report.Changes, verbose bool) {
+	byProblem := map[int][]report.Change{} // 0 has the problems themselves
 	for _, x := range c.Changes {
-		counts[x.Kind]++
-		if x.Of > 0 {
-			under[x.Of] = append(under[x.Of], x)
-		}
+		byProblem[x.Of] = append(byProblem[x.Of], x)
 	}
+	s.Headline(changesConclusion(c, byProblem[0]))
+	s.Gap()
+	s.Row("Before", describeSide(c.From))
+	s.Row("After", describeSide(c.To))
+	s.Row("Note", layout.Sentence(c.Differs))
+	hasHidden := false
 	for i, x := range c.Changes {
-		if x.Of > 0 && !t.o.Verbose || quiet(x.Kind) && !t.o.Verbose {
+		// Checks gain and lose their data by the dozen, which is no problem by itself.
+		if isMinor := x.Of > 0 || x.Kind == report.Seen || x.Kind == report.Unseen; isMinor && !verbose {
+			hasHidden = true
 			continue
 		}
-		t.line("")
-		t.change(x, under[i+1])
+		showChange(s, x, byProblem[i+1])
 	}
-	if len(c.Settings) > 0 {
-		t.line("")
-		t.line(label("changed", 0) + "settings, objects and rates:")
-		t.settings(c.Settings)
-	}
-	t.line("")
-	var words []string
-	for _, k := range []report.ChangeKind{report.NewTrouble, report.Worse, report.Unseen, report.Better, report.Gone, report.Seen} {
-		if counts[k] > 0 {
-			words = append(words, fmt.Sprintf("%d %s", counts[k], k))
-		}
-	}
-	if len(words) == 0 {
-		words = []string{"nothing has changed"}
-		if len(c.Settings) > 0 {
-			words[0] = "no finding has changed"
-		}
-	}
+	showChangedSettings(s, c.Settings)
+	s.Gap()
 	if c.Same > 0 {
-		words = append(words, fmt.Sprintf("%d as bad as before", c.Same))
+		s.Row("Same", part.Counted(c.Same, "problem or symptom is", "problems or symptoms are")+" as bad as before.")
 	}
-	t.wrapped("changes:  ", indent, strings.Join(words, " · "))
-	if !t.o.Verbose && (counts[report.Unseen]+counts[report.Seen] > 0 || len(under) > 0) {
-		t.wrapped(indent, indent, "-v lists each")
+	s.Row("Checks", coverageChanges(c.Changes)...)
+	if hasHidden {
+		s.Row("More", "-v lists every change.")
 	}
 }
 
-// quiet is of what is counted only: verdicts that were unknown, or are
-// again, which come by the dozen and are no trouble by themselves.
-func quiet(k report.ChangeKind) bool { return k == report.Seen || k == report.Unseen }
-
-func (t *text) change(x report.Change, under []report.Change) {
-	word := said[x.Kind]
-	if word == "" {
-		word = strings.ToUpper(term.Clean(string(x.Kind)))
-	}
-	label := t.paint(shade[x.Kind], word) + strings.Repeat(" ", max(1, 10-len(word)))
-	now := x.After
-	if now == nil {
-		now = x.Before
-	}
-	if now == nil {
-		now = &report.Verdict{}
-	}
-	status := now.Status.String()
-	if x.Before != nil && x.After != nil {
-		status = x.Before.Status.String() + " → " + x.After.Status.String()
-	} else if x.After == nil {
-		status = "was " + status
-	}
-	t.wrapped(label, indent, fmt.Sprintf("%s %s: %s", status, term.Clean(x.Target.String()), term.Clean(now.Summary)))
-	if x.Kind == report.Gone || x.Kind == report.Better {
-		if x.Before != nil && x.After != nil {
-			t.wrapped(indent, indent, "before: "+term.Clean(x.Before.Summary))
-		}
-	}
-	if x.Note != "" {
-		t.wrapped(indent, indent, term.Clean(x.Note))
-	}
-	if words := alongWith(under, now.Status); words != "" {
-		t.wrapped(indent, indent, words)
-	}
-	t.line(indent + t.paint(color.Faint, "check: ktriage explain "+term.Clean(string(x.Check))))
+func describeSide(side report.Side) string {
+	return fmt.Sprintf("The status of %s was %s at %s.", cmp.Or(side.Cluster, "the cluster"), side.Status, healthy.Stamp(side.StartedAt))
 }
 
-// alongWith counts what changed along with a problem: symptoms, which are trouble
-// or were, and verdicts that are unknown while it lasts, which are none.
-func alongWith(under []report.Change, status checks.Status) string {
-	symptoms, gaps, again := 0, 0, 0
-	for _, c := range under {
-		switch c.Kind {
-		case report.Unseen:
-			gaps++
-		case report.Seen:
-			again++
-		default:
-			symptoms++
+func changesConclusion(c *report.Changes, problems []report.Change) (tone layout.Tone, state, conclusion string) {
+	counts := map[report.ChangeKind]int{}
+	for _, x := range problems {
+		counts[x.Kind]++
+	}
+	var clauses []string
+	singular, plural := "problem is ", "problems are "
+	for _, kind := range []report.ChangeKind{report.NewTrouble, report.Worse, report.Better, report.Gone} {
+		if counts[kind] > 0 {
+			clauses = append(clauses, part.Counted(counts[kind], singular, plural)+string(kind))
+			singular, plural = "is ", "are "
 		}
 	}
-	var words []string
-	if symptoms > 0 {
-		s := checks.Count(symptoms, "symptom")
-		if worst := worstOf(under); worst.Bad() && worst.Severity() > status.Severity() {
-			s += ", the worst of them " + worst.String()
+	conclusion = part.And(clauses)
+	isWorse, isBetter := counts[report.NewTrouble]+counts[report.Worse] > 0, counts[report.Better]+counts[report.Gone] > 0
+	switch {
+	case isWorse && isBetter:
+		return part.Tone(c.Status), "CHANGED", conclusion
+	case isWorse:
+		return part.Tone(c.Status), "WORSE", conclusion
+	case c.Status == checks.Unknown:
+		return layout.Unknown, "UNKNOWN", cmp.Or(conclusion, "No new problem was found") + ", but some checks could not be repeated"
+	case isBetter:
+		return layout.Good, "BETTER", conclusion
+	case len(c.Settings) > 0:
+		return layout.Strong, "CHANGED", "No problem is new or gone, but settings, objects or rates differ"
+	case len(c.Changes) > 0:
+		return layout.Strong, "SAME", "No problem is new or gone"
+	}
+	return layout.Strong, "SAME", "Nothing has changed"
+}
+
+func showChange(s *layout.Screen, x report.Change, related []report.Change) {
+	var statuses []string
+	if x.Before != nil {
+		statuses = append(statuses, "was "+x.Before.Status.String())
+	}
+	if x.After != nil {
+		statuses = append(statuses, "now "+x.After.Status.String())
+	}
+	look := cmp.Or(changeLooks[x.Kind], layout.Cell{Text: strings.ToUpper(string(x.Kind))})
+	part.Entry(s, look.Tone, look.Text, new(report.Report).TargetName(x.Target)+" ("+strings.Join(statuses, ", ")+")")
+	if x.Before != nil && x.Before.Status.Bad() {
+		s.Row("  Was", x.Before.Summary)
+	}
+	if x.After != nil {
+		s.Row("  Now", x.After.Summary)
+	}
+	s.Row("", layout.Sentence(x.Note), changedSymptoms(related, cmp.Or(x.After, x.Before, &report.Verdict{}).Status))
+	s.Row("  More", "ktriage explain "+string(x.Check))
+}
+
+// changedSymptoms counts the symptoms that changed with a problem. A check that lacks data while the problem lasts is not one.
+func changedSymptoms(related []report.Change, status checks.Status) string {
+	count, worst := 0, status
+	for _, x := range related {
+		if x.Kind == report.Seen || x.Kind == report.Unseen {
+			continue
 		}
-		words = append(words, s)
+		count++
+		if x.After != nil && x.After.Status.Bad() && x.After.Status.Severity() > worst.Severity() {
+			worst = x.After.Status
+		}
 	}
-	if gaps > 0 {
-		words = append(words, checks.Count(gaps, "finding")+" unknown")
-	}
-	if again > 0 {
-		words = append(words, checks.Count(again, "finding")+" known again")
-	}
-	if len(words) == 0 {
+	switch {
+	case count == 0:
 		return ""
+	case worst != status:
+		return fmt.Sprintf("%s changed with it. The worst is now %s.", checks.Count(count, "symptom"), worst)
 	}
-	return "with it: " + strings.Join(words, "; ")
+	return checks.Count(count, "symptom") + " changed with it."
 }
 
-// worstOf is the worst trouble that changes are about, before or after.
-func worstOf(cs []report.Change) checks.Status {
-	worst := checks.OK
-	for _, c := range cs {
-		for _, v := range []*report.Verdict{c.Before, c.After} {
-			if v != nil && v.Status.Bad() && v.Status.Severity() > worst.Severity() {
-				worst = v.Status
+// coverageChanges counts the checks that lost or gained their data.
+func coverageChanges(changes []report.Change) (sentences []string) {
+	lost, failing, gained := map[checks.ID]bool{}, map[checks.ID]bool{}, map[checks.ID]bool{}
+	for _, x := range changes {
+		switch x.Kind {
+		case report.Seen:
+			gained[x.Check] = true
+		case report.Unseen:
+			lost[x.Check] = true
+			if x.Before != nil && x.Before.Status.Bad() {
+				failing[x.Check] = true
 			}
 		}
 	}
-	return worst
+	if len(lost) > 0 {
+		sentences = append(sentences, checks.Count(len(lost), "check")+" could not be repeated in full.")
+	}
+	if len(failing) > 0 {
+		sentences = append(sentences, fmt.Sprintf("%d of them failed before, and may still fail.", len(failing)))
+	}
+	if len(gained) > 0 {
+		sentences = append(sentences, checks.Count(len(gained), "check")+" got data that the first run lacked.")
+	}
+	return sentences
+}
+
+// showChangedSettings lists changes under their time, which is given once.
+func showChangedSettings(s *layout.Screen, changes []healthy.Change) {
+	var when string
+	for _, c := range changes {
+		if c.When() != when {
+			when = c.When()
+			s.Gap()
+			s.Text(layout.Strong, "Changed "+when)
+		}
+		summary := c.Summary
+		if c.Action == healthy.Shifted {
+			process := report.ProcessName(collectors.Target{Component: collectors.Component(c.Kind), Name: c.Name})
+			summary = fmt.Sprintf("%s: %s is %s (it was %s)", process, c.Setting, c.New, c.Old)
+		}
+		s.Hang("  - ", layout.Plain, summary)
+	}
 }

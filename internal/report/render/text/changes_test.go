@@ -23,10 +23,10 @@ func TestWhatIsNotToBeHadIsNoSymptom(t *testing.T) {
 		want  string
 	}{
 		{"symptoms and gaps", []report.Change{of(report.NewTrouble, checks.OK, checks.Critical), of(report.Unseen, checks.OK, checks.Unknown), of(report.Unseen, checks.OK, checks.Unknown)},
-			"with it: 1 symptom, the worst of them critical; 2 findings unknown"},
-		{"gaps alone", []report.Change{of(report.Unseen, checks.OK, checks.Unknown)}, "with it: 1 finding unknown"},
-		{"an unknown is no worse a symptom", []report.Change{of(report.NewTrouble, checks.Unknown, checks.Warning)}, "with it: 1 symptom\n"},
-		{"what is seen again", []report.Change{of(report.Seen, checks.Unknown, checks.OK)}, "with it: 1 finding known again"},
+			" 1 symptom changed with it. The worst is now critical."},
+		{"gaps alone", []report.Change{of(report.Unseen, checks.OK, checks.Unknown)}, "now warning)\n  More    ktriage explain x\n\nChecks    1 check could not be repeated"},
+		{"an unknown is no worse a symptom", []report.Change{of(report.NewTrouble, checks.Unknown, checks.Warning)}, " 1 symptom changed with it.\n"},
+		{"what is seen again", []report.Change{of(report.Seen, checks.Unknown, checks.OK)}, "1 check got data that the first run lacked"},
 	} {
 		got := Changes(&report.Changes{Changes: append([]report.Change{root}, tc.under...)}, Options{Width: 200})
 		if !strings.Contains(got, tc.want) {

@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/internal/ui/term"
 )
 
@@ -22,7 +23,14 @@ import (
 func Write(w io.Writer, r *report.Report, o Options) error {
 	t := newText(w, o)
 	if r.Upgrade != nil {
-		return t.upgrade(r)
+		s := &layout.Screen{Width: o.Width, Color: o.Color}
+		showUpgrade(s, r)
+		t.w.WriteString(s.String())
+		t.suppressed(r)
+		if o.Verbose {
+			t.all(r)
+		}
+		return t.w.Flush()
 	}
 	t.brief, t.statusLines = !o.Verbose, true
 	if t.isOverview = t.brief && len(r.Problems) > 0; t.isOverview {
@@ -106,8 +114,7 @@ func (t *text) unsampled(r *report.Report) {
 func (t *text) sinceBaseline(r *report.Report) {
 	if r.Changes != nil {
 		t.line("")
-		t.wrapped("", "  ", fmt.Sprintf("since %s, when it was %s:", stamp(r.Changes.From), r.Changes.From.Status))
-		t.changes(r.Changes)
+		t.w.WriteString(Changes(r.Changes, t.o))
 	}
 }
 

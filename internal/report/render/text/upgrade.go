@@ -1,62 +1,108 @@
 package text
 
 import (
+	"cmp"
+	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/report"
-	"github.com/ktriage/ktriage/internal/ui/term"
+	"github.com/ktriage/ktriage/internal/report/view/part"
+	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 
-// upgrade writes the report on an upgrade. Every blocker must be fixed, so none is folded away.
-func (t *text) upgrade(r *report.Report) error {
-	entry := func(label string, s checks.Status, text string) {
-		t.wrapped(t.painted(label, s, len(indent)), indent, term.Clean(text))
+// showUpgrade adds the verdict on an upgrade. Every blocker must be fixed, so none is folded away.
+func showUpgrade(s *layout.Screen, r *report.Report) {
+	s.Headline(part.Tone(r.Status), strings.ToUpper(string(r.Upgrade.Result)), upgradeConclusion(r))
+	hops := r.Upgrade.Hops
+	if len(hops) > 1 {
+		s.Gap()
+		s.Table(upgradePath(r))
 	}
-	t.wrapped("", "  ", term.Clean(strings.TrimSpace(strings.TrimSpace(r.Cluster.Name+" "+r.Cluster.Version)+" from "+r.Source)))
-	for _, hop := range r.Upgrade.Hops {
-		t.line("")
-		t.line(term.Clean("to " + hop.To + ": " + string(hop.Result)))
-		for _, i := range hop.Problems {
-			if i < 0 || i >= len(r.Problems) { // a saved report may have been edited
-				continue
-			}
-			p, label := r.Problems[i], "WARNING"
+	for _, hop := range hops {
+		problems := hopProblems(r, hop)
+		if len(hops) > 1 && len(problems) > 0 {
+			s.Gap()
+			s.Text(layout.Strong, "Before the upgrade to "+hop.To)
+		}
+		for _, p := range problems {
+			label := "WARNING"
 			if p.Status == checks.Critical {
 				label = "BLOCKER"
 			}
-			entry(label, p.Status, p.Summary)
-			t.steps(indent, p)
+			part.Entry(s, part.Tone(p.Status), label, p.Summary)
+			part.Repair(s, p)
 		}
 	}
-	t.line("")
-	for _, l := range r.Lacks() {
-		for _, f := range l.Findings {
-			entry("UNKNOWN", f.Status, f.Summary)
+	showUpgradeLimits(s, r)
+	part.Assumption(s, r.Problems)
+	s.Gap()
+	source := "read from " + r.Source
+	if r.Source == "live" || r.Source == "node" {
+		source = "checked live"
+	}
+	s.Text(layout.Faint, cmp.Or(strings.TrimSpace(r.Cluster.Name+" "+r.Cluster.Version), "Cluster")+", "+source)
+}
+
+func upgradeConclusion(r *report.Report) string {
+	upgrade := "the upgrade to " + r.Upgrade.To
+	if r.Upgrade.From != "" {
+		upgrade = "the upgrade from " + r.Upgrade.From + " to " + r.Upgrade.To
+	}
+	if r.Totals.Warning > 0 {
+		upgrade += " (" + checks.Count(r.Totals.Warning, "warning") + ")"
+	}
+	switch r.Upgrade.Result {
+	case report.Go:
+		return "Nothing blocks " + upgrade
+	case report.NoGo:
+		return part.Counted(r.Totals.Critical, "problem blocks ", "problems block ") + upgrade
+	}
+	return "Data is missing to approve " + upgrade
+}
+
+func upgradePath(r *report.Report) layout.Table {
+	t := layout.Table{Title: "Upgrade to", Headings: []string{"verdict", "blockers", "warnings"}, Right: []int{2, 3}}
+	for _, hop := range r.Upgrade.Hops {
+		counts := map[checks.Status]int{}
+		for _, p := range hopProblems(r, hop) {
+			counts[p.Status]++
 		}
-		t.wrapped(indent, indent, term.Clean("to know: "+l.Remedy))
+		t.Add(hop.To, string(hop.Result), fmt.Sprint(counts[checks.Critical]), fmt.Sprint(counts[checks.Warning]))
 	}
-	for _, s := range r.SkippedInput() {
-		entry("SKIPPED", checks.Unknown, s.String())
+	return t
+}
+
+func hopProblems(r *report.Report, hop report.UpgradeHop) (problems []report.Problem) {
+	for _, i := range hop.Problems {
+		if i >= 0 && i < len(r.Problems) { // a saved report may have been edited
+			problems = append(problems, r.Problems[i])
+		}
 	}
-	said := map[string]bool{}
+	return problems
+}
+
+// showUpgradeLimits lists what the verdict does not cover.
+func showUpgradeLimits(s *layout.Screen, r *report.Report) {
+	for _, lack := range r.Lacks() {
+		var unknown []string
+		for _, f := range lack.Findings {
+			unknown = append(unknown, layout.Sentence(f.Summary))
+		}
+		s.Gap()
+		s.Row("Unknown", unknown...)
+		part.Hint(s, "Try", lack.Remedy)
+	}
+	var skipped []string
+	for _, input := range r.SkippedInput() {
+		skipped = append(skipped, input.String())
+	}
 	for _, f := range r.Findings {
-		if f.Status == checks.OutOfScope && !said[f.Summary] {
-			said[f.Summary] = true
-			entry("N/A", f.Status, f.Summary)
+		if f.Status == checks.OutOfScope && !slices.Contains(skipped, f.Summary) {
+			skipped = append(skipped, f.Summary)
 		}
 	}
-	t.suppressed(r)
-	if t.o.Verbose {
-		t.all(r)
-	}
-	if t.assumed {
-		entry("note", checks.OutOfScope, report.Assumption)
-	}
-	result, rest, _ := strings.Cut(term.Clean(r.UpgradeLine()), " ")
-	if r.Totals.Unknown+r.Totals.OutOfScope > 0 || t.o.Verbose {
-		t.line("")
-	}
-	entry(strings.ToUpper(result), r.Status, rest)
-	return t.w.Flush()
+	s.Gap()
+	s.Row("Skipped", skipped...)
 }

@@ -17,6 +17,8 @@ import (
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
+	"github.com/ktriage/ktriage/internal/report/view/part"
+	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 
 // A portion is what a recording has of one sort.
@@ -28,11 +30,17 @@ type portion struct {
 	gaps    int
 }
 
-// Write summarizes a capture. The caller escapes the text for a terminal.
-func Write(b *strings.Builder, file string, rec *capture.Recording) {
+// Show summarizes a capture.
+func Show(s *layout.Screen, file string, rec *capture.Recording) {
 	m := rec.Meta
-	fmt.Fprintf(b, "%s: of %s, by ktriage %s, watched for %s\n", file, m.StartedAt.UTC().Format(time.RFC3339), m.Tool,
-		checks.Span(time.Duration(m.WindowSeconds*float64(time.Second))))
+	if m.Redacted == nil {
+		s.Headline(layout.Warning, "WARNING", "This capture was not searched for tokens, passwords or e-mail addresses")
+	} else {
+		s.Headline(layout.Good, "REDACTED", "Recognized secrets are removed, but names and addresses remain")
+	}
+	s.Gap()
+	s.Row("Capture", file, fmt.Sprintf("ktriage %s took it at %s, and sampled for %s.", m.Tool, m.StartedAt.UTC().Format(time.RFC3339),
+		checks.Span(time.Duration(m.WindowSeconds*float64(time.Second)))))
 	var nodes []string
 	for _, n := range m.Nodes() {
 		switch {
@@ -42,9 +50,7 @@ func Write(b *strings.Builder, file string, rec *capture.Recording) {
 			nodes = append(nodes, n.Name+" (not captured)")
 		}
 	}
-	if len(nodes) > 0 {
-		fmt.Fprintf(b, "nodes: %s\n", strings.Join(nodes, ", "))
-	}
+	s.Row("Nodes", strings.Join(nodes, ", "))
 	portions := map[string]*portion{}
 	public, private := map[netip.Addr]bool{}, map[netip.Addr]bool{}
 	for r := range rec.All() {
@@ -67,47 +73,60 @@ func Write(b *strings.Builder, file string, rec *capture.Recording) {
 		all = append(all, p)
 	}
 	slices.SortFunc(all, func(a, b *portion) int { return cmp.Or(b.bytes-a.bytes, cmp.Compare(a.what, b.what)) })
-	b.WriteString("\nit holds:\n")
+	showRedactions(s, m.Redacted)
+	s.Row("Remains", "It names nodes, namespaces, pods, images and users.", "It has the command lines of the control plane.",
+		fmt.Sprintf("It has %d private and %d public IP addresses.", len(private), len(public)))
+	if len(public) > 0 {
+		s.Row("", "ktriage capture --redact-ips replaces the public ones.")
+	}
+	s.Gap()
+	s.Table(contents(all))
+	s.Gap()
+	if m.Left > 0 {
+		s.Row("Note", part.Counted(m.Left, "reply was", "replies were")+" omitted, because the size limit was reached.")
+	}
+}
+
+func contents(all []*portion) layout.Table {
+	t := layout.Table{Title: "Contents", Headings: []string{"size", "items", "failed requests"}, Right: []int{1, 2, 3}}
 	for _, p := range all {
-		fmt.Fprintf(b, "  %-44s %9s", p.what, checks.Bytes(int64(p.bytes)))
+		var items, failed string
 		if p.items > 0 {
-			fmt.Fprintf(b, "  %d", p.items)
+			items = fmt.Sprint(p.items)
 		}
 		if p.gaps > 0 {
-			fmt.Fprintf(b, "  (%d of %s without an answer)", p.gaps, checks.Count(p.records, "request"))
+			failed = fmt.Sprintf("%d of %d", p.gaps, p.records)
 		}
-		b.WriteString("\n")
+		t.Add(p.what, checks.Bytes(int64(p.bytes)), items, failed)
 	}
-	if m.Left > 0 {
-		fmt.Fprintf(b, "  %s omitted: size limit reached\n", checks.Count(m.Left, "reply"))
+	return t
+}
+
+func showRedactions(s *layout.Screen, r *capture.Redacted) {
+	if r == nil {
+		s.Row("Masked", "Only private keys were removed.")
+		return
 	}
-	b.WriteString("\nremoved:\n")
-	if m.Redacted == nil {
-		b.WriteString("  private keys; tokens, passwords and e-mail addresses were not looked for\n")
-	} else {
-		for _, c := range m.Redacted.Replaced {
-			fmt.Fprintf(b, "  %s replaced in %s%s\n", c.Kind, checks.Count(c.Places, "place"), values(c))
-		}
-		if len(m.Redacted.Replaced) == 0 {
-			b.WriteString("  nothing had to be replaced: no key, token, password or e-mail address was found\n")
-		}
-		for _, n := range m.Redacted.Never {
-			fmt.Fprintf(b, "  %s\n", n)
-		}
+	var replaced []string
+	for _, c := range r.Replaced {
+		replaced = append(replaced, fmt.Sprintf("%s replaced in %s%s", c.Kind, checks.Count(c.Places, "place"), values(c)))
 	}
-	b.WriteString("\nstill in it: names of nodes, namespaces, pods, images and users, the command lines of the control plane,\n")
-	fmt.Fprintf(b, "  %d private and %d public IP addresses", len(private), len(public))
-	if len(public) > 0 {
-		b.WriteString(" (capture --redact-ips replaces those)")
+	if len(replaced) == 0 {
+		replaced = []string{"No key, token, password or e-mail address was found."}
 	}
-	fmt.Fprintf(b, "\n\nview a raw reply: tar -xOzf %s requests/00001.body\n", file)
+	s.Row("Masked", replaced...)
+	label := "Left out"
+	for _, what := range r.Never {
+		s.Hang(s.Label(label)+"- ", layout.Plain, what)
+		label = ""
+	}
 }
 
 func values(c redact.Count) string {
 	if c.Values == 0 {
 		return ""
 	}
-	return fmt.Sprintf(", %d different", c.Values)
+	return " (" + checks.Count(c.Values, "distinct value") + ")"
 }
 
 // sortOf says in an operator's words what a record is, and how many items it has.
@@ -123,7 +142,7 @@ func sortOf(r capture.Record) (string, int) {
 	case r.Request.Verb == collectors.Scrape:
 		return "metrics", 0
 	case strings.HasSuffix(path, "/log"):
-		return "logs, lines", bytes.Count(r.Body, []byte("\n"))
+		return "log lines", bytes.Count(r.Body, []byte("\n"))
 	case r.Request.Verb == collectors.Call:
 		return "etcd responses", 0
 	case r.Request.Verb == collectors.Greet:
@@ -139,7 +158,7 @@ func sortOf(r capture.Record) (string, int) {
 		for _, l := range v.Logs {
 			n += len(l.Lines)
 		}
-		return "logs, lines", n
+		return "log lines", n
 	case strings.HasPrefix(u, "host:"):
 		return "node data", 0
 	}

@@ -35,12 +35,13 @@ type Load struct {
 
 // A Finding is a diagnosed pattern.
 type Finding struct {
-	Check    checks.ID         `json:"check"`
-	Target   collectors.Target `json:"target"`
-	Status   checks.Status     `json:"status"`
-	Summary  string            `json:"summary"`
-	Evidence []checks.Evidence `json:"evidence"`
-	Remedies []report.Remedy   `json:"remedies"`
+	Check       checks.ID          `json:"check"`
+	Target      collectors.Target  `json:"target"`
+	Status      checks.Status      `json:"status"`
+	Summary     string             `json:"summary"`
+	Evidence    []checks.Evidence  `json:"evidence"`
+	Remedies    []report.Remedy    `json:"remedies"`
+	Description checks.Description `json:"-"`
 }
 
 // A Resource is what the metrics say of one.
@@ -147,7 +148,7 @@ func (d *Load) Complete() bool {
 }
 
 func (d *Load) addFinding(f checks.Finding, conn command.Connection) {
-	out := Finding{f.Check, f.Target, f.Status, f.Summary, f.Evidence, []report.Remedy{}}
+	out := Finding{f.Check, f.Target, f.Status, f.Summary, f.Evidence, []report.Remedy{}, f.Described()}
 	var steps []advice.Step
 	for _, r := range f.Remedies {
 		if s, ok := advice.Build(command.Place{Target: f.Target, Connection: conn, Away: true}, r); ok {

@@ -1,121 +1,83 @@
 package loadview
 
 import (
-	"cmp"
-	"fmt"
-	"strings"
+	"slices"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/ui/term"
+	"github.com/ktriage/ktriage/internal/model/load"
+	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/view/part"
+	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 
-// Text renders the document for a terminal.
-func (d *Load) Text() string {
-	var out strings.Builder
-	line := func(format string, a ...any) { out.WriteString(term.Clean(fmt.Sprintf(format, a...)) + "\n") }
+// Text says whether a client is a problem, and then lists the load.
+func (d *Load) Text(s *layout.Screen) string {
+	status, conclusion := d.conclusion()
+	part.Headline(s, status, conclusion)
 	for _, f := range d.Findings {
-		line("%s %s: %s", strings.ToUpper(f.Status.String()), f.Target, f.Summary)
-		for _, r := range f.Remedies {
-			line("  %s (%s)", r.Title, r.Risk)
-			if r.Command != "" {
-				line("    $ %s", r.Command)
-			}
-		}
-		line("")
+		s.Gap()
+		s.Row("Problem", f.sentences()...)
+		part.Steps(s, f.Remedies)
 	}
-	table(&out, d.Resources, 1, "RESOURCE,WRITES/S,SENT/S,GETS/S,LISTS/S,READ/S,CACHED,WATCHES,WATCHED/S", func(r Resource) []string {
-		cached := "-"
-		if r.Listed > 0 {
-			cached = checks.Percent(r.FromCache / r.Listed)
-		}
-		return []string{
-			r.Resource, rate(r.Writes() + r.Conflicts), bytes("", r.RequestBytes), rate(r.Gets), rate(r.Lists + r.RejectedLists),
-			bytes("", r.GetBytes+r.ListBytes), cached, fmt.Sprintf("%.0f", r.Watches), bytes("", r.WatchBytes),
-		}
-	})
-	table(&out, d.Writers, 3, "WRITER,VERB,RESOURCE,REQUESTS/S,BYTES/S", func(r Row) []string {
-		return []string{r.client(), r.Verb, r.subject(), rate(r.Requests), bytes("~", r.Bytes)}
-	})
-	table(&out, d.Objects, 2, "OBJECT,WRITER,WRITES/S,SIZE,BYTES/S", func(r Row) []string {
-		return []string{r.subject(), r.client(), rate(r.Requests), bytes("", r.Size), bytes("~", r.Bytes)}
-	})
-	table(&out, d.Readers, 3, "READER,VERB,RESOURCE,REQUESTS/S,BYTES/S,SAMPLES", func(r Row) []string {
-		return []string{r.client(), r.Verb, r.subject(), "~" + rate(r.Requests), bytes("~", r.Bytes), fmt.Sprint(r.Samples)}
-	})
-	table(&out, d.Owners, 2, "STORED,CREATOR,OBJECTS", func(o Owner) []string {
-		count := fmt.Sprint(o.Count)
-		if o.AtLeast {
-			count += "+"
-		}
-		return []string{o.Resource + " " + o.Origin.String(), cmp.Or(o.Manager, unattributed), count}
-	})
-	table(&out, d.Logged, 3, "LARGE LISTS,LOG,SLOWEST CLIENT,REQUESTS,BYTES,MAX OBJECTS,MAX TIME", func(l Logged) []string {
-		objects := "-"
-		if l.MostObjects > 0 {
-			objects = fmt.Sprint(l.MostObjects)
-		}
-		return []string{
-			l.Resource, string(l.By), cmp.Or(l.Client, unattributed), fmt.Sprint(l.Requests), bytes("", float64(l.Bytes)), objects, checks.Seconds(l.MostSeconds),
-		}
-	})
 	if d.Database != nil {
-		line("Database: %s", d.Database)
+		s.Gap()
+		s.Row("etcd", growth(*d.Database), layout.Sentence(d.Database.Outlook()))
 	}
-	whatLacks := map[string][]string{}
+	for _, t := range d.tables() {
+		s.Gap()
+		s.Table(t)
+	}
+	s.Gap()
+	if len(d.Writers)+len(d.Objects)+len(d.Readers) > 0 {
+		s.Row("Note", "The rates of clients and objects are estimates.")
+	}
+	var missing []part.Missing
 	for _, g := range d.Gaps {
-		whatLacks[g.Detail] = append(whatLacks[g.Detail], g.What)
+		missing = append(missing, part.Missing{What: g.What, Why: g.Detail, Hint: g.Remedy})
 	}
-	for _, g := range d.Gaps {
-		if what := whatLacks[g.Detail]; what[0] == g.What { // the first of those with one reason stands for all
-			line("Not attributed: %s: %s", checks.List(what, 3), g.Detail)
-			if g.Remedy != "" {
-				line("  %s", g.Remedy)
-			}
-		}
-	}
-	return out.String()
+	part.Unknown(s, missing)
+	return s.String()
 }
 
-const unattributed = "(unattributed)"
-
-func (r Row) client() string {
-	who := r.User
-	if len(r.Workloads) == 1 {
-		who = r.Workloads[0].String()
+func (d *Load) conclusion() (checks.Status, string) {
+	isMeasured := len(d.Resources)+len(d.Writers)+len(d.Readers) > 0
+	switch {
+	case len(d.Findings) > 0:
+		worst := slices.MaxFunc(d.Findings, func(a, b Finding) int { return a.Status.Severity() - b.Status.Severity() })
+		return worst.Status, "API clients cause " + checks.Count(len(d.Findings), "problem")
+	case !isMeasured && len(d.Logged) > 0:
+		return checks.Unknown, "The logs show slow, large lists, but not the total load"
+	case !isMeasured && len(d.Gaps) > 0:
+		return checks.Unknown, "The load on the API server could not be measured"
+	case !d.Complete():
+		return checks.Unknown, "No client was found to be a problem, but some data is missing"
+	case len(d.Gaps) > 0:
+		return checks.OK, "No client is a problem in the requests that could be seen"
 	}
-	if who != "" && r.Manager != "" {
-		return r.Manager + " (" + who + ")"
-	}
-	return cmp.Or(r.Manager, who, unattributed)
+	return checks.OK, "No client is a problem"
 }
 
-func (r Row) subject() string { return strings.TrimSpace(r.Resource + " " + r.Object) }
-
-func rate(x float64) string { return fmt.Sprintf("%.1f", x) }
-
-func bytes(prefix string, n float64) string {
-	if n < 1 {
-		return "-"
+func (f Finding) sentences() []string {
+	headline := report.Finding{Target: f.Target, Summary: f.Summary, Description: f.Description}.Headline()
+	all := []string{layout.Sentence(headline), layout.Sentence(f.Description.Effect)}
+	for _, note := range f.Description.Notes {
+		all = append(all, layout.Sentence(note.Text))
 	}
-	return prefix + checks.Bytes(int64(n))
+	return all
 }
 
-// table writes rows whose columns are numeric from firstNumber on.
-func table[T any](out *strings.Builder, rows []T, firstNumber int, header string, cells func(T) []string) {
-	if len(rows) == 0 {
-		return
+func growth(db load.Database) string {
+	volume := checks.Bytes(int64(db.WriteRate)) + "/s"
+	if !db.Measured {
+		volume = "about " + volume
 	}
-	t := term.Table{strings.Split(header, ",")}
-	for _, r := range rows {
-		row := cells(r)
-		for i := range row {
-			row[i] = term.Clean(row[i])
-		}
-		t = append(t, row)
+	interval := checks.Span(time.Duration(db.Compaction * float64(time.Second)))
+	switch {
+	case db.Compaction == 0:
+		return "Clients write " + volume + ". The API server does not compact the history."
+	case db.CompactionAssumed:
+		return "Clients write " + volume + ". Compaction is assumed to run every " + interval + "."
 	}
-	var right []int
-	for i := firstNumber; i < len(t[0]); i++ {
-		right = append(right, i)
-	}
-	out.WriteString(strings.Join(t.Lines(right...), "\n") + "\n\n")
+	return "Clients write " + volume + ". Compaction runs every " + interval + "."
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/ktriage/ktriage/internal/report/view/pendingview"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
 	"github.com/ktriage/ktriage/internal/scheduling/pending/pendingtest"
+	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 
 var update = flag.Bool("update", false, "write what comes out into the cases")
@@ -79,8 +80,10 @@ func tell(t *testing.T, src collectors.Source, comment string) string {
 		sched = pending.ReadSchedulers(collectors.Collect(ctx, src, at, 10*time.Second, collectors.Options{}, pending.SchedulerFacts()...).Snapshot)
 	}
 	id, one := strings.CutPrefix(strings.SplitN(comment, "\n", 2)[0], "pod: ")
+	var s layout.Screen
 	if !one {
-		return pendingview.Text(pending.Read(snap, sched, nil, 0))
+		pendingview.Text(&s, pending.Read(snap, sched, nil, 0))
+		return s.String()
 	}
 	table := pending.Read(snap, sched, func(ns, name string, _ map[string]string) bool { return ns+"/"+name == id }, 0)
 	ns, name, _ := strings.Cut(id, "/")
@@ -88,7 +91,8 @@ func tell(t *testing.T, src collectors.Source, comment string) string {
 	if !ok || len(table.Groups) == 0 {
 		t.Fatalf("no pod %s waits", id)
 	}
-	return pendingview.One(table, table.Groups[0], w)
+	pendingview.One(&s, table, table.Groups[0], w)
+	return s.String()
 }
 
 func TestNothingOfACellReachesTheTerminalUnclean(t *testing.T) {
@@ -108,12 +112,15 @@ func TestManyPodsAreFewLines(t *testing.T) {
 	for _, g := range tb.Groups {
 		tb.Pending += g.Pods
 	}
-	want := `900 pods wait: 3 causes
-300 pods   unschedulable for up to 14m 58s: didn't match node selector disk=nvme on all 50 nodes; Deployment ns-0/web-1 and 209 more
-300 pods   unschedulable for up to 14m 57s: insufficient cpu on all 50 nodes; Deployment ns-0/web-0 and 209 more
-300 pods   gated for up to 14m 59s: kept from the scheduler by gate example.com/quota, until the controller that set it removes it; Deployment ns-0/web-14 and 209 more
+	want := `WAITING  900 pods are Pending, for 3 reasons
+
+300 pods are unschedulable (for up to 14m 58s). The pod didn't match node selector disk=nvme on all 50 nodes. This affects Deployment ns-0/web-1 and 209 more.
+300 pods are unschedulable (for up to 14m 57s). Insufficient cpu on all 50 nodes. This affects Deployment ns-0/web-0 and 209 more.
+300 pods are held by a scheduling gate (for up to 14m 59s). The scheduler ignores the pod until a controller removes its gate example.com/quota. This affects Deployment ns-0/web-14 and 209 more.
 `
-	if diff := cmp.Diff(want, pendingview.Short(tb)); diff != "" {
+	var s layout.Screen
+	pendingview.Short(&s, tb)
+	if diff := cmp.Diff(want, s.String()); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }

@@ -12,6 +12,23 @@ import (
 // cluster has some that were made just now.
 const passing = time.Minute
 
+// titles are the turns as reports store them.
+var titles = map[pending.Turn]string{
+	pending.NoScheduler:   "no scheduler acts",
+	pending.Scheduler:     "waits for the scheduler",
+	pending.Error:         "scheduler error",
+	pending.Binding:       "binding refused",
+	pending.Volume:        "waits for its volume",
+	pending.Gate:          "gated",
+	pending.Unschedulable: "unschedulable",
+	pending.Preemption:    "waits for preemption",
+	pending.NotStarted:    "kubelet silent",
+	pending.Starting:      "starting",
+	pending.Deletion:      "being deleted",
+	pending.NotCreated:    "not created",
+	pending.Unknown:       "Pending",
+}
+
 // Waiting is the table as a report has it.
 func Waiting(tb pending.Table) []report.Waiting {
 	var out []report.Waiting

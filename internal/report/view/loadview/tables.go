@@ -1,0 +1,115 @@
+package loadview
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/ui/layout"
+)
+
+const unknownClient = "(unknown)"
+
+func (d *Load) tables() []layout.Table {
+	requests := func(r Row) []string {
+		return []string{r.Verb + " " + d.shortName(r.Resource), rate(r.Requests), size(r.Bytes), r.client() + prefixed(", mostly for ", r.Object)}
+	}
+	return []layout.Table{
+		clientTable("Top writers", "per second,bytes/s,client", d.Writers, requests),
+		clientTable("Top readers", "per second,bytes/s,client", d.Readers, requests),
+		clientTable("Most written objects", "writes/s,size,client", d.Objects, func(r Row) []string {
+			return []string{d.shortName(r.Resource) + prefixed(" ", r.Object), rate(r.Requests), size(r.Size), r.client()}
+		}),
+		clientTable("Stored objects", "count,origin", d.Owners, func(o Owner) []string {
+			count := fmt.Sprint(o.Count)
+			if o.AtLeast {
+				count += "+"
+			}
+			return []string{d.shortName(o.Resource), count, o.Origin.String() + prefixed(", created by ", o.Manager)}
+		}),
+		clientTable("Large lists", "log,lists,bytes,max items,max time,slowest client", d.Logged, func(l Logged) []string {
+			items := "-"
+			if l.MostObjects > 0 {
+				items = fmt.Sprint(l.MostObjects)
+			}
+			return []string{
+				l.Resource, string(l.By), fmt.Sprint(l.Requests), size(float64(l.Bytes)), items, checks.Seconds(l.MostSeconds), cmp.Or(l.Client, unknownClient),
+			}
+		}),
+		table("Requests", "writes/s,gets/s,lists/s,from cache,open watches", d.Resources, func(r Resource) []string {
+			cached := "-"
+			if r.Listed > 0 {
+				cached = checks.Percent(r.FromCache / r.Listed)
+			}
+			return []string{
+				d.shortName(r.Resource), rate(r.Writes() + r.Conflicts), rate(r.Gets), rate(r.Lists + r.RejectedLists), cached, fmt.Sprintf("%.0f", r.Watches),
+			}
+		}),
+		table("Bytes per second", "sent by clients,read,watched", d.Resources, func(r Resource) []string {
+			return []string{d.shortName(r.Resource), size(r.RequestBytes), size(r.GetBytes + r.ListBytes), size(r.WatchBytes)}
+		}),
+	}
+}
+
+// table has a name and then numbers in each row.
+func table[T any](title, headings string, rows []T, cells func(T) []string) layout.Table {
+	t := layout.Table{Title: title, Headings: strings.Split(headings, ",")}
+	for i := range t.Headings {
+		t.Right = append(t.Right, i+1)
+	}
+	for _, r := range rows {
+		t.Add(cells(r)...)
+	}
+	return t
+}
+
+// clientTable is a table whose rows end with a client, because its name can have any length.
+func clientTable[T any](title, headings string, rows []T, cells func(T) []string) layout.Table {
+	t := table(title, headings, rows, cells)
+	t.Right, t.Prose = t.Right[:len(t.Right)-1], true
+	return t
+}
+
+// shortName leaves out one of Kubernetes' own API groups, unless two resources would then have the same name.
+func (d *Load) shortName(resource string) string {
+	name, group, _ := strings.Cut(resource, ".")
+	isAmbiguous := slices.ContainsFunc(d.Resources, func(r Resource) bool {
+		return r.Resource != resource && strings.HasPrefix(r.Resource+".", name+".")
+	})
+	if isAmbiguous || !strings.HasSuffix(group, ".k8s.io") {
+		return resource
+	}
+	return name
+}
+
+func (r Row) client() string {
+	who := r.User
+	if account, ok := strings.CutPrefix(who, "system:serviceaccount:"); ok {
+		who = "ServiceAccount " + strings.Replace(account, ":", "/", 1)
+	}
+	if len(r.Workloads) == 1 {
+		who = r.Workloads[0].String()
+	}
+	if who != "" && r.Manager != "" {
+		return r.Manager + " (" + who + ")"
+	}
+	return cmp.Or(r.Manager, who, unknownClient)
+}
+
+func prefixed(prefix, text string) string {
+	if text == "" {
+		return ""
+	}
+	return prefix + text
+}
+
+func rate(x float64) string { return fmt.Sprintf("%.1f", x) }
+
+func size(n float64) string {
+	if n < 1 {
+		return "-"
+	}
+	return checks.Bytes(int64(n))
+}

@@ -1,0 +1,57 @@
+// Package part lays out what several views show: statuses, steps and hints.
+package part
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/ui/layout"
+	"github.com/ktriage/ktriage/internal/ui/term"
+)
+
+// Tone returns the colour of a status.
+func Tone(status checks.Status) layout.Tone {
+	switch status {
+	case checks.OK:
+		return layout.Good
+	case checks.Warning:
+		return layout.Warning
+	case checks.Critical:
+		return layout.Critical
+	case checks.Unknown:
+		return layout.Unknown
+	}
+	return layout.Plain
+}
+
+// State returns a status as screens spell it.
+func State(status checks.Status) string { return strings.ToUpper(status.String()) }
+
+// Headline states a conclusion after a status.
+func Headline(s *layout.Screen, status checks.Status, conclusion string) {
+	s.Headline(Tone(status), State(status), conclusion)
+}
+
+// Entry starts one item of a list: a row whose label is a state.
+func Entry(s *layout.Screen, tone layout.Tone, state, text string) {
+	s.Gap()
+	s.Hang(term.Pad(s.Paint(tone, state)+" ", layout.Margin), layout.Plain, text)
+}
+
+// Counted returns a count with the words that agree with it: "1 pod waits", "2 pods wait".
+func Counted(n int, singular, plural string) string {
+	if n == 1 {
+		return "1 " + singular
+	}
+	return fmt.Sprintf("%d %s", n, plural)
+}
+
+// And joins clauses: "a, b and c".
+func And(clauses []string) string {
+	last := len(clauses) - 1
+	if last < 1 {
+		return strings.Join(clauses, "")
+	}
+	return strings.Join(clauses[:last], ", ") + " and " + clauses[last]
+}

@@ -1,0 +1,21 @@
+package part
+
+import (
+	"testing"
+
+	"github.com/ktriage/ktriage/internal/ui/layout"
+)
+
+func TestHintsCanBePasted(t *testing.T) {
+	for hint, want := range map[string]string{
+		"if it is gone: kubectl delete node worker-with-a-long-name": "Note      If it is gone:\n            kubectl delete node worker-with-a-long-name\n",
+		"add --ssh=cp-1": "Note      Add --ssh=cp-1\n",
+		"wait a minute":  "Note      Wait a minute.\n",
+		"":               "",
+	} {
+		s := &layout.Screen{Width: 40}
+		if Hint(s, "Note", hint); s.String() != want {
+			t.Errorf("%q: got %q, want %q", hint, s, want)
+		}
+	}
+}
