@@ -8,7 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/report/render/text"
-	"github.com/ktriage/ktriage/internal/report/view/verdict"
+	"github.com/ktriage/ktriage/internal/report/view/part"
 	"github.com/ktriage/ktriage/internal/report/view/vitalsview"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/internal/ui/term"
@@ -109,7 +109,7 @@ func (b *Board) head(v View) []string {
 	if v.Rows > 0 { // a second line would make the tables jump
 		conclusion = term.Fit(term.Clean(conclusion), v.Columns-len(status.String())-2)
 	}
-	verdict.Headline(s, status, conclusion)
+	part.Headline(s, status, layout.Capitalize(conclusion))
 	var cluster string
 	if b.verdict != nil {
 		cluster = vitalsview.ClusterName(b.verdict.Cluster)
@@ -126,7 +126,7 @@ func (b *Board) conclusion(v View) (checks.Status, string) {
 	case r == nil:
 		return checks.Unknown, "Waiting for the first results"
 	case age > v.late(r.Status) && v.Note == "":
-		return checks.Unknown, fmt.Sprintf("There has been no result for %s. The last was %s", checks.Span(age), verdict.Cell(r.Status).Text)
+		return checks.Unknown, fmt.Sprintf("There has been no result for %s. The last was %s", checks.Span(age), part.State(r.Status))
 	case len(r.Problems) > 0:
 		return r.Problems[0].Status, r.Problems[0].Headline()
 	case r.Status == checks.Unknown:
@@ -216,7 +216,7 @@ func opened(x Item, v View) []string {
 		}
 	case x.Lack != nil:
 		s := v.screen()
-		verdict.Headline(s, checks.Unknown, x.Text)
+		part.Headline(s, checks.Unknown, layout.Capitalize(x.Text))
 		s.Gap()
 		s.Row("Try", layout.Capitalize(x.Lack.Remedy))
 		t := layout.Table{Title: "check", Headings: []string{"not run on"}}

@@ -37,7 +37,7 @@ func (t Table) Draw(s *layout.Screen, _ bool) {
 
 	s.Gap()
 	s.Row("CSRs", t.requestSentences()...)
-	label := "Missing"
+	label := "Unknown"
 	for _, g := range merge(t.Unseen) {
 		s.Row(label, "ktriage did not read "+checks.List(g.of, 4)+".")
 		label = ""

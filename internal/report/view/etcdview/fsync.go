@@ -8,7 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/metrics"
-	"github.com/ktriage/ktriage/internal/report/view/verdict"
+	"github.com/ktriage/ktriage/internal/report/view/part"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 
@@ -100,7 +100,7 @@ const fsyncBar = 40
 
 // Draw adds the document to a screen.
 func (d *Fsync) Draw(s *layout.Screen, _ bool) {
-	verdict.Headline(s, d.Status, d.Summary)
+	part.Headline(s, d.Status, layout.Capitalize(d.Summary))
 	s.Gap()
 	if d.Took != nil {
 		s.Row("Test", fmt.Sprintf("%s of %d bytes to %s took %s (%.0f/s).",

@@ -8,7 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	etcdchecks "github.com/ktriage/ktriage/checks/etcd"
-	"github.com/ktriage/ktriage/internal/report/view/verdict"
+	"github.com/ktriage/ktriage/internal/report/view/part"
 	"github.com/ktriage/ktriage/internal/report/view/vitalsview"
 	"github.com/ktriage/ktriage/internal/report/vitals"
 	"github.com/ktriage/ktriage/internal/ui/layout"
@@ -19,7 +19,7 @@ import (
 func (d *Perf) Draw(s *layout.Screen, _ bool) {
 	problems := d.problems()
 	status, conclusion := d.conclusion(problems)
-	verdict.Headline(s, status, conclusion)
+	part.Headline(s, status, layout.Capitalize(conclusion))
 	s.Gap()
 	if status.Bad() {
 		s.Row("Next", "Run ktriage doctor for the fix. Its severity can be higher, because it includes the effect on the rest of the cluster.")
@@ -108,7 +108,7 @@ func problemTable(problems [][]PerfFinding) layout.Table {
 		if len(others) > 0 {
 			text += " Also on " + strings.Join(others, ", ") + "."
 		}
-		t.Rows = append(t.Rows, []layout.Cell{verdict.Cell(worst.Status), {Text: cmp.Or(worst.Target, "all")}, {Text: text}})
+		t.Rows = append(t.Rows, []layout.Cell{{Text: part.State(worst.Status), Tone: part.Tone(worst.Status)}, {Text: cmp.Or(worst.Target, "all")}, {Text: text}})
 	}
 	return t
 }

@@ -59,7 +59,7 @@ func addSource(s *layout.Screen, source string, at time.Time) {
 // addGaps says what could not be read. Members that failed in the same way share a sentence.
 func addGaps(s *layout.Screen, gaps []Gap) {
 	s.Gap()
-	label := "Missing"
+	label := "Unknown"
 	var remedies []string
 	for i, g := range gaps {
 		if remedy := layout.Capitalize(g.Remedy); !slices.Contains(remedies, remedy) {

@@ -9,14 +9,14 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/metrics"
-	"github.com/ktriage/ktriage/internal/report/view/verdict"
+	"github.com/ktriage/ktriage/internal/report/view/part"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 
 // Draw adds the document to a screen, with a column for each member or, if wide, a line.
 func (d *Status) Draw(s *layout.Screen, wide bool) {
 	status, conclusion := d.conclusion()
-	verdict.Headline(s, status, conclusion)
+	part.Headline(s, status, layout.Capitalize(conclusion))
 	s.Gap()
 	if d.Answered() {
 		s.Row("Quorum", layout.Sentence(d.Votes))

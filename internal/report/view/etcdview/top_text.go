@@ -7,14 +7,14 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/keyspace"
-	"github.com/ktriage/ktriage/internal/report/view/verdict"
+	"github.com/ktriage/ktriage/internal/report/view/part"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 
 // Draw adds the document to a screen.
 func (d *Top) Draw(s *layout.Screen, wide bool) {
 	status, conclusion := d.conclusion()
-	verdict.Headline(s, status, conclusion)
+	part.Headline(s, status, layout.Capitalize(conclusion))
 	if d.isUnread() {
 		addGaps(s, d.Gaps)
 		return

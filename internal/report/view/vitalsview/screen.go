@@ -11,7 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/report"
-	"github.com/ktriage/ktriage/internal/report/view/verdict"
+	"github.com/ktriage/ktriage/internal/report/view/part"
 	"github.com/ktriage/ktriage/internal/report/vitals"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 )
@@ -19,7 +19,7 @@ import (
 // Draw adds the whole screen of ktriage vitals.
 func Draw(s *layout.Screen, r *report.Report) {
 	status, conclusion := Conclusion(r)
-	verdict.Headline(s, status, conclusion)
+	part.Headline(s, status, layout.Capitalize(conclusion))
 	s.Gap()
 	if len(r.Problems) > 0 {
 		s.Row("Next", "Run ktriage doctor for the cause and the fix.")
@@ -28,7 +28,7 @@ func Draw(s *layout.Screen, r *report.Report) {
 		return
 	}
 	if missing := unmeasured(r); len(missing) > 0 {
-		s.Row("Missing", "No metrics were read from "+strings.Join(missing, ", ")+".", layout.Sentence(r.Cluster.Means))
+		s.Row("Unknown", "No metrics were read from "+strings.Join(missing, ", ")+".", layout.Sentence(r.Cluster.Means))
 	}
 	s.Row("Cluster", ClusterName(r.Cluster))
 	s.Row("Sampled", sampling(r))
