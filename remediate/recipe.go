@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -190,7 +191,7 @@ func (p *planner) foresee(i int, guards []*checks.Check) error {
 	}
 	if p.preview {
 		if n := slices.IndexFunc(findings, func(f checks.Finding) bool { return f.Status.Bad() }); n >= 0 {
-			p.note("step %d would be refused by %s: %s", i+1, findings[n].Check, findings[n].Summary)
+			p.note("step %d would be refused by %s: %s", i+1, findings[n].Check, strings.TrimSpace(findings[n].Target.Name+" "+findings[n].Summary))
 		}
 		return nil
 	}

@@ -8,7 +8,6 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/maintain"
-	"github.com/ktriage/ktriage/internal/report/view/planview"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate"
 )
@@ -49,8 +48,9 @@ error.`,
 				return err
 			}
 			defer s.Close()
+			s.Verbose = f.verbose
 			if len(p.Steps) == 0 || f.dryRun {
-				planview.Write(a.Stdout, a.Connection, p)
+				a.showPlan(a.Connection, p, f.verbose)
 			}
 			switch {
 			case len(p.Steps) == 0:
@@ -62,6 +62,7 @@ error.`,
 		},
 	}
 	f.addReach(cmd.Flags())
+	f.addVerbose(cmd.Flags())
 	cmd.Flags().BoolVar(&resume, "resume", false, "continue a plan that was interrupted")
 	return cmd
 }

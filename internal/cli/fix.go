@@ -57,11 +57,12 @@ partway, 64 usage error.`,
 				return err
 			}
 			defer s.Close()
+			s.Verbose = f.verbose
 			p, err := f.plan(cmd.Context(), s, r)
 			if err != nil {
 				return err
 			}
-			planview.Write(a.Stdout, a.Connection, p)
+			a.showPlan(a.Connection, p, f.verbose)
 			switch {
 			case len(p.Steps) == 0 || f.dryRun:
 				return nil
@@ -75,6 +76,7 @@ partway, 64 usage error.`,
 		},
 	}
 	f.addReach(cmd.Flags())
+	f.addVerbose(cmd.Flags())
 	f.addOptions(cmd.Flags())
 	f.addPreview(cmd.Flags())
 	cmd.Flags().BoolVar(&f.yes, "yes", false, "skip the confirmation prompt")

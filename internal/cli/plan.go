@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/internal/report/render"
 	"github.com/ktriage/ktriage/internal/report/view/planview"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
+	"github.com/ktriage/ktriage/remediate"
 )
 
 func (a *app) plan() *cobra.Command {
@@ -19,8 +20,8 @@ func (a *app) plan() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "plan RECIPE",
 		Short: "Show the steps of a remediation and save them for review",
-		Long: `Show each step of a recipe with its reason, its effect on clients, the equivalent
-manual command, how to undo it and its guards. The cluster is not changed.
+		Long: `Show each step of a recipe with its reason and its effect on clients. -v adds
+its manual command and its safety checks. The cluster is not changed.
 
 -o saves the plan for ktriage apply, which refuses it on another cluster, after
 a change of members, leader or alarms, or after an hour.
@@ -47,6 +48,7 @@ Exit codes: 0 planned or nothing to do, 4 refused, 64 usage error.`,
 				return err
 			}
 			defer s.Close()
+			s.Verbose = f.verbose
 			p, err := f.plan(cmd.Context(), s, r)
 			if err != nil {
 				return err
@@ -59,7 +61,7 @@ Exit codes: 0 planned or nothing to do, 4 refused, 64 usage error.`,
 				_, err = a.Stdout.Write(b)
 				return err
 			}
-			planview.Write(a.Stdout, a.Connection, p)
+			a.showPlan(a.Connection, p, f.verbose)
 			if out == "" || f.dryRun {
 				return nil
 			}
@@ -71,8 +73,13 @@ Exit codes: 0 planned or nothing to do, 4 refused, 64 usage error.`,
 		},
 	}
 	f.addReach(cmd.Flags())
+	f.addVerbose(cmd.Flags())
 	f.addOptions(cmd.Flags())
 	f.addPreview(cmd.Flags())
 	cmd.Flags().StringVarP(&out, "output", "o", "", "also write the plan to `FILE`, as JSON; - writes that to standard output and nothing else")
 	return cmd
+}
+
+func (a *app) showPlan(conn command.Connection, p *remediate.Plan, verbose bool) {
+	fmt.Fprint(a.Stdout, planview.Text(a.screen(), conn, p, verbose))
 }

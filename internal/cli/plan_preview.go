@@ -10,7 +10,6 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/maintain"
 	"github.com/ktriage/ktriage/internal/model/command"
-	"github.com/ktriage/ktriage/internal/report/view/planview"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate"
 )
@@ -39,7 +38,7 @@ func (a *app) preview(ctx context.Context, f *recipeFlags, r *remediate.Recipe) 
 	} else if err != nil {
 		return refused(err)
 	}
-	planview.Write(a.Stdout, command.Connection{}, p)
-	a.Note("preview from %s; nothing was changed, and guards that need the live cluster were not evaluated", o.Name)
+	a.showPlan(command.Connection{}, p, f.verbose)
+	a.Note("preview from %s; nothing was changed, and safety checks that need the live cluster did not run", o.Name)
 	return nil
 }

@@ -21,6 +21,7 @@ type recipeFlags struct {
 	settle   *pflag.Flag
 	yes      bool
 	dryRun   bool
+	verbose  bool
 }
 
 func (f *recipeFlags) addReach(fs *pflag.FlagSet) {
@@ -30,6 +31,10 @@ func (f *recipeFlags) addReach(fs *pflag.FlagSet) {
 	f.addStateDir(fs)
 	fs.StringVar(&f.source.HostRoot, "host-root", "", "`directory` where the node's root is mounted, if ktriage runs in a container")
 	fs.BoolVar(&f.dryRun, "dry-run", false, "show what would be done, and do nothing")
+}
+
+func (f *recipeFlags) addVerbose(fs *pflag.FlagSet) {
+	fs.BoolVarP(&f.verbose, "verbose", "v", false, "show each step's manual command and safety checks")
 }
 
 func (f *recipeFlags) addStateDir(fs *pflag.FlagSet) {

@@ -59,7 +59,7 @@ func TestEtcdAuthentication(t *testing.T) {
 
 	capture := filepath.Join(p.home, "capture.tar.gz")
 	report, notes := p.mustRun(cli.ExitCritical, asUser("root", "doctor", "--only=etcd", "--window=1s", "--record", capture)...)
-	steps, progress := p.mustRun(0, asUser("root", fixNoSpace...)...)
+	steps, progress := p.mustRun(0, append(asUser("root", fixNoSpace...), "-v")...)
 	if !strings.Contains(report, "--etcd-user root") || !strings.Contains(steps+progress, "--user root") {
 		t.Errorf("the printed commands lack the user:\n%s%s%s", report, steps, progress)
 	}

@@ -62,7 +62,7 @@ func TestLoadExplainsBadInput(t *testing.T) {
 		{"--window=2m", "1s to 1m", 64},
 	} {
 		code, out, errs := invoke("load", "--from", "testdata/recordings/fresh.tar.gz", tt.flag)
-		if code != tt.code || !strings.Contains(out+errs, tt.want) {
+		if code != tt.code || !strings.Contains(unwrapped(out+errs), tt.want) {
 			t.Errorf("%s: exit code %d: %s%s", tt.flag, code, out, errs)
 		}
 	}

@@ -40,8 +40,8 @@ func TestDefragGoesRoundTheCluster(t *testing.T) {
 	before := p.status(leader).DbSize
 	file := filepath.Join(p.home, "plan.json")
 
-	stdout, _ := p.mustRun(0, "plan", "etcd-defrag", "--rule", fragmented, "-o", file)
-	for _, want := range []string{"defragment " + followers[0].Name, "by hand", "undo", "clients"} {
+	stdout, _ := p.mustRun(0, "plan", "etcd-defrag", "--rule", fragmented, "-o", file, "-v")
+	for _, want := range []string{"defragment " + followers[0].Name, "By hand", "Undo", "Effect"} {
 		if !strings.Contains(stdout, want) {
 			t.Errorf("the plan does not say %q:\n%s", want, stdout)
 		}
@@ -417,7 +417,7 @@ func TestCorruptBlocksBesideNoSpace(t *testing.T) {
 	snap := filepath.Join(p.home, "corrupt.db")
 	stdout, _ := p.mustRun(0, "fix", "etcd-snapshot", "--file", snap, "--yes")
 	isSnapshot(t, snap)
-	if !strings.Contains(stdout, "members hold different data") {
+	if !strings.Contains(unwrapped(stdout), "members hold different data") {
 		t.Errorf("got %s", stdout)
 	}
 	if al, err := p.client.AlarmList(within(t)); err != nil || len(al.Alarms) != 2 {
@@ -436,12 +436,12 @@ func TestCompactionKeepsHistory(t *testing.T) {
 	file := filepath.Join(p.home, "plan.json")
 	p.now = func() time.Time { return time.Now().Add(-30 * time.Minute) } // an operator looked then
 	stdout, _ := p.mustRun(0, "plan", "etcd-compact")
-	if !strings.Contains(stdout, "the step waits until the current one is") {
+	if !strings.Contains(unwrapped(stdout), "the step waits until the current one is") {
 		t.Errorf("got %s", stdout)
 	}
 	p.now = func() time.Time { return time.Now().Add(-15 * time.Minute) } // and made it then
 	stdout, _ = p.mustRun(0, "plan", "etcd-compact", "-o", file)
-	if !strings.Contains(stdout, "was current 15m ago: ktriage saw it then") {
+	if !strings.Contains(unwrapped(stdout), "was current 15m ago: ktriage saw it then") {
 		t.Errorf("got %s", stdout)
 	}
 	p.now = time.Now
@@ -569,7 +569,7 @@ func TestLeadershipLeavesASlowLeader(t *testing.T) {
 		t.Fatalf("%s still leads", slow.Name)
 	}
 	_, stderr := p.mustRun(cli.ExitRefused, "fix", "etcd-move-leader", "--to", slow.Name, "--yes", "--max-stall", "10s")
-	if !strings.Contains(stderr, "cure-reads: etcd/"+slow.Name) {
+	if !strings.Contains(stderr, "etcd member "+slow.Name+" took ") {
 		t.Errorf("moving it back: got %s", stderr)
 	}
 }

@@ -23,7 +23,7 @@ func (s *Session) newRun(p *remediate.Plan, journal string, records []remediate.
 	}
 	s.resumeRecovery(p)
 	run := &remediate.Run{
-		Plan: p, Clock: writer.Clock{}, Who: Identity(s.Version), Say: s.Note,
+		Plan: p, Clock: writer.Clock{}, Who: Identity(s.Version), Say: s.say,
 		State: func(ctx context.Context) (remediate.State, error) { return s.state(ctx, recipe) },
 		Look: func(ctx context.Context, since time.Time, cs []*checks.Check) []checks.Finding {
 			return s.evaluate(ctx, recipe, since, cs)
@@ -55,7 +55,7 @@ func (s *Session) Rehearse(ctx context.Context, p *remediate.Plan, resume bool) 
 	}
 	switch step, err := run.Rehearse(ctx); {
 	case err != nil:
-		return err
+		return s.worded(err)
 	case step == 0:
 		s.Note("dry run: no step is left, and nothing was changed")
 	default:
@@ -119,9 +119,9 @@ func (s *Session) Apply(ctx context.Context, p *remediate.Plan, resume bool) err
 		if s.HostRoot != "" {
 			hint += " --host-root " + command.Quote(s.HostRoot)
 		}
-		return &remediate.Refusal{Err: err, Hint: hint}
+		return &remediate.Refusal{Err: s.worded(err), Hint: hint}
 	}
-	return err
+	return s.worded(err)
 }
 
 // kubeWriter returns nil without an API server; the run then has no Lease and leaves no Event.

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/report/view/planview"
 	"github.com/ktriage/ktriage/remediate"
 	writer "github.com/ktriage/ktriage/remediate/live"
 )
@@ -80,28 +81,25 @@ func Identity(version string) remediate.Who {
 
 // progress reports a journal record.
 func (s *Session) progress(r remediate.Record) {
-	if r.Step == 0 || r.Event != remediate.Acted && r.Event != remediate.Done {
-		return
+	for _, line := range planview.Progress(r, s.Verbose) {
+		s.Note("%s", line)
 	}
-	line := fmt.Sprintf("step %d %s", r.Step, map[remediate.Event]string{remediate.Acted: "carried out, waiting for the cluster to be healthy", remediate.Done: "done"}[r.Event])
-	if r.Event == remediate.Acted && r.Seconds > 0 {
-		line += fmt.Sprintf("; it took %s", checks.Seconds(r.Seconds))
-	}
-	if size := r.After["size"]; size > 0 && r.Kind == remediate.Defragment {
-		line += fmt.Sprintf(": the database is %s", checks.Bytes(int64(size)))
-	}
-	var out []string
-	for k, v := range r.Outcome {
-		if k != remediate.OutFileSHA256 && k != remediate.OutDatabaseSHA256 { // SnapshotCheck has the one that sha256sum prints
-			out = append(out, k+" "+v)
+}
+
+// say reports what a run is doing or waiting for.
+func (s *Session) say(format string, args ...any) {
+	for i, arg := range args {
+		if err, ok := arg.(error); ok {
+			args[i] = s.worded(err)
 		}
 	}
-	slices.Sort(out)
-	if len(out) > 0 {
-		line += " (" + strings.Join(out, ", ") + ")"
+	s.Note(format, args...)
+}
+
+// worded returns an error as the operator reads it. The journal has the original.
+func (s *Session) worded(err error) error {
+	if s.Verbose {
+		return err
 	}
-	s.Note("%s", line)
-	if check := r.SnapshotCheck(); check != "" {
-		s.Note("%s", check)
-	}
+	return planview.PlainError(err)
 }

@@ -27,6 +27,7 @@ type Session struct {
 	Version  string
 	Now      func() time.Time
 	Note     func(format string, a ...any) // reports progress
+	Verbose  bool                          // progress and refusals name guards
 
 	source   *live.Source           // of the latest collection; knows how etcd is reached
 	last     *collectors.Collection // the latest collection; nil if it had a window
@@ -134,5 +135,5 @@ func (s *Session) Plan(ctx context.Context, r *remediate.Recipe, o remediate.Opt
 	if err != nil && r == &remediate.SaveSnapshot {
 		err = s.explainNoSnapshot(snap, err)
 	}
-	return p, err
+	return p, s.worded(err)
 }

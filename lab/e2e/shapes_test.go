@@ -163,7 +163,7 @@ func (l *shapeLab) testWithoutAPI(t *testing.T) {
 	l.says(t, 0, "", onNode...)
 	o := l.lab.Options
 	must(t, l.lab.Kill(t.Context(), o.Components(cluster.APIServer)...))
-	snapshot := append([]string{"plan", "etcd-snapshot"}, l.fullAccess...)
+	snapshot := append([]string{"plan", "etcd-snapshot", "-v"}, l.fullAccess...)
 	l.says(t, 0, fmt.Sprintf(":%d", l.ClientPort), snapshot...)
 	if l.EventsPort != 0 {
 		l.says(t, 0, fmt.Sprintf(":%d", l.EventsPort), append(snapshot, "--etcd-store", "events")...)

@@ -113,7 +113,7 @@ func (o *operator) fingerprint() string {
 
 var (
 	fixCommand = regexp.MustCompile(`ktriage fix [a-z-]+`)
-	planDetail = regexp.MustCompile(`(?m)^(   \w.*)?\n`)
+	planDetail = regexp.MustCompile(`(?m)^( {5}.*)?\n`)
 	timestamp  = regexp.MustCompile(`\d{8}T\d{6}(\.\d+)?Z`)
 )
 

@@ -54,7 +54,7 @@ func testExec(t *testing.T, lab *kubeadm.Lab) {
 			etcdctl alarm list | grep NOSPACE`)
 		defer onNode(t, "etcdctl alarm disarm") // for the tests that follow a failure
 
-		text := ktriage(t, 0, "verified yes", "fix etcd-nospace --etcd-via=exec --yes --max-stall=10s --settle=0s")
+		text := ktriage(t, 0, "the snapshot's hash is verified", "fix etcd-nospace --etcd-via=exec --yes --max-stall=10s --settle=0s")
 		if alarms := onNode(t, "etcdctl alarm list"); alarms != "" {
 			t.Errorf("still raised: %s", alarms)
 		}

@@ -105,7 +105,12 @@ func prefixed(prefix, text string) string {
 	return prefix + text
 }
 
-func rate(x float64) string { return fmt.Sprintf("%.1f", x) }
+func rate(x float64) string {
+	if x > 0 && x < 0.05 {
+		return "<0.1"
+	}
+	return fmt.Sprintf("%.1f", x)
+}
 
 func size(n float64) string {
 	if n < 1 {

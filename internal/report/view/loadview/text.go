@@ -45,7 +45,7 @@ func (d *Load) conclusion() (checks.Status, string) {
 	switch {
 	case len(d.Findings) > 0:
 		worst := slices.MaxFunc(d.Findings, func(a, b Finding) int { return a.Status.Severity() - b.Status.Severity() })
-		return worst.Status, "API clients cause " + checks.Count(len(d.Findings), "problem")
+		return worst.Status, checks.Count(len(d.Findings), "problem") + " found in the requests of API clients"
 	case !isMeasured && len(d.Logged) > 0:
 		return checks.Unknown, "The logs show slow, large lists, but not the total load"
 	case !isMeasured && len(d.Gaps) > 0:

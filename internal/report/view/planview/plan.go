@@ -3,59 +3,128 @@ package planview
 
 import (
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
+	"github.com/ktriage/ktriage/internal/report/view/part"
+	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/internal/ui/term"
 	"github.com/ktriage/ktriage/remediate"
 )
 
-// Write prints a plan with the connection flags in its commands. It escapes the
-// text, which may come from a cluster or an untrusted file.
-func Write(w io.Writer, conn command.Connection, p *remediate.Plan) {
+// Text renders a plan with the connection flags in its commands. The verbose form adds
+// each step's manual command and guards, the rule that selected it, and the plan's digests.
+func Text(s *layout.Screen, conn command.Connection, p *remediate.Plan, verbose bool) string {
 	p = connected(conn, p)
-	clean := term.Clean
-	if len(p.State.Members) == 0 {
-		fmt.Fprintf(w, "%s on the cluster whose kube-system is %s", clean(p.Recipe), clean(p.State.ClusterID))
-	} else {
-		fmt.Fprintf(w, "%s on etcd cluster %s: ", clean(p.Recipe), clean(p.State.ClusterID))
+	word := plainText
+	if verbose {
+		word = func(text string) string { return text }
 	}
-	var names []string
-	for _, m := range p.State.Members {
-		n := m.Name
-		if n == p.State.Leader {
-			n += " (leads)"
-		}
-		names = append(names, n)
-	}
-	fmt.Fprintf(w, "%s\n", clean(strings.Join(names, ", ")))
-	for _, n := range p.Notes {
-		fmt.Fprintf(w, "  note: %s\n", clean(n))
+	headline(s, p)
+	s.Gap()
+	s.Row("Cluster", describeCluster(p.State))
+	for _, note := range p.Notes {
+		pasteable(s, s.Label("Note"), word(note))
 	}
 	if len(p.Steps) == 0 {
-		fmt.Fprintln(w, "nothing to do")
-		return
+		return s.String()
 	}
-	for i, s := range p.Steps {
-		fmt.Fprintf(w, "\n%d. %s\n", i+1, clean(s.Describe()))
-		fmt.Fprintf(w, "   why      %s\n", clean(s.Why))
-		if s.Effect != "" {
-			fmt.Fprintf(w, "   clients  %s\n", clean(s.Effect))
+	s.Gap()
+	for i, step := range p.Steps {
+		s.Hang(fmt.Sprintf("%3d. ", i+1), layout.Strong, step.Describe())
+		pasteable(s, detail("Why"), word(step.Why))
+		pasteable(s, detail("Effect"), step.Effect)
+		if verbose || !slices.Contains(needNoUndo, step.Action.Kind) {
+			pasteable(s, detail("Undo"), step.Undo)
 		}
-		fmt.Fprintf(w, "   by hand  %s\n", clean(s.Manual))
-		fmt.Fprintf(w, "   undo     %s\n", clean(s.Undo))
-		var gs []string
-		for _, g := range s.Guards {
-			gs = append(gs, strings.TrimPrefix(string(g), "cure-"))
+		if verbose {
+			s.Raw(detail("By hand") + s.Paint(layout.Code, step.Manual))
+			s.Hang(detail("Guards"), layout.Plain, guardNames(step))
+			s.Gap()
 		}
-		fmt.Fprintf(w, "   guards   %s\n", clean(strings.Join(gs, ", ")))
+	}
+	s.Gap()
+	s.Row("Safety", "Each step starts only if its checks of the cluster pass.")
+	if !verbose {
+		s.Row("", "-v lists those checks, and the manual command for each step.")
 	}
 	if p.Digest != "" { // a preview from a capture cannot be applied
-		fmt.Fprintf(w, "\nplan %.12s of state %.12s, valid until %s\n", p.Digest, p.StateDigest, p.Created.Add(time.Duration(p.ValidFor)).Format(time.RFC3339))
+		s.Row("", "The plan is valid until "+p.Created.Add(time.Duration(p.ValidFor)).Format(time.RFC3339)+".")
+		if verbose {
+			s.Row("Digest", fmt.Sprintf("plan %.12s, cluster state %.12s", p.Digest, p.StateDigest))
+		}
 	}
+	return s.String()
+}
+
+// needNoUndo lists the steps that lose neither data nor a setting.
+var needNoUndo = []remediate.Kind{
+	remediate.Snapshot, remediate.Defragment, remediate.MoveLeader, remediate.Disarm, remediate.VerifyWrite, remediate.HandOver,
+}
+
+func headline(s *layout.Screen, p *remediate.Plan) {
+	if len(p.Steps) == 0 {
+		s.Headline(layout.Strong, "PLAN", p.Recipe+" has nothing to do")
+		return
+	}
+	title := p.Recipe
+	if recipe, ok := remediate.Find(p.Recipe); ok {
+		title = layout.Capitalize(recipe.Title)
+	}
+	if len(p.Steps) == 1 { // this is more exact: the recipe's title describes its default options
+		title = layout.Capitalize(p.Steps[0].Describe())
+	}
+	s.Headline(layout.Strong, "PLAN", title+" ("+checks.Count(len(p.Steps), "step")+")")
+}
+
+func describeCluster(state remediate.State) string {
+	if len(state.Members) == 0 {
+		return "Its kube-system namespace has the UID " + state.ClusterID + "."
+	}
+	var names []string
+	for _, m := range state.Members {
+		switch {
+		case m.Name == state.Leader:
+			names = append(names, m.Name+" (leader)")
+		case slices.Contains(state.Down, m.Name):
+			names = append(names, m.Name+" (no answer)")
+		default:
+			names = append(names, m.Name)
+		}
+	}
+	return "etcd " + state.ClusterID + " consists of " + part.And(names) + "."
+}
+
+// detail returns the lead of a row below a step.
+func detail(label string) string { return fmt.Sprintf("     %-9s", label) }
+
+var endsWithCommand = lazyregexp.New(`^(?:(.*?(?::| run)) )??((?:kubectl|etcdctl|crictl|mv) .*|ktriage fix \S+(?: --.*)?|.* --endpoints=.*)$`)
+
+// pasteable wraps a text, but not a command with which it ends.
+func pasteable(s *layout.Screen, lead, text string) {
+	var command string
+	if m := endsWithCommand().FindStringSubmatch(text); m != nil {
+		text, command = m[1], m[2]
+	}
+	if text != "" {
+		s.Hang(lead, layout.Plain, text)
+		lead = term.Pad("", term.Columns(lead)+2)
+	}
+	if command != "" {
+		s.Raw(lead + s.Paint(layout.Code, command))
+	}
+}
+
+func guardNames(step remediate.Step) string {
+	var names []string
+	for _, id := range step.Guards {
+		names = append(names, strings.TrimPrefix(string(id), "cure-"))
+	}
+	return strings.Join(names, ", ")
 }
 
 // connected returns a copy of a plan for display, with the run's flags in its commands.

@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/remediate"
 )
 
@@ -40,9 +41,27 @@ func TestPlansCannotMoveTheCursor(t *testing.T) {
 		Recipe: evil, Notes: []string{evil}, State: remediate.State{ClusterID: evil, Leader: evil, Members: []remediate.MemberState{{Name: evil}}},
 		Steps: []remediate.Step{{Action: remediate.Action{Kind: remediate.Kind(evil)}, Why: evil, Effect: evil, Manual: evil, Undo: evil}},
 	}
-	var plan bytes.Buffer
-	Write(&plan, command.Connection{}, p)
-	if out := plan.String(); strings.ContainsAny(out, "\x1b\r\u202e") || strings.Contains(out, "\n9.") {
+	if out := Text(new(layout.Screen), command.Connection{}, p, true); strings.ContainsAny(out, "\x1b\r\u202e") || strings.Contains(out, "\n9.") {
 		t.Errorf("got %q", out)
+	}
+}
+
+func TestInternalsNeedVerbose(t *testing.T) {
+	const undo = "kubectl replace -f /var/lib/ktriage/saved/validatingwebhookconfiguration-policy.json"
+	p := &remediate.Plan{Recipe: "etcd-defrag", Notes: []string{"step 1 would be refused by cure-reads: slow"}, Steps: []remediate.Step{
+		{Action: remediate.Action{Kind: remediate.Defragment}, Why: "half is free; the rule selects it: free > 0", Guards: []checks.ID{"cure-halt"}, Manual: "etcdctl defrag"},
+		{Action: remediate.Action{Kind: remediate.Compact}, Undo: "none: revisions are gone"},
+		{Action: remediate.Action{Kind: remediate.OpenHook}, Undo: undo},
+	}}
+	for _, verbose := range []bool{false, true} {
+		got := Text(new(layout.Screen), command.Connection{}, p, verbose)
+		for text, want := range map[string]bool{
+			"PLAN  Defragment etcd, one member at a time (3 steps)\n": true, "half is free": true, "none: revisions are gone": true, undo + "\n": true,
+			"free > 0": verbose, "halt": verbose, "cure-reads": verbose, "etcdctl defrag": verbose,
+		} {
+			if strings.Contains(got, text) != want {
+				t.Errorf("verbose %v: want %q shown: %v\n%s", verbose, text, want, got)
+			}
+		}
 	}
 }

@@ -8,22 +8,34 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/render/text"
-	"github.com/ktriage/ktriage/internal/ui/term"
+	"github.com/ktriage/ktriage/internal/report/view/part"
+	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/remediate"
 )
 
 // WriteRecipes lists the steps of a report's problems, then all recipes.
 func WriteRecipes(w io.Writer, rep *report.Report) {
-	fmt.Fprintf(w, "status %s: %s\n", rep.Status, checks.Count(len(rep.Problems), "problem"))
+	var s layout.Screen
+	switch {
+	case len(rep.Problems) > 0:
+		part.Headline(&s, rep.Status, checks.Count(len(rep.Problems), "problem")+" to fix")
+	case rep.Status == checks.Unknown:
+		part.Headline(&s, rep.Status, "Nothing to fix was found, but some checks lack data")
+	default:
+		part.Headline(&s, rep.Status, "Nothing to fix")
+	}
 	for _, p := range rep.Problems {
-		fmt.Fprintf(w, "\n%s %s\n", strings.ToUpper(p.Status.String()), term.Clean(p.Headline()))
-		if p.Because != "" {
-			fmt.Fprintf(w, "  - %s\n", term.Clean(p.Because))
+		part.Entry(&s, part.Tone(p.Status), part.State(p.Status), p.Headline())
+		s.Row("", layout.Sentence(p.Because))
+		for line := range strings.Lines(text.Steps(p)) {
+			s.Raw(strings.TrimSuffix(line, "\n"))
 		}
-		fmt.Fprint(w, text.Steps(p))
 	}
-	fmt.Fprintln(w, "\nall recipes:")
+	recipes := layout.Table{Title: "All recipes (ktriage plan RECIPE shows the steps of one)", Prose: true}
 	for _, r := range remediate.Recipes {
-		fmt.Fprintf(w, "  %-20s %s\n", r.ID, r.Title)
+		recipes.Add(r.ID, r.Title)
 	}
+	s.Gap()
+	s.Table(recipes)
+	fmt.Fprint(w, s.String())
 }

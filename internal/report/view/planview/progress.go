@@ -1,0 +1,76 @@
+package planview
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/remediate"
+)
+
+// Progress returns the lines that report a journal record.
+func Progress(r remediate.Record, verbose bool) (lines []string) {
+	switch {
+	case r.Step == 0:
+	case r.Event == remediate.Acted:
+		took := ""
+		if r.Seconds > 0 {
+			took = " in " + checks.Seconds(r.Seconds)
+		}
+		lines = append(lines, fmt.Sprintf("step %d carried out%s; waiting for a healthy cluster", r.Step, took))
+		for _, key := range slices.Sorted(maps.Keys(r.Outcome)) {
+			lines = append(lines, outcome(key, r.Outcome[key], verbose))
+		}
+		lines = append(lines, r.SnapshotCheck())
+	case r.Event == remediate.Done:
+		lines = append(lines, fmt.Sprintf("step %d done%s", r.Step, result(r)))
+	}
+	return slices.DeleteFunc(lines, func(line string) bool { return line == "" })
+}
+
+func result(r remediate.Record) string {
+	if size := r.After["size"]; size > 0 && r.Kind == remediate.Defragment && r.Target != nil {
+		return fmt.Sprintf(": the database of %s is now %s", r.Target.Name, checks.Bytes(int64(size)))
+	}
+	if holder := r.Outcome[remediate.OutNow]; holder != "" && r.Kind == remediate.HandOver {
+		return ": the Lease is now held by " + holder
+	}
+	return ""
+}
+
+// outcomeSentences has the format for the value of each outcome that the operator needs.
+var outcomeSentences = map[string]string{
+	remediate.OutFile:    "the snapshot is in the file %s",
+	remediate.OutDeleted: "Events deleted: %s",
+	"revision":           "the snapshot has revision %s",
+	"leftover":           "a leftover copy stays at %s",
+	"saved":              "the previous content is saved in %s",
+	"backup":             "the previous content is kept in %s",
+	"through":            "the test write succeeded through %s",
+}
+
+// outcome words one entry of an action's outcome. It is empty for bookkeeping that went as planned, unless verbose is set.
+func outcome(key, value string, verbose bool) string {
+	reason, failed := strings.CutPrefix(value, "no: ")
+	switch {
+	case value == "", key == remediate.OutFileSHA256, key == remediate.OutDatabaseSHA256: // SnapshotCheck has the hash that sha256sum prints
+		return ""
+	case outcomeSentences[key] != "":
+		return fmt.Sprintf(outcomeSentences[key], value)
+	case key == remediate.OutVerified && value == remediate.Yes:
+		return "the snapshot's hash is verified"
+	case key == remediate.OutVerified:
+		return "the snapshot's hash is not verified (" + reason + ")"
+	case key == "noted" && failed:
+		return "--min-interval will not count this defragmentation (" + reason + ")"
+	case key == remediate.OutDisarmed && value != remediate.Yes:
+		return "the alarm was not raised"
+	case value == "it was already":
+		return "this change had already been made"
+	case verbose || failed:
+		return key + ": " + value
+	}
+	return ""
+}
