@@ -41,6 +41,8 @@ type Change struct {
 	GivesUp  string      `json:"givesUp,omitempty"`
 	Undo     effect.Undo `json:"undo,omitempty"`
 	Manual   bool        `json:"manual,omitempty"`
+	// Step has the parts of Title. It is nil if that is only the summary.
+	Step *advice.Step `json:"-"`
 
 	look   line   // what to see first, if anything
 	repair []line // what changes something
@@ -215,7 +217,7 @@ func (c Change) settled() Change {
 	}
 	c.Cost.Confined = c.Cost.Confined && c.target.owner == edit.Owner{}
 	c.Restarts, c.GivesUp, c.Undo = c.Cost.Restarts, c.Cost.GivesUp, c.Cost.Undo
-	c.Title, c.Commands, c.Manual = c.Summary, []string{}, false
+	c.Title, c.Step, c.Commands, c.Manual = c.Summary, nil, []string{}, false
 	for _, r := range slices.Concat(c.looks(), c.remedies()) {
 		s, ok := advice.Build(command.Place{}, r)
 		if s.Line.Text != "" {
@@ -224,7 +226,7 @@ func (c Change) settled() Change {
 		if r.Role == checks.Repair {
 			c.Manual = c.Manual || !ok || s.Manual()
 			if ok && !r.Then {
-				c.Title = s.Title()
+				c.Title, c.Step = s.Title(), &s
 			}
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/internal/report/view/part"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
 	"github.com/ktriage/ktriage/internal/ui/layout"
@@ -211,8 +212,37 @@ func fixLabel(g pending.Group) string {
 }
 
 func change(s *layout.Screen, label string, c pending.Change) {
-	s.Row(label, layout.Sentence(c.Title))
+	s.Row(label, instructions(c)...)
 	for _, command := range c.Commands {
 		s.Command("", command)
 	}
+}
+
+// instructions starts with the action. Its conditions and side effects follow.
+func instructions(c pending.Change) []string {
+	step := c.Step
+	if step == nil {
+		return []string{layout.Sentence(c.Title)}
+	}
+	sentences := []string{layout.Sentence(step.What)}
+	add := func(start, rest string) {
+		if rest != "" {
+			sentences = append(sentences, layout.Sentence(start+rest))
+		}
+	}
+	for _, need := range step.Needs {
+		if need.Unless {
+			add("skip this if ", need.Clause)
+		} else {
+			add("do this only if ", need.Clause)
+		}
+	}
+	add("this restarts ", step.Cost.Restarts)
+	add("this gives up ", step.Cost.GivesUp)
+	add("", step.Source)
+	if undo := step.Cost.Undo; undo != effect.Needless && undo != effect.Journal {
+		add("to undo it, ", string(undo))
+	}
+	add("fill in ", part.And(step.Line.Blanks))
+	return sentences
 }
