@@ -13,7 +13,7 @@ import (
 // Plans and journals store guard names and the rule's expression. Only the verbose form shows them.
 var (
 	storedRule  = lazyregexp.New(`(?s); the rule selects it: .*`)
-	storedGuard = lazyregexp.New(`(would be refused) by cure-[a-z-]+`)
+	storedGuard = lazyregexp.New(`(would be refused) by [a-z-]+`)
 )
 
 // plainText rewords a plan's note or a step's reason.
