@@ -41,17 +41,23 @@ func (p *Problem) assess(d diagnose.Problem) {
 	if d.Recurring != nil {
 		p.noteRecurring(*d.Recurring)
 	}
-	var descriptions []string
 	for _, x := range d.Candidates {
 		p.Candidates = append(p.Candidates, Candidate{x.Kind, x.Description, x.Entity.Program, x.Entity.Node})
 		p.Unseen = append(p.Unseen, Hidden{x.Description, x.Unobserved})
-		if !mentions(p.Cause, x.Description) && !diagnose.IsOtherView(d.Condition, x.Kind) { // the headline blames it already
+	}
+	if open := p.OpenCandidates(); len(open) > 0 {
+		p.Because += "; not ruled out: " + strings.Join(open, ", ")
+	}
+}
+
+// OpenCandidates describes the candidates that the headline does not blame already.
+func (p Problem) OpenCandidates() (descriptions []string) {
+	for _, x := range p.Candidates {
+		if !mentions(p.Cause, x.Description) && !diagnose.IsOtherView(p.Condition, x.Condition) {
 			descriptions = append(descriptions, x.Description)
 		}
 	}
-	if len(descriptions) > 0 {
-		p.Because += "; not ruled out: " + strings.Join(descriptions, ", ")
-	}
+	return descriptions
 }
 
 // noteRecurring adds the log message that says more about a problem than its own finding.

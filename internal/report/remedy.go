@@ -41,14 +41,19 @@ type Remedy struct {
 	Restarts string      `json:"restarts,omitempty"`
 	GivesUp  string      `json:"givesUp,omitempty"`
 	Undo     effect.Undo `json:"undo,omitempty"`
+	// Parts are those from which the title was joined. Older reports have none.
+	Parts *advice.Parts `json:"parts,omitempty"`
 }
+
+// IsUsualVerification reports whether the step only waits for the problem to be gone.
+func (r Remedy) IsUsualVerification() bool { return strings.HasSuffix(r.Title, verification.Title) }
 
 // NewRemedy renders a step.
 func NewRemedy(s advice.Step) Remedy {
 	r := Remedy{
 		Title: s.Title(), Command: s.Line.Text, Risk: s.Risk, Recipe: s.Recipe, Role: s.Role,
 		Manual: s.Manual(), Decision: s.NeedsDecision(), Nodes: s.Place.Nodes, Then: s.Then, Placeholders: s.Line.Blanks,
-		Restarts: s.Cost.Restarts, GivesUp: s.Cost.GivesUp, Undo: s.Cost.Undo, Alternative: s.Alternative,
+		Restarts: s.Cost.Restarts, GivesUp: s.Cost.GivesUp, Undo: s.Cost.Undo, Alternative: s.Alternative, Parts: new(s.Parts()),
 	}
 	if s.Place.OnNode() {
 		if r.Place = s.Place.Kind; len(r.Nodes) == 1 {

@@ -17,14 +17,28 @@ import (
 
 // A Row is one labelled field below a headline. It is shown whole or not at all.
 type Row struct {
-	Label    string
+	Label    RowLabel
 	Text     string
 	Priority Priority
 	Quoted   bool // it holds the cluster's own text
 }
 
 // Title returns the label with a capital.
-func (r Row) Title() string { return strings.ToUpper(r.Label[:1]) + r.Label[1:] }
+func (r Row) Title() string { return strings.ToUpper(string(r.Label[:1])) + string(r.Label[1:]) }
+
+// A RowLabel says what a row holds.
+type RowLabel string
+
+// The labels of the rows that are not plain evidence.
+const (
+	RowQuote      RowLabel = "quote"
+	RowTime       RowLabel = "time"
+	RowChanged    RowLabel = "changed"
+	RowAlso       RowLabel = "also"
+	RowSeenBy     RowLabel = "seen by"
+	RowConfidence RowLabel = "confidence"
+	RowImpact     RowLabel = "impact"
+)
 
 // A Priority says how soon a row is left out when space is short.
 type Priority int
@@ -40,16 +54,12 @@ const (
 // Rows returns every field of a problem that goes between its headline and its steps, for formats that list its
 // symptoms and other targets themselves.
 func (p Problem) Rows() []Row {
-	return distinctRows(p.Headline(), p.causeRows(), p.objectRows(), p.examinedRows(), p.stateRows(p.When()), p.assessmentRows(p.Because))
+	return distinctRows(p.Headline(), p.causeRows(), p.objectRows(), p.examinedRows(), p.stateRows(p.When()), p.assessmentRows())
 }
 
-// BriefRows is Rows for the default screen, with the other targets, the worst symptom and the check's ID.
+// BriefRows has the evidence for the default screen, with the other targets and the worst symptom.
 func (r *Report) BriefRows(p Problem) []Row {
-	finding := p.Because + " (check " + string(p.Check) + ")" // suppressions and ktriage explain need the ID
-	if p.Because == "" {                                      // a problem of an older report has no confidence
-		finding = "check " + string(p.Check)
-	}
-	return distinctRows(p.Headline(), p.causeRows(), p.otherTargetRows(), p.worstSymptomRows(), p.objectRows(), p.examinedRows(), p.stateRows(r.Course(p)), p.assessmentRows(finding))
+	return distinctRows(p.Headline(), p.otherTargetRows(), p.causeRows(), p.worstSymptomRows(), p.objectRows(), p.examinedRows(), p.stateRows(r.Course(p)))
 }
 
 // Rows returns the fields that go below the finding's headline. Those of advice say why it is not a problem.
@@ -119,14 +129,14 @@ func descriptionRows(d checks.Description) (rows []Row) {
 	return rows
 }
 
-func noteLabel(role checks.NoteRole) string {
+func noteLabel(role checks.NoteRole) RowLabel {
 	switch role {
 	case checks.NoteTime: // it can say how often, too
 		return "history"
 	case checks.NoteEnding:
 		return "state"
 	}
-	return string(role)
+	return RowLabel(role)
 }
 
 func quoteRow(q checks.Quote, priority Priority) Row {
@@ -134,7 +144,7 @@ func quoteRow(q checks.Quote, priority Priority) Row {
 	if !strings.Contains(source, q.Writer) {
 		source = joinNonEmpty(", ", q.Writer, source)
 	}
-	return Row{Label: "quote", Text: joinNonEmpty(": ", source, quotation.Mark(q.Text)), Priority: priority, Quoted: true}
+	return Row{Label: RowQuote, Text: joinNonEmpty(": ", source, quotation.Mark(q.Text)), Priority: priority, Quoted: true}
 }
 
 // firstQuoteRow returns the first quotation that adds to its cause, if any does.
@@ -156,7 +166,7 @@ func position(q checks.Quote) string {
 }
 
 func measurementRow(m checks.Measurement) Row {
-	text := m.Label + ": " + m.Value.Text
+	text := m.Label + " is " + m.Value.Text
 	switch {
 	case m.Limit == checks.NoLimit:
 	case m.Floor:
@@ -171,7 +181,7 @@ func measurementRow(m checks.Measurement) Row {
 func (p Problem) causeRows() []Row {
 	rows, usage := descriptionRows(p.Description), Required
 	if p.Budget != nil {
-		rows = append(rows, Row{Label: "time", Text: p.Budget.String()})
+		rows = append(rows, Row{Label: RowTime, Text: p.Budget.String()})
 	}
 	if p.Taker != "" { // the reason names it
 		usage = Detail
@@ -196,11 +206,11 @@ func (p Problem) causeRows() []Row {
 func isEdit(o origin.Origin) bool { return o.Instance != "" && o.Field != "" }
 
 // originLabel does not call a change the origin: the headline says whether it is the cause.
-func originLabel(o origin.Origin) string {
+func originLabel(o origin.Origin) RowLabel {
 	if o.Time.IsZero() && !isEdit(o) {
 		return "origin"
 	}
-	return "changed"
+	return RowChanged
 }
 
 // otherTargetRows names those that have the problem too, and those that only report it.
@@ -224,8 +234,8 @@ func (p Problem) otherTargetRows() (rows []Row) {
 		}
 	}
 	return []Row{
-		{Label: "also", Text: checks.List(affected, mostNamed)},
-		{Label: "seen by", Text: checks.List(witnesses, mostNamed), Priority: Supporting},
+		{Label: RowAlso, Text: checks.List(affected, mostNamed)},
+		{Label: RowSeenBy, Text: checks.List(witnesses, mostNamed), Priority: Supporting},
 	}
 }
 
@@ -256,11 +266,8 @@ func (p Problem) worstSymptomRows() []Row {
 		return cmp.Or(a.Status.Severity()-b.Status.Severity(), p.distanceTo(b)-p.distanceTo(a))
 	})
 	row := Row{Label: "symptom", Text: worst.Headline(), Priority: Supporting}
-	if worst.Subject == p.Subject && !saysLess(worst.Subject, worst.Target) && !worst.Predicate {
-		row.Text = worst.Cause
-	}
 	if worst.HasEnded() {
-		row.Text = AtTheTime + row.Text
+		row.Text += " (this has ended)"
 	}
 	// A changed setting or an unconfirmed cause is borne out by the error that follows from it.
 	needsProof := !p.QuotesCause() && (p.Change != nil || p.Confidence != diagnose.Confirmed)
@@ -284,18 +291,18 @@ func (p Problem) stateRows(when string) []Row {
 		rows[0].Priority = Context
 	}
 	if !p.KnownSince.IsZero() {
-		rows = append(rows, Row{Label: "state", Text: "healthy runs have had it since " + healthy.Stamp(p.KnownSince)})
+		rows = append(rows, Row{Label: "state", Text: "it is not new: it was there in otherwise healthy runs since " + healthy.Stamp(p.KnownSince)})
 	}
 	for _, l := range p.Leads {
-		rows = append(rows, Row{Label: "lead", Text: "not proof: " + l.Summary})
+		rows = append(rows, Row{Label: "lead", Text: l.Summary + " (this coincides, but is no proof)"})
 	}
 	return rows
 }
 
-func (p Problem) assessmentRows(finding string) []Row {
+func (p Problem) assessmentRows() []Row {
 	priority := Context
 	if p.Impact.Compare(impact.Blocking) <= 0 { // the whole cluster suffers
 		priority = Required
 	}
-	return []Row{{Label: "finding", Text: finding}, {Label: "impact", Text: p.Suffering(), Priority: priority}}
+	return []Row{{Label: RowConfidence, Text: p.Because}, {Label: RowImpact, Text: p.Suffering(), Priority: priority}}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/impact"
 	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/answer"
 )
 
 // The bounds of the short document.
@@ -26,6 +27,7 @@ type digest struct {
 	Cluster       string           `json:"cluster"`
 	StartedAt     time.Time        `json:"startedAt"`
 	Status        checks.Status    `json:"status"`
+	Answer        *answer.Answer   `json:"answer,omitempty"` // what the default text says
 	Totals        report.Totals    `json:"totals"`
 	Problems      []brief          `json:"problems"`
 	Ended         []brief          `json:"ended,omitempty"`
@@ -57,6 +59,8 @@ func Problems(w io.Writer, r *report.Report) error {
 	}
 	if r.Upgrade != nil { // its hops refer to every problem
 		d.Upgrade, d.Problems, d.Left = r.Upgrade, briefs(r.Problems, len(r.Problems)), 0
+	} else {
+		d.Answer = new(answer.Of(r, answer.Brief))
 	}
 	for _, l := range r.Lacks() {
 		if len(d.Unknown) < mostReasons {

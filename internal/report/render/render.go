@@ -33,12 +33,20 @@ var forms = []form{
 	{"json", plain(JSON)},
 	{"problems", plain(Problems)},
 	{"yaml", plain(YAML)},
-	{"markdown", plain(markdown.Write)},
+	{"markdown", writeMarkdown},
 	{"html", plain(html.Write)},
 	{"junit", plain(junit.Write)},
 	{"sarif", plain(sarif.Write)},
 	{"prometheus", plain(prometheus.Write)},
 	{"github", plain(annotations.Write)},
+}
+
+// writeMarkdown writes what the default text has, unless more is asked for. Every blocker of an upgrade needs its steps.
+func writeMarkdown(w io.Writer, r *report.Report, o Options) error {
+	if o.Full || o.Verbose || o.Advice || r.Upgrade != nil {
+		return markdown.Write(w, r)
+	}
+	return markdown.WriteAnswer(w, r)
 }
 
 // plain is of forms that have no options: all of the report is in them.

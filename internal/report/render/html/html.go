@@ -8,6 +8,7 @@ package html
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	_ "embed"
 	"encoding/base64"
@@ -21,6 +22,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/suite"
 	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/answer"
 	"github.com/ktriage/ktriage/internal/ui/term"
 )
 
@@ -55,15 +57,18 @@ func WriteServed(w io.Writer, r *report.Report, past []Past, age, wrong string) 
 	if err != nil {
 		return err
 	}
+	a := answer.Of(r, answer.Brief)
+	if wrong != "" || r.Upgrade != nil { // the report is out of date, or not about the present
+		a = answer.Answer{Statement: answer.Statement{Status: r.Status, Headline: cmp.Or(r.UpgradeLine(), named(r.Cluster))}}
+	}
 	// The page is made whole before any of it is written: one that ends in the
 	// middle looks as if there were no more trouble.
-	_, err = io.WriteString(w, string(document(r.Status.String()+": "+named(r.Cluster), header(r, age), el("main", nl, lines(
+	_, err = io.WriteString(w, string(document(r.Status.String()+": "+named(r.Cluster), header(r, a, age), el("main", nl, lines(
 		gone(r, wrong),
-		when(wrong == "", func() markup { return functionTable(r) }),
-		when(wrong == "", func() markup { return statusTable(r) }),
-		quiet(r),
+		opening(a),
 		overview(r.Problems),
 		problems(r),
+		when(wrong == "", func() markup { return functionTable(r) }),
 		history(r),
 		lastHealthy(r),
 		changes(r.Changes),

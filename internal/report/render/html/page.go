@@ -9,6 +9,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/answer"
 	"github.com/ktriage/ktriage/internal/ui/term"
 )
 
@@ -56,7 +57,7 @@ func totals(problems int, t report.Totals) markup {
 		total(t.Unknown, "unknown"), " ", total(t.OK, "ok"), when(t.Suppressed > 0, func() markup { return " " + total(t.Suppressed, "suppressed") }))
 }
 
-func header(r *report.Report, age string) markup {
+func header(r *report.Report, a answer.Answer, age string) markup {
 	c := r.Cluster
 	of := c.Version
 	if c.Distribution != "" && c.Distribution != "unknown" {
@@ -75,25 +76,14 @@ func header(r *report.Report, age string) markup {
 	if of = strings.TrimSpace(of); of != "" {
 		reached = span(of) + " " + reached
 	}
-	return el("header", class(r.Status.String()), nl, lines(
-		el("h1", badge(r.Status), " ", named(c)),
-		when(r.Upgrade != nil, func() markup { return el("p", el("b", r.UpgradeLine())) }),
-		el("p", class("meta"), reached),
+	return el("header", class(a.Status.String()), nl, lines(
+		el("h1", badge(a.Status), " ", a.Headline),
+		el("p", class("meta"), span(named(c)), " ", reached),
 		el("p", class("meta"), span(at(r.StartedAt)), " ", span(fmt.Sprintf("%s, took %.1fs", r.WindowSummary(), r.DurationSeconds)), " ",
 			span(r.Source), " ", span("ktriage "+r.Tool.Version)),
 		when(r.Caveat() != "", func() markup { return el("p", r.Caveat()) }),
 		when(age != "", func() markup { return el("p", class("meta"), age) }),
 		totals(len(r.Problems), r.Totals)))
-}
-
-// statusTable shows the status of each control-plane component.
-func statusTable(r *report.Report) markup {
-	rows := each(r.Components, func(s report.ComponentStatus) markup {
-		return el("tr", el("td", badge(s.Status)), el("td", el("b", string(s.Component))), el("td", r.Responding(s)), el("td", s.Totals.Counts())) + nl
-	})
-	return when(rows != "", func() markup {
-		return el("div", class("wide"), el("table", class("components"), el("tbody", nl, rows)))
-	})
 }
 
 // gone is said before all else of a report that does not tell how the cluster is
@@ -105,26 +95,6 @@ func gone(r *report.Report, wrong string) markup {
 	return el("section", class("unknown"), nl,
 		el("h2", badge(checks.Unknown), " Current state: "+wrong), nl,
 		el("p", "This report shows the state at "+at(r.StartedAt)+"."), nl)
-}
-
-// quiet is said in place of problems.
-func quiet(r *report.Report) markup {
-	said := "Nothing was checked."
-	switch {
-	case len(r.Problems) > 0:
-		return ""
-	case r.Totals.Unknown > 0:
-		said = "No problems found; " + checks.Count(r.Totals.Unknown, "finding") + " not checked."
-	case r.Totals.OK > 0:
-		said = "No problems in " + checks.Count(r.Totals.OK, "finding") + "."
-	}
-	if len(r.Ended) > 0 {
-		said = strings.Replace(said, "No problems", "No current problems", 1) + " " + checks.Count(len(r.Ended), "problem") + " ended before this run."
-	}
-	if s := r.Unproven(); s != "" {
-		said += " " + sentence(s)
-	}
-	return el("p", class("none"), said)
 }
 
 // verdicts say what is now, or what was before.

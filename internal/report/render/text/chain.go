@@ -7,29 +7,27 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/report"
-	"github.com/ktriage/ktriage/internal/ui/term"
+	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 
 // symptoms writes what a problem explains: how the trouble spreads, in one line,
 // and a tree with each symptom below its cause.
-func (t *text) symptoms(p report.Problem) {
+func symptoms(screen *layout.Screen, p report.Problem) {
 	var hops []string
 	for _, h := range p.Chain() {
 		hops = append(hops, string(h.Check))
 	}
-	if len(p.ListedSymptoms()) > 0 {
-		if len(hops) > 0 {
-			t.rows([]report.Row{{Label: "chain", Text: strings.Join(hops, " → ")}})
-		}
-		t.line(margin + "explains:")
-		t.tree(p, []int{0}, indent)
+	if screen.Gap(); len(p.ListedSymptoms()) > 0 {
+		screen.Row("Chain", strings.Join(hops, " → "))
+		screen.Row("Symptoms", "It explains "+checks.Count(len(p.ListedSymptoms()), "symptom")+":")
+		tree(screen, p, []int{0}, screen.Label(""))
 	}
-	t.gaps(p.Symptoms)
+	gaps(screen, p.Symptoms)
 }
 
 func describe(s report.Symptom) string {
 	if s.HasEnded() {
-		return report.AtTheTime + s.Statement()
+		return "ended " + s.Statement()
 	}
 	return s.Status.String() + " " + s.Statement()
 }
@@ -37,7 +35,7 @@ func describe(s report.Symptom) string {
 // tree writes the symptoms whose direct cause is one of those, each with its own
 // below it. Those of one check and one reason stand together, and what they bring
 // about, too.
-func (t *text) tree(p report.Problem, of []int, prefix string) {
+func tree(screen *layout.Screen, p report.Problem, of []int, prefix string) {
 	type group struct {
 		first report.Symptom
 		index []int // as Of names them
@@ -60,18 +58,18 @@ func (t *text) tree(p report.Problem, of []int, prefix string) {
 	}
 	for _, g := range groups {
 		s := g.first
-		body := term.Clean(describe(s))
+		body := describe(s)
 		if n := len(g.index); n > 1 {
 			body += fmt.Sprintf(" (and %d more)", n-1)
 		}
-		t.wrapped(prefix+"└ ", prefix+"  ", body)
-		t.wrapped(prefix+"  ", prefix+"  ", t.o.faint("because "+term.Clean(s.Because)))
-		t.tree(p, g.index, prefix+"  ")
+		screen.Hang(prefix+"└ ", layout.Plain, body)
+		screen.Hang(prefix+"  ", layout.Faint, "because "+s.Because)
+		tree(screen, p, g.index, prefix+"  ")
 	}
 }
 
 // gaps writes what cannot be known because of the problem, by why not.
-func (t *text) gaps(ss []report.Symptom) {
+func gaps(screen *layout.Screen, ss []report.Symptom) {
 	var whys []string
 	by := map[string][]string{} // why → the targets, as often as they lack a verdict
 	total := 0
@@ -82,16 +80,16 @@ func (t *text) gaps(ss []report.Symptom) {
 		if by[s.Because] == nil {
 			whys = append(whys, s.Because)
 		}
-		by[s.Because] = append(by[s.Because], term.Clean(s.Target.String()))
+		by[s.Because] = append(by[s.Because], s.Target.String())
 		total++
 	}
 	if total == 0 {
 		return
 	}
 	slices.SortStableFunc(whys, func(a, b string) int { return len(by[b]) - len(by[a]) })
-	t.line(margin + fmt.Sprintf("unknown because of it: %s", checks.Count(total, "finding")))
+	screen.Row("Unknown", "It leaves "+checks.Count(total, "check result")+" unknown:")
 	for _, why := range whys {
 		on := slices.Compact(slices.Sorted(slices.Values(by[why])))
-		t.wrapped(indent+"- ", indent+"  ", fmt.Sprintf("%d on %s: %s", len(by[why]), checks.List(on, 3), term.Clean(why)))
+		screen.Hang(screen.Label("")+"- ", layout.Plain, fmt.Sprintf("%d on %s: %s", len(by[why]), checks.List(on, 3), why))
 	}
 }

@@ -1,55 +1,87 @@
 package text
 
 import (
-	"bufio"
 	"cmp"
+	"fmt"
 	"slices"
-	"strings"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/answer"
+	"github.com/ktriage/ktriage/internal/report/view/part"
+	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/internal/ui/term"
 )
+
+// paragraphs writes the rows of some groups of topics, with an empty line before each group.
+func paragraphs(s *layout.Screen, rows answer.Rows, groups ...[]answer.Topic) {
+	for _, topics := range groups {
+		s.Gap()
+		for _, topic := range topics {
+			row(s, topic.Label(), rows[topic]...)
+		}
+	}
+}
+
+// barWidth is that of the whole latency.
+const barWidth = 20
+
+// row writes lines beside a label. A command stays on one line, however long, to be copied whole.
+func row(s *layout.Screen, label string, lines ...answer.Line) {
+	var stageWidth int
+	for _, line := range lines {
+		if line.Seconds > 0 {
+			stageWidth = max(stageWidth, term.Columns(term.Clean(line.Text)))
+		}
+	}
+	for _, line := range lines {
+		lead := s.Label(label)
+		label = ""
+		if line.Seconds > 0 {
+			s.Raw(fmt.Sprintf("%s%s  %5s  %s", lead, term.Pad(term.Clean(line.Text), stageWidth), checks.Seconds(line.Seconds), layout.Bar(line.Share, barWidth)))
+			continue
+		}
+		if line.Number > 0 {
+			lead += fmt.Sprintf("%d. ", line.Number)
+		}
+		if line.Status != nil {
+			lead += s.Paint(part.Tone(*line.Status), part.State(*line.Status)) + "  "
+		}
+		for _, text := range slices.Concat([]string{line.Text}, line.Details) {
+			if text != "" {
+				s.Hang(lead, layout.Plain, text)
+				lead = term.Pad("", term.Columns(lead))
+			}
+		}
+		if line.Command != "" {
+			s.Raw(lead + "  " + s.Paint(layout.Code, line.Command))
+		}
+	}
+}
 
 // defaultHeight is the screen that output is fitted to where there is no terminal.
 const defaultHeight = 24
 
-func (o Options) screenHeight() int { return cmp.Or(o.Height, defaultHeight) }
-
-// rows writes labelled fields, aligned with the headline above them.
-func (t *text) rows(rows []report.Row) {
-	for _, row := range rows {
-		t.wrapped(margin+t.o.faint(term.Pad(row.Label, len(indent)-len(margin))), indent, term.Clean(row.Text))
-	}
-}
-
-// fit returns the required and supporting rows, and the others for which there is room beside so many lines, by priority
-// and in their order.
-func (t *text) fit(rows []report.Row, used int) []report.Row {
-	free := t.o.screenHeight() - used
-	kept := map[report.Row]bool{}
-	for priority := report.Required; priority <= report.Detail; priority++ {
-		keepAll := priority <= report.Supporting
-		for _, row := range rows {
-			if row.Priority != priority {
-				continue
-			}
-			if height := t.height(func(t *text) { t.rows([]report.Row{row}) }); keepAll || height <= free {
-				kept[row], free = true, free-height
+// fitted leaves out optional lines, the least important first, while the answer is longer than the screen. It never cuts one.
+func fitted(a answer.Answer, o Options) answer.Answer {
+	for _, priority := range []report.Priority{report.Detail, report.Context} {
+		for topic := range a.Rows.All() {
+			for i := len(a.Rows[topic]) - 1; i >= 0; i-- {
+				if a.Rows[topic][i].Priority == priority && height(a, o) > cmp.Or(o.Height, defaultHeight) {
+					a.Rows[topic] = slices.Delete(a.Rows[topic], i, i+1)
+				}
 			}
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(rows), func(row report.Row) bool { return !kept[row] })
+	return a
 }
 
-// height returns how many rows of the screen write would fill. A long command takes several.
-func (t *text) height(write func(*text)) (n int) {
-	var b strings.Builder
-	trial := *t
-	trial.w, trial.o.Color = bufio.NewWriter(&b), false
-	write(&trial)
-	trial.w.Flush()
-	for line := range strings.Lines(b.String()) {
-		n += 1 + max(0, term.Columns(strings.TrimSuffix(line, "\n"))-1)/t.width
+// height returns how many rows of the screen an answer fills. A long command takes several.
+func height(a answer.Answer, o Options) (rows int) {
+	s := o.screen()
+	brief(s, a)
+	for _, line := range s.Lines() {
+		rows += 1 + max(0, term.Columns(line)-1)/cmp.Or(o.Width, layout.DefaultWidth)
 	}
-	return n
+	return rows
 }

@@ -1,0 +1,57 @@
+package advice
+
+import (
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/internal/model/edit"
+)
+
+// Parts are the clauses of a step, for a layout that gives each its own sentence.
+type Parts struct {
+	// Action starts with a verb.
+	Action string `json:"action"`
+	// Where follows "on", as "cp-1 and cp-2, one at a time".
+	Where string `json:"where,omitempty"`
+	// If must hold and Unless must not. The run could not decide them.
+	If     string `json:"if,omitempty"`
+	Unless string `json:"unless,omitempty"`
+	// SideEffect follows "this", as "restarts the kubelet". It is empty if the step names what restarts itself.
+	SideEffect string `json:"sideEffect,omitempty"`
+	// Source says where a lasting change is made.
+	Source string `json:"source,omitempty"`
+}
+
+// Parts returns the clauses of the step.
+func (s Step) Parts() Parts {
+	return Parts{
+		Action: s.What, Where: s.Place.describe(s.Role == checks.Repair),
+		If: s.clauses(false, " and "), Unless: s.clauses(true, " or "), SideEffect: s.sideEffect(), Source: s.Source,
+	}
+}
+
+var sideEffects = map[effect.Kind]string{
+	effect.Restore:            "discards every write that the copy lacks",
+	effect.RemoveMember:       "leaves etcd with one member less",
+	effect.RebuildMember:      "replaces that member's data",
+	effect.RestartMember:      "restarts the etcd member",
+	effect.MaintainStore:      "can pause etcd for some seconds",
+	effect.EditManifest:       "restarts the static pod",
+	effect.RegenerateManifest: "drops the flags that were added by hand",
+	effect.DeleteObjects:      "deletes those objects for good",
+}
+
+// sideEffect says what a repair's command disturbs. One that touches only what is already broken disturbs nothing.
+func (s Step) sideEffect() string {
+	if !s.NeedsDecision() || s.Role != checks.Repair || s.Cost.Restarts != "" || s.Line.Text == "" {
+		return ""
+	}
+	switch file, isFile := s.Action.(*edit.File); {
+	case isFile && file.Kind == edit.Manifest:
+		return "restarts " + file.Name
+	case isFile && file.Kind == edit.KubeletConfig:
+		return "restarts the kubelet"
+	case isFile:
+		return "restarts the program that reads the file"
+	}
+	return sideEffects[s.Line.Effect]
+}

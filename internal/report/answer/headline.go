@@ -1,0 +1,200 @@
+package answer
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/budget"
+	"github.com/ktriage/ktriage/internal/model/function"
+	"github.com/ktriage/ktriage/internal/model/impact"
+	"github.com/ktriage/ktriage/internal/report"
+)
+
+// A wording says what users notice of a function.
+type wording struct {
+	name, fails, impaired string
+	// place is the preposition for the nodes on which it is bad. Without one, they do not matter to users.
+	place string
+}
+
+// requests stands for reads and writes that are in the same state.
+var requests = wording{"", "the Kubernetes API is unavailable", "some API requests are slow or fail", "through"}
+
+var wordings = map[function.Function]wording{
+	function.Read:          {"API reads", "API reads fail", "some API reads are slow or fail", "through"},
+	function.Write:         {"API writes", "the cluster accepts no changes", "some API writes are slow or fail", "through"},
+	function.Authenticate:  {"authentication", "the API server rejects valid credentials", "some clients cannot authenticate", "through"},
+	function.Admit:         {"admission", "an admission webhook or policy blocks changes", "some changes are delayed or rejected at admission", ""},
+	function.Schedule:      {"scheduling", "new pods are not scheduled", "some pods are scheduled late or not at all", ""},
+	function.Reconcile:     {"controllers", "controllers do not act on changes", "some controllers are late or stuck", ""},
+	function.StartPods:     {"pod startup", "new pods do not start", "some new pods do not start", "on"},
+	function.Services:      {"Services", "Services are unreachable or not updated", "some Services are unreachable or not updated", "on"},
+	function.DNS:           {"DNS", "cluster DNS lookups fail", "some cluster DNS lookups fail", "on"},
+	function.ReachKubelets: {"pod logs", "kubectl logs and exec fail", "kubectl logs and exec fail for some pods", "on"},
+	function.Redundancy:    {"redundancy", "the control plane has lost its redundancy", "the control plane has less redundancy than it should", ""},
+}
+
+// Name returns what a function is called in a report.
+func Name(f function.Function) string { return cmp.Or(wordings[f].name, string(f)) }
+
+// timedFunctions are those whose delay a budget measures.
+var timedFunctions = map[budget.Work]function.Function{budget.Write: function.Write, budget.Read: function.Read, budget.Schedule: function.Schedule}
+
+// experiences says what users notice of a problem, the worst first. It leaves out what follows from a function that fails.
+func experiences(r *report.Report, p report.Problem) (clauses []string) {
+	bad := slices.DeleteFunc(slices.Clone(r.Functions), func(f function.Status) bool { return !f.State.Bad() || !p.Impairs(f) })
+	weight := func(f function.Status) function.State {
+		if f.Name == function.Redundancy { // nobody notices that
+			return function.Works
+		}
+		return f.State
+	}
+	slices.SortStableFunc(bad, func(a, b function.Status) int { return weight(b).Compare(weight(a)) })
+	stateOf := map[function.Function]function.State{}
+	for _, f := range bad {
+		stateOf[f.Name] = f.State
+	}
+	var told []function.Status
+	for _, f := range bad {
+		isRequest := f.Name == function.Read || f.Name == function.Write
+		isImplied := slices.ContainsFunc(told, func(worse function.Status) bool {
+			return worse.State == function.Fails && (f.Name.Needs(worse.Name) || worse.Name == function.Read)
+		})
+		words, isBoth := wordings[f.Name], isRequest && stateOf[function.Read] == stateOf[function.Write]
+		if isBoth {
+			words = requests
+		}
+		switch timed := slowedFunction(p); {
+		case isImplied, isBoth && f.Name == function.Write, words.fails == "":
+		case f.State == function.Impaired && (timed == f.Name || (isBoth && timed == function.Write)):
+			clauses = append(clauses, delay(*p.Budget))
+		default:
+			clauses = append(clauses, words.describe(f))
+		}
+		told = append(told, f)
+	}
+	return clauses
+}
+
+// describe names the nodes on which a function fails, if it works elsewhere.
+func (w wording) describe(f function.Status) string {
+	var failing []string
+	for _, n := range f.Nodes {
+		if n.State == function.Fails {
+			failing = append(failing, n.Node)
+		}
+	}
+	slices.Sort(failing)
+	switch {
+	case len(f.SeparateEtcds) > 0:
+		return "API requests for " + checks.List(f.SeparateEtcds, 3) + " are slow or fail"
+	case f.State == function.Fails:
+		return w.fails
+	case len(failing) > 0 && w.place != "":
+		return w.fails + " " + w.place + " " + checks.List(failing, 3)
+	}
+	return w.impaired
+}
+
+// slowedFunction returns the function that the problem's budget shows to take at least twice as long as usual, or "".
+func slowedFunction(p report.Problem) function.Function {
+	if p.Budget == nil || p.Budget.Seconds < 2*p.Budget.UsualSeconds {
+		return ""
+	}
+	return timedFunctions[p.Budget.Work]
+}
+
+func delay(b budget.Budget) string {
+	subject := map[budget.Work]string{
+		budget.Write: "API writes take ", budget.Read: "API reads take ", budget.Schedule: "scheduling a pod takes ", budget.Sync: "an item of workqueue " + b.Queue + " takes ",
+	}[b.Work]
+	clause := subject + checks.Seconds(b.Seconds) + " on average"
+	if b.UsualSeconds > 0 {
+		clause += ", usually " + checks.Seconds(b.UsualSeconds)
+	}
+	return clause
+}
+
+// podTroubles complete "3 pods in namespace shop".
+var podTroubles = map[condition.Kind]string{
+	condition.PodsUnschedulable: "cannot be scheduled", condition.PodsRejected: "cannot be created", condition.QuotaExceeded: "cannot be created",
+	condition.PodsNotStarting: "cannot start", condition.SandboxFailing: "cannot start", condition.ImageUnavailable: "cannot start",
+	condition.ClaimPending: "cannot start", condition.StorageClassMissing: "cannot start",
+}
+
+// victims counts the pods that suffer, or returns "".
+func victims(p report.Problem) string {
+	a := p.Affected
+	if a.Pods == 0 {
+		return ""
+	}
+	pods, trouble := checks.Count(a.Pods, "pod"), "are affected"
+	if a.Namespace != "" {
+		pods += " in namespace " + a.Namespace
+	} else if a.Namespaces > 1 && a.Namespaces <= a.Pods { // more namespaces are not only those of the pods
+		pods += " in " + checks.Count(a.Namespaces, "namespace")
+	}
+	if a.Pods == 1 {
+		trouble = "is affected"
+	}
+	return pods + " " + cmp.Or(podTroubles[p.Condition], trouble)
+}
+
+// consequences says what a problem means for users, the worst first. It is empty if the run cannot tell.
+func consequences(r *report.Report, p report.Problem) (clauses []string) {
+	if p.Impact == impact.Inconsistent {
+		clauses = append(clauses, "etcd is inconsistent: repair it before anything else")
+	}
+	clauses = append(clauses, experiences(r, p)...)
+	if pods := victims(p); pods != "" && p.Confidence != diagnose.Risk && (len(clauses) > 0 || podTroubles[p.Condition] != "") {
+		clauses = append(clauses, pods)
+	}
+	return clauses
+}
+
+// duration says for how long a present problem has been seen, as " (for at least 5m)", or returns "".
+func duration(r *report.Report, p report.Problem) string {
+	age := r.StartedAt.Sub(p.FirstSeen).Truncate(time.Minute)
+	isSteady := p.State == condition.PhaseOngoing && !p.CauseEnded && p.Episodes <= 1
+	if !isSteady || r.FromFiles() || r.Remembered || p.FirstSeen.IsZero() || age <= 0 {
+		return ""
+	}
+	return " (for at least " + checks.Span(age) + ")"
+}
+
+// quietHeadline is that of a report without a problem. It never claims more than was checked.
+func quietHeadline(r *report.Report) string {
+	n, headline := r.Totals, "No problems found"
+	hasPast := len(r.Ended) > 0 || (r.FromFiles() && r.HasPast())
+	switch {
+	case r.Input != nil && r.Input.Incomplete:
+		return headline + ", but the input was not read to its end"
+	case n.OK+n.Info == 0 && n.Suppressed > 0:
+		return "Nothing was checked, apart from what is suppressed"
+	case n.OK+n.Info == 0:
+		return "Nothing could be checked"
+	case r.FromFiles() && hasPast:
+		return "No current problem in this input, only earlier ones"
+	case r.FromFiles():
+		return "No known problem in this input"
+	case hasPast:
+		headline = "No problem now; the last one ended " + r.Ago(r.Ended[0])
+	}
+	if n.Unknown > 0 {
+		headline += ", but some checks could not run"
+	}
+	return headline
+}
+
+// joinWith lists items with a conjunction before the last: "a, b or c".
+func joinWith(conjunction string, items []string) string {
+	if last := len(items) - 1; last > 0 {
+		return strings.Join(items[:last], ", ") + " " + conjunction + " " + items[last]
+	}
+	return strings.Join(items, "")
+}

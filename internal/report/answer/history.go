@@ -1,0 +1,145 @@
+package answer
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/model/healthy"
+	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/ui/layout"
+)
+
+// How much of the past is listed by default.
+const (
+	mostEnded    = 3
+	mostEpisodes = 6
+	mostChanges  = 3
+	// recent is how long an ended problem of a cluster keeps its details.
+	recent = 15 * time.Minute
+)
+
+// ended lists the problems that are over, unless there is a present one.
+func (w writer) ended() {
+	r := w.r
+	if !w.isCalm() {
+		return
+	}
+	for i, p := range r.Ended {
+		isStale := !r.FromFiles() && !p.LastSeen.IsZero() && r.StartedAt.Sub(p.LastSeen) > recent
+		if i == mostEnded || (i > 0 && isStale) {
+			w.sayRest(Ended, len(r.Ended)-i, "ended problem", "--full")
+			return
+		}
+		rows := p.EntryRows()
+		if i == 0 && !isStale {
+			rows = slices.DeleteFunc(p.Rows(), func(row report.Row) bool { return row.Priority == report.Detail })
+		}
+		line := Line{Text: layout.Sentence(p.Root().Headline()), Details: texts(rows)}
+		if len(r.Ended) > 1 && !isStale {
+			line.Number = i + 1
+		}
+		w.add(Ended, line)
+	}
+}
+
+// changes lists what differs from the last healthy run. That matters only if something is wrong.
+func (w writer) changes() {
+	r, last := w.r, w.r.LastHealthy
+	for _, f := range r.UntracedEdits() {
+		w.say(Note, layout.Sentence(f.Headline())+" No problem was traced to that")
+	}
+	if last == nil {
+		return
+	}
+	if w.depth == Verbose || len(r.Problems) > 0 {
+		w.say(Note, last.Note)
+	}
+	if last.At.IsZero() || r.Changes != nil { // the comparison with a baseline lists them
+		return
+	}
+	since := "since the healthy run of " + healthy.Stamp(last.At)
+	changes := slices.DeleteFunc(slices.Clone(last.Changes), func(c healthy.Change) bool { return c.Action == healthy.Shifted && w.depth == Brief })
+	switch {
+	case len(changes) == 0 && len(w.Rows[Changed]) > 0: // the record does not cover everything
+	case len(changes) == 0:
+		w.add(Changed, Line{Text: "No setting was seen to change " + since + ".", Priority: report.Detail})
+	case len(r.Problems) == 0 && w.depth < Verbose:
+		w.say(Changed, "-v lists "+checks.Count(len(changes), "change")+" "+since)
+	default:
+		w.add(Changed, Line{Text: layout.Capitalize(since) + ":", Priority: report.Context})
+		listed := w.most(len(changes), mostChanges)
+		for _, c := range changes[:listed] {
+			w.say(Changed, DescribeChange(c))
+		}
+		w.sayRest(Changed, len(changes)-listed, "change", "-v")
+	}
+}
+
+// DescribeChange words a changed setting, or a measurement that has risen.
+func DescribeChange(c healthy.Change) string {
+	if c.Action != healthy.Shifted {
+		return c.Summary + ", " + c.When()
+	}
+	of := report.ProcessName(collectors.Target{Component: collectors.Component(c.Kind), Name: c.Name})
+	return fmt.Sprintf("%s: %s is %s (it was %s)", of, c.Setting, c.New, c.Old)
+}
+
+// past lists earlier trouble in logs and counters, and says how to examine it.
+func (w writer) past() {
+	r := w.r
+	if r.HasPast() && w.isCalm() {
+		w.episodes()
+	}
+	if r.LookBack == nil {
+		return
+	}
+	w.say(Note, r.LookBack.Note)
+	isActive := slices.ContainsFunc(r.Problems, func(p report.Problem) bool { return !p.Dormant })
+	if !isActive && len(r.Problems)+len(r.Ended) > 0 {
+		w.add(Note, Line{Text: "Capture the next episode, best on a control-plane node:", Command: r.WithFlags("ktriage watch")})
+	}
+	if undated := r.LookBack.Undated; !isActive || w.depth == Verbose {
+		listed := w.most(len(undated), 1)
+		for _, u := range undated[:listed] {
+			w.say(Earlier, r.TargetName(u.Target)+": "+u.Summary)
+		}
+		w.sayRest(Earlier, len(undated)-listed, "undated event", "-v")
+	}
+}
+
+func (w writer) episodes() {
+	r := w.r
+	if w.depth == Verbose || len(r.Ended) == 0 { // otherwise the ended problems stand for them
+		episodes := r.LargestEpisodes(w.most(len(r.Timeline), mostEpisodes))
+		for _, e := range episodes {
+			extent := checks.Count(e.Lines, "line")
+			if !e.Ended {
+				extent += ", ongoing"
+			}
+			w.say(Earlier, fmt.Sprintf("%s UTC, %s: %s (%s)", e.When(), e.Component, e.Summary, extent))
+		}
+		w.sayRest(Earlier, len(r.Timeline)-len(episodes), "episode", "-v")
+	}
+	if flags := r.PastFlags(); flags != "" {
+		w.add(Earlier, Line{Text: "To diagnose an earlier period, run again with flags such as these:", Command: flags})
+	}
+}
+
+// waiting lists what pods wait for, where no problem says so.
+func (w writer) waiting() {
+	const mostCauses = 10
+	all := w.r.Waiting
+	if len(all) == 0 || (!w.isCalm() && w.depth == Brief) {
+		return
+	}
+	listed := w.most(len(all), mostCauses)
+	for _, x := range all[:listed] {
+		age := checks.Span(time.Duration(x.OldestSeconds * float64(time.Second)))
+		w.say(Waiting, fmt.Sprintf("%s (%s), for up to %s: %s", checks.Count(x.Pods, "pod"), x.Of, age, x.Cause))
+	}
+	w.sayRest(Waiting, len(all)-listed, "cause", "-v")
+	w.add(Waiting, Line{Text: "See what would help:", Command: w.r.WithFlags("ktriage pending")})
+}

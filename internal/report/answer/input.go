@@ -1,0 +1,80 @@
+package answer
+
+import (
+	"slices"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
+	"github.com/ktriage/ktriage/internal/report"
+)
+
+// How much of the input is listed without -v.
+const (
+	mostSkipped = 3
+	mostErrors  = 3
+)
+
+// input says what was not read, what the files cannot show, and how to collect that.
+func (w writer) input() {
+	r := w.r
+	skipped, limit := r.SkippedInput(), mostSkipped
+	if len(skipped) > limit {
+		limit = 1
+	}
+	listed := w.most(len(skipped), limit)
+	for _, s := range skipped[:listed] {
+		w.add(Skipped, Line{Text: s.String()})
+	}
+	w.sayRest(Skipped, len(skipped)-listed, "skipped file", "-v")
+	if len(r.Problems) > 0 && r.Input != nil && r.Input.Incomplete { // otherwise the headline says so
+		w.say(Skipped, "The input was not read to its end")
+	}
+	if !r.FromFiles() {
+		return
+	}
+	w.say(Unknown, r.Caveat())
+	commands := r.Input.Collect
+	if len(r.Problems) > 0 && w.depth == Brief { // what is known matters more than how to collect more
+		if commands = commands[:min(1, len(commands))]; r.Problems[0].Confidence == diagnose.Confirmed {
+			commands = nil
+		}
+	}
+	if len(commands) == 0 {
+		w.say(Unknown, r.Coverage())
+		return
+	}
+	w.say(Unknown, r.Coverage()+". To collect more"+prefixed(", assuming ", r.Input.Assumes)+":")
+	for _, command := range commands {
+		w.add(Unknown, Line{Command: command})
+	}
+}
+
+// errorsInFiles quotes the errors that are no problem, or that no check knows. Where nothing was found, the cause may be among them.
+func (w writer) errorsInFiles() {
+	r := w.r
+	if !w.isCalm() || (!r.FromFiles() && w.depth < Verbose) {
+		return
+	}
+	if r.FromFiles() && r.Input.Excerpt && len(r.Problems) == 0 {
+		for _, f := range r.Findings {
+			isListedElsewhere := (f.HasEnded() && len(r.Ended) > 0) || (f.Check != interpret.UnclassifiedCheck && (r.HasPast() || len(r.Ended) > 0))
+			isHarmlessError := f.Status == checks.Info && slices.ContainsFunc(f.Evidence, report.IsLogLine)
+			if isHarmlessError && !isListedElsewhere && len(w.Rows[Info]) < mostErrors {
+				w.add(Info, OfFinding(f))
+			}
+		}
+	}
+	logs, _ := r.Unclassified()
+	listed, samples := w.most(len(logs), mostErrors), 1
+	if len(logs) == 1 {
+		samples = mostErrors
+	}
+	for _, log := range logs[:listed] {
+		w.add(Info, Line{
+			Text:    r.TargetName(log.Target) + " has " + checks.Count(log.Lines, "error line") + " that ktriage does not recognise:",
+			Details: log.Frequent[:w.most(len(log.Frequent), samples)],
+		})
+	}
+	w.sayRest(Info, len(logs)-listed, "such log", "-v")
+}

@@ -1,0 +1,209 @@
+package answer
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/budget"
+	"github.com/ktriage/ktriage/internal/model/impact"
+	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/ui/layout"
+)
+
+// OfProblem states one problem of a report.
+func OfProblem(r *report.Report, p report.Problem, depth Depth) Statement {
+	cause, effects := p.Root().Headline(), consequences(r, p)
+	s := Statement{p.Status, layout.Capitalize(cause), Rows{}}
+	if len(effects) == 0 {
+		s.Rows.say(Cause, confidence(p, true))
+	} else {
+		topic := Cause
+		if p.Confidence == diagnose.SymptomOnly {
+			topic = Symptom
+		}
+		s.Headline = layout.Capitalize(effects[0]) + duration(r, p)
+		s.Rows.say(topic, layout.Sentence(cause)+prefixed(" ", confidence(p, false)))
+	}
+	if p.Dormant {
+		s.Headline += " (at times, but not now)"
+	}
+	if p.CauseEnded {
+		s.Rows.say(Evidence, "That fault is over, but its effects go on")
+	}
+	rows := r.BriefRows(p)
+	if depth > Brief {
+		rows = p.Rows()
+	}
+	for _, row := range rows {
+		isInHeadline := len(effects) > 0 && duration(r, p) != "" && depth == Brief && row.Text == r.Course(p)
+		switch line := lineOf(row); {
+		case line.Text == "", isInHeadline:
+		case row.Label == report.RowChanged:
+			s.Rows.add(Changed, line)
+		default:
+			s.Rows.add(Evidence, line)
+		}
+	}
+	if len(effects) > 1 {
+		s.Rows.add(Evidence, Line{Text: strings.Join(sentences(effects[1:]), " "), Priority: report.Context})
+	}
+	if len(p.AlsoPossible) > 0 {
+		s.Rows.add(Evidence, Line{Text: layout.Sentence(p.AlsoPossible[0].Headline()) + " That could be a cause too.", Priority: report.Context})
+	}
+	if b := p.Budget; b != nil {
+		if len(effects) == 0 || effects[0] != delay(*b) {
+			s.Rows.say(Time, delay(*b)+":")
+		}
+		s.Rows.add(Time, stages(p)...)
+	}
+	s.Rows.addSteps(p)
+	if depth > Brief {
+		s.Rows.addDetails(p, depth)
+	}
+	return s
+}
+
+// OfFinding states a finding that is no problem.
+func OfFinding(f report.Finding) Line {
+	return Line{Text: layout.Sentence(f.Headline()), Details: texts(f.Rows())}
+}
+
+func sentences(clauses []string) (out []string) {
+	for _, clause := range clauses {
+		if clause != "" {
+			out = append(out, layout.Sentence(clause))
+		}
+	}
+	return out
+}
+
+// confidence says how sure the cause is. It stands alone if the headline has the cause.
+func confidence(p report.Problem, standsAlone bool) (text string) {
+	switch {
+	case p.Confidence == "": // an ended problem, or an older report
+		return ""
+	case p.Confidence == diagnose.SymptomOnly:
+		text = "The cause of this was not found."
+	case p.Confidence == diagnose.Risk && p.Impact == impact.Unmeasured:
+		text = "This is a risk. The input does not show whether anything fails."
+	case p.Confidence == diagnose.Risk && p.Impact == impact.Imminent:
+		text = "Nothing fails yet, but the control plane soon will."
+	case p.Confidence == diagnose.Risk:
+		text = "This is a risk. No effect on users was seen so far."
+	case standsAlone:
+		text = "This is the " + string(p.Confidence) + " cause."
+	default:
+		text = "Confidence: " + string(p.Confidence) + "."
+	}
+	if open := p.OpenCandidates(); len(open) > 0 {
+		text += " Not ruled out: " + strings.Join(open, ", ") + "."
+	}
+	return text
+}
+
+// leads make a sentence of the rows that only list names.
+var leads = map[report.RowLabel]string{
+	report.RowAlso: "The same holds for ", report.RowSeenBy: "It is also reported by ",
+}
+
+// lineOf returns no text for the rows that a Statement words itself.
+func lineOf(row report.Row) Line {
+	line := Line{Text: layout.Sentence(leads[row.Label] + row.Text), Priority: row.Priority}
+	switch row.Label {
+	case report.RowTime, report.RowConfidence, report.RowImpact:
+		return Line{}
+	case report.RowQuote:
+		line.Text = row.Text
+	}
+	return line
+}
+
+func texts(rows []report.Row) (out []string) {
+	for _, row := range rows {
+		if line := lineOf(row); line.Text != "" {
+			out = append(out, line.Text)
+		}
+	}
+	return out
+}
+
+// mostStages is how many stages of a latency are named. The others are added up.
+const mostStages = 2
+
+// stages splits a problem's latency, so that the parts add up to the whole.
+func stages(p report.Problem) (lines []Line) {
+	b, rest := *p.Budget, p.Budget.Seconds
+	smallest := b.Seconds / 20
+	if b.Work == budget.Sync { // the work decides how long the rest waits, however short it is
+		smallest = (b.Seconds - b.Find(budget.Waiting).Seconds) / 20
+	}
+	add := func(name string, seconds float64) {
+		lines, rest = append(lines, Line{Text: name, Seconds: seconds, Share: seconds / b.Seconds}), rest-seconds
+	}
+	longestFirst := slices.SortedStableFunc(slices.Values(b.Leaves()), func(x, y budget.StageTime) int { return cmp.Compare(y.Seconds, x.Seconds) })
+	for _, stage := range longestFirst[:min(len(longestFirst), mostStages)] {
+		if slices.ContainsFunc(p.Also, func(a report.Also) bool { return !a.Witness }) && (stage.Stage == budget.Fsync || stage.Stage == budget.Commit) {
+			stage.Where = "" // several members are slow, and the slowest of them is a matter of chance
+		}
+		switch {
+		case stage.Seconds <= smallest || b.Seconds <= 0:
+		case stage.Stage == budget.Unexplained:
+			add("elsewhere in etcd", stage.Seconds)
+		case stage.Stage == budget.Fsync, stage.Stage == budget.Commit: // a request can wait for several, so this may exceed their p99
+			add("waiting for "+stage.Name(), stage.Seconds)
+		default:
+			add(stage.Name(), stage.Seconds)
+		}
+	}
+	if rest > max(b.Seconds/100, 0.001) {
+		add("other", rest)
+	}
+	return lines
+}
+
+// addDetails adds what only --full and -v show.
+func (rows Rows) addDetails(p report.Problem, depth Depth) {
+	for _, e := range p.OtherEvidence() {
+		text := e.Field + ": " + e.Value + report.Bound(e)
+		if e.Limit != "" && e.Source != "" && depth == Verbose {
+			text += " (" + e.Source + ")"
+		}
+		rows.add(Evidence, Line{Text: text})
+	}
+	for _, a := range p.Also {
+		rows.say(Evidence, a.Label()+" "+a.Statement())
+	}
+	if suffering := p.Suffering(); suffering != "" {
+		rows.say(Evidence, "Impact: "+suffering)
+	}
+	if depth == Verbose {
+		for _, row := range p.ReasoningRows() {
+			rows.say(Evidence, row.Title()+": "+row.Text)
+		}
+	}
+	for _, remedy := range p.OtherRemedies() {
+		rows.add(Options, stepLine(remedy))
+	}
+	if p.Doc != "" {
+		rows.add(Options, Line{Text: "Read about this check:", Command: p.Doc})
+	}
+}
+
+func (w writer) otherProblems() {
+	for _, p := range w.r.Problems[min(1, len(w.r.Problems)):] {
+		line := Line{Status: &p.Status, Text: layout.Sentence(p.Root().Headline()), Details: texts(p.EntryRows())}
+		if effects := experiences(w.r, p); len(effects) > 0 && p.Status == checks.Critical && !slices.Contains(experiences(w.r, w.r.Problems[0]), effects[0]) {
+			line.Text += " " + layout.Sentence(effects[0])
+		}
+		if p.CauseEnded {
+			line.Text += " That is over, but its effects go on."
+		} else if p.State == condition.PhaseRecurring {
+			line.Text += " It comes and goes."
+		}
+		w.add(Also, line)
+	}
+}

@@ -1,0 +1,119 @@
+package answer
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/ui/layout"
+)
+
+// Steps returns only the rows that say what to do about a problem.
+func Steps(p report.Problem) Rows {
+	rows := Rows{}
+	rows.addSteps(p)
+	return rows
+}
+
+func (rows Rows) addSteps(p report.Problem) {
+	steps, topic := p.Steps(), Next
+	if last := len(steps) - 1; last >= 0 && steps[last].Role == checks.Verify {
+		rows.add(Verify, verifyLine(steps[last]))
+		steps = steps[:last]
+	}
+	if slices.ContainsFunc(steps, func(s report.Remedy) bool { return s.Role.Or(s.Risk) == checks.Repair }) {
+		topic = Fix
+	}
+	for i, step := range steps {
+		line := stepLine(step)
+		if len(steps) > 1 {
+			line.Number = i + 1
+		}
+		rows.add(topic, line)
+	}
+	if p.NoRepair != "" {
+		rows.add(topic, Line{Text: "There is no repair to offer: " + p.NoRepair})
+	}
+	if slices.ContainsFunc(steps, func(s report.Remedy) bool { return s.Assumes != "" }) {
+		rows.say(topic, report.Assumption)
+	}
+}
+
+// verifyLine leaves out the title of the usual verification, for which the label says enough.
+func verifyLine(step report.Remedy) Line {
+	switch {
+	case !step.IsUsualVerification():
+		return stepLine(step)
+	case step.Machines() != "":
+		return Line{Text: "Run this as root on " + step.Machines() + ":", Command: step.Command}
+	}
+	return Line{Command: step.Command}
+}
+
+// stepLine starts with the step's verb. Its conditions and side effects follow, before the command.
+func stepLine(step report.Remedy) Line {
+	line := Line{Text: layout.Sentence(step.Title), Command: step.Command} // the title of an older report has it all
+	if parts := step.Parts; parts != nil {
+		line.Text = layout.Sentence(action(step))
+		for _, group := range [][]string{conditions(step), sideEffects(step)} {
+			if text := strings.Join(sentences(group), " "); text != "" {
+				line.Details = append(line.Details, text)
+			}
+		}
+	}
+	asksFirst := step.Undo == effect.Journal || step.Recipe != ""
+	switch {
+	case step.Risk == checks.Dangerous:
+		line.Details = append(line.Details, "DANGER: this can lose data or cause an outage.")
+	case step.Decision && step.Command != "" && step.Risk == checks.Disruptive && !asksFirst && len(line.Details) == 0:
+		line.Details = append(line.Details, "Read the command before you run it: it can interrupt what works now.")
+	}
+	if line.Command != "" && len(line.Details) == 0 {
+		line.Text = strings.TrimSuffix(line.Text, ".") + ":"
+	}
+	return line
+}
+
+func action(step report.Remedy) string {
+	text := step.Parts.Action
+	switch {
+	case step.Alternative:
+		text = "or " + text
+	case step.Then:
+		text = "then " + text
+	}
+	switch where := step.Parts.Where; {
+	case where == "":
+	case step.Command != "" && step.Place != "":
+		text += " (as root on " + where + ")"
+	default:
+		text += " (on " + where + ")"
+	}
+	return text
+}
+
+func conditions(step report.Remedy) []string {
+	return []string{
+		prefixed("Do this only if ", step.Parts.If), prefixed("Skip this if ", step.Parts.Unless),
+		prefixed("Fill in ", joinWith("and", step.Placeholders)),
+	}
+}
+
+func sideEffects(step report.Remedy) (clauses []string) {
+	effects := slices.DeleteFunc([]string{prefixed("restarts ", step.Restarts), step.Parts.SideEffect, prefixed("gives up ", step.GivesUp)},
+		func(s string) bool { return s == "" })
+	clauses = append(clauses, prefixed("This ", joinWith("and", effects)), step.Parts.Source)
+	if step.Undo != effect.Needless && step.Undo != effect.Journal {
+		clauses = append(clauses, prefixed("To undo it, ", string(step.Undo)))
+	}
+	return clauses
+}
+
+func prefixed(prefix, text string) string {
+	if text == "" {
+		return ""
+	}
+	return prefix + text
+}

@@ -1,0 +1,149 @@
+package answer
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/model/function"
+	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/ui/layout"
+)
+
+// reasons complete "3 checks could not run", for a group of them.
+var reasons = map[collectors.Reason]string{
+	collectors.Unreachable: "because a connection failed", collectors.NoPath: "because this machine cannot reach it",
+	collectors.Timeout: "because a request timed out", collectors.Forbidden: "for lack of permission", collectors.Unauthorized: "because a credential was rejected",
+	collectors.Absent: "for lack of data", collectors.NotAsked: "because the data was not collected", collectors.Canceled: "for lack of time",
+}
+
+// unknown says what could not be checked, and what would help. By default there is one line for each reason.
+func (w writer) unknown() {
+	r := w.r
+	var groups [][]report.Lack
+	for _, lack := range r.Lacks() {
+		isNotInFiles := r.FromFiles() && (lack.Reason == collectors.NotAsked || lack.Reason == collectors.Absent)
+		switch i := slices.IndexFunc(groups, func(g []report.Lack) bool { return g[0].Reason == lack.Reason }); {
+		case isNotInFiles && w.depth < Verbose: // the line on the input stands for these
+		case i >= 0 && w.depth == Brief:
+			groups[i] = append(groups[i], lack)
+		default:
+			groups = append(groups, []report.Lack{lack})
+		}
+	}
+	hinted := map[string]bool{"": true}
+	for _, group := range groups {
+		w.add(Unknown, w.lackLine(group))
+		for _, lack := range group {
+			if !hinted[lack.Remedy] {
+				w.add(Unknown, hintLine(lack.Remedy))
+			}
+			hinted[lack.Remedy] = true
+		}
+	}
+	if r.FinishedEarly {
+		w.say(Unknown, "The run ended early, without rates or latencies. --window 10s measures them")
+	}
+}
+
+// lackLine has the error itself only if the reader is not busy with a problem.
+func (w writer) lackLine(group []report.Lack) Line {
+	var findings []report.Finding
+	for _, lack := range group {
+		findings = append(findings, lack.Findings...)
+	}
+	first := group[0]
+	ids, subjects := w.about(findings)
+	text := checks.Count(len(ids), "check")
+	if first.Reason != collectors.NotAsked {
+		text += prefixed(" of ", checks.List(subjects, 2))
+	}
+	reason, hasReason := reasons[first.Reason]
+	line := Line{Text: text + " could not run" + prefixed(" ", reason) + "."}
+	if !hasReason || len(w.r.Problems) == 0 || w.depth > Brief {
+		line.Details = []string{layout.Sentence(first.Detail)}
+		if len(group) > 1 {
+			line.Details[0] += " --full lists " + checks.Count(len(group)-1, "more error") + "."
+		}
+	}
+	if w.depth == Verbose {
+		line.Details = append(line.Details, "Checks: "+checks.List(ids, 4))
+	}
+	return line
+}
+
+// hintLine puts the command with which a hint may end on a line of its own, so that it is not wrapped.
+// Captures store a hint as one text. One with a flag or a path gets no full stop, which could be pasted with it.
+func hintLine(hint string) Line {
+	for _, program := range []string{"ktriage ", "kubectl "} {
+		if text, arguments, found := strings.Cut(hint, ": "+program); found && !strings.Contains(arguments, "; ") && !strings.Contains(arguments, ", ") {
+			return Line{Text: layout.Capitalize(text) + ":", Command: program + arguments}
+		}
+	}
+	if !strings.ContainsAny(hint, "-/=:") {
+		hint = layout.Sentence(hint)
+	}
+	return Line{Text: layout.Capitalize(hint)}
+}
+
+// about lists the checks of findings and what they are about, each once. A component is left out beside one of its instances.
+func (w writer) about(findings []report.Finding) (ids, subjects []string) {
+	for _, f := range findings {
+		if !slices.Contains(ids, string(f.Check)) {
+			ids = append(ids, string(f.Check))
+		}
+		name := w.r.TargetName(f.Target)
+		if name == f.Target.String() && w.depth == Brief { // that notation is for -v
+			name = string(f.Target.Component)
+		}
+		isPart := func(x report.Finding) bool { return x.Target.Component == f.Target.Component && x.Target.Name != "" }
+		if isCovered := f.Target.Name == "" && slices.ContainsFunc(findings, isPart); !isCovered && !slices.Contains(subjects, name) {
+			subjects = append(subjects, name)
+		}
+	}
+	return ids, subjects
+}
+
+// untested qualifies a report without a problem: it names what was not seen at work.
+func (w writer) untested() {
+	if len(w.r.Problems) > 0 || w.r.Totals.OK == 0 {
+		return
+	}
+	var idle []string
+	for _, f := range w.r.KnownFunctions() {
+		members, _ := w.r.ReachedOf(collectors.Etcd)
+		switch {
+		case f.State.Bad(): // its problem is suppressed
+			w.say(Note, wordings[f.Name].describe(f))
+		case f.State == function.Works:
+		case f.Name != function.Redundancy:
+			idle = append(idle, Name(f.Name))
+		case members.Known != 1:
+			w.say(Untested, "The run could not tell whether the control plane survives the loss of a node")
+		}
+	}
+	if len(idle) > 0 {
+		w.say(Untested, "The run has no evidence on "+joinWith("or", idle)+". --probe creates a test pod to find out more")
+	}
+}
+
+// ignored lists the suppressions, and the checks that the configuration turns off.
+func (w writer) ignored() {
+	const mostSuppressions, mostChecks = 6, 4
+	suppressions := w.r.SuppressionLines()
+	listed := w.most(len(suppressions), mostSuppressions)
+	for _, s := range suppressions[:listed] {
+		if s.Expired {
+			w.say(Ignored, "No longer, as this suppression has expired: "+s.Text)
+		} else {
+			w.say(Ignored, s.Text)
+		}
+	}
+	w.sayRest(Ignored, len(suppressions)-listed, "suppression", "-v")
+	var off []string
+	for _, id := range w.r.Off {
+		off = append(off, string(id))
+	}
+	w.say(Ignored, prefixed("The configuration turns off ", checks.List(off, w.most(len(off), mostChecks))))
+}
