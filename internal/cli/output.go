@@ -59,17 +59,21 @@ func (f *outputFlags) check() error {
 
 func (f *outputFlags) options(a *app) render.Options {
 	on := f.color == "always" || f.color == "auto" && a.StdoutTTY && a.Getenv("NO_COLOR") == "" && a.Getenv("TERM") != "dumb"
-	return render.Options{Color: on, Height: screenHeight(a.Stdout), Advice: f.advice, Full: f.full, Verbose: f.verbose}
+	width, height := screenSize(a.Stdout)
+	return render.Options{Color: on, Width: width, Height: height, Advice: f.advice, Full: f.full, Verbose: f.verbose}
 }
 
-// screenHeight returns the rows of a terminal that the next prompt leaves free, or 0 if w is no terminal.
-func screenHeight(w io.Writer) int {
+// Text follows the width of a terminal as far as it stays legible.
+const minTextWidth, maxTextWidth = 60, 120
+
+// screenSize returns the columns to wrap text to, and the rows that the next prompt leaves free. Both are 0 if w is no terminal.
+func screenSize(w io.Writer) (width, height int) {
 	if file, ok := w.(*os.File); ok {
-		if _, rows, err := term.GetSize(int(file.Fd())); err == nil {
-			return max(0, rows-1)
+		if columns, rows, err := term.GetSize(int(file.Fd())); err == nil && columns > 0 {
+			return min(max(columns, minTextWidth), maxTextWidth), max(0, rows-1)
 		}
 	}
-	return 0
+	return 0, 0
 }
 
 // write renders the whole document before it writes any of it: standard output

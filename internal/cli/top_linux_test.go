@@ -195,3 +195,11 @@ func TestTopGivesTheTerminalBackWhenItPanics(t *testing.T) {
 	}
 	p.left(before)
 }
+
+func TestTextFollowsTheWidthOfTheTerminal(t *testing.T) {
+	for columns, want := range map[int]int{40: 60, 100: 100, 200: 120} {
+		if got, _ := screenSize(atTerminal(t, columns, 24).tty); got != want {
+			t.Errorf("%d columns: got the width %d, want %d", columns, got, want)
+		}
+	}
+}

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/impact"
 	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/answer"
 	"github.com/ktriage/ktriage/internal/report/render"
 	"github.com/ktriage/ktriage/internal/report/view/planview"
 	"github.com/ktriage/ktriage/internal/report/vitals"
@@ -116,29 +117,28 @@ func checkComponentStatuses(t *testing.T, r *report.Report) {
 }
 
 func checkStatusLines(t *testing.T, r *report.Report) {
-	text := asText(t, r, render.Options{})
-	for _, state := range function.States {
-		line := unwrapped(regexp.MustCompile(`(?im)^` + string(state) + ` .*(\n {10}.*)*`).FindString(text))
-		for _, label := range report.FunctionsIn(r.KnownFunctions(), state) {
-			if !strings.Contains(line, label) {
-				t.Errorf("%s is not listed as %s:\n%s", label, state, text)
-			}
+	table := functionsTable.FindString(asText(t, r, render.Options{Full: true, Width: 1 << 20}))
+	for _, f := range r.KnownFunctions() {
+		line := regexp.MustCompile(`(?m)^  ` + answer.Name(f.Name) + ` +` + string(f.State) + `.*`).FindString(table)
+		if line == "" {
+			t.Errorf("%s is not listed as %s:\n%s", f.Name, f.State, table)
 		}
-		if state == function.Fails && (strings.Contains(line, "impaired") || strings.Contains(line, "works")) {
+		if f.State == function.Fails && (strings.Contains(line, "impaired") || strings.Contains(line, "works")) {
 			t.Errorf("the line %q contradicts itself", line)
 		}
 	}
-	for _, c := range r.Components {
-		n, counted := r.ReachedOf(c.Component)
-		if !counted || r.Responding(c) == "" {
-			continue
+	text := unwrapped(asText(t, r, render.Options{}))
+	for i, row := range answer.Of(r, answer.Brief).Components {
+		c, count := r.Components[i], row.Instances
+		isUnreached := slices.ContainsFunc(c.Instances, func(i report.Instance) bool { return i.State == report.Unreached })
+		if n, counted := r.ReachedOf(c.Component); counted && !isUnreached {
+			count = fmt.Sprintf("%d/%d up", n.Answered, n.Known)
 		}
-		status := strings.ToUpper(c.Status.String()) + " "
-		if c.Status == checks.OK {
-			status = "(OK )?"
-		}
-		if want := fmt.Sprintf(`%s %s%d/%d (up|responding)`, c.Component, status, n.Answered, n.Known); !regexp.MustCompile(want).MatchString(unwrapped(text)) {
+		if want := unwrapped(row.Name + " " + count + " " + row.State); !strings.Contains(text, want) {
 			t.Errorf("want %s in:\n%s", want, text)
+		}
+		if isOK := c.Status == checks.OK && !isUnreached; (row.State == "ok") != isOK {
+			t.Errorf("%s is %s, and shown as %q", c.Component, c.Status, row.State)
 		}
 	}
 }
@@ -165,8 +165,9 @@ func checkBadges(t *testing.T, r *report.Report) {
 func checkFixList(t *testing.T, r *report.Report) {
 	var list strings.Builder
 	planview.WriteRecipes(&list, r)
+	steps, _, _ := strings.Cut(list.String(), "All recipes")
 	var got, want []string
-	for _, m := range regexp.MustCompile(`(?m)^ +(?:\[[^]]+\] )?\$ (.*)`).FindAllStringSubmatch(list.String(), -1) {
+	for _, m := range regexp.MustCompile(`(?m)^(?: {12}| {15}|Verify {6})(\S.*)`).FindAllStringSubmatch(steps, -1) {
 		got = append(got, m[1])
 	}
 	for _, p := range r.Problems {
@@ -211,10 +212,10 @@ func TestStepsNameKnownNodesAndFiles(t *testing.T) {
 	t.Parallel()
 	for capture, want := range map[string]string{
 		"etcd-compaction-off":                           `etcd-compaction-interval --ssh=cp-1\s`,
-		"node/node-certs-expired":                       `\[cp-1\] \$ ktriage doctor --wait`,
-		"etcd-quorum-lost":                              `\[cp-2,cp-3\] \$ crictl`,
-		"postmortems/pm1-kcm-stale-ca":                  `on cp-1, replace the certificate authority in \S+/controller-manager.conf`,
-		"postmortems/pm2-scheduler-cannot-list-storage": `\[cp-1\] \$ crictl stop`,
+		"node/node-certs-expired":                       `as root on cp-1: ktriage doctor --wait`,
+		"etcd-quorum-lost":                              `as root on cp-2 and cp-3\): crictl`,
+		"postmortems/pm1-kcm-stale-ca":                  `Replace the certificate authority in \S+/controller-manager.conf[^(]*\((as root )?on cp-1\)`,
+		"postmortems/pm2-scheduler-cannot-list-storage": `as root on cp-1\)[^(]* crictl stop`,
 	} {
 		var r report.Report
 		judgeRecording(t, recordingsDir+capture+".tar.gz", &r)
@@ -228,7 +229,7 @@ func TestASettingCountsForItsComponentOnceItIsACause(t *testing.T) {
 	t.Parallel()
 	var r report.Report
 	judgeRecording(t, recordingsDir+"kubeadm/kubelet-client-key.tar.gz", &r)
-	if text := asText(t, &r, render.Options{}); !strings.Contains(text, "apiserver CRITICAL 1/1 up") {
+	if text := asText(t, &r, render.Options{}); !strings.Contains(unwrapped(text), "API server 1/1 up has errors") {
 		t.Errorf("want a critical API server:\n%s", text)
 	}
 }

@@ -19,7 +19,7 @@ func TestPastedTextSelectsTheDistributionsCommands(t *testing.T) {
 		if err := os.WriteFile(file, []byte(prompt+"\nError: unknown flag: --foo-bar\n"), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if _, out, _ := invoke("doctor", file); !strings.Contains(out, want) || strings.Contains(out, "kubeadm") {
+		if _, out, _ := invoke("doctor", "--full", file); !strings.Contains(out, want) || strings.Contains(out, "kubeadm") {
 			t.Errorf("want %q and nothing of kubeadm:\n%s", want, out)
 		}
 	}

@@ -35,7 +35,7 @@ func TestAnExpiredLeaseDoesNotShowThatItsHolderIsDown(t *testing.T) {
 	if p := r.Problems[0]; p.Condition != condition.WALFsyncSlow || !p.Involves("lease-expired") {
 		t.Errorf("got %s, want slow WAL fsyncs that explain the expired Lease", p.Condition)
 	}
-	if got, want := unwrapped(asText(t, &r, render.Options{})), "controllers CRITICAL 3/3 up"; !strings.Contains(got, want) {
+	if got, want := unwrapped(asText(t, &r, render.Options{})), "controller manager 3/3 up does not act on changes"; !strings.Contains(got, want) {
 		t.Errorf("want %q in:\n%s", want, got)
 	}
 }
@@ -45,7 +45,7 @@ func TestWithheldStepsAreOnThePageThatTheReportNames(t *testing.T) {
 	var r report.Report
 	judgeRecording(t, "testdata/episodes/stall-just-ended.tar.gz", &r)
 	// The cause has ended, so the steps are those of its remaining effect.
-	if got, want := r.Problems[0].Because, "(ktriage explain lease-expired has them)"; !strings.Contains(got, want) {
+	if got, want := unwrapped(asText(t, &r, render.Options{})), "(ktriage explain lease-expired has them)"; !strings.Contains(got, want) {
 		t.Errorf("got %q, want %q in it", got, want)
 	}
 }
@@ -54,7 +54,7 @@ func TestAMemberThatHasJustLostItsLeaderImpairsRedundancy(t *testing.T) {
 	t.Parallel()
 	var r report.Report
 	judgeRecording(t, "testdata/episodes/stall-starts-again.tar.gz", &r)
-	if got, want := unwrapped(asText(t, &r, render.Options{})), "redundancy (on cp-3)"; !strings.Contains(got, want) {
+	if got, want := functionsAndText(t, &r), "redundancy impaired on cp-3"; !strings.Contains(got, want) {
 		t.Errorf("want %q in:\n%s", want, got)
 	}
 }

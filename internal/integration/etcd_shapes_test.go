@@ -132,7 +132,7 @@ func TestEtcdShapes(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := newEtcdCluster(t, 3, 24<<20, shape).patient()
-			p.says(0, "3/3 responding", append(checkMembers, "--only", "etcd-fd-exhaustion")...)
+			p.says(0, "3/3 up", append(checkMembers, "--only", "etcd-fd-exhaustion")...)
 			p.fill()
 			p.mustRun(0, fixNoSpace...)
 			p.mustPut("/registry/x", "")

@@ -262,13 +262,13 @@ func TestSmallProblemsBelowAWorseOneAreOnlyHeadlines(t *testing.T) {
 		objects, flag string
 		want, not     []string
 	}{
-		{both, "-otext", []string{"impact workloads blocked cluster-wide: 61 pods in 3 namespaces", "2 problems",
-			"WARNING ReplicaSet dev/try-5d8f: FailedCreate"}, []string{details}},
-		{both, "-v", []string{details, "impact limited: 2 pods in namespace dev"}, nil},
-		{overQuota(2, time.Hour, "a", "b", "c", "d", "e"), "-otext", []string{"5 problems", "ReplicaSet a/", "ReplicaSet e/"}, nil},
-		{both, "--full", []string{details, "impact limited: 2 pods in namespace dev"}, nil},
+		{both, "-otext", []string{"61 pods in 3 namespaces cannot be scheduled",
+			"Also WARNING ReplicaSet dev/try-5d8f: FailedCreate"}, []string{details}},
+		{both, "-v", []string{details, "Impact: limited: 2 pods in namespace dev"}, nil},
+		{overQuota(2, time.Hour, "a", "b", "c", "d", "e"), "-otext", []string{"ReplicaSet a/", "WARNING ReplicaSet b/", "WARNING ReplicaSet c/", "WARNING ReplicaSet d/", "ReplicaSet e/"}, nil},
+		{both, "--full", []string{details, "Impact: limited: 2 pods in namespace dev"}, nil},
 		{quota, "-otext", []string{details}, nil},
-		{both, "-omarkdown", []string{"## 1 smaller problem", "<summary>Details</summary>", details}, nil},
+		{both, "-vomarkdown", []string{"## 1 smaller problem", "<summary>Details</summary>", details}, nil},
 		{both, "-ohtml", []string{`<details class="minor">`, "<dt>Impact</dt><dd>workloads blocked cluster-wide: 61 pods"}, nil},
 	} {
 		got, _ := onObjects(t, tt.objects, "doctor", tt.flag)

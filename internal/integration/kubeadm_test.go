@@ -17,7 +17,7 @@ func TestKubeadmReports(t *testing.T) {
 		want    string
 	}{
 		{"healthy-workstation", 0, "kubeadm v1.34.3"},
-		{"healthy-host", 0, "without the API"},
+		{"healthy-host", 0, "Node cp-1 only"},
 		{"kubelet-stopped", 2, "kubeadm v1.34.3"}, // host checks do not hide the cluster's identity
 		{"data-dir-emptied-workstation", 2, "super-admin.conf"},
 	} {

@@ -223,9 +223,9 @@ func TestEveryFormatShowsADeadAPIServer(t *testing.T) {
 	var r report.Report
 	judgeRecording(t, recordingsDir+"node/node-oom-killed.tar.gz", &r)
 	for format, want := range map[string]string{
-		"text":       `apiserver +CRITICAL +cp-1 down`,
-		"markdown":   `\| apiserver \| \S+ CRITICAL \| cp-1 down \|`,
-		"html":       `>critical</b></td><td><b>apiserver</b></td><td>cp-1 down`,
+		"text":       `API server +down on cp-1`,
+		"markdown":   `\| API server \|  \| \S+ down on cp-1 \|`,
+		"html":       `<b>API server</b></td><td></td><td><span class="tally critical">down on cp-1`,
 		"prometheus": `ktriage_component_status{component="apiserver",status="critical"} 1`,
 	} {
 		var out strings.Builder

@@ -23,7 +23,7 @@ func TestNoStepAsksForAnObjectThatTheRunHasRead(t *testing.T) {
 	} {
 		var r report.Report
 		judgeRecording(t, recordingsDir+tc.capture+".tar.gz", &r)
-		if got := unwrapped(asText(t, &r, render.Options{})); !strings.Contains(got, tc.shown) || strings.Contains(got, tc.step) {
+		if got := unwrapped(asText(t, &r, render.Options{})); !containsFold(got, tc.shown) || containsFold(got, tc.step) {
 			t.Errorf("%s: want %q and no %q in:\n%s", tc.capture, tc.shown, tc.step, got)
 		}
 	}

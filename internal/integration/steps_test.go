@@ -123,8 +123,8 @@ func TestStepsFitTheFault(t *testing.T) {
 func TestRecoveryStepsDoNotConflict(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct{ capture, want, forbid string }{
-		{"kubeadm/db-corrupted", `1\. .*etcd-member-replace 2\. alternatively, `, "not suggested: rebuilding"},
-		{"postmortems/pm2-etcd-member-removed", `seen by etcd on cp-1, etcd on cp-2 .*etcd-member-replace 2\. alternatively, `, "also etcd"},
+		{"kubeadm/db-corrupted", `1\. .*etcd-member-replace 2\. Or `, "Not suggested: rebuilding"},
+		{"postmortems/pm2-etcd-member-removed", `also reported by etcd on cp-1, etcd on cp-2\. .*etcd-member-replace 2\. Or `, "same holds for etcd"},
 	} {
 		var r report.Report
 		judgeRecording(t, recordingsDir+tc.capture+".tar.gz", &r)

@@ -2,14 +2,14 @@ package integration
 
 import (
 	"regexp"
+	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/model/quotation"
 	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/answer"
 	"github.com/ktriage/ktriage/internal/report/render"
 	"github.com/ktriage/ktriage/internal/ui/term"
 )
@@ -25,6 +25,19 @@ func asText(t *testing.T, r *report.Report, o render.Options) string {
 
 func unwrapped(s string) string { return strings.Join(strings.Fields(s), " ") }
 
+// containsFold ignores case, since a clause gets a capital where it starts a sentence.
+func containsFold(text, part string) bool {
+	return strings.Contains(strings.ToLower(text), strings.ToLower(part))
+}
+
+var functionsTable = regexp.MustCompile(`(?m)^What works\n(  .*\n)+`)
+
+// functionsAndText returns the table of functions that --full has, and then the default report, all on one line.
+func functionsAndText(t *testing.T, r *report.Report) string {
+	t.Helper()
+	return unwrapped(functionsTable.FindString(asText(t, r, render.Options{Full: true})) + asText(t, r, render.Options{}))
+}
+
 // TestTextIsWhole compares the default report of every capture with its JSON.
 func TestTextIsWhole(t *testing.T) {
 	t.Parallel()
@@ -37,24 +50,21 @@ func TestTextIsWhole(t *testing.T) {
 			full := unwrapped(asText(t, &r, render.Options{Full: true}))
 			want := func(what, s string) {
 				t.Helper()
-				if !strings.Contains(unwrapped(text), unwrapped(term.Clean(s))) {
+				if !containsFold(unwrapped(text), unwrapped(term.Clean(s))) {
 					t.Errorf("the %s %q is not whole:\n%s", what, s, text)
 				}
 			}
-			for _, p := range r.Problems {
-				want("headline", strings.ToUpper(p.Status.String())+" "+p.Headline())
+			for i, p := range r.Problems {
+				if want("headline", p.Root().Headline()); i > 0 {
+					want("status", p.Status.String()+" "+p.Root().Headline())
+				}
 				want("cause", p.Cause)
 			}
-			for _, c := range r.Components {
-				if c.Status != checks.OK && c.Status != checks.OutOfScope && r.Responding(c) != "" {
-					want("status", string(c.Component)+" "+strings.ToUpper(c.Status.String()))
-				}
-			}
 			for _, lack := range r.Lacks() {
-				if lack.Reason != collectors.NotAsked { // of which only the first few are listed
-					want("reason for an unknown", lack.Detail)
-					want("hint", lack.Remedy)
+				if !containsFold(full, unwrapped(term.Clean(lack.Detail))) {
+					t.Errorf("--full lacks the reason for an unknown, %q", lack.Detail)
 				}
+				want("hint", lack.Remedy)
 			}
 			for _, p := range append(r.Problems, r.Ended...) {
 				fields := []string{p.Cause, p.Effect}
@@ -65,7 +75,7 @@ func TestTextIsWhole(t *testing.T) {
 					fields = append(fields, n.Text)
 				}
 				for _, field := range fields {
-					if s := unwrapped(term.Clean(field)); !strings.Contains(verbose, s) || !strings.Contains(full, s) {
+					if s := unwrapped(term.Clean(field)); !containsFold(verbose, s) || !containsFold(full, s) {
 						t.Errorf("-v or --full lacks %q", field)
 					}
 				}
@@ -83,11 +93,20 @@ func TestTextIsWhole(t *testing.T) {
 					want("note", n.Text)
 				}
 			}
+			if _, withheld, ok := strings.Cut(r.Problems[0].Because, "; not suggested: "); ok {
+				want("withheld step", strings.Split(withheld, ";")[0])
+			}
 			for _, s := range r.Problems[0].Steps() {
-				if s.Caution() != "" {
-					s.Title += " (" + s.Caution() + ")"
+				if s.Risk == checks.Dangerous {
+					want("warning", "can lose data or cause an outage. "+s.Command)
 				}
-				if want("step", s.Title); !strings.Contains(text, s.Command+"\n") {
+				if !s.IsUsualVerification() {
+					want("step", strings.TrimPrefix(s.Parts.Action, "verify "))
+				}
+				for _, clause := range append(s.Placeholders, s.Parts.Where, s.Parts.If, s.Parts.Unless, s.Parts.SideEffect, s.Parts.Source, s.Restarts, s.GivesUp) {
+					want("part of a step", clause)
+				}
+				if !strings.Contains(text, s.Command+"\n") {
 					t.Errorf("the command %q is not on one line:\n%s", s.Command, text)
 				}
 			}
@@ -106,16 +125,11 @@ var durationRange = regexp.MustCompile(` ([\d.]+m?s) to ([\d.]+m?s)\b`)
 
 var unfilledValue = regexp.MustCompile(` \{[a-z-]+\}( |\n)`)
 
-var danglingVerb = regexp.MustCompile(`(^[a-z]+ +|: )(is|was|has|are) `)
+var danglingVerb = regexp.MustCompile(`^([A-Z][a-z]+  +)?(Is|Was|Has|Are) |: (is|was|has|are) `)
 
-// TestTextIsWellFormed reads the default report of every capture with a problem, and logs how many fit one screen.
+// TestTextIsWellFormed reads the default report of every capture with a problem.
 func TestTextIsWellFormed(t *testing.T) {
 	t.Parallel()
-	const columns, screenRows = 80, 24
-	var total, fitting atomic.Int32
-	t.Cleanup(func() {
-		t.Logf("%d of %d reports with a problem fit %dx%d", fitting.Load(), total.Load(), columns, screenRows)
-	})
 	for _, name := range namesBelow(t, recordingsDir, ".tar.gz") {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -123,17 +137,15 @@ func TestTextIsWellFormed(t *testing.T) {
 			if judgeRecording(t, recordingsDir+name+".tar.gz", &r); len(r.Problems) == 0 {
 				return
 			}
-			height := 0
-			for line := range strings.Lines(asText(t, &r, render.Options{})) {
-				height += 1 + max(0, term.Columns(strings.TrimSuffix(line, "\n"))-1)/columns
-			}
-			if total.Add(1); height <= screenRows {
-				fitting.Add(1)
-			}
 			for _, row := range r.BriefRows(r.Problems[0]) {
 				for _, s := range r.Problems[0].Symptoms {
 					if row.Label == "symptom" && s.Restates && row.Text == s.Headline() {
 						t.Errorf("the symptom %q restates the cause", row.Text)
+					}
+				}
+				for _, q := range r.Problems[0].Quotes {
+					if row.Label == report.RowQuote && strings.HasSuffix(" "+row.Text, " "+q.Text) && quotation.Mark(q.Text) != q.Text {
+						t.Errorf("the row %q does not mark its quotation", row.Text)
 					}
 				}
 				if !row.Quoted && emptyField.MatchString(row.Text) {
@@ -141,6 +153,7 @@ func TestTextIsWellFormed(t *testing.T) {
 				}
 			}
 			var quotes []checks.Quote
+			ofStep := map[string]bool{} // two steps can have the same condition or side effect
 			for _, p := range r.Problems {
 				if p.Cause == "" || emptyField.MatchString(p.Headline()) {
 					t.Errorf("a field is empty in the headline %q", p.Headline())
@@ -150,15 +163,20 @@ func TestTextIsWellFormed(t *testing.T) {
 					quotes = append(quotes, s.Quotes...)
 				}
 			}
-			seen := map[string]bool{}
+			seen, a := map[string]bool{}, answer.Of(&r, answer.Brief)
+			for _, step := range slices.Concat(a.Rows[answer.Fix], a.Rows[answer.Next]) {
+				for _, detail := range step.Details {
+					ofStep[detail] = true
+				}
+			}
 			for line := range strings.Lines(asText(t, &r, render.Options{Width: 1 << 20, Height: 1 << 20})) { // every field, unwrapped
 				if m := unfilledValue.FindString(line); m != "" {
 					t.Errorf("the row %q has the placeholder %s", line, m)
 				}
-				if line = strings.TrimSpace(line); line == "" || strings.Contains(line, "$ ") {
+				if line = strings.TrimSpace(line); line == "" || isCommand(a, line) {
 					continue
 				}
-				if seen[line] {
+				if seen[line] && !ofStep[line] {
 					t.Errorf("the row %q is repeated", line)
 				}
 				seen[line] = true
@@ -167,11 +185,6 @@ func TestTextIsWellFormed(t *testing.T) {
 				}
 				if m := durationRange.FindStringSubmatch(line); m != nil && m[1] == m[2] {
 					t.Errorf("the row %q has a range of one value", line)
-				}
-				for _, q := range quotes {
-					if text := term.Clean(q.Text); strings.HasPrefix(line, "quote") && strings.HasSuffix(line, " "+text) && quotation.Mark(text) != text {
-						t.Errorf("the row %q does not mark its quotation", line)
-					}
 				}
 				for _, q := range quotes {
 					line = strings.Replace(line, term.Clean(q.Text), "", 1)
@@ -201,32 +214,40 @@ func TestTheFirstProblemDoesNotContradictItself(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct{ capture, want, forbid string }{
 		{"kubeadm/kubelet-stopped", "kubelet.service was stopped", "not ruled out"},
-		{"kubeadm/no-cni", "workloads blocked cluster-wide", "degraded"},
+		{"kubeadm/no-cni", "CRITICAL New pods do not start", "some new pods"},
 		{"postmortems/pm1-workers-disk-pressure", "not ruled out: a full disk", "memory pressure"},
 		{"chronic/policy-denies-all-leases", "about when the symptoms began", "after the first"},
-		{"chronic/policy-denies-pods", "confirmed cause", "WARNING ValidatingAdmissionPolicy"},
+		{"chronic/policy-denies-pods", "Confidence: confirmed", "WARNING ValidatingAdmissionPolicy"},
 		{"scheduler-frozen", "not ruled out: a hung process", "a stopped kubelet"},
 		{"scheduler-down", "CrashLoopBackOff", "a stopped container runtime"},
 		{"scheduler-cert-expired", "401 Unauthorized", "RBAC"},
 		{"kcm-wrong-port", "a wrong server address", "an expired certificate"},
 		{"chronic/kubelet-client-key-swapped", "is not the key of", "SIGKILL"},
-		{"chronic/policy-denies-pod-status", "IMPAIRED admit", "authenticate, admit"},
+		{"chronic/policy-denies-pod-status", "admission impaired", "admission works"},
 		{"kubeadm/lease-orphaned", "has not renewed it for 1m 47s", "1m 37s"},
 		{"etcd-member-down", "one more failure stops all writes", "a hung process"},
-		{"chronic/policy-denies-configmaps", "WARNING ValidatingAdmissionPolicy guardrail-968b denies every CREATE", "change the object"},
-		{"etcd-leader-down", "etcd on cp-3 is down", "symptom etcd: 2 of 3 voters answer"},
-		{"scheduler-wrong-lock", "WARNING no scheduling attempt for 2 pods", "pods/batch-scheduler"},
+		{"chronic/policy-denies-configmaps", "WARNING Some changes are delayed or rejected at admission Cause ValidatingAdmissionPolicy guardrail-968b denies every CREATE", "change the object"},
+		{"etcd-leader-down", "etcd on cp-3 is down", "etcd: 2 of 3 voters answer"},
+		{"scheduler-wrong-lock", "WARNING Some pods are scheduled late or not at all Symptom No scheduling attempt for 2 pods", "pods/batch-scheduler"},
 		{"slow-fsync-follower-liveness", "14 metrics are missing", "does not serve"},
-		{"kubeadm/kubeconfig-path", "symptom kube-controller-manager: its only instance is not healthy", "is missing"},
+		{"kubeadm/kubeconfig-path", "kube-controller-manager: its only instance is not healthy", "is missing"},
 		{"kinds/aks-node-one-silent", "no kubelet heartbeat for 55s", "has not renewed its lease"},
 		{"kubeadm/lease-orphaned", "no replica can lead", "blocks other candidates"},
-		{"pending-storage-class", `PersistentVolumeClaims."`, "not found"},
-		{"slow/leader-defragments", "/etc/kubernetes/pki/apiserver.crt on cp-3: cannot tell whether kube-apiserver has loaded", "SANs"},
+		{"slow/leader-defragments", "/etc/kubernetes/pki/apiserver.crt on cp-3 could not run for lack of data. Cannot tell whether kube-apiserver has loaded", "SANs"},
 	} {
 		var r report.Report
 		judgeRecording(t, recordingsDir+tc.capture+".tar.gz", &r)
-		if got := unwrapped(asText(t, &r, render.Options{})); !strings.Contains(got, tc.want) || strings.Contains(got, tc.forbid) {
+		if got := functionsAndText(t, &r); !containsFold(got, tc.want) || containsFold(got, tc.forbid) {
 			t.Errorf("%s: want %q and no %q in:\n%s", tc.capture, tc.want, tc.forbid, got)
 		}
+	}
+}
+
+func TestTheSchedulersQuotationEndsWithItsReason(t *testing.T) {
+	t.Parallel()
+	var r report.Report
+	judgeRecording(t, recordingsDir+"pending-storage-class.tar.gz", &r)
+	if got := unwrapped(asText(t, &r, render.Options{Height: 50})); !strings.Contains(got, `PersistentVolumeClaims."`) || strings.Contains(got, "not found") {
+		t.Errorf("got:\n%s", got)
 	}
 }

@@ -63,21 +63,6 @@ func ownComponent(ofCheck collectors.Component, target collectors.Target) collec
 	return ofCheck
 }
 
-// Others returns the status of all findings that count for no control-plane component,
-// and the components in trouble among them. The status is OutOfScope if there are none.
-func (r *Report) Others() (s ComponentStatus, troubled []collectors.Component) {
-	match := func(f Finding) bool { return len(f.CountsFor()) == 0 }
-	for _, f := range r.Findings {
-		if match(f) && f.Status.Bad() && !slices.Contains(troubled, f.Component) {
-			troubled = append(troubled, f.Component)
-		}
-	}
-	s.Component = "other"
-	s.tally(r.Findings, match, false)
-	r.raise(&s, match)
-	return s, troubled
-}
-
 // A Group is the findings that count for one component.
 type Group struct {
 	Component collectors.Component

@@ -14,7 +14,7 @@ import (
 
 func printedRows(p Problem) (out []string) {
 	for _, row := range p.Rows() {
-		out = append(out, row.Label+": "+row.Text)
+		out = append(out, string(row.Label)+": "+row.Text)
 	}
 	return out
 }
@@ -29,8 +29,8 @@ func TestRowsSayEachThingOnce(t *testing.T) {
 	}}
 	p.assess(diagnose.Problem{Confidence: diagnose.Likely, Candidates: []diagnose.Candidate{{Description: "CPU starvation"}, {Description: "memory pressure"}}})
 	want := []string{
-		`quote: a.log:7: "took too long"`, `quote: kubelet: “no member "b"”`, "reason: a backup runs", "value: load: 9 (threshold 4)",
-		"state: recurring: every 5m; the next is due", "finding: likely cause; not ruled out: memory pressure",
+		`quote: a.log:7: "took too long"`, `quote: kubelet: “no member "b"”`, "reason: a backup runs", "value: load is 9 (threshold 4)",
+		"state: recurring: every 5m; the next is due", "confidence: likely cause; not ruled out: memory pressure",
 	}
 	if d := cmp.Diff(want, printedRows(p)); d != "" {
 		t.Errorf("(-want +got):\n%s", d)
@@ -69,7 +69,7 @@ func TestTheSymptomIsAConsequenceAndItsProofAQuotation(t *testing.T) {
 	p := Problem{Confidence: diagnose.Likely, Symptoms: []Symptom{symptom(checks.Critical, "a file is missing", true), symptom(checks.Warning, "no leader", false)}}
 	p.Subject = condition.Ref{Kind: condition.RefCluster}
 	p.Symptoms[1].Subject = p.Subject
-	want := []Row{{"symptom", "no leader", Supporting, false}, {"quote", `“user "a" is denied”`, Supporting, true}}
+	want := []Row{{"symptom", p.Symptoms[1].Headline(), Supporting, false}, {"quote", `“user "a" is denied”`, Supporting, true}}
 	if d := cmp.Diff(want, p.worstSymptomRows()); d != "" {
 		t.Errorf("(-want +got):\n%s", d)
 	}

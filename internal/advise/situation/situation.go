@@ -110,7 +110,7 @@ func (x Situation) Steps(rs []checks.Remedy) (steps []advice.Step, vetoes []reco
 	if x.At.Kind.Managed() && len(rs) > 0 && len(steps) == 0 {
 		s, _ := x.Step(checks.Remedy{
 			Title:   "only " + x.At.Kind.Keeper() + " can investigate further: send this report to its support",
-			Command: "ktriage doctor -o markdown", Risk: checks.ReadOnly,
+			Command: "ktriage doctor -o markdown --full", Risk: checks.ReadOnly,
 		})
 		steps = append(steps, s)
 	}

@@ -20,8 +20,8 @@ type Answer struct {
 	// Context says what was examined, and when.
 	Context    string      `json:"context"`
 	Components []Component `json:"components,omitempty"`
-	// More says where the rest is.
-	More string `json:"more,omitempty"`
+	// More names the flags that show the rest in text and Markdown.
+	More string `json:"-"`
 }
 
 // A Statement is a headline with its rows.
@@ -132,7 +132,7 @@ const (
 
 // Of returns the answer of a report. Beyond Brief it leaves the other problems, ended or not, to [OfProblem].
 func Of(r *report.Report, depth Depth) Answer {
-	a := Answer{Statement: Statement{r.Status, quietHeadline(r), Rows{}}, Context: context(r), Components: components(r), More: more(r, depth)}
+	a := Answer{Statement: Statement{r.Status, quietHeadline(r), Rows{}}, Context: context(r, depth), Components: components(r), More: more(r, depth)}
 	if len(r.Problems) > 0 {
 		a.Statement = OfProblem(r, r.Problems[0], depth)
 	}

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ktriage/ktriage/internal/model/budget"
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/model/budget"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/vitals"
@@ -102,6 +102,8 @@ func state(r *report.Report, s report.ComponentStatus, named map[report.Instance
 		return "not checked on " + checks.List(unreached, 3), checks.Unknown
 	case s.Status == checks.Unknown && !answers:
 		return "not checked", checks.Unknown
+	case s.Status == checks.OutOfScope:
+		return "not checked", s.Status
 	case s.Status == checks.Unknown:
 		return "checked in part", checks.Unknown
 	case s.Status == checks.Suppressed:
@@ -134,7 +136,9 @@ func trouble(r *report.Report, s report.ComponentStatus) string {
 			}
 		}
 	}
-	isSlowInEtcd := func(p report.Problem) bool { return slowedFunction(p) != "" && 2*p.Budget.Find(budget.Storage).Seconds > p.Budget.Seconds }
+	isSlowInEtcd := func(p report.Problem) bool {
+		return slowedFunction(p) != "" && 2*p.Budget.Find(budget.Storage).Seconds > p.Budget.Seconds
+	}
 	switch {
 	case s.Component == collectors.Etcd && slices.ContainsFunc(r.Problems, isSlowInEtcd):
 		return "slow"

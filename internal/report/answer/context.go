@@ -11,7 +11,7 @@ import (
 )
 
 // context names the cluster or the files, and says how and when they were examined.
-func context(r *report.Report) string {
+func context(r *report.Report, depth Depth) string {
 	c := r.Cluster
 	name, about := "Cluster"+prefixed(" ", c.Name), []string{strings.TrimSpace(strings.TrimPrefix(c.Distribution, "unknown") + " " + c.Version)}
 	if c.Nodes > 0 {
@@ -22,7 +22,7 @@ func context(r *report.Report) string {
 	case r.FromFiles():
 		name, how = "Read "+checks.Count(len(r.Input.Read), "file")+" from "+r.Source, []string{r.Input.Period()}
 		if r.Source == "-" {
-			name = "Read standard input"
+			name = "Read " + sourceName(r)
 		} else if len(r.Input.Read) == 1 {
 			name = "Read " + r.Input.Read[0]
 		}
@@ -33,8 +33,11 @@ func context(r *report.Report) string {
 		how = []string{sampling(r)}
 	default:
 		how = []string{"captured " + r.StartedAt.UTC().Format("2006-01-02 15:04") + " UTC"}
-		if r.Remembered {
+		if r.Remembered || depth == Verbose {
 			how = append(how, sampling(r))
+		}
+		if depth == Verbose {
+			how = append(how, "read from "+sourceName(r))
 		}
 	}
 	if len(r.Viewpoints) > 0 {
@@ -48,6 +51,13 @@ func context(r *report.Report) string {
 	return joinNonEmpty(name, joinNonEmpty(how...))
 }
 
+func sourceName(r *report.Report) string {
+	if r.Source == "-" {
+		return "standard input"
+	}
+	return r.Source
+}
+
 func joinNonEmpty(parts ...string) string {
 	return strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), ", ")
 }
@@ -58,7 +68,7 @@ func sampling(r *report.Report) string {
 		return r.WindowSummary()
 	case r.FinishedEarly || r.WindowSeconds == 0:
 		return "sampled once"
-	case r.Source == "live" && !r.Responded():
+	case r.Source == "live" && !r.Responded() && len(r.Cluster.Reached) == 0:
 		return "no component answered"
 	}
 	return fmt.Sprintf("sampled for %.0fs", r.WindowSeconds)

@@ -65,6 +65,9 @@ func experiences(r *report.Report, p report.Problem) (clauses []string) {
 		isImplied := slices.ContainsFunc(told, func(worse function.Status) bool {
 			return worse.State == function.Fails && (f.Name.Needs(worse.Name) || worse.Name == function.Read)
 		})
+		if f.Name == function.Write && stateOf[function.Admit] == function.Fails { // it may reject only some resources
+			continue
+		}
 		words, isBoth := wordings[f.Name], isRequest && stateOf[function.Read] == stateOf[function.Write]
 		if isBoth {
 			words = requests
@@ -170,6 +173,7 @@ func duration(r *report.Report, p report.Problem) string {
 // quietHeadline is that of a report without a problem. It never claims more than was checked.
 func quietHeadline(r *report.Report) string {
 	n, headline := r.Totals, "No problems found"
+	unrecognised, _ := r.Unclassified()
 	hasPast := len(r.Ended) > 0 || (r.FromFiles() && r.HasPast())
 	switch {
 	case r.Input != nil && r.Input.Incomplete:
@@ -180,6 +184,8 @@ func quietHeadline(r *report.Report) string {
 		return "Nothing could be checked"
 	case r.FromFiles() && hasPast:
 		return "No current problem in this input, only earlier ones"
+	case r.FromFiles() && len(unrecognised) > 0:
+		return "No known problem in this input, but it has unrecognised errors"
 	case r.FromFiles():
 		return "No known problem in this input"
 	case hasPast:

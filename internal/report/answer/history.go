@@ -119,7 +119,7 @@ func (w writer) episodes() {
 			if !e.Ended {
 				extent += ", ongoing"
 			}
-			w.say(Earlier, fmt.Sprintf("%s UTC, %s: %s (%s)", e.When(), e.Component, e.Summary, extent))
+			w.say(Earlier, fmt.Sprintf("%s (UTC), %s: %s (%s)", e.When(), e.Component, e.Summary, extent))
 		}
 		w.sayRest(Earlier, len(r.Timeline)-len(episodes), "episode", "-v")
 	}

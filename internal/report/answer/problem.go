@@ -19,7 +19,7 @@ func OfProblem(r *report.Report, p report.Problem, depth Depth) Statement {
 	cause, effects := p.Root().Headline(), consequences(r, p)
 	s := Statement{p.Status, layout.Capitalize(cause), Rows{}}
 	if len(effects) == 0 {
-		s.Rows.say(Cause, confidence(p, true))
+		s.Rows.say(Cause, Confidence(p))
 	} else {
 		topic := Cause
 		if p.Confidence == diagnose.SymptomOnly {
@@ -49,7 +49,11 @@ func OfProblem(r *report.Report, p report.Problem, depth Depth) Statement {
 		}
 	}
 	if len(effects) > 1 {
-		s.Rows.add(Evidence, Line{Text: strings.Join(sentences(effects[1:]), " "), Priority: report.Context})
+		line := Line{Text: strings.Join(sentences(effects[1:]), " "), Priority: report.Context}
+		if p.Impact == impact.Blocking || p.Impact == impact.Inconsistent { // the headline may not tell how far it reaches
+			line.Priority = report.Required
+		}
+		s.Rows.add(Evidence, line)
 	}
 	if len(p.AlsoPossible) > 0 {
 		s.Rows.add(Evidence, Line{Text: layout.Sentence(p.AlsoPossible[0].Headline()) + " That could be a cause too.", Priority: report.Context})
@@ -80,6 +84,9 @@ func sentences(clauses []string) (out []string) {
 	}
 	return out
 }
+
+// Confidence says how sure the cause is, below a line that names it.
+func Confidence(p report.Problem) string { return confidence(p, true) }
 
 // confidence says how sure the cause is. It stands alone if the headline has the cause.
 func confidence(p report.Problem, standsAlone bool) (text string) {
@@ -186,7 +193,7 @@ func (rows Rows) addDetails(p report.Problem, depth Depth) {
 		}
 	}
 	for _, remedy := range p.OtherRemedies() {
-		rows.add(Options, stepLine(remedy))
+		rows.add(Options, OfStep(remedy))
 	}
 	if p.Doc != "" {
 		rows.add(Options, Line{Text: "Read about this check:", Command: p.Doc})

@@ -27,7 +27,7 @@ func (rows Rows) addSteps(p report.Problem) {
 		topic = Fix
 	}
 	for i, step := range steps {
-		line := stepLine(step)
+		line := OfStep(step)
 		if len(steps) > 1 {
 			line.Number = i + 1
 		}
@@ -35,6 +35,9 @@ func (rows Rows) addSteps(p report.Problem) {
 	}
 	if p.NoRepair != "" {
 		rows.add(topic, Line{Text: "There is no repair to offer: " + p.NoRepair})
+	}
+	for _, clause := range p.Withheld() {
+		rows.say(topic, clause)
 	}
 	if slices.ContainsFunc(steps, func(s report.Remedy) bool { return s.Assumes != "" }) {
 		rows.say(topic, report.Assumption)
@@ -45,15 +48,21 @@ func (rows Rows) addSteps(p report.Problem) {
 func verifyLine(step report.Remedy) Line {
 	switch {
 	case !step.IsUsualVerification():
-		return stepLine(step)
+		line := OfStep(step)
+		if rest, ok := strings.CutPrefix(line.Text, "Verify that "); ok {
+			line.Text = "Check that " + rest
+		}
+		return line
+	case step.Place != "" && step.Parts != nil:
+		return Line{Text: "Run this as root on " + step.Parts.Where + ":", Command: step.Command}
 	case step.Machines() != "":
-		return Line{Text: "Run this as root on " + step.Machines() + ":", Command: step.Command}
+		return OfStep(step)
 	}
 	return Line{Command: step.Command}
 }
 
-// stepLine starts with the step's verb. Its conditions and side effects follow, before the command.
-func stepLine(step report.Remedy) Line {
+// OfStep starts with the step's verb. Its conditions and side effects follow, before the command.
+func OfStep(step report.Remedy) Line {
 	line := Line{Text: layout.Sentence(step.Title), Command: step.Command} // the title of an older report has it all
 	if parts := step.Parts; parts != nil {
 		line.Text = layout.Sentence(action(step))
@@ -62,18 +71,28 @@ func stepLine(step report.Remedy) Line {
 				line.Details = append(line.Details, text)
 			}
 		}
+	} else if step.Command != "" {
+		line.Details = sentences([]string{prefixed("Run it as root on ", step.Machines())})
 	}
-	asksFirst := step.Undo == effect.Journal || step.Recipe != ""
 	switch {
 	case step.Risk == checks.Dangerous:
 		line.Details = append(line.Details, "DANGER: this can lose data or cause an outage.")
-	case step.Decision && step.Command != "" && step.Risk == checks.Disruptive && !asksFirst && len(line.Details) == 0:
+	case hasUnstatedSideEffect(step):
 		line.Details = append(line.Details, "Read the command before you run it: it can interrupt what works now.")
 	}
 	if line.Command != "" && len(line.Details) == 0 {
 		line.Text = strings.TrimSuffix(line.Text, ".") + ":"
 	}
 	return line
+}
+
+// hasUnstatedSideEffect reports whether a command can disturb the cluster, and neither its step nor a preview says how.
+func hasUnstatedSideEffect(step report.Remedy) bool {
+	asksFirst := step.Undo == effect.Journal || step.Recipe != ""
+	if step.Command == "" || step.Risk != checks.Disruptive || asksFirst || step.Restarts != "" || step.GivesUp != "" {
+		return false
+	}
+	return step.Parts == nil || (step.Decision && step.Parts.SideEffect == "")
 }
 
 func action(step report.Remedy) string {

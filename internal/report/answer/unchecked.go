@@ -37,7 +37,7 @@ func (w writer) unknown() {
 		w.add(Unknown, w.lackLine(group))
 		for _, lack := range group {
 			if !hinted[lack.Remedy] {
-				w.add(Unknown, hintLine(lack.Remedy))
+				w.add(Unknown, OfHint(lack.Remedy))
 			}
 			hinted[lack.Remedy] = true
 		}
@@ -47,7 +47,7 @@ func (w writer) unknown() {
 	}
 }
 
-// lackLine has the error itself only if the reader is not busy with a problem.
+// lackLine has the error itself only if the reason is vague, or the reader is not busy with a problem.
 func (w writer) lackLine(group []report.Lack) Line {
 	var findings []report.Finding
 	for _, lack := range group {
@@ -61,7 +61,8 @@ func (w writer) lackLine(group []report.Lack) Line {
 	}
 	reason, hasReason := reasons[first.Reason]
 	line := Line{Text: text + " could not run" + prefixed(" ", reason) + "."}
-	if !hasReason || len(w.r.Problems) == 0 || w.depth > Brief {
+	isVague := !hasReason || first.Reason == collectors.Absent
+	if isVague || len(w.r.Problems) == 0 || w.depth > Brief {
 		line.Details = []string{layout.Sentence(first.Detail)}
 		if len(group) > 1 {
 			line.Details[0] += " --full lists " + checks.Count(len(group)-1, "more error") + "."
@@ -73,20 +74,6 @@ func (w writer) lackLine(group []report.Lack) Line {
 	return line
 }
 
-// hintLine puts the command with which a hint may end on a line of its own, so that it is not wrapped.
-// Captures store a hint as one text. One with a flag or a path gets no full stop, which could be pasted with it.
-func hintLine(hint string) Line {
-	for _, program := range []string{"ktriage ", "kubectl "} {
-		if text, arguments, found := strings.Cut(hint, ": "+program); found && !strings.Contains(arguments, "; ") && !strings.Contains(arguments, ", ") {
-			return Line{Text: layout.Capitalize(text) + ":", Command: program + arguments}
-		}
-	}
-	if !strings.ContainsAny(hint, "-/=:") {
-		hint = layout.Sentence(hint)
-	}
-	return Line{Text: layout.Capitalize(hint)}
-}
-
 // about lists the checks of findings and what they are about, each once. A component is left out beside one of its instances.
 func (w writer) about(findings []report.Finding) (ids, subjects []string) {
 	for _, f := range findings {
@@ -96,6 +83,9 @@ func (w writer) about(findings []report.Finding) (ids, subjects []string) {
 		name := w.r.TargetName(f.Target)
 		if name == f.Target.String() && w.depth == Brief { // that notation is for -v
 			name = string(f.Target.Component)
+			if !strings.ContainsAny(f.Target.Name, "/@") {
+				name += prefixed(" ", f.Target.Name)
+			}
 		}
 		isPart := func(x report.Finding) bool { return x.Target.Component == f.Target.Component && x.Target.Name != "" }
 		if isCovered := f.Target.Name == "" && slices.ContainsFunc(findings, isPart); !isCovered && !slices.Contains(subjects, name) {
@@ -134,11 +124,7 @@ func (w writer) ignored() {
 	suppressions := w.r.SuppressionLines()
 	listed := w.most(len(suppressions), mostSuppressions)
 	for _, s := range suppressions[:listed] {
-		if s.Expired {
-			w.say(Ignored, "No longer, as this suppression has expired: "+s.Text)
-		} else {
-			w.say(Ignored, s.Text)
-		}
+		w.say(Ignored, s.Text)
 	}
 	w.sayRest(Ignored, len(suppressions)-listed, "suppression", "-v")
 	var off []string

@@ -85,6 +85,7 @@ func TestYAMLIsTheSameDocument(t *testing.T) {
 // holds the pages of rules too, which change without it.
 func TestForms(t *testing.T) {
 	for _, format := range []string{"markdown", "junit", "sarif", "prometheus", "github"} {
-		golden(t, "report."+format, render(t, format, Options{}))
+		golden(t, "report."+format, render(t, format, Options{Full: true}))
 	}
+	golden(t, "short.markdown", render(t, "markdown", Options{}))
 }

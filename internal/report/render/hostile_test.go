@@ -21,6 +21,7 @@ import (
 	"golang.org/x/net/html"
 
 	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/answer"
 	"github.com/ktriage/ktriage/internal/report/reporttest"
 )
 
@@ -52,6 +53,33 @@ func TestForeignConsumersReadWhatIsWritten(t *testing.T) {
 			plain := rendered(t, format, reporttest.Sample())
 			consume(t, plain, plain)
 		})
+	}
+}
+
+func TestHostileTextIsHarmlessInShortMarkdown(t *testing.T) {
+	r := reporttest.Hostile()
+	var source, page bytes.Buffer
+	if err := Render(&source, "markdown", r, Options{}); err != nil {
+		t.Fatal(err)
+	}
+	md := goldmark.New(goldmark.WithExtensions(extension.GFM), goldmark.WithRendererOptions(goldhtml.WithUnsafe()))
+	if err := md.Convert(source.Bytes(), &page); err != nil {
+		t.Fatal(err)
+	}
+	a := answer.Of(r, answer.Brief)
+	want := map[string]int{"h1": 1, "h2": 0, "strong": len(a.Rows), "tr": 1 + len(a.Components), "em": 0, "del": 0, "hr": 0, "blockquote": 0, "details": 0}
+	for _, lines := range a.Rows {
+		for _, line := range lines {
+			if line.Prose() != "" {
+				want["li"]++
+			}
+		}
+	}
+	got := elements(t, page.Bytes(), func(string) bool { return false })
+	for name, n := range want {
+		if got[name] != n {
+			t.Errorf("%d elements %s, want %d", got[name], name, n)
+		}
 	}
 }
 

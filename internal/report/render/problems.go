@@ -2,6 +2,7 @@ package render
 
 import (
 	"io"
+	"slices"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -61,6 +62,9 @@ func Problems(w io.Writer, r *report.Report) error {
 		d.Upgrade, d.Problems, d.Left = r.Upgrade, briefs(r.Problems, len(r.Problems)), 0
 	} else {
 		d.Answer = new(answer.Of(r, answer.Brief))
+		if d.Left > 0 {
+			d.Answer.Rows[answer.Also] = d.Answer.Rows[answer.Also][:mostProblems-1]
+		}
 	}
 	for _, l := range r.Lacks() {
 		if len(d.Unknown) < mostReasons {
@@ -80,7 +84,11 @@ func Problems(w io.Writer, r *report.Report) error {
 func briefs(ps []report.Problem, most int) []brief {
 	out := []brief{}
 	for _, p := range ps[:min(most, len(ps))] {
-		out = append(out, brief{p.Check, p.Target, p.Status, p.Headline(), p.Summary, p.State, p.LastSeen, p.Impact, p.Confidence, p.Steps(), p.NoRepair})
+		steps := slices.Clone(p.Steps())
+		for i := range steps {
+			steps[i].Parts = nil // they repeat the title
+		}
+		out = append(out, brief{p.Check, p.Target, p.Status, p.Headline(), p.Summary, p.State, p.LastSeen, p.Impact, p.Confidence, steps, p.NoRepair})
 	}
 	return out
 }

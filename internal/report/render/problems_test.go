@@ -22,7 +22,9 @@ func TestProblemsStayShort(t *testing.T) {
 	if len(got.Problems) != 5 || got.Left != 35 || got.Status != r.Status || len(out) > 8<<10 {
 		t.Fatalf("%d problems, %d left, status %s, %d bytes", len(got.Problems), got.Left, got.Status, len(out))
 	}
-	if p := got.Problems[0]; p.Summary != first.Summary || !reflect.DeepEqual(p.Steps[0], first.Steps()[0]) {
+	step := first.Steps()[0]
+	step.Parts = nil
+	if p := got.Problems[0]; p.Summary != first.Summary || !reflect.DeepEqual(p.Steps[0], step) {
 		t.Errorf("the first problem is %+v", p)
 	}
 }

@@ -41,9 +41,9 @@ var forms = []form{
 	{"github", plain(annotations.Write)},
 }
 
-// writeMarkdown writes what the default text has, unless more is asked for. Every blocker of an upgrade needs its steps.
+// writeMarkdown writes what the default text has, unless more is asked for. An upgrade and a baseline need the full document.
 func writeMarkdown(w io.Writer, r *report.Report, o Options) error {
-	if o.Full || o.Verbose || o.Advice || r.Upgrade != nil {
+	if o.Full || o.Verbose || o.Advice || r.Upgrade != nil || r.Changes != nil {
 		return markdown.Write(w, r)
 	}
 	return markdown.WriteAnswer(w, r)

@@ -7,7 +7,7 @@ import (
 )
 
 // lowerCaseNames keep their spelling at the start of a sentence.
-var lowerCaseNames = strings.Fields("containerd cgroup conntrack crictl etcd etcdctl fsync iptables kine ktriage kubeadm kubectl kubelet runc systemd")
+var lowerCaseNames = strings.Fields("containerd cgroup conntrack crictl etcd etcdctl fsync iptables kine ktriage kubeadm kubectl kubelet runc ssh systemd")
 
 // Capitalize starts a text with a capital, unless its first word is a name such as etcd, kube-scheduler, maxPods or /etc/hosts.
 func Capitalize(text string) string {

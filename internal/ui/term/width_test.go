@@ -9,12 +9,11 @@ import (
 )
 
 func TestWideAndCombiningCharacters(t *testing.T) {
-	table := Table{{"name", "n", "m"}, {"界界界", "10", "-"}, {"\x1b[1me\u0301\x1b[0m", "5", "7"}}
 	for _, tt := range []struct{ got, want any }{
 		{Fit("界界界", 5), "界界…"},
 		{Fold("\x1b[1m界界界\x1b[0mabcd", 5), []string{"界界", "界abc", "d"}},
-		{table.Lines(1), []string{"name     n  m", "界界界  10  -", "\x1b[1me\u0301\x1b[0m        5  7"}},
-		{table.Split(10, "-")[1].Lines(), []string{"name    m", "\x1b[1me\u0301\x1b[0m       7"}},
+		{Pad("界界", 5), "界界 "},
+		{Columns("\x1b[1me\u0301\x1b[0m"), 1},
 	} {
 		if diff := cmp.Diff(tt.want, tt.got); diff != "" {
 			t.Errorf("(-want +got):\n%s", diff)

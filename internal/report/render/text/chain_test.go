@@ -36,8 +36,8 @@ func TestTheChainIsOneLineAndGapsAreGrouped(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, want := range []string{
-		"chain   etcd-quorum-lost → etcd-no-leader → apiserver-etcd-errors",
-		"unknown because of it: 40 findings",
+		"Chain     etcd-quorum-lost → etcd-no-leader → apiserver-etcd-errors",
+		"It leaves 40 check results unknown",
 		"- 40 on etcd/cp-2, etcd/cp-3: the process is not responding",
 		"is down (and 1 more)",
 	} {
@@ -65,14 +65,14 @@ func TestManySymptomsAreCutShort(t *testing.T) {
 	if err := Write(&b, r, Options{}); err != nil {
 		t.Fatal(err)
 	}
-	if !strings.Contains(b.String(), "1 problem, 180 symptoms") || strings.Count(b.String(), "Lease kube-system/") != 1 {
+	if strings.Contains(b.String(), "\nAlso ") || strings.Count(b.String(), "Lease kube-system/") != 1 {
 		t.Errorf("180 symptoms of 6 checks are told as:\n%s", b.String())
 	}
 	b.Reset()
 	if err := Write(&b, r, Options{Verbose: true}); err != nil {
 		t.Fatal(err)
 	}
-	if n := strings.Count(b.String(), "└"); n != 6 || !strings.Contains(b.String(), "x (and 29 more)") {
+	if n := strings.Count(b.String(), "└"); n != 6 || !strings.Contains(b.String(), "It explains 180 symptoms") || !strings.Contains(b.String(), "x (and 29 more)") {
 		t.Errorf("%d lines for 180 symptoms of 6 checks:\n%s", n, b.String())
 	}
 }

@@ -1,6 +1,7 @@
 package text
 
 import (
+	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/internal/model/function"
@@ -14,7 +15,7 @@ import (
 func functions(s *layout.Screen, all []function.Status, depth answer.Depth) {
 	table := layout.Table{Title: "What works", Prose: true}
 	for _, f := range all {
-		note := report.Where(f)
+		note := strings.TrimPrefix(report.Where(f), string(f.State)+" ")
 		if depth == answer.Verbose {
 			if note != "" {
 				note += "; "

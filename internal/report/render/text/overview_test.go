@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/reporttest"
+	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 
 func written(t *testing.T, r *report.Report, o Options) string {
@@ -27,7 +28,8 @@ func TestALongReportKeepsStepsAndWhatWasNotSeen(t *testing.T) {
 	r.SetInput(report.Input{Incomplete: true, Skipped: []report.Skipped{{File: "pods.json", Reason: "truncated"}, {File: "b"}, {File: "c"}, {File: "d"}}})
 	got := written(t, r, Options{})
 	for _, want := range []string{
-		"1. wipe it (dangerous, your decision):", "$ " + command + "\n", "\nUNKNOWN ", "pods.json: truncated; and 3 more", "not read to its end", "\ncoverage ",
+		"Wipe it.\n          DANGER: this can lose data", "  " + command + "\n", "\nUnknown ", "pods.json: truncated\n", "3 more skipped files",
+		"not read to its end", layout.Capitalize(r.Coverage())[:20],
 	} {
 		if strings.Count(got, want) != 1 {
 			t.Errorf("want %.50q once in:\n%s", want, got)
@@ -35,12 +37,13 @@ func TestALongReportKeepsStepsAndWhatWasNotSeen(t *testing.T) {
 	}
 }
 
-func TestOnlyRecentEndedProblemsAreListed(t *testing.T) {
+func TestOnlyRecentEndedProblemsHaveDetails(t *testing.T) {
 	for ago, want := range map[time.Duration]bool{2 * time.Minute: true, 45 * time.Minute: false} {
 		r := reporttest.Sample()
-		r.Problems, r.Ended = nil, []report.Problem{{Target: reporttest.Target("etcd/a"), Summary: "stalled", LastSeen: r.StartedAt.Add(-ago)}}
-		if got := written(t, r, Options{}); strings.Contains(got, "ENDED") != want || strings.Count(got, "stalled") != 1 {
-			t.Errorf("%s ago: want it named once, and an ENDED line: %t\n%s", ago, want, got)
+		r.Problems, r.Ended = nil, []report.Problem{{Target: reporttest.Target("etcd/a"), LastSeen: r.StartedAt.Add(-ago),
+			Description: checks.Description{Cause: "stalled", Effect: "all writes waited"}}}
+		if got := written(t, r, Options{}); strings.Contains(got, "writes waited") != want || strings.Count(got, "stalled") != 1 {
+			t.Errorf("%s ago: want it named once, and its effect: %t\n%s", ago, want, got)
 		}
 		if got := written(t, r, Options{Verbose: true}); !strings.Contains(got, "ENDED") {
 			t.Errorf("%s ago: -v lacks it:\n%s", ago, got)
@@ -56,7 +59,7 @@ func TestLaterProblemsDoNotDisplaceTheEvidence(t *testing.T) {
 		r.Problems = append(r.Problems, report.Problem{Status: checks.Warning, Summary: "chronic trouble"})
 	}
 	var b strings.Builder
-	if err := Write(&b, r, Options{}); err != nil || !strings.Contains(b.String(), first.Symptoms[0].Summary) {
+	if err := Write(&b, r, Options{}); err != nil || !strings.Contains(b.String(), "error that it causes") {
 		t.Errorf("got %v and no symptom:\n%s", err, &b)
 	}
 }
@@ -67,7 +70,7 @@ func TestHeadlinesAreWholeAtEveryWidth(t *testing.T) {
 	p := report.Problem{Status: checks.Critical, Target: reporttest.Target("pods"), Summary: summary}
 	for width := 20; width <= 200; width += 15 {
 		got := written(t, &report.Report{Problems: []report.Problem{p, p}}, Options{Width: width})
-		if strings.Count(strings.Join(strings.Fields(got), " "), "CRITICAL pods: "+summary) != 2 {
+		if strings.Count(strings.Join(strings.Fields(got), " "), "CRITICAL Pods: "+summary) != 2 {
 			t.Errorf("width %d: want both headlines whole:\n%s", width, got)
 		}
 	}
@@ -82,7 +85,7 @@ func TestAShortScreenLeavesOutWholeFields(t *testing.T) {
 	for lacking, omitted := range [][]string{nil, {"the detail"}, {"the detail"}} { // the last cannot fit
 		got := written(t, r, Options{Height: whole - lacking})
 		for _, field := range []string{"the cause", "the error", "the client", "the doubt", "the effect", "the detail", "the step"} {
-			if strings.Contains(got, field) == slices.Contains(omitted, field) {
+			if strings.Contains(strings.ToLower(got), field) == slices.Contains(omitted, field) {
 				t.Errorf("%d rows short: %q is wrong; want all but %q:\n%s", lacking, field, omitted, got)
 			}
 		}
@@ -94,7 +97,7 @@ func TestFullHasEveryProblemAndNoPassingFinding(t *testing.T) {
 	r.Problems[len(r.Problems)-1].Chosen = []report.Remedy{{Title: "the last step"}}
 	for o, want := range map[Options][2]bool{{}: {false, false}, {Full: true}: {true, false}, {Verbose: true}: {true, true}} {
 		out := written(t, r, o)
-		if got := [2]bool{strings.Contains(out, "the last step"), strings.Contains(out, "2.4%")}; got != want {
+		if got := [2]bool{strings.Contains(out, "The last step"), strings.Contains(out, "2.4%")}; got != want {
 			t.Errorf("%+v: has the last step and a passing finding: %v, want %v\n%s", o, got, want, out)
 		}
 	}
@@ -124,7 +127,7 @@ func TestAnEditThatExplainsNothingIsShownBesideOldTrouble(t *testing.T) {
 }
 
 func TestAComponentThatIsDownIsNotCalledUnknown(t *testing.T) {
-	for state, want := range map[report.InstanceState]string{report.Down: "scheduler cp-1 down", report.Unreached: "scheduler UNKNOWN 1 not reached"} {
+	for state, want := range map[report.InstanceState]string{report.Down: "scheduler  down on cp-1", report.Unreached: "scheduler  not checked on cp-1"} {
 		r, target := reporttest.Sample(), reporttest.Target("scheduler/cp-1")
 		r.Cluster.Reached = nil
 		r.Components = []report.ComponentStatus{{Component: target.Component, Status: checks.Unknown, Instances: []report.Instance{{Target: target, State: state}}}}

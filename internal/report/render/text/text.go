@@ -77,7 +77,7 @@ func full(s *layout.Screen, r *report.Report, a answer.Answer, depth answer.Dept
 
 func headline(s *layout.Screen, x answer.Statement) {
 	s.Gap()
-	s.Headline(part.Tone(x.Status), part.State(x.Status), x.Headline)
+	part.Headline(s, x.Status, x.Headline)
 }
 
 func statement(s *layout.Screen, x answer.Statement) {
@@ -105,7 +105,7 @@ func advice(s *layout.Screen, r *report.Report) {
 			line := answer.OfFinding(f)
 			line.Command = "ktriage explain " + string(f.Check)
 			s.Gap()
-			row(s, "Advice", line)
+			part.Row(s, "Advice", line)
 		}
 	}
 }
@@ -128,13 +128,6 @@ func Problem(p report.Problem, o Options) string {
 	s := o.screen()
 	statement(s, answer.OfProblem(new(report.Report), p, max(o.depth(), answer.Full)))
 	symptoms(s, p)
-	return s.String()
-}
-
-// Steps returns the steps of a problem as the default report writes them.
-func Steps(p report.Problem) string {
-	var s layout.Screen
-	paragraphs(&s, answer.Steps(p), answer.Paragraphs...)
 	return s.String()
 }
 

@@ -50,7 +50,8 @@ func TestText(t *testing.T) {
 func TestTextFitsAndIsSafe(t *testing.T) {
 	for line := range strings.SplitSeq(string(render(t, Options{})), "\n") {
 		// A command is one line, to be copied whole.
-		if term.Columns(line) > 80 && !strings.Contains(line, "$ ") {
+		isCommand := strings.HasPrefix(line, "            kubectl ")
+		if term.Columns(line) > 80 && !isCommand {
 			t.Errorf("%d columns: %s", term.Columns(line), line)
 		}
 		if strings.ContainsFunc(line, func(r rune) bool { return r < ' ' }) {

@@ -36,7 +36,6 @@ func showUpgrade(s *layout.Screen, r *report.Report) {
 		}
 	}
 	showUpgradeLimits(s, r)
-	part.Assumption(s, r.Problems)
 	s.Gap()
 	source := "read from " + r.Source
 	if r.Source == "live" || r.Source == "node" {

@@ -3,6 +3,9 @@ package part
 import (
 	"testing"
 
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/model/advice"
+	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 
@@ -17,5 +20,18 @@ func TestHintsCanBePasted(t *testing.T) {
 		if Hint(s, "Note", hint); s.String() != want {
 			t.Errorf("%q: got %q, want %q", hint, s, want)
 		}
+	}
+}
+
+func TestConditionsAndSideEffectsComeBeforeTheCommand(t *testing.T) {
+	var s layout.Screen
+	Steps(&s, []report.Remedy{{Command: "true", Risk: checks.Disruptive, Restarts: "etcd", Parts: &advice.Parts{Action: "undo it", If: "it is new"}}})
+	const want = `Fix       Undo it.
+          Do this only if it is new.
+          This restarts etcd.
+            true
+`
+	if got := s.String(); got != want {
+		t.Errorf("got:\n%swant:\n%s", got, want)
 	}
 }

@@ -23,7 +23,7 @@ func TestTheListHasTheStepsOfTheReport(t *testing.T) {
 	}}
 	var out bytes.Buffer
 	WriteRecipes(&out, rep)
-	for _, want := range []string{"remove --port (disruptive)", "[cp-1] $ " + edit + "\n", "the known repairs are withheld"} {
+	for _, want := range []string{"Remove --port.", "Run it as root on cp-1.", "it can interrupt what works now", "  " + edit + "\n", "the known repairs are withheld"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("it does not say %q:\n%s", want, &out)
 		}

@@ -3,11 +3,10 @@ package planview
 import (
 	"fmt"
 	"io"
-	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/report"
-	"github.com/ktriage/ktriage/internal/report/render/text"
+	"github.com/ktriage/ktriage/internal/report/answer"
 	"github.com/ktriage/ktriage/internal/report/view/part"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/remediate"
@@ -26,10 +25,8 @@ func WriteRecipes(w io.Writer, rep *report.Report) {
 	}
 	for _, p := range rep.Problems {
 		part.Entry(&s, part.Tone(p.Status), part.State(p.Status), p.Headline())
-		s.Row("", layout.Sentence(p.Because))
-		for line := range strings.Lines(text.Steps(p)) {
-			s.Raw(strings.TrimSuffix(line, "\n"))
-		}
+		s.Row("", answer.Confidence(p))
+		part.Repair(&s, p)
 	}
 	recipes := layout.Table{Title: "All recipes (ktriage plan RECIPE shows the steps of one)", Prose: true}
 	for _, r := range remediate.Recipes {

@@ -1,0 +1,28 @@
+package answer
+
+import (
+	"strings"
+
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
+	"github.com/ktriage/ktriage/internal/ui/layout"
+)
+
+var (
+	trailingCommand = lazyregexp.New(`^(.*?:) ((?:kubectl|ktriage|etcdctl) [^;]*)$`)
+	onlyCommand     = lazyregexp.New(`^kubectl (?:get|create|-\S+) [^;]*$`)
+	// A full stop after a flag, a path or a command would be pasted with it.
+	endsInCode = lazyregexp.New(`(?: --?\w\S*(?: \S+)?|[/=]\S+|\b(?:kubectl|ktriage|etcdctl) [^;,]*)$`)
+)
+
+// OfHint words advice that is stored as one text. If it ends with a colon and a command, the command is set apart, so that it is not wrapped.
+func OfHint(hint string) Line {
+	switch m := trailingCommand().FindStringSubmatch(hint); {
+	case m != nil && !strings.Contains(m[2], ", "):
+		return Line{Text: layout.Capitalize(m[1]), Command: m[2]}
+	case onlyCommand().MatchString(hint) && !strings.Contains(hint, ", "):
+		return Line{Command: hint}
+	case endsInCode().MatchString(hint):
+		return Line{Text: layout.Capitalize(hint)}
+	}
+	return Line{Text: layout.Sentence(hint)}
+}
