@@ -9,6 +9,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/internal/model/access"
 )
 
 // A Kubeconfig yields the address and the credentials of a cluster.
@@ -26,6 +27,9 @@ type Config struct {
 	Version    string     // of ktriage, for the User-Agent
 
 	Etcd EtcdFlags
+
+	// Access is told whether requests get through. It is for ktriage's own commands, and may be nil.
+	Access *access.Log
 
 	// NodeName is the node that this process runs on, if it runs on one. Pods
 	// of that node are asked directly before port-forward is tried.

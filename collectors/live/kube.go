@@ -67,7 +67,8 @@ func (s *Source) openKube() (*kube, *collectors.Gap) {
 	if err != nil {
 		return nil, collectors.Gapf(collectors.NotAsked, "the kubeconfig cannot be used: %v", err).With(remedy)
 	}
-	if len(raw.Clusters) == 0 && strings.TrimSuffix(config.Host, "/") == noServer && s.config.Getenv("KUBERNETES_MASTER") == "" {
+	if len(raw.Clusters) == 0 && strings.TrimSuffix(config.Host, "/") == noServer && s.config.Server == "" && s.config.Getenv("KUBERNETES_MASTER") == "" {
+		s.config.Access.MissingKubeconfig(places(loader))
 		return nil, collectors.Gapf(collectors.NotAsked, "there is no kubeconfig: none was found in %s", places(loader)).With(remedy)
 	}
 	if why := lacksServer(raw, cmp.Or(s.config.Context, raw.CurrentContext)); why != "" && strings.TrimSuffix(config.Host, "/") == noServer && s.config.Server == "" && s.config.Getenv("KUBERNETES_MASTER") == "" {

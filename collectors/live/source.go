@@ -37,7 +37,15 @@ func New(c Config) (*Source, error) {
 		tunnels:    newTunnels(c.MaxInFlight),
 		etcd:       newMembers(),
 	}
-	s.kube = sync.OnceValues(s.openKube)
+	s.kube = sync.OnceValues(func() (*kube, *collectors.Gap) {
+		k, gap := s.openKube()
+		if gap != nil {
+			c.Access.UnusableKubeconfig(gap)
+			return nil, gap
+		}
+		c.Access.Server(k.given.Server)
+		return k, nil
+	})
 	return s, nil
 }
 
@@ -66,9 +74,10 @@ func (s *Source) Fetch(ctx context.Context, r collectors.Request) (*collectors.R
 	reply, way, gap := inTurn(ctx, s.openFirst(s.looks.ways(r)), s.config.patience(r.Urgency), s.config.impatience(), func(way string, within time.Duration) (*collectors.Reply, *collectors.Gap) {
 		reply, gap := s.ask(ctx, attempt{Request: r, way: way, within: within, connect: s.config.connectWithin(within)})
 		if gap != nil {
-			return nil, principal.Reclassify(gap.At(way))
+			reply, gap = nil, principal.Reclassify(gap.At(way))
 		}
-		return reply, nil
+		s.config.Access.Observe(r.Verb, way, gap)
+		return reply, gap
 	})
 	if gap != nil {
 		s.looks.failed(r, began, gap)

@@ -96,6 +96,7 @@ review a capture before sharing it: --inspect lists its contents.`,
 				k.File = "FILE"
 			}
 			a.Note("hint: review it before sharing: ktriage capture --inspect %s", k.File)
+			a.WarnOfAccess(rep)
 			if rep.Status == checks.Unknown && len(rep.Vitals) == 0 && !o.Node {
 				return exitCode(ExitUnknown)
 			}

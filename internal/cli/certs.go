@@ -35,6 +35,7 @@ ktriage doctor.`,
 			if err != nil {
 				return err
 			}
+			out.needsNoLogin = len(doc.Rows) > 0 // an expired one may be why the login fails
 			if err := out.draw(a, doc); err != nil {
 				return err
 			}

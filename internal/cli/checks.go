@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"fmt"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -10,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/config/lookup"
+	"github.com/ktriage/ktriage/internal/report/view/explainview"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
@@ -43,12 +43,13 @@ the checks that match all of them, the best match first.`,
 			if err != nil {
 				return err
 			}
-			if query := strings.Join(args, " "); query != "" {
+			query := strings.Join(args, " ")
+			if query != "" {
 				if found = lookup.Search(found, query); len(found) == 0 {
-					return usererr.Hint(usererr.Usagef("no check matches %q", query), a.Config.SuggestCheck(query))
+					return usererr.Hint(usererr.Usagef("no check matches %q", query), a.closestChecks(query))
 				}
 			}
-			return a.writeChecks(&out, found)
+			return a.writeChecks(&out, query, found)
 		},
 	}
 	selected.add(cmd.Flags())
@@ -56,22 +57,19 @@ the checks that match all of them, the best match first.`,
 	return cmd
 }
 
-func (a *app) writeChecks(out *form, found []*checks.Check) error {
+func (a *app) writeChecks(out *form, query string, found []*checks.Check) error {
 	var doc []listedCheck
-	width := 0
 	for _, c := range found {
 		l := listedCheck{ID: c.ID, Component: c.Component, Title: c.Title, Deep: c.Deep, Alerts: lookup.AlertsOf(c.ID)}
 		for _, f := range c.Needs {
 			l.Facts = append(l.Facts, f.Name())
 		}
-		doc, width = append(doc, l), max(width, len(c.ID))
+		doc = append(doc, l)
 	}
 	return out.write(a, doc, func(bool) string {
-		var b strings.Builder
-		for _, c := range doc {
-			fmt.Fprintf(&b, "%-*s  %s\n", width, c.ID, c.Title)
-		}
-		return b.String()
+		screen := a.screen()
+		explainview.List(screen, a.Name, query, found)
+		return screen.String()
 	})
 }
 

@@ -46,6 +46,22 @@ type coded struct {
 
 func (e coded) Unwrap() error { return e.error }
 
+func exitCodeOf(err error) int {
+	var code exitCode
+	var with coded
+	switch {
+	case err == nil:
+		return ExitOK
+	case errors.As(err, &code):
+		return int(code)
+	case errors.As(err, &with):
+		return with.code
+	case usererr.IsUsage(err), strings.HasPrefix(err.Error(), "unknown command "), strings.HasPrefix(err.Error(), "required flag"):
+		return ExitUsage
+	}
+	return ExitUnknown
+}
+
 // bars are the values of --fail-on with the least severity that passes them on.
 var bars = map[string]int{
 	"warning":  checks.Warning.Severity(),

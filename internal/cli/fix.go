@@ -113,9 +113,14 @@ func (a *app) listRecipes(cmd *cobra.Command, f *recipeFlags) error {
 		return err
 	}
 	rep := outcome.Report
+	a.PreferDiagnosis(rep)
+	lacksAccess := a.lacksAccess()
 	if run.SawNothing(rep) {
 		return usererr.Hint(errors.New("no check could be evaluated, so no remediation can be suggested"),
 			"ktriage doctor shows why")
+	}
+	if lacksAccess {
+		return nil
 	}
 	planview.WriteRecipes(a.Stdout, rep)
 	return nil

@@ -47,7 +47,7 @@ func (a *app) fleet(ctx context.Context, flags *pflag.FlagSet, f *fleetFlags, ou
 	if err != nil {
 		return err
 	}
-	as := form{out.format, []string{"text", "json", "yaml"}}
+	as := form{format: out.format, forms: []string{"text", "json", "yaml"}}
 	if as.check() != nil {
 		return usererr.Hint(usererr.Usagef("-o %s supports one cluster; for several use text, json or yaml", out.format),
 			"write the reports with --reports DIR, and each with: "+a.Name+" render -o "+out.format+" DIR/CONTEXT.json")
@@ -103,6 +103,7 @@ func given(f *pflag.Flag) []string {
 // one cluster's etcd, node or state.
 func (a *app) forContext(args []string, stdout, stderr io.Writer) Invocation {
 	in := a.in
+	in.isNested = true
 	in.Args, in.Stdin, in.Stdout, in.Stderr, in.StdoutTTY, in.StderrTTY = args, strings.NewReader(""), stdout, stderr, false, false
 	in.Getenv = func(key string) string {
 		if key == delivery.StateVariable {

@@ -28,9 +28,7 @@ var commandGroups = []helpGroup{
 
 // addHelp replaces cobra's help, which neither groups nor wraps flags, and exits 0 for an unknown topic.
 func (a *app) addHelp(root *cobra.Command) {
-	root.SetHelpFunc(func(cmd *cobra.Command, _ []string) {
-		fmt.Fprint(cmd.OutOrStdout(), a.help(cmd, cmd.Flags().Args()))
-	})
+	root.SetHelpFunc(a.printHelp)
 	root.SetHelpCommand(&cobra.Command{
 		Use:   "help [COMMAND]",
 		Short: "Show the help of a command",
@@ -46,8 +44,7 @@ func (a *app) addHelp(root *cobra.Command) {
 }
 
 func (a *app) help(cmd *cobra.Command, args []string) string {
-	takesRecipe := cmd.Name() == "fix" || cmd.Name() == "plan"
-	if takesRecipe && len(args) > 0 {
+	if takesRecipe(cmd) && len(args) > 0 {
 		if r, ok := remediate.Find(args[0]); ok {
 			return a.recipeHelp(cmd, r)
 		}
@@ -60,14 +57,14 @@ func (a *app) help(cmd *cobra.Command, args []string) string {
 		writeProse(&b, "\n"+details)
 	}
 	usage := cmd.UseLine()
-	if takesRecipe && cmd.HasAvailableSubCommands() {
+	if takesRecipe(cmd) && cmd.HasAvailableSubCommands() {
 		usage += "\n  " + cmd.CommandPath() + " [command]"
 	} else if cmd.HasAvailableSubCommands() {
 		usage = cmd.CommandPath() + " [command]"
 	}
 	helpSection(&b, "Usage", "  "+usage)
 	writeCommands(&b, cmd)
-	if takesRecipe {
+	if takesRecipe(cmd) {
 		var rows []string
 		for _, r := range remediate.Recipes {
 			rows = append(rows, term.Hang(fmt.Sprintf("  %-21s", r.ID), r.Title, helpWidth))
@@ -78,6 +75,8 @@ func (a *app) help(cmd *cobra.Command, args []string) string {
 	a.writeFlags(&b, cmd, func(*pflag.Flag) bool { return true })
 	return b.String()
 }
+
+func takesRecipe(cmd *cobra.Command) bool { return cmd.Name() == "fix" || cmd.Name() == "plan" }
 
 func writeProse(b *strings.Builder, prose string) {
 	for line := range strings.SplitSeq(prose, "\n") {

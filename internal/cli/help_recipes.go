@@ -10,7 +10,8 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/suite"
-	"github.com/ktriage/ktriage/internal/ui/term"
+	"github.com/ktriage/ktriage/internal/report/view/explainview"
+	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/remediate"
 )
 
@@ -34,7 +35,9 @@ var recipeUsage = map[string]struct{ flags, example string }{
 // recipeHelp is the help of fix or plan for one recipe.
 func (a *app) recipeHelp(cmd *cobra.Command, r *remediate.Recipe) string {
 	var b strings.Builder
-	b.WriteString(term.Page(r.ID+": "+r.Title+".\n\n"+r.Doc, helpWidth, false))
+	var page layout.Screen
+	explainview.Markdown(&page, r.ID+": "+r.Title+".\n\n"+r.Doc)
+	b.WriteString(page.String())
 	call := r.ID
 	if r == &remediate.MemberRemove {
 		call += " --members cp-3" // required

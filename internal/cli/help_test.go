@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 
@@ -49,6 +50,22 @@ func TestHelpIsCompleteAndFitsTheTerminal(t *testing.T) {
 		for name := range strings.SplitSeq(recipeUsage[r.ID].flags, " ") {
 			if !strings.Contains(text, "  --"+name+" ") && !strings.Contains(text, "  --"+name+"\n") {
 				t.Errorf("%s: help lacks --%s", r.ID, name)
+			}
+		}
+	}
+}
+
+func TestShortHelpFitsOneScreen(t *testing.T) {
+	for _, program := range []string{"ktriage", "kubectl-ktriage"} {
+		_, short, _ := runPiped(t.Context(), t.TempDir(), program, "doctor", "-h")
+		_, long, _ := runPiped(t.Context(), t.TempDir(), program, "doctor", "--help")
+		if strings.Count(short, "\n") > 22 || regexp.MustCompile(`.{81}`).MatchString(short) || !strings.Contains(short, "doctor --help") {
+			t.Errorf("%s doctor -h does not fit 24x80 between two prompts, or does not mention --help:\n%s", program, short)
+		}
+		flags := append(regexp.MustCompile(`--[a-z-]+`).FindAllString(short, -1), "--prometheus-header", "--as-uid")
+		for _, flag := range flags {
+			if flag != "--help" && !strings.Contains(long, flag) {
+				t.Errorf("%s doctor --help lacks %s", program, flag)
 			}
 		}
 	}

@@ -4,7 +4,6 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -19,7 +18,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/live"
-	"github.com/ktriage/ktriage/internal/model/principal"
+	"github.com/ktriage/ktriage/internal/model/access"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/console"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
@@ -37,6 +36,7 @@ type Invocation struct {
 	Reword         func(*checks.Finding) // see run.Env; may be nil
 
 	ownsProcess bool // and so handles its signals
+	isNested    bool // it is one of several contexts
 }
 
 // Terminal is the invocation by a user's shell. It silences what libraries log
@@ -66,6 +66,9 @@ func execute(ctx context.Context, in Invocation) int {
 	a := newApp(in)
 	defer func() { a.unregisterPatterns() }()
 	args := in.Args[1:]
+	if a.Relayed = in.isNested || isFarEnd(args); !a.Relayed {
+		a.Access = new(access.Log)
+	}
 	if strings.TrimSuffix(filepath.Base(in.Args[0]), ".exe") == plugin {
 		args = append([]string{cobra.ShellCompRequestCmd}, args...)
 	}
@@ -78,23 +81,7 @@ func execute(ctx context.Context, in Invocation) int {
 	root.SetIn(in.Stdin)
 	root.SetOut(in.Stdout)
 	root.SetErr(in.Stderr)
-	err := root.ExecuteContext(ctx)
-	var code exitCode
-	switch {
-	case err == nil:
-		return ExitOK
-	case errors.As(err, &code):
-		return int(code)
-	}
-	a.complain(err)
-	var with coded
-	if errors.As(err, &with) {
-		return with.code
-	}
-	if usererr.IsUsage(err) || strings.HasPrefix(err.Error(), "unknown command ") || strings.HasPrefix(err.Error(), "required flag") {
-		return ExitUsage
-	}
-	return ExitUnknown
+	return a.finish(root.ExecuteContextC(ctx))
 }
 
 // app carries the invocation to the commands.
@@ -102,6 +89,8 @@ type app struct {
 	*run.Env
 	in    Invocation
 	setBy map[string]string // by flag name: the flag, variable or line that set it
+
+	failure *access.Failure // see lacksAccess
 
 	unregisterPatterns func()
 }
@@ -123,22 +112,6 @@ func programName(arg0 string) string {
 		return "kubectl ktriage"
 	}
 	return "ktriage"
-}
-
-// complain writes an error, and the hint that goes with it, to standard error.
-func (a *app) complain(err error) {
-	a.Note("%v", err)
-	hint := usererr.HintOf(err)
-	if user := principal.DeniedIn(err.Error()); hint == "" && principal.IsAnonymous(user) {
-		a.Note("%s", principal.Describe(user))
-		hint = principal.LoginHint
-	}
-	if hint != "" {
-		if !usererr.IsUsage(err) {
-			hint = a.Connection.Text(hint)
-		}
-		a.Note("hint: %s", hint)
-	}
 }
 
 // commands are what ktriage can do, by name.
@@ -202,6 +175,8 @@ and host fsync-test write temporary data; report writes where its flags say.`,
 			return err
 		}
 		a.connect(cmd)
+		color, _ := cmd.Flags().GetString("color") // not every command has it
+		a.NoColor = color == "never"
 		return nil
 	}
 	root.CompletionOptions.HiddenDefaultCmd = a.Name != "ktriage" // kubectl completes its plugins

@@ -79,13 +79,17 @@ func screenSize(w io.Writer) (width, height int) {
 // write renders the whole document before it writes any of it: standard output
 // is one document, or none.
 func (f *outputFlags) write(a *app, rep *report.Report) error {
+	a.PreferDiagnosis(rep)
+	if isDefaultText := f.format == "text" && !f.verbose && !f.full; a.lacksAccess() && isDefaultText {
+		return nil
+	}
 	var b bytes.Buffer
 	if err := render.Render(&b, f.format, rep, f.options(a)); err != nil {
 		return err
 	}
 	doc := b.Bytes()
 	if f.format == "text" {
-		doc = []byte(a.Rename(string(doc)))
+		doc = []byte(a.Rename(string(doc), rep.NodeCommands()...))
 	}
 	if _, err := a.Stdout.Write(doc); err != nil {
 		return fmt.Errorf("write report: %w", err)
@@ -97,6 +101,8 @@ func (f *outputFlags) write(a *app, rep *report.Report) error {
 type form struct {
 	format string
 	forms  []string
+
+	needsNoLogin bool // the text has something to show, even if the cluster could not be used
 }
 
 func (f *form) add(fs *pflag.FlagSet, forms ...string) {
@@ -111,8 +117,11 @@ func (f *form) check() error {
 	return nil
 }
 
-// write redacts the document and writes all of it, or none.
+// write redacts the document and writes all of it, or none. If the cluster could not be used, the error replaces the text.
 func (f *form) write(a *app, doc any, text func(wide bool) string) error {
+	if isText := f.format != "json" && f.format != "yaml"; a.lacksAccess() && isText && !f.needsNoLogin {
+		return nil
+	}
 	var out []byte
 	switch f.format {
 	case "json":

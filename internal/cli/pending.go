@@ -15,6 +15,7 @@ import (
 
 func (a *app) pending() *cobra.Command {
 	var f sourceFlags
+	f.OnlyAPI = true
 	var out form
 	var selector string
 	var pods []string

@@ -17,6 +17,7 @@ import (
 
 func (a *app) permissions() *cobra.Command {
 	var f sourceFlags
+	f.OnlyAPI = true
 	var sel selectFlags
 	var check bool
 	var format, subject string
@@ -111,11 +112,9 @@ func (a *app) checkPermissions(cmd *cobra.Command, f *sourceFlags, needs []permi
 	if missing+unknown == 0 {
 		return nil
 	}
-	a.Note("%d of %d permissions are missing, %d could not be checked", missing, len(needs), unknown)
-	if slices.ContainsFunc(ds, permissions.Decision.NeedsLogin) {
-		a.Note("hint: %s", a.Connection.Text(principal.LoginHint))
-		return exitCode(ExitUnknown)
+	err = fmt.Errorf("%d of %d permissions are missing, %d could not be checked", missing, len(needs), unknown)
+	if missing == 0 {
+		return err
 	}
-	a.Note("hint: who may grant them: ktriage permissions --for KIND:NAME | %s", a.Connection.Command("kubectl apply -f -"))
-	return exitCode(ExitUnknown)
+	return usererr.Hint(err, "an administrator can grant them: ktriage permissions --for KIND:NAME | kubectl apply -f -")
 }

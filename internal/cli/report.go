@@ -74,6 +74,7 @@ doctor's exit codes apply too; 5 takes precedence.`,
 			rep := d.Diagnose(cmd.Context(), o, run.Job{Checks: run.AtDepth(chosen, deep || o.Deep, sel.only...), Partial: len(sel.only) > 0})
 			sent := d.Deliver(cmd.Context(), rep)
 			fmt.Fprintf(a.Stdout, "%s: %s, %d new%s%s\n", rep.Status, checks.Count(len(rep.Problems), "problem"), sent.New, sent.Episodes, sent.Places)
+			a.WarnOfAccess(rep)
 			if !sent.Delivered {
 				return exitCode(ExitNotDelivered)
 			}

@@ -1,8 +1,6 @@
 package cli
 
 import (
-	"fmt"
-
 	"github.com/spf13/cobra"
 
 	"github.com/ktriage/ktriage/checks/suite"
@@ -44,7 +42,7 @@ Exit codes: 0, or 3 if no metric could be read.`,
 				return err
 			}
 			if len(rep.Vitals) == 0 {
-				return usererr.Hint(fmt.Errorf("no number could be had"), rep.NoVitalsHint())
+				return run.ErrNoMetrics
 			}
 			return nil
 		},

@@ -17,7 +17,7 @@ func TestPlansArePreviewedFromCaptures(t *testing.T) {
 		{"fix etcd-nospace -v -f testdata/recordings/etcd-nospace.tar.gz", 0, "alarm disarm"},
 		{"plan etcd-move-leader --from testdata/recordings/slow-fsync.tar.gz", 0, "transfer leadership to cp-1 from cp-2"},
 		{"plan etcd-compact -v --from testdata/recordings/slow-fsync.tar.gz", 0, "step 1 would be refused by cure-reads"},
-		{"fix etcd-move-leader -f testdata/recordings/slow/backup-fills-disk.tar.gz", 4, "hint: the capture lacks"},
+		{"fix etcd-move-leader -f testdata/recordings/slow/backup-fills-disk.tar.gz", 4, "Hint: the capture lacks"},
 		{"plan etcd-snapshot --from demo -o -", 64, "cannot be saved"},
 		{"plan webhook-open --from demo", 64, "--dry-run"},
 	} {

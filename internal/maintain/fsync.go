@@ -46,6 +46,7 @@ func FsyncTest(ctx context.Context, env *run.Env, args []string, lasts time.Dura
 		},
 		Progress: func(done, total int) { env.ProgressNote("%d of %d syncs", done, total) },
 	}.Do(ctx)
+	env.EraseProgress()
 	if err != nil && len(r.Took) == 0 {
 		return nil, fmt.Errorf("the test did not run: %w", err)
 	}

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 
 	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/ktriage/ktriage/collectors/live"
 	"github.com/ktriage/ktriage/internal/live/journal"
@@ -42,8 +43,13 @@ func OpenCluster(ctx context.Context, env *run.Env, kube *run.Kubeconfig, stateD
 		return nil, "", err
 	}
 	source := live.Config{
-		Kubeconfig: loadedKubeconfig{kube, conf}, Version: env.Version, Getenv: env.Getenv,
+		Kubeconfig: loadedKubeconfig{kube, conf}, Version: env.Version, Getenv: env.Getenv, Access: env.Access,
 		Context: kube.Overrides.CurrentContext, Server: kube.Overrides.ClusterInfo.Server,
+	}
+	if conf.Host == clientcmd.ClusterDefaults.Server { // what client-go falls back to without a kubeconfig
+		if err := objectedit.CheckAccess(ctx, source); err != nil {
+			return nil, "", err
+		}
 	}
 	c, err := objectedit.Connect(ctx, conf, source, dir, env.Note)
 	return c, namespace, err

@@ -45,6 +45,9 @@ func LoadTest(ctx context.Context, env *run.Env, opts run.Options, state string,
 	if err != nil {
 		return nil, err
 	}
+	if failure := env.Access.Failure(); failure != nil {
+		return nil, failure
+	}
 	if no := remediate.WhyNot(checks.Run(before, l.LoadChecks())); len(no) > 0 {
 		return nil, usererr.Hint(fmt.Errorf("the load is refused, and nothing was written:\n  %s", oneLines(no)),
 			"ktriage doctor shows what to do about it; ktriage etcd perf without --load measures without writing")
@@ -99,6 +102,7 @@ func LoadTest(ctx context.Context, env *run.Env, opts run.Options, state string,
 		var wg sync.WaitGroup
 		wg.Go(func() { during, _, _ = collectFresh(ctx, &quiet, opts, l.For, etcdview.PerfFacts(series)...) })
 		err := w.Do(ctx, x)
+		env.EraseProgress()
 		if err != nil && ctx.Err() != nil {
 			env.Note("interrupted")
 		}

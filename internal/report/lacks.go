@@ -60,16 +60,6 @@ func (r *Report) Lacks() []Lack {
 	return whole(whole(r.rights(out), noAnswer, silent), isAbsentMetric, absentMetrics)
 }
 
-// NoVitalsHint returns the next step after a run that could read no metric.
-func (r *Report) NoVitalsHint() string {
-	for _, f := range r.Findings {
-		if f.Gap != nil && f.Gap.Kind == principal.NotLoggedIn {
-			return "not logged in: " + principal.LoginHint
-		}
-	}
-	return "ktriage doctor says why"
-}
-
 // hintFor returns a gap's remedy. Collectors, and so stored captures, take every 401 for a rejection of the user. The API
 // server names the resource only in one that it relays from a kubelet.
 func (r *Report) hintFor(unknown Finding) string {

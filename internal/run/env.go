@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/config/settings"
+	"github.com/ktriage/ktriage/internal/model/access"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/ui/console"
 )
@@ -15,6 +16,7 @@ type Env struct {
 	Version    string
 	Config     settings.Effective
 	Connection command.Connection // the flags that printed commands inherit
+	Access     *access.Log        // whether the cluster could be used; may be nil
 
 	// Forgetful is set by --last-healthy=false.
 	Forgetful bool

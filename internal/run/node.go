@@ -63,6 +63,9 @@ func (env *Env) OpenWithNode(ctx context.Context, opts Options, n NodeOptions) (
 	if n.Peer && !n.Only {
 		return env.openPeer(ctx, opts, n)
 	}
+	if n.SSH.On {
+		env.Access.Dismiss()
+	}
 	o, err := env.openViews(ctx, opts, n)
 	if err == nil {
 		o.ssh = newSSHPlan(n.SSH, opts)
@@ -115,6 +118,7 @@ func (env *Env) openViews(ctx context.Context, opts Options, n NodeOptions) (*Or
 }
 
 func (env *Env) openNode(opts Options, n NodeOptions) (*Origin, error) {
+	env.Access.Dismiss()
 	// Certificates on disk are read as in every run.
 	files, err := live.New(live.Config{HostRoot: n.Root, Version: env.Version, Getenv: func(string) string { return "" }})
 	if err != nil {

@@ -11,6 +11,8 @@ import (
 
 // Options select a source and bound what is collected from it.
 type Options struct {
+	OnlyAPI bool // the command has no result without the API server, even if etcd responds
+
 	Kube         Kubeconfig
 	Etcd         live.EtcdFlags
 	Prometheus   prometheus.Config

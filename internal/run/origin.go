@@ -74,7 +74,8 @@ func (env *Env) Connect(opts Options) (*Origin, error) {
 	if err := env.resolveEtcd(&opts.Etcd); err != nil {
 		return nil, err
 	}
-	if err := opts.Kube.check(len(opts.Etcd.Endpoints) > 0 || env.Getenv("ETCDCTL_ENDPOINTS") != ""); err != nil {
+	etcdNamed := len(opts.Etcd.Endpoints) > 0 || env.Getenv("ETCDCTL_ENDPOINTS") != ""
+	if err := opts.Kube.check(etcdNamed); err != nil {
 		return nil, err
 	}
 	membership, local := opts.Kube.localNode()
@@ -91,7 +92,7 @@ func (env *Env) Connect(opts Options) (*Origin, error) {
 		Kubeconfig: &opts.Kube, Context: opts.Kube.Overrides.CurrentContext, Server: opts.Kube.Overrides.ClusterInfo.Server,
 		Version: env.Version, Etcd: opts.Etcd, NodeName: node, ForwardToken: opts.ForwardToken,
 		Logs: opts.logBounds(), RequestTimeout: request, MaxInFlight: opts.MaxInFlight, QPS: opts.QPS,
-		Budget: opts.Budget, HostRoot: opts.HostRoot, Getenv: env.Getenv,
+		Budget: opts.Budget, HostRoot: opts.HostRoot, Getenv: env.Getenv, Access: env.Access,
 		LocalEtcds: func() []map[string]string { return machine.EtcdSettings(machine.Config{Root: opts.HostRoot}) },
 		LocalAPIServer: func() (flags map[string]string) {
 			if membership != Foreign {
@@ -116,6 +117,9 @@ func (env *Env) Connect(opts Options) (*Origin, error) {
 	if err := env.usePrometheus(opts, o); err != nil {
 		o.Close()
 		return nil, err
+	}
+	if hasOtherSource := etcdNamed || o.past != nil; hasOtherSource && !opts.OnlyAPI {
+		env.Access.Dismiss()
 	}
 	return o, nil
 }

@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,7 +11,6 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/report"
-	"github.com/ktriage/ktriage/internal/ui/term"
 )
 
 // Progress is the line on standard error while a run collects. It is written
@@ -24,16 +24,15 @@ type Progress struct {
 	mu          sync.Mutex
 	text        string
 	doneN, allN int
-	early       int
+	early       *checks.Finding // the first of the most severe
 	functions   []function.Status
-	told        map[function.Function]function.State
 	stop        chan struct{}
 	stopped     sync.WaitGroup
 }
 
 // Progress starts the progress line for a live origin. The caller must call Done.
 func (env *Env) Progress(o *Origin, window time.Duration) *Progress {
-	p := &Progress{env: env, on: env.StderrTTY && o.Meta == nil, stop: make(chan struct{}), told: map[function.Function]function.State{}}
+	p := &Progress{env: env, on: env.ShowsProgress() && o.Meta == nil, stop: make(chan struct{})}
 	if !p.on {
 		return p
 	}
@@ -61,20 +60,16 @@ func (p *Progress) Progress(done, all int) {
 	p.doneN, p.allN = done, all
 }
 
-// maxEarly keeps early findings from filling the screen during a broad outage.
-const maxEarly = 5
-
-// Early prints a finding above the progress line.
+// Early records a finding that is known before the window ends.
 func (p *Progress) Early(f checks.Finding) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.early++; p.early <= maxEarly {
-		fmt.Fprint(p.env.Stderr, "\r\x1b[K")
-		p.env.Note("so far: %s: %s", f.Target, term.Clean(f.Sentence()))
+	if p.early == nil || f.Status.Severity() > p.early.Status.Severity() {
+		p.early = &f
 	}
 }
 
-// functionsAfter is when the functions are first printed. Most answers are in by then, so that they share a line.
+// functionsAfter is when the functions are first shown. Most responses are in by then.
 const functionsAfter = 2 * time.Second
 
 // Functions records what is known of the functions so far.
@@ -84,27 +79,27 @@ func (p *Progress) Functions(all []function.Status) {
 	p.functions = all
 }
 
-// tellFunctions prints the functions whose state is new, above the progress line.
-func (p *Progress) tellFunctions() {
-	news := slices.DeleteFunc(slices.Clone(p.functions), func(f function.Status) bool {
-		return f.State == function.Unknown || p.told[f.Name] == f.State
-	})
-	for _, f := range news {
-		p.told[f.Name] = f.State
+// soFar returns the most important thing that is known, or "".
+func (p *Progress) soFar() string {
+	if p.early != nil {
+		return fmt.Sprintf("so far: %s: %s", p.early.Target, p.early.Sentence())
 	}
-	for _, s := range slices.Backward(function.States) {
-		if labels := report.FunctionsIn(news, s); len(labels) > 0 {
-			fmt.Fprint(p.env.Stderr, "\r\x1b[K")
-			p.env.Note("so far %s: %s", s, strings.Join(labels, ", "))
+	if p.env.Now().Sub(p.started) < functionsAfter {
+		return ""
+	}
+	for _, state := range slices.Backward(function.States) {
+		if labels := report.FunctionsIn(p.functions, state); len(labels) > 0 && state != function.Unknown {
+			return fmt.Sprintf("so far %s: %s", state, strings.Join(labels, ", "))
 		}
 	}
+	return ""
 }
 
 // Extended says why the run takes longer than its window.
 func (p *Progress) Extended() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.text = "too few samples"
+	p.text = "needs more samples"
 	p.until = p.started.Add(MaxWindow)
 }
 
@@ -118,21 +113,11 @@ func (p *Progress) Waiting(what string) {
 func (p *Progress) draw() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.env.Now().Sub(p.started) >= functionsAfter {
-		p.tellFunctions()
+	activity := cmp.Or(p.text, "collecting")
+	if left := p.until.Sub(p.env.Now()).Round(time.Second); left > 0 {
+		activity = fmt.Sprintf("%s, %.0fs left", cmp.Or(p.text, "sampling"), left.Seconds())
 	}
-	left := p.until.Sub(p.env.Now()).Round(time.Second)
-	line := fmt.Sprintf("ktriage: %d of %d answers", p.doneN, p.allN)
-	if left > 0 {
-		line += fmt.Sprintf(", watching for %ds more", int(left.Seconds()))
-	}
-	if p.text != "" {
-		line += " (" + p.text + ")"
-	}
-	if len(line) > 79 {
-		line = line[:79]
-	}
-	fmt.Fprintf(p.env.Stderr, "\r\x1b[K%s", line)
+	p.env.ProgressNote("%s; %s", activity, cmp.Or(p.soFar(), fmt.Sprintf("%d of %d requests done", p.doneN, p.allN)))
 }
 
 // Done erases the line.
@@ -142,5 +127,5 @@ func (p *Progress) Done() {
 	}
 	close(p.stop)
 	p.stopped.Wait()
-	fmt.Fprint(p.env.Stderr, "\r\x1b[K")
+	p.env.EraseProgress()
 }

@@ -98,8 +98,12 @@ func answerTimes(b *testing.B, program string, lab *cluster.Lab, flags ...string
 		b.Error(err)
 		return 0, 0
 	}
-	for lines := bufio.NewScanner(screen); lines.Scan(); {
-		if _, finding, ok := strings.Cut(lines.Text(), "so far: "); ok && first == 0 {
+	for progress := bufio.NewReader(screen); ; {
+		line, err := progress.ReadString('\r') // each progress line replaces the last
+		if err != nil {
+			break
+		}
+		if _, finding, ok := strings.Cut(line, "so far: "); ok && first == 0 {
 			first = time.Since(start)
 			b.Log(finding)
 		}

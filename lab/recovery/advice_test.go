@@ -72,15 +72,15 @@ func parseRunbook(text string) (blocks []block) {
 }
 
 func TestParseHint(t *testing.T) {
-	got := parseHint(`ktriage: no quorum on cp-1: cp-2 and cp-3 do not answer
-ktriage: hint: bring them back:
+	got := parseHint(`Error: no quorum on cp-1: cp-2 and cp-3 do not answer
+Hint: bring them back:
     on cp-2: ktriage doctor --node
   if they cannot return, restore:
     on 10.0.0.1: cp a b && cmp a b
     on cp-1: ktriage etcd restore-runbook b
 `)
 	want := []option{
-		{"ktriage: hint: bring them back:", []command{{"cp-2", "ktriage doctor --node"}}},
+		{"Hint: bring them back:", []command{{"cp-2", "ktriage doctor --node"}}},
 		{"if they cannot return, restore:", []command{{"10.0.0.1", "cp a b && cmp a b"}, {"cp-1", "ktriage etcd restore-runbook b"}}},
 	}
 	if !reflect.DeepEqual(got, want) {

@@ -23,9 +23,6 @@ type Decision struct {
 	Gap     *collectors.Gap `json:"gap,omitempty"`
 }
 
-// NeedsLogin reports whether the review failed for lack of valid credentials.
-func (d Decision) NeedsLogin() bool { return d.Gap != nil && d.Gap.Reason == collectors.Unauthorized }
-
 // Review tests the current user's permissions with SelfSubjectAccessReviews.
 func Review(ctx context.Context, src collectors.Source, now time.Time, needs []Need) []Decision {
 	fact := reviews(needs)

@@ -45,7 +45,12 @@ func Connect(ctx context.Context, conf *rest.Config, source live.Config, dir jou
 	}
 	c := &Cluster{api: api{kube}, server: redact.Text(conf.Host), Journal: dir, note: note, conf: conf}
 	c.dns, c.try = clusterDNS{api: c.api, source: source}, c.runCanary
-	system, _ := c.get(ctx, "/api/v1/namespaces/kube-system") // the next request reports an API server that is down
+	system, err := c.get(ctx, "/api/v1/namespaces/kube-system")
+	if err != nil { // the user may only lack this permission
+		if err := CheckAccess(ctx, source); err != nil {
+			return nil, err
+		}
+	}
 	c.uid = string(meta(system).GetUID())
 	return c, nil
 }

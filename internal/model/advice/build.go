@@ -42,7 +42,11 @@ func Build(at command.Place, r checks.Remedy) (Step, bool) {
 	if s.Place.OnNode() && at.Away { // this machine's paths and contexts mean nothing there
 		at.Connection = command.Connection{Subcommands: at.Connection.Subcommands}
 	}
-	s.Line, _ = render(at, r)
+	typedAt := at
+	if s.Place.OnNode() && !slices.Equal(s.Place.Nodes, []string{at.Value("node")}) {
+		typedAt.Connection.Plugin = false // other nodes have only the plain program
+	}
+	s.Line, _ = render(typedAt, r)
 	s.reach(at)
 	s.Line.Effect = cmp.Or(r.Effect, s.Line.Effect)
 	s.Assumed = at.Kind.Assumed && s.Line.Specific

@@ -227,3 +227,13 @@ func TestCostsShareOneClause(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestOnlyThisNodeHasThePlugin(t *testing.T) {
+	at := command.Place{Target: collectors.Target{Node: "cp-1"}, Connection: command.Connection{Plugin: true}}
+	for node, want := range map[string]string{"cp-1": "kubectl ktriage doctor --node", "cp-2": "ktriage doctor --node"} {
+		step, _ := Build(at, checks.Remedy{Title: "check the node", Command: "ktriage doctor --node", Risk: checks.ReadOnly, On: node})
+		if step.Line.Text != want {
+			t.Errorf("on %s: got %q, want %q", node, step.Line.Text, want)
+		}
+	}
+}

@@ -176,3 +176,6 @@ func (c Connection) missing(args []string) (text string, words int) {
 	}
 	return text, words
 }
+
+// RunsElsewhere reports whether the words before a command in a hint send it to a node or a container.
+func RunsElsewhere(before string) bool { return elsewhere().MatchString(before) }

@@ -93,6 +93,7 @@ func (o Options) Run(c *console.Console, names []string, doctor Doctor) (*Fleet,
 	var wait sync.WaitGroup
 	var mu sync.Mutex
 	done, free := 0, make(chan struct{}, o.Parallel)
+	c.ProgressNote("checking %s", checks.Count(len(names), "cluster"))
 	for i, name := range names {
 		free <- struct{}{}
 		wait.Go(func() {
@@ -106,6 +107,7 @@ func (o Options) Run(c *console.Console, names []string, doctor Doctor) (*Fleet,
 		})
 	}
 	wait.Wait()
+	c.EraseProgress()
 	slices.SortStableFunc(doc.Clusters, func(a, b Member) int {
 		return cmp.Or(cmp.Compare(b.Status.Severity(), a.Status.Severity()),
 			cmp.Compare(b.count(checks.Critical), a.count(checks.Critical)), cmp.Compare(a.Context, b.Context))

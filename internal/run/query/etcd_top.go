@@ -3,7 +3,6 @@ package query
 import (
 	"bytes"
 	"context"
-	"fmt"
 	"io"
 	"time"
 
@@ -72,17 +71,10 @@ func scan(ctx context.Context, env *run.Env, o *run.Origin, rec *capture.Recorde
 	if o.Meta != nil {
 		opts.Wait = func(context.Context, time.Duration) error { return nil }
 	}
-	live, last := env.StderrTTY && o.Meta == nil, time.Time{}
+	var last time.Time
 	opts.Progress = func(keys, bytes int64, at string) {
-		now := env.Now()
-		switch {
-		case live && now.Sub(last) > 200*time.Millisecond:
-			fmt.Fprintf(env.Stderr, "\r\x1b[K%.79s", fmt.Sprintf("ktriage: %d keys, %s, at %q", keys, checks.Bytes(bytes), at))
-			last = now
-		case !live && o.Meta == nil && now.Sub(last) > 10*time.Second:
-			if !last.IsZero() {
-				env.Note("read %d keys, %s, so far", keys, checks.Bytes(bytes))
-			}
+		if now := env.Now(); o.Meta == nil && now.Sub(last) > 200*time.Millisecond {
+			env.ProgressNote("read %d keys (%s), now at %q", keys, checks.Bytes(bytes), at)
 			last = now
 		}
 	}
@@ -91,9 +83,7 @@ func scan(ctx context.Context, env *run.Env, o *run.Origin, rec *capture.Recorde
 		src = recording{src, rec}
 	}
 	u, err := keyspace.Scan(ctx, src, opts)
-	if live {
-		fmt.Fprint(env.Stderr, "\r\x1b[K")
-	}
+	env.EraseProgress()
 	return u, collectors.AsGap(err, collectors.Unreachable)
 }
 

@@ -69,6 +69,7 @@ func Run(ctx context.Context, env *run.Env, opts Options) error {
 				rep := store.Diagnose(ctx, o, run.Job{Checks: run.AtDepth(opts.Checks, deep, opts.Named...), Partial: len(opts.Named) > 0})
 				if ctx.Err() == nil { // a run that was cut short is no report
 					e.Ended(rep, nil)
+					env.WarnOfAccess(rep)
 					kept := store.Deliver(ctx, rep)
 					env.Note("%s: %s%s, in %.0fs%s", rep.Status, checks.Count(len(rep.Problems), "problem"), kept.Episodes, rep.DurationSeconds, kept.Places)
 				}

@@ -44,6 +44,8 @@ type watcher struct {
 	judge   time.Time     // when to judge again
 	moments []*run.Origin // recordings; nil if live
 	shown   int
+
+	nodeCommands []string // of the report on the board
 }
 
 // A seen is what came of one round.
@@ -130,7 +132,7 @@ func (w *watcher) take(s seen) (again bool) {
 			// are better than those of before.
 			w.board.Saw(s.at, s.report.Vitals)
 		}
-		w.board.Judge(s.at, s.report)
+		w.show(s.at, s.report)
 		w.judge = now.Add(min(judgeMost, max(judgeLeast, 2*s.took)))
 	case w.rounds == 1:
 		w.judge = w.started.Add(w.origin.Window)
@@ -158,11 +160,17 @@ func (w *watcher) play(ctx context.Context) {
 	rep, m := w.Diagnose(ctx, o, run.Job{Checks: w.checks})
 	at := m.StartedAt.Add(o.Window)
 	w.board.Saw(at, rep.Vitals)
-	w.board.Judge(at, rep)
+	w.show(at, rep)
 	w.view.Now = at
 	w.view.Note = recordedAt(w.shown, len(w.moments), m.StartedAt)
 	if w.shown < len(w.moments) {
 		every, _ := w.loop.Pace()
 		w.view.Note += fmt.Sprintf(", the next in %s (space pauses)", every)
 	}
+}
+
+// show puts a report on the board.
+func (w *watcher) show(at time.Time, rep *report.Report) {
+	w.board.Judge(at, rep)
+	w.nodeCommands = rep.NodeCommands()
 }

@@ -109,7 +109,7 @@ func (w *watcher) frame() []string {
 	w.tell(w.Now())
 	lines := w.board.Frame(&w.view)
 	for i, l := range lines {
-		lines[i] = w.Rename(l)
+		lines[i] = w.Rename(l, w.nodeCommands...)
 	}
 	return lines
 }

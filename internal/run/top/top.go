@@ -14,7 +14,6 @@ import (
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/run/loop"
 	"github.com/ktriage/ktriage/internal/ui/term"
-	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 // Options describe one ktriage top.
@@ -108,7 +107,7 @@ func inOrder(o *run.Origin) []*run.Origin {
 // once writes one look: the last of several recordings, with what was before.
 func (w *watcher) once(ctx context.Context, moments []*run.Origin) error {
 	w.view.Rows = 0
-	some, hint := false, ""
+	some := false
 	for i, o := range moments {
 		rep, m := w.Diagnose(ctx, o, run.Job{Checks: w.checks})
 		at := w.Now()
@@ -117,14 +116,17 @@ func (w *watcher) once(ctx context.Context, moments []*run.Origin) error {
 			w.view.Note = recordedAt(i+1, len(moments), m.StartedAt)
 		}
 		w.board.Saw(at, rep.Vitals)
-		w.board.Judge(at, rep)
-		w.view.Now, some, hint = at, len(rep.Vitals) > 0, rep.NoVitalsHint()
+		w.show(at, rep)
+		w.view.Now, some = at, len(rep.Vitals) > 0
+	}
+	if failure := w.Access.Failure(); failure != nil && !some {
+		return failure
 	}
 	if err := w.print(); err != nil {
 		return err
 	}
 	if !some {
-		return usererr.Hint(fmt.Errorf("no number could be had"), hint)
+		return run.ErrNoMetrics
 	}
 	return nil
 }
@@ -138,6 +140,6 @@ func (w *watcher) print() error {
 	v := w.view
 	v.Rows = 0
 	text := strings.Join(w.board.Frame(&v), "\n") + "\n"
-	_, err := fmt.Fprint(w.Stdout, w.Rename(text))
+	_, err := fmt.Fprint(w.Stdout, w.Rename(text, w.nodeCommands...))
 	return err
 }

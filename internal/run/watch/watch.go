@@ -182,6 +182,7 @@ func (w *watcher) full(ctx context.Context, o *run.Origin) {
 	first := w.tracker.last == nil
 	w.emit(w.tracker.observe(d))
 	if first {
+		w.env.WarnOfAccess(rep)
 		w.env.Note("watching %s; captures are saved in %s", describe(rep), w.opts.Dir)
 	}
 	if run.SawNothing(rep) && len(rep.Problems) == 0 {

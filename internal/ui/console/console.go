@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/internal/ui/term"
 )
 
@@ -18,37 +19,55 @@ type Console struct {
 	Stdin                io.Reader
 	Stdout, Stderr       io.Writer
 	StdoutTTY, StderrTTY bool
+	NoColor              bool // --color=never
 	Getenv               func(string) string
 	Now                  func() time.Time
 
-	Name    string              // "ktriage" or "kubectl ktriage"
-	Renamer func(string) string // nil if Name is "ktriage"
+	Name    string                                   // "ktriage" or "kubectl ktriage"
+	Renamer func(text string, keep ...string) string // nil if Name is "ktriage"
+
+	// Relayed says that another ktriage, of any release, reads standard error. It expects errors in the form of notes.
+	Relayed bool
 }
 
-// Rename rewrites the ktriage commands in a text to start with Name.
-func (c *Console) Rename(text string) string {
+// notePrefix is how programs, and the near end of --ssh, recognise a note.
+const notePrefix = "ktriage: "
+
+// Rename rewrites the ktriage commands in a text to start with Name, except for those to keep.
+func (c *Console) Rename(text string, keep ...string) string {
 	if c.Renamer == nil {
 		return text
 	}
-	return c.Renamer(text)
+	return c.Renamer(text, keep...)
 }
 
-// Note writes a message to standard error. It redacts it and escapes control
-// characters, since the text may come from a cluster or an untrusted file.
+// Note writes a message to standard error.
 func (c *Console) Note(format string, args ...any) {
-	text := c.Rename(redact.Output(fmt.Sprintf(format, args...)))
-	lines := strings.Split(text, "\n")
+	c.replaceProgress(notePrefix + c.printable(fmt.Sprintf(format, args...)) + "\n")
+}
+
+// PrintError writes why a command failed, and then what to try. The hint may be empty. Neither is wrapped, since
+// they may contain commands.
+func (c *Console) PrintError(message, hint string) {
+	screen := layout.Screen{Color: c.ShowsProgress() && c.Getenv("NO_COLOR") == "" && !c.NoColor}
+	errorLabel, hintLabel := screen.Paint(layout.Critical, "Error:")+" ", screen.Paint(layout.Strong, "Hint:")+" "
+	if c.Relayed {
+		errorLabel, hintLabel = notePrefix, notePrefix+"hint: "
+	}
+	text := errorLabel + c.printable(message) + "\n"
+	if hint != "" {
+		text += hintLabel + c.printable(hint) + "\n"
+	}
+	c.replaceProgress(text)
+}
+
+// printable redacts a text and escapes its control characters, since it may come from a cluster or an untrusted file.
+func (c *Console) printable(text string) string {
+	lines := strings.Split(c.Rename(redact.Output(text)), "\n")
 	for i := range lines {
 		lines[i] = term.Clean(lines[i])
 	}
-	fmt.Fprintf(c.Stderr, "ktriage: %s\n", strings.Join(lines, "\n"))
-}
-
-// ProgressNote is Note, if standard error is a terminal.
-func (c *Console) ProgressNote(format string, args ...any) {
-	if c.StderrTTY {
-		c.Note(format, args...)
-	}
+	return strings.Join(lines, "\n")
 }
 
 // Confirm asks the user to type yes. An interrupt counts as no.

@@ -52,12 +52,14 @@ func untilFunctions(b *testing.B, m kubeadm.Machine) (first time.Duration) {
 	must(b, err)
 	start := time.Now()
 	must(b, cmd.Start())
-	for lines := bufio.NewScanner(screen); lines.Scan(); {
-		if _, functions, ok := strings.Cut(lines.Text(), "so far works: "); ok {
-			b.Logf("%.1f s: %s", time.Since(start).Seconds(), functions)
-			if first == 0 {
-				first = time.Since(start)
-			}
+	for progress := bufio.NewReader(screen); ; {
+		line, err := progress.ReadString('\r') // each progress line replaces the last
+		if err != nil {
+			break
+		}
+		if _, functions, ok := strings.Cut(line, "so far works: "); ok && first == 0 {
+			first = time.Since(start)
+			b.Logf("%.1f s: %s", first.Seconds(), functions)
 		}
 	}
 	must(b, cmd.Wait())

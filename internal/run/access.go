@@ -1,0 +1,35 @@
+package run
+
+import (
+	"errors"
+	"strings"
+
+	"github.com/ktriage/ktriage/internal/model/access"
+	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
+)
+
+// ErrNoMetrics is the error of a command that shows metrics and got none.
+var ErrNoMetrics = usererr.Hint(errors.New("no metric could be read"), "to see why, run: ktriage doctor")
+
+// PreferDiagnosis lets a report take the place of a failure to access the cluster, if it says more. That holds for
+// any problem, such as an expired client certificate, and for an unreachable API server.
+func (env *Env) PreferDiagnosis(rep *report.Report) {
+	if failure := env.Access.Failure(); failure != nil && (failure.Kind == access.Unreachable || len(rep.Problems) > 0) {
+		env.Access.Dismiss()
+	}
+}
+
+// WarnOfAccess prints a failure to access the cluster once, for a command that carries on with its report.
+func (env *Env) WarnOfAccess(rep *report.Report) {
+	env.PreferDiagnosis(rep)
+	if failure := env.Access.Failure(); failure != nil {
+		env.PrintFailure(*failure)
+		env.Access.Dismiss()
+	}
+}
+
+// PrintFailure writes a failure to standard error, with its lines aligned.
+func (env *Env) PrintFailure(failure access.Failure) {
+	env.PrintError(strings.ReplaceAll(failure.Message, "\n", "\n       "), strings.ReplaceAll(env.Connection.Text(failure.Hint), "\n", "\n      "))
+}
