@@ -13,7 +13,7 @@ const doctorSummary = `Diagnose the control plane: what is wrong, why, and what 
 
 Usage:
   ktriage doctor               diagnose the current context
-  ktriage doctor FILE...       diagnose logs, kubectl output or a capture
+  ktriage doctor FILE...       diagnose logs, dumps or a capture
   ktriage doctor --from demo   try it without a cluster
 
 Common flags:
