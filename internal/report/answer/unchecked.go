@@ -2,7 +2,6 @@ package answer
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
@@ -83,7 +82,7 @@ func (w writer) about(findings []report.Finding) (ids, subjects []string) {
 		name := w.r.TargetName(f.Target)
 		if name == f.Target.String() && w.depth == Brief { // that notation is for -v
 			name = string(f.Target.Component)
-			if !strings.ContainsAny(f.Target.Name, "/@") {
+			if f.Target.Component == collectors.Host { // "host" alone does not say which
 				name += prefixed(" ", f.Target.Name)
 			}
 		}
