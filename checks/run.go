@@ -67,7 +67,7 @@ func (p *Pass) run() (why *collectors.Gap, panicked bool) {
 	if len(p.owed) > 0 {
 		return &collectors.Gap{Reason: collectors.Bug, Detail: forgot}, false
 	}
-	return &collectors.Gap{Reason: collectors.NotAsked, Detail: "there was nothing to examine"}, false
+	return &collectors.Gap{Reason: collectors.NotAsked, Detail: "the run collected no data for this check"}, false
 }
 
 // Facts returns the facts that the checks need, each once.

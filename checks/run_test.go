@@ -82,7 +82,7 @@ func TestEveryTargetGetsAVerdict(t *testing.T) {
 				p.OK(m, "%d", 100/(n-1))
 			}
 		}, "x unknown etcd: check x: runtime error: integer divide by zero\nx ok etcd/m1: 1\nx unknown etcd/m2: check x: runtime error: integer divide by zero\nx unknown etcd/m3: dial: refused\n"},
-		{"a check that does nothing", func(*checks.Pass) {}, "x unknown etcd: there was nothing to examine\n"},
+		{"a check that does nothing", func(*checks.Pass) {}, "x unknown etcd: the run collected no data for this check\n"},
 		{"a check that panics at once", func(*checks.Pass) { panic("no") }, "x unknown etcd: check x: no\n"},
 		{"a check that asks for an unknown verdict", func(p *checks.Pass) { p.Judge(collectors.Target{}, checks.Unknown, "fine") },
 			"x unknown etcd: check x: Judge needs a verdict; Unknown takes a gap\n"},

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 // OneLine cuts a text out of a cluster to one line of at most so many bytes and
@@ -25,7 +26,7 @@ const (
 // Quotation returns a message of the cluster as one redacted line. A very long one loses words from its middle,
 // because a message starts with what failed and ends with why. It holds on to nothing of the text.
 func Quotation(message string) string {
-	s := strings.Join(strings.Fields(redact.Prose(message)), " ")
+	s := strings.Join(strings.Fields(phrase.Essence(redact.Prose(message))), " ")
 	const omission = " … "
 	if len(s) > quotationHead+len(omission)+quotationTail {
 		head, tail := s[:quotationHead], s[len(s)-quotationTail:]

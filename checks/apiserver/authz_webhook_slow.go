@@ -91,7 +91,7 @@ func authzWebhookSlow(p *checks.Pass) {
 					WithEffect("such requests are denied unless a later authorizer allows them").
 					Note(checks.NoteDetail, "%s", words)
 			} else {
-				v.WithEffect("no opinion on %s: such requests are denied unless a later authorizer allows them", checks.Count(opened, "request"))
+				v.WithEffect("the webhook gave no opinion on %s, and such requests are denied unless a later authorizer allows them", checks.Count(opened, "request"))
 			}
 			v.Status = checks.Warning
 		}

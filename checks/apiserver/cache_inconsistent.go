@@ -49,12 +49,12 @@ func cacheInconsistent(p *checks.Pass) {
 		case !i.Checks:
 			p.Nothing(t, "no cache consistency checks yet (added in 1.33, on by default from 1.34)")
 		case bad.Window > 0:
-			p.Critical(t, "watch cache of %s was inconsistent with etcd in the window", resource).
+			p.Critical(t, "watch cache of %s was inconsistent with etcd during the sample", resource).
 				Note(checks.NoteTime, "%s failed since startup", checks.Count(bad.Lifetime, "consistency check")).
 				SawAmount(apiserver.StoreIntegrity, "inconsistent "+resource, checks.CountOf(bad.Lifetime), checks.CountOf(0), consistencySource).
 				With(condition.Resource, resource)
 		case bad.Lifetime > 0: // it may have been mended by a cache that started over
-			v := p.Warn(t, "watch cache of %s was inconsistent with etcd %s since startup, but not in the window", resource, checks.Count(bad.Lifetime, "time")).
+			v := p.Warn(t, "watch cache of %s was inconsistent with etcd %s since startup, but not during the sample", resource, checks.Count(bad.Lifetime, "time")).
 				SawAmount(apiserver.StoreIntegrity, "inconsistent "+resource, checks.CountOf(bad.Lifetime), checks.CountOf(0), consistencySource).
 				With(condition.Resource, resource)
 			timeline.Measured(v, checks.OverLifetime)

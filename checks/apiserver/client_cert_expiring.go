@@ -30,7 +30,7 @@ var ClientCertExpiring = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "on each node, check the kubelet's client certificate",
+			Title:   "check the kubelet's client certificate on each node",
 			Command: "openssl x509 -enddate -subject -noout -in {kubelet-cert}",
 			Risk:    checks.ReadOnly,
 			Where:   effect.Described,

@@ -55,10 +55,10 @@ func decodeErrors(p *checks.Pass) {
 		// at most or twice that (k8s.io/apiserver, cacher.go): if a full window
 		// has nothing, it is most likely over, as after a conversion webhook was
 		// away.
-		verdict, role, when := checks.Info, checks.NoteCaveat, "no such error in the window"
+		verdict, role, when := checks.Info, checks.NoteCaveat, "no such error occurred during the sample"
 		switch {
 		case now > 0:
-			verdict, role, when = checks.Warning, checks.NoteTime, checks.Count(now, "error")+" in the window"
+			verdict, role, when = checks.Warning, checks.NoteTime, checks.Count(now, "error")+" during the sample"
 		case i.Broken != "":
 			verdict, when = checks.Warning, fmt.Sprintf(rateUnknown, i.Broken)
 		}

@@ -86,7 +86,7 @@ func errorBudgetBurn(p *checks.Pass) {
 		if s == checks.OK {
 			v.Sampled(total, bad, p.At(burnWarnAt))
 		} else {
-			v.WithEffect("error budget burn rate %.1f (99%% SLO)", bad/total/0.01)
+			v.WithEffect("the error budget burn rate is %.1f (99%% SLO)", bad/total/0.01)
 		}
 	}
 }

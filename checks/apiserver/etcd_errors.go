@@ -94,5 +94,5 @@ func mostErrors(c apiserver.StoreCount) (operation, words string) {
 	if worst == "" {
 		return "", ""
 	}
-	return worst, fmt.Sprintf("most frequent: %s (%.0f)", worst, most)
+	return worst, fmt.Sprintf("the call that fails most often is %s (%.0f in all)", worst, most)
 }

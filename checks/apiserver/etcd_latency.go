@@ -114,5 +114,5 @@ func slowOp(s apiserver.Store, v checks.LatencyVerdict) string {
 	if worst == "" || v.Above == 0 {
 		return ""
 	}
-	return fmt.Sprintf("most often slow: %s (%.0f of %.0f)", worst, most, of)
+	return fmt.Sprintf("the call that is slow most often is %s (%.0f of %.0f)", worst, most, of)
 }

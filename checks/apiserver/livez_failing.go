@@ -54,10 +54,10 @@ func livezFailing(p *checks.Pass) {
 		if justStarted || othersMayServe {
 			status = checks.Warning
 		}
-		v := p.Judge(t, status, "/livez failing: %s", failed(h)).Number("failed", float64(len(h.Failed))).
+		v := p.Judge(t, status, "/livez fails: %s", failed(h)).Number("failed", float64(len(h.Failed))).
 			Saw(apiserver.Livez, "failed", checks.List(h.Failed, 10), "none", "kube-apiserver: /livez")
 		if justStarted {
-			v.Note(checks.NoteCaveat, "checked %s after startup", checks.Span(process.Uptime))
+			v.Note(checks.NoteCaveat, "it was checked only %s after startup", checks.Span(process.Uptime))
 		} else {
 			v.WithEffect("the kubelet will restart it if this continues")
 		}

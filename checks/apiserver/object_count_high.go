@@ -127,7 +127,7 @@ func objectCountHigh(p *checks.Pass) {
 		others = append(others, fmt.Sprintf("%d %s", o.n, o.resource))
 	}
 	if len(others) > 0 {
-		v.Note(checks.NoteReason, "also above the tested number: %s", checks.List(others, 4))
+		v.Note(checks.NoteReason, "the tested number is also exceeded by %s", checks.List(others, 4))
 	}
 	v.Note(checks.NoteCaveat, "%s", note)
 	for _, o := range beyond[:min(5, len(beyond))] {

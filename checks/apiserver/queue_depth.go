@@ -53,7 +53,7 @@ func queueDepth(p *checks.Pass) {
 			p.OK(t, "%s in an APF queue that was empty %s earlier", waiting(all), checks.Span(f.Elapsed)).Number("queued", all)
 			continue
 		case f.Elapsed == 0: // a moment
-			status, role, when = checks.Info, checks.NoteCaveat, "duration unknown"
+			status, role, when = checks.Info, checks.NoteCaveat, "one sample does not show how long this has lasted"
 		}
 		p.Judge(t, status, "%s in the APF queue of priority level %s (%s)", waiting(worst.Queued[1]), worst.Name, checks.Count(worst.Seats, "seat")).
 			Note(role, "%s", when).Note(checks.NoteReason, "%s", filler(p, t, worst.Name)).

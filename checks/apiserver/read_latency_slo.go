@@ -40,9 +40,9 @@ func readLatencySLO(p *checks.Pass) {
 	for t, l := range checks.Each(p, apiserver.Latency) {
 		single := checks.JudgeLatency(l.Single.All, sloLimits(singleReadSLO)...)
 		many := checks.JudgeLatency(l.Many.All, sloLimits(listSLO)...)
-		worst, of, what := single, l.Single, "single reads"
+		worst, of, what := single, l.Single, "single-object read latency"
 		if many.Status > single.Status {
-			worst, of, what = many, l.Many, "lists"
+			worst, of, what = many, l.Many, "LIST latency"
 		}
 		if worst.Status == checks.Unknown {
 			p.Nothing(t, "no read request in the window")

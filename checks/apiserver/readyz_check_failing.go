@@ -72,7 +72,7 @@ func readyzCheckFailing(p *checks.Pass) {
 		case all:
 			status = checks.Critical
 		case t.Name == "" && len(fleet.Known) != 1:
-			note = "checked only on the instance that responded"
+			note = "only the instance that responded was checked"
 		}
 		if all && len(answers) > 1 && status == checks.Critical {
 			role, note = checks.NoteDetail, "/readyz fails on every instance"

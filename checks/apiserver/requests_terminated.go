@@ -25,12 +25,12 @@ var RequestsTerminated = &checks.Check{
 	Needs:     []collectors.Any{apiserver.Terminations, apiserver.Requests},
 	Remedies: []checks.Remedy{
 		{
-			Title:   "for 429s, list the queued requests and their users",
+			Title:   "list the queued requests and their users, to explain the 429s",
 			Command: "kubectl get --raw '/debug/api_priority_and_fairness/dump_requests?includeRequestDetails=1'",
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "for 504s, find the slow step in the request traces",
+			Title:   "find the slow step in the request traces, to explain the 504s",
 			Command: `{logs kube-apiserver} | grep -E 'Timeout or abort|Trace\['`,
 			Risk:    checks.ReadOnly,
 		},

@@ -130,7 +130,7 @@ func resourceFlood(p *checks.Pass) {
 		p.OK(t, "%.1f writes per second, none to operator-managed resources", writes).Note(checks.NoteCaveat, "%s", note)
 		return
 	}
-	rate := fmt.Sprintf("%s: %.1f writes per second, %s of all writes", top.resource, top.written, checks.Percent(top.share))
+	rate := fmt.Sprintf("%s get %.1f writes per second, which is %s of all writes", top.resource, top.written, checks.Percent(top.share))
 	if top.written < p.At(floodRateAt) || top.share < p.At(floodShareAt) {
 		p.OK(t, "%s", rate).Note(checks.NoteCaveat, "%s", note).Number("rate", top.written)
 		return

@@ -75,7 +75,7 @@ func serviceIPExhausted(p *checks.Pass) {
 		effect := ""
 		for _, name := range slices.Sorted(maps.Keys(pools)) {
 			if n := pools[name].Failed.Window; n > 0 && pools[name].Free == 0 {
-				s, effect = checks.Warning, fmt.Sprintf("allocation failed for %s in the window", checks.Count(n, "Service"))
+				s, effect = checks.Warning, fmt.Sprintf("allocation failed for %s during the sample", checks.Count(n, "Service"))
 			}
 		}
 		diagnosis := ""

@@ -41,12 +41,12 @@ func larger(a, b apiserver.Row) bool {
 	return a.Operation.String()+a.Code < b.Operation.String()+b.Code
 }
 
-// mostly names the largest part of a count: "most frequent: 500 POST pods (31)".
+// mostly names the largest part of a count: "the most frequent response is 500 to POST pods (31 in all)".
 func mostly(top apiserver.Row, n float64) string {
 	if n == 0 {
 		return ""
 	}
-	return fmt.Sprintf("most frequent: %s %s (%.0f)", top.Code, top.Operation, n)
+	return fmt.Sprintf("the most frequent response is %s to %s (%.0f in all)", top.Code, top.Operation, n)
 }
 
 // shareOf writes a part of a whole: "0 of 412 requests", "31 of 412 requests (7.5%)".

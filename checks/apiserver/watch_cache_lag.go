@@ -26,7 +26,7 @@ var WatchCacheLag = &checks.Check{
 	Needs:     []collectors.Any{apiserver.WatchCaches},
 	Remedies: []checks.Remedy{
 		{
-			Title:   "on an etcd node, check for slow watchers",
+			Title:   "check for slow watchers on an etcd node",
 			Command: "{etcd-metrics} | grep -E '^etcd_debugging_mvcc_(slow_watcher|pending_events)_total'",
 			Risk:    checks.ReadOnly,
 			Where:   effect.Described,

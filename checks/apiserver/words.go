@@ -10,7 +10,7 @@ import (
 )
 
 // rateUnknown is the caveat of a count since startup. Its argument says why there is no second sample.
-const rateUnknown = "current rate unknown: %s"
+const rateUnknown = "the current rate is unknown: %s"
 
 // target is an instance as a thing that is judged.
 func target(i apiserver.Instance) collectors.Target {

@@ -93,7 +93,7 @@ func slowest(d apiserver.Durations, v checks.LatencyVerdict) string {
 		if v.Basis == checks.OverLifetime {
 			n = x.Lifetime.Count
 		}
-		return fmt.Sprintf("most often slow: %s (%.0f of %.0f)", op, above, n)
+		return fmt.Sprintf("the call that is slow most often is %s (%.0f of %.0f)", op, above, n)
 	}
 	return ""
 }

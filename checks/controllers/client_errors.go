@@ -121,7 +121,7 @@ func clientErrors(p *checks.Pass, e *leases.Elected) {
 				Note(checks.NoteDetail, "of %s, %s", checks.Count(c.Total, "request"), strings.Join(why, ", ")).Flag(condition.Denied)
 		case slices.Contains(marks, "403"):
 			refused = true
-			v = withRights(p, e, p.Warn(t, "API errors: of %s, %s", checks.Count(c.Total, "request"), strings.Join(why, ", "))).
+			v = withRights(p, e, p.Warn(t, "API calls fail: of %s, %s", checks.Count(c.Total, "request"), strings.Join(why, ", "))).
 				Note(checks.NoteReason, "%s", mayNot(p, e)).Flag(condition.Denied)
 		case len(why) > 0 && c.NoAnswer == c.Total && len(c.Unanswered) > 0:
 			v = p.Warn(t, "cannot reach the API server at %s, the server in its kubeconfig", checks.List(c.Unanswered, 2)).
@@ -130,7 +130,7 @@ func clientErrors(p *checks.Pass, e *leases.Elected) {
 				OnlyRemedy(checks.Remedy{Title: "compare that address with the API servers'", Risk: checks.ReadOnly,
 					Command: "kubectl -n default get endpointslice kubernetes"})
 		case len(why) > 0:
-			v = p.Warn(t, "API errors: of %s, %s", checks.Count(c.Total, "request"), strings.Join(why, ", "))
+			v = p.Warn(t, "API calls fail: of %s, %s", checks.Count(c.Total, "request"), strings.Join(why, ", "))
 		default:
 			v = p.OK(t, "%.0f of %s failed", failed, checks.Count(c.Total, "request")).Note(checks.NoteDetail, "%s", writesRefused(c))
 			v.Sampled(c.Total, max(failed, c.TooMany), failWarn)
@@ -159,7 +159,7 @@ func clientErrors(p *checks.Pass, e *leases.Elected) {
 	case len(r.Barred) > 0:
 		// Its flags say that the controllers come as these, and the API server what they may.
 		v := withRights(p, e, p.Warn(e.Self(), "lacks RBAC permission to %s", checks.List(r.Denied, 3))).
-			Note(checks.NoteCaveat, "no denied request was seen, but retries back off").
+			Note(checks.NoteCaveat, "no denied request was seen, but it may be waiting to retry").
 			Mark("403")
 		rejectedWith(v, "403")
 		for _, account := range r.Barred {

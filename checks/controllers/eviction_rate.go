@@ -36,7 +36,7 @@ var EvictionRate = &checks.Check{
 		count(p, counter{
 			of:    func(t controllers.Tally) controllers.Counted { return t.Evictions },
 			field: "nodes given up and their pods evicted",
-			what:  "node evictions", status: checks.Warning, source: "project default; kubernetes --node-eviction-rate is 0.1/s",
+			what:  "node eviction", status: checks.Warning, source: "project default; kubernetes --node-eviction-rate is 0.1/s",
 		})
 	},
 }

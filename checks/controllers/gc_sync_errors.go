@@ -36,7 +36,7 @@ var GCSyncErrors = &checks.Check{
 		count(p, counter{
 			of:    func(t controllers.Tally) controllers.Counted { return t.GC },
 			field: "failed attempts of the garbage collector to follow all kinds of objects",
-			what:  "garbage collector sync failures", status: checks.Warning, source: "cluster-kube-controller-manager-operator GarbageCollectorSyncFailed",
+			what:  "garbage collector sync failure", status: checks.Warning, source: "cluster-kube-controller-manager-operator GarbageCollectorSyncFailed",
 			lasting: gcLasting,
 		})
 	},

@@ -68,7 +68,7 @@ func generationLag(p *checks.Pass) {
 			if oldest.Untimed() {
 				lag = "an unknown time"
 			}
-			v := p.Judge(t, s, "not reconciled: observedGeneration of %s lags for %s (%s)", strings.Join(parts, ", "), lag, oldest.Example).
+			v := p.Judge(t, s, "changes are not reconciled: observedGeneration of %s has lagged for %s (%s)", strings.Join(parts, ", "), lag, oldest.Example).
 				SawAmount(controllers.Work, "behind", checks.CountOf(behind), checks.CountOf(0), "").
 				SawAmount(controllers.Work, "oldest", checks.SpanOf(oldest.Oldest), checks.SpanOf(controllers.Patience), "project default; a watch takes milliseconds").
 				Measure(condition.Objects, float64(behind)).Number("oldest", oldest.Oldest.Seconds())

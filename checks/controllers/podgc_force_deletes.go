@@ -27,7 +27,7 @@ var PodGCForceDeletes = &checks.Check{
 		count(p, counter{
 			of:    func(t controllers.Tally) controllers.Counted { return t.Forced },
 			field: "pods deleted by force, their nodes being gone,",
-			what:  "pods of lost nodes force-deleted", status: checks.Warning, source: "project default",
+			what:  "force-deleted orphaned pod", status: checks.Warning, source: "project default",
 		})
 	},
 }

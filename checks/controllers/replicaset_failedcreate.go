@@ -80,7 +80,7 @@ func failedCreate(p *checks.Pass) {
 				quota = groupOf(groups(), x).Cause
 			}
 			cause, quote := describeRefusal(x.By, x.Name, x.Message, quota)
-			v := p.Judge(t, s, "%s: %s", failedCreates(x.Missing, x.Objects, checks.Count(x.Objects, "ReplicaSet")), cause).
+			v := p.Judge(t, s, "%s because %s", failedCreates(x.Missing, x.Objects, checks.Count(x.Objects, "ReplicaSet")), cause).
 				About(subject.Object("ReplicaSet", x.Example)).Quote(quote).
 				Saw(controllers.Refused, "ReplicaFailure", x.Message, "", "").
 				Measure(condition.Pods, float64(x.Missing)).Measure(condition.Objects, float64(x.Objects)).Mark("by=" + string(x.By))
@@ -108,9 +108,9 @@ func failedCreate(p *checks.Pass) {
 // failedCreates counts the missing pods. It mentions their owners if there are others than the finding's subject.
 func failedCreates(pods, owners int, ownersInWords string) string {
 	if owners == 1 {
-		return "FailedCreate: " + checks.Count(pods, "pod") + " not created"
+		return checks.Count(pods, "pod") + " cannot be created (FailedCreate)"
 	}
-	return "FailedCreate: " + checks.Count(pods, "pod") + " of " + ownersInWords + " not created"
+	return checks.Count(pods, "pod") + " of " + ownersInWords + " cannot be created (FailedCreate)"
 }
 
 // describeRefusal returns why pods are rejected, and the API server's error. quota is the cause with the numbers of a

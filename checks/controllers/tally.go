@@ -11,7 +11,7 @@ import (
 // A counter is one of a controller manager's that is good at zero.
 type counter struct {
 	of     func(controllers.Tally) controllers.Counted
-	what   string // what it counts, after a number
+	what   string // what it counts, as a singular noun
 	field  string // the name of the evidence, by which consumers of reports select
 	status checks.Status
 	source string
@@ -29,13 +29,13 @@ func count(p *checks.Pass, c counter) {
 		case !n.Served:
 			p.Nothing(t, "the metric is absent: unsupported by this version, or never incremented")
 		case x.Broken != "":
-			p.Unknown(t, collectors.Gapf(collectors.NotAsked, "current rate unknown: %s", x.Broken))
+			p.Unknown(t, collectors.Gapf(collectors.NotAsked, "the current rate is unknown: %s", x.Broken))
 		case n.Window > 0:
-			v := p.Judge(t, c.status, "%.0f %s in %s (%.0f since it started)", n.Window, c.what, checks.Span(x.Elapsed), n.Lifetime).
+			v := p.Judge(t, c.status, "%s in %s (%.0f since it started)", checks.Count(n.Window, c.what), checks.Span(x.Elapsed), n.Lifetime).
 				SawAmount(controllers.Tallies, c.field, checks.CountOf(n.Window), checks.CountOf(0), c.source).Number("count", n.Window)
 			timeline.Grace{Count: int(n.Lifetime), Retries: int(c.lasting) - 1}.Apply(v)
 		default:
-			p.OK(t, "0 %s in %s (%.0f since it started)", c.what, checks.Span(x.Elapsed), n.Lifetime).
+			p.OK(t, "%s in %s (%.0f since it started)", checks.Count(0, c.what), checks.Span(x.Elapsed), n.Lifetime).
 				SawAmount(controllers.Tallies, c.field, checks.CountOf(0), checks.CountOf(0), c.source)
 		}
 	}

@@ -102,9 +102,9 @@ func workloadFailedCreate(p *checks.Pass) {
 		why, quote := describeRefusal(g.By, g.Refuser, g.Said, g.Cause)
 		what := failedCreates(g.Pods, len(g.Workloads)+g.More, strings.Join(of, " and "))
 		if past {
-			what = fmt.Sprintf("%s had a pod rejected %s ago, but progressed since", strings.Join(of, " and "), checks.Span(g.SaidAgo.Duration()))
+			what = fmt.Sprintf("%s made progress after a pod was rejected %s ago", strings.Join(of, " and "), checks.Span(g.SaidAgo.Duration()))
 		}
-		v := p.Judge(collectors.Target{Component: collectors.Controllers, Name: g.Example}, s, "%s: %s", what, why).Quote(quote).
+		v := p.Judge(collectors.Target{Component: collectors.Controllers, Name: g.Example}, s, "%s because %s", what, why).Quote(quote).
 			Saw(controllers.RefusedPods, "FailedCreate", g.Said, "", "").
 			Measure(condition.Pods, float64(g.Pods)).Measure(condition.Objects, float64(len(g.Workloads)+g.More)).Mark("by=" + string(g.By))
 		rejectedBy(v, g.By)

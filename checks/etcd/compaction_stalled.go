@@ -124,9 +124,9 @@ func compactionStalled(p *checks.Pass) {
 			v = p.Info(m, "no compaction since the API servers started, at most %s ago", checks.Span(running)).
 				Note(checks.NoteCaveat, "the first compaction comes after two intervals")
 		case h.SinceCompaction < 0:
-			v = p.Warn(m, "no compaction in the %s since it started", checks.Span(h.Uptime))
+			v = p.Warn(m, "no compaction has run in the %s since it started", checks.Span(h.Uptime))
 		case h.SinceCompaction > due:
-			v = p.Warn(m, "compaction stalled: last run %s ago", checks.Span(h.SinceCompaction)).
+			v = p.Warn(m, "compaction stalled: it last ran %s ago", checks.Span(h.SinceCompaction)).
 				Note(checks.NoteDetail, "%s retained", checks.Count(kept, "revision"))
 		default:
 			v = p.OK(m, "last compaction %s ago; %s retained", checks.Span(h.SinceCompaction), checks.Count(kept, "revision"))

@@ -29,7 +29,7 @@ var CorruptAlarm = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "on every member with enough free disk space, back up the data directory first",
+			Title:   "back up the data directory first, on every member with enough free disk space",
 			Command: "cp -a {etcd-data} {etcd-data}.$(date +%s)",
 			Risk:    checks.Safe,
 			Where:   effect.Described,

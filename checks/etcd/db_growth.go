@@ -69,7 +69,7 @@ func dbGrowth(p *checks.Pass) {
 				WithEffect("at this rate it is full in %s", checks.Span(time.Duration(max(0, room)/rate*float64(time.Second)))).
 				SawAmount(etcd.WriteMetrics, "written", checks.BytesOf(history).As("%s in %s", checks.BytesOf(history), checks.Span(retained)), checks.BytesOf(room), retainedSource)
 		case ok && full <= p.Span(growthHorizonAt):
-			v = p.Warn(m, "database growing fast: %.0f new keys in %s (%s/s)", w.New(), checks.Seconds(w.Bytes.Elapsed), checks.Bytes(int64(w.New()*keySize(w)/w.Bytes.Elapsed))).
+			v = p.Warn(m, "database is growing fast: %.0f new keys in %s (%s/s)", w.New(), checks.Seconds(w.Bytes.Elapsed), checks.Bytes(int64(w.New()*keySize(w)/w.Bytes.Elapsed))).
 				WithEffect("the %s left below the quota will be full in %s", checks.Bytes(int64(room)), checks.Span(full)).
 				Record(etcd.WriteMetrics, checks.Measurement{
 					Field: "full in", Value: checks.SpanOf(full), Limit: checks.SpanOf(p.Span(growthHorizonAt)), Floor: true, Source: growthSource,

@@ -54,7 +54,7 @@ func defragInflight(p *checks.Pass) {
 		case d.Now:
 			v = timeline.Grace{Wait: defragTime}.Apply(p.Warn(m, "defragmentation in progress, blocking requests"))
 		case d.Before, ended.Count > 0:
-			v = p.Info(m, "defragmentation finished during the window")
+			v = p.Info(m, "defragmentation finished during the sample")
 		default:
 			v = p.OK(m, "is not being defragmented")
 		}
@@ -68,7 +68,7 @@ func defragInflight(p *checks.Pass) {
 			v.Measure(condition.Mean, min(1, ended.Sum/d.Watched.Seconds())*ended.Mean()/2)
 		}
 		if db, gap := checks.Of(p, etcd.DB, m); gap == nil && v.Status != checks.OK {
-			v.Note(checks.NoteReason, "it takes longer the more data is in use: %s", checks.Bytes(db.InUse))
+			v.Note(checks.NoteReason, "defragmentation takes longer with more data, and %s is in use", checks.Bytes(db.InUse))
 		}
 		if d.Now {
 			v.WithEffect("the API servers that use this member wait for it")

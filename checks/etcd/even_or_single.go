@@ -56,7 +56,7 @@ func evenOrSingle(p *checks.Pass) {
 		v = p.Info(etcd.Cluster, "single voting member").
 			WithEffect("that member's failure takes down the control plane")
 	case n%2 == 0:
-		v = p.Warn(etcd.Cluster, "even member count: %s tolerate %s, no better than one member fewer", voters(n), mayFail(may))
+		v = p.Warn(etcd.Cluster, "even member count: %s tolerate %s, and one member fewer would do as well", voters(n), mayFail(may))
 	case n > mostVoters:
 		v = p.Warn(etcd.Cluster, "too many members: %s tolerate %s, but every write waits for %d of them", voters(n), mayFail(may), q.Need())
 	default:

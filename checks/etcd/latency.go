@@ -66,7 +66,7 @@ func (j judged) evidence(v *checks.Verdict, f collectors.Any) {
 	}
 	v.Note(checks.NoteDetail, "%s", samples)
 	if j.Thin && !j.Status.Bad() {
-		v.Note(checks.NoteCaveat, "too few samples to rule out worse")
+		v.Note(checks.NoteCaveat, "there are too few samples to rule out a higher latency")
 	}
 	timeline.Measured(v, j.Basis)
 	if j.Thin {

@@ -64,7 +64,7 @@ func memberStalled(p *checks.Pass) {
 				checks.Seconds(slowest.Seconds()), checks.Seconds(rtt))
 			continue
 		}
-		p.Judge(m, status, "member pauses, probably CPU starvation: peer RTT to it is %s", checks.Seconds(rtt)).
+		p.Judge(m, status, "the member pauses, probably from CPU starvation: peer RTT to it is %s", checks.Seconds(rtt)).
 			Note(checks.NoteDetail, "ktriage's requests took %s", extremes.Durations(fastest, slowest)).
 			SawAmount(etcd.ScrapeTimes, "slowest response", checks.SecondsOf(slowest.Seconds()), checks.SecondsOf(stallPause.Seconds()), stallSource).
 			SawAmount(etcd.PeerMetrics, "peer RTT to it", checks.SecondsOf(rtt), checks.SecondsOf(rttWarn), rttSource).

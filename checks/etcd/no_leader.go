@@ -86,14 +86,14 @@ func noLeader(p *checks.Pass) {
 		case led > 0 && 2*(judged-led) > len(answers):
 			v = p.Warn(m, "has no leader: %d of %d members have none", judged-led, len(answers)).Flag(condition.Most)
 		case led > 0 && r.HadLeader:
-			v = p.Warn(m, "lost its leader during the window, while %d of %d members have one", led, judged).TooFew()
+			v = p.Warn(m, "lost its leader during the sample, while %d of %d members have one", led, judged).TooFew()
 		case led > 0:
 			v = p.Warn(m, "is isolated or still starting: it has no leader, while %d of %d members have one", led, judged)
 		case q.Witness != "":
 			v = p.Warn(m, "is isolated or still starting: it has no leader, although %s", q.Witness)
 		case r.HadLeader && r.Looks > 1:
 			// An election takes a second or two: look longer before it is more.
-			v = p.Warn(m, "lost its leader during the window, and no member has one").TooFew()
+			v = p.Warn(m, "lost its leader during the sample, and no member has one").TooFew()
 		case !q.Impossible():
 			v = p.Warn(m, "has no leader").
 				Note(checks.NoteCaveat, "the unreachable members may have a leader")

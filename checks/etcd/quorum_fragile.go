@@ -54,7 +54,7 @@ func quorumFragile(p *checks.Pass) {
 		return
 	case spare == 0 && len(q.Down) > 0:
 		v = p.Warn(etcd.Cluster, "%s: one more failure stops all writes", q).
-			Note(checks.NoteReason, "down: %s", checks.List(q.Down, 4))
+			Note(checks.NoteReason, "etcd is down on %s", checks.List(q.Down, 4))
 	case len(q.Unsure) >= spare && len(q.Unsure) > 0:
 		g := *q.Gap
 		g.Detail = fmt.Sprintf("%s; the state of %s is unknown: %s", q, checks.List(q.Unsure, 4), g.Detail)

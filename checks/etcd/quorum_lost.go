@@ -25,13 +25,13 @@ var QuorumLost = &checks.Check{
 	Needs:     []collectors.Any{etcd.Votes},
 	Remedies: []checks.Remedy{
 		{
-			Title:   "on the node of each failed member, find out why etcd is not running",
+			Title:   "find out why etcd is not running, on the node of each failed member",
 			Command: "{containers etcd}; {container-log etcd 50}",
 			Risk:    checks.ReadOnly,
 			Where:   effect.Described,
 		},
 		{
-			Title:   "on a surviving member with enough free disk space, back up the data directory",
+			Title:   "back up the data directory on a surviving member with enough free disk space",
 			Command: "cp -a {etcd-data} {etcd-data}.$(date +%s)",
 			Risk:    checks.Safe,
 			Where:   effect.Described,
@@ -44,7 +44,7 @@ var QuorumLost = &checks.Check{
 			If:      "a majority is permanently lost", Where: effect.ControlPlaneNode,
 		},
 		{
-			Title: "as a last resort, restore a snapshot; this is one step of the " +
+			Title: "restore a snapshot only as a last resort; this is one step of the " +
 				"distribution's procedure",
 			Command: "{restore-etcd}",
 			If:      "a majority is permanently lost",
@@ -74,14 +74,14 @@ func quorumLost(p *checks.Pass) {
 	case down:
 		v = p.Critical(etcd.Cluster, "quorum lost: %s", q).
 			WithEffect("writes and linearizable reads fail").
-			Note(checks.NoteReason, "down: %s", checks.List(q.Down, 4))
+			Note(checks.NoteReason, "etcd is down on %s", checks.List(q.Down, 4))
 	case q.Reader != "":
 		v = p.OK(etcd.Cluster, "%s; %s served a linearizable read, which proves quorum", q, q.Reader)
 	case q.Impossible():
 		v = p.Critical(etcd.Cluster, "quorum lost: %s", q).
 			WithEffect("writes and linearizable reads fail").
-			Note(checks.NoteReason, "no leader: %s", checks.List(q.Leaderless, 4)).
-			Note(checks.NoteReason, "no response: %s", checks.List(slices.Concat(q.Down, q.Silent, q.Unsure), 4))
+			Note(checks.NoteReason, "no leader is known to %s", checks.List(q.Leaderless, 4)).
+			Note(checks.NoteReason, "no response came from %s", checks.List(slices.Concat(q.Down, q.Silent, q.Unsure), 4))
 	default:
 		g := collectors.Gap{Reason: collectors.NotAsked, Detail: "no voting member responded"}
 		if q.Gap != nil {

@@ -17,7 +17,7 @@ var (
 		Recipe:  "etcd-member-remove",
 	}
 	previewReplacement = checks.Remedy{
-		Title:   "on the node of a member with damaged data, preview rebuilding it from the others",
+		Title:   "preview rebuilding a member with damaged data from the others, on that member's node",
 		Command: "{replace-member} --dry-run",
 		Risk:    checks.Safe,
 		Where:   effect.Described,
@@ -38,7 +38,7 @@ var (
 
 // replaceOdd follows previewReplacement where the members' data differs.
 var replaceOdd = checks.Remedy{
-	Title:   "on the node of the member that differs from the majority, rebuild it from the others; the plan is shown first",
+	Title:   "rebuild the member that differs from the majority, on that member's node; the plan is shown first",
 	Command: "{replace-member}",
 	Risk:    checks.Disruptive,
 	Cost:    effect.Harmless,

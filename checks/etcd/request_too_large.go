@@ -64,7 +64,7 @@ func requestTooLarge(p *checks.Pass) {
 		case a.Gap != nil:
 			gap = a.Gap
 		case !a.Value.Watched:
-			gap = collectors.Gapf(collectors.NotAsked, "current rate unknown: %s", a.Value.Why)
+			gap = collectors.Gapf(collectors.NotAsked, "the current rate is unknown: %s", a.Value.Why)
 		default:
 			watched++
 			sum.Delta, sum.Total = sum.Delta+a.Value.Delta, sum.Total+a.Value.Total
@@ -121,7 +121,7 @@ func refusedOperation(p *checks.Pass) (worst apiserver.Row, words string) {
 		}
 	}
 	if worst.Window > 0 {
-		words = fmt.Sprintf("most HTTP 500s: %s (%.0f)", worst.Operation, worst.Window)
+		words = fmt.Sprintf("the request that most often gets HTTP 500 is %s (%.0f in all)", worst.Operation, worst.Window)
 	}
 	return worst, words
 }

@@ -26,7 +26,7 @@ var SlowReadIndex = &checks.Check{
 	Needs:     slices.Concat([]collectors.Any{etcd.ReadIndexes, etcd.ServerMetrics, etcd.PeerMetrics}, suspects, demand),
 	Remedies: []checks.Remedy{
 		{Title: "check that all members agree on the leader", Command: "{ktriage etcd status}", Risk: checks.ReadOnly},
-		{Title: "on the leader's node, check CPU usage and I/O wait", Command: "{load}", Risk: checks.ReadOnly, Where: effect.Described},
+		{Title: "check CPU usage and I/O wait on the leader's node", Command: "{load}", Risk: checks.ReadOnly, Where: effect.Described},
 	},
 	Run: slowReadIndex,
 }

@@ -103,7 +103,7 @@ func versionKnownBad(p *checks.Pass) {
 				more = fmt.Sprintf("this version has %s", checks.Count(len(found)-1, "more bug"))
 			}
 			p.Judge(m, found[0].status, "runs %s: %s", r.Version, found[0].what).
-				Note(checks.NoteDetail, "%s", more).Note(checks.NoteReason, "fixed in 3.%d.%d", v.Minor, fix).
+				Note(checks.NoteDetail, "%s", more).Note(checks.NoteReason, "this is fixed in 3.%d.%d", v.Minor, fix).
 				Saw(r.By, "version", r.Version, fmt.Sprintf("3.%d.%d", v.Minor, found[0].good[v.Minor]), found[0].source).
 				Number("faults", float64(len(found)))
 		case old:

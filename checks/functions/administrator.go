@@ -18,7 +18,7 @@ func deniesAdministrator(p *checks.Pass, gap *collectors.Gap) bool {
 
 var administratorRemedies = []checks.Remedy{
 	{
-		Title:   "on the first control-plane node, see whether only the ClusterRoleBinding is missing, or the cluster's other objects too",
+		Title:   "check on the first control-plane node whether only the ClusterRoleBinding is missing, or the cluster's other objects too",
 		Command: "kubectl --kubeconfig {etc super-admin.conf} get namespaces,clusterrolebindings",
 		Risk:    checks.ReadOnly,
 		Where:   effect.Described,

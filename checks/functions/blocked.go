@@ -103,7 +103,7 @@ func (r rejection) report(p *checks.Pass, t collectors.Target, s checks.Status) 
 	var v *checks.Verdict
 	switch {
 	case r.policy == nil:
-		v = p.Judge(t, s, "all %.0f writes to %s in the window were rejected by admission or validation", r.count, r.resource)
+		v = p.Judge(t, s, "all %.0f writes to %s during the sample were rejected by admission or validation", r.count, r.resource)
 	case r.policy.Total:
 		v = p.Judge(t, s, "ValidatingAdmissionPolicy %s denies every %s of %s", r.policy.Name, r.operation, r.resource).
 			Note(checks.NoteReason, "the policy's expression is false, and it exempts no user or namespace")

@@ -64,7 +64,7 @@ func schedule(p *checks.Pass, t collectors.Target) string {
 	lasting := min(waited, waiting.At.Sub(a.Scheduled.At)) >= settle
 	// Where nodes are added on demand, those that exist do not show what the next pod will get.
 	if !everyPod || !lasting || !a.Whole || autoscaler.For(p, w.ID()) != "" {
-		return fmt.Sprintf("%s has fitted on no node for %s: %s", w.ID(), checks.Span(waited), w.Key)
+		return fmt.Sprintf("%s has been unschedulable for %s: %s", w.ID(), checks.Span(waited), w.Key)
 	}
 	p.Critical(t, "no node takes new pods: %s", w.Key).
 		WithEffect("%s unschedulable for up to %s (%s)", checks.Count(len(rejected), "pod"), checks.Span(waited), w.ID()).

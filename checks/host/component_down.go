@@ -48,7 +48,7 @@ func exited(p *checks.Pass, c host.Container) string {
 	if c.Reason != "" && c.Reason != "Error" {
 		code += ", " + oneLine(c.Reason)
 	}
-	return fmt.Sprintf("exited %s ago with %s", checks.Span(p.Now().Sub(c.Finished)), code)
+	return fmt.Sprintf("it exited %s ago with %s", checks.Span(p.Now().Sub(c.Finished)), code)
 }
 
 // exitRole makes a container's exit code the reason if its log gives none.
@@ -149,7 +149,7 @@ func reportDown(p *checks.Pass, n host.Node, r host.Role) {
 	if supervises && len(n.Of(host.APIServer)) > 0 {
 		v.WithEffect("%s keep running unsupervised", checks.List(running(n), 4)).Status = checks.Warning
 	} else if ended && why.Kind != condition.ImageUnavailable {
-		v.Note(exitRole(why), "%s, %s", exited(p, last), checks.Count(last.Attempt+1, "start"))
+		v.Note(exitRole(why), "%s, after %s", exited(p, last), checks.Count(last.Attempt+1, "start"))
 	}
 	manifest, _ := n.Planned(r)
 	why.Explain(v).Saw(host.Nodes, "manifest", manifest, "", "").Mark(roleMarks(n, r)...)

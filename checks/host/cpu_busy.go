@@ -67,7 +67,7 @@ func cpuBusy(p *checks.Pass) {
 		harm := ""
 		switch {
 		case per > loadWarn && late > lateWarn:
-			st, harm = checks.Warning, fmt.Sprintf("%s waits %s per second in the run queue", who, checks.Seconds(late))
+			st, harm = checks.Warning, fmt.Sprintf("the threads of %s together wait %s per second in the run queue", who, checks.Seconds(late))
 		case per > loadWarn:
 			st, harm = checks.Info, "the control plane is not starved"
 		}

@@ -31,7 +31,7 @@ var EtcdDataLost = &checks.Check{
 	Remedies: []checks.Remedy{
 		findData,
 		{
-			Title:   "confirm it by the namespaces' age; admin.conf has lost its RBAC binding",
+			Title:   "check the age of the namespaces to confirm the loss; admin.conf has lost its RBAC binding",
 			Command: `kubectl --kubeconfig {etc super-admin.conf} get namespaces`,
 			Risk:    checks.ReadOnly,
 		},

@@ -26,7 +26,7 @@ var EtcdNoLeader = &checks.Check{
 	Needs:     []collectors.Any{host.Nodes, host.Health, host.Peers},
 	Remedies: []checks.Remedy{
 		{
-			Title:   "on each unreachable node, see whether etcd is down; if it has a leader there, this member is isolated",
+			Title:   "check on each unreachable node whether etcd is down; if it has a leader there, this member is isolated",
 			Command: "{ktriage doctor --node}",
 			Risk:    checks.ReadOnly,
 			Where:   effect.Described,
@@ -136,8 +136,8 @@ func describePeers(p *checks.Pass, v *checks.Verdict) (lost bool) {
 	if there >= most {
 		v.Note(checks.NoteDetail, "%d of %d members accept connections", there, all)
 	} else {
-		v.WithCause("%s: quorum needs %d of %d members, only %d reachable", v.Cause, most, all, there)
+		v.WithCause("%s: quorum needs %d of %d members, and it can count on only %d", v.Cause, most, all, there)
 	}
-	v.Note(checks.NoteReason, "unreachable: %s", checks.List(away, 4))
+	v.Note(checks.NoteReason, "it cannot reach %s", checks.List(away, 4))
 	return there < most
 }

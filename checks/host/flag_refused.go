@@ -15,6 +15,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/lastwords"
 	"github.com/ktriage/ktriage/internal/model/setup/graph"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/parse/systemd"
 )
 
@@ -79,7 +80,7 @@ func flagRefused(p *checks.Pass) {
 		if why.Kind != condition.ConfigInvalid {
 			why.Diagnosis = ""
 		}
-		v := p.Critical(t, "cannot start: %s", cmp.Or(why.Diagnosis, "it rejects its flags")).Quote(reason.Verbatim(strings.TrimPrefix(line, "Error: "))).
+		v := p.Critical(t, "%s", phrase.Explain("cannot start", cmp.Or(why.Diagnosis, "it rejects its flags"))).Quote(reason.Verbatim(strings.TrimPrefix(line, "Error: "))).
 			Saw(host.Ends, "log", tail.Path, "", "").With(condition.Role, string(r)).With(manifestKey, m.Path).
 			With(why.Setting())
 		if why.Kind == condition.ConfigInvalid {

@@ -36,7 +36,8 @@ var PortTaken = &checks.Check{
 }
 
 var stopListener = checks.Remedy{
-	Title:  "stop that service or move it to another port, unless it is a running control plane",
+	Title:  "stop that service or move it to another port",
+	Unless: "it is a running control plane",
 	Risk:   checks.Disruptive,
 	Effect: effect.StopListener,
 }

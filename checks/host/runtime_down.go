@@ -82,7 +82,7 @@ const recentEdit = time.Hour
 // reportRuntimeDown explains a runtime that does not respond by the end of its journal, and names a recent edit of its configuration.
 func reportRuntimeDown(p *checks.Pass, t collectors.Target, n host.Node, r host.ContainerRuntime) {
 	unit := runtimeUnit(n, r.Socket)
-	v := p.Critical(t, "down at %s", r.Socket).WithEffect("containers cannot be started or restarted").With(condition.Path, r.Socket).
+	v := p.Critical(t, "does not answer at %s", r.Socket).WithEffect("containers cannot be started or restarted").With(condition.Path, r.Socket).
 		Saw(host.Containers, "answer", oneLine(r.Failed), "", "").With(condition.Role, string(host.Runtime)).With(impact.Unit, unit)
 	if isEmbedded(n, r.Socket) {
 		v.Quote(reason.Verbatim(r.Failed)).OnlyRemedy(runtimeLog, restartEmbedded)

@@ -22,7 +22,7 @@ var Steal = &checks.Check{
 	Observes:  condition.CPUStarved,
 	Needs:     []collectors.Any{host.Nodes, host.Loads},
 	Remedies: []checks.Remedy{
-		{Title: "watch the st column", Command: `vmstat 1 5`, Risk: checks.ReadOnly, Where: effect.Node},
+		{Title: "watch the CPU steal time in the st column", Command: `vmstat 1 5`, Risk: checks.ReadOnly, Where: effect.Node},
 	},
 	Run: steal,
 }

@@ -49,7 +49,7 @@ func explainByFlaw(p *checks.Pass, v *checks.Verdict, u *host.Unit, outcome syst
 	if u == nil || u.Flaw == nil {
 		return false
 	}
-	v.WithCause("not running: systemd cannot start %s: %s, in %s", u.Name, oneLine(u.Flaw.Text), u.Flaw.File).
+	v.WithCause("not running, because systemd cannot start %s: %s, in %s", u.Name, oneLine(u.Flaw.Text), u.Flaw.File).
 		Blames(condition.ConfigInvalid).Flag(condition.Failure).With("file", u.Flaw.File).Observation.Says = condition.NamesCause
 	repair := checks.Remedy{
 		Title: "correct that setting, and start the service", Command: "vi {file} && systemctl daemon-reload && systemctl restart {unit}",

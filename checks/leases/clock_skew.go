@@ -25,7 +25,7 @@ var ClockSkew = &checks.Check{
 	Needs:     []collectors.Any{leases.Leases},
 	Remedies: []checks.Remedy{
 		{
-			Title:   "on the holder's node and the control-plane nodes, check time synchronization",
+			Title:   "check time synchronization on the holder's node and the control-plane nodes",
 			Command: "chronyc tracking || timedatectl status",
 			Risk:    checks.ReadOnly,
 			Where:   effect.Described,

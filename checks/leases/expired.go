@@ -173,16 +173,16 @@ func judgeLease(l leases.Lease, at time.Time) leaseVerdict {
 		if l.Holder == "" {
 			return newLeaseVerdict(s, "released %s ago and not yet acquired", age)
 		}
-		return newLeaseVerdict(s, "%s", expiry).withEffect("not yet acquired by another candidate")
+		return newLeaseVerdict(s, "%s", expiry).withEffect("no other candidate has acquired it yet")
 	}
 	noLeader := l.Name + " has no leader"
 	switch {
 	case l.Core() && l.Holder == "":
-		return newLeaseVerdict(checks.Critical, "released %s ago and not acquired", age).withEffect(noLeader)
+		return newLeaseVerdict(checks.Critical, "was released %s ago, and no replica has acquired it", age).withEffect(noLeader)
 	case l.Core():
 		return newLeaseVerdict(checks.Critical, "%s", expiry).withEffect(noLeader)
 	case l.Holder == "":
-		return newLeaseVerdict(checks.Info, "released %s ago and not acquired", age)
+		return newLeaseVerdict(checks.Info, "was released %s ago, and no replica has acquired it", age)
 	case l.Age(at) > abandoned:
 		return newLeaseVerdict(checks.Info, "abandoned: %s has not renewed it for %s (lease %s)", who, age, ago(l.Duration))
 	}

@@ -66,7 +66,7 @@ func flapping(p *checks.Pass) {
 		switch {
 		case changesBetween(h, l) > 1:
 			status, history.Earlier, history.Standing = checks.Warning, changesBetween(h, l)-1, true
-			words = fmt.Sprintf("changed holder %d times in the window, last to %s", changesBetween(h, l), l.Host())
+			words = fmt.Sprintf("changed holder %d times during the sample, last to %s", changesBetween(h, l), l.Host())
 		case perHour >= often && since < time.Hour:
 			status = checks.Warning
 			words = fmt.Sprintf("%s in %s, last to %s %s ago", changed(l.Transitions), checks.Span(span), l.Host(), ago(since))

@@ -137,7 +137,7 @@ func byClaims(p *checks.Pass, e *leases.Elected, el election, v votes) {
 			s = checks.Critical // no candidate was able to make a lease
 		}
 		p.Judge(e.Self(), s, "no leader: none of %s claimed leadership in both samples", checks.Count(v.asked, "instance")).
-			Note(checks.NoteCaveat, "lease: %s", why.Reason).
+			Note(checks.NoteCaveat, "the Lease could not be read (%s)", why.Reason).
 			Record(e.Claims, v.leaderCount())
 	default:
 		p.Unknown(e.Self(), why)

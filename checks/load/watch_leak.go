@@ -55,7 +55,7 @@ func findWatchLeak(p *checks.Pass, s *load.Survey, r *load.Resource) bool {
 	})
 	if candidates := s.PossibleWatchers(r); c.User == "" && len(candidates) > 0 {
 		v.Saw(load.Attribution, "busy enough to be the client", checks.List(candidates, 5), "", "").
-			Note(checks.NoteReason, "busy enough to be the client: %s", checks.List(candidates, 5))
+			Note(checks.NoteReason, "the request rates suggest that the client is among %s", checks.List(candidates, 5))
 	}
 	blame(v, s, r, c, "watch")
 	return true

@@ -65,7 +65,7 @@ func extent(l *logs.Log, h logs.Hit) string {
 	case h.Holds && h.Last.IsZero() && h.Count == 1:
 		s = "seen in its status"
 	case interpret.Emitter(h.Emitter) == interpret.Events:
-		s = "seen " + checks.Count(h.Count, "time")
+		s = "seen " + checks.Times(h.Count)
 	}
 	if l.Previous {
 		s += " before its restart"

@@ -65,9 +65,9 @@ func TestFields(t *testing.T) {
 		{"an older one", "a", server + kubelet("v1.26.0"), "is too old", ""},
 		{"one that was upgraded since", "a", server + kubelet("v1.26.0") + kubelet("v1.30.0"), "^$", ""},
 		{"an old kubectl is advice", "a", "Client Version: v1.20.0\n" + server, "^$", ""},
-		{"etcd skips a version", "etcd", etcd("3.6.1", "3.4") + crash, "etcd 3.6.1 fails on data of cluster version 3.4", "unclassified"},
-		{"etcd skips none", "etcd", etcd("3.6.1", "3.5") + crash, "unclassified", "skipped"},
-		{"a new etcd cluster", "etcd", etcd("3.6.1", "3.0") + crash, "unclassified", "skipped"},
+		{"etcd skips a version", "etcd", etcd("3.6.1", "3.4") + crash, "etcd 3.6.1 fails on data of cluster version 3.4", "does not recognize"},
+		{"etcd skips none", "etcd", etcd("3.6.1", "3.5") + crash, "does not recognize", "skipped"},
+		{"a new etcd cluster", "etcd", etcd("3.6.1", "3.0") + crash, "does not recognize", "skipped"},
 		{"k3s skips a version", "k3s", klog("I", "Starting k3s v1.28.1+k3s1 (a)", 0) + klog("I", "Starting k3s v1.31.1+k3s1 (b)", 900) + crash,
 			`from v1.28.1\+k3s1 to v1.31.1\+k3s1 skipped`, ""},
 

@@ -87,7 +87,7 @@ func attributeDelay(v *checks.Verdict, a assessment) {
 	if len(parts) == 0 {
 		return
 	}
-	text := fmt.Sprintf("of %s in %s: %s", checks.Seconds(traces.Total.Seconds()), checks.Count(traces.Count, "trace"), strings.Join(parts, ", "))
+	text := fmt.Sprintf("of the %s in %s, requests spent %s", checks.Seconds(traces.Total.Seconds()), checks.Count(traces.Count, "trace"), strings.Join(parts, ", "))
 	if longest := traces.Stages[0]; share(longest) >= leadingShare {
 		s := stages[interpret.Stage(longest.Stage)]
 		if s.decides != "" {

@@ -90,7 +90,7 @@ func massNotReady(p *checks.Pass) {
 			Flag(condition.Most).Flag(condition.Inferred).Blames(condition.RBACDenied).OnlyRemedy(deniedKubeletRemedies...)
 	case silent >= massNodes && share >= p.At(massCriticalAt):
 		v = p.Critical(nodes.All, "%d of %s %s", silent, checks.Count(h.All, "node"), by).
-			Note(checks.NoteReason, "likely a shared cause: API server connectivity or kubelet certificates").Flag(condition.Most)
+			Note(checks.NoteReason, "they probably share a cause, such as API server connectivity or kubelet certificates").Flag(condition.Most)
 	case z.Silent >= massNodes && zoneShare(z) >= p.At(massCriticalAt) && len(h.Zones) > 1:
 		v = p.Warn(nodes.All, "%d of %s in zone %s are Unknown (%d in the cluster)", z.Silent, checks.Count(z.All, "node"), zone, silent).
 			Note(checks.NoteReason, "the zone is down or cannot reach the API server")

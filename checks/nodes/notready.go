@@ -15,6 +15,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/nodes"
 	"github.com/ktriage/ktriage/internal/model/timeline"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 //go:embed notready.md
@@ -105,7 +106,7 @@ func reportNotReady(p *checks.Pass, h nodes.Health, bad []nodes.Node, count int)
 			message.Writer = bad[0].Name
 		}
 		v := p.Warn(nodes.All, "%d of %s NotReady (%s)", count, checks.Count(h.All, "node"), checks.List(names(bad), 3)).
-			Note(checks.NoteReason, "%s: %s", bad[0].Name, cause).Quote(message).
+			Note(checks.NoteReason, "%s", phrase.Explain(bad[0].Name, cause)).Quote(message).
 			SawAmount(nodes.Conditions, "not ready", checks.CountOf(count), checks.CountOf(0), "").Number("nodes", float64(count))
 		cover(readyGrace(h, bad[0], at).Apply(v), h, h.Failing)
 		onset(v, h, bad)
@@ -159,7 +160,7 @@ func readiness(n nodes.Node, at time.Time, leaseAges map[string]time.Duration) (
 	if !n.Silent {
 		cause = describe("NotReady", n, at)
 		if why := reason.Logged(condition.Kubelet, n.Message); why.IsSpecific() {
-			return cause + ": " + why.Diagnosis, why.Quote
+			return phrase.Explain(cause, why.Diagnosis), why.Quote
 		}
 		return cause, message
 	}

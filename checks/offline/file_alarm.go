@@ -38,11 +38,11 @@ func judgeAlarms(p *checks.Pass, t collectors.Target, s etcdfile.Summary) {
 	case len(s.Alarms) == 0:
 		p.OK(t, "no alarm is stored")
 	case corrupt >= 0:
-		p.Critical(t, "stored alarm %s", s.Alarms[corrupt]).About(fileRef(s)).
+		p.Critical(t, "the database holds the alarm %s", s.Alarms[corrupt]).About(fileRef(s)).
 			Note(checks.NoteReason, "the member's data differed from that of its peers").
 			Observes(condition.DataCorrupt)
 	default:
-		p.Critical(t, "stored alarm %s", s.Alarms[0]).About(fileRef(s)).
+		p.Critical(t, "the database holds the alarm %s", s.Alarms[0]).About(fileRef(s)).
 			Note(checks.NoteReason, "of %s, %s and %s is free pages", checks.Bytes(s.Allocated), largestUse(s), checks.Bytes(s.Allocated-s.InUse)).
 			Observes(condition.NoSpaceAlarm)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/reason"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/pods"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 
@@ -105,7 +106,7 @@ func failingToStart(p *checks.Pass) bool {
 		quote.Paraphrased = true
 	} else if b := head.Blocker; b != nil {
 		quote.Text = cmp.Or(b.Message(), quote.Text)
-		v.Note(checks.NoteReason, "%s: %s", b.Where, b.Diagnosis)
+		v.Note(checks.NoteReason, "%s", phrase.Explain(b.Where, b.Diagnosis))
 	}
 	v.Quote(quote)
 	if n > head.Pods {

@@ -16,6 +16,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/placement"
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/collectors/scheduler"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 
@@ -158,7 +159,7 @@ func ignored(p *checks.Pass, g pods.Group, w working) {
 		SawAmount(pods.Pending, "waits", checks.SpanOf(g.Oldest), checks.SpanOf(ignoredFor), ignoredSource).
 		Number("pods", float64(n)).Number("oldest", g.Oldest.Seconds()).Mark(w.mark)
 	if why != "" {
-		v.WithCause("%s: %s", v.Cause, why)
+		v.WithCause("%s", phrase.Explain(v.Cause, why))
 	} else {
 		v.Note(checks.NoteReason, "%s", w.words)
 	}

@@ -86,13 +86,13 @@ func (x path) judge(p *checks.Pass, t collectors.Target, r canary.Result) {
 	unproven := slices.IndexFunc(x.proof, func(s canary.Stage) bool { return r.Step(s).Outcome != canary.Done })
 	var v *checks.Verdict
 	if s, ok := first(steps, canary.Failed); ok {
-		v = blame(p.Critical(t, "probe: %s failed", s.Stage).Quoting(s.Detail), s)
+		v = blame(p.Critical(t, "the probe's %s test failed", s.Stage).Quoting(s.Detail), s)
 	} else if s, ok := first(steps, canary.Flaky); ok {
-		v = blame(p.Warn(t, "probe: %s failed in part", s.Stage).Quoting(s.Detail), s)
+		v = blame(p.Warn(t, "the probe's %s test partly failed", s.Stage).Quoting(s.Detail), s)
 	} else if unproven >= 0 {
 		v = p.Nothing(t, "probe: %s", strings.TrimPrefix(times(done)+"; "+omitted(r.Step(x.proof[unproven])), "; "))
 	} else if least := fastest(done); x.timed && len(done) > 1 && least >= slowWrite.Seconds() { // one alone may have met an election
-		v = p.Warn(t, "probe: slow writes: %s (threshold %s)", times(done), slowWrite).Measure(condition.Latency, least)
+		v = p.Warn(t, "the probe's writes are slow: %s (threshold %s)", times(done), slowWrite).Measure(condition.Latency, least)
 	} else {
 		v = p.OK(t, "probe: %s", times(done)).During(done[0].Start, done[len(done)-1].End())
 	}
@@ -109,9 +109,9 @@ func schedule(p *checks.Pass, t collectors.Target, r canary.Result) {
 		path{stages: stages{canary.Scheduled}, proof: stages{canary.Scheduled}}.judge(p, t, r)
 		return
 	}
-	p.Warn(t, "probe: the scheduler preempted pods on node %s for the canary", r.PreemptedOn).Observes(condition.Hazard).OnlyRemedy(
+	p.Warn(t, "the scheduler preempted pods on node %s for the probe's pod", r.PreemptedOn).Observes(condition.Hazard).OnlyRemedy(
 		checks.Remedy{Title: "list the preempted pods; one without a controller is not replaced", Command: "kubectl get events -A --field-selector reason=Preempted", Risk: checks.ReadOnly},
-		checks.Remedy{Title: "before the next probe, choose a --probe-namespace in which admission does not raise the priority of pods", Risk: checks.Safe},
+		checks.Remedy{Title: "give the next probe a --probe-namespace in which admission does not raise the priority of pods", Risk: checks.Safe},
 	)
 }
 
@@ -121,7 +121,7 @@ func admit(p *checks.Pass, t collectors.Target, r canary.Result) {
 	for _, s := range r.Steps {
 		switch by, _ := controllers.Classify(s.Detail); {
 		case s.Outcome == canary.Failed && by == controllers.ByWebhookCall:
-			blame(p.Critical(t, "probe: a webhook fails at the stage %s", s.Stage).Quoting(s.Detail), s)
+			blame(p.Critical(t, "a webhook failed while the probe tested %s", s.Stage).Quoting(s.Detail), s)
 			return
 		case denied == nil && (s.Outcome == canary.Refused || s.Outcome == canary.Failed && canary.Refuses(s.Detail)):
 			denied = &s
@@ -129,7 +129,7 @@ func admit(p *checks.Pass, t collectors.Target, r canary.Result) {
 	}
 	switch pod := r.Step(canary.Created); {
 	case denied != nil:
-		p.Nothing(t, "probe: admission denied a write at the stage %s: %s", denied.Stage, denied.Detail)
+		p.Nothing(t, "admission denied a write while the probe tested %s: %s", denied.Stage, denied.Detail)
 	case pod.Outcome != canary.Done:
 		p.Nothing(t, "probe: %s", omitted(pod))
 	default:

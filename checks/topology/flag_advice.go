@@ -64,21 +64,23 @@ func (d difference) remedy() checks.Remedy {
 		return decide("do not add --%s on %s, which would not start with --%s too: write one configuration that accepts "+
 			"all %s, and switch to it one node at a time", d.flag, names(excluded), state.Excludes, state.Dependents)
 	case state.Spread != cluster.Unique && len(disputed) == 0:
-		return edit("on %s, one node at a time, add --%s as on %s, with a copy of any file that it names and its volume; "+
-			"keep it on %[3]s, as %s depend on it%s", names(d.lacks), d.flag, names(d.has), state.Dependents, caution)
+		return edit("add --%s on %s as on %s, one node at a time, with a copy of any file that it names and its volume; "+
+			"keep it on %[3]s, as %s depend on it%s", d.flag, names(d.lacks), names(d.has), state.Dependents, caution)
 	case state.Spread == cluster.Extensible:
-		return edit("on %s, one node at a time, extend --%s or its file to hold the entries of all of them; "+
-			"remove none, as %s depend on them%s", names(slices.Concat(d.has, d.lacks)), d.flag, state.Dependents, caution)
+		return edit("extend --%s or its file on %s, one node at a time, to hold the entries of all of them; "+
+			"remove none, as %s depend on them%s", d.flag, names(slices.Concat(d.has, d.lacks)), state.Dependents, caution)
 	case stateful:
-		return decide("%s depend on --%s: find out which value they were created with, keep that value and give it to the "+
-			"other instances; a majority does not prove it right", state.Dependents, d.flag)
+		return decide("find out the value of --%s with which %s were created, keep that value and give it to the "+
+			"other instances; a majority does not prove it right", d.flag, state.Dependents)
 	case len(d.most) > 0:
 		if path.IsAbs(d.most[0].Flag(d.flag, "")) {
 			caution = ", with a copy of its file and its volume"
 		}
-		return edit("unless a change is being rolled out, on %s, make --%s match %s%s", names(d.odd), d.flag, names(d.most), caution)
+		align := edit("make --%s on %s match %s%s", d.flag, names(d.odd), names(d.most), caution)
+		align.Unless = "a change is being rolled out"
+		return align
 	}
-	return decide("no value of --%s has a majority: decide which is intended before you change an instance", d.flag)
+	return decide("decide which value of --%s is intended before you change an instance, because none has a majority", d.flag)
 }
 
 // reportDrift makes the difference in the first flag the cause, and notes the others.

@@ -131,13 +131,13 @@ func describeSetting(x sibling.Change, ago string) string {
 	case x.Others == "" && (source == sibling.UnitFile || source == sibling.Upstream):
 		return fmt.Sprintf("has %s=%s in %s", x.Name, value, x.File)
 	case x.Aspect.IsOfService():
-		return fmt.Sprintf("has %s=%s in %s (%s: %s)", x.Name, value, x.File, source, cmp.Or(good, "not set"))
+		return fmt.Sprintf("has %s=%s in %s, unlike %s (%s)", x.Name, value, x.File, source, cmp.Or(good, "not set"))
 	case x.Aspect == sibling.HostPaths:
-		return fmt.Sprintf("mounts the hostPath %s at %s (%s: %s)", value, x.Name[strings.Index(x.Name, "/"):], source, cmp.Or(good, "no such mount"))
+		return fmt.Sprintf("mounts the hostPath %s at %s, unlike %s (%s)", value, x.Name[strings.Index(x.Name, "/"):], source, cmp.Or(good, "no such mount"))
 	case x.Aspect == sibling.Flags:
-		return fmt.Sprintf("has %s=%s (%s: %s)", x.Name, value, source, cmp.Or(good, "not set"))
+		return fmt.Sprintf("has %s=%s, unlike %s (%s)", x.Name, value, source, cmp.Or(good, "not set"))
 	default:
-		return fmt.Sprintf("has %s: %s (%s: %s)", x.Name, value, source, cmp.Or(good, "not set"))
+		return fmt.Sprintf("has %s: %s, unlike %s (%s)", x.Name, value, source, cmp.Or(good, "not set"))
 	}
 }
 

@@ -70,7 +70,7 @@ func flagDrift(p *checks.Pass) {
 			v = p.Info(t, "%s run %s", checks.Count(len(is), "instance"), describeImages(is)).Note(checks.NoteReason, "an upgrade is in progress or unfinished")
 		case len(redacted) > 0:
 			v = p.OK(t, "%s with the same image and flags", checks.Count(len(is), "instance")).
-				Note(checks.NoteCaveat, "not compared, as redacted: --%s", strings.Join(redacted, ", --"))
+				Note(checks.NoteCaveat, "redaction prevents a comparison of --%s", strings.Join(redacted, ", --"))
 		default:
 			v = p.OK(t, "%s with the same image and flags", checks.Count(len(is), "instance"))
 		}

@@ -91,7 +91,7 @@ func judgeEndpoint(p *checks.Pass, m routeMap, addr string, faults []routeFault)
 		if sum.Failure == collectors.TLSTimeout || sum.Failure == collectors.ConnClosed { // something accepted the connection
 			state = "listens but passes nothing on"
 			reason = "its connection limit may be reached, or it finds no healthy backend"
-			fix = "on what serves " + addr + ", compare the open connections with its limit (maxconn in HAProxy), and correct its health check of the backends "
+			fix = "compare the open connections of the load balancer at " + addr + " with its limit (maxconn in HAProxy), and correct its health check of the backends "
 		}
 		v = p.Critical(target, "the load balancer or virtual IP at %s %s: every connection %s", addr, state, stage(sum.Failure)).
 			Note(checks.NoteReason, "%s", reason).Flag(condition.Most)
@@ -117,7 +117,7 @@ func judgeEndpoint(p *checks.Pass, m routeMap, addr string, faults []routeFault)
 			v.Flag(condition.BadCertificate)
 		}
 		v.Remedy(checks.Remedy{
-			Title: "in the load balancer's configuration, " + fix + " and check /readyz over HTTPS; the backends are " + b.list(),
+			Title: "edit the load balancer's configuration to " + fix + " and to check /readyz over HTTPS; the backends are " + b.list(),
 			Risk:  checks.Disruptive,
 		})
 	}
@@ -132,7 +132,7 @@ func judgeEndpoint(p *checks.Pass, m routeMap, addr string, faults []routeFault)
 		})
 	if direct := b.addrs[m.ready()[0]]; direct != "" {
 		v.Remedy(checks.Remedy{
-			Title:   "until the load balancer is repaired, reach an API server directly",
+			Title:   "connect to an API server directly until the load balancer is repaired",
 			Command: "kubectl --server " + command.Quote("https://"+direct) + " get --raw /readyz",
 			Risk:    checks.ReadOnly,
 		})

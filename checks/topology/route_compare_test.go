@@ -96,8 +96,8 @@ func TestComparingRoutes(t *testing.T) {
 			rules("cp-1", "[9:9] -A OUTPUT -j REJECT"), fine},
 		"one port times out, from one viewpoint": {newMesh(1).fail(`\.2:2380`, timeout),
 			`^warning likely cp-2: .* port 2380 \(etcd peer\) from cp-1 to cp-2; .* other ports of the host answer`},
-		"the same, and the server is seen": {newMesh(1, 2, 3).fail(`[13]>.*\.2:2380`, timeout), `^warning cp-2: .* from cp-1, cp-3 to cp-2`},
-		"one source reaches no peer":       {newMesh(1, 2, 3).fail(`1>.*[23]:2380`, timeout), `^warning cp-1: .* from cp-1 to cp-2, cp-3`},
+		"the same, and the server is seen": {newMesh(1, 2, 3).fail(`[13]>.*\.2:2380`, timeout), `^warning cp-2: .* from cp-1 and cp-3 to cp-2`},
+		"one source reaches no peer":       {newMesh(1, 2, 3).fail(`1>.*[23]:2380`, timeout), `^warning cp-1: .* from cp-1 to cp-2 and cp-3`},
 		"a rule": {newMesh(1, 2).fail(`1>.*\.2:10250`, refused).
 			rules("cp-2", `[3:180] -A INPUT -p tcp -m multiport --dports 22,10250:10255 -m comment --comment "a b; c" -j REJECT`+"\n[1:1] -A INPUT -p udp --dport 10250 -j REJECT"),
 			`(?m)^iptables -w -I INPUT 1 -s 10.0.0.1 -p tcp --dport 10250 -j ACCEPT$`},

@@ -103,7 +103,7 @@ func reportFault(p *checks.Pass, m routeMap, f routeFault) {
 	case otherAddress:
 		t.Name += "/listen"
 		v = p.Warn(t, "listens only on %s", first.listens).SaidOf(subject.Process(condition.Program(program(first.Service)), f.node)).
-			WithEffect("connections to %s from %s are refused", first.Addr, machines(f.others())).
+			WithEffect("connections to %s from %s are refused", first.Addr, withAnd(machines(f.others()))).
 			OnlyRemedy(
 				checks.Remedy{Title: "list the listening addresses", Command: "ss -ltnp", Risk: checks.ReadOnly, Where: effect.Node},
 				checks.Remedy{Title: fmt.Sprintf("configure %s to listen on %s", program(first.Service), first.Addr), Where: effect.Node, Risk: checks.Disruptive})
@@ -164,6 +164,15 @@ func program(s connection.Service) string {
 	return string(s)
 }
 
+// withAnd puts "and" before the last name of a list, so that the words after it are not read as part of that name.
+func withAnd(list string) string {
+	last := strings.LastIndex(list, ", ")
+	if last < 0 || strings.Contains(list, " and ") {
+		return list
+	}
+	return list[:last] + " and " + list[last+len(", "):]
+}
+
 func machines(nodes []string) string {
 	names := slices.Compact(slices.Sorted(slices.Values(nodes)))
 	if len(names) > 0 && names[0] == "" {
@@ -183,7 +192,7 @@ func (f routeFault) others() (out []string) {
 }
 
 func (f routeFault) ends() string {
-	node, others := machines([]string{f.node}), machines(f.others())
+	node, others := machines([]string{f.node}), withAnd(machines(f.others()))
 	inbound := slices.ContainsFunc(f.breaks, func(b routeBreak) bool { return b.From != f.node })
 	outbound := slices.ContainsFunc(f.breaks, func(b routeBreak) bool { return b.From == f.node && b.To != f.node })
 	switch {

@@ -83,7 +83,7 @@ func apiServiceUnavailable(p *checks.Pass) {
 			if backends, gap := checks.One(p, webhooks.Backends); gap == nil && backends[e.Service.ID()].Trouble(e.Service) != "" {
 				cause += ": " + backends[e.Service.ID()].Trouble(e.Service)
 			}
-			v = p.Warn(t, "%s unavailable for %s (%s)", e.GroupVersion(), checks.Span(age), cause).
+			v = p.Warn(t, "%s has been unavailable for %s (%s)", e.GroupVersion(), checks.Span(age), cause).
 				Quote(checks.Quote{Text: e.Message, Paraphrased: cause != e.Reason}).
 				WithEffect("discovery is incomplete and namespace deletion is blocked").Note(checks.NoteDetail, "%s", besides(e.Group))
 			if cause != e.Reason && e.Reason != "ServiceNotFound" {

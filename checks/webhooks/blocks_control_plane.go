@@ -74,7 +74,7 @@ func blocksControlPlane(p *checks.Pass) {
 		suspects = slices.DeleteFunc(suspects, func(d denier) bool { return d.denied < max(deniedAtLeast, n/2) })
 		for _, d := range suspects {
 			if found[d.target] == nil {
-				found[d.target] = p.Warn(d.target, "denies writes to %s: %.0f were rejected in the window", resource, n).SaidOf(d.ref).Flag(condition.Failure)
+				found[d.target] = p.Warn(d.target, "denies writes to %s, and rejected %.0f during the sample", resource, n).SaidOf(d.ref).Flag(condition.Failure)
 				if d.key == condition.Webhook {
 					found[d.target].Note(checks.NoteReason, "the denials come from its webhook %s", d.name)
 				}

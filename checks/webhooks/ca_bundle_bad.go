@@ -112,7 +112,7 @@ func bundle(p *checks.Pass, h hook) assessment {
 				s = checks.Critical
 			}
 			found := assess(s, "the API server cannot call it: %s", why(r.Message))
-			found.Effect = checks.Count(r.Missing, "pod") + " not created"
+			found.Effect = checks.Count(r.Missing, "pod") + " cannot be created"
 			found.addRefusal(r, true)
 			return found
 		}

@@ -67,7 +67,7 @@ func crdTerminatingStuck(p *checks.Pass) {
 		}
 		if n := rejectedCreates(p, group, resource); n >= retried {
 			p.Warn(t, "Terminating for %s while still in use", checks.Span(age)).About(crdRef(x.Name)).Quoting(x.Waits).
-				WithEffect("%s rejected in the window", checks.Count(n, "create request")).Note(checks.NoteReason, "%s", holder).
+				WithEffect("%s rejected during the sample", checks.Count(n, "create request")).Note(checks.NoteReason, "%s", holder).
 				SawAmount(apiserver.Requests, "rejected", checks.CountOf(n).As("%s", checks.Count(n, "request")), checks.NoLimit, "").With(condition.Group, group)
 			continue
 		}

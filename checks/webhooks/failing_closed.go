@@ -92,7 +92,7 @@ func failing(h hook, calls calls, tr apiserver.HookTraffic, r controllers.Refusa
 		return found
 	}
 	found.addRefusal(r, false)
-	pods := checks.Count(r.Missing, "pod") + " not created because the webhook call failed"
+	pods := checks.Count(r.Missing, "pod") + " cannot be created because the webhook call failed"
 	if because := why(r.Message); because != "" {
 		pods += " (" + because + ")"
 	}

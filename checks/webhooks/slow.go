@@ -132,14 +132,14 @@ func latency(p *checks.Pass, calls calls, h hook) (found assessment, v checks.La
 	// most do, that is no chance, however few were seen. That requests are
 	// refused for it is webhook-failing-closed's to say.
 	if n := tr.Calls.Window.Count; timedOut > n/2 {
-		found = assess(checks.Warning, "webhook timing out: %.0f of %s %s failed after more than %s (timeout %s)",
+		found = assess(checks.Warning, "the webhook is timing out: %.0f of %s %s failed after more than %s (timeout %s)",
 			timedOut, checks.Count(n, "call"), calls.span(), checks.Seconds(edge), checks.Seconds(h.Wait.Seconds()))
 		found.timedOut = true
 		return found, v
 	}
 	if r, ok := refusedBy(p, h); ok && callTimedOut(r.Message) && tr.Calls.Window.Count == 0 {
 		found = assess(checks.Warning, "timed out after %s on pod creation for %s", checks.Seconds(h.Wait.Seconds()), checks.Count(r.Objects, "ReplicaSet"))
-		found.Effect = checks.Count(r.Missing, "pod") + " not created"
+		found.Effect = checks.Count(r.Missing, "pod") + " cannot be created"
 		found.addRefusal(r, true)
 		return found, v
 	}

@@ -99,7 +99,7 @@ func timeoutSum(p *checks.Pass) {
 		s, effect = checks.Info, "requests can fail even with failurePolicy=Ignore"
 	}
 	p.Judge(webhooks.All, s, "timeouts of webhooks on %s add up to %s (the request timeout is %s)", worst.resource, checks.Span(worst.takes), checks.Span(requestLimit)).
-		WithEffect("%s", effect).Note(checks.NoteReason, "timeouts: %s", checks.List(names, 5)).
+		WithEffect("%s", effect).Note(checks.NoteReason, "the timeouts are %s", checks.List(names, 5)).
 		SawAmount(webhooks.Configured, "timeouts", checks.SpanOf(worst.takes).As("%s", strings.Join(names, ", ")), checks.SpanOf(requestLimit),
 			"k8s.io/apiserver endpoints/handlers/rest.go requestTimeoutUpperBound")
 }

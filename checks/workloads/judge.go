@@ -85,7 +85,7 @@ func held(p *checks.Pass, f *collectors.Fact[controllers.Loop], l controllers.Lo
 			v.Note(checks.NoteDetail, "not listed: objects that are held for %s", checks.Count(rest, "more reason"))
 		}
 		if stuck >= retried {
-			v.WithEffect("%.0f requests to create %s got %s in the window, and none succeeded", stuck, h.Blocks, w.rejects)
+			v.WithEffect("%.0f requests to create %s got %s during the sample, and none succeeded", stuck, h.Blocks, w.rejects)
 			v.Flag(condition.Failure).Flag(condition.Inferred) // the counter has no namespace
 		}
 		if w.note != nil {

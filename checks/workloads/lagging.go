@@ -49,7 +49,7 @@ var ControllersLagging = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "on the leader's node, restart the controller manager; a standby replica, if any, takes over",
+			Title:   "restart the controller manager on the leader's node; a standby replica, if any, takes over",
 			Command: "{restart kube-controller-manager}",
 			Risk:    checks.Disruptive,
 			Cost:    effect.Harmless,
@@ -97,7 +97,7 @@ func lagging(p *checks.Pass) {
 	}
 	switch {
 	case len(all) >= manyKinds && objects >= manyObjects:
-		v := p.Critical(t, "controllers not reconciling: objects of %d kinds have waited for up to %s", len(all), checks.Span(oldest)).
+		v := p.Critical(t, "controllers are not reconciling: objects of %d kinds have waited for up to %s", len(all), checks.Span(oldest)).
 			Note(checks.NoteDetail, "waiting: %s", checks.List(parts, 3)).Note(checks.NoteReason, "%s", leader(p)).
 			Number("kinds", float64(len(all))).Measure(condition.Objects, float64(objects)).Number("oldest", oldest.Seconds()).Mark(marks...)
 		for _, k := range all {

@@ -222,7 +222,7 @@ func (r Refuser) Refusal(name string) string {
 		if name != "" {
 			return fmt.Sprintf("Pod Security %q does not allow them", name)
 		}
-		return "no policy of the pods' security allows them"
+		return "no pod security policy allows them"
 	case ByServiceAccount:
 		return fmt.Sprintf("service account %q does not exist", name)
 	case ByPermission:

@@ -59,7 +59,7 @@ func (e *Evidence) settle() {
 		case stage == pending && now > pending,
 			stage != unknownHealth && stage < started && reached[m.ref] > stage &&
 				(stage != sandboxed || now == unknownHealth && m.Count <= 1): // one container may start while another keeps failing
-			m.Repair = "its object has since got further"
+			m.Repair = "the object has since reached a later stage"
 		case retried && !success && now != pending && !at.Before(m.At):
 			m.Repair = "a later Event shows success"
 		default:

@@ -279,7 +279,10 @@ func (s Span) Gap(part string) *collectors.Gap {
 	if g := missing(s.Last.Missed, part); g != nil {
 		return g
 	}
-	return collectors.Gapf(collectors.Absent, "the kernel does not report %s", part)
+	if part == "links" {
+		part = "network interfaces"
+	}
+	return collectors.Gapf(collectors.Absent, "no kernel statistics on %s were collected", part)
 }
 
 // Loads is what the kernel counts, over the window.

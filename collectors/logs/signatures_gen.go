@@ -160,7 +160,7 @@ var Signatures = []Signature{
 	{
 		ID: "apiserver-log-slow-trace", Component: "apiserver", Only: "kube-apiserver", Severity: 1, Few: 3,
 		Healthy: "no log reports slow API requests",
-		Words:   "slow API requests",
+		Words:   "API requests are slow",
 		Means:   "The steps of a trace show whether the time went to etcd or to writing a large response.",
 		Next:    "kubectl get --raw /metrics | grep ^apiserver_storage_objects | sort -k2 -g | tail", NextTitle: "find the most numerous resources", Changes: false,
 		Any:     []string{"total time:"},
@@ -190,7 +190,7 @@ var Signatures = []Signature{
 	{
 		ID: "apiserver-log-size-stats", Component: "apiserver", Only: "kube-apiserver", Severity: 0, Few: 1,
 		Healthy: "no log reports failed object size estimates",
-		Words:   "harmless failure to estimate object sizes",
+		Words:   "the API server cannot estimate object sizes, which is harmless",
 		Means:   "Kubernetes 1.34 reads slightly ahead of its watch cache and logs that it failed.",
 		Next:    "kubectl version", NextTitle: "check for a later patch release", Changes: false,
 		Any:     []string{"error getting keys"},
@@ -540,7 +540,7 @@ var Signatures = []Signature{
 	{
 		ID: "sched-nofit", Component: "scheduler", Only: "kube-scheduler", Severity: 0, Few: 1,
 		Healthy: "no log reports unschedulable pods",
-		Words:   "a pod fitted no node",
+		Words:   "a pod was unschedulable",
 		Means:   "The scheduler retries. Only the pods show which still wait.",
 		Next:    "kubectl get pods -A --field-selector=status.phase=Pending", NextTitle: "list pending pods", Changes: false,
 		Any:     []string{"unable to schedule pod; no fit; waiting"},
@@ -632,7 +632,7 @@ var Signatures = []Signature{
 		Healthy: "no log reports clock drift between etcd members",
 		Words:   "clock drift (skew) between etcd members is over 1s",
 		Means:   "The clocks of two members differ, which also affects leases and certificates.",
-		Next:    "timedatectl status", NextTitle: "on each node, check time synchronisation", Changes: false,
+		Next:    "timedatectl status", NextTitle: "check time synchronisation on each node", Changes: false,
 		Any:     []string{"prober found high clock drift", "the clock difference against peer"},
 		Example: []string{"2018-01-02 03:04:05.000000 W | rafthttp: the clock difference against peer 2df052a7ad3e2544 is too high [4m18.4s > 1s]"},
 		Match:   func() *regexp.Regexp { return patternOf("etcd-log-clock-drift") },
@@ -650,7 +650,7 @@ var Signatures = []Signature{
 	{
 		ID: "etcd-log-election", Component: "etcd", Only: "etcd", Severity: 1, Few: 4,
 		Healthy: "no log reports repeated etcd elections",
-		Words:   "etcd has no stable leader: repeated elections, quorum may be lost",
+		Words:   "etcd has no stable leader: elections repeat, and quorum may be lost",
 		Means:   "One election after a start is normal. Repeated ones mean that members are down, slow or cut off.",
 		Next:    "{ktriage etcd status}", NextTitle: "check etcd members, leader and alarms", Changes: false,
 		Any:     []string{"is starting a new election at term", "lost leader", "stepped down to follower since quorum is not active"},
@@ -730,7 +730,7 @@ var Signatures = []Signature{
 	{
 		ID: "etcd-log-slow-apply", Component: "etcd", Only: "etcd", Severity: 1, Few: 3,
 		Healthy: "no log reports slow etcd requests",
-		Words:   "etcd is slow to apply requests (disk latency, CPU starvation or large reads)",
+		Words:   "etcd is slow to apply requests, because of disk latency, CPU starvation or large reads",
 		Means:   "A request took over 100 ms. If only one member logs this, that member is the slow one.",
 		Next:    "ktriage explain etcd-wal-fsync-slow", NextTitle: "see how to confirm a slow disk", Changes: false,
 		Any:     []string{"apply request took too long", "took too long", "apply entries took too long"},
@@ -750,7 +750,7 @@ var Signatures = []Signature{
 	{
 		ID: "etcd-log-expensive-unary", Component: "etcd", Only: "etcd", Severity: 1, Few: 3,
 		Healthy: "no log reports etcd requests over 300 ms",
-		Words:   "slow etcd requests",
+		Words:   "etcd requests are slow",
 		Means:   "The line shows what was requested and how many keys were returned.",
 		Next:    "ktriage explain etcd-wal-fsync-slow", NextTitle: "see how to confirm a slow disk", Changes: false,
 		Any:     []string{"\"request stats\""},
@@ -1042,7 +1042,7 @@ var Signatures = []Signature{
 		Healthy: "no log reports a failing connection",
 		Words:   "connection refused: it is down or not listening",
 		Means:   "A refused connection means that nothing listens; a timeout or missing route means that the host is down or packets are dropped.",
-		Next:    "ss -ltnp", NextTitle: "on the target host, list the listening ports", Changes: false,
+		Next:    "ss -ltnp", NextTitle: "list the listening ports on the destination host", Changes: false,
 		Any:     []string{"connection refused", "was refused - did you specify", "actively refused it"},
 		Example: []string{"dial tcp 10.0.0.2:9000: connect: connection refused"},
 		Match:   func() *regexp.Regexp { return patternOf("log-network-error") },
@@ -1130,7 +1130,7 @@ var Signatures = []Signature{
 	{
 		ID: "kernel-log-io", Component: "nodes", Only: "", Severity: 2, Few: 1,
 		Healthy: "no log reports disk errors in the kernel",
-		Words:   "disk I/O or file system errors",
+		Words:   "the kernel reports disk I/O or file system errors",
 		Means:   "The disk failed a request, so data on it may be damaged.",
 		Next:    "dmesg -T --level=err,crit,alert,emerg", NextTitle: "identify the device", Changes: false,
 		Any:     []string{"critical medium error", "ext4-fs", "xfs", "remounting filesystem read-only", "detected aborted journal", "aborting journal on device", "i/o erro", "nvme nvm"},
@@ -1170,7 +1170,7 @@ var Signatures = []Signature{
 	{
 		ID: "disk-iostat-slow", Component: "nodes", Only: "", Severity: 2, Few: 1,
 		Healthy: "no log reports slow writes in iostat output",
-		Words:   "slow disk writes",
+		Words:   "disk writes are slow",
 		Means:   "Writes wait over 10 ms on average. The first report of iostat is the average since boot.",
 		Next:    "findmnt -T {etcd-data}", NextTitle: "see which device etcd uses", Changes: false,
 		Any:     []string(nil),

@@ -45,7 +45,7 @@ func TestEtcdFiles(t *testing.T) {
 		{"doctor", data, `"/registry/secrets/shop/db" cannot be decoded`, 2},
 		{"doctor", cut, "corrupt: truncated", 2},
 		{"doctor", compressed, "unpack it", 3},
-		{"doctor -o json --from demo", whole, "stored alarm NOSPACE", 2},
+		{"doctor -o json --from demo", whole, "the database holds the alarm NOSPACE", 2},
 		{"etcd top", whole, "SHA-256 matches", 0},
 		{"etcd top --depth 2", data, "configmaps in shop", 0},
 		{"etcd top", cut, "damaged: truncated", 3},

@@ -161,7 +161,7 @@ func TestImpactOrdersWorkloadTrouble(t *testing.T) {
 		{
 			"a new quota failure is not filed under a chronic one",
 			overQuota(3, threeDays, "dev") + overQuota(2, time.Minute, "shop"),
-			`2 pods not created: quota "team" is used up`, "team", impact.Limited, impact.Affected{Pods: 2, Namespaces: 1, Namespace: "shop"},
+			`2 pods cannot be created (FailedCreate) because quota "team" is used up`, "team", impact.Limited, impact.Affected{Pods: 2, Namespaces: 1, Namespace: "shop"},
 		},
 		{
 			"DNS precedes a larger application",

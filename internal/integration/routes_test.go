@@ -12,7 +12,7 @@ func TestRoutes(t *testing.T) {
 	t.Parallel()
 	for captures, want := range map[string]struct{ says, command string }{
 		"peer-port-cp-3": {
-			`rule blocks port 2380 .* from cp-3 to cp-1, cp-2.* isolated`,
+			`rule blocks port 2380 .* from cp-3 to cp-1 and cp-2.* isolated`,
 			`iptables -w -I OUTPUT 1 -d 10.88.0.11,10.88.0.12 -p tcp --dport 2380 -j ACCEPT && iptables -w -I INPUT 1 -s 10.88.0.11,10.88.0.12 -p tcp --dport 2380 -j ACCEPT`,
 		},
 		"mtu-cp-2":          {`path MTU: .* from cp-2`, `ping -c 3 -W 1 -M do -s 1472 10.88.0.1`},

@@ -70,12 +70,12 @@ func TestAdviceFollowsTheEvidence(t *testing.T) {
 		},
 		{
 			name: "a member that sees no majority may restore", cases: []string{bases + "node", lost},
-			run: []checks.ID{"host-etcd-no-leader"}, want: []string{"only 1 reachable", "restore-runbook"},
+			run: []checks.ID{"host-etcd-no-leader"}, want: []string{"can count on only 1", "restore-runbook"},
 		},
 		{
 			name: "unless the others have a leader", cases: []string{bases + "kubeadm3", bases + "node", lost},
 			run:  []checks.ID{"host-etcd-no-leader", "etcd-quorum-lost"},
-			want: []string{"is isolated", "has a leader", "-connect 10.0.0.2:2380"}, forbid: []string{"restore", "only 1 reachable"},
+			want: []string{"is isolated", "has a leader", "-connect 10.0.0.2:2380"}, forbid: []string{"restore", "can count on only 1"},
 		},
 		{
 			name: "members that respond but elect no leader have no quorum", cases: []string{bases + "kubeadm3", bases + "etcdmetrics3", nobodyLeads},
@@ -89,12 +89,12 @@ func TestAdviceFollowsTheEvidence(t *testing.T) {
 		{
 			name: "an OIDC issuer is added with its other flags", cases: []string{bases + "kubeadm3", drift},
 			edit: oddFlag("--oidc-issuer-url=https://a.example"), run: []checks.ID{"ha-flag-drift"},
-			want: []string{"add --oidc-issuer-url as on cp-2", "other --oidc-* flags in the same edit"},
+			want: []string{"add --oidc-issuer-url on cp-1, cp-3 as on cp-2", "other --oidc-* flags in the same edit"},
 		},
 		{
 			name: "two OIDC issuers do not fit into the flag", cases: []string{bases + "kubeadm3", drift},
 			edit: strings.NewReplacer(plugin, "--oidc-issuer-url=https://a.example", third, "--oidc-issuer-url=https://b.example"),
-			run:  []checks.ID{"ha-flag-drift"}, want: []string{"find out which value"}, forbid: []string{"vi "},
+			run:  []checks.ID{"ha-flag-drift"}, want: []string{"find out the value"}, forbid: []string{"vi "},
 		},
 		{
 			name: "flags that exclude each other are not combined", cases: []string{bases + "kubeadm3", drift},
@@ -113,26 +113,26 @@ func TestAdviceFollowsTheEvidence(t *testing.T) {
 		{
 			name: "a path is matched together with its file", cases: []string{bases + "kubeadm3", drift},
 			edit: strings.NewReplacer(plugin, "--authorization-config=/etc/authz.yaml", third, "--authorization-config=/etc/authz.yaml"),
-			run:  []checks.ID{"ha-flag-drift"}, want: []string{"on cp-1, make --authorization-config match cp-2, cp-3, with a copy of its file"},
+			run:  []checks.ID{"ha-flag-drift"}, want: []string{"make --authorization-config on cp-1 match cp-2, cp-3, with a copy of its file"},
 		},
 		{
 			name:  "encryption on one server is added to the others",
 			cases: []string{bases + "kubeadm3", drift}, edit: oddFlag("--encryption-provider-config=/etc/enc.yaml"),
 			run: []checks.ID{"ha-flag-drift"}, forbid: []string{"kubeadm", "match"},
-			want: []string{"on cp-1, cp-3, one node at a time, add --encryption-provider-config as on cp-2", "keep it on cp-2", "include identity"},
+			want: []string{"add --encryption-provider-config on cp-1, cp-3 as on cp-2, one node at a time", "keep it on cp-2", "include identity"},
 		},
 		{
 			name: "an etcd prefix is neither dropped nor spread", cases: []string{bases + "kubeadm3", drift}, edit: oddFlag("--etcd-prefix=/old"),
-			run: []checks.ID{"ha-flag-drift"}, want: []string{"set on cp-2 but not on cp-1, cp-3", "find out which value"}, forbid: []string{"vi "},
+			run: []checks.ID{"ha-flag-drift"}, want: []string{"set on cp-2 but not on cp-1, cp-3", "find out the value"}, forbid: []string{"vi "},
 		},
 		{
 			name: "another flag follows the majority", cases: []string{bases + "kubeadm3", drift},
-			run: []checks.ID{"ha-flag-drift"}, want: []string{"on cp-2, make --enable-admission-plugins match cp-1, cp-3"},
+			run: []checks.ID{"ha-flag-drift"}, want: []string{"make --enable-admission-plugins on cp-2 match cp-1, cp-3"},
 		},
 		{
 			name: "without a majority nothing is guessed", cases: []string{bases + "kubeadm3", drift},
 			edit: strings.NewReplacer("--advertise-address=10.0.0.13", "--enable-admission-plugins=AlwaysPullImages"),
-			run:  []checks.ID{"ha-flag-drift"}, want: []string{"has a majority: decide"}, forbid: []string{"vi "},
+			run:  []checks.ID{"ha-flag-drift"}, want: []string{"before you change an instance, because none has a majority"}, forbid: []string{"vi "},
 		},
 		{
 			name: "a key pair goes from the majority to the odd node", cases: []string{bases + "kubeadm3", keys + "none"},

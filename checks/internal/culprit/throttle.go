@@ -33,7 +33,7 @@ func throttle(r *load.Resource, c load.Client, verbs []string) (_ checks.Remedy,
 		whyNot = "the user name is redacted or cannot be pasted safely"
 	}
 	return checks.Remedy{
-		Title: fmt.Sprintf("as a stopgap, throttle %s requests for %s by %s; this limits their concurrency, and the client still needs fixing",
+		Title: fmt.Sprintf("throttle %s requests for %s by %s as a stopgap; this limits their concurrency, and the client still needs fixing",
 			strings.Join(verbs, ", "), r.Name, c.User),
 		Action: &edit.Throttle{User: c.User, Verbs: verbs, Resource: r.Name},
 		Risk:   checks.Disruptive, Cost: effect.Cost{Undo: effect.Journal},

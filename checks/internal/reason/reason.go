@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/model/trait"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 // A Reason is an interpreted message. The zero value is no reason.
@@ -128,7 +129,7 @@ func (r Reason) IsKnown() bool { return r.Diagnosis != "" || r.Quote.Text != "" 
 // Describe completes a finding's cause with the diagnosis, and quotes the message.
 func (r Reason) Describe(v *checks.Verdict) *checks.Verdict {
 	if r.Diagnosis != "" {
-		v.WithCause("%s: %s", v.Cause, r.Diagnosis)
+		v.WithCause("%s", phrase.Explain(v.Cause, r.Diagnosis))
 	}
 	return r.Annotate(v.Quote(r.Quote))
 }

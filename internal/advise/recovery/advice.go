@@ -155,7 +155,7 @@ var effectNames = map[effect.Kind]string{
 // The remedies that take the place of withheld ones.
 var (
 	findDataFirst = checks.Remedy{
-		Title:   "etcd's default data directory has no data: read how to find or restore it before etcd starts",
+		Title:   "read how to find or restore etcd's data before etcd starts, because its default data directory has no data",
 		Command: "ktriage explain host-etcd-data-lost",
 		Risk:    checks.ReadOnly, Role: checks.Repair,
 	}

@@ -208,7 +208,7 @@ func byHand(x sibling.Change) checks.Remedy {
 	case x.Aspect == sibling.RuntimeConfig:
 		r.Unless = "containers need the present value for their data or their isolation"
 	case x.Aspect == sibling.UnitSettings && entry.Repair == "":
-		r.Unless = "this step would give up hardening or a limit that is still needed"
+		r.Unless = "the present value is still needed for hardening or as a limit"
 	case x.Aspect == sibling.Flags && repeated(x): // no value is lost
 		r.Unless = "the missing values were retired on purpose, as after a key leak"
 	case x.Aspect == sibling.HostPaths, strings.HasSuffix(x.Name, "-dir"), holdsState:

@@ -270,7 +270,7 @@ func (w *weighing) moveLeader() []checks.Remedy {
 	if w.Etcd.LeadsSlowly(best) {
 		return nil
 	}
-	return []checks.Remedy{{Title: "as a stopgap, move etcd's leadership off this member", Action: &leaderMove{best}, Risk: checks.Disruptive}}
+	return []checks.Remedy{{Title: "move etcd's leadership off this member as a stopgap", Action: &leaderMove{best}, Risk: checks.Disruptive}}
 }
 
 // unexplained rewrites the finding of the member in which requests wait for nothing that etcd measures.

@@ -68,7 +68,7 @@ func (w *weighing) slowLinks() []int {
 			v.Note(checks.NoteReason, "the links between the other members are fast, so the delay is at this node")
 		}
 		if !byKernel {
-			v.Note(checks.NoteCaveat, "etcd measured that itself, so it includes any wait for a CPU")
+			v.Note(checks.NoteCaveat, "the RTT is etcd's own measurement, so it includes any wait for a CPU")
 		}
 		if v.OwnRemediesOnly = true; m.IsLeader && isAtOneMember {
 			v.Remedy(w.moveLeader()...)

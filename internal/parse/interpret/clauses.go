@@ -3,6 +3,8 @@ package interpret
 import (
 	"slices"
 	"strings"
+
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 // Clauses are the parts of a diagnosis.
@@ -24,10 +26,15 @@ func (c Clauses) String() string {
 // Clauses returns the diagnosis in parts. One that a capture has in another release's words
 // stays whole, because the present templates may need entities that it did not store.
 func (r Result) Clauses() Clauses {
-	if c := r.clauses(); c.String() == r.Diagnosis {
+	if c := r.clauses(); slices.Equal(unpunctuated(c.String()), unpunctuated(r.Diagnosis)) {
 		return c
 	}
 	return Clauses{Cause: r.Diagnosis}
+}
+
+// unpunctuated returns the words without the punctuation that joins clauses, which differs between releases.
+func unpunctuated(diagnosis string) []string {
+	return strings.FieldsFunc(diagnosis, func(r rune) bool { return strings.ContainsRune(" :;()", r) })
 }
 
 func (m Match) clauses() (c Clauses) {
@@ -46,7 +53,12 @@ func (m Match) clauses() (c Clauses) {
 		what, _, _ := strings.Cut(causes[0], ": ")
 		causes[0] = what + ": " + releases
 	}
-	c.Cause = strings.Join(causes, ": ")
+	switch len(causes) {
+	case 1:
+		c.Cause = causes[0]
+	case 2:
+		c.Cause = phrase.Explain(causes[0], causes[1])
+	}
 	if m.Operation != nil {
 		c.Effect = "as a result, " + render(m.Operation.say, m.Entities)
 	}

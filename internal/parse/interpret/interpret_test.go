@@ -18,7 +18,7 @@ func TestHeadlines(t *testing.T) {
 		header + `"command failed" err="failed to parse kubelet flag: unknown flag: --old"`: `unknown flag --old: ` +
 			`mistyped, or removed in this version: "command failed: failed to parse kubelet flag: unknown flag: --old"`,
 		`{"level":"fatal","ts":"2026-01-02T03:04:05Z","msg":"gave up","error":"the \"moon\" is full","stacktrace":"x"}`: `` +
-			`unclassified fatal error: "gave up: the "moon" is full"`,
+			`a fatal error occurred that ktriage does not recognize: "gave up: the "moon" is full"`,
 		header + strings.Repeat("some long outer context ", 9) + ": rpc error: code = Unknown desc = too many open files": `` +
 			`file descriptor or inotify limit reached: "too many open files"`,
 		header + "context deadline exceeded":                        "",

@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/parse/logline"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 const (
@@ -23,7 +24,7 @@ func quote(l *logline.Line, matched string) string {
 	phrases := Chain(strings.Trim(matched, `: "`))
 	first, last := phrases[0], phrases[len(phrases)-1]
 	raw, _, _ := strings.Cut(strings.Trim(matched, `: "`), ": ")
-	links := Chain(redact.Prose(sentence(l, raw)))
+	links := Chain(phrase.Essence(redact.Prose(sentence(l, raw))))
 	whole := strings.Join(links, ": ")
 	start := 0
 	for len(links) > 1 && len(whole)-start > briefQuote && (first == "" || !strings.Contains(links[0], first)) {
@@ -38,6 +39,9 @@ func quote(l *logline.Line, matched string) string {
 	}
 	if len(whole) <= maxQuote && balanced(whole) && !balanced(s) { // the cut fell inside a list or a quotation
 		s = whole
+	}
+	if strings.Count(s, `"`) == 2 && strings.HasPrefix(s, `"`) && strings.HasSuffix(s, `"`) {
+		s = strings.Trim(s, `"`) // a report adds its own quotation marks
 	}
 	return strings.Clone(strings.ToValidUTF8(s, ""))
 }

@@ -70,3 +70,11 @@ func TestALongClauseIsQuotedWhole(t *testing.T) {
 		t.Errorf("got %q, want %q", r.Quote, clause)
 	}
 }
+
+func TestTheQuoteOfAHealthCheckHasOnlyItsFailures(t *testing.T) {
+	passed := strings.Repeat(`[+]poststarthook/start-informers ok\n`, 30)
+	r, _ := Message("", header+passed+`[-]etcd failed: reason withheld\n`+passed+"readyz check failed")
+	if want := "[-]etcd failed: reason withheld readyz check failed"; r.Quote != want {
+		t.Errorf("got %q, want %q", r.Quote, want)
+	}
+}
