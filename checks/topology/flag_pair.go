@@ -34,7 +34,7 @@ func flagPair(p *checks.Pass) {
 	pairs, broken := 0, false
 	for _, i := range all {
 		program := condition.Program(i.Role)
-		for _, pair := range setup.Table {
+		for _, pair := range setup.Table() {
 			if pair.Program != program || pair.To != setup.ServerPair && pair.To != setup.ClientPair {
 				continue
 			}

@@ -39,7 +39,7 @@ func StatefulFlags() []StatefulFlag { return slices.Clone(statefulFlags()) }
 // statefulFlags are the rows of the table of settings on which replicas must agree.
 var statefulFlags = sync.OnceValue(func() (flags []StatefulFlag) {
 	spreads := map[setup.Spread]Spread{setup.Unique: Unique, setup.Addable: Addable, setup.Extensible: Extensible}
-	for _, row := range setup.Table {
+	for _, row := range setup.Table() {
 		shared := row.Shared
 		if shared == nil {
 			continue

@@ -67,8 +67,8 @@ func TestUnresolvedDNS(t *testing.T) {
 }
 
 func TestTableIsConsistent(t *testing.T) {
-	for i := range Table {
-		row := &Table[i]
+	for i := range Table() {
+		row := &Table()[i]
 		if (row.To >= ServerPair || row.To == Bind) && len(row.Names()) != 2 {
 			t.Errorf("%s %q: want two names", row.Program, row.names)
 		}

@@ -12,13 +12,15 @@ import (
 // It has no patterns, so a setting of a new release has no row until somebody has read what it does.
 //
 // The rows of each program are in a file of their own, which names their sources.
-var Table = slices.Concat(
-	rowsOf(api, apiServerRows, processRows, metricsRows, staticPodRows),
-	rowsOf(controllers, controllerManagerRows, processRows, metricsRows, delegatedServingRows, staticPodRows),
-	rowsOf(c.Scheduler, schedulerRows, processRows, metricsRows, delegatedServingRows, staticPodRows),
-	rowsOf(c.Etcd, etcdRows, staticPodRows),
-	rowsOf(c.Kubelet, kubeletRows, processRows),
-)
+var Table = sync.OnceValue(func() []Row {
+	return slices.Concat(
+		rowsOf(api, apiServerRows, processRows, metricsRows, staticPodRows),
+		rowsOf(controllers, controllerManagerRows, processRows, metricsRows, delegatedServingRows, staticPodRows),
+		rowsOf(c.Scheduler, schedulerRows, processRows, metricsRows, delegatedServingRows, staticPodRows),
+		rowsOf(c.Etcd, etcdRows, staticPodRows),
+		rowsOf(c.Kubelet, kubeletRows, processRows),
+	)
+})
 
 // A Row describes settings of one program that are alike.
 type Row struct {
@@ -118,8 +120,8 @@ type tableIndex struct {
 
 var index = sync.OnceValue(func() tableIndex {
 	all := tableIndex{map[Name]indexEntry{}, map[string]*Row{}}
-	for i := range Table {
-		row := &Table[i]
+	for i := range Table() {
+		row := &Table()[i]
 		for name := range strings.FieldsSeq(row.names) {
 			name, needed := strings.CutPrefix(name, "!")
 			all.byName[Name{row.Program, name}] = indexEntry{row, needed}

@@ -38,7 +38,7 @@ func TestEverySettingOfASupportedReleaseIsClassified(t *testing.T) {
 }
 
 func TestTheTableInventsNoSetting(t *testing.T) {
-	for _, row := range Table {
+	for _, row := range Table() {
 		known := append(upstreamSettings(row.Program), "container", "spec")
 		for _, name := range row.Names() {
 			if parent, _, _ := strings.Cut(name, "."); !slices.Contains(known, name) && !slices.Contains(known, parent) {
@@ -49,7 +49,7 @@ func TestTheTableInventsNoSetting(t *testing.T) {
 }
 
 func TestAHazardToDataOrPodsIsNeverOnlyAWarning(t *testing.T) {
-	for _, row := range Table {
+	for _, row := range Table() {
 		h := row.Hazard
 		if slices.Contains([]Harm{RedirectsData, LosesData, EvictsPods, RestartsContainers}, h.Harm) && (h.Guard == Warn || h.Effect == "") {
 			t.Errorf("%s %s: want a guard and an effect", row.Program, row.names)

@@ -23,8 +23,8 @@ type Listen struct {
 
 // Listens returns those of a program.
 func Listens(n *host.Node, r host.Role) (out []Listen) {
-	for i := range setup.Table {
-		switch row := &setup.Table[i]; {
+	for i := range setup.Table() {
+		switch row := &setup.Table()[i]; {
 		case host.Role(row.Program) != r:
 		case row.To == setup.Bind:
 			flags := row.Names()
@@ -89,8 +89,8 @@ func (g *Graph) Addresses() (edges []*Edge) {
 			edges = append(edges, e)
 		}
 	}
-	for i := range setup.Table {
-		switch row := &setup.Table[i]; row.To {
+	for i := range setup.Table() {
+		switch row := &setup.Table()[i]; row.To {
 		case setup.EtcdServers:
 			client, flag := host.Role(row.Program), row.Names()[0]
 			m, _ := g.Node.Manifest(client)

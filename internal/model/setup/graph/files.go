@@ -81,8 +81,8 @@ func (g *Graph) cannotOpen(f *host.File) bool {
 
 // Keys resolves each private key to its certificate or public keys. It leaves out the pairs that were not read.
 func (g *Graph) Keys() (edges []*Edge) {
-	for i := range setup.Table {
-		if row := &setup.Table[i]; row.To >= setup.ServerPair {
+	for i := range setup.Table() {
+		if row := &setup.Table()[i]; row.To >= setup.ServerPair {
 			public, keys := g.named(row.Program, row.Names()[0]), g.named(row.Program, row.Names()[1])
 			if len(public) == 0 || len(keys) == 0 {
 				continue

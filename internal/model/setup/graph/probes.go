@@ -82,8 +82,8 @@ func serves(r host.Role, path string) bool {
 // probedFlags names and describes the flags that say where a program answers its probes.
 func (g *Graph) probedFlags(r host.Role) (names []string, values string) {
 	var flags []string
-	for i := range setup.Table {
-		if row := &setup.Table[i]; host.Role(row.Program) == r && (row.To == setup.Bind || row.To == setup.ProbeURLs) {
+	for i := range setup.Table() {
+		if row := &setup.Table()[i]; host.Role(row.Program) == r && (row.To == setup.Bind || row.To == setup.ProbeURLs) {
 			for _, name := range row.Names() {
 				names = append(names, name)
 				if value := g.Node.Flag(r, name, ""); value != "" {

@@ -22,8 +22,8 @@ import (
 func (g *Graph) Trusts() (edges []*Edge) {
 	var serving *host.File // the API server's certificate, if it is the only one and nothing speaks against it
 	used := map[string]bool{}
-	for i := range setup.Table {
-		row := &setup.Table[i]
+	for i := range setup.Table() {
+		row := &setup.Table()[i]
 		cert, usage := g.usable(setup.Name{Program: row.Program, Setting: row.Names()[0]}), x509.ExtKeyUsageClientAuth
 		if row.To == setup.ServerPair || row.ServesWith != "" && g.named(row.Program, row.ServesWith) != nil {
 			usage = x509.ExtKeyUsageServerAuth
