@@ -124,6 +124,9 @@ func etcdDataLost(p *checks.Pass) {
 		p.Nothing(t, "no API server on this node uses the etcd in %s", data.Path)
 	case !n.EtcdHoldsCluster() && data.Initialized.After(inUse.at):
 		p.Unknown(t, unprovenStore(data.Path+" was created after the node's setup"))
+	case data.Initialized.After(inUse.at) && slices.ContainsFunc(n.Manifests, isDisplacedEtcd):
+		p.Unknown(t, collectors.Gapf(collectors.Absent, "--etcd-servers names a new etcd in %s, and not the static pod etcd, which may still have the data", data.Path).
+			With("check the API server's --etcd-servers before you restore anything"))
 	case data.Initialized.After(inUse.at):
 		p.Critical(t, "data loss: etcd started with an empty database in %s %s ago", data.Path, checks.Span(p.Now().Sub(data.Initialized))).
 			Note(checks.NoteDetail, "%s %s ago", inUse.event, checks.Span(p.Now().Sub(inUse.at))).With(condition.Path, data.Path).
@@ -136,6 +139,9 @@ func etcdDataLost(p *checks.Pass) {
 		p.OK(t, "%s dates from the node's setup", data.Path)
 	}
 }
+
+// isDisplacedEtcd reports whether a manifest is that of the usual etcd, while the API server uses another.
+func isDisplacedEtcd(m host.Manifest) bool { return m.Separate && m.Pod == string(host.Etcd) }
 
 func unprovenStore(observation string) *collectors.Gap {
 	return collectors.Gapf(collectors.Absent, "%s, but no --etcd-servers on this node names that etcd", observation).

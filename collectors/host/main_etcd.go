@@ -1,6 +1,7 @@
 package host
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -71,7 +72,8 @@ func (n *Node) markEtcdManifests(node etcdmatch.Node) (others []etcdmatch.Defini
 	}
 	main := node.MainDefinition(definitions)
 	for i, m := range manifests {
-		if isMain := main >= 0 && (m.Pod == manifests[main].Pod || m.Pod == ""); !isMain {
+		// A file that cannot be parsed names no pod.
+		if isMain := main >= 0 && (m.Pod == cmp.Or(manifests[main].Pod, string(Etcd)) || m.Pod == ""); !isMain {
 			m.Role, m.Separate = "", true
 			others = append(others, definitions[i])
 		}

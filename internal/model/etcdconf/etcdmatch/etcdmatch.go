@@ -81,7 +81,8 @@ func (n Node) rank(p Process, main *Definition, others []Definition) []int {
 	use := n.UseOf(p.Settings)
 	matchesOther := slices.ContainsFunc(others, func(d Definition) bool { return compare(p, d).score > max(own.score, 0) })
 	isUnexpected := own.score <= 0 && use == Unreferenced && n.ExpectsPod
-	isWorkload := main == nil && p.InPod && (use == Unreferenced || n.IsWorker)
+	hasManager := len(n.StorePorts) > 0 // the distribution runs its etcds in pods that no manifest shows as etcd
+	isWorkload := main == nil && p.InPod && ((use == Unreferenced && !hasManager) || n.IsWorker)
 	if use == Override || own.isAnother() || matchesOther || isUnexpected || isWorkload {
 		return nil
 	}

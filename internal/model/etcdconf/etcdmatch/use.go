@@ -36,7 +36,7 @@ func (c Client) UseOf(etcd Settings) Use {
 	own := clientURLs(etcd)
 	servers, overrides := c.reach(c.Flags["etcd-servers"], own), c.reach(c.Flags["etcd-servers-overrides"], own)
 	sharesMainPort := slices.ContainsFunc(parseURLs(c.Flags["etcd-servers"]), func(u *url.URL) bool { return hasPort(own, u.Port()) })
-	if overrides == byPort && servers == unreached && sharesMainPort {
+	if overrides == byPort && servers == unreached && (sharesMainPort || hasPort(own, defaultClientPort)) {
 		return Unknown
 	}
 	switch {
