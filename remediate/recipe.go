@@ -227,7 +227,7 @@ var hints = map[checks.ID]string{
 	"cure-window":          "wait for the window, or give another --window",
 	"cure-min-interval":    "lower --min-interval",
 	"cure-kubernetes":      "see ktriage doctor; if the API server is down, use --without-kubernetes",
-	"cure-halt":            "delete the ConfigMap kube-system/" + cluster.HaltName + " and the etcd key " + etcd.HaltKey + " to allow it",
+	"cure-halt":            "delete the ConfigMap kube-system/" + cluster.HaltName + " and the etcd key " + etcd.HaltKey + " to allow it; if the API server does not answer, use --without-kubernetes",
 	"cure-snapshot":        "make one: ktriage fix etcd-snapshot",
 	"cure-defrag-inflight": "wait until it is done, and see who started it: kubectl get cronjobs -A",
 	"cure-apiserver-calm":  "see ktriage doctor; deletions would make it worse",

@@ -58,6 +58,7 @@ func TestASlowLeaderIsRelievedOnlyIfThatIsSafe(t *testing.T) {
 		"only the API server is slow":   {change{theUID: lateRead}, "cure-kubernetes"},
 		"the next leader is slow too":   {change{read1: lateRead, own2: lateRead}, "cure-reads: etcd/cp-2"},
 		"its disk is slow too":          {disks(1, 0.8, 0.002), "would be a slow leader"},
+		"every follower is as slow":     {disks(0.002, 0.11, 0.11), ""},
 		"the next leader lags":          {change{read1: lateRead, status2: status(2, change{"raftIndex": "1500"})}, "cure-successor"},
 		"quorum needs the slow member":  {change{read1: lateRead, status3: hangs}, "cure-reads: etcd/cp-1"},
 	} {

@@ -55,9 +55,12 @@ func (e Etcd) NextLeader(candidates []string, preferred string) string {
 }
 
 // LeadsSlowly reports whether a member was measured to be a slow leader, and another would be clearly faster.
-func (e Etcd) LeadsSlowly(name string) bool {
+// The members that are leaving the leadership do not count as such.
+func (e Etcd) LeadsSlowly(name string, leaving ...string) bool {
 	m, delay := e.Member(name), e.LeaderDelay(name)
-	isFaster := func(other Member) bool { return clearlySlower*e.LeaderDelay(other.Name) < delay }
+	isFaster := func(other Member) bool {
+		return !slices.Contains(leaving, other.Name) && clearlySlower*e.LeaderDelay(other.Name) < delay
+	}
 	return m != nil && latestMean(m.Fsync) > 0 && delay >= slowLeaderDelay && slices.ContainsFunc(e.Members, isFaster)
 }
 
