@@ -104,7 +104,7 @@ func rejoinSteps(m etcd.Membership, factions []etcd.Faction, pods []cluster.Inst
 		odd = append(odd, s.members...)
 	}
 	right := "the majority (" + checks.List(kept.members, 5) + ") has the data to keep"
-	guide.Title, guide.If, guide.Command = "rejoin "+checks.List(odd, 5)+" to it, which gives up the writes made there", right, "{rejoin-guide}"
+	guide.Title, guide.If, guide.Command = "rejoin "+checks.List(odd, 5)+" to the cluster that you keep, which gives up the writes of the other", right, "{rejoin-guide}"
 	if len(odd) > 1 { // all of them must stop before the first rejoins
 		guide.Command, guide.Role, guide.Risk = readRejoinGuide.Command, checks.Repair, checks.Disruptive
 		return append(steps, guide)
@@ -115,7 +115,7 @@ func rejoinSteps(m etcd.Membership, factions []etcd.Faction, pods []cluster.Inst
 	both := side{endpoint: kept.endpoint + "," + sides[1].endpoint}
 	stop := "(ktriage doctor --only etcd-split-brain --fail-on critical --window 1s --kubeconfig /dev/null " + both.flag() + " >/dev/null; test $? != 2 || {stop-member " + name + "})"
 	return append(steps, guide, checks.Remedy{
-		Title:   "stop etcd and rejoin " + name + " to it",
+		Title:   "stop this member, and rejoin " + name + " to the cluster that you keep",
 		Command: stop + " && {replace-member} " + kept.flag() + " --members " + name + " --discard-local-writes",
 		Risk:    checks.Dangerous, Effect: effect.RebuildMember, If: right, Then: true, Where: effect.Node, On: node,
 		Cost: effect.Cost{GivesUp: "the writes that only " + name + " has, which remain in its snapshot"},

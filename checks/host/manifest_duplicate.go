@@ -72,7 +72,7 @@ func reportDuplicates(p *checks.Pass, n host.Node, ms []host.Manifest) {
 		other := path.Base(running.Path)
 		state = "the kubelet is running " + other
 		keep := keepOnly(running, ms)
-		keep.Title += "; it keeps the name " + other + ", which an upgrade does not update"
+		keep.Title += "; the manifest then has the name " + other + ", which an upgrade does not update"
 		keep.If, keep.Cost.GivesUp = "the running settings are the right ones", "the settings of "+name
 		remedies = []checks.Remedy{keep, discardCopies(ms, "the running settings of "+other)}
 		if running.Role == host.Etcd && (slices.Contains(changes, "--data-dir") || slices.Contains(changes, "the volumes")) {

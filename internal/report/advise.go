@@ -59,7 +59,7 @@ func (p *Problem) advise(r Run, d diagnose.Problem, subject checks.Finding, c *c
 		case kind.Managed() && slices.Contains(hosted, p.Component):
 			p.NoRepair = "only " + kind.Keeper() + " can repair the control plane"
 		case len(vetoes) > 0 || tooDangerous:
-			p.NoRepair = "the known repairs are withheld"
+			p.NoRepair = "none of the known ones is safe in this state"
 		default:
 			p.NoRepair = "none can be derived from what this run saw; see " + p.Doc
 		}

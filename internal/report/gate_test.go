@@ -217,7 +217,7 @@ func TestAdviceFollowsTheEvidence(t *testing.T) {
 			name:   "two leaders come first, and their members are counted apart",
 			cases:  []string{bases + "kubeadm3", bases + "etcdmetrics3", bases + "etcdnocert", "etcd/testdata/etcd-split-brain/two_leaders"},
 			run:    []checks.ID{"etcd-member-unreachable", "etcd-quorum-fragile", "etcd-split-brain"},
-			want:   []string{"--etcd-endpoints 10.0.0.13:2379 --members cp-3", "on cp-3, stop etcd and rejoin cp-3 to it; this gives up", "2 of 3 voters", "on cp-3, restart kube-apiserver"},
+			want:   []string{"--etcd-endpoints 10.0.0.13:2379 --members cp-3", "on cp-3, stop this member, and rejoin cp-3 to the cluster that you keep; this gives up", "2 of 3 voters", "on cp-3, restart kube-apiserver"},
 			forbid: []string{"remove", "member list"},
 		},
 	} {

@@ -98,7 +98,7 @@ func (p *pass) edits() {
 }
 
 func (p *pass) overwritten(x overwrite, nodes []string) {
-	keep := editStored(x.program, "store the values that you want in kubeadm's extraArgs, except those that a hop refuses, and their files in extraVolumes")
+	keep := editStored(x.program, "store the values that you want in kubeadm's extraArgs, except those that a later release rejects, and their files in extraVolumes")
 	if x.program == lifecycle.Etcd { // it has no extraVolumes
 		keep.Title = "store the values that you want in etcd.local.extraArgs"
 	}

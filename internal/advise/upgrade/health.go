@@ -104,8 +104,8 @@ func (p *pass) functions(blocking []checks.Finding) {
 			first(checks.Remedy{Title: "repeat this check " + where + ", with --probe", Risk: checks.Safe})
 	}
 	if len(unexercised) > 0 {
-		p.unseen(now, "functions", "functions that were not seen to work",
-			lack("run "+where+", with --probe; ktriage doctor -v says what each function lacks", "%s", strings.Join(unexercised, ", ")))
+		p.unseen(now, "functions", "whether everything works",
+			lack("run "+where+", with --probe; ktriage doctor -v says what was not tested, and why", "%s", strings.Join(unexercised, ", ")))
 	}
 }
 

@@ -200,7 +200,7 @@ func (w *weighing) blameCompetitors(causes []int) {
 		v.WithDescription(load).WithCause("CPU starvation: another process takes the CPUs that the control plane needs").
 			Note(checks.NoteDetail, "%s", load.Cause)
 		if w.timesOutOnlyOn(nodeOf(w.findings[i])) {
-			v.Flag(c.Failure).WithEffect("%s", cmp.Or(load.Effect, "its components respond too late for ktriage's requests"))
+			v.Flag(c.Failure).WithEffect("%s", cmp.Or(load.Effect, "the node's components respond too late for ktriage's requests"))
 		}
 	}
 }

@@ -19,11 +19,11 @@ func TestTheListHasTheStepsOfTheReport(t *testing.T) {
 			Check: "static-pod-exit-reason", Symptoms: []report.Symptom{{Check: "lease-expired"}},
 			Chosen: []report.Remedy{{Title: "remove --port", Command: edit, On: "cp-1", Risk: checks.Disruptive}},
 		},
-		{Check: "webhook-backend-missing", Chosen: []report.Remedy{}, NoRepair: "the known repairs are withheld"},
+		{Check: "webhook-backend-missing", Chosen: []report.Remedy{}, NoRepair: "none of the known ones is safe in this state"},
 	}}
 	var out bytes.Buffer
 	WriteRecipes(&out, rep)
-	for _, want := range []string{"Remove --port.", "Run it as root on cp-1.", "it can interrupt what works now", "  " + edit + "\n", "the known repairs are withheld"} {
+	for _, want := range []string{"Remove --port.", "Run it as root on cp-1.", "it can interrupt what works now", "  " + edit + "\n", "none of the known ones is safe in this state"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("it does not say %q:\n%s", want, &out)
 		}
