@@ -108,7 +108,7 @@ func clientThrottled(p *checks.Pass) {
 		var out *checks.Verdict
 		switch {
 		case limit.holdsBack(l, hasBacklog):
-			out = p.Warn(t, "has reached its client rate limit of %s, so each request waits %s", limit, checks.Seconds(l.Window.Mean())).
+			out = p.Warn(t, "it has reached its client rate limit of %s, so each request waits %s", limit, checks.Seconds(l.Window.Mean())).
 				Flag(condition.Failure)
 		case v.Status.Bad() && limit.isReached(l): // or else the flags that were read are not those in effect
 			out = p.Judge(t, v.Status, "client-side throttling delay: %s", v).Note(checks.NoteReason, "the limit is %s", limit)

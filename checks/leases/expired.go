@@ -178,11 +178,11 @@ func judgeLease(l leases.Lease, at time.Time) leaseVerdict {
 	noLeader := l.Name + " has no leader"
 	switch {
 	case l.Core() && l.Holder == "":
-		return newLeaseVerdict(checks.Critical, "was released %s ago, and no replica has acquired it", age).withEffect(noLeader)
+		return newLeaseVerdict(checks.Critical, "it was released %s ago, and no replica has acquired it", age).withEffect(noLeader)
 	case l.Core():
 		return newLeaseVerdict(checks.Critical, "%s", expiry).withEffect(noLeader)
 	case l.Holder == "":
-		return newLeaseVerdict(checks.Info, "was released %s ago, and no replica has acquired it", age)
+		return newLeaseVerdict(checks.Info, "it was released %s ago, and no replica has acquired it", age)
 	case l.Age(at) > abandoned:
 		return newLeaseVerdict(checks.Info, "abandoned: %s has not renewed it for %s (lease %s)", who, age, ago(l.Duration))
 	}

@@ -263,7 +263,7 @@ func TestSmallProblemsBelowAWorseOneAreOnlyHeadlines(t *testing.T) {
 		want, not     []string
 	}{
 		{both, "-otext", []string{"61 pods in 3 namespaces cannot be scheduled",
-			"Also WARNING ReplicaSet dev/try-5d8f: FailedCreate"}, []string{details}},
+			"Also WARNING ReplicaSet dev/try-5d8f: 2 pods cannot be created (FailedCreate)"}, []string{details}},
 		{both, "-v", []string{details, "Impact: limited: 2 pods in namespace dev"}, nil},
 		{overQuota(2, time.Hour, "a", "b", "c", "d", "e"), "-otext", []string{"ReplicaSet a/", "WARNING ReplicaSet b/", "WARNING ReplicaSet c/", "WARNING ReplicaSet d/", "ReplicaSet e/"}, nil},
 		{both, "--full", []string{details, "Impact: limited: 2 pods in namespace dev"}, nil},
