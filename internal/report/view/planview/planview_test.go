@@ -23,10 +23,14 @@ func TestTheListHasTheStepsOfTheReport(t *testing.T) {
 	}}
 	var out bytes.Buffer
 	WriteRecipes(&out, rep)
-	for _, want := range []string{"Remove --port.", "Run it as root on cp-1.", "it can interrupt what works now", "  " + edit + "\n", "none of the known ones is safe in this state"} {
+	for _, want := range []string{"Remove --port.", "Run it as root on cp-1.", "it can interrupt what works now", "  " + edit + "\n"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("it does not say %q:\n%s", want, &out)
 		}
+	}
+	unwrapped := strings.Join(strings.Fields(out.String()), " ")
+	if want := rep.Problems[1].NoRepair; !strings.Contains(unwrapped, want) {
+		t.Errorf("it does not say %q:\n%s", want, &out)
 	}
 	if strings.Count(out.String(), "ktriage fix") != 1 {
 		t.Errorf("it suggests a command that the report does not:\n%s", &out)
