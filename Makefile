@@ -230,12 +230,12 @@ rbac-defaults:
 	table=$$($(GO) run ./internal/dev/rbacgen) && echo "$$table" >internal/model/defaults/upstream.txt
 
 ## Regenerate docs/reference, the report schema, the log signatures, the RBAC manifests
-## and the output shown in the docs.
+## and the output and pictures shown in the docs. A changed picture of the HTML report needs Chromium.
 docs:
 	$(GO) test ./collectors/logs -run TestSignaturesAreUpToDate -update
 	$(GO) run ./cmd/ktriage docs docs
 	$(GO) test ./internal/report -run TestThePublishedSchema -update
-	$(GO) test $(NOETCD) ./internal/integration -run 'TestReadmeShows|TestPagesShow' -update
+	$(GO) test $(NOETCD) ./internal/integration -run 'TestReadmeShows|TestPagesShow|TestPictures' -update
 
 ## Regenerate the golden files of the recordings.
 .PHONY: golden
