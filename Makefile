@@ -100,12 +100,12 @@ e2e e2e-long: build
 	cd lab/pending && $(GO) test $(TESTFLAGS) . -count=1 -v $(SELECT) $(if $(RUN),-run '$(RUN)') -probes 60 -cases 1000
 
 ## Inject, diagnose and repair every lab fault on a cluster with chronic trouble and earlier faults.
-## Writes docs/validation/fault-matrix-lived-in.md.
-##   PRISTINE=1       use a clean cluster, and write fault-matrix.md
+## Writes one section of lab/results/fault-matrix.md.
+##   PRISTINE=1       use a clean cluster
 ##   RECORD=DIR       implies PRISTINE; save captures, as in internal/integration/testdata/recordings
 ##   RUN=REGEXP       run only these faults, and write no table
-##   NODE=1           run on a node whose API server is down: the suffix -node, and RECORD/node
-##   KUBERNETES=1.34  use that version: RECORD/1.34, and with PRISTINE the suffix -1.34
+##   NODE=1           run on a node whose API server is down; captures go to RECORD/node
+##   KUBERNETES=1.34  use that version; captures go to RECORD/1.34
 PRISTINE   ?= $(RECORD)
 RUN        ?=
 NODE       ?=
@@ -113,10 +113,10 @@ RECORD     ?=
 KUBERNETES ?=
 matrix: build
 	cd lab && $(GO) run ./cmd/lab build -kubernetes '$(KUBERNETES)'
-	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) run ./cmd/lab matrix -kubernetes '$(KUBERNETES)' $(if $(NODE),-node) $(if $(PRISTINE),-pristine) -run '$(RUN)' $(if $(RUN),,-o ../docs/validation/fault-matrix$(if $(PRISTINE),,-lived-in)$(if $(NODE),-node)$(if $(PRISTINE),$(KUBERNETES:%=-%)).md) $(if $(RECORD),-record $(abspath $(RECORD)))
+	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) run ./cmd/lab matrix -kubernetes '$(KUBERNETES)' $(if $(NODE),-node) $(if $(PRISTINE),-pristine) -run '$(RUN)' $(if $(RUN),,-o results/fault-matrix.md) $(if $(RECORD),-record $(abspath $(RECORD)))
 
 ## Run the repairs that doctor prints for the faults of both labs, and judge the cluster without ktriage.
-## Writes docs/validation/repairs.md. lab/repairs.json keeps the results, so a stopped run of the same binary continues.
+## Writes lab/results/repairs.md. lab/repairs.json keeps the results, so a stopped run of the same binary continues.
 ##   RUN=REGEXP    only these, such as ^kubeadm/ or process/webhook
 ##   DURING=8m     start no fault after that long
 ##   REPAIRFLAGS=  more options of lab repairs, such as -again or -slow
@@ -124,9 +124,9 @@ REPAIRFLAGS ?=
 .PHONY: repairs
 repairs: build
 	cd lab && $(GO) run ./cmd/lab build -kubernetes 1.34
-	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) run ./cmd/lab repairs -run '$(RUN)' $(if $(DURING),-for $(DURING)) $(REPAIRFLAGS) -o ../docs/validation/repairs.md
+	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) run ./cmd/lab repairs -run '$(RUN)' $(if $(DURING),-for $(DURING)) $(REPAIRFLAGS) -o results/repairs.md
 
-## Grade ktriage on seeded changes to real kubeadm clusters. Writes docs/validation/generated.md.
+## Grade ktriage on seeded changes to real kubeadm clusters. Writes lab/results/generated-faults.md.
 ## A stopped run of the same binaries continues.
 ##   SEED=1           the order of the changes
 ##   BREAKING=40      stop after that many that break the cluster
@@ -138,18 +138,18 @@ BEFORE        ?=
 GENERATEFLAGS ?=
 .PHONY: generated
 generated: build
-	cd lab && $(GO) run ./cmd/lab generate -seed $(SEED) -breaking $(BREAKING) $(if $(BEFORE),-ktriage before=$(abspath $(BEFORE))) -ktriage $(CURDIR)/$(BIN) $(if $(DURING),-for $(DURING)) $(GENERATEFLAGS) -o ../docs/validation/generated.md
+	cd lab && $(GO) run ./cmd/lab generate -seed $(SEED) -breaking $(BREAKING) $(if $(BEFORE),-ktriage before=$(abspath $(BEFORE))) -ktriage $(CURDIR)/$(BIN) $(if $(DURING),-for $(DURING)) $(GENERATEFLAGS) -o results/generated-faults.md
 
 ## Edit a seeded sample of all settings with ktriage fix. Fail if an edit ends verified and broken, or loses a pod or its file.
-## Writes docs/validation/edits.md. It also takes SEED, DURING and GENERATEFLAGS.
+## Writes lab/results/edits.md. It also takes SEED, DURING and GENERATEFLAGS.
 ##   EDITS=30  the size of the sample
 EDITS ?= 30
 .PHONY: generated-edits
 generated-edits: build
-	cd lab && $(GO) run ./cmd/lab generate -fix -seed $(SEED) -edits $(EDITS) -ktriage $(CURDIR)/$(BIN) $(if $(DURING),-for $(DURING)) $(GENERATEFLAGS) -o ../docs/validation/edits.md
+	cd lab && $(GO) run ./cmd/lab generate -fix -seed $(SEED) -edits $(EDITS) -ktriage $(CURDIR)/$(BIN) $(if $(DURING),-for $(DURING)) $(GENERATEFLAGS) -o results/edits.md
 
 ## Compare ktriage pending with the real kube-scheduler, and apply the changes that it proposes.
-## Writes docs/validation/pending-differential.md.
+## Writes lab/results/pending.md.
 ##   CASES=2000         pods behind a real API server; the scheduler as a library gets ten times as many
 ##   STATE=FILE         continue where the last run stopped
 ##   DURING=15m         stop after that long
@@ -159,19 +159,19 @@ STATE  ?=
 DURING ?=
 differential:
 	cd lab && $(GO) run ./cmd/lab build
-	cd lab/pending && $(GO) test . -count=1 -timeout 3h -v -probes $(CASES) -cases $$(( 10 * $(CASES) )) $(if $(RUN),-run '$(RUN)') $(if $(STATE),-state $(abspath $(STATE))) $(if $(DURING),-for $(DURING)) -report $(CURDIR)/docs/validation/pending-differential.md
+	cd lab/pending && $(GO) test . -count=1 -timeout 3h -v -probes $(CASES) -cases $$(( 10 * $(CASES) )) $(if $(RUN),-run '$(RUN)') $(if $(STATE),-state $(abspath $(STATE))) $(if $(DURING),-for $(DURING)) -report $(CURDIR)/lab/results/pending.md
 
 ## Break real etcd clusters during a remediation, RUNS times (100 runs take an hour).
-## Writes docs/validation/chaos.md.
+## Writes lab/results/chaos.md.
 RUNS ?= 100
 chaos: build
 	cd lab && $(GO) run ./cmd/lab build -etcd
-	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) test ./chaos -run TestChaos -count=1 -parallel 4 -timeout 5h -v -runs $(RUNS) -report $(CURDIR)/docs/validation/chaos.md
+	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) test ./chaos -run TestChaos -count=1 -parallel 4 -timeout 5h -v -runs $(RUNS) -report $(CURDIR)/lab/results/chaos.md
 
 ## Interrupt every step of the membership recipes and of --etcd-via exec; also writes chaos.md.
 chaos-steps: build
 	cd lab && $(GO) run ./cmd/lab build -etcd
-	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) test ./chaos -run TestInterruptedSteps -count=1 -parallel 6 -timeout 1h -v -every-step -report $(CURDIR)/docs/validation/chaos.md
+	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) test ./chaos -run TestInterruptedSteps -count=1 -parallel 6 -timeout 1h -v -every-step -report $(CURDIR)/lab/results/chaos.md
 
 ## Compare the effect of defragmentation on clients with that of PEER, a build of
 ## github.com/ahrtr/etcd-defrag. The databases have SIZES GiB; the directory BASE needs seven times that.
@@ -242,15 +242,15 @@ docs:
 golden:
 	$(GO) test $(NOETCD) ./internal/integration -run TestGolden -update
 
-## Regenerate the pages and figures in docs/validation that come from replays. The golden files must be current.
+## Regenerate the pages and figures in lab/results and docs/accuracy.md that come from replays. The golden files must be current.
 ## Without KTRIAGE_TEST_DATA, the figures that include public cases are left as they are.
 .PHONY: scores
 scores: REPLAY = KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) run ./cmd/lab matrix -from ../internal/integration/testdata/recordings
 scores: build
 	$(GO) test $(NOETCD) ./internal/integration -run 'TestGolden|TestRecordings' -publish
 	cd lab && $(GO) test ./matrix -v -run 'TestGradesOfRecordings|TestConfirmedCausesAreRight' -publish
-	cd lab && $(REPLAY) -o ../docs/validation/fault-matrix.md
-	cd lab && $(REPLAY) -node -o ../docs/validation/fault-matrix-node.md
+	cd lab && $(REPLAY) -o results/fault-matrix.md
+	cd lab && $(REPLAY) -node -o results/fault-matrix.md
 
 ## Regenerate the table of kubeadm's output from each version on conda-forge, and test the model against them all.
 .PHONY: kubeadm-table
