@@ -31,11 +31,11 @@ func labCaptures(t *testing.T) map[string]string {
 	return out
 }
 
-var publish = flag.Bool("publish", false, "make TestRecordings rewrite docs/validation/check-validation.md")
+var publish = flag.Bool("publish", false, "make TestRecordings rewrite lab/results/checks.md")
 
 // writeCheckTable documents the captures in which each check fires.
 func writeCheckTable(t *testing.T) {
-	const page, header = "../../docs/validation/check-validation.md", "| check | captures |\n|---|---|\n"
+	const page, header = "../../lab/results/checks.md", "| check | captures |\n|---|---|\n"
 	fired := map[string][]string{}
 	for _, name := range namesBelow(t, recordingsDir, ".tar.gz") {
 		if strings.HasPrefix(name, "kinds/") { // derived from other captures

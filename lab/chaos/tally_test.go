@@ -75,7 +75,7 @@ func (a *tally) String() string {
 			failed++
 		}
 	}
-	fmt.Fprintf(&b, "# Chaos runs\n\nWritten by `make chaos RUNS=%d` (seed %d, etcd %s). Method: [remediation-tests.md](remediation-tests.md#chaos).\n\n", *runs, *seed, build.Default.Etcd)
+	fmt.Fprintf(&b, "# Chaos runs\n\nWritten by `make chaos RUNS=%d` (seed %d, etcd %s). See the [method](etcd-maintenance.md#faults-during-maintenance).\n\n", *runs, *seed, build.Default.Etcd)
 	fmt.Fprintf(&b, "%d runs, of which %d failed. ktriage exited 0 in %d, refused (4) in %d, stopped (5) in %d, and was killed in %d. %d acknowledged writes were\nread back. %d operations on registers were checked for linearizability; in %d runs that check timed out.\n\n",
 		len(a.rows), failed, codes[exitOK], codes[exitRefused], codes[exitStopped], codes[-1], a.acked, a.ops, a.undecide)
 	b.WriteString("| fault | runs | failed | longest client wait |\n|---|---:|---:|---:|\n")

@@ -10,7 +10,7 @@ import (
 )
 
 // A postmortem is a fault modelled on a public incident report. Its expectation was committed before its first run
-// and must not be loosened: see docs/validation/postmortems.md.
+// and must not be loosened: see lab/results/public-incidents.md.
 type postmortem struct {
 	name, source, doc string
 	cause             []Problem

@@ -11,6 +11,8 @@ import (
 //go:embed edit_method.md
 var editMethod string
 
+const editRequirements = "The run fails if ktriage verifies an edit that broke the cluster, or if an edit costs a test pod its container or its file.\n"
+
 // CheckEdits returns an error for each edit that ended verified and broken, or lost the bare pod or its file.
 func (r *Results) CheckEdits() (err error) {
 	for _, t := range r.Trials {
@@ -29,7 +31,7 @@ func (r *Results) EditTable() string {
 	var page strings.Builder
 	fmt.Fprintf(&page, "# Verification of edits\n\nThis page shows how `ktriage fix` handled %d edits, drawn from %d settings with seed %d, on a one-node kubeadm cluster.\n",
 		len(r.Trials), len(r.Seed.edits()), r.Seed)
-	fmt.Fprintf(&page, "The binary's SHA-256 begins with %s. No edit may end verified and broken, and none may lose the bare pod or its file.\n", r.Build)
+	page.WriteString(editRequirements)
 	var totals, rows []string
 	edits, broken, lost := map[Outcome]int{}, map[Outcome]int{}, map[Outcome]int{}
 	for _, t := range slices.SortedFunc(slices.Values(r.Trials), func(a, b Trial) int { return strings.Compare(a.ID, b.ID) }) {

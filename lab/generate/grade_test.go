@@ -137,12 +137,15 @@ func TestMarkdown(t *testing.T) {
 	for _, want := range []string{
 		"Of 4 changes, 2 were breaking, 1 harmless and 1 transient.",
 		"| flag | 2 of 2 | not reported | 1 of 2 (9–91%) | 1 of 2 (9–91%) | 0 | 1 |\n",
-		"|\n| no key | reach-kubelets | none | no problem, exit code 0 |\n\n",
+		"|\n| no key | reach-kubelets | none |\n\n",
 		"|---|\n| a has mode 000 | host: a\\|&lt;b> |\n\n",
 	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("no %q in:\n%s", want, got)
 		}
+	}
+	if got := cell(strings.Repeat("scheduler ", 30)); !strings.HasSuffix(got, " scheduler …") {
+		t.Errorf("got %q, want it to end after a whole word", got)
 	}
 	if got, want := (share{38, 40}).String(), "38 of 40 (83–99%)"; got != want {
 		t.Errorf("got %s, want %s", got, want)

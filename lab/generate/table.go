@@ -13,11 +13,18 @@ import (
 //go:embed method.md
 var method string
 
+const missesCaption = "For these changes, the last run of the trial did not name the change first, reported the wrong functions or exited 0:"
+
 // Markdown is the page of one series, with the results of each build.
 func Markdown(all []*Results) string {
 	var s strings.Builder
-	s.WriteString("# Generated faults\n\nHow ktriage does on changes that nobody chose. `make generated` writes this page.\n")
+	s.WriteString("# Generated faults\n\nThis page grades ktriage on random changes to a kubeadm cluster. `make generated` writes it.\n")
 	for _, r := range all {
+		title := "Results"
+		if len(all) > 1 {
+			title += " of " + cell(r.Name)
+		}
+		s.WriteString("\n## " + title + "\n")
 		r.write(&s)
 	}
 	return s.String() + "\n" + method
@@ -33,8 +40,8 @@ func (r *Results) write(s *strings.Builder) {
 	if r.Chronic {
 		shape += " with chronic trouble"
 	}
-	fmt.Fprintf(s, "\n## %s\n\nBinary %s, seed %d, %s. Of %d changes, %d were breaking, %d harmless and %d transient.\n", cell(r.Name),
-		r.Build, r.Seed, shape, len(r.Trials), len(breaking), len(harmless), len(r.Trials)-len(breaking)-len(harmless))
+	fmt.Fprintf(s, "\nThe run used seed %d and %s. Of %d changes, %d were breaking, %d harmless and %d transient.\n",
+		r.Seed, shape, len(r.Trials), len(breaking), len(harmless), len(r.Trials)-len(breaking)-len(harmless))
 	if len(breaking) > 0 {
 		fmt.Fprintf(s, "The median breaking trial took %d s, with its recovery.\n", medianSeconds(breaking))
 		r.writeGrades(s, breaking)
@@ -47,10 +54,10 @@ func (r *Results) write(s *strings.Builder) {
 		}
 		a := t.Answers[mode]
 		if g := t.Grade(a); !g.First || g.ExitZero || !g.Function && len(a.Functions) > 0 && len(t.Broken) > 0 {
-			rows = append(rows, row(cell(t.Doc), joinFunctions(t.Broken), joinFunctions(a.failing()), cell(a.Headline())))
+			rows = append(rows, row(cell(t.Doc), joinFunctions(t.Broken), joinFunctions(a.failing())))
 		}
 	}
-	writeTable(s, "Misses, in the last run of each trial:", rows, "change", "broken", "reported as failing or impaired", "first problem")
+	writeTable(s, missesCaption, rows, "change", "broken functions", "reported as failing or impaired")
 	rows = nil
 	for _, t := range harmless {
 		for _, p := range t.Answers[Idle].Problems {
@@ -187,11 +194,15 @@ func writeTable(s *strings.Builder, caption string, rows []string, header ...str
 
 func row(cells ...string) string { return "| " + strings.Join(cells, " | ") + " |\n" }
 
-// cell shortens a text, and keeps it from being read as Markdown or HTML.
+// cell shortens a text at a space, and keeps it from being read as Markdown or HTML.
 func cell(text string) string {
 	const limit = 200
 	if runes := []rune(text); len(runes) > limit {
-		text = string(runes[:limit]) + "…"
+		text = string(runes[:limit])
+		if space := strings.LastIndex(text, " "); space > 0 {
+			text = text[:space]
+		}
+		text += " …"
 	}
 	return strings.NewReplacer("\n", " ", `\`, `\\`, "|", `\|`, "<", "&lt;", "*", `\*`, "`", "\\`", "[", `\[`).Replace(text)
 }

@@ -35,7 +35,7 @@ func TestConfirmedCausesAreRight(t *testing.T) {
 		publishCalibration(t, "Cases", cases)
 		publishCalibration(t, "All", all)
 		right, total := countRight(all, confirmed)
-		publishScore(t, "README.md", "(confidence.md) right? | ", right, total)
+		publishScore(t, accuracyPage, "that are right | ", right, total)
 	})
 }
 

@@ -31,9 +31,9 @@ func TestGradesOfRecordings(t *testing.T) {
 		extraAllowed bool
 		page, before string // where the score is published
 	}{
-		{"", slices.Concat(faults.Shapes(), faults.All(), faults.Pairs()), false, "README.md", "(fault-matrix.md)? | "},
-		{"node/", faults.Node(), false, "README.md", "(fault-matrix-node.md)? | "},
-		{"postmortems/", faults.Postmortems(), true, "postmortems.md", "replays their captures: "},
+		{"", slices.Concat(faults.Shapes(), faults.All(), faults.Pairs()), false, accuracyPage, "whose cause is the first problem | "},
+		{"node/", faults.Node(), false, accuracyPage, "whose API server is down | "},
+		{"postmortems/", faults.Postmortems(), true, incidentsPage, "names the cause for "},
 	} {
 		exact, broken := 0, 0
 		for _, r := range goldenResults(t, golden+set.dir, set.faults) {

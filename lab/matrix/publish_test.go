@@ -8,16 +8,20 @@ import (
 	"testing"
 )
 
-var publish = flag.Bool("publish", false, "write the scores to docs/validation")
+var publish = flag.Bool("publish", false, "write the scores to docs/accuracy.md and lab/results")
 
-// publishText replaces the match of pattern that follows the text before. Without -publish it does nothing.
+// The pages that have replayed scores.
+const (
+	accuracyPage   = "../../docs/accuracy.md"
+	confidencePage = "../results/confidence.md"
+	incidentsPage  = "../results/public-incidents.md"
+)
+
+// publishText replaces the match of pattern that follows the text before.
+// Without -publish it only checks that the page still has that place.
 func publishText(t *testing.T, page, before, pattern, text string) {
 	t.Helper()
-	if !*publish {
-		return
-	}
-	file := "../../docs/validation/" + page
-	old, err := os.ReadFile(file)
+	old, err := os.ReadFile(page)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -25,7 +29,10 @@ func publishText(t *testing.T, page, before, pattern, text string) {
 	if n := len(place.FindAll(old, -1)); n != 1 {
 		t.Fatalf("%s: got %d matches of %s, want 1", page, n, place)
 	}
-	if err := os.WriteFile(file, place.ReplaceAllLiteral(old, []byte(before+text)), 0o644); err != nil {
+	if !*publish {
+		return
+	}
+	if err := os.WriteFile(page, place.ReplaceAllLiteral(old, []byte(before+text)), 0o644); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -45,7 +52,7 @@ func publishCalibration(t *testing.T, set string, answers []answer) {
 		allRight += right
 	}
 	confirmedRight, _ := countRight(answers, confirmed)
-	publishText(t, "confidence.md", "| "+set+" | ", ".*", row+share(confirmedRight, allRight)+" |")
+	publishText(t, confidencePage, "| "+set+" | ", ".*", row+share(confirmedRight, allRight)+" |")
 }
 
 func share(part, of int) string {

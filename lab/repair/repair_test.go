@@ -149,9 +149,9 @@ func TestClientsOnly(t *testing.T) {
 func TestTable(t *testing.T) {
 	table, cases := Table{"retired": {Outcome: MadeWorse}}, []Case{{Name: "slow"}}
 	for _, r := range []Result{
-		{Name: "a", Confidence: "confirmed", Grade: matrix.Wrong, Outcome: Repaired, Commands: []string{"echo | kubectl"}},
+		{Name: "a", Confidence: "confirmed", Grade: matrix.Wrong, Outcome: Repaired},
 		{Name: "b", Confidence: "confirmed", Grade: matrix.Exact, Outcome: Decision, Replayed: true},
-		{Name: "c", Confidence: "confirmed", Grade: matrix.Exact, Outcome: NotExecutable},
+		{Name: "c", Confidence: "confirmed", Grade: matrix.Exact, Outcome: NotExecutable, Detail: "echo | " + strings.Repeat("kubectl ", 20)},
 		{Name: "d", Confidence: "likely", Grade: matrix.Exact, Outcome: Repaired, Verification: Passes, Build: "other"},
 	} {
 		table[r.Name], cases = r, append(cases, Case{Name: r.Name})
@@ -167,7 +167,7 @@ func TestTable(t *testing.T) {
 	got := loaded.Markdown(cases)
 	for _, want := range []string{
 		"Of 4 faults, 2 are repaired by their printed steps and 1 need a decision. Failed: 0. Made worse: 0.",
-		"| repaired | 1 | 2 |", "from 2 builds", "not counted: `slow`.", "`echo \\| kubectl`",
+		"| repaired | 1 | 2 |", "from 2 builds", "not counted: `slow`.", "| echo \\| kubectl ", " kubectl … |",
 		"(wrong) | confirmed | repaired |", "\n| c |", "passes for 1 of the 2", "1 of the results come from replaying",
 	} {
 		if !strings.Contains(got, want) {

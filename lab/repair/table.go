@@ -43,9 +43,9 @@ func (t Table) Save(file string) error {
 const exceptionsSection = `
 ## Exceptions
 
-Faults whose diagnosis was not exact, or whose repair failed, did harm, or could not be run or measured.
+For these faults, the first problem did not name the cause, or the repair failed, did harm, or could not be run or measured.
 
-| fault | first problem | confidence | outcome | repair |
+| fault | first problem | confidence | outcome | detail |
 |---|---|---|---|---|
 `
 
@@ -53,12 +53,12 @@ const methodAndLimits = `
 ## Method
 
 ` + "`make repairs`" + ` injects each lab fault, runs ` + "`doctor`" + `, and pastes the repair steps of the first problem into a shell, unchanged. It
-answers yes when asked. The lab then [measures the cluster itself](../../lab/README.md#repairs) and runs the printed verify step.
-[repairs.json](../../lab/repairs.json) has the result and the commands of every fault.
+answers yes when asked. The lab then [measures the cluster itself](../docs/measurements.md#repairs) and runs the printed verify step.
+[repairs.json](../repairs.json) has the result and the commands of every fault.
 
-A step needs a decision unless it is reversible and confined to what is already broken; such a step is recorded, and not run.
+The lab runs a step only if it is reversible and confined to what is already broken. Any other step needs an operator's decision, and is only recorded.
 "Made worse" means that something healthy before the repair is broken after it, or that data is lost. The clusters run
-Kubernetes 1.34; the kubeadm ones have manifests with quoted and split flags, comments and sidecars, beside backup copies.
+Kubernetes 1.34. The manifests of the kubeadm clusters have quoted and split flags, comments and sidecars, and backup copies beside them.
 
 ## Limits
 
@@ -92,7 +92,7 @@ func (t Table) Markdown(cases []Case) string {
 		}
 	}
 	var b strings.Builder
-	b.WriteString("# Printed repairs, executed\n\n")
+	b.WriteString("# Printed repairs\n\n")
 	fmt.Fprintf(&b, "Of %d faults, %d are repaired by their printed steps and %d need a decision. Failed: %d. Made worse: %d.\n\n",
 		len(results), all[Repaired], all[Decision], all[Failed], all[MadeWorse])
 	if len(missing) > 0 {
@@ -136,20 +136,23 @@ func (r Result) row() string {
 	if r.Grade != matrix.Exact {
 		first += " (" + string(r.Grade) + ")"
 	}
-	var repair []string
-	for _, command := range r.Commands {
-		repair = append(repair, "`"+cell(command)+"`")
+	detail := r.Detail
+	if r.Outcome == Decision { // the detail is the whole step, which repairs.json has
+		detail = ""
 	}
-	repair = slices.DeleteFunc(append(repair, cell(r.Detail)), func(s string) bool { return s == "" })
-	return fmt.Sprintf("| %s | %s | %s | %s | %s |\n", r.Name, first, r.Confidence, r.Outcome, strings.Join(repair, "; "))
+	return fmt.Sprintf("| %s | %s | %s | %s | %s |\n", r.Name, first, r.Confidence, r.Outcome, cell(detail))
 }
 
-// cell shortens text to one short line of a table.
+// cell shortens text, at a space, to one short line of a table.
 func cell(text string) string {
 	const most = 130
-	short := []rune(strings.Join(strings.Fields(text), " "))
-	if len(short) > most {
-		short = append(short[:most], '…')
+	text = strings.Join(strings.Fields(text), " ")
+	if runes := []rune(text); len(runes) > most {
+		text = string(runes[:most])
+		if space := strings.LastIndex(text, " "); space > 0 {
+			text = text[:space]
+		}
+		text += " …"
 	}
-	return strings.NewReplacer("|", `\|`, "`", "'").Replace(string(short))
+	return strings.NewReplacer("|", `\|`, "`", "'").Replace(text)
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -22,7 +23,7 @@ const ktriageEnv = "KTRIAGE_BIN"
 func matrixCommand(ctx context.Context, args []string) error {
 	flags := flag.NewFlagSet("matrix", flag.ContinueOnError)
 	run := flags.String("run", "", "try only what the regular expression matches")
-	out := flags.String("o", "", "write the table to this Markdown file")
+	out := flags.String("o", "", "write the table to this Markdown file, in place of its section for the same kind of run")
 	record := flags.String("record", "", "write each capture and its expectation to this directory; with -from, only the expectation")
 	pristine := flags.Bool("pristine", false, "no chronic trouble and no earlier faults; implied by -record and -postmortems")
 	captures := flags.String("captures", "", "write a capture of each fault, and of the runs after its repair, to this directory")
@@ -99,7 +100,7 @@ func matrixCommand(ctx context.Context, args []string) error {
 		results = matrix.Run(ctx, config, list)
 	}
 	if *out != "" {
-		if err := os.WriteFile(*out, []byte(matrix.Markdown(results, versions, *run)), 0o644); err != nil {
+		if err := writeSection(*out, matrix.Markdown(results, versions, *run)); err != nil {
 			return err
 		}
 	}
@@ -147,4 +148,13 @@ func matrixDir(ctx context.Context) (string, error) {
 		}
 	}
 	return dir, nil
+}
+
+// writeSection replaces or adds one section of a Markdown file, which need not exist.
+func writeSection(file, section string) error {
+	page, err := os.ReadFile(file)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return os.WriteFile(file, []byte(matrix.WithSection(string(page), section)), 0o644)
 }
