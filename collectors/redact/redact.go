@@ -16,6 +16,28 @@
 // key. Of kubeadm-config it keeps what decides flags, mounts and probes; of kubelet-config all but staticPodURL and its
 // headers; of coredns and kube-proxy the configuration without comments or unknown arguments; and of RBAC bindings only
 // the cluster's own subjects.
+//
+// # Keys
+//
+// The words at the end of a key decide whether its value is a secret. Case and separators do not matter, so bindPW and
+// bind_pw are the same key. An ending such as _b64, Value or 2 is skipped.
+//
+//   - password, passphrase, pass, pwd, pw, psk and token mask the value.
+//   - key and secret mask it after a word such as api, access, client or shared.
+//   - Any other secret masks it, unless it reads as the name of a Secret.
+//   - auth, credentials and creds mask the password of USER:PASSWORD, or a generated value.
+//
+// So secretName and password_file mask nothing. Paths and references such as $PASSWORD stay. So does a plain word in a
+// sentence, as in "token has expired". In a line of a static token file, the token is masked.
+//
+// # Quoted text
+//
+// Quote masks the values of a Secret's data and stringData, and of --from-literal. It masks random strings from 16 letters
+// and digits, or from 12 characters with base64 padding or a symbol. It masks hexadecimal strings from 20 digits, so etcd's
+// member IDs stay.
+//
+// A random string stays if its shape or its surroundings show an identifier. Examples are a UUID, a ULID, a string after
+// "sha256:" or "request ID", a part of a path, host or image, and a container ID.
 package redact
 
 import (

@@ -1,4 +1,15 @@
 // Package advise chooses the steps that a report shows for a problem.
+//
+// If a quota, LimitRange, Pod Security label or APF object was changed in the ten minutes before it began to hold up work,
+// the first repair takes that change back. A new APF object is taken to be deliberate, and so is one that holds back a
+// flooding client.
+//
+// One step undoes a changed setting together with those that depend on it, such as a certificate and its key. It keeps the
+// file's other changes, which may be deliberate. An undo that lowers a capacity, such as maxPods, says what must fit first.
+// It has a command only if ktriage fix measures the present use.
+//
+// If the run has other warnings, the verifying step gets --wait-for CHECK, so that they do not fail it. If the same check
+// also warns about another namespace, it gets --wait-for CHECK@NAMESPACE.
 package advise
 
 import (

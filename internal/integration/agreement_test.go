@@ -19,7 +19,7 @@ import (
 	"github.com/ktriage/ktriage/internal/report/vitals"
 )
 
-// TestViewsAgree holds every capture to the section "One assessment" of docs/formats.md.
+// TestViewsAgree holds every capture to the section "One assessment" of package report's comment.
 func TestViewsAgree(t *testing.T) {
 	t.Parallel()
 	for _, name := range namesBelow(t, recordingsDir, ".tar.gz") {

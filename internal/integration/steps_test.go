@@ -14,7 +14,7 @@ import (
 	"github.com/ktriage/ktriage/internal/report/render"
 )
 
-// TestStepsOfEveryCapture holds the steps and the evidence of all problems to the rules of docs/suggested-commands.md.
+// TestStepsOfEveryCapture holds the steps and the evidence of all problems to the rules of package advice.
 func TestStepsOfEveryCapture(t *testing.T) {
 	t.Parallel()
 	nodeTool := regexp.MustCompile(`^(crictl|journalctl|systemctl|kubeadm|vi|cp|mv|mount|ls|grep|ktriage doctor --node)\b`)

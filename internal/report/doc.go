@@ -56,4 +56,42 @@
 //   - dormant: a recurring problem is between two episodes.
 //   - leads: activities that coincide with the episodes: kind, name, summary, the episodes that the lead's source covers,
 //     how many of them it met, and its idle runs, which had none.
+//
+// A step can also have parts, the clauses of its title: action, where, if, unless, source and sideEffect. A problem's
+// rivals are the findings that were rejected as its cause, and behind says why it comes after the problem above it. A
+// target in also that is a witness only reports the trouble of a peer.
+//
+// Problems, symptoms and bad findings have a description, which summary joins into one line:
+//
+//   - subject: kind, program, node, namespace and name, as far as they are known.
+//   - cause: the diagnosis, in the present tense. With predicate, it continues the subject's name.
+//   - effect: what follows from it.
+//   - measurements: each with a value and perhaps a limit, as a number in base units, a unit and a text. For a latency in
+//     the lowest bucket of its histogram, below is that bucket's bound.
+//   - quotes: the cluster's text, with writer, file, line and count.
+//   - notes: each with a text and a role, which is reason, caveat, time, detail or ending.
+//   - change: the setting that differs, with its old and new values.
+//
+// In -o problems, answer has what the text report says. It is absent with --upgrade-to.
+//
+//   - status, headline: the first line.
+//   - rows: a list of lines for each label in lower case, such as cause or fix. A line can have a text, details, a command,
+//     a step's number, another problem's status, and a stage's seconds and share.
+//   - context: what was examined, and when.
+//   - components: each with its name, instances, state and status, and its figures if there is no problem.
+//
+// # One assessment
+//
+// The functions are assessed first. Impact, severity and the exit code follow from them, so these hold in every format:
+//
+//   - A function that fails for the whole cluster has a critical problem, and the exit code is 2. One that fails only on
+//     some nodes, or in a separate etcd, is impaired.
+//   - An impaired function has a problem that explains it, and that problem is not called a risk.
+//   - The impact is unavailable only if a function fails. It is blocking only if one fails or is impaired.
+//   - The report has the status of its worst problem. An unexplained unknown outweighs a warning.
+//   - A component is at least as bad as the problems that it causes, and no worse than the worst problem.
+//   - In HTML, a cause has the badge of its problem.
+//   - ktriage fix without an argument lists the steps of the problems.
+//
+// A suppression is the exception. It removes a problem, and leaves the function's state as it is.
 package report

@@ -9,6 +9,20 @@
 //   - If requests are as fast as usual, host load and a few slow samples become advice, and earlier delays and timeouts have ended.
 //
 // Where neither is measured, the findings stay as they are.
+//
+// # Thresholds
+//
+// The mean latency of requests decides which rule applies:
+//
+//   - From 250 ms, requests are slow. If they also take ten times as long as usual, reads or writes are impaired, unless
+//     the only cause is host load. For example, a slow disk that turns writes of 16 ms into 1.5 s impairs writes.
+//   - From 125 ms and three times the usual latency, there is a smaller rise. A slow disk, link or webhook, an APF queue, a
+//     limit, a competing process or a client counts as its measured cause.
+//   - Under 125 ms, requests are fast. So they are under 250 ms if the median is under 100 ms. A member that is slow on
+//     average is still reported.
+//
+// If no measured shortage accounts for a member's unexplained time, its disk is the cause when WAL fsync has a mean of at
+// least 50 ms and a p99 of at least 500 ms. Otherwise CPU starvation or packet loss is inferred.
 package bottleneck
 
 import (

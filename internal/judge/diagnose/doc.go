@@ -130,4 +130,12 @@
 // not know. candidates lists up to four causes that were not ruled out, and nextCommand is the read-only command that
 // decides the most of them. Remedies labelled dangerous are then left out, as they are for a recurring problem; ktriage
 // explain CHECK still describes them.
+//
+// # Recent edits
+//
+// An edit can break something that no check exercises. So if the first problem is only a warning, the report also names the
+// settings that were edited in the last five minutes. It leaves out edits that are older than the warning's own origin.
+//
+// A limit on pods, etcd's size or requests in flight is not blamed for stuck work if it was raised, or is seen to have
+// room.
 package diagnose

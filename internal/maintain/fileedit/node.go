@@ -1,5 +1,3 @@
-// Package fileedit edits a static pod manifest, a kubeconfig or the kubelet's configuration on a kubeadm node, as a
-// target of package txn.
 package fileedit
 
 import (

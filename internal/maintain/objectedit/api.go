@@ -1,4 +1,3 @@
-// Package objectedit plans, applies, verifies and restores edits of API objects, as the transactions of ktriage fix.
 package objectedit
 
 import (

@@ -6,6 +6,10 @@
 //   - The wait before an API server reads a request, which its histograms miss and ktriage's pings show (pause.go).
 //   - etcd's share of that: network, WAL fsync, backend commit and apply, along the path to a quorum (etcd.go).
 //   - An item of a controller's workqueue, or a pod in the scheduler: waiting, the client rate limiter and working (queue.go).
+//
+// etcd's share follows the slowest of three members: the API server's own, the leader, and the follower that completes a
+// majority. A request also waits for the fsync before its own, so that stage can exceed the p99 of a single fsync. On a
+// node, the RTT is the kernel's. Elsewhere it is etcd's own, which lags by half a minute and includes any wait for a CPU.
 package budget
 
 import (

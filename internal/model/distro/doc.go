@@ -18,4 +18,13 @@
 //
 // A cluster that serves config.openshift.io is OpenShift whatever --distribution says, because a guard of defragmentation
 // depends on that.
+//
+// A cluster without control-plane nodes or pods is hosted if one of these shows a provider. A Node's providerID does not,
+// because a self-run cluster has one too.
+//
+//   - a node label of a managed service (example: DigitalOcean, Linode, Gardener, vcluster).
+//   - the provider's build in the server version (example: +IKS).
+//   - the provider's domain in the kubeconfig or the serving certificate (example: .k8s.ovh.net).
+//   - a Service of another cluster in the serving certificate (example: tenant.hosting.svc, as with Kamaji).
+//   - the API group config.openshift.io.
 package distro

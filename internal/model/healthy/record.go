@@ -9,10 +9,20 @@
 // digests of the default roles and bindings; rates and latencies; and the problems. It is redacted like a capture, and
 // leaves out a kind with over 250 objects.
 //
-// Only what both runs saw is compared, so run doctor --ssh once on a healthy cluster to record the nodes' files. Later
-// runs carry that along for 90 days. A run with --only is not recorded, and a change enters an existing record only after
-// ten minutes and a success of each function that it serves. A run with a new problem does not replace the record. A rate or latency is
-// listed if it is five times the usual one, and at least 20/s or 100ms.
+// # What enters the record
+//
+// Only what both runs saw is compared, so a node's files are recorded only by a run that reads them. Later runs carry them
+// along for 90 days. A run with --only is not recorded, and neither is one in which a function fails. Other differences
+// wait:
+//
+//   - A changed setting or object enters after ten minutes, once each function that it serves was seen to work.
+//   - A new warning enters after it has lasted a day. Until then, runs that have it record no change.
+//   - A newly impaired function, a critical finding or a broken setting enters after a week.
+//   - Problems of one check that keep changing enter after a week and ten runs.
+//
+// A problem is known if the record has it with the same cause and workloads, and it did not begin later. A rate or latency
+// is listed if it is five times the usual one, and at least 20/s or 100ms. A cluster is identified by the UID of
+// kube-system, or by the kubeconfig context while that cannot be read.
 package healthy
 
 import (

@@ -15,4 +15,19 @@
 // While the API server is down, kubeadm's defaults stand in for the ClusterConfiguration. They confirm no changed value,
 // and say nothing of CIDRs, an external etcd or a mounted data directory. With more than four deliberate differences,
 // kubeadm's values are not used.
+//
+// # Services on a node
+//
+// The systemd units of the kubelet, the container runtime and the components are read too. Without a healthy run or a
+// replica to compare with, an edit is a likely cause in these cases:
+//
+//   - A drop-in or environment file was edited before the failure. It sets at most three things, or one that the error
+//     points at.
+//   - The error points at a limit or sandboxing directive of the unit file, as "too many open files" does at LimitNOFILE.
+//   - The error quotes a value in containerd's or CRI-O's TOML files that is not the default, such as a snapshotter.
+//   - The error names a plugin, path, version or subnet of the CNI configuration in use.
+//
+// Of a unit's Exec directives, only the flags of ExecStart are recorded. Of its variables, only those for proxies, CAs,
+// paths and Go's runtime are. Registry credentials are not recorded, and the files that k0s, k3s and RKE2 generate are not
+// read.
 package sibling

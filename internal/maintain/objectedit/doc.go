@@ -1,0 +1,88 @@
+// Package objectedit plans, applies, verifies and restores edits of API objects, as the transactions of ktriage fix.
+//
+// The diff is that of a server-side dry run, without status and the values of Secrets.
+//
+// # Verification
+//
+// All of this must hold for 10 seconds before the timeout:
+//
+//   - The fields that were set keep their values, and removed ones do not come back.
+//   - A workload completes its rollout, or has ready new pods and no fewer available replicas than before.
+//   - What worked before still works: /readyz, the APIServices, an edited Service's endpoints and a dry-run update of the
+//     object. In kube-system and the object's namespace, so do the other Deployments and the dry-run creation of a Pod, a
+//     ConfigMap and a Lease.
+//
+// An edit is verified only if every changed field was seen to work. A pod template needs a complete rollout, replicas must
+// be available, an APIService must report its backend available, and a claimRef must bind. Even a complete rollout is not
+// verified in these cases:
+//
+//   - A container has no readiness probe. For kube-proxy and cluster DNS, the exercises below take its place.
+//   - The workload runs no pod, a DaemonSet has left a node, or a new pod has restarted.
+//   - The change acts later or on clients. Examples are a liveness probe, a lower limit, a port, a preStop hook and a pod
+//     label.
+//
+// An undo of a workload is not verified if its rollout stalls for 30 seconds or is incomplete at the timeout.
+//
+// # Services and DNS
+//
+// kube-proxy, DNS servers and network plugins are recognised by what their pods run, mount and serve. Four exercises run
+// before and after an edit of such a workload, or of its Service, ConfigMap, Secret, ServiceAccount or RBAC objects:
+//
+//   - The canary starts. After an edit of a DaemonSet, it takes a node that has lost its pod or has a new one.
+//   - The kubelet connects to a new Service, as a readiness probe. An old Service would keep working under a broken proxy.
+//   - Up to five DNS pods resolve the new Service, through a port-forward.
+//   - The kubelet connects to TCP port 53 of the DNS Service.
+//
+// The edit is rolled back if an exercise that passed before fails twice for 20 seconds, or is failing at the timeout. An
+// RBAC edit is also rolled back if the add-on can no longer list and watch what it needs, which takes SubjectAccessReviews
+// to find out. The edit is not verified in these cases:
+//
+//   - An exercise also failed before, or cannot run. For example, since Kubernetes 1.34 the baseline Pod Security Standard
+//     refuses the canary's probes.
+//   - No exercise passed through the edited pods, as with a node-local DNS cache.
+//   - It changes a ConfigMap, Secret, ServiceAccount or RBAC object, because the pods are not restarted. Mounted content is
+//     exercised for 140 seconds, so that a failure after a reload is still rolled back.
+//   - It changes a DNS server's dnsPolicy, dnsConfig or volumes, or anything but the selector of its Service.
+//
+// # Undo
+//
+// An undo restores only the fields of the edit, and never one that somebody else has changed since. It deletes a
+// StatefulSet's unready pod of the withdrawn revision, which would block the rollback.
+//
+// For some fields, an undo restores the previous behaviour. These are a workload's replicas, strategy, scheduling
+// constraints, ServiceAccount, resources and probes; admission, APF and RBAC rules; APIServices, quotas, LimitRanges,
+// NetworkPolicies and PDBs; a Service's selector and target ports; and cordons and NoSchedule taints. Fields that change in
+// only one direction, such as a claim's size, cannot be undone. For all others, an undo restores only the text.
+//
+// A failed edit is not rolled back, and stays unfinished, in these cases:
+//
+//   - A pod has run on a writable persistent volume with a template that changed in other fields than those above, such as
+//     its image.
+//   - A pod has run on such a volume after an edit that can start a staged template, such as unpausing or scaling up from
+//     0.
+//   - An image or version has changed in the spec of another kind, such as a database operator's resource.
+//   - The rollback would delete a load balancer, or put a NoExecute taint back.
+//
+// A new pod counts as having run once it has a node, unless it shows an image or configuration error. A hostPath counts as
+// a persistent volume, except for system, log, kubelet and CNI directories.
+//
+// Pods without a controller that end during the edit are reported as lost. Up to 100 are followed, among the first 500
+// running pods.
+//
+// # Refused edits
+//
+//   - A change that the API server would drop, such as an unknown field.
+//   - An object that changed, other than in its status, while the user was asked to confirm.
+//   - The deletion of an object that a saved copy cannot recreate. Only admission, APF and RBAC objects, APIServices,
+//     ConfigMaps, quotas, LimitRanges, NetworkPolicies, PDBs, HPAs and PriorityClasses are deleted, and only without
+//     finalizers or dependents. The first 500 objects of each resource are searched for dependents.
+//   - The deletion of a ConfigMap that kube-proxy, DNS or a network plugin needs to start.
+//   - An edit of ownerReferences, or of an object that is being deleted.
+//   - An edit that deletes a StatefulSet's claims, unbinds or reclaims a PersistentVolume, or releases a Service's load
+//     balancer or cluster IP.
+//   - A new NoExecute or out-of-service taint, making an object immutable, and a running Pod's activeDeadlineSeconds.
+//   - Pods that fit only by preempting a pod that has no controller, or has an emptyDir or ephemeral volume. For an undo,
+//     or if nodes and pods cannot be listed, the preview only warns.
+//   - Labels or a selector that make a controller adopt a Pod or ReplicaSet, because it would delete the surplus pods.
+//   - Any edit but an undo, while the ConfigMap kube-system/ktriage-halt exists.
+package objectedit
