@@ -32,7 +32,7 @@ func TestParseFlags(t *testing.T) {
 }
 
 // The versions, labels and provider IDs are those that each distribution is
-// documented to have, or was seen with: docs/kinds.md names where.
+// documented to have, or was seen with: docs/distributions.md names where.
 func TestIdentify(t *testing.T) {
 	cp := []string{"cp-1"}
 	unlocated := Identity{Distribution: Other, Unlocated: true, Evidence: "its nodes, none of which has the role control-plane or runs a pod of it"}

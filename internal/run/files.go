@@ -192,7 +192,7 @@ func (env *Env) looks(ctx context.Context, name string, parts []evidence.Part, o
 			return nil, usererr.Hint(err, "nothing was checked; allow more time, such as --timeout 10m")
 		}
 		if u, ok := errors.AsType[*evidence.UnreadableError](err); ok && u.UnknownFormat() {
-			return nil, usererr.Hint(err, "ktriage reads logs, metrics and the output of kubectl, kubeadm and etcdctl; see docs/evidence.md")
+			return nil, usererr.Hint(err, "ktriage reads logs, metrics and the output of kubectl, kubeadm and etcdctl; see docs/diagnosing-files.md")
 		}
 		return nil, err
 	}

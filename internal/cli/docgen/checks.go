@@ -64,7 +64,7 @@ func notChecked(b *bytes.Buffer, sections []suite.Section) {
 	b.WriteString("\n## Not checked\n\n| condition | reason |\n|---|---|\n")
 	for _, s := range sections {
 		for _, r := range s.Rejected {
-			// The catalogue's modes are distributions, which kinds.md describes.
+			// The catalogue's modes are distributions, which distributions.md describes.
 			if !strings.HasPrefix(string(r.ID), "mode-") {
 				fmt.Fprintf(b, "| %s | %s |\n", r.ID, cell(r.Why))
 			}

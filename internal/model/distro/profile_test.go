@@ -7,13 +7,13 @@ import (
 )
 
 func TestProfilesAreCompleteAndDocumented(t *testing.T) {
-	doc, err := os.ReadFile("../../../docs/kinds.md")
+	doc, err := os.ReadFile("../../../docs/distributions.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, p := range All {
 		if Named(p.Name) != p || len(p.Sources) == 0 || !strings.Contains(string(doc), "| `"+p.Name+"` |") {
-			t.Errorf("%s needs a unique name, a source and a row in docs/kinds.md", p.Name)
+			t.Errorf("%s needs a unique name, a source and a row in docs/distributions.md", p.Name)
 		}
 		for _, sign := range p.Signs.Text {
 			if got := Mentioned(sign); got != p {

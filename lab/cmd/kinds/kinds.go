@@ -4,7 +4,7 @@ import "strings"
 
 // A kind says by which documented facts a cluster of it differs from the one of
 // kubeadm's form that was recorded. Where each is from stands beside it; there is
-// more in docs/kinds.md.
+// more in docs/distributions.md.
 type kind struct {
 	name         string
 	distribution string // as the report has it
