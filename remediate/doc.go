@@ -1,12 +1,24 @@
-// Package remediate plans changes to a cluster and applies them one guarded
-// step at a time. It is pure: what it knows comes from a snapshot, and what it
-// changes goes through an Actuator, the one interface of ktriage that writes.
+// Package remediate plans changes to a cluster, such as an etcd defragmentation, and applies them one guarded
+// step at a time. It does no I/O itself: it reads a snapshot, and changes the cluster through an [Actuator].
 //
-// A Recipe makes a Plan of a snapshot: steps in order, each with why, with what
-// it does to clients, with the command that a careful operator would type, and
-// with how to go back. Making a plan changes nothing. A plan holds the state
-// that it was made from, and a digest of it: it is applied to that cluster in
-// that state, for as long as it is valid, or not at all.
+// # Where to start
+//
+// A program that plans a remediation takes three steps, which the example shows:
+//
+//  1. Choose a [Recipe], such as [Defrag]. [Recipes] lists all of them.
+//  2. Pass [Recipe.Facts] to [collectors.Collect], which returns a snapshot.
+//  3. Call [Recipe.Make] on the snapshot of a live cluster, or [Recipe.Preview] on that of a capture.
+//
+// The resulting [Plan] lists steps in order. Each step has its reason, its effect on clients, the equivalent
+// manual command and the way back. Making a plan changes nothing.
+//
+// To apply a plan, fill in a [Run]. Package [github.com/ktriage/ktriage/remediate/live] has the actuator, the
+// locks and the journal that it needs. "ktriage plan" and "ktriage apply" do this for you.
+//
+// # Applying a plan
+//
+// A plan records the state of the cluster that it was made for. It is refused if that state has changed, or
+// if the plan has expired.
 //
 // A Run applies a plan:
 //
@@ -61,4 +73,33 @@
 // no traffic from the member for 3 seconds. A snapshot to restore must have the kube-system UID of the surviving data, or
 // else this node's cluster CA and peer URL. Each block of the runbook finds the data directory through the hostPath in
 // its node's etcd manifest. The node's files record how far a recovery got.
+//
+// # The fault that a recipe repairs
+//
+// A guard does not refuse a recipe for the fault that the recipe repairs, unless the recipe would then be unsafe:
+//
+//   - etcd-move-leader accepts a slow leader and whatever waits for it. It refuses a slow successor, or a quorum that
+//     depends on the slow member.
+//   - etcd-nospace accepts NOSPACE, late Leases, an unfinished upgrade and a missing API server. It refuses another alarm,
+//     or a member that is slow or lags.
+//   - etcd-snapshot accepts alarms, members that are down, an unfinished upgrade and a missing API server. It refuses a
+//     source that lags.
+//   - etcd-member-replace and etcd-member-remove accept the member's fault, NOSPACE, an unfinished upgrade and a missing
+//     API server. They refuse if the other members have no quorum.
+//   - events-prune accepts NOSPACE. It refuses if the API server is overloaded, because deletions add load.
+//   - webhook-open accepts a dead webhook that blocks the lock Lease. It refuses if the webhook has had a backend in the
+//     last minute.
+//
+// restart-leader refuses under coordinated leader election.
+//
+// # The next leader
+//
+// The next leader is the member with the least sum of WAL fsync latency, RTT to a majority, and mean RTT to the other
+// members. Without metrics, it is the one with the fewest free pages. etcd-defrag prefers a member that it has
+// defragmented, unless that one is clearly slower.
+//
+// # Locks
+//
+// A run locks a file, the etcd key /ktriage/lock and the Lease kube-system/ktriage. The last two expire after 60 seconds.
+// etcd-snapshot holds only the file lock. An etcd recipe that may not write the Lease or its Event goes on without them.
 package remediate

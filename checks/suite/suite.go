@@ -1,4 +1,4 @@
-// Package suite lists every check.
+// Package suite lists every check. Start from [All], and run the checks as the example of package [checks] does.
 package suite
 
 import (

@@ -1,5 +1,14 @@
-// Ktriage tells what is wrong with a Kubernetes control plane, why, and what to
-// do. Installed as kubectl-ktriage it is the kubectl plugin of that name.
+// Ktriage reports what is wrong with a Kubernetes control plane, why, and what to do.
+//
+// Try it without a cluster:
+//
+//	ktriage doctor --from demo
+//
+// Under the name kubectl-ktriage, the same binary is a kubectl plugin.
+//
+// A program that needs the whole diagnosis runs "ktriage doctor -o json". To run checks in its own process, it
+// starts from [github.com/ktriage/ktriage/checks]. To plan maintenance, it starts from
+// [github.com/ktriage/ktriage/remediate].
 package main
 
 import (
