@@ -1,0 +1,170 @@
+package integration
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"image"
+	"image/color"
+	"image/draw"
+	"image/png"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/chromedp/chromedp"
+
+	"github.com/ktriage/ktriage/internal/cli"
+	"github.com/ktriage/ktriage/internal/dev/termsvg"
+)
+
+const imagesDir = "../../docs/images/"
+
+func TestPicturesOfTheTerminalAreCurrent(t *testing.T) {
+	for name, command := range map[string]string{
+		"doctor.svg": "ktriage doctor --from demo",
+		"top.svg":    "ktriage top --once --from demo",
+	} {
+		t.Run(name, func(t *testing.T) {
+			want, err := termsvg.Render(command, outputOnTerminal(t, command))
+			if err != nil {
+				t.Fatal(err)
+			}
+			if *update {
+				writeImageFile(t, name, want)
+			}
+			if !bytes.Equal(readImageFile(t, name), want) {
+				t.Errorf("docs/images/%s does not show what %q prints; run make docs", name, command)
+			}
+		})
+	}
+}
+
+// A screenshot depends on the browser and its fonts. So the test compares a digest of the pictured HTML,
+// and -update starts Chromium only if that digest has changed.
+func TestPicturesOfTheHTMLReportAreCurrent(t *testing.T) {
+	const picture, digestFile = "html-report.png", "html-report.source.sha256"
+	page := outputOnTerminal(t, "ktriage doctor --from demo -o html")
+	pictured, _, ok := strings.Cut(page, "<section")
+	if !ok {
+		t.Fatal("the page has no section at which the picture could end")
+	}
+	digest := fmt.Appendf(nil, "%x\n", sha256.Sum256([]byte(pictured)))
+	isCurrent := func() bool {
+		return bytes.Equal(readImageFile(t, digestFile), digest) && len(readImageFile(t, picture)) > 0
+	}
+	if *update && !isCurrent() {
+		writeImageFile(t, picture, withFewColours(t, screenshot(t, pictured)))
+		writeImageFile(t, digestFile, digest)
+	}
+	if !isCurrent() {
+		t.Errorf("docs/images/%s does not show the demo's HTML report; install Chromium and run make docs", picture)
+	}
+}
+
+func outputOnTerminal(t *testing.T, command string) string {
+	t.Helper()
+	var stdout, stderr strings.Builder
+	cli.Main(cli.Invocation{
+		Args: strings.Fields(command), Stdout: &stdout, Stderr: &stderr, StdoutTTY: true,
+		Getenv: func(string) string { return "" }, Now: func() time.Time { return time.Time{} },
+	})
+	if stdout.Len() == 0 || stderr.Len() > 0 {
+		t.Fatalf("%s printed %d bytes, and on standard error %q", command, stdout.Len(), stderr.String())
+	}
+	return stdout.String()
+}
+
+// readImageFile returns nil if the file does not exist.
+func readImageFile(t *testing.T, name string) []byte {
+	t.Helper()
+	b, err := os.ReadFile(imagesDir + name)
+	if err != nil && !os.IsNotExist(err) {
+		t.Fatal(err)
+	}
+	return b
+}
+
+func writeImageFile(t *testing.T, name string, b []byte) {
+	t.Helper()
+	if err := os.WriteFile(imagesDir+name, b, 0o644); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// screenshot shows a page in headless Chromium, and returns all of it as a PNG.
+func screenshot(t *testing.T, page string) []byte {
+	t.Helper()
+	browsers := []string{"chromium", "chromium-browser", "google-chrome"}
+	found := slices.IndexFunc(browsers, func(name string) bool {
+		_, err := exec.LookPath(name)
+		return err == nil
+	})
+	if found < 0 {
+		t.Fatalf("the picture of the HTML report is stale, and none of %v is on the PATH to take a new one", browsers)
+	}
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "text/html; charset=utf-8")
+		fmt.Fprint(w, page)
+	}))
+	defer server.Close()
+
+	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
+	defer cancel()
+	// The default options run it headless, with a new profile and without background networking or sync.
+	ctx, stop := chromedp.NewExecAllocator(ctx, append(chromedp.DefaultExecAllocatorOptions[:],
+		chromedp.ExecPath(browsers[found]), chromedp.Flag("no-sandbox", os.Geteuid() == 0), chromedp.DisableGPU,
+		chromedp.Flag("disable-component-update", true), chromedp.Flag("disable-quic", true),
+		chromedp.Flag("disable-lcd-text", true), chromedp.WSURLReadTimeout(3*time.Minute))...)
+	defer stop()
+	ctx, closeTab := chromedp.NewContext(ctx)
+	defer closeTab()
+	var picture []byte
+	const width, minHeight, lossless = 840, 300, 100
+	if err := chromedp.Run(ctx, chromedp.EmulateViewport(width, minHeight), chromedp.Navigate(server.URL),
+		chromedp.FullScreenshot(&picture, lossless)); err != nil {
+		t.Fatal(err)
+	}
+	return picture
+}
+
+// withFewColours merges the similar colours of a PNG. Git keeps every version of the picture, so it should be small.
+func withFewColours(t *testing.T, original []byte) []byte {
+	t.Helper()
+	full, err := png.Decode(bytes.NewReader(original))
+	if err != nil {
+		t.Fatal(err)
+	}
+	counts := map[color.RGBA]int{}
+	bounds := full.Bounds()
+	for y := bounds.Min.Y; y < bounds.Max.Y; y++ {
+		for x := bounds.Min.X; x < bounds.Max.X; x++ {
+			counts[color.RGBAModel.Convert(full.At(x, y)).(color.RGBA)]++
+		}
+	}
+	var palette color.Palette
+	for _, c := range slices.SortedFunc(maps.Keys(counts), func(a, b color.RGBA) int { return counts[b] - counts[a] }) {
+		if len(palette) == 0 || (len(palette) < 256 && !looksAlike(c, palette.Convert(c).(color.RGBA))) {
+			palette = append(palette, c)
+		}
+	}
+	reduced := image.NewPaletted(bounds, palette)
+	draw.Draw(reduced, bounds, full, bounds.Min, draw.Src)
+	var out bytes.Buffer
+	if err := (&png.Encoder{CompressionLevel: png.BestCompression}).Encode(&out, reduced); err != nil {
+		t.Fatal(err)
+	}
+	return out.Bytes()
+}
+
+func looksAlike(a, b color.RGBA) bool {
+	distance := func(x, y uint8) uint8 { return max(x, y) - min(x, y) }
+	return max(distance(a.R, b.R), distance(a.G, b.G), distance(a.B, b.B)) <= 8
+}
