@@ -53,6 +53,7 @@ var direct = []string{"net/http", "os", "crypto/tls", "syscall", "log"}
 
 type pkg struct {
 	ImportPath string
+	Doc        string
 	GoFiles    []string
 	Export     string // with -export
 	Imports    []string
@@ -62,7 +63,7 @@ type pkg struct {
 
 func list(t *testing.T, patterns ...string) []pkg {
 	t.Helper()
-	cmd := exec.Command("go", append([]string{"list", "-json=ImportPath,GoFiles,Export,Imports,Deps,Module"}, patterns...)...)
+	cmd := exec.Command("go", append([]string{"list", "-json=ImportPath,Doc,GoFiles,Export,Imports,Deps,Module"}, patterns...)...)
 	cmd.Dir = root(t)
 	out, err := cmd.Output()
 	if err != nil {
