@@ -32,6 +32,12 @@ func (s *Session) runCanary(ctx context.Context, t Target, stages []canary.Stage
 	if t.RestartsKubelet {
 		p.OnlyNode = t.Node
 	}
+	if t.IsLocal {
+		p.Node = t.Node
+	}
+	if t.IsLocal && t.hasClusterDNS() {
+		p.Resolve = t.resolveService
+	}
 	result := p.Run(ctx)
 	if result.Left != "" && s.Note != nil {
 		s.Note("objects with the label %s may remain in namespace %s, until the next edit or probe: %s", collectors.CanaryLabel, result.Namespace, result.Left)
@@ -54,7 +60,7 @@ func (t Target) largestObject(ctx context.Context) int {
 }
 
 // needLeader has the stages that wait while a restarted controller manager or scheduler acquires its Lease.
-var needLeader = []canary.Stage{canary.Created, canary.Scheduled, canary.Collected}
+var needLeader = []canary.Stage{canary.Created, canary.Scheduled, canary.Endpoints, canary.Collected}
 
 // canaryResult returns the result of the first stage that failed, or else of the first that was skipped.
 func (s *Session) canaryResult(result canary.Result, stages []canary.Stage) error {

@@ -22,7 +22,7 @@ func dutiesOf(program host.Role) duties {
 				setup.TryAggregation, setup.TryAPIEndpoint, setup.TryServerNames, setup.TryPodLogs, setup.TryRunningPods,
 			},
 			main:      []Name{setup.TryRead, setup.TryWrite, setup.TryIdentities},
-			dependent: []Name{setup.TryAdmit, setup.TryReconcile, setup.TrySchedule, setup.TryStartPods},
+			dependent: []Name{setup.TryAdmit, setup.TryReconcile, setup.TrySchedule, setup.TryStartPods, setup.TryServices, setup.TryServiceDNS},
 		}
 	case host.Etcd:
 		return duties{
@@ -31,7 +31,10 @@ func dutiesOf(program host.Role) duties {
 			dependent: []Name{setup.TryStartPods},
 		}
 	case host.Controllers:
-		return duties{main: []Name{setup.TryReconcile, setup.TryLeadership}, dependent: []Name{setup.TryStartPods, setup.TryRunningPods}}
+		return duties{
+			main:      []Name{setup.TryReconcile, setup.TryLeadership},
+			dependent: []Name{setup.TryStartPods, setup.TryServices, setup.TryRunningPods},
+		}
 	case host.Scheduler:
 		return duties{main: []Name{setup.TrySchedule, setup.TryLeadership}}
 	case host.Kubelet:
@@ -46,5 +49,6 @@ var exercisesOfFunction = map[condition.Kind][]Name{
 	condition.ScheduleFails:   {setup.TrySchedule},
 	condition.ReconcileFails:  {setup.TryReconcile},
 	condition.StartPodsFails:  {setup.TryStartPods},
+	condition.ServicesFail:    {setup.TryServices},
 	condition.ClusterDNSFails: {setup.TryDNS},
 }

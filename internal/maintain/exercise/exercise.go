@@ -2,6 +2,19 @@
 //
 // Liveness probes pass on an API server that rejects every kubelet, and on an etcd that stores nothing. So each row of
 // setup.Table names the exercises that show it to work (see [For]), and a setting without any is never verified.
+//
+// These exercises follow an edit of each component, by the names that --skip-exercise takes:
+//
+//   - kube-apiserver: read, write, component-access, authorization, earlier-tokens, new-token, aggregated-apis,
+//     api-endpoint, server-names, pod-logs and running-pods. Some settings add admit, reconcile, schedule, start-pods, services
+//     and service-dns. kube-proxy and CoreDNS can take a minute to watch again, so a rollback waits for those too.
+//   - etcd: read, write, etcd-alarms, etcd-peers and running-pods. Some settings add start-pods.
+//   - kube-controller-manager and kube-scheduler: reconcile or schedule, and leadership, which shows that the edited
+//     instance did the work. Some settings of the former add start-pods, services and running-pods.
+//   - the kubelet: node-ready, running-pods and pod-logs. Some settings add start-pods and dns.
+//
+// They use the node's kubeconfigs, including admin.conf. After an edit of the API server or etcd, they bypass the load
+// balancer. The exercise write stores an object as large as the Node or its largest pod.
 package exercise
 
 import (
@@ -47,6 +60,7 @@ type definition struct {
 
 func definitions() []definition {
 	type stages = []canary.Stage
+	withEndpoints := slices.Clip(stages{canary.Deployed, canary.Created, canary.Scheduled, canary.Ready, canary.Exposed, canary.Endpoints})
 	return []definition{
 		{setup.TryRead, "reading stored objects", requests, quickly, (*Session).read, nil},
 		{setup.TryWrite, "storing a write", requests, quickly, nil, stages{canary.Written, canary.Updated}},
@@ -65,6 +79,8 @@ func definitions() []definition {
 		{setup.TryReconcile, "reconciling a Deployment", workload, slowly, nil, stages{canary.Deployed, canary.Created, canary.Collected}},
 		{setup.TrySchedule, "scheduling a pod", workload, slowly, nil, stages{canary.Deployed, canary.Created, canary.Scheduled}},
 		{setup.TryStartPods, "starting a pod", workload, slowly, nil, stages{canary.Deployed, canary.Created, canary.Scheduled, canary.Ready}},
+		{setup.TryServices, "connecting to a new Service", workload, slowly, nil, append(withEndpoints, canary.Reached)},
+		{setup.TryServiceDNS, "resolving a new Service", workload, slowly, nil, append(withEndpoints, canary.Resolved)},
 		{setup.TryNodeReady, "the node's heartbeat and readiness", aftermath, slowly, (*Session).nodeReady, nil},
 		{setup.TryRunningPods, "keeping the node's pods running", aftermath, slowly, (*Session).runningPods, nil},
 		{setup.TryLeadership, "work by this instance", aftermath, quickly, (*Session).leadership, nil},

@@ -6,10 +6,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net"
 	"net/url"
 	"slices"
-	"strings"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -174,26 +172,4 @@ func (*Session) podLogs(ctx context.Context, t Target) error {
 		}
 	}
 	return cmp.Or(err, Unavailable("no pod on this node is Ready"))
-}
-
-// dns makes the lookup of a new pod, whose resolv.conf the kubelet writes from these two settings.
-func (*Session) dns(ctx context.Context, t Target) error {
-	if len(t.ClusterDNS) == 0 || t.ClusterDomain == "" {
-		return errors.New("the kubelet lacks clusterDNS or clusterDomain, so new pods cannot resolve Services")
-	}
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
-	defer cancel()
-	name := "kubernetes.default.svc." + strings.TrimSuffix(t.ClusterDomain, ".") + "."
-	for _, server := range t.ClusterDNS {
-		resolver := net.Resolver{PreferGo: true, Dial: func(ctx context.Context, network, _ string) (net.Conn, error) {
-			return new(net.Dialer).DialContext(ctx, network, net.JoinHostPort(server, "53"))
-		}}
-		if _, err := resolver.LookupHost(ctx, name); err != nil {
-			if lookup, ok := errors.AsType[*net.DNSError](err); ok {
-				lookup.Server = server // it names the one of the node's resolv.conf
-			}
-			return err
-		}
-	}
-	return nil
 }

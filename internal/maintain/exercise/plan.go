@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/model/canary"
 	"github.com/ktriage/ktriage/internal/model/setup"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 // A Plan says how an edit is verified.
@@ -97,11 +98,14 @@ func (p Plan) Notes() (notes []string) {
 	if slices.Contains(stages, canary.Deployed) {
 		created = append(created, "a Deployment of one pod")
 	}
+	if slices.Contains(stages, canary.Exposed) {
+		created = append(created, "a Service")
+	}
 	if len(names) > 0 {
 		notes = append(notes, "exercises, before and after: "+strings.Join(names, ", "))
 	}
 	if len(created) > 0 {
-		notes = append(notes, "for that, it creates and deletes "+strings.Join(created, " and ")+" in namespace default")
+		notes = append(notes, "for that, it creates and deletes "+phrase.And(created)+" in namespace default")
 	}
 	for _, reason := range p.Unseen {
 		notes = append(notes, "will end as not verified: "+reason)

@@ -44,6 +44,9 @@ type Target struct {
 	// RestartsKubelet makes the canary pod run on this node, and requires the node's pods to stay Ready.
 	RestartsKubelet bool
 
+	// IsLocal says that this process runs in the node's network. Anywhere else, a cluster IP may be somebody else's address.
+	IsLocal bool
+	// ClusterDNS and ClusterDomain are the kubelet's settings.
 	ClusterDNS    []string
 	ClusterDomain string
 

@@ -134,9 +134,6 @@ func (e *Edit) verifyFunctions(ctx context.Context, d txn.Direction, v view, sin
 	}
 	verdict := e.session.Verify(ctx, e.target(ctx, d, v), e.exercisePlan(d), since)
 	e.working = verdict.Working
-	if d == txn.Forward && verdict.Regression == nil && len(e.Losses(ctx)) > 0 {
-		verdict.Unverified = append(verdict.Unverified, "a pod of this node was lost meanwhile")
-	}
 	switch {
 	case verdict.Regression != nil:
 		return usererr.Hint(verdict.Regression, "if that is intended, add --skip-exercise="+string(verdict.Regression.Name))
@@ -157,6 +154,8 @@ func (e *Edit) api(ctx context.Context) exercise.Target {
 func (e *Edit) target(ctx context.Context, d txn.Direction, v view) exercise.Target {
 	n := e.node
 	t := e.api(ctx)
+	t.IsLocal, t.ClusterDomain = n.root == "", e.kubeletValue(d, "clusterDomain")
+	t.ClusterDNS = strings.FieldsFunc(e.kubeletValue(d, "clusterDNS"), func(r rune) bool { return r == ',' })
 	t.EtcdAlarms = func(ctx context.Context) error { return n.etcdAlarms(ctx, e.pod(d)) }
 	t.EtcdPeers = func(ctx context.Context) error { return n.etcdPeers(ctx, e.pod(d)) }
 	for _, reader := range e.readers(v) {
@@ -166,8 +165,7 @@ func (e *Edit) target(ctx context.Context, d txn.Direction, v view) exercise.Tar
 		case host.Scheduler, host.Controllers:
 			t.Lease = cmp.Or(v[reader].pod.Flag("leader-elect-resource-name"), string(role))
 		case host.Kubelet:
-			t.RestartsKubelet, t.ClusterDomain = true, e.kubeletValue(d, "clusterDomain")
-			t.ClusterDNS = strings.FieldsFunc(e.kubeletValue(d, "clusterDNS"), func(r rune) bool { return r == ',' })
+			t.RestartsKubelet = true
 		}
 	}
 	return t

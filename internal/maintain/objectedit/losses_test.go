@@ -77,6 +77,15 @@ func TestARollbackSaysWhatWasLost(t *testing.T) {
 	s.want(err, "no controller recreates them: shop/old")
 }
 
+func TestAnEditThatLosesAPodIsNotVerified(t *testing.T) {
+	s := newServer(t)
+	s.stored = func(document) {
+		delete(s.objects, shopPods+"old")
+		s.pod("new", "True")
+	}
+	s.want(s.fix("deploy/web", "set spec.template.image=new"), "", "but not verified", "something was lost meanwhile\nLOST: ")
+}
+
 func TestThePreviewWarnsOfLostLocalData(t *testing.T) {
 	const partitioned = "updateStrategy: {rollingUpdate: {partition: 2}}"
 	for _, tt := range []struct {

@@ -21,7 +21,10 @@ func newProxyServer(t *testing.T, reach func(writes int) canary.Outcome) *server
 		serviceAccountName: proxy, containers: [{name: proxy, image: 'example.com/kube-proxy:v1'}], volumes: [{configMap: {name: settings}}]}}},
 		status: {desiredNumberScheduled: 1, updatedNumberScheduled: 1, numberAvailable: 1}}`))
 	writes := 0
-	s.stored = func(document) { writes++; s.pod("new", "True") }
+	s.stored = func(document) {
+		writes++
+		s.put(shopPods+"new", parse(t, "{metadata: {"+controlled+"}, status: {phase: Pending, conditions: [{type: Ready, status: 'True'}]}}"))
+	}
 	s.cluster.try = func(context.Context, string, string) (t trial) {
 		s.Lock()
 		defer s.Unlock()

@@ -32,6 +32,7 @@ func TestWhatACompleteRolloutProves(t *testing.T) {
 func TestADaemonSetThatLeavesANodeIsNotVerified(t *testing.T) {
 	s := newProxyServer(t, func(int) canary.Outcome { return canary.Done })
 	s.change(shopPods+"old", "spec.nodeName", "left")
+	s.change(shopPods+"old", "metadata.ownerReferences", parse(t, "{"+controlled+"}")["ownerReferences"])
 	s.stored = func(document) { delete(s.objects, shopPods+"old"); s.pod("new", "True") }
 	s.want(s.fix("daemonset/proxy", "set spec.template.spec.nodeSelector.pool=a"), "", "not verified: it no longer runs on node left")
 }

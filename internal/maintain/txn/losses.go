@@ -27,3 +27,15 @@ func losses(ctx context.Context, t Target) (lines string) {
 	}
 	return lines
 }
+
+// withLosses adds a reason if something was lost, so that such a write never counts as verified. n may be nil.
+func (n *NotVerified) withLosses(lost string) *NotVerified {
+	if lost == "" {
+		return n
+	}
+	var reasons []string
+	if n != nil {
+		reasons = n.Reasons
+	}
+	return &NotVerified{append(reasons, "something was lost meanwhile")}
+}

@@ -160,7 +160,10 @@ func (r Runner) Run(ctx context.Context, e *journal.Entry, t Target) error {
 		err = r.verify(ctx, t, Forward)
 	}
 	unverified, _ := errors.AsType[*NotVerified](err)
+	var lost string
 	if err == nil || unverified != nil {
+		lost = losses(ctx, t)
+		unverified = unverified.withLosses(lost)
 		e.Unverified = unverified != nil
 		err = r.mark(e, journal.Done)
 	}
@@ -175,7 +178,7 @@ func (r Runner) Run(ctx context.Context, e *journal.Entry, t Target) error {
 	if unverified != nil {
 		outcome = "applied"
 	}
-	r.printOutcome(ctx, e, t, outcome, unverified)
+	r.printOutcome(e, t, outcome, unverified, lost)
 	r.printUndo(ctx, e, t)
 	return nil
 }
@@ -192,7 +195,7 @@ func (r Runner) printUndo(ctx context.Context, e *journal.Entry, t Target) {
 }
 
 // printOutcome reports an edit or undo that is kept, with what was and was not seen to work.
-func (r Runner) printOutcome(ctx context.Context, e *journal.Entry, t Target, outcome string, unverified *NotVerified) {
+func (r Runner) printOutcome(e *journal.Entry, t Target, outcome string, unverified *NotVerified, lost string) {
 	if unverified != nil {
 		outcome += ", but not verified:"
 		separator := " "
@@ -205,7 +208,7 @@ func (r Runner) printOutcome(ctx context.Context, e *journal.Entry, t Target, ou
 	} else if r.OnVerified != nil {
 		r.OnVerified()
 	}
-	fmt.Fprintf(r.Console.Stdout, "done: edit %s of %s is %s%s\n", e.ID, clean(e.Target), outcome, losses(ctx, t))
+	fmt.Fprintf(r.Console.Stdout, "done: edit %s of %s is %s%s\n", e.ID, clean(e.Target), outcome, lost)
 	if x, ok := t.(Exerciser); ok && len(x.Exercised()) > 0 {
 		fmt.Fprintf(r.Console.Stdout, "seen to work: %s\n", strings.Join(x.Exercised(), ", "))
 	}

@@ -71,7 +71,8 @@ func (r Runner) Undo(ctx context.Context, e *journal.Entry, t Target) error {
 	if err = errors.Join(err, r.mark(e, journal.Undone)); err != nil {
 		return &Failure{fmt.Errorf("the previous content of %s was restored, but not verified: %w%s", e.Target, err, losses(ctx, t)), true}
 	}
-	r.printOutcome(ctx, e, t, "undone", unverified)
+	lost := losses(ctx, t)
+	r.printOutcome(e, t, "undone", unverified.withLosses(lost), lost)
 	return nil
 }
 

@@ -29,6 +29,8 @@ const (
 	TryReconcile     Exercise = "reconcile"
 	TrySchedule      Exercise = "schedule"
 	TryStartPods     Exercise = "start-pods"
+	TryServices      Exercise = "services"
+	TryServiceDNS    Exercise = "service-dns"
 	TryNodeReady     Exercise = "node-ready"
 	TryRunningPods   Exercise = "running-pods"
 	TryLeadership    Exercise = "leadership"

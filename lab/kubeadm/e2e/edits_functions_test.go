@@ -30,6 +30,7 @@ func testEditedFunctions(t *testing.T, lab *kubeadm.Lab) {
 		wantEdit(t, lab, c.args, c.exit, c.want)
 		wantSame()
 	}
+	testRollbackWaitsForServices(t, lab)
 	for _, args := range []string{
 		"manifest etcd --set-flag quota-backend-bytes=4000000000",
 		"manifest kube-apiserver --set-flag max-requests-inflight=800 --set-flag etcd-servers=https://localhost:2379",
@@ -40,6 +41,13 @@ func testEditedFunctions(t *testing.T, lab *kubeadm.Lab) {
 		testVerified(t, lab, args)
 	}
 	wantHealthy(t, lab, kubeadm.Fault{})
+}
+
+// testRollbackWaitsForServices stops kube-proxy and CoreDNS from watching EndpointSlices. They retry late, so the API server is back first.
+func testRollbackWaitsForServices(t *testing.T, lab *kubeadm.Lab) {
+	wantEdit(t, lab, "manifest kube-apiserver --set-flag runtime-config=discovery.k8s.io/v1=false", editFailed, "the previous state is back")
+	must(t, lab.Nodes[0].Run(t.Context(), `kubectl create service clusterip after-rollback --tcp=80 && trap 'kubectl delete service after-rollback' EXIT &&
+		sleep 5 && iptables-save | grep -q default/after-rollback`))
 }
 
 // testVerified wants a harmless edit to be verified, and its exercises to leave nothing behind.
