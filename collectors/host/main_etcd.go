@@ -11,7 +11,7 @@ import (
 	"github.com/ktriage/ktriage/internal/model/etcdconf/etcdmatch"
 )
 
-const usualEtcdUnit = "etcd.service"
+const usualEtcdUnit = etcdmatch.UsualUnit
 
 // WithSeparateEtcds returns a copy of the node in which the manifests, units and processes of every etcd but the cluster's main
 // one are marked as Separate.

@@ -33,6 +33,9 @@ type Node struct {
 	IsWorker bool
 }
 
+// UsualUnit is the systemd unit that packages and installers give etcd.
+const UsualUnit = "etcd.service"
+
 const defaultClientPort = "2379"
 
 // MainDefinition returns the index of the one that starts the main etcd, or -1 if none does.
@@ -40,10 +43,7 @@ func (n Node) MainDefinition(definitions []Definition) int {
 	best, bestRank := -1, []int(nil)
 	for i, d := range definitions {
 		use := n.UseOf(d.Settings)
-		isUsualPod := d.HasUsualName && d.Unit == "" // it stays the main one if its port is wrong
-		isReplaced := !isUsualPod && slices.ContainsFunc(n.Processes, func(p Process) bool {
-			return n.UseOf(p.Settings) == Main && !p.InPod && compare(p, d).isAnother()
-		})
+		isReplaced := slices.ContainsFunc(n.Processes, func(p Process) bool { return n.replaces(p, d) })
 		isUnexpected := n.ExpectsPod && !d.HasUsualName
 		if use == Override || (use == Unreferenced && (isReplaced || isUnexpected)) {
 			continue
@@ -54,6 +54,15 @@ func (n Node) MainDefinition(definitions []Definition) int {
 		}
 	}
 	return best
+}
+
+// replaces reports whether the API server uses a process outside any pod, which another definition has started.
+// kubeadm's pod yields only to etcd.service. Its port may just be wrong, with a stray etcd at the right one.
+func (n Node) replaces(p Process, d Definition) bool {
+	if isUsualPod := d.HasUsualName && d.Unit == ""; isUsualPod && p.Unit != UsualUnit {
+		return false
+	}
+	return n.UseOf(p.Settings) == Main && !p.InPod && compare(p, d).isAnother()
 }
 
 // Separate reports for each process whether it is another etcd than the main one, whose definition may be nil. Processes that

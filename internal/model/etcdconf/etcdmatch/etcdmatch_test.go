@@ -17,3 +17,24 @@ func TestAMistypedServerDoesNotHideTheOnlyEtcd(t *testing.T) {
 		t.Errorf("of a distribution's two etcds, got %v as separate, want only the second", got)
 	}
 }
+
+func TestALeftoverManifestYieldsToTheUnitInUse(t *testing.T) {
+	const old, used = "https://127.0.0.1:2379", "https://127.0.0.1:12379"
+	manifest := Definition{Settings: Settings{"listen-client-urls": old, "data-dir": "/var/lib/etcd"}, HasUsualName: true}
+	for _, c := range []struct {
+		name, servers, unit, listens string
+		want                         int
+	}{
+		{"the API server has moved to etcd.service", used, UsualUnit, used, -1},
+		{"etcd.service has taken the pod's port", old, UsualUnit, old, 0},
+		{"another service answers at a mistyped port", used, "app-store.service", used, 0},
+	} {
+		node := Node{
+			Client:    Client{Flags: Settings{"etcd-servers": c.servers}},
+			Processes: []Process{{Settings: Settings{"listen-client-urls": c.listens, "data-dir": "/srv/etcd"}, Unit: c.unit}},
+		}
+		if got := node.MainDefinition([]Definition{manifest}); got != c.want {
+			t.Errorf("%s: got definition %d, want %d", c.name, got, c.want)
+		}
+	}
+}
