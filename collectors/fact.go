@@ -327,7 +327,7 @@ func (j *anyJob) read(p *task, derived, folded bool, value func([]Answered) erro
 	if gap != nil && (gap.Reason == Absent || gap.Reason == OutOfScope) {
 		if lost := p.unheld(); lost != nil {
 			return Gapf(NotAsked, "the capture does not contain %s", strings.Join(lost, " or ")).
-				Of(NotCaptured).With("take a new capture with this version of ktriage"), false
+				Of(NotCaptured).With("run ktriage against the cluster again, since the saved run lacks this data"), false
 		}
 	}
 	return gap, false
@@ -422,5 +422,5 @@ func WindowFact[T any](id, doc string, needs []Any, targets func(*Snapshot) ([]T
 
 // AbsentMetric is the gap of an endpoint that answers but does not serve a family.
 func AbsentMetric(names ...string) *Gap {
-	return Gapf(Absent, "the endpoint answers, but does not serve %s", strings.Join(names, " or ")).Of(MetricAbsent)
+	return Gapf(Absent, "the /metrics response does not include %s", strings.Join(names, " or ")).Of(MetricAbsent)
 }

@@ -92,5 +92,5 @@ func mostAborted(a apiserver.Aborts) string {
 	if most == 0 {
 		return ""
 	}
-	return fmt.Sprintf("the request that is aborted most often is %s (%.0f in all)", top, most)
+	return fmt.Sprintf("the request that is aborted most often is %s (%s)", top, checks.Times(most))
 }

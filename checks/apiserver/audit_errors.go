@@ -57,7 +57,7 @@ func auditErrors(p *checks.Pass) {
 			v = p.Critical(t, "%s rejected %s because the audit event could not be written", checks.Count(a.Rejected.Window, "request"), span).
 				SawAmount(apiserver.Audits, "refused", countWithNoun(a.Rejected.Window, "request"), checks.CountOf(0), auditRefusedSource).Number("refused", a.Rejected.Window)
 		case lost.Window > 0:
-			v = p.Warn(t, "%s lost %s by plugin %s", checks.Count(lost.Window, "audit event"), span, plugins).
+			v = p.Warn(t, "audit backend %s lost %s %s", plugins, checks.Count(lost.Window, "audit event"), span).
 				SawAmount(apiserver.Audits, "lost", countWithNoun(lost.Window, "event"), checks.CountOf(0), auditSource).
 				Measure(condition.Lost, lost.Window)
 		case a.Elapsed == 0 && lost.Lifetime+a.Rejected.Lifetime > 0:
@@ -69,7 +69,7 @@ func auditErrors(p *checks.Pass) {
 		case lost.Lifetime+a.Rejected.Lifetime > 0:
 			p.Info(t, "%s lost and %s rejected since startup",
 				checks.Count(lost.Lifetime, "audit event"), checks.Count(a.Rejected.Lifetime, "request")).
-				Note(checks.NoteCaveat, "no audit event lost %s", span)
+				Note(checks.NoteCaveat, "no audit event was lost %s", span)
 		case a.Events.Lifetime == 0:
 			p.OK(t, "no audit events since startup: auditing is off, or the policy matches nothing")
 		default:

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/internal/threshold"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/metrics"
@@ -31,7 +32,7 @@ var AuthzWebhookSlow = &checks.Check{
 			Command: "{args kube-apiserver --authorization-config --authorization-webhook}",
 			Risk:    checks.ReadOnly,
 		},
-		{Title: "repair the webhook's backend, or the address and CA in the kubeconfig by which the API server calls it", Risk: checks.Disruptive},
+		{Title: "repair the webhook's backend, or correct the address and CA in the webhook's kubeconfig", Risk: checks.Disruptive},
 	},
 	Run: authzWebhookSlow,
 }
@@ -61,7 +62,7 @@ func authzWebhookSlow(p *checks.Pass) {
 			j := checks.JudgeLatency(w.Calls, authzLimits...)
 			k, n := w.Failed.Window, w.Calls.Window.Count
 			opened += w.Opened.Window
-			s, what := j.Status, fmt.Sprintf("authorization webhook %s latency: %s", name, j)
+			s, what := j.Status, fmt.Sprintf("authorization webhook %s latency %s", name, threshold.DescribeLatency(j, "call"))
 			if metrics.Exceeds(max(n, k), k, authzFailures) {
 				s, what = checks.Warning, fmt.Sprintf("authorization webhook %s failed in %s", name, shareOf(k, max(n, k), "call"))
 			}
@@ -87,16 +88,16 @@ func authzWebhookSlow(p *checks.Pass) {
 		// Source: k8s.io/apiserver, plugin/pkg/authorizer/webhook/webhook.go.
 		if opened > 0 {
 			if worst == checks.OK { // the count is over all webhooks
-				v.About(condition.Ref{}).WithCause("authorization webhooks failed and gave no opinion on %s", checks.Count(opened, "request")).
+				v.About(condition.Ref{}).WithCause("authorization webhook calls failed for %s", checks.Count(opened, "request")).
 					WithEffect("such requests are denied unless a later authorizer allows them").
 					Note(checks.NoteDetail, "%s", words)
 			} else {
-				v.WithEffect("the webhook gave no opinion on %s, and such requests are denied unless a later authorizer allows them", checks.Count(opened, "request"))
+				v.WithEffect("the failed calls left %s without a decision, and such requests are denied unless a later authorizer allows them", checks.Count(opened, "request"))
 			}
 			v.Status = checks.Warning
 		}
 		if len(rest) > 0 {
-			v.Note(checks.NoteDetail, "also called: %s", checks.List(rest, 3))
+			v.Note(checks.NoteDetail, "the API server also calls %s", checks.List(rest, 3))
 		}
 		if v.Status == checks.OK {
 			v.SampledLatency(latencies...)

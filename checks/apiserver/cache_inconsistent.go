@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/internal/model/timeline"
@@ -32,7 +33,8 @@ var CacheInconsistent = &checks.Check{
 			Title:   "restart the API server to rebuild its watch cache",
 			Command: "{restart kube-apiserver}",
 			Risk:    checks.Disruptive,
-			If:      "the members hold the same data",
+			If:      "the etcd members hold the same data",
+			Cost:    effect.Cost{Restarts: "the API server"},
 		},
 	},
 	Run: cacheInconsistent,
@@ -49,12 +51,12 @@ func cacheInconsistent(p *checks.Pass) {
 		case !i.Checks:
 			p.Nothing(t, "no cache consistency checks yet (added in 1.33, on by default from 1.34)")
 		case bad.Window > 0:
-			p.Critical(t, "watch cache of %s was inconsistent with etcd during the sample", resource).
-				Note(checks.NoteTime, "%s failed since startup", checks.Count(bad.Lifetime, "consistency check")).
+			p.Critical(t, "watch cache of %s was inconsistent with etcd during the run", resource).
+				Note(checks.NoteTime, "%s failed since the API server started", checks.Count(bad.Lifetime, "consistency check")).
 				SawAmount(apiserver.StoreIntegrity, "inconsistent "+resource, checks.CountOf(bad.Lifetime), checks.CountOf(0), consistencySource).
 				With(condition.Resource, resource)
 		case bad.Lifetime > 0: // it may have been mended by a cache that started over
-			v := p.Warn(t, "watch cache of %s was inconsistent with etcd %s since startup, but not during the sample", resource, checks.Count(bad.Lifetime, "time")).
+			v := p.Warn(t, "watch cache of %s was inconsistent with etcd %s since startup, but not during the run", resource, checks.Count(bad.Lifetime, "time")).
 				SawAmount(apiserver.StoreIntegrity, "inconsistent "+resource, checks.CountOf(bad.Lifetime), checks.CountOf(0), consistencySource).
 				With(condition.Resource, resource)
 			timeline.Measured(v, checks.OverLifetime)

@@ -43,7 +43,7 @@ var CatchAllUsed = threshold.NewShare(checks.Check{
 	Status: checks.Info,
 	Idle:   func(period string) string { return "no request was executed " + period },
 	Cause: func(f threshold.Fraction) string {
-		return fmt.Sprintf("%s fell through to catch-all %s", shareOf(f.Part, f.Whole, "request"), f.Period)
+		return fmt.Sprintf("%s fell through to the catch-all priority level %s", shareOf(f.Part, f.Whole, "request"), f.Period)
 	},
 })
 

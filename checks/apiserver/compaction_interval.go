@@ -31,7 +31,7 @@ var CompactionInterval = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "remove the flag",
+			Title:   "remove --etcd-compaction-interval from the API server",
 			Command: "{flags kube-apiserver --etcd-compaction-interval}",
 			Risk:    checks.Disruptive,
 			Where:   effect.EachControlPlaneNode,

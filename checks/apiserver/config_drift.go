@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 )
@@ -30,7 +31,8 @@ var ConfigDrift = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "reset a modified object to its default; this discards your changes",
+			Title:   "reset a modified object to its default",
+			Cost:    effect.Cost{GivesUp: "your changes to that object"},
 			Command: "kubectl annotate --overwrite {apf-object} apf.kubernetes.io/autoupdate-spec=true",
 			Risk:    checks.Disruptive,
 		},

@@ -55,17 +55,17 @@ func decodeErrors(p *checks.Pass) {
 		// at most or twice that (k8s.io/apiserver, cacher.go): if a full window
 		// has nothing, it is most likely over, as after a conversion webhook was
 		// away.
-		verdict, role, when := checks.Info, checks.NoteCaveat, "no such error occurred during the sample"
+		verdict, role, when := checks.Info, checks.NoteCaveat, "no such error occurred during the run"
 		switch {
 		case now > 0:
-			verdict, role, when = checks.Warning, checks.NoteTime, checks.Count(now, "error")+" during the sample"
+			verdict, role, when = checks.Warning, checks.NoteTime, "this happened "+checks.Times(now)+" during the run"
 		case i.Broken != "":
 			verdict, when = checks.Warning, fmt.Sprintf(rateUnknown, i.Broken)
 		}
 		var v *checks.Verdict
 		switch {
 		case decode.Lifetime > 0:
-			v = p.Judge(t, verdict, "%.0f storage decode errors since startup, mostly %s", decode.Lifetime, resource).
+			v = p.Judge(t, verdict, "%.0f storage decode errors occurred since startup, mostly for %s", decode.Lifetime, resource).
 				Note(role, "%s", when).
 				SawAmount(apiserver.StoreIntegrity, "undecodable "+resource, checks.CountOf(decode.Lifetime), checks.CountOf(0), decodeSource).
 				With(condition.Resource, resource)
@@ -91,7 +91,7 @@ func grpcStatus(label string) string {
 	if label == "unknown-non-grpc" {
 		return ""
 	}
-	return ", gRPC status " + label
+	return ", with gRPC status " + label
 }
 
 // worstGrowth returns the sum of all, and the name of the largest part.

@@ -67,10 +67,10 @@ func encryptionKMS(p *checks.Pass) {
 		var v *checks.Verdict
 		switch {
 		case e.Elapsed == 0 && failed.Lifetime > 0:
-			v = p.Info(t, "%s to KMS failed since startup, mostly %s", checks.Count(failed.Lifetime, "call"), code).
+			v = p.Info(t, "%s to KMS failed since startup, mostly with %s", checks.Count(failed.Lifetime, "call"), code).
 				Note(checks.NoteCaveat, rateUnknown, e.Broken)
 		case failed.Window > 0:
-			v = p.Warn(t, "%.0f of %s to KMS failed %s, mostly %s", failed.Window, checks.Count(failed.Window+e.Done.Window, "call"), in, code).
+			v = p.Warn(t, "%.0f of %s to KMS failed %s, mostly with %s", failed.Window, checks.Count(failed.Window+e.Done.Window, "call"), in, code).
 				With(condition.Code, code)
 		case e.Reloads.Window > 0:
 			v = p.Warn(t, "encryption configuration reload failed %s (%s)", in, checks.Count(e.Reloads.Window, "time")).
@@ -79,7 +79,7 @@ func encryptionKMS(p *checks.Pass) {
 			p.Nothing(t, "no KMS calls in the window; %s since startup", checks.Count(e.Done.Lifetime, "call"))
 			continue
 		default:
-			v = p.Judge(t, j.Status, "KMS latency: %s", j)
+			v = p.Judge(t, j.Status, "KMS latency %s", threshold.DescribeLatency(j, "call"))
 			timeline.Measured(v, j.Basis)
 			v.SampledLatency(j)
 		}

@@ -79,14 +79,14 @@ func errorBudgetBurn(p *checks.Pass) {
 		case metrics.Exceeds(total, bad, p.At(burnWarnAt)):
 			s = checks.Warning
 		}
-		v := p.Judge(t, s, "%.0f failed and %.0f slow of %s %s", failed, slow, checks.Count(total, "request"), when).
+		v := p.Judge(t, s, "of %s %s, %.0f failed and %.0f were slow", checks.Count(total, "request"), when, failed, slow).
 			SawAmount(apiserver.Requests, "failed or slow", threshold.ShareOf(bad, total), checks.RatioOf(limit), budgetSource).
 			Number("burn", bad/total/0.01).Number("failed", failed).Number("slow", slow)
 		timeline.Measured(v, basis)
 		if s == checks.OK {
 			v.Sampled(total, bad, p.At(burnWarnAt))
 		} else {
-			v.WithEffect("the error budget burn rate is %.1f (99%% SLO)", bad/total/0.01)
+			v.WithEffect("that uses up the error budget of a 99%% SLO %.1f times as fast as allowed", bad/total/0.01)
 		}
 	}
 }

@@ -94,5 +94,5 @@ func mostErrors(c apiserver.StoreCount) (operation, words string) {
 	if worst == "" {
 		return "", ""
 	}
-	return worst, fmt.Sprintf("the call that fails most often is %s (%.0f in all)", worst, most)
+	return worst, fmt.Sprintf("the call that fails most often is %s (%s)", worst, checks.Times(most))
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/checks/internal/threshold"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/cluster"
@@ -64,8 +65,8 @@ func etcdLatency(p *checks.Pass) {
 			p.Nothing(t, "no call to %s in the window", store)
 			continue
 		case lists.Status > v.Status:
-			f := p.Judge(t, lists.Status, "%s list latency: %s", store, lists).
-				Note(checks.NoteDetail, "single-key requests: %s", v).
+			f := p.Judge(t, lists.Status, "%s list latency %s", store, threshold.DescribeLatency(lists, "list")).
+				Note(checks.NoteDetail, "single-key request latency %s", threshold.DescribeLatency(v, "request")).
 				SawAmount(apiserver.StoreLatency, "lists above "+checks.BucketName(lists.Edge),
 					checks.RatioOf(lists.Above/lists.Count), checks.RatioOf(lists.Limit.Share), lists.Limit.Source).
 				Measure(condition.Latency, v.P99.Value).Flag(condition.AtLeast).Number("p99 lists", lists.P99.Value)
@@ -75,7 +76,7 @@ func etcdLatency(p *checks.Pass) {
 			wanted(p, f, lists)
 			continue
 		}
-		f := p.Judge(t, v.Status, "%s request latency: %s", store, v).
+		f := p.Judge(t, v.Status, "%s request latency %s", store, threshold.DescribeLatency(v, "request")).
 			Note(checks.NoteDetail, "%s", slowOp(s, v)).
 			SawAmount(apiserver.StoreLatency, "get, create, update, delete above "+checks.BucketName(v.Edge),
 				checks.RatioOf(v.Above/v.Count), checks.RatioOf(v.Limit.Share), v.Limit.Source).
@@ -114,5 +115,5 @@ func slowOp(s apiserver.Store, v checks.LatencyVerdict) string {
 	if worst == "" || v.Above == 0 {
 		return ""
 	}
-	return fmt.Sprintf("the call that is slow most often is %s (%.0f of %.0f)", worst, most, of)
+	return fmt.Sprintf("the call that is slow most often is %s (%.0f of %.0f calls)", worst, most, of)
 }

@@ -31,7 +31,7 @@ var EventFlood = &checks.Check{
 		},
 		{
 			Title:   "delete old Events, or wait for --event-ttl (default 1h)",
-			If:      "their source is fixed",
+			If:      "the source of the Events is fixed",
 			Command: "{ktriage fix events-prune --older-than 10m}",
 			Risk:    checks.Disruptive,
 			Recipe:  "events-prune",
@@ -78,7 +78,7 @@ func eventFlood(p *checks.Pass) {
 	}
 	shareLimit := checks.RatioOf(p.At(eventShareAt))
 	shareLimit = shareLimit.As("%s from %.0f/s on", shareLimit, eventRateForShare)
-	v := p.Judge(t, status, "%.1f Event writes per second, %s of all writes", events, checks.Percent(events/writes)).
+	v := p.Judge(t, status, "Events are written %.1f times per second, which is %s of all writes", events, checks.Percent(events/writes)).
 		Note(checks.NoteCaveat, "%s", note).
 		SawAmount(apiserver.Requests, "events a second", rateAs("%.1f", events), rateAs("%.0f", p.At(eventRateAt)), eventSource).
 		SawAmount(apiserver.Requests, "share of writes", checks.RatioOf(events/writes), shareLimit, eventSource).

@@ -52,7 +52,7 @@ func goroutinesHigh(p *checks.Pass) {
 		var v *checks.Verdict
 		switch {
 		case last > limit && l.Elapsed > 0 && first > limit && last > goroutinesGrow*first:
-			v = p.Warn(t, "%s", words).Note(checks.NoteTime, "%.0f more goroutines than %s before", last-first, checks.Span(l.Elapsed))
+			v = p.Warn(t, "%s", words).Note(checks.NoteTime, "there are %.0f more goroutines than %s earlier", last-first, checks.Span(l.Elapsed))
 		case last > limit:
 			v = p.Info(t, "%s", words)
 		default:

@@ -44,7 +44,7 @@ func passing(h apiserver.Health) string {
 
 func failed(h apiserver.Health) string {
 	if len(h.Failed) == 0 {
-		return "the failing check is not named"
+		return "a check that it does not name fails"
 	}
-	return fmt.Sprintf("%s %s (%d of %s)", checks.List(h.Failed, 3), verb(len(h.Failed), "fails", "fail"), len(h.Failed), checks.Count(len(h.Passed)+len(h.Failed), "check"))
+	return fmt.Sprintf("its %s %s", checks.List(h.Failed, 3), verb(len(h.Failed), "check fails", "checks fail"))
 }

@@ -39,11 +39,11 @@ var InflightNearLimit = &checks.Check{
 var inflightFlags = []string{"max-requests-inflight", "max-mutating-requests-inflight"}
 
 var raiseInflight = checks.Remedy{
-	Title:   "raise both limits",
+	Title:   "raise --max-requests-inflight and --max-mutating-requests-inflight",
 	Command: "{flags kube-apiserver --max-requests-inflight, --max-mutating-requests-inflight}",
 	Risk:    checks.Disruptive,
 	Where:   effect.EachControlPlaneNode,
-	If:      "CPU and memory allow",
+	If:      "the node has CPU and memory to spare",
 }
 
 const (
@@ -102,7 +102,7 @@ func inflightNearLimit(p *checks.Pass) {
 			status, limit = checks.Info, p.At(inflightAdviceAt)
 		}
 		threshold := checks.CountOf(limit*worst.limit).As("%s of %.0f", checks.Percent(limit), worst.limit)
-		v := p.Judge(t, status, "%.0f of %.0f %s in flight (%s)", worst.n, worst.limit, worst.what, checks.Percent(used)).
+		v := p.Judge(t, status, "%.0f of at most %.0f %s are in flight (%s)", worst.n, worst.limit, worst.what, checks.Percent(used)).
 			SawAmount(apiserver.Fairness, "in flight", checks.CountOf(worst.n), threshold, inflightSource).
 			SawAmount(apiserver.Fairness, "limit", checks.CountOf(worst.limit), checks.NoLimit, worst.from).
 			Measure(condition.Used, used).Number("inflight", all)
@@ -124,7 +124,7 @@ func rejectsAtLimit(p *checks.Pass, t collectors.Target) bool {
 	if reading, mutating, told := limits(p, t); told && (reading != defaultReading || mutating != defaultMutating) {
 		flags = chosen(reading, mutating)
 	}
-	p.Warn(t, "in-flight limit reached with APF disabled: %s rejected (429) in %s",
+	p.Warn(t, "the in-flight limit is reached with APF disabled, and the limit itself rejected %s (429) in %s",
 		checks.Count(n, "request"), checks.Span(terminated.Elapsed)).
 		Note(checks.NoteReason, "%s", flags).With(condition.FlagName, inflightFlags...).
 		SawAmount(apiserver.Terminations, "rejected", checks.CountOf(n), checks.CountOf(inflightRejections), inflightSource).
@@ -142,7 +142,7 @@ func chosen(reading, mutating float64) string {
 	case all > defaultReading+defaultMutating:
 		words = fmt.Sprintf("above the default total of %d", defaultReading+defaultMutating)
 	}
-	return fmt.Sprintf("--max-requests-inflight=%.0f, --max-mutating-requests-inflight=%.0f, %s", reading, mutating, words)
+	return fmt.Sprintf("--max-requests-inflight=%.0f and --max-mutating-requests-inflight=%.0f are together %s", reading, mutating, words)
 }
 
 // limits are those on an instance's command line. Where the instance cannot be

@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/internal/threshold"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/internal/model/timeline"
@@ -66,7 +67,7 @@ func leaderElectionStarved(p *checks.Pass) {
 		case v.Status == checks.Unknown:
 			p.Nothing(t, "no request for a lease in the window")
 		default:
-			f := p.Judge(t, v.Status, "APF queue wait for lease requests: %s", v).
+			f := p.Judge(t, v.Status, "for lease requests, the APF queue wait %s", threshold.DescribeLatency(v, "wait")).
 				SawAmount(apiserver.Fairness, "waits above "+checks.BucketName(v.Edge),
 					checks.RatioOf(v.Above/v.Count), checks.RatioOf(v.Limit.Share), v.Limit.Source).
 				Measure(condition.Latency, v.P99.Value).Number("rejected", refused).With(condition.Level, leaderElection)

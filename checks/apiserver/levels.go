@@ -37,20 +37,20 @@ func filler(p *checks.Pass, t collectors.Target, level string) string {
 		return ""
 	}
 	most, all := holders.Of(level)
-	const dump = "in the request dump,"
+	seen := fmt.Sprintf("of the %s that ktriage saw running or queued at this level,", checks.Count(all, "request"))
 	switch {
 	case all == 0:
 		return ""
 	case float64(most.Requests) < fewHeld*float64(all):
-		return fmt.Sprintf("%s no user has more than %d of %d", dump, most.Requests, all)
+		return fmt.Sprintf("%s no user sent more than %d", seen, most.Requests)
 	case most.User == "":
-		return fmt.Sprintf("%s %d of %d match FlowSchema %s", dump, most.Requests, all, most.Schema)
+		return fmt.Sprintf("%s %d matched FlowSchema %s", seen, most.Requests, most.Schema)
 	}
 	what := ""
 	if most.What != "" {
 		what = ", mostly " + most.What
 	}
-	return fmt.Sprintf("%s %d of %d are from user %s (schema %s%s)", dump, most.Requests, all, most.User, most.Schema, what)
+	return fmt.Sprintf("%s %d came from user %s (FlowSchema %s%s)", seen, most.Requests, most.User, most.Schema, what)
 }
 
 // mainUser returns the user that filler names, or "".

@@ -25,7 +25,7 @@ var LivezFailing = &checks.Check{
 	Remedies: []checks.Remedy{
 		{Title: "show the failing health checks", Command: "kubectl get --raw '/livez?verbose'", Risk: checks.ReadOnly},
 		{
-			Title:   "find the reason in the logs; the endpoint withholds it",
+			Title:   "find the reason in the API server's log",
 			Command: "{logs kube-apiserver} | grep 'check failed'",
 			Risk:    checks.ReadOnly,
 		},
@@ -54,12 +54,12 @@ func livezFailing(p *checks.Pass) {
 		if justStarted || othersMayServe {
 			status = checks.Warning
 		}
-		v := p.Judge(t, status, "/livez fails: %s", failed(h)).Number("failed", float64(len(h.Failed))).
+		v := p.Judge(t, status, "/livez fails because %s", failed(h)).Number("failed", float64(len(h.Failed))).
 			Saw(apiserver.Livez, "failed", checks.List(h.Failed, 10), "none", "kube-apiserver: /livez")
 		if justStarted {
-			v.Note(checks.NoteCaveat, "it was checked only %s after startup", checks.Span(process.Uptime))
+			v.Note(checks.NoteCaveat, "the API server had been running for only %s", checks.Span(process.Uptime))
 		} else {
-			v.WithEffect("the kubelet will restart it if this continues")
+			v.WithEffect("the kubelet will restart the API server if this continues")
 		}
 		for _, f := range h.Failed[:min(10, len(h.Failed))] {
 			v.With(condition.HealthCheck, f)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 )
@@ -32,13 +33,14 @@ var ObjectCountHigh = &checks.Check{
 			Risk: checks.ReadOnly,
 		},
 		{
-			Title:   "stop the controller that creates them",
+			Title:   "stop the controller that creates these objects",
 			Command: "kubectl -n {operator-ns} scale deployment {operator} --replicas=0",
-			Unless:  "it serves a webhook",
+			Unless:  "that controller serves a webhook",
+			Cost:    effect.Cost{GivesUp: "the controller's other work until you scale it up again"},
 			Risk:    checks.Disruptive,
 		},
 		{
-			Title: "delete those that are not needed, one namespace or a few hundred at a time; one request for all of them overloads the API server",
+			Title: "delete the objects that are not needed, one namespace or a few hundred at a time; a single request for all of them overloads the API server",
 			Then:  true,
 			Risk:  checks.Disruptive,
 		},
@@ -120,7 +122,7 @@ func objectCountHigh(p *checks.Pass) {
 		return cmp.Or(cmp.Compare(ratio(b), ratio(a)), cmp.Compare(a.resource, b.resource))
 	})
 	worst := beyond[0]
-	v := p.Warn(t, "too many objects: %d %s (Kubernetes is tested up to %d)", worst.n, worst.resource, worst.limit).
+	v := p.Warn(t, "there are too many objects, with %d %s (Kubernetes is tested up to %d)", worst.n, worst.resource, worst.limit).
 		About(condition.Ref{Kind: condition.RefResource, Name: worst.resource})
 	var others []string
 	for _, o := range beyond[1:] {

@@ -44,7 +44,7 @@ func queueDepth(p *checks.Pass) {
 				worst = l
 			}
 		}
-		status, role, when := checks.Warning, checks.NoteTime, fmt.Sprintf("%.0f were queued %s earlier", worst.Queued[0], checks.Span(f.Elapsed))
+		status, role, when := checks.Warning, checks.NoteTime, fmt.Sprintf("the queue held %s %s earlier", checks.Count(worst.Queued[0], "request"), checks.Span(f.Elapsed))
 		switch {
 		case worst.Name == "" && all == 0:
 			p.OK(t, "no requests in APF queues").Number("queued", 0)
@@ -53,7 +53,7 @@ func queueDepth(p *checks.Pass) {
 			p.OK(t, "%s in an APF queue that was empty %s earlier", waiting(all), checks.Span(f.Elapsed)).Number("queued", all)
 			continue
 		case f.Elapsed == 0: // a moment
-			status, role, when = checks.Info, checks.NoteCaveat, "one sample does not show how long this has lasted"
+			status, role, when = checks.Info, checks.NoteCaveat, "a single measurement does not show how long this has lasted"
 		}
 		p.Judge(t, status, "%s in the APF queue of priority level %s (%s)", waiting(worst.Queued[1]), worst.Name, checks.Count(worst.Seats, "seat")).
 			Note(role, "%s", when).Note(checks.NoteReason, "%s", filler(p, t, worst.Name)).

@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/internal/threshold"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/internal/model/timeline"
@@ -48,7 +49,7 @@ func readLatencySLO(p *checks.Pass) {
 			p.Nothing(t, "no read request in the window")
 			continue
 		}
-		f := p.Judge(t, worst.Status, "%s: %s", what, worst).
+		f := p.Judge(t, worst.Status, "%s %s", what, threshold.DescribeLatency(worst, "request")).
 			Saw(apiserver.Latency, "read from", l.Family, "", "").Number("count", single.Count+many.Count)
 		if worst.Status == checks.OK {
 			f.WithCause("%s", both(single, many))

@@ -25,19 +25,22 @@ var ReadyzCheckFailing = &checks.Check{
 	Needs:     []collectors.Any{apiserver.Readyz, apiserver.Instances, apiserver.Processes, cluster.Version},
 	Remedies: []checks.Remedy{
 		{
-			Title:   "check etcd",
-			Command: "{ktriage etcd status}",
+			Title:   checkEtcd.Title,
+			Command: checkEtcd.Command,
 			Risk:    checks.ReadOnly,
 			If:      "the etcd or etcd-readiness check fails",
 		},
-		{
-			Title:   "find the reason in the logs; the endpoint withholds it",
-			Command: "{logs kube-apiserver} | grep 'check failed'",
-			Risk:    checks.ReadOnly,
-		},
+		findFailedCheck,
 	},
 	Run: readyzCheckFailing,
 }
+
+var (
+	checkEtcd       = checks.Remedy{Title: "check etcd", Command: "{ktriage etcd status}", Risk: checks.ReadOnly}
+	findFailedCheck = checks.Remedy{
+		Title: "find the reason in the API server's log", Command: "{logs kube-apiserver} | grep 'check failed'", Risk: checks.ReadOnly,
+	}
+)
 
 // starting is how long an instance may take until its caches and hooks are
 // ready. kubeadm's startup probe allows 4 minutes; half of that is far beyond
@@ -64,11 +67,11 @@ func readyzCheckFailing(p *checks.Pass) {
 			p.OK(t, "ready: %s", passing(h)).Number("failed", 0)
 			continue
 		case h.Only("shutdown"):
-			p.Warn(t, "shutting down").With(condition.HealthCheck, "shutdown").
+			p.Warn(t, "the server is shutting down").With(condition.HealthCheck, "shutdown").
 				Saw(apiserver.Readyz, "failed", "shutdown", "none", "kube-apiserver: /readyz")
 			continue
 		case process.Uptime > 0 && process.Uptime < starting:
-			note = "checked " + checks.Span(process.Uptime) + " after startup"
+			note = "the API server had been running for only " + checks.Span(process.Uptime)
 		case all:
 			status = checks.Critical
 		case t.Name == "" && len(fleet.Known) != 1:
@@ -77,11 +80,14 @@ func readyzCheckFailing(p *checks.Pass) {
 		if all && len(answers) > 1 && status == checks.Critical {
 			role, note = checks.NoteDetail, "/readyz fails on every instance"
 		}
-		v := p.Judge(t, status, "not ready: %s", failed(h)).Note(role, "%s", note).Number("failed", float64(len(h.Failed))).
+		v := p.Judge(t, status, "the server is not ready because %s", failed(h)).Note(role, "%s", note).Number("failed", float64(len(h.Failed))).
 			Saw(apiserver.Readyz, "failed", checks.List(h.Failed, 10), "none", "kube-apiserver: /readyz").
 			SawAmount(apiserver.Readyz, "passed", countWithNoun(len(h.Passed), "check"), checks.NoLimit, "")
 		for _, f := range h.Failed[:min(n, 10, len(h.Failed))] {
 			v.With(condition.HealthCheck, f)
+			if f == "etcd" || f == "etcd-readiness" {
+				v.OnlyRemedy(checkEtcd, findFailedCheck)
+			}
 		}
 	}
 }

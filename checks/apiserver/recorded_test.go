@@ -65,7 +65,7 @@ func TestRecordedClustersAreHealthy(t *testing.T) {
 					{Name: "scrape kube:/metrics #last", Data: body},
 				}, common...)}
 				for _, line := range checktest.Judge(capture.NewScript(checktest.Now, checktest.Window, txtar.Parse(base), a), All...) {
-					if name == "all of it" && strings.Contains(line, "Event writes per second") {
+					if name == "all of it" && strings.Contains(line, "Events are written") {
 						continue // a life within ten seconds
 					}
 					if strings.HasPrefix(line, checks.Info.String()) {

@@ -89,7 +89,7 @@ func requestsRejected(p *checks.Pass) {
 			// No public source: it ends at warning.
 			v := p.Warn(t, "APF rejected %.0f requests (429) in %s", now, checks.Span(f.Elapsed)).
 				WithEffect("%s", effect).
-				Note(checks.NoteReason, "it rejected the most (%.0f) at priority level %s, FlowSchema %s (%s)", worst, level.Name, how.Schema, how.Reason).
+				Note(checks.NoteReason, "%.0f of the rejected requests were at priority level %s (FlowSchema %s, reason %s)", worst, level.Name, how.Schema, how.Reason).
 				Note(checks.NoteReason, "%s", filler(p, t, level.Name)).
 				With(setup.RefersTo, mainUser(p, t, level.Name)).
 				SawAmount(apiserver.Fairness, "rejected", checks.RateOf(now/f.Elapsed.Seconds()), rateAs("%.0f", 0), "project default").

@@ -91,7 +91,7 @@ func requestsTerminated(p *checks.Pass) {
 			continue
 		}
 		top, errors := most(tr, any)
-		v := p.Judge(t, status, "%s terminated %s", shareOf(k, max(n, k), "request"), over(tr.Elapsed, tr.Uptime)).
+		v := p.Judge(t, status, "the server terminated %s %s", shareOf(k, max(n, k), "request"), over(tr.Elapsed, tr.Uptime)).
 			Note(checks.NoteReason, "%s", mostly(top, errors)).
 			SawAmount(apiserver.Terminations, "cut short/(all+cut short)", checks.RatioOf(k/(n+k)), checks.RatioOf(limit), source).
 			SawAmount(apiserver.Terminations, "504/(all+cut short)", checks.RatioOf(late/(n+k)), checks.RatioOf(p.At(timedOutWarnAt)), timedOutSource).

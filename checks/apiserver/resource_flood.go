@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/checks/internal/culprit"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
@@ -34,6 +35,7 @@ var ResourceFlood = &checks.Check{
 		{
 			Title:   "scale down the responsible operator while you investigate",
 			Command: "{ktriage fix object deployment/{operator} -n {operator-ns} --set spec.replicas=0}",
+			Cost:    effect.Cost{GivesUp: "the operator's other work until you scale it up again"},
 			Risk:    checks.Disruptive,
 		},
 	},
@@ -130,14 +132,14 @@ func resourceFlood(p *checks.Pass) {
 		p.OK(t, "%.1f writes per second, none to operator-managed resources", writes).Note(checks.NoteCaveat, "%s", note)
 		return
 	}
-	rate := fmt.Sprintf("%s get %.1f writes per second, which is %s of all writes", top.resource, top.written, checks.Percent(top.share))
+	rate := fmt.Sprintf("objects of resource %s are written %.1f times per second, which is %s of all writes", top.resource, top.written, checks.Percent(top.share))
 	if top.written < p.At(floodRateAt) || top.share < p.At(floodShareAt) {
 		p.OK(t, "%s", rate).Note(checks.NoteCaveat, "%s", note).Number("rate", top.written)
 		return
 	}
 	v := p.Warn(t, "%s", rate).
 		Note(checks.NoteCaveat, "%s", note).
-		Note(checks.NoteDetail, "%.0f created and %.0f deleted in %s", top.made, top.taken, checks.Seconds(elapsed)).
+		Note(checks.NoteDetail, "clients created %.0f and deleted %.0f of these objects in %s", top.made, top.taken, checks.Seconds(elapsed)).
 		Note(checks.NoteDetail, "%s", stored(p, top.resource)).
 		SawAmount(apiserver.Requests, "writes a second", rateAs("%.1f", top.written), rateAs("%.0f", p.At(floodRateAt)), floodSource).
 		SawAmount(apiserver.Requests, "share of writes", checks.RatioOf(top.share), checks.RatioOf(p.At(floodShareAt)), floodSource).
@@ -161,5 +163,5 @@ func stored(p *checks.Pass, resource string) string {
 	if n == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%s are %d of %d objects stored, by the last count", resource, n, all)
+	return fmt.Sprintf("%s make up %d of the %d stored objects", resource, n, all)
 }

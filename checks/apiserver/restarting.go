@@ -71,19 +71,19 @@ func restarting(p *checks.Pass) {
 		up := now.Sub(pod.Started)
 		switch {
 		case pod.Waiting == crashLoop && running == 0:
-			p.Critical(t, "CrashLoopBackOff: %s", checks.Count(pod.Restarts, "restart")).
+			p.Critical(t, "the pod is in CrashLoopBackOff after %s", checks.Count(pod.Restarts, "restart")).
 				WithEffect("no other instance is running").Note(checks.NoteReason, "%s", last(pod)).
 				Saw(apiserver.Instances, "waiting", pod.Waiting, "running", restartSource).Mark("crash-loop")
 		case pod.Waiting == crashLoop:
-			p.Warn(t, "CrashLoopBackOff: %s", checks.Count(pod.Restarts, "restart")).
+			p.Warn(t, "the pod is in CrashLoopBackOff after %s", checks.Count(pod.Restarts, "restart")).
 				Note(checks.NoteReason, "%s", last(pod)).
 				Saw(apiserver.Instances, "waiting", pod.Waiting, "running", restartSource).Mark("crash-loop")
 		case pod.Started.IsZero() && pod.Waiting != "":
-			p.Warn(t, "container is not running: %s", pod.Waiting).Saw(apiserver.Instances, "waiting", pod.Waiting, "running", restartSource)
+			p.Warn(t, "container is not running (%s)", pod.Waiting).Saw(apiserver.Instances, "waiting", pod.Waiting, "running", restartSource)
 		case pod.Started.IsZero():
 			p.Unknown(t, collectors.Gapf(collectors.Absent, "the pod reports no container start time"))
 		case pod.Restarts > 0 && up < p.Span(restartedWithinAt):
-			v := p.Warn(t, "restarted %s ago, %s in total", checks.Span(up), checks.Count(pod.Restarts, "restart")).
+			v := p.Warn(t, "the server restarted %s ago (%s in total)", checks.Span(up), checks.Count(pod.Restarts, "restart")).
 				Note(checks.NoteReason, "%s", last(pod)).
 				Record(apiserver.Instances, checks.Measurement{
 					Field: "running for", Value: checks.SpanOf(up), Limit: checks.SpanOf(p.Span(restartedWithinAt)), Floor: true, Source: restartSource,
@@ -116,5 +116,5 @@ func last(pod cluster.Instance) string {
 	if pod.LastExit == "" {
 		return ""
 	}
-	return "last exit " + pod.LastExit
+	return "the container last exited with " + pod.LastExit
 }

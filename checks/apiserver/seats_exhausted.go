@@ -79,10 +79,10 @@ func seatsExhausted(p *checks.Pass) {
 				Measure(condition.Used, fullest.Executing[1]/max(1, fullest.Seats))
 			continue
 		}
-		looks := fmt.Sprintf("in both samples, %s apart", checks.Span(f.Elapsed))
+		looks := fmt.Sprintf("in two measurements %s apart", checks.Span(f.Elapsed))
 		status := checks.Warning
 		if f.Elapsed == 0 { // one look is a moment
-			status, looks = checks.Info, "in the only sample"
+			status, looks = checks.Info, "in a single measurement"
 		}
 		inUse := checks.CountOf(min(full.Executing[0], full.Executing[1])).As("%.0f, %.0f", full.Executing[0], full.Executing[1])
 		limit := checks.CountOf(p.At(seatsWarnAt)*full.Seats).As("%s of %.0f", checks.Percent(p.At(seatsWarnAt)), full.Seats)

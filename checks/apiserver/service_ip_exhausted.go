@@ -75,12 +75,12 @@ func serviceIPExhausted(p *checks.Pass) {
 		effect := ""
 		for _, name := range slices.Sorted(maps.Keys(pools)) {
 			if n := pools[name].Failed.Window; n > 0 && pools[name].Free == 0 {
-				s, effect = checks.Warning, fmt.Sprintf("allocation failed for %s during the sample", checks.Count(n, "Service"))
+				s, effect = checks.Warning, fmt.Sprintf("allocation failed for %s during the run", checks.Count(n, "Service"))
 			}
 		}
 		diagnosis := ""
 		if x.Free == 0 {
-			diagnosis = "Service range is full: " // as the API server's error has it
+			diagnosis = "Service range is full, and " // as the API server's error has it
 		}
 		v := p.Judge(t, s, "%s%.0f of %.0f %s are left", diagnosis, x.Free, x.Free+x.Used, pool(worst)).
 			WithEffect("%s", effect).

@@ -94,7 +94,7 @@ func reportHang(p *checks.Pass, t collectors.Target, versionGap *collectors.Gap)
 		Quote(checks.Quote{Text: versionGap.Detail, Paraphrased: true}).Flag(condition.TimedOut).
 		Note(checks.NoteReason, "requests probably wait for an APF seat or an authorization webhook").
 		Remedy(checks.Remedy{
-			Title: "run ktriage again with a kubeconfig of the group system:masters, which bypasses APF and authorization webhooks",
+			Title: "run ktriage again with a kubeconfig for the group system:masters; that group bypasses APF and authorization webhooks",
 			Risk:  checks.ReadOnly,
 		}).
 		Saw(cluster.Version, "attempt", versionGap.Detail, "a response", "").Flag(condition.Inferred)
@@ -109,8 +109,9 @@ func compareWithHistograms(p *checks.Pass, own ownRequests) {
 	case recorded >= slow || 2*recorded*float64(own.count) > slow*all:
 		p.Info(t, "ktriage's own requests took %s", own.took()).Note(checks.NoteDetail, "the server's metrics show slow requests too")
 	default:
-		p.Warn(t, "API server or the path to it stalls: %d of %d requests from ktriage took over 1s (%s)", own.slow, own.count, own.took()).
-			Note(checks.NoteReason, "the server's own metrics show %s over 1s", checks.Count(recorded, "request")).
+		p.Warn(t, "the API server or the path to it stalls, as %d of ktriage's %d requests took over 1s (the slowest took %s)",
+			own.slow, own.count, checks.Seconds(own.slowest.Seconds())).
+			Note(checks.NoteReason, "the server's own metrics for reads and queueing explain %.0f of these delays", recorded).
 			SawAmount(apiserver.Latency, "separate pauses", checks.CountOf(own.pauses), checks.CountOf(stallCount), stallSource).
 			Measure(condition.Latency, own.slowest.Seconds()).Flag(condition.Inferred)
 	}
@@ -120,7 +121,7 @@ func compareWithHistograms(p *checks.Pass, own ownRequests) {
 func reportNoPauses(p *checks.Pass, t collectors.Target, own ownRequests, pings []collectors.Answer[apiserver.ResponseTimes]) {
 	for _, server := range pings {
 		if len(server.Value) > 0 && slices.Max(server.Value) >= (own.fastest+stallPause).Seconds() {
-			p.Info(server.Target, "a request that needs no work waited %s", checks.Seconds(slices.Max(server.Value))).
+			p.Info(server.Target, "a ping waited %s", checks.Seconds(slices.Max(server.Value))).
 				Note(checks.NoteExcuse, "too few pauses were seen to tell their cause")
 			return
 		}
@@ -134,7 +135,7 @@ func reportPause(p *checks.Pass, pause budget.Pause) {
 	if pause.Seconds >= longPause {
 		status = checks.Warning
 	}
-	v := p.Judge(pause.Target, status, "pauses, probably for lack of CPU: a request that needs no work waits %s on average", checks.Seconds(pause.Seconds)).
+	v := p.Judge(pause.Target, status, "the server pauses, probably for lack of CPU, so that even a ping waits %s on average", checks.Seconds(pause.Seconds)).
 		SawAmount(apiserver.Pings, "mean wait", checks.SecondsOf(pause.Seconds), checks.SecondsOf(longPause), stallSource).
 		Measure(condition.Mean, pause.Seconds).Measure(condition.Latency, pause.Seconds).Flag(condition.Inferred)
 	if status != checks.Warning {
@@ -144,7 +145,7 @@ func reportPause(p *checks.Pass, pause budget.Pause) {
 		v.Note(checks.NoteCaveat, "no other API server responded promptly, so the delay may be in ktriage's own network")
 		return
 	}
-	v.Note(checks.NoteReason, "the same request to %s waits %s", pause.Sibling, checks.Seconds(pause.SiblingSeconds)).
+	v.Note(checks.NoteReason, "a ping to the API server on %s waits %s", pause.Sibling, checks.Seconds(pause.SiblingSeconds)).
 		OnlyRemedy(checkNode, checks.Remedy{Title: "remove any CPU limit from kube-apiserver, or move other work off its node", Risk: checks.Disruptive})
 	v.Observation.Says = condition.Suggests
 }

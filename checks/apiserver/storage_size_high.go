@@ -99,7 +99,7 @@ func storageSizeHigh(p *checks.Pass) {
 	}
 	used := float64(size) / float64(quota)
 	status, limit := checks.Level(used, p.At(sizeWarnAt), p.At(sizeCriticalAt))
-	p.Judge(t, status, "the API server reports that the database fills %s of %s, %s", threshold.RoundedPercent(used), checks.Bytes(quota), from).
+	p.Judge(t, status, "the database fills %s of %s (%s), as last measured by the API server", threshold.RoundedPercent(used), from, checks.Bytes(quota)).
 		About(condition.Ref{Kind: condition.RefProcess, Program: condition.Etcd}).Note(checks.NoteDetail, "%s", also).
 		SawAmount(apiserver.StorageSize, store, checks.RatioOf(used), checks.RatioOf(limit), sizeSource).
 		Measure(condition.Used, used).Number("size", float64(size))

@@ -56,8 +56,8 @@ func terminatedWatchers(p *checks.Pass) {
 		if n >= terminatedFew && n/c.Elapsed.Seconds() > p.At(terminatedRateAt) {
 			s = checks.Warning
 		}
-		p.Judge(t, s, "%s terminated as too slow in %s", checks.Count(n, "watcher"), checks.Span(c.Elapsed)).
-			Note(checks.NoteDetail, "%.0f terminated since startup", c.Terminated.Lifetime).
+		p.Judge(t, s, "the server terminated %s as too slow in %s", checks.Count(n, "watcher"), checks.Span(c.Elapsed)).
+			Note(checks.NoteDetail, "the server has terminated %.0f since startup", c.Terminated.Lifetime).
 			SawAmount(apiserver.WatchCaches, "cut off", checks.RateOf(n/c.Elapsed.Seconds()), rateAs("%.0f/s", p.At(terminatedRateAt)), cutOffSource).Number("count", n)
 	}
 }

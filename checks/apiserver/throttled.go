@@ -64,7 +64,7 @@ func throttled(p *checks.Pass) {
 			status = checks.Info
 		}
 		top, errors := most(tr, apiserver.Row.Throttled)
-		v := p.Judge(t, status, "%s throttled (429) %s", shareOf(k, n, "request"), over(tr.Elapsed, tr.Uptime)).
+		v := p.Judge(t, status, "the server throttled %s with HTTP 429 %s", shareOf(k, n, "request"), over(tr.Elapsed, tr.Uptime)).
 			Note(checks.NoteReason, "%s", mostly(top, errors)).
 			SawAmount(apiserver.Requests, "429", checks.RatioOf(k/n), checks.RatioOf(p.At(throttledWarnAt)), throttledSource).
 			Measure(condition.Ratio, k/n).Number("throttled", k)

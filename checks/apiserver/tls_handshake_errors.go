@@ -44,7 +44,7 @@ var handshakeRateAt = checks.NewThreshold("warn", checks.InRate, handshakeRate, 
 func tlsHandshakeErrors(p *checks.Pass) {
 	for t, a := range checks.Each(p, apiserver.Accesses) {
 		if a.Elapsed == 0 && a.Handshakes.Lifetime < handshakeFew {
-			p.OK(t, "TLS: %s failed since startup", checks.Count(a.Handshakes.Lifetime, "handshake"))
+			p.OK(t, "%s failed since startup", checks.Count(a.Handshakes.Lifetime, "TLS handshake"))
 			continue
 		}
 		if a.Elapsed == 0 {
@@ -57,7 +57,7 @@ func tlsHandshakeErrors(p *checks.Pass) {
 		if n >= handshakeFew && rate > p.At(handshakeRateAt) {
 			s = checks.Warning
 		}
-		p.Judge(t, s, "TLS: %s failed in %s", checks.Count(n, "handshake"), checks.Span(a.Elapsed)).
+		p.Judge(t, s, "%s failed in %s", checks.Count(n, "TLS handshake"), checks.Span(a.Elapsed)).
 			Note(checks.NoteDetail, "%.0f failed since startup", a.Handshakes.Lifetime).
 			SawAmount(apiserver.Accesses, "failed", checks.RateOf(rate), rateAs("%.0f/s", p.At(handshakeRateAt)), handshakeSource).Number("rate", rate)
 	}

@@ -46,7 +46,7 @@ func mostly(top apiserver.Row, n float64) string {
 	if n == 0 {
 		return ""
 	}
-	return fmt.Sprintf("the most frequent response is %s to %s (%.0f in all)", top.Code, top.Operation, n)
+	return fmt.Sprintf("the most frequent response is %s to %s (%s)", top.Code, top.Operation, checks.Times(n))
 }
 
 // shareOf writes a part of a whole: "0 of 412 requests", "31 of 412 requests (7.5%)".

@@ -34,7 +34,7 @@ var Unreachable = &checks.Check{
 			Where:   effect.Node,
 		},
 		{
-			Title:   "check whether the kubelet can start it",
+			Title:   "check whether the kubelet can start kube-apiserver",
 			Command: "{kubelet-log}; ls -l {etc manifests}",
 			Risk:    checks.ReadOnly,
 			Where:   effect.Node,
@@ -188,7 +188,7 @@ func reservation(f apiserver.Fleet, elsewhere, unseen []string) string {
 	case f.Hidden != nil:
 		return "the instances could not be listed: " + string(f.Hidden.Reason)
 	case len(unseen) > 0 && len(elsewhere) == 0:
-		return "behind it are " + checks.List(unseen, 4) + ", which cannot be queried individually from here"
+		return "the API servers on " + checks.List(unseen, 4) + " are behind that address, and cannot be queried individually from here"
 	case len(unseen) > 0:
 		return checks.List(unseen, 4) + " cannot be reached from here"
 	}

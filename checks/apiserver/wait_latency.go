@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/internal/threshold"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/internal/model/setup"
@@ -68,7 +69,7 @@ func waitLatency(p *checks.Pass) {
 		if worst.Status != checks.OK {
 			whose = filler(p, t, of)
 		}
-		v := p.Judge(t, worst.Status, "APF queue wait is longest at priority level %s: %s", of, worst).
+		v := p.Judge(t, worst.Status, "at priority level %s, the APF queue wait %s", of, threshold.DescribeLatency(worst, "wait")).
 			Note(checks.NoteReason, "%s", whose).With(setup.RefersTo, mainUser(p, t, of)).
 			SawAmount(apiserver.Fairness, of+" waits above "+checks.BucketName(worst.Edge),
 				checks.RatioOf(worst.Above/worst.Count), checks.RatioOf(worst.Limit.Share), worst.Limit.Source).

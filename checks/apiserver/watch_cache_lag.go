@@ -34,6 +34,7 @@ var WatchCacheLag = &checks.Check{
 		{
 			Title:   "restart the API server to rebuild its watch cache",
 			Command: "{restart kube-apiserver}",
+			Cost:    effect.Cost{Restarts: "the API server"},
 			Risk:    checks.Disruptive,
 			Where:   effect.Node,
 		},
@@ -59,7 +60,7 @@ var cacheWaitAt = checks.NewThreshold("warn", checks.InSeconds, cacheWait, "p99 
 func watchCacheLag(p *checks.Pass) {
 	for t, c := range checks.Each(p, apiserver.WatchCaches) {
 		if c.Elapsed > 0 && c.Revision[0] > 0 && c.Revision[0] == c.Revision[1] && c.Renewed >= cacheRenewals {
-			p.Warn(t, "watch cache of leases is stalled: it saw none of %.0f renewals in %s", c.Renewed, checks.Span(c.Elapsed)).
+			p.Warn(t, "watch cache of leases is stalled, and saw none of %.0f renewals in %s", c.Renewed, checks.Span(c.Elapsed)).
 				Saw(apiserver.WatchCaches, "resource version of leases", fmt.Sprintf("%.0f, %.0f", c.Revision[0], c.Revision[1]), "growing", frozenSource).Mark("frozen")
 			continue
 		}
@@ -68,7 +69,7 @@ func watchCacheLag(p *checks.Pass) {
 			p.Nothing(t, "no watch cache waits in the window, and no sign of a stalled cache")
 			continue
 		}
-		v := p.Judge(t, j.Status, "watch cache read wait: %s", j).
+		v := p.Judge(t, j.Status, "watch cache read wait %s", threshold.DescribeLatency(j, "read")).
 			SawAmount(apiserver.WatchCaches, "wait p99", threshold.QuantileOf(j.P99), checks.SecondsOf(j.Limit.Seconds), j.Limit.Source).
 			Measure(condition.Latency, j.P99.Value)
 		timeline.Measured(v, j.Basis)

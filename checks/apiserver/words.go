@@ -29,7 +29,7 @@ func verb(n int, one, many string) string {
 func why(p cluster.Instance) string {
 	switch {
 	case p.Waiting != "" && p.LastExit != "":
-		return " (" + p.Waiting + ", last " + p.LastExit + ")"
+		return " (" + p.Waiting + " after " + p.LastExit + ")"
 	case p.Waiting != "":
 		return " (" + p.Waiting + ")"
 	case p.LastExit != "":

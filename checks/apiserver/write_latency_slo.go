@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/internal/threshold"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/internal/model/timeline"
@@ -48,7 +49,7 @@ const (
 	sloSource      = "Kubernetes SLO, API call latency"
 	burnShare      = 0.144 // as errorsCritical: slow requests burn the same budget
 	burnSource     = errorsCriticalSource
-	withWaitRemark = "measured with webhooks and queueing included"
+	withWaitRemark = "the latency includes webhooks and queueing"
 )
 
 var writeSLOAt = checks.NewThreshold("write", checks.InSeconds, writeSLO, "p99 write latency", sloSource)
@@ -68,7 +69,7 @@ func writeLatencySLO(p *checks.Pass) {
 			p.Nothing(t, "no write request in the window")
 			continue
 		}
-		f := p.Judge(t, v.Status, "write latency: %s", v).
+		f := p.Judge(t, v.Status, "write latency %s", threshold.DescribeLatency(v, "write")).
 			Note(checks.NoteDetail, "%s", slowest(l.Writes, v)).
 			SawAmount(apiserver.Latency, "writes above "+checks.BucketName(v.Edge),
 				checks.RatioOf(v.Above/v.Count), checks.RatioOf(v.Limit.Share), v.Limit.Source).
@@ -93,7 +94,7 @@ func slowest(d apiserver.Durations, v checks.LatencyVerdict) string {
 		if v.Basis == checks.OverLifetime {
 			n = x.Lifetime.Count
 		}
-		return fmt.Sprintf("the call that is slow most often is %s (%.0f of %.0f)", op, above, n)
+		return fmt.Sprintf("the call that is slow most often is %s (%.0f of %.0f calls)", op, above, n)
 	}
 	return ""
 }

@@ -20,10 +20,10 @@ func TestKubeletRemedies(t *testing.T) {
 		expired bool
 		want    []string
 	}{
-		{"kubelet.crt", true, []string{"unless tlsCertFile"}},
+		{"kubelet.crt", true, []string{"if tlsCertFile"}},
 		{"kubelet.conf", false, []string{"if kubelet-client-current.pem is valid", "in place of the embedded pair"}},
 		{"kubelet-client-current.pem", true, []string{"kubeconfig user --config ", "in place of the embedded pair"}},
-		{"kubelet-client-current.pem", false, []string{"approve its pending CSR"}},
+		{"kubelet-client-current.pem", false, []string{"approve the node's pending CSR"}},
 	} {
 		for _, want := range c.want {
 			if got := kubeletRemedies(c.file, c.expired)[1].Title; !strings.Contains(got, want) {

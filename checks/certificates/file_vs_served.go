@@ -10,6 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/inventory"
 )
@@ -29,6 +30,7 @@ var FileVsServed = &checks.Check{
 		{
 			Title:   "restart {component} to load the new certificate",
 			Command: `{restart {component}}`,
+			Cost:    effect.Cost{Restarts: "the component that serves the certificate"},
 			Risk:    checks.Disruptive,
 		},
 	},
@@ -91,7 +93,7 @@ func fileVsServed(p *checks.Pass) {
 			if left < servingCritical {
 				s = checks.Critical
 			}
-			v := p.Judge(t, s, "renewed on disk, but %s still serves the old certificate, which %s",
+			v := p.Judge(t, s, "the certificate was renewed on disk, but %s still serves the old certificate, which %s",
 				programOf[kind], expiry(p, old)).With(condition.Component, string(programOf[kind])).
 				About(condition.Ref{Kind: condition.RefFile, Program: programOf[kind], Name: f.Path}).With(condition.Path, f.Path).
 				Saw(inventory.Files, "serial", f.Cert.Serial, "", "").

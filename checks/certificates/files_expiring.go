@@ -38,11 +38,11 @@ const useRotated = "point client-certificate and client-key in kubelet.conf at k
 
 // kubeletRemedies returns those of the kubelet's own certificates, which kubeadm certs renew leaves alone.
 func kubeletRemedies(file string, expired bool) []checks.Remedy {
-	fix := "approve its pending CSR, or turn on rotateCertificates and restart the kubelet"
+	fix := "approve the node's pending CSR, or turn on rotateCertificates and restart the kubelet"
 	switch name := path.Base(file); {
 	case name == "kubelet.crt":
-		fix = "unless tlsCertFile or --tls-cert-file names it (then reissue it), move this certificate and its key away " +
-			"and restart the kubelet, which makes self-signed ones"
+		fix = "move this certificate and its key away, and restart the kubelet, which creates a self-signed pair; " +
+			"if tlsCertFile or --tls-cert-file names the certificate, reissue it instead"
 	case strings.HasPrefix(name, "kubelet-server"):
 		fix = "approve the node's pending kubelet-serving CSR; nothing in Kubernetes approves these by itself"
 	case name == "kubelet.conf":
@@ -50,11 +50,11 @@ func kubeletRemedies(file string, expired bool) []checks.Remedy {
 			"as ktriage explain cert-files-expiring describes"
 	case expired:
 		// Without --config, kubeadm writes the address of the machine that it runs on (cmd/kubeadm/app/phases/kubeconfig).
-		fix = "where the CA key is, make a new kubelet.conf (kubeadm kubeconfig user --config CLUSTER_CONFIG --org system:nodes " +
-			"--client-name system:node:NODE); install it, move the expired certificate away and restart the kubelet; then " + useRotated
+		fix = "make a new kubelet.conf on a machine that has the CA key (kubeadm kubeconfig user --config CLUSTER_CONFIG --org system:nodes " +
+			"--client-name system:node:NODE); install that file, move the expired certificate away and restart the kubelet; then " + useRotated
 	}
 	return []checks.Remedy{
-		{Title: "find out why the kubelet does not rotate it", Command: `{kubelet-log 1d} | grep -i certificate | tail`, Risk: checks.ReadOnly},
+		{Title: "find out why the kubelet does not rotate the certificate", Command: `{kubelet-log 1d} | grep -i certificate | tail`, Risk: checks.ReadOnly},
 		{Title: fix, Risk: checks.Disruptive, Effect: effect.StartPods},
 	}
 }
@@ -128,5 +128,5 @@ func expiryEffect(consequence string, left time.Duration) string {
 	if left < 0 {
 		return consequence
 	}
-	return "once it expires, " + consequence
+	return "once the certificate expires, " + consequence
 }

@@ -26,6 +26,7 @@ var KubeconfigSelf = &checks.Check{
 		{Title: "list all certificates by expiry date", Command: "{ktriage certs}", Risk: checks.ReadOnly},
 		{
 			Title:   "renew admin.conf",
+			Cost:    effect.Cost{Confined: true},
 			Command: `{kubeadm} certs renew admin.conf`,
 			Risk:    checks.Disruptive,
 			Where:   effect.ControlPlaneNode,

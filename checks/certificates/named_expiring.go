@@ -43,7 +43,7 @@ func namedExpiring(p *checks.Pass) {
 	judged := false
 	for _, f := range usual.Elsewhere(named) {
 		if v := judgeFile(p, host.Named, f); v != nil {
-			v.Note(checks.NoteDetail, "it is named by %s", checks.List(f.Flags, 4)).OnlyRemedy(reissue)
+			v.Note(checks.NoteDetail, "the certificate is named by %s", checks.List(f.Flags, 4)).OnlyRemedy(reissue)
 			judged = true
 		}
 	}

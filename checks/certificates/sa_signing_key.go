@@ -126,7 +126,7 @@ func copyKeyPair(odd []serverKeys) []checks.Remedy {
 	}
 	return []checks.Remedy{
 		{
-			Title:   "copy the majority's pair from {source-node} to " + servers(odd),
+			Title:   "copy the majority's sa.key and sa.pub from {source-node} to " + servers(odd),
 			Command: strings.Join(copies, " && "),
 			Risk:    checks.Dangerous, Then: true, Where: effect.Described, Effect: effect.Unrelated,
 			Cost: effect.Cost{Undo: "put back the old pair, which is kept in /root"},
@@ -134,7 +134,7 @@ func copyKeyPair(odd []serverKeys) []checks.Remedy {
 		{
 			Title:   "restart the API server and the controller manager, which read the key at startup",
 			Command: "{restart kube-apiserver} && {restart kube-controller-manager}",
-			Risk:    checks.Disruptive, Then: true, On: nodesOf(odd), Cost: effect.Cost{Undo: effect.Needless},
+			Risk:    checks.Disruptive, Then: true, On: nodesOf(odd), Cost: effect.Cost{Undo: effect.Needless, Restarts: "kube-apiserver and kube-controller-manager"},
 		},
 	}
 }
@@ -155,8 +155,8 @@ func trustAllKeys(seen []serverKeys) checks.Remedy {
 		}
 	}
 	return checks.Remedy{
-		Title: "keep every issued token valid: add the public keys of " + servers(sources) +
-			" as another --service-account-key-file; first copy them into the directory of the existing one",
+		Title: "copy the public keys of " + servers(sources) + " into the directory of the node's present key file; " +
+			"then add a --service-account-key-file for each key that the node lacks, so that every issued token stays valid",
 		Command: "{flags kube-apiserver --service-account-key-file}",
 		On:      nodesOf(lacking),
 		Risk:    checks.Disruptive,

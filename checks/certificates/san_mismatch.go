@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/inventory"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 //go:embed san_mismatch.md
@@ -28,12 +29,12 @@ var SANMismatch = &checks.Check{
 	Remedies: []checks.Remedy{
 		{Title: "list the SANs of each certificate", Command: "{ktriage certs -o yaml}", Risk: checks.ReadOnly},
 		{
-			Title:   "print the ClusterConfiguration, for you to save to a file with {san} added to apiServer.certSANs",
+			Title:   "print the ClusterConfiguration; save it to a file, and add {san} to apiServer.certSANs there",
 			Command: `{kubeadm-config}`,
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title: "reissue the certificate from that file; without --config it loses its other SANs",
+			Title: "reissue the certificate from that file; without --config the certificate loses its other SANs",
 			Command: `{kubeadm} config validate --config {kubeadm-file} && ` +
 				`mv --backup=numbered {etc pki/apiserver.crt} {etc pki/apiserver.key} /root/ && ` +
 				`{kubeadm} init phase certs apiserver --config {kubeadm-file}`,
@@ -91,8 +92,8 @@ func verifyNames(p *checks.Pass, t collectors.Target, byDefault *x509.Certificat
 	}
 	switch {
 	case len(missing) > 0:
-		p.Warn(t, "serving certificate has no SAN for %s", strings.Join(missing, ", ")).
-			WithEffect("clients using that name reject it").About(servedSubject(t)).
+		p.Warn(t, "serving certificate has no SAN for %s", phrase.Or(missing)).
+			WithEffect("clients that use such a name reject the certificate").About(servedSubject(t)).
 			Saw(inventory.Served, "names", strings.Join(names(byDefault), ", "),
 				strings.Join(append(valid, missing...), ", "), "the kubeconfig and the kubernetes Service").
 			On(condition.APIServer, t.Node).With(condition.Server, string(condition.APIServer)).With("san", missing...)

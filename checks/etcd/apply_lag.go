@@ -24,7 +24,7 @@ var ApplyLag = &checks.Check{
 	Needs:     []collectors.Any{etcd.HowFar},
 	Remedies: []checks.Remedy{
 		{
-			Title:   "check for a running defragmentation; if there is one, wait and do not restart etcd",
+			Title:   "check for a running defragmentation; if one is running, wait for it and do not restart etcd",
 			Command: "{etcd-metrics} | grep '^etcd_disk_defrag_inflight'",
 			Risk:    checks.ReadOnly,
 			Where:   effect.Node,
@@ -56,14 +56,14 @@ func applyLag(p *checks.Pass) {
 		case lag > p.Whole(applyLagWarnAt):
 			s = checks.Warning
 		}
-		v := p.Judge(m, s, "apply lag: %s committed but not applied", checks.Count(max(0, lag), "entry")).
+		v := p.Judge(m, s, "apply lags behind commit by %s", checks.Count(max(0, lag), "entry")).
 			SawAmount(h.By, "committed - applied", checks.CountOf(lag), checks.CountOf(limit), applyLagSource).
 			Number("lag", float64(lag))
 		if s == checks.Critical {
-			v.WithEffect("at 5000 the member rejects requests")
+			v.WithEffect("the member rejects requests once it is 5000 entries behind")
 		}
 		if h.Looks > 1 && s != checks.OK {
-			v.Note(checks.NoteDetail, "the lag was %d at the first sample", max(0, h.FirstCommitted-h.FirstApplied))
+			v.Note(checks.NoteDetail, "the lag was %d at the start of the run", max(0, h.FirstCommitted-h.FirstApplied))
 		}
 	}
 }

@@ -60,7 +60,7 @@ func applySlow(p *checks.Pass) {
 		var v *checks.Verdict
 		switch {
 		case slow >= least && metrics.Exceeds(done, slow, applySlowShare):
-			v = p.Warn(m, "slow apply: %s took over 100ms %s", checks.Count(slow, "request"), in)
+			v = p.Warn(m, "apply is slow, as %s took over 100ms %s", checks.Count(slow, "request"), in)
 			findBottleneck(p, m).addTo(v)
 		case slow > 0:
 			v = p.Info(m, "%s took over 100ms %s", checks.Count(slow, "request"), in)
@@ -71,7 +71,7 @@ func applySlow(p *checks.Pass) {
 			v = p.OK(m, "no request took over 100ms %s; %s applied", in, checks.Count(done, "entry"))
 		}
 		if slow > 0 {
-			v.Note(checks.NoteDetail, "%s applied meanwhile, not counting reads", checks.Count(done, "entry"))
+			v.Note(checks.NoteDetail, "the member applied %s in that time, not counting reads", checks.Count(done, "entry"))
 		}
 		v.SawAmount(etcd.ApplyMetrics, "over 100 ms", threshold.ShareOf(slow, done), checks.RatioOf(applySlowShare), applySlowSource).
 			Number("slow", slow).Number("applied", done)

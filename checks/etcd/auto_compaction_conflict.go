@@ -26,7 +26,7 @@ var AutoCompactionConflict = &checks.Check{
 	Needs:     []collectors.Any{etcd.CommandLines},
 	Remedies: []checks.Remedy{
 		{
-			Title:   "remove the flag",
+			Title:   "remove --auto-compaction-retention from etcd",
 			Command: "{flags etcd --auto-compaction-retention}",
 			Risk:    checks.Disruptive,
 			Where:   effect.EachEtcdNode,

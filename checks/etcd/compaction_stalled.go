@@ -46,7 +46,7 @@ const compactionOff = "compaction-off"
 
 var (
 	compactOnce = checks.Remedy{
-		Title:   "compact manually until it is fixed; this deletes old revisions",
+		Title:   "compact etcd manually until automatic compaction works again; this deletes old revisions",
 		Command: "{ktriage fix etcd-compact}",
 		Risk:    checks.Disruptive, Effect: effect.MaintainStore, Recipe: "etcd-compact",
 	}
@@ -124,10 +124,10 @@ func compactionStalled(p *checks.Pass) {
 			v = p.Info(m, "no compaction since the API servers started, at most %s ago", checks.Span(running)).
 				Note(checks.NoteCaveat, "the first compaction comes after two intervals")
 		case h.SinceCompaction < 0:
-			v = p.Warn(m, "no compaction has run in the %s since it started", checks.Span(h.Uptime))
+			v = p.Warn(m, "no compaction has run in the %s since the member started", checks.Span(h.Uptime))
 		case h.SinceCompaction > due:
-			v = p.Warn(m, "compaction stalled: it last ran %s ago", checks.Span(h.SinceCompaction)).
-				Note(checks.NoteDetail, "%s retained", checks.Count(kept, "revision"))
+			v = p.Warn(m, "compaction stalled, and last ran %s ago", checks.Span(h.SinceCompaction)).
+				Note(checks.NoteDetail, "etcd retains %s", checks.Count(kept, "revision"))
 		default:
 			v = p.OK(m, "last compaction %s ago; %s retained", checks.Span(h.SinceCompaction), checks.Count(kept, "revision"))
 		}

@@ -44,6 +44,6 @@ var CorruptAlarm = &checks.Check{
 
 func corruptAlarm(p *checks.Pass) {
 	if v := alarm(p, etcd.Corrupt, "etcd documentation, data corruption"); v.Status.Bad() {
-		v.WithCause("%s: members hold different data", v.Cause).WithEffect("etcd rejects all reads and writes")
+		v.WithCause("%s, because members hold different data", v.Cause).WithEffect("etcd rejects all reads and writes")
 	}
 }

@@ -33,7 +33,7 @@ var CorruptionCheckOff = &checks.Check{
 			If:      "etcd is 3.6 or later",
 		},
 		{
-			Title:   "use the experimental flags instead",
+			Title:   "enable corruption checks with the experimental flags",
 			Command: "{flags etcd --experimental-initial-corrupt-check=true --experimental-compact-hash-check-enabled=true}",
 			Risk:    checks.Disruptive,
 			Where:   effect.EachEtcdNode,

@@ -98,7 +98,7 @@ func reportLimit(p *checks.Pass, m collectors.Target, used float64, measured boo
 	var v *checks.Verdict
 	switch {
 	case measured && used >= fullShare*limit:
-		v = p.Warn(m, "throttled by its CPU limit of %s: it uses %s of it", pods[i].CPULimit, checks.Percent(used/limit))
+		v = p.Warn(m, "the member is throttled by its CPU limit of %s, of which it uses %s", pods[i].CPULimit, checks.Percent(used/limit))
 	case limit < leastCores:
 		v = p.Warn(m, "its CPU limit of %s is below the 100m that kubeadm requests for it", pods[i].CPULimit).
 			Flag(condition.Inferred)
@@ -111,7 +111,7 @@ func reportLimit(p *checks.Pass, m collectors.Target, used float64, measured boo
 	}
 	v.Observes(condition.CPUThrottled).Saw(cluster.Instances, "CPU limit", pods[i].CPULimit, "none", "kubeadm's own manifests").
 		OnlyRemedy(checks.Remedy{
-			Title: "remove resources.limits.cpu", Command: "vi {etc manifests/etcd.yaml}",
+			Title: "remove resources.limits.cpu from etcd's manifest", Command: "vi {etc manifests/etcd.yaml}",
 			Risk: checks.Disruptive, Where: effect.Node, Effect: effect.EditManifest,
 		})
 	return true

@@ -56,7 +56,7 @@ func dbFragmented(p *checks.Pass) {
 			v = p.OK(m, "database is %s fragmented (size %s)", checks.Percent(free), checks.Bytes(db.Size))
 		case pressed:
 			v = p.Warn(m, "database is %s fragmented (size %s) and fills %s of its quota", checks.Percent(free), checks.Bytes(db.Size), checks.Percent(used)).
-				Note(checks.NoteDetail, "defragmenting would leave %s of the quota in use", checks.Percent(float64(db.InUse)/float64(db.Quota)))
+				Note(checks.NoteDetail, "after defragmentation the database would fill %s of the quota", checks.Percent(float64(db.InUse)/float64(db.Quota)))
 		default:
 			v = p.Info(m, "database is %s fragmented (size %s)", checks.Percent(free), checks.Bytes(db.Size)).
 				Note(checks.NoteCaveat, "fragmentation is harmless this far below the quota")

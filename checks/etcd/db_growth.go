@@ -65,11 +65,11 @@ func dbGrowth(p *checks.Pass) {
 		var v *checks.Verdict
 		switch full, ok := untilFull(w, room); {
 		case history >= room && rate > 0:
-			v = p.Warn(m, "write rate is %s/s: %s of revision history will not fit in the %s left below the quota", checks.Bytes(int64(rate)), checks.Span(retained), checks.BytesOf(max(0, room))).
-				WithEffect("at this rate it is full in %s", checks.Span(time.Duration(max(0, room)/rate*float64(time.Second)))).
+			v = p.Warn(m, "write rate is %s/s, so %s of revision history will not fit in the %s left below the quota", checks.Bytes(int64(rate)), checks.Span(retained), checks.BytesOf(max(0, room))).
+				WithEffect("at this rate the database is full in %s", checks.Span(time.Duration(max(0, room)/rate*float64(time.Second)))).
 				SawAmount(etcd.WriteMetrics, "written", checks.BytesOf(history).As("%s in %s", checks.BytesOf(history), checks.Span(retained)), checks.BytesOf(room), retainedSource)
 		case ok && full <= p.Span(growthHorizonAt):
-			v = p.Warn(m, "database is growing fast: %.0f new keys in %s (%s/s)", w.New(), checks.Seconds(w.Bytes.Elapsed), checks.Bytes(int64(w.New()*keySize(w)/w.Bytes.Elapsed))).
+			v = p.Warn(m, "database is growing fast, by %.0f new keys in %s (%s/s)", w.New(), checks.Seconds(w.Bytes.Elapsed), checks.Bytes(int64(w.New()*keySize(w)/w.Bytes.Elapsed))).
 				WithEffect("the %s left below the quota will be full in %s", checks.Bytes(int64(room)), checks.Span(full)).
 				Record(etcd.WriteMetrics, checks.Measurement{
 					Field: "full in", Value: checks.SpanOf(full), Limit: checks.SpanOf(p.Span(growthHorizonAt)), Floor: true, Source: growthSource,

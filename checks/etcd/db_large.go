@@ -30,7 +30,7 @@ var DBLarge = threshold.NewGauge(checks.Check{
 	Annotate: func(v *checks.Verdict, db etcd.Space) {
 		v.Number("size", float64(db.Size)).Number("in use", float64(db.InUse))
 		if db.Free() > 0 {
-			v.Note(checks.NoteDetail, "%s in use", checks.Bytes(db.InUse))
+			v.Note(checks.NoteDetail, "%s of the database is in use", checks.Bytes(db.InUse))
 		}
 		if v.Status.Bad() {
 			bySize(v, db)

@@ -67,7 +67,7 @@ func dbQuotaUsage(p *checks.Pass) {
 			SawAmount(etcd.DB, "in use", checks.BytesOf(db.InUse), checks.NoLimit, "").
 			Measure(condition.Used, used).Number("free", float64(db.Free())/float64(max(1, db.Size)))
 		if s != checks.OK {
-			v.Note(checks.NoteDetail, "%s are free pages", checks.Bytes(db.Free()))
+			v.Note(checks.NoteDetail, "%s of the database is free pages", checks.Bytes(db.Free()))
 			bySize(v, db)
 		}
 	}

@@ -30,10 +30,10 @@ var DBSizeDivergence = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "defragment; each member blocks requests meanwhile",
+			Title:   "defragment the members; each member blocks requests while it is defragmented",
 			Command: "{ktriage fix etcd-defrag}",
 			Risk:    checks.Disruptive,
-			If:      "only free space differs",
+			If:      "the members differ only in free space",
 			Effect:  effect.MaintainStore,
 			Recipe:  "etcd-defrag",
 		},
@@ -78,7 +78,7 @@ func dbSizeDivergence(p *checks.Pass) {
 		ratio := float64(db.Size) / float64(max(1, median))
 		var v *checks.Verdict
 		if ratio > p.At(divergenceRatioAt) && db.Size > p.Whole(divergenceSizeAt) {
-			v = p.Warn(m, "database is larger than its peers': %s (%s in use) against a median of %s", checks.Bytes(db.Size), checks.Bytes(db.InUse), checks.Bytes(median))
+			v = p.Warn(m, "database is larger than its peers', at %s (%s in use) against their median of %s", checks.Bytes(db.Size), checks.Bytes(db.InUse), checks.Bytes(median))
 		} else {
 			v = p.OK(m, "database size is %s; the other members' median is %s", checks.Bytes(db.Size), checks.Bytes(median))
 		}

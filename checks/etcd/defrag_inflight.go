@@ -30,8 +30,8 @@ var DefragInflight = &checks.Check{
 			Command: "{log etcd} | grep defragment",
 			Risk:    checks.ReadOnly,
 		},
-		{Title: "look for a CronJob that started it", Command: "kubectl get cronjobs -A", Risk: checks.ReadOnly},
-		{Title: "find the CronJob, timer or service that repeats it, on any machine that reaches etcd, and run it only when the database is fragmented", Risk: checks.Disruptive},
+		{Title: "look for a CronJob that starts the defragmentation", Command: "kubectl get cronjobs -A", Risk: checks.ReadOnly},
+		{Title: "change the CronJob, timer or service that defragments etcd, so that it runs only when the database is fragmented; it can be on any machine that reaches etcd", Risk: checks.Disruptive},
 	},
 	Run: defragInflight,
 }
@@ -52,9 +52,9 @@ func defragInflight(p *checks.Pass) {
 			v = p.Warn(m, "defragmentation has blocked requests for at least %s", checks.Span(d.Watched))
 			timeline.Grace{Age: d.Watched, Wait: defragTime}.Apply(v)
 		case d.Now:
-			v = timeline.Grace{Wait: defragTime}.Apply(p.Warn(m, "defragmentation in progress, blocking requests"))
+			v = timeline.Grace{Wait: defragTime}.Apply(p.Warn(m, "a defragmentation is in progress and blocks requests"))
 		case d.Before, ended.Count > 0:
-			v = p.Info(m, "defragmentation finished during the sample")
+			v = p.Info(m, "defragmentation finished during the run")
 		default:
 			v = p.OK(m, "is not being defragmented")
 		}
@@ -71,7 +71,7 @@ func defragInflight(p *checks.Pass) {
 			v.Note(checks.NoteReason, "defragmentation takes longer with more data, and %s is in use", checks.Bytes(db.InUse))
 		}
 		if d.Now {
-			v.WithEffect("the API servers that use this member wait for it")
+			v.WithEffect("the API servers that use this member wait until the defragmentation ends")
 		}
 		if sv.IsLeader {
 			v.Flag(condition.Leader)

@@ -53,12 +53,12 @@ func evenOrSingle(p *checks.Pass) {
 		p.Unknown(etcd.Cluster, g.With(etcd.Remedy))
 		return
 	case n == 1:
-		v = p.Info(etcd.Cluster, "single voting member").
+		v = p.Info(etcd.Cluster, "the cluster has a single voting member").
 			WithEffect("that member's failure takes down the control plane")
 	case n%2 == 0:
-		v = p.Warn(etcd.Cluster, "even member count: %s tolerate %s, and one member fewer would do as well", voters(n), mayFail(may))
+		v = p.Warn(etcd.Cluster, "the member count is even, and %s tolerate %s while %d would tolerate %s", voters(n), mayFail(may), n+1, mayFail(may+1))
 	case n > mostVoters:
-		v = p.Warn(etcd.Cluster, "too many members: %s tolerate %s, but every write waits for %d of them", voters(n), mayFail(may), q.Need())
+		v = p.Warn(etcd.Cluster, "there are too many members, since %s tolerate %s but every write waits for %d of them", voters(n), mayFail(may), q.Need())
 	default:
 		v = p.OK(etcd.Cluster, "%s tolerate %s", voters(n), mayFail(may))
 	}
@@ -69,5 +69,5 @@ func mayFail(n int) string {
 	if n == 0 {
 		return "no failure"
 	}
-	return fmt.Sprintf("the loss of %d", n)
+	return checks.Count(n, "failure")
 }

@@ -117,7 +117,7 @@ func grpcFailures(p *checks.Pass) {
 			continue
 		}
 		k, n, code := failed[worst], all[worst], codes[worst].Code
-		v := p.Judge(m, status, "gRPC errors: %.0f of %s failed %s (%s), mostly %s", k, checks.Count(n, worst+" call"), during, checks.Percent(k/n), code)
+		v := p.Judge(m, status, "%.0f of %s failed %s (%s), mostly with gRPC code %s", k, checks.Count(n, worst+" call"), during, checks.Percent(k/n), code)
 		limit, source := p.At(failuresWarnAt), failuresSource
 		if status == checks.Critical {
 			limit, source = p.At(failuresCriticalAt), failuresCriticalSource

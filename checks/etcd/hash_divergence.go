@@ -30,7 +30,7 @@ var HashDivergence = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "save a snapshot of this member first",
+			Title:   "save a snapshot of member {name} first",
 			Command: "{ktriage fix etcd-snapshot --members {name}}",
 			Risk:    checks.Safe,
 			Role:    checks.Inspect,
@@ -88,10 +88,10 @@ func hashDivergence(p *checks.Pass) {
 		case most:
 			v = p.OK(m, "hash %08x at revision %d matches %s", h.Hash, h.Revision, checks.Count(same, "other member"))
 		case differ == 1 && same == 0:
-			v = p.Critical(m, "data inconsistent with the other member at revision %d: hash %08x against %08x", h.Revision, h.Hash, against.Hash).
+			v = p.Critical(m, "data is inconsistent with the other member at revision %d (hash %08x against %08x)", h.Revision, h.Hash, against.Hash).
 				Note(checks.NoteCaveat, "with two members, either may be wrong")
 		default:
-			v = p.Critical(m, "data inconsistent with %s at revision %d: hash %08x against %08x", checks.Count(differ, "other member"), h.Revision, h.Hash, against.Hash)
+			v = p.Critical(m, "data is inconsistent with %s at revision %d (hash %08x against %08x)", checks.Count(differ, "other member"), h.Revision, h.Hash, against.Hash)
 		}
 		v.Saw(etcd.Hashes, "hash", fmt.Sprintf("%08x", h.Hash), "that of the others", hashSource).
 			Saw(etcd.Hashes, "compacted", fmt.Sprint(h.Compacted), "", "")

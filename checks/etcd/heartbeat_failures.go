@@ -35,7 +35,7 @@ var HeartbeatFailures = threshold.NewCounter(checks.Check{
 	Growth:   func(g etcd.Growth) etcd.Growth { return g },
 	Warn:     checks.NewThreshold("warn", checks.InNumber, heartbeatsLate, "heartbeats sent late in the window", heartbeatsSource),
 	None:     "no late heartbeats",
-	Some:     func(n float64) string { return "sent " + checks.Count(n, "heartbeat") + " late" },
+	Some:     func(n float64) string { return "the leader sent " + checks.Count(n, "heartbeat") + " late" },
 	Annotate: explainLateHeartbeats,
 })
 

@@ -60,9 +60,9 @@ func (j judged) evidence(v *checks.Verdict, f collectors.Any) {
 	v.SawAmount(f, "p99", threshold.QuantileOf(j.P99), checks.SecondsOf(j.Limit.Seconds), j.Limit.Source).
 		SawAmount(f, "above "+checks.BucketName(j.Edge), threshold.ShareOf(j.Above, j.Count), checks.RatioOf(j.Limit.Share), j.Limit.Source).
 		Measure(condition.Latency, j.P99.Value)
-	samples := fmt.Sprintf("%.0f of %.0f samples above %s", j.Above, j.Count, checks.Seconds(j.Edge))
+	samples := fmt.Sprintf("%.0f of %s took over %s", j.Above, checks.Count(j.Count, "operation"), checks.Seconds(j.Edge))
 	if j.Basis == checks.OverWindow {
-		samples += " " + j.during()
+		samples = j.during() + ", " + samples
 	}
 	v.Note(checks.NoteDetail, "%s", samples)
 	if j.Thin && !j.Status.Bad() {
@@ -139,7 +139,7 @@ func (w *writePath) on(m collectors.Target) bool {
 func (w *writePath) effect(m collectors.Target) string {
 	switch {
 	case w.learner[m.Name]:
-		return "as a learner it does not slow writes"
+		return "this member is a learner, so it does not slow writes"
 	case w.leader[m.Name]:
 		return "all writes are delayed"
 	case w.loose:
@@ -147,7 +147,7 @@ func (w *writePath) effect(m collectors.Target) string {
 	case w.on(m):
 		return fmt.Sprintf("%d of %d voters are slow, so writes are delayed", len(w.slow), w.voters)
 	}
-	return "only requests sent to this member wait, since a majority is faster"
+	return "only the requests that go to this member are slow, because the faster members form a quorum"
 }
 
 func (w *writePath) mark(v *checks.Verdict, m collectors.Target) {

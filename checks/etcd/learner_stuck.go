@@ -30,6 +30,7 @@ var LearnerStuck = &checks.Check{
 			Command: "{etcdctl} member promote {member}",
 			Risk:    checks.Disruptive,
 			Effect:  effect.ChangeMembership,
+			Cost:    effect.Cost{GivesUp: "the option to stop that member without affecting quorum"},
 		},
 	},
 	Thresholds: []*checks.Threshold{learnerTimeAt},
@@ -65,11 +66,11 @@ func learnerStuck(p *checks.Pass) {
 		learners++
 		sv, _ := checks.Of(p, etcd.ServerMetrics, x.Target())
 		if sv.Uptime == 0 {
-			p.Warn(x.Target(), "learner not promoted").
-				Note(checks.NoteCaveat, "its age is unknown")
+			p.Warn(x.Target(), "the learner has not been promoted").
+				Note(checks.NoteCaveat, "the learner's age is unknown")
 			continue
 		}
-		v := p.Warn(x.Target(), "learner not promoted after running for %s", checks.Span(sv.Uptime)).
+		v := p.Warn(x.Target(), "the learner has not been promoted after running for %s", checks.Span(sv.Uptime)).
 			SawAmount(etcd.ServerMetrics, "uptime", checks.SpanOf(sv.Uptime), checks.SpanOf(p.Span(learnerTimeAt)), learnerSource)
 		timeline.Grace{Age: sv.Uptime, Wait: p.Span(learnerTimeAt)}.Apply(v)
 	}

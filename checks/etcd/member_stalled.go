@@ -64,8 +64,8 @@ func memberStalled(p *checks.Pass) {
 				checks.Seconds(slowest.Seconds()), checks.Seconds(rtt))
 			continue
 		}
-		p.Judge(m, status, "the member pauses, probably from CPU starvation: peer RTT to it is %s", checks.Seconds(rtt)).
-			Note(checks.NoteDetail, "ktriage's requests took %s", extremes.Durations(fastest, slowest)).
+		p.Judge(m, status, "the member pauses and takes %s to answer its peers, probably from CPU starvation", checks.Seconds(rtt)).
+			Note(checks.NoteDetail, "ktriage's own requests to the member took %s", extremes.Durations(fastest, slowest)).
 			SawAmount(etcd.ScrapeTimes, "slowest response", checks.SecondsOf(slowest.Seconds()), checks.SecondsOf(stallPause.Seconds()), stallSource).
 			SawAmount(etcd.PeerMetrics, "peer RTT to it", checks.SecondsOf(rtt), checks.SecondsOf(rttWarn), rttSource).
 			Measure(condition.Latency, slowest.Seconds()).Measure(condition.Mean, rtt).Flag(condition.Inferred)

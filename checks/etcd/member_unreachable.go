@@ -82,7 +82,7 @@ func memberUnreachable(p *checks.Pass) {
 	who, _ := checks.One(p, etcd.WhoIsWho)
 	for _, id := range who.Extra {
 		if name := fmt.Sprintf("%x", id); slices.Contains(q.Down, name) {
-			memberDown(p, collectors.Target{Component: collectors.Etcd, Name: name}, q, true, "it is still a member, but has no pod and no peer connections")
+			memberDown(p, collectors.Target{Component: collectors.Etcd, Name: name}, q, true, "the member list still has this ID, but no pod or peer connection belongs to it")
 		}
 	}
 }
@@ -92,17 +92,17 @@ func memberDown(p *checks.Pass, m collectors.Target, q etcd.Quorum, votes bool, 
 	status := checks.Warning
 	switch spare := q.Spare(); {
 	case !votes:
-		tolerance = "it is a non-voting member"
+		tolerance = "and this member does not vote"
 	case spare > 1:
-		tolerance = fmt.Sprintf("%d more may fail", spare)
+		tolerance = fmt.Sprintf("so etcd tolerates %d more failures", spare)
 	case spare == 1:
-		tolerance = "one more may fail"
+		tolerance = "so etcd tolerates one more failure"
 	case spare == 0:
-		status, tolerance = checks.Critical, "one more failure stops all writes"
+		status, tolerance = checks.Critical, "so one more failure stops all writes"
 	default:
-		status, tolerance = checks.Critical, "quorum is lost"
+		status, tolerance = checks.Critical, "so quorum is lost"
 	}
-	return p.Judge(m, status, "is down: %s", symptom).SaidOf(memberRef(m)).WithEffect("%s: %s", q, tolerance).
+	return p.Judge(m, status, "is down: %s", symptom).SaidOf(memberRef(m)).WithEffect("%s, %s", q, tolerance).
 		Record(etcd.Votes, checks.Measurement{
 			Field: "voters that answer", Value: checks.CountOf(len(q.Answer)), Limit: checks.CountOf(q.Need()), Floor: true, Source: membersSource,
 		}).

@@ -84,21 +84,21 @@ func noLeader(p *checks.Pass) {
 		case r.HasLeader:
 			v = p.OK(m, "has a leader")
 		case led > 0 && 2*(judged-led) > len(answers):
-			v = p.Warn(m, "has no leader: %d of %d members have none", judged-led, len(answers)).Flag(condition.Most)
+			v = p.Warn(m, "has no leader (%d of %d members have none)", judged-led, len(answers)).Flag(condition.Most)
 		case led > 0 && r.HadLeader:
-			v = p.Warn(m, "lost its leader during the sample, while %d of %d members have one", led, judged).TooFew()
+			v = p.Warn(m, "lost its leader during the run, while %d of %d members have one", led, judged).TooFew()
 		case led > 0:
-			v = p.Warn(m, "is isolated or still starting: it has no leader, while %d of %d members have one", led, judged)
+			v = p.Warn(m, "has no leader while %d of %d members have one, so it is isolated or still starting", led, judged)
 		case q.Witness != "":
-			v = p.Warn(m, "is isolated or still starting: it has no leader, although %s", q.Witness)
+			v = p.Warn(m, "has no leader although %s, so it is isolated or still starting", q.Witness)
 		case r.HadLeader && r.Looks > 1:
 			// An election takes a second or two: look longer before it is more.
-			v = p.Warn(m, "lost its leader during the sample, and no member has one").TooFew()
+			v = p.Warn(m, "lost its leader during the run, and no member has one").TooFew()
 		case !q.Impossible():
 			v = p.Warn(m, "has no leader").
 				Note(checks.NoteCaveat, "the unreachable members may have a leader")
 		default:
-			v = p.Critical(m, "has no leader, nor has any reachable member").
+			v = p.Critical(m, "has no leader, and neither has any other reachable member").
 				WithEffect("writes and linearizable reads fail")
 		}
 		if r.HadLeader && !r.HasLeader && r.Elapsed <= recentLoss { // one sample cannot tell an election from the start of a partition

@@ -76,7 +76,7 @@ func howFull(p *checks.Pass) string {
 		text = fmt.Sprintf("the database is at %s of the quota", checks.Percent(most))
 	}
 	if known == len(answers) && most < disarmable { // a member that was not measured may still be full
-		return "the alarm is left over: " + text
+		return text + " now, but the alarm is left over from earlier"
 	}
 	return text
 }

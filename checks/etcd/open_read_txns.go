@@ -51,7 +51,7 @@ func openReadTxns(p *checks.Pass) {
 			SawAmount(etcd.OpenReads, "open", bothSamples(g), checks.CountOf(p.At(openReadsWarnAt)), openReadsSource).
 			Number("open", g.Last)
 		if g.Looks > 1 {
-			v.Note(checks.NoteDetail, "%.0f open at the first sample", g.First)
+			v.Note(checks.NoteDetail, "%.0f were open at the start of the run", g.First)
 		}
 	}
 }

@@ -91,11 +91,11 @@ func peerFailures(p *checks.Pass) {
 		case unsent >= unsentFew && unsent/elapsed > p.At(unsentWarnAt) || lost >= unsentFew:
 			var v *checks.Verdict
 			if unsent == 0 {
-				v = p.Warn(m, "a peer connection is failing: disconnected %s from %s in %s", checks.Times(lost), name(worst), checks.Seconds(elapsed))
+				v = p.Warn(m, "a peer connection is failing, and the member was disconnected %s from %s in %s", checks.Times(lost), name(worst), checks.Seconds(elapsed))
 			} else {
-				v = p.Warn(m, "a peer connection is failing: %.0f messages to %s were not sent in %s", unsent, name(worst), checks.Seconds(elapsed))
+				v = p.Warn(m, "a peer connection is failing, and %.0f messages to %s were not sent in %s", unsent, name(worst), checks.Seconds(elapsed))
 				if lost > 0 {
-					v.Note(checks.NoteDetail, "disconnected %s", checks.Times(lost))
+					v.Note(checks.NoteDetail, "the peer was disconnected %s", checks.Times(lost))
 				}
 			}
 			rate, limit := unsent/elapsed, p.At(unsentWarnAt)

@@ -38,11 +38,11 @@ var PeerRTTHigh = &checks.Check{
 			Where:   effect.Node,
 		},
 		{
-			Title:   "set the heartbeat interval to it and the election timeout to 10 times it",
+			Title:   "set the heartbeat interval to the RTT, and the election timeout to 10 times the RTT",
 			Command: "{flags etcd --heartbeat-interval, --election-timeout}",
 			Risk:    checks.Disruptive,
 			Where:   effect.EachEtcdNode,
-			If:      "the RTT is expected",
+			If:      "this RTT is normal for the network between the members",
 		},
 	},
 	Thresholds: []*checks.Threshold{rttNoteAt, rttWarnAt},
@@ -183,7 +183,7 @@ func peerRTTHigh(p *checks.Pass) {
 		t := slices.MaxFunc(all, func(a, b trip) int {
 			return cmp.Or(cmp.Compare(a.status.Severity(), b.status.Severity()), cmp.Compare(a.median.Value, b.median.Value))
 		})
-		v := p.Judge(m, t.status, "peer RTT to %s is %s (median of %.0f samples %s)", t.peer, checks.Quantile(t.median), t.Count, t.during()).
+		v := p.Judge(m, t.status, "peer RTT to %s is %s (median of %.0f probes %s)", t.peer, checks.Quantile(t.median), t.Count, t.during()).
 			SawAmount(etcd.PeerMetrics, "to "+t.peer, threshold.QuantileOf(t.median), checks.SecondsOf(t.limit.Seconds), t.limit.Source).
 			SawAmount(etcd.PeerMetrics, "above "+checks.BucketName(t.edge), threshold.ShareOf(t.above, t.Count), checks.RatioOf(t.limit.Share), t.limit.Source).
 			Number("median", t.median.Value)

@@ -39,12 +39,12 @@ func proposalsPending(p *checks.Pass) {
 		var v *checks.Verdict
 		switch {
 		case pr.Pending > p.Whole(pendingWarnAt) && pr.TwoLooks && pr.FirstPending > p.Whole(pendingWarnAt):
-			v = p.Warn(m, "raft proposals queue up: %s pending, %d at the first sample", checks.Count(pr.Pending, "write"), pr.FirstPending)
+			v = p.Warn(m, "raft proposals queue up, with %s pending (%d at the start of the run)", checks.Count(pr.Pending, "write"), pr.FirstPending)
 			loaded(p, v, m)
 		case pr.Pending > p.Whole(pendingWarnAt) && !pr.TwoLooks:
-			v = p.Info(m, "raft proposals queue up: %s pending in the only sample", checks.Count(pr.Pending, "write"))
+			v = p.Info(m, "raft proposals queue up, with %s pending in a single measurement", checks.Count(pr.Pending, "write"))
 		case pr.TwoLooks:
-			v = p.OK(m, "%s pending, %d at the first sample", wait(pr.Pending), pr.FirstPending)
+			v = p.OK(m, "%s pending, %d at the start of the run", wait(pr.Pending), pr.FirstPending)
 		default:
 			v = p.OK(m, "%s pending", wait(pr.Pending))
 		}

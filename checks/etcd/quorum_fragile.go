@@ -23,12 +23,12 @@ var QuorumFragile = &checks.Check{
 	Needs:     []collectors.Any{etcd.Votes},
 	Remedies: []checks.Remedy{
 		{
-			Title:   "find the failed member; recover it, or remove it before adding another",
+			Title:   "find the failed member; recover that member, or remove it before you add another",
 			Command: "{ktriage etcd status}",
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "save a snapshot, and do not reboot any control-plane node until then",
+			Title:   "save a snapshot; do not reboot any control-plane node until the failed member is back",
 			Command: "{ktriage fix etcd-snapshot}",
 			Risk:    checks.Safe,
 			Role:    checks.Inspect,
@@ -53,7 +53,7 @@ func quorumFragile(p *checks.Pass) {
 		p.Nothing(etcd.Cluster, "%s: quorum is already lost", q)
 		return
 	case spare == 0 && len(q.Down) > 0:
-		v = p.Warn(etcd.Cluster, "%s: one more failure stops all writes", q).
+		v = p.Warn(etcd.Cluster, "%s, so one more failure stops all writes", q).
 			Note(checks.NoteReason, "etcd is down on %s", checks.List(q.Down, 4))
 	case len(q.Unsure) >= spare && len(q.Unsure) > 0:
 		g := *q.Gap
@@ -61,9 +61,9 @@ func quorumFragile(p *checks.Pass) {
 		p.Unknown(etcd.Cluster, &g)
 		return
 	case spare == 1:
-		v = p.OK(etcd.Cluster, "%s: one may fail", q)
+		v = p.OK(etcd.Cluster, "%s, so one may fail", q)
 	default:
-		v = p.OK(etcd.Cluster, "%s: %d may fail", q, spare)
+		v = p.OK(etcd.Cluster, "%s, so %d may fail", q, spare)
 	}
 	v.Record(etcd.Votes, checks.Measurement{
 		Field: "voters that may fail", Value: checks.CountOf(spare), Limit: checks.CountOf(1), Floor: true, Source: "heuristic",

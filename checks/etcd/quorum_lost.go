@@ -41,13 +41,13 @@ var QuorumLost = &checks.Check{
 			Title:   "verify a snapshot and print its restore runbook",
 			Command: "{restore-runbook}",
 			Risk:    checks.Safe,
-			If:      "a majority is permanently lost", Where: effect.ControlPlaneNode,
+			If:      "a majority of the etcd members is permanently lost", Where: effect.ControlPlaneNode,
 		},
 		{
 			Title: "restore a snapshot only as a last resort; this is one step of the " +
 				"distribution's procedure",
 			Command: "{restore-etcd}",
-			If:      "a majority is permanently lost",
+			If:      "a majority of the etcd members is permanently lost",
 			Risk:    checks.Dangerous,
 		},
 	},
@@ -80,8 +80,8 @@ func quorumLost(p *checks.Pass) {
 	case q.Impossible():
 		v = p.Critical(etcd.Cluster, "quorum lost: %s", q).
 			WithEffect("writes and linearizable reads fail").
-			Note(checks.NoteReason, "no leader is known to %s", checks.List(q.Leaderless, 4)).
-			Note(checks.NoteReason, "no response came from %s", checks.List(slices.Concat(q.Down, q.Silent, q.Unsure), 4))
+			Note(checks.NoteReason, "etcd on %s has no leader", checks.List(q.Leaderless, 4)).
+			Note(checks.NoteReason, "etcd on %s did not respond", checks.List(slices.Concat(q.Down, q.Silent, q.Unsure), 4))
 	default:
 		g := collectors.Gap{Reason: collectors.NotAsked, Detail: "no voting member responded"}
 		if q.Gap != nil {

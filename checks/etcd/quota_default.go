@@ -29,7 +29,7 @@ var QuotaDefault = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "set the same quota",
+			Title:   "set the same --quota-backend-bytes on every member",
 			Command: "{flags etcd --quota-backend-bytes}",
 			Risk:    checks.Disruptive,
 			Where:   effect.EachEtcdNode,
@@ -61,7 +61,7 @@ func quotaDefault(p *checks.Pass) {
 		case len(quotas) > 1:
 			v = p.Warn(m, "quota is %s, which differs from other members", quotaOf(db))
 		case db.Quota < 0:
-			v = p.Warn(m, "no quota: the database (%s) can fill the disk", checks.Bytes(db.Size))
+			v = p.Warn(m, "no quota is set, so the database (%s) can fill the disk", checks.Bytes(db.Size))
 		case db.Quota > quotaMost:
 			v = p.Warn(m, "quota is %s, above the %s that etcd supports", checks.Bytes(db.Quota), checks.Bytes(quotaMost))
 		case db.Quota == etcd.DefaultQuota && db.Size > quotaDefaultNear:

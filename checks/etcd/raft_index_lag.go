@@ -75,14 +75,14 @@ func raftIndexLag(p *checks.Pass) {
 		var v *checks.Verdict
 		switch {
 		case lag > p.Whole(lagCriticalAt) && h.Looks > 1 && before > p.Whole(lagCriticalAt) && lag > before/2:
-			v = p.Critical(m, "raft index is %d entries behind (%d at the first sample)", lag, before).
-				WithEffect("it needs a full snapshot")
+			v = p.Critical(m, "raft index is %d entries behind (%d at the start of the run)", lag, before).
+				WithEffect("the member needs a full snapshot to catch up")
 		case lag > p.Whole(lagWarnAt) && h.Looks > 1 && before > lag:
-			v = p.Warn(m, "raft index is %d entries behind and catching up (%d at the first sample)", lag, before)
+			v = p.Warn(m, "raft index is %d entries behind and catching up (%d at the start of the run)", lag, before)
 		case lag > p.Whole(lagWarnAt) && h.Looks > 1 && before > p.Whole(lagWarnAt):
-			v = p.Warn(m, "raft index is %d entries behind (%d at the first sample)", lag, before)
+			v = p.Warn(m, "raft index is %d entries behind (%d at the start of the run)", lag, before)
 		case lag > p.Whole(lagWarnAt) && h.Looks == 1:
-			v = p.Warn(m, "raft index is %d entries behind in the only sample", lag)
+			v = p.Warn(m, "raft index is %d entries behind in a single measurement", lag)
 		default:
 			v = p.OK(m, "raft index is %s behind", checks.Count(lag, "entry"))
 		}

@@ -17,7 +17,7 @@ var (
 		Recipe:  "etcd-member-remove",
 	}
 	previewReplacement = checks.Remedy{
-		Title:   "preview rebuilding a member with damaged data from the others, on that member's node",
+		Title:   "preview rebuilding a damaged member from the healthy members, on the damaged member's node",
 		Command: "{replace-member} --dry-run",
 		Risk:    checks.Safe,
 		Where:   effect.Described,
@@ -26,8 +26,8 @@ var (
 	}
 	// previewIfDamaged is previewReplacement for a finding that names a member and shows no damage.
 	previewIfDamaged = checks.Remedy{
-		Title:   "preview rebuilding the member from the others",
-		If:      "its data is damaged",
+		Title:   "preview rebuilding this etcd member from the other members",
+		If:      "the member's data is damaged",
 		Command: "{replace-member} --dry-run",
 		Risk:    checks.Safe,
 		Where:   effect.Node,
@@ -38,7 +38,7 @@ var (
 
 // replaceOdd follows previewReplacement where the members' data differs.
 var replaceOdd = checks.Remedy{
-	Title:   "rebuild the member that differs from the majority, on that member's node; the plan is shown first",
+	Title:   "rebuild the member that differs from the majority, on that member's node; the command shows its plan first",
 	Command: "{replace-member}",
 	Risk:    checks.Disruptive,
 	Cost:    effect.Harmless,

@@ -29,13 +29,13 @@ var RequestTooLarge = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title: "list the largest of its first 200 objects",
+			Title: "list the largest of the first 200 {resource}",
 			Command: "{sample {resource} 200} | jq -r '.items[] | " +
 				`"\(tojson|length) \(.metadata.namespace)/\(.metadata.name)"' | sort -rn | head`,
 			Risk: checks.ReadOnly,
 		},
 		{
-			Title: "make the object smaller: move its bulk to a volume or an object store, or split it",
+			Title: "split the object, or move its bulk to a volume or an object store",
 			Risk:  checks.Disruptive,
 		},
 	},
@@ -93,7 +93,7 @@ func requestTooLarge(p *checks.Pass) {
 		status = checks.Warning
 	}
 	worst, operation := refusedOperation(p)
-	v := p.Judge(etcd.Cluster, status, "request is too large: %s rejected %s", checks.Count(sum.Delta, "write attempt"), in).
+	v := p.Judge(etcd.Cluster, status, "etcd rejected %s %s because the request is too large", checks.Count(sum.Delta, "write attempt"), in).
 		Note(checks.NoteReason, "%s", operation).Note(checks.NoteCaveat, "%s", note).
 		SawAmount(etcd.InvalidWrites, "in "+checks.BucketName(sum.Elapsed), checks.CountOf(sum.Delta), checks.CountOf(p.At(refusedWarnAt)), refusedSource).
 		Number("count", sum.Delta).Number("window", sum.Elapsed)
@@ -121,7 +121,7 @@ func refusedOperation(p *checks.Pass) (worst apiserver.Row, words string) {
 		}
 	}
 	if worst.Window > 0 {
-		words = fmt.Sprintf("the request that most often gets HTTP 500 is %s (%.0f in all)", worst.Operation, worst.Window)
+		words = fmt.Sprintf("the request that most often gets HTTP 500 is %s", worst.Operation)
 	}
 	return worst, words
 }

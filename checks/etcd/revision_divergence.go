@@ -29,7 +29,7 @@ var RevisionDivergence = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "save a snapshot of this member first",
+			Title:   "save a snapshot of member {name} first",
 			Command: "{ktriage fix etcd-snapshot --members {name}}",
 			Risk:    checks.Safe,
 			Role:    checks.Inspect,
@@ -43,7 +43,7 @@ var RevisionDivergence = &checks.Check{
 
 // ifHashesDiffer guards a step that does not compare them itself. The gauges of a stalling member can be stale in both samples.
 func ifHashesDiffer(r checks.Remedy) checks.Remedy {
-	r.If = "its hash differs from the majority's"
+	r.If = "the member's hash differs from the majority's"
 	return r
 }
 
@@ -95,7 +95,7 @@ func revisionDivergence(p *checks.Pass) {
 			p.Nothing(m, "no other member reports its revision and applied index")
 			continue
 		case 2*against > others || against > 0 && others == 1:
-			v = p.Critical(m, "data inconsistent: revision %d at applied index %d, while %s", worst.own.Revision, worst.own.Applied, where(worst.peer, worst.own))
+			v = p.Critical(m, "data is inconsistent, since the member has revision %d at applied index %d while %s", worst.own.Revision, worst.own.Applied, where(worst.peer, worst.own))
 		case against > 0 && against+doubtful == others && worst.slack < revisionSlack:
 			p.Unknown(m, collectors.Gapf(collectors.Absent, "%s, and the other members' samples do not show which is right", where(worst.peer, worst.own)).
 				With("ktriage etcd status --hash"))

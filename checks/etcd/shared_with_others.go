@@ -56,13 +56,13 @@ func sharedWithOthers(p *checks.Pass) {
 	}
 	for m, f := range checks.Each(p, etcd.CommandLines) {
 		t := timing{f.Heartbeat(), f.Election()}
-		words := fmt.Sprintf("heartbeat interval %s, election timeout %s", checks.Seconds(t.heartbeat.Seconds()), checks.Seconds(t.election.Seconds()))
+		words := fmt.Sprintf("heartbeat interval %s and election timeout %s", checks.Seconds(t.heartbeat.Seconds()), checks.Seconds(t.election.Seconds()))
 		var v *checks.Verdict
 		switch {
 		case tie:
-			v = p.Warn(m, "the members differ in timing: this one has %s", words)
+			v = p.Warn(m, "the members differ in timing, and this one has %s", words)
 		case t != most:
-			v = p.Warn(m, "%s, where the others have %s and %s", words, checks.Seconds(most.heartbeat.Seconds()), checks.Seconds(most.election.Seconds()))
+			v = p.Warn(m, "this member has %s, while the other members have %s and %s", words, checks.Seconds(most.heartbeat.Seconds()), checks.Seconds(most.election.Seconds()))
 		case len(answers) == 1:
 			v = p.OK(m, "%s", words)
 		case len(by[t]) == 1:

@@ -52,8 +52,8 @@ func slowReadIndex(p *checks.Pass) {
 		loaded(p, v, m)
 		b := findBottleneck(p, m)
 		if b.kind == noBottleneck && x.Failed.Delta == 0 && waitsForNetwork(p, m) {
-			v.WithCause("probably packet loss: only this follower waits for the leader").WithEffect("%s", symptom).
-				Note(checks.NoteReason, "neither its disk nor its CPU accounts for the wait")
+			v.WithCause("only this follower waits for the leader, probably because of packet loss").WithEffect("%s", symptom).
+				Note(checks.NoteReason, "neither the follower's disk nor its CPU accounts for the wait")
 			v.Observes(condition.PacketLoss).Flag(condition.Inferred).OnlyRemedy(checks.Remedy{
 				Title:   "show the retransmissions of etcd's peer connections, and the interfaces' drops",
 				Command: "ss -tin '( sport = :2380 or dport = :2380 )'; ip -s link", Risk: checks.ReadOnly, Where: effect.Node,
@@ -66,11 +66,11 @@ func slowReadIndex(p *checks.Pass) {
 func describeReadIndexes(slow, failed float64, window string) string {
 	switch {
 	case slow == 0:
-		return fmt.Sprintf("failing linearizable reads: ReadIndex failed %s %s", checks.Times(failed), window)
+		return fmt.Sprintf("linearizable reads fail, as ReadIndex failed %s %s", checks.Times(failed), window)
 	case failed == 0:
-		return fmt.Sprintf("slow linearizable reads: ReadIndex took over a second %s %s", checks.Times(slow), window)
+		return fmt.Sprintf("linearizable reads are slow, as ReadIndex took over a second %s %s", checks.Times(slow), window)
 	}
-	return fmt.Sprintf("slow linearizable reads: ReadIndex took over a second %s %s and failed %s", checks.Times(slow), window, checks.Times(failed))
+	return fmt.Sprintf("linearizable reads are slow, as ReadIndex took over a second %s %s and failed %s", checks.Times(slow), window, checks.Times(failed))
 }
 
 // prompt is the p99 of a step, in seconds, below which even several of them in a row do not make a slow ReadIndex.

@@ -41,7 +41,7 @@ func snapshotTransfer(p *checks.Pass) {
 		var v *checks.Verdict
 		switch {
 		case failed > 0:
-			v = p.Warn(m, "snapshot transfer is failing: sending failed %s and receiving %s in %s", checks.Times(s.Sent.Delta), checks.Times(s.Received.Delta), checks.Seconds(s.Sent.Elapsed))
+			v = p.Warn(m, "snapshot transfer is failing (sending failed %s and receiving failed %s in %s)", checks.Times(s.Sent.Delta), checks.Times(s.Received.Delta), checks.Seconds(s.Sent.Elapsed))
 		case s.Applying > 0:
 			v = p.Info(m, "is applying a snapshot from the leader").SaidOf(memberRef(m)).
 				Note(checks.NoteCaveat, "do not defragment this member now").Mark("applying")

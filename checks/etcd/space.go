@@ -167,7 +167,7 @@ func (d filling) describe() string {
 	text := fmt.Sprintf("%d %s hold %s (%s)", top.Count, top.Resource, size(top), d.share(top.Bytes))
 	switch {
 	case top.Bytes == 0:
-		text = fmt.Sprintf("%d %s probably hold most of it (their size is not measured)", top.Count, top.Resource)
+		text = fmt.Sprintf("%d %s probably fill most of the database (their size is not measured)", top.Count, top.Resource)
 	case !d.Scanned:
 		text = fmt.Sprintf("%d %s hold %s (%s, estimated through the API server)", top.Count, top.Resource, size(top), d.share(top.Bytes))
 	}
@@ -196,7 +196,7 @@ func (d filling) describeHistory() string {
 	}
 	text := fmt.Sprintf("%s hold about %s (%s)", what, checks.Bytes(d.history()), d.share(d.history()))
 	if !d.Scanned {
-		text = fmt.Sprintf("%s probably hold about %s (%s): the API server estimates only %s of live objects",
+		text = fmt.Sprintf("%s probably hold about %s (%s), since the API server estimates only %s of live objects",
 			what, checks.Bytes(d.history()), d.share(d.history()), checks.Bytes(d.Live))
 	}
 	return text

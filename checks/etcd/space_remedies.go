@@ -15,7 +15,7 @@ import (
 
 var (
 	defragment = checks.Remedy{
-		Title:   "defragment one member at a time, followers first; each blocks requests meanwhile",
+		Title:   "defragment one member at a time, followers first; each member blocks requests while it is defragmented",
 		Command: "{ktriage fix etcd-defrag}",
 		Risk:    checks.Disruptive, Effect: effect.MaintainStore, Recipe: "etcd-defrag", Cost: effect.Harmless,
 	}
@@ -24,7 +24,7 @@ var (
 		Title:   "compact and defragment one member at a time",
 		Command: "{ktriage fix etcd-compact --aggressive} && {ktriage fix etcd-defrag}",
 		Risk:    checks.Disruptive, Effect: effect.MaintainStore, Recipe: "etcd-compact",
-		Cost: effect.Cost{GivesUp: "all history, so watches start again"},
+		Cost: effect.Cost{GivesUp: "all old revisions, so clients must list and watch again"},
 	}
 	clearAlarm = checks.Remedy{
 		Title:   "save a snapshot, compact, defragment and disarm the alarm",
@@ -62,7 +62,7 @@ func (d filling) remedies() []checks.Remedy {
 	}
 	if !d.direct && !d.alarm { // as on a managed cluster
 		shrink = checks.Remedy{
-			Title: "have whoever runs etcd compact and defragment it; managed clusters do that by themselves", Risk: checks.Disruptive,
+			Title: "ask whoever runs etcd to compact and defragment it; managed clusters do that automatically", Risk: checks.Disruptive,
 		}
 	}
 	switch d.holder() {
@@ -145,7 +145,7 @@ func (d filling) deletion() checks.Remedy {
 		r.Title += "; during the alarm only objects without finalizers or a grace period can be deleted"
 	}
 	if load.ValidResource(top.Resource) {
-		r.Title += ". This lists the first 50"
+		r.Title += "; the command lists the first 50"
 		r.Command = "{sample " + strings.TrimSpace(top.Resource+" 50 "+namespace) + `} | jq -r '.items[].metadata | "\(.namespace) \(.name)"'`
 	}
 	return r
@@ -165,12 +165,12 @@ func (h helmHistory) prune() checks.Remedy {
 	}
 	frees := ""
 	if h.bytes > 0 && !h.partial {
-		frees = ", up to " + checks.Bytes(h.bytes/h.revisions*(h.revisions-h.releases))
+		frees = " to free up to " + checks.Bytes(h.bytes/h.revisions*(h.revisions-h.releases))
 	}
 	return checks.Remedy{
-		Title: fmt.Sprintf("delete the superseded revisions of %s%s, and use helm upgrade --history-max from now on; "+
+		Title: fmt.Sprintf("delete the superseded revisions of %s%s; use helm upgrade --history-max from now on; "+
 			"the deployed revision and the workloads stay", h.scope(), frees),
-		Unless: "a release is failed or pending", Cost: effect.Cost{GivesUp: "helm rollback to those revisions"},
+		Unless: "a release is failed or pending", Cost: effect.Cost{GivesUp: "the ability to roll back to those revisions with Helm"},
 		Command: command, Risk: checks.Dangerous, Effect: effect.DeleteObjects,
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	_ "embed"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
@@ -36,7 +37,8 @@ func splitBrain(p *checks.Pass) {
 	case gap != nil:
 		p.Unknown(etcd.Cluster, gap)
 	case m.Split != nil:
-		p.Critical(etcd.Cluster, "split brain: %s", m.Split).Observes(condition.MembershipMismatch).Flag(condition.Split).
+		p.Critical(etcd.Cluster, "split brain: %s", m.Split).Note(checks.NoteReason, "%s", listedByBoth(m.Split)).
+			Observes(condition.MembershipMismatch).Flag(condition.Split).
 			Saw(etcd.Members, "endpoints", m.Split[0].Endpoint+", "+m.Split[1].Endpoint, "one cluster", "").
 			OnlyRemedy(rejoinSteps(m, factions, pods, m.Listed && access.Origin == etcd.Named)...)
 	case len(factions) > 0:
@@ -44,7 +46,7 @@ func splitBrain(p *checks.Pass) {
 		for _, f := range factions {
 			sides = append(sides, describeFaction(f))
 		}
-		p.Critical(etcd.Cluster, "split brain: %s are separate etcd clusters", strings.Join(sides, " and ")).
+		p.Critical(etcd.Cluster, "split brain: there are separate etcd clusters on %s", strings.Join(sides, " and on ")).
 			Observes(condition.MembershipMismatch).Flag(condition.Split).
 			SawAmount(etcd.Factions, "clusters", checks.CountOf(len(factions)), checks.CountOf(1), "").
 			OnlyRemedy(rejoinSteps(m, factions, pods, m.Listed && access.Origin == etcd.Named)...)
@@ -53,6 +55,15 @@ func splitBrain(p *checks.Pass) {
 	default:
 		p.OK(etcd.Cluster, "the member lists of %d endpoints describe one cluster", m.Lists)
 	}
+}
+
+// listedByBoth explains the members that both clusters list. It is empty if there are none.
+func listedByBoth(s *etcd.Split) string {
+	both := slices.DeleteFunc(slices.Clone(s[0].Members), func(name string) bool { return !slices.Contains(s[1].Members, name) })
+	if len(both) == 0 {
+		return ""
+	}
+	return "both clusters list " + checks.List(both, 5) + ", since a cluster keeps listing a member that has left it"
 }
 
 func describeFaction(f etcd.Faction) string {

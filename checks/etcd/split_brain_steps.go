@@ -82,7 +82,7 @@ func rejoinSteps(m etcd.Membership, factions []etcd.Faction, pods []cluster.Inst
 	for i, s := range sides {
 		from := s.source(m)
 		save := checks.Remedy{
-			Title:   "save a snapshot of the cluster of " + checks.List(s.members, 5),
+			Title:   "save a snapshot of the etcd cluster on " + checks.List(s.members, 5),
 			Command: "{ktriage fix etcd-snapshot --kubeconfig /dev/null " + s.flag() + " --members " + from.Name + "}",
 			Risk:    checks.Safe, Cost: effect.Harmless, Then: i > 0,
 		}
@@ -95,8 +95,8 @@ func rejoinSteps(m etcd.Membership, factions []etcd.Faction, pods []cluster.Inst
 	guide.Then = true
 	// A member list names dead members too, so only a side that was seen with its leader has a majority.
 	if len(factions) == 0 || factions[0].Leader == "" || 2*len(kept.members) <= total {
-		guide.Title, guide.Role = "choose the side to keep, as none is known to have a majority, and rejoin the others to it", checks.Repair
-		guide.Risk, guide.Cost = checks.Disruptive, effect.Cost{GivesUp: "the writes that only the other sides have"}
+		guide.Title, guide.Role = "choose which etcd cluster to keep, and rejoin the other members to it; no cluster is known to have a majority", checks.Repair
+		guide.Risk, guide.Cost = checks.Disruptive, effect.Cost{GivesUp: "the writes that exist only in the clusters that you do not keep"}
 		return append(steps, guide)
 	}
 	var odd []string
@@ -104,7 +104,7 @@ func rejoinSteps(m etcd.Membership, factions []etcd.Faction, pods []cluster.Inst
 		odd = append(odd, s.members...)
 	}
 	right := "the majority (" + checks.List(kept.members, 5) + ") has the data to keep"
-	guide.Title, guide.If, guide.Command = "rejoin "+checks.List(odd, 5)+" to the cluster that you keep, which gives up the writes of the other", right, "{rejoin-guide}"
+	guide.Title, guide.If, guide.Command = "rejoin "+checks.List(odd, 5)+" to the cluster that you keep; writes that the kept cluster lacks are lost", right, "{rejoin-guide}"
 	if len(odd) > 1 { // all of them must stop before the first rejoins
 		guide.Command, guide.Role, guide.Risk = readRejoinGuide.Command, checks.Repair, checks.Disruptive
 		return append(steps, guide)
@@ -115,17 +115,17 @@ func rejoinSteps(m etcd.Membership, factions []etcd.Faction, pods []cluster.Inst
 	both := side{endpoint: kept.endpoint + "," + sides[1].endpoint}
 	stop := "(ktriage doctor --only etcd-split-brain --fail-on critical --window 1s --kubeconfig /dev/null " + both.flag() + " >/dev/null; test $? != 2 || {stop-member " + name + "})"
 	return append(steps, guide, checks.Remedy{
-		Title:   "stop this member, and rejoin " + name + " to the cluster that you keep",
+		Title:   "stop etcd member " + name + ", and rejoin it to the cluster that you keep",
 		Command: stop + " && {replace-member} " + kept.flag() + " --members " + name + " --discard-local-writes",
 		Risk:    checks.Dangerous, Effect: effect.RebuildMember, If: right, Then: true, Where: effect.Node, On: node,
-		Cost: effect.Cost{GivesUp: "the writes that only " + name + " has, which remain in its snapshot"},
+		Cost: effect.Cost{GivesUp: "the writes that only " + name + " has (they remain in its snapshot)"},
 	}, restartClientsOf(node, pods))
 }
 
 // restartClientsOf restarts the API servers that may have used the member on a node.
 func restartClientsOf(node string, pods []cluster.Instance) checks.Remedy {
 	restart := checks.Remedy{
-		Title:   "restart kube-apiserver, whose watch cache may still have the other data",
+		Title:   "restart kube-apiserver, whose watch cache may still hold the discarded data",
 		Command: "{restart kube-apiserver}",
 		Risk:    checks.Disruptive, Cost: effect.Harmless, Then: true, Where: effect.Node,
 	}
@@ -136,10 +136,10 @@ func restartClientsOf(node string, pods []cluster.Instance) checks.Remedy {
 		}
 	}
 	if !slices.Contains(nodes, node) { // a mirror pod may be only in the other data
-		restart.Title += "; in any case, restart every other API server that used this member"
+		restart.Title += "; also restart every other API server that used the etcd member on " + node
 	}
 	if len(nodes) == 0 {
-		nodes, restart.If = []string{node}, node+" runs an API server"
+		nodes, restart.If = []string{node}, node+" runs an API server (the other API servers need their restart either way)"
 	}
 	slices.Sort(nodes)
 	restart.On = strings.Join(slices.Compact(nodes), ",")

@@ -31,7 +31,7 @@ var UnstartedMember = &checks.Check{
 		},
 		previewRemoval,
 		{
-			Title:   "remove the member; it has no data, and can be added again when its node is ready",
+			Title:   "remove the unstarted member; that member has no data, and can be added again when its node is ready",
 			Command: "{ktriage fix etcd-member-remove --members {member}}",
 			Risk:    checks.Disruptive,
 			Cost:    effect.Harmless,
@@ -71,10 +71,10 @@ func unstartedMember(p *checks.Pass) {
 			continue
 		}
 		found = true
-		what := "it counts towards quorum but cannot vote"
+		what := "the member counts towards quorum but cannot vote"
 		judge := p.Warn
 		if x.Learner {
-			what, judge = "as a learner it does not affect quorum", p.Info
+			what, judge = "the member is a learner, so it does not affect quorum", p.Info
 		}
 		judge(x.Target(), "was added and never started").SaidOf(memberRef(x.Target())).WithEffect("%s", what).
 			Saw(etcd.Members, "name", "none", "", "")

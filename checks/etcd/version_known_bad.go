@@ -63,8 +63,8 @@ var faults = []fault{
 	{etcd.Fixed{4: 36, 5: 18}, "a watch may miss a deletion at the compacted revision", "etcd #19251", checks.Info},
 	{etcd.Fixed{4: 34, 5: 16}, "a compaction may drop a deletion that it should keep", "etcd #18475", checks.Info},
 	{etcd.Fixed{4: 32, 5: 14}, "revisions may go back after a crash during a compaction", "etcd #17864", checks.Info},
-	{etcd.Fixed{5: 33, 6: 14, 7: 1}, "unbounded TLS handshakes exhaust it", "GHSA-6vch-q96h-7gc3", checks.Info},
-	{etcd.Fixed{6: 4}, "it may not start after a learner was promoted", "etcd #20387", checks.Info},
+	{etcd.Fixed{5: 33, 6: 14, 7: 1}, "unbounded TLS handshakes can exhaust the member", "GHSA-6vch-q96h-7gc3", checks.Info},
+	{etcd.Fixed{6: 4}, "a member may fail to start after a learner was promoted", "etcd #20387", checks.Info},
 }
 
 // upgradeFaults has the fault of the patches from which etcd does not support an upgrade to the next minor version.
@@ -102,7 +102,7 @@ func versionKnownBad(p *checks.Pass) {
 			if len(found) > 1 {
 				more = fmt.Sprintf("this version has %s", checks.Count(len(found)-1, "more bug"))
 			}
-			p.Judge(m, found[0].status, "runs %s: %s", r.Version, found[0].what).
+			p.Judge(m, found[0].status, "in version %s, %s", r.Version, found[0].what).
 				Note(checks.NoteDetail, "%s", more).Note(checks.NoteReason, "this is fixed in 3.%d.%d", v.Minor, fix).
 				Saw(r.By, "version", r.Version, fmt.Sprintf("3.%d.%d", v.Minor, found[0].good[v.Minor]), found[0].source).
 				Number("faults", float64(len(found)))

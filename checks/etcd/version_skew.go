@@ -28,7 +28,7 @@ var VersionSkew = &checks.Check{
 	Needs:     []collectors.Any{etcd.Versions},
 	Remedies: []checks.Remedy{
 		showVersions,
-		{Title: "finish the upgrade: bring the other members to the same version, one at a time", Risk: checks.Disruptive},
+		{Title: "finish the upgrade by bringing all members to the same version, one at a time", Risk: checks.Disruptive},
 	},
 	Run: versionSkew,
 }
@@ -38,9 +38,9 @@ var (
 
 	downgradeRemedies = []checks.Remedy{
 		showVersions,
-		{Title: "finish the downgrade: bring the members to the target version, one at a time", Risk: checks.Disruptive},
+		{Title: "finish the downgrade by bringing the members to the target version, one at a time", Risk: checks.Disruptive},
 		{
-			Title:   "cancel it",
+			Title:   "cancel the downgrade",
 			Command: "{etcdctl} downgrade cancel",
 			Risk:    checks.Disruptive,
 			If:      "the downgrade was started by mistake",

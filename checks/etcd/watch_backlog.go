@@ -32,7 +32,7 @@ var WatchBacklog = &checks.Check{
 			Command: "{flags etcd --listen-client-http-urls}",
 			Risk:    checks.Disruptive,
 			Where:   effect.EachEtcdNode,
-			If:      "lists starve watches",
+			If:      "watches fall behind while large lists run",
 		},
 	},
 	Thresholds: []*checks.Threshold{pendingEventsAt, slowShareAt},
@@ -58,9 +58,9 @@ func watchBacklog(p *checks.Pass) {
 		var v *checks.Verdict
 		switch {
 		case behind && w.Slow.Looks > 1:
-			v = p.Warn(m, "watch backlog: %s of %.0f %s slow in both samples, and at least %s", checks.Count(slow, "watcher"), w.Open, are(slow), waitingEvents(pending))
+			v = p.Warn(m, "watches have a backlog, as %.0f of %s %s slow throughout the run and at least %s", slow, checks.Count(w.Open, "watcher"), are(slow), waitingEvents(pending))
 		case behind:
-			v = p.Info(m, "watch backlog: %s of %.0f %s slow and %s, in the only sample", checks.Count(slow, "watcher"), w.Open, are(slow), waitingEvents(pending))
+			v = p.Info(m, "watches have a backlog in a single measurement, as %.0f of %s %s slow and %s", slow, checks.Count(w.Open, "watcher"), are(slow), waitingEvents(pending))
 		default:
 			v = p.OK(m, "%.0f of %s slow; %s", w.Slow.Last, checks.Count(w.Open, "watcher"), waitingEvents(w.Pending.Last))
 		}

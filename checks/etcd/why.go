@@ -38,12 +38,12 @@ func findBottleneck(p *checks.Pass, m collectors.Target) bottleneck {
 	var well []string
 	fastDisk := ""
 	if d, gap := checks.Of(p, etcd.DefragMetrics, m); gap == nil && (d.Now || d.Before) {
-		return bottleneck{kind: defragBottleneck, note: "a defragmentation is blocking it"}
+		return bottleneck{kind: defragBottleneck, note: "a defragmentation is blocking the member"}
 	}
 	if s, gap := checks.Of(p, etcd.SnapshotMetrics, m); gap == nil && s.Applying > 0 {
-		return bottleneck{kind: snapshotBottleneck, note: "it is receiving a snapshot"}
+		return bottleneck{kind: snapshotBottleneck, note: "the member is receiving a snapshot"}
 	} else if gap == nil && s.Sending > 0 {
-		return bottleneck{kind: snapshotBottleneck, note: "it is sending a snapshot"}
+		return bottleneck{kind: snapshotBottleneck, note: "the member is sending a snapshot"}
 	}
 	for _, d := range []struct {
 		what   string
@@ -59,19 +59,19 @@ func findBottleneck(p *checks.Pass, m collectors.Target) bottleneck {
 			continue
 		}
 		if j.Status.Bad() {
-			return bottleneck{kind: diskBottleneck, note: "its disk is slow: " + d.what + " p99 is " + j.formatP99()}
+			return bottleneck{kind: diskBottleneck, note: "the member's disk is slow (" + d.what + " p99 " + j.formatP99() + ")"}
 		}
 		// Too few syncs to call it slow are too few to call it quick.
 		if d.fact == etcd.FsyncLatency && j.Status == checks.OK && !j.TooFew {
-			fastDisk = "its disk is fast (WAL fsync p99 " + j.formatP99() + ")"
+			fastDisk = "the member's disk is fast (WAL fsync p99 " + j.formatP99() + ")"
 			well = append(well, fastDisk)
 		}
 	}
 	if used, of, ok := processors(p, m); ok {
 		if used >= fullShare*of {
-			return bottleneck{kind: cpuBottleneck, note: "it uses " + cores(used) + " of its " + cores(of) + " CPU cores"}
+			return bottleneck{kind: cpuBottleneck, note: "the member uses " + cores(used) + " of its " + cores(of) + " CPU cores"}
 		}
-		well = append(well, "it uses "+cores(used)+" of "+cores(of)+" CPU cores")
+		well = append(well, "etcd uses "+cores(used)+" of "+cores(of)+" CPU cores")
 	}
 	return bottleneck{note: strings.Join(well, ", "), fastDisk: fastDisk}
 }

@@ -53,15 +53,15 @@ var AddressMissing = &checks.Check{
 // reclaimAddress takes the interface from a failed ARP lookup, so it fails if another machine has the address, or if
 // the address is not on a local network. ARP does not show a lease that is held by a machine that is off, or given out later.
 var reclaimAddress = checks.Remedy{
-	Title: "add it back until the next boot; the command fails if one has it now",
+	Title: "add {address} back to the node until the next boot; the command fails if another machine uses that address",
 	Command: `ping -c 2 -W 1 {address}; ` +
 		`ip address add {address}/32 dev "$(ip neigh show {address} | awk '/FAILED|INCOMPLETE/ {print $3}')"`,
 	Risk: checks.Disruptive,
-	If:   "no DHCP server can lease {address} to another machine", Where: effect.Node,
+	If:   "no DHCP server can lease {address} to another machine", Where: effect.Node, Cost: effect.Cost{Confined: true},
 }
 
 var raiseLoopback = checks.Remedy{
-	Title: "bring it up", Command: "ip link set lo up", Risk: checks.Disruptive, Where: effect.Node, Cost: effect.Harmless,
+	Title: "bring the loopback interface up", Command: "ip link set lo up", Risk: checks.Disruptive, Where: effect.Node, Cost: effect.Harmless,
 }
 
 // An addressUse lists what is configured with one IP address.

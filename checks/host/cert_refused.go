@@ -31,7 +31,8 @@ var CertRefused = &checks.Check{
 			Title:   "reissue the certificates and restart the components",
 			Command: `{renew-certs}`,
 			Risk:    checks.Disruptive,
-			If:      "the CA is the right one",
+			If:      "the CA on this node is the cluster's CA",
+			Cost:    effect.Cost{Restarts: "the node's control-plane components"},
 		},
 	},
 	Run: certRefused,
@@ -98,7 +99,7 @@ func certRefused(p *checks.Pass) {
 		case e.Stale != nil: // a renewal would not restart etcd, which reads its CAs only at startup
 		case e.Other.Keyless: // kubeadm skips the certificates of an external CA, and still succeeds
 			v.OnlyRemedy(showIssuer, checks.Remedy{
-				Title: "correct the flag, or have {file} reissued where the CA's key is; this node lacks it", Risk: checks.Disruptive, Where: effect.Node,
+				Title: "correct the flag, or reissue {file} on a machine that has the CA's key; this node does not have that key", Risk: checks.Disruptive, Where: effect.Node,
 			})
 		case renewable(g.Named, e.File, e.Other, p.Now()):
 			r := checks.Remedy{Title: "reissue the certificates and restart the components", Command: `{renew-certs}`, Risk: checks.Disruptive, Cost: effect.Harmless}

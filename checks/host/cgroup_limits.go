@@ -25,7 +25,7 @@ func (l cgroupLimit) rate(before, now uint64) float64 {
 func (l cgroupLimit) nameSource(p *checks.Pass, v *checks.Verdict, directive string, field limitField, size float64) {
 	if v.Status.Bad() {
 		source := limitOf(p, l.role, l.cgroup, directive, field, size)
-		source.advise(v.Note(checks.NoteReason, "that is %s", source.name("")))
+		source.advise(v.Note(checks.NoteReason, "this comes from %s", source.name("")))
 	}
 }
 

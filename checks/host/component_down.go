@@ -28,9 +28,9 @@ var ComponentDown = &checks.Check{
 	Observes:  condition.ProcessDown,
 	Needs:     []collectors.Any{host.Nodes, host.Ends, host.Containers, host.Health, host.Storage},
 	Remedies: []checks.Remedy{
-		{Title: "read its log", Command: `{container-log {component} 200}`, Risk: checks.ReadOnly},
+		{Title: "read the log of {component}", Command: `{container-log {component} 200}`, Risk: checks.ReadOnly},
 		{
-			Title:   "read the kubelet's messages about it",
+			Title:   "read the kubelet's messages about the component",
 			Command: `{kubelet-log} | grep -F {name} | tail -20`,
 			Risk:    checks.ReadOnly,
 		},
@@ -48,7 +48,7 @@ func exited(p *checks.Pass, c host.Container) string {
 	if c.Reason != "" && c.Reason != "Error" {
 		code += ", " + oneLine(c.Reason)
 	}
-	return fmt.Sprintf("it exited %s ago with %s", checks.Span(p.Now().Sub(c.Finished)), code)
+	return fmt.Sprintf("the container exited %s ago with %s", checks.Span(p.Now().Sub(c.Finished)), code)
 }
 
 // exitRole makes a container's exit code the reason if its log gives none.

@@ -24,7 +24,7 @@ var ComponentFrozen = &checks.Check{
 	Needs:     []collectors.Any{host.Nodes},
 	Remedies: []checks.Remedy{
 		{Title: "show the process state", Command: `{process {name}}`, Risk: checks.ReadOnly},
-		{Title: "resume it", Command: `kill -CONT {process-id}`, Risk: checks.Safe, Cost: effect.Harmless, Where: effect.Node},
+		{Title: "resume the stopped process", Command: `kill -CONT {process-id}`, Risk: checks.Safe, Cost: effect.Harmless, Where: effect.Node},
 	},
 	Run: componentFrozen,
 }

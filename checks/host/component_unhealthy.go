@@ -28,7 +28,7 @@ var ComponentUnhealthy = &checks.Check{
 	Needs:     []collectors.Any{host.Nodes, host.Health, host.Ends},
 	Remedies: []checks.Remedy{
 		{Title: "repeat the health check", Command: `curl -sSk -m 10 {url}`, Risk: checks.ReadOnly},
-		{Title: "read its log", Command: `{container-log {component} 200}`, Risk: checks.ReadOnly},
+		{Title: "read the log of {component}", Command: `{container-log {component} 200}`, Risk: checks.ReadOnly},
 	},
 	Run: componentUnhealthy,
 }
@@ -52,7 +52,7 @@ func componentUnhealthy(p *checks.Pass) {
 		case bad >= 0:
 			reportUnhealthy(p, n, own[bad])
 		case slices.ContainsFunc(own, func(e host.Endpoint) bool { return rejectsProbe(n, e) }):
-			reason.AnonymousOff(p.Critical(t, "answers its health checks with HTTP 401").Mark(roleMarks(n, r)...).With(urlKey, own[0].URL))
+			reason.AnonymousOff(p.Critical(t, "its health checks return HTTP 401").Mark(roleMarks(n, r)...).With(urlKey, own[0].URL))
 		case len(own) > 0:
 			v := p.OK(t, "%s returned %d", own[0].URL, own[0].Status).
 				Saw(host.Health, "status", fmt.Sprint(own[0].Status), "200", "").Mark(roleMarks(n, r)...)
@@ -144,5 +144,8 @@ func failing(body string) string {
 	if len(out) == 0 {
 		return ""
 	}
-	return "failing: " + checks.List(out, 5)
+	if len(out) == 1 {
+		return "failing check " + out[0]
+	}
+	return "failing checks " + checks.List(out, 5)
 }

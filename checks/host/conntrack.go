@@ -23,13 +23,13 @@ var Conntrack = &checks.Check{
 	Needs:     []collectors.Any{host.Nodes, host.Loads},
 	Remedies: []checks.Remedy{
 		{
-			Title:   "show usage and limit",
+			Title:   "show the conntrack table's usage and limit",
 			Command: `sysctl net.netfilter.nf_conntrack_count net.netfilter.nf_conntrack_max`,
 			Risk:    checks.ReadOnly,
 			Where:   effect.Node,
 		},
 		{
-			Title:   "double the limit until the next reboot",
+			Title:   "double the conntrack limit until the next reboot",
 			Command: `sysctl -w net.netfilter.nf_conntrack_max=$(($(sysctl -n net.netfilter.nf_conntrack_max) * 2))`,
 			Risk:    checks.Safe,
 			Cost:    effect.Cost{Confined: true, Undo: "set the old value"},

@@ -71,7 +71,7 @@ func cpuBusy(p *checks.Pass) {
 		case per > loadWarn:
 			st, harm = checks.Info, "the control plane is not starved"
 		}
-		v := p.Judge(t, st, "load average %.1f, %.1f, %.1f on %s (%.1f per CPU over %s)",
+		v := p.Judge(t, st, "the load averages are %.1f, %.1f and %.1f on %s (%.1f per CPU over %s)",
 			a.One, a.Five, a.Fifteen, checks.Count(n, "CPU"), per, period).WithEffect("%s", harm).
 			SawAmount(host.Loads, "load15", checks.CountOf(per).As("%.1f", per), checks.CountOf(loadWarn),
 				"node-mixin NodeSystemSaturation").Number("load", per)

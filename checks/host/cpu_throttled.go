@@ -26,14 +26,14 @@ var CPUThrottled = &checks.Check{
 	Observes:  condition.CPUThrottled,
 	Needs:     []collectors.Any{host.Nodes, host.Loads, host.Named},
 	Remedies: []checks.Remedy{
-		{Title: "show its cgroup", Command: `cat /proc/{pid {name}}/cgroup`, Risk: checks.ReadOnly, Where: effect.Node},
+		{Title: "show the process's cgroup", Command: `cat /proc/{pid {name}}/cgroup`, Risk: checks.ReadOnly, Where: effect.Node},
 		{
-			Title:   "show its limits; kubeadm sets none",
+			Title:   "show the component's limits; kubeadm sets none",
 			Command: `grep -n -A6 resources: {etc manifests/{name}.yaml}`,
 			Risk:    checks.ReadOnly,
 			Where:   effect.Node,
 		},
-		{Title: "remove the CPU limit from its manifest, or the CPUQuota from its unit or slice", Risk: checks.Disruptive},
+		{Title: "remove the CPU limit from the component's manifest, or the CPUQuota from its unit or slice", Risk: checks.Disruptive},
 	},
 	Run: cpuThrottled,
 }
@@ -111,13 +111,13 @@ func cpuThrottled(p *checks.Pass) {
 				if cores > 0 {
 					size = fmt.Sprintf("%.0fm", 1000*cores)
 				}
-				v := p.Judge(t, st, "CPU-throttled in %s of CFS periods by %s", checks.Percent(worst), limit.name(size)).
+				v := p.Judge(t, st, "the process is CPU-throttled in %s of CFS periods by %s", checks.Percent(worst), limit.name(size)).
 					SawAmount(host.Loads, "throttled", checks.RatioOf(worst), checks.RatioOf(throttledInfo),
 						"kubernetes-mixin CPUThrottlingHigh").
 					Saw(host.Loads, "group", whose, "", "").With(condition.Role, string(r)).
 					Measure(condition.Mean, worst*cfsPeriod/2)
 				if worst >= throttledAlways {
-					v.Flag(condition.Failure).WithEffect("it uses up its quota in nearly every period, so its work waits")
+					v.Flag(condition.Failure).WithEffect("the process uses up its CPU quota in nearly every period, so its work waits")
 				}
 				limit.advise(v)
 			default:

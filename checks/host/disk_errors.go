@@ -47,7 +47,7 @@ func diskErrors(p *checks.Pass) {
 		for _, e := range k.DiskErrors {
 			history.Episodes = append(history.Episodes, timeline.Episode{First: e.First, Last: e.Last})
 		}
-		v := p.Warn(t, "disk or file system error in the kernel log").Quoting(k.Disk[len(k.Disk)-1]).
+		v := p.Warn(t, "the kernel log has a disk or file system error").Quoting(k.Disk[len(k.Disk)-1]).
 			SawAmount(host.Kernels, "disk", checks.CountOf(len(k.Disk)), checks.CountOf(0), "the kernel's log")
 		timeline.Date(v, history)
 	default:

@@ -41,7 +41,10 @@ var diskFullRemedies = []checks.Remedy{
 
 // vacuumJournal frees space only on the journalMounts, which may hold /var/log/journal.
 var (
-	vacuumJournal = checks.Remedy{Title: "delete old journal files", Command: `{journalctl} --vacuum-size=200M`, Risk: checks.Disruptive}
+	vacuumJournal = checks.Remedy{
+		Title: "delete old journal files", Command: `{journalctl} --vacuum-size=200M`, Risk: checks.Disruptive,
+		Cost: effect.Cost{GivesUp: "the oldest logs in the journal"},
+	}
 	journalMounts = []string{"/", "/var", "/var/log"}
 )
 
@@ -75,7 +78,7 @@ func diskFull(p *checks.Pass) {
 		switch {
 		case d.What == host.DataPlace && 0 < d.Free && d.Free < spaceOfLog:
 			s, limit, short, source = checks.Critical, spaceOfLog/float64(d.Size),
-				"the free space is too little for etcd's WAL, which preallocates 64 MB segments", "etcd's wal.SegmentSizeBytes"
+				"there is too little free space for etcd's WAL, which preallocates 64 MB segments", "etcd's wal.SegmentSizeBytes"
 		case d.Free == 0 || left < spaceCritical && d.Free < spacePlenty:
 			s, limit = checks.Critical, spaceCritical
 		case left < warn && d.Free < spacePlenty:

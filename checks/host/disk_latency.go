@@ -63,8 +63,8 @@ func otherDisks(p *checks.Pass) {
 		if u.Ops >= fewOps && u.Await > awaitWarn {
 			st = checks.Info
 		}
-		v := p.Judge(placeNamed(p, x.Device), st, "await %s", checks.Seconds(u.Await)).About(onNode(p, condition.RefDevice, u.device))
-		u.noteTraffic(v).Note(checks.NoteDetail, "used for %s", checks.List(append([]string{x.What}, u.shared...), 4)).
+		v := p.Judge(placeNamed(p, x.Device), st, "I/O takes %s on average (await)", checks.Seconds(u.Await)).About(onNode(p, condition.RefDevice, u.device))
+		u.noteTraffic(v).Note(checks.NoteDetail, "the disk holds %s", checks.List(append([]string{x.What}, u.shared...), 4)).
 			SawAmount(host.Loads, "await", checks.SecondsOf(u.Await), checks.NoLimit, "")
 	}
 }
@@ -87,7 +87,7 @@ func etcdLatency(p *checks.Pass) {
 	case io.Await > awaitWarn:
 		s, diagnosis = checks.Warning, "slow disk"
 	}
-	v := p.Judge(t, s, "%s: await %s under etcd's data (threshold %s)", diagnosis, checks.Seconds(io.Await), checks.Seconds(awaitWarn)).About(disk)
+	v := p.Judge(t, s, "%s: await is %s on the disk with etcd's data (threshold %s)", diagnosis, checks.Seconds(io.Await), checks.Seconds(awaitWarn)).About(disk)
 	io.noteTraffic(io.noteFaults(v)).
 		SawAmount(host.Loads, "await", checks.SecondsOf(io.Await), checks.SecondsOf(awaitWarn),
 			"etcd hardware guide: 10 ms for fdatasync")

@@ -42,7 +42,7 @@ func diskSaturated(p *checks.Pass) {
 	} else if io.Queue > queueWarn {
 		s = checks.Warning
 	}
-	p.Judge(t, s, "average I/O queue length %.1f, %s utilised over %s",
+	p.Judge(t, s, "the average I/O queue length is %.1f, and the disk was %s utilised over %s",
 		io.Queue, checks.Percent(io.Busy), checks.Seconds(io.seconds)).
 		About(onNode(p, condition.RefDevice, io.device)).Note(checks.NoteDetail, "%s holds etcd's data", io.name).
 		SawAmount(host.Loads, "queue", checks.CountOf(io.Queue).As("%.1f", io.Queue), checks.CountOf(queueWarn),

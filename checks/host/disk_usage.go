@@ -7,6 +7,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 // usage is what a disk did in the window.
@@ -98,7 +99,7 @@ func (u usage) isBurst() bool {
 // noteFaults adds what a disk under etcd should not be.
 func (u usage) noteFaults(v *checks.Verdict) *checks.Verdict {
 	if len(u.shared) > 0 {
-		v.Note(checks.NoteReason, "the disk is shared with %s", checks.List(u.shared, 3))
+		v.Note(checks.NoteReason, "the disk also holds %s", phrase.And(u.shared))
 	}
 	if u.free < spaceWarn {
 		v.Note(checks.NoteReason, "the disk is nearly full (%s free)", checks.Percent(u.free))
@@ -108,7 +109,7 @@ func (u usage) noteFaults(v *checks.Verdict) *checks.Verdict {
 
 // noteTraffic adds the disk's load as iostat -x shows it.
 func (u usage) noteTraffic(v *checks.Verdict) *checks.Verdict {
-	return v.Note(checks.NoteDetail, "%s (%s): %.0f r/s, %.0f w/s, %s/s read, %s/s written, queue %.1f, %s utilised over %s",
+	return v.Note(checks.NoteDetail, "disk %s (%s) served %.0f reads and %.0f writes per second (%s/s read, %s/s written), with a queue of %.1f and %s utilisation over %s",
 		u.name, u.kind, u.Reads, u.Writes, checks.Bytes(int64(u.ReadRate)), checks.Bytes(int64(u.WriteRate)), u.Queue,
 		checks.Percent(u.Busy), checks.Seconds(u.seconds))
 }

@@ -48,7 +48,7 @@ func editUnfinished(p *checks.Pass) {
 		if role := host.Role(program); (role == host.Etcd || role == host.APIServer) && len(n.Of(role)) > 0 {
 			cost.Restarts = "this node's " + program
 		}
-		p.Warn(placeNamed(p, program), "edit %s of %s is unfinished: ktriage fix ended while %s it", e.ID, e.Target, e.Stage).
+		p.Warn(placeNamed(p, program), "edit %s of %s is unfinished, because ktriage fix ended while %s it", e.ID, e.Target, e.Stage).
 			About(onNode(p, condition.RefHost, "")).
 			With(condition.Role, program).
 			OnlyRemedy(checks.Remedy{

@@ -34,8 +34,8 @@ var EndpointWrong = &checks.Check{
 	Remedies: []checks.Remedy{
 		listPorts,
 		{
-			Title:   "correct the address",
-			Unless:  "a local proxy belongs there and only needs to be started",
+			Title:   "correct the server's address in {file}",
+			Unless:  "a local proxy should listen at that address and only needs to be started",
 			Command: `vi {file}`,
 			Where:   effect.Node,
 			Risk:    checks.Disruptive,
@@ -79,7 +79,7 @@ func endpointWrong(p *checks.Pass) {
 			s.Words = append(s.Words, []string{phrase})
 		}
 		s.Mark(v).OnlyRemedy(listPorts, checks.Remedy{
-			Title: "correct the probe or the flag", Command: `vi {file}`, Where: effect.Node, Risk: checks.Disruptive, Effect: effect.EditManifest,
+			Title: "correct the probe or the flag in {file}", Command: `vi {file}`, Where: effect.Node, Risk: checks.Disruptive, Effect: effect.EditManifest,
 		})
 	}
 }
@@ -109,7 +109,7 @@ func correctPort(g *graph.Graph, d *graph.Edge) []checks.Remedy {
 	}
 	switch {
 	case wrong == "2379" || wrong == "6443": // every other client expects the default too
-		r.If = fmt.Sprintf("%s is meant to listen on another port than %s", d.Server, wrong)
+		r.If = fmt.Sprintf("%s is meant to listen on a port other than %s", d.Server, wrong)
 	case d.Addrs[0] == g.Named.Endpoint:
 		r.Unless = "a load balancer belongs at " + d.Addrs[0] + ", the control-plane endpoint"
 	}

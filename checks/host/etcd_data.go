@@ -57,7 +57,7 @@ func etcdData(p *checks.Pass) {
 	if int64(x.Free) < d.Etcd.DB {
 		s = checks.Info
 	}
-	p.Judge(t, s, "%s free, defragmentation needs up to %s", checks.Bytes(int64(x.Free)), checks.Bytes(d.Etcd.DB)).
+	p.Judge(t, s, "the disk has %s free, and defragmentation needs up to %s", checks.Bytes(int64(x.Free)), checks.Bytes(d.Etcd.DB)).
 		About(onNode(p, condition.RefFile, x.Path)).
 		Note(checks.NoteDetail, "database %s, WAL %s in %s (%s)", checks.Bytes(d.Etcd.DB), checks.Bytes(d.Etcd.WAL), checks.Count(d.Etcd.WALFiles, "file"), age).
 		SawAmount(host.Storage, "db", checks.BytesOf(d.Etcd.DB), checks.BytesOf(int64(x.Free)),

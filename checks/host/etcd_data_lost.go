@@ -57,10 +57,10 @@ var (
 		Title:   "keep etcd from starting",
 		Command: "mv --backup=numbered {manifest} " + unfinished.StoppedManifest,
 		Risk:    checks.Safe, Where: effect.Node, Effect: effect.EditManifest,
-		Cost: effect.Cost{Confined: true, Undo: "move it back"},
+		Cost: effect.Cost{Confined: true, Undo: "move the manifest back"},
 	}
 	bringData = checks.Remedy{
-		Title:   "read how to bring the data back: from its disk, from the other members or from a snapshot",
+		Title:   "read how to bring the data back from its disk, from the other members or from a snapshot",
 		Command: "ktriage explain host-etcd-data-lost",
 		Risk:    checks.ReadOnly, Role: checks.Repair,
 	}
@@ -74,7 +74,7 @@ func etcdDataLost(p *checks.Pass) {
 	t := roleTarget(p, host.Etcd)
 	m, _ := n.Manifest(host.Etcd)
 	if dir, _ := m.Flag("data-dir"); path.IsAbs(dir) && len(m.MountPaths) > 0 && m.Unmounted(dir) && n.EtcdHoldsCluster() {
-		v := p.Critical(t, "starts with an empty database: no volumeMount in %s covers --data-dir=%s", m.Path, dir).
+		v := p.Critical(t, "etcd starts with an empty database, because no volumeMount in %s covers --data-dir=%s", m.Path, dir).
 			With(condition.FlagName, "data-dir").With(condition.Path, dir).
 			Saw(host.Nodes, "mounts", checks.List(m.MountPaths, 5), "", "").
 			With(condition.Role, string(host.Etcd)).With(manifestKey, m.Path).
@@ -196,7 +196,7 @@ func reportMissingData(p *checks.Pass, m host.Manifest, data *host.EtcdData) {
 	}
 	v := p.Critical(roleTarget(p, host.Etcd), "data is missing from %s on a node that was set up %s ago",
 		data.Path, checks.Span(p.Now().Sub(data.Bootstrapped))).With(condition.Path, data.Path).
-		WithEffect("etcd's %s lists no other member, so starting it would create an empty cluster", definition).
+		WithEffect("etcd's %s lists no other member, so starting etcd would create an empty cluster", definition).
 		Saw(host.Storage, "kubelet.conf written", data.Bootstrapped.Format(time.RFC3339), "", "").
 		With(condition.Role, string(host.Etcd)).With(manifestKey, m.Path).Flag(condition.StartsEmpty).OnlyRemedy(findData)
 	recovery := bringData

@@ -36,12 +36,12 @@ var EtcdFSType = &checks.Check{
 // remount applies to a read-only file system. The kernel makes one read-only after errors, and writes would then spread the damage.
 var remount = []checks.Remedy{
 	{
-		Title:   "look for disk errors in the journal, which outlasts the kernel's buffer, and in ext4's own count",
+		Title:   "look for disk errors in the journal and in ext4's error counter",
 		Command: `{journalctl} -k --no-pager | grep -iE 'I/O error|EXT4-fs|XFS|BTRFS' | tail -n 20; grep -sH . /sys/fs/ext4/*/errors_count`,
 		Risk:    checks.ReadOnly,
 		Where:   effect.Node,
 	},
-	{Title: "remount it read-write; /etc/fstab is left as it is", Command: `mount -o remount,rw {file}`, Risk: checks.Disruptive, Where: effect.Node, When: effect.DiskSound},
+	{Title: "remount {file} read-write; this does not change /etc/fstab", Command: `mount -o remount,rw {file}`, Risk: checks.Disruptive, Cost: effect.Cost{Confined: true}, Where: effect.Node, When: effect.DiskSound},
 	{Title: "run fsck on the unmounted file system, or replace the disk", Risk: checks.Disruptive},
 }
 
@@ -80,7 +80,7 @@ func etcdFSType(p *checks.Pass) {
 			Saw(host.Storage, "type", x.Type, "", "etcd hardware guide")
 	case x.Rotating != nil && *x.Rotating:
 		// Virtual disks and RAID controllers report this for SSDs too. Only measured latency is a fault.
-		p.Info(t, "etcd's disk %s reports rotational=1: an HDD, or a virtual disk of any speed", x.Device).About(directory).
+		p.Info(t, "etcd's disk %s reports rotational=1, so it is an HDD or a virtual disk of any speed", x.Device).About(directory).
 			Saw(host.Storage, "rotating", "true", "false", "etcd hardware guide")
 	default:
 		what := x.Type

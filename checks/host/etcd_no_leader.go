@@ -26,7 +26,7 @@ var EtcdNoLeader = &checks.Check{
 	Needs:     []collectors.Any{host.Nodes, host.Health, host.Peers},
 	Remedies: []checks.Remedy{
 		{
-			Title:   "check on each unreachable node whether etcd is down; if it has a leader there, this member is isolated",
+			Title:   "check on each unreachable node whether etcd is down; if etcd has a leader there, the member on this node is isolated",
 			Command: "{ktriage doctor --node}",
 			Risk:    checks.ReadOnly,
 			Where:   effect.Described,
@@ -35,14 +35,14 @@ var EtcdNoLeader = &checks.Check{
 			Title:   "read the recovery procedure",
 			Command: `ktriage explain etcd-quorum-lost`,
 			Risk:    checks.ReadOnly,
-			If:      "a majority is permanently lost",
+			If:      "a majority of the etcd members is permanently lost",
 			Effect:  effect.Restore,
 		},
 		{
 			Title:   "verify a snapshot and print its restore runbook",
 			Command: "{restore-runbook}",
 			Risk:    checks.Safe,
-			If:      "a majority is permanently lost",
+			If:      "a majority of the etcd members is permanently lost",
 		},
 	},
 	Run: etcdNoLeader,
@@ -59,7 +59,7 @@ var awaitedMember = []checks.Remedy{
 		Title:   "read how to recover from a surviving member's data",
 		Command: `ktriage explain etcd-quorum-lost`,
 		Risk:    checks.ReadOnly,
-		If:      "it can never start",
+		If:      "the added member can never start",
 		Effect:  effect.Restore,
 	},
 }
@@ -87,7 +87,7 @@ func etcdNoLeader(p *checks.Pass) {
 		case e.Status == 0:
 			p.Unknown(t, collectors.Gapf(collectors.Unreachable, "%s: %s", e.URL, e.Failed)).On(condition.Etcd, "")
 		case e.Status != 200 && strings.Contains(strings.ToUpper(e.Body), "NO LEADER"):
-			v := p.Critical(t, "running but has no leader").
+			v := p.Critical(t, "the member is running but has no leader").
 				Saw(host.Health, "answer", oneLine(e.Body), "", "etcd's /health").With(condition.Role, string(host.Etcd))
 			if describePeers(p, v) {
 				v.Blames(condition.QuorumLost)
@@ -136,8 +136,8 @@ func describePeers(p *checks.Pass, v *checks.Verdict) (lost bool) {
 	if there >= most {
 		v.Note(checks.NoteDetail, "%d of %d members accept connections", there, all)
 	} else {
-		v.WithCause("%s: quorum needs %d of %d members, and it can count on only %d", v.Cause, most, all, there)
+		v.WithCause("%s, as quorum needs %d of %d members and it can count on only %d", v.Cause, most, all, there)
 	}
-	v.Note(checks.NoteReason, "it cannot reach %s", checks.List(away, 4))
+	v.Note(checks.NoteReason, "the member cannot reach %s", checks.List(away, 4))
 	return there < most
 }

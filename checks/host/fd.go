@@ -22,9 +22,9 @@ var FD = &checks.Check{
 	Observes:  condition.LimitReached,
 	Needs:     []collectors.Any{host.Nodes, host.Loads},
 	Remedies: []checks.Remedy{
-		{Title: "show usage and limit", Command: `cat /proc/sys/fs/file-nr`, Risk: checks.ReadOnly, Where: effect.Node},
+		{Title: "show the number of open files and its limit", Command: `cat /proc/sys/fs/file-nr`, Risk: checks.ReadOnly, Where: effect.Node},
 		{
-			Title: "stop what leaks the files, or raise the limit",
+			Title: "stop the process that leaks open files, or raise the limit",
 			Risk:  checks.Disruptive,
 		},
 	},

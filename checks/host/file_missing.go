@@ -113,7 +113,8 @@ func recreate(f *host.File) []checks.Remedy {
 	switch name {
 	case "pki/ca", "pki/front-proxy-ca", "pki/etcd/ca", "pki/sa":
 		return []checks.Remedy{{
-			Title:   "copy it from another control-plane node or a backup; a regenerated one would not be trusted",
+			Title:   "copy {file} from another control-plane node or a backup; a regenerated file would not be trusted",
+			Cost:    effect.Cost{Confined: true},
 			Command: "scp -p {other-node}:{file} {file}",
 			Risk:    checks.Disruptive,
 		}}
@@ -129,7 +130,7 @@ func recreate(f *host.File) []checks.Remedy {
 		return nil
 	}
 	return []checks.Remedy{{
-		Title:   "regenerate it with the cluster's configuration",
+		Title:   "regenerate the file with the cluster's kubeadm configuration",
 		If:      precondition,
 		Command: "{kubeadm} init phase " + phase + " --config {kubeadm-file}",
 		Risk:    checks.Dangerous,

@@ -31,14 +31,14 @@ var FlagRefused = &checks.Check{
 	Observes:  condition.ConfigInvalid,
 	Needs:     []collectors.Any{host.Nodes, host.Ends, host.Storage},
 	Remedies: []checks.Remedy{
-		{Title: "correct the flag; the kubelet restarts the pod", Command: `vi {manifest}`, Risk: checks.Disruptive, Where: effect.Node, Effect: effect.EditManifest},
+		{Title: "correct the flag in the manifest", Command: `vi {manifest}`, Risk: checks.Disruptive, Where: effect.Node, Effect: effect.EditManifest},
 		{
 			Title:   "list the manifests by modification time",
 			Command: `ls -lt --time-style=full-iso {etc manifests}`,
 			Risk:    checks.ReadOnly,
 			Where:   effect.Node,
 		},
-		{Title: "read its log", Command: `{container-log {component} 200}`, Risk: checks.ReadOnly},
+		{Title: "read the log of {component}", Command: `{container-log {component} 200}`, Risk: checks.ReadOnly},
 	},
 	Run: flagRefused,
 }

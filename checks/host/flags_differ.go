@@ -81,11 +81,11 @@ func differ(want, got []string) (out, names, redacted []string) {
 		w, ok := b[name]
 		switch result := provenance.Compare(provenance.OfSetting(v), provenance.OfSetting(w)); {
 		case !ok:
-			out, names = append(out, fmt.Sprintf("--%s=%s is not set", name, v)), append(names, name)
+			out, names = append(out, fmt.Sprintf("the process lacks --%s=%s", name, v)), append(names, name)
 		case result == provenance.Undecided:
 			redacted = append(redacted, "--"+name)
 		case result == provenance.Different:
-			out, names = append(out, fmt.Sprintf("--%s is %s, not %s", name, w, v)), append(names, name)
+			out, names = append(out, fmt.Sprintf("the process has --%s=%s instead of %s", name, w, v)), append(names, name)
 		}
 	}
 	for name, w := range b {

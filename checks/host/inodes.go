@@ -29,7 +29,7 @@ var Inodes = &checks.Check{
 			Where:   effect.Node,
 		},
 		{
-			Title: "delete the small files that fill it, such as old logs and unused images; never those in the data directory of etcd",
+			Title: "delete the small files that use up the inodes, such as old logs and unused images; never delete files in etcd's data directory",
 			Risk:  checks.Disruptive,
 		},
 	},

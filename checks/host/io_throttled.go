@@ -22,7 +22,7 @@ var IOThrottled = &checks.Check{
 	Observes:  condition.DiskSlow,
 	Needs:     []collectors.Any{host.Nodes, host.Loads, host.Named},
 	Remedies: []checks.Remedy{
-		{Title: "raise or remove the limit where it is set: in the unit or slice, or in the container runtime's block I/O class", Risk: checks.Disruptive},
+		{Title: "raise or remove the I/O limit in the unit, the slice or the container runtime's block I/O class", Risk: checks.Disruptive},
 	},
 	Run: ioThrottled,
 }
@@ -44,7 +44,7 @@ func ioThrottled(p *checks.Pass) {
 		if share >= limitReached {
 			status = checks.Warning
 		}
-		v := p.Judge(roleTarget(p, l.role), status, "uses %s of its I/O limit of %s on device %s", checks.Percent(min(1, share)), limit, now.Device).
+		v := p.Judge(roleTarget(p, l.role), status, "the process uses %s of its I/O limit of %s on device %s", checks.Percent(min(1, share)), limit, now.Device).
 			SawAmount(host.Loads, "used", checks.RatioOf(share), checks.RatioOf(limitReached), "project default").With(condition.Role, string(l.role))
 		l.nameSource(p, v, directive, noLimitField, 0)
 	}

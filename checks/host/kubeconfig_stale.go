@@ -28,7 +28,7 @@ var KubeconfigStale = &checks.Check{
 	Needs:     []collectors.Any{host.Nodes, host.Named, host.Ends, inventory.Files},
 	Remedies: []checks.Remedy{{
 		Title: "restart {component} before the old certificate expires", Command: "{restart {component}}",
-		Where: effect.Node, Risk: checks.Disruptive, Cost: effect.Cost{Undo: effect.Needless},
+		Where: effect.Node, Risk: checks.Disruptive, Cost: effect.Cost{Undo: effect.Needless, Restarts: "a component that still works"},
 	}},
 	Run: kubeconfigStale,
 }
@@ -73,7 +73,7 @@ func judgeKubeconfig(p *checks.Pass, f host.File, started time.Time) {
 	written, running := checks.Span(p.Now().Sub(f.Modified)), checks.Span(p.Now().Sub(started))
 	var v *checks.Verdict
 	if reason.Stuck(f.Role, tail.Lines).Kind == condition.AuthnFailing && tail.Last.After(f.Modified) {
-		v = p.Critical(t, "still uses its old client certificate and gets 401 Unauthorized").
+		v = p.Critical(t, "the process still uses its old client certificate and gets 401 Unauthorized").
 			Note(checks.NoteReason, "%s was renewed %s ago and is valid, but the process has run for %s", f.Path, written, running).
 			Observes(condition.CertExpired).Flag(condition.Failure).OnlyRemedy(checks.Remedy{
 			Title: "restart {component} to load the renewed certificate", Command: "{restart {component}}",
@@ -81,7 +81,7 @@ func judgeKubeconfig(p *checks.Pass, f host.File, started time.Time) {
 		})
 		v.Observation.Says = condition.NamesCause
 	} else {
-		v = p.Info(t, "has not loaded %s, which was written %s ago", f.Path, written).Note(checks.NoteTime, "the process has run for %s", running)
+		v = p.Info(t, "the process has not loaded %s, which was written %s ago", f.Path, written).Note(checks.NoteTime, "the process has run for %s", running)
 	}
 	v.Saw(host.Named, "modified", f.Modified.Format(time.RFC3339), "", "").
 		Saw(host.Nodes, "started", started.UTC().Format(time.RFC3339), "", "").

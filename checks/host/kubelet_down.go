@@ -25,14 +25,14 @@ var KubeletDown = &checks.Check{
 	Observes:  condition.KubeletDown,
 	Needs:     []collectors.Any{host.Nodes, host.Health, host.Ends},
 	Remedies: []checks.Remedy{
-		{Title: "show its status and log", Command: `{kubelet-status}; {kubelet-log}`, Risk: checks.ReadOnly},
+		{Title: "show the kubelet's status and log", Command: `{kubelet-status}; {kubelet-log}`, Risk: checks.ReadOnly},
 		startKubelet,
 	},
 	Run: kubeletDown,
 }
 
 var startKubelet = checks.Remedy{
-	Title:   "start it; it applies any manifest changes made meanwhile",
+	Title:   "start the kubelet; it then applies any manifest changes made while it was stopped",
 	Command: `{start-kubelet}`,
 	Risk:    checks.Disruptive,
 	Cost:    effect.Harmless,
@@ -81,7 +81,7 @@ func kubeletDown(p *checks.Pass) {
 		if tail.Unit != nil && tail.Unit.Masked {
 			unmask := startKubelet
 			unmask.Command, unmask.Where = "systemctl unmask kubelet && "+unmask.Command, effect.Node
-			unmask.Unless = "it was masked for a restore or other maintenance"
+			unmask.Unless = "the kubelet was masked for a restore or other maintenance"
 			v.OnlyRemedy(unmask)
 		}
 		if has {

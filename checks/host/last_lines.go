@@ -66,7 +66,7 @@ func interpretOrQuote(writer, message string) reason.Reason {
 
 // lastLine quotes the end of a log that has no known error.
 func lastLine(lines []string) reason.Reason {
-	return reason.Reason{Quote: quoteLine(lines[len(lines)-1]), Caveat: "the quotation is the last log line, and may not be the cause"}
+	return reason.Reason{Quote: quoteLine(lines[len(lines)-1]), Caveat: "the quoted line is only the last one in the log, and may not be the cause"}
 }
 
 func quoteLine(text string) checks.Quote {

@@ -80,13 +80,14 @@ func (l limitSource) advise(v *checks.Verdict) {
 	step := checks.Remedy{Title: "raise or remove " + l.setting, Risk: checks.Disruptive, Where: effect.Node}
 	switch {
 	case l.inManifest:
-		step.Title, step.Command, step.Effect = step.Title+"; this restarts it", "vi {etc manifests/{name}.yaml}", effect.EditManifest
+		step.Title, step.Command, step.Effect = step.Title+" in the manifest", "vi {etc manifests/{name}.yaml}", effect.EditManifest
 	case l.setting != "":
 		v.With(fileKey, l.file)
+		step.Title, step.Cost.Confined = step.Title+" in {file}", true
 		step.Command = "vi {file} && systemctl daemon-reload" // systemd applies the limit to the running service
 	case l.isOutside:
 		v.Flag(condition.OutsideManifest)
-		step.Title = "raise or remove the limit on the cgroup, and in the tool or script that set it"
+		step.Title = "raise or remove the cgroup's limit; also change the tool or script that set the limit"
 	default:
 		return
 	}

@@ -72,7 +72,7 @@ func reportDuplicates(p *checks.Pass, n host.Node, ms []host.Manifest) {
 		other := path.Base(running.Path)
 		state = "the kubelet is running " + other
 		keep := keepOnly(running, ms)
-		keep.Title += "; the manifest then has the name " + other + ", which an upgrade does not update"
+		keep.Title += "; an upgrade will not update a manifest named " + other
 		keep.If, keep.Cost.GivesUp = "the running settings are the right ones", "the settings of "+name
 		remedies = []checks.Remedy{keep, discardCopies(ms, "the running settings of "+other)}
 		if running.Role == host.Etcd && (slices.Contains(changes, "--data-dir") || slices.Contains(changes, "the volumes")) {
@@ -87,7 +87,7 @@ func reportDuplicates(p *checks.Pass, n host.Node, ms []host.Manifest) {
 		}
 	}
 	program := cmp.Or(string(original.Role), original.Pod)
-	v := p.Warn(placeNamed(p, program), "duplicate static pod manifest: the pod of %s is also defined by %s", name, checks.List(copies, 3)).
+	v := p.Warn(placeNamed(p, program), "the static pod manifest %s has a duplicate, since %s defines the same pod", name, checks.List(copies, 3)).
 		About(onNode(p, condition.RefHost, "")).Note(checks.NoteReason, "%s", state).
 		SawAmount(host.Nodes, "manifests", checks.CountOf(len(ms)), checks.CountOf(1), "the kubelet reads every file without a leading dot").
 		With(condition.Role, program).With(manifestKey, original.Path).With(fileKey, copies...).Remedy(remedies...)
@@ -163,7 +163,7 @@ func keepOnly(kept host.Manifest, ms []host.Manifest, more ...edit.Change) check
 	}
 	action.Changes = append(action.Changes, more...)
 	return checks.Remedy{
-		Title:  fmt.Sprintf("keep %s and move %s out of the directory; the pod may restart", path.Base(kept.Path), checks.List(removed, 3)),
+		Title:  fmt.Sprintf("keep %s and move %s out of the manifests directory", path.Base(kept.Path), checks.List(removed, 3)),
 		Action: action, Where: effect.Node, Risk: checks.Disruptive, Effect: effect.EditManifest,
 		Cost: effect.Cost{Confined: true, Undo: effect.Journal},
 	}

@@ -38,7 +38,7 @@ var (
 			Where:   effect.Node,
 		},
 		{
-			Title:   "put the latest copy back",
+			Title:   "put the latest copy of the manifest back",
 			Unless:  "a restore or other maintenance is under way",
 			Command: `cp -n {manifest-copy} {etc manifests/{name}.yaml}`,
 			Risk:    checks.Disruptive,
@@ -47,10 +47,10 @@ var (
 		},
 	}
 	regenerateManifest = checks.Remedy{
-		Title:   "regenerate it from the cluster's kubeadm configuration",
+		Title:   "regenerate the manifest from the cluster's kubeadm configuration",
 		Command: `{kubeadm-manifest {component}} --config {kubeadm-file}`,
 		Risk:    checks.Dangerous,
-		If:      "there is none",
+		If:      "there is no copy of the manifest",
 	}
 )
 
@@ -80,7 +80,7 @@ func manifestMissing(p *checks.Pass) {
 		case there:
 			p.OK(t, "defined in %s", m.Path).Saw(host.Nodes, "manifest", m.Path, "", "")
 		case held != "":
-			v := p.Judge(t, status, "stopped: an unfinished %s holds its manifest in %s", recovery.Kind, held).
+			v := p.Judge(t, status, "stopped because an unfinished %s holds its manifest in %s", recovery.Kind, held).
 				With(condition.Role, string(r))
 			continueRecovery(v, recovery)
 		case r == host.Etcd && !n.UsesLocalEtcd():

@@ -65,18 +65,18 @@ func memory(p *checks.Pass) {
 			p.Unknown(t, oneSample())
 			return
 		}
-		v := p.Judge(t, st, "%s of %s memory available (%s)",
+		v := p.Judge(t, st, "%s of %s of memory is available (%s)",
 			checks.Bytes(int64(m.Available)), checks.Bytes(int64(m.Total)), checks.Percent(left)).
 			Record(host.Loads, checks.Measurement{
 				Field: "available", Value: checks.RatioOf(left), Limit: checks.RatioOf(memoryWarn), Floor: true, Source: "node-mixin NodeMemoryHighUtilization",
 			})
 		if m.SwapTotal > m.SwapFree {
-			v.Note(checks.NoteDetail, "%s of %s swap used", checks.Bytes(int64(m.SwapTotal-m.SwapFree)), checks.Bytes(int64(m.SwapTotal)))
+			v.Note(checks.NoteDetail, "%s of %s of swap is used", checks.Bytes(int64(m.SwapTotal-m.SwapFree)), checks.Bytes(int64(m.SwapTotal)))
 		}
 		if st.Bad() && left >= memoryWarn {
-			v.WithCause("tasks stall on %.0f major page faults/s, with %s", faults, v.Cause)
+			v.WithCause("tasks stall on %.0f major page faults/s, and %s", faults, v.Cause)
 		} else if faults > faultsWarn {
-			v.Note(checks.NoteDetail, "%.0f major page faults/s", faults)
+			v.Note(checks.NoteDetail, "the node has %.0f major page faults/s", faults)
 		}
 	})
 }

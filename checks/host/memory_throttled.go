@@ -20,7 +20,7 @@ var MemoryThrottled = &checks.Check{
 	Doc:       memoryThrottledDoc,
 	Observes:  condition.MemoryLow,
 	Needs:     []collectors.Any{host.Nodes, host.Loads, host.Named},
-	Remedies:  []checks.Remedy{{Title: "raise or remove the memory limit in its manifest, unit or slice", Risk: checks.Disruptive}},
+	Remedies:  []checks.Remedy{{Title: "raise or remove the memory limit in the component's manifest, unit or slice", Risk: checks.Disruptive}},
 	Run:       memoryThrottled,
 }
 
@@ -33,7 +33,7 @@ func memoryThrottled(p *checks.Pass) {
 		faults, limit, t := l.rate(before.MajorFaults, now.MajorFaults), checks.Bytes(int64(now.Limit)), roleTarget(p, l.role)
 		var v *checks.Verdict
 		if now.Hits > before.Hits && faults >= thrashing && now.Used >= now.Limit/10*9 {
-			v = p.Warn(t, "thrashes at its memory limit of %s: %.0f major page faults/s", limit, faults).Flag(condition.Failure)
+			v = p.Warn(t, "the process thrashes at its memory limit of %s, with %.0f major page faults/s", limit, faults).Flag(condition.Failure)
 		} else { // it says nothing about the node's memory
 			v = p.OK(t, "uses %s of the memory limit of %s", checks.Bytes(int64(now.Used)), limit).Observes(condition.Hazard)
 		}

@@ -33,8 +33,8 @@ var writtenForPods = []string{host.KubeletPlace, host.RuntimePlace, host.PodLogs
 // changeMountOption changes an option of one mount, and leaves the file system and its other mounts as they are.
 func changeMountOption(option string) checks.Remedy {
 	return checks.Remedy{
-		Title: "remount it with " + option + ", and correct /etc/fstab if it has the old option", Command: "mount -o remount,bind," + option + " {file}",
-		Risk: checks.Disruptive, Where: effect.Node, Unless: "the option was set on purpose",
+		Title: "remount {file} with the " + option + " option; also correct /etc/fstab if it has the old option", Command: "mount -o remount,bind," + option + " {file}",
+		Risk: checks.Disruptive, Where: effect.Node, Unless: "the present mount option was set on purpose", Cost: effect.Cost{Confined: true},
 	}
 }
 

@@ -47,7 +47,7 @@ var OOM = &checks.Check{
 			Risk:    checks.ReadOnly,
 			Where:   effect.Node,
 		},
-		{Title: "raise the memory limit of its cgroup or unit, stop what else takes the memory, or give the node more", Risk: checks.Disruptive},
+		{Title: "raise the memory limit of the component's cgroup or unit, stop other processes that use the memory, or add memory to the node", Risk: checks.Disruptive},
 	},
 	Run: oom,
 }
@@ -112,7 +112,7 @@ func reportKills(p *checks.Pass, n host.Node, r host.Role, kills []host.Kill) *c
 		status = checks.Critical
 	}
 	v := p.Judge(roleTarget(p, r), status, "OOM-killed %s ago%s", checks.Span(p.Now().Sub(last.At)), limit).
-		Note(checks.NoteTime, "killed %s in the last 24h", checks.Times(len(kills)))
+		Note(checks.NoteTime, "the process was killed %s in the last 24h", checks.Times(len(kills)))
 	if last.Machine {
 		v.Flag(condition.NodeMemory)
 	}

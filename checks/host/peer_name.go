@@ -23,12 +23,13 @@ func reissuePeer(name string) checks.Remedy {
 		verify = "-verify_ip "
 	}
 	return checks.Remedy{
-		Title: "reissue the certificate; otherwise add --config",
+		Title: "reissue the peer certificate",
+		Cost:  effect.Cost{Confined: true},
 		Command: `(cd {etc pki/etcd} && ls ca.key && mv --backup=numbered peer.crt peer.key /root/ || exit; ` +
 			`{kubeadm} init phase certs etcd-peer && openssl verify -partial_chain -CAfile ca.crt ` + verify + command.Quote(name) + ` peer.crt && exit; ` +
 			`cp -p /root/peer.crt /root/peer.key .; exit 1)`,
 		Risk: checks.Disruptive,
-		If:   "the node's host name and default address are the member's",
+		If:   "the node's host name and default address are those of the etcd member (otherwise add --config to the kubeadm command)",
 	}
 }
 
@@ -52,10 +53,10 @@ func wrongPeerName(p *checks.Pass, t collectors.Target, cert *host.File) bool {
 		WithEffect("the other members reject the certificate").
 		Note(checks.NoteReason, "the certificate was issued to %s, for %s", chain[0].Subject.CommonName, checks.List(valid, 5)).
 		Observes(condition.CertNameMismatch).With(condition.Role, string(host.Etcd)).With(fileKey, cert.Path).
-		OnlyRemedy(checks.Remedy{Title: "show its names", Command: `openssl x509 -in {file} -noout -subject -ext subjectAltName`, Risk: checks.ReadOnly, Where: effect.Node})
+		OnlyRemedy(checks.Remedy{Title: "show the certificate's names", Command: `openssl x509 -in {file} -noout -subject -ext subjectAltName`, Risk: checks.ReadOnly, Where: effect.Node})
 	if cert.Path == "/etc/kubernetes/pki/etcd/peer.crt" {
 		v.Remedy(reissuePeer(name))
 	}
-	v.Remedy(checks.Remedy{Title: "replace it with one for this member's name and address", Risk: checks.Disruptive})
+	v.Remedy(checks.Remedy{Title: "replace the peer certificate with one for this member's name and address", Risk: checks.Disruptive})
 	return true
 }

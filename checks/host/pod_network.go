@@ -68,16 +68,16 @@ func podNetwork(p *checks.Pass) {
 	}
 	if pods.Unrouted {
 		fine = false
-		p.Warn(placeNamed(p, "routes"), "the routes to the node's pods are missing: the routing table leads to none of %s", checks.Count(pods.Veths, "pod interface")).
+		p.Warn(placeNamed(p, "routes"), "the routes to the node's pods are missing, as the routing table leads to none of %s", checks.Count(pods.Veths, "pod interface")).
 			About(onNode(p, condition.RefHost, "")).Flag(condition.Failure).OnlyRemedy(listRoutes, restoreRoutes)
 	}
 	for _, d := range pods.NoRouteTo {
 		if fine = false; d.Service {
-			p.Warn(placeNamed(p, "service-route"), "no route to the Service range: the default route is missing, or a routing rule rejects %s", d.IP).
+			p.Warn(placeNamed(p, "service-route"), "there is no route to the Service range, because the default route is missing, or a routing rule rejects %s", d.IP).
 				WithEffect("processes in the host network cannot connect to a cluster IP, since the kernel looks for a route before kube-proxy's rules apply").
 				About(onNode(p, condition.RefHost, "")).Flag(condition.Failure).OnlyRemedy(listRules, restoreDefaultRoute)
 		} else if !pods.Unrouted {
-			p.Warn(placeNamed(p, "routes"), "no route to its own pods: a route is missing, or a routing rule rejects %s", d.IP).
+			p.Warn(placeNamed(p, "routes"), "the node has no route to its own pods, because a route is missing, or a routing rule rejects %s", d.IP).
 				About(onNode(p, condition.RefHost, "")).Flag(condition.Failure).OnlyRemedy(listRules, correctRules)
 		}
 	}
@@ -85,7 +85,7 @@ func podNetwork(p *checks.Pass) {
 		// A pod has one address of each family.
 		if n := pods.Reserved[dir]; n-2*pods.Veths >= leakWarn {
 			fine = false
-			p.Warn(placeNamed(p, "ipam"), "leaked pod addresses: %s holds %s, but the node has %s",
+			p.Warn(placeNamed(p, "ipam"), "pod addresses have leaked, as %s holds %s but the node has %s",
 				dir, checks.Count(n, "reservation"), checks.Count(pods.Veths, "pod interface")).
 				SawAmount(host.Connections, "reservations without a pod", checks.CountOf(n-pods.Veths), checks.CountOf(leakWarn), "a quarter of a /24").
 				About(onNode(p, condition.RefHost, "")).Observes(condition.PodIPsLeaked).With(fileKey, dir).OnlyRemedy(listReservations, releaseAddresses)
@@ -103,9 +103,9 @@ func podNetwork(p *checks.Pass) {
 func suspectCNI(p *checks.Pass, f *host.CNIConfig) {
 	s := setup.Suspect{Setting: f.Path, Serves: []condition.Kind{condition.StartPodsFails}, Words: [][]string{{"CNI"}, {"cni"}}}
 	v := p.Info(placeNamed(p, "cni"), "the CNI configuration %s %s", f.Path, f.Flaw).About(onNode(p, condition.RefHost, "")).
-		Note(checks.NoteTime, "modified %s ago", checks.Span(max(p.Now().Sub(f.Modified), time.Second)))
+		Note(checks.NoteTime, "the file was modified %s ago", checks.Span(max(p.Now().Sub(f.Modified), time.Second)))
 	s.Mark(v).On(condition.Runtime, nodeName(p)).With(fileKey, f.Path).OnlyRemedy(listDirectory, checks.Remedy{
-		Title: "restore {file}: most network plugins write it when their pod on this node starts; if it is a leftover, move it out of its directory",
+		Title: "restore {file}; most network plugins write that file when their pod on this node starts; if the file is a leftover, move it out of its directory instead",
 		Risk:  checks.Disruptive, Where: effect.Node,
 	})
 }
@@ -118,7 +118,7 @@ var (
 	}
 	listRules           = checks.Remedy{Title: "list the routing rules and routes", Command: "ip rule; ip route show table all", Risk: checks.ReadOnly, Where: effect.Node}
 	restoreDefaultRoute = checks.Remedy{
-		Title: "restore the default route, or add a route to the Service range; remove any rule that makes it unreachable", Risk: checks.Disruptive, Where: effect.Node,
+		Title: "restore the default route, or add a route to the Service range; remove any rule that makes that range unreachable", Risk: checks.Disruptive, Where: effect.Node,
 	}
 	correctRules = checks.Remedy{
 		Title: "remove the rule or route that makes the pod network unreachable, or restart the network plugin's pod on this node",
@@ -134,7 +134,7 @@ var (
 	}
 	releaseAddresses = checks.Remedy{
 		Title: "delete the files of the sandboxes that no longer exist; " +
-			"deleting any other gives its address out twice",
+			"if you delete any other file, its address is assigned twice",
 		Risk:   checks.Disruptive,
 		Unless: "another runtime such as Podman uses this network",
 	}
@@ -149,14 +149,14 @@ var unlessSysctl = map[string]string{
 
 func turnedOff(p *checks.Pass, s host.Sysctl, harm sysctlHarm) {
 	why, fix := s.Name+" is 0", checks.Remedy{
-		Title: "turn it on until the next boot", Command: "sysctl -w " + s.Name + "=1", Risk: checks.Safe, Where: effect.Node,
-		Cost: effect.Cost{Confined: true, Undo: "set it to 0"},
+		Title: "set " + s.Name + " to 1 until the next boot", Command: "sysctl -w " + s.Name + "=1", Risk: checks.Safe, Where: effect.Node,
+		Cost: effect.Cost{Confined: true, Undo: "set the sysctl to 0"},
 	}
 	if s.File != "" {
-		why, fix.Title = why+", set by "+s.File, "turn it on until the next boot; {file} is left for you to correct"
+		why, fix.Title = why+", set by "+s.File, fix.Title+"; also correct {file}, which the command does not change"
 	}
 	if s.Module != "" {
-		why, fix.Title = "the br_netfilter module is not loaded", "load it until the next boot; list it in /etc/modules-load.d to keep it"
+		why, fix.Title = "the br_netfilter module is not loaded", "load br_netfilter until the next boot; list the module in /etc/modules-load.d to load it at every boot"
 		fix.Command, fix.Cost.Undo = "modprobe br_netfilter && "+fix.Command, "set the sysctl to 0"
 	}
 	if unless := unlessSysctl[s.Name]; unless != "" {

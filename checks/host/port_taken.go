@@ -36,8 +36,8 @@ var PortTaken = &checks.Check{
 }
 
 var stopListener = checks.Remedy{
-	Title:  "stop that service or move it to another port",
-	Unless: "it is a running control plane",
+	Title:  "stop the service that holds the port, or move that service to another port",
+	Unless: "that service is part of a working control plane, such as its load balancer",
 	Risk:   checks.Disruptive,
 	Effect: effect.StopListener,
 }
@@ -89,7 +89,7 @@ func portTaken(p *checks.Pass) {
 					continue // it may have been its own, which ended while the ports were looked at
 				}
 				taken = true
-				v := p.Critical(t, "cannot listen on port %d: already in use by %s", port, who).
+				v := p.Critical(t, "cannot listen on port %d, which is already in use by %s", port, who).
 					Saw(host.Nodes, "listener", fmt.Sprintf("%s:%d", l.Addr, l.Port), "", "").
 					With(condition.Role, string(r))
 				if v.With(condition.Port, fmt.Sprint(port)); l.PID != 0 {

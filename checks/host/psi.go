@@ -54,8 +54,8 @@ func psi(p *checks.Pass) {
 		if kind != "cpu" && x.Full.Avg60 > fullWarn && x.Full.Avg300 > fullWarn {
 			st = checks.Warning
 		}
-		p.Judge(t, st, "%s pressure (PSI): some %.0f%%, full %.0f%% over 5m", kind, x.Some.Avg300, x.Full.Avg300).About(onNode(p, condition.RefHost, "")).
-			Note(checks.NoteDetail, "some %.0f%%, full %.0f%% over 10s", x.Some.Avg10, x.Full.Avg10).
+		p.Judge(t, st, "%s pressure (PSI) stalled some tasks for %.0f%% and all tasks for %.0f%% of the last 5m", kind, x.Some.Avg300, x.Full.Avg300).About(onNode(p, condition.RefHost, "")).
+			Note(checks.NoteDetail, "in the last 10s, some tasks stalled for %.0f%% and all tasks for %.0f%% of the time", x.Some.Avg10, x.Full.Avg10).
 			SawAmount(host.Loads, "full", checks.RatioOf(x.Full.Avg300/100).As("%.0f%%", x.Full.Avg300), checks.RatioOf(fullWarn/100),
 				"project default").Observes(pressureKinds[kind])
 	}

@@ -23,7 +23,7 @@ var RecoveryUnfinished = &checks.Check{
 	Observes:  condition.RecoveryUnfinished,
 	Needs:     []collectors.Any{host.Nodes, host.RejoinedRole},
 	Remedies: []checks.Remedy{
-		{Title: "continue a replacement", Command: "{replace-member}", Risk: checks.Disruptive},
+		{Title: "continue the etcd member replacement", Command: "{replace-member}", Risk: checks.Disruptive},
 		{Title: "print the runbook of a restore again", Command: "{restore-runbook}", Risk: checks.Safe},
 	},
 	Run: recoveryUnfinished,
@@ -34,7 +34,7 @@ const releaseManifests = "mv -n " + unfinished.HoldingDir + "*/kube-*.yaml " + u
 // These apply whatever the distribution seems to be: the node's files show that the recovery was begun.
 var (
 	continueReplacement = checks.Remedy{
-		Title:   "continue the replacement; it checks the data again and repeats no finished step",
+		Title:   "continue the replacement; the command checks the data again and repeats no finished step",
 		Command: "{ktriage fix etcd-member-replace}",
 		Risk:    checks.Disruptive,
 		Cost:    effect.Harmless,
@@ -42,7 +42,7 @@ var (
 		Effect:  effect.RebuildMember,
 	}
 	continueRestore = checks.Remedy{
-		Title:   "continue with the runbook; this prints it again, and finished steps can be pasted again",
+		Title:   "continue with the runbook; the command prints the runbook again, and finished steps are safe to repeat",
 		Command: "{ktriage etcd restore-runbook {snapshot}}",
 		Risk:    checks.Safe,
 		Where:   effect.Node,
@@ -57,7 +57,7 @@ var (
 		Effect:  effect.EditManifest,
 	}
 	rejoinLeftOut = checks.Remedy{
-		Title:   "join it and start the control plane",
+		Title:   "join this node's etcd member to the restored cluster, and start the control plane",
 		If:      "the restored cluster works",
 		Command: "{ktriage fix etcd-member-replace --members {node}} && " + releaseManifests,
 		Risk:    checks.Disruptive,
@@ -91,7 +91,7 @@ func recoveryUnfinished(p *checks.Pass) {
 		case gap != nil:
 			p.Unknown(t, gap.Prefix("this node's etcd member was replaced; whether it was promoted is not known: "))
 		case role.Learner:
-			p.Critical(t, "an etcd member replacement is unfinished: the new member is still a learner").OnlyRemedy(continueReplacement)
+			p.Critical(t, "an etcd member replacement is unfinished, and the new member is still a learner").OnlyRemedy(continueReplacement)
 		default:
 			p.OK(t, "the replaced etcd member votes")
 		}

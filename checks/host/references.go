@@ -71,8 +71,8 @@ func markSettings(v *checks.Verdict, e *graph.Edge) *checks.Verdict {
 // restoreFirst is the only repair of a file that broke under a running process.
 func restoreFirst(r host.Role) checks.Remedy {
 	return checks.Remedy{
-		Title: "restore {file} from a backup, or from a node that shares it; keep a copy of what it replaces, " +
-			"and until then do not restart " + string(r) + " or the node",
+		Title: "restore {file} from a backup, or from a node that shares it; keep a copy of the present file; " +
+			"do not restart " + string(r) + " or the node until the file is restored",
 		Risk: checks.Disruptive, Where: effect.Node,
 	}
 }

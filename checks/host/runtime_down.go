@@ -31,7 +31,7 @@ var RuntimeDown = &checks.Check{
 	Remedies: []checks.Remedy{
 		runtimeLog,
 		{
-			Title: "restart it", Command: `systemctl restart {unit}`,
+			Title: "restart {unit}", Command: `systemctl restart {unit}`,
 			Risk: checks.Disruptive, Cost: effect.Harmless, Where: effect.Node, Effect: effect.StartPods,
 		},
 		{Title: "read the kubelet's errors", Command: `{kubelet-log} | tail -20`, Risk: checks.ReadOnly},
@@ -41,13 +41,14 @@ var RuntimeDown = &checks.Check{
 
 var (
 	runtimeLog = checks.Remedy{
-		Title:   "show its status and log",
+		Title:   "show the container runtime's status and log",
 		Command: `systemctl status {unit} --no-pager; {journalctl container-runtime} -u {unit} -n 50 --no-pager`,
 		Risk:    checks.ReadOnly,
 		Where:   effect.Node,
 	}
 	restartEmbedded = checks.Remedy{
-		Title:   "restart the service that embeds it, which interrupts this node's control plane",
+		Title:   "restart {unit}, which embeds the container runtime",
+		Cost:    effect.Cost{Restarts: "this node's control plane"},
 		Command: `systemctl restart {unit}`,
 		Risk:    checks.Disruptive, Where: effect.Node, Effect: effect.RestartMember,
 	}

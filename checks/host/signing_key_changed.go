@@ -34,12 +34,14 @@ var SigningKeyChanged = &checks.Check{
 		{Title: "restore the old sa.key and sa.pub, or append the old public key to sa.pub", Risk: checks.Disruptive, Where: effect.Node},
 		{
 			Title:   "restart the API server and the controller manager, which read the key at startup",
+			Cost:    effect.Cost{Restarts: "kube-apiserver and kube-controller-manager"},
 			Command: `{restart kube-apiserver} && {restart kube-controller-manager}`,
 			Risk:    checks.Disruptive,
 			Then:    true,
 		},
 		{
-			Title:   "recreate the system pods, which gives them new tokens; those of other namespaces are left",
+			Title:   "recreate the system pods, which gives them new tokens; pods in other namespaces are not recreated",
+			Cost:    effect.Cost{Restarts: "workloads in kube-system"},
 			Command: `kubectl -n kube-system rollout restart daemonset,deployment`,
 			Risk:    checks.Disruptive,
 			If:      "the old key is lost",
@@ -79,7 +81,7 @@ func signingKeyChanged(p *checks.Pass) {
 	if ps := n.Of(host.APIServer); len(ps) > 0 && keys.Modified.Sub(ps[0].Started) > time.Second {
 		status, kind, impact = checks.Warning, condition.Hazard, "the tokens will be rejected once the API server restarts"
 	}
-	v := p.Judge(t, status, "service account signing key changed: %s does not match the tokens of %d of %s on this node",
+	v := p.Judge(t, status, "the service account signing key changed, so %s does not match the tokens of %d of %s on this node",
 		keys.File, rejected, checks.Count(total, "pod")).WithEffect("%s", impact).
 		Note(checks.NoteTime, "the key was modified %s ago", checks.Span(p.Now().Sub(keys.Modified))).
 		Saw(host.Tokens, "trusted keys", checks.List(keys.Trusted, 3), "", "").
@@ -94,7 +96,8 @@ func signingKeyChanged(p *checks.Pass) {
 	// With other API servers, new tokens would be signed by a key that only some of them trust.
 	if peers, gap := checks.One(p, host.Peers); gap == nil && len(peers) == 0 && n.UsesLocalEtcd() && status == checks.Critical {
 		v.Remedy(checks.Remedy{
-			Title:   "recreate the system pods, which gives them new tokens; other pods get theirs within an hour, and token Secrets never",
+			Title:   "recreate the system pods, which gives them new tokens; other pods get new tokens within an hour, but token Secrets are never renewed",
+			Cost:    effect.Cost{Restarts: "workloads in kube-system"},
 			Command: `kubectl -n kube-system rollout restart daemonset,deployment`,
 			Risk:    checks.Disruptive,
 		})

@@ -71,7 +71,7 @@ func TakerOf(u host.Usage, r Resource) (Taker, bool) {
 	}
 	user.PID, user.ParentPID, user.Brief = cmp.Or(user.PID, user.ParentPID), 0, false
 	does := map[Resource]string{
-		Disk: "reads and writes " + checks.Bytes(int64(rate)) + "/s", CPU: fmt.Sprintf("uses %.1f cores", rate), Network: "transfers " + checks.Bytes(int64(rate)) + "/s",
+		Disk: "reads and writes " + checks.Bytes(int64(rate)) + "/s", CPU: fmt.Sprintf("is the largest CPU consumer, at %.1f cores", rate), Network: "transfers " + checks.Bytes(int64(rate)) + "/s",
 	}[r]
 	if r == Disk && user.Read < user.Written/10 {
 		does = "writes " + checks.Bytes(int64(rate)) + "/s"
@@ -82,7 +82,7 @@ func TakerOf(u host.Usage, r Resource) (Taker, bool) {
 func maintainerIn(u host.Usage) (Taker, bool) {
 	for _, user := range u.Users {
 		if user.MaintainsEtcd() && !isControlPlane(user) {
-			return Taker{user, EtcdBackend, "ran meanwhile"}, true
+			return Taker{user, EtcdBackend, "ran at the same time"}, true
 		}
 	}
 	return Taker{}, false
@@ -135,15 +135,16 @@ func (t Taker) Unit() string {
 // Remedy takes the load off a node, and needs the value {unit}. It has no command that stops a service: that may be the
 // cluster's datastore, or the node's network.
 func (t Taker) Remedy(node string) checks.Remedy {
-	r := checks.Remedy{Title: "stop that process or slow it down", Risk: checks.Disruptive, Where: effect.Node, On: node, Unless: "the cluster depends on it"}
+	r := checks.Remedy{Title: "stop or slow down the competing process", Risk: checks.Disruptive, Where: effect.Node, On: node, Unless: "the cluster depends on that process"}
 	switch {
 	case t.resource == EtcdBackend:
-		r.If, r.Unless = "this process starts the defragmentations", ""
+		r.If, r.Unless = "the process that ran at the same time starts the defragmentations", ""
 		r.Title = "defragment less often, one member at a time, and only when the database is fragmented"
 	case t.user.Pod != "":
-		r.Title = "move that pod's workload off the node, or limit it"
+		r.Title = "move the competing pod's workload off the node, or give that workload resource limits"
 	case t.Unit() != "" && t.resource == CPU:
 		r.Title, r.Command = "limit {unit} to a fifth of a core until the next boot", "systemctl set-property --runtime {unit} CPUQuota=20%"
+		r.Cost.GivesUp = "some of that service's throughput"
 	case t.Unit() != "":
 		r.Title = "stop {unit} or slow it down"
 	}

@@ -16,14 +16,14 @@ func TestTakerOf(t *testing.T) {
 		users         []host.User
 		want, command string
 	}{
-		"the processes of a service add up": {CPU, []host.User{etcd, scan, scan}, "scan.service (process scan) uses 0.6 cores", "systemctl set-property --runtime {unit} CPUQuota=20%"},
+		"the processes of a service add up": {CPU, []host.User{etcd, scan, scan}, "scan.service (process scan) is the largest CPU consumer, at 0.6 cores", "systemctl set-property --runtime {unit} CPUQuota=20%"},
 		"a component uses more":             {CPU, []host.User{etcd, scan}, "", ""},
 		"too little":                        {Disk, []host.User{{Name: "dd", PID: 9, Written: mib}}, "", ""},
 		"another disk":                      {Disk, []host.User{{Name: "dd", PID: 9, Written: 900 * mib, Far: 900 * mib}}, "", ""},
 		"a command in an SSH session": {
 			Disk, []host.User{etcd, {Name: "dd", PID: 9, Owner: in("ssh.service"), Written: 200 * mib}}, "dd (PID 9, unit ssh.service) writes 20.0 MiB/s", "",
 		},
-		"a service runs etcdctl":                 {EtcdBackend, []host.User{etcd, {Name: "etcdctl", Owner: in("tidy.service")}}, "tidy.service (process etcdctl) ran meanwhile", ""},
+		"a service runs etcdctl":                 {EtcdBackend, []host.User{etcd, {Name: "etcdctl", Owner: in("tidy.service")}}, "tidy.service (process etcdctl) ran at the same time", ""},
 		"etcdctl in etcd's pod may be ktriage's": {EtcdBackend, []host.User{{Name: "etcdctl", Owner: etcd.Owner}}, "", ""},
 		"a pod":                                  {Network, []host.User{{Name: "rclone", Owner: host.Owner{Pod: "backup/sync-1"}, Sent: 30 * mib}}, "pod backup/sync-1 (process rclone) transfers 3.0 MiB/s", ""},
 	} {

@@ -41,7 +41,7 @@ func reportUnitDown(p *checks.Pass, n host.Node, u host.Unit) {
 	}
 }
 
-const stoppedOnPurpose = "it was stopped for a restore or other maintenance"
+const stoppedOnPurpose = "the service was stopped for a restore or other maintenance"
 
 // explainByFlaw completes the verdict on a service that is down with the setting for which systemd does not start it.
 // It reports whether there is one.
@@ -52,7 +52,7 @@ func explainByFlaw(p *checks.Pass, v *checks.Verdict, u *host.Unit, outcome syst
 	v.WithCause("not running, because systemd cannot start %s: %s, in %s", u.Name, oneLine(u.Flaw.Text), u.Flaw.File).
 		Blames(condition.ConfigInvalid).Flag(condition.Failure).With("file", u.Flaw.File).Observation.Says = condition.NamesCause
 	repair := checks.Remedy{
-		Title: "correct that setting, and start the service", Command: "vi {file} && systemctl daemon-reload && systemctl restart {unit}",
+		Title: "correct that setting in {file}, and start {unit}", Command: "vi {file} && systemctl daemon-reload && systemctl restart {unit}",
 		Risk: checks.Disruptive, Where: effect.Node, Effect: effect.StartPods,
 	}
 	switch {
@@ -78,7 +78,7 @@ func guardEtcd(p *checks.Pass, role host.Role, start checks.Remedy) checks.Remed
 	if role == host.Etcd {
 		start.Effect = effect.RestartMember
 		if disks, _ := checks.One(p, host.Storage); disks.Etcd == nil { // without its data it may create an empty cluster
-			start.If = strings.TrimPrefix(start.If+" and its data directory is in place", " and ")
+			start.If = strings.TrimPrefix(start.If+" and etcd's data directory is in place", " and ")
 		}
 	}
 	return start
@@ -104,20 +104,20 @@ func unitReason(u host.Unit, run systemd.Run) reason.Reason {
 
 // offerUnitSteps replaces a check's remedies, which are for static pods. It keeps those that the error itself suggested.
 func offerUnitSteps(p *checks.Pass, v *checks.Verdict, u host.Unit, outcome systemd.Outcome) {
-	look := checks.Remedy{Title: "read its log", Command: "{container-log {component} 200}", Risk: checks.ReadOnly}
-	start := checks.Remedy{Title: "start it", Command: "systemctl start {unit}", Risk: checks.Disruptive, Where: effect.Node, Cost: effect.Harmless}
+	look := checks.Remedy{Title: "read the log of {component}", Command: "{container-log {component} 200}", Risk: checks.ReadOnly}
+	start := checks.Remedy{Title: "start {unit}", Command: "systemctl start {unit}", Risk: checks.Disruptive, Where: effect.Node, Cost: effect.Harmless}
 	if outcome == systemd.Stopped || outcome == systemd.NotLogged {
 		start.Unless = stoppedOnPurpose
 	} else {
 		look = checks.Remedy{Title: "show the unit, and which environment files it reads", Command: "systemctl cat {unit}", Risk: checks.ReadOnly, Where: effect.Node}
-		start.Title = "correct what the error names, then restart it; its settings are in " + cmp.Or(checks.List(u.Files, 4), "the unit and its environment files")
+		start.Title = "correct the setting or file that the error names, and restart {unit}; the service's settings are in " + cmp.Or(checks.List(u.Files, 4), "the unit and its environment files")
 		start.Command = "systemctl daemon-reload && systemctl restart {unit}"
 	}
 	if u.Role == host.Runtime { // its settings are not in its unit
 		look = runtimeLog
 		isRepair := func(r checks.Remedy) bool { return r.Role.Or(r.Risk) == checks.Repair }
 		if start.Unless == "" && slices.ContainsFunc(v.Remedies, isRepair) { // the error has its own advice
-			start.Title, start.Then = "restart it", true
+			start.Title, start.Then = "restart {unit}", true
 		}
 	}
 	if u.Masked {

@@ -36,7 +36,7 @@ func DiskUsers(u host.Usage) string {
 		if x.OnEtcdDisk() {
 			text += " on etcd's disk"
 		} else if x.OnOtherDisk() {
-			text += " on another disk than etcd's"
+			text += " on a disk that etcd does not use"
 		}
 		out = append(out, text)
 	}

@@ -22,7 +22,7 @@ func TestUsers(t *testing.T) {
 				{Name: "etcd", PID: 9, Written: 2 * mib, CPU: 2},
 			}},
 			"dd and other short-lived children of sh (PID 10, pod ops/backup-x) wrote 300 MiB on etcd's disk; " +
-				"mysqld (PID 7, unit db.service) wrote 900 MiB and read 500 MiB on another disk than etcd's",
+				"mysqld (PID 7, unit db.service) wrote 900 MiB and read 500 MiB on a disk that etcd does not use",
 			"stress processes under sh (PID 11) used 3.5 cores; mysqld (PID 7, unit db.service) used 0.4 cores",
 		},
 		{

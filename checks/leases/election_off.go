@@ -28,7 +28,7 @@ var ElectionOff = &checks.Check{
 	Remedies: []checks.Remedy{
 		{Title: "compare the replicas' flags", Command: "{args {component} --leader-elect}", Risk: checks.ReadOnly},
 		{
-			Title:   "correct the leader election flags; this restarts the component",
+			Title:   "correct the leader election flags of {component}",
 			Command: "{flags {component} --leader-elect, --leader-elect-resource-name}",
 			Risk:    checks.Disruptive,
 			Where:   effect.Node,

@@ -39,7 +39,7 @@ var Expired = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "delete the lease; otherwise two replicas may lead",
+			Title:   "delete the lease; if its holder still runs, two replicas may then lead",
 			Command: "kubectl -n {ns} delete lease {obj}",
 			Risk:    checks.Dangerous,
 			If:      "the holder is no longer running",
@@ -108,10 +108,10 @@ func (j leaseVerdict) withEffect(effect string) leaseVerdict {
 func weighHolder(p *checks.Pass, l leases.Lease, home leases.Home, at time.Time) leaseVerdict {
 	j := judgeLease(l, at)
 	if stand(l, at) == lost && l.Holder != "" && home.Works {
-		j.reason = fmt.Sprintf("the holder's pod %s is Ready, so it is hung or cannot write", home.Pod)
+		j.reason = fmt.Sprintf("the holder's pod %s is Ready, so the holder is hung or cannot write", home.Pod)
 	}
 	if l.Leftover(at) && home.Pod == "" {
-		j = newLeaseVerdict(checks.Info, "abandoned: not renewed for %s, and its holder has no pod", ago(l.Age(at)))
+		j = newLeaseVerdict(checks.Info, "the lease is abandoned, as it was not renewed for %s and its holder has no pod", ago(l.Age(at)))
 	}
 	if j.status.Bad() && leftBehind(p, l) {
 		j = newLeaseVerdict(checks.OutOfScope, "leftover lease: the component runs with --leader-elect=false")
@@ -119,7 +119,7 @@ func weighHolder(p *checks.Pass, l leases.Lease, home leases.Home, at time.Time)
 	if i, ok := restarted(p, l); ok && j.status == checks.Warning {
 		// A candidate takes it in a moment, or nobody leads then.
 		j = newLeaseVerdict(checks.Info, "holder %s restarted %s ago", l.Host(), ago(max(0, at.Sub(i.Started))))
-		j.effect = fmt.Sprintf("the lease can be acquired once it expires (duration %s)", ago(l.Duration))
+		j.effect = fmt.Sprintf("the %s lease can be acquired once it expires", ago(l.Duration))
 	}
 	if running, ok := strangers(p, l); ok && stand(l, at) == silent {
 		j.status, j.effect = checks.Critical, l.Name+" has no leader"
@@ -127,7 +127,7 @@ func weighHolder(p *checks.Pass, l leases.Lease, home leases.Home, at time.Time)
 	}
 	if d, ok := waitedFor(p, l, at); ok && j.status == checks.Critical && stand(l, at) == lost {
 		j = newLeaseVerdict(checks.Info, "%s has not renewed it for %s", l.Host(), ago(l.Age(at)))
-		j.reason = fmt.Sprintf("all replicas restarted, the first %s ago, and are waiting for it to expire (%s)", ago(d), ago(l.Duration))
+		j.reason = fmt.Sprintf("all replicas restarted, the first %s ago, and are waiting for the %s lease to expire", ago(d), ago(l.Duration))
 	}
 	return j
 }
@@ -145,7 +145,7 @@ func leftBehind(p *checks.Pass, l leases.Lease) bool {
 func judgeLease(l leases.Lease, at time.Time) leaseVerdict {
 	age := ago(l.Age(at))
 	who := l.Host()
-	expiry := fmt.Sprintf("lease expired: %s has not renewed it for %s (duration %s)", who, age, ago(l.Duration))
+	expiry := fmt.Sprintf("expired because %s has not renewed it for %s (a renewal lasts %s)", who, age, ago(l.Duration))
 	switch stand(l, at) {
 	case undated:
 		if l.Holder == "" {
@@ -161,8 +161,8 @@ func judgeLease(l leases.Lease, at time.Time) leaseVerdict {
 		if !l.Core() {
 			s = checks.Info // its own deadline is not known, and only the operator's own work waits
 		}
-		return newLeaseVerdict(s, "%s holds it but has not renewed for %s (lease %s)", who, age, ago(l.Duration)).
-			withEffect(who + " is about to lose it")
+		return newLeaseVerdict(s, "%s holds it but has not renewed it for %s (a renewal lasts %s)", who, age, ago(l.Duration)).
+			withEffect(who + " is about to lose the lease")
 	case released:
 		return newLeaseVerdict(checks.OK, "released %s ago, free for a candidate", age)
 	case lapsed:
@@ -173,7 +173,7 @@ func judgeLease(l leases.Lease, at time.Time) leaseVerdict {
 		if l.Holder == "" {
 			return newLeaseVerdict(s, "released %s ago and not yet acquired", age)
 		}
-		return newLeaseVerdict(s, "%s", expiry).withEffect("no other candidate has acquired it yet")
+		return newLeaseVerdict(s, "%s", expiry).withEffect("no other candidate has acquired the lease yet")
 	}
 	noLeader := l.Name + " has no leader"
 	switch {
@@ -184,7 +184,7 @@ func judgeLease(l leases.Lease, at time.Time) leaseVerdict {
 	case l.Holder == "":
 		return newLeaseVerdict(checks.Info, "it was released %s ago, and no replica has acquired it", age)
 	case l.Age(at) > abandoned:
-		return newLeaseVerdict(checks.Info, "abandoned: %s has not renewed it for %s (lease %s)", who, age, ago(l.Duration))
+		return newLeaseVerdict(checks.Info, "the lease is abandoned, as %s has not renewed it for %s (a renewal lasts %s)", who, age, ago(l.Duration))
 	}
 	return newLeaseVerdict(checks.Warning, "%s", expiry).withEffect(noLeader)
 }

@@ -66,10 +66,10 @@ func flapping(p *checks.Pass) {
 		switch {
 		case changesBetween(h, l) > 1:
 			status, history.Earlier, history.Standing = checks.Warning, changesBetween(h, l)-1, true
-			words = fmt.Sprintf("changed holder %d times during the sample, last to %s", changesBetween(h, l), l.Host())
+			words = fmt.Sprintf("changed holder %d times during the run, most recently to %s", changesBetween(h, l), l.Host())
 		case perHour >= often && since < time.Hour:
 			status = checks.Warning
-			words = fmt.Sprintf("%s in %s, last to %s %s ago", changed(l.Transitions), checks.Span(span), l.Host(), ago(since))
+			words = fmt.Sprintf("%s in %s, most recently to %s %s ago", changed(l.Transitions), checks.Span(span), l.Host(), ago(since))
 		case since < recent && l.Transitions > 0:
 			// An upgrade, a drained node: one change is what there is a standby for.
 			status = checks.Info

@@ -95,7 +95,7 @@ func podTrouble(i cluster.Instance) string {
 		why = "pod " + string(i.Phase)
 	}
 	if i.LastExit != "" {
-		why += ", last exit " + i.LastExit
+		why += " after " + i.LastExit
 	}
 	return why
 }

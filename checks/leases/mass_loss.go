@@ -97,7 +97,7 @@ func massLoss(p *checks.Pass) {
 	for _, l := range lost {
 		names = append(names, l.ID())
 	}
-	v := p.Judge(leases.All, status, "%d leases changed holder within %s, %s ago", len(lost), ago(lost[0].Acquired.Sub(lost[len(lost)-1].Acquired)), ago(when)).
+	v := p.Judge(leases.All, status, "%d leases changed holder %s ago, within %s of each other", len(lost), ago(when), ago(lost[0].Acquired.Sub(lost[len(lost)-1].Acquired))).
 		Note(checks.NoteReason, "the leases are %s", checks.List(names, 3)).
 		Note(checks.NoteReason, "%s", why).
 		Number("leases", float64(len(lost))).Number("ago", when.Seconds())

@@ -33,10 +33,10 @@ func NoLeader(p *checks.Pass, e *leases.Elected) {
 	}
 	if taken(p, e, el, votes) {
 		p.Warn(e.Self(), "lease %s is held by another process, %s", el.lease.ID(), el.lease.Holder).
-			Note(checks.NoteReason, "no replica claims leadership (%d asked)", votes.asked).
+			Note(checks.NoteReason, "ktriage asked %s, and found none that claims leadership", checks.Count(votes.asked, "replica")).
 			Saw(leases.Leases, "holder", el.lease.Holder, "", "").Observes(condition.LeaseTaken).
 			OnlyRemedy(checks.Remedy{
-				Title:   "identify the holder; a second scheduler or controller manager needs its own lease name",
+				Title:   "identify the lease's holder; a second scheduler or controller manager needs its own lease name",
 				Command: "kubectl -n kube-system get lease {component} -o yaml --show-managed-fields",
 				Risk:    checks.ReadOnly,
 			})
@@ -53,7 +53,7 @@ func NoLeader(p *checks.Pass, e *leases.Elected) {
 	case silent:
 		v = silence(p, e.Self(), el, votes)
 	case lapsed:
-		v = p.Warn(e.Self(), "no leader yet: %s", lastOf(el))
+		v = p.Warn(e.Self(), "there is no leader yet, as %s", lastOf(el))
 		if _, ok := restarted(p, el.lease); ok {
 			v.Status = checks.Info
 			v.Note(checks.NoteReason, "the holder has restarted and can reacquire the lease once it expires")
@@ -63,10 +63,10 @@ func NoLeader(p *checks.Pass, e *leases.Elected) {
 			// It may lead, with a clock that runs behind, or hang. It is alive.
 			v = p.Warn(e.Self(), "%s claims leadership, but %s", checks.List(votes.leaders, 3), lastOf(el))
 		} else if waited, ok := waitedFor(p, el.lease, el.held.At); ok {
-			v = p.Info(e.Self(), "no leader yet: %s", lastOf(el)).
+			v = p.Info(e.Self(), "there is no leader yet, as %s", lastOf(el)).
 				Note(checks.NoteReason, "all replicas restarted, the first %s ago, and are waiting for the lease to expire", ago(waited))
 		} else {
-			v = p.Critical(e.Self(), "no leader: %s", lastOf(el))
+			v = p.Critical(e.Self(), "there is no leader, as %s", lastOf(el))
 		}
 	default:
 		v = p.OK(e.Self(), "%s is the leader and renewed its lease %s ago", el.lease.Host(), ago(age))
@@ -101,20 +101,20 @@ func allStandBy(p *checks.Pass, e *leases.Elected, v votes) bool {
 
 // silence judges a lease that is not renewed and may not be taken for long yet.
 func silence(p *checks.Pass, t collectors.Target, el election, v votes) *checks.Verdict {
-	last := fmt.Sprintf("%s, and its duration is %s", lastOf(el), ago(el.lease.Duration))
+	last := fmt.Sprintf("%s (a renewal lasts %s)", lastOf(el), ago(el.lease.Duration))
 	if len(v.leaders) > 0 {
 		return p.Warn(t, "%s claims leadership, but %s", checks.List(v.leaders, 3), last)
 	}
 	if run, ok := strangers(p, el.lease); ok {
 		// Without the replicas' own word that they stand by, the holder is not proven gone, so nothing offers to clear the Lease.
-		return p.Critical(t, "no leader: %s", last).
+		return p.Critical(t, "there is no leader, as %s", last).
 			WithEffect("the running replicas (%s) cannot acquire the lease until it expires", checks.List(run, 3))
 	}
 	if v.asked > 0 && v.asked == v.answered && v.electing == v.asked && v.never {
-		return p.Critical(t, "no leader, according to %s", checks.Count(v.asked, "instance")).
+		return p.Critical(t, "there is no leader, according to %s", checks.Count(v.asked, "instance")).
 			Note(checks.NoteReason, "%s", last)
 	}
-	return p.Warn(t, "possibly no leader: %s", last)
+	return p.Warn(t, "there may be no leader, as %s", last)
 }
 
 // byClaims judges where there is no lease to go by.
@@ -136,7 +136,7 @@ func byClaims(p *checks.Pass, e *leases.Elected, el election, v votes) {
 		if el.gap == nil {
 			s = checks.Critical // no candidate was able to make a lease
 		}
-		p.Judge(e.Self(), s, "no leader: none of %s claimed leadership in both samples", checks.Count(v.asked, "instance")).
+		p.Judge(e.Self(), s, "there is no leader, as none of %s claimed leadership throughout the run", checks.Count(v.asked, "instance")).
 			Note(checks.NoteCaveat, "the Lease could not be read (%s)", why.Reason).
 			Record(e.Claims, v.leaderCount())
 	default:

@@ -26,17 +26,17 @@ func orphaned(p *checks.Pass, e *leases.Elected, el election, v votes) (why stri
 		return "", false
 	}
 	if replicas, ok := strangers(p, l); ok && l.Silent(el.held.At) { // a holder elsewhere may have a long retry period
-		return fmt.Sprintf("%q is none of the replicas (%s)", l.Host(), checks.List(replicas, 3)), true
+		return fmt.Sprintf("the holder %q is not a known replica (the component runs on %s)", l.Host(), checks.List(replicas, 3)), true
 	}
 	if i, ok := restarted(p, l); ok {
-		return fmt.Sprintf("the process on %s has restarted since, %s ago, under a new identity", l.Host(), ago(el.held.At.Sub(i.Started))), true
+		return fmt.Sprintf("the process on %s restarted %s ago, and now has a new identity", l.Host(), ago(el.held.At.Sub(i.Started))), true
 	}
 	return "", false
 }
 
 func reportOrphaned(p *checks.Pass, e *leases.Elected, el election, why string) {
 	l, age := el.lease, el.lease.Age(el.held.At)
-	v := p.Critical(e.Self(), "no leader: Lease %s stays valid for up to %s, but its holder %q has not renewed it for %s", l.ID(), ago(l.Duration), l.Host(), ago(age)).
+	v := p.Critical(e.Self(), "there is no leader, because Lease %s stays valid for %s although its holder %q has not renewed it for %s", l.ID(), ago(l.Duration), l.Host(), ago(age)).
 		Note(checks.NoteReason, "%s", why).WithEffect("no replica can lead until the Lease expires").
 		Saw(leases.Leases, "holder", l.Holder, "", "").
 		SawAmount(leases.Leases, "renewed", checks.SpanOf(age).As("%s ago", ago(age)), ageOf(usual), leaseSource).
@@ -49,8 +49,8 @@ func reportOrphaned(p *checks.Pass, e *leases.Elected, el election, why string) 
 func release(l leases.Lease) checks.Remedy {
 	r := checks.Remedy{
 		Title:  "clear the Lease's holderIdentity, so that a replica acquires it",
-		Unless: "that holder still runs elsewhere, which would give two leaders",
-		Risk:   checks.Disruptive, Effect: effect.Unrelated,
+		Unless: "the holder still runs elsewhere, because two replicas would then lead",
+		Risk:   checks.Disruptive, Effect: effect.Unrelated, Cost: effect.Cost{GivesUp: "the present holder's claim on the Lease"},
 	}
 	if command.Usable(l.Namespace) && command.Usable(l.Name) {
 		patch := fmt.Sprintf(`[{"op":"test","path":"/spec/renewTime","value":%q},{"op":"replace","path":"/spec/holderIdentity","value":""}]`,

@@ -28,6 +28,7 @@ var Split = &checks.Check{
 		{
 			Title:   "restart the replica that does not hold the lease",
 			Command: "{restart {component}}",
+			Cost:    effect.Cost{Restarts: "that replica"},
 			Risk:    checks.Disruptive,
 			Where:   effect.Node,
 		},
@@ -68,7 +69,7 @@ func split(p *checks.Pass, e *leases.Elected) {
 	}
 	switch {
 	case len(both) > 1:
-		saw(p.Critical(e.Self(), "split brain: %s claimed leadership in both samples", checks.List(both, 3)).Mark("split"))
+		saw(p.Critical(e.Self(), "split brain: %s claimed leadership throughout the run", checks.List(both, 3)).Mark("split"))
 	case missing != nil:
 		p.Unknown(e.Self(), missing)
 	case electing < 2:
@@ -76,7 +77,7 @@ func split(p *checks.Pass, e *leases.Elected) {
 	case len(lead) > 1:
 		// The instances are not asked in the same moment: the lease may have
 		// changed hands in between.
-		saw(p.OK(e.Self(), "%s claimed leadership in the last sample only: possibly a leader change", checks.List(lead, 3)))
+		saw(p.OK(e.Self(), "%s claimed leadership only at the end of the run, possibly in a leader change", checks.List(lead, 3)))
 	default:
 		saw(p.OK(e.Self(), "%d of %s claims leadership", len(lead), checks.Count(electing, "instance")))
 	}

@@ -98,7 +98,7 @@ var (
 	}
 )
 
-const hotFinding = "op (app) keeps rewriting configmaps shop/state: 200 writes in a minute"
+const hotFinding = "op (app) keeps rewriting configmaps shop/state (200 writes in a minute)"
 
 func TestAuditPatterns(t *testing.T) {
 	// The background traffic ends at minute 5.
@@ -112,13 +112,13 @@ func TestAuditPatterns(t *testing.T) {
 	for want, extra := range map[string][]traffic{
 		"":                      nil,
 		"warning " + hotFinding: {hot, received},
-		"info " + hotFinding + "; ended: not repeated in the following 2h 2m": {past},
-		"warning " + strings.Replace(hotFinding, "200", "190", 1):             {peak, slower},
-		"warning op (app) churns events: up to 3000 writes a minute for 5 minutes": {
+		"info " + hotFinding + "; ended: it did not come back in the following 2h 2m": {past},
+		"warning " + strings.Replace(hotFinding, "200", "190", 1):                     {peak, slower},
+		"warning op (app) churns events with up to 3000 writes a minute for 5 minutes": {
 			{user: "op", verb: "create", resource: "events", name: "#", perMinute: 3000, minutes: 5}},
 		"warning hog (app) took 100% of server time to list pods; 100 requests were throttled (429) in a minute, " +
-			"90 of them from victim (app)\nwarning hog (app) repeats expensive LISTs of pods: 60 in a minute, " +
-			checks.Seconds(2) + " on average": {
+			"90 of them from victim (app)\nwarning hog (app) repeats expensive LISTs of pods (60 in a minute, which take " +
+			checks.Seconds(2) + " on average)": {
 			{user: "hog", verb: "list", resource: "pods", perMinute: 60, start: 4, took: 3 * time.Second,
 				annotations: `"apiserver.latency.k8s.io/apf-queue-wait":"1s"`},
 			{user: "victim", verb: "get", resource: "pods", code: 429, start: 4, perMinute: 90, took: 15 * time.Second}},
@@ -126,11 +126,11 @@ func TestAuditPatterns(t *testing.T) {
 		"warning 90 requests were throttled (429) in a minute, 90 of them from victim (app)": {
 			{user: "busy", verb: "get", resource: "pods", start: 3, perMinute: 60, took: 2 * time.Second},
 			{user: "victim", verb: "get", resource: "pods", code: 429, start: 3, perMinute: 90}},
-		"warning 10.0.0.7 (app) fails authentication (401): 80 requests in a minute": {
+		"warning 10.0.0.7 (app) fails authentication (401) on 80 requests in a minute": {
 			{verb: "get", resource: "pods", code: 401, stage: "ResponseStarted", start: 3, perMinute: 80}},
-		"warning ci (app) lacks the RBAC permission to list secrets (403): 80 requests in a minute": {
+		"warning ci (app) lacks the RBAC permission to list secrets, and got 403 on 80 requests in a minute": {
 			{user: "ci", verb: "list", resource: "secrets", code: 403, start: 3, perMinute: 80}},
-		"info ci (app) calls the deprecated API v1 widgets (removed in 1.40): 2 requests": {
+		"info ci (app) calls the deprecated API v1 widgets (removed in 1.40) in 2 requests": {
 			{user: "ci", verb: "get", resource: "widgets", perMinute: 2,
 				annotations: `"k8s.io/deprecated":"true","k8s.io/removed-release":"1.40"`}},
 	} {

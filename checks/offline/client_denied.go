@@ -39,17 +39,17 @@ func judgeDenied(p *checks.Pass, s audit.Summary) {
 	var found offenders
 	for _, b := range s.Unauthenticated {
 		if perSecond(b) >= p.At(deniedRate) {
-			found.add(b, condition.AuthnFailing, "%s fails authentication (401): %d requests in a minute", b.Client, b.Requests)
+			found.add(b, condition.AuthnFailing, "%s fails authentication (401) on %d requests in a minute", b.Client, b.Requests)
 		}
 	}
 	for _, b := range s.Forbidden {
 		switch {
 		case perSecond(b) < p.At(deniedRate), b.Client.User == audit.AllNodes:
 		case b.Client.IsAnonymous():
-			found.add(b, condition.Anomaly, "%s is not logged in, so it may not %s (403): %d requests in a minute", b.Client, b.Subject, b.Requests)
+			found.add(b, condition.Anomaly, "%s is not logged in, so it is not allowed to %s, and got 403 on %d requests in a minute", b.Client, b.Subject, b.Requests)
 		default:
 			// Not RBACDenied: one client's missing permission does not explain another's failure.
-			found.add(b, condition.Anomaly, "%s lacks the RBAC permission to %s (403): %d requests in a minute",
+			found.add(b, condition.Anomaly, "%s lacks the RBAC permission to %s, and got 403 on %d requests in a minute",
 				b.Client, b.Subject, b.Requests)
 		}
 	}

@@ -38,7 +38,7 @@ func judgeDeprecated(p *checks.Pass, s audit.Summary) {
 		return
 	}
 	first := s.Deprecated[0]
-	v := p.Info(auditTarget, "%s calls the deprecated API %s: %s", first.Client, first.Subject, checks.Count(first.Requests, "request")).
+	v := p.Info(auditTarget, "%s calls the deprecated API %s in %s", first.Client, first.Subject, checks.Count(first.Requests, "request")).
 		About(auditSubject)
 	for _, b := range s.Deprecated[1:] {
 		v.Saw(offline.Audit, b.Client.String(), b.Subject+": "+checks.Count(b.Requests, "request"), "", "")

@@ -46,7 +46,7 @@ func judgeLists(p *checks.Pass, s audit.Summary) {
 	var found offenders
 	for _, b := range s.ExpensiveLists {
 		if b.Weight >= p.At(listTime) && b.Requests >= minLists {
-			found.add(b, condition.ExpensiveLists, "%s repeats expensive LISTs of %s: %d in a minute, %s on average",
+			found.add(b, condition.ExpensiveLists, "%s repeats expensive LISTs of %s (%d in a minute, which take %s on average)",
 				b.Client, b.Subject, b.Requests, checks.Seconds(b.Weight/float64(b.Requests)))
 		}
 	}

@@ -62,12 +62,12 @@ func judgeWrites(p *checks.Pass, s audit.Summary) {
 			lasts = b.Minutes >= rolloutMinutes
 		}
 		if lasts && perSecond(b) >= p.At(objectRate) {
-			found.add(b, condition.WriteFlood, "%s keeps rewriting %s: %d writes in a minute", b.Client, b.Subject, b.Requests)
+			found.add(b, condition.WriteFlood, "%s keeps rewriting %s (%d writes in a minute)", b.Client, b.Subject, b.Requests)
 		}
 	}
 	for _, b := range s.ResourceWrites {
 		if !b.Client.BuiltIn() && b.Minutes >= resourceMinutes && perSecond(b) >= p.At(resourceRate) {
-			found.add(b, condition.WriteFlood, "%s churns %s: up to %d writes a minute for %d minutes",
+			found.add(b, condition.WriteFlood, "%s churns %s with up to %d writes a minute for %d minutes",
 				b.Client, b.Subject, b.Requests, b.Minutes)
 		}
 	}

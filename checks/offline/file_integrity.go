@@ -22,7 +22,7 @@ var fileIntegrity = &checks.Check{
 	Needs:     []collectors.Any{offline.Databases},
 	Remedies: []checks.Remedy{
 		{
-			Title:   "keep this file, do not restore from it, and see whether the members have quorum",
+			Title:   "check whether the members have quorum; keep the corrupt file, but do not restore from it",
 			Command: "{ktriage etcd status}",
 			Risk:    checks.ReadOnly,
 		},

@@ -34,10 +34,10 @@ func TestRealAuditLog(t *testing.T) {
 	}
 	// The counts are jq's.
 	const want = `warning 171 requests were throttled (429) in a minute, 171 of them from greedy (dashboard)
-warning lister (inventory) repeats expensive LISTs of configmaps: 118 in a minute, 405ms on average
-warning writer (state-sync) keeps rewriting configmaps ops/state: 361 writes in a minute
-warning 10.77.0.1 (old-agent) fails authentication (401): 117 requests in a minute
-info legacy (status-page) calls the deprecated API v1 endpoints: 12 requests`
+warning lister (inventory) repeats expensive LISTs of configmaps (118 in a minute, which take 405ms on average)
+warning writer (state-sync) keeps rewriting configmaps ops/state (361 writes in a minute)
+warning 10.77.0.1 (old-agent) fails authentication (401) on 117 requests in a minute
+info legacy (status-page) calls the deprecated API v1 endpoints in 12 requests`
 	got := strings.ReplaceAll(findings(t, healthy+realLog(t, "clients")), "system:serviceaccount:ops:", "")
 	if got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)

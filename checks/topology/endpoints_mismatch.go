@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 //go:embed endpoints_mismatch.md
@@ -70,10 +71,10 @@ func endpointsMismatch(p *checks.Pass) {
 	case withPods == 0:
 		p.Nothing(t, "no API server runs as a pod with which to compare")
 	case f.Listed == 0:
-		p.Critical(t, "no endpoints, although kube-apiserver has %s", checks.Count(withPods, "pod")).About(service).WithEffect("pods cannot reach the API").
+		p.Critical(t, "there are no endpoints, although kube-apiserver has %s", checks.Count(withPods, "pod")).About(service).WithEffect("pods cannot reach the API").
 			Record(apiserver.Instances, endpoints).Mark("empty").Observes(condition.APIEndpointsEmpty)
 	case len(stale) > 0:
-		p.Warn(t, "stale endpoint %s has no API server pod", strings.Join(stale, ", ")).About(service).
+		p.Warn(t, "no API server pod runs at the stale endpoint %s", phrase.Or(stale)).About(service).
 			WithEffect("connections to that endpoint fail").With(condition.Address, stale...).
 			Saw(apiserver.Instances, "endpoints without a pod", strings.Join(stale, ", "), "", "")
 	case len(left) > 0:

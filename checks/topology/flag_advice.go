@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/majority"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 // A difference is how instances disagree on one flag.
@@ -54,27 +55,29 @@ func (d difference) remedy() checks.Remedy {
 	}
 	state, stateful := cluster.LookupStatefulFlag(d.flag)
 	_, disputed := majority.Of(d.has, len(d.has), func(i cluster.Instance) string { return common(i, d.flag) })
-	var caution string
-	if state.Caution != "" {
+	var before, caution string
+	if first, ok := strings.CutPrefix(state.Caution, "first "); ok {
+		before = "before you change --" + d.flag + ", " + first + "; then "
+	} else if state.Caution != "" {
 		caution = "; " + state.Caution
 	}
 	excluded := slices.DeleteFunc(slices.Clone(d.lacks), func(i cluster.Instance) bool { return i.Flag(state.Excludes, "") == "" })
 	switch {
 	case len(excluded) > 0:
-		return decide("do not add --%s on %s, which would not start with --%s too: write one configuration that accepts "+
+		return decide("do not add --%s on %s, which would not start with --%s too; write one configuration that accepts "+
 			"all %s, and switch to it one node at a time", d.flag, names(excluded), state.Excludes, state.Dependents)
 	case state.Spread != cluster.Unique && len(disputed) == 0:
-		return edit("add --%s on %s as on %s, one node at a time, with a copy of any file that it names and its volume; "+
-			"keep it on %[3]s, as %s depend on it%s", d.flag, names(d.lacks), names(d.has), state.Dependents, caution)
+		return edit("%sadd --%s on %s with the value that %s has, one node at a time; also copy any file that the flag names, and add its volume; "+
+			"do not remove the flag from %[4]s, because %[5]s depend on it%[6]s", before, d.flag, names(d.lacks), names(d.has), state.Dependents, caution)
 	case state.Spread == cluster.Extensible:
-		return edit("extend --%s or its file on %s, one node at a time, to hold the entries of all of them; "+
-			"remove none, as %s depend on them%s", d.flag, names(slices.Concat(d.has, d.lacks)), state.Dependents, caution)
+		return edit("%sextend --%s or its file on %s, one node at a time, so that each has the entries of all these nodes; "+
+			"do not remove an entry, because %s depend on them%s", before, d.flag, names(slices.Concat(d.has, d.lacks)), state.Dependents, caution)
 	case stateful:
-		return decide("find out the value of --%s with which %s were created, keep that value and give it to the "+
-			"other instances; a majority does not prove it right", d.flag, state.Dependents)
+		return decide("find out the value of --%s with which %s were created; give that value to every instance; "+
+			"the majority's value is not necessarily the right one", d.flag, state.Dependents)
 	case len(d.most) > 0:
 		if path.IsAbs(d.most[0].Flag(d.flag, "")) {
-			caution = ", with a copy of its file and its volume"
+			caution = "; also copy the file that the flag names, and add its volume"
 		}
 		align := edit("make --%s on %s match %s%s", d.flag, names(d.odd), names(d.most), caution)
 		align.Unless = "a change is being rolled out"
@@ -90,7 +93,7 @@ func reportDrift(p *checks.Pass, t collectors.Target, status checks.Status, is [
 		v.Note(checks.NoteReason, "%s", compare(is, flags[1]))
 	}
 	if len(flags) > 2 {
-		v.Note(checks.NoteReason, "the instances also differ in --%s", strings.Join(flags[2:], ", --"))
+		v.Note(checks.NoteReason, "the instances also differ in %s", phrase.And(strings.Fields("--"+strings.Join(flags[2:], " --"))))
 	}
 	return v
 }

@@ -93,7 +93,7 @@ func describeChange(v *checks.Verdict, x sibling.Change, now time.Time) {
 	ago := checks.Span(max(now.Sub(x.Changed), 0))
 	cause := describeSetting(x, ago)
 	if x.Pending {
-		cause = "would not survive a restart: it " + cause
+		cause = "would not survive a restart, because it " + cause
 	}
 	if len(x.Nodes) > 1 {
 		cause = "on " + checks.List(x.Nodes, 3) + " " + cause
@@ -105,9 +105,9 @@ func describeChange(v *checks.Verdict, x sibling.Change, now time.Time) {
 	switch {
 	case x.Changed.IsZero(), x.Edit == setup.Touched:
 	case x.Loaded:
-		v.Note(checks.NoteReason, "%s was loaded %s ago", cmp.Or(x.File, "its configuration"), ago)
+		v.Note(checks.NoteReason, "%s was loaded %s ago", cmp.Or(x.File, "the configuration"), ago)
 	default:
-		v.Note(checks.NoteReason, "%s was changed %s ago", cmp.Or(x.File, "its manifest"), ago)
+		v.Note(checks.NoteReason, "%s was changed %s ago", cmp.Or(x.File, "the manifest"), ago)
 	}
 }
 
@@ -121,24 +121,46 @@ func describeSetting(x sibling.Change, ago string) string {
 	case x.Edit == setup.Touched:
 		return fmt.Sprintf("depends on %s, which was changed %s ago", x.File, ago)
 	case x.Aspect == sibling.MountPaths && x.Value == "":
-		return fmt.Sprintf("has no volumeMount for %s, unlike %s", x.Name, source)
+		return fmt.Sprintf("has no volumeMount for %s%s", x.Name, whereas(source, sibling.IsSet))
 	case x.Aspect == sibling.MountPaths:
-		return fmt.Sprintf("has a volumeMount for %s, unlike %s", x.Name, source)
-	case x.Value == "" && x.Others == sibling.IsSet:
-		return fmt.Sprintf("has no %s, unlike %s", x.Name, source)
+		return fmt.Sprintf("has a volumeMount for %s%s", x.Name, whereas(source, ""))
 	case x.Value == "":
-		return fmt.Sprintf("has no %s, unlike %s (%s)", x.Name, source, good)
+		return fmt.Sprintf("has no %s%s", x.Name, whereas(source, good))
 	case x.Others == "" && (source == sibling.UnitFile || source == sibling.Upstream):
 		return fmt.Sprintf("has %s=%s in %s", x.Name, value, x.File)
 	case x.Aspect.IsOfService():
-		return fmt.Sprintf("has %s=%s in %s, unlike %s (%s)", x.Name, value, x.File, source, cmp.Or(good, "not set"))
+		return fmt.Sprintf("has %s=%s in %s%s", x.Name, value, x.File, whereas(source, good))
 	case x.Aspect == sibling.HostPaths:
-		return fmt.Sprintf("mounts the hostPath %s at %s, unlike %s (%s)", value, x.Name[strings.Index(x.Name, "/"):], source, cmp.Or(good, "no such mount"))
+		return fmt.Sprintf("has the hostPath %s for its mount at %s%s", value, x.Name[strings.Index(x.Name, "/"):], whereas(source, good))
 	case x.Aspect == sibling.Flags:
-		return fmt.Sprintf("has %s=%s, unlike %s (%s)", x.Name, value, source, cmp.Or(good, "not set"))
+		return fmt.Sprintf("has %s=%s%s", x.Name, value, whereas(source, good))
 	default:
-		return fmt.Sprintf("has %s: %s, unlike %s (%s)", x.Name, value, source, cmp.Or(good, "not set"))
+		return fmt.Sprintf("has %s: %s%s", x.Name, value, whereas(source, good))
 	}
+}
+
+// whereas continues a sentence about a setting with the value that it has elsewhere, which is empty if it is not set there.
+func whereas(source, good string) string {
+	var set, unset, valued string
+	switch source {
+	case sibling.Kubeadm:
+		set, unset, valued = ", which kubeadm sets", ", which kubeadm does not set", ", but kubeadm sets it to %s"
+	case sibling.LastHealthy:
+		set, unset, valued = ", which was set in "+source, ", which was not set in "+source, ", but it was %s in "+source
+	case sibling.Upstream:
+		set, unset, valued = ", which is set by default", ", which is not set by default", ", but the default is %s"
+	case sibling.UnitFile:
+		set, unset, valued = ", which "+source+" sets", ", which "+source+" does not set", ", but "+source+" has %s"
+	default:
+		set, unset, valued = ", which is set on "+source, ", which is not set on "+source, ", but it is %s on "+source
+	}
+	switch good {
+	case "":
+		return unset
+	case sibling.IsSet:
+		return set
+	}
+	return strings.Replace(valued, "%s", good, 1)
 }
 
 // mentions lists how an error would refer to a change: by the setting's name, or by the part of its value that is new.

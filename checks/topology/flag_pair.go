@@ -23,8 +23,8 @@ var FlagPair = &checks.Check{
 	Observes:  condition.ConfigChanged,
 	Needs:     []collectors.Any{cluster.Instances},
 	Remedies: []checks.Remedy{
-		{Title: "show its flags", Command: "{args {component}}", Risk: checks.ReadOnly},
-		{Title: "add the missing flag to its manifest", Risk: checks.Disruptive},
+		{Title: "show the flags of {component}", Command: "{args {component}}", Risk: checks.ReadOnly},
+		{Title: "add the missing flag to the component's manifest", Risk: checks.Disruptive},
 	},
 	Run: flagPair,
 }
@@ -51,7 +51,7 @@ func flagPair(p *checks.Pass) {
 				serves, _ := setup.Serves(program, lacks)
 				t := collectors.Target{Component: collectors.Topology, Name: string(program) + "/" + i.Name() + "/" + lacks, Node: i.Node}
 				v := p.Warn(t, "has --%s but no --%s", has, lacks).SaidOf(subject.Process(program, i.Name())).
-					WithEffect("it has no usable certificate").With(condition.FlagName, lacks, has)
+					WithEffect("a certificate cannot be used without its key, nor a key without its certificate").With(condition.FlagName, lacks, has)
 				setup.Suspect{Setting: "--" + lacks, Serves: serves, Needed: true, Edit: setup.Removed}.Mark(v).
 					On(program, i.Node).With(condition.Component, string(program))
 			}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/lastwords"
 	"github.com/ktriage/ktriage/collectors/routes"
@@ -34,11 +35,12 @@ var KubeProxy = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title: "correct what the error names, in kube-proxy's ConfigMap, DaemonSet or RBAC",
+			Title: "correct the setting that the error names in kube-proxy's ConfigMap, DaemonSet or RBAC",
 			Risk:  checks.Disruptive,
 		},
 		{
-			Title:   "restart kube-proxy on every node",
+			Title:   "restart kube-proxy",
+			Cost:    effect.Cost{Restarts: "the kube-proxy pod on every node"},
 			Then:    true,
 			Command: "kubectl -n kube-system rollout restart daemonset kube-proxy",
 			Risk:    checks.Disruptive,
@@ -90,7 +92,7 @@ func kubeProxy(p *checks.Pass) {
 			v.Saw(routes.Proxies, "Event", proxy.Warning, "", "")
 		}
 		if command.Usable(proxy.Pod) {
-			v.Remedy(checks.Remedy{Title: "read its log", Command: "kubectl -n kube-system logs " + command.Quote(proxy.Pod) + " --tail=30", Risk: checks.ReadOnly})
+			v.Remedy(checks.Remedy{Title: "read kube-proxy's log", Command: "kubectl -n kube-system logs " + command.Quote(proxy.Pod) + " --tail=30", Risk: checks.ReadOnly})
 		}
 	}
 }

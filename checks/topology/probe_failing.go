@@ -100,7 +100,7 @@ func probeFailing(p *checks.Pass) {
 				}
 				bad++
 				t := collectors.Target{Component: collectors.Topology, Name: "pod/" + i.Pod, Node: i.Node}
-				v := p.Warn(t, "probe failed %s, most recently %s ago", checks.Times(e.Count), checks.Span(age)).Quoting(e.Message).
+				v := p.Warn(t, "a probe failed %s, most recently %s ago", checks.Times(e.Count), checks.Span(age)).Quoting(e.Message).
 					SawAmount(topology.Probes, "failures", checks.CountOf(e.Count), checks.CountOf(8).As("8 in a row"), probeSource).On(condition.Program(r), i.Node)
 				if strings.HasSuffix(e.Message, "statuscode: 401") && i.Flag("anonymous-auth", "") == "false" {
 					reason.AnonymousOff(v)

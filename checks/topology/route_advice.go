@@ -31,7 +31,7 @@ func (f routeFault) quoteRules(v *checks.Verdict) {
 		v.Quote(checks.Quote{Text: rule, Writer: "iptables"})
 	}
 	if len(rules) > most {
-		v.Note(checks.NoteDetail, "%d rules are in the way", len(rules))
+		v.Note(checks.NoteDetail, "%d firewall rules block these connections", len(rules))
 	}
 }
 

@@ -87,13 +87,13 @@ func judgeEndpoint(p *checks.Pass, m routeMap, addr string, faults []routeFault)
 		return false
 	case sum.Dead():
 		var reason string
-		state, fix := "is down", "start or repair what serves "+addr+" (HAProxy, keepalived, kube-vip or a cloud load balancer), with the backends "
+		state, fix := "is down", "start or repair what serves "+addr+" (HAProxy, keepalived, kube-vip or a cloud load balancer); its backends must be "
 		if sum.Failure == collectors.TLSTimeout || sum.Failure == collectors.ConnClosed { // something accepted the connection
-			state = "listens but passes nothing on"
-			reason = "its connection limit may be reached, or it finds no healthy backend"
-			fix = "compare the open connections of the load balancer at " + addr + " with its limit (maxconn in HAProxy), and correct its health check of the backends "
+			state = "accepts connections but does not forward them"
+			reason = "the load balancer may have reached its connection limit, or may find no healthy backend"
+			fix = "compare the open connections of the load balancer at " + addr + " with its limit (maxconn in HAProxy); also correct its health check, for the backends "
 		}
-		v = p.Critical(target, "the load balancer or virtual IP at %s %s: every connection %s", addr, state, stage(sum.Failure)).
+		v = p.Critical(target, "the load balancer or virtual IP at %s %s, so every connection %s", addr, state, stage(sum.Failure)).
 			Note(checks.NoteReason, "%s", reason).Flag(condition.Most)
 		if len(sources) == 1 && sum.Failure != collectors.ConnRefused && sum.Failure != collectors.ConnClosed {
 			v.Flag(condition.Inferred) // or the one source's own route to it

@@ -93,7 +93,7 @@ func reportFault(p *checks.Pass, m routeMap, f routeFault) {
 		if slices.ContainsFunc(f.breaks, func(b routeBreak) bool { return b.SmallPackets }) {
 			how = "and completes with small packets"
 		}
-		v = p.Warn(t, "path MTU: large packets are lost %s", f.ends()).WithEffect("%s", f.isolation(m)).
+		v = p.Warn(t, "large packets are lost %s, because they exceed the path MTU", f.ends()).WithEffect("%s", f.isolation(m)).
 			Note(checks.NoteDetail, "on %s, TCP connects, but the TLS handshake stalls, %s", f.ports(), how).Observes(condition.PathMTU)
 		f.quoteRules(v)
 		f.adviseMTU(v, m)
@@ -103,7 +103,7 @@ func reportFault(p *checks.Pass, m routeMap, f routeFault) {
 	case otherAddress:
 		t.Name += "/listen"
 		v = p.Warn(t, "listens only on %s", first.listens).SaidOf(subject.Process(condition.Program(program(first.Service)), f.node)).
-			WithEffect("connections to %s from %s are refused", first.Addr, withAnd(machines(f.others()))).
+			WithEffect("connections to %s from %s are refused", first.Addr, machines(f.others())).
 			OnlyRemedy(
 				checks.Remedy{Title: "list the listening addresses", Command: "ss -ltnp", Risk: checks.ReadOnly, Where: effect.Node},
 				checks.Remedy{Title: fmt.Sprintf("configure %s to listen on %s", program(first.Service), first.Addr), Where: effect.Node, Risk: checks.Disruptive})
@@ -114,7 +114,7 @@ func reportFault(p *checks.Pass, m routeMap, f routeFault) {
 			Observes(condition.DNSFailing).OnlyRemedy(
 			checks.Remedy{Title: "see how the name is resolved", Command: "cat /etc/hosts /etc/resolv.conf", Risk: checks.ReadOnly, Where: effect.Node},
 			checks.Remedy{Title: "restore the DNS record of " + name + ", or its line in /etc/hosts", Risk: checks.Disruptive},
-			checks.Remedy{Title: "resolve it", Command: "getent hosts " + command.Quote(name), Risk: checks.ReadOnly, Where: effect.Node, Role: checks.Verify})
+			checks.Remedy{Title: "check that the name resolves", Command: "getent hosts " + command.Quote(name), Risk: checks.ReadOnly, Where: effect.Node, Role: checks.Verify})
 		v.Observation.Says = condition.NamesCause
 	case noServer:
 		t.Name += "/kubeconfig"
@@ -164,15 +164,6 @@ func program(s connection.Service) string {
 	return string(s)
 }
 
-// withAnd puts "and" before the last name of a list, so that the words after it are not read as part of that name.
-func withAnd(list string) string {
-	last := strings.LastIndex(list, ", ")
-	if last < 0 || strings.Contains(list, " and ") {
-		return list
-	}
-	return list[:last] + " and " + list[last+len(", "):]
-}
-
 func machines(nodes []string) string {
 	names := slices.Compact(slices.Sorted(slices.Values(nodes)))
 	if len(names) > 0 && names[0] == "" {
@@ -192,10 +183,12 @@ func (f routeFault) others() (out []string) {
 }
 
 func (f routeFault) ends() string {
-	node, others := machines([]string{f.node}), withAnd(machines(f.others()))
+	node, others := machines([]string{f.node}), machines(f.others())
 	inbound := slices.ContainsFunc(f.breaks, func(b routeBreak) bool { return b.From != f.node })
 	outbound := slices.ContainsFunc(f.breaks, func(b routeBreak) bool { return b.From == f.node && b.To != f.node })
 	switch {
+	case inbound && outbound && len(f.others()) > 1:
+		return "between " + node + " and each of " + others
 	case inbound && outbound:
 		return "between " + node + " and " + others
 	case inbound:
@@ -220,7 +213,7 @@ func (f routeFault) ports() string {
 func (f routeFault) symptom(m routeMap) string {
 	i := slices.IndexFunc(f.breaks, func(b routeBreak) bool { return b.Dead() })
 	if i < 0 {
-		return "a share of the packets is dropped"
+		return "some of the packets are dropped"
 	}
 	switch b := f.breaks[i]; {
 	case m.reachedByOthers(b.Attempt) || m.serves(b.Attempt):
@@ -244,5 +237,5 @@ func (f routeFault) isolation(m routeMap) string {
 	if !m.leaderless(f.node) || len(peers) == 0 || len(peers) == 1 && !othersLead {
 		return ""
 	}
-	return "its etcd member is isolated"
+	return "the node's etcd member is isolated"
 }

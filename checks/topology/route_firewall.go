@@ -101,10 +101,10 @@ func (f routeFault) adviseAccept(v *checks.Verdict, m routeMap) bool {
 			return false
 		}
 		steps = append(steps, checks.Remedy{
-			Title:   "accept these connections ahead of the rule, which stays for other traffic; a saved firewall configuration is not changed",
+			Title:   "insert an ACCEPT rule for these connections above the blocking rule; the new rule is not saved across reboots",
 			Command: do, Where: effect.Node, On: node, Then: len(steps) > 0, Risk: checks.Disruptive,
-			Unless: "the rule is meant to stop them",
-			Cost:   effect.Cost{Undo: effect.Undo("run " + undo)},
+			Unless: "the firewall is meant to block these connections",
+			Cost:   effect.Cost{Undo: effect.Undo("run " + undo), GivesUp: "the firewall's protection against these connections"},
 		})
 	}
 	if steps != nil {

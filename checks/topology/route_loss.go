@@ -85,6 +85,9 @@ func reportLoss(p *checks.Pass, m routeMap) bool {
 		where := "at " + node + ", on its links to "
 		if !located {
 			where = "between " + node + " and "
+			if len(others) > 1 {
+				where += "each of "
+			}
 		}
 		v := p.Warn(collectors.Target{Component: collectors.Topology, Name: "routes/" + node + "/loss", Node: node},
 			"packet loss %s%s: %s of TCP segments were retransmitted (threshold %s)", where, machines(others), checks.Percent(sum.loss()), checks.Percent(lossWarn)).

@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 //go:embed static_pod_missing.md
@@ -58,7 +59,7 @@ func staticPodMissing(p *checks.Pass) {
 		}
 		switch {
 		case len(missing) > 0:
-			p.Info(t, "runs no %s, unlike other control-plane nodes", strings.Join(missing, ", no ")).
+			p.Info(t, "the node runs no %s, unlike other control-plane nodes", phrase.Or(missing)).
 				Saw(cluster.Instances, node, strings.Join(there, ", "), strings.Join(missing, ", "), "")
 		default:
 			p.OK(t, "it runs %s", strings.Join(there, ", "))

@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 //go:embed static_pod_qos.md
@@ -70,7 +71,7 @@ func staticPodQoS(p *checks.Pass) {
 				wrong = append(wrong, "a priority class other than "+nodeCritical)
 			}
 			if len(wrong) > 0 {
-				p.Info(t, "has %s", strings.Join(wrong, ", ")).About(pod).WithEffect("%s", strings.Join(effects, ", and ")).
+				p.Info(t, "the pod has %s", phrase.And(wrong)).About(pod).WithEffect("%s", strings.Join(effects, ", and ")).
 					Saw(cluster.Instances, "requests, limits, priority", strings.Join([]string{i.Requests, i.CPULimit, i.MemLimit, i.Priority}, ", "), "", "kubeadm's own manifests")
 				continue
 			}

@@ -112,7 +112,7 @@ func judgeRelease(p *checks.Pass, t collectors.Target, r cluster.Role, v cluster
 	switch {
 	case len(found) > 0:
 		// A version proves no trouble: it is advice.
-		verdict := p.Info(t, "%s on %s: %s", v.Git, checks.List(on, 3), found[0].what).About(subject.Process(condition.Program(r), "")).
+		verdict := p.Info(t, "in version %s, which runs on %s, %s", v.Git, checks.List(on, 3), found[0].what).About(subject.Process(condition.Program(r), "")).
 			Note(checks.NoteReason, "this is fixed in %s", found[0].fixed)
 		if len(found) > 1 {
 			verdict.Note(checks.NoteDetail, "this version has %s", checks.Count(len(found)-1, "more bug"))

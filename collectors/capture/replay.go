@@ -159,7 +159,7 @@ func subjectOf(q collectors.Request) string {
 		return q.URL
 	}
 	pod, port, _ := strings.Cut(strings.Trim(u.Path, "/"), ":")
-	return fmt.Sprintf("the TLS certificate on port %s, reached through pod %s/%s", port, u.Host, pod)
+	return fmt.Sprintf("the TLS certificate of port %s on the node of pod %s/%s", port, u.Host, pod)
 }
 
 // Fetch answers from the recording. What was not asked then is a gap now.
@@ -177,7 +177,7 @@ func (rec *Recording) Fetch(ctx context.Context, q collectors.Request) (*collect
 	}
 	if page < 0 || page >= len(rs) {
 		return nil, collectors.Gapf(collectors.NotAsked, "the capture does not contain %s", subjectOf(q)).
-			Of(collectors.NotCaptured).With("take a new capture with this version of ktriage")
+			Of(collectors.NotCaptured).With("run ktriage against the cluster again, since the saved run lacks this data")
 	}
 	r := rs[page]
 	if r.Gap != nil {

@@ -98,7 +98,7 @@ var memberContact = &collectors.Fact[Contact]{
 		silent := svGap == nil && sv.Lost != nil
 		switch {
 		case silent && heard == 0 && deaf > 0:
-			return Contact{Since: s.At, Gap: sv.Lost}.down(fmt.Sprintf("it stopped responding during the window, and %s", notHeard(deaf)), sv.Lost.Detail), nil
+			return Contact{Since: s.At, Gap: sv.Lost}.down(fmt.Sprintf("it stopped responding during the run, and %s", notHeard(deaf)), sv.Lost.Detail), nil
 		case stGap == nil:
 			return Contact{By: "its status", Took: st.Took}, nil
 		case svGap == nil && !silent:
@@ -119,7 +119,7 @@ var memberContact = &collectors.Fact[Contact]{
 		case heard > 0:
 			return Contact{Gap: also(why, fmt.Sprintf("%s it, and %s", hear(heard), notHeard(deaf)))}, nil
 		case m.Waiting != "":
-			return Contact{Since: m.Unready, Gap: why}.down(fmt.Sprintf("its pod %s is not running: %s", m.Pod, m.Waiting), ""), nil
+			return Contact{Since: m.Unready, Gap: why}.down(fmt.Sprintf("its pod %s is not running (%s)", m.Pod, m.Waiting), ""), nil
 		case deaf > 0:
 			return Contact{Hangs: hangs, Since: m.Unready, Gap: why}.down(fmt.Sprintf("%s, and it does not respond", notHeard(deaf)), why.Detail), nil
 		case m.Pod != "" && !m.Ready && (!m.ReadinessStale || svGap.TargetFailed()):
@@ -214,7 +214,7 @@ func hear(peers int) string {
 
 func notHeard(peers int) string {
 	if peers == 1 {
-		return "1 peer cannot reach it"
+		return "another member cannot reach it"
 	}
-	return fmt.Sprintf("%d peers cannot reach it", peers)
+	return fmt.Sprintf("%d other members cannot reach it", peers)
 }

@@ -182,12 +182,12 @@ func TestQuorum(t *testing.T) {
 		impossible bool
 		text       string
 	}{
-		{Quorum{Voters: 1, Answer: []string{"a"}, Leader: "a"}, 1, 0, false, "1 of 1 voter answers, 1 is needed"},
-		{Quorum{Voters: 3, Answer: []string{"a", "b"}, Down: []string{"c"}, Leader: "a"}, 2, 0, false, "2 of 3 voters answer, 2 are needed"},
-		{Quorum{Voters: 3, Answer: []string{"a"}, Down: []string{"b", "c"}, Leaderless: []string{"a"}}, 2, -1, true, "1 of 3 voters answers, 2 are needed"},
-		{Quorum{Voters: 3, Answer: []string{"a"}, Unsure: []string{"b", "c"}, Leaderless: []string{"a"}}, 2, 1, false, "1 of 3 voters answers, 2 are needed"},
-		{Quorum{Voters: 5, Answer: []string{"a", "b", "c"}, Silent: []string{"d"}, Down: []string{"e"}}, 3, 1, false, "3 of 5 voters answer and 1 more runs, 3 are needed"},
-		{Quorum{Voters: 5, Answer: []string{"a", "b", "c"}, Down: []string{"d", "e"}}, 3, 0, false, "3 of 5 voters answer, 3 are needed"},
+		{Quorum{Voters: 1, Answer: []string{"a"}, Leader: "a"}, 1, 0, false, "1 of 1 voter answers (quorum needs 1)"},
+		{Quorum{Voters: 3, Answer: []string{"a", "b"}, Down: []string{"c"}, Leader: "a"}, 2, 0, false, "2 of 3 voters answer (quorum needs 2)"},
+		{Quorum{Voters: 3, Answer: []string{"a"}, Down: []string{"b", "c"}, Leaderless: []string{"a"}}, 2, -1, true, "1 of 3 voters answers (quorum needs 2)"},
+		{Quorum{Voters: 3, Answer: []string{"a"}, Unsure: []string{"b", "c"}, Leaderless: []string{"a"}}, 2, 1, false, "1 of 3 voters answers (quorum needs 2)"},
+		{Quorum{Voters: 5, Answer: []string{"a", "b", "c"}, Silent: []string{"d"}, Down: []string{"e"}}, 3, 1, false, "3 of 5 voters answer and 1 more is running (quorum needs 3)"},
+		{Quorum{Voters: 5, Answer: []string{"a", "b", "c"}, Down: []string{"d", "e"}}, 3, 0, false, "3 of 5 voters answer (quorum needs 3)"},
 	} {
 		if tt.q.Need() != tt.need || tt.q.Spare() != tt.spare || tt.q.Impossible() != tt.impossible || tt.q.String() != tt.text {
 			t.Errorf("%+v: need %d, spare %d, impossible %t, %q; want %d, %d, %t, %q", tt.q,

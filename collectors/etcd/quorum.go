@@ -39,24 +39,20 @@ func (q Quorum) Impossible() bool {
 	return q.Leader == "" && q.Voters-len(q.Down)-len(q.Leaderless) < q.Need()
 }
 
-// String tells the arithmetic: "2 of 3 voters answer, 2 are needed".
+// String tells the arithmetic: "2 of 3 voters answer (quorum needs 2)".
 func (q Quorum) String() string {
 	verb := "answer"
-	if len(q.Answer) == 1 {
+	if len(q.Answer) == 1 || q.Voters == 1 {
 		verb = "answers"
-	}
-	need := "are"
-	if q.Need() == 1 {
-		need = "is"
 	}
 	more := ""
 	switch n := len(q.Silent); {
 	case n == 1:
-		more = " and 1 more runs"
+		more = " and 1 more is running"
 	case n > 1:
-		more = fmt.Sprintf(" and %d more run", n)
+		more = fmt.Sprintf(" and %d more are running", n)
 	}
-	return fmt.Sprintf("%d of %s %s%s, %d %s needed", len(q.Answer), votersNoun(q.Voters), verb, more, q.Need(), need)
+	return fmt.Sprintf("%d of %s %s%s (quorum needs %d)", len(q.Answer), votersNoun(q.Voters), verb, more, q.Need())
 }
 
 func membersNoun(n int) string {

@@ -166,8 +166,8 @@ func TestEtcdThatIsNotThere(t *testing.T) {
 		reason     collectors.Reason
 		words      string
 	}{
-		{"nothing listens", deadAddr(t), collectors.Unreachable, "connection refused: nothing listens there"},
-		{"it is frozen", muteAddr(t), collectors.Timeout, "connected, but TLS was not agreed on within 300ms"},
+		{"nothing listens", deadAddr(t), collectors.Unreachable, "connection refused"},
+		{"it is frozen", muteAddr(t), collectors.Timeout, "the TLS handshake timed out after 300ms"},
 		{"it is no etcd", web.addr(), collectors.Absent, "has no such call"},
 		{"it is not even TLS", strings.TrimPrefix(plain.URL, "http://"), collectors.Unreachable, "does not speak TLS"},
 	} {

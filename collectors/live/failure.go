@@ -105,11 +105,11 @@ func explain(ctx context.Context, err error, at stage, timeout time.Duration) fa
 	case errors.As(err, &dns):
 		return failure{reason: collectors.Unreachable, kind: collectors.DNSFailure, words: fmt.Sprintf("the name %s is not resolved: %s", dns.Name, dns.Err), how: notReached}
 	case errors.Is(err, syscall.ECONNREFUSED):
-		return failure{reason: collectors.Unreachable, kind: collectors.ConnRefused, words: "connection refused: nothing listens there", how: notReached}
+		return failure{reason: collectors.Unreachable, kind: collectors.ConnRefused, words: "connection refused", how: notReached}
 	case errors.Is(err, syscall.EHOSTUNREACH), errors.Is(err, syscall.ENETUNREACH):
 		return failure{reason: collectors.Unreachable, kind: collectors.NoRoute, words: "no route to host", how: notReached}
 	case errors.Is(err, syscall.ETIMEDOUT):
-		return failure{reason: collectors.Unreachable, kind: collectors.NoReaction, words: "connection timed out: the host is down or packets are dropped", how: notReached}
+		return failure{reason: collectors.Unreachable, kind: collectors.NoReaction, words: "connection timed out (the host is down or packets are dropped)", how: notReached}
 	case errors.Is(err, syscall.ECONNRESET), errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, syscall.EPIPE):
 		return failure{reason: collectors.Unreachable, kind: collectors.ConnClosed, words: "the connection was closed without an answer", how: silent}
 	case errors.As(err, &op) && op.Op == "dial":
@@ -119,7 +119,7 @@ func explain(ctx context.Context, err error, at stage, timeout time.Duration) fa
 	case at == stageStart:
 		// Only what adds credentials comes before a connection is looked for.
 		return failure{
-			reason: collectors.Unauthorized, words: "no credentials could be had: " + err.Error(), how: notReached,
+			reason: collectors.Unauthorized, words: "cannot get credentials: " + err.Error(), how: notReached,
 			hop: collectors.HopCredentials, remedy: pluginRemedy,
 		}
 	}
@@ -150,10 +150,10 @@ func timedOut(at stage, timeout time.Duration) failure {
 		f.words = fmt.Sprintf("DNS lookup timed out after %s", timeout)
 	case stageConnect:
 		f.kind = collectors.NoReaction
-		f.words = fmt.Sprintf("no connection within %s: the host is down or packets are dropped", timeout)
+		f.words = fmt.Sprintf("no connection within %s (the host is down or packets are dropped)", timeout)
 	case stageTLS:
 		f.kind = collectors.TLSTimeout
-		f.words = fmt.Sprintf("connected, but TLS was not agreed on within %s", timeout)
+		f.words = fmt.Sprintf("the TLS handshake timed out after %s", timeout)
 		f.reason = collectors.Timeout
 	case stageWaiting:
 		f.kind = collectors.ResponseTimeout

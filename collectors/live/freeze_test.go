@@ -81,7 +81,11 @@ func TestServerThatFreezesIsTimedOutAndFoundAgain(t *testing.T) {
 		tt.gate.mu.Lock()
 		for range 2 {
 			_, _, gap := fetch(t, s, tt.r)
-			wantGap(t, gap, collectors.Timeout, "connected, but ", "within ")
+			want := "connected, but no answer within "
+			if gap != nil && gap.Kind == collectors.TLSTimeout { // of a new connection
+				want = "the TLS handshake timed out after "
+			}
+			wantGap(t, gap, collectors.Timeout, want)
 		}
 		tt.gate.mu.Unlock()
 		if _, _, gap := fetch(t, s, tt.r); gap != nil {

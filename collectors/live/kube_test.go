@@ -314,8 +314,8 @@ func TestFailuresToConnectAreToldApart(t *testing.T) {
 		reason    collectors.Reason
 		words     string
 	}{
-		{"nothing listens", "https://" + deadAddr(t), collectors.Unreachable, "connection refused: nothing listens there"},
-		{"nothing is said", "https://" + muteAddr(t), collectors.Timeout, "connected, but TLS was not agreed on within 180ms"},
+		{"nothing listens", "https://" + deadAddr(t), collectors.Unreachable, "connection refused"},
+		{"nothing is said", "https://" + muteAddr(t), collectors.Timeout, "the TLS handshake timed out after 180ms"},
 		{"the CA is another", stranger.URL, collectors.Unreachable, `not signed by the configured CA (issuer "CN=another")`},
 		{"the name is another", misnamed.URL, collectors.Unreachable, "certificate is not for 127.0.0.1 but for api.example.com"},
 		{"the certificate expired", expired.URL, collectors.Unreachable, "certificate expired on 20"},
@@ -349,7 +349,7 @@ func TestDeadAddressIsNotDialledForEachRequest(t *testing.T) {
 	for range 5 {
 		_, _, gap = fetch(t, s, collectors.Request{Verb: collectors.List, URL: "kube:/api/v1/pods"})
 	}
-	wantGap(t, gap, collectors.Unreachable, "kube:/api/v1/pods at ", "connection refused: nothing listens there", "not tried again after 2 failures in a row")
+	wantGap(t, gap, collectors.Unreachable, "kube:/api/v1/pods at ", "connection refused", "not tried again after 2 failures in a row")
 	if got := s.Cost().Requests; got != 2 {
 		t.Errorf("got %d attempts, want 2", got)
 	}
@@ -453,7 +453,7 @@ func TestCredentialPluginThatFails(t *testing.T) {
 		reason collectors.Reason
 		words  string
 	}{
-		{"is not there", execPlugin("/nowhere/plugin"), collectors.Unauthorized, "no credentials could be had"},
+		{"is not there", execPlugin("/nowhere/plugin"), collectors.Unauthorized, "cannot get credentials"},
 		{"hangs", execPlugin("sleep", "3"), collectors.Timeout, "credential plugin did not answer"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

@@ -53,7 +53,7 @@ var Shown = &collectors.Fact[certificates.Chain]{
 	},
 	Read: func(rs []collectors.Answered) (certificates.Chain, error) {
 		if len(rs) == 0 {
-			return nil, collectors.Gapf(collectors.Absent, "the served certificate cannot be read: no ready endpoint of the Service refers to a pod to port-forward to")
+			return nil, collectors.Gapf(collectors.Absent, "ktriage could not inspect the certificate itself, because the Service has no ready pod to connect to")
 		}
 		return certificates.ReadChain(rs[0])
 	},

@@ -119,7 +119,7 @@ func TestEveryCommandFailsAlike(t *testing.T) {
 		kind               access.Kind
 		server, user, want string
 	}{
-		{access.Unreachable, down.URL, "token: x", "Error: cannot reach the API server at " + down.URL + "\n       connection refused: nothing listens there\nHint: check the address"},
+		{access.Unreachable, down.URL, "token: x", "Error: cannot reach the API server at " + down.URL + "\n       connection refused\nHint: check the address"},
 		{access.NoKubeconfig, "", "", "Error: no kubeconfig found in " + missing + "\nHint: pass --kubeconfig FILE, or try the demo: ktriage doctor --from demo\n"},
 		{access.LoginFailed, up.URL, "token: expired", cannotLogIn + "it rejects the kubeconfig's credentials (401 Unauthorized)\nHint: log in again"},
 		{access.LoginFailed, up.URL, "token: x", cannotLogIn + "it treats this client as system:anonymous\nHint: log in again"},

@@ -15,8 +15,8 @@ func TestRoutes(t *testing.T) {
 			`rule blocks port 2380 .* from cp-3 to cp-1 and cp-2.* isolated`,
 			`iptables -w -I OUTPUT 1 -d 10.88.0.11,10.88.0.12 -p tcp --dport 2380 -j ACCEPT && iptables -w -I INPUT 1 -s 10.88.0.11,10.88.0.12 -p tcp --dport 2380 -j ACCEPT`,
 		},
-		"mtu-cp-2":          {`path MTU: .* from cp-2`, `ping -c 3 -W 1 -M do -s 1472 10.88.0.1`},
-		"mtu-cp-2 mtu-cp-3": {`path MTU: .* between cp-2 and`, `ping -c 3 -W 1 -M do -s 1472 10.88.0.1`},
+		"mtu-cp-2":          {`large packets are lost from cp-2.* path MTU`, `ping -c 3 -W 1 -M do -s 1472 10.88.0.1`},
+		"mtu-cp-2 mtu-cp-3": {`large packets are lost between cp-2 and.* path MTU`, `ping -c 3 -W 1 -M do -s 1472 10.88.0.1`},
 		"lb-dead-cp-1":      {`load balancer .* is down.* cp-1, cp-2, cp-3 answer directly`, `https://10.88.0.1:6443/readyz`},
 	} {
 		t.Run(captures, func(t *testing.T) {

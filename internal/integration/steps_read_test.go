@@ -14,7 +14,7 @@ func TestNoStepAsksForAnObjectThatTheRunHasRead(t *testing.T) {
 		{"scheduler-down", "CrashLoopBackOff", "kubectl get pods"},
 		{"postmortems/pm1-csr-signer-missing", "--cluster-signing-cert-file=,", "jsonpath"},
 		{"postmortems/pm2-oidc-issuer-unreachable", "--oidc-issuer-url=https://127.0.0.1:5556", "ktriage certs"},
-		{"postmortems/pm1-authn-webhook-down", "its Pod object shows no --authentication-*", "jsonpath"},
+		{"postmortems/pm1-authn-webhook-down", "no --authentication-* in its mirror pod", "jsonpath"},
 		{"webhook-too-slow", "calls Service shop/guard, port 443, timeout 2s", "kubectl get validatingwebhookconfiguration"},
 		{"apiservice-dead", "Service kube-system/metrics-server", "kubectl get apiservice"},
 		{"chronic/policy-denies-configmaps", "kubectl edit validatingadmissionpolicy", "kubectl get validatingadmissionpolicy"},

@@ -113,13 +113,13 @@ func TestAdviceFollowsTheEvidence(t *testing.T) {
 		{
 			name: "a path is matched together with its file", cases: []string{bases + "kubeadm3", drift},
 			edit: strings.NewReplacer(plugin, "--authorization-config=/etc/authz.yaml", third, "--authorization-config=/etc/authz.yaml"),
-			run:  []checks.ID{"ha-flag-drift"}, want: []string{"make --authorization-config on cp-1 match cp-2, cp-3, with a copy of its file"},
+			run:  []checks.ID{"ha-flag-drift"}, want: []string{"make --authorization-config on cp-1 match cp-2 and cp-3; also copy the file"},
 		},
 		{
 			name:  "encryption on one server is added to the others",
 			cases: []string{bases + "kubeadm3", drift}, edit: oddFlag("--encryption-provider-config=/etc/enc.yaml"),
 			run: []checks.ID{"ha-flag-drift"}, forbid: []string{"kubeadm", "match"},
-			want: []string{"add --encryption-provider-config on cp-1, cp-3 as on cp-2, one node at a time", "keep it on cp-2", "include identity"},
+			want: []string{"add --encryption-provider-config on cp-1 and cp-3 with the value that cp-2 has, one node at a time", "do not remove the flag from cp-2", "include identity"},
 		},
 		{
 			name: "an etcd prefix is neither dropped nor spread", cases: []string{bases + "kubeadm3", drift}, edit: oddFlag("--etcd-prefix=/old"),
@@ -217,7 +217,7 @@ func TestAdviceFollowsTheEvidence(t *testing.T) {
 			name:   "two leaders come first, and their members are counted apart",
 			cases:  []string{bases + "kubeadm3", bases + "etcdmetrics3", bases + "etcdnocert", "etcd/testdata/etcd-split-brain/two_leaders"},
 			run:    []checks.ID{"etcd-member-unreachable", "etcd-quorum-fragile", "etcd-split-brain"},
-			want:   []string{"--etcd-endpoints 10.0.0.13:2379 --members cp-3", "on cp-3, stop this member, and rejoin cp-3 to the cluster that you keep; this gives up", "2 of 3 voters", "on cp-3, restart kube-apiserver"},
+			want:   []string{"--etcd-endpoints 10.0.0.13:2379 --members cp-3", "on cp-3, stop etcd member cp-3, and rejoin it to the cluster that you keep; this gives up", "2 of 3 voters", "on cp-3, restart kube-apiserver"},
 			forbid: []string{"remove", "member list"},
 		},
 	} {

@@ -98,7 +98,7 @@ func Blame(v *checks.Verdict, s *load.Survey, r *load.Resource, c load.Client, v
 		(ws[0].Kind == "Deployment" || ws[0].Kind == "StatefulSet") {
 		v.Remedy(checks.Remedy{
 			Title:  fmt.Sprintf("stop %s until it is fixed", ws[0]),
-			Unless: "it serves traffic or a webhook",
+			Unless: "that workload serves traffic or a webhook",
 			Action: &edit.Object{
 				Resource: strings.ToLower(ws[0].Kind), Namespace: ws[0].Namespace, Name: ws[0].Name,
 				Changes: []edit.Change{{Op: edit.Set, Name: "spec.replicas", Value: "0"}},
@@ -111,7 +111,7 @@ func Blame(v *checks.Verdict, s *load.Survey, r *load.Resource, c load.Client, v
 			who = "the client that authenticates as " + who
 		}
 		v.Remedy(checks.Remedy{
-			Title: fmt.Sprintf("fix %s, or stop it where it runs, unless it serves traffic or a webhook", who),
+			Title: fmt.Sprintf("fix %s; you can stop that client meanwhile, if it serves no traffic and no webhook", who),
 			Risk:  checks.Disruptive,
 		})
 	}
@@ -119,9 +119,9 @@ func Blame(v *checks.Verdict, s *load.Survey, r *load.Resource, c load.Client, v
 
 // Inspect adds a remedy for each workload that may be the client.
 func Inspect(v *checks.Verdict, s *load.Survey, c load.Client) {
-	workloads, why := s.Workloads[c.User], "runs as the client's ServiceAccount"
+	workloads, why := s.Workloads[c.User], "runs as the ServiceAccount that sends these requests"
 	if c.User == "" {
-		workloads, why = s.Namesakes[c.Manager], "is named like the field manager"
+		workloads, why = s.Namesakes[c.Manager], "is named like the client that sends these writes"
 	}
 	for _, w := range workloads[:min(len(workloads), 3)] {
 		remedy := checks.Remedy{Title: fmt.Sprintf("read the log of %s, which %s", w, why), Risk: checks.ReadOnly}
@@ -157,10 +157,10 @@ func Flood(p *checks.Pass, v *checks.Verdict, resource string) {
 	switch c := s.Writer(r, manager); {
 	case load.SystemManager(manager) && podsExplain:
 		v.Status = checks.OK
-		v.Note(checks.NoteReason, "Kubernetes writes them while it starts and stops pods")
+		v.Note(checks.NoteReason, "Kubernetes makes these writes while it starts and stops pods")
 	case n > 0 && r.Futile() == 0:
 		// The watch follows the metrics window, so its rate is not a part of the finding's.
-		v.Note(checks.NoteReason, "%s made %d of the %s in a sample of %s",
+		v.Note(checks.NoteReason, "%s made %d of the %s that ktriage saw in %s",
 			Name(s.Survey, c), n, checks.Count(r.Changes.Events, "change"), checks.Seconds(r.Changes.Seconds))
 		Blame(v, s.Survey, r, c, load.WriteVerbs...)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/internal/model/edit"
 	"github.com/ktriage/ktriage/internal/model/load"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 // minInFlight is the concurrency from which throttling helps: one share is three
@@ -33,8 +34,8 @@ func throttle(r *load.Resource, c load.Client, verbs []string) (_ checks.Remedy,
 		whyNot = "the user name is redacted or cannot be pasted safely"
 	}
 	return checks.Remedy{
-		Title: fmt.Sprintf("throttle %s requests for %s by %s as a stopgap; this limits their concurrency, and the client still needs fixing",
-			strings.Join(verbs, ", "), r.Name, c.User),
+		Title: fmt.Sprintf("throttle %s requests for %s by %s as a stopgap; this only limits how many run at once",
+			phrase.And(verbs), r.Name, c.User),
 		Action: &edit.Throttle{User: c.User, Verbs: verbs, Resource: r.Name},
 		Risk:   checks.Disruptive, Cost: effect.Cost{Undo: effect.Journal},
 	}, whyNot

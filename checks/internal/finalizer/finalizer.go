@@ -17,11 +17,11 @@ func Repairs(finalizers ...string) []checks.Remedy {
 		return []checks.Remedy{{Title: "unblock what the finalizer " + names + " waits for, such as a pod that uses the volume", Risk: checks.Disruptive}}
 	}
 	return []checks.Remedy{
-		{Title: "get it running again", If: "the controller that owns the finalizer " + names + " is installed", Risk: checks.Disruptive},
+		{Title: "get the controller that owns the finalizer " + names + " running again", If: "that controller is still installed", Risk: checks.Disruptive},
 		{
-			Title: "clean up what it managed outside the cluster, and remove the finalizer",
+			Title: "clean up what that controller managed outside the cluster, and remove the finalizer",
 			Risk:  checks.Dangerous,
-			If:    "it was uninstalled", Effect: effect.Unrelated,
+			If:    "that controller was uninstalled", Effect: effect.Unrelated,
 		},
 	}
 }

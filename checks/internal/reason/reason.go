@@ -153,7 +153,7 @@ func Verbatim(message string) checks.Quote { return checks.Quote{Text: collector
 // ImageRemedies apply to a static pod whose image cannot be pulled. It has no container log.
 var ImageRemedies = []checks.Remedy{
 	{
-		Title:   "compare the image with those that are present",
+		Title:   "compare the manifest's image with the images on the node",
 		Command: "grep image: {etc manifests/{component}.yaml} && {crictl} images",
 		Risk:    checks.ReadOnly,
 		Where:   effect.Node,

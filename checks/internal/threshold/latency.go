@@ -1,6 +1,7 @@
 package threshold
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
@@ -41,8 +42,8 @@ func (l Latency) judge(p *checks.Pass, t collectors.Target, histogram metrics.La
 		period = " since the process started"
 	}
 	limit := checks.SecondsOf(result.Limit.Seconds)
-	v := p.Judge(t, result.Status, "%s: p99 %s%s (threshold %s)", l.Name, checks.Quantile(result.P99), period, limit).
-		Note(checks.NoteDetail, "%.0f of %.0f samples above %s", result.Above, result.Count, checks.Seconds(result.Edge)).
+	v := p.Judge(t, result.Status, "%s p99 is %s%s (threshold %s)", l.Name, checks.Quantile(result.P99), period, limit).
+		Note(checks.NoteDetail, "%.0f of %.0f measurements were above %s", result.Above, result.Count, checks.Seconds(result.Edge)).
 		SawAmount(l.Input.Fact, "p99", QuantileOf(result.P99), limit, result.Limit.Source).
 		SawAmount(l.Input.Fact, "above the limit", ShareOf(result.Above, result.Count), checks.RatioOf(result.Limit.Share), "").
 		Measure(condition.Latency, result.P99.Value)
@@ -50,4 +51,26 @@ func (l Latency) judge(p *checks.Pass, t collectors.Target, histogram metrics.La
 		timeline.Measured(v.Mark(string(result.Basis)), result.Basis)
 	}
 	v.SampledLatency(result)
+}
+
+// DescribeLatency continues the name of a latency: "p99 is 1.2s, and 27 of 37 requests took over 1s".
+// The noun names what was timed.
+func DescribeLatency(v checks.LatencyVerdict, noun string) string {
+	if v.Status == checks.Unknown {
+		return "was not measured"
+	}
+	s := fmt.Sprintf("p99 is %s, and %.0f of %s took over %s", checks.Quantile(v.P99), v.Above, checks.Count(v.Count, noun), checks.Seconds(v.Edge))
+	switch mean := v.MeanAbove; {
+	case mean == metrics.Bounds{}:
+	case mean.AtLeast > v.Limit.Seconds:
+		s += " (on average at least " + checks.Seconds(mean.AtLeast) + ")"
+	case mean.AtMost <= v.Limit.Seconds:
+		s += " (on average at most " + checks.Seconds(mean.AtMost) + ")"
+	default:
+		s += fmt.Sprintf(" (on average between %s and %s)", checks.Seconds(mean.AtLeast), checks.Seconds(mean.AtMost))
+	}
+	if v.Basis == checks.OverLifetime {
+		s += " since the process started"
+	}
+	return s
 }

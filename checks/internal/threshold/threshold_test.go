@@ -122,9 +122,9 @@ func TestLatency(t *testing.T) {
 		status     checks.Status
 		cause      string
 	}{
-		{metrics.Latency{Window: histogram(100)}, false, checks.OK, "delay: p99 <50ms (threshold 1s)"},
-		{metrics.Latency{Window: histogram(50)}, true, checks.Critical, "delay: p99 >1s (threshold 1s)"},
-		{metrics.Latency{Lifetime: histogram(50)}, false, checks.Warning, "delay: p99 >1s since the process started (threshold 1s)"},
+		{metrics.Latency{Window: histogram(100)}, false, checks.OK, "delay p99 is <50ms (threshold 1s)"},
+		{metrics.Latency{Window: histogram(50)}, true, checks.Critical, "delay p99 is >1s (threshold 1s)"},
+		{metrics.Latency{Lifetime: histogram(50)}, false, checks.Warning, "delay p99 is >1s since the process started (threshold 1s)"},
 		{metrics.Latency{Lifetime: histogram(50)}, true, checks.OutOfScope, "idle"},
 		{metrics.Latency{}, false, checks.OutOfScope, "idle"},
 	} {

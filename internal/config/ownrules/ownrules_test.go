@@ -242,7 +242,7 @@ func TestAFamilyThatIsNotServedIsNotZero(t *testing.T) {
 		{"the rate", config.Metric{Name: "a", As: "rate"}, w, "2.1"},
 		{"the rate of some", config.Metric{Name: "a", As: "rate", Labels: map[string]string{"x": "1"}}, w, "2"},
 		{"labels that none has", config.Metric{Name: "a", As: "rate", Labels: map[string]string{"x": "3"}}, w, "absent: the endpoint serves a, but no series matches the rule's labels"},
-		{"a family that is not served", config.Metric{Name: "b", As: "sum"}, w, "absent: the endpoint answers, but does not serve b"},
+		{"a family that is not served", config.Metric{Name: "b", As: "sum"}, w, "absent: the /metrics response does not include b"},
 		{"one that is served once it happens", config.Metric{Name: "b", As: "rate", Absent: "zero"}, w, "0"},
 		{"values that none has yet", config.Metric{Name: "a", As: "rate", Labels: map[string]string{"x": "3"}, Absent: "zero"}, w, "0"},
 		{"a label that none has is mistyped", config.Metric{Name: "a", As: "rate", Labels: map[string]string{"z": "3"}, Absent: "zero"}, w, "absent: the endpoint serves a, but no series has label z"},

@@ -197,7 +197,7 @@ func (w *weighing) blameCompetitors(causes []int) {
 		if load.Notes = slices.Clone(load.Notes); !v.Status.Bad() {
 			load.Effect = ""
 		}
-		v.WithDescription(load).WithCause("CPU starvation: another process takes the CPUs that the control plane needs").
+		v.WithDescription(load).WithCause("another process competes for the CPUs and causes CPU starvation in the control plane").
 			Note(checks.NoteDetail, "%s", load.Cause)
 		if w.timesOutOnlyOn(nodeOf(w.findings[i])) {
 			v.Flag(c.Failure).WithEffect("%s", cmp.Or(load.Effect, "the node's components respond too late for ktriage's requests"))
@@ -284,10 +284,10 @@ func (w *weighing) unexplained(slow budget.Budget, node string) []int {
 		v.WithDescription(checks.Description{Subject: v.Subject}).Flag(c.Inferred)
 		if w.mayPause(node) {
 			now, before := w.Etcd.On(node).LocalWork()
-			v.WithCause("every stage is slow, probably from CPU starvation").
-				Note(checks.NoteReason, "its fsync and apply take %s together (usually %s), which no network explains", checks.Seconds(now), checks.Seconds(before))
+			v.WithCause("every stage of a write is slow, probably from CPU starvation").
+				Note(checks.NoteReason, "the member's fsync and apply take %s together (usually %s), and neither involves the network", checks.Seconds(now), checks.Seconds(before))
 		} else {
-			v.WithCause("requests wait %s that neither disk nor RTT accounts for: probably CPU starvation or packet loss", checks.Seconds(slow.Find(budget.Unexplained).Seconds))
+			v.WithCause("requests wait %s that neither the disk nor the RTT explains, probably from CPU starvation or packet loss", checks.Seconds(slow.Find(budget.Unexplained).Seconds))
 		}
 	}
 	return causes

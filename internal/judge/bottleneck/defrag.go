@@ -36,10 +36,10 @@ func (w *weighing) defragmenting(slow budget.Budget) (causes []int) {
 	for _, i := range causes {
 		v, log := w.revise(i), logged[nodeOf(w.findings[i])]
 		if isOver := !v.Status.Bad() && !w.findings[i].Has(c.InGrace); isOver {
-			v.WithCause("defragmentation blocked requests during the sample").OnlyRemedy(etcdchecks.DefragInflight.Remedies[1:]...) // there is none to wait for
+			v.WithCause("defragmentation blocked requests during the run").OnlyRemedy(etcdchecks.DefragInflight.Remedies[1:]...) // there is none to wait for
 		}
 		if longest, ok := log.Measured(c.Latency); ok && w.findings[i].Number(string(c.Latency)) == 0 {
-			v.Note(checks.NoteReason, "its log shows defragmentations of up to %s", checks.Seconds(longest))
+			v.Note(checks.NoteReason, "the longest defragmentation in the member's log took %s", checks.Seconds(longest))
 		}
 		v.Marks = slices.DeleteFunc(v.Marks, func(mark string) bool { return mark == string(c.InGrace) })
 	}

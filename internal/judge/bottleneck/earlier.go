@@ -24,9 +24,9 @@ func (w *weighing) endEarlier() {
 			continue
 		}
 		if x.Dormant = x.Phase == c.PhaseRecurring; !x.Dormant {
-			x.Phase, x.Reason = c.PhaseEnded, "requests have been fast since"
+			x.Phase, x.Reason = c.PhaseEnded, "requests have been fast since then"
 			if !w.isFast(nodeOf(f), inStorage) && f.Observation.Kind == c.WALFsyncSlow {
-				x.Reason = "its fsyncs have been fast since"
+				x.Reason = "fsync has been fast since then"
 			}
 		}
 		timeline.SetCourse((*checks.Finding)(w.revise(i)), x)

@@ -108,7 +108,7 @@ func (w *weighing) dropOutdatedRTTs() {
 			return !outrun && !w.outrunsLink(l)
 		}
 		if peers := f.Values(c.Peer); len(peers) > 0 && !slices.ContainsFunc(peers, isSlow) {
-			w.demote(i, "that is an average of the last minute, and the link is faster now")
+			w.demote(i, "the figure is an average of the last minute, and the link is faster now")
 		}
 	}
 }
@@ -135,7 +135,7 @@ func (w *weighing) doubtMTU(causes []int) {
 	for _, i := range w.matching(func(f checks.Finding) bool { return f.Observation.Kind == c.PathMTU && f.Has(c.Inferred) }) {
 		f := w.findings[i]
 		if slices.ContainsFunc(append(f.Values(topology.StalledServer), nodeOf(f)), func(node string) bool { return starved[node] }) {
-			w.demote(i, "a server that seldom gets to run stalls some handshakes too")
+			w.demote(i, "a server that lacks CPU also stalls some TLS handshakes")
 		}
 	}
 }

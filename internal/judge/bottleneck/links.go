@@ -78,4 +78,4 @@ func (w *weighing) slowLinks() []int {
 	return causes
 }
 
-var repairLink = checks.Remedy{Title: "stop what fills the node's link, or repair its route to the other members", Risk: checks.Disruptive, Where: effect.Node}
+var repairLink = checks.Remedy{Title: "stop any traffic that saturates the node's network link, or repair the node's route to the other etcd members", Risk: checks.Disruptive, Where: effect.Node}

@@ -171,7 +171,7 @@ func Log(instances []Examination) string {
 	}
 	e := latest.Error
 	if e == nil {
-		return fmt.Sprintf("no recent error in the last %s of %s on %s", checks.Count(lines, "line"), instances[0].Name, checks.List(nodes, 3))
+		return fmt.Sprintf("there is no recent error in the last %s of the log of %s on %s", checks.Count(lines, "line"), instances[0].Name, checks.List(nodes, 3))
 	}
 	return fmt.Sprintf("%s on %s logged %s like this, the last %s ago: %s", latest.Name, latest.Node, checks.Count(e.Count, "error"), span(max(1, e.AgoSeconds)), quotation.Mark(e.Text))
 }

@@ -51,7 +51,7 @@ func TestRead(t *testing.T) {
 		want  string // empty if the log counts as unread
 	}{
 		"the latest error of any":  {Query{Name: condition.Kubelet}, `kubelet on cp-2 logged 2 errors like this, the last 10s ago: "Could not polish the widget"`},
-		"an old error":             {Query{Name: condition.Kubelet, Nodes: []string{"cp-1"}}, "no recent error in the last 2 lines of kubelet on cp-1"},
+		"an old error":             {Query{Name: condition.Kubelet, Nodes: []string{"cp-1"}}, "there is no recent error in the last 2 lines of the log of kubelet on cp-1"},
 		"one node's log is unread": {Query{Name: condition.Kubelet, Nodes: []string{"cp-1", "cp-3"}}, ""},
 		"an error without a year":  {Query{Name: condition.Kubelet, Nodes: []string{"cp-4"}}, ""},
 		"another program":          {Query{Name: condition.Scheduler}, ""},

@@ -1,6 +1,7 @@
 package examine
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 // Flags returns the selected flags of a program's pods, with one state for the instances that agree.
@@ -40,7 +42,7 @@ func selectedFlags(flags map[string]string, prefixes []string) (details []string
 		found := len(details)
 		for _, name := range slices.Sorted(maps.Keys(flags)) {
 			if strings.HasPrefix(name, prefix) {
-				details = append(details, "--"+name+"="+flags[name])
+				details = append(details, "--"+name+"="+cmp.Or(flags[name], `""`))
 			}
 		}
 		if len(details) > found {
@@ -52,7 +54,7 @@ func selectedFlags(flags map[string]string, prefixes []string) (details []string
 		missing = append(missing, "--"+prefix)
 	}
 	if len(missing) > 0 {
-		details = append(details, "its Pod object shows no "+strings.Join(missing, " or ")+" (a mirror pod can lag behind its process)")
+		details = append(details, "no "+phrase.Or(missing)+" in its mirror pod, which may be out of date")
 	}
 	return details
 }

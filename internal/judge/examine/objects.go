@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/leases"
 	"github.com/ktriage/ktriage/collectors/webhooks"
 	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 // An ObjectState is what the run has read of an API object.
@@ -27,7 +28,10 @@ func (o ObjectState) String() string {
 	if len(o.Details) == 0 {
 		return name
 	}
-	return name + ": " + strings.Join(o.Details, ", ")
+	if !strings.HasPrefix(o.Name, "on ") { // an object, and not the flags of a program
+		return name + ": " + strings.Join(o.Details, ", ")
+	}
+	return name + " has " + phrase.And(o.Details)
 }
 
 // Objects returns the state of the objects that a kubectl command would show, or nil if the snapshot lacks it.
