@@ -20,6 +20,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/scheduler"
 	"github.com/ktriage/ktriage/internal/model/edit"
 	"github.com/ktriage/ktriage/internal/model/setup"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 //go:embed client_errors.md
@@ -103,7 +104,7 @@ func clientErrors(p *checks.Pass, e *leases.Elected) {
 		}
 		if c.WasDenied && lacksAccounts(rights) && !slices.Contains(marks, "403") {
 			// Retries back off, so a window can pass without one.
-			why, marks = append(why, "none got 403 Forbidden, but earlier ones did"), append(marks, "403")
+			why, marks = append(why, noRecentDenial), append(marks, "403")
 		}
 		if metrics.Exceeds(c.Total, failed, failWarn) {
 			why, marks = append(why, failures(c)), append(marks, "5xx")
@@ -117,20 +118,23 @@ func clientErrors(p *checks.Pass, e *leases.Elected) {
 			v = certificateExpired(p, t)
 		case slices.Contains(marks, "403") && lacksAccounts(rights):
 			refused = true
-			v = withRights(p, e, p.Warn(t, "%s", mayNot(p, e))).
-				Note(checks.NoteDetail, "of %s, %s", checks.Count(c.Total, "request"), strings.Join(why, ", ")).Flag(condition.Denied)
+			denials := fmt.Sprintf("of %s, %s", checks.Count(c.Total, "request"), phrase.And(why))
+			if slices.Equal(why, []string{noRecentDenial}) {
+				denials = "its requests got 403 Forbidden before this run, and the controllers are waiting to retry"
+			}
+			v = withRights(p, e, p.Warn(t, "%s", mayNot(p, e))).Note(checks.NoteDetail, "%s", denials).Flag(condition.Denied)
 		case slices.Contains(marks, "403"):
 			refused = true
-			v = withRights(p, e, p.Warn(t, "API calls fail: of %s, %s", checks.Count(c.Total, "request"), strings.Join(why, ", "))).
+			v = withRights(p, e, p.Warn(t, "API calls fail (of %s, %s)", checks.Count(c.Total, "request"), phrase.And(why))).
 				Note(checks.NoteReason, "%s", mayNot(p, e)).Flag(condition.Denied)
 		case len(why) > 0 && c.NoAnswer == c.Total && len(c.Unanswered) > 0:
 			v = p.Warn(t, "cannot reach the API server at %s, the server in its kubeconfig", checks.List(c.Unanswered, 2)).
 				Note(checks.NoteDetail, "%s got no response", checks.Count(c.Total, "request")).
 				With(condition.Address, c.Unanswered...).
-				OnlyRemedy(checks.Remedy{Title: "compare that address with the API servers'", Risk: checks.ReadOnly,
+				OnlyRemedy(checks.Remedy{Title: "compare the kubeconfig's address with those of the API servers", Risk: checks.ReadOnly,
 					Command: "kubectl -n default get endpointslice kubernetes"})
 		case len(why) > 0:
-			v = p.Warn(t, "API calls fail: of %s, %s", checks.Count(c.Total, "request"), strings.Join(why, ", "))
+			v = p.Warn(t, "API calls fail (of %s, %s)", checks.Count(c.Total, "request"), phrase.And(why))
 		default:
 			v = p.OK(t, "%.0f of %s failed", failed, checks.Count(c.Total, "request")).Note(checks.NoteDetail, "%s", writesRefused(c))
 			v.Sampled(c.Total, max(failed, c.TooMany), failWarn)
@@ -158,8 +162,8 @@ func clientErrors(p *checks.Pass, e *leases.Elected) {
 	case gap != nil || len(r.Denied) == 0 || refused:
 	case len(r.Barred) > 0:
 		// Its flags say that the controllers come as these, and the API server what they may.
-		v := withRights(p, e, p.Warn(e.Self(), "lacks RBAC permission to %s", checks.List(r.Denied, 3))).
-			Note(checks.NoteCaveat, "no denied request was seen, but it may be waiting to retry").
+		v := withRights(p, e, p.Warn(e.Self(), "lacks RBAC permission to %s", deniedActions(r))).
+			Note(checks.NoteCaveat, "an access review shows the missing permission; no request got 403 during the run, probably because retries are backing off").
 			Mark("403")
 		rejectedWith(v, "403")
 		for _, account := range r.Barred {
@@ -167,8 +171,8 @@ func clientErrors(p *checks.Pass, e *leases.Elected) {
 		}
 	default:
 		// As whom a process comes is not known, only as whom it does by default.
-		withRights(p, e, p.Info(e.Self(), "%s lacks RBAC permission to %s", r.User, checks.List(r.Denied, 3))).
-			Note(checks.NoteCaveat, "no denied request was seen, so it uses another identity or has not tried")
+		withRights(p, e, p.Info(e.Self(), "%s lacks RBAC permission to %s", r.User, deniedActions(r))).
+			Note(checks.NoteCaveat, "no denied request was seen, so the component uses another identity or has not tried")
 	}
 }
 
@@ -180,12 +184,23 @@ func mayNot(p *checks.Pass, e *leases.Elected) string {
 	case gap != nil, len(r.Denied) == 0:
 		return ""
 	case lacksAccounts(r):
-		return fmt.Sprintf("--%s is not set, so all controllers act as %s, which may not %s", accountsFlag, r.User, checks.List(r.Denied, 3))
+		return fmt.Sprintf("--%s is not set, so all controllers act as %s, which is not allowed to %s", accountsFlag, r.User, deniedActions(r))
 	case len(r.Denied) == r.Asked:
 		return fmt.Sprintf("%s has none of its %d essential RBAC permissions", r.User, r.Asked)
 	}
-	return fmt.Sprintf("%s lacks RBAC permission to %s", r.User, checks.List(r.Denied, 3))
+	return fmt.Sprintf("%s lacks RBAC permission to %s", r.User, deniedActions(r))
 }
+
+// deniedActions lists the first few things that an identity may not do.
+func deniedActions(r leases.Rights) string {
+	const most = 4
+	if len(r.Denied) <= most {
+		return phrase.Or(r.Denied)
+	}
+	return phrase.Or(r.Denied[:most-1]) + ", among " + checks.Count(len(r.Denied), "denied action")
+}
+
+const noRecentDenial = "none got 403 Forbidden during the run, although earlier requests did"
 
 const accountsFlag = "use-service-account-credentials"
 

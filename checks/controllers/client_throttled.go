@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/checks/internal/threshold"
 	"github.com/ktriage/ktriage/checks/leases"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
@@ -31,7 +32,7 @@ var ClientThrottled = &checks.Check{
 	Needs:     []collectors.Any{controllers.Elected.Throttle, controllers.Elected.Leads, controllers.Elected.Instances, controllers.WorkQueues, cluster.Instances},
 	Remedies: []checks.Remedy{
 		{
-			Title:   "raise --kube-api-qps and --kube-api-burst; this restarts it",
+			Title:   "raise --kube-api-qps and --kube-api-burst; this restarts the controller manager",
 			Command: "{flags kube-controller-manager --kube-api-qps, --kube-api-burst}",
 			Risk:    checks.Disruptive,
 			Where:   effect.Node,
@@ -108,18 +109,18 @@ func clientThrottled(p *checks.Pass) {
 		var out *checks.Verdict
 		switch {
 		case limit.holdsBack(l, hasBacklog):
-			out = p.Warn(t, "it has reached its client rate limit of %s, so each request waits %s", limit, checks.Seconds(l.Window.Mean())).
+			out = p.Warn(t, "the client rate limit of %s is reached, so each request waits %s", limit, checks.Seconds(l.Window.Mean())).
 				Flag(condition.Failure)
 		case v.Status.Bad() && limit.isReached(l): // or else the flags that were read are not those in effect
-			out = p.Judge(t, v.Status, "client-side throttling delay: %s", v).Note(checks.NoteReason, "the limit is %s", limit)
+			out = p.Judge(t, v.Status, "client-side throttling delay %s", threshold.DescribeLatency(v, "request")).Note(checks.NoteReason, "the limit is %s", limit)
 		default:
-			out = p.Judge(t, v.Status, "client-side throttling delay: %s", v)
+			out = p.Judge(t, v.Status, "client-side throttling delay %s", threshold.DescribeLatency(v, "request"))
 		}
 		if out.Status.Bad() && hasBacklog {
 			out.WithEffect("%s", backlog(deepest, queues.Elapsed))
 		}
 		if out.Status.Bad() && isNewLeader && limit.qps >= defaultQPS {
-			out.Note(checks.NoteCaveat, "it became leader %s ago, so the backlog may be that of its initial sync", checks.Span(lead.Since))
+			out.Note(checks.NoteCaveat, "this controller manager became leader %s ago, so the backlog may be that of its initial sync", checks.Span(lead.Since))
 		}
 		out.SawAmount(controllers.Elected.Throttle, "p99", checks.SecondsOf(v.P99.Value).As("%s", checks.Quantile(v.P99)), checks.SecondsOf(throttleLimit.Seconds), throttleLimit.Source).
 			SawAmount(controllers.Elected.Throttle, "above the limit", checks.RatioOf(v.Above/v.Count).As("%.0f of %.0f", v.Above, v.Count),

@@ -2,6 +2,7 @@ package controllers
 
 import (
 	_ "embed"
+	"fmt"
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
@@ -51,7 +52,12 @@ func notProgressing(p *checks.Pass) {
 			continue
 		}
 		others := slices.DeleteFunc(slices.Clone(d.Names), func(name string) bool { return name == d.Example })
-		v := p.Warn(t, "ProgressDeadlineExceeded on %d of %s (%s)", d.Objects, checks.Count(d.All, "Deployment"), checks.List(append([]string{d.Example}, others...), 3)).
+		cause, deadline := "Deployment "+d.Example+" reports ProgressDeadlineExceeded", "the deadline"
+		if d.Objects > 1 {
+			names := checks.List(append([]string{d.Example}, others...), 3)
+			cause, deadline = fmt.Sprintf("%d of %s report ProgressDeadlineExceeded (%s)", d.Objects, checks.Count(d.All, "Deployment"), names), "the first deadline"
+		}
+		v := p.Warn(t, "%s", cause).
 			Quote(checks.Quote{Text: d.Message, Paraphrased: true}).
 			SawAmount(controllers.Refused, "ProgressDeadlineExceeded", checks.CountOf(d.Objects), checks.CountOf(0), "progressDeadlineSeconds of each, 600 by default").
 			Saw(controllers.Refused, d.Example, d.Message, "", "").
@@ -60,7 +66,7 @@ func notProgressing(p *checks.Pass) {
 			v.About(subject.Object("Deployment", d.Example))
 		}
 		if d.Oldest > 0 { // a description does not tell
-			v.Note(checks.NoteTime, "the first deadline passed %s ago", checks.Span(d.Oldest))
+			v.Note(checks.NoteTime, "%s passed %s ago", deadline, checks.Span(d.Oldest))
 		}
 		for _, n := range d.Names {
 			v.Mark("deployment="+n).With(condition.Owner, "Deployment "+n)

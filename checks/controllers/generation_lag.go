@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 //go:embed generation_lag.md
@@ -64,11 +65,14 @@ func generationLag(p *checks.Pass) {
 			if behind >= stalled && kinds >= 2 {
 				s = checks.Critical
 			}
-			lag := "up to " + checks.Span(oldest.Oldest)
+			lag, which := checks.Span(oldest.Oldest), phrase.And(parts)+" ("+oldest.Example+")"
+			if behind > 1 {
+				lag, which = "up to "+lag, phrase.And(parts)+", such as "+oldest.Example+","
+			}
 			if oldest.Untimed() {
 				lag = "an unknown time"
 			}
-			v := p.Judge(t, s, "changes are not reconciled: observedGeneration of %s has lagged for %s (%s)", strings.Join(parts, ", "), lag, oldest.Example).
+			v := p.Judge(t, s, "changes are not reconciled: observedGeneration of %s has lagged for %s", which, lag).
 				SawAmount(controllers.Work, "behind", checks.CountOf(behind), checks.CountOf(0), "").
 				SawAmount(controllers.Work, "oldest", checks.SpanOf(oldest.Oldest), checks.SpanOf(controllers.Patience), "project default; a watch takes milliseconds").
 				Measure(condition.Objects, float64(behind)).Number("oldest", oldest.Oldest.Seconds())

@@ -51,8 +51,8 @@ func informerLag(p *checks.Pass) {
 		case i.Queued > p.At(queuedWarnAt) && x.Broken != "":
 			p.Unknown(t, collectors.Gapf(collectors.NotAsked, "%.0f informer events for %s are queued; trend unknown: %s", i.Queued, i.Resource, x.Broken))
 		case i.Queued > p.At(queuedWarnAt) && i.Before > p.At(queuedWarnAt):
-			p.Warn(t, "informer backlog: %.0f events for %s are queued", i.Queued, i.Resource).
-				Note(checks.NoteDetail, "%.0f were queued %s earlier", i.Before, checks.Span(x.Elapsed)).
+			p.Warn(t, "the informer has a backlog of %.0f events for %s", i.Queued, i.Resource).
+				Note(checks.NoteDetail, "%.0f events were queued %s earlier", i.Before, checks.Span(x.Elapsed)).
 				SawAmount(controllers.Tallies, "queued of "+i.Resource, checks.CountOf(i.Queued), checks.CountOf(p.At(queuedWarnAt)), expertLimit).Number("queued", i.Queued)
 		default:
 			p.OK(t, "the longest informer queue has %.0f events (%s)", i.Queued, i.Resource).

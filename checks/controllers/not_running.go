@@ -40,7 +40,7 @@ var NotRunning = &checks.Check{
 // These steps are for controllers that the flag in the Pod leaves enabled.
 var (
 	showSkipped = checks.Remedy{
-		Title:   "show the controllers that it disabled or skipped at startup",
+		Title:   "show the controllers that were disabled or skipped at startup",
 		Command: "{log kube-controller-manager} | grep -iE 'disabled|skipping'",
 		Risk:    checks.ReadOnly,
 	}
@@ -51,12 +51,12 @@ var (
 		Where:   effect.Node,
 	}
 	correctProcessFlag = checks.Remedy{
-		Title:  "correct --controllers in its manifest, or move a stray copy of that out of the manifests directory",
+		Title:  "correct --controllers in the controller manager's manifest, or move any duplicate manifest out of the manifests directory",
 		Effect: effect.EditManifest,
 		Cost:   effect.Cost{Restarts: "the controller manager"},
 		Risk:   checks.Disruptive,
 		Where:  effect.Node,
-		If:     "the process has another value than its Pod",
+		If:     "--controllers of the running process differs from the Pod spec",
 	}
 )
 
@@ -112,10 +112,10 @@ func notRunning(p *checks.Pass) {
 		}
 		var why []string
 		if len(off) > 0 {
-			why = append(why, "disabled by --controllers: "+checks.List(off, 5))
+			why = append(why, "--controllers disables "+checks.List(off, 5))
 		}
 		if len(without) > 0 {
-			why = append(why, "controllers not running on the leader (no workqueue): "+checks.List(without, 5))
+			why = append(why, "some controllers are not running on the leader, which has no workqueue for "+checks.List(without, 5))
 		}
 		v := p.Warn(t, "%s", why[0]).
 			Saw(controllers.Elected.Instances, "--controllers", flag, "*", "kube-controller-manager's default")
@@ -125,7 +125,7 @@ func notRunning(p *checks.Pass) {
 		if len(off) > 0 {
 			v.With(condition.FlagName, "controllers").Note(checks.NoteDetail, "the flag is --controllers=%s", flag)
 		} else {
-			v.Note(checks.NoteReason, "the flag in its Pod does not disable them, so the process has other flags or skipped them at startup").
+			v.Note(checks.NoteReason, "--controllers in the Pod spec does not disable these controllers, so the process runs with other flags or skipped them at startup").
 				OnlyRemedy(showProcessFlags, showSkipped, correctProcessFlag)
 		}
 		for _, c := range without {

@@ -81,7 +81,7 @@ func queueDepth(p *checks.Pass) {
 		default:
 			x := grown[0]
 			v := p.Warn(t, "%s", backlog(x, q.Elapsed)).
-				Note(checks.NoteDetail, "the depth was %.0f at the start of the %s window", x.DepthBefore, checks.Span(q.Elapsed)).
+				Note(checks.NoteDetail, "%s earlier, the depth was %.0f", checks.Span(q.Elapsed), x.DepthBefore).
 				Note(checks.NoteDetail, "%s", otherQueues(grown[1:])).
 				Number("depth", x.Depth)
 			for _, x := range grown {
@@ -95,7 +95,7 @@ func queueDepth(p *checks.Pass) {
 // backlog describes a deep workqueue.
 func backlog(q controllers.Queue, window time.Duration) string {
 	if left, drains := budget.TimeToDrain(q, window); drains {
-		return fmt.Sprintf("workqueue %s has depth %.0f and needs %s to drain at this rate", q.Name, q.Depth, checks.Span(left))
+		return fmt.Sprintf("workqueue %s has depth %.0f; with new items arriving, it will take %s to drain", q.Name, q.Depth, checks.Span(left))
 	}
 	return fmt.Sprintf("workqueue %s has depth %.0f and is not draining", q.Name, q.Depth)
 }
@@ -114,5 +114,5 @@ func otherQueues(qs []controllers.Queue) string {
 	for _, q := range qs {
 		names = append(names, q.Name)
 	}
-	return "also affected: " + checks.List(names, 3)
+	return "other workqueues are affected too (" + checks.List(names, 3) + ")"
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/internal/threshold"
 	"github.com/ktriage/ktriage/checks/leases"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
@@ -79,7 +80,7 @@ func queueLatency(p *checks.Pass) {
 				names = append(names, controllers.Queue{Name: b.name})
 			}
 			b := bad[0]
-			v := p.Warn(t, "workqueue latency of controller %s: %s", b.name, b.LatencyVerdict).
+			v := p.Warn(t, "in controller %s, workqueue latency %s", b.name, threshold.DescribeLatency(b.LatencyVerdict, "item")).
 				Note(checks.NoteDetail, "%s", otherQueues(names)).
 				Measure(condition.Latency, b.P99.Value)
 			for _, b := range bad {

@@ -83,7 +83,7 @@ func (x rejection) blame(v *checks.Verdict) *checks.Verdict {
 	case controllers.ByThrottling:
 		v.Blames(condition.APFRejecting).With(condition.Code, "429")
 		inspect("find the client that fills the priority level", "ktriage load")
-		repair.Title = "stop that client, or give " + x.client + " a FlowSchema of its own"
+		repair.Title = "stop the client that fills the priority level, or give " + x.client + " a FlowSchema of its own"
 	}
 	return rejectedBy(v.Remedy(repair), x.by)
 }
@@ -107,7 +107,7 @@ func (x rejection) grant() checks.Remedy {
 		resource += "." + m[5]
 	}
 	resource += m[4]
-	r.Title, r.If = "grant that", fmt.Sprintf("%s is meant to %s %s", user, verb, resource)
+	r.Title, r.If = "grant the missing permission", fmt.Sprintf("%s is meant to %s %s", user, verb, resource)
 	if _, account, ok := load.ServiceAccount(user); ok && namespace != "" && namespace == x.namespace && culprit.Plain(user, account) {
 		r.Command = fmt.Sprintf("kubectl -n %s create role %s --verb=%s --resource=%s && kubectl -n %[1]s create rolebinding %[2]s --role=%[2]s --user=%[5]s",
 			namespace, account+"-"+verb+"-"+m[3], verb, resource, user)

@@ -3,6 +3,7 @@ package controllers
 import (
 	"cmp"
 	_ "embed"
+	"fmt"
 	"path"
 	"slices"
 	"strings"
@@ -80,12 +81,12 @@ func failedCreate(p *checks.Pass) {
 				quota = groupOf(groups(), x).Cause
 			}
 			cause, quote := describeRefusal(x.By, x.Name, x.Message, quota)
-			v := p.Judge(t, s, "%s because %s", failedCreates(x.Missing, x.Objects, checks.Count(x.Objects, "ReplicaSet")), cause).
+			v := p.Judge(t, s, "%s because %s", failedCreates(x.Missing, x.Objects, checks.Count(x.Objects, "ReplicaSet"), "ReplicaSet "+x.Example), cause).
 				About(subject.Object("ReplicaSet", x.Example)).Quote(quote).
 				Saw(controllers.Refused, "ReplicaFailure", x.Message, "", "").
 				Measure(condition.Pods, float64(x.Missing)).Measure(condition.Objects, float64(x.Objects)).Mark("by=" + string(x.By))
 			if x.Oldest >= time.Second {
-				v.Note(checks.NoteTime, "pod creation has failed for up to %s", checks.Span(x.Oldest))
+				v.Note(checks.NoteTime, "pod creation began to fail %s ago", checks.Span(x.Oldest))
 			}
 			timeline.Grace{Age: x.Oldest, Undated: x.Undated, Wait: moment, Futile: !slices.Contains(passing, x.By)}.Apply(v)
 			rejectedBy(v, x.By).With(condition.Queue, "replicaset")
@@ -105,12 +106,15 @@ func failedCreate(p *checks.Pass) {
 	}
 }
 
-// failedCreates counts the missing pods. It mentions their owners if there are others than the finding's subject.
-func failedCreates(pods, owners int, ownersInWords string) string {
-	if owners == 1 {
-		return checks.Count(pods, "pod") + " cannot be created (FailedCreate)"
+// failedCreates says how many pods some workloads cannot create. The example is one of the workloads, with its kind.
+func failedCreates(pods, owners int, ownersInWords, example string) string {
+	switch {
+	case owners > 1:
+		return fmt.Sprintf("%s, such as %s, cannot create %s", ownersInWords, example, checks.Count(pods, "pod"))
+	case pods > 1:
+		return example + " cannot create " + checks.Count(pods, "pod")
 	}
-	return checks.Count(pods, "pod") + " of " + ownersInWords + " cannot be created (FailedCreate)"
+	return example + " cannot create pods"
 }
 
 // describeRefusal returns why pods are rejected, and the API server's error. quota is the cause with the numbers of a

@@ -62,7 +62,7 @@ func restarts(p *checks.Pass) {
 	for t, i := range checks.Each(p, controllers.Elected.Instances) {
 		last := ""
 		if i.LastExit != "" {
-			last = ", last exit " + i.LastExit
+			last = ", last terminated with " + i.LastExit
 		}
 		n := checks.Count(i.Restarts, "restart")
 		history := timeline.RestartsOf(i, now).History()
@@ -70,13 +70,13 @@ func restarts(p *checks.Pass) {
 		switch {
 		case i.Waiting == "CrashLoopBackOff":
 			// What that means for the component is for kcm-down to say.
-			v = p.Warn(t, "CrashLoopBackOff (%s%s)", n, last)
+			v = p.Warn(t, "the container is in CrashLoopBackOff (%s%s)", n, last)
 		case isLooping(i, history):
 			s, only := checks.Critical, "no other replica is stable"
 			if works {
 				s, only = checks.Warning, ""
 			}
-			v = p.Judge(t, s, "crash looping: the previous run lasted %s (%s%s)", checks.Span(i.LastRan), n, last).WithEffect("%s", only).
+			v = p.Judge(t, s, "the container is crash looping, and its previous run lasted %s (%s%s)", checks.Span(i.LastRan), n, last).WithEffect("%s", only).
 				Record(controllers.Elected.Instances, checks.Measurement{
 					Field: "last run", Value: checks.SpanOf(i.LastRan), Limit: checks.SpanOf(timeline.ShortRun), Floor: true, Source: "heuristic",
 				}).

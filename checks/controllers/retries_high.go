@@ -124,7 +124,7 @@ func retriesHigh(p *checks.Pass) {
 		}
 		slices.SortFunc(bad, func(a, b controllers.Queue) int { return cmp.Compare(b.Adds, a.Adds) })
 		x := bad[0]
-		v := p.Warn(t, "controller %s retries %s of its work (%.1f of %.1f/s)", x.Name, checks.Percent(min(1, x.Retries/x.Adds)), q.Rate(min(x.Retries, x.Adds)), q.Rate(x.Adds)).
+		v := p.Warn(t, "controller %s retries %s of its work (%.1f of %.1f items per second)", x.Name, checks.Percent(min(1, x.Retries/x.Adds)), q.Rate(min(x.Retries, x.Adds)), q.Rate(x.Adds)).
 			Note(checks.NoteDetail, "%s", otherQueues(bad[1:])).
 			Measure(condition.Ratio, x.Retries/x.Adds)
 		for _, x := range bad {

@@ -47,8 +47,8 @@ func scaleLag(p *checks.Pass) {
 			if b.Behind >= stalled {
 				s = checks.Critical
 			}
-			p.Judge(t, s, "%s not at the desired replica count (%s)", checks.Count(b.Behind, "ReplicaSet"), b.Example).
-				Note(checks.NoteTime, "no failure condition or update for up to %s", checks.Span(b.Oldest)).
+			p.Judge(t, s, "%s not at the desired replica count", replicaSetsAre(b.Behind, b.Example)).
+				Note(checks.NoteTime, "ReplicaSet status has shown no update or failure condition for %s", checks.Span(b.Oldest)).
 				SawAmount(controllers.Work, "ReplicaSets behind", checks.CountOf(b.Behind), checks.CountOf(0), "").
 				SawAmount(controllers.Work, "oldest", checks.SpanOf(b.Oldest), checks.SpanOf(controllers.Patience), "project default; creating a pod takes milliseconds").
 				Measure(condition.Objects, float64(b.Behind)).Number("oldest", b.Oldest.Seconds()).
@@ -60,4 +60,11 @@ func scaleLag(p *checks.Pass) {
 				SawAmount(controllers.Work, "ReplicaSets behind", checks.CountOf(0), checks.NoLimit, "")
 		}
 	}
+}
+
+func replicaSetsAre(count int, example string) string {
+	if count == 1 {
+		return "ReplicaSet " + example + " is"
+	}
+	return checks.Count(count, "ReplicaSet") + ", such as " + example + ", are"
 }

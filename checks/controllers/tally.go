@@ -31,11 +31,11 @@ func count(p *checks.Pass, c counter) {
 		case x.Broken != "":
 			p.Unknown(t, collectors.Gapf(collectors.NotAsked, "the current rate is unknown: %s", x.Broken))
 		case n.Window > 0:
-			v := p.Judge(t, c.status, "%s in %s (%.0f since it started)", checks.Count(n.Window, c.what), checks.Span(x.Elapsed), n.Lifetime).
+			v := p.Judge(t, c.status, "%s in %s (%.0f since the process started)", checks.Count(n.Window, c.what), checks.Span(x.Elapsed), n.Lifetime).
 				SawAmount(controllers.Tallies, c.field, checks.CountOf(n.Window), checks.CountOf(0), c.source).Number("count", n.Window)
 			timeline.Grace{Count: int(n.Lifetime), Retries: int(c.lasting) - 1}.Apply(v)
 		default:
-			p.OK(t, "%s in %s (%.0f since it started)", checks.Count(0, c.what), checks.Span(x.Elapsed), n.Lifetime).
+			p.OK(t, "%s in %s (%.0f since the process started)", checks.Count(0, c.what), checks.Span(x.Elapsed), n.Lifetime).
 				SawAmount(controllers.Tallies, c.field, checks.CountOf(0), checks.CountOf(0), c.source)
 		}
 	}

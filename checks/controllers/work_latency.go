@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/internal/threshold"
 	"github.com/ktriage/ktriage/checks/leases"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
@@ -64,7 +65,7 @@ func workLatency(p *checks.Pass) {
 		case len(bad) > 0:
 			slices.SortFunc(bad, func(a, b controllers.Queue) int { return cmp.Compare(words[b.Name].Above, words[a.Name].Above) })
 			x := words[bad[0].Name]
-			v := p.Warn(t, "slow syncs in controller %s: %s", bad[0].Name, x).
+			v := p.Warn(t, "in controller %s, sync latency %s", bad[0].Name, threshold.DescribeLatency(x, "sync")).
 				Note(checks.NoteDetail, "%s", otherQueues(bad[1:])).
 				Measure(condition.Latency, x.P99.Value)
 			for _, b := range bad {

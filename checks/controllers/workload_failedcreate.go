@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/subject"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 
@@ -97,18 +98,23 @@ func workloadFailedCreate(p *checks.Pass) {
 			of = append(of, checks.Count(kinds[k], k))
 		}
 		if g.More > 0 {
-			of = append(of, fmt.Sprintf("%d more", g.More))
+			of = append(of, fmt.Sprintf("%d other workloads", g.More))
 		}
 		why, quote := describeRefusal(g.By, g.Refuser, g.Said, g.Cause)
-		what := failedCreates(g.Pods, len(g.Workloads)+g.More, strings.Join(of, " and "))
+		example := g.Example
+		i := slices.IndexFunc(g.Workloads, func(w pending.Workload) bool { return w.Namespace+"/"+w.Name == g.Example })
+		if i >= 0 {
+			example = g.Workloads[i].String()
+		}
+		what := failedCreates(g.Pods, len(g.Workloads)+g.More, phrase.And(of), example)
 		if past {
-			what = fmt.Sprintf("%s made progress after a pod was rejected %s ago", strings.Join(of, " and "), checks.Span(g.SaidAgo.Duration()))
+			what = fmt.Sprintf("%s made progress after a pod was rejected %s ago", phrase.And(of), checks.Span(g.SaidAgo.Duration()))
 		}
 		v := p.Judge(collectors.Target{Component: collectors.Controllers, Name: g.Example}, s, "%s because %s", what, why).Quote(quote).
 			Saw(controllers.RefusedPods, "FailedCreate", g.Said, "", "").
 			Measure(condition.Pods, float64(g.Pods)).Measure(condition.Objects, float64(len(g.Workloads)+g.More)).Mark("by=" + string(g.By))
 		rejectedBy(v, g.By)
-		if i := slices.IndexFunc(g.Workloads, func(w pending.Workload) bool { return w.Namespace+"/"+w.Name == g.Example }); i >= 0 {
+		if i >= 0 {
 			v.About(subject.Object(g.Workloads[i].Kind, g.Example))
 		}
 		if g.Refuser != "" && (g.By == controllers.ByWebhookCall || g.By == controllers.ByWebhook) {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/functions"
@@ -26,6 +27,7 @@ var Admit = measure(&checks.Check{
 		{Title: "read the policy's expressions and match rules", Command: "kubectl get validatingadmissionpolicy {policy} -o yaml", Risk: checks.ReadOnly},
 		{
 			Title:   "correct the policy, or exempt the denied writes from it",
+			Cost:    effect.Cost{GivesUp: "the policy's check of the writes that you exempt"},
 			Command: "kubectl edit validatingadmissionpolicy {policy}", Risk: checks.Disruptive,
 		},
 	},
@@ -39,7 +41,7 @@ func admit(p *checks.Pass, t collectors.Target) string {
 		}
 	}
 	if n := stored(p); n > 0 {
-		works(p, t, "%s passed admission in the window", checks.Count(n, "write"))
+		works(p, t, "%s passed admission during the run", checks.Count(n, "write"))
 		return ""
 	}
 	return renewed(p, t, ", which passed admission")

@@ -103,12 +103,12 @@ func (r rejection) report(p *checks.Pass, t collectors.Target, s checks.Status) 
 	var v *checks.Verdict
 	switch {
 	case r.policy == nil:
-		v = p.Judge(t, s, "all %.0f writes to %s during the sample were rejected by admission or validation", r.count, r.resource)
+		v = p.Judge(t, s, "all %.0f writes to %s during the run were rejected by admission or validation", r.count, r.resource)
 	case r.policy.Total:
 		v = p.Judge(t, s, "ValidatingAdmissionPolicy %s denies every %s of %s", r.policy.Name, r.operation, r.resource).
-			Note(checks.NoteReason, "the policy's expression is false, and it exempts no user or namespace")
+			Note(checks.NoteReason, "the policy's expression is the constant false, and no user or namespace is exempt")
 	default:
-		v = p.Judge(t, s, "ValidatingAdmissionPolicy %s denies writes to %s (%.0f rejected)", r.policy.Name, r.resource, r.count)
+		v = p.Judge(t, s, "ValidatingAdmissionPolicy %s denies writes to %s (%.0f rejected during the run)", r.policy.Name, r.resource, r.count)
 	}
 	v.About(condition.Ref{Kind: condition.RefResource, Name: r.resource}).With(condition.Resource, r.resource)
 	if r.policy != nil {
@@ -125,8 +125,8 @@ func blocked(p *checks.Pass, t collectors.Target, failure condition.Kind, by con
 		v := p.Judge(t, deniedStatus(p, d), "%s lacks the RBAC permission to %s", d.User(), d).On(by, "").With(condition.Resource, d.Resource).Blames(condition.RBACDenied).
 			With(setup.RefersTo, d.User())
 		if command.Usable(d.User()) {
-			v.OnlyRemedy(checks.Remedy{Title: "list what it may do", Command: "kubectl auth can-i --list --as=" + command.Quote(d.User()), Risk: checks.ReadOnly},
-				checks.Remedy{Title: "restore the rule in its ClusterRole, or the ClusterRoleBinding", Risk: checks.Disruptive})
+			v.OnlyRemedy(checks.Remedy{Title: "list the permissions of " + d.User(), Command: "kubectl auth can-i --list --as=" + command.Quote(d.User()), Risk: checks.ReadOnly},
+				checks.Remedy{Title: "restore the missing rule in the user's ClusterRole, or restore the ClusterRoleBinding", Risk: checks.Disruptive})
 		}
 		return true
 	}

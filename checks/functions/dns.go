@@ -67,14 +67,14 @@ func dns(p *checks.Pass, t collectors.Target) string {
 	case now(p).Sub(r.Created) < settle:
 		return "the DNS Service has just been created"
 	case len(r.Unready) == 0 && a.Whole && a.DNSPods == 0 && r.Namespace == "kube-system":
-		p.Critical(t, "the DNS Service %s has no endpoints: no CoreDNS or kube-dns pod exists", r.ID()).About(clusterDNS).OnlyRemedy(showDNS, restoreDNS)
+		p.Critical(t, "the DNS Service %s has no endpoints, because no CoreDNS or kube-dns pod exists", r.ID()).About(clusterDNS).OnlyRemedy(showDNS, restoreDNS)
 	case len(r.Unready) == 0:
 		why := "no pod with an address matches its selector"
 		pod, message := waitingDNSPod(p, r)
 		if pod != "" {
 			why = "pod " + pod + " does not start"
 		}
-		reason.Logged(condition.Kubelet, message).ExplainAny(p.Critical(t, "the DNS Service %s has no endpoints: %s", r.ID(), why).About(clusterDNS).Quoting(message))
+		reason.Logged(condition.Kubelet, message).ExplainAny(p.Critical(t, "the DNS Service %s has no endpoints, because %s", r.ID(), why).About(clusterDNS).Quoting(message))
 	default:
 		v := p.Critical(t, "the DNS Service %s has %s, and none is ready", r.ID(), checks.Count(len(r.Unready), "endpoint")).
 			About(clusterDNS)
@@ -125,10 +125,10 @@ func resolves(p *checks.Pass, t collectors.Target, r functions.Resolver) string 
 		p.Judge(t, failing(good >= 0), "pod %s responds to a query for %s with %s", w.Target.Name, w.Value.Name, w.Value.Error).
 			About(clusterDNS)
 	case serviceGap.TargetFailed() && serviceGap.Kind != collectors.NoRoute && (dead || unrouted(p) || hasPath(p) && local):
-		p.Judge(t, failing(!dead && !local), "the DNS Service %s does not respond: %s", r.ID(), serviceGap.Detail).About(clusterDNS).On("", from.Node)
+		p.Judge(t, failing(!dead && !local), "cluster DNS does not respond at Service %s (%s): %s", r.ID(), r.IP, failureOf(serviceGap)).About(clusterDNS).On("", from.Node)
 	case misplaced.Denied != "":
 		domain := strings.TrimPrefix(misplaced.Denied, "kubernetes.default.svc.")
-		p.Warn(t, "resolves %s, but not the same name in %s, the clusterDomain in kubelet-config", misplaced.Name, domain).
+		p.Warn(t, "DNS resolves %s, but not the same name in %s, the clusterDomain in kubelet-config", misplaced.Name, domain).
 			About(clusterDNS).
 			With(condition.FlagName, "cluster-domain")
 	case blocked(p, t, condition.ClusterDNSFails, ""):

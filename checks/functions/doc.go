@@ -6,6 +6,7 @@ package functions
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -51,6 +52,14 @@ func lacking(otherwise string, gaps ...*collectors.Gap) string {
 		}
 	}
 	return otherwise
+}
+
+// failureOf returns how a request failed, without the words that name the request.
+func failureOf(g *collectors.Gap) string {
+	if _, failure, ok := strings.Cut(g.Detail, ": "); ok {
+		return failure
+	}
+	return g.Detail
 }
 
 // works reports a success of this run.

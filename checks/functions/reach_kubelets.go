@@ -67,7 +67,7 @@ func reachKubelets(p *checks.Pass, t collectors.Target) string {
 		}
 	}
 	if len(good)+len(bad) == 0 {
-		return lacking("no Ready node of the sample runs a pod in kube-system", gap)
+		return lacking("none of the Ready nodes that were read runs a pod in kube-system", gap)
 	}
 	var told []collectors.Target
 	once := func(t collectors.Target) bool {

@@ -17,6 +17,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/nodetaint"
+	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 
 //go:embed schedule.md
@@ -43,7 +44,7 @@ func schedule(p *checks.Pass, t collectors.Target) string {
 		return ""
 	}
 	if n, _ := writes(p, create, "pods/binding", "2"); n > 0 {
-		works(p, t, "%s bound in the window", checks.Count(n, "pod"))
+		works(p, t, "%s bound during the run", checks.Count(n, "pod"))
 		return ""
 	}
 	a, gap := checks.One(p, functions.Pods)
@@ -66,8 +67,8 @@ func schedule(p *checks.Pass, t collectors.Target) string {
 	if !everyPod || !lasting || !a.Whole || autoscaler.For(p, w.ID()) != "" {
 		return fmt.Sprintf("%s has been unschedulable for %s: %s", w.ID(), checks.Span(waited), w.Key)
 	}
-	p.Critical(t, "no node takes new pods: %s", w.Key).
-		WithEffect("%s unschedulable for up to %s (%s)", checks.Count(len(rejected), "pod"), checks.Span(waited), w.ID()).
+	p.Critical(t, "no node takes new pods, because %s", pending.Rejections(w, w.Said.Reasons, nil)).
+		WithEffect("the scheduler cannot place %s, and %s has waited for %s", checks.Count(len(rejected), "pod"), w.ID(), checks.Span(waited)).
 		During(w.Since, time.Time{}).Flag(function.NoNodeFits)
 	return ""
 }

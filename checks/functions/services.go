@@ -47,13 +47,13 @@ func services(p *checks.Pass, t collectors.Target) string {
 	case gap == nil:
 		works(p, t, "connected to the Service kubernetes at %s", address).On("", from.Node)
 	case unrouted(p):
-		p.Warn(nodeTarget(from.Node), "neither the Service kubernetes nor the DNS Service can be reached from this node: %s", gap.Detail).
+		p.Warn(nodeTarget(from.Node), "neither the Service kubernetes nor the DNS Service can be reached from this node: %s", failureOf(gap)).
 			On(condition.KubeProxy, from.Node)
 	case misrouted(p):
-		p.Warn(nodeTarget(from.Node), "the Service kubernetes cannot be reached from this node: %s", gap.Detail).
+		p.Warn(nodeTarget(from.Node), "the Service kubernetes cannot be reached from this node: %s", failureOf(gap)).
 			Note(checks.NoteReason, "the DNS Service can be reached, and the API servers are ready").
 			On("", from.Node).OnlyRemedy(checks.Remedy{
-			Title: "compare its endpoints with the addresses that the API servers listen on; --advertise-address sets them", Risk: checks.ReadOnly,
+			Title: "compare the endpoints of the Service kubernetes with the addresses that the API servers listen on; --advertise-address sets them", Risk: checks.ReadOnly,
 			Command: "kubectl get endpointslices -n default -l kubernetes.io/service-name=kubernetes",
 		})
 	default:
@@ -103,11 +103,11 @@ func proxyFails(p *checks.Pass, t collectors.Target) (fails bool) {
 		i := slices.IndexFunc(failing, func(x collectors.Answer[functions.Errors]) bool { return x.Target.Node == node })
 		switch {
 		case c.Waiting != "" && now(p).Sub(c.Created) > settle:
-			p.Warn(nodeTarget(node), "kube-proxy is not running (%s)", c.Waiting).WithEffect("changes to Services have no effect here").
+			p.Warn(nodeTarget(node), "kube-proxy is not running (%s)", c.Waiting).WithEffect("changes to Services have no effect on this node").
 				On(condition.KubeProxy, node)
 		case i >= 0:
 			p.Warn(nodeTarget(node), "kube-proxy keeps logging errors").Quoting(failing[i].Value.Message).
-				WithEffect("changes to Services have no effect here").
+				WithEffect("changes to Services have no effect on this node").
 				On(condition.KubeProxy, node).Flag(condition.Inferred) // it does not log that a watch works again
 		default:
 			continue

@@ -62,11 +62,11 @@ func startPods(p *checks.Pass, t collectors.Target) string {
 	for _, node := range stuck[:min(len(stuck), mostNodes)] {
 		w := longestWaiting(failed[node])
 		told := events[w.ID()]
-		why, message := "its kubelet has not acknowledged it", ""
+		why, message := "the kubelet has not acknowledged the pod", ""
 		if w.Cause == pods.Starting {
 			why, message = told.Reason, told.Message
 		}
-		v := p.Judge(nodeTarget(node), failing(!everywhere), "%s has started on this node since %s was bound to it %s ago: %s",
+		v := p.Judge(nodeTarget(node), failing(!everywhere), "%s has started on this node since %s was bound to it %s ago (%s)",
 			noPodSince(w, a.StartedOn[node]), w.ID(), checks.Span(waiting.At.Sub(w.Since)), why).Quoting(message)
 		cause := reason.Logged(condition.Kubelet, told.Message)
 		cause.ExplainAny(v.On(condition.Kubelet, node).During(w.Since, time.Time{}))

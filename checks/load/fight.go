@@ -128,15 +128,15 @@ func (f fight) warn(p *checks.Pass) *checks.Verdict {
 			who = "unidentified clients"
 		}
 	}
-	v := p.Warn(target(f.resource, f.object.String()), "reconcile loop: %s keep overwriting each other's %s in %s", who, f.Field, f.object).
-		About(objectRef(f.resource, f.object)).Note(checks.NoteTime, "overwritten %s", pace)
+	v := p.Warn(target(f.resource, f.object.String()), "reconcile loop: %s keep overwriting each other's %s in %s", who, f.Field, objectRef(f.resource, f.object)).
+		About(objectRef(f.resource, f.object)).Note(checks.NoteTime, "the field was overwritten %s", pace)
 	switch {
 	case values(a) == values(b): // unknown or withheld
 		return v
 	case a.Manager == b.Manager:
 		return v.Note(checks.NoteReason, "the value alternates between %s and %s", values(a), values(b))
 	}
-	return v.Note(checks.NoteReason, "%s sets %s, %s sets %s", f.writer(a), values(a), f.writer(b), values(b))
+	return v.Note(checks.NoteReason, "the values differ: %s sets %s, %s sets %s", f.writer(a), values(a), f.writer(b), values(b))
 }
 
 func (f fight) report(p *checks.Pass, s *load.Survey, r *load.Resource) *checks.Verdict {
@@ -179,8 +179,8 @@ func (f fight) repair() checks.Remedy {
 	if autoscales(a) {
 		a, b = b, a
 	}
-	what := fmt.Sprintf("%s of %s %s", f.Field, f.resource, f.object)
-	title := fmt.Sprintf("decide whether %s or %s owns %s, and remove the field from what the other applies", f.writer(a), f.writer(b), what)
+	what := fmt.Sprintf("%s of %s", f.Field, objectRef(f.resource, f.object))
+	title := fmt.Sprintf("decide whether %s or %s owns %s, and remove the field from the other client's manifest", f.writer(a), f.writer(b), what)
 	switch {
 	case autoscales(b):
 		title = fmt.Sprintf("remove %s from what %s applies, so that %s alone sets it", what, f.writer(a), f.writer(b))

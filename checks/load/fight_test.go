@@ -22,13 +22,13 @@ func TestFights(t *testing.T) {
 		want  string
 	}{
 		"two managers": {30, side("tuner", "12", 15), side("gitops", "2", 15), prefix +
-			"gitops and tuner keep overwriting each other's .spec.replicas in shop/state; overwritten 6.0 times per second; gitops sets 2, tuner sets 12"},
+			"gitops and tuner keep overwriting each other's .spec.replicas in Deployment shop/state; the field was overwritten 6.0 times per second; the values differ: gitops sets 2, tuner sets 12"},
 		"two loops of kubectl scale": {30, side("kubectl", "2", 15), side("kubectl", "12", 15), prefix +
-			"clients with the field manager kubectl keep overwriting each other's .spec.replicas in shop/state; overwritten 6.0 times per second; " +
+			"clients with the field manager kubectl keep overwriting each other's .spec.replicas in Deployment shop/state; the field was overwritten 6.0 times per second; " +
 			"the value alternates between 2 and 12"},
 		"GitOps and an autoscaler": {2, side("argocd", "2", 4), side("kube-controller-manager", "5", 4), prefix +
-			"argocd and its HorizontalPodAutoscaler keep overwriting each other's .spec.replicas in shop/state; overwritten 8 times recently; " +
-			"argocd sets 2, its HorizontalPodAutoscaler sets 5"},
+			"argocd and its HorizontalPodAutoscaler keep overwriting each other's .spec.replicas in Deployment shop/state; the field was overwritten 8 times recently; " +
+			"the values differ: argocd sets 2, its HorizontalPodAutoscaler sets 5"},
 		"scaling to zero":       {2, side("keda", "0", 4), side("kube-controller-manager", "5", 4), ""},
 		"one slow client":       {2, side("cron", "2", 4), side("cron", "5", 4), ""},
 		"a trigger is consumed": {2, side("cli", "1", 4), side("", sample.Removed, 4), ""},

@@ -48,8 +48,8 @@ func findHotObjects(p *checks.Pass, s *load.Survey, r *load.Resource) bool {
 		if _, fought := fightOver(r, o, 0); fought || !unique || o.Creates > 1 || loopOf(o) != noLoop || rate < p.At(hotRate) && !large {
 			continue
 		}
-		v := p.Warn(target(r.Name, ref.String()), "hot object: %s rewrites it %.1f times per second%s",
-			culprit.Name(s, c), rate, volume(size, measured, rate)).About(objectRef(r.Name, ref))
+		v := p.Warn(target(r.Name, ref.String()), "hot object: %s is rewritten %.1f times per second%s %s",
+			objectRef(r.Name, ref), rate, volume(size, measured, rate), culprit.After("by", s, c)).About(objectRef(r.Name, ref))
 		// Their watch has no namespaces, and operators copy a pull secret or certificate into each.
 		if r.Name == "secrets" && c.Seen < 2 && !large {
 			v.Status = checks.Info
@@ -99,8 +99,8 @@ func findUnwatchedHotObject(p *checks.Pass, s *load.Survey, r *load.Resource) bo
 		return false
 	}
 	size, _ := r.Size(ref)
-	v := p.Warn(target(r.Name, ref.String()), "hot object: %s rewrites it up to %.1f times per second%s",
-		culprit.Name(s, c), rate, volume(size, false, rate)).About(objectRef(r.Name, ref)).Flag(condition.Inferred)
+	v := p.Warn(target(r.Name, ref.String()), "hot object: %s is rewritten up to %.1f times per second%s %s",
+		objectRef(r.Name, ref), rate, volume(size, false, rate), culprit.After("by", s, c)).About(objectRef(r.Name, ref)).Flag(condition.Inferred)
 	saw(p, v, "updates of "+r.Name, checks.RateOf(rate), hotRate)
 	project(v, s.Database, size*rate)
 	blame(v, s, r, c, load.WriteVerbs...)

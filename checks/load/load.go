@@ -3,6 +3,7 @@ package load
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -24,7 +25,7 @@ const (
 var (
 	needs    = []collectors.Any{load.Attribution}
 	remedies = []checks.Remedy{{
-		Title: "sample for longer, and list the top writers and readers", Command: "ktriage load --window 15s", Risk: checks.ReadOnly,
+		Title: "measure for longer, and list the top writers and readers", Command: "ktriage load --window 15s", Risk: checks.ReadOnly,
 	}}
 )
 
@@ -144,4 +145,12 @@ func showManagers(v *checks.Verdict, r *load.Resource, o sample.Ref) {
 func blame(v *checks.Verdict, s *load.Survey, r *load.Resource, c load.Client, verbs ...string) {
 	culprit.Blame(v, s, r, c, verbs...)
 	v.OwnRemediesOnly = v.OwnRemediesOnly || len(v.Remedies) > 0 && !slices.Contains(v.Marks, string(condition.Inferred))
+}
+
+// objectsOf names the objects of a resource after a number. A name with a group does not read as a plural.
+func objectsOf(r *load.Resource) string {
+	if strings.Contains(r.Name, ".") {
+		return r.Name + " objects"
+	}
+	return r.Name
 }

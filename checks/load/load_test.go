@@ -56,34 +56,34 @@ func TestPatterns(t *testing.T) {
 		want string
 	}{
 		"small and fast": {writing(1024, updates("op", 15)),
-			"hot object: op rewrites it 3.0 times per second (1.0 KiB each, 3.0 KiB/s)"},
+			"hot object: widgets shop/state is rewritten 3.0 times per second (1.0 KiB each, 3.0 KiB/s) by op"},
 		"large and slow": {writing(1<<20, updates("op", 5)),
-			"hot object: op rewrites it 1.0 times per second (1.0 MiB each, 1.0 MiB/s); " +
-				"projected database size is 600 MiB, 29% of the 2.0 GiB quota (assumed)"},
+			"hot object: widgets shop/state is rewritten 1.0 times per second (1.0 MiB each, 1.0 MiB/s) by op; " +
+				"at this write rate, the database will peak at about 600 MiB, 29% of its assumed 2.0 GiB quota"},
 		"small and slow":        {writing(1024, updates("op", 5)), ""},
 		"a burst of writes":     {writing(1024, sample.Object{Updates: 50, Seconds: 1, Managers: counts{"op": 50}}), ""},
 		"a built-in controller": {writing(1024, updates("kube-controller-manager", 50)), ""},
 		"through another API server": {cluster{
 			rates:   series{`apiserver_storage_events_received_total{resource="widgets"}`: 3},
 			watches: watches{"widgets": watch(updates("op", 15))},
-		}, "hot object: op rewrites it 3.0 times per second"},
+		}, "hot object: widgets shop/state is rewritten 3.0 times per second by op"},
 		"a role that may not watch": {
 			cluster{rates: series{requests("PUT", "widgets", 200): 6}, seen: seen(operator, "update", "widgets", 9)},
-			"hot object: Deployment shop/op rewrites it up to 6.0 times per second"},
+			"hot object: widgets shop/state is rewritten up to 6.0 times per second by Deployment shop/op"},
 
-		"a status loop":           {writing(0, status), "reconcile loop: op rewrites the status of shop/state 4.0 times per second"},
+		"a status loop":           {writing(0, status), "reconcile loop: the status of widgets shop/state is rewritten 4.0 times per second by op"},
 		"the status of a rollout": {rollout, ""},
 		"recreation": {writing(0, sample.Object{Creates: 10, Deletes: 10, Managers: counts{"op": 10}}),
-			"reconcile loop: shop/state is deleted and op creates it again, 2.0 times per second"},
+			"reconcile loop: widgets shop/state is deleted and op creates it again, 2.0 times per second"},
 		"a sweep": {writing(1024, slices.Repeat([]sample.Object{updates("op", 4)}, 40)...),
-			"reconcile loop: op keeps rewriting at least 40 widgets: 32 writes per second; one of the objects is shop/state"},
+			"reconcile loop: op keeps rewriting at least 40 widgets, at 32 writes per second; one of the objects is shop/state"},
 		"a migration": {writing(1024, slices.Repeat([]sample.Object{updates("op", 1)}, 200)...), ""},
 		"conflicts": {cluster{
 			rates: series{requests("PUT", "widgets", 409): 8}, watches: watches{"widgets": watch()}, seen: seen("ci", "update", "widgets", 4),
-		}, "reconcile loop: user ci sends 8.0 writes per second to shop/state that fail with 409 Conflict"},
+		}, "reconcile loop: user ci sends 8.0 writes per second to widgets shop/state that fail with 409 Conflict"},
 
 		"large lists": {listing(operator, 1, 1024, 1024),
-			"relist storm: Deployment shop/op lists pods 1.0 times per second; the API server returns 1024 objects/s, 4.0 MiB/s"},
+			"relist storm: pods are listed 1.0 times per second by Deployment shop/op; the API server returns 1024 objects per second (4.0 MiB/s)"},
 		"a paginated backup":  {listing(operator, 5, 500, 100_000), ""},
 		"namespace deletion":  {listing("system:serviceaccount:kube-system:namespace-controller", 50, 0, 10), ""},
 		"a burst of lists":    {cluster{rates: series{requests("LIST", "pods", 200): 99}, burst: true}, ""},
@@ -91,21 +91,21 @@ func TestPatterns(t *testing.T) {
 		"streaming lists": {cluster{seen: seen("ci", "watch", "pods", 9), rates: series{
 			requests("WATCH", "pods", 200): 4, `apiserver_init_events_total{resource="pods"}`: 2048,
 			`apiserver_watch_events_sizes_count{resource="pods"}`: 2048, `apiserver_watch_events_sizes_sum{resource="pods"}`: 2 << 20,
-		}}, "relist storm: user ci streams all pods 4.0 times per second; the API server returns 2048 objects/s, 2.0 MiB/s"},
+		}}, "relist storm: pods are streamed in full 4.0 times per second by user ci; the API server returns 2048 objects per second (2.0 MiB/s)"},
 
 		"growing watches": {cluster{rates: series{open: 10}, seen: seen("ci", "watch", "pods", 3)},
-			"watch leak: 150 watches of pods are open, and user ci adds 10.0 per second"},
+			"watch leak: 150 watches of pods are open, and 10.0 more are opened per second, by user ci"},
 		"standing watches": {cluster{rates: series{}, gauges: series{open: 900}},
 			"watch leak: 900 watches of pods are open, from an unidentified client"},
 		"clients reconnect": {cluster{rates: series{open: 10}, burst: true}, ""},
 
 		"a fast leak": {creating("widgets", 0, 400),
-			"object leak: op has created 400 widgets owned by Backup shop/db and adds 10.0 per second"},
+			"object leak: op has created 400 widgets owned by Backup shop/db, and adds 10.0 per second"},
 		"an installation":     {creating("widgets", 0, 150), ""},
 		"short-lived objects": {creating("widgets", 45, 400), ""},
 		"a batch of Jobs":     {creating("jobs.batch", 0, 3000), ""},
 		"a slow leak": {cluster{rates: series{}, gauges: series{stored("jobs.batch"): 5000}, stock: family(4900, 0, 5*time.Hour)},
-			"object leak: op has created 4900 jobs.batch owned by Backup shop/db over 5h"},
+			"object leak: op has created 4900 jobs.batch objects owned by Backup shop/db over 5h"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			findings, sampled := tt.diagnose(t.Context())
@@ -208,7 +208,7 @@ func TestFloodTakesPartAndWholeFromOneSample(t *testing.T) {
 	}}
 	snap := collectors.Collect(t.Context(), c, now, 10*time.Second, collectors.Options{}, load.Attribution).Snapshot
 	snap = load.With(snap, load.Investigate(t.Context(), snap, load.Options{Source: c}))
-	want := []checks.Note{{Role: checks.NoteReason, Text: "op made 400 of the 410 changes in a sample of 5s"}}
+	want := []checks.Note{{Role: checks.NoteReason, Text: "op made 400 of the 410 changes that ktriage saw in 5s"}}
 	if got := checks.Run(snap, []*checks.Check{flood}); len(got) != 1 || !slices.Equal(got[0].Notes, want) {
 		t.Errorf("got %+v, want the notes %+v", got, want)
 	}

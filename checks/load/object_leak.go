@@ -78,12 +78,12 @@ func reportLeak(p *checks.Pass, s *load.Survey, r *load.Resource, f sample.Famil
 	c, count := load.Client{Manager: f.Manager}, checks.CountOf(f.Count)
 	pace := " over " + checks.Span(f.Newest.Sub(f.Oldest))
 	if growth > 0 {
-		c, pace = s.Writer(r, f.Manager), fmt.Sprintf(" and adds %.1f per second", growth)
+		c, pace = s.Writer(r, f.Manager), fmt.Sprintf(", and adds %.1f per second", growth)
 	}
 	if r.Stock.Truncated {
 		count = count.As("at least %d", f.Count)
 	}
-	cause := fmt.Sprintf("object leak: %s has created %s %s %s%s", culprit.Name(s, c), count, r.Name, f.Origin, pace)
+	cause := fmt.Sprintf("object leak: %s has created %s %s %s%s", culprit.Name(s, c), count, objectsOf(r), f.Origin, pace)
 	v := p.Warn(target("create", r.Name), "%s", cause).About(resourceRef(r))
 	if growth == 0 {
 		v.Flag(condition.Inferred)

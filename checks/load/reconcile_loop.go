@@ -100,7 +100,7 @@ func findObjectLoop(p *checks.Pass, s *load.Survey, r *load.Resource, o sample.O
 			deleted += " " + culprit.After("by", s, deleter)
 		}
 		v = p.Warn(t, "reconcile loop: %s%s and %s creates it again, %.1f times per second",
-			o.Ref, deleted, culprit.Name(s, c), r.Rate(o.Creates))
+			objectRef(r.Name, o.Ref), deleted, culprit.Name(s, c), r.Rate(o.Creates))
 		if deleter.User != "" && deleter.User != c.User {
 			culprit.Inspect(v, s, deleter)
 		}
@@ -109,8 +109,8 @@ func findObjectLoop(p *checks.Pass, s *load.Survey, r *load.Resource, o sample.O
 		return false
 	// A workload's status follows its pods.
 	case kind == statusLoop && (r.Rate(writes) >= p.At(loopRate) && !s.PodsChurn(o.Namespace) || size*r.Rate(writes) >= largeBytes):
-		v = p.Warn(t, "reconcile loop: %s rewrites the status of %s %.1f times per second%s",
-			culprit.Name(s, c), o.Ref, r.Rate(writes), volume(size, measured, r.Rate(writes)))
+		v = p.Warn(t, "reconcile loop: the status of %s is rewritten %.1f times per second%s %s",
+			objectRef(r.Name, o.Ref), r.Rate(writes), volume(size, measured, r.Rate(writes)), culprit.After("by", s, c))
 		blame(v, s, r, c, load.WriteVerbs...)
 	default:
 		return false
@@ -135,11 +135,13 @@ func findFutileWrites(p *checks.Pass, s *load.Survey, r *load.Resource) bool {
 		outcome = "fail with 409 Conflict"
 	}
 	subject := objectRef(r.Name, ref)
+	to := subject.String()
 	if ref.Name == "" {
 		subject, ref.Name = resourceRef(r), "*"
+		to = r.Name + " " + ref.String()
 	}
 	v := p.Warn(target(r.Name, ref.String()), "reconcile loop: %s sends %.1f writes per second to %s that %s",
-		culprit.Name(s, c), r.Futile(), ref, outcome).About(subject)
+		culprit.Name(s, c), r.Futile(), to, outcome).About(subject)
 	saw(p, v, "writes without a change", checks.RateOf(r.Futile()), loopRate)
 	v.SawAmount(load.Attribution, "request bodies",
 		checks.BytesOf(r.During.RequestBytes).As("%s/s", bytes(r.During.RequestBytes)), checks.NoLimit, "")
@@ -166,8 +168,8 @@ func findSweep(p *checks.Pass, s *load.Survey, r *load.Resource) bool {
 		return false
 	}
 	c := s.Writer(r, manager)
-	v := p.Warn(target("update", r.Name), "reconcile loop: %s keeps rewriting at least %d %s: %.0f writes per second",
-		culprit.Name(s, c), len(objects), r.Name, rate).
+	v := p.Warn(target("update", r.Name), "reconcile loop: %s keeps rewriting at least %d %s, at %.0f writes per second",
+		culprit.Name(s, c), len(objects), objectsOf(r), rate).
 		About(resourceRef(r)).Note(checks.NoteReason, "one of the objects is %s", objects[0].Ref)
 	saw(p, v, "repeated writes", checks.RateOf(rate), sweepRate)
 	project(v, s.Database, written)

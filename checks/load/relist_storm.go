@@ -48,11 +48,11 @@ func listsUnseen(s *load.Survey, r *load.Resource) bool {
 }
 
 func findRelistStorm(p *checks.Pass, s *load.Survey, r *load.Resource) bool {
-	verb, how := "list", "lists"
+	verb, how := "list", "listed"
 	rate := r.Sustained(func(t load.Traffic) float64 { return t.Lists + t.RejectedLists })
 	objects := r.Sustained(func(t load.Traffic) float64 { return t.Listed })
 	if streamed := r.Sustained(func(t load.Traffic) float64 { return t.InitialEvents }); streamed > max(objects, manyObjects) {
-		verb, how, objects = "watch", "streams all", streamed
+		verb, how, objects = "watch", "streamed in full", streamed
 		rate = r.Sustained(func(t load.Traffic) float64 { return t.WatchesEnded })
 	}
 	c, share := load.Client{}, 1.0
@@ -70,16 +70,19 @@ func findRelistStorm(p *checks.Pass, s *load.Survey, r *load.Resource) bool {
 	if !r.Suspicion.Lists || load.SystemUser(c.User) || rate*least < p.At(listRate)+agents && !heavy {
 		return false
 	}
-	v := p.Warn(target("list", r.Name), "relist storm: %s %s %s %.1f times per second", culprit.Name(s, c), how, r.Name, rate*share).
+	rejects := ""
+	if n := r.During.RejectedLists; n > 0 {
+		rejects = "rejects " + checks.Percent(n/(n+r.During.Lists)) + " of the lists with 429, and "
+	}
+	v := p.Warn(target("list", r.Name), "relist storm: %s are %s %.1f times per second %s", objectsOf(r), how, rate*share, culprit.After("by", s, c)).
 		About(resourceRef(r)).
-		WithEffect("the API server returns %.0f objects/s, %s/s", objects*share, bytes(max(read, r.During.StreamVolume())*share))
+		WithEffect("the API server %sreturns %.0f objects per second (%s/s)", rejects, objects*share, bytes(max(read, r.During.StreamVolume())*share))
 	saw(p, v, "requests", checks.RateOf(rate*share), listRate)
 	saw(p, v, "listed per second", checks.BytesOf(read*share), listBytes)
 	if t := r.During; t.Listed > 0 {
 		v.SawAmount(load.Attribution, "served from the watch cache", checks.RatioOf(t.FromCache/t.Listed), checks.NoLimit, "")
 	}
-	if n := r.During.RejectedLists; n > 0 {
-		v.Note(checks.NoteDetail, "%s of the lists get 429", checks.Percent(n/(n+r.During.Lists)))
+	if r.During.RejectedLists > 0 {
 		v.With(condition.Level, c.Level)
 	}
 	blame(v, s, r, c, verb)

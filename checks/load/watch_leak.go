@@ -43,14 +43,14 @@ func findWatchLeak(p *checks.Pass, s *load.Survey, r *load.Resource) bool {
 	t := target("watch", r.Name)
 	var v *checks.Verdict
 	if growing {
-		v = p.Warn(t, "watch leak: %.0f watches of %s are open, and %s adds %.1f per second", r.During.Watches, r.Name, culprit.Name(s, c), growth)
+		v = p.Warn(t, "watch leak: %.0f watches of %s are open, and %.1f more are opened per second, %s", r.During.Watches, r.Name, growth, culprit.After("by", s, c))
 	} else {
 		v = p.Warn(t, "watch leak: %.0f watches of %s are open, %s", r.During.Watches, r.Name, culprit.After("from", s, c))
 	}
 	v.About(resourceRef(r))
 	saw(p, v, "growth", checks.RateOf(growth), watchGrowth)
 	v.Record(load.Attribution, checks.Measurement{
-		Field: "usual for this cluster's size", Label: "usual watches for this cluster's size",
+		Field: "usual for this cluster's size", Label: "the usual number of watches for a cluster of this size",
 		Value: checks.CountOf(r.UsualWatches).As("up to %.0f", r.UsualWatches),
 	})
 	if candidates := s.PossibleWatchers(r); c.User == "" && len(candidates) > 0 {

@@ -90,8 +90,8 @@ func stuck(p *checks.Pass) {
 	}
 	switch {
 	case len(late) > maxReported:
-		p.Warn(all, "%s stuck Terminating", checks.Count(len(late), "namespace")).
-			About(condition.Ref{Kind: condition.RefResource, Name: "namespaces"}).Note(checks.NoteCaveat, "%d are listed", maxReported)
+		p.Warn(all, "%s are stuck Terminating", checks.Count(len(late), "namespace")).
+			About(condition.Ref{Kind: condition.RefResource, Name: "namespaces"}).Note(checks.NoteCaveat, "only %d of these namespaces are listed", maxReported)
 	case d.Count == 0:
 		p.OK(all, "none of %s is Terminating", checks.Count(d.All, "namespace")).
 			SawAmount(namespaces.Stuck, "being deleted", checks.CountOf(0), checks.NoLimit, "")
@@ -106,7 +106,7 @@ func grace(n namespaces.Terminating, now time.Time) timeline.Grace {
 func report(p *checks.Pass, n namespaces.Terminating, g timeline.Grace) {
 	age := g.Age
 	t := collectors.Target{Component: collectors.Controllers, Name: n.Name}
-	v := p.Warn(t, "Terminating for %s: %s", checks.Span(age), holds(n)).About(condition.Ref{Kind: "Namespace", Name: n.Name}).
+	v := p.Warn(t, "has been Terminating for %s: %s", checks.Span(age), holds(n)).SaidOf(condition.Ref{Kind: "Namespace", Name: n.Name}).
 		Quote(checks.Quote{Text: n.Message, Paraphrased: len(n.Names) > 0 && n.By != namespaces.Deletion}).
 		WithEffect("the namespace cannot be used or created again").
 		SawAmount(namespaces.Stuck, "deleted", checks.SpanOf(age).As("%s ago", checks.Span(age)), checks.SpanOf(patience[n.By]), patienceSource).
@@ -148,9 +148,9 @@ func holds(n namespaces.Terminating) string {
 		}
 		return "deleting resources of " + names + " fails"
 	case namespaces.Finalizer:
-		return "objects blocked by finalizer " + names
+		return "finalizer " + names + " blocks its objects"
 	case namespaces.Own:
-		return "empty, but blocked by its own finalizer " + names
+		return "it is empty, but blocked by its own finalizer " + names
 	case namespaces.Content:
 		return "it still contains objects"
 	}

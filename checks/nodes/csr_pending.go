@@ -4,6 +4,7 @@ import (
 	_ "embed"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -31,12 +32,12 @@ var CSRPending = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "inspect the request",
+			Title:   "inspect the CSR",
 			Command: `kubectl describe certificatesigningrequest {name}`,
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "approve it after verifying the requestor and SANs; a certificate cannot be revoked",
+			Title:   "approve the CSR after verifying its requestor and SANs; an issued certificate cannot be revoked",
 			Command: `kubectl certificate approve {name}`,
 			Risk:    checks.Disruptive,
 		},
@@ -66,18 +67,17 @@ func csrPending(p *checks.Pass) {
 				kind = condition.ClientCSRPending
 			}
 		default:
-			s, of = checks.Info, "signer "+q.Signer
+			s, of = checks.Info, "the signer is "+q.Signer
 		}
 		t := collectors.Target{Component: collectors.Nodes, Name: q.Example}
-		p.Judge(t, s, "%s Pending for up to %s (requestor %s)",
-			checks.Count(q.Late, "CSR"), checks.Span(q.Oldest), q.Who).Note(checks.NoteReason, "%s", of).
+		p.Judge(t, s, "%s, and the requestor is %s", csrsHaveBeen(q.Late, q.Example, "Pending", q.Oldest), q.Who).Note(checks.NoteReason, "%s", of).
 			About(condition.Ref{Kind: "CertificateSigningRequest", Name: q.Example}).
 			Saw(nodes.Requests, q.Signer, fmt.Sprint(q.Late), checks.Span(nodes.Undecided), "project default").Observes(kind)
 	}
 	if u := r.Waiting; u.Count > 0 && noSigningKey(p) {
-		p.Warn(nodes.All, "no CSR signer: kube-controller-manager has no --cluster-signing-key-file").
+		p.Warn(nodes.All, "kube-controller-manager cannot act as the CSR signer, because --cluster-signing-key-file is empty or not set").
 			With(condition.FlagName, "cluster-signing-key-file").
-			WithEffect("%s approved but not signed for up to %s (%s)", checks.Count(u.Count, "CSR"), checks.Span(u.Oldest), u.Example).
+			WithEffect("%s", csrsHaveBeen(u.Count, u.Example, "approved but not signed", u.Oldest)).
 			Saw(cluster.Instances, "--cluster-signing-key-file", "not set", "", "").
 			Observes(condition.ControllerDisabled).On(condition.Controllers, "").With(condition.Queue, "certificate").
 			Flag(condition.Inferred). // an external signer may be meant to do it
@@ -90,8 +90,8 @@ func csrPending(p *checks.Pass) {
 				Unless:  "an external signer is used", Where: effect.EachControlPlaneNode,
 			})
 	} else if u := r.Unsigned; u.Count > 0 {
-		p.Warn(nodes.All, "%s approved but not signed by kube-controller-manager for up to %s (%s)",
-			checks.Count(u.Count, "CSR"), checks.Span(u.Oldest), u.Example).
+		p.Warn(nodes.All, "%s",
+			csrsHaveBeen(u.Count, u.Example, "approved but not signed by kube-controller-manager", u.Oldest)).
 			Saw(nodes.Requests, "not signed", fmt.Sprint(u.Count), checks.Span(nodes.Unfinished), "project default").
 			Mark("lag", "queue=certificate").Observes(condition.NotReconciled).On(condition.Controllers, "")
 	} else if late == 0 && r.Undated > 0 {
@@ -122,4 +122,12 @@ func noSigningKey(p *checks.Pass) bool {
 		seen = true
 	}
 	return seen
+}
+
+// csrsHaveBeen says for how long some CSRs have been in a state.
+func csrsHaveBeen(count int, example, state string, oldest time.Duration) string {
+	if count == 1 {
+		return fmt.Sprintf("CertificateSigningRequest %s has been %s for %s", example, state, checks.Span(oldest))
+	}
+	return fmt.Sprintf("%d CSRs, such as CertificateSigningRequest %s, have been %s for up to %s", count, example, state, checks.Span(oldest))
 }

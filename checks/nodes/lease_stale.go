@@ -69,7 +69,7 @@ func leaseStale(p *checks.Pass) {
 			SawAmount(nodes.Leases, "stale", checks.CountOf(len(late)), checks.CountOf(0), graceSource).Number("nodes", float64(len(late)))
 	default:
 		for _, b := range late {
-			v := p.Warn(target(b.Node), "kubelet has not renewed its lease for %s (grace period %s)",
+			v := p.Warn(target(b.Node), "the kubelet has not renewed its lease for %s (the grace period is %s)",
 				checks.Span(b.Age), checks.Span(limit)).
 				SawAmount(nodes.Leases, "age", checks.SpanOf(b.Age), checks.SpanOf(limit), graceSource).
 				Number("age", b.Age.Seconds()).Mark("node=" + b.Node)

@@ -85,12 +85,12 @@ func massNotReady(p *checks.Pass) {
 	switch {
 	// With a working kubelet left, the heartbeats that arrive could be its own.
 	case silent >= massNodes && silent == h.All && arrived.Heartbeats >= massNodes && arrived.AllDenied():
-		v = p.Critical(nodes.All, "kubelets are not authorized (403): %d of %s %s", silent, checks.Count(h.All, "node"), by).
-			Note(checks.NoteReason, "%s reached the API server, and were among the %s that it denied", checks.Count(arrived.Heartbeats, "heartbeat"), checks.Count(arrived.Denied, "request")).
+		v = p.Critical(nodes.All, "kubelets are not authorized (403), so %d of %s %s", silent, checks.Count(h.All, "node"), by).
+			Note(checks.NoteReason, "the API server denied %s, including %s", checks.Count(arrived.Denied, "request"), checks.Count(arrived.Heartbeats, "kubelet heartbeat")).
 			Flag(condition.Most).Flag(condition.Inferred).Blames(condition.RBACDenied).OnlyRemedy(deniedKubeletRemedies...)
 	case silent >= massNodes && share >= p.At(massCriticalAt):
 		v = p.Critical(nodes.All, "%d of %s %s", silent, checks.Count(h.All, "node"), by).
-			Note(checks.NoteReason, "they probably share a cause, such as API server connectivity or kubelet certificates").Flag(condition.Most)
+			Note(checks.NoteReason, "these nodes probably share a cause, such as API server connectivity or kubelet certificates").Flag(condition.Most)
 	case z.Silent >= massNodes && zoneShare(z) >= p.At(massCriticalAt) && len(h.Zones) > 1:
 		v = p.Warn(nodes.All, "%d of %s in zone %s are Unknown (%d in the cluster)", z.Silent, checks.Count(z.All, "node"), zone, silent).
 			Note(checks.NoteReason, "the zone is down or cannot reach the API server")

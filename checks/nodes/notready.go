@@ -105,7 +105,7 @@ func reportNotReady(p *checks.Pass, h nodes.Health, bad []nodes.Node, count int)
 		if !bad[0].Silent {
 			message.Writer = bad[0].Name
 		}
-		v := p.Warn(nodes.All, "%d of %s NotReady (%s)", count, checks.Count(h.All, "node"), checks.List(names(bad), 3)).
+		v := p.Warn(nodes.All, "%d of %s are NotReady (%s)", count, checks.Count(h.All, "node"), checks.List(names(bad), 3)).
 			Note(checks.NoteReason, "%s", phrase.Explain(bad[0].Name, cause)).Quote(message).
 			SawAmount(nodes.Conditions, "not ready", checks.CountOf(count), checks.CountOf(0), "").Number("nodes", float64(count))
 		cover(readyGrace(h, bad[0], at).Apply(v), h, h.Failing)
@@ -158,17 +158,19 @@ func cover(v *checks.Verdict, h nodes.Health, failing int) *checks.Verdict {
 func readiness(n nodes.Node, at time.Time, leaseAges map[string]time.Duration) (cause string, message checks.Quote) {
 	message.Text = n.Message
 	if !n.Silent {
-		cause = describe("NotReady", n, at)
+		cause = "the node is NotReady"
+		if !n.Since.IsZero() {
+			cause = describe("the node has been NotReady", n, at)
+		}
 		if why := reason.Logged(condition.Kubelet, n.Message); why.IsSpecific() {
 			return phrase.Explain(cause, why.Diagnosis), why.Quote
 		}
 		return cause, message
 	}
-	heartbeat := "no kubelet heartbeat"
 	if age, ok := leaseAges[n.Name]; ok {
-		heartbeat += " for " + checks.Span(age)
+		return "the kubelet has sent no heartbeat for " + checks.Span(age) + " (Ready=Unknown)", message
 	}
-	return heartbeat + " (" + describe("Ready=Unknown", n, at) + ")", message
+	return "the kubelet sends no heartbeat (" + describe("Ready=Unknown", n, at) + ")", message
 }
 
 // silence is how long ago the nodes of which little is heard renewed their

@@ -71,9 +71,8 @@ func pressure(p *checks.Pass) {
 	}
 	if h.Pressed > each {
 		longest := at.Sub(h.Pressure[0].Since)
-		v := p.Warn(nodes.All, "%d of %s under resource pressure (longest: %s for %s): %s",
-			h.Pressed, checks.Count(h.All, "node"), h.Pressure[0].Condition, checks.Span(longest),
-			checks.List(names(h.Pressure), 3)).
+		v := p.Warn(nodes.All, "%d of %s are under resource pressure (%s), and the longest %s has lasted for %s",
+			h.Pressed, checks.Count(h.All, "node"), checks.List(names(h.Pressure), 3), h.Pressure[0].Condition, checks.Span(longest)).
 			SawAmount(nodes.Conditions, "pressure", checks.CountOf(h.Pressed), checks.CountOf(0), pressedSource)
 		cover(grace(h.Pressure).Apply(v), h, h.Pressed).Measure(condition.Nodes, float64(h.Pressed))
 		onset(v, h, h.Pressure)
@@ -88,7 +87,7 @@ func pressure(p *checks.Pass) {
 		for _, n := range ns {
 			conditions = append(conditions, n.Condition)
 		}
-		v := grace(ns).Apply(p.Warn(target(ns[0].Name), "%s", describe(checks.List(conditions, 3), ns[0], at)).Quoting(ns[0].Message))
+		v := grace(ns).Apply(p.Warn(target(ns[0].Name), "the node has reported %s", describe(checks.List(conditions, 3), ns[0], at)).Quoting(ns[0].Message))
 		for _, name := range conditions {
 			v.With(condition.Pressure, string(shortages[name]))
 		}

@@ -32,11 +32,11 @@ var Uninitialized = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "read its log for cloud API and credential errors",
+			Title:   "read the cloud controller manager's log for cloud API and credential errors",
 			Command: `{logs cloud-controller-manager}`,
 			Risk:    checks.ReadOnly,
 		},
-		{Title: "check that it supports this Kubernetes version", Command: `kubectl version`, Risk: checks.ReadOnly},
+		{Title: "check that the cloud controller manager supports this Kubernetes version", Command: `kubectl version`, Risk: checks.ReadOnly},
 	},
 	Thresholds: []*checks.Threshold{uninitializedWarnAt},
 	Run:        uninitialized,
@@ -78,10 +78,10 @@ func uninitialized(p *checks.Pass) {
 	}
 	age, duration := p.Now().Add(skew).Sub(w.Oldest), ""
 	if age != timeline.UnknownAge {
-		duration = ", for up to " + checks.Span(age)
+		duration = "; the wait began " + checks.Span(age) + " ago"
 	}
-	v := p.Warn(nodes.All, "%s %s for the cloud controller manager to remove the uninitialized taint%s: %s",
-		of, verb, duration, checks.List(w.Names, 3)).
+	v := p.Warn(nodes.All, "%s %s for the cloud controller manager to remove the uninitialized taint (%s)%s",
+		of, verb, checks.List(w.Names, 3), duration).
 		SawAmount(nodes.Uninitialized, "waiting", checks.CountOf(w.Count), checks.CountOf(0), "").Number("nodes", float64(w.Count))
 	if age != timeline.UnknownAge {
 		v.SawAmount(nodes.Uninitialized, "oldest", checks.SpanOf(age), checks.SpanOf(p.Span(uninitializedWarnAt)), uninitializedSource)

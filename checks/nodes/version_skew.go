@@ -72,19 +72,26 @@ func versionSkew(p *checks.Pass) {
 	var v *checks.Verdict
 	switch {
 	case newest.older < 0:
-		v = p.Warn(nodes.All, "%s with kubelet %s, newer than the API server's %s, which is not supported (%s)",
-			checks.Count(newest.Nodes, "node"), newest.version, api.Git, newest.Example)
+		v = p.Warn(nodes.All, "kubelet %s is newer than the API server's %s, which is not supported; it runs on %s",
+			newest.version, api.Git, nodesLike(newest.Nodes, newest.Example))
 	case oldest.older > most:
-		v = p.Warn(nodes.All, "%s with kubelet %s, %d minor versions older than the API server's %s (%s)",
-			checks.Count(oldest.Nodes, "node"), oldest.version, oldest.older, api.Git, oldest.Example).
+		v = p.Warn(nodes.All, "kubelet %s is %d minor versions older than the API server's %s; it runs on %s",
+			oldest.version, oldest.older, api.Git, nodesLike(oldest.Nodes, oldest.Example)).
 			Note(checks.NoteReason, "the limit is %d minor versions", most)
 	case oldest.older == most:
-		v = p.Info(nodes.All, "%s with kubelet %s, %d minor versions older than the API server's %s (%s)",
-			checks.Count(oldest.Nodes, "node"), oldest.version, oldest.older, api.Git, oldest.Example).
+		v = p.Info(nodes.All, "kubelet %s is %d minor versions older than the API server's %s; it runs on %s",
+			oldest.version, oldest.older, api.Git, nodesLike(oldest.Nodes, oldest.Example)).
 			WithEffect("these kubelets must be upgraded before the control plane")
 	default:
 		v = p.OK(nodes.All, "kubelets are at most %s older than the API server's %s",
 			checks.Count(oldest.older, "minor version"), api.Git)
 	}
 	v.Saw(nodes.Conditions, "oldest kubelet", oldest.version, fmt.Sprintf("%d minor versions", most), skewSource)
+}
+
+func nodesLike(count int, example string) string {
+	if count == 1 {
+		return "node " + example
+	}
+	return checks.Count(count, "node") + ", such as " + example
 }

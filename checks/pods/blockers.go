@@ -45,7 +45,7 @@ func victimOf(p *checks.Pass, w pods.Waiter) blocker {
 	text := "preemption on " + w.Nominated + " has not finished"
 	terminating, _ := checks.One(p, controllers.TerminatingOn) // large clusters do not list their pods
 	if victim, ok := terminating[w.Nominated]; ok {
-		text += ": " + victim.ID + " is still Terminating"
+		text += ": pod " + victim.ID + " is still Terminating"
 		if victim.Finalizer != "" {
 			text += ", blocked by finalizer " + victim.Finalizer
 		}

@@ -71,13 +71,13 @@ func unacknowledged(p *checks.Pass, nodes []pods.Group) {
 		for _, g := range nodes {
 			names = append(names, g.Key)
 		}
-		saw(p.Warn(pods.All, "kubelets on %d nodes have not acknowledged %s%s (%s): %s",
-			len(nodes), checks.Count(overdue(all, all.Past2m), "pod"), upTo(all), all.Example, checks.List(names, 3)), all)
+		saw(p.Warn(pods.All, "the kubelets on %s have not acknowledged %s%s",
+			checks.List(names, 3), named(overdue(all, all.Past2m), all.Example, ","), upTo(all)), all)
 		return
 	}
 	for _, g := range nodes {
 		t := collectors.Target{Component: collectors.Pods, Name: g.Key, Node: g.Key}
-		saw(p.Warn(t, "kubelet has not acknowledged %s%s (%s)", checks.Count(overdue(g, g.Past2m), "pod"), upTo(g), g.Example).
+		saw(p.Warn(t, "the kubelet has not acknowledged %s%s", named(overdue(g, g.Past2m), g.Example, ","), upTo(g)).
 			About(condition.Ref{Kind: "Node", Name: g.Key, Node: g.Key}), g)
 	}
 }

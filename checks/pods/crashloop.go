@@ -29,7 +29,7 @@ var Crashloop = &checks.Check{
 			Command: `kubectl -n {ns} logs {obj} --previous --tail=200`,
 			Risk:    checks.ReadOnly,
 		},
-		{Title: "read it without the API server", Command: `{container-log {component} 200}`, Risk: checks.ReadOnly, If: "that fails"},
+		{Title: "read the container's log on its node", Command: `{container-log {component} 200}`, Risk: checks.ReadOnly, If: "kubectl logs fails"},
 	},
 	Run: crashloop,
 }
@@ -60,10 +60,10 @@ func crashloop(p *checks.Pass) {
 		bad = true
 		last := ""
 		if i.LastExit != "" {
-			last = ", last terminated with " + i.LastExit
+			last = ", and last terminated with " + i.LastExit
 		}
-		p.Judge(podTarget(i), severity(i, is), "CrashLoopBackOff: %s%s", checks.Count(i.Restarts, "restart"), last).About(processOf(i)).
-			Note(checks.NoteDetail, "%d other %s Ready", readyReplicas(i, is), i.Role).
+		p.Judge(podTarget(i), severity(i, is), "the container is in CrashLoopBackOff after %s%s", checks.Count(i.Restarts, "restart"), last).About(processOf(i)).
+			Note(checks.NoteDetail, "%s is Ready on %s", i.Role, checks.Count(readyReplicas(i, is), "other node")).
 			Saw(cluster.Instances, "waiting", i.Waiting, "", "kubernetes-mixin KubePodCrashLooping").
 			SawAmount(cluster.Instances, "restarts", checks.CountOf(i.Restarts), checks.NoLimit, "").
 			Mark("component="+string(i.Role)).Mark("exit="+i.LastExit).With(condition.ExitCode, i.LastExitCode).With(etcd.StoreMark, i.Store)

@@ -62,11 +62,11 @@ func creatingStuck(p *checks.Pass) {
 	var why []string
 	for _, g := range groups {
 		if g.Past1h > 0 {
-			why = append(why, fmt.Sprintf("%d with %s (%s)", g.Past1h, cmp.Or(g.Key, "no reason given"), g.Example))
+			why = append(why, fmt.Sprintf("%d with %s (such as %s)", g.Past1h, cmp.Or(g.Key, "no reason given"), g.Example))
 		}
 	}
-	p.Info(pods.All, "%s still starting after up to %s: %s",
-		held(all.Past1h), checks.Span(all.Oldest), checks.List(why, 3)).
+	p.Info(pods.All, "%s still starting, the oldest after %s: %s",
+		podsAre(all.Past1h), checks.Span(all.Oldest), checks.List(why, 3)).
 		Saw(pods.Pending, "starting for an hour", fmt.Sprint(all.Past1h), checks.Span(startsFor),
 			"kubernetes-mixin KubeContainerWaiting").
 		Number("pods", float64(all.Past1h))
@@ -92,14 +92,19 @@ func failingToStart(p *checks.Pass) bool {
 		}
 	}
 	cause, message := head.Stall()
-	where, age := "", ""
+	who, age := checks.Count(head.Pods, "pod"), ""
 	if head.Node() != "" {
-		where = " on " + head.Node()
+		who += " on " + head.Node()
 	}
-	if !head.Pod().Undated && head.Oldest.Duration() >= time.Second {
-		age = " for up to " + checks.Span(head.Oldest.Duration())
+	if head.Pods == 1 {
+		who += ", " + podName(head.Example) + ", has"
+	} else {
+		who += ", such as " + podName(head.Example) + ", have"
 	}
-	v := p.Warn(pods.All, "%s%s cannot start%s (%s): %s", checks.Count(head.Pods, "pod"), where, age, podName(head.Example), cause).
+	if !head.Pod().Undated {
+		age = upTo(pods.Group{Count: head.Pods, Oldest: head.Oldest.Duration()})
+	}
+	v := p.Warn(pods.All, "%s been unable to start%s: %s", who, age, cause).
 		Number("pods", float64(max(n, head.Pods))).On(condition.Workload, head.Node()).Blames(head.Blames()).With(pending.ExamplePod, head.Example)
 	quote := reason.Verbatim(message)
 	if head.Blames() == condition.ObjectMissing {
@@ -110,7 +115,7 @@ func failingToStart(p *checks.Pass) bool {
 	}
 	v.Quote(quote)
 	if n > head.Pods {
-		v.Note(checks.NoteDetail, "%d more for other reasons", n-head.Pods)
+		v.Note(checks.NoteDetail, "%s cannot start for other reasons", checks.Count(n-head.Pods, "more pod"))
 	}
 	if !head.Pod().Undated {
 		v.SawAmount(pods.Waiting, "oldest", checks.SpanOf(head.Oldest.Duration()), checks.SpanOf(head.Grace().Wait), "project default")
@@ -124,4 +129,11 @@ func failingToStart(p *checks.Pass) bool {
 	}
 	head.Waiters().Cover(head.Grace().Apply(v))
 	return true
+}
+
+func podsAre(n int) string {
+	if n == 1 {
+		return "1 pod is"
+	}
+	return fmt.Sprintf("%d pods are", n)
 }

@@ -31,7 +31,7 @@ var ExitReason = &checks.Check{
 	Observes:  condition.FatalError,
 	Needs:     []collectors.Any{cluster.Instances, cluster.WhatKind, cluster.Clock, lastwords.Ended},
 	Remedies: []checks.Remedy{
-		{Title: "read its log", Command: `kubectl -n {ns} logs {obj} --previous --tail=200`, Risk: checks.ReadOnly},
+		{Title: "read the log of the container that exited", Command: `kubectl -n {ns} logs {obj} --previous --tail=200`, Risk: checks.ReadOnly},
 		{Title: "see which manifest changed last", Command: `ls -lt {etc manifests}`, Risk: checks.ReadOnly, Where: effect.Node},
 	},
 	Run: exitReason,

@@ -2,7 +2,6 @@ package pods
 
 import (
 	_ "embed"
-	"fmt"
 	"strings"
 	"time"
 
@@ -51,8 +50,8 @@ func gated(p *checks.Pass) {
 		gates = append(gates, g.Key)
 	}
 	// A job queue holds pods back for days.
-	v := p.Info(pods.All, "%s SchedulingGated%s (%s), by gate %s",
-		held(all.Count), upTo(all), all.Example, checks.List(gates, 3)).
+	v := p.Info(pods.All, "%s, by gate %s",
+		been(all, "SchedulingGated"), checks.List(gates, 3)).
 		Number("pods", float64(all.Count)).Number("oldest", all.Oldest.Seconds())
 	for _, g := range groups[:min(len(groups), 5)] {
 		v.SawAmount(pods.Pending, "gate "+g.Key, checks.CountOf(g.Count), checks.NoLimit, "")
@@ -71,18 +70,11 @@ func forgotten(p *checks.Pass, groups []pods.Group) bool {
 		if !service || g.Oldest < gatedFor || strings.Contains(g.Key, "kueue.x-k8s.io/") {
 			continue
 		}
-		waitersOf(g).Cover(p.Warn(pods.All, "%s SchedulingGated%s (%s): no controller has removed the gate %s", held(g.Count), upTo(g), g.Example, g.Key)).
+		waitersOf(g).Cover(p.Warn(pods.All, "%s: no controller has removed the gate %s", been(g, "SchedulingGated"), g.Key)).
 			SawAmount(pods.Pending, "oldest", checks.SpanOf(g.Oldest), checks.SpanOf(gatedFor), "project default").
 			Number("pods", float64(g.Count)).Number("oldest", g.Oldest.Seconds()).Observes(condition.PodsUnschedulable).Mark(pending.Gated).
 			With(condition.Owner, w.Owner.Kind+" "+w.Namespace+"/"+w.Owner.Name).With(pending.ExamplePod, g.Example)
 		return true
 	}
 	return false
-}
-
-func held(n int) string {
-	if n == 1 {
-		return "1 pod is"
-	}
-	return fmt.Sprintf("%d pods are", n)
 }

@@ -34,6 +34,8 @@ func upTo(g pods.Group) string {
 	switch {
 	case g.Oldest < time.Second:
 		return ""
+	case g.Undated == 0 && g.Count == 1:
+		return " for " + checks.Span(g.Oldest)
 	case g.Undated == 0:
 		return " for up to " + checks.Span(g.Oldest)
 	}

@@ -35,7 +35,7 @@ type obstacles struct {
 
 // obstaclesOf says what blocks the leading group, and what it waits for.
 func obstaclesOf(p *checks.Pass, head pods.Group, behind blocker) obstacles {
-	o := obstacles{cause: describe([]pods.Group{head})}
+	o := obstacles{cause: because(p, head)}
 	detail, waitsFor := "", behind.text
 	g, ok := modelled(p, exampleOf(p, head))
 	switch {
@@ -43,12 +43,12 @@ func obstaclesOf(p *checks.Pass, head pods.Group, behind blocker) obstacles {
 	case g.Turn == pending.Scheduler:
 		detail = "the pod " + g.Cause
 	case len(g.Verdict.Blocked) > 0 && waitsFor == "":
-		o.cause = cmp.Or(g.Obstacles, g.Cause) + example(head)
+		o.cause = cmp.Or(g.Obstacles, g.Cause)
 	case len(g.Verdict.Blocked) == 0 && g.Detail != "":
 		if w := g.Pod(); w.Nominated == "" && len(w.Mounts) > 0 {
 			waitsFor = "" // the model compares the volumes too
 		}
-		o.cause, detail = cmp.Or(g.Obstacles, g.Cause)+example(head), g.Detail
+		o.cause, detail = cmp.Or(g.Obstacles, g.Cause), g.Detail
 	}
 	if b := g.Blocker; b != nil && waitsFor == "" {
 		waitsFor, o.quote = b.Where+": "+b.Diagnosis, checks.Quote{Text: b.Message(), Writer: b.Where, Paraphrased: true}

@@ -45,7 +45,7 @@ func TestTheModelSaysAllThatIsInTheWay(t *testing.T) {
 		name, script string
 		want         []string // parts of the summary that only the model knows
 	}{
-		{"cordoned, and too small", world, []string{"largest node has 1", "cordoned: worker-1"}},
+		{"cordoned, and too small", world, []string{"largest node has 1", "the cordon is on worker-1"}},
 		{"pods that cannot be read", world + "-- list kube:/api/v1/pods --\ngap: forbidden: no\n-- list kube:/api/v1/nodes --\ngap: forbidden: no\n", nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -115,7 +115,7 @@ status: {phase: Pending, conditions: [{type: PodScheduled, status: "False", reas
 	at, cs := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), []*checks.Check{Unschedulable}
 	src := capture.NewScript(at, 10*time.Second, txtar.Parse([]byte(script)))
 	got := checks.Run(collectors.Collect(t.Context(), src, at, 10*time.Second, collectors.Options{}, checks.Facts(cs)...).Snapshot, cs)[0]
-	const want = "1 pod unschedulable for up to 4m: insufficient cpu on 3 of 7 nodes, untolerated taint {pools.example.com/compute-class: serverless} on 4 nodes (shop/web)"
+	const want = "pod shop/web has been unschedulable for 4m: 3 of 7 nodes have insufficient cpu, and 4 have the untolerated taint {pools.example.com/compute-class: serverless}"
 	if got.Cause != want || len(got.Quotes) != 1 || got.Quotes[0].Text != message {
 		t.Errorf("got %q with %+v, want %q with the scheduler's message", got.Cause, got.Quotes, want)
 	}

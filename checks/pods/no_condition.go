@@ -100,12 +100,12 @@ func noCondition(p *checks.Pass) {
 		} else {
 			n := overdue(g, g.Past2m)
 			t := collectors.Target{Component: collectors.Pods, Name: g.Key}
-			v := p.Warn(t, "no scheduling attempt for %s%s (%s): schedulerName %s is not a known profile",
-				checks.Count(n, "pod"), within(g), g.Example, g.Key).About(severalPods).Note(checks.NoteReason, "%s", lockOf(p, g.Key)).
+			v := p.Warn(t, "%s had no scheduling attempt%s from the custom scheduler %s (spec.schedulerName)",
+				have(n, g.Example), within(g), g.Key).About(severalPods).Note(checks.NoteReason, "%s", lockOf(p, g.Key)).
 				SawAmount(pods.Pending, "waits", checks.SpanOf(g.Oldest), checks.SpanOf(customFor), "project default").
 				Number("pods", float64(n)).Mark("custom-scheduler").On(condition.Workload, "").With(pending.ExamplePod, g.Example).
 				Remedy(checks.Remedy{
-					Title:   "check that it runs and has a lease of its own: leaderElection.resourceName defaults to kube-scheduler",
+					Title:   "check that the custom scheduler runs and has a lease of its own; leaderElection.resourceName defaults to kube-scheduler",
 					Command: "kubectl get deployments -A | grep -i scheduler; kubectl -n kube-system get leases",
 					Risk:    checks.ReadOnly,
 				})
@@ -135,7 +135,7 @@ func lockOf(p *checks.Pass, name string) string {
 		}
 		return fmt.Sprintf("lease %s has no active holder", l.ID())
 	}
-	return name + " has no lease, so it is down, runs without leader election or waits for another's lock"
+	return "scheduler " + name + " has no lease, so it is down, runs without leader election, or waits for another scheduler's lock"
 }
 
 // ignored reports pods that kube-scheduler should have looked at.
@@ -155,7 +155,7 @@ func ignored(p *checks.Pass, g pods.Group, w working) {
 		why = fmt.Sprintf("the scheduler's --config has no profile with schedulerName %s, only %s",
 			g.Key, checks.List(others, 3))
 	}
-	v := p.Judge(pods.All, status, "no scheduling attempt for %s%s (%s)", checks.Count(n, "pod"), within(g), g.Example).
+	v := p.Judge(pods.All, status, "%s had no scheduling attempt%s", have(n, g.Example), within(g)).
 		SawAmount(pods.Pending, "waits", checks.SpanOf(g.Oldest), checks.SpanOf(ignoredFor), ignoredSource).
 		Number("pods", float64(n)).Number("oldest", g.Oldest.Seconds()).Mark(w.mark)
 	if why != "" {
@@ -168,7 +168,7 @@ func ignored(p *checks.Pass, g pods.Group, w working) {
 	grace.Apply(v)
 	if len(others) > 0 {
 		v.On(condition.Scheduler, "").Blames(condition.ConfigInvalid).With(condition.FlagName, "config").OnlyRemedy(checks.Remedy{
-			Title: "add that profile to the KubeSchedulerConfiguration and restart the schedulers", Risk: checks.Disruptive,
+			Title: "add a profile with schedulerName " + g.Key + " to the KubeSchedulerConfiguration and restart the schedulers", Risk: checks.Disruptive,
 		})
 	}
 }
@@ -213,7 +213,7 @@ func schedulers(p *checks.Pass) working {
 			if w.works {
 				w.mark = "works"
 			}
-			w.words = fmt.Sprintf("leader %s made %s in %s",
+			w.words = fmt.Sprintf("the leading scheduler, on %s, made %s in %s",
 				a.Target.Name, checks.Count(a.Value.Total(), "attempt"), checks.Span(a.Value.Elapsed))
 		}
 	}
@@ -223,7 +223,7 @@ func schedulers(p *checks.Pass) working {
 	}
 	if l, ok := h.Of("kube-scheduler"); ok && (!l.Fresh(h.At) || l.Silent(h.At)) {
 		w.known, w.works, w.mark = true, false, "no-leader"
-		w.words = fmt.Sprintf("no scheduler leader: the lease was last renewed %s ago", checks.Span(l.Age(h.At)))
+		w.words = fmt.Sprintf("the scheduler has no leader: its lease was last renewed %s ago", checks.Span(l.Age(h.At)))
 	}
 	return w
 }

@@ -9,29 +9,56 @@ import (
 	"github.com/ktriage/ktriage/collectors/nodes"
 	"github.com/ktriage/ktriage/collectors/placement"
 	"github.com/ktriage/ktriage/collectors/pods"
+	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 
 // severalPods is the subject of a finding whose target names a reason, and whose cause counts the pods.
 var severalPods = condition.Ref{Kind: "Pod"}
 
-// describe says of the largest groups what keeps them from nodes.
-func describe(groups []pods.Group) string {
+// describe lists groups of pods with their reasons.
+func describe(p *checks.Pass, groups []pods.Group) string {
 	const most = 3
 	var out []string
 	for _, g := range groups[:min(len(groups), most)] {
-		s := because(g) + example(g)
-		if len(groups) > 1 {
-			s = fmt.Sprintf("%d for %s", g.Count, s)
-		}
-		out = append(out, s)
+		out = append(out, fmt.Sprintf("for %s, %s", named(g.Count, g.Example, ""), because(p, g)))
 	}
 	if more := len(groups) - most; more > 0 {
-		out = append(out, fmt.Sprintf("and %s more", checks.Count(more, "reason")))
+		out = append(out, "other pods have "+checks.Count(more, "further reason"))
 	}
-	return strings.Join(out, ", ")
+	return strings.Join(out, "; ")
 }
 
-func example(g pods.Group) string { return " (" + podName(g.Example) + ")" }
+// named introduces some pods by an example: "pod shop/web", or "2 pods, such as shop/web".
+// The end is added in the second form only.
+func named(count int, example, end string) string {
+	name := podName(example)
+	switch {
+	case count != 1:
+		return fmt.Sprintf("%s, such as %s%s", checks.Count(count, "pod"), name, end)
+	case strings.HasPrefix(name, "the pod"):
+		return name
+	}
+	return "pod " + name
+}
+
+// have starts a sentence about some pods: "pod shop/web has", or "2 pods, such as shop/web, have".
+func have(count int, example string) string {
+	if count == 1 {
+		return named(count, example, ",") + " has"
+	}
+	return named(count, example, ",") + " have"
+}
+
+// been says for how long a group has been in a state.
+func been(g pods.Group, state string) string {
+	switch duration := upTo(g); {
+	case duration != "":
+		return have(g.Count, g.Example) + " been " + state + duration
+	case g.Count == 1:
+		return named(g.Count, g.Example, ",") + " is " + state
+	}
+	return named(g.Count, g.Example, ",") + " are " + state
+}
 
 // podName writes NAMESPACE/NAME. A pod that a file does not name is known by its FILE:LINE, which no real name can be.
 func podName(id string) string {
@@ -41,20 +68,14 @@ func podName(id string) string {
 	return strings.TrimPrefix(id, "/")
 }
 
-// because writes the relevant reasons of a group's example: "insufficient cpu on 3 of 5
-// nodes, untolerated taint {a: b} on 2".
-func because(g pods.Group) string {
-	const most = 3
-	var out []string
-	reasons := pods.Relevant(g.Reasons)
-	for i, r := range reasons[:min(len(reasons), most)] {
-		of := ""
-		if i == 0 && g.Nodes > 0 {
-			of = fmt.Sprintf("%d of %s", r.Nodes, checks.Count(g.Nodes, "node"))
-		}
-		out = append(out, r.Words(of))
+// because says what keeps a group off the nodes, after [explain] has completed its reasons.
+func because(p *checks.Pass, g pods.Group) string {
+	w := exampleOf(p, g)
+	if len(w.Said.Reasons) == 0 {
+		w.Said = pods.Message{Nodes: g.Nodes, Reasons: g.Reasons}
 	}
-	return strings.Join(out, ", ")
+	world, _ := checks.One(p, placement.Seen) // as in explain
+	return pending.Rejections(w, g.Reasons, world.SeenNodes)
 }
 
 // explain replaces the scheduler's reasons with the constraints of each group's example.

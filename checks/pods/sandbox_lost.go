@@ -30,7 +30,7 @@ var SandboxLost = &checks.Check{
 	Remedies: []checks.Remedy{
 		{Title: "show the kubelet's errors about sandboxes", Command: "kubectl get events -A --field-selector reason=FailedCreatePodSandBox", Risk: checks.ReadOnly},
 		{Title: "list the CNI configuration and plugins", Command: "ls -l /etc/cni/net.d /opt/cni/bin", Risk: checks.ReadOnly, Where: effect.Node},
-		{Title: "get the network plugin's pod running on that node, or install the plugin again", Risk: checks.Disruptive},
+		{Title: "get the network plugin's pod running on the affected node, or install the plugin again", Risk: checks.Disruptive},
 	},
 	Run: sandboxLost,
 }
@@ -65,7 +65,7 @@ func sandboxLost(p *checks.Pass) {
 		reported++
 		v := p.Warn(collectors.Target{Component: collectors.Nodes, Name: node, Node: node},
 			"the pod network does not come up: %s have had no sandbox for %s, while hostNetwork pods start", checks.Count(n.Lost, "running pod"), checks.Span(now.Sub(n.Last.At))).
-			Note(checks.NoteDetail, "PodReadyToStartContainers is False, as for %s", n.Last.Pod).
+			Note(checks.NoteDetail, "PodReadyToStartContainers is False for pods such as %s", n.Last.Pod).
 			On(condition.Kubelet, node).Blames(condition.CNIFailing).Flag(condition.Inferred)
 		timeline.Since(v, n.Last.At)
 		timeline.Grace{Age: now.Sub(chrono.Later(n.OnHost, n.Last.At)), Wait: networkStart}.Apply(v)

@@ -28,12 +28,12 @@ func unprovisioned(p *checks.Pass) {
 			continue
 		}
 		reported = append(reported, volume.By)
-		wait := pods.Group{Oldest: g.Oldest.Duration()}
+		wait := pods.Group{Count: g.Pods, Oldest: g.Oldest.Duration()}
 		if g.Pod().Undated {
 			wait.Undated = 1
 		}
 		v := p.Warn(collectors.Target{Component: collectors.Pods, Name: "provisioner/" + volume.By}, "%s", g.Blocker.Diagnosis).About(severalPods).
-			WithEffect("%s without a volume%s (%s)", checks.Count(g.Pods, "pod"), upTo(wait), podName(g.Example)).
+			WithEffect("%s been without a volume%s", have(g.Pods, g.Example), upTo(wait)).
 			Quote(checks.Quote{Text: g.Blocker.Message(), Writer: g.Blocker.Where, Paraphrased: true}).
 			Blames(g.Blocker.Condition()).Measure(condition.Pods, float64(g.Pods)).With(pending.ExamplePod, g.Example).
 			Saw(pods.LateTrails, g.Blocker.Where+":", g.Evidence[len(g.Evidence)-1], "", "")

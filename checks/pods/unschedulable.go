@@ -94,13 +94,13 @@ func unschedulable(p *checks.Pass) {
 	explain(p, groups)
 	behind := blockerOf(p, groups[0])
 	blocked := obstaclesOf(p, groups[0], behind)
-	v := blocked.annotate(p.Warn(pods.All, "%s unschedulable%s: %s", checks.Count(head.Count, "pod"), upTo(head), blocked.cause))
+	v := blocked.annotate(p.Warn(pods.All, "%s: %s", been(head, "unschedulable"), blocked.cause))
 	message := reason.Verbatim(exampleOf(p, head).Raw)
 	v.Quote(checks.Quote{Text: withoutPluginStatus(message.Text), Writer: string(condition.Scheduler), Paraphrased: true})
 	if slices.ContainsFunc(groups, func(g pods.Group) bool { return g.Key != head.Key }) {
-		v.Note(checks.NoteDetail, "%d more for other reasons: %s", n-head.Count, describe(groups[1:]))
+		v.Note(checks.NoteDetail, "other pods are unschedulable too: %s", describe(p, groups[1:]))
 	} else if len(groups) > 1 {
-		v.Note(checks.NoteDetail, "%d more with the same message%s", n-head.Count, example(groups[1]))
+		v.Note(checks.NoteDetail, "the scheduler reports the same for %s", named(n-head.Count, groups[1].Example, ""))
 	}
 	grace.Apply(v).
 		SawAmount(pods.Pending, "unschedulable", checks.CountOf(n), checks.CountOf(0), "").
@@ -176,13 +176,13 @@ func failing(p *checks.Pass, c pods.Census) {
 		diagnosis = "a scheduler extender fails: "
 	}
 	v := p.Warn(collectors.Target{Component: collectors.Pods, Name: "scheduler-error"},
-		"%sSchedulerError on %s%s%s", diagnosis, checks.Count(all.Count, "pod"), upTo(all), example(groups[0])).
-		About(severalPods).Quote(reason.Verbatim(cmp.Or(exampleOf(p, groups[0]).Raw, because(groups[0])))).
+		"%s%s had a SchedulerError%s", diagnosis, have(all.Count, groups[0].Example), upTo(all)).
+		About(severalPods).Quote(reason.Verbatim(cmp.Or(exampleOf(p, groups[0]).Raw, because(p, groups[0])))).
 		SawAmount(pods.Pending, "not placed for an error", checks.CountOf(all.Count), checks.CountOf(0), "").
 		SawAmount(pods.Pending, "oldest", checks.SpanOf(all.Oldest), checks.SpanOf(brief), firmSource).
 		Number("pods", float64(all.Count)).Number("oldest", all.Oldest.Seconds()).Mark("scheduler-error")
 	for _, g := range groups[1:min(len(groups), 3)] {
-		v.Quote(checks.Quote{Text: because(g), Writer: "pod " + g.Example, Count: g.Count})
+		v.Quote(checks.Quote{Text: because(p, g), Writer: "pod " + g.Example, Count: g.Count})
 	}
 	graceOf(all, brief).Apply(v)
 	if extender {

@@ -29,18 +29,18 @@ var All = []*checks.Check{
 	check("probe-authenticate", "a new service account token is accepted", collectors.APIServer, condition.AuthenticateFails, path{
 		stages: stages{canary.Issued, canary.Authenticated}, proof: stages{canary.Authenticated},
 	}.judge),
-	check("probe-admit", "admission decides on the canary's objects", collectors.Webhooks, condition.AdmitFails, admit),
-	check("probe-schedule", "the canary's pod is scheduled", collectors.Scheduler, condition.ScheduleFails, schedule),
-	check("probe-reconcile", "the controllers create, count and collect the canary's pod", collectors.Controllers, condition.ReconcileFails, path{
+	check("probe-admit", "admission decides on ktriage's test objects", collectors.Webhooks, condition.AdmitFails, admit),
+	check("probe-schedule", "ktriage's test pod is scheduled", collectors.Scheduler, condition.ScheduleFails, schedule),
+	check("probe-reconcile", "the controllers create, count and collect ktriage's test pod", collectors.Controllers, condition.ReconcileFails, path{
 		stages: stages{canary.Created, canary.Available, canary.Collected}, proof: stages{canary.Created},
 	}.judge),
-	check("probe-start-pods", "the canary's pod becomes Ready and terminates", collectors.Pods, condition.StartPodsFails, path{
+	check("probe-start-pods", "ktriage's test pod becomes Ready and terminates", collectors.Pods, condition.StartPodsFails, path{
 		stages: stages{canary.Ready, canary.Terminated}, proof: stages{canary.Ready}, onNode: true,
 	}.judge),
-	check("probe-services", "the canary's Service gets endpoints and a cluster IP that answers", collectors.Cluster, condition.ServicesFail, path{
+	check("probe-services", "ktriage's test Service gets endpoints and a cluster IP that answers", collectors.Cluster, condition.ServicesFail, path{
 		stages: stages{canary.Exposed, canary.Endpoints, canary.Reached}, proof: stages{canary.Endpoints, canary.Reached},
 	}.judge),
-	check("probe-dns", "the canary's Service resolves", collectors.Cluster, condition.ClusterDNSFails, path{
+	check("probe-dns", "ktriage's test Service resolves", collectors.Cluster, condition.ClusterDNSFails, path{
 		stages: stages{canary.Resolved}, proof: stages{canary.Resolved},
 	}.judge),
 }
@@ -86,13 +86,13 @@ func (x path) judge(p *checks.Pass, t collectors.Target, r canary.Result) {
 	unproven := slices.IndexFunc(x.proof, func(s canary.Stage) bool { return r.Step(s).Outcome != canary.Done })
 	var v *checks.Verdict
 	if s, ok := first(steps, canary.Failed); ok {
-		v = blame(p.Critical(t, "the probe's %s test failed", s.Stage).Quoting(s.Detail), s)
+		v = blame(p.Critical(t, "the %s test of --probe failed", s.Stage).Quoting(s.Detail), s)
 	} else if s, ok := first(steps, canary.Flaky); ok {
-		v = blame(p.Warn(t, "the probe's %s test partly failed", s.Stage).Quoting(s.Detail), s)
+		v = blame(p.Warn(t, "the %s test of --probe partly failed", s.Stage).Quoting(s.Detail), s)
 	} else if unproven >= 0 {
 		v = p.Nothing(t, "probe: %s", strings.TrimPrefix(times(done)+"; "+omitted(r.Step(x.proof[unproven])), "; "))
 	} else if least := fastest(done); x.timed && len(done) > 1 && least >= slowWrite.Seconds() { // one alone may have met an election
-		v = p.Warn(t, "the probe's writes are slow: %s (threshold %s)", times(done), slowWrite).Measure(condition.Latency, least)
+		v = p.Warn(t, "the test writes of --probe are slow (%s; threshold %s)", times(done), slowWrite).Measure(condition.Latency, least)
 	} else {
 		v = p.OK(t, "probe: %s", times(done)).During(done[0].Start, done[len(done)-1].End())
 	}
@@ -109,7 +109,7 @@ func schedule(p *checks.Pass, t collectors.Target, r canary.Result) {
 		path{stages: stages{canary.Scheduled}, proof: stages{canary.Scheduled}}.judge(p, t, r)
 		return
 	}
-	p.Warn(t, "the scheduler preempted pods on node %s for the probe's pod", r.PreemptedOn).Observes(condition.Hazard).OnlyRemedy(
+	p.Warn(t, "the scheduler preempted pods on node %s for ktriage's test pod", r.PreemptedOn).Observes(condition.Hazard).OnlyRemedy(
 		checks.Remedy{Title: "list the preempted pods; one without a controller is not replaced", Command: "kubectl get events -A --field-selector reason=Preempted", Risk: checks.ReadOnly},
 		checks.Remedy{Title: "give the next probe a --probe-namespace in which admission does not raise the priority of pods", Risk: checks.Safe},
 	)
@@ -121,7 +121,7 @@ func admit(p *checks.Pass, t collectors.Target, r canary.Result) {
 	for _, s := range r.Steps {
 		switch by, _ := controllers.Classify(s.Detail); {
 		case s.Outcome == canary.Failed && by == controllers.ByWebhookCall:
-			blame(p.Critical(t, "a webhook failed while the probe tested %s", s.Stage).Quoting(s.Detail), s)
+			blame(p.Critical(t, "a webhook failed during the %s test of --probe", s.Stage).Quoting(s.Detail), s)
 			return
 		case denied == nil && (s.Outcome == canary.Refused || s.Outcome == canary.Failed && canary.Refuses(s.Detail)):
 			denied = &s
@@ -129,11 +129,11 @@ func admit(p *checks.Pass, t collectors.Target, r canary.Result) {
 	}
 	switch pod := r.Step(canary.Created); {
 	case denied != nil:
-		p.Nothing(t, "admission denied a write while the probe tested %s: %s", denied.Stage, denied.Detail)
+		p.Nothing(t, "admission denied a write during the %s test of --probe: %s", denied.Stage, denied.Detail)
 	case pod.Outcome != canary.Done:
 		p.Nothing(t, "probe: %s", omitted(pod))
 	default:
-		p.OK(t, "probe: the canary's Deployment, ReplicaSet and pod were admitted").During(pod.Start, pod.End())
+		p.OK(t, "probe: the test Deployment, ReplicaSet and pod were admitted").During(pod.Start, pod.End())
 	}
 }
 

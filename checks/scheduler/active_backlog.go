@@ -50,13 +50,13 @@ func activeBacklog(p *checks.Pass) {
 			p.Unknown(t, collectors.Gapf(collectors.NotAsked, "%s in the active queue; trend unknown: %s", areIs(now), q.Broken))
 			continue
 		case before <= p.At(activeWarnAt) || now < before:
-			v = p.OK(t, "%s in the active queue (%.0f at the first sample)", areIs(now), before)
+			v = p.OK(t, "%s in the active queue (%.0f at the start of the run)", areIs(now), before)
 		default:
-			v = p.Warn(t, "scheduling backlog: %s in the active queue, which is not draining", areIs(now)).
-				Note(checks.NoteDetail, "%.0f were queued at the first sample", before)
+			v = p.Warn(t, "%s in the active queue, and this backlog is not draining", areIs(now)).
+				Note(checks.NoteDetail, "%.0f pods were queued at the start of the run", before)
 		}
 		if n, gap := checks.Of(p, scheduler.Attempts, t); gap == nil {
-			v.Note(checks.NoteDetail, "%.1f attempts/s", n.Rate(n.Total()))
+			v.Note(checks.NoteDetail, "the scheduler makes %.1f attempts per second", n.Rate(n.Total()))
 		}
 		v.SawAmount(scheduler.Pending, "active", checks.CountOf(now), checks.CountOf(p.At(activeWarnAt)), errorsSource).Number("active", now)
 	}

@@ -48,9 +48,9 @@ func backoffQueue(p *checks.Pass) {
 			p.Unknown(t, collectors.Gapf(collectors.NotAsked, "%.0f pods in the backoff queue; trend unknown: %s", now, q.Broken))
 			continue
 		case before <= p.At(backoffWarnAt) || now < before:
-			v = p.OK(t, "%.0f pods in the backoff queue (%.0f at the first sample)", now, before)
+			v = p.OK(t, "%.0f pods in the backoff queue (%.0f at the start of the run)", now, before)
 		default:
-			v = p.Warn(t, "%.0f pods in the backoff queue, which is not draining (%.0f at the first sample)", now, before)
+			v = p.Warn(t, "%.0f pods are in the backoff queue, which is not draining (%.0f at the start of the run)", now, before)
 		}
 		v.SawAmount(scheduler.Pending, "backoff", checks.CountOf(now), checks.CountOf(p.At(backoffWarnAt)), errorsSource).Number("backoff", now)
 	}

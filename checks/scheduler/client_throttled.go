@@ -23,7 +23,7 @@ var ClientThrottled = threshold.NewLatency(checks.Check{
 	Observes:  condition.ClientThrottled,
 	Remedies: []checks.Remedy{
 		{
-			Title:   "raise clientConnection.qps and burst (default 50 and 100) in the --config file and restart",
+			Title:   "raise clientConnection.qps and burst (default 50 and 100) in the --config file, and restart the scheduler",
 			Command: "{flags kube-scheduler --config}",
 			Risk:    checks.Disruptive,
 			Where:   effect.Node,

@@ -54,7 +54,7 @@ func pluginSlow(p *checks.Pass) {
 			p.Nothing(t, "scheduled no pod in the window")
 			continue
 		}
-		v := p.Judge(t, worst.Status, "the slowest extension point is %s: %s", name, worst).
+		v := p.Judge(t, worst.Status, "the slowest extension point is %s, whose latency %s", name, threshold.DescribeLatency(worst, "call")).
 			SawAmount(scheduler.Points, "p99 of "+name, threshold.QuantileOf(worst.P99), checks.SecondsOf(pointLimit.Seconds), pointLimit.Source).
 			Measure(condition.Latency, worst.P99.Value).Mark("step=" + name)
 		if worst.Status.Bad() || worst.Above == 0 { // otherwise the samples are above the last bucket, and may be below the limit

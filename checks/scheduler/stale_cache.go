@@ -70,8 +70,8 @@ func staleCache(p *checks.Pass) {
 		if off, before := n.Nodes-all, n.NodesBefore-all; math.Abs(off) > limit && math.Abs(before) > limit && off*before > 0 {
 			s = checks.Warning
 		}
-		p.Judge(t, s, "scheduler cache has %.0f nodes, the cluster has %d", n.Nodes, nodes.Count).
-			Note(checks.NoteDetail, "the cache had %.0f at the first sample", n.NodesBefore).
+		p.Judge(t, s, "the scheduler's cache has %.0f nodes, but the cluster has %d", n.Nodes, nodes.Count).
+			Note(checks.NoteDetail, "the cache had %.0f nodes at the start of the run", n.NodesBefore).
 			Saw(scheduler.Tallies, "nodes", fmt.Sprint(n.Nodes), fmt.Sprint(nodes.Count), errorsSource).Number("off", n.Nodes-all)
 	}
 }

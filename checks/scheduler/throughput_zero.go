@@ -62,9 +62,9 @@ func throughputZero(p *checks.Pass) {
 		waiting := ""
 		if ignored > 0 {
 			status = checks.Critical
-			waiting = fmt.Sprintf("%s not attempted for 30s", checks.Count(ignored, "pending pod"))
+			waiting = fmt.Sprintf("the scheduler has not attempted %s for 30s", checks.Count(ignored, "pending pod"))
 		}
-		p.Judge(t, status, "scheduler stalled: the leader made no attempt in %s although %s queued", checks.Span(n.Elapsed), areIs(q.Now.Active)).
+		p.Judge(t, status, "the leading scheduler has stalled, and made no attempt in %s although %s queued", checks.Span(n.Elapsed), areIs(q.Now.Active)).
 			WithEffect("%s", waiting).
 			SawAmount(scheduler.Pending, "active", checks.CountOf(q.Now.Active), checks.CountOf(0), "").
 			Record(scheduler.Attempts, checks.Measurement{

@@ -33,7 +33,7 @@ var APIServiceCert = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "set spec.caBundle to the CA of the certificate that its backend serves, or renew that certificate",
+			Title:   "set the APIService's spec.caBundle to the CA of the certificate that its backend serves, or renew that certificate",
 			Command: `kubectl edit {kind} {obj}`,
 			Risk:    checks.Disruptive,
 		},
@@ -60,7 +60,7 @@ func aPIServiceCert(p *checks.Pass) {
 		case e.Bundle.Redacted:
 			p.Info(t, "its caBundle is redacted in the input").About(apiServiceRef(e.Name))
 		case e.Bundle.Broken != "":
-			p.Warn(t, "invalid caBundle, %s", e.Bundle.Broken).About(apiServiceRef(e.Name)).WithEffect("%s", fails.words).
+			p.Warn(t, "its caBundle is invalid (%s)", e.Bundle.Broken).About(apiServiceRef(e.Name)).WithEffect("%s", fails.words).
 				Observes(condition.WebhookCertInvalid).Mark("refused=" + e.Name)
 		case e.Bundle.Expired(p.Now()):
 			p.Warn(t, "its caBundle expired %s ago", checks.Span(left)).About(apiServiceRef(e.Name)).WithEffect("%s", fails.words).

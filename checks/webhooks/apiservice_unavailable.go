@@ -37,7 +37,7 @@ var APIServiceUnavailable = &checks.Check{
 			Title:   "back up and delete the APIService; its API disappears",
 			Command: "{ktriage fix apiservice-remove --objects {name}}",
 			Risk:    checks.Disruptive,
-			If:      "its backend was uninstalled",
+			If:      "the APIService's backend was uninstalled",
 			Recipe:  "apiservice-remove",
 		},
 	},
@@ -45,8 +45,8 @@ var APIServiceUnavailable = &checks.Check{
 }
 
 var restoreExtension = checks.Remedy{
-	Title: "restore its Service and the pods behind it, or the API server's route to them",
-	If:    "its API is still in use",
+	Title: "restore the APIService's backend, or the API server's route to that backend",
+	If:    "the aggregated API is still in use",
 	Risk:  checks.Disruptive,
 }
 
@@ -88,7 +88,7 @@ func apiServiceUnavailable(p *checks.Pass) {
 				WithEffect("discovery is incomplete and namespace deletion is blocked").Note(checks.NoteDetail, "%s", besides(e.Group))
 			if cause != e.Reason && e.Reason != "ServiceNotFound" {
 				v.Remedy(checks.Remedy{
-					Title:   "find out why its backend is not running",
+					Title:   "find out why the APIService's backend is not running",
 					Command: "kubectl -n {service-ns} get deployments,pods",
 					Risk:    checks.ReadOnly,
 				}, restoreExtension)

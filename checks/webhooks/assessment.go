@@ -37,7 +37,7 @@ func (a *assessment) addRefusal(r controllers.Refusal, paraphrased bool) {
 	a.Quotes = append(a.Quotes, checks.Quote{Text: r.Message, Paraphrased: paraphrased})
 	a.timedOut = callTimedOut(r.Message)
 	if r.Oldest >= time.Second {
-		a.note(checks.NoteTime, "pod creation has failed for up to %s", checks.Span(r.Oldest))
+		a.note(checks.NoteTime, "pod creation began to fail %s ago", checks.Span(r.Oldest))
 	}
 }
 

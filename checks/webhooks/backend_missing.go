@@ -35,13 +35,13 @@ var (
 		Risk:    checks.ReadOnly,
 	}
 	reinstall = checks.Remedy{
-		Title: "restore its Service and pods",
+		Title: "restore the webhook's Service and pods",
 		If:    inUse,
 		Risk:  checks.Disruptive,
 	}
 	// restoreBackend is all that helps a webhook that already fails open.
 	restoreBackend = checks.Remedy{
-		Title:   "find out why its backend is not running; objects admitted meanwhile were not checked",
+		Title:   "find out why the webhook's backend is not running; objects admitted meanwhile were not checked",
 		Command: "kubectl -n {service-ns} get services,endpointslices,pods",
 		Risk:    checks.ReadOnly,
 	}
@@ -104,7 +104,7 @@ func repairsOf(bad []hook, backends map[string]webhooks.Backend) []checks.Remedy
 	}
 	ways[0].Title, ways[0].If = "set failurePolicy=Ignore, because the webhook also rejects the repair of its own backend", ""
 	return slices.Insert(ways, 1, checks.Remedy{
-		Title: "restore its Service and pods, and undo that edit once they are ready", If: inUse, Then: true, Risk: checks.Disruptive,
+		Title: "restore the webhook's Service and pods; once they are ready, set failurePolicy back to Fail", If: inUse, Then: true, Risk: checks.Disruptive,
 	})
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/webhooks"
@@ -27,8 +28,11 @@ var BlocksControlPlane = &checks.Check{
 	Observes:  condition.AdmissionDenied,
 	Needs:     []collectors.Any{apiserver.Requests, apiserver.PolicyDenials, apiserver.HookCalls, webhooks.Configured},
 	Remedies: []checks.Remedy{
-		{Title: "read its match rules", Command: "kubectl get {kind} {obj} -o yaml", Risk: checks.ReadOnly},
-		{Title: "exclude {resource}, or the system users, from it", Command: "kubectl edit {kind} {obj}", Risk: checks.Disruptive},
+		{Title: "read the match rules of {obj}", Command: "kubectl get {kind} {obj} -o yaml", Risk: checks.ReadOnly},
+		{
+			Title: "edit {obj} to exempt {resource}, or to exempt the control plane's users (system:*)", Command: "kubectl edit {kind} {obj}",
+			Risk: checks.Disruptive, Cost: effect.Cost{GivesUp: "the admission check of the exempted writes"},
+		},
 	},
 	Run: blocksControlPlane,
 }
@@ -74,7 +78,7 @@ func blocksControlPlane(p *checks.Pass) {
 		suspects = slices.DeleteFunc(suspects, func(d denier) bool { return d.denied < max(deniedAtLeast, n/2) })
 		for _, d := range suspects {
 			if found[d.target] == nil {
-				found[d.target] = p.Warn(d.target, "denies writes to %s, and rejected %.0f during the sample", resource, n).SaidOf(d.ref).Flag(condition.Failure)
+				found[d.target] = p.Warn(d.target, "denies writes to %s, and rejected %.0f of them during the run", resource, n).SaidOf(d.ref).Flag(condition.Failure)
 				if d.key == condition.Webhook {
 					found[d.target].Note(checks.NoteReason, "the denials come from its webhook %s", d.name)
 				}

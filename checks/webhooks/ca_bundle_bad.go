@@ -111,7 +111,7 @@ func bundle(p *checks.Pass, h hook) assessment {
 			if len(h.Vital()) > 0 {
 				s = checks.Critical
 			}
-			found := assess(s, "the API server cannot call it: %s", why(r.Message))
+			found := assess(s, "the API server cannot call the webhook (%s)", why(r.Message))
 			found.Effect = checks.Count(r.Missing, "pod") + " cannot be created"
 			found.addRefusal(r, true)
 			return found
@@ -122,7 +122,7 @@ func bundle(p *checks.Pass, h hook) assessment {
 	case b.Redacted:
 		return assess(checks.Info, "its caBundle is redacted in the input")
 	case b.Broken != "":
-		return i.causedBy("invalid caBundle, %s", b.Broken)
+		return i.causedBy("its caBundle is invalid (%s)", b.Broken)
 	case b.Expired(p.Now()):
 		return i.causedBy("its caBundle expired %s ago", checks.Span(left))
 	case b.Empty() && h.Service.Name != "":

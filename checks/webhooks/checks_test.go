@@ -73,7 +73,7 @@ func TestOnlyAHangingWebhookGetsAShorterTimeout(t *testing.T) {
 		f := checktest.Findings(t, strings.Replace(string(text), count+"10", count+last, 1), FailOpen)[0]
 		got := ""
 		for _, r := range f.Remedies {
-			if _, change, ok := strings.Cut(r.Title, "lower its timeout "); ok {
+			if _, change, ok := strings.Cut(r.Title, "lower the webhook's timeout "); ok {
 				got = change
 			}
 		}

@@ -71,7 +71,7 @@ func conversionFailing(p *checks.Pass) {
 		var trouble string
 		switch {
 		case c.Bundle.Broken != "":
-			trouble = "invalid caBundle, " + c.Bundle.Broken
+			trouble = "the caBundle is invalid (" + c.Bundle.Broken + ")"
 		case c.Bundle.Expired(p.Now()):
 			trouble = "the caBundle has expired"
 		case c.Service.Name != "" && backendGap == nil:
@@ -85,11 +85,11 @@ func conversionFailing(p *checks.Pass) {
 		var v *checks.Verdict
 		switch {
 		case n.failed > 0:
-			v = p.Critical(t, "conversion webhook fails: %s of %s failed during the sample", checks.Count(n.failed, "conversion"), objects).Note(checks.NoteReason, "%s", trouble)
+			v = p.Critical(t, "the conversion webhook failed %s of %s during the run", checks.Count(n.failed, "conversion"), objects).Note(checks.NoteReason, "%s", trouble)
 		case trouble != "" && n.failedBefore+n.done > 0:
-			v = p.Critical(t, "conversion webhook unavailable: %s", trouble).WithEffect("%s are readable only in their stored version", objects)
+			v = p.Critical(t, "the conversion webhook is unavailable because %s", trouble).WithEffect("%s are readable only in their stored version", objects)
 		case trouble != "":
-			v = p.Warn(t, "conversion webhook unavailable: %s", trouble).WithEffect("%s are readable only in their stored version", objects).
+			v = p.Warn(t, "the conversion webhook is unavailable because %s", trouble).WithEffect("%s are readable only in their stored version", objects).
 				Note(checks.NoteCaveat, "no conversion has been requested yet")
 		case backendGap != nil && c.Service.Name != "":
 			p.Unknown(t, backendGap)
@@ -100,7 +100,7 @@ func conversionFailing(p *checks.Pass) {
 		default:
 			v = p.OK(t, "no conversion of %s failed, of %.0f since the API servers started", objects, n.done+n.failedBefore)
 			if n.failedBefore > 0 {
-				v.WithCause("no conversion of %s failed during the sample", objects).Note(checks.NoteTime, "%.0f failed before", n.failedBefore)
+				v.WithCause("no conversion of %s failed during the run", objects).Note(checks.NoteTime, "%.0f conversions failed earlier", n.failedBefore)
 			}
 		}
 		v.About(crdRef(c.CRDs[0])).

@@ -60,7 +60,7 @@ func crdNotEstablished(p *checks.Pass) {
 		t := definition(x.Name)
 		age := p.Now().Sub(x.Since)
 		if x.Conflict { // waiting does not resolve it
-			p.Warn(t, "not served because another CRD has one of its names").About(crdRef(x.Name)).Quoting(x.Refused).Flag(condition.Failure).
+			p.Warn(t, "is not served because another CRD has one of its names").SaidOf(crdRef(x.Name)).Quoting(x.Refused).Flag(condition.Failure).
 				Saw(webhooks.Defined, "condition", x.Refused, "NamesAccepted", "").Observes(condition.Hazard)
 			continue
 		}
@@ -68,7 +68,7 @@ func crdNotEstablished(p *checks.Pass) {
 		if age != timeline.UnknownAge {
 			duration = " for " + checks.Span(age)
 		}
-		v := p.Warn(t, "not Established%s", duration).About(crdRef(x.Name)).Flag(condition.Failure).
+		v := p.Warn(t, "has not been Established%s", duration).SaidOf(crdRef(x.Name)).Flag(condition.Failure).
 			Saw(webhooks.Defined, "condition", x.Refused, "Established", "")
 		if x.NamesRejected {
 			v.Quoting(x.Refused)

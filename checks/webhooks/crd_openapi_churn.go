@@ -62,7 +62,7 @@ func crdOpenAPIChurn(p *checks.Pass) {
 		// Every API server counts each change.
 		if g := perInstance(by[n], len(instances)); g.Window >= churnLeast && g.Window/elapsed.Seconds() > churn {
 			bad++
-			p.Warn(definition(n), "updated %.0f times in %s", g.Window, checks.Span(elapsed)).About(crdRef(n)).
+			p.Warn(definition(n), "was updated %.0f times in %s", g.Window, checks.Span(elapsed)).SaidOf(crdRef(n)).
 				WithEffect("each update makes every API server rebuild its OpenAPI document").
 				SawAmount(apiserver.Republished, n, checks.CountOf(g.Window), checks.CountOf(churnLeast), churnSource)
 		}

@@ -32,7 +32,7 @@ var CRDTerminatingStuck = &checks.Check{
 		},
 		{Title: "list the remaining custom resources", Command: "kubectl get {obj} -A", Risk: checks.ReadOnly},
 		{
-			Title: "show their finalizers",
+			Title: "show the finalizers of the remaining custom resources",
 			Command: "kubectl get {obj} -A -o " +
 				"custom-columns=NS:.metadata.namespace,NAME:.metadata.name,FINALIZERS:.metadata.finalizers",
 			Risk: checks.ReadOnly,
@@ -66,8 +66,8 @@ func crdTerminatingStuck(p *checks.Pass) {
 			holder = "its finalizers remain"
 		}
 		if n := rejectedCreates(p, group, resource); n >= retried {
-			p.Warn(t, "Terminating for %s while still in use", checks.Span(age)).About(crdRef(x.Name)).Quoting(x.Waits).
-				WithEffect("%s rejected during the sample", checks.Count(n, "create request")).Note(checks.NoteReason, "%s", holder).
+			p.Warn(t, "has been Terminating for %s while still in use", checks.Span(age)).SaidOf(crdRef(x.Name)).Quoting(x.Waits).
+				WithEffect("the API server rejected %s during the run", checks.Count(n, "create request")).Note(checks.NoteReason, "%s", holder).
 				SawAmount(apiserver.Requests, "rejected", checks.CountOf(n).As("%s", checks.Count(n, "request")), checks.NoLimit, "").With(condition.Group, group)
 			continue
 		}
@@ -75,7 +75,7 @@ func crdTerminatingStuck(p *checks.Pass) {
 		if age < goesAway {
 			state = "Terminating"
 		}
-		v := p.Warn(t, "%s for %s", state, checks.Span(age)).About(crdRef(x.Name)).Quoting(x.Waits).Note(checks.NoteReason, "%s", holder).
+		v := p.Warn(t, "has been %s for %s", state, checks.Span(age)).SaidOf(crdRef(x.Name)).Quoting(x.Waits).Note(checks.NoteReason, "%s", holder).
 			Saw(webhooks.Defined, "Terminating", x.Waits, checks.Span(goesAway), "project default").
 			With(condition.Group, group)
 		grace.Apply(v)

@@ -50,9 +50,9 @@ func shortenTimeout(hs []hook) checks.Remedy {
 		was = append(was, checks.Span(h.Wait))
 	}
 	return checks.Remedy{
-		Title: "lower its timeout from " + checks.List(slices.Compact(was), 5) + " to 1s", If: cannotWait,
+		Title: "lower the webhook's timeout from " + checks.List(slices.Compact(was), 5) + " to 1s", If: cannotWait,
 		Action: change(hs, edit.Set, "timeoutSeconds", "1"), Risk: checks.Disruptive,
-		Cost: effect.Cost{Undo: effect.Journal, GivesUp: "its checks of requests that it answers later"},
+		Cost: effect.Cost{Undo: effect.Journal, GivesUp: "the webhook's checks whenever it takes over 1s to answer"},
 	}
 }
 
@@ -91,10 +91,10 @@ func failOpen(p *checks.Pass) {
 		case calls.elapsed == 0 && before > 0:
 			p.Unknown(t, collectors.Gapf(collectors.NotAsked, "%s failed open since the API servers started; the current rate needs a second sample", checks.Count(before, "request")))
 		case passed > 0:
-			bypassed := fmt.Sprintf("%s bypassed the webhook in %s: calls failed (failurePolicy=Ignore)", checks.Count(passed, "request"), checks.Span(calls.elapsed))
+			bypassed := fmt.Sprintf("%s bypassed the webhook in %s because the calls failed (failurePolicy=Ignore)", checks.Count(passed, "request"), checks.Span(calls.elapsed))
 			v := p.Warn(t, "%s", bypassed).About(c.ref()).SawAmount(apiserver.HookCalls, "failed open", checks.CountOf(passed), checks.CountOf(0), "")
 			if delay > 0 {
-				v.WithCause("the webhook hangs, and delays the requests that it matches by %s on average", checks.Seconds(delay)).WithEffect("%s", bypassed)
+				v.WithCause("the webhook hangs, and each call to it delays a request by %s on average", checks.Seconds(delay)).WithEffect("%s", bypassed)
 			}
 			if len(dead) > 0 {
 				v.Remedy(repairBackend, shortenTimeout(dead))

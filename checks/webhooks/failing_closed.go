@@ -33,7 +33,7 @@ var (
 		Command: "{logs kube-apiserver} | grep -i 'failed calling webhook'",
 		Risk:    checks.ReadOnly,
 	}
-	repairBackend = checks.Remedy{Title: "repair its backend, or the API server's route to it", If: inUse, Risk: checks.Disruptive}
+	repairBackend = checks.Remedy{Title: "repair the webhook's backend, or the API server's route to that backend", If: inUse, Risk: checks.Disruptive}
 )
 
 func failingClosed(p *checks.Pass) {
@@ -87,7 +87,7 @@ func failing(h hook, calls calls, tr apiserver.HookTraffic, r controllers.Refusa
 	if len(h.Vital()) > 0 {
 		s = checks.Critical
 	}
-	found := assess(s, "%s rejected %s: failed calling webhook (failurePolicy=Fail)", checks.Count(tr.Failed.Window, "request"), calls.span())
+	found := assess(s, "the API server rejected %s %s because it failed calling the webhook (failurePolicy=Fail)", checks.Count(tr.Failed.Window, "request"), calls.span())
 	if !refused {
 		return found
 	}

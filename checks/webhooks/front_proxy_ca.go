@@ -64,7 +64,7 @@ func frontProxyCA(p *checks.Pass) {
 	case gap != nil:
 		p.Unknown(t, gap)
 	case tr.Front.Broken != "":
-		p.Critical(t, "invalid front-proxy CA, %s", tr.Front.Broken).About(ca).WithEffect("%s cannot be served", groups).
+		p.Critical(t, "the front-proxy CA is invalid (%s)", tr.Front.Broken).About(ca).WithEffect("%s cannot be served", groups).
 			Observes(condition.FrontProxyUntrusted).Mark("refused=front-proxy")
 	case tr.Front.Expired(p.Now()):
 		p.Critical(t, "the front-proxy CA expired %s ago", checks.Span(tr.Front.Until.Sub(p.Now()))).About(ca).WithEffect("%s cannot be served", groups).

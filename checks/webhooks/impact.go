@@ -27,7 +27,7 @@ var clusterScoped = []string{"nodes", "nodes/status", "clusterroles"}
 // objects that ask for it, or what a condition in CEL may let pass, is not.
 func (h hook) impact() impact {
 	if !h.Closed {
-		return impact{checks.Warning, "requests bypass it (failurePolicy=Ignore)", nil}
+		return impact{checks.Warning, "requests bypass the webhook (failurePolicy=Ignore)", nil}
 	}
 	takes := h.Vital()
 	where := ""

@@ -54,7 +54,7 @@ func internalError(p *checks.Pass) {
 		case calls.gap != nil && now == 0:
 			p.Unknown(c.target(), calls.gap)
 		case now > 0:
-			v(p.Warn(c.target(), "%s rejected %s: invalid webhook response", checks.Count(now, "request"), calls.span()).About(c.ref()))
+			v(p.Warn(c.target(), "the API server rejected %s %s because of an invalid webhook response", checks.Count(now, "request"), calls.span()).About(c.ref()))
 		case calls.elapsed == 0 && before > 0:
 			p.Unknown(c.target(), collectors.Gapf(collectors.NotAsked, "%s rejected for invalid webhook responses since the API servers started; the current rate needs a second sample", checks.Count(before, "request")))
 		default:

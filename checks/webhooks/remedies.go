@@ -15,7 +15,7 @@ import (
 var (
 	repairAnyCert = checks.Remedy{Title: "renew the serving certificate, or set the caBundle to the CA that signed it", Risk: checks.Disruptive}
 	bypassAny     = checks.Remedy{
-		Title: "set failurePolicy=Ignore; the original is saved", If: cannotWait,
+		Title: "set the webhook's failurePolicy to Ignore; the original configuration is saved", If: cannotWait,
 		Command: "{ktriage fix " + openRecipe + " --objects {name}}", Risk: checks.Disruptive, Recipe: openRecipe,
 	}
 )
@@ -52,15 +52,15 @@ func waysOut(hs []hook, recipe string) (out []checks.Remedy) {
 	}
 	if len(closed) > 0 {
 		out = append(out, checks.Remedy{
-			Title: "set failurePolicy=Ignore", If: cannotWait,
+			Title: "set failurePolicy=Ignore on the webhook", If: cannotWait,
 			Action: change(closed, edit.Set, "failurePolicy", "Ignore"), Risk: checks.Disruptive, Recipe: recipe,
-			Cost: effect.Cost{Undo: effect.Journal, GivesUp: "what the webhook enforces or injects"},
+			Cost: effect.Cost{Undo: effect.Journal, GivesUp: "the webhook's checks and changes whenever a call to it fails"},
 		})
 	}
 	return append(out, checks.Remedy{
-		Title: "delete the configuration", If: "its owner was uninstalled",
+		Title: "delete the webhook configuration", If: "the software that installed the webhook was removed",
 		Action: &edit.Object{Resource: hs[0].Kind, Name: hs[0].Config, Owner: hs[0].Owner, Changes: []edit.Change{{Op: edit.Delete}}},
-		Risk:   checks.Disruptive, Cost: effect.Cost{Undo: effect.Journal, GivesUp: "all of its webhooks"},
+		Risk:   checks.Disruptive, Cost: effect.Cost{Undo: effect.Journal, GivesUp: "every webhook in this configuration"},
 	})
 }
 
@@ -100,7 +100,7 @@ func repairCert(hs []hook, fault certFault) checks.Remedy {
 		}
 		r.Command = "cmctl renew -n " + namespace + " " + name
 	case fault == servingFault:
-		r.Title = "renew the serving certificate of " + backend + ", and restart what serves it"
+		r.Title = "renew the serving certificate of " + backend + ", and restart the server that presents it"
 	default:
 		r.Title = "set the caBundle to the CA that signed the certificate of " + backend
 		if fault == caFault {

@@ -34,7 +34,7 @@ var SelfDeadlock = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "exclude the webhook's own namespace: namespaceSelector kubernetes.io/metadata.name NotIn",
+			Title:   "exclude the webhook's own namespace, with a NotIn namespaceSelector on kubernetes.io/metadata.name",
 			Command: "kubectl edit {kind} {obj}",
 			Risk:    checks.Disruptive,
 		},
@@ -71,7 +71,7 @@ func selfDeadlock(p *checks.Pass) {
 		case reachGap != nil:
 			p.Unknown(t, reachGap)
 		case locked != nil:
-			v := p.Critical(t, "%sdeadlock: it intercepts pod creation in its own namespace %s, and none of its pods is ready", c.name(*locked), locked.Service.Namespace).
+			v := p.Critical(t, "%sthe webhook is in a deadlock, because it intercepts pod creation in its own namespace %s, and none of its pods is ready", c.name(*locked), locked.Service.Namespace).
 				About(c.ref())
 			saidAbout(v, *locked)
 		case latent != nil:
@@ -87,7 +87,7 @@ func saidAbout(v *checks.Verdict, h hook) {
 	own := fmt.Sprintf("{key: kubernetes.io/metadata.name, operator: NotIn, values: [%q]}", h.Service.Namespace)
 	v.OnlyRemedy(checks.Remedy{
 		Title: "exclude the webhook's own namespace", Action: change([]hook{h}, edit.Append, "namespaceSelector.matchExpressions", own),
-		Risk: checks.Disruptive, Cost: effect.Cost{Undo: effect.Journal, GivesUp: "its checks in namespace " + h.Service.Namespace},
+		Risk: checks.Disruptive, Cost: effect.Cost{Undo: effect.Journal, GivesUp: "the webhook's checks in namespace " + h.Service.Namespace},
 	})
 	v.Saw(webhooks.Configured, h.Name+" failurePolicy", h.failurePolicy(), "", "").
 		Saw(webhooks.Reach, "namespaceSelector selects "+h.Service.Namespace, "true", "", "").With(condition.Webhook, h.Name)

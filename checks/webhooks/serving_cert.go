@@ -34,7 +34,7 @@ var ServingCert = &checks.Check{
 			Risk: checks.ReadOnly,
 		},
 		{
-			Title: "show the caBundle that the API server verifies it with",
+			Title: "show the caBundle that the API server verifies the webhook's certificate with",
 			Command: "kubectl get {kind} {obj} -o yaml | grep -m1 caBundle: | awk '{print $2}' | base64 -d | " +
 				"openssl x509 -noout -subject -dates",
 			Risk: checks.ReadOnly,

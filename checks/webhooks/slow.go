@@ -30,7 +30,7 @@ var Slow = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "scale up its backend, narrow its rules or lower its timeoutSeconds; with failurePolicy=Fail, a request whose call times out is rejected",
+			Title:   "scale up the webhook's backend, narrow its rules or lower its timeoutSeconds; with failurePolicy=Fail, a request whose call times out is rejected",
 			Command: `kubectl edit {kind} {obj}`,
 			Risk:    checks.Disruptive,
 		},
@@ -132,13 +132,13 @@ func latency(p *checks.Pass, calls calls, h hook) (found assessment, v checks.La
 	// most do, that is no chance, however few were seen. That requests are
 	// refused for it is webhook-failing-closed's to say.
 	if n := tr.Calls.Window.Count; timedOut > n/2 {
-		found = assess(checks.Warning, "the webhook is timing out: %.0f of %s %s failed after more than %s (timeout %s)",
+		found = assess(checks.Warning, "the webhook is timing out, and %.0f of %s %s failed after more than %s (timeout %s)",
 			timedOut, checks.Count(n, "call"), calls.span(), checks.Seconds(edge), checks.Seconds(h.Wait.Seconds()))
 		found.timedOut = true
 		return found, v
 	}
 	if r, ok := refusedBy(p, h); ok && callTimedOut(r.Message) && tr.Calls.Window.Count == 0 {
-		found = assess(checks.Warning, "timed out after %s on pod creation for %s", checks.Seconds(h.Wait.Seconds()), checks.Count(r.Objects, "ReplicaSet"))
+		found = assess(checks.Warning, "the webhook timed out after %s on pod creation for %s", checks.Seconds(h.Wait.Seconds()), checks.Count(r.Objects, "ReplicaSet"))
 		found.Effect = checks.Count(r.Missing, "pod") + " cannot be created"
 		found.addRefusal(r, true)
 		return found, v
@@ -158,5 +158,5 @@ func latency(p *checks.Pass, calls calls, h hook) (found assessment, v checks.La
 	}
 	// The buckets are wide: from 2.5 s to 10 s is one, and no quantile means
 	// anything there. The average does.
-	return assess(v.Status, "calls take %s on average, %.0f of %.0f above %s%s", checks.Seconds(l.Mean()), v.Above, v.Count, checks.Seconds(v.Edge), since), v
+	return assess(v.Status, "calls take %s on average, and %.0f of %.0f calls took over %s%s", checks.Seconds(l.Mean()), v.Above, v.Count, checks.Seconds(v.Edge), since), v
 }

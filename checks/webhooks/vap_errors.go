@@ -39,7 +39,7 @@ var (
 		Command: "kubectl get {kind} {obj} -o yaml",
 		Risk:    checks.ReadOnly,
 	}
-	correctPolicy     = checks.Remedy{Title: "correct the expression", If: "valid requests are denied", Command: "kubectl edit {kind} {obj}", Risk: checks.Disruptive}
+	correctPolicy     = checks.Remedy{Title: "correct the policy's expression", If: "valid requests are denied", Command: "kubectl edit {kind} {obj}", Risk: checks.Disruptive}
 	countPolicyErrors = checks.Remedy{
 		Title: "count CEL evaluation errors by policy and webhook",
 		Command: "kubectl get --raw /metrics | grep -E " +
@@ -70,7 +70,7 @@ func vapErrors(p *checks.Pass) {
 		}
 		switch quoted := quotedPolicyError(p, x.Name); {
 		case quoted != "" && x.Closed:
-			p.Warn(t, "cannot be evaluated").About(policyRef(x.Name)).Quoting(quoted).WithEffect("%s", effect).
+			p.Warn(t, "cannot be evaluated").SaidOf(policyRef(x.Name)).Quoting(quoted).WithEffect("%s", effect).
 				Saw(controllers.Refused, "error", quoted, "", "").With(condition.Policy, x.Name).Flag(condition.Failure).Remedy(correctPolicy, skipPolicy(x))
 		case g.Window > 0 && g.Window <= maybeDenials["policy "+x.Name] && len(x.Warnings) == 0:
 			p.Info(t, "%s failed in %s", checks.Count(g.Window, "validation"), checks.Span(elapsed)).About(policyRef(x.Name)).
@@ -125,9 +125,9 @@ func typeWarning(x webhooks.Policy) checks.Quote {
 
 func skipPolicy(x webhooks.Policy) checks.Remedy {
 	return checks.Remedy{
-		Title: "set failurePolicy=Ignore", If: cannotWait, Risk: checks.Disruptive,
+		Title: "set failurePolicy=Ignore on the policy", If: cannotWait, Risk: checks.Disruptive,
 		Action: &edit.Object{Resource: policyKind, Name: x.Name, Owner: x.Owner, Changes: []edit.Change{{Op: edit.Set, Name: "spec.failurePolicy", Value: "Ignore"}}},
-		Cost:   effect.Cost{Undo: effect.Journal, GivesUp: "the policy for requests on which an expression fails"},
+		Cost:   effect.Cost{Undo: effect.Journal, GivesUp: "the policy's checks whenever an expression cannot be evaluated"},
 	}
 }
 

@@ -24,7 +24,7 @@ func crashing(p *checks.Pass, l controllers.Loop, facts controllers.Crashes) (id
 		tail, _ := checks.Of(p, facts.Logs, a.Target())
 		why := reason.Exit(c.Container, strconv.Itoa(c.ExitCode), tail.Lines)
 		namespace, _, _ := strings.Cut(a.ID, "/")
-		v := p.Warn(a.Target(), "%d of %d pods ready: container %s keeps exiting on %s (%s)",
+		v := p.Warn(a.Target(), "%d of %d pods are ready, and container %s keeps exiting on %s (%s)",
 			a.Ready, a.Want, c.Container, checks.List(c.Nodes, 3), c.Exit()).
 			About(subject.Object(l.Kind, a.ID)).
 			SawAmount(facts.Pods, "restarts of "+c.Pod, checks.CountOf(c.Restarts), checks.NoLimit, "").

@@ -34,7 +34,7 @@ var CronJobMissed = &checks.Check{
 	},
 	Run: func(p *checks.Pass) {
 		judge(p, controllers.CronJobs, words{
-			lag: "missing three or more consecutive schedules,",
+			lag: "behind by three or more consecutive schedules",
 			ok:  "missed three consecutive schedules",
 		})
 	},

@@ -34,7 +34,7 @@ var DaemonSetStuck = &checks.Check{
 	},
 	Run: func(p *checks.Pass) {
 		judge(p, controllers.DaemonSets, words{
-			lag:    "with desiredNumberScheduled below the number of eligible nodes",
+			lag:    "left with desiredNumberScheduled below the number of eligible nodes",
 			ok:     "misses an eligible node",
 			source: "kubernetes-mixin KubeDaemonSetRolloutStuck, KubeDaemonSetNotScheduled",
 			grave:  true,

@@ -34,7 +34,7 @@ var EndpointLag = &checks.Check{
 	},
 	Run: func(p *checks.Pass) {
 		judge(p, controllers.Endpoints, words{
-			lag: "with stale or missing EndpointSlices",
+			lag: "left with stale or missing EndpointSlices",
 			ok:  "has stale EndpointSlices",
 		})
 	},

@@ -34,7 +34,7 @@ var GCOrphans = &checks.Check{
 	},
 	Run: func(p *checks.Pass) {
 		judge(p, controllers.Orphans, words{
-			lag:   "left behind by deleted Deployments, unchanged",
+			lag:   "left behind by deleted Deployments",
 			ok:    "is orphaned, beyond the 50 tolerated for deletions in progress",
 			least: orphansWarn,
 		})

@@ -34,7 +34,7 @@ var HPAFailing = &checks.Check{
 	},
 	Run: func(p *checks.Pass) {
 		judge(p, controllers.Autoscalers, words{
-			lag: "never reconciled",
+			lag: "waiting to be reconciled for the first time",
 			ok:  "waits for its controller",
 		})
 	},

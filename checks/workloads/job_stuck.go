@@ -30,7 +30,7 @@ var JobStuck = &checks.Check{
 	},
 	Run: func(p *checks.Pass) {
 		judge(p, controllers.Jobs, words{
-			lag:    "not started, or with uncounted finished pods,",
+			lag:    "waiting to start, or to have finished pods counted",
 			ok:     "waits for its controller",
 			source: "kubernetes-mixin KubeJobNotCompleted",
 		})

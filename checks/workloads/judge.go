@@ -2,6 +2,7 @@ package workloads
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
@@ -40,7 +41,7 @@ func judge(p *checks.Pass, f *collectors.Fact[controllers.Loop], w words) {
 		l.Held = slices.DeleteFunc(slices.Clone(l.Held), func(h controllers.Held) bool { return h.Count == 1 && slices.Contains(explained, h.Example) })
 		switch {
 		case l.Behind >= max(1, w.least):
-			p.Warn(t, "%s %s for up to %s (%s)", checks.Count(l.Behind, l.Kind), w.lag, checks.Span(l.Oldest), l.Example).
+			p.Warn(t, "%s", describeLag(l, w.lag)).
 				SawAmount(f, "wait for their controller", checks.CountOf(l.Behind), checks.CountOf(max(1, w.least)-1), lagSource).
 				SawAmount(f, "oldest", checks.SpanOf(l.Oldest), checks.SpanOf(controllers.Patience), lagSource).
 				Measure(condition.Objects, float64(l.Behind)).Number("oldest", l.Oldest.Seconds()).Mark("lag").
@@ -76,16 +77,16 @@ func held(p *checks.Pass, f *collectors.Fact[controllers.Loop], l controllers.Lo
 		if stuck >= retried {
 			s = checks.Warning
 		}
-		v := p.Judge(collectors.Target{Component: collectors.Controllers, Name: h.Example}, s, "%s", h.By).About(subject.Object(l.Kind, h.Example)).
+		v := p.Judge(collectors.Target{Component: collectors.Controllers, Name: h.Example}, s, "%s", predicateOf(h.By)).SaidOf(subject.Object(l.Kind, h.Example)).
 			SawAmount(f, h.By, checks.CountOf(h.Count).As("%s", checks.Count(h.Count, l.Kind)), checks.NoLimit, cmp.Or(w.source, "project default")).
 			Measure(condition.Objects, float64(h.Count)).Number("oldest", h.Oldest.Seconds()).
 			Measure(condition.Lasted, h.Oldest.Seconds()).With(condition.Owner, l.Kind+" "+h.Example)
 		describeExtent(v, l.Kind, h)
 		if rest := len(l.Held) - most; rest > 0 && i == most-1 {
-			v.Note(checks.NoteDetail, "not listed: objects that are held for %s", checks.Count(rest, "more reason"))
+			v.Note(checks.NoteDetail, "other objects are held for %s, and are not listed", checks.Count(rest, "more reason"))
 		}
 		if stuck >= retried {
-			v.WithEffect("%.0f requests to create %s got %s during the sample, and none succeeded", stuck, h.Blocks, w.rejects)
+			v.WithEffect("%.0f requests to create %s got %s during the run, and none succeeded", stuck, h.Blocks, w.rejects)
 			v.Flag(condition.Failure).Flag(condition.Inferred) // the counter has no namespace
 		}
 		if w.note != nil {
@@ -105,13 +106,21 @@ func describeExtent(v *checks.Verdict, kind string, h controllers.Held) {
 	dated := h.Oldest >= time.Second
 	switch {
 	case h.Count > 1:
-		v.WithCause("%s (one of %s)", h.By, checks.Count(h.Count, kind))
+		v.WithCause("%s (one of %s in this state)", v.Cause, checks.Count(h.Count, kind))
 		if dated {
-			v.Note(checks.NoteTime, "affected for up to %s", checks.Span(h.Oldest))
+			v.Note(checks.NoteTime, "this has lasted for up to %s", checks.Span(h.Oldest))
 		}
 	case dated:
-		v.Note(checks.NoteTime, "the %s has been affected for %s", kind, checks.Span(h.Oldest))
+		v.Note(checks.NoteTime, "this has lasted for %s", checks.Span(h.Oldest))
 	default:
-		v.Note(checks.NoteDetail, "1 %s affected", kind)
+		v.Note(checks.NoteDetail, "no other %s is in this state", kind)
 	}
+}
+
+// describeLag says which objects wait for their controller, in what state, and for how long.
+func describeLag(l controllers.Loop, state string) string {
+	if l.Behind == 1 {
+		return fmt.Sprintf("for %s, %s %s has been %s", checks.Span(l.Oldest), l.Kind, l.Example, state)
+	}
+	return fmt.Sprintf("for up to %s, %s, such as %s, have been %s", checks.Span(l.Oldest), checks.Count(l.Behind, l.Kind), l.Example, state)
 }

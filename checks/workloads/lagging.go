@@ -92,13 +92,13 @@ func lagging(p *checks.Pass) {
 	for _, k := range all {
 		objects += k.behind
 		oldest = max(oldest, k.oldest)
-		parts = append(parts, fmt.Sprintf("%s (%s)", checks.Count(k.behind, k.name), k.example))
+		parts = append(parts, fmt.Sprintf("%s (such as %s)", checks.Count(k.behind, k.name), k.example))
 		marks = append(marks, "queue="+k.queue)
 	}
 	switch {
 	case len(all) >= manyKinds && objects >= manyObjects:
 		v := p.Critical(t, "controllers are not reconciling: objects of %d kinds have waited for up to %s", len(all), checks.Span(oldest)).
-			Note(checks.NoteDetail, "waiting: %s", checks.List(parts, 3)).Note(checks.NoteReason, "%s", leader(p)).
+			Note(checks.NoteDetail, "the waiting objects are %s", checks.List(parts, 3)).Note(checks.NoteReason, "%s", leader(p)).
 			Number("kinds", float64(len(all))).Measure(condition.Objects, float64(objects)).Number("oldest", oldest.Seconds()).Mark(marks...)
 		for _, k := range all {
 			v.SawAmount(k.from, k.name, checks.CountOf(k.behind).As("%d for up to %s", k.behind, checks.Span(k.oldest)), checks.CountOf(0), manySource)
@@ -192,7 +192,7 @@ func now(p *checks.Pass) time.Time {
 func leader(p *checks.Pass) string {
 	h, gap := checks.One(p, leases.Leases)
 	if gap != nil {
-		return "leader unknown: " + string(gap.Reason)
+		return "the leader is unknown: " + string(gap.Reason)
 	}
 	l, ok := h.Of("kube-controller-manager")
 	age := max(0, l.Age(h.At))
@@ -200,15 +200,15 @@ func leader(p *checks.Pass) string {
 	case !ok:
 		return "no controller manager lease exists"
 	case l.Silent(h.At):
-		return fmt.Sprintf("possibly no leader: %s holds a lease of %s and has not renewed it for %s", l.Host(), checks.Span(l.Duration), checks.Span(age))
+		return fmt.Sprintf("there may be no leader: %s holds a lease of %s and has not renewed it for %s", l.Host(), checks.Span(l.Duration), checks.Span(age))
 	case l.Fresh(h.At):
 		ago := "under 1s" // the API server's clock has no fractions
 		if age >= time.Second {
 			ago = checks.Span(age)
 		}
-		return fmt.Sprintf("leader %s renewed its lease %s ago, so it is running but not reconciling", l.Host(), ago)
+		return fmt.Sprintf("the leader on %s renewed its lease %s ago, so it is running but not reconciling", l.Host(), ago)
 	case l.Holder == "":
-		return fmt.Sprintf("no leader for %s", checks.Span(age))
+		return fmt.Sprintf("there has been no leader for %s", checks.Span(age))
 	}
-	return fmt.Sprintf("no leader: %s last renewed the lease %s ago", l.Host(), checks.Span(age))
+	return fmt.Sprintf("there is no leader: %s last renewed the lease %s ago", l.Host(), checks.Span(age))
 }

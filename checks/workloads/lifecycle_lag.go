@@ -37,7 +37,7 @@ var LifecycleLag = &checks.Check{
 	},
 	Run: func(p *checks.Pass) {
 		judge(p, controllers.Lifecycle, words{
-			lag: "not updated by the node lifecycle controller",
+			lag: "waiting for an update by the node lifecycle controller",
 			ok:  "awaits the node lifecycle controller",
 		})
 	},

@@ -35,7 +35,7 @@ var PDBBlocking = &checks.Check{
 	},
 	Run: func(p *checks.Pass) {
 		judge(p, controllers.Budgets, words{
-			lag:     "not reconciled since the last change,",
+			lag:     "waiting to be reconciled after a change",
 			ok:      "waits for its controller",
 			rejects: "429",
 			source:  "cluster-kube-controller-manager-operator PodDisruptionBudgetLimit",

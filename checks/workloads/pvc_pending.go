@@ -27,7 +27,7 @@ var PVCPending = &checks.Check{
 	},
 	Run: func(p *checks.Pass) {
 		judge(p, controllers.Claims, words{
-			lag:  "not handed to a provisioner",
+			lag:  "waiting to be handed to a provisioner",
 			ok:   "waits for its controller",
 			note: explainClaim,
 		})

@@ -34,7 +34,7 @@ var QuotaFull = &checks.Check{
 	},
 	Run: func(p *checks.Pass) {
 		judge(p, controllers.Quotas, words{
-			lag:     "not reconciled",
+			lag:     "waiting to be reconciled",
 			ok:      "waits for its controller",
 			rejects: "403",
 			source:  "kubernetes-mixin KubeQuotaFullyUsed",

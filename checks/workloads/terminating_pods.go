@@ -25,7 +25,7 @@ var TerminatingPods = &checks.Check{
 	Remedies: []checks.Remedy{
 		{Title: "show the pod and its node", Command: "kubectl -n {ns} get pod {obj} -o wide", Risk: checks.ReadOnly},
 		{
-			Title:   "force-delete its pods and detach their volumes",
+			Title:   "force-delete the node's pods and detach their volumes",
 			Command: "kubectl taint node {dead-node} node.kubernetes.io/out-of-service=nodeshutdown:NoExecute",
 			Risk:    checks.Dangerous,
 			If:      "the node is powered off",

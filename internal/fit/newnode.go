@@ -75,7 +75,7 @@ func (s *search) byNewNode(begin variant) {
 			if n.Labels[v1.LabelHostname] == "" {
 				n.Labels[v1.LabelHostname] = newName
 			}
-			size := "for one more pod"
+			size := "with free capacity"
 			if len(parts) > 0 {
 				size = "with " + strings.Join(parts, ", ") + " free"
 			}

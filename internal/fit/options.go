@@ -242,7 +242,7 @@ func lowerOptions(pod *v1.Pod, s *Shortage, toNothing bool) []edit {
 			e.text = fmt.Sprintf("drop the %s request of %s (%s)", s.Name, of, Quantity(s.Name, c.from))
 			return []edit{e}
 		}
-		parts = append(parts, fmt.Sprintf("the %s request of %s by %s, to %s", s.Name, of, Quantity(s.Name, c.from-c.to), Quantity(s.Name, c.to)))
+		parts = append(parts, fmt.Sprintf("the %s request of %s from %s to %s", s.Name, of, Quantity(s.Name, c.from), Quantity(s.Name, c.to)))
 	}
 	for _, c := range cuts[1:] {
 		e.More = append(e.More, Cut{Container: c.container, From: c.from, To: c.to})
@@ -407,7 +407,7 @@ func (v variant) stopPods(kind ChangeKind, pods []*podInfo, what string) []edit 
 	}
 	budgets := v.model.budgetsAgainst(pods)
 	return []edit{{Edit: Edit{Kind: kind, Object: pods[0].ref(), Pods: podRefs(pods), Breaks: budgets}, harm: Disrupts,
-		cost: 7 + float64(len(pods)) + 4*float64(len(budgets)), text: fmt.Sprintf("%s: move %s%s", what, names(podRefs(pods)), breaking(budgets)), do: stopped(pods)}}
+		cost: 7 + float64(len(pods)) + 4*float64(len(budgets)), text: fmt.Sprintf("%s by moving %s%s", what, names(podRefs(pods)), breaking(budgets)), do: stopped(pods)}}
 }
 
 // systemCritical is the priority of the least important of the classes that are

@@ -20,7 +20,7 @@ func spreadOptions(v variant, node string, x *Spread) []edit {
 		e.Kind, e.Object, e.Of, e.Index = RelaxSpread, podRef(v.pod), x.TopologyKey, x.Index
 		return edit{Edit: e, harm: PodOnly, cost: cost, text: text, do: onPod(func(p *v1.Pod) { change(&p.Spec.TopologySpreadConstraints[x.Index]) })}
 	}
-	wish := relax(Edit{}, 5, fmt.Sprintf("let the pod's spread over %s be a wish: whenUnsatisfiable ScheduleAnyway", x.TopologyKey), func(t *v1.TopologySpreadConstraint) {
+	wish := relax(Edit{}, 5, fmt.Sprintf("set whenUnsatisfiable to ScheduleAnyway in the pod's spread over %s", x.TopologyKey), func(t *v1.TopologySpreadConstraint) {
 		t.WhenUnsatisfiable, t.MinDomains = v1.ScheduleAnyway, nil // a wish may not have any
 	})
 	if x.Value == "" {
@@ -40,11 +40,11 @@ func spreadOptions(v variant, node string, x *Spread) []edit {
 	}
 	honor := v1.NodeInclusionPolicyHonor
 	if t.NodeTaintsPolicy == nil || *t.NodeTaintsPolicy != honor {
-		out = append(out, relax(Edit{TaintsPolicy: string(honor)}, 2.7, fmt.Sprintf("leave nodes whose taints the pod does not tolerate out of its spread over %s: nodeTaintsPolicy Honor", x.TopologyKey),
+		out = append(out, relax(Edit{TaintsPolicy: string(honor)}, 2.7, fmt.Sprintf("leave nodes whose taints the pod does not tolerate out of its spread over %s, with nodeTaintsPolicy: Honor", x.TopologyKey),
 			func(t *v1.TopologySpreadConstraint) { t.NodeTaintsPolicy = &honor }))
 	}
 	if t.NodeAffinityPolicy != nil && *t.NodeAffinityPolicy != honor {
-		out = append(out, relax(Edit{AffinityPolicy: string(honor)}, 2.7, fmt.Sprintf("leave nodes that the pod does not select out of its spread over %s: nodeAffinityPolicy Honor", x.TopologyKey),
+		out = append(out, relax(Edit{AffinityPolicy: string(honor)}, 2.7, fmt.Sprintf("leave nodes that the pod does not select out of its spread over %s, with nodeAffinityPolicy: Honor", x.TopologyKey),
 			func(t *v1.TopologySpreadConstraint) { t.NodeAffinityPolicy = &honor }))
 	}
 	return append(out, wish)

@@ -81,7 +81,7 @@ func (r Replicas) forAll(f found, groups []Group) Change {
 		for _, e := range v.edits {
 			change.Edits = append(change.Edits, e.Edit)
 		}
-		change.Summary, change.Nodes = v.edits[0].text+", and likewise "+count(more, "peer"), len(v.edits)
+		change.Summary, change.Nodes = v.edits[0].text+", and do the same for "+count(more, "similar node"), len(v.edits)
 	}
 	change.Left = wanted - placed
 	return change

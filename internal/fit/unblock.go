@@ -105,7 +105,7 @@ func ownClaim(v variant, ref *VolumeRef, volume *v1.Volume, old *v1.PersistentVo
 		do:    func(m *Model, p *v1.Pod) (*Model, *v1.Pod) { return m.withClaim(claim), p }}
 	if old != nil {
 		e.Kind, e.harm, e.cost = ReplaceClaim, Disrupts, 5
-		e.text = fmt.Sprintf("delete claim %s and its data: its name conflicts with ephemeral volume %s", ref.Claim, ref.Name)
+		e.text = fmt.Sprintf("delete claim %s and its data, since its name conflicts with ephemeral volume %s", ref.Claim, ref.Name)
 	}
 	return []edit{e}
 }
@@ -128,7 +128,7 @@ func createClaim(v variant, name string, kind ChangeKind) []edit {
 		claim := &v1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: v.pod.Namespace, Name: name},
 			Spec: v1.PersistentVolumeClaimSpec{StorageClassName: &c.Name, AccessModes: []v1.PersistentVolumeAccessMode{v1.ReadWriteOnce},
 				Resources: v1.VolumeResourceRequirements{Requests: v1.ResourceList{v1.ResourceStorage: resource.MustParse("1Gi")}}}}
-		text := fmt.Sprintf("create claim %s, as of storage class %s", name, c.Name)
+		text := fmt.Sprintf("create claim %s, for example with storage class %s", name, c.Name)
 		if kind == ReplaceClaim {
 			text = fmt.Sprintf("once claim %s is gone, recreate it with storage class %s", name, c.Name)
 		}
@@ -143,7 +143,7 @@ func createClass(name, provisioner string) edit {
 	mode := storagev1.VolumeBindingWaitForFirstConsumer
 	class := &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: name}, Provisioner: provisioner, VolumeBindingMode: &mode}
 	return edit{Edit: Edit{Kind: CreateClass, Object: Ref{Kind: StorageClasses, Name: name}, Volume: &VolumeRef{Class: name, Driver: provisioner}}, cost: 2, harm: NoHarm,
-		text: fmt.Sprintf("create storage class %s, as of provisioner %s", name, provisioner), waits: provisioner + " makes the volume",
+		text: fmt.Sprintf("create storage class %s, for example with provisioner %s", name, provisioner), waits: provisioner + " makes the volume",
 		do: func(m *Model, p *v1.Pod) (*Model, *v1.Pod) {
 			c := m.clone()
 			c.classes = maps.Clone(m.classes)

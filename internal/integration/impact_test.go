@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -126,7 +127,7 @@ func TestImpactOrdersWorkloadTrouble(t *testing.T) {
 	everywhere := []string{"shop", "pay", "search", "mail", "web"}
 	for _, tt := range []struct {
 		name, objects string
-		headline      string // in the first problem of doctor
+		headline      string // matches the first problem of doctor
 		cause         string // in the first cause of pending
 		impact        impact.Level
 		affected      impact.Affected
@@ -135,18 +136,18 @@ func TestImpactOrdersWorkloadTrouble(t *testing.T) {
 			"a taint that evicted every workload precedes a quota",
 			overQuota(2, time.Minute, "dev") + waitingPods(1, "gpu", noSuchNode, threeDays, "dev") +
 				waitingPods(61, "web", allTainted, 4*time.Minute, everywhere...),
-			"61 pods unschedulable for up to 4m: untolerated taint {maintenance", "maintenance",
+			`61 pods, such as \S+, have been unschedulable for up to 4m: .* the untolerated taint \{maintenance`, "maintenance",
 			impact.Blocking, impact.Affected{Pods: 61, Namespaces: 5},
 		},
 		{
 			"closed nodes block the cluster even if its pods are in one namespace",
 			overQuota(2, time.Minute, "dev") + waitingPods(61, "web", allTainted, 4*time.Minute, "shop"),
-			"61 pods unschedulable", "maintenance", impact.Blocking, impact.Affected{Pods: 61, Namespaces: 1, Namespace: "shop"},
+			`61 pods, such as \S+, have been unschedulable`, "maintenance", impact.Blocking, impact.Affected{Pods: 61, Namespaces: 1, Namespace: "shop"},
 		},
 		{
 			"one workload without a toleration does not",
 			waitingPods(2, "web", allTainted, 4*time.Minute, "shop"),
-			"2 pods unschedulable", "maintenance", impact.Limited, impact.Affected{Pods: 2, Namespaces: 1, Namespace: "shop"},
+			`2 pods, such as \S+, have been unschedulable`, "maintenance", impact.Limited, impact.Affected{Pods: 2, Namespaces: 1, Namespace: "shop"},
 		},
 		{
 			"a full cluster blocks workloads",
@@ -161,19 +162,19 @@ func TestImpactOrdersWorkloadTrouble(t *testing.T) {
 		{
 			"a new quota failure is not filed under a chronic one",
 			overQuota(3, threeDays, "dev") + overQuota(2, time.Minute, "shop"),
-			`2 pods cannot be created (FailedCreate) because quota "team" is used up`, "team", impact.Limited, impact.Affected{Pods: 2, Namespaces: 1, Namespace: "shop"},
+			`cannot create 2 pods because quota "team" is used up`, "team", impact.Limited, impact.Affected{Pods: 2, Namespaces: 1, Namespace: "shop"},
 		},
 		{
 			"DNS precedes a larger application",
 			waitingPods(8, "web", noSuchNode, 10*time.Minute, "shop") + waitingPods(2, "coredns", noCPU, time.Hour, "kube-system"),
-			"2 pods unschedulable for up to 1h: insufficient cpu", "cpu",
+			`2 pods, such as \S+, have been unschedulable for up to 1h: .* insufficient cpu`, "cpu",
 			impact.Degraded, impact.Affected{Pods: 2, Namespaces: 1, Namespace: "kube-system"},
 		},
 		{
 			"new trouble precedes larger chronic trouble in another namespace",
 			overQuota(20, threeDays, "dev") + waitingPods(5, "gpu", noSuchNode, threeDays, "dev") +
 				waitingPods(2, "web", noCPU, 10*time.Minute, "shop"),
-			"2 pods unschedulable for up to 10m: insufficient cpu", "cpu",
+			`2 pods, such as \S+, have been unschedulable for up to 10m: .* insufficient cpu`, "cpu",
 			impact.Limited, impact.Affected{Pods: 2, Namespaces: 1, Namespace: "shop"},
 		},
 		{
@@ -184,12 +185,12 @@ func TestImpactOrdersWorkloadTrouble(t *testing.T) {
 		{
 			"but not much larger trouble",
 			waitingPods(6, "web", noCPU, time.Hour, "shop") + waitingPods(1, "gpu", noSuchNode, time.Minute, "dev"),
-			"6 pods unschedulable", "cpu", impact.Limited, impact.Affected{Pods: 6, Namespaces: 1, Namespace: "shop"},
+			`6 pods, such as \S+, have been unschedulable`, "cpu", impact.Limited, impact.Affected{Pods: 6, Namespaces: 1, Namespace: "shop"},
 		},
 		{
 			"many pods of one namespace precede a few of another",
 			overQuota(2, time.Minute, "dev") + waitingPods(30, "web", noCPU, time.Hour, "shop"),
-			"30 pods unschedulable", "cpu", impact.Limited, impact.Affected{Pods: 30, Namespaces: 1, Namespace: "shop"},
+			`30 pods, such as \S+, have been unschedulable`, "cpu", impact.Limited, impact.Affected{Pods: 30, Namespaces: 1, Namespace: "shop"},
 		},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -199,7 +200,7 @@ func TestImpactOrdersWorkloadTrouble(t *testing.T) {
 				t.Fatalf("got no problem (%v):\n%s", err, text)
 			}
 			p := r.Problems[0]
-			if !strings.Contains(p.Summary, tt.headline) || p.Impact != tt.impact {
+			if !regexp.MustCompile(tt.headline).MatchString(p.Summary) || p.Impact != tt.impact {
 				t.Errorf("got %s %q first, want %s %q", p.Impact, p.Summary, tt.impact, tt.headline)
 			}
 			if d := cmp.Diff(tt.affected, p.Affected); d != "" {
@@ -263,7 +264,7 @@ func TestSmallProblemsBelowAWorseOneAreOnlyHeadlines(t *testing.T) {
 		want, not     []string
 	}{
 		{both, "-otext", []string{"61 pods in 3 namespaces cannot be scheduled",
-			"Also WARNING ReplicaSet dev/try-5d8f: 2 pods cannot be created (FailedCreate)"}, []string{details}},
+			"Also WARNING ReplicaSet dev/try-5d8f cannot create 2 pods"}, []string{details}},
 		{both, "-v", []string{details, "Impact: limited: 2 pods in namespace dev"}, nil},
 		{overQuota(2, time.Hour, "a", "b", "c", "d", "e"), "-otext", []string{"ReplicaSet a/", "WARNING ReplicaSet b/", "WARNING ReplicaSet c/", "WARNING ReplicaSet d/", "ReplicaSet e/"}, nil},
 		{both, "--full", []string{details, "Impact: limited: 2 pods in namespace dev"}, nil},

@@ -39,9 +39,9 @@ func TestShellLoopsAreNamed(t *testing.T) {
 	for _, command := range []string{"doctor -v", "load"} {
 		_, out, _ := invoke(append(strings.Fields(command), "--from", "testdata/load/shell-loops.tar.gz")...)
 		for _, want := range []string{
-			"default/big: hot object: kubectl-annotate (user kubernetes-admin) rewrites it 0.8 times per second (684 KiB each",
-			"default/s: hot object: user kubernetes-admin rewrites it 3.8 times",
-			"default/d: hot object: ssa (user kubernetes-admin) rewrites it 4.0 times",
+			"default/big is rewritten 0.8 times per second (684 KiB each", "by kubectl-annotate (user kubernetes-admin)",
+			"default/s is rewritten 3.8 times", "by user kubernetes-admin",
+			"default/d is rewritten 4.0 times", "by ssa (user kubernetes-admin)",
 		} {
 			if !strings.Contains(strings.Join(strings.Fields(out), " "), want) {
 				t.Errorf("%s lacks %q:\n%s", command, want, out)

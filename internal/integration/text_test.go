@@ -231,7 +231,7 @@ func TestTheFirstProblemDoesNotContradictItself(t *testing.T) {
 		{"scheduler-wrong-lock", "WARNING Some pods are scheduled late or not at all Symptom No scheduling attempt for 2 pods", "pods/batch-scheduler"},
 		{"slow-fsync-follower-liveness", "14 metrics are missing", "does not serve"},
 		{"kubeadm/kubeconfig-path", "kube-controller-manager: its only instance is not healthy", "is missing"},
-		{"kinds/aks-node-one-silent", "no kubelet heartbeat for 55s", "has not renewed its lease"},
+		{"kinds/aks-node-one-silent", "the kubelet has sent no heartbeat for 55s", "has not renewed its lease"},
 		{"kubeadm/lease-orphaned", "no replica can lead", "blocks other candidates"},
 		{"slow/leader-defragments", "/etc/kubernetes/pki/apiserver.crt on cp-3 could not run for lack of data. Cannot tell whether kube-apiserver has loaded", "SANs"},
 	} {

@@ -9,7 +9,7 @@ var quotaLowered = Fault{
 	Doc:  "One field manager creates a quota, a second lowers it, and a third labels it. New pods are rejected.",
 	Want: Problem{
 		Check: "replicaset-failedcreate", Target: "controllers/shop/checkout.*",
-		Origin: "ResourceQuota shop/team: spec.hard.pods is managed by cost-control, .* before the first",
+		Origin: "ResourceQuota shop/team was changed by cost-control .the manager of spec.hard.pods. .* before the first",
 	},
 	Inject: inOrder(
 		applies("helm", teamQuota, `{apiVersion: v1, kind: ResourceQuota, spec: {hard: {pods: "500", services: "50"}}}`),

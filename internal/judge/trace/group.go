@@ -152,7 +152,7 @@ func taintedWith(f fit.Failure, prefix string) bool {
 func (t *Tracer) node(names []string, f fit.Failure) []origin.Origin {
 	others := ""
 	if len(names) > 1 {
-		others = " (and " + checks.Count(len(names)-1, "more node") + ")"
+		others = ", like " + checks.Count(len(names)-1, "other node")
 	}
 	switch {
 	case f.Plugin == fit.NodeUnschedulable:

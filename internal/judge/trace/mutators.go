@@ -34,13 +34,13 @@ func (p *admitted) mutated(what string) []origin.Origin {
 		note = fmt.Sprintf("%d mutating webhooks or policies match", len(found))
 	}
 	if len(found) == 0 {
-		effect := fmt.Sprintf("%s on %s is not from its template; %s", what, p.id(), note)
+		effect := fmt.Sprintf("%s on %s does not come from the pod's template; %s", what, p.id(), note)
 		return []origin.Origin{{Effect: effect, Injected: true}}
 	}
 	found = newestFirst(found)[:min(len(found), maxMutators)]
 	for i, o := range found {
 		found[i] = p.setBy(o, what, false)
-		found[i].Effect = strings.TrimSpace(o.Effect + " " + found[i].Effect + " (not from its template; " + note + ")")
+		found[i].Effect = strings.TrimSpace(o.Effect + " " + found[i].Effect + " (the pod's template does not set this, and " + note + ")")
 	}
 	return found
 }

@@ -129,12 +129,12 @@ func TestPendingPods(t *testing.T) {
 		"sandbox/gvisor": `RuntimeClass gvisor set nodeSelector sandbox=gvisor .*`,
 		"pinned/":        `Namespace pinned set nodeSelector pool=batch .* by helm .*`,
 		"claims/":        `StorageClass fast is the default class, and claim claims/data named none; the StorageClass was created by helm .*`,
-		"ops/tainted":    `Node worker-1 has taint maintenance: spec.taints is managed by kubectl-taint, .*`,
-		"ops/cordoned":   `Node worker-2 is cordoned: spec.unschedulable is managed by kubectl, .*`,
-		"quota/":         `ResourceQuota quota/small: created by helm .* before .*`,
-		"hooked/":        `MutatingWebhookConfiguration injector: .*failurePolicy is managed by kubectl-patch, .* before .*`,
-		"denied/":        `ValidatingAdmissionPolicy no-pods: .*\nValidatingAdmissionPolicyBinding no-pods-here .*`,
-		"mutated/":       `MutatingAdmissionPolicy arm-pool: .*\nMutatingAdmissionPolicyBinding arm-pool: .*`,
+		"ops/tainted":    `Node worker-1 has taint maintenance; the Node was changed by kubectl-taint .the manager of spec.taints. .*`,
+		"ops/cordoned":   `Node worker-2 is cordoned; the Node was changed by kubectl .the manager of spec.unschedulable. .*`,
+		"quota/":         `ResourceQuota quota/small was created by helm .* before .*`,
+		"hooked/":        `MutatingWebhookConfiguration injector was changed by kubectl-patch .the manager of .*failurePolicy. .* before .*`,
+		"denied/":        `ValidatingAdmissionPolicy no-pods was created .*\nValidatingAdmissionPolicyBinding no-pods-here .*`,
+		"mutated/":       `MutatingAdmissionPolicy arm-pool was created .*\nMutatingAdmissionPolicyBinding arm-pool was created .*`,
 	} {
 		t.Run(prefix, func(t *testing.T) { expect(t, load().group(t, prefix).Origins, want) })
 	}
@@ -223,7 +223,7 @@ func TestProblems(t *testing.T) {
 		t.Errorf("requested %v", tr.lists)
 	}
 	expect(t, problem(condition.APFRejecting, collectors.APIServer, "", "level=tiny"),
-		`PriorityLevelConfiguration tiny: created by helm .*\nFlowSchema dashboards .*`)
+		`PriorityLevelConfiguration tiny was created by helm .*\nFlowSchema dashboards .*`)
 	expect(t, problem(condition.APFRejecting, collectors.APIServer, "", "level=workload-low"), ``)
 	expect(t, problem(condition.WebhookFailing, collectors.Webhooks, webhooks.Mutating+"/injector"), `.* kubectl-patch.*`)
 	expect(t, problem(condition.WebhookCertInvalid, collectors.APIServer, "", "webhook=inject.example.com"), `.* helm .*`)

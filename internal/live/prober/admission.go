@@ -33,25 +33,25 @@ func (p *probe) tryPod(ctx context.Context, t corev1.PodTemplateSpec) error {
 		return err
 	case failsForAnyClient:
 		p.podFailure = failf("in a dry run, %v", lastErr)
-		return skipf("the dry run of the canary's pod failed")
+		return skipf("the dry run of ktriage's test pod failed")
 	}
-	return skipf("without a dry run of its pod, it is not known whether the canary could preempt another: %v", err)
+	return skipf("without a dry run of its pod, it is not known whether ktriage's test pod could preempt another: %v", err)
 }
 
 // checkAdmitted returns an error if a dry run shows a pod or a pod template that could disturb the cluster.
 func (at placement) checkAdmitted(pod corev1.PodSpec) error {
 	if pod.NodeName != "" || !confined(pod, at.nodes) {
-		return skipf("admission changes the canary's node or node affinity, so it could preempt a pod or cause a scale-up")
+		return skipf("admission changes the test pod's node or node affinity, so it could preempt a pod or cause a scale-up")
 	}
 	return at.checkScheduling(pod)
 }
 
 func (at placement) checkScheduling(pod corev1.PodSpec) error {
 	if pod.SchedulerName != "" && pod.SchedulerName != corev1.DefaultSchedulerName {
-		return skipf("admission gives the canary to the scheduler %s, which could preempt a pod or add a node for it", pod.SchedulerName)
+		return skipf("admission gives ktriage's test pod to the scheduler %s, which could preempt a pod or add a node for it", pod.SchedulerName)
 	}
 	if at.couldPreempt(pod) {
-		return skipf("admission gives the canary the priority of class %q, so it could preempt a pod; use a --probe-namespace that is exempt", pod.PriorityClassName)
+		return skipf("admission gives ktriage's test pod the priority of class %q, so it could preempt a pod; use a --probe-namespace that is exempt", pod.PriorityClassName)
 	}
 	return nil
 }
@@ -70,7 +70,7 @@ func (p *probe) checkStored(o corev1.Pod) error {
 	// The scheduler also nominates a node for a pod that it is about to bind.
 	if o.Status.NominatedNodeName != "" && podCondition(o, corev1.PodScheduled).Reason == corev1.PodReasonUnschedulable {
 		p.result.PreemptedOn = o.Status.NominatedNodeName
-		return skipf("the scheduler began to preempt pods on node %s for the canary", p.result.PreemptedOn)
+		return skipf("the scheduler began to preempt pods on node %s for ktriage's test pod", p.result.PreemptedOn)
 	}
 	if o.Spec.NodeName != "" {
 		return nil

@@ -23,12 +23,12 @@ func waitsForInjectedContainer(o corev1.Pod) error {
 		})
 		holdsUpLaterContainers := !c.Ready && !isRunningSidecar
 		if holdsUpLaterContainers && (hasRun(c) || lacksImageOrConfig(c)) {
-			return skipf("the canary's pod has its sandbox, but waits for the init container %s, which admission added", c.Name)
+			return skipf("ktriage's test pod has its sandbox, but waits for the init container %s, which admission added", c.Name)
 		}
 	}
 	canaryRuns := slices.ContainsFunc(o.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool { return c.Name == container && c.Ready })
 	if canaryRuns && len(o.Spec.InitContainers)+len(o.Spec.Containers)+len(o.Spec.ReadinessGates) > 1 {
-		return skipf("the canary's container runs, but its pod waits for a container or readiness gate that admission added")
+		return skipf("ktriage's test container runs, but its pod waits for a container or readiness gate that admission added")
 	}
 	return nil
 }
@@ -55,7 +55,7 @@ func waitsForInjectedVolume(o corev1.Pod, events []corev1.Event) (skip error) {
 			if strings.HasPrefix(v.Name, "kube-api-access-") {
 				return nil
 			}
-			skip = skipf("the canary's pod waits for a volume that admission added: %s", e.Message)
+			skip = skipf("ktriage's test pod waits for a volume that admission added: %s", e.Message)
 		}
 	}
 	return skip

@@ -96,9 +96,9 @@ func (p *probe) connected(client string) func(context.Context) error {
 		return awaitMine(ctx, p, pods, func(found []corev1.Pod) error {
 			switch i := slices.IndexFunc(found, func(o corev1.Pod) bool { return o.Name == p.pod }); {
 			case i < 0:
-				return skipf("the canary's pod was deleted")
+				return skipf("ktriage's test pod was deleted")
 			case !probesHost(found[i], client, to.Addr()):
-				return skipf("admission changed the readiness probe of the canary's pod")
+				return skipf("admission changed the readiness probe of ktriage's test pod")
 			case !isContainerReady(found[i], client):
 				return pending(fmt.Sprintf("node %s cannot connect to %s", p.result.Node, to))
 			}

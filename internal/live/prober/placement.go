@@ -5,12 +5,18 @@ import (
 	"context"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	schedulingv1 "k8s.io/api/scheduling/v1"
 
 	"github.com/ktriage/ktriage/internal/model/nodekind"
+)
+
+const (
+	mostCandidates = 100 // nodes that are considered for the canary
+	nodeNamed      = "/api/v1/nodes?fieldSelector=metadata.name%3D"
 )
 
 const (
@@ -32,9 +38,9 @@ type placement struct {
 func (p *probe) place(ctx context.Context) (placement, error) {
 	var nodes []corev1.Node
 	var classes []schedulingv1.PriorityClass
-	candidates := "/api/v1/nodes?limit=100"
+	candidates := "/api/v1/nodes?limit=" + strconv.Itoa(mostCandidates)
 	if p.OnlyNode != "" {
-		candidates = "/api/v1/nodes?fieldSelector=metadata.name%3D" + p.OnlyNode
+		candidates = nodeNamed + p.OnlyNode
 	}
 	err := p.retry(ctx, func() (err error) {
 		if nodes, err = list[corev1.Node](ctx, p.api, candidates); err == nil {
@@ -44,14 +50,18 @@ func (p *probe) place(ctx context.Context) (placement, error) {
 	})
 	switch {
 	case err != nil:
-		return placement{}, skipf("choose a node for the canary: %v", err)
+		return placement{}, skipf("choose a node for ktriage's test pod: %v", err)
 	case len(nodes) == 0:
 		return placement{}, skipf("the cluster has no nodes")
 	}
 	p.onNode = slices.ContainsFunc(nodes, func(n corev1.Node) bool { return n.Name == p.Node })
+	if mayBeUnlisted := p.Node != "" && len(nodes) == mostCandidates; mayBeUnlisted && !p.onNode {
+		own, _ := list[corev1.Node](ctx, p.api, nodeNamed+p.Node) // without it, no cluster IP is dialled
+		p.onNode = len(own) > 0
+	}
 	nodes = slices.DeleteFunc(nodes, func(n corev1.Node) bool { return nodekind.Of(&n).IsVirtual() })
 	if len(nodes) == 0 {
-		return placement{}, skipf("only virtual nodes were found, where the provider would allocate a machine for the canary")
+		return placement{}, skipf("only virtual nodes were found, where the provider would allocate a machine for ktriage's test pod")
 	}
 	at := chooseNodes(nodes, p.Image)
 	at.harmlessPriority = lowestPriority(classes)
@@ -65,7 +75,7 @@ func (p *probe) place(ctx context.Context) (placement, error) {
 		return err != nil || slices.ContainsFunc(running, func(o corev1.Pod) bool { return o.Spec.Priority == nil || *o.Spec.Priority < priority })
 	})
 	if len(at.nodes) == 0 {
-		return at, skipf("the default PriorityClass would let the canary preempt pods; it uses any class with preemptionPolicy: Never")
+		return at, skipf("the default PriorityClass would let ktriage's test pod preempt pods; it uses any class with preemptionPolicy: Never")
 	}
 	return at, nil
 }

@@ -257,7 +257,7 @@ func (p *probe) await(ctx context.Context, patience time.Duration, look func() e
 		case !waits && !transient(err):
 			return err
 		case late && !waits:
-			return skipf("the canary could not be read: %v", err)
+			return skipf("ktriage's test objects could not be read: %v", err)
 		case late && explain != nil:
 			return failf("after %s, %v%s", patience, err, explain())
 		case late:

@@ -46,7 +46,7 @@ func (p *probe) createService(ctx context.Context, spec corev1.ServiceSpec) erro
 	}
 	return awaitMine(ctx, p, services, func(found []corev1.Service) (err error) {
 		if len(found) == 0 {
-			return skipf("somebody deleted the canary's Service")
+			return skipf("somebody deleted ktriage's test Service")
 		}
 		p.clusterIP, err = netip.ParseAddr(found[0].Spec.ClusterIP)
 		return err
@@ -66,7 +66,7 @@ func (p *probe) endpoints(ctx context.Context) error {
 				}
 			}
 		}
-		return pending("no EndpointSlice of the canary's Service has its Ready pod")
+		return pending("no EndpointSlice of ktriage's test Service has its Ready pod")
 	}, func() string { return p.lastEvent(ctx, "Service", p.name) })
 }
 
@@ -93,17 +93,17 @@ func (p *probe) reach(ctx context.Context) error {
 		if emptyErr = dial(ctx, netip.AddrPortFrom(p.clusterIP, emptyPort)); isAnswer(emptyErr) {
 			return nil
 		}
-		return pending(fmt.Sprintf("the service proxy has not programmed the canary's cluster IP: %v", podErr))
+		return pending(fmt.Sprintf("the service proxy has not programmed the cluster IP of ktriage's test Service: %v", podErr))
 	}, nil)
 	switch {
 	case err == nil, excuse != "":
 	case isSocketRejection(emptyErr) && !isSocketRejection(podErr):
-		excuse = "its port without endpoints is rejected as by Cilium, and a NetworkPolicy may isolate the canary's pod"
+		excuse = "its port without endpoints is rejected as by Cilium, and a NetworkPolicy may isolate ktriage's test pod"
 	case p.result.Node != p.Node && p.hasOtherProxy(ctx): // no NetworkPolicy keeps a node from its own pods
-		excuse = "this node runs no kube-proxy pod, its network plugin may replace that, and a NetworkPolicy may isolate the canary's pod"
+		excuse = "this node runs no kube-proxy pod, its network plugin may replace that, and a NetworkPolicy may isolate ktriage's test pod"
 	}
 	if err != nil && excuse != "" {
-		return skipf("the canary's cluster IP did not answer, but %s", excuse)
+		return skipf("the cluster IP of ktriage's test Service did not answer, but %s", excuse)
 	}
 	return err
 }
@@ -146,7 +146,7 @@ func (p *probe) resolve(ctx context.Context) error {
 		if gap, ok := errors.AsType[*collectors.Gap](err); ok {
 			return skipf("%s", gap.Detail)
 		} else if err != nil {
-			return pending(fmt.Sprintf("the canary's Service does not resolve: %v", err))
+			return pending(fmt.Sprintf("ktriage's test Service does not resolve: %v", err))
 		}
 		return nil
 	}, nil)

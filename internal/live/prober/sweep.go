@@ -84,7 +84,7 @@ func (p *probe) sweep(ctx context.Context) (err error) {
 			return err
 		})
 		if err != nil {
-			return fmt.Errorf("look for earlier canaries: %w", err)
+			return fmt.Errorf("look for the test objects of earlier probes: %w", err)
 		}
 		for _, o := range found {
 			lifetime, err := time.ParseDuration(o.Annotations[lifetimeAnnotation])

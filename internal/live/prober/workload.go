@@ -105,7 +105,7 @@ func awaitMine[T any](ctx context.Context, p *probe, r resource, look func([]T) 
 func (p *probe) awaitPod(ctx context.Context, look func(corev1.Pod) error, explain func() string) error {
 	return awaitMine(ctx, p, pods, func(found []corev1.Pod) error {
 		if len(found) == 0 {
-			return pending("the canary's pod was deleted")
+			return pending("ktriage's test pod was deleted")
 		}
 		o := slices.MaxFunc(found, func(a, b corev1.Pod) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) })
 		p.pod, p.result.Node = o.Name, o.Spec.NodeName
@@ -138,7 +138,7 @@ func (p *probe) created(ctx context.Context) error {
 		if canary.Refuses(message) {
 			return verdict{canary.Refused, message}
 		}
-		return pending("the canary's ReplicaSet has no pod" + quote(message))
+		return pending("ktriage's test ReplicaSet has no pod" + quote(message))
 	}, nil)
 }
 
@@ -146,7 +146,7 @@ func (p *probe) created(ctx context.Context) error {
 func (p *probe) noReplicaSet(ctx context.Context) error {
 	found, err := list[appsv1.Deployment](ctx, p.api, p.mine(deployments))
 	if err != nil || len(found) == 0 {
-		return cmp.Or(err, skipf("somebody deleted the canary's Deployment"))
+		return cmp.Or(err, skipf("somebody deleted ktriage's test Deployment"))
 	}
 	var message string
 	for _, c := range found[0].Status.Conditions {
@@ -157,7 +157,7 @@ func (p *probe) noReplicaSet(ctx context.Context) error {
 	if canary.Exceeds(message) {
 		return verdict{canary.Refused, message}
 	}
-	return pending("the canary's Deployment has no ReplicaSet" + quote(message))
+	return pending("ktriage's test Deployment has no ReplicaSet" + quote(message))
 }
 
 func (p *probe) scheduled(ctx context.Context) error {
@@ -167,11 +167,11 @@ func (p *probe) scheduled(ctx context.Context) error {
 		case o.Spec.NodeName != "":
 			return nil
 		case c.Reason == corev1.PodReasonUnschedulable:
-			return skipf("the scheduler found no node for the canary: %s", c.Message)
+			return skipf("the scheduler found no node for ktriage's test pod: %s", c.Message)
 		case c.Reason == corev1.PodReasonSchedulingGated:
-			return skipf("admission gave the canary a scheduling gate")
+			return skipf("admission gave ktriage's test pod a scheduling gate")
 		default:
-			return pending("the canary's pod has no node" + quote(c.Message))
+			return pending("ktriage's test pod has no node" + quote(c.Message))
 		}
 	}, func() string {
 		if c.Message != "" { // the Event would repeat it
@@ -194,7 +194,7 @@ func (p *probe) ready(ctx context.Context) error {
 			return nil
 		}
 		if strings.HasPrefix(o.Status.Reason, "OutOf") {
-			return skipf("node %s has no room for the canary: %s", o.Spec.NodeName, o.Status.Message)
+			return skipf("node %s has no room for ktriage's test pod: %s", o.Spec.NodeName, o.Status.Message)
 		}
 		state := strings.TrimSpace(o.Status.Reason + " " + o.Status.Message)
 		for _, c := range o.Status.ContainerStatuses {
@@ -212,7 +212,7 @@ func (p *probe) ready(ctx context.Context) error {
 		if len(o.Status.ContainerStatuses) == 0 && state == "" {
 			state = "the kubelet has reported no status"
 		}
-		return pending("the canary's pod is not Ready" + quote(state))
+		return pending("ktriage's test pod is not Ready" + quote(state))
 	}, func() string {
 		return p.lastEvent(ctx, "Pod", p.pod) + p.rehearse(ctx, http.MethodPatch, pods, p.pod+"/status")
 	})
@@ -227,7 +227,7 @@ func (p *probe) available(ctx context.Context) error {
 		if len(found) > 0 && found[0].Status.AvailableReplicas > 0 {
 			return nil
 		}
-		return pending("the status of the canary's Deployment does not count its Ready pod")
+		return pending("the status of ktriage's test Deployment does not count its Ready pod")
 	}, func() string {
 		set := p.pod[:max(0, strings.LastIndex(p.pod, "-"))]
 		return cmp.Or(p.rehearse(ctx, http.MethodPatch, replicaSets, set+"/status"), p.rehearse(ctx, http.MethodPatch, deployments, p.name+"/status"))
@@ -238,7 +238,7 @@ func (p *probe) available(ctx context.Context) error {
 func (p *probe) collect(ctx context.Context) error {
 	sets, err := list[object](ctx, p.api, p.mine(replicaSets))
 	if err != nil || len(sets) == 0 {
-		return skipf("the canary had no ReplicaSet to collect")
+		return skipf("ktriage's test Deployment had no ReplicaSet to collect")
 	}
 	if err := p.removeMine(ctx, deployments); err != nil {
 		return err
@@ -266,11 +266,11 @@ func (p *probe) terminated(ctx context.Context) error {
 		case len(found) == 0:
 			return nil
 		case len(found[0].Finalizers) > 0:
-			return skipf("admission gave the canary's pod a finalizer")
+			return skipf("admission gave ktriage's test pod a finalizer")
 		case found[0].DeletionGracePeriodSeconds != nil && *found[0].DeletionGracePeriodSeconds > max(gracePeriodSeconds, int64(p.Patience.Seconds()/2)):
-			return skipf("admission gave the canary's pod a termination grace period of %ds", *found[0].DeletionGracePeriodSeconds)
+			return skipf("admission gave ktriage's test pod a termination grace period of %ds", *found[0].DeletionGracePeriodSeconds)
 		}
-		return pending("the canary's pod is still terminating")
+		return pending("ktriage's test pod is still terminating")
 	}, func() string { return p.lastEvent(ctx, "Pod", p.pod) })
 }
 

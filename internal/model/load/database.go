@@ -123,13 +123,16 @@ func (d *Database) extrapolate(live float64) {
 
 // Outlook states the result of the projection.
 func (d Database) Outlook() string {
-	text := "projected database size is " + checks.Bytes(int64(d.Peak))
-	quota := checks.Bytes(int64(d.Quota)) + " quota" + assumed(d.QuotaAssumed)
+	text := "at this write rate, the database will peak at about " + checks.Bytes(int64(d.Peak))
+	quota := checks.Bytes(int64(d.Quota)) + " quota"
+	if d.QuotaAssumed {
+		quota = "assumed " + quota
+	}
 	switch {
 	case d.FullIn > 0:
 		return "the database will reach its " + quota + " in " + span(d.FullIn)
 	case d.Quota > 0:
-		return text + ", " + checks.Percent(d.Peak/d.Quota) + " of the " + quota
+		return text + ", " + checks.Percent(d.Peak/d.Quota) + " of its " + quota
 	}
 	return text
 }

@@ -18,6 +18,9 @@ func OfChange(c healthy.Change) Origin {
 	case healthy.Deleted:
 		o.Action = Missing
 	}
-	o.Summary = c.Summary + ", " + c.When()
+	o.Summary = c.Summary + " " + c.When()
+	if o.Action == Written {
+		o.Summary = c.Summary + "; the change was made " + c.When()
+	}
 	return o
 }

@@ -74,9 +74,9 @@ func (o Origin) IsJustBefore(symptom time.Time) bool {
 
 func (o Origin) sentence(now time.Time) string {
 	subject := strings.TrimSpace(o.object() + " " + o.Effect)
-	created := ": created "
+	again := subject
 	if o.Effect != "" && o.Kind != "" && o.Kind != File { // the effect may end with another object
-		created = "; the " + o.Kind + " was created "
+		again += "; the " + shortKind(o.Kind)
 	}
 	switch {
 	case o.Action == Missing:
@@ -86,12 +86,22 @@ func (o Origin) sentence(now time.Time) string {
 	case o.Action == Modified:
 		return subject + " was modified " + o.when(now)
 	case o.Manager == "":
-		return subject + created + o.when(now) + "; no field manager is recorded for " + o.Field
+		return again + " was created " + o.when(now) + "; who set " + o.Field + " is not recorded"
 	case o.Action == Created:
-		return subject + created + "by " + o.Manager + " " + o.when(now)
+		return again + " was created by " + o.Manager + " " + o.when(now)
 	default:
-		return subject + ": " + o.Field + " is managed by " + o.Manager + ", whose last change was " + o.when(now)
+		return again + " was changed by " + o.Manager + " (the manager of " + o.Field + ") " + o.when(now)
 	}
+}
+
+// shortKind is how a sentence refers to a kind that it has named already.
+func shortKind(kind string) string {
+	for _, last := range []string{"Binding", "Policy", "Configuration"} {
+		if strings.HasSuffix(kind, last) {
+			return strings.ToLower(last)
+		}
+	}
+	return kind
 }
 
 func (o Origin) object() string {

@@ -36,12 +36,12 @@ func TestTheManagerOfTheFieldIsNamed(t *testing.T) {
 		t.Errorf("label keys are kept: %s", got)
 	}
 	for want, got := range map[string]Origin{
-		"webhooks[a].failurePolicy is managed by kubectl-edit":  Of("K", o, "webhooks[a]", "caBundle"),
-		"caBundle is managed by cainjector":                     Of("K", o, "webhooks[a].clientConfig"),
-		"created by helm at 2026-01-02 03:00:00 UTC, 2m before": Of("K", o, "webhooks[a].rules"),
-		"03:02:00 UTC, about when the symptoms began":           Of("K", o, "webhooks[a]"),
-		"03:03:00 UTC, 1m after":                                Of("K", o, "webhooks"),
-		"no field manager is recorded for webhooks[c]":          Of("K", o, "webhooks[c]"),
+		"changed by kubectl-edit (the manager of webhooks[a].failurePolicy)":       Of("K", o, "webhooks[a]", "caBundle"),
+		"changed by cainjector (the manager of webhooks[a].clientConfig.caBundle)": Of("K", o, "webhooks[a].clientConfig"),
+		"created by helm at 2026-01-02 03:00:00 UTC, 2m before":                    Of("K", o, "webhooks[a].rules"),
+		"03:02:00 UTC, about when the symptoms began":                              Of("K", o, "webhooks[a]"),
+		"03:03:00 UTC, 1m after":                                                   Of("K", o, "webhooks"),
+		"who set webhooks[c] is not recorded":                                      Of("K", o, "webhooks[c]"),
 	} {
 		if got := got.Dated(at(2), at(9)).Summary; !strings.Contains(got, want) {
 			t.Errorf("got %q, want %q", got, want)

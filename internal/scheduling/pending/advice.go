@@ -93,14 +93,14 @@ func (g *grouper) advice(x Group, s subject) []Change {
 	switch x.Turn {
 	case NoScheduler:
 		if x.pod.Scheduler != defaultScheduler {
-			c = s.patch("give "+s.holder()+" the default scheduler", podedit.Set("schedulerName", defaultScheduler)).
-				unless("it depends on " + x.pod.Scheduler + ", as for gang scheduling")
+			c = s.patch("set the schedulerName of "+s.holder()+" to "+defaultScheduler, podedit.Set("schedulerName", defaultScheduler)).
+				unless("the pods need the custom scheduler " + x.pod.Scheduler + ", for example for gang scheduling")
 			break
 		}
-		c = decide("get a kube-scheduler to lead and to schedule").after("show its lease", sh("kubectl -n kube-system get lease kube-scheduler -o yaml"))
+		c = decide("get a kube-scheduler to lead and to schedule").after("show the scheduler's lease", sh("kubectl -n kube-system get lease kube-scheduler -o yaml"))
 	case Gate:
-		c = s.editor("get the controller that owns the gate "+x.pod.Key+" running; if it is gone, remove the gate from "+s.holder()+
-			", or the webhook that adds it").after("list the webhooks that can add a gate", sh("kubectl get mutatingwebhookconfigurations"))
+		c = s.editor("get the controller that owns the gate "+x.pod.Key+" running; if that controller is gone, remove the gate from "+s.holder()+
+			", or remove the webhook that adds the gate").after("list the webhooks that can add a gate", sh("kubectl get mutatingwebhookconfigurations"))
 	case Volume:
 		c = decide(cmp.Or(x.Blocker.fix(), "get the provisioner of claim "+x.claim+" running, or fix the error in the claim's events")).
 			after("read the claim's events", s.kubectl("describe persistentvolumeclaim %s", x.claim))
@@ -121,7 +121,7 @@ func (g *grouper) advice(x Group, s subject) []Change {
 		case len(x.victims) > 0:
 			c = stuck(x.victims[0])
 		case x.pod.Nominated != "":
-			c = decide("get the preempted pods on "+x.pod.Nominated+" to terminate: repair the controller of their finalizer, or the node's kubelet").
+			c = decide("repair what keeps the preempted pods on "+x.pod.Nominated+" from terminating, either their finalizer's controller or the kubelet").
 				after("find the Terminating pods and their finalizers", sh("kubectl get pods -A --field-selector spec.nodeName=%s"+
 					" -o custom-columns=NS:.metadata.namespace,POD:.metadata.name,DELETED:.metadata.deletionTimestamp,FINALIZERS:.metadata.finalizers", x.pod.Nominated))
 		case ok:

@@ -20,7 +20,7 @@ func (g *grouper) change(s subject, c fit.Change) Change {
 	var parts []Change
 	summary := c.Summary
 	if c.Left > 0 {
-		summary += " (which leaves " + checks.Count(c.Left, "pod") + " Pending)"
+		summary += "; more is needed for the remaining " + checks.Count(c.Left, "Pending pod")
 	}
 	for _, e := range c.Edits {
 		if !podedit.Is(e) {
@@ -87,7 +87,7 @@ func (s subject) inPod(summary string, edits []fit.Edit) Change {
 
 const (
 	meantToRepel     = "the taint is meant to keep this pod away"
-	needsMore        = "the pod needs more than that"
+	needsMore        = "the pod needs more than the lowered request"
 	underMaintenance = "a drain or other maintenance is under way"
 )
 
@@ -107,7 +107,7 @@ func (g *grouper) inCluster(s subject, e fit.Edit) (c Change) {
 		return s.create(e)
 	case fit.RelaxAffinity:
 		c = c.after("show the other pod's anti-affinity", in.kubectl("get pod %s -o jsonpath='{.spec.affinity.podAntiAffinity}'", name))
-		c.Cost = effect.Cost{Restarts: "the workloads with that anti-affinity", GivesUp: "their anti-affinity"}
+		c.Cost = effect.Cost{Restarts: "the workloads with that anti-affinity", GivesUp: "the anti-affinity of those workloads"}
 	case fit.MendNode:
 		return c.after("see the node's conditions and events", sh("kubectl describe node %s", name))
 	case fit.InstallDriver:
@@ -119,7 +119,7 @@ func (g *grouper) inCluster(s subject, e fit.Edit) (c Change) {
 		for _, a := range e.Attachments {
 			c.repair = append(c.repair, sh("kubectl delete volumeattachment %s", a.Name))
 		}
-		c.guarded, c.Unless = true, "the node still has one of them mounted"
+		c.guarded, c.Unless = true, "the node still has one of the volumes mounted"
 	case fit.ResetClaim:
 		return claimNamed(in.ns, name).edits("", effect.Cost{Confined: true},
 			edit.Change{Op: edit.Remove, Name: "metadata.annotations" + podedit.Key("volume.kubernetes.io/selected-node")})
@@ -143,7 +143,7 @@ func each(format string, words []string, first ...any) line {
 
 func uncordon(summary string, nodes ...string) Change {
 	c := decide(summary, each("kubectl uncordon", nodes)).unless(underMaintenance)
-	c.Cost.Undo = "use kubectl cordon"
+	c.Cost.Undo, c.Cost.GivesUp = "use kubectl cordon", "the cordon's protection from new pods"
 	return c
 }
 
@@ -166,7 +166,7 @@ func (g *grouper) label(s subject, e fit.Edit) Change {
 	c := decide("", each("kubectl label node %s", pairs, e.Object.Name))
 	c.repair[0].template += " --overwrite"
 	if c.Cost = cost; cost.GivesUp != "" || !slices.Contains(g.runsOn(s.pod), e.Object.Name) {
-		return c.unless("the label would be untrue of the node")
+		return c.unless("the label does not describe the node correctly")
 	}
 	return c.unless("the label was removed on purpose")
 }
@@ -214,7 +214,7 @@ func (s subject) create(e fit.Edit) (c Change) {
 	case e.Kind == fit.CreateClass:
 		return apply("storage.k8s.io/v1", "StorageClass", map[string]any{
 			"metadata": map[string]any{"name": name}, "provisioner": v.Driver, "volumeBindingMode": "WaitForFirstConsumer",
-		}).unless("its volumes need parameters")
+		}).unless("the provisioner needs StorageClass parameters")
 	}
 	spec := map[string]any{"accessModes": []string{"ReadWriteOnce"}, "resources": map[string]any{"requests": map[string]any{"storage": "1Gi"}}}
 	if v.Class != "" {

@@ -121,7 +121,7 @@ func TestAdmit(t *testing.T) {
 		containers          []corev1.Container
 		want, says          string
 	}{
-		{"a quota", "StatefulSet", quota, small, nil, "ktriage fix object resourcequota/small -n shop --set spec.hard.pods=3", "gives up the namespace's limit of pods=2"},
+		{"a quota", "StatefulSet", quota, small, nil, "ktriage fix object resourcequota/small -n shop --set spec.hard.pods=3", "you lose the namespace's limit of pods=2"},
 		{"a quota that was not read", "StatefulSet", quota, nil, nil, "", ""},
 		{"only the container above a LimitRange", "StatefulSet", tooMuch, nil, []corev1.Container{cpu("log", "100m", "200m"), cpu("db", "2", "2")},
 			"ktriage fix object statefulset/db -n shop --set 'spec.template.spec.containers[name=db].resources.requests.cpu=1'" +
@@ -160,7 +160,7 @@ func TestAdviceFromAMessage(t *testing.T) {
 		"3 node(s) had pid pressure": "relieve each tainted node of its PID pressure",
 		"3 node(s) had untolerated taint {node.cilium.io/agent-not-ready: true}":                              "get the agent",
 		"3 node(s) had untolerated taint {ToBeDeletedByClusterAutoscaler: 1700000000}":                        "wait for the autoscaler",
-		"3 node(s) had untolerated taint(s)":                                                                  "fix the node condition that set the taint",
+		"3 node(s) had untolerated taint(s)":                                                                  "fix the node condition behind a node.kubernetes.io/* taint",
 		controlPlane:                                                                                          "add a worker node",
 		"3 node(s) had untolerated taint {dedicated: gpu}":                                                    "add a toleration with key dedicated and value gpu",
 		"3 node(s) had untolerated taint {eks.amazonaws.com/compute-type: fargate}":                           "add a Fargate profile",

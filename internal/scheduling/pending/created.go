@@ -20,6 +20,7 @@ import (
 	"github.com/ktriage/ktriage/internal/model/edit"
 	"github.com/ktriage/ktriage/internal/model/principal"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/scheduling/podedit"
 )
 
@@ -171,13 +172,13 @@ func (r refusal) advise(x *Group, in Input, alike []refusal) []Change {
 		return append([]Change{r.withinLimits(nil)}, see("or change the limit", s.kubectl("get limitranges -o yaml"))...)
 	case controllers.ByServiceAccount:
 		create := decide("create the service account", s.kubectl("create serviceaccount %s", r.name[strings.Index(r.name, "/")+1:]))
-		create.Cost = effect.Cost{Confined: true, Undo: "delete it"}
+		create.Cost = effect.Cost{Confined: true, Undo: "delete the service account"}
 		use := s.patch("or use the default service account", podedit.Set("serviceAccountName", "default")).givingUp("the pods' own identity")
 		return []Change{create.when("the pods need no special permissions"), use}
 	case controllers.ByPriorityClass:
-		return see("create it, or use an existing one", sh("kubectl get priorityclasses"))
+		return see("create the PriorityClass, or use an existing one", sh("kubectl get priorityclasses"))
 	case controllers.ByRuntimeClass:
-		return see("create it, or use an existing one", sh("kubectl get runtimeclasses"))
+		return see("create the RuntimeClass, or use an existing one", sh("kubectl get runtimeclasses"))
 	case controllers.ByPodSecurity:
 		what := detail(r.Message)
 		if _, rest, ok := strings.Cut(what, `": `); ok {
@@ -193,7 +194,7 @@ func (r refusal) advise(x *Group, in Input, alike []refusal) []Change {
 		return out
 	case controllers.ByWebhookCall:
 		x.Evidence = append(x.Evidence, detail(r.Message))
-		return see("get the webhook's backend going", sh("ktriage doctor --only 'webhook-*'"))
+		return see("restore the webhook's backend", sh("ktriage doctor --only 'webhook-*'"))
 	case controllers.ByWebhook, controllers.ByPolicy:
 		x.Evidence = append(x.Evidence, detail(r.Message))
 		return []Change{s.editor("change the pod template to pass admission")}
@@ -217,7 +218,7 @@ var asked = lazyregexp.New(`exceeded quota: [^,]+, requested: (.*?), used: (.*?)
 func (r refusal) quota(x *Group, in Input, alike []refusal) []Change {
 	s := r.subject()
 	if _, rest, ok := strings.Cut(r.Message, "must specify "); ok {
-		x.Cause = fmt.Sprintf("quota %q wants the pods to specify %s", r.name, rest)
+		x.Cause = fmt.Sprintf("quota %q requires the pods to specify %s", r.name, rest)
 		x.lacksResources = true
 		return []Change{s.editor("add the missing requests or limits to the pod template, or give the namespace a LimitRange with defaults")}
 	}
@@ -226,6 +227,7 @@ func (r refusal) quota(x *Group, in Input, alike []refusal) []Change {
 	// as it is now, or as it was said where that cannot be read.
 	each, sum, hard, used := corev1.ResourceList{}, corev1.ResourceList{}, corev1.ResourceList{}, corev1.ResourceList{}
 	missing := 0
+	requests := map[corev1.ResourceName][]resource.Quantity{}
 	for _, o := range alike {
 		m := asked().FindStringSubmatch(o.Message)
 		if m == nil {
@@ -234,7 +236,7 @@ func (r refusal) quota(x *Group, in Input, alike []refusal) []Change {
 		missing += o.Missing
 		saidUsed, saidHard := amounts(m[2]), amounts(m[3])
 		for k, q := range amounts(m[1]) {
-			each[k] = q
+			each[k], requests[k] = q, append(requests[k], q)
 			total := sum[k]
 			for range min(max(o.Missing, 1), 100_000) {
 				total.Add(q)
@@ -247,7 +249,11 @@ func (r refusal) quota(x *Group, in Input, alike []refusal) []Change {
 		}
 	}
 	if len(each) == 0 {
-		return []Change{decide("see what is used").after("show the quota", s.kubectl("describe quota %s", r.name))}
+		return []Change{decide("free some of the quota, or raise it").after("show the quota", s.kubectl("describe quota %s", r.name))}
+	}
+	var quotedUsed corev1.ResourceList // the figures should agree with the message that is quoted beside them
+	if m := asked().FindStringSubmatch(r.Message); m != nil && i < 0 {
+		quotedUsed = amounts(m[2])
 	}
 	var short, from, to []string
 	var raise []edit.Change
@@ -264,21 +270,37 @@ func (r refusal) quota(x *Group, in Input, alike []refusal) []Change {
 		if one.Cmp(h) <= 0 {
 			continue
 		}
-		short = append(short, fmt.Sprintf("%s: %s of %s used, each pod requests %s", k, u.String(), h.String(), e.String()))
+		if q, ok := quotedUsed[k]; ok {
+			u = q
+		}
+		short = append(short, quotaUsage(k, h, u, requests[k]))
 		raise = append(raise, podedit.Set("spec.hard"+podedit.Key(string(k)), all.String()))
-		from, to = append(from, string(k)+"="+h.String()), append(to, string(k)+" to "+all.String())
+		from, to = append(from, string(k)+"="+h.String()), append(to, fmt.Sprintf("the %s limit from %s to %s", k, h.String(), all.String()))
 	}
 	if len(short) == 0 {
-		x.Cause = fmt.Sprintf("quota %q did not allow them %s, and has room for one more now: the controller tries again by itself, within 16m", r.name, ago(in.Shortage.At, r.last))
+		x.Cause = fmt.Sprintf("quota %q did not allow them %s, but has room for one more now; the controller tries again within 16m", r.name, ago(in.Shortage.At, r.last))
 		return nil
 	}
-	x.Cause = fmt.Sprintf("quota %q is used up: %s", r.name, strings.Join(short, "; "))
+	x.Cause = fmt.Sprintf("quota %q is used up (%s)", r.name, strings.Join(short, "; "))
 	x.Unproved = i < 0
 	return []Change{
-		Workload{Kind: "ResourceQuota", Namespace: r.Namespace, Name: r.name}.edits(fmt.Sprintf("raise %s, for %s", strings.Join(to, ", "), howMany(missing)),
+		Workload{Kind: "ResourceQuota", Namespace: r.Namespace, Name: r.name}.edits(fmt.Sprintf("raise %s in quota %s, to make room for %s", phrase.And(to), r.name, howMany(missing)),
 			effect.Cost{Undo: effect.Journal, GivesUp: "the namespace's limit of " + strings.Join(from, " and ")}, raise...),
-		decide("or free some of it").after("see what uses it", s.kubectl("get pods").limited()),
+		decide("or delete pods that are no longer needed").after("list the pods that use the quota", s.kubectl("get pods").limited()),
 	}
+}
+
+// quotaUsage states a quota's figures for one resource: "7 cpu allowed, 6550m in use, 800m needed per pod".
+func quotaUsage(name corev1.ResourceName, hard, used resource.Quantity, requests []resource.Quantity) string {
+	if name == corev1.ResourcePods || name == "count/pods" {
+		return fmt.Sprintf("%s allowed, %s in use", checks.Count(hard.Value(), "pod"), used.String())
+	}
+	most := slices.MaxFunc(requests, func(a, b resource.Quantity) int { return a.Cmp(b) })
+	needed := most.String()
+	if slices.ContainsFunc(requests, func(q resource.Quantity) bool { return !q.Equal(most) }) {
+		needed = "up to " + needed
+	}
+	return fmt.Sprintf("%s %s allowed, %s in use, %s needed per pod", hard.String(), name, used.String(), needed)
 }
 
 // howMany says for how many pods a change is.

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/internal/fit"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 // detail describes the obstacles on the nearest candidate, and names what holds its capacity.
@@ -41,7 +42,7 @@ func (g *grouper) obstacle(x Group, n fit.Group, f fit.Failure) string {
 	case f.Resource != nil:
 		return g.shortage(n, *f.Resource)
 	case f.Plugin == fit.NodeUnschedulable:
-		return "cordoned: " + checks.List(n.Nodes, 3)
+		return "the cordon is on " + checks.List(n.Nodes, 3)
 	case f.Taint != nil:
 		return "taint " + f.Taint.String() + " is on " + checks.List(n.Nodes, 3)
 	case f.Term != nil && f.Term.Of == "nodeSelector":
@@ -59,49 +60,41 @@ const defaultMaxPods = 110
 
 func (g *grouper) shortage(n fit.Group, s fit.Shortage) string {
 	q := func(n int64) string { return fit.Quantity(s.Name, n) }
-	largest := int64(0)
-	for _, node := range g.in.World.Nodes {
-		if has := node.Status.Allocatable[corev1.ResourceName(s.Name)]; s.Name == string(corev1.ResourceCPU) {
-			largest = max(largest, has.MilliValue())
-		} else {
-			largest = max(largest, has.Value())
-		}
-	}
-	text := fmt.Sprintf("it requests %s %s, but the closest fit, %s, has only %s free of %s allocatable", q(s.Requested), s.Name, n.Nodes[0], q(max(0, s.Free)), q(s.Allocatable))
+	most := largest(g.in.World.Nodes, corev1.ResourceName(s.Name))
+	countsPods := s.Name == string(corev1.ResourcePods)
+	text := fmt.Sprintf("the request is for %s %s, but the closest fit, %s, has only %s free", q(s.Requested), s.Name, n.Nodes[0], q(max(0, s.Free)))
 	switch {
-	case s.Name == string(corev1.ResourcePods):
-		text = fmt.Sprintf("%s has %d of %d pods", n.Nodes[0], s.Used, s.Allocatable)
+	case countsPods:
+		text = fmt.Sprintf("node %s already has %d of %d pods", n.Nodes[0], s.Used, s.Allocatable)
 		if s.Allocatable < defaultMaxPods {
 			text += fmt.Sprintf(" (its kubelet's maxPods or podsPerCore lowers the default of %d)", defaultMaxPods)
 		}
-	case largest == 0:
-		return "no node has any " + s.Name
-	case s.Requested > largest:
-		return fmt.Sprintf("it requests %s %s, and the largest node has %s", q(s.Requested), s.Name, q(largest))
+	case most == 0, s.Requested > most:
+		return oversize(s.Name, s.Requested, most)
 	case s.Requested > s.Allocatable:
-		return text
+		return text + " of " + q(s.Allocatable) + " allocatable"
 	}
 	nodes := n.Nodes[:min(len(n.Nodes), maxNodes)]
 	var top []string
 	for _, h := range g.holders(nodes, s.Name) {
-		who := h.String()
-		if h.Kind == "Node" { // which owns its mirror pods
-			who = "the static pods of " + h.Name
+		switch static := h.Kind == "Node"; { // a Node owns its mirror pods
+		case countsPods && static:
+		case countsPods:
+			top = append(top, fmt.Sprintf("%s has %s", h.Workload, checks.Count(h.amount, "pod")))
+		case static:
+			top = append(top, fmt.Sprintf("the static pods of %s request %s", h.Name, q(h.amount)))
+		default:
+			top = append(top, fmt.Sprintf("%s requests %s", h.Workload, q(h.amount)))
 		}
-		top = append(top, fmt.Sprintf("%s (%s)", who, q(h.amount)))
 	}
 	if len(top) == 0 {
 		return text
 	}
-	where := "there"
+	where := "on that node"
 	if len(nodes) > 1 {
-		where = "there and on " + checks.Count(len(nodes)-1, "similar node")
+		where = "in total on that node and " + checks.Count(len(nodes)-1, "similar node")
 	}
-	what := "largest " + s.Name + " requests"
-	if s.Name == string(corev1.ResourcePods) {
-		what = "most pods"
-	}
-	return fmt.Sprintf("%s; %s %s: %s", text, what, where, strings.Join(top, ", "))
+	return fmt.Sprintf("%s; %s, %s", text, where, phrase.And(top))
 }
 
 // A holding is the sum of a workload's requests on some nodes.
@@ -158,7 +151,7 @@ func (g *grouper) counted(namespace, selector string) string {
 	if len(names) == 0 {
 		return ""
 	}
-	return "; the pods that count are " + strings.Join(names, ", ")
+	return "; the pods that count are " + phrase.And(names)
 }
 
 // labelled says which values the nodes have for the key of a node selector.

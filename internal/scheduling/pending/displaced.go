@@ -22,7 +22,7 @@ type Displacer struct {
 }
 
 func (d Displacer) String() string {
-	return fmt.Sprintf("probably preempted by %s (PriorityClass %s, priority %d against %d)", cmp.Or(d.Workload, d.ID), d.Class, d.Priority, d.against)
+	return fmt.Sprintf("%s (PriorityClass %s, priority %d) probably preempted pods of priority %d", cmp.Or(d.Workload, d.ID), d.Class, d.Priority, d.against)
 }
 
 // DisplacerOf finds a pod of higher priority that was waiting when w was created and got a node right after.
@@ -49,7 +49,7 @@ func (g *grouper) separate(x *Group, w pods.Waiter) {
 		return !slices.ContainsFunc(n.Failures, func(f fit.Failure) bool { return f.Resource != nil && f.Resource.Requested > f.Resource.Allocatable })
 	})
 	if d, ok := DisplacerOf(w, g.in.Preemptors); ok && !tooLarge {
-		x.displacer, x.key, x.Cause = &d, x.key+"\x00"+cmp.Or(d.Workload, d.Class), d.String()+": "+x.Cause
+		x.displacer, x.key, x.Cause = &d, x.key+"\x00"+cmp.Or(d.Workload, d.Class), d.String()+"; now "+x.Cause
 	}
 	x.key += fmt.Sprint("\x00", tooLarge, w.Wave)
 }
@@ -59,7 +59,7 @@ func (d *Displacer) giveBack() []Change {
 	if d == nil {
 		return nil
 	}
-	return []Change{decide("add nodes, or scale down "+cmp.Or(d.Workload, d.ID)+" or lower its priority").
+	return []Change{decide("add nodes, or lower the replicas or the priority of "+cmp.Or(d.Workload, d.ID)).
 		after("list the preemptions", sh("kubectl get events -A --field-selector reason=Preempted").limited())}
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/internal/fit"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 const (
@@ -163,7 +164,7 @@ func (g *grouper) failing(x *Group, w pods.Waiter) {
 	}
 	x.Turn, x.Reasons = Error, []pods.Kind{pods.Failed}
 	x.key = alike(w.Key)
-	x.Cause = "scheduler error: " + w.Key
+	x.Cause = "the scheduler reports an error: " + w.Key
 }
 
 // quoted is what differs between pods that wait for the same.
@@ -187,14 +188,14 @@ func (g *grouper) preempting(x *Group, w pods.Waiter) bool {
 		return false
 	}
 	x.Turn, x.key = Preemption, ""
-	x.Cause = fmt.Sprintf("waits for %s on %s to terminate after preemption", checks.Count(len(victims), "pod"), w.Nominated)
+	x.Cause = fmt.Sprintf("the pod waits for %s on %s to terminate after preemption", checks.Count(len(victims), "pod"), w.Nominated)
 	now := g.in.Waiters.At
 	for _, p := range victims[:min(len(victims), 3)] {
 		grace := time.Duration(0)
 		if s := p.DeletionGracePeriodSeconds; s != nil {
 			grace = time.Duration(*s) * time.Second
 		}
-		e := fmt.Sprintf("%s/%s of priority %d is terminating for %s", p.Namespace, p.Name, priority(p), checks.Span(now.Sub(p.DeletionTimestamp.Add(-grace))))
+		e := fmt.Sprintf("pod %s/%s of priority %d has been terminating for %s", p.Namespace, p.Name, priority(p), checks.Span(now.Sub(p.DeletionTimestamp.Add(-grace))))
 		if late := now.Sub(p.DeletionTimestamp.Time); late > 0 {
 			e += fmt.Sprintf(", %s past its grace period", checks.Span(late))
 			if late > overdue {
@@ -213,7 +214,7 @@ func (g *grouper) preempting(x *Group, w pods.Waiter) bool {
 		x.Turn = Unschedulable // nobody will do it by itself any more
 		x.Cause += ", and they are stuck"
 		if len(victims) == 1 {
-			x.Cause = fmt.Sprintf("waits for preempted %s/%s on %s, which is stuck Terminating", victims[0].Namespace, victims[0].Name, w.Nominated)
+			x.Cause = fmt.Sprintf("the pod waits for the preempted pod %s/%s on %s, which is stuck Terminating", victims[0].Namespace, victims[0].Name, w.Nominated)
 		}
 	}
 	return true
@@ -243,7 +244,7 @@ func (g *grouper) judge(x *Group, w pods.Waiter) bool {
 		x.key = "fits"
 		x.Cause = fmt.Sprintf("fits on %s now, such as %s: the scheduler retries within %s", checks.Count(len(v.Fits), "node"), v.Fits[0], checks.Span(tried))
 		if len(v.NotModelled) > 0 {
-			x.Cause = fmt.Sprintf("seems to fit on %s, such as %s, but the simulation does not model %s", checks.Count(len(v.Fits), "node"), v.Fits[0], strings.Join(v.NotModelled, ", "))
+			x.Cause = fmt.Sprintf("seems to fit on %s, such as %s, but the simulation does not model %s", checks.Count(len(v.Fits), "node"), v.Fits[0], phrase.Or(v.NotModelled))
 			x.key = "fits?"
 		}
 	case fit.Unschedulable, fit.Failing:
@@ -264,7 +265,7 @@ func (g *grouper) judge(x *Group, w pods.Waiter) bool {
 					kinds = append(kinds, k)
 				}
 			}
-			x.Evidence = append(x.Evidence, "whether it fits now is not known: it depends on "+strings.Join(kinds, ", ")+", which could not be read")
+			x.Evidence = append(x.Evidence, "whether the pod fits now is not known: it depends on "+phrase.And(kinds)+", which could not be read")
 		}
 		return false
 	}
@@ -286,9 +287,10 @@ func because(v fit.Verdict, near []fit.Group) (cause, key string) {
 		slices.Sort(keys)
 		return strings.Join(slices.Compact(said), "; "), strings.Join(slices.Compact(keys), "\x00")
 	}
-	const most = 3
-	var said, keys []string
-	for i, n := range near {
+	var rejections []rejection
+	var keys []string
+	excluded, reserved := v.NumNodes, 0
+	for _, n := range near {
 		var rs []string
 		for _, f := range n.Failures {
 			if s := brief(f); !slices.Contains(rs, s) && !mirrorsCordon(f, n) {
@@ -296,36 +298,18 @@ func because(v fit.Verdict, near []fit.Group) (cause, key string) {
 			}
 		}
 		keys = append(keys, strings.Join(rs, "\x01"))
-		s := strings.Join(rs, ", ")
-		switch {
-		case i == 0 && len(near) == 1:
-			s = fmt.Sprintf("%s on %s", s, all(len(n.Nodes), v.NumNodes))
-		case i == 0:
-			s = fmt.Sprintf("%s on %d of %s", s, len(n.Nodes), checks.Count(v.NumNodes, "node"))
-		default:
-			s = fmt.Sprintf("%s on %s", s, checks.Count(len(n.Nodes), "node"))
+		rejections = append(rejections, rejection{len(n.Nodes), rs})
+		excluded -= len(n.Nodes)
+	}
+	if !slices.ContainsFunc(near, func(n fit.Group) bool { return standingOf(n) == controlPlane }) {
+		for _, n := range v.Groups {
+			if standingOf(n) == controlPlane {
+				reserved += len(n.Nodes)
+			}
 		}
-		said = append(said, s)
 	}
 	slices.Sort(keys)
-	if more := len(said) - most; more > 0 {
-		n := 0
-		for _, x := range near[most:] {
-			n += len(x.Nodes)
-		}
-		said = append(said[:most], "other reasons on "+checks.Count(n, "node"))
-	}
-	return strings.Join(said, "; "), strings.Join(slices.Compact(keys), "\x00")
-}
-
-func all(n, of int) string {
-	switch {
-	case of == 1:
-		return "the only node"
-	case n == of:
-		return fmt.Sprintf("all %d nodes", n)
-	}
-	return fmt.Sprintf("%d of %s", n, checks.Count(of, "node"))
+	return poolOf(v.NumNodes, reserved, excluded-reserved).describe(rejections), strings.Join(slices.Compact(keys), "\x00")
 }
 
 // brief is a failure in few words.
@@ -385,7 +369,7 @@ func (g *grouper) byMessage(x *Group, w pods.Waiter) {
 		x.key, x.Cause = "?", "the scheduler found no node and gave no reason"
 		return
 	}
-	var keys, said []string
+	var keys []string
 	var seen []*corev1.Node
 	if g.in.World != nil {
 		seen = g.in.World.SeenNodes
@@ -394,19 +378,9 @@ func (g *grouper) byMessage(x *Group, w pods.Waiter) {
 	for _, r := range x.said {
 		x.Reasons = append(x.Reasons, r.Kind)
 	}
-	for i, r := range pods.Relevant(x.said) {
+	for _, r := range pods.Relevant(x.said) {
 		keys = append(keys, alike(r.Text))
-		of := ""
-		if i == 0 && m.Nodes > 0 {
-			of = all(r.Nodes, m.Nodes)
-		}
-		said = append(said, r.Words(of))
 	}
 	slices.Sort(keys)
-	x.key = strings.Join(keys, "\x00")
-	const most = 3
-	if len(said) > most {
-		said = append(said[:most], checks.Count(len(said)-most, "more reason"))
-	}
-	x.Cause = strings.Join(said, "; ")
+	x.key, x.Cause = strings.Join(keys, "\x00"), Rejections(w, x.said, seen)
 }

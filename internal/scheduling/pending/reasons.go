@@ -57,19 +57,19 @@ var byReason = []struct {
 }{
 	{"Too many pods", listing("show each node's pod limit", "get nodes -o custom-columns=NODE:.metadata.name,MAX_PODS:.status.allocatable.pods"),
 		"add a node, or raise the kubelet's maxPods as far as the node has pod IP addresses; lower requests do not help", ""},
-	{"free ports", lookHolders, "add a node, lower the replicas to one per node, or remove hostPort from OWNER; if an old pod of a rollout has the port, set maxSurge to 0", "the host port, if you remove it"},
-	{"existing pods anti-affinity", lookHolders, "add a node, or relax the required podAntiAffinity of the running pods that repel this one", ""},
-	{"missing required label", lookLabels, "give the nodes the label that the topologyKey of the spread constraint names, or correct that key in OWNER", "the spread over that key, if you change it"},
+	{"free ports", lookHolders, "add a node, run one replica per node, or remove hostPort from OWNER", "access through the node's port if you remove hostPort"},
+	{"existing pods anti-affinity", lookHolders, "add a node, or relax the required podAntiAffinity of the running pods that keep the Pending pod away", ""},
+	{"missing required label", lookLabels, "give the nodes the label that the topologyKey of the spread constraint names, or correct that key in OWNER", "the spread over the present topologyKey if you change that key"},
 	{"topology spread", lookPods, "add capacity in the domain with the fewest matching pods, or set whenUnsatisfiable: ScheduleAnyway in OWNER; " +
-		"tainted nodes count as domains unless nodeTaintsPolicy is Honor", "the even spread, if you relax it"},
-	{"anti-affinity", lookPods, "add a node, lower the replicas, or make the podAntiAffinity of OWNER preferred; if an old pod of a rollout repels it, set maxSurge to 0", "the required anti-affinity, if you relax it"},
-	{"pod affinity rules", lookPods, "start the pods that its podAffinity selects, on nodes with room for it, or correct that term in OWNER", "that term, if you change it"},
+		"tainted nodes count as domains unless nodeTaintsPolicy is Honor", "the even spread of the pods if you set ScheduleAnyway"},
+	{"anti-affinity", lookPods, "add a node, lower the replicas, or change the podAntiAffinity of OWNER from required to preferred", "the guarantee that the pods run apart if you relax podAntiAffinity"},
+	{"pod affinity rules", lookPods, "start the pods that the podAffinity of OWNER selects, on nodes with spare room, or correct the podAffinity", "the guarantee that the pods run together if you change podAffinity"},
 	{"PersistentVolume's node affinity", lookVolumeSite, volumeElsewhere, ""},
 	{"volume zone", lookVolumeSite, volumeElsewhere, ""},
 	{"available persistent volumes", lookVolumes, "create a PersistentVolume of the claim's class, size and access mode on a node that the pod can use, " +
 		"or clear the claimRef of a Released one; if the class has a provisioner, widen its allowedTopologies", ""},
 	{"max volume count", listing("show each node's volume limit", "get csinodes -o 'custom-columns=NODE:.metadata.name,LIMIT:.spec.drivers[*].allocatable.count'"),
-		"add a node, or move pods with volumes off one: the nodes have reached their limit of attached volumes", ""},
+		"add a node, or move pods with volumes off a node that is at its limit of attached volumes", ""},
 	{"free storage", listing("show the capacity that the CSI driver reports", "get csistoragecapacities -A -o custom-columns=CLASS:.storageClassName,CAPACITY:.capacity,AT:.nodeTopology.matchLabels"),
 		"add storage to the CSI driver's pool, or recreate the unbound claim with a smaller request", ""},
 	{"ReadWriteOncePod", lookUsers, "stop the pod that uses the ReadWriteOncePod claim, or give each pod its own claim; a Deployment needs the Recreate strategy", ""},
@@ -89,8 +89,8 @@ var byReason = []struct {
 }
 
 const (
-	volumeElsewhere = "bring back or add a node where the pod's volume is, or allow the pod on the nodes there: a bound volume cannot move. " +
-		"For new claims, use volumeBindingMode: WaitForFirstConsumer"
+	volumeElsewhere = "bring back or add a node where the pod's volume is, or allow the pod on the nodes there, since a bound volume cannot move; " +
+		"for new claims, use volumeBindingMode: WaitForFirstConsumer"
 	volumeGone = "recreate the PersistentVolume that the claim names; if its data is gone, delete the claim and create it again"
 )
 
@@ -104,7 +104,7 @@ func reasonAdvice(x Group, s subject) Change {
 	options := []string{c.Summary} // in the order in which to try them
 	var provisos []string
 	if x.quota {
-		provisos = append(provisos, "if the storage quota rejected the claim, raise that first")
+		provisos = append(provisos, "if the storage quota rejected the claim, raise the quota first")
 		l = inNamespace("compare the claim's manifest with the quota", "get resourcequotas")
 	}
 	for _, r := range reasons[1:] {
@@ -116,7 +116,7 @@ func reasonAdvice(x Group, s subject) Change {
 		case r.Kind == pods.Cordoned && r.Nodes > 0:
 			options = slices.Insert(options, 0, "uncordon the "+checks.Count(r.Nodes, "cordoned node")+" if maintenance is over")
 		case r.Kind == pods.Taint && key != "" && reasons[0].Kind == pods.Placement && reasons[0].Permanent() && !nodetaint.Managed(key):
-			provisos = append(provisos, "if it is meant for the nodes with the taint "+key+", it needs a toleration")
+			provisos = append(provisos, "if the pod is meant for the nodes with the taint "+key+", it needs a toleration")
 		}
 	}
 	choice := strings.Join(options, "; otherwise ")
@@ -152,11 +152,11 @@ func (g *grouper) reopen(x Group) (Change, bool) {
 		return Change{}, false
 	}
 	if cordon {
-		return uncordon("uncordon the workers, which are all cordoned", names...), true
+		return uncordon("uncordon the worker nodes", names...), true
 	}
-	c := decide("take the taint "+key+" off the workers, which all have it", each("kubectl taint nodes", append(names, key+"-")))
+	c := decide("remove the taint "+key+" from all worker nodes", each("kubectl taint nodes", append(names, key+"-")))
 	c.Cost.Undo = "add the taint again"
-	return c.when("the taint is left over").givingUp(podedit.Isolation(key)), true
+	return c.when("the taint is no longer needed").givingUp(podedit.Isolation(key)), true
 }
 
 // reasons returns the relevant reasons, the deciding one first.
@@ -178,6 +178,9 @@ func (s subject) forReason(r pods.Reason, w pods.Waiter) (Change, look) {
 	for _, a := range byReason {
 		if strings.Contains(r.Text, a.part) && r.Kind != pods.Resources && r.Kind != pods.Taint || r.Text == a.part {
 			fix := strings.ReplaceAll(a.fix, "OWNER", s.holder())
+			if s.owner.Kind == "Deployment" && (a.part == "free ports" || a.part == "anti-affinity") {
+				fix += "; if an old pod blocks a rollout, set maxSurge to 0"
+			}
 			if a.loses != "" {
 				return s.editor(fix).givingUp(a.loses), a.look
 			}
@@ -197,7 +200,7 @@ func (s subject) forReason(r pods.Reason, w pods.Waiter) (Change, look) {
 		if named, ok := strings.CutPrefix(r.Text, "didn't match "); ok && !strings.HasPrefix(named, "Pod's") {
 			what = "the " + named
 		}
-		return s.editor(fmt.Sprintf("correct %s of %s, or add or label a node to match it", what, s.holder())).givingUp("that placement, if you change it"), lookLabels
+		return s.editor(fmt.Sprintf("correct %s of %s, or add or label a node to match it", what, s.holder())).givingUp("the pods' restriction to the selected nodes if you change the selector"), lookLabels
 	case pods.Claim:
 		return decide("create the ResourceClaim or ResourceClaimTemplate that the pod names, or correct the name in " + s.holder()), lookDevices
 	}
@@ -218,12 +221,12 @@ func (s subject) forResource(name string, oversized bool) (Change, look) {
 	case strings.Contains(name, "/") && oversized:
 		return missingDevice(name, s), lookNowhere
 	case strings.Contains(name, "/"):
-		return decide("get the device plugin for " + name + " running if no node has any; otherwise stop a pod that holds one, or add such a node"), lookAllocatable(name)
+		return decide("get the device plugin for " + name + " running if no node has any; otherwise stop a pod that holds such a device, or add a node with one"), lookAllocatable(name)
 	case oversized:
-		return s.editor(fmt.Sprintf("lower the %s request of %s, or add a larger node: the request exceeds every node's capacity, so freeing capacity does not help", name, s.holder())),
+		return s.editor(fmt.Sprintf("lower the %s request of %s, or add a larger node; the request exceeds every node's capacity, so freeing capacity does not help", name, s.holder())),
 			lookAllocatable(name)
 	}
-	return s.editor(fmt.Sprintf("lower the %s request of %s or of the pods that hold the capacity, or add a node: the scheduler counts requests, not usage", name, s.holder())), lookHolders
+	return s.editor(fmt.Sprintf("lower the %s request of %s or of the pods that hold the capacity, or add a node; the scheduler counts requests, not usage", name, s.holder())), lookHolders
 }
 
 func lookAllocatable(resource string) look {
@@ -246,22 +249,22 @@ func (s subject) forTaint(r pods.Reason, w pods.Waiter) (Change, look) {
 		return decide(nodetaint.Fix(key, "the nodes") + "; do not remove or tolerate the taint"),
 			listing("find the cloud controller manager", "-n kube-system get pods | grep cloud-controller")
 	case nodetaint.Managed(key):
-		return decide(nodetaint.Fix(key, "each tainted node") + "; " + key + " then clears by itself"),
+		return decide(nodetaint.Fix(key, "each tainted node") + "; the taint " + key + " then clears by itself"),
 			listing("find the tainted nodes", "get nodes -o 'custom-columns=NODE:.metadata.name,TAINTS:.spec.taints[*].key' | grep -v '<none>$'")
 	case r.Kind == pods.NodeDown:
 		return decide("get the nodes ready again"), lookNodes
 	case key == "":
-		return decide("fix the node condition that set the taint (node.kubernetes.io/*); if an administrator set it, remove it or tolerate it in " + s.holder()), lookTaints
+		return decide("fix the node condition behind a node.kubernetes.io/* taint; if an administrator set the taint, remove it, or tolerate it in " + s.holder()), lookTaints
 	case key == fargate:
 		return decide("add a Fargate profile that selects the pod and recreate it, or add a node group: a Fargate node runs only the pod that it was made for"), lookNowhere
 	case nodetaint.ControlPlane(key) && onlyTaint:
-		return decide("add a worker node; or, if the control plane is meant to run workloads, take " + key + " off its nodes"), lookTaints
+		return decide("add a worker node; if the control plane is meant to run workloads, remove the taint " + key + " instead"), lookTaints
 	}
 	toleration := "key " + key
 	if _, rest, ok := strings.Cut(r.Text, key+": "); ok {
 		value, _, _ := strings.Cut(rest, "}")
 		toleration += " and value " + value
 	}
-	return s.editor(fmt.Sprintf("add a toleration with %s to %s, or remove the taint if it is left over", toleration, s.holder())).
-		when("the pod belongs on those nodes").givingUp(podedit.Isolation(key)), lookTaints
+	return s.editor(fmt.Sprintf("add a toleration with %s to %s, or remove the taint if it is no longer needed", toleration, s.holder())).
+		when("the pod belongs on the tainted nodes").givingUp(podedit.Isolation(key)), lookTaints
 }

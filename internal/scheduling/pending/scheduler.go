@@ -83,31 +83,31 @@ func (g *grouper) ignored(x *Group, w pods.Waiter) {
 	l, found := s.Held.Of("kube-scheduler")
 	switch {
 	case w.Since.IsZero():
-		x.Cause = "no scheduling attempt, and the pod's age is not known"
+		x.Cause = "no scheduler has tried the pod, whose age is not known"
 	case age <= atOnce:
 		x.Turn = Scheduler
 		x.Cause = "the pod is new, and the scheduler has not tried it yet"
 	case custom:
-		x.Cause = fmt.Sprintf("the pod asks for scheduler %s, which kube-scheduler is not known to serve; no scheduling attempt in %s", w.Scheduler, checks.Span(age))
+		x.Cause = fmt.Sprintf("the pod asks for scheduler %s, which kube-scheduler is not known to serve, and has had no scheduling attempt in %s", w.Scheduler, checks.Span(age))
 		x.Evidence = append(x.Evidence, s.lockOf(w.Scheduler))
 	case s.Asked && s.Gap == nil && found && !l.Fresh(s.Held.At):
-		x.Cause = fmt.Sprintf("no scheduler leads; no scheduling attempt in %s", checks.Span(age))
+		x.Cause = fmt.Sprintf("no scheduler is the leader, so the pod has had no scheduling attempt in %s", checks.Span(age))
 		x.Evidence = append(x.Evidence, fmt.Sprintf("the lease %s was last renewed %s ago, by %s", l.ID(), checks.Span(l.Age(s.Held.At)), cmp.Or(l.Host(), "nobody")))
 	case s.Leader != "" && s.Attempts == 0 && s.Elapsed > 0:
-		x.Cause = fmt.Sprintf("the scheduler on %s leads and places nothing: no scheduling attempt in %s", s.Leader, checks.Span(age))
-		x.Evidence = append(x.Evidence, fmt.Sprintf("0 attempts in %s, with %s to be tried next", checks.Span(s.Elapsed), checks.Count(s.Active, "pod")))
+		x.Cause = fmt.Sprintf("the scheduler on %s is the leader but places nothing, so the pod has had no scheduling attempt in %s", s.Leader, checks.Span(age))
+		x.Evidence = append(x.Evidence, fmt.Sprintf("the scheduler made no attempt in %s, with %s to be tried next", checks.Span(s.Elapsed), checks.Count(s.Active, "pod")))
 	case s.Leader != "" && s.Elapsed > 0:
 		x.Turn = Scheduler
-		x.Cause = fmt.Sprintf("the scheduler is behind: no scheduling attempt in %s", checks.Span(age))
+		x.Cause = fmt.Sprintf("the scheduler is behind, so the pod has had no scheduling attempt in %s", checks.Span(age))
 		if age <= slow {
 			x.Cause = fmt.Sprintf("the pod has waited for %s for the scheduler, which works", checks.Span(age))
 		}
 		x.Evidence = append(x.Evidence, fmt.Sprintf("%s leads and made %s in %s, with %s to be tried next", s.Leader, checks.Count(s.Attempts, "attempt"), checks.Span(s.Elapsed), checks.Count(s.Active, "pod")))
 	case s.Asked && s.Gap == nil && found:
-		x.Cause = fmt.Sprintf("the scheduler on %s holds the lease; no scheduling attempt in %s", l.Host(), checks.Span(age))
+		x.Cause = fmt.Sprintf("the scheduler on %s holds the lease, but the pod has had no scheduling attempt in %s", l.Host(), checks.Span(age))
 		x.Evidence = append(x.Evidence, dark(s.Dark))
 	default:
-		x.Cause = fmt.Sprintf("no scheduling attempt in %s", checks.Span(age))
+		x.Cause = fmt.Sprintf("the pod has had no scheduling attempt in %s", checks.Span(age))
 		if s.Asked && s.Gap == nil {
 			x.Evidence = append(x.Evidence, "there is no kube-scheduler lease")
 		} else {
@@ -117,7 +117,7 @@ func (g *grouper) ignored(x *Group, w pods.Waiter) {
 	g.would(x, w)
 }
 
-func dark(g *collectors.Gap) string { return "whether it works is not known" + reason(g) }
+func dark(g *collectors.Gap) string { return "whether the scheduler works is not known" + reason(g) }
 
 func reason(g *collectors.Gap) string {
 	if g == nil {
@@ -138,10 +138,10 @@ func (g *grouper) would(x *Group, w pods.Waiter) {
 	}
 	switch v := g.model.Judge(p); v.State {
 	case fit.Fits:
-		x.Evidence = append(x.Evidence, "it fits on "+checks.Count(len(v.Fits), "node"))
+		x.Evidence = append(x.Evidence, "the pod fits on "+checks.Count(len(v.Fits), "node"))
 	case fit.Unschedulable:
 		cause, _ := because(v, g.candidates(v, p))
-		x.Evidence = append(x.Evidence, "it would then be unschedulable: "+cause)
+		x.Evidence = append(x.Evidence, "the pod would then be unschedulable: "+cause)
 	}
 }
 
@@ -149,7 +149,7 @@ func (g *grouper) would(x *Group, w pods.Waiter) {
 // told to elect by the lock of kube-scheduler waits for it for ever.
 func (s Schedulers) lockOf(name string) string {
 	if !s.Asked || s.Gap != nil {
-		return "whether it runs is not known" + reason(s.Gap)
+		return "whether that scheduler runs is not known" + reason(s.Gap)
 	}
 	for _, l := range s.Held.Leases {
 		if strings.Contains(l.Name, name) {
@@ -159,5 +159,5 @@ func (s Schedulers) lockOf(name string) string {
 			return fmt.Sprintf("lease %s has no holder", l.ID())
 		}
 	}
-	return "no lease has its name: it is not running, has leader election off, or is waiting for another scheduler's lease"
+	return "that scheduler has no lease, so it is not running, has leader election off, or is waiting for another scheduler's lease"
 }

@@ -91,11 +91,11 @@ func (g *grouper) surge(x Group, s subject) []Change {
 			if t, _ := templateOf(p); t == own || p.Namespace != own.namespace || pods.OwnerOf(p) != x.pod.Owner || !g.model.FitsInstead(s.pod, r) {
 				continue
 			}
-			c := s.workload().edits(fmt.Sprintf("the rollout waits for the place of its old pod %s: let %s stop an old pod before it starts a new one", p.Name, s.holder()),
+			c := s.workload().edits(fmt.Sprintf("let %s stop an old pod before it starts a new one; the rollout is blocked by its own old pod %s", s.holder(), p.Name),
 				effect.Cost{Undo: effect.Journal, GivesUp: "one available replica during each rollout"},
 				podedit.Set("spec.strategy.rollingUpdate.maxSurge", "0"), podedit.Set("spec.strategy.rollingUpdate.maxUnavailable", "1"))
 			if c.Harm, c.Node, c.target = fit.Disrupts, node, s.target(true); s.siblings.running == 1 {
-				c = c.unless("its only replica must stay up")
+				c = c.unless("the only replica must stay up")
 			}
 			return []Change{c}
 		}

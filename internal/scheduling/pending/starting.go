@@ -170,13 +170,13 @@ func startAdvice(x Group, s subject) Change {
 	case !x.Failing():
 		return decide("read the pod's kubelet events").after("read the pod's events", events)
 	case l.name == "kube-root-ca.crt":
-		return decide("get kube-controller-manager working: it publishes kube-root-ca.crt in every namespace")
+		return decide("repair kube-controller-manager, which publishes kube-root-ca.crt in every namespace")
 	case x.stall.cause == condition.ObjectMissing && l.key != "":
 		return decide(fmt.Sprintf("add the key %s to %s, or correct the reference in %s; the kubelet retries by itself", l.key, object, s.holder()),
-			s.kubectl("edit %s %s", l.kind, l.name)).after("list its keys", s.kubectl("describe %s %s", l.kind, l.name))
+			s.kubectl("edit %s %s", l.kind, l.name)).after("list the keys of "+object, s.kubectl("describe %s %s", l.kind, l.name))
 	case x.stall.cause == condition.ObjectMissing:
 		return decide(fmt.Sprintf("create %s from its manifest, or correct the reference in %s; the kubelet retries by itself", object, s.holder())).
-			after("look for it under another name", s.kubectl("get %ss", l.kind).limited())
+			after("look for "+object+" under another name", s.kubectl("get %ss", l.kind).limited())
 	case x.stall.cause == condition.ImageUnavailable && (x.Blocker == nil || slices.Contains(inTemplate, x.Blocker.result.Entry.ID)):
 		return s.editor(fix+", in "+s.holder()).after("read the pull error", events)
 	case x.pod.Init && x.pod.Exit != 0:

@@ -37,7 +37,7 @@ func (g Group) Steps() []checks.Remedy {
 func (g Group) reported(c Change, introduction ...string) []checks.Remedy {
 	title := append(introduction, c.Summary)
 	if others := len(g.owners) - 1; others > 0 && c.Harm == fit.PodOnly {
-		title = append(title, "(the same blocks "+checks.Count(others, "more workload")+")")
+		title = append(title, "(the same cause blocks "+checks.Count(others, "more workload")+")")
 	}
 	c.Summary = strings.Join(title, " ")
 	if c.guarded {
@@ -88,7 +88,7 @@ func (g Group) Undo(r Rollback) Change {
 	c := decide(fmt.Sprintf("roll %s back to revision %d, from before the rollout that %s", s.holder(), r.To, r.What),
 		s.kubectl("rollout undo %s --to-revision=%d", s.object(), r.To))
 	c.Harm, c.target = fit.PodOnly, s.target(false)
-	c.Cost = effect.Cost{Confined: true, Undo: effect.Undo(fmt.Sprintf("roll it to revision %d", r.From))}
+	c.Cost = effect.Cost{Confined: true, Undo: effect.Undo(fmt.Sprintf("roll forward to revision %d", r.From))}
 	if r.Replaced > 0 {
 		c.Cost.Restarts = checks.Count(r.Replaced, "running replica")
 	}
@@ -123,7 +123,7 @@ func (g Group) Correct(o origin.Origin) Change {
 	if o.Namespace != "" {
 		editor = subject{ns: o.Namespace}.kubectl("edit %s %s", strings.ToLower(o.Kind), o.Name)
 	}
-	c := decide("correct "+w.String()+", then recreate the Pending pods, which keep the value that they were given", editor)
+	c := decide("correct "+w.String()+", then recreate the Pending pods, which keep the wrong value until then", editor)
 	c.target.Workload = w
 	if c.repair = append(c.repair, s.replace()...); len(c.repair) == 1 && s.templated() {
 		c.repair = append(c.repair, s.kubectl("rollout restart %s", s.object()))

@@ -17,7 +17,7 @@ func GivesUp(pod *corev1.Pod, e fit.Edit) string {
 	case fit.Tolerate:
 		return Isolation(e.Taint.Key)
 	case fit.DropSelector:
-		return "the node selector"
+		return "the pod's node selector"
 	case fit.DropPort:
 		return fmt.Sprintf("host port %d/%s on every node", e.Port.Port, e.Port.Protocol)
 	case fit.OwnSpread:
