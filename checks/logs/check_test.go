@@ -218,8 +218,8 @@ func TestAServerThatExitsOnAWebhookGetsTheWayOutOfTheDeadlock(t *testing.T) {
 	const line = `Jan 02 00:00:00 cp-1 rke2[7]: time="2026-01-02T00:00:00Z" level=%s msg="Failed to update namespace kube-system: Internal error ` +
 		`occurred: failed calling webhook \"guard.example.com\": failed to call webhook: Post \"https://guard.shop.svc:443/\": context deadline exceeded"`
 	for level, want := range map[string][]string{
-		"fatal": {"save and remove", "start the server", "restore the configuration"},
-		"error": {"repair its backend", "set failurePolicy=Ignore", "delete its configuration"},
+		"fatal": {"save and remove", "start the k3s or RKE2 server", "restore the webhook's configuration"},
+		"error": {"repair the webhook's backend", "set the webhook's failurePolicy to Ignore", "delete the webhook's configuration"},
 	} {
 		all := findings(t, read(logs.NewReader("journal"), fmt.Sprintf(line, level)))
 		f := all[slices.IndexFunc(all, func(f checks.Finding) bool { return f.Check == "apiserver-log-webhook-closed" })]

@@ -3,6 +3,7 @@ package logs
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
@@ -17,10 +18,7 @@ const maxNoted = 2
 // describe reports an assessment in words. Total is its hit, with the lines that are counted together with it.
 func describe(p *checks.Pass, t collectors.Target, a assessment, total logs.Hit) *checks.Verdict {
 	clauses := a.Clauses()
-	cause := clauses.Cause + a.listed
-	if total.Worst > 0 {
-		cause += " (up to " + checks.Seconds(total.Worst.Seconds()) + ")"
-	}
+	cause := withDelay(a.headline(clauses)+a.listed, total)
 	subject := a.subjectRef(t)
 	quote := quoteAt(a.log, total.Line, total.Count, cmp.Or(a.Quote, total.Sample))
 	quote.Writer, quote.Paraphrased = a.otherWriter(t, subject), a.Quote == ""
@@ -29,7 +27,7 @@ func describe(p *checks.Pass, t collectors.Target, a assessment, total logs.Hit)
 	case !total.Fatal || total.Object != "" || writer == "":
 		v.WithEffect("%s", clauses.Effect)
 	case clauses.Effect == "":
-		v.WithEffect("%s exits with this error", writer)
+		v.WithEffect("%s exits with the quoted error", writer)
 	default:
 		v.WithEffect("%s, and %s exits", clauses.Effect, writer)
 	}
@@ -38,12 +36,39 @@ func describe(p *checks.Pass, t collectors.Target, a assessment, total logs.Hit)
 	}
 	v.Note(checks.NoteTime, "%s", extent(a.log, total))
 	if a.status.Bad() && a.fillsInput() && a.tooFew(a.last()) && a.last().Count == total.Count {
-		v.Note(checks.NoteCaveat, "it makes up most of this input, which does not show how often it happens")
+		v.Note(checks.NoteCaveat, "the input has little besides this message, so it does not show how often the error happens")
 	}
 	if !a.suspect() {
 		v.Note(checks.NoteExcuse, "%s", a.why)
 	}
 	return v
+}
+
+// headline returns the cause. Reports put a colon before it, so the explanation of a generic error goes into parentheses:
+// "file system is read-only (it was mounted read-only)". A short label, as in "forbidden: …", keeps its colon.
+func (r reading) headline(c interpret.Clauses) string {
+	what, why, explained := strings.Cut(c.Cause, ": ")
+	isLabel := strings.Count(what, " ") < 2 || strings.Contains(what, "skew")
+	if r.Entry.Kind != interpret.Error || !explained || isLabel || strings.Contains(c.Cause, "(") {
+		return c.Cause
+	}
+	return what + " (" + why + ")"
+}
+
+// withDelay adds the longest delay of a hit to a cause, ahead of any clause that guesses at the reason.
+func withDelay(cause string, h logs.Hit) string {
+	if h.Worst <= 0 {
+		return cause
+	}
+	took := checks.Seconds(h.Worst.Seconds())
+	if h.Count > 1 {
+		took = "up to " + took
+	}
+	end := strings.Index(cause, ", which points to ")
+	if end < 0 {
+		end = len(cause)
+	}
+	return cause[:end] + " (" + took + ")" + cause[end:]
 }
 
 // quoteAt quotes a message of a log, with its place if the reader has that file. One without a line number is from no
@@ -58,17 +83,17 @@ func quoteAt(l *logs.Log, line, count int, text string) checks.Quote {
 
 // extent says how often a message was seen.
 func extent(l *logs.Log, h logs.Hit) string {
-	s := "seen in " + checks.Count(h.Count, "line")
+	s := "the quoted message appears in " + checks.Count(h.Count, "line")
 	switch {
 	case h.MoreObjects > 0:
-		s = "seen on " + checks.Count(h.MoreObjects+1, "object")
+		s = "the quoted message appears on " + checks.Count(h.MoreObjects+1, "object")
 	case h.Holds && h.Last.IsZero() && h.Count == 1:
-		s = "seen in its status"
+		s = "the quoted message is from the object's status"
 	case interpret.Emitter(h.Emitter) == interpret.Events:
-		s = "seen " + checks.Times(h.Count)
+		s = "the quoted Event occurred " + checks.Times(h.Count)
 	}
 	if l.Previous {
-		s += " before its restart"
+		s += " before the last restart"
 	}
 	return s
 }
@@ -79,7 +104,7 @@ func noteOthers(v *checks.Verdict, all []assessment) {
 	for _, o := range all[1:] {
 		if o.current() && len(noted) <= maxNoted && !slices.Contains(noted, o.Entry) {
 			noted = append(noted, o.Entry)
-			v.Note(checks.NoteDetail, "also: %s", o.Clauses().Cause).With(setup.RefersTo, o.References()...)
+			v.Note(checks.NoteDetail, "another error: %s", o.Clauses().Cause).With(setup.RefersTo, o.References()...)
 		}
 	}
 }

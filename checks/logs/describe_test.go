@@ -30,13 +30,13 @@ func TestAnExitIsDescribedInFields(t *testing.T) {
 	if want := (condition.Ref{Kind: condition.RefProcess, Program: condition.Kubelet, Node: "w-1"}); f.Subject != want {
 		t.Errorf("got the subject %+v, want %+v", f.Subject, want)
 	}
-	if !strings.HasPrefix(f.Cause, "disk is full") || strings.Contains(f.Cause, "mkdir") || f.Effect != "kubelet exits with this error" {
+	if !strings.HasPrefix(f.Cause, "disk is full") || strings.Contains(f.Cause, "mkdir") || f.Effect != "kubelet exits with the quoted error" {
 		t.Errorf("got the cause %q and the effect %q", f.Cause, f.Effect)
 	}
 	if want := []checks.Quote{{Text: message, Count: 2}}; !slices.Equal(f.Quotes, want) {
 		t.Errorf("got the quotes %+v, want %+v", f.Quotes, want)
 	}
-	if want := []checks.Note{{Role: checks.NoteTime, Text: "seen in 2 lines"}}; !slices.Equal(f.Notes, want) {
+	if want := []checks.Note{{Role: checks.NoteTime, Text: "the quoted message appears in 2 lines"}}; !slices.Equal(f.Notes, want) {
 		t.Errorf("got the notes %+v, want %+v", f.Notes, want)
 	}
 }

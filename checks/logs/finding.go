@@ -73,12 +73,12 @@ func (r reading) gist() string {
 // until the same process has started the node's network, so nothing is there to repair.
 var startupDeadlock = []checks.Remedy{
 	{
-		Title:   "save and remove the webhook's configuration, through a server that still runs",
+		Title:   "save and remove the webhook's configuration, because the k3s or RKE2 server exits at startup while the webhook fails; use another server that still runs",
 		Command: "{ktriage fix object {webhook-configuration} --delete}", Risk: checks.Disruptive,
-		Cost: effect.Cost{Undo: effect.Journal, GivesUp: "its checks until it is restored"},
+		Cost: effect.Cost{Undo: effect.Journal, GivesUp: "the webhook's checks until you restore its configuration"},
 	},
-	{Title: "start the server that exited, and wait until its node is Ready", Then: true, Risk: checks.Disruptive, Cost: effect.Harmless},
-	{Title: "restore the configuration", Then: true, Command: "{ktriage fix undo}", Risk: checks.Disruptive},
+	{Title: "start the k3s or RKE2 server that logged the error, and wait until its node is Ready", Then: true, Risk: checks.Disruptive, Cost: effect.Harmless},
+	{Title: "restore the webhook's configuration", Then: true, Command: "{ktriage fix undo}", Risk: checks.Disruptive, Cost: effect.Cost{Confined: true}},
 }
 
 // attribute records which log a finding comes from.

@@ -67,7 +67,7 @@ func (r reading) history(episodes []logs.Span) timeline.History {
 	case h.Cleared:
 		x.Repair = "a later line shows recovery"
 	case h.Fatal && l.Ready && l.Role != cluster.RoleEtcd: // while etcd is down, the status of its pods is stale
-		x.Repair = "its pod is Ready"
+		x.Repair = "the pod that logged the error is now Ready"
 	case r.keptRunning():
 		x.Repair = "the process has since restarted and kept running"
 	case h.Fatal:
@@ -75,10 +75,10 @@ func (r reading) history(episodes []logs.Span) timeline.History {
 	case r.latched():
 		x.Standing = !l.Start.After(h.Last)
 	case h.Last.IsZero() && h.Outlasted > 0 && h.Outlasted+l.End().Sub(l.Last) > 3*x.Rhythm:
-		x.Repair = "not repeated among the later, dated lines"
+		x.Repair = "it does not come back in later lines"
 	}
 	if x.Standing && len(x.Episodes) > 1 { // it is not between two episodes
-		x.Holds = "it lasts to the end of its source"
+		x.Holds = "it had not stopped when the data ends"
 	}
 	return x
 }

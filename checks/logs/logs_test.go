@@ -32,13 +32,13 @@ func TestVerdictsOnHitsOfOlderCaptures(t *testing.T) {
 	for _, c := range []struct{ name, hit, want string }{
 		{"none", ``, "ok etcd: no match in 100 lines of 1 log"},
 		{"one, just now", `{"id":"etcd-log-slow-fsync","count":1,"first":"2026-01-02T03:04:00Z","last":"2026-01-02T03:04:00Z","sample":"x","worst":1200000000}`,
-			"warning etcd: slow disk: etcd's WAL fsync took over 1s (up to 1.2s): \"x\"; seen in 1 line"},
+			"warning etcd: slow disk: etcd's WAL fsync took over 1s (1.2s): \"x\"; the quoted message appears in 1 line"},
 		{"over for hours", `{"id":"etcd-log-slow-fsync","count":50,"first":"2026-01-02T01:00:00Z","last":"2026-01-02T01:30:00Z","sample":"x"}`,
-			"info etcd: slow disk: etcd's WAL fsync took over 1s: \"x\"; seen in 50 lines; ended: not repeated in the following 1h 34m"},
+			"info etcd: slow disk: etcd's WAL fsync took over 1s: \"x\"; the quoted message appears in 50 lines; ended: it did not come back in the following 1h 34m"},
 		{"over, and the log goes on", `{"id":"etcd-log-slow-fsync","count":50,"first":"2026-01-02T02:30:00Z","last":"2026-01-02T02:40:00Z","sample":"x"}`,
-			"info etcd: slow disk: etcd's WAL fsync took over 1s: \"x\"; seen in 50 lines; ended: not repeated in the following 24m"},
+			"info etcd: slow disk: etcd's WAL fsync took over 1s: \"x\"; the quoted message appears in 50 lines; ended: it did not come back in the following 24m"},
 		{"it lasts", `{"id":"etcd-log-slow-fsync","count":50,"first":"2026-01-02T02:30:00Z","last":"2026-01-02T03:04:00Z","sample":"x"}`,
-			"warning etcd: slow disk: etcd's WAL fsync took over 1s: \"x\"; seen in 50 lines"},
+			"warning etcd: slow disk: etcd's WAL fsync took over 1s: \"x\"; the quoted message appears in 50 lines"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			src := capture.NewScript(checktest.Now, checktest.Window, txtar.Parse([]byte(strings.Replace(script, "%s", c.hit, 1))))
@@ -88,9 +88,9 @@ func TestAProcessHasOneFindingForAllOfItsLogs(t *testing.T) {
 		got = append(got, fmt.Sprint(f.Target, " ", f.Notes[0].Text, " ", f.Formerly))
 	}
 	want := []string{
-		"etcd/a seen in 3 lines [etcd/etcd]",
-		"etcd/b seen in 4 lines before its restart [etcd/b, before its restart]",
-		"host/k3s seen in 5 lines [etcd/k3s]",
+		"etcd/a the quoted message appears in 3 lines [etcd/etcd]",
+		"etcd/b the quoted message appears in 4 lines before the last restart [etcd/b, before its restart]",
+		"host/k3s the quoted message appears in 5 lines [etcd/k3s]",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)

@@ -45,7 +45,12 @@ func Explain(message string) (string, bool) {
 	}
 	var b strings.Builder
 	c := r.Entry.Check
-	fmt.Fprintf(&b, "# %s\n\nThis message means: %s (%s).\n", c.ID, r.Diagnosis, weight(r.Entry))
+	fmt.Fprintf(&b, "# %s\n\nThis message means: %s.\n", c.ID, r.Diagnosis)
+	if !r.Entry.Trouble() {
+		b.WriteString("It is not a problem by itself.\n")
+	} else if r.Entry.Has(interpret.Transient) {
+		b.WriteString("Healthy clusters log it too, so it matters only if it persists.\n")
+	}
 	if steps := r.Remedies(); r.Entry.Trouble() && len(steps) > 0 {
 		b.WriteString("\n## What to do")
 		isDangerous := func(r interpret.Remedy) bool { return r.Risk == interpret.Dangerous }
@@ -120,7 +125,8 @@ func writeRemedies(b *strings.Builder, rs []interpret.Remedy) {
 		text.Command = ""
 		step, _ := advice.Build(command.Place{}, text)
 		title := step.Title()
-		if r.Risk == interpret.Disruptive || r.Risk == interpret.Dangerous {
+		statesCost := r.Cost.Confined || r.Cost.Restarts != "" || r.Cost.GivesUp != ""
+		if (r.Risk == interpret.Disruptive && !statesCost) || r.Risk == interpret.Dangerous {
 			title += ". This step is " + string(text.Risk)
 		}
 		fmt.Fprintf(b, "\n%s%s.\n", strings.ToUpper(title[:1]), title[1:])

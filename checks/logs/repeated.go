@@ -31,10 +31,10 @@ func reportRepeated(p *checks.Pass, t collectors.Target, l *logs.Log) bool {
 	g := groups[max(0, recurring)]
 	lines := checks.Count(g.Count, "line")
 	if l.Unclassified > g.Count {
-		lines = strconv.Itoa(g.Count) + " of " + checks.Count(l.Unclassified, "such line")
+		lines = strconv.Itoa(g.Count) + " of " + checks.Count(l.Unclassified, "unclassified error line")
 	}
 	v := p.Info(t, "unclassified error").About(reading{log: l}.subjectRef(t)).
-		Quote(quoteAt(l, g.Line, g.Count, gist(g))).Note(checks.NoteTime, "seen in %s", lines)
+		Quote(quoteAt(l, g.Line, g.Count, gist(g))).Note(checks.NoteTime, "the quoted message appears in %s", lines)
 	attribute(v, collectors.Cluster, l, "")
 	if recurring >= 0 {
 		v.Observes(condition.Anomaly).On(condition.Program(l.Role), l.Node).Flag(condition.Ongoing)

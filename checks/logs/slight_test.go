@@ -26,7 +26,7 @@ func TestSlightDelaysInALiveLog(t *testing.T) {
 		{"short pauses do not add up", slow, pauses(100, 250, 400, 590), "no problem"},
 		{"they have just begun", slow, every(2, 580, 598), "ongoing from 00:09:39 to 00:09:58"},
 		{"a storm goes on", slow, every(1, 300, 599), "ongoing from 00:04:59 to 00:09:59"},
-		{"a storm is over", slow, every(1, 300, 420), "ended from 00:04:59 to 00:07:00: not repeated in the following 3m"},
+		{"a storm is over", slow, every(1, 300, 420), "ended from 00:04:59 to 00:07:00: it did not come back in the following 3m"},
 		{"later lines do not prolong a storm", slow, append(every(1, 300, 420), 500, 501, 590, 591), "ended from 00:04:59 to 00:07:00: later delays were fewer or shorter"},
 		{"nor do more lines than it had", slow, slices.Concat(pauses(100, 200), every(1, 300, 420), pauses(500, 590)), "ended from 00:04:59 to 00:07:00: later delays were fewer or shorter"},
 		{"storms return", slow, slices.Concat(every(1, 100, 200), every(1, 270, 370), every(1, 440, 540)), "recurring from 00:01:39 to 00:09:00"},

@@ -133,7 +133,7 @@ func stallPassed(p *checks.Pass, _ string, r reading) string {
 		!r.precedes(beats[r.node()], logs.DelayPause) || slices.ContainsFunc(r.log.Hits, troubled) {
 		return ""
 	}
-	return "it was brief, and its node's heartbeat has been stored since"
+	return "the error was brief, and the node has sent a heartbeat since then"
 }
 
 // podNamed matches the pod in a kubelet's message about a container or a volume.
@@ -183,7 +183,7 @@ func memberGone(p *checks.Pass, name string, _ reading) string {
 		slices.ContainsFunc(list.Members, func(m etcd.Member) bool { return m.ID == id }) {
 		return ""
 	}
-	return "that peer is no longer in the member list"
+	return "the peer is no longer in the member list"
 }
 
 func webhookGone(p *checks.Pass, name string, r reading) string {
@@ -192,10 +192,10 @@ func webhookGone(p *checks.Pass, name string, r reading) string {
 	all, gap := checks.One(p, webhooks.Configured)
 	switch {
 	case len(known) == 0 && gap == nil && (len(all) == 0 || r.log.Node != ""): // a paste of some may omit it
-		return "that webhook is no longer configured"
+		return "the webhook is no longer configured"
 	case len(known) > 0 && r.Entry.Check.Condition == condition.WebhookFailing &&
 		!slices.ContainsFunc(known, func(h webhooks.Hook) bool { return h.Closed }):
-		return "its failurePolicy is now Ignore"
+		return "the webhook's failurePolicy is now Ignore"
 	}
 	return ""
 }
@@ -206,7 +206,7 @@ func apiServiceGone(p *checks.Pass, name string, r reading) string {
 	if gap != nil || r.log.Node == "" || slices.ContainsFunc(all, named) {
 		return ""
 	}
-	return "that APIService no longer exists"
+	return "the APIService no longer exists"
 }
 
 // definitionGone takes a kind as the API server prints it: "example.com/v1, Kind=Widget".
@@ -221,5 +221,5 @@ func definitionGone(p *checks.Pass, kind string, r reading) string {
 			return ""
 		}
 	}
-	return "no CRD of that group exists any more"
+	return "no CRD of the API group exists any more"
 }

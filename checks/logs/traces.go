@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 const (
@@ -76,18 +76,18 @@ func attributeDelay(v *checks.Verdict, a assessment) {
 	share := func(s logs.StageTime) float64 { return min(1, s.Took.Seconds()/traces.Total.Seconds()) }
 	var parts []string
 	for _, s := range traces.Stages {
-		phrase := cmp.Or(stages[interpret.Stage(s.Stage)].phrase, "in "+s.Stage)
+		where := cmp.Or(stages[interpret.Stage(s.Stage)].phrase, "in "+s.Stage)
 		if s.Webhook != "" {
-			phrase = "in webhook " + s.Webhook
+			where = "in webhook " + s.Webhook
 		}
 		if share(s) >= listedShare {
-			parts = append(parts, fmt.Sprintf("%.0f%% %s", 100*share(s), phrase))
+			parts = append(parts, fmt.Sprintf("%.0f%% %s", 100*share(s), where))
 		}
 	}
 	if len(parts) == 0 {
 		return
 	}
-	text := fmt.Sprintf("of the %s in %s, requests spent %s", checks.Seconds(traces.Total.Seconds()), checks.Count(traces.Count, "trace"), strings.Join(parts, ", "))
+	text := fmt.Sprintf("of the %s in %s, requests spent %s", checks.Seconds(traces.Total.Seconds()), checks.Count(traces.Count, "trace"), phrase.And(parts))
 	if longest := traces.Stages[0]; share(longest) >= leadingShare {
 		s := stages[interpret.Stage(longest.Stage)]
 		if s.decides != "" {

@@ -26,7 +26,7 @@ const (
 	shortBackoff = 10 * time.Second
 )
 
-const tooFewLines = "too few lines to be a problem by themselves"
+const tooFewLines = "there are too few such lines to indicate a problem"
 
 // A reading is a hit in its log, interpreted.
 type reading struct {
@@ -125,9 +125,9 @@ func (r reading) excuseAll() string {
 	case r.tenantsOwn():
 		return "it concerns one application, whose pods keep running"
 	case r.bystander():
-		return "other requests were slow without them"
+		return "other requests were slow even when no large LIST ran"
 	case r.unawaited():
-		return "no controller is seen to wait for it"
+		return "no controller appears to be held up by this error"
 	}
 	return ""
 }
@@ -186,18 +186,18 @@ func (r reading) excuse(s logs.Span) string {
 	switch {
 	case r.hit.Fatal, r.Entry.Has(interpret.Critical):
 	case r.starting(s):
-		return "expected while its process, pod or node starts"
+		return "this is expected while a process, pod or node starts"
 	case r.deniedAtServerStart(s):
 		return "an API server that has just started denies requests until it has read the RBAC objects"
 	case stopsInstaller, r.hit.Holds && !r.Entry.Has(interpret.Frequent):
 	case r.passed(s) && !r.hit.Grave():
-		return "only early in the log, which went on without it"
+		return "the error appears only early in the log"
 	case r.Error.Has(interpret.Race) && !r.Entry.Has(interpret.Retried) && s.Count < manyLines && !r.persists(s): // else its lines are the retries
-		return "a retry usually succeeds, and no object is seen to wait"
+		return "a retry usually succeeds, and no object appears to be held up"
 	case r.tooFew(s) && !r.fillsInput():
 		return tooFewLines
 	case r.Entry.Has(interpret.Transient) && (r.log.Ready && r.vague() || !r.open(s) && !r.persists(s)):
-		return "common in the logs of healthy clusters"
+		return "this is common in the logs of healthy clusters"
 	}
 	return ""
 }

@@ -42,7 +42,7 @@ func (a *addon) config() {
 	stored, _ := checks.One(a.p, kubeadm.Stored)
 	read := func(key string, compare func(file)) {
 		if f := (file{a, key, c.Files[key], stored}); strings.TrimSpace(f.text) == "" {
-			f.differs(key, "", "is missing or empty")
+			f.differs(key, "", isMissing)
 		} else {
 			compare(f)
 		}
@@ -65,28 +65,47 @@ func (a *addon) touched(n int) {
 	if e.Time.Sub(a.have.Get(r).GetCreationTimestamp().Time) <= time.Second {
 		return // it was installed, not edited
 	}
-	d := a.differs(r, "", "was edited in a part that is not compared")
+	d := a.differs(r, "", "was edited, but ktriage cannot tell what changed")
 	d.Needed, d.Edit, d.Source = false, model.Touched, ""
 	d.repair = append([]checks.Remedy{{
-		Title: "read it", Command: "kubectl -n kube-system get configmap " + a.name + " -o yaml", Risk: checks.ReadOnly,
+		Title: "read ConfigMap kube-system/" + a.name, Command: "kubectl -n kube-system get configmap " + a.name + " -o yaml", Risk: checks.ReadOnly,
 	}}, a.reinstall()...)
 }
+
+// describe turns what is said of the file, such as "lacks the plugin", into what is said of its ConfigMap.
+func (f file) describe(text string) string {
+	if text == isMissing {
+		return "has no " + f.key + ", or an empty one"
+	}
+	if content, ok := strings.CutPrefix(text, "has "); ok {
+		return "has a " + f.key + " with " + content
+	}
+	return "has a " + f.key + " that " + text
+}
+
+const isMissing = "is missing or empty"
 
 // differs records a difference, with the file's text after its repair if that is known.
 func (f file) differs(field, repaired, format string, args ...any) *difference {
 	r := defaults.InSystem("ConfigMap", f.name)
-	d := f.addon.differs(r, field, "key %s %s", f.key, fmt.Sprintf(format, args...))
-	d.File = f.key
+	text := fmt.Sprintf(format, args...)
+	d := f.addon.differs(r, field, "%s", f.describe(text))
+	d.File, d.stored = f.key, "key "+f.key+" "+text
+	title := "revert this change to " + f.key
+	if field != "" && field != f.key {
+		title = fmt.Sprintf("revert the change to %q in %s", field, f.key)
+	}
 	switch {
 	case repaired == "":
 		d.repair = f.reinstall()
 	case strings.HasSuffix(f.text, allowlist.Reduced) || redact.HasStandIn(f.text):
-		d.repair = []checks.Remedy{{Title: "undo the difference in " + f.key, Command: "kubectl -n kube-system edit configmap " + f.name, Risk: checks.Disruptive, Unless: onPurpose}}
+		d.repair = []checks.Remedy{{Title: title, Command: "kubectl -n kube-system edit configmap " + f.name, Risk: checks.Disruptive, Unless: onPurpose}}
+		d.repair[0].Cost.Confined = d.Needed
 	default:
-		d.repair = d.edited("undo the difference in "+f.key, change(edit.Set, fmt.Sprintf("data[%q]", f.key), repaired))
+		d.repair = d.edited(title, change(edit.Set, fmt.Sprintf("data[%q]", f.key), repaired))
 	}
 	if w := defaults.InSystem(f.kind, f.name); f.have.Get(w) != nil {
-		d.repair = append(d.repair, restart(w, "restart its pods to load the file"))
+		d.repair = append(d.repair, restart(w, "restart the "+f.name+" pods, so that they load the file"))
 	}
 	return d
 }

@@ -187,10 +187,10 @@ func (a *addon) gone(r objects.Ref, text string) *difference {
 }
 
 func (a *addon) reinstall() []checks.Remedy {
-	r := checks.Remedy{Title: "restore the add-on from its manifest or chart, or with the cluster's installer", Risk: checks.Disruptive, Unless: onPurpose}
+	r := checks.Remedy{Title: "restore the " + a.name + " add-on from its manifest or chart, or with the cluster's installer", Risk: checks.Disruptive, Unless: onPurpose}
 	if a.kubeadm {
-		r.Title, r.Command = "install the add-on again with the cluster's configuration", "{kubeadm} init phase addon "+a.name+" --config {kubeadm-file}"
-		r.Where, r.Cost = effect.ControlPlaneNode, effect.Cost{GivesUp: "other changes to the add-on"}
+		r.Title, r.Command = "install the "+a.name+" add-on again with the cluster's configuration", "{kubeadm} init phase addon "+a.name+" --config {kubeadm-file}"
+		r.Where, r.Cost = effect.ControlPlaneNode, effect.Cost{GivesUp: "any customization of the " + a.name + " add-on"}
 	}
 	return []checks.Remedy{r}
 }
@@ -205,13 +205,15 @@ func (a *addon) idle(w graph.Workload) {
 		if d.New = "0"; a.kubeadm {
 			d.Old = "2"
 		}
-		d.repair = d.edited("scale it up", change(edit.Set, "spec.replicas", 2))
+		d.repair = d.edited("scale "+w.Ref.String()+" to 2 replicas", change(edit.Set, "spec.replicas", 2))
 		return
 	}
-	d := a.differs(w.Ref, "nodeSelector", "selects no node with nodeSelector %s%s", labels.Set(w.Spec.NodeSelector), a.whereas(labels.Set(onLinux).String()))
-	d.repair = d.edited("run it on every Linux node", change(edit.Set, podSpec+"nodeSelector", onLinux))
+	selector := labels.Set(w.Spec.NodeSelector).String() + a.whereas(labels.Set(onLinux).String())
+	d := a.differs(w.Ref, "nodeSelector", "selects no node, because it has the nodeSelector %s", selector)
+	d.stored = "selects no node with nodeSelector " + selector
+	d.repair = d.edited("set the DaemonSet's nodeSelector to "+labels.Set(onLinux).String(), change(edit.Set, podSpec+"nodeSelector", onLinux))
 	if len(w.Spec.NodeSelector) == 0 || maps.Equal(w.Spec.NodeSelector, onLinux) {
-		d.field, d.text, d.repair = "affinity", "selects no node with its affinity and tolerations", a.reinstall()
+		d.field, d.text, d.stored, d.repair = "affinity", "selects no node with its affinity and tolerations", "", a.reinstall()
 	} else {
 		d.withValues(labels.Set(onLinux).String(), labels.Set(w.Spec.NodeSelector).String())
 	}
@@ -222,7 +224,7 @@ func (a *addon) whereas(good string) string {
 	if !a.kubeadm {
 		return ""
 	}
-	return ", and kubeadm's default has " + good
+	return insteadOfDefault + good
 }
 
 func (a *addon) mountsConfig(w graph.Workload) bool {
@@ -239,16 +241,16 @@ func (a *addon) references(w graph.Workload) {
 		if name != a.name && a.have.Get(defaults.InSystem(kind, a.name)) != nil && (kind != "ConfigMap" || !a.mountsConfig(w)) {
 			d = a.differs(w.Ref, r.Field, "refers to %s %s, which does not exist", kind, name).withValues(a.name, name)
 			d.reason = kind + " " + a.name + " exists"
-			d.repair = d.edited("refer to "+a.name, change(edit.Set, podSpec+r.Path, a.name))
+			d.repair = d.edited("make "+w.Ref.String()+" refer to "+kind+" "+a.name, change(edit.Set, podSpec+r.Path, a.name))
 		} else if d = a.gone(r.To, "does not exist, but "+w.Ref.String()+" refers to it"); kind == "ServiceAccount" && command.Usable(name) {
 			d.repair = []checks.Remedy{{
-				Title: "create it again", Command: "kubectl -n kube-system create serviceaccount " + command.Quote(name), Risk: checks.Safe,
+				Title: "create ServiceAccount " + name + " again", Command: "kubectl -n kube-system create serviceaccount " + command.Quote(name), Risk: checks.Safe,
 				Unless: onPurpose, Cost: effect.Cost{Confined: true, Undo: "delete the ServiceAccount"},
-			}, restart(w.Ref, "restart the workload, so that its pods get tokens of the new ServiceAccount")}
+			}, restart(w.Ref, "restart "+w.Ref.String()+", so that its pods get tokens of the new ServiceAccount")}
 		}
 		d.Words = [][]string{{strings.ToLower(kind), name, "not found"}}
 		if d.dangling = !w.Idle; d.dangling && w.Serving {
-			d.effect = "the running pods could not be replaced"
+			d.effect = "the running pods still work, but new ones cannot start"
 		}
 	}
 }
@@ -268,7 +270,7 @@ func (a *addon) settings(w graph.Workload) {
 		}
 		d := a.differs(w.Ref, field, "has %s %s%s", field, asJSON(have), a.whereas(asJSON(want))).withValues(asJSON(want), asJSON(have))
 		d.Needed = field == "hostNetwork" && a.name == "kube-proxy"
-		d.repair = d.edited("set kubeadm's "+field, change(edit.Set, podSpec+field, want))
+		d.repair = d.edited("set "+field+" back to kubeadm's default", change(edit.Set, podSpec+field, want))
 	}
 	good := defaults.KubeProxyPod()
 	if a.name == "coredns" {
@@ -284,7 +286,7 @@ func (a *addon) settings(w graph.Workload) {
 	if !slices.ContainsFunc(w.Spec.Tolerations, func(t corev1.Toleration) bool { return t.Key == "" || t.Key == tolerated.Key }) {
 		d := a.differs(w.Ref, "tolerations", "lacks the toleration %s, which kubeadm's default has", asJSON(tolerated)).withValues(asJSON(tolerated), "")
 		d.Needed = false
-		d.repair = d.edited("add the toleration", change(edit.Append, podSpec+"tolerations", tolerated))
+		d.repair = d.edited("add the missing toleration to "+w.Ref.String(), change(edit.Append, podSpec+"tolerations", tolerated))
 	}
 }
 
@@ -301,7 +303,7 @@ func (a *addon) routes(svc *corev1.Service, all []graph.Workload) {
 		d := a.differs(r, "selector", "has the selector %q, which matches no DNS pod", labels.Set(svc.Spec.Selector)).
 			withValues(labels.Set(good).String(), labels.Set(svc.Spec.Selector).String())
 		d.Source, d.reason = w.Ref.String(), fmt.Sprintf("the pods of %s have %s", w.Ref, d.Old)
-		d.repair = d.edited("select the DNS pods", change(edit.Set, "spec.selector", good))
+		d.repair = d.edited("set the Service's selector to "+d.Old, change(edit.Set, "spec.selector", good))
 	}
 	ports, good := w.Ports()
 	if good == 0 { // a container need not declare its ports
@@ -313,7 +315,7 @@ func (a *addon) routes(svc *corev1.Service, all []graph.Workload) {
 		if slices.ContainsFunc(svc.Spec.Ports, func(p corev1.ServicePort) bool { return p.Name == "dns" }) {
 			op, path = edit.Set, "spec.ports[name=dns]"
 		}
-		d.repair = d.edited("serve port 53", change(op, path, map[string]any{"name": "dns", "port": 53, "protocol": "UDP", "targetPort": good}))
+		d.repair = d.edited("add port 53/UDP to the Service", change(op, path, map[string]any{"name": "dns", "port": 53, "protocol": "UDP", "targetPort": good}))
 	}
 	var wrong []string
 	var changes []edit.Change
@@ -326,6 +328,6 @@ func (a *addon) routes(svc *corev1.Service, all []graph.Workload) {
 	if changes != nil {
 		d := a.differs(r, "targetPort", "has targetPort %s, which no container of %s has", wrong[0], w.Ref).withValues(fmt.Sprint(good), wrong[0])
 		d.Source, d.reason = w.Ref.String(), "the containers serve DNS on "+d.Old
-		d.repair = d.edited("send queries to the containers' port", changes...)
+		d.repair = d.edited("set the Service's targetPort to "+d.Old, changes...)
 	}
 }

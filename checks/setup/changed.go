@@ -22,7 +22,7 @@ var changedDoc string
 var Changed = &checks.Check{
 	ID:        "setup-changed",
 	Component: collectors.Cluster,
-	Title:     "the objects that the functions depend on are as in the last healthy run",
+	Title:     "the objects that the control plane depends on are as in the last healthy run",
 	Doc:       changedDoc,
 	Observes:  condition.ConfigChanged,
 	Needs:     []collectors.Any{healthy.Since},
@@ -56,7 +56,7 @@ func changed(p *checks.Pass) {
 		rest = rest[n:]
 	}
 	if found == 0 {
-		p.OK(t, "no change in %s of objects bears on a function, since %s", checks.Count(len(h.Kinds), "kind"), healthy.Stamp(h.Record.At))
+		p.OK(t, "no relevant change in %s of objects since %s", checks.Count(len(h.Kinds), "kind"), healthy.Stamp(h.Record.At))
 	}
 }
 
@@ -79,14 +79,15 @@ func reportChanges(p *checks.Pass, all []healthy.Change) bool {
 	if namespace, name, ok := strings.Cut(c.Name, "/"); ok {
 		get, object.Namespace, object.Name = "-n "+command.Quote(namespace)+" "+get, namespace, name
 	}
-	look := checks.Remedy{Title: "read it", Command: "kubectl " + get + " " + command.Quote(object.Name) + " -o yaml --show-managed-fields", Risk: checks.ReadOnly}
-	undo := checks.Remedy{Title: "undo the change at its source", Risk: checks.Disruptive, Unless: onPurpose}
+	look := checks.Remedy{Title: "read " + c.Subject(), Command: "kubectl " + get + " " + command.Quote(object.Name) + " -o yaml --show-managed-fields", Risk: checks.ReadOnly}
+	undo := checks.Remedy{Title: "revert the change to " + c.Subject() + " in the manifest or chart that it comes from", Risk: checks.Disruptive, Unless: onPurpose}
 	switch c.Action {
 	case healthy.Created:
 		s.Edit = model.Added
 	case healthy.Deleted:
-		s.Edit, look.Title, look.Command = model.Removed, "list what is left", "kubectl "+get
-		undo.Title = "restore it from its manifest or chart, or from a backup"
+		s.Edit, look.Title, look.Command = model.Removed, "list the remaining "+c.Kind+" objects", "kubectl "+get
+		undo.Title = "restore " + c.Subject() + " from its manifest or chart, or from a backup"
+		undo.Unless = "the " + c.Kind + " was deleted on purpose"
 	case healthy.Edited:
 		s.Edit = model.Touched
 	}
@@ -95,7 +96,7 @@ func reportChanges(p *checks.Pass, all []healthy.Change) bool {
 	if len(all) > 1 {
 		v.Note(checks.NoteDetail, "%s changed", checks.Count(len(all)-1, "more field"))
 	}
-	s.Mark(v).Note(checks.NoteTime, "changed %s", c.When()).OnlyRemedy(look, undo)
+	s.Mark(v).Note(checks.NoteTime, "the change was made %s", c.When()).OnlyRemedy(look, undo)
 	return true
 }
 

@@ -80,16 +80,16 @@ func TestAddonDifferences(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const edited = "; changed 2m ago by kubectl-edit"
+	const edited = "; the last edit was made 2m ago by kubectl-edit"
 	for _, b := range []breakage{
 		{replace: []string{"{name: coredns, namespace: kube-system, generation", "{name: resolver, namespace: kube-system, generation"}},
 		{replace: []string{"name: kubeadm-config,", "name: other,", "dnsPolicy: Default", "dnsPolicy: None", "mode: iptables", "mode: ipvs"}},
 		{replace: []string{"https://10.0.0.10", "https://10.0.0.12"}},
 		{[]string{"replicas: 2", "replicas: 0", "generation: 2", "managedFields: [{manager: kubectl, subresource: scale}]"},
-			"Deployment kube-system/coredns is scaled to 0 replicas, and kubeadm's default has 2; changed by kubectl", "--set spec.replicas=2", true},
+			"Deployment kube-system/coredns is scaled to 0 replicas instead of kubeadm's default 2; the last edit was made by kubectl", "--set spec.replicas=2", true},
 		{[]string{"replicas: 2", "replicas: 0", "generation: 2",
 			`generation: 2, creationTimestamp: "2026-01-01T00:00:00Z", managedFields: [{manager: kubectl-create, time: "2026-01-01T00:00:00Z"}]`},
-			"Deployment kube-system/coredns is scaled to 0 replicas, and kubeadm's default has 2", "--set spec.replicas=2", true},
+			"Deployment kube-system/coredns is scaled to 0 replicas instead of kubeadm's default 2", "--set spec.replicas=2", true},
 		{[]string{"selector: {k8s-app: kube-dns}", "selector: {k8s-app: kube-proxy}"},
 			`Service kube-system/kube-dns has the selector "k8s-app=kube-proxy", which matches no DNS pod; the pods of Deployment kube-system/coredns have k8s-app=kube-dns`,
 			`service/kube-dns -n kube-system --set spec.selector={"k8s-app":"kube-dns"}`, true},
@@ -100,25 +100,25 @@ func TestAddonDifferences(t *testing.T) {
 		{[]string{"metadata: {name: kube-proxy, namespace: kube-system} # account", ""},
 			"warning: ServiceAccount kube-system/kube-proxy does not exist, but DaemonSet kube-system/kube-proxy refers to it", "create serviceaccount kube-proxy", true},
 		{[]string{"metadata: {name: kube-proxy, namespace: kube-system} # account", "", "Scheduled: 4", "Scheduled: 4, numberReady: 4"},
-			"warning: ServiceAccount kube-system/kube-proxy does not exist, but DaemonSet kube-system/kube-proxy refers to it; the running pods could not be replaced",
+			"warning: ServiceAccount kube-system/kube-proxy does not exist, but DaemonSet kube-system/kube-proxy refers to it; the running pods still work, but new ones cannot start",
 			"create serviceaccount kube-proxy", true},
 		{[]string{"configMap: {name: coredns}", "configMap: {name: typo}"},
 			"warning: Deployment kube-system/coredns refers to ConfigMap typo, which does not exist; ConfigMap coredns exists", "volumes[name=config-volume].configMap.name=\"coredns\"", true},
 		{[]string{"linux}\nstatus", "plan9}\nstatus", "Scheduled: 4", "Scheduled: 0"},
-			"DaemonSet kube-system/kube-proxy selects no node with nodeSelector kubernetes.io/os=plan9, and kubeadm's default has kubernetes.io/os=linux", `nodeSelector={"kubernetes.io/os":"linux"}`, true},
+			"DaemonSet kube-system/kube-proxy selects no node, because it has the nodeSelector kubernetes.io/os=plan9 instead of kubeadm's default kubernetes.io/os=linux", `nodeSelector={"kubernetes.io/os":"linux"}`, true},
 		{[]string{"dnsPolicy: Default", "dnsPolicy: ClusterFirst"},
-			`Deployment kube-system/coredns has dnsPolicy "ClusterFirst", and kubeadm's default has "Default"`, `dnsPolicy="Default"`, false},
+			`Deployment kube-system/coredns has dnsPolicy "ClusterFirst" instead of kubeadm's default "Default"`, `dnsPolicy="Default"`, false},
 		{[]string{`    ready\n`, ""},
-			`ConfigMap kube-system/coredns key Corefile lacks the plugin "ready", which kubeadm's default has` + edited, `loadbalance\n    ready\n}\n"`, true},
+			`ConfigMap kube-system/coredns has a Corefile that lacks the plugin "ready", which kubeadm's default has` + edited, `loadbalance\n    ready\n}\n"`, true},
 		{[]string{"kubernetes cluster.local", "kubernetes other.local"},
-			`ConfigMap kube-system/coredns key Corefile has "kubernetes other.local in-addr.arpa ip6.arpa", and kubeadm's default has "kubernetes cluster.local in-addr.arpa ip6.arpa"` + edited,
+			`ConfigMap kube-system/coredns has a Corefile with "kubernetes other.local in-addr.arpa ip6.arpa" instead of kubeadm's default "kubernetes cluster.local in-addr.arpa ip6.arpa"` + edited,
 			`ready\n    kubernetes cluster.local in-addr.arpa ip6.arpa {\n       pods insecure`, true},
 		{[]string{`    loop\n`, `    loop\n    etcd {\n credentials root hunter2\n }\n`},
-			`ConfigMap kube-system/coredns key Corefile has the plugin "etcd", which kubeadm's default lacks` + edited, "kubectl -n kube-system edit configmap coredns", false},
+			`ConfigMap kube-system/coredns has a Corefile with the plugin "etcd", which kubeadm's default lacks` + edited, "kubectl -n kube-system edit configmap coredns", false},
 		{[]string{"mode: iptables", "mode: ipvs"},
-			`ConfigMap kube-system/kube-proxy key config.conf has mode: "ipvs", which kubeadm leaves unset`, `configSyncPeriod: 0s\nnodePortAddresses`, false},
+			`ConfigMap kube-system/kube-proxy has a config.conf with mode: "ipvs", which kubeadm leaves unset`, `configSyncPeriod: 0s\nnodePortAddresses`, false},
 		{[]string{"10.0.0.10:6443", "10.0.0.10:6444"},
-			"ConfigMap kube-system/kube-proxy key kubeconfig.conf has the server https://10.0.0.10:6444, and kubeadm's default has https://10.0.0.10:6443", `server: https://10.0.0.10:6443\n`, false},
+			"ConfigMap kube-system/kube-proxy has a kubeconfig.conf with the server https://10.0.0.10:6444 instead of kubeadm's default https://10.0.0.10:6443", `server: https://10.0.0.10:6443\n`, false},
 	} {
 		b.run(t, string(healthy), AddonDefaults)
 	}

@@ -1,6 +1,7 @@
 package setup
 
 import (
+	"cmp"
 	"encoding/json"
 	"strings"
 
@@ -24,6 +25,7 @@ type difference struct {
 	object  metav1.Object // nil if it does not exist
 	field   string        // tells apart the differences of one object
 	text    string        // follows the object's name
+	stored  string        // text as the records of healthy runs have it, if that differs
 	reason  string        // what the object should have or refer to, where text does not say
 	effect  string
 	block   string // the lines of a file that text leaves out
@@ -37,8 +39,9 @@ type difference struct {
 func (d difference) report(p *checks.Pass) {
 	d.Setting, d.Object = strings.TrimSpace(d.ref.String()+" "+d.field), d.ref.String()
 	var when string
-	// Stored records have this text. Rewording it makes a customization look new until the next healthy run.
-	content := strings.TrimSuffix(d.text+"; "+d.reason, "; ") + " " + d.block
+	// Stored records have these words. With others, a customization would look new until the next healthy run.
+	stored := strings.Replace(cmp.Or(d.stored, d.text), insteadOfDefault, ", and kubeadm's default has ", 1)
+	content := strings.TrimSuffix(stored+"; "+d.reason, "; ") + " " + d.block
 	d.Content = healthy.Value("content", strings.Join(strings.Fields(content), " "))
 	history, _ := checks.One(p, healthy.Since)
 	recorded := d.recordedIn(history)
@@ -49,7 +52,7 @@ func (d difference) report(p *checks.Pass) {
 		d.At = recorded.Changed
 		when = "the last healthy run had the same difference"
 	} else if e.Manager != "" {
-		when, d.Writer = "changed", e.Manager
+		when, d.Writer = "the last edit was made", e.Manager
 		if skew, _ := checks.One(p, cluster.Clock); e.Time != nil {
 			d.At = e.Time.Time
 			when += " " + checks.Span(max(0, p.Now().Add(skew).Sub(d.At))) + " ago"
@@ -69,6 +72,11 @@ func (d difference) report(p *checks.Pass) {
 	v := p.Judge(t, status, "%s", collectors.Quotation(d.text)).
 		SaidOf(condition.Ref{Kind: condition.RefKind(d.ref.Kind), Namespace: d.ref.Namespace, Name: d.ref.Name, Program: d.program}).
 		WithEffect("%s", d.effect).Note(checks.NoteReason, "%s", d.reason).Note(checks.NoteTime, "%s", when)
+	for i, r := range d.repair {
+		if d.object == nil && r.Unless == onPurpose {
+			d.repair[i].Unless = "the " + d.ref.Kind + " was deleted on purpose"
+		}
+	}
 	d.Mark(v).On(d.program, "").OnlyRemedy(d.repair...)
 }
 
@@ -101,7 +109,10 @@ func byInstaller(e metav1.ManagedFieldsEntry) bool {
 	return e.Manager == "kubeadm" || e.Manager == string(condition.APIServer)
 }
 
-const onPurpose = "it was changed on purpose"
+const (
+	onPurpose        = "the change was made on purpose"
+	insteadOfDefault = " instead of kubeadm's default "
+)
 
 // edited is the repair that makes changes to the object.
 func (d difference) edited(title string, changes ...edit.Change) []checks.Remedy {

@@ -22,6 +22,7 @@ import (
 	"github.com/ktriage/ktriage/internal/model/edit"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/setup/graph"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 //go:embed rbac_defaults.md
@@ -207,7 +208,8 @@ func (d *difference) compareRole(want defaults.Default, holders []objects.Ref, w
 	if len(said) > 3 {
 		said = append(said[:3], fmt.Sprintf("%d more", len(said)-3))
 	}
-	d.text = fmt.Sprintf("lacks the RBAC rule to %s, which %s's default has", strings.Join(said, " and "), whose)
+	const lacks = "lacks the RBAC rule to %s, which %s's default has"
+	d.text, d.stored = fmt.Sprintf(lacks, phrase.And(said), whose), fmt.Sprintf(lacks, strings.Join(said, " and "), whose)
 	d.repair = d.edited("grant the missing permissions again", changes...)
 }
 
@@ -232,7 +234,8 @@ func (d *difference) compareBinding(want defaults.Default, unbound []objects.Ref
 		d.reason = fmt.Sprintf("in %s's default RBAC policy it binds %s to %s", whose, subjects, want.Role)
 		d.repair = reconciled("create the binding again", printBinding(want), want.Ref)
 	case b.RoleRef.Kind != want.Role.Kind || b.RoleRef.Name != want.Role.Name:
-		d.text = fmt.Sprintf("refers to the RBAC role %s, and %s's binds %s to %s", b.RoleRef.Name, whose, subjects, want.Role)
+		d.text = fmt.Sprintf("refers to the RBAC role %s, but by default it binds %s to %s", b.RoleRef.Name, subjects, want.Role)
+		d.stored = fmt.Sprintf("refers to the RBAC role %s, and %s's binds %s to %s", b.RoleRef.Name, whose, subjects, want.Role)
 		d.Old, d.New = want.Role.Name, b.RoleRef.Name
 		d.repair = reconciled("replace the binding, as its roleRef cannot be edited", printBinding(want), want.Ref)
 		d.repair[0].Cost = effect.Cost{GivesUp: "the binding's present role and subjects"}

@@ -129,13 +129,13 @@ func (i Identity) hides(r Role) *collectors.Gap {
 func (i Identity) Means() string {
 	switch {
 	case i.Managed() && i.profile().Note == "":
-		return "etcd, scheduler and controller manager are run by " + i.Keeper() + ", so only their work is checked"
+		return "etcd, scheduler and controller manager are run by " + i.Keeper() + ", so they are checked only indirectly, through the API"
 	case i.Unlocated:
 		return "the control plane has no pods, and nothing shows that a provider runs it"
 	case i.Embedded && i.SQL:
-		return "there is no etcd, and all components are one process with one set of metrics"
+		return "there is no etcd, and all components run in one process and share its metrics"
 	case i.Embedded:
-		return "all components are one process with one set of metrics, etcd too where there is one"
+		return "all components, including any embedded etcd, run in one process and share its metrics"
 	case i.profile().Hosting == distro.Processes && i.SQL:
 		return "there is no etcd, and scheduler and controller manager have no pods and are not checked"
 	}

@@ -11,7 +11,7 @@ import (
 func withoutAPIServerMetrics(src collectors.Source) collectors.Source {
 	return sourceFunc(func(ctx context.Context, r collectors.Request) (*collectors.Reply, error) {
 		if r.IsAPIServerScrape() {
-			return nil, collectors.Gapf(collectors.OutOfScope, "the workstation reads the API servers' metrics")
+			return nil, collectors.Gapf(collectors.OutOfScope, "the main ktriage run reads the API servers' metrics")
 		}
 		return src.Fetch(ctx, r)
 	})

@@ -74,11 +74,11 @@ func lasting(ctx context.Context, c *collectors.Collection, past History, cs []*
 		switch {
 		case h == nil || !f.Status.Bad():
 		case h.ended && h.long == window:
-			findings[i].Revise().Note(checks.NoteTime, "not seen in the %s before", checks.Span(window))
+			findings[i].Revise().Note(checks.NoteTime, "this was not seen in the %s before this run", checks.Span(window))
 		case h.ended:
-			findings[i].Revise().Note(checks.NoteTime, "has lasted for %s", checks.Span(h.long))
+			findings[i].Revise().Note(checks.NoteTime, "this has lasted for %s", checks.Span(h.long))
 		case h.long > window:
-			findings[i].Revise().Note(checks.NoteTime, "has lasted for %s at least", checks.Span(h.long))
+			findings[i].Revise().Note(checks.NoteTime, "this has lasted for at least %s", checks.Span(h.long))
 		}
 	}
 	return findings

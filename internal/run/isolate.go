@@ -24,8 +24,8 @@ func (Spec) isolate(r Result) Result {
 	for i, f := range r.Findings {
 		if o := f.Observation; o.Kind == condition.EtcdNoLeader && o.Blames == condition.QuorumLost && !o.Logged {
 			f.Revise().WithDescription(checks.Description{Subject: f.Subject}).
-				WithCause("this etcd member is isolated: it has no leader, although %s", proof).
-				Note(checks.NoteReason, "it cannot reach %s", checks.List(f.Values(condition.Address), 4))
+				WithCause("this etcd member is isolated and has no leader, although %s", proof).
+				Note(checks.NoteReason, "the member cannot reach %s", checks.List(f.Values(condition.Address), 4))
 			f.Observation.Blames = ""
 			f.Remedies, f.OwnRemediesOnly = isolatedRemedies, true
 			r.Findings[i] = f

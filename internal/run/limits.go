@@ -20,7 +20,7 @@ func (Spec) nameThresholds(r Result) Result {
 		_, node := diagnose.Locate(p.Root)
 		for _, shortage := range p.Root.Values(condition.Pressure) {
 			if limit := sibling.Read(r.entities()).EvictionThresholds(node, condition.Kind(shortage), r.stored()); limit != "" {
-				r.Findings[root].Revise().Note(checks.NoteReason, "eviction threshold: %s", limit)
+				r.Findings[root].Revise().Note(checks.NoteReason, "the eviction threshold is %s", limit)
 			}
 		}
 	}

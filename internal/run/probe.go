@@ -84,7 +84,7 @@ func (env *Env) startProbe(ctx context.Context, o *Origin, cs []*checks.Check, p
 	result := sync.OnceValue(func() canary.Result { return o.prober.Run(ctx) })
 	go result()
 	return &Probe{Lifetime: o.prober.Lifetime(), Result: func() canary.Result {
-		progress.Waiting("waiting for the canary")
+		progress.Waiting("waiting for ktriage's test pod")
 		return result()
 	}}
 }

@@ -93,7 +93,7 @@ func (Spec) describeSuspects(r Result) Result {
 		found := slices.DeleteFunc(slices.Clone(r.Origins[hop]), func(o origin.Origin) bool { return o.Instance == name })
 		if p.Condition != c.ConfigChanged {
 			if len(x.differences) > 0 {
-				found = append(found, origin.Origin{Instance: name, Effect: name + " differs from its siblings: " + topology.ListDifferences(x.differences)}.Dated(x.onset, now))
+				found = append(found, origin.Origin{Instance: name, Effect: name + " differs from the other replicas: " + topology.ListDifferences(x.differences)}.Dated(x.onset, now))
 			}
 			file, at := x.LastChange()
 			if runtime := fleet.Find(c.Runtime, x.Node); runtime != nil && x.Program == c.Kubelet && diagnose.IsOfRuntime(p.Root) {

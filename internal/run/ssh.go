@@ -273,7 +273,7 @@ func (t *tour) finish(ctx context.Context, env *Env, own Result) []nodeCapture {
 			t.nodes[i] = nodeCapture{Node: capture.Node{Name: n.Name, Gap: gap.With("select its cluster with --context, or name this one's hosts: --ssh=HOST,USER@HOST")}}
 		case Unproven:
 			if len(here.cas) > 0 && len(there.cas) > 0 {
-				env.Note("%s has another CA certificate than the kubeconfig, but the name and address of one of its nodes", term.Clean(n.Name))
+				env.Note("%s has the name and address of one of the cluster's nodes, but its CA certificate differs from the kubeconfig's", term.Clean(n.Name))
 			}
 		}
 	}

@@ -174,7 +174,7 @@ func choose(all []account, views []View) account {
 	}
 	best = best.against(fine)
 	if f := &best.findings[0]; f.Observation.Kind == condition.ProcessDown && slices.ContainsFunc(fine, best.simultaneous) {
-		f.Revise().Note(checks.NoteCaveat, "that is seen from %s, while it responds to %s", viewpointName(f.Viewpoint), viewpointName(fine[0].view.Node))
+		f.Revise().Note(checks.NoteCaveat, "the check fails from %s, but passes from %s", viewpointName(f.Viewpoint), viewpointName(fine[0].view.Node))
 	}
 	return best
 }
@@ -210,7 +210,7 @@ func (a account) against(others []account) account {
 	return a
 }
 
-func viewpointName(node string) string { return cmp.Or(node, "the workstation") }
+func viewpointName(node string) string { return cmp.Or(node, "the machine that runs ktriage") }
 
 // outdone reports whether another view's results for the same check make an account pointless. That is for gaps, and for
 // an OK about a whole component: views that see less name their targets differently.

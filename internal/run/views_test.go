@@ -180,11 +180,11 @@ func TestReconciled(t *testing.T) {
 	}{
 		{"a result fills a gap", condition.WALFsyncSlow, checks.Unknown, checks.OK, 0, "cp-2: ok", ""},
 		{"agreement is reported once", condition.WALFsyncSlow, checks.Warning, checks.Warning, 0, ": warning", ""},
-		{"trouble that one view sees counts", condition.WALFsyncSlow, checks.OK, checks.Warning, 0, "cp-2: warning", "cp-2; from the workstation: ok"},
+		{"trouble that one view sees counts", condition.WALFsyncSlow, checks.OK, checks.Warning, 0, "cp-2: warning", "cp-2; from the machine that runs ktriage: ok"},
 		{"unless its clock is wrong", condition.LeaseNotRenewed, checks.OK, checks.Warning, time.Hour, ": ok", ""},
-		{"a quorum that one view sees is there", condition.QuorumLost, checks.OK, checks.Critical, 0, ": ok", "the workstation; from cp-2: critical"},
+		{"a quorum that one view sees is there", condition.QuorumLost, checks.OK, checks.Critical, 0, ": ok", "the machine that runs ktriage; from cp-2: critical"},
 		{"a process that answers another view", condition.ProcessDown, checks.OK, checks.Warning, 0,
-			"cp-2: warning; that is seen from cp-2, while it responds to the workstation", "cp-2; from the workstation: ok"},
+			"cp-2: warning; the check fails from cp-2, but passes from the machine that runs ktriage", "cp-2; from the machine that runs ktriage: ok"},
 	} {
 		got := reconciled([]View{view("", 0, finding(tt.kind, tt.first)), view("cp-2", tt.ahead, finding(tt.kind, tt.second))})
 		dissent := ""

@@ -18,14 +18,14 @@ type capacity struct {
 }
 
 // A kubelet admits all of its pods again when it starts.
-const podsFail = " (the restarted kubelet fails those that do not fit)"
+const podsFail = " (the restarted kubelet fails the pods that do not fit)"
 
 // fits has the condition for a new value, which is the operand.
 var fits = map[setup.Capacity]string{
 	setup.PodCount:          "the node runs at most %s pods" + podsFail,
 	setup.PodsPerCore:       "the node runs at most %s pods per CPU core" + podsFail,
 	setup.Reservation:       "the requests of the node's pods leave room to reserve %s" + podsFail,
-	setup.EvictionThreshold: "the node has more left than the threshold %s (the kubelet evicts pods below it)",
+	setup.EvictionThreshold: "the node has more than %s free (the kubelet evicts pods below that threshold)",
 	setup.DatabaseQuota:     "the database is smaller than %s bytes (etcd rejects writes above its quota)",
 	setup.ContainerMemory:   "the container uses less than %s (it is OOM-killed above its limit)",
 }

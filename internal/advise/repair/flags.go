@@ -50,7 +50,7 @@ func (p patient) unknownFlag(name string) checks.Remedy {
 		return len(q.flags) > 0 && !slices.ContainsFunc(q.flagNames(), func(x string) bool { _, set := p.flags[x]; return !set || x == name })
 	})
 	if weighty().MatchString(name) && !same {
-		r.If = "no other flag replaces it"
+		r.If = "no other flag has to be set in place of the removed one"
 	}
 	return r
 }
@@ -59,7 +59,7 @@ func (p patient) unknownFlag(name string) checks.Remedy {
 // to encrypt writes objects that the others cannot read.
 func (p patient) introducing(name string, r checks.Remedy) checks.Remedy {
 	if stateful(name) && slices.ContainsFunc(p.replicas, func(q pod) bool { _, set := q.flags[name]; return !set }) {
-		r.If = "the other replicas, which lack --" + name + ", can read what this one will write or issue"
+		r.If = "the other replicas, which lack --" + name + ", can read what this replica will write or issue"
 	}
 	return r
 }
@@ -67,7 +67,7 @@ func (p patient) introducing(name string, r checks.Remedy) checks.Remedy {
 // borrowing makes an edit a decision if it replaces a value that stored data or credentials may depend on.
 func borrowing(name string, r checks.Remedy) checks.Remedy {
 	if stateful(name) {
-		r.Unless = "stored data or issued credentials depend on its value"
+		r.Unless = "stored data or issued credentials depend on the flag's value"
 	}
 	return r
 }

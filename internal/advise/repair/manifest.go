@@ -170,7 +170,7 @@ func (p patient) restoreImage() checks.Remedy {
 	case isEtcd(p.pod): // an older etcd may not read what a newer one wrote
 		r.Unless = "this member has run a newer etcd"
 	case upgrading:
-		r.Unless = "an upgrade is under way (then make " + p.image + " available)"
+		r.Unless = "an upgrade is under way (in that case, make " + p.image + " available instead)"
 	}
 	return r
 }
@@ -198,6 +198,6 @@ func (p patient) lift(name, limit string) checks.Remedy {
 	}
 	q.Add(q.DeepCopy())
 	r := p.edit(fmt.Sprintf("raise the memory limit from %s to %s", limit, &q), edit.Change{Op: edit.SetLimit, Name: name, Value: q.String()})
-	r.If = "the node has that much to spare"
+	r.If = "the node has enough free memory for the new limit"
 	return r
 }

@@ -26,16 +26,16 @@ func (p patient) renamed(rejected string) (_ checks.Remedy, renamed bool) {
 		on, err := strconv.ParseBool(p.flags[name])
 		switch {
 		case both:
-			changes, titles = append(changes, removeFlag(name)), append(titles, "--"+name+" by the --"+flag+" that is set")
+			changes, titles = append(changes, removeFlag(name)), append(titles, "--"+name+" with the --"+flag+" that is already set")
 		case flag != "":
-			changes, titles = append(changes, edit.Change{Op: edit.RenameFlag, Name: name, Value: flag}), append(titles, "--"+name+" by --"+flag)
+			changes, titles = append(changes, edit.Change{Op: edit.RenameFlag, Name: name, Value: flag}), append(titles, "--"+name+" with --"+flag)
 		case gate != "" && err != nil: // only the manifest has its value
-			r := p.edit("replace --" + name + " by the feature gate " + gate + " in --feature-gates, with the same value")
+			r := p.edit("replace --" + name + " with the feature gate " + gate + " in --feature-gates, and keep the value")
 			r.Action = nil
 			return r, true
 		case gate != "":
 			changes = append(changes, removeFlag(name), edit.Change{Op: edit.SetGate, Name: gate, Value: strconv.FormatBool(on)})
-			titles = append(titles, "--"+name+" by the feature gate "+gate)
+			titles = append(titles, "--"+name+" with the feature gate "+gate)
 		}
 	}
 	return p.edit("replace "+checks.List(titles, 2), changes...), true

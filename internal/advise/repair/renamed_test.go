@@ -5,8 +5,8 @@ import "testing"
 func TestAFlagIsCorrectedToOneOfItsRelease(t *testing.T) {
 	const notify = "watch-progress-notify-interval"
 	for _, tc := range []struct{ component, tag, flag, want string }{
-		{"etcd", "3.7.0-0", "experimental-" + notify, "replace --experimental-" + notify + " by --" + notify},
-		{"etcd", "3.5.24-0", notify, "replace --" + notify + " by --experimental-" + notify},
+		{"etcd", "3.7.0-0", "experimental-" + notify, "replace --experimental-" + notify + " with --" + notify},
+		{"etcd", "3.5.24-0", notify, "replace --" + notify + " with --experimental-" + notify},
 		{"etcd", "3.5.0-0", "experimental-compact-hash-check-time", "remove --experimental-compact-hash-check-time"},
 		{"etcd", "3.4.13-0", "experimental-compact-hash-check-enabled", "remove --experimental-compact-hash-check-enabled"},
 		{"etcd", "3.6.5-0", "experimental-max-learners", "correct --experimental-max-learners to --max-learners"},

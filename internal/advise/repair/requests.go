@@ -44,7 +44,7 @@ func (p patient) defaultInflight(names []string) checks.Remedy {
 		return checks.Remedy{}
 	}
 	r := p.edit("remove "+strings.Join(lowered, " and "), changes...)
-	r.If = "CPU and memory allow"
+	r.If = "the API server has enough CPU and memory for more requests"
 	return r
 }
 
@@ -56,6 +56,6 @@ func (p patient) trustClusterCA() checks.Remedy {
 	}
 	return checks.Remedy{
 		Title: fmt.Sprintf("replace the certificate authority in %s with the cluster's current CA, and restart %s", file, p.component),
-		If:    "it rejects the API server's own certificate", Risk: checks.Disruptive,
+		If:    "the rejected certificate is the API server's serving certificate", Risk: checks.Disruptive,
 	}
 }

@@ -86,7 +86,7 @@ func undoTogether(x sibling.Change, others []sibling.Change, undo func(sibling.C
 		}
 	}
 	if len(left) > 0 {
-		r.Title += "; this does not undo another difference that may be from the same edit: " + checks.List(left, 3)
+		r.Title += "; review " + checks.List(left, 3) + ", which the same edit may have changed too"
 	}
 	return r
 }

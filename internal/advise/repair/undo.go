@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/model/edit"
@@ -45,7 +46,7 @@ func undoOne(l *entity.List, x sibling.Change) checks.Remedy {
 		}
 	}
 	if x.Aspect == sibling.KubeletConfig && !x.Pending && slices.Contains(copiedIntoPods, x.Name) {
-		r.Title += "; pods that have started since keep the wrong value until they are recreated"
+		r.Title += "; then recreate the pods that started with the wrong value"
 	}
 	r.On = strings.Join(x.Nodes, ",")
 	return r
@@ -70,13 +71,13 @@ func restoring(x sibling.Change) string {
 	case x.Aspect == sibling.UnitSettings && x.Others == "" && entry.IsLimit:
 		return "raise " + x.Name
 	case x.Aspect == sibling.UnitSettings && x.Others == "": // without it, the program may run as root or unconfined
-		return "correct " + x.Name + ", or allow the program what it needs"
+		return fmt.Sprintf("correct or relax %s in the systemd unit", x.Name)
 	case x.Siblings[0] == sibling.Upstream && !entry.Refers:
 		return "correct " + x.Name
 	case x.Siblings[0] == sibling.Upstream && x.Others == "":
-		return "provide what " + x.Name + " names, or correct it"
+		return fmt.Sprintf("correct %s; if %s is the intended value, install or create it instead", x.Name, shown(x))
 	case x.Siblings[0] == sibling.Upstream:
-		return fmt.Sprintf("provide what %s names, or correct it (the default is %s)", x.Name, x.Others)
+		return fmt.Sprintf("correct %s, whose default is %s; if %s is the intended value, install or create it instead", x.Name, x.Others, shown(x))
 	case x.Siblings[0] == sibling.UnitFile:
 		return "correct or remove " + x.Name
 	case x.Name == record.Image && !x.Healthy.IsZero():
@@ -84,7 +85,7 @@ func restoring(x sibling.Change) string {
 	case x.Others == "" && (x.Aspect == sibling.Flags || x.Aspect == sibling.KubeletConfig) && guards(strings.ToLower(x.Name)):
 		return "correct " + x.Name
 	case x.Others == "" && x.Aspect == sibling.MountPaths:
-		return "remove the volumeMount of " + x.Name + ", and keep its files"
+		return "remove the volumeMount of " + x.Name + ", but keep the files on the node"
 	case x.Others == "":
 		return "remove " + x.Name
 	case x.Aspect == sibling.PodFields && host.Abridged(x.Name):
@@ -96,9 +97,9 @@ func restoring(x sibling.Change) string {
 	case x.Aspect == sibling.MountPaths:
 		return fmt.Sprintf("mount %s, %s", x.Name, source)
 	case x.Aspect == sibling.HostPaths:
-		return fmt.Sprintf("set the hostPath of that volume to %s, %s", x.Others, source)
+		return fmt.Sprintf("set the mount's hostPath to %s, %s", x.Others, source)
 	case x.Aspect == sibling.Flags && repeated(x):
-		return fmt.Sprintf("give %s each value that it has %s, one per flag and before the others, and remove none", x.Name, strings.Replace(strings.TrimPrefix(source, "as "), "kubeadm does", "with kubeadm", 1))
+		return fmt.Sprintf("add each value that %s has %s, as one flag per value, ahead of the present values; do not remove any value", x.Name, strings.Replace(strings.TrimPrefix(source, "as "), "kubeadm does", "with kubeadm", 1))
 	case x.Aspect == sibling.Flags:
 		return fmt.Sprintf("set %s=%s, %s", x.Name, x.Others, source)
 	}
@@ -138,7 +139,12 @@ func (p patient) conflict(name string) setup.Replacement {
 	return setup.Replacement{}
 }
 
-const onPurpose = "it was changed for a reason that still holds"
+// shown returns the present value of a setting, as a step may print it.
+func shown(x sibling.Change) string {
+	return collectors.OneLine(setup.RedactValue(x.Name, x.Value), 120)
+}
+
+const onPurpose = "the setting was changed on purpose"
 
 func (p patient) undo(x sibling.Change) (r checks.Remedy) {
 	name := strings.TrimPrefix(x.Name, "--")
@@ -149,13 +155,13 @@ func (p patient) undo(x sibling.Change) (r checks.Remedy) {
 	case x.Others == "" && !guards(name):
 		r = p.edit(restoring(x), removeFlag(name))
 		if r.Unless = onPurpose; name == "emulated-version" {
-			r.Cost.GivesUp = "a rollback to the emulated version"
+			r.Cost.GivesUp = "the option to roll back to the emulated version"
 		}
 	case replacement.By != "" && x.Value == "":
 		if r = byHand(x); replacement.If != "" {
 			r.Unless = strings.TrimSuffix(replacement.If+" (the API server then does not start with both) or "+r.Unless, " or ")
 		} else {
-			r.Title = "go back to " + x.Name + " in place of what replaced it, or correct the latter; the API server does not start with both"
+			r.Title = "go back to " + x.Name + " in place of the flag that replaced it, or correct that flag; the API server does not start with both"
 		}
 	case !plain(x.Others), x.Theirs, repeated(x), strings.HasSuffix(name, "-dir"), holdsState && x.Edit == setup.Removed && !x.Needed:
 	default:
@@ -190,31 +196,34 @@ func undoKubelet(x sibling.Change) checks.Remedy {
 }
 
 func byHand(x sibling.Change) checks.Remedy {
-	r := checks.Remedy{Title: "undo the change", Command: "vi {file}", Where: effect.Node, Risk: checks.Disruptive, Effect: effect.EditManifest}
-	if x.Edit != setup.Touched {
+	r := checks.Remedy{Title: "revert the last edit of {file}", Command: "vi {file}", Where: effect.Node, Risk: checks.Disruptive, Effect: effect.EditManifest}
+	switch {
+	case x.Edit != setup.Touched:
 		r.Title = restoring(x)
+	case x.File == "":
+		r.Title = fmt.Sprintf("revert the last change to the configuration of %s", x.Program)
 	}
 	entry, _ := setup.LookupService(x.Aspect.Table(), x.Name)
 	state, holdsState := cluster.LookupStatefulFlag(cmp.Or(x.Flag, strings.TrimPrefix(x.Name, "--")))
 	switch {
 	case x.Aspect == sibling.MountPaths && x.Others == "":
-		r.Unless = "a configuration file names a file or a socket in it"
+		r.Unless = "a configuration file names a file or a socket in that mount"
 	case x.Aspect == sibling.PodFields:
 		if r.Title, r.Unless = "keep a copy of the manifest outside its directory, then "+r.Title, onPurpose; x.Name == host.SidecarsField {
-			r.Unless = "one of them is a KMS plugin or a proxy that the component needs"
+			r.Unless = "one of the added containers is a KMS plugin or a proxy that the component needs"
 		}
 	case x.Aspect == sibling.NetworkConfig:
 		r.Unless = "the network plugin generates this file from a configuration of its own"
 	case x.Aspect == sibling.RuntimeConfig:
-		r.Unless = "containers need the present value for their data or their isolation"
+		r.Unless = "existing containers depend on the present value for their stored data or their sandboxing"
 	case x.Aspect == sibling.UnitSettings && entry.Repair == "":
-		r.Unless = "the present value is still needed for hardening or as a limit"
+		r.Unless = "the present value of " + x.Name + " is intended"
 	case x.Aspect == sibling.Flags && repeated(x): // no value is lost
 		r.Unless = "the missing values were retired on purpose, as after a key leak"
 	case x.Aspect == sibling.HostPaths, strings.HasSuffix(x.Name, "-dir"), holdsState:
-		r.Unless = "data or credentials that were written since depend on the present value"
+		r.Unless = "the change is intended, or newer data or credentials depend on it"
 	case mayBeProgress(x):
-		r.Unless = "it was changed to migrate or to harden the cluster: the old value may lead to stale data, or be less secure"
+		r.Unless = "the setting was changed to migrate or harden the cluster, because the old value may then be stale or less secure"
 	}
 	if x.Unit != "" && x.Aspect == sibling.Flags {
 		r.Unless = cmp.Or(r.Unless, onPurpose)
@@ -224,26 +233,38 @@ func byHand(x sibling.Change) checks.Remedy {
 	}
 	switch {
 	case x.Pending:
-		r.Title += ", before the kubelet restarts"
+		r.Title = andThen(r.Title, ", before the kubelet restarts")
 	case x.Aspect == sibling.Files && x.Flag != "":
 		r.Title, r.Command = fmt.Sprintf("restore {file}, and restart %s", x.Program), ""
 	case x.Aspect == sibling.NetworkConfig: // the runtime reloads it
-		r.Effect = effect.StartPods
+		r.Effect, r.Cost.Confined = effect.StartPods, true
 	case x.Unit != "" && x.File != "" && x.Aspect != sibling.KubeletConfig:
-		r.Title, r.Command = r.Title+", and restart "+x.Unit, "vi {file} && systemctl daemon-reload && systemctl restart {unit}"
+		r.Title, r.Command = andThen(r.Title, ", and restart "+x.Unit), "vi {file} && systemctl daemon-reload && systemctl restart {unit}"
 		if r.Effect = restartEffect(x.Program); x.Program == condition.Etcd { // without its data it may create an empty cluster
-			r.If = "its data directory is in place"
+			r.If = "etcd's data directory is in place"
+		} else {
+			r.Cost.Restarts = x.Unit
 		}
 	case x.Program == condition.Kubelet && x.File == "":
-		r.Title, r.Command, r.Effect = r.Title+", and restart the kubelet", "", effect.StartPods
+		r.Title, r.Command, r.Effect = andThen(r.Title, ", and restart the kubelet"), "", effect.StartPods
 	case x.Program == condition.Kubelet:
-		r.Title, r.Command, r.Effect = r.Title+", and restart the kubelet", "vi {file} && systemctl restart kubelet", effect.StartPods
+		r.Title, r.Command, r.Effect = andThen(r.Title, ", and restart the kubelet"), "vi {file} && systemctl restart kubelet", effect.StartPods
+		r.Cost.Restarts = "the kubelet"
 	case x.File == "":
 		r.Command = "vi {etc manifests/{component}.yaml}"
 	case !strings.Contains(x.File, "/manifests/"):
 		r.Title, r.Command = fmt.Sprintf("restore {file}, and restart %s", x.Program), ""
 	}
 	return r
+}
+
+// andThen continues the first sentence of a title, which is its instruction.
+func andThen(title, continuation string) string {
+	instruction, remarks, hasRemarks := strings.Cut(title, "; ")
+	if !hasRemarks {
+		return title + continuation
+	}
+	return instruction + continuation + "; " + remarks
 }
 
 // restartEffect returns what the restart of a program's systemd service does.

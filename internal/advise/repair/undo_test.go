@@ -136,9 +136,9 @@ func TestOnlyDependentSettingsAreUndoneTogether(t *testing.T) {
 		command, title string
 	}{
 		{"dependent flags", lease, renew, both, "in the same edit, remove --leader-elect-renew-deadline"},
-		{"another change since the healthy run stays", recorded(lease), recorded(added("node-eviction-rate")), alone, "may be from the same edit: --node-eviction-rate"},
-		{"a flag of unknown age is only named", lease, unrelated, alone, "may be from the same edit: --min-resync-period"},
-		{"so is one that data depends on", recorded(lease), recorded(added("encryption-provider-config")), alone, "may be from the same edit: --encryption"},
+		{"another change since the healthy run stays", recorded(lease), recorded(added("node-eviction-rate")), alone, "; review --node-eviction-rate"},
+		{"a flag of unknown age is only named", lease, unrelated, alone, "; review --min-resync-period"},
+		{"so is one that data depends on", recorded(lease), recorded(added("encryption-provider-config")), alone, "; review --encryption"},
 		{"another node's flag stays", lease, on("cp-3", renew), alone, "remove --leader-elect-lease-duration"},
 		{"no command undoes half", lease, on("cp-2", renew), "", "in the same edit, remove --leader-elect-renew-deadline"},
 	} {
@@ -168,10 +168,10 @@ func TestOnlyAGuardedCommandLowersACapacity(t *testing.T) {
 		{"kubeReserved.memory", "500Mi", "2Gi", "reserve 2Gi", true},
 		{"kubeReserved.memory", "60Gi", "2Gi", "", true},
 		{"kubeReserved.pid", "100", "1000", "reserve 1000", false},
-		{"evictionHard.nodefs.available", "2%", "", "threshold 10%", false},
+		{"evictionHard.nodefs.available", "2%", "", "more than 10% free", false},
 		{"evictionHard.nodefs.available", "99%", "", "", true},
 		{"evictionHard.nodefs.available", "900Gi", "0%", "", true},
-		{"evictionSoft.memory.available", "1Gi", "20%", "threshold 20%", false},
+		{"evictionSoft.memory.available", "1Gi", "20%", "more than 20% free", false},
 		{"--quota-backend-bytes", "8589934592", "4294967296", "smaller than 4294967296", false}, // its pod is not known
 	} {
 		x := sibling.Change{Program: condition.Kubelet, Nodes: []string{"cp-1"}}
@@ -197,10 +197,10 @@ func TestTheUndoOfAServicesSettingKeepsItConfined(t *testing.T) {
 		name, source, title string
 		restart             effect.Kind
 	}{
-		{condition.Etcd, sibling.UnitSettings, "User", sibling.UnitFile, "correct User, or allow", effect.RestartMember},
+		{condition.Etcd, sibling.UnitSettings, "User", sibling.UnitFile, "correct or relax User", effect.RestartMember},
 		{condition.Etcd, sibling.UnitSettings, "MemoryMax", sibling.UnitFile, "raise MemoryMax", effect.RestartMember},
 		{condition.Kubelet, sibling.Flags, "--read-only-port", sibling.UnitFile, "correct or remove", effect.StartPods},
-		{condition.Runtime, sibling.RuntimeConfig, "runtimes.gvisor.runtime_type", sibling.Upstream, "provide what", effect.StartPods},
+		{condition.Runtime, sibling.RuntimeConfig, "runtimes.gvisor.runtime_type", sibling.Upstream, "correct runtimes.gvisor.runtime_type, and restart x.service; if v is the intended value", effect.StartPods},
 	} {
 		x := sibling.Change{Program: tt.program, Unit: "x.service", Edit: setup.Added}
 		x.Difference = sibling.Difference{Aspect: tt.aspect, Name: tt.name, Value: "v", File: "/a.conf", Siblings: []string{tt.source}}

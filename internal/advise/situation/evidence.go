@@ -140,7 +140,7 @@ func controlPlaneListener(s *collectors.Snapshot, all []checks.Finding, root che
 		holders := slices.DeleteFunc(slices.Clone(n.Listeners), func(l host.Listener) bool { return fmt.Sprint(l.Port) != port || l.Name == "" })
 		for _, l := range holders {
 			if l.IsControlPlane() {
-				return fmt.Sprintf("its holder %s (PID %d) is part of a running control plane", l.Name, l.PID)
+				return fmt.Sprintf("the port's holder, %s (PID %d), is part of a running control plane", l.Name, l.PID)
 			}
 		}
 		if len(holders) > 0 {

@@ -14,7 +14,7 @@ import (
 )
 
 // keepSettings is added where the run cannot see which flags a regenerated manifest would lose.
-const keepSettings = "; first add to that configuration any encryption, service account and etcd flags that were set by hand"
+const keepSettings = "; before you do, copy any encryption, service account and etcd flags that were set by hand into kubeadm's configuration"
 
 // review returns the veto against a step, or completes the step.
 func (x Situation) review(s *advice.Step, e recovery.RunEvidence) (recovery.Veto, bool) {

@@ -90,9 +90,9 @@ func (x Situation) OverSSH(d diagnose.Problem, next advice.Step) (advice.Step, b
 	if !next.Place.OnNode() && !slices.ContainsFunc(d.Candidates, onNode) {
 		return advice.Step{}, false
 	}
-	r := checks.Remedy{Title: "also collect on the nodes, over SSH", Command: "ktriage doctor --ssh", Risk: checks.ReadOnly}
+	r := checks.Remedy{Title: "run ktriage again with data from the nodes, over SSH", Command: "ktriage doctor --ssh", Risk: checks.ReadOnly}
 	if unlisted != nil {
-		r.Title, r.Command = "collect on the control-plane nodes, over SSH", r.Command+"={hosts}"
+		r.Title, r.Command = "run ktriage again with data from the control-plane nodes, over SSH", r.Command+"={hosts}"
 		x.At.Known["hosts"] = strings.Join(x.At.EtcdNodes, ",")
 	}
 	return x.Step(r)

@@ -44,12 +44,13 @@ func (x Situation) WithRuleUndone(steps []advice.Step, origins []origin.Origin) 
 		}
 		object := condition.Ref{Kind: condition.RefKind(o.Kind), Namespace: o.Namespace, Name: o.Name}
 		r := checks.Remedy{
-			Title: "take back the change of " + object.String(), If: "that write tightened it by mistake",
-			Cost:    effect.Cost{GivesUp: "the stricter rule"},
+			Title: "revert the last change to " + object.String(), If: "the change was a mistake",
+			Cost:    effect.Cost{GivesUp: "the restriction that the last change added"},
 			Command: "kubectl edit " + resource + " " + o.Name, Risk: checks.Disruptive,
 		}
 		if o.Action == origin.Created {
-			r.Title, r.If = "relax the new "+object.String(), "it was not meant to have this effect"
+			r.Title, r.If = "relax the new "+object.String(), "the new "+o.Kind+" was not meant to cause this"
+			r.Cost.GivesUp = "the restriction that you relax"
 		}
 		if o.Namespace != "" {
 			r.Command += " -n " + o.Namespace

@@ -25,7 +25,7 @@ func TestOnlyWhatIsOfUseIsOffered(t *testing.T) {
 	}{
 		{"logs that have not been read", kubeadm, false, []checks.Remedy{members, checks.ReadLogs}, []string{members.Title, checks.ReadLogs.Title}},
 		{"logs that have", kubeadm, true, []checks.Remedy{members, checks.ReadLogs}, []string{members.Title}},
-		{"a provider's etcd", eks, false, []checks.Remedy{members}, []string{"only EKS can investigate further: send this report to its support"}},
+		{"a provider's etcd", eks, false, []checks.Remedy{members}, []string{"send this report to the support team of EKS; only they can investigate further"}},
 		{
 			"the second part of a repair that does not apply", kubeadm, false,
 			[]checks.Remedy{members, {Title: "restore", Command: "{restore-etcd}", Risk: checks.Dangerous}, restart}, []string{members.Title},

@@ -67,8 +67,8 @@ type reason struct {
 
 // nodeDNS breaks the deadlock of an add-on that needs CoreDNS, whose pods wait for the add-on to remove a taint.
 var nodeDNS = checks.Remedy{
-	Title: "set dnsPolicy: Default in its pod template, so that it uses the node's resolver", Risk: checks.Disruptive,
-	If: "CoreDNS is among the Pending pods, and the name is outside the cluster",
+	Title: "set dnsPolicy to Default in the add-on's pod template, so that the add-on uses the node's resolver", Risk: checks.Disruptive,
+	If: "CoreDNS is among the Pending pods, and the name that does not resolve is outside the cluster",
 }
 
 // Explain adds its owner's last error to the root of each problem. If a finding reports that error, it becomes the root's cause instead.
@@ -104,7 +104,7 @@ func Explain(findings []checks.Finding, problems []diagnose.Problem, all []logs.
 
 // quoteIn adds the error to a finding as its probable reason.
 func (r reason) quoteIn(f *checks.Finding) {
-	d, log := f.Described(), "its log"
+	d, log := f.Described(), "the log"
 	quote := checks.Quote{Text: r.Text, File: r.log.Name, Line: r.Line}
 	switch {
 	case r.addOn != "":
@@ -118,7 +118,7 @@ func (r reason) quoteIn(f *checks.Finding) {
 	case len(d.Quotes) > 0:
 		quote.Writer = r.name()
 	}
-	f.Revise().WithDescription(d).Quote(quote).Note(checks.NoteCaveat, "the last error in %s is the probable reason", log)
+	f.Revise().WithDescription(d).Quote(quote).Note(checks.NoteCaveat, "the quoted error is the last one in %s, and is the probable reason", log)
 }
 
 func mark(f *checks.Finding, key c.Key, value string) {

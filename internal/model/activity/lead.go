@@ -166,11 +166,11 @@ func atLeast(k, n int, p float64) (sum float64) {
 
 func (l Lead) words(all int) string {
 	if all == 1 {
-		return "ran at the start of the episode"
+		return "was active when the problem began"
 	}
 	s := fmt.Sprintf("ran at the start of %d of %d episodes", l.Met, l.Episodes)
 	if l.Episodes < all {
-		s += " (its source does not cover the others)"
+		s += " (its log does not cover the other episodes)"
 	}
 	switch {
 	case l.Episodes == 1:
@@ -178,7 +178,7 @@ func (l Lead) words(all int) string {
 	case l.Idle == 0:
 		return s + ", and never in between"
 	case l.Idle == 1:
-		return s + ", and once in between without one"
+		return s + ", and once in between without an episode"
 	}
-	return fmt.Sprintf("%s, and %d times in between without one", s, l.Idle)
+	return fmt.Sprintf("%s, and %d times in between without an episode", s, l.Idle)
 }

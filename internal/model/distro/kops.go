@@ -18,7 +18,7 @@ var kops = &Profile{
 		Text:       []string{"/srv/kubernetes/kube-apiserver/", "etcd-manager-main", "kops validate "},
 		Commands:   []string{"kops"},
 	},
-	Note: "etcd-manager runs etcd: checking it needs a control-plane node or a client certificate",
+	Note: "etcd-manager runs etcd, so checking etcd needs access to a control-plane node or a client certificate",
 	Pods: []Selector{{"kube-system", kopsComponents}},
 	Etcd: Etcd{
 		Datastore: EtcdOnHost, Port: "4001", StorePorts: map[string]string{"events": "4002", "leases": "4004"},

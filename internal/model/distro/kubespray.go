@@ -9,7 +9,7 @@ var kubespray = &Profile{
 		"roles/etcd/templates/etcd.env.j2", "roles/etcd/templates/etcd-host.service.j2",
 		"roles/etcd/templates/etcd-events-host.service.j2", "roles/etcdctl_etcdutl/templates/etcdctl.sh.j2"),
 	Signs: Signs{Text: []string{kubesprayPKI}, UsesKubeadm: true},
-	Note:  "etcd is a systemd service: checking it needs its node or a client certificate",
+	Note:  "etcd is a systemd service, so checking it needs access to its node or a client certificate",
 	Etcd: Etcd{
 		Datastore: EtcdOnHost, Port: "2379", StorePorts: map[string]string{"events": "2383"}, EnvFile: "/etc/etcd.env",
 		Clients: []KeyPair{

@@ -1,6 +1,6 @@
 package distro
 
-const sharedNote = "its nodes share the disk and CPUs of one machine"
+const sharedNote = "this cluster's nodes share the disk and CPUs of one machine"
 
 var kind = &Profile{
 	Name:    "kind",

@@ -156,10 +156,12 @@ func (c Change) describe() string {
 		return fmt.Sprintf("%s was %s", c.Subject(), c.Action)
 	case IsDigest(c.Old) && IsDigest(c.New):
 		return fmt.Sprintf("%s: %s changed", c.Subject(), c.Setting)
+	case c.Old == "":
+		return fmt.Sprintf("%s: %s was set to %s", c.Subject(), c.Setting, show(c.New))
 	case c.New == "":
 		return fmt.Sprintf("%s: %s was removed (it was %s)", c.Subject(), c.Setting, show(c.Old))
 	}
-	return fmt.Sprintf("%s: %s is %s (it was %s)", c.Subject(), c.Setting, show(c.New), show(c.Old))
+	return fmt.Sprintf("%s: %s changed from %s to %s", c.Subject(), c.Setting, show(c.Old), show(c.New))
 }
 
 // When says when, and by whom.

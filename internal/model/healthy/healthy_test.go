@@ -57,7 +57,7 @@ func TestChanges(t *testing.T) {
 				"etcd on cp-1: --quota was removed (it was 8), after 2026-03-01 12:00:00 UTC",
 				"PriorityClass gone was deleted, after 2026-03-01 12:00:00 UTC",
 				"PriorityClass new was created, at 2026-03-03 12:00:00 UTC by helm",
-				"PriorityClass raised: value is 9 (it was 1), at 2026-03-02 12:00:00 UTC by helm",
+				"PriorityClass raised: value changed from 1 to 9, at 2026-03-02 12:00:00 UTC by helm",
 			},
 		},
 		"what the later run could not see is not gone":  {record(day, ""), nil},
@@ -77,9 +77,9 @@ func TestSucceed(t *testing.T) {
 	impaired := func(r *Record) *Record { r.Impaired = []string{"dns"}; return r }
 	now := record(200*day, "PriorityClass", class("a", "2", time.Hour), class("b", "1", time.Hour), flags("9"))
 	const (
-		altered = "PriorityClass a: value is 2 (it was 1)"
+		altered = "PriorityClass a: value changed from 1 to 2"
 		created = "PriorityClass b was created"
-		quota   = "etcd on cp-1: --quota is 9 (it was 8)"
+		quota   = "etcd on cp-1: --quota changed from 8 to 9"
 	)
 	for name, tt := range map[string]struct {
 		run  *Record
@@ -193,7 +193,7 @@ func TestAnEditOfAnUnrecordedFieldIsAChange(t *testing.T) {
 	for want, later := range map[string][]Part{
 		"": manifest("8", -day),
 		"etcd on cp-1: its manifest was modified, at 2026-03-01 13:00:00 UTC": manifest("8", time.Hour),
-		"etcd on cp-1: --quota is 9 (it was 8), at 2026-03-01 13:00:00 UTC":   manifest("9", time.Hour),
+		"etcd on cp-1: --quota changed from 8 to 9, at 2026-03-01 13:00:00 UTC":   manifest("9", time.Hour),
 	} {
 		if got := strings.Join(told(record(0, "", manifest("8", -day)...).Compare(Setup{Parts: later})), "; "); got != want {
 			t.Errorf("got %q, want %q", got, want)
@@ -212,8 +212,8 @@ func TestANodesTaintsAndPodLimit(t *testing.T) {
 	}
 	later := Setup{Parts: []Part{node("12", "repair", corev1.TaintNodeNotReady)}}
 	want := []string{
-		"Node w-1: spec.taints is [repair:NoSchedule] (it was []), after 2026-03-01 12:00:00 UTC",
-		"Node w-1: status.allocatable.pods is 12 (it was 110), after 2026-03-01 12:00:00 UTC",
+		"Node w-1: spec.taints changed from [] to [repair:NoSchedule], after 2026-03-01 12:00:00 UTC",
+		"Node w-1: status.allocatable.pods changed from 110 to 12, after 2026-03-01 12:00:00 UTC",
 	}
 	if diff := cmp.Diff(want, told(record(0, "", node("110")).Compare(later))); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)

@@ -164,7 +164,7 @@ func (x *subject) history(episodes []Growth, now time.Time) timeline.History {
 	h.Episodes = timeline.Group(h.Episodes)
 	if x.Signal == exits {
 		if h.Repair = timeline.RestartsOf(x.pod, now).History().Repair; x.pod.Restarts == 0 {
-			h.Repair = "its pod has been replaced"
+			h.Repair = "the pod has been replaced"
 		}
 	}
 	return h
@@ -190,6 +190,8 @@ func (x *subject) cause(count, longest float64) string {
 		counted = x.diagnosis + counted
 	}
 	switch {
+	case longest > 0 && x.pause() == logs.DelayPause && count == 1:
+		return counted + " (" + checks.Seconds(longest) + ")"
 	case longest > 0 && x.pause() == logs.DelayPause:
 		return counted + " (up to " + checks.Seconds(longest) + ")"
 	case x.Signal == exits && x.pod.LastExit != "":

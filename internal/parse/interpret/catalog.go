@@ -109,7 +109,7 @@ type Remedy struct {
 // ForCheck returns the remedy as a check states it.
 func (r Remedy) ForCheck() checks.Remedy {
 	return checks.Remedy{
-		Title: r.Title, Command: r.Command, Risk: checks.Risk(r.Risk), Effect: r.Effect, When: r.When,
+		Title: fillTitle(r.Title, nil), Command: r.Command, Risk: checks.Risk(r.Risk), Effect: r.Effect, When: r.When,
 		Where: r.Where, If: r.If, Unless: r.Unless, Cost: r.Cost,
 	}
 }

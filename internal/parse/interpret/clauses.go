@@ -23,13 +23,32 @@ func (c Clauses) String() string {
 	return strings.Join(all, "; ")
 }
 
-// Clauses returns the diagnosis in parts. One that a capture has in another release's words
-// stays whole, because the present templates may need entities that it did not store.
+// Clauses returns the diagnosis in parts. One that a capture has in another release's words is put into
+// the present words, unless their templates need entities that the capture did not store. Then it stays whole.
 func (r Result) Clauses() Clauses {
-	if c := r.clauses(); slices.Equal(unpunctuated(c.String()), unpunctuated(r.Diagnosis)) {
+	if c := r.clauses(); (r.hasEntities() && !r.needsWriter()) || slices.Equal(unpunctuated(c.String()), unpunctuated(r.Diagnosis)) {
 		return c
 	}
 	return Clauses{Cause: r.Diagnosis}
+}
+
+// hasEntities reports whether the templates can be filled in. If no entity is stored, an optional one counts as missing too.
+func (m Match) hasEntities() bool {
+	for _, e := range []*Entry{m.Entry, m.Error, m.Operation} {
+		if e == nil {
+			continue
+		}
+		say := e.say
+		if len(m.Entities) > 0 {
+			say = optionalPart().ReplaceAllString(say, "")
+		}
+		for _, name := range sayName().FindAllString(say, -1) {
+			if m.Entities[strings.Trim(name, "{}")] == "" {
+				return false
+			}
+		}
+	}
+	return m.Entry != nil
 }
 
 // unpunctuated returns the words without the punctuation that joins clauses, which differs between releases.

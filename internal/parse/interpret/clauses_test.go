@@ -12,10 +12,35 @@ func TestClauses(t *testing.T) {
 	}
 	for diagnosis, want := range map[string]Clauses{
 		"/a; b is damaged; keep a copy; as a result, pods cannot start": {"/a; b is damaged", []string{"keep a copy"}, "as a result, pods cannot start"},
-		"the words of an older release":                                 {Cause: "the words of an older release"},
+		"the words of an older release":                                 {"/a; b is damaged", []string{"keep a copy"}, "as a result, pods cannot start"},
 	} {
 		if got := (Result{Match: m, Diagnosis: diagnosis}).Clauses(); !reflect.DeepEqual(got, want) {
 			t.Errorf("got %#v, want %#v", got, want)
+		}
+	}
+}
+
+func TestClausesKeepStoredWordsIfAnEntityIsMissing(t *testing.T) {
+	for _, say := range []string{"{path} is damaged", "the file[ {path}] is damaged"} {
+		r := Result{Match: Match{Entry: &Entry{say: say}}, Diagnosis: "/a is broken"}
+		if got := r.Clauses().String(); got != r.Diagnosis {
+			t.Errorf("%s: got %q, want %q", say, got, r.Diagnosis)
+		}
+	}
+}
+
+func TestFillTitle(t *testing.T) {
+	for _, c := range []struct {
+		entities map[string]string
+		want     string
+	}{
+		{nil, "correct the setting"},
+		{map[string]string{"gate": "Foo"}, "correct Foo"},
+		{map[string]string{"flag": "--foo", "gate": "Foo"}, "correct --foo"},
+		{map[string]string{"flag": "{restart etcd}"}, "correct the setting"},
+	} {
+		if got := fillTitle("correct <flag,gate:the setting>", c.entities); got != c.want {
+			t.Errorf("%v: got %q, want %q", c.entities, got, c.want)
 		}
 	}
 }

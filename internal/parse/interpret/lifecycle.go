@@ -36,3 +36,12 @@ func (m Match) releases() string {
 	}
 	return strings.Join(parts, ", ")
 }
+
+// needsWriter reports whether the releases cannot be looked up, because a stored match does not say which program wrote it.
+func (m Match) needsWriter() bool {
+	switch m.Entry.ID {
+	case "unknown-flag", "unknown-feature-gate", "unknown-admission-plugin":
+		return m.by == ""
+	}
+	return false
+}

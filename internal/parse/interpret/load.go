@@ -184,6 +184,12 @@ func appendRemedy(to []Remedy, key, value string) ([]Remedy, error) {
 		case key == "except":
 			last.Except = value
 			return to, nil
+		case key == "restarts":
+			last.Cost.Restarts = value
+			return to, nil
+		case key == "loses":
+			last.Cost.GivesUp = value
+			return to, nil
 		case key == "cost" && value == "harmless":
 			last.Cost = effect.Harmless
 			return to, nil

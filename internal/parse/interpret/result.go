@@ -80,6 +80,7 @@ var (
 	optionalPart = lazyregexp.New(`\[[^\[\]]*\{\w+\}[^\[\]]*\]`)
 	sayName      = lazyregexp.New(`\{\w+\}`)
 	commandName  = lazyregexp.New(`(-e )?<(\w+)>`)
+	titleName    = lazyregexp.New(`<([\w,]+):([^<>]+)>`)
 	// Entities come from untrusted text. Only those that need no quoting go into commands.
 	plainWord = lazyregexp.New(`^[\w./:@-]+$`)
 )
@@ -149,9 +150,26 @@ func (m Match) selected(selector string) bool {
 	})
 }
 
-// Fill puts entities into the command, and reports whether all were usable. One
+// fillTitle replaces each "<flag,gate:the setting>" with the first usable entity that it lists, or else with its last part.
+func fillTitle(title string, entities map[string]string) string {
+	if !strings.Contains(title, "<") {
+		return title
+	}
+	return titleName().ReplaceAllStringFunc(title, func(s string) string {
+		m := titleName().FindStringSubmatch(s)
+		for name := range strings.SplitSeq(m[1], ",") {
+			if value := entities[name]; plainWord().MatchString(value) {
+				return value
+			}
+		}
+		return m[2]
+	})
+}
+
+// Fill puts entities into the title and the command, and reports whether all of the command's were usable. One
 // that starts with a dash is usable only as the argument of grep's -e.
 func (r Remedy) Fill(entities map[string]string) (Remedy, bool) {
+	r.Title = fillTitle(r.Title, entities)
 	if !strings.Contains(r.Command, "<") {
 		return r, true
 	}

@@ -18,7 +18,7 @@ func TestRemediesFitTheMessage(t *testing.T) {
 		{forbidden("system:node:cp-1"), "rbac-forbidden", "borrows the identity", true},
 		{forbidden("system:serviceaccount:shop:default"), "rbac-forbidden", "borrows the identity", true},
 		{forbidden("system:serviceaccount:kube-system:job-controller"), "rbac-forbidden", "borrows the identity", false},
-		{forbidden("system:serviceaccount:kube-system:job-controller"), "rbac-forbidden", "restore the user's role", true},
+		{forbidden("system:serviceaccount:kube-system:job-controller"), "rbac-forbidden", "restore the denied user's role", true},
 		{`your configuration file uses an old API spec: "kubeadm.k8s.io/v1beta2"`, "config-version", "kubeadm config migrate", true},
 		{`no kind "KubeSchedulerConfiguration" is registered for version "kubescheduler.config.k8s.io/v1beta1"`, "config-version", "kubeadm", false},
 		{dial + `"error reading server preface: remote error: tls: expired certificate"`, "apiserver-log-etcd-dial", "renew", true},

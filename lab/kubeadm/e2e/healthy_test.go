@@ -44,7 +44,7 @@ func TestLastHealthyRun(t *testing.T) {
 	must(t, node.Run(ctx, "sed -i /--kubelet-client-key/d "+manifest))
 	must(t, node.Await(ctx, "! pgrep -f 'kube-apiserver .*own[.]key' && kubectl get --raw /readyz"))
 	must(t, node.Await(ctx, leadersBack))
-	const want = "has no --kubelet-client-key, unlike the last healthy run (/etc/kubernetes/pki/own.key)"
+	const want = "has no --kubelet-client-key, but it was /etc/kubernetes/pki/own.key in the last healthy run"
 	if got := first("--record", "/shared/broken.tar.gz"); !strings.Contains(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
