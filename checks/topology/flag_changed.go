@@ -131,7 +131,8 @@ func describeSetting(x sibling.Change, ago string) string {
 	case x.Aspect.IsOfService():
 		return fmt.Sprintf("has %s=%s in %s%s", x.Name, value, x.File, whereas(source, good))
 	case x.Aspect == sibling.HostPaths:
-		return fmt.Sprintf("has the hostPath %s for its mount at %s%s", value, x.Name[strings.Index(x.Name, "/"):], whereas(source, good))
+		elsewhere := strings.Replace(whereas(source, good), " it ", " the hostPath ", 1)
+		return fmt.Sprintf("mounts the hostPath %s at %s%s", value, x.Name[strings.Index(x.Name, "/"):], elsewhere)
 	case x.Aspect == sibling.Flags:
 		return fmt.Sprintf("has %s=%s%s", x.Name, value, whereas(source, good))
 	default:

@@ -133,7 +133,7 @@ func TestUpgradeBlockers(t *testing.T) {
 		{"false against a default of true", "1.35", []swap{kubeletField(`"registerNode":"false"`)}, 1, "registerNode is false (kubeadm: not set)"},
 		{"a kubelet that has not loaded its broken file", "1.35",
 			[]swap{{host.FilesURL, `"staticPodPath":"/etc/kubernetes/manifests",`, ""}, {host.FilesURL, "09:15:18.666352814Z", "09:17:00Z"}}, 2,
-			"kubelet on cp-1 would not survive a restart: it has no staticPodPath|before the kubelet restarts $ vi /var/lib/kubelet/config.yaml\n"},
+			"kubelet on cp-1 would not survive a restart, because it has no staticPodPath|before the kubelet restarts $ vi /var/lib/kubelet/config.yaml\n"},
 		{"false as by default", "1.35", []swap{kubeletField(`"seccompDefault":"false"`)}, 0, "0 warnings"},
 		{"a stored file without a mount", "1.35", []swap{config("kubeadm-config", `"apiServer":{"extraArgs":{"audit-policy-file":"/etc/a/p.yaml"}}`)}, 2,
 			"--audit-policy-file=/etc/a/p.yaml from its extraArgs, but no extraVolumes entry"},
@@ -334,7 +334,7 @@ func TestUpgradeDoesNotAssumeCloudDNS(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, got := upgradeTo(t, "1.37", file); !strings.Contains(got, "warning: cluster DNS was not seen to work") {
+	if _, got := upgradeTo(t, "1.37", file); !strings.Contains(got, "warning: cluster DNS could not be tested") {
 		t.Errorf("got no warning of DNS in\n%s", got)
 	}
 }

@@ -175,12 +175,12 @@ func TestAdviceFollowsTheEvidence(t *testing.T) {
 		{
 			name: "the API server that holds a port is left running", cases: []string{bases + "node"}, run: []checks.ID{"host-port-taken"},
 			extra: observed(condition.PortInUse, []string{"port=6443"}, stop),
-			want:  []string{"its holder kube-apiserver", "leave the listener running"}, forbid: []string{stop.Title},
+			want:  []string{"the port's holder, kube-apiserver", "leave the listener running"}, forbid: []string{stop.Title},
 		},
 		{
 			name: "and so is a k3s agent", cases: []string{bases + "node"}, run: []checks.ID{"host-port-taken"},
 			edit: strings.NewReplacer(`"kube-apiserver"`, `"k3s-agent"`), about: "observed",
-			extra: observed(condition.PortInUse, []string{"port=6443"}, stop), want: []string{"its holder k3s-agent"}, forbid: []string{stop.Title},
+			extra: observed(condition.PortInUse, []string{"port=6443"}, stop), want: []string{"the port's holder, k3s-agent"}, forbid: []string{stop.Title},
 		},
 		{
 			name: "another holder may be stopped", cases: []string{bases + "node"}, run: []checks.ID{"host-port-taken"},
