@@ -142,7 +142,7 @@ func TestHourlyStallsAreOneWarningWithLeads(t *testing.T) {
 				t.Fatal(err)
 			}
 			for _, out := range []string{text.Problem(p, text.Options{Width: 400}), page.String()} {
-				if strings.Count(out, "about 2 minutes each") != 1 || strings.Count(out, "but is no proof") != len(want) || !strings.Contains(out, "due at about 12") {
+				if strings.Count(out, "about 2 minutes each") != 1 || strings.Count(out, "may be a coincidence") != len(want) || !strings.Contains(out, "due at about 12") {
 					t.Errorf("got:\n%s", out)
 				}
 			}
