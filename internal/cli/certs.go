@@ -13,8 +13,9 @@ func (a *app) certs() *cobra.Command {
 	var f sourceFlags
 	var out form
 	cmd := &cobra.Command{
-		Use:   "certs [FILE...]",
-		Short: "List certificates by expiry date, with impact",
+		Use:         "certs [FILE...]",
+		Annotations: map[string]string{configured: "yes"},
+		Short:       "List certificates by expiry date, with impact",
 		Long: `List the control plane's certificates, the earliest expiry first: CAs, the
 certificates served by API servers, scheduler, controller manager, etcd,
 control-plane kubelets, webhooks and extension API servers, and the client
@@ -35,6 +36,7 @@ ktriage doctor.`,
 			if err != nil {
 				return err
 			}
+			doc.Tune(a.Config.Tuning)
 			out.needsNoLogin = len(doc.Rows) > 0 // an expired one may be why the login fails
 			if err := out.draw(a, doc); err != nil {
 				return err

@@ -65,6 +65,8 @@ type Change struct {
 type Verdict struct {
 	Status  checks.Status `json:"status"`
 	Summary string        `json:"summary"`
+	// Headline names the subject and the cause. It is empty in a saved document.
+	Headline string `json:"-"`
 }
 
 // Side is the report as one side of changes.

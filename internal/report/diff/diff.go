@@ -173,7 +173,7 @@ func appeared(is report.Finding, from side) (report.Change, bool) {
 }
 
 func verdict(f report.Finding) *report.Verdict {
-	return &report.Verdict{Status: f.Status, Summary: f.Summary}
+	return &report.Verdict{Status: f.Status, Summary: f.Summary, Headline: f.Headline()}
 }
 
 // Kinds are the kinds of change in the order in which they are told.

@@ -3,6 +3,7 @@ package text
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
@@ -62,7 +63,11 @@ func showChanges(s *layout.Screen, c *report.Changes, verbose bool) {
 }
 
 func describeSide(side report.Side) string {
-	return fmt.Sprintf("The status of %s was %s at %s.", cmp.Or(side.Cluster, "the cluster"), side.Status, healthy.Stamp(side.StartedAt))
+	cluster := "The cluster"
+	if side.Cluster != "" {
+		cluster = "Cluster " + side.Cluster
+	}
+	return fmt.Sprintf("%s had status %s at %s.", cluster, part.State(side.Status), healthy.Stamp(side.StartedAt))
 }
 
 func changesConclusion(c *report.Changes, problems []report.Change) (tone layout.Tone, state, conclusion string) {
@@ -98,27 +103,43 @@ func changesConclusion(c *report.Changes, problems []report.Change) (tone layout
 }
 
 func showChange(s *layout.Screen, x report.Change, related []report.Change) {
-	var statuses []string
-	if x.Before != nil {
-		statuses = append(statuses, "was "+x.Before.Status.String())
-	}
-	if x.After != nil {
-		statuses = append(statuses, "now "+x.After.Status.String())
+	isBad := func(v *report.Verdict) bool { return v != nil && v.Status.Bad() }
+	shown := cmp.Or(x.After, x.Before, &report.Verdict{})
+	if isBad(x.Before) && !isBad(x.After) {
+		shown = x.Before
 	}
 	look := cmp.Or(changeLooks[x.Kind], layout.Cell{Text: strings.ToUpper(string(x.Kind))})
-	part.Entry(s, look.Tone, look.Text, new(report.Report).TargetName(x.Target)+" ("+strings.Join(statuses, ", ")+")")
-	if x.Before != nil && x.Before.Status.Bad() {
-		s.Row("  Was", x.Before.Summary)
+	part.Entry(s, look.Tone, look.Text, layout.Capitalize(verdictHeadline(x, shown)))
+	s.Row("", statusChange(x), layout.Sentence(x.Note), changedSymptoms(x, related))
+	if x.Before != nil && x.After != nil && isBad(x.Before) && x.Before.Summary != x.After.Summary {
+		if shown == x.After {
+			s.Row("  Before", layout.Sentence(verdictHeadline(x, x.Before)))
+		} else {
+			s.Row("  Now", layout.Sentence(verdictHeadline(x, x.After)))
+		}
 	}
-	if x.After != nil {
-		s.Row("  Now", x.After.Summary)
-	}
-	s.Row("", layout.Sentence(x.Note), changedSymptoms(related, cmp.Or(x.After, x.Before, &report.Verdict{}).Status))
 	s.Row("  More", "ktriage explain "+string(x.Check))
 }
 
+func verdictHeadline(x report.Change, v *report.Verdict) string {
+	return cmp.Or(v.Headline, new(report.Report).TargetName(x.Target)+": "+v.Summary)
+}
+
+func statusChange(x report.Change) string {
+	switch {
+	case x.Before != nil && x.After != nil:
+		return "Its status went from " + part.State(x.Before.Status) + " to " + part.State(x.After.Status) + "."
+	case x.After != nil:
+		return "Its status is " + part.State(x.After.Status) + "."
+	case x.Before != nil:
+		return "Its status was " + part.State(x.Before.Status) + "."
+	}
+	return ""
+}
+
 // changedSymptoms counts the symptoms that changed with a problem. A check that lacks data while the problem lasts is not one.
-func changedSymptoms(related []report.Change, status checks.Status) string {
+func changedSymptoms(problem report.Change, related []report.Change) string {
+	status := cmp.Or(problem.After, problem.Before, &report.Verdict{}).Status
 	count, worst := 0, status
 	for _, x := range related {
 		if x.Kind == report.Seen || x.Kind == report.Unseen {
@@ -132,10 +153,12 @@ func changedSymptoms(related []report.Change, status checks.Status) string {
 	switch {
 	case count == 0:
 		return ""
+	case problem.Kind == report.Gone || problem.Kind == report.Better:
+		return part.Counted(count, "of its symptoms is", "of its symptoms are") + " better or gone too."
 	case worst != status:
-		return fmt.Sprintf("%s changed with it. The worst is now %s.", checks.Count(count, "symptom"), worst)
+		return fmt.Sprintf("It has %s, which -v lists. The worst is %s.", checks.Count(count, "new or worse symptom"), part.State(worst))
 	}
-	return checks.Count(count, "symptom") + " changed with it."
+	return "It has " + checks.Count(count, "new or worse symptom") + ", which -v lists."
 }
 
 // coverageChanges counts the checks that lost or gained their data.
@@ -153,31 +176,41 @@ func coverageChanges(changes []report.Change) (sentences []string) {
 		}
 	}
 	if len(lost) > 0 {
-		sentences = append(sentences, checks.Count(len(lost), "check")+" could not be repeated in full.")
+		sentences = append(sentences, checks.Count(len(lost), "check")+" had data in the first run that the second run lacks.")
 	}
 	if len(failing) > 0 {
 		sentences = append(sentences, fmt.Sprintf("%d of them failed before, and may still fail.", len(failing)))
 	}
 	if len(gained) > 0 {
-		sentences = append(sentences, checks.Count(len(gained), "check")+" got data that the first run lacked.")
+		sentences = append(sentences, checks.Count(len(gained), "check")+" got data in the second run that the first run lacked.")
 	}
 	return sentences
 }
 
-// showChangedSettings lists changes under their time, which is given once.
+// showChangedSettings lists changes under their time, which is given once. The measurements that rose come last.
 func showChangedSettings(s *layout.Screen, changes []healthy.Change) {
-	var when string
+	var last string
 	for _, c := range changes {
-		if c.When() != when {
-			when = c.When()
-			s.Gap()
-			s.Text(layout.Strong, "Changed "+when)
+		if followsFromFlag(c, changes) {
+			continue
 		}
-		summary := c.Summary
+		heading, summary := "Changed "+c.When(), c.Summary
 		if c.Action == healthy.Shifted {
 			process := report.ProcessName(collectors.Target{Component: collectors.Component(c.Kind), Name: c.Name})
-			summary = fmt.Sprintf("%s: %s is %s (it was %s)", process, c.Setting, c.New, c.Old)
+			heading, summary = "Measurements that rose", fmt.Sprintf("%s: %s went from %s to %s", process, c.Setting, c.Old, c.New)
+		}
+		if heading != last {
+			last = heading
+			s.Gap()
+			s.Text(layout.Strong, heading)
 		}
 		s.Hang("  - ", layout.Plain, summary)
 	}
+}
+
+// followsFromFlag reports whether a property of a flag's file, such as its issuer, came or went only because the flag did.
+func followsFromFlag(c healthy.Change, all []healthy.Change) bool {
+	return (c.Old == "" || c.New == "") && slices.ContainsFunc(all, func(flag healthy.Change) bool {
+		return strings.HasPrefix(flag.Setting, "--") && flag.Subject() == c.Subject() && strings.HasSuffix(c.Setting, " "+flag.Setting)
+	})
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/answer"
 	"github.com/ktriage/ktriage/internal/report/vitals"
 )
 
@@ -20,7 +21,8 @@ type Board struct {
 	series  []*series
 	looked  time.Time // when the latest numbers came
 	looks   int
-	verdict *report.Report // the latest; nil until there is one
+	verdict *report.Report   // the latest; nil until there is one
+	answer  answer.Statement // of the verdict
 	judged  time.Time
 	first   time.Time // of the first verdict
 	known   map[string]time.Time
@@ -68,6 +70,9 @@ func (b *Board) Saw(at time.Time, vs []vitals.Vital) {
 	}
 	b.series = slices.DeleteFunc(b.series, func(s *series) bool { return at.Sub(s.at) > forgotten })
 }
+
+// HasNumbers reports whether any metric is on the board.
+func (b *Board) HasNumbers() bool { return len(b.series) > 0 }
 
 // Looked is when the latest numbers came.
 func (b *Board) Looked() time.Time { return b.looked }
@@ -119,7 +124,7 @@ type ended struct {
 // Judge takes a new verdict.
 func (b *Board) Judge(at time.Time, r *report.Report) {
 	before := b.verdict
-	b.verdict, b.judged = r, at
+	b.verdict, b.answer, b.judged = r, answer.Of(r, answer.Brief).Statement, at
 	if before == nil {
 		b.first = at
 	}

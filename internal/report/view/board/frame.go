@@ -66,7 +66,7 @@ func (b *Board) Frame(v *View) []string {
 	foot := []string{v.faintLine(v.keys())}
 	room := v.Rows - len(head) - len(foot)
 	if v.Rows == 0 {
-		return slices.Concat(head, b.numbers(*v, spacious), b.list(*v, items, len(items)+1))
+		return slices.Concat(head, b.numbers(*v, spacious), b.printedList(*v, items))
 	}
 	var body []string
 	switch {
@@ -127,14 +127,10 @@ func (b *Board) conclusion(v View) (checks.Status, string) {
 		return checks.Unknown, "Waiting for the first results"
 	case age > v.late(r.Status) && v.Note == "":
 		return checks.Unknown, fmt.Sprintf("There has been no result for %s. The last was %s", checks.Span(age), part.State(r.Status))
-	case len(r.Problems) > 0:
-		return r.Problems[0].Status, r.Problems[0].Headline()
-	case r.Status == checks.Unknown:
-		return checks.Unknown, "Not everything could be checked"
-	case r.Totals.Suppressed > 0:
+	case r.Status == checks.OK && r.Totals.Suppressed > 0:
 		return r.Status, "No problems found, apart from suppressed ones"
 	}
-	return r.Status, "No problems found"
+	return b.answer.Status, b.answer.Headline
 }
 
 // looking says how old the numbers are, and what is done to have new ones.
@@ -165,6 +161,18 @@ func (b *Board) looking(v View) string {
 		out = append(out, v.Cost)
 	}
 	return strings.Join(out, ", ")
+}
+
+// printedList is the list of a frame that takes no keys. It does not repeat a headline that says it all.
+func (b *Board) printedList(v View, items []Item) []string {
+	lines := b.list(v, items, len(items))
+	if _, headline := b.conclusion(v); len(items) == 1 && layout.Capitalize(items[0].Text) == headline {
+		lines = nil
+	}
+	if b.verdict != nil && len(b.verdict.Problems) > 0 {
+		lines = append(lines, v.faintLine("For the evidence and the fix, run: ktriage doctor"))
+	}
+	return lines
 }
 
 // list writes the items, as many as there is room for, around the chosen one.

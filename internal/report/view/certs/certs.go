@@ -57,6 +57,8 @@ type Row struct {
 	NotAfter  time.Time  `json:"notAfter"`
 	DaysLeft  int        `json:"daysLeft"` // whole days; negative after its end
 	Breaks    string     `json:"breaks"`   // what does when it ends
+
+	warnAt time.Duration // the configured warning period of its check, if any
 }
 
 // An Unseen is what could not be seen.

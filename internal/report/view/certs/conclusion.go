@@ -3,6 +3,7 @@ package certs
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -26,13 +27,33 @@ const (
 	soon          = 30 * 24 * time.Hour
 	soonForCA     = 90 * 24 * time.Hour
 	leastNotice   = 3 * 24 * time.Hour
+	longestNotice = 100 * 365 * 24 * time.Hour // keeps a configured period from overflowing
 	shortLifetime = 45 * 24 * time.Hour
 )
+
+// Tune applies the warning periods that are configured for the certificate checks.
+func (t *Table) Tune(tuning checks.Tuning) {
+	for i, r := range t.Rows {
+		var check checks.ID
+		switch {
+		case r.Kind == CA:
+			check = "ca-expiring"
+		case r.Kind == Client && r.Of == self:
+			check = "kubeconfig-self"
+		case r.Kind == Serving && strings.HasPrefix(r.Of, "service/"):
+			check = "webhook-serving-cert"
+		}
+		t.Rows[i].warnAt = time.Duration(min(tuning[check]["warn"].Value, longestNotice.Seconds())) * time.Second
+	}
+}
 
 // notice is how long before its expiry a certificate needs attention.
 func (r Row) notice() time.Duration {
 	if r.Kind == Token {
 		return 0
+	}
+	if r.warnAt > 0 {
+		return r.warnAt
 	}
 	if r.NotBefore == nil {
 		return soon
@@ -85,9 +106,9 @@ func (t Table) headline(s *layout.Screen) {
 	case state == expiring:
 		s.Headline(layout.Warning, "EXPIRING", name+" expires in "+span+more)
 	case slices.ContainsFunc(t.Unseen, hasFailed):
-		s.Headline(layout.Unknown, "UNKNOWN", "Not everything could be read. The next known expiry is in "+span)
+		s.Headline(layout.Unknown, "UNKNOWN", "Some certificates could not be read. Of the others, the first expires in "+span)
 	default:
-		s.Headline(layout.Good, "OK", "The next known certificate expiry that has an effect is in "+span)
+		s.Headline(layout.Good, "OK", "No certificate expires soon. "+name+" is next, in "+span)
 	}
 }
 

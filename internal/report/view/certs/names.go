@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors/inventory"
+	"github.com/ktriage/ktriage/internal/report/view/part"
 )
 
 var (
@@ -25,7 +26,7 @@ func describe(kind, of string) string {
 	noun := cmp.Or(kindNames[kind], kind)
 	server, instances, _ := strings.Cut(of, "/")
 	if instances != "" {
-		instances = " on " + instances
+		instances = " on " + part.And(strings.Split(instances, ", "))
 	}
 	switch {
 	case ownerNames[of] != "":
@@ -38,4 +39,18 @@ func describe(kind, of string) string {
 		return serverNames[server] + " " + noun + instances
 	}
 	return noun + " of " + of
+}
+
+// apiServers names the targets of API servers, such as "apiserver/cp-1".
+func apiServers(targets []string) string {
+	var names []string
+	for _, target := range targets {
+		if _, name, ok := strings.Cut(target, "/"); ok {
+			names = append(names, name)
+		}
+	}
+	if len(names) == 0 {
+		return "API server"
+	}
+	return "API server on " + part.And(names)
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/report/view/part"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 
@@ -26,10 +27,10 @@ func (t Table) Draw(s *layout.Screen, _ bool) {
 	s.Gap()
 	s.Table(table)
 
-	signers := layout.Table{Title: "service account signing keys", Headings: []string{"accepted by"}, Prose: true}
+	signers := layout.Table{Title: "ID of the service account signing key", Headings: []string{"accepted by"}, Prose: true}
 	for _, set := range t.same() {
 		for _, key := range set.keys {
-			signers.Add(key, strings.Join(set.who, ", "))
+			signers.Add(key, apiServers(set.who))
 		}
 	}
 	s.Gap()
@@ -41,7 +42,7 @@ func (t Table) Draw(s *layout.Screen, _ bool) {
 	for _, g := range merge(t.Unseen) {
 		s.Row(label, "ktriage did not read "+checks.List(g.of, 4)+".")
 		label = ""
-		s.Hang(s.Label("")+"  ", layout.Plain, layout.Sentence(g.Detail))
+		s.Hang(s.Label("")+"  ", layout.Plain, layout.Sentence(part.Reason(g.Detail)))
 		if advice, command, ok := strings.Cut(g.Remedy, "run: "); ok {
 			s.Hang(s.Label("")+"  ", layout.Plain, layout.Capitalize(advice+"run:"))
 			s.Command("", command)

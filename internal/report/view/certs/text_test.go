@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 )
@@ -23,8 +24,8 @@ func TestScreen(t *testing.T) {
 		want   string
 	}{
 		{nil, nil, "UNKNOWN  No certificate"},
-		{[]Row{good}, []Unseen{{Reason: collectors.Timeout}}, "UNKNOWN  Not everything"},
-		{[]Row{unverified, good}, nil, "OK  The next known certificate expiry that has an effect is in 300d"},
+		{[]Row{good}, []Unseen{{Reason: collectors.Timeout}}, "UNKNOWN  Some certificates could not be read"},
+		{[]Row{unverified, good}, nil, "OK  No certificate expires soon. The etcd CA is next, in 300d"},
 		{[]Row{row(Serving, "apiserver/a", -10, 20)}, nil, "OK  "},
 		{[]Row{row(Serving, "apiserver/a", 0, 2)}, nil, "EXPIRING  "},
 		{[]Row{row(CA, etcdCA, -3000, 60)}, nil, "EXPIRING  The etcd CA expires in 60d"},
@@ -38,5 +39,17 @@ func TestScreen(t *testing.T) {
 		if !strings.Contains(s.String(), tt.want) {
 			t.Errorf("got\n%swant %q", &s, tt.want)
 		}
+	}
+}
+
+func TestConfiguredWarningPeriod(t *testing.T) {
+	now := time.Date(2026, 1, 2, 0, 0, 0, 0, time.UTC)
+	from := now.AddDate(-9, 0, 0)
+	table := Table{At: now, Rows: []Row{{Kind: CA, Of: etcdCA, NotBefore: &from, NotAfter: now.AddDate(0, 0, 150)}}}
+	table.Tune(checks.Tuning{"ca-expiring": {"warn": {Value: checks.Secs(180 * 24 * time.Hour)}}})
+	var s layout.Screen
+	table.Draw(&s, false)
+	if want := "EXPIRING  The etcd CA expires in 150d"; !strings.Contains(s.String(), want) {
+		t.Errorf("got\n%swant %q", &s, want)
 	}
 }

@@ -211,12 +211,11 @@ func (d *Perf) readings() []checks.Finding {
 			case r.t == nil:
 				f.Summary = "no " + r.kind + " read was timed"
 				f.Gap = collectors.Gapf(collectors.Unreachable, "%s", f.Summary)
-			case r.t.slow:
-				f.Status = checks.Warning
-				f.Summary = fmt.Sprintf("%s read p99 is %s, and %d of %.0f reads took over %s longer than the fastest", r.kind, checks.Seconds(r.t.P99), r.t.over, r.t.Count, checks.Seconds(readSlow.Seconds()))
 			default:
-				f.Status = checks.OK
-				f.Summary = fmt.Sprintf("%s read p99 is %s, and %d of %.0f reads took over %s longer than the fastest", r.kind, checks.Seconds(r.t.P99), r.t.over, r.t.Count, checks.Seconds(readSlow.Seconds()))
+				if f.Status = checks.OK; r.t.slow {
+					f.Status = checks.Warning
+				}
+				f.Summary = fmt.Sprintf("%s read p99 is %s, and %d of ktriage's %.0f test reads were slow", r.kind, checks.Seconds(r.t.P99), r.t.over, r.t.Count)
 			}
 			out = append(out, f)
 			d.Findings = append(d.Findings, PerfFinding{f.Check, m.Name, f.Status, f.Summary, []string{"limit " + checks.Seconds(readSlow.Seconds()) + " (" + readSlowSource + ")"}, ""})

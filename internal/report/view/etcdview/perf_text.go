@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	etcdchecks "github.com/ktriage/ktriage/checks/etcd"
@@ -22,7 +21,7 @@ func (d *Perf) Draw(s *layout.Screen, _ bool) {
 	part.Headline(s, status, layout.Capitalize(conclusion))
 	s.Gap()
 	if status.Bad() {
-		s.Row("Next", "Run ktriage doctor for the fix. Its severity can be higher, because it includes the effect on the rest of the cluster.")
+		s.Row("Next", "Run ktriage doctor for the cause and the fix.", "It also measures the effect on the cluster, so it may rate the problem higher.")
 	}
 	addSource(s, d.Source, d.At)
 	d.drawLoad(s)
@@ -106,7 +105,7 @@ func problemTable(problems [][]PerfFinding) layout.Table {
 		}
 		text := layout.Sentence(cmp.Or(worst.cause, worst.Summary))
 		if len(others) > 0 {
-			text += " Also on " + strings.Join(others, ", ") + "."
+			text += " This also affects " + part.And(others) + "."
 		}
 		t.Rows = append(t.Rows, []layout.Cell{{Text: part.State(worst.Status), Tone: part.Tone(worst.Status)}, {Text: cmp.Or(worst.Target, "all")}, {Text: text}})
 	}

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/report/answer"
+	"github.com/ktriage/ktriage/internal/report/view/part"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 
@@ -60,10 +62,11 @@ func addSource(s *layout.Screen, source string, at time.Time) {
 func addGaps(s *layout.Screen, gaps []Gap) {
 	s.Gap()
 	label := "Unknown"
-	var remedies []string
+	gaps = byMember(gaps)
+	var remedies []answer.Line
 	for i, g := range gaps {
-		if remedy := layout.Capitalize(g.Remedy); !slices.Contains(remedies, remedy) {
-			remedies = append(remedies, remedy)
+		if g.Remedy != "" && !slices.ContainsFunc(gaps[:i], func(other Gap) bool { return other.Remedy == g.Remedy }) {
+			remedies = append(remedies, answer.OfHint(g.Remedy))
 		}
 		if slices.ContainsFunc(gaps[:i], g.resembles) {
 			continue
@@ -74,12 +77,17 @@ func addGaps(s *layout.Screen, gaps []Gap) {
 				names = append(names, other.Of)
 			}
 		}
-		slices.Sort(names)
-		s.Row(label, fmt.Sprintf("Could not get %s from %s.", g.What, strings.Join(slices.Compact(names), ", ")))
-		s.Hang(s.Label("")+"  ", layout.Plain, cmp.Or(g.Detail, string(g.Reason)))
+		s.Row(label, fmt.Sprintf("Could not get %s from %s.", g.What, part.And(slices.Compact(names))))
+		s.Hang(s.Label("")+"  ", layout.Plain, layout.Sentence(part.Reason(cmp.Or(g.Detail, string(g.Reason)))))
 		label = ""
 	}
-	s.Row("Try", remedies...)
+	part.Row(s, "Try", remedies...)
+}
+
+// byMember sorts the gaps that lack the same thing by name, and otherwise keeps their order.
+func byMember(gaps []Gap) []Gap {
+	first := func(g Gap) int { return slices.IndexFunc(gaps, func(other Gap) bool { return other.What == g.What }) }
+	return slices.SortedStableFunc(slices.Values(gaps), func(a, b Gap) int { return cmp.Or(first(a)-first(b), cmp.Compare(a.Of, b.Of)) })
 }
 
 // resembles ignores the request at the start of a detail, which has the member's address.

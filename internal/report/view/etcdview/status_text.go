@@ -39,7 +39,7 @@ func (d *Status) memberTable(wide bool) layout.Table {
 		return t
 	}
 	t.Headings = []string{"ID", "endpoint", "role", "version", "storage version", "database size", "database in use", "fragmented", "quota",
-		"raft term", "raft index", "applied index", "entries behind", "revision", "alarms", "errors", "hash", "response time"}
+		"raft term", "raft index", "applied index", "entries behind leader", "revision", "alarms", "errors", "hash", "response time"}
 	for _, m := range d.Members {
 		t.Add(d.cells(m)...)
 	}
@@ -104,8 +104,10 @@ func (d *Status) cells(m Member) []string {
 	default:
 		hash = unknown
 	}
-	behind := num(m.Behind, metric)
-	if m.asked && m.Behind == nil && d.Leader == "" {
+	behind := num(d.lag(m), metric)
+	if m.Role == "leader" {
+		behind = "-"
+	} else if m.asked && m.Behind == nil && d.Leader == "" {
 		behind = "no leader"
 	}
 	out := []string{m.Name, cmp.Or(m.ID, unknown), cmp.Or(m.Endpoint, unknown), cmp.Or(m.Role, unknown), cmp.Or(m.Version, metric), cmp.Or(m.StorageVersion, dash),
@@ -119,6 +121,16 @@ func (d *Status) cells(m Member) []string {
 		}
 	}
 	return out
+}
+
+// lag returns how many entries the leader has applied and a member has not, or nil if that is not known.
+// Member.Behind also counts those that the leader has only committed.
+func (d *Status) lag(m Member) *int64 {
+	i := slices.IndexFunc(d.Members, func(leader Member) bool { return leader.Name == d.Leader })
+	if i < 0 || m.Behind == nil || d.Members[i].Behind == nil {
+		return m.Behind
+	}
+	return ptr(max(0, *m.Behind-*d.Members[i].Behind))
 }
 
 func isAlarm(s string) bool {
@@ -155,7 +167,7 @@ func (d *Status) hashSentences() (out []string) {
 	}
 	for _, f := range d.Hash.Findings {
 		if f.Status != checks.OK && f.Status != checks.Unknown {
-			out = append(out, fmt.Sprintf("%s (%s).", layout.Capitalize(f.Summary), cmp.Or(f.Member, "etcd")))
+			out = append(out, layout.Sentence(cmp.Or(f.Member, "etcd")+": "+f.Summary))
 		}
 	}
 	if d.Hash.Status == checks.OK && len(d.Hash.Findings) > 0 && len(out) == 0 {

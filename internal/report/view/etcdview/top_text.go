@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/keyspace"
@@ -16,6 +17,10 @@ func (d *Top) Draw(s *layout.Screen, wide bool) {
 	status, conclusion := d.conclusion()
 	part.Headline(s, status, layout.Capitalize(conclusion))
 	if d.isUnread() {
+		if len(d.Groups) > 0 {
+			s.Gap()
+			s.Row("Sizes", "The API servers' metrics have no object counts either.")
+		}
 		addGaps(s, d.Gaps)
 		return
 	}
@@ -24,7 +29,9 @@ func (d *Top) Draw(s *layout.Screen, wide bool) {
 		s.Row("Stopped", layout.Sentence(d.Stopped), fmt.Sprintf("Keys after %q are not counted.", d.StoppedAt))
 	}
 	s.Row("Sizes", d.sizeSentences()...)
-	s.Row("Writes", d.writeSentence())
+	if d.Window != nil {
+		s.Row("Writes", d.writeSentence(), `The column "+/- keys" has the keys added or removed in that time.`)
+	}
 	addSource(s, d.Source, d.At)
 	addTable(s, d.resourceTable(wide), wide)
 	if len(d.omitted) > 0 {
@@ -40,7 +47,10 @@ func (d *Top) Draw(s *layout.Screen, wide bool) {
 	addGaps(s, d.Gaps)
 }
 
-func (d *Top) isUnread() bool { return len(d.Groups) == 0 && len(d.Gaps) > 0 }
+// isUnread also holds if the API servers have counted nothing, since no cluster is empty.
+func (d *Top) isUnread() bool {
+	return len(d.Gaps) > 0 && (len(d.Groups) == 0 || d.From == "apiserver" && d.Keys == 0)
+}
 
 // conclusion says how much etcd holds, and of what. It does not judge that.
 func (d *Top) conclusion() (checks.Status, string) {
@@ -73,7 +83,7 @@ func (d *Top) conclusion() (checks.Status, string) {
 	}
 	bytes := func(g TopGroup) int64 { return *cmp.Or(g.Bytes, new(int64)) }
 	largest := slices.MaxFunc(all, func(a, b TopGroup) int { return cmp.Compare(bytes(a), bytes(b)) })
-	return checks.Info, fmt.Sprintf("%s (%s), and the largest share is %s", text, size, largest.name())
+	return checks.Info, fmt.Sprintf("%s (%s), and %s take the most space", text, size, largest.name())
 }
 
 func (g TopGroup) name() string {
@@ -106,9 +116,6 @@ func (d *Top) sizeSentences() (out []string) {
 
 func (d *Top) writeSentence() string {
 	w := d.Window
-	if w == nil {
-		return ""
-	}
 	text := fmt.Sprintf("etcd received %s in %s", checks.Count(w.Writes, "write"), checks.Seconds(w.Seconds))
 	if w.Bytes != nil {
 		text += ", with " + checks.Bytes(*w.Bytes) + " in total"
@@ -120,7 +127,7 @@ func (d *Top) writeSentence() string {
 }
 
 func (d *Top) resourceTable(wide bool) layout.Table {
-	t := layout.Table{Title: "resource", Headings: []string{"keys", "size", "share", "average", "largest", "writes/key", "writes/s", "growth"}}
+	t := layout.Table{Title: "resource", Headings: []string{"keys", "size", "share", "average", "largest", "writes/key", "writes/s", "+/- keys"}}
 	total := int64(0)
 	if d.Bytes != nil {
 		total = *d.Bytes
@@ -176,7 +183,7 @@ func (d *Top) resourceTable(wide bool) layout.Table {
 			share = ""
 		}
 		if !wide {
-			name, avg, largest, revs = shortened(name, resourceColumns), "", "", ""
+			name, avg, largest, revs = d.shortName(g), "", "", ""
 		}
 		t.Add(name, keys, size, share, avg, largest, revs, rate, grown)
 	}
@@ -199,11 +206,14 @@ func keyTable(title string, keys []keyspace.Key, value func(keyspace.Key) string
 // resourceColumns is what the numbers of a large cluster leave of 80 columns.
 const resourceColumns = 32
 
-// shortened cuts a name in its middle, because the resource is at its start and the namespace at its end.
-func shortened(name string, most int) string {
-	runes := []rune(name)
-	if len(runes) <= most {
-		return name
+// shortName leaves the API group out of a name that is too long for the table, unless another row needs it to tell them apart.
+func (d *Top) shortName(g TopGroup) string {
+	plural, _, _ := strings.Cut(g.Resource, ".")
+	isAmbiguous := slices.ContainsFunc(d.Groups, func(other TopGroup) bool {
+		return other.Resource != g.Resource && strings.HasPrefix(other.Resource+".", plural+".")
+	})
+	if len(g.name()) > resourceColumns && !isAmbiguous && !strings.Contains(g.Resource, "/") {
+		g.Resource = plural
 	}
-	return string(runes[:most/2]) + "…" + string(runes[len(runes)-(most-1-most/2):])
+	return g.name()
 }

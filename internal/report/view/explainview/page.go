@@ -17,7 +17,7 @@ var (
 // Page draws a check's Markdown page, with what to do first. Without a conclusion, the page's first paragraph is the headline.
 func Page(s *layout.Screen, page, conclusion string) {
 	const heading = "\n## "
-	sections := strings.Split(page, heading)
+	sections := strings.Split(strings.Replace(page, heading+"Facts\n", heading+"Data that it reads (ktriage facts shows it)\n", 1), heading)
 	id, lead, _ := strings.Cut(strings.TrimPrefix(sections[0], "# "), "\n")
 	if conclusion == "" {
 		conclusion, lead, _ = strings.Cut(strings.TrimSpace(lead), "\n\n")

@@ -99,7 +99,7 @@ func New(source string, s *load.Survey, audited *audit.Summary, findings []check
 		}
 		d.addWrites(s, r, t)
 		d.Readers = slices.Concat(d.Readers,
-			split(s, Row{Resource: r.Name, Verb: "list", Requests: t.Lists + t.RejectedLists, Bytes: t.ListVolume()}, "list"),
+			split(s, lists(s, r, t), "list"),
 			split(s, Row{Resource: r.Name, Verb: "get", Requests: t.Gets, Bytes: t.GetBytes}, "get"))
 		if opened := t.WatchGrowth + t.WatchesEnded; r.Suspicion.Watches || opened >= 1 {
 			row := Row{Resource: r.Name, Verb: "watch", Requests: opened, Bytes: t.WatchBytes}
@@ -181,6 +181,15 @@ func (d *Load) addAudit(s *audit.Summary) {
 		d.Gaps = []load.Gap{{What: "bytes and fast reads", Gap: collectors.Gapf(collectors.OutOfScope,
 			"the rates are from an audit log, each in its client's busiest minute")}}
 	}
+}
+
+// lists returns the lists of a resource. For a possible relist storm, it has the same figures as that check.
+func lists(s *load.Survey, r *load.Resource, t load.Traffic) Row {
+	rate := func(t load.Traffic) float64 { return t.Lists + t.RejectedLists }
+	if r.Suspicion.Lists && s.Rescraped && r.Sustained(rate) > 0 {
+		return Row{Resource: r.Name, Verb: "list", Requests: r.Sustained(rate), Bytes: r.Sustained(load.Traffic.ListVolume)}
+	}
+	return Row{Resource: r.Name, Verb: "list", Requests: rate(t), Bytes: t.ListVolume()}
 }
 
 // fewestNoOps is how many writes a watch must lack. A few may just have fallen outside its seconds, as periodic renewals do.

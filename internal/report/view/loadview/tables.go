@@ -10,16 +10,16 @@ import (
 	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 
-const unknownClient = "(unknown)"
+const unknownClient = "an unidentified client"
 
 func (d *Load) tables() []layout.Table {
-	requests := func(r Row) []string {
-		return []string{r.Verb + " " + d.shortName(r.Resource), rate(r.Requests), size(r.Bytes), r.client() + prefixed(", mostly for ", r.Object)}
-	}
 	return []layout.Table{
-		clientTable("Top writers", "per second,bytes/s,client", d.Writers, requests),
-		clientTable("Top readers", "per second,bytes/s,client", d.Readers, requests),
-		clientTable("Most written objects", "writes/s,size,client", d.Objects, func(r Row) []string {
+		d.requestTable("Top writers", d.Writers),
+		d.requestTable("Top readers", d.Readers),
+		clientTable("Most written objects", "writes/s,size,written by", d.Objects, func(r Row) []string {
+			if r.Manager != "" { // the sampled user may be that of another writer of the object
+				r.User = ""
+			}
 			return []string{d.shortName(r.Resource) + prefixed(" ", r.Object), rate(r.Requests), size(r.Size), r.client()}
 		}),
 		clientTable("Stored objects", "count,origin", d.Owners, func(o Owner) []string {
@@ -38,7 +38,7 @@ func (d *Load) tables() []layout.Table {
 				l.Resource, string(l.By), fmt.Sprint(l.Requests), size(float64(l.Bytes)), items, checks.Seconds(l.MostSeconds), cmp.Or(l.Client, unknownClient),
 			}
 		}),
-		table("Requests", "writes/s,gets/s,lists/s,from cache,open watches", d.Resources, func(r Resource) []string {
+		table("Total requests", "writes/s,gets/s,lists/s,lists from cache,open watches", d.Resources, func(r Resource) []string {
 			cached := "-"
 			if r.Listed > 0 {
 				cached = checks.Percent(r.FromCache / r.Listed)
@@ -47,10 +47,25 @@ func (d *Load) tables() []layout.Table {
 				d.shortName(r.Resource), rate(r.Writes() + r.Conflicts), rate(r.Gets), rate(r.Lists + r.RejectedLists), cached, fmt.Sprintf("%.0f", r.Watches),
 			}
 		}),
-		table("Bytes per second", "sent by clients,read,watched", d.Resources, func(r Resource) []string {
+		table("Total bytes/s", "in write requests,in read responses,in watch events", d.Resources, func(r Resource) []string {
 			return []string{d.shortName(r.Resource), size(r.RequestBytes), size(r.GetBytes + r.ListBytes), size(r.WatchBytes)}
 		}),
 	}
+}
+
+// actions say what a client does with a resource, by the verb of a row.
+var actions = map[string]string{
+	"write": "writes", "delete": "deletes", "get": "gets", "list": "lists", "watch": "opens watches on", "no-op": "sends no-op updates of",
+}
+
+// requestTable says who does what. The client comes last, because its name can have any length.
+func (d *Load) requestTable(title string, rows []Row) layout.Table {
+	t := layout.Table{Title: title, Headings: []string{"requests/s", "bytes/s", "client and request"}, Right: []int{1, 2}, Prose: true}
+	for i, r := range rows {
+		what := r.client() + " " + cmp.Or(actions[r.Verb], r.Verb) + " " + d.shortName(r.Resource) + prefixed(", mostly ", r.Object)
+		t.Add(fmt.Sprintf("%d.", i+1), rate(r.Requests), size(r.Bytes), what)
+	}
+	return t
 }
 
 // table has a name and then numbers in each row.
@@ -86,13 +101,16 @@ func (d *Load) shortName(resource string) string {
 
 func (r Row) client() string {
 	who := r.User
-	if account, ok := strings.CutPrefix(who, "system:serviceaccount:"); ok {
+	if who != "" && r.Manager != "" {
+		who = "user " + who
+	}
+	if account, ok := strings.CutPrefix(r.User, "system:serviceaccount:"); ok {
 		who = "ServiceAccount " + strings.Replace(account, ":", "/", 1)
 	}
 	if len(r.Workloads) == 1 {
 		who = r.Workloads[0].String()
 	}
-	if who != "" && r.Manager != "" {
+	if who != "" && r.Manager != "" && r.User != "system:"+r.Manager {
 		return r.Manager + " (" + who + ")"
 	}
 	return cmp.Or(r.Manager, who, unknownClient)

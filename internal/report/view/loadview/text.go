@@ -13,16 +13,25 @@ import (
 
 // Text says whether a client is a problem, and then lists the load.
 func (d *Load) Text(s *layout.Screen) string {
-	status, conclusion := d.conclusion()
-	part.Headline(s, status, conclusion)
-	for _, f := range d.Findings {
+	if len(d.Findings) == 0 {
+		status, conclusion := d.conclusion()
+		part.Headline(s, status, conclusion)
+	}
+	var outlook string
+	if d.Database != nil {
+		outlook = layout.Sentence(d.Database.Outlook())
+	}
+	for _, f := range slices.SortedStableFunc(slices.Values(d.Findings), func(a, b Finding) int { return b.Status.Severity() - a.Status.Severity() }) {
+		headline := report.Finding{Target: f.Target, Summary: f.Summary, Description: f.Description}.Headline()
 		s.Gap()
-		s.Row("Problem", f.sentences()...)
-		part.Steps(s, f.Remedies)
+		part.Headline(s, f.Status, layout.Capitalize(headline))
+		s.Gap()
+		s.Row("Evidence", slices.DeleteFunc(f.evidence(), func(sentence string) bool { return sentence == outlook })...)
+		part.Repair(s, report.Problem{Chosen: f.Remedies})
 	}
 	if d.Database != nil {
 		s.Gap()
-		s.Row("etcd", growth(*d.Database), layout.Sentence(d.Database.Outlook()))
+		s.Row("etcd", outlook, compaction(*d.Database))
 	}
 	for _, t := range d.tables() {
 		s.Gap()
@@ -30,7 +39,10 @@ func (d *Load) Text(s *layout.Screen) string {
 	}
 	s.Gap()
 	if len(d.Writers)+len(d.Objects)+len(d.Readers) > 0 {
-		s.Row("Note", "The rates of clients and objects are estimates.")
+		s.Row("Note", "The figures for clients and objects are estimates from a sample, so they can differ from the totals by resource.")
+	}
+	if slices.ContainsFunc(d.Writers, func(r Row) bool { return r.Bytes >= 1 }) {
+		s.Row("", "Clients are ranked by requests and bytes together. A writer's bytes count the whole object, even for a small patch.")
 	}
 	var missing []part.Missing
 	for _, g := range d.Gaps {
@@ -40,12 +52,10 @@ func (d *Load) Text(s *layout.Screen) string {
 	return s.String()
 }
 
+// conclusion is the headline if no client is a problem.
 func (d *Load) conclusion() (checks.Status, string) {
 	isMeasured := len(d.Resources)+len(d.Writers)+len(d.Readers) > 0
 	switch {
-	case len(d.Findings) > 0:
-		worst := slices.MaxFunc(d.Findings, func(a, b Finding) int { return a.Status.Severity() - b.Status.Severity() })
-		return worst.Status, checks.Count(len(d.Findings), "problem") + " found in the requests of API clients"
 	case !isMeasured && len(d.Logged) > 0:
 		return checks.Unknown, "The logs show slow, large lists, but not the total load"
 	case !isMeasured && len(d.Gaps) > 0:
@@ -58,26 +68,21 @@ func (d *Load) conclusion() (checks.Status, string) {
 	return checks.OK, "No client is a problem"
 }
 
-func (f Finding) sentences() []string {
-	headline := report.Finding{Target: f.Target, Summary: f.Summary, Description: f.Description}.Headline()
-	all := []string{layout.Sentence(headline), layout.Sentence(f.Description.Effect)}
+func (f Finding) evidence() []string {
+	all := []string{layout.Sentence(f.Description.Effect)}
 	for _, note := range f.Description.Notes {
 		all = append(all, layout.Sentence(note.Text))
 	}
 	return all
 }
 
-func growth(db load.Database) string {
-	volume := checks.Bytes(int64(db.WriteRate)) + "/s"
-	if !db.Measured {
-		volume = "about " + volume
-	}
+func compaction(db load.Database) string {
 	interval := checks.Span(time.Duration(db.Compaction * float64(time.Second)))
 	switch {
 	case db.Compaction == 0:
-		return "Clients write " + volume + ". The API server does not compact the history."
+		return "The API server does not compact the history."
 	case db.CompactionAssumed:
-		return "Clients write " + volume + ". Compaction is assumed to run every " + interval + "."
+		return "Compaction is assumed to run every " + interval + "."
 	}
-	return "Clients write " + volume + ". Compaction runs every " + interval + "."
+	return "Compaction runs every " + interval + "."
 }

@@ -17,7 +17,7 @@ func TestFirstLineSaysWhetherAClientIsAProblem(t *testing.T) {
 		"UNKNOWN  No client was found to be a problem, but some data is missing": {Writers: writers, Gaps: forbidden},
 		"UNKNOWN  The load on the API server could not be measured":              {Gaps: forbidden},
 		"UNKNOWN  The logs show slow, large lists, but not the total load":       {Logged: []Logged{{}}},
-		"CRITICAL  2 problems found in the requests of API clients":              {Findings: []Finding{{Status: checks.Warning}, {Status: checks.Critical}}, Gaps: forbidden},
+		"CRITICAL  The worst": {Findings: []Finding{{Status: checks.Warning}, {Status: checks.Critical, Summary: "the worst"}}, Gaps: forbidden},
 	} {
 		var s layout.Screen
 		doc.Text(&s)

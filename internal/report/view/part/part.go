@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/internal/ui/term"
 )
@@ -48,10 +49,4 @@ func Counted(n int, singular, plural string) string {
 }
 
 // And joins clauses: "a, b and c".
-func And(clauses []string) string {
-	last := len(clauses) - 1
-	if last < 1 {
-		return strings.Join(clauses, "")
-	}
-	return strings.Join(clauses[:last], ", ") + " and " + clauses[last]
-}
+func And(clauses []string) string { return phrase.And(clauses) }

@@ -25,7 +25,7 @@ func TestHintsCanBePasted(t *testing.T) {
 
 func TestConditionsAndSideEffectsComeBeforeTheCommand(t *testing.T) {
 	var s layout.Screen
-	Steps(&s, []report.Remedy{{Command: "true", Risk: checks.Disruptive, Restarts: "etcd", Parts: &advice.Parts{Action: "undo it", If: "it is new"}}})
+	Repair(&s, report.Problem{Chosen: []report.Remedy{{Command: "true", Risk: checks.Disruptive, Restarts: "etcd", Parts: &advice.Parts{Action: "undo it", If: "it is new"}}}})
 	const want = `Fix       Undo it.
           Do this only if it is new.
           This restarts etcd.

@@ -21,7 +21,7 @@ func Unknown(s *layout.Screen, all []Missing) {
 	label, hinted := "Unknown", map[string]bool{}
 	for _, m := range reasons {
 		const mostNames = 6
-		s.Row(label, "There is no data on "+checks.List(names[m.Why], mostNames)+" ("+m.Why+").")
+		s.Row(label, "There is no data on "+checks.List(names[m.Why], mostNames)+".", layout.Sentence(Reason(m.Why)))
 		if !hinted[m.Hint] {
 			Hint(s, "", m.Hint)
 		}

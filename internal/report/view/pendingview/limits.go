@@ -25,7 +25,7 @@ func limits(s *layout.Screen, tb pending.Table) {
 			m.What = "running pods"
 		}
 		if u.Kind == collectors.NotCaptured {
-			m.Why, m.Hint = "not in the input", ""
+			m.Why, m.Hint = "the input does not contain that data", ""
 		}
 		missing = append(missing, m)
 	}

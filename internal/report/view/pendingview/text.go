@@ -224,7 +224,10 @@ func instructions(c pending.Change) []string {
 	if step == nil {
 		return []string{layout.Sentence(c.Title)}
 	}
-	sentences := []string{layout.Sentence(step.What)}
+	var sentences []string
+	for _, clause := range part.Split(step.What, "; ") {
+		sentences = append(sentences, layout.Sentence(clause))
+	}
 	add := func(start, rest string) {
 		if rest != "" {
 			sentences = append(sentences, layout.Sentence(start+rest))
@@ -238,11 +241,11 @@ func instructions(c pending.Change) []string {
 		}
 	}
 	add("this restarts ", step.Cost.Restarts)
-	add("this gives up ", step.Cost.GivesUp)
+	add("you lose ", step.Cost.GivesUp)
 	add("", step.Source)
 	if undo := step.Cost.Undo; undo != effect.Needless && undo != effect.Journal {
-		add("to undo it, ", string(undo))
+		add("to undo this step, ", string(undo))
 	}
-	add("fill in ", part.And(step.Line.Blanks))
+	add("in the command, fill in ", part.And(step.Line.Blanks))
 	return sentences
 }

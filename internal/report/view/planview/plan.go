@@ -27,19 +27,21 @@ func Text(s *layout.Screen, conn command.Connection, p *remediate.Plan, verbose 
 	headline(s, p)
 	s.Gap()
 	s.Row("Cluster", describeCluster(p.State))
+	label := "Note"
 	for _, note := range p.Notes {
-		pasteable(s, s.Label("Note"), word(note))
+		pasteable(s, s.Label(label), word(note), p.State)
+		label = ""
 	}
 	if len(p.Steps) == 0 {
 		return s.String()
 	}
 	s.Gap()
 	for i, step := range p.Steps {
-		s.Hang(fmt.Sprintf("%3d. ", i+1), layout.Strong, step.Describe())
-		pasteable(s, detail("Why"), word(step.Why))
-		pasteable(s, detail("Effect"), step.Effect)
+		s.Hang(fmt.Sprintf("%3d. ", i+1), layout.Strong, layout.Capitalize(step.Describe()))
+		pasteable(s, detail("Why"), word(step.Why), p.State)
+		pasteable(s, detail("Effect"), effect(step, p.Steps[:i], verbose), p.State)
 		if verbose || !slices.Contains(needNoUndo, step.Action.Kind) {
-			pasteable(s, detail("Undo"), step.Undo)
+			pasteable(s, detail("Undo"), step.Undo, p.State)
 		}
 		if verbose {
 			s.Raw(detail("By hand") + s.Paint(layout.Code, step.Manual))
@@ -48,7 +50,7 @@ func Text(s *layout.Screen, conn command.Connection, p *remediate.Plan, verbose 
 		}
 	}
 	s.Gap()
-	s.Row("Safety", "Each step starts only if its checks of the cluster pass.")
+	s.Row("Safety", "Before each step, ktriage checks that the cluster can take it.")
 	if !verbose {
 		s.Row("", "-v lists those checks, and the manual command for each step.")
 	}
@@ -78,12 +80,43 @@ func headline(s *layout.Screen, p *remediate.Plan) {
 	if len(p.Steps) == 1 { // this is more exact: the recipe's title describes its default options
 		title = layout.Capitalize(p.Steps[0].Describe())
 	}
-	s.Headline(layout.Strong, "PLAN", title+" ("+checks.Count(len(p.Steps), "step")+")")
+	s.Headline(layout.Strong, "PLAN", title+" ("+checks.Count(len(p.Steps), "step")+duration(p)+")")
+}
+
+// duration estimates how long a defragmentation takes, as ", about 2m". Other plans have steps of unknown length.
+func duration(p *remediate.Plan) string {
+	var total time.Duration
+	for i, step := range p.Steps {
+		if kind := step.Action.Kind; kind != remediate.Defragment && kind != remediate.MoveLeader {
+			return ""
+		}
+		if total += time.Duration(step.Stall); i < len(p.Steps)-1 {
+			total += time.Duration(p.Options.Settle)
+		}
+	}
+	if total > time.Minute {
+		total = total.Round(30 * time.Second)
+	}
+	if total < time.Second {
+		return ""
+	}
+	return ", about " + checks.Span(total.Round(time.Second))
+}
+
+// effect leaves out what an earlier step of the same kind has already said, apart from the first clause.
+func effect(step remediate.Step, earlier []remediate.Step, verbose bool) string {
+	clauses := part.Split(step.Effect, "; ")
+	rest := slices.DeleteFunc(clauses[1:], func(clause string) bool {
+		return !verbose && !strings.Contains(clause, "its node") && slices.ContainsFunc(earlier, func(e remediate.Step) bool {
+			return e.Action.Kind == step.Action.Kind && strings.Contains(e.Effect, "; "+clause)
+		})
+	})
+	return strings.Join(clauses[:1+len(rest)], "; ")
 }
 
 func describeCluster(state remediate.State) string {
 	if len(state.Members) == 0 {
-		return "Its kube-system namespace has the UID " + state.ClusterID + "."
+		return "The cluster's kube-system namespace has the UID " + state.ClusterID + "."
 	}
 	var names []string
 	for _, m := range state.Members {
@@ -96,7 +129,7 @@ func describeCluster(state remediate.State) string {
 			names = append(names, m.Name)
 		}
 	}
-	return "etcd " + state.ClusterID + " consists of " + part.And(names) + "."
+	return "etcd cluster " + state.ClusterID + " has the members " + part.And(names) + "."
 }
 
 // detail returns the lead of a row below a step.
@@ -104,14 +137,33 @@ func detail(label string) string { return fmt.Sprintf("     %-9s", label) }
 
 var endsWithCommand = lazyregexp.New(`^(?:(.*?(?::| run)) )??((?:kubectl|etcdctl|crictl|mv) .*|ktriage fix \S+(?: --.*)?|.* --endpoints=.*)$`)
 
+// sentences turns the clauses that a plan stores into sentences. Names and commands keep their spelling.
+func sentences(text string, leadsToCommand bool, state remediate.State) string {
+	clauses := part.Split(text, "; ")
+	for i, clause := range clauses {
+		first, _, _ := strings.Cut(clause, " ")
+		if _, isMember := state.Member(strings.TrimRight(first, ":,")); !isMember {
+			clause = layout.Capitalize(clause)
+		}
+		if isLast := i == len(clauses)-1; !isLast || !leadsToCommand && !endsInCode().MatchString(clause) {
+			clause = strings.TrimSuffix(clause, ".") + "."
+		}
+		clauses[i] = clause
+	}
+	return strings.Join(clauses, " ")
+}
+
+// A full stop after a flag, a path or a command would be pasted with it.
+var endsInCode = lazyregexp.New(`(?:[ =](?:--|/)\S+|\bktriage (?:fix|doctor)\b[^,]*)$`)
+
 // pasteable wraps a text, but not a command with which it ends.
-func pasteable(s *layout.Screen, lead, text string) {
+func pasteable(s *layout.Screen, lead, text string, state remediate.State) {
 	var command string
 	if m := endsWithCommand().FindStringSubmatch(text); m != nil {
 		text, command = m[1], m[2]
 	}
 	if text != "" {
-		s.Hang(lead, layout.Plain, text)
+		s.Hang(lead, layout.Plain, sentences(text, command != "", state))
 		lead = term.Pad("", term.Columns(lead)+2)
 	}
 	if command != "" {

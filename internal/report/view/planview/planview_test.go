@@ -23,7 +23,7 @@ func TestTheListHasTheStepsOfTheReport(t *testing.T) {
 	}}
 	var out bytes.Buffer
 	WriteRecipes(&out, rep)
-	for _, want := range []string{"Remove --port.", "Run it as root on cp-1.", "it can interrupt what works now", "  " + edit + "\n"} {
+	for _, want := range []string{"Remove --port.", "Run it as root on cp-1.", "because it changes a running system", "  " + edit + "\n"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("it does not say %q:\n%s", want, &out)
 		}
@@ -60,7 +60,7 @@ func TestInternalsNeedVerbose(t *testing.T) {
 	for _, verbose := range []bool{false, true} {
 		got := Text(new(layout.Screen), command.Connection{}, p, verbose)
 		for text, want := range map[string]bool{
-			"PLAN  Defragment etcd, one member at a time (3 steps)\n": true, "half is free": true, "none: revisions are gone": true, undo + "\n": true,
+			"PLAN  Defragment etcd, one member at a time (3 steps)\n": true, "Half is free": true, "None: revisions are gone": true, undo + "\n": true,
 			"free > 0": verbose, "halt": verbose, "cure-reads": verbose, "etcdctl defrag": verbose,
 		} {
 			if strings.Contains(got, text) != want {

@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/answer"
 	"github.com/ktriage/ktriage/internal/report/view/part"
 	"github.com/ktriage/ktriage/internal/report/vitals"
 	"github.com/ktriage/ktriage/internal/ui/layout"
@@ -28,7 +29,7 @@ func Draw(s *layout.Screen, r *report.Report) {
 		return
 	}
 	if missing := unmeasured(r); len(missing) > 0 {
-		s.Row("Unknown", "No metrics were read from "+strings.Join(missing, ", ")+".", layout.Sentence(r.Cluster.Means))
+		s.Row("Unknown", "No metrics were read from "+part.And(missing)+".", layout.Sentence(r.Cluster.Means))
 	}
 	s.Row("Cluster", ClusterName(r.Cluster))
 	s.Row("Sampled", sampling(r))
@@ -47,7 +48,7 @@ func Conclusion(r *report.Report) (checks.Status, string) {
 				return p.Status, excess(v)
 			}
 		}
-		return p.Status, p.Headline()
+		return p.Status, answer.OfProblem(r, p, answer.Brief).Headline
 	case len(r.Vitals) == 0:
 		return checks.Unknown, "No metrics could be read"
 	case len(high) > 0:
