@@ -109,11 +109,11 @@ func (a *app) finishLoadTest(ctx context.Context, out *form, result *maintain.Lo
 	switch {
 	case err != nil && result.KeysLeft:
 		return err
-	case err != nil:
+	case err != nil && errors.Is(ctx.Err(), context.Canceled):
 		a.complain(err)
-		if errors.Is(ctx.Err(), context.Canceled) {
-			return exitCode(ExitUnknown)
-		}
+		return exitCode(ExitUnknown)
+	case err != nil:
+		a.warn(err)
 	}
 	return exitFor(result.Status, checks.Warning.Severity())
 }

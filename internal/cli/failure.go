@@ -31,7 +31,11 @@ func (a *app) finish(cmd *cobra.Command, err error) int {
 		if worksOnEtcd(cmd) {
 			shown.Hint += "\nto reach etcd directly, pass --etcd-endpoints and its certificates"
 		}
-		a.PrintFailure(shown)
+		if code == ExitOK {
+			a.WarnOfFailure(shown)
+		} else {
+			a.PrintFailure(shown)
+		}
 	case err != nil && !errors.As(err, new(exitCode)):
 		a.complain(err)
 	}
@@ -53,15 +57,20 @@ func worksOnEtcd(cmd *cobra.Command) bool {
 }
 
 // complain writes an error, and the hint that goes with it, to standard error.
-func (a *app) complain(err error) {
-	message, hint := err.Error(), usererr.HintOf(err)
+func (a *app) complain(err error) { a.PrintError(a.worded(err)) }
+
+// warn is complain for an error that does not set the exit code.
+func (a *app) warn(err error) { a.PrintWarning(a.worded(err)) }
+
+func (a *app) worded(err error) (message, hint string) {
+	message, hint = err.Error(), usererr.HintOf(err)
 	if user := principal.DeniedIn(message); hint == "" && principal.IsAnonymous(user) {
 		hint = principal.LoginHint
 	}
 	if !usererr.IsUsage(err) {
 		hint = a.Connection.Text(hint)
 	}
-	a.PrintError(message, hint)
+	return message, hint
 }
 
 // isFarEnd reports whether another ktriage started this one over SSH. It does not depend on the flags being valid.

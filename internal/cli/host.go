@@ -66,7 +66,7 @@ error.`,
 				return err
 			}
 			if err != nil {
-				a.complain(err)
+				a.warn(err)
 			}
 			if err := out.draw(a, doc); err != nil {
 				return err

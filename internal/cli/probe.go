@@ -12,9 +12,9 @@ const probeNamespaceUsage = "existing `namespace` for the objects of --probe"
 
 // addProbe adds --probe. It is no setting, so that neither a file nor the environment can make a run write.
 func (f *sourceFlags) addProbe(fs *pflag.FlagSet) {
-	fs.BoolVar(&f.Probe.On, "probe", false, "also write: a ConfigMap, a token, and a canary Deployment with a Service, which are followed and deleted")
+	fs.BoolVar(&f.Probe.On, "probe", false, "also write: a ConfigMap, a token, and a test Deployment with a Service, which are followed and deleted")
 	fs.StringVar(&f.Probe.Namespace, "probe-namespace", "default", probeNamespaceUsage)
-	fs.StringVar(&f.Probe.Image, "probe-image", "", "`image` of the canary, pulled if absent (default: the nodes' pause image, never pulled)")
+	fs.StringVar(&f.Probe.Image, "probe-image", "", "`image` of the test pod, pulled if absent (default: the nodes' pause image, never pulled)")
 	// kubeadm gives its canary a minute, since 15 s failed healthy clusters.
 	fs.DurationVar(&f.Probe.Patience, "probe-timeout", time.Minute, "how long each stage of --probe may take before it has failed")
 }

@@ -29,7 +29,8 @@ when the cluster responds slowly; the display shows the age of the data.
 With --once, or without a terminal, it prints one frame and exits. With
 TERM=dumb it prints one frame after another.
 
-Exit codes: 0; with --once, 3 if no metric could be read.`,
+Exit codes: 0, or 3 without a kubeconfig or a valid login. With --once, also 3
+if no metric could be read.`,
 		Example: `  ktriage top
   ktriage top --context prod --interval 10s
   ktriage top --once

@@ -24,12 +24,22 @@ func (env *Env) PreferDiagnosis(rep *report.Report) {
 func (env *Env) WarnOfAccess(rep *report.Report) {
 	env.PreferDiagnosis(rep)
 	if failure := env.Access.Failure(); failure != nil {
-		env.PrintFailure(*failure)
+		env.WarnOfFailure(*failure)
 		env.Access.Dismiss()
 	}
 }
 
 // PrintFailure writes a failure to standard error, with its lines aligned.
 func (env *Env) PrintFailure(failure access.Failure) {
-	env.PrintError(strings.ReplaceAll(failure.Message, "\n", "\n       "), strings.ReplaceAll(env.Connection.Text(failure.Hint), "\n", "\n      "))
+	env.PrintError(aligned("Error: ", failure.Message), aligned("Hint: ", env.Connection.Text(failure.Hint)))
+}
+
+// WarnOfFailure is PrintFailure for a failure that does not set the exit code.
+func (env *Env) WarnOfFailure(failure access.Failure) {
+	env.PrintWarning(aligned("Warning: ", failure.Message), aligned("Hint: ", env.Connection.Text(failure.Hint)))
+}
+
+// aligned indents the later lines of a text that follows a label.
+func aligned(label, text string) string {
+	return strings.ReplaceAll(text, "\n", "\n"+strings.Repeat(" ", len(label)))
 }

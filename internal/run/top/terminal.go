@@ -40,7 +40,10 @@ func (w *watcher) lines(ctx context.Context, job loop.Job) (err error) {
 	job.Failed = func(err error) { w.Note("%v", err) }
 	job.Round = func(ctx context.Context, o *run.Origin) loop.Step {
 		step := w.step(ctx, o)
-		if ctx.Err() == nil {
+		if w.rounds == 1 {
+			err = w.startFailure()
+		}
+		if ctx.Err() == nil && err == nil {
 			w.tell(w.Now())
 			w.view.Next = time.Time{} // the loop has not set it yet
 			err = w.print()
@@ -80,6 +83,9 @@ func (w *watcher) live(ctx context.Context, tty *os.File, job loop.Job) error {
 		w.loop.Run(ctx, job)
 	}()
 	<-ready
+	if err := w.startFailure(); err != nil {
+		return err
+	}
 	s, err := tui.Open(tty, w.Getenv("TERM"))
 	if err != nil {
 		return fmt.Errorf("open the terminal: %w", err)

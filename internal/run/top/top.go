@@ -10,6 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/rounds"
+	"github.com/ktriage/ktriage/internal/model/access"
 	"github.com/ktriage/ktriage/internal/report/view/board"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/run/loop"
@@ -132,7 +133,21 @@ func (w *watcher) once(ctx context.Context, moments []*run.Origin) error {
 }
 
 func recordedAt(i, n int, at time.Time) string {
-	return fmt.Sprintf("capture %d of %d, taken %s", i, n, at.UTC().Format(time.RFC3339))
+	when := at.UTC().Format(time.DateTime + " MST")
+	if n == 1 {
+		return "captured " + when
+	}
+	return fmt.Sprintf("capture %d of %d, taken %s", i, n, when)
+}
+
+// startFailure says why there will never be anything to watch, or returns nil. An API server that is down is worth watching.
+func (w *watcher) startFailure() error {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if failure := w.Access.Failure(); failure != nil && failure.Kind != access.Unreachable && !w.board.HasNumbers() {
+		return failure
+	}
+	return nil
 }
 
 // print writes the board as lines, whole.

@@ -49,8 +49,17 @@ func (c *Console) Note(format string, args ...any) {
 // PrintError writes why a command failed, and then what to try. The hint may be empty. Neither is wrapped, since
 // they may contain commands.
 func (c *Console) PrintError(message, hint string) {
+	c.printLabelled(layout.Critical, "Error:", message, hint)
+}
+
+// PrintWarning is PrintError for a command that carries on, or that exits with 0.
+func (c *Console) PrintWarning(message, hint string) {
+	c.printLabelled(layout.Warning, "Warning:", message, hint)
+}
+
+func (c *Console) printLabelled(tone layout.Tone, label, message, hint string) {
 	screen := layout.Screen{Color: c.ShowsProgress() && c.Getenv("NO_COLOR") == "" && !c.NoColor}
-	errorLabel, hintLabel := screen.Paint(layout.Critical, "Error:")+" ", screen.Paint(layout.Strong, "Hint:")+" "
+	errorLabel, hintLabel := screen.Paint(tone, label)+" ", screen.Paint(layout.Strong, "Hint:")+" "
 	if c.Relayed {
 		errorLabel, hintLabel = notePrefix, notePrefix+"hint: "
 	}
