@@ -127,6 +127,20 @@ func obstacle(diagnosis *Report, r Run, x *upgrade.Item) Problem {
 	for _, d := range diagnosis.Problems {
 		if d.Check == x.Problem.Check && d.Target.Is(x.Problem.Target) {
 			p.Evidence, p.Remedies, p.Chosen, p.NoRepair, p.Doc = d.Evidence, d.Remedies, d.Chosen, d.NoRepair, d.Doc
+			p.Description = checks.Description{Cause: d.Headline(), Effect: d.Description.Effect}
+			var others []string
+			for _, a := range d.Also {
+				name := diagnosis.TargetName(a.Target)
+				if _, node, ok := strings.Cut(name, " on "); ok && len(others) > 0 && a.Target.Component == d.Target.Component {
+					name = node
+				}
+				if a.Check == d.Check && !slices.Contains(others, name) {
+					others = append(others, name)
+				}
+			}
+			if len(others) > 0 {
+				p.Description.Notes = []checks.Note{{Role: checks.NoteDetail, Text: "this also affects " + checks.List(others, 6)}}
+			}
 		}
 	}
 	return p

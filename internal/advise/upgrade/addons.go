@@ -16,6 +16,7 @@ import (
 	"github.com/ktriage/ktriage/internal/model/kubeadm"
 	"github.com/ktriage/ktriage/internal/model/lifecycle"
 	"github.com/ktriage/ktriage/internal/model/setup/graph"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 // addonPhasesSince is the first kubeadm whose upgrade has add-on phases, and obeys dns.disabled and proxy.disabled.
@@ -88,7 +89,7 @@ func (p *pass) replacedAddon(a addon, workloads []graph.Workload) {
 		p.add(checks.Warning, hop, name, "kubeadm will create %s, which the cluster does not have, unless that add-on is disabled", a.workload).first(disable)
 		return
 	}
-	edited := strings.Join(editedFields(workloads[i].Spec, a.pod), ", ")
+	edited := phrase.And(editedFields(workloads[i].Spec, a.pod))
 	switch {
 	case edited == "":
 	case workloads[i].Idle && a.workload.Kind == "DaemonSet": // kubeadm keeps a Deployment's replicas

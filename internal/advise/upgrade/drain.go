@@ -22,11 +22,11 @@ func (p *pass) drain() {
 			gap = f.Gap
 		case f.Status != checks.Info: // the diagnosis has what is worse
 		case !deadlock:
-			p.add(checks.Warning, now, name, "%s %s", f.Target, f.Sentence()).first(byHand("%s", hookchecks.InterceptsCritical.Remedies[1].Title))
+			p.add(checks.Warning, now, name, "%s %s", subject(f), f.Sentence()).first(byHand("%s", hookchecks.InterceptsCritical.Remedies[1].Title))
 		case p.outlastsDrain(f):
-			p.add(checks.Warning, now, name, "%s: %s", f.Target, f.Sentence()).first(f.Remedies...)
+			p.add(checks.Warning, now, name, "%s", stated(f)).first(f.Remedies...)
 		default:
-			p.add(checks.Critical, now, name, "%s: %s, and one drain can evict them all", f.Target, f.Sentence()).first(f.Remedies...)
+			p.add(checks.Critical, now, name, "%s, and one drain can evict them all", stated(f)).first(f.Remedies...)
 		}
 	}
 	if gap != nil {

@@ -48,12 +48,12 @@ func (p *pass) edits() {
 			case i.program == lifecycle.Etcd:
 				fields = append(fields, "the mount "+dir)
 			default:
-				names = append(names, "the mount "+dir)
+				names = append(names, "the mount "+dir+" (kubeadm removes it)")
 			}
 		}
 		if parts := p.possibleKMSPlugins(i, differences); len(parts) > 0 {
 			p.unseen(now, fmt.Sprintf("%s/%s/kms-plugin", i.program, i.node), "whether encrypted objects stay readable on "+i.node, lack(
-				"look for a kms provider in "+i.flags["encryption-provider-config"]+"; keep what its endpoint needs with extraVolumes or --patches, then suppress this finding",
+				"look for a kms provider in "+i.flags["encryption-provider-config"]+"; keep what its endpoint needs with extraVolumes or --patches",
 				"kubeadm would drop %s, which a KMS plugin may need", strings.Join(parts, " and ")))
 		}
 		flags := rewriteOf(i, differences)
@@ -66,6 +66,8 @@ func (p *pass) edits() {
 				fatal.add(x, i.node)
 			case d.Aspect == sibling.PodFields, d.Aspect == sibling.Probes:
 				fields = append(fields, d.Name)
+			case d.Value == "" && d.Others == "mounted":
+				names = append(names, d.Name+" is not mounted (kubeadm mounts it)")
 			default:
 				names = append(names, d.String())
 			}
@@ -79,12 +81,16 @@ func (p *pass) edits() {
 	}
 	p.unmounted()
 	for x, nodes := range fatal.all {
+		remedy := x.remedy()
+		if slices.ContainsFunc(fatal.keys, x.contradicts) {
+			remedy = patchEachNode
+		}
 		p.add(checks.Critical, now, fmt.Sprintf("%s/%s/%s", x.program, nodes[0], path.Base(strings.TrimLeft(x.setting, "-"))),
-			"kubeadm would start %s on %s %s", x.program, some(nodes), x.outcome).first(x.remedy())
+			"kubeadm would start %s on %s %s", x.program, some(nodes), x.outcome).first(remedy)
 	}
 	for x, nodes := range patched.all {
-		p.add(checks.Warning, now, fmt.Sprintf("%s/%s/pod", x.program, nodes[0]), "kubeadm may overwrite these fields of %s on %s: %s", x.program, some(nodes), x.settings).
-			first(checks.Remedy{Title: "pass what must stay to kubeadm upgrade with --patches", Unless: "kubeadm's extraEnvs or timeouts set it", Risk: checks.Safe})
+		p.add(checks.Warning, now, fmt.Sprintf("%s/%s/pod", x.program, nodes[0]), "kubeadm may overwrite these parts of the pod of %s on %s: %s", x.program, some(nodes), x.settings).
+			first(checks.Remedy{Title: "keep the parts that you need with kubeadm upgrade --patches", Unless: "extraEnvs or timeouts in kubeadm's configuration already set them", Risk: checks.Safe})
 	}
 	for x, nodes := range others.all {
 		p.overwritten(x, nodes)
@@ -98,12 +104,12 @@ func (p *pass) edits() {
 }
 
 func (p *pass) overwritten(x overwrite, nodes []string) {
-	keep := editStored(x.program, "store the values that you want in kubeadm's extraArgs, except those that a later release rejects, and their files in extraVolumes")
+	keep := editStored(x.program, "store the flags that you want to keep in kubeadm's extraArgs, and their files in extraVolumes; leave out flags that a later release rejects")
 	if x.program == lifecycle.Etcd { // it has no extraVolumes
-		keep.Title = "store the values that you want in etcd.local.extraArgs"
+		keep.Title = "store the values that you want to keep in etcd.local.extraArgs"
 	}
-	if keep.Unless = "you pass it to kubeadm upgrade with --patches"; x.program == lifecycle.Kubelet {
-		keep.Title = "store the values that you want in " + storeOf(x.program) + ", which all nodes share"
+	if keep.Unless = patched; x.program == lifecycle.Kubelet {
+		keep.Title = "store the values that you want to keep in " + storeOf(x.program) + ", which all nodes share"
 	}
 	p.add(checks.Warning, now, fmt.Sprintf("%s/%s", x.program, nodes[0]),
 		"kubeadm will overwrite what differs from its stored configuration in %s on %s: %s", x.program, some(nodes), x.settings).first(keep)

@@ -130,7 +130,7 @@ func (p *pass) etcdPath(v lifecycle.EtcdVersion, nodes []string) {
 				status = checks.Critical
 			}
 			p.add(status, hop, name, "%s: etcd's upgrade guide requires %s first", what, floor).
-				first(byHand("just before this hop, save a snapshot, then upgrade etcd to %s or a later patch, one member at a time", floor))
+				first(byHand("just before this upgrade, save a snapshot, then upgrade etcd to %s or a later patch, one member at a time", floor))
 		}
 		v, verb = next, "will be"
 	}
@@ -184,5 +184,5 @@ func (p *pass) snapshot() {
 	}
 	save := topology.BackupUnseen.Remedies[0]
 	save.Unless = "you have one"
-	p.add(checks.Warning, now, "", "no etcd snapshot is known to be from the last 24h: %s", why).first(save)
+	p.add(checks.Warning, now, "", "ktriage knows of no etcd snapshot from the last 24h; %s", why).first(save)
 }

@@ -87,6 +87,7 @@ func (p *pass) proxyGates() (out []refusal) {
 		return nil
 	}
 	configs, gap := each(p, defaults.Configs)
+	gap = cmp.Or(p.proxyConfigGap(), gap)
 	for _, a := range configs {
 		var config struct{ FeatureGates map[string]bool }
 		if a.Target.Name != string(lifecycle.Proxy) {
@@ -102,5 +103,21 @@ func (p *pass) proxyGates() (out []refusal) {
 		return p.refusedGates(gates)
 	}
 	p.unseen(now, string(lifecycle.Proxy), "the feature gates of kube-proxy", cmp.Or(gap, lack("", "not seen")))
+	return nil
+}
+
+// proxyConfigGap says why kube-proxy's own ConfigMap could not be read. The first gap of all may be that of another add-on.
+func (p *pass) proxyConfigGap() *collectors.Gap {
+	for _, s := range p.Views {
+		if !s.Has(defaults.Configs) {
+			continue
+		}
+		all, _ := defaults.Configs.Answers(s)
+		for _, a := range all {
+			if a.Target.Name == string(lifecycle.Proxy) && a.Gap != nil {
+				return a.Gap
+			}
+		}
+	}
 	return nil
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/lifecycle"
 	"github.com/ktriage/ktriage/internal/model/setup"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 // restartChecks warn of a component that works only until it restarts, or whose manifest is not the one in effect.
@@ -25,7 +26,7 @@ func failsOnRestart(f checks.Finding) bool {
 	return f.Status.Bad() && (f.Has(setup.Unloaded) || slices.ContainsFunc(restartChecks, func(c *checks.Check) bool { return c.ID == f.Check }))
 }
 
-var seeDiagnosis = checks.Remedy{Title: "read the diagnosis: repeat this command without --upgrade-to", Risk: checks.ReadOnly}
+var seeDiagnosis = checks.Remedy{Title: "repeat this command without --upgrade-to, to see the diagnosis", Risk: checks.ReadOnly}
 
 func (p *pass) health() {
 	var blocking, lesser []checks.Finding
@@ -36,11 +37,13 @@ func (p *pass) health() {
 			continue
 		}
 		blocking = append(blocking, problem.Findings()...)
-		where := []string{root.Target.String()}
+		where := []string{subject(root)}
 		for _, f := range problem.Siblings {
-			where = append(where, f.Target.String())
+			if !slices.Contains(where, subject(f)) {
+				where = append(where, subject(f))
+			}
 		}
-		p.add(checks.Critical, now, string(root.Check)+"/"+where[0], "%s: %s", some(where), root.Sentence()).
+		p.add(checks.Critical, now, string(root.Check)+"/"+root.Target.String(), "%s: %s", some(where), root.Sentence()).
 			Problem = diagnose.Hop{Check: root.Check, Target: root.Target}
 	}
 	p.functions(blocking)
@@ -48,11 +51,11 @@ func (p *pass) health() {
 		p.replicas()
 	}
 	if len(lesser) > 0 {
-		p.add(checks.Warning, now, "problems", "the diagnosis has %s, first %s: %s", checks.Count(len(lesser), "warning"), lesser[0].Target, lesser[0].Sentence()).
+		p.add(checks.Warning, now, "problems", "the diagnosis has %s; %s", checks.Count(len(lesser), "warning"), stated(lesser[0])).
 			first(seeDiagnosis)
 	}
 	if unknown := p.Diagnosis.Unknown; len(unknown) > 0 {
-		p.unseen(now, "diagnosis", checks.Count(len(unknown), "finding")+" of the diagnosis, first "+string(unknown[0].Check),
+		p.unseen(now, "diagnosis", checks.Count(len(unknown), "part")+" of the diagnosis, starting with "+string(unknown[0].Check),
 			unknown[0].Gap.With(cmp.Or(unknown[0].Gap.Remedy, seeDiagnosis.Title)))
 	}
 	if nodes := p.without(lifecycle.APIServer, func(i instance) bool { return i.Host != nil }); len(nodes) > 0 && !p.kind.Managed() {
@@ -76,7 +79,7 @@ func (p *pass) functions(blocking []checks.Finding) {
 			return x.Check == f.Evidence[0].Check && x.Target.Is(f.Evidence[0].Target)
 		})
 		if f.State.Bad() && !reported {
-			p.add(status, now, string(f.Name), "the function %q %s: %s", f.Name.Label(), verb, f.Summary).first(seeDiagnosis)
+			p.add(status, now, string(f.Name), "the function %q %s; %s", f.Name.Label(), verb, f.Summary).first(seeDiagnosis)
 		}
 		if f.State != function.Unknown || f.Name == function.Redundancy {
 			continue
@@ -85,7 +88,7 @@ func (p *pass) functions(blocking []checks.Finding) {
 		case why != "":
 			p.skipPart(string(f.Name), "the function %q is not checked: %s", f.Name.Label(), why)
 		case f.Name == function.DNS && assumedDNS != "": // a broken kube-dns looks the same
-			p.add(checks.Warning, now, string(f.Name), "cluster DNS was not seen to work: %s, but nothing confirms that the provider runs it", assumedDNS).
+			p.add(checks.Warning, now, string(f.Name), "cluster DNS could not be tested; %s, but nothing confirms that the provider runs it", assumedDNS).
 				first(checks.Remedy{Title: "resolve kubernetes.default in a pod of the cluster", Risk: checks.ReadOnly})
 		case slices.Contains(needWork, f.Name):
 			idle = append(idle, f.Name.Label())
@@ -100,12 +103,12 @@ func (p *pass) functions(blocking []checks.Finding) {
 	if len(unexercised) > 0 {
 		unexercised = append(unexercised, idle...)
 	} else if len(idle) > 0 { // as on any quiet cluster; their components were checked
-		p.add(checks.Warning, now, "functions", "functions that were not exercised: %s", strings.Join(idle, ", ")).
+		p.add(checks.Warning, now, "functions", "the cluster was idle, so ktriage could not test these functions: %s", phrase.And(idle)).
 			first(checks.Remedy{Title: "repeat this check " + where + ", with --probe", Risk: checks.Safe})
 	}
 	if len(unexercised) > 0 {
 		p.unseen(now, "functions", "whether everything works",
-			lack("run "+where+", with --probe; ktriage doctor -v says what was not tested, and why", "%s", strings.Join(unexercised, ", ")))
+			lack("repeat this command "+where+", with --probe", "this run could not test these functions: %s", phrase.And(unexercised)))
 	}
 }
 

@@ -23,12 +23,27 @@ type loss struct {
 	change           string // to kubeadm's stored configuration; empty if only a patch can keep the edit
 }
 
+const (
+	cannotSeePatches = "ktriage cannot see patches, so it reports this until you add a suppression to its configuration"
+	patched          = "you use kubeadm upgrade --patches instead, which ktriage cannot see"
+)
+
+// patchEachNode is for a setting that kubeadm's configuration cannot hold, because all nodes share that.
+var patchEachNode = checks.Remedy{
+	Title: "keep each node's own value with kubeadm upgrade --patches, because the nodes differ; " + cannotSeePatches, Risk: checks.Safe,
+}
+
+// contradicts reports whether two losses need different values for one setting of the stored configuration.
+func (x loss) contradicts(other loss) bool {
+	return x.program == other.program && x.setting == other.setting && x.outcome != other.outcome
+}
+
 func (x loss) remedy() checks.Remedy {
 	if x.change == "" {
-		return checks.Remedy{Title: "pass it to kubeadm upgrade with --patches, and suppress this finding", Risk: checks.Safe}
+		return checks.Remedy{Title: "keep the setting with kubeadm upgrade --patches; " + cannotSeePatches, Risk: checks.Safe}
 	}
 	r := editStored(x.program, x.change)
-	r.Unless = "you pass it to kubeadm upgrade with --patches (then suppress this finding)"
+	r.Unless = patched
 	return r
 }
 
@@ -37,14 +52,17 @@ func (p *pass) lossOf(i instance, d sibling.Difference, r rewrite) (loss, bool) 
 		return x, true
 	}
 	x := loss{i.program, d.Name, "on stale or empty data: " + d.String(),
-		"store its present value: --etcd-servers and its TLS files under etcd.external, another flag in extraArgs"}
+		"store the present value of " + d.Name + " in apiServer.extraArgs"}
+	if d.Name == "--etcd-servers" {
+		x.change = "store the present --etcd-servers and their TLS files under etcd.external"
+	}
 	if i.program == lifecycle.Etcd {
-		x.change = "set etcd.local.dataDir to the data's directory on the host; if the nodes differ, or for a WAL directory, only a patch will do"
+		x.change = "set etcd.local.dataDir to the data's directory on the host; use a patch for a WAL directory, or if the path differs between nodes"
 	}
 	if d.Name != "--quota-backend-bytes" {
 		return x, p.locatesData(i, d)
 	}
-	x.outcome, x.change = "with a database near or above its quota: "+d.String(), "store its present value in etcd.local.extraArgs"
+	x.outcome, x.change = "with a database near or above its quota: "+d.String(), "store the present quota in etcd.local.extraArgs"
 	quota, _ := strconv.ParseInt(d.Others, 10, 64) // 0, the default, if it is not set
 	sizes, gap := each(p, etcd.DB)
 	for _, a := range sizes {
@@ -86,8 +104,8 @@ func (p *pass) unmounted() {
 		flags := p.Stored.Config.ExtraArgs(string(program))
 		for _, name := range slices.Sorted(maps.Keys(flags)) {
 			if file := flags[name]; host.IsInputFile(name, file) && p.lacksMount(program, file) {
-				mount := editStored(program, "mount it through extraVolumes, or remove the flag if no manifest has it")
-				mount.Unless = "--patches mounts it (then suppress this finding)"
+				mount := editStored(program, "mount the file through extraVolumes, or remove the flag if no manifest has it")
+				mount.Unless = patched
 				p.add(checks.Critical, now, string(program)+"/"+name,
 					"kubeadm would start %s with --%s=%s from its extraArgs, but no extraVolumes entry mounts that file", program, name, file).first(mount)
 			}

@@ -28,7 +28,7 @@ func (p *pass) nodes() {
 	p.staticPods()
 	// Edits is nil without root, and in the captures of earlier releases, whose manifests have no References.
 	if nodes := p.without(lifecycle.Kubelet, func(i instance) bool { return i.Host != nil && i.Host.Edits != nil }); len(nodes) > 0 {
-		p.unseen(now, "hosts", "cgroup version and static pods", p.notSeenOn(nodes))
+		p.unseen(now, "hosts", "the cgroup version and static pods", p.notSeenOn(nodes))
 	}
 }
 

@@ -127,12 +127,12 @@ func (p *pass) statefulLoss(i instance, d sibling.Difference, r rewrite) (loss, 
 		for _, flag := range slices.Sorted(maps.Keys(i.flags)) {
 			dependents, file := dependentsOf(i.program, flag), i.flags[flag]
 			if dependents != "" && path.IsAbs(file) && i.Manifest != nil && mountpath.Covered([]string{d.Value}, i.Manifest.OnHost(file)) {
-				return lossFor(dependents, "store that directory in extraVolumes or certificatesDir, or copy its files to "+d.Others+" and suppress this finding")
+				return lossFor(dependents, "store that directory in extraVolumes or certificatesDir, or copy its files to "+d.Others+"; ktriage cannot see such a copy, so it reports this until you add a suppression to its configuration")
 			}
 		}
 	case sibling.KubeletConfig:
 		if d.Name == "authentication.x509.clientCAFile" && d.Value != "" && i.flags["client-ca-file"] == "" {
-			return lossFor("issued certificates", "store its present value in "+storeOf(i.program)+", which all nodes share")
+			return lossFor("issued certificates", "store the present value of "+d.Name+" in "+storeOf(i.program)+", which all nodes share")
 		}
 	case sibling.PodFields:
 		if d.Name == "sidecars" && isKMSPlugin(i, d.Value) {
@@ -184,6 +184,9 @@ func (p *pass) howToKeep(program lifecycle.Program, flag, value string) string {
 	}
 	for file := range strings.SplitSeq(value, ",") {
 		if program != lifecycle.Etcd && path.IsAbs(file) && p.lacksMount(program, file) {
+			if file == value {
+				file = "that file"
+			}
 			change += fmt.Sprintf(", and mount %s through %s.extraVolumes", file, field)
 		}
 	}

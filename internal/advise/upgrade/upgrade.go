@@ -192,3 +192,16 @@ func (g *groups[K]) all(yield func(K, []string) bool) {
 }
 
 func some(names []string) string { return checks.List(names, 7) }
+
+// subject names what a finding of the diagnosis is about.
+func subject(f checks.Finding) string {
+	return cmp.Or(f.Described().Subject.String(), f.Target.String())
+}
+
+// stated is a finding's summary with its subject.
+func stated(f checks.Finding) string {
+	if d := f.Described(); d.Predicate {
+		return d.Sentence()
+	}
+	return subject(f) + ": " + f.Sentence()
+}

@@ -138,7 +138,7 @@ func (p *pass) skew(program lifecycle.Program, l listing[listed]) {
 		switch hop, tooOld := p.firstHop(func(hop int) bool { return minor < oldest(hop) }); {
 		case minor == 0:
 			p.unseen(now, string(program)+"/version", "the version of "+string(program),
-				lack("run "+string(program)+" --version there", "not seen on %s", some(where)))
+				lack("run "+string(program)+" --version on its nodes", "not seen on %s", some(where)))
 		case minor > p.Hops[0]:
 			p.add(checks.Critical, now, name, "%s, newer than an API server of 1.%d", what, p.Hops[0]).
 				first(byHand("replace it with the API server's version"))

@@ -17,7 +17,7 @@ import (
 func Write(w io.Writer, r *report.Report, o Options) error {
 	s, a := o.screen(), answer.Of(r, o.depth())
 	if r.Upgrade != nil {
-		showUpgrade(s, r)
+		showUpgrade(s, r, o.Verbose || o.Full)
 		paragraphs(s, a.Rows, []answer.Topic{answer.Ignored})
 		if s.Gap(); o.Verbose {
 			findings(s, r)

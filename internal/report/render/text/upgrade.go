@@ -1,7 +1,6 @@
 package text
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,11 +8,12 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/view/part"
+	"github.com/ktriage/ktriage/internal/report/view/vitalsview"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 
 // showUpgrade adds the verdict on an upgrade. Every blocker must be fixed, so none is folded away.
-func showUpgrade(s *layout.Screen, r *report.Report) {
+func showUpgrade(s *layout.Screen, r *report.Report, verbose bool) {
 	s.Headline(part.Tone(r.Status), strings.ToUpper(string(r.Upgrade.Result)), upgradeConclusion(r))
 	hops := r.Upgrade.Hops
 	if len(hops) > 1 {
@@ -26,13 +26,8 @@ func showUpgrade(s *layout.Screen, r *report.Report) {
 			s.Gap()
 			s.Text(layout.Strong, "Before the upgrade to "+hop.To)
 		}
-		for _, p := range problems {
-			label := "WARNING"
-			if p.Status == checks.Critical {
-				label = "BLOCKER"
-			}
-			part.Entry(s, part.Tone(p.Status), label, p.Summary)
-			part.Repair(s, p)
+		for _, group := range groupObstacles(problems) {
+			showObstacles(s, group, verbose)
 		}
 	}
 	showUpgradeLimits(s, r)
@@ -41,7 +36,7 @@ func showUpgrade(s *layout.Screen, r *report.Report) {
 	if r.Source == "live" || r.Source == "node" {
 		source = "checked live"
 	}
-	s.Text(layout.Faint, cmp.Or(strings.TrimSpace(r.Cluster.Name+" "+r.Cluster.Version), "Cluster")+", "+source)
+	s.Text(layout.Faint, "Cluster "+vitalsview.ClusterName(r.Cluster)+", "+source)
 }
 
 func upgradeConclusion(r *report.Report) string {
@@ -82,12 +77,24 @@ func hopProblems(r *report.Report, hop report.UpgradeHop) (problems []report.Pro
 	return problems
 }
 
+// unchecked words the summary of an unknown result, which has the form "what: why".
+func unchecked(summary string) string {
+	what, why, ok := strings.Cut(summary, ": ")
+	if !ok {
+		return layout.Sentence(summary)
+	}
+	if where, ok := strings.CutPrefix(why, "not seen"); ok && (where == "" || strings.HasPrefix(where, " on ")) {
+		return "ktriage could not check " + what + where + "."
+	}
+	return "ktriage could not check " + what + ". " + strings.Join(clauseSentences(part.Reason(why)), " ")
+}
+
 // showUpgradeLimits lists what the verdict does not cover.
 func showUpgradeLimits(s *layout.Screen, r *report.Report) {
 	for _, lack := range r.Lacks() {
 		var unknown []string
 		for _, f := range lack.Findings {
-			unknown = append(unknown, layout.Sentence(f.Summary))
+			unknown = append(unknown, unchecked(f.Summary))
 		}
 		s.Gap()
 		s.Row("Unknown", unknown...)
@@ -103,5 +110,8 @@ func showUpgradeLimits(s *layout.Screen, r *report.Report) {
 		}
 	}
 	s.Gap()
+	for i, clause := range skipped {
+		skipped[i] = strings.Join(clauseSentences(clause), " ")
+	}
 	s.Row("Skipped", skipped...)
 }
