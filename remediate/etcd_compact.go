@@ -157,16 +157,16 @@ func (p *planner) compact(keep time.Duration, why string) error {
 func (p *planner) compactTo(rev int64, notBefore time.Time, keep time.Duration, why string) {
 	leader, _ := p.State.Member(p.State.Leader)
 	args := map[string]string{ArgRevision: strconv.FormatInt(rev, 10)}
-	effect := "watches and paged lists that began before this revision get 410 Gone and must relist: all that are open now"
+	effect := "all watches and paged lists that are open now get 410 Gone, and their clients must relist"
 	if keep > 0 {
 		args[ArgNotBefore] = notBefore.UTC().Format(time.RFC3339Nano)
-		effect = fmt.Sprintf("watches and paged lists that began %s before the step or earlier, and have seen nothing since, must relist; API servers keep no more themselves", checks.Span(keep))
+		effect = fmt.Sprintf("watches and paged lists that began %s before the step or earlier, and have seen nothing since, must relist; the API servers keep no longer a history themselves", checks.Span(keep))
 	}
 	p.add(Step{
 		Action: Action{Kind: Compact, Target: etcd.Cluster, Args: args},
 		Why:    why,
 		Effect: effect,
 		Manual: p.etcdctl(leader.Name).command("compact", args[ArgRevision], "--physical", longTimeout),
-		Undo:   "none: compacted revisions are gone; current data is untouched",
+		Undo:   "compacted revisions cannot be brought back; the current data is not changed",
 	})
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/leases"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 // Defrag gives free pages of the database files back to the disk.
@@ -33,9 +34,9 @@ func planDefrag(p *planner) error {
 		}
 	}
 	if p.Options.SnapshotAt.IsZero() {
-		p.note("no snapshot is known here; ktriage fix etcd-snapshot makes one")
+		p.note("no snapshot is known on this machine; to save one first, run: ktriage fix etcd-snapshot")
 	} else {
-		p.note("the last snapshot known here is %s old", checks.Span(p.snap.At.Sub(p.Options.SnapshotAt)))
+		p.note("the last snapshot known on this machine is %s old", checks.Span(p.snap.At.Sub(p.Options.SnapshotAt)))
 	}
 	upkeep, gap := etcd.UpkeepKeys.One(p.snap)
 	if gap != nil && !p.preview {
@@ -81,11 +82,13 @@ func (p *planner) defragment(chosen []MemberState, why string) error {
 	members, _ := etcd.Members.One(p.snap)
 	held, _ := leases.Leases.One(p.snap)
 	done := ""
+	var unchecked []string // members whose disk cannot be seen
+	var needed int64
 	for _, m := range chosen {
 		db, _ := etcd.DB.Of(p.snap, target(m.Name))
 		s := Step{
 			Action: Action{Kind: Defragment, Target: target(m.Name)},
-			Why:    fmt.Sprintf("%s of its %s are free pages; %s", checks.Bytes(db.Free()), checks.Bytes(db.Size), why),
+			Why:    fmt.Sprintf("this shrinks its database from %s to about %s; %s", checks.Bytes(db.Size), checks.Bytes(db.Size-db.Free()), why),
 			Stall:  Duration(p.gate.stall(p.status(m.Name))),
 			Size:   p.status(m.Name).DBSize,
 			Manual: p.etcdctl(m.Name).command("defrag", longTimeout),
@@ -93,7 +96,7 @@ func (p *planner) defragment(chosen []MemberState, why string) error {
 		}
 		switch {
 		case m.Name != p.State.Leader:
-			s.Effect = fmt.Sprintf("%s blocks for about %s: an API server using only this member stalls; writes through other members continue", m.Name, about(time.Duration(s.Stall)))
+			s.Effect = fmt.Sprintf("%s blocks for about %s; an API server that uses only the blocked member waits; writes through the other members continue", m.Name, about(time.Duration(s.Stall)))
 		case len(p.State.Members) == 1:
 			s.Action.Args = map[string]string{ArgInPlace: "true"}
 			s.Effect = fmt.Sprintf("all of etcd blocks for about %s", about(time.Duration(s.Stall)))
@@ -102,17 +105,22 @@ func (p *planner) defragment(chosen []MemberState, why string) error {
 			if err != nil {
 				return err
 			}
-			p.move(to, "so that "+m.Name+" can be defragmented without holding up all writes")
-			s.Effect = fmt.Sprintf("%s, by then a follower, blocks for about %s", m.Name, about(time.Duration(s.Stall)))
+			p.move(to, "defragmenting the leader would hold up all writes")
+			s.Effect = fmt.Sprintf("%s blocks for about %s, but is a follower by then", m.Name, about(time.Duration(s.Stall)))
 		}
 		if leaders := colocatedLeaders(members, held, m.Name); len(leaders) > 0 {
-			s.Effect += fmt.Sprintf("; the leaders on its node (%s) exit if the pause exceeds %s", checks.List(leaders, 3), DefaultMaxStall)
+			s.Effect += fmt.Sprintf("; if that takes over %s, the active %s on its node can lose the leader election and restart", DefaultMaxStall, phrase.And(leaders))
 		}
 		if disk, gap := etcd.DataDisk.Of(p.snap, target(m.Name)); gap != nil || disk.Assumed {
-			p.note("free disk space on %s is not checked from here: the copy needs up to %s", m.Name, checks.Bytes(int64(diskMargin*float64(db.InUse))))
+			unchecked, needed = append(unchecked, m.Name), max(needed, int64(diskMargin*float64(db.InUse)))
 		}
 		p.add(s)
 		done = cmp.Or(done, m.Name)
+	}
+	if len(unchecked) > 0 {
+		slices.Sort(unchecked)
+		p.note("ktriage cannot check the free disk space on %s from here; a defragmentation needs up to %s for a copy of the database",
+			phrase.And(unchecked), checks.Bytes(needed))
 	}
 	return nil
 }
@@ -128,8 +136,8 @@ func (p *planner) move(to, why string) {
 		// A follower's message that reaches the old leader meanwhile is dropped, and
 		// nobody tells the follower (raft, ErrProposalDropped). What it waits for is
 		// ServerConfig.ReqTimeout, 5 s and two election timeouts.
-		Effect: "writes pause for the leadership transfer, usually well under a second. An in-flight write may be " +
-			"dropped: its client gets an error after etcd's request timeout, 7s by default",
+		Effect: "writes pause, usually for well under a second; a write in flight may fail " +
+			"after etcd's request timeout, which is 7s by default",
 		Manual: p.etcdctl(from.Name).command("move-leader", t.ID),
 		Undo:   p.etcdctl(to).command("move-leader", from.ID),
 	})

@@ -42,13 +42,13 @@ func planNoSpace(p *planner) error {
 	}
 	if p.Options.NoSnapshot {
 		p.note("no snapshot is saved first, as requested")
-	} else if err := p.snapshot("the state before anything is done"); err != nil {
+	} else if err := p.snapshot("this keeps a copy of the data before anything is changed"); err != nil {
 		return err
 	}
-	if err := p.compact(0, "NOSPACE is raised: writes are rejected, so no client needs the history to catch up"); err != nil {
+	if err := p.compact(0, "old revisions take space, and no client needs them while etcd rejects writes"); err != nil {
 		return err
 	}
-	if err := p.defragment(p.up(), "compaction frees more"); err != nil {
+	if err := p.defragment(p.up(), "the compaction can make it smaller still"); err != nil {
 		return err
 	}
 	ctl, probe := p.etcdctl(p.State.Leader), etcd.UpkeepPrefix+"probe"
@@ -59,25 +59,25 @@ func planNoSpace(p *planner) error {
 		}
 	}
 	for _, name := range who {
-		id, why := name, "it raised NOSPACE" // of one that is no member any more, the name is its ID
+		id, why := name, name+" raised NOSPACE" // of one that is no member any more, the name is its ID
 		if m, ok := p.State.Member(name); ok {
 			id = m.ID
 		}
 		if !slices.Contains(raised, name) {
-			why = "it may have raised NOSPACE meanwhile"
+			why = name + " may raise NOSPACE before this step"
 		}
 		p.add(Step{
 			Action: Action{Kind: Disarm, Target: target(name), Args: map[string]string{ArgAlarm: etcd.NoSpace, ArgMemberID: id}},
 			Why:    why,
-			Effect: "when the last is disarmed, writes are accepted again",
+			Effect: "etcd accepts writes again once every member's alarm is disarmed",
 			Manual: ctl.command("alarm", "disarm") + "   # disarms every alarm, including CORRUPT",
 			Undo:   "not needed: etcd raises the alarm again if it runs out of space",
 		})
 	}
 	p.add(Step{
 		Action: Action{Kind: VerifyWrite, Target: etcd.Cluster},
-		Why:    "verify that writes succeed",
-		Effect: "none: the key is ktriage's own",
+		Why:    "this verifies that writes succeed",
+		Effect: "only a test key of ktriage is written",
 		Manual: ctl.command("put", probe, "x") + " && " + ctl.command("del", probe),
 		Undo:   "the key is deleted at once",
 	})

@@ -52,7 +52,7 @@ func (p *planner) snapshot(why string) error {
 			args = map[string]string{ArgNodeFile: p.etcdctl(m.Name).nodeFile(p.Options.File)}
 			p.note("the snapshot takes %s on the data disk of %s, whose free space is not checked", checks.Bytes(size), m.Name)
 			p.note("if the etcd image has no sha256sum, as on kubeadm, it is verified only up to 1 GiB, by a brief copy in the container's /tmp")
-			p.note("move it out of the data directory and off the node afterwards")
+			p.note("move the snapshot out of the data directory and off the node afterwards")
 		}
 		p.noteOwnBackup()
 		p.add(Step{

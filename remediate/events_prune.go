@@ -94,7 +94,7 @@ func planEventsPrune(p *planner) error {
 	if t.Old == 0 {
 		return nil
 	}
-	p.note("each is written to %s before it is deleted", p.saved("events", "pruned"))
+	p.note("each Event is written to %s before it is deleted", p.saved("events", "pruned"))
 	p.note("events.k8s.io/v1 shows the same objects: they are gone from both")
 	if alarms, _ := etcd.RaisedAlarms.One(p.snap); len(alarms.Raised) > 0 {
 		p.note("deleting frees no space by itself: afterwards run ktriage fix etcd-nospace")

@@ -88,7 +88,7 @@ func TestPlanNamesTheDisksThatItCannotSee(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if notes := strings.Join(p.Notes, "\n"); !strings.Contains(notes, "space on cp-3 is not checked") || strings.Contains(notes, "cp-2") {
+	if notes := strings.Join(p.Notes, "\n"); !strings.Contains(notes, "free disk space on cp-1 and cp-3 from here") || strings.Contains(notes, "cp-2") {
 		t.Errorf("got %s", notes)
 	}
 }

@@ -74,14 +74,14 @@ func (p *planner) handOver(l leadership) {
 		Action: Action{Kind: HandOver, Target: lease.Target(), Args: map[string]string{ArgHolder: lease.Holder, ArgSeconds: "0", ArgSaved: p.saved("lease", lease.Name)}},
 		Why:    fmt.Sprintf("%s hangs: %s; %s", l.holder(), l.why, l.standby),
 		Stall:  Duration(l.retry),
-		Effect: fmt.Sprintf("the lease is free, and a standby replica takes it at its next try, within %s; until then nobody leads, as in effect nobody does now", checks.Seconds(l.retry.Seconds())),
+		Effect: fmt.Sprintf("the lease is free, and a standby replica takes it at its next try, within %s; until then there is no leader, which is no worse than a hung one", checks.Seconds(l.retry.Seconds())),
 		Manual: fmt.Sprintf(`kubectl -n %s patch lease %s --type=merge -p '{"spec":{"holderIdentity":"","leaseDurationSeconds":1}}'`, lease.Namespace, lease.Name),
 		Undo:   "not needed, any instance may lead; to fail over again, run on the new leader's node: " + p.stopContainer(role),
 	}
 	if l.how == idle {
 		s.Action.Args[ArgSeconds] = strconv.Itoa(int(lease.Duration / time.Second))
 		s.Stall = Duration((lease.Duration + 2*l.retry).Round(time.Second))
-		s.Effect = fmt.Sprintf("the lease is held for nobody for %s. The hung leader would reacquire a free lease, but exits within that time; then a standby replica takes it. Nobody leads for about %s, as in effect nobody does now",
+		s.Effect = fmt.Sprintf("ktriage blocks the lease for %s. The hung leader would reacquire a free lease, but exits within that time; then a standby replica takes it. There is no leader for about %s, which is no worse than a hung one",
 			checks.Span(lease.Duration), s.Stall)
 		s.Manual = fmt.Sprintf(`kubectl -n %s patch lease %s --type=merge -p '{"spec":{"holderIdentity":"nobody"}}'   # or on its node: %s`, lease.Namespace, lease.Name, p.stopContainer(role))
 	} else if left := lease.Duration - lease.Age(l.look.At); left > 0 {

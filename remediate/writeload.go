@@ -163,7 +163,7 @@ func WhyNot(fs []checks.Finding) []string {
 			ids = append(ids, string(f.Check))
 		}
 		first := unknown[t][0]
-		out = append(out, fmt.Sprintf("%s: not known is %s: %s: %s", t, checks.List(ids, 3), first.Gap.Reason, first.Summary))
+		out = append(out, fmt.Sprintf("%s: could not check %s (%s: %s)", t, checks.List(ids, 3), first.Gap.Reason, first.Summary))
 	}
 	return out
 }

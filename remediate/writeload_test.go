@@ -106,7 +106,7 @@ func TestWhyNot(t *testing.T) {
 		{"a warning", []checks.Finding{f("a", checks.OK, "m1"), f("b", checks.Warning, "m1")}, "b is warning on etcd/m1: because"},
 		{"how its pods were started is not known", []checks.Finding{f("a", checks.OK, "m1"), f("etcd-shared-with-others", checks.Unknown, "m1")}, ""},
 		{"its pods were started differently", []checks.Finding{f("etcd-shared-with-others", checks.Warning, "m1")}, "etcd-shared-with-others is warning"},
-		{"unknown", []checks.Finding{f("a", checks.OK, "m1"), f("b", checks.Unknown, "m2"), f("c", checks.Unknown, "m2")}, "etcd/m2: not known is b, c: timeout: because"},
+		{"unknown", []checks.Finding{f("a", checks.OK, "m1"), f("b", checks.Unknown, "m2"), f("c", checks.Unknown, "m2")}, "etcd/m2: could not check b and c (timeout: because)"},
 	} {
 		got := strings.Join(WhyNot(tc.fs), "; ")
 		if got != tc.want && (tc.want == "" || !strings.Contains(got, tc.want)) {

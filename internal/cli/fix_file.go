@@ -20,8 +20,8 @@ Run it as root on the node, or add --ssh to edit nodes one at a time. The
 previous content is restored if the instance does not become healthy, if
 something that worked stops working, or on Ctrl-C.
 
-The functions that the edit can break are exercised before and after it, which
-may create a temporary ConfigMap and Deployment. If one cannot be exercised,
+The functions that the edit can break are tested before and after it, which
+may create a temporary ConfigMap and Deployment. If one cannot be tested,
 the edit is kept as "not verified", and --ssh asks before the next node.
 
 ` + editExitCodes

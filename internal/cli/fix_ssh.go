@@ -23,7 +23,7 @@ func (f *editFlags) addNodes(fs *pflag.FlagSet) {
 	fs.BoolVar(&f.opts.AllowSmall, "allow-single-member", false, "restart a healthy etcd member with fewer than three voting members; all clients pause")
 	fs.BoolVar(&f.continueUnverified, "continue-unverified", false, "with --ssh, go on to the next host after a change that could not be verified")
 	_ = fs.SetAnnotation("continue-unverified", notASetting, []string{"true"})
-	fs.Func("skip-exercise", "do not run the exercises with these `names`, as for an edit that is meant to stop one; it then ends as not verified", f.addSkipped)
+	fs.Func("skip-exercise", "skip the tests with these `names`, which the preview lists; the edit then ends as not verified", f.addSkipped)
 	_ = fs.SetAnnotation("skip-exercise", notASetting, []string{"true"})
 	fs.StringVar(&f.peer, remoteedit.PeerFlag, "", "be the far end of --ssh, on this `host`")
 	_ = fs.MarkHidden(remoteedit.PeerFlag)

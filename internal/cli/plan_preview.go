@@ -39,6 +39,6 @@ func (a *app) preview(ctx context.Context, f *recipeFlags, r *remediate.Recipe) 
 		return refused(err)
 	}
 	a.showPlan(command.Connection{}, p, f.verbose)
-	a.Note("preview from %s; nothing was changed, and safety checks that need the live cluster did not run", o.Name)
+	a.Note("preview from %s. Nothing was changed. Safety checks that need the live cluster did not run.", o.Name)
 	return nil
 }

@@ -451,7 +451,7 @@ func TestCompactionKeepsHistory(t *testing.T) {
 	}
 	before := p.status(p.leader()).Header.Revision
 	stdout, _ = p.mustRun(0, "apply", file, "--dry-run")
-	if !strings.Contains(stdout, "drop the history up to revision") || p.status(p.leader()).Header.Revision != before {
+	if !strings.Contains(stdout, "Drop the history up to revision") || p.status(p.leader()).Header.Revision != before {
 		t.Errorf("got %s", stdout)
 	}
 	p.mustRun(0, "apply", file)
@@ -511,7 +511,7 @@ func TestSnapshotAndMoveLeader(t *testing.T) {
 		t.Errorf("got %q", made)
 	}
 	stdout, _ := p.mustRun(0, "plan", "etcd-defrag", "--rule", fragmented, "--require-snapshot", "1h")
-	if !strings.Contains(stdout, "the last snapshot known here is") {
+	if !strings.Contains(stdout, "The last snapshot known on this machine is") {
 		t.Errorf("got %s", stdout)
 	}
 

@@ -8,6 +8,7 @@ import (
 	"os/user"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/report/view/planview"
@@ -102,4 +103,21 @@ func (s *Session) worded(err error) error {
 		return err
 	}
 	return planview.PlainError(err)
+}
+
+// A countdown is a clock that reports the time left of a long wait.
+type countdown struct {
+	remediate.Clock
+	note func(format string, args ...any)
+}
+
+func (c countdown) Sleep(ctx context.Context, d time.Duration) error {
+	every := max(10*time.Second, d/10)
+	for ; d > every; d -= every {
+		if err := c.Clock.Sleep(ctx, every); err != nil {
+			return err
+		}
+		c.note("still waiting, %s left", checks.Span(d-every))
+	}
+	return c.Clock.Sleep(ctx, d)
 }

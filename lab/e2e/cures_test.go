@@ -79,7 +79,7 @@ func TestCures(t *testing.T) {
 	})
 	t.Run("nothing to do", func(t *testing.T) {
 		for recipe, words := range map[string]string{
-			"restart-leader": "no leader is proved to hang", "events-prune": "last occurred before", "apiservice-remove": "lacks endpoints", "etcd-nospace": "NOSPACE is not raised",
+			"restart-leader": "No leader is proved to hang", "events-prune": "last occurred before", "apiservice-remove": "lacks endpoints", "etcd-nospace": "NOSPACE is not raised",
 		} {
 			if out := run(0, "fix", recipe, "--dry-run"); !strings.Contains(strings.Join(strings.Fields(out), " "), words) {
 				t.Errorf("%s does not say %q:\n%s", recipe, words, out)

@@ -17,13 +17,13 @@ func (r *Runbook) Markdown() string {
 	line := func(format string, a ...any) { b.WriteString(term.Clean(fmt.Sprintf(format, a...)) + "\n") }
 	integrity := "all pages and records are readable"
 	if r.Snapshot.Checksum {
-		integrity = "the SHA-256 checksum matches; " + integrity
+		integrity = "the SHA-256 checksum matches, and " + integrity
 	}
 	b.WriteString("# etcd restore runbook\n\n")
 	line("- Snapshot: %s (%s, %d keys)", r.Path, checks.Bytes(r.Snapshot.Size), r.Snapshot.Keys)
 	line("- Integrity: %s", integrity)
 	line("- Identity: %s", r.Identity)
-	line("- Revision: %d, bumped by %d and marked compacted, so that every watcher relists", r.Snapshot.Revision, r.Bump)
+	line("- Revision: %d. The restore adds %d to it and marks it as compacted, so that every watcher relists.", r.Snapshot.Revision, r.Bump)
 	line("- Members, from %s: %s", r.MembersFrom, staticetcd.InitialCluster(r.Members))
 	line("- Old data is kept in each node's data directory, here as %s", staticetcd.Aside(r.Node.DataDir+"/member", r.Stamp))
 	if r.Continues && r.Node.Unfinished.Kind == unfinished.Restore {
@@ -33,12 +33,13 @@ func (r *Runbook) Markdown() string {
 		line("- WARNING: %s", w)
 	}
 	b.WriteString(`
-A restore discards every write made after the snapshot. ktriage has run none of this.
-Paste each block into bash as root on the named nodes. Finish a step on all of them before
-you start the next; a block ends with "done" and can be repeated at any time.
-Use one printout on every node. If you print it again, as with --members when a node is
-gone for good, start again at step 1 everywhere: what is done already is skipped.
-If the nodes cannot use scp, first copy the snapshot to the same path on each.
+A restore discards every write made after the snapshot. ktriage has not run any of these steps.
+
+- Paste each block into bash as root on the nodes that it names. It prints "done" when it succeeds.
+- Finish a step on all of its nodes before you start the next one. It is safe to repeat a block.
+- Use the same copy of this runbook on every node. If you generate a new one, for example with
+  --members because a node is gone, start again at step 1 on every node. Finished work is skipped.
+- If the nodes cannot use scp, first copy the snapshot to the same path on each of them.
 `)
 	for i, s := range steps {
 		if s.script == "" && len(r.LeftOut) == 0 {

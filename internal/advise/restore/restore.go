@@ -148,7 +148,7 @@ func (r *Runbook) addWarnings() {
 	}
 	if !r.HasAPIServer {
 		r.warn("This etcd has nodes of its own, and ktriage cannot see its API servers. Steps 2 and 5 have a block for every " +
-			"control-plane node whose --etcd-servers leads to these members. Stop an API server that is no static pod by hand.")
+			"control-plane node whose --etcd-servers leads to these members. Stop an API server by hand if it is not a static pod.")
 	}
 	if !r.Snapshot.Checksum {
 		r.warn("The file is a copied database: it has no checksum, and lacks writes that were only in the WAL.")
@@ -163,10 +163,10 @@ func (r *Runbook) addWarnings() {
 		r.warn("%s cannot be decoded: `ktriage doctor --from %s` lists them.", checks.Count(int(n), "object"), command.Quote(r.Path))
 	}
 	if r.Snapshot.Encrypted > 0 {
-		r.warn("The snapshot has objects that are encrypted at rest. The API servers need the keys of that time.")
+		r.warn("The snapshot has objects that are encrypted at rest. The API servers need the encryption keys that were in use when it was saved.")
 	}
 	for _, obstacle := range r.Node.Obstacles {
-		r.warn("Fix this on %s first; it may make the restore unnecessary: %s.", r.Node.Name, obstacle)
+		r.warn("%s has another fault, and fixing it may make the restore unnecessary: %s.", r.Node.Name, obstacle)
 	}
 }
 

@@ -28,19 +28,19 @@ type step struct {
 var steps = []step{
 	{
 		title: "Restore into a new directory", script: prepareScript,
-		why: "Nothing is stopped yet. It fails on a node whose data is newer than the snapshot. The data disk needs twice the snapshot's size.",
+		why: "This step stops nothing. It fails on a node whose data is newer than the snapshot. The data disk needs free space of twice the snapshot's size.",
 	},
 	{
 		title: "Stop the control plane", script: stopScript, leftOut: leaveOutScript, apiServers: stopAPIScript,
-		why: "Workloads keep running. No API server may keep its cache across the restore. The data is compared once more.",
+		why: "Workloads keep running. Every API server must stop, because its cache would outlive the restore. The step checks again that no node has newer data.",
 	},
-	{title: "Switch to the restored data", why: "The old data is renamed. Restarting the kubelet drops its cache and back-off.", script: swapScript},
+	{title: "Switch to the restored data", why: "The old data is renamed, not deleted. The kubelet restarts, so that it starts etcd without a back-off delay.", script: swapScript},
 	{title: "Check etcd", why: "Every member must be healthy before an API server starts.", once: true, script: healthScript},
-	{title: "Start the control plane", why: "The manifests return unchanged.", script: startScript, apiServers: startAPIScript},
-	{title: "Check the cluster", why: "Then run `ktriage doctor` and save a new snapshot.", once: true, script: verifyScript, apiServers: verifyScript},
+	{title: "Start the control plane", why: "The static pod manifests are moved back unchanged.", script: startScript, apiServers: startAPIScript},
+	{title: "Check the cluster", why: "When this step is done, run `ktriage doctor` and save a new snapshot.", once: true, script: verifyScript, apiServers: verifyScript},
 	{
 		title: "Rejoin the nodes that were left out", leftOut: rejoinScript,
-		why: "One node at a time, each with ktriage installed, which compares the node's data with the restored cluster. Skip a node that is gone.",
+		why: "Do one node at a time. Each needs ktriage, which compares the node's data with the restored cluster. Skip a node that is gone.",
 	},
 }
 

@@ -3,7 +3,6 @@ package exercise
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/host"
@@ -34,7 +33,7 @@ func For(program host.Role, changes []setup.Change) Plan {
 		case !isCovered:
 			uncovered = append(uncovered, change.Setting)
 		case row.LowersLimit(change):
-			plan.Unseen = append(plan.Unseen, fmt.Sprintf("the lower limit of %s cannot be exercised under peak load", change.Setting))
+			plan.Unseen = append(plan.Unseen, fmt.Sprintf("the lower limit of %s cannot be tested under peak load", change.Setting))
 		}
 		if isCovered {
 			plan.Required = append(plan.Required, row.Proof.Exercises...)
@@ -51,10 +50,10 @@ func For(program host.Role, changes []setup.Change) Plan {
 		}
 	}
 	if len(unclassified) > 0 {
-		plan.Unseen = append(plan.Unseen, "ktriage does not know what depends on "+strings.Join(unclassified, ", "))
+		plan.Unseen = append(plan.Unseen, "ktriage does not know what depends on "+phrase.And(unclassified))
 	}
 	if len(uncovered) > 0 {
-		plan.Unseen = append(plan.Unseen, "no exercise covers all that depends on "+strings.Join(uncovered, ", "))
+		plan.Unseen = append(plan.Unseen, "no test covers everything that depends on "+phrase.And(uncovered))
 	}
 	return plan
 }
@@ -102,13 +101,13 @@ func (p Plan) Notes() (notes []string) {
 		created = append(created, "a Service")
 	}
 	if len(names) > 0 {
-		notes = append(notes, "exercises, before and after: "+strings.Join(names, ", "))
+		notes = append(notes, "tests the cluster before and after the edit; the tests are named "+phrase.And(names)+" (--skip-exercise=NAME leaves one out)")
 	}
 	if len(created) > 0 {
-		notes = append(notes, "for that, it creates and deletes "+phrase.And(created)+" in namespace default")
+		notes = append(notes, "for the tests, creates and deletes "+phrase.And(created)+" in namespace default")
 	}
 	for _, reason := range p.Unseen {
-		notes = append(notes, "will end as not verified: "+reason)
+		notes = append(notes, "cannot fully verify the edit, because "+reason)
 	}
 	return notes
 }

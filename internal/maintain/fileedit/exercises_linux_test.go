@@ -74,7 +74,7 @@ func TestOnlyWhatWasExercisedIsVerified(t *testing.T) {
 		command, want string
 	}{
 		{"the leader schedules", nil, raise, "is verified\nseen to work: scheduling a pod, work by this instance"},
-		{"a standby does not", standby, raise, "not verified: work by this instance was not exercised: it is a standby"},
+		{"a standby does not", standby, raise, "not verified: work by this instance was not tested: it is a standby"},
 		{"verbosity needs no leader", standby, "manifest kube-scheduler --set-flag v=2", "is verified"},
 		{"nor does a flag that does not exist", withFlag("kube-scheduler", "--crash"), "manifest kube-scheduler --remove-flag crash", "is verified"},
 		{"a lower limit", nil, "manifest kube-scheduler --set-flag kube-api-qps=1", "but not verified: the lower limit of --kube-api-qps"},
@@ -89,7 +89,7 @@ func TestOnlyWhatWasExercisedIsVerified(t *testing.T) {
 		{"a probe without its host", nil, "manifest kube-scheduler --remove spec.containers[0].readinessProbe.httpGet.host", "but not verified"},
 		{
 			"no credentials", func(r *rig) { r.must(os.Remove(r.Root + "/etc/kubernetes/admin.conf")) },
-			raise, "scheduling a pod was not exercised: this node has no /etc/kubernetes/admin.conf",
+			raise, "scheduling a pod was not tested: this node has no /etc/kubernetes/admin.conf",
 		},
 		{
 			"an intended break", func(r *rig) { r.skip = []exercise.Name{setup.TryPodLogs} },
@@ -117,7 +117,7 @@ func TestThePreviewAnnouncesTheExercises(t *testing.T) {
 	r.runner.Confirm = func(context.Context) bool { return false }
 	r.fails(r.fix("manifest kube-apiserver --set-flag api-audiences=vault"), "not confirmed")
 	r.says("WARNING: issued tokens may depend on the default that --api-audiences replaces")
-	r.says("it creates and deletes a ConfigMap, a Deployment of one pod and a Service in namespace default")
+	r.says("for the tests, creates and deletes a ConfigMap, a Deployment of one pod and a Service in namespace default")
 }
 
 func TestAnImageThatRanOnDataIsNotRestored(t *testing.T) {

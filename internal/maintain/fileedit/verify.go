@@ -64,7 +64,7 @@ func (e *Edit) checkUnchanged(ctx context.Context, d txn.Direction, healthy view
 		case !now[name].ok():
 			return fmt.Errorf("%s is not healthy: %s", name, cmp.Or(now[name].problem, "it is gone"))
 		case now[name].process != healthy[name].process:
-			return fmt.Errorf("%s restarted during the exercises", name)
+			return fmt.Errorf("%s restarted during the tests", name)
 		}
 	}
 	return nil

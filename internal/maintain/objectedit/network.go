@@ -86,10 +86,10 @@ func (e *Edit) planExercises(ctx context.Context, d txn.Direction) (notes []stri
 			return nil, fmt.Errorf("the pods of %s %s cannot start without it, and Services or DNS depend on them", p.Kind, p.Metadata.Name)
 		}
 	}
-	notes = []string{fmt.Sprintf("exercises Services and DNS before and after: creates and deletes a Service, an EndpointSlice and a one-pod Deployment, named %s*, in namespace %s",
+	notes = []string{fmt.Sprintf("tests Services and DNS before and after the edit; for that, creates and deletes a Service, an EndpointSlice and a one-pod Deployment, named %s*, in namespace %s",
 		collectors.CanaryPrefix, e.network.namespace())}
 	if delay := e.reloadDelay(); delay > 0 && d == txn.Forward {
-		notes = append(notes, fmt.Sprintf("keeps exercising them for %s, since running pods get the new content late", delay))
+		notes = append(notes, fmt.Sprintf("keeps testing them for %s, since running pods get the new content late", delay))
 	}
 	return notes, nil
 }
@@ -114,7 +114,7 @@ func (e *Edit) Baseline(ctx context.Context, d txn.Direction) {
 		n.expected = e.Passed
 		return
 	}
-	e.note("exercising Services and DNS before the change")
+	e.note("testing Services and DNS before the change")
 	n.nodes, _ = e.daemonNodes(ctx)
 	t := e.try(ctx, n.namespace(), "")
 	n.firstNode = t.Node

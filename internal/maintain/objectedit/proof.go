@@ -15,7 +15,7 @@ const podSpec = "spec.template.spec"
 // notExercised says what of an edit was not seen to work, or returns "". The signs sample only a few requests, so they
 // can show that an edit of admission, RBAC or a ConfigMap is wrong, but not that it is right.
 func (e *Edit) notExercised(p progress, seen signs) string {
-	const prefix = "nothing was seen to get worse, but ktriage has not exercised what depends on "
+	const prefix = "nothing was seen to get worse, but ktriage has not tested what depends on "
 	x := e.Objects[0]
 	m, kind := meta(x.either()), kindOf(x.either())
 	if e.network != nil && p.workload == nil && kind != "Service" {
@@ -63,7 +63,7 @@ func (e *Edit) doubtAboutPods(p progress) string {
 	case w.Kind == "DaemonSet" && w.desired() < old.desired():
 		return fmt.Sprintf("it now runs on %s, and ran on %d before", checks.Count(w.desired(), "node"), old.desired())
 	case e.network != nil && !e.network.involves(p.pods):
-		return "no exercise was seen to pass through one of its pods"
+		return "no test request went through one of its pods"
 	}
 	nodes := map[string]bool{}
 	for _, pod := range p.pods {

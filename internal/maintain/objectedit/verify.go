@@ -93,7 +93,7 @@ func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
 	// One good sample proves nothing: a pod in a crash loop is ready for moments.
 	reason := cmp.Or(last.waiting, fmt.Sprintf("--timeout passed before it had stayed healthy for %s", settle))
 	if n != nil && last.waiting == "" {
-		reason = "--timeout passed before the exercises of Services and DNS had ended"
+		reason = "--timeout passed before the tests of Services and DNS had ended"
 	}
 	if lastProblem != nil {
 		reason += "; the last problem was: " + lastProblem.Error()
