@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors/metrics"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 // Bytes writes a size as an operator reads it: "1.9 GiB".
@@ -132,10 +133,10 @@ func Times[N int | int64 | int32 | float64](n N) string {
 	return "once"
 }
 
-// List writes names, the first few of many: "a, b, c and 5 more".
+// List writes names as "a, b and c", or the first few of many as "a, b, c and 5 more".
 func List(names []string, most int) string {
 	if len(names) <= most {
-		return strings.Join(names, ", ")
+		return phrase.And(names)
 	}
 	return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
 }

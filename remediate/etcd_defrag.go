@@ -96,7 +96,7 @@ func (p *planner) defragment(chosen []MemberState, why string) error {
 		}
 		switch {
 		case m.Name != p.State.Leader:
-			s.Effect = fmt.Sprintf("%s blocks for about %s; an API server that uses only the blocked member waits; writes through the other members continue", m.Name, about(time.Duration(s.Stall)))
+			s.Effect = fmt.Sprintf("%s blocks for about %s; an API server that uses only the blocked member waits; the other members are not blocked", m.Name, about(time.Duration(s.Stall)))
 		case len(p.State.Members) == 1:
 			s.Action.Args = map[string]string{ArgInPlace: "true"}
 			s.Effect = fmt.Sprintf("all of etcd blocks for about %s", about(time.Duration(s.Stall)))
@@ -105,11 +105,11 @@ func (p *planner) defragment(chosen []MemberState, why string) error {
 			if err != nil {
 				return err
 			}
-			p.move(to, "defragmenting the leader would hold up all writes")
-			s.Effect = fmt.Sprintf("%s blocks for about %s, but is a follower by then", m.Name, about(time.Duration(s.Stall)))
+			p.move(to, "defragmenting the leader would stall the whole cluster")
+			s.Effect = fmt.Sprintf("%s, by then a follower, blocks for about %s", m.Name, about(time.Duration(s.Stall)))
 		}
 		if leaders := colocatedLeaders(members, held, m.Name); len(leaders) > 0 {
-			s.Effect += fmt.Sprintf("; if that takes over %s, the active %s on its node can lose the leader election and restart", DefaultMaxStall, phrase.And(leaders))
+			s.Effect += fmt.Sprintf("; if the defragmentation takes over %s, the active %s on the same node can lose the leader election and restart", DefaultMaxStall, phrase.And(leaders))
 		}
 		if disk, gap := etcd.DataDisk.Of(p.snap, target(m.Name)); gap != nil || disk.Assumed {
 			unchecked, needed = append(unchecked, m.Name), max(needed, int64(diskMargin*float64(db.InUse)))
@@ -136,7 +136,7 @@ func (p *planner) move(to, why string) {
 		// A follower's message that reaches the old leader meanwhile is dropped, and
 		// nobody tells the follower (raft, ErrProposalDropped). What it waits for is
 		// ServerConfig.ReqTimeout, 5 s and two election timeouts.
-		Effect: "writes pause, usually for well under a second; a write in flight may fail " +
+		Effect: "requests pause, usually for well under a second; a write in flight may fail " +
 			"after etcd's request timeout, which is 7s by default",
 		Manual: p.etcdctl(from.Name).command("move-leader", t.ID),
 		Undo:   p.etcdctl(to).command("move-leader", from.ID),

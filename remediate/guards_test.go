@@ -525,7 +525,7 @@ func TestNoSpacePlan(t *testing.T) {
 	want := []string{
 		"save a snapshot from cp-2 to /x/y.db", "drop the history up to revision 1000", "defragment cp-2", "defragment cp-3",
 		"transfer leadership to cp-2 from cp-1", "defragment cp-1",
-		"disarm NOSPACE of cp-1, if it is raised", "disarm NOSPACE of cp-2, if it is raised", "disarm NOSPACE of cp-3, if it is raised",
+		"disarm NOSPACE of cp-1, if it is still raised", "disarm NOSPACE of cp-2, if it is still raised", "disarm NOSPACE of cp-3, if it is still raised",
 		"write a key through every member, read it back and delete it",
 	}
 	if !slices.Equal(got, want) {

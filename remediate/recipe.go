@@ -296,7 +296,7 @@ func describe(s Step) string {
 	case MoveLeader:
 		return fmt.Sprintf("transfer leadership to %s from %s", a.Args[ArgTo], a.Target.Name)
 	case Disarm:
-		return fmt.Sprintf("disarm %s of %s, if it is raised", a.Args[ArgAlarm], a.Target.Name)
+		return fmt.Sprintf("disarm %s of %s, if it is still raised", a.Args[ArgAlarm], a.Target.Name)
 	case OpenHook:
 		return fmt.Sprintf("set failurePolicy of webhook %s in %s to Ignore", a.Args[ArgHook], a.Target.Name)
 	case RemoveAPIService:

@@ -57,7 +57,7 @@ func auditErrors(p *checks.Pass) {
 			v = p.Critical(t, "%s rejected %s because the audit event could not be written", checks.Count(a.Rejected.Window, "request"), span).
 				SawAmount(apiserver.Audits, "refused", countWithNoun(a.Rejected.Window, "request"), checks.CountOf(0), auditRefusedSource).Number("refused", a.Rejected.Window)
 		case lost.Window > 0:
-			v = p.Warn(t, "audit backend %s lost %s %s", plugins, checks.Count(lost.Window, "audit event"), span).
+			v = p.Warn(t, "the audit backend (%s) lost %s %s", plugins, checks.Count(lost.Window, "audit event"), span).
 				SawAmount(apiserver.Audits, "lost", countWithNoun(lost.Window, "event"), checks.CountOf(0), auditSource).
 				Measure(condition.Lost, lost.Window)
 		case a.Elapsed == 0 && lost.Lifetime+a.Rejected.Lifetime > 0:

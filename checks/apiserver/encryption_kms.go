@@ -67,10 +67,10 @@ func encryptionKMS(p *checks.Pass) {
 		var v *checks.Verdict
 		switch {
 		case e.Elapsed == 0 && failed.Lifetime > 0:
-			v = p.Info(t, "%s to KMS failed since startup, mostly with %s", checks.Count(failed.Lifetime, "call"), code).
+			v = p.Info(t, "%s to KMS failed since startup (gRPC code %s)", checks.Count(failed.Lifetime, "call"), code).
 				Note(checks.NoteCaveat, rateUnknown, e.Broken)
 		case failed.Window > 0:
-			v = p.Warn(t, "%.0f of %s to KMS failed %s, mostly with %s", failed.Window, checks.Count(failed.Window+e.Done.Window, "call"), in, code).
+			v = p.Warn(t, "%.0f of %s to KMS failed %s (gRPC code %s)", failed.Window, checks.Count(failed.Window+e.Done.Window, "call"), in, code).
 				With(condition.Code, code)
 		case e.Reloads.Window > 0:
 			v = p.Warn(t, "encryption configuration reload failed %s (%s)", in, checks.Count(e.Reloads.Window, "time")).

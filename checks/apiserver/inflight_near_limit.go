@@ -124,7 +124,7 @@ func rejectsAtLimit(p *checks.Pass, t collectors.Target) bool {
 	if reading, mutating, told := limits(p, t); told && (reading != defaultReading || mutating != defaultMutating) {
 		flags = chosen(reading, mutating)
 	}
-	p.Warn(t, "the in-flight limit is reached with APF disabled, and the limit itself rejected %s (429) in %s",
+	p.Warn(t, "the in-flight limit is reached with APF disabled, and this limit alone rejected %s in %s",
 		checks.Count(n, "request"), checks.Span(terminated.Elapsed)).
 		Note(checks.NoteReason, "%s", flags).With(condition.FlagName, inflightFlags...).
 		SawAmount(apiserver.Terminations, "rejected", checks.CountOf(n), checks.CountOf(inflightRejections), inflightSource).

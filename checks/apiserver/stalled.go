@@ -109,9 +109,13 @@ func compareWithHistograms(p *checks.Pass, own ownRequests) {
 	case recorded >= slow || 2*recorded*float64(own.count) > slow*all:
 		p.Info(t, "ktriage's own requests took %s", own.took()).Note(checks.NoteDetail, "the server's metrics show slow requests too")
 	default:
+		measured := "no slow read"
+		if recorded >= 1 {
+			measured = "only " + checks.Count(recorded, "slow read")
+		}
 		p.Warn(t, "the API server or the path to it stalls, as %d of ktriage's %d requests took over 1s (the slowest took %s)",
 			own.slow, own.count, checks.Seconds(own.slowest.Seconds())).
-			Note(checks.NoteReason, "the server's own metrics for reads and queueing explain %.0f of these delays", recorded).
+			Note(checks.NoteReason, "the API server itself measured %s, so these requests probably waited before it began to handle them", measured).
 			SawAmount(apiserver.Latency, "separate pauses", checks.CountOf(own.pauses), checks.CountOf(stallCount), stallSource).
 			Measure(condition.Latency, own.slowest.Seconds()).Flag(condition.Inferred)
 	}

@@ -80,7 +80,7 @@ func sASigningKey(p *checks.Pass) {
 	var v *checks.Verdict
 	switch s {
 	case checks.Critical:
-		v = p.Critical(t, "API servers share no service account signing key").WithEffect("API servers reject each other's tokens")
+		v = p.Critical(t, "API servers use different service account signing keys").WithEffect("API servers reject each other's tokens")
 	case checks.Warning:
 		v = p.Warn(t, "API servers have different service account signing keys").WithEffect("some tokens fail on some API servers")
 	default:

@@ -125,7 +125,7 @@ func notRunning(p *checks.Pass) {
 		if len(off) > 0 {
 			v.With(condition.FlagName, "controllers").Note(checks.NoteDetail, "the flag is --controllers=%s", flag)
 		} else {
-			v.Note(checks.NoteReason, "--controllers in the Pod spec does not disable these controllers, so the process runs with other flags or skipped them at startup").
+			v.Note(checks.NoteReason, "--controllers in the Pod spec does not disable these controllers, so either the process has different flags, or it skipped the controllers at startup").
 				OnlyRemedy(showProcessFlags, showSkipped, correctProcessFlag)
 		}
 		for _, c := range without {

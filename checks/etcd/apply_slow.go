@@ -60,7 +60,7 @@ func applySlow(p *checks.Pass) {
 		var v *checks.Verdict
 		switch {
 		case slow >= least && metrics.Exceeds(done, slow, applySlowShare):
-			v = p.Warn(m, "apply is slow, as %s took over 100ms %s", checks.Count(slow, "request"), in)
+			v = p.Warn(m, "apply is slow (%s, %s took over 100ms)", in, checks.Count(slow, "request"))
 			findBottleneck(p, m).addTo(v)
 		case slow > 0:
 			v = p.Info(m, "%s took over 100ms %s", checks.Count(slow, "request"), in)

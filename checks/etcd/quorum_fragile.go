@@ -20,7 +20,7 @@ var QuorumFragile = &checks.Check{
 	Title:     "etcd can tolerate another member failure",
 	Doc:       quorumFragileDoc,
 	Observes:  condition.QuorumFragile,
-	Needs:     []collectors.Any{etcd.Votes},
+	Needs:     []collectors.Any{etcd.Votes, etcd.Members},
 	Remedies: []checks.Remedy{
 		{
 			Title:   "find the failed member; recover that member, or remove it before you add another",
@@ -43,6 +43,7 @@ func quorumFragile(p *checks.Pass) {
 		p.Unknown(etcd.Cluster, gap)
 		return
 	}
+	m, membersGap := checks.One(p, etcd.Members)
 	spare := q.Spare()
 	var v *checks.Verdict
 	switch {
@@ -52,6 +53,9 @@ func quorumFragile(p *checks.Pass) {
 	case spare < 0:
 		p.Nothing(etcd.Cluster, "%s: quorum is already lost", q)
 		return
+	case spare == 0 && len(q.Down) > 0 && membersGap == nil && m.Split != nil:
+		v = p.Warn(etcd.Cluster, "only %d of %s still take part in this cluster (quorum needs %d), so one more failure stops all writes",
+			q.Voters-len(q.Down), voters(q.Voters), q.Need())
 	case spare == 0 && len(q.Down) > 0:
 		v = p.Warn(etcd.Cluster, "%s, so one more failure stops all writes", q).
 			Note(checks.NoteReason, "etcd is down on %s", checks.List(q.Down, 4))

@@ -52,7 +52,7 @@ func slowReadIndex(p *checks.Pass) {
 		loaded(p, v, m)
 		b := findBottleneck(p, m)
 		if b.kind == noBottleneck && x.Failed.Delta == 0 && waitsForNetwork(p, m) {
-			v.WithCause("only this follower waits for the leader, probably because of packet loss").WithEffect("%s", symptom).
+			v.WithCause("this follower alone gets slow replies from the leader, probably because of packet loss").WithEffect("%s", symptom).
 				Note(checks.NoteReason, "neither the follower's disk nor its CPU accounts for the wait")
 			v.Observes(condition.PacketLoss).Flag(condition.Inferred).OnlyRemedy(checks.Remedy{
 				Title:   "show the retransmissions of etcd's peer connections, and the interfaces' drops",

@@ -73,7 +73,7 @@ func findBottleneck(p *checks.Pass, m collectors.Target) bottleneck {
 		}
 		well = append(well, "etcd uses "+cores(used)+" of "+cores(of)+" CPU cores")
 	}
-	return bottleneck{note: strings.Join(well, ", "), fastDisk: fastDisk}
+	return bottleneck{note: strings.Join(well, ", and "), fastDisk: fastDisk}
 }
 
 func (b bottleneck) addTo(v *checks.Verdict) {

@@ -145,7 +145,7 @@ func leftBehind(p *checks.Pass, l leases.Lease) bool {
 func judgeLease(l leases.Lease, at time.Time) leaseVerdict {
 	age := ago(l.Age(at))
 	who := l.Host()
-	expiry := fmt.Sprintf("expired because %s has not renewed it for %s (a renewal lasts %s)", who, age, ago(l.Duration))
+	expiry := fmt.Sprintf("expired because %s has not renewed it for %s (lease duration %s)", who, age, ago(l.Duration))
 	switch stand(l, at) {
 	case undated:
 		if l.Holder == "" {
@@ -161,7 +161,7 @@ func judgeLease(l leases.Lease, at time.Time) leaseVerdict {
 		if !l.Core() {
 			s = checks.Info // its own deadline is not known, and only the operator's own work waits
 		}
-		return newLeaseVerdict(s, "%s holds it but has not renewed it for %s (a renewal lasts %s)", who, age, ago(l.Duration)).
+		return newLeaseVerdict(s, "%s holds it but has not renewed it for %s (lease duration %s)", who, age, ago(l.Duration)).
 			withEffect(who + " is about to lose the lease")
 	case released:
 		return newLeaseVerdict(checks.OK, "released %s ago, free for a candidate", age)
@@ -184,7 +184,7 @@ func judgeLease(l leases.Lease, at time.Time) leaseVerdict {
 	case l.Holder == "":
 		return newLeaseVerdict(checks.Info, "it was released %s ago, and no replica has acquired it", age)
 	case l.Age(at) > abandoned:
-		return newLeaseVerdict(checks.Info, "the lease is abandoned, as %s has not renewed it for %s (a renewal lasts %s)", who, age, ago(l.Duration))
+		return newLeaseVerdict(checks.Info, "the lease is abandoned, as %s has not renewed it for %s (lease duration %s)", who, age, ago(l.Duration))
 	}
 	return newLeaseVerdict(checks.Warning, "%s", expiry).withEffect(noLeader)
 }

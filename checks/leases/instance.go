@@ -76,7 +76,7 @@ func judge(i cluster.Instance, h leases.Health, gap *collectors.Gap, holds, wayW
 		s.why = "connection refused while the pod is still Ready, as just after an exit"
 	case wayWorks && boundToLoopback(i) && gap.TargetFailed():
 		s.is, s.marks = dead, []string{string(condition.Silent), string(condition.TimedOut)}
-		s.why = "no response (" + string(gap.Reason) + "), although the pod is Ready and others on the node respond"
+		s.why = "no response (" + string(gap.Reason) + "), although the pod is Ready and other components on its node respond"
 	default:
 		s.why = fmt.Sprintf("the pod is Ready; /healthz: %s", gap.Reason)
 	}

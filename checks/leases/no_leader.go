@@ -101,7 +101,7 @@ func allStandBy(p *checks.Pass, e *leases.Elected, v votes) bool {
 
 // silence judges a lease that is not renewed and may not be taken for long yet.
 func silence(p *checks.Pass, t collectors.Target, el election, v votes) *checks.Verdict {
-	last := fmt.Sprintf("%s (a renewal lasts %s)", lastOf(el), ago(el.lease.Duration))
+	last := fmt.Sprintf("%s (lease duration %s)", lastOf(el), ago(el.lease.Duration))
 	if len(v.leaders) > 0 {
 		return p.Warn(t, "%s claims leadership, but %s", checks.List(v.leaders, 3), last)
 	}

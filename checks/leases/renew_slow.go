@@ -73,9 +73,9 @@ func renewSlow(p *checks.Pass) {
 		status, words := checks.OK, fmt.Sprintf("longest observed renewal gap: %s (lease %s)", ago(wait), ago(l.Duration))
 		if wait > limit {
 			status = checks.Warning
-			words = fmt.Sprintf("lease renewal is slow, as %s had not renewed for %s at the start of the run (a renewal lasts %s)", l.Host(), ago(wait), ago(l.Duration))
+			words = fmt.Sprintf("lease renewal is slow, as %s had not renewed for %s at the start of the run (lease duration %s)", l.Host(), ago(wait), ago(l.Duration))
 			if now {
-				words = fmt.Sprintf("%s has not renewed it for %s (a renewal lasts %s)", l.Host(), ago(wait), ago(l.Duration))
+				words = fmt.Sprintf("%s has not renewed it for %s (lease duration %s)", l.Host(), ago(wait), ago(l.Duration))
 			}
 			if i, ok := restarted(p, l); ok && now {
 				status = checks.Info // who was started anew is another candidate now

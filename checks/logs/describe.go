@@ -15,10 +15,13 @@ import (
 // maxNoted is how many further diagnoses of the same check and target become notes.
 const maxNoted = 2
 
+// expectedAtStart excuses a message that belongs to a normal start.
+const expectedAtStart = "this is expected while a process, pod or node starts"
+
 // describe reports an assessment in words. Total is its hit, with the lines that are counted together with it.
 func describe(p *checks.Pass, t collectors.Target, a assessment, total logs.Hit) *checks.Verdict {
 	clauses := a.Clauses()
-	cause := withDelay(a.headline(clauses)+a.listed, total)
+	cause := withDelay(a.calmed(a.headline(clauses))+a.listed, total)
 	subject := a.subjectRef(t)
 	quote := quoteAt(a.log, total.Line, total.Count, cmp.Or(a.Quote, total.Sample))
 	quote.Writer, quote.Paraphrased = a.otherWriter(t, subject), a.Quote == ""
@@ -55,6 +58,24 @@ func (r reading) headline(c interpret.Clauses) string {
 	return what + " (" + why + ")"
 }
 
+// calmWords replace the words that describe a message's repetition, where it is too rare or too early to mean that.
+var calmWords = strings.NewReplacer(
+	"has no stable leader and holds elections", "held a leader election",
+	"keep being reset", "were reset",
+	"keep ending with errors", "ended with errors",
+	"keeps failing to", "failed to",
+)
+
+// calmed leaves out the consequences and suspicions of a message that the report calls harmless.
+func (a assessment) calmed(cause string) string {
+	if a.suspect() || a.why != expectedAtStart && a.why != tooFewLines {
+		return cause
+	}
+	cause = strings.TrimSuffix(cause, ", so quorum may be lost")
+	cause, _, _ = strings.Cut(cause, ", which points to ")
+	return calmWords.Replace(cause)
+}
+
 // withDelay adds the longest delay of a hit to a cause, ahead of any clause that guesses at the reason.
 func withDelay(cause string, h logs.Hit) string {
 	if h.Worst <= 0 {
@@ -68,7 +89,7 @@ func withDelay(cause string, h logs.Hit) string {
 	if end < 0 {
 		end = len(cause)
 	}
-	return cause[:end] + " (" + took + ")" + cause[end:]
+	return interpret.WithAside(cause[:end], took) + cause[end:]
 }
 
 // quoteAt quotes a message of a log, with its place if the reader has that file. One without a line number is from no
@@ -81,7 +102,7 @@ func quoteAt(l *logs.Log, line, count int, text string) checks.Quote {
 	return q
 }
 
-// extent says how often a message was seen.
+// extent says how often a message was seen, or returns "" if the quotation is its only line.
 func extent(l *logs.Log, h logs.Hit) string {
 	s := "the quoted message appears in " + checks.Count(h.Count, "line")
 	switch {
@@ -91,6 +112,8 @@ func extent(l *logs.Log, h logs.Hit) string {
 		s = "the quoted message is from the object's status"
 	case interpret.Emitter(h.Emitter) == interpret.Events:
 		s = "the quoted Event occurred " + checks.Times(h.Count)
+	case h.Count == 1 && !l.Previous:
+		return ""
 	}
 	if l.Previous {
 		s += " before the last restart"
@@ -104,7 +127,20 @@ func noteOthers(v *checks.Verdict, all []assessment) {
 	for _, o := range all[1:] {
 		if o.current() && len(noted) <= maxNoted && !slices.Contains(noted, o.Entry) {
 			noted = append(noted, o.Entry)
-			v.Note(checks.NoteDetail, "another error: %s", o.Clauses().Cause).With(setup.RefersTo, o.References()...)
+			v.With(setup.RefersTo, o.References()...)
+			if cause := o.Clauses().Cause; !strings.Contains(v.Cause, cause) {
+				keepWithQuote(v)
+				v.Note(checks.NoteDetail, "another error: %s", cause)
+			}
+		}
+	}
+}
+
+// keepWithQuote makes the note on the quotation a detail. Reports print details first, so no other message comes between the two.
+func keepWithQuote(v *checks.Verdict) {
+	for i, n := range v.Notes {
+		if n.Role == checks.NoteTime && strings.HasPrefix(n.Text, "the quoted ") {
+			v.Notes[i].Role = checks.NoteDetail
 		}
 	}
 }

@@ -51,7 +51,7 @@ func TestFields(t *testing.T) {
 				`Trace[1]: ---"Write call succeeded" writer:*gzip.Writer,size:209715200,firstWrite:true 7000ms` + "\n" +
 				klog("I", `Trace[2]: "List" url:/apis/batch/v1/namespaces/a/jobs,user-agent:reaper/v1 (linux),verb:LIST (total time: 8001ms):`, 9) +
 				`Trace[2]: ---"Writing http response done" count:400 8000ms`,
-			`1 read of jobs.batch, up to 400 objects and 200(.0)? MiB \(8s\); the quoted message appears in 1 line; the slowest read is from reaper`, ""},
+			`1 read of jobs.batch, up to 400 objects and 200(.0)? MiB \(8s\); the slowest read is from reaper`, ""},
 		{"lists time out", "a", klog("E", `"Timeout or abort while handling" method="GET" URI="/api/v1/events?limit=5"`, 1, 2, 3), "mostly LISTs of events", ""},
 		{"gets time out", "a", klog("E", `"Timeout or abort while handling" method="GET" URI="/api/v1/namespaces/a"`, 1, 2, 3), "time out", "LIST"},
 		{"watches time out", "a", klog("E", `"Timeout or abort while handling" method="GET" URI="/api/v1/events?watch=true"`, 1, 2, 3), "^$", ""},

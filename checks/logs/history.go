@@ -78,7 +78,7 @@ func (r reading) history(episodes []logs.Span) timeline.History {
 		x.Repair = "it does not come back in later lines"
 	}
 	if x.Standing && len(x.Episodes) > 1 { // it is not between two episodes
-		x.Holds = "it had not stopped when the data ends"
+		x.Holds = "nothing shows a recovery"
 	}
 	return x
 }

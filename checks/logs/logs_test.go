@@ -32,7 +32,7 @@ func TestVerdictsOnHitsOfOlderCaptures(t *testing.T) {
 	for _, c := range []struct{ name, hit, want string }{
 		{"none", ``, "ok etcd: no match in 100 lines of 1 log"},
 		{"one, just now", `{"id":"etcd-log-slow-fsync","count":1,"first":"2026-01-02T03:04:00Z","last":"2026-01-02T03:04:00Z","sample":"x","worst":1200000000}`,
-			"warning etcd: slow disk: etcd's WAL fsync took over 1s (1.2s): \"x\"; the quoted message appears in 1 line"},
+			"warning etcd: slow disk: etcd's WAL fsync took over 1s (1.2s): \"x\""},
 		{"over for hours", `{"id":"etcd-log-slow-fsync","count":50,"first":"2026-01-02T01:00:00Z","last":"2026-01-02T01:30:00Z","sample":"x"}`,
 			"info etcd: slow disk: etcd's WAL fsync took over 1s: \"x\"; the quoted message appears in 50 lines; ended: it did not come back in the following 1h 34m"},
 		{"over, and the log goes on", `{"id":"etcd-log-slow-fsync","count":50,"first":"2026-01-02T02:30:00Z","last":"2026-01-02T02:40:00Z","sample":"x"}`,

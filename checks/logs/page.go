@@ -120,14 +120,21 @@ func writers(c *interpret.Check) string {
 
 // writeRemedies writes each remedy, with its command unless that needs a name from a message.
 func writeRemedies(b *strings.Builder, rs []interpret.Remedy) {
-	for _, r := range rs {
+	for i, r := range rs {
 		text := r.ForCheck()
 		text.Command = ""
 		step, _ := advice.Build(command.Place{}, text)
 		title := step.Title()
 		statesCost := r.Cost.Confined || r.Cost.Restarts != "" || r.Cost.GivesUp != ""
-		if (r.Risk == interpret.Disruptive && !statesCost) || r.Risk == interpret.Dangerous {
-			title += ". This step is " + string(text.Risk)
+		byHand := i > 0 && r.Command == "" && r.Effect != "" && r.Effect == rs[i-1].Effect && strings.HasPrefix(rs[i-1].Command, "{ktriage fix ")
+		if byHand {
+			title = "if you cannot use that command, " + title
+		}
+		switch {
+		case r.Risk == interpret.Dangerous:
+			title += ". This step is dangerous"
+		case r.Risk == interpret.Disruptive && !statesCost && !byHand:
+			title += ". This can interrupt the component that you change"
 		}
 		fmt.Fprintf(b, "\n%s%s.\n", strings.ToUpper(title[:1]), title[1:])
 		_, complete := r.Fill(nil)

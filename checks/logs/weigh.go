@@ -186,7 +186,7 @@ func (r reading) excuse(s logs.Span) string {
 	switch {
 	case r.hit.Fatal, r.Entry.Has(interpret.Critical):
 	case r.starting(s):
-		return "this is expected while a process, pod or node starts"
+		return expectedAtStart
 	case r.deniedAtServerStart(s):
 		return "an API server that has just started denies requests until it has read the RBAC objects"
 	case stopsInstaller, r.hit.Holds && !r.Entry.Has(interpret.Frequent):

@@ -45,7 +45,7 @@ func TestTheModelSaysAllThatIsInTheWay(t *testing.T) {
 		name, script string
 		want         []string // parts of the summary that only the model knows
 	}{
-		{"cordoned, and too small", world, []string{"largest node has 1", "the cordon is on worker-1"}},
+		{"cordoned, and too small", world, []string{"largest node has only 1", "the cordon is on worker-1"}},
 		{"pods that cannot be read", world + "-- list kube:/api/v1/pods --\ngap: forbidden: no\n-- list kube:/api/v1/nodes --\ngap: forbidden: no\n", nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {

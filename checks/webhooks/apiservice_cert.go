@@ -68,7 +68,7 @@ func aPIServiceCert(p *checks.Pass) {
 		case backendGap == nil && trouble != "":
 			p.Nothing(t, "no backend to read a certificate from: %s", trouble)
 		case gap != nil:
-			p.Unknown(t, gap)
+			p.Unknown(t, nameService(gap, e.Service))
 		default:
 			found, refused := shown(p, p.Now(), chain, webhooks.Caller{Service: e.Service, Bundle: e.Bundle}, fails)
 			v := sawChain(p, found.report(p, t).About(apiServiceRef(e.Name)), e.Name, chain)

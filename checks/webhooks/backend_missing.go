@@ -102,7 +102,7 @@ func repairsOf(bad []hook, backends map[string]webhooks.Backend) []checks.Remedy
 	if !slices.ContainsFunc(bad, func(h hook) bool { return rejectsOwnBackend(h, backends[h.Service.ID()]) }) {
 		return slices.Insert(ways, 0, reinstall)
 	}
-	ways[0].Title, ways[0].If = "set failurePolicy=Ignore, because the webhook also rejects the repair of its own backend", ""
+	ways[0].Title, ways[0].If = "set failurePolicy=Ignore, because the webhook also blocks the writes that would restore its own pods", ""
 	return slices.Insert(ways, 1, checks.Remedy{
 		Title: "restore the webhook's Service and pods; once they are ready, set failurePolicy back to Fail", If: inUse, Then: true, Risk: checks.Disruptive,
 	})

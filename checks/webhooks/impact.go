@@ -46,7 +46,7 @@ func (h hook) impact() impact {
 	}
 	what := checks.List(takes, 3)
 	if h.Everything() {
-		what = "everything (" + checks.List(takes, 2) + ")"
+		what = "all resources (including " + takes[0] + ")"
 	}
 	switch {
 	case h.OptIn():

@@ -5,6 +5,7 @@ import (
 	_ "embed"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -82,7 +83,7 @@ func servingCert(p *checks.Pass) {
 			}
 			chain, gap := checks.Of(p, webhooks.Shown, h.Service.Door())
 			if gap != nil {
-				unseen = gap
+				unseen = nameService(gap, h.Service)
 				continue
 			}
 			found, no := shown(p, p.Now(), chain, h.Caller, h.impact())
@@ -147,7 +148,7 @@ func converters(p *checks.Pass, backends map[string]webhooks.Backend, backendGap
 		}
 		chain, gap := checks.Of(p, webhooks.Shown, c.Service.Door())
 		if gap != nil {
-			p.Unknown(t, gap)
+			p.Unknown(t, nameService(gap, c.Service))
 			continue
 		}
 		of := checks.Count(c.Count, "CustomResourceDefinition")
@@ -219,4 +220,11 @@ func whyNot(err error, name string) string {
 		return "a certificate that is not valid for " + name
 	}
 	return "a certificate that does not verify (" + err.Error() + ")"
+}
+
+// nameService puts the Service's name into a gap of [webhooks.Shown], which is read without it.
+func nameService(gap *collectors.Gap, s webhooks.Service) *collectors.Gap {
+	named := *gap
+	named.Detail = strings.Replace(gap.Detail, "behind the Service", "behind Service "+s.ID(), 1)
+	return &named
 }

@@ -19,6 +19,11 @@ func (n Node) WithSeparateEtcds() Node {
 	n.Manifests, n.Units, n.Processes = slices.Clone(n.Manifests), slices.Clone(n.Units), slices.Clone(n.Processes)
 	node := etcdmatch.Node{Client: n.etcdClient(), ExpectsPod: n.ExpectsEtcdPod()}
 	node.IsWorker = len(n.Manifests) == 0 && len(node.Flags) == 0 && n.Service == nil && n.Kubelet && missing(n.Missed, "manifests") == nil
+	for _, u := range n.Units {
+		if u.Name == usualEtcdUnit && !u.Disabled {
+			node.Service = n.unitDefinition(u).Settings
+		}
+	}
 	var running []*Process
 	for i, p := range n.Processes {
 		if p.Role == Etcd && !p.Away && !p.Separate && p.State != "Z" {

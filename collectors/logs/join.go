@@ -143,7 +143,7 @@ func supersede(all, dated []*Log) {
 			repeated := slices.ContainsFunc(running.Hits, func(o Hit) bool { return o.Entry == h.Entry })
 			// Damage shows again only when the damaged key is read, and a split only while the stray member runs.
 			if e != nil && !repeated && (h.Fatal || e.Kind != interpret.Cause) && !e.Has(interpret.Split) && e.Condition != condition.DataCorrupt {
-				l.Hits[j].Repair = "the container has been replaced by one that runs without it"
+				l.Hits[j].Repair = "the container has been replaced by one that does not log this error"
 			}
 		}
 	}

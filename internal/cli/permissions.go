@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/ktriage/ktriage/internal/config/permissions"
 	"github.com/ktriage/ktriage/internal/model/principal"
@@ -20,7 +21,7 @@ func (a *app) permissions() *cobra.Command {
 	f.OnlyAPI = true
 	var sel selectFlags
 	var check bool
-	var format, subject string
+	var format, subject, name string
 	var namespaces []string
 	var to delivery.Options
 	var cures, eks bool
@@ -34,10 +35,13 @@ fewer permissions ktriage still works, and names each one that it lacks. The
 roles are read-only unless flags add write permissions. --for refuses the
 user and the group of clients that are not logged in.
 
+Applying the output replaces the roles and bindings of the same name, and their
+earlier subject loses its access. Give each subject a --name of its own.
+
 --check verifies the current user's permissions with SelfSubjectAccessReviews.
 
 Exit codes: 0, or 3 if a permission is missing or could not be verified.`,
-		Example: `  ktriage permissions --for serviceaccount:ops/ktriage | kubectl apply -f -
+		Example: `  ktriage permissions --name ktriage-alice --for user:alice | kubectl apply -f -
   ktriage permissions --only etcd,'webhook-*'
   ktriage permissions --check --as system:serviceaccount:ops:ktriage`,
 		Args: noArgs,
@@ -49,6 +53,9 @@ Exit codes: 0, or 3 if a permission is missing or could not be verified.`,
 			who, err := permissions.ParseSubject(subject)
 			if err != nil {
 				return err
+			}
+			if problems := validation.IsDNS1123Subdomain(name); len(problems) > 0 {
+				return usererr.Usagef("--name %q: want lower-case letters, digits, dashes and dots", name)
 			}
 			if err := to.ParseConfigMap(); err != nil {
 				return err
@@ -70,7 +77,7 @@ Exit codes: 0, or 3 if a permission is missing or could not be verified.`,
 				if who != nil && principal.IsEverybody(who.Name) {
 					a.Note("warning: %q includes every user or every pod; these roles would let them all read pod specs and kube-system's logs", who.Name)
 				}
-				_, err := fmt.Fprint(a.Stdout, permissions.YAML(needs, who))
+				_, err := fmt.Fprint(a.Stdout, permissions.YAMLNamed(name, needs, who))
 				return err
 			case subject != "":
 				return usererr.Usagef("--check tests the kubeconfig's user; for another user, use --as instead of --for")
@@ -84,6 +91,7 @@ Exit codes: 0, or 3 if a permission is missing or could not be verified.`,
 	sel.add(cmd.Flags())
 	cmd.Flags().BoolVar(&check, "check", false, "verify which of the permissions you have")
 	cmd.Flags().StringVar(&subject, "for", "", "also bind the roles to `subject`: serviceaccount:NAMESPACE/NAME, user:NAME or group:NAME")
+	cmd.Flags().StringVar(&name, "name", permissions.Name, "`name` of the roles and their bindings")
 	cmd.Flags().StringSliceVar(&namespaces, "webhook-namespaces", nil, "limit access to webhook and extension API server pods to these `namespaces`")
 	cmd.Flags().StringVar(&to.ConfigMap, "to-configmap", "", "add permissions for report --to-configmap `NAMESPACE/NAME`")
 	cmd.Flags().BoolVar(&to.Events, "events", false, "add permissions for the same flag of ktriage report")
@@ -116,5 +124,5 @@ func (a *app) checkPermissions(cmd *cobra.Command, f *sourceFlags, needs []permi
 	if missing == 0 {
 		return err
 	}
-	return usererr.Hint(err, "an administrator can grant them: ktriage permissions --for KIND:NAME | kubectl apply -f -")
+	return usererr.Hint(err, "an administrator can grant them: ktriage permissions --name ktriage-NAME --for KIND:NAME | kubectl apply -f -")
 }

@@ -93,7 +93,7 @@ func (c *cycle) nearestElsewhere(p *podClaim) string {
 		return "; " + why
 	}
 	if v := c.m.volumes[nearest.name]; v != nil && v.Spec.NodeAffinity != nil {
-		return "; the nearest PersistentVolume, " + v.Name + ", is at " + volumeSite(v)
+		return "; the best-matching PersistentVolume, " + v.Name + ", is at " + volumeSite(v)
 	}
 	return ""
 }
@@ -140,8 +140,8 @@ func (c *cycle) findVolumes(n *nodeInfo) (bind, space []unmet) {
 		class := c.m.classes[p.class]
 		switch {
 		case class == nil || class.Provisioner == "" || class.Provisioner == noProvisioner:
-			bind = append(bind, unmet{claim: p, why: fmt.Sprintf("no free volume of storage class %s for claim %s can be "+
-				"used on the node, and the class has no provisioner", p.class, p.name)})
+			bind = append(bind, unmet{claim: p, why: fmt.Sprintf("claim %s has no free volume to bind to, "+
+				"and its storage class %s has no provisioner", p.name, p.class)})
 		case !topologyAllows(class.AllowedTopologies, n.labels):
 			bind = append(bind, unmet{claim: p, why: fmt.Sprintf("storage class %s of claim %s cannot provision for this node: it allows %s", p.class, p.name, topologyText(class.AllowedTopologies))})
 		default:

@@ -52,7 +52,7 @@ func (n *Nearest) String() string {
 	if n.why == "" {
 		return ""
 	}
-	return "the nearest PersistentVolume, " + n.name + ", " + n.why
+	return "the best-matching PersistentVolume, " + n.name + ", " + n.why
 }
 
 // Released returns the nearest volume and its former claim, if only that stale claimRef keeps it from binding.

@@ -42,7 +42,7 @@ func TestNearestVolume(t *testing.T) {
 			n.Add(&v)
 		}
 		if c.want != "" {
-			c.want = "the nearest PersistentVolume, " + c.want
+			c.want = "the best-matching PersistentVolume, " + c.want
 		}
 		if got := n.String(); got != c.want {
 			t.Errorf("%q: got %q, want %q", c.changes, got, c.want)

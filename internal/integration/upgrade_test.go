@@ -182,7 +182,7 @@ func TestUpgradeBlockers(t *testing.T) {
 			`"items":[{"metadata":{"namespace":"shop","name":"db"},"status":{"expectedPods":1,"currentHealthy":1,"desiredHealthy":1}}`}}, 2, "would block a drain|shop/db"},
 		{"a file that a restart needs", "1.35", []swap{{host.FilesURL, `"flag":"etcd-cafile",`, `"flag":"etcd-cafile","missing":true,`}}, 2, "(--etcd-cafile) does not exist"},
 		{"encryption in the manifest alone", "1.35", []swap{apiServer("encryption-provider-config=/etc/kubernetes/pki/e.yaml")}, 2,
-			"that encrypted objects depend on: --encryption-provider-config|to /etc/kubernetes/pki/e.yaml in apiServer.extraArgs"},
+			"that the encrypted objects depend on: --encryption-provider-config|to /etc/kubernetes/pki/e.yaml in apiServer.extraArgs"},
 		{"a second issuer", "1.35", []swap{apiServer("service-account-issuer=https://id.example")}, 2, "issued tokens depend on: --service-account-issuer|one entry for each"},
 		{"an earlier public key", "1.35", []swap{apiServer("service-account-key-file=/etc/old/sa.pub")}, 2, "mount /etc/old/sa.pub through apiServer.extraVolumes"},
 		{"a token file", "1.35", []swap{apiServer("token-auth-file=/etc/kubernetes/pki/t.csv")}, 2, "issued tokens depend on: --token-auth-file"},

@@ -209,7 +209,10 @@ func newProblem(p diagnose.Problem, c *checks.Check) Problem {
 		out.Also = append(out.Also, also(s))
 	}
 	for i, s := range p.Symptoms {
-		out.Symptoms = append(out.Symptoms, Symptom{s.Check, s.Target, s.Status, s.Summary, describe(s.Finding), s.Because, s.Of, s.Restates, p.Chain(i), periods(s.Finding)})
+		out.Symptoms = append(out.Symptoms, Symptom{
+			Check: s.Check, Target: s.Target, Status: s.Status, Summary: s.Summary, Description: describe(s.Finding), Condition: s.Observation.Kind,
+			Because: s.Because, Of: s.Of, Restates: s.Restates, Chain: p.Chain(i), Periods: periods(s.Finding),
+		})
 	}
 	for _, a := range p.AlsoPossible {
 		out.AlsoPossible = append(out.AlsoPossible, also(a))

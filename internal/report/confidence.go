@@ -30,10 +30,10 @@ func (p *Problem) assess(d diagnose.Problem) {
 		clients = append(clients, ProcessName(t))
 	}
 	if len(clients) > 0 {
-		p.note(checks.NoteReason, "rejected with 401: "+checks.List(clients, 3))
+		p.note(checks.NoteReason, "the API server responds with 401 to "+checks.List(clients, 3))
 	}
 	if x := d.Shared; x.What != "" {
-		p.note(checks.NoteReason, "several failures began together at "+x.Since.UTC().Format(time.TimeOnly)+" UTC and share "+x.What)
+		p.note(checks.NoteReason, "several failures that involve "+x.What+" began at "+x.Since.UTC().Format(time.TimeOnly)+" UTC")
 	}
 	if d.Confidence == diagnose.Confirmed {
 		return
@@ -45,19 +45,24 @@ func (p *Problem) assess(d diagnose.Problem) {
 		p.Candidates = append(p.Candidates, Candidate{x.Kind, x.Description, x.Entity.Program, x.Entity.Node})
 		p.Unseen = append(p.Unseen, Hidden{x.Description, x.Unobserved})
 	}
-	if open := p.OpenCandidates(); len(open) > 0 {
+	var open []string
+	for _, x := range p.OpenCandidates() {
+		open = append(open, x.Description)
+	}
+	if len(open) > 0 {
 		p.Because += "; not ruled out: " + strings.Join(open, ", ")
 	}
 }
 
-// OpenCandidates describes the candidates that the headline does not blame already.
-func (p Problem) OpenCandidates() (descriptions []string) {
+// OpenCandidates returns the candidates that the headline does not blame already.
+func (p Problem) OpenCandidates() (open []Candidate) {
 	for _, x := range p.Candidates {
-		if !mentions(p.Cause, x.Description) && !diagnose.IsOtherView(p.Condition, x.Condition) {
-			descriptions = append(descriptions, x.Description)
+		repeatsExit := x.Condition == condition.ProcessDown && x.Program == p.Subject.Program && diagnose.IsExit(p.Condition)
+		if !repeatsExit && !mentions(p.Cause, x.Description) && !diagnose.IsOtherView(p.Condition, x.Condition) {
+			open = append(open, x)
 		}
 	}
-	return descriptions
+	return open
 }
 
 // noteRecurring adds the log message that says more about a problem than its own finding.
@@ -67,5 +72,12 @@ func (p *Problem) noteRecurring(f checks.Finding) {
 	for i, q := range quotes {
 		quotes[i].Writer = cmp.Or(q.Writer, string(d.Subject.Program), targetName(f.Target))
 	}
-	p.note(checks.NoteReason, "recurring in the log: "+d.Cause, quotes...)
+	text := "the log repeatedly shows that " + d.Cause
+	if len(quotes) > 0 { // the message itself says it better than a second paraphrase
+		text = "that error recurs in the log"
+		for i := range quotes {
+			quotes[i].Paraphrased = false
+		}
+	}
+	p.note(checks.NoteReason, text, quotes...)
 }

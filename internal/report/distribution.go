@@ -10,7 +10,7 @@ import (
 )
 
 // Assumption is printed with commands that depend on a distribution which was not recognised.
-const Assumption = "the commands assume kubeadm; --distribution sets another"
+const Assumption = "these commands are for kubeadm. For another distribution, run ktriage with --distribution"
 
 // distribution returns the kind of cluster that commands are written for. If the API server does not
 // identify it, --distribution, the node's files or the input's text may.

@@ -89,7 +89,7 @@ func TestAdviceFollowsTheEvidence(t *testing.T) {
 		{
 			name: "an OIDC issuer is added with its other flags", cases: []string{bases + "kubeadm3", drift},
 			edit: oddFlag("--oidc-issuer-url=https://a.example"), run: []checks.ID{"ha-flag-drift"},
-			want: []string{"add --oidc-issuer-url on cp-1, cp-3 as on cp-2", "other --oidc-* flags in the same edit"},
+			want: []string{"add --oidc-issuer-url on cp-1 and cp-3 as on cp-2", "other --oidc-* flags in the same edit"},
 		},
 		{
 			name: "two OIDC issuers do not fit into the flag", cases: []string{bases + "kubeadm3", drift},
@@ -108,7 +108,7 @@ func TestAdviceFollowsTheEvidence(t *testing.T) {
 		{
 			name: "issuers differ even if each is its server's own address", cases: []string{bases + "kubeadm3", drift},
 			edit: strings.NewReplacer(plugin, "--secure-port=6443", "--advertise-address=", "--service-account-issuer=https://"),
-			run:  []checks.ID{"ha-flag-drift"}, want: []string{"extend --service-account-issuer", "remove none"},
+			run:  []checks.ID{"ha-flag-drift"}, want: []string{"extend --service-account-issuer", "do not remove an entry"},
 		},
 		{
 			name: "a path is matched together with its file", cases: []string{bases + "kubeadm3", drift},
@@ -123,11 +123,11 @@ func TestAdviceFollowsTheEvidence(t *testing.T) {
 		},
 		{
 			name: "an etcd prefix is neither dropped nor spread", cases: []string{bases + "kubeadm3", drift}, edit: oddFlag("--etcd-prefix=/old"),
-			run: []checks.ID{"ha-flag-drift"}, want: []string{"set on cp-2 but not on cp-1, cp-3", "find out the value"}, forbid: []string{"vi "},
+			run: []checks.ID{"ha-flag-drift"}, want: []string{"set on cp-2 but not on cp-1 and cp-3", "find out the value"}, forbid: []string{"vi "},
 		},
 		{
 			name: "another flag follows the majority", cases: []string{bases + "kubeadm3", drift},
-			run: []checks.ID{"ha-flag-drift"}, want: []string{"make --enable-admission-plugins on cp-2 match cp-1, cp-3"},
+			run: []checks.ID{"ha-flag-drift"}, want: []string{"make --enable-admission-plugins on cp-2 match cp-1 and cp-3"},
 		},
 		{
 			name: "without a majority nothing is guessed", cases: []string{bases + "kubeadm3", drift},
@@ -217,7 +217,7 @@ func TestAdviceFollowsTheEvidence(t *testing.T) {
 			name:   "two leaders come first, and their members are counted apart",
 			cases:  []string{bases + "kubeadm3", bases + "etcdmetrics3", bases + "etcdnocert", "etcd/testdata/etcd-split-brain/two_leaders"},
 			run:    []checks.ID{"etcd-member-unreachable", "etcd-quorum-fragile", "etcd-split-brain"},
-			want:   []string{"--etcd-endpoints 10.0.0.13:2379 --members cp-3", "on cp-3, stop etcd member cp-3, and rejoin it to the cluster that you keep; this gives up", "2 of 3 voters", "on cp-3, restart kube-apiserver"},
+			want:   []string{"--etcd-endpoints 10.0.0.13:2379 --members cp-3", "on cp-3, stop etcd member cp-3, and rejoin it to the cluster that you keep; you lose", "2 of 3 voters", "on cp-3, restart kube-apiserver"},
 			forbid: []string{"remove", "member list"},
 		},
 	} {

@@ -2,6 +2,8 @@ package report
 
 import (
 	"cmp"
+	"path"
+	"slices"
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
@@ -54,15 +56,18 @@ func statement(headline string, d checks.Description) string {
 	return d.Sentence()
 }
 
-// headline joins subject and cause. It never edits the cause: what that names already is left out of the subject.
+// headline joins subject and cause. What the cause names already is left out of the subject.
 // The summary stands for the cause of a finding without a description.
 func headline(t collectors.Target, d checks.Description, summary string) string {
 	cause := cmp.Or(d.Cause, summary)
 	var s string
+	validity, isOfCertificate := strings.CutPrefix(cause, "serving certificate ")
 	if d.Predicate {
 		s = refName(d.Subject) + " " + cause
+	} else if isOfCertificate && d.Subject.Kind == condition.RefCertificate {
+		s = refName(d.Subject) + " " + validity
 	} else {
-		s = joinNonEmpty(": ", subjectBefore(cause, t, d.Subject), cause)
+		s = joinNonEmpty(connector(cause), subjectBefore(cause, t, d.Subject), cause)
 	}
 	if instance := instanceName(t); d.Subject.Node == "" && !strings.Contains(s, instance) {
 		s += " (seen by " + ProcessName(t) + ")"
@@ -70,14 +75,33 @@ func headline(t collectors.Target, d checks.Description, summary string) string 
 	return s
 }
 
+// Many causes start with what their subject is or does.
+var (
+	states = []string{"not running", "not ready", "unreachable", "crash looping", "CPU-throttled"}
+	verbs  = []string{"cannot ", "does not ", "restarted ", "exited", "exits "}
+)
+
+// connector returns what goes between a subject and a cause: "etcd is not running", but "etcd: slow disk".
+func connector(cause string) string {
+	starts := func(prefix string) bool { return strings.HasPrefix(cause, prefix) }
+	switch {
+	case slices.ContainsFunc(states, starts):
+		return " is "
+	case slices.ContainsFunc(verbs, starts):
+		return " "
+	}
+	return ": "
+}
+
 // subjectBefore returns the part of a subject's name that the cause lacks.
 func subjectBefore(cause string, t collectors.Target, ref condition.Ref) string {
-	if isKindOfObject(ref) {
-		if plural := strings.ToLower(ref.String()); mentions(cause, plural) || mentions(cause, strings.ToLower(string(ref.Kind))) {
-			return ""
-		}
+	if isKindOfObject(ref) && (mentions(cause, strings.ToLower(ref.String())) || mentions(cause, strings.ToLower(string(ref.Kind)))) {
+		return ""
 	}
 	if ref.Kind == condition.RefPod && ref.Namespace == "" && ref.Name == "" && (mentions(cause, "pod on "+ref.Node) || mentions(cause, "pods on "+ref.Node)) {
+		return ""
+	}
+	if isNameless(ref, t) {
 		return ""
 	}
 	if saysLess(ref, t) {
@@ -111,6 +135,15 @@ func isKindOfObject(ref condition.Ref) bool {
 	return ref == condition.Ref{Kind: ref.Kind} && (ref.Kind == condition.RefPod || ref.Kind == condition.RefNode || ref.Kind == condition.RefLease)
 }
 
+// isNameless reports whether a subject would only be a word such as "cluster" or "nodes", or ktriage's own name for a target.
+func isNameless(ref condition.Ref, t collectors.Target) bool {
+	if ref.Kind == condition.RefPod { // its program is that of the pods' author
+		ref.Program = ""
+	}
+	hasOnlyKind := ref == condition.Ref{Kind: ref.Kind}
+	return hasOnlyKind && (t.Component == collectors.Topology || (t.Name == "" && ref.Kind != ""))
+}
+
 // subjectName names a finding's subject in full.
 func subjectName(t collectors.Target, ref condition.Ref) string {
 	if saysLess(ref, t) {
@@ -124,10 +157,17 @@ func saysLess(ref condition.Ref, t collectors.Target) bool {
 	return ref.String() == "" || (ref == condition.Ref{Kind: ref.Kind} && t.Name != "")
 }
 
-// refName adds the node to the name of a pod.
+// refName adds the node to the name of a pod. It puts a word before a name that could otherwise get a capital.
 func refName(ref condition.Ref) string {
-	if ref.Kind == condition.RefPod && ref.Name != "" && !strings.HasSuffix(ref.Name, ref.Node) {
+	switch {
+	case ref.Kind == condition.RefPod && ref.Name != "" && !strings.HasSuffix(ref.Name, ref.Node):
 		return ref.String() + " on " + ref.Node
+	case ref.Kind == condition.RefProcess && ref.Program == condition.Runtime:
+		return strings.Replace(ref.String(), string(condition.Runtime), "the container runtime", 1)
+	case ref.Kind == condition.RefDevice && ref.Name != "":
+		return "device " + ref.String()
+	case ref.Kind == condition.RefCertificate && !path.IsAbs(ref.Name):
+		return "the " + ref.String()
 	}
 	return ref.String()
 }

@@ -51,8 +51,8 @@ func TestCourseNeedsARealStart(t *testing.T) {
 		want        string
 	}{
 		{0, 10 * time.Second, ""},
-		{-42 * time.Minute, 0, "ongoing since Mar 02 10:00:00 UTC (about 42m ago)"},
-		{-42 * time.Minute, -40 * time.Minute, "ongoing, Mar 02 10:00:00 to 10:02:00 UTC: no repair seen"},
+		{-42 * time.Minute, 0, "this has been going on since Mar 02 10:00:00 UTC (for about 42m)"},
+		{-42 * time.Minute, -40 * time.Minute, "the problem was seen from Mar 02 10:00:00 to 10:02:00 UTC; no repair seen"},
 	} {
 		p := report.Problem{State: condition.PhaseOngoing, StateReason: "no repair seen", FirstSeen: now.Add(tt.first), LastSeen: now.Add(tt.last)}
 		if got := r.Course(p); got != tt.want {
@@ -66,7 +66,7 @@ func TestImpactNamesComponentsWithoutCountingInstances(t *testing.T) {
 		Components:   []condition.Program{"etcd", "kube-apiserver", "kube-scheduler"},
 		PerComponent: map[condition.Program]int{"etcd": 2, "kube-apiserver": 1}, Known: map[condition.Program]int{"etcd": 3},
 	}}
-	if got, want := p.Suffering(), "cluster degraded: etcd, kube-apiserver, kube-scheduler"; got != want {
+	if got, want := p.Suffering(), "cluster degraded: etcd, kube-apiserver and kube-scheduler"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

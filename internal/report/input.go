@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -37,7 +38,12 @@ type Skipped struct {
 	Reason string `json:"reason"`
 }
 
-func (s Skipped) String() string { return s.File + ": " + s.Reason }
+func (s Skipped) String() string {
+	if why, isPartial := strings.CutPrefix(s.Reason, "in part: "); isPartial {
+		return s.File + " was read only in part (" + why + ")"
+	}
+	return s.File + ": " + s.Reason
+}
 
 // SetInput adds the files to a finished report.
 func (r *Report) SetInput(in Input) {
@@ -87,7 +93,7 @@ func (r *Report) Coverage() string {
 			evaluated[f.Check] = true
 		}
 	}
-	return fmt.Sprintf("this input covers %d of %s", len(evaluated), checks.Count(len(all), "check"))
+	return fmt.Sprintf("only %d of %s could run on this input", len(evaluated), checks.Count(len(all), "check"))
 }
 
 // Period describes Since and Until, or returns "" if neither is set.

@@ -173,6 +173,7 @@ func (r *Report) rights(ls []Lack) []Lack {
 		if slices.ContainsFunc(ls, func(l Lack) bool { return strings.Contains(l.Right, "eks.amazonaws.com") }) {
 			permissions += " --eks"
 		}
+		permissions += " --name " + roleName(user)
 		var wants []string
 		for _, l := range ls {
 			wants = append(wants, l.Right)
@@ -186,4 +187,12 @@ func (r *Report) rights(ls []Lack) []Lack {
 		}
 		return Lack{Reason: collectors.Forbidden, Detail: who + " may not " + checks.List(wants, 6), Remedy: "ask an administrator for read permissions: " + permissions + " --for " + subject + " | " + r.WithFlags("kubectl apply -f -")}
 	})
+}
+
+// roleName returns a name for one user's roles. Under the default name they would replace those of another user, or of the chart.
+func roleName(user string) string {
+	words := strings.FieldsFunc(strings.ToLower(strings.TrimPrefix(user, "system:serviceaccount:")), func(r rune) bool {
+		return (r < 'a' || r > 'z') && (r < '0' || r > '9')
+	})
+	return "ktriage-" + cmp.Or(strings.Join(words, "-"), "user")
 }

@@ -48,10 +48,10 @@ func TestMissingRightsAreOneLack(t *testing.T) {
 	if len(ls) != 2 || len(ls[0].Findings) != 3 {
 		t.Fatalf("got %+v", ls)
 	}
-	if want := "system:serviceaccount:ops:viewer may not list nodes, list leases.coordination.k8s.io, get /metrics"; ls[0].Detail != want {
+	if want := "system:serviceaccount:ops:viewer may not list nodes, list leases.coordination.k8s.io and get /metrics"; ls[0].Detail != want {
 		t.Errorf("got %q, want %q", ls[0].Detail, want)
 	}
-	if want := "--for serviceaccount:ops/viewer |"; !strings.Contains(ls[0].Remedy, want) {
+	if want := "--name ktriage-ops-viewer --for serviceaccount:ops/viewer |"; !strings.Contains(ls[0].Remedy, want) {
 		t.Errorf("%q does not say %q", ls[0].Remedy, want)
 	}
 }

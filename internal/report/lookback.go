@@ -48,7 +48,7 @@ func (r *Report) Ago(p Problem) string {
 		end = end.Add(time.Duration(r.WindowSeconds * float64(time.Second)))
 	}
 	if n := len(p.Periods); n > 0 && p.Periods[n-1].Approximate {
-		return "in the last " + checks.Span(end.Sub(p.Periods[n-1].From))
+		return "less than " + checks.Span(end.Sub(p.Periods[n-1].From)) + " ago"
 	}
 	if p.LastSeen.IsZero() {
 		return "earlier"

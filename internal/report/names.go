@@ -75,5 +75,5 @@ func certificateName(t collectors.Target) string {
 	case id.Scope == "":
 		return string(id.Program) + " certificates"
 	}
-	return id.Scope + " certificate of " + id.Name
+	return "the " + id.Scope + " certificate at " + id.Name
 }

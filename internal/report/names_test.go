@@ -20,7 +20,7 @@ func TestTargetsAreNamedForAReader(t *testing.T) {
 		"pods/kube-proxy":                     "pod kube-proxy",
 		"webhooks/apiservice/v1.example.com":  "apiservice v1.example.com",
 		"certificates/etcd":                   "etcd certificates",
-		"certificates/etcd-peer/cp-3":         "etcd-peer certificate of cp-3",
+		"certificates/etcd-peer/cp-3":         "the etcd-peer certificate at cp-3",
 		"certificates/etc/pki/a.crt@cp-2":     "/etc/pki/a.crt on cp-2",
 	} {
 		var target collectors.Target

@@ -6,6 +6,7 @@ import (
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/activity"
 	"github.com/ktriage/ktriage/internal/model/timeline"
+	"slices"
 )
 
 // A Lead is an activity that coincides with a problem's episodes.
@@ -29,6 +30,8 @@ func (p *Problem) setRecurrence(d diagnose.Problem, all []activity.Activity) {
 		p.note(checks.NoteTime, pattern.String())
 	}
 	if WantsLeads(d) {
+		ownUnit := string(p.Subject.Program) + ".service" // it runs whenever its program fails
+		all = slices.DeleteFunc(slices.Clone(all), func(a activity.Activity) bool { return a.Name == ownUnit })
 		p.Leads = activity.Leads(d.Root.Episodes, pattern.Period, d.Root.Target.Node, all)
 	}
 }

@@ -218,7 +218,9 @@ type Symptom struct {
 	Status  checks.Status     `json:"status"`
 	Summary string            `json:"summary"`
 	checks.Description
-	Because string `json:"because"`
+	// Condition is the kind of fault, as for a problem. Older reports have none.
+	Condition condition.Kind `json:"condition,omitempty"`
+	Because   string         `json:"because"`
 	// Of is its direct cause: 0 is the problem itself, n is symptoms[n-1].
 	Of int `json:"of"`
 	// Restates is set if it is the problem's own fault as another source shows it, and not a consequence.

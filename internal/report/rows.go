@@ -234,14 +234,33 @@ func (p Problem) otherTargetRows() (rows []Row) {
 		}
 	}
 	return []Row{
-		{Label: RowAlso, Text: checks.List(affected, mostNamed)},
-		{Label: RowSeenBy, Text: checks.List(witnesses, mostNamed), Priority: Supporting},
+		{Label: RowAlso, Text: listNames(affected, mostNamed)},
+		{Label: RowSeenBy, Text: listNames(witnesses, mostNamed), Priority: Supporting},
 	}
+}
+
+// listNames names a program only once if all are its instances: "etcd on cp-2 and cp-3".
+func listNames(names []string, most int) string {
+	var program string
+	var nodes []string
+	for i, name := range names {
+		before, node, hasNode := strings.Cut(name, " on ")
+		if !hasNode || (i > 0 && before != program) {
+			return checks.List(names, most)
+		}
+		program, nodes = before, append(nodes, node)
+	}
+	return joinNonEmpty(" on ", program, checks.List(nodes, most))
 }
 
 // Lists reports whether a symptom is listed. Those that have ended are, if their problem is not happening either.
 func (p Problem) Lists(s Symptom) bool {
 	return s.Status.Bad() || (s.Status == checks.Info && !p.Active())
+}
+
+// HasCondition reports whether the problem's cause or one of its present symptoms is a condition.
+func (p Problem) HasCondition(k condition.Kind) bool {
+	return p.Condition == k || slices.ContainsFunc(p.Symptoms, func(s Symptom) bool { return s.Condition == k && s.Status.Bad() })
 }
 
 // ListedSymptoms returns the symptoms that the problem lists.
@@ -291,10 +310,10 @@ func (p Problem) stateRows(when string) []Row {
 		rows[0].Priority = Context
 	}
 	if !p.KnownSince.IsZero() {
-		rows = append(rows, Row{Label: "state", Text: "it is not new: it was there in otherwise healthy runs since " + healthy.Stamp(p.KnownSince)})
+		rows = append(rows, Row{Label: "state", Text: "this is not new: ktriage first saw it at " + healthy.Stamp(p.KnownSince)})
 	}
 	for _, l := range p.Leads {
-		rows = append(rows, Row{Label: "lead", Text: l.Summary + " (this coincides, but is no proof)"})
+		rows = append(rows, Row{Label: "lead", Text: l.Summary + ", which may be a coincidence"})
 	}
 	return rows
 }

@@ -30,7 +30,7 @@ func TestRowsSayEachThingOnce(t *testing.T) {
 	p.assess(diagnose.Problem{Confidence: diagnose.Likely, Candidates: []diagnose.Candidate{{Description: "CPU starvation"}, {Description: "memory pressure"}}})
 	want := []string{
 		`quote: a.log:7: "took too long"`, `quote: kubelet: “no member "b"”`, "reason: a backup runs", "value: load is 9 (threshold 4)",
-		"state: recurring: every 5m; the next is due", "confidence: likely cause; not ruled out: memory pressure",
+		"state: the problem keeps coming back (every 5m; the next is due)", "confidence: likely cause; not ruled out: memory pressure",
 	}
 	if d := cmp.Diff(want, printedRows(p)); d != "" {
 		t.Errorf("(-want +got):\n%s", d)

@@ -67,7 +67,7 @@ func ended(r Run, byID map[checks.ID]*checks.Check) (out []Problem) {
 	return out
 }
 
-// Course is When for a reader in a hurry. Of a problem that is present now it gives only the start, and
+// Course is a short form of When. Of a problem that is present now it gives only the start, and
 // nothing if that is merely the start of the run.
 func (r *Report) Course(p Problem) string {
 	const slack = time.Minute
@@ -84,42 +84,65 @@ func (r *Report) Course(p Problem) string {
 		return ""
 	}
 	first := p.FirstSeen.Format("Jan 02 15:04:05") + " UTC"
-	since := "ongoing since " + first
+	since := "this has been going on since " + first
 	if p.Episodes > 1 { // it did not last all that time
-		since = fmt.Sprintf("ongoing; %d episodes since %s", p.Episodes, first)
+		since = fmt.Sprintf("this has happened %d times since %s, and is happening now", p.Episodes, first)
 	}
-	if r.FromFiles() { // they may be of any age
+	if r.FromFiles() || p.Episodes > 1 { // files may be of any age
 		return since
 	}
-	return since + " (" + roughly(r.StartedAt.Sub(p.FirstSeen)) + " ago)"
+	return since + " (" + roughly(r.StartedAt.Sub(p.FirstSeen)) + ")"
 }
 
-// roughly gives an age without seconds, as a check may count the same age from any of its samples.
+// roughly gives a duration without seconds, as a check may count the same age from any of its samples.
 func roughly(age time.Duration) string {
 	if age < time.Minute {
-		return "under a minute"
+		return "for under a minute"
 	}
-	return "about " + checks.Span(age.Round(time.Minute))
+	return "for about " + checks.Span(age.Round(time.Minute))
 }
 
-// When states the problem's state, times and reason in one line. It is empty for an older report.
+// When says in one sentence when the problem was seen, and what shows its state. It is empty for an older report.
 func (p Problem) When() string {
-	const day, clock = "Jan 02 15:04:05", "15:04:05"
-	first, last := p.FirstSeen.Format(day), p.LastSeen.Format(day)
+	seen := p.timesSeen()
 	switch {
 	case p.State == "":
 		return ""
+	case p.CauseEnded:
+		return "the cause " + joinNonEmpty(" and ", prefix("was seen ", seen), "has ended") + ", but errors that followed from it continue"
+	case p.State == condition.PhaseRecurring:
+		return "the problem keeps coming back (" + p.StateReason + ")" + prefix(", and was seen ", seen)
+	case seen == "" && p.State == condition.PhaseEnded:
+		return "it has ended: " + p.StateReason
+	case seen == "":
+		return p.StateReason
+	}
+	return "the problem was seen " + seen + "; " + p.StateReason
+}
+
+// timesSeen follows "was seen". It is empty if the evidence has no times.
+func (p Problem) timesSeen() string {
+	const day, clock = "Jan 02 15:04:05", "15:04:05"
+	first, last := p.FirstSeen.Format(day), p.LastSeen.Format(day)
+	switch {
 	case p.LastSeen.IsZero():
-		return fmt.Sprintf("%s: %s", p.State, p.StateReason)
+		return ""
 	case p.FirstSeen.IsZero(): // its source only counts the earlier episodes
-		return fmt.Sprintf("%s, last seen %s UTC: %s", p.State, last, p.StateReason)
+		return "most recently at " + last + " UTC"
 	case first == last:
-		return fmt.Sprintf("%s, %s UTC: %s", p.State, last, p.StateReason)
+		return "at " + last + " UTC"
 	case p.FirstSeen.Format(time.DateOnly) == p.LastSeen.Format(time.DateOnly):
 		last = p.LastSeen.Format(clock)
 	}
 	if len(p.Periods) == 1 && p.Periods[0].Approximate && p.State == condition.PhaseEnded {
-		return fmt.Sprintf("%s, at some time between %s and %s UTC: %s", p.State, first, last, p.StateReason)
+		return "at some time between " + first + " and " + last + " UTC"
 	}
-	return fmt.Sprintf("%s, %s to %s UTC: %s", p.State, first, last, p.StateReason)
+	return "from " + first + " to " + last + " UTC"
+}
+
+func prefix(lead, text string) string {
+	if text == "" {
+		return ""
+	}
+	return lead + text
 }

@@ -41,7 +41,7 @@ func TestAnEndedCauseOffersTheRemediesOfWhatRemains(t *testing.T) {
 
 func TestWhenWithAnUnknownStart(t *testing.T) {
 	p := report.Problem{State: condition.PhaseEnded, StateReason: "no exit since", LastSeen: time.Date(2026, 3, 2, 3, 4, 5, 0, time.UTC)}
-	if got, want := p.When(), "ended, last seen Mar 02 03:04:05 UTC: no exit since"; got != want {
+	if got, want := p.When(), "the problem was seen most recently at Mar 02 03:04:05 UTC; no exit since"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
@@ -50,7 +50,7 @@ func TestAProblemThatCameBackIsNotOngoingSinceItsFirstEpisode(t *testing.T) {
 	now := time.Date(2026, 1, 2, 8, 0, 0, 0, time.UTC)
 	r := report.Report{StartedAt: now}
 	p := report.Problem{State: condition.PhaseOngoing, Episodes: 2, FirstSeen: now.Add(-5 * time.Hour), LastSeen: now}
-	if got, want := r.Course(p), "ongoing; 2 episodes since Jan 02 03:00:00 UTC (about 5h ago)"; got != want {
+	if got, want := r.Course(p), "this has happened 2 times since Jan 02 03:00:00 UTC, and is happening now"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

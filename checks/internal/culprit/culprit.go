@@ -111,7 +111,7 @@ func Blame(v *checks.Verdict, s *load.Survey, r *load.Resource, c load.Client, v
 			who = "the client that authenticates as " + who
 		}
 		v.Remedy(checks.Remedy{
-			Title: fmt.Sprintf("fix %s; you can stop that client meanwhile, if it serves no traffic and no webhook", who),
+			Title: fmt.Sprintf("fix %s; until then you can stop that client, unless it serves traffic or backs a webhook", who),
 			Risk:  checks.Disruptive,
 		})
 	}

@@ -26,6 +26,7 @@ type Reason struct {
 	Path      string         // the file that it names, if any
 	Image     string         // likewise
 
+	onlySlow   bool // the message says that requests are slow, which explains no failure
 	effect     string
 	remarks    []string
 	references []string
@@ -73,6 +74,7 @@ func from(result interpret.Result, ok bool) Reason {
 	r := Reason{Diagnosis: clauses.Cause, Quote: checks.Quote{Text: result.Quote}, Kind: observed, says: result.Precision(), remedies: result.Remedies()}
 	r.Path, r.Image, r.port = result.Entities["path"], result.Entities["image"], result.Entities["port"]
 	r.effect, r.remarks, r.references = clauses.Effect, clauses.Remarks, result.References()
+	r.onlySlow = clauses.Cause == "API requests are slow"
 	r.key, r.setting = result.Setting()
 	if blames != "" && observed != condition.ImageUnavailable {
 		r.Kind = blames // the innermost error, unless it is the registry's
@@ -128,7 +130,7 @@ func (r Reason) IsKnown() bool { return r.Diagnosis != "" || r.Quote.Text != "" 
 
 // Describe completes a finding's cause with the diagnosis, and quotes the message.
 func (r Reason) Describe(v *checks.Verdict) *checks.Verdict {
-	if r.Diagnosis != "" {
+	if r.Diagnosis != "" && !r.onlySlow {
 		v.WithCause("%s", phrase.Explain(v.Cause, r.Diagnosis))
 	}
 	return r.Annotate(v.Quote(r.Quote))

@@ -60,6 +60,9 @@ func DescribeLatency(v checks.LatencyVerdict, noun string) string {
 		return "was not measured"
 	}
 	s := fmt.Sprintf("p99 is %s, and %.0f of %s took over %s", checks.Quantile(v.P99), v.Above, checks.Count(v.Count, noun), checks.Seconds(v.Edge))
+	if v.Basis == checks.OverLifetime && v.Status.Bad() { // a p99 estimated from wide buckets can exceed the age of a young process
+		s = fmt.Sprintf("was over %s for %.0f of %s", checks.Seconds(v.Edge), v.Above, checks.Count(v.Count, noun))
+	}
 	switch mean := v.MeanAbove; {
 	case mean == metrics.Bounds{}:
 	case mean.AtLeast > v.Limit.Seconds:

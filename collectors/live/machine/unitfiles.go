@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/model/cmdline"
 	"github.com/ktriage/ktriage/internal/model/etcdconf"
+	"github.com/ktriage/ktriage/internal/model/etcdconf/etcdmatch"
 	"github.com/ktriage/ktriage/internal/parse/systemd"
 )
 
@@ -28,7 +29,7 @@ func (s *Source) units(n *host.Node) {
 	if n.Service == nil {
 		s.kubeletUnit(n)
 	}
-	matched := n.WithSeparateEtcds()
+	matched := s.withEtcdService(*n).WithSeparateEtcds()
 	roles := slices.DeleteFunc(slices.Clone(host.Components), func(r host.Role) bool {
 		_, inPod := matched.Manifest(r)
 		return inPod || n.Service != nil
@@ -58,6 +59,17 @@ func (s *Source) units(n *host.Node) {
 			}
 		}
 	}
+}
+
+// withEtcdService adds an enabled etcd.service to a copy of the node. It may have replaced a static pod whose manifest remains.
+func (s *Source) withEtcdService(n host.Node) host.Node {
+	if _, hasManifest := n.Manifest(host.Etcd); !hasManifest {
+		return n
+	}
+	if u := s.readUnit(host.Etcd, etcdmatch.UsualUnit); len(u.Files) > 0 && s.enabledServices()[u.Name] {
+		n.Units = append(slices.Clone(n.Units), u)
+	}
+	return n
 }
 
 // isAlias reports whether a name leads to the unit file of a service.

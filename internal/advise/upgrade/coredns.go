@@ -33,8 +33,10 @@ func (p *pass) coreDNSPreflight(dns addon, have defaults.Objects, pinnedTag stri
 		var why string
 		change := "run CoreDNS " + own + " or an earlier release, under its plain tag"
 		switch running, err := version.ParseSemantic(tag); {
-		case len(names) == 0 || !dns.hasConfigMap:
-			why, change = "kube-system lacks the ConfigMap coredns or a Deployment with the label k8s-app=kube-dns", ""
+		case len(names) == 0:
+			why, change = "no Deployment in kube-system has the label k8s-app=kube-dns", ""
+		case !dns.hasConfigMap:
+			why, change = "kube-system lacks the ConfigMap coredns", ""
 		case len(names) > 1:
 			why = "several Deployments have the label k8s-app=kube-dns: " + some(names)
 			change = "keep that label in the metadata of only one Deployment; the pods' labels can stay"

@@ -89,8 +89,12 @@ func (p *pass) edits() {
 			"kubeadm would start %s on %s %s", x.program, some(nodes), x.outcome).first(remedy)
 	}
 	for x, nodes := range patched.all {
-		p.add(checks.Warning, now, fmt.Sprintf("%s/%s/pod", x.program, nodes[0]), "kubeadm may overwrite these parts of the pod of %s on %s: %s", x.program, some(nodes), x.settings).
-			first(checks.Remedy{Title: "keep the parts that you need with kubeadm upgrade --patches", Unless: "extraEnvs or timeouts in kubeadm's configuration already set them", Risk: checks.Safe})
+		keep := checks.Remedy{Title: "keep the edits that you need with kubeadm upgrade --patches", Risk: checks.Safe}
+		if onlyMounts := strings.Count(x.settings, "the mount ") > strings.Count(x.settings, ", "); !onlyMounts {
+			keep.Unless = "kubeadm's configuration already makes these edits with extraEnvs or timeouts"
+		}
+		p.add(checks.Warning, now, fmt.Sprintf("%s/%s/pod", x.program, nodes[0]),
+			"kubeadm may overwrite manual edits to the %s pod on %s: %s", x.program, some(nodes), x.settings).first(keep)
 	}
 	for x, nodes := range others.all {
 		p.overwritten(x, nodes)

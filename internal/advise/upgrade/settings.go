@@ -153,8 +153,10 @@ func editStored(program lifecycle.Program, title string) checks.Remedy {
 // kubeadmConfig looks only at the first hop, since each upgrade stores the configuration in kubeadm's newest version.
 func (p *pass) kubeadmConfig() {
 	config, gap := one(p, kubeadm.Stored)
-	if _, kubeletGap := one(p, kubeadm.StoredKubelet); cmp.Or(gap, kubeletGap) != nil {
-		p.unseen(now, "kubeadm", "kubeadm's stored configuration", cmp.Or(gap, kubeletGap))
+	if _, kubeletGap := one(p, kubeadm.StoredKubelet); gap != nil {
+		p.unseen(now, "kubeadm", "kubeadm's stored configuration", gap)
+	} else if kubeletGap != nil {
+		p.unseen(now, "kubeadm", "the kubelet configuration that kubeadm stores", kubeletGap)
 	}
 	if span, _ := lifecycle.LookupConfig(lifecycle.Kubeadm, config.APIVersion); span.RemovedBy(p.Hops[0]) {
 		p.add(checks.Critical, now, "kubeadm/apiVersion", "the ConfigMap kubeadm-config has %s, which kubeadm 1.%d no longer reads", config.APIVersion, span.Removed).

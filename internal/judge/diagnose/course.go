@@ -60,7 +60,7 @@ func timely(cause, effect *observation) bool {
 func (p Problem) Course() c.Course {
 	x := p.Root.Observation.Course
 	if x.Phase == "" {
-		x.Phase, x.Reason = c.PhaseOngoing, cmp.Or(x.Reason, "current state")
+		x.Phase, x.Reason = c.PhaseOngoing, cmp.Or(x.Reason, "it is present now")
 	}
 	for _, s := range p.Siblings {
 		if s.Status.Bad() && !s.Observation.Over() {

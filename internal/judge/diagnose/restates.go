@@ -20,6 +20,9 @@ var otherViews = map[c.Kind]kinds{
 // IsOtherView reports whether view is the condition k under another name.
 func IsOtherView(k, view c.Kind) bool { return slices.Contains(otherViews[k], view) }
 
+// IsExit reports whether a condition says that a process has stopped, for good or until its restart.
+func IsExit(k c.Kind) bool { return k == c.ProcessDown || slices.Contains(restarts, k) }
+
 // restates reports whether an observation is the fault of its root as another source shows it, and not a consequence.
 func (o *observation) restates(root *observation) bool {
 	if IsOtherView(root.cause(), o.Kind) {

@@ -282,7 +282,9 @@ func (b *blame) confidence() (Confidence, []Candidate) {
 	}
 	var out []Candidate
 	for _, o := range b.rivals {
-		out = append(out, Candidate{Kind: c.ConfigChanged, Entity: o.Entity, Description: o.Sentence()})
+		d := o.Described()
+		withoutNotes := checks.Description{Subject: d.Subject, Cause: d.Cause, Predicate: d.Predicate}
+		out = append(out, Candidate{Kind: c.ConfigChanged, Entity: o.Entity, Description: withoutNotes.Sentence()})
 	}
 	return Likely, out
 }

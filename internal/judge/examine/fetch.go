@@ -114,7 +114,7 @@ func latestWarnings(all []*corev1.Event) (details []string) {
 		seen[e.Reason] = true
 	}
 	if len(details) == 0 {
-		return []string{"no Warning Event"}
+		return []string{"no Warning events"}
 	}
 	return details
 }

@@ -32,8 +32,8 @@ func TestFact(t *testing.T) {
 		"kube:/api/v1/namespaces/a/pods?fieldSelector=metadata.name%3Db": `{"metadata": {"namespace": "a", "name": "b"}}`,
 	}
 	for line, want := range map[string]string{
-		"kubectl describe node w":               `Node w: DiskPressure=True, Ready=True, Event ImageGCFailed at 03:00:00 UTC "freed 0 bytes"`,
-		"kubectl get storageclasses":            "StorageClass: none found",
+		"kubectl describe node w":               `Node w has DiskPressure=True, Ready=True and Event ImageGCFailed at 03:00:00 UTC "freed 0 bytes"`,
+		"kubectl get storageclasses":            "no StorageClass was found",
 		"kubectl -n a describe pod b":           "", // its Events are forbidden
 		"kubectl get nodes":                     "",
 		"kubectl get node w --show-labels":      "",

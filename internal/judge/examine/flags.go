@@ -54,7 +54,7 @@ func selectedFlags(flags map[string]string, prefixes []string) (details []string
 		missing = append(missing, "--"+prefix)
 	}
 	if len(missing) > 0 {
-		details = append(details, "no "+phrase.Or(missing)+" in its mirror pod, which may be out of date")
+		details = append(details, "no "+phrase.Or(missing)+" flag")
 	}
 	return details
 }

@@ -28,10 +28,48 @@ func (o ObjectState) String() string {
 	if len(o.Details) == 0 {
 		return name
 	}
+	if o.Details[0] == "none found" {
+		return "no " + name + " was found"
+	}
 	if !strings.HasPrefix(o.Name, "on ") { // an object, and not the flags of a program
-		return name + ": " + strings.Join(o.Details, ", ")
+		return name + " " + predicates(o.Details)
+	}
+	if strings.HasPrefix(o.Details[len(o.Details)-1], "no ") {
+		return "the mirror pod of " + name + " shows " + phrase.And(o.Details) +
+			", but a mirror pod can be out of date, so the running process may have other flags"
 	}
 	return name + " has " + phrase.And(o.Details)
+}
+
+// predicates gives details their verbs: "is ready and has 2 restarts".
+func predicates(details []string) string {
+	var verbs []string
+	complements := map[string][]string{}
+	for _, d := range details {
+		verb, rest := verbOf(d)
+		if !slices.Contains(verbs, verb) {
+			verbs = append(verbs, verb)
+		}
+		complements[verb] = append(complements[verb], rest)
+	}
+	var clauses []string
+	for _, verb := range verbs {
+		clauses = append(clauses, verb+" "+phrase.And(complements[verb]))
+	}
+	return phrase.And(clauses)
+}
+
+// verbOf returns the verb that a detail needs, and what follows the verb.
+func verbOf(detail string) (verb, rest string) {
+	switch first, after, several := strings.Cut(detail, " "); {
+	case first == "calls":
+		return first, after
+	case first == "renewed":
+		return "was", detail
+	case first == "held", first == "not", first == "the", !several && !strings.Contains(detail, "="):
+		return "is", detail
+	}
+	return "has", detail
 }
 
 // Objects returns the state of the objects that a kubectl command would show, or nil if the snapshot lacks it.

@@ -128,10 +128,10 @@ func TestSteps(t *testing.T) {
 	}{
 		{"a request is lowered until all replicas fit",
 			scene{}.workers().waits("web-new-1", "", cpu("64")).waits("web-new-2", "", cpu("64")).waits("web-new-3", "", cpu("64")),
-			"the largest node has 4", "$ ktriage fix object deployment/web -n shop --set 'spec.template.spec.containers[name=app].resources.requests.cpu=2'", false},
+			"the largest node has only 4", "$ ktriage fix object deployment/web -n shop --set 'spec.template.spec.containers[name=app].resources.requests.cpu=2'", false},
 		{"full nodes do not send the pod to a dedicated pool",
 			scene{}.node("w1", "", "").node("gpu", "", taint("dedicated")).runs("hog-a-1", "w1", "", cpu("3800m")).waits("web-new-1", "", cpu("2")),
-			"has only 200m free; on that node, Deployment shop/hog requests 3800m", "which holds 3800m cpu; this restarts 1 running replica $ kubectl -n shop edit deployment/hog", true},
+			"has only 200m free; the largest share of cpu on w1 goes to Deployment shop/hog (3800m)", "which holds 3800m cpu; this restarts 1 running replica $ kubectl -n shop edit deployment/hog", true},
 		{"as many nodes are uncordoned as the replicas need",
 			scene{}.node("w1", "", cordon).node("w2", "", cordon).waits("web-new-1", "", cpu("3")).waits("web-new-2", "", cpu("3")),
 			"the cordon is on w1", "$ kubectl uncordon w1 && kubectl uncordon w2", true},

@@ -75,3 +75,23 @@ func TestRecoveryIsOnlyForTheMainEtcd(t *testing.T) {
 		}
 	}
 }
+
+func TestRecoveryRefusesAManifestThatEtcdServiceHasReplaced(t *testing.T) {
+	for servers, want := range map[string]error{"https://a:2379": nil, "https://a:12379": ErrNotMain} {
+		root := Root(t.TempDir())
+		for name, content := range map[string]string{
+			staticetcd.Manifest: strings.Replace(manifest, "[etcd,", `[etcd, "--advertise-client-urls=https://a:2379",`, 1),
+			staticetcd.ManifestDir + "/kube-apiserver.yaml": strings.NewReplacer(
+				"{name: etcd}", "{name: kube-apiserver}", "[etcd,", `[kube-apiserver, "--etcd-servers=`+servers+`",`).Replace(manifest),
+			"/etc/systemd/system/multi-user.target.wants/etcd.service": "",
+		} {
+			path := root.Path(name)
+			if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, []byte(content), 0o600)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if _, err := root.Inspect(); !errors.Is(err, want) {
+			t.Errorf("%s: got %v, want %v", servers, err, want)
+		}
+	}
+}

@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/model/cmdline"
+	"github.com/ktriage/ktriage/internal/model/etcdconf/etcdmatch"
 	"github.com/ktriage/ktriage/internal/model/staticetcd"
 	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
 )
@@ -29,7 +31,7 @@ func (r Root) otherEtcds(manifest []byte, recovery unfinished.State) (pods []str
 			node.Manifests = append(node.Manifests, host.ParseManifest(file, b))
 		}
 	}
-	if node = node.WithSeparateEtcds(); node.Manifests[0].Separate {
+	if node = node.WithSeparateEtcds(); node.Manifests[0].Separate || r.mayBeLeftOver(node) {
 		return nil, ErrNotMain
 	}
 	for _, m := range node.Manifests {
@@ -38,4 +40,11 @@ func (r Root) otherEtcds(manifest []byte, recovery unfinished.State) (pods []str
 		}
 	}
 	return pods, nil
+}
+
+// mayBeLeftOver reports whether etcd.service is enabled on a node whose API server does not use the etcd of the manifest.
+func (r Root) mayBeLeftOver(node host.Node) bool {
+	client := etcdmatch.Client{Flags: cmdline.Values(node.Args(host.APIServer))}
+	_, err := os.Lstat(r.Path("/etc/systemd/system/multi-user.target.wants/" + etcdmatch.UsualUnit))
+	return err == nil && client.UseOf(cmdline.Values(node.Manifests[0].Args)) == etcdmatch.Unreferenced
 }

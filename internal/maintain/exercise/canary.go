@@ -32,11 +32,11 @@ func (s *Session) runCanary(ctx context.Context, t Target, stages []canary.Stage
 	if t.RestartsKubelet {
 		p.OnlyNode = t.Node
 	}
-	if t.IsLocal {
+	if slices.Contains(stages, canary.Exposed) && t.routesClusterIPs(ctx) {
 		p.Node = t.Node
-	}
-	if t.IsLocal && t.hasClusterDNS() {
-		p.Resolve = t.resolveService
+		if t.hasClusterDNS() {
+			p.Resolve = t.resolveService
+		}
 	}
 	result := p.Run(ctx)
 	if result.Left != "" && s.Note != nil {

@@ -12,6 +12,15 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
+// routesClusterIPs reports whether this process runs on a registered node, which has a service proxy.
+func (t Target) routesClusterIPs(ctx context.Context) bool {
+	if !t.IsLocal {
+		return false
+	}
+	_, err := t.NodeObject(ctx)
+	return err == nil
+}
+
 func (t Target) hasClusterDNS() bool { return len(t.ClusterDNS) > 0 && t.ClusterDomain != "" }
 
 // dns makes the lookup of a new pod, whose resolv.conf the kubelet writes from its two DNS settings.

@@ -21,8 +21,11 @@ func dutiesOf(program host.Role) duties {
 				setup.TryRead, setup.TryWrite, setup.TryIdentities, setup.TryDenial, setup.TryEarlierTokens, setup.TryNewToken,
 				setup.TryAggregation, setup.TryAPIEndpoint, setup.TryServerNames, setup.TryPodLogs, setup.TryRunningPods,
 			},
-			main:      []Name{setup.TryRead, setup.TryWrite, setup.TryIdentities},
-			dependent: []Name{setup.TryAdmit, setup.TryReconcile, setup.TrySchedule, setup.TryStartPods, setup.TryServices, setup.TryServiceDNS},
+			main: []Name{setup.TryRead, setup.TryWrite, setup.TryIdentities},
+			dependent: []Name{
+				setup.TryAdmit, setup.TryReconcile, setup.TrySchedule, setup.TryStartPods,
+				setup.TryEndpoints, setup.TryServices, setup.TryServiceDNS,
+			},
 		}
 	case host.Etcd:
 		return duties{
@@ -33,7 +36,7 @@ func dutiesOf(program host.Role) duties {
 	case host.Controllers:
 		return duties{
 			main:      []Name{setup.TryReconcile, setup.TryLeadership},
-			dependent: []Name{setup.TryStartPods, setup.TryServices, setup.TryRunningPods},
+			dependent: []Name{setup.TryStartPods, setup.TryEndpoints, setup.TryServices, setup.TryRunningPods},
 		}
 	case host.Scheduler:
 		return duties{main: []Name{setup.TrySchedule, setup.TryLeadership}}
@@ -49,6 +52,6 @@ var exercisesOfFunction = map[condition.Kind][]Name{
 	condition.ScheduleFails:   {setup.TrySchedule},
 	condition.ReconcileFails:  {setup.TryReconcile},
 	condition.StartPodsFails:  {setup.TryStartPods},
-	condition.ServicesFail:    {setup.TryServices},
+	condition.ServicesFail:    {setup.TryEndpoints, setup.TryServices},
 	condition.ClusterDNSFails: {setup.TryDNS},
 }

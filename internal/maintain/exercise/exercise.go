@@ -6,11 +6,11 @@
 // These exercises follow an edit of each component, by the names that --skip-exercise takes:
 //
 //   - kube-apiserver: read, write, component-access, authorization, earlier-tokens, new-token, aggregated-apis,
-//     api-endpoint, server-names, pod-logs and running-pods. Some settings add admit, reconcile, schedule, start-pods, services
-//     and service-dns. kube-proxy and CoreDNS can take a minute to watch again, so a rollback waits for those too.
+//     api-endpoint, server-names, pod-logs and running-pods. Some settings add admit, reconcile, schedule, start-pods,
+//     endpoints, services and service-dns.
 //   - etcd: read, write, etcd-alarms, etcd-peers and running-pods. Some settings add start-pods.
 //   - kube-controller-manager and kube-scheduler: reconcile or schedule, and leadership, which shows that the edited
-//     instance did the work. Some settings of the former add start-pods, services and running-pods.
+//     instance did the work. Some settings of the former add start-pods, endpoints, services and running-pods.
 //   - the kubelet: node-ready, running-pods and pod-logs. Some settings add start-pods and dns.
 //
 // They use the node's kubeconfigs, including admin.conf. After an edit of the API server or etcd, they bypass the load
@@ -79,12 +79,18 @@ func definitions() []definition {
 		{setup.TryReconcile, "reconciling a Deployment", workload, slowly, nil, stages{canary.Deployed, canary.Created, canary.Collected}},
 		{setup.TrySchedule, "scheduling a pod", workload, slowly, nil, stages{canary.Deployed, canary.Created, canary.Scheduled}},
 		{setup.TryStartPods, "starting a pod", workload, slowly, nil, stages{canary.Deployed, canary.Created, canary.Scheduled, canary.Ready}},
+		{setup.TryEndpoints, "publishing a new Service's endpoints", workload, slowly, nil, withEndpoints},
 		{setup.TryServices, "connecting to a new Service", workload, slowly, nil, append(withEndpoints, canary.Reached)},
 		{setup.TryServiceDNS, "resolving a new Service", workload, slowly, nil, append(withEndpoints, canary.Resolved)},
 		{setup.TryNodeReady, "the node's heartbeat and readiness", aftermath, slowly, (*Session).nodeReady, nil},
 		{setup.TryRunningPods, "keeping the node's pods running", aftermath, slowly, (*Session).runningPods, nil},
 		{setup.TryLeadership, "work by this instance", aftermath, quickly, (*Session).leadership, nil},
 	}
+}
+
+// dependsOnAddOn reports whether kube-proxy or CoreDNS does the work. After an outage they retry their watches only once a minute.
+func (d definition) dependsOnAddOn() bool {
+	return d.name == setup.TryServices || d.name == setup.TryServiceDNS
 }
 
 // Names lists all exercises.

@@ -86,7 +86,7 @@ func (s *Session) Verify(ctx context.Context, t Target, plan Plan, restarted tim
 			case failed(result):
 				verdict.Unverified = append(verdict.Unverified, fmt.Sprintf("%s fails: %v", d.title, result))
 			case slices.Contains(plan.Required, d.name) || (s.workedBefore(d.name) && d.name != setup.TryLeadership):
-				verdict.Unverified = append(verdict.Unverified, fmt.Sprintf("%s was not exercised: %v", d.title, result))
+				verdict.Unverified = append(verdict.Unverified, fmt.Sprintf("%s was not tested: %v", d.title, result))
 			}
 		}
 	}
@@ -119,8 +119,13 @@ func (s *Session) settle(ctx context.Context, t Target, pending []definition) (m
 			isLate := ctx.Err() != nil || time.Since(began) >= s.limit(d.settles)
 			hadTimeToAct := time.Since(began) >= s.limit(quickly) // a Lease is renewed or expires within that
 			mayRecover := failed(result) || (result != nil && s.workedBefore(d.name) && d.name != setup.TryLeadership)
+			isSettling := !hadTimeToAct && errors.As(result, new(overdue))
+			if d.dependsOnAddOn() {
+				isSettling = failed(result) && time.Since(began) < s.limit(d.settles)
+				mayRecover = mayRecover && !failed(s.before[d.name]) // waiting would only delay the later exercises
+			}
 			switch {
-			case isLate && !hadTimeToAct && errors.As(result, new(overdue)):
+			case isLate && isSettling:
 				results[d.name] = Unavailable("--timeout passed while it was still settling: %v", result)
 			case isLate && failed(result) && s.workedBefore(d.name):
 				return nil, &Regression{d.name, d.title, result}

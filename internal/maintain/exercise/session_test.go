@@ -2,6 +2,7 @@ package exercise
 
 import (
 	"context"
+	"errors"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -35,6 +36,40 @@ func TestATimeoutAloneIsNoRegression(t *testing.T) {
 			isUnverified := results[setup.TryReconcile] != nil && !failed(results[setup.TryReconcile])
 			if (regression != nil) != tt.regression || isUnverified == tt.regression {
 				t.Errorf("%s: got %v and the regression %v, want a regression: %t", tt.name, results, regression, tt.regression)
+			}
+		})
+	}
+}
+
+func TestAnAddOnGetsAMinuteToWatchAgain(t *testing.T) {
+	notProgrammed := errors.New("the service proxy has not programmed the cluster IP")
+	for _, tt := range []struct {
+		name              string
+		before            error
+		timeout, recovers time.Duration
+		regression, works bool
+		waits             time.Duration
+	}{
+		{"it catches up", nil, 2 * slowly, 50 * time.Second, false, true, 50 * time.Second},
+		{"it stays broken", nil, 2 * slowly, time.Hour, true, false, slowly},
+		{"the timeout comes first", nil, 40 * time.Second, time.Hour, false, false, 40 * time.Second},
+		{"it was broken before", notProgrammed, 2 * slowly, time.Hour, false, false, 0},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			ctx, cancel := context.WithTimeout(t.Context(), tt.timeout)
+			defer cancel()
+			began := time.Now()
+			run := func(*Session, context.Context, Target) error {
+				if time.Since(began) < tt.recovers {
+					return notProgrammed
+				}
+				return nil
+			}
+			s := Session{Poll: time.Second, before: map[Name]error{setup.TryServices: tt.before}}
+			results, regression := s.settle(ctx, Target{}, []definition{{name: setup.TryServices, settles: slowly, run: run}})
+			works := regression == nil && results[setup.TryServices] == nil
+			if (regression != nil) != tt.regression || works != tt.works || time.Since(began) != tt.waits {
+				t.Errorf("%s: got %v and the regression %v after %s", tt.name, results, regression, time.Since(began))
 			}
 		})
 	}

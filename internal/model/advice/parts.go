@@ -19,6 +19,8 @@ type Parts struct {
 	SideEffect string `json:"sideEffect,omitempty"`
 	// Source says where a lasting change is made.
 	Source string `json:"source,omitempty"`
+	// Confined says that the step touches only what is already broken.
+	Confined bool `json:"confined,omitempty"`
 }
 
 // Parts returns the clauses of the step.
@@ -26,14 +28,15 @@ func (s Step) Parts() Parts {
 	return Parts{
 		Action: s.What, Where: s.Place.describe(s.Role == checks.Repair),
 		If: s.clauses(false, " and "), Unless: s.clauses(true, " or "), SideEffect: s.sideEffect(), Source: s.Source,
+		Confined: s.Cost.Confined,
 	}
 }
 
 var sideEffects = map[effect.Kind]string{
-	effect.Restore:            "discards every write that the copy lacks",
-	effect.RemoveMember:       "leaves etcd with one member less",
-	effect.RebuildMember:      "replaces that member's data",
-	effect.RestartMember:      "restarts the etcd member",
+	effect.Restore:            "leads to a restore, which loses every write that is newer than the restored data",
+	effect.RemoveMember:       "leaves etcd with one member fewer",
+	effect.RebuildMember:      "replaces the member's data",
+	effect.RestartMember:      "restarts etcd, which keeps its data",
 	effect.MaintainStore:      "can pause etcd for some seconds",
 	effect.EditManifest:       "restarts the static pod",
 	effect.RegenerateManifest: "drops the flags that were added by hand",

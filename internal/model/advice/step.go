@@ -121,10 +121,8 @@ func (s Step) Title() string {
 	if s.Alternative {
 		parts[0] = AlternativeLabel + parts[0]
 	}
-	var costs []string
-	add(&costs, "restarts ", s.Cost.Restarts)
-	add(&costs, "gives up ", s.Cost.GivesUp)
-	add(&parts, "this ", strings.Join(costs, " and "))
+	add(&parts, "this restarts ", s.Cost.Restarts)
+	add(&parts, "you lose ", s.Cost.GivesUp)
 	add(&parts, "", s.Source)
 	if u := s.Cost.Undo; u != effect.Needless && u != effect.Journal {
 		add(&parts, "to undo, ", string(u))

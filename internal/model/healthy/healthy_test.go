@@ -192,8 +192,8 @@ func TestAnEditOfAnUnrecordedFieldIsAChange(t *testing.T) {
 	}
 	for want, later := range map[string][]Part{
 		"": manifest("8", -day),
-		"etcd on cp-1: its manifest was modified, at 2026-03-01 13:00:00 UTC": manifest("8", time.Hour),
-		"etcd on cp-1: --quota changed from 8 to 9, at 2026-03-01 13:00:00 UTC":   manifest("9", time.Hour),
+		"etcd on cp-1: its manifest was modified, at 2026-03-01 13:00:00 UTC":   manifest("8", time.Hour),
+		"etcd on cp-1: --quota changed from 8 to 9, at 2026-03-01 13:00:00 UTC": manifest("9", time.Hour),
 	} {
 		if got := strings.Join(told(record(0, "", manifest("8", -day)...).Compare(Setup{Parts: later})), "; "); got != want {
 			t.Errorf("got %q, want %q", got, want)

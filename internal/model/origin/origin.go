@@ -89,6 +89,8 @@ func (o Origin) sentence(now time.Time) string {
 		return again + " was created " + o.when(now) + "; who set " + o.Field + " is not recorded"
 	case o.Action == Created:
 		return again + " was created by " + o.Manager + " " + o.when(now)
+	case o.Field == "spec": // too broad to be worth naming
+		return again + " was changed by " + o.Manager + " " + o.when(now)
 	default:
 		return again + " was changed by " + o.Manager + " (the manager of " + o.Field + ") " + o.when(now)
 	}

@@ -29,6 +29,7 @@ const (
 	TryReconcile     Exercise = "reconcile"
 	TrySchedule      Exercise = "schedule"
 	TryStartPods     Exercise = "start-pods"
+	TryEndpoints     Exercise = "endpoints"
 	TryServices      Exercise = "services"
 	TryServiceDNS    Exercise = "service-dns"
 	TryNodeReady     Exercise = "node-ready"

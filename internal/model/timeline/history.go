@@ -96,18 +96,18 @@ func (h History) Course() c.Course {
 	case h.Repair != "":
 		x.Phase, x.Reason = c.PhaseEnded, h.Repair
 	case n == 0:
-		x.Phase, x.Reason = c.PhaseUndated, "its source has no times"
+		x.Phase, x.Reason = c.PhaseUndated, "the input does not say when this happened"
 	case n >= Recurrent && (!silent || silence <= max(h.Hold, h.patience(pattern))):
 		x.Phase, x.Reason = c.PhaseRecurring, pattern.String()+"; "+pattern.outlook(h.Until)
 		x.Dormant = silent
 	case silent && (silence < Settle || h.Episodes[len(h.Episodes)-1].Approximate):
-		x.Phase, x.Reason = c.PhaseEnded, "its check passes now"
+		x.Phase, x.Reason = c.PhaseEnded, "a later measurement is normal"
 	case silent:
-		x.Phase, x.Reason = c.PhaseEnded, "not repeated in the following "+checks.Span(silence)
+		x.Phase, x.Reason = c.PhaseEnded, "it did not come back in the following "+checks.Span(silence)
 	case silence <= Settle:
-		x.Phase, x.Reason = c.PhaseOngoing, "it lasts to the end of its source"
+		x.Phase, x.Reason = c.PhaseOngoing, "nothing shows a recovery"
 	default:
-		x.Phase, x.Reason = c.PhaseOngoing, "no sign of a repair in the following "+checks.Span(silence)
+		x.Phase, x.Reason = c.PhaseOngoing, "there is no sign of a repair in the following "+checks.Span(silence)
 	}
 	return x
 }

@@ -52,7 +52,7 @@ func (r Restarts) History() History {
 	h.Episodes, h.Earlier = []Episode{last}, max(0, r.Count-1)
 	if up := max(0, r.Now.Sub(last.Last)); !r.Started.IsZero() && !r.Failing {
 		if h.Resumed = up >= Settle; up >= r.probation() {
-			h.Repair = "no exit in the following " + checks.Span(up)
+			h.Repair = "the process then kept running for " + checks.Span(up)
 		}
 	}
 	return h

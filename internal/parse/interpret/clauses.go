@@ -3,8 +3,6 @@ package interpret
 import (
 	"slices"
 	"strings"
-
-	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 // Clauses are the parts of a diagnosis.
@@ -51,9 +49,10 @@ func (m Match) hasEntities() bool {
 	return m.Entry != nil
 }
 
-// unpunctuated returns the words without the punctuation that joins clauses, which differs between releases.
+// unpunctuated returns the words without the punctuation and the words that join clauses, which differ between releases.
 func unpunctuated(diagnosis string) []string {
-	return strings.FieldsFunc(diagnosis, func(r rune) bool { return strings.ContainsRune(" :;()", r) })
+	words := strings.FieldsFunc(diagnosis, func(r rune) bool { return strings.ContainsRune(" :;()", r) })
+	return slices.DeleteFunc(words, func(w string) bool { return w == "because" || w == "the" })
 }
 
 func (m Match) clauses() (c Clauses) {
@@ -76,10 +75,11 @@ func (m Match) clauses() (c Clauses) {
 	case 1:
 		c.Cause = causes[0]
 	case 2:
-		c.Cause = phrase.Explain(causes[0], causes[1])
+		c.Cause = joinError(causes[0], causes[1], m.Error)
 	}
 	if m.Operation != nil {
 		c.Effect = "as a result, " + render(m.Operation.say, m.Entities)
+		c.nameHolder(m.Operation)
 	}
 	return c
 }

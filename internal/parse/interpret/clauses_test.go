@@ -44,3 +44,22 @@ func TestFillTitle(t *testing.T) {
 		}
 	}
 }
+
+func TestJoinError(t *testing.T) {
+	for _, c := range []struct {
+		what, why string
+		rank      int
+		want      string
+	}{
+		{"a fails", "disk is full", 80, "a fails because the disk is full"},
+		{"a fails, so b fails", "Service c has no endpoints: its pods are down", 66, "a fails because Service c has no endpoints (its pods are down), so b fails"},
+		{"a fails", "timeout", 18, "a fails (timeout)"},
+		{"a is skipped (Ignore)", "timeout", 18, "a is skipped (Ignore; timeout)"},
+		{"a fails because b is down", "timeout", 18, "a fails because b is down"},
+		{"a fails because b is down", "disk is full", 80, "a fails because b is down (disk is full)"},
+	} {
+		if got := joinError(c.what, c.why, &Entry{Rank: c.rank}); got != c.want {
+			t.Errorf("got %q, want %q", got, c.want)
+		}
+	}
+}

@@ -38,25 +38,27 @@ type Topic string
 
 // The topics.
 const (
-	Cause    Topic = "cause"
-	Symptom  Topic = "symptom" // in place of a cause that was not found
-	Evidence Topic = "evidence"
-	Time     Topic = "time"
-	Changed  Topic = "changed"
-	Next     Topic = "next" // in place of a fix, if the steps only investigate
-	Fix      Topic = "fix"
-	Verify   Topic = "verify"
-	Options  Topic = "options"
-	Also     Topic = "also"
-	Ended    Topic = "ended"
-	Earlier  Topic = "earlier"
-	Info     Topic = "info"
-	Waiting  Topic = "waiting"
-	Unknown  Topic = "unknown"
-	Untested Topic = "untested"
-	Skipped  Topic = "skipped"
-	Ignored  Topic = "ignored"
-	Note     Topic = "note"
+	Cause     Topic = "cause"
+	Symptom   Topic = "symptom" // in place of a cause that was not found
+	Impact    Topic = "impact"  // of a risk
+	Evidence  Topic = "evidence"
+	Time      Topic = "time"
+	Changed   Topic = "changed"
+	Certainty Topic = "certainty" // if the headline has the cause
+	Next      Topic = "next"      // in place of a fix, if the steps only investigate
+	Fix       Topic = "fix"
+	Verify    Topic = "verify"
+	Options   Topic = "options"
+	Also      Topic = "also"
+	Ended     Topic = "ended"
+	Earlier   Topic = "earlier"
+	Info      Topic = "info"
+	Waiting   Topic = "waiting"
+	Unknown   Topic = "unknown"
+	Untested  Topic = "untested"
+	Skipped   Topic = "skipped"
+	Ignored   Topic = "ignored"
+	Note      Topic = "note"
 )
 
 // Label returns the topic as a heading.
@@ -64,7 +66,7 @@ func (t Topic) Label() string { return layout.Capitalize(string(t)) }
 
 // Paragraphs has the topics in their order. Those of a paragraph belong together.
 var Paragraphs = [][]Topic{
-	{Cause, Symptom, Evidence, Time, Changed},
+	{Cause, Symptom, Impact, Evidence, Time, Changed, Certainty},
 	{Next, Fix, Verify, Options},
 	{Also, Ended, Earlier, Info, Waiting, Unknown, Untested, Skipped, Ignored, Note},
 }
@@ -107,10 +109,18 @@ func (l Line) Prose() string {
 	return strings.TrimSpace(l.Text + " " + strings.Join(l.Details, " "))
 }
 
+// add leaves out a plain sentence that the row has already.
 func (rows Rows) add(topic Topic, lines ...Line) {
-	if len(lines) > 0 {
-		rows[topic] = append(rows[topic], lines...)
+	for _, line := range lines {
+		isRepeated := line.isPlain() && slices.ContainsFunc(rows[topic], func(other Line) bool { return other.Text == line.Text })
+		if !isRepeated {
+			rows[topic] = append(rows[topic], line)
+		}
 	}
+}
+
+func (l Line) isPlain() bool {
+	return l.Status == nil && l.Number == 0 && l.Command == "" && len(l.Details) == 0 && l.Seconds == 0
 }
 
 // say adds a clause as a sentence, unless it is empty.
@@ -174,6 +184,6 @@ func (w writer) most(n, limit int) int {
 // sayRest counts the items that a list has left out.
 func (w writer) sayRest(topic Topic, left int, noun, flag string) {
 	if left > 0 {
-		w.say(topic, flag+" lists "+checks.Count(left, "more "+noun))
+		w.say(topic, "add "+flag+" to see "+checks.Count(left, "more "+noun))
 	}
 }

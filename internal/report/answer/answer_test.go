@@ -6,9 +6,11 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/advice"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/report"
@@ -69,9 +71,10 @@ func TestAComponentIsOKOnlyIfAllOfItWasChecked(t *testing.T) {
 		{checks.OK, report.Unreached, "not checked on cp-2"},
 		{checks.Suppressed, report.Unreached, "not checked on cp-2"},
 		{checks.Unknown, report.Down, "down on cp-2"},
-		{checks.Unknown, report.Responding, "checked in part"},
+		{checks.Unknown, report.Responding, "not fully checked"},
 		{checks.OutOfScope, report.Responding, "not checked"},
-		{checks.Warning, report.Unreached, "has warnings"},
+		{checks.Warning, report.Unreached, "not checked on cp-2"},
+		{checks.Warning, report.Responding, "not fully checked"},
 	} {
 		r := &report.Report{Components: []report.ComponentStatus{{Component: collectors.Scheduler, Status: tt.status,
 			Instances: []report.Instance{{Node: "cp-1", State: report.Responding}, {Node: "cp-2", State: tt.second}}}}}
@@ -81,17 +84,73 @@ func TestAComponentIsOKOnlyIfAllOfItWasChecked(t *testing.T) {
 	}
 }
 
+func TestAComponentsStateSaysItsPartInTheProblems(t *testing.T) {
+	for _, tt := range []struct {
+		subject   condition.RefKind
+		explained bool
+		want      string
+	}{
+		{condition.RefPod, false, "ok"},
+		{condition.RefProcess, false, "has a problem (see above)"},
+		{condition.RefLease, true, "affected by a problem above"},
+	} {
+		f := report.Finding{Component: collectors.Scheduler, Status: checks.Warning, Explained: tt.explained}
+		f.Subject.Kind = tt.subject
+		r := &report.Report{Findings: []report.Finding{f}, Components: []report.ComponentStatus{
+			{Component: collectors.Scheduler, Status: checks.Warning, Totals: report.Totals{OK: 3, Warning: 1}},
+		}}
+		if got := Of(r, Brief).Components[0].State; got != tt.want {
+			t.Errorf("%+v: got %q", tt, got)
+		}
+	}
+}
+
+func TestTheAPIServerIsNotOKWhileAWebhookBlocksIt(t *testing.T) {
+	for kind, want := range map[condition.Kind][2]string{
+		condition.WebhookBackendMissing: {"Some changes are delayed or rejected at admission", "delays or rejects some changes"},
+		condition.WebhookSkipped:        {"Changes are admitted without the checks of a failing webhook", "skips a webhook"},
+	} {
+		p := report.Problem{Check: "cause", Status: checks.Warning, Symptoms: []report.Symptom{{Condition: kind, Status: checks.Warning}}}
+		a := Of(&report.Report{
+			Problems:   []report.Problem{p},
+			Functions:  []function.Status{{Name: function.Admit, State: function.Impaired, Evidence: []function.Sign{{Check: p.Check, State: function.Impaired}}}},
+			Components: []report.ComponentStatus{{Component: collectors.APIServer, Status: checks.OK, Endpoint: report.Responding}},
+		}, Brief)
+		if got := [2]string{a.Headline, a.Components[0].State}; got != want {
+			t.Errorf("%s: got %q, want %q", kind, got, want)
+		}
+	}
+}
+
+func TestACauseInTheHeadlineHasNoRowThatPointsBackToIt(t *testing.T) {
+	for confidence, want := range map[diagnose.Confidence]Rows{
+		diagnose.Confirmed:   {Certainty: {{Text: "The diagnosis is confirmed. Also check for a full disk."}}},
+		diagnose.Likely:      {Certainty: {{Text: "The diagnosis is likely, but not confirmed. Also check for a full disk."}}},
+		diagnose.SymptomOnly: {Cause: {{Text: "The root cause is not known. Check for a full disk."}}},
+		diagnose.Risk:        {Impact: {{Text: "No effect on users has been seen so far. Also check for a full disk."}}},
+	} {
+		p := report.Problem{Summary: "is slow", Confidence: confidence, Chosen: []report.Remedy{}}
+		p.Candidates = []report.Candidate{{Condition: condition.DiskFull, Description: "a full disk"}}
+		if diff := cmp.Diff(want, OfProblem(new(report.Report), p, Brief).Rows); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", confidence, diff)
+		}
+	}
+}
+
 func TestAStepStartsWithItsVerbAndStatesItsCost(t *testing.T) {
-	const caution = "Read the command before you run it: it can interrupt what works now."
+	const caution = "Review the command first, because it changes a running system."
 	for want, step := range map[string]report.Remedy{
 		"Read the log:":                 {Parts: &advice.Parts{Action: "read the log"}},
 		"Or stop it (as root on cp-1):": {Alternative: true, Place: effect.Node, Parts: &advice.Parts{Action: "stop it", Where: "cp-1"}},
-		"Restore it. Fill in FILE. DANGER: this can lose data or cause an outage.": {
+		"Restore it. In the command, fill in FILE. DANGER: this can lose data or cause an outage.": {
 			Risk: checks.Dangerous, Placeholders: []string{"FILE"}, Parts: &advice.Parts{Action: "restore it"}},
-		"Undo it. Skip this if it is wanted. This restarts etcd and gives up auditing.": {
+		"Undo it. Skip this if it is wanted. This restarts etcd. You lose auditing.": {
 			Risk: checks.Disruptive, Decision: true, Restarts: "etcd", GivesUp: "auditing", Parts: &advice.Parts{Action: "undo it", Unless: "it is wanted"}},
 		"Stop it. Do this only if it hangs. " + caution: {
 			Risk: checks.Disruptive, Decision: true, Parts: &advice.Parts{Action: "stop it", If: "it hangs"}},
+		"Start it (as root on cp-1). Its pods return. Skip this if it is drained.": {
+			Risk: checks.Disruptive, Decision: true, Place: effect.Node,
+			Parts: &advice.Parts{Action: "start it; its pods return", Where: "cp-1", Unless: "it is drained", Confined: true}},
 		"Follow an old report. Run it as root on cp-1. " + caution: {
 			Title: "follow an old report", On: "cp-1", Risk: checks.Disruptive},
 	} {

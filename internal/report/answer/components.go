@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/model/budget"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/report"
@@ -36,25 +37,40 @@ type duty struct {
 // A figure is a vital, and a format for its value.
 type figure struct{ vital, format string }
 
-var profiles = map[collectors.Component]struct {
+// A profile says how a component's row is worded.
+type profile struct {
 	name    string
 	duties  []duty
 	figures []figure
-}{
-	collectors.APIServer: {"API server", []duty{
-		{function.Read, "fails requests", "slow or failing at times"}, {function.Write, "fails writes", "slow or failing at times"},
-		{function.Authenticate, "rejects credentials", "rejects some credentials"}, {function.Admit, "rejects changes", "delays or rejects changes"},
-	}, []figure{{"write p99", "write p99 %s"}, {"error ratio", "%s errors"}}},
-	collectors.Etcd:        {"etcd", nil, []figure{{"fsync p99", "WAL fsync p99 %s"}, {"db size", "database %s"}}},
-	collectors.Scheduler:   {"scheduler", []duty{{function.Schedule, "schedules no pods", "leaves pods waiting"}}, []figure{{"pending pods", "Pending pods: %s"}}},
-	collectors.Controllers: {"controller manager", []duty{{function.Reconcile, "does not act on changes", "late or stuck"}}, []figure{{"queued", "queued items: %s"}}},
+	// worksOnObjects says that its checks also cover the users' objects.
+	worksOnObjects bool
+}
+
+var profiles = map[collectors.Component]profile{
+	collectors.APIServer: {
+		name: "API server",
+		duties: []duty{
+			{function.Read, "fails requests", "slow or failing at times"}, {function.Write, "fails writes", "slow or failing at times"},
+			{function.Authenticate, "rejects credentials", "rejects some credentials"}, {function.Admit, "rejects changes", "delays or rejects some changes"},
+		},
+		figures: []figure{{"write p99", "write p99 %s"}, {"error ratio", "%s errors"}},
+	},
+	collectors.Etcd: {name: "etcd", figures: []figure{{"fsync p99", "WAL fsync p99 %s"}, {"db size", "database %s"}}},
+	collectors.Scheduler: {
+		name: "scheduler", duties: []duty{{function.Schedule, "schedules no pods", "leaves pods waiting"}},
+		figures: []figure{{"pending pods", "Pending pods: %s"}}, worksOnObjects: true,
+	},
+	collectors.Controllers: {
+		name: "controller manager", duties: []duty{{function.Reconcile, "does not act on changes", "late or stuck"}},
+		figures: []figure{{"queued", "queued items: %s"}}, worksOnObjects: true,
+	},
 }
 
 // faults are the states of a component that is the subject of a problem.
 var faults = map[c.Kind]string{
 	c.WALFsyncSlow: "slow disk", c.BackendCommitSlow: "slow disk", c.DiskSlow: "slow disk", c.EtcdSlow: "slow", c.PeerLatencyHigh: "slow network",
 	c.QuorumLost: "no quorum", c.EtcdNoLeader: "a member has no leader", c.LeaderChanges: "keeps changing its leader", c.MemberLagging: "a member lags",
-	c.NoSpaceAlarm: "database full", c.DBNearQuota: "database nearly full", c.DBFragmented: "database fragmented", c.Defragmenting: "defragmenting",
+	c.NoSpaceAlarm: "NOSPACE alarm", c.DBNearQuota: "database nearly full", c.DBFragmented: "database fragmented", c.Defragmenting: "defragmenting",
 	c.DataCorrupt: "corrupt data", c.DataLost: "has lost data", c.CPUThrottled: "at its CPU limit", c.CPUStarved: "short of CPU",
 	c.ProcessRestarting: "keeps restarting", c.ProcessFrozen: "hangs", c.NoLeader: "no leader", c.LeaseOrphaned: "no leader",
 }
@@ -85,7 +101,8 @@ func components(r *report.Report) (rows []Component) {
 	return rows
 }
 
-// state gives a component one state. It is ok only if every known instance answered, and every check passed.
+// state gives a component one state. It is ok only if every known instance answered, and every check of the component
+// itself passed. For example, a pod that fits on no node is a problem, but the scheduler is ok.
 func state(r *report.Report, s report.ComponentStatus, named map[report.InstanceState][]string) (string, checks.Status) {
 	down, unreached := named[report.Down], named[report.Unreached]
 	answers := len(named[report.Responding]) > 0 || s.Endpoint == report.Responding
@@ -96,66 +113,112 @@ func state(r *report.Report, s report.ComponentStatus, named map[report.Instance
 		return "down on " + checks.List(down, 3), checks.Critical
 	case s.Endpoint == report.Down && !answers:
 		return "does not answer", checks.Critical
-	case s.Status.Bad():
+	case s.Status.Bad() && trouble(r, s) != "":
 		return trouble(r, s), s.Status
+	case answers && neglectedDuty(r, s.Component) != "": // the cause is elsewhere, such as in a webhook
+		return neglectedDuty(r, s.Component), r.Problems[0].Status
 	case len(unreached) > 0:
 		return "not checked on " + checks.List(unreached, 3), checks.Unknown
 	case s.Status == checks.Unknown && !answers:
 		return "not checked", checks.Unknown
 	case s.Status == checks.OutOfScope:
 		return "not checked", s.Status
-	case s.Status == checks.Unknown:
-		return "checked in part", checks.Unknown
+	case s.Status == checks.Unknown, s.Status.Bad() && (s.Totals.Unknown > 0 || s.Totals.OK == 0):
+		return "not fully checked", checks.Unknown
 	case s.Status == checks.Suppressed:
 		return "has a suppressed problem", s.Status
 	}
-	return "ok", s.Status
+	return "ok", checks.OK
 }
 
 // trouble says what is wrong with a component that is not down: its own fault, or else the work that it does not do.
+// It is empty if only the objects that it works on have problems.
 func trouble(r *report.Report, s report.ComponentStatus) string {
-	isSubject := func(p report.Problem) bool { return p.Target.Component == s.Component }
 	for _, p := range r.Problems {
-		if isSubject(p) && !p.CauseEnded && faults[p.Condition] != "" {
+		if p.Target.Component == s.Component && !p.CauseEnded && faults[p.Condition] != "" {
 			return faults[p.Condition]
 		}
-	}
-	for _, state := range []function.State{function.Fails, function.Impaired} {
-		for _, d := range profiles[s.Component].duties {
-			isSlowed := func(p report.Problem) bool {
-				return slowedFunction(p) != "" && p.Budget.Target.Component == s.Component
-			}
-			switch {
-			case !slices.ContainsFunc(r.Functions, func(f function.Status) bool { return f.Name == d.function && f.State == state }):
-			case state == function.Fails:
-				return d.fails
-			case slices.ContainsFunc(r.Problems, isSlowed):
-				return "slow"
-			default:
-				return d.impaired
-			}
+		if isProcessOf(p.Subject, s.Component) && p.State == c.PhaseRecurring && p.HasCondition(c.ProcessRestarting) {
+			return faults[c.ProcessRestarting]
 		}
 	}
 	isSlowInEtcd := func(p report.Problem) bool {
 		return slowedFunction(p) != "" && 2*p.Budget.Find(budget.Storage).Seconds > p.Budget.Seconds
 	}
-	switch {
-	case s.Component == collectors.Etcd && slices.ContainsFunc(r.Problems, isSlowInEtcd):
+	switch duty := neglectedDuty(r, s.Component); {
+	case duty != "":
+		return duty
+	case isSlowed(r, s.Component), s.Component == collectors.Etcd && slices.ContainsFunc(r.Problems, isSlowInEtcd):
 		return "slow"
-	case s.Status == checks.Warning:
-		return "has warnings"
 	}
-	return "has errors"
+	return partInProblems(r, s.Component)
 }
+
+func isProcessOf(subject c.Ref, component collectors.Component) bool {
+	return subject.Kind == c.RefProcess && cluster.Role(subject.Program).Component() == component
+}
+
+func isSlowed(r *report.Report, component collectors.Component) bool {
+	return slices.ContainsFunc(r.Problems, func(p report.Problem) bool { return slowedFunction(p) != "" && p.Budget.Target.Component == component })
+}
+
+// neglectedDuty returns the state of a component whose function a problem impairs, or "".
+func neglectedDuty(r *report.Report, component collectors.Component) string {
+	for _, state := range []function.State{function.Fails, function.Impaired} {
+		for _, d := range profiles[component].duties {
+			i := slices.IndexFunc(r.Functions, func(f function.Status) bool { return f.Name == d.function && f.State == state })
+			if i < 0 {
+				continue
+			}
+			cause := slices.IndexFunc(r.Problems, func(p report.Problem) bool { return p.Impairs(r.Functions[i]) })
+			switch {
+			case cause < 0:
+			case state == function.Fails:
+				return d.fails
+			case isSlowed(r, component):
+				return "slow"
+			case d.function == function.Admit && r.Problems[cause].HasCondition(c.WebhookSkipped):
+				return "skips a webhook"
+			default:
+				return d.impaired
+			}
+		}
+	}
+	return ""
+}
+
+// partInProblems is the state of a component that has no fault or neglected duty with a name.
+func partInProblems(r *report.Report, component collectors.Component) (state string) {
+	for _, f := range r.Findings {
+		isOwn := !profiles[component].worksOnObjects || slices.Contains(ownSubjects, f.Subject.Kind)
+		switch {
+		case !f.Status.Bad() || !isOwn || !slices.Contains(f.CountsFor(), component):
+		case f.Explained:
+			state = "affected by a problem above"
+		default:
+			return "has a problem (see above)"
+		}
+	}
+	return state
+}
+
+// ownSubjects are the parts of a component, as opposed to the objects that it works on.
+var ownSubjects = []c.RefKind{c.RefProcess, c.RefLease, c.RefCertificate, c.RefFile, c.RefUnit, c.RefHost, c.RefDevice, c.RefAddress}
 
 // figures gives the worst instance's value of each.
 func figures(r *report.Report, component collectors.Component) string {
 	var parts []string
 	for _, f := range profiles[component].figures {
 		own := slices.DeleteFunc(slices.Clone(r.Vitals), func(v vitals.Vital) bool { return v.Component != component || v.Name != f.vital || v.Of != "" })
-		if len(own) > 0 {
-			parts = append(parts, fmt.Sprintf(f.format, slices.MaxFunc(own, func(a, b vitals.Vital) int { return cmp.Compare(a.Value, b.Value) })))
+		if len(own) == 0 {
+			continue
 		}
+		worst := slices.MaxFunc(own, func(a, b vitals.Vital) int { return cmp.Compare(a.Value, b.Value) })
+		text := fmt.Sprintf(f.format, worst)
+		if worst.IsHigh() {
+			text += " (high, but not enough to warn)"
+		}
+		parts = append(parts, text)
 	}
 	return strings.Join(parts, ", ")
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
@@ -20,7 +21,7 @@ func context(r *report.Report, depth Depth) string {
 	var how []string
 	switch {
 	case r.FromFiles():
-		name, how = "Read "+checks.Count(len(r.Input.Read), "file")+" from "+r.Source, []string{r.Input.Period()}
+		name, how = "Read "+checks.Count(len(r.Input.Read), "file")+" from "+strconv.Quote(r.Source), []string{r.Input.Period()}
 		if r.Source == "-" {
 			name = "Read " + sourceName(r)
 		} else if len(r.Input.Read) == 1 {

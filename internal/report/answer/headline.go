@@ -76,6 +76,8 @@ func experiences(r *report.Report, p report.Problem) (clauses []string) {
 		case isImplied, isBoth && f.Name == function.Write, words.fails == "":
 		case f.State == function.Impaired && (timed == f.Name || (isBoth && timed == function.Write)):
 			clauses = append(clauses, delay(*p.Budget))
+		case f.Name == function.Admit && f.State == function.Impaired && p.HasCondition(condition.WebhookSkipped):
+			clauses = append(clauses, "changes are admitted without the checks of a failing webhook")
 		default:
 			clauses = append(clauses, words.describe(f))
 		}
@@ -114,7 +116,7 @@ func slowedFunction(p report.Problem) function.Function {
 
 func delay(b budget.Budget) string {
 	subject := map[budget.Work]string{
-		budget.Write: "API writes take ", budget.Read: "API reads take ", budget.Schedule: "scheduling a pod takes ", budget.Sync: "an item of workqueue " + b.Queue + " takes ",
+		budget.Write: "API writes take ", budget.Read: "API reads take ", budget.Schedule: "scheduling a pod takes ", budget.Sync: "the items that workqueue " + b.Queue + " has finished took ",
 	}[b.Work]
 	clause := subject + checks.Seconds(b.Seconds) + " on average"
 	if b.UsualSeconds > 0 {
@@ -145,16 +147,26 @@ func victims(p report.Problem) string {
 	if a.Pods == 1 {
 		trouble = "is affected"
 	}
+	for _, s := range p.Symptoms {
+		trouble = cmp.Or(podTroubles[s.Condition], trouble)
+	}
 	return pods + " " + cmp.Or(podTroubles[p.Condition], trouble)
 }
 
 // consequences says what a problem means for users, the worst first. It is empty if the run cannot tell.
 func consequences(r *report.Report, p report.Problem) (clauses []string) {
 	if p.Impact == impact.Inconsistent {
-		clauses = append(clauses, "etcd is inconsistent: repair it before anything else")
+		clauses = append(clauses, "etcd is inconsistent")
+		if len(r.Problems) > 1 {
+			clauses[0] += ", so repair it before the other problems"
+		}
 	}
 	clauses = append(clauses, experiences(r, p)...)
-	if pods := victims(p); pods != "" && p.Confidence != diagnose.Risk && (len(clauses) > 0 || podTroubles[p.Condition] != "") {
+	if len(clauses) == 0 && slowedFunction(p) != "" {
+		clauses = append(clauses, delay(*p.Budget))
+	}
+	addsToCause := len(clauses) > 0 && !strings.Contains(p.Cause, checks.Count(p.Affected.Pods, "pod"))
+	if pods := victims(p); pods != "" && p.Confidence != diagnose.Risk && (addsToCause || podTroubles[p.Condition] != "") {
 		clauses = append(clauses, pods)
 	}
 	return clauses
@@ -185,7 +197,7 @@ func quietHeadline(r *report.Report) string {
 	case r.FromFiles() && hasPast:
 		return "No current problem in this input, only earlier ones"
 	case r.FromFiles() && len(unrecognised) > 0:
-		return "No known problem in this input, but it has unrecognised errors"
+		return "No known problem in this input, but it has errors that ktriage does not recognize"
 	case r.FromFiles():
 		return "No known problem in this input"
 	case hasPast:
@@ -195,12 +207,4 @@ func quietHeadline(r *report.Report) string {
 		headline += ", but some checks could not run"
 	}
 	return headline
-}
-
-// joinWith lists items with a conjunction before the last: "a, b or c".
-func joinWith(conjunction string, items []string) string {
-	if last := len(items) - 1; last > 0 {
-		return strings.Join(items[:last], ", ") + " " + conjunction + " " + items[last]
-	}
-	return strings.Join(items, "")
 }

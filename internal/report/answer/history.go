@@ -49,7 +49,7 @@ func (w writer) ended() {
 func (w writer) changes() {
 	r, last := w.r, w.r.LastHealthy
 	for _, f := range r.UntracedEdits() {
-		w.say(Note, layout.Sentence(f.Headline())+" No problem was traced to that")
+		w.say(Note, layout.Sentence(f.Headline())+" That change does not seem to cause a problem")
 	}
 	if last == nil {
 		return
@@ -60,14 +60,14 @@ func (w writer) changes() {
 	if last.At.IsZero() || r.Changes != nil { // the comparison with a baseline lists them
 		return
 	}
-	since := "since the healthy run of " + healthy.Stamp(last.At)
+	since := "since an earlier run of ktriage at " + healthy.Stamp(last.At)
 	changes := slices.DeleteFunc(slices.Clone(last.Changes), func(c healthy.Change) bool { return c.Action == healthy.Shifted && w.depth == Brief })
 	switch {
 	case len(changes) == 0 && len(w.Rows[Changed]) > 0: // the record does not cover everything
 	case len(changes) == 0:
 		w.add(Changed, Line{Text: "No setting was seen to change " + since + ".", Priority: report.Detail})
 	case len(r.Problems) == 0 && w.depth < Verbose:
-		w.say(Changed, "-v lists "+checks.Count(len(changes), "change")+" "+since)
+		w.say(Changed, "add -v to see "+checks.Count(len(changes), "change")+" "+since)
 	default:
 		w.add(Changed, Line{Text: layout.Capitalize(since) + ":", Priority: report.Context})
 		listed := w.most(len(changes), mostChanges)
@@ -81,7 +81,7 @@ func (w writer) changes() {
 // DescribeChange words a changed setting, or a measurement that has risen.
 func DescribeChange(c healthy.Change) string {
 	if c.Action != healthy.Shifted {
-		return c.Summary + ", " + c.When()
+		return c.Summary + " " + c.When()
 	}
 	of := report.ProcessName(collectors.Target{Component: collectors.Component(c.Kind), Name: c.Name})
 	return fmt.Sprintf("%s: %s is %s (it was %s)", of, c.Setting, c.New, c.Old)
@@ -138,7 +138,11 @@ func (w writer) waiting() {
 	listed := w.most(len(all), mostCauses)
 	for _, x := range all[:listed] {
 		age := checks.Span(time.Duration(x.OldestSeconds * float64(time.Second)))
-		w.say(Waiting, fmt.Sprintf("%s (%s), for up to %s: %s", checks.Count(x.Pods, "pod"), x.Of, age, x.Cause))
+		waited := "have waited for up to"
+		if x.Pods == 1 {
+			waited = "has waited for"
+		}
+		w.say(Waiting, fmt.Sprintf("%s (%s) %s %s. %s", checks.Count(x.Pods, "pod"), x.Of, waited, age, layout.Capitalize(x.Cause)))
 	}
 	w.sayRest(Waiting, len(all)-listed, "cause", "-v")
 	w.add(Waiting, Line{Text: "See what would help:", Command: w.r.WithFlags("ktriage pending")})

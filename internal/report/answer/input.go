@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/report"
@@ -72,9 +73,17 @@ func (w writer) errorsInFiles() {
 	}
 	for _, log := range logs[:listed] {
 		w.add(Info, Line{
-			Text:    r.TargetName(log.Target) + " has " + checks.Count(log.Lines, "error line") + " that ktriage does not recognise:",
+			Text:    "ktriage does not recognize " + checks.Count(log.Lines, "error line") + logOf(r, log.Target) + ". The most frequent:",
 			Details: log.Frequent[:w.most(len(log.Frequent), samples)],
 		})
 	}
 	w.sayRest(Info, len(logs)-listed, "such log", "-v")
+}
+
+// logOf names the writer of a log, if that is known.
+func logOf(r *report.Report, t collectors.Target) string {
+	if t.Component == collectors.Cluster && t.Name == "" {
+		return " whose source it cannot tell"
+	}
+	return " of " + r.TargetName(t)
 }

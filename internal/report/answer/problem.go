@@ -18,21 +18,19 @@ import (
 func OfProblem(r *report.Report, p report.Problem, depth Depth) Statement {
 	cause, effects := p.Root().Headline(), consequences(r, p)
 	s := Statement{p.Status, layout.Capitalize(cause), Rows{}}
-	if len(effects) == 0 {
-		s.Rows.say(Cause, Confidence(p))
-	} else {
-		topic := Cause
-		if p.Confidence == diagnose.SymptomOnly {
-			topic = Symptom
-		}
+	switch {
+	case len(effects) > 0:
 		s.Headline = layout.Capitalize(effects[0]) + duration(r, p)
-		s.Rows.say(topic, layout.Sentence(cause)+prefixed(" ", confidence(p, false)))
+		s.Rows.addCause(p)
+	case p.Confidence == diagnose.Risk:
+		s.Rows.say(Impact, Confidence(p))
+	case p.Confidence == diagnose.SymptomOnly:
+		s.Rows.say(Cause, Confidence(p))
+	default:
+		s.Rows.say(Certainty, certainty(p))
 	}
 	if p.Dormant {
 		s.Headline += " (at times, but not now)"
-	}
-	if p.CauseEnded {
-		s.Rows.say(Evidence, "That fault is over, but its effects go on")
 	}
 	rows := r.BriefRows(p)
 	if depth > Brief {
@@ -71,6 +69,18 @@ func OfProblem(r *report.Report, p report.Problem, depth Depth) Statement {
 	return s
 }
 
+// addCause names the cause below a headline that has its effect.
+func (rows Rows) addCause(p report.Problem) {
+	topic, text := Cause, layout.Sentence(p.Root().Headline())
+	if p.Confidence == diagnose.SymptomOnly {
+		topic = Symptom
+	}
+	if p.Confidence != diagnose.Risk { // the headline shows that there is an effect
+		text += prefixed(" ", Confidence(p))
+	}
+	rows.say(topic, text)
+}
+
 // OfFinding states a finding that is no problem.
 func OfFinding(f report.Finding) Line {
 	return Line{Text: layout.Sentence(f.Headline()), Details: texts(f.Rows())}
@@ -85,36 +95,9 @@ func sentences(clauses []string) (out []string) {
 	return out
 }
 
-// Confidence says how sure the cause is, below a line that names it.
-func Confidence(p report.Problem) string { return confidence(p, true) }
-
-// confidence says how sure the cause is. It stands alone if the headline has the cause.
-func confidence(p report.Problem, standsAlone bool) (text string) {
-	switch {
-	case p.Confidence == "": // an ended problem, or an older report
-		return ""
-	case p.Confidence == diagnose.SymptomOnly:
-		text = "The cause of this was not found."
-	case p.Confidence == diagnose.Risk && p.Impact == impact.Unmeasured:
-		text = "This is a risk. The input does not show whether anything fails."
-	case p.Confidence == diagnose.Risk && p.Impact == impact.Imminent:
-		text = "Nothing fails yet, but the control plane soon will."
-	case p.Confidence == diagnose.Risk:
-		text = "This is a risk. No effect on users was seen so far."
-	case standsAlone:
-		text = "This is the " + string(p.Confidence) + " cause."
-	default:
-		text = "Confidence: " + string(p.Confidence) + "."
-	}
-	if open := p.OpenCandidates(); len(open) > 0 {
-		text += " Not ruled out: " + strings.Join(open, ", ") + "."
-	}
-	return text
-}
-
 // leads make a sentence of the rows that only list names.
 var leads = map[report.RowLabel]string{
-	report.RowAlso: "The same holds for ", report.RowSeenBy: "It is also reported by ",
+	report.RowAlso: "This also affects ", report.RowSeenBy: "It is also reported by ",
 }
 
 // lineOf returns no text for the rows that a Statement words itself.
@@ -152,22 +135,29 @@ func stages(p report.Problem) (lines []Line) {
 		lines, rest = append(lines, Line{Text: name, Seconds: seconds, Share: seconds / b.Seconds}), rest-seconds
 	}
 	longestFirst := slices.SortedStableFunc(slices.Values(b.Leaves()), func(x, y budget.StageTime) int { return cmp.Compare(y.Seconds, x.Seconds) })
-	for _, stage := range longestFirst[:min(len(longestFirst), mostStages)] {
+	named := longestFirst[:min(len(longestFirst), mostStages)]
+	namesPartOfEtcd := slices.ContainsFunc(named, func(s budget.StageTime) bool {
+		isPart := slices.ContainsFunc(b.Find(budget.Storage).Parts, func(part budget.StageTime) bool { return part.Stage == s.Stage })
+		return isPart && s.Stage != budget.Unexplained && s.Seconds > smallest
+	})
+	for _, stage := range named {
 		if slices.ContainsFunc(p.Also, func(a report.Also) bool { return !a.Witness }) && (stage.Stage == budget.Fsync || stage.Stage == budget.Commit) {
 			stage.Where = "" // several members are slow, and the slowest of them is a matter of chance
 		}
 		switch {
 		case stage.Seconds <= smallest || b.Seconds <= 0:
+		case stage.Stage == budget.Unexplained && namesPartOfEtcd:
+			add("other work in etcd", stage.Seconds)
 		case stage.Stage == budget.Unexplained:
-			add("elsewhere in etcd", stage.Seconds)
-		case stage.Stage == budget.Fsync, stage.Stage == budget.Commit: // a request can wait for several, so this may exceed their p99
-			add("waiting for "+stage.Name(), stage.Seconds)
+			add("waiting for etcd", stage.Seconds)
+		case stage.Stage == budget.Fsync, stage.Stage == budget.Commit: // with its queue, this may exceed the p99
+			add(stage.Name()+", with its queue", stage.Seconds)
 		default:
 			add(stage.Name(), stage.Seconds)
 		}
 	}
 	if rest > max(b.Seconds/100, 0.001) {
-		add("other", rest)
+		add("everything else", rest)
 	}
 	return lines
 }
@@ -206,10 +196,11 @@ func (w writer) otherProblems() {
 		if effects := experiences(w.r, p); len(effects) > 0 && p.Status == checks.Critical && !slices.Contains(experiences(w.r, w.r.Problems[0]), effects[0]) {
 			line.Text += " " + layout.Sentence(effects[0])
 		}
-		if p.CauseEnded {
-			line.Text += " That is over, but its effects go on."
+		if i := slices.IndexFunc(p.Symptoms, func(s report.Symptom) bool { return s.Status.Bad() }); p.CauseEnded && i >= 0 {
+			line.Text = layout.Sentence(p.Symptoms[i].Headline()) + " That followed an earlier fault, which has ended:"
+			line.Details = []string{layout.Sentence(p.Root().Headline())}
 		} else if p.State == condition.PhaseRecurring {
-			line.Text += " It comes and goes."
+			line.Text += " This keeps coming back."
 		}
 		w.add(Also, line)
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 )
@@ -34,7 +35,7 @@ func (rows Rows) addSteps(p report.Problem) {
 		rows.add(topic, line)
 	}
 	if p.NoRepair != "" {
-		rows.add(topic, Line{Text: "There is no repair to offer: " + p.NoRepair})
+		rows.say(topic, "ktriage offers no repair, because "+p.NoRepair)
 	}
 	for _, clause := range p.Withheld() {
 		rows.say(topic, clause)
@@ -65,8 +66,9 @@ func verifyLine(step report.Remedy) Line {
 func OfStep(step report.Remedy) Line {
 	line := Line{Text: layout.Sentence(step.Title), Command: step.Command} // the title of an older report has it all
 	if parts := step.Parts; parts != nil {
-		line.Text = layout.Sentence(action(step))
-		for _, group := range [][]string{conditions(step), sideEffects(step)} {
+		clauses := strings.Split(parts.Action, "; ") // the first has the verb, and the others explain it
+		line.Text = layout.Sentence(action(step, clauses[0]))
+		for _, group := range [][]string{clauses[1:], conditions(step), sideEffects(step)} {
 			if text := strings.Join(sentences(group), " "); text != "" {
 				line.Details = append(line.Details, text)
 			}
@@ -78,7 +80,7 @@ func OfStep(step report.Remedy) Line {
 	case step.Risk == checks.Dangerous:
 		line.Details = append(line.Details, "DANGER: this can lose data or cause an outage.")
 	case hasUnstatedSideEffect(step):
-		line.Details = append(line.Details, "Read the command before you run it: it can interrupt what works now.")
+		line.Details = append(line.Details, "Review the command first, because it changes a running system.")
 	}
 	if line.Command != "" && len(line.Details) == 0 {
 		line.Text = strings.TrimSuffix(line.Text, ".") + ":"
@@ -92,11 +94,11 @@ func hasUnstatedSideEffect(step report.Remedy) bool {
 	if step.Command == "" || step.Risk != checks.Disruptive || asksFirst || step.Restarts != "" || step.GivesUp != "" {
 		return false
 	}
-	return step.Parts == nil || (step.Decision && step.Parts.SideEffect == "")
+	return step.Parts == nil || (step.Decision && step.Parts.SideEffect == "" && !step.Parts.Confined)
 }
 
-func action(step report.Remedy) string {
-	text := step.Parts.Action
+// action adds how a step relates to the one before it, and its place.
+func action(step report.Remedy, text string) string {
 	switch {
 	case step.Alternative:
 		text = "or " + text
@@ -116,16 +118,15 @@ func action(step report.Remedy) string {
 func conditions(step report.Remedy) []string {
 	return []string{
 		prefixed("Do this only if ", step.Parts.If), prefixed("Skip this if ", step.Parts.Unless),
-		prefixed("Fill in ", joinWith("and", step.Placeholders)),
+		prefixed("In the command, fill in ", phrase.And(step.Placeholders)),
 	}
 }
 
 func sideEffects(step report.Remedy) (clauses []string) {
-	effects := slices.DeleteFunc([]string{prefixed("restarts ", step.Restarts), step.Parts.SideEffect, prefixed("gives up ", step.GivesUp)},
-		func(s string) bool { return s == "" })
-	clauses = append(clauses, prefixed("This ", joinWith("and", effects)), step.Parts.Source)
+	effects := slices.DeleteFunc([]string{prefixed("restarts ", step.Restarts), step.Parts.SideEffect}, func(s string) bool { return s == "" })
+	clauses = append(clauses, prefixed("This ", phrase.And(effects)), prefixed("You lose ", step.GivesUp), step.Parts.Source)
 	if step.Undo != effect.Needless && step.Undo != effect.Journal {
-		clauses = append(clauses, prefixed("To undo it, ", string(step.Undo)))
+		clauses = append(clauses, prefixed("To undo this step, ", string(step.Undo)))
 	}
 	return clauses
 }

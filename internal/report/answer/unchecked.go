@@ -1,11 +1,13 @@
 package answer
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/model/function"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 )
@@ -14,7 +16,7 @@ import (
 var reasons = map[collectors.Reason]string{
 	collectors.Unreachable: "because a connection failed", collectors.NoPath: "because this machine cannot reach it",
 	collectors.Timeout: "because a request timed out", collectors.Forbidden: "for lack of permission", collectors.Unauthorized: "because a credential was rejected",
-	collectors.Absent: "for lack of data", collectors.NotAsked: "because the data was not collected", collectors.Canceled: "for lack of time",
+	collectors.Absent: "because the data is not available", collectors.NotAsked: "because this run did not ask for the data", collectors.Canceled: "for lack of time",
 }
 
 // unknown says what could not be checked, and what would help. By default there is one line for each reason.
@@ -32,8 +34,8 @@ func (w writer) unknown() {
 		}
 	}
 	hinted := map[string]bool{"": true}
-	for _, group := range groups {
-		w.add(Unknown, w.lackLine(group))
+	for i, group := range groups {
+		w.add(Unknown, w.lackLine(group, i > 0))
 		for _, lack := range group {
 			if !hinted[lack.Remedy] {
 				w.add(Unknown, OfHint(lack.Remedy))
@@ -42,12 +44,12 @@ func (w writer) unknown() {
 		}
 	}
 	if r.FinishedEarly {
-		w.say(Unknown, "The run ended early, without rates or latencies. --window 10s measures them")
+		w.say(Unknown, "The run ended early, without rates or latencies. Add --window 10s to measure them")
 	}
 }
 
 // lackLine has the error itself only if the reason is vague, or the reader is not busy with a problem.
-func (w writer) lackLine(group []report.Lack) Line {
+func (w writer) lackLine(group []report.Lack, followsAnother bool) Line {
 	var findings []report.Finding
 	for _, lack := range group {
 		findings = append(findings, lack.Findings...)
@@ -55,16 +57,19 @@ func (w writer) lackLine(group []report.Lack) Line {
 	first := group[0]
 	ids, subjects := w.about(findings)
 	text := checks.Count(len(ids), "check")
-	if first.Reason != collectors.NotAsked {
+	if followsAnother {
+		text = checks.Count(len(ids), "other check")
+	}
+	if first.Reason != collectors.NotAsked && (len(subjects) == 1 || w.depth > Brief) {
 		text += prefixed(" of ", checks.List(subjects, 2))
 	}
 	reason, hasReason := reasons[first.Reason]
 	line := Line{Text: text + " could not run" + prefixed(" ", reason) + "."}
 	isVague := !hasReason || first.Reason == collectors.Absent
 	if isVague || len(w.r.Problems) == 0 || w.depth > Brief {
-		line.Details = []string{layout.Sentence(first.Detail)}
+		line.Text += prefixed(" ", layout.Sentence(first.Detail))
 		if len(group) > 1 {
-			line.Details[0] += " --full lists " + checks.Count(len(group)-1, "more error") + "."
+			line.Text += " Add --full to see " + checks.Count(len(group)-1, "more error") + "."
 		}
 	}
 	if w.depth == Verbose {
@@ -94,6 +99,9 @@ func (w writer) about(findings []report.Finding) (ids, subjects []string) {
 	return ids, subjects
 }
 
+// activities name the functions that a reader would take for a component, whose own state may be ok.
+var activities = map[function.Function]string{function.Schedule: "the placing of a new pod", function.Reconcile: "a rollout"}
+
 // untested qualifies a report without a problem: it names what was not seen at work.
 func (w writer) untested() {
 	if len(w.r.Problems) > 0 || w.r.Totals.OK == 0 {
@@ -107,13 +115,13 @@ func (w writer) untested() {
 			w.say(Note, wordings[f.Name].describe(f))
 		case f.State == function.Works:
 		case f.Name != function.Redundancy:
-			idle = append(idle, Name(f.Name))
+			idle = append(idle, cmp.Or(activities[f.Name], Name(f.Name)))
 		case members.Known != 1:
-			w.say(Untested, "The run could not tell whether the control plane survives the loss of a node")
+			w.say(Untested, "This run could not tell whether the control plane survives the loss of a node")
 		}
 	}
 	if len(idle) > 0 {
-		w.say(Untested, "The run has no evidence on "+joinWith("or", idle)+". --probe creates a test pod to find out more")
+		w.say(Untested, "This run did not test "+phrase.Or(idle)+". Add --probe to find out more with a temporary pod")
 	}
 }
 

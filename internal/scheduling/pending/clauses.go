@@ -186,6 +186,9 @@ func Rejections(w pods.Waiter, reasons []pods.Reason, nodes []*corev1.Node) stri
 	if p.size > 0 && len(rejections) > 1 && nodesIn(relevant) > p.size && rejections[0].nodes < p.size {
 		text += " (a node can have several reasons)"
 	}
+	if n := nodesIn(relevant); n > 0 && n < p.size {
+		text += ", and the scheduler does not say why it ruled out the rest"
+	}
 	return strings.Join(append([]string{text}, details...), "; ")
 }
 
@@ -218,5 +221,5 @@ func oversize(resource string, requested, largest int64) string {
 	if largest == 0 {
 		return "no node has any " + resource
 	}
-	return fmt.Sprintf("the request is for %s %s, and the largest node has %s", fit.Quantity(resource, requested), resource, fit.Quantity(resource, largest))
+	return fmt.Sprintf("the pod requests %s %s, but the largest node has only %s", fit.Quantity(resource, requested), resource, fit.Quantity(resource, largest))
 }

@@ -20,7 +20,7 @@ func (g *grouper) change(s subject, c fit.Change) Change {
 	var parts []Change
 	summary := c.Summary
 	if c.Left > 0 {
-		summary += "; more is needed for the remaining " + checks.Count(c.Left, "Pending pod")
+		summary += "; this alone still leaves " + checks.Count(c.Left, "pod") + " Pending"
 	}
 	for _, e := range c.Edits {
 		if !podedit.Is(e) {

@@ -290,7 +290,7 @@ func (r refusal) quota(x *Group, in Input, alike []refusal) []Change {
 	}
 }
 
-// quotaUsage states a quota's figures for one resource: "7 cpu allowed, 6550m in use, 800m needed per pod".
+// quotaUsage states a quota's figures for one resource: "450m of 7 cpu is left, and a pod needs 800m".
 func quotaUsage(name corev1.ResourceName, hard, used resource.Quantity, requests []resource.Quantity) string {
 	if name == corev1.ResourcePods || name == "count/pods" {
 		return fmt.Sprintf("%s allowed, %s in use", checks.Count(hard.Value(), "pod"), used.String())
@@ -300,7 +300,12 @@ func quotaUsage(name corev1.ResourceName, hard, used resource.Quantity, requests
 	if slices.ContainsFunc(requests, func(q resource.Quantity) bool { return !q.Equal(most) }) {
 		needed = "up to " + needed
 	}
-	return fmt.Sprintf("%s %s allowed, %s in use, %s needed per pod", hard.String(), name, used.String(), needed)
+	if used.Cmp(hard) >= 0 {
+		return fmt.Sprintf("none of its %s %s is left, and a pod needs %s", hard.String(), name, needed)
+	}
+	left := hard.DeepCopy()
+	left.Sub(used)
+	return fmt.Sprintf("%s of %s %s is left, and a pod needs %s", left.String(), hard.String(), name, needed)
 }
 
 // howMany says for how many pods a change is.

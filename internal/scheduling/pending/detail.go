@@ -62,7 +62,7 @@ func (g *grouper) shortage(n fit.Group, s fit.Shortage) string {
 	q := func(n int64) string { return fit.Quantity(s.Name, n) }
 	most := largest(g.in.World.Nodes, corev1.ResourceName(s.Name))
 	countsPods := s.Name == string(corev1.ResourcePods)
-	text := fmt.Sprintf("the request is for %s %s, but the closest fit, %s, has only %s free", q(s.Requested), s.Name, n.Nodes[0], q(max(0, s.Free)))
+	text := fmt.Sprintf("the pod requests %s %s, but the closest fit, %s, has only %s free", q(s.Requested), s.Name, n.Nodes[0], q(max(0, s.Free)))
 	switch {
 	case countsPods:
 		text = fmt.Sprintf("node %s already has %d of %d pods", n.Nodes[0], s.Used, s.Allocatable)
@@ -80,21 +80,21 @@ func (g *grouper) shortage(n fit.Group, s fit.Shortage) string {
 		switch static := h.Kind == "Node"; { // a Node owns its mirror pods
 		case countsPods && static:
 		case countsPods:
-			top = append(top, fmt.Sprintf("%s has %s", h.Workload, checks.Count(h.amount, "pod")))
+			top = append(top, fmt.Sprintf("%s (%s)", h.Workload, checks.Count(h.amount, "pod")))
 		case static:
-			top = append(top, fmt.Sprintf("the static pods of %s request %s", h.Name, q(h.amount)))
+			top = append(top, fmt.Sprintf("the static pods of %s (%s)", h.Name, q(h.amount)))
 		default:
-			top = append(top, fmt.Sprintf("%s requests %s", h.Workload, q(h.amount)))
+			top = append(top, fmt.Sprintf("%s (%s)", h.Workload, q(h.amount)))
 		}
 	}
 	if len(top) == 0 {
 		return text
 	}
-	where := "on that node"
-	if len(nodes) > 1 {
-		where = "in total on that node and " + checks.Count(len(nodes)-1, "similar node")
+	what := "share of " + s.Name
+	if countsPods {
+		what = "share of the pod slots"
 	}
-	return fmt.Sprintf("%s; %s, %s", text, where, phrase.And(top))
+	return fmt.Sprintf("%s; the largest %s on %s goes to %s", text, what, checks.List(nodes, 3), strings.Join(top, ", then "))
 }
 
 // A holding is the sum of a workload's requests on some nodes.

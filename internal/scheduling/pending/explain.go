@@ -55,7 +55,7 @@ func (g *grouper) explain(w pods.Waiter) Group {
 		x.Cause = "the pod fits on " + w.Nominated + ", but " + beforeBinding(w)
 	case w.Cause == pods.Gated:
 		x.Turn, x.key = Gate, w.Key
-		x.Cause = "the scheduler ignores the pod until a controller removes its " + plural(len(w.Gates), "gate") + " " + w.Key
+		x.Cause = "scheduling does not begin until a controller removes the " + plural(len(w.Gates), "gate") + " " + w.Key
 	case w.Cause == pods.Failing:
 		g.failing(&x, w)
 	case w.Cause == pods.Ignored:

@@ -27,6 +27,8 @@ type Process struct {
 type Node struct {
 	Client
 	Processes []Process
+	// Service has the settings of etcd.service, if that is enabled. It need not be running.
+	Service Settings
 	// ExpectsPod says that the API server is set up for kubeadm's etcd pod. The only etcd left is then not always the main one.
 	ExpectsPod bool
 	// IsWorker says that the machine has no static pods and no API server.
@@ -44,6 +46,7 @@ func (n Node) MainDefinition(definitions []Definition) int {
 	for i, d := range definitions {
 		use := n.UseOf(d.Settings)
 		isReplaced := slices.ContainsFunc(n.Processes, func(p Process) bool { return n.replaces(p, d) })
+		isReplaced = isReplaced || (d.Unit == "" && n.UseOf(n.Service) == Main)
 		isUnexpected := n.ExpectsPod && !d.HasUsualName
 		if use == Override || (use == Unreferenced && (isReplaced || isUnexpected)) {
 			continue

@@ -38,3 +38,14 @@ func TestALeftoverManifestYieldsToTheUnitInUse(t *testing.T) {
 		}
 	}
 }
+
+func TestALeftoverManifestYieldsToAStoppedUnit(t *testing.T) {
+	const old, used = "https://127.0.0.1:2379", "https://127.0.0.1:12379"
+	manifest := Definition{Settings: Settings{"listen-client-urls": old}, HasUsualName: true}
+	for servers, want := range map[string]int{used: -1, old: 0, "https://127.0.0.1:2378": 0} {
+		node := Node{Client: Client{Flags: Settings{"etcd-servers": servers}}, Service: Settings{"listen-client-urls": used}}
+		if got := node.MainDefinition([]Definition{manifest}); got != want {
+			t.Errorf("--etcd-servers=%s: got definition %d, want %d", servers, got, want)
+		}
+	}
+}

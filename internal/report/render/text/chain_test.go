@@ -38,7 +38,7 @@ func TestTheChainIsOneLineAndGapsAreGrouped(t *testing.T) {
 	for _, want := range []string{
 		"Chain     etcd-quorum-lost → etcd-no-leader → apiserver-etcd-errors",
 		"It leaves 40 check results unknown",
-		"- 40 on etcd/cp-2, etcd/cp-3: the process is not responding",
+		"- 40 on etcd/cp-2 and etcd/cp-3: the process is not responding",
 		"is down (and 1 more)",
 	} {
 		if !strings.Contains(b.String(), want) {

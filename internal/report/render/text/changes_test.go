@@ -23,10 +23,10 @@ func TestWhatIsNotToBeHadIsNoSymptom(t *testing.T) {
 		want  string
 	}{
 		{"symptoms and gaps", []report.Change{of(report.NewTrouble, checks.OK, checks.Critical), of(report.Unseen, checks.OK, checks.Unknown), of(report.Unseen, checks.OK, checks.Unknown)},
-			" 1 symptom changed with it. The worst is now critical."},
-		{"gaps alone", []report.Change{of(report.Unseen, checks.OK, checks.Unknown)}, "now warning)\n  More    ktriage explain x\n\nChecks    1 check could not be repeated"},
-		{"an unknown is no worse a symptom", []report.Change{of(report.NewTrouble, checks.Unknown, checks.Warning)}, " 1 symptom changed with it.\n"},
-		{"what is seen again", []report.Change{of(report.Seen, checks.Unknown, checks.OK)}, "1 check got data that the first run lacked"},
+			"It has 1 new or worse symptom, which -v lists. The worst is CRITICAL."},
+		{"gaps alone", []report.Change{of(report.Unseen, checks.OK, checks.Unknown)}, "OK to WARNING.\n  More    ktriage explain x\n\nChecks    1 check had data in the first run"},
+		{"an unknown is no worse a symptom", []report.Change{of(report.NewTrouble, checks.Unknown, checks.Warning)}, "It has 1 new or worse symptom, which -v lists.\n"},
+		{"what is seen again", []report.Change{of(report.Seen, checks.Unknown, checks.OK)}, "1 check got data in the second run"},
 	} {
 		got := Changes(&report.Changes{Changes: append([]report.Change{root}, tc.under...)}, Options{Width: 200})
 		if !strings.Contains(got, tc.want) {

@@ -15,6 +15,9 @@ import (
 // showUpgrade adds the verdict on an upgrade. Every blocker must be fixed, so none is folded away.
 func showUpgrade(s *layout.Screen, r *report.Report, verbose bool) {
 	s.Headline(part.Tone(r.Status), strings.ToUpper(string(r.Upgrade.Result)), upgradeConclusion(r))
+	if blockersShareEntry(r) {
+		s.Text(layout.Faint, "Each setting listed under a BLOCKER counts as one problem.")
+	}
 	hops := r.Upgrade.Hops
 	if len(hops) > 1 {
 		s.Gap()
@@ -37,6 +40,20 @@ func showUpgrade(s *layout.Screen, r *report.Report, verbose bool) {
 		source = "checked live"
 	}
 	s.Text(layout.Faint, "Cluster "+vitalsview.ClusterName(r.Cluster)+", "+source)
+}
+
+// blockersShareEntry reports whether several blockers are printed as one entry with a list of settings.
+func blockersShareEntry(r *report.Report) bool {
+	seen := map[string]bool{}
+	for _, p := range r.Problems {
+		if sentences, settings := describeObstacle(p); p.Status == checks.Critical && len(settings) > 0 {
+			if seen[sentences[0]] {
+				return true
+			}
+			seen[sentences[0]] = true
+		}
+	}
+	return false
 }
 
 func upgradeConclusion(r *report.Report) string {

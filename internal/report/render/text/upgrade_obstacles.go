@@ -69,7 +69,7 @@ func showObstacles(s *layout.Screen, group []report.Problem, verbose bool) {
 }
 
 func showSharedStep(s *layout.Screen, group []report.Problem, label string) {
-	s.Row("Fix", fmt.Sprintf("For the %d %ss above:", len(group), strings.ToLower(label)))
+	s.Row("Fix", "For the "+strings.ToLower(label)+"s in this group:")
 	var said []string
 	for _, p := range group {
 		if action := p.Steps()[0].Parts.Action; !slices.Contains(said, action) {

@@ -41,7 +41,7 @@ func TestBlockersOfOneKindShareTheirStep(t *testing.T) {
 	const want = `BLOCKER   kubeadm would reset etcd:
           - --a is set
           - --b is set
-Fix       For the 2 blockers above:
+Fix       For the blockers in this group:
           - Store a.
           - Store b.
           Skip this if you patch it.

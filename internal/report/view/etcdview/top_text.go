@@ -19,7 +19,7 @@ func (d *Top) Draw(s *layout.Screen, wide bool) {
 	if d.isUnread() {
 		if len(d.Groups) > 0 {
 			s.Gap()
-			s.Row("Sizes", "The API servers' metrics have no object counts either.")
+			s.Row("Sizes", "The API servers' metrics have no object counts.")
 		}
 		addGaps(s, d.Gaps)
 		return
