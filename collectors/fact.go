@@ -327,7 +327,7 @@ func (j *anyJob) read(p *task, derived, folded bool, value func([]Answered) erro
 	if gap != nil && (gap.Reason == Absent || gap.Reason == OutOfScope) {
 		if lost := p.unheld(); lost != nil {
 			return Gapf(NotAsked, "the capture does not contain %s", strings.Join(lost, " or ")).
-				Of(NotCaptured).With("run ktriage against the cluster again, since the saved run lacks this data"), false
+				Of(NotCaptured).With("run ktriage against the live cluster instead"), false
 		}
 	}
 	return gap, false

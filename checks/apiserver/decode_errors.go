@@ -29,7 +29,7 @@ var DecodeErrors = &checks.Check{
 	Needs:     []collectors.Any{apiserver.StoreIntegrity},
 	Remedies: []checks.Remedy{
 		{
-			Title:   "find the object in the API server logs",
+			Title:   "find the unreadable objects in the API server logs",
 			Command: "{logs kube-apiserver 1h} | grep -iE 'decode|decrypt|transform'",
 			Risk:    checks.ReadOnly,
 		},
@@ -58,7 +58,7 @@ func decodeErrors(p *checks.Pass) {
 		verdict, role, when := checks.Info, checks.NoteCaveat, "no such error occurred during the run"
 		switch {
 		case now > 0:
-			verdict, role, when = checks.Warning, checks.NoteTime, "this happened "+checks.Times(now)+" during the run"
+			verdict, role, when = checks.Warning, checks.NoteTime, fmt.Sprintf("%.0f of these errors occurred during the run", now)
 		case i.Broken != "":
 			verdict, when = checks.Warning, fmt.Sprintf(rateUnknown, i.Broken)
 		}

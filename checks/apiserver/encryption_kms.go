@@ -69,6 +69,8 @@ func encryptionKMS(p *checks.Pass) {
 		case e.Elapsed == 0 && failed.Lifetime > 0:
 			v = p.Info(t, "%s to KMS failed since startup (gRPC code %s)", checks.Count(failed.Lifetime, "call"), code).
 				Note(checks.NoteCaveat, rateUnknown, e.Broken)
+		case failed.Window == 1 && e.Done.Window == 0:
+			v = p.Warn(t, "the only call to KMS %s failed (gRPC code %s)", in, code).With(condition.Code, code)
 		case failed.Window > 0:
 			v = p.Warn(t, "%.0f of %s to KMS failed %s (gRPC code %s)", failed.Window, checks.Count(failed.Window+e.Done.Window, "call"), in, code).
 				With(condition.Code, code)

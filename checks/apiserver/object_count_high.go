@@ -122,7 +122,7 @@ func objectCountHigh(p *checks.Pass) {
 		return cmp.Or(cmp.Compare(ratio(b), ratio(a)), cmp.Compare(a.resource, b.resource))
 	})
 	worst := beyond[0]
-	v := p.Warn(t, "there are too many objects, with %d %s (Kubernetes is tested up to %d)", worst.n, worst.resource, worst.limit).
+	v := p.Warn(t, "there are too many objects of one resource (%d %s, while Kubernetes is tested up to %d)", worst.n, worst.resource, worst.limit).
 		About(condition.Ref{Kind: condition.RefResource, Name: worst.resource})
 	var others []string
 	for _, o := range beyond[1:] {

@@ -115,7 +115,7 @@ func compareWithHistograms(p *checks.Pass, own ownRequests) {
 		}
 		p.Warn(t, "the API server or the path to it stalls, as %d of ktriage's %d requests took over 1s (the slowest took %s)",
 			own.slow, own.count, checks.Seconds(own.slowest.Seconds())).
-			Note(checks.NoteReason, "the API server itself measured %s, so these requests probably waited before it began to handle them", measured).
+			Note(checks.NoteReason, "ktriage's requests were reads, and probably waited before they were handled, since the API server itself measured %s", measured).
 			SawAmount(apiserver.Latency, "separate pauses", checks.CountOf(own.pauses), checks.CountOf(stallCount), stallSource).
 			Measure(condition.Latency, own.slowest.Seconds()).Flag(condition.Inferred)
 	}
@@ -125,7 +125,7 @@ func compareWithHistograms(p *checks.Pass, own ownRequests) {
 func reportNoPauses(p *checks.Pass, t collectors.Target, own ownRequests, pings []collectors.Answer[apiserver.ResponseTimes]) {
 	for _, server := range pings {
 		if len(server.Value) > 0 && slices.Max(server.Value) >= (own.fastest+stallPause).Seconds() {
-			p.Info(server.Target, "a ping waited %s", checks.Seconds(slices.Max(server.Value))).
+			p.Info(server.Target, "a trivial HTTP request waited %s", checks.Seconds(slices.Max(server.Value))).
 				Note(checks.NoteExcuse, "too few pauses were seen to tell their cause")
 			return
 		}
@@ -139,7 +139,7 @@ func reportPause(p *checks.Pass, pause budget.Pause) {
 	if pause.Seconds >= longPause {
 		status = checks.Warning
 	}
-	v := p.Judge(pause.Target, status, "the server pauses, probably for lack of CPU, so that even a ping waits %s on average", checks.Seconds(pause.Seconds)).
+	v := p.Judge(pause.Target, status, "the server pauses, probably for lack of CPU, so that even a trivial HTTP request waits %s on average", checks.Seconds(pause.Seconds)).
 		SawAmount(apiserver.Pings, "mean wait", checks.SecondsOf(pause.Seconds), checks.SecondsOf(longPause), stallSource).
 		Measure(condition.Mean, pause.Seconds).Measure(condition.Latency, pause.Seconds).Flag(condition.Inferred)
 	if status != checks.Warning {
@@ -149,7 +149,7 @@ func reportPause(p *checks.Pass, pause budget.Pause) {
 		v.Note(checks.NoteCaveat, "no other API server responded promptly, so the delay may be in ktriage's own network")
 		return
 	}
-	v.Note(checks.NoteReason, "a ping to the API server on %s waits %s", pause.Sibling, checks.Seconds(pause.SiblingSeconds)).
+	v.Note(checks.NoteReason, "the same request to the API server on %s waits only %s", pause.Sibling, checks.Seconds(pause.SiblingSeconds)).
 		OnlyRemedy(checkNode, checks.Remedy{Title: "remove any CPU limit from kube-apiserver, or move other work off its node", Risk: checks.Disruptive})
 	v.Observation.Says = condition.Suggests
 }

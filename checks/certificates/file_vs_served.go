@@ -109,8 +109,8 @@ func fileVsServed(p *checks.Pass) {
 			p.Unknown(t, why)
 		default:
 			p.Unknown(t, collectors.Gapf(collectors.Absent,
-				"cannot tell whether %s has loaded this file: the endpoints that responded serve other certificates, and may be other nodes",
-				programOf[kind]).With("on that node, compare the file's serial number with the served one: openssl s_client -connect ADDRESS:PORT | openssl x509 -noout -serial"))
+				"ktriage cannot tell whether %s has loaded this file, because the certificates that it was served may have come from other nodes",
+				programOf[kind]).With("on the node with the file, compare the file's serial number with the served one: openssl s_client -connect ADDRESS:PORT | openssl x509 -noout -serial"))
 		}
 	}
 	for _, path := range slices.Sorted(maps.Keys(fileOf)) {

@@ -28,7 +28,7 @@ var NamedExpiring = &checks.Check{
 
 // reissue has no command, since no installer is known to manage the file.
 var reissue = checks.Remedy{
-	Title: "keep a copy of it, and reissue it from the same CA with the same subject and names; restart the programs that do not reload it",
+	Title: "back up the certificate file, and reissue the certificate from the same CA with the same subject and SANs; then restart the programs that do not reload the file",
 	Risk:  checks.Disruptive, Where: effect.Node,
 }
 

@@ -279,7 +279,7 @@ func refusedItself(p *checks.Pass, e *leases.Elected, t collectors.Target, gap *
 	case leases.Unknown:
 		what, code = "rejects its credentials (401 Unauthorized)", "401"
 	case leases.Forbidden:
-		what, code = "denies its requests (403 Forbidden), including delegated auth for /metrics", "403"
+		what, code = "denies its requests (403 Forbidden)", "403"
 	default:
 		return false
 	}

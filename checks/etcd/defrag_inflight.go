@@ -31,7 +31,7 @@ var DefragInflight = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{Title: "look for a CronJob that starts the defragmentation", Command: "kubectl get cronjobs -A", Risk: checks.ReadOnly},
-		{Title: "change the CronJob, timer or service that defragments etcd, so that it runs only when the database is fragmented; it can be on any machine that reaches etcd", Risk: checks.Disruptive},
+		{Title: "change the CronJob, timer or service that defragments etcd, so that it runs only when the database is fragmented; the job can be on any machine that reaches etcd", Risk: checks.Disruptive},
 	},
 	Run: defragInflight,
 }

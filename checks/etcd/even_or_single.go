@@ -56,7 +56,7 @@ func evenOrSingle(p *checks.Pass) {
 		v = p.Info(etcd.Cluster, "the cluster has a single voting member").
 			WithEffect("that member's failure takes down the control plane")
 	case n%2 == 0:
-		v = p.Warn(etcd.Cluster, "the number of voting members is even, and %s tolerate %s while %d would tolerate %s", voters(n), mayFail(may), n+1, mayFail(may+1))
+		v = p.Warn(etcd.Cluster, "an even number of voting members (%d) tolerates %s, while %d would tolerate %s", n, mayFail(may), n+1, mayFail(may+1))
 	case n > mostVoters:
 		v = p.Warn(etcd.Cluster, "there are too many members, since %s tolerate %s but every write waits for %d of them", voters(n), mayFail(may), q.Need())
 	default:

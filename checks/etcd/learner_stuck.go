@@ -30,7 +30,7 @@ var LearnerStuck = &checks.Check{
 			Command: "{etcdctl} member promote {member}",
 			Risk:    checks.Disruptive,
 			Effect:  effect.ChangeMembership,
-			Cost:    effect.Cost{GivesUp: "the option to stop that member without affecting quorum"},
+			Cost:    effect.Cost{GivesUp: "the freedom to stop that member, since it then counts towards quorum"},
 		},
 	},
 	Thresholds: []*checks.Threshold{learnerTimeAt},

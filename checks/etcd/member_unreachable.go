@@ -82,7 +82,7 @@ func memberUnreachable(p *checks.Pass) {
 	who, _ := checks.One(p, etcd.WhoIsWho)
 	for _, id := range who.Extra {
 		if name := fmt.Sprintf("%x", id); slices.Contains(q.Down, name) {
-			memberDown(p, collectors.Target{Component: collectors.Etcd, Name: name}, q, true, "this ID is still registered as a member, but no running etcd uses it")
+			memberDown(p, collectors.Target{Component: collectors.Etcd, Name: name}, q, true, "this is an old member ID that is still registered, although no running etcd uses it")
 		}
 	}
 }

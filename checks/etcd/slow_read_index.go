@@ -68,9 +68,9 @@ func describeReadIndexes(slow, failed float64, window string) string {
 	case slow == 0:
 		return fmt.Sprintf("linearizable reads fail, as ReadIndex failed %s %s", checks.Times(failed), window)
 	case failed == 0:
-		return fmt.Sprintf("linearizable reads are slow, as ReadIndex took over a second %s %s", checks.Times(slow), window)
+		return fmt.Sprintf("linearizable reads are slow (%s, %s took over 1s)", window, checks.Count(slow, "ReadIndex request"))
 	}
-	return fmt.Sprintf("linearizable reads are slow, as ReadIndex took over a second %s %s and failed %s", checks.Times(slow), window, checks.Times(failed))
+	return fmt.Sprintf("linearizable reads are slow (%s, %s took over 1s and %.0f failed)", window, checks.Count(slow, "ReadIndex request"), failed)
 }
 
 // prompt is the p99 of a step, in seconds, below which even several of them in a row do not make a slow ReadIndex.

@@ -37,7 +37,7 @@ func splitBrain(p *checks.Pass) {
 	case gap != nil:
 		p.Unknown(etcd.Cluster, gap)
 	case m.Split != nil:
-		p.Critical(etcd.Cluster, "split brain: %s", m.Split).Note(checks.NoteReason, "%s", listedByBoth(m.Split)).
+		p.Critical(etcd.Cluster, "there is a split brain, as %s", m.Split).Note(checks.NoteReason, "%s", listedByBoth(m.Split)).
 			Observes(condition.MembershipMismatch).Flag(condition.Split).
 			Saw(etcd.Members, "endpoints", m.Split[0].Endpoint+", "+m.Split[1].Endpoint, "one cluster", "").
 			OnlyRemedy(rejoinSteps(m, factions, pods, m.Listed && access.Origin == etcd.Named)...)
@@ -46,7 +46,7 @@ func splitBrain(p *checks.Pass) {
 		for _, f := range factions {
 			sides = append(sides, describeFaction(f))
 		}
-		p.Critical(etcd.Cluster, "split brain: there are separate etcd clusters on %s", strings.Join(sides, " and on ")).
+		p.Critical(etcd.Cluster, "a split brain has left %d separate clusters, one on %s", len(sides), strings.Join(sides, ", and one on ")).
 			Observes(condition.MembershipMismatch).Flag(condition.Split).
 			SawAmount(etcd.Factions, "clusters", checks.CountOf(len(factions)), checks.CountOf(1), "").
 			OnlyRemedy(rejoinSteps(m, factions, pods, m.Listed && access.Origin == etcd.Named)...)

@@ -139,7 +139,7 @@ func restartClientsOf(node string, pods []cluster.Instance) checks.Remedy {
 		restart.Title += "; also restart every other API server that used the etcd member on " + node
 	}
 	if len(nodes) == 0 {
-		nodes, restart.If = []string{node}, node+" runs an API server (the other API servers need their restart either way)"
+		nodes, restart.If = []string{node}, "an API server used that member"
 	}
 	slices.Sort(nodes)
 	restart.On = strings.Join(slices.Compact(nodes), ",")

@@ -71,7 +71,7 @@ func unstartedMember(p *checks.Pass) {
 			continue
 		}
 		found = true
-		what := "the member counts towards quorum but cannot vote"
+		what := "the member counts towards quorum although it is not running"
 		judge := p.Warn
 		if x.Learner {
 			what, judge = "the member is a learner, so it does not affect quorum", p.Info

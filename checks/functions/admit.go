@@ -27,7 +27,7 @@ var Admit = measure(&checks.Check{
 		{Title: "read the policy's expressions and match rules", Command: "kubectl get validatingadmissionpolicy {policy} -o yaml", Risk: checks.ReadOnly},
 		{
 			Title:   "correct the policy, or exempt the denied writes from it",
-			Cost:    effect.Cost{GivesUp: "the policy's check of the writes that you exempt"},
+			Cost:    effect.Cost{GivesUp: "the policy's protection for the exempted writes"},
 			Command: "kubectl edit validatingadmissionpolicy {policy}", Risk: checks.Disruptive,
 		},
 	},

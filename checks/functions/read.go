@@ -53,7 +53,7 @@ func read(p *checks.Pass, t collectors.Target) string {
 	case nodesGap == nil:
 		works(p, t, "the nodes were listed")
 	case deniesAdministrator(p, nodesGap):
-		p.Critical(t, "the API server denies reads to kubeadm's administrator").Quoting(collectors.Quotation(nodesGap.Message)).
+		p.Critical(t, "the API server denies reads to kubeadm's admin user").Quoting(collectors.Quotation(nodesGap.Message)).
 			On(condition.APIServer, "").Flag(condition.Denied).OnlyRemedy(administratorRemedies...)
 	default:
 		return lacking("", nodesGap)

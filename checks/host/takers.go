@@ -138,8 +138,8 @@ func (t Taker) Remedy(node string) checks.Remedy {
 	r := checks.Remedy{Title: "stop or slow down the competing process", Risk: checks.Disruptive, Where: effect.Node, On: node, Unless: "the cluster depends on that process"}
 	switch {
 	case t.resource == EtcdBackend:
-		r.If, r.Unless = "the process named above is what starts the defragmentations", ""
-		r.Title = "defragment less often, one member at a time, and only when the database is fragmented"
+		r.If, r.Unless = "that process is what starts the defragmentations", ""
+		r.Title = "make the process that ran at the same time defragment less often, one member at a time"
 	case t.user.Pod != "":
 		r.Title = "move the competing pod's workload off the node, or give that workload resource limits"
 	case t.Unit() != "" && t.resource == CPU:

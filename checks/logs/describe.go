@@ -6,10 +6,12 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 // maxNoted is how many further diagnoses of the same check and target become notes.
@@ -25,7 +27,7 @@ func describe(p *checks.Pass, t collectors.Target, a assessment, total logs.Hit)
 	subject := a.subjectRef(t)
 	quote := quoteAt(a.log, total.Line, total.Count, cmp.Or(a.Quote, total.Sample))
 	quote.Writer, quote.Paraphrased = a.otherWriter(t, subject), a.Quote == ""
-	v := p.Judge(t, a.status, "%s", cause).About(subject).Quote(quote)
+	v := p.Judge(t, a.status, "%s", a.attributed(cause, subject)).About(subject).Quote(quote)
 	switch writer := a.daemon(); {
 	case !total.Fatal || total.Object != "" || writer == "":
 		v.WithEffect("%s", clauses.Effect)
@@ -56,6 +58,17 @@ func (r reading) headline(c interpret.Clauses) string {
 		return c.Cause
 	}
 	return what + " (" + why + ")"
+}
+
+// attributed says whose words a cause is, where its subject would leave that open.
+func (r reading) attributed(cause string, subject condition.Ref) string {
+	if rest, ok := strings.CutPrefix(cause, "the process "); ok && interpret.Emitter(r.hit.Emitter) == interpret.K3s {
+		return "the Kubernetes server process " + rest
+	}
+	if subject.Kind == "Namespace" && r.Entry.Check.ID == "kcm-discovery" {
+		return "its status reports that " + cause
+	}
+	return cause
 }
 
 // calmWords replace the words that describe a message's repetition, where it is too rare or too early to mean that.
@@ -95,7 +108,7 @@ func withDelay(cause string, h logs.Hit) string {
 // quoteAt quotes a message of a log, with its place if the reader has that file. One without a line number is from no
 // file, and the lines of a log that was read live are counted from the start of a tail.
 func quoteAt(l *logs.Log, line, count int, text string) checks.Quote {
-	q := checks.Quote{Text: text, Count: count}
+	q := checks.Quote{Text: phrase.Essence(text), Count: count} // an older capture has the whole message
 	if isLive := l.Local || l.Node != ""; line > 0 && !isLive {
 		q.File, q.Line = l.Name, line
 	}
@@ -110,6 +123,8 @@ func extent(l *logs.Log, h logs.Hit) string {
 		s = "the quoted message appears on " + checks.Count(h.MoreObjects+1, "object")
 	case h.Holds && h.Last.IsZero() && h.Count == 1:
 		s = "the quoted message is from the object's status"
+	case interpret.Emitter(h.Emitter) == interpret.Events && h.Count == 1 && !l.Previous:
+		return ""
 	case interpret.Emitter(h.Emitter) == interpret.Events:
 		s = "the quoted Event occurred " + checks.Times(h.Count)
 	case h.Count == 1 && !l.Previous:
@@ -128,12 +143,17 @@ func noteOthers(v *checks.Verdict, all []assessment) {
 		if o.current() && len(noted) <= maxNoted && !slices.Contains(noted, o.Entry) {
 			noted = append(noted, o.Entry)
 			v.With(setup.RefersTo, o.References()...)
-			if cause := o.Clauses().Cause; !strings.Contains(v.Cause, cause) {
+			if cause := o.Clauses().Cause; !strings.Contains(v.Cause, cause) && !o.restates(all[0]) {
 				keepWithQuote(v)
 				v.Note(checks.NoteDetail, "another error: %s", cause)
 			}
 		}
 	}
+}
+
+// restates reports whether a hit is only a symptom, where the headline is a symptom with its reason.
+func (a assessment) restates(head assessment) bool {
+	return a.Entry.Kind == interpret.Symptom && a.Match.Error == nil && head.Entry.Kind == interpret.Symptom && head.Match.Error != nil
 }
 
 // keepWithQuote makes the note on the quotation a detail. Reports print details first, so no other message comes between the two.

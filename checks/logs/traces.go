@@ -44,7 +44,7 @@ var stages = map[interpret.Stage]stage{
 	interpret.InWebhook:   {phrase: "in an admission webhook", look: listWebhooks, blames: condition.WebhookSlow},
 	interpret.InWrite: {
 		phrase:  "in admission or the datastore",
-		decides: "the API server's etcd_request_duration_seconds would tell which",
+		decides: "to tell admission from the datastore, check the API server's etcd_request_duration_seconds",
 	},
 	interpret.InWatchCache: {phrase: "waiting for the watch cache"},
 	interpret.InEncryption: {phrase: "in encryption at rest"},
@@ -52,11 +52,11 @@ var stages = map[interpret.Stage]stage{
 	interpret.InResponse:   {phrase: "encoding and sending the response"},
 	interpret.InRaft: {
 		phrase:  "waiting for raft",
-		decides: "etcd_disk_wal_fsync_duration_seconds of each member would tell a slow disk from a slow network",
+		decides: "to tell a slow disk from a slow network, check etcd_disk_wal_fsync_duration_seconds on each member",
 	},
 	interpret.InMember: {
-		phrase:  "in the member's index and backend",
-		decides: "etcd_disk_backend_commit_duration_seconds would tell a slow disk from a shortage of CPU",
+		phrase:  "in etcd's storage",
+		decides: "to tell a slow disk from a CPU shortage, check etcd_disk_backend_commit_duration_seconds",
 	},
 }
 
@@ -87,12 +87,10 @@ func attributeDelay(v *checks.Verdict, a assessment) {
 	if len(parts) == 0 {
 		return
 	}
-	text := fmt.Sprintf("of the %s in %s, requests spent %s", checks.Seconds(traces.Total.Seconds()), checks.Count(traces.Count, "trace"), phrase.And(parts))
+	v.Note(checks.NoteReason, "%s took %s in total: %s", checks.Count(traces.Count, "slow request"), checks.Seconds(traces.Total.Seconds()), phrase.And(parts))
 	if longest := traces.Stages[0]; share(longest) >= leadingShare {
 		s := stages[interpret.Stage(longest.Stage)]
-		if s.decides != "" {
-			text += "; " + s.decides
-		}
+		v.Note(checks.NoteCaveat, "%s", s.decides)
 		if s.look.Command != "" && kind == condition.APISlow {
 			v.Remedies = []checks.Remedy{s.look} // the check's own step looks for large lists
 		}
@@ -103,5 +101,4 @@ func attributeDelay(v *checks.Verdict, a assessment) {
 			v.Observation.Says = condition.Suggests
 		}
 	}
-	v.Note(checks.NoteReason, "%s", text)
 }

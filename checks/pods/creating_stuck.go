@@ -5,6 +5,7 @@ import (
 	_ "embed"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -96,10 +97,13 @@ func failingToStart(p *checks.Pass) bool {
 	if head.Node() != "" {
 		who += " on " + head.Node()
 	}
-	if head.Pods == 1 {
-		who += ", " + podName(head.Example) + ", has"
-	} else {
-		who += ", such as " + podName(head.Example) + ", have"
+	switch name := podName(head.Example); {
+	case head.Pods == 1 && strings.HasPrefix(name, "the pod"):
+		who = name + " has"
+	case head.Pods == 1:
+		who += ", " + name + ", has"
+	default:
+		who += ", such as " + name + ", have"
 	}
 	if !head.Pod().Undated {
 		age = upTo(pods.Group{Count: head.Pods, Oldest: head.Oldest.Duration()})

@@ -3,7 +3,6 @@ package topology
 import (
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -117,7 +116,7 @@ func judgeEndpoint(p *checks.Pass, m routeMap, addr string, faults []routeFault)
 			v.Flag(condition.BadCertificate)
 		}
 		v.Remedy(checks.Remedy{
-			Title: "edit the load balancer's configuration to " + fix + " and to check /readyz over HTTPS; the backends are " + b.list(),
+			Title: "edit the load balancer's configuration to " + fix + " and to check /readyz over HTTPS; its only backends should be " + b.list(),
 			Risk:  checks.Disruptive,
 		})
 	}
@@ -144,7 +143,7 @@ func (b backends) list() string {
 	if len(b.addrs) == 0 {
 		return "the API servers"
 	}
-	return strings.Join(slices.Sorted(maps.Values(b.addrs)), ", ")
+	return checks.List(slices.Sorted(maps.Values(b.addrs)), len(b.addrs))
 }
 
 func isCertificate(k collectors.Kind) bool {

@@ -54,7 +54,7 @@ func waysOut(hs []hook, recipe string) (out []checks.Remedy) {
 		out = append(out, checks.Remedy{
 			Title: "set failurePolicy=Ignore on the webhook", If: cannotWait,
 			Action: change(closed, edit.Set, "failurePolicy", "Ignore"), Risk: checks.Disruptive, Recipe: recipe,
-			Cost: effect.Cost{Undo: effect.Journal, GivesUp: "the webhook's checks and changes whenever a call to it fails"},
+			Cost: effect.Cost{Undo: effect.Journal, GivesUp: "the webhook's protection for as long as calls to it fail"},
 		})
 	}
 	return append(out, checks.Remedy{

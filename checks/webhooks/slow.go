@@ -158,5 +158,5 @@ func latency(p *checks.Pass, calls calls, h hook) (found assessment, v checks.La
 	}
 	// The buckets are wide: from 2.5 s to 10 s is one, and no quantile means
 	// anything there. The average does.
-	return assess(v.Status, "calls take %s on average, and %.0f of %.0f calls took over %s%s", checks.Seconds(l.Mean()), v.Above, v.Count, checks.Seconds(v.Edge), since), v
+	return assess(v.Status, "a request that calls the webhook waits %s on average (%.0f of %.0f calls took over %s%s)", checks.Seconds(l.Mean()), v.Above, v.Count, checks.Seconds(v.Edge), since), v
 }

@@ -177,7 +177,7 @@ func (rec *Recording) Fetch(ctx context.Context, q collectors.Request) (*collect
 	}
 	if page < 0 || page >= len(rs) {
 		return nil, collectors.Gapf(collectors.NotAsked, "the capture does not contain %s", subjectOf(q)).
-			Of(collectors.NotCaptured).With("run ktriage against the cluster again, since the saved run lacks this data")
+			Of(collectors.NotCaptured).With("run ktriage against the live cluster instead")
 	}
 	r := rs[page]
 	if r.Gap != nil {

@@ -92,10 +92,10 @@ func (i Identity) Keeper() string {
 // Etcd's pods are looked for in vain where it runs without one. Who has a
 // client certificate, as there is on its node, still reaches it.
 const onServer = "run ktriage as root on an etcd node to find the client certificate, or set --etcd-endpoints, " +
-	"--etcd-cacert, --etcd-cert, --etcd-key"
+	"--etcd-cacert, --etcd-cert and --etcd-key"
 
-const locateEtcd = "run ktriage as root where the API server runs, or set --etcd-endpoints, --etcd-cacert, --etcd-cert, --etcd-key; " +
-	"if a provider runs it, set --distribution " + distro.Hosted
+const locateEtcd = "run ktriage as root where the API server runs, or set --etcd-endpoints, --etcd-cacert, --etcd-cert and --etcd-key; " +
+	"on a managed cluster, set --distribution " + distro.Hosted
 
 // hides says why no pod of a role is to be seen in such a cluster; nil if there
 // should be one.
@@ -106,7 +106,7 @@ func (i Identity) hides(r Role) *collectors.Gap {
 	case i.Managed():
 		return collectors.Gapf(collectors.OutOfScope, "%s keeps the %s to itself", i.Keeper(), r).Of(collectors.Hidden)
 	case i.Unlocated && r == RoleEtcd:
-		return collectors.Gapf(collectors.Absent, "etcd has no pod, and nothing shows that a provider runs it").With(locateEtcd)
+		return collectors.Gapf(collectors.Absent, "etcd has no pod").With(locateEtcd)
 	case i.Unlocated:
 		return collectors.Gapf(collectors.OutOfScope, "the %s has no pod, so it cannot be reached", r).Of(collectors.Hidden)
 	case i.SQL && r == RoleEtcd:
@@ -131,7 +131,7 @@ func (i Identity) Means() string {
 	case i.Managed() && i.profile().Note == "":
 		return "etcd, scheduler and controller manager are run by " + i.Keeper() + ", so they are checked only indirectly, through the API"
 	case i.Unlocated:
-		return "the control plane has no pods, and nothing shows that a provider runs it"
+		return "the control plane has no pods, and this does not look like a managed cluster"
 	case i.Embedded && i.SQL:
 		return "there is no etcd, and all components run in one process and share its metrics"
 	case i.Embedded:

@@ -48,7 +48,7 @@ var memberLists = &collectors.Fact[listing]{
 			if gap.Reason == collectors.OutOfScope { // there are no members to name, or they are somebody else's
 				return nil, gap
 			}
-			return nil, gap.With(cmp.Or(gap.Remedy, "set --etcd-endpoints, --etcd-cacert, --etcd-cert, --etcd-key"))
+			return nil, gap.With(cmp.Or(gap.Remedy, "set --etcd-endpoints, --etcd-cacert, --etcd-cert and --etcd-key"))
 		}
 		return nil, collectors.Gapf(collectors.Absent, "etcd's pods specify no listen URLs").With("name the endpoints: --etcd-endpoints")
 	},

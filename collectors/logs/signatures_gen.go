@@ -112,7 +112,7 @@ var Signatures = []Signature{
 		Healthy: "no log reports a recovered panic",
 		Words:   "the process crashed with a panic",
 		Means:   "The component hit a bug while handling a request or an object.",
-		Next:    "kubectl version", NextTitle: "compare the version with known bugs", Changes: false,
+		Next:    "kubectl version", NextTitle: "find the running version, and search its known issues for the quoted panic", Changes: false,
 		Any:     []string{"observed a panic"},
 		Example: []string{"E0102 03:04:05.000000       1 runtime.go:79] Observed a panic: \"invalid memory address or nil pointer dereference\""},
 		Match:   func() *regexp.Regexp { return patternOf("apiserver-log-panic") },

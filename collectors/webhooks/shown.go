@@ -53,7 +53,7 @@ var Shown = &collectors.Fact[certificates.Chain]{
 	},
 	Read: func(rs []collectors.Answered) (certificates.Chain, error) {
 		if len(rs) == 0 {
-			return nil, collectors.Gapf(collectors.Absent, "ktriage found no pod behind the Service to port-forward to, so it did not inspect the TLS certificate")
+			return nil, collectors.Gapf(collectors.Absent, "ktriage could not port-forward to a pod behind the Service, so it did not read the TLS certificate itself")
 		}
 		return certificates.ReadChain(rs[0])
 	},

@@ -3,6 +3,7 @@ package fit
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	v1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
@@ -90,10 +91,10 @@ func (c *cycle) nearestElsewhere(p *podClaim) string {
 		nearest.Add(v)
 	}
 	if why := nearest.String(); why != "" {
-		return "; " + why
+		return ". " + strings.ToUpper(why[:1]) + why[1:]
 	}
 	if v := c.m.volumes[nearest.name]; v != nil && v.Spec.NodeAffinity != nil {
-		return "; the best-matching PersistentVolume, " + v.Name + ", is at " + volumeSite(v)
+		return ". The best-matching PersistentVolume, " + v.Name + ", is at " + volumeSite(v)
 	}
 	return ""
 }

@@ -64,7 +64,7 @@ func unavailable(c *v1.PersistentVolumeClaim, v *v1.PersistentVolume) string {
 	case v.DeletionTimestamp != nil:
 		return "is being deleted"
 	case r != nil && (v.Status.Phase == v1.VolumeReleased || v.Status.Phase == v1.VolumeFailed):
-		return fmt.Sprintf("is %s: its claimRef still names the deleted claim %s/%s", v.Status.Phase, r.Namespace, r.Name)
+		return fmt.Sprintf("is %s and still reserved for an earlier, deleted claim named %s/%s", v.Status.Phase, r.Namespace, r.Name)
 	case r == nil || promisedTo(v, c):
 		return ""
 	case v.Status.Phase == v1.VolumeBound:

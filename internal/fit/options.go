@@ -242,7 +242,11 @@ func lowerOptions(pod *v1.Pod, s *Shortage, toNothing bool) []edit {
 			e.text = fmt.Sprintf("drop the %s request of %s (%s)", s.Name, of, Quantity(s.Name, c.from))
 			return []edit{e}
 		}
-		parts = append(parts, fmt.Sprintf("the %s request of %s from %s to %s", s.Name, of, Quantity(s.Name, c.from), Quantity(s.Name, c.to)))
+		from := Quantity(s.Name, c.from)
+		if s.Name == string(v1.ResourceCPU) && c.from > 1000 && c.from%1000 == 0 && c.to%1000 != 0 {
+			from += " cores" // "from 64 to 1050m" reads as an increase
+		}
+		parts = append(parts, fmt.Sprintf("the %s request of %s from %s to %s", s.Name, of, from, Quantity(s.Name, c.to)))
 	}
 	for _, c := range cuts[1:] {
 		e.More = append(e.More, Cut{Container: c.container, From: c.from, To: c.to})

@@ -20,10 +20,10 @@ func TestASlowReportEndsAtANameAndItsStep(t *testing.T) {
 		{"two-followers-at-cpu-limit", `a limit of 14m .* (Fix|Next) (1\. )?raise or remove[^(]*\((as root )?on cp-2 and cp-3, one at a time`, `MTU`},
 		{"rate-limit-after-stall", `controllers impaired.* kube-api-qps=40 .*--ssh=cp-1,cp-2,cp-3`, `peer RTT|slow disk|fsync p99`},
 		{"follower-loses-packets", `slow network.*round trips to peers.* (Fix|Next) (1\. )?.*packet loss`, `cause of this was not found`},
-		{"service-defragments", `4 defragmentations ended .* unit etcd-maintenance.service\) ran at the same time.* (Fix|Next) (1\. )?.*defragment less often.*only if the process named above is what starts the defragmentations`, `get cronjobs`},
+		{"service-defragments", `4 defragmentations ended .* unit etcd-maintenance.service\) ran at the same time.* (Fix|Next) (1\. )?.*defragment less often.*only if that process is what starts the defragmentations`, `get cronjobs`},
 		{"follower-far-away", `API reads impaired on cp-2`, `(Evidence|\.) etcd on cp-1:`},
 		{"scanner-takes-cpus", `CPU starvation.* virus-scan.service .* (Fix|Next) (1\. )?.*limit virus-scan.service`, `no effect on users`},
-		{"apiserver-at-cpu-limit", `API writes impaired on cp-2.* cp-2: pauses.* before the API server reads it.* remove any CPU limit`, `slow network`},
+		{"apiserver-at-cpu-limit", `API writes impaired on cp-2.* cp-2: pauses.* waiting to be read by the API server.* remove any CPU limit`, `slow network`},
 		{"seats-taken", `(Fix|Next) (1\. )?slow down the client that authenticates as uploader`, `its effects go on`},
 	} {
 		var r report.Report

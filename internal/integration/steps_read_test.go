@@ -15,7 +15,7 @@ func TestNoStepAsksForAnObjectThatTheRunHasRead(t *testing.T) {
 		{"postmortems/pm1-csr-signer-missing", "--cluster-signing-cert-file=,", "jsonpath"},
 		{"postmortems/pm2-oidc-issuer-unreachable", "--oidc-issuer-url=https://127.0.0.1:5556", "ktriage certs"},
 		{"postmortems/pm1-authn-webhook-down", "no --authentication-* flag", "jsonpath"},
-		{"webhook-too-slow", "calls Service shop/guard, port 443 and has timeout 2s", "kubectl get validatingwebhookconfiguration"},
+		{"webhook-too-slow", "calls Service shop/guard on port 443 with a timeout of 2s", "kubectl get validatingwebhookconfiguration"},
 		{"apiservice-dead", "Service kube-system/metrics-server", "kubectl get apiservice"},
 		{"chronic/policy-denies-configmaps", "kubectl edit validatingadmissionpolicy", "kubectl get validatingadmissionpolicy"},
 		{"postmortems/pm1-scheduler-config-version", "is registered for version", "logs kube-scheduler-cp-1"},

@@ -233,7 +233,7 @@ func TestTheFirstProblemDoesNotContradictItself(t *testing.T) {
 		{"kubeadm/kubeconfig-path", "kube-controller-manager: its only instance is not healthy", "is missing"},
 		{"kinds/aks-node-one-silent", "the kubelet has sent no heartbeat for 55s", "has not renewed its lease"},
 		{"kubeadm/lease-orphaned", "no replica can lead", "blocks other candidates"},
-		{"slow/leader-defragments", "/etc/kubernetes/pki/apiserver.crt on cp-3 could not run for lack of data. Cannot tell whether kube-apiserver has loaded", "SANs"},
+		{"slow/leader-defragments", "/etc/kubernetes/pki/apiserver.crt on cp-3 could not run for lack of data. ktriage cannot tell whether kube-apiserver has loaded", "SANs"},
 	} {
 		var r report.Report
 		judgeRecording(t, recordingsDir+tc.capture+".tar.gz", &r)

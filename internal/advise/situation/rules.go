@@ -49,8 +49,8 @@ func (x Situation) WithRuleUndone(steps []advice.Step, origins []origin.Origin) 
 			Command: "kubectl edit " + resource + " " + o.Name, Risk: checks.Disruptive,
 		}
 		if o.Action == origin.Created {
-			r.Title, r.If = "relax the new "+object.String(), "the new "+o.Kind+" was not meant to cause this"
-			r.Cost.GivesUp = "the restriction that you relax"
+			r.Title, r.If = "relax the new "+object.String(), "the new "+o.Kind+" is stricter than intended"
+			r.Cost.GivesUp = "some of the protection that the " + o.Kind + " provides"
 		}
 		if o.Namespace != "" {
 			r.Command += " -n " + o.Namespace

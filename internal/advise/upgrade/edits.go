@@ -116,7 +116,7 @@ func (p *pass) overwritten(x overwrite, nodes []string) {
 		keep.Title = "store the values that you want to keep in " + storeOf(x.program) + ", which all nodes share"
 	}
 	p.add(checks.Warning, now, fmt.Sprintf("%s/%s", x.program, nodes[0]),
-		"kubeadm will overwrite what differs from its stored configuration in %s on %s: %s", x.program, some(nodes), x.settings).first(keep)
+		"kubeadm will overwrite these settings of %s on %s, because they differ from its stored configuration: %s", x.program, some(nodes), x.settings).first(keep)
 }
 
 // isEdit leaves out what another version of kubeadm wrote into etcd's manifest, and a flag that is already reported as removed.

@@ -107,8 +107,8 @@ func (p *pass) functions(blocking []checks.Finding) {
 			first(checks.Remedy{Title: "repeat this check " + where + ", with --probe", Risk: checks.Safe})
 	}
 	if len(unexercised) > 0 {
-		p.unseen(now, "functions", "whether everything works",
-			lack("repeat this command "+where+", with --probe", "this run could not test these functions: %s", phrase.And(unexercised)))
+		p.unseen(now, "functions", "all cluster functions",
+			lack("repeat this command "+where+", with --probe", "this run did not test %s", phrase.And(unexercised)))
 	}
 }
 

@@ -35,8 +35,7 @@ func (o ObjectState) String() string {
 		return name + " " + predicates(o.Details)
 	}
 	if strings.HasPrefix(o.Details[len(o.Details)-1], "no ") {
-		return "the mirror pod of " + name + " shows " + phrase.And(o.Details) +
-			", but a mirror pod can be out of date, so the running process may have other flags"
+		return "the mirror pod of " + name + ", which may be out of date, shows " + phrase.And(o.Details)
 	}
 	return name + " has " + phrase.And(o.Details)
 }
@@ -62,7 +61,7 @@ func predicates(details []string) string {
 // verbOf returns the verb that a detail needs, and what follows the verb.
 func verbOf(detail string) (verb, rest string) {
 	switch first, after, several := strings.Cut(detail, " "); {
-	case first == "calls":
+	case first == "calls", first == "applies":
 		return first, after
 	case first == "renewed":
 		return "was", detail
@@ -145,7 +144,7 @@ func apiService(s *collectors.Snapshot, name string) []ObjectState {
 }
 
 func describeService(s webhooks.Service) string {
-	return fmt.Sprintf("Service %s, port %d", s.ID(), s.Port)
+	return fmt.Sprintf("Service %s on port %d", s.ID(), s.Port)
 }
 
 func hooks(s *collectors.Snapshot, o command.Object) (states []ObjectState) {
@@ -158,13 +157,13 @@ func hooks(s *collectors.Snapshot, o command.Object) (states []ObjectState) {
 		if h.Service.Name != "" {
 			backend = describeService(h.Service)
 		}
-		details := []string{"calls " + backend, "timeout " + checks.Span(h.Wait)}
+		details := []string{"calls " + backend + " with a timeout of " + checks.Span(h.Wait)}
 		var resources []string
 		for _, r := range h.Rules {
 			resources = append(resources, r.Resources...)
 		}
 		if slices.Sort(resources); len(resources) > 0 {
-			details = append(details, "rules for "+checks.List(slices.Compact(resources), 5))
+			details = append(details, "applies to "+checks.List(slices.Compact(resources), 5))
 		}
 		states = append(states, ObjectState{"webhook", h.Name, details})
 	}

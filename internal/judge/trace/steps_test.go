@@ -131,7 +131,7 @@ func TestSteps(t *testing.T) {
 			"the largest node has only 4", "$ ktriage fix object deployment/web -n shop --set 'spec.template.spec.containers[name=app].resources.requests.cpu=2'", false},
 		{"full nodes do not send the pod to a dedicated pool",
 			scene{}.node("w1", "", "").node("gpu", "", taint("dedicated")).runs("hog-a-1", "w1", "", cpu("3800m")).waits("web-new-1", "", cpu("2")),
-			"has only 200m free; the largest share of cpu on w1 goes to Deployment shop/hog (3800m)", "which holds 3800m cpu; this restarts 1 running replica $ kubectl -n shop edit deployment/hog", true},
+			"has only 200m free. Deployment shop/hog requests the most cpu (3800m on w1)", "which holds 3800m cpu; this restarts 1 running replica $ kubectl -n shop edit deployment/hog", true},
 		{"as many nodes are uncordoned as the replicas need",
 			scene{}.node("w1", "", cordon).node("w2", "", cordon).waits("web-new-1", "", cpu("3")).waits("web-new-2", "", cpu("3")),
 			"the cordon is on w1", "$ kubectl uncordon w1 && kubectl uncordon w2", true},

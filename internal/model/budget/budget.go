@@ -65,7 +65,7 @@ const (
 
 var labels = map[Stage]string{
 	Queue: "APF queue", Admission: "admission webhooks", Server: "the API server itself", Fsync: "WAL fsync", Commit: "backend commit",
-	Unread: "before the API server reads it", Waiting: "waiting in the queue", RateLimiter: "client rate limiter",
+	Unread: "waiting to be read by the API server", Waiting: "waiting in the queue", RateLimiter: "client rate limiter",
 }
 
 // Label is the stage's name in a report.

@@ -123,7 +123,7 @@ func (v *investigation) choose() []*Resource {
 	})
 	n := min(len(out), MaxWatches)
 	for _, r := range out[n:] {
-		v.note("writes to individual "+r.Name, r.Name, collectors.Gapf(collectors.OutOfScope, "only %d resources are watched", n).
+		v.note("the write rate per object for "+r.Name, r.Name, collectors.Gapf(collectors.OutOfScope, "only %d resources are watched", n).
 			With("ktriage load --resource "+r.Name))
 	}
 	return out[:n]

@@ -35,7 +35,7 @@ func (v *investigation) watch(ctx context.Context, r *Resource) {
 	case r.Changes.Truncated:
 		gap = collectors.Gapf(collectors.OutOfScope, "the watch reached its size limit after %.1fs", r.Changes.Seconds)
 	}
-	v.note("writes to individual "+r.Name, r.Name, gap)
+	v.note("the write rate per object for "+r.Name, r.Name, gap)
 }
 
 func (v *investigation) versions(ctx context.Context, r *Resource) (paths []string, gap *collectors.Gap) {

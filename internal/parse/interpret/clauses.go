@@ -30,14 +30,15 @@ func (r Result) Clauses() Clauses {
 	return Clauses{Cause: r.Diagnosis}
 }
 
-// hasEntities reports whether the templates can be filled in. If no entity is stored, an optional one counts as missing too.
+// hasEntities reports whether the templates can be filled in. If no entity is stored, an optional one of the
+// main entry counts as missing too. That of an inner error does not, since the quotation has it.
 func (m Match) hasEntities() bool {
 	for _, e := range []*Entry{m.Entry, m.Error, m.Operation} {
 		if e == nil {
 			continue
 		}
 		say := e.say
-		if len(m.Entities) > 0 {
+		if len(m.Entities) > 0 || e != m.Entry {
 			say = optionalPart().ReplaceAllString(say, "")
 		}
 		for _, name := range sayName().FindAllString(say, -1) {

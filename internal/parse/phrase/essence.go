@@ -9,6 +9,8 @@ import (
 
 var (
 	passedCheck = lazyregexp.New(`\[\+\][\w./-]+ (?:excluded: )?ok(?:\\+n|\s)*`)
+	// cutCheck is what remains of a check that passed, in a message that has lost its middle.
+	cutCheck    = lazyregexp.New(`(?:\[\+?\]?[\w./-]* ?o?)?…(?:\+?\]?[\w./-]* )?ok\b(?:\\+n|\s)*`)
 	traceHeader = lazyregexp.New(`(Trace\[\d+\]: "[^"]*")(.*?) (\(total time: [^)]+\)):?`)
 	traceField  = lazyregexp.New(`[ ,](?:url|key|type|user-agent|client):[^ ,]+`)
 )
@@ -18,6 +20,7 @@ var (
 func Essence(message string) string {
 	if strings.Contains(message, "[-]") {
 		message = passedCheck().ReplaceAllString(message, "")
+		message = cutCheck().ReplaceAllString(message, "")
 	}
 	if strings.Contains(message, "Trace[") {
 		message = traceHeader().ReplaceAllStringFunc(message, briefTrace)

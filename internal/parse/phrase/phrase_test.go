@@ -21,6 +21,7 @@ func TestExplainWritesOneColon(t *testing.T) {
 func TestEssence(t *testing.T) {
 	for _, c := range []struct{ name, message, want string }{
 		{"only failed checks stay", `("[+]ping ok\n[-]etcd failed: reason withheld\n[+]a/b-c ok\nreadyz check failed")`, `("[-]etcd failed: reason withheld\nreadyz check failed")`},
+		{"a check that was cut goes", "[-]kms failed [+]a ok…]b/c ok [+]d ok healthz check failed", "[-]kms failed healthz check failed"},
 		{"excluded checks go", "[+]etcd excluded: ok\n[-]log failed", "[-]log failed"},
 		{"a list without a failure stays", "[+]ping ok [+]log ok", "[+]ping ok [+]log ok"},
 		{

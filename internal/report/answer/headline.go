@@ -116,11 +116,11 @@ func slowedFunction(p report.Problem) function.Function {
 
 func delay(b budget.Budget) string {
 	subject := map[budget.Work]string{
-		budget.Write: "API writes take ", budget.Read: "API reads take ", budget.Schedule: "scheduling a pod takes ", budget.Sync: "the items that workqueue " + b.Queue + " has finished took ",
+		budget.Write: "API writes take ", budget.Read: "API reads take ", budget.Schedule: "scheduling a pod takes ", budget.Sync: "so far, an item of the " + b.Queue + " workqueue has taken ",
 	}[b.Work]
 	clause := subject + checks.Seconds(b.Seconds) + " on average"
 	if b.UsualSeconds > 0 {
-		clause += ", usually " + checks.Seconds(b.UsualSeconds)
+		clause += " instead of the usual " + checks.Seconds(b.UsualSeconds)
 	}
 	return clause
 }
@@ -165,8 +165,10 @@ func consequences(r *report.Report, p report.Problem) (clauses []string) {
 	if len(clauses) == 0 && slowedFunction(p) != "" {
 		clauses = append(clauses, delay(*p.Budget))
 	}
-	addsToCause := len(clauses) > 0 && !strings.Contains(p.Cause, checks.Count(p.Affected.Pods, "pod"))
-	if pods := victims(p); pods != "" && p.Confidence != diagnose.Risk && (addsToCause || podTroubles[p.Condition] != "") {
+	count := checks.Count(p.Affected.Pods, "pod")
+	isCounted := strings.Contains(p.Cause, count) || slices.ContainsFunc(p.Symptoms, func(s report.Symptom) bool { return strings.HasPrefix(s.Cause, count) })
+	addsToCause := len(clauses) > 0 && !isCounted
+	if pods := victims(p); pods != "" && p.Confidence != diagnose.Risk && (addsToCause || (len(clauses) == 0 && podTroubles[p.Condition] != "")) {
 		clauses = append(clauses, pods)
 	}
 	return clauses

@@ -73,7 +73,7 @@ func (w writer) errorsInFiles() {
 	}
 	for _, log := range logs[:listed] {
 		w.add(Info, Line{
-			Text:    "ktriage does not recognize " + checks.Count(log.Lines, "error line") + logOf(r, log.Target) + ". The most frequent:",
+			Text:    "ktriage has no rule for " + checks.Count(log.Lines, "error line") + logOf(r, log.Target) + ", including",
 			Details: log.Frequent[:w.most(len(log.Frequent), samples)],
 		})
 	}
@@ -83,7 +83,7 @@ func (w writer) errorsInFiles() {
 // logOf names the writer of a log, if that is known.
 func logOf(r *report.Report, t collectors.Target) string {
 	if t.Component == collectors.Cluster && t.Name == "" {
-		return " whose source it cannot tell"
+		return ""
 	}
 	return " of " + r.TargetName(t)
 }

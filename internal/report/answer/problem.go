@@ -59,6 +59,8 @@ func OfProblem(r *report.Report, p report.Problem, depth Depth) Statement {
 	if b := p.Budget; b != nil {
 		if len(effects) == 0 || effects[0] != delay(*b) {
 			s.Rows.say(Time, delay(*b)+":")
+		} else {
+			s.Rows.say(Time, "that average is made up of:")
 		}
 		s.Rows.add(Time, stages(p)...)
 	}
@@ -97,7 +99,7 @@ func sentences(clauses []string) (out []string) {
 
 // leads make a sentence of the rows that only list names.
 var leads = map[report.RowLabel]string{
-	report.RowAlso: "This also affects ", report.RowSeenBy: "It is also reported by ",
+	report.RowAlso: "This also affects ", report.RowSeenBy: "The same fault is reported by ",
 }
 
 // lineOf returns no text for the rows that a Statement words itself.
@@ -150,8 +152,10 @@ func stages(p report.Problem) (lines []Line) {
 			add("other work in etcd", stage.Seconds)
 		case stage.Stage == budget.Unexplained:
 			add("waiting for etcd", stage.Seconds)
-		case stage.Stage == budget.Fsync, stage.Stage == budget.Commit: // with its queue, this may exceed the p99
-			add(stage.Name()+", with its queue", stage.Seconds)
+		case stage.Stage == budget.Fsync: // a request can wait for several, so this may exceed their p99
+			add("waiting for WAL fsyncs"+prefixed(" on ", stage.Where), stage.Seconds)
+		case stage.Stage == budget.Commit:
+			add("waiting for backend commits"+prefixed(" on ", stage.Where), stage.Seconds)
 		default:
 			add(stage.Name(), stage.Seconds)
 		}

@@ -16,7 +16,7 @@ import (
 var reasons = map[collectors.Reason]string{
 	collectors.Unreachable: "because a connection failed", collectors.NoPath: "because this machine cannot reach it",
 	collectors.Timeout: "because a request timed out", collectors.Forbidden: "for lack of permission", collectors.Unauthorized: "because a credential was rejected",
-	collectors.Absent: "because the data is not available", collectors.NotAsked: "because this run did not ask for the data", collectors.Canceled: "for lack of time",
+	collectors.Absent: "because the data is not available", collectors.NotAsked: "because the data was not collected", collectors.Canceled: "for lack of time",
 }
 
 // unknown says what could not be checked, and what would help. By default there is one line for each reason.
@@ -64,6 +64,9 @@ func (w writer) lackLine(group []report.Lack, followsAnother bool) Line {
 		text += prefixed(" of ", checks.List(subjects, 2))
 	}
 	reason, hasReason := reasons[first.Reason]
+	if first.Findings[0].Gap.Kind == collectors.NotCaptured && w.depth == Brief {
+		return Line{Text: text + " could not run because the capture lacks the data."}
+	}
 	line := Line{Text: text + " could not run" + prefixed(" ", reason) + "."}
 	isVague := !hasReason || first.Reason == collectors.Absent
 	if isVague || len(w.r.Problems) == 0 || w.depth > Brief {

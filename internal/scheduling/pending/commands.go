@@ -19,7 +19,10 @@ import (
 func (g *grouper) change(s subject, c fit.Change) Change {
 	var parts []Change
 	summary := c.Summary
-	if c.Left > 0 {
+	switch {
+	case c.Left > 0 && c.Edits[len(c.Edits)-1].Kind == fit.AddNode: // the model sizes that node for one pod
+		summary += "; you also need room for " + checks.Count(c.Left, "more Pending pod")
+	case c.Left > 0:
 		summary += "; this alone still leaves " + checks.Count(c.Left, "pod") + " Pending"
 	}
 	for _, e := range c.Edits {
@@ -143,7 +146,7 @@ func each(format string, words []string, first ...any) line {
 
 func uncordon(summary string, nodes ...string) Change {
 	c := decide(summary, each("kubectl uncordon", nodes)).unless(underMaintenance)
-	c.Cost.Undo, c.Cost.GivesUp = "use kubectl cordon", "the cordon's protection from new pods"
+	c.Cost.Undo, c.Cost.GivesUp = "use kubectl cordon", "the cordon, which keeps new pods off the node"
 	return c
 }
 

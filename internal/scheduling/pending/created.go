@@ -218,7 +218,7 @@ var asked = lazyregexp.New(`exceeded quota: [^,]+, requested: (.*?), used: (.*?)
 func (r refusal) quota(x *Group, in Input, alike []refusal) []Change {
 	s := r.subject()
 	if _, rest, ok := strings.Cut(r.Message, "must specify "); ok {
-		x.Cause = fmt.Sprintf("quota %q requires the pods to specify %s", r.name, rest)
+		x.Cause = fmt.Sprintf("quota %q requires the pods to specify %s", r.name, strings.ReplaceAll(rest, " for: ", " for container "))
 		x.lacksResources = true
 		return []Change{s.editor("add the missing requests or limits to the pod template, or give the namespace a LimitRange with defaults")}
 	}
@@ -257,6 +257,7 @@ func (r refusal) quota(x *Group, in Input, alike []refusal) []Change {
 	}
 	var short, from, to []string
 	var raise []edit.Change
+	state := "has too little left"
 	for _, k := range slices.Sorted(maps.Keys(each)) {
 		h, u, e := hard[k], used[k], each[k]
 		one, all := u.DeepCopy(), u.DeepCopy()
@@ -273,6 +274,9 @@ func (r refusal) quota(x *Group, in Input, alike []refusal) []Change {
 		if q, ok := quotedUsed[k]; ok {
 			u = q
 		}
+		if u.Cmp(h) >= 0 {
+			state = "is used up"
+		}
 		short = append(short, quotaUsage(k, h, u, requests[k]))
 		raise = append(raise, podedit.Set("spec.hard"+podedit.Key(string(k)), all.String()))
 		from, to = append(from, string(k)+"="+h.String()), append(to, fmt.Sprintf("the %s limit from %s to %s", k, h.String(), all.String()))
@@ -281,7 +285,7 @@ func (r refusal) quota(x *Group, in Input, alike []refusal) []Change {
 		x.Cause = fmt.Sprintf("quota %q did not allow them %s, but has room for one more now; the controller tries again within 16m", r.name, ago(in.Shortage.At, r.last))
 		return nil
 	}
-	x.Cause = fmt.Sprintf("quota %q is used up (%s)", r.name, strings.Join(short, "; "))
+	x.Cause = fmt.Sprintf("quota %q %s (%s)", r.name, state, strings.Join(short, "; "))
 	x.Unproved = i < 0
 	return []Change{
 		Workload{Kind: "ResourceQuota", Namespace: r.Namespace, Name: r.name}.edits(fmt.Sprintf("raise %s in quota %s, to make room for %s", phrase.And(to), r.name, howMany(missing)),
@@ -290,7 +294,7 @@ func (r refusal) quota(x *Group, in Input, alike []refusal) []Change {
 	}
 }
 
-// quotaUsage states a quota's figures for one resource: "450m of 7 cpu is left, and a pod needs 800m".
+// quotaUsage states a quota's figures for one resource: "450m cpu left, 800m needed per pod".
 func quotaUsage(name corev1.ResourceName, hard, used resource.Quantity, requests []resource.Quantity) string {
 	if name == corev1.ResourcePods || name == "count/pods" {
 		return fmt.Sprintf("%s allowed, %s in use", checks.Count(hard.Value(), "pod"), used.String())
@@ -301,11 +305,11 @@ func quotaUsage(name corev1.ResourceName, hard, used resource.Quantity, requests
 		needed = "up to " + needed
 	}
 	if used.Cmp(hard) >= 0 {
-		return fmt.Sprintf("none of its %s %s is left, and a pod needs %s", hard.String(), name, needed)
+		return fmt.Sprintf("none of its %s %s left, %s needed per pod", hard.String(), name, needed)
 	}
 	left := hard.DeepCopy()
 	left.Sub(used)
-	return fmt.Sprintf("%s of %s %s is left, and a pod needs %s", left.String(), hard.String(), name, needed)
+	return fmt.Sprintf("%s %s left, %s needed per pod", left.String(), name, needed)
 }
 
 // howMany says for how many pods a change is.

@@ -40,7 +40,7 @@ func (g *grouper) obstacle(x Group, n fit.Group, f fit.Failure) string {
 	node := n.Nodes[0]
 	switch {
 	case f.Resource != nil:
-		return g.shortage(n, *f.Resource)
+		return g.shortage("pod "+x.pod.ID(), n, *f.Resource)
 	case f.Plugin == fit.NodeUnschedulable:
 		return "the cordon is on " + checks.List(n.Nodes, 3)
 	case f.Taint != nil:
@@ -58,11 +58,11 @@ func (g *grouper) obstacle(x Group, n fit.Group, f fit.Failure) string {
 // defaultMaxPods is that of the KubeletConfiguration.
 const defaultMaxPods = 110
 
-func (g *grouper) shortage(n fit.Group, s fit.Shortage) string {
+func (g *grouper) shortage(who string, n fit.Group, s fit.Shortage) string {
 	q := func(n int64) string { return fit.Quantity(s.Name, n) }
 	most := largest(g.in.World.Nodes, corev1.ResourceName(s.Name))
 	countsPods := s.Name == string(corev1.ResourcePods)
-	text := fmt.Sprintf("the pod requests %s %s, but the closest fit, %s, has only %s free", q(s.Requested), s.Name, n.Nodes[0], q(max(0, s.Free)))
+	text := fmt.Sprintf("%s requests %s %s, but the best-fitting node, %s, has only %s free", who, q(s.Requested), s.Name, n.Nodes[0], q(max(0, s.Free)))
 	switch {
 	case countsPods:
 		text = fmt.Sprintf("node %s already has %d of %d pods", n.Nodes[0], s.Used, s.Allocatable)
@@ -70,31 +70,27 @@ func (g *grouper) shortage(n fit.Group, s fit.Shortage) string {
 			text += fmt.Sprintf(" (its kubelet's maxPods or podsPerCore lowers the default of %d)", defaultMaxPods)
 		}
 	case most == 0, s.Requested > most:
-		return oversize(s.Name, s.Requested, most)
+		return strings.Replace(oversize(s.Name, s.Requested, most), "the pod", who, 1)
 	case s.Requested > s.Allocatable:
 		return text + " of " + q(s.Allocatable) + " allocatable"
 	}
 	nodes := n.Nodes[:min(len(n.Nodes), maxNodes)]
-	var top []string
+	where := "on " + nodes[0]
+	if len(nodes) > 1 {
+		where = "in total on " + checks.List(nodes, 3)
+	}
 	for _, h := range g.holders(nodes, s.Name) {
 		switch static := h.Kind == "Node"; { // a Node owns its mirror pods
 		case countsPods && static:
 		case countsPods:
-			top = append(top, fmt.Sprintf("%s (%s)", h.Workload, checks.Count(h.amount, "pod")))
+			return fmt.Sprintf("%s. %s has the most pods (%d %s)", text, h.Workload, h.amount, where)
 		case static:
-			top = append(top, fmt.Sprintf("the static pods of %s (%s)", h.Name, q(h.amount)))
+			return fmt.Sprintf("%s. The static pods of %s request the most %s (%s)", text, h.Name, s.Name, q(h.amount))
 		default:
-			top = append(top, fmt.Sprintf("%s (%s)", h.Workload, q(h.amount)))
+			return fmt.Sprintf("%s. %s requests the most %s (%s %s)", text, h.Workload, s.Name, q(h.amount), where)
 		}
 	}
-	if len(top) == 0 {
-		return text
-	}
-	what := "share of " + s.Name
-	if countsPods {
-		what = "share of the pod slots"
-	}
-	return fmt.Sprintf("%s; the largest %s on %s goes to %s", text, what, checks.List(nodes, 3), strings.Join(top, ", then "))
+	return text
 }
 
 // A holding is the sum of a workload's requests on some nodes.

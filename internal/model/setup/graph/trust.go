@@ -96,7 +96,7 @@ func (g *Graph) verify(e *Edge, verifier string, cert *host.File, chain string, 
 	}
 	e.Stale = g.stale(setup.OnChange, cert, ca)
 	return e.is(Untrusted, "%s does not trust %s: %s", verifier, cert.Path, why).
-		because("the certificate in %s is verified by %s=%s", Written(cert), Written(ca), ca.Path).involves(cert, ca)
+		because("the certificate in %s must be signed by a CA in %s=%s", Written(cert), Written(ca), ca.Path).involves(cert, ca)
 }
 
 // Refused says why those that trust the CAs would refuse a certificate, or returns "". Its dates are no part of that.

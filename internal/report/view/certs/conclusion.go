@@ -108,7 +108,7 @@ func (t Table) headline(s *layout.Screen) {
 	case slices.ContainsFunc(t.Unseen, hasFailed):
 		s.Headline(layout.Unknown, "UNKNOWN", "Some certificates could not be read. Of the others, the first expires in "+span)
 	default:
-		s.Headline(layout.Good, "OK", "No certificate expires soon. "+name+" is next, in "+span)
+		s.Headline(layout.Good, "OK", "No certificate expires soon. "+name+" expires next, in "+span)
 	}
 }
 

@@ -25,7 +25,7 @@ func TestScreen(t *testing.T) {
 	}{
 		{nil, nil, "UNKNOWN  No certificate"},
 		{[]Row{good}, []Unseen{{Reason: collectors.Timeout}}, "UNKNOWN  Some certificates could not be read"},
-		{[]Row{unverified, good}, nil, "OK  No certificate expires soon. The etcd CA is next, in 300d"},
+		{[]Row{unverified, good}, nil, "OK  No certificate expires soon. The etcd CA expires next, in 300d"},
 		{[]Row{row(Serving, "apiserver/a", -10, 20)}, nil, "OK  "},
 		{[]Row{row(Serving, "apiserver/a", 0, 2)}, nil, "EXPIRING  "},
 		{[]Row{row(CA, etcdCA, -3000, 60)}, nil, "EXPIRING  The etcd CA expires in 60d"},
