@@ -34,6 +34,6 @@ etcd_server_quota_backend_bytes 2.147483648e+09
 		fmt.Printf("%s %s %s: %s\n", f.Status, f.Check, f.Target, f.Summary)
 	}
 	// Output:
-	// critical etcd-db-quota-usage etcd/cp-1: database fills 98% of its 2.0 GiB quota; 95.4 MiB are free pages
-	// unknown etcd-wal-fsync-slow etcd/cp-1: the endpoint answers, but does not serve etcd_disk_wal_fsync_duration_seconds
+	// critical etcd-db-quota-usage etcd/cp-1: database fills 98% of its 2.0 GiB quota; 95.4 MiB of the database is free pages
+	// unknown etcd-wal-fsync-slow etcd/cp-1: the /metrics response does not include etcd_disk_wal_fsync_duration_seconds
 }

@@ -73,7 +73,7 @@ func TestFields(t *testing.T) {
 
 		{"one conflict", "a", klog("E", conflict, 1), "^$", ""},
 		{"lasting conflicts", "a", klog("E", conflict, 0, 20, 40, 60), "cannot bind", ""},
-		{"a forbidden metadata list", "a", klog("E", metadata+"widgets.example.com is forbidden: no", 1), "garbage collection .* of widgets.example.com", ""},
+		{"a forbidden metadata list", "a", klog("E", metadata+"widgets.example.com is forbidden: no", 1), `cannot list a resource \(widgets.example.com\).* garbage collection is blocked`, ""},
 		{"that of another pod", "var/log/pods/shop_web-0_0a1b2c3d-0000-4000-8000-000000000001/web/0.log",
 			klog("E", metadata+"widgets.example.com is forbidden: no", 1, 20, 40), "list and watch", "garbage"},
 		{"that of a deleted CRD", "a", klog("E", metadata+"the server could not find the requested resource", 1, 30, 60), "^$", ""},

@@ -39,7 +39,7 @@ type saying struct {
 }
 
 var incidents = map[string]incident{
-	"01-hostport-single-node":            {say: []saying{{"scheduler-unschedulable-pods", checks.Warning, []string{"host port in use", "the only node", "nri-bundle-nrk8s-controlplane-c4c6dfb5-s9c55"}}}},
+	"01-hostport-single-node":            {say: []saying{{"scheduler-unschedulable-pods", checks.Warning, []string{"free ports", "host port in use", "the only node", "nri-bundle-nrk8s-controlplane-c4c6dfb5-s9c55"}}}},
 	"03-quota-requires-requests":         {not: "no ReplicaSet or Deployment as an object: an excerpt of a description has neither namespace nor message"},
 	"05-topology-spread-vs-zonal-pv":     {say: []saying{{"scheduler-unschedulable-pods", checks.Warning, []string{"node affinity/selector", "26 of 34"}}}},
 	"07-uninitialized-taint":             {say: []saying{{"ccm-uninitialized-nodes", checks.Warning, []string{"2 of 2 nodes", "1h 34m", "master-1-ext-ccp"}}}},

@@ -137,7 +137,7 @@ func TestALongListHasTheDiagnosisOfAShortOne(t *testing.T) {
 func TestFindingsOfManyLogsAreBoundedAndCounted(t *testing.T) {
 	const each = 250
 	found := slices.DeleteFunc(diagnose(t, manyFiles(t, 6*each)).Findings, func(f report.Finding) bool { return f.Check != "le-lost" })
-	if counted := bytes.Count(must(json.Marshal(found)), []byte(`"text":"50 more targets are not listed"`)); len(found) != 200 || counted != 1 {
+	if counted := bytes.Count(must(json.Marshal(found)), []byte(`"text":"50 more objects or components with such errors are not listed"`)); len(found) != 200 || counted != 1 {
 		t.Errorf("got %d findings, of which %d count the rest; want 200 and 1", len(found), counted)
 	}
 }

@@ -81,10 +81,11 @@ var clusterCommands = []struct {
 	codes     [3]int
 	diagnoses bool // an unreachable server is its result
 	prints    bool // it may have output in spite of the error
+	warns     bool // the failure is a warning whatever the exit code; otherwise only with exit code 0
 }{
 	{line: "doctor --window 1s", codes: [3]int{3, 3, 2}, diagnoses: true},
 	{line: "doctor --window 1s -o json", codes: [3]int{3, 3, 2}, diagnoses: true, prints: true},
-	{line: "capture --window 1s -o DIR/c.tar.gz", codes: [3]int{3, 3, 0}, diagnoses: true},
+	{line: "capture --window 1s -o DIR/c.tar.gz", codes: [3]int{3, 3, 0}, diagnoses: true, warns: true},
 	{line: "report --window 1s --dir DIR", diagnoses: true, prints: true},
 	{line: "watch --window 1s --dir DIR", diagnoses: true},
 	{line: "serve --window 1s --listen 127.0.0.1:0", diagnoses: true},
@@ -114,6 +115,7 @@ func TestEveryCommandFailsAlike(t *testing.T) {
 	t.Setenv("KUBERNETES_SERVICE_HOST", "")
 	up, down := rejectingServer(t), rejectingServer(t)
 	down.Close()
+	asWarning := strings.NewReplacer("Error: ", "Warning: ", "\n       ", "\n         ")
 	cannotLogIn := "Error: cannot log in to the API server at " + up.URL + "\n       "
 	for _, failure := range []struct {
 		kind               access.Kind
@@ -136,13 +138,19 @@ func TestEveryCommandFailsAlike(t *testing.T) {
 			}
 			running.Go(func() {
 				code, stdout, stderr := runPiped(t.Context(), dir, args...)
-				isRight := strings.Count(stderr, "Error:") == 1 && strings.Contains(stderr, failure.want) && (command.prints || stdout == "")
+				want, label, wantErrors := failure.want, "Error:", 1
+				if command.warns || command.codes[failure.kind] == 0 {
+					want, label, wantErrors = asWarning.Replace(want), "Warning:", 0
+				}
+				isRight := strings.Count(stderr, label) == 1 && strings.Count(stderr, "Error:") == wantErrors &&
+					strings.Contains(stderr, want) && (command.prints || stdout == "")
 				if command.diagnoses && failure.kind == access.Unreachable {
-					isRight = !strings.Contains(stderr, "Error:") && strings.Contains(strings.ToLower(stdout+stderr), "critical")
+					isRight = !strings.Contains(stderr, "Error:") && !strings.Contains(stderr, "Warning:") &&
+						strings.Contains(strings.ToLower(stdout+stderr), "critical")
 				}
 				lacksDocument := slices.Contains(args, "json") && !json.Valid([]byte(stdout))
 				if !isRight || lacksDocument || code != command.codes[failure.kind] || strings.ContainsAny(stderr, "\r\x1b") {
-					t.Errorf("%s: got exit code %d and\n%.300s%s\nwant %d and\n%s", command.line, code, stdout, stderr, command.codes[failure.kind], failure.want)
+					t.Errorf("%s: got exit code %d and\n%.300s%s\nwant %d and\n%s", command.line, code, stdout, stderr, command.codes[failure.kind], want)
 				}
 			})
 		}

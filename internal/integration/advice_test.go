@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/ktriage/ktriage/checks"
@@ -19,6 +20,8 @@ func TestAdviceCannotSpreadTheFault(t *testing.T) {
 	t.Parallel()
 	blindCopy := regexp.MustCompile(`scp (-\S+ )*/`)
 	untaint := regexp.MustCompile(`taint .*kubernetes\.io/\S+-( |$)|(tolerate|remove) the taint`)
+	// An operator set this taint on every worker of pending-taint, so removing it is the repair.
+	const ownTaint = "remove the taint example.com/maintenance from all worker nodes"
 	for _, name := range namesBelow(t, recordingsDir, ".tar.gz") {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -46,7 +49,7 @@ func TestAdviceCannotSpreadTheFault(t *testing.T) {
 						"removes a member without quorum":      removes && found(checks.Critical, "etcd-quorum-lost"),
 						"drops the flags that differ":          does(effect.RegenerateManifest) && found(checks.Warning, "ha-flag-drift"),
 						"copies from wherever it is pasted":    blindCopy.MatchString(x.Command),
-						"removes a taint":                      untaint.MatchString(x.Title + " " + x.Command),
+						"removes a taint":                      untaint.MatchString(strings.Replace(x.Title, ownTaint, "", 1) + " " + x.Command),
 						"opens a webhook that is already open": x.Recipe == "webhook-open" && !slices.ContainsFunc(p.Evidence, mayFailClosed),
 					} {
 						if is {

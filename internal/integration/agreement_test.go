@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/budget"
 	"github.com/ktriage/ktriage/internal/model/function"
@@ -137,10 +139,39 @@ func checkStatusLines(t *testing.T, r *report.Report) {
 		if want := unwrapped(row.Name + " " + count + " " + row.State); !strings.Contains(text, want) {
 			t.Errorf("want %s in:\n%s", want, text)
 		}
-		if isOK := c.Status == checks.OK && !isUnreached; (row.State == "ok") != isOK {
+		isOK, isShownOK := c.Status == checks.OK && !isUnreached, row.State == "ok"
+		switch {
+		case isShownOK == isOK:
+		case isOK && hasTroubledFunction(r, c.Component):
+		case isShownOK && !isUnreached && c.Status.Bad() && onlyItsObjectsHaveProblems(r, c.Component):
+		default:
 			t.Errorf("%s is %s, and shown as %q", c.Component, c.Status, row.State)
 		}
 	}
+}
+
+// hasTroubledFunction reports whether a function that the component provides fails or is impaired, whatever the cause.
+func hasTroubledFunction(r *report.Report, component collectors.Component) bool {
+	provided := map[collectors.Component][]function.Function{
+		collectors.APIServer:   {function.Read, function.Write, function.Authenticate, function.Admit},
+		collectors.Scheduler:   {function.Schedule},
+		collectors.Controllers: {function.Reconcile},
+	}[component]
+	return slices.ContainsFunc(r.Functions, func(f function.Status) bool {
+		return slices.Contains(provided, f.Name) && (f.State == function.Fails || f.State == function.Impaired)
+	})
+}
+
+// onlyItsObjectsHaveProblems reports whether the component is the scheduler or the controller manager,
+// and no bad finding is about a part of it.
+func onlyItsObjectsHaveProblems(r *report.Report, component collectors.Component) bool {
+	parts := []condition.RefKind{
+		condition.RefProcess, condition.RefLease, condition.RefCertificate, condition.RefFile,
+		condition.RefUnit, condition.RefHost, condition.RefDevice, condition.RefAddress,
+	}
+	return (component == collectors.Scheduler || component == collectors.Controllers) && !slices.ContainsFunc(r.Findings, func(f report.Finding) bool {
+		return f.Status.Bad() && slices.Contains(f.CountsFor(), component) && slices.Contains(parts, f.Subject.Kind)
+	})
 }
 
 // checkBadges compares the badges of each problem's heading and of the root of its tree with its status.
@@ -229,7 +260,7 @@ func TestASettingCountsForItsComponentOnceItIsACause(t *testing.T) {
 	t.Parallel()
 	var r report.Report
 	judgeRecording(t, recordingsDir+"kubeadm/kubelet-client-key.tar.gz", &r)
-	if text := asText(t, &r, render.Options{}); !strings.Contains(unwrapped(text), "API server 1/1 up has errors") {
+	if text := asText(t, &r, render.Options{}); !strings.Contains(unwrapped(text), "API server 1/1 up has a problem (see above)") {
 		t.Errorf("want a critical API server:\n%s", text)
 	}
 }

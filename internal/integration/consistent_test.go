@@ -11,7 +11,7 @@ func TestRowsBearOutTheirProblem(t *testing.T) {
 	t.Parallel()
 	for capture, want := range map[string]string{
 		"kubeadm/etcd-unit-pod-logs-read-only": `pod startup fails.* pods cannot start on this node`,
-		"kcm-controllers-off":                  `does not disable them.* if the process has another value than its Pod`,
+		"kcm-controllers-off":                  `does not disable these controllers.* if --controllers of the running process differs from the Pod spec`,
 	} {
 		var r report.Report
 		judgeRecording(t, recordingsDir+capture+".tar.gz", &r)

@@ -32,7 +32,7 @@ func pick(r *rand.Rand, files []inputFile, suitable func(inputFile) bool) int {
 // diluting restricts a change that adds to the input. A rare error is a problem only while it makes up most of an excerpt.
 func diluting(add change) change {
 	return func(r *rand.Rand, in incident, was baseline) (incident, precondition) {
-		if len(in.captures) == 0 && strings.Contains(was().first().Summary, "makes up most of this input") {
+		if len(in.captures) == 0 && strings.Contains(was().first().Summary, "the input has little besides this message") {
 			return in, "a problem that does not rest on its share of the excerpt"
 		}
 		return add(r, in, was)

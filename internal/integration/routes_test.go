@@ -17,7 +17,7 @@ func TestRoutes(t *testing.T) {
 		},
 		"mtu-cp-2":          {`large packets are lost from cp-2.* path MTU`, `ping -c 3 -W 1 -M do -s 1472 10.88.0.1`},
 		"mtu-cp-2 mtu-cp-3": {`large packets are lost between cp-2 and.* path MTU`, `ping -c 3 -W 1 -M do -s 1472 10.88.0.1`},
-		"lb-dead-cp-1":      {`load balancer .* is down.* cp-1, cp-2, cp-3 answer directly`, `https://10.88.0.1:6443/readyz`},
+		"lb-dead-cp-1":      {`load balancer .* is down.* cp-1, cp-2 and cp-3 answer directly`, `https://10.88.0.1:6443/readyz`},
 	} {
 		t.Run(captures, func(t *testing.T) {
 			args := []string{"doctor", "-o", "json"}

@@ -10,20 +10,20 @@ import (
 func TestASlowReportEndsAtANameAndItsStep(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct{ capture, want, wrong string }{
-		{"leader-at-cpu-limit", `a limit of 17m .* (Fix|Next) (1\. )?raise or remove the limit[^(]*\((as root )?on cp-1\)`, `is down|checks? of [^.]*certificates`},
+		{"leader-at-cpu-limit", `a limit of 17m .* (Fix|Next) (1\. )?raise or remove the cgroup's limit[^(]*\((as root )?on cp-1\)`, `is down|checks? of [^.]*certificates`},
 		{"follower-at-cpu-limit", `etcd on cp-1: the member pauses`, `confirmed|slow disk`},
-		{"leader-defragments", `works on cp-2, cp-3.*Time defragmentation on cp-1 2.5s.* service that defragments etcd, so that it runs only when the database is fragmented`, `writes are blocked|wait for the defragmentation`},
+		{"leader-defragments", `works on cp-2 and cp-3.*Time defragmentation on cp-1 2.5s.* service that defragments etcd, so that it runs only when the database is fragmented`, `writes are blocked|wait for the defragmentation`},
 		{"backups-on-two-followers", `stop backup.service[^(]*\(on cp-2 and cp-3, one at a time`, `the API server itself`},
 		{"large-objects-rewritten", `is rewritten .* by state-sync \(user state-sync\).* will reach its 2.0 GiB quota in \d`, `slow disk`},
-		{"collector-starved", `WARNING +node cp-2: CPU starvation.* (Fix|Next) (1\. )?.*limit virus-scan.service`, `kube-apiserver on cp-1([^:]|: \D)|slow disk`},
-		{"scanner-beside-chronic-trouble", `node cp-2: CPU starvation.* (Fix|Next) (1\. )?.*limit virus-scan.service`, `port-forward`},
+		{"collector-starved", `WARNING +node cp-2: another process competes for the CPUs and causes CPU starvation.* (Fix|Next) (1\. )?.*limit virus-scan.service`, `kube-apiserver on cp-1([^:]|: \D)|slow disk`},
+		{"scanner-beside-chronic-trouble", `node cp-2: another process competes for the CPUs and causes CPU starvation.* (Fix|Next) (1\. )?.*limit virus-scan.service`, `port-forward`},
 		{"two-followers-at-cpu-limit", `a limit of 14m .* (Fix|Next) (1\. )?raise or remove[^(]*\((as root )?on cp-2 and cp-3, one at a time`, `MTU`},
 		{"rate-limit-after-stall", `controllers impaired.* kube-api-qps=40 .*--ssh=cp-1,cp-2,cp-3`, `peer RTT|slow disk|fsync p99`},
 		{"follower-loses-packets", `slow network.*round trips to peers.* (Fix|Next) (1\. )?.*packet loss`, `cause of this was not found`},
 		{"service-defragments", `4 defragmentations ended .* unit etcd-maintenance.service\) ran at the same time.* (Fix|Next) (1\. )?.*defragment less often.*only if that process is what starts the defragmentations`, `get cronjobs`},
 		{"follower-far-away", `API reads impaired on cp-2`, `(Evidence|\.) etcd on cp-1:`},
 		{"scanner-takes-cpus", `CPU starvation.* virus-scan.service .* (Fix|Next) (1\. )?.*limit virus-scan.service`, `no effect on users`},
-		{"apiserver-at-cpu-limit", `API writes impaired on cp-2.* cp-2: pauses.* waiting to be read by the API server.* remove any CPU limit`, `slow network`},
+		{"apiserver-at-cpu-limit", `API writes impaired on cp-2.* cp-2: the server pauses.* waiting to be read by the API server.* remove any CPU limit`, `slow network`},
 		{"seats-taken", `(Fix|Next) (1\. )?slow down the client that authenticates as uploader`, `its effects go on`},
 	} {
 		var r report.Report

@@ -18,7 +18,7 @@ func TestANodesLogEndsWithTheObjectThatItNames(t *testing.T) {
 	if slices.ContainsFunc(r.Problems, about) {
 		t.Error("a deleted APIService is still a problem")
 	}
-	if !slices.ContainsFunc(r.Findings, func(f report.Finding) bool { return strings.HasSuffix(f.Summary, "that APIService no longer exists") }) {
+	if !slices.ContainsFunc(r.Findings, func(f report.Finding) bool { return strings.HasSuffix(f.Summary, "the APIService no longer exists") }) {
 		t.Error("no finding says that it was deleted")
 	}
 }

@@ -12,7 +12,7 @@ func TestNoStepAsksForAnObjectThatTheRunHasRead(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct{ capture, shown, step string }{
 		{"scheduler-down", "CrashLoopBackOff", "kubectl get pods"},
-		{"postmortems/pm1-csr-signer-missing", "--cluster-signing-cert-file=,", "jsonpath"},
+		{"postmortems/pm1-csr-signer-missing", `--cluster-signing-cert-file="",`, "jsonpath"},
 		{"postmortems/pm2-oidc-issuer-unreachable", "--oidc-issuer-url=https://127.0.0.1:5556", "ktriage certs"},
 		{"postmortems/pm1-authn-webhook-down", "no --authentication-* flag", "jsonpath"},
 		{"webhook-too-slow", "calls Service shop/guard on port 443 with a timeout of 2s", "kubectl get validatingwebhookconfiguration"},

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/model/quotation"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/answer"
@@ -38,6 +39,22 @@ func functionsAndText(t *testing.T, r *report.Report) string {
 	return unwrapped(functionsTable.FindString(asText(t, r, render.Options{Full: true})) + asText(t, r, render.Options{}))
 }
 
+// causeOf returns a problem's cause as the text has it, which names a serving certificate by its node.
+func causeOf(p report.Problem) string {
+	if validity, ok := strings.CutPrefix(p.Cause, "serving certificate "); ok && p.Subject.Node != "" && p.Subject.Kind == condition.RefCertificate {
+		return "certificate on " + p.Subject.Node + " " + validity
+	}
+	return p.Cause
+}
+
+// entryOf returns what follows the status of a further problem. If its cause has ended, a symptom comes first.
+func entryOf(p report.Problem) string {
+	if i := slices.IndexFunc(p.Symptoms, func(s report.Symptom) bool { return s.Status.Bad() }); p.CauseEnded && i >= 0 {
+		return p.Symptoms[i].Headline() + ". That followed an earlier fault, which has ended: " + p.Root().Headline()
+	}
+	return p.Root().Headline()
+}
+
 // TestTextIsWhole compares the default report of every capture with its JSON.
 func TestTextIsWhole(t *testing.T) {
 	t.Parallel()
@@ -56,9 +73,9 @@ func TestTextIsWhole(t *testing.T) {
 			}
 			for i, p := range r.Problems {
 				if want("headline", p.Root().Headline()); i > 0 {
-					want("status", p.Status.String()+" "+p.Root().Headline())
+					want("status", p.Status.String()+" "+entryOf(p))
 				}
-				want("cause", p.Cause)
+				want("cause", causeOf(p))
 			}
 			for _, lack := range r.Lacks() {
 				if !containsFold(full, unwrapped(term.Clean(lack.Detail))) {
@@ -67,7 +84,7 @@ func TestTextIsWhole(t *testing.T) {
 				want("hint", lack.Remedy)
 			}
 			for _, p := range append(r.Problems, r.Ended...) {
-				fields := []string{p.Cause, p.Effect}
+				fields := []string{causeOf(p), p.Effect}
 				for _, q := range p.Quotes {
 					fields = append(fields, q.Text)
 				}
@@ -101,7 +118,9 @@ func TestTextIsWhole(t *testing.T) {
 					want("warning", "can lose data or cause an outage. "+s.Command)
 				}
 				if !s.IsUsualVerification() {
-					want("step", strings.TrimPrefix(s.Parts.Action, "verify "))
+					for _, clause := range strings.Split(strings.TrimPrefix(s.Parts.Action, "verify "), "; ") { // each is a sentence
+						want("step", clause)
+					}
 				}
 				for _, clause := range append(s.Placeholders, s.Parts.Where, s.Parts.If, s.Parts.Unless, s.Parts.SideEffect, s.Parts.Source, s.Restarts, s.GivesUp) {
 					want("part of a step", clause)
@@ -213,12 +232,12 @@ func balanced(s string) bool {
 func TestTheFirstProblemDoesNotContradictItself(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct{ capture, want, forbid string }{
-		{"kubeadm/kubelet-stopped", "kubelet.service was stopped", "not ruled out"},
+		{"kubeadm/kubelet-stopped", "kubelet.service was stopped", "Also check for"},
 		{"kubeadm/no-cni", "CRITICAL New pods do not start", "some new pods"},
-		{"postmortems/pm1-workers-disk-pressure", "not ruled out: a full disk", "memory pressure"},
+		{"postmortems/pm1-workers-disk-pressure", "Also check for a full disk", "memory pressure"},
 		{"chronic/policy-denies-all-leases", "about when the symptoms began", "after the first"},
 		{"chronic/policy-denies-pods", "Confidence: confirmed", "WARNING ValidatingAdmissionPolicy"},
-		{"scheduler-frozen", "not ruled out: a hung process", "a stopped kubelet"},
+		{"scheduler-frozen", "Also check for a hung process", "a stopped kubelet"},
 		{"scheduler-down", "CrashLoopBackOff", "a stopped container runtime"},
 		{"scheduler-cert-expired", "401 Unauthorized", "RBAC"},
 		{"kcm-wrong-port", "a wrong server address", "an expired certificate"},
@@ -228,12 +247,12 @@ func TestTheFirstProblemDoesNotContradictItself(t *testing.T) {
 		{"etcd-member-down", "one more failure stops all writes", "a hung process"},
 		{"chronic/policy-denies-configmaps", "WARNING Some changes are delayed or rejected at admission Cause ValidatingAdmissionPolicy guardrail-968b denies every CREATE", "change the object"},
 		{"etcd-leader-down", "etcd on cp-3 is down", "etcd: 2 of 3 voters answer"},
-		{"scheduler-wrong-lock", "WARNING Some pods are scheduled late or not at all Symptom No scheduling attempt for 2 pods", "pods/batch-scheduler"},
+		{"scheduler-wrong-lock", "WARNING Some pods are scheduled late or not at all Symptom 2 pods, such as shop/batch-scheduler-86c95bd5f8-vfmz2, have had no scheduling attempt", "pods/batch-scheduler"},
 		{"slow-fsync-follower-liveness", "14 metrics are missing", "does not serve"},
 		{"kubeadm/kubeconfig-path", "kube-controller-manager: its only instance is not healthy", "is missing"},
 		{"kinds/aks-node-one-silent", "the kubelet has sent no heartbeat for 55s", "has not renewed its lease"},
 		{"kubeadm/lease-orphaned", "no replica can lead", "blocks other candidates"},
-		{"slow/leader-defragments", "/etc/kubernetes/pki/apiserver.crt on cp-3 could not run for lack of data. ktriage cannot tell whether kube-apiserver has loaded", "SANs"},
+		{"slow/leader-defragments", "/etc/kubernetes/pki/apiserver.crt on cp-3 could not run because the data is not available. ktriage cannot tell whether kube-apiserver has loaded", "SANs"},
 	} {
 		var r report.Report
 		judgeRecording(t, recordingsDir+tc.capture+".tar.gz", &r)

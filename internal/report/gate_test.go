@@ -89,7 +89,7 @@ func TestAdviceFollowsTheEvidence(t *testing.T) {
 		{
 			name: "an OIDC issuer is added with its other flags", cases: []string{bases + "kubeadm3", drift},
 			edit: oddFlag("--oidc-issuer-url=https://a.example"), run: []checks.ID{"ha-flag-drift"},
-			want: []string{"add --oidc-issuer-url on cp-1 and cp-3 as on cp-2", "other --oidc-* flags in the same edit"},
+			want: []string{"add --oidc-issuer-url on cp-1 and cp-3 with the value that cp-2 has", "other --oidc-* flags in the same edit"},
 		},
 		{
 			name: "two OIDC issuers do not fit into the flag", cases: []string{bases + "kubeadm3", drift},

@@ -77,7 +77,7 @@ func TestDeployed(t *testing.T) {
 		base := pod{lab: lab, bin: bin, spec: pods(t, lab, "base")[0], token: token(ctx, t, client)}
 		for _, first := range []bool{true, false} {
 			code, out := base.run(t, "--window=1s")
-			instances := strings.Contains(out, "responding") || strings.Contains(out, "\napiserver ") // the latter beside a problem
+			instances := regexp.MustCompile(`(?m)^  API server +\d+(/\d+)? up `).MatchString(out)
 			if code != 0 || !instances || strings.Contains(out, "state is not stored") || strings.Contains(out, noState) != first {
 				t.Errorf("first run: %t; exits %d: %s", first, code, out)
 			}

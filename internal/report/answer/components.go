@@ -189,6 +189,10 @@ func neglectedDuty(r *report.Report, component collectors.Component) string {
 
 // partInProblems is the state of a component that has no fault or neglected duty with a name.
 func partInProblems(r *report.Report, component collectors.Component) (state string) {
+	const own = "has a problem (see above)"
+	if slices.ContainsFunc(r.Problems, func(p report.Problem) bool { return isProcessOf(p.Subject, component) }) {
+		return own
+	}
 	for _, f := range r.Findings {
 		isOwn := !profiles[component].worksOnObjects || slices.Contains(ownSubjects, f.Subject.Kind)
 		switch {
@@ -196,7 +200,7 @@ func partInProblems(r *report.Report, component collectors.Component) (state str
 		case f.Explained:
 			state = "affected by a problem above"
 		default:
-			return "has a problem (see above)"
+			return own
 		}
 	}
 	return state

@@ -167,7 +167,8 @@ func consequences(r *report.Report, p report.Problem) (clauses []string) {
 	}
 	count := checks.Count(p.Affected.Pods, "pod")
 	isCounted := strings.Contains(p.Cause, count) || slices.ContainsFunc(p.Symptoms, func(s report.Symptom) bool { return strings.HasPrefix(s.Cause, count) })
-	addsToCause := len(clauses) > 0 && !isCounted
+	spansNamespaces := p.Affected.Namespaces > 1 && p.Affected.Namespaces <= p.Affected.Pods
+	addsToCause := len(clauses) > 0 && (!isCounted || spansNamespaces)
 	if pods := victims(p); pods != "" && p.Confidence != diagnose.Risk && (addsToCause || (len(clauses) == 0 && podTroubles[p.Condition] != "")) {
 		clauses = append(clauses, pods)
 	}

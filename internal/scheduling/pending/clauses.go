@@ -67,18 +67,16 @@ func (p pool) clause(r rejection, introduced bool) string {
 		predicates = append(predicates, predicate(reason, r.nodes > 1))
 	}
 	what := phrase.And(predicates)
-	positive, negated := strings.CutPrefix(what, "do not ")
+	negated := strings.HasPrefix(what, "did") // "all 3 nodes didn't match" could mean that some did
 	switch {
 	case introduced && r.nodes != p.size:
 		return fmt.Sprintf("%d %s", r.nodes, what)
 	case r.nodes > p.size:
 		return checks.Count(r.nodes, "node") + " " + what
-	case r.nodes < p.size:
+	case r.nodes < p.size, negated && p.size > 1:
 		return fmt.Sprintf("%d of %s %s", r.nodes, checks.Count(p.size, p.noun), what)
 	case p.size == 1:
 		return "the only " + p.noun + " " + what
-	case negated && len(predicates) == 1:
-		return "none of the " + checks.Count(p.size, p.noun) + " " + positive
 	case p.size == 2:
 		return "both " + p.noun + "s " + what
 	}
@@ -86,25 +84,18 @@ func (p pool) clause(r rejection, introduced bool) string {
 }
 
 // predicates turn the start of a scheduler's reason into what is said of one node, and of several. The first match counts.
+// They keep the scheduler's own words, because operators and scripts search for them.
 var predicates = []struct{ start, one, several string }{
 	{"insufficient ", "has insufficient ", "have insufficient "},
-	{"Too many pods", "is at its pod limit", "are at their pod limit"},
+	{"Too many pods", "has too many pods", "have too many pods"},
 	{"cordon", "is cordoned", "are cordoned"},
 	{"untolerated taint(s)", "has an untolerated taint", "have untolerated taints"},
 	{"untolerated taint", "has the untolerated taint", "have the untolerated taint"},
-	{"didn't have free ports for the requested pod ports", "has the requested host port in use", "have the requested host port in use"},
-	{"didn't match Pod's ", "does not match the pod's ", "do not match the pod's "},
-	{"didn't match pod ", "does not satisfy the pod's ", "do not satisfy the pod's "},
-	{"didn't match PersistentVolume's ", "does not match the PersistentVolume's ", "do not match the PersistentVolume's "},
-	{"didn't match node selector ", "does not match the node selector ", "do not match the node selector "},
-	{"didn't match required ", "does not match the required ", "do not match the required "},
-	{"didn't satisfy existing pods ", "does not satisfy other pods' ", "do not satisfy other pods' "},
-	{"didn't find available persistent volumes to bind", "has no PersistentVolume available to bind", "have no PersistentVolume available to bind"},
-	{"didn't ", "does not ", "do not "},
-	{"did not ", "does not ", "do not "},
-	{"exceed max volume count", "is at its volume limit", "are at their volume limit"},
+	{"did not ", "did not ", "did not "},
+	{"didn't ", "didn't ", "didn't "},
+	{"exceed max volume count", "would exceed max volume count", "would exceed max volume count"},
 	{"unavailable due to ", "is unavailable due to ", "are unavailable due to "},
-	{"unavailable network", "has no network", "have no network"},
+	{"unavailable network", "has an unavailable network", "have an unavailable network"},
 	{"disk pressure", "has disk pressure", "have disk pressure"},
 	{"memory pressure", "has memory pressure", "have memory pressure"},
 	{"pid pressure", "has PID pressure", "have PID pressure"},
@@ -113,12 +104,18 @@ var predicates = []struct{ start, one, several string }{
 	{"cannot ", "cannot ", "cannot "},
 }
 
+// otherNames are further words by which operators know a reason.
+var otherNames = map[string]string{
+	"didn't have free ports for the requested pod ports": " (host port in use)",
+	"didn't match PersistentVolume's node affinity":      " (volume node affinity conflict)",
+}
+
 func predicate(reason string, several bool) string {
 	for _, p := range predicates {
 		if rest, ok := strings.CutPrefix(reason, p.start); ok && several {
-			return p.several + rest
+			return p.several + rest + otherNames[reason]
 		} else if ok {
-			return p.one + rest
+			return p.one + rest + otherNames[reason]
 		}
 	}
 	if several {
@@ -151,7 +148,8 @@ func Rejections(w pods.Waiter, reasons []pods.Reason, nodes []*corev1.Node) stri
 		return "the scheduler found no node and gave no reason"
 	}
 	if first := relevant[0]; first.Kind == pods.Placement && strings.HasPrefix(first.Detail, "no node matches") {
-		return "no node matches the " + strings.TrimPrefix(first.Text, "didn't match ")
+		all := pool{max(w.Said.Nodes, first.Nodes), "node"}
+		return all.describe([]rejection{{all.size, []string{first.Text}}}) + "; " + first.Detail
 	}
 	controlPlane := nodesIn(w.Said.Reasons) - nodesIn(reasons) // Explain takes them out of the count of other taints
 	unselected := 0

@@ -20,9 +20,17 @@ func TestRejectionsAccountForEveryNode(t *testing.T) {
 	}{
 		{1, []pods.Reason{on(1, "Insufficient memory")}, "the only node has insufficient memory"},
 		{8, []pods.Reason{on(5, "Insufficient cpu"), on(3, controlPlane)}, "all 5 worker nodes have insufficient cpu"},
-		{8, []pods.Reason{on(2, "Too many pods"), on(6, "didn't match Pod's node affinity/selector")}, "both eligible nodes are at their pod limit"},
+		{8, []pods.Reason{on(2, "Too many pods"), on(6, "didn't match Pod's node affinity/selector")}, "both eligible nodes have too many pods"},
 		{4, []pods.Reason{on(3, "Insufficient cpu"), on(1, "were unschedulable")}, "3 of 4 nodes have insufficient cpu, and 1 is cordoned"},
-		{3, []pods.Reason{on(3, "didn't match pod anti-affinity rules")}, "none of the 3 nodes satisfy the pod's anti-affinity rules"},
+		{3, []pods.Reason{on(3, "didn't match pod anti-affinity rules")}, "3 of 3 nodes didn't match pod anti-affinity rules"},
+		{
+			1, []pods.Reason{on(1, "didn't have free ports for the requested pod ports")},
+			"the only node didn't have free ports for the requested pod ports (host port in use)",
+		},
+		{
+			2, []pods.Reason{on(2, "had volume node affinity conflict")},
+			"2 of 2 nodes didn't match PersistentVolume's node affinity (volume node affinity conflict)",
+		},
 		{
 			3, []pods.Reason{on(2, "Insufficient cpu"), on(2, "Insufficient memory")},
 			"2 of 3 nodes have insufficient cpu, and 2 have insufficient memory (a node can have several reasons)",

@@ -64,7 +64,8 @@ func testFault(t *testing.T, lab *kubeadm.Lab, f kubeadm.Fault, views ...view) {
 	})
 }
 
-var checkInText = regexp.MustCompile(`\(check\s+([\w-]+)\)`)
+// checkInText finds the check of the first problem in the report's last line.
+var checkInText = regexp.MustCompile(`(?m)^More: add --full, or run ktriage\s+explain\s+([\w-]+)`)
 
 // testDefaultReport wants the cause's check first in the text report which, unlike JSON, may end before the window.
 func testDefaultReport(t *testing.T, lab *kubeadm.Lab, v view, cause faults.Problem) {
