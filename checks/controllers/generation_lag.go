@@ -65,14 +65,14 @@ func generationLag(p *checks.Pass) {
 			if behind >= stalled && kinds >= 2 {
 				s = checks.Critical
 			}
-			lag, which := checks.Span(oldest.Oldest), phrase.And(parts)+" ("+oldest.Example+")"
+			lag, which := " for "+checks.Span(oldest.Oldest), phrase.And(parts)+" ("+oldest.Example+")"
 			if behind > 1 {
-				lag, which = "up to "+lag, phrase.And(parts)+", such as "+oldest.Example+","
+				lag, which = " for up to "+checks.Span(oldest.Oldest), phrase.And(parts)+", such as "+oldest.Example+","
 			}
 			if oldest.Untimed() {
-				lag = "an unknown time"
+				lag = ""
 			}
-			v := p.Judge(t, s, "changes are not reconciled: observedGeneration of %s has lagged for %s", which, lag).
+			v := p.Judge(t, s, "changes to %s have not been reconciled%s, as observedGeneration lags", which, lag).
 				SawAmount(controllers.Work, "behind", checks.CountOf(behind), checks.CountOf(0), "").
 				SawAmount(controllers.Work, "oldest", checks.SpanOf(oldest.Oldest), checks.SpanOf(controllers.Patience), "project default; a watch takes milliseconds").
 				Measure(condition.Objects, float64(behind)).Number("oldest", oldest.Oldest.Seconds())

@@ -57,7 +57,7 @@ var incidents = map[string]incident{
 	"38-tiller-configmaps-list":          {say: []saying{{"apiserver-log-slow-trace", checks.Warning, []string{"3 lines", "12s", "List /api/v1/configmaps"}}}},
 	"44-kcm-lease-lost-etcd-slow":        {say: []saying{{"le-retrieve", checks.Warning, []string{"2 lines", "timeout waiting for 127.0.0.1:6443"}}}},
 	"46-lock-conflict-no-leader":         {say: []saying{{"le-update", checks.Warning, []string{`endpoints "kube-scheduler"`, `endpoints "kube-controller-manager"`, "conflict"}}}},
-	"48-kcm-lost-via-loadbalancer":       {say: []saying{{"le-retrieve", checks.Warning, []string{"kubelb:8443"}}, {"le-renew-failed", checks.Warning, []string{"timeout"}}, {"le-lost", checks.Warning, []string{"leader election lost"}}}},
+	"48-kcm-lost-via-loadbalancer":       {say: []saying{{"le-retrieve", checks.Warning, []string{"kubelb:8443"}}, {"le-renew-failed", checks.Warning, []string{"timed out"}}, {"le-lost", checks.Warning, []string{"leader election lost"}}}},
 	"50-kcm-lease-watch-400":             {say: []saying{{"apiserver-log-lease-watch", checks.Warning, []string{"3 lines", "400", "/leases?continue="}}}},
 	"53-429-storm-kubelets":              {not: "counts made by hand: no tool's output"},
 	"55-429-after-etcd-leader-change":    {say: []saying{{"apiserver-log-429", checks.Warning, []string{"429", "resourceVersion=0"}}}},

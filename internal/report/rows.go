@@ -142,7 +142,7 @@ func noteLabel(role checks.NoteRole) RowLabel {
 func quoteRow(q checks.Quote, priority Priority) Row {
 	source := position(q)
 	if !strings.Contains(source, q.Writer) {
-		source = joinNonEmpty(", ", q.Writer, source)
+		source = joinNonEmpty(" wrote at ", q.Writer, source)
 	}
 	return Row{Label: RowQuote, Text: joinNonEmpty(": ", source, quotation.Mark(q.Text)), Priority: priority, Quoted: true}
 }

@@ -59,7 +59,7 @@ func (p *pass) health() {
 			unknown[0].Gap.With(cmp.Or(unknown[0].Gap.Remedy, seeDiagnosis.Title)))
 	}
 	if nodes := p.without(lifecycle.APIServer, func(i instance) bool { return i.Host != nil }); len(nodes) > 0 && !p.kind.Managed() {
-		p.unseen(now, "restart", "the files that a restart loads", p.notSeenOn(nodes))
+		p.unseen(now, "restart", "the certificate and configuration files of the control plane", p.notSeenOn(nodes))
 	}
 }
 

@@ -146,7 +146,7 @@ func TestWhatIsNotKnownIsNeverOK(t *testing.T) {
 		{"a summary that fails takes no verdict away", "  critical-when: value.size == 0\n  summary: string(value.byZone['eu'])", []string{
 			"ok etcd/a 3", "critical etcd/b value.size == 0 holds; the rule's summary failed: no such key: eu", gone}},
 		{"a summary of many lines is one", "  warn-when: value.names.size() > 1\n  summary: listed(value.names)", []string{
-			"warning etcd/a x\x1b[31m, y z", "ok etcd/b value.names.size() > 1 does not hold", gone}}, // renderers clean the rest
+			"warning etcd/a x\x1b[31m and y z", "ok etcd/b value.names.size() > 1 does not hold", gone}}, // renderers clean the rest
 		{"work past all bounds", "  warn-when: '[1,2,3,4,5,6,7,8,9,10].all(a, [1,2,3,4,5,6,7,8,9,10].all(b, [1,2,3,4,5,6,7,8,9,10].all(c, [1,2,3,4,5,6,7,8,9,10].all(d, [1,2,3,4,5,6,7,8,9,10].all(e, [1,2,3,4,5,6,7,8,9,10].all(f, true))))))'\n  summary: value.id", []string{
 			"unknown etcd/a steps", "unknown etcd/b steps", gone}},
 	} {

@@ -11,7 +11,7 @@ var k0s = &Profile{
 		Versions: []string{"+k0s", "-k0s"}, NodeLabels: []string{"node.k0sproject.io/role"}, Text: []string{k0sDir},
 		Phrases: []string{"/run/k0s/"}, Units: []string{"k0s", "k0scontroller", "k0sworker"}, Commands: []string{"k0s", "k0sctl"},
 	},
-	Note:    "k0s runs the control plane without pods. From outside its nodes, ktriage judges the scheduler and the controller manager by their Leases and their work",
+	Note:    "k0s runs the control plane without pods. From outside its nodes, ktriage checks the scheduler and the controller manager by their Leases and their work",
 	Hosting: Processes,
 	Etcd: Etcd{
 		Datastore: EtcdOnHost, Port: "2379",

@@ -3,6 +3,7 @@ package answer
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -142,7 +143,7 @@ func (w writer) waiting() {
 		if x.Pods == 1 {
 			waited = "has waited for"
 		}
-		w.say(Waiting, fmt.Sprintf("%s (%s) %s %s. %s", checks.Count(x.Pods, "pod"), x.Of, waited, age, layout.Capitalize(x.Cause)))
+		w.say(Waiting, fmt.Sprintf("%s (%s) %s %s. %s", checks.Count(x.Pods, "pod"), strings.TrimPrefix(x.Of, "/"), waited, age, layout.Capitalize(x.Cause)))
 	}
 	w.sayRest(Waiting, len(all)-listed, "cause", "-v")
 	w.add(Waiting, Line{Text: "See what would help:", Command: w.r.WithFlags("ktriage pending")})

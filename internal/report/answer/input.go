@@ -72,10 +72,11 @@ func (w writer) errorsInFiles() {
 		samples = mostErrors
 	}
 	for _, log := range logs[:listed] {
-		w.add(Info, Line{
-			Text:    "ktriage has no rule for " + checks.Count(log.Lines, "error line") + logOf(r, log.Target) + ", including",
-			Details: log.Frequent[:w.most(len(log.Frequent), samples)],
-		})
+		line := Line{Text: "ktriage has no rule for " + checks.Count(log.Lines, "error line") + logOf(r, log.Target) + "."}
+		for _, frequent := range log.Frequent[:w.most(len(log.Frequent), samples)] {
+			line.Details = append(line.Details, "It found "+frequent)
+		}
+		w.add(Info, line)
 	}
 	w.sayRest(Info, len(logs)-listed, "such log", "-v")
 }

@@ -60,7 +60,7 @@ func OfProblem(r *report.Report, p report.Problem, depth Depth) Statement {
 		if len(effects) == 0 || effects[0] != delay(*b) {
 			s.Rows.say(Time, delay(*b)+":")
 		} else {
-			s.Rows.say(Time, "that average is made up of:")
+			s.Rows.say(Time, "the average of "+checks.Seconds(b.Seconds)+" is made up of:")
 		}
 		s.Rows.add(Time, stages(p)...)
 	}
@@ -109,7 +109,7 @@ func lineOf(row report.Row) Line {
 	case report.RowTime, report.RowConfidence, report.RowImpact:
 		return Line{}
 	case report.RowQuote:
-		line.Text = row.Text
+		line.Text = layout.Capitalize(row.Text)
 	}
 	return line
 }

@@ -53,7 +53,7 @@ func Tables(s *layout.Screen, all []vitals.Vital) {
 	s.Gap()
 	Legend(s, all)
 	if writesOutlastOneFsync(all) {
-		s.Text(layout.Faint, "A write can wait for several fsyncs or commits, and so longer than their p99.")
+		s.Text(layout.Faint, "The parts of the mean write latency can exceed the p99 of an fsync or a commit, because one write can wait for several.")
 	}
 }
 
