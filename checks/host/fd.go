@@ -24,7 +24,7 @@ var FD = &checks.Check{
 	Remedies: []checks.Remedy{
 		{Title: "show the number of open files and its limit", Command: `cat /proc/sys/fs/file-nr`, Risk: checks.ReadOnly, Where: effect.Node},
 		{
-			Title: "stop the process that leaks open files, or raise the limit",
+			Title: "stop whatever leaks open files, or raise the limit",
 			Risk:  checks.Disruptive,
 		},
 	},

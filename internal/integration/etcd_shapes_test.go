@@ -146,7 +146,7 @@ func TestEtcdShapes(t *testing.T) {
 // On k0s, every member advertises the same loopback address.
 func TestMembersThatShareAClientAddress(t *testing.T) {
 	p := newEtcdCluster(t, 3, 0, func(c *etcdCluster, m *etcdProc) { m.Advertise = c.members[0].Client }).patient()
-	p.says(0, "defragment cp-3", "plan", "etcd-defrag", "--rule", "true")
+	p.says(0, "Defragment cp-3", "plan", "etcd-defrag", "--rule", "true")
 	p.given = p.endpoints()[:1]
 	p.mustRun(0, checkMembers...)
 	p.says(cli.ExitRefused, "open a tunnel to each member", "plan", "etcd-defrag", "--rule", "true")

@@ -41,7 +41,7 @@ func TestDefragGoesRoundTheCluster(t *testing.T) {
 	file := filepath.Join(p.home, "plan.json")
 
 	stdout, _ := p.mustRun(0, "plan", "etcd-defrag", "--rule", fragmented, "-o", file, "-v")
-	for _, want := range []string{"defragment " + followers[0].Name, "By hand", "Undo", "Effect"} {
+	for _, want := range []string{"Defragment " + followers[0].Name, "By hand", "Undo", "Effect"} {
 		if !strings.Contains(stdout, want) {
 			t.Errorf("the plan does not say %q:\n%s", want, stdout)
 		}

@@ -97,7 +97,7 @@ func TestOnlyAReversibleAndConfinedChangeNeedsNoDecision(t *testing.T) {
 		"irreversible":            {func(r *checks.Remedy) { r.Cost.Undo = "" }, true, "repair"},
 		"touches what works":      {func(r *checks.Remedy) { r.Cost.Confined = false }, true, "repair"},
 		"restarts what works":     {func(r *checks.Remedy) { r.Cost.Restarts = "2 replicas" }, true, "repair; this restarts 2 replicas"},
-		"gives something up":      {func(r *checks.Remedy) { r.Cost.GivesUp = "port 443" }, true, "repair; this gives up port 443"},
+		"gives something up":      {func(r *checks.Remedy) { r.Cost.GivesUp = "port 443" }, true, "repair; you lose port 443"},
 		"has a condition":         {func(r *checks.Remedy) { r.If, r.Unless = "a", "b" }, true, "if a, unless b, repair"},
 		"has a placeholder":       {func(r *checks.Remedy) { r.Command += " {snapshot}" }, true, "(replace SNAPSHOT)"},
 		"has no command":          {func(r *checks.Remedy) { r.Command = "" }, true, "repair"},
@@ -221,9 +221,9 @@ func TestNamedNodesReplaceTheirDescription(t *testing.T) {
 	}
 }
 
-func TestCostsShareOneClause(t *testing.T) {
+func TestEachCostHasAClause(t *testing.T) {
 	s := Step{What: "edit", Cost: effect.Cost{Restarts: "2 replicas", GivesUp: "the host port"}}
-	if got, want := s.Title(), "edit; this restarts 2 replicas and gives up the host port"; got != want {
+	if got, want := s.Title(), "edit; this restarts 2 replicas; you lose the host port"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -16,10 +16,10 @@ var now = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 func TestDifferences(t *testing.T) {
 	for want, edit := range map[string]func(*host.Manifest){
 		"": func(m *host.Manifest) { m.Args[3], m.CPULimit = "--feature-gates=B=true,A=true", "1000m" },
-		"--quota-backend-bytes is 1 (cp-11, cp-12: not set)": func(m *host.Manifest) { m.Args = append(m.Args, "--quota-backend-bytes=1") },
-		"CPU limit is 20m (cp-11, cp-12: 1)":                 func(m *host.Manifest) { m.CPULimit = "20m" },
-		"the hostPath of /data is /tmp (cp-11, cp-12: /var)": func(m *host.Manifest) { m.Mounts[0].Host = "/tmp" },
-		"--listen-peer-urls is https://10.0.0.1:2390 (cp-11, cp-12: https://10.0.0.11:2380)": func(m *host.Manifest) {
+		"--quota-backend-bytes is 1 (cp-11 and cp-12: not set)": func(m *host.Manifest) { m.Args = append(m.Args, "--quota-backend-bytes=1") },
+		"CPU limit is 20m (cp-11 and cp-12: 1)":                 func(m *host.Manifest) { m.CPULimit = "20m" },
+		"the hostPath of /data is /tmp (cp-11 and cp-12: /var)": func(m *host.Manifest) { m.Mounts[0].Host = "/tmp" },
+		"--listen-peer-urls is https://10.0.0.1:2390 (cp-11 and cp-12: https://10.0.0.11:2380)": func(m *host.Manifest) {
 			m.Args[2] = "--listen-peer-urls=https://10.0.0.1:2390"
 		},
 	} {
