@@ -23,10 +23,17 @@ type File struct {
 	Changes []Change
 	// SingleMember accepts that an etcd of fewer than three members is down while one restarts.
 	SingleMember bool
+	// Revert is set if the edit takes a change back.
+	Revert *Revert
 }
 
 // Args returns the arguments of the command that makes the edit.
 func (f *File) Args() []string {
+	hasCommand := f.Kind == Manifest || f.Kind == Kubeconfig || f.Kind == KubeletConfig
+	return f.Revert.shorten(f.explicitArgs(), hasCommand && hasFlags(f.Changes))
+}
+
+func (f *File) explicitArgs() []string {
 	args := []string{"fix", string(f.Kind)}
 	if f.Name != "" {
 		args = append(args, f.Name)
@@ -45,10 +52,14 @@ type Object struct {
 	Changes         []Change
 	// Owner is not part of the command. A step with one needs a decision, and says where else to make the change.
 	Owner Owner
+	// Revert is set if the edit takes a change back.
+	Revert *Revert
 }
 
 // Args returns the arguments of the command that makes the edit.
-func (o *Object) Args() []string {
+func (o *Object) Args() []string { return o.Revert.shorten(o.explicitArgs(), hasFlags(o.Changes)) }
+
+func (o *Object) explicitArgs() []string {
 	args := []string{"fix", "object", o.Resource + "/" + o.Name}
 	if o.Namespace != "" {
 		args = append(args, "-n", o.Namespace)
