@@ -20,6 +20,8 @@ type Change struct {
 	Program condition.Program
 	Nodes   []string // that have the same
 	Flag    string   // that names the file, if the change is to its content
+	// Modified holds the mtime of File on each of Nodes. A node is absent if that is unknown.
+	Modified map[string]time.Time
 	// Broken says what the setting refers to and is not there. It is then a fault, and not only a difference.
 	Broken string
 	// Needed is set if the functions that the setting serves cannot do without it, and no other flag has taken its place.
@@ -46,9 +48,16 @@ func (f Fleet) Changes(s Stored) (out []Change) {
 					y.Pending == x.Pending
 			})
 			if same < 0 {
-				out = append(out, x)
+				same, out = len(out), append(out, x)
 			} else {
 				out[same].Nodes = append(out[same].Nodes, i.Node)
+				out[same].ChangedTogether = out[same].ChangedTogether && x.ChangedTogether
+			}
+			if at := i.modified[out[same].File]; !at.IsZero() {
+				if out[same].Modified == nil {
+					out[same].Modified = map[string]time.Time{}
+				}
+				out[same].Modified[i.Node] = at
 			}
 		}
 	}

@@ -51,7 +51,8 @@ func Common(flag, value string, own ...string) string {
 type Difference struct {
 	Aspect              Aspect
 	Name, Value, Others string
-	Siblings            []string  // or "kubeadm", or the healthy run
+	Source              Source    // of Others
+	Siblings            []string  // the nodes of the replicas, or the name of another source
 	File                string    // that has it; empty if it is known from the API only
 	Changed             time.Time // when that file was edited; zero if not since the node was set up
 	// Theirs is set if Others has a sibling's own name or address in it, or a stand-in, and so is no value for this instance.
@@ -60,6 +61,9 @@ type Difference struct {
 	Assumed bool
 	// Healthy is the time of the last healthy run, if that had another value.
 	Healthy time.Time
+	// ChangedTogether is set if a previous state of this very file, from the record or a backup, had another value.
+	// Reverting all such differences of a file restores that state. A replica or kubeadm may be the Source, if it agrees.
+	ChangedTogether bool
 
 	usual bool // that run had this value
 	// Unproven is set if nothing says that the edit of its file was of this setting.
@@ -89,7 +93,7 @@ func (f Fleet) Differences(i *Instance, healthy func(node string) bool) (out []D
 			if !i.standsOut(a, name, others) || (a == Files || a == HostPaths) && (mine.value == "" || theirs.value == "") {
 				continue // a missing flag or mount is reported as that
 			}
-			d := Difference{Aspect: a, Name: name, Value: mine.value, Others: theirs.value, File: cmp.Or(mine.file, file)}
+			d := Difference{Aspect: a, Name: name, Value: mine.value, Others: theirs.value, Source: Replica, File: cmp.Or(mine.file, file)}
 			d.Changed, d.Theirs = i.changes[d.File], !isTransferable(theirs.value, others[0])
 			for _, o := range others {
 				d.Siblings = append(d.Siblings, o.Node)

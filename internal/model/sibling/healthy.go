@@ -100,7 +100,7 @@ func (f Fleet) recall(i *Instance, s Stored, ds []Difference) []Difference {
 		}
 		d := Difference{
 			Aspect: a, Name: c.Setting, Value: i.settings[a][c.Setting].value, Others: c.Old, File: i.fileOf(a), Changed: c.At, Healthy: c.After,
-			Siblings: []string{LastHealthy},
+			Source: Record, Siblings: []string{LastHealthy}, ChangedTogether: true,
 		}
 		if s, set := i.settings[a][c.Setting]; set {
 			d.File = s.file
@@ -112,9 +112,9 @@ func (f Fleet) recall(i *Instance, s Stored, ds []Difference) []Difference {
 		case n < 0:
 			ds = append(ds, d)
 		case ds[n].Others == d.Others:
-			ds[n].Healthy, ds[n].Assumed = d.Healthy, false
+			ds[n].Healthy, ds[n].Assumed, ds[n].ChangedTogether = d.Healthy, false, true
 		case d.Others == IsSet:
-			ds[n].Healthy = d.Healthy
+			ds[n].Healthy, ds[n].ChangedTogether = d.Healthy, true
 		default:
 			ds[n] = d
 		}

@@ -127,7 +127,7 @@ func (i *Instance) differsFrom(a Aspect, prefix string, good map[string]string, 
 		case want == kubeadm.Any && value != "", a == HostPaths && value == "":
 		case a == KubeletConfig && setup.LeavesDefault(name, value) && setup.LeavesDefault(name, want):
 		default:
-			d := Difference{Aspect: a, Name: prefix + name, Value: value, Others: want, Siblings: []string{Kubeadm}, File: i.fileOf(a)}
+			d := Difference{Aspect: a, Name: prefix + name, Value: value, Others: want, Source: KubeadmModel, Siblings: []string{Kubeadm}, File: i.fileOf(a)}
 			if d.Changed = i.changes[d.File]; want == kubeadm.Any {
 				d.Others = IsSet
 			}
