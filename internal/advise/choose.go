@@ -4,8 +4,10 @@
 // the first repair takes that change back. A new APF object is taken to be deliberate, and so is one that holds back a
 // flooding client.
 //
-// One step undoes a changed setting together with those that depend on it, such as a certificate and its key. It keeps the
-// file's other changes, which may be deliberate. An undo that lowers a capacity, such as maxPods, says what must fit first.
+// One step undoes a changed setting together with those that depend on it, such as a certificate and its key. If a recent
+// state of the same file is known, the step also restores the other settings that have changed since. Otherwise it keeps
+// them, because they may be deliberate. Such a step comes first, without a read-only step.
+// An undo that lowers a capacity, such as maxPods, says what must fit first.
 // It has a command only if ktriage fix measures the present use.
 //
 // If the run has other warnings, the verifying step gets --wait-for CHECK, so that they do not fail it. If the same check
@@ -54,6 +56,8 @@ func (c Choice) Steps() []advice.Step {
 	best := repairs[0]
 	decided := !slices.ContainsFunc(best, advice.Step.NeedsDecision)
 	switch located := c.Certainty == Located; {
+	case c.Certainty >= Likely && edit.RevertOf(best[0].Action) != nil: // it shows its diff, and asks
+		return slices.Concat(best, end)
 	case located && (decided || len(best) > 1 && len(best[0].Line.Blanks) == 0): // a look would fill in the blanks
 		return slices.Concat(best, end)
 	case located && len(repairs) > 1 && !isByHand(repairs[1][0], best[0]) && (len(looks) == 0 || best[0].Conditional() && repairs[1][0].Conditional()):

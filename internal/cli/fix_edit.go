@@ -27,6 +27,7 @@ func (a *app) editCommands() []*cobra.Command {
 		a.fixKubeletConfig(),
 		a.fixObject(),
 		a.fixThrottle(),
+		a.fixRevert(),
 		a.fixUndo(),
 	}
 }

@@ -39,9 +39,8 @@ func (f *editFlags) addSkipped(names string) error {
 	return nil
 }
 
-// onNodes calls local, here or on each host of --ssh. args are the command's own arguments and flags.
-func (a *app) onNodes(cmd *cobra.Command, f *editFlags, args []string, local func(context.Context) error) error {
-	ctx := cmd.Context()
+// checkNodes validates the flags of an edit on nodes.
+func (f *editFlags) checkNodes(cmd *cobra.Command) error {
 	switch i := slices.IndexFunc(f.hosts, func(h string) bool { return !sshnode.Valid(h) }); {
 	case f.timeout <= 0:
 		return usererr.Usagef("--timeout must be positive")
@@ -49,6 +48,19 @@ func (a *app) onNodes(cmd *cobra.Command, f *editFlags, args []string, local fun
 		return usererr.Usagef("--ssh: %q is not HOST, USER@HOST or ssh://HOST:PORT", f.hosts[i])
 	case cmd.Flags().Changed("ssh") && len(f.hosts) == 0:
 		return usererr.Usagef("--ssh names no host")
+	case f.source.HostRoot != "" && len(f.hosts) > 0:
+		return usererr.Usagef("--host-root and --ssh cannot be used together")
+	}
+	return nil
+}
+
+// onNodes calls local, here or on each host of --ssh. args are the command's own arguments and flags.
+func (a *app) onNodes(cmd *cobra.Command, f *editFlags, args []string, local func(context.Context) error) error {
+	ctx := cmd.Context()
+	if err := f.checkNodes(cmd); err != nil {
+		return err
+	}
+	switch {
 	case f.peer != "":
 		ctx, f.nearEnd = remoteedit.Serve(ctx, &a.Console)
 		err := local(ctx)
@@ -61,8 +73,6 @@ func (a *app) onNodes(cmd *cobra.Command, f *editFlags, args []string, local fun
 		return edited(err)
 	case len(f.hosts) == 0:
 		return edited(local(ctx))
-	case f.source.HostRoot != "":
-		return usererr.Usagef("--host-root and --ssh cannot be used together")
 	}
 	args = append(slices.Clone(args), "--timeout="+f.timeout.String())
 	for _, name := range []string{"yes", "dry-run", "allow-single-member", "keep", "list"} {

@@ -113,7 +113,7 @@ func (o Op) Operands() int {
 	switch o {
 	case Untab, DiscardRunning, Delete:
 		return 0
-	case SetFlag, RenameFlag, SetGate, SetLimit, Set, Append:
+	case SetFlag, RenameFlag, SetGate, SetLimit, Set, Append, Restore, Remount:
 		return 2
 	}
 	return 1

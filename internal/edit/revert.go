@@ -21,11 +21,47 @@ type Revert struct {
 	Modified map[string]map[string]time.Time
 	// Unsafe says what may depend on the change by now, and the safe way to take it back. Such a revert is refused.
 	Unsafe string
+	// Replicas are the nodes that have the good values, if those come from other nodes. The diagnosis must visit them again.
+	Replicas []string
+	// KeepExplicit says that ktriage fix revert might find another edit, because it reads files that this run has not seen.
+	KeepExplicit bool
 }
 
-// id identifies the edit whose explicit command has these arguments.
+// RevertOf returns the Revert of a remedy's action, or nil.
+func RevertOf(action any) *Revert {
+	switch a := action.(type) {
+	case *File:
+		return a.Revert
+	case *Object:
+		return a.Revert
+	}
+	return nil
+}
+
+// IsUnsafe reports whether ktriage refuses the revert. r may be nil.
+func (r *Revert) IsUnsafe() bool { return r != nil && r.Unsafe != "" }
+
+// IsRevertCommand reports whether arguments are those of ktriage fix revert.
+func IsRevertCommand(args []string) bool { return len(args) > 1 && args[1] == revertCommand }
+
+const revertCommand = "revert"
+
+// Changes to a manifest or the kubelet's configuration that only a revert makes.
+const (
+	Restore Op = "restore" // Name=Value, as Set; Name may begin with OwnContainer
+	Unset   Op = "unset"   // Name, as Remove, but a map or list that is left empty is removed too
+	Unmount Op = "unmount" // Name, a mountPath; it stays if a flag names a path in it
+	Remount Op = "remount" // Name=Value, a mountPath and its hostPath
+)
+
+// OwnContainer begins the path of a field of the component's own container.
+const OwnContainer = "container."
+
+// id identifies the edit whose explicit command has these arguments. Their order depends on which setting was blamed.
 func (r *Revert) id(args []string) string {
-	sum := sha256.Sum256([]byte(strings.Join(slices.Concat(args, r.Found), "\x00")))
+	words := slices.Concat(args, r.Found)
+	slices.Sort(words)
+	sum := sha256.Sum256([]byte(strings.Join(words, "\x00")))
 	return fmt.Sprintf("%.3x", sum)
 }
 
@@ -36,10 +72,11 @@ const longestExplicit = 120
 // ktriage fix revert needs the same source of good values as the run that printed it.
 func (r *Revert) shorten(args []string, hasCommand bool) []string {
 	text := strings.Join(args, " ")
-	if r == nil || (hasCommand && len(text) <= longestExplicit && !strings.ContainsAny(text, "\n\\")) {
+	isShort := len(text) <= longestExplicit && !strings.ContainsAny(text, "\n\\")
+	if r == nil || (hasCommand && (isShort || r.KeepExplicit)) {
 		return args
 	}
-	return []string{"fix", "revert", r.id(args)}
+	return []string{"fix", revertCommand, r.id(args)}
 }
 
 // RevertID returns the argument of ktriage fix revert. The edit must have a Revert.
@@ -54,4 +91,4 @@ func hasFlags(changes []Change) bool {
 }
 
 // revertOnly lists the operations that only ktriage fix revert makes.
-var revertOnly []Op
+var revertOnly = []Op{Restore, Unset, Unmount, Remount}

@@ -27,7 +27,7 @@ func (j Judge) listChanges(r Result) Result {
 			mentions = append(mentions, setup.MentionsOf(f))
 		}
 	}
-	trouble := len(mentions) > 0 || slices.ContainsFunc(r.Findings, func(f checks.Finding) bool { return f.Has(c.TooYoung) })
+	trouble := j.AllChanges || len(mentions) > 0 || slices.ContainsFunc(r.Findings, func(f checks.Finding) bool { return f.Has(c.TooYoung) })
 	all, found := r.Entities(), Result{Checks: []*checks.Check{topology.FlagDrift}}
 	changes := sibling.Read(all).Changes(r.Stored())
 	for _, x := range changes {
@@ -35,10 +35,10 @@ func (j Judge) listChanges(r Result) Result {
 			continue
 		}
 		f, ok := topology.OfChange(x, r.Snapshot.At, j.Undo(all, x, changes...))
-		if x.Unproven && x.Healthy.IsZero() && !isMentioned(f, mentions) {
+		if x.Unproven && x.Healthy.IsZero() && !isMentioned(f, mentions) && !j.AllChanges {
 			continue
 		}
-		if ok || hidesObjects(x, r.Findings) {
+		if ok || j.AllChanges || hidesObjects(x, r.Findings) {
 			found.Findings = append(found.Findings, f)
 		}
 	}

@@ -36,6 +36,9 @@ type Judge struct {
 	Tuning       checks.Tuning
 	Suppressions []Suppression
 
+	// AllChanges lists every changed setting, even if nothing points at it.
+	AllChanges bool
+
 	// Reword applies the configuration to a new finding. It may be nil.
 	Reword func(*checks.Finding)
 	// Undo returns the step that takes back a changed setting, along with those of the others that belong to it.

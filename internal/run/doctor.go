@@ -36,6 +36,8 @@ type DoctorOptions struct {
 
 	// Continue, if set, runs each diagnosis as the successor of an earlier run.
 	Continue func(context.Context, *Origin, Job, Diagnosis) (*report.Report, error)
+
+	reverts *[]Revert // see Job
 }
 
 // A Diagnosis runs a job.
@@ -103,7 +105,7 @@ func (env *Env) doctorOnce(ctx context.Context, d DoctorOptions, baseline *repor
 	}
 	defer o.Close()
 	j := Job{Checks: AtDepth(d.Checks, d.Deep || o.Deep, d.Named...), edits: env.unfinishedEdits(ctx, o, d)}
-	j.Memory, j.Partial, j.UpgradeTo = Keeps, len(d.Named) > 0, d.UpgradeTo
+	j.Memory, j.Partial, j.UpgradeTo, j.reverts = Keeps, len(d.Named) > 0, d.UpgradeTo, d.reverts
 	j.MayFinishEarly = d.Quick && !d.Source.WindowSet && !d.Deep && d.UpgradeTo == 0 && baseline == nil && d.Continue == nil && d.Wait == 0
 	if d.RecallOnly {
 		j.Memory = Recalls

@@ -75,6 +75,7 @@ type Spec struct {
 
 	NoFollowUp bool // read no log that the user did not ask for
 	UpgradeTo  int  // see Job
+	AllChanges bool // see judge.Judge
 
 	Started         time.Time
 	Window, Timeout time.Duration
@@ -112,7 +113,7 @@ type Result = judge.Result
 // judge returns the judge of the run's findings.
 func (s Spec) judge() judge.Judge {
 	return judge.Judge{
-		Started: s.Started, Timeout: s.Timeout, Loose: s.Loose, OnNode: s.Node,
+		Started: s.Started, Timeout: s.Timeout, Loose: s.Loose, OnNode: s.Node, AllChanges: s.AllChanges,
 		Checks: s.Checks, Tuning: s.Tuning, Suppressions: s.Suppressions, Reword: s.Reword, Undo: repair.Undo,
 	}
 }

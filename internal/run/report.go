@@ -47,6 +47,7 @@ type Job struct {
 
 	recorder *capture.Recorder
 	edits    []*journal.Entry
+	reverts  *[]Revert // if set, it gets the changes that can be taken back
 }
 
 // Diagnose evaluates the checks and makes the report. It does not fail: what could
@@ -65,6 +66,7 @@ func (env *Env) Diagnose(ctx context.Context, o *Origin, j Job) (*report.Report,
 		spec.Healthy = cmp.Or(j.Baseline, memory.last)
 	}
 	spec.Forgetful, spec.UpgradeTo, spec.Reword = !env.Remembers(), j.UpgradeTo, env.Reword
+	spec.AllChanges = j.reverts != nil
 	spec.Loose = o.files != nil && !o.files.withCapture
 	if o.past != nil {
 		spec.Past, wait = o.past, min(wait, shortWindow)
@@ -123,6 +125,9 @@ func (env *Env) Diagnose(ctx context.Context, o *Origin, j Job) (*report.Report,
 		for _, n := range nodes {
 			doc.Logins[n.Name] = n.login
 		}
+	}
+	if j.reverts != nil {
+		*j.reverts = revertsOf(result, own, doc.Logins)
 	}
 	doc.Remembered, doc.Setup, doc.Healthy = o.past != nil, result.Setup(), result.LastHealthy()
 	doc.Budgets = bottleneck.Corrected(budget.All(result.Viewpoints()...), result.Findings)

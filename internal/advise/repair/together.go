@@ -5,6 +5,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/edit"
@@ -22,7 +23,8 @@ var (
 var dependentSettings = [][]string{
 	leaseTimings, raftTimings,
 	{"kube-api-qps", "kube-api-burst"}, {"auto-compaction-*"}, {"oidc-*"},
-	{"authorization-mode", "authorization-webhook-*"}, {"enable-admission-plugins", "disable-admission-plugins"},
+	{"authorization-mode", "authorization-config", "authorization-webhook-*"}, {"enable-admission-plugins", "disable-admission-plugins"},
+	{"audit-webhook-*"},
 	{"allocate-node-cidrs", "cluster-cidr", "node-cidr-mask-size*"},
 	{"tls-cert-file", "tls-private-key-file"}, {"etcd-certfile", "etcd-keyfile"}, {"kubelet-client-*"}, {"proxy-client-*"},
 	{"cluster-signing-*-file"}, {"cert-file", "key-file"}, {"peer-cert-file", "peer-key-file"},
@@ -40,55 +42,114 @@ func dependOnEachOther(a, b string) bool {
 	return slices.ContainsFunc(dependentSettings, func(group []string) bool { return has(group, a) && has(group, b) })
 }
 
+// needsItsPlugins reports whether the undo of a takes away the configuration of admission plugins that b turned on.
+// The opposite undo leaves the file in place, because it may configure older plugins too.
+func needsItsPlugins(a, b string) bool {
+	return a == "--admission-control-config-file" && b == "--enable-admission-plugins"
+}
+
 // mayShareEdit reports whether y is another setting that the edit which made x may have changed.
 func mayShareEdit(x, y sibling.Change) bool {
-	isSetting := x.Aspect == sibling.Flags || x.Aspect == sibling.KubeletConfig
-	sameFile := x.Program == y.Program && x.Aspect == y.Aspect && x.File == y.File
+	isSetting := x.Aspect != sibling.Files && y.Aspect != sibling.Files
+	sameFile := x.Program == y.Program && x.File == y.File && (x.File != "" || x.Aspect == y.Aspect)
 	sameNode := slices.ContainsFunc(x.Nodes, func(node string) bool { return slices.Contains(y.Nodes, node) })
 	isOlder := y.Edit == setup.Custom && x.Edit != setup.Custom
 	return isSetting && sameFile && sameNode && !isOlder && x.Name != y.Name
 }
 
-// undoTogether extends the undo of x to the settings that depend on it. A file has one modification time for all of its
-// settings, so any other difference may come from a separate, deliberate edit: it is only named.
+// dependingOn returns the changes without which x cannot be undone.
+func dependingOn(x sibling.Change, others []sibling.Change) []sibling.Change {
+	return slices.DeleteFunc(slices.Clone(others), func(y sibling.Change) bool {
+		return !mayShareEdit(x, y) || !(dependOnEachOther(x.Name, y.Name) || needsItsPlugins(x.Name, y.Name))
+	})
+}
+
+// oneProcedure is how long before an edit its file must have been seen, for all differences to count as one change.
+const oneProcedure = 24 * time.Hour
+
+// changedTogether reports whether two settings differ from a recent state of their own file. A file has one modification time
+// for all of its settings, so a difference from an old record, a replica or kubeadm may come from a separate, deliberate edit.
+func changedTogether(x, y sibling.Change) bool {
+	isRecent := x.Healthy.IsZero() || x.Changed.Sub(x.Healthy) < oneProcedure
+	return x.ChangedTogether && y.ChangedTogether && isRecent
+}
+
+// hasEdit reports whether ktriage fix makes the change of a remedy.
+func hasEdit(r checks.Remedy) bool { return r.Action != nil && !edit.RevertOf(r.Action).IsUnsafe() }
+
+// mostNamed is how many further settings a step names. The preview of the edit shows them all.
+const mostNamed = 3
+
+// undoTogether extends the undo of x to the settings that depend on it, and to those that changed with it and are safe to
+// restore. It only names the file's other differences.
 func undoTogether(x sibling.Change, others []sibling.Change, undo func(sibling.Change) checks.Remedy) checks.Remedy {
-	others = slices.DeleteFunc(slices.Clone(others), func(y sibling.Change) bool { return !mayShareEdit(x, y) })
+	r, joined := undo(x), dependingOn(x, others)
 	hasCommand := func(y sibling.Change) bool {
 		onAllNodes := !slices.ContainsFunc(x.Nodes, func(node string) bool { return !slices.Contains(y.Nodes, node) })
-		return onAllNodes && undo(y).Action != nil
+		return onAllNodes && hasEdit(undo(y))
 	}
-	var joined []sibling.Change
+	if hasEdit(r) && slices.ContainsFunc(joined, func(y sibling.Change) bool { return !hasCommand(y) }) {
+		manual := byHand(x)
+		manual.On, manual.If, manual.Unless = r.On, r.If, cmp.Or(manual.Unless, r.Unless)
+		r = manual
+	}
+	isRevert := func(r checks.Remedy) bool { return hasEdit(r) && edit.RevertOf(r.Action) != nil }
+	canJoin := func(y sibling.Change) bool { return changedTogether(x, y) && hasCommand(y) && isRevert(undo(y)) }
 	var left []string
 	for _, y := range others {
-		switch {
-		case dependOnEachOther(x.Name, y.Name):
+		switch isJoined := slices.ContainsFunc(joined, func(z sibling.Change) bool { return z.Name == y.Name }); {
+		case isJoined, !mayShareEdit(x, y):
+		case isRevert(r) && canJoin(y) && !slices.ContainsFunc(dependingOn(y, others), func(z sibling.Change) bool { return !canJoin(z) }):
 			joined = append(joined, y)
 		case y.Edit != setup.Custom && !slices.Contains(left, y.Name):
 			left = append(left, y.Name)
 		}
 	}
-	r := undo(x)
-	if r.Action != nil && slices.ContainsFunc(joined, func(y sibling.Change) bool { return !hasCommand(y) }) {
-		manual := byHand(x)
-		manual.On, manual.If, manual.Unless = r.On, r.If, cmp.Or(manual.Unless, r.Unless)
-		r = manual
-	}
 	for i, y := range joined {
-		part, conjunction := undo(y), ", and "
-		if i == 0 {
-			conjunction = "; in the same edit, "
+		part := undo(y)
+		switch title := strings.SplitN(part.Title, "; ", 2)[0]; {
+		case i == 0:
+			r.Title += "; in the same edit, " + title
+		case i < mostNamed:
+			r.Title += ", and " + title
+		case i == mostNamed:
+			r.Title += ", and restore " + checks.Count(len(joined)-i, "more setting")
 		}
-		r.Title += conjunction + restoring(y)
 		r.Unless, r.Cost.GivesUp = addClause(r.Unless, " or ", part.Unless), addClause(r.Cost.GivesUp, " and ", part.Cost.GivesUp)
 		r.If = addClause(r.If, " and ", part.If)
-		if file, ok := r.Action.(*edit.File); ok {
-			file.Changes = append(file.Changes, part.Action.(*edit.File).Changes...)
+		if hasEdit(r) {
+			joinEdits(r.Action.(*edit.File), part.Action.(*edit.File))
 		}
 	}
 	if len(left) > 0 {
 		r.Title += "; review " + checks.List(left, 3) + ", which the same edit may have changed too"
 	}
 	return r
+}
+
+// joinEdits adds an edit of the same file to another.
+func joinEdits(file, part *edit.File) {
+	for _, c := range part.Changes {
+		if !slices.Contains(file.Changes, c) {
+			file.Changes = append(file.Changes, c)
+		}
+	}
+	// A limit is checked against its request, and a mount against the flags, so those come first.
+	last := func(c edit.Change) bool { return c.Op == edit.SetLimit || c.Op == edit.Unmount }
+	slices.SortStableFunc(file.Changes, func(a, b edit.Change) int {
+		switch {
+		case last(a) == last(b):
+			return 0
+		case last(a):
+			return 1
+		}
+		return -1
+	})
+	if file.Revert == nil || part.Revert == nil {
+		file.Revert = nil
+		return
+	}
+	file.Revert.Found = append(file.Revert.Found, part.Revert.Found...)
 }
 
 // addClause appends a clause that is not there yet.

@@ -3,8 +3,10 @@ package repair
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -22,17 +24,28 @@ import (
 // Undo returns the remedy that takes a change back on all of its nodes, together with those of the run's other changes that
 // belong to it. Where the good value is unknown, it opens an editor.
 func Undo(l *entity.List, x sibling.Change, others ...sibling.Change) checks.Remedy {
-	return undoTogether(x, others, func(y sibling.Change) checks.Remedy { return undoOne(l, y) })
+	p, _ := find(podsOf(l), Subject{Component: string(x.Program), Node: x.Nodes[0]})
+	p = p.withUndone(dependingOn(x, others))
+	return undoTogether(x, others, p.undoOne)
 }
 
-func undoOne(l *entity.List, x sibling.Change) checks.Remedy {
-	var r checks.Remedy
-	if x.Aspect == sibling.KubeletConfig {
-		r = undoKubelet(x)
-	} else if p, ok := find(podsOf(l), Subject{Component: string(x.Program), Node: x.Nodes[0]}); ok {
-		r = p.undo(x)
+// withUndone returns the pod with the flags that it has after some changes are taken back.
+func (p patient) withUndone(changes []sibling.Change) patient {
+	p.flags = maps.Clone(p.flags)
+	for _, x := range changes {
+		if name := strings.TrimPrefix(x.Name, "--"); x.Aspect == sibling.Flags && p.flags != nil {
+			if p.flags[name] = x.Others; x.Others == "" {
+				delete(p.flags, name)
+			}
+		}
 	}
-	hazard := setup.HazardOf(x.Program, setup.Change{Setting: x.Name, From: x.Value, To: x.Others})
+	return p
+}
+
+// undoOne takes back one setting. The patient is zero if the program is not a static pod.
+func (p patient) undoOne(x sibling.Change) checks.Remedy {
+	r := p.undo(x)
+	hazard := setup.HazardOf(x.Program, backOf(x))
 	if r.Title == "" || hazard.IsAlwaysRefused() {
 		r = byHand(x)
 	}
@@ -41,7 +54,7 @@ func undoOne(l *entity.List, x sibling.Change) checks.Remedy {
 	}
 	if c, lowers := lowersCapacity(x); lowers {
 		r.If = addClause(r.If, " and ", c.precondition(x))
-		if r.Action == nil || !c.guarded { // nothing would measure what is in use, so there is nothing to paste
+		if !hasEdit(r) || !c.guarded { // nothing would measure what is in use, so there is nothing to paste
 			r.Action, r.Command, r.Cost = nil, "", effect.Cost{}
 		}
 	}
@@ -80,10 +93,8 @@ func restoring(x sibling.Change) string {
 		return fmt.Sprintf("correct %s, whose default is %s; if %s is the intended value, keep it and install or create what it refers to", x.Name, x.Others, shown(x))
 	case x.Siblings[0] == sibling.UnitFile:
 		return "correct or remove " + x.Name
-	case x.Name == record.Image && !x.Healthy.IsZero():
+	case x.Name == record.Image && !x.Healthy.IsZero() && containerChanges(x) == nil:
 		return "correct the image if it is mistyped or missing; do not go back to an older minor version, which may not read the stored data"
-	case x.Others == "" && (x.Aspect == sibling.Flags || x.Aspect == sibling.KubeletConfig) && guards(strings.ToLower(x.Name)):
-		return "correct " + x.Name
 	case x.Others == "" && x.Aspect == sibling.MountPaths:
 		return "remove the volumeMount of " + x.Name + ", but keep the files on the node"
 	case x.Others == "":
@@ -118,7 +129,7 @@ func guards(flag string) bool {
 // mayBeProgress reports whether only the last healthy run speaks for the old value of a weighty flag or of a kubelet setting. The
 // new one may be a migration or a hardening.
 func mayBeProgress(x sibling.Change) bool {
-	return len(x.Siblings) > 0 && x.Siblings[0] == sibling.LastHealthy && x.Value != "" && x.Broken == "" && (x.Aspect == sibling.KubeletConfig || guards(x.Name))
+	return len(x.Siblings) > 0 && (x.Siblings[0] == sibling.LastHealthy || x.Source == sibling.Backup) && x.Value != "" && x.Broken == "" && (x.Aspect == sibling.KubeletConfig || guards(x.Name))
 }
 
 // repeated reports whether a flag has, or had, several occurrences, or needs them: tokens have been issued under both its values.
@@ -154,58 +165,109 @@ func shown(x sibling.Change) string {
 
 const onPurpose = "the setting was changed on purpose"
 
+// undo returns the edit that restores a setting, a step by hand that says more than [byHand], or nothing.
 func (p patient) undo(x sibling.Change) (r checks.Remedy) {
+	switch {
+	case x.Pending: // a rollback would restart the kubelet on the broken file
+	case x.Edit == setup.Touched, setup.Opens(x.Program, backOf(x), func(name string) string { return p.flags[name] }):
+	case x.Aspect == sibling.Flags && p.name != "":
+		r = p.undoFlag(x)
+	case !isExact(x):
+	case x.Aspect == sibling.KubeletConfig:
+		r = onNode(x, &edit.File{Kind: edit.KubeletConfig, Changes: kubeletChanges(x)})
+	case x.Aspect == sibling.Files:
+		r = onNode(x, kubeconfigEdit(x))
+	case p.name != "":
+		if changes := p.podChanges(x); changes != nil {
+			r = p.edit(restoring(x), changes...)
+			r.Unless = onPurpose
+		}
+	}
+	if file, ok := r.Action.(*edit.File); ok {
+		file.Revert = revertOf(x)
+		r = p.weighDependents(x, r, file)
+	}
+	return r
+}
+
+func (p patient) undoFlag(x sibling.Change) (r checks.Remedy) {
 	name := strings.TrimPrefix(x.Name, "--")
-	_, holdsState := cluster.LookupStatefulFlag(name)
+	row, _ := setup.Lookup(x.Program, name)
 	replacement := p.conflict(name)
 	switch {
-	case x.Aspect != sibling.Flags || !plain(name), mayBeProgress(x):
-	case x.Others == "" && !guards(name):
-		r = p.edit(restoring(x), removeFlag(name))
-		if r.Unless = onPurpose; name == "emulated-version" {
-			r.Cost.GivesUp = "the option to roll back to the emulated version"
-		}
+	case !plain(name):
 	case replacement.By != "" && x.Value == "":
 		if r = byHand(x); replacement.If != "" {
 			r.Unless = strings.TrimSuffix(replacement.If+" (the API server then does not start with both) or "+r.Unless, " or ")
 		} else {
 			r.Title = "go back to " + x.Name + " in place of the flag that replaced it, or correct that flag; the API server does not start with both"
 		}
-	case !plain(x.Others), x.Theirs, repeated(x), strings.HasSuffix(name, "-dir"), holdsState && x.Edit == setup.Removed && !x.Needed:
+	case !isExact(x), repeated(x):
+	case !row.IsClassified() && guards(name) && (x.Others == "" || strings.HasSuffix(name, "-dir")):
+	case x.Others == "":
+		r = p.edit(restoring(x), removeFlag(name))
+		if r.Unless = onPurpose; name == "emulated-version" {
+			r.Cost.GivesUp = "the option to roll back to the emulated version"
+		}
+		for _, mount := range x.Mounts {
+			r.Action.(*edit.File).Changes = append(r.Action.(*edit.File).Changes, edit.Change{Op: edit.Unmount, Name: mount})
+		}
+	case stateful(name) && x.Edit == setup.Removed && !x.Needed && !x.ChangedTogether: // this instance may never have had it
 	default:
-		r = p.edit(restoring(x), setFlag(name, x.Others))
-		switch {
-		case x.Edit != setup.Removed && holdsState:
-			r = borrowing(name, r)
-		case x.Edit != setup.Removed || !x.Needed:
+		if r = p.edit(restoring(x), setFlag(name, x.Others)); x.Edit != setup.Removed || !x.Needed {
 			r.Unless = onPurpose
 		}
 	}
 	return r
 }
 
-func undoKubelet(x sibling.Change) checks.Remedy {
-	change := edit.Change{Op: edit.Set, Name: x.Name, Value: x.Others}
-	switch {
-	case x.Pending: // a rollback would restart the kubelet on the broken file
+// onNode returns the remedy for an edit that restarts the kubelet or another reader of a file. file may be nil or empty.
+func onNode(x sibling.Change, file *edit.File) checks.Remedy {
+	if file == nil || len(file.Changes) == 0 {
 		return checks.Remedy{}
-	case mayBeProgress(x), x.Others == "" && guards(strings.ToLower(x.Name)):
-		return checks.Remedy{}
-	case !plain(x.Name) || x.Theirs || strings.Contains(x.Name, "eviction") || x.Others != "" && !plain(strings.Trim(x.Others, "[]")):
-		return checks.Remedy{}
-	case x.Others == "":
-		change = edit.Change{Op: edit.Remove, Name: x.Name}
 	}
 	return checks.Remedy{
-		Title: restoring(x), Action: &edit.File{Kind: edit.KubeletConfig, Changes: []edit.Change{change}},
-		Unless: onPurpose,
-		Risk:   checks.Disruptive, Effect: effect.StartPods, Cost: effect.Cost{Undo: effect.Journal},
+		Title: restoring(x), Action: file, Unless: onPurpose,
+		Risk: checks.Disruptive, Effect: restartEffect(x.Program), Cost: effect.Cost{Undo: effect.Journal},
 	}
+}
+
+// revertOf describes a change for ktriage fix revert.
+func revertOf(x sibling.Change) *edit.Revert {
+	r := &edit.Revert{Source: checks.List(x.Siblings, 3), Found: []string{x.Name + "=" + x.Value}, KeepExplicit: x.File == ""}
+	if x.Source == sibling.Replica {
+		r.Replicas = x.Siblings
+	}
+	r.Modified = map[string]map[string]time.Time{}
+	for node, at := range x.Modified {
+		r.Modified[node] = map[string]time.Time{x.File: at}
+	}
+	return r
+}
+
+// weighDependents withholds an edit if data or credentials may have come to depend on the present value.
+func (p patient) weighDependents(x sibling.Change, r checks.Remedy, file *edit.File) checks.Remedy {
+	d := setup.DependencyOf(x.Program, backOf(x))
+	isShared := x.Others != "" && (x.Source == sibling.Replica || x.Source == sibling.KubeadmModel)
+	neverWorked := !d.Outlasts && (x.Broken != "" || p.stopped)
+	switch {
+	case d.Dependents == "", x.Value == "", neverWorked:
+		return r
+	case isShared: // the rest of the cluster depends on the good value, so the operator decides, with the explicit command
+		file.Revert = nil
+		return borrowing(strings.TrimPrefix(x.Name, "--"), r)
+	}
+	file.Revert.Unsafe = fmt.Sprintf("%s may depend on the present value of %s; to take it back, %s", d.Dependents, x.Name, d.SafeWay)
+	manual := byHand(x)
+	manual.Title, manual.Action = manual.Title+"; "+file.Revert.Unsafe, file
+	return manual
 }
 
 func byHand(x sibling.Change) checks.Remedy {
 	r := checks.Remedy{Title: "revert the last edit of {file}", Command: "vi {file}", Where: effect.Node, Risk: checks.Disruptive, Effect: effect.EditManifest}
 	switch {
+	case x.Edit != setup.Touched && x.Others == "" && (x.Aspect == sibling.Flags || x.Aspect == sibling.KubeletConfig) && guards(strings.ToLower(x.Name)):
+		r.Title = "correct " + x.Name
 	case x.Edit != setup.Touched:
 		r.Title = restoring(x)
 	case x.File == "":

@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/entity"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/model/sibling"
@@ -46,19 +47,17 @@ func TestUndo(t *testing.T) {
 	} {
 		x := sibling.Change{Program: condition.APIServer, Nodes: []string{"cp-1"}}
 		x.Difference = sibling.Difference{
-			Aspect: sibling.Flags, Name: "--" + tt.name, Value: tt.value, Others: tt.good, Siblings: []string{"cp-2"}, Theirs: tt.good == "theirs",
+			Aspect: sibling.Flags, Name: "--" + tt.name, Value: tt.value, Others: tt.good, Theirs: tt.good == "theirs",
+			Source: sibling.Replica, Siblings: []string{"cp-2"},
 		}
 		if tt.value == "" {
 			x.Edit = setup.Removed
 		}
 		_, x.Needed = setup.Serves(x.Program, tt.name)
 		p := patient{pod: pod{component: "kube-apiserver", name: "kube-apiserver", node: "cp-1", flags: map[string]string{tt.has: "/x"}}}
-		r := p.undo(x)
-		if r.Title == "" {
-			r = byHand(x)
-		}
+		r := p.undoOne(x)
 		command := byHandOnly
-		if r.Action != nil {
+		if hasEdit(r) {
 			command = strings.Join(r.Action.Args()[3:], " ")
 		}
 		if decision := r.Unless != "" || r.Cost.NeedsDecision(); command != tt.command || decision != tt.decision {
@@ -67,13 +66,13 @@ func TestUndo(t *testing.T) {
 		if warns := strings.Contains(r.Title+r.Unless, "does not start with both"); warns != (tt.has != "") {
 			t.Errorf("--%s beside %q: got %q, unless %q", tt.name, tt.has, r.Title, r.Unless)
 		}
-		if r.Action == nil && (strings.HasPrefix(r.Title, "remove") || strings.Contains(r.Title, "theirs")) {
+		if !hasEdit(r) && (strings.HasPrefix(r.Title, "remove") || strings.Contains(r.Title, "theirs")) {
 			t.Errorf("--%s: got the title %q", tt.name, r.Title)
 		}
 	}
 }
 
-func TestAValueThatOnlyTheHealthyRunHadIsNotRestoredByACommand(t *testing.T) {
+func TestARecordedValueIsNotRestoredIfItOpensTheClusterOrLeadsToOtherData(t *testing.T) {
 	for _, tt := range []struct {
 		aspect           sibling.Aspect
 		name, value, old string
@@ -86,12 +85,12 @@ func TestAValueThatOnlyTheHealthyRunHadIsNotRestoredByACommand(t *testing.T) {
 		{sibling.Flags, "--kubelet-client-key", "", "/pki/own.key", true},
 	} {
 		x := sibling.Change{Program: condition.APIServer, Nodes: []string{"cp-1"}}
-		x.Difference = sibling.Difference{Aspect: tt.aspect, Name: tt.name, Value: tt.value, Others: tt.old, Siblings: []string{sibling.LastHealthy}}
-		r := patient{pod: pod{component: "kube-apiserver", name: "kube-apiserver", node: "cp-1"}}.undo(x)
+		x.Difference = sibling.Difference{Aspect: tt.aspect, Name: tt.name, Value: tt.value, Others: tt.old, Source: sibling.Record, Siblings: []string{sibling.LastHealthy}}
 		if tt.aspect == sibling.KubeletConfig {
-			r = undoKubelet(x)
+			x.Program = condition.Kubelet
 		}
-		if (r.Action != nil) != tt.command || !tt.command && byHand(x).Unless == "" {
+		r := patient{pod: pod{component: "kube-apiserver", name: "kube-apiserver", node: "cp-1"}}.undo(x)
+		if hasEdit(r) != tt.command || !tt.command && byHand(x).Unless == "" {
 			t.Errorf("%s: got %+v, want a command: %t, or else a caution", tt.name, r, tt.command)
 		}
 	}
@@ -118,15 +117,16 @@ func TestUndoOfAPodFieldIsADecisionWithoutPlaceholders(t *testing.T) {
 	}
 }
 
-func TestOnlyDependentSettingsAreUndoneTogether(t *testing.T) {
+func TestWhatIsUndoneTogether(t *testing.T) {
 	added := func(name string) sibling.Change {
-		return sibling.Change{Edit: setup.Added, Nodes: []string{"cp-1", "cp-2"},
+		return sibling.Change{Program: condition.Controllers, Edit: setup.Added, Nodes: []string{"cp-1", "cp-2"},
 			Difference: sibling.Difference{Aspect: sibling.Flags, Name: "--" + name, Value: "300s", Siblings: []string{sibling.Kubeadm}}}
 	}
 	recorded := func(x sibling.Change) sibling.Change {
-		x.Healthy, x.Siblings = time.Unix(1, 0), []string{sibling.LastHealthy}
+		x.Healthy, x.Changed, x.Siblings, x.ChangedTogether = time.Unix(1, 0), time.Unix(600, 0), []string{sibling.LastHealthy}, true
 		return x
 	}
+	weeksLater := func(x sibling.Change) sibling.Change { x.Changed = x.Changed.AddDate(0, 0, 14); return x }
 	on := func(node string, x sibling.Change) sibling.Change { x.Nodes = []string{node}; return x }
 	lease, renew, unrelated := added("leader-elect-lease-duration"), added("leader-elect-renew-deadline"), added("min-resync-period")
 	const alone, both = "--remove-flag leader-elect-lease-duration", "--remove-flag leader-elect-lease-duration --remove-flag leader-elect-renew-deadline"
@@ -136,18 +136,19 @@ func TestOnlyDependentSettingsAreUndoneTogether(t *testing.T) {
 		command, title string
 	}{
 		{"dependent flags", lease, renew, both, "in the same edit, remove --leader-elect-renew-deadline"},
-		{"another change since the healthy run stays", recorded(lease), recorded(added("node-eviction-rate")), alone, "; review --node-eviction-rate"},
+		{"another change since a recent healthy run", recorded(lease), recorded(unrelated), alone + " --remove-flag min-resync-period", "in the same edit, remove --min-resync-period"},
+		{"another change since an old healthy run stays", weeksLater(recorded(lease)), weeksLater(recorded(unrelated)), alone, "; review --min-resync-period"},
 		{"a flag of unknown age is only named", lease, unrelated, alone, "; review --min-resync-period"},
-		{"so is one that data depends on", recorded(lease), recorded(added("encryption-provider-config")), alone, "; review --encryption"},
+		{"so is one that data depends on", recorded(lease), recorded(added("cluster-cidr")), alone, "; review --cluster-cidr"},
 		{"another node's flag stays", lease, on("cp-3", renew), alone, "remove --leader-elect-lease-duration"},
 		{"no command undoes half", lease, on("cp-2", renew), "", "in the same edit, remove --leader-elect-renew-deadline"},
 	} {
 		r := undoTogether(tt.blamed, []sibling.Change{tt.blamed, tt.other}, func(x sibling.Change) checks.Remedy {
-			return patient{pod: pod{name: "kube-controller-manager"}}.undo(x)
+			return patient{pod: pod{name: "kube-controller-manager"}}.undoOne(x)
 		})
 		command := ""
 		if r.Action != nil {
-			command = strings.Join(r.Action.Args()[3:], " ")
+			command = flagsOf(r.Action.(*edit.File))
 		}
 		if command != tt.command || !strings.Contains(r.Title, tt.title) {
 			t.Errorf("%s: got %q (%s), want %q (%s)", tt.name, command, r.Title, tt.command, tt.title)
@@ -168,10 +169,10 @@ func TestOnlyAGuardedCommandLowersACapacity(t *testing.T) {
 		{"kubeReserved.memory", "500Mi", "2Gi", "reserve 2Gi", true},
 		{"kubeReserved.memory", "60Gi", "2Gi", "", true},
 		{"kubeReserved.pid", "100", "1000", "reserve 1000", false},
-		{"evictionHard.nodefs.available", "2%", "", "more than 10% free", false},
+		{"evictionHard.nodefs.available", "2%", "", "more than 10% free", true},
 		{"evictionHard.nodefs.available", "99%", "", "", true},
 		{"evictionHard.nodefs.available", "900Gi", "0%", "", true},
-		{"evictionSoft.memory.available", "1Gi", "20%", "more than 20% free", false},
+		{"evictionSoft.memory.available", "1Gi", "20%", "more than 20% free", true},
 		{"--quota-backend-bytes", "8589934592", "4294967296", "smaller than 4294967296", false}, // its pod is not known
 	} {
 		x := sibling.Change{Program: condition.Kubelet, Nodes: []string{"cp-1"}}

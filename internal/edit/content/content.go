@@ -33,6 +33,8 @@ func Apply(kind edit.Kind, src []byte, changes []edit.Change, stat Stat) ([]byte
 			d.changePod(src, c, stat)
 		case kind == edit.Kubeconfig && c.Op == edit.SetServer:
 			d.setServer(c.Name)
+		case kind == edit.KubeletConfig && c.Op == edit.Unset:
+			d.restore(c.Name, c)
 		case kind == edit.KubeletConfig && c.Op == edit.SetGate:
 			d.set(fmt.Sprintf("featureGates[%q]", c.Name), d.gate(c))
 		case kind == edit.KubeletConfig && c.Op == edit.RemoveGate:

@@ -123,6 +123,12 @@ func (d *document) changePod(src []byte, c edit.Change, stat Stat) {
 		d.remove(limit)
 	case edit.Mount:
 		d.mount(p, own, path.Clean(c.Name), stat)
+	case edit.Restore, edit.Unset:
+		d.restore(inContainer(own, c.Name), c)
+	case edit.Unmount:
+		d.unmount(p, own, c.Name)
+	case edit.Remount:
+		d.remount(p, c.Name, c.Value, stat)
 	default:
 		d.changeFlags(p, own, c)
 	}

@@ -26,6 +26,9 @@ func Build(at command.Place, r checks.Remedy) (Step, bool) {
 			s.Needs = append(s.Needs, p)
 		}
 	}
+	if edit.RevertOf(r.Action).IsUnsafe() { // only ktriage fix revert needs it, to say why it refuses
+		r.Action = nil
+	}
 	r, s.Source = atSource(at, r)
 	line, ok := render(at, r)
 	if !ok {
@@ -39,6 +42,7 @@ func Build(at command.Place, r checks.Remedy) (Step, bool) {
 		s.Action, s.Recipe, s.Cost, s.Line.Effect = nil, "", effect.Cost{}, cmp.Or(r.Effect, line.Effect)
 		return s, !strings.HasPrefix(r.Command, "{ktriage ") // that title only labels the command
 	}
+	here := at
 	if s.Place.OnNode() && at.Away { // this machine's paths and contexts mean nothing there
 		at.Connection = command.Connection{Subcommands: at.Connection.Subcommands}
 	}
@@ -47,7 +51,7 @@ func Build(at command.Place, r checks.Remedy) (Step, bool) {
 		typedAt.Connection.Plugin = false // other nodes have only the plain program
 	}
 	s.Line, _ = render(typedAt, r)
-	s.reach(at)
+	s.reach(here)
 	s.Line.Effect = cmp.Or(r.Effect, s.Line.Effect)
 	s.Assumed = at.Kind.Assumed && s.Line.Specific
 	if s.Line.Substitute { // it has none of the recipe's guards

@@ -56,12 +56,18 @@ func (s *Step) reach(at command.Place) {
 	if !s.editsFile() || len(nodes) == 0 || !at.Away && slices.Equal(nodes, []string{at.Value("node")}) {
 		return
 	}
+	args := s.Action.Args()
+	if edit.IsRevertCommand(args) { // it repeats the diagnosis, so it needs the same cluster and the same replicas
+		visited := slices.DeleteFunc(slices.Clone(edit.RevertOf(s.Action).Replicas), func(n string) bool { return at.Logins[n] == "" })
+		nodes = slices.Compact(slices.Sorted(slices.Values(slices.Concat(nodes, visited))))
+	} else {
+		at.Connection = command.Connection{Plugin: at.Connection.Plugin} // the nodes' files select the cluster
+	}
 	hosts := make([]string, len(nodes))
 	for i, n := range nodes {
 		hosts[i] = cmp.Or(at.Logins[n], n)
 	}
 	at.Flags = func(command.Call) []string { return []string{"--ssh=" + command.Quote(strings.Join(hosts, ","))} }
-	at.Connection = command.Connection{Plugin: at.Connection.Plugin} // the nodes' files select the cluster
-	line, _ := at.Call(s.Action.Args())
+	line, _ := at.Call(args)
 	s.Line.Text, s.Place.SSH = line.Text, true
 }

@@ -79,6 +79,8 @@ const (
 	issuedTokens       = "issued tokens"
 	issuedCertificates = "issued certificates"
 	storedObjects      = "stored objects"
+	encryptedObjects   = "encrypted objects"
+	grantedPermissions = "granted permissions"
 )
 
 var (

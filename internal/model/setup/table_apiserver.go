@@ -9,7 +9,7 @@ const servesOtherObjects = "the API server can serve other objects, and kubelets
 var apiServerRows = []Row{
 	// Storage.
 	{
-		names: "encryption-provider-config", serves: read, Dependents: "encrypted objects",
+		names: "encryption-provider-config", serves: read, Dependents: encryptedObjects,
 		Hazard: hazard(LosesData, KeepsKeys, "stored objects can become unreadable"),
 		Shared: &Shared{
 			Spread:  Extensible,
@@ -130,10 +130,10 @@ var apiServerRows = []Row{
 
 	// Authorization.
 	{
-		names: "authorization-mode", serves: authz, Hazard: credentials, Dependents: "granted permissions",
+		names: "authorization-mode", serves: authz, Hazard: credentials, Dependents: grantedPermissions,
 		Proof: by(TryRead, TryWrite, TryIdentities, TryDenial, TryReconcile, TryStartPods).only(hasBuiltInAuthorizers),
 	},
-	{names: "authorization-config authorization-policy-file authorization-webhook-config-file", serves: authz, Hazard: credentials, Dependents: "granted permissions"},
+	{names: "authorization-config authorization-policy-file authorization-webhook-config-file", serves: authz, Hazard: credentials, Dependents: grantedPermissions},
 	{names: "authorization-webhook-cache-authorized-ttl authorization-webhook-cache-unauthorized-ttl authorization-webhook-version", serves: authz},
 
 	// Admission. The cloud provider served only an admission plugin that labelled volumes.

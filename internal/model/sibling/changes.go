@@ -22,6 +22,8 @@ type Change struct {
 	Flag    string   // that names the file, if the change is to its content
 	// Modified holds the mtime of File on each of Nodes. A node is absent if that is unknown.
 	Modified map[string]time.Time
+	// Mounts are the volumeMounts that were added with a flag, which names a path in them.
+	Mounts []string
 	// Broken says what the setting refers to and is not there. It is then a fault, and not only a difference.
 	Broken string
 	// Needed is set if the functions that the setting serves cannot do without it, and no other flag has taken its place.
@@ -112,6 +114,7 @@ func (f Fleet) changes(i *Instance, s Stored) (out []Change) {
 			out[n].Edit = setup.Custom
 		}
 	}
+	attachMounts(out)
 	out = slices.DeleteFunc(out, func(x Change) bool { return x.Aspect == MountPaths && x.Others == "" && i.usesMount(x.Name) })
 	for _, file := range slices.Sorted(maps.Keys(i.changes)) {
 		explained := slices.ContainsFunc(out, func(x Change) bool { return x.File == file && x.Edit != setup.Custom })
@@ -136,6 +139,20 @@ func (f Fleet) changes(i *Instance, s Stored) (out []Change) {
 		}
 	}
 	return out
+}
+
+// attachMounts gives each flag the mounts that it uses and that the previous state of the file lacks.
+func attachMounts(changes []Change) {
+	for _, mount := range changes {
+		if mount.Aspect != MountPaths || mount.Others != "" || !mount.ChangedTogether {
+			continue
+		}
+		for n, x := range changes {
+			if x.Aspect == Flags && kube.IsMounted([]string{mount.Name}, strings.TrimPrefix(x.Value, "unix://")) {
+				changes[n].Mounts = append(changes[n].Mounts, mount.Name)
+			}
+		}
+	}
 }
 
 // usesMount reports whether a flag names a path in a mount. The mount is then part of that flag, and cannot be removed alone.

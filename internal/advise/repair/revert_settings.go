@@ -1,0 +1,183 @@
+package repair
+
+import (
+	"fmt"
+	"net/url"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/kube"
+	"github.com/ktriage/ktriage/internal/model/command"
+	record "github.com/ktriage/ktriage/internal/model/healthy"
+	"github.com/ktriage/ktriage/internal/model/setup"
+	"github.com/ktriage/ktriage/internal/model/sibling"
+)
+
+// This file turns a changed setting into the edit that restores it. Each function returns nil if it would have to guess.
+
+// isExact reports whether the good value of a change can be written to its file as it is.
+func isExact(x sibling.Change) bool {
+	isStandIn := x.Theirs || x.Others == sibling.IsSet || record.IsRedacted(x.Others) || record.IsDigest(x.Others)
+	return !isStandIn && command.Printable(x.Name+x.Others) && !strings.Contains(x.Name+x.Others, "…")
+}
+
+// podChanges restores a setting of a static pod other than a flag.
+func (p patient) podChanges(x sibling.Change) []edit.Change {
+	switch x.Aspect {
+	case sibling.Container:
+		return containerChanges(x)
+	case sibling.MountPaths, sibling.HostPaths:
+		return p.mountChanges(x)
+	case sibling.Probes:
+		return probeChanges(x)
+	case sibling.PodFields:
+		return podFieldChanges(x)
+	}
+	return nil
+}
+
+func containerChanges(x sibling.Change) []edit.Change {
+	if x.Name == record.Image {
+		// Another minor version may have migrated the data. A tag without a version is taken to be a typo.
+		present := kube.ImageMinor(x.Value)
+		if !plain(x.Others) || (present != 0 && present != kube.ImageMinor(x.Others)) || strings.Contains(x.Value, "@") {
+			return nil
+		}
+		return []edit.Change{{Op: edit.SetImage, Name: x.Others}}
+	}
+	resource := strings.ToLower(strings.TrimSuffix(x.Name, " limit"))
+	if x.Others == "" {
+		return []edit.Change{{Op: edit.RemoveLimit, Name: resource}}
+	}
+	return []edit.Change{{Op: edit.SetLimit, Name: resource, Value: x.Others}}
+}
+
+func (p patient) mountChanges(x sibling.Change) []edit.Change {
+	dir := x.Name[max(0, strings.Index(x.Name, "/")):]
+	isRead, isWritten := p.usesMount(dir)
+	switch {
+	case !path.IsAbs(dir) || isWritten:
+		return nil
+	case x.Aspect == sibling.HostPaths && path.IsAbs(x.Others):
+		return []edit.Change{{Op: edit.Remount, Name: dir, Value: x.Others}}
+	case x.Aspect == sibling.HostPaths:
+		return nil
+	case x.Others == "" && x.ChangedTogether: // otherwise, an older configuration file may name a socket in it
+		return []edit.Change{{Op: edit.Unmount, Name: dir}}
+	case x.Others != "" && isRead && strings.HasPrefix(dir, "/etc/"): // such a directory has the same path on the node
+		return []edit.Change{{Op: edit.Mount, Name: dir}}
+	}
+	return nil
+}
+
+// usesMount reports whether a flag names an input file in a directory, and whether one names something that the program writes.
+func (p patient) usesMount(dir string) (isRead, isWritten bool) {
+	for name, value := range p.flags {
+		if kube.IsMounted([]string{dir}, value) {
+			isInput := host.IsInputFile(name, value)
+			isRead, isWritten = isRead || isInput, isWritten || !isInput
+		}
+	}
+	// etcd's data directory can also come from a variable or a configuration file.
+	return isRead, isWritten || (p.component == string(condition.Etcd) && !isRead)
+}
+
+// probeChanges reads the good value as HOST:PORT/PATH.
+func probeChanges(x sibling.Change) []edit.Change {
+	probe := edit.OwnContainer + x.Name
+	if x.Others == "" {
+		return []edit.Change{{Op: edit.Unset, Name: probe}}
+	}
+	address, route, _ := strings.Cut(x.Others, "/")
+	colon := strings.LastIndexByte(address, ':')
+	if x.Value == "" || colon < 0 || strings.Contains(x.Value+x.Others, " ") { // a space precedes the mention of headers
+		return nil
+	}
+	hostChange := edit.Change{Op: edit.Restore, Name: probe + ".httpGet.host", Value: strconv.Quote(address[:colon])}
+	if colon == 0 {
+		hostChange = edit.Change{Op: edit.Unset, Name: probe + ".httpGet.host"}
+	}
+	return []edit.Change{
+		hostChange,
+		{Op: edit.Restore, Name: probe + ".httpGet.port", Value: address[colon+1:]},
+		{Op: edit.Restore, Name: probe + ".httpGet.path", Value: strconv.Quote("/" + route)},
+	}
+}
+
+func podFieldChanges(x sibling.Change) []edit.Change {
+	if variable, found := strings.CutPrefix(x.Name, "env."); found && x.Others == "" && plain(variable) && !strings.HasPrefix(variable, "ETCD_") {
+		return []edit.Change{{Op: edit.Unset, Name: fmt.Sprintf("%senv[name=%s]", edit.OwnContainer, variable)}}
+	}
+	at, value, ok := fieldOf(x, "spec.nodeSelector", "resources.requests")
+	if !ok || host.Abridged(x.Name) {
+		return nil
+	}
+	if probe, rest, _ := strings.Cut(at, "."); slices.Contains(host.ProbeFields, probe) && rest == "scheme" {
+		at = probe + ".httpGet.scheme"
+	}
+	if !strings.HasPrefix(at, "spec.") {
+		at = edit.OwnContainer + at
+	}
+	if x.Others == "" {
+		return []edit.Change{{Op: edit.Unset, Name: at}}
+	}
+	return []edit.Change{{Op: edit.Restore, Name: at, Value: value}}
+}
+
+// kubeletMaps are the fields of KubeletConfiguration that map free-form keys to strings.
+var kubeletMaps = []string{
+	"evictionHard", "evictionSoft", "evictionSoftGracePeriod", "evictionMinimumReclaim", "kubeReserved", "systemReserved", "qosReserved",
+	"cpuManagerPolicyOptions", "topologyManagerPolicyOptions",
+}
+
+func kubeletChanges(x sibling.Change) []edit.Change {
+	switch at, value, ok := fieldOf(x, kubeletMaps...); {
+	case !ok:
+		return nil
+	case x.Others != "":
+		return []edit.Change{{Op: edit.Set, Name: at, Value: value}}
+	case strings.HasPrefix(at, "evictionHard["): // which must not be left empty
+		return []edit.Change{{Op: edit.Unset, Name: at}}
+	default:
+		return []edit.Change{{Op: edit.Remove, Name: at}}
+	}
+}
+
+// fieldOf returns the path and the YAML value of a flattened field. Below stringMaps, a key may have dots and a value is a string.
+func fieldOf(x sibling.Change, stringMaps ...string) (at, value string, ok bool) {
+	if !plain(x.Name) {
+		return "", "", false
+	}
+	for _, name := range stringMaps {
+		if key, found := strings.CutPrefix(x.Name, name+"."); found {
+			return name + "[" + key + "]", strconv.Quote(x.Others), true
+		}
+	}
+	list, isList := strings.CutPrefix(x.Others, "[")
+	items := strings.Fields(strings.TrimSuffix(list, "]"))
+	if isList {
+		return x.Name, "[" + strings.Join(items, ", ") + "]", plain(items...)
+	}
+	return x.Name, x.Others, x.Others == "" || plain(x.Others)
+}
+
+// kubeconfigEdit restores the server of a component's kubeconfig.
+func kubeconfigEdit(x sibling.Change) *edit.File {
+	dir, file := path.Split(x.File)
+	name, isKubeconfig := strings.CutSuffix(file, ".conf")
+	server, err := url.Parse(x.Others)
+	if dir != etc || !isKubeconfig || !plain(name, x.Others) || err != nil || server.Scheme != "https" {
+		return nil
+	}
+	return &edit.File{Kind: edit.Kubeconfig, Name: name, Changes: []edit.Change{{Op: edit.SetServer, Name: x.Others}}}
+}
+
+// backOf is the change from the present value to the good one.
+func backOf(x sibling.Change) setup.Change {
+	return setup.Change{Setting: x.Name, From: x.Value, To: x.Others}
+}

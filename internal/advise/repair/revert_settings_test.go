@@ -1,0 +1,150 @@
+package repair
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/edit/content"
+	"github.com/ktriage/ktriage/internal/model/sibling"
+)
+
+// flagsOf returns the changes of an edit as flags, also if its command is ktriage fix revert.
+func flagsOf(file *edit.File) string {
+	plain := edit.File{Kind: file.Kind, Changes: file.Changes}
+	return strings.Join(plain.Args()[2:], " ")
+}
+
+func recordedChange(program condition.Program, aspect sibling.Aspect, name, value, good string) sibling.Change {
+	return sibling.Change{Program: program, Nodes: []string{"cp-1"}, Difference: sibling.Difference{
+		Aspect: aspect, Name: name, Value: value, Others: good, File: "/file",
+		Source: sibling.Record, Siblings: []string{sibling.LastHealthy}, ChangedTogether: true,
+	}}
+}
+
+const goodManifest = `apiVersion: v1
+kind: Pod
+metadata:
+  name: kube-apiserver
+spec:
+  containers:
+  - name: kube-apiserver
+    image: registry.k8s.io/kube-apiserver:v1.34.3
+    command:
+    - kube-apiserver
+    - --client-ca-file=/etc/kubernetes/pki/ca.crt
+    livenessProbe:
+      httpGet:
+        host: 10.0.0.1
+        path: /livez
+        port: probe-port
+        scheme: HTTPS
+      timeoutSeconds: 15
+    volumeMounts:
+    - mountPath: /etc/kubernetes/pki
+      name: certs
+  hostNetwork: true
+  volumes:
+  - hostPath:
+      path: /etc/kubernetes/pki
+      type: DirectoryOrCreate
+    name: certs
+`
+
+// Each case breaks the text, describes that as the diagnosis does, and wants the revert to give the same text back.
+func TestARevertRestoresTheManifest(t *testing.T) {
+	of := func(aspect sibling.Aspect, name, value, good string) sibling.Change {
+		return recordedChange(condition.APIServer, aspect, name, value, good)
+	}
+	policy := of(sibling.Flags, "--audit-policy-file", "/etc/audit/policy.yaml", "")
+	policy.Mounts = []string{"/etc/audit"}
+	for _, tt := range []struct {
+		name    string
+		replace []string
+		changes []sibling.Change
+	}{
+		{"a mistyped image", []string{"v1.34.3", "v1.34.33"}, []sibling.Change{
+			of(sibling.Container, "image", "registry.k8s.io/kube-apiserver:v1.34.33", "registry.k8s.io/kube-apiserver:v1.34.3")}},
+		{"a probe's port", []string{"probe-port", "6444"}, []sibling.Change{
+			of(sibling.Probes, "livenessProbe", "10.0.0.1:6444/livez", "10.0.0.1:probe-port/livez")}},
+		{"a probe's scheme and timeout", []string{"HTTPS", "HTTP", "Seconds: 15", "Seconds: 1"}, []sibling.Change{
+			of(sibling.PodFields, "livenessProbe.scheme", "HTTP", "HTTPS"), of(sibling.PodFields, "livenessProbe.timeoutSeconds", "1", "15")}},
+		{"a user and a variable", []string{"    command:", "    securityContext:\n      runAsUser: 1000\n    env:\n    - name: HTTPS_PROXY\n      value: http://p\n    command:"}, []sibling.Change{
+			of(sibling.PodFields, "securityContext.runAsUser", "1000", ""), of(sibling.PodFields, "env.HTTPS_PROXY", "http://p", "")}},
+		{"the pod's network", []string{"hostNetwork: true", "hostNetwork: false"}, []sibling.Change{of(sibling.PodFields, "spec.hostNetwork", "false", "true")}},
+		{"a hostPath", []string{"path: /etc/kubernetes/pki", "path: /etc/kubernetes/pky"}, []sibling.Change{
+			of(sibling.HostPaths, "the hostPath of /etc/kubernetes/pki", "/etc/kubernetes/pky", "/etc/kubernetes/pki")}},
+		{"a flag with its mount", []string{
+			"ca.crt\n", "ca.crt\n    - --audit-policy-file=/etc/audit/policy.yaml\n",
+			"  hostNetwork", "    - mountPath: /etc/audit\n      name: audit\n  hostNetwork",
+			"  volumes:\n", "  volumes:\n  - hostPath:\n      path: /etc/audit\n    name: audit\n",
+		}, []sibling.Change{policy}},
+	} {
+		p := patient{pod: pod{component: "kube-apiserver", name: "kube-apiserver", flags: map[string]string{"client-ca-file": "/etc/kubernetes/pki/ca.crt"}}}
+		r := undoTogether(tt.changes[0], tt.changes, p.undoOne)
+		if !hasEdit(r) {
+			t.Errorf("%s: got no edit: %s", tt.name, r.Title)
+			continue
+		}
+		broken := strings.NewReplacer(tt.replace...).Replace(goodManifest)
+		got, err := content.Apply(edit.Manifest, []byte(broken), r.Action.(*edit.File).Changes, func(string) (bool, error) { return true, nil })
+		if err != nil || string(got) != goodManifest {
+			t.Errorf("%s: got %v\n%s", tt.name, err, got)
+		}
+	}
+}
+
+func TestARevertRestoresTheKubeletsConfiguration(t *testing.T) {
+	const good = "kind: KubeletConfiguration\nclusterDNS:\n- 10.96.0.10\n"
+	for _, tt := range []struct{ broken, name, value, old string }{
+		{good + "evictionHard:\n  memory.available: 90%\n", "evictionHard.memory.available", "90%", ""}, // an empty map would turn eviction off
+		{strings.Replace(good, "96", "69", 1), "clusterDNS", "[10.69.0.10]", "[10.96.0.10]"},
+		{good + "resolvConf: /missing\n", "resolvConf", "/missing", ""},
+	} {
+		r := patient{}.undoOne(recordedChange(condition.Kubelet, sibling.KubeletConfig, tt.name, tt.value, tt.old))
+		if !hasEdit(r) {
+			t.Errorf("%s: got no edit: %s", tt.name, r.Title)
+			continue
+		}
+		if got, err := content.Apply(edit.KubeletConfig, []byte(tt.broken), r.Action.(*edit.File).Changes, nil); err != nil || string(got) != good {
+			t.Errorf("%s: got %v\n%s", tt.name, err, got)
+		}
+	}
+}
+
+func TestWhatARevertLeavesAlone(t *testing.T) {
+	for _, tt := range []struct {
+		program           condition.Program
+		aspect            sibling.Aspect
+		name, value, good string
+		stopped           bool
+		refusal           string // empty if no edit is known at all
+	}{
+		{condition.APIServer, sibling.Flags, "--encryption-provider-config", "/enc.yaml", "", true, "put identity before it"},
+		{condition.APIServer, sibling.Flags, "--service-account-signing-key-file", "/new.key", "/old.key", false, "issued tokens"},
+		{condition.APIServer, sibling.Flags, "--service-cluster-ip-range", "10.0.0.0/8", "10.96.0.0/12", true, "allocated Service IPs"},
+		{condition.APIServer, sibling.Flags, "--authorization-mode", "Node,RBAC", "", false, ""},
+		{condition.APIServer, sibling.Flags, "--token-auth-file", "", "/tokens.csv", false, ""},
+		{condition.APIServer, sibling.Flags, "--cors-allowed-origins", "x", "user@redacted.invalid", false, ""},
+		{condition.APIServer, sibling.Flags, "--tls-cipher-suites", "x", "sha256:0123456789ab", false, ""},
+		{condition.APIServer, sibling.Container, "image", "kube-apiserver:v1.35.0", "kube-apiserver:v1.34.3", true, ""},
+		{condition.Etcd, sibling.Flags, "--client-cert-auth", "true", "false", false, ""},
+		{condition.Etcd, sibling.Flags, "--data-dir", "/restored", "/var/lib/etcd", true, ""},
+		{condition.Etcd, sibling.HostPaths, "the hostPath of /var/lib/etcd", "/restored", "/var/lib/etcd", true, ""},
+	} {
+		p := patient{pod: pod{component: string(tt.program), name: string(tt.program), stopped: tt.stopped}}
+		r := p.undoOne(recordedChange(tt.program, tt.aspect, tt.name, tt.value, tt.good))
+		if hasEdit(r) || !strings.Contains(r.Title, tt.refusal) || edit.RevertOf(r.Action).IsUnsafe() != (tt.refusal != "") {
+			t.Errorf("%s: got the edit %v and the title %q, want the refusal %q", tt.name, r.Action, r.Title, tt.refusal)
+		}
+	}
+}
+
+func TestNoTokenDependsOnAKeyThatTheAPIServerDoesNotStartWith(t *testing.T) {
+	p := patient{pod: pod{component: "kube-apiserver", name: "kube-apiserver", stopped: true}}
+	r := p.undoOne(recordedChange(condition.APIServer, sibling.Flags, "--service-account-signing-key-file", "/new.key", "/old.key"))
+	if want := "--set-flag service-account-signing-key-file=/old.key"; !hasEdit(r) || flagsOf(r.Action.(*edit.File)) != want {
+		t.Errorf("got %+v, want %s", r, want)
+	}
+}

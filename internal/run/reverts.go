@@ -1,0 +1,99 @@
+package run
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/edit"
+)
+
+// A Revert is a change that a diagnosis found, with the edit that takes it back. Either File or Object is set.
+type Revert struct {
+	ID string
+	*edit.Revert
+	Changes []string // what the edit takes back, in words
+
+	Object *edit.Object
+	File   *edit.File
+	// Nodes have the change to the File.
+	Nodes []RevertNode
+}
+
+// A RevertNode is a node that has a changed file.
+type RevertNode struct {
+	Name    string
+	Login   string // with which --ssh reached it; may be empty
+	IsLocal bool   // ktriage runs on it
+}
+
+// revertWindow is short, because settings are not sampled.
+const revertWindow = time.Second
+
+// Reverts repeats a diagnosis, and returns each change that it can take back or refuses to.
+func (env *Env) Reverts(ctx context.Context, d DoctorOptions) (all []Revert, _ Outcome, err error) {
+	d.reverts, d.RecallOnly, d.Passes = &all, true, func(Outcome) bool { return true }
+	d.Source.Window, d.Source.WindowSet, d.Source.Timeout = revertWindow, true, time.Minute
+	outcome, err := env.Doctor(ctx, d)
+	return all, outcome, err
+}
+
+// revertsOf collects the reverts among the remedies of a result. own is its part from where ktriage runs.
+func revertsOf(result, own Result, logins map[string]string) (all []Revert) {
+	var local string
+	for _, view := range own.Viewpoints() {
+		if node, gap := host.Nodes.One(view); gap == nil {
+			local = cmp.Or(local, node.Name)
+		}
+	}
+	for _, f := range slices.Concat(result.Findings, result.Dropped) {
+		for _, remedy := range f.Remedies {
+			r, ok := revertIn(remedy)
+			if !ok {
+				continue
+			}
+			i := slices.IndexFunc(all, func(x Revert) bool { return x.ID == r.ID })
+			if i < 0 {
+				i, all = len(all), append(all, r)
+			}
+			if !slices.Contains(all[i].Changes, f.Summary) {
+				all[i].Changes = append(all[i].Changes, f.Summary)
+			}
+			for name := range strings.SplitSeq(cmp.Or(remedy.On, f.Target.Node), ",") {
+				if node := (RevertNode{name, logins[name], name == local}); r.File != nil && name != "" && !slices.Contains(all[i].Nodes, node) {
+					all[i].Nodes = append(all[i].Nodes, node)
+					all[i].addModified(name, r.Modified[name])
+				}
+			}
+		}
+	}
+	return all
+}
+
+func revertIn(remedy checks.Remedy) (r Revert, ok bool) {
+	shared := edit.RevertOf(remedy.Action)
+	if shared == nil {
+		return r, false
+	}
+	own := *shared
+	r = Revert{Revert: &own}
+	switch action := remedy.Action.(type) {
+	case *edit.File:
+		r.ID, r.File = action.RevertID(), action
+	case *edit.Object:
+		r.ID, r.Object = action.RevertID(), action
+	}
+	return r, true
+}
+
+func (r *Revert) addModified(node string, files map[string]time.Time) {
+	all := map[string]map[string]time.Time{node: files}
+	for other, files := range r.Modified {
+		all[other] = files
+	}
+	r.Modified = all
+}
