@@ -38,7 +38,8 @@ func (a *app) connect(cmd *cobra.Command) {
 		Kube: inherit(fs, inheritedKube, implied), Etcd: inherit(fs, inheritedEtcd, implied),
 		Own: inherit(fs, inheritedOwn, nil), Plugin: a.Name == "kubectl ktriage",
 	}
-	c.Subcommands = map[string][]string{} // even without flags: a finding may add --etcd-store
+	c.Baseline, _ = fs.GetString("baseline") // most commands lack the flag
+	c.Subcommands = map[string][]string{}    // even without flags: a finding may add --etcd-store
 	listFlags(Commands(), c.Subcommands)
 	a.Connection = c
 }

@@ -91,6 +91,7 @@ func (a *app) findReverts(cmd *cobra.Command, f *editFlags, baseline string) ([]
 	}
 	node := nodeFlags{flags: cmd.Flags()}
 	node.Root, node.SSH = f.source.HostRoot, run.SSHOptions{On: len(f.hosts) > 0, Hosts: f.hosts}
+	node.Only = node.Root != ""
 	d := run.DoctorOptions{Source: f.source.options(), Node: node.options(), Checks: enabled, Baseline: baseline}
 	if dir, err := maintain.ObjectJournal(a.Env, f.stateDir); err == nil {
 		d.Journal = dir
@@ -128,7 +129,7 @@ func (a *app) revertCommand(f *editFlags, r run.Revert) string {
 	line, hosts := "ktriage fix revert "+r.ID, slices.Clone(f.hosts)
 	isLocal := len(r.Nodes) == 1 && r.Nodes[0].IsLocal
 	for _, node := range r.Nodes {
-		if node.Login == "" && (!isLocal || len(f.hosts) > 0) {
+		if loginOf(node, f.hosts) == "" && !isLocal && !slices.Contains(hosts, node.Name) {
 			hosts = append(hosts, node.Name)
 		}
 	}
@@ -147,14 +148,16 @@ func (a *app) revert(cmd *cobra.Command, f *editFlags, r run.Revert) error {
 	file, revert := *r.File, *r.Revert
 	file.Revert, revert.Found, revert.Modified = &revert, nil, map[string]map[string]time.Time{}
 	var hosts, unreached []string
+	for _, node := range r.Nodes {
+		if login := loginOf(node, f.hosts); login != "" {
+			hosts, revert.Modified[login] = append(hosts, login), r.Modified[node.Name]
+		}
+	}
 	isLocal := false
 	for _, node := range r.Nodes {
-		switch {
-		case len(f.hosts) > 0 && node.Login != "":
-			hosts, revert.Modified[node.Login] = append(hosts, node.Login), r.Modified[node.Name]
-		case len(f.hosts) == 0 && node.IsLocal:
-			isLocal, revert.Modified[""] = true, r.Modified[node.Name]
-		default:
+		if node.IsLocal && (len(hosts) == 0 || len(r.Nodes) == 1) {
+			isLocal, hosts, revert.Modified[""] = true, nil, r.Modified[node.Name]
+		} else if loginOf(node, f.hosts) == "" {
 			unreached = append(unreached, node.Name)
 		}
 	}
@@ -170,6 +173,14 @@ func (a *app) revert(cmd *cobra.Command, f *editFlags, r run.Revert) error {
 	}
 	f.hosts = hosts
 	return a.onNodes(cmd, f, []string{"--" + sentEditFlag + "=" + string(sent)}, func(ctx context.Context) error { return a.revertFile(ctx, f, &file) })
+}
+
+// loginOf returns the host of --ssh that leads to a node, or "". The diagnosis needs no login for the node that it runs on.
+func loginOf(node run.RevertNode, hosts []string) string {
+	if i := slices.IndexFunc(hosts, func(h string) bool { return h == node.Name || strings.HasSuffix(h, "@"+node.Name) }); i >= 0 && node.IsLocal {
+		return hosts[i]
+	}
+	return node.Login
 }
 
 // revertSentEdit is the far end of --ssh.

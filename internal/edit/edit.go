@@ -30,7 +30,7 @@ type File struct {
 // Args returns the arguments of the command that makes the edit.
 func (f *File) Args() []string {
 	hasCommand := f.Kind == Manifest || f.Kind == Kubeconfig || f.Kind == KubeletConfig
-	return f.Revert.shorten(f.explicitArgs(), hasCommand && hasFlags(f.Changes))
+	return f.Revert.shorten(f.explicitArgs(), hasCommand && hasFlags(f.Changes), f.RevertID)
 }
 
 func (f *File) explicitArgs() []string {
@@ -57,7 +57,9 @@ type Object struct {
 }
 
 // Args returns the arguments of the command that makes the edit.
-func (o *Object) Args() []string { return o.Revert.shorten(o.explicitArgs(), hasFlags(o.Changes)) }
+func (o *Object) Args() []string {
+	return o.Revert.shorten(o.explicitArgs(), hasFlags(o.Changes), o.RevertID)
+}
 
 func (o *Object) explicitArgs() []string {
 	args := []string{"fix", "object", o.Resource + "/" + o.Name}

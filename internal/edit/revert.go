@@ -70,17 +70,21 @@ const longestExplicit = 120
 
 // shorten returns the explicit command if there is one and it can be read at a glance. That command works anywhere, whereas
 // ktriage fix revert needs the same source of good values as the run that printed it.
-func (r *Revert) shorten(args []string, hasCommand bool) []string {
+func (r *Revert) shorten(args []string, hasCommand bool, id func() string) []string {
 	text := strings.Join(args, " ")
 	isShort := len(text) <= longestExplicit && !strings.ContainsAny(text, "\n\\")
 	if r == nil || (hasCommand && (isShort || r.KeepExplicit)) {
 		return args
 	}
-	return []string{"fix", revertCommand, r.id(args)}
+	return []string{"fix", revertCommand, id()}
 }
 
 // RevertID returns the argument of ktriage fix revert. The edit must have a Revert.
-func (f *File) RevertID() string { return f.Revert.id(f.explicitArgs()) }
+func (f *File) RevertID() string {
+	changes := *f
+	changes.SingleMember = false // which follows the member's health
+	return f.Revert.id(changes.explicitArgs())
+}
 
 // RevertID returns the argument of ktriage fix revert. The edit must have a Revert.
 func (o *Object) RevertID() string { return o.Revert.id(o.explicitArgs()) }

@@ -27,7 +27,6 @@ type pod struct {
 	memory, cpu     string // limits
 	broken          string // why its manifest cannot be parsed
 	healthy         bool
-	stopped         bool // it is known to have no process
 }
 
 // pods lists the static pods of the control plane.
@@ -38,12 +37,11 @@ func podsOf(l *entity.List) (out []pod) {
 		p := pod{component: string(i.Program), node: i.Node, name: i.StaticPod(), healthy: true}
 		for _, m := range i.Listed {
 			p.node, p.image, p.flags, p.mounts, p.memory, p.cpu = m.Node, m.Image, m.Flags, m.MountPaths, m.MemLimit, m.CPULimit
-			p.healthy, p.stopped = m.MadeUp || m.Ready && m.Waiting == "", m.Waiting != ""
+			p.healthy = m.MadeUp || m.Ready && m.Waiting == ""
 		}
 		if m := i.Manifest; m != nil { // it is newer than a mirror pod, which a failed API server cannot update
 			p.node, p.image, p.flags, p.mounts, p.memory = i.Host.Name, cmp.Or(m.Image, p.image), cmdline.Values(m.Args), m.MountPaths, m.MemoryLimit
 			p.cpu, p.broken, p.healthy = cmp.Or(m.CPULimit, p.cpu), m.Broken, p.healthy && len(i.Host.Of(m.Role)) > 0
-			p.stopped = len(i.Host.Of(m.Role)) == 0
 		}
 		if p.name != "" {
 			out = append(out, p)

@@ -2,7 +2,7 @@ package repair
 
 import (
 	"fmt"
-	"net/url"
+	"net"
 	"path"
 	"slices"
 	"strconv"
@@ -43,9 +43,8 @@ func (p patient) podChanges(x sibling.Change) []edit.Change {
 
 func containerChanges(x sibling.Change) []edit.Change {
 	if x.Name == record.Image {
-		// Another minor version may have migrated the data. A tag without a version is taken to be a typo.
-		present := kube.ImageMinor(x.Value)
-		if !plain(x.Others) || (present != 0 && present != kube.ImageMinor(x.Others)) || strings.Contains(x.Value, "@") {
+		// Another minor version may have migrated the data, and a tag such as latest may be any.
+		if present := kube.ImageMinor(x.Value); !plain(x.Others) || present == 0 || present != kube.ImageMinor(x.Others) {
 			return nil
 		}
 		return []edit.Change{{Op: edit.SetImage, Name: x.Others}}
@@ -63,7 +62,7 @@ func (p patient) mountChanges(x sibling.Change) []edit.Change {
 	switch {
 	case !path.IsAbs(dir) || isWritten:
 		return nil
-	case x.Aspect == sibling.HostPaths && path.IsAbs(x.Others):
+	case x.Aspect == sibling.HostPaths && path.IsAbs(x.Others) && !p.healthy: // a working pod has loaded the present files
 		return []edit.Change{{Op: edit.Remount, Name: dir, Value: x.Others}}
 	case x.Aspect == sibling.HostPaths:
 		return nil
@@ -87,12 +86,9 @@ func (p patient) usesMount(dir string) (isRead, isWritten bool) {
 	return isRead, isWritten || (p.component == string(condition.Etcd) && !isRead)
 }
 
-// probeChanges reads the good value as HOST:PORT/PATH.
+// probeChanges reads the good value as HOST:PORT/PATH. It restores only an HTTP probe that still is one.
 func probeChanges(x sibling.Change) []edit.Change {
 	probe := edit.OwnContainer + x.Name
-	if x.Others == "" {
-		return []edit.Change{{Op: edit.Unset, Name: probe}}
-	}
 	address, route, _ := strings.Cut(x.Others, "/")
 	colon := strings.LastIndexByte(address, ':')
 	if x.Value == "" || colon < 0 || strings.Contains(x.Value+x.Others, " ") { // a space precedes the mention of headers
@@ -117,7 +113,11 @@ func podFieldChanges(x sibling.Change) []edit.Change {
 	if !ok || host.Abridged(x.Name) {
 		return nil
 	}
-	if probe, rest, _ := strings.Cut(at, "."); slices.Contains(host.ProbeFields, probe) && rest == "scheme" {
+	switch probe, rest, _ := strings.Cut(at, "."); {
+	case !slices.Contains(host.ProbeFields, probe):
+	case x.Value == "" || (rest == "scheme" && x.Others == ""): // the probe may be gone, or be of another kind
+		return nil
+	case rest == "scheme":
 		at = probe + ".httpGet.scheme"
 	}
 	if !strings.HasPrefix(at, "spec.") {
@@ -135,10 +135,15 @@ var kubeletMaps = []string{
 	"cpuManagerPolicyOptions", "topologyManagerPolicyOptions",
 }
 
+// numericStrings are its string fields whose value can look like a number.
+var numericStrings = []string{"reservedSystemCPUs", "containerLogMaxSize", "providerID"}
+
 func kubeletChanges(x sibling.Change) []edit.Change {
 	switch at, value, ok := fieldOf(x, kubeletMaps...); {
 	case !ok:
 		return nil
+	case x.Others != "" && slices.Contains(numericStrings, at):
+		return []edit.Change{{Op: edit.Set, Name: at, Value: strconv.Quote(x.Others)}}
 	case x.Others != "":
 		return []edit.Change{{Op: edit.Set, Name: at, Value: value}}
 	case strings.HasPrefix(at, "evictionHard["): // which must not be left empty
@@ -170,11 +175,10 @@ func fieldOf(x sibling.Change, stringMaps ...string) (at, value string, ok bool)
 func kubeconfigEdit(x sibling.Change) *edit.File {
 	dir, file := path.Split(x.File)
 	name, isKubeconfig := strings.CutSuffix(file, ".conf")
-	server, err := url.Parse(x.Others)
-	if dir != etc || !isKubeconfig || !plain(name, x.Others) || err != nil || server.Scheme != "https" {
+	if _, _, err := net.SplitHostPort(x.Others); dir != etc || !isKubeconfig || !x.IsServer() || !plain(name, x.Others) || err != nil {
 		return nil
 	}
-	return &edit.File{Kind: edit.Kubeconfig, Name: name, Changes: []edit.Change{{Op: edit.SetServer, Name: x.Others}}}
+	return &edit.File{Kind: edit.Kubeconfig, Name: name, Changes: []edit.Change{{Op: edit.SetServer, Name: "https://" + x.Others}}}
 }
 
 // backOf is the change from the present value to the good one.

@@ -118,22 +118,27 @@ func TestWhatARevertLeavesAlone(t *testing.T) {
 		program           condition.Program
 		aspect            sibling.Aspect
 		name, value, good string
-		stopped           bool
+		down              bool
 		refusal           string // empty if no edit is known at all
 	}{
 		{condition.APIServer, sibling.Flags, "--encryption-provider-config", "/enc.yaml", "", true, "put identity before it"},
-		{condition.APIServer, sibling.Flags, "--service-account-signing-key-file", "/new.key", "/old.key", false, "issued tokens"},
+		{condition.APIServer, sibling.Flags, "--service-account-signing-key-file", "/new.key", "/old.key", true, "issued tokens"},
 		{condition.APIServer, sibling.Flags, "--service-cluster-ip-range", "10.0.0.0/8", "10.96.0.0/12", true, "allocated Service IPs"},
 		{condition.APIServer, sibling.Flags, "--authorization-mode", "Node,RBAC", "", false, ""},
 		{condition.APIServer, sibling.Flags, "--token-auth-file", "", "/tokens.csv", false, ""},
 		{condition.APIServer, sibling.Flags, "--cors-allowed-origins", "x", "user@redacted.invalid", false, ""},
 		{condition.APIServer, sibling.Flags, "--tls-cipher-suites", "x", "sha256:0123456789ab", false, ""},
 		{condition.APIServer, sibling.Container, "image", "kube-apiserver:v1.35.0", "kube-apiserver:v1.34.3", true, ""},
+		{condition.APIServer, sibling.Flags, "--oidc-issuer-url", "https://login", "", false, "another way to log in"},
+		{condition.APIServer, sibling.HostPaths, "the hostPath of /pki", "/pki-new", "/pki", false, ""},
+		{condition.APIServer, sibling.PodFields, "livenessProbe.scheme", "", "HTTPS", true, ""},
+		{condition.APIServer, sibling.Probes, "livenessProbe", ":6443/livez", "", true, ""},
+		{condition.Etcd, sibling.Container, "image", "etcd:latest", "etcd:3.5.21-0", true, ""},
 		{condition.Etcd, sibling.Flags, "--client-cert-auth", "true", "false", false, ""},
 		{condition.Etcd, sibling.Flags, "--data-dir", "/restored", "/var/lib/etcd", true, ""},
 		{condition.Etcd, sibling.HostPaths, "the hostPath of /var/lib/etcd", "/restored", "/var/lib/etcd", true, ""},
 	} {
-		p := patient{pod: pod{component: string(tt.program), name: string(tt.program), stopped: tt.stopped}}
+		p := patient{pod: pod{component: string(tt.program), name: string(tt.program), healthy: !tt.down}}
 		r := p.undoOne(recordedChange(tt.program, tt.aspect, tt.name, tt.value, tt.good))
 		if hasEdit(r) || !strings.Contains(r.Title, tt.refusal) || edit.RevertOf(r.Action).IsUnsafe() != (tt.refusal != "") {
 			t.Errorf("%s: got the edit %v and the title %q, want the refusal %q", tt.name, r.Action, r.Title, tt.refusal)
@@ -141,10 +146,27 @@ func TestWhatARevertLeavesAlone(t *testing.T) {
 	}
 }
 
-func TestNoTokenDependsOnAKeyThatTheAPIServerDoesNotStartWith(t *testing.T) {
-	p := patient{pod: pod{component: "kube-apiserver", name: "kube-apiserver", stopped: true}}
-	r := p.undoOne(recordedChange(condition.APIServer, sibling.Flags, "--service-account-signing-key-file", "/new.key", "/old.key"))
-	if want := "--set-flag service-account-signing-key-file=/old.key"; !hasEdit(r) || flagsOf(r.Action.(*edit.File)) != want {
+func TestWhatIsRevertedWhileTheAPIServerIsDown(t *testing.T) {
+	of := func(aspect sibling.Aspect, name, value, good string) sibling.Change {
+		return recordedChange(condition.APIServer, aspect, name, value, good)
+	}
+	changes := []sibling.Change{
+		of(sibling.Flags, "--oidc-issuer-url", "http://login", ""),
+		of(sibling.Flags, "--service-account-signing-key-file", "/new.key", "/old.key"),
+		of(sibling.Flags, "--encryption-provider-config", "/enc.yaml", ""),
+		of(sibling.MountPaths, "/run/kms", "mounted", ""),
+	}
+	r := undoTogether(changes[0], changes, patient{pod: pod{component: "kube-apiserver", name: "kube-apiserver"}}.undoOne)
+	if want := "--remove-flag oidc-issuer-url"; !hasEdit(r) || flagsOf(r.Action.(*edit.File)) != want {
+		t.Errorf("got %+v, want only %s", r, want)
+	}
+}
+
+func TestTheServerOfAKubeconfigIsReverted(t *testing.T) {
+	x := recordedChange(condition.Scheduler, sibling.Files, "the server of --kubeconfig", "10.0.0.9:6443", "10.0.0.1:6443")
+	x.File = "/etc/kubernetes/scheduler.conf"
+	const want = "fix kubeconfig scheduler --set-server https://10.0.0.1:6443"
+	if r := (patient{}).undoOne(x); !hasEdit(r) || strings.Join(r.Action.Args(), " ") != want {
 		t.Errorf("got %+v, want %s", r, want)
 	}
 }

@@ -94,7 +94,11 @@ func undoTogether(x sibling.Change, others []sibling.Change, undo func(sibling.C
 		r = manual
 	}
 	isRevert := func(r checks.Remedy) bool { return hasEdit(r) && edit.RevertOf(r.Action) != nil }
-	canJoin := func(y sibling.Change) bool { return changedTogether(x, y) && hasCommand(y) && isRevert(undo(y)) }
+	canJoin := func(y sibling.Change) bool {
+		// A mount may hold a KMS socket or new keys, which no flag names.
+		hidesFiles := y.Aspect == sibling.HostPaths || (y.Aspect == sibling.MountPaths && y.Others == "")
+		return changedTogether(x, y) && !hidesFiles && hasCommand(y) && isRevert(undo(y))
+	}
 	var left []string
 	for _, y := range others {
 		switch isJoined := slices.ContainsFunc(joined, func(z sibling.Change) bool { return z.Name == y.Name }); {

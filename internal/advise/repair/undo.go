@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -24,7 +25,14 @@ import (
 // Undo returns the remedy that takes a change back on all of its nodes, together with those of the run's other changes that
 // belong to it. Where the good value is unknown, it opens an editor.
 func Undo(l *entity.List, x sibling.Change, others ...sibling.Change) checks.Remedy {
-	p, _ := find(podsOf(l), Subject{Component: string(x.Program), Node: x.Nodes[0]})
+	// A node can have several pods of one program, such as etcd and etcd-events.
+	all := podsOf(l)
+	ofFile := Subject{Component: string(x.Program), Node: x.Nodes[0], Pod: strings.TrimSuffix(path.Base(x.File), ".yaml") + "-" + x.Nodes[0]}
+	p, found := find(all, ofFile)
+	if !found {
+		ofFile.Pod = ""
+		p, _ = find(slices.DeleteFunc(all, func(q pod) bool { return q.name != q.component }), ofFile)
+	}
 	p = p.withUndone(dependingOn(x, others))
 	return undoTogether(x, others, p.undoOne)
 }
@@ -163,7 +171,10 @@ func shown(x sibling.Change) string {
 	return collectors.OneLine(setup.RedactValue(x.Name, x.Value), 120)
 }
 
-const onPurpose = "the setting was changed on purpose"
+const (
+	onPurpose    = "the setting was changed on purpose"
+	hasNewerData = "the change is intended, or newer data or credentials depend on it"
+)
 
 // undo returns the edit that restores a setting, a step by hand that says more than [byHand], or nothing.
 func (p patient) undo(x sibling.Change) (r checks.Remedy) {
@@ -181,6 +192,9 @@ func (p patient) undo(x sibling.Change) (r checks.Remedy) {
 		if changes := p.podChanges(x); changes != nil {
 			r = p.edit(restoring(x), changes...)
 			r.Unless = onPurpose
+			if x.Aspect == sibling.HostPaths {
+				r.Unless = hasNewerData
+			}
 		}
 	}
 	if file, ok := r.Action.(*edit.File); ok {
@@ -249,9 +263,10 @@ func revertOf(x sibling.Change) *edit.Revert {
 func (p patient) weighDependents(x sibling.Change, r checks.Remedy, file *edit.File) checks.Remedy {
 	d := setup.DependencyOf(x.Program, backOf(x))
 	isShared := x.Others != "" && (x.Source == sibling.Replica || x.Source == sibling.KubeadmModel)
-	neverWorked := !d.Outlasts && (x.Broken != "" || p.stopped)
 	switch {
-	case d.Dependents == "", x.Value == "", neverWorked:
+	case d.Dependents == "", x.Value == "":
+		return r
+	case d.IsExternal && !p.healthy: // nobody can log in now
 		return r
 	case isShared: // the rest of the cluster depends on the good value, so the operator decides, with the explicit command
 		file.Revert = nil
@@ -293,7 +308,7 @@ func byHand(x sibling.Change) checks.Remedy {
 	case x.Aspect == sibling.Flags && repeated(x): // no value is lost
 		r.Unless = "the missing values were retired on purpose, as after a key leak"
 	case x.Aspect == sibling.HostPaths, strings.HasSuffix(x.Name, "-dir"), holdsState:
-		r.Unless = "the change is intended, or newer data or credentials depend on it"
+		r.Unless = hasNewerData
 	case mayBeProgress(x):
 		r.Unless = "the setting was changed to migrate or harden the cluster, because the old value may then be stale or less secure"
 	}

@@ -53,7 +53,7 @@ func (s Step) editsFile() bool {
 // reach gives the edit of a file --ssh, unless ktriage ran on its only node.
 func (s *Step) reach(at command.Place) {
 	nodes := s.Place.Nodes
-	if !s.editsFile() || len(nodes) == 0 || !at.Away && slices.Equal(nodes, []string{at.Value("node")}) {
+	if !s.editsFile() || len(nodes) == 0 {
 		return
 	}
 	args := s.Action.Args()
@@ -62,6 +62,9 @@ func (s *Step) reach(at command.Place) {
 		nodes = slices.Compact(slices.Sorted(slices.Values(slices.Concat(nodes, visited))))
 	} else {
 		at.Connection = command.Connection{Plugin: at.Connection.Plugin} // the nodes' files select the cluster
+	}
+	if !at.Away && slices.Equal(nodes, []string{at.Value("node")}) {
+		return
 	}
 	hosts := make([]string, len(nodes))
 	for i, n := range nodes {

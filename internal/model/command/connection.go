@@ -19,6 +19,8 @@ type Connection struct {
 	Kube []Flag // shared with kubectl
 	Etcd []Flag // shared with etcdctl, which has them without the "etcd-" prefix
 	Own  []Flag // for ktriage only
+	// Baseline is the file of --baseline, from which ktriage fix revert must take the same good values.
+	Baseline string
 	// Plugin says that ktriage is installed as "kubectl ktriage".
 	Plugin bool
 	// Subcommands lists the flags that each ktriage subcommand ("etcd status") accepts.
@@ -26,7 +28,9 @@ type Connection struct {
 }
 
 // Empty reports whether c changes no command.
-func (c Connection) Empty() bool { return len(c.Kube)+len(c.Etcd)+len(c.Own) == 0 && !c.Plugin }
+func (c Connection) Empty() bool {
+	return len(c.Kube)+len(c.Etcd)+len(c.Own) == 0 && !c.Plugin && c.Baseline == ""
+}
 
 // KubeFlags returns the flags for kubectl, quoted for a shell.
 func (c Connection) KubeFlags() string {
@@ -163,6 +167,9 @@ func (c Connection) missing(args []string) (text string, words int) {
 			accepted, words = names, n
 		}
 		flags = slices.Concat(c.Kube, c.Etcd, c.Own)
+		if c.Baseline != "" && Call(args[1:]).Is("fix", "revert") {
+			flags = append(flags, Flag{"baseline", c.Baseline})
+		}
 		flags = slices.DeleteFunc(flags, func(f Flag) bool { return !slices.Contains(accepted, f.Name) })
 	}
 	for _, f := range flags {

@@ -13,8 +13,8 @@ type Dependency struct {
 	Dependents string
 	// SafeWay says how to change the value nevertheless, as an imperative.
 	SafeWay string
-	// Outlasts says that the dependents may exist although the program no longer starts with the value.
-	Outlasts bool
+	// IsExternal says that the dependents are logins through another system, which the cluster has not issued.
+	IsExternal bool
 }
 
 var safeWays = map[string]string{
@@ -22,6 +22,8 @@ var safeWays = map[string]string{
 	issuedCertificates: "trust both CAs in one bundle until those certificates have been reissued, and only then remove the present one",
 	encryptedObjects:   "keep the provider, put identity before it, rewrite every encrypted object, and only then remove the provider",
 }
+
+var externalAuthenticators = []string{"--oidc-", "--authentication-", "--token-auth-file"}
 
 // DependencyOf says what taking a change back could cut off. back leads from the present value to the earlier one.
 // For example, tokens that were issued since --service-account-issuer changed stop working with the old issuer.
@@ -34,8 +36,11 @@ func DependencyOf(p c.Program, back Change) Dependency {
 	if hazard.Harm == Harmless || dependents == "" || dependents == grantedPermissions {
 		return Dependency{}
 	}
-	d := Dependency{Dependents: dependents, SafeWay: safeWays[dependents], Outlasts: hazard.Harm != InvalidatesCredentials}
-	if d.SafeWay == "" {
+	d := Dependency{Dependents: dependents, SafeWay: safeWays[dependents]}
+	d.IsExternal = slices.ContainsFunc(externalAuthenticators, func(prefix string) bool { return strings.HasPrefix(back.Setting, prefix) })
+	if d.IsExternal {
+		d.SafeWay = "first make sure that its users have another way to log in"
+	} else if d.SafeWay == "" {
 		d.SafeWay = "take an etcd snapshot, and move or recreate what was created since the change before you go back"
 	}
 	return d

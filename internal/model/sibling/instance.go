@@ -260,6 +260,9 @@ func (i *Instance) addManifest(m host.Manifest, complete bool) {
 
 const serverOf = "the server of --"
 
+// IsServer reports whether a difference is in the server of a kubeconfig, as HOST:PORT.
+func (d Difference) IsServer() bool { return d.Aspect == Files && strings.HasPrefix(d.Name, serverOf) }
+
 // describe adds what a file should have in common with its siblings' copies.
 func describe(x host.File, to map[string]setting) {
 	if x.Server != "" {
