@@ -15,14 +15,19 @@ import (
 	"github.com/ktriage/ktriage/lab/matrix"
 )
 
+// A Shell runs programs in a lab.
+type Shell interface {
+	// Command runs a program in the lab's namespaces: on a node or, for "", where the operator is.
+	Command(ctx context.Context, node string, args ...string) *exec.Cmd
+}
+
 // A Cluster is a running lab with one fault to try.
 type Cluster interface {
 	// Inject breaks it and waits for the effect.
 	Inject(context.Context) error
 	// Doctor also saves a capture in that file, unless it is "".
 	Doctor(ctx context.Context, capture string) (matrix.Report, error)
-	// Command runs a program in the lab's namespaces: on a node or, for "", where the operator is.
-	Command(ctx context.Context, node string, args ...string) *exec.Cmd
+	Shell
 	// Health measures it without ktriage.
 	Health(context.Context) cluster.Probes
 }
@@ -54,7 +59,7 @@ type Operator struct {
 
 // Try injects the fault, runs doctor and follows the steps of the first problem. An error is the lab's, not ktriage's.
 func (o Operator) Try(ctx context.Context, c Case, lab Cluster, capture string) (Result, error) {
-	objects, err := takeInventory(ctx, lab)
+	objects, err := TakeInventory(ctx, lab)
 	if err != nil {
 		return Result{}, err
 	}
@@ -190,21 +195,42 @@ func (o Operator) paste(ctx context.Context, lab Cluster, step matrix.Remedy) er
 
 // PasteOn runs a step on one machine. It types yes when ktriage fix asks, which it may do once for each node.
 func (o Operator) PasteOn(ctx context.Context, command func(context.Context, ...string) *exec.Cmd, step matrix.Remedy) error {
-	cmd := command(ctx, "timeout", "--kill-after=10", "10m", "bash", "-c", step.Command)
+	answers := 0
 	if strings.Contains(step.Command, "ktriage fix ") {
-		cmd.Stdin = strings.NewReader(strings.Repeat("yes\n", max(1, len(step.Nodes))))
+		answers = max(1, len(step.Nodes))
 	}
-	start := time.Now()
-	out, err := cmd.CombinedOutput()
-	fmt.Fprintf(o.Log, "$ %s\n%s(%s, %.0f s)\n", step.Command, out, cmd.ProcessState, time.Since(start).Seconds())
+	pasted, err := o.Paste(ctx, command, step.Command, answers)
 	if err != nil {
-		lines := strings.Split(strings.TrimSpace(string(out)), "\n")
+		lines := strings.Split(strings.TrimSpace(pasted.Output), "\n")
 		return fmt.Errorf("%w: %s", err, lines[len(lines)-1])
 	}
-	if step.Role == matrix.Repair && matrix.Misused(string(out)) {
+	if step.Role == matrix.Repair && matrix.Misused(pasted.Output) {
 		return errors.New("a command before the last one failed")
 	}
 	return nil
+}
+
+// Pasted is a command that was run in a shell.
+type Pasted struct {
+	Machine string `json:"machine"`
+	Command string `json:"command"`
+	// Exit is -1 if the shell did not start, or was killed.
+	Exit    int    `json:"exit"`
+	Output  string `json:"output"`
+	Seconds int    `json:"seconds"`
+}
+
+// Paste runs a text in a shell, and answers that many questions with yes. The caller fills in the machine.
+func (o Operator) Paste(ctx context.Context, command func(context.Context, ...string) *exec.Cmd, text string, answers int) (Pasted, error) {
+	cmd := command(ctx, "timeout", "--kill-after=10", "10m", "bash", "-c", text)
+	if answers > 0 {
+		cmd.Stdin = strings.NewReader(strings.Repeat("yes\n", answers))
+	}
+	start := time.Now()
+	out, err := cmd.CombinedOutput()
+	seconds := int(time.Since(start).Seconds())
+	fmt.Fprintf(o.Log, "$ %s\n%s(%s, %d s)\n", text, out, cmd.ProcessState, seconds)
+	return Pasted{Command: text, Exit: cmd.ProcessState.ExitCode(), Output: string(out), Seconds: seconds}, err
 }
 
 func (o Operator) show(report matrix.Report) {
