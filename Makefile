@@ -120,11 +120,22 @@ matrix: build
 ##   RUN=REGEXP    only these, such as ^kubeadm/ or process/webhook
 ##   DURING=8m     start no fault after that long
 ##   REPAIRFLAGS=  more options of lab repairs, such as -again or -slow
+## With FAULTS or GENERATED, paste only the first repair, with and without a healthy record. Writes lab/results/first-repairs.md.
+##   FAULTS=DIR    the scripted faults in this directory (see lab/docs/measurements.md)
+##   GENERATED=40  that many breaking changes of SEED
+##   BEFORE=FILE   an older ktriage, graded on the same faults
 REPAIRFLAGS ?=
+FAULTS      ?=
+GENERATED   ?=
 .PHONY: repairs
 repairs: build
+ifneq ($(FAULTS)$(GENERATED),)
+	cd lab && $(GO) run ./cmd/lab repairs $(if $(FAULTS),-faults $(abspath $(FAULTS))) $(if $(GENERATED),-generated $(GENERATED) -seed $(SEED)) \
+		$(if $(BEFORE),-ktriage before=$(abspath $(BEFORE))) -ktriage $(CURDIR)/$(BIN) -run '$(RUN)' $(if $(DURING),-for $(DURING)) -o results/first-repairs.md $(REPAIRFLAGS)
+else
 	cd lab && $(GO) run ./cmd/lab build -kubernetes 1.34
 	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) run ./cmd/lab repairs -run '$(RUN)' $(if $(DURING),-for $(DURING)) $(REPAIRFLAGS) -o results/repairs.md
+endif
 
 ## Grade ktriage on seeded changes to real kubeadm clusters. Writes lab/results/generated-faults.md.
 ## A stopped run of the same binaries continues.

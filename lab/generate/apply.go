@@ -30,6 +30,9 @@ const (
 
 // apply makes the change, and returns once whatever has to read it has been stopped.
 func (b *Bench) apply(ctx context.Context, c Change) error {
+	if c.fault != nil {
+		return b.runFaultScripts(ctx, c.fault.Run, false)
+	}
 	for _, e := range c.Objects {
 		if err := b.setObject(ctx, e, e.After); err != nil {
 			return err
@@ -129,6 +132,9 @@ func runScript(ctx context.Context, m kubeadm.Machine, script string) error {
 // those with an exited container. Under a new kubelet they start without a back-off.
 func (c Change) undoScript(node string, all bool) string {
 	var s strings.Builder
+	if c.repaired {
+		s.WriteString("set +e\n")
+	}
 	hasKubelet := slices.Contains(c.services, kubelet) // that of k0s is its child
 	if hasKubelet {
 		s.WriteString("systemctl stop kubelet\n")

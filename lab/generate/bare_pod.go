@@ -50,7 +50,9 @@ func (p *prober) ensureBarePod(ctx context.Context) error {
 	if err := unlessGone(pods.Delete(ctx, barePodName, *metav1.NewDeleteOptions(0))); err != nil {
 		return err
 	}
-	if err := create(ctx, pods, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: barePodName}, Spec: barePodSpec()}); err != nil {
+	spec := barePodSpec()
+	spec.NodeName = p.lab.Nodes[0].Name
+	if err := create(ctx, pods, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: barePodName}, Spec: spec}); err != nil {
 		return err
 	}
 	return repeat(ctx, healthLimit, func() error {
@@ -72,9 +74,10 @@ func (p *prober) barePodLosses(ctx context.Context) ([]string, error) {
 	if p.bare == nil {
 		return nil, nil
 	}
-	running, noRuntime := p.lab.Nodes[0].Output(ctx, "crictl --timeout=20s ps --quiet --no-trunc")
+	// The cgroups of the processes name the running containers, also while containerd is down.
+	running, noProcesses := p.lab.Nodes[0].Output(ctx, "cat /proc/[0-9]*/cgroup 2>/dev/null | sort -u")
 	content, noNode := p.lab.Nodes[0].Output(ctx, fmt.Sprintf("[ ! -e %s ] || cat %[1]s", p.bare.file("work")))
-	if err := errors.Join(noRuntime, noNode); err != nil {
+	if err := errors.Join(noProcesses, noNode); err != nil {
 		return nil, fmt.Errorf("look for the bare pod: %w", err)
 	}
 	ctx, cancel := context.WithTimeout(ctx, attemptLimit)

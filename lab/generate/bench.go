@@ -27,6 +27,8 @@ type Bench struct {
 	Record string
 	// Keep leaves a healthy lab running, for the next run to use.
 	Keep bool
+	// Wait is how long a cluster has to heal after a repair.
+	Wait time.Duration
 	Log  io.Writer
 
 	lock      *os.File
@@ -37,6 +39,8 @@ type Bench struct {
 	// healthy is unset from a change until the probes pass again.
 	healthy  bool
 	subjects []*subject
+	// original has each node's configuration files as they were on the new cluster, in a series of repairs.
+	original map[string]map[string]NodeFile
 }
 
 // ownerFile marks a lab as the generator's. It holds the series' directory while the lab is idle and fit for that series.
@@ -78,6 +82,15 @@ func (b *Bench) Ready(ctx context.Context) ([]Change, error) {
 	}
 	if b.Run.ThroughFix {
 		return b.prepareEdits(ctx)
+	}
+	if b.Run.Repairs {
+		if err := b.saveConfiguration(ctx); err != nil {
+			return nil, err
+		}
+	}
+	if b.Run.Scripted != "" {
+		b.changes, b.healthy = b.Run.scriptedChanges(), true
+		return b.changes, nil
 	}
 	b.changes, b.healthy = Derive(b.inventory, b.Run.Seed), true
 	fmt.Fprintf(b.Log, "the cluster is healthy, and has %d changes of these kinds\n", len(b.Run.Seed.Order(b.changes, b.Run.Kinds)))

@@ -34,6 +34,8 @@ const (
 	Steering       Kind = "steering"
 	PodField       Kind = "pod-field"
 	Network        Kind = "network"
+	// Scripted is the kind of a [Fault], which is read from a file and not derived.
+	Scripted Kind = "scripted"
 )
 
 // Kinds lists the kinds in the order of the table.
@@ -73,6 +75,10 @@ type Label struct {
 	Kind  Kind   `json:"kind"`
 	Doc   string `json:"change"`
 	Names Names  `json:"names"`
+	// Digest is that of a scripted fault's file.
+	Digest string `json:"digest,omitempty"`
+	// External is set for a scripted fault that cannot be repaired from inside the cluster.
+	External bool `json:"external,omitempty"`
 }
 
 // A Change is one mistake, with what is needed to undo it.
@@ -95,6 +101,10 @@ type Change struct {
 
 	// services lists all systemd services of a node, in the order in which they start.
 	services []string
+	// fault is set for the kind Scripted. Its scripts take the place of the edits above.
+	fault *Fault
+	// repaired is set once a repair may have undone a part of the change, so that undoing that part again may fail.
+	repaired bool
 }
 
 // A NodeFile is a regular file on a node.

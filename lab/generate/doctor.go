@@ -45,7 +45,7 @@ func (b *Bench) installBuilds(ctx context.Context) error {
 		if err := errors.Join(os.MkdirAll(b.lab.Shared(s.ID), 0o755), os.WriteFile(b.lab.Shared(s.ID+"/ktriage"), s.binary, 0o755)); err != nil {
 			return err
 		}
-		if b.Run.ThroughFix {
+		if b.Run.ThroughFix || b.Run.Repairs {
 			b.subjects = append(b.subjects, s)
 			continue
 		}

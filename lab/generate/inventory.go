@@ -118,26 +118,34 @@ func readNode(ctx context.Context, m kubeadm.Machine, layout kubeadm.Layout) (No
 	}
 	n.setProcesses(processes, sockets)
 	paths = append(paths, n.kubeletConfig())
-	// The shell expands the patterns. Not every layout has every path.
+	var err error
+	if n.Files, err = readFiles(ctx, m, paths); err != nil {
+		return n, err
+	}
+	return n, n.parseManifests()
+}
+
+// readFiles reads the regular files at and below the paths, which may be shell patterns and need not exist.
+func readFiles(ctx context.Context, m kubeadm.Machine, paths []string) (map[string]NodeFile, error) {
 	archive, err := m.Command(ctx, "sh", "-c", "tar --create --absolute-names --hard-dereference --ignore-failed-read "+strings.Join(paths, " ")).Output()
 	if err != nil {
-		return n, fmt.Errorf("read %s on %s: %w", paths, m.Name, err)
+		return nil, fmt.Errorf("read %s on %s: %w", paths, m.Name, err)
 	}
-	n.Files = map[string]NodeFile{}
+	all := map[string]NodeFile{}
 	for files := tar.NewReader(strings.NewReader(string(archive))); ; {
 		header, err := files.Next()
 		if errors.Is(err, io.EOF) {
-			return n, n.parseManifests()
+			return all, nil
 		}
 		if err != nil {
-			return n, err
+			return nil, err
 		}
 		content, err := io.ReadAll(files)
 		if err != nil {
-			return n, err
+			return nil, err
 		}
 		if header.Typeflag == tar.TypeReg {
-			n.Files[header.Name] = NodeFile{string(content), fs.FileMode(header.Mode).Perm(), header.Uid, header.Gid, header.ModTime}
+			all[header.Name] = NodeFile{string(content), fs.FileMode(header.Mode).Perm(), header.Uid, header.Gid, header.ModTime}
 		}
 	}
 }

@@ -40,7 +40,7 @@ type prober struct {
 	user, root *kubernetes.Clientset
 	// These are from before any change.
 	token, webIP, apiIP, dnsIP string
-	// bare is set in a run through ktriage fix, until that pod is lost.
+	// bare is set in a series of edits or repairs, until that pod is lost.
 	bare *barePod
 }
 
@@ -175,9 +175,12 @@ func (p *prober) direct(m kubeadm.Machine, token string) (*kubernetes.Clientset,
 
 // The names of steps that others need.
 const (
-	stepRead         = "read"
-	stepDeployment   = "standing Deployment"
-	stepSomeInstance = "an instance of each component"
+	stepRead          = "read"
+	stepDeployment    = "standing Deployment"
+	stepNodes         = "nodes"
+	stepAddOns        = "add-on pods"
+	stepEveryInstance = "every instance"
+	stepSomeInstance  = "an instance of each component"
 )
 
 func stepService(m kubeadm.Machine) string { return "Service from " + m.Name }
@@ -202,9 +205,9 @@ func (p *prober) readingSteps() []step {
 			_, err := p.user.CoreV1().Namespaces().List(ctx, metav1.ListOptions{})
 			return err
 		}},
-		{name: "nodes", tests: []Function{StartPods}, needs: afterRead, run: p.nodesReady},
+		{name: stepNodes, tests: []Function{StartPods}, needs: afterRead, run: p.nodesReady},
 		{name: stepSomeInstance, needs: afterRead, run: func(ctx context.Context) error { return p.instancesReady(ctx, 1) }},
-		{name: "add-on pods", needs: afterRead, run: p.addOnsReady},
+		{name: stepAddOns, needs: afterRead, run: p.addOnsReady},
 		{name: stepDeployment, needs: afterRead, run: p.cartReady},
 	}
 	// A component that comes and goes may be down while ktriage runs, and up for the probes that follow.
@@ -214,7 +217,7 @@ func (p *prober) readingSteps() []step {
 		}})
 	}
 	if n := len(p.lab.Nodes); n > 1 {
-		steps = append(steps, step{name: "every instance", tests: []Function{Redundancy}, needs: []string{stepSomeInstance},
+		steps = append(steps, step{name: stepEveryInstance, tests: []Function{Redundancy}, needs: []string{stepSomeInstance},
 			run: func(ctx context.Context) error { return p.instancesReady(ctx, n) }})
 	}
 	for _, m := range p.lab.Nodes {

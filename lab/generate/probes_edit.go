@@ -6,24 +6,32 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// editSteps are the additional probes of a run through ktriage fix. Only such a run has a bare pod.
+const (
+	apiName = "kubernetes.default.svc"
+
+	stepDNSOverTCP   = "DNS over TCP"
+	stepRequestAsPod = "request to " + apiName
+	stepUnready      = "status of a pod that turns unready"
+	stepReady        = "status of a pod that turns ready"
+)
+
+// editSteps are the additional probes of a series of edits or repairs. Only those have a bare pod.
 func (p *prober) editSteps() []step {
 	if p.bare == nil {
 		return nil
 	}
-	const apiName, stepUnready = "kubernetes.default.svc", "status of a pod that turns unready"
 	node := p.lab.Nodes[0]
 	afterDNS := []string{stepName(node)}
 	return []step{
-		{name: "DNS over TCP", tests: []Function{DNS}, needs: afterDNS,
+		{name: stepDNSOverTCP, tests: []Function{DNS}, needs: afterDNS,
 			run: func(ctx context.Context) error {
 				return resolvesOver(ctx, "tcp", node, p.dnsIP, serviceName(web), p.webIP)
 			}},
-		{name: "request to " + apiName, tests: []Function{Services}, needs: afterDNS,
+		{name: stepRequestAsPod, tests: []Function{Services}, needs: afterDNS,
 			run: func(ctx context.Context) error { return p.requestAsPod(ctx, apiName) }},
 		{name: stepUnready, tests: []Function{StartPods}, needs: []string{stepWrite}, writes: true,
 			run: func(ctx context.Context) error { return p.reportsReadiness(ctx, false) }},
-		{name: "status of a pod that turns ready", tests: []Function{StartPods}, needs: []string{stepUnready}, writes: true,
+		{name: stepReady, tests: []Function{StartPods}, needs: []string{stepUnready}, writes: true,
 			run: func(ctx context.Context) error { return p.reportsReadiness(ctx, true) }},
 	}
 }

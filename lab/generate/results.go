@@ -46,11 +46,18 @@ type Series struct {
 	Chronic bool `json:"chronic,omitempty"`
 	// ThroughFix is set if ktriage fix makes the changes, and is graded in the place of doctor.
 	ThroughFix bool `json:"throughFix,omitempty"`
+	// Repairs is set if the first repair that doctor prints is pasted, and graded in the place of the diagnosis.
+	Repairs bool `json:"repairs,omitempty"`
+	// Scripted names the directory of scripted faults that take the place of the seed's changes.
+	Scripted string `json:"scripted,omitempty"`
 }
 
 // dir holds the series' results, reports and captures.
 func (s Series) dir(root string) string {
 	name := fmt.Sprintf("seed-%d-nodes-%d", s.Seed, s.Nodes)
+	if s.Scripted != "" {
+		name = fmt.Sprintf("%s-nodes-%d", fileName(s.Scripted), s.Nodes)
+	}
 	if s.Layout != kubeadm.Stacked {
 		name += "-" + s.Layout.String()
 	}
@@ -59,6 +66,9 @@ func (s Series) dir(root string) string {
 	}
 	if s.ThroughFix {
 		name += "-fix"
+	}
+	if s.Repairs {
+		name += "-repairs"
 	}
 	return filepath.Join(root, name)
 }
@@ -72,6 +82,8 @@ type Trial struct {
 	Answers   map[Mode]Answer `json:"answers"`
 	// Edit is set in a series that goes through ktriage fix.
 	Edit *EditResult `json:"edit,omitempty"`
+	// Repairs has a result for each of [repairModes] in a series of repairs, if the change is breaking.
+	Repairs map[Mode]Repair `json:"repairs,omitempty"`
 	// Seconds includes the recovery.
 	Seconds int `json:"seconds"`
 }

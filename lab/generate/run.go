@@ -34,6 +34,10 @@ type Run struct {
 	Until    time.Time
 	// Edits is the size of the sample in a series that goes through ktriage fix, which ignores Breaking. Zero means all.
 	Edits int
+	// Faults are those of a scripted series, which ignores Breaking. It leaves out those for another number of nodes.
+	Faults []Fault
+	// Again repeats the changes that Match selects, even if they have a result.
+	Again bool
 
 	mu      sync.Mutex
 	results []*Results
@@ -49,6 +53,7 @@ func (r *Run) All(ctx context.Context, clusters []Cluster) ([]*Results, error) {
 		if err != nil {
 			return nil, err
 		}
+		results.Trials = slices.DeleteFunc(results.Trials, r.outdated)
 		r.results = append(r.results, results)
 	}
 	if r.SkipHarmless {
@@ -88,6 +93,27 @@ func (r *Run) work(ctx context.Context, cluster Cluster) error {
 	return errors.Join(errs...)
 }
 
+func (r *Run) selects(id string) bool { return r.Match == nil || r.Match.MatchString(id) }
+
+// outdated reports whether a saved trial no longer counts. That of a scripted fault counts while its file is the same.
+func (r *Run) outdated(t Trial) bool {
+	sameFile := func(f Fault) bool { return f.ID == t.ID && f.digest == t.Digest }
+	return r.Again && r.selects(t.ID) || r.Scripted != "" && !slices.ContainsFunc(r.Faults, sameFile)
+}
+
+// saved returns the trial that a build already has of a change.
+func (r *Run) saved(build int, id string) (Trial, bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if i := r.results[build].index(id); i >= 0 {
+		return r.results[build].Trials[i], true
+	}
+	return Trial{}, false
+}
+
+// open reports whether this run has yet to start the change.
+func (r *Run) open(c Change) bool { return !r.taken[c.ID] && !r.done(c.ID) && r.selects(c.ID) }
+
 // done reports whether every build has a trial of the change.
 func (r *Run) done(id string) bool {
 	return !slices.ContainsFunc(r.results, func(results *Results) bool { return results.index(id) < 0 })
@@ -102,6 +128,9 @@ func (r *Run) over() bool {
 	if r.ThroughFix {
 		return !slices.ContainsFunc(r.Sample(), func(e Edit) bool { return !r.taken[e.ID()] && !r.done(e.ID()) })
 	}
+	if r.Scripted != "" {
+		return !slices.ContainsFunc(r.scriptedChanges(), r.open)
+	}
 	breaking := 0
 	for _, t := range r.results[0].Trials {
 		if t.Breaking() && r.done(t.ID) {
@@ -114,11 +143,11 @@ func (r *Run) over() bool {
 func (r *Run) take(changes []Change) (Change, bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if !r.ThroughFix { // a sample of edits has its own order
+	if !r.ThroughFix && r.Scripted == "" { // edits and scripted faults have their own order
 		changes = r.Seed.Order(changes, r.Kinds)
 	}
 	for _, c := range changes {
-		if !r.taken[c.ID] && !r.done(c.ID) && (r.Match == nil || r.Match.MatchString(c.ID)) {
+		if r.open(c) {
 			r.taken[c.ID] = true
 			return c, true
 		}

@@ -17,6 +17,9 @@ func (b *Bench) Try(ctx context.Context, c Change) ([]Trial, error) {
 	if b.Run.ThroughFix {
 		return b.tryEdit(ctx, c)
 	}
+	if b.Run.Repairs {
+		return b.tryRepairs(ctx, c)
+	}
 	start := time.Now()
 	b.healthy = false
 	if err := b.apply(ctx, c); err != nil {

@@ -84,19 +84,7 @@ func generateCommand(ctx context.Context, args []string) error {
 		return err
 	}
 
-	var clusters []generate.Cluster
-	var benches []*generate.Bench
-	for i := range *labs {
-		b := bench
-		if b.Dir, b.Log = kubeadm.DefaultDir(), labLog(i+1); *labs > 1 {
-			b.Dir = fmt.Sprint(b.Dir, "-", i+1)
-		}
-		clusters, benches = append(clusters, &b), append(benches, &b)
-	}
-	results, err := run.All(ctx, clusters)
-	for _, b := range benches {
-		err = errors.Join(err, b.Close(ctx))
-	}
+	results, err := onBenches(ctx, bench, labDirs(*labs))
 	table := generate.Markdown
 	if run.ThroughFix && len(results) > 0 {
 		table = func(results []*generate.Results) string { return results[0].EditTable() }
@@ -108,6 +96,34 @@ func generateCommand(ctx context.Context, args []string) error {
 		err = fmt.Errorf("no table: %s has no trials of this seed and binary", run.Dir)
 	}
 	return err
+}
+
+// labDirs returns the directories of that many kubeadm labs.
+func labDirs(labs int) []string {
+	if labs == 1 {
+		return []string{kubeadm.DefaultDir()}
+	}
+	var dirs []string
+	for i := range labs {
+		dirs = append(dirs, fmt.Sprint(kubeadm.DefaultDir(), "-", i+1))
+	}
+	return dirs
+}
+
+// onBenches continues the run of a bench on a copy of it in each directory.
+func onBenches(ctx context.Context, bench generate.Bench, dirs []string) ([]*generate.Results, error) {
+	var clusters []generate.Cluster
+	var benches []*generate.Bench
+	for i, dir := range dirs {
+		b := bench
+		b.Dir, b.Log = dir, labLog(i+1)
+		clusters, benches = append(clusters, &b), append(benches, &b)
+	}
+	results, err := bench.Run.All(ctx, clusters)
+	for _, b := range benches {
+		err = errors.Join(err, b.Close(ctx))
+	}
+	return results, err
 }
 
 func readBuilds(args []string) ([]generate.Build, error) {

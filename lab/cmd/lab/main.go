@@ -21,7 +21,7 @@ const usage = `usage: lab build [OPTION...] | up [OPTION...] | status | env | fa
   fault   inject a fault, or list all
   heal    undo the fault and wait until the lab is healthy (-keep: keep its logs and restart counts)
   matrix  try ktriage on all faults, each on a lab that is fit (matrix -h lists its options)
-  repairs run the repairs that ktriage prints for the faults of both labs (repairs -h lists its options)
+  repairs run the repairs that ktriage prints for the faults of both labs, or for scripted or generated ones (repairs -h lists its options)
   generate grade ktriage on seeded changes to kubeadm clusters (generate -h lists its options)
   slow     grade ktriage on seeded slow faults in a running kubeadm cluster of three nodes (slow -h lists its options)
   postmortems grade ktriage on public incidents in a kubeadm cluster (postmortems -h lists its options)

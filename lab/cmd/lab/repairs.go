@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -25,7 +26,7 @@ func repairsCommand(ctx context.Context, args []string) error {
 	run := repair.Run{Operator: repair.Operator{Log: os.Stdout}}
 	var match regexp.Regexp
 	flags := flag.NewFlagSet("repairs", flag.ContinueOnError)
-	flags.TextVar(&match, "run", regexp.MustCompile(""), "try only the cases, named LAB/FAULT, that this `regexp` matches")
+	flags.TextVar(&match, "run", regexp.MustCompile(""), "try only the faults that this `regexp` matches; those of the two labs are named LAB/FAULT")
 	flags.Func("live", "give the cases that this `regexp` matches a cluster even if their capture has no repair to run", func(s string) (err error) {
 		run.Live, err = regexp.Compile(s)
 		return err
@@ -34,23 +35,33 @@ func repairsCommand(ctx context.Context, args []string) error {
 	flags.StringVar(&run.Recordings, "recordings", "../internal/integration/testdata/recordings", "`directory` of the faults' captures")
 	flags.StringVar(&run.Captures, "captures", "", "save a capture of each fault in this `directory`")
 	flags.BoolVar(&run.Slow, "slow", false, "also inject the faults that need many minutes to show")
-	flags.DurationVar(&run.Wait, "wait", 3*time.Minute, "how long a cluster has to become healthy")
+	wait := flags.Duration("wait", 0, "how long a cluster has to become healthy (default 3m, or 2m with -faults or -generated)")
 	during := flags.Duration("for", 0, "start no fault after this long")
 	state := flags.String("state", "repairs.json", "`file` with the results so far")
 	again := flags.Bool("again", false, "also try the cases that have a result from this binary")
 	out := flags.String("o", "", "write the table to this Markdown `file`")
+	var first firstRepairs
+	first.addFlags(flags)
 	if err := flags.Parse(args); err != nil {
 		return fmt.Errorf("%w: %w", errUsage, err)
 	}
 	if flags.NArg() > 0 {
 		return fmt.Errorf("%w: unexpected argument %q", errUsage, flags.Arg(0))
 	}
-	if *labs < 1 {
+	if err := first.checkFlags(flags); err != nil {
+		return fmt.Errorf("%w: %w", errUsage, err)
+	}
+	if *labs < 0 || *labs == 0 && !first.selected() {
 		return fmt.Errorf("%w: -labs must be at least 1", errUsage)
 	}
 	if *during > 0 {
 		run.Until = time.Now().Add(*during)
 	}
+	if first.selected() {
+		first.match, first.until, first.again, first.wait = &match, run.Until, *again, cmp.Or(*wait, 2*time.Minute)
+		return first.run(ctx, *labs, *out)
+	}
+	run.Wait = cmp.Or(*wait, 3*time.Minute)
 	binary, err := os.ReadFile(os.Getenv(ktriageEnv))
 	if err != nil {
 		return fmt.Errorf("%s does not name the ktriage to try: %w", ktriageEnv, err)
@@ -105,8 +116,8 @@ func repairsCommand(ctx context.Context, args []string) error {
 			return done
 		})
 	}
-	first, second := todo(nodes.Cases()), todo(processes.Cases())
-	errs = append(errs, onKubeadm(ctx, run, first, *labs), run.All(ctx, slices.Values(second)), processes.Down(ctx))
+	onNodes, onProcesses := todo(nodes.Cases()), todo(processes.Cases())
+	errs = append(errs, onKubeadm(ctx, run, onNodes, *labs), run.All(ctx, slices.Values(onProcesses)), processes.Down(ctx))
 	if *out != "" {
 		errs = append(errs, os.WriteFile(*out, []byte(table.Markdown(all)), 0o644))
 	}

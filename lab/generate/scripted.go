@@ -1,0 +1,161 @@
+package generate
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"sigs.k8s.io/yaml"
+)
+
+// A Fault is a routine procedure that went wrong, as a YAML file describes it. docs/measurements.md has the format.
+type Fault struct {
+	// ID is the file's name without its extension.
+	ID        string `json:"-"`
+	Title     string `json:"title"`
+	Procedure string `json:"procedure"`
+	Source    string `json:"source"`
+	Nodes     int    `json:"nodes"`
+	// Repairable says whether it can be repaired from inside the cluster. It is a pointer because the file must say so.
+	Repairable *bool         `json:"repairable"`
+	Run        []FaultScript `json:"run"`
+	Undo       []FaultScript `json:"undo"`
+
+	digest string
+}
+
+// A FaultScript is a bash script for one machine, or for each node.
+type FaultScript struct {
+	Node   string `json:"node"`
+	Script string `json:"script"`
+}
+
+const (
+	eachNode = "all"
+	// scriptLimit ends a script that hangs.
+	scriptLimit = 5 * time.Minute
+)
+
+// ReadFaults reads the YAML files of a directory in the order of their names. It reports the mistakes of all files at once.
+func ReadFaults(dir string) ([]Fault, error) {
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return nil, err
+	}
+	var faults []Fault
+	var errs []error
+	for _, entry := range entries {
+		if ext := filepath.Ext(entry.Name()); ext != ".yaml" && ext != ".yml" {
+			continue
+		}
+		file := filepath.Join(dir, entry.Name())
+		f, err := readFault(file)
+		if err == nil && slices.ContainsFunc(faults, func(other Fault) bool { return other.ID == f.ID }) {
+			err = errors.New("another file has the same name")
+		}
+		if err != nil {
+			errs = append(errs, fmt.Errorf("%s: %w", file, err))
+		}
+		faults = append(faults, f)
+	}
+	if len(faults) == 0 {
+		return nil, fmt.Errorf("%s has no .yaml file", dir)
+	}
+	return faults, errors.Join(errs...)
+}
+
+func readFault(file string) (Fault, error) {
+	data, err := os.ReadFile(file)
+	if err != nil {
+		return Fault{}, err
+	}
+	f := Fault{ID: strings.TrimSuffix(filepath.Base(file), filepath.Ext(file)), digest: BuildID(data)}
+	if err := yaml.UnmarshalStrict(data, &f); err != nil {
+		return f, err
+	}
+	return f, f.validate()
+}
+
+func (f Fault) validate() error {
+	source, err := url.Parse(f.Source)
+	switch {
+	case strings.TrimSpace(f.Title) == "":
+		return errors.New("title is missing")
+	case strings.TrimSpace(f.Procedure) == "":
+		return errors.New("procedure is missing")
+	case err != nil || source.Host == "":
+		return errors.New("source must be a URL")
+	case f.Nodes != 1 && f.Nodes != 3:
+		return errors.New("nodes must be 1 or 3")
+	case f.Repairable == nil:
+		return errors.New("repairable must be true or false")
+	}
+	return errors.Join(f.validateScripts("run", f.Run), f.validateScripts("undo", f.Undo))
+}
+
+func (f Fault) validateScripts(field string, scripts []FaultScript) error {
+	if len(scripts) == 0 {
+		return fmt.Errorf("%s has no script", field)
+	}
+	machines := slices.Concat([]string{"cp-1", "cp-2", "cp-3"}[:f.Nodes], []string{eachNode, "workstation"})
+	for i, s := range scripts {
+		if !slices.Contains(machines, s.Node) {
+			return fmt.Errorf("item %d of %s: node must be one of %s", i+1, field, strings.Join(machines, ", "))
+		}
+		if strings.TrimSpace(s.Script) == "" {
+			return fmt.Errorf("item %d of %s: script is missing", i+1, field)
+		}
+		syntax := exec.Command("bash", "-n") // it only parses
+		syntax.Stdin = strings.NewReader(s.Script)
+		if out, err := syntax.CombinedOutput(); err != nil {
+			return fmt.Errorf("item %d of %s: %w: %s", i+1, field, err, bytes.TrimSpace(out))
+		}
+	}
+	return nil
+}
+
+// scriptedChanges returns the faults for the series' number of nodes.
+func (r *Run) scriptedChanges() []Change {
+	var changes []Change
+	for _, f := range r.Faults {
+		if f.Nodes == r.Nodes {
+			label := Label{ID: f.ID, Kind: Scripted, Doc: f.Title, Digest: f.digest, External: !*f.Repairable}
+			changes = append(changes, Change{Label: label, fault: &f, services: r.Layout.Services()})
+		}
+	}
+	return changes
+}
+
+// runFaultScripts runs the scripts one after another. A failed command ends them all, unless keepGoing is set.
+func (b *Bench) runFaultScripts(ctx context.Context, scripts []FaultScript, keepGoing bool) error {
+	option := "-e"
+	if keepGoing {
+		option = "+e"
+	}
+	var errs []error
+	for _, s := range scripts {
+		for _, m := range append(slices.Clone(b.lab.Nodes), b.lab.Workstation) {
+			if runsHere := s.Node == m.Name || s.Node == eachNode && m != b.lab.Workstation; !runsHere {
+				continue
+			}
+			cmd := m.Command(ctx, "timeout", "--kill-after=10", fmt.Sprint(scriptLimit.Seconds()), "bash", option)
+			cmd.Stdin = strings.NewReader("{\n" + s.Script + "\n} </dev/null")
+			// A process that the script leaves in the background keeps its output open.
+			if out, err := cmd.CombinedOutput(); err != nil && !errors.Is(err, exec.ErrWaitDelay) {
+				errs = append(errs, fmt.Errorf("the script on %s: %w: %s", m.Name, err, out))
+			}
+			if len(errs) > 0 && !keepGoing {
+				return errs[0]
+			}
+		}
+	}
+	return errors.Join(errs...)
+}
