@@ -18,6 +18,9 @@ func showUpgrade(s *layout.Screen, r *report.Report, verbose bool) {
 	if blockersShareEntry(r) {
 		s.Text(layout.Faint, "Each setting listed under a BLOCKER counts as one problem.")
 	}
+	if nodesShareEntry(r) {
+		s.Text(layout.Faint, anyNode+" stands for each node's name, and its entry counts once for each node.")
+	}
 	hops := r.Upgrade.Hops
 	if len(hops) > 1 {
 		s.Gap()
@@ -51,6 +54,16 @@ func blockersShareEntry(r *report.Report) bool {
 				return true
 			}
 			seen[sentences[0]] = true
+		}
+	}
+	return false
+}
+
+// nodesShareEntry reports whether the problems of several nodes are printed as one entry.
+func nodesShareEntry(r *report.Report) bool {
+	for _, group := range groupObstacles(r.Problems) {
+		if slices.ContainsFunc(listEntries(group), func(e entry) bool { return len(e.nodes) > 1 }) {
+			return true
 		}
 	}
 	return false

@@ -39,22 +39,19 @@ func sharesStep(a, b report.Problem) bool {
 
 // showObstacles adds the problems of a group, and then their steps. What they have in common is said once.
 func showObstacles(s *layout.Screen, group []report.Problem, verbose bool) {
-	label := "WARNING"
-	if group[0].Status == checks.Critical {
+	label, status := "WARNING", group[0].Status
+	if status == checks.Critical {
 		label = "BLOCKER"
 	}
-	var last string
-	for i, p := range group {
-		sentences, settings := describeObstacle(p)
-		switch {
-		case i == 0:
-			part.Entry(s, part.Tone(p.Status), label, sentences[0])
-		case sentences[0] != last || len(settings) == 0:
-			s.Hang(s.Paint(part.Tone(p.Status), label)+strings.Repeat(" ", layout.Margin-len(label)), layout.Plain, sentences[0])
+	for i, e := range listEntries(group) {
+		if i == 0 {
+			part.Entry(s, part.Tone(status), label, e.sentences[0])
+		} else {
+			s.Hang(s.Paint(part.Tone(status), label)+strings.Repeat(" ", layout.Margin-len(label)), layout.Plain, e.sentences[0])
 		}
-		last = sentences[0]
-		s.Row("", sentences[1:]...)
-		if more := len(settings) - mostSettings; more > 1 && !verbose {
+		s.Row("", e.sentences[1:]...)
+		settings := e.settings
+		if more := len(settings) - mostSettings; more > 1 && !verbose && status != checks.Critical {
 			settings = append(settings[:mostSettings], fmt.Sprintf("%d more, which -v lists", more))
 		}
 		for _, setting := range settings {

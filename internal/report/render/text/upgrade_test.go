@@ -1,9 +1,13 @@
 package text
 
 import (
+	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors"
 	stepadvice "github.com/ktriage/ktriage/internal/model/advice"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/ui/layout"
@@ -49,5 +53,68 @@ Fix       For the blockers in this group:
 `
 	if got := s.String(); got != want {
 		t.Errorf("got:\n%swant:\n%s", got, want)
+	}
+}
+
+func TestNodesWithTheSameSettingsShareAnEntry(t *testing.T) {
+	edit := func(status checks.Status, program, node, settings string) report.Problem {
+		return report.Problem{
+			Check: listsSettings, Status: status, Target: collectors.Target{Name: program + "/" + node},
+			Summary: "kubeadm resets " + program + " on " + node + ": " + settings,
+			Chosen:  []report.Remedy{{Risk: checks.Safe, Parts: &stepadvice.Parts{Action: "patch it"}}},
+		}
+	}
+	for _, tc := range []struct {
+		name     string
+		problems []report.Problem
+		want     string
+	}{
+		{
+			"blockers that differ only in the node's name are one entry, and none is left out",
+			[]report.Problem{
+				edit(checks.Critical, "etcd", "m2", "--a is /m2/a, --b is /m2/b, --c is /m2/c, --d is /m2/d"),
+				edit(checks.Critical, "etcd", "m2", "--e is /m2/e"),
+				edit(checks.Critical, "etcd", "m1", "--a is /m1/a, --b is /m1/b, --c is /m1/c, --d is /m1/d"),
+				edit(checks.Critical, "etcd", "m1", "--e is /m1/e"),
+			},
+			`BLOCKER   kubeadm resets etcd on m1 and m2:
+          - --a is /<node>/a
+          - --b is /<node>/b
+          - --c is /<node>/c
+          - --d is /<node>/d
+          - --e is /<node>/e
+`,
+		},
+		{
+			"a node with another value, and another component, keep their own entries",
+			[]report.Problem{
+				edit(checks.Warning, "kubelet", "w1", "--cert is w1.crt, --v is 2"),
+				edit(checks.Warning, "kubelet", "w2", "--cert is w2.crt, --v is 4"),
+				edit(checks.Warning, "etcd", "w4", "--cert is w4.crt, --v is 2"),
+				edit(checks.Warning, "kubelet", "w3", "--cert is w3.crt, --v is 2"),
+			},
+			`WARNING   kubeadm resets kubelet on w1 and w3:
+          - --cert is <node>.crt
+          - --v is 2
+WARNING   kubeadm resets kubelet on w2:
+          - --cert is w2.crt
+          - --v is 4
+WARNING   kubeadm resets etcd on w4:
+          - --cert is w4.crt
+          - --v is 2
+`,
+		},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			var s layout.Screen
+			showObstacles(&s, tc.problems, false)
+			got, _, _ := strings.Cut(s.String(), "Fix ")
+			if diff := cmp.Diff(tc.want, got); diff != "" {
+				t.Errorf("entries (-want +got):\n%s", diff)
+			}
+			if !nodesShareEntry(&report.Report{Problems: tc.problems}) {
+				t.Errorf("the report would not explain %s", anyNode)
+			}
+		})
 	}
 }
