@@ -112,7 +112,11 @@ func (f *sourceFlags) addPrometheus(fs *pflag.FlagSet) {
 // read.
 func (f *sourceFlags) addLogs(fs *pflag.FlagSet, usually bool) {
 	d := logs.Default()
-	fs.BoolVar(&f.Logs, "logs", usually, "read the control-plane pods' logs, including previous containers")
+	usage := "read the control-plane pods' logs, including previous containers"
+	if !usually {
+		usage += "; by default, only those that may explain a problem"
+	}
+	fs.BoolVar(&f.Logs, "logs", usually, usage)
 	fs.IntVar(&f.LogLines, "log-lines", d.Lines, "maximum lines per log")
 	fs.DurationVar(&f.LogSince, "log-since", time.Duration(d.SinceSeconds)*time.Second, "maximum age of log lines")
 }

@@ -71,29 +71,29 @@ func (p *pass) functions(blocking []checks.Finding) {
 	var unexercised, idle []string
 	assumedDNS, _ := one(p, functions.ProviderDNS)
 	for _, f := range diagnose.Functions(p.Findings) {
-		status, verb := checks.Warning, "is impaired"
+		status, trouble := checks.Warning, "a problem"
 		if f.State == function.Fails || len(f.Nodes) > 0 && f.Nodes[0].State == function.Fails {
-			status, verb = checks.Critical, "fails"
+			status, trouble = checks.Critical, "an outage"
 		}
 		reported := len(f.Evidence) > 0 && slices.ContainsFunc(blocking, func(x checks.Finding) bool {
 			return x.Check == f.Evidence[0].Check && x.Target.Is(f.Evidence[0].Target)
 		})
 		if f.State.Bad() && !reported {
-			p.add(status, now, string(f.Name), "the function %q %s; %s", f.Name.Label(), verb, f.Summary).first(seeDiagnosis)
+			p.add(status, now, string(f.Name), "%s affects %s; %s", trouble, f.Name.Noun(), f.Summary).first(seeDiagnosis)
 		}
 		if f.State != function.Unknown || f.Name == function.Redundancy {
 			continue
 		}
 		switch why := p.runByProvider(f.Name); {
 		case why != "":
-			p.skipPart(string(f.Name), "the function %q is not checked: %s", f.Name.Label(), why)
+			p.skipPart(string(f.Name), "ktriage does not check %s: %s", f.Name.Noun(), why)
 		case f.Name == function.DNS && assumedDNS != "": // a broken kube-dns looks the same
 			p.add(checks.Warning, now, string(f.Name), "cluster DNS could not be tested; %s, but nothing confirms that the provider runs it", assumedDNS).
 				first(checks.Remedy{Title: "resolve kubernetes.default in a pod of the cluster", Risk: checks.ReadOnly})
 		case slices.Contains(needWork, f.Name):
-			idle = append(idle, f.Name.Label())
+			idle = append(idle, f.Name.Noun())
 		default:
-			unexercised = append(unexercised, f.Name.Label())
+			unexercised = append(unexercised, f.Name.Noun())
 		}
 	}
 	where := "on a control-plane node"
@@ -103,7 +103,7 @@ func (p *pass) functions(blocking []checks.Finding) {
 	if len(unexercised) > 0 {
 		unexercised = append(unexercised, idle...)
 	} else if len(idle) > 0 { // as on any quiet cluster; their components were checked
-		p.add(checks.Warning, now, "functions", "the cluster was idle, so ktriage could not test these functions: %s", phrase.And(idle)).
+		p.add(checks.Warning, now, "functions", "the cluster was idle, so ktriage could not test %s", phrase.And(idle)).
 			first(checks.Remedy{Title: "repeat this check " + where + ", with --probe", Risk: checks.Safe})
 	}
 	if len(unexercised) > 0 {

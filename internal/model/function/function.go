@@ -65,6 +65,23 @@ var labels = map[Function]string{StartPods: "start pods", Services: "Services", 
 // Label returns the function's name in a sentence.
 func (f Function) Label() string { return cmp.Or(labels[f], string(f)) }
 
+var nouns = map[Function]string{
+	Read:          "API reads",
+	Write:         "API writes",
+	Authenticate:  "authentication",
+	Admit:         "admission",
+	Schedule:      "scheduling",
+	Reconcile:     "controllers",
+	StartPods:     "pod startup",
+	Services:      "Services",
+	DNS:           "DNS",
+	ReachKubelets: "pod logs",
+	Redundancy:    "redundancy",
+}
+
+// Noun returns what an operator calls the work of the function, such as "scheduling".
+func (f Function) Noun() string { return cmp.Or(nouns[f], string(f)) }
+
 // A State says how well a function works. Its value is its name in reports and metrics.
 type State string
 

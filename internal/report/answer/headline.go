@@ -17,30 +17,27 @@ import (
 
 // A wording says what users notice of a function.
 type wording struct {
-	name, fails, impaired string
+	fails, impaired string
 	// place is the preposition for the nodes on which it is bad. Without one, they do not matter to users.
 	place string
 }
 
 // requests stands for reads and writes that are in the same state.
-var requests = wording{"", "the Kubernetes API is unavailable", "some API requests are slow or fail", "through"}
+var requests = wording{"the Kubernetes API is unavailable", "some API requests are slow or fail", "through"}
 
 var wordings = map[function.Function]wording{
-	function.Read:          {"API reads", "API reads fail", "some API reads are slow or fail", "through"},
-	function.Write:         {"API writes", "the cluster accepts no changes", "some API writes are slow or fail", "through"},
-	function.Authenticate:  {"authentication", "the API server rejects valid credentials", "some clients cannot authenticate", "through"},
-	function.Admit:         {"admission", "an admission webhook or policy blocks changes", "some changes are delayed or rejected at admission", ""},
-	function.Schedule:      {"scheduling", "new pods are not scheduled", "some pods are scheduled late or not at all", ""},
-	function.Reconcile:     {"controllers", "controllers do not act on changes", "some controllers are late or stuck", ""},
-	function.StartPods:     {"pod startup", "new pods do not start", "some new pods do not start", "on"},
-	function.Services:      {"Services", "Services are unreachable or not updated", "some Services are unreachable or not updated", "on"},
-	function.DNS:           {"DNS", "cluster DNS lookups fail", "some cluster DNS lookups fail", "on"},
-	function.ReachKubelets: {"pod logs", "kubectl logs and exec fail", "kubectl logs and exec fail for at least some pods", "on"},
-	function.Redundancy:    {"redundancy", "the control plane has lost its redundancy", "the control plane has less redundancy than it should", ""},
+	function.Read:          {"API reads fail", "some API reads are slow or fail", "through"},
+	function.Write:         {"the cluster accepts no changes", "some API writes are slow or fail", "through"},
+	function.Authenticate:  {"the API server rejects valid credentials", "some clients cannot authenticate", "through"},
+	function.Admit:         {"an admission webhook or policy blocks changes", "some changes are delayed or rejected at admission", ""},
+	function.Schedule:      {"new pods are not scheduled", "some pods are scheduled late or not at all", ""},
+	function.Reconcile:     {"controllers do not act on changes", "some controllers are late or stuck", ""},
+	function.StartPods:     {"new pods do not start", "some new pods do not start", "on"},
+	function.Services:      {"Services are unreachable or not updated", "some Services are unreachable or not updated", "on"},
+	function.DNS:           {"cluster DNS lookups fail", "some cluster DNS lookups fail", "on"},
+	function.ReachKubelets: {"kubectl logs and exec fail", "kubectl logs and exec fail for at least some pods", "on"},
+	function.Redundancy:    {"the control plane has lost its redundancy", "the control plane has less redundancy than it should", ""},
 }
-
-// Name returns what a function is called in a report.
-func Name(f function.Function) string { return cmp.Or(wordings[f].name, string(f)) }
 
 // timedFunctions are those whose delay a budget measures.
 var timedFunctions = map[budget.Work]function.Function{budget.Write: function.Write, budget.Read: function.Read, budget.Schedule: function.Schedule}

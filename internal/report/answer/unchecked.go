@@ -118,7 +118,7 @@ func (w writer) untested() {
 			w.say(Note, wordings[f.Name].describe(f))
 		case f.State == function.Works:
 		case f.Name != function.Redundancy:
-			idle = append(idle, cmp.Or(activities[f.Name], Name(f.Name)))
+			idle = append(idle, cmp.Or(activities[f.Name], f.Name.Noun()))
 		case members.Known != 1:
 			w.say(Untested, "This run could not tell whether the control plane survives the loss of a node")
 		}

@@ -25,7 +25,7 @@ func functions(s *layout.Screen, all []function.Status, depth answer.Depth) {
 			}
 		}
 		state := layout.Cell{Text: string(f.State), Tone: part.Tone(report.StatusOfFunction(f.State))}
-		table.Rows = append(table.Rows, []layout.Cell{{Text: answer.Name(f.Name)}, state, {Text: note}})
+		table.Rows = append(table.Rows, []layout.Cell{{Text: f.Name.Noun()}, state, {Text: note}})
 	}
 	s.Gap()
 	s.Table(table)
