@@ -51,6 +51,8 @@ func planNoSpace(p *planner) error {
 	if err := p.defragment(p.up(), "the compaction can make it smaller still"); err != nil {
 		return err
 	}
+	p.note("if a database still fills %s of its quota after the defragmentation, the alarm stays on: "+
+		"then delete objects or raise the quota, and repeat this recipe", checks.Percent(roomShare))
 	ctl, probe := p.etcdctl(p.State.Leader), etcd.UpkeepPrefix+"probe"
 	who := append([]string{}, raised...)
 	for _, m := range p.State.Members {

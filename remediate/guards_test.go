@@ -531,6 +531,9 @@ func TestNoSpacePlan(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q\nwant %q", got, want)
 	}
+	if notes := strings.Join(p.Notes, "\n"); !strings.Contains(notes, "still fills 90% of its quota") {
+		t.Errorf("the plan does not say that the alarm may stay on: %q", notes)
+	}
 	change[status3] = status(3, map[string]string{"errors": `["memberID:1 alarm:NOSPACE ","memberID:3 alarm:CORRUPT "]`})
 	if _, err := make3(t, &NoSpace, Options{File: "/x/y.db"}, change); err == nil || !strings.Contains(err.Error(), "CORRUPT is raised") {
 		t.Errorf("CORRUPT beside NOSPACE: got %v", err)
