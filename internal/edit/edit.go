@@ -117,6 +117,8 @@ func (o Op) Operands() int {
 		return 0
 	case SetFlag, RenameFlag, SetGate, SetLimit, Set, Append, Restore, Remount:
 		return 2
+	case RenamePlugin, SetPlugin, SetInFile:
+		return 2
 	}
 	return 1
 }

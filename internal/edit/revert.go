@@ -95,4 +95,4 @@ func hasFlags(changes []Change) bool {
 }
 
 // revertOnly lists the operations that only ktriage fix revert makes.
-var revertOnly = []Op{Restore, Unset, Unmount, Remount}
+var revertOnly = slices.Concat([]Op{Restore, Unset, Unmount, Remount}, objectOps)
