@@ -41,8 +41,15 @@
 //     refuses the canary's probes.
 //   - No exercise passed through the edited pods, as with a node-local DNS cache.
 //   - It changes a ConfigMap, Secret, ServiceAccount or RBAC object, because the pods are not restarted. Mounted content is
-//     exercised for 140 seconds, so that a failure after a reload is still rolled back.
+//     exercised for 140 seconds, so that a failure after a reload is still rolled back. A revert can restart the pods. It is
+//     then verified if an exercise passes that did not pass before.
 //   - It changes a DNS server's dnsPolicy, dnsConfig or volumes, or anything but the selector of its Service.
+//
+// # Reverts
+//
+// ktriage fix revert has further operations. It can create a deleted object again, which an undo deletes. It can give a
+// workload the pod template of an earlier revision, and change single settings of a file in a ConfigMap. It can also restart
+// the workload that reads the object. An undo restarts that workload again.
 //
 // # Undo
 //
@@ -76,6 +83,8 @@
 //   - The deletion of an object that a saved copy cannot recreate. Only admission, APF and RBAC objects, APIServices,
 //     ConfigMaps, quotas, LimitRanges, NetworkPolicies, PDBs, HPAs and PriorityClasses are deleted, and only without
 //     finalizers or dependents. The first 500 objects of each resource are searched for dependents.
+//   - The creation of anything but such configuration, a ServiceAccount or a Service of type ClusterIP.
+//   - A revert that data may depend on, or that holds a redacted value.
 //   - The deletion of a ConfigMap that kube-proxy, DNS or a network plugin needs to start.
 //   - An edit of ownerReferences, or of an object that is being deleted.
 //   - An edit that deletes a StatefulSet's claims, unbinds or reclaims a PersistentVolume, or releases a Service's load

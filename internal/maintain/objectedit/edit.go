@@ -56,6 +56,8 @@ type object struct {
 	Path   string   `json:"path"`
 	Before document `json:"before"`
 	After  document `json:"after"`
+	// Restart is set for a workload that is only restarted, so that its pods read the object before it.
+	Restart bool `json:"restart,omitempty"`
 
 	// Until the first write: what was read, and what is sent.
 	written bool
@@ -76,6 +78,9 @@ func (x *object) either() document {
 	}
 	return x.Before
 }
+
+// last returns the object that is written last. If the edit changes or restarts a workload, it is that workload.
+func (r *record) last() *object { return r.Objects[len(r.Objects)-1] }
 
 func (x *object) ends(d txn.Direction) (from, to document) {
 	if d == txn.Back {
@@ -195,14 +200,14 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 				}
 			}
 		}
-		for _, note := range []string{localDataNote(now, next), x.migrationNote(d), x.undoLimit()} {
-			if note != "" {
-				p.Notes = append(p.Notes, note)
-			}
+		notes := []string{localDataNote(now, next)}
+		if !x.Restart {
+			notes = append(notes, x.migrationNote(d), x.undoLimit())
 		}
-		if note := edit.OwnerOf(meta(now)).Note(); note != "" && d == txn.Forward {
-			p.Notes = append(p.Notes, note)
+		if !x.Restart && d == txn.Forward {
+			notes = append(notes, edit.OwnerOf(meta(now)).Note())
 		}
+		p.Notes = append(p.Notes, slices.DeleteFunc(notes, func(note string) bool { return note == "" })...)
 	}
 	notes, err := e.planExercises(ctx, d)
 	if err != nil {
@@ -240,8 +245,10 @@ func (e *Edit) Write(ctx context.Context, d txn.Direction) error {
 		e.expected = e.observe(ctx, objects[0], false).working(e.Worked)
 	}
 	if d == txn.Back {
-		slices.Reverse(objects)
-		now, _ := e.get(ctx, objects[0].Path) // put reports the error
+		if !e.last().Restart { // in both directions, the new pods must find the content in place
+			slices.Reverse(objects)
+		}
+		now, _ := e.get(ctx, e.last().Path) // put reports the error
 		if w := workloadOf(now); w != nil {
 			if e.finished { // its pods may hold data by now, so none is deleted
 				e.floor = min(e.floor, w.available())
@@ -252,7 +259,7 @@ func (e *Edit) Write(ctx context.Context, d txn.Direction) error {
 	}
 	e.rememberPods(ctx, d)
 	if e.inventory == nil {
-		e.inventory = e.takeInventory(ctx, objects[0].either())
+		e.inventory = e.takeInventory(ctx, e.last().either())
 	}
 	for i, x := range objects {
 		result, err := e.put(ctx, x, d, strict)

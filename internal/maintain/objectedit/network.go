@@ -98,7 +98,7 @@ func (e *Edit) planExercises(ctx context.Context, d txn.Direction) (notes []stri
 // reload plugin of CoreDNS looks within 45s.
 func (e *Edit) reloadDelay() time.Duration {
 	mounts := func(p provider) bool { return p.useOf(e.Objects[0].either()).mounts }
-	if e.network != nil && slices.ContainsFunc(e.network.providers, mounts) {
+	if e.network != nil && !e.last().Restart && slices.ContainsFunc(e.network.providers, mounts) {
 		return 14 * settle
 	}
 	return 0
@@ -184,7 +184,7 @@ func (e *Edit) affectedNode(ctx context.Context, p progress) string {
 
 // daemonNodes returns the nodes that have a ready pod of the edited DaemonSet, and those on which that pod is new.
 func (e *Edit) daemonNodes(ctx context.Context) (ready, updated []string) {
-	w := workloadOf(e.Objects[0].Before)
+	w := workloadOf(e.last().Before)
 	if w == nil || w.Kind != "DaemonSet" {
 		return nil, nil
 	}
@@ -222,6 +222,16 @@ func (e *Edit) unproven(d txn.Direction) (reasons []string) {
 		told = append(told, step.Detail)
 	}
 	return reasons
+}
+
+// hasHealed reports whether the last trial passed an exercise that did not pass before the edit.
+func (e *Edit) hasHealed() bool {
+	for _, x := range exercises {
+		if e.network != nil && e.network.last.passed(x.stage) && !slices.Contains(e.Passed, x.stage) {
+			return true
+		}
+	}
+	return false
 }
 
 // involves reports whether the last trial depended on one of the edited provider's pods.

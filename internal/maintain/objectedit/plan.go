@@ -62,6 +62,13 @@ func (c *Cluster) Plan(ctx context.Context, o *edit.Object) (*Edit, error) {
 			return nil, usererr.Usagef("%q is not a valid name", name)
 		}
 	}
+	if err := checkRevert(o); err != nil {
+		return nil, err
+	}
+	changes, restarted := cutRestart(o.Changes)
+	if len(changes) == 0 {
+		return nil, txn.ErrNoChange
+	}
 	r, err := c.resolve(ctx, o.Resource)
 	if err != nil {
 		return nil, err
@@ -74,36 +81,55 @@ func (c *Cluster) Plan(ctx context.Context, o *edit.Object) (*Edit, error) {
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("read %s: %w", label, err)
-	case now == nil:
+	case now != nil && changes[0].Op == edit.Create:
+		return nil, fmt.Errorf("%s exists: %w", label, txn.ErrChanged)
+	case now == nil && changes[0].Op != edit.Create:
 		return nil, fmt.Errorf("%s does not exist", label)
 	case meta(now).GetDeletionTimestamp() != nil:
 		return nil, fmt.Errorf("%s is being deleted, so an edit could not be undone", label)
 	}
 	x.Before, x.uid = bare(now), meta(now).GetUID()
 	var note string
-	if o.Changes[0].Op == edit.Delete {
+	switch changes[0].Op {
+	case edit.Delete:
 		note, err = c.checkDeletion(ctx, r, now)
-	} else {
-		err = c.change(ctx, x, o.Changes)
+	case edit.Create:
+		err = c.create(ctx, r, x, changes[0].Name)
+	default:
+		err = c.change(ctx, x, changes, o.Revert != nil)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", label, err)
 	}
-	return c.newEdit(label, note, x), nil
+	if restarted == "" {
+		return c.newEdit(label, note, x), nil
+	}
+	restart, err := c.planRestart(ctx, o.Namespace, restarted)
+	if err != nil {
+		return nil, fmt.Errorf("restart %s: %w", restarted, err)
+	}
+	return c.newEdit(label, note, x, restart), nil
 }
 
-// change fills in what is to be sent, and what the API server makes of it.
-func (c *Cluster) change(ctx context.Context, x *object, changes []edit.Change) error {
+// change fills in what is to be sent, and what the API server makes of it. Each change must have an effect, except in a
+// revert: some of its settings may have the good value already.
+func (c *Cluster) change(ctx context.Context, x *object, changes []edit.Change, isRevert bool) error {
 	var doc any = x.Before
+	var ofFields []edit.Change
 	for _, ch := range changes {
-		next, err := ch.Apply(doc)
-		if err != nil {
+		next, err := c.apply(ctx, x, ch, doc)
+		switch {
+		case err != nil:
 			return err
-		}
-		if equal(next, doc) {
+		case equal(next, doc) && !isRevert:
 			return fmt.Errorf("--%s %s: %w", ch.Op, ch.Name, txn.ErrNoChange)
+		case !equal(next, doc) && slices.Contains([]edit.Op{edit.Set, edit.Remove, edit.Append}, ch.Op):
+			ofFields = append(ofFields, ch)
 		}
 		doc = next
+	}
+	if equal(doc, x.Before) {
+		return txn.ErrNoChange
 	}
 	raw, err := json.Marshal(doc) // YAML has values, such as .inf, that JSON lacks
 	if err == nil {
@@ -118,7 +144,7 @@ func (c *Cluster) change(ctx context.Context, x *object, changes []edit.Change) 
 	if loss := lossFrom(x.Before, x.After); loss != "" {
 		return fmt.Errorf("this edit %s, which cannot be undone; use kubectl if that is intended", loss)
 	}
-	for _, ch := range changes {
+	for _, ch := range ofFields {
 		p, _ := field.Parse(ch.Name) // Apply has parsed it
 		before, _ := p.Get(x.Before)
 		after, _ := p.Get(x.After)

@@ -22,7 +22,13 @@ func (e *Edit) notExercised(p progress, seen signs) string {
 		user := e.network.providers[0]
 		return fmt.Sprintf("ktriage has not restarted the pods of %s %s, so the change may show only when they next start", user.Kind, user.Metadata.Name)
 	}
-	if x.Before == nil || x.After == nil {
+	if e.last().Restart && p.complete && p.ready > 0 {
+		// The exercises do not use every setting of a file. One that passes only now shows that the change has worked.
+		if doubt := e.doubtAboutPods(p); doubt != "" || e.hasHealed() {
+			return doubt
+		}
+	}
+	if x.Before == nil || x.After == nil || e.last().Restart {
 		return prefix + "this " + m.GetKind()
 	}
 	var exercised []string
