@@ -90,7 +90,7 @@ var listed = &collectors.Fact[Setup]{
 var Objects = &collectors.Fact[Setup]{
 	ID:      "healthy.objects",
 	Doc:     "the settings of the objects that steer the control plane, of the add-ons in kube-system, and of the default roles and bindings",
-	Needs:   []collectors.Any{listed, defaults.Names, defaults.Addons, defaults.Policy, defaults.RBAC},
+	Needs:   []collectors.Any{listed, defaults.Names, defaults.Addons, defaults.Configs, defaults.Policy, defaults.RBAC},
 	Targets: collectors.Single(cluster.Self),
 	Derive: func(snap *collectors.Snapshot, _ collectors.Target) (Setup, error) {
 		s, gap := listed.One(snap)
@@ -99,7 +99,7 @@ var Objects = &collectors.Fact[Setup]{
 		}
 		s.Kinds, s.Parts = slices.Clone(s.Kinds), slices.Clone(s.Parts)
 		if addons, gap := defaults.Addons.One(snap); gap == nil {
-			s.addAddons(addons)
+			s.addAddons(snap, addons)
 		}
 		names, _ := defaults.Names.One(snap) // which tell whether kubeadm's roles are among the defaults
 		if rbac, gap := defaults.RBAC.One(snap); gap == nil && names.Gap("ConfigMap", "ServiceAccount") == nil {
@@ -114,6 +114,7 @@ var Objects = &collectors.Fact[Setup]{
 				}
 			}
 		}
+		s.limitObjects()
 		return s, nil
 	},
 }
@@ -124,9 +125,9 @@ func (s *Setup) add(p Part) {
 	}
 }
 
-// addAddons adds what kube-system has. Of a ConfigMap only the time of its last write is known. That counts if a workload
+// addAddons adds what kube-system has. Of most ConfigMaps only the time of the last write is known. That counts if a workload
 // or kubeadm reads it: others hold a status, and are written all the time.
-func (s *Setup) addAddons(have defaults.Objects) {
+func (s *Setup) addAddons(snap *collectors.Snapshot, have defaults.Objects) {
 	mounted := map[string]bool{"kubeadm-config": true, "kubelet-config": true}
 	for _, r := range have.Refs("Deployment", "DaemonSet") {
 		var volumes []corev1.Volume
@@ -151,6 +152,9 @@ func (s *Setup) addAddons(have defaults.Objects) {
 			p := partOf(kind, have.Get(r))
 			if kind == "ConfigMap" && mounted[r.Name] {
 				p.Values[Revision] = have.Get(r).GetResourceVersion()
+				if c, gap := defaults.Configs.Of(snap, collectors.Target{Component: collectors.Cluster, Name: r.Name}); gap == nil {
+					p.Object = configMapJSON(have.Get(r), c.Files)
+				}
 			}
 			s.add(p)
 		}
@@ -163,18 +167,22 @@ type History struct {
 	Changes []Change
 	// Kinds were compared.
 	Kinds []string
+
+	now    Setup
+	addons defaults.Objects
 }
 
 // Since compares the objects with the record.
 var Since = &collectors.Fact[History]{
 	ID:      "healthy.changes",
 	Doc:     "how the objects that steer the control plane have changed since the last healthy run",
-	Needs:   []collectors.Any{Given, Objects},
+	Needs:   []collectors.Any{Given, Objects, defaults.Addons},
 	Targets: collectors.Single(cluster.Self),
 	Derive: func(s *collectors.Snapshot, _ collectors.Target) (h History, _ error) {
 		now, _ := Objects.One(s)
 		if given, _ := Given.One(s); given != nil && !given.IsOfAnotherCluster(now) {
-			h.Record = given
+			h.Record, h.now = given, now
+			h.addons, _ = defaults.Addons.One(s) // without them, no ConfigMap is compared
 			h.Changes = h.Record.Compare(now)
 			h.Kinds = slices.DeleteFunc(slices.Clone(now.Kinds), func(k string) bool { return !slices.Contains(h.Record.Setup.Kinds, k) })
 		}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/parse/allowlist"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
@@ -65,17 +66,19 @@ func partOf(kind string, o objects.Object) Part {
 	if n := o.GetGeneration(); n > 0 {
 		p.Values[Revision] = fmt.Sprint(n)
 	}
+	p.Object, p.Owner = restorableJSON(kind, o), Owner(edit.OwnerOf(o))
+	clearUncompared(o)
 	switch o := o.(type) {
 	case *corev1.Node:
 		info := o.Status.NodeInfo
 		p.set("", map[string]any{kubeletVersion: info.KubeletVersion, "containerRuntimeVersion": info.ContainerRuntimeVersion, "osImage": info.OSImage})
-		p.set("spec.unschedulable", o.Spec.Unschedulable)
+		p.set(unschedulable, o.Spec.Unschedulable)
 		p.set(taints, operatorTaints(o))
 		if n, ok := o.Status.Allocatable[corev1.ResourcePods]; ok {
 			p.set(allocatablePods, n.String())
 		}
 		for label := range o.Labels {
-			if strings.HasPrefix(label, "node-role.kubernetes.io/") {
+			if strings.HasPrefix(label, roleLabel) {
 				p.set("label "+label, "set")
 			}
 		}
@@ -84,7 +87,7 @@ func partOf(kind string, o objects.Object) Part {
 		p.set("", map[string]any{"rules": digest(o.Rules), "subjects": digest(o.Subjects), "roleRef": o.RoleRef.Name})
 		return p
 	case *storagev1.StorageClass:
-		p.set("is-default-class", o.Annotations["storageclass.kubernetes.io/is-default-class"])
+		p.set(defaultClass, o.Annotations[defaultClassAnnotation])
 	}
 	var fields map[string]any
 	if b, err := json.Marshal(o); err == nil && json.Unmarshal(b, &fields) == nil {
@@ -100,6 +103,13 @@ func partOf(kind string, o objects.Object) Part {
 const (
 	taints          = "spec.taints"
 	allocatablePods = "status.allocatable.pods"
+)
+
+const (
+	unschedulable          = "spec.unschedulable"
+	roleLabel              = "node-role.kubernetes.io/"
+	defaultClass           = "is-default-class"
+	defaultClassAnnotation = "storageclass.kubernetes.io/" + defaultClass
 )
 
 // operatorTaints lists the taints that keep pods off a node and that no controller manages.

@@ -9,6 +9,10 @@
 // digests of the default roles and bindings; rates and latencies; and the problems. It is redacted like a capture, and
 // leaves out a kind with over 250 objects.
 //
+// It also has up to 128 KiB of objects as JSON, so that a change can be taken back: see [History.Revert]. These are the
+// admission, flow control and quota objects, APIServices, PriorityClasses, the nodes' role labels, the Services of
+// kube-system, and the files of kubeadm's CoreDNS and kube-proxy.
+//
 // # What enters the record
 //
 // Only what both runs saw is compared, so a node's files are recorded only by a run that reads them. Later runs carry them

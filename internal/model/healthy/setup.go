@@ -3,6 +3,8 @@ package healthy
 import (
 	"slices"
 	"time"
+
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 // A Setup is how a run found the cluster to be set up.
@@ -23,6 +25,11 @@ type Part struct {
 	Aspect string `json:"aspect,omitempty"`
 	// Values are redacted. A long one is replaced by its digest.
 	Values map[string]string `json:"values,omitempty"`
+	// Object has the fields of an API object that a revert can write back, as JSON. It is absent if the object is large,
+	// or if redaction would change it. Older records have none.
+	Object string `json:"object,omitempty"`
+	// Owner is the tool that manages the object. Older records have none.
+	Owner Owner `json:"owner,omitzero"`
 	// Customized has each setting in which an object differed from its default, and how. Older records have none.
 	Customized map[string]string `json:"customized,omitempty"`
 	// Changed is when its file or object was last written, and By the field manager, as far as they are known.
@@ -32,6 +39,12 @@ type Part struct {
 	Seen time.Time `json:"seen,omitzero"`
 	// Missed is the first healthy run that found the object gone, until that has proved harmless.
 	Missed time.Time `json:"missed,omitzero"`
+}
+
+// An Owner is an [edit.Owner] as a record keeps it.
+type Owner struct {
+	Tool   edit.Tool `json:"tool"`
+	Source string    `json:"source"`
 }
 
 func (p *Part) key() string { return p.Kind + "\x00" + p.Name + "\x00" + p.Aspect }
