@@ -38,7 +38,7 @@ var AddonDefaults = &checks.Check{
 	Observes:  condition.ConfigChanged,
 	Needs: []collectors.Any{
 		defaults.Addons, defaults.ByKubeadm, defaults.Configs, kubeadm.Stored, cluster.Clock, cluster.Instances, cluster.NodeSummary, cluster.WhatKind,
-		healthy.Since, functions.BuiltIn,
+		cluster.Version, healthy.Since, functions.BuiltIn,
 	},
 	Remedies: []checks.Remedy{{
 		Title: "show the add-ons", Risk: checks.ReadOnly,
@@ -110,6 +110,7 @@ func (a *addon) compare() {
 		if a.kubeadm && w.Ref == own {
 			a.settings(w)
 		}
+		a.stalledEdit(w)
 	}
 	switch {
 	case len(active) == 0 || a.name != "coredns":
@@ -182,7 +183,10 @@ func (a *addon) differs(r objects.Ref, field, format string, args ...any) *diffe
 
 func (a *addon) gone(r objects.Ref, text string) *difference {
 	d := a.differs(r, "", "%s", text)
-	d.repair, d.Words = a.reinstall(), [][]string{{r.String()}}
+	d.Words = [][]string{{r.String()}}
+	if d.repair = a.recreate(d); d.repair == nil {
+		d.repair = a.reinstall()
+	}
 	return d
 }
 
@@ -242,7 +246,7 @@ func (a *addon) references(w graph.Workload) {
 			d = a.differs(w.Ref, r.Field, "refers to %s %s, which does not exist", kind, name).withValues(a.name, name)
 			d.reason = kind + " " + a.name + " exists"
 			d.repair = d.edited("make "+w.Ref.String()+" refer to "+kind+" "+a.name, change(edit.Set, podSpec+r.Path, a.name))
-		} else if d = a.gone(r.To, "does not exist, but "+w.Ref.String()+" refers to it"); kind == "ServiceAccount" && command.Usable(name) {
+		} else if d = a.gone(r.To, "does not exist, but "+w.Ref.String()+" refers to it"); kind == "ServiceAccount" && d.repair[0].Action == nil && command.Usable(name) {
 			d.repair = []checks.Remedy{{
 				Title: "create ServiceAccount " + name + " again", Command: "kubectl -n kube-system create serviceaccount " + command.Quote(name), Risk: checks.Safe,
 				Unless: onPurpose, Cost: effect.Cost{Confined: true, Undo: "delete the ServiceAccount"},
@@ -286,7 +290,7 @@ func (a *addon) settings(w graph.Workload) {
 	if !slices.ContainsFunc(w.Spec.Tolerations, func(t corev1.Toleration) bool { return t.Key == "" || t.Key == tolerated.Key }) {
 		d := a.differs(w.Ref, "tolerations", "lacks the toleration %s, which kubeadm's default has", asJSON(tolerated)).withValues(asJSON(tolerated), "")
 		d.Needed = false
-		d.repair = d.edited("add the missing toleration to "+w.Ref.String(), change(edit.Append, podSpec+"tolerations", tolerated))
+		d.repair = d.edited("add the toleration of kubeadm's default to "+w.Ref.String(), change(edit.Append, podSpec+"tolerations", tolerated))
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/leases"
+	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	model "github.com/ktriage/ktriage/internal/model/setup"
@@ -47,35 +48,47 @@ func changed(p *checks.Pass) {
 		return
 	}
 	found := deletedNodes(p, h)
-	for rest := h.Changes; len(rest) > 0 && found < mostChanged; {
+	var others [][]healthy.Change
+	for rest := h.Changes; len(rest) > 0; {
 		n := 1
 		for n < len(rest) && rest[n].Subject() == rest[0].Subject() {
 			n++
 		}
-		if reportChanges(p, slices.DeleteFunc(slices.Clone(rest[:n]), routine)) {
+		switch all := slices.DeleteFunc(slices.Clone(rest[:n]), routine); {
+		case len(all) == 0:
+		case model.ObjectServes(all[0].Kind, all[0].Name) == nil:
+			others = append(others, all)
+		case found < mostChanged:
+			reportChanges(p, h, all)
 			found++
 		}
 		rest = rest[n:]
+	}
+	for _, all := range others {
+		if c := all[0]; found < mostChanged && slices.Contains(tracedKinds, c.Kind) && h.Revert(c.Kind, c.Name) != nil {
+			reportChanges(p, h, all)
+			found++
+		}
 	}
 	if found == 0 {
 		p.OK(t, "no relevant change in %s of objects since %s", checks.Count(len(h.Kinds), "kind"), healthy.Stamp(h.Record.At))
 	}
 }
 
-// routine reports whether a change is one that autoscalers make.
-func routine(c healthy.Change) bool { return c.Setting == "spec.replicas" && c.New != "0" }
+// tracedKinds are those on which no whole function depends. Other checks trace a problem to such an object, and then take
+// their repair from this check's finding.
+var tracedKinds = []string{"APIService", "Node", "ResourceQuota"}
 
-// reportChanges reports those of one object, if a function depends on it.
-func reportChanges(p *checks.Pass, all []healthy.Change) bool {
-	if len(all) == 0 {
-		return false
-	}
+// routine reports whether a change is one that autoscalers or kubelets make, or that holds up no work.
+func routine(c healthy.Change) bool {
+	return (c.Setting == "spec.replicas" && c.New != "0") || (c.Kind == "Node" && !c.IsNodeSetting())
+}
+
+// reportChanges reports those of one object.
+func reportChanges(p *checks.Pass, h healthy.History, all []healthy.Change) {
 	c := all[0]
 	s := model.Suspect{Setting: c.Subject(), Object: c.Subject(), At: c.At, Healthy: c.After, Recalled: true, Serves: model.ObjectServes(c.Kind, c.Name)}
-	if s.Serves == nil {
-		return false
-	}
-	s.Old, s.New, s.Source, s.Writer = c.Old, c.New, "the last healthy run", c.By
+	s.Old, s.New, s.Source, s.Writer = c.Old, c.New, healthy.Source, c.By
 	get := "get " + strings.ToLower(c.Kind)
 	object := condition.Ref{Kind: condition.RefKind(c.Kind), Name: c.Name}
 	if namespace, name, ok := strings.Cut(c.Name, "/"); ok {
@@ -93,13 +106,15 @@ func reportChanges(p *checks.Pass, all []healthy.Change) bool {
 	case healthy.Edited:
 		s.Edit = model.Touched
 	}
+	if r, ok := fromRecord(h, objects.Ref{Kind: c.Kind, Namespace: object.Namespace, Name: object.Name}); ok {
+		undo = r
+	}
 	t := collectors.Target{Component: collectors.Cluster, Name: strings.ToLower(c.Kind) + "/" + strings.TrimPrefix(c.Name, "kube-system/")}
 	v := p.Info(t, "%s", describeChange(c)).SaidOf(object)
 	if len(all) > 1 {
 		v.Note(checks.NoteDetail, "%s changed", checks.Count(len(all)-1, "more field"))
 	}
 	s.Mark(v).Note(checks.NoteTime, "the change was made %s", c.When()).OnlyRemedy(look, undo)
-	return true
 }
 
 // describeChange continues the name of the changed object.

@@ -62,7 +62,7 @@ func (b breakage) run(t *testing.T, healthy string, c *checks.Check) (s model.Su
 	}
 	r := got[0].Remedies[0]
 	if o, ok := r.Action.(*edit.Object); ok {
-		r.Command = strings.Join(o.Args(), " ")
+		r.Command = changesOf(r)
 		for _, c := range o.Changes {
 			if _, err := c.Op.Parse(c.Name + "=" + c.Value); err != nil {
 				t.Errorf("%s: %v", r.Command, err)
@@ -98,10 +98,10 @@ func TestAddonDifferences(t *testing.T) {
 		{[]string{"{name: kube-dns,", "{name: other,"},
 			"Service kube-system/kube-dns does not exist, but Deployment kube-system/coredns does", "init phase addon coredns", true},
 		{[]string{"metadata: {name: kube-proxy, namespace: kube-system} # account", ""},
-			"warning: ServiceAccount kube-system/kube-proxy does not exist, but DaemonSet kube-system/kube-proxy refers to it", "create serviceaccount kube-proxy", true},
+			"warning: ServiceAccount kube-system/kube-proxy does not exist, but DaemonSet kube-system/kube-proxy refers to it", `"kind":"ServiceAccount","metadata":{"name":"kube-proxy","namespace":"kube-system"}} --restart daemonset/kube-proxy`, true},
 		{[]string{"metadata: {name: kube-proxy, namespace: kube-system} # account", "", "Scheduled: 4", "Scheduled: 4, numberReady: 4"},
 			"warning: ServiceAccount kube-system/kube-proxy does not exist, but DaemonSet kube-system/kube-proxy refers to it; the running pods still work, but new ones cannot start",
-			"create serviceaccount kube-proxy", true},
+			"serviceaccount/kube-proxy -n kube-system --create", true},
 		{[]string{"configMap: {name: coredns}", "configMap: {name: typo}"},
 			"warning: Deployment kube-system/coredns refers to ConfigMap typo, which does not exist; ConfigMap coredns exists", "volumes[name=config-volume].configMap.name=\"coredns\"", true},
 		{[]string{"linux}\nstatus", "plan9}\nstatus", "Scheduled: 4", "Scheduled: 0"},
@@ -109,16 +109,16 @@ func TestAddonDifferences(t *testing.T) {
 		{[]string{"dnsPolicy: Default", "dnsPolicy: ClusterFirst"},
 			`Deployment kube-system/coredns has dnsPolicy "ClusterFirst" instead of kubeadm's default "Default"`, `dnsPolicy="Default"`, false},
 		{[]string{`    ready\n`, ""},
-			`ConfigMap kube-system/coredns has a Corefile that lacks the plugin "ready", which kubeadm's default has` + edited, `loadbalance\n    ready\n}\n"`, true},
+			`ConfigMap kube-system/coredns has a Corefile that lacks the plugin "ready", which kubeadm's default has` + edited, "--add-plugin ready --restart deployment/coredns", true},
 		{[]string{"kubernetes cluster.local", "kubernetes other.local"},
 			`ConfigMap kube-system/coredns has a Corefile with "kubernetes other.local in-addr.arpa ip6.arpa" instead of kubeadm's default "kubernetes cluster.local in-addr.arpa ip6.arpa"` + edited,
-			`ready\n    kubernetes cluster.local in-addr.arpa ip6.arpa {\n       pods insecure`, true},
+			"--set-plugin kubernetes=cluster.local in-addr.arpa ip6.arpa", true},
 		{[]string{`    loop\n`, `    loop\n    etcd {\n credentials root hunter2\n }\n`},
-			`ConfigMap kube-system/coredns has a Corefile with the plugin "etcd", which kubeadm's default lacks` + edited, "kubectl -n kube-system edit configmap coredns", false},
+			`ConfigMap kube-system/coredns has a Corefile with the plugin "etcd", which kubeadm's default lacks` + edited, "--remove-plugin etcd", false},
 		{[]string{"mode: iptables", "mode: ipvs"},
-			`ConfigMap kube-system/kube-proxy has a config.conf with mode: "ipvs", which kubeadm leaves unset`, `configSyncPeriod: 0s\nnodePortAddresses`, false},
+			`ConfigMap kube-system/kube-proxy has a config.conf with mode: "ipvs", which kubeadm leaves unset`, "--remove-in-file config.conf:mode --restart daemonset/kube-proxy", false},
 		{[]string{"10.0.0.10:6443", "10.0.0.10:6444"},
-			"ConfigMap kube-system/kube-proxy has a kubeconfig.conf with the server https://10.0.0.10:6444 instead of kubeadm's default https://10.0.0.10:6443", `server: https://10.0.0.10:6443\n`, false},
+			"ConfigMap kube-system/kube-proxy has a kubeconfig.conf with the server https://10.0.0.10:6444 instead of kubeadm's default https://10.0.0.10:6443", `kubeconfig.conf:clusters[0].cluster.server="https://10.0.0.10:6443"`, false},
 	} {
 		b.run(t, string(healthy), AddonDefaults)
 	}
@@ -180,20 +180,20 @@ func TestRBACDifferences(t *testing.T) {
 			`subjects={"kind":"Group","apiGroup":"rbac.authorization.k8s.io","name":"system:nodes"}`, false},
 		{[]string{proxy, "", `{"name":"kubeadm:node-proxier"}`, `{"name":"other"}`},
 			"warning: ClusterRoleBinding kubeadm:node-proxier does not exist; in kubeadm's default RBAC policy it binds ServiceAccount kube-system/kube-proxy to ClusterRole system:node-proxier",
-			"kubectl create clusterrolebinding kubeadm:node-proxier --clusterrole=system:node-proxier --serviceaccount=kube-system:kube-proxy --dry-run", true},
+			`"kind":"ClusterRole","name":"system:node-proxier"},"subjects":[{"kind":"ServiceAccount","name":"kube-proxy","namespace":"kube-system"}]`, true},
 		{[]string{proxy, "", "Scheduled: 4", "Scheduled: 0"}, // as after a move to another Service proxy
 			"ClusterRoleBinding kubeadm:node-proxier lacks the RBAC subject ServiceAccount kube-system/kube-proxy, which kubeadm's default has", appendProxy, true},
 		{[]string{proxy, "", "-- " + allBindings + " --\n", "-- " + allBindings + " --\n" + permissive},
 			"ClusterRoleBinding kubeadm:node-proxier lacks the RBAC subject ServiceAccount kube-system/kube-proxy, which kubeadm's default has", appendProxy, true},
 		{[]string{`{"name":"system:coredns"},"rules"`, `{"name":"other"},"rules"`},
-			"warning: ClusterRole system:coredns does not exist, but is in kubeadm's default RBAC policy", `name: system:coredns\nrules:`, true},
+			"warning: ClusterRole system:coredns does not exist, but is in kubeadm's default RBAC policy", `{"name":"system:coredns"},"rules":[{"verbs":["list","watch"]`, true},
 		{[]string{`{"name":"system:controller:job-controller"},"rules"`, `{"name":"other"},"rules"`}, // the controller has no ServiceAccount here
-			"ClusterRole system:controller:job-controller does not exist, but is in upstream's default RBAC policy", `name: system:controller:job-controller\nrules:`, true},
+			"ClusterRole system:controller:job-controller does not exist, but is in upstream's default RBAC policy", `"name":"system:controller:job-controller"},"rules":[{`, true},
 		{[]string{`{"name":"system:controller:job-controller"},"rules"`, `{"name":"other"},"rules"`,
 			"# account\n---", "# account\n---\nmetadata: {name: job-controller, namespace: kube-system}\n---"},
-			"warning: ClusterRole system:controller:job-controller does not exist, but is in upstream's default RBAC policy", `name: system:controller:job-controller\nrules:`, true},
+			"warning: ClusterRole system:controller:job-controller does not exist, but is in upstream's default RBAC policy", `"name":"system:controller:job-controller"},"rules":[{`, true},
 		{[]string{`{"name":"system:controller:ttl-controller"},"rules"`, `{"name":"other"},"rules"`},
-			"ClusterRole system:controller:ttl-controller does not exist, but is in upstream's default RBAC policy", `kind: ClusterRole\nmetadata:\n  name: system:controller:ttl-controller\nrules:`, false},
+			"ClusterRole system:controller:ttl-controller does not exist, but is in upstream's default RBAC policy", `"labels":{"kubernetes.io/bootstrapping":"rbac-defaults"},"name":"system:controller:ttl-controller"}`, false},
 	} {
 		b.run(t, healthy, RBACDefaults)
 	}

@@ -3,6 +3,8 @@ package setup
 import (
 	"cmp"
 	"encoding/json"
+	"slices"
+	"strconv"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -31,6 +33,7 @@ type difference struct {
 	block   string // the lines of a file that text leaves out
 	program condition.Program
 	repair  []checks.Remedy
+	fix     fileFix // for a difference in a file
 	// dangling is set if a reference that is in use does not resolve. That is a fault, while any other difference is advice.
 	dangling bool
 }
@@ -72,6 +75,11 @@ func (d difference) report(p *checks.Pass) {
 	v := p.Judge(t, status, "%s", collectors.Quotation(d.text)).
 		SaidOf(condition.Ref{Kind: condition.RefKind(d.ref.Kind), Namespace: d.ref.Namespace, Name: d.ref.Name, Program: d.program}).
 		WithEffect("%s", d.effect).Note(checks.NoteReason, "%s", d.reason).Note(checks.NoteTime, "%s", when)
+	// The record knows the cluster's own settings, which may be others than the defaults.
+	if r, ok := fromRecord(history, d.ref); ok && recorded == nil && r.Action != nil {
+		r.Cost.Confined = d.Needed
+		d.repair = slices.Concat([]checks.Remedy{r}, d.repair)
+	}
 	for i, r := range d.repair {
 		if d.object == nil && r.Unless == onPurpose {
 			d.repair[i].Unless = "the " + d.ref.Kind + " was deleted on purpose"
@@ -114,9 +122,24 @@ const (
 	insteadOfDefault = " instead of kubeadm's default "
 )
 
-// edited is the repair that makes changes to the object.
+// edited is the repair that gives the object the values of d.Source.
 func (d difference) edited(title string, changes ...edit.Change) []checks.Remedy {
-	action := &edit.Object{Resource: strings.ToLower(d.ref.Kind), Namespace: d.ref.Namespace, Name: d.ref.Name, Changes: changes, Owner: edit.OwnerOf(d.object)}
+	source := cmp.Or(d.Source, "the add-on's other objects")
+	if d.Source == "kubeadm" || d.Source == "upstream" {
+		source += "'s default"
+	}
+	return d.reverted(source, title, changes...)
+}
+
+// reverted is the repair that takes a change of the object back, with the values of a source.
+func (d difference) reverted(source, title string, changes ...edit.Change) []checks.Remedy {
+	action := &edit.Object{Resource: strings.ToLower(d.ref.Kind), Namespace: d.ref.Namespace, Name: d.ref.Name, Changes: changes, Revert: &edit.Revert{Source: source}}
+	if d.object != nil {
+		action.Owner, action.Revert.Found = edit.OwnerOf(d.object), []string{"resourceVersion=" + d.object.GetResourceVersion()}
+		if generation := d.object.GetGeneration(); generation > 0 { // which a write of the status does not change
+			action.Revert.Found = []string{"generation=" + strconv.FormatInt(generation, 10)}
+		}
+	}
 	return []checks.Remedy{{Title: title, Action: action, Risk: checks.Disruptive, Unless: onPurpose, Cost: effect.Cost{Confined: d.Needed, Undo: effect.Journal}}}
 }
 

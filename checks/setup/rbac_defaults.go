@@ -7,9 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	rbacv1 "k8s.io/api/rbac/v1"
-	"sigs.k8s.io/yaml"
-
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
@@ -18,7 +15,6 @@ import (
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/collectors/rights"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/model/defaults"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/setup/graph"
@@ -174,7 +170,7 @@ func (d *difference) compareRole(want defaults.Default, holders []objects.Ref, w
 	if !exists {
 		d.text = "does not exist, but is in " + whose + "'s default RBAC policy"
 		d.Words = append(denials(holders), []string{"rbac.authorization.k8s.io", want.Name, "not found"})
-		d.repair = reconciled("create the role again", printRole(want), want.Ref)
+		d.repair = d.recreated(want, whose)
 		return
 	}
 	var changes []edit.Change
@@ -210,7 +206,7 @@ func (d *difference) compareRole(want defaults.Default, holders []objects.Ref, w
 	}
 	const lacks = "lacks the RBAC rule to %s, which %s's default has"
 	d.text, d.stored = fmt.Sprintf(lacks, phrase.And(said), whose), fmt.Sprintf(lacks, strings.Join(said, " and "), whose)
-	d.repair = d.edited("grant the missing permissions again", changes...)
+	d.repair = d.edited("grant the missing permissions of "+whose+"'s default again", changes...)
 }
 
 func (d *difference) compareBinding(want defaults.Default, unbound []objects.Ref, whose string) {
@@ -221,28 +217,26 @@ func (d *difference) compareBinding(want defaults.Default, unbound []objects.Ref
 	var names []string
 	var changes []edit.Change
 	for _, s := range unbound {
-		subject := rbacv1.Subject{Kind: s.Kind, Namespace: s.Namespace, Name: s.Name}
-		if s.Kind != rbacv1.ServiceAccountKind { // as the API server stores it
-			subject.APIGroup = rbacv1.GroupName
-		}
-		names, changes = append(names, s.String()), append(changes, change(edit.Append, "subjects", subject))
+		names, changes = append(names, s.String()), append(changes, change(edit.Append, "subjects", defaults.Subject(s)))
 	}
 	subjects := checks.List(names, 3)
 	switch b, exists := d.object.(*objects.RBAC); {
 	case !exists:
 		d.text = "does not exist"
 		d.reason = fmt.Sprintf("in %s's default RBAC policy it binds %s to %s", whose, subjects, want.Role)
-		d.repair = reconciled("create the binding again", printBinding(want), want.Ref)
+		d.repair = d.recreated(want, whose)
 	case b.RoleRef.Kind != want.Role.Kind || b.RoleRef.Name != want.Role.Name:
 		d.text = fmt.Sprintf("refers to the RBAC role %s, but by default it binds %s to %s", b.RoleRef.Name, subjects, want.Role)
 		d.stored = fmt.Sprintf("refers to the RBAC role %s, and %s's binds %s to %s", b.RoleRef.Name, whose, subjects, want.Role)
 		d.Old, d.New = want.Role.Name, b.RoleRef.Name
-		d.repair = reconciled("replace the binding, as its roleRef cannot be edited", printBinding(want), want.Ref)
-		d.repair[0].Cost = effect.Cost{GivesUp: "the binding's present role and subjects"}
+		d.repair = []checks.Remedy{{
+			Title: "replace the binding, as its roleRef cannot be edited", Command: printBinding(want) + " | kubectl auth reconcile -f -",
+			Risk: checks.Disruptive, Unless: onPurpose, Cost: effect.Cost{GivesUp: "the binding's present role and subjects"},
+		}}
 	default:
 		d.text = fmt.Sprintf("lacks the RBAC subject %s, which %s's default has", subjects, whose)
 		d.Old = subjects
-		d.repair = d.edited("bind the missing subjects again", changes...)
+		d.repair = d.edited("bind the missing subjects of "+whose+"'s default again", changes...)
 	}
 }
 
@@ -256,11 +250,11 @@ func denials(subjects []objects.Ref) (words [][]string) {
 	return words
 }
 
-func reconciled(title, manifest string, r objects.Ref) []checks.Remedy {
-	return []checks.Remedy{{
-		Title: title, Command: manifest + " | kubectl auth reconcile -f -", Risk: checks.Disruptive, Unless: onPurpose,
-		Cost: effect.Cost{Confined: true, Undo: effect.Undo("delete " + r.String())},
-	}}
+// recreated is the repair of a deleted role or binding.
+func (d *difference) recreated(want defaults.Default, whose string) []checks.Remedy {
+	repair := d.edited("create "+want.Ref.String()+" again from "+whose+"'s default RBAC policy", edit.Change{Op: edit.Create, Name: want.Manifest()})
+	repair[0].Cost.Confined = true
+	return repair
 }
 
 func printBinding(b defaults.Default) string {
@@ -272,27 +266,4 @@ func printBinding(b defaults.Default) string {
 		line += " --" + strings.ToLower(s.Kind) + "=" + strings.TrimPrefix(s.Namespace+":"+s.Name, ":")
 	}
 	return line + " --dry-run=client -o yaml"
-}
-
-// printRole writes YAML, because kubectl create cannot give resources different verbs.
-func printRole(r defaults.Default) string {
-	const label = "rbac.authorization.k8s.io/aggregate-to-"
-	type doc = map[string]any
-	meta := doc{"name": r.Name}
-	role := doc{"apiVersion": "rbac.authorization.k8s.io/v1", "kind": r.Kind, "metadata": meta, "rules": r.Rules}
-	if r.Namespace != "" {
-		meta["namespace"] = r.Namespace
-	}
-	if len(r.Rules) == 0 {
-		role["aggregationRule"] = doc{"clusterRoleSelectors": []doc{{"matchLabels": doc{label + r.Name: "true"}}}}
-	}
-	into, part := strings.CutPrefix(r.Name, "system:aggregate-to-")
-	if !part {
-		into = map[string]string{"view": "edit", "edit": "admin"}[r.Name]
-	}
-	if into != "" {
-		meta["labels"] = doc{label + into: "true"}
-	}
-	text, _ := yaml.Marshal(role) // strings, lists and maps
-	return "printf " + command.Quote(strings.ReplaceAll(string(text), "\n", `\n`))
 }

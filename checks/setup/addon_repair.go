@@ -1,0 +1,136 @@
+package setup
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/model/defaults"
+	"github.com/ktriage/ktriage/internal/model/kubeadm"
+	"github.com/ktriage/ktriage/internal/model/rollout"
+	model "github.com/ktriage/ktriage/internal/model/setup"
+	"github.com/ktriage/ktriage/internal/model/setup/graph"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
+)
+
+const kubeadmDefault = "kubeadm's default"
+
+// A fileFix takes back one difference in a file of the add-on's ConfigMap. The zero value is none.
+type fileFix struct {
+	change edit.Change
+	title  string
+	isTypo bool // so nobody made the change on purpose
+}
+
+// repairFiles gives each difference in the ConfigMap its repair. That also corrects the other differences with which the
+// add-on cannot work, or its pods would fail again after the restart. It keeps every other line.
+func (a *addon) repairFiles(all []*difference) {
+	for _, d := range all {
+		if d.fix == (fileFix{}) {
+			d.repair = a.replaceFile(d)
+			continue
+		}
+		changes, titles, onlyTypos := []edit.Change{d.fix.change}, []string{d.fix.title}, d.fix.isTypo
+		for _, other := range all {
+			isVital := other.fix != (fileFix{}) && (other.Needed || other.fix.isTypo)
+			if isVital && !slices.Contains(changes, other.fix.change) {
+				changes, titles, onlyTypos = append(changes, other.fix.change), append(titles, other.fix.title), onlyTypos && other.fix.isTypo
+			}
+		}
+		title := "in " + d.File + " of " + d.ref.String() + ", " + phrase.And(titles)
+		if !onlyTypos {
+			title += ", as in " + kubeadmDefault
+		}
+		if d.repair = a.editedAndRestarted(d, title, changes...); onlyTypos {
+			d.repair[0].Unless, d.repair[0].Cost.Confined = "", true
+		}
+	}
+}
+
+// replaceFile is the repair for a file in which ktriage cannot point to a setting.
+func (a *addon) replaceFile(d *difference) []checks.Remedy {
+	if corefile := a.defaultCorefile(); corefile != "" {
+		repair := a.editedAndRestarted(d, "replace the Corefile with "+kubeadmDefault, change(edit.Set, "data.Corefile", corefile))
+		repair[0].Cost = effect.Cost{GivesUp: "any customization of the Corefile", Undo: effect.Journal}
+		return repair
+	}
+	repair := a.reinstall()
+	if w := defaults.InSystem(a.kind, a.name); a.have.Get(w) != nil {
+		repair = append(repair, restart(w, "restart the "+a.name+" pods, so that they load the file"))
+	}
+	return repair
+}
+
+// defaultCorefile returns "" unless kubeadm installed CoreDNS, and the version and the cluster domain are known.
+func (a *addon) defaultCorefile() string {
+	stored, _ := checks.One(a.p, kubeadm.Stored)
+	version, gap := checks.One(a.p, cluster.Version)
+	if !a.kubeadm || a.name != "coredns" || stored.Networking.DNSDomain == "" || gap != nil {
+		return ""
+	}
+	return defaults.Corefile(version.Minor, stored.Networking.DNSDomain)
+}
+
+// editedAndRestarted is the repair of an object that the add-on's pods read when they start.
+func (a *addon) editedAndRestarted(d *difference, title string, changes ...edit.Change) []checks.Remedy {
+	if a.have.Get(defaults.InSystem(a.kind, a.name)) != nil {
+		title += andRestart(a.name)
+		changes = append(changes, edit.Change{Op: edit.Restart, Name: strings.ToLower(a.kind) + "/" + a.name})
+	}
+	return d.reverted(kubeadmDefault, title, changes...)
+}
+
+// recreate is the repair for a deleted object. Only kubeadm itself knows the images of its workloads and kube-proxy's configuration.
+func (a *addon) recreate(d *difference) []checks.Remedy {
+	title := "create " + d.ref.String() + " again from " + kubeadmDefault
+	create := func(manifest string) edit.Change { return edit.Change{Op: edit.Create, Name: manifest} }
+	stored, _ := checks.One(a.p, kubeadm.Stored)
+	service, corefile := defaults.DNSService(stored.Networking.ServiceSubnet), a.defaultCorefile()
+	switch {
+	case !a.kubeadm:
+	case d.ref == defaults.InSystem("ServiceAccount", a.name): // the tokens of the running pods belong to the deleted one
+		return a.editedAndRestarted(d, title, create(defaults.AddonAccount(a.name)))
+	case d.ref == defaults.InSystem("ConfigMap", a.name) && corefile != "":
+		return a.editedAndRestarted(d, title, create(defaults.CoreDNSConfigMap(corefile)))
+	case d.ref == defaults.InSystem("Service", "kube-dns") && service != "":
+		return d.reverted(kubeadmDefault, title, create(service))
+	}
+	return nil
+}
+
+// stalledEdit records a recent edit of a workload whose rollout has not completed since. The edit may be of any field, such as
+// an image, an argument or a probe. The repair takes the previous pod template from the workload's revision history.
+func (a *addon) stalledEdit(w graph.Workload) {
+	o := a.have.Get(w.Ref)
+	last := difference{object: o}.lastWrite()
+	isKnown := slices.ContainsFunc(a.found, func(d *difference) bool { return d.ref == w.Ref })
+	// kubectl rollout restart changes nothing in the pods, and only shows a fault that is elsewhere.
+	isEdit := o.GetGeneration() > 1 && last.Time != nil && !byInstaller(last) && last.Manager != "kubectl-rollout"
+	if isKnown || !isEdit || a.p.Now().Sub(last.Time.Time) > recentEdit || !isRollingOut(o) {
+		return
+	}
+	d := a.differs(w.Ref, "", "was edited, and its rollout has not completed since")
+	d.Needed, d.Edit, d.Source = false, model.Touched, ""
+	before := last.Time.Add(-time.Second).UTC().Format(time.RFC3339)
+	title := fmt.Sprintf("restore the pod template of %s from its previous revision", w.Ref)
+	d.repair = d.reverted("the previous revision", title, edit.Change{Op: edit.RestoreTemplate, Name: before})
+}
+
+func isRollingOut(o objects.Object) bool {
+	if ds, ok := o.(*appsv1.DaemonSet); ok {
+		s := ds.Status
+		noNewPodIsReady := s.NumberReady+s.UpdatedNumberScheduled <= s.DesiredNumberScheduled
+		return s.UpdatedNumberScheduled > 0 && noNewPodIsReady
+	}
+	exceededDeadline := func(c appsv1.DeploymentCondition) bool { return c.Reason == "ProgressDeadlineExceeded" }
+	d, ok := o.(*appsv1.Deployment)
+	return ok && (rollout.IsUnfinished(d) || slices.ContainsFunc(d.Status.Conditions, exceededDeadline))
+}

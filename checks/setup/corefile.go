@@ -1,0 +1,123 @@
+package setup
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/edit/addonfile"
+	"github.com/ktriage/ktriage/internal/parse/spelling"
+)
+
+// A defaultPlugin is one of kubeadm's Corefile. Cluster DNS does not depend on a minor one.
+type defaultPlugin struct {
+	name, args, block string
+	minor             bool
+}
+
+// defaultPlugins are from kubeadm's phases/addons/dns/manifests.go.
+func defaultPlugins(domain string) []defaultPlugin {
+	return []defaultPlugin{
+		{name: "kubernetes", args: cmp.Or(domain, "cluster.local") + " in-addr.arpa ip6.arpa", block: " {\n       pods insecure\n       fallthrough in-addr.arpa ip6.arpa\n       ttl 30\n    }"},
+		{name: "forward", args: ". /etc/resolv.conf"}, {name: "health"}, {name: "ready"},
+		{name: "errors", minor: true}, {name: "prometheus", args: ":9153", minor: true}, {name: "cache", args: "30", minor: true},
+		{name: "loop", minor: true}, {name: "reload", minor: true}, {name: "loadbalance", minor: true},
+	}
+}
+
+// otherPlugins are the remaining names in CoreDNS's plugin.cfg, and the directive import.
+var otherPlugins = strings.Fields(`acl any auto autopath azure bind bufsize cancel chaos clouddns debug dns64 dnslkg dnssec dnstap
+	erratic etcd file geoip grpc grpc_server header hosts https https3 import k8s_external local log metadata minimal multisocket
+	nomad nsid on pprof proxyproto quic rewrite root route53 secondary shed sign siit template timeouts tls trace transfer tsig
+	view whoami`)
+
+// corefile compares the server block of the root zone. Blocks for other zones are normal.
+func (f file) corefile() {
+	c, err := addonfile.ParseCorefile(f.text)
+	if err != nil {
+		f.differs("Corefile", "has unbalanced braces or no server block .:53, which kubeadm's default has").Needed = errors.Is(err, addonfile.ErrUnbalanced)
+		return
+	}
+	if _, port, _ := strings.Cut(c.Root.Name, ".:"); port != "" && port != "53" {
+		d := f.differs("port", "serves %s%s", c.Root.Name, f.whereas(".:53")).withValues(".:53", c.Root.Name)
+		d.Needed, d.fix = false, fileFix{edit.Change{Op: edit.SetRootZone, Name: ".:53"}, "serve the root zone on port 53", false}
+	}
+	defaults := defaultPlugins(f.stored.Networking.DNSDomain)
+	var seen []string
+	for _, want := range defaults {
+		f.comparePlugin(c, want, defaults)
+		seen = append(seen, want.name)
+	}
+	for _, p := range c.Plugins {
+		if slices.Contains(seen, p.Name) {
+			continue
+		}
+		seen = append(seen, p.Name)
+		line := strings.TrimSpace(p.Name + " " + p.Args)
+		d := f.differs(p.Name, "has the plugin %q, which kubeadm's default lacks", line)
+		d.New, d.block = line, c.Options(p)
+		d.Needed, d.Words = false, [][]string{{"plugin/" + p.Name}, {"Unknown directive", p.Name}}
+		d.fix = fileFix{edit.Change{Op: edit.RemovePlugin, Name: p.Name}, fmt.Sprintf("remove the plugin %q", p.Name), false}
+		if meant := intendedPlugin(c, p.Name, defaults); meant != "" {
+			d.fix = respell(p.Name, meant)
+		}
+	}
+}
+
+func (f file) comparePlugin(c addonfile.Corefile, want defaultPlugin, all []defaultPlugin) {
+	domain, good := f.stored.Networking.DNSDomain, strings.TrimSpace(want.name+" "+want.args)
+	var d *difference
+	switch p, exists := c.Plugin(want.name); {
+	case !exists:
+		d = f.differs(want.name, "lacks the plugin %q, which kubeadm's default has", good).withValues(good, "")
+		d.Needed = !want.minor && want.name != "forward" && !strings.Contains(f.text, " "+want.name+" ") && !strings.Contains(f.text, "import ")
+		d.fix = fileFix{edit.Change{Op: edit.AddPlugin, Name: good + want.block}, fmt.Sprintf("add the plugin %q", good), false}
+		if i := slices.IndexFunc(c.Plugins, func(p addonfile.Directive) bool { return intendedPlugin(c, p.Name, all) == want.name }); i >= 0 {
+			d.fix = respell(c.Plugins[i].Name, want.name)
+		}
+	case p.Args != want.args && (want.name != "kubernetes" || domain != ""):
+		d = f.differs(want.name, "has %q%s", strings.TrimSpace(p.Name+" "+p.Args), f.whereas(fmt.Sprintf("%q", good))).withValues(want.args, p.Args)
+		d.block = c.Options(p)
+		d.Needed = want.name == "kubernetes" && p.Args != "" && !slices.Contains(strings.Fields(p.Args), domain)
+		d.fix = fileFix{edit.Change{Op: edit.SetPlugin, Name: want.name, Value: want.args}, fmt.Sprintf("restore the line %q", good), false}
+	default:
+		return
+	}
+	if d.Words = [][]string{{"plugin/" + want.name}}; want.name == "forward" {
+		d.Words = append(d.Words, []string{"plugin/loop"})
+		d.Peripheral = true // names of the cluster are not forwarded
+	}
+	if want.minor {
+		d.Serves = nil
+	}
+}
+
+func respell(typo, plugin string) fileFix {
+	return fileFix{edit.Change{Op: edit.RenamePlugin, Name: typo, Value: plugin}, fmt.Sprintf("correct %q to %q", typo, plugin), true}
+}
+
+// intendedPlugin returns the plugin that a name is a misspelling of, or "". A default plugin counts only if the Corefile lacks it.
+func intendedPlugin(c addonfile.Corefile, name string, defaults []defaultPlugin) (nearest string) {
+	var candidates []string
+	for _, p := range defaults {
+		if p.name == name {
+			return ""
+		}
+		if _, exists := c.Plugin(p.name); !exists {
+			candidates = append(candidates, p.name)
+		}
+	}
+	if slices.Contains(otherPlugins, name) {
+		return ""
+	}
+	mostTypos := min(2, len(name)/3) // short names of external plugins resemble others by chance
+	for _, plugin := range slices.Concat(candidates, otherPlugins) {
+		if typos := spelling.Distance(strings.ToLower(name), plugin); typos <= mostTypos {
+			nearest, mostTypos = plugin, typos-1
+		}
+	}
+	return nearest
+}
