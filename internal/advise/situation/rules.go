@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/advice"
+	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/origin"
 )
 
@@ -31,39 +32,73 @@ var heldByRule = []condition.Kind{
 	condition.PodsRejected, condition.SeatsExhausted, condition.RequestsQueued, condition.LeaseRequestsQueued, condition.APFRejecting,
 }
 
-// WithRuleUndone puts first the step that takes back a rule which was changed just before the problem began. The other
-// repairs adapt a workload or a client to that rule.
+// WithRuleUndone puts first the step that takes back the change of an object which the problem was traced to, if that was
+// made just before the problem began. The other repairs adapt a workload or a client to the change, or bypass the object.
 func (x Situation) WithRuleUndone(steps []advice.Step, origins []origin.Origin) []advice.Step {
-	if !slices.Contains(heldByRule, x.Finding.Observation.Kind) {
-		return steps
-	}
 	for _, o := range origins {
-		resource := strings.ToLower(o.Kind)
-		if !x.isRecentRule(o) || slices.ContainsFunc(steps, func(s advice.Step) bool { return repairs(s, resource) }) {
-			continue
-		}
-		object := condition.Ref{Kind: condition.RefKind(o.Kind), Namespace: o.Namespace, Name: o.Name}
-		r := checks.Remedy{
-			Title: "revert the last change to " + object.String(), If: "the change was a mistake",
-			Cost:    effect.Cost{GivesUp: "the restriction that the last change added"},
-			Command: "kubectl edit " + resource + " " + o.Name, Risk: checks.Disruptive,
-		}
-		if o.Action == origin.Created {
-			r.Title, r.If = "relax the new "+object.String(), "the new "+o.Kind+" is stricter than intended"
-			r.Cost.GivesUp = "some of the protection that the " + o.Kind + " provides"
-		}
-		if o.Namespace != "" {
-			r.Command += " -n " + o.Namespace
-		}
-		if undo, ok := x.Step(r); ok {
-			return slices.Concat([]advice.Step{undo}, steps)
+		if r, ok := x.undoOf(o, steps); ok {
+			if undo, ok := x.Step(r); ok {
+				isSame := func(s advice.Step) bool { return s.Line.Text == undo.Line.Text }
+				return slices.Concat([]advice.Step{undo}, slices.DeleteFunc(slices.Clone(steps), isSame))
+			}
 		}
 	}
 	return steps
 }
 
-func (x Situation) isRecentRule(o origin.Origin) bool {
-	if o.Possible || !slices.Contains(ruleChanges[o.Kind], o.Action) {
+// undoOf returns the remedy that takes back the last change of an origin, unless the steps have a better one.
+func (x Situation) undoOf(o origin.Origin, steps []advice.Step) (r checks.Remedy, ok bool) {
+	_, isRule := ruleChanges[o.Kind]
+	holdsWork := slices.Contains(heldByRule, x.Finding.Observation.Kind) && slices.Contains(ruleChanges[o.Kind], o.Action)
+	if !x.isRecentChange(o) || (isRule && !holdsWork) {
+		return r, false
+	}
+	resource := strings.ToLower(o.Kind)
+	hasRepair := slices.ContainsFunc(steps, func(s advice.Step) bool { return repairs(s, resource) })
+	if r, revert := x.recordedRevert(o); revert != nil {
+		// A repair that keeps a new object loses less than its deletion. That of a node was tried on the model of the scheduler.
+		isLastResort := revert.Changes[0].Op == edit.Delete || o.Kind == "Node"
+		return r, !hasRepair || !isLastResort
+	}
+	if !isRule || hasRepair {
+		return r, false
+	}
+	object := condition.Ref{Kind: condition.RefKind(o.Kind), Namespace: o.Namespace, Name: o.Name}
+	if o.Action == origin.Created {
+		return checks.Remedy{
+			Title: "delete the new " + object.String(), If: "the new " + o.Kind + " is stricter than intended", Risk: checks.Disruptive,
+			Action: &edit.Object{Resource: resource, Namespace: o.Namespace, Name: o.Name, Changes: []edit.Change{{Op: edit.Delete}}},
+			Cost:   effect.Cost{GivesUp: "the protection that the " + o.Kind + " provides", Undo: effect.Journal},
+		}, true
+	}
+	r = checks.Remedy{
+		Title: "revert the last change to " + object.String(), If: "the change was a mistake",
+		Cost:    effect.Cost{GivesUp: "the restriction that the last change added"},
+		Command: "kubectl edit " + resource + " " + o.Name, Risk: checks.Disruptive,
+	}
+	if o.Namespace != "" {
+		r.Command += " -n " + o.Namespace
+	}
+	return r, true
+}
+
+// recordedRevert returns the remedy that makes an object as it was in the last healthy run, and its edit. The edit is nil if
+// no finding has such a remedy.
+func (x Situation) recordedRevert(of origin.Origin) (checks.Remedy, *edit.Object) {
+	for _, f := range x.Findings {
+		for _, r := range f.Remedies {
+			o, isObject := r.Action.(*edit.Object)
+			isRecorded := isObject && o.Revert != nil && o.Revert.Source == healthy.Source
+			if isRecorded && o.Resource == strings.ToLower(of.Kind) && o.Namespace == of.Namespace && o.Name == of.Name {
+				return r, o
+			}
+		}
+	}
+	return checks.Remedy{}, nil
+}
+
+func (x Situation) isRecentChange(o origin.Origin) bool {
+	if o.Possible || (o.Action != origin.Created && o.Action != origin.Written) {
 		return false
 	}
 	isPlain := func(name string) bool { return len(validation.IsDNS1123Subdomain(name)) == 0 }

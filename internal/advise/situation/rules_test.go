@@ -1,0 +1,51 @@
+package situation
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/capture"
+	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/model/advice"
+	"github.com/ktriage/ktriage/internal/model/healthy"
+	"github.com/ktriage/ktriage/internal/model/origin"
+)
+
+func TestARecentChangeIsTakenBackFirst(t *testing.T) {
+	now := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
+	snapshot := collectors.Collect(t.Context(), capture.NewScript(now, 0), now, 0, collectors.Options{}).Snapshot
+	set, remove := edit.Change{Op: edit.Set, Name: "spec.a", Value: "1"}, edit.Change{Op: edit.Delete}
+	for _, tt := range []struct {
+		kind     string
+		action   origin.Action
+		age      time.Duration
+		recorded edit.Change
+		repaired string // the resource that another step edits
+		want     string
+	}{
+		{"ResourceQuota", origin.Written, time.Minute, set, "resourcequota", "fix object resourcequota/a --set spec.a=1"},
+		{"ResourceQuota", origin.Written, time.Minute, edit.Change{}, "deployment", "kubectl edit resourcequota a"},
+		{"LimitRange", origin.Created, time.Minute, edit.Change{}, "deployment", "fix object limitrange/a --delete"},
+		{"APIService", origin.Written, time.Minute, set, "apiservice", "fix object apiservice/a --set spec.a=1"},
+		{"APIService", origin.Written, time.Hour, set, "apiservice", "other"},
+		{"MutatingWebhookConfiguration", origin.Created, time.Minute, remove, "mutatingwebhookconfiguration", "other"},
+		{"FlowSchema", origin.Created, time.Minute, remove, "deployment", "other"},
+	} {
+		x := Situation{Run: Run{Snapshot: snapshot}}
+		x.Finding.Observation.Kind = condition.PodsRejected
+		if tt.recorded.Op != "" {
+			o := &edit.Object{Resource: strings.ToLower(tt.kind), Name: "a", Changes: []edit.Change{tt.recorded}, Revert: &edit.Revert{Source: healthy.Source}}
+			x.Findings = []checks.Finding{{Remedies: []checks.Remedy{{Title: "revert", Action: o, Risk: checks.Disruptive}}}}
+		}
+		other := advice.Step{Role: checks.Repair, Action: &edit.Object{Resource: tt.repaired}}
+		other.Line.Text = "other"
+		steps := x.WithRuleUndone([]advice.Step{other}, []origin.Origin{{Kind: tt.kind, Name: "a", Action: tt.action, Time: now.Add(-tt.age)}})
+		if got := steps[0].Line.Text; !strings.HasSuffix(got, tt.want) {
+			t.Errorf("%+v: got %q", tt, got)
+		}
+	}
+}
