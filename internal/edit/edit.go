@@ -119,6 +119,8 @@ func (o Op) Operands() int {
 		return 2
 	case RenamePlugin, SetPlugin, SetInFile:
 		return 2
+	case SetDirective, SetVariable, SetRuntimeKey, SetNetworkKey:
+		return 2
 	}
 	return 1
 }

@@ -1,4 +1,5 @@
-// Package content makes the changes of an edit in the text of a manifest, a kubeconfig or a kubelet configuration.
+// Package content makes the changes of an edit in the text of a manifest, a kubeconfig, a kubelet configuration, a systemd
+// unit, or the configuration of a container runtime or its network.
 package content
 
 import (
