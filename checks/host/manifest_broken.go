@@ -64,9 +64,12 @@ func manifestBroken(p *checks.Pass) {
 		}
 		switch {
 		case broken != "":
-			p.Critical(t, "invalid static pod manifest %s: %s", m.Path, broken).About(onNode(p, condition.RefHost, "")).
+			v := p.Critical(t, "invalid static pod manifest %s: %s", m.Path, broken).About(onNode(p, condition.RefHost, "")).
 				Saw(host.Nodes, "manifest", broken, "", "").
 				With(condition.Role, cmp.Or(string(m.Role), string(condition.Workload))).With(manifestKey, m.Path)
+			if own, _ := n.Manifest(m.Role); own.Path == m.Path && m.Broken != "" {
+				v.Remedy(putBackCopies(v, n, m.Role)...)
+			}
 		case m.References != "":
 			p.Warn(t, "%s references %s", m.Path, m.References).About(onNode(p, condition.RefHost, "")).
 				WithEffect("kubelets from 1.34 reject such a static pod").

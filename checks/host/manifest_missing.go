@@ -46,6 +46,12 @@ var (
 			Effect:  effect.EditManifest,
 		},
 	}
+	correctEtcdCopy = checks.Remedy{
+		Title: "correct the copy so that etcd starts on its current data, with its last version and without --force-new-cluster; " +
+			"then run ktriage doctor again for the command that puts it back",
+		Risk:  checks.Disruptive,
+		Where: effect.Node,
+	}
 	regenerateManifest = checks.Remedy{
 		Title:   "regenerate the manifest from the cluster's kubeadm configuration",
 		Command: `{kubeadm-manifest {component}} --config {kubeadm-file}`,
@@ -59,12 +65,12 @@ func manifestMissing(p *checks.Pass) {
 	if !ok {
 		return
 	}
-	if g := missedOf(n, "manifest"); g != nil {
+	if g := missedOf(n, "manifest"); g != nil && len(n.Copies) == 0 { // with copies, the whole directory is gone
 		p.Unknown(self(p), g)
 		return
 	}
 	recovery := cmp.Or(n.Recovery, &unfinished.State{})
-	if len(n.Manifests) == 0 && len(recovery.Held) == 0 {
+	if len(n.Manifests)+len(n.Copies) == 0 && len(recovery.Held) == 0 {
 		p.Nothing(self(p), "no manifests in %s: the components are not static pods", n.Folder)
 		return
 	}
@@ -83,6 +89,8 @@ func manifestMissing(p *checks.Pass) {
 			v := p.Judge(t, status, "stopped because an unfinished %s holds its manifest in %s", recovery.Kind, held).
 				With(condition.Role, string(r))
 			continueRecovery(v, recovery)
+		case len(n.CopiesOf(r)) > 0 && len(n.Of(r)) == 0:
+			reportMissing(p, n, r, status)
 		case r == host.Etcd && !n.UsesLocalEtcd():
 			p.Nothing(t, "the API server uses an external etcd")
 		case r == host.Etcd && distro.Named(string(n.Distribution)).Etcd.Datastore == distro.EtcdOnHost:
@@ -95,14 +103,34 @@ func manifestMissing(p *checks.Pass) {
 			p.Unknown(t, collectors.Gapf(collectors.Absent, "the API server uses an etcd on this node, but no manifest, systemd unit or process of it was found").
 				With("start etcd in the way that it was installed"))
 		case len(n.Of(r)) > 0:
-			p.Warn(t, "running without a manifest in %s", n.Folder).WithEffect("the kubelet will not restart %s", r).
+			v := p.Warn(t, "running without a manifest in %s", n.Folder).WithEffect("the kubelet will not restart %s", r).
 				Saw(host.Nodes, "manifest", "", "", "")
-		default:
-			v := p.Judge(t, status, "the %s manifest is missing from %s", r, n.Folder).Saw(host.Nodes, "manifest", "", "", "").
-				With(condition.Role, string(r))
-			if r == host.Etcd && !recovery.DefaultData {
-				v.OnlyRemedy(findManifest...) // kubeadm's manifest would start an empty cluster of one
+			if repairs := putBackCopies(v, n, r); len(repairs) > 0 {
+				v.OnlyRemedy(repairs...)
 			}
+		default:
+			reportMissing(p, n, r, status)
+		}
+	}
+}
+
+func reportMissing(p *checks.Pass, n host.Node, r host.Role, status checks.Status) {
+	v := p.Judge(roleTarget(p, r), status, "the %s manifest is missing from %s", r, n.Folder).Saw(host.Nodes, "manifest", "", "", "").
+		With(condition.Role, string(r))
+	hasDefaultData := n.Recovery != nil && n.Recovery.DefaultData
+	switch repairs := putBackCopies(v, n, r); {
+	case len(repairs) > 0:
+		v.OnlyRemedy(repairs...)
+	case r == host.Etcd && len(n.CopiesOf(r)) > 0: // kubeadm's manifest could start on the wrong data as well
+		v.OnlyRemedy(correctEtcdCopy)
+	case r == host.Etcd && !hasDefaultData: // kubeadm's manifest would start an empty cluster of one
+		v.OnlyRemedy(findManifest...)
+	case n.CopiesSearched:
+		regenerate := regenerateManifest
+		regenerate.If = "you have no current copy of the manifest elsewhere"
+		v.OnlyRemedy(regenerate)
+		if len(n.CopiesOf(r)) == 0 {
+			v.Note(checks.NoteDetail, "no copy that belongs to root was found in /etc, /root, /home, /tmp or the other usual places")
 		}
 	}
 }

@@ -75,6 +75,10 @@ type Node struct {
 	Units []Unit `json:"units,omitempty"`
 	// UnitsRead says that unit files were looked for. It is false in older captures.
 	UnitsRead bool `json:"unitsRead,omitempty"`
+
+	// Copies are those of the manifests that are missing or invalid. CopiesSearched says that they were looked for.
+	Copies         []ManifestCopy `json:"copies,omitempty"`
+	CopiesSearched bool           `json:"copiesSearched,omitempty"`
 }
 
 // Edits is what the node's journal says of the edits of ktriage fix. It has no file's content.
@@ -211,7 +215,7 @@ func (n Node) IsControlPlane() bool {
 			return true
 		}
 	}
-	return len(n.Manifests) > 0 || n.Service != nil || n.EtcdUnit != nil || n.Recovery != nil && n.Recovery.Kind != unfinished.None
+	return len(n.Manifests)+len(n.Copies) > 0 || n.Service != nil || n.EtcdUnit != nil || n.Recovery != nil && n.Recovery.Kind != unfinished.None
 }
 
 // InItsNetwork reports whether ktriage runs in the network of the node's static

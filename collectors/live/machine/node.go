@@ -62,6 +62,7 @@ func (s *Source) readNode() host.Node {
 	if _, isUnit := n.Unit(host.APIServer); isUnit { // such a node needs no static pod directory
 		n.Missed = slices.DeleteFunc(n.Missed, func(m host.Missed) bool { return m.What == "manifests" && m.Reason == collectors.Absent })
 	}
+	s.findManifestCopies(&n)
 	s.listeners(&n)
 	return n
 }

@@ -1,0 +1,174 @@
+package machine
+
+import (
+	"bytes"
+	"cmp"
+	"os"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/kube/cmdline"
+	"github.com/ktriage/ktriage/internal/live/trusted"
+	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
+)
+
+// copyPlaces are where operators and kubeadm leave manifests, each with the levels of directories that are searched below it.
+var copyPlaces = []struct {
+	dir   string
+	depth int
+}{
+	{unfinished.ConfigDir, 3}, {"/root", 3}, {"/tmp", 2}, {"/var/tmp", 2}, {"/home", 3}, {"/var/backups", 2}, {"/backup", 2},
+	{"/opt", 2}, {"/srv", 2}, {"/etc", 1}, {"/", 0},
+}
+
+const (
+	// maxSearched bounds the directory entries of one place. A count, unlike a timeout, finds the same files in each run.
+	maxSearched = 5000
+	// maxCopySize is many times that of kubeadm's manifests, which have 1 to 5 KB.
+	maxCopySize = 64 << 10
+)
+
+// findManifestCopies searches a kubeadm node for the manifests that it lacks or cannot parse. Of equal files it keeps the newest.
+func (s *Source) findManifestCopies(n *host.Node) {
+	lost := s.lostRoles(*n)
+	if n.CopiesSearched = len(lost) > 0; !n.CopiesSearched {
+		return
+	}
+	files := s.likelyManifests(n.Folder, 1, n.Folder)
+	for _, place := range copyPlaces {
+		files = append(files, s.likelyManifests(place.dir, place.depth, n.Folder)...)
+	}
+	slices.Sort(files)
+	var copies []host.ManifestCopy
+	contents := map[string]string{}
+	for _, file := range slices.Compact(files) {
+		b, modified, err := trusted.Read(s.at(file), s.at(unfinished.ConfigDir), maxCopySize)
+		if err != nil || !bytes.Contains(b, []byte("Pod")) {
+			continue
+		}
+		if m := host.ParseManifest(file, b); m.Broken == "" && m.Pod == string(m.Role) && slices.Contains(lost, m.Role) {
+			content, _ := yaml.YAMLToJSON(b) // it has just been parsed
+			m.Args, m.Modified, contents[file] = redact.Args(m.Args), modified.UTC(), string(content)
+			copies = append(copies, host.ManifestCopy{Manifest: m})
+		}
+	}
+	slices.SortStableFunc(copies, func(a, b host.ManifestCopy) int { return b.Modified.Compare(a.Modified) })
+	for _, c := range copies {
+		if !slices.ContainsFunc(n.Copies, func(kept host.ManifestCopy) bool { return contents[kept.Path] == contents[c.Path] }) {
+			c.Variant = len(n.Copies) + 1
+			n.Copies = append(n.Copies, c)
+		}
+	}
+	if !expectsEtcdCopy(*n) {
+		n.Copies = slices.DeleteFunc(n.Copies, func(c host.ManifestCopy) bool { return c.Role == host.Etcd })
+	}
+	s.describeCopyData(n)
+}
+
+// lostRoles returns the components that have neither a valid manifest nor a systemd unit.
+func (s *Source) lostRoles(n host.Node) []host.Role {
+	isUnread := slices.ContainsFunc(n.Missed, func(m host.Missed) bool {
+		return strings.HasPrefix(m.What, "manifest") && m.Reason != collectors.Absent
+	})
+	_, notControlPlane := os.Stat(s.at(unfinished.ConfigDir + "/scheduler.conf")) // kubeadm reset removes it
+	if isUnread || notControlPlane != nil || n.Service != nil || n.Recovery.Kind != unfinished.None {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(host.Components), func(r host.Role) bool {
+		m, hasManifest := n.Manifest(r)
+		_, isUnit := n.Unit(r)
+		isExternal := r == host.Etcd && !hasManifest && len(n.Args(host.APIServer)) > 0 && !n.ExpectsEtcdPod()
+		return (hasManifest && m.Broken == "") || isUnit || isExternal
+	})
+}
+
+// expectsEtcdCopy asks the newest copy of the API server's manifest, if that is lost as well.
+func expectsEtcdCopy(n host.Node) bool {
+	if servers := n.CopiesOf(host.APIServer); len(servers) > 0 {
+		n.Manifests = []host.Manifest{servers[0].Manifest}
+	}
+	return len(n.Args(host.APIServer)) == 0 || n.ExpectsEtcdPod()
+}
+
+// likelyManifests lists the regular files below a directory whose names suggest a manifest. In the manifests directory and
+// its parent, any name does. It leaves out the manifests that kubeadm has prepared for an upgrade, which may never have run.
+func (s *Source) likelyManifests(top string, depth int, manifests string) (files []string) {
+	hints := []string{"yaml", "yml", "etcd", "apiserver", "controller", "scheduler"}
+	level, searched := []string{top}, 0
+	for range depth + 1 {
+		var below []string
+		for _, dir := range level {
+			if searched > maxSearched {
+				return files
+			}
+			entries, _ := os.ReadDir(s.at(dir)) // most places do not exist, or are root's
+			searched += len(entries)
+			isNear := path.Clean(dir) == path.Clean(manifests) || dir == path.Dir(path.Clean(manifests))
+			for _, e := range entries {
+				has := func(part string) bool { return strings.Contains(e.Name(), part) }
+				switch {
+				case e.IsDir() && !has("kubeadm-upgraded-") && !has("dryrun") && !strings.HasPrefix(e.Name(), "."):
+					below = append(below, path.Join(dir, e.Name()))
+				case e.Type().IsRegular() && (isNear || slices.ContainsFunc(hints, has)):
+					files = append(files, path.Join(dir, e.Name()))
+				}
+			}
+		}
+		level = below
+	}
+	return files
+}
+
+// describeCopyData compares the WAL of each copy of etcd's manifest with the others of the node. After a restore into a new
+// directory, an earlier copy still names the old one.
+func (s *Source) describeCopyData(n *host.Node) {
+	others := slices.Concat(s.glob("/var/lib/*etcd*/member/wal"), s.glob("/var/lib/etcd*/*/member/wal"))
+	for _, c := range n.CopiesOf(host.Etcd) {
+		if wal := walOf(c.Manifest); wal != "" {
+			others = slices.Concat(others, []string{wal}, s.glob(path.Join(wal, "../../../*/member/wal")))
+		}
+	}
+	for _, m := range n.Manifests {
+		others = slices.DeleteFunc(others, func(dir string) bool { return dir == walOf(m) })
+	}
+	for i, c := range n.Copies {
+		if c.Role != host.Etcd {
+			continue
+		}
+		data := &host.CopyData{WAL: walOf(c.Manifest)}
+		if data.WAL != "" {
+			data.Written = s.lastWALWrite(data.WAL)
+		}
+		if newer := slices.IndexFunc(others, func(dir string) bool { return s.lastWALWrite(dir).After(data.Written) }); newer >= 0 {
+			data.Newer = others[newer]
+		}
+		n.Copies[i].Data = data
+	}
+}
+
+// walOf returns the WAL directory of an etcd pod on the node, or "" if it is on no hostPath volume.
+func walOf(m host.Manifest) string {
+	flags := cmdline.Values(slices.Concat(m.EtcdVariables, m.Args))
+	dir := cmp.Or(flags["wal-dir"], path.Join(flags["data-dir"], "member/wal"))
+	if !path.IsAbs(dir) || m.Unmounted(dir) || m.OnOtherVolume(dir) {
+		return ""
+	}
+	return m.OnHost(dir)
+}
+
+func (s *Source) lastWALWrite(dir string) (last time.Time) {
+	entries, _ := os.ReadDir(s.at(dir)) // without it, there is no WAL
+	for _, e := range entries {
+		if info, err := e.Info(); err == nil && path.Ext(e.Name()) == ".wal" && info.ModTime().After(last) {
+			last = info.ModTime().UTC()
+		}
+	}
+	return last
+}
