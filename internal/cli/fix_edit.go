@@ -35,7 +35,7 @@ func (a *app) editCommands() []*cobra.Command {
 // openEdit returns the target of a journal entry, for an undo.
 func (a *app) openEdit(ctx context.Context, f *editFlags, e *journal.Entry) (txn.Target, error) {
 	switch e.Kind {
-	case journal.File:
+	case journal.File, journal.Revert:
 		return a.editedNode(f).Open(e)
 	case journal.Object:
 		c, _, err := maintain.OpenCluster(ctx, a.Env, &f.source.Kube, f.stateDir)

@@ -48,6 +48,9 @@ type Kind string
 const (
 	File   Kind = "file"
 	Object Kind = "object"
+	// Revert is an edit of a node's files that creates one, or that restarts a systemd service. Earlier releases cannot undo
+	// such an edit, and refuse a kind that they do not know.
+	Revert Kind = "file-revert"
 )
 
 // An Entry records one edit.

@@ -24,8 +24,13 @@ type settings map[string]string
 
 // changes returns what a write in a direction alters. It compares contents, so the form of the command does not matter.
 func (e *Edit) changes(d txn.Direction) []setup.Change {
+	if e.Kind == edit.Service {
+		return e.kubeletFlagChanges(d)
+	}
 	from, to := e.settings(!d), e.settings(d)
 	switch {
+	case e.Copy != "": // the pod is exercised as a whole
+		return nil
 	case e.Kind == edit.Kubeconfig:
 		return []setup.Change{{Setting: "--kubeconfig", From: digest(e.effective(!d)), To: digest(e.effective(d))}}
 	case from == nil || to == nil:

@@ -1,5 +1,5 @@
-// Package fileedit edits a static pod manifest, a kubeconfig or the kubelet's configuration on a kubeadm node, as a
-// target of package txn.
+// Package fileedit edits a static pod manifest, a kubeconfig, the kubelet's configuration, or the systemd service of the
+// kubelet or the container runtime on a kubeadm node, as a target of package txn.
 //
 // # Changes
 //
@@ -10,6 +10,27 @@
 // If several files define the pod, the edit starts from the one that the kubelet runs, and moves the others out. A rollback
 // puts them back. The exception is a copy of etcd's manifest that would start a new cluster, because it has
 // --force-new-cluster or its data directory has no WAL.
+//
+// # Services
+//
+// A flag, directive or variable is changed in the last file that has it: the unit file, a drop-in or an environment file. An
+// override is removed if the value below it is the wanted one, and a drop-in that then sets nothing is moved out. A setting
+// that no file has goes into an environment file, ExecStart, or the drop-in 90-ktriage.conf. A key of the runtime's TOML
+// configuration or of the CNI configuration is changed in place. The result is parsed again, and the edit is refused if
+// another setting has changed. The service is then reloaded and restarted, except after an edit of the CNI configuration alone.
+//
+// A flag of the kubelet has the guards of the field that it sets. For example, removing --max-pods=200 is a change of maxPods
+// from 200 to the value in the configuration file. The runtime has these guards:
+//
+//   - containerd restarts only with KillMode=process.
+//   - A key such as root, state or snapshotter changes only while the runtime is down. The present root or state directory
+//     must not hold containers.
+//
+// # Manifests that are put back
+//
+// A copy replaces a manifest that is missing or cannot be parsed. It must belong to the owner of /etc/kubernetes, and have
+// the minor version of the node's other manifests. A copy of etcd's must lead to the node's most recently written WAL, and
+// have the minor version of that data. If the kubelet or the runtime is down, the file is written but not verified.
 //
 // # Verification
 //

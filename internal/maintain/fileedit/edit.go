@@ -1,7 +1,6 @@
 package fileedit
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -27,7 +26,7 @@ import (
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
-// An Edit is a change of one file, with the removal of its copies.
+// An Edit is a change of one file, with the removal of its copies, or of the files of one systemd service.
 type Edit struct {
 	Entry *journal.Entry
 	record
@@ -49,6 +48,9 @@ type Edit struct {
 	podsBefore  []runningPod
 	working     []string // what the last verification saw work
 
+	files content.Service            // of the edited service, as they are on the node
+	args  map[txn.Direction][]string // of the kubelet, if its service is edited and its files show them
+
 	// These are set by withRunningKubelet.
 	loaded       map[txn.Direction]settings
 	kubeletMinor int
@@ -65,6 +67,11 @@ type record struct {
 	Healthy    []string              `json:"healthy"`           // the parts that worked before the edit
 	Sandbox    string                `json:"sandbox,omitempty"` // of the pod before the edit
 	Worked     []exercise.Name       `json:"worked,omitempty"`  // the exercises that passed before the edit
+
+	Copy    string   `json:"copy,omitempty"`    // from which a manifest is put back
+	Unit    string   `json:"unit,omitempty"`    // the edited systemd service
+	Configs []string `json:"configs,omitempty"` // those of the files that are the runtime's TOML configuration
+	Network string   `json:"network,omitempty"` // the one that is the CNI configuration
 }
 
 // Open returns the edit of a journal entry.
@@ -81,6 +88,12 @@ func (n *Node) Open(entry *journal.Entry) (*Edit, error) {
 		}
 		e.after[it.Name] = b
 	}
+	if e.Kind == edit.Service {
+		if _, err := e.readService(); err != nil {
+			return nil, err
+		}
+		e.resolveKubeletArgs()
+	}
 	return e, n.editable()
 }
 
@@ -96,7 +109,7 @@ func (e *Edit) State(context.Context) (txn.State, error) {
 	before, after := true, true
 	for _, it := range e.Entry.Items {
 		b, err := e.node.read(it.Name)
-		old, written := b != nil && bytes.Equal(b, it.Before), digest(b) == it.After
+		old, written := digest(b) == digest(it.Before), digest(b) == it.After
 		if err != nil || !old && !written {
 			return txn.Changed, err
 		}
@@ -133,7 +146,9 @@ func (e *Edit) readers(v view) (names []string) {
 	switch {
 	case e.Kind == edit.Manifest:
 		return []string{e.Pod}
-	case e.Main == e.node.kubeletConfig || e.Main == e.node.kubelet:
+	case e.editsRuntime():
+		return []string{runtime}
+	case e.editsKubeletService() || e.Main == e.node.kubeletConfig || e.Main == e.node.kubelet:
 		return []string{kubelet}
 	}
 	for _, name := range v.names() {
@@ -145,8 +160,11 @@ func (e *Edit) readers(v view) (names []string) {
 	return names
 }
 
-// Preview implements txn.Target.
-func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err error) {
+// previewFiles shows a write in a direction.
+func (e *Edit) previewFiles(d txn.Direction) (p txn.Preview) {
+	if e.Kind == edit.Service {
+		return e.previewService(d)
+	}
 	p.Notes = slices.Clone(e.notes)
 	for _, it := range e.Entry.Items {
 		switch now := e.after[it.Name]; {
@@ -168,6 +186,12 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 			p.Diff += txn.Diff(it.Name, it.Before, it.Name, now)
 		}
 	}
+	return p
+}
+
+// Preview implements txn.Target.
+func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err error) {
+	p = e.previewFiles(d)
 	p.Changes = true
 	e.before = e.observe(ctx, d)
 	if d == txn.Forward {
@@ -184,8 +208,8 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 	}
 	notes, err := e.guard(ctx, d)
 	warnings, harm := e.checkHazards(ctx, d)
-	p.Notes = slices.Concat(p.Notes, notes, e.exercisePlan(d).Notes(), warnings, e.holdWarnings(d))
-	return p, errors.Join(harm, err, e.checkEtcd(e.before, d))
+	p.Notes = slices.Concat(p.Notes, notes, e.exercisePlan(d).Notes(), warnings, e.runtimeWarnings(d), e.holdWarnings(d))
+	return p, errors.Join(harm, err, e.checkEtcd(e.before, d), e.checkRuntime(e.before, d))
 }
 
 func prefixed(prefix, s string) string {
@@ -199,22 +223,15 @@ func prefixed(prefix, s string) string {
 func (e *Edit) guard(ctx context.Context, d txn.Direction) (notes []string, err error) {
 	v, readers := e.before, e.readers(e.before)
 	ofKubelet := slices.Contains(readers, kubelet)
-	switch {
-	case ofKubelet && e.node.systemctl == nil:
-		return nil, usererr.Hint(errors.New("the kubelet cannot be restarted under --host-root"), "run it on the node itself, or with --ssh=HOST")
-	case d == txn.Forward && !ofKubelet && len(readers) > 0:
-		for _, needed := range []string{runtime, kubelet} {
-			if problem := v[needed].problem; problem != "" {
-				return nil, usererr.Hint(fmt.Errorf("the edit could not take effect: %s: %s", needed, problem), "repair that first; ktriage doctor on this node shows how")
-			}
-		}
+	ofPods := !ofKubelet && !e.editsRuntime() && len(readers) > 0
+	switch down := e.cannotStartPods(); {
+	case (ofKubelet || e.restartsRuntime()) && e.node.systemctl == nil:
+		return nil, usererr.Hint(errors.New(readers[0]+" cannot be restarted under --host-root"), "run it on the node itself, or with --ssh=HOST")
+	case d == txn.Forward && ofPods && down != "" && !e.mayWaitForKubelet():
+		return nil, usererr.Hint(errors.New("the edit could not take effect: "+down), "repair that first; ktriage doctor on this node shows how")
 	}
 	for _, name := range readers {
-		if in := v[name]; in.ok() {
-			notes = append(notes, "restarts "+name+", which is healthy")
-		} else {
-			notes = append(notes, "restarts "+name+", which is not healthy")
-		}
+		notes = append(notes, e.restartNote(name, d))
 	}
 	for _, name := range v.names() {
 		in := v[name]
@@ -239,6 +256,21 @@ func (e *Edit) guard(ctx context.Context, d txn.Direction) (notes []string, err 
 	return notes, err
 }
 
+// restartNote says what a write does to a part that reads the files.
+func (e *Edit) restartNote(name string, d txn.Direction) string {
+	switch {
+	case e.editsRuntime() && !e.restartsRuntime():
+		return "restarts nothing: the container runtime reloads the CNI configuration, and uses it for new pods"
+	case e.Copy != "" && d == txn.Back:
+		return "stops " + name
+	case e.Copy != "":
+		return "starts " + name
+	case e.before[name].ok():
+		return "restarts " + name + ", which is healthy"
+	}
+	return "restarts " + name + ", which is not healthy"
+}
+
 // checkInputs refuses to restart a pod that has lost a file which it will need again. Its process may hold the only copy of
 // the content, and restoring the edited file would not bring that back.
 func (e *Edit) checkInputs(running *content.Pod, d txn.Direction) error {
@@ -261,9 +293,12 @@ func (e *Edit) checkInputs(running *content.Pod, d txn.Direction) error {
 	return nil
 }
 
+// setsKubeletFields reports whether the edit is of the kubelet's configuration, or of flags that can override it.
+func (e *Edit) setsKubeletFields() bool { return e.Kind == edit.KubeletConfig || e.args != nil }
+
 // restartsPods reports whether the edit changes a setting on which the kubelet's running pods depend.
 func (e *Edit) restartsPods() bool {
-	return e.Kind == edit.KubeletConfig && slices.ContainsFunc(e.changes(txn.Forward), func(change setup.Change) bool {
+	return e.setsKubeletFields() && slices.ContainsFunc(e.changes(txn.Forward), func(change setup.Change) bool {
 		return setup.HazardOf(condition.Kubelet, change).RestartsStaticPods
 	})
 }
@@ -282,7 +317,7 @@ func (e *Edit) Write(ctx context.Context, d txn.Direction) error {
 	e.stale = map[string]bool{}
 	for _, name := range e.readers(v) {
 		if e.Kind != edit.Manifest {
-			e.stale[v[name].process] = true
+			e.stale[v[name].process] = !e.editsRuntime() || e.restartsRuntime()
 		} else if state != txn.Before || d == txn.Forward {
 			// The kubelet may not have seen the other content, and then keeps the pod.
 			e.stale[v[name].sandbox] = e.pod(!d) != nil && !same(e.pod(d), e.pod(!d)) && (d == txn.Forward || v[name].sandbox != e.Sandbox)
@@ -305,7 +340,11 @@ func (e *Edit) Write(ctx context.Context, d txn.Direction) error {
 		return err
 	}
 	for _, name := range e.readers(v) {
-		err = errors.Join(err, n.restart(ctx, name, v[name]))
+		if e.Kind == edit.Service {
+			err = e.restartService(ctx, d)
+		} else {
+			err = errors.Join(err, n.restart(ctx, name, v[name]))
+		}
 	}
 	if err != nil && d == txn.Back {
 		return fmt.Errorf("the file has its previous content, but what reads it was not restarted: %w", err)
@@ -319,17 +358,17 @@ func (e *Edit) writeNew() error {
 	saved := e.node.root.Path(path.Join(journal.NodeDir, e.Entry.ID))
 	err := os.MkdirAll(saved, 0o700)
 	for _, it := range e.Entry.Items {
-		if err == nil { // for a restore without ktriage
+		if err == nil && it.Before != nil { // for a restore without ktriage
 			err = journal.Replace(filepath.Join(saved, path.Base(it.Name)), it.Before, nil)
 		}
 	}
 	main := func() error { return e.node.write(e.Main, e.after[e.Main], e.Attributes[e.Main]) }
-	if err == nil && len(e.Entry.Items) > 1 {
+	if err == nil && len(e.Entry.Items) > 1 && e.Kind == edit.Manifest {
 		err = main()
 	}
 	for _, it := range e.Entry.Items {
 		if err == nil && it.Name != e.Main {
-			err = e.node.write(it.Name, nil, attributes{})
+			err = e.node.write(it.Name, e.after[it.Name], e.Attributes[it.Name])
 		}
 	}
 	if err != nil {
@@ -341,9 +380,7 @@ func (e *Edit) writeNew() error {
 // restart also removes the container's earlier runs. With one left, the kubelet's back-off could last five minutes.
 func (n *Node) restart(ctx context.Context, name string, in part) error {
 	if name == kubelet {
-		_, _ = n.systemctl(ctx, "reset-failed", "kubelet") // or a start limit could refuse the restart
-		_, err := n.systemctl(ctx, "restart", "kubelet")
-		return err
+		return n.restartUnit(ctx, kubeletUnit)
 	}
 	return n.runtime(func(conn cri.Conn) (err error) {
 		for _, c := range slices.Backward(in.runs) {
@@ -359,6 +396,8 @@ func (n *Node) restart(ctx context.Context, name string, in part) error {
 // Reminder says what would revert the edit, or "".
 func (e *Edit) Reminder() string {
 	switch {
+	case e.Network != "":
+		return "a network plugin that generates " + e.Network + " overwrites this edit, unless its own configuration has it too"
 	case e.Kind == edit.KubeletConfig:
 		return "kubeadm upgrade overwrites this edit, unless the ConfigMap kube-system/kubelet-config or a kubeadm patch has it too"
 	case e.Kind == edit.Manifest && e.pod(txn.Forward).Role() != "" && e.pod(txn.Back) != nil && !same(e.pod(txn.Back), e.pod(txn.Forward)):

@@ -81,7 +81,7 @@ func (r *rig) node() *Node {
 	n.steady, n.poll, n.AllowSmall = 0, 50*time.Millisecond, r.allowSmall
 	n.maxWait, n.Skip, n.kubeletArgs = 3*time.Second, r.skip, r.kubeletArgs
 	n.kubeletStarted = r.kubeletStarted
-	n.kubeletJournal = func(context.Context) []byte { return []byte(r.kubeletLog) }
+	n.unitJournal = func(context.Context, string) []byte { return []byte(r.kubeletLog) }
 	n.systemctl = func(_ context.Context, args ...string) (string, error) {
 		if args[0] == "restart" {
 			r.restarts++

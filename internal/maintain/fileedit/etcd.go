@@ -108,13 +108,17 @@ func (e *Edit) checkEtcd(v view, d txn.Direction) (err error) {
 		if from, to := e.pod(!d), e.pod(d); d == txn.Back && from != nil && to != nil && (e.undo || e.served) {
 			err = cmp.Or(err, checkVersion(from, to))
 		}
-	case slices.Contains(readers, kubelet):
+	case slices.Contains(readers, kubelet) || e.restartsRuntime():
 		dir := n.manifests
 		if e.Kind == edit.KubeletConfig {
 			dir = path.Clean(cmp.Or(host.Setting(e.effective(d), "staticPodPath"), dir))
+		} else if e.args != nil {
+			dir = path.Clean(cmp.Or(e.kubeletValue(d, "staticPodPath"), dir))
 		}
-		// A restore only brings back the kubelet that was starting these pods before the edit.
-		revives := !v[kubelet].ok() && (d == txn.Forward || !slices.Contains(e.Healthy, kubelet))
+		// A restore only brings back the kubelet or runtime that was starting these pods before the edit.
+		revives := !v[readers[0]].ok() && (d == txn.Forward || !slices.Contains(e.Healthy, readers[0]))
+		// A service that runs may still fail to start pods, which its edit is meant to repair.
+		revives = revives || (e.Kind == edit.Service && d == txn.Forward)
 		files, _ := n.readManifests(dir) // the kubelet starts none that cannot be read
 		for _, m := range files {
 			if m.pod == nil {

@@ -42,7 +42,9 @@ func (e *Edit) exercisePlan(d txn.Direction) (plan exercise.Plan) {
 	changes := slices.DeleteFunc(e.changes(d), func(c setup.Change) bool { return c.To == "" && c.Setting == "--"+e.unknownFlag })
 	for _, reader := range e.readers(e.before) {
 		plan = plan.Join(exercise.For(e.before.role(reader), changes))
-		if !e.before[reader].ok() || (e.Kind == edit.Manifest && e.pod(txn.Back) == nil) {
+		if e.Kind == edit.Service { // no table covers a unit's settings, so the node must show that it runs pods
+			plan = plan.Join(exercise.ForRepair(host.Kubelet))
+		} else if !e.before[reader].ok() || (e.Kind == edit.Manifest && e.pod(txn.Back) == nil) {
 			plan = plan.Join(exercise.ForRepair(e.before.role(reader)))
 		}
 	}
@@ -64,6 +66,8 @@ func (v view) role(name string) host.Role {
 	switch {
 	case name == kubelet:
 		return host.Kubelet
+	case name == runtime:
+		return host.Runtime
 	case v[name].pod != nil:
 		return v[name].pod.Role()
 	}
@@ -164,7 +168,7 @@ func (e *Edit) target(ctx context.Context, d txn.Direction, v view) exercise.Tar
 			t.APIServer, t.Advertised = addressesOf(v.apiServer())
 		case host.Scheduler, host.Controllers:
 			t.Lease = cmp.Or(v[reader].pod.Flag("leader-elect-resource-name"), string(role))
-		case host.Kubelet:
+		case host.Kubelet, host.Runtime:
 			t.RestartsKubelet = true
 		}
 	}

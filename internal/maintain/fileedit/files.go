@@ -8,6 +8,7 @@ import (
 	"path"
 	"path/filepath"
 
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/live/etcdnode"
 	"github.com/ktriage/ktriage/internal/live/journal"
 )
@@ -75,6 +76,16 @@ func (n *Node) attributes(file string) (attributes, error) {
 	return a, err
 }
 
+// newAttributes returns those of a file that an edit creates. It gets the SELinux label of its directory.
+func (n *Node) newAttributes(kind edit.Kind) (attributes, error) {
+	etc, err := attributesOf(n.resolve("/etc"))
+	a := attributes{Mode: 0o644, UID: etc.UID, GID: etc.GID}
+	if kind == edit.Manifest {
+		a.Mode = 0o600 // as kubeadm's
+	}
+	return a, err
+}
+
 // write replaces a file, or the target of a link. Nil content removes the name, and a removed name returns with saved.
 func (n *Node) write(file string, content []byte, saved attributes) error {
 	name, a := n.root.Path(file), saved
@@ -87,9 +98,12 @@ func (n *Node) write(file string, content []byte, saved attributes) error {
 	case !exists && saved.Link != "":
 		return errors.Join(os.Symlink(saved.Link, name), journal.SyncDir(filepath.Dir(name)))
 	case exists:
-		if a, err = n.attributes(file); err != nil {
-			return err
-		}
+		a, err = n.attributes(file)
+	default:
+		err = os.MkdirAll(filepath.Dir(name), 0o755)
+	}
+	if err != nil {
+		return err
 	}
 	return journal.Replace(n.resolve(file), content, a.apply)
 }

@@ -210,7 +210,7 @@ func (e *Edit) checkStoreBeforeStart(ctx context.Context) error {
 func (e *Edit) checkSameCluster(ctx context.Context, d txn.Direction) error {
 	running, _ := e.runningPods(ctx) // without a runtime, the kubelet deletes nothing
 	api := e.api(ctx)
-	api.Kubeconfig = func(exercise.Identity) (*rest.Config, error) { return e.node.parseKubeconfig(e.Main, e.effective(d)) }
+	api.Kubeconfig = func(exercise.Identity) (*rest.Config, error) { return e.node.parseKubeconfig(e.kubeletKubeconfig(d)) }
 	listed, err := api.Pods(ctx)
 	if err != nil || len(running) == 0 {
 		return nil

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
@@ -57,7 +56,7 @@ const byHand = "ktriage could not undo that; if you need this change, take a bac
 func (e *Edit) checkHazards(ctx context.Context, d txn.Direction) (warnings []string, refusal error) {
 	ctx, cancel := context.WithTimeout(ctx, guardTimeout)
 	defer cancel()
-	if e.Kind == edit.KubeletConfig {
+	if e.setsKubeletFields() {
 		warnings = e.evictionWarnings(d)
 	}
 	if e.restartsKubelet() {

@@ -18,7 +18,7 @@ const encryption = "encryption-provider-config"
 // encrypts reports whether the new content may encrypt with keys that the previous content lacks.
 func (e *Edit) encrypts() bool {
 	old, changed := e.pod(txn.Back), e.pod(txn.Forward)
-	if changed == nil || changed.Flag(encryption) == "" {
+	if changed == nil || changed.Flag(encryption) == "" || e.Copy != "" { // no earlier content would read the objects
 		return false
 	}
 	file := changed.Flag(encryption)
@@ -45,7 +45,7 @@ func (e *Edit) migratedDirectory() string {
 // Hold implements txn.Holder.
 func (e *Edit) Hold(ctx context.Context, d txn.Direction) error {
 	v := e.observe(ctx, d)
-	refusal := e.checkEtcd(v, d)
+	refusal := errors.Join(e.checkEtcd(v, d), e.checkRuntime(v, d))
 	if refusal == nil && e.readersAreHealthy(v) { // the use may have grown into a raised limit
 		_, refusal = e.checkLimits(ctx, d)
 	}

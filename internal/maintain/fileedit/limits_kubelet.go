@@ -13,7 +13,6 @@ import (
 	"github.com/shirou/gopsutil/v3/mem"
 
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/kube/cmdline"
 	"github.com/ktriage/ktriage/internal/live/cri"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/setup"
@@ -66,7 +65,7 @@ func (e *Edit) podCountLimits(d txn.Direction) []limitCheck {
 // threshold returns the eviction threshold in effect. The defaults hold only while the file has no evictionHard at all.
 func (e *Edit) threshold(d txn.Direction, field string, signal evictionSignal) string {
 	name, file := field+"."+string(signal), e.kubeletSettings(d)
-	if o, found := e.node.kubeletOverride(name); found {
+	if o, found := e.node.kubeletOverride(e.kubeletArgs(d), name); found {
 		return o.value
 	}
 	if field == evictionHard && (!file.has(field) || file["mergeDefaultEvictionSettings"] == "true") {
@@ -156,5 +155,5 @@ func (n *Node) activePageCache() uint64 {
 }
 
 func (n *Node) kubeletRoot() string {
-	return cmp.Or(cmdline.Values(n.kubeletArgs)["root-dir"], "/var/lib/kubelet")
+	return n.kubeletFlag("root-dir", "/var/lib/kubelet")
 }

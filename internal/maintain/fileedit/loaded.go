@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
@@ -21,6 +22,9 @@ func (e *Edit) withRunningKubelet(ctx context.Context, d txn.Direction) *Edit {
 	compared, api := *e, e.api(ctx)
 	node, _ := api.NodeObject(ctx) // without it, the version is unknown
 	compared.kubeletMinor = kube.ImageMinor("kubelet:" + node.Status.NodeInfo.KubeletVersion)
+	if running := e.node.kubeletArgs; e.args != nil && e.before[kubelet].ok() && len(running) > 0 {
+		compared.args = map[txn.Direction][]string{!d: running, d: redact.Args(e.args[d])} // a process's flags are read redacted
+	}
 	file, err := os.Stat(e.node.resolve(e.node.kubeletConfig))
 	switch started := e.node.kubeletStarted; {
 	case !e.before[kubelet].ok():
@@ -43,6 +47,9 @@ func (e *Edit) kubeletSettings(d txn.Direction) settings {
 	if e.Kind == edit.KubeletConfig {
 		return e.settings(d)
 	}
+	if args, isKnown := e.args[d]; isKnown {
+		return e.node.kubeletFile(args)
+	}
 	text, _ := e.node.read(e.node.kubeletConfig) // without it, the defaults hold
 	return documentSettings(text)
 }
@@ -54,7 +61,7 @@ func (e *Edit) unloadedChanges(d txn.Direction) []setup.Change {
 	}
 	own := e.changes(d)
 	return slices.DeleteFunc(changesBetween(e.loaded[!d], e.kubeletSettings(d)), func(change setup.Change) bool {
-		_, isOverridden := e.node.kubeletOverride(change.Setting)
+		_, isOverridden := e.node.kubeletOverride(e.kubeletArgs(d), change.Setting)
 		isEdited := slices.ContainsFunc(own, func(c setup.Change) bool { return c.Setting == change.Setting })
 		return isEdited || isOverridden || setup.LeavesDefault(change.Setting, change.To)
 	})

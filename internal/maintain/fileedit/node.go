@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/live/machine"
 	"github.com/ktriage/ktriage/internal/edit/content"
+	"github.com/ktriage/ktriage/internal/kube/cmdline"
 	"github.com/ktriage/ktriage/internal/kube/distro"
 	"github.com/ktriage/ktriage/internal/live/cri"
 	"github.com/ktriage/ktriage/internal/live/etcdnode"
@@ -44,24 +45,34 @@ type Node struct {
 	maxWait      time.Duration // for an exercise to pass; 0 leaves that to the exercise
 	systemctl    func(context.Context, ...string) (string, error)
 
-	kubeletJournal func(context.Context) []byte
+	unitJournal func(ctx context.Context, unit string) []byte
 }
 
 // Inspect finds the files of the node whose root directory is mounted at root, or of this machine if root is empty.
 func Inspect(root string) *Node {
-	n := &Node{root: etcdnode.Root(root), steady: 10 * time.Second, poll: time.Second, systemctl: systemctl, kubeletJournal: kubeletJournal}
+	n := &Node{root: etcdnode.Root(root), steady: 10 * time.Second, poll: time.Second, systemctl: systemctl, unitJournal: unitJournal}
 	n.found, n.socket = machine.Describe(machine.Config{Root: root})
-	n.kubeletConfig = n.found.Flag(host.Kubelet, "config", "/var/lib/kubelet/config.yaml")
-	n.kubelet = n.found.Flag(host.Kubelet, "kubeconfig", unfinished.ConfigDir+"/kubelet.conf")
-	n.kubeletArgs = n.found.Args(host.Kubelet)
+	n.setKubeletArgs(n.found.Args(host.Kubelet))
 	for _, process := range n.found.Of(host.Kubelet) {
 		n.kubeletStarted = process.Started
 	}
 	n.manifests = path.Clean(n.found.Folder)
 	if root != "" {
-		n.systemctl, n.kubeletJournal = nil, nil // they would address the wrong machine
+		n.systemctl, n.unitJournal = nil, nil // they would address the wrong machine
 	}
 	return n
+}
+
+const defaultKubeconfig = unfinished.ConfigDir + "/kubelet.conf"
+
+// setKubeletArgs takes a command line for the kubelet's, with the files that it names.
+func (n *Node) setKubeletArgs(args []string) {
+	n.kubeletArgs = args
+	n.kubeletConfig, n.kubelet = n.kubeletFlag("config", "/var/lib/kubelet/config.yaml"), n.kubeletFlag("kubeconfig", defaultKubeconfig)
+}
+
+func (n *Node) kubeletFlag(name, otherwise string) string {
+	return cmp.Or(cmdline.Values(n.kubeletArgs)[name], otherwise)
 }
 
 func systemctl(ctx context.Context, args ...string) (string, error) {

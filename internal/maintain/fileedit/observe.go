@@ -45,7 +45,7 @@ type part struct {
 	seen    bool
 	problem string
 	process string // changes when it restarts
-	exits   int    // of the kubelet, since its last restart on request
+	exits   int    // of a systemd service, since its last restart on request
 
 	// Of a static pod's own container:
 	pod     *content.Pod
@@ -98,8 +98,17 @@ func (e *Edit) observe(ctx context.Context, d txn.Direction) view {
 	if e.Kind == edit.Kubeconfig {
 		kubeconfigs[e.Main] = true
 	}
+	for d := range e.args {
+		file, _ := e.kubeletKubeconfig(d)
+		kubeconfigs[file] = true
+	}
 	instances, err := n.instances(ctx, slices.Collect(maps.Values(pods))...)
-	check(runtime, part{}, func(*part) error { return err })
+	check(runtime, part{}, func(p *part) error {
+		if e.editsRuntime() {
+			return cmp.Or(n.probeUnit(ctx, e.Unit, p), err)
+		}
+		return err
+	})
 	for _, in := range instances {
 		if err != nil && len(probes(in.pod)) > 0 { // containers outlive their runtime
 			in.running = true
@@ -168,7 +177,7 @@ func (n *Node) sandboxes(ctx context.Context) (all []cri.Sandbox, err error) {
 // nodeName returns what the kubelet appends to the names of static pods. A prefix would take etcd-events for etcd.
 func (n *Node) nodeName(sandboxes []cri.Sandbox) string {
 	sandboxes = slices.DeleteFunc(slices.Clone(sandboxes), func(s cri.Sandbox) bool { return !s.Static })
-	name := strings.ToLower(n.found.Flag(host.Kubelet, "hostname-override", n.found.Name))
+	name := strings.ToLower(n.kubeletFlag("hostname-override", n.found.Name))
 	for _, s := range sandboxes {
 		if strings.HasSuffix(s.Name, "-"+name) {
 			return name
@@ -227,18 +236,28 @@ func (p *part) probe(ctx context.Context) error {
 	return nil
 }
 
+// probeUnit fails only if systemd says that a service has no process.
+func (n *Node) probeUnit(ctx context.Context, unit string, p *part) error {
+	if n.systemctl == nil {
+		return nil
+	}
+	out, _ := n.systemctl(ctx, "show", "--property=MainPID,NRestarts", unit) // the program's own answer decides then
+	properties := []byte(strings.ReplaceAll(out, "=", ": "))
+	p.exits, _ = strconv.Atoi(host.Setting(properties, "NRestarts"))
+	process := host.Setting(properties, "MainPID")
+	if process == "0" {
+		return errors.New("it is not running")
+	}
+	p.process = process
+	return nil
+}
+
 func (n *Node) probeKubelet(ctx context.Context, p *part) error {
-	if n.systemctl != nil {
-		if out, err := n.systemctl(ctx, "show", "--property=MainPID,NRestarts", "kubelet"); err == nil {
-			unit := []byte(strings.ReplaceAll(out, "=", ": "))
-			p.exits, _ = strconv.Atoi(host.Setting(unit, "NRestarts"))
-			if p.process = host.Setting(unit, "MainPID"); p.process == "0" {
-				return errors.New("it is not running")
-			}
-		}
+	if err := n.probeUnit(ctx, kubeletUnit, p); err != nil {
+		return err
 	}
 	config, _ := n.read(n.kubeletConfig) // without it, the defaults hold
-	port := n.found.Flag(host.Kubelet, "healthz-port", cmp.Or(host.Setting(config, "healthzPort"), "10248"))
+	port := n.kubeletFlag("healthz-port", cmp.Or(host.Setting(config, "healthzPort"), "10248"))
 	if port == "0" {
 		return nil
 	}

@@ -25,8 +25,8 @@ var schedulerConfigReplaces = []string{"--profiling", "--contention-profiling", 
 type override struct{ source, value string }
 
 // kubeletOverride finds what wins over a field of the kubelet's configuration: a flag, or else the last drop-in.
-func (n *Node) kubeletOverride(field string) (o override, found bool) {
-	flags := cmdline.Values(n.kubeletArgs)
+func (n *Node) kubeletOverride(args []string, field string) (o override, found bool) {
+	flags := cmdline.Values(args)
 	parent, key, _ := strings.Cut(field, ".")
 	for _, flag := range slices.Sorted(maps.Keys(flags)) {
 		source := "the kubelet's flag --" + flag + "=" + flags[flag]
@@ -68,7 +68,7 @@ func mapFlagValue(flag, key string) (value string) {
 
 // kubeletValue returns the value that the kubelet gives a field after a write in a direction, or "" for its default.
 func (e *Edit) kubeletValue(d txn.Direction, field string) string {
-	if o, found := e.node.kubeletOverride(field); found {
+	if o, found := e.node.kubeletOverride(e.kubeletArgs(d), field); found {
 		return o.value
 	}
 	return e.kubeletSettings(d)[field]
@@ -77,7 +77,7 @@ func (e *Edit) kubeletValue(d txn.Direction, field string) string {
 // overriddenBy names what keeps a change from taking effect, or returns "".
 func (e *Edit) overriddenBy(change setup.Change) string {
 	if e.Kind == edit.KubeletConfig {
-		if o, found := e.node.kubeletOverride(change.Setting); found && o.value != change.To {
+		if o, found := e.node.kubeletOverride(e.kubeletArgs(txn.Forward), change.Setting); found && o.value != change.To {
 			return o.source
 		}
 		return ""

@@ -30,6 +30,8 @@ func (n *Node) Target(f *edit.File) string {
 	switch name := strings.TrimSuffix(strings.TrimPrefix(f.Name, "kube-"), ".conf"); {
 	case f.Kind == edit.Manifest:
 		return "the " + f.Name + " manifest"
+	case f.Kind == edit.Service:
+		return "the configuration of " + f.Name + ".service"
 	case f.Kind == edit.KubeletConfig:
 		return n.kubeletConfig
 	case name == "kubelet":
@@ -44,10 +46,17 @@ func (n *Node) Plan(ctx context.Context, f *edit.File) (*Edit, error) {
 	if err := n.editable(); err != nil {
 		return nil, err
 	}
+	if err := n.checkRevert(f.Revert); err != nil {
+		return nil, err
+	}
 	e := &Edit{Entry: &journal.Entry{Kind: journal.File, Target: n.Target(f)}, node: n, after: map[string][]byte{}}
 	e.Kind, e.AllowSmall, e.Attributes = f.Kind, n.AllowSmall, map[string]attributes{}
 	plan := e.planFile
 	switch role := host.RoleOf("kube-" + strings.TrimSuffix(path.Base(e.Entry.Target), ".conf")); {
+	case f.Kind == edit.Service:
+		plan = e.planService
+	case putsBack(f):
+		plan, e.Entry.Program = e.planPutBack, f.Name
 	case f.Kind == edit.Manifest:
 		plan, e.Entry.Program = e.planManifest, f.Name
 	case e.Entry.Target == n.kubelet || e.Entry.Target == n.kubeletConfig:
@@ -58,7 +67,7 @@ func (n *Node) Plan(ctx context.Context, f *edit.File) (*Edit, error) {
 	if err := plan(ctx, f); err != nil {
 		return nil, err
 	}
-	if !slices.ContainsFunc(e.Entry.Items, func(it journal.Item) bool { return it.After != journal.Digest(it.Before) }) {
+	if !slices.ContainsFunc(e.Entry.Items, func(it journal.Item) bool { return it.After != digest(it.Before) }) {
 		return nil, fmt.Errorf("%s: %w", e.Entry.Target, txn.ErrNoChange)
 	}
 	return e, nil
@@ -66,6 +75,10 @@ func (n *Node) Plan(ctx context.Context, f *edit.File) (*Edit, error) {
 
 func (e *Edit) add(file string, before, after []byte) (err error) {
 	e.Entry.Items, e.after[file] = append(e.Entry.Items, journal.Item{Name: file, Before: before, After: digest(after)}), after
+	if before == nil {
+		e.Attributes[file], err = e.node.newAttributes(e.Kind)
+		return err
+	}
 	e.Attributes[file], err = e.node.attributes(file)
 	return err
 }

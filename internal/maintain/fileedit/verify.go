@@ -31,7 +31,10 @@ const maxKubeletOutage = 4 * time.Minute
 
 // Verify implements txn.Target. The node must be healthy before the exercises, and have the same processes after them.
 func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
-	if d == txn.Forward && e.restartsKubelet() && e.before[kubelet].ok() {
+	if down := e.cannotStartPods(); e.Copy != "" && down != "" {
+		return notVerified("static pods cannot start or stop yet: " + down)
+	}
+	if d == txn.Forward && (e.restartsKubelet() || e.restartsRuntime()) && e.before[kubelet].ok() {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, maxKubeletOutage)
 		defer cancel()
@@ -105,7 +108,7 @@ func (e *Edit) awaitHealthy(ctx context.Context, d txn.Direction, last error) (_
 				}
 			}
 			if exits = max(exits, len(exited), in.exits); d == txn.Forward && !in.ok() {
-				if waiting = e.dependency(ctx, v, in, quote); waiting != "" {
+				if waiting = cmp.Or(e.dependency(ctx, v, in, quote), e.kubeletAwaitsRuntime(ctx, v)); waiting != "" {
 					needed = slices.DeleteFunc(needed, func(n string) bool { return n == name })
 				}
 			}
@@ -120,6 +123,8 @@ func (e *Edit) awaitHealthy(ctx context.Context, d txn.Direction, last error) (_
 				switch {
 				case name == kubelet:
 					said = errorIn(e.node.kubeletLog(ctx))
+				case name == runtime && own:
+					said = errorIn(e.node.unitLog(ctx, e.Unit))
 				case len(in.runs) > 0 && (!own || quote == ""):
 					said = e.node.lastError(ctx, in.runs[0])
 				case !own:
@@ -165,14 +170,18 @@ func (e *Edit) uncovers(lastError string) bool {
 		e.rejected != "" && e.rejected != m[1]
 }
 
-// noteRejectedFlag remembers the flag on which the pod's container last exited.
+// noteRejectedFlag remembers the flag on which the pod's container, or the edited kubelet service, last exited.
 func (e *Edit) noteRejectedFlag(ctx context.Context) {
+	var said string
 	if in := e.before[e.Pod]; !in.ok() && len(in.runs) > 0 {
-		if m := rejectedFlag().FindStringSubmatch(e.node.lastError(ctx, in.runs[0])); m != nil {
-			e.rejected = m[1]
-			if !strings.HasPrefix(m[0], "invalid argument") {
-				e.unknownFlag = m[1]
-			}
+		said = e.node.lastError(ctx, in.runs[0])
+	} else if e.editsKubeletService() && !e.before[kubelet].ok() {
+		said = errorIn(e.node.kubeletLog(ctx))
+	}
+	if m := rejectedFlag().FindStringSubmatch(said); m != nil {
+		e.rejected = m[1]
+		if !strings.HasPrefix(m[0], "invalid argument") {
+			e.unknownFlag = m[1]
 		}
 	}
 }
@@ -269,15 +278,17 @@ func (n *Node) lastError(ctx context.Context, c cri.Container) string {
 	return fmt.Sprintf("%s, exit code %d%s", s.Reason, s.Exit, prefixed(": ", s.Message))
 }
 
-func (n *Node) kubeletLog(ctx context.Context) lastwords.Tail {
-	if n.kubeletJournal == nil {
+func (n *Node) kubeletLog(ctx context.Context) lastwords.Tail { return n.unitLog(ctx, kubeletUnit) }
+
+func (n *Node) unitLog(ctx context.Context, unit string) lastwords.Tail {
+	if n.unitJournal == nil {
 		return lastwords.Tail{}
 	}
-	return lastwords.Read("", n.kubeletJournal(ctx))
+	return lastwords.Read("", n.unitJournal(ctx, unit))
 }
 
-func kubeletJournal(ctx context.Context) []byte {
-	log, _ := exec.CommandContext(ctx, "journalctl", "--unit=kubelet", "--lines=60", "--output=cat", "--no-pager").Output()
+func unitJournal(ctx context.Context, unit string) []byte {
+	log, _ := exec.CommandContext(ctx, "journalctl", "--unit="+unit, "--lines=60", "--output=cat", "--no-pager").Output()
 	return log
 }
 
