@@ -1,0 +1,81 @@
+package repair
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/edit/content"
+	record "github.com/ktriage/ktriage/internal/model/healthy"
+	"github.com/ktriage/ktriage/internal/model/setup"
+	"github.com/ktriage/ktriage/internal/model/sibling"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
+)
+
+// editableUnits leaves out the control plane's own services. The guards of etcd and the API server need a static pod.
+var editableUnits = map[string]condition.Program{
+	"kubelet.service": condition.Kubelet, "containerd.service": condition.Runtime, "crio.service": condition.Runtime,
+}
+
+// serviceEdit returns the edit that gives settings of one systemd service on one node their good values. It returns nil if
+// one of them cannot be edited exactly.
+func serviceEdit(changes []sibling.Change) *edit.File {
+	if len(changes) == 0 || replacesNetworkPlugins(changes) {
+		return nil
+	}
+	unit := changes[0].Unit
+	file := &edit.File{Kind: edit.Service, Name: strings.TrimSuffix(unit, ".service")}
+	for _, x := range changes {
+		change, isExact := serviceChange(x)
+		if program, isEditable := editableUnits[unit]; !isExact || !isEditable || x.Unit != unit || x.Program != program {
+			return nil
+		}
+		file.Changes = append(file.Changes, change)
+	}
+	return file
+}
+
+var (
+	// variableName tells an environment variable from a directive, which is in mixed case and has no underscore.
+	variableName = lazyregexp.New(`^[A-Z]+$|_`)
+	// proxyAddress matches the variables whose credentials the collector drops without a trace.
+	proxyAddress = lazyregexp.New(`(?i)^https?_proxy$`)
+)
+
+func serviceChange(x sibling.Change) (c edit.Change, isExact bool) {
+	isStandIn := x.Theirs || x.Others == sibling.IsSet || record.IsDigest(x.Others) || record.IsRedacted(x.Others) || record.IsRedacted(x.Name)
+	if isStandIn || x.Edit == setup.Touched || x.Value == x.Others {
+		return c, false
+	}
+	c = edit.Change{Name: x.Name, Value: x.Others}
+	switch isRuntime := x.Program == condition.Runtime; {
+	case x.Aspect == sibling.RuntimeConfig && isRuntime:
+		c.Op = edit.SetRuntimeKey
+		return c, !strings.Contains(x.Name, "[") // an array of tables
+	case x.Aspect == sibling.NetworkConfig && isRuntime:
+		c.Op = edit.SetNetworkKey
+		return c, true
+	case x.Aspect == sibling.Flags && !isRuntime && x.Others == "":
+		c = removeFlag(strings.TrimPrefix(x.Name, "--"))
+	case x.Aspect == sibling.Flags && !isRuntime:
+		c = setFlag(strings.TrimPrefix(x.Name, "--"), x.Others)
+	case x.Aspect != sibling.UnitSettings, proxyAddress().MatchString(x.Name) && x.Others != "":
+		return c, false
+	case variableName().MatchString(x.Name):
+		c.Op = edit.SetVariable
+	default:
+		c.Op = edit.SetDirective
+	}
+	return c, content.CheckServiceChange(c) == nil
+}
+
+// replacesNetworkPlugins reports whether plugins were added, removed or reordered in a CNI configuration. Only some keys of a
+// plugin are collected, so restoring those would mix two plugins. A mistyped type alone can be restored.
+func replacesNetworkPlugins(changes []sibling.Change) bool {
+	network := slices.DeleteFunc(slices.Clone(changes), func(x sibling.Change) bool { return x.Aspect != sibling.NetworkConfig })
+	return slices.ContainsFunc(network, func(x sibling.Change) bool {
+		isType := x.Name == "type" || strings.HasSuffix(x.Name, ".type")
+		return isType && (len(network) > 1 || x.Value == "" || x.Others == "")
+	})
+}

@@ -1,0 +1,45 @@
+package repair
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/model/sibling"
+)
+
+func TestServiceEdit(t *testing.T) {
+	change := func(unit string, aspect sibling.Aspect, name, value, good string) []sibling.Change {
+		program := map[string]condition.Program{"kubelet": condition.Kubelet, "containerd": condition.Runtime, "etcd": condition.Etcd}[unit]
+		d := sibling.Difference{Aspect: aspect, Name: name, Value: value, Others: good}
+		return []sibling.Change{{Difference: d, Program: program, Unit: unit + ".service"}}
+	}
+	typo := change("containerd", sibling.NetworkConfig, "plugins[0].type", "ptpp", "ptp")
+	for name, c := range map[string]struct {
+		changes []sibling.Change
+		want    string
+	}{
+		"a flag and a directive": {
+			append(change("kubelet", sibling.Flags, "--max-pods", "3", ""), change("kubelet", sibling.UnitSettings, "LimitNOFILE", "9", "infinity")...),
+			"kubelet [{remove-flag max-pods } {set-directive LimitNOFILE infinity}]",
+		},
+		"a variable":                    {change("kubelet", sibling.UnitSettings, "https_proxy", "http://p", ""), "kubelet [{set-variable https_proxy }]"},
+		"a key of the runtime":          {change("containerd", sibling.RuntimeConfig, "a.b", "x", "y"), "containerd [{set-runtime-key a.b y}]"},
+		"a mistyped plugin":             {typo, "containerd [{set-network-key plugins[0].type ptp}]"},
+		"an inserted plugin":            {append(change("containerd", sibling.NetworkConfig, "plugins[1].type", "ptp", ""), typo...), ""},
+		"a proxy that had a password":   {change("containerd", sibling.UnitSettings, "HTTP_PROXY", "", "http://p"), ""},
+		"a value that was not kept":     {change("containerd", sibling.RuntimeConfig, "a.b", "x", sibling.IsSet), ""},
+		"a value that needs quotes":     {change("kubelet", sibling.Flags, "--node-labels", "", "a=b c"), ""},
+		"a unit of the control plane":   {change("etcd", sibling.UnitSettings, "Nice", "19", ""), ""},
+		"a field of the kubelet's file": {change("kubelet", sibling.KubeletConfig, "maxPods", "3", ""), ""},
+	} {
+		got := ""
+		if f := serviceEdit(c.changes); f != nil {
+			got = strings.TrimSpace(fmt.Sprintln(f.Name, f.Changes))
+		}
+		if got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
