@@ -99,7 +99,9 @@ func (a *addon) recreate(d *difference) []checks.Remedy {
 	case d.ref == defaults.InSystem("ServiceAccount", a.name): // the tokens of the running pods belong to the deleted one
 		return a.editedAndRestarted(d, title, create(defaults.AddonAccount(a.name)))
 	case d.ref == defaults.InSystem("ConfigMap", a.name) && corefile != "":
-		return a.editedAndRestarted(d, title, create(defaults.CoreDNSConfigMap(corefile)))
+		repair := a.editedAndRestarted(d, title, create(defaults.CoreDNSConfigMap(corefile)))
+		repair[0].Cost.GivesUp = "any customization of the deleted Corefile, of which running pods may have the last copy"
+		return repair
 	case d.ref == defaults.InSystem("Service", "kube-dns") && service != "":
 		return d.reverted(kubeadmDefault, title, create(service))
 	}

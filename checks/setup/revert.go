@@ -23,6 +23,7 @@ func fromRecord(h healthy.History, object objects.Ref) (r checks.Remedy, ok bool
 	r = checks.Remedy{Risk: checks.Disruptive, Unless: onPurpose}
 	if o.Revert.Unsafe != "" {
 		r.Title = "revert the change to " + object.String() + " by hand, because " + o.Revert.Unsafe
+		r.Action = o // for ktriage fix revert, which lists the refusal
 		return r, true
 	}
 	r.Action, r.Cost = o, effect.Cost{Undo: effect.Journal}

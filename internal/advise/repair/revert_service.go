@@ -1,6 +1,8 @@
 package repair
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -34,6 +36,15 @@ func serviceEdit(changes []sibling.Change) *edit.File {
 		file.Changes = append(file.Changes, change)
 	}
 	return file
+}
+
+// restoringInService says what the edit of a service does, and to which of its files.
+func restoringInService(x sibling.Change) string {
+	file := cmp.Or(x.File, x.Unit)
+	if x.Others == "" {
+		return fmt.Sprintf("remove %s from %s", x.Name, file)
+	}
+	return fmt.Sprintf("set %s to %s in %s, %s", x.Name, x.Others, file, asIn(x))
 }
 
 var (

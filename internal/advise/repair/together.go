@@ -71,7 +71,8 @@ const oneProcedure = 24 * time.Hour
 // for all of its settings, so a difference from an old record, a replica or kubeadm may come from a separate, deliberate edit.
 func changedTogether(x, y sibling.Change) bool {
 	isRecent := x.Healthy.IsZero() || x.Changed.Sub(x.Healthy) < oneProcedure
-	return x.ChangedTogether && y.ChangedTogether && isRecent
+	isOneOverride := x.Source == sibling.UnitDefault && y.Source == sibling.UnitDefault // a drop-in is written as a whole
+	return (x.ChangedTogether && y.ChangedTogether && isRecent) || isOneOverride
 }
 
 // hasEdit reports whether ktriage fix makes the change of a remedy.
@@ -88,7 +89,9 @@ func undoTogether(x sibling.Change, others []sibling.Change, undo func(sibling.C
 		onAllNodes := !slices.ContainsFunc(x.Nodes, func(node string) bool { return !slices.Contains(y.Nodes, node) })
 		return onAllNodes && hasEdit(undo(y))
 	}
-	if hasEdit(r) && slices.ContainsFunc(joined, func(y sibling.Change) bool { return !hasCommand(y) }) {
+	inFile := slices.DeleteFunc(slices.Clone(others), func(y sibling.Change) bool { return !mayShareEdit(x, y) })
+	isPartial := replacesNetworkPlugins(append(inFile, x)) || slices.ContainsFunc(joined, func(y sibling.Change) bool { return !hasCommand(y) })
+	if hasEdit(r) && isPartial {
 		manual := byHand(x)
 		manual.On, manual.If, manual.Unless = r.On, r.If, cmp.Or(manual.Unless, r.Unless)
 		r = manual

@@ -76,15 +76,22 @@ func (p patient) undoOne(x sibling.Change) checks.Remedy {
 // copiedIntoPods are the kubelet's settings that go into the resolv.conf of a new pod sandbox.
 var copiedIntoPods = []string{"clusterDNS", "clusterDomain", "resolvConf"}
 
+// asIn names the source of a good value.
+func asIn(x sibling.Change) string {
+	switch {
+	case x.Siblings[0] == sibling.Kubeadm:
+		return "as kubeadm does"
+	case x.Siblings[0] == sibling.Upstream:
+		return "which is the default"
+	case x.Siblings[0] == sibling.LastHealthy, x.Source == sibling.Backup, x.Source == sibling.UnitDefault:
+		return "as in " + x.Siblings[0]
+	}
+	return "as on " + x.Siblings[0]
+}
+
 // restoring names a change and the source of its good value.
 func restoring(x sibling.Change) string {
-	source := "as on " + x.Siblings[0]
-	switch x.Siblings[0] {
-	case sibling.Kubeadm:
-		source = "as kubeadm does"
-	case sibling.LastHealthy:
-		source = "as in " + sibling.LastHealthy
-	}
+	source := asIn(x)
 	entry, _ := setup.LookupService(x.Aspect.Table(), x.Name)
 	switch {
 	case x.Aspect == sibling.UnitSettings && x.Others == "" && entry.Repair != "":
@@ -186,6 +193,10 @@ func (p patient) undo(x sibling.Change) (r checks.Remedy) {
 	case !isExact(x):
 	case x.Aspect == sibling.KubeletConfig:
 		r = onNode(x, &edit.File{Kind: edit.KubeletConfig, Changes: kubeletChanges(x)})
+	case x.Aspect == sibling.Flags, x.Aspect.IsOfService():
+		if r = onNode(x, serviceEdit([]sibling.Change{x})); r.Action != nil {
+			r.Title = restoringInService(x)
+		}
 	case x.Aspect == sibling.Files:
 		r = onNode(x, kubeconfigEdit(x))
 	case p.name != "":

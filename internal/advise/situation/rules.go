@@ -88,7 +88,7 @@ func (x Situation) recordedRevert(of origin.Origin) (checks.Remedy, *edit.Object
 	for _, f := range x.Findings {
 		for _, r := range f.Remedies {
 			o, isObject := r.Action.(*edit.Object)
-			isRecorded := isObject && o.Revert != nil && o.Revert.Source == healthy.Source
+			isRecorded := isObject && o.Revert != nil && !o.Revert.IsUnsafe() && o.Revert.Source == healthy.Source
 			if isRecorded && o.Resource == strings.ToLower(of.Kind) && o.Namespace == of.Namespace && o.Name == of.Name {
 				return r, o
 			}

@@ -22,6 +22,13 @@ func (e *Edit) Hold(ctx context.Context, d txn.Direction) error {
 	if loss := lossFrom(x.ends(d)); loss != "" {
 		return errors.New("going back " + loss)
 	}
+	if d == txn.Back && x.Before == nil && e.network != nil {
+		for _, p := range e.network.providers {
+			if p.useOf(x.After).requires {
+				return fmt.Errorf("the pods of %s %s cannot start without the new object", p.Kind, p.Metadata.Name)
+			}
+		}
+	}
 	if field := x.versionField(); field != "" {
 		return fmt.Errorf("data may have been migrated since %s changed", field)
 	}

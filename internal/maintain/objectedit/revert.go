@@ -55,6 +55,9 @@ func (a api) apply(ctx context.Context, x *object, c edit.Change, doc any) (any,
 		next := maps.Clone(doc.(document))
 		spec, _, _ := unstructured.NestedMap(next, "spec")
 		spec["template"], next["spec"] = template, spec
+		if writesPersistentVolume(doc.(document)) {
+			return nil, errors.New("its pods may have migrated the data on their volume; back the volume up, and then use kubectl rollout undo")
+		}
 		return next, nil
 	}
 	return c.Apply(doc)
@@ -75,7 +78,7 @@ func (a api) templateAt(ctx context.Context, x *object, at time.Time) (document,
 	if err != nil {
 		return nil, fmt.Errorf("list its %s: %w", resource, err)
 	}
-	var latest document
+	var latest, youngest document
 	for _, r := range revisions {
 		m := meta(r.document)
 		owner := metav1.GetControllerOf(m)
@@ -83,6 +86,13 @@ func (a api) templateAt(ctx context.Context, x *object, at time.Time) (document,
 		if existed && (latest == nil || revisionOf(r.document) > revisionOf(latest)) {
 			latest = r.document
 		}
+		if existed && (youngest == nil || m.GetCreationTimestamp().After(meta(youngest).GetCreationTimestamp().Time)) {
+			youngest = r.document
+		}
+	}
+	// A rollback gives an old revision a new number, and nothing says when.
+	if latest != nil && meta(youngest).GetCreationTimestamp().After(meta(latest).GetCreationTimestamp().Time) {
+		return nil, errors.New("it has been rolled back, so its revision of that time is not known; choose one from kubectl rollout history")
 	}
 	template, found, _ := unstructured.NestedMap(latest, location...)
 	if !found {

@@ -75,6 +75,10 @@ func TestATemplateComesFromTheRevisionOfThatTime(t *testing.T) {
 		}
 		s.want(s.undo(), "")
 		s.wantField(tt.at, "spec.template.image", "old")
+
+		head := "{metadata: {creationTimestamp: '2026-01-01T00:00:00Z', ownerReferences: [{controller: true, uid: " + own + "}], "
+		s.put("/apis/apps/v1/namespaces/shop/"+tt.history+"/first", parse(t, head+fmt.Sprintf(tt.format, 20, "first")))
+		s.want(s.revert(tt.resource, "web", edit.Change{Op: edit.RestoreTemplate, Name: "2026-01-03T00:00:00Z"}), "has been rolled back")
 	}
 }
 

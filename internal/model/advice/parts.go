@@ -53,6 +53,10 @@ func (s Step) sideEffect() string {
 		return "restarts " + file.Name
 	case isFile && file.Kind == edit.KubeletConfig:
 		return "restarts the kubelet"
+	case isFile && file.Kind == edit.Service && file.Changes[0].Op == edit.SetNetworkKey: // the runtime reloads that file
+		return ""
+	case isFile && file.Kind == edit.Service:
+		return "restarts " + file.Name + ".service"
 	case isFile:
 		return "restarts the program that reads the file"
 	}

@@ -42,7 +42,7 @@ var restorables = map[string]restorable{
 	"ValidatingWebhookConfiguration":   {admission, []string{"webhooks"}, true, nil},
 	"ValidatingAdmissionPolicy":        {admission, []string{"spec.failurePolicy", "spec.matchConstraints"}, false, nil},
 	"ValidatingAdmissionPolicyBinding": {admission, []string{"spec"}, true, nil},
-	"FlowSchema":                       {flowControl, []string{"spec"}, true, nil},
+	"FlowSchema":                       {flowControl, []string{"spec"}, false, nil}, // without its rules, which name people
 	"PriorityLevelConfiguration":       {flowControl, []string{"spec"}, true, nil},
 	"ResourceQuota":                    {"v1", []string{"spec"}, true, []string{"spec.scopes"}},
 	"Service":                          {"v1", []string{"spec"}, true, []string{"spec.clusterIP", "spec.clusterIPs", "spec.ipFamilies"}},

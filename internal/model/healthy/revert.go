@@ -83,11 +83,19 @@ func (r reversal) hazard() string {
 		return "a workload that names the class could no longer create pods; remove the class from those workloads before you delete it"
 	case isEdited && r.restoresTemplate() && (mountsClaim(r.old) || mountsClaim(r.now)):
 		return "its new pods may have migrated the data on their volume; back the volume up, and then use kubectl rollout undo"
+	case isEdited && len(r.changes) > 0 && !slices.ContainsFunc(r.changes, func(c Change) bool { return !isRenewedCA(c) }):
+		return "the serving certificate may have been renewed with the CA bundle; set caBundle to the CA that has signed the present certificate"
 	case isEdited && r.kind == "Node" && slices.ContainsFunc(missingTaints(r.old, r.now), evicts):
 		return "its NoExecute taint would delete the pods that have started on the node since; drain the node, and then add the taint with kubectl taint"
 	}
 	return ""
 }
+
+func isRenewedCA(c Change) bool {
+	return strings.HasSuffix(c.Setting, "caBundle") && c.Old != "" && c.New != ""
+}
+
+func (r reversal) renewsCA() bool { return slices.ContainsFunc(r.changes, isRenewedCA) }
 
 func mountsClaim(p *Part) bool {
 	return slices.ContainsFunc(slices.Collect(maps.Keys(p.Values)), func(setting string) bool { return strings.Contains(setting, ".persistentVolumeClaim.") })
@@ -182,7 +190,7 @@ func (r reversal) fileEdits() (out []edit.Change) {
 // fieldEdits restore the fields that the record has as JSON.
 func (r reversal) fieldEdits() []edit.Change {
 	old, now := decode(r.old.Object), decode(r.now.Object)
-	if old == nil {
+	if old == nil && !r.changed("spec.type") { // a load balancer's source ranges and annotations are not recorded
 		old = withOldValues(decode(r.now.Object), r.changes)
 	}
 	if old == nil || now == nil {
@@ -201,6 +209,9 @@ func (r reversal) fieldEdits() []edit.Change {
 	})
 	if len(others) == 0 || movesServer {
 		return all
+	}
+	if r.renewsCA() && slices.ContainsFunc(others, func(c edit.Change) bool { return strings.Contains(c.Value, `"caBundle"`) }) {
+		return nil
 	}
 	return others
 }

@@ -72,6 +72,10 @@ func TestRevert(t *testing.T) {
 	for _, tt := range []struct{ name, kind, before, after, want, wantOfOldRecord string }{
 		{"all fields", hooks, webhooks(hook), changed("Ignore", "Fail", "5", "30"), both, both},
 		{"a renewed CA stays", hooks, webhooks(hook), changed("Ignore", "Fail", "b2xk", "bmV3"), policy, policy},
+		{"only a renewed CA", hooks, webhooks(hook), changed("b2xk", "bmV3"), "unsafe", "unsafe"},
+		{"a lost webhook beside a renewed CA", hooks, webhooks("{name: c}", hook), changed("b2xk", "bmV3"), none, none},
+		{"a former load balancer", "Service", "spec: {type: LoadBalancer}", "spec: {type: ClusterIP}", none, none},
+		{"a deleted FlowSchema lacks its rules", "FlowSchema", "spec: {matchingPrecedence: 5}", "", none, none},
 		{"a new webhook", hooks, webhooks(hook), webhooks(guarded, hook), "remove webhooks[name=b]", none},
 		{"a lost webhook whose conditions are not recorded", hooks, webhooks(guarded, hook), webhooks(hook), none, none},
 		{"a deleted configuration with such a webhook", hooks, webhooks(guarded), "", none, none},
@@ -135,7 +139,7 @@ func TestCapturesKeepAllOfARestorableObject(t *testing.T) {
 	}
 	for _, v := range []any{
 		admissionv1.MutatingWebhook{}, admissionv1.ValidatingWebhook{}, admissionv1.ValidatingAdmissionPolicyBindingSpec{},
-		flowcontrolv1.FlowSchemaSpec{}, flowcontrolv1.PriorityLevelConfigurationSpec{}, corev1.ResourceQuotaSpec{}, corev1.ServiceSpec{},
+		flowcontrolv1.PriorityLevelConfigurationSpec{}, corev1.ResourceQuotaSpec{}, corev1.ServiceSpec{},
 	} {
 		visit(reflect.TypeOf(v))
 	}
