@@ -62,5 +62,8 @@ func putBack(n host.Node, c host.ManifestCopy) checks.Remedy {
 	} else if c.Role == host.Etcd || !hasAPIServer { // a restore by hand begins by moving these away
 		r.Unless = "a restore or other maintenance is under way"
 	}
+	if c.Data != nil { // the search for other data directories is not complete
+		r.Unless = strings.TrimPrefix(r.Unless+", or etcd has run with another WAL directory than "+c.Data.WAL, ", or ")
+	}
 	return r
 }

@@ -42,10 +42,13 @@ func TestCopiesArePutBack(t *testing.T) {
 			[]string{"/root/s.yaml if the newest", "/tmp/s.yaml if this older copy has the right settings (the copies differ in --v)"},
 		},
 		"only another version": {ManifestMissing, host.Scheduler, present, []host.ManifestCopy{old}, []string{"regenerate"}},
-		"none":                 {ManifestMissing, host.Scheduler, present, nil, []string{"regenerate"}},
-		"all are moved":        {ManifestMissing, host.Etcd, nil, []host.ManifestCopy{etcd(""), moved}, []string{"/root/etcd.yaml if  unless a restore"}},
-		"stale data":           {ManifestMissing, host.Etcd, present, []host.ManifestCopy{etcd("/var/lib/etcd2/member/wal")}, []string{"correct the copy"}},
-		"emptied":              {ManifestBroken, host.Scheduler, emptied, []host.ManifestCopy{moved}, []string{"/root/s.yaml if  unless ."}},
+		"only kubeadm's backups": {
+			ManifestMissing, host.Scheduler, nil, []host.ManifestCopy{scheduler("/etc/kubernetes/tmp/kubeadm-backup-manifests-1/s.yaml", "v1.33.0")}, []string{"regenerate"},
+		},
+		"none":          {ManifestMissing, host.Scheduler, present, nil, []string{"regenerate"}},
+		"all are moved": {ManifestMissing, host.Etcd, nil, []host.ManifestCopy{etcd(""), moved}, []string{"/root/etcd.yaml if  unless a restore"}},
+		"stale data":    {ManifestMissing, host.Etcd, present, []host.ManifestCopy{etcd("/var/lib/etcd2/member/wal")}, []string{"correct the copy"}},
+		"emptied":       {ManifestBroken, host.Scheduler, emptied, []host.ManifestCopy{moved}, []string{"/root/s.yaml if  unless ."}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			node, _ := json.Marshal(host.Node{Name: "cp-1", Folder: dir, Manifests: c.manifests, Copies: c.copies, CopiesSearched: true})

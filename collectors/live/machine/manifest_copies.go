@@ -20,12 +20,13 @@ import (
 )
 
 // copyPlaces are where operators and kubeadm leave manifests, each with the levels of directories that are searched below it.
+// /opt and /srv are left out, because the volumes of pods can be there.
 var copyPlaces = []struct {
 	dir   string
 	depth int
 }{
 	{unfinished.ConfigDir, 3}, {"/root", 3}, {"/tmp", 2}, {"/var/tmp", 2}, {"/home", 3}, {"/var/backups", 2}, {"/backup", 2},
-	{"/opt", 2}, {"/srv", 2}, {"/etc", 1}, {"/", 0},
+	{"/etc", 1}, {"/", 0},
 }
 
 const (
@@ -129,7 +130,10 @@ func (s *Source) likelyManifests(top string, depth int, manifests string) (files
 // describeCopyData compares the WAL of each copy of etcd's manifest with the others of the node. After a restore into a new
 // directory, an earlier copy still names the old one.
 func (s *Source) describeCopyData(n *host.Node) {
-	others := slices.Concat(s.glob("/var/lib/*etcd*/member/wal"), s.glob("/var/lib/etcd*/*/member/wal"))
+	others := slices.Concat(s.glob("/*/member/wal"), s.glob("/var/lib/etcd*/*/member/wal"))
+	for _, dir := range []string{"/var/lib", "/var", "/data*", "/data*/*", "/mnt", "/mnt/*", "/srv", "/opt", "/root"} {
+		others = append(others, s.glob(dir+"/*/member/wal")...)
+	}
 	for _, c := range n.CopiesOf(host.Etcd) {
 		if wal := walOf(c.Manifest); wal != "" {
 			others = slices.Concat(others, []string{wal}, s.glob(path.Join(wal, "../../../*/member/wal")))

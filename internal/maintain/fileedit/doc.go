@@ -22,7 +22,7 @@
 // A flag of the kubelet has the guards of the field that it sets. For example, removing --max-pods=200 is a change of maxPods
 // from 200 to the value in the configuration file. The runtime has these guards:
 //
-//   - containerd restarts only with KillMode=process.
+//   - containerd restarts only with KillMode=process. Like the kubelet, it is not restarted into a file that cannot be parsed.
 //   - A key such as root, state or snapshotter changes only while the runtime is down. The present root or state directory
 //     must not hold containers.
 //
@@ -30,7 +30,8 @@
 //
 // A copy replaces a manifest that is missing or cannot be parsed. It must belong to the owner of /etc/kubernetes, and have
 // the minor version of the node's other manifests. A copy of etcd's must lead to the node's most recently written WAL, and
-// have the minor version of that data. If the kubelet or the runtime is down, the file is written but not verified.
+// have the minor version of that data. A copy must have the flags of the broken file on which data or credentials
+// depend. If the kubelet or the runtime is down, the file is written but not verified.
 //
 // # Verification
 //

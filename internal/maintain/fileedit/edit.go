@@ -209,7 +209,7 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 	notes, err := e.guard(ctx, d)
 	warnings, harm := e.checkHazards(ctx, d)
 	p.Notes = slices.Concat(p.Notes, notes, e.exercisePlan(d).Notes(), warnings, e.runtimeWarnings(d), e.holdWarnings(d))
-	return p, errors.Join(harm, err, e.checkEtcd(e.before, d), e.checkRuntime(e.before, d))
+	return p, errors.Join(harm, err, e.checkEtcd(e.before, d), e.checkRuntime(e.before, d), e.checkLoadable(d))
 }
 
 func prefixed(prefix, s string) string {

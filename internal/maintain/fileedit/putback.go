@@ -1,6 +1,7 @@
 package fileedit
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/edit/content"
@@ -17,7 +19,9 @@ import (
 	"github.com/ktriage/ktriage/internal/live/trusted"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/putback"
+	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
@@ -51,8 +55,24 @@ func (e *Edit) planPutBack(_ context.Context, f *edit.File) error {
 	if other, _ := content.ParsePod(before); other != nil && other.Name != f.Name {
 		return fmt.Errorf("%s defines the pod %s, and would be overwritten", e.Main, other.Name)
 	}
+	if flag, dependents := lostFlag(condition.Program(f.Name), before, text); flag != "" {
+		return usererr.Hint(fmt.Errorf("%s lacks --%s, which %s has, and %s may depend on it", e.Copy, flag, e.Main, dependents), "correct "+e.Main+" by hand")
+	}
 	e.Running, e.notes = e.Main, []string{"copies " + e.Copy + ", which stays where it is"}
 	return e.add(e.Main, before, text)
+}
+
+var flagWithValue = lazyregexp.New(`--([\w-]+)=([^\s"']+)`)
+
+// lostFlag returns a flag in the text of a broken manifest that a copy lacks or has with another value, if data or credentials may need it.
+func lostFlag(p condition.Program, broken, copied []byte) (flag, dependents string) {
+	for _, m := range flagWithValue().FindAllSubmatch(broken, -1) {
+		d := setup.DependencyOf(p, setup.Change{Setting: "--" + string(m[1]), From: string(m[2])})
+		if d.Dependents != "" && !bytes.Contains(copied, m[0]) {
+			return string(m[1]), d.Dependents
+		}
+	}
+	return "", ""
 }
 
 // readCopy returns the content of a copy that the node's own search finds, unless it is unsafe to run.

@@ -324,3 +324,26 @@ func TestAnUnsafeCopyIsRefused(t *testing.T) {
 		})
 	}
 }
+
+func TestAServiceIsNotRestartedIntoABrokenFile(t *testing.T) {
+	r := newServiceRig(t, runtimeConfig, "version = [\n", containerdDropIn, "[Service]\nLimitNOFILE=64\n")
+	r.fails(r.revert(serviceFile("containerd", edit.SetDirective, "LimitNOFILE=")), "would not survive a restart")
+	if len(r.calls) > 0 {
+		t.Errorf("got the calls %q", r.calls)
+	}
+}
+
+func TestAnExplicitDefaultDoesNotMoveTheRuntimesData(t *testing.T) {
+	r := newServiceRig(t)
+	r.must(r.revert(serviceFile("containerd", edit.SetRuntimeKey, "root=/var/lib/containerd")))
+	r.says(`+root = "/var/lib/containerd"`)
+}
+
+func TestACopyFromBeforeEncryptionIsNotPutBack(t *testing.T) {
+	const apiServer, backup = manifests + "kube-apiserver.yaml", "/root/kube-apiserver.yaml"
+	r := newServiceRig(t)
+	broken := r.text(apiServer) + "\n  - --encryption-provider-config=/enc.yaml\n]"
+	r.must(errors.Join(r.Write(backup, r.text(apiServer)), r.Write(apiServer, broken)))
+	r.fails(r.revert(putBackFile("kube-apiserver", backup)), "encrypted objects may depend on it")
+	r.holds(apiServer, broken)
+}

@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/live/machine"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/edit/content"
+	"github.com/ktriage/ktriage/internal/kube/cmdline"
 	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
@@ -119,6 +120,29 @@ func (e *Edit) planService(_ context.Context, f *edit.File) error {
 	e.Running = e.Main
 	e.resolveKubeletArgs()
 	return e.checkUnloadedStorage(setup)
+}
+
+const containerdConfig = "/etc/containerd/config.toml"
+
+// checkLoadable refuses to restart a working service whose configuration file has broken since it was loaded. A rollback
+// of the edit would not bring that service back.
+func (e *Edit) checkLoadable(d txn.Direction) error {
+	var file string
+	var isValid func([]byte) bool
+	switch {
+	case e.editsKubeletService() && e.before[kubelet].ok():
+		file, isValid = cmdline.Values(e.kubeletArgs(d))["config"], func(text []byte) bool { return len(documentSettings(text)) > 0 }
+	case e.Unit == containerdUnit && e.restartsRuntime() && e.before[runtime].ok() && !slices.Contains(e.Configs, containerdConfig):
+		file, isValid = containerdConfig, func(text []byte) bool { _, err := content.TOMLKeys(text); return err == nil }
+	}
+	if file == "" {
+		return nil
+	}
+	text, err := e.node.read(file)
+	if err == nil && !isValid(text) {
+		return usererr.Hint(fmt.Errorf("%s would not survive a restart: %s is missing or cannot be parsed", e.Unit, file), "correct that file first")
+	}
+	return err
 }
 
 // previewService shows a write in a direction.

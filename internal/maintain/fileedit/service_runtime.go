@@ -100,9 +100,11 @@ func (e *Edit) checkRuntime(v view, d txn.Direction) error {
 		return usererr.Hint(fmt.Errorf("%s would not have KillMode=process, so its restart would kill the shims of all containers", e.Unit),
 			"set KillMode=process in a drop-in first, or drain the node and make the change by hand")
 	}
-	changed := e.changedKeys(d, content.TOMLKeys, e.Configs...)
+	changed, written := e.changedKeys(d, content.TOMLKeys, e.Configs...), e.changedKeys(!d, content.TOMLKeys, e.Configs...)
 	for _, key := range slices.Sorted(maps.Keys(changed)) {
-		if slices.Contains(storageKeys, lastPart(key)) && (v[runtime].ok() || e.node.holdsContainers(key, changed[key])) {
+		movesStorage := slices.Contains(storageKeys, lastPart(key)) && withDefault(key, changed[key]) != withDefault(key, written[key])
+		mayBeInUse := v[runtime].ok() || e.Unit != containerdUnit || e.node.holdsContainers(key, changed[key]) // CRI-O's use is not measured
+		if movesStorage && mayBeInUse {
 			return usererr.Hint(fmt.Errorf("the runtime has run with the present value of %s, and the data of existing containers depends on it", key),
 				"drain the node, stop the kubelet and remove its pods with crictl rmp -fa, then make the change by hand")
 		}
@@ -110,19 +112,26 @@ func (e *Edit) checkRuntime(v view, d txn.Direction) error {
 	return nil
 }
 
+// withDefault returns the value that containerd uses for a storage key. value is nil if the key is absent.
+func withDefault(key string, value any) string {
+	if value != nil {
+		return fmt.Sprint(value)
+	}
+	return map[string]string{"root": "/var/lib/containerd", "state": "/run/containerd"}[key]
+}
+
 // holdsContainers reports whether containerd's root or state directory is in use, even if containerd is down.
 func (n *Node) holdsContainers(key string, value any) bool {
-	dir, isSet := value.(string)
-	if !isSet {
-		dir = map[string]string{"root": "/var/lib/containerd", "state": "/run/containerd"}[key]
-	}
-	records, _ := os.ReadDir(n.resolve(path.Join(dir, containerRecords[key]))) // it does not exist if containerd never ran there
+	records, _ := os.ReadDir(n.resolve(path.Join(withDefault(key, value), containerRecords[key]))) // it does not exist if containerd never ran there
 	return containerRecords[key] != "" && len(records) > 0
 }
 
 // runtimeWarnings says what a write can disturb that the runtime's guards allow.
 func (e *Edit) runtimeWarnings(d txn.Direction) (warnings []string) {
 	for _, key := range slices.Sorted(maps.Keys(e.changedKeys(d, content.TOMLKeys, e.Configs...))) {
+		if lastPart(key) == "runtime_type" {
+			warnings = append(warnings, "WARNING: pods with a RuntimeClass may not start after this change of "+key+", and the tests do not show that")
+		}
 		if slices.Contains(cgroupKeys, lastPart(key)) {
 			warnings = append(warnings, "WARNING: running pods keep their cgroups after this change of "+lastPart(key)+", and may have to be recreated")
 		}

@@ -4,6 +4,7 @@ package putback
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/kube"
@@ -14,6 +15,10 @@ import (
 func Obstacle(n host.Node, c host.ManifestCopy) string {
 	if own, needed := kube.ImageMinor(c.Image), newest(n, c.Role); own != 0 && kube.ImageMinor(needed) != 0 && own != kube.ImageMinor(needed) {
 		return fmt.Sprintf("its image has version %s, and the node has run %s", kube.ImageTag(c.Image), kube.ImageTag(needed))
+	}
+	isWhole := func(m host.Manifest) bool { return m.Broken == "" && m.Role != "" && m.Role != host.Etcd }
+	if strings.Contains(c.Path, "/kubeadm-backup-") && !slices.ContainsFunc(n.Manifests, isWhole) {
+		return "kubeadm made it before an upgrade, and no manifest shows the node's present version"
 	}
 	if c.Role != host.Etcd {
 		return ""
