@@ -123,11 +123,6 @@ func compareLatency(record *healthy.Record, s collectors.Answer[apiserver.Stages
 	return c
 }
 
-// partQuantities say how much of a delay a stage can account for.
-var partQuantities = map[budget.Stage]condition.Quantity{
-	budget.Queue: condition.InQueue, budget.Admission: condition.InAdmission, budget.Storage: condition.InStorage, budget.Server: condition.InServer,
-}
-
 func judgeRise(p *checks.Pass, t collectors.Target, all ...latencyComparison) {
 	var risen, usual []latencyComparison
 	for _, c := range all {
@@ -154,7 +149,7 @@ func judgeRise(p *checks.Pass, t collectors.Target, all ...latencyComparison) {
 			v.Measure(condition.Usual, first.UsualSeconds)
 		}
 		for _, part := range first.Parts {
-			v.Measure(partQuantities[part.Stage], part.Seconds/first.Largest().Seconds)
+			v.Measure(part.Stage.Quantity(), part.Seconds/first.Largest().Seconds)
 		}
 	case len(usual) > 0:
 		p.OK(t, "%s", describeLatencies(usual)).Observes(condition.Anomaly) // a usual mean does not rule out slow requests

@@ -21,7 +21,7 @@ var ReadLatencySLO = &checks.Check{
 	Title:     "read latency is within the Kubernetes SLO",
 	Doc:       readLatencySLODoc,
 	Observes:  condition.APISlow,
-	Needs:     []collectors.Any{apiserver.Latency, apiserver.RequestTime, apiserver.WriteWait},
+	Needs:     []collectors.Any{apiserver.Latency, apiserver.RequestStages, apiserver.WriteWait},
 	Remedies: []checks.Remedy{
 		{
 			Title:   "list the requests in flight and their users",

@@ -6,42 +6,41 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/metrics"
+	"github.com/ktriage/ktriage/internal/model/budget"
 )
 
-type timePart struct {
-	name     string
-	quantity condition.Quantity
-	seconds  float64
-}
-
-// split shows where an instance's request time went, and measures how much of a delay each part can account for.
+// split shows where an instance's request time went, and measures how much of a delay each stage can account for.
 // The delay is the finding's in seconds, over all its requests. It may be a small share of the instance's time, so
-// a part that is not the largest can still cover it. Counts reduces a part to what the finding's metric includes.
-func split(p *checks.Pass, v *checks.Verdict, delay float64, counts func(timePart) float64) {
-	s, gap := checks.Of(p, apiserver.RequestTime, v.Target)
-	if gap != nil || !v.Status.Bad() || delay <= 0 {
+// a stage that is not the largest can still cover it. Counts reduces a stage's seconds to what the finding's metric includes.
+func split(p *checks.Pass, v *checks.Verdict, delay float64, counts func(stage budget.Stage, seconds float64) float64) {
+	stages, gap := checks.Of(p, apiserver.RequestStages, v.Target)
+	b := budget.OfAllRequests(v.Target, stages)
+	if gap != nil || len(b.Parts) == 0 || !v.Status.Bad() || delay <= 0 {
 		return
 	}
-	parts := []timePart{
-		{"APF wait", condition.InQueue, s.Queue}, {"admission webhooks", condition.InAdmission, s.Admission},
-		{"etcd", condition.InStorage, s.Storage}, {"the API server itself", condition.InServer, s.Rest()},
-	}
-	slices.SortStableFunc(parts, func(a, b timePart) int { return cmp.Compare(b.seconds, a.seconds) })
+	slices.SortStableFunc(b.Parts, func(x, y budget.StageTime) int { return cmp.Compare(y.Seconds, x.Seconds) })
+	counted := func(x budget.StageTime) float64 { return counts(x.Stage, b.Count*x.Seconds) }
 	var words []string
-	total, largest := s.Queue+s.Admission+s.Storage+s.Rest(), 0.0
-	for _, x := range parts {
-		words, largest = append(words, x.name+" "+checks.Percent(x.seconds/total)), max(largest, counts(x))
+	largest := 0.0
+	for _, x := range b.Parts {
+		words, largest = append(words, stageName(x.Stage)+" "+checks.Percent(x.Seconds/b.Seconds)), max(largest, counted(x))
 	}
-	v.Note(checks.NoteReason, "%s of all request time is in %s", checks.Percent(parts[0].seconds/total), parts[0].name)
-	v.Saw(apiserver.RequestTime, "request time", strings.Join(words, ", "), "", "")
-	for _, x := range parts {
+	v.Note(checks.NoteReason, "%s of all request time is in %s", checks.Percent(b.Parts[0].Seconds/b.Seconds), stageName(b.Parts[0].Stage))
+	v.Saw(apiserver.RequestStages, "request time", strings.Join(words, ", "), "", "")
+	for _, x := range b.Parts {
 		if largest > 0 {
-			v.Measure(x.quantity, min(1, counts(x)/min(delay, largest)))
+			v.Measure(x.Stage.Quantity(), min(1, counted(x)/min(delay, largest)))
 		}
 	}
+}
+
+func stageName(s budget.Stage) string {
+	if s == budget.Queue {
+		return "APF wait"
+	}
+	return s.Label()
 }
 
 // splitSLI is split for the requests of a latency SLI that are above a limit.
@@ -51,13 +50,13 @@ func splitSLI(p *checks.Pass, v *checks.Verdict, l apiserver.Latencies, h metric
 	if j.Basis != checks.OverWindow {
 		return
 	}
-	split(p, v, max(j.Above*j.Edge, h.Sum-(h.Count-j.Above)*j.Edge), func(x timePart) float64 {
+	split(p, v, max(j.Above*j.Edge, h.Sum-(h.Count-j.Above)*j.Edge), func(stage budget.Stage, seconds float64) float64 {
 		switch {
-		case x.quantity == condition.InAdmission && !writes, x.quantity == condition.InQueue && !l.Whole:
+		case stage == budget.Admission && !writes, stage == budget.Queue && !l.Whole:
 			return 0
-		case x.quantity == condition.InAdmission && !l.Whole: // an update that is retried calls its webhooks again, and only one call is left out
-			return max(0, x.seconds-leftOut)
+		case stage == budget.Admission && !l.Whole: // an update that is retried calls its webhooks again, and only one call is left out
+			return max(0, seconds-leftOut)
 		}
-		return x.seconds
+		return seconds
 	})
 }

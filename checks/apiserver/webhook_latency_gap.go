@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/metrics"
+	"github.com/ktriage/ktriage/internal/model/budget"
 	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
@@ -23,7 +24,7 @@ var WebhookLatencyGap = &checks.Check{
 	Title:     "webhooks and APF queues add little write latency",
 	Doc:       webhookLatencyGapDoc,
 	Observes:  condition.AdmissionSlow,
-	Needs:     []collectors.Any{apiserver.WriteWait, apiserver.RequestTime},
+	Needs:     []collectors.Any{apiserver.WriteWait, apiserver.RequestStages},
 	Remedies: []checks.Remedy{
 		{
 			Title: "show the latency of each webhook",
@@ -96,9 +97,9 @@ func webhookLatencyGap(p *checks.Pass) {
 		if status == checks.OK {
 			v.Sampled(whole.Count, pushed, gapShare)
 		}
-		split(p, v, w.Whole.Window.Sum-w.Without.Window.Sum, func(x timePart) float64 {
-			if x.quantity == condition.InQueue || x.quantity == condition.InAdmission {
-				return x.seconds
+		split(p, v, w.Whole.Window.Sum-w.Without.Window.Sum, func(stage budget.Stage, seconds float64) float64 {
+			if stage == budget.Queue || stage == budget.Admission {
+				return seconds
 			}
 			return 0
 		})

@@ -22,7 +22,7 @@ var WriteLatencySLO = &checks.Check{
 	Title:     "writes take less than a second",
 	Doc:       writeLatencySLODoc,
 	Observes:  condition.APISlow,
-	Needs:     []collectors.Any{apiserver.Latency, apiserver.RequestTime, apiserver.WriteWait},
+	Needs:     []collectors.Any{apiserver.Latency, apiserver.RequestStages, apiserver.WriteWait},
 	Remedies: []checks.Remedy{
 		{
 			Title:   "compare with etcd request latency",

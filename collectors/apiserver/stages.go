@@ -7,7 +7,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/metrics"
 )
 
-// A Class is the writes of an instance, or its reads of one object.
+// A Class is the writes of an instance, its reads of one object, or all of its requests.
 type Class struct {
 	// Whole is their duration. Own is that without the wait for webhooks and for a seat, and is empty before 1.23.
 	Whole, Own metrics.Latency
@@ -18,6 +18,9 @@ type Class struct {
 // Stages is how long an instance's requests spent in each stage.
 type Stages struct {
 	Writes, Reads Class
+	// All is every request but the long-running ones, so it includes lists. Its Own is empty, and its Store includes what the
+	// instance asks of etcd by itself.
+	All Class
 	// Queues has the APF wait by priority level, and Webhooks the calls by webhook.
 	Queues   map[string]metrics.Latency
 	Webhooks map[Hook]metrics.Latency
@@ -56,7 +59,7 @@ func longest[K comparable](latencies map[K]metrics.Latency, name func(K) string)
 	return slowest
 }
 
-// RequestStages leaves out reviews and aggregated APIs, which store nothing.
+// RequestStages counts no reviews or aggregated APIs among the writes and reads, because those store nothing.
 var RequestStages = windowFact("apiserver.request-stages", "how long each instance's writes and reads spent in APF queues, admission webhooks and etcd",
 	func(w metrics.Window) (Stages, error) {
 		if !w.Has(durationFamily) && !w.Has(sliFamily) {
@@ -64,9 +67,11 @@ var RequestStages = windowFact("apiserver.request-stages", "how long each instan
 		}
 		return readStages(w), nil
 	},
-	append(selects([]string{"verb", "group", "subresource"}, durationFamily, sliFamily, sloFamily),
-		metrics.Select{Name: waits, By: []string{"priority_level"}}, metrics.Select{Name: storeFamily, By: []string{"operation"}},
-		metrics.Select{Name: hookDuration, By: []string{"name", "type"}})...)
+	stageMetrics...)
+
+var stageMetrics = append(selects([]string{"verb", "group", "subresource"}, durationFamily, sliFamily, sloFamily),
+	metrics.Select{Name: waits, By: []string{"priority_level"}}, metrics.Select{Name: storeFamily, By: []string{"operation"}},
+	metrics.Select{Name: hookDuration, By: []string{"name", "type"}})
 
 func readStages(w metrics.Window) Stages {
 	const writes, reads = true, false
@@ -87,7 +92,11 @@ func readStages(w metrics.Window) Stages {
 		l, _ := w.Latency(storeFamily, metrics.Eq("operation", operations...))
 		return l
 	}
+	var all Class
+	all.Whole, _ = w.Latency(durationFamily, func(x metrics.Series) bool { return !operationOf(x).LongRunning() })
+	all.Store, _ = w.Latency(storeFamily)
 	return Stages{
+		All:      all,
 		Writes:   Class{Whole: whole[writes], Own: own[writes], Store: store("create", "update", "delete")},
 		Reads:    Class{Whole: whole[reads], Own: own[reads], Store: store("get")},
 		Queues:   metrics.Latencies(w, waits, func(x metrics.Series) (string, bool) { return x.Get("priority_level"), true }),

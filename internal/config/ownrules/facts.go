@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/suite"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/vitals"
@@ -19,6 +20,7 @@ import (
 func KnownFacts() Known {
 	usual := slices.DeleteFunc(slices.Clone(suite.All()), func(c *checks.Check) bool { return c.Deep })
 	everyRun := slices.Concat(report.Facts, vitals.Facts(), checks.Facts(usual))
+	everyRun = append(everyRun, apiserver.RequestTime) // no check reads it, but every run has its metrics
 	shallow := withNeeds(everyRun)
 	out := Known{Deep: map[string]bool{}}
 	//lint:ignore SA1019 no check reads it, but existing rules may

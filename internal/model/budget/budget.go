@@ -2,7 +2,7 @@
 //
 // It uses the sums and counts of histograms, which add up, and no percentiles. What the measured stages leave is a part too.
 //
-//   - A write or a read of an API server: APF queue, admission webhooks, etcd and the API server itself (request.go).
+//   - A write, a read or any request of an API server: APF queue, admission webhooks, etcd and the API server itself (request.go).
 //   - The wait before an API server reads a request, which its histograms miss and ktriage's pings show (pause.go).
 //   - etcd's share of that: network, WAL fsync, backend commit and apply, along the path to a quorum (etcd.go).
 //   - An item of a controller's workqueue, or a pod in the scheduler: waiting, the client rate limiter and working (queue.go).
@@ -20,6 +20,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/cluster"
@@ -70,6 +71,13 @@ var labels = map[Stage]string{
 
 // Label is the stage's name in a report.
 func (s Stage) Label() string { return cmp.Or(labels[s], string(s)) }
+
+// Quantity is the name under which a finding measures the stage's share of its delay. Only the four stages of a request have one.
+func (s Stage) Quantity() condition.Quantity {
+	return map[Stage]condition.Quantity{
+		Queue: condition.InQueue, Admission: condition.InAdmission, Storage: condition.InStorage, Server: condition.InServer,
+	}[s]
+}
 
 // A StageTime is the mean time in one stage.
 type StageTime struct {

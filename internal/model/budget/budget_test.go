@@ -69,6 +69,20 @@ func TestOfRequests(t *testing.T) {
 	}
 }
 
+func TestOfAllRequests(t *testing.T) {
+	store := timed(20, 0.3)
+	store.Lifetime = store.Window
+	s := apiserver.Stages{All: apiserver.Class{Whole: timed(10, 1), Store: store}, Queues: map[string]metrics.Latency{"tenants": timed(10, 0.1)}}
+	const want = "etcd 600ms, the API server itself 300ms, APF queue of level tenants 100ms"
+	if got := describe(rounded(OfAllRequests(collectors.Target{}, s).Parts), 0.01); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	s.All.Store = metrics.Latency{}
+	if got := OfAllRequests(collectors.Target{}, s).Parts; got != nil {
+		t.Errorf("without the latency of etcd: got %+v, want no parts", got)
+	}
+}
+
 func TestPartsAddUp(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	some := func() metrics.Latency { return timed(float64(1+r.IntN(50)), r.Float64()) }

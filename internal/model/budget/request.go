@@ -67,11 +67,11 @@ func OfRequests(t collectors.Target, s apiserver.Stages, work Work) Budget {
 	if median, ok := whole.Quantile(0.5); ok {
 		b.MedianSeconds = round(median.Value)
 	}
-	admission, webhook := s.Admission()
+	admission, _ := s.Admission()
 	if work == Read {
 		admission = 0
 	}
-	queued, level := s.Queued()
+	queued, _ := s.Queued()
 	if class.Own.Window.Count > 0 { // the histogram of the wait has no verb, and the SLI tells which requests waited
 		queued = min(queued, max(0, whole.Sum-whole.Count*class.Own.Window.Mean()-admission))
 	} else {
@@ -80,17 +80,40 @@ func OfRequests(t collectors.Target, s apiserver.Stages, work Work) Budget {
 	// An API server also asks etcd by itself, so only one call is certain to be the request's.
 	stored := class.Store.Window.Mean() * min(1, class.Store.Window.Count/whole.Count)
 	// A write may also read, or conflict and be repeated. That accounts for an unusual rest of the size of a call or two.
-	if rest := b.Seconds - stored - (queued+admission)/whole.Count; work == Write && b.UsualSeconds > 0 && rest > b.UsualSeconds && rest <= 2*stored {
+	rest := b.Seconds - stored - (queued+admission)/whole.Count
+	isUnusual := b.UsualSeconds > 0 && rest > b.UsualSeconds
+	if work == Write && isUnusual && rest <= 2*stored {
 		surplus := func(c apiserver.Class) float64 { // one more call per write at most
 			return c.Store.Window.Mean() * min(1, max(0, c.Store.Window.Count-c.Whole.Window.Count)/whole.Count)
 		}
 		stored += min(rest-b.UsualSeconds, surplus(s.Writes)+surplus(s.Reads))
 	}
-	b.Parts = fitted(b.Seconds, Server,
-		StageTime{Stage: Queue, Seconds: queued / whole.Count, Where: level},
-		StageTime{Stage: Admission, Seconds: admission / whole.Count, Where: webhook},
-		StageTime{Stage: Storage, Seconds: stored})
+	b.Parts = requestParts(s, b.Seconds, queued/whole.Count, admission/whole.Count, stored)
 	return b
+}
+
+// OfAllRequests splits the mean of all of an API server's requests but the long-running ones. It has no parts if the window
+// has no request, or if the API server does not time its requests to etcd.
+func OfAllRequests(t collectors.Target, s apiserver.Stages) Budget {
+	whole := s.All.Whole.Window
+	b := Budget{Target: t, Count: whole.Count, Seconds: whole.Mean()}
+	if whole.Count == 0 || whole.Sum == 0 || s.All.Store.Lifetime.Count == 0 {
+		return b
+	}
+	queued, _ := s.Queued()
+	admission, _ := s.Admission()
+	b.Parts = requestParts(s, b.Seconds, queued/whole.Count, admission/whole.Count, s.All.Store.Window.Sum/whole.Count)
+	return b
+}
+
+// requestParts divides the mean time of a request. What the measured stages leave is the API server's own.
+func requestParts(s apiserver.Stages, total, queued, admission, stored float64) []StageTime {
+	_, level := s.Queued()
+	_, webhook := s.Admission()
+	return fitted(total, Server,
+		StageTime{Stage: Queue, Seconds: queued, Where: level},
+		StageTime{Stage: Admission, Seconds: admission, Where: webhook},
+		StageTime{Stage: Storage, Seconds: stored})
 }
 
 // fewestUsual is how many earlier requests give a usual latency (heuristic).
