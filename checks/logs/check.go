@@ -43,7 +43,6 @@ func run(p *checks.Pass, c *interpret.Check) {
 			silent = append(silent, &t.Logs[i])
 		}
 		for _, a := range found {
-			a.checkCircumstances()
 			a.checkSubject(p, c)
 			from := sourceOf(a.log, a.hit.Emitter)
 			from.about = a.remote()

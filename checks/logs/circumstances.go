@@ -3,7 +3,6 @@ package logs
 import (
 	"time"
 
-	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
@@ -11,26 +10,6 @@ import (
 
 // moment is shorter than the scheduler's longest back-off of 10 seconds. Many objects can fail once within it.
 const moment = 5 * time.Second
-
-// checkCircumstances makes a hit advice if the circumstances of its lines show that they report no fault.
-func (a *assessment) checkCircumstances() {
-	if why := a.harmlessBecause(); why != "" && a.status.Bad() {
-		*a = assessment{reading: a.reading, status: checks.Info, why: why}
-	}
-}
-
-func (r reading) harmlessBecause() string {
-	switch {
-	case r.hit.Incidental != "":
-		return r.hit.Incidental
-	case r.hit.Grave():
-	case r.duringBoot():
-		return "the error appears only in the first moments after the host's boot, and is usually gone at a retry"
-	case r.momentaryRace():
-		return "the error is seen only for a moment, and a retry usually succeeds"
-	}
-	return ""
-}
 
 // duringBoot reports whether an error that is usually retried with success appears only briefly, soon after the boot.
 // An error that points at its cause does not go away by itself.

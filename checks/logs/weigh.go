@@ -86,13 +86,19 @@ func byImportance(a, b assessment) int {
 	return cmp.Or(tier(a)-tier(b), b.Rank()-a.Rank(), cmp.Compare(b.status, a.status), age(a)-age(b), mild(a)-mild(b), b.hit.Count-a.hit.Count)
 }
 
-// weigh decides which episodes of a hit were a problem, and how bad.
+// weigh decides whether a hit was a problem, and how bad.
 func (r reading) weigh() assessment {
+	a := r.weighEpisodes()
+	if why := a.excuseAll(); why != "" {
+		return assessment{reading: r, status: checks.Info, why: why}
+	}
+	return a
+}
+
+// weighEpisodes decides which episodes of a hit were a problem, unless the whole hit has an excuse.
+func (r reading) weighEpisodes() assessment {
 	a := assessment{reading: r, status: checks.Info}
 	if !r.Entry.Trouble() {
-		return a
-	}
-	if a.why = r.excuseAll(); a.why != "" {
 		return a
 	}
 	a.why = tooFewLines // if there is no candidate
@@ -116,18 +122,29 @@ func (r reading) weigh() assessment {
 }
 
 // excuseAll says why no episode of a hit is a problem, or returns "".
-func (r reading) excuseAll() string {
-	switch by := r.reportedBy(); {
+func (a assessment) excuseAll() string {
+	if !a.Entry.Trouble() {
+		return ""
+	}
+	switch by := a.reportedBy(); {
 	case by != "":
 		return "reported by " + by
-	case r.withoutEffect():
+	case a.withoutEffect():
 		return "the pod that logged it is Ready"
-	case r.tenantsOwn():
+	case a.tenantsOwn():
 		return "it concerns one application, whose pods keep running"
-	case r.bystander():
+	case a.bystander():
 		return "other requests were slow even when no large LIST ran"
-	case r.unawaited():
+	case a.unawaited():
 		return "no controller appears to be held up by this error"
+	case !a.status.Bad(): // its episodes have excuses of their own
+	case a.hit.Incidental != "":
+		return a.hit.Incidental
+	case a.hit.Grave():
+	case a.duringBoot():
+		return "the error appears only in the first moments after the host's boot, and is usually gone at a retry"
+	case a.momentaryRace():
+		return "the error is seen only for a moment, and a retry usually succeeds"
 	}
 	return ""
 }
@@ -173,7 +190,7 @@ func (r reading) reportedBy() string {
 		if other.Error != r.Entry.ID || other.Entities["peer"] != peer {
 			continue
 		}
-		if x, ok := other.Result(); ok && x.Entry.Kind != interpret.Error && (reading{x, r.log, other}).weigh().current() {
+		if x, ok := other.Result(); ok && x.Entry.Kind != interpret.Error && (reading{x, r.log, other}).weighEpisodes().current() {
 			return other.ID
 		}
 	}
