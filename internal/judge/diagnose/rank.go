@@ -11,17 +11,59 @@ import (
 	"github.com/ktriage/ktriage/internal/model/trait"
 )
 
-// rank sorts problems by novelty, then by impact, then by severity and by how good their evidence is.
+// A rankingKey orders two problems by one property. It also gets the impacts of all problems.
+type rankingKey struct {
+	name    string
+	compare func(a, b Problem, all []impact.Impact) int
+	behind  Precedence // of the later problem; empty if its novelty says why
+}
+
+// rankingKeys order problems. The first key in which two differ decides.
+var rankingKeys = []rankingKey{
+	{"novelty", func(a, b Problem, _ []impact.Impact) int { return cmp.Compare(a.novelty, b.novelty) }, ""},
+	{"level", func(a, b Problem, _ []impact.Impact) int { return a.Impact.Level.Compare(b.Impact.Level) }, LessImpact},
+	{"function", func(a, b Problem, _ []impact.Impact) int { return b.Impact.Function.Compare(a.Impact.Function) }, LessImpact},
+	{"urgency", func(a, b Problem, all []impact.Impact) int {
+		return b.Impact.UrgencyAmong(all) - a.Impact.UrgencyAmong(all)
+	}, IsOlder},
+	{"severity", func(a, b Problem, _ []impact.Impact) int { return b.Status().Severity() - a.Status().Severity() }, LessSevere},
+	{"confidence", func(a, b Problem, _ []impact.Impact) int { return a.Confidence.doubt() - b.Confidence.doubt() }, LessCertain},
+	{"directness", func(a, b Problem, _ []impact.Impact) int {
+		return cmp.Compare(b.root.directness(), a.root.directness())
+	}, IsEqual},
+	{"size", func(a, b Problem, _ []impact.Impact) int { return b.Impact.Size() - a.Impact.Size() }, IsEqual},
+	{"identity", func(a, b Problem, _ []impact.Impact) int { return compareIdentities(a.Root, b.Root) }, IsEqual},
+}
+
+// rank sorts problems by the ranking keys, and records which key put each behind the one before it.
 func (r Run) rank(problems []Problem) {
-	// Ties keep this order.
-	slices.SortStableFunc(problems, func(a, b Problem) int { return compareIdentities(a.Root, b.Root) })
-	impact.Sort(problems, func(p Problem) impact.Impact { return p.Impact }, func(a, b Problem) int {
-		return cmp.Or(
-			b.Status().Severity()-a.Status().Severity(),
-			slices.Index(confidences, a.Confidence)-slices.Index(confidences, b.Confidence),
-			cmp.Compare(b.root.directness(), a.root.directness()),
-		)
+	r.setNovelties(problems)
+	var impacts []impact.Impact
+	for _, p := range problems {
+		impacts = append(impacts, p.Impact)
+	}
+	slices.SortStableFunc(problems, func(a, b Problem) int {
+		order, _ := compareProblems(a, b, impacts)
+		return order
 	})
+	for i := 1; i < len(problems); i++ {
+		_, problems[i].Behind = compareProblems(problems[i-1], problems[i], impacts)
+	}
+}
+
+// compareProblems orders two problems. If a comes first, the precedence says why b is behind it.
+func compareProblems(a, b Problem, all []impact.Impact) (int, Precedence) {
+	for _, key := range rankingKeys {
+		if order := key.compare(a, b, all); order != 0 {
+			return order, cmp.Or(key.behind, noveltyPrecedences[b.novelty])
+		}
+	}
+	return 0, IsEqual
+}
+
+var noveltyPrecedences = map[novelty]Precedence{newDelay: OnlyDelays, knownTrouble: IsKnown, idle: IsIdle, unclassified: IsUnclassified}
+
+func (r Run) setNovelties(problems []Problem) {
 	hasBaseline := r.Healthy != nil || slices.ContainsFunc(problems, func(p Problem) bool { return p.Preexisting })
 	hasDiagnosis := slices.ContainsFunc(problems, Problem.isCurrentDiagnosis)
 	hasBottleneck := slices.ContainsFunc(problems, func(p Problem) bool { return p.Root.Has(c.Bottleneck) })
@@ -34,14 +76,6 @@ func (r Run) rank(problems []Problem) {
 		case hasBaseline:
 			problems[i].novelty = r.noveltyOf(p)
 		}
-	}
-	slices.SortStableFunc(problems, func(a, b Problem) int { return cmp.Compare(a.novelty, b.novelty) })
-	var impacts []impact.Impact
-	for _, p := range problems {
-		impacts = append(impacts, p.Impact)
-	}
-	for i := 1; i < len(problems); i++ {
-		problems[i].Behind = problems[i].behind(problems[i-1], impacts)
 	}
 }
 
@@ -76,24 +110,10 @@ var precedenceReasons = map[Precedence]string{
 // Reason is the precedence as a clause about the later problem.
 func (p Precedence) Reason() string { return precedenceReasons[p] }
 
-// behind returns the first key of the ranking in which a problem differs from the one before it.
-func (p Problem) behind(before Problem, impacts []impact.Impact) Precedence {
-	switch {
-	case p.novelty != before.novelty:
-		return map[novelty]Precedence{newDelay: OnlyDelays, knownTrouble: IsKnown, idle: IsIdle, unclassified: IsUnclassified}[p.novelty]
-	case p.Impact.Level != before.Impact.Level, p.Impact.Function != before.Impact.Function:
-		return LessImpact
-	case p.Impact.UrgencyAmong(impacts) != before.Impact.UrgencyAmong(impacts):
-		return IsOlder
-	case p.Status() != before.Status():
-		return LessSevere
-	case p.Confidence != before.Confidence:
-		return LessCertain
-	}
-	return IsEqual
+// doubt is smaller for a cause that is more certain.
+func (x Confidence) doubt() int {
+	return slices.Index([]Confidence{Confirmed, Likely, Risk, SymptomOnly}, x)
 }
-
-var confidences = []Confidence{Confirmed, Likely, Risk, SymptomOnly}
 
 // directness puts a measured failure first, then a measurement that can hold without one, then messages by their rank.
 func (o *observation) directness() float64 {

@@ -34,8 +34,8 @@ type Affected struct {
 // wide reports whether so many pods and namespaces are the trouble of the whole cluster.
 func (a Affected) wide() bool { return a.Pods >= manyPods && a.Namespaces >= manyNamespaces }
 
-// size is the number of things that suffer.
-func (a Affected) size() int {
+// Size is the number of things that suffer.
+func (a Affected) Size() int {
 	return max(len(a.Components), a.Instances) + a.Nodes + a.Namespaces + a.Pods
 }
 

@@ -28,7 +28,7 @@ func Sort[T any](items []T, impact func(T) Impact, evidence func(a, b T) int) {
 		evidence = func(T, T) int { return 0 }
 	}
 	slices.SortStableFunc(all, func(a, b ranked) int {
-		return cmp.Or(a.Level.Compare(b.Level), b.Function.Compare(a.Function), b.urgency-a.urgency, evidence(a.item, b.item), b.size()-a.size())
+		return cmp.Or(a.Level.Compare(b.Level), b.Function.Compare(a.Function), b.urgency-a.urgency, evidence(a.item, b.item), b.Size()-a.Size())
 	})
 	for i, x := range all {
 		items[i] = x.item
