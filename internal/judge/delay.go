@@ -3,15 +3,20 @@ package judge
 import (
 	"slices"
 
-	"github.com/ktriage/ktriage/checks"
 	hostchecks "github.com/ktriage/ktriage/checks/host"
 	"github.com/ktriage/ktriage/internal/judge/bottleneck"
 	"github.com/ktriage/ktriage/internal/model/budget"
 )
 
-// locateDelay weighs the findings about load and latency against where the requests' time goes.
+// locateDelay weighs the findings about load and latency against where the requests' time goes. One of several viewpoints
+// sees only a part of that time, so its findings stay as they are until all are combined.
 func (j Judge) locateDelay(r Result) Result {
-	r.Findings, r.unweighed = j.Delays(r).Weigh(r.Findings)
+	delays := j.Delays(r)
+	if j.OneOfSeveral {
+		r.provisional, r.diagnosedFrom = &delays, nil
+		return r
+	}
+	r.Findings, _ = delays.Weigh(r.Findings)
 	return r
 }
 
@@ -32,17 +37,3 @@ func (u Usage) hasCompetitor() bool {
 }
 
 func (v View) hasCompetitor() bool { return slices.ContainsFunc(v.Usages(), Usage.hasCompetitor) }
-
-// beforeWeighing returns a view's findings without what [Judge.locateDelay] concluded from that view alone.
-func (v View) beforeWeighing() []checks.Finding {
-	findings := slices.Clone(v.Findings)
-	for _, original := range v.unweighed {
-		i := slices.IndexFunc(findings, func(f checks.Finding) bool {
-			return f.Check == original.Check && f.Target.Is(original.Target) && f.Observation.During == original.Observation.During
-		})
-		if i >= 0 {
-			findings[i] = original
-		}
-	}
-	return findings
-}

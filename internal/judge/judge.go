@@ -6,7 +6,7 @@
 //
 //  1. Reconcile: name each entity in one way, and admit what later passes found (this package).
 //  2. End: decide which trouble is over (package ending).
-//  3. Weigh: find the stage in which slow requests wait (package bottleneck).
+//  3. Weigh: find the stage in which slow requests wait (package bottleneck), and have the solver choose among its suspects.
 //  4. Explain: add the causes that no single check can see, and link causes to symptoms (package diagnose).
 //  5. Grade and rank: set severity by how far each cause reaches (reach.go and package impact), and order the problems.
 //
@@ -31,6 +31,8 @@ type Judge struct {
 	Timeout time.Duration // of the run
 	Loose   bool          // the input is files with no capture among them
 	OnNode  bool          // the input is a node, not the API
+	// OneOfSeveral is set for a viewpoint that will be combined with others.
+	OneOfSeveral bool
 
 	Checks       []*checks.Check // all that are enabled
 	Tuning       checks.Tuning
@@ -46,11 +48,16 @@ type Judge struct {
 }
 
 // Decide takes the result of one viewpoint through all steps, and diagnoses it.
-func (j Judge) Decide(r Result) Result {
+func (j Judge) Decide(r Result) Result { return j.apply(steps, r) }
+
+// Conclude finishes what [Judge.Decide] left open for OneOfSeveral, once no further viewpoint will be added.
+func (j Judge) Conclude(r Result) Result {
+	j.OneOfSeveral, r.provisional, r.diagnosedFrom = false, nil, nil
+	return j.apply(slices.DeleteFunc(slices.Clone(steps), func(x step) bool { return x.oneView }), r)
+}
+
+func (j Judge) apply(steps []step, r Result) Result {
 	for _, x := range steps {
-		if x.oneView && r.Views != nil {
-			continue
-		}
 		if x.needsDiagnosis {
 			r = j.Diagnose(r)
 		}
@@ -94,14 +101,18 @@ func (j Judge) Diagnose(r Result) Result {
 		return r
 	}
 	diagnosis := diagnose.Run{Nodes: r.Entities().Nodes, Healthy: r.LastHealthy(), At: r.Snapshot.At}.Diagnose
-	r.diagnosedFrom, r.Diagnosis = slices.Clone(r.Findings), diagnosis(r.Findings)
-	r.Suppressed, r.Suppressions = Suppress(r.Diagnosis.Grade(r.Findings), j.Suppressions, r.Snapshot.At)
+	findings := r.Findings
+	if r.provisional != nil {
+		findings, _ = r.provisional.Weigh(findings)
+	}
+	r.diagnosedFrom, r.Diagnosis = slices.Clone(r.Findings), diagnosis(findings)
+	r.Suppressed, r.Suppressions = Suppress(r.Diagnosis.Grade(findings), j.Suppressions, r.Snapshot.At)
 	if !slices.ContainsFunc(r.Suppressed, func(by *SuppressedBy) bool { return by != nil }) {
 		return r
 	}
-	suppressGaps(r.Diagnosis, r.Findings, r.Suppressed)
+	suppressGaps(r.Diagnosis, findings, r.Suppressed)
 	var counted []checks.Finding
-	for i, f := range r.Findings {
+	for i, f := range findings {
 		if r.Suppressed[i] == nil {
 			counted = append(counted, f)
 		}

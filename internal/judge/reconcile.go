@@ -60,7 +60,7 @@ func reconciled(views []View) (out []checks.Finding) {
 		for _, c := range v.Checks {
 			local[c.ID] = judgesOwnMachine(c)
 		}
-		for _, f := range v.beforeWeighing() {
+		for _, f := range v.Findings {
 			if v.Node != "" && suite.NamesWriter(f.Check) && views[0].Node == "" && views[0].decided(f.Check) {
 				continue
 			}

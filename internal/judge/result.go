@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/internal/judge/bottleneck"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/revise"
 	"github.com/ktriage/ktriage/internal/model/activity"
@@ -41,7 +42,8 @@ type Result struct {
 	FinishedEarly bool // the run ended without its window
 
 	Held
-	unweighed []checks.Finding // see [View.beforeWeighing]
+	// provisional is what one of several viewpoints measured about latency. It weighs the findings for that viewpoint's diagnosis only.
+	provisional *bottleneck.Input
 }
 
 // Held is what a run has collected, and only the judge can add to the findings. Each field may be nil.

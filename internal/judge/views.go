@@ -64,7 +64,7 @@ func (j Judge) Combine(views []View, visits Result) Result {
 			j.Started = at
 		}
 	}
-	return j.Decide(r)
+	return j.Conclude(r)
 }
 
 // addOrigins gives the combined findings what the view traced them to, unless an earlier view did.

@@ -96,6 +96,7 @@ type Spec struct {
 
 	companionResult func() Result        // waits for it
 	workstation     *collectors.Snapshot // for a node's capture, that of the run which it is part of; else nil
+	oneOfSeveral    bool                 // its result will be combined with those of other viewpoints
 	shortcut        *shortcut            // nil if the run keeps its window
 }
 
@@ -115,6 +116,7 @@ func (s Spec) judge() judge.Judge {
 	return judge.Judge{
 		Started: s.Started, Timeout: s.Timeout, Loose: s.Loose, OnNode: s.Node, AllChanges: s.AllChanges,
 		Checks: s.Checks, Tuning: s.Tuning, Suppressions: s.Suppressions, Reword: s.Reword, Undo: repair.Undo,
+		OneOfSeveral: s.oneOfSeveral,
 	}
 }
 

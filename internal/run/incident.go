@@ -43,6 +43,10 @@ func nodesIn(rec *capture.Recording) (out []nodeCapture) {
 
 // withNodes evaluates the captures of nodes, records them, and diagnoses them together with a run's own result.
 func (s Spec) withNodes(ctx context.Context, own Result, nodes []nodeCapture) Result {
+	s.oneOfSeveral = false
+	if len(nodes) == 0 {
+		return annotate.Problems(s.judge(), s.judge().Conclude(own))
+	}
 	var visits []host.Visit
 	for _, n := range nodes {
 		visits = append(visits, host.Visit{Node: n.Name, AheadSeconds: n.AheadSeconds, Gap: n.Gap})
@@ -65,7 +69,7 @@ func (s Spec) evaluateNode(ctx context.Context, n nodeCapture, workstation *coll
 	replay := Spec{
 		Source: n.rec, Node: n.rec.Meta.Node, Replay: &n.rec.Meta, Timeout: s.Timeout, LookBack: s.LookBack, NoFollowUp: s.NoFollowUp,
 		Forgetful: s.Forgetful, Checks: s.Checks, Tuning: s.Tuning, Suppressions: s.Suppressions, UpgradeTo: s.UpgradeTo, Reword: s.Reword,
-		workstation: workstation,
+		workstation: workstation, oneOfSeveral: true,
 	}
 	if s.Recorder != nil {
 		replay.Recorder = passRecorder{tag(capture.NodeTag(n.Name)), s.Recorder}

@@ -89,13 +89,14 @@ func (env *Env) Diagnose(ctx context.Context, o *Origin, j Job) (*report.Report,
 	if api, _ := o.Views(); o.ssh != nil {
 		visits = o.ssh.start(ctx, api)
 	}
+	spec.oneOfSeveral = visits != nil || len(o.nodes) > 0
 	own, nodes := Evaluate(ctx, spec), o.nodes
 	if visits != nil {
 		p.Waiting("waiting for the nodes")
 		nodes = visits.finish(ctx, env, own)
 	}
 	result := own
-	if len(nodes) > 0 {
+	if spec.oneOfSeveral {
 		result = spec.withNodes(ctx, own, nodes)
 	}
 	p.Done()

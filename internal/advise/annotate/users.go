@@ -32,7 +32,8 @@ func nameUsers(r result) result {
 		})
 		// A limit says enough, and so does a client that is known by its requests.
 		isOwnLimit := p.Root.Check == hostchecks.IOThrottled.ID || trait.ClassOf(p.Condition) == trait.Specific && contended[p.Condition] == nil
-		if root < 0 || isOwnLimit {
+		isProvisional := r.oneOfSeveral && p.Root.Has(condition.Bottleneck) // the combined result rewrites that finding
+		if root < 0 || isOwnLimit || isProvisional {
 			continue
 		}
 		for _, u := range ownNodeFirst(r.Usages(), p.Root) {
