@@ -16,7 +16,7 @@ func (j Judge) locateDelay(r Result) Result {
 		r.provisional, r.diagnosedFrom = &delays, nil
 		return r
 	}
-	r.Findings, _ = delays.Weigh(r.Findings)
+	r.Findings = delays.Weigh(r.Findings)
 	return r
 }
 

@@ -103,7 +103,7 @@ func (j Judge) Diagnose(r Result) Result {
 	diagnosis := diagnose.Run{Nodes: r.Entities().Nodes, Healthy: r.LastHealthy(), At: r.Snapshot.At}.Diagnose
 	findings := r.Findings
 	if r.provisional != nil {
-		findings, _ = r.provisional.Weigh(findings)
+		findings = r.provisional.Weigh(findings)
 	}
 	r.diagnosedFrom, r.Diagnosis = slices.Clone(r.Findings), diagnosis(findings)
 	r.Suppressed, r.Suppressions = Suppress(r.Diagnosis.Grade(findings), j.Suppressions, r.Snapshot.At)

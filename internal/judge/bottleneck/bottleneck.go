@@ -2,8 +2,9 @@
 //
 // A slow cluster crosses many thresholds at once, and a healthy one crosses a few. The budget says which of them matter:
 //
-//   - If requests are slow, the stage with most of their time leads to one finding, which is flagged as the
-//     [condition.Bottleneck]. The diagnosis puts the other delays below it. Possible causes that are far smaller become advice.
+//   - If requests are slow, the stage with most of their time leads to some possible causes (branches.go). The solver of
+//     package diagnose takes the first that fits, which is flagged as the [condition.Bottleneck]. The diagnosis puts the other
+//     delays below it. Possible causes that are far smaller become advice, and its problem lists them as rivals.
 //   - A smaller rise counts only if a measurement names its cause. So does a limit or a competing process that makes an API server
 //     pause, or leaves a component no time to respond.
 //   - If requests are as fast as usual, host load and a few slow samples become advice, and earlier delays and timeouts have ended.
@@ -48,8 +49,8 @@ const (
 	fewestNormal = 10
 	// notableMean is the mean fsync, commit or RTT that matters whatever the requests take: half of etcd's heartbeat interval.
 	notableMean = 0.05
-	// sameOrder is how many times larger one delay can be than another that is like it.
-	sameOrder = 3
+	// farSlower is how many times longer something takes than usual, or than on another node, if it stands out.
+	farSlower = 3
 )
 
 // An Input is what a run measured.
@@ -65,28 +66,35 @@ type Input struct {
 // A weighing revises a copy of the findings.
 type weighing struct {
 	Input
-	findings  []checks.Finding
-	originals map[int]checks.Finding
+	findings []checks.Finding
+	causes   []int    // the findings of the bottleneck
+	fast     fastPart // empty if nothing is known to be fast
 }
 
-// Weigh returns the revised findings, and the originals of those that differ.
-func (in Input) Weigh(findings []checks.Finding) (revised, originals []checks.Finding) {
-	w := &weighing{in, slices.Clone(findings), map[int]checks.Finding{}}
-	w.dropOutdatedRTTs()
-	w.endEarlier()
-	causes, fast := w.locate()
-	w.blameCompetitors(causes)
-	w.keepOnly(causes)
-	if fast != "" {
-		w.dropHarmless(string(fast))
+// steps run once, in this order.
+var steps = []func(*weighing){
+	(*weighing).dropOutdatedRTTs,
+	(*weighing).endEarlier,
+
+	(*weighing).locate,
+	(*weighing).blameCompetitors,
+	(*weighing).flagCauses,
+
+	(*weighing).doubtMTU,
+	(*weighing).showPauses,
+	(*weighing).showImpairment,
+	(*weighing).outweighOthers,
+	(*weighing).dropHarmless,
+	(*weighing).showRiseBehindClient,
+}
+
+// Weigh returns the revised findings, in the same order.
+func (in Input) Weigh(findings []checks.Finding) []checks.Finding {
+	w := &weighing{Input: in, findings: slices.Clone(findings)}
+	for _, step := range steps {
+		step(w)
 	}
-	if len(causes) == 0 {
-		w.showRiseBehindClient()
-	}
-	for _, i := range slices.Sorted(maps.Keys(w.originals)) {
-		originals = append(originals, w.originals[i])
-	}
-	return w.findings, originals
+	return w.findings
 }
 
 // A fastPart says what was measured as fast, which makes host load and a few slow samples harmless.
@@ -97,48 +105,46 @@ const (
 	etcdRequests fastPart = "the API servers' requests to etcd are fast on average"
 )
 
-// locate returns the bottleneck's findings, by the first kind of evidence that has any, and what is fast beside them.
-func (w *weighing) locate() (causes []int, fast fastPart) {
+// locate finds the bottleneck by the first kind of evidence that leads to one, and notes what is fast beside it.
+func (w *weighing) locate() {
 	slow, isSlow := slowest(w.findings, w.Budgets)
-	if causes = w.stallingShortages(); len(causes) > 0 {
+	if w.causes = w.follow(ofStalls, budget.Budget{}); len(w.causes) > 0 {
 		if isSlow && hasMeasuredStage(slow) { // the other API servers may wait for something else
-			causes = append(causes, w.causeOf(slow)...)
+			w.causes = append(w.causes, w.follow(ofSlowRequests, slow)...)
 		}
-		return causes, ""
+		return
 	}
 	if isSlow {
+		w.causes = w.follow(ofSlowRequests, slow)
 		if inStorage(slow) < slowMean/2 {
-			fast = etcdRequests
+			w.fast = etcdRequests
 		}
-		return w.causeOf(slow), fast
+		return
 	}
-	if causes = firstOf(w.pausedMembers(), w.pausedNodes()); len(causes) > 0 {
-		return causes, ""
+	if w.causes = w.follow(ofPauses, budget.Budget{}); len(w.causes) > 0 {
+		return
 	}
-	if causes = w.causeOfRise(); len(causes) > 0 {
-		if diagnose.IsBeforeEtcd(w.findings[causes[0]].Observation.Kind) && w.isFast("", inStorage) {
-			fast = etcdRequests
+	switch w.causes = w.causeOfRise(); {
+	case len(w.causes) > 0:
+		if diagnose.IsBeforeEtcd(w.findings[w.causes[0]].Observation.Kind) && w.IsStorageFast("") {
+			w.fast = etcdRequests
 		}
-		return causes, fast
+	case w.areRequestsNormal():
+		w.fast = allRequests
+	case !slices.ContainsFunc(w.Budgets, isOfRequests):
+		w.causes = w.follow(ofEtcdAlone, budget.Budget{})
 	}
-	if w.areRequestsNormal() {
-		return nil, allRequests
-	}
-	if !slices.ContainsFunc(w.Budgets, isOfRequests) {
-		return w.sharedLink(), ""
-	}
-	return nil, ""
 }
 
 // Undecided returns the findings that a longer window could still change.
 func (in Input) Undecided(findings []checks.Finding) []checks.Finding {
-	revised, _ := in.Weigh(findings)
+	revised := in.Weigh(findings)
 	if slices.ContainsFunc(revised, func(f checks.Finding) bool { return f.Has(c.Bottleneck) && !f.Has(c.Inferred) }) {
 		return nil
 	}
 	if w := (weighing{Input: in, findings: findings}); w.areRequestsNormal() {
 		return slices.DeleteFunc(revised, func(f checks.Finding) bool {
-			isInBudget := isSuspect(f) || slices.Contains([]c.Kind{c.EtcdSlow, c.StorageSlow, c.WatchCacheLagging}, f.Observation.Kind)
+			isInBudget := movesWithSlowness(f) || slices.Contains([]c.Kind{c.EtcdSlow, c.StorageSlow, c.WatchCacheLagging}, f.Observation.Kind)
 			return !f.Status.Bad() && isInBudget && meanOf(f) < notableMean
 		})
 	}
@@ -153,7 +159,9 @@ func isCurrent(f checks.Finding) bool {
 }
 
 func isSlowRequests(f checks.Finding) bool {
-	return f.Status.Bad() && isCurrent(f) && !f.Observation.Logged && slices.Contains([]c.Kind{c.APISlow, c.StorageSlow, c.AdmissionSlow}, f.Observation.Kind)
+	isAboutRequests := slices.Contains([]c.Kind{c.APISlow, c.StorageSlow, c.AdmissionSlow}, f.Observation.Kind)
+	isMeasuredNow := isCurrent(f) && !f.Observation.Logged
+	return isAboutRequests && isMeasuredNow && f.Status.Bad()
 }
 
 // slowest returns the budget of the slowest requests that a finding complains of. Writes go before reads that are not far slower.
@@ -211,7 +219,8 @@ func BudgetOf(problem []checks.Finding, budgets []budget.Budget) *budget.Budget 
 	root := problem[0]
 	if slices.Contains(queueKinds, root.Observation.Kind) {
 		i := slices.IndexFunc(budgets, func(b budget.Budget) bool {
-			return !isOfRequests(b) && b.Target.Is(root.Target) && (root.Values(c.Queue) == nil || slices.Contains(root.Values(c.Queue), b.Queue))
+			isItsQueue := root.Values(c.Queue) == nil || slices.Contains(root.Values(c.Queue), b.Queue)
+			return !isOfRequests(b) && b.Target.Is(root.Target) && isItsQueue
 		})
 		if i >= 0 {
 			return &budgets[i]
@@ -227,13 +236,10 @@ func BudgetOf(problem []checks.Finding, budgets []budget.Budget) *budget.Budget 
 	return nil
 }
 
-// edit returns a finding for changes, and keeps its original.
+// edit returns a finding for changes. It copies what the finding shares with the input.
 func (w *weighing) edit(i int) *checks.Verdict {
 	f := &w.findings[i]
-	if _, ok := w.originals[i]; !ok {
-		w.originals[i] = *f
-		f.Marks, f.Numbers, f.Remedies = slices.Clone(f.Marks), maps.Clone(f.Numbers), slices.Clone(f.Remedies)
-	}
+	f.Marks, f.Numbers, f.Remedies = slices.Clone(f.Marks), maps.Clone(f.Numbers), slices.Clone(f.Remedies)
 	return f.Revise()
 }
 
@@ -254,7 +260,8 @@ func (w *weighing) setAside(i int, how func(*checks.Finding, string), why string
 // matching returns the current findings that are advice or worse, and match.
 func (w *weighing) matching(match func(checks.Finding) bool) (indexes []int) {
 	for i, f := range w.findings {
-		if isCurrent(f) && (f.Status.Bad() || f.Status == checks.Info) && match(f) {
+		isAdviceOrWorse := f.Status.Bad() || f.Status == checks.Info
+		if isAdviceOrWorse && isCurrent(f) && match(f) {
 			indexes = append(indexes, i)
 		}
 	}
@@ -266,10 +273,13 @@ func nodeOf(f checks.Finding) string {
 	return node
 }
 
-func meanOf(f checks.Finding) float64 { return f.Number(string(c.Mean)) }
+func meanOf(f checks.Finding) float64 {
+	mean, _ := f.Measured(c.Mean)
+	return mean
+}
 
-// isSuspect reports whether a finding is one of the measurements that any slowness moves, and that can pass for its cause.
-func isSuspect(f checks.Finding) bool {
+// movesWithSlowness reports whether a finding is one of the measurements that any slowness moves, and that can pass for its cause.
+func movesWithSlowness(f checks.Finding) bool {
 	switch f.Observation.Kind {
 	case c.CPUStarved, c.IOWait, c.WALFsyncSlow, c.BackendCommitSlow, c.MemberStalled, c.PeerLatencyHigh:
 		return f.Status != checks.Critical && f.Observation.Course.Phase != c.PhaseRecurring
@@ -277,24 +287,24 @@ func isSuspect(f checks.Finding) bool {
 	return f.Observation.Kind == c.PacketLoss && f.Has(c.Inferred)
 }
 
-// keepOnly flags the causes, and demotes the other suspects.
-func (w *weighing) keepOnly(causes []int) {
-	for _, i := range causes {
+func (w *weighing) flagCauses() {
+	for _, i := range w.causes {
 		v := w.edit(i).Flag(c.Bottleneck)
 		v.Thin, v.Observation.State = false, c.Present
 		revise.Promote(&w.findings[i], "the slow requests spend most of their time there")
 	}
-	if len(causes) == 0 {
+}
+
+// outweighOthers makes advice of the measurements that lost to the bottleneck, unless they are its symptoms on the same node.
+func (w *weighing) outweighOthers() {
+	if len(w.causes) == 0 {
 		return
 	}
-	w.doubtMTU(causes)
-	w.showPauses(causes)
-	w.showImpairment(causes)
-	for _, i := range w.matching(isSuspect) {
+	for _, i := range w.matching(movesWithSlowness) {
 		f := w.findings[i]
-		isBesideCause := slices.ContainsFunc(causes, func(cause int) bool { return nodeOf(w.findings[cause]) == nodeOf(f) })
+		isBesideCause := slices.ContainsFunc(w.causes, func(cause int) bool { return nodeOf(w.findings[cause]) == nodeOf(f) })
 		isItsSymptom := f.Status.Bad() && isBesideCause && f.Target.Component != collectors.Host
-		if !slices.Contains(causes, i) && !isItsSymptom {
+		if !slices.Contains(w.causes, i) && !isItsSymptom {
 			w.setAside(i, revise.Outweigh, "the slow requests spend their time elsewhere")
 		}
 	}

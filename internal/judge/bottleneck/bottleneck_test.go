@@ -30,7 +30,7 @@ func TestPacketLossStandsIfItsNodeIsSlowerThanAnother(t *testing.T) {
 	for sibling, want := range map[float64]checks.Status{0.01: checks.Warning, 0.07: checks.Info} {
 		loss := warning(collectors.Etcd, "a", c.PacketLoss).Flag(c.Inferred)
 		in := Input{Budgets: []budget.Budget{writes("a", 0.08), writes("b", sibling)}}
-		if got, _ := in.Weigh([]checks.Finding{checks.Finding(*loss)}); got[0].Status != want {
+		if got := in.Weigh([]checks.Finding{checks.Finding(*loss)}); got[0].Status != want {
 			t.Errorf("beside writes of %gs: got %s, want %s", sibling, got[0].Status, want)
 		}
 	}
@@ -43,7 +43,7 @@ func TestSlowProbesBesideAListStormAreNoSlowNetwork(t *testing.T) {
 			source.Ends = ends
 			in.Etcd.Links = append(in.Etcd.Links, source)
 		}
-		got, _ := in.Weigh([]checks.Finding{
+		got := in.Weigh([]checks.Finding{
 			checks.Finding(*warning(collectors.APIServer, "", c.ListStorm)),
 			checks.Finding(*warning(collectors.APIServer, "a", c.APISlow)),
 		})
@@ -71,7 +71,7 @@ func TestFastRequestsEndEarlierTimeouts(t *testing.T) {
 		message := warning(collectors.APIServer, "a", c.EtcdUnreachable).Flag(tt.flag)
 		message.Observation.Logged, message.Observation.Course = true, c.Course{Phase: tt.phase, Last: start.Add(-tt.ago)}
 		in := Input{Start: start, Budgets: []budget.Budget{writes("a", tt.seconds), writes("b", 0.02)}}
-		got, _ := in.Weigh([]checks.Finding{checks.Finding(*message)})
+		got := in.Weigh([]checks.Finding{checks.Finding(*message)})
 		if x := got[0].Observation.Course; x.Phase != tt.want.Phase || x.Dormant != tt.want.Dormant {
 			t.Errorf("%s: got %s (dormant: %t), want %s (%t)", name, x.Phase, x.Dormant, tt.want.Phase, tt.want.Dormant)
 		}
@@ -95,7 +95,7 @@ func TestADefragmentationIsTheBottleneckOnlyOnTheRequestsPath(t *testing.T) {
 		defrag := warning(collectors.Etcd, node, c.Defragmenting).Flag(c.InGrace)
 		defrag.Check, defrag.Status = etcdchecks.DefragInflight.ID, checks.Info
 		in := Input{Budgets: []budget.Budget{writes("a", 2), writes("b", 1.5)}, Etcd: budget.Etcd{Members: []budget.Member{{Node: "a"}, {Node: "b", IsLeader: true}}}}
-		got, _ := in.Weigh([]checks.Finding{checks.Finding(*defrag), checks.Finding(*warning(collectors.APIServer, "a", c.APISlow))})
+		got := in.Weigh([]checks.Finding{checks.Finding(*defrag), checks.Finding(*warning(collectors.APIServer, "a", c.APISlow))})
 		if got[0].Status != want {
 			t.Errorf("on %s: got %s, want %s", node, got[0].Status, want)
 		}
@@ -107,7 +107,7 @@ func TestAShortDefragmentationDoesNotExplainSlowRequests(t *testing.T) {
 		defrag := warning(collectors.Etcd, "a", c.Defragmenting).Measure(c.Mean, meanWait)
 		defrag.Check, defrag.Status = etcdchecks.DefragInflight.ID, checks.Info
 		in := Input{Budgets: []budget.Budget{writes("a", 0.3)}, Etcd: budget.Etcd{Members: []budget.Member{{Node: "a", IsLeader: true}}}}
-		got, _ := in.Weigh([]checks.Finding{checks.Finding(*defrag), checks.Finding(*warning(collectors.APIServer, "a", c.APISlow))})
+		got := in.Weigh([]checks.Finding{checks.Finding(*defrag), checks.Finding(*warning(collectors.APIServer, "a", c.APISlow))})
 		if got[0].Has(c.Bottleneck) != want {
 			t.Errorf("with a mean wait of %gs: got %t, want %t", meanWait, !want, want)
 		}
@@ -132,7 +132,7 @@ func TestASmallRiseNeedsAMeasuredCause(t *testing.T) {
 		}}
 		rtt := warning(collectors.Etcd, "a", c.PeerLatencyHigh)
 		rtt.Check, rtt.Status = etcdchecks.PeerRTTHigh.ID, checks.Info
-		if got, _ := in.Weigh([]checks.Finding{checks.Finding(*rtt)}); got[0].Status != tt.want {
+		if got := in.Weigh([]checks.Finding{checks.Finding(*rtt)}); got[0].Status != tt.want {
 			t.Errorf("%s: got %s, want %s", name, got[0].Status, tt.want)
 		}
 	}
@@ -142,7 +142,7 @@ func TestHostLoadIsHarmlessWhileMostRequestsAreFast(t *testing.T) {
 	for median, want := range map[float64]checks.Status{0.04: checks.Info, 0.14: checks.Warning} {
 		b := writes("a", 0.15)
 		b.MedianSeconds = median
-		got, _ := Input{Budgets: []budget.Budget{b}}.Weigh([]checks.Finding{checks.Finding(*warning(collectors.Host, "a", c.CPUStarved))})
+		got := Input{Budgets: []budget.Budget{b}}.Weigh([]checks.Finding{checks.Finding(*warning(collectors.Host, "a", c.CPUStarved))})
 		if got[0].Status != want {
 			t.Errorf("with a median of %gs: got %s, want %s", median, got[0].Status, want)
 		}
@@ -178,7 +178,7 @@ func TestALeaseTimeoutEndsOnlyIfARenewalWouldBeFast(t *testing.T) {
 		b.Seconds, b.Parts = 2.02, append(b.Parts, budget.StageTime{Stage: tt.slow, Seconds: 2})
 		message := warning(collectors.Scheduler, tt.node, c.LeaseRequestsFail).Flag(c.TimedOut)
 		message.Observation.Logged, message.Observation.Course = true, c.Course{Phase: c.PhaseOngoing, Last: start.Add(-tt.ago)}
-		got, _ := Input{Start: start, Budgets: []budget.Budget{b}}.Weigh([]checks.Finding{checks.Finding(*message)})
+		got := Input{Start: start, Budgets: []budget.Budget{b}}.Weigh([]checks.Finding{checks.Finding(*message)})
 		if phase := got[0].Observation.Course.Phase; phase != tt.want {
 			t.Errorf("%s: got %s, want %s", name, phase, tt.want)
 		}
@@ -189,7 +189,7 @@ func TestDemandComesBeforeHostLoadInASmallRise(t *testing.T) {
 	b := writes("a", 0.2)
 	b.UsualSeconds = 0.02
 	for _, demand := range []*checks.Verdict{warning(collectors.APIServer, "", c.RunawayWriter), warning(collectors.Controllers, "a", c.ClientThrottled)} {
-		got, _ := Input{Budgets: []budget.Budget{b}}.Weigh([]checks.Finding{checks.Finding(*demand), checks.Finding(*warning(collectors.Host, "a", c.CPUStarved))})
+		got := Input{Budgets: []budget.Budget{b}}.Weigh([]checks.Finding{checks.Finding(*demand), checks.Finding(*warning(collectors.Host, "a", c.CPUStarved))})
 		if got[0].Status != checks.Warning || got[1].Status != checks.Info {
 			t.Errorf("%s is %s and host load %s, want a warning and advice", demand.Observation.Kind, got[0].Status, got[1].Status)
 		}
@@ -206,7 +206,7 @@ func TestFastFsyncsEndAnEarlierSlowOne(t *testing.T) {
 		message := warning(collectors.Etcd, "a", c.WALFsyncSlow)
 		message.Observation.Logged, message.Observation.Course = true, c.Course{Phase: c.PhaseOngoing, Last: start.Add(-20 * time.Second)}
 		in := Input{Start: start, Budgets: []budget.Budget{writes("a", 0.2)}, Etcd: budget.Etcd{Members: []budget.Member{member("a", fsync)}}}
-		if got, _ := in.Weigh([]checks.Finding{checks.Finding(*message)}); got[0].Observation.Course.Phase != want {
+		if got := in.Weigh([]checks.Finding{checks.Finding(*message)}); got[0].Observation.Course.Phase != want {
 			t.Errorf("beside fsyncs of %gs: got %s, want %s", fsync, got[0].Observation.Course.Phase, want)
 		}
 	}
@@ -220,7 +220,7 @@ func TestTheOnlySlowDiskComesBeforeHostLoad(t *testing.T) {
 		}
 		disk := warning(collectors.Etcd, "a", c.WALFsyncSlow)
 		disk.Check = etcdchecks.WALFsyncSlow.ID
-		got, _ := in.Weigh([]checks.Finding{
+		got := in.Weigh([]checks.Finding{
 			checks.Finding(*disk), checks.Finding(*warning(collectors.Host, "a", c.CPUStarved)), checks.Finding(*warning(collectors.APIServer, "a", c.APISlow)),
 		})
 		if got[0].Has(c.Bottleneck) != wantDisk || got[1].Has(c.Bottleneck) == wantDisk {
@@ -248,7 +248,7 @@ func TestAPausedAPIServerLeadsToWhatTakesItsCPU(t *testing.T) {
 		pause := warning(collectors.APIServer, "a", c.APIStalled).Measure(c.Mean, 0.1)
 		load, rtt := warning(collectors.Host, "a", c.CPUStarved).Flag(c.RunQueue), warning(collectors.Etcd, "a", c.PeerLatencyHigh)
 		pause.Status, load.Status, load.Check, rtt.Check = checks.Info, checks.Info, hostchecks.CPUBusy.ID, etcdchecks.PeerRTTHigh.ID
-		revised, _ := in.Weigh([]checks.Finding{checks.Finding(*pause), checks.Finding(*load), checks.Finding(*rtt)})
+		revised := in.Weigh([]checks.Finding{checks.Finding(*pause), checks.Finding(*load), checks.Finding(*rtt)})
 		for _, f := range revised {
 			if isCause := f.Has(c.Bottleneck) && f.Status == checks.Warning; isCause != (f.Observation.Kind == tt.want) {
 				t.Errorf("%s: %s is the cause: %t, want only %s", name, f.Observation.Kind, isCause, tt.want)
@@ -265,7 +265,7 @@ func TestAMeasuredFsyncStallComesBeforeInferredCPUStarvation(t *testing.T) {
 			Budgets: []budget.Budget{writes("b", 3, budget.StageTime{Stage: budget.Unexplained, Seconds: 3}), writes("a", 0.02)},
 			Etcd:    budget.Etcd{Members: []budget.Member{member("a", 0.001), member("b", 0.15)}},
 		}
-		got, _ := in.Weigh([]checks.Finding{checks.Finding(*disk), checks.Finding(*paused), checks.Finding(*warning(collectors.APIServer, "b", c.APISlow))})
+		got := in.Weigh([]checks.Finding{checks.Finding(*disk), checks.Finding(*paused), checks.Finding(*warning(collectors.APIServer, "b", c.APISlow))})
 		if isDisk, isCPU := got[0].Has(c.Bottleneck), got[1].Status.Bad(); isDisk != wantDisk || isCPU == wantDisk {
 			t.Errorf("with a p99 of %gs: the disk is blamed: %t, the CPU: %t", p99, isDisk, isCPU)
 		}
@@ -287,7 +287,7 @@ func TestARiseIsTheEffectOfADominantClient(t *testing.T) {
 		rise := warning(collectors.APIServer, "a", c.Anomaly)
 		rise.Check, rise.Status = apichecks.LatencyRise.ID, checks.OK
 		storm := warning(collectors.APIServer, "", c.ListStorm).Flag(tt.flag)
-		got, _ := Input{Budgets: []budget.Budget{b}}.Weigh([]checks.Finding{checks.Finding(*rise), checks.Finding(*storm)})
+		got := Input{Budgets: []budget.Budget{b}}.Weigh([]checks.Finding{checks.Finding(*rise), checks.Finding(*storm)})
 		if got[0].Status != tt.want {
 			t.Errorf("%s: got %s, want %s", name, got[0].Status, tt.want)
 		}

@@ -6,44 +6,57 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	etcdchecks "github.com/ktriage/ktriage/checks/etcd"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/budget"
 )
 
-// defragmenting returns the members that were defragmented in the window, if the API server on a node waits for one of
-// them. Older captures have a short one between the samples only in the log.
-func (w *weighing) defragmenting(slow budget.Budget) (causes []int) {
-	node, isAwaited := slow.Target.Node, false
-	delaysClients := func(other string) bool { return other == node || w.Etcd.On(node) == nil || w.waitsForEtcd(other) }
-	logged := map[string]checks.Finding{}
-	for _, f := range w.findings {
-		if o := f.Observation; o.Kind == c.Defragmenting && o.Logged && !w.Start.IsZero() && o.During.To.After(w.Start) {
-			logged[nodeOf(f)] = f
+// defragmenting returns the members that were defragmented in the window, if the API server waits for one of them.
+func (d delay) defragmenting() (causes []int) {
+	isAwaited := func(node string) bool { return node == d.slow.Target.Node || d.Etcd.On(d.slow.Target.Node) == nil }
+	delaysClients := func(node string) bool { return isAwaited(node) || d.waitsForEtcd(node) }
+	for _, i := range d.of(etcdchecks.DefragInflight, delaysClients) {
+		f := d.findings[i]
+		_, isLogged := d.loggedDefragmentation(nodeOf(f))
+		meanWait, isTimed := f.Measured(c.Mean)
+		isTooShort := isTimed && !diagnose.IsLongEnough(meanWait, inStorage(d.slow))
+		if (f.Status != checks.OK || isLogged) && !isTooShort {
+			causes = append(causes, i)
 		}
 	}
-	for _, i := range w.of(etcdchecks.DefragInflight, delaysClients) {
-		_, isLogged := logged[nodeOf(w.findings[i])]
-		meanWait, isTimed := w.findings[i].Measured(c.Mean)
-		isTooShort := isTimed && sameOrder*meanWait < inStorage(slow)
-		if isTooShort || (w.findings[i].Status == checks.OK && !isLogged) {
-			continue
-		}
-		isAwaited = isAwaited || nodeOf(w.findings[i]) == node || w.Etcd.On(node) == nil
-		causes = append(causes, i)
-	}
-	if !isAwaited { // the backend is locked, and Raft goes on: even a leader holds up only its own clients
+	// The backend is locked, and Raft goes on: even a leader holds up only its own clients.
+	if !slices.ContainsFunc(causes, func(i int) bool { return isAwaited(nodeOf(d.findings[i])) }) {
 		return nil
 	}
+	return causes
+}
+
+// loggedDefragmentation returns a member's message about one in the window. Older captures have a short one between the
+// samples only in the log.
+func (w *weighing) loggedDefragmentation(node string) (message checks.Finding, found bool) {
+	for _, f := range slices.Backward(w.findings) {
+		o := f.Observation
+		isInWindow := !w.Start.IsZero() && o.During.To.After(w.Start)
+		isMessage := o.Kind == c.Defragmenting && o.Logged
+		if isMessage && isInWindow && nodeOf(f) == node {
+			return f, true
+		}
+	}
+	return message, false
+}
+
+func (w *weighing) describeDefragmentation(causes []int) {
 	for _, i := range causes {
-		v, log := w.edit(i), logged[nodeOf(w.findings[i])]
+		v := w.edit(i)
 		if isOver := !v.Status.Bad() && !w.findings[i].Has(c.InGrace); isOver {
 			v.WithCause("defragmentation blocked requests during the run").OnlyRemedy(etcdchecks.DefragInflight.Remedies[1:]...) // there is none to wait for
 		}
-		if longest, ok := log.Measured(c.Latency); ok && w.findings[i].Number(string(c.Latency)) == 0 {
+		log, _ := w.loggedDefragmentation(nodeOf(w.findings[i]))
+		measured, _ := w.findings[i].Measured(c.Latency)
+		if longest, isLogged := log.Measured(c.Latency); isLogged && measured == 0 {
 			v.Note(checks.NoteReason, "the longest defragmentation in the member's log took %s", checks.Seconds(longest))
 		}
 		v.Marks = slices.DeleteFunc(v.Marks, func(mark string) bool { return mark == string(c.InGrace) })
 	}
-	return causes
 }
 
 // waitsForEtcd reports whether the requests of a node's API server to etcd are slow.

@@ -19,8 +19,10 @@ func (w *weighing) areRequestsNormal() bool {
 	writes := 0.0
 	for _, b := range w.Budgets {
 		isBacklogLoad := b.Seconds < slowMean && len(w.measured(c.ClientThrottled, "")) > 0 // they keep up with all that a controller may send
-		isBusyMoment := b.Seconds < slowMean && b.MedianSeconds > 0 && b.MedianSeconds < 2*notableMean && w.slowNode(b) == ""
-		if isOfRequests(b) && b.Seconds >= slowMean/2 && !isBusyMoment && !isBacklogLoad {
+		areMostFast := b.MedianSeconds > 0 && b.MedianSeconds < 2*notableMean
+		isBusyMoment := b.Seconds < slowMean && areMostFast && w.slowNode(b) == ""
+		isSlow := isOfRequests(b) && b.Seconds >= slowMean/2
+		if isSlow && !isBusyMoment && !isBacklogLoad {
 			return false
 		}
 		if b.Work == budget.Write {
@@ -30,37 +32,72 @@ func (w *weighing) areRequestsNormal() bool {
 	return writes >= fewestNormal && !slices.ContainsFunc(w.findings, isSlowRequests)
 }
 
-// dropHarmless keeps only the members that are slow on average, with their symptoms.
-func (w *weighing) dropHarmless(why string) {
-	slowNodes := map[string]bool{}
-	for _, i := range w.matching(func(f checks.Finding) bool { return diagnose.IsDelay(f.Observation.Kind) }) {
-		switch f := w.findings[i]; f.Observation.Kind {
-		case c.WALFsyncSlow, c.BackendCommitSlow, c.MemberStalled, c.PeerLatencyHigh, c.CPUThrottled, c.Defragmenting:
-			isSlow := meanOf(f) >= notableMean || (f.Status.Bad() && !isSuspect(f) && !f.Observation.Logged)
-			if m := w.Etcd.On(nodeOf(f)); m != nil && f.Observation.Kind == c.BackendCommitSlow {
-				isSlow = isSlow || m.Commit.Window.Mean() >= 2*notableMean
-			}
-			isOnlyProbed := !f.Status.Bad() && (f.Observation.Kind == c.MemberStalled || f.Observation.Kind == c.PeerLatencyHigh)
-			if isOnlyProbed || f.Has(function.SinceStartup) {
-				isSlow = isSlow && !w.isFast(nodeOf(f), inStorage)
-			}
-			for _, node := range append(f.Values(c.Peer), nodeOf(f)) {
-				slowNodes[node] = slowNodes[node] || isSlow
-			}
+// dropHarmless makes advice of slight delays if requests are fast. It keeps the members that are slow on average, with their symptoms.
+func (w *weighing) dropHarmless() {
+	if w.fast == "" {
+		return
+	}
+	slowNodes := w.nodesWithSlowMember()
+	for i, f := range w.findings {
+		if !f.Status.Bad() || f.Has(c.Bottleneck) || !w.isSlight(f) {
+			continue
+		}
+		if node := nodeOf(f); !slowNodes[node] && !w.isUnresponsive(node) {
+			w.demote(i, string(w.fast))
+		}
+	}
+}
+
+// isSlight reports whether host load or a few slow requests can account for a finding.
+func (w *weighing) isSlight(f checks.Finding) bool {
+	if movesWithSlowness(f) {
+		return isCurrent(f)
+	}
+	if f.Status != checks.Warning || f.Observation.Over() {
+		return false
+	}
+	isCounted := f.Observation.Logged || f.Has(timeline.Recalled) // however few of all requests it was
+	switch f.Observation.Kind {
+	case c.EtcdSlow, c.WatchCacheLagging:
+		return true
+	case c.APISlow, c.StorageSlow:
+		return isCounted
+	}
+	return isCounted && w.isStrayTimeout(f)
+}
+
+// nodesWithSlowMember includes both ends of a slow link, and a node that loses packets and is slower than another.
+func (w *weighing) nodesWithSlowMember() map[string]bool {
+	nodes := map[string]bool{}
+	for _, i := range w.matching(w.showsSlowMember) {
+		for _, node := range append(w.findings[i].Values(c.Peer), nodeOf(w.findings[i])) {
+			nodes[node] = true
 		}
 	}
 	for _, i := range w.matching(func(f checks.Finding) bool { return f.Observation.Kind == c.PacketLoss && f.Status.Bad() }) {
-		node := nodeOf(w.findings[i])
-		slowNodes[node] = slowNodes[node] || w.isSlowerThanSiblings(node)
-	}
-	for i, f := range w.findings {
-		k, isCounted := f.Observation.Kind, f.Observation.Logged || f.Has(timeline.Recalled) // however few of all requests it was
-		isSymptom := f.Status == checks.Warning && (k == c.EtcdSlow || k == c.WatchCacheLagging || (isCounted && (k == c.APISlow || k == c.StorageSlow || w.isStrayTimeout(f))))
-		isSlight := (isSuspect(f) && isCurrent(f)) || (isSymptom && !f.Observation.Over())
-		if f.Status.Bad() && isSlight && !f.Has(c.Bottleneck) && !slowNodes[nodeOf(f)] && !w.isUnresponsive(nodeOf(f)) {
-			w.demote(i, why)
+		if node := nodeOf(w.findings[i]); w.isSlowerThanSiblings(node) {
+			nodes[node] = true
 		}
 	}
+	return nodes
+}
+
+var memberDelays = []c.Kind{c.WALFsyncSlow, c.BackendCommitSlow, c.MemberStalled, c.PeerLatencyHigh, c.CPUThrottled, c.Defragmenting}
+
+// showsSlowMember reports whether a finding shows a member that is slow on average, and not only in a few samples.
+func (w *weighing) showsSlowMember(f checks.Finding) bool {
+	kind := f.Observation.Kind
+	if !slices.Contains(memberDelays, kind) {
+		return false
+	}
+	isOnlyProbed := !f.Status.Bad() && (kind == c.MemberStalled || kind == c.PeerLatencyHigh)
+	if (isOnlyProbed || f.Has(function.SinceStartup)) && w.IsStorageFast(nodeOf(f)) {
+		return false
+	}
+	m := w.Etcd.On(nodeOf(f))
+	hasSlowCommits := kind == c.BackendCommitSlow && m != nil && m.Commit.Window.Mean() >= 2*notableMean
+	standsByItself := f.Status.Bad() && !movesWithSlowness(f) && !f.Observation.Logged
+	return meanOf(f) >= notableMean || hasSlowCommits || standsByItself
 }
 
 // isStrayTimeout reports whether an API server logged timeouts of etcd that none of its counters of failed requests shows.
@@ -75,9 +112,10 @@ func (w *weighing) CountsNoEtcdErrors(node string) bool {
 		if f.Observation.Kind != c.StorageFailing || f.Observation.Logged || nodeOf(f) != node {
 			continue
 		}
-		if counted = true; f.Status != checks.OK || f.Number("errors") > 0 {
+		if failed, _ := f.Measured(c.Ratio); f.Status != checks.OK || failed > 0 {
 			return false
 		}
+		counted = true
 	}
 	return counted
 }
@@ -93,8 +131,8 @@ func (w *weighing) isSlowerThanSiblings(node string) bool {
 func (w *weighing) dropOutdatedRTTs() {
 	fastestWrite := 0.0
 	for _, b := range w.Budgets {
-		if stored := b.Find(budget.Storage).Seconds; b.Work == budget.Write && b.Count >= fewestNormal && stored > 0 {
-			fastestWrite = min(cmp.Or(fastestWrite, stored), stored)
+		if hasTimedWrites(b) {
+			fastestWrite = min(cmp.Or(fastestWrite, inStorage(b)), inStorage(b))
 		}
 	}
 	outrun := fastestWrite > 0 && w.Etcd.QuorumRTT() > 1.5*fastestWrite
@@ -113,21 +151,25 @@ func (w *weighing) dropOutdatedRTTs() {
 	}
 }
 
+func hasTimedWrites(b budget.Budget) bool {
+	return b.Work == budget.Write && b.Count >= fewestNormal && inStorage(b) > 0
+}
+
 // outrunsLink reports whether the writes through a follower are too fast for the RTT of its link to the leader, even if
 // its API server spreads them over all members.
 func (w *weighing) outrunsLink(l budget.Link) bool {
 	leader := w.Etcd.Leader()
 	return leader != nil && l.Has(leader.Name) && slices.ContainsFunc(w.Budgets, func(b budget.Budget) bool {
 		m := w.Etcd.On(b.Target.Node)
-		isOverLink := m != nil && !m.IsLeader && l.Has(m.Name) && b.Work == budget.Write && b.Count >= fewestNormal
-		return isOverLink && inStorage(b) > 0 && float64(len(w.Etcd.Members)+1)*inStorage(b) < l.RTT
+		isOverLink := m != nil && !m.IsLeader && l.Has(m.Name)
+		return isOverLink && hasTimedWrites(b) && float64(len(w.Etcd.Members)+1)*inStorage(b) < l.RTT
 	})
 }
 
 // doubtMTU demotes an unproven path MTU fault if the node at either end is short of CPU or memory.
-func (w *weighing) doubtMTU(causes []int) {
+func (w *weighing) doubtMTU() {
 	starved := map[string]bool{}
-	for _, i := range causes {
+	for _, i := range w.causes {
 		if f := w.findings[i]; isShortage(f) {
 			starved[nodeOf(f)] = true
 		}

@@ -13,43 +13,59 @@ import (
 	"github.com/ktriage/ktriage/internal/model/budget"
 )
 
-// stalledMember returns the members that pause, if only etcd's own probes say that the network is slow.
-func (w *weighing) stalledMember() []int {
+// mayPause reports whether a member's own work has become slow too, while only its own probes say that the network is.
+func (w *weighing) mayPause(node string) bool {
+	m := w.Etcd.On(node)
+	if m == nil || w.Etcd.HasKernelRTT() {
+		return false
+	}
+	now, before := m.LocalWork()
+	return now >= max(notableMean/2, farSlower*before)
+}
+
+// probesMislead reports whether only etcd's own probes say that the network is slow, while something else delays them too.
+func (w *weighing) probesMislead(node string) bool {
+	isUnderLoad := !w.Etcd.HasKernelRTT() && len(w.demand()) > 0
+	return w.mayPause(node) || isUnderLoad
+}
+
+// stalledMembers returns the members that pause, if only etcd's own probes say that the network is slow.
+func (w *weighing) stalledMembers() []int {
 	if w.Etcd.HasKernelRTT() {
 		return nil
 	}
 	return w.matching(func(f checks.Finding) bool { return f.Check == etcdchecks.MemberStalled.ID })
 }
 
-// sharedLink returns the member whose links delay all members, for a run that has no API server's metrics.
-func (w *weighing) sharedLink() []int {
-	slow := w.Etcd.SlowLinks()
+// areAllBehindOneMember reports whether all members are slow, and the links of one member account for that.
+func (w *weighing) areAllBehindOneMember() bool {
 	delayed := map[string]bool{}
 	for _, i := range w.measured(c.EtcdSlow, "") {
 		delayed[nodeOf(w.findings[i])] = true
 	}
-	if !w.isOneMemberDistant() || len(slow) < 2 || slow[0].RTT < 2*notableMean || len(delayed) < len(w.Etcd.Members) || len(w.stalledMember()) > 0 {
-		return nil
-	}
-	return w.slowLinks()
+	slow := w.Etcd.SlowLinks()
+	hasSlowLinks := w.isOneMemberDistant() && len(slow) >= 2 && slow[0].RTT >= 2*notableMean
+	return hasSlowLinks && len(delayed) >= len(w.Etcd.Members) && len(w.stalledMembers()) == 0
 }
 
-// slowLinks rewrites the RTT findings of the members at which the links are slow.
+// slowLinks returns the RTT findings of the members at which the links are slow.
 func (w *weighing) slowLinks() []int {
 	ends := w.Etcd.SlowEnds()
+	return w.of(etcdchecks.PeerRTTHigh, func(node string) bool {
+		m := w.Etcd.On(node)
+		return m != nil && slices.Contains(ends, m.Name)
+	})
+}
+
+// describeLinks rewrites the findings of slowLinks, so that they name the slow links only.
+func (w *weighing) describeLinks(causes []int) {
+	ends := w.Etcd.SlowEnds()
 	slow := slices.SortedStableFunc(slices.Values(w.Etcd.Links), func(a, b budget.Link) int { return cmp.Compare(b.RTT, a.RTT) })
-	if len(ends) == 0 {
-		return nil
-	}
-	fast := min(slow[0].RTT/sameOrder, 2*notableMean)
+	fast := min(slow[0].RTT/farSlower, 2*notableMean)
 	slow = slices.DeleteFunc(slow, func(l budget.Link) bool { return l.RTT < fast })
 	isElsewhere := func(l budget.Link) bool { return !l.Has(ends[0]) }
 	isSeenFast := func(l budget.Link) bool { return isElsewhere(l) && l.Source != budget.EarlierProbes }
 	isAtOneMember := len(ends) == 1 && !slices.ContainsFunc(slow, isElsewhere)
-	causes := w.of(etcdchecks.PeerRTTHigh, func(node string) bool {
-		m := w.Etcd.On(node)
-		return m != nil && slices.Contains(ends, m.Name)
-	})
 	for _, i := range causes {
 		v, m := w.edit(i), w.Etcd.On(nodeOf(w.findings[i]))
 		v.Marks = slices.DeleteFunc(v.Marks, func(mark string) bool { return strings.HasPrefix(mark, c.Peer.Mark("")) })
@@ -75,7 +91,6 @@ func (w *weighing) slowLinks() []int {
 		}
 		v.Remedy(etcdchecks.PeerRTTHigh.Remedies[0], repairLink)
 	}
-	return causes
 }
 
 var repairLink = checks.Remedy{Title: "stop any traffic that saturates the node's network link, or repair the node's route to the other etcd members", Risk: checks.Disruptive, Where: effect.Node}

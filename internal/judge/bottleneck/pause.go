@@ -12,8 +12,7 @@ import (
 	"github.com/ktriage/ktriage/internal/model/budget"
 )
 
-// stallingShortages returns what takes the CPU or memory of a node whose etcd or API server pauses, or does not respond in
-// time. The budget cannot lead there: it lacks the requests that never end, and the process may serve no metrics.
+// stallingShortages returns what takes the CPU or memory of a node whose etcd or API server pauses, or does not respond in time.
 func (w *weighing) stallingShortages() []int {
 	causes := slices.DeleteFunc(w.limits(""), func(i int) bool {
 		return !w.findings[i].Has(c.Failure) || !w.isUnresponsive(nodeOf(w.findings[i]))
@@ -23,13 +22,18 @@ func (w *weighing) stallingShortages() []int {
 			causes = append(causes, w.ownShortage(node)...)
 		}
 	}
-	for _, i := range w.competitors("") {
-		if w.timesOutOnlyOn(nodeOf(w.findings[i])) && len(causes) == 0 {
-			causes = w.ownShortage(nodeOf(w.findings[i]))
-		}
-	}
 	slices.Sort(causes)
 	return slices.Compact(causes)
+}
+
+// shortagesBehindTimeouts returns what takes the CPUs of the only node on which the run's own requests timed out.
+func (w *weighing) shortagesBehindTimeouts() []int {
+	for _, i := range w.competitors("") {
+		if node := nodeOf(w.findings[i]); w.timesOutOnlyOn(node) {
+			return w.ownShortage(node)
+		}
+	}
+	return nil
 }
 
 // pausedServers returns the findings about API servers that leave requests unread, on a node or on any if that is "".
@@ -37,13 +41,13 @@ func (w *weighing) stallingShortages() []int {
 func (w *weighing) pausedServers(node string) []int {
 	return w.matching(func(f checks.Finding) bool {
 		isPause := f.Observation.Kind == c.APIStalled && meanOf(f) > 0
-		return isPause && (node == "" || nodeOf(f) == node) && !w.isBehindSlowLink(nodeOf(f), meanOf(f))
+		return isPause && isOn(f, node) && !w.isBehindSlowLink(nodeOf(f), meanOf(f))
 	})
 }
 
 // showPauses makes a short pause a symptom of the limit or the competing process on its node.
-func (w *weighing) showPauses(causes []int) {
-	for _, cause := range causes {
+func (w *weighing) showPauses() {
+	for _, cause := range w.causes {
 		if f := w.findings[cause]; isShortage(f) && nodeOf(f) != "" {
 			for _, i := range w.pausedServers(nodeOf(f)) {
 				w.edit(i).Observation.State = c.Present
@@ -68,17 +72,14 @@ func (w *weighing) isBehindSlowLink(node string, delay float64) bool {
 	})
 }
 
-// pausedNodes returns the API servers that pause for long, or on whose node other requests of the run timed out. A client
-// that sends too much goes first.
-func (w *weighing) pausedNodes() []int {
-	paused := slices.DeleteFunc(w.pausedServers(""), func(i int) bool {
+// longPauses returns the API servers that pause for long, or on whose node other requests of the run timed out.
+func (w *weighing) longPauses() []int {
+	return slices.DeleteFunc(w.pausedServers(""), func(i int) bool {
 		return !w.findings[i].Status.Bad() && !w.timesOut(nodeOf(w.findings[i]))
 	})
-	if len(paused) == 0 {
-		return nil
-	}
-	return firstOf(w.demand(), paused)
 }
+
+func (w *weighing) hasLongPause() bool { return len(w.longPauses()) > 0 }
 
 // timesOut reports whether a request of the run to any component on a node got no response in time.
 func (w *weighing) timesOut(node string) bool {

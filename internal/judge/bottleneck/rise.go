@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	apichecks "github.com/ktriage/ktriage/checks/apiserver"
 	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/revise"
 	"github.com/ktriage/ktriage/internal/model/budget"
 	"github.com/ktriage/ktriage/internal/model/function"
@@ -17,17 +18,16 @@ import (
 func risen(budgets []budget.Budget, least float64) []budget.Budget {
 	rises := slices.DeleteFunc(slices.Clone(budgets), func(b budget.Budget) bool {
 		isComparable := isOfRequests(b) && b.Count >= fewestNormal/2 && b.UsualSeconds > 0
-		return !isComparable || b.Seconds < max(least, sameOrder*b.UsualSeconds)
+		return !isComparable || b.Seconds < max(least, farSlower*b.UsualSeconds)
 	})
 	slices.SortStableFunc(rises, func(a, b budget.Budget) int { return cmp.Compare(b.Seconds, a.Seconds) })
 	return rises
 }
 
-// causeOfRise returns the cause of a rise that crosses no threshold. Any busy moment gives such a rise, so time that is
-// unexplained counts only beside something that takes the CPUs, loses packets or sends too much.
+// causeOfRise returns the cause of a rise that crosses no threshold.
 func (w *weighing) causeOfRise() []int {
 	for _, b := range risen(w.Budgets, slowMean/2) {
-		if causes := w.causeOfRiseIn(b); len(causes) > 0 {
+		if causes := w.follow(w.branchesOfRise(b), b); len(causes) > 0 {
 			return causes
 		}
 	}
@@ -39,7 +39,7 @@ func (w *weighing) causeOfRise() []int {
 func (w *weighing) showRiseBehindClient() {
 	isDominant := func(i int) bool { return w.findings[i].Has(c.Dominant) }
 	rises := risen(w.Budgets, notableMean)
-	if len(rises) == 0 || !slices.ContainsFunc(w.demand(), isDominant) {
+	if len(w.causes) > 0 || len(rises) == 0 || !slices.ContainsFunc(w.demand(), isDominant) {
 		return
 	}
 	b := rises[0]
@@ -53,33 +53,29 @@ func (w *weighing) showRiseBehindClient() {
 	}
 }
 
-func (w *weighing) causeOfRiseIn(b budget.Budget) []int {
+// branchesOfRise treats a rise like slow requests if it lies in a measured stage, or if more than the mean shows it.
+func (w *weighing) branchesOfRise(b budget.Budget) []branch {
 	isAtOneLink := isNotablePart(b, b.Find(budget.Network).Seconds) && w.isOneMemberDistant()
 	if hasMeasuredStage(b) || isNotablePart(b, b.Find(budget.Unread).Seconds) || isAtOneLink {
-		return w.causeOf(b)
+		return ofSlowRequests
 	}
-	node := w.slowNode(b)
-	if causes := firstOf(w.limits(node), w.measured(c.PacketLoss, ""), w.competitors(node), w.demand()); len(causes) > 0 {
-		return causes
+	hasSlowTail := slices.ContainsFunc(w.findings, func(f checks.Finding) bool { return isSlowRequests(f) && f.Target.Is(b.Target) })
+	if hasSlowTail && w.slowNode(b) != "" { // a busy moment would delay the other nodes too
+		return slices.Concat(ofSmallRise, ofSlowRequests)
 	}
-	if causes := w.defragmenting(b); len(causes) > 0 {
-		return causes
-	}
-	if node != "" && slices.ContainsFunc(w.findings, func(f checks.Finding) bool { return isSlowRequests(f) && f.Target.Is(b.Target) }) {
-		return w.causeOf(b) // its slowest requests are a problem already, and a busy moment would delay the other nodes too
-	}
-	return nil
+	return ofSmallRise
 }
 
 // hasMeasuredStage reports whether requests spend much of their time in a queue, a webhook, a disk, or a link that a kernel timed.
 func hasMeasuredStage(b budget.Budget) bool {
 	isHeld := b.Largest().Stage == budget.Admission || b.Largest().Stage == budget.Queue
-	network, disk := b.Find(budget.Network), b.Find(budget.Fsync).Seconds+b.Find(budget.Commit).Seconds
-	return isHeld || isNotablePart(b, disk) || (isNotablePart(b, network.Seconds) && !network.Probed)
+	network := b.Find(budget.Network)
+	isInTimedLink := isNotablePart(b, network.Seconds) && !network.Probed
+	return isHeld || isNotablePart(b, inDisk(b)) || isInTimedLink
 }
 
 func isNotablePart(b budget.Budget, seconds float64) bool {
-	return seconds >= max(notableMean, b.Seconds/sameOrder)
+	return seconds >= notableMean && diagnose.IsLongEnough(seconds, b.Seconds)
 }
 
 // isOneMemberDistant reports whether the slow links share a member. Load on all nodes delays all probes alike.
@@ -90,20 +86,21 @@ const impairingRise = 10
 
 // showImpairment lets a large rise impair reads or writes, once a bottleneck shows that it is more than a busy moment.
 // The control plane's own load on a node does not show that, nor does a guess about unexplained time.
-func (w *weighing) showImpairment(causes []int) {
+func (w *weighing) showImpairment() {
 	isNamed := func(i int) bool {
 		f := w.findings[i]
 		isOwnLoad := f.Observation.Kind == c.CPUStarved && !w.HasCompetitor[nodeOf(f)]
-		isGuess := f.Observation.Kind == c.MemberStalled && !w.originals[i].Status.Bad()
+		isGuess := f.Observation.Kind == c.MemberStalled && revise.Was(f, checks.RevisionPromoted)
 		return !isOwnLoad && !isGuess
 	}
-	if !slices.ContainsFunc(causes, isNamed) {
+	if !slices.ContainsFunc(w.causes, isNamed) {
 		return
 	}
 	for _, b := range w.Budgets {
 		for i, f := range w.findings {
 			isRise := f.Check == apichecks.LatencyRise.ID || f.Observation.Kind == c.APIStalled
-			if !isRise || !f.Status.Bad() || !isCurrent(f) || !f.Target.Is(b.Target) {
+			isPresent := f.Status.Bad() && isCurrent(f)
+			if !isRise || !isPresent || !f.Target.Is(b.Target) {
 				continue
 			}
 			if usual := usualOf(b, f); usual == 0 || b.Seconds < max(slowMean, impairingRise*usual) {

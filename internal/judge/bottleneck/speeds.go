@@ -9,12 +9,7 @@ import (
 
 // endEarlier ends the earlier delays and timeouts that the window's requests rule out.
 func (w *weighing) endEarlier() {
-	for i, f := range (ending.Evidence{Start: w.Start}).ByLatency(w.findings, w) {
-		if len(f.Revisions) > len(w.findings[i].Revisions) {
-			w.edit(i)
-			w.findings[i] = f
-		}
-	}
+	w.findings = ending.Evidence{Start: w.Start}.ByLatency(w.findings, w)
 }
 
 func (w *weighing) AreRequestsFast(node string) bool {
@@ -33,7 +28,7 @@ func (w *weighing) IsFastForClients(node string) bool {
 
 func (w *weighing) IsDiskFast(node string) bool {
 	m := w.Etcd.On(node)
-	return m != nil && m.Fsync.Window.Count >= fewestNormal && m.Fsync.Window.Mean() < notableMean/2
+	return m != nil && m.Fsync.Window.Count >= fewestNormal && meanFsync(m) < notableMean/2
 }
 
 // sharedByClients is the time that any client's request would take. It leaves out the APF queues, and the API server's own

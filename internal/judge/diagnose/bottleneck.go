@@ -89,13 +89,31 @@ func (t *topology) delayedByBottleneck(cause *observation) (out []edge) {
 
 // fitBesideBottleneck keeps what comes with a bottleneck from explaining it, and what has ended from explaining the present delays.
 func (t *topology) fitBesideBottleneck(e edge) Misfit {
-	switch {
-	case e.effect.Has(c.Bottleneck) && (e.cause.Over() || e.cause.Has(timeline.Recalled)):
-		return OtherTime
-	case e.effect.Has(c.Bottleneck) && (e.cause.followsBottleneck() || IsUnresponsive(*e.cause.Finding) || e.cause.subThreshold || (e.cause.Logged && e.cause.class() < trait.Specific)):
-		return TooSmall
-	case e.cause.Over() && (e.effect.followsBottleneck() || IsTimeout(*e.effect.Finding) && !e.effect.Over()) && slices.ContainsFunc(t.all, func(o *observation) bool { return o.Has(c.Bottleneck) }):
+	if e.effect.Has(c.Bottleneck) {
+		switch {
+		case e.cause.Over(), e.cause.Has(timeline.Recalled):
+			return OtherTime
+		case e.cause.isLessThanBottleneck():
+			return TooSmall
+		}
+	}
+	if e.cause.Over() && e.effect.isDelayedNow() && t.hasBottleneck() {
 		return OtherTime
 	}
 	return fits
+}
+
+// isLessThanBottleneck reports whether an observation comes with any bottleneck, or says too little to explain one.
+func (o *observation) isLessThanBottleneck() bool {
+	isItsEffect := o.followsBottleneck() || IsUnresponsive(*o.Finding)
+	isVagueMessage := o.Logged && o.class() < trait.Specific
+	return isItsEffect || isVagueMessage || o.subThreshold
+}
+
+func (o *observation) isDelayedNow() bool {
+	return o.followsBottleneck() || (IsTimeout(*o.Finding) && !o.Over())
+}
+
+func (t *topology) hasBottleneck() bool {
+	return slices.ContainsFunc(t.all, func(o *observation) bool { return o.Has(c.Bottleneck) })
 }

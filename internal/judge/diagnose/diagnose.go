@@ -135,9 +135,6 @@ func (t *topology) group() Diagnosis {
 			solved.addRivals(&d.Problems[n], o, func(root *observation) bool { m, ok := problemOf[root]; return ok && m == n })
 		}
 	}
-	for i := range d.Problems {
-		t.addOutweighed(&d.Problems[i])
-	}
 	d.Problems = slices.DeleteFunc(d.Problems, func(p Problem) bool {
 		if !p.Status().Bad() { // it is over, or a sub-threshold cause whose symptoms found a better one
 			d.Rest = append(d.Rest, p.Findings()...)

@@ -4,8 +4,10 @@
 // which condition causes which, over which relation (model.go), with general
 // mechanisms such as rejected requests written once (mechanisms.go).
 //
-// One solver (solver.go) asks three sources for the possible causes of each finding, the best first:
+// One solver (solver.go) asks four sources for the possible causes of each finding, the best first:
 //
+//   - The latency budget, for the slow requests of the window (leads.go and package bottleneck). It is asked before the
+//     diagnosis, because its choice changes the status of other findings.
 //   - The model. From every condition that is present it predicts effects, crossing conditions that are unobserved and
 //     stopping at those that are absent (predict.go).
 //   - The path of each function that fails (functions.go).

@@ -5,7 +5,6 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/judge/revise"
 )
 
 // A Rival is a finding outside a problem that could have caused a part of it.
@@ -25,7 +24,9 @@ func (s *solver) addRivals(p *Problem, o *observation, isMember func(root *obser
 		if e.misfit == fits && s.tree[o.index] != nil && root.Status.Bad() {
 			p.addPossible(*root.Finding)
 		}
-		if !o.Status.Bad() || (!e.cause.active() && e.cause.Kind != c.ConfigChanged) || (e.misfit == fits && s.tree[o.index] == nil) {
+		isWorthListing := e.cause.active() || e.cause.Kind == c.ConfigChanged || e.cause.isOutweighed()
+		hasLost := e.misfit != fits || s.tree[o.index] != nil
+		if !o.Status.Bad() || !isWorthListing || !hasLost {
 			continue
 		}
 		rival := Rival{*e.cause.Finding, *o.Finding, e.misfit}
@@ -45,19 +46,5 @@ func (p *Problem) addPossible(f checks.Finding) {
 	listed := func(g checks.Finding) bool { return g.Check == f.Check && g.Target.Is(f.Target) }
 	if !slices.ContainsFunc(p.AlsoPossible, listed) {
 		p.AlsoPossible = append(p.AlsoPossible, f)
-	}
-}
-
-// addOutweighed lists the delays that lost to a problem's bottleneck, because the slow requests spend their time elsewhere.
-func (t *topology) addOutweighed(p *Problem) {
-	members := p.Findings()
-	winner := slices.IndexFunc(members, func(f checks.Finding) bool { return f.Has(c.Bottleneck) })
-	if winner < 0 {
-		return
-	}
-	for _, o := range t.all {
-		if revise.Was(*o.Finding, checks.RevisionOutweighed) {
-			p.Rivals = append(p.Rivals, Rival{*o.Finding, members[winner], TooSmall})
-		}
 	}
 }

@@ -15,8 +15,8 @@ const (
 	clientTimeout = 5.0
 	// electionTimeout is the default of etcd's --election-timeout, in seconds.
 	electionTimeout = 1.0
-	// sameOrder is how many times longer than its cause a latency can be measured: a write is a read
-	// and a transaction, and a p99 is interpolated in buckets that double.
+	// sameOrder is how many times longer than its cause a latency can be measured. A write is a read and a transaction,
+	// a request also waits for the fsyncs and round trips of those before it, and a p99 is interpolated in buckets that double.
 	sameOrder = 4
 	// majorShare is how much of a latency the part of a request's time that leads to its cause must account for.
 	majorShare = 0.5
@@ -43,6 +43,9 @@ var shortest = map[c.Kind]float64{
 // timeouts are what an API server's slowest requests end in.
 var timeouts = kinds{c.StorageFailing, c.APIErrors, c.APITimeouts, c.APIDegraded}
 
+// IsLongEnough reports whether a cause that holds up a request for some seconds can account for a delay.
+func IsLongEnough(seconds, delay float64) bool { return sameOrder*seconds >= delay }
+
 // reach is the longest that an observation can hold up a request, in seconds, or 0 if nothing bounds that.
 func (t *topology) reach(o *observation) float64 {
 	if _, ok := delays[o.Kind]; !ok || o.Has(c.AtLeast) || o.number(c.Latency) == 0 {
@@ -67,7 +70,9 @@ func (p *prediction) holdsUp(effect c.Kind) bool {
 func (t *topology) largeEnough(p *prediction, e *observation) bool {
 	// A queue grows without bound from any delay, and a log has only its worst case. Advice is weighed by [topology.promote].
 	_, delay := delays[e.Kind]
-	if delay && e.Kind != c.RequestsQueued && !e.Logged && !p.source.elevated() && p.latency > 0 && sameOrder*p.latency < e.number(c.Latency) {
+	isEffectBounded := delay && e.Kind != c.RequestsQueued && !e.Logged
+	isCauseTimed := !p.source.elevated() && p.latency > 0
+	if isEffectBounded && isCauseTimed && !IsLongEnough(p.latency, e.number(c.Latency)) {
 		return false
 	}
 	part := p.part
@@ -76,7 +81,7 @@ func (t *topology) largeEnough(p *prediction, e *observation) bool {
 	}
 	share, measured := t.splitOf(e).Measured(part)
 	if !measured { // the latency SLI leaves out a request's first call to a webhook
-		return p.parent != c.WebhookSlow || e.Kind != c.APISlow && !slices.Contains(timeouts, e.Kind)
+		return p.parent != c.WebhookSlow || (e.Kind != c.APISlow && !slices.Contains(timeouts, e.Kind))
 	}
 	return share >= majorShare
 }

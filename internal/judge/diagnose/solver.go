@@ -18,14 +18,19 @@ type solver struct {
 
 // solve asks three sources for the causes of each observation that has none yet: the rows of the model, the paths of the
 // functions, and the changed settings. The later two need the tree so far, which says whether a condition is chronic or
-// confined, and which failures a setting must explain.
+// confined, and which failures a setting must explain. The fourth source, the latency budget, has had its turn in [FollowLeads].
 func (t *topology) solve() *solver {
-	s := &solver{topology: t, tree: make(tree, len(t.all))}
+	s := t.newSolver()
 	s.followModel()
 	s.confine()
 	s.followFunctions()
 	s.followSettings()
+	s.rejectOutweighed()
 	return s
+}
+
+func (t *topology) newSolver() *solver {
+	return &solver{topology: t, tree: make(tree, len(t.all)), proposed: make([][]edge, len(t.all))}
 }
 
 // explain puts an observation below the first of its possible causes that fits. It returns that one's index, or -1.
@@ -129,7 +134,9 @@ func (s *solver) followFunctions() {
 func (s *solver) joinAddOn(f function.Function, root *observation) {
 	for _, o := range s.all {
 		isItsWorkload := o.Subject.Name != "" && o.Subject.Name == string(root.Subject.Program) && s.subject(o).IsAddOnOf(f)
-		if isItsWorkload && o != root && s.tree[o.index] == nil && o.active() && o.Kind != c.ConfigChanged && o.class() <= root.class() {
+		isOtherRoot := o != root && s.tree[o.index] == nil && o.active()
+		saysNoMore := o.Kind != c.ConfigChanged && o.class() <= root.class()
+		if isItsWorkload && isOtherRoot && saysNoMore {
 			s.explain(o, []edge{newEdge(root, o, duplicate, 0, "it is about the same add-on")})
 		}
 	}
