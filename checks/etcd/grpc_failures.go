@@ -66,6 +66,7 @@ func grpcFailures(p *checks.Pass) {
 		codes := map[string]etcd.Answer{}
 		var total, bad, refused float64
 		server, _ := checks.Of(p, etcd.ServerMetrics, m)
+		mostOfOneCode := map[string]float64{} // by method
 		for k, g := range a.By {
 			n := g.Window
 			if a.Elapsed == 0 {
@@ -80,8 +81,8 @@ func grpcFailures(p *checks.Pass) {
 			if k.Failed() && n > 0 {
 				failed[k.Method] += n
 				bad += n
-				if old, ok := codes[k.Method]; !ok || n > a.By[old].Window || n == a.By[old].Window && k.Code < old.Code {
-					codes[k.Method] = k
+				if old, ok := codes[k.Method]; !ok || n > mostOfOneCode[k.Method] || (n == mostOfOneCode[k.Method] && k.Code < old.Code) {
+					codes[k.Method], mostOfOneCode[k.Method] = k, n
 				}
 			}
 		}
