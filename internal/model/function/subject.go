@@ -155,6 +155,9 @@ func (s Subject) Down() bool {
 	if k := s.Observation.Kind; (k == c.PodFailing || k == c.ProcessRestarting) && s.lasting() && !s.Has(c.Previous) {
 		return true
 	}
+	if o := s.Observation; o.Kind == c.ProcessDown && o.Logged && s.Status.Bad() && !s.Has(c.Previous) {
+		return true // its supervisor or its installer says so
+	}
 	return s.Status == checks.Critical && (h == trait.Process || h == trait.Container || s.Has(c.Fatal))
 }
 
@@ -169,6 +172,8 @@ func (s Subject) total() bool {
 	switch o, h := s.Observation, trait.HarmOf(s.Observation.Kind); {
 	case h != trait.Outage && h != trait.Nodes && s.Confined():
 		return false
+	case s.isLockedOutOfEtcd():
+		return true
 	case o.Kind == c.APIUnreachable, o.Kind == c.EtcdUnreachable:
 		return false // the fault may be that client's
 	case s.Status == checks.Critical, s.Has(c.ClusterWide) && h != trait.Gate:
@@ -178,6 +183,17 @@ func (s Subject) total() bool {
 	default:
 		return h == trait.Nodes || o.Kind == c.QuorumLost && !s.Redundant
 	}
+}
+
+// certificateFaults fail every TLS handshake until somebody replaces a certificate.
+var certificateFaults = []c.Kind{c.CertExpired, c.CertUntrusted, c.CertNameMismatch}
+
+// isLockedOutOfEtcd reports whether an API server logs that it cannot connect to etcd, for a reason that no retry overcomes.
+// One such line says as much as a long series of refused connections.
+func (s Subject) isLockedOutOfEtcd() bool {
+	o := s.Observation
+	isOfAPIServer := o.Logged && slices.Contains(s.Programs, c.APIServer) && !s.Redundant
+	return isOfAPIServer && o.Kind == c.EtcdUnreachable && slices.Contains(certificateFaults, o.Blames)
 }
 
 // concernsVerb reports whether a finding about requests is about those of a function, if it says.

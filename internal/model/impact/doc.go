@@ -21,7 +21,8 @@
 //     ones.
 //
 // A log alone shows an outage if a control-plane process exits and stays down, or if for two minutes one keeps crashing or
-// etcd is without quorum or space.
+// etcd is without quorum or space. It also does if a supervisor or an installer reports such a process as down, or if a
+// certificate keeps the API server from connecting to etcd.
 //
 // Problems of equal impact are ordered by the worst state of their functions, urgency, severity, confidence, dated before
 // undated, measurements before messages, and how much they affect. A problem between two episodes is less urgent. Among
