@@ -6,6 +6,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/collectors/leases"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/revise"
 	"github.com/ktriage/ktriage/internal/model/function"
@@ -18,7 +19,7 @@ import (
 func (Judge) extendReach(r Result) Result {
 	r.Findings = slices.Clone(r.Findings)
 	for _, p := range r.Diagnosis.Problems {
-		if p.Root.Observation.Over() {
+		if p.Root.Observation.Over() || r.isOnStandbys(p) {
 			continue
 		}
 		for _, f := range function.All {
@@ -56,7 +57,39 @@ func (r Result) isGateOf(cause checks.Finding, f function.Function) bool {
 
 func isElected(p c.Program) bool { return p == c.Scheduler || p == c.Controllers }
 
-// isOnEveryInstance reports whether a setting is on all instances of its program. Work stops only behind an elected one that leads.
+// isOnStandbys reports whether a problem's cause lies only in instances that wait for the Lease, while another one holds and renews it.
+func (r Result) isOnStandbys(p diagnose.Problem) bool {
+	programs, _ := diagnose.Locate(p.Root)
+	if len(programs) != 1 || !isElected(programs[0]) {
+		return false
+	}
+	leader := r.nodeOfLeader(programs[0])
+	mayBeOnLeader := func(cause checks.Finding) bool {
+		_, node := diagnose.Locate(cause)
+		nodes := cause.Values(c.Node)
+		return node == leader || slices.Contains(nodes, leader) || (node == "" && len(nodes) == 0)
+	}
+	return leader != "" && !mayBeOnLeader(p.Root) && !slices.ContainsFunc(p.Siblings, mayBeOnLeader)
+}
+
+// nodeOfLeader returns the node of the instance that renews a program's Lease, or "" if no known instance does.
+func (r Result) nodeOfLeader(program c.Program) string {
+	for _, view := range r.Viewpoints() {
+		held, _ := leases.Leases.One(view)
+		lease, ok := held.Of(string(program))
+		if !ok || !lease.Fresh(held.At) {
+			continue
+		}
+		for _, i := range r.Entities().Of(cluster.Role(program).Component()) {
+			if i.Node == lease.Host() {
+				return i.Node
+			}
+		}
+	}
+	return ""
+}
+
+// isOnEveryInstance reports whether a setting is on all instances of its program. Of an elected program, only the leader counts.
 func (r Result) isOnEveryInstance(setting checks.Finding) bool {
 	programs, _ := diagnose.Locate(setting)
 	if len(programs) != 1 {

@@ -1,11 +1,16 @@
 package judge
 
 import (
+	"fmt"
 	"testing"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/collectors/evidence"
+	"github.com/ktriage/ktriage/collectors/leases"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/revise"
 	"github.com/ktriage/ktriage/internal/model/function"
@@ -53,6 +58,48 @@ func TestSeverityFollowsFromTheReachOfTheCause(t *testing.T) {
 		got := Judge{}.extendReach(r).Findings[1]
 		if got.Status != tt.want || revise.Was(got, checks.RevisionGraded) != (tt.want == checks.Critical) {
 			t.Errorf("%s: got %s with the revisions %v, want %s", tt.name, got.Status, got.Revisions, tt.want)
+		}
+	}
+}
+
+// ledBy returns the facts of a cluster with controller managers on cp-1 and cp-2, whose Lease a host renewed some time ago.
+func ledBy(t *testing.T, host string, ago time.Duration) *collectors.Snapshot {
+	t.Helper()
+	now := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
+	const pod = `{"apiVersion":"v1","kind":"Pod","metadata":{"namespace":"kube-system","name":"kube-controller-manager-%[1]s","uid":"%[1]s",
+"labels":{"component":"kube-controller-manager","tier":"control-plane"}},"spec":{"nodeName":"%[1]s","containers":[{"name":"kube-controller-manager"}]},"status":{"phase":"Running"}}`
+	const lease = `{"apiVersion":"coordination.k8s.io/v1","kind":"Lease","metadata":{"namespace":"kube-system","name":"kube-controller-manager","uid":"1"},
+"spec":{"holderIdentity":"%s_1","leaseDurationSeconds":15,"renewTime":%q}}`
+	list := fmt.Sprintf(`{"apiVersion":"v1","kind":"List","items":[%s,%s,%s]}`,
+		fmt.Sprintf(pod, "cp-1"), fmt.Sprintf(pod, "cp-2"), fmt.Sprintf(lease, host, now.Add(-ago).Format("2006-01-02T15:04:05.000000Z")))
+	e, err := evidence.New(t.Context(), []evidence.File{evidence.Bytes("objects.json", now, []byte(list))}, evidence.Options{At: now})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return collectors.Collect(t.Context(), e, e.At, 0, collectors.Options{}, leases.Leases, cluster.Instances).Snapshot
+}
+
+func TestAStandbysFaultStopsNoFunction(t *testing.T) {
+	for _, tt := range []struct {
+		name, holder string
+		renewed      time.Duration // ago
+		faulty       []string
+		want         checks.Status
+	}{
+		{"the leader", "cp-1", time.Second, []string{"cp-1"}, checks.Critical},
+		{"a standby", "cp-2", time.Second, []string{"cp-1"}, checks.Warning},
+		{"both", "cp-2", time.Second, []string{"cp-1", "cp-2"}, checks.Critical},
+		{"the other instance no longer renews the Lease", "cp-2", time.Hour, []string{"cp-1"}, checks.Critical},
+		{"the holder may be the same node by another name", "cp-1.example.com", time.Second, []string{"cp-1"}, checks.Critical},
+	} {
+		all := completed(measured("stuck", collectors.Controllers, "backup", c.NotReconciled))
+		for _, node := range tt.faulty {
+			all = append(all, completed(measured("disabled", collectors.Controllers, node, c.ControllerDisabled).On(c.Controllers, node))...)
+		}
+		problem := diagnose.Problem{Root: all[1], Siblings: all[2:], Symptoms: []diagnose.Symptom{{Finding: all[0]}}}
+		r := Result{Snapshot: ledBy(t, tt.holder, tt.renewed), Findings: all, Diagnosis: diagnose.Diagnosis{Problems: []diagnose.Problem{problem}}}
+		if got := (Judge{}).extendReach(r).Findings[0].Status; got != tt.want {
+			t.Errorf("%s: got %s, want %s", tt.name, got, tt.want)
 		}
 	}
 }
