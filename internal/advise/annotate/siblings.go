@@ -74,6 +74,16 @@ func (s suspect) precedes(change, now time.Time, within time.Duration) bool {
 	return !change.IsZero() && (now.Sub(change) < within || !s.onset.IsZero() && lead > -5*time.Second && lead < within)
 }
 
+// objectKinds are the subjects that the API server stores.
+var objectKinds = []c.RefKind{c.RefNode, c.RefPod, c.RefLease, c.RefWebhook, c.RefResource}
+
+// liesInObject reports whether a problem's cause is known to be in an API object, such as a deleted Node or a broken webhook.
+// That an instance's file was written at about that time is then a coincidence.
+func liesInObject(p diagnose.Problem) bool {
+	isKnown := p.Confidence == diagnose.Confirmed && trait.ClassOf(p.Condition) == trait.Specific
+	return isKnown && !trait.OfProgram(p.Condition) && slices.Contains(objectKinds, p.Root.Subject.Kind)
+}
+
 // differsWithin is how long before a failure a change is mentioned.
 const differsWithin = time.Hour
 
@@ -99,7 +109,7 @@ func describeSuspects(r result) result {
 			if runtime := fleet.Find(c.Runtime, x.Node); runtime != nil && x.Program == c.Kubelet && diagnose.IsOfRuntime(p.Root) {
 				file, at = runtime.LastChange()
 			}
-			if file != "" && x.precedes(at, now, differsWithin) && !slices.ContainsFunc(found, func(o origin.Origin) bool { return o.Name == file }) {
+			if file != "" && !liesInObject(p) && x.precedes(at, now, differsWithin) && !slices.ContainsFunc(found, func(o origin.Origin) bool { return o.Name == file }) {
 				onset := x.onset
 				if p.Root.Observation.During.From.IsZero() && at.Sub(onset) >= origin.DatingError { // that symptom can be an earlier fault's
 					onset = time.Time{}
