@@ -84,15 +84,14 @@ func restarts(p *checks.Pass) {
 		}
 		n := checks.Count(i.Restarts, "restart")
 		history := timeline.RestartsOf(i, now).History()
-		hasEnded := history.Course().Phase == condition.PhaseEnded
+		if history.Repair == "" && leads(held, i) && exitedWithAPIServer(p, i) {
+			history.Repair = "the API server that it lost is back, and it leads again"
+		}
 		var v *checks.Verdict
 		switch {
 		case i.Waiting == "CrashLoopBackOff":
 			// What that means for the component is for kcm-down to say.
 			v = p.Warn(t, "the container is in CrashLoopBackOff (%s%s)", n, last)
-		case i.Restarts > 0 && now.Sub(i.Started) < restartRecent && !hasEnded && leads(held, i) && exitedWithAPIServer(p, i):
-			v = p.Info(t, "restarted %s ago together with the API server, and leads again (%s%s)", checks.Span(max(0, now.Sub(i.Started))), n, last).
-				Note(checks.NoteExcuse, "a leader exits when it cannot renew its lease")
 		case isLooping(i, history):
 			s, only := checks.Critical, "no other replica is stable"
 			if works {

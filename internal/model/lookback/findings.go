@@ -214,7 +214,7 @@ func (x *subject) finding(episodes []Growth, since, now time.Time) checks.Findin
 	v.Flag(timeline.Recalled).Flag(c.WritePath).With(c.Intercepts, x.intercepts...)
 	if last := episodes[len(episodes)-1]; last.Approximate || now.Sub(last.To) < together/2 || !slices.Contains(x.bad, last) {
 		v.Flag(timeline.Weak)
-	} else {
+	} else if x.Signal != exits { // the last line of a process says more than that it exited
 		v.Measure(c.Rank, math.MaxInt8) // a count says more than the lines that dated it
 	}
 	if last := episodes[len(episodes)-1]; !last.Approximate {
