@@ -22,7 +22,7 @@
 //   - it is such an error or one that is expected at a start, and its uptime prefix puts it in the first two minutes after
 //     the host's boot (unless: it goes on for 45 seconds, or points at a cause).
 //   - a retry usually clears it, as with a claim that is not bound yet, and all of its lines lie within five seconds.
-//   - it is the error of a command that collected the input, or an unclassified one of a command that succeeds later.
+//   - it is the error of a command that collected the input, or a user's mistake in a terminal session (see package evidence).
 //
 // An episode is large enough with this many lines:
 //
@@ -47,8 +47,9 @@
 //
 // A gap between two lines of a short paste is not silence, unless routine lines follow it. The end in a journal's header
 // counts once the file's own lines have gone on without the error. A failed start has ended when a later run has lasted
-// twice as long as the failed ones, and at least 30 seconds. An error that begins after a request to stop has ended when the
-// process starts again.
+// twice as long as the failed ones, and at least 30 seconds. An error that begins after a request to stop has ended if the
+// stopping process logged it. That of another process has ended when the stopped one starts again. A kubelet's error about
+// one pod has ended when the kubelet has removed that pod.
 //
 // In a file, slow fsyncs, slow requests and slow traces of etcd are one condition. Their stalls count together, and any
 // delay of half a second prolongs the episode.

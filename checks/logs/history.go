@@ -67,6 +67,8 @@ func (r reading) history(episodes []logs.Span) timeline.History {
 		x.Holds = "the object's status shows it"
 	case r.ofOrderlyRestart():
 		x.Repair, x.Relapses = "the process logged it while it stopped on request, and has started again", 0
+	case r.ofOrderlyStop():
+		x.Repair, x.Relapses = "the process logged it while it stopped on request, and the log shows no later start", 0
 	case h.Cleared:
 		x.Repair = "a later line shows recovery"
 	case h.Fatal && l.Ready && l.Role != cluster.RoleEtcd: // while etcd is down, the status of its pods is stale

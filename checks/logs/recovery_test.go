@@ -93,7 +93,7 @@ func TestLinesAfterAnExitAreNoNewRun(t *testing.T) {
 	})
 }
 
-func TestErrorsOfARequestedStopEndWithTheNextStart(t *testing.T) {
+func TestErrorsOfARequestedStopEndWithIt(t *testing.T) {
 	systemd := func(message string, s int) string {
 		return second(s).Format("Jan 02 15:04:05") + " n1 systemd[1]: " + message + "\n"
 	}
@@ -103,9 +103,17 @@ func TestErrorsOfARequestedStopEndWithTheNextStart(t *testing.T) {
 	exits := func(s int) string { return journalOf("kubelet", "F", "context canceled", s) }
 	after := func(message string, s int) string { return systemd(message, s) + exits(s) }
 	const stop = "Stopping kubelet: The Kubernetes Node Agent..."
+	const signalled = "Shutting down kubernetes service endpoint reconciler"
+	const noEtcd = `grpc: addrConn.createTransport failed to connect to {Addr: "127.0.0.1:2379"}. Err: dial tcp 127.0.0.1:2379: connect: connection refused`
 	testRecovery(t, []recoveryCase{
 		{"three restarts", fileSet{"a.log": runs(0) + after(stop, 900) + runs(902) + after(stop, 1800) + runs(1802) + after(stop, 2700) + runs(2702)}, ""},
-		{"it does not start again", fileSet{"a.log": runs(0) + after(stop, 900)}, "log-unclassified"},
+		{"it does not start again", fileSet{"a.log": runs(0) + after(stop, 900)}, ""},
+		{"it fails long after the request", fileSet{"a.log": runs(0) + systemd(stop, 900) + exits(990)}, "log-unclassified"},
+		{"it fails because its runtime was stopped", fileSet{"a.log": runs(0) + after("Stopping containerd container runtime...", 900)}, "log-unclassified"},
+		{"k3s exits with an error", fileSet{"a.log": systemd("Stopping Lightweight Kubernetes...", 900) + journalOf("k3s", "F", "context canceled", 901) +
+			systemd("k3s.service: Main process exited, code=exited, status=1/FAILURE", 901)}, ""},
+		{"the API server loses etcd while it stops", fileSet{"a.log": klog("I", signalled, 900) + klog("W", noEtcd, every(1, 901, 920)...)}, ""},
+		{"it lost etcd before", fileSet{"a.log": klog("W", noEtcd, every(1, 880, 899)...) + klog("I", signalled, 900) + klog("W", noEtcd, 901)}, "apiserver-log-etcd-dial"},
 		{"another unit was stopped", fileSet{"a.log": runs(0) + after("Stopping User Manager for UID 0...", 900) + runs(902)}, "log-unclassified"},
 		{"the next run fails too", fileSet{"a.log": runs(0) + after(stop, 900) + runs(902) + exits(910) + runs(912)}, "log-unclassified"},
 	})
@@ -238,6 +246,7 @@ func TestProgramsThatRanDuringAnError(t *testing.T) {
 	row := func(age, state, name string, attempt int) string {
 		return fmt.Sprintf("0123456789abc   0123456789abd   %s ago   %s   %s   %d   0123456789abe   %[3]s-n1\n", age, state, name, attempt)
 	}
+	list := `{"apiVersion":"v1","kind":"List","items":[` + node + `]}`
 	const header = "CONTAINER       IMAGE           CREATED         STATE     NAME   ATTEMPT   POD ID   POD\n"
 	for rows, want := range map[string]string{
 		row("12 minutes", "Running", "kube-apiserver", 0) + row("2 hours", "Running", "kube-controller-manager", 7): "kube-apiserver kube-controller-manager kubelet",
@@ -245,9 +254,77 @@ func TestProgramsThatRanDuringAnError(t *testing.T) {
 		row("3 minutes", "Running", "kube-apiserver", 0):                                                            "", // it started after the errors
 		row("8 minutes", "Running", "kube-apiserver", 6):                                                            "", // it may be in a crash loop
 	} {
-		got := currentIn(t, fileSet{"start.log": refused, "node.json": node, "ps.txt": header + rows})
+		got := currentIn(t, fileSet{"start.log": refused, "node.json": list, "ps.txt": header + rows})
 		if len(got) != 1 || strings.Join(got[0].Values(timeline.Running), " ") != want {
 			t.Errorf("%s: got %+v, want one finding with %q", rows, got, want)
+		}
+	}
+	described := "Name:  n1\nRoles:  control-plane\nTaints:  <none>\nUnschedulable:  false\nConditions:\n  Type    Status  Reason        Message\n  ----    ------  ------        -------\n  Ready   True    KubeletReady  ok\n"
+	for shown, isOnlyNode := range map[string]bool{
+		node: false, // it may be one of many
+		"$ kubectl describe node n1\n" + described: false,
+		"$ kubectl describe nodes\n" + described:   true,
+		"==> describe nodes <==\n" + described:     true,
+	} {
+		later := klog("I", "fine", 1200)
+		got := currentIn(t, fileSet{"start.log": refused, "later.log": later, "node.txt": shown, "ps.txt": header + row("2 hours", "Running", "etcd", 0)})
+		if len(got) != 1 || (len(got[0].Values(timeline.Running)) > 0) != isOnlyNode {
+			t.Errorf("%s: got %+v, want one finding with running programs: %t", shown, got, isOnlyNode)
+		}
+	}
+}
+
+func TestErrorsOfAPodEndWithIt(t *testing.T) {
+	crashes := func(container, uid string) string {
+		const text = `"Error syncing pod, skipping" err="back-off 5m0s restarting failed container=%[1]s pod=%[1]s-0_shop(%[2]s)" pod="shop/%[1]s-0" podUID=%[2]q`
+		return journalOf("kubelet", "E", fmt.Sprintf(text, container, uid), every(12, 0, 240)...)
+	}
+	removed := func(uid string) string {
+		return journalOf("kubelet", "I", fmt.Sprintf(`"Cleaned up orphaned pod volumes dir" podUID=%q path="/var/lib/kubelet/pods/%[1]s/volumes"`, uid), 245)
+	}
+	testRecovery(t, []recoveryCase{
+		{"the pod is removed", fileSet{"a.log": crashes("web", "1a") + removed("1a")}, ""},
+		{"another pod is removed", fileSet{"a.log": crashes("web", "1a") + removed("2b")}, "pod-start-error"},
+		{"its successor has the same name and crashes too", fileSet{"a.log": crashes("web", "1a") + crashes("web", "2b") + removed("1a")}, "pod-start-error"},
+	})
+	if got := currentIn(t, fileSet{"a.log": crashes("etcd", "1a") + removed("1a")}); len(got) == 0 {
+		t.Error("the removal of etcd's pod ends its crash loop")
+	}
+}
+
+func TestAFinishedInstallerEndsItsFailedPolls(t *testing.T) {
+	polls := strings.Repeat("DEBU[0028] [healthcheck] Service [kube-apiserver] is not healthy on host [10.0.0.1]. Response code: [500]\nhealthz check failed\n", 3)
+	testRecovery(t, []recoveryCase{
+		{"it finishes", fileSet{"up.txt": polls + "INFO[0090] Finished building Kubernetes cluster successfully\n"}, ""},
+		{"it does not", fileSet{"up.txt": polls}, "apiserver-log-readyz"},
+	})
+}
+
+func TestAUsersMistakesAreNotTheClusters(t *testing.T) {
+	const (
+		pods    = "NAME    READY   STATUS    RESTARTS   AGE\nweb-1   1/1     Running   0          5d\n"
+		noType  = "$ kubectl get pds\nerror: the server doesn't have a resource type \"pds\"\n"
+		noPod   = "$ kubectl exec web-1 -- date\nError from server (NotFound): pods \"web-1\" not found\n"
+		strange = "$ kubectl exec web-1 -- date\nError from server: the moon is out of phase\n"
+		noTLS   = "$ etcdctl get /a\n" + `{"level":"warn","ts":"2026-01-02T00:00:00Z","logger":"etcd-client","msg":"retrying of unary invoker failed",` +
+			`"error":"connection error: desc = \"error reading server preface: EOF\""}` + "\nError: context deadline exceeded\n"
+	)
+	for name, tt := range map[string]struct {
+		session   string
+		isProblem bool
+	}{
+		"a mistyped flag":                      {"$ kubectl apply --filenam a.yaml\nerror: unknown flag: --filenam\n", false},
+		"a mistyped command":                   {"$ etcdctl membr list\nError: unknown command \"membr\" for \"etcdctl\"\n", false},
+		"a component's flag in its log":        {"$ kubectl logs kube-scheduler-n1\nError: unknown flag: --port\n", true},
+		"a corrected resource type":            {noType + noType + "$ kubectl get pods\n" + pods, false},
+		"a resource type that stays unknown":   {noType + "$ kubectl get deployments\nNo resources found\n", true},
+		"a forgotten namespace":                {noPod + "$ kubectl exec -n shop web-1 -- date\nFri Jan 2\n", false},
+		"another pod answers":                  {strange + "$ kubectl exec web-2 -- date\nFri Jan 2\n", true},
+		"etcdctl lacks TLS, and the API works": {"$ kubectl get pods\n" + pods + noTLS, false},
+		"nothing shows that etcd works":        {noTLS, true},
+	} {
+		if got := currentIn(t, fileSet{"session.txt": tt.session}); (len(got) > 0) != tt.isProblem {
+			t.Errorf("%s: got %+v, want a problem: %t", name, got, tt.isProblem)
 		}
 	}
 }

@@ -59,10 +59,18 @@ func (r reading) ofFailedStart() bool {
 	})
 }
 
-// ofOrderlyRestart reports whether a hit belongs to a requested stop that a start has followed. A live run sees the process itself.
+// ofOrderlyRestart reports whether a hit belongs to a requested stop that a start has followed.
 func (r reading) ofOrderlyRestart() bool {
 	l, h := r.log, r.hit
 	startedAgain := l.Start.After(h.Last) || l.Latest != "" || h.Rerun != nil
+	return h.OnStop && startedAgain && r.endsWithStop()
+}
+
+// ofOrderlyStop reports whether a hit is only what a process logged while it stopped on request.
+func (r reading) ofOrderlyStop() bool { return r.hit.Stopping && r.endsWithStop() }
+
+// endsWithStop is false for damage and alarms, which outlast their process, and in a live run, which sees the process itself.
+func (r reading) endsWithStop() bool {
 	lasts := r.Entry.Has(interpret.Critical) || r.Entry.Has(interpret.Split) || r.latched()
-	return h.OnStop && startedAgain && !lasts && l.Node == ""
+	return !lasts && r.log.Node == ""
 }

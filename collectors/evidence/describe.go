@@ -413,6 +413,7 @@ func (e *Evidence) addDescribedNode(in *input, ref objectRef, d *description) er
 			LastHeartbeatTime: metav1.NewTime(c.heartbeat), LastTransitionTime: metav1.NewTime(c.since),
 		})
 	}
+	e.allDescribed = e.allDescribed || in.describesAllNodes()
 	k, _ := objects.Of("v1", "Node")
 	return e.add(k, &object{Object: n, file: in.name, age: -1, bare: true, rank: in.rank})
 }

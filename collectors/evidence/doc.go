@@ -50,6 +50,9 @@
 // An error of a command that collected a bundle is advice if it concerns only the request: a resource type or an object
 // that does not exist, a missing permission or kubeconfig, or an unclassified error.
 //
+// In a terminal session, a user's mistakes are advice too. These are a flag or a command that the client rejects, an
+// unclassified error or an unknown resource type if the corrected command succeeds, and a TLS error of etcdctl while kubectl works.
+//
 //   - pod and container: the path in /var/log/pods, /var/log/containers or a bundle (kind, must-gather, troubleshoot.sh,
 //     Sonobuoy, Talos, Rancher), a section's header, a line's prefix, or a pod's name in the path.
 //   - node: the pod, the host in a line's prefix, or a node's name or address in the path.

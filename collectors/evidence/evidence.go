@@ -83,6 +83,7 @@ type Evidence struct {
 	runs         map[objectRef]podRun
 	healthySince map[objectRef]time.Time
 	running      map[string]time.Duration // the ages of the control plane's containers
+	allDescribed bool                     // the output of a command describes every node
 	hostStates   []*hostState
 	newest       time.Time // when the newest file that was read was written
 

@@ -2,6 +2,7 @@ package evidence
 
 import (
 	"maps"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -41,7 +42,7 @@ func (e *Evidence) uptimes() map[string]time.Duration {
 	// A kubelet reports an unchanged status every five minutes.
 	const reported = 6 * time.Minute
 	nodes := e.nodes()
-	if len(nodes) != 1 {
+	if len(nodes) != 1 || !e.hasAllNodes() {
 		return nil
 	}
 	out := map[string]time.Duration{}
@@ -54,4 +55,18 @@ func (e *Evidence) uptimes() map[string]time.Duration {
 		}
 	}
 	return out
+}
+
+// hasAllNodes reports whether the nodes come from output that shows every node, such as a list. A single object may be one of many.
+func (e *Evidence) hasAllNodes() bool {
+	isOfAll := func(o *object) bool { return o.listed || o.tabulated }
+	return e.allDescribed || slices.ContainsFunc(e.held("v1", "Node"), isOfAll)
+}
+
+// describesAllNodes reports whether a description is of kubectl describe nodes with no name or selector. minikube logs has such a section.
+func (in *input) describesAllNodes() bool {
+	if c := in.doc.Command; kindName(c.Resource) == nodeKind {
+		return !c.Filtered
+	}
+	return in.file.section == "describe nodes"
 }

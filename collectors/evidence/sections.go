@@ -46,7 +46,8 @@ func (f *textFile) startSection(text string) bool {
 		f.dumped = objectRef{podKind, namespace, pod}
 		f.documents++ // even if the log is empty
 	}
-	f.log = f.log.Next(strings.Clone(title))
+	f.section = strings.Clone(title)
+	f.log = f.log.Next(f.section)
 	return true
 }
 

@@ -43,6 +43,7 @@ type textFile struct {
 	sorter     logsort.Sorter
 	session    session
 	sections   []logs.Log   // the logs before it, in a file of several
+	section    string       // the title of the current one
 	inEvents   bool         // the last line was an event of a service
 	salvage    *logs.Reader // lines of well-formed JSON or YAML of no known kind
 	recognised bool         // it has log lines or a tool's output, not just prose
@@ -205,7 +206,7 @@ func (e *Evidence) finish(f *textFile, cut error) error {
 			if l.Last.Year() != 0 {
 				e.logged(l.Last)
 			}
-			f.session.markRetried(&l)
+			f.session.markMistakes(&l)
 			e.logs = append(e.logs, l)
 		}
 	case f.documents > 0:

@@ -33,6 +33,7 @@ type hitKey struct {
 type tracked struct {
 	Hit
 	writer, object string // of its last line
+	podUID         string // of the pod that all its lines are about, if there is one
 	process        process
 	attempts       *attempts // of its writer, if it is an exit
 	lines          int       // of the log, up to its last one
@@ -102,6 +103,8 @@ func (r *Reader) recordList(matches []interpret.Match, by interpret.Emitter, l *
 		if h.Cleared && l.At.Sub(h.clearedAt) > settling {
 			h.Relapses++
 		}
+		h.Stopping, h.Repair = key.onStop && r.stop.concerns(by, p), key.repair
+		h.notePod(l)
 		h.Cleared, h.lines, h.attempts = false, r.log.Lines, r.exiting
 		h.AtStart = !r.started.IsZero() && r.log.Last.Sub(r.started) < StartupGrace
 		if h.Count == 0 {

@@ -132,6 +132,7 @@ func (r *Reader) AddLine(l logline.Line) {
 	matches = r.readFields(matches, by, &l)
 	fatal := len(matches) > 0 && matches[0].Fatal
 	r.clearAnswered(&l)
+	r.endRemovedPod(&l)
 	r.noteSequel(&l, matches)
 	if !l.At.IsZero() {
 		r.dated, r.datedAt = l.At, r.log.Lines
@@ -163,7 +164,7 @@ func (r *Reader) AddLine(l logline.Line) {
 	default:
 		r.record(matches, by, &l)
 	}
-	r.noteStop(&l)
+	r.noteStop(by, &l)
 	mayBeError := l.Level >= logline.Error || l.Level == logline.NoLevel && by.Daemon()
 	if mayBeError && (len(matches) == 0 || matches[0].Entry.Trouble()) {
 		r.lastError, r.lastErrorAt, r.lastErrorKnown = l, r.log.Lines, len(matches) > 0

@@ -129,6 +129,8 @@ type Hit struct {
 	Skipped time.Duration `json:"skipped,omitempty"`
 	// OnStop is set if its lines began after a request to stop the process.
 	OnStop bool `json:"onStop,omitempty"`
+	// Stopping is set if, in addition, they are the lines of the process that was asked to stop.
+	Stopping bool `json:"stopping,omitempty"`
 	// Rerun is set for an exit whose process runs again in the same log.
 	Rerun *Rerun `json:"rerun,omitempty"`
 	// In a file of several logs, the lines of its writer start Late and end Early by this much.
