@@ -34,7 +34,7 @@ var CacheInconsistent = &checks.Check{
 			Command: "{restart kube-apiserver}",
 			Risk:    checks.Disruptive,
 			If:      "the etcd members hold the same data",
-			Cost:    effect.Cost{Restarts: "the API server"},
+			Cost:    effect.Cost{Restarts: "the API server", NamesRestart: true},
 		},
 	},
 	Run: cacheInconsistent,

@@ -27,7 +27,7 @@ var LoopbackCertAge = &checks.Check{
 		{
 			Title:   "restart the API server, and wait until it is ready",
 			Command: "{restart kube-apiserver}",
-			Cost:    effect.Cost{Restarts: "the API server"},
+			Cost:    effect.Cost{Restarts: "the API server", NamesRestart: true},
 			Risk:    checks.Disruptive,
 			Where:   effect.EachControlPlaneNode,
 		},

@@ -34,7 +34,7 @@ var WatchCacheLag = &checks.Check{
 		{
 			Title:   "restart the API server to rebuild its watch cache",
 			Command: "{restart kube-apiserver}",
-			Cost:    effect.Cost{Restarts: "the API server"},
+			Cost:    effect.Cost{Restarts: "the API server", NamesRestart: true},
 			Risk:    checks.Disruptive,
 			Where:   effect.Node,
 		},

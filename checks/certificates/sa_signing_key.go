@@ -134,7 +134,7 @@ func copyKeyPair(odd []serverKeys) []checks.Remedy {
 		{
 			Title:   "restart the API server and the controller manager, which read the key at startup",
 			Command: "{restart kube-apiserver} && {restart kube-controller-manager}",
-			Risk:    checks.Disruptive, Then: true, On: nodesOf(odd), Cost: effect.Cost{Undo: effect.Needless, Restarts: "kube-apiserver and kube-controller-manager"},
+			Risk:    checks.Disruptive, Then: true, On: nodesOf(odd), Cost: effect.Cost{Undo: effect.Needless, Restarts: "kube-apiserver and kube-controller-manager", NamesRestart: true},
 		},
 	}
 }

@@ -8,6 +8,8 @@ type Cost struct {
 	Undo Undo
 	// Restarts names what works now and restarts, such as "3 running replicas".
 	Restarts string
+	// NamesRestart says that the title already asks for that restart, so that a report need not repeat it.
+	NamesRestart bool
 	// GivesUp names the data or the guarantee that is lost, such as "the Guaranteed QoS class".
 	GivesUp string
 }

@@ -120,27 +120,34 @@ func (r rejection) report(p *checks.Pass, t collectors.Target, s checks.Status) 
 
 // blocked reports the worst request on a function's path that RBAC denies or admission rejects, and whether there is one.
 func blocked(p *checks.Pass, t collectors.Target, failure condition.Kind, by condition.Program) bool {
-	denied, _ := checks.One(p, functions.Denied)
-	denied = slices.DeleteFunc(slices.Clone(denied), func(d functions.Duty) bool { return d.Failure != failure })
-	worst, isRejected := worstRejection(p, failure)
-	if len(denied) > 0 {
-		d := slices.MaxFunc(denied, func(a, b functions.Duty) int { return deniedStatus(p, a).Severity() - deniedStatus(p, b).Severity() })
-		if isRejected && worst.status().Severity() > deniedStatus(p, d).Severity() {
-			worst.report(p, t, worst.status())
-			return true
-		}
-		v := p.Judge(t, deniedStatus(p, d), "%s lacks the RBAC permission to %s", d.User(), d).On(by, "").With(condition.Resource, d.Resource).Blames(condition.RBACDenied).
-			With(setup.RefersTo, d.User())
-		if command.Usable(d.User()) {
-			v.OnlyRemedy(checks.Remedy{Title: "list the permissions of " + d.User(), Command: "kubectl auth can-i --list --as=" + command.Quote(d.User()), Risk: checks.ReadOnly},
-				checks.Remedy{Title: "restore the missing rule in the user's ClusterRole, or restore the ClusterRoleBinding", Risk: checks.Disruptive})
-		}
-		return true
+	denied, isDenied := worstDenial(p, failure)
+	rejected, isRejected := worstRejection(p, failure)
+	switch {
+	case isRejected && (!isDenied || rejected.status().Severity() > deniedStatus(p, denied).Severity()):
+		rejected.report(p, t, rejected.status())
+	case isDenied:
+		reportDenial(p, t, denied, by)
 	}
-	if isRejected {
-		worst.report(p, t, worst.status())
+	return isDenied || isRejected
+}
+
+func worstDenial(p *checks.Pass, failure condition.Kind) (worst functions.Duty, found bool) {
+	all, _ := checks.One(p, functions.Denied)
+	for _, d := range all {
+		if d.Failure == failure && (!found || deniedStatus(p, d).Severity() > deniedStatus(p, worst).Severity()) {
+			worst, found = d, true
+		}
 	}
-	return isRejected
+	return worst, found
+}
+
+func reportDenial(p *checks.Pass, t collectors.Target, d functions.Duty, by condition.Program) {
+	v := p.Judge(t, deniedStatus(p, d), "%s lacks the RBAC permission to %s", d.User(), d).On(by, "").With(condition.Resource, d.Resource).Blames(condition.RBACDenied).
+		With(setup.RefersTo, d.User())
+	if command.Usable(d.User()) {
+		v.OnlyRemedy(checks.Remedy{Title: "list the permissions of " + d.User(), Command: "kubectl auth can-i --list --as=" + command.Quote(d.User()), Risk: checks.ReadOnly},
+			checks.Remedy{Title: "restore the missing rule in the user's ClusterRole, or restore the ClusterRoleBinding", Risk: checks.Disruptive})
+	}
 }
 
 func worstRejection(p *checks.Pass, failure condition.Kind) (worst rejection, found bool) {

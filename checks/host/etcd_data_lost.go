@@ -145,7 +145,7 @@ func isDisplacedEtcd(m host.Manifest) bool { return m.Separate && m.Pod == strin
 
 func unprovenStore(observation string) *collectors.Gap {
 	return collectors.Gapf(collectors.Absent, "%s, but no --etcd-servers on this node names that etcd", observation).
-		With("if it is the cluster's etcd, see ktriage explain host-etcd-data-lost")
+		With("if it is the cluster's etcd, read the check's page: ktriage explain host-etcd-data-lost")
 }
 
 // A use shows that the cluster had data at some time.

@@ -34,7 +34,7 @@ var SigningKeyChanged = &checks.Check{
 		{Title: "restore the old sa.key and sa.pub, or append the old public key to sa.pub", Risk: checks.Disruptive, Where: effect.Node},
 		{
 			Title:   "restart the API server and the controller manager, which read the key at startup",
-			Cost:    effect.Cost{Restarts: "kube-apiserver and kube-controller-manager"},
+			Cost:    effect.Cost{Restarts: "kube-apiserver and kube-controller-manager", NamesRestart: true},
 			Command: `{restart kube-apiserver} && {restart kube-controller-manager}`,
 			Risk:    checks.Disruptive,
 			Then:    true,

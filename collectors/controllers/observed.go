@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/namespaces"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
@@ -182,14 +183,9 @@ func (b *Backlog) example(age time.Duration, name string) {
 // spec makes the object look younger than its change, which errs on the safe
 // side.
 func changed(o objects.Object, status bool) time.Time {
-	var last metav1.Time
-	for _, f := range o.GetManagedFields() {
-		if f.Time != nil && (status || f.Subresource != "status") && f.Time.After(last.Time) {
-			last = *f.Time
-		}
-	}
+	last := kube.LastWrite(o, status)
 	if last.IsZero() && o.GetGeneration() == 1 && !status {
 		return o.GetCreationTimestamp().Time
 	}
-	return last.Time
+	return last
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
@@ -94,7 +95,7 @@ var Refused = &collectors.Fact[Refusals]{
 	Partial: true,
 	Abridged: func(o objects.Object) bool { // a row has no conditions
 		r, ok := o.(*appsv1.ReplicaSet)
-		return !ok || objects.ViewOf(o) != objects.Row || len(r.Status.Conditions) > 0 || r.Status.Replicas >= wants(r.Spec.Replicas)
+		return !ok || objects.ViewOf(o) != objects.Row || len(r.Status.Conditions) > 0 || r.Status.Replicas >= kube.Desired(r.Spec.Replicas)
 	},
 	Fold: func(s *collectors.Snapshot, _ collectors.Target) collectors.Folder[Refusals] {
 		now, gap := cluster.Now(s)

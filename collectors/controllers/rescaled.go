@@ -16,6 +16,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/events"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
@@ -81,7 +82,7 @@ var restlessDeployments = &collectors.Fact[[]restless]{
 
 func restlessOf(d *appsv1.Deployment, now time.Time) restless {
 	x := restless{
-		namespace: strings.Clone(d.Namespace), name: strings.Clone(d.Name), replicas: int(wants(d.Spec.Replicas)),
+		namespace: strings.Clone(d.Namespace), name: strings.Clone(d.Name), replicas: int(kube.Desired(d.Spec.Replicas)),
 		pace: float64(d.Generation) / max(1, now.Sub(d.CreationTimestamp.Time).Seconds()), written: changed(d, true),
 		created: d.CreationTimestamp.Time, others: map[string]time.Time{},
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/model/rollout"
 )
 
@@ -16,13 +17,13 @@ import (
 var Deployments = newLoop("deployments", "Deployments below minimum availability", "Deployment", "",
 	func() looker {
 		return each[*appsv1.Deployment](func(l *Loop, o *appsv1.Deployment, now time.Time) {
-			l.lacks(o, o.Spec.Selector, o.Status.ReadyReplicas, wants(o.Spec.Replicas))
+			l.lacks(o, o.Spec.Selector, o.Status.ReadyReplicas, kube.Desired(o.Spec.Replicas))
 			if rollout.IsUnfinished(o) {
 				return // rollout.Deployments has it
 			}
 			for _, c := range o.Status.Conditions {
 				age := now.Sub(c.LastTransitionTime.Time)
-				if c.Type == appsv1.DeploymentAvailable && c.Status == corev1.ConditionFalse && age > Settled && wants(o.Spec.Replicas) > 0 {
+				if c.Type == appsv1.DeploymentAvailable && c.Status == corev1.ConditionFalse && age > Settled && kube.Desired(o.Spec.Replicas) > 0 {
 					l.hold(o, "below minimum availability", age)
 				}
 			}
@@ -36,18 +37,11 @@ var StatefulSets = newLoop("statefulsets", "StatefulSets with unready pods, outs
 			if o.Status.ObservedGeneration < o.Generation || rollout.IsUnfinished(o) {
 				return // Work and rollout.StatefulSets have these
 			}
-			if age, missing := unchanged(o, now), wants(o.Spec.Replicas)-o.Status.ReadyReplicas; age > Settled && missing > 0 {
+			if age, missing := unchanged(o, now), kube.Desired(o.Spec.Replicas)-o.Status.ReadyReplicas; age > Settled && missing > 0 {
 				l.hold(o, "pods that are not ready", age).Missing += int(missing)
 			}
 		})
 	}, list("/apis/apps/v1/statefulsets"))
-
-func wants(replicas *int32) int32 {
-	if replicas == nil {
-		return 1
-	}
-	return *replicas
-}
 
 // DaemonSets are those that do not run where they should, and those whose
 // controller counts other nodes than there are for them.

@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/kube"
 )
 
 // A Short is a workload that has fewer pods than it wants. That alone is nothing
@@ -113,7 +114,7 @@ func short(o objects.Object) (Short, bool) {
 	switch o := o.(type) {
 	case *appsv1.ReplicaSet:
 		x.Kind, t = "ReplicaSet", o.Spec.Template
-		x.Missing = int(wants(o.Spec.Replicas) - o.Status.Replicas)
+		x.Missing = int(kube.Desired(o.Spec.Replicas) - o.Status.Replicas)
 		for _, r := range o.OwnerReferences {
 			if r.Kind == "Deployment" {
 				x.Deployment = r.Name
@@ -126,7 +127,7 @@ func short(o objects.Object) (Short, bool) {
 		}
 	case *appsv1.StatefulSet:
 		x.Kind, t = "StatefulSet", o.Spec.Template
-		x.Missing = int(wants(o.Spec.Replicas) - o.Status.Replicas)
+		x.Missing = int(kube.Desired(o.Spec.Replicas) - o.Status.Replicas)
 	case *appsv1.DaemonSet:
 		x.Kind, t = "DaemonSet", o.Spec.Template
 		x.Missing = int(o.Status.DesiredNumberScheduled - o.Status.CurrentNumberScheduled)
@@ -135,7 +136,7 @@ func short(o objects.Object) (Short, bool) {
 		if suspended(o) || ended(o) {
 			return x, false
 		}
-		want := wants(o.Spec.Parallelism)
+		want := kube.Desired(o.Spec.Parallelism)
 		if o.Spec.Completions != nil {
 			want = min(want, *o.Spec.Completions-o.Status.Succeeded)
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 // A Period is one episode of a problem or a symptom.
@@ -109,9 +110,9 @@ func (p Problem) When() string {
 	case p.State == "":
 		return ""
 	case p.CauseEnded:
-		return "the original fault " + joinNonEmpty(" and ", prefix("was seen ", seen), "has ended") + ", but some of its effects continue"
+		return "the original fault " + joinNonEmpty(" and ", phrase.Prefixed("was seen ", seen), "has ended") + ", but some of its effects continue"
 	case p.State == condition.PhaseRecurring:
-		return "the problem keeps coming back (" + p.StateReason + ")" + prefix(", and was seen ", seen)
+		return "the problem keeps coming back (" + p.StateReason + ")" + phrase.Prefixed(", and was seen ", seen)
 	case seen == "" && p.State == condition.PhaseEnded:
 		return "it has ended: " + p.StateReason
 	case seen == "":
@@ -138,11 +139,4 @@ func (p Problem) timesSeen() string {
 		return "at some time between " + first + " and " + last + " UTC"
 	}
 	return "from " + first + " to " + last + " UTC"
-}
-
-func prefix(lead, text string) string {
-	if text == "" {
-		return ""
-	}
-	return lead + text
 }

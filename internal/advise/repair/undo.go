@@ -341,13 +341,13 @@ func byHand(x sibling.Change) checks.Remedy {
 		if r.Effect = restartEffect(x.Program); x.Program == condition.Etcd { // without its data it may create an empty cluster
 			r.If = "etcd's data directory is in place"
 		} else {
-			r.Cost.Restarts = x.Unit
+			r.Cost.Restarts, r.Cost.NamesRestart = x.Unit, true
 		}
 	case x.Program == condition.Kubelet && x.File == "":
 		r.Title, r.Command, r.Effect = andThen(r.Title, ", and restart the kubelet"), "", effect.StartPods
 	case x.Program == condition.Kubelet:
 		r.Title, r.Command, r.Effect = andThen(r.Title, ", and restart the kubelet"), "vi {file} && systemctl restart kubelet", effect.StartPods
-		r.Cost.Restarts = "the kubelet"
+		r.Cost.Restarts, r.Cost.NamesRestart = "the kubelet", true
 	case x.File == "":
 		r.Command = "vi {etc manifests/{component}.yaml}"
 	case !strings.Contains(x.File, "/manifests/"):

@@ -17,6 +17,8 @@ type Parts struct {
 	Unless string `json:"unless,omitempty"`
 	// SideEffect follows "this", as "restarts the kubelet". It is empty if the step names what restarts itself.
 	SideEffect string `json:"sideEffect,omitempty"`
+	// NamesRestart says that the action already asks for the restart that the step causes.
+	NamesRestart bool `json:"namesRestart,omitempty"`
 	// Source says where a lasting change is made.
 	Source string `json:"source,omitempty"`
 	// Confined says that the step touches only what is already broken.
@@ -28,7 +30,7 @@ func (s Step) Parts() Parts {
 	return Parts{
 		Action: s.What, Where: s.Place.describe(s.Role == checks.Repair),
 		If: s.clauses(false, " and "), Unless: s.clauses(true, " or "), SideEffect: s.sideEffect(), Source: s.Source,
-		Confined: s.Cost.Confined,
+		Confined: s.Cost.Confined, NamesRestart: s.Cost.NamesRestart,
 	}
 }
 

@@ -10,6 +10,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/kube"
+	"github.com/ktriage/ktriage/internal/model/chrono"
 )
 
 // A Workload is a Deployment, StatefulSet or DaemonSet that lacks ready pods, or has outdated ones.
@@ -53,7 +55,7 @@ func IsUnfinished(o objects.Object) bool {
 			}
 		}
 	case *appsv1.StatefulSet:
-		s, want := o.Status, replicas(o.Spec.Replicas)
+		s, want := o.Status, int(kube.Desired(o.Spec.Replicas))
 		hasOutdated := int(s.UpdatedReplicas) < want-partition(o)
 		// The controller advances currentRevision when the last updated pod is ready.
 		awaitsLast := partition(o) == 0 && s.CurrentRevision != "" && s.CurrentRevision != s.UpdateRevision && int(s.ReadyReplicas) < want
@@ -72,7 +74,7 @@ func workloadOf(o objects.Object) (Workload, bool) {
 	var observed int64
 	switch o := o.(type) {
 	case *appsv1.Deployment:
-		w.Kind, w.Ready, w.Want = "Deployment", int(o.Status.ReadyReplicas), replicas(o.Spec.Replicas)
+		w.Kind, w.Ready, w.Want = "Deployment", int(o.Status.ReadyReplicas), int(kube.Desired(o.Spec.Replicas))
 		selector, observed = o.Spec.Selector, o.Status.ObservedGeneration
 		for _, c := range o.Status.Conditions {
 			if w.Ready < w.Want && c.LastUpdateTime.After(w.Written) { // with all pods ready, the condition may just be stale
@@ -80,7 +82,7 @@ func workloadOf(o objects.Object) (Workload, bool) {
 			}
 		}
 	case *appsv1.StatefulSet:
-		w.Kind, w.Ready, w.Want = "StatefulSet", int(o.Status.ReadyReplicas), replicas(o.Spec.Replicas)
+		w.Kind, w.Ready, w.Want = "StatefulSet", int(o.Status.ReadyReplicas), int(kube.Desired(o.Spec.Replicas))
 		w.Parallel, w.Revision, w.Partition = o.Spec.PodManagementPolicy == appsv1.ParallelPodManagement, strings.Clone(revision(o)), partition(o)
 		w.KeepsOldRevision = o.Spec.UpdateStrategy.Type == appsv1.RollingUpdateStatefulSetStrategyType && o.Spec.UpdateStrategy.RollingUpdate == nil
 		if o.Spec.Ordinals != nil {
@@ -98,14 +100,7 @@ func workloadOf(o objects.Object) (Workload, bool) {
 	if s, err := metav1.LabelSelectorAsSelector(selector); err == nil {
 		w.Selector = s.String()
 	}
-	for _, f := range o.GetManagedFields() {
-		if f.Time != nil && f.Time.After(w.Written) {
-			w.Written = f.Time.Time
-		}
-		if f.Time != nil && f.Subresource != "status" && f.Time.After(w.Edited) {
-			w.Edited = f.Time.Time
-		}
-	}
+	w.Edited, w.Written = kube.LastWrite(o, false), chrono.Later(w.Written, kube.LastWrite(o, true))
 	return w, true
 }
 
@@ -132,11 +127,4 @@ func partition(o *appsv1.StatefulSet) int {
 		return int(*r.Partition)
 	}
 	return 0
-}
-
-func replicas(n *int32) int {
-	if n == nil {
-		return 1
-	}
-	return int(*n)
 }

@@ -187,6 +187,9 @@ func appendRemedy(to []Remedy, key, value string) ([]Remedy, error) {
 		case key == "restarts":
 			last.Cost.Restarts = value
 			return to, nil
+		case key == "cost" && value == "named-restart":
+			last.Cost.NamesRestart = true
+			return to, nil
 		case key == "loses":
 			last.Cost.GivesUp = value
 			return to, nil

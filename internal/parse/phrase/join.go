@@ -14,3 +14,11 @@ func join(conjunction string, items []string) string {
 	}
 	return strings.Join(items, "")
 }
+
+// Prefixed puts a prefix before a text, unless the text is empty.
+func Prefixed(prefix, text string) string {
+	if text == "" {
+		return ""
+	}
+	return prefix + text
+}

@@ -146,6 +146,8 @@ func TestAStepStartsWithItsVerbAndStatesItsCost(t *testing.T) {
 			Risk: checks.Dangerous, Placeholders: []string{"FILE"}, Parts: &advice.Parts{Action: "restore it"}},
 		"Undo it. Skip this if it is wanted. This restarts etcd. You lose auditing.": {
 			Risk: checks.Disruptive, Decision: true, Restarts: "etcd", GivesUp: "auditing", Parts: &advice.Parts{Action: "undo it", Unless: "it is wanted"}},
+		"Restart the API server:": {
+			Risk: checks.Disruptive, Decision: true, Restarts: "kube-apiserver", Parts: &advice.Parts{Action: "restart the API server", NamesRestart: true}},
 		"Stop it. Do this only if it hangs. " + caution: {
 			Risk: checks.Disruptive, Decision: true, Parts: &advice.Parts{Action: "stop it", If: "it hangs"}},
 		"Start it (as root on cp-1). Skip this if it is drained. Its pods return.": {
@@ -177,5 +179,19 @@ func TestThePartsOfAStepAreRedactedLikeItsTitle(t *testing.T) {
 	r := redact.Output(&report.Report{Problems: []report.Problem{{Chosen: []report.Remedy{{Title: text, Parts: partsOf(text)}}}}})
 	if got := r.Problems[0].Chosen[0]; got.Title == text || *got.Parts != *partsOf(got.Title) {
 		t.Errorf("got the title %q and %+v", got.Title, got.Parts)
+	}
+}
+
+func TestOnlyProseGetsAFullStop(t *testing.T) {
+	for hint, want := range map[string]Line{
+		"run ktriage as root":                    {Text: "Run ktriage as root."},
+		"run ktriage load from another machine":  {Text: "Run ktriage load from another machine."},
+		"read its page: ktriage explain a-check": {Text: "Read its page:", Command: "ktriage explain a-check"},
+		"on each node, run: sudo ktriage certs":  {Text: "On each node, run: sudo ktriage certs"},
+		"run it again with --window 30s":         {Text: "Run it again with --window 30s"},
+	} {
+		if diff := cmp.Diff(want, OfHint(hint)); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", hint, diff)
+		}
 	}
 }

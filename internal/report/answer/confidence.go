@@ -59,5 +59,5 @@ func possibilities(p report.Problem) []string {
 	if p.Confidence == diagnose.SymptomOnly {
 		lead = "check for "
 	}
-	return []string{prefixed(lead, phrase.Or(faults)), prefixed("the cause could also be that ", strings.Join(differences, ", or that "))}
+	return []string{phrase.Prefixed(lead, phrase.Or(faults)), phrase.Prefixed("the cause could also be that ", strings.Join(differences, ", or that "))}
 }

@@ -8,13 +8,14 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/report"
 )
 
 // context names the cluster or the files, and says how and when they were examined.
 func context(r *report.Report, depth Depth) string {
 	c := r.Cluster
-	name, about := "Cluster"+prefixed(" ", c.Name), []string{strings.TrimSpace(strings.TrimPrefix(c.Distribution, "unknown") + " " + c.Version)}
+	name, about := "Cluster"+phrase.Prefixed(" ", c.Name), []string{strings.TrimSpace(strings.TrimPrefix(c.Distribution, "unknown") + " " + c.Version)}
 	if c.Nodes > 0 {
 		about = append(about, checks.Count(c.Nodes, "node"))
 	}

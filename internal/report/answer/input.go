@@ -7,6 +7,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/report"
 )
 
@@ -45,7 +46,7 @@ func (w writer) input() {
 		w.say(Unknown, r.Coverage())
 		return
 	}
-	w.say(Unknown, r.Coverage()+". To collect more"+prefixed(", assuming ", r.Input.Assumes)+":")
+	w.say(Unknown, r.Coverage()+". To collect more"+phrase.Prefixed(", assuming ", r.Input.Assumes)+":")
 	for _, command := range commands {
 		w.add(Unknown, Line{Command: command})
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/budget"
 	"github.com/ktriage/ktriage/internal/model/impact"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 )
@@ -84,7 +85,7 @@ func (rows Rows) addCause(p report.Problem) {
 		topic = Symptom
 	}
 	if p.Confidence != diagnose.Risk { // the headline shows that there is an effect
-		text += prefixed(" ", Confidence(p))
+		text += phrase.Prefixed(" ", Confidence(p))
 	}
 	rows.say(topic, text)
 }
@@ -159,9 +160,9 @@ func stages(p report.Problem) (lines []Line) {
 		case stage.Stage == budget.Unexplained:
 			add("waiting for etcd", stage.Seconds)
 		case stage.Stage == budget.Fsync: // a request can wait for several, so this may exceed their p99
-			add("waiting for WAL fsyncs"+prefixed(" on ", stage.Where), stage.Seconds)
+			add("waiting for WAL fsyncs"+phrase.Prefixed(" on ", stage.Where), stage.Seconds)
 		case stage.Stage == budget.Commit:
-			add("waiting for backend commits"+prefixed(" on ", stage.Where), stage.Seconds)
+			add("waiting for backend commits"+phrase.Prefixed(" on ", stage.Where), stage.Seconds)
 		default:
 			add(stage.Name(), stage.Seconds)
 		}

@@ -78,7 +78,7 @@ func OfStep(step report.Remedy) Line {
 			}
 		}
 	} else if step.Command != "" {
-		line.Details = sentences([]string{prefixed("Run it as root on ", step.Machines())})
+		line.Details = sentences([]string{phrase.Prefixed("Run it as root on ", step.Machines())})
 	}
 	switch {
 	case step.Risk == checks.Dangerous:
@@ -121,40 +121,25 @@ func action(step report.Remedy, text string) string {
 
 func conditions(step report.Remedy) []string {
 	return []string{
-		prefixed("Do this only if ", step.Parts.If), prefixed("Skip this if ", step.Parts.Unless),
-		prefixed("In the command, fill in ", phrase.And(step.Placeholders)),
+		phrase.Prefixed("Do this only if ", step.Parts.If), phrase.Prefixed("Skip this if ", step.Parts.Unless),
+		phrase.Prefixed("In the command, fill in ", phrase.And(step.Placeholders)),
 	}
 }
 
 func sideEffects(step report.Remedy) []string {
-	effects := slices.DeleteFunc([]string{prefixed("restarts ", step.Restarts), step.Parts.SideEffect}, func(s string) bool {
-		return s == "" || repeatsRestart(s, step.Parts.Action)
-	})
-	return []string{prefixed("This ", phrase.And(effects)), prefixed("You lose ", step.GivesUp), step.Parts.Source}
-}
-
-// programNames gives each component one name, so that two texts can be compared.
-var programNames = strings.NewReplacer(
-	"the API server", "kube-apiserver", "the controller manager", "kube-controller-manager", "the scheduler", "kube-scheduler",
-	"the kubelet", "kubelet", ".service", "",
-)
-
-// repeatsRestart reports whether a side effect such as "restarts etcd" is what the step itself says to do.
-func repeatsRestart(sideEffect, instruction string) bool {
-	restarted, ok := strings.CutPrefix(sideEffect, "restarts ")
-	return ok && strings.Contains(programNames.Replace(instruction), "restart "+programNames.Replace(restarted))
+	var effects []string
+	if step.Restarts != "" && !step.Parts.NamesRestart {
+		effects = append(effects, "restarts "+step.Restarts)
+	}
+	if step.Parts.SideEffect != "" {
+		effects = append(effects, step.Parts.SideEffect)
+	}
+	return []string{phrase.Prefixed("This ", phrase.And(effects)), phrase.Prefixed("You lose ", step.GivesUp), step.Parts.Source}
 }
 
 func undo(step report.Remedy) []string {
 	if step.Undo == effect.Needless || step.Undo == effect.Journal {
 		return nil
 	}
-	return []string{prefixed("To undo this step, ", string(step.Undo))}
-}
-
-func prefixed(prefix, text string) string {
-	if text == "" {
-		return ""
-	}
-	return prefix + text
+	return []string{phrase.Prefixed("To undo this step, ", string(step.Undo))}
 }

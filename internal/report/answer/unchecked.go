@@ -61,16 +61,16 @@ func (w writer) lackLine(group []report.Lack, followsAnother bool) Line {
 		text = checks.Count(len(ids), "other check")
 	}
 	if first.Reason != collectors.NotAsked && (len(subjects) == 1 || w.depth > Brief) {
-		text += prefixed(" of ", checks.List(subjects, 2))
+		text += phrase.Prefixed(" of ", checks.List(subjects, 2))
 	}
 	reason, hasReason := reasons[first.Reason]
 	if first.Findings[0].Gap.Kind == collectors.NotCaptured && w.depth == Brief {
 		return Line{Text: text + " could not run because the capture lacks the data."}
 	}
-	line := Line{Text: text + " could not run" + prefixed(" ", reason) + "."}
+	line := Line{Text: text + " could not run" + phrase.Prefixed(" ", reason) + "."}
 	isVague := !hasReason || first.Reason == collectors.Absent
 	if isVague || len(w.r.Problems) == 0 || w.depth > Brief {
-		line.Text += prefixed(" ", layout.Sentence(first.Detail))
+		line.Text += phrase.Prefixed(" ", layout.Sentence(first.Detail))
 		if len(group) > 1 {
 			line.Text += " Add --full to see " + checks.Count(len(group)-1, "more error") + "."
 		}
@@ -91,7 +91,7 @@ func (w writer) about(findings []report.Finding) (ids, subjects []string) {
 		if name == f.Target.String() && w.depth == Brief { // that notation is for -v
 			name = string(f.Target.Component)
 			if f.Target.Component == collectors.Host { // "host" alone does not say which
-				name += prefixed(" ", f.Target.Name)
+				name += phrase.Prefixed(" ", f.Target.Name)
 			}
 		}
 		isPart := func(x report.Finding) bool { return x.Target.Component == f.Target.Component && x.Target.Name != "" }
@@ -141,5 +141,5 @@ func (w writer) ignored() {
 	for _, id := range w.r.Off {
 		off = append(off, string(id))
 	}
-	w.say(Ignored, prefixed("The configuration turns off ", checks.List(off, w.most(len(off), mostChecks))))
+	w.say(Ignored, phrase.Prefixed("The configuration turns off ", checks.List(off, w.most(len(off), mostChecks))))
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 
@@ -20,14 +21,14 @@ func (d *Load) tables() []layout.Table {
 			if r.Manager != "" { // the sampled user may be that of another writer of the object
 				r.User = ""
 			}
-			return []string{d.shortName(r.Resource) + prefixed(" ", r.Object), rate(r.Requests), size(r.Size), r.client()}
+			return []string{d.shortName(r.Resource) + phrase.Prefixed(" ", r.Object), rate(r.Requests), size(r.Size), r.client()}
 		}),
 		clientTable("Stored objects", "count,origin", d.Owners, func(o Owner) []string {
 			count := fmt.Sprint(o.Count)
 			if o.AtLeast {
 				count += "+"
 			}
-			return []string{d.shortName(o.Resource), count, o.Origin.String() + prefixed(", created by ", o.Manager)}
+			return []string{d.shortName(o.Resource), count, o.Origin.String() + phrase.Prefixed(", created by ", o.Manager)}
 		}),
 		clientTable("Large lists", "log,lists,bytes,max items,max time,slowest client", d.Logged, func(l Logged) []string {
 			items := "-"
@@ -62,7 +63,7 @@ var actions = map[string]string{
 func (d *Load) requestTable(title string, rows []Row) layout.Table {
 	t := layout.Table{Title: title, Headings: []string{"requests/s", "bytes/s", "client and request"}, Right: []int{1, 2}, Prose: true}
 	for i, r := range rows {
-		what := r.client() + " " + cmp.Or(actions[r.Verb], r.Verb) + " " + d.shortName(r.Resource) + prefixed(", mostly ", r.Object)
+		what := r.client() + " " + cmp.Or(actions[r.Verb], r.Verb) + " " + d.shortName(r.Resource) + phrase.Prefixed(", mostly ", r.Object)
 		t.Add(fmt.Sprintf("%d.", i+1), rate(r.Requests), size(r.Bytes), what)
 	}
 	return t
@@ -114,13 +115,6 @@ func (r Row) client() string {
 		return r.Manager + " (" + who + ")"
 	}
 	return cmp.Or(r.Manager, who, unknownClient)
-}
-
-func prefixed(prefix, text string) string {
-	if text == "" {
-		return ""
-	}
-	return prefix + text
 }
 
 func rate(x float64) string {
