@@ -60,7 +60,9 @@ func isElected(p c.Program) bool { return p == c.Scheduler || p == c.Controllers
 // isOnStandbys reports whether a problem's cause lies only in instances that wait for the Lease, while another one holds and renews it.
 func (r Result) isOnStandbys(p diagnose.Problem) bool {
 	programs, _ := diagnose.Locate(p.Root)
-	if len(programs) != 1 || !isElected(programs[0]) {
+	// Replicas share their identity and their API, so the leader also has a fault such as a missing permission.
+	isOfOneInstance := trait.Has(p.Root.Observation.Kind, trait.PerProgram|trait.Local|trait.InManifest)
+	if len(programs) != 1 || !isElected(programs[0]) || !isOfOneInstance {
 		return false
 	}
 	leader := r.nodeOfLeader(programs[0])

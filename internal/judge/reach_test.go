@@ -83,18 +83,20 @@ func TestAStandbysFaultStopsNoFunction(t *testing.T) {
 	for _, tt := range []struct {
 		name, holder string
 		renewed      time.Duration // ago
+		fault        c.Kind
 		faulty       []string
 		want         checks.Status
 	}{
-		{"the leader", "cp-1", time.Second, []string{"cp-1"}, checks.Critical},
-		{"a standby", "cp-2", time.Second, []string{"cp-1"}, checks.Warning},
-		{"both", "cp-2", time.Second, []string{"cp-1", "cp-2"}, checks.Critical},
-		{"the other instance no longer renews the Lease", "cp-2", time.Hour, []string{"cp-1"}, checks.Critical},
-		{"the holder may be the same node by another name", "cp-1.example.com", time.Second, []string{"cp-1"}, checks.Critical},
+		{"the leader", "cp-1", time.Second, c.ControllerDisabled, []string{"cp-1"}, checks.Critical},
+		{"a standby", "cp-2", time.Second, c.ControllerDisabled, []string{"cp-1"}, checks.Warning},
+		{"a standby shows what all replicas share", "cp-2", time.Second, c.RBACDenied, []string{"cp-1"}, checks.Critical},
+		{"both", "cp-2", time.Second, c.ControllerDisabled, []string{"cp-1", "cp-2"}, checks.Critical},
+		{"the other instance no longer renews the Lease", "cp-2", time.Hour, c.ControllerDisabled, []string{"cp-1"}, checks.Critical},
+		{"the holder may be the same node by another name", "cp-1.example.com", time.Second, c.ControllerDisabled, []string{"cp-1"}, checks.Critical},
 	} {
 		all := completed(measured("stuck", collectors.Controllers, "backup", c.NotReconciled))
 		for _, node := range tt.faulty {
-			all = append(all, completed(measured("disabled", collectors.Controllers, node, c.ControllerDisabled).On(c.Controllers, node))...)
+			all = append(all, completed(measured("fault", collectors.Controllers, node, tt.fault).On(c.Controllers, node))...)
 		}
 		problem := diagnose.Problem{Root: all[1], Siblings: all[2:], Symptoms: []diagnose.Symptom{{Finding: all[0]}}}
 		r := Result{Snapshot: ledBy(t, tt.holder, tt.renewed), Findings: all, Diagnosis: diagnose.Diagnosis{Problems: []diagnose.Problem{problem}}}
