@@ -139,8 +139,12 @@ func checkStatusLines(t *testing.T, r *report.Report) {
 		if want := unwrapped(row.Name + " " + count + " " + row.State); !strings.Contains(text, want) {
 			t.Errorf("want %s in:\n%s", want, text)
 		}
-		isOK, isShownOK := c.Status == checks.OK && !isUnreached, row.State == "ok" || strings.HasPrefix(row.State, "no fault found")
+		isOK, isShownOK := c.Status == checks.OK && !isUnreached, row.State == "ok"
 		switch {
+		case row.State == "no fault found, but API requests wait for etcd":
+			if !isOK || c.Component != collectors.Etcd || !slices.ContainsFunc(r.Problems, waitsForStorage) {
+				t.Errorf("%s is %s, and shown as %q", c.Component, c.Status, row.State)
+			}
 		case isShownOK == isOK:
 		case isOK && hasTroubledFunction(r, c.Component):
 		case isShownOK && !isUnreached && c.Status.Bad() && onlyItsObjectsHaveProblems(r, c.Component):
@@ -148,6 +152,11 @@ func checkStatusLines(t *testing.T, r *report.Report) {
 			t.Errorf("%s is %s, and shown as %q", c.Component, c.Status, row.State)
 		}
 	}
+}
+
+// waitsForStorage reports whether a problem's requests spend most of their time in etcd.
+func waitsForStorage(p report.Problem) bool {
+	return p.Budget != nil && p.Budget.Find(budget.Storage).Seconds > p.Budget.Seconds/2
 }
 
 // hasTroubledFunction reports whether a function that the component provides fails or is impaired, whatever the cause.

@@ -11,7 +11,7 @@ func TestASlowReportEndsAtANameAndItsStep(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct{ capture, want, wrong string }{
 		{"leader-at-cpu-limit", `a limit of 17m .* (Fix|Next) (1\. )?raise or remove the cgroup's limit[^(]*\((as root )?on cp-1\)`, `is down|checks? of [^.]*certificates`},
-		{"follower-at-cpu-limit", `etcd on cp-1 pauses`, `confirmed|(has a|up) slow disk`},
+		{"follower-at-cpu-limit", `etcd on cp-1 pauses`, `confirmed`},
 		{"leader-defragments", `works on cp-2 and cp-3.*Time The average of \S+ is made up of: defragmentation on cp-1 2.5s.* service that defragments etcd, so that it runs only when the database is fragmented`, `writes are blocked|wait for the defragmentation`},
 		{"backups-on-two-followers", `stop backup.service[^(]*\(on cp-2 and cp-3, one at a time`, `the API server itself`},
 		{"large-objects-rewritten", `is rewritten .* by state-sync \(user state-sync\).* will reach its 2.0 GiB quota in \d`, `slow disk`},
@@ -32,5 +32,16 @@ func TestASlowReportEndsAtANameAndItsStep(t *testing.T) {
 		if !regexp.MustCompile("(?is)"+tc.want).MatchString(got) || regexp.MustCompile("(?i)"+tc.wrong).MatchString(got) {
 			t.Errorf("%s: want %s and no %s in:\n%s", tc.capture, tc.want, tc.wrong, got)
 		}
+	}
+}
+
+// A member that is starved of CPU also logs slow fsyncs. Its disk may be listed as not ruled out, and nowhere else.
+func TestAStalledMemberIsNotBlamedOnItsDisk(t *testing.T) {
+	t.Parallel()
+	var r report.Report
+	judgeRecording(t, recordingsDir+"slow/follower-at-cpu-limit.tar.gz", &r)
+	text := functionsAndText(t, &r)
+	if claims := regexp.MustCompile(`Also check for [^.]*\.`).ReplaceAllString(text, ""); containsFold(claims, "slow disk") {
+		t.Errorf("the report blames the disk:\n%s", text)
 	}
 }

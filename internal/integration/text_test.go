@@ -39,16 +39,28 @@ func functionsAndText(t *testing.T, r *report.Report) string {
 	return unwrapped(functionsTable.FindString(asText(t, r, render.Options{Full: true})) + asText(t, r, render.Options{}))
 }
 
+// rewordedOpenings are the first words of a cause that a headline changes to take in the subject, with what then follows the subject.
+var rewordedOpenings = map[string]string{
+	"quorum lost": " has lost quorum", "data loss": " has lost data",
+	"forbidden: RBAC permission missing for ": " lacks an RBAC permission as ",
+	"health check ": " at ",
+	"the member ":   " ", "the server ": " ", "the node ": " ",
+	"its client certificate ": " ", "its only instance ": " ", "neither of the 2 instances ": " ",
+}
+
+// programNames gives each component one name, so that two texts can be compared.
+var programNames = strings.NewReplacer(
+	"the API server", "kube-apiserver", "the controller manager", "kube-controller-manager", "the kubelet", "kubelet", ".service", "",
+)
+
 // causeOf returns a problem's cause as the text has it, which names a serving certificate by its node.
-// It leaves out the first words if the headline rewords them to take in the subject.
 func causeOf(p report.Problem) string {
 	if validity, ok := strings.CutPrefix(p.Cause, "serving certificate "); ok && p.Subject.Node != "" && p.Subject.Kind == condition.RefCertificate {
 		return "certificate on " + p.Subject.Node + " " + validity
 	}
-	const longestOpening = len("forbidden: RBAC permission missing for ")
-	for i := range min(longestOpening+1, len(p.Cause)) {
-		if strings.Contains(p.Root().Headline(), p.Cause[i:]) {
-			return p.Cause[i:]
+	for opening, reworded := range rewordedOpenings {
+		if rest, ok := strings.CutPrefix(p.Cause, opening); ok && !strings.Contains(p.Root().Headline(), p.Cause) {
+			return reworded + rest
 		}
 	}
 	return p.Cause
@@ -129,8 +141,11 @@ func TestTextIsWhole(t *testing.T) {
 						want("step", clause)
 					}
 				}
-				if strings.HasPrefix(s.Parts.Action, "restart ") && !containsFold(unwrapped(text), s.Restarts) {
-					s.Restarts = "" // the step itself names them, in other words
+				if s.Parts.NamesRestart {
+					if !strings.Contains(programNames.Replace(s.Parts.Action), "restart "+programNames.Replace(s.Restarts)) {
+						t.Errorf("the step %q does not say that it restarts %s", s.Parts.Action, s.Restarts)
+					}
+					s.Restarts = ""
 				}
 				for _, clause := range append(s.Placeholders, s.Parts.Where, s.Parts.If, s.Parts.Unless, s.Parts.SideEffect, s.Parts.Source, s.Restarts, s.GivesUp) {
 					want("part of a step", clause)
