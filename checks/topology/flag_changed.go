@@ -121,36 +121,36 @@ func describeSetting(x sibling.Change, ago string) string {
 	case x.Edit == setup.Touched:
 		return fmt.Sprintf("depends on %s, which was changed %s ago", x.File, ago)
 	case x.Aspect == sibling.MountPaths && x.Value == "":
-		return fmt.Sprintf("has no volumeMount for %s%s", x.Name, whereas(source, sibling.IsSet))
+		return fmt.Sprintf("has no volumeMount for %s%s", x.Name, whereas(x.Difference, sibling.IsSet))
 	case x.Aspect == sibling.MountPaths:
-		return fmt.Sprintf("has a volumeMount for %s%s", x.Name, whereas(source, ""))
+		return fmt.Sprintf("has a volumeMount for %s%s", x.Name, whereas(x.Difference, ""))
 	case x.Value == "":
-		return fmt.Sprintf("has no %s%s", x.Name, whereas(source, good))
+		return fmt.Sprintf("has no %s%s", x.Name, whereas(x.Difference, good))
 	case x.Others == "" && (source == sibling.UnitFile || source == sibling.Upstream):
 		return fmt.Sprintf("has %s=%s in %s", x.Name, value, x.File)
 	case x.Aspect.IsOfService():
-		return fmt.Sprintf("has %s=%s in %s%s", x.Name, value, x.File, whereas(source, good))
+		return fmt.Sprintf("has %s=%s in %s%s", x.Name, value, x.File, whereas(x.Difference, good))
 	case x.Aspect == sibling.HostPaths:
-		elsewhere := strings.Replace(whereas(source, good), " it ", " the hostPath ", 1)
+		elsewhere := strings.Replace(whereas(x.Difference, good), " it ", " the hostPath ", 1)
 		return fmt.Sprintf("mounts the hostPath %s at %s%s", value, x.Name[strings.Index(x.Name, "/"):], elsewhere)
 	case x.Aspect == sibling.Flags:
-		return fmt.Sprintf("has %s=%s%s", x.Name, value, whereas(source, good))
+		return fmt.Sprintf("has %s=%s%s", x.Name, value, whereas(x.Difference, good))
 	default:
-		return fmt.Sprintf("has %s: %s%s", x.Name, value, whereas(source, good))
+		return fmt.Sprintf("has %s: %s%s", x.Name, value, whereas(x.Difference, good))
 	}
 }
 
 // whereas continues a sentence about a setting with the value that it has elsewhere, which is empty if it is not set there.
-func whereas(source, good string) string {
+func whereas(d sibling.Difference, good string) string {
 	var set, unset, valued string
-	switch source {
-	case sibling.Kubeadm:
+	switch source := checks.List(d.Siblings, 3); {
+	case source == sibling.Kubeadm:
 		set, unset, valued = ", which kubeadm sets", ", which kubeadm does not set", ", but kubeadm sets it to %s"
-	case sibling.LastHealthy:
+	case source == sibling.LastHealthy, d.Source == sibling.Backup:
 		set, unset, valued = ", which was set in "+source, ", which was not set in "+source, ", but it was %s in "+source
-	case sibling.Upstream:
+	case source == sibling.Upstream:
 		set, unset, valued = ", which is set by default", ", which is not set by default", ", but the default is %s"
-	case sibling.UnitFile:
+	case source == sibling.UnitFile:
 		set, unset, valued = ", which "+source+" sets", ", which "+source+" does not set", ", but "+source+" has %s"
 	default:
 		set, unset, valued = ", which is set on "+source, ", which is not set on "+source, ", but it is %s on "+source

@@ -36,3 +36,11 @@ func TestChangeHasRedactedValues(t *testing.T) {
 		t.Errorf("got a password in %q or %+v", f.Summary, f.Change)
 	}
 }
+
+func TestAChangeNamesItsBackup(t *testing.T) {
+	x := sibling.Change{Program: condition.APIServer, Nodes: []string{"cp-1"}}
+	x.Difference = sibling.Difference{Name: "--secure-port", Value: "1", Others: "6443", Source: sibling.Backup, Siblings: []string{"the backup /root/a.bak"}}
+	if f, _ := OfChange(x, time.Time{}); !strings.Contains(f.Summary, "has --secure-port=1, but it was 6443 in the backup /root/a.bak") {
+		t.Errorf("got %q", f.Summary)
+	}
+}

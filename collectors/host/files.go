@@ -15,6 +15,8 @@ type Files struct {
 	Configs []ServiceFile `json:"configs,omitempty"`
 	// Setups are those of the programs that systemd runs. Older captures have none.
 	Setups []ProgramSetup `json:"setups,omitempty"`
+	// Backups are earlier versions of the manifests and of the kubelet's configuration. Older captures have none.
+	Backups []Backup `json:"backups,omitempty"`
 	// Endpoint is the server of the administrator's kubeconfig, as host:port. Older captures lack it.
 	Endpoint string `json:"endpoint,omitempty"`
 }

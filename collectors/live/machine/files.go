@@ -41,6 +41,7 @@ func (s *Source) files() host.Files {
 		}
 	}
 	out.Configs, out.Endpoint = s.configs(n), s.adminKubeconfig(n).Server
+	out.Backups = s.backups(n, out.Configs)
 	s.kubeletFiles(n, &out)
 	out.Setups = s.setups(n)
 	return out

@@ -131,8 +131,7 @@ func (s *Source) manifests(n *host.Node) {
 			n.Missed = append(n.Missed, missed("manifest "+path, err))
 			continue
 		}
-		m := host.ParseManifest(path, b)
-		m.Args = redact.Args(m.Args) // as those of its process, with which they are compared
+		m := parseManifest(path, b)
 		if st != nil {
 			m.Modified = st.ModTime().UTC()
 		}
@@ -142,6 +141,13 @@ func (s *Source) manifests(n *host.Node) {
 		}
 		n.Manifests = append(n.Manifests, m)
 	}
+}
+
+// parseManifest redacts the flags as those of a process, with which they are compared.
+func parseManifest(path string, content []byte) host.Manifest {
+	m := host.ParseManifest(path, content)
+	m.Args = redact.Args(m.Args)
+	return m
 }
 
 // isNode reports whether there are files of a kubelet.

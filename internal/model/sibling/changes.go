@@ -68,7 +68,7 @@ func (f Fleet) Changes(s Stored) (out []Change) {
 
 func (f Fleet) changes(i *Instance, s Stored) (out []Change) {
 	ds, compared := f.differences(i, s)
-	ds = f.recall(i, s, append(ds, i.overrides(ds)...))
+	ds = f.compareWithBackup(i, s, f.recall(i, s, append(ds, i.overrides(ds)...)))
 	// kubeadm's patches and timeouts set a pod's fields, and the cluster does not store them. Such a field is taken for the edit
 	// only if nothing else differs.
 	patched := func(d Difference) bool { return d.Aspect == PodFields && d.Assumed }
@@ -110,7 +110,7 @@ func (f Fleet) changes(i *Instance, s Stored) (out []Change) {
 		}
 	}
 	for n := range out {
-		if added > mostAdded && out[n].Edit == setup.Added && out[n].Healthy.IsZero() {
+		if added > mostAdded && out[n].Edit == setup.Added && !out[n].ChangedTogether {
 			out[n].Edit = setup.Custom
 		}
 	}
@@ -189,17 +189,21 @@ func (f Fleet) differences(i *Instance, s Stored) (ds []Difference, compared boo
 	}
 	for _, d := range f.fromKubeadm(i, s) {
 		listed := slices.IndexFunc(ds, func(x Difference) bool { return x.Name == d.Name })
-		usual := slices.ContainsFunc(f, func(o *Instance) bool {
-			flag := strings.TrimPrefix(d.Name, "--")
-			return o.Program == i.Program && o.settings[d.Aspect] != nil && o.changes[o.fileOf(d.Aspect)].IsZero() &&
-				Common(flag, o.settings[d.Aspect][d.Name].value, o.own...) == Common(flag, d.Value, i.own...)
-		})
 		switch {
-		case listed < 0 && !usual:
+		case listed < 0 && !f.isOnUneditedReplica(i, d):
 			ds = append(ds, d)
 		case listed >= 0 && ds[listed].Theirs && Common("", d.Others, i.own...) == Common("", ds[listed].Others, f.Find(i.Program, ds[listed].Siblings[0]).own...):
 			ds[listed] = d // which has this node's address
 		}
 	}
 	return slices.DeleteFunc(ds, func(d Difference) bool { return d.Changed.IsZero() }), compared
+}
+
+// isOnUneditedReplica reports whether another instance has had the present value of a setting since its node was set up.
+func (f Fleet) isOnUneditedReplica(i *Instance, d Difference) bool {
+	flag := strings.TrimPrefix(d.Name, "--")
+	return slices.ContainsFunc(f, func(o *Instance) bool {
+		return o != i && o.Program == i.Program && o.settings[d.Aspect] != nil && o.changes[o.fileOf(d.Aspect)].IsZero() &&
+			Common(flag, o.settings[d.Aspect][d.Name].value, o.own...) == Common(flag, d.Value, i.own...)
+	})
 }

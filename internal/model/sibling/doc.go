@@ -16,6 +16,12 @@
 // and say nothing of CIDRs, an external etcd or a mounted data directory. With more than four deliberate differences,
 // kubeadm's values are not used.
 //
+// # Sources of good values
+//
+// The record of the last healthy run comes first, then the replicas, then the newest backup of the file on the same node, and
+// then kubeadm's output. A backup is not used for an aspect that the record covers. A setting that the backup has too is older
+// than the last edit, so it is a suspect only if an error mentions it, or if it is needed and missing.
+//
 // # Services on a node
 //
 // The systemd units of the kubelet, the container runtime and the components are read too. Without a healthy run or a

@@ -83,19 +83,13 @@ func (f Fleet) recall(i *Instance, s Stored, ds []Difference) []Difference {
 			ds[n].Changed = was.Changed // the file's later edit was of another setting
 		}
 	}
-	upgraded := f.upgraded(i, r) || i.Program == condition.Kubelet && slices.Contains(s.Upgraded, i.Node)
+	upgraded := f.upgradedSinceRecord(i, s)
 	for _, c := range changes {
-		a, flag := Aspect(slices.Index(aspectNames, c.Aspect)), strings.TrimPrefix(c.Setting, "--")
+		a := Aspect(slices.Index(aspectNames, c.Aspect))
 		switch {
-		case a < 0, c.Action != healthy.Altered:
+		case a < 0, c.Action != healthy.Altered, !i.mayGoBack(a, c.Setting, c.New, c.Old):
 			continue
 		case upgraded && c.Setting != healthy.Image: // the old values are another version's
-			continue
-		case a == Flags && slices.Contains(identityFlags, flag): // a recovery changes these, and their old values undo it
-			continue
-		case i.hasAddress(c.New) && !i.hasAddress(c.Old) && ipAddress().MatchString(c.Old): // the node has a new one
-			continue
-		case (a == Files || a == HostPaths) && (c.Old == "" || c.New == ""): // a missing file or mount is reported as that
 			continue
 		}
 		d := Difference{
@@ -122,11 +116,29 @@ func (f Fleet) recall(i *Instance, s Stored, ds []Difference) []Difference {
 	return ds
 }
 
+// mayGoBack reports whether the earlier value of a setting on this node is still a good value for it.
+func (i *Instance) mayGoBack(a Aspect, name, value, old string) bool {
+	switch {
+	case a == Flags && slices.Contains(identityFlags, strings.TrimPrefix(name, "--")): // a recovery changes these, and their old values undo it
+		return false
+	case i.hasAddress(value) && !i.hasAddress(old) && ipAddress().MatchString(old): // the node has a new one
+		return false
+	case (a == Files || a == HostPaths) && (old == "" || value == ""): // a missing file or mount is reported as that
+		return false
+	}
+	return true
+}
+
 var ipAddress = lazyregexp.New(`\d+\.\d+\.\d+\.\d+|[0-9a-f]*:[0-9a-f]*:[0-9a-f]+`)
 
 // hasAddress reports whether a value has one of the node's own addresses.
 func (i *Instance) hasAddress(value string) bool {
 	return slices.ContainsFunc(i.own, func(a string) bool { return a != i.Node && setup.HasWord(value, a) })
+}
+
+// upgradedSinceRecord reports whether an instance has another version than in the last healthy run, of which there must be one.
+func (f Fleet) upgradedSinceRecord(i *Instance, s Stored) bool {
+	return f.upgraded(i, s.Healthy) || (i.Program == condition.Kubelet && slices.Contains(s.Upgraded, i.Node))
 }
 
 // upgraded reports whether an instance has another image than in the record. A kubelet is upgraded with its node's API server.

@@ -58,6 +58,8 @@ type Instance struct {
 	exit      exit
 	// unit is its systemd service, and fragment the unit file. They are empty unless that was read.
 	unit, fragment string
+	// backups are those of its manifest or configuration file, the newest first.
+	backups []backup
 }
 
 // A Fleet is every instance that any viewpoint knows.
@@ -209,7 +211,8 @@ func (i *Instance) addHost(n *entity.Host, manifest *host.Manifest) {
 	case m.Broken == "" && m.Image != "":
 		delete(i.changes, "")
 		uses(m.Path)
-		i.addManifest(*m, len(named.Configs) > 0)
+		i.addManifest(*m, len(named.Configs)+len(named.Backups) > 0)
+		i.addBackups(named.BackupsOf(m.Path))
 	case manifest == nil && len(n.Args(role)) > 0 && role != host.Runtime:
 		i.set(Flags, "", "--", cluster.ParseFlags(n.Args(role)))
 	}
@@ -229,6 +232,7 @@ func (i *Instance) addHost(n *entity.Host, manifest *host.Manifest) {
 			uses(x.Path)
 			if x.Settings != nil {
 				i.set(KubeletConfig, x.Path, "", x.Settings)
+				i.addBackups(named.BackupsOf(x.Path))
 			}
 		}
 	}

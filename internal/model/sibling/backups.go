@@ -1,0 +1,157 @@
+package sibling
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/model/healthy"
+	"github.com/ktriage/ktriage/internal/model/setup"
+)
+
+// A backup is an earlier version of an instance's manifest or configuration file.
+type backup struct {
+	host.Backup
+	settings map[Aspect]map[string]setting
+}
+
+// name continues "as in".
+func (b backup) name() string {
+	if b.Edit != "" {
+		return "the backup of ktriage's edit " + b.Edit
+	}
+	return "the backup " + b.Path
+}
+
+// addBackups takes the settings of the earlier versions of a file, the newest first.
+func (i *Instance) addBackups(all []host.Backup) {
+	for _, b := range all {
+		was := &Instance{Node: i.Node, settings: map[Aspect]map[string]setting{}}
+		if b.Manifest != nil {
+			was.addManifest(*b.Manifest, true)
+		} else {
+			was.set(KubeletConfig, b.Path, "", b.Settings)
+		}
+		i.backups = append(i.backups, backup{b, was.settings})
+	}
+}
+
+// oneSitting is how long before the last edit of a file another edit can be a step of the same procedure.
+const oneSitting = time.Hour
+
+// compareWithBackup adds the differences from the newest backup, for the aspects that the record does not cover. Their values
+// take the place of kubeadm's, but not of those of the replicas. A setting that the backup has too is marked as usual.
+func (f Fleet) compareWithBackup(i *Instance, s Stored, ds []Difference) []Difference {
+	backups := i.backups
+	if len(backups) > 0 && backups[0].Edit != "" && f.wasRepaired(i, s, backups[0], backups[1:]) {
+		backups = backups[1:]
+	}
+	if len(backups) == 0 {
+		return ds
+	}
+	b := backups[0]
+	for n, d := range ds {
+		if d.File == b.Of && !f.isRecorded(i, s, d.Aspect) && i.predatesEdit(d, backups) {
+			ds[n].usual = true
+			if b.Modified.Before(d.Changed) {
+				ds[n].Changed = b.Modified
+			}
+		}
+	}
+	for _, d := range i.differsFromBackup(b) {
+		n := slices.IndexFunc(ds, func(x Difference) bool { return x.Aspect == d.Aspect && x.Name == d.Name })
+		switch {
+		case f.isRecorded(i, s, d.Aspect), f.isOnUneditedReplica(i, d):
+		case n < 0:
+			ds = append(ds, d)
+		case ds[n].Source != Replica, ds[n].Theirs:
+			ds[n] = d
+		case isSameValue(d.Aspect, d.Name, ds[n].Others, d.Others):
+			ds[n].ChangedTogether, ds[n].Saved = true, d.Saved
+		}
+	}
+	return ds
+}
+
+// differsFromBackup lists the settings that the edits since a backup have changed, and that may be taken back.
+func (i *Instance) differsFromBackup(b backup) (out []Difference) {
+	for _, a := range slices.Sorted(maps.Keys(b.settings)) {
+		if i.settings[a] == nil {
+			continue
+		}
+		names := maps.Clone(b.settings[a])
+		maps.Copy(names, i.settings[a])
+		for _, name := range slices.Sorted(maps.Keys(names)) {
+			value, old := i.settings[a][name].value, b.settings[a][name].value
+			isKnownToDiffer := value == "" || old == "" || differ(value, old)
+			if !isKnownToDiffer || isSameValue(a, name, value, old) || !i.mayGoBack(a, name, value, old) {
+				continue
+			}
+			if healthy.IsRedacted(old) {
+				old = IsSet
+			}
+			out = append(out, Difference{
+				Aspect: a, Name: name, Value: value, Others: old, File: b.Of, Changed: i.modified[b.Of],
+				Source: Backup, Siblings: []string{b.name()}, ChangedTogether: true, Saved: b.Saved,
+			})
+		}
+	}
+	return out
+}
+
+// predatesEdit reports whether the newest backup has the present value of a setting, and so has each one of the same sitting.
+func (i *Instance) predatesEdit(d Difference, backups []backup) bool {
+	for n, b := range backups {
+		isRelevant := n == 0 || i.modified[b.Of].Sub(b.Saved) < oneSitting
+		if isRelevant && !b.has(d) {
+			return false
+		}
+	}
+	return true
+}
+
+// has reports whether a backup has the present value of a setting.
+func (b backup) has(d Difference) bool {
+	settings, known := b.settings[d.Aspect]
+	return known && !healthy.IsRedacted(d.Value) && isSameValue(d.Aspect, d.Name, settings[d.Name].value, d.Value)
+}
+
+// wasRepaired reports whether an edit of ktriage fix gave a setting the value of an older backup, of the replicas or of kubeadm.
+// The content that it replaced is then no good state.
+func (f Fleet) wasRepaired(i *Instance, s Stored, replaced backup, older []backup) bool {
+	unlikeKubeadm, compared := f.Overwritten(i.Program, i.Node, s)
+	return slices.ContainsFunc(i.differsFromBackup(replaced), func(d Difference) bool {
+		isKubeadms := compared && !slices.ContainsFunc(unlikeKubeadm, func(x Difference) bool { return x.Name == d.Name })
+		if d.Aspect == Container { // kubeadm sets no limits
+			isKubeadms = d.Value == ""
+		}
+		return isKubeadms || f.isOnUneditedReplica(i, d) || slices.ContainsFunc(older, func(b backup) bool { return b.has(d) })
+	})
+}
+
+// isRecorded reports whether the last healthy run saw an aspect of an instance in its present version.
+func (f Fleet) isRecorded(i *Instance, s Stored, a Aspect) bool {
+	return s.Healthy != nil && s.Healthy.Setup.Find(string(i.Program), i.Node, aspectNames[a]) != nil && !f.upgradedSinceRecord(i, s)
+}
+
+// isSameValue compares two values of a setting, without the differences in notation.
+func isSameValue(a Aspect, name, x, y string) bool {
+	switch a {
+	case Container:
+		first, errFirst := resource.ParseQuantity(x)
+		second, errSecond := resource.ParseQuantity(y)
+		if errFirst == nil && errSecond == nil {
+			return first.Equal(second)
+		}
+	case KubeletConfig:
+		if setup.LeavesDefault(name, x) && setup.LeavesDefault(name, y) {
+			return true
+		}
+	}
+	flag := strings.TrimPrefix(name, "--")
+	return Common(flag, x) == Common(flag, y)
+}
