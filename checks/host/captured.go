@@ -51,7 +51,7 @@ func captured(p *checks.Pass) {
 		others := slices.DeleteFunc(slices.Clone(clocks), func(x float64) bool { return math.Abs(x-v.AheadSeconds) < apartWarn.Seconds() })
 		switch {
 		case v.Gap != nil:
-			p.Unknown(t, v.Gap)
+			p.Unknown(t, v.Gap).Flag(host.NotVisited)
 		case 2*len(others) > len(clocks): // of two clocks, either may be the wrong one
 			slices.Sort(others)
 			off, way := v.AheadSeconds-others[len(others)/2], "ahead of"

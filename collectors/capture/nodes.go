@@ -15,6 +15,9 @@ type Node struct {
 	AheadSeconds float64         `json:"aheadSeconds,omitempty"`
 	Meta         *Meta           `json:"meta,omitempty"`
 	Gap          *collectors.Gap `json:"gap,omitempty"`
+	// Host is what --ssh tried, and FoundIn its host.HostSource. They are empty if the user or the API server named the node.
+	Host    string `json:"host,omitempty"`
+	FoundIn string `json:"foundIn,omitempty"`
 }
 
 // Nodes returns the other nodes that the capture holds, or was to hold.

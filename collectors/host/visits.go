@@ -1,6 +1,23 @@
 package host
 
-import "github.com/ktriage/ktriage/collectors"
+import (
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors"
+)
+
+// A HostSource is where --ssh found a host that neither the user nor the API server named.
+type HostSource string
+
+// The sources of hosts.
+const (
+	FromRecord      HostSource = "last-healthy-run"
+	FromCertificate HostSource = "serving-certificate"
+	FromKubeconfig  HostSource = "kubeconfig"
+	FromEtcd        HostSource = "etcd-members"
+)
+
+// NotVisited marks the unknown of a node that gave no capture. SSH does not depend on the control plane, so no outage explains it.
+const NotVisited condition.Flag = "not-visited"
 
 // A Visit is the attempt to capture one node, in a run with several viewpoints.
 type Visit struct {

@@ -54,6 +54,9 @@ type Run struct {
 	ForSteps *collectors.Snapshot
 	// SSHHosts are those that --ssh named.
 	SSHHosts []string
+	// FoundHosts are those that it found without the API server. NoHosts is set if it found none.
+	FoundHosts []FoundHost
+	NoHosts    bool
 	// Logins holds the destination that --ssh used for each node.
 	Logins map[string]string
 	// Connection holds the flags that suggested commands inherit.
@@ -93,7 +96,7 @@ func New(r Run) *Report {
 		Problems: []Problem{}, Findings: []Finding{}, Suppressions: r.Suppressions, Off: r.Off, LookBack: r.LookBack,
 	}
 	rep.Cluster, rep.Timeline = newCluster(r, instances), episodesOf(r)
-	rep.Viewpoints = r.viewpoints()
+	rep.Viewpoints, rep.FoundHosts = r.viewpoints(), r.FoundHosts
 	rep.setWindows(r.Snapshot.Samplings())
 	byID := map[checks.ID]*checks.Check{}
 	for _, c := range r.Checks {

@@ -10,12 +10,19 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/internal/advise/situation"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/model/function"
 )
+
+// A FoundHost is a host that --ssh found by itself.
+type FoundHost struct {
+	Host   string          `json:"host"`
+	Source host.HostSource `json:"source"` // last-healthy-run, serving-certificate, kubeconfig or etcd-members
+}
 
 // viewpoints lists the nodes that a run with several viewpoints saw from within.
 func (r Run) viewpoints() []string {
@@ -57,7 +64,7 @@ func (r Run) situation(f checks.Finding, all []checks.Finding) situation.Situati
 	_, unread := logs.Seen.One(r.Snapshot)
 	return situation.Run{
 		Snapshot: r.Snapshot, Findings: all, Kind: distribution(r), Connection: r.Connection,
-		Merged: r.Views != nil, Logins: r.Logins, Access: on,
+		Merged: r.Views != nil, NoHosts: r.NoHosts, Logins: r.Logins, Access: on,
 		LogsRead:  unread == nil || len(r.viewpoints()) > 0, // each node has read its own
 		ReadsFail: r.readsFail, NoKubelet: r.noKubelet,
 	}.Of(f)

@@ -85,14 +85,18 @@ type identity struct {
 	known []string // the same of the control-plane nodes that the API listed
 }
 
-func identify(ctx context.Context, src collectors.Source) (id identity) {
-	either := sourceFunc(func(ctx context.Context, r collectors.Request) (*collectors.Reply, error) {
+// eitherView answers from a capture's own view, or else from its companion.
+func eitherView(src collectors.Source) collectors.Source {
+	return sourceFunc(func(ctx context.Context, r collectors.Request) (*collectors.Reply, error) {
 		if reply, err := src.Fetch(ctx, r); err == nil {
 			return reply, nil
 		}
 		return src.Fetch(ctx, companionTag.mark(r))
 	})
-	return identityIn(collectors.Collect(context.WithoutCancel(ctx), either, time.Time{}, 0, collectors.Options{},
+}
+
+func identify(ctx context.Context, src collectors.Source) (id identity) {
+	return identityIn(collectors.Collect(context.WithoutCancel(ctx), eitherView(src), time.Time{}, 0, collectors.Options{},
 		host.Nodes, cluster.HowReached, cluster.NodeSummary, inventory.Files).Snapshot)
 }
 

@@ -82,6 +82,18 @@ func trustedCAs(config *rest.Config) []*x509.Certificate {
 	return trusted
 }
 
+// trustedCAs returns none if the kubeconfig cannot be read again.
+func (k *Kubeconfig) trustedCAs() []*x509.Certificate {
+	if !k.Rereadable() {
+		return nil
+	}
+	config, err := k.ToRESTConfig()
+	if err != nil {
+		return nil
+	}
+	return trustedCAs(config)
+}
+
 func kubeletName(file string) string {
 	if certs, err := cert.CertsFromFile(file); err == nil {
 		return strings.TrimPrefix(certs[0].Subject.CommonName, "system:node:")

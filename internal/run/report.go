@@ -87,7 +87,7 @@ func (env *Env) Diagnose(ctx context.Context, o *Origin, j Job) (*report.Report,
 	}
 	var visits *tour
 	if api, _ := o.Views(); o.ssh != nil {
-		visits = o.ssh.start(ctx, api)
+		visits = o.ssh.start(ctx, api, memory.last)
 	}
 	spec.oneOfSeveral = visits != nil || len(o.nodes) > 0
 	own, nodes := Evaluate(ctx, spec), o.nodes
@@ -121,6 +121,7 @@ func (env *Env) Diagnose(ctx context.Context, o *Origin, j Job) (*report.Report,
 		}
 	}
 	doc := env.ReportOf(o, result, seconds(m.DurationSeconds), cost)
+	doc.FoundHosts, doc.NoHosts = foundHosts(nodes)
 	if o.ssh != nil {
 		doc.SSHHosts, doc.Logins = o.ssh.hosts, map[string]string{}
 		for _, n := range nodes {

@@ -3,6 +3,7 @@ package run
 import (
 	"cmp"
 	"context"
+	"crypto/x509"
 	"fmt"
 	"maps"
 	"math"
@@ -26,6 +27,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/live/sshnode"
+	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/ui/term"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
@@ -74,6 +76,7 @@ func (s SSHOptions) validate(opts Options, n NodeOptions) error {
 type sshPlan struct {
 	hosts   []string
 	capture func(ctx context.Context, host string, brief bool) (sshnode.Capture, *collectors.Gap)
+	trusted func() []*x509.Certificate // the kubeconfig's CAs
 }
 
 func newSSHPlan(s SSHOptions, opts Options) *sshPlan {
@@ -108,7 +111,7 @@ func newSSHPlan(s SSHOptions, opts Options) *sshPlan {
 			c.Args = append(slices.Clone(args), "--"+BriefFlag)
 		}
 		return c.Capture(ctx, host)
-	}}
+	}, opts.Kube.trustedCAs}
 }
 
 // A machineEntry is a node as the API lists it.
@@ -148,16 +151,22 @@ var machines = &collectors.Fact[map[string]machineEntry]{
 // A tour captures the nodes of one run.
 type tour struct {
 	*sshPlan
-	listed map[string]machineEntry // nil if hosts are named
+	listed map[string]machineEntry // nil if hosts are named, or the API server does not list them
 	brief  bool                    // the API answers this machine, so the nodes need not ask it the same
 	tried  map[string]bool
 	nodes  []nodeCapture
 	done   sync.WaitGroup
+
+	recorded  []healthy.Machine // the control plane of the last healthy run
+	addresses map[string]string // of the hosts that the API server has not listed, by name
 }
 
-// start begins with the nodes that are known before the diagnosis, so that their windows overlap the run's.
-func (p *sshPlan) start(ctx context.Context, api collectors.Source) *tour {
-	t := &tour{sshPlan: p, tried: map[string]bool{}}
+// start begins with the nodes that are known before the diagnosis, so that their windows overlap the run's. record may be nil.
+func (p *sshPlan) start(ctx context.Context, api collectors.Source, record *healthy.Record) *tour {
+	t := &tour{sshPlan: p, tried: map[string]bool{}, recorded: record.ControlPlane(), addresses: map[string]string{}}
+	for _, m := range t.recorded {
+		t.addresses[m.Name] = m.Address
+	}
 	t.done.Go(func() {
 		within := 15 * time.Second
 		if len(p.hosts) > 0 {
@@ -174,11 +183,11 @@ func (p *sshPlan) start(ctx context.Context, api collectors.Source) *tour {
 			t.visit(ctx, p.hosts)
 			return
 		}
-		if t.listed = listed; gap != nil {
-			gap = collectors.Gapf(collectors.NoPath, "--ssh cannot list the nodes: %s", gap.Detail).With("name the control-plane nodes: --ssh=HOST,USER@HOST")
-			t.nodes = append(t.nodes, nodeCapture{Node: capture.Node{Gap: gap}})
+		if gap != nil {
+			t.search(ctx, api, gap)
 			return
 		}
+		t.listed = listed
 		some := func(most int, is func(machineEntry) bool) []string {
 			names := slices.DeleteFunc(slices.Sorted(maps.Keys(t.listed)), func(name string) bool { return !is(t.listed[name]) })
 			return names[:min(most, len(names))]
@@ -196,7 +205,7 @@ func (p *sshPlan) start(ctx context.Context, api collectors.Source) *tour {
 	return t
 }
 
-// visit captures hosts in parallel.
+// visit captures hosts in parallel, and adds them to the nodes in sorted order.
 func (t *tour) visit(ctx context.Context, hosts []string) {
 	hosts = slices.Compact(slices.Sorted(slices.Values(hosts)))
 	got := make([]nodeCapture, len(hosts))
@@ -215,10 +224,10 @@ func (t *tour) fetch(ctx context.Context, host string) nodeCapture {
 	if listed && strings.ContainsAny(host, "@/") { // the cluster does not get to choose the user
 		return nodeCapture{Node: capture.Node{Name: host, Gap: collectors.Gapf(collectors.Malformed, "%q is not a host name", host)}}
 	}
-	login := host
+	login, address := host, cmp.Or(m.address, t.addresses[host])
 	c, gap := t.capture(ctx, login, t.brief)
-	if byName := gap; sshnode.TryAddress(byName) && net.ParseIP(m.address) != nil {
-		login = m.address
+	if byName := gap; sshnode.TryAddress(byName) && net.ParseIP(address) != nil {
+		login = address
 		if c, gap = t.capture(ctx, login, t.brief); gap != nil {
 			gap = gap.Prefix(byName.Detail + "; ")
 		}
@@ -270,7 +279,7 @@ func (t *tour) finish(ctx context.Context, env *Env, own Result) []nodeCapture {
 		switch there := identify(ctx, n.rec); here.membership(there) {
 		case Foreign:
 			gap := collectors.Gapf(collectors.Malformed, "ssh reached %s, which is a node of another cluster: its CA certificate differs from the kubeconfig's", n.Name)
-			t.nodes[i] = nodeCapture{Node: capture.Node{Name: n.Name, Gap: gap.With("select its cluster with --context, or name this one's hosts: --ssh=HOST,USER@HOST")}}
+			t.nodes[i] = nodeCapture{Node: capture.Node{Name: n.Name, Host: n.Host, FoundIn: n.FoundIn, Gap: gap.With("select its cluster with --context, or name this one's hosts: --ssh=HOST,USER@HOST")}}
 		case Unproven:
 			if len(here.cas) > 0 && len(there.cas) > 0 {
 				env.Note("%s has the name and address of one of the cluster's nodes, but its CA certificate differs from the kubeconfig's", term.Clean(n.Name))

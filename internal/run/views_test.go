@@ -178,7 +178,7 @@ func TestTourChoosesNodes(t *testing.T) {
 	own := Result{Snapshot: &collectors.Snapshot{}, Diagnosis: diagnose.Diagnosis{Problems: []diagnose.Problem{
 		{Root: checks.Finding{Target: collectors.Target{Component: collectors.Nodes, Name: "w-5"}}, Confidence: diagnose.SymptomOnly},
 	}}}
-	nodes := plan.start(t.Context(), capture.NewScript(time.Now(), 0, txtar.Parse([]byte(list)))).finish(t.Context(), testEnv(), own)
+	nodes := plan.start(t.Context(), capture.NewScript(time.Now(), 0, txtar.Parse([]byte(list))), nil).finish(t.Context(), testEnv(), own)
 	close(asked)
 	var got []string
 	for host := range asked {

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/advice"
 	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/trait"
 )
 
@@ -80,7 +81,7 @@ func (x Situation) OverSSH(d diagnose.Problem, next advice.Step) (advice.Step, b
 	access, _ := cluster.HowReached.One(x.Snapshot)
 	_, away := host.Nodes.One(x.Snapshot)
 	noSSH := x.Kind.Managed() || x.Kind.Distribution == cluster.Talos
-	if x.Merged || away == nil || access.Server == "" || noSSH || len(d.Candidates) == 0 {
+	if (x.Merged && !x.NoHosts) || away == nil || access.Server == "" || noSSH || len(d.Candidates) == 0 {
 		return advice.Step{}, false
 	}
 	_, unlisted := cluster.NodeSummary.One(x.Snapshot)
@@ -93,7 +94,19 @@ func (x Situation) OverSSH(d diagnose.Problem, next advice.Step) (advice.Step, b
 	r := checks.Remedy{Title: "run ktriage again with data from the nodes, over SSH", Command: "ktriage doctor --ssh", Risk: checks.ReadOnly}
 	if unlisted != nil {
 		r.Title, r.Command = "run ktriage again with data from the control-plane nodes, over SSH", r.Command+"={hosts}"
-		x.At.Known["hosts"] = strings.Join(x.At.EtcdNodes, ",")
+		x.At.Known["hosts"] = strings.Join(x.knownHosts(), ",")
 	}
 	return x.Step(r)
+}
+
+// knownHosts returns the control-plane nodes of the last healthy run, or else the nodes of etcd's members.
+func (x Situation) knownHosts() (hosts []string) {
+	record, _ := healthy.Given.One(x.Snapshot)
+	for _, m := range record.ControlPlane() {
+		hosts = append(hosts, m.Name)
+	}
+	if len(hosts) == 0 {
+		return x.At.EtcdNodes
+	}
+	return hosts
 }

@@ -43,6 +43,8 @@ type Run struct {
 	Connection command.Connection
 	// Merged says that the run has several viewpoints, so it did not run on any one node.
 	Merged bool
+	// NoHosts says that --ssh was given, and found no node to try.
+	NoHosts bool
 	// Logins is command.Place.Logins.
 	Logins map[string]string
 	// Access is the node from which ktriage reaches etcd and the certificates, if it cannot from where it ran.

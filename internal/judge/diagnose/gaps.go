@@ -7,6 +7,7 @@ import (
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/connection"
+	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/leases"
 )
 
@@ -51,7 +52,7 @@ func (t *topology) gaps(cause *observation) []edge {
 			continue
 		}
 		for _, e := range t.all {
-			for g := e.Gap; g != nil && e.Status == checks.Unknown; g = g.Cause {
+			for g := e.Gap; g != nil && e.Status == checks.Unknown && !e.Has(host.NotVisited); g = g.Cause {
 				if r.applies(failedRequest{g, cause, e}) {
 					out = append(out, newEdge(cause, e, r.strength, 1, r.because))
 					break

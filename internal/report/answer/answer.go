@@ -160,6 +160,7 @@ func Of(r *report.Report, depth Depth) Answer {
 	w.untested()
 	w.input()
 	w.ignored()
+	w.foundHosts()
 	w.distribution()
 	return a
 }
