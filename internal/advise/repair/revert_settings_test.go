@@ -3,6 +3,7 @@ package repair
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/edit"
@@ -19,7 +20,7 @@ func flagsOf(file *edit.File) string {
 func recordedChange(program condition.Program, aspect sibling.Aspect, name, value, good string) sibling.Change {
 	return sibling.Change{Program: program, Nodes: []string{"cp-1"}, Difference: sibling.Difference{
 		Aspect: aspect, Name: name, Value: value, Others: good, File: "/file",
-		Source: sibling.Record, Siblings: []string{sibling.LastHealthy}, ChangedTogether: true,
+		Source: sibling.Record, Siblings: []string{sibling.LastHealthy}, ChangedTogether: true, Healthy: time.Unix(1, 0), Changed: time.Unix(600, 0),
 	}}
 }
 

@@ -70,7 +70,7 @@ const oneProcedure = 24 * time.Hour
 // changedTogether reports whether two settings differ from a recent state of their own file. A file has one modification time
 // for all of its settings, so a difference from an old record, a replica or kubeadm may come from a separate, deliberate edit.
 func changedTogether(x, y sibling.Change) bool {
-	isRecent := x.Healthy.IsZero() || x.Changed.Sub(x.Healthy) < oneProcedure
+	isRecent := x.Changed.Sub(cmp.Or(x.Healthy, x.Saved)) < oneProcedure
 	isOneOverride := x.Source == sibling.UnitDefault && y.Source == sibling.UnitDefault // a drop-in is written as a whole
 	return (x.ChangedTogether && y.ChangedTogether && isRecent) || isOneOverride
 }
