@@ -32,5 +32,5 @@ func (w writer) foundHosts() {
 			parts = append(parts, phrase.And(hosts)+" from "+s.name)
 		}
 	}
-	w.say(Note, prefixed("The API server did not list the nodes, so --ssh tried ", strings.Join(parts, ", then ")))
+	w.say(Note, phrase.Prefixed("The API server did not list the nodes, so --ssh tried ", strings.Join(parts, ", then ")))
 }
