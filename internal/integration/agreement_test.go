@@ -121,7 +121,7 @@ func checkComponentStatuses(t *testing.T, r *report.Report) {
 func checkStatusLines(t *testing.T, r *report.Report) {
 	table := functionsTable.FindString(asText(t, r, render.Options{Full: true, Width: 1 << 20}))
 	for _, f := range r.KnownFunctions() {
-		line := regexp.MustCompile(`(?m)^  ` + answer.Name(f.Name) + ` +` + string(f.State) + `.*`).FindString(table)
+		line := regexp.MustCompile(`(?m)^  ` + f.Name.Noun() + ` +` + string(f.State) + `.*`).FindString(table)
 		if line == "" {
 			t.Errorf("%s is not listed as %s:\n%s", f.Name, f.State, table)
 		}

@@ -16,6 +16,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/report"
@@ -61,6 +62,9 @@ func schema(t *testing.T, closed bool) []byte {
 			}
 			if of == reflect.TypeFor[condition.Change]() {
 				return "SettingDifference"
+			}
+			if of == reflect.TypeFor[edit.Tool]() {
+				return "OwnerTool" // Tool is ktriage itself
 			}
 			return ""
 		},

@@ -250,7 +250,7 @@ rules:
 - apiGroups: [""]
   resources: ["configmaps"]
   verbs: ["list"]
-# setup-addon-defaults
+# setup-addon-defaults, setup-changed, setup-rbac-defaults
 - apiGroups: [""]
   resources: ["configmaps"]
   resourceNames: ["coredns"]
@@ -260,7 +260,7 @@ rules:
   resources: ["configmaps"]
   resourceNames: ["extension-apiserver-authentication"]
   verbs: ["get"]
-# setup-addon-defaults
+# setup-addon-defaults, setup-changed, setup-rbac-defaults
 - apiGroups: [""]
   resources: ["configmaps"]
   resourceNames: ["kube-proxy"]

@@ -251,7 +251,7 @@ rules:
 - apiGroups: [""]
   resources: ["configmaps"]
   verbs: ["list"]
-# setup-addon-defaults
+# setup-addon-defaults, setup-changed, setup-rbac-defaults
 - apiGroups: [""]
   resources: ["configmaps"]
   resourceNames: ["coredns"]
@@ -261,7 +261,7 @@ rules:
   resources: ["configmaps"]
   resourceNames: ["extension-apiserver-authentication"]
   verbs: ["get"]
-# setup-addon-defaults
+# setup-addon-defaults, setup-changed, setup-rbac-defaults
 - apiGroups: [""]
   resources: ["configmaps"]
   resourceNames: ["kube-proxy"]
