@@ -106,6 +106,7 @@ var clusterCommands = []struct {
 	{line: "fix events-prune", codes: [3]int{4, 4, 4}},
 	{line: "apply DIR/plan.json", codes: [3]int{4, 4, 4}},
 	{line: "fix object node/a --set spec.unschedulable=false", codes: [3]int{4, 4, 4}},
+	{line: "fix revert", codes: [3]int{4, 4, 4}},
 	{line: "fix throttle app --verbs list --resource pods", codes: [3]int{4, 4, 4}},
 }
 

@@ -97,10 +97,12 @@ func (a *app) findReverts(cmd *cobra.Command, f *editFlags, baseline string) ([]
 		d.Journal = dir
 	}
 	all, outcome, err := a.Reverts(cmd.Context(), d)
-	if err == nil && len(all) == 0 && run.SawNothing(outcome.Report) {
-		err = usererr.Hint(errors.New("neither the cluster nor a node could be read, so no change was found"), "ktriage doctor shows why")
+	if err == nil && len(all) == 0 && (a.lacksAccess() || run.SawNothing(outcome.Report)) {
+		return nil, usererr.Hint(errors.New("neither the cluster nor a node could be read, so no change was found"), "ktriage doctor shows why")
 	}
-	a.Access.Dismiss() // a revert on a node does not need the API server
+	if err == nil { // a revert on a node does not need the API server
+		a.Access.Dismiss()
+	}
 	return all, err
 }
 

@@ -34,7 +34,7 @@ func TestTheFirstStepIsTheRepair(t *testing.T) {
 	for capture, want := range map[string]string{
 		"chronic/only-node-tainted":           "kubectl taint node cp-1 dedicated:NoSchedule-",
 		"chronic/units-api-audiences-added":   "vi /etc/systemd/system/kube-apiserver.service &&",
-		"chronic/units-quota-requires-limits": "kubectl edit resourcequota budget -n kube-system",
+		"chronic/units-quota-requires-limits": "ktriage fix object resourcequota/budget -n kube-system --delete",
 		"cgroup2/cpu-quota":                   "vi /etc/systemd/system/etcd.service.d/limit.conf &&",
 	} {
 		var r report.Report

@@ -60,9 +60,7 @@ func revertsOf(result, own Result, logins map[string]string) (all []Revert) {
 			if i < 0 {
 				i, all = len(all), append(all, r)
 			}
-			if !slices.Contains(all[i].Changes, f.Summary) {
-				all[i].Changes = append(all[i].Changes, f.Summary)
-			}
+			all[i].Changes = slices.Compact(append(all[i].Changes, f.Sentence()))
 			for name := range strings.SplitSeq(cmp.Or(remedy.On, f.Target.Node), ",") {
 				if node := (RevertNode{name, logins[name], name == local}); r.File != nil && name != "" && !slices.Contains(all[i].Nodes, node) {
 					all[i].Nodes = append(all[i].Nodes, node)
