@@ -97,7 +97,8 @@ func offerFlagSteps(p *checks.Pass, v *checks.Verdict, program host.Program) {
 	switch {
 	case program.Generated && slices.Contains(host.Components, program.Role) && plainFlag().MatchString(flag):
 		v.OnlyRemedy(checks.Remedy{
-			Title:   "correct --" + flag + " in the distribution's configuration, and restart the distribution's service; that interrupts this node's control plane",
+			Title:   "correct --" + flag + " in the distribution's configuration, and restart the distribution's service",
+			Cost:    effect.Cost{Restarts: "this node's whole control plane, which keeps its data"},
 			Command: "{flags " + string(program.Role) + " --" + flag + "}",
 			Risk:    checks.Disruptive, Where: effect.Node, Effect: effect.RestartMember,
 		})

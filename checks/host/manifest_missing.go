@@ -47,7 +47,7 @@ var (
 		},
 	}
 	correctEtcdCopy = checks.Remedy{
-		Title: "correct the copy so that etcd starts on its current data, with its last version and without --force-new-cluster; " +
+		Title: "correct the copy so that etcd starts on its current data, with its last version and as the same member of its cluster; " +
 			"then run ktriage doctor again for the command that puts it back",
 		Risk:  checks.Disruptive,
 		Where: effect.Node,

@@ -95,7 +95,7 @@ func (r reading) weigh() assessment {
 	return a
 }
 
-// weighEpisodes decides which episodes of a hit were a problem, unless the whole hit has an excuse.
+// weighEpisodes decides which episodes of a hit were a problem.
 func (r reading) weighEpisodes() assessment {
 	a := assessment{reading: r, status: checks.Info}
 	if !r.Entry.Trouble() {
@@ -190,7 +190,7 @@ func (r reading) reportedBy() string {
 		if other.Error != r.Entry.ID || other.Entities["peer"] != peer {
 			continue
 		}
-		if x, ok := other.Result(); ok && x.Entry.Kind != interpret.Error && (reading{x, r.log, other}).weighEpisodes().current() {
+		if x, ok := other.Result(); ok && x.Entry.Kind != interpret.Error && (reading{x, r.log, other}).weigh().current() {
 			return other.ID
 		}
 	}

@@ -76,7 +76,7 @@ func (d difference) report(p *checks.Pass) {
 		SaidOf(condition.Ref{Kind: condition.RefKind(d.ref.Kind), Namespace: d.ref.Namespace, Name: d.ref.Name, Program: d.program}).
 		WithEffect("%s", d.effect).Note(checks.NoteReason, "%s", d.reason).Note(checks.NoteTime, "%s", when)
 	// The record knows the cluster's own settings, which may be others than the defaults.
-	if r, ok := fromRecord(history, d.ref); ok && recorded == nil && r.Action != nil {
+	if r, ok := fromRecord(history, d.ref); ok && recorded == nil && !edit.RevertOf(r.Action).IsUnsafe() {
 		r.Cost.Confined = d.Needed
 		d.repair = slices.Concat([]checks.Remedy{r}, d.repair)
 	}

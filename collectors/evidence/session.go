@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/parse/logline"
 	"github.com/ktriage/ktriage/internal/parse/segment"
+	"github.com/ktriage/ktriage/internal/parse/spelling"
 )
 
 // maxFailedCommands bounds what a session remembers.
@@ -101,13 +102,7 @@ func isTypoOf(a, b string) bool {
 	if strings.Trim(a+b, letters) != "" || max(len(a), len(b)) < shortest {
 		return false
 	}
-	for a != "" && b != "" && a[0] == b[0] {
-		a, b = a[1:], b[1:]
-	}
-	for a != "" && b != "" && a[len(a)-1] == b[len(b)-1] {
-		a, b = a[:len(a)-1], b[:len(b)-1]
-	}
-	return len(a) <= 1 && len(b) <= 1
+	return spelling.Distance(a, b) <= 1
 }
 
 // rejectedWord matches how cobra and pflag reject a word of the command line.

@@ -76,7 +76,7 @@ depend on the change by now. ktriage fix undo takes a revert back.
 	f.addTransaction(cmd.Flags())
 	f.addNodes(cmd.Flags())
 	cmd.Flags().StringArrayVarP(&f.source.From, "from", "f", nil, "list the changes in this capture `file`; nothing is applied")
-	cmd.Flags().StringVar(&baseline, "baseline", "", "take the good state from this report or capture `FILE`, in place of the last healthy run")
+	cmd.Flags().StringVar(&baseline, "baseline", "", "take the good state of files from this report or capture `FILE`, in place of the last healthy run")
 	cmd.Flags().StringVar(&sent, sentEditFlag, "", "the `edit` that the near end of --ssh has chosen, as JSON")
 	_ = cmd.Flags().MarkHidden(sentEditFlag)
 	_ = cmd.Flags().SetAnnotation(sentEditFlag, notASetting, []string{"true"})
@@ -109,7 +109,7 @@ func (a *app) findReverts(cmd *cobra.Command, f *editFlags, baseline string) ([]
 func (a *app) listReverts(f *editFlags, all []run.Revert) error {
 	var changes []revertview.Change
 	for _, r := range all {
-		changes = append(changes, revertview.Change{ID: r.ID, Summaries: r.Changes, Source: r.Source, Refusal: r.Unsafe, Command: a.revertCommand(f, r)})
+		changes = append(changes, revertview.Change{Summaries: r.Changes, Source: r.Source, Refusal: r.Unsafe, Command: a.revertCommand(f, r)})
 	}
 	return revertview.List(a.screen(), changes).Print(a.Stdout)
 }
@@ -119,7 +119,7 @@ func chooseRevert(all []run.Revert, id string) (run.Revert, error) {
 	switch {
 	case i < 0:
 		return run.Revert{}, usererr.Hint(fmt.Errorf("no change has the ID %q: it was taken back or changed again, or this run cannot see it", id),
-			"ktriage fix revert without an ID lists the present changes; for a report from another machine, add --baseline with a healthy report")
+			"ktriage fix revert without an ID lists the present changes; for a file in a report from another machine, add --baseline with a healthy report")
 	case all[i].IsUnsafe():
 		return run.Revert{}, fmt.Errorf("change %s is not taken back: %s", id, all[i].Unsafe)
 	}
@@ -143,7 +143,7 @@ func (a *app) revertCommand(f *editFlags, r run.Revert) string {
 
 func (a *app) revert(cmd *cobra.Command, f *editFlags, r run.Revert) error {
 	ctx := cmd.Context()
-	fmt.Fprintf(a.Stdout, "taking back change %s, with the good state from %s\n", r.ID, term.Clean(r.Source))
+	fmt.Fprintf(a.Stdout, "taking back change %s, with the values from %s\n", r.ID, term.Clean(r.Source))
 	if r.Object != nil {
 		return a.editObjects(ctx, f, func(c *objectedit.Cluster, _ string) (*objectedit.Edit, error) { return c.Plan(ctx, r.Object) })
 	}

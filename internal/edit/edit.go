@@ -28,10 +28,10 @@ type File struct {
 }
 
 // Args returns the arguments of the command that makes the edit.
-func (f *File) Args() []string {
-	hasCommand := f.Kind == Manifest || f.Kind == Kubeconfig || f.Kind == KubeletConfig
-	return f.Revert.shorten(f.explicitArgs(), hasCommand && hasFlags(f.Changes), f.RevertID)
-}
+func (f *File) Args() []string { return f.Revert.shorten(f.explicitArgs(), f.HasCommand(), f.RevertID) }
+
+// HasCommand reports whether another command than ktriage fix revert can make the edit.
+func (f *File) HasCommand() bool { return f.Kind != Service && hasFlags(f.Changes) }
 
 func (f *File) explicitArgs() []string {
 	args := []string{"fix", string(f.Kind)}

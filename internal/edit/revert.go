@@ -17,7 +17,7 @@ type Revert struct {
 	// It is part of the ID, so the ID no longer matches once the setting has changed again.
 	Found []string
 	// Modified has the modification times of the files that the diagnosis read, by node and then by path.
-	// A node refuses the edit if one of its files is newer.
+	// A node refuses the edit if one of its files has another time.
 	Modified map[string]map[string]time.Time
 	// Unsafe says what may depend on the change by now, and the safe way to take it back. Such a revert is refused.
 	Unsafe string

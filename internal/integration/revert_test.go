@@ -19,8 +19,8 @@ func TestRevertListsTheChangesOfACapture(t *testing.T) {
 		return exit, strings.Join(strings.Fields(out.String()), " ")
 	}
 	exit, list := revert()
-	listed := regexp.MustCompile(`1 change can be taken back (\w+) kube-apiserver on cp-1 has no --kubelet-client-key.* from kubeadm\. ktriage fix revert (\w+) `).FindStringSubmatch(list)
-	if exit != 0 || listed == nil || listed[1] != listed[2] {
+	listed := regexp.MustCompile(`1 change can be taken back Change kube-apiserver on cp-1 has no --kubelet-client-key.* from kubeadm, run: ktriage fix revert (\w+) `).FindStringSubmatch(list)
+	if exit != 0 || listed == nil {
 		t.Fatalf("got exit code %d and %s", exit, list)
 	}
 	if exit, output := revert(listed[1], "--yes"); exit != 64 || !strings.Contains(output, "only lists") {

@@ -13,7 +13,6 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/kube/cmdline"
 	"github.com/ktriage/ktriage/internal/live/trusted"
 	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
@@ -54,9 +53,9 @@ func (s *Source) findManifestCopies(n *host.Node) {
 		if err != nil || !bytes.Contains(b, []byte("Pod")) {
 			continue
 		}
-		if m := host.ParseManifest(file, b); m.Broken == "" && m.Pod == string(m.Role) && slices.Contains(lost, m.Role) {
+		if m := parseManifest(file, b); m.Broken == "" && m.Pod == string(m.Role) && slices.Contains(lost, m.Role) {
 			content, _ := yaml.YAMLToJSON(b) // it has just been parsed
-			m.Args, m.Modified, contents[file] = redact.Args(m.Args), modified.UTC(), string(content)
+			m.Modified, contents[file] = modified.UTC(), string(content)
 			copies = append(copies, host.ManifestCopy{Manifest: m})
 		}
 	}
@@ -90,7 +89,7 @@ func (s *Source) lostRoles(n host.Node) []host.Role {
 	})
 }
 
-// expectsEtcdCopy asks the newest copy of the API server's manifest, if that is lost as well.
+// expectsEtcdCopy reports whether the API server uses an etcd pod on this node. If its manifest is lost too, its newest copy decides.
 func expectsEtcdCopy(n host.Node) bool {
 	if servers := n.CopiesOf(host.APIServer); len(servers) > 0 {
 		n.Manifests = []host.Manifest{servers[0].Manifest}

@@ -9,8 +9,6 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/edit/content"
-	record "github.com/ktriage/ktriage/internal/model/healthy"
-	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/model/sibling"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
@@ -20,22 +18,13 @@ var editableUnits = map[string]condition.Program{
 	"kubelet.service": condition.Kubelet, "containerd.service": condition.Runtime, "crio.service": condition.Runtime,
 }
 
-// serviceEdit returns the edit that gives settings of one systemd service on one node their good values. It returns nil if
-// one of them cannot be edited exactly.
-func serviceEdit(changes []sibling.Change) *edit.File {
-	if len(changes) == 0 || replacesNetworkPlugins(changes) {
+// serviceEdit returns the edit that gives a setting of a systemd service its good value, or nil. That value must be exact.
+func serviceEdit(x sibling.Change) *edit.File {
+	change, ok := serviceChange(x)
+	if program, isEditable := editableUnits[x.Unit]; !ok || !isEditable || x.Program != program {
 		return nil
 	}
-	unit := changes[0].Unit
-	file := &edit.File{Kind: edit.Service, Name: strings.TrimSuffix(unit, ".service")}
-	for _, x := range changes {
-		change, isExact := serviceChange(x)
-		if program, isEditable := editableUnits[unit]; !isExact || !isEditable || x.Unit != unit || x.Program != program {
-			return nil
-		}
-		file.Changes = append(file.Changes, change)
-	}
-	return file
+	return &edit.File{Kind: edit.Service, Name: strings.TrimSuffix(x.Unit, ".service"), Changes: []edit.Change{change}}
 }
 
 // restoringInService says what the edit of a service does, and to which of its files.
@@ -54,11 +43,7 @@ var (
 	proxyAddress = lazyregexp.New(`(?i)^https?_proxy$`)
 )
 
-func serviceChange(x sibling.Change) (c edit.Change, isExact bool) {
-	isStandIn := x.Theirs || x.Others == sibling.IsSet || record.IsDigest(x.Others) || record.IsRedacted(x.Others) || record.IsRedacted(x.Name)
-	if isStandIn || x.Edit == setup.Touched || x.Value == x.Others {
-		return c, false
-	}
+func serviceChange(x sibling.Change) (c edit.Change, ok bool) {
 	c = edit.Change{Name: x.Name, Value: x.Others}
 	switch isRuntime := x.Program == condition.Runtime; {
 	case x.Aspect == sibling.RuntimeConfig && isRuntime:

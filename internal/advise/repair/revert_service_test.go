@@ -6,14 +6,15 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/sibling"
 )
 
 func TestServiceEdit(t *testing.T) {
 	change := func(unit string, aspect sibling.Aspect, name, value, good string) []sibling.Change {
 		program := map[string]condition.Program{"kubelet": condition.Kubelet, "containerd": condition.Runtime, "etcd": condition.Etcd}[unit]
-		d := sibling.Difference{Aspect: aspect, Name: name, Value: value, Others: good}
-		return []sibling.Change{{Difference: d, Program: program, Unit: unit + ".service"}}
+		d := sibling.Difference{Aspect: aspect, Name: name, Value: value, Others: good, File: "/a", Source: sibling.UnitDefault, Siblings: []string{sibling.UnitFile}}
+		return []sibling.Change{{Difference: d, Program: program, Unit: unit + ".service", Nodes: []string{"cp-1"}}}
 	}
 	typo := change("containerd", sibling.NetworkConfig, "plugins[0].type", "ptpp", "ptp")
 	for name, c := range map[string]struct {
@@ -35,7 +36,8 @@ func TestServiceEdit(t *testing.T) {
 		"a field of the kubelet's file": {change("kubelet", sibling.KubeletConfig, "maxPods", "3", ""), ""},
 	} {
 		got := ""
-		if f := serviceEdit(c.changes); f != nil {
+		r := undoTogether(c.changes[0], c.changes, patient{}.undoOne)
+		if f, ok := r.Action.(*edit.File); ok && f.Kind == edit.Service {
 			got = strings.TrimSpace(fmt.Sprintln(f.Name, f.Changes))
 		}
 		if got != c.want {

@@ -22,7 +22,7 @@ import (
 
 // isExact reports whether the good value of a change can be written to its file as it is.
 func isExact(x sibling.Change) bool {
-	isStandIn := x.Theirs || x.Others == sibling.IsSet || record.IsRedacted(x.Others) || record.IsDigest(x.Others)
+	isStandIn := x.Theirs || x.Others == sibling.IsSet || record.IsRedacted(x.Name+" "+x.Others) || record.IsDigest(x.Others)
 	return !isStandIn && command.Printable(x.Name+x.Others) && !strings.Contains(x.Name+x.Others, "…")
 }
 

@@ -70,7 +70,7 @@ const oneProcedure = 24 * time.Hour
 // changedTogether reports whether two settings differ from a recent state of their own file. A file has one modification time
 // for all of its settings, so a difference from an old record, a replica or kubeadm may come from a separate, deliberate edit.
 func changedTogether(x, y sibling.Change) bool {
-	isRecent := x.Changed.Sub(cmp.Or(x.Healthy, x.Saved)) < oneProcedure
+	isRecent := !x.Changed.IsZero() && x.Changed.Sub(cmp.Or(x.Healthy, x.Saved)) < oneProcedure
 	isOneOverride := x.Source == sibling.UnitDefault && y.Source == sibling.UnitDefault // a drop-in is written as a whole
 	return (x.ChangedTogether && y.ChangedTogether && isRecent) || isOneOverride
 }
@@ -129,7 +129,7 @@ func undoTogether(x sibling.Change, others []sibling.Change, undo func(sibling.C
 		}
 	}
 	if len(left) > 0 {
-		r.Title += "; review " + checks.List(left, 3) + ", which the same edit may have changed too"
+		r.Title += "; review the file's other differences afterwards, because this step keeps them: " + checks.List(left, 3)
 	}
 	return r
 }
@@ -154,6 +154,7 @@ func joinEdits(file, part *edit.File) {
 	})
 	if file.Revert == nil || part.Revert == nil {
 		file.Revert = nil
+		file.Changes = slices.DeleteFunc(file.Changes, func(c edit.Change) bool { return c.Op == edit.Unmount }) // it has no flag
 		return
 	}
 	file.Revert.Found = append(file.Revert.Found, part.Revert.Found...)

@@ -194,7 +194,7 @@ func (p patient) undo(x sibling.Change) (r checks.Remedy) {
 	case x.Aspect == sibling.KubeletConfig:
 		r = onNode(x, &edit.File{Kind: edit.KubeletConfig, Changes: kubeletChanges(x)})
 	case x.Aspect == sibling.Flags, x.Aspect.IsOfService():
-		if r = onNode(x, serviceEdit([]sibling.Change{x})); r.Action != nil {
+		if r = onNode(x, serviceEdit(x)); r.Action != nil {
 			r.Title = restoringInService(x)
 		}
 	case x.Aspect == sibling.Files:
@@ -260,8 +260,11 @@ func onNode(x sibling.Change, file *edit.File) checks.Remedy {
 // revertOf describes a change for ktriage fix revert.
 func revertOf(x sibling.Change) *edit.Revert {
 	r := &edit.Revert{Source: checks.List(x.Siblings, 3), Found: []string{x.Name + "=" + x.Value}, KeepExplicit: x.File == ""}
-	if x.Source == sibling.Replica {
+	switch x.Source {
+	case sibling.Replica:
 		r.Replicas = x.Siblings
+	case sibling.UpstreamDefault:
+		r.Source = "the program's defaults"
 	}
 	r.Modified = map[string]map[string]time.Time{}
 	for node, at := range x.Modified {
@@ -279,7 +282,7 @@ func (p patient) weighDependents(x sibling.Change, r checks.Remedy, file *edit.F
 		return r
 	case d.IsExternal && !p.healthy: // nobody can log in now
 		return r
-	case isShared: // the rest of the cluster depends on the good value, so the operator decides, with the explicit command
+	case isShared && file.HasCommand(): // the rest of the cluster depends on the good value, so the operator decides, with the explicit command
 		file.Revert = nil
 		return borrowing(strings.TrimPrefix(x.Name, "--"), r)
 	}

@@ -126,6 +126,7 @@ func TestWhatIsUndoneTogether(t *testing.T) {
 		x.Healthy, x.Changed, x.Siblings, x.ChangedTogether = time.Unix(1, 0), time.Unix(600, 0), []string{sibling.LastHealthy}, true
 		return x
 	}
+	undated := func(x sibling.Change) sibling.Change { x.Changed = time.Time{}; return x }
 	weeksLater := func(x sibling.Change) sibling.Change { x.Changed = x.Changed.AddDate(0, 0, 14); return x }
 	on := func(node string, x sibling.Change) sibling.Change { x.Nodes = []string{node}; return x }
 	lease, renew, unrelated := added("leader-elect-lease-duration"), added("leader-elect-renew-deadline"), added("min-resync-period")
@@ -137,9 +138,10 @@ func TestWhatIsUndoneTogether(t *testing.T) {
 	}{
 		{"dependent flags", lease, renew, both, "in the same edit, remove --leader-elect-renew-deadline"},
 		{"another change since a recent healthy run", recorded(lease), recorded(unrelated), alone + " --remove-flag min-resync-period", "in the same edit, remove --min-resync-period"},
-		{"another change since an old healthy run stays", weeksLater(recorded(lease)), weeksLater(recorded(unrelated)), alone, "; review --min-resync-period"},
-		{"a flag of unknown age is only named", lease, unrelated, alone, "; review --min-resync-period"},
-		{"so is one that data depends on", recorded(lease), recorded(added("cluster-cidr")), alone, "; review --cluster-cidr"},
+		{"another change since an old healthy run stays", weeksLater(recorded(lease)), weeksLater(recorded(unrelated)), alone, "keeps them: --min-resync-period"},
+		{"so does one of an unknown time", undated(recorded(lease)), undated(recorded(unrelated)), alone, "keeps them: --min-resync-period"},
+		{"a flag of unknown age is only named", lease, unrelated, alone, "keeps them: --min-resync-period"},
+		{"so is one that data depends on", recorded(lease), recorded(added("cluster-cidr")), alone, "keeps them: --cluster-cidr"},
 		{"another node's flag stays", lease, on("cp-3", renew), alone, "remove --leader-elect-lease-duration"},
 		{"no command undoes half", lease, on("cp-2", renew), "", "in the same edit, remove --leader-elect-renew-deadline"},
 	} {

@@ -1,7 +1,6 @@
 package fileedit
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -55,24 +54,31 @@ func (e *Edit) planPutBack(_ context.Context, f *edit.File) error {
 	if other, _ := content.ParsePod(before); other != nil && other.Name != f.Name {
 		return fmt.Errorf("%s defines the pod %s, and would be overwritten", e.Main, other.Name)
 	}
-	if flag, dependents := lostFlag(condition.Program(f.Name), before, text); flag != "" {
-		return usererr.Hint(fmt.Errorf("%s lacks --%s, which %s has, and %s may depend on it", e.Copy, flag, e.Main, dependents), "correct "+e.Main+" by hand")
+	copied, _ := content.ParsePod(text) // readCopy has parsed it
+	if err := checkKeptFlags(before, copied); err != nil {
+		return usererr.Hint(fmt.Errorf("%s must not replace %s: %w", e.Copy, e.Main, err), "correct "+e.Main+" by hand")
 	}
 	e.Running, e.notes = e.Main, []string{"copies " + e.Copy + ", which stays where it is"}
 	return e.add(e.Main, before, text)
 }
 
-var flagWithValue = lazyregexp.New(`--([\w-]+)=([^\s"']+)`)
+var flagWithValue = lazyregexp.New(`(?m)^[^#\n]*?--([\w-]+)=([^\s"']+)`)
 
-// lostFlag returns a flag in the text of a broken manifest that a copy lacks or has with another value, if data or credentials may need it.
-func lostFlag(p condition.Program, broken, copied []byte) (flag, dependents string) {
-	for _, m := range flagWithValue().FindAllSubmatch(broken, -1) {
-		d := setup.DependencyOf(p, setup.Change{Setting: "--" + string(m[1]), From: string(m[2])})
-		if d.Dependents != "" && !bytes.Contains(copied, m[0]) {
-			return string(m[1]), d.Dependents
+// checkKeptFlags compares a copy with the flags in the text of a broken manifest. It refuses a difference on which data or
+// credentials may depend, or that would open the cluster.
+func checkKeptFlags(broken []byte, copied *content.Pod) error {
+	program := condition.Program(copied.Role())
+	for _, m := range flagWithValue().FindAllStringSubmatch(string(broken), -1) {
+		change := setup.Change{Setting: "--" + m[1], From: m[2], To: copied.Flag(m[1])}
+		switch dependents := setup.DependencyOf(program, change).Dependents; {
+		case slices.Contains(strings.Split(change.To, ","), change.From), change.To == change.From:
+		case dependents != "":
+			return fmt.Errorf("it lacks %s=%s, and %s may depend on it", change.Setting, change.From, dependents)
+		case setup.Opens(program, change, copied.Flag):
+			return fmt.Errorf("it lacks %s=%s, which protects the cluster", change.Setting, change.From)
 		}
 	}
-	return "", ""
+	return nil
 }
 
 // readCopy returns the content of a copy that the node's own search finds, unless it is unsafe to run.
@@ -125,7 +131,7 @@ func (e *Edit) cannotStartPods() string {
 }
 
 // mayWaitForKubelet reports whether the edit is made even though its pod cannot start yet. A manifest that is put back replaces
-// nothing that works. The API server's is the exception while the runtime is down, which checkStoreBeforeStart needs.
+// nothing that works. The API server's manifest is an exception, because checkStoreBeforeStart needs a working runtime.
 func (e *Edit) mayWaitForKubelet() bool {
 	return e.Copy != "" && (e.before[runtime].ok() || e.before.role(e.Pod) != host.APIServer)
 }

@@ -343,7 +343,7 @@ func TestACopyFromBeforeEncryptionIsNotPutBack(t *testing.T) {
 	const apiServer, backup = manifests + "kube-apiserver.yaml", "/root/kube-apiserver.yaml"
 	r := newServiceRig(t)
 	broken := r.text(apiServer) + "\n  - --encryption-provider-config=/enc.yaml\n]"
-	r.must(errors.Join(r.Write(backup, r.text(apiServer)), r.Write(apiServer, broken)))
+	r.must(errors.Join(r.Write(backup, r.text(apiServer)+"# - --encryption-provider-config=/enc.yaml\n"), r.Write(apiServer, broken)))
 	r.fails(r.revert(putBackFile("kube-apiserver", backup)), "encrypted objects may depend on it")
 	r.holds(apiServer, broken)
 }

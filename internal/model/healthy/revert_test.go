@@ -73,7 +73,7 @@ func TestRevert(t *testing.T) {
 		{"all fields", hooks, webhooks(hook), changed("Ignore", "Fail", "5", "30"), both, both},
 		{"a renewed CA stays", hooks, webhooks(hook), changed("Ignore", "Fail", "b2xk", "bmV3"), policy, policy},
 		{"only a renewed CA", hooks, webhooks(hook), changed("b2xk", "bmV3"), "unsafe", "unsafe"},
-		{"a lost webhook beside a renewed CA", hooks, webhooks("{name: c}", hook), changed("b2xk", "bmV3"), none, none},
+		{"a lost webhook beside a renewed CA", hooks, webhooks("{name: c, timeoutSeconds: 1}", hook), changed("b2xk", "bmV3"), none, none},
 		{"a former load balancer", "Service", "spec: {type: LoadBalancer}", "spec: {type: ClusterIP}", none, none},
 		{"a deleted FlowSchema lacks its rules", "FlowSchema", "spec: {matchingPrecedence: 5}", "", none, none},
 		{"a new webhook", hooks, webhooks(hook), webhooks(guarded, hook), "remove webhooks[name=b]", none},

@@ -32,7 +32,7 @@ func DependencyOf(p c.Program, back Change) Dependency {
 	if hazard.Guard == SameStore {
 		dependents = storedObjects
 	}
-	// An authorizer stores nothing: its decisions end with it, and begin again with it.
+	// An authorizer issues and stores nothing, so configuring it again restores every permission.
 	if hazard.Harm == Harmless || dependents == "" || dependents == grantedPermissions {
 		return Dependency{}
 	}

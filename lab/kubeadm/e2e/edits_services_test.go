@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/lab/kubeadm"
+	"github.com/ktriage/ktriage/lab/matrix"
 )
 
 // TestServiceReverts pastes the ktriage fix revert that doctor prints for a changed service or a lost manifest.
@@ -25,7 +26,7 @@ func TestServiceReverts(t *testing.T) {
 			Effect: gone("kube-controller-manager"),
 		},
 	}
-	for _, name := range []string{"kubelet-dropin", "kubelet-extra-args", "containerd-runtime-type", "cni-plugin-typo"} {
+	for _, name := range []string{"kubelet-dropin", "kubelet-extra-args", "containerd-runtime-type"} {
 		f, err := kubeadm.FindFault(name)
 		must(t, err)
 		faults = append(faults, f)
@@ -33,7 +34,6 @@ func TestServiceReverts(t *testing.T) {
 	for _, f := range faults {
 		isHealed := t.Run(f.Name, func(t *testing.T) {
 			wantHealthy(t, lab, kubeadm.Fault{})
-			doctor(t, lab, node) // for the record of a healthy run
 			wantSame := remember(t, m, "cat "+dir+"*.yaml /etc/containerd/config.toml /etc/cni/net.d/*")
 			must(t, lab.Inject(t.Context(), f))
 			pasteRevert(t, lab)
@@ -46,6 +46,23 @@ func TestServiceReverts(t *testing.T) {
 			return
 		}
 	}
+	t.Run("cni-plugin-typo", func(t *testing.T) { testRevertOfNetwork(t, lab) })
+}
+
+// testRevertOfNetwork needs the record of a healthy run, because a CNI configuration has no default.
+func testRevertOfNetwork(t *testing.T, lab *kubeadm.Lab) {
+	const remembering = "unset " + matrix.HealthyEnv + "; "
+	ctx, m := t.Context(), lab.Nodes[0]
+	f, err := kubeadm.FindFault("cni-plugin-typo")
+	must(t, err)
+	must(t, m.Await(ctx, remembering+"ktriage doctor >/dev/null; ls /var/lib/ktriage/healthy/*.json"))
+	wantSame := remember(t, m, "cat /etc/cni/net.d/*")
+	must(t, lab.Inject(ctx, f))
+	must(t, m.Await(ctx, remembering+"ktriage doctor >/tmp/report || true; grep 'ktriage fix revert' /tmp/report"))
+	must(t, m.Run(ctx, remembering+"$(grep -o 'ktriage fix revert .*' /tmp/report) --yes"))
+	wantSame()
+	must(t, m.Run(ctx, "kubectl delete pod canary --ignore-not-found"))
+	wantHealthy(t, lab, kubeadm.Fault{})
 }
 
 func pasteRevert(t *testing.T, lab *kubeadm.Lab) {

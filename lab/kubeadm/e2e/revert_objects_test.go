@@ -40,7 +40,8 @@ func TestRevertOfAddOnObjects(t *testing.T) {
 		t.Log(tt.name)
 		must(t, node.Run(ctx, tt.fault))
 		must(t, node.Await(ctx, tt.broken))
-		report, _ := node.Command(ctx, append(strings.Fields(tt.program), "doctor")...).CombinedOutput() // it exits with the status
+		must(t, node.Await(ctx, tt.program+" doctor --window 2s >/tmp/report || true; grep 'ktriage fix' /tmp/report")) // new pods get some time
+		report, _ := node.Command(ctx, append(strings.Fields(tt.program), "doctor")...).CombinedOutput()                // it exits with the status
 		command := printed.FindSubmatch(report)
 		if command == nil {
 			t.Fatalf("%s: the report has no repair:\n%s", tt.name, report)

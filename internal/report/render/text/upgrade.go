@@ -19,7 +19,7 @@ func showUpgrade(s *layout.Screen, r *report.Report, verbose bool) {
 		s.Text(layout.Faint, "Each setting listed under a BLOCKER counts as one problem.")
 	}
 	if nodesShareEntry(r) {
-		s.Text(layout.Faint, anyNode+" stands for each node's name, and its entry counts once for each node.")
+		s.Text(layout.Faint, "A problem on several nodes counts once for each. In paths, "+anyNode+" stands for the node.")
 	}
 	hops := r.Upgrade.Hops
 	if len(hops) > 1 {

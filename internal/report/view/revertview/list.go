@@ -8,7 +8,6 @@ import (
 
 // A Change is one entry of the list.
 type Change struct {
-	ID        string
 	Summaries []string // one for each setting
 	// Source is where the good state comes from.
 	Source string
@@ -35,12 +34,12 @@ func List(s *layout.Screen, all []Change) *layout.Screen {
 		for _, summary := range c.Summaries {
 			sentences = append(sentences, layout.Sentence(summary))
 		}
-		s.Row(c.ID, sentences...)
+		s.Row("Change", sentences...)
 		if c.Refusal != "" {
 			s.Row("", layout.Sentence("ktriage does not take it back, because "+c.Refusal))
 			continue
 		}
-		s.Row("", "The good state comes from "+c.Source+".")
+		s.Row("", "To restore the values from "+c.Source+", run:")
 		s.Command("", c.Command)
 	}
 	s.Gap()
