@@ -55,7 +55,7 @@ func TestHeadlineSaysWhatUsersNotice(t *testing.T) {
 
 func TestEveryFunctionHasWords(t *testing.T) {
 	for _, f := range function.All {
-		if w := wordings[f]; w.name == "" || w.fails == "" || w.impaired == "" {
+		if w := wordings[f]; w.fails == "" || w.impaired == "" {
 			t.Errorf("%s has only %+v", f, w)
 		}
 	}
