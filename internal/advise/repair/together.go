@@ -113,8 +113,9 @@ func undoTogether(x sibling.Change, others []sibling.Change, undo func(sibling.C
 	canJoin := func(y sibling.Change) bool {
 		// A mount may hold a KMS socket or new keys, which no flag names.
 		hidesFiles := y.Aspect == sibling.HostPaths || (y.Aspect == sibling.MountPaths && y.Others == "")
-		// A guard that refuses the further setting would refuse the whole repair.
-		mayBeRefused := setup.HazardOf(y.Program, backOf(y)).Guard == setup.Drained
+		// A guard that refuses the further setting would refuse the whole repair. A flag that repeats the default can still
+		// hide another value in the configuration file, so the values are not compared.
+		mayBeRefused := setup.RowOf(y.Program, backOf(y)).Hazard.Guard == setup.Drained
 		return changedTogether(x, y) && !hidesFiles && !mayBeRefused && hasCommand(y) && isRevert(undo(y))
 	}
 	var left []string

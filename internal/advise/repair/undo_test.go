@@ -237,7 +237,11 @@ func TestASettingThatNeedsADrainedNodeIsNotUndoneWithAnother(t *testing.T) {
 	for _, tt := range []struct {
 		other sibling.Change
 		want  int
-	}{{added("--v", "4"), 2}, {added("--container-runtime-endpoint", "unix:///run/other.sock"), 1}} {
+	}{
+		{added("--v", "4"), 2},
+		{added("--container-runtime-endpoint", "unix:///run/other.sock"), 1},
+		{added("--container-runtime-endpoint", "unix:///run/containerd/containerd.sock"), 1}, // the default
+	} {
 		r := undoTogether(blamed, []sibling.Change{blamed, tt.other}, patient{}.undoOne)
 		if got := r.Action.(*edit.File).Changes; len(got) != tt.want {
 			t.Errorf("with %s: got %v, want %d changes", tt.other.Name, got, tt.want)
