@@ -1,17 +1,13 @@
 package syntaxfix
 
 import (
-	"regexp"
 	"strings"
-	"sync"
+
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 // pattern compiles an expression when it is first used.
-func pattern(expr string) func() *regexp.Regexp {
-	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(expr) })
-}
-
-var jsonToken = pattern(`"(?:[^"\\\n]|\\.)*"|[\w.+-]+|\S`)
+var jsonToken = lazyregexp.New(`"(?:[^"\\\n]|\\.)*"|[\w.+-]+|\S`)
 
 // correctJSON removes the comma before a closing bracket, and adds one between two values.
 func correctJSON(text string, done *changes) string {

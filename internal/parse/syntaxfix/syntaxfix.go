@@ -11,6 +11,8 @@ import (
 	"github.com/pelletier/go-toml/v2"
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/yaml"
+
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 // A Format is the syntax of a file.
@@ -116,9 +118,9 @@ func (c *changes) String() string {
 		if len(lines) == 1 {
 			number = strings.NewReplacer("(s)", "", "(es)", "")
 		}
-		clauses = append(clauses, number.Replace(string(a)+" line(s) ")+join(ranges(lines)))
+		clauses = append(clauses, number.Replace(string(a)+" line(s) ")+phrase.And(ranges(lines)))
 	}
-	return join(clauses)
+	return phrase.And(clauses)
 }
 
 // ranges writes three or more consecutive numbers as "4 to 6".
@@ -135,11 +137,4 @@ func ranges(numbers []int) (out []string) {
 		out, numbers = append(out, text), numbers[n:]
 	}
 	return out
-}
-
-func join(parts []string) string {
-	if last := len(parts) - 1; last > 0 {
-		return strings.Join(parts[:last], ", ") + " and " + parts[last]
-	}
-	return strings.Join(parts, "")
 }

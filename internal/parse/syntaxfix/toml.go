@@ -7,18 +7,20 @@ import (
 	"strings"
 
 	"github.com/pelletier/go-toml/v2"
+
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 // maxTOMLRetries bounds the parses that look for the end of a value or try a correction.
 const maxTOMLRetries = 400
 
 var (
-	tomlKey    = pattern(`^(?:"[^"]*"|'[^']*'|[^="'])+=`)
-	tomlQuoted = pattern(`#.*|"(?:[^"\\\n]|\\.)*"|'[^'\n]*'|["“”„][^"“”\\\n]*["“”]|['‘’][^'‘’\n]*['‘’]`)
-	tomlBare   = pattern(`^([^=#]+=[ \t]*)([\w/][\w./:@+-]*)((?:[ \t]+#.*)?\s*)$`)
+	tomlKey    = lazyregexp.New(`^(?:"[^"]*"|'[^']*'|[^="'])+=`)
+	tomlQuoted = lazyregexp.New(`#.*|"(?:[^"\\\n]|\\.)*"|'[^'\n]*'|["“”„][^"“”\\\n]*["“”]|['‘’][^'‘’\n]*['‘’]`)
+	tomlBare   = lazyregexp.New(`^([^=#]+=[ \t]*)([\w/][\w./:@+-]*)((?:[ \t]+#.*)?\s*)$`)
 	// A bare word may be a mistyped boolean or number, so either the value or the key must show that it is a string.
-	stringValue = pattern(`/|[a-z]\.[a-z]|^(\d+(ms|s|m|h))+$`)
-	stringKey   = pattern(`(?i)(snapshotter|name|level|type|path|dir|image|format|address|root|state|runtime|mode|manager)\s*=`)
+	stringValue = lazyregexp.New(`/|[a-z]\.[a-z]|^(\d+(ms|s|m|h))+$`)
+	stringKey   = lazyregexp.New(`(?i)(snapshotter|name|level|type|path|dir|image|format|address|root|state|runtime|mode|manager)\s*=`)
 )
 
 // dataKeys decide where containerd finds its images and containers, so a wrong choice would hide them.

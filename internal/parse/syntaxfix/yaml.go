@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 // An entry is a line of YAML that holds a key, a list item or both.
@@ -20,18 +22,18 @@ type entry struct {
 func (e *entry) isFlag() bool { return e.key == "" && strings.HasPrefix(e.value, "--") }
 
 var (
-	yamlEntry = pattern(`^(- +)?(?:([\w/][\w./-]*|"[^"]*"|'[^']*') *:(?:[ \t]+|$))?` +
+	yamlEntry = lazyregexp.New(`^(- +)?(?:([\w/][\w./-]*|"[^"]*"|'[^']*') *:(?:[ \t]+|$))?` +
 		`(?:#.*|("(?:[^"\\]|\\.)*"|'(?:[^']|'')*'|.*?)(?:[ \t]+#.*)?)$`)
 	// yamlPrefix matches the part of a line in which a space is syntax and not a part of a value.
-	yamlPrefix    = pattern(`^[\t\p{Zs}]*(?:-[\t\p{Zs}]+)?(?:[\w./-]+:[\t\p{Zs}]+)?`)
-	oddSpace      = pattern(`[^ \P{Zs}]`)
-	dashNoSpace   = pattern(`^-(?:--[a-z]|[a-zA-Z]+:(?: |$))`)
-	flagNoDash    = pattern(`^--[a-z][\w-]*(?:=\S*)?(?: +#.*)?$`)
-	colonNoSpace  = pattern(`^(?:- +)?([a-zA-Z]+):[^\s:]`)
-	quotableFlag  = pattern(`^--[\w-]+=[^"'\\]*$`)
-	readAsMapping = pattern(`:(?:\s|$)`)
+	yamlPrefix    = lazyregexp.New(`^[\t\p{Zs}]*(?:-[\t\p{Zs}]+)?(?:[\w./-]+:[\t\p{Zs}]+)?`)
+	oddSpace      = lazyregexp.New(`[^ \P{Zs}]`)
+	dashNoSpace   = lazyregexp.New(`^-(?:--[a-z]|[a-zA-Z]+:(?: |$))`)
+	flagNoDash    = lazyregexp.New(`^--[a-z][\w-]*(?:=\S*)?(?: +#.*)?$`)
+	colonNoSpace  = lazyregexp.New(`^(?:- +)?([a-zA-Z]+):[^\s:]`)
+	quotableFlag  = lazyregexp.New(`^--[\w-]+=[^"'\\]*$`)
+	readAsMapping = lazyregexp.New(`:(?:\s|$)`)
 	// Only the scalars whose text is certain are listed. For example, 010 and 1e3 are not.
-	readAsNonString = pattern(`^(?:true|false|0|[1-9]\d*)$`)
+	readAsNonString = lazyregexp.New(`^(?:true|false|0|[1-9]\d*)$`)
 )
 
 // correctYAML corrects each line by itself, and then looks for the indentation that the lines must have.
