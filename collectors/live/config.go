@@ -53,6 +53,8 @@ type Config struct {
 	QPS            float64       // requests a second; 20 if zero
 	Burst          int           // requests at once before QPS holds; 20 to 60, depending on QPS, if zero
 	Budget         Budget        // what the run asks for altogether
+	// MinQueueWait is how long a request may wait for a free slot, however short the window; RequestTimeout if zero.
+	MinQueueWait time.Duration
 
 	// LocalEtcds returns the settings of the etcd processes on this machine, by flag name. It may be nil.
 	LocalEtcds func() []map[string]string
@@ -115,6 +117,7 @@ func (c Config) connectWithin(answer time.Duration) time.Duration {
 
 func (c Config) withDefaults() Config {
 	c.RequestTimeout = cmp.Or(c.RequestTimeout, defaultRequestTimeout)
+	c.MinQueueWait = cmp.Or(c.MinQueueWait, c.RequestTimeout)
 	c.BodyTimeout = cmp.Or(c.BodyTimeout, defaultBodyTimeout)
 	c.MaxInFlight = cmp.Or(c.MaxInFlight, defaultMaxInFlight)
 	c.QPS = cmp.Or(c.QPS, defaultQPS)

@@ -7,7 +7,7 @@ import "github.com/ktriage/ktriage/collectors"
 func (s *Source) EtcdStore(resource string) (view collectors.Source, done func()) {
 	v := &Source{
 		config: s.config, limit: s.limit, tunnels: s.tunnels, kube: s.kube,
-		breaker: newBreaker(), looks: newLooks(s.config.RequestTimeout), transports: newTransports(), etcd: newMembers(),
+		breaker: newBreaker(), looks: newLooks(s.config.MinQueueWait), transports: newTransports(), etcd: newMembers(),
 	}
 	v.config.Etcd.Store, v.config.Etcd.ViaExec, v.config.Etcd.Fallback = resource, false, nil
 	return v, func() {

@@ -32,7 +32,7 @@ func New(c Config) (*Source, error) {
 		config:     c,
 		limit:      newLimiter(c.MaxInFlight, c.QPS, c.Burst, c.Budget),
 		breaker:    newBreaker(),
-		looks:      newLooks(c.RequestTimeout),
+		looks:      newLooks(c.MinQueueWait),
 		transports: newTransports(),
 		tunnels:    newTunnels(c.MaxInFlight),
 		etcd:       newMembers(),

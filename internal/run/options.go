@@ -32,6 +32,8 @@ type Options struct {
 	QPS         float64
 	MaxInFlight int
 	Budget      live.Budget
+	// MinQueueWait is that of [live.Config].
+	MinQueueWait time.Duration
 
 	Logs       bool
 	LogLines   int

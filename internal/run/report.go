@@ -133,7 +133,7 @@ func (env *Env) Diagnose(ctx context.Context, o *Origin, j Job) (*report.Report,
 		}
 	}
 	if j.reverts != nil {
-		*j.reverts = revertsOf(result, own, doc.Logins, env.texts())
+		*j.reverts = revertsOf(result, own, doc, env.texts())
 	}
 	doc.Remembered, doc.Setup, doc.Healthy = o.past != nil, result.Setup(), result.LastHealthy()
 	doc.Budgets = bottleneck.Corrected(budget.All(result.Viewpoints()...), result.Findings)

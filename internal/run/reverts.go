@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/internal/advise/repair"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/filecopy"
+	"github.com/ktriage/ktriage/internal/report"
 )
 
 // A Revert is a change that a diagnosis found, with the edit that takes it back. Either File or Object is set.
@@ -40,12 +41,13 @@ const revertWindow = time.Second
 func (env *Env) Reverts(ctx context.Context, d DoctorOptions) (all []Revert, _ Outcome, err error) {
 	d.reverts, d.RecallOnly, d.Passes = &all, true, func(Outcome) bool { return true }
 	d.Source.Window, d.Source.WindowSet, d.Source.Timeout = revertWindow, true, time.Minute
+	d.Source.MinQueueWait = d.Source.Timeout // a request that is left out would hide the change
 	outcome, err := env.Doctor(ctx, d)
 	return all, outcome, err
 }
 
 // revertsOf collects the reverts among the remedies of a result. own is its part from where ktriage runs.
-func revertsOf(result, own Result, logins map[string]string, stored textStore) (all []Revert) {
+func revertsOf(result, own Result, doc report.Run, stored textStore) (all []Revert) {
 	var local string
 	for _, view := range own.Viewpoints() {
 		if node, gap := host.Nodes.One(view); gap == nil {
@@ -63,7 +65,7 @@ func revertsOf(result, own Result, logins map[string]string, stored textStore) (
 		}
 		all[i].Changes = slices.Compact(append(all[i].Changes, change))
 		for name := range strings.SplitSeq(nodes, ",") {
-			if node := (RevertNode{name, logins[name], name == local}); r.File != nil && name != "" && !slices.Contains(all[i].Nodes, node) {
+			if node := (RevertNode{name, doc.Logins[name], name == local}); r.File != nil && name != "" && !slices.Contains(all[i].Nodes, node) {
 				all[i].Nodes = append(all[i].Nodes, node)
 				all[i].addModified(name, r.Modified[name])
 			}
@@ -75,7 +77,7 @@ func revertsOf(result, own Result, logins map[string]string, stored textStore) (
 		}
 	}
 	nodes := filecopy.Read(result.Viewpoints())
-	for _, x := range result.ChangedFiles() {
+	for _, x := range doc.ChangedFiles {
 		remedy := repair.Replace(x)
 		if source := edit.RevertOf(remedy.Action).Replacement; source.IsRemote {
 			recorded, _ := stored.read(x.Good.Digest)
