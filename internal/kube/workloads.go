@@ -23,3 +23,6 @@ func LastWrite(o metav1.Object, withStatus bool) (last time.Time) {
 	}
 	return last
 }
+
+// RestartManager is the field manager of kubectl rollout restart, which changes nothing in a workload's pods.
+const RestartManager = "kubectl-rollout"

@@ -56,7 +56,7 @@ func (s textStore) filter(r *healthy.Record) *healthy.Record {
 }
 
 // unlistedFor is how long a text stays after the last healthy run that listed it. Other clusters' records share the store.
-const unlistedFor = 2 * 90 * 24 * time.Hour
+const unlistedFor = 2 * healthy.Memory
 
 // keep stores the texts that a record lists, and removes those that no record has listed for long.
 func (s textStore) keep(r *healthy.Record, nodes filecopy.Nodes) (err error) {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/kube"
 )
 
 // An Action is what happened to a part.
@@ -142,7 +143,8 @@ func differences(old, p *Part) (out []Change) {
 		}
 	}
 	was, is := old.Values[Revision], p.Values[Revision]
-	revised := was != is && was != "" && is != ""
+	isOnlyRestarted := p.By == kube.RestartManager && !p.Edited.After(old.Changed)
+	revised := was != is && was != "" && is != "" && !isOnlyRestarted
 	rewritten := datedByFile[p.Aspect] != "" && !old.Changed.IsZero() && p.Changed.Sub(old.Changed) >= time.Second
 	if len(out) == 0 && (revised || rewritten) {
 		out = append(out, Change{Action: Edited})

@@ -3,6 +3,10 @@ package healthy
 import (
 	"slices"
 	"testing"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 func summariesOf(changes []Change) (out []string) {
@@ -31,5 +35,24 @@ func TestAnAddedMountIsOneChange(t *testing.T) {
 	later := with(map[string]string{"/backup": "mounted"}, map[string]string{"the hostPath of /backup": "/srv/backup"})
 	if got, want := summariesOf(with(nil, nil).Changes(later)), []string{"etcd on cp-1: the mount /backup (hostPath /srv/backup) was added"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestARestartIsNoChange(t *testing.T) {
+	recorded := time.Date(2026, 1, 2, 3, 0, 0, 0, time.UTC)
+	deployment := func(generation int64, managers ...string) Setup {
+		d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Name: "coredns", Generation: generation}}
+		for i, manager := range managers {
+			at := metav1.NewTime(recorded.Add(time.Duration(i) * time.Minute))
+			d.ManagedFields = append(d.ManagedFields, metav1.ManagedFieldsEntry{Manager: manager, Time: &at})
+		}
+		return Setup{Kinds: []string{"Deployment"}, Parts: []Part{partOf("Deployment", d)}}
+	}
+	record := &Record{At: recorded, Setup: deployment(1, "kubeadm")}
+	if got := record.Compare(deployment(3, "kubeadm", "kubectl-rollout")); len(got) > 0 {
+		t.Errorf("after restarts: got %q", summariesOf(got))
+	}
+	if got := record.Compare(deployment(3, "kubeadm", "kubectl-edit", "kubectl-rollout")); len(got) != 1 || got[0].Action != Edited {
+		t.Errorf("after an edit and a restart: got %q, want the edit", summariesOf(got))
 	}
 }

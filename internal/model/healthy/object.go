@@ -62,6 +62,9 @@ func partOf(kind string, o objects.Object) Part {
 		if e.Subresource == "" && e.Time != nil && !e.Time.Time.Before(p.Changed) {
 			p.Changed, p.By = e.Time.UTC(), e.Manager
 		}
+		if e.Subresource == "" && e.Time != nil && e.Manager != kube.RestartManager && e.Time.After(p.Edited) {
+			p.Edited = e.Time.UTC()
+		}
 	}
 	if n := o.GetGeneration(); n > 0 {
 		p.Values[Revision] = fmt.Sprint(n)

@@ -41,6 +41,9 @@ type Part struct {
 	Seen time.Time `json:"seen,omitzero"`
 	// Missed is the first healthy run that found the object gone, until that has proved harmless.
 	Missed time.Time `json:"missed,omitzero"`
+
+	// Edited is Changed without the writes of kubectl rollout restart. A record does not store it.
+	Edited time.Time `json:"-"`
 }
 
 // A File identifies the content of a configuration file on a node.

@@ -19,8 +19,8 @@ const (
 	patience = 7 * 24 * time.Hour
 	// recurringRuns is how many runs must have had a problem that keeps changing. Fewer may be separate incidents.
 	recurringRuns = 10
-	// memory is how long a part is carried along that no run has seen.
-	memory = 90 * 24 * time.Hour
+	// Memory is how long a part is carried along that no run has seen.
+	Memory = 90 * 24 * time.Hour
 )
 
 // An Incident is what has kept the runs since a record from replacing it.
@@ -94,7 +94,7 @@ func (r *Record) splitProblems(run *Record) (known []Known, next Incident) {
 func (r *Record) outOfSight(earlier []Known) []Known {
 	return slices.DeleteFunc(slices.Clone(earlier), func(k Known) bool {
 		seen := slices.ContainsFunc(r.Problems, func(own Known) bool { return own.Check == k.Check && own.Target == k.Target })
-		return seen || r.OnNodes || !k.OnNode || r.At.Sub(k.Since) >= memory
+		return seen || r.OnNodes || !k.OnNode || r.At.Sub(k.Since) >= Memory
 	})
 }
 
@@ -143,7 +143,7 @@ func (r *Record) setupAfter(run *Record) Setup {
 	for _, p := range r.Setup.Parts {
 		switch {
 		case has[p.key()] != nil, p.Aspect != "" && slices.Contains(upgraded, p.Name): // its settings are another version's
-		case run.At.Sub(r.SeenAt(&p)) >= memory:
+		case run.At.Sub(r.SeenAt(&p)) >= Memory:
 		case run.Setup.lists(&p):
 			if p.Missed = cmp.Or(p.Missed, run.At); run.At.Sub(p.Missed) < Probation || !run.workedSince(p.serves(""), p.Missed) {
 				carry(p)
