@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/functions"
 	"github.com/ktriage/ktriage/collectors/routes"
+	"github.com/ktriage/ktriage/internal/model/impact"
 	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
@@ -103,8 +104,11 @@ func proxyFails(p *checks.Pass, t collectors.Target) (fails bool) {
 		i := slices.IndexFunc(failing, func(x collectors.Answer[functions.Errors]) bool { return x.Target.Node == node })
 		switch {
 		case c.Waiting != "" && now(p).Sub(c.Created) > settle:
-			p.Warn(nodeTarget(node), "kube-proxy is not running (%s)", c.Waiting).WithEffect("changes to Services have no effect on this node").
+			v := p.Warn(nodeTarget(node), "kube-proxy is not running (%s)", c.Waiting).WithEffect("changes to Services have no effect on this node").
 				On(condition.KubeProxy, node)
+			if isStarting := c.Waiting == "ContainerCreating" || c.Waiting == "PodInitializing"; !isStarting {
+				v.Flag(impact.NoServiceProxy)
+			}
 		case i >= 0:
 			p.Warn(nodeTarget(node), "kube-proxy keeps logging errors").Quoting(failing[i].Value.Message).
 				WithEffect("changes to Services have no effect on this node").

@@ -59,6 +59,11 @@ var (
 		Risk:    checks.Safe, Where: effect.Node, Effect: effect.EditManifest,
 		Cost: effect.Cost{Confined: true, Undo: "move the manifest back"},
 	}
+	rebuildFromPeers = checks.Remedy{
+		Title:   "rebuild the etcd member from the other members; the command shows its plan first",
+		Command: "{replace-member}", When: effect.QuorumHolds, Unless: "its data disk is only unmounted",
+		Risk: checks.Disruptive, Where: effect.Node,
+	}
 	bringData = checks.Remedy{
 		Title:   "read how to bring the data back from its disk, from the other members or from a snapshot",
 		Command: "ktriage explain host-etcd-data-lost",
@@ -111,6 +116,12 @@ func etcdDataLost(p *checks.Pass) {
 				With(condition.Role, string(host.Etcd)).With(manifestKey, m.Path).Flag(condition.StartsEmpty)
 			return
 		}
+	}
+	if isEmptiedJoiner(n, m, disks, p.Now()) {
+		p.Critical(t, "data is missing from %s, so the member cannot rejoin its cluster by itself", disks.Emptied.Path).
+			Saw(host.Storage, "member directory", "empty", "", "").With(condition.Role, string(host.Etcd)).With(condition.Path, disks.Emptied.Path).
+			Observes(condition.MembershipMismatch).OnlyRemedy(findData, rebuildFromPeers, bringData)
+		return
 	}
 	peers, _ := checks.One(p, host.Peers)
 	data := disks.Etcd
@@ -183,10 +194,25 @@ func firstUse(n host.Node, data *host.EtcdData) use {
 // wouldStartEmpty reports whether a stopped etcd that once had data may create a new cluster at its next start. One that lists other
 // members joins them or exits, and a recovery removes the data on purpose.
 func wouldStartEmpty(n host.Node, disks host.Disks) bool {
+	return isEmptied(n, disks) &&
+		n.Flag(host.Etcd, "initial-cluster-state", "new") == "new" && len(staticetcd.ParseInitialCluster(n.Flag(host.Etcd, "initial-cluster", ""))) <= 1
+}
+
+// joinTime is how long after it has got its manifest a new member may take to start (heuristic).
+const joinTime = 5 * time.Minute
+
+// isEmptiedJoiner reports whether a stopped member that joined its cluster some time ago has no data. Such a member never starts a new cluster.
+func isEmptiedJoiner(n host.Node, m host.Manifest, disks host.Disks, now time.Time) bool {
+	if !isEmptied(n, disks) || m.Path == "" || m.Broken != "" || n.Flag(host.Etcd, "initial-cluster-state", "") != "existing" {
+		return false
+	}
+	return now.Sub(disks.Emptied.Bootstrapped) > joinTime && now.Sub(m.Modified) > joinTime
+}
+
+func isEmptied(n host.Node, disks host.Disks) bool {
 	return disks.Emptied != nil && !disks.Emptied.Bootstrapped.IsZero() &&
 		len(n.Of(host.Etcd)) == 0 && missedOf(n, "processes") == nil && n.InItsNetwork() &&
-		(n.Recovery == nil || n.Recovery.Kind == unfinished.None) &&
-		n.Flag(host.Etcd, "initial-cluster-state", "new") == "new" && len(staticetcd.ParseInitialCluster(n.Flag(host.Etcd, "initial-cluster", ""))) <= 1
+		(n.Recovery == nil || n.Recovery.Kind == unfinished.None)
 }
 
 func reportMissingData(p *checks.Pass, m host.Manifest, data *host.EtcdData) {

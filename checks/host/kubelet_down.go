@@ -3,6 +3,8 @@ package host
 import (
 	_ "embed"
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -10,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/reason"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/kube/cmdline"
 	"github.com/ktriage/ktriage/internal/model/program"
 	"github.com/ktriage/ktriage/internal/parse/systemd"
 )
@@ -37,6 +40,29 @@ var startKubelet = checks.Remedy{
 	Command: `{start-kubelet}`,
 	Risk:    checks.Disruptive,
 	Cost:    effect.Harmless,
+}
+
+var restoreDropIn = []checks.Remedy{
+	{Title: "show the kubelet's unit and drop-ins", Command: "systemctl cat kubelet", Risk: checks.ReadOnly, Where: effect.Node},
+	{
+		Title: "restore 10-kubeadm.conf from another node or by reinstalling this version's kubeadm package, or correct the drop-in that overrides ExecStart",
+		Risk:  checks.Disruptive, Where: effect.Node, Effect: effect.StartPods,
+	},
+	{
+		Title: "restart the kubelet", Command: "systemctl daemon-reload && systemctl restart kubelet", Then: true,
+		Risk: checks.Disruptive, Where: effect.Node, Effect: effect.StartPods,
+	},
+}
+
+// runsUnconfigured reports whether the node's static pods are all down, and no flag tells the running kubelet where their manifests are.
+// One that runs shows that something starts them.
+func runsUnconfigured(n host.Node, kubelet program.Program) bool {
+	args := kubelet.Processes[0].Args
+	isSet := func(flag string) bool { _, ok := cmdline.Lookup(args, flag); return ok }
+	runs := func(m host.Manifest) bool { return m.Role != "" && len(n.Of(m.Role)) > 0 }
+	isComponent := func(m host.Manifest) bool { return m.Role != "" }
+	return kubelet.HasOwnUnit() && len(args) > 0 && slices.ContainsFunc(n.Manifests, isComponent) && !slices.ContainsFunc(n.Manifests, runs) &&
+		!slices.ContainsFunc([]string{"config", "config-dir", "pod-manifest-path"}, isSet)
 }
 
 func kubeletDown(p *checks.Pass) {
@@ -92,6 +118,13 @@ func kubeletDown(p *checks.Pass) {
 		if has {
 			sawLog(v, tail)
 		}
+		return
+	}
+	if runsUnconfigured(n, x) {
+		p.Critical(t, "runs without --config, so it starts no static pods").
+			Note(checks.NoteReason, "kubeadm passes that flag in the systemd drop-in 10-kubeadm.conf").
+			Saw(host.Nodes, "flags", strings.Join(x.Processes[0].Args[1:], " "), "", "").With(condition.Role, string(host.Kubelet)).
+			With(condition.FlagName, "config").OnlyRemedy(restoreDropIn...).Observation.Says = condition.NamesCause
 		return
 	}
 	es, gap := checks.One(p, host.Health)

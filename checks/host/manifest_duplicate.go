@@ -7,6 +7,7 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -15,6 +16,9 @@ import (
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/kube/cmdline"
+	"github.com/ktriage/ktriage/internal/model/program"
+	"github.com/ktriage/ktriage/internal/model/setup"
+	"github.com/ktriage/ktriage/internal/model/setup/graph"
 )
 
 //go:embed manifest_duplicate.md
@@ -27,7 +31,7 @@ var ManifestDuplicate = &checks.Check{
 	Title:     "each static pod is defined by one file",
 	Doc:       manifestDuplicateDoc,
 	Observes:  condition.ManifestDuplicate,
-	Needs:     []collectors.Any{host.Nodes},
+	Needs:     []collectors.Any{host.Nodes, host.Ends},
 	Remedies:  []checks.Remedy{{Title: "compare the files", Command: `diff {manifest} {file} || true`, Risk: checks.ReadOnly, Where: effect.Node}},
 	Run:       manifestDuplicate,
 }
@@ -63,7 +67,14 @@ func reportDuplicates(p *checks.Pass, n host.Node, ms []host.Manifest) {
 	running, known := runningManifest(n, ms)
 	state := "the kubelet runs only one of the files, so edits may have no effect"
 	remedies := []checks.Remedy{keepOnly(original, ms)}
+	failing, isFailing := failingCopy(p, n, ms)
 	switch {
+	case isFailing:
+		state = "the kubelet starts " + path.Base(failing.Path) + ", and the error is about a setting that only this file has"
+		remedies = []checks.Remedy{discardCopies(ms, "the copy's other settings, with which the component may have run until now")}
+		if len(changes) == 1 && isSafeToDrop(failing, original, changes[0]) {
+			remedies = []checks.Remedy{keepOnly(original, ms, edit.Change{Op: edit.DiscardRunning})}
+		}
 	case len(changes) == 0 && original.Variant != 0:
 		state = "the files are the same, but the kubelet runs only one of them, so edits may have no effect"
 	case known && len(differences(original, running)) == 0:
@@ -75,7 +86,7 @@ func reportDuplicates(p *checks.Pass, n host.Node, ms []host.Manifest) {
 		keep.Title += "; an upgrade will not update a manifest named " + other
 		keep.If, keep.Cost.GivesUp = "the running settings are the right ones", "the settings of "+name
 		remedies = []checks.Remedy{keep, discardCopies(ms, "the running settings of "+other)}
-		if running.Role == host.Etcd && (slices.Contains(changes, "--data-dir") || slices.Contains(changes, "the volumes")) {
+		if running.Role == host.Etcd && slices.ContainsFunc(changes, isOfData) {
 			remedies = remedies[:1] // ktriage fix does not move a running etcd to other data
 		}
 	default:
@@ -91,6 +102,9 @@ func reportDuplicates(p *checks.Pass, n host.Node, ms []host.Manifest) {
 		About(onNode(p, condition.RefHost, "")).Note(checks.NoteReason, "%s", state).
 		SawAmount(host.Nodes, "manifests", checks.CountOf(len(ms)), checks.CountOf(1), "the kubelet reads every file without a leading dot").
 		With(condition.Role, program).With(manifestKey, original.Path).With(fileKey, copies...).Remedy(remedies...)
+	if isFailing {
+		v.Flag(condition.Fatal)
+	}
 	if len(changes) > 0 {
 		v.Note(checks.NoteReason, "the files differ in %s", checks.List(changes, 4))
 	}
@@ -98,6 +112,35 @@ func reportDuplicates(p *checks.Pass, n host.Node, ms []host.Manifest) {
 		_, flags, _ := differ(original.Args, m.Args)
 		v.With(condition.FlagName, flags...)
 	}
+}
+
+// failingCopy returns the copy with whose flags the program keeps exiting, if the original has other flags.
+func failingCopy(p *checks.Pass, n host.Node, ms []host.Manifest) (host.Manifest, bool) {
+	ends, _ := checks.One(p, host.Ends)
+	x := program.Facts{Node: n, Logs: ends}.Program(ms[0].Role)
+	tail, _ := x.Log()
+	if ms[0].Role == "" || ms[0].Broken != "" || graph.Stable(&n, x.Role, p.Now()) {
+		return host.Manifest{}, false
+	}
+	for _, m := range ms[1:] {
+		movesData := m.Role == host.Etcd && slices.ContainsFunc(differences(ms[0], m), isOfData)
+		if setup.RejectsOnly(tail.Died(), m.Args, ms[0].Args) && !movesData {
+			return m, true
+		}
+	}
+	return host.Manifest{}, false
+}
+
+// isSafeToDrop reports whether nothing depends on the value that a copy has for a flag.
+func isSafeToDrop(copied, original host.Manifest, flag string) bool {
+	name := strings.TrimPrefix(flag, "--")
+	back := setup.Change{Setting: flag, From: cmdline.Values(copied.Args)[name], To: cmdline.Values(original.Args)[name]}
+	return setup.IsSafeToRevert(condition.Program(original.Role), back)
+}
+
+// isOfData reports whether one of the differences between etcd's manifests can select other data.
+func isOfData(difference string) bool {
+	return difference == "--data-dir" || difference == "--wal-dir" || difference == "the volumes"
 }
 
 // runningManifest returns the manifest whose flags the process has, unless a different one has them too.

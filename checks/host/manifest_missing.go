@@ -130,6 +130,10 @@ func reportMissing(p *checks.Pass, n host.Node, r host.Role, status checks.Statu
 	case n.CopiesSearched:
 		regenerate := regenerateManifest
 		regenerate.If = "you have no current copy of the manifest elsewhere"
+		if r == host.Scheduler || r == host.Controllers { // they keep no data, and their manifests have no address of the node
+			regenerate.Command, regenerate.Risk = `{kubeadm-stored} | {kubeadm-manifest {component}} --config /dev/stdin`, checks.Disruptive
+			regenerate.Unless = "a restore or other maintenance is under way"
+		}
 		v.OnlyRemedy(regenerate)
 		if len(n.CopiesOf(r)) == 0 {
 			v.Note(checks.NoteDetail, "no copy that belongs to root was found in /etc, /root, /home, /tmp or the other usual places")

@@ -134,8 +134,8 @@ func observe(v *checks.Verdict, l *logs.Log, a assessment) {
 	if a.Entry.Has(interpret.Witness) {
 		v.Flag(impact.Witness)
 	}
-	if slices.ContainsFunc([]*interpret.Entry{a.Entry, a.Operation}, isSandboxImagePull) {
-		v.Flag(impact.NoSandboxImage)
+	if slices.ContainsFunc([]*interpret.Entry{a.Entry, a.Operation}, stopsAllPods) {
+		v.Flag(impact.NoSandboxes)
 	}
 	if a.Entry.Has(interpret.Split) {
 		v.Flag(condition.Split)
@@ -176,9 +176,7 @@ func observe(v *checks.Verdict, l *logs.Log, a assessment) {
 	}
 }
 
-func isSandboxImagePull(e *interpret.Entry) bool {
-	return e != nil && e.ID == "sandbox-image-pull-failed"
-}
+func stopsAllPods(e *interpret.Entry) bool { return e != nil && e.Has(interpret.AllPods) }
 
 // node returns the node that a hit is about, or "".
 func (r reading) node() string {

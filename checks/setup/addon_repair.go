@@ -7,6 +7,7 @@ import (
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
@@ -14,6 +15,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/model/defaults"
 	"github.com/ktriage/ktriage/internal/model/kubeadm"
 	"github.com/ktriage/ktriage/internal/model/rollout"
@@ -96,7 +98,7 @@ func (a *addon) reinstall(isDeleted bool) []checks.Remedy {
 	case stored.Known && isDeleted && version.Minor >= upgradesAddons: // this keeps the ConfigMap, if there is one
 		r.Command, r.Cost.GivesUp = "{kubeadm} upgrade node phase addon "+a.name, "any customization of the add-on, except in a ConfigMap that still exists"
 	case stored.Known && knowsServer:
-		r.Command = "kubectl --kubeconfig {etc admin.conf} -n kube-system get configmap kubeadm-config -o jsonpath='{.data.ClusterConfiguration}' | " + install + "/dev/stdin"
+		r.Command = "{kubeadm-stored} | " + install + "/dev/stdin"
 	default:
 		r.Command = install + "{kubeadm-file}"
 	}
@@ -146,18 +148,29 @@ func (a *addon) recreate(d *difference) []checks.Remedy {
 // an image, an argument or a probe. The repair takes the previous pod template from the workload's revision history.
 func (a *addon) stalledEdit(w graph.Workload) {
 	o := a.have.Get(w.Ref)
-	last := difference{object: o}.lastWrite()
+	last := lastEdit(o)
 	isKnown := slices.ContainsFunc(a.found, func(d *difference) bool { return d.ref == w.Ref })
-	// kubectl rollout restart changes nothing in the pods, and only shows a fault that is elsewhere.
-	isEdit := o.GetGeneration() > 1 && last.Time != nil && !byInstaller(last) && last.Manager != "kubectl-rollout"
+	isEdit := o.GetGeneration() > 1 && last.Time != nil && !byInstaller(last)
 	if isKnown || !isEdit || clock.Server(a.p).Sub(last.Time.Time) > recentEdit || !isRollingOut(o) {
 		return
 	}
 	d := a.differs(w.Ref, "", "was edited, and its rollout has not completed since")
 	d.Needed, d.Edit, d.Source = false, model.Touched, ""
+	for _, c := range slices.Concat(w.Spec.InitContainers, w.Spec.Containers) {
+		d.Words = append(d.Words, []string{c.Image})
+	}
 	before := last.Time.Add(-time.Second).UTC().Format(time.RFC3339)
 	title := fmt.Sprintf("restore the pod template of %s from its previous revision", w.Ref)
 	d.repair = d.reverted("the previous revision", title, edit.Change{Op: edit.RestoreTemplate, Name: before})
+}
+
+// lastEdit returns the last write to a workload. A restart does not count, because it only shows a fault that is elsewhere.
+func lastEdit(o objects.Object) metav1.ManagedFieldsEntry {
+	isRestart := func(e metav1.ManagedFieldsEntry) bool { return e.Manager == kube.RestartManager }
+	return difference{object: &metav1.ObjectMeta{
+		CreationTimestamp: o.GetCreationTimestamp(), Generation: o.GetGeneration(),
+		ManagedFields: slices.DeleteFunc(slices.Clone(o.GetManagedFields()), isRestart),
+	}}.lastWrite()
 }
 
 func isRollingOut(o objects.Object) bool {

@@ -34,7 +34,10 @@ var otherPlugins = strings.Fields(`acl any auto autopath azure bind bufsize canc
 	nomad nsid on pprof proxyproto quic rewrite root route53 secondary shed sign siit template timeouts tls trace transfer tsig
 	view whoami`)
 
-// corefile compares the server block of the root zone. Blocks for other zones are normal.
+// successors has the plugins that replace those which CoreDNS has removed. Release 1.5.0 removed proxy.
+var successors = map[string]string{"proxy": "forward"}
+
+// corefile compares the server block of the root zone. Blocks for other zones are normal, unless they misname a plugin.
 func (f file) corefile() {
 	c, err := addonfile.ParseCorefile(f.text)
 	if err != nil {
@@ -61,8 +64,17 @@ func (f file) corefile() {
 		d.New, d.block = line, c.Options(p)
 		d.Needed, d.Words = false, [][]string{{"plugin/" + p.Name}, {"Unknown directive", p.Name}}
 		d.fix = fileFix{edit.Change{Op: edit.RemovePlugin, Name: p.Name}, fmt.Sprintf("remove the plugin %q", p.Name), false}
-		if meant := intendedPlugin(c, p.Name, defaults); meant != "" {
+		if meant := intendedPlugin(c.Plugins, p.Name, defaults); meant != "" {
 			d.fix = respell(p.Name, meant)
+		}
+	}
+	for _, block := range c.Others {
+		for _, p := range block {
+			if meant := intendedPlugin(block, p.Name, defaults); meant != "" && !slices.Contains(seen, p.Name) {
+				seen = append(seen, p.Name)
+				d := f.differs(p.Name, "has the unknown plugin %q in line %d", p.Name, p.From+1)
+				d.Needed, d.Words, d.fix = false, [][]string{{"Unknown directive", p.Name}}, respell(p.Name, meant)
+			}
 		}
 	}
 }
@@ -75,7 +87,7 @@ func (f file) comparePlugin(c addonfile.Corefile, want defaultPlugin, all []defa
 		d = f.differs(want.name, "lacks the plugin %q, which kubeadm's default has", good).withValues(good, "")
 		d.Needed = !want.minor && want.name != "forward" && !strings.Contains(f.text, " "+want.name+" ") && !strings.Contains(f.text, "import ")
 		d.fix = fileFix{edit.Change{Op: edit.AddPlugin, Name: good + want.block}, fmt.Sprintf("add the plugin %q", good), false}
-		if i := slices.IndexFunc(c.Plugins, func(p addonfile.Directive) bool { return intendedPlugin(c, p.Name, all) == want.name }); i >= 0 {
+		if i := slices.IndexFunc(c.Plugins, func(p addonfile.Directive) bool { return intendedPlugin(c.Plugins, p.Name, all) == want.name }); i >= 0 {
 			d.fix = respell(c.Plugins[i].Name, want.name)
 		}
 	case p.Args != want.args && (want.name != "kubernetes" || domain != ""):
@@ -99,19 +111,24 @@ func respell(typo, plugin string) fileFix {
 	return fileFix{edit.Change{Op: edit.RenamePlugin, Name: typo, Value: plugin}, fmt.Sprintf("correct %q to %q", typo, plugin), true}
 }
 
-// intendedPlugin returns the plugin that a name is a misspelling of, or "". A default plugin counts only if the Corefile lacks it.
-func intendedPlugin(c addonfile.Corefile, name string, defaults []defaultPlugin) (nearest string) {
+// intendedPlugin returns the plugin that a name is a misspelling or the predecessor of, or "". A default plugin counts only if the
+// server block lacks it.
+func intendedPlugin(block []addonfile.Directive, name string, defaults []defaultPlugin) (nearest string) {
 	var candidates []string
 	for _, p := range defaults {
 		if p.name == name {
 			return ""
 		}
-		if _, exists := c.Plugin(p.name); !exists {
+		if !slices.ContainsFunc(block, func(d addonfile.Directive) bool { return d.Name == p.name }) {
 			candidates = append(candidates, p.name)
 		}
 	}
 	if slices.Contains(otherPlugins, name) {
 		return ""
+	}
+	hasOptions := slices.ContainsFunc(block, func(d addonfile.Directive) bool { return d.Name == name && d.To > d.From+1 })
+	if slices.Contains(candidates, successors[name]) && !hasOptions { // a successor has other options
+		return successors[name]
 	}
 	mostTypos := min(2, len(name)/3) // short names of external plugins resemble others by chance
 	for _, plugin := range slices.Concat(candidates, otherPlugins) {

@@ -167,7 +167,11 @@ func whereas(d sibling.Difference, good string) string {
 // mentions lists how an error would refer to a change: by the setting's name, or by the part of its value that is new.
 func mentions(x sibling.Change) (words [][]string) {
 	const distinctive = 6 // longer than a boolean or a port
-	if entry, listed := setup.LookupService(x.Aspect.Table(), x.Name); listed && x.Value != "" {
+	table := x.Aspect.Table()
+	if x.Aspect == sibling.PodFields && strings.HasPrefix(x.Name, "env.") { // a variable acts in a pod as in a unit
+		table = setup.Directives
+	}
+	if entry, listed := setup.LookupService(table, x.Name); listed && x.Value != "" {
 		return entry.Mentions(x.Value)
 	}
 	all := []string{x.Name}

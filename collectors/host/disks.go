@@ -18,6 +18,10 @@ type Disks struct {
 	// Emptied is set, with its Path and Bootstrapped, if etcd's data directory has neither a database nor a WAL.
 	// [Node.EtcdDataDir] says whether that directory is known to be etcd's.
 	Emptied *EtcdData `json:"emptied,omitempty"`
+	// Saved has the largest backups in etcd's data directory, up to [MostSavedSnapshots]. Older captures have none.
+	Saved []SavedSnapshots `json:"saved,omitempty"`
+	// Backups is the place of [BackupsDir], or of its parent. It is set only with Saved.
+	Backups *Place `json:"backups,omitempty"`
 }
 
 // A Place is a folder and the file system that it is in.
@@ -90,6 +94,19 @@ type EtcdData struct {
 	// Bootstrapped is when kubeadm finished setting up the kubelet, which takes a working cluster.
 	Bootstrapped time.Time `json:"bootstrapped,omitzero"`
 }
+
+// SavedSnapshots is a backup file, or a directory that holds only such files. etcd does not use it.
+type SavedSnapshots struct {
+	Path  string `json:"path"`
+	Files int    `json:"files"`
+	Size  int64  `json:"size"` // bytes
+}
+
+// BackupsDir is where a repair moves saved snapshots.
+const BackupsDir = "/var/backups"
+
+// MostSavedSnapshots bounds [Disks.Saved].
+const MostSavedSnapshots = 8
 
 // Storage is where the files are.
 var Storage = &collectors.Fact[Disks]{

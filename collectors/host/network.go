@@ -31,7 +31,9 @@ type Resolver struct {
 	Path string `json:"path"`
 	// Loopback is its first name server with a loopback address, if it has one. In a pod, that address is the pod itself.
 	Loopback string `json:"loopback,omitempty"`
-	// Upstream is another file of the node that lists the servers behind that local resolver.
+	// Missing is set if the file does not exist. Older captures have no Resolver then.
+	Missing bool `json:"missing,omitempty"`
+	// Upstream is another file of the node that lists only remote servers. It is set with Loopback or Missing.
 	Upstream string `json:"upstream,omitempty"`
 	// Configurable is set if resolvConf in the kubelet's configuration file selects the file, and no flag overrides that.
 	Configurable bool `json:"configurable,omitempty"`

@@ -1090,11 +1090,11 @@ var Signatures = []Signature{
 	{
 		ID: "volume-error", Component: "pods", Only: "", Severity: 2, Few: 1,
 		Healthy: "no message reports a volume that cannot be provisioned, attached or mounted",
-		Words:   "the PersistentVolumeClaim has no StorageClass, there is no default one, and no PersistentVolume matches",
+		Words:   "a pod's memory limit is too low for its in-memory volume, which is no larger than that limit",
 		Means:   "A pod stays Pending until its claims are bound, and in ContainerCreating until its volumes are mounted.",
 		Next:    "kubectl get pvc,pv,storageclasses,csidrivers -A", NextTitle: "list claims, volumes, StorageClasses and CSI drivers", Changes: false,
-		Any:     []string{"no persistent volumes available for this claim and no storage class is set"},
-		Example: []string{"FailedBinding: no persistent volumes available for this claim and no storage class is set"},
+		Any:     []string{"no space left on device"},
+		Example: []string{"write /var/lib/kubelet/pods/1/volumes/kubernetes.io~projected/kube-api-access-x/..2026_01_02_03_04_05.1/ca.crt: no space left on device"},
 		Match:   func() *regexp.Regexp { return patternOf("volume-error") },
 	},
 	{

@@ -6,6 +6,7 @@
 //
 // If a problem's own repair cannot be pasted, the revert of a linked change comes first. That is a changed setting that the problem
 // names or that serves the failing function. It can also be a whole configuration file that has a good version.
+// For a failing add-on, it can be an edit of the add-on's workload or ConfigMap.
 // In an outage, it can also be a webhook, policy binding or APIService that was just created.
 //
 // One step undoes a changed setting together with those that depend on it, such as a certificate and its key. If a recent

@@ -28,6 +28,9 @@ func (j Judge) extendReach(r Result) Result {
 				present = append(present, &r.Findings[i])
 			}
 		}
+		if f, isStopped := r.stoppedByExits(p); isStopped && p.Status() != checks.Critical && r.IndexOf(p.Root) >= 0 {
+			stop(&r.Findings[r.IndexOf(p.Root)], f)
+		}
 		for _, f := range function.All {
 			if !r.isGateOf(p.Root, f) {
 				continue
@@ -65,7 +68,7 @@ func (r Result) isGateOf(cause checks.Finding, f function.Function) bool {
 	return isItsLeader && isKnownFault && !onlyDelays && f != function.Redundancy
 }
 
-func isElected(p c.Program) bool { return p == c.Scheduler || p == c.Controllers }
+func isElected(p c.Program) bool { return electedFunctions[p] != "" }
 
 // isOnStandbys reports whether a problem's cause lies only in instances that wait for the Lease, while another one holds and renews it.
 func (r Result) isOnStandbys(p diagnose.Problem) bool {

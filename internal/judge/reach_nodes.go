@@ -13,7 +13,9 @@ import (
 )
 
 // nodeWideFaults are the marks of faults that stop a function for every pod of a node.
-var nodeWideFaults = map[c.Flag]function.Function{impact.NoSandboxImage: function.StartPods, impact.PodsCutOff: function.Services}
+var nodeWideFaults = map[c.Flag]function.Function{
+	impact.NoSandboxes: function.StartPods, impact.PodsCutOff: function.Services, impact.NoServiceProxy: function.Services,
+}
 
 // retriedWithin is how recent a message must be to show that a node still fails (heuristic). The kubelet retries a sandbox
 // several times a minute.

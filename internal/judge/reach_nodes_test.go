@@ -30,7 +30,7 @@ func TestAFaultOnEverySchedulableNodeIsCritical(t *testing.T) {
 	} {
 		var all []*checks.Finding
 		for _, node := range tt.failing {
-			f := completed(measured("pull", collectors.Nodes, node, c.ImageUnavailable).On(c.Kubelet, node).Flag(impact.NoSandboxImage))[0]
+			f := completed(measured("pull", collectors.Nodes, node, c.ImageUnavailable).On(c.Kubelet, node).Flag(impact.NoSandboxes))[0]
 			f.Observation.Logged, f.Observation.Course.Last = true, now.Add(-tt.ago)
 			all = append(all, &f)
 		}

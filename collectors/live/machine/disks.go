@@ -58,6 +58,14 @@ func (s *Source) disks(ctx context.Context) (host.Disks, *collectors.Gap) {
 			add(wal, "etcd's log")
 		}
 	}
+	for _, dir := range []string{host.BackupsDir, filepath.Dir(host.BackupsDir)} {
+		if len(d.Saved) == 0 || d.Backups != nil {
+			break
+		}
+		if p, err := s.place(ctx, mounts, dir, "backups"); err == nil {
+			d.Backups = &p
+		}
+	}
 	d.Emptied = s.emptied(n)
 	if n.Service != nil && n.Service.Data != "" {
 		add(n.Service.Data, "the datastore")
@@ -267,5 +275,5 @@ func (s *Source) etcdData(d *host.Disks, dir string) {
 	}
 	member := filepath.Join(s.at(dir), "member") // its mtime is useless: etcd touches it on every start
 	e.Initialized, e.Bootstrapped = initialized(member, birthTime(member), snaps), s.bootstrapped()
-	d.Etcd = &e
+	d.Etcd, d.Saved = &e, s.backupsBeside(dir)
 }

@@ -2,7 +2,10 @@ package machine
 
 import (
 	"cmp"
+	"errors"
+	"io/fs"
 	"net/netip"
+	"os"
 	"slices"
 	"strings"
 
@@ -26,15 +29,17 @@ func (s *Source) resolver(n host.Node) *host.Resolver {
 		file = cmp.Or(host.Setting(config, "resolvConf"), "/etc/resolv.conf")
 	}
 	servers := s.nameServers(file)
-	if len(servers) == 0 {
+	_, err := os.Stat(s.at(file))
+	out := &host.Resolver{Path: file, Configurable: isConfigurable, Missing: errors.Is(err, fs.ErrNotExist)}
+	switch local := slices.IndexFunc(servers, netip.Addr.IsLoopback); {
+	case out.Missing:
+	case len(servers) == 0:
 		return nil
-	}
-	out := &host.Resolver{Path: file, Configurable: isConfigurable}
-	local := slices.IndexFunc(servers, netip.Addr.IsLoopback)
-	if local < 0 {
+	case local < 0:
 		return out
+	default:
+		out.Loopback = servers[local].String()
 	}
-	out.Loopback = servers[local].String()
 	for _, other := range upstreamFiles {
 		if servers := s.nameServers(other); len(servers) > 0 && !slices.ContainsFunc(servers, netip.Addr.IsLoopback) {
 			out.Upstream = other

@@ -38,3 +38,14 @@ func TestResolverFindsTheServersBehindALocalOne(t *testing.T) {
 		t.Error(diff)
 	}
 }
+
+func TestResolverFindsAFileInPlaceOfAMissingOne(t *testing.T) {
+	for server, want := range map[string]string{"192.0.2.53": "/etc/resolv.conf", "127.0.0.53": ""} {
+		got := sourceWithFiles(t, map[string]string{
+			"var/lib/kubelet/config.yaml": "resolvConf: /run/systemd/resolve/resolv.conf\n", "etc/resolv.conf": "nameserver " + server + "\n",
+		}).resolver(host.Node{})
+		if got == nil || !got.Missing || got.Upstream != want {
+			t.Errorf("with %s: got %+v, want a missing file and %q in its place", server, got, want)
+		}
+	}
+}

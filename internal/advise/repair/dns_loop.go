@@ -11,7 +11,6 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/edit"
 )
 
 // ForwardingLoop returns the repairs for a CoreDNS that forwards to itself because its node's resolv.conf has a loopback address.
@@ -52,10 +51,7 @@ func endLoop(f checks.Finding, looping map[string]host.Resolver) []checks.Remedy
 		if len(unread) > 0 {
 			title += "; CoreDNS also exits on " + checks.List(unread, 3) + ", which may need the same change"
 		}
-		return checks.Remedy{
-			Title: title, On: on, Risk: checks.Disruptive, Effect: effect.StartPods, Cost: effect.Cost{Undo: effect.Journal},
-			Action: &edit.File{Kind: edit.KubeletConfig, Changes: []edit.Change{{Op: edit.Set, Name: "resolvConf", Value: file}}},
-		}
+		return setResolvConf(on, file, title)
 	}
 	if areAlike && r.Configurable && plain(r.Upstream) {
 		return []checks.Remedy{useFile(r.Upstream, "set the kubelet's resolvConf to "+r.Upstream+", which lists the upstream servers; "+why), restart}

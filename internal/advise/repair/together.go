@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/model/sibling"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 var (
@@ -69,11 +70,26 @@ const oneProcedure = 24 * time.Hour
 
 // changedTogether reports whether two settings differ from a recent state of their own file. A file has one modification time
 // for all of its settings, so a difference from an old record, a replica or kubeadm may come from a separate, deliberate edit.
+// Settings that were given the same address count too.
 func changedTogether(x, y sibling.Change) bool {
 	isRecent := !x.Changed.IsZero() && x.Changed.Sub(cmp.Or(x.Healthy, x.Saved)) < oneProcedure
 	isOneOverride := x.Source == sibling.UnitDefault && y.Source == sibling.UnitDefault // a drop-in is written as a whole
-	return (x.ChangedTogether && y.ChangedTogether && isRecent) || isOneOverride
+	hasSameAddress := slices.ContainsFunc(newAddresses(x), func(ip string) bool { return slices.Contains(newAddresses(y), ip) })
+	return (x.ChangedTogether && y.ChangedTogether && isRecent) || isOneOverride || hasSameAddress
 }
+
+// newAddresses returns the addresses that have replaced others in a setting. One replacement usually covers a whole file.
+func newAddresses(x sibling.Change) []string {
+	if x.Others == "" {
+		return nil
+	}
+	return slices.DeleteFunc(ipAddress().FindAllString(x.Value, -1), func(ip string) bool {
+		isOfNoNode := ip == "0.0.0.0" || strings.HasPrefix(ip, "127.") || strings.Contains(x.Value, ip+"/")
+		return isOfNoNode || setup.HasWord(x.Others, ip)
+	})
+}
+
+var ipAddress = lazyregexp.New(`\b\d{1,3}(\.\d{1,3}){3}\b|\[[0-9a-f:]{4,}\]`)
 
 // hasEdit reports whether ktriage fix makes the change of a remedy.
 func hasEdit(r checks.Remedy) bool { return r.Action != nil && !edit.RevertOf(r.Action).IsUnsafe() }

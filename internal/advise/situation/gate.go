@@ -35,7 +35,7 @@ func (x Situation) review(s *advice.Step, e recovery.RunEvidence) (recovery.Veto
 		return recovery.Veto{What: "ktriage fix " + id, Why: f.Obstacle}, true
 	}
 	s.Recipe = cmp.Or(s.Recipe, id)
-	if a.Effect == effect.RegenerateManifest {
+	if a.Effect == effect.RegenerateManifest && s.Risk == checks.Dangerous {
 		s.What += keepSettings
 	}
 	if x.restartsControlPlane(*s) {

@@ -49,9 +49,7 @@ func stopsReader(f filecopy.Change, p diagnose.Problem) bool {
 	}
 	programs, _ := diagnose.Locate(p.Root)
 	isOfReader := slices.Contains(programs, condition.Program(f.Role)) || slices.Contains(p.Root.Values(condition.Role), string(f.Role))
-	// A kubelet that has lost its drop-in runs without its configuration, and stops the static pods.
-	stopsPods := f.Role == host.Kubelet && f.Missing && p.Condition == condition.ProcessDown && p.Confidence != diagnose.Confirmed
-	return (isOfReader || stopsPods) && isOn(p.Root, f.Node) && p.Status() == checks.Critical
+	return isOfReader && isOn(p.Root, f.Node) && p.Status() == checks.Critical
 }
 
 func isOn(f checks.Finding, node string) bool {
@@ -81,6 +79,9 @@ func (x Situation) replaceSteps(f filecopy.Change, p diagnose.Problem) []advice.
 // and the own repair edits nothing, as a restart does.
 func supersedes(f filecopy.Change, steps []advice.Step, p diagnose.Problem) bool {
 	if s, isChange := setup.SuspectOf(p.Root); isChange {
+		if s.File == "" && s.Edit == setup.Removed { // the setting went with its file
+			return f.Missing && f.Type == host.UnitFile && stopsReader(f, p)
+		}
 		return cmp.Or(s.File, s.Setting) == f.Path && (!advice.StartsWithCommand(steps) || p.Root.Has(condition.Inferred))
 	}
 	first := slices.IndexFunc(steps, func(s advice.Step) bool { return s.Role == checks.Repair })

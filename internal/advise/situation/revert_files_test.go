@@ -26,16 +26,6 @@ func TestAMissingCNIFileExplainsANodeWithoutANetwork(t *testing.T) {
 	}
 }
 
-func TestAMissingDropInExplainsAStaticPodWithoutAKnownFault(t *testing.T) {
-	file := filecopy.Change{Node: "cp-1", Version: host.Version{Role: host.Kubelet, Type: host.UnitFile, Missing: true}}
-	root := checks.Finding(*(&checks.Verdict{Status: checks.Critical}).Observes(condition.ProcessDown).On(condition.Etcd, "cp-1"))
-	for confidence, want := range map[diagnose.Confidence]bool{diagnose.Likely: true, diagnose.Confirmed: false} {
-		if got := stopsReader(file, diagnose.Problem{Root: root, Condition: condition.ProcessDown, Confidence: confidence}); got != want {
-			t.Errorf("%v: got %t", confidence, got)
-		}
-	}
-}
-
 func TestALinkedFileIsRestoredFirst(t *testing.T) {
 	const file = "/etc/containerd/config.toml"
 	now := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)

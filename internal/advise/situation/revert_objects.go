@@ -49,12 +49,26 @@ func (x Situation) WithObjectReverted(steps []advice.Step, origins []origin.Orig
 	for _, o := range origins {
 		if r, ok := x.undoOf(o, steps, status); ok {
 			if undo, ok := x.Step(r); ok {
-				isSame := func(s advice.Step) bool { return s.Line.Text == undo.Line.Text }
-				return x.withBypassFirst(slices.Concat([]advice.Step{undo}, slices.DeleteFunc(slices.Clone(steps), isSame)))
+				return x.withBypassFirst(withFirst(undo, steps))
 			}
+		}
+		relaxes := slices.IndexFunc(steps, func(s advice.Step) bool { return repairs(s, strings.ToLower(o.Kind)) && !s.Then })
+		if x.holdsWork(o) && x.isRecentChange(o) && relaxes >= 0 && !advice.StartsWithCommand(steps) {
+			return withFirst(steps[relaxes], steps)
 		}
 	}
 	return x.withBypassFirst(steps)
+}
+
+// withFirst puts a step before the others, and removes its other occurrences.
+func withFirst(first advice.Step, steps []advice.Step) []advice.Step {
+	isSame := func(s advice.Step) bool { return s.Line.Text == first.Line.Text }
+	return slices.Concat([]advice.Step{first}, slices.DeleteFunc(slices.Clone(steps), isSame))
+}
+
+// holdsWork reports whether the finding is about work that an origin's change of a rule can reject or delay.
+func (x Situation) holdsWork(o origin.Origin) bool {
+	return slices.Contains(heldByRule, x.Finding.Observation.Kind) && slices.Contains(ruleChanges[o.Kind], o.Action)
 }
 
 // withBypassFirst precedes a first repair that deletes a policy binding or a webhook configuration with an edit that keeps the object.
@@ -75,8 +89,7 @@ func (x Situation) withBypassFirst(steps []advice.Step) []advice.Step {
 	if !ok {
 		return steps
 	}
-	isSame := func(s advice.Step) bool { return s.Line.Text == bypass.Line.Text }
-	return slices.Concat([]advice.Step{bypass}, slices.DeleteFunc(slices.Clone(steps), isSame))
+	return withFirst(bypass, steps)
 }
 
 // bypassOf returns the edit that lets requests pass an object. For a webhook, that is the one that a check offers if its calls
@@ -106,8 +119,7 @@ func (x Situation) bypassOf(o *edit.Object) (checks.Remedy, bool) {
 // undoOf returns the remedy that takes back the last change of an origin, unless the steps have a better one.
 func (x Situation) undoOf(o origin.Origin, steps []advice.Step, status checks.Status) (r checks.Remedy, ok bool) {
 	_, isRule := ruleChanges[o.Kind]
-	holdsWork := slices.Contains(heldByRule, x.Finding.Observation.Kind) && slices.Contains(ruleChanges[o.Kind], o.Action)
-	if !x.isRecentChange(o) || (isRule && !holdsWork) {
+	if !x.isRecentChange(o) || (isRule && !x.holdsWork(o)) {
 		return r, false
 	}
 	resource := strings.ToLower(o.Kind)

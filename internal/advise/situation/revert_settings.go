@@ -86,7 +86,7 @@ func (x Situation) linkedSettings(p diagnose.Problem) (linked []linkedChange) {
 	for _, f := range x.Findings {
 		s, ok := setup.SuspectOf(f)
 		// Somebody has probably raised a limit because of the problem.
-		if !ok || s.Original || s.Object != "" || s.Edit == setup.Touched || s.Raised {
+		if !ok || s.Original || s.Raised || (s.Object == "" && s.Edit == setup.Touched) { // linkedFiles has the files that were touched
 			continue
 		}
 		if p.Root.Has(budget.AtBackend) && s.Edit != setup.Altered { // that would turn off auditing, authorization or encryption
@@ -96,7 +96,7 @@ func (x Situation) linkedSettings(p diagnose.Problem) (linked []linkedChange) {
 		c := change{Suspect: s, programs: programs, nodes: append([]string{node}, f.Values(condition.Node)...)}
 		c.origin = origin.Origin{Instance: f.Subject.String(), Field: f.Change.Setting, Effect: f.Sentence(), Summary: f.Sentence()}
 		if l := linkOf(c, p, x.Snapshot.At); l != unlinked {
-			if step, ok := x.Of(f).revertStep(); ok {
+			if step, ok := x.Of(f).revertStep(l); ok {
 				linked = append(linked, linkedChange{c, l, []advice.Step{step}})
 			}
 		}
@@ -105,9 +105,15 @@ func (x Situation) linkedSettings(p diagnose.Problem) (linked []linkedChange) {
 }
 
 // revertStep returns the step that takes back the change of the situation's finding, if it has a command and nothing speaks against it.
-func (x Situation) revertStep() (advice.Step, bool) {
+// An edit that is the operator's decision, as that of --cluster-cidr is, counts only for a setting that the problem names.
+func (x Situation) revertStep(l link) (advice.Step, bool) {
 	steps, _ := x.Steps(x.Finding.Remedies)
-	i := slices.IndexFunc(steps, func(s advice.Step) bool { return edit.RevertOf(s.Action) != nil && s.CanBePasted() })
+	i := slices.IndexFunc(steps, func(s advice.Step) bool {
+		if o, isObject := s.Action.(*edit.Object); isObject && slices.Contains(o.Changes, edit.Change{Op: edit.Delete}) {
+			return false // WithObjectReverted weighs that against a bypass
+		}
+		return (edit.RevertOf(s.Action) != nil || (l == named && s.Action != nil)) && s.CanBePasted()
+	})
 	if i < 0 {
 		return advice.Step{}, false
 	}
@@ -147,6 +153,8 @@ func linkOf(c change, p diagnose.Problem, now time.Time) link {
 	}
 	programs, _ := diagnose.Locate(p.Root)
 	switch {
+	case s.Object != "" && !servesOneOf(addOnFunctions(p)): // WithObjectReverted has the objects that a problem was traced to
+		return unlinked
 	case servesOneOf(failing):
 		return serves
 	case isKnown, p.Status() != checks.Critical:
@@ -159,11 +167,11 @@ func linkOf(c change, p diagnose.Problem, now time.Time) link {
 	return unlinked
 }
 
-// canActOn reports whether a change can act on the node of a finding. An API server serves every node.
+// canActOn reports whether a change can act on the node of a finding. An API server and an API object serve every node.
 func (c change) canActOn(f checks.Finding) bool {
 	failing, node := diagnose.Locate(f)
 	isShared := slices.Contains(c.programs, condition.APIServer) && !slices.Contains(failing, condition.APIServer)
-	return node == "" || isShared || slices.Contains(c.nodes, node)
+	return node == "" || isShared || c.Object != "" || slices.Contains(c.nodes, node)
 }
 
 // failingFunctions lists the functions that a problem shows failing, and those that have its root on their path.
@@ -175,6 +183,13 @@ func failingFunctions(p diagnose.Problem) []function.Function {
 	return slices.DeleteFunc(slices.Clone(function.All), func(g function.Function) bool {
 		showsFailure := func(f checks.Finding) bool { return subject(f).Shows(g).Bad() }
 		return g == function.Redundancy || !(subject(p.Root).OnPath(g) || slices.ContainsFunc(p.Findings(), showsFailure))
+	})
+}
+
+// addOnFunctions lists the functions whose add-on a problem is about.
+func addOnFunctions(p diagnose.Problem) []function.Function {
+	return slices.DeleteFunc(slices.Clone(function.All), func(g function.Function) bool {
+		return !slices.ContainsFunc(p.Findings(), func(f checks.Finding) bool { return function.Subject{Finding: f}.IsAddOnOf(g) })
 	})
 }
 

@@ -73,7 +73,8 @@ func (r Run) Of(f checks.Finding) Situation { return Situation{r, f, r.place(f)}
 
 // Edits returns the edits of the nodes' files that repair the finding, if any are known.
 func (x Situation) Edits() []checks.Remedy {
-	if rs := repair.ForwardingLoop(x.Finding, append(slices.Clone(x.NodeViews), x.Snapshot)); rs != nil {
+	views := append(slices.Clone(x.NodeViews), x.Snapshot)
+	if rs := slices.Concat(repair.ForwardingLoop(x.Finding, views), repair.MissingResolvConf(x.Finding, x.At.Value("node"), views)); len(rs) > 0 {
 		return rs
 	}
 	if len(x.Finding.Values(condition.Owner)) > 0 { // a workload has no manifest on a node

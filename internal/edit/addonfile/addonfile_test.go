@@ -10,6 +10,7 @@ import (
 const corefile = `# other zones first {
 corp.example:53 {
     forward . 10.1.0.2
+    lgo
 }
 .:54 {
     rewirte name a.example b.example
@@ -32,6 +33,7 @@ func TestOnlyTheSettingChanges(t *testing.T) {
 		from, to string
 	}{
 		{edit.Change{Op: edit.RenamePlugin, Name: "rewirte", Value: "rewrite"}, "rewirte", "rewrite"},
+		{edit.Change{Op: edit.RenamePlugin, Name: "lgo", Value: "log"}, "lgo", "log"},
 		{edit.Change{Op: edit.SetPlugin, Name: "forward", Value: ". /etc/resolv.conf"}, "10.9.9.9", "/etc/resolv.conf"},
 		{edit.Change{Op: edit.SetPlugin, Name: "cache", Value: "30"}, "{$TTL}", "30"},
 		{edit.Change{Op: edit.RemovePlugin, Name: "hosts"}, "    hosts {\n       10.0.0.7 registry.example\n    }\n", ""},

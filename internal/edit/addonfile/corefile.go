@@ -16,11 +16,13 @@ type Directive struct {
 	From, To   int
 }
 
-// A Corefile is the configuration of CoreDNS, as far as it serves the root zone.
+// A Corefile is the configuration of CoreDNS.
 type Corefile struct {
 	Lines   []string
 	Root    Directive
 	Plugins []Directive // of Root
+	// Others has the plugins of each other server block, such as that of a stub domain.
+	Others [][]Directive
 }
 
 // The reasons why a Corefile cannot be read.
@@ -42,6 +44,10 @@ func ParseCorefile(text string) (c Corefile, err error) {
 	}
 	c.Root = blocks[i]
 	c.Plugins, _ = directives(c.Lines, c.Root.From+1, c.Root.To-1)
+	for _, b := range slices.Delete(blocks, i, i+1) {
+		plugins, _ := directives(c.Lines, b.From+1, b.To-1)
+		c.Others = append(c.Others, plugins)
+	}
 	return c, nil
 }
 
@@ -90,6 +96,14 @@ func changeCorefile(text string, change edit.Change) (string, error) {
 		if _, exists := c.Plugin(name); !exists {
 			lines = slices.Insert(lines, c.Root.To-1, "    "+change.Name+"\n")
 		}
+	case change.Op == edit.RenamePlugin:
+		named := slices.DeleteFunc(slices.Concat(c.Plugins, slices.Concat(c.Others...)), func(p Directive) bool { return p.Name != change.Name })
+		if len(named) == 0 {
+			return "", fmt.Errorf("the Corefile has no plugin %q", change.Name)
+		}
+		for _, p := range named {
+			rename(p, change.Value)
+		}
 	case !exists:
 		return "", fmt.Errorf("the Corefile has no plugin %q for the root zone", change.Name)
 	case change.Op == edit.RemovePlugin:
@@ -97,12 +111,6 @@ func changeCorefile(text string, change edit.Change) (string, error) {
 	case change.Op == edit.SetPlugin:
 		indent, _, _ := strings.Cut(lines[p.From], p.Name)
 		lines[p.From] = indent + strings.TrimSpace(p.Name+" "+change.Value) + afterArguments().FindString(lines[p.From])
-	case change.Op == edit.RenamePlugin:
-		for _, p := range c.Plugins {
-			if p.Name == change.Name {
-				rename(p, change.Value)
-			}
-		}
 	}
 	return strings.Join(lines, ""), nil
 }

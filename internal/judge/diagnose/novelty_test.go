@@ -32,8 +32,11 @@ func TestNewHarmComesFirst(t *testing.T) {
 		newRisk    = problem("new", c.Hazard, impact.Risk, function.Unknown)
 		critical   = oldLoad
 		beforeEdit = oldFault
+		ended      = problem("ended", c.NoSpaceAlarm, impact.Degraded, function.Unknown)
+		imminent   = problem("new", c.EndpointWrong, impact.Imminent, function.Unknown)
 	)
 	critical.Root.Status, beforeEdit.Preexisting = checks.Critical, true
+	ended.root.Course.Phase, imminent.Root.Status = c.PhaseEnded, checks.Critical
 	for name, tt := range map[string]struct {
 		a, b  Problem
 		known time.Duration // for how long the record has had "old"; 0 if there is no record
@@ -50,6 +53,7 @@ func TestNewHarmComesFirst(t *testing.T) {
 		"an incident's first run does not age":   {oldFault, newPod, time.Minute, "old"},
 		"a day of impairment does":               {oldFault, newPod, 24 * time.Hour, "new"},
 		"without a record the impact decides":    {newPod, oldLoad, 0, "old"},
+		"an ended fault follows a critical one":  {ended, imminent, 0, "new"},
 		"unless it is older than a harmful edit": {beforeEdit, newPod, 0, "new"},
 	} {
 		r := Run{At: now}

@@ -67,12 +67,15 @@ func (r Run) setNovelties(problems []Problem) {
 	hasBaseline := r.Healthy != nil || slices.ContainsFunc(problems, func(p Problem) bool { return p.Preexisting })
 	hasDiagnosis := slices.ContainsFunc(problems, Problem.isCurrentDiagnosis)
 	hasBottleneck := slices.ContainsFunc(problems, func(p Problem) bool { return p.Root.Has(c.Bottleneck) })
+	hasOutage := slices.ContainsFunc(problems, func(p Problem) bool { return p.Status() == checks.Critical && p.isCurrentDiagnosis() })
 	for i, p := range problems {
 		switch {
 		case hasDiagnosis && p.isUnclassified():
 			problems[i].novelty = unclassified
 		case hasBottleneck && p.root.Over() && p.Status() != checks.Critical:
 			problems[i].novelty = knownTrouble
+		case hasOutage && p.root.Over() && p.Status() != checks.Critical:
+			problems[i].novelty = idle
 		case hasBaseline:
 			problems[i].novelty = r.noveltyOf(p)
 		}

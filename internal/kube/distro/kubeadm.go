@@ -77,7 +77,9 @@ var Vocabulary = over(containersIn(System), Words{
 	"crictl":     "crictl",
 	"journalctl": "journalctl",
 	// kubeadm-config prints the ClusterConfiguration; kubeadm-manifest writes one static pod manifest.
-	"kubeadm-config":   Remote + "kubectl -n kube-system get configmap kubeadm-config -o jsonpath='{.data.ClusterConfiguration}'",
+	"kubeadm-config": Remote + "kubectl -n kube-system get configmap kubeadm-config -o jsonpath='{.data.ClusterConfiguration}'",
+	// kubeadm-stored does so on a control-plane node, for a kubeadm command that has --config /dev/stdin.
+	"kubeadm-stored":   "kubectl --kubeconfig {etc admin.conf} -n kube-system get configmap kubeadm-config -o jsonpath='{.data.ClusterConfiguration}'",
 	"kubeadm-manifest": "{kubeadm} init phase control-plane {short}",
 	// That manifest lists only its own member: without data, etcd would start a new, empty cluster.
 	"kubeadm-manifest etcd": "ls -d {etcd-data}/member/wal && {kubeadm} init phase etcd local",

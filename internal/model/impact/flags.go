@@ -8,8 +8,11 @@ const Witness condition.Flag = "witness"
 // Slight marks a message about short delays that the run's metrics also count, and find within their threshold.
 const Slight condition.Flag = "slight"
 
-// NoSandboxImage marks a finding about a runtime that cannot get its sandbox image, which every new pod of the node needs.
-const NoSandboxImage condition.Flag = "no-sandbox-image"
+// NoSandboxes marks a finding about a node that can create the sandbox of no new pod, as when it lacks the sandbox image.
+const NoSandboxes condition.Flag = "no-sandboxes"
 
 // PodsCutOff marks a finding about a node that forwards none of the connections that its pods open.
 const PodsCutOff condition.Flag = "pods-cut-off"
+
+// NoServiceProxy marks a finding about a node whose kube-proxy does not run.
+const NoServiceProxy condition.Flag = "no-service-proxy"

@@ -67,6 +67,7 @@ var RuntimeSettings = []ServiceSetting{
 	{names: "bin_dir", Default: "/opt/cni/bin", Refers: true},
 	{names: "conf_dir", Default: "/etc/cni/net.d", Refers: true, Errors: []string{"cni plugin not initialized"}},
 	{names: "disabled_plugins", Holds: "cri", Errors: []string{"unknown service runtime.v1", "unknown service runtime.v1alpha2"}},
+	{names: "SystemdCgroup", Default: "false", Errors: []string{"expected cgroupsPath to be of format"}}, // runc's, if the kubelet uses cgroupfs
 	{names: "sandbox_image sandbox BinaryName base_runtime_spec runtime_path pause_image", Refers: true},
 }
 

@@ -1,5 +1,9 @@
 package setup
 
+import (
+	"slices"
+)
+
 import c "github.com/ktriage/ktriage/checks/condition"
 
 const servesOtherObjects = "the API server can serve other objects, and kubelets delete the pods that it does not list"
@@ -164,6 +168,8 @@ var apiServerRows = []Row{
 	},
 	{names: "kubelet-certificate-authority", serves: kubelets, Ref: Ref{To: ServerCA}, Hazard: locksOut("kubelets with a serving certificate from another CA cannot be reached").only(isSet)},
 	{names: "kubelet-port kubelet-preferred-address-types kubelet-read-only-port kubelet-timeout egress-selector-config-file max-connection-bytes-per-sec", serves: kubelets},
+	// kubeadm copies these variables from its shell. The API server then calls kubelets and webhooks through the proxy.
+	{names: "env.HTTP_PROXY env.HTTPS_PROXY env.NO_PROXY env.http_proxy env.https_proxy env.no_proxy", serves: slices.Concat(kubelets, admit)},
 
 	// Aggregated APIs, which are not among the functions.
 	{

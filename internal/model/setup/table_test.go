@@ -39,7 +39,7 @@ func TestEverySettingOfASupportedReleaseIsClassified(t *testing.T) {
 
 func TestTheTableInventsNoSetting(t *testing.T) {
 	for _, row := range Table() {
-		known := append(upstreamSettings(row.Program), "container", "spec")
+		known := append(upstreamSettings(row.Program), "container", "spec", "env") // the parts of a static pod
 		for _, name := range row.Names() {
 			if parent, _, _ := strings.Cut(name, "."); !slices.Contains(known, name) && !slices.Contains(known, parent) {
 				t.Errorf("no release of %s has %s", row.Program, name)

@@ -46,7 +46,7 @@ const oneSitting = time.Hour
 // compareWithBackup adds the differences from the newest backup, for the aspects that the record does not cover. Their values
 // take the place of kubeadm's, but not of those of the replicas. A setting that the backup has too is marked as usual.
 func (f Fleet) compareWithBackup(i *Instance, s Stored, ds []Difference) []Difference {
-	backups := i.backups
+	backups := slices.DeleteFunc(slices.Clone(i.backups), i.wasRejected)
 	if len(backups) > 0 && backups[0].Edit != "" && f.wasRepaired(i, s, backups[0], backups[1:]) {
 		backups = backups[1:]
 	}
@@ -75,6 +75,16 @@ func (f Fleet) compareWithBackup(i *Instance, s Stored, ds []Difference) []Diffe
 		}
 	}
 	return ds
+}
+
+// wasRejected reports whether the program's last error is about a flag that only a backup has, as when the backup was made
+// during a repair.
+func (i *Instance) wasRejected(b backup) bool {
+	var args []string
+	for name, s := range i.settings[Flags] {
+		args = append(args, name, s.value)
+	}
+	return b.Manifest != nil && setup.RejectsOnly(i.exit.message, b.Manifest.Args[min(1, len(b.Manifest.Args)):], args)
 }
 
 // differsFromBackup lists the settings that the edits since a backup have changed, and that may be taken back.

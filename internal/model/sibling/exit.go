@@ -18,7 +18,8 @@ type exit struct {
 	oom         bool
 	manifest    time.Time // when its manifest was modified
 	probe       topology.Probe
-	stopped     bool // systemd was told to stop it
+	stopped     bool   // systemd was told to stop it
+	message     string // the error with which it gave up, if its node was read
 }
 
 func (e *exit) fromPod(p cluster.Instance, events []topology.Probe) {
@@ -35,6 +36,8 @@ func (e *exit) fromPod(p cluster.Instance, events []topology.Probe) {
 
 // fromNode leaves out the exit code of a unit or a child process, because its log need not mention an OOM kill.
 func (e *exit) fromNode(x program.Program) {
+	tail, _ := x.Log()
+	e.message = tail.Died()
 	if last, ok := x.LastExit(); ok && (last.InContainer || last.Ending != program.Exited) {
 		e.at, e.started, e.code, e.manifest = last.At, last.Started, last.Code, x.Manifest.Modified
 		e.oom, e.stopped = last.Ending == program.OOMKilled, last.Ending == program.Stopped

@@ -70,9 +70,10 @@ const (
 	OwnSteps  Flag = "own-steps" // the remedies of its check do not apply
 	Generic   Flag = "generic"   // an error that fits many causes, so it does not say why an operation failed
 	Wrapper   Flag = "wrapper"   // says only how a process failed, so a known error inside it supplies the cause and the steps
+	AllPods   Flag = "all-pods"  // every new pod of the node meets it
 )
 
-var flags = []Flag{Critical, Startup, Transient, Frequent, Exited, Routine, Root, Broad, Fallback, Typed, Split, AddOn, Retried, Relayed, Completes, Request, Race, Remote, Witness, OwnSteps, Generic, Wrapper}
+var flags = []Flag{Critical, Startup, Transient, Frequent, Exited, Routine, Root, Broad, Fallback, Typed, Split, AddOn, Retried, Relayed, Completes, Request, Race, Remote, Witness, OwnSteps, Generic, Wrapper, AllPods}
 
 // Writers limits who can write the messages of a check. By default any program can.
 type Writers string

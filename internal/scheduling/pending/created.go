@@ -186,10 +186,8 @@ func (r refusal) advise(x *Group, in Input, alike []refusal) []Change {
 		}
 		x.Evidence = append(x.Evidence, what)
 		out := []Change{s.editor("change the pod template to meet the Pod Security level").unless("the pods need those privileges, as node agents do")}
-		if level, _, _ := strings.Cut(r.name, ":"); level == "restricted" {
-			out = append(out, Workload{Kind: "Namespace", Name: s.ns}.edits("or relax the level to baseline",
-				effect.Cost{Undo: effect.Journal, GivesUp: "the restricted level for all pods in the namespace"},
-				podedit.Set("metadata.labels"+podedit.Key("pod-security.kubernetes.io/enforce"), "baseline")))
+		if level, _, _ := strings.Cut(r.name, ":"); level != "" {
+			out = append(out, relaxPodSecurity(s.ns, level, alike))
 		}
 		return out
 	case controllers.ByWebhookCall:

@@ -54,13 +54,21 @@ func (c Change) alternative(o Change) bool {
 	return len(o.Edits) == 0 || c.Edits[0].Kind != o.Edits[0].Kind
 }
 
-// Admit returns the repair that would get a group's rejected pods admitted. There is none if the fault lies outside
-// their workload and namespace, as with a webhook that is down, or if their quota's numbers are not known.
+// Admit returns the repair that would get a group's rejected pods admitted, and the one that relaxes their namespace instead.
+// There is none if the fault lies outside their workload and namespace, as with a webhook that is down, or if their quota's
+// numbers are not known.
 func (g Group) Admit() []checks.Remedy {
 	if len(g.Changes) == 0 || len(g.Changes[0].repair) == 0 || g.By == controllers.ByOther || (g.By == controllers.ByQuota && g.Unproved && !g.lacksResources) {
 		return nil
 	}
-	return g.Changes[0].remedies()
+	remedies := g.Changes[0].remedies()
+	for _, c := range g.Changes[1:] {
+		if c.target.Kind == "Namespace" {
+			c.Summary = strings.TrimPrefix(c.Summary, "or ")
+			remedies = append(remedies, c.remedies()...)
+		}
+	}
+	return remedies
 }
 
 func (s subject) verify() line {
