@@ -1,6 +1,7 @@
 package apiserver
 
 import (
+	"cmp"
 	_ "embed"
 	"maps"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
+	"github.com/ktriage/ktriage/collectors/metrics"
 )
 
 //go:embed expensive_lists.md
@@ -21,7 +23,7 @@ var ExpensiveLists = &checks.Check{
 	Title:     "LIST requests do not read far more from etcd than they return",
 	Doc:       expensiveListsDoc,
 	Observes:  condition.ExpensiveLists,
-	Needs:     []collectors.Any{apiserver.ListMetrics},
+	Needs:     []collectors.Any{apiserver.ListMetrics, apiserver.Latency, apiserver.ListBytes},
 	Remedies: []checks.Remedy{
 		{
 			Title: "show the LIST requests in flight and their users",
@@ -77,19 +79,53 @@ func expensiveLists(p *checks.Pass) {
 				Number("fetched", worst.Fetched.Window).Number("returned", worst.Returned.Window).With(condition.Resource, name)
 			continue
 		}
-		p.OK(t, "lists read %.0f objects from etcd %s", fetched, in).Number("fetched", fetched)
+		if !reportSlowLists(p, t) {
+			p.OK(t, "lists read %.0f objects from etcd %s", fetched, in).Number("fetched", fetched)
+		}
 	}
+}
+
+// slowList is the mean time, in seconds, from which a person at kubectl notices a list (heuristic).
+const slowList = 1.0
+
+// reportSlowLists names the resource whose lists took the most time, if they are slow. That is advice, because the SLO allows 30s.
+func reportSlowLists(p *checks.Pass, t collectors.Target) bool {
+	latency, _ := checks.Of(p, apiserver.Latency, t) // apiserver-read-latency-slo reports the gap
+	var op apiserver.Operation
+	var slowest metrics.Histogram
+	for o, l := range latency.Many.By {
+		h := l.Window
+		isSlow := h.Count > ownLists(p, o.GroupResource()) && h.Mean() >= slowList
+		if isSlow && cmp.Or(cmp.Compare(h.Sum, slowest.Sum), cmp.Compare(op.String(), o.String())) > 0 {
+			op, slowest = o, h
+		}
+	}
+	if slowest.Count == 0 {
+		return false
+	}
+	resource := op.GroupResource()
+	v := p.Info(t, "a LIST of %s takes %s on average", resource, checks.Seconds(slowest.Mean())).Flag(condition.Notable).
+		SawAmount(apiserver.Latency, "mean latency", checks.SecondsOf(slowest.Mean()), checks.SecondsOf(slowList), listsSource)
+	sizes, _ := checks.Of(p, apiserver.ListBytes, t) // older captures have none
+	if each := sizes[op].Window / slowest.Count; each >= 1<<20 {
+		v.WithCause("%s, and returns %s", v.Cause, checks.Bytes(int64(each)))
+	}
+	v.Note(checks.NoteReason, "to see what those objects are and who lists them, run ktriage load --resource %s", resource)
+	return true
+}
+
+func ownLists(p *checks.Pass, resource string) (n float64) {
+	for _, own := range p.APITimings() {
+		if own.Listed == resource {
+			n++
+		}
+	}
+	return n
 }
 
 // ofOthers leaves out the share of the run's own LISTs. Those of Events by a field selector read them all.
 func ofOthers(p *checks.Pass, resource string, l apiserver.Listing) apiserver.Listing {
-	others := l.Lists.Window
-	for _, own := range p.APITimings() {
-		if own.Listed == resource {
-			others--
-		}
-	}
-	if others < l.Lists.Window {
+	if others := l.Lists.Window - ownLists(p, resource); others < l.Lists.Window {
 		share := max(0, others) / max(1, l.Lists.Window)
 		l.Lists.Window, l.Fetched.Window, l.Returned.Window = max(0, others), share*l.Fetched.Window, share*l.Returned.Window
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
+	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/setup"
 )
@@ -22,7 +23,7 @@ var SeatsExhausted = &checks.Check{
 	Title:     "every priority level has seats left",
 	Doc:       seatsExhaustedDoc,
 	Observes:  condition.SeatsExhausted,
-	Needs:     []collectors.Any{apiserver.Fairness, apiserver.SeatHolders},
+	Needs:     []collectors.Any{apiserver.Fairness, apiserver.SeatHolders, cluster.WhatKind},
 	Remedies: []checks.Remedy{
 		{
 			Title:   "list the requests in flight and their users",
@@ -93,9 +94,13 @@ func seatsExhausted(p *checks.Pass) {
 			SawAmount(apiserver.Fairness, full.Name+" seats", inUse, limit, seatsSource).
 			Measure(condition.Used, full.Executing[1]/full.Seats).Number("queued", full.Queued[1]).
 			With(condition.Level, full.Name)
+		steps := blameFewSeats(p, v, f.Levels, full)
 		if user != "" && !edit.SystemUser(user) { // the dump has been read
-			v.OnlyRemedy(checks.Remedy{Risk: checks.Disruptive, Title: fmt.Sprintf(
+			steps = append(steps, checks.Remedy{Risk: checks.Disruptive, Title: fmt.Sprintf(
 				"slow down the client that authenticates as %s, or give it a FlowSchema and a priority level of its own", user)})
+		}
+		if len(steps) > 0 {
+			v.OnlyRemedy(steps...)
 		}
 		explainGuard(v, full.Name)
 	}

@@ -29,7 +29,7 @@ var Stalled = &checks.Check{
 	Title:     "the API server responds as fast as its own metrics say",
 	Doc:       stalledDoc,
 	Observes:  condition.APIStalled,
-	Needs:     []collectors.Any{apiserver.Latency, apiserver.Fairness, apiserver.Pings, access.Via, cluster.Version},
+	Needs:     []collectors.Any{apiserver.Latency, apiserver.Fairness, apiserver.Pings, apiserver.CPUWaits, access.Via, cluster.Version},
 	Remedies: []checks.Remedy{
 		checkNode,
 		{Title: "time a request that needs no storage, also from another network", Command: "kubectl get --raw /livez/ping -v=6", Risk: checks.ReadOnly},
@@ -74,16 +74,22 @@ func stalled(p *checks.Pass) {
 		return
 	}
 	own := summarizeTimings(p.APITimings())
-	pings, _ := checks.All(p, apiserver.Pings) // older captures and short runs have none
-	longest := 0.0
-	for _, pause := range budget.Pauses(pings) {
-		reportPause(p, pause)
+	pings, _ := checks.All(p, apiserver.Pings)       // older captures and short runs have none
+	cpuWaits, _ := checks.All(p, apiserver.CPUWaits) // likewise
+	pauses, longest := budget.Pauses(pings, cpuWaits), 0.0
+	for _, pause := range pauses {
 		longest = max(longest, pause.Seconds)
+	}
+	isStalling := own.pauses >= stallCount && longest < longPause // a longer pause is a warning already, and names its instance
+	for _, pause := range pauses {
+		if !isStalling || pause.Starved == 0 || !pause.Target.Is(t) { // otherwise the warning about ktriage's reads says it
+			reportPause(p, pause)
+		}
 	}
 	switch _, versionGap := checks.One(p, cluster.Version); {
 	case hangs(versionGap) && hangs(metricsGap) && own.slowest < stallPause:
 		reportHang(p, t, versionGap)
-	case own.pauses >= stallCount && longest < longPause: // a longer pause is a warning already, and names its instance
+	case isStalling:
 		compareWithHistograms(p, own)
 	case longest == 0:
 		reportNoPauses(p, t, own, pings)
@@ -104,9 +110,16 @@ func reportHang(p *checks.Pass, t collectors.Target, versionGap *collectors.Gap)
 // compareWithHistograms warns of slow requests that the API servers did not measure as slow.
 func compareWithHistograms(p *checks.Pass, own ownRequests) {
 	t, recorded, all, gap := recordedSlow(p)
+	cpuWaits, _ := checks.All(p, apiserver.CPUWaits) // older captures have none
+	starved := budget.StarvedShare(cpuWaits, t)
 	switch slow := float64(own.slow); {
 	case gap != nil:
 		p.Unknown(t, gap)
+	case starved > 0:
+		v := p.Warn(t, "the server is short of CPU, so %d of ktriage's %d reads took over 1s", own.slow, own.count).
+			SawAmount(apiserver.Latency, "separate pauses", checks.CountOf(own.pauses), checks.CountOf(stallCount), stallSource).
+			Measure(condition.Latency, own.slowest.Seconds())
+		adviseMoreCPU(noteStarved(v, starved))
 	case recorded >= slow || 2*recorded*float64(own.count) > slow*all:
 		p.Info(t, "ktriage's own requests took %s", own.took()).Note(checks.NoteDetail, "the server's metrics show slow requests too")
 	case delayingPath(p) != "":
@@ -160,7 +173,7 @@ func reportNoPauses(p *checks.Pass, t collectors.Target, own ownRequests, pings 
 
 // reportPause leaves a short pause as advice. It becomes a problem if it makes requests slow.
 func reportPause(p *checks.Pass, pause budget.Pause) {
-	if pause.Sibling == "" && delayingPath(p) != "" {
+	if !pause.IsAtServer() && delayingPath(p) != "" {
 		reportPathDelay(p, pause.Target, "a trivial HTTP request waits %s on average", checks.Seconds(pause.Seconds))
 		return
 	}
@@ -174,12 +187,27 @@ func reportPause(p *checks.Pass, pause budget.Pause) {
 	if status != checks.Warning {
 		v.Flag(function.Mild)
 	}
-	if pause.Sibling == "" {
+	if !pause.IsAtServer() {
 		v.Note(checks.NoteCaveat, "no other API server responded promptly, so the delay may be in ktriage's own network")
 		return
 	}
-	v.Note(checks.NoteReason, "the same request to the API server on %s waits only %s", pause.Sibling, checks.Seconds(pause.SiblingSeconds)).
-		OnlyRemedy(checkNode, checks.Remedy{Title: "remove any CPU limit from kube-apiserver, or move other work off its node", Risk: checks.Disruptive})
+	if pause.Starved > 0 {
+		noteStarved(v.WithCause("the server is short of CPU, so even a trivial HTTP request waits %s on average", checks.Seconds(pause.Seconds)), pause.Starved)
+	}
+	if pause.Sibling != "" {
+		v.Note(checks.NoteReason, "the same request to the API server on %s waits only %s", pause.Sibling, checks.Seconds(pause.SiblingSeconds))
+	}
+	adviseMoreCPU(v.Flag(condition.Notable))
+}
+
+func noteStarved(v *checks.Verdict, share float64) *checks.Verdict {
+	return v.Note(checks.NoteReason, "%s of its goroutines waited over 10ms for a CPU (go_sched_latencies_seconds)", checks.Percent(share))
+}
+
+func adviseMoreCPU(v *checks.Verdict) {
+	v.OnlyRemedy(checkNode, checks.Remedy{
+		Title: "remove any CPU limit from kube-apiserver, or move other work off its node", Risk: checks.Disruptive,
+	})
 	v.Observation.Says = condition.Suggests
 }
 

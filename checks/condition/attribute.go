@@ -71,9 +71,13 @@ const (
 	InGrace    Flag = "in-grace"    // present, but it may still clear by itself
 )
 
-// TooYoung is the flag of an Info finding about work that waits, such as a Pending pod or a rollout. The work has not
-// waited long enough to be called stuck, and the finding becomes a warning if the wait goes on.
+// TooYoung is the flag of an Info finding about something that usually clears by itself, such as a Pending pod or a rollout.
+// The finding becomes a warning if that goes on.
 const TooYoung Flag = "too-young"
+
+// Notable is the flag of an Info finding about work that is slow, refused or held up at present, although that may be intended.
+// A report without a problem lists it, because it may be what the reader is looking for.
+const Notable Flag = "notable"
 
 // Bottleneck is the flag of the finding behind the stage in which slow requests spend most of their time.
 const Bottleneck Flag = "bottleneck"

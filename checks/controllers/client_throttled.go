@@ -83,8 +83,11 @@ func (l rateLimit) holdsBack(throttle metrics.Latency, backlog bool) bool {
 	return l.isReached(throttle) && wait >= 0.5/l.qps && (backlog || wait >= throttleLimit.Seconds)
 }
 
+// isReached goes by the waits if the limit is not known: it is reached if, on average, a request was always waiting for it.
 func (l rateLimit) isReached(throttle metrics.Latency) bool {
-	return throttle.Elapsed > 0 && throttle.Window.Count >= 0.8*l.qps*throttle.Elapsed.Seconds()
+	seconds := throttle.Elapsed.Seconds()
+	isAlwaysAwaited := l.source == "" && throttle.Window.Sum >= seconds
+	return seconds > 0 && (throttle.Window.Count >= 0.8*l.qps*seconds || isAlwaysAwaited)
 }
 
 func clientThrottled(p *checks.Pass) {

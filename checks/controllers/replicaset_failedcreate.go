@@ -88,7 +88,7 @@ func failedCreate(p *checks.Pass) {
 			if x.Oldest >= time.Second {
 				v.Note(checks.NoteTime, "pod creation began to fail %s ago", checks.Span(x.Oldest))
 			}
-			timeline.Grace{Age: x.Oldest, Undated: x.Undated, Wait: moment, Futile: !slices.Contains(passing, x.By)}.ApplyToWork(v)
+			timeline.Grace{Age: x.Oldest, Undated: x.Undated, Wait: moment, Futile: !slices.Contains(passing, x.By)}.Apply(v)
 			rejectedBy(v, x.By).With(condition.Queue, "replicaset")
 			if namespace, _, _ := strings.Cut(x.Example, "/"); len(x.Owners) == 0 {
 				v.With(condition.Namespace, namespace)

@@ -125,7 +125,7 @@ func etcdDataLost(p *checks.Pass) {
 		p.Nothing(t, "needs a readable etcd data directory, and kubeadm's kubelet.conf or an older kube-apiserver process")
 	case len(peers) > 0 || n.Flag(host.Etcd, "initial-cluster-state", "") == "existing":
 		p.Nothing(t, "this member replicates its data from its peers")
-	case !n.EtcdHoldsCluster() && len(n.Args(host.APIServer)) == 0:
+	case !n.EtcdHoldsCluster() && !n.HasAPIServer():
 		p.Nothing(t, "no API server on this node uses the etcd in %s", data.Path)
 	case !n.EtcdHoldsCluster() && data.Initialized.After(inUse.at):
 		p.Unknown(t, unprovenStore(data.Path+" was created after the node's setup"))

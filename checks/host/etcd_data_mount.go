@@ -66,7 +66,7 @@ func dataVolume(m host.Manifest) (host.Mount, bool) {
 func isOnlyMember(p *checks.Pass, n host.Node) bool {
 	peers, gap := checks.One(p, host.Peers)
 	files, _ := checks.One(p, host.Named) // without them, the endpoint is not known to be local
-	own := net.JoinHostPort(n.Flag(host.APIServer, "advertise-address", ""), n.Flag(host.APIServer, "secure-port", "6443"))
+	own := net.JoinHostPort(n.Advertised(), n.Port())
 	members := staticetcd.ParseInitialCluster(n.Flag(host.Etcd, "initial-cluster", ""))
 	return gap == nil && len(peers) == 0 && len(members) <= 1 && files.Endpoint == own
 }

@@ -62,6 +62,9 @@ var patience = map[namespaces.Holder]time.Duration{
 	namespaces.Unseen:    time.Minute,
 }
 
+// routineDeletion covers the namespace controller's delay of 5 seconds and a pass over all resources (heuristic).
+const routineDeletion = 15 * time.Second
+
 const patienceSource = "project default"
 
 // maxReported bounds the findings: many namespaces that are stuck have one
@@ -99,7 +102,7 @@ func stuck(p *checks.Pass) {
 }
 
 func grace(n namespaces.Terminating, now time.Time) timeline.Grace {
-	return timeline.Grace{Age: max(0, now.Sub(n.Deleted)), Undated: n.Undated, Wait: patience[n.By]}
+	return timeline.Grace{Age: max(0, now.Sub(n.Deleted)), Undated: n.Undated, Wait: patience[n.By], Routine: routineDeletion}
 }
 
 // report warns of one namespace, with what ties it to the cause.

@@ -85,7 +85,7 @@ func csrPending(p *checks.Pass) {
 			About(condition.Ref{Kind: "CertificateSigningRequest", Name: q.Example}).
 			Saw(nodes.Requests, q.Signer, fmt.Sprint(count), checks.Span(nodes.Undecided), "project default").Observes(kind)
 		if isYoung {
-			timeline.Grace{Age: q.Oldest, Wait: nodes.Undecided}.ApplyToWork(v)
+			timeline.Grace{Age: q.Oldest, Wait: nodes.Undecided}.Apply(v)
 		}
 	}
 	if u := r.Waiting; u.Count > 0 && noSigningKey(p) {

@@ -86,5 +86,5 @@ func uninitialized(p *checks.Pass) {
 	if age != timeline.UnknownAge {
 		v.SawAmount(nodes.Uninitialized, "oldest", checks.SpanOf(age), checks.SpanOf(p.Span(uninitializedWarnAt)), uninitializedSource)
 	}
-	timeline.Grace{Age: age, Undated: w.Undated > 0, Wait: p.Span(uninitializedWarnAt)}.ApplyToWork(v)
+	timeline.Grace{Age: age, Undated: w.Undated > 0, Wait: p.Span(uninitializedWarnAt)}.Apply(v)
 }

@@ -84,7 +84,7 @@ func unacknowledged(p *checks.Pass, nodes []pods.Group) {
 
 func saw(v *checks.Verdict, g pods.Group) {
 	n := overdue(g, g.Past2m)
-	graceOf(g, notStartedFor).ApplyToWork(v).SawAmount(pods.Pending, "not started", checks.CountOf(n), checks.CountOf(0), "").
+	graceOf(g, notStartedFor).Apply(v).SawAmount(pods.Pending, "not started", checks.CountOf(n), checks.CountOf(0), "").
 		SawAmount(pods.Pending, "oldest", checks.SpanOf(g.Oldest), checks.SpanOf(notStartedFor), "project default").
 		Number("pods", float64(n)).Number("oldest", g.Oldest.Seconds())
 }

@@ -131,7 +131,7 @@ func failingToStart(p *checks.Pass) bool {
 	for _, w := range head.Workloads {
 		v.With(condition.Owner, w.String())
 	}
-	head.Waiters().Cover(head.Grace().ApplyToWork(v))
+	head.Waiters().Cover(head.Grace().Apply(v))
 	return true
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/internal/autoscaler"
 	"github.com/ktriage/ktriage/collectors/nodes"
 	"github.com/ktriage/ktriage/collectors/placement"
 	"github.com/ktriage/ktriage/collectors/pods"
@@ -42,15 +43,18 @@ func upTo(g pods.Group) string {
 	return " for at least " + checks.Span(g.Oldest)
 }
 
-// placementGrace is the grace period of unschedulable pods. It is longer, and
-// applies to more reasons, if an autoscaler may add a node.
-func placementGrace(p *checks.Pass, g pods.Group, autoscaled bool) timeline.Grace {
+// placementGrace is the grace period of unschedulable pods. It is longer, and applies to more reasons, if an autoscaler may add a node.
+func placementGrace(p *checks.Pass, g pods.Group) timeline.Grace {
 	grace := graceOf(g, brief)
-	if awaitsAutoscaler(g) {
+	// A DaemonSet's pod belongs to one node, so no other node helps it.
+	autoscaled := autoscaler.For(p, g.Example) != "" && exampleOf(p, g).Owner.Kind != "DaemonSet"
+	switch events, _ := checks.One(p, pods.LateTrails); { // without them, a node may be on its way
+	case awaitsAutoscaler(g):
 		autoscaled = true
-		grace.Undated = false // such a taint is brief, so the message was written while the nodes were changing
-	}
-	if autoscaled {
+		grace.Wait, grace.Undated = firm, false // such a taint is brief, so the message was written while the nodes were changing
+	case autoscaled && events.IsWhole && !events.AddsAnyNode():
+		grace.Wait = autoscalerReacts
+	case autoscaled:
 		grace.Wait = firm
 	}
 	if grace.Waiting() { // the rest is costly

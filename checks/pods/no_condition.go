@@ -109,7 +109,7 @@ func noCondition(p *checks.Pass) {
 					Command: "kubectl get deployments -A | grep -i scheduler; kubectl -n kube-system get leases",
 					Risk:    checks.ReadOnly,
 				})
-			waitersOf(g).Cover(graceOf(g, customFor).ApplyToWork(v))
+			waitersOf(g).Cover(graceOf(g, customFor).Apply(v))
 		}
 	}
 	if len(groups) == 0 {
@@ -165,7 +165,7 @@ func ignored(p *checks.Pass, g pods.Group, w working) {
 	}
 	grace := graceOf(g, ignoredFor)
 	grace.Futile = len(others) > 0
-	grace.ApplyToWork(v)
+	grace.Apply(v)
 	if len(others) > 0 {
 		v.On(condition.Scheduler, "").Blames(condition.ConfigInvalid).With(condition.FlagName, "config").OnlyRemedy(checks.Remedy{
 			Title: "add a profile with schedulerName " + g.Key + " to the KubeSchedulerConfiguration and restart the schedulers", Risk: checks.Disruptive,

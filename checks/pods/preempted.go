@@ -42,7 +42,7 @@ func preempted(p *checks.Pass, groups []pods.Group) (rest []pods.Group, found bo
 		blocked := obstaclesOf(p, g, blocker{})
 		v := p.Warn(collectors.Target{Component: collectors.Pods, Name: "preempted-by/" + d.Name()},
 			"%s: %s", been(g, "unschedulable"), d).About(severalPods).Note(checks.NoteReason, "%s", blocked.cause)
-		grace.ApplyToWork(blocked.annotate(v)).
+		grace.Apply(blocked.annotate(v)).
 			Blames(condition.PodsPreempted).Measure(condition.Pods, float64(g.Count)).With(pending.ExamplePod, g.Example).
 			Saw(controllers.Preemptors, "preemptor", d.ID+" got a node right after "+g.Example+" was created", "", "")
 		v.Observation.Says, v.Formerly = condition.Suggests, []collectors.Target{pods.All}

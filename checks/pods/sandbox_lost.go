@@ -76,7 +76,7 @@ func sandboxLost(p *checks.Pass) {
 		if isEverywhere(byNode) {
 			v.Flag(condition.ClusterWide).WithEffect("no pod on the pod network has a sandbox on any of the %d nodes that were read", len(byNode))
 		}
-		grace.ApplyToWork(v)
+		grace.Apply(v)
 	}
 	if reported == 0 { // which says nothing about the sandboxes of new pods
 		p.OK(all, "no node has several workloads that stay without their sandbox").Observes(condition.Hazard)

@@ -41,6 +41,6 @@ func unprovisioned(p *checks.Pass) {
 		for _, w := range g.Workloads {
 			v.With(condition.Owner, w.String())
 		}
-		g.Waiters().Cover(graceOf(wait, brief).ApplyToWork(v))
+		g.Waiters().Cover(graceOf(wait, brief).Apply(v))
 	}
 }

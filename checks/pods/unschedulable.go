@@ -57,6 +57,9 @@ const (
 	// happened. Source: k8s.io/kubernetes, pkg/scheduler/backend/queue,
 	// DefaultPodMaxInUnschedulablePodsDuration.
 	firm = 5 * time.Minute
+	// autoscalerReacts is how long an autoscaler may take to announce a node. cluster-autoscaler looks every 10 s (--scan-interval),
+	// and Karpenter collects pods for up to 10 s (BATCH_MAX_DURATION).
+	autoscalerReacts = time.Minute
 	// brief is for how long pods of a rolling update may wait for those that
 	// they replace, whose grace period is 30 s by default.
 	brief      = 30 * time.Second
@@ -90,7 +93,7 @@ func unschedulable(p *checks.Pass) {
 	sortByImpact(p, groups)
 	head := groups[0]
 	waits := autoscaler.For(p, head.Example)
-	grace := placementGrace(p, head, waits != "")
+	grace := placementGrace(p, head)
 	explain(p, groups)
 	reserved := nodesIn(exampleOf(p, head).Said.Reasons) - nodesIn(groups[0].Reasons)
 	behind := blockerOf(p, groups[0])
@@ -108,7 +111,7 @@ func unschedulable(p *checks.Pass) {
 	} else if len(groups) > 1 {
 		v.Note(checks.NoteDetail, "the scheduler reports the same for %s", named(n-head.Count, groups[1].Example, ""))
 	}
-	grace.ApplyToWork(v).
+	grace.Apply(v).
 		SawAmount(pods.Pending, "unschedulable", checks.CountOf(n), checks.CountOf(0), "").
 		SawAmount(pods.Pending, "oldest", checks.SpanOf(head.Oldest), checks.SpanOf(grace.Wait), firmSource).
 		Number("pods", float64(n)).Number("oldest", head.Oldest.Seconds())
@@ -154,7 +157,7 @@ func withoutPluginStatus(message string) string {
 func sortByImpact(p *checks.Pass, groups []pods.Group) {
 	var due, waiting []pods.Group
 	for _, g := range groups {
-		if placementGrace(p, g, autoscaler.For(p, g.Example) != "").Waiting() {
+		if placementGrace(p, g).Waiting() {
 			waiting = append(waiting, g)
 		} else {
 			due = append(due, g)
@@ -209,7 +212,7 @@ func failing(p *checks.Pass, c pods.Census) {
 	for _, g := range groups[1:min(len(groups), 3)] {
 		v.Quote(checks.Quote{Text: because(p, g), Writer: "pod " + g.Example, Count: g.Count})
 	}
-	graceOf(all, brief).ApplyToWork(v)
+	graceOf(all, brief).Apply(v)
 	if extender {
 		v.Observes(condition.ExtenderFailing).On(condition.Scheduler, "").OnlyRemedy(checks.Remedy{
 			Title: "restore the extender, or set ignorable: true for it in the KubeSchedulerConfiguration",

@@ -130,7 +130,7 @@ func judgeStaticWebhook(p *checks.Pass, t collectors.Target, h apiserver.Hook, c
 		}
 		return v
 	case tr.Denied.Window > 0:
-		return p.Info(t, "%s denied %s %s", subject, checks.Count(tr.Denied.Window, "request"), calls.span()).
+		return p.Info(t, "%s denied %s %s", subject, checks.Count(tr.Denied.Window, "request"), calls.span()).Flag(condition.Notable).
 			SawAmount(apiserver.HookCalls, "denied", checks.CountOf(tr.Denied.Window), checks.NoLimit, "")
 	}
 	return p.OK(t, "%s answered %s %s", subject, checks.Count(tr.Calls.Window.Count, "call"), calls.span()).SampledLatency(latency)

@@ -39,7 +39,7 @@ func podSecurityDenies(p *checks.Pass) {
 	case gap != nil:
 		p.Unknown(webhooks.All, gap)
 	case g.Window > 0:
-		p.Info(t, "Pod Security admission denied %s in %s", checks.Count(g.Window, "request"), checks.Span(elapsed)).
+		p.Info(t, "Pod Security admission denied %s in %s", checks.Count(g.Window, "request"), checks.Span(elapsed)).Flag(condition.Notable).
 			SawAmount(apiserver.SecurityDenials, "denied", checks.CountOf(g.Window), checks.NoLimit, "")
 	default:
 		p.OK(t, "no request denied %s; %.0f before", since(elapsed), g.Lifetime-g.Window).

@@ -50,7 +50,7 @@ func rejectionsPolicy(p *checks.Pass) {
 		case calls.elapsed == 0:
 			p.Unknown(c.target(), collectors.Gapf(collectors.NotAsked, "the current denial rate needs a second sample"))
 		case denied > 0:
-			p.Info(c.target(), "denied %s %s by policy", of, calls.span()).About(c.ref()).
+			p.Info(c.target(), "denied %s %s by policy", of, calls.span()).About(c.ref()).Flag(condition.Notable).
 				SawAmount(apiserver.HookCalls, "denied", checks.CountOf(denied), checks.NoLimit, "")
 		default:
 			p.OK(c.target(), "denied %s %s", of, calls.span()).

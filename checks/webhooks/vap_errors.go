@@ -84,7 +84,7 @@ func vapErrors(p *checks.Pass) {
 		case quoted != "" && x.Closed:
 			reportRejections(p, t, x, quoted)
 		case g.Window > 0 && g.Window <= maybeDenials["policy "+x.Name] && len(x.Warnings) == 0:
-			p.Info(t, "%s failed in %s", checks.Count(g.Window, "validation"), checks.Span(elapsed)).About(policyRef(x.Name)).
+			p.Info(t, "%s failed in %s", checks.Count(g.Window, "validation"), checks.Span(elapsed)).About(policyRef(x.Name)).Flag(condition.Notable).
 				Note(checks.NoteCaveat, "the API server counts denials and evaluation errors alike").
 				SawAmount(apiserver.FailedValidations, "failed validations", checks.CountOf(g.Window), checks.NoLimit, "")
 		case g.Window > 0:

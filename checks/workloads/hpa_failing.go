@@ -49,7 +49,7 @@ func explainMetricsAPI(_ *checks.Pass, v *checks.Verdict, h controllers.Held) {
 		return
 	}
 	v.Quote(checks.Quote{Text: api.Message, Paraphrased: true}).With(condition.Group, api.Group)
-	timeline.Grace{Age: h.Oldest, Wait: controllers.Patience, Futile: api.Missing}.ApplyToWork(v)
+	timeline.Grace{Age: h.Oldest, Wait: controllers.Patience, Futile: api.Missing}.Apply(v)
 	if !api.Missing {
 		return
 	}

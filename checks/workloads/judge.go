@@ -32,6 +32,9 @@ type words struct {
 // most is how many reasons get a finding each.
 const most = 5
 
+// recentHold is the age up to which a held object may be the incident at hand. Most clusters have older ones that nobody minds.
+const recentHold = time.Hour
+
 const lagSource = "project default; a controller is told of changes by a watch and needs milliseconds"
 
 // judge reports what waits for its controller, which is trouble of the control
@@ -97,6 +100,9 @@ func held(p *checks.Pass, f *collectors.Fact[controllers.Loop], l controllers.Lo
 			Measure(condition.Objects, float64(h.Count)).Number("oldest", h.Oldest.Seconds()).
 			Measure(condition.Lasted, h.Oldest.Seconds()).With(condition.Owner, l.Kind+" "+h.Example)
 		describeExtent(v, l.Kind, h)
+		if isNew := h.Oldest > 0 && h.Oldest <= recentHold; h.SkipsWork || (isNew && h.Blocks == "") {
+			v.Flag(condition.Notable)
+		}
 		if rest := len(l.Held) - most; rest > 0 && i == most-1 {
 			v.Note(checks.NoteDetail, "other objects are held for %s, and are not listed", checks.Count(rest, "more reason"))
 		}

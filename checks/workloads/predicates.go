@@ -18,6 +18,7 @@ var predicates = []struct{ start, completed string }{
 	{"nodes without its pod, whose creation may be refused", "has no pod on some nodes, perhaps because pod creation is refused"},
 	{"misscheduled pods", "has misscheduled pods"},
 	{"all of its ", "has all of its "},
+	{"its Job ", "starts no new Job, because its Job "},
 	{"no ", "has no "},
 }
 

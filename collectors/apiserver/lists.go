@@ -57,3 +57,15 @@ func resourceOf(x metrics.Series) string {
 	}
 	return r
 }
+
+// ListBytes is the size of the responses to each resource's lists during the window, after compression.
+var ListBytes = windowFact("apiserver.list-bytes", "bytes that each instance sent in response to lists, by resource",
+	func(w metrics.Window) (map[Operation]metrics.Growth, error) {
+		return metrics.Growths(w, responseBytes, func(x metrics.Series) (Operation, bool) {
+			o := operationOf(x)
+			return o, o.Verb == "LIST"
+		}), nil
+	},
+	selects(operationLabels, responseBytes)...)
+
+const responseBytes = "apiserver_response_sizes_sum"

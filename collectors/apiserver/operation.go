@@ -15,16 +15,16 @@ type Operation struct {
 	Subresource string // of a request for no resource, its path: "/readyz"
 }
 
+// GroupResource names the resource as kubectl does: "pods", "deployments.apps".
+func (o Operation) GroupResource() string { return strings.TrimSuffix(o.Resource+"."+o.Group, ".") }
+
 // String names the operation as an operator would: "PUT leases.coordination.k8s.io",
 // "POST pods/binding", "GET /readyz".
 func (o Operation) String() string {
-	r := o.Resource
-	if r == "" {
+	if o.Resource == "" {
 		return o.Verb + " " + o.Subresource
 	}
-	if o.Group != "" {
-		r += "." + o.Group
-	}
+	r := o.GroupResource()
 	if o.Subresource != "" {
 		r += "/" + o.Subresource
 	}

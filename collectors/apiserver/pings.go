@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/metrics"
 )
 
 // ResponseTimes are those of requests that need no work, in seconds. They hold what an API server's histograms miss: the
@@ -51,3 +52,16 @@ var Pings = &collectors.Fact[ResponseTimes]{
 		return times, err
 	},
 }
+
+const schedLatencies = "go_sched_latencies_seconds"
+
+// CPUWaits is how long the goroutines of each instance waited to run once they were runnable. The Go runtime samples them.
+var CPUWaits = windowFact("apiserver.cpu-waits", "how long the goroutines of each instance wait for a CPU",
+	func(w metrics.Window) (metrics.Latency, error) {
+		l, ok := w.Latency(schedLatencies)
+		if !ok {
+			return l, collectors.AbsentMetric(schedLatencies)
+		}
+		return l, nil
+	},
+	metrics.Select{Name: schedLatencies})

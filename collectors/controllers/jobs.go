@@ -62,9 +62,6 @@ var CronJobs = newLoop("cronjobs", "the CronJobs whose last times went by withou
 			if o.Spec.Suspend != nil && *o.Spec.Suspend {
 				return
 			}
-			if o.Spec.ConcurrencyPolicy == batchv1.ForbidConcurrent && len(o.Status.Active) > 0 {
-				return // the one before is still at work
-			}
 			zone := ""
 			if o.Spec.TimeZone != nil {
 				zone = *o.Spec.TimeZone
@@ -77,6 +74,12 @@ var CronJobs = newLoop("cronjobs", "the CronJobs whose last times went by withou
 			since := o.CreationTimestamp.Time
 			if t := o.Status.LastScheduleTime; t != nil {
 				since = t.Time
+			}
+			if o.Spec.ConcurrencyPolicy == batchv1.ForbidConcurrent && len(o.Status.Active) > 0 {
+				if due := schedule.Next(since); !due.IsZero() && due.Before(now) {
+					l.hold(o, "its Job "+o.Status.Active[0].Name+" is still active, and concurrencyPolicy is Forbid", now.Sub(due)).SkipsWork = true
+				}
+				return
 			}
 			if t := changed(o, false); t.After(since) {
 				since = t // it may have been suspended, or had another schedule

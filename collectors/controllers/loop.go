@@ -34,6 +34,8 @@ type Held struct {
 	Missing int           // pods that are not ready, where it is known how many
 	Mark    string        // by which links between findings are made; may be empty
 	Blocks  string        // a resource that cannot be created because of them: "pods/eviction"; may be empty
+	// SkipsWork is set if work that becomes due is dropped for as long as they are held.
+	SkipsWork bool
 	// Finalizer is the first of those that keep them from being deleted; may be empty.
 	Finalizer string
 	// Metrics is the API that HorizontalPodAutoscalers cannot read, if that holds them up.

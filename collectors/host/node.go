@@ -217,6 +217,15 @@ func (n Node) ProcessName(r Role) string {
 	return n.Name
 }
 
+// HasAPIServer reports whether the node runs an API server, or is set up to run one.
+func (n Node) HasAPIServer() bool { return len(n.Args(APIServer)) > 0 }
+
+// Advertised returns the address that the API server's flags advertise, or "".
+func (n Node) Advertised() string { return n.Flag(APIServer, "advertise-address", "") }
+
+// Port returns the API server's port.
+func (n Node) Port() string { return n.Flag(APIServer, "secure-port", "6443") }
+
 // IsControlPlane reports whether the node is to run a part of a control plane:
 // there is a manifest, a unit or a process of one.
 func (n Node) IsControlPlane() bool {

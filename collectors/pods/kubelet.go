@@ -29,7 +29,7 @@ const maxTold = 10_000
 // there are such pods. LateStarts spares the API server that scan until one is late.
 var (
 	Starts     = starts("pods.starts", "the last event of each pod that has a node and does not run yet", anyAge)
-	LateStarts = starts("pods.late-starts", "the same; collected only if such a pod has waited for 30 seconds", Waiters.late)
+	LateStarts = starts("pods.late-starts", "the same; collected only if such a pod has waited for 10 seconds", Waiters.late)
 )
 
 func starts(id, doc string, due func(Waiters, Waiter) bool) *collectors.Fact[map[string]Told] {

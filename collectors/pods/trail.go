@@ -2,6 +2,7 @@ package pods
 
 import (
 	"cmp"
+	"maps"
 	"net/url"
 	"slices"
 	"strings"
@@ -20,6 +21,8 @@ type Trail struct {
 	Pods   map[string][]Told // by kubelets and node autoscalers, keyed by "namespace/name"
 	Claims map[string][]Told // by the volume controller and provisioners, keyed likewise
 	Pools  map[string][]Told // warnings about Karpenter's NodeClaims and NodePools, keyed by name
+	// IsWhole is set if all the lists were read, so that it means something if an event is missing.
+	IsWhole bool
 }
 
 const (
@@ -31,7 +34,7 @@ const (
 // for those that a late pod calls for.
 var (
 	Trails     = trails("pods.trails", "events of pending pods from kubelets and node autoscalers, and events of their volume claims", anyAge)
-	LateTrails = trails("pods.late-trails", "the same; collected only for pods that have waited for 30 seconds", Waiters.late)
+	LateTrails = trails("pods.late-trails", "the same; collected only for pods that have waited for 10 seconds", Waiters.late)
 )
 
 func trails(id, doc string, due func(Waiters, Waiter) bool) *collectors.Fact[Trail] {
@@ -66,9 +69,7 @@ var ScaleUps = &collectors.Fact[Trail]{
 		}
 		return []collectors.Target{All}, nil
 	},
-	Ask: func(*collectors.Snapshot, collectors.Target) []collectors.Request {
-		return []collectors.Request{eventsBy("source=cluster-autoscaler"), eventsBy("source=karpenter")}
-	},
+	Ask:     func(*collectors.Snapshot, collectors.Target) []collectors.Request { return autoscalerEvents() },
 	Partial: true,
 	Fold:    foldTrail,
 }
@@ -77,6 +78,15 @@ var ScaleUps = &collectors.Fact[Trail]{
 func (t Trail) AddsNode(pod string) bool {
 	events := t.Pods[pod]
 	return len(events) > 0 && (events[0].Reason == "TriggeredScaleUp" || events[0].Reason == "Nominated")
+}
+
+// AddsAnyNode reports whether an autoscaler announces a node for any pod. Other pods that will fit on that node get no event.
+func (t Trail) AddsAnyNode() bool {
+	return slices.ContainsFunc(slices.Collect(maps.Keys(t.Pods)), t.AddsNode)
+}
+
+func autoscalerEvents() []collectors.Request {
+	return []collectors.Request{eventsBy("source=cluster-autoscaler"), eventsBy("source=karpenter")}
 }
 
 func eventsBy(selector string) collectors.Request {
@@ -146,6 +156,7 @@ func foldTrail(s *collectors.Snapshot, _ collectors.Target) collectors.Folder[Tr
 					return t, r.Gap
 				}
 			}
+			t.IsWhole = !slices.ContainsFunc(rs, func(r collectors.Answered) bool { return r.Gap != nil })
 			return t, nil
 		},
 	}

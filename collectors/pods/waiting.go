@@ -192,7 +192,7 @@ func (w *Waiter) setContainer(s corev1.PodStatus) {
 }
 
 // late reports whether a pod has waited for longer than most take, or for an unknown time.
-func (w Waiters) late(x Waiter) bool { return x.Undated || w.At.Sub(x.Since) >= 30*time.Second }
+func (w Waiters) late(x Waiter) bool { return x.Undated || w.At.Sub(x.Since) >= 10*time.Second }
 
 func anyAge(Waiters, Waiter) bool { return true }
 

@@ -35,7 +35,7 @@ func (r Result) gradeLostEndpoint(f *checks.Finding) {
 	if f.Observation.Kind != c.CertNameMismatch || f.Status != checks.Warning {
 		return
 	}
-	servers := slices.DeleteFunc(r.KubeadmNodes(), func(n *pki.Node) bool { return len(n.Args(host.APIServer)) == 0 })
+	servers := pki.Servers(r.KubeadmNodes())
 	lacking := slices.DeleteFunc(slices.Clone(servers), func(n *pki.Node) bool { return !slices.Contains(f.Values("san"), n.LostEndpoint()) })
 	switch {
 	case len(lacking) == 0:

@@ -152,6 +152,7 @@ func New(r Run) *Report {
 		rep.Findings = append(rep.Findings, Finding{
 			Check: f.Check, Component: component(byID[f.Check], f), Target: f.Target, Status: f.Status, Summary: f.Summary, Gap: f.Gap, Evidence: f.Evidence,
 			Explained:   explained[string(f.Check)+" "+f.Target.String()] && f.Status != checks.OK && f.Status != checks.Suppressed,
+			Notable:     f.Status == checks.Info && f.Has(condition.Notable),
 			Description: describe(f), Suppressed: by[i], Periods: periods(f), Viewpoint: f.Viewpoint,
 			Origins: r.Origins[diagnose.Hop{Check: f.Check, Target: f.Target}],
 		})

@@ -95,9 +95,11 @@ type OwnRule struct {
 
 // Waiting is a group of pods that wait for the same reason. ktriage pending lists them.
 type Waiting struct {
-	Pods          int     `json:"pods"`
-	Turn          string  `json:"turn"`  // who has to act, or what they are: "unschedulable"
-	Cause         string  `json:"cause"` // one line
+	Pods  int    `json:"pods"`
+	Turn  string `json:"turn"`  // who has to act, or what they are: "unschedulable"
+	Cause string `json:"cause"` // one line
+	// Detail names the objects and numbers behind the cause.
+	Detail        string  `json:"detail,omitempty"`
 	OldestSeconds float64 `json:"oldestSeconds"`
 	// Of is the owner of most of the pods, and Others the number of other owners.
 	Of     string `json:"of"`
@@ -271,6 +273,8 @@ type Finding struct {
 	Origins []origin.Origin `json:"origins,omitempty"`
 	// Explained is set for a finding that is a symptom of a problem.
 	Explained bool `json:"explained,omitempty"`
+	// Notable is set for advice about work that is slow, refused or held up at present.
+	Notable bool `json:"notable,omitempty"`
 	// Suppressed is set if and only if Status is checks.Suppressed.
 	Suppressed *SuppressedBy `json:"suppressed,omitempty"`
 }

@@ -11,6 +11,7 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/leases"
 	"github.com/ktriage/ktriage/checks/webhooks"
 	"github.com/ktriage/ktriage/collectors"
@@ -166,6 +167,8 @@ func TestAFindingIsFollowedToItsWorkload(t *testing.T) {
 			"lacks the RBAC permission to list backups.db.example.com, so", "", diagnose.Confirmed},
 		{"it renews its Lease and lacks a CRD", justAcquired + running + operatorLog(4, noCRD),
 			"needs an API that the cluster does not serve, so", "", diagnose.Confirmed},
+		{"its first holder may not list", strings.Replace(justAcquired, "leaseTransitions: 1", "leaseTransitions: 0", 1) + running + operatorLog(4, fmt.Sprintf(deniedList, "op")),
+			"lacks the RBAC permission to list backups.db.example.com, so", "", diagnose.Confirmed},
 		{"a settled leader loses a permission", settled + running + afterWorking(operatorLog(4, fmt.Sprintf(deniedList, "op"))),
 			"lacks the RBAC permission to list backups.db.example.com, so", "", diagnose.Confirmed},
 		{"a settled leader loses its CRD", settled + running + afterWorking(operatorLog(4, lostCRD)),
@@ -215,6 +218,25 @@ func TestAWorkingOperatorIsNoProblem(t *testing.T) {
 	} {
 		if problems := evaluateOperator(t, script).Diagnosis.Problems; len(problems) > 0 {
 			t.Errorf("%s: got %q, want no problem", name, problems[0].Root.Summary)
+		}
+	}
+}
+
+func TestALeadersRepeatedErrorIsNotable(t *testing.T) {
+	const failed = `E0102 03:03:00.000000       1 controller.go:1] "Reconciler error" err="the ledger is sealed"`
+	settled := operatorLease(operatorPod+"_1", time.Hour, time.Second) + operatorWorkload(1, podReady)
+	for times, want := range map[int]string{
+		1: "",
+		5: `Deployment db/op renews its Lease, but keeps logging an error: "Reconciler error: the ledger is sealed"`,
+	} {
+		got := ""
+		for _, f := range evaluateOperator(t, settled+operatorLog(times, failed)).Findings {
+			if f.Has(condition.Notable) && f.Status == checks.Info {
+				got = f.Summary
+			}
+		}
+		if got != want {
+			t.Errorf("%d lines: got %q, want %q", times, got, want)
 		}
 	}
 }

@@ -159,10 +159,18 @@ func (env *Env) ReportOf(o *Origin, r Result, took time.Duration, cost collector
 		Version: env.Version, Source: o.Name, Duration: took, Cost: cost, Connection: env.Connection,
 		Snapshot: r.Snapshot, Checks: r.Checks, Findings: r.Findings, Dropped: r.Dropped, Diagnosis: r.Diagnosis,
 		Suppressed: r.Suppressed, Suppressions: r.Suppressions, Off: env.Config.Disabled(r.Checks), Own: env.Config.OwnIDs(),
-		Waiting: pendingview.Waiting(r.Pending), Origins: r.Origins, Activities: r.Activities, LookBack: r.LookBack,
+		Waiting: pendingview.Waiting(r.Pending, youngSubjects(r)), Origins: r.Origins, Activities: r.Activities, LookBack: r.LookBack,
 		ChangedFiles: r.ChangedFiles(),
 		Distribution: cluster.Distribution(o.distribution), Views: r.Snapshots(),
 	}
+}
+
+// youngSubjects names the objects that wait, but are no problem yet.
+func youngSubjects(r Result) (names []string) {
+	for _, work := range judge.Young(r.Diagnosis, r.Snapshot.At) {
+		names = append(names, work.Subject.String())
+	}
+	return names
 }
 
 // AtDepth drops the on-demand checks, unless deep is set or they are named.

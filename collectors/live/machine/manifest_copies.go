@@ -79,7 +79,7 @@ func (s *Source) lostRoles(n host.Node) []host.Role {
 		if x.Supervisor == host.AsStaticPod {
 			return x.Manifest.Broken == ""
 		}
-		isExternal := r == host.Etcd && len(n.Args(host.APIServer)) > 0 && !n.ExpectsEtcdPod()
+		isExternal := r == host.Etcd && n.HasAPIServer() && !n.ExpectsEtcdPod()
 		return x.HasOwnUnit() || isExternal
 	})
 }
@@ -89,7 +89,7 @@ func expectsEtcdCopy(n host.Node) bool {
 	if servers := n.CopiesOf(host.APIServer); len(servers) > 0 {
 		n.Manifests = []host.Manifest{servers[0].Manifest}
 	}
-	return len(n.Args(host.APIServer)) == 0 || n.ExpectsEtcdPod()
+	return !n.HasAPIServer() || n.ExpectsEtcdPod()
 }
 
 // describeCopyData compares the WAL of each copy of etcd's manifest with the others of the node. After a restore into a new

@@ -144,7 +144,7 @@ func plan(n host.Node, own string, members map[string]string, kubeconfigs []host
 		if u, ok := firstURL(n.Flag(host.Etcd, "advertise-client-urls", "")); ok && !net.ParseIP(u.Hostname()).IsLoopback() {
 			add(route{connection.Attempt{Addr: net.JoinHostPort(at, u.Port()), Service: connection.EtcdClient}, u.Scheme == "http"})
 		}
-		if len(n.Args(host.APIServer)) > 0 {
+		if n.HasAPIServer() {
 			add(route{Attempt: connection.Attempt{Addr: net.JoinHostPort(at, n.Flag(host.APIServer, "secure-port", "6443")), Service: connection.APIServer}})
 		}
 		if len(n.Manifests) > 0 {

@@ -38,12 +38,13 @@ func (s *Source) addPKI(n host.Node, out *host.Files) {
 	if node := pki.Of(n, *out, host.Tails{}, time.Now()); node.DoubtsCA() {
 		out.CACopies = first(node.RelevantCopies(s.findCAFiles(paths)), maxCACopies)
 	}
-	if len(n.Args(host.APIServer)) > 0 {
+	if n.HasAPIServer() {
 		out.SigningKeys = s.signingKeys(n)
 	}
 }
 
-func (s *Source) inspectCredential(n host.Node, file string) host.File {
+// readCredential describes a file that may hold a private key. The content is cleared after inspect returns.
+func (s *Source) readCredential(file string, inspect func(content []byte) host.File) host.File {
 	info, err := os.Stat(s.at(file))
 	if errors.Is(err, fs.ErrNotExist) {
 		return host.File{Path: file, Missing: true}
@@ -53,8 +54,13 @@ func (s *Source) inspectCredential(n host.Node, file string) host.File {
 		return host.File{Path: file, Unread: new(missed(file, errors.Join(err, unread)))}
 	}
 	defer clear(b)
-	f := pki.Inspect(file, b)
+	f := inspect(b)
 	f.Modified = info.ModTime().UTC()
+	return f
+}
+
+func (s *Source) inspectCredential(n host.Node, file string) host.File {
+	f := s.readCredential(file, func(content []byte) host.File { return pki.Inspect(file, content) })
 	if f.ClientFile != "" && (f.ClientFile != pki.KubeletPEM(n) || path.Base(file) != string(pki.KubeletConf)) {
 		_, err := os.Stat(s.at(f.ClientFile))
 		f.Custom = f.Custom || !path.IsAbs(f.ClientFile) || !errors.Is(err, fs.ErrNotExist)

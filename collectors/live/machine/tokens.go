@@ -84,17 +84,9 @@ func (s *Source) trustedKeys() (keys host.TokenKeys, gap *collectors.Gap) {
 func (s *Source) signingKeys(n host.Node) (files []host.File) {
 	public, private := pki.SigningFiles(n)
 	for _, file := range []string{public, private} {
-		info, err := os.Stat(s.at(file))
-		b, unread := readSome(s.at(file), smallFile)
-		switch {
-		case errors.Is(err, fs.ErrNotExist):
-			files = append(files, host.File{Path: file, Missing: true})
-		case err != nil, unread != nil:
-			files = append(files, host.File{Path: file, Unread: new(missed(file, errors.Join(err, unread)))})
-		default:
-			files = append(files, host.File{Path: file, PublicKeys: pki.JoinKeys(pki.PublicKeysIn(b)), Modified: info.ModTime().UTC()})
-		}
-		clear(b)
+		files = append(files, s.readCredential(file, func(content []byte) host.File {
+			return host.File{Path: file, PublicKeys: pki.JoinKeys(pki.PublicKeysIn(content))}
+		}))
 	}
 	tokens, _ := s.tokenKeys() // without them, no copy is of use
 	wanted := tokens.Pods

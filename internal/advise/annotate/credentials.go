@@ -7,7 +7,6 @@ import (
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/inventory"
 	"github.com/ktriage/ktriage/internal/advise/repair"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
@@ -184,7 +183,7 @@ func hasWrongClock(r result, node string) bool {
 // clusterOf collects what the run knows about a node from elsewhere.
 func clusterOf(r result, n *pki.Node, nodes []*pki.Node) pki.Cluster {
 	cluster := pki.Cluster{Healthy: r.LastHealthy()}
-	cluster.Replicas = slices.DeleteFunc(slices.Clone(nodes), func(other *pki.Node) bool { return other == n || len(other.Args(host.APIServer)) == 0 })
+	cluster.Replicas = slices.DeleteFunc(pki.Servers(nodes), func(other *pki.Node) bool { return other == n })
 	for _, view := range r.Viewpoints() {
 		if config, _ := kubeadm.Stored.One(view); config.Known {
 			cluster.Config = config.Cluster

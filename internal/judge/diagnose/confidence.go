@@ -74,12 +74,12 @@ func (t *topology) assess(problems []Problem) {
 // FaultInBlamedFlag returns the critical finding of a check that has read the very flag whose change is the problem's cause.
 func (p Problem) FaultInBlamedFlag() (checks.Finding, bool) {
 	blamed, isChange := setup.SuspectOf(p.Root)
-	_, node := Locate(p.Root)
+	programs, node := Locate(p.Root)
 	for _, s := range p.Symptoms {
-		_, on := Locate(s.Finding)
+		readers, on := Locate(s.Finding)
 		namesFlag := slices.ContainsFunc(s.Values(c.FlagName), func(flag string) bool { return "--"+flag == blamed.Setting })
 		isMeasured := s.Status == checks.Critical && !s.Observation.Logged && trait.ClassOf(s.Observation.Kind) == trait.Specific
-		if isChange && namesFlag && isMeasured && on == node {
+		if isChange && namesFlag && isMeasured && on == node && slices.Equal(readers, programs) {
 			return s.Finding, true
 		}
 	}

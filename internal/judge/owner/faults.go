@@ -89,15 +89,18 @@ const (
 	recursWithin = time.Minute
 )
 
+func persists(e operator.Error) bool {
+	return e.Count > 2 && e.Lasted >= persistsFor && e.Ago <= recursWithin
+}
+
 // cannotUseAPI finds the errors with which a controller keeps its Lease and reconciles nothing.
 func (x examined) cannotUseAPI() (fault, bool) {
 	isDown := !x.Pod.IsReady || x.Pod.State == operator.Crashing
 	isCurrent := func(e operator.Error) bool {
-		persists := e.Count > 2 && e.Lasted >= persistsFor && e.Ago <= recursWithin
 		if x.duty.holdsLease() { // the log is the only sign of a fault
-			return persists && e.StopsWork && (e.IsNew || x.duty == starting)
+			return persists(e) && e.StopsWork && e.IsNew
 		}
-		return persists || x.Pod.State == operator.Crashing
+		return persists(e) || x.Pod.State == operator.Crashing
 	}
 	if x.duty == serving && !isDown { // it answers calls all the same
 		return fault{}, false

@@ -34,6 +34,8 @@ func Follow(s *collectors.Snapshot, findings []checks.Finding, problems []diagno
 			adoptWorkload(findings, f, x.Workload.Ref)
 		case f.Status.Bad() && !x.Workload.Guessed && t.duty != finalizing:
 			x.describe(f, cause)
+		case t.duty.holdsLease():
+			x.mentionError(f)
 		}
 	}
 	return findings
@@ -155,6 +157,24 @@ func (x examined) describe(f *checks.Finding, cause fault) {
 	if f.Observation.Kind != c.WebhookBackendMissing {
 		f.Remedies = slices.Concat(x.looks(), f.Remedies)
 	}
+}
+
+// mentionError turns the finding about a renewed Lease into advice if its holder keeps logging an error. Many working controllers do.
+func (x examined) mentionError(f *checks.Finding) {
+	e := cmp.Or(
+		x.Log.Find(func(e operator.Error) bool { return persists(e) && e.Diagnosis != "" }),
+		x.Log.Find(persists),
+	)
+	if e == nil || !x.Pod.IsHolder {
+		return
+	}
+	revise.Grade(f, checks.Info, "the controller keeps logging an error")
+	cause := "renews its Lease, but keeps logging an error"
+	if e.Diagnosis != "" {
+		cause = phrase.Explain(cause, e.Diagnosis)
+	}
+	f.Revise().WithDescription(checks.Description{Subject: x.Workload.Ref, Predicate: true, Cause: cause}).Quote(quoteOf(e)).Flag(c.Notable)
+	f.Remedies, f.OwnRemediesOnly = x.looks(), true
 }
 
 func (x examined) attributed(q checks.Quote) checks.Quote {

@@ -149,7 +149,7 @@ func leadOfService(s *collectors.Snapshot, services []string) (operator.Lead, bo
 }
 
 func leadOfLease(s *collectors.Snapshot, l leases.Lease, now time.Time) operator.Lead {
-	lead := operator.Lead{Namespace: l.Namespace, Lease: l.Name, Holder: l.Host(), IsRenewed: l.Fresh(now), Since: l.Renewed}
+	lead := operator.Lead{Namespace: l.Namespace, Lease: l.Name, Holder: l.Host(), IsRenewed: l.Fresh(now), Acquired: l.Acquired, Since: l.Renewed}
 	homes, _ := leases.Where.One(s)
 	// A pod such as postgres-0 in another namespace is more likely a namesake than the holder.
 	if namespace, pod, ok := strings.Cut(homes.Of(l).Pod, "/"); ok && (namespace == l.Namespace || operator.HasRandomName(pod)) {

@@ -125,7 +125,7 @@ type Budget struct {
 // Facts are those that budgets are made of.
 var Facts = []collectors.Any{
 	apiserver.RequestStages, apiserver.ServerStages, apiserver.Latency, access.Via,
-	apiserver.Pings, cluster.Instances, etcd.Members, etcd.ServerMetrics, etcd.FsyncLatency, etcd.CommitLatency, etcd.ApplyLatency, etcd.PeerMetrics, etcd.WhoIsWho,
+	apiserver.Pings, apiserver.CPUWaits, cluster.Instances, etcd.Members, etcd.ServerMetrics, etcd.FsyncLatency, etcd.CommitLatency, etcd.ApplyLatency, etcd.PeerMetrics, etcd.WhoIsWho,
 	controllers.WorkQueues, controllers.Elected.Throttle, scheduler.AttemptLatency, scheduler.PodLatency, scheduler.Elected.Throttle,
 }
 

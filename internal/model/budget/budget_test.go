@@ -163,11 +163,21 @@ func TestPauses(t *testing.T) {
 		var got []string
 		for _, p := range Pauses([]collectors.Answer[apiserver.ResponseTimes]{
 			{Target: collectors.Target{Name: "a"}, Value: tt.a}, {Target: collectors.Target{Name: "b"}, Value: tt.b},
-		}) {
+		}, nil) {
 			got = append(got, fmt.Sprintf("%s %.0fms beside %s", p.Target.Name, 1000*p.Seconds, p.Sibling))
 		}
 		if strings.Join(got, ", ") != tt.want {
 			t.Errorf("%s: got %q, want %q", name, got, tt.want)
+		}
+	}
+}
+
+func TestAShortPauseCountsIfGoroutinesWaitForACPU(t *testing.T) {
+	throughProxy := []collectors.Answer[apiserver.ResponseTimes]{{Value: apiserver.ResponseTimes{0.15, 0.25, 0.2, 0.15, 0.22, 0.25}}}
+	for waited, want := range map[float64]int{9: 0, 120: 1} {
+		window := metrics.Histogram{Count: 3000, Buckets: []metrics.Bucket{{LE: 0.0105, Count: 3000 - waited}, {LE: math.Inf(1), Count: 3000}}}
+		if got := Pauses(throughProxy, []collectors.Answer[metrics.Latency]{{Value: metrics.Latency{Window: window}}}); len(got) != want {
+			t.Errorf("%.0f of 3000 goroutines waited: got %v, want %d pauses", waited, got, want)
 		}
 	}
 }

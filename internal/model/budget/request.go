@@ -15,7 +15,8 @@ func requestsIn(s *collectors.Snapshot, members Etcd) (all []Budget) {
 	servers, _ := apiserver.RequestStages.Answers(s)
 	pings, _ := apiserver.Pings.Answers(s)
 	path, _ := access.Via.One(s) // without a kubeconfig there is no proxy
-	pauses := withoutPathDelays(Pauses(pings), path, servers)
+	cpuWaits, _ := apiserver.CPUWaits.Answers(s)
+	pauses := withoutPathDelays(Pauses(pings, cpuWaits), path, servers)
 	lines, _ := apiserver.CommandLines.Answers(s)
 	for _, server := range servers {
 		flags := FlagsOf(lines, server.Target)

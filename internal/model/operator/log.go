@@ -31,7 +31,7 @@ type Error struct {
 	Fatal     bool           // the process exited with it
 	// StopsWork is set for a denial or a missing API that a controller cannot work around.
 	StopsWork bool
-	// IsNew is set if the log shows that the controller worked without this error before.
+	// IsNew is set if the log shows that the controller worked without this error before, or if it has only just begun to lead.
 	IsNew  bool
 	Count  int
 	Lasted time.Duration // from the first line to the latest
@@ -52,6 +52,9 @@ const beforeExit = 2 * time.Minute
 
 // quietBefore is how long a log must lack an error for it to be new. It is twice client-go's longest back-off.
 const quietBefore = 2 * time.Minute
+
+// newLeader is for how long after a controller has acquired its Lease all its errors count as new.
+const newLeader = 10 * time.Minute
 
 func logFact(lead Lead, pods *collectors.Fact[Examination]) *collectors.Fact[[]stamped] {
 	return &collectors.Fact[[]stamped]{
@@ -145,7 +148,7 @@ func (l Lead) readLog(lines []stamped, p *Pod, now time.Time) *Log {
 			i, index[shape], out.Errors = len(out.Errors), len(out.Errors), append(out.Errors, e)
 		}
 		e := &out.Errors[i]
-		e.IsNew = line.at.Sub(lines[0].at) > quietBefore
+		e.IsNew = now.Sub(l.Acquired) < newLeader || line.at.Sub(lines[0].at) > quietBefore
 		if !isOld {
 			e.Count++
 			e.Lasted, e.StopsWork = ago-e.Ago, e.StopsWork || stopsWork(*e, &parsed, line.text)

@@ -22,6 +22,8 @@ type Lead struct {
 	HolderIsPod bool
 	// IsRenewed is set if the Lease is being renewed, so that the controller is not short of CPU or memory.
 	IsRenewed bool
+	// Acquired is when the holder got the Lease, if that is known.
+	Acquired time.Time
 	// Since is when the failure began, if that is known.
 	Since time.Time
 }

@@ -90,7 +90,7 @@ func (n *Node) fault(c Credential, ca *Authority, cluster Cluster) (Fault, bool)
 		return is(Damaged, c.KeyPath, "has no usable private key")
 	case key.Keys != "" && !strings.Contains(key.Keys, KeyID(chain[0].PublicKey)):
 		return is(KeyMismatch, c.KeyPath, "has a private key that does not match the certificate")
-	case ca.Certs != nil && !IsSignedBy(chain, ca.Certs) && !n.isWorker(): // during a rotation, the API server trusts more CAs than a worker has
+	case ca.Certs != nil && !IsSignedBy(chain, ca.Certs) && n.HasAPIServer(): // during a rotation, the API server trusts more CAs than a worker has
 		return is(Untrusted, c.Path, "is not signed by the cluster's CA, %s", c.CAPath)
 	case n.now.After(chain[0].NotAfter):
 		return is(Expired, c.Path, "expired on %s", chain[0].NotAfter.UTC().Format(time.DateOnly))

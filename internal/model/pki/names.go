@@ -209,12 +209,6 @@ func (n *Node) IsOfAPIServer(chain []*x509.Certificate) bool {
 	return IsSignedBy(chain, CAsIn(n.files[c.CAPath].Certs)) && chain[0].Subject.CommonName == c.CommonName
 }
 
-// Advertised returns the API server's address, or "".
-func (n *Node) Advertised() string { return n.Flag(host.APIServer, "advertise-address", "") }
-
-// Port returns the API server's port.
-func (n *Node) Port() string { return n.Flag(host.APIServer, "secure-port", "6443") }
-
 // ServiceSubnet returns the primary range of cluster IPs, or "".
 func (n *Node) ServiceSubnet() string {
 	primary, _, _ := strings.Cut(n.Flag(host.APIServer, "service-cluster-ip-range", ""), ",")
@@ -241,7 +235,7 @@ func (n *Node) domain(cluster Cluster) string {
 // isOwnServer reports whether a host:port is this node's API server.
 func (n *Node) isOwnServer(server string) bool {
 	name, port, err := net.SplitHostPort(server)
-	return err == nil && len(n.Args(host.APIServer)) > 0 && port == n.Port() && n.IsLocal(name)
+	return err == nil && n.HasAPIServer() && port == n.Port() && n.IsLocal(name)
 }
 
 // servers returns the host:port of each kubeconfig that trusts the cluster's CA.

@@ -84,7 +84,7 @@ func (n *Node) InUse() []Credential {
 func (n *Node) uses(c Credential) bool {
 	f, isKnown := n.files[c.Path]
 	isKubeletsCA := slices.ContainsFunc(n.named.Kubelet, func(f host.File) bool { return f.Path == c.CAPath })
-	trustsCA := n.names(c.caFlag, c.CAPath) || (n.isWorker() && c.Reader == host.Kubelet && isKubeletsCA)
+	trustsCA := n.names(c.caFlag, c.CAPath) || (!n.HasAPIServer() && c.Reader == host.Kubelet && isKubeletsCA)
 	switch {
 	case !isKnown, f.Custom, !trustsCA:
 		return false
@@ -101,7 +101,10 @@ func (n *Node) uses(c Credential) bool {
 	return c.Reader == "" || n.names(setting{c.Reader, c.flag}, c.Path)
 }
 
-func (n *Node) isWorker() bool { return len(n.Args(host.APIServer)) == 0 }
+// Servers returns the nodes that have an API server.
+func Servers(nodes []*Node) []*Node {
+	return slices.DeleteFunc(slices.Clone(nodes), func(n *Node) bool { return !n.HasAPIServer() })
+}
 
 func (n *Node) credential(name Name) Credential {
 	all := Credentials(n.Node)

@@ -71,7 +71,7 @@ type SigningKey struct {
 // signed the token of a pod. It returns false if there is no such key, if the nodes may be of different clusters, or if
 // a restart would make an API server forget a key.
 func PlanTrust(nodes []*Node) (t Trust, found bool) {
-	servers := slices.DeleteFunc(slices.Clone(nodes), (*Node).isWorker)
+	servers := Servers(nodes)
 	if len(servers) == 0 {
 		return t, false
 	}
@@ -83,12 +83,12 @@ func PlanTrust(nodes []*Node) (t Trust, found bool) {
 		}
 	}
 	for _, key := range keysInUse(servers) {
-		if slices.ContainsFunc(servers, func(n *Node) bool { return !n.trusts(key) }) {
+		if slices.ContainsFunc(servers, func(n *Node) bool { return !n.trusts(key.ID) }) {
 			t.Keys = append(t.Keys, key)
 		}
 	}
 	t.Nodes = slices.DeleteFunc(servers, func(n *Node) bool {
-		return !slices.ContainsFunc(t.Keys, func(key SigningKey) bool { return !n.trusts(key) })
+		return !slices.ContainsFunc(t.Keys, func(key SigningKey) bool { return !n.trusts(key.ID) })
 	})
 	return t, len(t.Nodes) > 0 && !slices.ContainsFunc(t.Nodes, t.mayForgetKey)
 }
@@ -144,15 +144,15 @@ func (n *Node) sharesCA(other *Node) bool {
 func (t Trust) mayForgetKey(n *Node) bool {
 	f, running := n.signingFile(t.File), n.Of(host.APIServer)
 	isLost := func(id string) bool {
-		return !n.trusts(SigningKey{ID: id}) && !slices.ContainsFunc(t.Keys, func(key SigningKey) bool { return key.ID == id })
+		return !n.trusts(id) && !slices.ContainsFunc(t.Keys, func(key SigningKey) bool { return key.ID == id })
 	}
 	return len(running) > 0 &&
 		(f.PublicKeys == "" || f.Modified.Sub(running[0].Started) > time.Second || slices.ContainsFunc(slices.Collect(maps.Keys(n.Tokens.Pods)), isLost))
 }
 
-func (n *Node) trusts(key SigningKey) bool {
+func (n *Node) trusts(id string) bool {
 	public, _ := SigningFiles(n.Node)
-	return slices.Contains(n.Tokens.Trusted, key.ID) || slices.Contains(host.KeyIDs([]byte(n.signingFile(public).PublicKeys)), key.ID)
+	return slices.Contains(n.Tokens.Trusted, id) || slices.Contains(host.KeyIDs([]byte(n.signingFile(public).PublicKeys)), id)
 }
 
 // Edit returns the action of a remedy. It is the same for all nodes, and each adds the keys that it lacks.

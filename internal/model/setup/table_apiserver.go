@@ -2,9 +2,9 @@ package setup
 
 import (
 	"slices"
-)
 
-import c "github.com/ktriage/ktriage/checks/condition"
+	c "github.com/ktriage/ktriage/checks/condition"
+)
 
 const servesOtherObjects = "the API server can serve other objects, and kubelets delete the pods that it does not list"
 

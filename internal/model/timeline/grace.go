@@ -17,6 +17,8 @@ const UnknownAge time.Duration = math.MaxInt64
 type Grace struct {
 	Age  time.Duration // how long it has held, or UnknownAge
 	Wait time.Duration // how long it usually takes to clear; 0 if time does not decide
+	// Routine is how long it holds each time in a healthy cluster, if that is longer than [Noticeable].
+	Routine time.Duration
 	// Undated is set if Age is only a lower bound, which cannot be waited for either.
 	Undated bool
 
@@ -36,27 +38,22 @@ func (g Grace) Waiting() bool {
 	return !g.Futile && (timed && !g.Undated || counted) && !over
 }
 
-// Apply turns a warning or critical verdict into advice while it is inside its
-// grace period. The diagnosis can still use it to explain a symptom.
-func (g Grace) Apply(v *checks.Verdict) *checks.Verdict {
-	if g.Wait > 0 && g.Age != UnknownAge && !g.Undated {
-		v.Measure(c.Age, max(0, g.Age).Seconds())
-	}
-	if v.Status.Bad() && g.Waiting() {
-		v.Status = checks.Info
-		v.Flag(c.InGrace)
-	}
-	return v
-}
-
-// Noticeable is how long work must have waited to be worth a mention. A busy cluster always has younger work.
+// Noticeable is how long a condition must have held to be worth a mention. A busy cluster always has younger ones.
 const Noticeable = 5 * time.Second
 
-// ApplyToWork is Apply for a verdict about work that waits, such as Pending pods. Inside the grace period, it also sets [c.TooYoung].
-func (g Grace) ApplyToWork(v *checks.Verdict) *checks.Verdict {
-	isWorthMention := g.Undated || g.Age >= Noticeable
-	if v.Status.Bad() && g.Waiting() && isWorthMention {
+// Apply turns a warning or critical verdict into advice while it is inside its grace period. The diagnosis can still use it to
+// explain a symptom. Unless the condition has only just begun, the report mentions it as [c.TooYoung].
+func (g Grace) Apply(v *checks.Verdict) *checks.Verdict {
+	isTimed := g.Wait > 0 && g.Age != UnknownAge && !g.Undated
+	if isTimed {
+		v.Measure(c.Age, max(0, g.Age).Seconds())
+	}
+	if !v.Status.Bad() || !g.Waiting() {
+		return v
+	}
+	v.Status = checks.Info
+	if isTimed && g.Age >= max(g.Routine, Noticeable) {
 		v.Flag(c.TooYoung)
 	}
-	return g.Apply(v)
+	return v.Flag(c.InGrace)
 }

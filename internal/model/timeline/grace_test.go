@@ -39,3 +39,22 @@ func TestGrace(t *testing.T) {
 		}
 	}
 }
+
+func TestAConditionIsMentionedOnceItOutlastsItsRoutine(t *testing.T) {
+	const s = time.Second
+	for name, tc := range map[string]struct {
+		Grace
+		want bool
+	}{
+		"just begun":            {Grace{Age: 2 * s, Wait: 30 * s}, false},
+		"noticeable":            {Grace{Age: 6 * s, Wait: 30 * s}, true},
+		"as long as it must be": {Grace{Age: 6 * s, Wait: 30 * s, Routine: 15 * s}, false},
+		"longer than that":      {Grace{Age: 20 * s, Wait: 30 * s, Routine: 15 * s}, true},
+		"a problem already":     {Grace{Age: 40 * s, Wait: 30 * s}, false},
+		"only counted":          {Grace{Age: UnknownAge, Count: 1, Retries: 3}, false},
+	} {
+		if got := checks.Finding(*tc.Apply(&checks.Verdict{Status: checks.Warning})).Has(c.TooYoung); got != tc.want {
+			t.Errorf("%s: got %v, want %v", name, got, tc.want)
+		}
+	}
+}

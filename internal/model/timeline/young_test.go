@@ -15,7 +15,7 @@ func TestWorkIsTooYoungOnlyInsideItsGracePeriod(t *testing.T) {
 		{Age: 20 * time.Second, Wait: time.Minute, Futile: true}: false,
 		{Age: 2 * time.Minute, Wait: time.Minute}:                false,
 	} {
-		v := grace.ApplyToWork(&checks.Verdict{Status: checks.Warning})
+		v := grace.Apply(&checks.Verdict{Status: checks.Warning})
 		if got := checks.Finding(*v).Has(c.TooYoung); got != want {
 			t.Errorf("%+v: got %t, want %t", grace, got, want)
 		}

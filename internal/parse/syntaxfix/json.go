@@ -6,7 +6,6 @@ import (
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
-// pattern compiles an expression when it is first used.
 var jsonToken = lazyregexp.New(`"(?:[^"\\\n]|\\.)*"|[\w.+-]+|\S`)
 
 // correctJSON removes the comma before a closing bracket, and adds one between two values.

@@ -54,6 +54,7 @@ const (
 	Earlier   Topic = "earlier"
 	Info      Topic = "info"
 	Waiting   Topic = "waiting"
+	Noticed   Topic = "noticed" // work that is slow, refused or held up, which may be intended
 	Unknown   Topic = "unknown"
 	Untested  Topic = "untested"
 	Skipped   Topic = "skipped"
@@ -68,7 +69,7 @@ func (t Topic) Label() string { return layout.Capitalize(string(t)) }
 var Paragraphs = [][]Topic{
 	{Cause, Symptom, Impact, Evidence, Time, Changed, Certainty},
 	{Next, Fix, Verify, Options},
-	{Also, Ended, Earlier, Info, Waiting, Unknown, Untested, Skipped, Ignored, Note},
+	{Also, Ended, Earlier, Info, Waiting, Noticed, Unknown, Untested, Skipped, Ignored, Note},
 }
 
 // Rows has the lines of each topic.
@@ -156,6 +157,7 @@ func Of(r *report.Report, depth Depth) Answer {
 	w.errorsInFiles()
 	w.waiting()
 	w.young()
+	w.notable()
 	w.unknown()
 	w.untested()
 	w.path()

@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/internal/model/budget"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/impact"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/report"
 )
 
@@ -215,8 +216,14 @@ func quietHeadline(r *report.Report) string {
 	case hasPast:
 		headline = "No problem now; the last one ended " + r.Ago(r.Ended[0])
 	}
-	if n.Unknown > 0 {
-		headline += ", but some checks could not run"
+	var buts []string
+	if len(r.Young)+len(r.Waiting) > 0 {
+		buts = append(buts, "some work is waiting")
+	} else if slices.ContainsFunc(r.Findings, isNotable) {
+		buts = append(buts, "some work is slow, refused or held up")
 	}
-	return headline
+	if n.Unknown > 0 {
+		buts = append(buts, "some checks could not run")
+	}
+	return headline + phrase.Prefixed(", but ", strings.Join(buts, ", and "))
 }

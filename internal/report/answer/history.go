@@ -174,7 +174,8 @@ func (w writer) waiting() {
 		case x.Pods == 1:
 			waited = "has waited for " + age
 		}
-		w.say(Waiting, fmt.Sprintf("%s (%s) %s. %s", checks.Count(x.Pods, "pod"), strings.TrimPrefix(x.Of, "/"), waited, layout.Capitalize(x.Cause)))
+		subject := fmt.Sprintf("%s (%s) %s", checks.Count(x.Pods, "pod"), strings.TrimPrefix(x.Of, "/"), waited)
+		w.add(Waiting, Line{Text: strings.Join(sentences([]string{subject, x.Cause, x.Detail}), " ")})
 	}
 	w.sayRest(Waiting, len(all)-listed, "cause", "-v")
 	w.add(Waiting, Line{Text: "See what would help:", Command: w.r.WithFlags("ktriage pending")})

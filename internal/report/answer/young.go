@@ -3,29 +3,61 @@ package answer
 import (
 	"slices"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 
-// young says in a line what waits, but not yet long enough to be a problem.
+// mostMentions is how many findings that are no problem one row lists by default.
+const mostMentions = 3
+
+// young says what waits, but not yet long enough to be a problem. Beside a problem, it gets one line.
 func (w writer) young() {
 	all := slices.DeleteFunc(slices.Clone(w.r.Young), w.accountsFor)
 	if len(all) == 0 {
 		return
 	}
-	first := all[0]
-	line := Line{Text: layout.Sentence(report.Problem{Check: first.Check, Target: first.Target, Description: first.Description}.Root().Headline())}
+	listed := 1
+	if w.isCalm() {
+		listed = w.most(len(all), mostMentions)
+	}
+	var lines []Line
+	for _, x := range all[:listed] {
+		line := Line{Text: layout.Sentence(report.Finding{Check: x.Check, Target: x.Target, Description: x.Description}.Headline())}
+		for _, n := range x.Notes {
+			if n.Role == checks.NoteReason && w.isCalm() {
+				line.Details = append(line.Details, layout.Sentence(n.Text))
+			}
+		}
+		lines = append(lines, line)
+	}
 	verdict := "It is too early to call that stuck."
-	if len(all) > 1 {
+	if len(all) > listed {
 		verdict += " Add -v to see what else waits."
 	}
-	line.Details = append(line.Details, verdict)
-	if first.After != "" {
-		line.Details = append(line.Details, "The wait follows this change: "+first.After+".")
+	last := &lines[listed-1]
+	last.Details = append(last.Details, verdict)
+	if change := all[0].After; change != "" {
+		last.Details = append(last.Details, "The wait follows this change: "+change+".")
 	}
-	w.Rows[Waiting] = slices.Insert(w.Rows[Waiting], 0, line)
+	w.Rows[Waiting] = slices.Concat(lines, w.Rows[Waiting])
 }
+
+// notable lists the work that is slow, refused or held up, if no problem is likely to be what the reader is looking for.
+func (w writer) notable() {
+	if w.depth == Verbose || slices.ContainsFunc(w.r.Problems, func(p report.Problem) bool { return !p.Impact.Minor() }) {
+		return
+	}
+	all := slices.DeleteFunc(slices.Clone(w.r.Findings), func(f report.Finding) bool { return !isNotable(f) })
+	listed := min(len(all), mostMentions)
+	for _, f := range all[:listed] {
+		w.add(Noticed, OfFinding(f))
+	}
+	w.sayRest(Noticed, len(all)-listed, "observation", "-v")
+}
+
+func isNotable(f report.Finding) bool { return f.Notable && !f.Explained }
 
 // accountsFor reports whether the report has the work already: as waiting pods, or as a likely victim of a problem.
 func (w writer) accountsFor(x report.Young) bool {

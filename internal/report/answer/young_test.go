@@ -1,6 +1,7 @@
 package answer
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/ktriage/ktriage/checks"
@@ -30,6 +31,41 @@ func TestYoungWorkIsMentionedUnlessAProblemAccountsForIt(t *testing.T) {
 		got := w.Rows[Waiting]
 		if len(got) != tt.want || (tt.want > 0 && got[0].Text != "Deployment shop/web has waited 20s.") {
 			t.Errorf("%s: got %+v, want %d lines about the Deployment", name, got, tt.want)
+		}
+	}
+}
+
+func TestAReportWithoutAProblemSaysWhatWaitsOrIsHeldUp(t *testing.T) {
+	said := func(name, cause string) checks.Description {
+		return checks.Description{Subject: condition.Ref{Kind: "Namespace", Name: name}, Cause: cause, Predicate: true}
+	}
+	held := report.Finding{Status: checks.Info, Notable: true, Description: said("a", "is held up")}
+	pods := report.Waiting{Pods: 1, Of: "Deployment shop/web", OldestSeconds: 15, Cause: "no node has a free port", Detail: "shop/old has port 80"}
+	for name, tt := range map[string]struct {
+		report   report.Report
+		headline string
+		topic    Topic
+		lines    []string
+	}{
+		"advice": {report.Report{Findings: []report.Finding{{Status: checks.Info, Description: held.Description}}}, "", Noticed, nil},
+		"notable advice": {report.Report{Findings: []report.Finding{held}}, ", but some work is slow, refused or held up", Noticed,
+			[]string{"Namespace a is held up."}},
+		"two kinds of young work": {report.Report{Young: []report.Young{{Description: said("a", "waits")}, {Description: said("b", "waits")}}},
+			", but some work is waiting", Waiting, []string{"Namespace a waits.", "Namespace b waits."}},
+		"pods": {report.Report{Waiting: []report.Waiting{pods}}, ", but some work is waiting", Waiting,
+			[]string{"1 pod (Deployment shop/web) has waited for 15s. No node has a free port. shop/old has port 80.", "See what would help:"}},
+	} {
+		tt.report.Totals.OK = 1
+		w := writer{&tt.report, Brief, Rows{}}
+		w.waiting()
+		w.young()
+		w.notable()
+		var got []string
+		for _, line := range w.Rows[tt.topic] {
+			got = append(got, line.Text)
+		}
+		if headline := quietHeadline(&tt.report); headline != "No problems found"+tt.headline || !slices.Equal(got, tt.lines) {
+			t.Errorf("%s: got %q with %q", name, headline, got)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package pendingview
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -29,17 +30,19 @@ var titles = map[pending.Turn]string{
 	pending.Unknown:       "Pending",
 }
 
-// Waiting is the table as a report has it.
-func Waiting(tb pending.Table) []report.Waiting {
+// Waiting is the table as a report has it. Pods that are on their way are listed if an error holds them up, or if the report
+// mentions the rollout of their workload.
+func Waiting(tb pending.Table, rollouts []string) []report.Waiting {
 	var out []report.Waiting
 	for _, g := range tb.Groups {
 		switch g.Turn {
 		case pending.Scheduler, pending.Preemption, pending.Volume, pending.Starting, pending.NotStarted, pending.Deletion, pending.Unknown:
-			if g.Oldest.Duration() < passing {
+			isMentioned := slices.ContainsFunc(g.Workloads, func(w pending.Workload) bool { return slices.Contains(rollouts, w.String()) })
+			if g.Oldest.Duration() < passing && g.Blocker == nil && !isMentioned {
 				continue
 			}
 		}
-		w := report.Waiting{Pods: g.Pods, Turn: titles[g.Turn], Cause: g.Cause, OldestSeconds: float64(g.Oldest), Of: g.Example}
+		w := report.Waiting{Pods: g.Pods, Turn: titles[g.Turn], Cause: g.Cause, Detail: g.Detail, OldestSeconds: float64(g.Oldest), Of: g.Example}
 		if len(g.Workloads) > 0 {
 			o := g.Workloads[0]
 			w.Of, w.Others = strings.TrimSpace(o.Kind+" "+o.Namespace+"/"+o.Name), g.More+len(g.Workloads)-1
