@@ -83,6 +83,11 @@ func judge(p *checks.Pass, f *collectors.Fact[controllers.Loop], w words) {
 
 // held reports what something else holds up, a finding a reason.
 func held(p *checks.Pass, f *collectors.Fact[controllers.Loop], l controllers.Loop, w words) {
+	if h := l.Early; h.Count > 0 {
+		p.Info(collectors.Target{Component: collectors.Controllers, Name: h.Example}, "%s (for %s)", predicateOf(h.By), checks.Span(h.Oldest)).
+			SaidOf(subject.Object(l.Kind, h.Example)).SawAmount(f, h.By, checks.SpanOf(h.Oldest), checks.NoLimit, "").
+			Flag(condition.TooYoung).Measure(condition.Age, h.Oldest.Seconds())
+	}
 	for i, h := range l.Held[:min(len(l.Held), most)] {
 		s := checks.Info
 		if h.Bad || w.grave && h.System {

@@ -2,6 +2,7 @@ package workloads
 
 import (
 	_ "embed"
+	"slices"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -43,21 +44,23 @@ func lbPending(p *checks.Pass) {
 		provided = provided || found
 	}
 	for t, l := range checks.Each(p, controllers.Balancers) {
-		if len(l.Held) == 0 {
-			p.OK(t, "none of %s is waiting for a load balancer", checks.Count(l.Objects, "Service")).
-				SawAmount(controllers.Balancers, "waiting", checks.CountOf(0), checks.NoLimit, "")
-			continue
-		}
 		n := 0
+		l.Held = slices.Clone(l.Held)
 		for i := range l.Held {
-			h := &l.Held[i]
-			n += h.Count
-			h.Bad = provided
-			if !provided {
-				h.By += ", and no cloud controller manager was found"
+			if h := &l.Held[i]; h.Finalizer == "" {
+				n += h.Count
+				h.Bad = provided
+				if !provided {
+					h.By += ", and no cloud controller manager was found"
+				}
 			}
 		}
-		p.OK(t, "%d of %s still without a load balancer", n, checks.Count(l.Objects, "Service"))
+		if n == 0 {
+			p.OK(t, "none of %s is overdue for a load balancer", checks.Count(l.Objects, "Service")).
+				SawAmount(controllers.Balancers, "waiting", checks.CountOf(0), checks.NoLimit, "")
+		} else {
+			p.OK(t, "%d of %s still without a load balancer", n, checks.Count(l.Objects, "Service"))
+		}
 		held(p, controllers.Balancers, l, words{source: "project default; clouds take a minute or two"})
 	}
 }

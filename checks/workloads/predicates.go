@@ -5,6 +5,7 @@ import "strings"
 // predicates complete the start of what holds an object, so that it can follow the object's name. The first match counts.
 var predicates = []struct{ start, completed string }{
 	{"Terminating", "is Terminating"},
+	{"paused", "is paused"},
 	{"not finished yet", "has not finished yet"},
 	{"not ", "is not "},
 	{"an unsupported schedule", "has an unsupported schedule"},

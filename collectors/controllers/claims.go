@@ -37,13 +37,15 @@ func (c *claims) cover(rs []collectors.Answered) { c.allClasses = rs[1].Gap == n
 
 const maxPending = 1000
 
-func (c *claims) look(l *Loop, _ int, o objects.Object, _ time.Time) {
+func (c *claims) look(l *Loop, _ int, o objects.Object, now time.Time) {
 	switch o := o.(type) {
 	case *storagev1.StorageClass:
 		c.classes[strings.Clone(o.Name)] = storagev1.StorageClass{Provisioner: strings.Clone(o.Provisioner), VolumeBindingMode: o.VolumeBindingMode}
 	case *corev1.PersistentVolumeClaim:
 		l.Objects++
-		if o.Status.Phase == corev1.ClaimPending && o.DeletionTimestamp == nil && len(c.pending) < maxPending {
+		if o.DeletionTimestamp != nil {
+			l.holdDeleted(o, now)
+		} else if o.Status.Phase == corev1.ClaimPending && len(c.pending) < maxPending {
 			c.pending = append(c.pending, o.DeepCopy())
 		}
 	}
@@ -66,8 +68,10 @@ func (c *claims) close(l *Loop, now time.Time) {
 		case c.awaitsHandOff(o):
 			// Whom to ask is the controller's to write, at once.
 			l.behind(o, now, laterOf(changed(o, true), o.CreationTimestamp.Time))
-		case age > claimPatience, c.unbound(o).ClassMissing: // which no wait repairs
+		case c.unbound(o).ClassMissing: // which no wait repairs
 			l.hold(o, c.unbound(o).Why, age)
+		default:
+			l.holdAfter(claimPatience, o, c.unbound(o).Why, age)
 		}
 	}
 }

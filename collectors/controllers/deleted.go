@@ -13,7 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/objects"
 )
 
-// goneBy is how long past its grace period a pod may still be there (heuristic).
+// goneBy is how long past its grace period a deleted object may still be there (heuristic).
 const goneBy = 5 * time.Minute
 
 // finalizedBy is how long the controller of a finalizer may take for a pod that has stopped (heuristic).
@@ -32,20 +32,20 @@ var Deleted = unlessLarge(newLoopOf("deleted", "pods still Terminating after the
 			case len(o.Finalizers) > 0 && late > finalizedBy && hasStopped(o) && blocksReplacement(o):
 				h := l.hold(o, blockedByFinalizer(o)+", so its replacement is not created", late)
 				h.Bad, h.Finalizer, h.Missing = true, strings.Clone(o.Finalizers[0]), h.Count
-			case late <= goneBy:
 			case len(o.Finalizers) > 0 && !mayStillRun(o, allReady):
-				l.hold(o, blockedByFinalizer(o), late).Finalizer = strings.Clone(o.Finalizers[0])
+				l.holdDeleted(o, now)
 			case o.Spec.NodeName == "":
-				l.hold(o, "Terminating without a node", late)
+				l.holdAfter(goneBy, o, "Terminating without a node", late)
 			default:
-				h := l.hold(o, "Terminating, waiting for the kubelet of "+o.Spec.NodeName, late)
+				h := l.holdAfter(goneBy, o, "Terminating, waiting for the kubelet of "+o.Spec.NodeName, late)
 				h.Bad, h.Mark = true, "node="+o.Spec.NodeName
 			}
 		})
 	}, first(allPods)))
 
-func blockedByFinalizer(o *corev1.Pod) string {
-	return "Terminating, blocked by finalizer " + strings.Join(o.Finalizers[:min(len(o.Finalizers), 2)], ", ")
+func blockedByFinalizer(o objects.Object) string {
+	finalizers := o.GetFinalizers()
+	return "Terminating, blocked by finalizer " + strings.Join(finalizers[:min(len(finalizers), 2)], ", ")
 }
 
 // mayStillRun reports whether a deleted pod's kubelet may not have stopped it. A grace period of 0 is set by the kubelet when it

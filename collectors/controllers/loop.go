@@ -17,6 +17,7 @@ type Loop struct {
 	Backlog
 	Queue  string // the work queue of the controller, by which its metrics tell of it; empty if none is waited for
 	Held   []Held // the largest first
+	Early  Held   // the oldest object that is held, but may still be released in time; its Count is 0 if there is none
 	Note   string // what was left out
 	Unseen int    // objects of which the evidence shows too little to tell
 
@@ -62,6 +63,27 @@ func (l *Loop) hold(o objects.Object, by string, age time.Duration) *Held {
 		h.Oldest, h.Example = max(0, age), id(o)
 	}
 	return h
+}
+
+// routineHold is how long a healthy controller often takes to act on an object (heuristic).
+const routineHold = 15 * time.Second
+
+// holdAfter is hold for something that usually ends within the patience.
+func (l *Loop) holdAfter(patience time.Duration, o objects.Object, by string, age time.Duration) *Held {
+	if age > patience {
+		return l.hold(o, by, age)
+	}
+	if age >= routineHold && age > l.Early.Oldest {
+		l.Early = Held{By: strings.Clone(by), Count: 1, Oldest: age, Example: id(o)}
+	}
+	return &Held{}
+}
+
+// holdDeleted notes a deleted object that waits for a finalizer.
+func (l *Loop) holdDeleted(o objects.Object, now time.Time) {
+	if finalizers := o.GetFinalizers(); len(finalizers) > 0 {
+		l.holdAfter(goneBy, o, blockedByFinalizer(o), now.Sub(o.GetDeletionTimestamp().Time)).Finalizer = strings.Clone(finalizers[0])
+	}
 }
 
 // system reports whether a namespace is one of the cluster's own, whose
@@ -169,6 +191,8 @@ func (f each[O]) look(l *Loop, _ int, o objects.Object, now time.Time) {
 	l.Objects++
 	if o.GetDeletionTimestamp() == nil {
 		f(l, o.(O), now)
+	} else {
+		l.holdDeleted(o, now)
 	}
 }
 

@@ -32,11 +32,10 @@ var Autoscalers = newLoop("autoscalers", "HorizontalPodAutoscalers that are unre
 				case fails:
 					h := l.hold(o, api.describe(), age)
 					h.Bad, h.Metrics = true, api
-				case age <= Patience:
 				case c.Type == autoscalingv2.ScalingActive:
-					l.hold(o, "not scaling without metrics, "+c.Reason, age)
+					l.holdAfter(Patience, o, "not scaling without metrics, "+c.Reason, age)
 				case c.Type == autoscalingv2.AbleToScale && strings.HasPrefix(c.Reason, "Failed"):
-					l.hold(o, "scale target is inaccessible, "+c.Reason, age)
+					l.holdAfter(Patience, o, "scale target is inaccessible, "+c.Reason, age)
 				}
 			}
 		})
@@ -121,8 +120,8 @@ var Attachments = newLoop("attachments", "the volumes that cannot be attached to
 				err  *storagev1.VolumeError
 				what string
 			}{{o.Status.AttachError, "not attached"}, {o.Status.DetachError, "not detached"}} {
-				if x.err != nil && !(x.what == "not attached" && o.Status.Attached) && now.Sub(o.CreationTimestamp.Time) > claimPatience {
-					l.hold(o, x.what+" by "+o.Spec.Attacher+", which met an error", now.Sub(o.CreationTimestamp.Time))
+				if x.err != nil && !(x.what == "not attached" && o.Status.Attached) {
+					l.holdAfter(claimPatience, o, x.what+" by "+o.Spec.Attacher+", which met an error", now.Sub(o.CreationTimestamp.Time))
 				}
 			}
 		})
@@ -139,12 +138,10 @@ var Balancers = newLoop("balancers", "the Services that wait for a load balancer
 				return
 			}
 			since := laterOf(changed(o, false), o.CreationTimestamp.Time) // it may have been of another type
-			if age := knownAge(now, since); age > balancerPatience {
-				by := "no load balancer"
-				if o.Spec.LoadBalancerClass != nil {
-					by += " of class " + *o.Spec.LoadBalancerClass
-				}
-				l.hold(o, by, age)
+			by := "no load balancer"
+			if o.Spec.LoadBalancerClass != nil {
+				by += " of class " + *o.Spec.LoadBalancerClass
 			}
+			l.holdAfter(balancerPatience, o, by, knownAge(now, since))
 		})
 	}, list("/api/v1/services"))
