@@ -5,6 +5,7 @@ import (
 	_ "embed"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -94,8 +95,9 @@ func reportSlowLists(p *checks.Pass, t collectors.Target) bool {
 	var op apiserver.Operation
 	var slowest metrics.Histogram
 	for o, l := range latency.Many.By {
-		h := l.Window
-		isSlow := h.Count > ownLists(p, o.GroupResource()) && h.Mean() >= slowList
+		own, took := ownLists(p, o.GroupResource())
+		h := metrics.Histogram{Count: l.Window.Count - own, Sum: l.Window.Sum - took.Seconds()}
+		isSlow := h.Count >= 1 && h.Mean() >= slowList
 		if isSlow && cmp.Or(cmp.Compare(h.Sum, slowest.Sum), cmp.Compare(op.String(), o.String())) > 0 {
 			op, slowest = o, h
 		}
@@ -107,25 +109,26 @@ func reportSlowLists(p *checks.Pass, t collectors.Target) bool {
 	v := p.Info(t, "a LIST of %s takes %s on average", resource, checks.Seconds(slowest.Mean())).Flag(condition.Notable).
 		SawAmount(apiserver.Latency, "mean latency", checks.SecondsOf(slowest.Mean()), checks.SecondsOf(slowList), listsSource)
 	sizes, _ := checks.Of(p, apiserver.ListBytes, t) // older captures have none
-	if each := sizes[op].Window / slowest.Count; each >= 1<<20 {
+	if each := sizes[op].Window / latency.Many.By[op].Window.Count; each >= 1<<20 {
 		v.WithCause("%s, and returns %s", v.Cause, checks.Bytes(int64(each)))
 	}
 	v.Note(checks.NoteReason, "to see what those objects are and who lists them, run ktriage load --resource %s", resource)
 	return true
 }
 
-func ownLists(p *checks.Pass, resource string) (n float64) {
+func ownLists(p *checks.Pass, resource string) (n float64, took time.Duration) {
 	for _, own := range p.APITimings() {
 		if own.Listed == resource {
-			n++
+			n, took = n+1, took+own.Elapsed
 		}
 	}
-	return n
+	return n, took
 }
 
 // ofOthers leaves out the share of the run's own LISTs. Those of Events by a field selector read them all.
 func ofOthers(p *checks.Pass, resource string, l apiserver.Listing) apiserver.Listing {
-	if others := l.Lists.Window - ownLists(p, resource); others < l.Lists.Window {
+	own, _ := ownLists(p, resource)
+	if others := l.Lists.Window - own; others < l.Lists.Window {
 		share := max(0, others) / max(1, l.Lists.Window)
 		l.Lists.Window, l.Fetched.Window, l.Returned.Window = max(0, others), share*l.Fetched.Window, share*l.Returned.Window
 	}

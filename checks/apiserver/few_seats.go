@@ -21,40 +21,41 @@ const (
 )
 
 // blameFewSeats names the limit as the cause of a full level, if the level's requests would fit under the default limit.
-// It returns the steps that raise it. Otherwise a client sends too much, and it returns none.
-func blameFewSeats(p *checks.Pass, v *checks.Verdict, levels []apiserver.Level, full apiserver.Level) []checks.Remedy {
-	total, isKnown := totalSeats(levels)
-	demand := full.Executing[1] + full.Queued[1]
+// It adds the steps that raise the limit to those for the client. A custom level may be small on purpose, so its step comes last.
+func blameFewSeats(p *checks.Pass, v *checks.Verdict, f apiserver.FlowControl, full apiserver.Level, forClient []checks.Remedy) []checks.Remedy {
+	total, demand := f.Seats(), full.Executing[1]+full.Queued[1]
+	hidesDemand := full.Refused().Window > 0 // its queue is full
 	_, isGuard := distro.GuardNamed(full.Name)
 	switch {
-	case !isKnown || isGuard:
+	case total == 0 || !hasSuggestedLevels(f) || isGuard || edit.IsThrottle(full.Name) || hidesDemand:
 	case total < defaultSeats/2 && demand <= full.Nominal*defaultSeats/total:
 		v.WithCause("APF priority level %s is full, because the API server has only %.0f seats in all (%d by default)", full.Name, total, defaultSeats).
 			Note(checks.NoteReason, "--max-requests-inflight and --max-mutating-requests-inflight set the number of seats")
 		kind, _ := checks.One(p, cluster.WhatKind) // without it, the provider's offers are left out
-		return append(moreCapacity(kind), raiseInflight)
-	case !slices.Contains(suggested, full.Name) && full.Nominal < fewSeats && demand <= total*defaultShareOfSeats:
+		return slices.Concat(moreCapacity(kind), []checks.Remedy{raiseInflight}, forClient)
+	// global-default has 20 shares, so a smaller level gains by the step.
+	case !slices.Contains(suggested, full.Name) && full.Nominal < min(fewSeats, seatsOf(f, "global-default")) && demand <= total*defaultShareOfSeats:
 		v.WithCause("APF priority level %s is full, because its PriorityLevelConfiguration gives it only %.0f of %.0f seats", full.Name, full.Nominal, total)
-		return []checks.Remedy{{
+		return append(forClient, checks.Remedy{
 			Title:  "give the level the default of " + strconv.Itoa(defaultShares) + " shares",
 			Unless: "the level is meant to hold back its clients",
 			Risk:   checks.Disruptive, Cost: effect.Cost{GivesUp: "about a tenth of the other levels' seats"},
 			Action: &edit.Object{Resource: "prioritylevelconfiguration", Name: full.Name, Changes: []edit.Change{
 				{Op: edit.Set, Name: "spec.limited.nominalConcurrencyShares", Value: strconv.Itoa(defaultShares)},
 			}},
-		}}
+		})
 	}
-	return nil
+	return forClient
 }
 
-// totalSeats adds up what the levels own. It returns false if the metrics lack one of Kubernetes' own levels.
-func totalSeats(levels []apiserver.Level) (total float64, isKnown bool) {
-	missing := slices.Clone(suggested)
-	for _, l := range levels {
-		missing = slices.DeleteFunc(missing, func(name string) bool { return name == l.Name || name == "exempt" })
-		if !l.Exempt() {
-			total += l.Nominal
-		}
+// hasSuggestedLevels reports whether the metrics list all of Kubernetes' own levels, so that their seats add up to the server's.
+func hasSuggestedLevels(f apiserver.FlowControl) bool {
+	return !slices.ContainsFunc(suggested, func(name string) bool { return name != "exempt" && seatsOf(f, name) == 0 })
+}
+
+func seatsOf(f apiserver.FlowControl, level string) float64 {
+	if i := slices.IndexFunc(f.Levels, func(l apiserver.Level) bool { return l.Name == level }); i >= 0 {
+		return f.Levels[i].Nominal
 	}
-	return total, len(missing) == 0 && total > 0
+	return 0
 }

@@ -94,12 +94,12 @@ func seatsExhausted(p *checks.Pass) {
 			SawAmount(apiserver.Fairness, full.Name+" seats", inUse, limit, seatsSource).
 			Measure(condition.Used, full.Executing[1]/full.Seats).Number("queued", full.Queued[1]).
 			With(condition.Level, full.Name)
-		steps := blameFewSeats(p, v, f.Levels, full)
+		var steps []checks.Remedy
 		if user != "" && !edit.SystemUser(user) { // the dump has been read
 			steps = append(steps, checks.Remedy{Risk: checks.Disruptive, Title: fmt.Sprintf(
 				"slow down the client that authenticates as %s, or give it a FlowSchema and a priority level of its own", user)})
 		}
-		if len(steps) > 0 {
+		if steps = blameFewSeats(p, v, f, full, steps); len(steps) > 0 {
 			v.OnlyRemedy(steps...)
 		}
 		explainGuard(v, full.Name)

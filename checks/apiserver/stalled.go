@@ -76,21 +76,16 @@ func stalled(p *checks.Pass) {
 	own := summarizeTimings(p.APITimings())
 	pings, _ := checks.All(p, apiserver.Pings)       // older captures and short runs have none
 	cpuWaits, _ := checks.All(p, apiserver.CPUWaits) // likewise
-	pauses, longest := budget.Pauses(pings, cpuWaits), 0.0
-	for _, pause := range pauses {
+	longest := 0.0
+	for _, pause := range budget.Pauses(pings, cpuWaits) {
+		reportPause(p, pause)
 		longest = max(longest, pause.Seconds)
-	}
-	isStalling := own.pauses >= stallCount && longest < longPause // a longer pause is a warning already, and names its instance
-	for _, pause := range pauses {
-		if !isStalling || pause.Starved == 0 || !pause.Target.Is(t) { // otherwise the warning about ktriage's reads says it
-			reportPause(p, pause)
-		}
 	}
 	switch _, versionGap := checks.One(p, cluster.Version); {
 	case hangs(versionGap) && hangs(metricsGap) && own.slowest < stallPause:
 		reportHang(p, t, versionGap)
-	case isStalling:
-		compareWithHistograms(p, own)
+	case own.pauses >= stallCount && longest < longPause: // a longer pause is a warning already, and names its instance
+		compareWithHistograms(p, own, budget.StarvedShare(cpuWaits, t))
 	case longest == 0:
 		reportNoPauses(p, t, own, pings)
 	}
@@ -108,20 +103,18 @@ func reportHang(p *checks.Pass, t collectors.Target, versionGap *collectors.Gap)
 }
 
 // compareWithHistograms warns of slow requests that the API servers did not measure as slow.
-func compareWithHistograms(p *checks.Pass, own ownRequests) {
+func compareWithHistograms(p *checks.Pass, own ownRequests, starved float64) {
 	t, recorded, all, gap := recordedSlow(p)
-	cpuWaits, _ := checks.All(p, apiserver.CPUWaits) // older captures have none
-	starved := budget.StarvedShare(cpuWaits, t)
 	switch slow := float64(own.slow); {
 	case gap != nil:
 		p.Unknown(t, gap)
+	case recorded >= slow || 2*recorded*float64(own.count) > slow*all:
+		p.Info(t, "ktriage's own requests took %s", own.took()).Note(checks.NoteDetail, "the server's metrics show slow requests too")
 	case starved > 0:
-		v := p.Warn(t, "the server is short of CPU, so %d of ktriage's %d reads took over 1s", own.slow, own.count).
+		v := p.Warn(t, "the server is short of CPU, and %d of ktriage's %d reads took over 1s", own.slow, own.count).
 			SawAmount(apiserver.Latency, "separate pauses", checks.CountOf(own.pauses), checks.CountOf(stallCount), stallSource).
 			Measure(condition.Latency, own.slowest.Seconds())
 		adviseMoreCPU(noteStarved(v, starved))
-	case recorded >= slow || 2*recorded*float64(own.count) > slow*all:
-		p.Info(t, "ktriage's own requests took %s", own.took()).Note(checks.NoteDetail, "the server's metrics show slow requests too")
 	case delayingPath(p) != "":
 		reportPathDelay(p, t, "%d of ktriage's %d reads took over 1s", own.slow, own.count)
 	default:

@@ -95,7 +95,7 @@ func verifyNames(p *checks.Pass, t collectors.Target, byDefault *x509.Certificat
 	switch {
 	case len(missing) > 0:
 		v := p.Warn(t, "serving certificate has no SAN for %s", phrase.Or(missing)).
-			WithEffect("clients that connect to "+phrase.Or(missing)+" reject the certificate").About(servedSubject(t)).
+			WithEffect("clients that connect to %s reject the certificate", phrase.Or(missing)).About(servedSubject(t)).
 			Saw(inventory.Served, "names", strings.Join(names(byDefault), ", "),
 				strings.Join(append(valid, missing...), ", "), "the kubeconfig and the kubernetes Service").
 			On(condition.APIServer, t.Node).With(condition.Server, string(condition.APIServer)).With("san", missing...)

@@ -83,7 +83,7 @@ func judge(p *checks.Pass, f *collectors.Fact[controllers.Loop], w words) {
 
 // held reports what something else holds up, a finding a reason.
 func held(p *checks.Pass, f *collectors.Fact[controllers.Loop], l controllers.Loop, w words) {
-	if h := l.Early; h.Count > 0 {
+	if h := l.Early; h.Count > 0 && !slices.ContainsFunc(l.Held, func(x controllers.Held) bool { return x.Example == h.Example }) {
 		p.Info(collectors.Target{Component: collectors.Controllers, Name: h.Example}, "%s (for %s)", predicateOf(h.By), checks.Span(h.Oldest)).
 			SaidOf(subject.Object(l.Kind, h.Example)).SawAmount(f, h.By, checks.SpanOf(h.Oldest), checks.NoLimit, "").
 			Flag(condition.TooYoung).Measure(condition.Age, h.Oldest.Seconds())

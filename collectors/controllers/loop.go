@@ -66,7 +66,7 @@ func (l *Loop) hold(o objects.Object, by string, age time.Duration) *Held {
 }
 
 // routineHold is how long a healthy controller often takes to act on an object (heuristic).
-const routineHold = 15 * time.Second
+const routineHold = 30 * time.Second
 
 // holdAfter is hold for something that usually ends within the patience.
 func (l *Loop) holdAfter(patience time.Duration, o objects.Object, by string, age time.Duration) *Held {

@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -114,18 +115,22 @@ func limitedResource(entries []string) string {
 // Attachments are the volumes that are not attached to, or detached from, their
 // nodes.
 var Attachments = newLoop("attachments", "the volumes that cannot be attached to their nodes, or detached", "VolumeAttachment", "",
-	func() looker {
-		return each[*storagev1.VolumeAttachment](func(l *Loop, o *storagev1.VolumeAttachment, now time.Time) {
-			for _, x := range []struct {
-				err  *storagev1.VolumeError
-				what string
-			}{{o.Status.AttachError, "not attached"}, {o.Status.DetachError, "not detached"}} {
-				if x.err != nil && !(x.what == "not attached" && o.Status.Attached) {
-					l.holdAfter(claimPatience, o, x.what+" by "+o.Spec.Attacher+", which met an error", now.Sub(o.CreationTimestamp.Time))
-				}
-			}
-		})
-	}, list("/apis/storage.k8s.io/v1/volumeattachments"))
+	func() looker { return attachments{} }, list("/apis/storage.k8s.io/v1/volumeattachments"))
+
+// attachments also looks at deleted objects, because a volume is detached by deleting its VolumeAttachment.
+type attachments struct{}
+
+func (attachments) look(l *Loop, _ int, x objects.Object, now time.Time) {
+	l.Objects++
+	o := x.(*storagev1.VolumeAttachment)
+	failed := " by " + o.Spec.Attacher + ", which met an error"
+	switch since := cmp.Or(o.DeletionTimestamp, &o.CreationTimestamp).Time; {
+	case o.Status.DetachError != nil:
+		l.holdAfter(claimPatience, o, "not detached"+failed, now.Sub(since))
+	case o.Status.AttachError != nil && !o.Status.Attached && o.DeletionTimestamp == nil:
+		l.holdAfter(claimPatience, o, "not attached"+failed, now.Sub(since))
+	}
+}
 
 // balancerPatience is what clouds take to make a load balancer, and more (heuristic).
 const balancerPatience = 5 * time.Minute

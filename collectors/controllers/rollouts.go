@@ -21,14 +21,15 @@ var Deployments = newLoop("deployments", "Deployments below minimum availability
 			if rollout.IsUnfinished(o) {
 				return // rollout.Deployments has it
 			}
-			if o.Spec.Paused && o.Status.UpdatedReplicas < kube.Desired(o.Spec.Replicas) && objects.ViewOf(o) == objects.Whole {
-				l.hold(o, "paused, so its pod template is not rolled out", unchanged(o, now))
-			}
 			for _, c := range o.Status.Conditions {
 				age := now.Sub(c.LastTransitionTime.Time)
 				if c.Type == appsv1.DeploymentAvailable && c.Status == corev1.ConditionFalse && age > Settled && kube.Desired(o.Spec.Replicas) > 0 {
 					l.hold(o, "below minimum availability", age)
+					return
 				}
+			}
+			if o.Spec.Paused && o.Status.UpdatedReplicas < kube.Desired(o.Spec.Replicas) && objects.ViewOf(o) == objects.Whole {
+				l.holdAfter(Settled, o, "paused, so its pod template is not rolled out", unchanged(o, now))
 			}
 		})
 	}, list("/apis/apps/v1/deployments"))

@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/leases"
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
@@ -41,7 +42,7 @@ func trails(id, doc string, due func(Waiters, Waiter) bool) *collectors.Fact[Tra
 	return &collectors.Fact[Trail]{
 		ID:    id,
 		Doc:   doc,
-		Needs: []collectors.Any{Waiting},
+		Needs: []collectors.Any{Waiting, cluster.WhatKind},
 		Targets: func(s *collectors.Snapshot) ([]collectors.Target, error) {
 			if _, gap := Waiting.One(s); gap != nil {
 				return nil, gap
@@ -61,7 +62,7 @@ func trails(id, doc string, due func(Waiters, Waiter) bool) *collectors.Fact[Tra
 var ScaleUps = &collectors.Fact[Trail]{
 	ID:    "pods.scale-ups",
 	Doc:   "events of unschedulable pods from node autoscalers; collected only if Leases cannot be read",
-	Needs: []collectors.Any{Waiting, leases.Leases},
+	Needs: []collectors.Any{Waiting, leases.Leases, cluster.WhatKind},
 	Targets: func(s *collectors.Snapshot) ([]collectors.Target, error) {
 		w, _ := Waiting.One(s)
 		if _, gap := leases.Leases.One(s); gap == nil || !w.Judgeable() {
@@ -69,7 +70,7 @@ var ScaleUps = &collectors.Fact[Trail]{
 		}
 		return []collectors.Target{All}, nil
 	},
-	Ask:     func(*collectors.Snapshot, collectors.Target) []collectors.Request { return autoscalerEvents() },
+	Ask:     func(s *collectors.Snapshot, _ collectors.Target) []collectors.Request { return autoscalerEvents(s) },
 	Partial: true,
 	Fold:    foldTrail,
 }
@@ -85,8 +86,13 @@ func (t Trail) AddsAnyNode() bool {
 	return slices.ContainsFunc(slices.Collect(maps.Keys(t.Pods)), t.AddsNode)
 }
 
-func autoscalerEvents() []collectors.Request {
-	return []collectors.Request{eventsBy("source=cluster-autoscaler"), eventsBy("source=karpenter")}
+// autoscalerEvents asks for each source only where it can occur, because the API server reads all events for each list.
+func autoscalerEvents(s *collectors.Snapshot) []collectors.Request {
+	out := []collectors.Request{eventsBy("source=cluster-autoscaler"), eventsBy("source=karpenter")}
+	if kind, _ := cluster.WhatKind.One(s); kind.Distribution == cluster.EKS {
+		out = append(out, eventsBy("source=eks-auto-mode/compute")) // source: the EKS user guide, Auto Mode release notes of 2025-09-10
+	}
+	return out
 }
 
 func eventsBy(selector string) collectors.Request {
@@ -95,16 +101,14 @@ func eventsBy(selector string) collectors.Request {
 
 func trailRequests(s *collectors.Snapshot, due func(Waiters, Waiter) bool) (out []collectors.Request) {
 	w, _ := Waiting.One(s)
-	add := func(selector string, needs func(Waiter) bool) {
+	add := func(needs func(Waiter) bool, lists ...collectors.Request) {
 		if slices.ContainsFunc(w.Pods, func(x Waiter) bool { return !x.Deleting && needs(x) && due(w, x) }) {
-			out = append(out, eventsBy(selector))
+			out = append(out, lists...)
 		}
 	}
-	unschedulable := func(x Waiter) bool { return x.Cause == Unschedulable }
-	add("involvedObject.kind=Pod,type=Warning,reason!=FailedScheduling", func(x Waiter) bool { return x.Node != "" })
-	add("involvedObject.kind=PersistentVolumeClaim", mayWaitForVolume)
-	add("source=cluster-autoscaler", unschedulable)
-	add("source=karpenter", unschedulable)
+	add(func(x Waiter) bool { return x.Node != "" }, eventsBy("involvedObject.kind=Pod,type=Warning,reason!=FailedScheduling"))
+	add(mayWaitForVolume, eventsBy("involvedObject.kind=PersistentVolumeClaim"))
+	add(func(x Waiter) bool { return x.Cause == Unschedulable }, autoscalerEvents(s)...)
 	return out
 }
 

@@ -49,7 +49,6 @@ type Choice struct {
 	Options   []advice.Step // in order of preference
 	Verify    advice.Step   // may be zero; an option with that role takes its place
 	// Urgent says that work has stopped. A repair that can be pasted and undone then comes before one that is made by hand.
-	// Otherwise it follows that one.
 	Urgent bool
 	// Seen, if set, reports whether a look would only show what the run saw.
 	Seen func(advice.Step) bool
@@ -61,11 +60,8 @@ func (c Choice) Steps() []advice.Step {
 	if len(repairs) == 0 {
 		return first(looks, MostSteps)
 	}
-	if i := slices.IndexFunc(repairs, isQuick); c.Certainty >= Likely && i > 0 && !advice.StartsWithCommand(repairs[0]) {
-		if c.Urgent {
-			return slices.Concat(repairs[i], alternative(repairs[0]), end)
-		}
-		return slices.Concat(repairs[0], alternative(repairs[i]), end)
+	if i := slices.IndexFunc(repairs, isQuick); c.Urgent && c.Certainty >= Likely && i > 0 && !advice.StartsWithCommand(repairs[0]) {
+		return slices.Concat(repairs[i], alternative(repairs[0]), end)
 	}
 	best := repairs[0]
 	decided := !slices.ContainsFunc(best, advice.Step.NeedsDecision)

@@ -93,8 +93,4 @@ func TestARepairToPasteComesFirstInAnOutage(t *testing.T) {
 			t.Errorf("urgent %t, %d options: got %q first, want %q", tc.urgent, len(tc.options), got, tc.want)
 		}
 	}
-	steps := Choice{Certainty: Likely, Options: []advice.Step{editor, lasting, quick}}.Steps()
-	if len(steps) != 2 || steps[1].What != "quick" || !steps[1].Alternative {
-		t.Errorf("got %+v, want the repair to paste as the second choice", steps)
-	}
 }

@@ -21,7 +21,7 @@ func (t *Throttle) Args() []string {
 
 // Name returns the name of its FlowSchema and its priority level.
 func (t *Throttle) Name() string {
-	return fmt.Sprintf("throttle-%08x", crc32.ChecksumIEEE(fmt.Append(nil, t.User, t.Verbs, t.Resource)))
+	return fmt.Sprintf(throttlePrefix+"%08x", crc32.ChecksumIEEE(fmt.Append(nil, t.User, t.Verbs, t.Resource)))
 }
 
 // SystemUser reports whether a user belongs to Kubernetes, its distribution or its provider. Such a user is neither
@@ -32,3 +32,8 @@ func SystemUser(user string) bool {
 	}
 	return strings.HasPrefix(user, "system:") || strings.HasPrefix(user, "eks:") || user == "aksService"
 }
+
+const throttlePrefix = "throttle-"
+
+// IsThrottle reports whether a priority level is named like those that a [Throttle] creates.
+func IsThrottle(level string) bool { return strings.HasPrefix(level, throttlePrefix) }

@@ -218,7 +218,7 @@ func quietHeadline(r *report.Report) string {
 	}
 	var buts []string
 	if len(r.Young)+len(r.Waiting) > 0 {
-		buts = append(buts, "some work is waiting")
+		buts = append(buts, "something is waiting")
 	} else if slices.ContainsFunc(r.Findings, isNotable) {
 		buts = append(buts, "some work is slow, refused or held up")
 	}

@@ -30,17 +30,16 @@ func (w writer) young() {
 				line.Details = append(line.Details, layout.Sentence(n.Text))
 			}
 		}
+		if x.After != "" {
+			line.Details = append(line.Details, "The wait follows this change: "+x.After+".")
+		}
 		lines = append(lines, line)
 	}
-	verdict := "It is too early to call that stuck."
+	verdict := "It is too early to call that a problem."
 	if len(all) > listed {
 		verdict += " Add -v to see what else waits."
 	}
-	last := &lines[listed-1]
-	last.Details = append(last.Details, verdict)
-	if change := all[0].After; change != "" {
-		last.Details = append(last.Details, "The wait follows this change: "+change+".")
-	}
+	lines[listed-1].Details = append(lines[listed-1].Details, verdict)
 	w.Rows[Waiting] = slices.Concat(lines, w.Rows[Waiting])
 }
 

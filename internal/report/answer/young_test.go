@@ -51,8 +51,8 @@ func TestAReportWithoutAProblemSaysWhatWaitsOrIsHeldUp(t *testing.T) {
 		"notable advice": {report.Report{Findings: []report.Finding{held}}, ", but some work is slow, refused or held up", Noticed,
 			[]string{"Namespace a is held up."}},
 		"two kinds of young work": {report.Report{Young: []report.Young{{Description: said("a", "waits")}, {Description: said("b", "waits")}}},
-			", but some work is waiting", Waiting, []string{"Namespace a waits.", "Namespace b waits."}},
-		"pods": {report.Report{Waiting: []report.Waiting{pods}}, ", but some work is waiting", Waiting,
+			", but something is waiting", Waiting, []string{"Namespace a waits.", "Namespace b waits."}},
+		"pods": {report.Report{Waiting: []report.Waiting{pods}}, ", but something is waiting", Waiting,
 			[]string{"1 pod (Deployment shop/web) has waited for 15s. No node has a free port. shop/old has port 80.", "See what would help:"}},
 	} {
 		tt.report.Totals.OK = 1
