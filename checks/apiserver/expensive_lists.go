@@ -94,7 +94,10 @@ func reportSlowLists(p *checks.Pass, t collectors.Target) bool {
 	latency, _ := checks.Of(p, apiserver.Latency, t) // apiserver-read-latency-slo reports the gap
 	var op apiserver.Operation
 	var slowest metrics.Histogram
-	for o, l := range latency.Many.By {
+	lists := map[apiserver.Operation]metrics.Latency{}
+	maps.Copy(lists, latency.Many.By)
+	maps.Copy(lists, latency.CustomLists.By)
+	for o, l := range lists {
 		own, took := ownLists(p, o.GroupResource())
 		h := metrics.Histogram{Count: l.Window.Count - own, Sum: l.Window.Sum - took.Seconds()}
 		isSlow := h.Count >= 1 && h.Mean() >= slowList
@@ -109,7 +112,7 @@ func reportSlowLists(p *checks.Pass, t collectors.Target) bool {
 	v := p.Info(t, "a LIST of %s takes %s on average", resource, checks.Seconds(slowest.Mean())).Flag(condition.Notable).
 		SawAmount(apiserver.Latency, "mean latency", checks.SecondsOf(slowest.Mean()), checks.SecondsOf(slowList), listsSource)
 	sizes, _ := checks.Of(p, apiserver.ListBytes, t) // older captures have none
-	if each := sizes[op].Window / latency.Many.By[op].Window.Count; each >= 1<<20 {
+	if each := sizes[op].Window / lists[op].Window.Count; each >= 1<<20 {
 		v.WithCause("%s, and returns %s", v.Cause, checks.Bytes(int64(each)))
 	}
 	v.Note(checks.NoteReason, "to see what those objects are and who lists them, run ktriage load --resource %s", resource)

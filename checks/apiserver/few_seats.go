@@ -5,7 +5,9 @@ import (
 	"strconv"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/edit"
@@ -36,16 +38,44 @@ func blameFewSeats(p *checks.Pass, v *checks.Verdict, f apiserver.FlowControl, f
 	// global-default has 20 shares, so a smaller level gains by the step.
 	case !slices.Contains(suggested, full.Name) && full.Nominal < min(fewSeats, seatsOf(f, "global-default")) && demand <= total*defaultShareOfSeats:
 		v.WithCause("APF priority level %s is full, because its PriorityLevelConfiguration gives it only %.0f of %.0f seats", full.Name, full.Nominal, total)
-		return append(forClient, checks.Remedy{
-			Title:  "give the level the default of " + strconv.Itoa(defaultShares) + " shares",
-			Unless: "the level is meant to hold back its clients",
-			Risk:   checks.Disruptive, Cost: effect.Cost{GivesUp: "about a tenth of the other levels' seats"},
-			Action: &edit.Object{Resource: "prioritylevelconfiguration", Name: full.Name, Changes: []edit.Change{
-				{Op: edit.Set, Name: "spec.limited.nominalConcurrencyShares", Value: strconv.Itoa(defaultShares)},
-			}},
-		})
+		return append(forClient, giveDefaultShares(full))
 	}
 	return forClient
+}
+
+// reportClosedLevel reports a level that has requests, and no seats to run them.
+func reportClosedLevel(p *checks.Pass, t collectors.Target, f apiserver.FlowControl) bool {
+	var closed apiserver.Level
+	held := func(l apiserver.Level) float64 { return min(l.Queued[0], l.Queued[1]) + l.Refused().Window }
+	for _, l := range f.Levels {
+		if l.IsClosed() && held(l) > held(closed) {
+			closed = l
+		}
+	}
+	if closed.Name == "" || f.Elapsed == 0 || f.Seats() == 0 {
+		return false
+	}
+	v := p.Warn(t, "APF priority level %s runs no request, because its PriorityLevelConfiguration gives it no seats", closed.Name).
+		WithEffect("%s, and %.0f were rejected in %s", waiting(closed.Queued[1]), closed.Refused().Window, checks.Span(f.Elapsed)).
+		Note(checks.NoteReason, "%s", filler(p, t, closed.Name)).
+		SawAmount(apiserver.Fairness, closed.Name+" seats", checks.CountOf(0), checks.NoLimit, "").
+		Measure(condition.Used, 1).Number("queued", closed.Queued[1]).With(condition.Level, closed.Name).Flag(condition.Light)
+	if _, isGuard := distro.GuardNamed(closed.Name); !isGuard && !edit.IsThrottle(closed.Name) && !slices.Contains(suggested, closed.Name) {
+		v.OnlyRemedy(giveDefaultShares(closed))
+	}
+	explainGuard(v, closed.Name)
+	return true
+}
+
+func giveDefaultShares(l apiserver.Level) checks.Remedy {
+	return checks.Remedy{
+		Title:  "give the level the default of " + strconv.Itoa(defaultShares) + " shares",
+		Unless: "the level is meant to hold back its clients",
+		Risk:   checks.Disruptive, Cost: effect.Cost{GivesUp: "the API server's protection from these clients, and about a tenth of the other levels' seats"},
+		Action: &edit.Object{Resource: "prioritylevelconfiguration", Name: l.Name, Changes: []edit.Change{
+			{Op: edit.Set, Name: "spec.limited.nominalConcurrencyShares", Value: strconv.Itoa(defaultShares)},
+		}},
+	}
 }
 
 // hasSuggestedLevels reports whether the metrics list all of Kubernetes' own levels, so that their seats add up to the server's.
@@ -54,8 +84,6 @@ func hasSuggestedLevels(f apiserver.FlowControl) bool {
 }
 
 func seatsOf(f apiserver.FlowControl, level string) float64 {
-	if i := slices.IndexFunc(f.Levels, func(l apiserver.Level) bool { return l.Name == level }); i >= 0 {
-		return f.Levels[i].Nominal
-	}
-	return 0
+	l, _ := f.Level(level)
+	return l.Nominal
 }

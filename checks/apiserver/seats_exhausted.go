@@ -71,6 +71,9 @@ func seatsExhausted(p *checks.Pass) {
 				full = l
 			}
 		}
+		if full.Name == "" && reportClosedLevel(p, t, f) { // it may be closed on purpose, so it must not hide a full one
+			continue
+		}
 		if fullest.Name == "" {
 			p.Nothing(t, "no priority level has a limit")
 			continue

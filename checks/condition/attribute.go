@@ -136,6 +136,7 @@ const (
 	Onset    Flag = "onset"    // its source goes back well before its first occurrence, so that is when it began
 	AtLeast  Flag = "at-least" // its Latency covers only a part of the delay
 	Dominant Flag = "dominant" // the client gives the API servers most of their work
+	Light    Flag = "light"    // the requests that run are too few to slow a healthy control plane down
 	Metadata Flag = "metadata" // the failing list is one that the garbage collector and the quota controller wait for
 )
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/internal/model/load"
 	"github.com/ktriage/ktriage/internal/model/load/sample"
 )
@@ -76,7 +77,7 @@ func (c cluster) Fetch(_ context.Context, r collectors.Request) (*collectors.Rep
 
 // diagnose returns the findings that are not OK, and whether the metrics called for sampling.
 func (c cluster) diagnose(ctx context.Context) (out []checks.Finding, sampled bool) {
-	snap := collectors.Collect(ctx, c, now, 10*time.Second, collectors.Options{}, load.Attribution).Snapshot
+	snap := collectors.Collect(ctx, c, now, 10*time.Second, collectors.Options{}, load.Attribution, apiserver.Fairness).Snapshot
 	if s, gap := load.Attribution.One(snap); gap == nil && s.Suspicious() {
 		snap, sampled = load.With(snap, load.Investigate(ctx, snap, load.Options{Source: c})), true
 	}

@@ -2,11 +2,13 @@ package load
 
 import (
 	_ "embed"
+	"slices"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/internal/culprit"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/internal/model/load"
 )
 
@@ -19,7 +21,7 @@ var relistStorm = &checks.Check{
 	Title:      "no client lists a resource over and over",
 	Doc:        relistStormDoc,
 	Observes:   condition.ListStorm,
-	Needs:      needs,
+	Needs:      append([]collectors.Any{apiserver.Fairness}, needs...),
 	Remedies:   remedies,
 	Thresholds: []*checks.Threshold{listRate, listBytes},
 	Run:        pattern{"relist storm", listsUnseen, findRelistStorm}.run,
@@ -70,6 +72,9 @@ func findRelistStorm(p *checks.Pass, s *load.Survey, r *load.Resource) bool {
 	if !r.Suspicion.Lists || load.SystemUser(c.User) || rate*least < p.At(listRate)+agents && !heavy {
 		return false
 	}
+	if rate*share < unnamedFactor*p.At(listRate) && isClosed(p, c.Level) {
+		return false // it retries because nothing gets through, and apf-seats-exhausted says why
+	}
 	rejects := ""
 	if n := r.During.RejectedLists; n > 0 {
 		rejects = "rejects " + checks.Percent(n/(n+r.During.Lists)) + " of the lists with 429, and "
@@ -90,4 +95,13 @@ func findRelistStorm(p *checks.Pass, s *load.Survey, r *load.Resource) bool {
 		v.Flag(condition.Dominant)
 	}
 	return true
+}
+
+// isClosed reports whether a priority level has no seats on an API server.
+func isClosed(p *checks.Pass, level string) bool {
+	servers, _ := checks.All(p, apiserver.Fairness) // without them, the lists count as a storm
+	return slices.ContainsFunc(servers, func(a collectors.Answer[apiserver.FlowControl]) bool {
+		l, found := a.Value.Level(level)
+		return found && l.IsClosed() && a.Value.Seats() > 0
+	})
 }

@@ -32,8 +32,8 @@ func unprovisioned(p *checks.Pass) {
 		if g.Pod().Undated {
 			wait.Undated = 1
 		}
-		v := p.Warn(collectors.Target{Component: collectors.Pods, Name: "provisioner/" + volume.By}, "%s", g.Blocker.Diagnosis).About(severalPods).
-			WithEffect("%s been without a volume%s", have(g.Pods, g.Example), upTo(wait)).
+		v := p.Warn(collectors.Target{Component: collectors.Pods, Name: "provisioner/" + volume.By},
+			"%s been without a volume%s: %s", have(g.Pods, g.Example), upTo(wait), g.Blocker.Diagnosis).About(severalPods).
 			Quote(checks.Quote{Text: g.Blocker.Message(), Writer: g.Blocker.Where, Paraphrased: true}).
 			Blames(g.Blocker.Condition()).Measure(condition.Pods, float64(g.Pods)).With(pending.ExamplePod, g.Example).
 			Saw(pods.LateTrails, g.Blocker.Where+":", g.Evidence[len(g.Evidence)-1], "", "")

@@ -96,8 +96,13 @@ func failOpen(p *checks.Pass) {
 			if delay > 0 {
 				v.WithCause("the webhook hangs, and each call to it takes %s on average (one request can make several calls)", checks.Seconds(delay)).WithEffect("%s", bypassed)
 			}
-			if len(dead) > 0 {
+			succeeds := func(h hook) bool { return calls.of(h).Opened.Window < calls.of(h).Calls.Window.Count }
+			if slices.ContainsFunc(dead, succeeds) { // the shorter timeout would also turn off the calls that still work
 				v.Remedy(repairBackend, shortenTimeout(dead))
+			} else if len(dead) > 0 {
+				repair := repairBackend
+				repair.Then, repair.Title = true, repair.Title+"; once it responds again, set the timeout back"
+				v.Remedy(shortenTimeout(dead), repair)
 			}
 			for _, n := range names {
 				v.With(condition.Webhook, n)

@@ -26,6 +26,11 @@ type Level struct {
 // Exempt reports whether the level is not limited at all.
 func (l Level) Exempt() bool { return l.Name == "exempt" }
 
+// IsClosed reports whether the level has no seats and has run nothing, as one with 0 shares that cannot borrow.
+func (l Level) IsClosed() bool {
+	return !l.Exempt() && l.Nominal == 0 && l.Seats == 0 && l.Dispatched.Window == 0
+}
+
 // System reports whether the level carries the control plane's own requests:
 // nodes, leader election, the cluster's own components.
 func (l Level) System() bool {

@@ -50,8 +50,10 @@ type Latencies struct {
 	// Single is reads of one object, Many are lists over a namespace or the
 	// cluster: the SLO gives them more time.
 	Single, Many Durations
-	Family       string // the metric
-	Whole        bool   // Family includes the wait for webhooks and for a seat
+	// CustomLists are the lists of resources that no SLO covers, such as custom resources.
+	CustomLists Durations
+	Family      string // the metric
+	Whole       bool   // Family includes the wait for webhooks and for a seat
 }
 
 // Latency is how long requests took, without the wait for webhooks and for a
@@ -69,9 +71,11 @@ var Latency = windowFactOf("apiserver.latency", "how long the requests to each i
 		}
 		for k, x := range metrics.Latencies(w, l.Family, func(x metrics.Series) (key, bool) {
 			o := operationOf(x)
-			return key{o, x.Get("scope")}, o.InSLO() && (o.Read() || o.Write())
+			return key{o, x.Get("scope")}, o.Verb == "LIST" || (o.InSLO() && (o.Read() || o.Write()))
 		}) {
 			switch {
+			case !k.InSLO():
+				l.CustomLists.add(k.Operation, x)
 			case k.Write():
 				l.Writes.add(k.Operation, x)
 			case k.Verb == "GET" || k.scope == "resource":

@@ -71,7 +71,10 @@ func Blame(v *checks.Verdict, s *load.Survey, r *load.Resource, c load.Client, v
 	if c.InFlight >= 1 {
 		v.With(condition.Level, c.Level)
 	}
-	if s.Dominates(c) {
+	// A slow etcd keeps the requests of any client in flight, so their number alone shows no load.
+	if slices.Equal(verbs, load.WriteVerbs) && r.HasLightWrites() {
+		v.Flag(condition.Light)
+	} else if s.Dominates(c) {
 		v.Flag(condition.Dominant)
 	}
 	switch {

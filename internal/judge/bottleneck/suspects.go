@@ -152,9 +152,10 @@ func (w *weighing) blameCompetitors() {
 	}
 }
 
-// demand returns the clients that send too much.
+// demand returns the clients that send enough to slow others down.
 func (w *weighing) demand() []int {
-	return firstOf(w.measured(c.ListStorm, ""), w.measured(c.RunawayWriter, ""), w.measured(c.WriteFlood, ""))
+	writers := slices.DeleteFunc(w.measured(c.RunawayWriter, ""), func(i int) bool { return w.findings[i].Has(c.Light) })
+	return firstOf(w.measured(c.ListStorm, ""), writers, w.measured(c.WriteFlood, ""))
 }
 
 func (d delay) stallsOnNode() []int {

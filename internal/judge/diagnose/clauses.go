@@ -48,6 +48,11 @@ func server(program c.Program) clause {
 
 func flagged(f c.Flag) clause { return ifCause(func(p *prediction) bool { return p.has(f) }) }
 
+// unflagged rules out a cause with a flag.
+func unflagged(f c.Flag) clause {
+	return ifCause(func(p *prediction) bool { return !p.source.Has(f) })
+}
+
 // showing requires a flag of the effect.
 func showing(f c.Flag) clause {
 	return ifEffect(func(_ *topology, _ *prediction, e *observation) bool { return e.Has(f) })

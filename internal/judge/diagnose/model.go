@@ -253,7 +253,7 @@ func model() []section {
 			row(kinds{c.SeatsExhausted}, kinds{c.RequestsQueued, c.LeaseRequestsQueued, c.APFRejecting, c.APIThrottling}, same,
 				"every seat of the level is taken", agree(c.Level), sometimes),
 			row(kinds{c.SeatsExhausted, c.RequestsQueued, c.ExpensiveLists},
-				kinds{c.MemoryHigh, c.APIDegraded, c.WatchCacheLagging}, hosted, "the API server is overloaded"),
+				kinds{c.MemoryHigh, c.APIDegraded, c.WatchCacheLagging}, hosted, "the API server is overloaded", unflagged(c.Light)),
 			row(kinds{c.RequestsQueued, c.APFRejecting}, kinds{c.APIThrottling, c.APITimeouts, c.AdmissionSlow}, same,
 				"requests wait for a seat or get a 429"),
 			row(kinds{c.ServiceIPsExhausted}, kinds{c.APIErrors}, cluster, "no ClusterIP is left to allocate",

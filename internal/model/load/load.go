@@ -100,6 +100,18 @@ func (r *Resource) Sustained(rate func(Traffic) float64) float64 {
 	return min(rate(r.Before), rate(r.During))
 }
 
+// HasLightWrites reports whether a healthy control plane handles the resource's writes and their watch events with ease (heuristic).
+func (r *Resource) HasLightWrites() bool {
+	isLight := func(t Traffic) bool {
+		size := max(t.writeSize(), t.meanSize())
+		for _, measured := range r.sizes {
+			size = max(size, measured)
+		}
+		return t.Writes()+t.Conflicts < 10 && t.Writes()*size < 200<<10 && t.WatchBytes < 2<<20
+	}
+	return isLight(r.Before) && isLight(r.During)
+}
+
 // Rate converts a count of watch events.
 func (r *Resource) Rate(events int) float64 { return ratio(float64(events), r.Changes.Seconds) }
 

@@ -195,6 +195,7 @@ func duration(r *report.Report, p report.Problem) string {
 func quietHeadline(r *report.Report) string {
 	n, headline := r.Totals, "No problems found"
 	unrecognised, _ := r.Unclassified()
+	isWaiting := len(r.Young)+len(r.Waiting) > 0
 	hasPast := len(r.Ended) > 0 || (r.FromFiles() && r.HasPast())
 	switch {
 	case r.Input != nil && r.Input.Incomplete:
@@ -213,11 +214,11 @@ func quietHeadline(r *report.Report) string {
 		return "No known problem in this input, but it has errors that ktriage does not recognize"
 	case r.FromFiles():
 		return "No known problem in this input"
-	case hasPast:
+	case hasPast && !isWaiting:
 		headline = "No problem now; the last one ended " + r.Ago(r.Ended[0])
 	}
 	var buts []string
-	if len(r.Young)+len(r.Waiting) > 0 {
+	if isWaiting {
 		buts = append(buts, "something is waiting")
 	} else if slices.ContainsFunc(r.Findings, isNotable) {
 		buts = append(buts, "some work is slow, refused or held up")

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/ui/layout"
@@ -43,12 +44,17 @@ func (w writer) young() {
 	w.Rows[Waiting] = slices.Concat(lines, w.Rows[Waiting])
 }
 
-// notable lists the work that is slow, refused or held up, if no problem is likely to be what the reader is looking for.
+// notable lists the work that is slow, refused or held up, unless a problem may account for it.
 func (w writer) notable() {
-	if w.depth == Verbose || slices.ContainsFunc(w.r.Problems, func(p report.Problem) bool { return !p.Impact.Minor() }) {
+	if w.depth == Verbose { // it lists all findings
 		return
 	}
-	all := slices.DeleteFunc(slices.Clone(w.r.Findings), func(f report.Finding) bool { return !isNotable(f) })
+	var all []report.Finding
+	for _, f := range w.r.Findings {
+		if isNotable(f) && !w.mayBeVictim(f.Subject) {
+			all = append(all, f)
+		}
+	}
 	listed := min(len(all), mostMentions)
 	for _, f := range all[:listed] {
 		w.add(Noticed, OfFinding(f))
@@ -60,7 +66,7 @@ func isNotable(f report.Finding) bool { return f.Notable && !f.Explained }
 
 // accountsFor reports whether the report has the work already: as waiting pods, or as a likely victim of a problem.
 func (w writer) accountsFor(x report.Young) bool {
-	if slices.ContainsFunc(w.r.Problems, func(p report.Problem) bool { return mayHoldUp(p, x) }) {
+	if w.mayBeVictim(x.Subject) {
 		return true
 	}
 	isListed := slices.ContainsFunc(w.r.Waiting, func(pods report.Waiting) bool {
@@ -69,7 +75,9 @@ func (w writer) accountsFor(x report.Young) bool {
 	return isListed && len(w.Rows[Waiting]) > 0 && x.After == ""
 }
 
-func mayHoldUp(p report.Problem, x report.Young) bool {
-	isInItsNamespace := p.Affected.Namespace != "" && p.Affected.Namespace == x.Subject.Namespace
-	return !p.Impact.Minor() || isInItsNamespace
+func (w writer) mayBeVictim(subject condition.Ref) bool {
+	return slices.ContainsFunc(w.r.Problems, func(p report.Problem) bool {
+		isInItsNamespace := p.Affected.Namespace != "" && p.Affected.Namespace == subject.Namespace
+		return !p.Impact.Minor() || isInItsNamespace
+	})
 }

@@ -33,7 +33,21 @@ func (g *grouper) detail(x *Group) {
 			parts = append(parts, s)
 		}
 	}
+	if cordoned := onlyCordoned(x.Verdict.Groups); len(cordoned) > 0 && !slices.Contains(cordoned, n.Nodes[0]) {
+		parts = slices.Insert(parts, 0, "only a cordon keeps the pod off "+checks.List(cordoned, 3))
+	}
 	x.Detail = strings.Join(parts, "; ")
+}
+
+// onlyCordoned returns the nodes that nothing but a cordon rules out.
+func onlyCordoned(groups []fit.Group) (nodes []string) {
+	for _, n := range groups {
+		isOther := func(f fit.Failure) bool { return f.Plugin != fit.NodeUnschedulable && !mirrorsCordon(f, n) }
+		if len(n.Failures) > 0 && !slices.ContainsFunc(n.Failures, isOther) {
+			nodes = append(nodes, n.Nodes...)
+		}
+	}
+	return nodes
 }
 
 func (g *grouper) obstacle(x Group, n fit.Group, f fit.Failure) string {
