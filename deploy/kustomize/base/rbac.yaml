@@ -24,7 +24,7 @@ rules:
 - apiGroups: [""]
   resources: ["namespaces"]
   verbs: ["list"]
-# admission-blocks-control-plane, admission-manifests, apf-catch-all-used, apf-inflight-near-limit and 230 more
+# admission-blocks-control-plane, admission-manifests, apf-catch-all-used, apf-inflight-near-limit and 231 more
 - apiGroups: [""]
   resources: ["nodes"]
   verbs: ["list"]
@@ -200,7 +200,7 @@ rules:
 - apiGroups: ["storage.k8s.io"]
   resources: ["volumeattachments"]
   verbs: ["list"]
-# admission-blocks-control-plane, admission-manifests, apf-catch-all-used, apf-dump-waiting and 329 more
+# admission-blocks-control-plane, admission-manifests, apf-catch-all-used, apf-dump-waiting and 330 more
 - nonResourceURLs: ["/apis/config.openshift.io"]
   verbs: ["get"]
 # ktriage pending, pod-pending-no-condition, scheduler-unschedulable-pods
