@@ -29,7 +29,7 @@ var Deployments = newLoop("deployments", "Deployments below minimum availability
 				}
 			}
 			if o.Spec.Paused && o.Status.UpdatedReplicas < kube.Desired(o.Spec.Replicas) && objects.ViewOf(o) == objects.Whole {
-				l.holdAfter(Settled, o, "paused, so its pod template is not rolled out", unchanged(o, now))
+				l.holdAfter(Settled, o, "paused, so changes of its pod template are not rolled out", unchanged(o, now))
 			}
 		})
 	}, list("/apis/apps/v1/deployments"))
