@@ -438,3 +438,14 @@ func WindowFact[T any](id, doc string, needs []Any, targets func(*Snapshot) ([]T
 func AbsentMetric(names ...string) *Gap {
 	return Gapf(Absent, "the /metrics response does not include %s", strings.Join(names, " or ")).Of(MetricAbsent)
 }
+
+// ReadHistogram returns the reader of a histogram, which older versions may serve under other names.
+func ReadHistogram(family string, older ...string) func(metrics.Window) (metrics.Latency, error) {
+	return func(w metrics.Window) (metrics.Latency, error) {
+		l, ok := w.Latency(w.Last.First(append([]string{family}, older...)...))
+		if !ok {
+			return l, AbsentMetric(family)
+		}
+		return l, nil
+	}
+}

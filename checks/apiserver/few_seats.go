@@ -48,11 +48,11 @@ func reportClosedLevel(p *checks.Pass, t collectors.Target, f apiserver.FlowCont
 	var closed apiserver.Level
 	held := func(l apiserver.Level) float64 { return min(l.Queued[0], l.Queued[1]) + l.Refused().Window }
 	for _, l := range f.Levels {
-		if l.IsClosed() && held(l) > held(closed) {
+		if f.IsClosed(l.Name) && held(l) > held(closed) {
 			closed = l
 		}
 	}
-	if closed.Name == "" || f.Elapsed == 0 || f.Seats() == 0 {
+	if closed.Name == "" || f.Elapsed == 0 {
 		return false
 	}
 	v := p.Warn(t, "APF priority level %s runs no request, because its PriorityLevelConfiguration gives it no seats", closed.Name).

@@ -72,7 +72,7 @@ const (
 )
 
 // TooYoung is the flag of an Info finding about something that usually clears by itself, such as a Pending pod or a rollout.
-// The finding becomes a warning if that goes on.
+// If that goes on, the finding becomes a warning or lasting advice.
 const TooYoung Flag = "too-young"
 
 // Notable is the flag of an Info finding about work that is slow, refused or held up at present, although that may be intended.

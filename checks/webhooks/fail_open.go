@@ -96,13 +96,9 @@ func failOpen(p *checks.Pass) {
 			if delay > 0 {
 				v.WithCause("the webhook hangs, and each call to it takes %s on average (one request can make several calls)", checks.Seconds(delay)).WithEffect("%s", bypassed)
 			}
-			succeeds := func(h hook) bool { return calls.of(h).Opened.Window < calls.of(h).Calls.Window.Count }
-			if slices.ContainsFunc(dead, succeeds) { // the shorter timeout would also turn off the calls that still work
-				v.Remedy(repairBackend, shortenTimeout(dead))
-			} else if len(dead) > 0 {
-				repair := repairBackend
-				repair.Then, repair.Title = true, repair.Title+"; once it responds again, set the timeout back"
-				v.Remedy(shortenTimeout(dead), repair)
+			if len(dead) > 0 {
+				succeeds := func(h hook) bool { return calls.of(h).Opened.Window < calls.of(h).Calls.Window.Count }
+				v.Remedy(stepsForHanging(dead, slices.ContainsFunc(dead, succeeds))...)
 			}
 			for _, n := range names {
 				v.With(condition.Webhook, n)
@@ -112,4 +108,14 @@ func failOpen(p *checks.Pass) {
 				SawAmount(apiserver.HookCalls, "failed open", checks.CountOf(0), checks.CountOf(0), "")
 		}
 	}
+}
+
+// stepsForHanging starts with the shorter timeout, unless that would also cut off calls that still succeed.
+func stepsForHanging(hooks []hook, someSucceed bool) []checks.Remedy {
+	repair, shorten := repairBackend, shortenTimeout(hooks)
+	if someSucceed {
+		return []checks.Remedy{repair, shorten}
+	}
+	repair.Then, repair.Title = true, repair.Title+"; once it responds again, set the timeout back"
+	return []checks.Remedy{shorten, repair}
 }

@@ -61,11 +61,12 @@ func resourceOf(x metrics.Series) string {
 // ListBytes is the size of the responses to each resource's lists during the window, after compression.
 var ListBytes = windowFact("apiserver.list-bytes", "bytes that each instance sent in response to lists, by resource",
 	func(w metrics.Window) (map[Operation]metrics.Growth, error) {
-		return metrics.Growths(w, responseBytes, func(x metrics.Series) (Operation, bool) {
+		return metrics.Growths(w, ResponseBytes, func(x metrics.Series) (Operation, bool) {
 			o := operationOf(x)
 			return o, o.Verb == "LIST"
 		}), nil
 	},
-	selects(operationLabels, responseBytes)...)
+	selects(operationLabels, ResponseBytes)...)
 
-const responseBytes = "apiserver_response_sizes_sum"
+// ResponseBytes is the metric that counts the bytes of responses.
+const ResponseBytes = "apiserver_response_sizes_sum"

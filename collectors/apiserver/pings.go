@@ -57,11 +57,4 @@ const schedLatencies = "go_sched_latencies_seconds"
 
 // CPUWaits is how long the goroutines of each instance waited to run once they were runnable. The Go runtime samples them.
 var CPUWaits = windowFact("apiserver.cpu-waits", "how long the goroutines of each instance wait for a CPU",
-	func(w metrics.Window) (metrics.Latency, error) {
-		l, ok := w.Latency(schedLatencies)
-		if !ok {
-			return l, collectors.AbsentMetric(schedLatencies)
-		}
-		return l, nil
-	},
-	metrics.Select{Name: schedLatencies})
+	collectors.ReadHistogram(schedLatencies), metrics.Select{Name: schedLatencies})

@@ -53,13 +53,7 @@ func latencyFact(id, doc, family string, older ...string) *collectors.Fact[metri
 	for _, o := range older {
 		want = append(want, metrics.Select{Name: o})
 	}
-	return windowFact(id, doc, func(w metrics.Window) (metrics.Latency, error) {
-		l, ok := w.Latency(w.Last.First(append([]string{family}, older...)...))
-		if !ok {
-			return l, collectors.AbsentMetric(family)
-		}
-		return l, nil
-	}, want...)
+	return windowFact(id, doc, collectors.ReadHistogram(family, older...), want...)
 }
 
 // missing is the gap of families that the endpoint does not serve: out of

@@ -84,12 +84,5 @@ func countDeniedMethods(sample *metrics.Set, family string) (n int) {
 func (e *Elected) throttle() *collectors.Fact[metrics.Latency] {
 	const family = "rest_client_rate_limiter_duration_seconds"
 	return own(e, "throttle", "how long the requests of each "+string(e.Role)+" waited for its own rate limiter",
-		func(w metrics.Window) (metrics.Latency, error) {
-			l, ok := w.Latency(family)
-			if !ok {
-				return l, collectors.AbsentMetric(family)
-			}
-			return l, nil
-		},
-		metrics.Select{Name: family})
+		collectors.ReadHistogram(family), metrics.Select{Name: family})
 }

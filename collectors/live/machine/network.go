@@ -77,7 +77,7 @@ func APIServerAddresses(c Config) (endpoint, own string) {
 		endpoint = files[0].Server
 	}
 	if ip := ownAddress(n); ip != "" && len(n.Of(host.APIServer)) > 0 {
-		own = net.JoinHostPort(ip, n.Flag(host.APIServer, "secure-port", "6443"))
+		own = net.JoinHostPort(ip, n.Port())
 	}
 	return endpoint, own
 }
@@ -145,7 +145,7 @@ func plan(n host.Node, own string, members map[string]string, kubeconfigs []host
 			add(route{connection.Attempt{Addr: net.JoinHostPort(at, u.Port()), Service: connection.EtcdClient}, u.Scheme == "http"})
 		}
 		if n.HasAPIServer() {
-			add(route{Attempt: connection.Attempt{Addr: net.JoinHostPort(at, n.Flag(host.APIServer, "secure-port", "6443")), Service: connection.APIServer}})
+			add(route{Attempt: connection.Attempt{Addr: net.JoinHostPort(at, n.Port()), Service: connection.APIServer}})
 		}
 		if len(n.Manifests) > 0 {
 			add(route{Attempt: connection.Attempt{Addr: net.JoinHostPort(at, n.Flag(host.Kubelet, "port", "10250")), Service: connection.Kubelet}})

@@ -129,6 +129,17 @@ func TestWhichSettingExplainsAFailure(t *testing.T) {
 	}
 }
 
+func TestOnlyAFaultOfTheSameProgramProvesAChangedFlag(t *testing.T) {
+	const change = "ha-flag-drift /x@cp-1 info is=config-changed component=etcd setting=--cert-file; "
+	for program, want := range map[string]bool{"etcd": true, "kube-apiserver": false} {
+		findings := parseAll(t, change+"host-cert-refused /c@cp-1 critical flag=cert-file role="+program)
+		p := Problem{Root: findings[0], Symptoms: []Symptom{{Finding: findings[1]}}}
+		if _, got := p.FaultInBlamedFlag(); got != want {
+			t.Errorf("a fault in the flag of %s: got %t, want %t", program, got, want)
+		}
+	}
+}
+
 func TestTroubleFromBeforeAHarmfulChange(t *testing.T) {
 	const broken = "seen:redundancy ok #from=10000; ha-flag-drift /x@cp-1 is=config-changed component=kubelet setting=clusterDomain "
 	for findings, want := range map[string]bool{
