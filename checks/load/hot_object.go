@@ -30,7 +30,7 @@ var hotObject = &checks.Check{
 var (
 	// Leader election renews a Lease every 2s by default.
 	hotRate  = checks.NewThreshold("rate", checks.InRate, 2, "writes to one object", ownChoice)
-	hotBytes = checks.NewThreshold("bytes", checks.InBytes, 200<<10, "written to one object per second", ownChoice)
+	hotBytes = checks.NewThreshold("bytes", checks.InBytes, load.HeavyWrites, "written to one object per second", ownChoice)
 )
 
 func findHotObjects(p *checks.Pass, s *load.Survey, r *load.Resource) bool {

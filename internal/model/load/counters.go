@@ -14,7 +14,6 @@ import (
 
 const (
 	requestsTotal = "apiserver_request_total"
-	responseBytes = "apiserver_response_sizes_sum"
 	requestBytes  = "apiserver_request_body_size_bytes_sum"
 	eventSizes    = "apiserver_watch_events_sizes"
 	storageEvents = "apiserver_storage_events_received_total"
@@ -33,7 +32,7 @@ func families() []metrics.Select {
 		return metrics.Select{Name: name, By: append(labels, "group", "resource")}
 	}
 	return []metrics.Select{
-		by(requestsTotal, "verb", "subresource", "code", "dry_run"), by(responseBytes, "verb", "subresource"),
+		by(requestsTotal, "verb", "subresource", "code", "dry_run"), by(apiserver.ResponseBytes, "verb", "subresource"),
 		by(requestBytes), by(eventSizes + "_sum"), by(eventSizes + "_count"), by(storageEvents), by(initialEvents),
 		by(listedObjects, "storage"), by(cachedObjects, "resource_prefix"), by(openRequests, "verb"),
 		by(objectCounts), by(oldCounts), by(storedBytes),
@@ -48,8 +47,8 @@ var counters = apiserver.WindowFact("load.counters", "request, byte and watch co
 
 func readCounters(w metrics.Window) (scrapes, error) {
 	switch {
-	case !w.Has(responseBytes):
-		return scrapes{}, collectors.Gapf(collectors.NotAsked, "the metrics lack %s, as those of an older capture do", responseBytes)
+	case !w.Has(apiserver.ResponseBytes):
+		return scrapes{}, collectors.Gapf(collectors.NotAsked, "the metrics lack %s, as those of an older capture do", apiserver.ResponseBytes)
 	case !w.OK():
 		return scrapes{}, collectors.Gapf(collectors.Malformed, "a rate needs two comparable samples: %s", w.Broken)
 	}
@@ -84,6 +83,8 @@ type Traffic struct {
 
 	Objects     float64 `json:"objects"`               // up to a minute old
 	StoredBytes float64 `json:"storedBytes,omitempty"` // from 1.34
+
+	unfinished float64 // writes that were throttled or timed out
 }
 
 // Writes is the rate of successful writes.
@@ -138,7 +139,7 @@ func (in *interval) add(w metrics.Window) {
 		}
 	}
 	each(requestsTotal, (*Traffic).addRequests)
-	each(responseBytes, func(t *Traffic, x metrics.Series, rate float64) {
+	each(apiserver.ResponseBytes, func(t *Traffic, x metrics.Series, rate float64) {
 		switch x.Get("verb") {
 		case "LIST":
 			t.ListBytes += rate
@@ -253,6 +254,8 @@ func (t *Traffic) addRequests(x metrics.Series, rate float64) {
 		t.Conflicts += rate
 	case (code == "400" || code == "403" || code == "422") && verb != "LIST" && verb != "WATCH":
 		t.Rejected += rate
+	case (code == "429" || code == "504") && verb != "LIST" && verb != "WATCH":
+		t.unfinished += rate
 	case !strings.HasPrefix(code, "2"):
 	case verb == "LIST":
 		t.Lists += rate

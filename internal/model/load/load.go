@@ -100,6 +100,9 @@ func (r *Resource) Sustained(rate func(Traffic) float64) float64 {
 	return min(rate(r.Before), rate(r.During))
 }
 
+// HeavyWrites is the volume, in bytes per second, from which the writes of one client are a load on etcd (heuristic).
+const HeavyWrites = 200 << 10
+
 // HasLightWrites reports whether a healthy control plane handles the resource's writes and their watch events with ease (heuristic).
 func (r *Resource) HasLightWrites() bool {
 	isLight := func(t Traffic) bool {
@@ -107,7 +110,7 @@ func (r *Resource) HasLightWrites() bool {
 		for _, measured := range r.sizes {
 			size = max(size, measured)
 		}
-		return t.Writes()+t.Conflicts < 10 && t.Writes()*size < 200<<10 && t.WatchBytes < 2<<20
+		return t.Writes()+t.Conflicts+t.unfinished < 10 && t.Writes()*size < HeavyWrites && t.WatchBytes < 2<<20
 	}
 	return isLight(r.Before) && isLight(r.During)
 }
