@@ -76,7 +76,7 @@ var CronJobs = newLoop("cronjobs", "the CronJobs whose last times went by withou
 				since = t.Time
 			}
 			if o.Spec.ConcurrencyPolicy == batchv1.ForbidConcurrent && len(o.Status.Active) > 0 {
-				if due := schedule.Next(since); !due.IsZero() && due.Before(now) {
+				if due := schedule.Next(since); !due.IsZero() && now.Sub(due) > routineHold {
 					l.hold(o, "its Job "+o.Status.Active[0].Name+" is still active, and concurrencyPolicy is Forbid", now.Sub(due)).SkipsWork = true
 				}
 				return
