@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
+	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/metrics"
 	"github.com/ktriage/ktriage/internal/model/budget"
 	"github.com/ktriage/ktriage/internal/model/function"
@@ -26,7 +27,7 @@ var LatencyRise = &checks.Check{
 	Title:     "reads and writes are not far slower than usual",
 	Doc:       latencyRiseDoc,
 	Observes:  condition.APISlow,
-	Needs:     []collectors.Any{healthy.Given, apiserver.RequestStages},
+	Needs:     []collectors.Any{healthy.Given, apiserver.RequestStages, cluster.WhatKind},
 	Remedies: []checks.Remedy{
 		{Title: "compare the latencies of the API servers and etcd", Command: "ktriage vitals", Risk: checks.ReadOnly},
 	},
@@ -150,6 +151,11 @@ func judgeRise(p *checks.Pass, t collectors.Target, all ...latencyComparison) {
 		}
 		for _, part := range first.Parts {
 			v.Measure(part.Stage.Quantity(), part.Seconds/first.Largest().Seconds)
+		}
+		// Nothing inside a provider's etcd can be measured, so the report can get no nearer to the cause.
+		if kind, _ := checks.One(p, cluster.WhatKind); kind.Managed() && first.Largest().Stage == budget.Storage {
+			v.WithCause("requests wait for %s's etcd, so %s", kind.Keeper(), describeLatencies(risen)).OnlyRemedy(askSupport(kind, "etcd"))
+			v.Observation.Says = condition.Suggests
 		}
 	case len(usual) > 0:
 		p.OK(t, "%s", describeLatencies(usual)).Observes(condition.Anomaly) // a usual mean does not rule out slow requests

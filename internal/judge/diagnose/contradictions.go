@@ -64,6 +64,8 @@ func (t *topology) contradicts(p Problem, h hypothesis) bool {
 		return true // such a fault would also keep it from taking the Lease again
 	case h.kind == c.CertExpired && t.refusedWhileServersRun(p):
 		return true
+	case h.kind == c.QuorumLost && o.Kind == c.APISlow && o.number(c.Mean) > 0 && o.number(c.Mean) < shortest[c.APISlow]:
+		return true // without a quorum, requests wait until they time out
 	case o.number(c.Latency) > 0 && !o.Has(c.Failure) && slices.Contains(rejectingSuspects, h.kind):
 		return true // what is only late has been served
 	case slices.Contains(failedRequests, o.Kind) || o.Has(c.Denied):

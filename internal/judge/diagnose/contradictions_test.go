@@ -32,6 +32,7 @@ func TestCandidatesAgreeWithTheEvidence(t *testing.T) {
 		},
 		"log:bootstrap-failing says=failure running=etcd":           {kinds{c.ProcessDown, c.KubeletDown}, nil},
 		"log:process-restarting says=reason role=etcd terminated":   {nil, kinds{c.OOMKilled, c.ProcessFrozen, c.DiskFull, c.FatalError}},
+		"apiserver-latency-rise #p99=0.4 #mean=0.4":                 {nil, kinds{c.QuorumLost}},
 		"kcm-client-errors /cp-1 code=401":                          {nil, kinds{c.RBACDenied}},
 		"scheduler-plugin-slow /cp-1 #p99=0.3":                      {nil, rejectingSuspects},
 		down + "exitcode=137":                                       {kinds{c.ConfigInvalid}, kinds{c.OOMKilled, c.FatalError}},
