@@ -69,7 +69,7 @@ func (t Topic) Label() string { return layout.Capitalize(string(t)) }
 var Paragraphs = [][]Topic{
 	{Cause, Symptom, Impact, Evidence, Time, Changed, Certainty},
 	{Next, Fix, Verify, Options},
-	{Also, Ended, Earlier, Info, Waiting, Noticed, Unknown, Untested, Skipped, Ignored, Note},
+	{Also, Waiting, Noticed, Ended, Earlier, Info, Unknown, Untested, Skipped, Ignored, Note},
 }
 
 // Rows has the lines of each topic.

@@ -219,9 +219,9 @@ func quietHeadline(r *report.Report) string {
 	}
 	var buts []string
 	if isWaiting {
-		buts = append(buts, "something is waiting")
-	} else if slices.ContainsFunc(r.Findings, isNotable) {
-		buts = append(buts, "some work is slow, refused or held up")
+		buts = append(buts, whatWaits(r))
+	} else if i := slices.IndexFunc(r.Findings, isNotable); i >= 0 {
+		buts = append(buts, whatIsNoticed(r.Findings[i]))
 	}
 	if n.Unknown > 0 {
 		buts = append(buts, "some checks could not run")

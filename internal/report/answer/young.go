@@ -2,6 +2,7 @@ package answer
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -80,4 +81,35 @@ func (w writer) mayBeVictim(subject condition.Ref) bool {
 		isInItsNamespace := p.Affected.Namespace != "" && p.Affected.Namespace == subject.Namespace
 		return !p.Impact.Minor() || isInItsNamespace
 	})
+}
+
+// whatWaits names the first thing that waits, for a headline.
+func whatWaits(r *report.Report) string {
+	if len(r.Waiting) == 0 {
+		if subject := r.Young[0].Subject; subject.Name != "" {
+			return subject.String() + " is waiting"
+		}
+		return "something is waiting"
+	}
+	pods := 0
+	for _, x := range r.Waiting {
+		pods += x.Pods
+	}
+	verb := " are waiting"
+	if pods == 1 {
+		verb = " is waiting"
+	}
+	owners := strings.TrimPrefix(r.Waiting[0].Of, "/")
+	if len(r.Waiting) > 1 || r.Waiting[0].Others > 0 {
+		owners += " and others"
+	}
+	return checks.Count(pods, "pod") + " (" + owners + ")" + verb
+}
+
+// whatIsNoticed names the subject of a notable finding, for a headline.
+func whatIsNoticed(f report.Finding) string {
+	if subject := f.Subject.String(); subject != "" {
+		return "see the note on " + subject
+	}
+	return "some work is slow, refused or held up"
 }

@@ -48,11 +48,11 @@ func TestAReportWithoutAProblemSaysWhatWaitsOrIsHeldUp(t *testing.T) {
 		lines    []string
 	}{
 		"advice": {report.Report{Findings: []report.Finding{{Status: checks.Info, Description: held.Description}}}, "", Noticed, nil},
-		"notable advice": {report.Report{Findings: []report.Finding{held}}, ", but some work is slow, refused or held up", Noticed,
+		"notable advice": {report.Report{Findings: []report.Finding{held}}, ", but see the note on Namespace a", Noticed,
 			[]string{"Namespace a is held up."}},
 		"two kinds of young work": {report.Report{Young: []report.Young{{Description: said("a", "waits")}, {Description: said("b", "waits")}}},
-			", but something is waiting", Waiting, []string{"Namespace a waits.", "Namespace b waits."}},
-		"pods": {report.Report{Waiting: []report.Waiting{pods}}, ", but something is waiting", Waiting,
+			", but Namespace a is waiting", Waiting, []string{"Namespace a waits.", "Namespace b waits."}},
+		"pods": {report.Report{Waiting: []report.Waiting{pods}}, ", but 1 pod (Deployment shop/web) is waiting", Waiting,
 			[]string{"1 pod (Deployment shop/web) has waited for 15s. No node has a free port. shop/old has port 80.", "See what would help:"}},
 	} {
 		tt.report.Totals.OK = 1

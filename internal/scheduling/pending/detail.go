@@ -33,10 +33,10 @@ func (g *grouper) detail(x *Group) {
 			parts = append(parts, s)
 		}
 	}
-	if cordoned := onlyCordoned(x.Verdict.Groups); len(cordoned) > 0 && !slices.Contains(cordoned, n.Nodes[0]) {
-		parts = slices.Insert(parts, 0, "only a cordon keeps the pod off "+checks.List(cordoned, 3))
-	}
 	x.Detail = strings.Join(parts, "; ")
+	if cordoned := onlyCordoned(x.Verdict.Groups); len(cordoned) > 0 && !slices.Contains(cordoned, n.Nodes[0]) {
+		x.Detail = "only a cordon keeps the pod off " + checks.List(cordoned, 3) + phrase.Prefixed(". On the other nodes, ", x.Detail)
+	}
 }
 
 // onlyCordoned returns the nodes that nothing but a cordon rules out.
