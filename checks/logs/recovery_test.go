@@ -328,3 +328,21 @@ func TestAUsersMistakesAreNotTheClusters(t *testing.T) {
 		}
 	}
 }
+
+func TestTheElectionAtAStartIsNoRelapse(t *testing.T) {
+	line := func(s int, message string) string {
+		return fmt.Sprintf(`{"level":"info","ts":%q,"logger":"raft","caller":"etcdserver/zap_raft.go:77","msg":%q}`+"\n", timeAt(s), message)
+	}
+	elections := func(seconds ...int) string {
+		text := line(0, "starting an etcd server")
+		for _, s := range seconds {
+			text += strings.Repeat(line(s, "8e9e05c52164694d is starting a new election at term 7"), 2) +
+				line(s+1, "raft.node: 8e9e05c52164694d elected leader 8e9e05c52164694d at term 8")
+		}
+		return text + line(400, "published local member to cluster through raft")
+	}
+	testRecovery(t, []recoveryCase{
+		{"three elections after the first", fileSet{"etcd.log": elections(3, 200, 260, 320)}, ""},
+		{"four after the first", fileSet{"etcd.log": elections(3, 140, 200, 260, 320)}, "etcd-log-election"},
+	})
+}

@@ -68,6 +68,9 @@ func (r *Reader) recordList(matches []interpret.Match, by interpret.Emitter, l *
 		}
 		key.onStop = r.beganWithStop(key, l.At)
 		key, h := r.find(key)
+		if h != nil && m.Entry.Has(interpret.Startup) && r.endedWithStart(h) {
+			h = nil // so the lines of a normal start do not date, count towards or stand for later trouble
+		}
 		if quoted := h == nil || took > h.Worst; quoted && !redacted { // most lines are only counted
 			if redacted = true; interpret.Redact(l) && !byFields(m, l) {
 				matches, _ = new(interpret.Scanner).Classify(by, l) // the caller still has the others
@@ -106,7 +109,7 @@ func (r *Reader) recordList(matches []interpret.Match, by interpret.Emitter, l *
 		h.Stopping, h.Repair = key.onStop && r.stop.concerns(by, p), key.repair
 		h.notePod(l)
 		h.Cleared, h.lines, h.attempts = false, r.log.Lines, r.exiting
-		h.AtStart = !r.started.IsZero() && r.log.Last.Sub(r.started) < StartupGrace
+		h.AtStart = r.isStarting()
 		if h.Count == 0 {
 			h.SinceBoot[0] = l.SinceBoot
 		}
@@ -123,6 +126,15 @@ func (r *Reader) recordList(matches []interpret.Match, by interpret.Emitter, l *
 		}
 		r.log.Exited = r.log.Exited || m.Fatal
 	}
+}
+
+func (r *Reader) isStarting() bool {
+	return !r.started.IsZero() && r.log.Last.Sub(r.started) < StartupGrace
+}
+
+// endedWithStart reports whether a hit has only lines from the start of its process, which has recovered and finished starting.
+func (r *Reader) endedWithStart(h *tracked) bool {
+	return h.Cleared && h.AtStart && !h.First.Before(r.started) && !r.isStarting()
 }
 
 // subject tells apart the lines of one entry that are about different things.
