@@ -39,9 +39,11 @@ var everything = []string{"report.openReports=true", "etcd.enabled=true", "defra
 	"tolerations[0].operator=Exists", "nodeSelector.disk=ssd", "affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0].matchExpressions[0].key=x",
 	"affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0].matchExpressions[0].operator=Exists"}
 
-// TestChart holds the Helm chart to deploy/kustomize, object by object, and has a
-// real API server take what it makes.
-func TestChart(t *testing.T) {
+const chart = "../../deploy/helm/ktriage"
+
+// findHelm builds helm if it is not installed.
+func findHelm(t *testing.T) string {
+	t.Helper()
 	helm, missing := exec.LookPath("helm")
 	if missing != nil {
 		helm = filepath.Join(t.TempDir(), "helm")
@@ -51,7 +53,13 @@ func TestChart(t *testing.T) {
 			t.Fatalf("build helm: %v: %s", err, out)
 		}
 	}
-	const chart = "../../deploy/helm/ktriage"
+	return helm
+}
+
+// TestChart holds the Helm chart to deploy/kustomize, object by object, and has a
+// real API server take what it makes.
+func TestChart(t *testing.T) {
+	helm := findHelm(t)
 	run := func(values []string, args ...string) (string, error) {
 		// Built without flags, helm takes an age-old version for the cluster's.
 		args = append(args, "--kube-version", "1.37.0")
