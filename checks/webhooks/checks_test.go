@@ -80,5 +80,8 @@ func TestOnlyAHangingWebhookGetsAShorterTimeout(t *testing.T) {
 		if !f.Status.Bad() || got != want {
 			t.Errorf("%s: got %q, want %q", f.Summary, got, want)
 		}
+		if want != "" && f.Remedies[0].Action == nil {
+			t.Errorf("the first step is %q, want the shorter timeout", f.Remedies[0].Title)
+		}
 	}
 }

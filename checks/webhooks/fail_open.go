@@ -96,9 +96,11 @@ func failOpen(p *checks.Pass) {
 			if delay > 0 {
 				v.WithCause("the webhook hangs, and each call to it takes %s on average (one request can make several calls)", checks.Seconds(delay)).WithEffect("%s", bypassed)
 			}
-			if len(dead) > 0 {
-				succeeds := func(h hook) bool { return calls.of(h).Opened.Window < calls.of(h).Calls.Window.Count }
-				v.Remedy(stepsForHanging(dead, slices.ContainsFunc(dead, succeeds))...)
+			succeeds := func(h hook) bool { return calls.of(h).Opened.Window < calls.of(h).Calls.Window.Count }
+			if slices.ContainsFunc(dead, succeeds) { // the shorter timeout would also turn off the calls that still work
+				v.Remedy(repairBackend, shortenTimeout(dead))
+			} else if len(dead) > 0 { // the API server's log would only say that the calls time out
+				v.OnlyRemedy(shortenTimeout(dead), thenRepairBackend())
 			}
 			for _, n := range names {
 				v.With(condition.Webhook, n)
@@ -110,12 +112,9 @@ func failOpen(p *checks.Pass) {
 	}
 }
 
-// stepsForHanging starts with the shorter timeout, unless that would also cut off calls that still succeed.
-func stepsForHanging(hooks []hook, someSucceed bool) []checks.Remedy {
-	repair, shorten := repairBackend, shortenTimeout(hooks)
-	if someSucceed {
-		return []checks.Remedy{repair, shorten}
-	}
+// thenRepairBackend completes [shortenTimeout].
+func thenRepairBackend() checks.Remedy {
+	repair := repairBackend
 	repair.Then, repair.Title = true, repair.Title+"; once it responds again, set the timeout back"
-	return []checks.Remedy{shorten, repair}
+	return repair
 }
