@@ -2,6 +2,7 @@ package e2e
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -21,16 +22,7 @@ import (
 func TestSuggestedFlowSchema(t *testing.T) {
 	long(t)
 	bin, lab := ktriage(t), theLab.get(t)
-	state := t.TempDir()
-	shell := func(command string) string {
-		cmd := exec.Command("bash", "-c", `ktriage() { "$0" "$@"; }; `+command, bin)
-		cmd.Env = append(os.Environ(), "KUBECONFIG="+lab.Options.Kubeconfig(), "XDG_STATE_HOME="+state)
-		out, err := cmd.CombinedOutput()
-		if err != nil {
-			t.Fatalf("%s: %v\n%s", command, err, out)
-		}
-		return string(out)
-	}
+	shell := operatorShell(t, bin, lab)
 	f, err := faults.Find("relist-storm")
 	must(t, err)
 	t.Cleanup(func() { must(t, theLab.heal(context.Background(), f)) })
@@ -58,6 +50,68 @@ func TestSuggestedFlowSchema(t *testing.T) {
 		t.Log(state)
 		return nil
 	}))
+}
+
+const closedLevel = `apiVersion: flowcontrol.apiserver.k8s.io/v1
+kind: PriorityLevelConfiguration
+metadata: {name: agents}
+spec:
+  type: Limited
+  limited: {nominalConcurrencyShares: 0, borrowingLimitPercent: 0, limitResponse: {type: Queue, queuing: {queues: 1, handSize: 1}}}
+---
+apiVersion: flowcontrol.apiserver.k8s.io/v1
+kind: FlowSchema
+metadata: {name: agents}
+spec:
+  matchingPrecedence: 500
+  priorityLevelConfiguration: {name: agents}
+  rules:
+  - subjects: [{kind: User, user: {name: agent}}]
+    nonResourceRules: [{verbs: [get], nonResourceURLs: [/version]}]
+`
+
+// TestSuggestedShares pastes the remedy for a priority level without seats. The level's requests must then be served.
+func TestSuggestedShares(t *testing.T) {
+	long(t)
+	bin, lab := ktriage(t), theLab.get(t)
+	apply(t, lab, closedLevel)
+	defer kubectl(t, lab, "delete", "flowschema/agents", "prioritylevelconfiguration/agents")
+	request := func(timeout string) *exec.Cmd {
+		return kubectlCommand(t.Context(), lab, "--as", "agent", "--request-timeout", timeout, "get", "--raw", "/version")
+	}
+	must(t, cluster.Until(t.Context(), 30*time.Second, "the level to hold requests", func(context.Context) error {
+		if request("2s").Run() == nil {
+			return errors.New("a request was served")
+		}
+		return nil
+	}))
+	for range 3 {
+		waiting := request("60s")
+		must(t, waiting.Start())
+		t.Cleanup(func() { waiting.Wait() }) // the end of the test's context stops it
+	}
+	time.Sleep(time.Second)
+	report, err := matrix.Doctor(t.Context(), bin, lab, "--only", "apf-seats-exhausted", "--window", "5s")
+	must(t, err)
+	if len(report.Problems) == 0 || len(report.Problems[0].Remedies) == 0 {
+		t.Fatalf("no repair:\n%s", report)
+	}
+	t.Log(operatorShell(t, bin, lab)(report.Problems[0].Remedies[0].Command + " --yes"))
+	must(t, cluster.Until(t.Context(), 30*time.Second, "a request to be served", func(context.Context) error { return request("2s").Run() }))
+}
+
+// operatorShell returns a function that runs a pasted command, with a state directory of the test's own.
+func operatorShell(t *testing.T, bin string, lab *cluster.Lab) func(command string) string {
+	state := t.TempDir()
+	return func(command string) string {
+		cmd := exec.Command("bash", "-c", `ktriage() { "$0" "$@"; }; `+command, bin)
+		cmd.Env = append(os.Environ(), "KUBECONFIG="+lab.Options.Kubeconfig(), "XDG_STATE_HOME="+state)
+		out, err := cmd.CombinedOutput()
+		if err != nil {
+			t.Fatalf("%s: %v\n%s", command, err, out)
+		}
+		return string(out)
+	}
 }
 
 // stormRequests returns the most requests that ten dumps show in a priority level.
