@@ -127,7 +127,14 @@ func positional(s string, from, to int) span {
 	case "vault":
 		pattern = vaultLogin
 	case "echo":
+		if found := accountPassword(s, to, chpasswd()); found.kind != "" {
+			return found
+		}
 		pattern = piped
+	case "etcdctl":
+		return accountPassword(s, to, etcdUser())
+	case "rabbitmqctl":
+		return accountPassword(s, to, rabbitUser())
 	case "htpasswd":
 		pattern = htpasswd
 	default:
@@ -143,4 +150,47 @@ func positional(s string, from, to int) span {
 		return span{}
 	}
 	return span{start, end, Password}
+}
+
+// listGap also separates the arguments in a list of JSON or Go.
+const listGap = `(?:\\*["'])?,?[ \x00]*(?:\\*["'])?`
+
+// Each pattern starts after the first word of a command that sets up an account, and ends before its password.
+var (
+	etcdUser   = lazyregexp.New(`^[^\n;|]*?\buser` + listGap + `add` + listGap + `(?:-[\w=:/.,-]+[ \x00]+)*\w[\w.@-]*:()`)
+	rabbitUser = lazyregexp.New(`^[^\n;|]*?\b(?:add_user|authenticate_user|change_password)` + gap + `\\*["']?[\w.@-]+\\*["']?` + gap + `()`)
+	chpasswd   = lazyregexp.New(`^ \\*["']?[\w.-]+:()[^|\n]+\| *(?:sudo )?chpasswd`)
+)
+
+// accountPassword finds the password at the empty group of a pattern. Its position is certain, so a plain word counts too.
+func accountPassword(s string, after int, pattern *regexp.Regexp) span {
+	at := pattern.FindStringSubmatchIndex(s[after:min(len(s), after+maxUserinfo)])
+	if at == nil {
+		return span{}
+	}
+	start, end, _ := valueAt(s, after+at[2], false)
+	if isNotValue(s[start:end]) {
+		return span{}
+	}
+	return userPassword(s, start, end)
+}
+
+// valueFlag returns where the value starts if one flag names the setting s[from:to] and the next gives its value, and otherwise 0.
+// An example is iscsiadm -n NAME -v VALUE.
+func valueFlag(s string, from, to int) int {
+	const separators = " \x00,=\"'\\"
+	start := skip(s, to, func(c byte) bool { return strings.IndexByte(separators, c) >= 0 })
+	end := skip(s, start, isName)
+	isDotted := strings.Contains(s[from:to], ".") // after the name of a namespace or a container, -v means something else
+	if flag := s[start:end]; flag != "--value" && (flag != "-v" || !isDotted) {
+		return 0
+	}
+	before := strings.TrimRight(s[max(0, from-32):from], separators)
+	if !slices.ContainsFunc([]string{"-n", "--name", "--key"}, func(flag string) bool { return strings.HasSuffix(before, flag) }) {
+		return 0
+	}
+	if how, at := bind(s, start, end); how >= argument {
+		return at
+	}
+	return 0
 }

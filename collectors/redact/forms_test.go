@@ -144,3 +144,37 @@ app_refresh_token 1.2345678901234567e+09
 ["name='token' value=",    "a"]
 https://deploy-bot@github.com/a/b ssh://DeployUser2024@host`)
 }
+
+func TestCommandsThatSetUpAnAccount(t *testing.T) {
+	checkForms(t, `etcdctl user add reader:§
+/usr/bin/etcdctl --endpoints=https://10.0.0.1:2379 user add --interactive=false reader:§ failed
+["etcdctl","user","add","reader:§"]
+etcdctl user add 'reader:§'
+etcdctl --user root:§ user add reader:§
+rabbitmqctl -n rabbit add_user shop §
+rabbitmqctl change_password "shop" "§"
+echo "deploy:§" | sudo chpasswd
+etcdctl user add reader: permission denied
+etcdctl user add reader:$PASSWORD
+rabbitmqctl add_user shop failed`)
+}
+
+func TestANameAndAValueInTwoFlags(t *testing.T) {
+	checkForms(t, `iscsiadm -m discoverydb -n discovery.sendtargets.auth.password -v § -o update
+iscsiadm --name=node.session.auth.password_in --value=§
+["iscsiadm","-n","node.session.auth.password","-v","§"]
+az keyvault secret set --name db-password --value §
+iscsiadm -n node.session.auth.authmethod -v CHAP
+docker run --name reset-password -v data:/data`)
+}
+
+func TestPasswordsAmongTheFieldsOfAnAddress(t *testing.T) {
+	checkForms(t, `bgp_peers=10.0.0.1:64512:§:true,10.0.0.2:64512::false,[fd00:100:2::1]:64512:§:false
+--bgppeers 10.0.0.1:64512:§,router.example:64513:§
+{"name":"bgp_peers","value":"10.0.0.1:64512:§"}
+      value: 10.0.0.1:64512:§:false
+db.example:5432:shop:reader:§
+bgp_peers=10.0.0.1:64512 at 10:00:02, dial 10.0.0.1:179: refused
+-p 127.0.0.1:8080:80 main.go:12:5`)
+	checkForms(t, "a.example:"+strings.Repeat("1", maxUserinfo)+":a")
+}

@@ -37,6 +37,7 @@ var keyRules = []keyRule{
 	{nouns: "password passwd passphrase passcode pinvalue pswd", class: password}, // pin-value is of a PKCS #11 URI
 	{nouns: "pass pw pwd", after: "admin auth bind db key ldap login mail master mysql pg redis require root smtp ssh store user", class: password},
 	{nouns: "pass pw psw psk", wholeWord: true, class: password},
+	{nouns: "passwordin", after: "auth", class: password}, // of iSCSI's mutual CHAP
 	{nouns: "pwd", class: password},
 	{nouns: "pin", after: "hsm pkcs11 token user", class: password},
 	{nouns: "auth", after: "master redis rediscli", class: password},
@@ -84,6 +85,8 @@ func classify(name string) class {
 	switch name { // spellings that a program or a protocol defines
 	case "--user", "--etcd-user", "ETCDCTL_USER", "-passin", "-passout":
 		return login
+	case "change_password": // a command of rabbitmqctl, whose first operand is the user
+		return harmless
 	case "sig":
 		return token
 	case "Bearer", "bearer", "BEARER":

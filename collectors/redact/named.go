@@ -136,6 +136,9 @@ func bind(s string, from, to int) (binding, int) {
 	if at := valueField(s, from, to); at > 0 {
 		return assigned, at
 	}
+	if at := valueFlag(s, from, to); at > 0 {
+		return assigned, at
+	}
 	isFlag := s[from] == '-'
 	i := to
 	if strings.HasPrefix(s[i:], "\x1b[0m") { // logrus colours its keys

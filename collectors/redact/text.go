@@ -114,14 +114,19 @@ func find(s string, decodings int) (spans []span) {
 				next = afterBackslashes(s, i)
 			}
 		case c == ':':
-			found = inURL(s, i)
+			if found = inURL(s, i); found.kind == "" {
+				found = inAddressFields(s, i, word)
+			}
 		case c == '@':
 			found = inDSN(s, i)
 		case c == ',':
 			found = inTokenFile(s, i)
 		}
 		if found.kind != "" {
-			spans, next = append(spans, found), max(next, found.to)
+			spans = append(spans, found)
+			if s[i:next] != "etcdctl" { // its flags, which precede the new user, may hold another password
+				next = max(next, found.to)
+			}
 		}
 		i = next
 	}
