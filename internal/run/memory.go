@@ -258,7 +258,7 @@ func (env *Env) remember(ctx context.Context, m recollection, j Job, rep *report
 		h.Record = next
 	}
 	if j.Memory == Keeps && next != m.last && m.file.dir != "" {
-		if err := cmp.Or(m.file.write(next, m.path), env.texts().keep(next, nodes)); err != nil && !j.Stored {
+		if err := cmp.Or(m.file.write(next, m.path), env.texts().keep(next, nodes, m.file.node)); err != nil && !j.Stored {
 			env.Note("this healthy run is not recorded: %v; set XDG_STATE_HOME to a writable directory, or %s=false", err, HealthyVariable)
 		}
 	}

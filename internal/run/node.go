@@ -132,7 +132,7 @@ func (env *Env) openNode(opts Options, n NodeOptions) (*Origin, error) {
 
 func (env *Env) machine(n NodeOptions) machine.Config {
 	return machine.Config{
-		Root: n.Root, Proc: env.Getenv("HOST_PROC"), Sys: env.Getenv("HOST_SYS"), Dev: env.Getenv("HOST_DEV"),
+		Root: n.Root, Proc: env.Getenv("HOST_PROC"), Sys: env.Getenv("HOST_SYS"), Dev: env.Getenv("HOST_DEV"), ForPeer: n.Peer,
 		KeepPriority: n.KeepPriority || !n.Only, // a niced run would miss its window and mistime API requests on a busy node
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/model/filecopy"
 	"github.com/ktriage/ktriage/internal/model/healthy"
+	"github.com/ktriage/ktriage/internal/parse/secretfree"
 )
 
 // A textStore is a directory with the content of the configuration files that the local records list, named by their digests.
@@ -59,14 +60,15 @@ func (s textStore) filter(r *healthy.Record) *healthy.Record {
 const unlistedFor = 2 * healthy.Memory
 
 // keep stores the texts that a record lists, and removes those that no record has listed for long.
-func (s textStore) keep(r *healthy.Record, nodes filecopy.Nodes) (err error) {
+// localNode is the node on which ktriage runs, if any.
+func (s textStore) keep(r *healthy.Record, nodes filecopy.Nodes, localNode string) (err error) {
 	for _, p := range r.Setup.Parts {
 		if p.File.Digest == "" || s == "" {
 			continue
 		}
 		if _, isStored := s.read(p.File.Digest); isStored {
 			err = errors.Join(err, os.Chtimes(s.path(p.File.Digest), time.Time{}, r.At))
-		} else if text, ok := nodes.Text(p.File.Digest); ok {
+		} else if text, ok := nodes.Text(p.File.Digest); ok && mayStore(p, text, localNode) {
 			err = errors.Join(err, os.MkdirAll(string(s), 0o700), journal.WriteFile(s.path(p.File.Digest), []byte(text)))
 		}
 	}
@@ -77,4 +79,9 @@ func (s textStore) keep(r *healthy.Record, nodes filecopy.Nodes) (err error) {
 		}
 	}
 	return err
+}
+
+// mayStore checks the file of another node again, because an older ktriage there sends every file in which it recognises no credential.
+func mayStore(p healthy.Part, text, localNode string) bool {
+	return p.Name == localNode || secretfree.File(host.FileType(p.File.Type), text)
 }

@@ -27,6 +27,8 @@ type Config struct {
 
 	// KeepPriority stops New from lowering the CPU and I/O priority of the process.
 	KeepPriority bool
+	// ForPeer says that the replies go to another machine. They then have the content of a file only if all of it is known to be safe.
+	ForPeer bool
 }
 
 // A Source reads the machine. It is safe for use by several goroutines.

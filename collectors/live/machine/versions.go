@@ -17,6 +17,7 @@ import (
 	"github.com/ktriage/ktriage/internal/edit/content"
 	"github.com/ktriage/ktriage/internal/live/trusted"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
+	"github.com/ktriage/ktriage/internal/parse/secretfree"
 	"github.com/ktriage/ktriage/internal/parse/syntaxfix"
 )
 
@@ -30,6 +31,7 @@ var configurationFlags = []string{
 // credentialField matches the credentials that redaction may leave: a registry's auth, a kubeconfig's key, and a proxy's user.
 var credentialField = lazyregexp.New(`(?im)(^|[\s"{,])(auth|authorization|client-key-data)"?[ \t]*[=:][ \t]*["'\[\w]|\.(auth|header)\]|_proxy=\S*@`)
 
+// mayHoldCredential finds the files that are not even stored on their own node.
 func mayHoldCredential(text []byte) bool {
 	return !utf8.Valid(text) || redact.Text(string(text)) != string(text) || credentialField().Match(text)
 }
@@ -48,7 +50,7 @@ func (s *Source) addVersions(n host.Node, files *host.Files) {
 		if v.Type != host.ManifestFile { // backups and findManifestCopies search for those
 			v.Backup = search.newestOf(n, v)
 		}
-		v.HasCredential = mayHoldCredential(text)
+		v.HasCredential = mayHoldCredential(text) || (s.config.ForPeer && !secretfree.File(v.Type, string(text)))
 		files.Versions = append(files.Versions, v)
 		if !v.IsFaulty() && !v.HasCredential {
 			if files.Texts == nil {

@@ -70,3 +70,19 @@ func TestWhatKeepsAFileOnItsNode(t *testing.T) {
 		}
 	}
 }
+
+func TestAPeerGetsOnlyFilesThatAreKnownToBeSafe(t *testing.T) {
+	const known, unknown = "version = 2\n", "tenant = \"tulip\"\n"
+	for _, tt := range []struct {
+		text          string
+		forPeer, want bool
+	}{{known, true, true}, {unknown, true, false}, {unknown, false, true}} {
+		root := t.TempDir()
+		write(t, root+"/usr/lib/systemd/system/containerd.service", []byte("[Service]\nExecStart=/usr/bin/containerd\n"))
+		write(t, root+"/etc/containerd/config.toml", []byte(tt.text))
+		files := newSource(Config{Root: root, ForPeer: tt.forPeer}, nil).files()
+		if _, got := files.Text(host.TextDigest([]byte(tt.text))); got != tt.want {
+			t.Errorf("%+v: got the text: %t", tt, got)
+		}
+	}
+}
