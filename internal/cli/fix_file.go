@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/maintain"
 	"github.com/ktriage/ktriage/internal/maintain/fileedit"
+	"github.com/ktriage/ktriage/internal/maintain/remoteedit"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
@@ -80,7 +81,7 @@ func (a *app) fixFile(kind edit.Kind, cmd *cobra.Command, ops ...edit.Op) *cobra
 		case len(args) > 0:
 			file.Name = args[0]
 		}
-		return a.onNodes(cmd, &f, file.Args()[2:], func(ctx context.Context) error { return a.editFile(ctx, &f, file) })
+		return a.onNodes(cmd, &f, remoteedit.Command{Edit: file.Args()[2:]}, func(ctx context.Context) error { return a.editFile(ctx, &f, file) })
 	}
 	f.addChanges(cmd.Flags(), append(ops, edit.Set, edit.Remove, edit.Append)...)
 	f.addTransaction(cmd.Flags())

@@ -15,6 +15,7 @@ import (
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/maintain"
 	"github.com/ktriage/ktriage/internal/maintain/objectedit"
+	"github.com/ktriage/ktriage/internal/maintain/remoteedit"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/report/view/revertview"
 	"github.com/ktriage/ktriage/internal/run"
@@ -174,7 +175,8 @@ func (a *app) revert(cmd *cobra.Command, f *editFlags, r run.Revert) error {
 		return edited(err)
 	}
 	f.hosts = hosts
-	return a.onNodes(cmd, f, []string{"--" + sentEditFlag + "=" + string(sent)}, func(ctx context.Context) error { return a.revertFile(ctx, f, &file) })
+	remote := remoteedit.Command{Edit: []string{"--" + sentEditFlag + "=" + string(sent)}}
+	return a.onNodes(cmd, f, remote, func(ctx context.Context) error { return a.revertFile(ctx, f, &file) })
 }
 
 // loginOf returns the host of --ssh that leads to a node, or "". The diagnosis needs no login for the node that it runs on.
@@ -194,7 +196,7 @@ func (a *app) revertSentEdit(cmd *cobra.Command, f *editFlags, sent string) erro
 		return usererr.Usagef("--%s is not an edit that this version of ktriage can make", sentEditFlag)
 	}
 	file.Revert.Modified = map[string]map[string]time.Time{"": file.Revert.Modified[f.peer]}
-	return a.onNodes(cmd, f, nil, func(ctx context.Context) error { return a.revertFile(ctx, f, &file) })
+	return a.onNodes(cmd, f, remoteedit.Command{}, func(ctx context.Context) error { return a.revertFile(ctx, f, &file) })
 }
 
 func (a *app) revertFile(ctx context.Context, f *editFlags, file *edit.File) error {

@@ -54,8 +54,8 @@ func (f *editFlags) checkNodes(cmd *cobra.Command) error {
 	return nil
 }
 
-// onNodes calls local, here or on each host of --ssh. args are the command's own arguments and flags.
-func (a *app) onNodes(cmd *cobra.Command, f *editFlags, args []string, local func(context.Context) error) error {
+// onNodes calls local, here or on each host of --ssh. remote has the command's own arguments and flags.
+func (a *app) onNodes(cmd *cobra.Command, f *editFlags, remote remoteedit.Command, local func(context.Context) error) error {
 	ctx := cmd.Context()
 	if err := f.checkNodes(cmd); err != nil {
 		return err
@@ -74,7 +74,7 @@ func (a *app) onNodes(cmd *cobra.Command, f *editFlags, args []string, local fun
 	case len(f.hosts) == 0:
 		return edited(local(ctx))
 	}
-	args = append(slices.Clone(args), "--timeout="+f.timeout.String())
+	args := append(slices.Clone(remote.Args), "--timeout="+f.timeout.String())
 	for _, name := range []string{"yes", "dry-run", "allow-single-member", "keep", "list"} {
 		if on, _ := cmd.Flags().GetBool(name); on {
 			args = append(args, fmt.Sprint("--", name))
@@ -83,6 +83,7 @@ func (a *app) onNodes(cmd *cobra.Command, f *editFlags, args []string, local fun
 	for _, name := range f.skip {
 		args = append(args, "--skip-exercise="+string(name))
 	}
+	remote.Name, remote.Args = "fix "+cmd.Name(), args
 	policy := remoteedit.Ask
 	switch {
 	case f.continueUnverified:
@@ -90,5 +91,5 @@ func (a *app) onNodes(cmd *cobra.Command, f *editFlags, args []string, local fun
 	case f.yes:
 		policy = remoteedit.Stop
 	}
-	return edited(remoteedit.Run(ctx, a.Console, f.hosts, "fix "+cmd.Name(), args, f.dryRun || cmd.Flags().Changed("list"), policy))
+	return edited(remoteedit.Run(ctx, a.Console, f.hosts, remote, f.dryRun || cmd.Flags().Changed("list"), policy))
 }

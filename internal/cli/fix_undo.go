@@ -12,6 +12,7 @@ import (
 
 	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/maintain"
+	"github.com/ktriage/ktriage/internal/maintain/remoteedit"
 	"github.com/ktriage/ktriage/internal/report/view/part"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
@@ -37,7 +38,7 @@ object that has changed since the edit is refused.
 			if len(args) > 1 || list && (keep || len(args) > 0) {
 				return usererr.Usagef("expected at most one ID, or --list alone")
 			}
-			return a.onNodes(cmd, &f, args, func(ctx context.Context) error {
+			return a.onNodes(cmd, &f, remoteedit.Command{Args: args}, func(ctx context.Context) error {
 				all := a.journaled(&f)
 				if list {
 					return a.listEdits(all)

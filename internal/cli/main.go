@@ -18,6 +18,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/live"
+	"github.com/ktriage/ktriage/internal/live/sshnode"
 	"github.com/ktriage/ktriage/internal/model/access"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/console"
@@ -63,7 +64,13 @@ func Main(in Invocation) int {
 }
 
 func execute(ctx context.Context, in Invocation) int {
+	var unread error
+	in.Args, in.Stdin, unread = sshnode.ReadPrivate(in.Args, in.Stdin)
 	a := newApp(in)
+	if unread != nil {
+		a.PrintError(unread.Error(), "")
+		return ExitUsage
+	}
 	defer func() { a.unregisterPatterns() }()
 	args := in.Args[1:]
 	if a.Relayed = in.isNested || isFarEnd(args); !a.Relayed {

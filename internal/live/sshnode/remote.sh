@@ -1,9 +1,11 @@
 # Runs on the node, in any POSIX shell, which reads it from standard input. Everything is in functions, so the shell has
 # read all of it before the binary follows on the same stream.
 #
-# Usage: main PLATFORM SIZE COMMAND ARGUMENT...
+# Usage: main PLATFORM SIZE JSON WORDS COMMAND ARGUMENT...
 #   PLATFORM  of the binary that can be sent, as "linux/amd64"
 #   SIZE      its size in KiB
+#   JSON      the private arguments as ktriage reads them from its standard input; empty if there are none
+#   WORDS     the same for the launcher
 #   COMMAND   the subcommand, as "fix manifest"
 
 say() { printf '\nktriage-ssh: %s\n' "$*"; }
@@ -13,10 +15,17 @@ fail() {
 	exit 1
 }
 
+# The launcher starts a release that lacks --ssh-stdin. It reads the private arguments itself, after sudo has logged the command.
+launcher='newline="
+"; read -r words && eval "exec \"\$@\" $words"'
+
 # usable tells a ktriage that knows the command and its flags from an older one, or one that cannot run here. An unknown
 # flag fails even with --help, but an unknown subcommand gets its parent's help and exit code 0.
+# Its arguments are a line of input and the command that prints the help.
 usable() {
-	help=$("$ktriage" $command --help "$@" </dev/null 2>/dev/null) &&
+	input=$1
+	shift
+	help=$(printf '%s\n' "$input" 2>/dev/null | "$@" 2>/dev/null) &&
 		printf '%s\n' "$help" | grep -Eq "^ +(kubectl.)?ktriage $command( |\$)"
 }
 
@@ -67,8 +76,8 @@ private() {
 }
 
 main() {
-	offered=$1 size=$2 command=$3 dir= sudo=
-	shift 3
+	offered=$1 size=$2 json=$3 words=$4 command=$5 dir= sudo=
+	shift 5
 	umask 077
 	trap '[ -z "$dir" ] || rm -rf "$dir"' EXIT
 	trap 'exit 1' HUP INT PIPE TERM
@@ -81,19 +90,26 @@ main() {
 		[ "$(platform)" = "$offered" ] || fail untrusted
 		ktriage=
 	fi
-	if [ -z "$ktriage" ] || ! usable "$@"; then
-		[ "$(platform)" = "$offered" ] || fail "platform $(platform)"
+	if [ -n "$ktriage" ] && usable "$json" "$ktriage" $command --help "$@" ${json:+--ssh-stdin}; then
+		set -- "$ktriage" $command "$@" ${json:+--ssh-stdin}
+	elif [ "$(platform)" = "$offered" ]; then
 		$sudo true </dev/null || fail sudo
 		private "$size" || fail room
 		ktriage=$dir/ktriage
 		say send
 		# gzip's checksum shows that the copy is complete.
 		read -r packed && head -c "$packed" | gzip -dc >"$ktriage" && chmod 700 "$ktriage" || fail copy
+		set -- "$ktriage" $command "$@" ${json:+--ssh-stdin}
+	elif [ -n "$ktriage" ] && [ -n "$words" ] && usable "$words" sh -c "$launcher" sh "$ktriage" $command --help "$@"; then
+		say launch
+		set -- sh -c "$launcher" sh "$ktriage" $command "$@"
+	else
+		fail "platform $(platform)"
 	fi
 	say ready
 	read -r _ || exit
 	say run
 	# It ends when standard input does, so a lost connection leads to the trap as well.
-	run $sudo "$ktriage" $command "$@"
+	run $sudo "$@"
 	exit
 }

@@ -49,6 +49,7 @@ const (
 	connecting stage = ""
 	loggedIn   stage = "hello"
 	copying    stage = "send"
+	launching  stage = "launch"
 	ready      stage = "ready"
 	running    stage = "run"
 
@@ -67,6 +68,7 @@ type session struct {
 	started  atomic.Bool // the node may be running the command
 	loggedIn func()
 	noise    string // the last line that the login printed
+	private  string // the first line of the command's input, if it has private arguments
 	stage    stage
 	platform string // of the node, if it is not the binary's
 }
@@ -160,8 +162,9 @@ func afterLogin(stderr string) string {
 
 // start runs remote.sh until the command has started. It skips what a login prints.
 func (s *session) start(ctx context.Context) error {
-	call := fmt.Sprintf("main %s %d %s", command.Quote(s.Binary.platform), s.Binary.size>>10, command.Quote(s.Command))
-	for _, arg := range s.Args {
+	s.private = s.privateJSON()
+	call := fmt.Sprintf("main %s %d", command.Quote(s.Binary.platform), s.Binary.size>>10)
+	for _, arg := range append([]string{s.private, s.privateWords(), s.Command}, s.Args...) {
 		call += " " + command.Quote(arg)
 	}
 	_, _ = io.WriteString(s.in, script+call+"\n") // if the login has ended, its output says why
@@ -197,6 +200,8 @@ func (s *session) answer(ctx context.Context) error {
 	case copying:
 		s.limit.Reset(copyLimit)
 		return s.send()
+	case launching:
+		s.private = s.privateWords()
 	case ready:
 		if err := ctx.Err(); err != nil {
 			return err
@@ -209,6 +214,9 @@ func (s *session) answer(ctx context.Context) error {
 	case running:
 		if s.limit.Stop(); s.Limit > 0 {
 			s.limit.Reset(s.Limit)
+		}
+		if s.private != "" {
+			_, _ = fmt.Fprintln(s.in, s.private) // if the command has ended, its exit code says why
 		}
 	}
 	return nil

@@ -19,6 +19,7 @@ type Client struct {
 	Binary  *Binary
 	Command string        // the subcommand, as in its usage line: "fix manifest"
 	Args    []string      // its flags and arguments; they must make it finish up when standard input ends
+	Private []string      // more of them, which go on standard input, because sudo logs the command line
 	Limit   time.Duration // for the command, without login and copy; zero for none
 	Logins  Gate          // shared by clients that run at once; nil for no limit
 }

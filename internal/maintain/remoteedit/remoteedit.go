@@ -1,5 +1,5 @@
 // Package remoteedit runs an edit on nodes through ssh. The node makes the whole transaction, and restores when its
-// standard input ends. It sends lines that begin with a tag, and gets only the answer to its question.
+// standard input ends. It sends lines that begin with a tag, and gets only the edit and the answer to its question.
 package remoteedit
 
 import (
@@ -12,10 +12,12 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/live/sshnode"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/parse/secretfree"
 	"github.com/ktriage/ktriage/internal/ui/console"
 	"github.com/ktriage/ktriage/internal/ui/term"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
@@ -42,11 +44,16 @@ const (
 type tagged struct {
 	to  io.Writer
 	tag string
+
+	mu   sync.Mutex
+	mask secretfree.DiffMask
 }
 
-func (t tagged) Write(b []byte) (int, error) {
+func (t *tagged) Write(b []byte) (int, error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
 	for line := range strings.Lines(string(b)) {
-		if _, err := io.WriteString(t.to, t.tag+strings.TrimSuffix(line, "\n")+"\n"); err != nil {
+		if _, err := io.WriteString(t.to, t.tag+t.mask.Line(strings.TrimSuffix(line, "\n"))+"\n"); err != nil {
 			return 0, err
 		}
 	}
@@ -77,7 +84,7 @@ func (n *NearEnd) Verified() { fmt.Fprintln(n.out, verified) }
 func Serve(ctx context.Context, c *console.Console) (context.Context, *NearEnd) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	in, out, answer := bufio.NewScanner(c.Stdin), c.Stdout, make(chan string, 1)
-	c.Stdout, c.Stderr = tagged{out, output}, tagged{out, note}
+	c.Stdout, c.Stderr = &tagged{to: out, tag: output}, &tagged{to: out, tag: note}
 	go func() { // ends with the input, or the program
 		if in.Scan() {
 			answer <- in.Text()
@@ -108,15 +115,22 @@ func (p Policy) allows(ctx context.Context, c console.Console, host, next string
 	return c.Confirm(ctx)
 }
 
+// A Command is what each node runs.
+type Command struct {
+	Name string   // such as "fix manifest"
+	Args []string // sudo logs these
+	Edit []string // the arguments that describe the edit, which go on standard input
+}
+
 // Run runs a command on each host in turn, and stops at the first that fails.
-func Run(ctx context.Context, c console.Console, hosts []string, command string, args []string, readOnly bool, policy Policy) error {
+func Run(ctx context.Context, c console.Console, hosts []string, command Command, readOnly bool, policy Policy) error {
 	self, _ := os.Executable() // a node that needs it reports the error
-	client := sshnode.Client{Binary: sshnode.BinaryAt(self, runtime.GOOS+"/"+runtime.GOARCH), Command: command}
+	client := sshnode.Client{Binary: sshnode.BinaryAt(self, runtime.GOOS+"/"+runtime.GOARCH), Command: command.Name, Private: command.Edit}
 	c.Stdin = bufio.NewReader(c.Stdin) // one buffer for all the questions
 	var done, skipped, unverified []string
 	for i, host := range hosts {
 		fmt.Fprintf(c.Stdout, "== %s\n", host)
-		client.Args = append(slices.Clone(args), "--"+PeerFlag+"="+host)
+		client.Args = append(slices.Clone(command.Args), "--"+PeerFlag+"="+host)
 		started, isVerified := false, false
 		exit, gap := client.Run(ctx, host, func(stdin io.WriteCloser, stdout io.Reader) error {
 			started = true
@@ -181,6 +195,7 @@ func list(label string, hosts []string) string {
 func relay(ctx context.Context, c console.Console, host string, stdin io.WriteCloser, stdout io.Reader, onVerified func()) error {
 	lines := bufio.NewScanner(stdout)
 	lines.Buffer(nil, 16<<20)
+	var mask secretfree.DiffMask // a node with an older ktriage has none
 	for lines.Scan() {
 		var err error
 		switch line := lines.Text(); {
@@ -193,7 +208,7 @@ func relay(ctx context.Context, c console.Console, host string, stdin io.WriteCl
 		case strings.HasPrefix(line, note):
 			c.Note("%s: %s", host, strings.TrimPrefix(line[len(note):], "ktriage: "))
 		default:
-			_, err = fmt.Fprintln(c.Stdout, c.Rename(term.Clean(strings.TrimPrefix(line, output))))
+			_, err = fmt.Fprintln(c.Stdout, c.Rename(term.Clean(mask.Line(strings.TrimPrefix(line, output)))))
 		}
 		if err != nil {
 			stdin.Close()
