@@ -27,6 +27,7 @@ func TestScripts(t *testing.T) {
 			e.Setenv("HOME", e.WorkDir) // no kubeconfig of who runs the tests
 			e.Setenv("KUBECONFIG", "")
 			e.Values[etcdKey{}] = &members{t: e.T()}
+			e.Values[controlPlaneKey{}] = new(servedNode)
 			captures, err := filepath.Abs("../../internal/integration/testdata/nodes/two-members-down")
 			e.Setenv("CAPTURES", captures)
 			return err
@@ -41,6 +42,10 @@ func TestScripts(t *testing.T) {
 			"exits": exits,
 			"etcd":  etcd,
 			"node":  node,
+
+			"control-plane": controlPlane,
+			"change":        change,
+			"revert-id":     revertID,
 		},
 	})
 }
