@@ -32,7 +32,12 @@ var releases = []release{
 	{commit: "8e99a37a", run: "20261226T190654.298Z"},                                                   // webhook-open
 	{commit: "05691949", run: "20261229T061244.588Z", server: "https://127.0.0.1:26443"},                // webhook-open
 	{commit: "3e43b2d5", run: "20270101T033106.355Z", server: "https://10.88.0.11:6443", oneNode: true}, // webhook-open
+	{commit: "d2ceb72e", run: "20270102T210449.217Z"},
 }
+
+// onClusters has the releases that wrote their fixtures on a real cluster. The others ran on a simulated node, and so have no
+// plan, ConfigMap or capture of ktriage watch. The tests of fileedit and objectedit undo their unfinished edits.
+var onClusters = releases[:5]
 
 func (r release) file(name string) string { return "testdata/" + r.commit + "/" + name }
 

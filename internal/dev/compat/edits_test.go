@@ -16,7 +16,7 @@ import (
 )
 
 // editing has the releases with edit journals. Each finished one edit of each kind, and was killed while it verified another.
-var editing = releases[3:]
+var editing = onClusters[3:]
 
 // copyOf copies a directory of fixtures. The path is short enough to hold a socket.
 func (r release) copyOf(t *testing.T, name string) string {

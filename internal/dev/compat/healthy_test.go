@@ -17,7 +17,7 @@ import (
 )
 
 // remembering has the releases that recorded a healthy run. The webhook gate was created after that run.
-var remembering = releases[3:]
+var remembering = onClusters[3:]
 
 func TestHealthyRecordInTheStateDirectory(t *testing.T) {
 	eachOf(t, remembering, testHealthyRecordInTheStateDirectory)
@@ -51,7 +51,7 @@ func testHealthyRecordInTheStateDirectory(t *testing.T, r release) {
 }
 
 func TestHealthyRecordInACapture(t *testing.T) {
-	eachOf(t, remembering, testHealthyRecordInACapture)
+	eachOf(t, releases[3:], testHealthyRecordInACapture)
 }
 
 func testHealthyRecordInACapture(t *testing.T, r release) {

@@ -17,7 +17,7 @@ import (
 // Since the third, each release stores a look-back state and has ktriage watch. While it watched, the etcd
 // leader was moved five times, unless it was the only member. It wrote the ConfigMap before and after that.
 func TestLookBackStateInAConfigMap(t *testing.T) {
-	for _, r := range releases[2:] {
+	for _, r := range onClusters[2:] {
 		t.Run(r.commit, func(t *testing.T) { testLookBackState(t, r) })
 	}
 }

@@ -136,7 +136,7 @@ func encode(t *testing.T, v any) string {
 }
 
 func TestPlanAndJournal(t *testing.T) {
-	eachRelease(t, func(t *testing.T, r release) {
+	eachOf(t, onClusters, func(t *testing.T, r release) {
 		text := read(t, r.file("plan.json"))
 		plan, err := remediate.Read(strings.NewReader(text)) // verifies the digest
 		if err != nil {
@@ -165,7 +165,7 @@ func TestPlanAndJournal(t *testing.T) {
 }
 
 func TestConfiguration(t *testing.T) {
-	eachRelease(t, func(t *testing.T, r release) {
+	eachOf(t, onClusters, func(t *testing.T, r release) {
 		// The context's fail-on makes the exit code 0.
 		got := decode[document](t, ktriage(t, 0, "doctor", "--config", r.file("ktriage.yaml"), "--context", "staging-1",
 			"--from", r.file("capture.tar.gz"), "-o", "json")).statuses()
@@ -195,7 +195,7 @@ func TestSettings(t *testing.T) {
 		Settings       []setting
 		RedactPatterns []string
 	}
-	for _, r := range releases[1:] {
+	for _, r := range onClusters[1:] {
 		got := decode[view](t, ktriage(t, 0, "config", "view", "--config", r.file("ktriage.yaml"), "--context", "production-1", "-o", "json"))
 		old := decode[view](t, read(t, r.file("settings.json")))
 		if !slices.Equal(got.RedactPatterns, old.RedactPatterns) {
