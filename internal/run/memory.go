@@ -252,6 +252,9 @@ func (env *Env) remember(ctx context.Context, m recollection, j Job, rep *report
 		}
 		if next = m.last.Succeed(rep.Record()); next != m.last {
 			next.Identity = next.Identity.With(m.cluster)
+			if m.last == nil || next.At.After(m.last.At) { // the run has replaced the record, and has not only noted an incident
+				next.Setup.Parts = withoutReplacedFiles(next.Setup.Parts, nodes)
+			}
 		}
 	}
 	if j.Stored {

@@ -85,3 +85,20 @@ func (s textStore) keep(r *healthy.Record, nodes filecopy.Nodes, localNode strin
 func mayStore(p healthy.Part, text, localNode string) bool {
 	return p.Name == localNode || secretfree.File(host.FileType(p.File.Type), text)
 }
+
+// withoutReplacedFiles drops the earlier version of each file whose present content stays on its node. The record would
+// otherwise carry that version along, and restoring it would lose everything that has changed since.
+func withoutReplacedFiles(parts []healthy.Part, nodes filecopy.Nodes) []healthy.Part {
+	parts = slices.Clone(parts)
+	for _, n := range nodes {
+		for _, v := range n.Files.Versions {
+			if !v.HasCredential || v.IsFaulty() {
+				continue
+			}
+			parts = slices.DeleteFunc(parts, func(p healthy.Part) bool {
+				return p.Name == n.Node.Name && p.File.Path == v.Path && p.File.Digest != v.Digest
+			})
+		}
+	}
+	return parts
+}
